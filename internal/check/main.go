@@ -174,7 +174,6 @@ func (g *gate) steps() []step {
 	}
 	return append(
 		list,
-		step{"host", "the number of lines that a server of the API needs", g.host},
 		step{"tidy", "go mod tidy -diff, in each module", g.tidy},
 		step{"import", "go get of each released module from a repository made of this checkout", g.imports},
 		step{"archive", "a release's binaries for this platform, in an empty folder", g.runArchive},

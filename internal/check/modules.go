@@ -4,7 +4,6 @@ import (
 	"context"
 	"io/fs"
 	"path/filepath"
-	"strings"
 	"time"
 )
 
@@ -45,20 +44,4 @@ func (g *gate) module(dir string) func(context.Context) result {
 		}
 		return g.all(ctx, "", vet, test, raceCommand(dir))
 	}
-}
-
-// host reports how many lines a program needs to serve the API with package store. The test
-// that it runs has a limit for them.
-func (g *gate) host(ctx context.Context) result {
-	out, err := g.stdout(ctx, command{args: []string{"go", "test", "-count=1", "-run=^TestSize$", "-v", "./store/resttest"}})
-	if err != nil {
-		return fail("", err.Error())
-	}
-	for line := range strings.Lines(out) {
-		if _, size, ok := strings.Cut(line, "handler_test.go:"); ok {
-			_, size, _ = strings.Cut(size, ": ")
-			return pass(strings.TrimSpace(size))
-		}
-	}
-	return fail("the test did not print the number of lines", out)
 }

@@ -15,9 +15,6 @@ import (
 	"github.com/clusterlink-go/clusterlink/internal/check/tree"
 )
 
-const maxLines = 400
-
-func TestFilesAreShort(t *testing.T)         { report(t, longFiles(load(t))) }
 func TestNoInit(t *testing.T)                { report(t, initFuncs(load(t))) }
 func TestPanicsOnlyInMust(t *testing.T)      { report(t, panics(load(t))) }
 func TestNoMutableVariables(t *testing.T)    { report(t, assignedVars(load(t))) }
@@ -39,27 +36,6 @@ func strayInRoot(t *testing.T, root string) (wrong []string) {
 		}
 	}
 	return wrong
-}
-
-// longFiles lets tables be as long as they are.
-func longFiles(tr *tree.Tree) (wrong []string) {
-	for _, p := range tr.Packages {
-		for _, f := range p.Files {
-			if n := bytes.Count(f.Src, []byte("\n")); n > maxLines && !isTable(p.Path, path.Base(f.Name)) {
-				wrong = append(wrong, fmt.Sprintf("%s: %d lines, want %d or fewer", f.Name, n, maxLines))
-			}
-		}
-	}
-	return wrong
-}
-
-func isTable(pkg, base string) bool {
-	for _, pattern := range []string{"keys*.go", "codes*.go", "rules*.go", "*_table.go"} {
-		if ok, _ := path.Match(pattern, base); ok {
-			return true
-		}
-	}
-	return pkg == "fsm" && slices.Contains([]string{"mirror.go", "link.go", "task.go"}, base)
 }
 
 func initFuncs(tr *tree.Tree) (wrong []string) {

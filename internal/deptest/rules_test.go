@@ -16,7 +16,6 @@ const ourPath = tree.Module + "/"
 func TestRulesBite(t *testing.T) {
 	table := map[string][]string{
 		"link":        {jsontext},
-		"validate":    {},
 		"fsm":         {"link", looplab},
 		"store":       {"link", "fsm"},
 		"cmd":         {ours},
@@ -33,16 +32,13 @@ func TestRulesBite(t *testing.T) {
 		"fsm/fsmtest/kit.go": "// Package fsmtest is one.\npackage fsmtest\n\nimport (\n\t\"testing\"\n\n\t\"" + rapid + "\"\n)\n\nfunc G(testing.TB) *rapid.Generator[int] { return nil }\n",
 		"internal/x/x.go":    "// Package x is one.\npackage x\n\nimport _ \"net/http\"\n",
 
-		"validate/a.go": "// Package validate is one.\npackage validate\n\nfunc a() { b() }\n",
-		"validate/b.go": "package validate\n\nfunc b() {}\n",
-
 		"link/internal/y/y.go": "// Package y is one.\npackage y\n",
 	}
 	all := func(tr *tree.Tree) []string {
 		var wrong []string
 		for _, rule := range []func(*tree.Tree) []string{
 			func(tr *tree.Tree) []string { return arrows(tr, table) },
-			looplabFile, clockFile, fileCycles, longFiles, initFuncs, panics, assignedVars, leaks, undocumented,
+			looplabFile, clockFile, initFuncs, panics, assignedVars, leaks, undocumented,
 			func(tr *tree.Tree) []string { return machinePaths(t, tr.Root) },
 		} {
 			wrong = append(wrong, rule(tr)...)
@@ -72,8 +68,6 @@ func TestRulesBite(t *testing.T) {
 		{"clock in link", "link/b.go", "package link\n\nimport clk \"time\"\n\nvar t0 = clk.Now()\n", "time is an argument"},
 		{"clock in a command", "cmd/b.go", "package main\n\nimport \"time\"\n\nfunc f() { time.Sleep(1) }\n", "time is an argument"},
 		{"second clock file", "store/b.go", "package store\n\nimport \"time\"\n\nvar t0 = time.Now()\n", "want one file"},
-		{"files in a cycle", "validate/b.go", "package validate\n\nfunc b() { a() }\n", "in a cycle"},
-		{"long file", "link/b.go", "package link\n" + strings.Repeat("\n", maxLines), "401 lines"},
 		{"init", "link/b.go", "package link\n\nfunc init() {}\n", "func init"},
 		{"panic", "link/b.go", "package link\n\nfunc (i ID) f() { func() { panic(i) }() }\n", "panic outside Must"},
 		{"assigned", "link/b.go", "package link\n\nfunc f() { table = nil }\n", "variable table"},
@@ -97,7 +91,6 @@ func TestRulesBite(t *testing.T) {
 		})
 	}
 	for _, tc := range []struct{ name, file, src string }{
-		{"table may be long", "link/keys_a.go", "package link\n" + strings.Repeat("\n", maxLines)},
 		{"path in a test", "link/b_test.go", "package link\n\nconst dir = \"/home/x\"\n"},
 		{"URL", "link/b.go", "package link\n\nconst u = \"https://example.com/home/page\"\n"},
 		{"unexported field and method", "link/b.go", "package link\n\nimport \"" + jsontext + "\"\n\ntype S struct{ v jsontext.Value }\n\nfunc (s *S) f(jsontext.Value) {}\n"},

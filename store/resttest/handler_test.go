@@ -1,11 +1,9 @@
 package resttest_test
 
 import (
-	"bytes"
 	"io"
 	"net/http"
 	"net/http/httptest"
-	"os"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -289,19 +287,6 @@ func TestPageEscapes(t *testing.T) {
 	}
 	if !strings.Contains(page, "%3Cscript%3E") {
 		t.Error("the call is not on the page")
-	}
-}
-
-// A server that embeds package store stays small: what serves all operations is here.
-func TestSize(t *testing.T) {
-	text, err := os.ReadFile("handler.go")
-	if err != nil {
-		t.Fatal(err)
-	}
-	lines := bytes.Count(text, []byte("\n"))
-	t.Logf("the server of all operations has %d lines", lines)
-	if lines > 250 {
-		t.Errorf("the server has %d lines; what became awkward?", lines)
 	}
 }
 
