@@ -3,9 +3,9 @@ package validate
 import (
 	"strings"
 
+	"github.com/clusterlink-go/clusterlink/internal/text"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/validate/internal/addr"
-	"github.com/clusterlink-go/clusterlink/validate/internal/text"
 )
 
 var (

@@ -4,10 +4,10 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/clusterlink-go/clusterlink/internal/text"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/validate/internal/addr"
 	"github.com/clusterlink-go/clusterlink/validate/internal/jaas"
-	"github.com/clusterlink-go/clusterlink/validate/internal/text"
 )
 
 // Create checks a request to create a link. It returns the problems in document order,

@@ -7,9 +7,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/clusterlink-go/clusterlink/internal/text"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/validate/internal/jaas"
-	"github.com/clusterlink-go/clusterlink/validate/internal/text"
 )
 
 // Of strange keys, the first fifty are searched for what was meant.

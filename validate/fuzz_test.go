@@ -7,9 +7,9 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/clusterlink-go/clusterlink/internal/text"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/validate/internal/jaas"
-	"github.com/clusterlink-go/clusterlink/validate/internal/text"
 )
 
 // holdsContract checks what every list of problems promises.

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/clusterlink-go/clusterlink/internal/text"
 	"github.com/clusterlink-go/clusterlink/link"
-	"github.com/clusterlink-go/clusterlink/validate/internal/text"
 )
 
 // GraphLink is one direction of a link, the one in which topics are copied. A bidirectional

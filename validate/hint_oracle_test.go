@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/clusterlink-go/clusterlink/internal/text"
 	"github.com/clusterlink-go/clusterlink/link"
-	"github.com/clusterlink-go/clusterlink/validate/internal/text"
 )
 
 // Entries of filters in which one member is put to the test.

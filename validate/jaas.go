@@ -4,9 +4,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/clusterlink-go/clusterlink/internal/text"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/validate/internal/jaas"
-	"github.com/clusterlink-go/clusterlink/validate/internal/text"
 )
 
 var (

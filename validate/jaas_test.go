@@ -6,9 +6,9 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/clusterlink-go/clusterlink/internal/text"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/validate/internal/jaas"
-	"github.com/clusterlink-go/clusterlink/validate/internal/text"
 )
 
 // TestJAASRule holds what is said about whole values, placeholders and all.

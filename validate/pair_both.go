@@ -1,9 +1,9 @@
 package validate
 
 import (
+	"github.com/clusterlink-go/clusterlink/internal/text"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/validate/internal/addr"
-	"github.com/clusterlink-go/clusterlink/validate/internal/text"
 )
 
 var (

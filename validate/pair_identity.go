@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/clusterlink-go/clusterlink/internal/text"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/validate/internal/addr"
-	"github.com/clusterlink-go/clusterlink/validate/internal/text"
 )
 
 var (

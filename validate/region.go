@@ -6,8 +6,8 @@ import (
 	"sort"
 	"strings"
 
+	"github.com/clusterlink-go/clusterlink/internal/text"
 	"github.com/clusterlink-go/clusterlink/link"
-	"github.com/clusterlink-go/clusterlink/validate/internal/text"
 )
 
 // item is a name or, if begins is set, a prefix that stands for all names with it. rule is

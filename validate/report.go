@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/clusterlink-go/clusterlink/internal/codes"
+	"github.com/clusterlink-go/clusterlink/internal/text"
 	"github.com/clusterlink-go/clusterlink/link"
-	"github.com/clusterlink-go/clusterlink/validate/internal/text"
 )
 
 var ruleTooMany = &Rule{

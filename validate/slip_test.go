@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/clusterlink-go/clusterlink/validate/internal/text"
+	"github.com/clusterlink-go/clusterlink/internal/text"
 )
 
 func TestSwallowed(t *testing.T) {

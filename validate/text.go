@@ -5,9 +5,9 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/clusterlink-go/clusterlink/internal/text"
 	"github.com/clusterlink-go/clusterlink/internal/userinfo"
 	"github.com/clusterlink-go/clusterlink/link"
-	"github.com/clusterlink-go/clusterlink/validate/internal/text"
 )
 
 // shownLength is the length of the longest value that a message shows in full, in bytes.

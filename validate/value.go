@@ -8,8 +8,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/clusterlink-go/clusterlink/internal/text"
 	"github.com/clusterlink-go/clusterlink/link"
-	"github.com/clusterlink-go/clusterlink/validate/internal/text"
 )
 
 var (

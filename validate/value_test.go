@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/clusterlink-go/clusterlink/internal/text"
 	"github.com/clusterlink-go/clusterlink/link"
-	"github.com/clusterlink-go/clusterlink/validate/internal/text"
 )
 
 func TestIsTimestamp(t *testing.T) {

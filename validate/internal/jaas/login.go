@@ -3,7 +3,7 @@ package jaas
 import (
 	"strings"
 
-	"github.com/clusterlink-go/clusterlink/validate/internal/text"
+	"github.com/clusterlink-go/clusterlink/internal/text"
 )
 
 // Fault says why Apache Kafka's JaasConfig rejects a string.
