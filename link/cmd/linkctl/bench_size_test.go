@@ -13,8 +13,8 @@ import (
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/internal/cost"
+	"github.com/clusterlink-go/clusterlink/internal/lint"
 	"github.com/clusterlink-go/clusterlink/link"
-	"github.com/clusterlink-go/clusterlink/link/cmd/linkctl/internal/files"
 	"github.com/clusterlink-go/clusterlink/link/reader"
 	"github.com/clusterlink-go/clusterlink/validate"
 )
@@ -55,7 +55,7 @@ func (a adversary) input(size int) []byte {
 }
 
 func (a adversary) run(input []byte) {
-	run(append(strings.Fields(a.args), stdinName), bytes.NewReader(input), io.Discard, io.Discard)
+	run(append(strings.Fields(a.args), lint.StdinName), bytes.NewReader(input), io.Discard, io.Discard)
 }
 
 // TestGrowth: a quarter of the longest file takes a good deal less memory than the
@@ -97,7 +97,7 @@ func TestExcerptsBounded(t *testing.T) {
 	const more = 10
 	in := strings.Repeat("confluent kafka link create\n", maxExcerpts+more)
 	var out strings.Builder
-	run([]string{"check", "--input", string(reader.CLI), stdinName}, strings.NewReader(in), &out, io.Discard)
+	run([]string{"check", "--input", string(reader.CLI), lint.StdinName}, strings.NewReader(in), &out, io.Discard)
 	if told, shown := strings.Count(out.String(), "does not name the link"), strings.Count(out.String(), " | confluent"); shown != maxExcerpts || told < shown {
 		t.Errorf("%d problems and %d lines", told, shown)
 	}
@@ -105,9 +105,9 @@ func TestExcerptsBounded(t *testing.T) {
 
 // A log has so many results, and says how many there are besides.
 func TestResultsBounded(t *testing.T) {
-	d := unreadable("f", nil)
-	d.problems = make(validate.Problems, maxResults+3)
-	out, err := json.Marshal(sarifReport([]*definition{d}, identify))
+	d := lint.NewUnreadable("f", nil)
+	d.Problems = make(validate.Problems, maxResults+3)
+	out, err := json.Marshal(sarifReport([]*lint.Definition{d}, lint.Identify))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -122,18 +122,18 @@ func TestOneMaskADocument(t *testing.T) {
 	const count = 500
 	one := `{"type":"confluent_cluster_link","values":{"link_name":"a","config":{"link.mode":"SOURCE","own":"plain"}}}`
 	data := `{"planned_values":{"root_module":{"resources":[` + strings.Repeat(one+",\n", count-1) + one + `]}}}`
-	list := links((&document{File: files.File{Name: "plan.json"}, data: []byte(data), format: reader.Terraform}).define())
+	list := lint.Links(define(data, reader.Terraform))
 	if len(list) != count {
 		t.Fatalf("%d definitions, want %d", len(list), count)
 	}
 	at := link.At(strings.Index(data, `"SOURCE`))
 	for _, d := range list {
-		d.problems = validate.Problems{{Code: "some-code", Severity: validate.SeverityError, Message: "wrong", Offset: at}}
+		d.Problems = validate.Problems{{Code: "some-code", Severity: validate.SeverityError, Message: "wrong", Offset: at}}
 	}
 	var before, after runtime.MemStats
 	out := newText(&env{out: &output{w: io.Discard}})
 	runtime.ReadMemStats(&before)
-	out.list(&options{}, list)
+	out.list(&options{Linter: &lint.Linter{}}, list)
 	runtime.ReadMemStats(&after)
 	if size := after.TotalAlloc - before.TotalAlloc; size > 32<<20 {
 		t.Errorf("printing %d problems took %d MB, want 32 at most", count, size>>20)

@@ -2,8 +2,9 @@ package main
 
 import (
 	"flag"
-	"fmt"
 	"slices"
+
+	"github.com/clusterlink-go/clusterlink/internal/lint"
 )
 
 const checkHelp = `FILE is a path, a directory or - for standard input, which is read as JSON unless
@@ -43,27 +44,25 @@ the definition valid. A comment with an unknown code is reported on stderr.
 ` + configHelp
 
 func runCheck(e *env, fs *flag.FlagSet) action {
-	o := checkOptions(fs, false, "", "the `ID` of the cluster that the request goes to; default: the one in the definition")
+	o := checkOptions(e, fs, false, "", "the `ID` of the cluster that the request goes to; default: the one in the definition")
 	fs.BoolVar(&o.verbose, "v", false, "also list the skipped files of directories")
 	return func(files []string) int {
 		if len(files) == 0 {
 			return e.misuse("name a file, a directory or - for standard input")
 		}
-		list, passed := e.definitions(*o.from, files)
+		o.Edition, o.LocalCluster = o.editions[0], o.local
+		list, passed := o.Read(files)
 		e.notify(list)
-		e.notifyBrokers(list, passed)
+		for _, notice := range lint.LoneBrokers(list, passed) {
+			e.tell("%s", notice)
+		}
 		for _, d := range list {
-			if d.err == nil {
-				d.err = protect(fmt.Sprintf("definition %d", d.item.Index), func() {
-					d.check(o, o.local, o.editions[0])
-					d.suppress(o)
-				})
-			}
+			o.Check(d)
 		}
 		code := o.exitCode(list)
 		// The operations of a file are reported if they have problems.
-		list = slices.DeleteFunc(list, func(d *definition) bool {
-			return d.err == nil && !d.defines() && len(d.read.Items) > 0 && max(len(d.problems), d.baselined, d.suppressed) == 0
+		list = slices.DeleteFunc(list, func(d *lint.Definition) bool {
+			return d.Kind == lint.Operations && len(d.Read.Items) > 0 && max(len(d.Problems), d.Baselined, d.Suppressed) == 0
 		})
 		if o.verbose {
 			for _, d := range passed {
@@ -74,3 +73,15 @@ func runCheck(e *env, fs *flag.FlagSet) action {
 		return code
 	}
 }
+
+const configHelp = `A file .linkctl.yaml in the directory of the definitions, or above it in the repository,
+has settings that apply to every run. Flags override them:
+
+  edition: cloud:basic      # as --edition
+  local-cluster: lkc-east1  # as --local-cluster
+  rules:                    # error, warning, info or off
+    cloud-protocol: error
+  files:                    # more for some files, by patterns as in .gitignore
+    - match: [examples/]
+      rules: {unknown-key: off}
+`

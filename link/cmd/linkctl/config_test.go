@@ -5,6 +5,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/clusterlink-go/clusterlink/internal/lint"
 )
 
 // repository makes a directory with files and moves there.
@@ -64,7 +66,7 @@ func TestConfig(t *testing.T) {
 		{"a document with a marker", "---\nrules: {unknown-member: Off} # old\n", "links/a.json", 0, "1 suppressed", "owner"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
-			repository(t, map[string]string{".git/HEAD": "", "links/a.json": warnedLink, "links/own.json": ownLink, configName: tt.config})
+			repository(t, map[string]string{".git/HEAD": "", "links/a.json": warnedLink, "links/own.json": ownLink, lint.ConfigName: tt.config})
 			args := append([]string{"check"}, strings.Fields(tt.args)...)
 			code, stdout, stderr := call(args...)
 			if all := stdout + stderr; code != tt.code || !strings.Contains(all, tt.says) || tt.never != "" && strings.Contains(all, tt.never) {
@@ -78,9 +80,9 @@ func TestConfig(t *testing.T) {
 func TestConfigAbove(t *testing.T) {
 	const off, strict = "rules: {unknown-member: off}", "rules: {unknown-member: error}"
 	repository(t, map[string]string{
-		configName: strict, "a.json": warnedLink,
+		lint.ConfigName: strict, "a.json": warnedLink,
 		"repo/.git/HEAD": "", "repo/b.json": warnedLink,
-		"repo/deep/" + configName: off, "repo/deep/er/c.json": warnedLink,
+		"repo/deep/" + lint.ConfigName: off, "repo/deep/er/c.json": warnedLink,
 	})
 	for file, want := range map[string]int{"a.json": 1, "repo/b.json": 0, "repo/deep/er/c.json": 0} {
 		if code, stdout, stderr := call("check", file); code != want {
@@ -102,40 +104,19 @@ func TestConfigNamedYML(t *testing.T) {
 
 // A bad configuration file is reported once, and the definitions are checked all the same.
 func TestConfigOnce(t *testing.T) {
-	repository(t, map[string]string{configName: "x: 1", "a.json": warnedLink, "b.json": warnedLink})
+	repository(t, map[string]string{lint.ConfigName: "x: 1", "a.json": warnedLink, "b.json": warnedLink})
 	code, stdout, stderr := call("check", "a.json", "b.json")
-	if code != exitUsage || strings.Count(stderr, configName) != 1 || strings.Count(stdout, "owner: ") != 2 {
+	if code != exitUsage || strings.Count(stderr, lint.ConfigName) != 1 || strings.Count(stdout, "owner: ") != 2 {
 		t.Errorf("exit %d\n%s%s", code, stdout, stderr)
 	}
 }
 
 // pair and graph use the file, too.
 func TestConfigOfOthers(t *testing.T) {
-	repository(t, map[string]string{configName: "rules: {pair-names-differ: off, cloud-protocol: off}", "a.json": warnedLink, "b.json": warnedLink})
+	repository(t, map[string]string{lint.ConfigName: "rules: {pair-names-differ: off, cloud-protocol: off}", "a.json": warnedLink, "b.json": warnedLink})
 	for _, args := range []string{"pair a.json b.json", "graph a.json b.json"} {
 		if _, stdout, stderr := call(strings.Fields(args)...); strings.Contains(stdout, "cloud-protocol") || stderr != "" {
 			t.Errorf("linkctl %s: %s%s", args, stdout, stderr)
 		}
 	}
-}
-
-// Any file is read or has an error of one line, and leaves only valid severities.
-func FuzzConfig(f *testing.F) {
-	for _, text := range []string{
-		"edition: cloud\nrules: {unknown-key: off}", "files:\n- match: [a/, '*.json']\n  rules: {unknown-key: error}", "rules: &a {unknown-key: off}\nfiles: [{match: x, rules: *a}]",
-		"files: [1, [], {match: {a: b}}]", "edition: [a]", "---\n...\n---\nedition: x", "rules:\n\t- a", "a: &a [*a]",
-	} {
-		f.Add(text)
-	}
-	f.Fuzz(func(t *testing.T, text string) {
-		r, c := configReader{text: []byte(text)}, config{}
-		if r.read(&c); r.err != nil && strings.Contains(r.err.Error(), "\n") {
-			t.Errorf("%q", r.err)
-		}
-		for code, severity := range c.Rules {
-			if knownCode(code) != nil || severity == "" {
-				t.Errorf("%s: %q", code, severity)
-			}
-		}
-	})
 }

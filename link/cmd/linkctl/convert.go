@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/clusterlink-go/clusterlink/internal/lint"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/link/migrate"
 	"github.com/clusterlink-go/clusterlink/link/reader"
@@ -36,8 +37,7 @@ lost, and 2 for a usage error or a file that can't be read.
 func runConvert(e *env, fs *flag.FlagSet) action {
 	to := new(reader.Format)
 	choice(fs, to, "to", "write `"+outputs()+"|"+string(toMirror)+"`; required", append(reader.Formats(), toMirror))
-	from := sourceFlags(fs)
-	o := &options{}
+	o := &options{Linter: sourceFlags(e, fs)}
 	o.nameFlag(fs)
 	strict := fs.Bool("strict", false, "fail if something is lost")
 	item := itemFlag(fs)
@@ -48,51 +48,53 @@ func runConvert(e *env, fs *flag.FlagSet) action {
 			return e.misuse("--to is missing: want %s", outputs())
 		case len(files) != 1:
 			return e.misuse("name one file, or - for standard input")
-		case *other == fromMirrorMaker && from.input != "":
+		case *other == fromMirrorMaker && o.Input != "":
 			return e.misuse("--input can't be used with --from mirrormaker, which always reads properties")
 		}
-		var list []*definition
+		var list []*lint.Definition
 		if *other == fromMirrorMaker {
-			list = e.migrated(*from, files, *to == toMirror)
+			list = e.migrated(*o.Linter, files, *to == toMirror)
 		} else {
-			list, _ = e.definitions(*from, files)
+			list, _ = o.Read(files)
 		}
 		for _, d := range list {
-			d.mirror = d.mirror || d.err == nil && d.item.Request != nil && (*other == fromMirror || d.isMirror(d.settings.edition))
+			if d.Kind == lint.Link && *other == fromMirror {
+				d.Kind = lint.Mirror
+			}
 		}
-		if *to == toMirror || slices.ContainsFunc(list, func(d *definition) bool { return d.mirror }) {
+		if *to == toMirror || slices.ContainsFunc(list, func(d *lint.Definition) bool { return d.Kind == lint.Mirror }) {
 			e.printEarlyAccess("")
 		}
-		list, err := pick(links(list), *item, *to, o.named)
+		list, err := pick(lint.Links(list), *item, *to, o.Named)
 		if err != nil {
 			return e.fail(fmt.Errorf("%s: %w", files[0], err))
 		}
 		var out []byte
 		lost, broken := 0, false
 		for _, d := range list {
-			if o.named {
-				d.item.Name, d.item.NameGiven = o.name, true
+			if o.Named {
+				d.Item.Name, d.Item.NameGiven = o.Name, true
 			}
 			lost += e.dropped(d) + e.addMirrors(d)
-			if !d.whole() || e.refused(d) {
+			if !d.Legible() || e.refused(d) {
 				broken = true
 				continue
 			}
-			if d.item.Name == "" && *to != reader.JSON && *to != reader.Properties { // these formats have no name
-				e.tell("%s: %s: the link has no name, so the output can't be applied; add --name NAME", d.at(0), *to)
+			if d.Item.Name == "" && *to != reader.JSON && *to != reader.Properties { // these formats have no name
+				e.tell("%s: %s: the link has no name, so the output can't be applied; add --name NAME", placeOf(d, 0), *to)
 				lost++
 			}
 			lost += e.acrossMirrors(d, *to)
 			if *to == toMirror {
-				out = append(out, separate(out, reader.WriteMirror(&d.item), *to)...)
+				out = append(out, separate(out, reader.WriteMirror(&d.Item), *to)...)
 				continue
 			}
-			data, losses, err := reader.Write(&d.item, *to)
+			data, losses, err := reader.Write(&d.Item, *to)
 			if err != nil {
 				return e.fail(err)
 			}
 			for i := range losses {
-				e.tell("%s: %s: %s", d.at(d.item.Offset(losses[i].Pointer)), *to, lossText(&losses[i]))
+				e.tell("%s: %s: %s", placeOf(d, d.Item.Offset(losses[i].Pointer)), *to, lossText(&losses[i]))
 			}
 			lost += len(losses)
 			out = append(out, separate(out, data, *to)...)
@@ -107,21 +109,21 @@ func runConvert(e *env, fs *flag.FlagSet) action {
 
 // addMirrors adds the mirror topics that other parts of the file create on the link, and returns how
 // many of their settings are lost.
-func (e *env) addMirrors(d *definition) (lost int) {
-	if d.document == nil || d.read == nil {
+func (e *env) addMirrors(d *lint.Definition) (lost int) {
+	if d.Document == nil || d.Read == nil {
 		return 0
 	}
-	for i := range d.read.Operations {
-		o := &d.read.Operations[i]
-		if o.CreateMirror == nil || o.ValidateOnly || o.Link != d.item.Name || d.item.Name == "" {
+	for i := range d.Read.Operations {
+		o := &d.Read.Operations[i]
+		if o.CreateMirror == nil || o.ValidateOnly || o.Link != d.Item.Name || d.Item.Name == "" {
 			continue
 		}
 		m := reader.MirrorTopic{Name: cmp.Or(o.CreateMirror.MirrorTopicName, o.CreateMirror.SourceTopicName), Offset: o.Start}
 		if o.CreateMirror.SourceTopicName != m.Name {
 			m.SourceName = o.CreateMirror.SourceTopicName
 		}
-		if d.item.MirrorTopics = append(slices.Clip(d.item.MirrorTopics), m); o.CreateMirror.ReplicationFactor != 0 || len(o.CreateMirror.Configs) > 0 {
-			e.tell("%s: replication factor and configs of the mirror topic %s are not written", d.at(o.Start), m.Name)
+		if d.Item.MirrorTopics = append(slices.Clip(d.Item.MirrorTopics), m); o.CreateMirror.ReplicationFactor != 0 || len(o.CreateMirror.Configs) > 0 {
+			e.tell("%s: replication factor and configs of the mirror topic %s are not written", placeOf(d, o.Start), m.Name)
 			lost++
 		}
 	}
@@ -132,24 +134,24 @@ const fromMirrorMaker = "mirrormaker"
 
 // migrated reads links from MirrorMaker's properties, and reports settings without a
 // counterpart.
-func (e *env) migrated(from sources, files []string, mirrors bool) (list []*definition) {
-	read := migrate.MirrorMaker
+func (e *env) migrated(from lint.Linter, files []string, mirrors bool) (list []*lint.Definition) {
+	read, kind := migrate.MirrorMaker, lint.Link
 	if mirrors {
-		read = migrate.MirrorMakerToMirrors
+		read, kind = migrate.MirrorMakerToMirrors, lint.Mirror
 	}
-	from.input = reader.Properties
-	for _, d := range e.documents(from, files) {
+	from.Input = reader.Properties
+	for _, d := range from.Documents(files) {
 		var items []reader.Item
 		var notes []migrate.Note
 		if d.Err == nil {
-			items, notes, d.Err = read(d.Name, d.data)
+			items, notes, d.Err = read(d.Name, d.Data)
 		}
 		if d.Err != nil {
-			list = append(list, unreadable(d.Name, d.Err))
+			list = append(list, lint.NewUnreadable(d.Name, d.Err))
 			continue
 		}
 		for _, item := range items {
-			list = append(list, &definition{document: d, item: item, mirror: mirrors})
+			list = append(list, &lint.Definition{Document: d, Item: item, Kind: kind})
 		}
 		e.tellNotes(list[len(list)-1], notes)
 	}
@@ -171,10 +173,10 @@ func itemFlag(fs *flag.FlagSet) *int {
 	return item
 }
 
-func pick(list []*definition, item int, to reader.Format, named bool) ([]*definition, error) {
+func pick(list []*lint.Definition, item int, to reader.Format, named bool) ([]*lint.Definition, error) {
 	for _, d := range list {
-		if d.err != nil {
-			return nil, d.err
+		if d.Err != nil {
+			return nil, d.Err
 		}
 	}
 	switch n := len(list); {
@@ -192,11 +194,11 @@ func pick(list []*definition, item int, to reader.Format, named bool) ([]*defini
 
 // dropped reports the parts of the file that did not become part of the definition, and
 // returns their number.
-func (e *env) dropped(d *definition) int {
-	ps := validate.Findings(d.item.Findings)
+func (e *env) dropped(d *lint.Definition) int {
+	ps := validate.Findings(d.Item.Findings)
 	for i := range ps {
 		p := &ps[i]
-		e.tell("%s: %s [%s]", d.at(p.Offset), sentence(p), p.Code)
+		e.tell("%s: %s [%s]", placeOf(d, p.Offset), sentence(p), p.Code)
 		if p.Code.Malformed() && p.Hint != "" { // must be corrected before anything is written
 			fmt.Fprintf(e.errs, "  hint: %s\n", clean(p.Hint))
 		}

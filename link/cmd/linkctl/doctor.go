@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/lint"
 	"github.com/clusterlink-go/clusterlink/internal/quote"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/link/listing"
@@ -46,7 +47,7 @@ func runDoctor(e *env, fs *flag.FlagSet) action {
 			return e.fail(err)
 		}
 		w.findings = append(doctor.Examine(w.from), w.findings...)
-		if !slices.Contains(files, stdinName) {
+		if !slices.Contains(files, lint.StdinName) {
 			for i := range w.findings {
 				w.findings[i].Cure = strings.Replace(w.findings[i].Cure, " --format commands FILE", " --format commands "+shellWords(files), 1)
 			}
@@ -206,16 +207,16 @@ func definesLink(file string, data []byte) bool {
 // wanted reads the files with the wanted definitions. It returns an error if a file can't be
 // read completely.
 func (e *env) wanted(names []string) (files []*reader.File, err error) {
-	list, _ := e.definitions(sources{}, names)
+	list, _ := e.linter().Read(names)
 	for _, d := range list {
 		switch {
-		case d.err != nil:
-			return nil, fmt.Errorf("%s: %w", d.Name, d.err)
-		case d.defines() && !d.whole():
+		case d.Err != nil:
+			return nil, fmt.Errorf("%s: %w", d.Name, d.Err)
+		case d.Defines() && !d.Legible():
 			e.dropped(d)
 			return nil, fmt.Errorf("%s: can't be read completely; see the messages above", d.Name)
-		case !slices.Contains(files, d.read):
-			files = append(files, d.read)
+		case !slices.Contains(files, d.Read):
+			files = append(files, d.Read)
 		}
 	}
 	return files, nil

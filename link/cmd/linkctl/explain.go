@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/clusterlink-go/clusterlink/internal/lint"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/validate"
 )
@@ -28,7 +29,7 @@ func runExplain(e *env, _ *flag.FlagSet) action {
 		if text := errorText(named); text != "" {
 			return e.print(text)
 		}
-		near, found := nearestCode(link.Code(named))
+		near, found := lint.NearestCode(link.Code(named))
 		if found && letters(string(near)) == letters(named) {
 			named = string(near)
 		}
@@ -38,7 +39,7 @@ func runExplain(e *env, _ *flag.FlagSet) action {
 		if text := cmp.Or(verdictText(link.Code(named)), ruleList(named)+errorList(named)); text != "" {
 			return e.print(text)
 		}
-		return e.misuse("%v", knownCode(link.Code(named)))
+		return e.misuse("%v", lint.KnownCode(link.Code(named)))
 	}
 }
 
@@ -106,27 +107,4 @@ func (e *example) print(b *strings.Builder) {
 	for line := range strings.SplitSeq(strings.Trim(text, "\n"), "\n") {
 		b.WriteString("  " + clean(line) + "\n")
 	}
-}
-
-// nearestCode finds the code that the user probably misspelt: one with nearly the same
-// spelling or, if there is none, the one with the longest common prefix. The prefix must have
-// more than three letters, and be at least half of the code.
-func nearestCode(code link.Code) (link.Code, bool) {
-	var best link.Code
-	var codes []string
-	length := max(len(code)-1, 6) / 2
-	for _, r := range validate.Rules() {
-		codes = append(codes, string(r.Code))
-		n := 0
-		for n < len(code) && n < len(r.Code) && code[n] == r.Code[n] {
-			n++
-		}
-		if n > length {
-			best, length = r.Code, n
-		}
-	}
-	if near := link.NearestName(string(code), codes...); near != "" {
-		best = link.Code(near)
-	}
-	return best, best != ""
 }

@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/clusterlink-go/clusterlink/internal/lint"
 )
 
 const graphHelp = `The definitions of all files together are a graph of clusters and links. Two definitions are
@@ -29,15 +31,15 @@ can't be read completely is an error. FILE has the same meaning as for check.
 ` + leaveOutHelp
 
 func runGraph(e *env, fs *flag.FlagSet) action {
-	o := reportOptions(fs, formatMermaid, formatDOT)
-	o.identify = identifyGraph
+	o := reportOptions(e, fs, formatMermaid, formatDOT)
+	o.Identify = lint.IdentifyGraph
 	at := localFlag(fs)
 	return func(files []string) int {
 		if len(files) == 0 {
 			return e.misuse("name a file, a directory or - for standard input")
 		}
-		list, _ := e.definitions(*o.from, files)
-		g := &graph{list: links(list)}
+		list, _ := o.Read(files)
+		g := &graph{list: lint.Links(list)}
 		if err := at.resolve(g.list); err != nil {
 			return e.misuse("%v", err)
 		}
@@ -67,7 +69,7 @@ func localFlag(fs *flag.FlagSet) *locals {
 			if file, id = s[:i], s[i+1:]; file == "" {
 				return errors.New("want ID or FILE=ID")
 			}
-			file = reported(file)
+			file = lint.CleanName(file)
 		}
 		if id == "" {
 			return errors.New("the id is empty")
@@ -78,13 +80,15 @@ func localFlag(fs *flag.FlagSet) *locals {
 	return at
 }
 
-// place returns the name by which --local-cluster selects the definition: FILE#N.
-func (d *definition) place() string { return reported(d.Name) + "#" + strconv.Itoa(d.item.Index) }
+// selector returns the name by which --local-cluster selects the definition: FILE#N.
+func selector(d *lint.Definition) string {
+	return lint.CleanName(d.Name) + "#" + strconv.Itoa(d.Item.Index)
+}
 
 // resolve returns an error if a name selects no definition.
-func (at locals) resolve(list []*definition) error {
+func (at locals) resolve(list []*lint.Definition) error {
 	unused := slices.DeleteFunc(slices.Sorted(maps.Keys(at)), func(name string) bool {
-		return name == "" || slices.ContainsFunc(list, func(d *definition) bool { return name == reported(d.Name) || name == d.place() })
+		return name == "" || slices.ContainsFunc(list, func(d *lint.Definition) bool { return name == lint.CleanName(d.Name) || name == selector(d) })
 	})
 	if len(unused) == 0 {
 		return nil
@@ -93,8 +97,8 @@ func (at locals) resolve(list []*definition) error {
 }
 
 // of returns the id of a definition's cluster, empty if unknown.
-func (at locals) of(d *definition) string {
-	for _, name := range []string{d.place(), reported(d.Name), ""} {
+func (at locals) of(d *lint.Definition) string {
+	for _, name := range []string{selector(d), lint.CleanName(d.Name), ""} {
 		if id, ok := at[name]; ok {
 			return id
 		}

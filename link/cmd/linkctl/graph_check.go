@@ -7,13 +7,14 @@ import (
 	"strings"
 	"unicode"
 
+	"github.com/clusterlink-go/clusterlink/internal/lint"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/validate"
 )
 
 // graph is all definitions with the links that they create.
 type graph struct {
-	list  []*definition
+	list  []*lint.Definition
 	links []validate.GraphLink
 	// partial is set if not all cluster mirrors were compared, because there are too many.
 	partial bool
@@ -25,14 +26,14 @@ func (g *graph) check(o *options, at locals) {
 	var places, mirrors []int // indexes in the list: of defs, and of the cluster mirrors of Apache Kafka
 	for i, d := range g.list {
 		switch {
-		case d.err != nil:
-		case !d.whole():
-			d.problems = validate.Findings(slices.DeleteFunc(slices.Clone(d.item.Findings), func(f link.Finding) bool { return !f.Code.Malformed() }))
-		case d.isMirror(d.settings.edition):
+		case d.Err != nil:
+		case !d.Legible():
+			d.Problems = validate.Findings(slices.DeleteFunc(slices.Clone(d.Item.Findings), func(f link.Finding) bool { return !f.Code.Malformed() }))
+		case d.Kind == lint.Mirror:
 			mirrors = append(mirrors, i)
 		default:
 			places = append(places, i)
-			defs = append(defs, *o.definition(d, at.of(d), link.Edition{}))
+			defs = append(defs, *o.ForValidate(d, at.of(d)))
 		}
 	}
 	g.links = validate.GraphOf(defs)
@@ -43,21 +44,21 @@ func (g *graph) check(o *options, at locals) {
 		// be read.
 		l.At = link.Pointer("").Index(place)
 		d := g.list[place]
-		for _, m := range d.item.MirrorTopics {
+		for _, m := range d.Item.MirrorTopics {
 			l.Mirrors = append(l.Mirrors, cmp.Or(m.SourceName, strings.TrimPrefix(m.Name, l.Prefix)))
 		}
 	}
 	for _, p := range validate.Graph(g.links) {
 		d := g.list[number(p.Pointer)]
-		p.Offset = d.start()
-		if c := d.item.Request.Lookup(p.Key); c != nil {
+		p.Offset = d.Start()
+		if c := d.Item.Request.Lookup(p.Key); c != nil {
 			p.Offset = c.NameOffset
 		}
-		d.problems = append(d.problems, p)
+		d.Problems = append(d.Problems, p)
 	}
 	g.addMirrors(mirrors, at)
 	for _, d := range g.list {
-		d.suppress(o)
+		o.Suppress(d)
 	}
 }
 
@@ -102,15 +103,15 @@ func (g *graph) json(o *options) jsonGraph {
 	for i := range g.links {
 		l := &g.links[i]
 		d := g.list[number(l.At)]
-		object.Links = append(object.Links, jsonLink{oneWord(l.Name), oneWord(l.From), oneWord(l.To), l.Shape, filename(d.Name), d.item.Index})
+		object.Links = append(object.Links, jsonLink{oneWord(l.Name), oneWord(l.From), oneWord(l.To), l.Shape, filename(d.Name), d.Item.Index})
 	}
 	for _, d := range g.list {
-		if d.err != nil {
-			object.Unreadable = append(object.Unreadable, jsonUnreadable{File: filename(d.Name), Error: d.err.Error()})
+		if d.Err != nil {
+			object.Unreadable = append(object.Unreadable, jsonUnreadable{File: filename(d.Name), Error: d.Err.Error()})
 			continue
 		}
-		for _, p := range d.json(d.problems) {
-			object.Problems = append(object.Problems, jsonGraphProblem{filename(d.Name), d.item.Index, p})
+		for _, p := range jsonProblems(d, d.Problems) {
+			object.Problems = append(object.Problems, jsonGraphProblem{filename(d.Name), d.Item.Index, p})
 		}
 	}
 	return object

@@ -3,6 +3,7 @@ package main
 import (
 	"path/filepath"
 
+	"github.com/clusterlink-go/clusterlink/internal/lint"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/validate"
 )
@@ -27,10 +28,10 @@ type jsonLeftOut struct {
 	Suppressed int `json:"suppressed,omitempty"`
 }
 
-func leftOut(list []*definition) (n jsonLeftOut) {
+func leftOut(list []*lint.Definition) (n jsonLeftOut) {
 	for _, d := range list {
-		n.Baselined += d.baselined
-		n.Suppressed += d.suppressed
+		n.Baselined += d.Baselined
+		n.Suppressed += d.Suppressed
 	}
 	return n
 }
@@ -55,24 +56,24 @@ type jsonUnreadable struct {
 // filename returns a file's name for reports, with slashes on every system.
 func filename(file string) string { return filepath.ToSlash(file) }
 
-func (o *options) jsonDefinitions(list []*definition) []any {
+func (o *options) jsonDefinitions(list []*lint.Definition) []any {
 	objects := make([]any, len(list))
 	for i, d := range list {
-		if d.err != nil {
-			objects[i] = jsonUnreadable{File: filename(d.Name), Error: d.err.Error()}
+		if d.Err != nil {
+			objects[i] = jsonUnreadable{File: filename(d.Name), Error: d.Err.Error()}
 			continue
 		}
-		objects[i] = jsonDefinition{filename(d.Name), d.item.Index, o.valid(d), d.json(d.problems), d.operations(), jsonLeftOut{d.baselined, d.suppressed}}
+		objects[i] = jsonDefinition{filename(d.Name), d.Item.Index, o.Valid(d), jsonProblems(d, d.Problems), d.CountOperations(), jsonLeftOut{d.Baselined, d.Suppressed}}
 	}
 	return objects
 }
 
-// json renders problems with their positions in the definition's file.
-func (d *definition) json(ps validate.Problems) []jsonProblem {
+// jsonProblems renders problems with their positions in the definition's file.
+func jsonProblems(d *lint.Definition, ps validate.Problems) []jsonProblem {
 	list := make([]jsonProblem, len(ps))
 	for i := range ps {
 		p := &ps[i]
-		line, column := d.position(p)
+		line, column := d.Position(p)
 		list[i] = jsonProblem{p.Code, p.Severity, p.Pointer, p.Parameter, p.Key, p.Message, p.Hint, p.Confidence, line, column}
 	}
 	return list

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/clusterlink-go/clusterlink/internal/lint"
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
@@ -43,7 +44,7 @@ func runKeys(e *env, fs *flag.FlagSet) action {
 	format := oneOf(fs, "format", "print as", formatText, formatMarkdown, formatJSON, formatSchema)
 	var edition link.Edition
 	fs.Func("edition", "show the settings of Apache Kafka's cluster mirrors: `kafka:4.5`; default: the keys of cluster links", func(s string) (err error) {
-		if edition, err = link.ParseEdition(s); err == nil && edition != (link.Edition{}) && !hasMirrors(edition) {
+		if edition, err = link.ParseEdition(s); err == nil && edition != (link.Edition{}) && !lint.HasMirrors(edition) {
 			return errors.New("want kafka:4.5 or newer")
 		}
 		return err
@@ -51,7 +52,7 @@ func runKeys(e *env, fs *flag.FlagSet) action {
 	return func(names []string) int {
 		list := link.Keys()
 		switch text := strings.Join(names, " "); {
-		case hasMirrors(edition):
+		case lint.HasMirrors(edition):
 			return e.mirrorKeys(text, *format)
 		case len(names) > 0 && *format != formatMarkdown && *format != formatSchema && onlyOfMirrors(text):
 			return e.mirrorKeys(text, *format)

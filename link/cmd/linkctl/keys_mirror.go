@@ -7,11 +7,6 @@ import (
 	"github.com/clusterlink-go/clusterlink/link/mirror"
 )
 
-// hasMirrors reports whether an edition is a release of Apache Kafka with cluster mirrors.
-func hasMirrors(e link.Edition) bool {
-	return e.Product == link.Kafka && e.Major > 0 && !e.Before(4, 5)
-}
-
 // mirrorChange explains how to change a setting, by its category.
 var mirrorChange = map[link.Category]string{
 	"mirror":          "while the mirror runs, with incrementalAlterConfigs",

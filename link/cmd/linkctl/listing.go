@@ -7,8 +7,9 @@ import (
 	"path/filepath"
 	"strings"
 
+	"github.com/clusterlink-go/clusterlink/internal/lint"
+	"github.com/clusterlink-go/clusterlink/internal/lint/files"
 	"github.com/clusterlink-go/clusterlink/internal/plain"
-	"github.com/clusterlink-go/clusterlink/link/cmd/linkctl/internal/files"
 	"github.com/clusterlink-go/clusterlink/link/listing"
 )
 
@@ -18,7 +19,7 @@ func (e *env) listings(names []string) (*listing.Listing, error) {
 	var fileOf []string // of each config
 	for _, name := range names {
 		found := []files.File{{Name: name}}
-		if name != stdinName {
+		if name != lint.StdinName {
 			found = files.Find(name, nil)
 		}
 		read := 0

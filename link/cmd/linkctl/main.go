@@ -10,6 +10,7 @@ import (
 	"os"
 	"strings"
 
+	"github.com/clusterlink-go/clusterlink/internal/lint"
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
@@ -36,7 +37,7 @@ func main() { os.Exit(run(os.Args[1:], os.Stdin, os.Stdout, os.Stderr)) }
 func run(args []string, stdin io.Reader, stdout, stderr io.Writer) int {
 	e := &env{in: stdin, out: &output{w: stdout}, errs: stderr, colour: isTerminal(stdout)}
 	code := exitUsage
-	err := protect("linkctl", func() { code = e.run(args) })
+	err := lint.Protect("linkctl", func() { code = e.run(args) })
 	if err = cmp.Or(err, e.out.err, e.fault); err != nil {
 		return e.fail(err)
 	}
@@ -75,18 +76,6 @@ func (e *env) run(args []string) int {
 	fmt.Fprintln(e.errs)
 	help(e.errs)
 	return exitUsage
-}
-
-// protect runs do and turns a panic into an error, so that one unexpected input does not
-// hide the results of the others.
-func protect(what string, do func()) (err error) {
-	defer func() {
-		if r := recover(); r != nil {
-			err = fmt.Errorf("%s: internal error; please report it with the input: %v", what, r)
-		}
-	}()
-	do()
-	return nil
 }
 
 // env has the streams and settings of a subcommand.

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/clusterlink-go/clusterlink/internal/golden"
+	"github.com/clusterlink-go/clusterlink/internal/lint"
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
@@ -192,7 +193,7 @@ func TestNearestCode(t *testing.T) {
 		"self-lnik": "self-link", "self-link": "self-link", "self-linkages": "self-link", "self-li": "self-link",
 		"selfxxxx": "self-link", "selfxxxxx": "", "unknown-xxxxxxx": "unknown-member", "x": "", "": "",
 	} {
-		if got, ok := nearestCode(code); got != want || ok != (want != "") {
+		if got, ok := lint.NearestCode(code); got != want || ok != (want != "") {
 			t.Errorf("%q: %q, want %q", code, got, want)
 		}
 	}

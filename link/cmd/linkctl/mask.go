@@ -7,6 +7,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
+	"github.com/clusterlink-go/clusterlink/internal/lint"
 	"github.com/clusterlink-go/clusterlink/link/reader"
 )
 
@@ -25,14 +26,6 @@ const (
 
 // hidden is printed in place of the hidden parts.
 const hidden = "[redacted]"
-
-// masked returns the document's mask, and keeps it for the next call.
-func (d *document) masked() *mask {
-	if d.mask == nil {
-		d.mask = &mask{d.data, d.read.Public()}
-	}
-	return d.mask
-}
 
 // line renders the line around an offset and returns the position in it. It returns false
 // if nothing of the line may be shown.
@@ -122,3 +115,6 @@ func near(at, most int, good func(int) bool) int {
 	}
 	return at
 }
+
+// masked returns the mask of a definition's file.
+func masked(d *lint.Definition) mask { return mask{d.Data, d.Public()} }

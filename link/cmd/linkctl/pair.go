@@ -7,12 +7,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/internal/lint"
 	"github.com/clusterlink-go/clusterlink/validate"
 )
-
-// sides are the names of the halves in pointers.
-var sides = [2]link.Pointer{"/a", "/b"}
 
 const pairHelp = `A and B are the two halves of one link, each as the request to its own cluster; one file
 with two definitions is a pair too. FILE may also define a single half: a
@@ -24,8 +21,8 @@ about the order of creation: A is created before B.
 ` + leaveOutHelp
 
 func runPair(e *env, fs *flag.FlagSet) action {
-	o := checkOptions(fs, true, ", or one for each half with a comma between", "the ids `A,B` of the clusters that the halves go to; default: the ones in the definitions")
-	o.identify = identifySide
+	o := checkOptions(e, fs, true, ", or one for each half with a comma between", "the ids `A,B` of the clusters that the halves go to; default: the ones in the definitions")
+	o.Identify = lint.IdentifySide
 	return func(files []string) int {
 		localA, localB, _ := strings.Cut(o.local, ",")
 		switch {
@@ -34,13 +31,13 @@ func runPair(e *env, fs *flag.FlagSet) action {
 		case strings.Contains(localB, ","):
 			return e.misuse("--local-cluster accepts at most two ids")
 		}
-		list, _ := e.definitions(*o.from, files)
-		halves := links(list)
+		list, _ := o.Read(files)
+		halves := lint.Links(list)
 		if bad := unfit(halves, files); bad != nil {
-			e.tell("%s: %v", bad.Name, bad.err)
+			e.tell("%s: %v", bad.Name, bad.Err)
 			if *o.format != formatText {
-				e.report(o, []*definition{bad}, func() any {
-					return jsonPair{Shape: validate.NoShape, Problems: []jsonProblem{}, Error: bad.Name + ": " + bad.err.Error()}
+				e.report(o, []*lint.Definition{bad}, func() any {
+					return jsonPair{Shape: validate.NoShape, Problems: []jsonProblem{}, Error: bad.Name + ": " + bad.Err.Error()}
 				}, nil)
 			}
 			return exitUsage
@@ -49,7 +46,7 @@ func runPair(e *env, fs *flag.FlagSet) action {
 		shape, joint := o.pair(halves, [2]string{localA, localB})
 		list = slices.Concat(halves, joint)
 		code := o.exitCode(list)
-		o.identify = identify // these formats report files, not sides
+		o.Identify = lint.Identify // these formats report files, not sides
 		e.report(o, list, func() any { return newJSONPair(shape, halves, joint, code == exitOK) }, func(t *text) {
 			t.unknown(halves)
 			kind := string(shape)
@@ -63,61 +60,61 @@ func runPair(e *env, fs *flag.FlagSet) action {
 }
 
 // unfit returns an error if the definitions can't be the halves of one link.
-func unfit(list []*definition, files []string) *definition {
-	if i := slices.IndexFunc(list, func(d *definition) bool { return d.err != nil }); i >= 0 {
+func unfit(list []*lint.Definition, files []string) *lint.Definition {
+	if i := slices.IndexFunc(list, func(d *lint.Definition) bool { return d.Err != nil }); i >= 0 {
 		return list[i]
 	}
 	switch n := len(list); {
 	case n == 0:
-		return unreadable(files[0], errors.New("no definition found"))
+		return lint.NewUnreadable(files[0], errors.New("no definition found"))
 	case n > 2 || n != 2 && len(files) == 2:
-		return unreadable(files[0], fmt.Errorf("%s in %s: a pair has two halves, one in each file or both in one", plural(n, "definition"), plural(len(files), "file")))
+		return lint.NewUnreadable(files[0], fmt.Errorf("%s in %s: a pair has two halves, one in each file or both in one", plural(n, "definition"), plural(len(files), "file")))
 	}
 	return nil
 }
 
 // pair finds the problems of each half, and those between the halves. joint has a copy of each
 // half, with only those problems between the halves that point at it.
-func (o *options) pair(halves []*definition, locals [2]string) (shape validate.Shape, joint []*definition) {
+func (o *options) pair(halves []*lint.Definition, locals [2]string) (shape validate.Shape, joint []*lint.Definition) {
 	var pair [2]*validate.Definition
 	for i, d := range halves {
-		d.check(o, locals[i], o.editions[i])
-		d.problems = d.problems.Prefixed(sides[i])
-		d.suppress(o)
-		pair[i] = o.definition(d, locals[i], o.editions[i])
+		half := *o.Linter
+		half.Edition, half.LocalCluster = o.editions[i], locals[i]
+		half.CheckHalf(d, lint.Sides[i])
+		pair[i] = half.ForValidate(d, locals[i])
 	}
 	explainSwapped(halves, locals)
 	shape, problems := validate.Pair(pair[0], pair[1])
 	for _, d := range halves {
-		joint = append(joint, &definition{document: d.document, item: d.item})
+		joint = append(joint, &lint.Definition{Document: d.Document, Kind: d.Kind, Item: d.Item})
 	}
 	for _, p := range problems {
 		half := joint[0]
-		if strings.HasPrefix(string(p.Pointer), string(sides[1])) {
+		if strings.HasPrefix(string(p.Pointer), string(lint.Sides[1])) {
 			half = joint[len(joint)-1]
 		}
-		half.problems = append(half.problems, p)
+		half.Problems = append(half.Problems, p)
 	}
 	for _, d := range joint {
-		d.suppress(o)
+		o.Suppress(d)
 	}
 	return shape, joint
 }
 
 // explainSwapped adds a hint if both halves are links to their own cluster because the ids
 // in --local-cluster are swapped.
-func explainSwapped(halves []*definition, locals [2]string) {
+func explainSwapped(halves []*lint.Definition, locals [2]string) {
 	if len(halves) != len(locals) || locals[0] == "" || locals[1] == "" {
 		return
 	}
 	var own [2]int // the problem of each half
 	for i, d := range halves {
-		if own[i] = slices.IndexFunc(d.problems, func(p validate.Problem) bool { return p.Code == "self-link" }); own[i] < 0 {
+		if own[i] = slices.IndexFunc(d.Problems, func(p validate.Problem) bool { return p.Code == "self-link" }); own[i] < 0 {
 			return
 		}
 	}
 	for i, d := range halves {
-		d.problems[own[i]].Hint = "If the two ids are swapped, use --local-cluster " + locals[1] + "," + locals[0] + "; otherwise correct the id of the other cluster."
+		d.Problems[own[i]].Hint = "If the two ids are swapped, use --local-cluster " + locals[1] + "," + locals[0] + "; otherwise correct the id of the other cluster."
 	}
 }
 
@@ -130,11 +127,11 @@ type jsonPair struct {
 	Error string `json:"error,omitempty"`
 }
 
-func newJSONPair(shape validate.Shape, halves, joint []*definition, valid bool) jsonPair {
+func newJSONPair(shape validate.Shape, halves, joint []*lint.Definition, valid bool) jsonPair {
 	list := slices.Concat(halves, joint)
 	object := jsonPair{Valid: valid, Shape: shape, Problems: []jsonProblem{}, Unknown: unknowns(halves), jsonLeftOut: leftOut(list)}
 	for _, d := range list {
-		object.Problems = append(object.Problems, d.json(d.problems)...)
+		object.Problems = append(object.Problems, jsonProblems(d, d.Problems)...)
 	}
 	return object
 }

@@ -6,25 +6,26 @@ import (
 	"io"
 	"strings"
 
+	"github.com/clusterlink-go/clusterlink/internal/lint"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/validate"
 )
 
 // report prints definitions with their problems in the format of the flag. Each command
 // supplies its own JSON object, and the last lines of its text output.
-func (e *env) report(o *options, list []*definition, object func() any, end func(*text)) {
+func (e *env) report(o *options, list []*lint.Definition, object func() any, end func(*text)) {
 	switch *o.format {
 	case formatJSON:
 		e.printJSON(object())
 	case formatSARIF:
-		e.printJSON(sarifReport(list, o.identify))
+		e.printJSON(sarifReport(list, o.Identify))
 	case formatGitHub:
 		printGitHub(e.out, list)
 	case formatJUnit:
 		e.printJUnit(o, list)
 	default:
 		t := newText(e)
-		if t.list(o, list); !o.quiet {
+		if t.list(o, list); !o.Quiet {
 			end(t)
 		}
 	}
@@ -32,19 +33,19 @@ func (e *env) report(o *options, list []*definition, object func() any, end func
 
 // printGitHub prints workflow commands, which GitHub's runner shows as annotations of the
 // lines.
-func printGitHub(w io.Writer, list []*definition) {
+func printGitHub(w io.Writer, list []*lint.Definition) {
 	for _, d := range list {
 		file := "file=" + workflowProperty(filename(d.Name))
-		if d.err != nil {
-			fmt.Fprintf(w, "::error %s::%s\n", file, workflowText(d.err.Error()))
+		if d.Err != nil {
+			fmt.Fprintf(w, "::error %s::%s\n", file, workflowText(d.Err.Error()))
 		}
-		for i := range d.problems {
-			p := &d.problems[i]
+		for i := range d.Problems {
+			p := &d.Problems[i]
 			command, place := string(p.Severity), file
 			if p.Severity == validate.SeverityInfo {
 				command = "notice"
 			}
-			if line, column := d.position(p); line > 0 {
+			if line, column := d.Position(p); line > 0 {
 				place += fmt.Sprintf(",line=%d,col=%d", line, column)
 			}
 			text := strings.TrimSuffix(sentence(p)+"\n"+p.Hint, "\n")
@@ -93,23 +94,23 @@ type (
 
 // printJUnit prints a test case for each definition. It fails if the definition is not
 // valid; other problems are its output.
-func (e *env) printJUnit(o *options, list []*definition) {
+func (e *env) printJUnit(o *options, list []*lint.Definition) {
 	suite := junitSuite{Name: "linkctl " + e.command.name, Tests: len(list)}
 	for _, d := range list {
-		c := junitCase{Class: clean(filename(d.Name)), Name: d.title()}
+		c := junitCase{Class: clean(filename(d.Name)), Name: title(d)}
 		var b strings.Builder
 		t := newText(&env{out: &output{w: &b}})
 		t.excerpts = maxExcerpts // no excerpts: the text becomes the name of the failure
-		t.add(&definition{problems: d.problems})
-		for i := range d.problems {
-			t.problem(d, &d.problems[i])
+		t.add(&lint.Definition{Problems: d.Problems})
+		for i := range d.Problems {
+			t.problem(d, &d.Problems[i])
 		}
 		text := strings.TrimSuffix(b.String(), "\n")
 		switch {
-		case d.err != nil:
+		case d.Err != nil:
 			suite.Errors++
-			c.Error = &junitFailure{Message: clean(d.err.Error()), Type: "unreadable"}
-		case !o.valid(d):
+			c.Error = &junitFailure{Message: clean(d.Err.Error()), Type: "unreadable"}
+		case !o.Valid(d):
 			suite.Failures++
 			c.Failure = &junitFailure{Message: t.counts.String(), Type: "not-valid", Text: text}
 		default:
@@ -125,12 +126,20 @@ func (e *env) printJUnit(o *options, list []*definition) {
 	}
 }
 
-func (d *definition) title() string {
+func title(d *lint.Definition) string {
 	switch {
-	case d.operations() > 0:
-		return plural(d.operations(), "operation")
-	case d.item.Name != "" && !link.Secretive(d.item.Name):
-		return clean(d.item.Name)
+	case d.CountOperations() > 0:
+		return plural(d.CountOperations(), "operation")
+	case d.Item.Name != "" && !link.Secretive(d.Item.Name):
+		return clean(d.Item.Name)
 	}
-	return fmt.Sprintf("definition %d", d.item.Index)
+	return fmt.Sprintf("definition %d", d.Item.Index)
+}
+
+func (e *env) notify(list []*lint.Definition) {
+	for _, d := range list {
+		for _, n := range d.Notices() {
+			e.tell("%s:%d: %s", d.Name, n.Line, n.Text)
+		}
+	}
 }

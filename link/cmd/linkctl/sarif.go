@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"strings"
 
+	"github.com/clusterlink-go/clusterlink/internal/lint"
 	"github.com/clusterlink-go/clusterlink/internal/release"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/validate"
@@ -46,14 +47,14 @@ type sarif struct {
 	results []json.RawMessage
 	// index maps the code of a rule to its index; met counts equal problems.
 	index map[link.Code]int
-	met   map[identity]int
+	met   map[lint.Identity]int
 	// identify recognises problems in later runs.
-	identify identifier
+	identify lint.Identifier
 }
 
 // sarifReport returns the log of all definitions, with the catalogue of rules.
-func sarifReport(list []*definition, identify identifier) object {
-	s := &sarif{results: []json.RawMessage{}, index: map[link.Code]int{}, met: map[identity]int{}, identify: identify}
+func sarifReport(list []*lint.Definition, identify lint.Identifier) object {
+	s := &sarif{results: []json.RawMessage{}, index: map[link.Code]int{}, met: map[lint.Identity]int{}, identify: identify}
 	for _, r := range validate.Rules() {
 		s.rule(&r)
 	}
@@ -64,18 +65,18 @@ func sarifReport(list []*definition, identify identifier) object {
 		invocation[what] = append(told, n)
 	}
 	for _, d := range list {
-		if d.err != nil {
+		if d.Err != nil {
 			invocation["executionSuccessful"] = false
-			tell(failures, notification("error", d.err.Error(), location(d.Name, nil)))
+			tell(failures, notification("error", d.Err.Error(), location(d.Name, nil)))
 			continue
 		}
-		for i := range d.problems {
+		for i := range d.Problems {
 			if problems++; problems <= maxResults {
-				s.problem(d, &d.problems[i])
+				s.problem(d, &d.Problems[i])
 			}
 		}
-		for _, n := range d.notices() {
-			tell("toolConfigurationNotifications", notification("warning", n.text, location(d.Name, object{"startLine": n.line})))
+		for _, n := range d.Notices() {
+			tell("toolConfigurationNotifications", notification("warning", n.Text, location(d.Name, object{"startLine": n.Line})))
 		}
 	}
 	if more := problems - maxResults; more > 0 {
@@ -138,12 +139,12 @@ func level(s validate.Severity) string {
 	return string(s)
 }
 
-func (s *sarif) problem(d *definition, p *validate.Problem) {
+func (s *sarif) problem(d *lint.Definition, p *validate.Problem) {
 	index, ok := s.index[p.Code]
 	if !ok { // the catalogue has no rule for this code
 		index = s.rule(&validate.Rule{Code: p.Code, Severity: p.Severity, Confidence: p.Confidence, Title: string(p.Code), Why: "The file can't be read as a link definition."})
 	}
-	at := location(d.Name, d.region(p))
+	at := location(d.Name, regionOf(d, p))
 	if p.Pointer != "" {
 		at["logicalLocations"] = []object{{"fullyQualifiedName": clean(string(p.Pointer))}}
 	}
@@ -152,7 +153,7 @@ func (s *sarif) problem(d *definition, p *validate.Problem) {
 		"message":             object{"text": message(p)},
 		"locations":           []object{at},
 		"partialFingerprints": object{fingerprintName: s.fingerprint(d, p)},
-		"properties": object{"item": d.item.Index}.with("key", p.Key).with("parameter", p.Parameter).
+		"properties": object{"item": d.Item.Index}.with("key", p.Key).with("parameter", p.Parameter).
 			with("pointer", string(p.Pointer)).with("confidence", string(p.Confidence)),
 	})
 	s.results = append(s.results, result)
@@ -167,22 +168,22 @@ func message(p *validate.Problem) string {
 	return clean(strings.TrimSpace(text + " " + p.Hint))
 }
 
-// region returns the position of a problem, which some services require. If it is
+// regionOf returns the position of a problem, which some services require. If it is
 // unknown, the result is the beginning of the definition or of the file.
-func (d *definition) region(p *validate.Problem) object {
-	if line, column := d.position(p); line > 0 {
+func regionOf(d *lint.Definition, p *validate.Problem) object {
+	if line, column := d.Position(p); line > 0 {
 		return object{"startLine": line, "startColumn": column}
 	}
-	line, _ := d.item.Position(d.start())
+	line, _ := d.Item.Position(d.Start())
 	return object{"startLine": max(line, 1)}
 }
 
 // fingerprint identifies a problem in later runs, by the same parts as the baseline. Equal
 // problems are numbered.
-func (s *sarif) fingerprint(d *definition, p *validate.Problem) string {
-	id := s.identify(d.Name, d.item.Index, p)
+func (s *sarif) fingerprint(d *lint.Definition, p *validate.Problem) string {
+	id := s.identify(d.Name, d.Item.Index, p)
 	s.met[id]++
-	sum := sha256.Sum256(fmt.Appendf(nil, "%q %d %q %q %q %d", id.file, id.item, id.code, id.place, id.parameter, s.met[id]))
+	sum := sha256.Sum256(fmt.Appendf(nil, "%s %d", id, s.met[id]))
 	return hex.EncodeToString(sum[:])
 }
 
@@ -197,7 +198,7 @@ func location(file string, region object) object {
 
 // uri returns the reference to a file, which is relative if the file's name is.
 func uri(file string) string {
-	u := url.URL{Path: reported(file)}
+	u := url.URL{Path: lint.CleanName(file)}
 	if filepath.IsAbs(file) {
 		u.Scheme = "file"
 		u.Path = "/" + strings.TrimPrefix(u.Path, "/") // the path C:/x lacks the slash

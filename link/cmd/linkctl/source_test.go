@@ -9,8 +9,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/clusterlink-go/clusterlink/link/cmd/linkctl/internal/files"
-	"github.com/clusterlink-go/clusterlink/link/reader"
+	"github.com/clusterlink-go/clusterlink/internal/lint"
+	"github.com/clusterlink-go/clusterlink/internal/lint/files"
 	"github.com/clusterlink-go/clusterlink/validate"
 )
 
@@ -221,11 +221,11 @@ func TestOperations(t *testing.T) {
 
 // A fault of this program names the input, and hides nothing of the others.
 func TestProtect(t *testing.T) {
-	err := protect("definition 3", func() { panic("index out of range") })
+	err := lint.Protect("definition 3", func() { panic("index out of range") })
 	if err == nil || !strings.Contains(err.Error(), "definition 3: ") || !strings.Contains(err.Error(), "index out of range") {
 		t.Errorf("got %v", err)
 	}
-	if err := protect("", func() {}); err != nil {
+	if err := lint.Protect("", func() {}); err != nil {
 		t.Error(err)
 	}
 	link := filepath.Join(tree(t, "link.json", goodLink), "link.json")
@@ -237,8 +237,8 @@ func TestProtect(t *testing.T) {
 	// An excerpt that can't be made costs the excerpt, and is told.
 	e := &env{out: &output{w: &stdout}}
 	out := newText(e)
-	spans := []reader.Span{{Start: 0, End: 3}, {Start: 0, End: 1}} // they must not overlap
-	out.excerpt(&definition{document: &document{File: files.File{Name: "a.json"}, mask: &mask{[]byte("text"), spans}}}, &validate.Problem{Offset: 1}, 1)
+	unparsed := &lint.Document{File: files.File{Name: "a.json"}, Data: []byte("text")}
+	out.excerpt(&lint.Definition{Document: unparsed}, &validate.Problem{Offset: 1}, 1)
 	out.printf("next\n")
 	if err := e.fault; err == nil || !strings.Contains(err.Error(), "a.json: ") || !strings.HasSuffix(stdout.String(), "next\n") {
 		t.Errorf("%v, %s", err, &stdout)
@@ -343,15 +343,5 @@ func TestCheckOfAListing(t *testing.T) {
 	dir := tree(t, "link.json", goodLink, "links.json", `{"kind":"KafkaLinkDataList","data":[{"kind":"KafkaLinkData","link_name":"l","link_id":"a","topic_names":[]}]}`)
 	if code, stdout, _ := call("check", dir); code != exitOK || !strings.HasPrefix(stdout, "1 definition: 1 valid") {
 		t.Errorf("beside a definition: exit %d, %s", code, stdout)
-	}
-}
-
-// What is not a definition is read to a bound, too: a device never ends.
-func TestReadAtMost(t *testing.T) {
-	for text, want := range map[string]string{"": "", "abc": "", "abcd": "the file has more than 3 bytes"} {
-		data, err := readAtMost(strings.NewReader(text), 3)
-		if want == "" && (err != nil || string(data) != text) || want != "" && (err == nil || err.Error() != want) {
-			t.Errorf("%q: %q, %v", text, data, err)
-		}
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"unicode"
 
 	"github.com/clusterlink-go/clusterlink/internal/codes"
+	"github.com/clusterlink-go/clusterlink/internal/lint"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/validate"
 )
@@ -57,31 +58,31 @@ func (t *text) severity(s validate.Severity) string {
 }
 
 // list prints and counts the problems of all definitions.
-func (t *text) list(o *options, list []*definition) {
+func (t *text) list(o *options, list []*lint.Definition) {
 	for _, d := range list {
 		t.add(d)
-		if d.err != nil {
-			t.tell("%s: %v", d.Name, d.err)
+		if d.Err != nil {
+			t.tell("%s: %v", d.Name, d.Err)
 			continue
 		}
-		for i := range d.problems {
-			t.codes[d.problems[i].Code]++
-			t.problem(d, &d.problems[i])
+		for i := range d.Problems {
+			t.codes[d.Problems[i].Code]++
+			t.problem(d, &d.Problems[i])
 		}
-		if !d.defines() {
-			t.operations += d.operations()
+		if !d.Defines() {
+			t.operations += d.CountOperations()
 			continue
 		}
-		if t.definitions++; o.valid(d) {
+		if t.definitions++; o.Valid(d) {
 			t.valid++
 		}
 	}
 }
 
-func (t *text) problem(d *definition, p *validate.Problem) {
-	line, _ := d.position(p)
-	first := fmt.Sprintf("%s %s %s [%s]\n", t.paint(bold, d.at(d.offset(p))+":"), t.severity(p.Severity), clean(sentence(p)), p.Code)
-	if d.offset(p).IsValid() && t.printed[first] {
+func (t *text) problem(d *lint.Definition, p *validate.Problem) {
+	line, _ := d.Position(p)
+	first := fmt.Sprintf("%s %s %s [%s]\n", t.paint(bold, placeOf(d, d.Offset(p))+":"), t.severity(p.Severity), clean(sentence(p)), p.Code)
+	if d.Offset(p).IsValid() && t.printed[first] {
 		return
 	}
 	t.printed[first] = true
@@ -99,12 +100,12 @@ func (t *text) problem(d *definition, p *validate.Problem) {
 // name comes first.
 func sentence(p *validate.Problem) string {
 	subject, member := cmp.Or(p.Parameter, p.Key), last(p.Pointer)
-	if _, err := strconv.Atoi(member); subject == "" && err != nil && !slices.Contains(sides[:], p.Pointer) { // an index doesn't help people
+	if _, err := strconv.Atoi(member); subject == "" && err != nil && !slices.Contains(lint.Sides[:], p.Pointer) { // an index doesn't help people
 		subject = member
 	}
 	ofCommand := p.Code == codes.Elsewhere || p.Code == codes.StrayArgument || p.Code == codes.UnusedSetting
 	switch {
-	case ofCommand && ownPointer(p) == link.ConfigsPointer: // a command has no member "configs"
+	case ofCommand && lint.OwnPointer(p) == link.ConfigsPointer: // a command has no member "configs"
 		return p.Message
 	case p.Code == codes.UnknownMember: // the message names members of it
 		return member + ": " + p.Message
@@ -126,14 +127,14 @@ func last(p link.Pointer) (name string) {
 const maxExcerpts = 10_000
 
 // excerpt prints the line of a problem, without its secrets, and a caret under the position.
-func (t *text) excerpt(d *definition, p *validate.Problem, line int) {
+func (t *text) excerpt(d *lint.Definition, p *validate.Problem, line int) {
 	if t.excerpts++; t.excerpts > maxExcerpts {
 		return
 	}
 	var shown string
 	var caret int
 	var ok bool
-	if err := protect(d.at(d.offset(p)), func() { shown, caret, ok = d.masked().line(d.offset(p).Index()) }); err != nil {
+	if err := lint.Protect(placeOf(d, d.Offset(p)), func() { shown, caret, ok = masked(d).line(d.Offset(p).Index()) }); err != nil {
 		t.fault = err
 	}
 	if ok {
@@ -169,14 +170,14 @@ func (t *text) totals() string {
 // counts counts problems, hidden problems, and files that can't be read.
 type counts struct{ errors, warnings, infos, baselined, suppressed, unread int }
 
-func (t *counts) add(d *definition) {
-	if d.err != nil {
+func (t *counts) add(d *lint.Definition) {
+	if d.Err != nil {
 		t.unread++
 	}
-	t.baselined += d.baselined
-	t.suppressed += d.suppressed
-	for i := range d.problems {
-		switch d.problems[i].Severity {
+	t.baselined += d.Baselined
+	t.suppressed += d.Suppressed
+	for i := range d.Problems {
+		switch d.Problems[i].Severity {
 		case validate.SeverityError:
 			t.errors++
 		case validate.SeverityWarning:
@@ -228,4 +229,16 @@ func cleanLines(text string) string {
 		lines[i] = clean(lines[i])
 	}
 	return strings.Join(lines, "\n")
+}
+
+// placeOf returns a position in the definition's file as text, usually FILE:LINE:COLUMN.
+func placeOf(d *lint.Definition, offset link.Offset) string {
+	line, column := d.Item.Position(offset)
+	switch {
+	case line > 0:
+		return fmt.Sprintf("%s:%d:%d", clean(d.Name), line, column)
+	case d.Item.Index > 0:
+		return fmt.Sprintf("%s#%d", clean(d.Name), d.Item.Index)
+	}
+	return clean(d.Name)
 }

@@ -1,6 +1,10 @@
 package main
 
-import "strings"
+import (
+	"strings"
+
+	"github.com/clusterlink-go/clusterlink/internal/lint"
+)
 
 // jsonUnknown is a definition whose link is unknown.
 type jsonUnknown struct {
@@ -13,8 +17,8 @@ type jsonUnknown struct {
 
 // unread names the file or variable that contains unknown configs of the definition; it is
 // empty if all configs are known.
-func (d *definition) unread() string {
-	name := d.item.Unread()
+func unread(d *lint.Definition) string {
+	name := d.Item.Unread()
 	if name == "" {
 		return ""
 	}
@@ -23,17 +27,17 @@ func (d *definition) unread() string {
 
 // unknowns lists the definitions whose links are unknown: a part of the definition was not
 // read, and the rest has no modes. Defaults can't replace them, as the unread part may set them.
-func unknowns(list []*definition) (all []jsonUnknown) {
+func unknowns(list []*lint.Definition) (all []jsonUnknown) {
 	for _, d := range list {
-		r := d.item.Request
-		if reason := d.unread(); reason != "" && (r == nil || r.Lookup("link.mode") == nil || r.Lookup("connection.mode") == nil) {
-			all = append(all, jsonUnknown{filename(d.Name), d.item.Index, reason, d.at(d.item.Start)})
+		r := d.Item.Request
+		if reason := unread(d); reason != "" && (r == nil || r.Lookup("link.mode") == nil || r.Lookup("connection.mode") == nil) {
+			all = append(all, jsonUnknown{filename(d.Name), d.Item.Index, reason, placeOf(d, d.Item.Start)})
 		}
 	}
 	return all
 }
 
-func (t *text) unknown(list []*definition) {
+func (t *text) unknown(list []*lint.Definition) {
 	for _, u := range unknowns(list) {
 		t.printf("%s: %s\n", u.at, u.Reason)
 	}
@@ -41,10 +45,10 @@ func (t *text) unknown(list []*definition) {
 
 // refused reports whether a definition can't be written because some of its configs are
 // unknown, and prints the reason on stderr.
-func (e *env) refused(d *definition) bool {
-	reason := d.unread()
+func (e *env) refused(d *lint.Definition) bool {
+	reason := unread(d)
 	if reason != "" {
-		e.tell("%s: %s", d.at(d.item.Start), strings.Replace(reason, "configs unknown: ", "not written, because configs are unknown: ", 1))
+		e.tell("%s: %s", placeOf(d, d.Item.Start), strings.Replace(reason, "configs unknown: ", "not written, because configs are unknown: ", 1))
 	}
 	return reason != ""
 }

@@ -1,4 +1,4 @@
-package main
+package lint
 
 import (
 	"bytes"
@@ -36,13 +36,13 @@ func (r *configReader) read(c *config) {
 			r.fail(f.Offset, "%s", f.Detail)
 		}
 		if top != nil {
-			r.settings(top, &c.fileSettings, "files", func(list *doc.Node) { r.files(list, c) })
+			r.settings(top, &c.Settings, "files", func(list *doc.Node) { r.files(list, c) })
 		}
 	}
 }
 
 // settings reads an object with settings, and with another member that only this object has.
-func (r *configReader) settings(n *doc.Node, s *fileSettings, other string, readOther func(*doc.Node)) {
+func (r *configReader) settings(n *doc.Node, s *Settings, other string, readOther func(*doc.Node)) {
 	if n.Kind != doc.MapKind {
 		r.fail(n.At, "it contains %s, want settings such as edition: cloud", n.Kind)
 		return
@@ -51,7 +51,7 @@ func (r *configReader) settings(n *doc.Node, s *fileSettings, other string, read
 		switch f.Name {
 		case "edition":
 			var err error
-			if s.edition, err = link.ParseEdition(r.word(f)); err != nil {
+			if s.Edition, err = link.ParseEdition(r.word(f)); err != nil {
 				r.fail(f.At, "edition: %w", err)
 			}
 		case "local-cluster":
@@ -65,7 +65,7 @@ func (r *configReader) settings(n *doc.Node, s *fileSettings, other string, read
 			if near := link.NearestName(f.Name, names...); near != "" {
 				r.fail(f.At, "there is no setting %q; did you mean %q?", f.Name, near)
 			} else {
-				r.fail(f.At, "there is no setting %q; want one of %s", f.Name, join(names))
+				r.fail(f.At, "there is no setting %q; want one of %s", f.Name, join(names, ", "))
 			}
 		}
 	}
@@ -92,10 +92,10 @@ func (r *configReader) rules(f doc.Field) map[link.Code]validate.Severity {
 		if severity == "false" { // other programs write off like this
 			severity = severityOff
 		}
-		if err := knownCode(code); err != nil {
+		if err := KnownCode(code); err != nil {
 			r.fail(rule.At, "rules: %w", err)
 		} else if !slices.Contains(severities, severity) {
-			r.fail(rule.At, "rules: %s: %q is not valid: want one of %s", code, rule.Value.String(), join(severities))
+			r.fail(rule.At, "rules: %s: %q is not valid: want one of %s", code, rule.Value.String(), join(severities, ", "))
 		} else {
 			rules[code] = severity
 		}
@@ -111,9 +111,9 @@ func (r *configReader) files(list *doc.Node, c *config) {
 	}
 	for _, n := range list.Items {
 		entry := pathSettings{}
-		r.settings(n, &entry.fileSettings, "match", func(match *doc.Node) {
+		r.settings(n, &entry.Settings, "match", func(match *doc.Node) {
 			for _, pattern := range match.Each() {
-				glob := pathPattern(pattern.String())
+				glob := PathPattern(pattern.String())
 				if glob == nil {
 					r.fail(pattern.At, "files: match: %q is not a pattern", pattern.String())
 					continue

@@ -1,4 +1,4 @@
-package main
+package lint
 
 import (
 	"bytes"
@@ -121,24 +121,23 @@ func (c *container) variables() map[string]string {
 	return all
 }
 
-// notifyBrokers reports files on stderr that start a single broker, if other files
-// define links and none has the setting.
-func (e *env) notifyBrokers(list []*definition, passed []*document) {
-	reported := map[*document]bool{}
+// LoneBrokers returns a notice for each file that starts a single broker, if other files define links and none has
+// the setting.
+func LoneBrokers(list []*Definition, passed []*Document) (notices []string) {
 	for _, d := range list {
-		if d.document != nil {
-			passed = append(passed, d.document)
-		}
+		passed = append(passed, d.Document)
 	}
 	for _, d := range passed {
 		if d.setsCopies {
-			return
+			return nil
 		}
 	}
+	reported := map[*Document]bool{}
 	for _, d := range passed {
 		if d.loneBroker && !reported[d] && len(list) > 0 {
 			reported[d] = true
-			e.tell("%s: a single broker can't have 3 replicas of the links' metadata topic, so links fail; set "+copiesVariable+" to 1", d.Name)
+			notices = append(notices, d.Name+": a single broker can't have 3 replicas of the links' metadata topic, so links fail; set "+copiesVariable+" to 1")
 		}
 	}
+	return notices
 }

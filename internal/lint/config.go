@@ -1,4 +1,4 @@
-package main
+package lint
 
 import (
 	"bytes"
@@ -13,30 +13,18 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/clusterlink-go/clusterlink/internal/lint/files"
 	"github.com/clusterlink-go/clusterlink/link"
-	"github.com/clusterlink-go/clusterlink/link/cmd/linkctl/internal/files"
 	"github.com/clusterlink-go/clusterlink/validate"
 )
 
-// configName is the name of configuration files. A definition uses the nearest one, from its
+// ConfigName is the name of configuration files. A definition uses the nearest one, from its
 // own directory up to the root of its repository.
-const configName = ".linkctl.yaml"
+const ConfigName = ".linkctl.yaml"
 
-const configHelp = `A file .linkctl.yaml in the directory of the definitions, or above it in the repository,
-has settings that apply to every run. Flags override them:
-
-  edition: cloud:basic      # as --edition
-  local-cluster: lkc-east1  # as --local-cluster
-  rules:                    # error, warning, info or off
-    cloud-protocol: error
-  files:                    # more for some files, by patterns as in .gitignore
-    - match: [examples/]
-      rules: {unknown-key: off}
-`
-
-// fileSettings are the settings for definitions in a configuration file.
-type fileSettings struct {
-	edition      link.Edition
+// Settings are the settings for definitions in a configuration file.
+type Settings struct {
+	Edition      link.Edition
 	LocalCluster string
 	// Rules sets the severity of a rule's problems; off suppresses them.
 	Rules map[link.Code]validate.Severity
@@ -46,13 +34,13 @@ const severityOff validate.Severity = "off"
 
 // pathSettings are settings for the files that a pattern matches.
 type pathSettings struct {
-	fileSettings
+	Settings
 	patterns []*regexp.Regexp
 }
 
 // config is a configuration file.
 type config struct {
-	fileSettings
+	Settings
 	// Files has more settings for some files. Later entries override earlier ones.
 	Files []pathSettings
 	// dir is its directory, name the path for messages.
@@ -61,8 +49,8 @@ type config struct {
 }
 
 // add adds more specific settings.
-func (s *fileSettings) add(more *fileSettings) {
-	s.edition = cmp.Or(more.edition, s.edition)
+func (s *Settings) add(more *Settings) {
+	s.Edition = cmp.Or(more.Edition, s.Edition)
 	s.LocalCluster = cmp.Or(more.LocalCluster, s.LocalCluster)
 	if len(more.Rules) > 0 {
 		s.Rules = maps.Clone(s.Rules)
@@ -79,32 +67,32 @@ type configs map[string]*config
 // of returns the settings for a file; for standard input, those of the working directory.
 // If a configuration file can't be read, the first call that needs it also returns a
 // definition with the error.
-func (c configs) of(file string) (fileSettings, *definition) {
-	if file == stdinName {
+func (c configs) of(file string) (Settings, *Definition) {
+	if file == StdinName {
 		file = "."
 	}
 	abs, err := filepath.Abs(file)
 	if err != nil {
-		return fileSettings{}, nil // the working directory was deleted
+		return Settings{}, nil // the working directory was deleted
 	}
 	found := c.above(filepath.Dir(abs))
 	if file == "." {
 		found = c.above(abs)
 	}
 	if found == nil {
-		return fileSettings{}, nil
+		return Settings{}, nil
 	}
-	all := found.fileSettings
+	all := found.Settings
 	rel, _ := filepath.Rel(found.dir, abs) // abs is below it
 	for i := range found.Files {
 		if f := &found.Files[i]; matchesPath(f.patterns, filepath.ToSlash(rel)) {
-			all.add(&f.fileSettings)
+			all.add(&f.Settings)
 		}
 	}
 	if found.err == nil {
 		return all, nil
 	}
-	bad := unreadable(found.name, found.err)
+	bad := NewUnreadable(found.name, found.err)
 	found.err = nil
 	return all, bad
 }
@@ -136,10 +124,10 @@ func (c configs) above(dir string) *config {
 
 // readConfig returns the configuration file of a directory, nil if there is none.
 func readConfig(dir string) *config {
-	c := &config{dir: dir, name: filepath.Join(dir, configName)}
+	c := &config{dir: dir, name: filepath.Join(dir, ConfigName)}
 	f, err := os.Open(c.name)
 	if errors.Is(err, os.ErrNotExist) { // many people write .yml
-		c.name = filepath.Join(dir, strings.Replace(configName, "yaml", "yml", 1))
+		c.name = filepath.Join(dir, strings.Replace(ConfigName, "yaml", "yml", 1))
 		f, err = os.Open(c.name)
 	}
 	if errors.Is(err, os.ErrNotExist) {
@@ -166,4 +154,13 @@ func readConfig(dir string) *config {
 		c.err = r.err
 	}
 	return c
+}
+
+// PathPattern reads a pattern for paths, in the syntax of .gitignore. It returns nil if the
+// pattern is invalid.
+func PathPattern(text string) *regexp.Regexp {
+	if text == "" {
+		return nil
+	}
+	return files.Glob(strings.TrimSuffix(text, "/"))
 }

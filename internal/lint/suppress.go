@@ -1,4 +1,4 @@
-package main
+package lint
 
 import (
 	"bytes"
@@ -53,51 +53,51 @@ func (s *ignores) covers(code link.Code, line int) bool {
 	return of[len(of)-1].all || n > 0 && of[n-1].to >= line
 }
 
-// suppress removes the problems that the flags exclude. It also removes, and counts, those
+// Suppress removes the problems that the flags exclude. It also removes, and counts, those
 // that comments or the configuration file suppress, and those in the baseline. The others get
 // the severity that the configuration file sets.
-func (d *definition) suppress(o *options) {
-	for i := range d.problems {
-		p := &d.problems[i]
-		p.Severity = cmp.Or(d.settings.Rules[p.Code], p.Severity)
+func (l *Linter) Suppress(d *Definition) {
+	for i := range d.Problems {
+		p := &d.Problems[i]
+		p.Severity = cmp.Or(d.Settings.Rules[p.Code], p.Severity)
 	}
-	d.problems = slices.DeleteFunc(d.problems, func(p validate.Problem) bool {
+	d.Problems = slices.DeleteFunc(d.Problems, func(p validate.Problem) bool {
 		if p.Severity == severityOff {
-			d.suppressed++
+			d.Suppressed++
 			return true
 		}
-		if slices.Contains(o.ignored, p.Code) || o.quiet && !o.counts(&p) {
+		if slices.Contains(l.Ignored, p.Code) || l.Quiet && !l.Counts(&p) {
 			return true
 		}
 		if len(d.ignores.list) == 0 {
 			return false
 		}
-		line, _ := d.position(&p)
+		line, _ := d.Position(&p)
 		covered := d.ignores.covers(p.Code, line)
 		if covered {
-			d.suppressed++
+			d.Suppressed++
 		}
 		return covered
 	})
-	o.known.drop(d, o.identify)
+	l.Baseline.drop(d, l.Identify)
 }
 
-// notice is a remark about a file, not a problem of its definitions.
-type notice struct {
-	line int
-	text string
+// Notice is a remark about a file, not a problem of its definitions.
+type Notice struct {
+	Line int
+	Text string
 }
 
-// notices reports a format that is probably wrong, and comments with unknown codes, once for
+// Notices reports a format that is probably wrong, and comments with unknown codes, once for
 // each file and code. They don't change the exit code, because the file may have been written
 // for another version of this command.
-func (d *definition) notices() []notice {
-	if d.err != nil || d.item.Index > 0 {
+func (d *Definition) Notices() []Notice {
+	if d.Err != nil || d.Item.Index > 0 {
 		return nil
 	}
-	var list []notice
-	if text := bytes.TrimSpace(d.data); d.Name == stdinName && d.format == reader.JSON && len(text) > 0 && !strings.ContainsRune("{[", rune(text[0])) {
-		list = append(list, notice{1, "standard input is read as JSON; name another format with --input"})
+	var list []Notice
+	if text := bytes.TrimSpace(d.Data); d.Name == StdinName && d.Format == reader.JSON && len(text) > 0 && !strings.ContainsRune("{[", rune(text[0])) {
+		list = append(list, Notice{1, "standard input is read as JSON; name another format with --input"})
 	}
 	told := map[link.Code]bool{}
 	for _, s := range d.ignores.list {
@@ -106,11 +106,11 @@ func (d *definition) notices() []notice {
 				continue
 			}
 			told[code] = true
-			if err := knownCode(code); err != nil {
-				list = append(list, notice{s.Line, "linkctl:ignore: " + err.Error()})
+			if err := KnownCode(code); err != nil {
+				list = append(list, Notice{s.Line, "linkctl:ignore: " + err.Error()})
 			}
 			if len(list) == maxNotices {
-				return append(list, notice{s.Line, "linkctl:ignore: more codes may be unknown; only the first are reported"})
+				return append(list, Notice{s.Line, "linkctl:ignore: more codes may be unknown; only the first are reported"})
 			}
 		}
 	}
@@ -118,11 +118,3 @@ func (d *definition) notices() []notice {
 }
 
 const maxNotices = 100
-
-func (e *env) notify(list []*definition) {
-	for _, d := range list {
-		for _, n := range d.notices() {
-			e.tell("%s:%d: %s", d.Name, n.line, n.text)
-		}
-	}
-}

@@ -1,0 +1,130 @@
+package lint
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/clusterlink-go/clusterlink/internal/codes"
+	"github.com/clusterlink-go/clusterlink/internal/lint/files"
+	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/link/reader"
+	"github.com/clusterlink-go/clusterlink/validate"
+)
+
+// Kind says what a [Definition] stands for.
+type Kind int
+
+const (
+	// Link is the definition of a cluster link.
+	Link Kind = iota
+	// Mirror is the definition of a cluster mirror of Apache Kafka.
+	Mirror
+	// Operations stands for all operations of a file on links and mirror topics, and for their order.
+	Operations
+	// Unreadable stands for a file that can't be read.
+	Unreadable
+)
+
+// Definition is a part of a file, with its problems.
+type Definition struct {
+	*Document
+	Kind Kind
+	// Err is the reason why the kind is Unreadable.
+	Err      error
+	Item     reader.Item
+	Problems validate.Problems
+	// Suppressed and Baselined count the problems that are not shown.
+	Suppressed, Baselined int
+}
+
+// NewUnreadable returns the definition for a file that can't be read.
+func NewUnreadable(file string, err error) *Definition {
+	return &Definition{Document: &Document{File: files.File{Name: file}}, Kind: Unreadable, Err: err}
+}
+
+// Defines reports whether d is the definition of a link or a cluster mirror.
+func (d *Definition) Defines() bool { return d.Kind == Link || d.Kind == Mirror }
+
+// CountOperations returns the number of operations on existing links, if d has them.
+func (d *Definition) CountOperations() int {
+	if d.Kind != Operations {
+		return 0
+	}
+	n := len(d.Read.Operations)
+	for i := range d.Read.Mirrors {
+		if !d.Read.Mirrors[i].Creates() {
+			n++
+		}
+	}
+	return n
+}
+
+// Links returns the definitions of links, without the ones for operations. A file that
+// has only operations has an item with the problem that it defines no link.
+func Links(list []*Definition) []*Definition {
+	var kept []*Definition
+	for _, d := range list {
+		switch {
+		case d.Kind != Operations:
+			kept = append(kept, d)
+		case len(d.Read.Items) == 0 && !slices.ContainsFunc(d.Read.Mirrors, func(m reader.MirrorCommand) bool { return m.Creates() }):
+			d.Kind, d.Item = Link, d.Read.Links()[0]
+			kept = append(kept, d)
+		}
+	}
+	return kept
+}
+
+// Legible reports whether the document was read completely and may contain a definition.
+// Otherwise the parts that were not read would be reported as missing.
+func (d *Definition) Legible() bool {
+	for _, f := range d.Item.Findings {
+		if f.Code.Malformed() || f.Pointer == "" && f.Code == codes.WrongType {
+			return false
+		}
+	}
+	return d.Item.Request != nil
+}
+
+// Position returns the line and column of a problem, zeros if unknown.
+func (d *Definition) Position(p *validate.Problem) (line, column int) {
+	return d.Item.Position(d.Offset(p))
+}
+
+// Offset returns the offset of a problem in the file. If it has none, that is the offset of
+// the link's name, or of the definition.
+func (d *Definition) Offset(p *validate.Problem) link.Offset {
+	switch {
+	case p.Offset.IsValid():
+		return p.Offset
+	case p.Parameter == "link_name" && d.Item.NameOffset.IsValid():
+		return d.Item.NameOffset
+	}
+	return cmp.Or(d.Item.Offset(OwnPointer(p)), d.Item.Start)
+}
+
+// OwnPointer returns the pointer of a problem within its definition, without the side of a
+// pair.
+func OwnPointer(p *validate.Problem) link.Pointer {
+	for _, side := range Sides {
+		if rest, ok := strings.CutPrefix(string(p.Pointer), string(side)+"/"); ok {
+			return link.Pointer("/" + rest)
+		}
+	}
+	return p.Pointer
+}
+
+// Start returns the offset of the definition's first config or, if there is none, of
+// the definition itself.
+func (d *Definition) Start() link.Offset {
+	var first link.Offset
+	if r := d.Item.Request; r != nil {
+		for i := range r.Configs {
+			if at := r.Configs[i].NameOffset; at.IsValid() {
+				first = min(at, cmp.Or(first, at))
+			}
+		}
+	}
+	return cmp.Or(first, d.Item.Start)
+}
