@@ -68,9 +68,7 @@ func TestExportAndDeadlinesPassDamage(t *testing.T) {
 	if err != nil || len(page.Mirrors) != 2 || page.Mirrors[0].Topic != "A" || page.Mirrors[1].Topic != "Z" {
 		t.Errorf("imported %+v, %v; want A and Z", page.Mirrors, err)
 	}
-	later := time.Now().Add(time.Hour)
-	tick(t, c, later, 0)
-	if r, err := c.Tick(ctx, later); err != nil || r.Failed != 2 {
+	if r, err := c.Tick(ctx, time.Now().Add(time.Hour)); err != nil || r.Failed != 2 {
 		t.Errorf("tick gave %+v, %v; want A and Z to fail", r, err)
 	}
 }

@@ -129,7 +129,6 @@ func TestExportAndImport(t *testing.T) {
 				t.Errorf("a watch gives %v", err)
 			}
 		}
-		tick(t, d, d2030, 0)
 		tick(t, d, d2030, 1)
 		if m, err := d.GetMirror(t.Context(), "L", "T0"); err != nil || m.Status != link.MirrorFailed {
 			t.Errorf("the deadline was lost: %+v, %v", m, err)

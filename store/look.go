@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/store/kv"
@@ -14,7 +15,8 @@ import (
 // after such a look, its source has been missing at most since that time, even if the clock of the
 // writer was wrong. The time before the first look counts for at most three quarters of a deadline:
 // this process must have observed the last quarter itself. And if a deadline passed more than inTime
-// ago, the next look must confirm it.
+// ago, the next look must confirm it. A process may end before that, so it writes into the entry when it
+// found the deadline passed, which counts as a look for other processes.
 
 const (
 	// inTime is how late a Tick may be if it needs no confirmation. lookAgain is the time until the
@@ -35,6 +37,8 @@ type look struct {
 type looks struct {
 	mu   sync.Mutex
 	list []look
+	// movedOld is set when the index has no entries in the first format.
+	movedOld atomic.Bool
 }
 
 // restart forgets all looks. From now on, the times in entries up to a revision are trusted.
@@ -42,12 +46,7 @@ func (s *looks) restart(revision kv.Revision, at time.Time) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.list = []look{{revision: revision, at: at}}
-}
-
-func (s *looks) ticked() bool {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return slices.ContainsFunc(s.list, func(l look) bool { return l.ticked })
+	s.movedOld.Store(false)
 }
 
 // beginLooks trusts the times in all entries of the index.
@@ -83,21 +82,37 @@ func (s *looks) add(revision kv.Revision, at time.Time) []look {
 	return before
 }
 
-// since returns since when, in the time of its link, an entry of the index has been missing.
-func (r *linkRecord) since(written kv.Revision, said int64, before []look) int64 {
+// lookBefore returns the last look before a revision.
+func lookBefore(written kv.Revision, before []look) (look, bool) {
 	for _, l := range slices.Backward(before) {
 		if l.revision < written {
-			return max(said, r.clock(l.at))
+			return l, true
 		}
 	}
-	if len(before) > 0 {
-		return max(said, r.clock(before[0].at)-retryTimeout(r)*3/4)
-	}
-	return said
+	return look{}, false
 }
 
-// sure reports whether a deadline has really passed, and not only because of a wrong clock.
-func (r *linkRecord) sure(written kv.Revision, since int64, now time.Time, before []look) bool {
+// observed returns since when, in the time of its link, a source counts as missing. If the
+// deadline has passed by that, sure reports that a single wrong reading can't be the reason.
+func (r *linkRecord) observed(e dueEntry, now time.Time, before []look) (since int64, sure bool) {
+	since = e.since
+	unobserved := retryTimeout(r) * 3 / 4
+	if l, ok := lookBefore(e.reported, before); ok {
+		since = max(e.since, r.clock(l.at))
+		return since, r.confirmed(e.reported, since, now, before)
+	}
+
+	if len(before) > 0 {
+		since = max(e.since, r.clock(before[0].at)-unobserved)
+	}
+	if r.foundOverdue(e, now) {
+		return min(since, max(e.since, e.overdueAt-unobserved)), true
+	}
+	return since, r.confirmed(e.reported, since, now, before)
+}
+
+// confirmed reports whether a deadline has only just passed, or had passed at the last Tick too.
+func (r *linkRecord) confirmed(written kv.Revision, since int64, now time.Time, before []look) bool {
 	if r.timeLeft(since, now.Add(-inTime)) > 0 {
 		return true
 	}
@@ -106,4 +121,20 @@ func (r *linkRecord) sure(written kv.Revision, since int64, now time.Time, befor
 	}
 	last := before[len(before)-1]
 	return last.ticked && written <= last.revision && r.timeLeft(since, last.at) <= 0
+}
+
+// foundOverdue reports whether the entry says that an earlier Tick found its deadline passed.
+func (r *linkRecord) foundOverdue(e dueEntry, now time.Time) bool {
+	return e.overdueAt != 0 && e.overdueAt >= e.since+retryTimeout(r) && e.overdueAt <= r.clock(now)
+}
+
+// overdueAt returns the value of that field for an entry whose mirror a guarded Tick did not fail.
+func (r *linkRecord) overdueAt(e dueEntry, now time.Time, before []look) int64 {
+	if r.timeLeft(e.since, now) > 0 {
+		return 0
+	}
+	if _, sawItBegin := lookBefore(e.reported, before); sawItBegin || r.foundOverdue(e, now) {
+		return e.overdueAt
+	}
+	return r.clock(now)
 }

@@ -58,7 +58,7 @@ func TestOneWrongTick(t *testing.T) {
 			c := newClocks(t, 0, 0)
 			missing(t, c.first, "T0")
 			c.at, c.one = time.Second, wrong
-			tick(t, c.first, c.start.Add(c.at+c.one), 0)
+			tick(t, c.first, time.Time{}, 0)
 			c.at, c.one = 2*time.Second, 0
 			if at := c.until(time.Hour, c.first); at.Round(2*time.Second) != 5*time.Minute {
 				t.Errorf("the mirror failed after %s", at)
@@ -162,4 +162,78 @@ func TestDeadlineAfterRestart(t *testing.T) {
 			}
 		})
 	}
+}
+
+// A time that the caller passes is trusted, also by a process that has just started.
+func TestTickTrustsItsArgument(t *testing.T) {
+	for _, name := range []string{"the process that reported", "a new process"} {
+		t.Run(name, func(t *testing.T) {
+			c := newClocks(t, 0, 0)
+			missing(t, c.first, "T0")
+			process := c.first
+			if name == "a new process" {
+				c.at = time.Hour
+				process = c.open(&c.one)
+			}
+
+			tick(t, process, c.start.Add(5*time.Minute-time.Millisecond), 0)
+			tick(t, process, c.start.Add(time.Hour), 1)
+		})
+	}
+}
+
+// Processes that open the store, tick with the zero time and exit reach the deadline.
+func TestProcessesThatTickOnce(t *testing.T) {
+	for name, row := range map[string]struct{ every, want time.Duration }{
+		"each hour":       {time.Hour, 2 * time.Hour},
+		"each minute":     {time.Minute, 7 * time.Minute},
+		"every 5 seconds": {5 * time.Second, 5*time.Minute + 75*time.Second},
+	} {
+		t.Run(name, func(t *testing.T) {
+			c := newClocks(t, 0, 0)
+			missing(t, c.first, "T0")
+
+			for c.at = row.every; c.at < row.want; c.at += row.every {
+				next := tick(t, c.open(&c.one), time.Time{}, 0).Next
+				if next.IsZero() || next.After(c.start.Add(row.want)) {
+					t.Fatalf("after %s the next deadline is at %s", c.at, next)
+				}
+			}
+			tick(t, c.open(&c.one), time.Time{}, 1)
+		})
+	}
+}
+
+// What a process with a wrong clock leaves in the store neither hastens nor delays a deadline.
+func TestProcessThatTicksOnceWithWrongClock(t *testing.T) {
+	begin := func(t *testing.T) *clocks {
+		c := newClocks(t, 0, 24*time.Hour)
+		c.must(c.createMirror(c.somebody, "L", "T1"))
+		missing(t, c.first, "T0")
+		missing(t, c.first, "T1")
+		c.at = time.Minute
+		tick(t, c.open(&c.two), time.Time{}, 0)
+		return c
+	}
+
+	t.Run("a running process fails the topic in time", func(t *testing.T) {
+		c := begin(t)
+		if at := c.until(time.Hour, c.first); at != 5*time.Minute {
+			t.Errorf("the mirror failed after %s", at)
+		}
+	})
+	t.Run("a right clock in between refutes it", func(t *testing.T) {
+		c := begin(t)
+		c.at = 2 * time.Minute
+		tick(t, c.open(&c.one), time.Time{}, 0)
+		c.at = 3 * time.Minute
+		tick(t, c.open(&c.two), time.Time{}, 0)
+	})
+	t.Run("later processes don't wait for its time", func(t *testing.T) {
+		c := begin(t)
+		c.at = time.Hour
+		tick(t, c.open(&c.one), time.Time{}, 0)
+		c.at = 2 * time.Hour
+		tick(t, c.open(&c.one), time.Time{}, 2)
+	})
 }

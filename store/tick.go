@@ -3,8 +3,10 @@ package store
 import (
 	"cmp"
 	"context"
+	"encoding/binary"
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -64,7 +66,9 @@ func (c *Cluster) moveOldDeadlines(ctx context.Context, id link.ID) error {
 	prefix := c.key(keyDue, id.String(), "")
 	for page, err := range c.pages(ctx, kv.Range{From: prefix, To: kv.PrefixEnd(prefix), Limit: indexPage}, indexPage) {
 		if err == nil {
-			page.Records, err = c.ofEntries(ctx, l.ID, page.Records)
+			// Entries with a time in their value are in the present format.
+			plain := slices.DeleteFunc(slices.Clone(page.Records), func(rec kv.Record) bool { return len(rec.Value) == overdueSize })
+			page.Records, err = c.ofEntries(ctx, l.ID, plain)
 		}
 		if err != nil {
 			return err
@@ -99,42 +103,85 @@ type TickResult struct {
 }
 
 // Tick handles deadlines that have passed: mirror topics whose source topic has been
-// missing for too long become FAILED. A zero now means the time of [Options].Now. It
-// only reads overdue entries, so it can be called often, also by several processes.
-// While a link is paused, failed or unavailable its deadlines don't advance. There are
-// no other deadlines: a mirror topic can stay pending for any time.
+// missing for too long become FAILED. It only reads overdue entries, so it can be called
+// often, also by several processes. While a link is paused, failed or unavailable its
+// deadlines don't advance. There are no other deadlines: a mirror topic can stay pending
+// for any time. [TickResult].Next says when to call Tick again.
 //
-// The clocks of the processes should differ by only a small part of cluster.link.retry.timeout.ms,
-// because a deadline can pass too early or too late by that difference. A clock that is wrong by
-// more can't make a topic fail early if its source went missing while this process was running.
-// Neither can a single Tick with a wrong time: a deadline that seems to have passed more than a
-// second ago counts only if the next Tick finds the same. If the source went missing before this
-// process started, the deadline passes only after the process has run for a quarter of the timeout.
-// So each source can be missing for at least that long, however wrong the clock is.
+// A time that the caller passes is trusted: each deadline before it passes at once.
 //
-// [TickResult].Next says when to call Tick again.
+// The zero time means the time of [Options].Now, with a guard against wrong clocks, because
+// FAILED can't be undone. Servers should pass it.
+//   - If a source went missing while this process was running, a clock that is always ahead
+//     can't make its topic fail early.
+//   - A deadline that seems to have passed more than a second ago counts only if the next Tick
+//     finds the same, so a single wrong reading changes nothing.
+//   - If a source went missing before this process started, the deadline passes only after
+//     this process has run for a quarter of cluster.link.retry.timeout.ms, or that long after
+//     a Tick of any process found it overdue. So a job that opens the store, ticks and exits
+//     makes the topic FAILED in a later run.
+//
+// Clocks should still differ by only a small part of the timeout, because a deadline can pass
+// too early or too late by that difference.
 func (c *Cluster) Tick(ctx context.Context, now time.Time) (TickResult, error) {
-	reading := now // includes the monotonic clock
-	if now.IsZero() {
-		reading = c.opts.Now()
-		now = storable(reading)
-	}
 	if err := c.collectSome(ctx, fewSteps); err != nil {
 		return TickResult{}, err
 	}
-	if !c.looks.ticked() {
+	if !c.looks.movedOld.Load() {
 		if err := c.eachDue(ctx, c.moveOldDeadlines); err != nil {
 			return TickResult{}, err
 		}
+		c.looks.movedOld.Store(true)
 	}
-	newest, err := c.newest(ctx)
-	if err != nil {
-		return TickResult{}, err
+
+	t := tickRun{now: now}
+	if now.IsZero() {
+		reading := c.opts.Now() // includes the monotonic clock
+		newest, err := c.newest(ctx)
+		if err != nil {
+			return TickResult{}, err
+		}
+		t = tickRun{now: storable(reading), guarded: true, before: c.looks.add(newest, reading)}
 	}
-	var result TickResult
-	before := c.looks.add(newest, reading)
-	err = c.eachDue(ctx, func(ctx context.Context, id link.ID) error { return c.tickLink(ctx, id, now, before, &result) })
-	return result, err
+
+	err := c.eachDue(ctx, func(ctx context.Context, id link.ID) error { return c.tickLink(ctx, id, &t) })
+	return t.result, err
+}
+
+// tickRun is one call of Tick.
+type tickRun struct {
+	now time.Time
+	// guarded is set if now may be wrong; before are then the earlier looks of this process.
+	guarded bool
+	before  []look
+	result  TickResult
+}
+
+// wait returns the time until the deadline of an entry passes, 0 if it has passed.
+func (t *tickRun) wait(l *linkRecord, e dueEntry) time.Duration {
+	since, sure := e.since, true
+	if t.guarded {
+		since, sure = l.observed(e, t.now, t.before)
+	}
+
+	switch left := l.timeLeft(since, t.now); {
+	case left > 0:
+		return time.Duration(left) * time.Millisecond
+	case !sure:
+		return lookAgain
+	}
+	return 0
+}
+
+// schedule adds an entry whose deadline has not passed to the result.
+func (t *tickRun) schedule(l *linkRecord, e dueEntry) {
+	wait := t.wait(l, e)
+	if wait == 0 || clockStops(l.State) {
+		return
+	}
+	if next := t.now.Add(wait); t.result.Next.IsZero() || next.Before(t.result.Next) {
+		t.result.Next = next
+	}
 }
 
 // eachDue calls do for each link with a mirror whose source is missing.
@@ -144,35 +191,76 @@ func (c *Cluster) eachDue(ctx context.Context, do func(context.Context, link.ID)
 		if err != nil || len(page.Records) == 0 {
 			return err
 		}
-		id, _, _, err := c.dueOf(page.Records[0].Key)
+		e, err := c.decodeDue(page.Records[0])
 		if err == nil {
-			err = do(ctx, id)
+			err = do(ctx, e.link)
 		}
 		if err != nil {
 			return err
 		}
-		from = kv.PrefixEnd(c.key(keyDue, id.String(), ""))
+		from = kv.PrefixEnd(c.key(keyDue, e.link.String(), ""))
 	}
 }
 
-func (c *Cluster) dueOf(key string) (id link.ID, since int64, topic string, err error) {
-	parts := strings.SplitN(key[len(c.key(keyDue, "")):], "/", 3)
+// dueEntry is an entry of the index of missing sources. Its times are those of the link's clock.
+type dueEntry struct {
+	record kv.Record
+	link   link.ID
+	topic  string
+	since  int64
+	// reported is the revision at which the source was reported as missing.
+	reported kv.Revision
+	// overdueAt is when a guarded Tick found the deadline passed but could not trust that; 0 if none has.
+	overdueAt int64
+}
+
+// overdueSize is the size of a value with reported and overdueAt. Other values mean nothing.
+const overdueSize = 16
+
+func (c *Cluster) decodeDue(rec kv.Record) (e dueEntry, err error) {
+	parts := strings.SplitN(rec.Key[len(c.key(keyDue, "")):], "/", 3)
 	if len(parts) == 3 {
-		id, err = link.ParseID(parts[0])
+		e.link, err = link.ParseID(parts[0])
 		if err == nil {
-			since, err = strconv.ParseInt(parts[1], 16, 64)
+			e.since, err = strconv.ParseInt(parts[1], 16, 64)
 		}
 	}
 	if len(parts) != 3 || err != nil {
-		return id, 0, "", fmt.Errorf("%w: the index of deadlines contains %q", ErrRecord, key)
+		return dueEntry{}, fmt.Errorf("%w: the index of deadlines contains %q", ErrRecord, rec.Key)
 	}
-	return id, since, parts[2], nil
+
+	e.record = rec
+	e.topic = parts[2]
+	e.reported = rec.Revision
+	if len(rec.Value) == overdueSize {
+		e.reported = kv.Revision(binary.BigEndian.Uint64(rec.Value))
+		e.overdueAt = int64(binary.BigEndian.Uint64(rec.Value[8:]))
+	}
+	return e, nil
+}
+
+// storeOverdue sets overdueAt in an entry, unless another process has changed the entry.
+func (c *Cluster) storeOverdue(ctx context.Context, e dueEntry, at int64) error {
+	if e.overdueAt == at {
+		return nil
+	}
+	value := binary.BigEndian.AppendUint64(nil, uint64(e.reported))
+	value = binary.BigEndian.AppendUint64(value, uint64(at))
+
+	_, err := c.backend.Commit(ctx, kv.Txn{
+		If:  []kv.Condition{{Key: e.record.Key, Revision: e.record.Revision}},
+		Ops: []kv.Op{{Key: e.record.Key, Value: value}},
+	})
+	if errors.Is(err, kv.ErrConflict) {
+		return nil
+	}
+	return err
 }
 
 // tickLink handles the deadlines of one link. They pass in the order of the index,
 // unless this process knows that a source has been missing for less time than the index
 // implies.
-func (c *Cluster) tickLink(ctx context.Context, id link.ID, now time.Time, before []look, result *TickResult) error {
+func (c *Cluster) tickLink(ctx context.Context, id link.ID, t *tickRun) error {
 	l, err := c.readLinkByID(ctx, id)
 	switch {
 	case errors.Is(err, ErrRecord):
@@ -182,43 +270,39 @@ func (c *Cluster) tickLink(ctx context.Context, id link.ID, now time.Time, befor
 		return err
 	}
 	l.ID = id
+
 	for rec, err := range c.scan(ctx, c.key(keyDue, id.String(), "")) {
-		var said int64
-		var topic string
-		if err == nil {
-			_, said, topic, err = c.dueOf(rec.Key)
+		if err != nil {
+			return err
+		}
+		e, err := c.decodeDue(rec)
+		if err != nil {
+			return err
+		}
+
+		waits := true
+		if l.timeLeft(e.since, t.now) <= 0 {
+			waits, err = c.tickMirror(ctx, &l, e, t)
+		}
+		if errors.Is(err, ErrRecord) {
+			c.logSkipped(ctx, rec.Key, err)
+			continue
 		}
 		if err != nil {
 			return err
 		}
-		since, sure := l.since(rec.Revision, said, before), true
-		if l.timeLeft(said, now) <= 0 {
-			found := false
-			failed, err := c.tickMirror(ctx, &l, topic, rec.Key, said, func(l *linkRecord) bool {
-				found, since = true, l.since(rec.Revision, said, before)
-				sure = l.sure(rec.Revision, since, now, before)
-				return sure && l.timeLeft(since, now) <= 0
-			})
-			switch {
-			case errors.Is(err, ErrRecord):
-				c.logSkipped(ctx, rec.Key, err)
-			case err != nil:
+		if !waits {
+			continue
+		}
+
+		t.schedule(&l, e)
+		if t.guarded {
+			if err := c.storeOverdue(ctx, e, l.overdueAt(e, t.now, t.before)); err != nil {
 				return err
-			case failed:
-				result.Failed++
-			}
-			if failed || !found {
-				continue
 			}
 		}
-		left := time.Duration(l.timeLeft(since, now)) * time.Millisecond
-		if left <= 0 && !sure {
-			left = lookAgain
-		}
-		if next := now.Add(left); left > 0 && !clockStops(l.State) && (result.Next.IsZero() || next.Before(result.Next)) {
-			result.Next = next
-		}
-		if l.timeLeft(said, now) > 0 {
+		// Later entries are not due either. They are read only to remove what a wrong clock wrote.
+		if l.timeLeft(e.since, t.now) > 0 && e.overdueAt == 0 {
 			return nil
 		}
 	}
@@ -235,34 +319,39 @@ func (r *linkRecord) timeLeft(since int64, now time.Time) int64 {
 }
 
 // tickMirror handles one deadline, if it has passed according to the newest state of the link,
-// with which it replaces l.
-func (c *Cluster) tickMirror(ctx context.Context, l *linkRecord, topic, entry string, said int64, passed func(*linkRecord) bool) (failed bool, err error) {
-	m, err := c.readMirror(ctx, l, topic)
+// with which it replaces l. It reports whether the mirror still waits for this deadline.
+func (c *Cluster) tickMirror(ctx context.Context, l *linkRecord, e dueEntry, t *tickRun) (waits bool, err error) {
+	m, err := c.readMirror(ctx, l, e.topic)
 	if err != nil {
 		return false, err
 	}
-	if m.dueAt-1 != said { // the link was deleted with its mirror, or the entry belongs to another half
+	if m.dueAt-1 != e.since { // the link was deleted with its mirror, or the entry belongs to another half
 		_, err := c.backend.Commit(ctx, kv.Txn{
-			If:  []kv.Condition{{Key: c.key(keyMirror, l.ID.String(), topic), Revision: m.Revision}},
-			Ops: []kv.Op{{Key: entry, Delete: true}},
+			If:  []kv.Condition{{Key: c.key(keyMirror, l.ID.String(), e.topic), Revision: m.Revision}},
+			Ops: []kv.Op{{Key: e.record.Key, Delete: true}},
 		})
 		if errors.Is(err, kv.ErrConflict) {
 			err = nil // the next tick tries again
 		}
 		return false, err
 	}
+
 	gone := fsm.MirrorEvent{Name: fsm.EventSourceFailed, Error: link.MirrorSourceTopicMayBeDeleted}
-	err = c.onTopic(ctx, c.byLinkID(l.ID, topic), gone, nil, func(a *topicChange) error {
+	err = c.onTopic(ctx, c.byLinkID(l.ID, e.topic), gone, nil, func(a *topicChange) error {
 		*l = a.link
-		if a.after.dueAt-1 != said || !passed(l) {
-			return nil // another process has done it, or the link has changed
+		current := a.after.dueAt-1 == e.since // otherwise another process has done it
+		waits = current && t.wait(l, e) > 0
+		if !current || waits {
+			return nil
 		}
 		after, err := c.step(ctx, a)
-		failed = after.State.Status == link.MirrorFailed
+		if after.State.Status == link.MirrorFailed {
+			t.result.Failed++
+		}
 		return err
 	})
 	if errors.Is(err, fsm.ErrRejected) {
 		err = nil
 	}
-	return failed, ignoreLinkNotFound(err)
+	return waits, ignoreLinkNotFound(err)
 }

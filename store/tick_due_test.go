@@ -21,7 +21,7 @@ func TestTickReadsWhatIsDue(t *testing.T) {
 	if n := testing.AllocsPerRun(10, func() { tick(t, c, *now, 0) }); n > 2000 {
 		t.Errorf("a tick with nothing due allocates %v times", n)
 	}
-	*now = now.Add(5 * time.Minute)
+	*now = now.Add(time.Hour)
 	tick(t, c, *now, 40)
 }
 
@@ -113,9 +113,6 @@ func TestTickOfLinkThatDecided(t *testing.T) {
 			now = now.Add(time.Minute)
 			if row.paused {
 				alter(pausing(true))
-			}
-			if _, err := s.victim.Tick(t.Context(), now); err != nil { // else the next would not be sure
-				t.Fatal(err)
 			}
 			s.intruder.Backend = &glancing{s.disk, func() { alter(row.change) }}
 			if next := tick(t, s.victim, now, row.want.Failed).Next; !next.Equal(row.want.Next) {

@@ -178,9 +178,7 @@ func TestFailoverEndsTheWait(t *testing.T) {
 		if again := missing(t, c, "T0"); !old && again.Revision != failingOver.Revision {
 			t.Error("a missing source was noted under a failover")
 		}
-		for range 2 {
-			tick(t, c, now.Add(time.Hour), 0)
-		}
+		tick(t, c, now.Add(time.Hour), 0)
 		if r := tick(t, c, *now, 0); !r.Next.IsZero() {
 			t.Errorf("a deadline is left: %+v", r)
 		}
@@ -247,6 +245,10 @@ func TestDeadlinesFreeze(t *testing.T) {
 	rapid.Check(t, func(rt *rapid.T) {
 		c, now := timed(t, 1)
 		missing(t, c, "T0")
+		ticks := []*time.Time{now}
+		if rapid.Bool().Draw(rt, "guarded") {
+			ticks = []*time.Time{{}, {}} // the second confirms a deadline that passed more than a second ago
+		}
 		running, paused, down, failed := time.Duration(0), false, false, false
 		report := func(name fsm.Event) {
 			if _, err := c.ReportLink(t.Context(), "L", fsm.LinkEvent{Name: name, Error: link.LinkAuthenticationError}, nil); err != nil {
@@ -255,10 +257,13 @@ func TestDeadlinesFreeze(t *testing.T) {
 		}
 		rt.Repeat(map[string]func(*rapid.T){
 			"": func(rt *rapid.T) {
-				_, err := c.Tick(t.Context(), time.Time{})
-				_, again := c.Tick(t.Context(), time.Time{}) // confirms a deadline that passed more than a second ago
-				m, got := c.GetMirror(t.Context(), "L", "T0")
-				if err := errors.Join(err, again, got); err != nil {
+				for _, at := range ticks {
+					if _, err := c.Tick(t.Context(), *at); err != nil {
+						rt.Fatal(err)
+					}
+				}
+				m, err := c.GetMirror(t.Context(), "L", "T0")
+				if err != nil {
 					rt.Fatal(err)
 				}
 				if want := running >= 5*time.Minute; want != (m.Status == link.MirrorFailed) {

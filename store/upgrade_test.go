@@ -104,7 +104,7 @@ func TestNewerFieldsSurvive(t *testing.T) {
 		{"pause", verb(link.Pause), "c/a/m/"},
 		{"resume", verb(link.Resume), "c/a/m/"},
 		{"miss the source", func() (any, error) { return c.SourceMissing(ctx, "L", "p.T", nil) }, "c/a/m/"},
-		{"tick", func() (any, error) { now = now.Add(5 * time.Minute); return c.Tick(ctx, time.Time{}) }, "c/a/m/"},
+		{"tick", func() (any, error) { now = now.Add(time.Hour); return c.Tick(ctx, now) }, "c/a/m/"},
 		{"failover", verb(link.Failover), "c/a/m/"},
 		{"drained", report(fsm.MirrorEvent{Name: fsm.EventDrained, Offsets: []int64{5}}), "c/a/q/"},
 	} {
