@@ -128,7 +128,7 @@ func (w *World) checkCycles() error {
 				mirrors = append(mirrors, from)
 				source[from] = place{h.RemoteClusterID, m.SourceTopic}
 				_, t, err := w.topic(h.RemoteClusterID, m.SourceTopic)
-				left[from] = err != nil || m.source != 0 && m.source != t.ID
+				left[from] = err != nil || !m.hasSource(t)
 			}
 		}
 	}

@@ -22,8 +22,7 @@ func (s *stepper) fetch(ctx context.Context, h *half, m *mirror, d store.Duty) e
 		return err
 	}
 	n, e := s.copyRecords(from, h, m)
-	back := e.Name != sourceGone && m.missing
-	m.missing = e.Name == sourceGone
+	back := e.Name != sourceGone && m.SourceMissing
 	w.mu.Unlock()
 	if n == 0 && e.Name == "" && !back {
 		return nil
@@ -61,7 +60,7 @@ func (s *stepper) copyRecords(from *node, h *half, m *mirror) (int, fsm.MirrorEv
 		return 0, fsm.MirrorEvent{}
 	}
 	switch {
-	case m.source != 0 && m.source != source.ID:
+	case !m.hasSource(source):
 		return 0, failure(link.MirrorSourceTopicIDChanged)
 	case len(source.Partitions) < len(local.Partitions):
 		return 0, failure(link.MirrorSourcePartitionsDecreased)
@@ -72,7 +71,7 @@ func (s *stepper) copyRecords(from *node, h *half, m *mirror) (int, fsm.MirrorEv
 		local.Partitions = append(local.Partitions, make([]partition, more)...)
 		return 0, fsm.MirrorEvent{Name: fsm.EventPartitionsAdded}
 	}
-	m.source = source.ID
+	m.fetchedFrom = source.ID
 	copied := 0
 	for i := range local.Partitions {
 		copied += local.Partitions[i].copyFrom(&source.Partitions[i], s.w.fetchMax)
@@ -186,7 +185,7 @@ func (s *stepper) drain(ctx context.Context, h *half, m *mirror, d store.Duty) (
 }
 
 // truncate truncates the local log and reports it.
-func (s *stepper) truncate(ctx context.Context, m *mirror, d store.Duty) (string, error) {
+func (s *stepper) truncate(ctx context.Context, d store.Duty) (string, error) {
 	s.w.mu.Lock()
 	t, cut := s.n.topics[d.Topic], 0
 	if t == nil {
@@ -194,7 +193,6 @@ func (s *stepper) truncate(ctx context.Context, m *mirror, d store.Duty) (string
 		return "", nil
 	}
 	cut = s.n.cut(t, d)
-	m.source = 0
 	s.w.mu.Unlock()
 	s.changes += cut
 	return recordCount(cut) + " cut", s.report(ctx, d, fsm.MirrorEvent{Name: fsm.EventTruncated})

@@ -184,9 +184,8 @@ func TestMissingSourceIsWaitedFor(t *testing.T) {
 	}
 	w.DeleteTopic("east", "orders")
 	steps(2, link.MirrorActive)
-	w.CreateTopic("east", "orders", 1)
-	steps(5, link.MirrorActive)
-	w.DeleteTopic("east", "orders")
+	_, err := w.Cluster("west").Report(t.Context(), "dr", "orders", fsm.MirrorEvent{Name: fsm.EventSourceBack}, nil)
+	must(t, err)
 	steps(2, link.MirrorActive)
 	w.SetLinkConfig("west", "dr", "cluster.link.paused", "true")
 	steps(5, link.MirrorLinkPaused)

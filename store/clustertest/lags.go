@@ -25,12 +25,18 @@ func (n *node) Lags(ctx context.Context, m store.Mirror) ([]link.MirrorLag, erro
 		return nil, nil
 	}
 	h := n.halves[at]
-	i, ok := h.mirror(m.Topic)
-	if !ok {
-		return nil, nil
+	known := &mirror{Mirror: m}
+	if i, ok := h.mirror(m.Topic); ok {
+		known = h.mirrors[i]
 	}
-	n.seeLag(h, h.mirrors[i])
-	return slices.Clone(h.mirrors[i].lags), nil
+	if m.Revision == 0 { // a dry run has the lags that the request would have, and changes nothing
+		tried := *known
+		tried.lags = slices.Clone(known.lags)
+		tried.update(&m)
+		known = &tried
+	}
+	n.seeLag(h, known)
+	return slices.Clone(known.lags), nil
 }
 
 // seeLag updates the known lags of a mirror topic, if its source can be read. The caller must hold
@@ -38,7 +44,9 @@ func (n *node) Lags(ctx context.Context, m store.Mirror) ([]link.MirrorLag, erro
 func (n *node) seeLag(h *half, m *mirror) {
 	follows := m.State.Status != link.MirrorStopped && m.State.Status != link.MirrorFailed
 	source := n.visibleSource(h, m)
-	if source != nil && follows && (m.source == 0 || m.source == source.ID) { // not another topic with the same name
+	// In these statuses, SourceID is still from an earlier time as a mirror topic.
+	awaitsSource := m.State.Status == link.MirrorPendingMirror || m.State.Status == link.MirrorPendingSetupForRestore
+	if source != nil && follows && (awaitsSource || m.hasSource(source)) {
 		known := len(m.lags)
 		m.lags = n.appendLags(m.lags[:0], m, source)
 		m.lags = m.lags[:max(known, len(m.lags))] // the source may have lost partitions
@@ -83,7 +91,7 @@ func (n *node) appendLags(list []link.MirrorLag, m *mirror, source *topic) []lin
 	for p := range source.Partitions {
 		from := &source.Partitions[p]
 		lag := link.MirrorLag{Partition: p, Lag: from.end() - from.Start, LastSourceFetchOffset: -1}
-		if local != nil && p < len(local.Partitions) && (m.source != 0 || !fsm.Fetching(m.State.Status)) {
+		if local != nil && p < len(local.Partitions) && (m.fetchedFrom != 0 || !fsm.Fetching(m.State.Status)) {
 			have := local.Partitions[p].end()
 			lag.Lag, lag.LastSourceFetchOffset = max(0, from.end()-have), have
 		}

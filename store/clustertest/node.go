@@ -108,17 +108,35 @@ type half struct {
 // mirror is a mirror topic.
 type mirror struct {
 	store.Mirror
-	// source is the topic id of the source when it was first seen.
-	source uint64
-	// missing is set if the store may be counting the time for which the source has been
-	// missing.
-	missing bool
+	// fetchedFrom is the id of the topic of the last fetch, 0 before the first one from this source.
+	fetchedFrom uint64
+	// imported is set if SourceID is the id of a topic outside this world.
+	imported bool
 	// duties are the duties of the host.
 	duties []store.Duty
 	// lags are the last known ones, see node.seeLag.
 	lags []link.MirrorLag
 	// shown is the last status that the trace has.
 	shown string
+}
+
+// update follows a change of the stored mirror topic.
+func (m *mirror) update(stored *store.Mirror) {
+	if m.Topic != "" && (stored.SourceID != m.SourceID || fsm.Writable(stored.State.Status)) {
+		m.fetchedFrom = 0
+		m.imported = false
+	}
+	m.Mirror = *stored
+}
+
+// hasSource reports whether t is the source of the mirror topic, and not another topic of the same name.
+// If the store knows no id of this world, the source is the topic of the first fetch.
+func (m *mirror) hasSource(t *topic) bool {
+	id, err := strconv.ParseUint(m.SourceID, 10, 64)
+	if err != nil || m.imported {
+		return m.fetchedFrom == 0 || m.fetchedFrom == t.ID
+	}
+	return id == t.ID
 }
 
 func (n *node) half(name string) (int, bool) {
@@ -199,11 +217,14 @@ func (n *node) replace(s *store.Snapshot, mirrors []store.Mirror) {
 			continue
 		}
 		h := n.halves[at]
-		m := &mirror{}
-		if j, ok := (&half{mirrors: h.former}).mirror(mirrors[i].Topic); ok {
+		m := &mirror{Mirror: mirrors[i]}
+		if j, ok := (&half{mirrors: h.former}).mirror(m.Topic); ok {
 			m = h.former[j]
+			m.update(&mirrors[i])
+		} else {
+			_, source, err := n.w.topic(h.RemoteClusterID, m.SourceTopic)
+			m.imported = err != nil || !m.hasSource(source)
 		}
-		m.Mirror, m.missing = mirrors[i], fsm.Fetching(mirrors[i].State.Status)
 		h.mirrors = append(h.mirrors, m)
 	}
 	for _, h := range before {
@@ -343,15 +364,12 @@ func (n *node) changedMirror(h *half, e *store.WatchEvent) {
 		if ok {
 			n.seeLag(h, m)
 		}
-		m.Mirror = *e.NewMirror
+		m.update(e.NewMirror)
 		if fsm.Writable(m.State.Status) {
 			n.endLife(m.Topic)
 		}
 		if n.topics[m.Topic] == nil {
 			n.createMirror(h, m)
-		}
-		if !fsm.Fetching(m.State.Status) || e.Name == string(fsm.EventSourceBack) {
-			m.missing = false
 		}
 		n.showMirror(h, m)
 	}

@@ -46,10 +46,11 @@ type nodeSnapshot struct {
 
 // halfSnapshot is the state of a link half that is not in the backend.
 type halfSnapshot struct {
-	Probed  time.Time
-	Ran     [len(tasks)]time.Time
-	Sources map[string]uint64 // the topic ids that mirror topics follow
-	Lags    map[string][]link.MirrorLag
+	Probed   time.Time
+	Ran      [len(tasks)]time.Time
+	Sources  map[string]uint64 // the topic ids of the last fetches
+	Imported map[string]bool   `json:",omitempty"`
+	Lags     map[string][]link.MirrorLag
 }
 
 // Snapshot returns the state of the world as JSON: links, mirror topics, topics with their
@@ -84,11 +85,14 @@ func (w *World) Snapshot(ctx context.Context) ([]byte, error) {
 		}
 		for _, h := range n.halves {
 			n.seeLags(h)
-			half := &halfSnapshot{Probed: h.probed, Ran: h.ran, Sources: map[string]uint64{}, Lags: map[string][]link.MirrorLag{}}
+			half := &halfSnapshot{Probed: h.probed, Ran: h.ran, Sources: map[string]uint64{}, Imported: map[string]bool{}, Lags: map[string][]link.MirrorLag{}}
 			for _, m := range h.mirrors {
 				half.Lags[m.Topic] = m.lags
-				if m.source != 0 {
-					half.Sources[m.Topic] = m.source
+				if m.fetchedFrom != 0 {
+					half.Sources[m.Topic] = m.fetchedFrom
+				}
+				if m.imported {
+					half.Imported[m.Topic] = true
 				}
 			}
 			saved.Links[h.name] = half
@@ -280,7 +284,9 @@ func (n *node) loadLinks(saved *nodeSnapshot) {
 		from := saved.Links[h.name]
 		h.probed, h.ran = from.Probed, from.Ran
 		for _, m := range h.mirrors {
-			m.source, m.lags = from.Sources[m.Topic], from.Lags[m.Topic]
+			m.fetchedFrom = from.Sources[m.Topic]
+			m.imported = from.Imported[m.Topic]
+			m.lags = from.Lags[m.Topic]
 		}
 	}
 }

@@ -270,7 +270,7 @@ func (s *stepper) perform(ctx context.Context, h *half, m *mirror, d store.Duty)
 		s.w.mu.Unlock()
 		return "", s.report(ctx, d, fsm.MirrorEvent{Name: fsm.EventDrained})
 	case fsm.Truncate:
-		return s.truncate(ctx, m, d)
+		return s.truncate(ctx, d)
 	case fsm.Fence:
 		return "", s.fence(ctx, m, d)
 	case fsm.FindTruncationOffsets:
