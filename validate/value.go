@@ -1,13 +1,12 @@
 package validate
 
 import (
-	"cmp"
-	"math"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
 
+	"github.com/clusterlink-go/clusterlink/internal/keyvalue"
 	"github.com/clusterlink-go/clusterlink/internal/text"
 	"github.com/clusterlink-go/clusterlink/link"
 )
@@ -122,24 +121,17 @@ func refuse(r *report, e *link.Config, s *spec, v string, rule *Rule, what, hint
 }
 
 func checkBoolean(r *report, e *link.Config, s *spec, v string) outcome {
-	if text.EqualFold(v, "true") || text.EqualFold(v, "false") || text.Templated(v) {
+	if keyvalue.IsBoolean(v) || text.Templated(v) {
 		return 0
 	}
 	return refuse(r, e, s, v, s.refusal(ruleNotBoolean), "is neither true nor false", boolHint(v))
 }
 
-// typeBits has the sizes of the integer types, except int with its 32 bits.
-var typeBits = map[link.KeyType]int{link.TypeShort: 16, link.TypeLong: 64}
-
 func checkInteger(r *report, e *link.Config, s *spec, v string) outcome {
-	bits := cmp.Or(typeBits[s.key.Type], 32)
-	n, err := strconv.ParseInt(v, 10, bits)
-	if err != nil {
-		n, err = strconv.ParseInt(text.PlainDigits(v), 10, bits)
-	}
-	switch {
-	case err == nil:
-		checkBounds(r, e, s, v, float64(n))
+	bits := keyvalue.Bits(s.key.Type)
+	switch n, ok := keyvalue.Number(s.key.Type, v); {
+	case ok:
+		checkBounds(r, e, s, v, n)
 	case !text.Templated(v):
 		return refuse(r, e, s, v, s.refusal(ruleNotNumber), "is not a whole number of "+strconv.Itoa(bits)+" bits", numberHint(e.Name, v)+unitHint(e.Name))
 	}
@@ -147,36 +139,22 @@ func checkInteger(r *report, e *link.Config, s *spec, v string) outcome {
 }
 
 func checkDecimal(r *report, e *link.Config, s *spec, v string) outcome {
-	f, err := parseDouble(v)
-	switch {
-	case err == nil:
-		checkBounds(r, e, s, v, f)
+	switch n, ok := keyvalue.Number(s.key.Type, v); {
+	case ok:
+		checkBounds(r, e, s, v, n)
 	case !text.Templated(v):
 		return refuse(r, e, s, v, s.refusal(ruleNotNumber), "is not a number", decimalHint(v))
 	}
 	return 0
 }
 
-// parseDouble parses a number like Java's Double, which accepts a letter for the type at the end, but
-// no underscores.
-func parseDouble(v string) (float64, error) {
-	unsigned := strings.TrimLeft(v, "+-")
-	switch {
-	case strings.Contains(v, "_"), strings.ContainsAny(unsigned[:min(1, len(unsigned))], "iInN") && unsigned != "Infinity" && unsigned != "NaN":
-		return 0, strconv.ErrSyntax
-	case v != "" && strings.IndexByte("fFdD", v[len(v)-1]) >= 0:
-		v = v[:len(v)-1]
-	}
-	return strconv.ParseFloat(v, 64)
-}
-
 // checkBounds checks a number against the known limits of the key.
 func checkBounds(r *report, e *link.Config, s *spec, v string, n float64) {
-	b := &s.key.Bounds
-	low, high := b.HasMin && n < b.Min, b.HasMax && n > b.Max
-	if !low && !high && !(math.IsNaN(n) && (b.HasMin || b.HasMax)) {
+	if keyvalue.InBounds(&s.key, n) {
 		return
 	}
+
+	b := &s.key.Bounds
 	want := "at least " + number(b.Min)
 	if b.HasMax {
 		want = "between " + number(b.Min) + " and " + number(b.Max)
@@ -193,10 +171,8 @@ func checkBounds(r *report, e *link.Config, s *spec, v string, n float64) {
 
 // checkEnum checks a value against the list of its key.
 func checkEnum(r *report, e *link.Config, s *spec, v string) outcome {
-	for _, known := range s.key.Values {
-		if v == known || text.EqualFold(v, known) && (s.key.FoldCase || known == "JKS" || known == "PKCS12") {
-			return 0
-		}
+	if keyvalue.IsListed(&s.key, v) {
+		return 0
 	}
 	rule := ruleValueUnknown
 	if s.grammar == enumeration {

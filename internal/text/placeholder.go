@@ -248,3 +248,22 @@ func IsDigit(b byte) bool { return b >= '0' && b <= '9' }
 
 // IsWord reports whether b is an ASCII letter, an ASCII digit or an underscore.
 func IsWord(b byte) bool { return isLetter(b) || IsDigit(b) || b == '_' }
+
+// TemplatedExpression is [Templated] for regular expressions. It skips the forms that are also a part of their syntax:
+// [class], {count}, ((group)) and (?<name>…).
+func TemplatedExpression(s string) bool {
+	for from := 0; ; {
+		start, _, ok := Placeholder(s, from)
+		if !ok {
+			return false
+		}
+
+		rest := s[start:]
+		braces := rest[0] == '{' && !strings.HasPrefix(rest, "{{") && !strings.HasPrefix(rest, "{%")
+		groupName := strings.HasSuffix(s[:start], "(?") || strings.HasSuffix(s[:start], "(?P")
+		if rest[0] != '[' && rest[0] != '(' && !braces && !groupName {
+			return !IsFailedTemplate(s)
+		}
+		from = start + 1
+	}
+}

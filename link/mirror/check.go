@@ -5,10 +5,11 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/clusterlink-go/clusterlink/internal/codes"
+	"github.com/clusterlink-go/clusterlink/internal/keyvalue"
+	"github.com/clusterlink-go/clusterlink/internal/text"
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
@@ -57,7 +58,7 @@ func CheckName(name string, at link.Offset) []link.Finding {
 	case len(name) > 249:
 		detail = fmt.Sprintf("the name of the mirror has %d characters, at most 249 are allowed", len(name))
 	case strings.Trim(name, topicLetters) != "" || strings.ContainsFunc(name, func(r rune) bool { return !strings.ContainsRune(topicLetters, r) }):
-		if templated(name) {
+		if text.Templated(name) {
 			return nil
 		}
 		detail = "the name of the mirror has other characters than letters, digits, dot, underscore and hyphen"
@@ -65,11 +66,6 @@ func CheckName(name string, at link.Offset) []link.Finding {
 		return nil
 	}
 	return []link.Finding{{Code: codeName, Offset: at, Detail: detail}}
-}
-
-// templated reports whether the text has a placeholder that a tool fills in.
-func templated(s string) bool {
-	return strings.Contains(s, "${") || strings.Contains(s, "{{") || strings.Contains(s, "$(") || strings.HasPrefix(s, "$")
 }
 
 func (c *checker) at(code link.Code, config *link.Config, detail, cure string) {
@@ -113,9 +109,6 @@ func (c *checker) unknown(config *link.Config) {
 	c.at(codeUnknown, config, "mirrors have no such setting", cure)
 }
 
-// widths are the sizes of whole numbers in bits.
-var widths = map[link.KeyType]int{link.TypeShort: 16, link.TypeInt: 32, link.TypeLong: 64}
-
 // value checks one value as Kafka's ConfigDef does.
 func (c *checker) value(k *link.Key, config *link.Config) {
 	value := strings.TrimSpace(config.Value.Reveal())
@@ -123,30 +116,24 @@ func (c *checker) value(k *link.Key, config *link.Config) {
 		c.at(codeValue, config, fmt.Sprintf("the value has %d bytes, at most 32767 are allowed", len(value)), "Use fewer and more general expressions.")
 		return
 	}
-	if templated(value) {
+	if hasPlaceholder(k, value) {
 		return
 	}
-	number, err := 0.0, error(nil)
-	switch width := widths[k.Type]; {
-	case width > 0:
-		var n int64
-		n, err = strconv.ParseInt(value, 10, width)
-		number = float64(n)
-	case k.Type == link.TypeDouble:
-		number, err = strconv.ParseFloat(value, 64)
-	case k.Type == link.TypeBoolean && !strings.EqualFold(value, "true") && !strings.EqualFold(value, "false"):
+
+	numeric := keyvalue.Bits(k.Type) > 0 || k.Type == link.TypeDouble
+	number, isNumber := keyvalue.Number(k.Type, value)
+	matches := k.Pattern == "" || regexp.MustCompile("^(?:"+k.Pattern+")$").MatchString(value)
+	switch {
+	case k.Type == link.TypeBoolean && !keyvalue.IsBoolean(value):
 		c.at(codeValue, config, "the value is neither true nor false", "Set it to true or false.")
-		return
-	}
-	same := func(v string) bool { return v == value || k.FoldCase && strings.EqualFold(v, value) }
-	switch b := k.Bounds; {
-	case err != nil:
+	case numeric && !isNumber:
 		c.at(codeValue, config, "the value is not a number of type "+string(k.Type), "Use only digits, without a unit.")
-	case b.HasMin && number < b.Min || b.HasMax && number > b.Max, k.Pattern != "" && !regexp.MustCompile("^(?:"+k.Pattern+")$").MatchString(value):
+	case numeric && !keyvalue.InBounds(k, number), !matches:
 		c.at(codeValue, config, "the value is out of range: want "+strings.Replace(k.Takes(), "text that matches "+k.Pattern, "-1 or a positive number", 1), "")
-	case len(k.Values) > 0 && !slices.ContainsFunc(k.Values, same):
+	case len(k.Values) > 0 && !keyvalue.IsListed(k, value):
 		c.at(codeValue, config, "unknown value: want one of "+strings.Join(k.Values, ", "), "")
 	}
+
 	switch k.Name {
 	case "topics.include", "topics.exclude", "groups.include", "groups.exclude", "topic.properties.exclude":
 		c.expressions(config, value)
@@ -218,7 +205,7 @@ func (c *checker) together() {
 	}
 	include, given := c.valueOf("topics.include")
 	exclude, excluding := c.valueOf("topics.exclude")
-	if in, out := selects(include, ""), selects(include, exclude); given != nil && len(in.include) > 0 && !templated(include+exclude) {
+	if in, out := selects(include, ""), selects(include, exclude); given != nil && len(in.include) > 0 && !text.TemplatedExpression(include+","+exclude) {
 		name, _ := c.search.common(in)
 		if rest, sure := c.search.common(out); name != "" && rest == "" && sure {
 			c.at(codeNothing, cmp.Or(excluding, given), "topics.exclude excludes everything that topics.include selects, so no topic is mirrored", "Narrow topics.exclude.")
@@ -247,4 +234,12 @@ func (c *checker) together() {
 	if slices.Sort(all); len(all) > 0 {
 		c.findings = append(c.findings, link.Finding{Code: codeEverything, Detail: "by default the mirror copies " + strings.Join(all, ", ")})
 	}
+}
+
+// hasPlaceholder reports whether a tool or a person fills in a part of the value.
+func hasPlaceholder(k *link.Key, value string) bool {
+	if strings.HasSuffix(k.Name, ".include") || strings.HasSuffix(k.Name, ".exclude") {
+		return text.TemplatedExpression(value)
+	}
+	return text.Templated(value)
 }
