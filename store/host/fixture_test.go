@@ -1,0 +1,248 @@
+package host_test
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/host"
+	"github.com/clusterlink-go/clusterlink/store/kv"
+	"github.com/clusterlink-go/clusterlink/store/memstore"
+)
+
+// site is a cluster whose data plane has no records, and does what a test tells it.
+type site struct {
+	t       testing.TB
+	id      string
+	backend *faultyBackend
+	cluster *store.Cluster
+	monitor host.Monitor
+	other   *site
+
+	unreachable atomic.Bool  // the other cluster
+	dials       atomic.Int64 // of the other cluster
+
+	mu       sync.Mutex
+	behavior map[fsm.DutyKind]func(context.Context, *host.Job) error
+	calls    []string // "kind topic"
+}
+
+// newSites returns two clusters with a bidirectional link called dr, which has these configs.
+func newSites(t testing.TB, configs ...string) (east, west *site) {
+	east, west = newSite(t, "east"), newSite(t, "west")
+	east.other, west.other = west, east
+	east.createLink("dr", configs...)
+	west.createLink("dr", configs...)
+	return east, west
+}
+
+func newSite(t testing.TB, id string) *site {
+	s := &site{t: t, id: id, backend: &faultyBackend{Backend: memstore.New(nil)}, behavior: map[fsm.DutyKind]func(context.Context, *host.Job) error{}}
+	s.cluster = s.open("host-1")
+	return s
+}
+
+// open returns the cluster of a process with that name.
+func (s *site) open(name string) *store.Cluster {
+	s.t.Helper()
+	c, err := store.New(s.id, s.backend, &store.Options{Host: name, Dialer: s})
+	s.must(err)
+	return c
+}
+
+func (s *site) must(err error) {
+	s.t.Helper()
+	if err != nil {
+		s.t.Fatal(err)
+	}
+}
+
+func (s *site) createLink(name string, configs ...string) {
+	s.t.Helper()
+	r := link.NewCreateRequest(append([]string{"link.mode", "BIDIRECTIONAL", "bootstrap.servers", s.other.id + ":9092"}, configs...)...)
+	_, err := s.cluster.CreateLink(s.t.Context(), name, r, nil)
+	s.must(err)
+}
+
+func (s *site) setConfig(name, value string) {
+	s.t.Helper()
+	_, err := s.cluster.AlterLinkConfigs(s.t.Context(), "dr", link.NewAlterConfigsRequest(link.SetConfig(name, value)), nil)
+	s.must(err)
+}
+
+func (s *site) createMirrors(linkName string, topics ...string) {
+	s.t.Helper()
+	for _, topic := range topics {
+		_, err := s.cluster.CreateMirror(s.t.Context(), linkName, &link.CreateMirrorRequest{SourceTopicName: topic}, nil)
+		s.must(err)
+	}
+}
+
+func numberedTopics(prefix string, n int) []string {
+	topics := make([]string, n)
+	for i := range topics {
+		topics[i] = fmt.Sprint(prefix, i)
+	}
+	return topics
+}
+
+func (s *site) alter(verb link.Verb, topics ...string) {
+	s.t.Helper()
+	for _, topic := range topics {
+		name := "dr"
+		if m, err := s.cluster.FindMirror(s.t.Context(), topic); err == nil {
+			name = m.Link
+		}
+		_, err := s.cluster.AlterMirror(s.t.Context(), name, topic, verb, nil)
+		s.must(err)
+	}
+}
+
+func (s *site) mirror(topic string) store.Mirror {
+	s.t.Helper()
+	m, err := s.cluster.FindMirror(s.t.Context(), topic)
+	s.must(err)
+	return m
+}
+
+func (s *site) wantStatus(want link.MirrorStatus, topics ...string) {
+	s.t.Helper()
+	for _, topic := range topics {
+		if m := s.mirror(topic); m.Status != want {
+			s.t.Fatalf("%s of %s is %s, want %s: %+v; %v", topic, s.id, m.Status, want, m.State, s.monitor.Status().Err())
+		}
+	}
+}
+
+// run calls Run until the test ends, or until stop is called, which returns its result.
+func (s *site) run(opts host.Options) (stop func() error) {
+	opts.Monitor = &s.monitor
+	return startRun(s.t, s.cluster, s, &opts)
+}
+
+func startRun(t testing.TB, cluster *store.Cluster, plane host.DataPlane, opts *host.Options) (stop func() error) {
+	ctx, cancel := context.WithCancel(t.Context())
+	result := make(chan error, 1)
+	go func() { result <- host.Run(ctx, cluster, plane, opts) }()
+
+	stop = sync.OnceValue(func() error {
+		cancel()
+		return <-result
+	})
+	t.Cleanup(func() { stop() })
+	return stop
+}
+
+// on sets what the data plane does for a kind of duty. Without it, or with nil, each succeeds at once.
+func (s *site) on(kind fsm.DutyKind, do func(context.Context, *host.Job) error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.behavior[kind] = do
+}
+
+// takeCalls returns the calls of the data plane since it was last called.
+func (s *site) takeCalls() []string {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	calls := s.calls
+	s.calls = nil
+	return calls
+}
+
+func (s *site) wantCalls(want ...string) {
+	s.t.Helper()
+	if got := s.takeCalls(); !slices.Equal(got, want) {
+		s.t.Fatalf("the data plane of %s got the calls %q, want %q", s.id, got, want)
+	}
+}
+
+func (s *site) call(ctx context.Context, job *host.Job) error {
+	s.mu.Lock()
+	s.calls = append(s.calls, string(job.Duty.Kind)+" "+job.Duty.Topic)
+	do := s.behavior[job.Duty.Kind]
+	s.mu.Unlock()
+
+	if do == nil {
+		job.Waker()
+		return nil
+	}
+	return do(ctx, job)
+}
+
+func (s *site) Fetch(ctx context.Context, job *host.Job) error { return s.call(ctx, job) }
+func (s *site) Fence(ctx context.Context, job *host.Job) error { return s.call(ctx, job) }
+
+func (s *site) Drain(ctx context.Context, job *host.Job) ([]int64, error) {
+	return []int64{7, 8}, s.call(ctx, job)
+}
+
+func (s *site) Stop(ctx context.Context, job *host.Job) ([]int64, error) {
+	return []int64{3, 4}, s.call(ctx, job)
+}
+
+func (s *site) Truncate(ctx context.Context, job *host.Job) (string, error) {
+	return "truncated-id", s.call(ctx, job)
+}
+
+func (s *site) Dial(context.Context, store.Link) (store.Peer, error) {
+	s.dials.Add(1)
+	if s.unreachable.Load() {
+		return nil, store.ErrPeerUnreachable
+	}
+	return s.other.cluster, nil
+}
+
+func untilDone(ctx context.Context, _ *host.Job) error {
+	<-ctx.Done()
+	return ctx.Err()
+}
+
+func returning(err error) func(context.Context, *host.Job) error {
+	return func(context.Context, *host.Job) error { return err }
+}
+
+// settle lets all work happen that does not fail.
+func settle() { time.Sleep(3 * time.Second) }
+
+// faultyBackend counts reads, and lets a test intercept them and commits.
+type faultyBackend struct {
+	kv.Backend
+	reads  atomic.Int64
+	down   atomic.Bool
+	commit atomic.Pointer[func(context.Context, kv.Txn) (kv.Revision, error)]
+}
+
+var errBackendDown = fmt.Errorf("the backend is down")
+
+func (b *faultyBackend) Get(ctx context.Context, key string) (kv.Record, error) {
+	b.reads.Add(1)
+	if b.down.Load() {
+		return kv.Record{}, errBackendDown
+	}
+	return b.Backend.Get(ctx, key)
+}
+
+func (b *faultyBackend) Scan(ctx context.Context, r kv.Range) (kv.Page, error) {
+	b.reads.Add(1)
+	if b.down.Load() {
+		return kv.Page{}, errBackendDown
+	}
+	return b.Backend.Scan(ctx, r)
+}
+
+func (b *faultyBackend) Commit(ctx context.Context, t kv.Txn) (kv.Revision, error) {
+	if b.down.Load() {
+		return 0, errBackendDown
+	}
+	if commit := b.commit.Load(); commit != nil {
+		return (*commit)(ctx, t)
+	}
+	return b.Backend.Commit(ctx, t)
+}

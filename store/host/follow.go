@@ -1,0 +1,133 @@
+package host
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/kv"
+)
+
+// follower is the action that turns the results of [store.Cluster.Work] into tasks.
+type follower struct {
+	*host
+	endRun func()
+	fatal  error // the reason why it has ended Run
+
+	// owned has the links whose own work this process does, by name.
+	owned map[string]*store.Link
+	// shared has recent versions of links by name, so that the tasks of a link's topics share one copy.
+	shared map[string]*store.Link
+}
+
+// maxShared limits follower.shared, which does not learn of the deletion of other processes' links.
+const maxShared = 1024
+
+var errWorkEnded = errors.New("host: the store has ended the work without an error")
+
+func (*follower) describe() description { return description{what: "work", endless: true} }
+
+func (f *follower) do(ctx context.Context, _ *attempt) (pause, error) {
+	f.owned, f.shared = map[string]*store.Link{}, map[string]*store.Link{}
+	defer f.tasks.removeLinksAndTopics()
+
+	for w, err := range f.cluster.Work(ctx) {
+		switch {
+		case err != nil:
+			if ctx.Err() == nil && isFatal(err) {
+				f.fatal = err
+				f.endRun()
+			}
+			return 0, err
+		case w.Stop:
+			f.stop(&w)
+		case w.Mirror.Topic == "":
+			f.updateLink(f.share(&w.Link))
+		default:
+			f.updateMirror(&w)
+		}
+	}
+	return 0, errWorkEnded
+}
+
+// isFatal reports whether an error of Work would come again in every further attempt.
+func isFatal(err error) bool {
+	return errors.Is(err, kv.ErrConflict) || errors.Is(err, kv.ErrClosed) || errors.Is(err, store.ErrInvalidRequest)
+}
+
+func (f *follower) stop(w *store.Work) {
+	if w.Mirror.Topic != "" {
+		f.tasks.remove(subjectID{subjectTopic, w.Mirror.Topic}, w.Link.Name)
+	} else {
+		delete(f.owned, w.Link.Name)
+		delete(f.shared, w.Link.Name)
+		f.tasks.remove(subjectID{subjectProbe, w.Link.Name}, w.Link.Name)
+		f.tasks.remove(subjectID{subjectLinkTasks, w.Link.Name}, w.Link.Name)
+	}
+
+	// The reason may be that the store does not answer. Then the tick fails, and the status shows it.
+	f.tasks.wake(f.ticks)
+	f.tasks.awaitRemoved()
+}
+
+// updateLink restarts only the tasks that the change concerns. Each failed probe changes the link, so
+// probes that began again with each change would follow each other without a pause.
+func (f *follower) updateLink(l *store.Link) {
+	before := f.owned[l.Name]
+	f.owned[l.Name] = l
+	reconfigured := before == nil || before.ID != l.ID || !sameConfigs(before, l)
+	if !reconfigured && before.Displayed() == l.Displayed() {
+		return
+	}
+
+	f.tasks.wake(f.ticks) // deadlines depend on the configs and the state of their link
+	if reconfigured {
+		f.tasks.replace(subjectID{subjectProbe, l.Name}, &task{action: prober{f.host, l}})
+	}
+	if f.opts.LinkTasks != nil && l.Displayed() == link.LinkActive {
+		f.tasks.replace(subjectID{subjectLinkTasks, l.Name}, &task{action: linkTasks{f.host, l}})
+	} else {
+		f.tasks.replace(subjectID{subjectLinkTasks, l.Name})
+	}
+}
+
+func (f *follower) updateMirror(w *store.Work) {
+	drains := slices.ContainsFunc(w.Duties, func(d store.Duty) bool { return d.Kind == fsm.Drain || d.Kind == fsm.Synchronize })
+
+	var tasks []*task
+	for _, d := range w.Duties {
+		switch {
+		case d.Kind == fsm.Fetch && drains: // Drain copies the records itself
+		case d.Kind == fsm.Fence && !w.Mirror.State.Unfenced: // the fence was reported
+		default:
+			tasks = append(tasks, &task{action: &duty{host: f.host, link: f.share(&w.Link), mirror: w.Mirror, Duty: d}})
+		}
+	}
+	f.tasks.replace(subjectID{subjectTopic, w.Mirror.Topic}, tasks...)
+
+	if w.Mirror.SourceMissing {
+		f.tasks.wake(f.ticks)
+	}
+}
+
+// share returns a copy of l that is never modified.
+func (f *follower) share(l *store.Link) *store.Link {
+	if known := f.shared[l.Name]; known != nil && known.ID == l.ID && known.Revision == l.Revision && sameConfigs(known, l) {
+		return known
+	}
+
+	if len(f.shared) == maxShared {
+		clear(f.shared)
+	}
+	f.shared[l.Name] = new(*l)
+	return f.shared[l.Name]
+}
+
+func sameConfigs(a, b *store.Link) bool {
+	return slices.EqualFunc(a.Configs, b.Configs, func(x, y link.Config) bool {
+		return x.Name == y.Name && x.Null == y.Null && x.Value.Reveal() == y.Value.Reveal()
+	})
+}

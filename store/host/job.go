@@ -1,0 +1,124 @@
+package host
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/kv"
+)
+
+// ErrOvertaken matches the error of a [Job] that is no longer due: its mirror topic or link has changed,
+// or another process has the work. A [DataPlane] returns the error; it is no failure.
+var ErrOvertaken = errors.New("host: the job is no longer due")
+
+// Job is the argument of one call of a [DataPlane]. Its slices are shared and must not be modified. Its
+// methods are safe for concurrent use. A Job that [Run] has not made is never due.
+type Job struct {
+	// Link has all configs, with the login to the other cluster.
+	Link store.Link
+	// Mirror is the mirror topic, as it was stored when the duty became due.
+	Mirror store.Mirror
+	// Duty has the offsets for Truncate, and the Term by which a log can reject late writers.
+	Duty store.Duty
+
+	cluster *store.Cluster
+	attempt *attempt
+}
+
+// Check returns nil if the job is still due, and this process must do it. Otherwise the error matches
+// [ErrOvertaken], or is an error of the store. Call it right before a change of the log, while no
+// producer can write. It reads the store, so don't call it if there is nothing to change.
+func (j *Job) Check(ctx context.Context) error {
+	if j.cluster == nil {
+		return ErrOvertaken
+	}
+
+	due, err := j.cluster.Due(ctx, j.Duty)
+	if err == nil && !due {
+		return ErrOvertaken
+	}
+	return err
+}
+
+// Waker returns a function that tells [Run] that the source topic has changed. If this call of Fetch
+// returns nil, the next one waits for that function, so an idle topic needs no goroutine and no timer.
+// Get the function before you look for records: a call of it while Fetch still runs is not lost.
+//
+// The function does not block, and may be called any number of times from any goroutine. It has no effect
+// once the job is no longer due.
+func (j *Job) Waker() (wake func()) {
+	if j.attempt == nil {
+		return func() {}
+	}
+	return j.attempt.waker()
+}
+
+// CheckSource compares the mirror topic with its source, and returns nil if records can be copied. Fetch
+// and Drain call it before they copy, and return its error. Read mirror first and source second, so that
+// the mirror topic can't seem to be ahead. Fields that are not known may be zero.
+//
+//   - If the source is missing, the mirror topic fails after cluster.link.retry.timeout.ms, unless a later
+//     call finds the source again.
+//   - If the source has another id, fewer partitions or a shorter log, the error is one of [Failed].
+//   - If the mirror topic has new partitions or its first id, the store records them.
+//
+// It uses the store only if one of these has changed.
+func (j *Job) CheckSource(ctx context.Context, source, mirror store.TopicInfo) error {
+	m := &j.Mirror
+	switch {
+	case j.cluster == nil:
+		return ErrOvertaken
+	case !source.Exists:
+		return j.reportSourceMissing(ctx)
+	case m.SourceID != "" && source.ID != "" && source.ID != m.SourceID:
+		return Failed(link.MirrorSourceTopicIDChanged, fmt.Errorf("the source topic has the id %q instead of %q", source.ID, m.SourceID))
+	case source.Partitions > 0 && source.Partitions < mirror.Partitions:
+		return Failed(link.MirrorSourcePartitionsDecreased, fmt.Errorf("the source topic has %d partitions, the mirror topic %d", source.Partitions, mirror.Partitions))
+	}
+
+	for p := range min(len(source.EndOffsets), len(mirror.EndOffsets)) {
+		if source.EndOffsets[p] < mirror.EndOffsets[p] {
+			return Failed(link.MirrorUnexpectedTruncation, fmt.Errorf("partition %d of the source topic ends at %d, of the mirror topic at %d", p, source.EndOffsets[p], mirror.EndOffsets[p]))
+		}
+	}
+
+	switch {
+	case m.SourceMissing:
+		return j.reportChange(ctx, fsm.MirrorEvent{Name: fsm.EventSourceBack})
+	case mirror.Exists && (mirror.Partitions > m.Partitions || mirror.ID != "" && m.TopicID == ""):
+		return j.reportChange(ctx, fsm.MirrorEvent{Name: fsm.EventPartitionsAdded, TopicID: mirror.ID})
+	}
+	return nil
+}
+
+func (j *Job) reportSourceMissing(ctx context.Context) error {
+	if !j.Mirror.SourceMissing {
+		_, err := j.cluster.SourceMissing(ctx, j.Duty.Link, j.Duty.Topic, &store.WriteOptions{IfRevision: j.Duty.Revision})
+		if err != nil {
+			return markOvertaken(err)
+		}
+	}
+	return Stalled(link.TaskUnknownTopicOrPartition, fmt.Errorf("the source topic %q is missing", j.Mirror.SourceTopic))
+}
+
+// reportChange reports an event that does not end the duty. If it changes the mirror topic, a new job
+// replaces this one.
+func (j *Job) reportChange(ctx context.Context, e fsm.MirrorEvent) error {
+	m, err := j.cluster.Done(ctx, j.Duty, e)
+	if err == nil && m.Revision != j.Duty.Revision {
+		return ErrOvertaken
+	}
+	return markOvertaken(err)
+}
+
+// markOvertaken replaces the errors by which the store rejects an outdated report.
+func markOvertaken(err error) error {
+	if errors.Is(err, kv.ErrConflict) || errors.Is(err, store.ErrLinkNotFound) || errors.Is(err, store.ErrMirrorNotFound) {
+		return ErrOvertaken
+	}
+	return err
+}

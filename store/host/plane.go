@@ -1,0 +1,89 @@
+package host
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/clusterlink-go/clusterlink/link"
+)
+
+// DataPlane is the log of a server, with a method for each duty. [Run] calls the methods for different
+// topics at the same time, but never two for one topic.
+//
+// These rules apply to all methods:
+//
+//  1. A method changes the log only until it returns, and returns soon after ctx is done.
+//  2. A method can be called again for the same duty, also after it has succeeded.
+//  3. A call can be late: the process may have been suspended, while another one finished the duty and
+//     producers wrote to the topic. So a method changes the log only if [Job.Check] agrees and no producer
+//     can write in between, or if the log itself rejects late writers (see [store.Duty]).
+//  4. After an error or a panic, the method is called again, with growing pauses. [Stalled] and [Failed]
+//     make errors that users of the API see. An error that matches [store.ErrNotYet] is no failure: the
+//     method is called again soon. Errors are logged, so they must not contain secrets.
+//
+// The server itself rejects producers unless the topic is writable; see [store.Cluster.FindMirror].
+type DataPlane interface {
+	// Fetch creates the mirror topic if it is missing, and appends the records of the source topic at
+	// their offsets. It may go on until ctx is done, or return nil when it has copied all records. Then
+	// it is called again after 100 ms; or, if it has called [Job.Waker], when there are new records.
+	Fetch(ctx context.Context, job *Job) error
+	// Drain ends the mirroring without a loss, for a promotion or a reversal. It creates the mirror topic
+	// if it is missing, copies all records that the source topic has now, and then its configs and
+	// consumer offsets. It returns the end offsets of the log, one for each partition. Producers may
+	// write as soon as it has returned.
+	//
+	// A reversal calls it twice. The first call has the kind [fsm.Synchronize], and may skip configs and
+	// consumer offsets.
+	Drain(ctx context.Context, job *Job) (endOffsets []int64, err error)
+	// Stop ends the mirroring at once, for a failover, so it must not need the other cluster. It waits
+	// until no copied record can reach the log any more, lowers consumer offsets to the end of the log,
+	// and returns the end offsets. Producers may write as soon as it has returned.
+	Stop(ctx context.Context, job *Job) (endOffsets []int64, err error)
+	// Fence waits until no record of a producer can reach the log any more: every broker knows the topic's
+	// state of job.Mirror.Revision, and has written the records that it accepted before. If it returns too
+	// early, a reversal loses those records.
+	Fence(ctx context.Context, job *Job) error
+	// Truncate removes the records from job.Duty.Offsets on, one offset for each partition, and lowers
+	// consumer offsets to them. The topic becomes a mirror topic afterwards. It returns the id that the
+	// topic has now, which is a new one if it was created again, or "" if topics have no ids.
+	Truncate(ctx context.Context, job *Job) (topicID string, err error)
+}
+
+// Stalled returns an error for a [DataPlane] that can't finish a verb until something else changes, for
+// example [link.TaskConsumerGroupInUse]. The API shows the reason, and the duty is repeated. The error
+// wraps cause, which may be nil.
+//
+// For other errors, the API shows [link.TaskInternalError] after three attempts.
+func Stalled(reason link.TaskErrorCode, cause error) error {
+	return &stalledError{reason: reason, cause: cause}
+}
+
+// Failed returns an error for Fetch and Drain of a [DataPlane] that can never copy the source topic. The
+// mirror topic becomes FAILED with that reason, which can't be undone. The error wraps cause, which may
+// be nil.
+func Failed(reason link.MirrorError, cause error) error {
+	return &failedError{reason: reason, cause: cause}
+}
+
+type stalledError struct {
+	reason link.TaskErrorCode
+	cause  error
+}
+
+func (e *stalledError) Error() string { return withCause(string(e.reason), e.cause) }
+func (e *stalledError) Unwrap() error { return e.cause }
+
+type failedError struct {
+	reason link.MirrorError
+	cause  error
+}
+
+func (e *failedError) Error() string { return withCause(string(e.reason), e.cause) }
+func (e *failedError) Unwrap() error { return e.cause }
+
+func withCause(reason string, cause error) string {
+	if cause == nil {
+		return reason
+	}
+	return fmt.Sprintf("%s: %v", reason, cause)
+}

@@ -1,0 +1,103 @@
+package host
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"log/slog"
+	"time"
+
+	"github.com/clusterlink-go/clusterlink/store"
+)
+
+// Options are the settings of [Run]. A nil *Options has the default of each field.
+type Options struct {
+	_ struct{}
+
+	// Monitor gets the status for a health check; it may be nil.
+	Monitor *Monitor
+	// Logger gets warnings about work that fails, fewer the longer it does, and an error with the stack
+	// for a panic. Nil discards them.
+	Logger *slog.Logger
+
+	// Concurrency is the greatest number of calls that run at one time, for each link and each method of
+	// the data plane; 0 means 256. So a link whose other cluster hangs delays neither other links nor its
+	// own failover. A call of Fetch counts only for its first 100 ms, because it need not return.
+	Concurrency int
+	// Timeout limits each call of the data plane except Fetch; 0 means one minute. The call is repeated
+	// afterwards, so a Drain continues where it was.
+	Timeout time.Duration
+
+	// GroupActive reports whether a consumer group reads the topic of a job; a restore waits until none
+	// does. Nil means that the server has no consumer groups.
+	GroupActive func(ctx context.Context, job *Job) (bool, error)
+	// PrefixOfPeer reports whether the fenced log of a job is a prefix of the other cluster's. Only the
+	// policy [fsm.MidReverseChecked] needs it. Without it, a topic whose reversal was interrupted by a
+	// failover becomes an ordinary topic.
+	PrefixOfPeer func(ctx context.Context, job *Job) (bool, error)
+	// LinkTasks does the work that belongs to a link as a whole, such as copying ACLs or creating mirror
+	// topics automatically; it may be nil. One process calls it for each ACTIVE link, and it may go on until
+	// ctx is done. It is called again after an error, and when the configs of the link have changed.
+	LinkTasks func(ctx context.Context, l store.Link) error
+}
+
+// Run does this process's share of the work of a cluster until ctx is done. The cluster needs a
+// [store.Options].Host. Run must be the only caller of its [store.Cluster.Work].
+//
+// It calls plane for the duties of the log and reports the results, sends requests to other clusters,
+// probes each link every availability.check.ms, and lets deadlines pass. Old work for a topic has
+// returned before new work for it begins. Whatever fails or panics is repeated, with pauses that grow to
+// 5 seconds; a [Monitor] shows it meanwhile. If the process was suspended or cut off from the store, Run
+// begins again by itself.
+//
+// Run returns when all its calls have returned. The error is nil if ctx is done. It matches
+// [kv.ErrConflict] if another process has started with the same name, [kv.ErrClosed] if the backend was
+// closed, and [store.ErrInvalidRequest] if an argument is wrong.
+func Run(ctx context.Context, cluster *store.Cluster, plane DataPlane, opts *Options) (err error) {
+	h := &host{cluster: cluster, plane: plane, reports: make(chan struct{}, maxReports)}
+	if opts != nil {
+		h.opts = *opts
+	}
+	h.opts.Monitor = cmp.Or(h.opts.Monitor, &Monitor{})
+	h.opts.Logger = cmp.Or(h.opts.Logger, slog.New(slog.DiscardHandler))
+	h.opts.Concurrency = cmp.Or(h.opts.Concurrency, 256)
+	h.opts.Timeout = cmp.Or(h.opts.Timeout, time.Minute)
+
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	h.tasks = newScheduler(ctx, &h.opts)
+	if !h.opts.Monitor.attach(h.tasks) {
+		return fmt.Errorf("%w: another Run uses the Monitor", store.ErrInvalidRequest)
+	}
+	defer func() { h.opts.Monitor.detach(err) }()
+
+	if cluster == nil || plane == nil || h.opts.Concurrency < 0 || h.opts.Timeout < 0 {
+		return fmt.Errorf("%w: Run needs a cluster and a data plane, and no option may be negative", store.ErrInvalidRequest)
+	}
+
+	h.ticks = &task{action: ticker{cluster}}
+	work := &follower{host: h, endRun: cancel}
+	h.tasks.replace(subjectID{kind: subjectTicks}, h.ticks)
+	h.tasks.replace(subjectID{kind: subjectWork}, &task{action: work})
+
+	<-ctx.Done()
+	h.tasks.close()
+	return work.fatal
+}
+
+// maxReports is the greatest number of reports in flight. The store commits concurrent reports together,
+// so they have a wider limit than the calls of the data plane.
+const maxReports = 2048
+
+// host is the state of one call of Run.
+type host struct {
+	cluster *store.Cluster
+	plane   DataPlane
+	opts    Options
+	tasks   *scheduler
+	ticks   *task
+	reports chan struct{} // has an element for each report in flight
+}
+
+// storeTimeout limits a call of the store, which may include calls of the other cluster.
+func (o *Options) storeTimeout() time.Duration { return max(o.Timeout, time.Minute) }
