@@ -16,6 +16,10 @@ import (
 // stories and invariants of two halves, the naive model. What none of them
 // notices must be without behaviour: it is for the oracle alone to tell.
 func TestMutantsWithoutTheOracle(t *testing.T) {
+	if testing.Short() {
+		t.Skip("tries many changed tables")
+	}
+
 	killers := []struct {
 		name  string
 		kills func(cells []cellOf, m *fsm.Table) bool

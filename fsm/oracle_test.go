@@ -167,6 +167,10 @@ func TestTablesAreSound(t *testing.T) {
 // TestOracleKillsEveryMutant also says how many a check of the table by itself
 // would notice.
 func TestOracleKillsEveryMutant(t *testing.T) {
+	if testing.Short() {
+		t.Skip("tries many changed tables")
+	}
+
 	for _, table := range tables() {
 		o := readOracle(t, table.Name())
 		all, alone := 0, 0

@@ -59,7 +59,12 @@ func TestManyStops(t *testing.T) {
 }
 
 func TestEveryHostHasWork(t *testing.T) {
-	for n := 2; n <= 16; n++ {
+	most := 16
+	if testing.Short() {
+		most = 4
+	}
+
+	for n := 2; n <= most; n++ {
 		t.Run(fmt.Sprint(n), func(t *testing.T) {
 			bubble.Test(t, func(t *testing.T) {
 				s := newSite(t, 400, memstore.New(nil))

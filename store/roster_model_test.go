@@ -364,6 +364,10 @@ func (o *modelOptions) explore(t *testing.T) (trace []string, states int) {
 }
 
 func TestModelOfHosts(t *testing.T) {
+	if testing.Short() {
+		t.Skip("explores large models")
+	}
+
 	for _, sameName := range []bool{false, true} {
 		o := modelOptions{faults: *modelFaults, sameName: sameName}
 		trace, states := o.explore(t)
@@ -376,6 +380,10 @@ func TestModelOfHosts(t *testing.T) {
 
 // Each rule is needed.
 func TestModelOfHostsWithoutARule(t *testing.T) {
+	if testing.Short() {
+		t.Skip("explores large models")
+	}
+
 	for _, weak := range []weakness{unread, fromAnswer, impatient, neverSilent, givesBeforeStop, frozenClock} {
 		o := modelOptions{weak: weak, faults: 2}
 		trace, states := o.explore(t)

@@ -106,6 +106,10 @@ func TestTour(t *testing.T) {
 // TestRunFindsEveryMutant: the tour alone tells any table that behaves
 // differently from the one it was made of.
 func TestRunFindsEveryMutant(t *testing.T) {
+	if testing.Short() {
+		t.Skip("tries many changed tables")
+	}
+
 	for _, table := range tables() {
 		for name, mutant := range fsmtest.Mutants(table) {
 			kind, _, _ := strings.Cut(name, ":")
@@ -153,6 +157,10 @@ func (f *failing) Fatalf(string, ...any) { f.FailNow() }
 
 // TestActionsFind: a machine that is wrong in one row is found out, whichever it is.
 func TestActionsFind(t *testing.T) {
+	if testing.Short() {
+		t.Skip("tries many changed tables")
+	}
+
 	for name, value := range map[string]string{"rapid.nofailfile": "true", "rapid.shrinktime": "0s"} {
 		f := flag.Lookup(name)
 		old := f.Value.String()

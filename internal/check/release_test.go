@@ -135,6 +135,10 @@ func write(t *testing.T, g *gate, files map[string]string) {
 // A module can be imported alone, although in the checkout it requires another at a
 // version that nobody can get; and one whose build needs what no release has can't.
 func TestImports(t *testing.T) {
+	if testing.Short() {
+		t.Skip("builds programs")
+	}
+
 	g, _ := repository(t)
 	own := modulePath("")
 	write(t, g, map[string]string{

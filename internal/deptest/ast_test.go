@@ -9,18 +9,24 @@ import (
 	"iter"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 
 	"github.com/clusterlink-go/clusterlink/internal/check/tree"
 )
 
-func load(t *testing.T) *tree.Tree {
-	t.Helper()
+// parsed returns the module's source, which the tests only read.
+var parsed = sync.OnceValues(func() (*tree.Tree, error) {
 	root, err := tree.Root()
 	if err != nil {
-		t.Fatal(err)
+		return nil, err
 	}
-	tr, err := tree.Load(root)
+	return tree.Load(root)
+})
+
+func load(t *testing.T) *tree.Tree {
+	t.Helper()
+	tr, err := parsed()
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -53,10 +53,48 @@ func TestGrowth(t *testing.T) {
 	}
 }
 
-// Many small outputs take time in proportion to their number: otherwise this takes minutes.
+// Many small outputs cost in proportion to their number. If each were read together with all
+// others, four times as many would cost sixteen times as much.
 func TestManyOutputs(t *testing.T) {
-	for _, output := range []string{"[]", "[]\n", "{}", "\n", "---\n", "<a\n", "Error: a\n", "+--+\n", "  - a:\n", "> a\n", "{\"a\":\"b\nc\"}\n", "Topic: " + strings.Repeat("a", 70) + "\n", "a | b\n\n", "ops-1 | a\n", "a : b\n", "a b\n- -\n"} {
-		l := &listing.Listing{}
-		_ = l.Add([]byte("[]" + strings.Repeat(output, 20_000)))
+	few := 5000
+	if testing.Short() {
+		few = 500
+	}
+
+	for name, output := range map[string]string{
+		"arrays on one line":  "[]",
+		"arrays":              "[]\n",
+		"objects on one line": "{}",
+		"blank lines":         "\n",
+		"YAML documents":      "---\n",
+		"open tags":           "<a\n",
+		"errors":              "Error: a\n",
+		"borders of tables":   "+--+\n",
+		"YAML items":          "  - a:\n",
+		"prompts":             "> a\n",
+		"wrapped JSON":        "{\"a\":\"b\nc\"}\n",
+		"topics":              "Topic: " + strings.Repeat("a", 70) + "\n",
+		"tables of one row":   "a | b\n\n",
+		"prefixed log lines":  "ops-1 | a\n",
+		"labelled values":     "a : b\n",
+		"underlined headings": "a b\n- -\n",
+	} {
+		t.Run(name, func(t *testing.T) {
+			allocated := func(n int) uint64 {
+				document := []byte("[]" + strings.Repeat(output, n))
+				total, _ := cost.Memory(func() {
+					// Most of these documents are rejected. That must be cheap too.
+					_ = new(listing.Listing).Add(document)
+				})
+				return total
+			}
+
+			// Slices grow in steps, and the first use of a pattern allocates.
+			const factor, slack = 7, 64 << 10
+			small, large := allocated(few), allocated(4*few)
+			if large > factor*small+slack {
+				t.Errorf("%d outputs allocate %d bytes, %d outputs %d bytes", few, small, 4*few, large)
+			}
+		})
 	}
 }

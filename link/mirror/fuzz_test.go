@@ -74,6 +74,10 @@ func FuzzFiles(f *testing.F) {
 
 // Long lists and many mirrors are compared as far as the bounds allow.
 func TestBounds(t *testing.T) {
+	if testing.Short() {
+		t.Skip("compares many patterns")
+	}
+
 	var names []string
 	for i := range 2000 {
 		names = append(names, fmt.Sprintf("topic-%d.*", i))

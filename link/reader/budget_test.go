@@ -57,6 +57,10 @@ func TestScriptBudget(t *testing.T) {
 
 // One command that uses one file again and again.
 func TestScriptBudgetOfOne(t *testing.T) {
+	if testing.Short() {
+		t.Skip("reads large inputs")
+	}
+
 	for name, script := range map[string]string{
 		"settings": "cat > f <<E\n" + strings.Repeat("a=b\n", 2000) + "E\nconfluent kafka link create west " + strings.Repeat("--config f ", 300),
 		"body":     "cat > f <<E\n{\"configs\":[]" + strings.Repeat(" ", 500_000) + "}\nE\ncurl -X POST \"$R/clusters/c/links?link_name=west\" " + strings.Repeat("-d @f ", 200),

@@ -163,6 +163,10 @@ func project(w *coarse) seen {
 // of M6. The numbers were counted by another program in another
 // language, which has its own machine.
 func TestSameStatesAsTheModel(t *testing.T) {
+	if testing.Short() {
+		t.Skip("explores large models")
+	}
+
 	for _, c := range []struct {
 		name      string
 		policy    fsm.MidReverse

@@ -32,6 +32,10 @@ func exploreFence(t *testing.T, o explore.PairOptions, flawed bool) *pairResult 
 
 // TestFence: however late brokers hear of a fence, no record is lost, and reverses and restores end.
 func TestFence(t *testing.T) {
+	if testing.Short() {
+		t.Skip("explores large models")
+	}
+
 	for name, o := range map[string]explore.PairOptions{
 		"B":                {Writes: 2},
 		"C":                {Writes: 2, Policy: checked},

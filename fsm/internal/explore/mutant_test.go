@@ -136,6 +136,10 @@ func (w *mutantWorld) kills(t *testing.T, m *fsm.Table) int {
 // One that keeps the pair safe can't matter to a property of it, whatever it says
 // to whoever asked; the tests of package fsm notice that.
 func TestMutants(t *testing.T) {
+	if testing.Short() {
+		t.Skip("explores large models")
+	}
+
 	list, every := mutantWorlds[:1], 8
 	if *allMutants {
 		list, every = mutantWorlds, 1

@@ -129,6 +129,9 @@ func TestPairs(t *testing.T) {
 				if slices.Contains(anew, world.name) && (k > 0 || shape != explore.BothDial) {
 					continue
 				}
+				if testing.Short() && (k > 0 || shape != explore.BothDial || world.name != "verbs") {
+					continue
+				}
 				o := world.o
 				o.Shape, o.Policy = shape, policy.policy
 				t.Run(shape.String()+"/"+policy.name+"/"+world.name, func(t *testing.T) {

@@ -54,6 +54,10 @@ var webs = []struct {
 // TestWebs explores three clusters: no cycle, no foreign writes, prefixes only,
 // and no echo, but where a missing filter or missing topic ids let one in.
 func TestWebs(t *testing.T) {
+	if testing.Short() {
+		t.Skip("explores large models")
+	}
+
 	table := "| clusters | states | edges | depth | violated |\n|---|---|---|---|---|\n"
 	for _, c := range webs {
 		t.Run(c.name, func(t *testing.T) {

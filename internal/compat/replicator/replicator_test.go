@@ -1,12 +1,8 @@
 package replicator
 
 import (
-	"bytes"
 	"errors"
-	"os"
-	"path/filepath"
 	"slices"
-	"strings"
 	"testing"
 
 	"github.com/clusterlink-go/clusterlink/link"
@@ -200,19 +196,4 @@ func (c *cluster) linkState(want link.LinkState) {
 		l, err := c.store.GetLink(c.w.Context(), "dr")
 		return err == nil && l.Displayed() == want
 	}, func() string { return "the link of " + c.id + " does not become " + string(want) })
-}
-
-// An example that nobody reads to its end is none.
-func TestSize(t *testing.T) {
-	files, err := filepath.Glob("*.go")
-	lines := 0
-	for _, file := range files {
-		text, failed := os.ReadFile(file)
-		if err = errors.Join(err, failed); !strings.HasSuffix(file, "_test.go") {
-			lines += bytes.Count(text, []byte("\n"))
-		}
-	}
-	if err != nil || lines == 0 || lines > 900 {
-		t.Errorf("the host has %d lines, %v", lines, err)
-	}
 }

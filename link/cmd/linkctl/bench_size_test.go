@@ -61,6 +61,10 @@ func (a adversary) run(input []byte) {
 // TestGrowth: a quarter of the longest file takes a good deal less memory than the
 // longest may. The time is [BenchmarkGrowth]'s.
 func TestGrowth(t *testing.T) {
+	if testing.Short() {
+		t.Skip("reads large inputs")
+	}
+
 	const most = 128 << 20
 	for _, a := range adversaries {
 		input := a.input(link.MaxBytes / 4)
