@@ -22,7 +22,7 @@ var crashes = []struct {
 	kills  int
 }{{"store/boltstore", 500}, {"store/etcdstore", 100}}
 
-func deepNames() []string { return []string{"fuzz", "soak", "mutate", "crash", "hosts"} }
+func deepNames() []string { return []string{"fuzz", "soak", "mutate", "crash", "hosts", "released"} }
 
 // deepSteps returns the steps of the chosen long job.
 func (g *gate) deepSteps() []step {
@@ -67,6 +67,8 @@ func (g *gate) deepSteps() []step {
 				"-replicator.reverses=300", "-replicator.truncations=1500", "-replicator.kills=5",
 			},
 		})}}
+	case "released":
+		return g.releasedSteps()
 	default:
 		return nil
 	}

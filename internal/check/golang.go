@@ -65,33 +65,21 @@ func (g *gate) cross(ctx context.Context) result {
 	return g.all(ctx, strings.Join(names, " "), commands...)
 }
 
-func (g *gate) race(ctx context.Context) result {
-	if why := g.noRace(ctx); why != "" {
-		return g.withoutRace(why)
-	}
-	return g.all(ctx, "", raceCommand(""))
+// vet returns the step that runs go vet in a module.
+func (g *gate) vet(module string) func(context.Context) result {
+	return g.commandStep(command{dir: module, args: []string{"go", "vet", "./..."}})
 }
 
-func raceCommand(dir string) command {
-	return command{dir: dir, env: []string{"CGO_ENABLED=1"}, args: []string{"go", "test", "-race", "./..."}}
-}
-
-// withoutRace returns the result if the race detector can't run.
-func (g *gate) withoutRace(why string) result {
-	if g.requireRace {
-		return fail("NOT RUN, and it is required: "+why, "")
+// staticcheck returns the step that runs staticcheck in a module.
+func (g *gate) staticcheck(module string) func(context.Context) result {
+	return func(ctx context.Context) result {
+		// With -n, the go command builds the tool and prints its path.
+		program, err := g.stdout(ctx, command{args: tool("-n", "staticcheck")})
+		if err != nil {
+			return resultOf(err)
+		}
+		return g.all(ctx, "", command{dir: module, args: []string{strings.TrimSpace(program), "./..."}})
 	}
-	return skip(why)
-}
-
-// noRace returns why the race detector can't run here; empty if it can. It needs a C compiler.
-func (g *gate) noRace(ctx context.Context) string {
-	c := raceCommand("")
-	c.args = []string{"go", "build", "-race", "runtime/cgo"}
-	if out, err := g.do(ctx, c); err != nil {
-		return "no C compiler: " + strings.TrimSpace(out)
-	}
-	return ""
 }
 
 // tidy checks that go.mod and go.sum of each module match its imports.

@@ -3,7 +3,7 @@
 //
 //	go run ./internal/check [flags]
 //
-// Long jobs are separate: -deep=fuzz, soak, mutate and others, each under an hour.
+// Long jobs are separate: -deep=fuzz, soak, mutate, released and others.
 //
 // It needs Go and a module proxy. Without a C compiler, the race detector does not run; this is
 // an error only if the environment has CI=true.
@@ -24,7 +24,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/internal/check/tree"
 )
 
-func main() { os.Exit(run(os.Args[1:], os.Stdout, os.Stderr)) }
+func main() { os.Exit(run(os.Args[1:], os.Stdin, os.Stdout, os.Stderr)) }
 
 // options are the flags.
 type options struct {
@@ -32,6 +32,8 @@ type options struct {
 	list      bool
 	deep      string
 	releaseAs string
+	pinTo     string
+	tested    bool
 	mutants   int
 	files     []string
 	seed      uint64
@@ -46,8 +48,10 @@ func parseOptions(args []string, stderr io.Writer) (options, error) {
 	fs.BoolVar(&o.list, "list", false, "list the steps and stop")
 	fs.StringVar(&o.deep, "deep", "", "run this long `job` instead of the gate: "+strings.Join(deepNames(), " or "))
 	fs.StringVar(&o.releaseAs, "release", "", "instead of the gate, prepare the release of this `version`: set the requirements of the nested modules, build the binaries, and print the tags to push")
+	fs.StringVar(&o.pinTo, "pin", "", "instead of the gate, let the nested modules require this `commit` of the root module, so that go get works without a tag")
+	fs.BoolVar(&o.tested, "tested", false, "read the output of go test -json ./... from standard input, instead of running these tests")
 	fs.IntVar(&o.mutants, "mutants", 100, "`number` of edits that -deep=mutate tries in the logic of each package; 0 means all")
-	fs.StringVar(&files, "files", "", "-deep=mutate edits only files whose path contains one of these `names`, separated by commas")
+	fs.StringVar(&files, "files", "", "-deep=mutate edits only files whose path contains one of these `names`, separated by commas; -deep=released tests only these packages")
 	fs.Uint64Var(&o.seed, "seed", 1, "`seed` for the choice of edits, if -deep=mutate does not try all")
 	if err := fs.Parse(args); err != nil {
 		return o, err
@@ -77,7 +81,7 @@ func splitCommas(text string) (list []string) {
 
 // run is the whole command. It returns the exit code: 0 if all steps passed, 1 if one failed, 2
 // for a usage error.
-func run(args []string, stdout, stderr io.Writer) int {
+func run(args []string, stdin io.Reader, stdout, stderr io.Writer) int {
 	opts, err := parseOptions(args, stderr)
 	if errors.Is(err, flag.ErrHelp) {
 		return 0
@@ -92,6 +96,15 @@ func run(args []string, stdout, stderr io.Writer) int {
 	if err != nil {
 		fmt.Fprintln(stderr, "check:", err)
 		return 2
+	}
+	g.stdin = stdin
+
+	if opts.pinTo != "" {
+		if err := g.pin(ctx, opts.pinTo); err != nil {
+			fmt.Fprintln(stderr, "check:", err)
+			return 1
+		}
+		return 0
 	}
 	if opts.releaseAs != "" {
 		err := g.release(ctx, opts.releaseAs)
@@ -110,7 +123,7 @@ func run(args []string, stdout, stderr io.Writer) int {
 	}
 	if opts.list {
 		for _, s := range steps {
-			fmt.Fprintf(stdout, "%-12s %s\n", s.name, s.what)
+			fmt.Fprintf(stdout, "%-28s %s\n", s.name, s.what)
 		}
 		return 0
 	}
@@ -119,7 +132,8 @@ func run(args []string, stdout, stderr io.Writer) int {
 		fmt.Fprintln(stderr, "check:", err)
 		return 2
 	}
-	if !runSteps(ctx, stdout, steps) {
+
+	if !runSteps(ctx, stdout, steps, g.tests) {
 		return 1
 	}
 	return 0
@@ -128,9 +142,11 @@ func run(args []string, stdout, stderr io.Writer) int {
 // gate has the data that the steps share.
 type gate struct {
 	options
-	root string
-	env  []string // for every command
-	out  io.Writer
+	root  string
+	env   []string // for every command
+	out   io.Writer
+	stdin io.Reader
+	tests *testResults
 	// modules are the directories of the nested ones, from the root.
 	modules []string
 	// requireRace makes it an error if the race detector can't run.
@@ -145,15 +161,16 @@ func newGate(ctx context.Context, opts options, out io.Writer) (*gate, error) {
 		return nil, err
 	}
 	g := &gate{
-		options: opts, root: root, out: out, env: os.Environ(),
+		options: opts, root: root, out: out, env: os.Environ(), tests: &testResults{},
 		requireRace: os.Getenv("CI") == "true", fuzzTime: 90 * time.Second,
 	}
 	flags, err := g.goEnv(ctx, "GOFLAGS")
 	if err != nil {
 		return nil, err
 	}
-	// No command may change go.mod, or use a workspace above the checkout.
-	g.env = append(g.env, "GOFLAGS="+strings.TrimSpace(flags[0]+" -mod=readonly"), "GOWORK=off")
+	// No command may change go.mod, or use a workspace above the checkout. With -trimpath, copies
+	// of the checkout and the release's binaries share its compiled packages.
+	g.env = append(g.env, "GOFLAGS="+strings.TrimSpace(flags[0]+" -mod=readonly -trimpath"), "GOWORK=off")
 	g.modules, err = nestedModules(root)
 	return g, err
 }
@@ -161,24 +178,23 @@ func newGate(ctx context.Context, opts options, out io.Writer) (*gate, error) {
 // steps returns the steps of the gate, in order.
 func (g *gate) steps() []step {
 	list := []step{
-		{"fmt", "gofumpt finds nothing to change", g.format},
-		{"vet", "go vet ./...", g.commandStep(command{args: []string{"go", "vet", "./..."}})},
-		{"staticcheck", "staticcheck ./...", g.commandStep(command{args: tool("staticcheck", "./...")})},
-		{"build", "go build ./...", g.commandStep(command{args: []string{"go", "build", "./..."}})},
+		// This step is first because with -tested, go test waits until its output is read.
+		{"test", "go test ./...", g.test},
+		{"fmt", "gofumpt finds nothing to change, in any module", g.format},
+		{"vet", "go vet ./...", g.vet("")},
+		{"staticcheck", "staticcheck ./...", g.staticcheck("")},
+		{"race", "go test -race -short, for packages with goroutines or locks", g.race("")},
 		{"cross", "the core builds for macOS, Windows and WebAssembly", g.cross},
-		{"test", "go test ./...", g.commandStep(command{args: []string{"go", "test", "./..."}})},
-		{"race", "go test -race ./...", g.race},
 	}
 	for _, m := range g.modules {
-		list = append(list, step{"modules/" + m, "vet, test and race of this nested module", g.module(m)})
+		list = append(list, g.moduleSteps(m)...)
 	}
 	return append(
 		list,
 		step{"tidy", "go mod tidy -diff, in each module", g.tidy},
-		step{"import", "go get of each released module from a repository made of this checkout", g.imports},
+		step{"install/checkout", "go get and go install from this repository as it is", g.installCheckout},
+		step{"install/release", "the same from a tagged release of its files", g.installRelease},
 		step{"archive", "a release's binaries for this platform, in an empty folder", g.runArchive},
 		step{"fuzz", "every fuzz target for a short time", g.fuzz},
-		step{"corpus", "linkctl check on the corpus of public definitions", g.long("./link/cmd/linkctl", "-run=^TestCorpus$", "-v")},
-		step{"pairs", "linkctl pair on the pairs of that corpus", g.long("./link/cmd/linkctl", "-run=^TestCorpusPairs$", "-v")},
 	)
 }

@@ -30,18 +30,20 @@ func nestedModules(root string) (list []string, err error) {
 	return list, err
 }
 
-// module returns the step for one nested module.
-func (g *gate) module(dir string) func(context.Context) result {
-	return func(ctx context.Context) result {
-		vet := command{dir: dir, args: []string{"go", "vet", "./..."}}
-		test := command{dir: dir, env: processEnv(), args: []string{"go", "test", "-timeout=" + moduleTimeout.String(), "./..."}}
-		if why := g.noRace(ctx); why != "" {
-			r := g.all(ctx, "race NOT RUN: "+why, vet, test)
-			if r.status == ok && g.requireRace {
-				return g.withoutRace(why)
-			}
-			return r
-		}
-		return g.all(ctx, "", vet, test, raceCommand(dir))
+// moduleSteps returns the checks of a nested module. They are those of the root module.
+func (g *gate) moduleSteps(dir string) []step {
+	test := func(ctx context.Context) result {
+		return resultOf(g.goTest(ctx, command{dir: dir, args: []string{"-vet=off", "-timeout=" + moduleTimeout.String(), "./..."}}))
 	}
+
+	const what = "the same in this nested module"
+	list := []step{
+		{"vet/" + dir, what, g.vet(dir)},
+		{"staticcheck/" + dir, what, g.staticcheck(dir)},
+		{"test/" + dir, what, test},
+	}
+	if dir != benchModule {
+		list = append(list, step{"race/" + dir, what, g.race(dir)})
+	}
+	return list
 }

@@ -2,12 +2,8 @@ package main
 
 import (
 	"context"
-	"encoding/json"
-	"errors"
 	"fmt"
-	"os"
 	"regexp"
-	"slices"
 	"strings"
 
 	"github.com/clusterlink-go/clusterlink/internal/check/tree"
@@ -45,38 +41,12 @@ func (g *gate) releaseTags(version string) (tags []string) {
 	return tags
 }
 
-// releaseMods returns the new go.mod files, by directory. They require the version of all
-// released modules. Their replace directives stay, because they are needed in the checkout and
-// have no effect for modules that import these.
+// releaseMods returns the go.mod files of a release, by directory.
 func (g *gate) releaseMods(ctx context.Context, version string) (map[string]string, error) {
 	if !releaseVersion.MatchString(version) {
 		return nil, fmt.Errorf("-release: %q is not a version of this module; want v0.Y.Z or v1.Y.Z, as in v0.1.0", version)
 	}
-	var own []string
-	for _, dir := range g.released() {
-		own = append(own, modulePath(dir))
-	}
-	mods := map[string]string{}
-	for _, m := range g.modules {
-		raw, err := g.stdout(ctx, command{dir: m, args: []string{"go", "mod", "edit", "-json"}})
-		if err != nil {
-			return nil, err
-		}
-		var file struct{ Require []struct{ Path string } }
-		if err := json.Unmarshal([]byte(raw), &file); err != nil {
-			return nil, fmt.Errorf("%s/go.mod: %w", m, err)
-		}
-		args := []string{"go", "mod", "edit", "-print"}
-		for _, r := range file.Require {
-			if slices.Contains(own, r.Path) {
-				args = append(args, "-require="+r.Path+"@"+version)
-			}
-		}
-		if mods[m], err = g.stdout(ctx, command{dir: m, args: args}); err != nil {
-			return nil, err
-		}
-	}
-	return mods, nil
+	return g.goModsRequiring(ctx, func(string) (string, error) { return version, nil })
 }
 
 // release prepares the release of a version: it sets the requirements between the modules of the
@@ -94,13 +64,10 @@ func (g *gate) release(ctx context.Context, version string) error {
 	if there = strings.Join(strings.Fields(there), ", "); there != "" {
 		return fmt.Errorf("-release: the tag %s exists already; a version can't be released twice", there)
 	}
-	var errs []error
-	for _, m := range g.modules {
-		errs = append(errs, os.WriteFile(g.path(m+"/go.mod"), []byte(mods[m]), 0o644))
+	if err := g.writeGoMods(mods); err != nil {
+		return err
 	}
-	if err := errors.Join(errs...); err != nil {
-		return fmt.Errorf("%w; undo the changes with git checkout", err)
-	}
+
 	fmt.Fprintf(g.out, "The modules require each other at %s. Run the gate, then:\n\n\tgit commit -am %q\n", version, "release "+version)
 	for _, tag := range tags {
 		fmt.Fprintf(g.out, "\tgit tag %s\n", tag)

@@ -39,7 +39,7 @@ func repository(t *testing.T) (*gate, *bytes.Buffer) {
 	}
 	var out bytes.Buffer
 	return &gate{
-		root: root, out: &out, env: append(os.Environ(), "GOWORK=off", "GOFLAGS=-mod=readonly"),
+		root: root, out: &out, tests: &testResults{}, env: append(os.Environ(), "GOWORK=off", "GOFLAGS=-mod=readonly"),
 		modules: []string{"store/a", "internal/c", "store/b"},
 	}, &out
 }
@@ -128,39 +128,6 @@ func write(t *testing.T, g *gate, files map[string]string) {
 		}
 		if err := os.WriteFile(g.path(name), []byte(text), 0o644); err != nil {
 			t.Fatal(err)
-		}
-	}
-}
-
-// A module can be imported alone, although in the checkout it requires another at a
-// version that nobody can get; and one whose build needs what no release has can't.
-func TestImports(t *testing.T) {
-	if testing.Short() {
-		t.Skip("builds programs")
-	}
-
-	g, _ := repository(t)
-	own := modulePath("")
-	write(t, g, map[string]string{
-		"store/store.go":            "package store\n",
-		"store/a/a.go":              "package a\n\nimport _ \"" + own + "/store\"\n",
-		"store/b/b.go":              "package b\n\nimport _ \"" + own + "/store/a\"\n",
-		"link/cmd/linkctl/main.go":  "package main\n\nfunc main() {}\n",
-		"store/cmd/linksim/main.go": "package main\n\nfunc main() {}\n",
-	})
-	if r := g.imports(t.Context()); r.status == failed {
-		t.Fatalf("%+v", r)
-	}
-	for name, files := range map[string]map[string]string{
-		"a file that git ignores": {
-			".gitignore": "*.secret\n", "store/a/x.secret": "x",
-			"store/a/a.go": "package a\n\nimport _ \"embed\"\n\n//go:embed x.secret\nvar X string\n",
-		},
-		"a replacement at the root": {"go.mod": "module " + own + "\n\ngo 1.26\n\nreplace example.com/x => ./x\n", "store/a/a.go": "package a\n"},
-	} {
-		write(t, g, files)
-		if r := g.imports(t.Context()); r.status != failed {
-			t.Errorf("%s: %+v", name, r)
 		}
 	}
 }

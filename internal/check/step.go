@@ -41,8 +41,17 @@ func pass(note string) result         { return result{status: ok, note: note} }
 func fail(note, output string) result { return result{failed, note, output} }
 func skip(why string) result          { return result{status: notRun, note: why} }
 
+// resultOf returns the result of a step that ended with err.
+func resultOf(err error) result {
+	if err != nil {
+		return fail("", err.Error())
+	}
+	return pass("")
+}
+
 // choose returns the steps that are listed in only, in the order of steps; all if the list is
-// empty. The part of a name before a slash selects all steps that begin with it.
+// empty. The part of a name before its first slash selects all steps that begin with it, and the
+// part after it all that end with it.
 func choose(steps []step, only []string) ([]step, error) {
 	if len(only) == 0 {
 		return steps, nil
@@ -50,11 +59,14 @@ func choose(steps []step, only []string) ([]step, error) {
 	var chosen []step
 	seen := map[string]bool{}
 	for _, s := range steps {
-		group, _, _ := strings.Cut(s.name, "/")
-		if slices.Contains(only, s.name) || slices.Contains(only, group) {
+		group, subject, _ := strings.Cut(s.name, "/")
+		names := []string{s.name, group, subject}
+		if slices.ContainsFunc(names, func(name string) bool { return slices.Contains(only, name) }) {
 			chosen = append(chosen, s)
 		}
-		seen[s.name], seen[group] = true, true
+		for _, name := range names {
+			seen[name] = true
+		}
 	}
 	for _, name := range only {
 		if !seen[name] {
@@ -64,9 +76,9 @@ func choose(steps []step, only []string) ([]step, error) {
 	return chosen, nil
 }
 
-// runSteps runs all steps, even if one fails, and prints a line for each and a summary. It reports
-// whether all passed.
-func runSteps(ctx context.Context, out io.Writer, steps []step) bool {
+// runSteps runs all steps, even if one fails, and prints a line for each, the results of
+// their tests and a summary. It reports whether all passed.
+func runSteps(ctx context.Context, out io.Writer, steps []step, tests *testResults) bool {
 	begin := time.Now()
 	var failures, skipped []string
 	passed := 0
@@ -94,6 +106,8 @@ func runSteps(ctx context.Context, out io.Writer, steps []step) bool {
 			failures = append(failures, s.name)
 		}
 	}
+
+	tests.print(out)
 	fmt.Fprintf(out, "gate: %d ok", passed)
 	for _, part := range []struct {
 		word  status

@@ -26,7 +26,7 @@ func TestRunStepsGoesOn(t *testing.T) {
 		fixed("two", fail("why", "tool output")),
 		fixed("three", skip("no compiler")),
 		fixed("four", pass("3 of them")),
-	})
+	}, &testResults{})
 	want := `[1/4] one ...
 one: ok (T)
 [2/4] two ...
@@ -72,7 +72,7 @@ func TestStandardOutput(t *testing.T) {
 }
 
 func TestRunStepsPasses(t *testing.T) {
-	if !runSteps(t.Context(), io.Discard, []step{fixed("one", pass("")), fixed("two", skip("x"))}) {
+	if !runSteps(t.Context(), io.Discard, []step{fixed("one", pass("")), fixed("two", skip("x"))}, &testResults{}) {
 		t.Error("a step that is not run fails the gate")
 	}
 }
@@ -82,7 +82,7 @@ func TestRunStepsInterrupted(t *testing.T) {
 	first := step{name: "one", run: func(context.Context) result { cancel(); return pass("") }}
 	second := step{name: "two", run: func(context.Context) result { t.Error("ran after the interrupt"); return pass("") }}
 	var out bytes.Buffer
-	if runSteps(ctx, &out, []step{first, second}) || !strings.Contains(out.String(), "two: FAILED: interrupted") {
+	if runSteps(ctx, &out, []step{first, second}, &testResults{}) || !strings.Contains(out.String(), "two: FAILED: interrupted") {
 		t.Errorf("printed %s", out.String())
 	}
 }
@@ -99,6 +99,7 @@ func TestChoose(t *testing.T) {
 		{[]string{"modules"}, "modules modules/store/x", false},
 		{[]string{"mutate-logic"}, "mutate-logic/link", false},
 		{[]string{"modules/store/x"}, "modules/store/x", false},
+		{[]string{"store/x"}, "modules/store/x", false},
 		{[]string{"vet", "lint"}, "", true},
 	} {
 		got, err := choose(steps, tc.only)
@@ -163,7 +164,7 @@ func TestRunOfCI(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, call, found := strings.Cut(string(script), "exec go run ./internal/check")
+	_, call, found := strings.Cut(string(script), "go test ./... -json | go run ./internal/check")
 	if _, err := parseOptions(strings.Fields(call), io.Discard); !found || err != nil {
 		t.Errorf("%q: %v", call, err)
 	}

@@ -1,0 +1,89 @@
+package main
+
+import (
+	"context"
+	"go/ast"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/clusterlink-go/clusterlink/internal/check/tree"
+)
+
+// benchModule has only measurements, which the race detector would distort.
+const benchModule = "internal/bench"
+
+// race returns the step that runs the concurrent packages of a module under the race detector.
+// The detector makes tests 10 to 25 times slower, so they run with -short.
+func (g *gate) race(module string) func(context.Context) result {
+	return func(ctx context.Context) result {
+		if why := g.noRace(ctx); why != "" {
+			return g.withoutRace(why)
+		}
+
+		packages, err := concurrentPackages(g.path(module))
+		if err != nil {
+			return resultOf(err)
+		}
+		if len(packages) == 0 {
+			return pass("no package has goroutines")
+		}
+
+		args := []string{"-race", "-short", "-vet=off", "-timeout=" + moduleTimeout.String()}
+		return resultOf(g.goTest(ctx, command{dir: module, env: []string{"CGO_ENABLED=1"}, args: append(args, packages...)}))
+	}
+}
+
+// concurrentPackages returns the tested packages of a module in whose code or tests the race
+// detector can find something, as arguments for the go command.
+func concurrentPackages(root string) ([]string, error) {
+	module, err := tree.Load(root)
+	if err != nil {
+		return nil, err
+	}
+
+	var packages []string
+	for _, p := range module.Packages {
+		if len(p.Tests) > 0 && slices.ContainsFunc(slices.Concat(p.Files, p.Tests), isConcurrent) {
+			packages = append(packages, "./"+p.Path)
+		}
+	}
+	return packages, nil
+}
+
+// concurrentImports are the packages that code imports to start or synchronize goroutines.
+var concurrentImports = []string{
+	"sync", "sync/atomic", "testing/synctest", "golang.org/x/sync/errgroup", tree.Module + "/internal/bubble",
+}
+
+// isConcurrent reports whether a file starts or synchronizes goroutines.
+func isConcurrent(f *tree.File) bool {
+	for node := range ast.Preorder(f.AST) {
+		switch node := node.(type) {
+		case *ast.GoStmt:
+			return true
+		case *ast.ImportSpec:
+			if path, err := strconv.Unquote(node.Path.Value); err == nil && slices.Contains(concurrentImports, path) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// withoutRace returns the result if the race detector can't run.
+func (g *gate) withoutRace(why string) result {
+	if g.requireRace {
+		return fail("NOT RUN, and it is required: "+why, "")
+	}
+	return skip(why)
+}
+
+// noRace returns why the race detector can't run here; empty if it can. It needs a C compiler.
+func (g *gate) noRace(ctx context.Context) string {
+	build := command{env: []string{"CGO_ENABLED=1"}, args: []string{"go", "build", "-race", "runtime/cgo"}}
+	if out, err := g.do(ctx, build); err != nil {
+		return "no C compiler: " + strings.TrimSpace(out)
+	}
+	return ""
+}

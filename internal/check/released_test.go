@@ -1,0 +1,83 @@
+package main
+
+import (
+	"strings"
+	"testing"
+)
+
+func TestDifferencesAreWellFormed(t *testing.T) {
+	if _, err := readDifferences("../../"+differencesFile, ""); err != nil {
+		t.Error(err)
+	}
+}
+
+func TestReadDifferences(t *testing.T) {
+	for name, tc := range map[string]struct{ line, skips, err string }{
+		"all commits":    {line: "store TestA text: why", skips: "^TestA$"},
+		"this commit":    {line: "store TestA@bb9a6f7 addition: why", skips: "^TestA$"},
+		"other commit":   {line: "store TestA@0f34ed4 addition: why"},
+		"other package":  {line: "store/kv TestA text: why"},
+		"subtest":        {line: "store TestA/a.b corrected: why\nstore TestB text: why", skips: `^TestA$/^a\.b$|^TestB$`},
+		"no reason":      {line: "store TestA text:", err: ":2: want"},
+		"unknown kind":   {line: "store TestA flaky: why", err: ":2: want"},
+		"unknown commit": {line: "store TestA@1234567 text: why", err: "1234567 is not one of"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			g := &gate{root: t.TempDir()}
+			write(t, g, map[string]string{differencesFile: "# comment\n" + tc.line + "\n"})
+
+			list, err := readDifferences(g.path(differencesFile), "bb9a6f7")
+			if (err != nil) != (tc.err != "") || (err != nil && !strings.Contains(err.Error(), tc.err)) {
+				t.Fatalf("error %v, want %q", err, tc.err)
+			}
+			if got := skipPattern(list, "store"); got != tc.skips {
+				t.Errorf("skips %q, want %q", got, tc.skips)
+			}
+		})
+	}
+}
+
+// A change of behaviour is found although today's test and testdata were changed with it.
+func TestReleasedFindsEditedTest(t *testing.T) {
+	if testing.Short() {
+		t.Skip("builds programs")
+	}
+
+	g, out := repository(t)
+	write(t, g, map[string]string{
+		differencesFile:        "",
+		"store/store.go":       "package store\n\nconst Answer = \"old\"\n",
+		"store/testdata/want":  "old",
+		"store/inside_test.go": "package store\n\nvar _ = removedSince\n",
+		"store/store_test.go": `package store_test
+
+import (
+	"os"
+	"testing"
+
+	"` + modulePath("store") + `"
+)
+
+func TestAnswer(t *testing.T) {
+	if want, _ := os.ReadFile("testdata/want"); string(want) != store.Answer {
+		t.Errorf("got %s, want %s", store.Answer, want)
+	}
+}
+`,
+	})
+	released := commit(t, g)
+	wantResult(t, g.runReleased(t.Context(), released), ok, "1 packages, 0 permitted")
+
+	write(t, g, map[string]string{
+		"store/store.go":      "package store\n\nconst Answer = \"new\"\n",
+		"store/testdata/want": "new",
+		"store/store_test.go": "package store_test\n",
+	})
+	wantResult(t, g.runReleased(t.Context(), released), failed, differencesFile)
+	if !strings.Contains(out.String(), "got new, want old") {
+		t.Errorf("the failure is not shown:\n%s", out)
+	}
+
+	write(t, g, map[string]string{differencesFile: "store TestAnswer corrected: the old answer was wrong\n"})
+	wantResult(t, g.runReleased(t.Context(), released), ok, "1 permitted")
+}
