@@ -6,9 +6,11 @@ import (
 	"errors"
 	"regexp"
 	"slices"
+	"sync"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store/kv"
 	"github.com/clusterlink-go/clusterlink/validate"
 )
 
@@ -61,15 +63,13 @@ func (c *Cluster) alterMirrors(ctx context.Context, linkName string, verb link.V
 		}
 		problems = validate.AlterMirrors(l.current(), verb, req)
 		names, err := c.namesOf(ctx, &l, req)
-		for _, topic := range names {
-			var m MirrorResult
+		r := verbRequest{c: c, link: l, verb: verb, options: valueOrZero(opts)}
+		for group := range slices.Chunk(names, c.groupSize()) {
 			counted = true
-			err := c.operation(ctx, op, l.Name, topic, func(ctx context.Context) (err error) {
-				m, err = c.alterMirror(ctx, &l, topic, verb, opts)
-				return err
-			})
-			if req.Pattern == "" || !errors.Is(err, ErrUnauthorized) {
-				tell(topic, m, err)
+			for _, v := range r.alter(ctx, group) {
+				if req.Pattern == "" || !errors.Is(v.err, ErrUnauthorized) {
+					tell(v.topic, v.result, v.err)
+				}
 			}
 		}
 		return err
@@ -114,38 +114,159 @@ func (c *Cluster) namesOf(ctx context.Context, l *linkRecord, req *link.AlterMir
 	return names, nil
 }
 
-// alterMirror requests a verb for a topic of l, and updates l if it has changed.
-func (c *Cluster) alterMirror(ctx context.Context, l *linkRecord, topic string, verb link.Verb, opts *WriteOptions) (result MirrorResult, err error) {
-	if err := checkTopic(topic); err != nil {
-		return result, err
+// groupSize returns how many topics of a request are read together.
+func (c *Cluster) groupSize() int {
+	if c.opts.MaxBatch == 1 {
+		return 1 // each topic is finished before the next begins
 	}
-	known := true
-	find := func(ctx context.Context) (linkRecord, string, error) {
-		if known {
-			known = false
-			return *l, topic, nil
+	return 512
+}
+
+// verbRequest is a verb for topics of one link.
+type verbRequest struct {
+	c       *Cluster
+	link    linkRecord
+	verb    link.Verb
+	options WriteOptions
+	// linkOutdated is set if the link must be read again.
+	linkOutdated bool
+}
+
+// topicVerb is the part of a request that is about one topic.
+type topicVerb struct {
+	ctx    context.Context // of the topic's operation
+	end    func(error)
+	topic  string
+	result MirrorResult
+	err    error
+
+	// These fields belong to the newest attempt. write is nil if there is nothing to write.
+	change topicChange
+	peer   PeerTopic
+	write  *mirrorWrite
+}
+
+// alter requests the verb for topics, and returns their results in the same order.
+func (r *verbRequest) alter(ctx context.Context, topics []string) []topicVerb {
+	verbs := make([]topicVerb, 0, len(topics))
+	defer func() {
+		for i := range verbs {
+			verbs[i].end(verbs[i].err)
 		}
-		now, err := c.readLink(ctx, l.Name)
-		if err == nil {
-			*l = now
+	}()
+
+	open := make([]*topicVerb, 0, len(topics))
+	for i, topic := range topics {
+		a := Action{Operation: link.Operation(r.verb), Link: r.link.Name, Topic: topic}
+		ctx, end := r.c.trace(ctx, a)
+		verbs = append(verbs, topicVerb{ctx: ctx, end: end, topic: topic})
+
+		v := &verbs[i]
+		v.err = cmp.Or(r.c.admit(ctx, a), checkTopic(topic))
+		if v.err == nil {
+			open = append(open, v)
 		}
-		return now, topic, err
 	}
-	var peer PeerTopic
-	err = c.onTopic(ctx, find, fsm.MirrorEvent{Name: fsm.Event(verb)}, opts, func(a *topicChange) (err error) {
-		if peer, err = c.verbFacts(ctx, verb, a); err == nil {
-			result.Mirror, err = c.step(ctx, a)
+
+	for n := 0; n < attempts && len(open) > 0; n++ {
+		r.attempt(ctx, open)
+		open = slices.DeleteFunc(open, func(v *topicVerb) bool { return !lostRace(v.err) })
+		r.linkOutdated = r.linkOutdated || len(open) > 0
+	}
+	return verbs
+}
+
+// attempt reads the topics, decides about each, and commits the changes. It sets all results.
+func (r *verbRequest) attempt(ctx context.Context, verbs []*topicVerb) {
+	if len(verbs) == 1 {
+		ctx = verbs[0].ctx
+	}
+	records, err := r.read(ctx, verbs)
+	if err != nil {
+		for _, v := range verbs {
+			v.err = err
 		}
+		return
+	}
+
+	stream := writeStream{open: batch{c: r.c}}
+	for i, v := range verbs {
+		v.err = r.decide(v, records[i])
+		switch {
+		case v.write == nil:
+		case len(verbs) == 1: // it may share a batch with concurrent calls
+			v.err = r.c.commitWrite(ctx, v.write)
+		default:
+			stream.add(ctx, v.write)
+		}
+		if stream.open.closed() {
+			stream.flush(ctx)
+		}
+	}
+	stream.flush(ctx)
+
+	// A commit checks that the link is unchanged. The other results need that check, too.
+	checkLink := sync.OnceValue(func() error { return r.c.checkUnchanged(ctx, &r.link, nil) })
+	for _, v := range verbs {
+		switch {
+		case v.write == nil:
+			v.err = cmp.Or(checkLink(), v.err)
+		case len(verbs) > 1:
+			v.err = v.write.err
+		}
+		if v.err != nil {
+			continue
+		}
+
+		v.result.Mirror = v.change.after.Mirror
+		if r.verb == link.TruncateAndRestore {
+			v.result.Truncated = r.c.truncation(v.ctx, v.topic, &v.peer)
+		}
+	}
+}
+
+// read returns the records of the topics, and updates the link if necessary.
+func (r *verbRequest) read(ctx context.Context, verbs []*topicVerb) ([]kv.Record, error) {
+	if r.linkOutdated {
+		l, err := r.c.readLink(ctx, r.link.Name)
+		if err != nil {
+			return nil, err
+		}
+		r.link, r.linkOutdated = l, false
+	}
+
+	id := r.link.ID.String()
+	keys := make([]string, len(verbs))
+	for i, v := range verbs {
+		keys[i] = r.c.key(keyMirror, id, v.topic)
+	}
+	return r.c.reads.getAll(ctx, keys)
+}
+
+// decide applies the verb to the record of a topic, and prepares the write if there is a change.
+func (r *verbRequest) decide(v *topicVerb, rec kv.Record) (err error) {
+	v.change = topicChange{link: r.link, event: fsm.MirrorEvent{Name: fsm.Event(r.verb)}, options: r.options}
+	v.write = nil
+	ctx, a := v.ctx, &v.change
+
+	if err := r.c.setTopic(ctx, a, v.topic, rec); err != nil {
 		return err
-	})
-	if err == nil && verb == link.TruncateAndRestore {
-		result.Truncated = c.truncation(ctx, topic, &peer)
 	}
-	return result, err
+	if v.peer, err = r.verbFacts(ctx, a); err != nil {
+		return err
+	}
+	changed, err := r.c.applyEvent(ctx, a)
+	if err != nil || !changed {
+		return err
+	}
+
+	v.write, err = r.c.prepareWrite(ctx, a)
+	return err
 }
 
 // verbFacts asks the peer, if a verb depends on it. That it can't be reached is a fact, too.
-func (c *Cluster) verbFacts(ctx context.Context, verb link.Verb, a *topicChange) (PeerTopic, error) {
+func (r *verbRequest) verbFacts(ctx context.Context, a *topicChange) (PeerTopic, error) {
+	c, verb := r.c, r.verb
 	restore := verb == link.TruncateAndRestore
 	if !restore && verb != link.ReverseAndStart && verb != link.ReverseAndPause || a.link.Mode != link.ModeBidirectional {
 		return PeerTopic{}, nil // the answer does not depend on the peer

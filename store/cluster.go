@@ -29,6 +29,9 @@ type Cluster struct {
 	sealer  *sealer // nil without a Keyring
 	url     string  // of the cluster, in answers
 	looks   looks   // at the index of missing sources
+	reads   *sharedReads
+	writes  queue[*mirrorWrite]
+	tenures checkedTenures
 	// collecting has a [collected] for each id of a deleted link.
 	collecting sync.Map
 
@@ -54,7 +57,9 @@ func New(clusterID string, b kv.Backend, opts *Options) (*Cluster, error) {
 	}
 	c := &Cluster{id: clusterID, keys: "c/" + clusterID + "/", opts: opts.withDefaults()}
 	c.url = strings.TrimRight(c.opts.BaseURL, "/") + "/clusters/" + url.PathEscape(clusterID)
-	c.backend = observed{Backend: b, c: c}
+	backend := observed{Backend: b, c: c}
+	c.backend, c.reads = backend, newSharedReads(backend)
+	c.writes.plan, c.writes.grace = c.planBatch, commitGrace
 	if c.opts.Keyring != nil {
 		c.sealer = &sealer{keys: c.opts.Keyring}
 	}
@@ -78,7 +83,7 @@ func (c *Cluster) ClusterID(ctx context.Context) (string, error) { return c.id, 
 func retry(ctx context.Context, try func() error) error {
 	for i := 1; ; i++ {
 		err := try()
-		if err == nil || !errors.Is(err, kv.ErrConflict) || errors.Is(err, errStale) || i == attempts {
+		if !lostRace(err) || i == attempts {
 			return err
 		}
 		if err := ctx.Err(); err != nil {
@@ -86,6 +91,9 @@ func retry(ctx context.Context, try func() error) error {
 		}
 	}
 }
+
+// lostRace reports whether err is a conflict that another attempt may not meet.
+func lostRace(err error) bool { return errors.Is(err, kv.ErrConflict) && !errors.Is(err, errStale) }
 
 // errStale is the conflict with a caller's IfRevision. It is not retried.
 var errStale = fmt.Errorf("%w with IfRevision", kv.ErrConflict)
@@ -100,7 +108,7 @@ func checkRevision(want, have kv.Revision) error {
 }
 
 func (c *Cluster) readLink(ctx context.Context, name string) (linkRecord, error) {
-	rec, err := c.backend.Get(ctx, c.key(keyLink, name))
+	rec, err := c.reads.get(ctx, c.key(keyLink, name))
 	if err != nil {
 		return linkRecord{}, err
 	}
@@ -123,7 +131,7 @@ func (c *Cluster) decodeLink(rec kv.Record) (linkRecord, error) {
 }
 
 func (c *Cluster) readLinkByID(ctx context.Context, id link.ID) (linkRecord, error) {
-	rec, err := c.backend.Get(ctx, c.key(keyID, id.String()))
+	rec, err := c.reads.get(ctx, c.key(keyID, id.String()))
 	if err != nil {
 		return linkRecord{}, err
 	}
@@ -150,7 +158,7 @@ func (c *Cluster) readLinkByID(ctx context.Context, id link.ID) (linkRecord, err
 // otherwise. An operation that reads several records and writes none must end with this check:
 // otherwise the records could belong to two links that had the same name one after the other.
 func (c *Cluster) checkUnchanged(ctx context.Context, l *linkRecord, err error) error {
-	rec, failed := c.backend.Get(ctx, c.key(keyLink, l.Name))
+	rec, failed := c.reads.get(ctx, c.key(keyLink, l.Name))
 	if failed == nil {
 		failed = l.same(rec)
 	}
@@ -180,7 +188,7 @@ func (r *linkRecord) same(now kv.Record) error {
 
 // readMirror reads a mirror of l. If there is none, its status is empty and its revision 0.
 func (c *Cluster) readMirror(ctx context.Context, l *linkRecord, topic string) (mirrorRecord, error) {
-	rec, err := c.backend.Get(ctx, c.key(keyMirror, l.ID.String(), topic))
+	rec, err := c.reads.get(ctx, c.key(keyMirror, l.ID.String(), topic))
 	if err != nil {
 		return mirrorRecord{}, err
 	}

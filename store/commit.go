@@ -25,8 +25,9 @@ const (
 	noteReset
 )
 
-// changeNote describes the change of the newest transaction. There is one such record,
-// which every transaction overwrites; the backend's watch has them all.
+// changeNote describes a change. Every transaction overwrites the record keyNote with the note of
+// its last change; the backend's watch has them all. The earlier notes of a [batch] are in
+// numbered records, which are never deleted: a watch would take that for a damaged note.
 type changeNote struct {
 	kind  noteKind
 	event string
@@ -116,14 +117,23 @@ func (c *Cluster) commitLink(ctx context.Context, t kv.Txn, event string, before
 	return c.commit(ctx, t, &n, key)
 }
 
-// commit commits t with a note of the change to the record at key, and reports it to
-// the log, Options.Metrics and Options.Changed.
+// commit commits t with a note of the change to the record at key, and announces it.
 func (c *Cluster) commit(ctx context.Context, t kv.Txn, n *changeNote, key string) (kv.Revision, error) {
-	t.Ops = append(t.Ops, c.noteOp(ctx, n))
+	note := c.noteOp(ctx, n)
+	t.Ops = append(t.Ops, note)
 	rev, err := c.backend.Commit(ctx, t)
 	if err != nil {
 		return 0, err
 	}
+
+	written := t.Ops[slices.IndexFunc(t.Ops, func(op kv.Op) bool { return op.Key == key })]
+	c.announce(ctx, n, note.Value, written, rev)
+	return rev, nil
+}
+
+// announce reports a committed change to the log, Options.Metrics and Options.Changed. note is
+// the stored form of n.
+func (c *Cluster) announce(ctx context.Context, n *changeNote, note []byte, written kv.Op, rev kv.Revision) {
 	kind, what := KindLink, " changed"
 	if n.kind == noteMirror {
 		kind = KindMirror
@@ -142,16 +152,11 @@ func (c *Cluster) commit(ctx context.Context, t kv.Txn, n *changeNote, key strin
 			slog.String("event", n.event), slog.Uint64("revision", uint64(rev)))
 	}
 	if c.opts.Changed != nil {
-		now := kv.Change{Key: key, Revision: rev}
-		if i := slices.IndexFunc(t.Ops, func(op kv.Op) bool { return op.Key == key }); i >= 0 {
-			now.Value = t.Ops[i].Value
-		}
-		e, err := c.event(ctx, kv.Change{Revision: rev, Value: t.Ops[len(t.Ops)-1].Value}, now)
+		e, err := c.event(ctx, kv.Change{Revision: rev, Value: note}, kv.Change{Key: written.Key, Revision: rev, Value: written.Value})
 		if err == nil { // this record was just written and can be read
 			c.opts.Changed(ctx, e)
 		}
 	}
-	return rev, nil
 }
 
 // clockStops reports whether the mirror topics of a link in that state don't advance.

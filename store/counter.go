@@ -53,31 +53,69 @@ func (t *counter) add(n int, status link.MirrorStatus) {
 	}
 }
 
-// countStep adds to t the change of the link's count when a topic changes its status.
-func (c *Cluster) countStep(ctx context.Context, l *linkRecord, topic string, was, is link.MirrorStatus, t *kv.Txn) error {
+// counterStep is a change of one counter of a link. The zero value changes none.
+type counterStep struct {
+	counter
+	key    string
+	linkID link.ID
+	number int
+}
+
+// counterStep returns the change of the link's count when a topic changes its status.
+func (c *Cluster) counterStep(l *linkRecord, topic string, was, is link.MirrorStatus) counterStep {
 	var step counter
 	step.add(1, is)
 	step.add(-1, was)
 	if !l.hasCounters || step == (counter{}) {
-		return nil
+		return counterStep{}
 	}
-	rec, err := c.readWithCondition(ctx, t, c.counterKey(l.ID, counterOf(topic)))
+
+	number := counterOf(topic)
+	return counterStep{counter: step, key: c.counterKey(l.ID, number), linkID: l.ID, number: number}
+}
+
+// count adds steps of different counters to t. A damaged counter is counted again.
+func (c *Cluster) count(ctx context.Context, steps []counterStep, t *kv.Txn) error {
+	records, err := c.readCounters(ctx, steps)
 	if err != nil {
 		return err
 	}
-	var now counter
-	var extra []field
-	if rec.Revision != 0 {
-		if now, extra, err = decodeCounter(rec.Value); err != nil {
-			now, err = c.countEach(ctx, l, counterOf(topic))
+
+	for i, step := range steps {
+		var sum counter
+		var extra []field
+		if records[i].Revision != 0 {
+			sum, extra, err = decodeCounter(records[i].Value)
+		}
+		if err != nil {
+			sum, err = c.countEach(ctx, &linkRecord{Link: Link{ID: step.linkID}}, step.number)
 		}
 		if err != nil {
 			return err
 		}
+
+		sum.total += step.total
+		sum.live += step.live
+		t.If = append(t.If, kv.Condition{Key: step.key, Revision: records[i].Revision})
+		t.Ops = append(t.Ops, kv.Op{Key: step.key, Value: sum.encode(extra)})
 	}
-	now.total, now.live = now.total+step.total, now.live+step.live
-	t.Ops = append(t.Ops, kv.Op{Key: rec.Key, Value: now.encode(extra)})
 	return nil
+}
+
+func (c *Cluster) readCounters(ctx context.Context, steps []counterStep) ([]kv.Record, error) {
+	switch len(steps) {
+	case 0:
+		return nil, nil
+	case 1:
+		rec, err := c.backend.Get(ctx, steps[0].key)
+		return []kv.Record{rec}, err
+	}
+
+	keys := make([]string, len(steps))
+	for i := range steps {
+		keys[i] = steps[i].key
+	}
+	return kv.GetAll(ctx, c.backend, keys)
 }
 
 func (c *Cluster) countMirrors(ctx context.Context, l *linkRecord) (sum counter, err error) {

@@ -51,7 +51,7 @@ type Tracer interface {
 	// Start is called at the beginning of an operation, before the Authorizer. The
 	// operation continues with the context that it returns, and calls end once, with the
 	// error that the caller gets. An alter request is one operation without a topic, with
-	// one inside it for each topic.
+	// one inside it for each topic; these overlap, because topics are committed together.
 	Start(ctx context.Context, a Action) (_ context.Context, end func(err error))
 }
 
@@ -79,27 +79,44 @@ const (
 // operation runs do if the Authorizer allows it, and reports it to the Tracer and the
 // Metrics.
 func (c *Cluster) operation(ctx context.Context, op link.Operation, linkName, topic string, do func(context.Context) error) (err error) {
-	a := Action{Operation: op, Link: linkName, Topic: topic, Actor: actorOf(ctx)}
-	if c.opts.Tracer != nil {
-		var end func(error)
-		ctx, end = c.opts.Tracer.Start(ctx, a)
-		defer func() { end(err) }()
+	a := Action{Operation: op, Link: linkName, Topic: topic}
+	ctx, end := c.trace(ctx, a)
+	defer func() { end(err) }()
+
+	if err := c.admit(ctx, a); err != nil {
+		return err
 	}
+	return do(ctx)
+}
+
+// trace reports the beginning of an operation to the Tracer. The caller must call end once.
+func (c *Cluster) trace(ctx context.Context, a Action) (_ context.Context, end func(error)) {
+	if c.opts.Tracer == nil {
+		return ctx, func(error) {}
+	}
+	a.Actor = actorOf(ctx)
+	return c.opts.Tracer.Start(ctx, a)
+}
+
+// admit counts an operation and asks the Authorizer about it.
+func (c *Cluster) admit(ctx context.Context, a Action) error {
 	if err := ctx.Err(); err != nil {
 		return err
 	}
-	if _, verb := op.Verb(); !verb || topic != "" { // a verb counts for each of its topics
-		c.requested(ctx, op)
+	if _, verb := a.Operation.Verb(); !verb || a.Topic != "" { // a verb counts for each of its topics
+		c.requested(ctx, a.Operation)
 	}
-	if c.opts.Authorizer != nil {
-		a.Actor = actorOf(ctx) // the Tracer may have named the caller
-		if err := c.opts.Authorizer.Authorize(ctx, a); err != nil {
-			refusal := refuse(ErrUnauthorized, "")
-			errors.As(err, &refusal)
-			return refusal.complete()
-		}
+	if c.opts.Authorizer == nil {
+		return nil
 	}
-	return do(ctx)
+
+	a.Actor = actorOf(ctx) // the Tracer may have named the caller
+	if err := c.opts.Authorizer.Authorize(ctx, a); err != nil {
+		refusal := refuse(ErrUnauthorized, "")
+		errors.As(err, &refusal)
+		return refusal.complete()
+	}
+	return nil
 }
 
 func (c *Cluster) requested(ctx context.Context, op link.Operation) {

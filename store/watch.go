@@ -19,8 +19,10 @@ type WatchEvent struct {
 	// Name is the event of package fsm or the report that was applied. Configs that
 	// pause or resume a link appear as fsm.EventPauseLink and fsm.EventResumeLink.
 	Name string
-	// Revision is the revision of the change. No two events have the same one, so a
-	// watch from the Revision of the last event that was handled misses nothing.
+	// Revision is the revision up to which all changes were yielded, so a watch from the Revision
+	// of the last event that was handled misses nothing. It is the revision of the change, unless
+	// further events of the same transaction follow (see [Options].MaxBatch): then it is the one
+	// before, and a watch from there repeats the events of that transaction.
 	Revision kv.Revision
 	// At is the time of the change by the clock of the process that made it.
 	At time.Time
@@ -65,6 +67,9 @@ func (c *Cluster) Watch(ctx context.Context, from kv.Revision) iter.Seq2[WatchEv
 				value = ch
 			case keyNote:
 				e, err := c.event(ctx, ch, value)
+				if err == nil && ch.Key != c.key(keyNote) { // not the last note of its batch
+					e.Revision--
+				}
 				if !yield(e, err) || err != nil {
 					return
 				}

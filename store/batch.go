@@ -1,0 +1,311 @@
+package store
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/clusterlink-go/clusterlink/store/kv"
+)
+
+// Changes of several mirror topics are committed in one transaction, a batch. It has the same
+// effect as their own transactions would have, one after the other:
+//
+//   - Each change keeps its conditions. It joins a batch only if no earlier change of the batch
+//     writes what it has read.
+//   - Each change is followed by its own note, so a watch of any version yields an event for each.
+//   - The steps of a counter are added up. Counters are no part of any decision, so a batch that
+//     loses the race for one is committed again, as often as necessary.
+//   - If a condition fails, only the changes that have it get the conflict.
+
+// mirrorWrite is a change of a mirror topic that was decided on.
+type mirrorWrite struct {
+	txn   kv.Txn // without the counter and the note
+	note  []byte
+	count counterStep
+	// last makes the write end its batch, and alone also begin it.
+	last, alone bool
+	// committed is called after a successful commit, by the goroutine that made the write.
+	committed func()
+
+	revision kv.Revision
+	err      error
+}
+
+// errAgain is the result of a write that was not committed because of others, and is still valid.
+var errAgain = errors.New("store: commit again")
+
+// counterRoom is how many bytes a batch reserves for the value of a counter.
+const counterRoom = 64
+
+// batch is the transaction of one or more writes.
+type batch struct {
+	c      *Cluster
+	writes []*mirrorWrite
+	txn    kv.Txn // without the counters and the last note
+	counts []counterStep
+	// entries and size are the conditions and operations of the whole transaction, and their bytes.
+	entries, size int
+}
+
+// add adds w unless it does not fit. An empty batch accepts any write.
+func (b *batch) add(w *mirrorWrite) bool {
+	entries, size, ok := b.cost(w)
+	if len(b.writes) > 0 && (!ok || !b.hasRoom(w, entries, size)) {
+		return false
+	}
+
+	if n := len(b.writes); n > 0 {
+		b.txn.Ops = append(b.txn.Ops, kv.Op{Key: b.c.key(keyNote, strconv.Itoa(n-1)), Value: b.writes[n-1].note})
+	}
+	for _, condition := range w.txn.If {
+		if !slices.Contains(b.txn.If, condition) {
+			b.txn.If = append(b.txn.If, condition)
+		}
+	}
+	for _, op := range w.txn.Ops {
+		if b.opOn(op.Key) == nil {
+			b.txn.Ops = append(b.txn.Ops, op)
+		}
+	}
+	b.addCount(w.count)
+
+	b.writes = append(b.writes, w)
+	b.entries += entries
+	b.size += size
+	return true
+}
+
+// cost returns the entries and bytes that w would add; false if it depends on a write of the batch.
+func (b *batch) cost(w *mirrorWrite) (entries, size int, ok bool) {
+	entries, size = 1, len(b.c.keys)+len("w/000")+len(w.note)
+	for _, condition := range w.txn.If {
+		if b.opOn(condition.Key) != nil {
+			return 0, 0, false
+		}
+		if !slices.Contains(b.txn.If, condition) {
+			entries++
+			size += len(condition.Key)
+		}
+	}
+
+	for _, op := range w.txn.Ops {
+		switch same := b.opOn(op.Key); {
+		case same == nil:
+			entries++
+			size += len(op.Key) + len(op.Value)
+		case same.Delete != op.Delete || !bytes.Equal(same.Value, op.Value):
+			return 0, 0, false
+		}
+	}
+
+	if w.count.key != "" && b.countOf(w.count.key) == nil {
+		entries += 2
+		size += 2*len(w.count.key) + counterRoom
+	}
+	return entries, size, true
+}
+
+func (b *batch) hasRoom(w *mirrorWrite, entries, size int) bool {
+	if w.alone || b.closed() {
+		return false
+	}
+	return b.entries+entries <= b.c.backend.MaxOps() && b.size+size <= kv.MaxTxnBytes
+}
+
+// closed reports whether the batch accepts no further write, however small.
+func (b *batch) closed() bool {
+	n := len(b.writes)
+	return n > 0 && (b.writes[n-1].last || b.writes[n-1].alone || n == b.c.opts.MaxBatch)
+}
+
+func (b *batch) opOn(key string) *kv.Op {
+	for i := range b.txn.Ops {
+		if b.txn.Ops[i].Key == key {
+			return &b.txn.Ops[i]
+		}
+	}
+	return nil
+}
+
+func (b *batch) countOf(key string) *counterStep {
+	for i := range b.counts {
+		if b.counts[i].key == key {
+			return &b.counts[i]
+		}
+	}
+	return nil
+}
+
+func (b *batch) addCount(step counterStep) {
+	if step.key == "" {
+		return
+	}
+	sum := b.countOf(step.key)
+	if sum == nil {
+		b.counts = append(b.counts, step)
+		return
+	}
+	sum.total += step.total
+	sum.live += step.live
+}
+
+// commit commits the batch once, and sets the result of each write.
+func (b *batch) commit(ctx context.Context) {
+	var rev kv.Revision
+	err := b.c.count(ctx, b.counts, &b.txn)
+	if err == nil {
+		b.txn.Ops = append(b.txn.Ops, kv.Op{Key: b.c.key(keyNote), Value: b.writes[len(b.writes)-1].note})
+		rev, err = b.c.backend.Commit(ctx, b.txn)
+	}
+	for _, w := range b.writes {
+		w.revision, w.err = rev, err
+	}
+
+	several := len(b.writes) > 1
+	switch {
+	case errors.Is(err, kv.ErrUnknownOutcome):
+	case errors.Is(err, kv.ErrConflict) && (several || len(b.counts) > 0):
+		b.attributeConflict(ctx)
+	case errors.Is(err, kv.ErrTooLarge) && several: // the server's limits are lower than those of package kv
+		for _, w := range b.writes {
+			w.alone, w.err = true, errAgain
+		}
+	}
+}
+
+// attributeConflict leaves the conflict of the batch to the writes whose own conditions have
+// failed. If it finds no failed condition, all keep it.
+func (b *batch) attributeConflict(ctx context.Context) {
+	keys := make([]string, len(b.txn.If))
+	for i, condition := range b.txn.If {
+		keys[i] = condition.Key
+	}
+	records, err := kv.GetAll(ctx, b.c.backend, keys)
+	if err != nil {
+		for _, w := range b.writes {
+			w.err = err
+		}
+		return
+	}
+
+	failed := map[kv.Condition]bool{}
+	for i, condition := range b.txn.If {
+		if records[i].Revision != condition.Revision {
+			failed[condition] = true
+		}
+	}
+	for _, w := range b.writes {
+		if len(failed) > 0 && !slices.ContainsFunc(w.txn.If, func(c kv.Condition) bool { return failed[c] }) {
+			w.err = errAgain
+		}
+	}
+}
+
+// commitGrace is how long a call whose context is done waits for the outcome of its batch.
+const commitGrace = 250 * time.Millisecond
+
+// commitWrite commits one write, under load in a batch with those of concurrent calls.
+func (c *Cluster) commitWrite(ctx context.Context, w *mirrorWrite) error {
+	for {
+		err := c.tryWrite(ctx, w)
+		switch {
+		case err == nil:
+			w.committed()
+			return nil
+		case !errors.Is(err, errAgain):
+			return err
+		case ctx.Err() != nil:
+			return ctx.Err()
+		}
+	}
+}
+
+func (c *Cluster) tryWrite(ctx context.Context, w *mirrorWrite) error {
+	if c.writes.enter(w) {
+		defer c.writes.leave(w)
+		b := batch{c: c}
+		b.add(w)
+		b.commit(ctx)
+		return w.err
+	}
+	if err := ctx.Err(); err != nil {
+		return err
+	}
+
+	switch outcome := c.writes.wait(ctx, w); {
+	case outcome == withdrawn:
+		return ctx.Err()
+	case outcome == abandoned, ctx.Err() != nil && errors.Is(w.err, kv.ErrUnknownOutcome):
+		return fmt.Errorf("%w: %w while the change was being committed", kv.ErrUnknownOutcome, ctx.Err())
+	case ctx.Err() != nil && errors.Is(w.err, context.Canceled): // the context of the batch
+		return ctx.Err()
+	}
+	return w.err
+}
+
+// planBatch fills a batch with waiting writes, counter by counter: a batch with few counters has
+// room for more writes, and meets fewer other batches. It skips the counters of running ones.
+func (c *Cluster) planBatch(waiting []*ticket[*mirrorWrite], running []*mirrorWrite) (chosen []*ticket[*mirrorWrite], send func(context.Context)) {
+	skip := map[string]bool{}
+	for _, w := range running {
+		if w.count.key != "" {
+			skip[w.count.key] = true
+		}
+	}
+
+	b := &batch{c: c}
+	for i, first := range waiting {
+		key := first.item.count.key
+		if skip[key] {
+			continue
+		}
+		skip[key] = true
+
+		for _, t := range waiting[i:] {
+			if t.item.count.key != key {
+				continue
+			}
+			if !b.add(t.item) {
+				return chosen, b.commit
+			}
+			chosen = append(chosen, t)
+		}
+	}
+	return chosen, b.commit
+}
+
+// writeStream commits the writes of one request in their order, each batch when it is full.
+type writeStream struct{ open batch }
+
+func (s *writeStream) add(ctx context.Context, w *mirrorWrite) {
+	for !s.open.add(w) {
+		s.commit(ctx)
+	}
+}
+
+// flush commits the writes that were added. Each has its result then.
+func (s *writeStream) flush(ctx context.Context) {
+	for len(s.open.writes) > 0 {
+		s.commit(ctx)
+	}
+}
+
+func (s *writeStream) commit(ctx context.Context) {
+	b := s.open
+	s.open = batch{c: b.c}
+	b.commit(ctx)
+
+	for _, w := range b.writes {
+		switch {
+		case w.err == nil:
+			w.committed()
+		case errors.Is(w.err, errAgain):
+			s.add(ctx, w)
+		}
+	}
+}
