@@ -2,83 +2,89 @@ package fsm
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
-	"sync"
+	"sync/atomic"
 
 	looplab "github.com/looplab/fsm"
 )
 
-// Transition is the argument of a hook: the event, and the states before and after it.
-// It is a comparable value.
-type Transition struct {
-	Event    Event
-	From, To State
-}
-
-// Hooks are functions that [Machine.Fire] calls around an accepted event, in the order
-// of the fields; nil ones are skipped. Leave and Enter are not called if the state
-// stays the same. The context has the caller's values but is not cancelled with it, so
-// that a transition is never left half done. A hook must not call Fire of the same
-// machine.
-type Hooks struct {
-	// Before and Leave can reject the event: after an error or a panic the state is
-	// unchanged.
-	Before, Leave func(context.Context, Transition) error
-	// Enter and After are called in the new state and can't refuse it; a panic is
-	// reported by Fire.
-	Enter, After func(context.Context, Transition)
-}
-
-// ErrHook matches every [*HookError].
-var ErrHook = errors.New("fsm: hook")
-
-// HookError reports that a hook rejected an event or panicked. It matches [ErrHook] and
-// unwraps to the hook's error.
-type HookError struct {
-	// Hook is "before", "leave", "enter" or "after".
-	Hook  string
-	Event Event
-	State State
-	// Moved reports that the state had already changed.
-	Moved bool
-	// Err is the error of the hook, or nil if it panicked.
-	Err error
-	// Panic is the value of the hook's panic.
-	Panic any
-}
-
-// Error names the hook and its error.
-func (e *HookError) Error() string {
-	what, why := "refused", any(e.Err)
-	if e.Err == nil {
-		what, why = "panicked", e.Panic
+// LooplabEvents returns the table for NewFSM of github.com/looplab/fsm: an entry for each
+// transition that the table can accept. Callbacks and drawings of that library then work
+// with the names of the table. The result is a fresh slice.
+//
+// That library has no guards, so it accepts a transition under any facts, and an event has one
+// target in a state. Where the facts decide between several, the last of the cell keeps the
+// event's name, and the others are called EVENT/TARGET, such as "resume/UNAVAILABLE".
+// [Table.LooplabEvent] applies the guards and returns the name.
+func (t *Table) LooplabEvents() looplab.Events {
+	var events looplab.Events
+	for _, s := range t.states {
+		from := len(events)
+		for _, e := range t.events {
+			c := t.cell(s, e)
+			for i := range c.outcomes {
+				o := &c.outcomes[i]
+				if o.Verdict != Accept {
+					continue
+				}
+				name := c.looplabName(o.To)
+				if !slices.ContainsFunc(events[from:], func(d looplab.EventDesc) bool { return d.Name == name }) {
+					events = append(events, looplab.EventDesc{Name: name, Src: []string{string(s)}, Dst: string(o.To)})
+				}
+			}
+		}
 	}
-	return fmt.Sprintf("fsm: hook: %s %s in %s %s: %v", e.Hook, e.Event, e.State, what, why)
+	return events
 }
 
-// Unwrap returns Err.
-func (e *HookError) Unwrap() error { return e.Err }
+// LooplabEvent returns the name in [Table.LooplabEvents] of the transition that an event
+// causes in a state under the given facts. The name is empty for a no-op. The error is a
+// [*TransitionError] if the table rejects the event.
+func (t *Table) LooplabEvent(s State, e Event, f Facts) (string, error) {
+	v := t.Next(s, e, f)
+	if v.Verdict != Accept {
+		return "", v.Err(t, e)
+	}
+	return t.cell(s, e).looplabName(v.To), nil
+}
 
-// Is reports whether target is [ErrHook].
-func (e *HookError) Is(target error) bool { return target == ErrHook }
-
-// ErrReentrant is the error of [Machine.Fire] when a hook of the machine calls it
-// with its context.
-var ErrReentrant = errors.New("fsm: fire called from a hook of the same machine")
+// looplabName returns the name of the transition to one of the cell's targets.
+func (c *cell) looplabName(to State) string {
+	last := len(c.outcomes) - 1
+	for c.outcomes[last].Verdict != Accept {
+		last--
+	}
+	if c.outcomes[last].To == to {
+		return string(c.event)
+	}
+	return string(c.event) + "/" + string(to)
+}
 
 // Machine is one instance of a [Table] with a current state and hooks. The table
-// decides about an event; looplab/fsm changes the state. A Machine is safe for
-// concurrent use and handles one event at a time. Without hooks, [StepMirror] does the
-// same faster. Create one with [NewMachine].
+// decides about an event; a machine of looplab/fsm, which is built from the table once,
+// has the state and calls the hooks. A Machine is safe for concurrent use and handles one
+// event at a time. It needs some kilobytes; without hooks, [StepMirror] does the same
+// faster and with less memory. Create one with [NewMachine].
 type Machine struct {
 	table *Table
 	hooks Hooks
+	under atomic.Pointer[looplab.FSM]
+	// running is the hook that has been called and has not returned, if any.
+	running atomic.Pointer[hookCall]
 
-	fire  sync.Mutex   // locked while an event is carried out
-	guard sync.RWMutex // guards state
-	state State
+	// turn contains a value while an event is carried out; it guards current.
+	turn    chan struct{}
+	current firing
+}
+
+// firing is the event that a machine with hooks carries out.
+type firing struct {
+	Transition
+	// values is the caller's context without its cancellation.
+	values context.Context
+	// failed is the first hook that failed.
+	failed *HookError
 }
 
 // NewMachine returns a machine in the given state; the empty one means the initial
@@ -91,86 +97,141 @@ func NewMachine(t *Table, initial State, hooks Hooks) (*Machine, error) {
 	if !slices.Contains(t.states, initial) {
 		return nil, t.unknown(initial).Err(t, "")
 	}
-	return &Machine{table: t, hooks: hooks, state: initial}, nil
+
+	m := &Machine{table: t, hooks: hooks, turn: make(chan struct{}, 1)}
+	m.build(initial)
+	return m, nil
 }
 
-// State returns the current state; in Enter and After hooks that is the new one.
-func (m *Machine) State() State {
-	m.guard.RLock()
-	defer m.guard.RUnlock()
-	return m.state
-}
-
-// Fire carries out an event and returns the table's verdict. A no-op calls no hooks.
-// The error is ctx's own if ctx is done before the event begins, a
-// [*TransitionError] if the table rejects the event, a [*HookError] if a hook
-// refuses it or panics, or [ErrReentrant]. The machine stays usable after any error.
-func (m *Machine) Fire(ctx context.Context, e Event, f Facts) (Verdict, error) {
-	if err := ctx.Err(); err != nil {
-		return Verdict{}, err
-	}
-	if ctx.Value(inside{}) == m {
-		return Verdict{}, ErrReentrant
-	}
-	m.fire.Lock()
-	defer m.fire.Unlock()
-	v := m.table.Next(m.state, e, f)
-	if v.Verdict != Accept {
-		return v, v.Err(m.table, e)
-	}
-	// looplab does not recover from a context that is done, so this one never is.
-	ctx = context.WithValue(context.WithoutCancel(ctx), inside{}, m)
-	if failed := m.carryOut(ctx, Transition{Event: e, From: m.state, To: v.To}); failed != nil {
-		return v, failed
-	}
-	return v, nil
-}
-
-// inside is the context key that marks the context of a hook.
-type inside struct{}
-
-// carryOut lets a looplab machine with this one transition call the hooks, and returns the
-// first that failed.
-func (m *Machine) carryOut(ctx context.Context, t Transition) (failed *HookError) {
-	hook := func(name string, do func(context.Context, Transition) error) looplab.Callback {
-		return func(ctx context.Context, e *looplab.Event) {
-			var err error
-			defer func() {
-				if caught := recover(); (err != nil || caught != nil) && failed == nil {
-					failed = &HookError{Hook: name, Event: t.Event, State: m.state, Moved: m.state != t.From, Err: err, Panic: caught}
-					e.Cancel(failed)
-				}
-			}()
-			err = do(ctx, t)
-		}
-	}
-	callbacks := looplab.Callbacks{"enter_state": func(ctx context.Context, e *looplab.Event) {
-		m.guard.Lock()
-		m.state = t.To
-		m.guard.Unlock()
-		if m.hooks.Enter != nil {
-			hook("enter", told(m.hooks.Enter))(ctx, e)
-		}
-	}}
+// build creates the machine of looplab/fsm.
+func (m *Machine) build(state State) {
+	callbacks := looplab.Callbacks{}
 	if m.hooks.Before != nil {
-		callbacks["before_event"] = hook("before", m.hooks.Before)
+		callbacks["before_event"] = m.callback("before", m.hooks.Before)
 	}
 	if m.hooks.Leave != nil {
-		callbacks["leave_state"] = hook("leave", m.hooks.Leave)
+		callbacks["leave_state"] = m.callback("leave", m.hooks.Leave)
+	}
+	if m.hooks.Enter != nil {
+		callbacks["enter_state"] = m.callback("enter", withoutError(m.hooks.Enter))
 	}
 	if m.hooks.After != nil {
-		callbacks["after_event"] = hook("after", told(m.hooks.After))
+		callbacks["after_event"] = m.callback("after", withoutError(m.hooks.After))
 	}
-	name := string(t.Event)
-	under := looplab.NewFSM(string(t.From), looplab.Events{{Name: name, Src: []string{string(t.From)}, Dst: string(t.To)}}, callbacks)
-	_ = under.Event(ctx, name) // a hook's error, or that the state stays
-	return failed
+	m.under.Store(looplab.NewFSM(string(state), m.table.LooplabEvents(), callbacks))
 }
 
-// told adapts a hook that can't reject an event.
-func told(hook func(context.Context, Transition)) func(context.Context, Transition) error {
+// callback adapts a hook to looplab/fsm, which does not survive a panic.
+func (m *Machine) callback(name string, hook func(context.Context, Transition) error) looplab.Callback {
+	return func(_ context.Context, e *looplab.Event) {
+		f := &m.current
+		call := &hookCall{Context: f.values, machine: m}
+
+		var err error
+		defer func() {
+			m.running.Store(nil)
+			if caught := recover(); (err != nil || caught != nil) && f.failed == nil {
+				state := m.State()
+				f.failed = &HookError{Hook: name, Event: f.Event, State: state, Moved: state != f.From, Err: err, Panic: caught}
+				e.Cancel(f.failed)
+			}
+		}()
+		m.running.Store(call)
+		err = hook(call, f.Transition)
+	}
+}
+
+// withoutError adapts a hook that can't reject an event.
+func withoutError(hook func(context.Context, Transition)) func(context.Context, Transition) error {
 	return func(ctx context.Context, t Transition) error {
 		hook(ctx, t)
 		return nil
 	}
+}
+
+// State returns the current state; in Enter and After hooks that is the new one.
+func (m *Machine) State() State { return State(m.under.Load().Current()) }
+
+// Fire carries out an event and returns the table's verdict. A no-op calls no hooks.
+// The error is ctx's own if ctx is done before the event begins, also while Fire waits for
+// another event; a [*TransitionError] if the table rejects the event; a [*HookError] if a
+// hook refuses it or panics; or [ErrReentrant]. The machine stays usable after any error.
+func (m *Machine) Fire(ctx context.Context, e Event, f Facts) (v Verdict, err error) {
+	if err := ctx.Err(); err != nil {
+		return Verdict{}, err
+	}
+	if caller, ok := ctx.Value(runningHook{}).(*hookCall); ok {
+		caller.await(m)
+		defer caller.release(m)
+		if caller.blocks(m) {
+			return Verdict{}, ErrReentrant
+		}
+	}
+	if err := m.takeTurn(ctx); err != nil {
+		return Verdict{}, err
+	}
+	defer func() { <-m.turn }()
+
+	from := m.State()
+	c := m.table.cell(from, e)
+	o := c.pick(f)
+	if o == nil || o.Verdict != Accept {
+		v = m.table.Next(from, e, f)
+		return v, v.Err(m.table, e)
+	}
+
+	v.Outcome = *o
+	if h := &m.hooks; h.Before == nil && h.Leave == nil && h.Enter == nil && h.After == nil {
+		return v, m.move(c.looplabName(o.To))
+	}
+	return v, m.moveWithHooks(ctx, c.looplabName(o.To), Transition{Event: e, From: from, To: o.To})
+}
+
+// takeTurn waits until no other event is carried out.
+func (m *Machine) takeTurn(ctx context.Context) error {
+	select {
+	case m.turn <- struct{}{}:
+		return nil
+	default:
+	}
+
+	select {
+	case m.turn <- struct{}{}:
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+	if err := ctx.Err(); err != nil { // both were ready
+		<-m.turn
+		return err
+	}
+	return nil
+}
+
+// move makes an accepted transition.
+func (m *Machine) move(name string) error {
+	// looplab/fsm does not recover from a context that is done, so it gets one that never is.
+	err := m.under.Load().Event(context.Background(), name)
+	if _, stays := err.(looplab.NoTransitionError); stays || err == nil {
+		return nil
+	}
+	return fmt.Errorf("fsm: %w", err)
+}
+
+// moveWithHooks is like move, and returns the error of the first hook that failed.
+func (m *Machine) moveWithHooks(ctx context.Context, name string, t Transition) error {
+	m.current = firing{Transition: t, values: context.WithoutCancel(ctx)}
+	returned := false
+	defer func() {
+		m.current = firing{}
+		if !returned { // a hook ended its goroutine, so looplab/fsm is in the middle of the transition
+			m.build(m.State())
+		}
+	}()
+
+	err := m.move(name)
+	returned = true
+	if m.current.failed != nil {
+		return m.current.failed
+	}
+	return err
 }

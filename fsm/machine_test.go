@@ -3,10 +3,13 @@ package fsm_test
 import (
 	"context"
 	"errors"
+	"fmt"
 	"runtime"
 	"slices"
+	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	looplab "github.com/looplab/fsm"
@@ -266,5 +269,145 @@ func TestNewMachine(t *testing.T) {
 	}
 	if _, err := fsm.NewMachine(fsm.Link(), "NOWHERE", fsm.Hooks{}); !errors.Is(err, fsm.ErrRejected) {
 		t.Errorf("unknown state: %v", err)
+	}
+}
+
+// A hook that comes back to its machine through other machines gets an error.
+func TestHookThroughOtherMachines(t *testing.T) {
+	for _, n := range []int{2, 3} {
+		t.Run(fmt.Sprint(n, " machines"), func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				ring, errs := make([]*fsm.Machine, n), make([]error, n)
+				for i := range ring {
+					ring[i] = newMachine(t, fsm.Mirror(), "ACTIVE", fsm.Hooks{After: func(ctx context.Context, _ fsm.Transition) {
+						_, errs[i] = ring[(i+1)%n].Fire(ctx, fsm.EventPause, 0)
+					}})
+				}
+
+				_, err := ring[0].Fire(t.Context(), fsm.EventPause, 0)
+				if want := append(make([]error, n-1), fsm.ErrReentrant); err != nil || !slices.Equal(errs, want) {
+					t.Errorf("%v, in the hooks %v", err, errs)
+				}
+			})
+		})
+	}
+}
+
+// Two events at once, whose hooks each need the other machine, don't wait for ever.
+func TestHooksThatWaitForEachOther(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var both [2]*fsm.Machine
+		var errs [2]error
+		proceed := [2]chan struct{}{make(chan struct{}), make(chan struct{})}
+		var wg sync.WaitGroup
+		for i := range both {
+			both[i] = newMachine(t, fsm.Mirror(), "ACTIVE", fsm.Hooks{After: func(ctx context.Context, _ fsm.Transition) {
+				<-proceed[i]
+				_, errs[i] = both[1-i].Fire(ctx, fsm.EventPause, 0)
+			}})
+			wg.Go(func() { _, _ = both[i].Fire(t.Context(), fsm.EventPause, 0) })
+		}
+
+		for i := range both {
+			synctest.Wait()
+			close(proceed[i])
+		}
+		wg.Wait()
+		if errs != [2]error{nil, fsm.ErrReentrant} {
+			t.Errorf("in the hooks: %v", errs)
+		}
+	})
+}
+
+// Work that a hook started can use the hook's context, also while a later hook runs.
+func TestWorkThatAHookStarted(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		work, release := make(chan context.Context, 2), make(chan struct{})
+		m := newMachine(t, fsm.Mirror(), "ACTIVE", fsm.Hooks{
+			Enter: func(ctx context.Context, _ fsm.Transition) { work <- ctx },
+			After: func(context.Context, fsm.Transition) { <-release },
+		})
+		go m.Fire(t.Context(), fsm.EventPromote, 0)
+		synctest.Wait()
+
+		done := make(chan error)
+		go func() {
+			_, err := m.Fire(<-work, fsm.EventDrained, fsm.CaughtUp|fsm.Synced)
+			done <- err
+		}()
+		synctest.Wait()
+		close(release)
+		if err := <-done; err != nil || m.State() != "STOPPED" {
+			t.Errorf("%v in %s", err, m.State())
+		}
+	})
+}
+
+func TestCancelledWhileWaiting(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		release := make(chan struct{})
+		m := newMachine(t, fsm.Mirror(), "ACTIVE", fsm.Hooks{Enter: func(context.Context, fsm.Transition) { <-release }})
+		go m.Fire(t.Context(), fsm.EventPause, 0)
+		synctest.Wait()
+
+		ctx, cancel := context.WithCancel(t.Context())
+		done := make(chan error)
+		go func() {
+			_, err := m.Fire(ctx, fsm.EventFailover, 0)
+			done <- err
+		}()
+		synctest.Wait()
+		cancel()
+		err := <-done
+
+		close(release)
+		synctest.Wait()
+		if !errors.Is(err, context.Canceled) || m.State() != "PAUSED" {
+			t.Errorf("%v in %s", err, m.State())
+		}
+	})
+}
+
+// A machine of looplab/fsm that is built from a table takes every transition of it, and no other.
+func TestLooplabEvents(t *testing.T) {
+	for _, table := range append(tables(), fsm.NewTable("empty", nil, nil, nil)) {
+		t.Run(table.Name(), func(t *testing.T) {
+			events := table.LooplabEvents()
+			raw := looplab.NewFSM("", events, nil)
+			taken := map[[2]string]bool{}
+			for _, s := range table.States() {
+				for _, e := range table.Events() {
+					for _, f := range valuations(table.Cell(s, e)) {
+						want := table.Next(s, e, f)
+						name, err := table.LooplabEvent(s, e, f)
+						if (name != "") != (want.Verdict == fsm.Accept) || errors.Is(err, fsm.ErrRejected) != (want.Verdict == fsm.Reject) {
+							t.Fatalf("%s, %s, %s: %q, %v; the table says %s", s, e, f, name, err, want.Verdict)
+						}
+						if name == "" {
+							continue
+						}
+
+						taken[[2]string{string(s), name}] = true
+						raw.SetState(string(s))
+						err = raw.Event(t.Context(), name)
+						if raw.Current() != string(want.To) || err != nil && !errors.As(err, new(looplab.NoTransitionError)) {
+							t.Fatalf("%s, %s: %v in %s, want %s", s, name, err, raw.Current(), want.To)
+						}
+					}
+				}
+			}
+			if len(taken) != len(events) {
+				t.Errorf("%d of %d events are taken", len(taken), len(events))
+			}
+		})
+	}
+}
+
+func TestLooplabDrawsATable(t *testing.T) {
+	drawing, err := looplab.VisualizeWithType(looplab.NewFSM("ABSENT", fsm.Link().LooplabEvents(), nil), looplab.MermaidStateDiagram)
+	for _, line := range []string{"PAUSED --> ACTIVE: resume\n", "PAUSED --> UNAVAILABLE: resume/UNAVAILABLE\n"} {
+		if err != nil || !strings.Contains(drawing, line) {
+			t.Errorf("%v: no %q in\n%s", err, line, drawing)
+		}
 	}
 }

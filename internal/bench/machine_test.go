@@ -1,6 +1,7 @@
 package bench
 
 import (
+	"context"
 	"runtime"
 	"testing"
 
@@ -55,6 +56,21 @@ func BenchmarkAccepted(b *testing.B) {
 	})
 	round("stateless", func() { state = string(table.Initial()) }, func(i int) error { return less.Fire(names[i]) })
 	round("looplab", func() { lab.SetState(string(table.Initial())) }, func(i int) error { return fireLooplab(lab, names[i]) })
+
+	// A Machine can't be reset, so its walk ends with an event that leads back to the beginning.
+	fire := func(name string, hooks fsm.Hooks) {
+		m, err := fsm.NewMachine(table, "", hooks)
+		if err != nil {
+			b.Fatal(err)
+		}
+		ctx := context.Background()
+		round(name, func() { _, _ = m.Fire(ctx, fsm.EventDeleteTopic, 0) }, func(i int) error {
+			_, err := m.Fire(ctx, named[i].on, named[i].facts)
+			return err
+		})
+	}
+	fire("machine-fire", fsm.Hooks{})
+	fire("machine-fire-hook", fsm.Hooks{After: func(context.Context, fsm.Transition) {}})
 }
 
 // refusal is an event that every machine refuses in a state.

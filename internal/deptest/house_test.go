@@ -78,7 +78,7 @@ func panics(tr *tree.Tree) (wrong []string) {
 }
 
 // leaks finds dependencies in exported declarations, by the name they have in
-// the file. Kits may show rapid.
+// the file. Kits may show rapid, and tables are offered to users of looplab/fsm as its Events.
 func leaks(tr *tree.Tree) (wrong []string) {
 	hidden := []string{looplab, multierror, "github.com/go-json-experiment/json/...", btree}
 	for _, p := range tr.Packages {
@@ -97,7 +97,7 @@ func leaks(tr *tree.Tree) (wrong []string) {
 				}
 			}
 			for _, use := range exportedSelectors(f) {
-				if lib, ok := names[use.X.(*ast.Ident).Name]; ok {
+				if lib, ok := names[use.X.(*ast.Ident).Name]; ok && !(lib == looplab && use.Sel.Name == "Events") {
 					wrong = append(wrong, fmt.Sprintf("%s:%d: %s shows in an exported declaration", f.Name, tr.Line(use.Pos()), lib))
 				}
 			}

@@ -39,6 +39,8 @@ var (
 var budgets = []budget{
 	{"Accepted/move", "allocs/op", 0, ""},
 	{"Accepted/move", "ns/op", 1. / 20, "Accepted/looplab"},
+	{"Accepted/machine-fire", "cpu-ns", 1.5, "Accepted/looplab"},
+	{"Accepted/machine-fire-hook", "cpu-ns", none, "Accepted/looplab"},
 	{"Accepted/next", "cpu-ns", none, "Accepted/looplab"},
 	{"Accepted/step-mirror", "cpu-ns", none, "Accepted/looplab"},
 	{"Body/decode+validate", "ns/op", 1 / 2.5, "Body/encoding-json-strict"},
