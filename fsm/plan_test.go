@@ -68,6 +68,7 @@ func peers(way string) string {
 
 func TestPlan(t *testing.T) {
 	cut := fsm.Conditions{Never: fsm.PeerReachable}
+	fences := fsm.Conditions{Policy: fsm.Policy{AwaitFence: true}}
 	oneWay := fsm.Conditions{Never: fsm.Bidirectional}
 	failed := pairOf(link.MirrorFailed, fsm.Regular)
 	midReverse := fsm.TopicPair{
@@ -105,6 +106,8 @@ func TestPlan(t *testing.T) {
 		{"mid-reverse, cut off, policy C", midReverse, fsm.GoalWritable, fsm.Conditions{Never: fsm.PeerReachable, Policy: fsm.Policy{MidReverseFailover: fsm.MidReverseChecked}}, byFailover},
 		{"roles swapped, one way", pairOf(link.MirrorActive, fsm.Regular), fsm.GoalWritable, oneWay, byPromote},
 		{"failback, first half", pairOf(fsm.Regular, link.MirrorStopped), fsm.GoalMirror, fsm.Conditions{}, byRestore},
+		{"a restore waits for the fence", pairOf(fsm.Regular, link.MirrorStopped), fsm.GoalMirror, fences, "truncate-and-restore! ~fenced ~offsets-agreed ~truncated"},
+		{"a reverse waits for the fence", pairOf(link.MirrorActive, fsm.Regular), fsm.GoalSource, fences, strings.Replace(byReverse, "~peer-fenced", "peer.~fenced ~peer-fenced", 1)},
 		{"failback", pairOf(fsm.Regular, link.MirrorStopped), fsm.GoalSource, fsm.Conditions{}, byRestore + " " + byReverse},
 		{"failback, seen from the other side", stoppedHere, fsm.GoalMirror, fsm.Conditions{}, peers(byRestore) + " " + peers(byReverse)},
 		{"failback on a one-way link", stoppedHere, fsm.GoalMirror, oneWay, recreated},
@@ -190,6 +193,24 @@ func TestPlanForEveryPairOfStatuses(t *testing.T) {
 		t.Errorf("%d plans, %d without", plans, none)
 	}
 	t.Logf("%d plans, %d without", plans, none)
+}
+
+// Waiting for fences changes nothing that operators do.
+func TestPlanWithAwaitFence(t *testing.T) {
+	actions := func(from fsm.TopicPair, goal fsm.Goal, await bool) string {
+		steps, err := fsm.Plan(from, goal, fsm.Conditions{Policy: fsm.Policy{AwaitFence: await}})
+		return fmt.Sprint(brief(slices.DeleteFunc(steps, func(s fsm.PlanStep) bool { return s.Wait })), err != nil)
+	}
+	for _, a := range fsm.Mirror().States() {
+		for _, b := range fsm.Mirror().States() {
+			from := fsm.LikelyPair(link.MirrorStatus(a), link.MirrorStatus(b))
+			for _, goal := range fsm.Goals()[:4] {
+				if got, want := actions(from, goal, true), actions(from, goal, false); got != want {
+					t.Errorf("%s:%s to %s: %s, want %s", a, b, goal, got, want)
+				}
+			}
+		}
+	}
 }
 
 func TestNoPlan(t *testing.T) {

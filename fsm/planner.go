@@ -129,6 +129,10 @@ func (p *planner) duty(at, side int, d Duty) {
 		report.Name = EventDrained
 	case Truncate:
 		report.Name, report.Sequence = EventTruncated, 0
+	case Fence:
+		if pair.topic[side].Unfenced {
+			report.Name, report.Sequence = EventFenced, d.Sequence
+		}
 	default:
 		if !p.talks() {
 			return
@@ -141,6 +145,9 @@ func (p *planner) duty(at, side int, d Duty) {
 		}
 	case AskPeerToReverse:
 		if other.Status == link.MirrorPendingMirror && other.Attempt == d.Sequence {
+			if other.Unfenced {
+				return // the peer answers when its host has reported the fence
+			}
 			report.Name, report.Sequence = EventPeerFenced, d.Sequence
 			break
 		}
@@ -270,6 +277,7 @@ type planKey struct {
 type halfKey struct {
 	status                link.MirrorStatus
 	verb                  Underway
+	unfenced              bool
 	peerFenced, peerWaits bool
 	sequence, attempt     uint8
 }
@@ -294,7 +302,7 @@ func keyOf(p *halves) planKey {
 	var k planKey
 	for i := range sides {
 		h, l := &p.topic[i], &p.link[i]
-		k.half[i] = halfKey{h.Status, h.Verb, h.PeerFenced, h.PeerWaits, rank(h.Sequence), rank(h.Attempt)}
+		k.half[i] = halfKey{h.Status, h.Verb, h.Unfenced, h.PeerFenced, h.PeerWaits, rank(h.Sequence), rank(h.Attempt)}
 		k.link[i] = linkKey{l.Health, l.Paused}
 	}
 	return k

@@ -216,6 +216,10 @@ func (h *Halves) perform(at Half, d fsm.Duty) {
 	case fsm.Truncate:
 		h.log[at] = h.log[at][:min(int(d.Offsets[0]), len(h.log[at]))]
 		h.apply(at, h.told(at, fsm.EventTruncated))
+	case fsm.Fence:
+		if h.half[at].Unfenced {
+			h.apply(at, fsm.MirrorEvent{Name: fsm.EventFenced, Sequence: d.Sequence})
+		}
 	}
 	if !net {
 		return
@@ -231,7 +235,7 @@ func (h *Halves) perform(at Half, d fsm.Duty) {
 		e := h.told(1-at, fsm.EventPeerReverse)
 		e.Sequence, e.Pause = d.Sequence, d.Pause
 		h.apply(1-at, e)
-		if p := h.half[1-at]; p.Status == link.MirrorPendingMirror && p.Attempt == d.Sequence {
+		if p := h.half[1-at]; p.Status == link.MirrorPendingMirror && p.Attempt == d.Sequence && !p.Unfenced {
 			h.apply(at, fsm.MirrorEvent{Name: fsm.EventPeerFenced, Sequence: d.Sequence})
 		}
 	case fsm.WaitForPeer:

@@ -1,0 +1,143 @@
+package clustertest_test
+
+import (
+	"errors"
+	"runtime"
+	"testing"
+
+	"pgregory.net/rapid"
+
+	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/clustertest"
+)
+
+// plannedTopic is the topic orders on two clusters with the bidirectional link dr.
+type plannedTopic struct {
+	*clustertest.T
+	t *rapid.T
+}
+
+// operate does what an operator does for an event, and returns the cluster's refusal.
+func (p plannedTopic) operate(cluster string, e fsm.Event) (err error) {
+	ctx := p.t.Context()
+	switch e {
+	case fsm.EventCreate:
+		_, err = p.Cluster(cluster).CreateMirror(ctx, "dr", &link.CreateMirrorRequest{SourceTopicName: "orders"}, nil)
+	case fsm.EventDeleteTopic:
+		err = p.World.DeleteTopic(ctx, cluster, "orders")
+	default:
+		_, err = p.Cluster(cluster).AlterMirror(ctx, "dr", "orders", link.Verb(e), nil)
+	}
+	return err
+}
+
+func (p plannedTopic) state(cluster string) fsm.MirrorState {
+	ctx, c := p.t.Context(), p.Cluster(cluster)
+	m, err := c.GetMirror(ctx, "dr", "orders")
+	if err == nil {
+		return m.State
+	}
+	if !errors.Is(err, store.ErrMirrorNotFound) {
+		p.t.Fatal(err)
+	}
+
+	l, err := c.GetLink(ctx, "dr")
+	if err != nil {
+		p.t.Fatal(err)
+	}
+	topic, err := c.PeerTopic(ctx, l.ID, "orders")
+	if err != nil {
+		p.t.Fatal(err)
+	}
+	return fsm.MirrorState{Status: topic.Status, Sequence: topic.Sequence, Attempt: topic.HighSequence}
+}
+
+// produce writes a record to each topic that accepts one, and lets mirror topics copy it.
+func (p plannedTopic) produce(clusters []string) {
+	for _, cluster := range clusters {
+		if fsm.Writable(p.state(cluster).Status) {
+			p.Produce(cluster, "orders", 1)
+		}
+	}
+	p.Settle()
+}
+
+// Under every policy, and after any history, the clusters accept the steps of a plan and reach its goal.
+func TestPlansReachTheirGoal(t *testing.T) {
+	events := []fsm.Event{fsm.EventCreate, fsm.EventDeleteTopic}
+	for _, verb := range link.Verbs() {
+		events = append(events, fsm.Event(verb))
+	}
+
+	// Hosts wait in real time unless they are in a bubble; see package bubble for the single processor.
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
+	check := func(t *rapid.T) {
+		policy := fsm.Policy{
+			MidReverseFailover: fsm.MidReverse(rapid.IntRange(0, 2).Draw(t, "mid-reverse")),
+			RepeatIsError:      rapid.Bool().Draw(t, "repeat is an error"),
+			AwaitFence:         rapid.Bool().Draw(t, "await fence"),
+			Strict:             rapid.Bool().Draw(t, "strict"),
+		}
+		options := &clustertest.ClusterOptions{Store: store.Options{Policy: policy}}
+		if policy.AwaitFence {
+			options.Store.Host = "host"
+		}
+		w := plannedTopic{clustertest.New().For(t), t}
+		defer w.Close()
+		clusters := rapid.Permutation([]string{"east", "west"}).Draw(t, "local and peer")
+		w.AddCluster("east", options)
+		w.AddCluster("west", options)
+		w.Link("dr", "east", "west")
+		w.CreateTopic("east", "orders", 1)
+		w.Produce("east", "orders", 3)
+		w.Mirror("west", "dr", "orders")
+		w.Settle()
+
+		for range rapid.IntRange(0, 8).Draw(t, "length of the history") {
+			event := rapid.SampledFrom(events).Draw(t, "event")
+			for _, cluster := range rapid.Permutation(clusters).Draw(t, "clusters to try") {
+				if w.operate(cluster, event) == nil {
+					break
+				}
+			}
+			w.Settle()
+			w.produce(clusters)
+		}
+
+		goal := rapid.SampledFrom(fsm.Goals()[:4]).Draw(t, "goal")
+		plan := func() (fsm.TopicPair, []fsm.PlanStep, error) {
+			pair := fsm.TopicPair{Local: w.state(clusters[0]), Peer: w.state(clusters[1])}
+			steps, err := fsm.Plan(pair, goal, fsm.Conditions{Policy: policy})
+			return pair, steps, err
+		}
+		from, steps, err := plan()
+		if err != nil {
+			if !fsm.Writable(from.Local.Status) && !fsm.Writable(from.Peer.Status) {
+				return // no topic with records is left, or the strict policy rejects its failover
+			}
+			t.Fatal(err)
+		}
+
+		for _, s := range steps {
+			cluster := clusters[0]
+			if s.Side == fsm.Peer {
+				cluster = clusters[1]
+			}
+			if s.Wait {
+				continue
+			}
+			if err := w.operate(cluster, s.Event); err != nil {
+				t.Fatalf("from %+v: %s: %v\nplan: %v", from, s, err, steps)
+			}
+			w.Settle()
+		}
+		w.produce(clusters)
+		if end, left, err := plan(); err != nil || len(left) > 0 {
+			t.Fatalf("from %+v to %+v, which is not %s: %v\nplan: %v", from, end, goal, err, steps)
+		}
+		w.Check()
+	}
+	rapid.Check(t, func(t *rapid.T) { rapid.SyncTest(t, check) })
+}
