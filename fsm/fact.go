@@ -1,6 +1,10 @@
 package fsm
 
-import "strings"
+import (
+	"fmt"
+	"slices"
+	"strings"
+)
 
 // Facts is a set of conditions that are true when an event arrives. The host reports
 // some of them (the peer is reachable, a consumer group is active); the step derives
@@ -145,3 +149,28 @@ func (g Guard) String() string {
 
 // MarshalText returns the guard as [Guard.String] does.
 func (g Guard) MarshalText() ([]byte, error) { return []byte(g.String()), nil }
+
+// UnmarshalText reads the text of [Guard.MarshalText]. The error names a fact that this
+// package does not have.
+func (g *Guard) UnmarshalText(text []byte) error {
+	if len(text) == 0 {
+		*g = Guard{}
+		return nil
+	}
+
+	var read Guard
+	for part := range strings.SplitSeq(string(text), " & ") {
+		name, forbidden := strings.CutPrefix(part, "!")
+		i := slices.IndexFunc(factTable, func(r factRow) bool { return r.name == name })
+		switch {
+		case i < 0:
+			return fmt.Errorf("fsm: guard: there is no fact %q", name)
+		case forbidden:
+			read.Forbid |= factTable[i].fact
+		default:
+			read.Need |= factTable[i].fact
+		}
+	}
+	*g = read
+	return nil
+}
