@@ -22,7 +22,7 @@ func Scripts() fs.FS {
 // RunScript runs every script *.txt of a directory, such as [Scripts], against a pair of
 // clusters and reports each difference as an error of the test, with file and line; a
 // *testing.T gets a subtest for each script. A script is skipped if the pair can't do
-// something that it needs. Package script describes the scripts; its [script.Halves] is the
+// something that it needs; the test fails if all are, or if one has no command. Package script describes the scripts; its [script.Halves] is the
 // reference.
 func RunScript(tb TB, dir fs.FS, target script.Clusters) {
 	tb.Helper()
@@ -31,6 +31,8 @@ func RunScript(tb TB, dir fs.FS, target script.Clusters) {
 		tb.Errorf("no scripts: %v", err)
 		return
 	}
+
+	skipped := 0
 	for _, file := range files {
 		text, err := fs.ReadFile(dir, file)
 		if err != nil {
@@ -38,10 +40,20 @@ func RunScript(tb TB, dir fs.FS, target script.Clusters) {
 			continue
 		}
 		if t, ok := tb.(*testing.T); ok {
-			t.Run(strings.TrimSuffix(file, ".txt"), func(t *testing.T) { runOne(t, file, string(text), target) })
+			t.Run(strings.TrimSuffix(file, ".txt"), func(t *testing.T) {
+				defer func() {
+					if t.Skipped() {
+						skipped++
+					}
+				}()
+				runOne(t, file, string(text), target)
+			})
 			continue
 		}
 		runOne(tb, file, string(text), target)
+	}
+	if skipped == len(files) {
+		tb.Errorf("nothing was checked: the pair could not run any script")
 	}
 }
 
@@ -54,7 +66,9 @@ func runOne(tb TB, name, text string, target script.Clusters) {
 	if len(wrong) > 0 {
 		return
 	}
-	err := s.Run(target, nil)
+
+	commands := 0
+	err := s.Run(target, func(script.Command, error) { commands++ })
 	var at *script.Error
 	switch {
 	case errors.As(err, &at):
@@ -64,5 +78,7 @@ func runOne(tb TB, name, text string, target script.Clusters) {
 		tb.Errorf("%s", at.In(name))
 	case err != nil:
 		tb.Errorf("%s: %v", name, err)
+	case commands == 0:
+		tb.Errorf("%s: nothing was checked: the script has no command", name)
 	}
 }

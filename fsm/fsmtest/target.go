@@ -3,6 +3,7 @@ package fsmtest
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
@@ -10,14 +11,16 @@ import (
 )
 
 // Target is a machine under test, such as a server's topic, a link half or another state
-// machine. Its methods are never called concurrently.
+// machine. Its methods are never called concurrently. [MirrorTarget], [LinkTarget] and
+// [TaskTarget] make one of a step function.
 type Target interface {
 	// Reset puts the machine into the initial state.
 	Reset() error
-	// Apply makes the facts true, except facts that follow from earlier events, and
-	// then applies the event. It reports whether the event was accepted or a no-op. The
-	// error is [ErrCannot] if the target can't make the facts true, or describes the
-	// failure; a rejection is not an error.
+	// Apply makes the facts true and the other facts in the event's guards false, and then
+	// applies the event. That includes facts about the stored state, such as
+	// [fsm.PromoteUnderWay], and about the policy, see [PolicyOf]. It reports whether the
+	// event was accepted or a no-op. The error is [ErrCannot] if the target can't arrange
+	// the facts, or describes the failure; a rejection is not an error.
 	Apply(e fsm.Event, f fsm.Facts) (accepted bool, err error)
 	// State returns the state of the machine.
 	State() (fsm.State, error)
@@ -25,6 +28,8 @@ type Target interface {
 
 // ErrCannot is the error of a [Target] for facts that it can't make true.
 var ErrCannot = errors.New("fsmtest: the target can't make the facts true")
+
+const nothingChecked = "nothing was checked: the target could not apply any event"
 
 // check applies an edge's event to a target. The error cites the row with the expected
 // result.
@@ -73,13 +78,16 @@ func after(steps []Edge) string {
 //
 //	rapid.Check(t, func(t *rapid.T) { t.Repeat(fsmtest.Actions(t, table, target)) })
 //
-// Events are skipped if the target can't make their facts true.
+// Events are skipped if the target can't make their facts true, and the test fails if that
+// is so for all of them. Fences are demanded as in [Run].
 func Actions(tb rapid.TB, t *fsm.Table, target Target) map[string]func(*rapid.T) {
 	tb.Helper()
+	edges, unknown := demanded(t, target)
 	if err := target.Reset(); err != nil {
 		tb.Fatalf("reset: %v", err)
 	}
-	edges, at := Edges(t), t.Initial()
+
+	at, checked := t.Initial(), false
 	var done []Edge // events that led to the current state
 	// step applies an event to both, and reports whether the target can do it.
 	step := func(tb *rapid.T, e fsm.Event, f fsm.Facts) bool {
@@ -96,6 +104,7 @@ func Actions(tb rapid.TB, t *fsm.Table, target Target) map[string]func(*rapid.T)
 			done = append(done, s)
 		}
 		at = v.To
+		checked = true
 		return true
 	}
 	return map[string]func(*rapid.T){
@@ -120,12 +129,18 @@ func Actions(tb rapid.TB, t *fsm.Table, target Target) map[string]func(*rapid.T)
 					step(tb, e.On, e.Facts)
 				}
 			}
+			if !checked {
+				if !slices.ContainsFunc(moving, func(e Edge) bool { return step(tb, e.On, e.Facts) }) {
+					tb.Fatalf("table %q: %s", t.Name(), nothingChecked)
+				}
+				return
+			}
 			if len(moving) == 0 {
 				return
 			}
 			e := moving[rapid.IntRange(0, len(moving)-1).Draw(tb, "row")]
 			if rapid.Bool().Draw(tb, "other facts") {
-				e.Facts = factsOf(t.Cell(at, e.On)).Draw(tb, "facts")
+				e.Facts = factsOf(t.Cell(at, e.On)).Draw(tb, "facts") &^ unknown
 			}
 			step(tb, e.On, e.Facts)
 		},

@@ -87,3 +87,9 @@ func TestNoAnswer(t *testing.T) {
 		t.Errorf("it is told %v", err)
 	}
 }
+
+func TestReplayOfNothing(t *testing.T) {
+	if err := Replay(t.Context(), right(t), strings.NewReader(""), nil); err == nil || !strings.Contains(err.Error(), "nothing was checked") {
+		t.Error(err)
+	}
+}

@@ -100,7 +100,8 @@ func shorten(theirs System, done []store.Call, o *Options, found error) error {
 }
 
 // Replay sends the calls of a trace, as package trace writes them, to a system and to
-// the model. The error is a [*Difference], or describes an error in the trace.
+// the model. The error is a [*Difference], or describes an error in the trace, or says
+// that it has no call.
 func Replay(ctx context.Context, theirs System, r io.Reader, opts *Options) error {
 	var list []store.Call
 	for l, err := range trace.Read(r) {
@@ -111,6 +112,10 @@ func Replay(ctx context.Context, theirs System, r io.Reader, opts *Options) erro
 			list = append(list, l.Call)
 		}
 	}
+	if len(list) == 0 {
+		return errors.New("servertest: nothing was checked: the trace has no call")
+	}
+
 	o := opts.withDefaults()
 	return playList(ctx, theirs, &o, list)
 }

@@ -27,6 +27,9 @@ import (
 // empty, and keep a few thousand changes for its watch.
 func Metamorphic(t *testing.T, backends map[string]func(tb kvtest.TB) kv.Backend) {
 	t.Helper()
+	if len(backends) == 0 {
+		t.Fatal("nothing was checked: there are no backends")
+	}
 	rapid.Check(t, func(rt *rapid.T) {
 		seed, steps := rapid.Uint64().Draw(rt, "seed"), rapid.IntRange(1, 150).Draw(rt, "steps")
 		happened, want := walk(rt, "memstore", memstore.New(nil), seed, steps)

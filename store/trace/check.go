@@ -3,6 +3,7 @@ package trace
 import (
 	"cmp"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"slices"
@@ -17,10 +18,10 @@ import (
 // trace. The error names the first impossible line, and the table rows that forbid it. A trace
 // may begin at any time, but from then on it must contain every call that changes links and
 // mirror topics of its clusters, and every deletion of a topic. It need not contain changes
-// that clusters make by themselves.
+// that clusters make by themselves. A trace without an answered call about links is an error too.
 func Check(r io.Reader) error {
 	c := checker{clusters: map[string]bool{}, links: map[place]*known{}, mirrors: map[place]*known{}, reversed: map[string]bool{}}
-	n := 0
+	n, checked := 0, false
 	for l, err := range Read(r) {
 		if err != nil {
 			return err
@@ -28,10 +29,15 @@ func Check(r io.Reader) error {
 		if n++; l.Call.Operation == "" || l.Status == 0 {
 			continue
 		}
+		checked = true
 		if c.line(&l); c.wrong != nil {
 			method, path := Request(&l.Call)
 			return fmt.Errorf("trace: line %d: %s %s: %w", n, method, path, c.wrong)
 		}
+	}
+
+	if !checked {
+		return errors.New("trace: nothing was checked: the trace has no answered call about links")
 	}
 	return nil
 }

@@ -54,7 +54,8 @@ func TestCheck(t *testing.T) {
 		"no JSON":                         {[]string{linked, "{"}, "line 2"},
 		"no answer":                       {[]string{linked, `{"method":"GET","path":"/clusters/east/links/L","status":200,"response":{}}`}, `line 2: GET /clusters/east/links/L: status 200, but no answer`},
 		"no request":                      {[]string{"{}"}, "no method"},
-		"something else":                  {[]string{`{"method":"GET","path":"/v3/clusters","status":200}`}, ""},
+		"something else":                  {[]string{`{"method":"GET","path":"/v3/clusters","status":200}`, linked}, ""},
+		"only something else":             {[]string{`{"method":"GET","path":"/v3/clusters","status":200}`}, "nothing was checked"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			err := trace.Check(strings.NewReader(strings.Join(c.lines, "\n")))
@@ -111,4 +112,14 @@ func TestRecordHidesLogins(t *testing.T) {
 func FuzzCheck(f *testing.F) {
 	f.Add(strings.Join([]string{linked, mirrored, silenced, shown("LINK_PAUSED"), missing, asked(link.Promote, 0), deleted}, "\n"))
 	f.Fuzz(func(_ *testing.T, text string) { _ = trace.Check(strings.NewReader(text)) })
+}
+
+func TestNothingChecked(t *testing.T) {
+	for name, text := range map[string]string{"empty": "", "no answers": `{"method":"GET","path":"/clusters/east/links"}`} {
+		t.Run(name, func(t *testing.T) {
+			if err := trace.Check(strings.NewReader(text)); err == nil || !strings.Contains(err.Error(), "nothing was checked") {
+				t.Error(err)
+			}
+		})
+	}
 }
