@@ -8,6 +8,25 @@ import (
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
+// A failover is accepted at once, and ends when the host has done its duty.
+func Example() {
+	topic, policy := fsm.MirrorState{Status: link.MirrorActive}, fsm.Policy{}
+
+	topic, _ = fsm.StepMirror(topic, fsm.MirrorEvent{Name: fsm.EventFailover}, policy)
+	duties := fsm.MirrorDuties(topic, fsm.HalfState{Health: fsm.Unavailable})
+	fmt.Println(topic.Status, duties[0].Kind) // PENDING_STOPPED stop-locally
+
+	topic, _ = fsm.StepMirror(topic, fsm.MirrorEvent{Name: fsm.EventDrained, Offsets: []int64{42}}, policy)
+	fmt.Println(topic.Status, fsm.Writable(topic.Status)) // STOPPED true
+
+	_, verdict := fsm.StepMirror(topic, fsm.MirrorEvent{Name: fsm.EventResume}, policy)
+	fmt.Println(verdict.Verdict, verdict.Code) // reject already-stopped
+	// Output:
+	// PENDING_STOPPED stop-locally
+	// STOPPED true
+	// reject already-stopped
+}
+
 // A mirror topic is promoted: the verb is a request, and the status moves on
 // when the host has done its duty and says so.
 func ExampleStepMirror() {
