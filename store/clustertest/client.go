@@ -159,10 +159,15 @@ func (n *node) Authorize(ctx context.Context, a store.Action) error {
 			return refusal(err)
 		}
 	}
-	if n.own.Authorizer == nil {
-		return nil
+	if n.own.Authorizer != nil {
+		if err := n.own.Authorizer.Authorize(ctx, a); err != nil {
+			return err
+		}
 	}
-	return n.own.Authorizer.Authorize(ctx, a)
+	if a.Operation == link.OpCreateMirror {
+		return n.checkSourceWidth(a.Link, a.Topic)
+	}
+	return nil
 }
 
 // refusal converts any error to an answer, because the store hides other errors of an Authorizer.

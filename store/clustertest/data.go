@@ -51,7 +51,7 @@ const sourceGone fsm.Event = "source-missing"
 
 // copyRecords does the work of fetch. It returns the number of copied records, or the
 // event to report. The caller must hold the lock.
-func (s *stepper) copyRecords(from *node, h *half, m *mirror) (int, fsm.MirrorEvent) {
+func (s *stepper) copyRecords(from *node, h *half, m *mirror) (int64, fsm.MirrorEvent) {
 	source, local := from.topics[m.SourceTopic], s.n.topics[m.Topic]
 	if source == nil {
 		return 0, fsm.MirrorEvent{Name: sourceGone}
@@ -72,7 +72,7 @@ func (s *stepper) copyRecords(from *node, h *half, m *mirror) (int, fsm.MirrorEv
 		return 0, fsm.MirrorEvent{Name: fsm.EventPartitionsAdded}
 	}
 	m.fetchedFrom = source.ID
-	copied := 0
+	var copied int64
 	for i := range local.Partitions {
 		copied += local.Partitions[i].copyFrom(&source.Partitions[i], s.w.fetchMax)
 	}
@@ -187,12 +187,12 @@ func (s *stepper) drain(ctx context.Context, h *half, m *mirror, d store.Duty) (
 // truncate truncates the local log and reports it.
 func (s *stepper) truncate(ctx context.Context, d store.Duty) (string, error) {
 	s.w.mu.Lock()
-	t, cut := s.n.topics[d.Topic], 0
+	t := s.n.topics[d.Topic]
 	if t == nil {
 		s.w.mu.Unlock()
 		return "", nil
 	}
-	cut = s.n.cut(t, d)
+	cut := s.n.cut(t, d)
 	s.w.mu.Unlock()
 	s.changes += cut
 	return recordCount(cut) + " cut", s.report(ctx, d, fsm.MirrorEvent{Name: fsm.EventTruncated})
@@ -200,18 +200,19 @@ func (s *stepper) truncate(ctx context.Context, d store.Duty) (string, error) {
 
 // cut truncates the log of a topic to the offsets of a duty, and returns the number of lost
 // records. The caller must hold the lock.
-func (n *node) cut(t *topic, d store.Duty) (lost int) {
+func (n *node) cut(t *topic, d store.Duty) (lost int64) {
 	for i := range t.Partitions {
 		if i < len(d.Offsets) {
 			lost += t.Partitions[i].cut(d.Offsets[i])
 		}
 	}
+	t.Writer = 0
 	t.lives++
 	n.clamp(d.Topic)
 	return lost
 }
 
-func recordCount(n int) string {
+func recordCount(n int64) string {
 	if n == 1 {
 		return "1 record"
 	}

@@ -2,20 +2,29 @@ package clustertest
 
 import (
 	"slices"
+	"sort"
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
-// partition contains its records, from offset start on, as numbers. No two records of a world have
-// the same number, and a log is always copied from its beginning. So if two logs have the same
-// record at an offset, they are equal up to there.
+// partition counts its records, from offset Start on. A writer writes each offset only once, and a log
+// is always copied from its beginning. So if two logs have the same writer at an offset, they are
+// equal up to there.
 type partition struct {
-	Start   int64
-	Records []uint64
+	Start int64
+	Runs  []run `json:",omitempty"`
 	// Times has the offsets at which the time of the records changes.
 	Times []mark
+	// Records is only set while an older snapshot is read, which has a number for each record.
+	Records []uint64 `json:",omitempty"`
+}
+
+// run stands for the records of one writer, from the end of the run before it.
+type run struct {
+	End    int64
+	Writer uint64
 }
 
 type mark struct {
@@ -23,56 +32,88 @@ type mark struct {
 	At     time.Time
 }
 
-func (p *partition) end() int64 { return p.Start + int64(len(p.Records)) }
+func (p *partition) end() int64 {
+	if len(p.Runs) == 0 {
+		return p.Start
+	}
+	return p.Runs[len(p.Runs)-1].End
+}
 
-// at returns the record of an offset before the end, 0 if it is not kept.
-func (p *partition) at(offset int64) uint64 {
+// runAt returns the index of the run that contains an offset.
+func (p *partition) runAt(offset int64) int {
+	return sort.Search(len(p.Runs), func(i int) bool { return p.Runs[i].End > offset })
+}
+
+// writerAt returns the writer of an offset before the end, 0 if the record is not kept.
+func (p *partition) writerAt(offset int64) uint64 {
 	if offset < p.Start {
 		return 0
 	}
-	return p.Records[offset-p.Start]
+	return p.Runs[p.runAt(offset)].Writer
 }
 
-// append adds a record with its time.
-func (p *partition) append(record uint64, at time.Time) {
-	if n := len(p.Times); n == 0 || !p.Times[n-1].At.Equal(at) {
-		p.Times = append(p.Times, mark{p.end(), at})
+// append adds at least one record.
+func (p *partition) append(records int64, writer uint64, at time.Time) {
+	p.markTime(p.end(), at)
+	p.extend(p.end()+records, writer)
+}
+
+// extend adds records of a writer up to a new end.
+func (p *partition) extend(end int64, writer uint64) {
+	if n := len(p.Runs); n > 0 && p.Runs[n-1].Writer == writer {
+		p.Runs[n-1].End = end
+		return
 	}
-	p.Records = append(p.Records, record)
+	p.Runs = append(p.Runs, run{end, writer})
+}
+
+// markTime sets the time of the records from an offset on.
+func (p *partition) markTime(offset int64, at time.Time) {
+	if n := len(p.Times); n == 0 || !p.Times[n-1].At.Equal(at) {
+		p.Times = append(p.Times, mark{offset, at})
+	}
 }
 
 // copyFrom appends the records that a source has after the end of p, and returns their number. It
 // copies at most limit records; 0 means no limit.
-func (p *partition) copyFrom(source *partition, limit int) int {
-	from := max(p.end(), source.Start)
-	if len(p.Records) == 0 {
+func (p *partition) copyFrom(source *partition, limit int) int64 {
+	from, to := max(p.end(), source.Start), source.end()
+	if len(p.Runs) == 0 {
 		p.Start = from
 	}
-	news := source.Records[from-source.Start:]
-	if limit > 0 && len(news) > limit {
-		news = news[:limit]
+	if limit > 0 && to-from > int64(limit) {
+		to = from + int64(limit)
 	}
-	if len(news) == 0 {
+	if to <= from {
 		return 0
 	}
-	for i, m := range source.Times {
-		last := i+1 == len(source.Times) || source.Times[i+1].Offset > from
-		if last && m.Offset < from+int64(len(news)) {
-			p.Times = append(p.Times, mark{max(m.Offset, from), m.At})
+
+	later := sort.Search(len(source.Times), func(i int) bool { return source.Times[i].Offset > from })
+	for _, m := range source.Times[max(0, later-1):] {
+		if m.Offset >= to {
+			break
 		}
+		p.markTime(max(m.Offset, from), m.At)
 	}
-	p.Records = append(p.Records, news...)
-	return len(news)
+	for i := source.runAt(from); p.end() < to; i++ {
+		p.extend(min(source.Runs[i].End, to), source.Runs[i].Writer)
+	}
+	return to - from
 }
 
 // cut drops the records from an offset on, and returns their number.
-func (p *partition) cut(offset int64) int {
-	lost := max(0, p.end()-max(offset, p.Start))
-	p.Records = slices.Clone(p.Records[:int64(len(p.Records))-lost])
-	for len(p.Times) > 0 && p.Times[len(p.Times)-1].Offset >= offset {
-		p.Times = p.Times[:len(p.Times)-1]
+func (p *partition) cut(offset int64) int64 {
+	before := p.end()
+	switch {
+	case offset <= p.Start:
+		p.Runs = nil
+	case offset < before:
+		last := p.runAt(offset - 1)
+		p.Runs = p.Runs[:last+1]
+		p.Runs[last].End = offset
 	}
-	return int(lost)
+	p.Times = slices.DeleteFunc(p.Times, func(m mark) bool { return m.Offset >= offset })
+	return before - p.end()
 }
 
 // since returns the first offset whose record is not older than a time.

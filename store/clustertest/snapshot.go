@@ -2,6 +2,7 @@ package clustertest
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -17,7 +18,7 @@ import (
 )
 
 // snapshotFormat is the version of the format that [World.Snapshot] writes. It changes only if older
-// programs would misread the snapshot; they ignore new members.
+// programs would misread the snapshot. They ignore new members, and reject partitions with runs as malformed.
 const snapshotFormat = 1
 
 // snapshot is a world in JSON.
@@ -111,6 +112,7 @@ func (w *World) Restore(ctx context.Context, text []byte) error {
 	if err := json.Unmarshal(text, &s); err != nil {
 		return fmt.Errorf("clustertest: a snapshot: %w", err)
 	}
+	s.numbersToRuns()
 	if err := s.check(); err != nil {
 		return fmt.Errorf("clustertest: a snapshot: %w", err)
 	}
@@ -191,7 +193,7 @@ func (s *snapshot) check() error {
 				t.Configs = map[string]string{}
 			}
 			for i := range t.Partitions {
-				if p := &t.Partitions[i]; p.Start < 0 || p.end() < 0 || !p.timesInOrder() {
+				if p := &t.Partitions[i]; !p.runsInOrder() || !p.timesInOrder() {
 					return fmt.Errorf("partition %d of topic %q of cluster %q is malformed", i, name, id)
 				}
 			}
@@ -206,6 +208,50 @@ func (s *snapshot) check() error {
 		}
 	}
 	return nil
+}
+
+// numbersToRuns converts an older snapshot, which has a number for each record. Consecutive records that no
+// earlier partition has get the first of their numbers as their writer. So logs are equal where they were.
+func (s *snapshot) numbersToRuns() {
+	writers := map[uint64]uint64{}
+	for _, id := range slices.Sorted(maps.Keys(s.Clusters)) {
+		n := s.Clusters[id]
+		if n == nil {
+			continue // check reports it
+		}
+		for _, name := range slices.Sorted(maps.Keys(n.Topics)) {
+			if t := n.Topics[name]; t != nil {
+				for i := range t.Partitions {
+					t.Partitions[i].numbersToRuns(writers)
+				}
+			}
+		}
+	}
+}
+
+func (p *partition) numbersToRuns(writers map[uint64]uint64) {
+	var own uint64
+	for _, number := range p.Records {
+		if _, known := writers[number]; known {
+			own = 0
+		} else {
+			own = cmp.Or(own, number)
+			writers[number] = own
+		}
+		p.extend(p.end()+1, writers[number])
+	}
+	p.Records = nil
+}
+
+func (p *partition) runsInOrder() bool {
+	end := p.Start
+	for _, r := range p.Runs {
+		if r.End <= end {
+			return false
+		}
+		end = r.End
+	}
+	return p.Start >= 0 && end <= MaxRecords
 }
 
 func (p *partition) timesInOrder() bool {

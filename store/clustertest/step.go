@@ -18,7 +18,7 @@ type stepper struct {
 	n    *node // the cluster that is working
 	done []Action
 	// changes counts the changes of stores and topics in this step.
-	changes int
+	changes int64
 	// halves, mirrors and duties are the ones left to do.
 	halves  []*half
 	mirrors []*mirror

@@ -100,7 +100,7 @@ func (s *stepper) task(ctx context.Context, h *half, task int, run func(h *half,
 		changed, err = run(h, from)
 	}
 	return s.noted(Action{From: from.id, Link: h.name, What: string(name)}, func() (string, error) {
-		s.changes += changed
+		s.changes += int64(changed)
 		detail := string(codeOf(err).task)
 		if detail == "" && changed > 0 {
 			detail = fmt.Sprintf("%d changed", changed)
@@ -275,11 +275,11 @@ func (s *stepper) syncLast(h *half, m *mirror) link.TaskErrorCode {
 	if err != nil {
 		return ""
 	}
-	s.changes += h.copyConfigs(from.topics[m.SourceTopic], s.n.topics[m.Topic])
+	s.changes += int64(h.copyConfigs(from.topics[m.SourceTopic], s.n.topics[m.Topic]))
 	if h.Tasks[offsetSync].State == link.TaskNotConfigured || h.Value(tasks[offsetSync].filters) == "" {
 		return ""
 	}
 	copied, err := s.copyOffsets(h, from, m)
-	s.changes += copied
+	s.changes += int64(copied)
 	return codeOf(err).task
 }

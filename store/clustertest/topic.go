@@ -15,12 +15,26 @@ import (
 	"github.com/clusterlink-go/clusterlink/store"
 )
 
+// The limits of simulated topics.
+const (
+	// MaxPartitions is the greatest number of partitions of a topic.
+	MaxPartitions = 100_000
+	// MaxMirroredPartitions is the greatest number of partitions of a mirror topic and its source: the record of a
+	// stopped mirror topic has an offset for each.
+	MaxMirroredPartitions = 52_000
+	// MaxRecords is the greatest number of records of a topic. Each offset and sum is exact in JSON.
+	MaxRecords int64 = 1e15
+)
+
 // topic is a topic's data.
 type topic struct {
 	ID         uint64
 	Partitions []partition
 	Configs    map[string]string
 	Unreadable bool
+	// Writer marks the records that producers append. It is 0 before the first one, and after records were
+	// removed.
+	Writer uint64 `json:",omitempty"`
 
 	// Fenced is the number of the last fence because of which brokers reject producers. lives counts
 	// how often the log was truncated or opened for producers.
@@ -69,11 +83,11 @@ func (w *World) CreateTopic(cluster, name string, partitions int) error {
 	if err := link.CheckTopic(name); err != nil {
 		return fmt.Errorf("clustertest: %w", err)
 	}
+	if err := checkPartitions(partitions); err != nil {
+		return err
+	}
 	return w.change("create topic", cluster, name, func(n *node) error {
-		switch {
-		case partitions < 1:
-			return fmt.Errorf("clustertest: a topic of %d partitions", partitions)
-		case n.topics[name] != nil || n.owner(name) != nil:
+		if n.topics[name] != nil || n.owner(name) != nil {
 			return fmt.Errorf("clustertest: topic %q exists on cluster %q", name, cluster)
 		}
 		w.addTopic(n, name, partitions)
@@ -82,7 +96,51 @@ func (w *World) CreateTopic(cluster, name string, partitions int) error {
 	})
 }
 
-// number returns an unused number for a topic or record. The caller must hold the lock.
+func checkPartitions(n int) error {
+	if n < 1 || n > MaxPartitions {
+		return fmt.Errorf("clustertest: a topic of %d partitions; a simulated topic has 1 to %d", n, MaxPartitions)
+	}
+	return nil
+}
+
+// tooWideToMirror returns the answer for a topic with more than MaxMirroredPartitions.
+func tooWideToMirror(name string, partitions int) error {
+	return &store.Refusal{
+		Kind: store.ErrLimit, Status: 400, Code: 40002,
+		Message: fmt.Sprintf("Topic '%s' can't be mirrored with %d partitions: simulated links mirror at most %d.", name, partitions, MaxMirroredPartitions),
+	}
+}
+
+// checkSourceWidth returns an error if the source of a new mirror topic has too many partitions.
+func (n *node) checkSourceWidth(linkName, mirrorTopic string) error {
+	n.w.mu.Lock()
+	defer n.w.mu.Unlock()
+	at, ok := n.half(linkName)
+	if !ok {
+		return nil // the store reports it
+	}
+	h := n.halves[at]
+	name := strings.TrimPrefix(mirrorTopic, h.Prefix)
+	_, source, err := n.w.topic(n.w.target(n.id, &h.Link), name)
+	if err == nil && len(source.Partitions) > MaxMirroredPartitions {
+		return tooWideToMirror(name, len(source.Partitions))
+	}
+	return nil
+}
+
+// isMirrored reports whether a topic is or was a mirror topic, or the source of one. The caller must hold the lock.
+func (n *node) isMirrored(name string) bool {
+	for _, other := range n.w.order {
+		for _, h := range other.halves {
+			if _, ok := h.mirror(h.Prefix + name); ok && n.w.target(other.id, &h.Link) == n.id {
+				return true
+			}
+		}
+	}
+	return n.owner(name) != nil
+}
+
+// number returns an unused number for a topic or writer. The caller must hold the lock.
 func (w *World) number() uint64 {
 	w.numbers++
 	return w.numbers
@@ -123,6 +181,9 @@ func lookAt[T any](w *World, cluster, name string, see func(*node, *topic) T) (s
 // DeleteTopic deletes a topic, which may be a mirror topic, and reports that to the
 // cluster.
 func (w *World) DeleteTopic(ctx context.Context, cluster, name string) error {
+	if err := ctx.Err(); err != nil {
+		return err
+	}
 	w.mu.Lock()
 	n, _, err := w.topic(cluster, name)
 	if err != nil {
@@ -138,7 +199,7 @@ func (w *World) DeleteTopic(ctx context.Context, cluster, name string) error {
 		w.note(&Action{At: w.now, Cluster: cluster, Topic: name, What: Becomes, Status: string(fsm.Absent)})
 	}
 	w.mu.Unlock()
-	err = n.store.TopicDeleted(ctx, name)
+	err = n.store.TopicDeleted(context.WithoutCancel(ctx), name) // the topic is gone, so the store must learn it
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.noteIncident("delete topic", cluster, "", name)
@@ -167,8 +228,11 @@ func (w *World) SetPartitions(cluster, name string, partitions int) error {
 		if err := n.writable(name); err != nil {
 			return fmt.Errorf("%w: Mirror topic '%s' has as many partitions as its source", ErrReadOnly, name)
 		}
-		if partitions < 1 {
-			return fmt.Errorf("clustertest: a topic of %d partitions", partitions)
+		if err := checkPartitions(partitions); err != nil {
+			return err
+		}
+		if partitions > MaxMirroredPartitions && n.isMirrored(name) {
+			return tooWideToMirror(name, partitions)
 		}
 		if partitions < len(t.Partitions) {
 			if err := n.ordinary(name); err != nil {
@@ -176,6 +240,7 @@ func (w *World) SetPartitions(cluster, name string, partitions int) error {
 			}
 			w.seeAllLags()
 			t.Partitions = slices.Clone(t.Partitions[:partitions])
+			t.Writer = 0
 		}
 		t.Partitions = append(t.Partitions, make([]partition, partitions-len(t.Partitions))...)
 		return nil
@@ -239,7 +304,8 @@ func (n *node) writable(name string) error {
 }
 
 // Produce appends records to a topic, spread over its partitions. A topic that is
-// read-only fails with an error that matches ErrReadOnly and has the service's text.
+// read-only fails with an error that matches ErrReadOnly and has the service's text. Records are only
+// counted: their number costs neither time nor memory.
 func (w *World) Produce(ctx context.Context, cluster, name string, records int) error {
 	if records < 0 {
 		return fmt.Errorf("clustertest: %d records", records)
@@ -255,11 +321,28 @@ func (w *World) Produce(ctx context.Context, cluster, name string, records int) 
 			w.note(&Action{At: w.now, Cluster: cluster, Topic: name, What: what, Error: reason})
 			return err
 		}
-		for i := range records {
-			t.Partitions[i%len(t.Partitions)].append(w.number(), w.now)
-		}
-		return nil
+		return w.appendRecords(t, int64(records))
 	})
+}
+
+// appendRecords deals records to the partitions of a topic, from the first one. The caller must hold the lock.
+func (w *World) appendRecords(t *topic, records int64) error {
+	room := MaxRecords
+	for i := range t.Partitions {
+		room -= t.Partitions[i].end()
+	}
+	if records > room {
+		return fmt.Errorf("clustertest: %d more records don't fit: a simulated topic has at most %d", records, MaxRecords)
+	}
+
+	if t.Writer == 0 {
+		t.Writer = w.number()
+	}
+	partitions := int64(len(t.Partitions))
+	for i := range min(records, partitions) {
+		t.Partitions[i].append((records-i+partitions-1)/partitions, t.Writer, w.now)
+	}
+	return nil
 }
 
 // current returns a running cluster, after an update of its view of the store.
@@ -312,7 +395,7 @@ func isPrefix(a, b *topic) bool {
 	}
 	for i := range a.Partitions {
 		x, y := &a.Partitions[i], &b.Partitions[i]
-		if x.end() > y.end() || len(x.Records) > 0 && x.at(x.end()-1) != y.at(x.end()-1) {
+		if x.end() > y.end() || (len(x.Runs) > 0 && x.writerAt(x.end()-1) != y.writerAt(x.end()-1)) {
 			return false
 		}
 	}

@@ -35,7 +35,7 @@ type World struct {
 	addresses map[string]string
 	cut       map[pair]bool
 	refused   map[pair]bool
-	numbers   uint64 // the last number of a topic or record
+	numbers   uint64 // the last number of a topic or writer
 	fetchMax  int
 	source    *rand.PCG
 	random    *rand.Rand
