@@ -1,6 +1,7 @@
 package clustertest
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"time"
@@ -40,8 +41,9 @@ func (w *World) Request(ctx context.Context, a Action, do func(context.Context) 
 	if err != nil {
 		return err
 	}
+	ctx = w.beginRequest(ctx)
 	c := &call{n: n, action: Action{Cluster: a.Cluster, Topic: a.Topic, Actor: a.Actor, What: Request}}
-	c.effect = w.applyFault(ctx, &c.action)
+	c.effect = w.applyFault(ctx, &c.action, nil)
 	c.wait(ctx)
 	if c.err != nil {
 		return c.err
@@ -86,11 +88,12 @@ func (n *node) Start(ctx context.Context, a store.Action) (context.Context, func
 	now := &call{n: n, outer: callOf(ctx, n), action: Action{
 		Cluster: n.id, Link: a.Link, Topic: a.Topic, Actor: a.Actor, What: string(a.Operation),
 	}}
-	ctx = context.WithValue(ctx, callKey{}, now)
+	ctx = context.WithValue(w.beginRequest(ctx), callKey{}, now)
 	if now.outer == nil {
 		now.err = w.passTimeBefore(ctx, reads(a.Operation))
 	}
-	if now.effect = w.applyFault(ctx, &now.action); reads(a.Operation) {
+	now.effect = w.applyFault(ctx, &now.action, now.wholeRequest())
+	if reads(a.Operation) {
 		now.effect.after = false // a read has no effect, so there is no time after it
 	}
 	now.wait(ctx)
@@ -101,8 +104,17 @@ func (n *node) Start(ctx context.Context, a store.Action) (context.Context, func
 	}
 }
 
+// wholeRequest returns the request if the call is one topic of its verb, and otherwise nil.
+func (c *call) wholeRequest() *Action {
+	if c.outer != nil && c.outer.action.What == c.action.What && c.outer.action.Topic == "" && c.action.Topic != "" {
+		return &c.outer.action
+	}
+	return nil
+}
+
 // wait lets time pass while a call is blocked.
 func (c *call) wait(ctx context.Context) {
+	defer func() { c.err = cmp.Or(c.n.w.checkNotRestored(ctx), c.err) }()
 	if c.effect.hang {
 		select {
 		case <-c.effect.released:
@@ -193,17 +205,24 @@ func answerLost(ctx context.Context, n *node) error {
 // ended records the result of a call and lets time pass, if the pace requires it.
 func (w *World) ended(ctx context.Context, c *call, op link.Operation, err error) {
 	if _, verb := op.Verb(); !verb || c.action.Topic != "" || err != nil { // a verb is recorded for each of its topics instead
-		w.mu.Lock()
-		if err == nil && !reads(op) {
-			if c.n.wrote == nil {
-				c.n.wrote = map[string]time.Time{}
-			}
-			c.n.wrote[c.action.Actor] = w.now
-		}
-		w.noteCall(c, err)
-		w.mu.Unlock()
+		w.recordCall(ctx, c, op, err)
 	}
 	if err == nil && c.outer == nil && !reads(op) {
 		w.passTimeAfter(ctx)
 	}
+}
+
+func (w *World) recordCall(ctx context.Context, c *call, op link.Operation, err error) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if w.restoredSince(ctx) {
+		return
+	}
+	if err == nil && !reads(op) {
+		if c.n.wrote == nil {
+			c.n.wrote = map[string]time.Time{}
+		}
+		c.n.wrote[c.action.Actor] = w.now
+	}
+	w.noteCall(c, err)
 }

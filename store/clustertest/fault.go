@@ -61,6 +61,9 @@ var apiRoutes = link.Routes()
 //     the API shows the code.
 //   - The backend fails with Err; a Commit with After fails after it was applied.
 //
+// A verb is one request, whatever the number of its topics. Only a fault that selects topics, by Topic or When,
+// affects and counts single topics.
+//
 // The zero Fault fails the next action of any kind with [ErrFault].
 type Fault struct {
 	_ struct{}
@@ -121,7 +124,7 @@ func (w *World) Fault(f Fault) (*Handle, error) {
 	switch {
 	case f.On.What != "" && !slices.Contains(actionNames, f.On.What):
 		return nil, fmt.Errorf("clustertest: Fault: unknown action %q; Whats lists the valid names", f.On.What)
-	case f.Chance < 0 || f.Chance > 1:
+	case !isProbability(f.Chance):
 		return nil, fmt.Errorf("clustertest: Fault: Chance is %v, want 0 to 1", f.Chance)
 	case f.Count < -1 || f.Skip < 0:
 		return nil, fmt.Errorf("clustertest: Fault: Count is %d and Skip is %d, want at least -1 and 0", f.Count, f.Skip)
@@ -139,6 +142,9 @@ func (w *World) Fault(f Fault) (*Handle, error) {
 	w.faults = append(w.faults, in)
 	return &Handle{w, in}, nil
 }
+
+// isProbability reports whether p is from 0 to 1, which NaN is not.
+func isProbability(p float64) bool { return p >= 0 && p <= 1 }
 
 // Hits returns how many actions the fault has affected.
 func (h *Handle) Hits() int {
@@ -204,11 +210,17 @@ func (f *fault) hit() {
 	f.news = make(chan struct{})
 }
 
-// matchFault returns the first fault that affects an action. The caller must hold the
-// lock.
-func (w *World) matchFault(a *Action) *fault {
+// matchFault returns the first fault that affects an action, and counts it. request is the whole request
+// if the action is one topic of a verb.
+func (w *World) matchFault(ctx context.Context, a, request *Action) *fault {
+	w.mu.Lock()
+	defer w.mu.Unlock() // When may panic
+	a.At = w.now
+	if w.restoredSince(ctx) {
+		return nil // the faults are for later requests
+	}
 	for _, f := range w.faults {
-		if f.left == 0 || !f.On.matches(a) {
+		if f.left == 0 || !f.On.matches(a) || (request != nil && f.On.matches(request)) {
 			continue
 		}
 		if f.skip > 0 {
@@ -220,12 +232,11 @@ func (w *World) matchFault(a *Action) *fault {
 		}
 		w.faultMet = w.faultMet || f.left > 0 && !f.Observe
 		f.hit()
-		if f.Observe {
-			w.forget(f)
-			continue
+		w.forget(f)
+		if !f.Observe {
+			w.noteFault(a)
+			return f
 		}
-		w.noteFault(a)
-		return f
 	}
 	return nil
 }
@@ -257,21 +268,15 @@ func (b *faultEffect) isOver(since, now time.Time) bool {
 	}
 }
 
-// applyFault returns the effect of a fault on an action, after its Do.
-func (w *World) applyFault(ctx context.Context, a *Action) faultEffect {
-	w.mu.Lock()
-	a.At = w.now
-	f := w.matchFault(a)
-	if f != nil {
-		w.forget(f)
-	}
-	w.mu.Unlock()
+// applyFault returns the effect of a fault on an action, after its Do. For request, see matchFault.
+func (w *World) applyFault(ctx context.Context, a, request *Action) faultEffect {
+	f := w.matchFault(ctx, a, request)
 	if f == nil {
 		return faultEffect{}
 	}
 	return faultEffect{
 		err: f.failure(ctx), after: f.After, twice: f.Twice, delay: f.Delay, hang: f.Hang, released: f.released,
-		overtaken: f.Overtaken && w.nodes[a.Cluster].own.Host != "" && slices.Contains(fsm.DutyKinds(), fsm.DutyKind(a.What)),
+		overtaken: f.Overtaken && look(w, a.Cluster, (*node).hasHost) && slices.Contains(fsm.DutyKinds(), fsm.DutyKind(a.What)),
 	}
 }
 
@@ -288,7 +293,8 @@ func (w *World) forget(f *fault) {
 			return
 		}
 	}
-	w.faults = slices.DeleteFunc(w.faults, func(other *fault) bool { return other == f })
+	// A loop may still use the old slice.
+	w.faults = slices.DeleteFunc(slices.Clone(w.faults), func(other *fault) bool { return other == f })
 }
 
 // failure returns the error of an action, after the fault's Do.
@@ -327,7 +333,7 @@ func (w *World) applyFaultToWork(ctx context.Context, a *Action, since time.Time
 	b, blocked := w.blocked[now]
 	w.mu.Unlock()
 	if !blocked {
-		b.faultEffect = w.applyFault(ctx, a)
+		b.faultEffect = w.applyFault(ctx, a, nil)
 		b.since = a.At
 		if !b.isDelayed() {
 			return b.faultEffect

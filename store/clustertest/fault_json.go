@@ -20,9 +20,9 @@ var ErrDropped = errors.New("clustertest: dropped")
 // faultJSON has the members of a [Fault] in JSON.
 type faultJSON struct {
 	On      matchJSON `json:"on,omitzero"`
-	Count   int       `json:"count,omitempty"`
+	Count   *int      `json:"count,omitempty"`
 	Skip    int       `json:"skip,omitempty"`
-	Chance  float64   `json:"chance,omitempty"`
+	Chance  *float64  `json:"chance,omitempty"`
 	Observe bool      `json:"observe,omitempty"`
 
 	Status    int    `json:"status,omitempty"`
@@ -63,7 +63,8 @@ type matchJSON struct {
 //
 // So {"on": {"what": "createKafkaLink"}, "status": 429} rejects the next request to
 // create a link, and {"chance": 0.1, "count": -1, "drop": true} drops every tenth
-// request. An unknown member is an error. When and Do have no JSON form.
+// request. An unknown member is an error, and so is a count or chance of 0. When and Do have no JSON
+// form.
 func (f *Fault) UnmarshalJSON(text []byte) error {
 	var j faultJSON
 	d := json.NewDecoder(bytes.NewReader(text))
@@ -76,6 +77,12 @@ func (f *Fault) UnmarshalJSON(text []byte) error {
 	}
 	if _, err := d.Token(); !errors.Is(err, io.EOF) {
 		return errors.New("clustertest: there is more after the fault")
+	}
+	switch {
+	case j.Count != nil && *j.Count == 0:
+		return errors.New("clustertest: the count of a fault is 0, so it would affect nothing; set 1 or more, or -1 for all")
+	case j.Chance != nil && *j.Chance == 0:
+		return errors.New("clustertest: the chance of a fault is 0, so it would affect nothing; set more than 0, at most 1")
 	}
 	var delay time.Duration
 	if j.Delay != "" {
@@ -92,9 +99,15 @@ func (f *Fault) UnmarshalJSON(text []byte) error {
 		j.On.What = Request
 	}
 	*f = Fault{
-		On:    Match{What: j.On.What, Cluster: j.On.Cluster, From: j.On.From, Link: j.On.Link, Topic: j.On.Topic, Actor: j.On.Actor},
-		Count: j.Count, Skip: j.Skip, Chance: j.Chance, Observe: j.Observe,
+		On:   Match{What: j.On.What, Cluster: j.On.Cluster, From: j.On.From, Link: j.On.Link, Topic: j.On.Topic, Actor: j.On.Actor},
+		Skip: j.Skip, Observe: j.Observe,
 		Err: cause, After: j.After, Delay: delay, Hang: j.Hang, Twice: j.Twice, Overtaken: j.Overtaken,
+	}
+	if j.Count != nil {
+		f.Count = *j.Count
+	}
+	if j.Chance != nil {
+		f.Chance = *j.Chance
 	}
 	return nil
 }
@@ -154,8 +167,14 @@ func (j *faultJSON) refusal() *store.Refusal {
 // MarshalJSON writes a fault as UnmarshalJSON reads it, without When and Do.
 func (f Fault) MarshalJSON() ([]byte, error) {
 	j := faultJSON{
-		On:    matchJSON{What: f.On.What, Cluster: f.On.Cluster, From: f.On.From, Link: f.On.Link, Topic: f.On.Topic, Actor: f.On.Actor},
-		Count: f.Count, Skip: f.Skip, Chance: f.Chance, Observe: f.Observe, After: f.After, Hang: f.Hang, Twice: f.Twice, Overtaken: f.Overtaken,
+		On:   matchJSON{What: f.On.What, Cluster: f.On.Cluster, From: f.On.From, Link: f.On.Link, Topic: f.On.Topic, Actor: f.On.Actor},
+		Skip: f.Skip, Observe: f.Observe, After: f.After, Hang: f.Hang, Twice: f.Twice, Overtaken: f.Overtaken,
+	}
+	if f.Count != 0 {
+		j.Count = &f.Count
+	}
+	if f.Chance != 0 {
+		j.Chance = &f.Chance
 	}
 	if f.Delay != 0 {
 		j.Delay = f.Delay.String()

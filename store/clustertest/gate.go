@@ -41,7 +41,7 @@ func (g *gate) beforeAccess(ctx context.Context, what string) (faultEffect, erro
 	if ctx.Value(noFaultKey{}) != nil {
 		return faultEffect{}, nil
 	}
-	b := w.applyFault(ctx, &Action{Cluster: g.n.id, What: what})
+	b := w.applyFault(ctx, &Action{Cluster: g.n.id, What: what}, nil)
 	if b.err != nil && !b.after {
 		return b, &faultError{b.err}
 	}
@@ -136,6 +136,9 @@ func (n *node) commit(ctx context.Context, t kv.Txn) (kv.Revision, error) {
 	w := n.w
 	w.using.RLock()
 	defer w.using.RUnlock()
+	if err := w.checkNotRestored(ctx); err != nil {
+		return 0, err
+	}
 	w.mu.Lock()
 	keep := max(w.lag.Read, w.lag.Peer)
 	w.mu.Unlock()

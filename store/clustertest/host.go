@@ -85,6 +85,7 @@ func (n *node) startHost() {
 	ctx := context.WithValue(store.WithActor(context.Background(), Actor), noFaultKey{}, true)
 	n.w.mu.Lock()
 	n.changes = nil
+	n.missed = false // the loop begins by reading everything
 	n.w.mu.Unlock()
 	next, stop := iter.Pull2(func(yield func(store.Work, error) bool) {
 		ctx, cancel := context.WithCancel(ctx)
@@ -209,3 +210,5 @@ func (s *stepper) fence(ctx context.Context, m *mirror, d store.Duty) error {
 	}
 	return s.report(ctx, d, fsm.MirrorEvent{Name: fsm.EventFenced, Sequence: d.Sequence})
 }
+
+func (n *node) hasHost() bool { return n.own.Host != "" }

@@ -167,7 +167,7 @@ func (n *node) mirrorOf(topic string) (*half, *mirror) {
 // refresh reads the links again if necessary: another program may have written to the backend, or
 // the outcome of a change was unknown.
 func (n *node) refresh(ctx context.Context) error {
-	ctx = context.WithValue(ctx, noFaultKey{}, true)
+	ctx = n.w.beginRequest(context.WithValue(ctx, noFaultKey{}, true))
 	rev, err := n.store.Revision(ctx)
 	if err != nil {
 		return err
@@ -191,6 +191,9 @@ func (n *node) refresh(ctx context.Context) error {
 	}
 	n.w.mu.Lock()
 	defer n.w.mu.Unlock()
+	if n.w.restoredSince(ctx) {
+		return nil // what was read is outdated, and the restore reads the links itself
+	}
 	n.replace(s, mirrors)
 	n.w.createMissingTopics(nil)
 	n.read, n.seen, n.stale, n.missed = s.Revision, rev, false, true
@@ -299,6 +302,9 @@ func (n *node) changed(ctx context.Context, e store.WatchEvent) {
 	w := n.w
 	w.mu.Lock()
 	defer w.mu.Unlock()
+	if w.restoredSince(ctx) {
+		return // the restore has undone the change
+	}
 	if s := stepOf(ctx); s != nil {
 		s.changes++
 	}

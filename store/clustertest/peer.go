@@ -61,12 +61,12 @@ func ask[T any](ctx context.Context, p *peer, a *Action, request *store.PeerRequ
 		return none, err
 	}
 	a.Cluster, a.From, a.Link = to, p.from, p.over.Name
-	b := w.applyFault(ctx, a)
+	b := w.applyFault(ctx, a, nil)
 	switch {
 	case request == nil && lag > 0:
 		ctx = context.WithValue(ctx, pastKey{}, past{n, now.Add(-lag)})
 	case request != nil && (b.isDelayed() || b.twice):
-		w.sendLate(lateRequest{peer: p, request: *request, effect: b})
+		w.sendLate(ctx, lateRequest{peer: p, request: *request, effect: b})
 	}
 	switch {
 	case b.isDelayed():
@@ -118,9 +118,12 @@ type lateRequest struct {
 }
 
 // sendLate sends a request that arrives when its effect is over.
-func (w *World) sendLate(l lateRequest) {
+func (w *World) sendLate(ctx context.Context, l lateRequest) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
+	if w.restoredSince(ctx) {
+		return
+	}
 	l.sent = w.now
 	w.lateRequests = append(w.lateRequests, l)
 }

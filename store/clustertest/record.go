@@ -18,6 +18,11 @@ const Becomes = "becomes"
 func (w *World) Record(latest int) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
+	w.startRecording(latest)
+}
+
+// startRecording is Record for a caller that holds the lock.
+func (w *World) startRecording(latest int) {
 	w.kept = max(latest, 0)
 	w.actions, w.stood = nil, map[Action]string{}
 	for _, n := range w.order {

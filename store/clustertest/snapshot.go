@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
 
@@ -59,17 +60,19 @@ type halfSnapshot struct {
 // requests, the [Pace] and the [Trace]. IT CONTAINS THE SECRETS of links, as they are stored in the
 // backend.
 func (w *World) Snapshot(ctx context.Context) ([]byte, error) {
-	resume, err := w.suspend(ctx)
-	if err != nil {
+	if err := w.stopTime(ctx); err != nil {
 		return nil, err
 	}
-	defer resume()
+	defer w.stepping.Unlock()
+	w.using.Lock()
+	defer w.using.Unlock()
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	s := snapshot{
 		Format: snapshotFormat, Now: w.now, Numbers: w.numbers, FetchMax: w.fetchMax, Lag: w.lag,
 		Cut: pairs(w.cut), Refused: pairs(w.refused), Addresses: w.addresses, Clusters: map[string]*nodeSnapshot{},
 	}
+	var err error
 	if s.Random, err = w.source.MarshalBinary(); err != nil {
 		return nil, err
 	}
@@ -105,8 +108,11 @@ func (w *World) Snapshot(ctx context.Context) ([]byte, error) {
 
 // Restore replaces the state of the world by that of a snapshot. The snapshot can be from another
 // world with the same cluster ids, such as one before a restart of the program. Restore removes all
-// faults and clears the [Trace]. To reset a world, restore a snapshot of its initial state. A
-// malformed snapshot changes nothing.
+// faults and clears the [Trace]. To reset a world, restore a snapshot of its initial state.
+//
+// Running requests of clients, such as those that a fault blocks, fail with status 409 and have no effect on
+// the restored state. A malformed snapshot changes nothing, and neither does a call that returns the
+// context's error.
 func (w *World) Restore(ctx context.Context, text []byte) error {
 	var s snapshot
 	if err := json.Unmarshal(text, &s); err != nil {
@@ -116,47 +122,82 @@ func (w *World) Restore(ctx context.Context, text []byte) error {
 	if err := s.check(); err != nil {
 		return fmt.Errorf("clustertest: a snapshot: %w", err)
 	}
-	resume, err := w.suspend(ctx)
+
+	if err := w.stopTime(ctx); err != nil {
+		return err
+	}
+	defer w.stepping.Unlock()
+	// A restore that has begun must finish, even if it is called during a request.
+	ctx = context.WithValue(context.WithoutCancel(ctx), restoresKey{w}, nil)
+	nodes, err := w.load(ctx, &s)
 	if err != nil {
 		return err
 	}
-	err = w.load(ctx, &s)
-	resume()
-	if err != nil {
-		return err
-	}
-	w.Close() // the hosts start again
-	for _, id := range w.Clusters() {
-		n, err := w.node(id)
-		if err == nil {
-			err = n.refresh(ctx)
-		}
-		if err != nil && !errors.Is(err, kv.ErrClosed) { // the cluster is down
+
+	for _, n := range nodes {
+		n.stopHost()                                                            // it starts again in the next step
+		if err := n.refresh(ctx); err != nil && !errors.Is(err, kv.ErrClosed) { // the cluster is down
 			return err
 		}
 	}
 	w.mu.Lock()
-	kept := w.kept
-	for _, n := range w.order {
+	defer w.mu.Unlock()
+	for _, n := range nodes {
 		n.loadLinks(s.Clusters[n.id])
 	}
-	w.mu.Unlock()
-	w.Record(kept)
+	w.startRecording(w.kept)
 	return nil
 }
 
-// suspend waits until no step is running and no cluster uses the backend, and prevents both until
-// resume is called.
-func (w *World) suspend(ctx context.Context) (resume func(), err error) {
+// stopTime waits until no step is running. Unless it returns an error, the caller must unlock w.stepping.
+func (w *World) stopTime(ctx context.Context) error {
 	if stepOf(ctx) != nil {
-		return nil, errors.New("clustertest: there is no snapshot within a step")
+		return errors.New("clustertest: there is no snapshot within a step")
+	}
+	if err := ctx.Err(); err != nil {
+		return err
 	}
 	w.stepping.Lock()
-	w.using.Lock()
-	return func() {
-		w.using.Unlock()
+	if err := ctx.Err(); err != nil {
 		w.stepping.Unlock()
-	}, ctx.Err()
+		return err
+	}
+	return nil
+}
+
+// restoresKey is the context key of the number of restores before a request began.
+type restoresKey struct{ w *World }
+
+// errRestored is the answer to a request that began before a restore. Clients don't repeat a request with this
+// status.
+var errRestored = &store.Refusal{
+	Kind: ErrFault, Status: 409, Code: 409, Message: "The simulated clusters were reset while the request was running.",
+}
+
+// beginRequest returns a context by which checkNotRestored recognizes a request after a restore.
+func (w *World) beginRequest(ctx context.Context) context.Context {
+	if ctx.Value(restoresKey{w}) != nil {
+		return ctx
+	}
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return context.WithValue(ctx, restoresKey{w}, w.restores)
+}
+
+// restoredSince reports whether the request of ctx began before the last restore. The caller must hold the lock.
+func (w *World) restoredSince(ctx context.Context) bool {
+	restores, ok := ctx.Value(restoresKey{w}).(int)
+	return ok && restores != w.restores
+}
+
+// checkNotRestored returns an error if the request of ctx began before the last restore.
+func (w *World) checkNotRestored(ctx context.Context) error {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if w.restoredSince(ctx) {
+		return errRestored
+	}
+	return nil
 }
 
 func pairs(set map[pair]bool) [][2]string {
@@ -265,15 +306,22 @@ func (p *partition) timesInOrder() bool {
 	return true
 }
 
-// load replaces everything except the data of links that is read from the backend.
-func (w *World) load(ctx context.Context, s *snapshot) error {
+// load replaces everything except the data of links that is read from the backend, and returns the clusters.
+func (w *World) load(ctx context.Context, s *snapshot) ([]*node, error) {
+	w.using.Lock()
+	defer w.using.Unlock()
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	for id := range s.Clusters {
 		if _, err := w.nodeLocked(id); err != nil {
-			return err
+			return nil, err
 		}
 	}
+	if w.pace.Clock != nil { // first, because it may panic
+		w.ahead = s.Now.Sub(w.pace.Clock())
+	}
+
+	w.restores++
 	_ = w.source.UnmarshalBinary(s.Random) // can't fail: check has read it
 	for _, n := range w.order {
 		saved := s.Clusters[n.id]
@@ -281,7 +329,7 @@ func (w *World) load(ctx context.Context, s *snapshot) error {
 			saved = &nodeSnapshot{}
 		}
 		if err := n.replaceRecords(ctx, saved.Records); err != nil {
-			return err
+			return nil, err
 		}
 		if saved.IDs != nil {
 			_ = n.ids.UnmarshalBinary(saved.IDs) // can't fail: check has read it
@@ -296,9 +344,7 @@ func (w *World) load(ctx context.Context, s *snapshot) error {
 		n.wrote, n.history, n.asleep = nil, nil, nil
 	}
 	w.now, w.numbers, w.fetchMax, w.lag = s.Now, s.Numbers, s.FetchMax, s.Lag
-	if w.pace.Clock != nil {
-		w.ahead = w.now.Sub(w.pace.Clock())
-	}
+	w.reads = 0
 	clear(w.cut)
 	clear(w.refused)
 	for _, p := range s.Cut {
@@ -317,7 +363,7 @@ func (w *World) load(ctx context.Context, s *snapshot) error {
 	}
 	clear(w.blocked)
 	w.lateRequests, w.faultMet, w.firstViolation = nil, false, nil
-	return nil
+	return w.order, nil
 }
 
 // loadLinks completes the links that were read from the backend. The caller must hold

@@ -48,12 +48,11 @@ type Pace struct {
 
 // SetPace sets when time passes by itself.
 func (w *World) SetPace(p Pace) error {
-	if p.Odds < 0 || p.Odds > 1 || p.Reads < 0 {
+	if !isProbability(p.Odds) || p.Reads < 0 {
 		return fmt.Errorf("clustertest: SetPace: Reads is %d, want at least 0; Odds is %v, want 0 to 1", p.Reads, p.Odds)
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.pace, w.reads = p, 0
 	if p.Clock != nil {
 		at := p.Clock()
 		if !slices.ContainsFunc(w.order, func(n *node) bool { return len(n.halves)+len(n.topics) > 0 }) {
@@ -61,6 +60,8 @@ func (w *World) SetPace(p Pace) error {
 		}
 		w.ahead = w.now.Sub(at)
 	}
+	w.pace = p
+	w.reads = 0
 	return nil
 }
 
@@ -73,24 +74,29 @@ func (w *World) Now() time.Time {
 
 // passTimeBefore lets time pass according to the pace, before a client gets its answer.
 func (w *World) passTimeBefore(ctx context.Context, read bool) error {
-	w.mu.Lock()
-	p, behind, step := w.pace, time.Duration(0), false
-	if p.Clock != nil {
-		behind = p.Clock().Add(w.ahead).Sub(w.now)
-	}
-	if read && p.Reads > 0 {
-		w.reads++
-		step = w.reads%p.Reads == 0
-	}
-	w.mu.Unlock()
+	behind, step := w.dueByPace(read)
 	var err error
 	if behind > 0 {
-		_, err = w.advance(ctx, behind)
+		_, err = w.advance(ctx, behind, true)
 	}
 	if step && err == nil {
 		_, err = w.Step(ctx)
 	}
 	return err
+}
+
+// dueByPace counts a request, and returns how far the world is behind its clock and whether a step is due.
+func (w *World) dueByPace(read bool) (behind time.Duration, step bool) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if w.pace.Clock != nil {
+		behind = w.pace.Clock().Add(w.ahead).Sub(w.now)
+	}
+	if read && w.pace.Reads > 0 {
+		w.reads++
+		step = w.reads%w.pace.Reads == 0
+	}
+	return behind, step
 }
 
 // passTimeAfter lets time pass according to the pace, after a change.
@@ -129,21 +135,24 @@ func (w *World) Advance(ctx context.Context, d time.Duration) ([]Action, error) 
 	if d < 0 {
 		return nil, fmt.Errorf("clustertest: time can't pass by %v", d)
 	}
-	w.mu.Lock()
-	w.ahead += d // keep this distance to the clock
-	w.mu.Unlock()
-	return w.advance(ctx, d)
+	return w.advance(ctx, d, false)
 }
 
-// advance is Advance for time that passed by the clock.
-func (w *World) advance(ctx context.Context, d time.Duration) ([]Action, error) {
-	w.stepping.Lock()
+// advance lets time pass. Unless it has passed by the clock, the world moves ahead of the clock.
+func (w *World) advance(ctx context.Context, d time.Duration, byClock bool) ([]Action, error) {
+	if err := w.stopTime(ctx); err != nil {
+		return nil, err
+	}
 	defer w.stepping.Unlock()
+	if err := w.checkNotRestored(ctx); err != nil {
+		return nil, err
+	}
+
 	var done []Action
 	for {
 		step := min(d, stepTime)
 		d -= step
-		actions, err := w.round(ctx, step)
+		actions, err := w.round(ctx, step, byClock)
 		if done = append(done, actions...); err != nil || d == 0 {
 			return done, err
 		}
@@ -151,7 +160,7 @@ func (w *World) advance(ctx context.Context, d time.Duration) ([]Action, error) 
 }
 
 // round lets time pass and then lets each cluster do its work.
-func (w *World) round(ctx context.Context, d time.Duration) ([]Action, error) {
+func (w *World) round(ctx context.Context, d time.Duration, byClock bool) ([]Action, error) {
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
@@ -159,6 +168,9 @@ func (w *World) round(ctx context.Context, d time.Duration) ([]Action, error) {
 	ctx = context.WithValue(store.WithActor(ctx, Actor), stepKey{}, s)
 	w.mu.Lock()
 	w.now = w.now.Add(d)
+	if !byClock {
+		w.ahead += d
+	}
 	nodes := w.order // never changed in place
 	w.mu.Unlock()
 	if err := w.deliver(ctx); err != nil {
@@ -178,7 +190,8 @@ func (w *World) round(ctx context.Context, d time.Duration) ([]Action, error) {
 func (w *World) Settle(ctx context.Context) ([]Action, error) {
 	var done []Action
 	var quiet time.Duration
-	certain := false // in the last steps, random actions always happen
+	certain := false          // in the last steps, random actions always happen
+	defer w.setCertain(false) // also if a callback panics
 	for busy := 0; busy < maxSteps; {
 		w.setCertain(certain)
 		actions, err := w.Step(ctx)

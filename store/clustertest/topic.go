@@ -112,7 +112,7 @@ func tooWideToMirror(name string, partitions int) error {
 }
 
 // checkSourceWidth returns an error if the source of a new mirror topic has too many partitions.
-func (n *node) checkSourceWidth(linkName, mirrorTopic string) error {
+func (n *node) checkSourceWidth(linkName, name string) error {
 	n.w.mu.Lock()
 	defer n.w.mu.Unlock()
 	at, ok := n.half(linkName)
@@ -120,7 +120,6 @@ func (n *node) checkSourceWidth(linkName, mirrorTopic string) error {
 		return nil // the store reports it
 	}
 	h := n.halves[at]
-	name := strings.TrimPrefix(mirrorTopic, h.Prefix)
 	_, source, err := n.w.topic(n.w.target(n.id, &h.Link), name)
 	if err == nil && len(source.Partitions) > MaxMirroredPartitions {
 		return tooWideToMirror(name, len(source.Partitions))

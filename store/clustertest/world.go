@@ -18,7 +18,7 @@ import (
 // World is several clusters with their topics and the network between them.
 // Make one with [New] or [NewOn]; the zero World is not usable. Its methods and
 // its clusters are safe for concurrent use; calls that let time pass wait for each
-// other.
+// other. It stays usable after a call that was cancelled, or whose callback panicked.
 //
 // For an unknown name of a cluster, a topic, a link or a group, a method returns an error or,
 // if it returns none, the zero value.
@@ -37,6 +37,7 @@ type World struct {
 	refused   map[pair]bool
 	numbers   uint64 // the last number of a topic or writer
 	fetchMax  int
+	restores  int // how often a snapshot was restored
 	source    *rand.PCG
 	random    *rand.Rand
 
@@ -129,19 +130,12 @@ func (w *World) AddCluster(id string, opts *ClusterOptions) (*store.Cluster, err
 	n.ids = rand.NewChaCha8(seed)
 	n.attend(&o.Store)
 	w.mu.Lock()
-	var err error
-	for server := range strings.SplitSeq(o.Address, ",") {
-		if at := w.addresses[address(server)]; at != "" {
-			err = fmt.Errorf("clustertest: %q is the address of cluster %q", server, at)
-		}
-	}
-	if w.nodes[id] != nil {
-		err = fmt.Errorf("clustertest: cluster %q exists already", id)
-	}
+	err := w.checkUnused(n)
 	w.mu.Unlock()
 	if err != nil {
 		return nil, err
 	}
+
 	c, err := store.New(id, &gate{w.backend, n}, &o.Store)
 	if err != nil {
 		return nil, err
@@ -152,6 +146,9 @@ func (w *World) AddCluster(id string, opts *ClusterOptions) (*store.Cluster, err
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
+	if err := w.checkUnused(n); err != nil { // another goroutine was faster
+		return nil, err
+	}
 	w.nodes[id] = n
 	w.order = append(slices.Clone(w.order), n) // a running step may still use the old slice
 	slices.SortFunc(w.order, func(a, b *node) int { return strings.Compare(a.id, b.id) })
@@ -160,6 +157,19 @@ func (w *World) AddCluster(id string, opts *ClusterOptions) (*store.Cluster, err
 	}
 	w.createMissingTopics(n)
 	return c, nil
+}
+
+// checkUnused returns an error if another cluster has the id or an address of n. The caller must hold the lock.
+func (w *World) checkUnused(n *node) error {
+	if w.nodes[n.id] != nil {
+		return fmt.Errorf("clustertest: cluster %q exists already", n.id)
+	}
+	for server := range strings.SplitSeq(n.address, ",") {
+		if at := w.addresses[address(server)]; at != "" {
+			return fmt.Errorf("clustertest: %q is the address of cluster %q", server, at)
+		}
+	}
+	return nil
 }
 
 // Cluster returns the cluster with that id, nil if there is none.

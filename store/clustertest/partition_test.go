@@ -1,0 +1,160 @@
+package clustertest
+
+import (
+	"encoding/json"
+	"runtime"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"pgregory.net/rapid"
+
+	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store"
+)
+
+// Logs of runs behave like lists that have a number and a time for each record, and so do the logs that are
+// converted from such lists.
+func TestRunsAreLikeLists(t *testing.T) {
+	type record struct {
+		number uint64
+		at     time.Time
+	}
+	rapid.Check(t, func(t *rapid.T) {
+		w := New()
+		topics, lists := [3]*topic{}, [3][]record{}
+		for i := range topics {
+			topics[i] = &topic{Partitions: make([]partition, 1)}
+		}
+		listIsPrefix := func(a, b int) bool {
+			return len(lists[a]) <= len(lists[b]) && slices.Equal(lists[a], lists[b][:len(lists[a])])
+		}
+		var numbers uint64
+		for range 30 {
+			a, b, n := rapid.IntRange(0, 2).Draw(t, "a"), rapid.IntRange(0, 2).Draw(t, "b"), rapid.IntRange(0, 5).Draw(t, "n")
+			switch rapid.SampledFrom([]string{"produce", "copy", "copy", "cut", "wait"}).Draw(t, "action") {
+			case "produce":
+				if err := w.appendRecords(topics[a], int64(n)); err != nil {
+					t.Fatal(err)
+				}
+				for range n {
+					numbers++
+					lists[a] = append(lists[a], record{numbers, w.now})
+				}
+			case "copy":
+				if listIsPrefix(a, b) {
+					copied := topics[a].Partitions[0].copyFrom(&topics[b].Partitions[0], n+1)
+					missing := lists[b][len(lists[a]):]
+					lists[a] = append(lists[a], missing[:min(n+1, len(missing))]...)
+					if copied != int64(min(n+1, len(missing))) {
+						t.Fatalf("%d of %d were copied", copied, len(missing))
+					}
+				}
+			case "cut":
+				d := store.Duty{}
+				d.Offsets = []int64{int64(n)}
+				if lost := new(node).cut(topics[a], d); lost != int64(max(0, len(lists[a])-n)) {
+					t.Fatalf("%d of %d were cut", lost, len(lists[a]))
+				}
+				lists[a] = slices.Clone(lists[a][:min(n, len(lists[a]))])
+			case "wait":
+				w.now = w.now.Add(time.Minute)
+			}
+
+			converted, writers := [3]*topic{}, map[uint64]uint64{}
+			for i, list := range lists {
+				p := partition{}
+				for _, r := range list {
+					p.Records = append(p.Records, r.number)
+				}
+				p.numbersToRuns(writers)
+				converted[i] = &topic{Partitions: []partition{p}}
+			}
+			if want := listIsPrefix(a, b); isPrefix(topics[a], topics[b]) != want || isPrefix(converted[a], converted[b]) != want {
+				t.Fatalf("log %d is a prefix of log %d: %t, but not by their runs", a, b, want)
+			}
+			p := &topics[a].Partitions[0]
+			if p.end() != int64(len(lists[a])) || !p.runsInOrder() || !p.timesInOrder() {
+				t.Fatalf("%+v stands for %v", p, lists[a])
+			}
+			for _, r := range lists[a] {
+				if want := slices.IndexFunc(lists[a], func(o record) bool { return !o.at.Before(r.at) }); p.since(r.at) != int64(want) {
+					t.Fatalf("the first offset since %v is %d, want %d", r.at, p.since(r.at), want)
+				}
+			}
+		}
+	})
+}
+
+// A billion records, produced a million at a time and mirrored in between, take almost no memory.
+func TestBillionRecords(t *testing.T) {
+	heap := func() int64 {
+		var m runtime.MemStats
+		runtime.GC()
+		runtime.ReadMemStats(&m)
+		return int64(m.HeapAlloc)
+	}
+	before := heap()
+	w := NewT(t, "east", "west")
+	w.Link("dr", "east", "west")
+	w.CreateTopic("east", "orders", 10)
+	w.Mirror("west", "dr", "orders")
+	for range 1000 {
+		w.Produce("east", "orders", 1_000_000)
+		w.Step()
+	}
+
+	if got := w.EndOffsets("west", "orders"); !slices.Equal(got, slices.Repeat([]int64{100_000_000}, 10)) || !w.Prefix("east", "orders", "west", "orders") {
+		t.Errorf("the mirror topic has the ends %v", got)
+	}
+	if grown := heap() - before; grown > 20<<20 { // other tests may run meanwhile
+		t.Errorf("the heap grew by %d bytes", grown)
+	}
+	if size := len(w.Snapshot()); size > 2<<20 {
+		t.Errorf("a snapshot has %d bytes", size)
+	}
+}
+
+func TestLimitsOfTopics(t *testing.T) {
+	w := NewT(t, "east", "west")
+	w.Link("dr", "east", "west", "cluster.link.prefix", "east.")
+	w.CreateTopic("east", "wide", MaxMirroredPartitions+1)
+	w.CreateTopic("east", "widest", MaxMirroredPartitions)
+	w.Mirror("west", "dr", "widest")
+	w.Alter("west", "dr", "east.widest", link.Failover)
+	w.Eventually("west", "east.widest", link.MirrorStopped)
+	w.CreateTopic("east", "full", 1)
+	w.nodes["east"].topics["full"].Partitions[0].Start = MaxRecords - 1
+	w.Produce("east", "full", 1)
+
+	_, mirrorWide := w.Cluster("west").CreateMirror(t.Context(), "dr", &link.CreateMirrorRequest{SourceTopicName: "wide"}, nil)
+	for _, tt := range []struct {
+		name string
+		err  error
+		want string
+	}{
+		{"create", w.World.CreateTopic("east", "other", MaxPartitions+1), "1 to 100000"},
+		{"grow", w.World.SetPartitions("east", "wide", MaxPartitions+1), "1 to 100000"},
+		{"mirror", mirrorWide, "mirror at most 52000"},
+		{"grow a source", w.World.SetPartitions("east", "widest", MaxMirroredPartitions+1), "mirror at most 52000"},
+		{"grow a stopped mirror topic", w.World.SetPartitions("west", "east.widest", MaxMirroredPartitions+1), "mirror at most 52000"},
+		{"produce", w.World.Produce(t.Context(), "east", "full", 1), "at most 1000000000000000"},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			if tt.err == nil || !strings.Contains(tt.err.Error(), tt.want) {
+				t.Errorf("%v, want %q", tt.err, tt.want)
+			}
+		})
+	}
+}
+
+// Runs that are out of order are rejected.
+func TestMalformedRuns(t *testing.T) {
+	for _, text := range []string{`{"Runs":[{"End":0}]}`, `{"Start":5,"Runs":[{"End":3}]}`, `{"Runs":[{"End":4},{"End":4}]}`, `{"Runs":[{"End":9000000000000000000}]}`} {
+		var p partition
+		if err := json.Unmarshal([]byte(text), &p); err != nil || p.runsInOrder() {
+			t.Errorf("%s is accepted: %v", text, err)
+		}
+	}
+}
