@@ -1,9 +1,11 @@
 package resttest
 
 import (
+	"bufio"
 	"cmp"
 	"context"
 	"errors"
+	"net"
 	"net/http"
 	"slices"
 	"time"
@@ -11,6 +13,34 @@ import (
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store/clustertest"
 )
+
+// heldAnswer is an answer that is sent only if no fault or reset prevents it.
+type heldAnswer struct {
+	http.ResponseWriter
+	status int // 0 means 200
+	body   []byte
+	// hijacked is set if a fault took the connection, to close it.
+	hijacked bool
+}
+
+func (a *heldAnswer) WriteHeader(status int) { a.status = status }
+
+func (a *heldAnswer) Write(p []byte) (int, error) {
+	a.body = append(a.body, p...)
+	return len(p), nil
+}
+
+// Hijack implements [http.Hijacker].
+func (a *heldAnswer) Hijack() (net.Conn, *bufio.ReadWriter, error) {
+	conn, buffer, err := http.NewResponseController(a.ResponseWriter).Hijack()
+	a.hijacked = err == nil
+	return conn, buffer, err
+}
+
+func (a *heldAnswer) send() {
+	a.ResponseWriter.WriteHeader(cmp.Or(a.status, http.StatusOK))
+	_, _ = a.ResponseWriter.Write(a.body) // it fails if the client is gone
+}
 
 // answerFault is what a fault does to the answer to a request that has had its effect.
 type answerFault struct {

@@ -41,11 +41,11 @@ func (c *calls) begin(req *http.Request) *call {
 	return one
 }
 
-// forget removes all calls that have their answer.
+// forget removes all calls.
 func (c *calls) forget() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.list = slices.DeleteFunc(c.list, func(one *call) bool { return !one.Waits })
+	c.list = nil
 }
 
 func (c *calls) end(one *call, status int) {

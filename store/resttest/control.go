@@ -30,6 +30,8 @@ type control struct {
 type controls struct {
 	mux  *http.ServeMux
 	list []control
+	// wrap is applied to the handler of each control that is added.
+	wrap func(http.Handler) http.Handler
 }
 
 // add serves a control: its path below /control/ with examples of its parameters, and a description.
@@ -61,17 +63,19 @@ func (c *controls) addHandler(method, path, does string, handle http.HandlerFunc
 	path = "/control/" + path
 	c.list = append(c.list, control{method, path, does})
 	pattern, _, _ := strings.Cut(path, "?")
-	c.mux.HandleFunc(method+" "+pattern, handle)
+	c.mux.Handle(method+" "+pattern, c.wrap(handle))
 }
 
 // control serves the controls.
 func (s *server) control() http.Handler {
-	c := &controls{mux: http.NewServeMux()}
+	c := &controls{mux: http.NewServeMux(), wrap: s.untilReset}
 	c.mux.HandleFunc("GET /control", func(w http.ResponseWriter, _ *http.Request) { sendJSON(w, http.StatusOK, object{"controls": c.list}) })
 	s.changes(c)
 	s.network(c)
 	s.injections(c)
-	s.snapshots(c)
+	s.views(c)
+	c.wrap = func(h http.Handler) http.Handler { return h } // a reset does not interrupt itself
+	s.resets(c)
 	return unknownPaths(c.mux, ": GET /control lists the controls")
 }
 
@@ -79,15 +83,11 @@ func (s *server) control() http.Handler {
 func (s *server) changes(c *controls) {
 	c.add("POST", "step?n=3", "lets n minutes pass", func(req *http.Request) (any, error) {
 		n, err := number(req, "n", 1)
-		all := []string{}
-		for range n {
-			var actions []clustertest.Action
-			if err == nil {
-				actions, err = s.world.Step(req.Context())
-			}
-			all = append(all, texts(actions)...)
+		if err != nil {
+			return nil, err
 		}
-		return object{"actions": all}, err
+		actions, err := s.world.Advance(req.Context(), time.Duration(n)*time.Minute)
+		return object{"actions": texts(actions)}, err
 	})
 	c.add("POST", "settle", "lets time pass until nothing changes any more", func(req *http.Request) (any, error) {
 		actions, err := s.world.Settle(req.Context())
@@ -97,6 +97,9 @@ func (s *server) changes(c *controls) {
 		by, err := time.ParseDuration(req.FormValue("by"))
 		if err != nil || by <= 0 {
 			return nil, fmt.Errorf("by is %q, not a duration such as 90s or 1h30m", req.FormValue("by"))
+		}
+		if by > maxTime {
+			return nil, fmt.Errorf("by is %v, want at most %d minutes", by, maxNumber)
 		}
 		actions, err := s.world.Advance(req.Context(), by)
 		return object{"actions": texts(actions)}, err
@@ -156,12 +159,11 @@ func (s *server) injections(c *controls) {
 	c.add("DELETE", "faults/{id}", "removes one fault", func(req *http.Request) (any, error) { return nil, s.faults.remove(req.PathValue("id")) })
 }
 
-// snapshots adds the controls that show, keep and restore the state of the world.
-func (s *server) snapshots(c *controls) {
+// views adds the controls that show the state of the world.
+func (s *server) views(c *controls) {
 	c.add("GET", "state", "returns clusters, links, topics and the last calls, as the page shows them", func(req *http.Request) (any, error) { return s.state(req.Context()), nil })
 	c.add("GET", "calls", "returns the last 1000 calls of clients since the last reset, the newest first", func(*http.Request) (any, error) { return object{"calls": s.calls.last()}, nil })
-	beginning, _ := s.world.Snapshot(context.Background()) // Reset reports a snapshot that is empty
-	c.addHandler("GET", "snapshot", "returns the whole state", func(w http.ResponseWriter, req *http.Request) {
+	c.addHandler("GET", "snapshot", "returns the whole state, with the passwords of links", func(w http.ResponseWriter, req *http.Request) {
 		text, err := s.world.Snapshot(req.Context())
 		if err != nil {
 			fail(w, err)
@@ -169,18 +171,23 @@ func (s *server) snapshots(c *controls) {
 		}
 		send(w, http.StatusOK, text)
 	})
+}
+
+// resets adds the controls that replace the state of the world.
+func (s *server) resets(c *controls) {
+	beginning, lost := s.world.Snapshot(context.Background())
 	c.add("PUT", "snapshot", "replaces the state by such a snapshot", func(req *http.Request) (any, error) {
 		text, err := io.ReadAll(http.MaxBytesReader(nil, req.Body, maxSnapshot))
 		if err != nil {
 			return nil, err
 		}
-		s.faults.forget()
-		return nil, s.world.Restore(req.Context(), text)
+		return nil, s.restore(req.Context(), text)
 	})
-	c.add("POST", "reset", "returns to the state of a new server", func(req *http.Request) (any, error) {
-		s.faults.forget()
-		s.calls.forget()
-		return nil, s.world.Restore(req.Context(), beginning)
+	c.add("POST", "reset", "returns to the state of a new server; running requests end with status 409", func(req *http.Request) (any, error) {
+		if lost != nil {
+			return nil, fmt.Errorf("the state of the new server could not be kept: %w", lost)
+		}
+		return nil, s.reset(req.Context(), beginning)
 	})
 }
 

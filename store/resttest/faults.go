@@ -70,7 +70,10 @@ func readFault(text []byte) (one injected, err error) {
 	if err = json.Unmarshal(text, &one.Fault); err != nil {
 		return one, plainJSON(err)
 	}
-	if _, counted := members["count"]; !counted && one.Fault.Chance > 0 {
+	if one.Fault.Delay > maxTime {
+		return one, fmt.Errorf("delay is %v, want at most %d minutes", one.Fault.Delay, maxNumber)
+	}
+	if one.Fault.Count == 0 && one.Fault.Chance > 0 {
 		one.Fault.Count = -1 // a probability is for all requests
 	}
 	one.Fault.On.What = actionOf(one.Fault.On.What)
@@ -155,4 +158,12 @@ func (f *faults) forget() {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.list = nil
+}
+
+// restart is forget for a reset: the next fault gets the first id.
+func (f *faults) restart() {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.list = nil
+	f.last = 0
 }

@@ -3,6 +3,7 @@ package resttest
 import (
 	"cmp"
 	"net/http"
+	"net/url"
 	"slices"
 
 	"github.com/clusterlink-go/clusterlink/store"
@@ -47,18 +48,27 @@ func (s *server) groups(api *http.ServeMux) {
 		sendJSON(w, 200, object{
 			"kind": "KafkaConsumerGroupLagSummary", "metadata": object{"self": req.URL.Path}, "cluster_id": id, "consumer_group_id": name,
 			"max_lag_topic_name": most.topic, "max_lag_partition_id": most.partition, "max_lag": most.end - most.offset, "total_lag": total,
+			"max_lag_consumer_id": "", "max_lag_client_id": "", "max_lag_instance_id": nil, // groups have no single consumers
+			"max_lag_consumer":  related(groupPath(id, name) + "/consumers"),
+			"max_lag_partition": related(partitionPath(id, most.topic, most.partition)),
 		})
 	})
 }
 
+func groupPath(id, name string) string {
+	return Prefix + "/clusters/" + id + "/consumer-groups/" + url.PathEscape(name)
+}
+
 func (s *server) groupData(id, name string) object {
-	self, state := Prefix+"/clusters/"+id+"/consumer-groups/"+name, "EMPTY"
+	self, state := groupPath(id, name), "EMPTY"
 	if s.world.GroupActive(id, name) {
 		state = "STABLE"
 	}
 	return object{
 		"kind": "KafkaConsumerGroup", "metadata": object{"self": self}, "cluster_id": id, "consumer_group_id": name,
-		"is_simple": false, "partition_assignor": "range", "state": state, "lag_summary": object{"related": self + "/lag-summary"},
+		"is_simple": false, "partition_assignor": "range", "state": state, "lag_summary": related(self + "/lag-summary"),
+		"type": "CLASSIC", "is_mixed_consumer_group": false,
+		"consumers": related(self + "/consumers"), "coordinator": related(Prefix + "/clusters/" + id + "/brokers/1"),
 	}
 }
 
@@ -83,7 +93,7 @@ func (s *server) groupLags(id, name string) (list []groupLag) {
 
 func (l *groupLag) data(id, group string) object {
 	return object{
-		"kind": "KafkaConsumerLag", "metadata": object{"self": Prefix + "/clusters/" + id + "/consumer-groups/" + group + "/lags"},
+		"kind": "KafkaConsumerLag", "metadata": object{"self": groupPath(id, group) + "/lags"},
 		"cluster_id": id, "consumer_group_id": group, "topic_name": l.topic, "partition_id": l.partition,
 		"current_offset": l.offset, "log_end_offset": l.end, "lag": l.end - l.offset, "consumer_id": "", "client_id": "", "instance_id": nil,
 	}

@@ -29,19 +29,25 @@ type Options struct {
 
 	// Logins are the accepted logins; without any, every request is accepted.
 	Logins []Login
+	// ControlLogin is the login for the controls and the page; its Cluster is ignored, and a certificate does not
+	// replace it. If it is nil, everybody can use them, and can read the passwords of links in a snapshot.
+	ControlLogin *Login
+	// Created answers a request that creates a link or a mirror topic with status 201, as real servers do. The
+	// default is 204, as in the API's specification.
+	Created bool
 	// Do does the calls of the API; nil lets the world do them. A [trace.Record] writes them
 	// down.
 	Do trace.Do
 }
 
 // Handler serves the clusters of a world: the API below [Prefix], the controls below
-// /control/, which need no login, and a page for people at /. Below /cmk/v2/clusters it has the
+// /control/, and a page for people at /. Below /cmk/v2/clusters it has the
 // addresses of the clusters, as Confluent Cloud does, and at /security/1.0/authenticate the
 // token of a [Login], as Confluent Platform does. It is safe for concurrent use.
 func Handler(world *clustertest.World, opts *Options) http.Handler {
-	s := &server{world: world}
+	s := &server{world: world, period: newPeriod()}
 	if opts != nil {
-		s.logins, s.record = opts.Logins, opts.Do
+		s.opts = *opts
 	}
 	api := http.NewServeMux()
 	for _, r := range link.Routes() {
@@ -51,14 +57,14 @@ func Handler(world *clustertest.World, opts *Options) http.Handler {
 	s.groups(api)
 	api.HandleFunc("GET /security/1.0/authenticate", s.token)
 	root := http.NewServeMux()
-	controls := s.control()
+	controls := s.controlLogin(s.control())
 	root.Handle("/control", controls) // a slash at the end of a path is removed
 	root.Handle("/control/", controls)
-	root.HandleFunc("GET /{$}", s.page)
+	root.Handle("GET /{$}", s.controlLogin(s.untilReset(http.HandlerFunc(s.page))))
 	cloud := http.NewServeMux()
 	s.cloudClusters(cloud)
-	root.Handle("/cmk/", s.logged(unknownPaths(cloud, "")))
-	root.Handle("/", s.logged(s.login(unknownPaths(api, ""))))
+	root.Handle("/cmk/", s.untilReset(s.logged(unknownPaths(cloud, ""))))
+	root.Handle("/", s.untilReset(s.logged(s.login(unknownPaths(api, "")))))
 	return http.HandlerFunc(func(w http.ResponseWriter, req *http.Request) {
 		if segment, ok := ambiguous(req.URL.Path); ok { // the router would redirect to another path
 			fail(w, &store.Refusal{Kind: store.ErrInvalidRequest, Status: 400, Code: 400, Message: "The path has " + segment + " segment."})
@@ -88,10 +94,12 @@ func ambiguous(path string) (segment string, ok bool) {
 // server serves the clusters of a world.
 type server struct {
 	world  *clustertest.World
-	logins []Login
-	record trace.Do
+	opts   Options
 	calls  calls
 	faults faults
+
+	resetting sync.Mutex // guards period, and is held during a reset
+	period    *period
 
 	clock        sync.Mutex // guards the time that the clusters' clock showed last, and since when
 	shown, since time.Time
@@ -143,6 +151,10 @@ func (s *server) serve(w http.ResponseWriter, req *http.Request, r link.Route) {
 	if reply.Retryable {
 		w.Header().Set("Retry-After", "1")
 	}
+	creates := r.Operation == link.OpCreateLink || r.Operation == link.OpCreateMirror
+	if s.opts.Created && creates && reply.Status == http.StatusNoContent {
+		reply.Status = http.StatusCreated
+	}
 	send(w, reply.Status, reply.Body)
 }
 
@@ -160,8 +172,8 @@ func readBody(w http.ResponseWriter, req *http.Request) (text []byte, ok bool) {
 
 // call does a call at its cluster.
 func (s *server) call(ctx context.Context, call store.Call) store.Reply {
-	if s.record != nil {
-		return s.record(ctx, call)
+	if s.opts.Do != nil {
+		return s.opts.Do(ctx, call)
 	}
 	return Do(s.world, ctx, call)
 }

@@ -36,40 +36,65 @@ func (s *server) login(next http.Handler) http.Handler {
 	})
 }
 
-// accepts reports whether a request has a login for the cluster, or for any if the cluster is
-// empty. A client certificate that the server has verified is as good as any login.
-func (s *server) accepts(req *http.Request, cluster string) bool {
-	user, password, _ := req.BasicAuth()
-	token, _ := strings.CutPrefix(req.Header.Get("Authorization"), "Bearer ")
-	verified := req.TLS != nil && len(req.TLS.VerifiedChains) > 0
-	return len(s.logins) == 0 || slices.ContainsFunc(s.logins, func(l Login) bool {
-		return (l.Cluster == "" || cluster == "" || l.Cluster == cluster) &&
-			(verified || l.hasUser(user, password) || l.Token != "" && same(token, l.Token) || l.User == "" && l.Token == "")
+// controlLogin rejects requests without the login for the controls, if there is one.
+func (s *server) controlLogin(next http.Handler) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, req *http.Request) {
+		if l := s.opts.ControlLogin; l != nil && !l.isIn(req) {
+			w.Header().Set("WWW-Authenticate", `Basic realm="Controls"`)
+			sendJSON(w, http.StatusUnauthorized, object{"error_code": http.StatusUnauthorized, "message": "The controls need their own login."})
+			return
+		}
+		next.ServeHTTP(w, req)
 	})
 }
 
-func (l *Login) hasUser(user, password string) bool {
-	return l.User != "" && same(user+"\x00"+password, l.User+"\x00"+l.Password)
+// clustersOf returns the Cluster of each login that a request has. A client certificate that the server has
+// verified is as good as any login.
+func (s *server) clustersOf(req *http.Request) []string {
+	verified := req.TLS != nil && len(req.TLS.VerifiedChains) > 0
+	var clusters []string
+	for _, l := range s.opts.Logins {
+		if verified || l.isIn(req) {
+			clusters = append(clusters, l.Cluster)
+		}
+	}
+	return clusters
+}
+
+// accepts reports whether a request has a login for the cluster, or for any if the cluster is
+// empty.
+func (s *server) accepts(req *http.Request, cluster string) bool {
+	return len(s.opts.Logins) == 0 || slices.ContainsFunc(s.clustersOf(req), func(own string) bool {
+		return own == "" || cluster == "" || own == cluster
+	})
+}
+
+// isIn reports whether a request has the credentials of l.
+func (l *Login) isIn(req *http.Request) bool {
+	if user, password, ok := req.BasicAuth(); ok && l.User != "" {
+		return same(user+"\x00"+password, l.User+"\x00"+l.Password)
+	}
+	scheme, token, _ := strings.Cut(req.Header.Get("Authorization"), " ")
+	if strings.EqualFold(scheme, "Bearer") && l.Token != "" {
+		return same(strings.TrimLeft(token, " "), l.Token)
+	}
+	return l.User == "" && l.Token == ""
 }
 
 func same(a, b string) bool { return subtle.ConstantTimeCompare([]byte(a), []byte(b)) == 1 }
 
-// token serves a bearer token of a [Login] to a client with a user and password, as Confluent
-// Platform's metadata service does: one for the cluster of that user, if there is any.
+// token serves a bearer token of a [Login], as Confluent Platform's metadata service does. The token never opens
+// a cluster that the client's own login does not open.
 func (s *server) token(w http.ResponseWriter, req *http.Request) {
-	user, password, _ := req.BasicAuth()
-	token := ""
-	for _, l := range s.logins {
-		own := slices.ContainsFunc(s.logins, func(u Login) bool { return u.hasUser(user, password) && u.Cluster == l.Cluster })
-		if l.Token != "" && (token == "" || own) {
-			if token = l.Token; own {
-				break
-			}
-		}
+	clusters := s.clustersOf(req)
+	logins := s.opts.Logins
+	i := slices.IndexFunc(logins, func(l Login) bool { return l.Token != "" && slices.Contains(clusters, l.Cluster) })
+	if i < 0 && slices.Contains(clusters, "") {
+		i = slices.IndexFunc(logins, func(l Login) bool { return l.Token != "" })
 	}
-	if token == "" {
-		fail(w, &store.Refusal{Kind: store.ErrInvalidRequest, Status: 404, Code: 404, Message: "This server has no login with a token."})
+	if i < 0 {
+		fail(w, &store.Refusal{Kind: store.ErrInvalidRequest, Status: 404, Code: 404, Message: "This server has no login with a token for the clusters of this client."})
 		return
 	}
-	sendJSON(w, http.StatusOK, object{"auth_token": token, "token_type": "Bearer", "expires_in": 3600})
+	sendJSON(w, http.StatusOK, object{"auth_token": logins[i].Token, "token_type": "Bearer", "expires_in": 3600})
 }

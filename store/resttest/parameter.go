@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/clusterlink-go/clusterlink/link"
 )
@@ -77,6 +78,12 @@ func parametersInJSON(text []byte) (url.Values, error) {
 	return form, nil
 }
 
+// maxNumber is the greatest number of records or steps of one control, and maxTime the time of so many steps.
+const (
+	maxNumber = 1_000_000
+	maxTime   = maxNumber * time.Minute
+)
+
 // number reads a positive number from a parameter.
 func number(req *http.Request, name string, otherwise int) (int, error) {
 	text := req.FormValue(name)
@@ -84,8 +91,8 @@ func number(req *http.Request, name string, otherwise int) (int, error) {
 		return otherwise, nil
 	}
 	n, err := strconv.Atoi(text)
-	if err != nil || n <= 0 || n > 1_000_000 {
-		return 0, fmt.Errorf("%s is %q, not a number from 1 to 1000000", name, text)
+	if err != nil || n <= 0 || n > maxNumber {
+		return 0, fmt.Errorf("%s is %q, not a number from 1 to %d", name, text, maxNumber)
 	}
 	return n, nil
 }

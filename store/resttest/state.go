@@ -88,6 +88,13 @@ func (s *server) still(now time.Time) time.Duration {
 	return time.Since(s.since)
 }
 
+// restartClock forgets for how long the clock has shown its time.
+func (s *server) restartClock() {
+	s.clock.Lock()
+	defer s.clock.Unlock()
+	s.shown = time.Time{}
+}
+
 // maxReasons is the greatest number of topics that the page explains at its top.
 const maxReasons = 12
 

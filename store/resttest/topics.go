@@ -21,9 +21,6 @@ import (
 	"github.com/clusterlink-go/clusterlink/store/trace"
 )
 
-// maxPartitions is the greatest number of partitions of a topic.
-const maxPartitions = 100_000
-
 // This file serves other data that clients of cluster links need: clusters, topics and
 // configs of topics, as Kafka REST's own API has them, as far as a world has them.
 
@@ -39,9 +36,9 @@ func (s *server) topics(api *http.ServeMux) {
 				list = append(list, clusterData(id))
 			}
 		}
-		answer := &heldAnswer{ResponseWriter: w, status: http.StatusOK}
+		answer := &heldAnswer{ResponseWriter: w}
 		sendList(answer, "KafkaClusterList", Prefix+"/clusters", list)
-		answer.send(req)
+		answer.sendWithAddresses(req)
 	})
 	s.handle(api, "GET "+cluster, func(w http.ResponseWriter, _ *http.Request, id string) {
 		sendJSON(w, 200, clusterData(id))
@@ -121,7 +118,7 @@ func (s *server) handle(api *http.ServeMux, pattern string, do func(w http.Respo
 		if a.Topic == "" && req.Method == http.MethodPost {
 			a.Topic = newTopic(req)
 		}
-		answer := &heldAnswer{ResponseWriter: w, status: http.StatusOK}
+		answer := &heldAnswer{ResponseWriter: w}
 		err := s.world.Request(req.Context(), a, func(ctx context.Context) error {
 			do(answer, req.WithContext(ctx), a.Cluster)
 			return nil
@@ -133,7 +130,7 @@ func (s *server) handle(api *http.ServeMux, pattern string, do func(w http.Respo
 			refuse(w, err)
 			return
 		}
-		answer.send(req)
+		answer.sendWithAddresses(req)
 	})
 }
 
@@ -150,23 +147,14 @@ func newTopic(req *http.Request) string {
 	return body.Name
 }
 
-// heldAnswer is an answer that is sent only if no fault prevents it.
-type heldAnswer struct {
-	http.ResponseWriter
-	status int
-	body   bytes.Buffer
-}
-
-func (a *heldAnswer) WriteHeader(status int)      { a.status = status }
-func (a *heldAnswer) Write(p []byte) (int, error) { return a.body.Write(p) }
-
 // relative matches the beginning of an address in an answer. No text of a user has such quotes.
 var relative = regexp.MustCompile(`("(?:self|related)":")(` + Prefix + `/)`)
 
-// send sends the answer, with the address by which the client reached the server in all addresses.
-func (a *heldAnswer) send(req *http.Request) {
-	a.ResponseWriter.WriteHeader(a.status)
-	_, _ = a.ResponseWriter.Write(relative.ReplaceAll(a.body.Bytes(), []byte("${1}"+strings.ReplaceAll(baseURL(req), "$", "$$")+"${2}"))) // it fails if the client is gone
+// sendWithAddresses sends the answer, with the address by which the client reached the server in all addresses.
+func (a *heldAnswer) sendWithAddresses(req *http.Request) {
+	base := strings.ReplaceAll(baseURL(req), "$", "$$")
+	a.body = relative.ReplaceAll(a.body, []byte("${1}"+base+"${2}"))
+	a.send()
 }
 
 // topic is for a path below a topic that exists.
@@ -229,10 +217,10 @@ func checkPartitions(w http.ResponseWriter, n int) bool {
 	switch {
 	case n < 1:
 		fail(w, invalid("Number of partitions was set to an invalid non-positive value."))
-	case n > maxPartitions:
-		fail(w, invalid(fmt.Sprintf("A simulated topic has at most %d partitions.", maxPartitions)))
+	case n > clustertest.MaxPartitions:
+		fail(w, invalid(fmt.Sprintf("A simulated topic has at most %d partitions.", clustertest.MaxPartitions)))
 	}
-	return n >= 1 && n <= maxPartitions
+	return n >= 1 && n <= clustertest.MaxPartitions
 }
 
 func (s *server) addPartitions(w http.ResponseWriter, req *http.Request, cluster, topic string) {
@@ -315,8 +303,17 @@ func read(w http.ResponseWriter, req *http.Request, v any) bool {
 }
 
 func clusterData(id string) object {
-	return object{"kind": "KafkaCluster", "metadata": object{"self": Prefix + "/clusters/" + id}, "cluster_id": id}
+	self := Prefix + "/clusters/" + id
+	return object{
+		"kind": "KafkaCluster", "metadata": object{"self": self}, "cluster_id": id,
+		"acls": related(self + "/acls"), "brokers": related(self + "/brokers"), "broker_configs": related(self + "/broker-configs"),
+		"consumer_groups": related(self + "/consumer-groups"), "topics": related(self + "/topics"),
+		"partition_reassignments": related(self + "/topics/-/partitions/-/reassignment"),
+	}
 }
+
+// related returns a reference to another resource.
+func related(path string) object { return object{"related": path} }
 
 func (s *server) topicData(cluster, name string) object {
 	self := Prefix + "/clusters/" + cluster + "/topics/" + name
@@ -324,8 +321,8 @@ func (s *server) topicData(cluster, name string) object {
 		"kind": "KafkaTopic", "metadata": object{"self": self},
 		"cluster_id": cluster, "topic_name": name, "is_internal": false, "replication_factor": 3,
 		"partitions_count": len(s.world.EndOffsets(cluster, name)),
-		"partitions":       object{"related": self + "/partitions"}, "configs": object{"related": self + "/configs"},
-		"partition_reassignments": object{"related": self + "/partitions/-/reassignment"},
+		"partitions":       related(self + "/partitions"), "configs": related(self + "/configs"),
+		"partition_reassignments": related(self + "/partitions/-/reassignment"),
 	}
 }
 
@@ -363,10 +360,16 @@ func (s *server) topicConfigs(cluster, topic string) map[string]object {
 	return configs
 }
 
+func partitionPath(cluster, topic string, p int) string {
+	return fmt.Sprintf("%s/clusters/%s/topics/%s/partitions/%d", Prefix, cluster, topic, p)
+}
+
 func partitionData(cluster, topic string, p int) object {
+	self := partitionPath(cluster, topic, p)
 	return object{
-		"kind": "KafkaPartition", "metadata": object{"self": fmt.Sprintf("%s/clusters/%s/topics/%s/partitions/%d", Prefix, cluster, topic, p)},
+		"kind": "KafkaPartition", "metadata": object{"self": self},
 		"cluster_id": cluster, "topic_name": topic, "partition_id": p,
+		"replicas": related(self + "/replicas"), "reassignment": related(self + "/reassignment"),
 	}
 }
 
