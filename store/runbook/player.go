@@ -57,29 +57,44 @@ func verbs() command.Verbs[*player] {
 func Help() string { return verbs().Help() }
 
 // numbered matches a name that stands for several topics, such as t-1..20.
-var numbered = regexp.MustCompile(`^(.*?)(\d{1,3})\.\.(\d{1,3})$`)
+var numbered = regexp.MustCompile(`^(.*?)(\d+)\.\.(\d+)$`)
 
-func names(words []string) []string {
-	var list []string
-	for _, w := range words {
-		m := numbered.FindStringSubmatch(w)
-		if m == nil {
-			list = append(list, w)
-			continue
-		}
-		from, _ := strconv.Atoi(m[2]) // can't fail: up to three digits
-		to, _ := strconv.Atoi(m[3])
-		for i := from; i <= to; i++ {
-			list = append(list, m[1]+strconv.Itoa(i))
-		}
+// maxRange is the greatest number of names in a range, and maxNumber that of records in a command.
+const (
+	maxRange  = 10_000
+	maxNumber = 1_000_000_000
+)
+
+// expand returns the names that a word stands for. They keep the leading zeros of the first number.
+func expand(word string) ([]string, error) {
+	m := numbered.FindStringSubmatch(word)
+	if m == nil {
+		return []string{word}, nil
 	}
-	return list
+	from, badFrom := strconv.Atoi(m[2])
+	to, badTo := strconv.Atoi(m[3])
+	if badFrom != nil || badTo != nil || to < from || to-from >= maxRange {
+		return nil, fmt.Errorf("%w: %q is not a range of 1 to %d names, the lower number first", ErrUnreadable, word, maxRange)
+	}
+
+	names := make([]string, to-from+1)
+	for i := range names {
+		names[i] = fmt.Sprintf("%s%0*d", m[1], len(m[2]), from+i)
+	}
+	return names, nil
 }
 
+// each calls do for each name that the words stand for.
 func each(words []string, do func(name string) error) error {
-	for _, name := range names(words) {
-		if err := do(name); err != nil {
+	for _, word := range words {
+		names, err := expand(word)
+		if err != nil {
 			return err
+		}
+		for _, name := range names {
+			if err := do(name); err != nil {
+				return err
+			}
 		}
 	}
 	return nil
@@ -93,8 +108,8 @@ func split(words []string) (rest []string, last string) {
 func counted(words []string, do func(name string, n int) error) error {
 	rest, last := split(words)
 	n, err := strconv.Atoi(last)
-	if err != nil || n < 0 || n > 1000 {
-		return fmt.Errorf("%w: %q is not a number from 0 to 1000", ErrUnreadable, last)
+	if err != nil || n < 0 || n > maxNumber {
+		return fmt.Errorf("%w: %q is not a number from 0 to %d", ErrUnreadable, last, maxNumber)
 	}
 	return each(rest, func(name string) error { return do(name, n) })
 }

@@ -1,6 +1,8 @@
 // Package runbook runs procedures on simulated clusters. Each line of a runbook is something
 // that an operator does with links, topics or records, or a condition that must be true then.
 // [Names] lists the runbooks of the package; [Help] describes the commands.
+//
+// A name such as t-1..20 stands for t-1 to t-20, and t-01..20 for t-01 to t-20. A range has at most 10000 names.
 package runbook
 
 import (

@@ -79,6 +79,25 @@ func TestErrors(t *testing.T) {
 	}
 }
 
+func TestRanges(t *testing.T) {
+	for _, tt := range []struct{ name, lines, wantError string }{
+		{"four digits", "topic a t-998..1001\nrecords a t-998 t-1000 t-1001 0", ""},
+		{"a thousand", "topic a t-1..1000\nrecords a t-1 t-500 t-1000 0\ndeny records a t-1001 0", ""},
+		{"leading zeros", "topic a t-08..10\nrecords a t-08 t-09 t-10 0", ""},
+		{"many records", "topic a t\nproduce a t 1000000000\nrecords a t 1000000000", ""},
+		{"backwards", "expect a t-5..1 ACTIVE", "the lower number first"},
+		{"too long", "topic a t-1..10001", "1 to 10000 names"},
+		{"too long for deny", "deny topic a t-1..99999999999999999999", "1 to 10000 names"},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			_, err := runbook.Run(t.Context(), "clusters a b\n"+tt.lines)
+			if (err == nil) != (tt.wantError == "") || (err != nil && !strings.Contains(err.Error(), tt.wantError)) {
+				t.Errorf("%v, want %q", err, tt.wantError)
+			}
+		})
+	}
+}
+
 func FuzzRun(f *testing.F) {
 	for _, name := range runbook.Names() {
 		text, _ := runbook.Text(name)
