@@ -54,6 +54,8 @@ func (g *gate) deepSteps() []step {
 		for _, c := range crashes {
 			list = append(list, step{"crash/" + c.module, fmt.Sprintf("%d kills", c.kills), g.crash(c.module, c.kills)})
 		}
+		list = append(list, step{"crash/linksim", "200 kills of linksim with a state file and slow saves", g.long(
+			"./store/cmd/linksim", "-run=^TestKills$", "-v", "-linksim.kills=200")})
 		return append(list, step{
 			"processes/" + processModule, fmt.Sprintf("three processes with %d operations each, while the leader is killed", processCalls), g.commandStep(command{
 				dir: processModule, env: processEnv(),

@@ -3,6 +3,7 @@ package main
 import (
 	"bytes"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -10,7 +11,7 @@ import (
 	"net/http"
 	"os"
 	"sync"
-	"time"
+	"sync/atomic"
 
 	"github.com/clusterlink-go/clusterlink/internal/plain"
 	"github.com/clusterlink-go/clusterlink/store/clustertest"
@@ -20,21 +21,24 @@ import (
 type keeper struct {
 	world *clustertest.World
 	// file is empty if the state is not stored.
-	file string
+	file  string
+	write fileWriter
 
-	mu   sync.Mutex
-	last []byte
-	// took is how long the last save took.
-	took time.Duration
+	// requested counts the calls of save. Each file contains the changes of all calls that began before its
+	// snapshot, so concurrent requests share a save.
+	requested atomic.Int64
+
+	mu    sync.Mutex // held during a save
+	saved int64      // the value of requested before the last snapshot that was saved
+	last  []byte
 }
 
-// maxWait is the longest save that a client waits for. It is enough for some hundred topics. A greater state is
-// saved only once a second, so that a test that creates many topics does not get slower with each.
-const maxWait = 25 * time.Millisecond
+// fileWriter is [os.WriteFile], or a slow disk in a test.
+type fileWriter func(name string, text []byte, mode os.FileMode) error
 
 // open restores the state from the file, if it exists.
-func open(ctx context.Context, world *clustertest.World, file string) (*keeper, error) {
-	k := &keeper{world: world, file: file}
+func open(ctx context.Context, world *clustertest.World, file string, write fileWriter) (*keeper, error) {
+	k := &keeper{world: world, file: file, write: write}
 	if file == "" {
 		return k, nil
 	}
@@ -52,47 +56,81 @@ func open(ctx context.Context, world *clustertest.World, file string) (*keeper, 
 	return k, nil
 }
 
-// save writes the state if it changed. If the program is killed meanwhile, the file has the
-// previous state.
+// save returns when the file has all changes from before the call. If the program is killed meanwhile, the file
+// has the previous state.
 func (k *keeper) save(ctx context.Context) error {
 	if k.file == "" {
 		return nil
 	}
+	request := k.requested.Add(1)
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	begin := time.Now()
-	defer func() { k.took = time.Since(begin) }()
+	if k.saved >= request {
+		return nil
+	}
+
+	covered := k.requested.Load()
 	text, err := k.world.Snapshot(ctx)
-	if err != nil || bytes.Equal(text, k.last) {
+	if err != nil {
 		return err
 	}
-	if err := os.WriteFile(k.file+".new", text, 0o600); err != nil {
-		return err
-	}
-	if err := os.Rename(k.file+".new", k.file); err != nil {
-		return err
+	if !bytes.Equal(text, k.last) {
+		if err := k.write(k.file+".new", text, 0o600); err != nil {
+			return err
+		}
+		if err := os.Rename(k.file+".new", k.file); err != nil {
+			return err
+		}
 	}
 	k.last = text
+	k.saved = covered
 	return nil
 }
 
-func (k *keeper) isSlow() bool {
-	k.mu.Lock()
-	defer k.mu.Unlock()
-	return k.took > maxWait
-}
-
-// beforeAnswers saves the state before a client gets the answer to a request that can have changed it.
-// So a program that is killed has forgotten nothing that a client knows of, unless the state is so great that
-// saving it is slow.
+// beforeAnswers saves the state before a client gets the first byte of the answer to a request that can have
+// changed it. So a program that is killed has lost no write that it has answered.
 func (k *keeper) beforeAnswers(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, req *http.Request) {
-		next.ServeHTTP(w, req) // the end of the answer is sent when this handler returns
-		if req.Method == http.MethodGet || req.Method == http.MethodHead || k.isSlow() {
-			return
+		if req.Method != http.MethodGet && req.Method != http.MethodHead {
+			w = &savingWriter{ResponseWriter: w, save: func() error { return k.save(context.WithoutCancel(req.Context())) }}
 		}
-		if err := k.save(context.WithoutCancel(req.Context())); err != nil {
-			log.Print(plain.Message(err))
-		}
+		next.ServeHTTP(w, req)
 	})
 }
+
+// savingWriter saves the state when an answer begins. If that fails, the client gets an error instead.
+type savingWriter struct {
+	http.ResponseWriter
+	save  func() error
+	begun bool
+	err   error
+}
+
+func (w *savingWriter) WriteHeader(status int) {
+	if w.begun {
+		return
+	}
+	w.begun = true
+	if w.err = w.save(); w.err == nil {
+		w.ResponseWriter.WriteHeader(status)
+		return
+	}
+
+	message := "The request was handled, but the state can't be saved: " + plain.Message(w.err)
+	log.Print(message)
+	w.Header().Set("Content-Type", "application/json")
+	w.ResponseWriter.WriteHeader(http.StatusInternalServerError)
+	// It fails if the client is gone.
+	_ = json.NewEncoder(w.ResponseWriter).Encode(map[string]any{"error_code": http.StatusInternalServerError, "message": message})
+}
+
+func (w *savingWriter) Write(p []byte) (int, error) {
+	w.WriteHeader(http.StatusOK)
+	if w.err != nil {
+		return 0, w.err
+	}
+	return w.ResponseWriter.Write(p)
+}
+
+// Unwrap lets a fault close the connection.
+func (w *savingWriter) Unwrap() http.ResponseWriter { return w.ResponseWriter }

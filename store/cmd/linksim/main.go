@@ -29,6 +29,7 @@ import (
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/internal/plain"
+	"github.com/clusterlink-go/clusterlink/internal/quote"
 	"github.com/clusterlink-go/clusterlink/internal/release"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
@@ -54,6 +55,8 @@ func main() {
 type settings struct {
 	listen, clusters, edition, state, record, tls string
 	logins                                        []resttest.Login
+	control                                       *resttest.Login // nil if the controls are open
+	created                                       bool
 	every                                         time.Duration
 	empty                                         bool
 }
@@ -82,6 +85,21 @@ func parse(args []string, out io.Writer) (*settings, error) {
 			return errors.New("want USER:PASSWORD")
 		}
 		s.logins = append(s.logins, resttest.Login{Cluster: cluster, User: user, Password: password})
+		return nil
+	})
+	flags.Func("control-login", "require `USER:PASSWORD` for the controls and the page; without it, they need no login", func(text string) error {
+		user, password, ok := strings.Cut(text, ":")
+		if !ok || user == "" {
+			return errors.New("want USER:PASSWORD")
+		}
+		s.control = &resttest.Login{User: user, Password: password}
+		return nil
+	})
+	flags.Func("create-status", "HTTP `status` of the answer when a link or mirror topic is created: 204 as in the specification (default), or 201 as on real servers", func(text string) error {
+		if text != "201" && text != "204" {
+			return errors.New("want 201 or 204")
+		}
+		s.created = text == "201"
 		return nil
 	})
 	flags.Func("token", "accept `[CLUSTER=]TOKEN` as a bearer token; may be repeated", func(text string) error {
@@ -132,11 +150,15 @@ func (s *settings) ids() (list []string) {
 }
 
 // run serves until ctx is done.
-func run(ctx context.Context, args []string, out io.Writer) (err error) {
+func run(ctx context.Context, args []string, out io.Writer) error {
 	s, err := parse(args, out)
 	if err != nil {
 		return err
 	}
+	return s.serve(ctx, out, os.WriteFile)
+}
+
+func (s *settings) serve(ctx context.Context, out io.Writer, writeState fileWriter) (err error) {
 	listener, err := net.Listen("tcp", s.listen)
 	if err != nil {
 		return fmt.Errorf("%w; set another address with -listen, such as 127.0.0.1:0 for any free port", err)
@@ -171,17 +193,17 @@ func run(ctx context.Context, args []string, out io.Writer) (err error) {
 			return fmt.Errorf("-login is for cluster %q, which is not one of -clusters", l.Cluster)
 		}
 	}
-	opts := &resttest.Options{Logins: s.logins}
+	opts := &resttest.Options{Logins: s.logins, ControlLogin: s.control, Created: s.created}
 	if s.record != "" {
-		file, err := os.Create(s.record)
-		if err != nil {
+		var file *os.File
+		if file, err = os.Create(s.record); err != nil {
 			return err
 		}
 		defer func() { err = errors.Join(err, file.Close()) }()
 		opts.Do = trace.Record(file, func(ctx context.Context, c store.Call) store.Reply { return resttest.Do(world, ctx, c) })
 	}
 	handler := resttest.Handler(world, opts) // before the stored state is restored, so that a reset returns to the very first one
-	kept, err := open(ctx, world, s.state)
+	kept, err := open(ctx, world, s.state, writeState)
 	if err != nil {
 		return err
 	}
@@ -189,6 +211,9 @@ func run(ctx context.Context, args []string, out io.Writer) (err error) {
 		return err
 	}
 	server := &http.Server{Handler: kept.beforeAnswers(handler), ReadHeaderTimeout: 10 * time.Second, ReadTimeout: time.Minute}
+	if warning := s.exposure(listener.Addr()); warning != "" {
+		log.Print(warning)
+	}
 	s.greet(out, base, places)
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
@@ -205,6 +230,15 @@ func run(ctx context.Context, args []string, out io.Writer) (err error) {
 	}
 	stop()
 	return errors.Join(err, <-done)
+}
+
+// exposure returns a warning if other machines can use the controls without a login.
+func (s *settings) exposure(at net.Addr) string {
+	if tcp, ok := at.(*net.TCPAddr); s.control != nil || (ok && tcp.IP.IsLoopback()) {
+		return ""
+	}
+	return fmt.Sprintf("warning: everybody who reaches %s can use the controls, and read the passwords of links at /control/snapshot; "+
+		"set -control-login, or listen on 127.0.0.1", at)
 }
 
 // place is a cluster with its bootstrap address.
@@ -249,6 +283,10 @@ func (s *settings) greet(out io.Writer, base string, places []place) {
 			login += " (only " + l.Cluster + ")"
 		}
 		fmt.Fprintf(out, "login      %s\n", login)
+	}
+	if s.control != nil {
+		fmt.Fprintf(out, "controls   user %s, password %s\n", s.control.User, s.control.Password)
+		curl += " -u " + quote.Literal(s.control.User+":"+s.control.Password)
 	}
 	for _, p := range places {
 		fmt.Fprintf(out, "cluster    %s, bootstrap.servers %s\n", p.id, p.address)
