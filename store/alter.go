@@ -116,7 +116,7 @@ func (c *Cluster) namesOf(ctx context.Context, l *linkRecord, req *link.AlterMir
 
 // groupSize returns how many topics of a request are read together.
 func (c *Cluster) groupSize() int {
-	if c.opts.MaxBatch == 1 {
+	if c.maxBatch() == 1 {
 		return 1 // each topic is finished before the next begins
 	}
 	return 512

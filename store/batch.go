@@ -4,10 +4,8 @@ import (
 	"bytes"
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 	"strconv"
-	"time"
 
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
@@ -120,7 +118,7 @@ func (b *batch) hasRoom(w *mirrorWrite, entries, size int) bool {
 // closed reports whether the batch accepts no further write, however small.
 func (b *batch) closed() bool {
 	n := len(b.writes)
-	return n > 0 && (b.writes[n-1].last || b.writes[n-1].alone || n == b.c.opts.MaxBatch)
+	return n > 0 && (b.writes[n-1].last || b.writes[n-1].alone || n >= b.c.maxBatch())
 }
 
 func (b *batch) opOn(key string) *kv.Op {
@@ -202,110 +200,6 @@ func (b *batch) attributeConflict(ctx context.Context) {
 	for _, w := range b.writes {
 		if len(failed) > 0 && !slices.ContainsFunc(w.txn.If, func(c kv.Condition) bool { return failed[c] }) {
 			w.err = errAgain
-		}
-	}
-}
-
-// commitGrace is how long a call whose context is done waits for the outcome of its batch.
-const commitGrace = 250 * time.Millisecond
-
-// commitWrite commits one write, under load in a batch with those of concurrent calls.
-func (c *Cluster) commitWrite(ctx context.Context, w *mirrorWrite) error {
-	for {
-		err := c.tryWrite(ctx, w)
-		switch {
-		case err == nil:
-			w.committed()
-			return nil
-		case !errors.Is(err, errAgain):
-			return err
-		case ctx.Err() != nil:
-			return ctx.Err()
-		}
-	}
-}
-
-func (c *Cluster) tryWrite(ctx context.Context, w *mirrorWrite) error {
-	if c.writes.enter(w) {
-		defer c.writes.leave(w)
-		b := batch{c: c}
-		b.add(w)
-		b.commit(ctx)
-		return w.err
-	}
-	if err := ctx.Err(); err != nil {
-		return err
-	}
-
-	switch outcome := c.writes.wait(ctx, w); {
-	case outcome == withdrawn:
-		return ctx.Err()
-	case outcome == abandoned, ctx.Err() != nil && errors.Is(w.err, kv.ErrUnknownOutcome):
-		return fmt.Errorf("%w: %w while the change was being committed", kv.ErrUnknownOutcome, ctx.Err())
-	case ctx.Err() != nil && errors.Is(w.err, context.Canceled): // the context of the batch
-		return ctx.Err()
-	}
-	return w.err
-}
-
-// planBatch fills a batch with waiting writes, counter by counter: a batch with few counters has
-// room for more writes, and meets fewer other batches. It skips the counters of running ones.
-func (c *Cluster) planBatch(waiting []*ticket[*mirrorWrite], running []*mirrorWrite) (chosen []*ticket[*mirrorWrite], send func(context.Context)) {
-	skip := map[string]bool{}
-	for _, w := range running {
-		if w.count.key != "" {
-			skip[w.count.key] = true
-		}
-	}
-
-	b := &batch{c: c}
-	for i, first := range waiting {
-		key := first.item.count.key
-		if skip[key] {
-			continue
-		}
-		skip[key] = true
-
-		for _, t := range waiting[i:] {
-			if t.item.count.key != key {
-				continue
-			}
-			if !b.add(t.item) {
-				return chosen, b.commit
-			}
-			chosen = append(chosen, t)
-		}
-	}
-	return chosen, b.commit
-}
-
-// writeStream commits the writes of one request in their order, each batch when it is full.
-type writeStream struct{ open batch }
-
-func (s *writeStream) add(ctx context.Context, w *mirrorWrite) {
-	for !s.open.add(w) {
-		s.commit(ctx)
-	}
-}
-
-// flush commits the writes that were added. Each has its result then.
-func (s *writeStream) flush(ctx context.Context) {
-	for len(s.open.writes) > 0 {
-		s.commit(ctx)
-	}
-}
-
-func (s *writeStream) commit(ctx context.Context) {
-	b := s.open
-	s.open = batch{c: b.c}
-	b.commit(ctx)
-
-	for _, w := range b.writes {
-		switch {
-		case w.err == nil:
-			w.committed()
-		case errors.Is(w.err, errAgain):
-			s.add(ctx, w)
 		}
 	}
 }

@@ -112,13 +112,14 @@ func (s *batchScene) must(err error) {
 	}
 }
 
-// open starts another process of the cluster.
+// open starts another process of the cluster. It commits batches, unless MaxBatch is 1.
 func (s *batchScene) open(b kv.Backend, opts store.Options) *store.Cluster {
 	source, err := store.New("b", memstore.New(nil), nil)
 	s.must(err)
 	opts.Dialer, opts.Rand = dialer{source}, strings.NewReader("the id of link L")
 	c, err := store.New("a", b, &opts)
 	s.must(err)
+	c.AllowBatches()
 	return c
 }
 
@@ -215,27 +216,54 @@ func TestFailoverOfAll(t *testing.T) {
 	if testing.Short() {
 		n = 500
 	}
-	bubble.Test(t, func(t *testing.T) {
-		s := newBatchScene(t, n, store.Options{Host: "a"})
-		s.failOver()
-		s.backend.latency.Store(int64(time.Millisecond))
+	for name, maxBatch := range withAndWithoutBatches {
+		t.Run(name, func(t *testing.T) {
+			bubble.Test(t, func(t *testing.T) {
+				s := newBatchScene(t, n, store.Options{Host: "a", MaxBatch: maxBatch})
+				s.failOver()
+				s.backend.latency.Store(int64(time.Millisecond))
 
-		ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
-		defer cancel()
-		var reports sync.WaitGroup
-		for w, err := range s.Work(ctx) {
-			s.must(err)
-			for _, d := range w.Duties {
-				reports.Go(func() {
-					if _, err := s.Done(t.Context(), d, drained); err != nil {
-						t.Errorf("%s: %v", d.Topic, err)
+				ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
+				defer cancel()
+				var reports sync.WaitGroup
+				for w, err := range s.Work(ctx) {
+					s.must(err)
+					for _, d := range w.Duties {
+						reports.Go(func() {
+							if _, err := s.Done(t.Context(), d, drained); err != nil {
+								t.Errorf("%s: %v", d.Topic, err)
+							}
+						})
 					}
-				})
+				}
+				reports.Wait()
+
+				s.checkAllStopped()
+				if commits := s.backend.commits.Load(); commits > int64(3*n) {
+					t.Errorf("%d attempts to commit %d reports", commits, n)
+				}
+			})
+		})
+	}
+}
+
+// withAndWithoutBatches has values of MaxBatch for a batchScene.
+var withAndWithoutBatches = map[string]int{"batches": 0, "one by one": 1}
+
+func TestBatchesMustBeAskedFor(t *testing.T) {
+	for name, row := range map[string]struct{ maxBatch, commits int }{"default": {0, 10}, "MaxBatch": {100, 1}} {
+		t.Run(name, func(t *testing.T) {
+			s := newBatchScene(t, 10, store.Options{})
+			var err error
+			s.Cluster, err = store.New("a", s.backend, &store.Options{MaxBatch: row.maxBatch})
+			s.must(err)
+
+			s.alter(t.Context(), link.Failover, s.topics...)
+			if got := s.backend.commits.Load(); got != int64(row.commits) {
+				t.Errorf("%d commits, want %d", got, row.commits)
 			}
-		}
-		reports.Wait()
-		s.checkAllStopped()
-	})
+		})
+	}
 }
 
 func TestConcurrentReportsShareRequests(t *testing.T) {
@@ -321,10 +349,14 @@ func TestOnlyOneOfTwoReportsCounts(t *testing.T) {
 
 // Whenever the contexts of some reports end, each result says what is stored.
 func TestCancelledReportsAreTruthful(t *testing.T) {
-	for name, latency := range map[string]time.Duration{"quick store": 10 * time.Millisecond, "slow store": time.Second} {
+	for name, row := range map[string]struct {
+		latency  time.Duration
+		maxBatch int
+	}{"quick store": {10 * time.Millisecond, 0}, "slow store": {time.Second, 0}, "one by one": {10 * time.Millisecond, 1}} {
+		latency := row.latency
 		t.Run(name, func(t *testing.T) {
 			bubble.Test(t, func(t *testing.T) {
-				s := newBatchScene(t, 400, store.Options{})
+				s := newBatchScene(t, 400, store.Options{MaxBatch: row.maxBatch})
 				duties := s.failOver()
 				s.backend.latency.Store(int64(latency))
 
@@ -560,7 +592,7 @@ func TestLimitHoldsForConcurrentCreations(t *testing.T) {
 }
 
 func TestWatchOfBatchesMissesNothing(t *testing.T) {
-	for name, maxBatch := range map[string]int{"batches": 0, "one by one": 1} {
+	for name, maxBatch := range withAndWithoutBatches {
 		t.Run(name, func(t *testing.T) {
 			var changed []store.WatchEvent
 			s := newBatchScene(t, 70, store.Options{MaxBatch: maxBatch, Changed: func(_ context.Context, e store.WatchEvent) { changed = append(changed, e) }})

@@ -30,7 +30,7 @@ type Cluster struct {
 	url     string  // of the cluster, in answers
 	looks   looks   // at the index of missing sources
 	reads   *sharedReads
-	writes  queue[*mirrorWrite]
+	writes  *writeQueues
 	tenures checkedTenures
 	// collecting has a [collected] for each id of a deleted link.
 	collecting sync.Map
@@ -59,7 +59,7 @@ func New(clusterID string, b kv.Backend, opts *Options) (*Cluster, error) {
 	c.url = strings.TrimRight(c.opts.BaseURL, "/") + "/clusters/" + url.PathEscape(clusterID)
 	backend := observed{Backend: b, c: c}
 	c.backend, c.reads = backend, newSharedReads(backend)
-	c.writes.plan, c.writes.grace = c.planBatch, commitGrace
+	c.writes = newWriteQueues(c)
 	if c.opts.Keyring != nil {
 		c.sealer = &sealer{keys: c.opts.Keyring}
 	}

@@ -8,20 +8,22 @@ import (
 )
 
 const (
-	// maxFlights is how many requests of one queue can be at the backend at a time.
+	// maxFlights is the limit of the queues for reads and batches.
 	maxFlights = 4
 	// lookAhead is how many waiting calls are considered for a request, so that planning one
 	// costs the same however many are waiting.
 	lookAhead = 512
 )
 
-// queue joins concurrent calls into few requests to the backend. A call waits only if maxFlights
+// queue joins concurrent calls into few requests to the backend. A call waits only if limit
 // requests are running, so a few callers cause no delay and no goroutine. The calls that have
 // waited are sent together, by a goroutine that ends with the request.
 type queue[T comparable] struct {
 	// plan chooses the calls of the next request, and returns the function that sends it and
 	// stores the results in their items. It must choose some if none are running.
 	plan func(waiting []*ticket[T], running []T) (chosen []*ticket[T], send func(context.Context))
+	// limit is how many requests can be at the backend at a time.
+	limit int
 	// grace is how long a call still waits for its running request after its context is done.
 	grace time.Duration
 
@@ -55,13 +57,20 @@ const (
 	abandoned                // the context was done, and the request still runs and owns the item
 )
 
+// idle reports whether no request is running, and so no call is waiting.
+func (q *queue[T]) idle() bool {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	return q.flights == 0
+}
+
 // enter reports whether the caller may send its own request at once. It must then call leave,
 // and otherwise wait.
 func (q *queue[T]) enter(item T) bool {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 
-	if q.flights == maxFlights || len(q.waiting) > 0 {
+	if q.flights == q.limit || len(q.waiting) > 0 {
 		return false
 	}
 	q.flights++
@@ -132,7 +141,7 @@ func (q *queue[T]) withdraw(t *ticket[T]) bool {
 
 // dispatch starts as many requests as may run. The queue must be locked.
 func (q *queue[T]) dispatch() {
-	for q.flights < maxFlights {
+	for q.flights < q.limit {
 		oldest := q.oldest()
 		if len(oldest) == 0 {
 			return

@@ -25,7 +25,7 @@ type sharedRead struct {
 func newSharedReads(b observed) *sharedReads {
 	r := &sharedReads{backend: b}
 	if _, slow := b.Backend.(kv.BatchGetter); slow {
-		r.queue = &queue[*sharedRead]{plan: r.plan}
+		r.queue = &queue[*sharedRead]{plan: r.plan, limit: maxFlights}
 	}
 	return r
 }

@@ -19,10 +19,11 @@ type WatchEvent struct {
 	// Name is the event of package fsm or the report that was applied. Configs that
 	// pause or resume a link appear as fsm.EventPauseLink and fsm.EventResumeLink.
 	Name string
-	// Revision is the revision up to which all changes were yielded, so a watch from the Revision
-	// of the last event that was handled misses nothing. It is the revision of the change, unless
-	// further events of the same transaction follow (see [Options].MaxBatch): then it is the one
-	// before, and a watch from there repeats the events of that transaction.
+	// Revision is the revision of the change. A watch from the Revision of the last event that was
+	// handled misses nothing. No two events have the same one, unless a process of the cluster commits
+	// batches (see [Options].MaxBatch). Then only the last event of a batch has its revision. The
+	// others have the one before it, from which a watch yields the whole batch again. NewMirror always
+	// has the revision of the change.
 	Revision kv.Revision
 	// At is the time of the change by the clock of the process that made it.
 	At time.Time
@@ -46,6 +47,8 @@ type WatchEvent struct {
 // after yielding an error. One that matches [kv.ErrCompacted] means that changes after
 // from are no longer kept, or that [Cluster.Import] or [Cluster.DropDamaged] replaced
 // records; then start again from a [Cluster.Snapshot].
+//
+// If a process of the cluster commits batches, several events can have the same Revision: see [WatchEvent].
 //
 // A host gets its work from [Cluster.Work] instead.
 //

@@ -72,7 +72,6 @@ func (n *node) attend(o *store.Options) {
 	if o.Lags == nil {
 		o.Lags = n
 	}
-	o.MaxBatch = 1 // a fault can be about one topic of a request
 	o.Changed = func(ctx context.Context, e store.WatchEvent) {
 		n.changed(ctx, e)
 		if n.own.Changed != nil {

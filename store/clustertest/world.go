@@ -78,7 +78,7 @@ type ClusterOptions struct {
 	AnyAddress bool
 	// Store are options of the cluster. Topics and Now must be nil, because the world
 	// sets them. The Dialer is used for links to clusters outside the world. If
-	// Rand and Lags are nil, the world sets them. MaxBatch is always 1.
+	// Rand and Lags are nil, the world sets them.
 	Store store.Options
 }
 

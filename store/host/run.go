@@ -50,6 +50,9 @@ type Options struct {
 // 5 seconds; a [Monitor] shows it meanwhile. If the process was suspended or cut off from the store, Run
 // begins again by itself.
 //
+// From its start, the cluster commits changes of mirror topics in batches, unless [store.Options].MaxBatch
+// is 1. So events of [store.Cluster.Watch] can share revisions: see [store.WatchEvent].
+//
 // Run returns when all its calls have returned. The error is nil if ctx is done. It matches
 // [kv.ErrConflict] if another process has started with the same name, [kv.ErrClosed] if the backend was
 // closed, and [store.ErrInvalidRequest] if an argument is wrong.
@@ -75,6 +78,7 @@ func Run(ctx context.Context, cluster *store.Cluster, plane DataPlane, opts *Opt
 		return fmt.Errorf("%w: Run needs a cluster and a data plane, and no option may be negative", store.ErrInvalidRequest)
 	}
 
+	cluster.AllowBatches()
 	h.ticks = &task{action: ticker{cluster}}
 	work := &follower{host: h, endRun: cancel}
 	h.tasks.replace(subjectID{kind: subjectTicks}, h.ticks)

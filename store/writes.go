@@ -1,0 +1,160 @@
+package store
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"math"
+	"sync/atomic"
+	"time"
+
+	"github.com/clusterlink-go/clusterlink/store/kv"
+)
+
+// AllowBatches lets one transaction change as many mirror topics as the backend accepts, from now
+// on and unless [Options].MaxBatch is set. Run of package store/host calls it.
+func (c *Cluster) AllowBatches() { c.writes.batchesAllowed.Store(true) }
+
+// maxBatch returns how many mirror topics one transaction may change.
+func (c *Cluster) maxBatch() int {
+	switch {
+	case c.opts.MaxBatch > 0:
+		return c.opts.MaxBatch
+	case c.writes.batchesAllowed.Load():
+		return math.MaxInt
+	}
+	return 1
+}
+
+// writeQueues order the writes of concurrent calls, so that they don't compete for counters.
+type writeQueues struct {
+	batchesAllowed atomic.Bool
+	batches        queue[*mirrorWrite]
+	// byCounter is used without batches, while there is competition for a counter with that number.
+	byCounter [counters]queue[*mirrorWrite]
+}
+
+func newWriteQueues(c *Cluster) *writeQueues {
+	q := &writeQueues{batches: queue[*mirrorWrite]{plan: c.planBatch, limit: maxFlights, grace: commitGrace}}
+	for i := range q.byCounter {
+		q.byCounter[i] = queue[*mirrorWrite]{plan: q.batches.plan, limit: 1, grace: commitGrace}
+	}
+	return q
+}
+
+// commitGrace is how long a call whose context is done waits for the outcome of its batch.
+const commitGrace = 250 * time.Millisecond
+
+// commitWrite commits one write, under load in a batch with those of concurrent calls.
+func (c *Cluster) commitWrite(ctx context.Context, w *mirrorWrite) error {
+	for repeated := false; ; repeated = true {
+		var err error
+		switch byCounter := &c.writes.byCounter[w.count.number]; {
+		case c.maxBatch() > 1:
+			err = c.commitInTurn(ctx, &c.writes.batches, w)
+		case w.count.key != "" && (repeated || !byCounter.idle()):
+			err = c.commitInTurn(ctx, byCounter, w)
+		default:
+			err = c.commitAlone(ctx, w)
+		}
+
+		switch {
+		case err == nil:
+			w.committed()
+			return nil
+		case !errors.Is(err, errAgain):
+			return err
+		case ctx.Err() != nil:
+			return ctx.Err()
+		}
+	}
+}
+
+func (c *Cluster) commitAlone(ctx context.Context, w *mirrorWrite) error {
+	b := batch{c: c}
+	b.add(w)
+	b.commit(ctx)
+	return w.err
+}
+
+func (c *Cluster) commitInTurn(ctx context.Context, q *queue[*mirrorWrite], w *mirrorWrite) error {
+	if q.enter(w) {
+		defer q.leave(w)
+		return c.commitAlone(ctx, w)
+	}
+	if err := ctx.Err(); err != nil {
+		return err
+	}
+
+	switch outcome := q.wait(ctx, w); {
+	case outcome == withdrawn:
+		return ctx.Err()
+	case outcome == abandoned, ctx.Err() != nil && errors.Is(w.err, kv.ErrUnknownOutcome):
+		return fmt.Errorf("%w: %w while the change was being committed", kv.ErrUnknownOutcome, ctx.Err())
+	case ctx.Err() != nil && errors.Is(w.err, context.Canceled): // the context of the batch
+		return ctx.Err()
+	}
+	return w.err
+}
+
+// planBatch fills a batch with waiting writes, counter by counter: a batch with few counters has
+// room for more writes, and meets fewer other batches. It skips the counters of running ones.
+func (c *Cluster) planBatch(waiting []*ticket[*mirrorWrite], running []*mirrorWrite) (chosen []*ticket[*mirrorWrite], send func(context.Context)) {
+	skip := map[string]bool{}
+	for _, w := range running {
+		if w.count.key != "" {
+			skip[w.count.key] = true
+		}
+	}
+
+	b := &batch{c: c}
+	for i, first := range waiting {
+		key := first.item.count.key
+		if skip[key] {
+			continue
+		}
+		skip[key] = true
+
+		for _, t := range waiting[i:] {
+			if t.item.count.key != key {
+				continue
+			}
+			if !b.add(t.item) {
+				return chosen, b.commit
+			}
+			chosen = append(chosen, t)
+		}
+	}
+	return chosen, b.commit
+}
+
+// writeStream commits the writes of one request in their order, each batch when it is full.
+type writeStream struct{ open batch }
+
+func (s *writeStream) add(ctx context.Context, w *mirrorWrite) {
+	for !s.open.add(w) {
+		s.commit(ctx)
+	}
+}
+
+// flush commits the writes that were added. Each has its result then.
+func (s *writeStream) flush(ctx context.Context) {
+	for len(s.open.writes) > 0 {
+		s.commit(ctx)
+	}
+}
+
+func (s *writeStream) commit(ctx context.Context) {
+	b := s.open
+	s.open = batch{c: b.c}
+	b.commit(ctx)
+
+	for _, w := range b.writes {
+		switch {
+		case w.err == nil:
+			w.committed()
+		case errors.Is(w.err, errAgain):
+			s.add(ctx, w)
+		}
+	}
+}
