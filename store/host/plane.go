@@ -35,9 +35,10 @@ type DataPlane interface {
 	// A reversal calls it twice. The first call has the kind [fsm.Synchronize], and may skip configs and
 	// consumer offsets.
 	Drain(ctx context.Context, job *Job) (endOffsets []int64, err error)
-	// Stop ends the mirroring at once, for a failover, so it must not need the other cluster. It waits
-	// until no copied record can reach the log any more, lowers consumer offsets to the end of the log,
-	// and returns the end offsets. Producers may write as soon as it has returned.
+	// Stop ends the mirroring at once, for a failover, so it must not need the other cluster. It creates
+	// the mirror topic if it is missing, waits until no copied record can reach the log any more, lowers
+	// consumer offsets to the end of the log, and returns the end offsets. Producers may write as soon as
+	// it has returned.
 	Stop(ctx context.Context, job *Job) (endOffsets []int64, err error)
 	// Fence waits until no record of a producer can reach the log any more: every broker knows the topic's
 	// state of job.Mirror.Revision, and has written the records that it accepted before. If it returns too

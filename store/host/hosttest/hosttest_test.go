@@ -1,0 +1,97 @@
+package hosttest
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/clusterlink-go/clusterlink/internal/bubble"
+	"github.com/clusterlink-go/clusterlink/store"
+)
+
+func TestCorrectServersPass(t *testing.T) {
+	for name, watches := range map[string]bool{"it asks the store": false, "it watches the store": true} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			Run(t, openMemory(none, watches), &Options{Quiet: 20 * time.Millisecond})
+		})
+	}
+}
+
+func checkNamed(name string) check {
+	return checks[slices.IndexFunc(checks, func(c check) bool { return c.name == name })]
+}
+
+// Only the check of the fence lets goroutines wait for a lock, so the others can run in virtual time.
+func TestFlawsAreFound(t *testing.T) {
+	for _, c := range []struct {
+		name    string
+		flaw    flaw
+		check   string
+		message string
+	}{
+		{"Fetch leaves a goroutine that copies", fetchLeavesCopier, "fetch", "a record is appended after Fetch has returned"},
+		{"the goroutine outlasts a failover", fetchLeavesCopier, "stop", "a record is appended after Stop has returned"},
+		{"Drain leaves a goroutine that copies", drainLeavesCopier, "drain", "a record is appended after Drain has returned"},
+		{"Drain copies nothing", drainCopiesNothing, "drain", "Drain has returned before it had copied all records"},
+		{"Drain needs an earlier Fetch", drainCopiesNothing, "create/drain", "Drain does not copy a topic that was never fetched"},
+		{"Drain returns wrong offsets", drainReturnsWrongOffsets, "drain", "end offsets [3] for a log with 4 records"},
+		{"Fetch appends without Check", appendsWithoutCheck, "drain", "a late Fetch appends to a promoted topic"},
+		{"Truncate without Check", truncatesWithoutCheck, "truncate", "a repeated Truncate removes records"},
+		{"Truncate removes nothing", truncatesNothing, "truncate", "does not become a copy"},
+		{"the waker is never called", neverWakes, "fetch", "Fetch does not copy a record that is produced later"},
+		{"Fetch ignores its context", fetchIgnoresContext, "fetch", "does not return when its context is done"},
+		{"Stop creates no topic", stopCreatesNoTopic, "create/stop", "Stop must create one"},
+		{"producers write to mirror topics", acceptsProducers, "fetch", "a mirror topic accepts a record of a producer"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			bubble.Test(t, func(t *testing.T) {
+				err := checkNamed(c.check).runOn(t.Context(), openMemory(c.flaw, false), &Options{Timeout: time.Second})
+				if err == nil || !strings.Contains(err.Error(), c.message) {
+					t.Errorf("the result is %v, want %q", err, c.message)
+				}
+			})
+		})
+	}
+}
+
+func TestEarlyFenceIsFound(t *testing.T) {
+	for name, watches := range map[string]bool{"a producer has asked before": false, "the watch is late": true} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			err := checkNamed("fence").runOn(t.Context(), openMemory(fenceReturnsAtOnce, watches), nil)
+			if err == nil || err.Error() != textEarlyFence {
+				t.Errorf("the result is %v", err)
+			}
+		})
+	}
+}
+
+func TestNoCheckPassesOnNothing(t *testing.T) {
+	for name, open := range map[string]Open{
+		"a data plane that does nothing": openMemory(doesNothing, false),
+		"no function":                    nil,
+		"no servers":                     func(context.Context, *store.Cluster, *store.Cluster) (Server, Server, error) { return nil, nil, nil },
+		"an error": func(context.Context, *store.Cluster, *store.Cluster) (Server, Server, error) {
+			return nil, nil, errors.New("no port")
+		},
+		"one server for both clusters": func(ctx context.Context, east, west *store.Cluster) (Server, Server, error) {
+			s, _, err := openMemory(none, false)(ctx, east, west)
+			return s, s, err
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			bubble.Test(t, func(t *testing.T) {
+				err := Check(t.Context(), open, &Options{Timeout: time.Second})
+				for _, c := range checks {
+					if err == nil || !strings.Contains("\n"+err.Error(), "\n"+c.name+": ") {
+						t.Errorf("%s passes: %v", c.name, err)
+					}
+				}
+			})
+		})
+	}
+}
