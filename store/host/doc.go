@@ -1,4 +1,4 @@
-// Package host runs the cluster links of a server. The server supplies its log as a [DataPlane], and
+// Package host runs the cluster links of a server that supplies its log as a [DataPlane].
 // [Run] does the rest: it calls the data plane when a duty is due, reports the result to the
 // [store.Cluster], talks to the other cluster, probes links, lets deadlines pass, and repeats what fails.
 //
@@ -6,5 +6,7 @@
 //	…
 //	err = host.Run(ctx, cluster, b, nil)
 //
+// If the other cluster of a link is in another process, [NewPeer] and [ServePeer] carry the requests
+// between the two over any transport of bytes. Package store/host/hosttest checks a data plane, and
 // store/SERVER.md has a complete server.
 package host

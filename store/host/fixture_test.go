@@ -196,7 +196,7 @@ func (s *site) Dial(context.Context, store.Link) (store.Peer, error) {
 	if s.unreachable.Load() {
 		return nil, store.ErrPeerUnreachable
 	}
-	return s.other.cluster, nil
+	return overBytes(s.other.cluster), nil
 }
 
 func untilDone(ctx context.Context, _ *host.Job) error {
