@@ -46,20 +46,13 @@ func Writer(m *store.Mirror) int64 {
 
 // copy appends the records of the source topic to the mirror topic. If all is set, it stops when the
 // mirror has all records that the source has now, and returns the end offsets. Otherwise it continues.
-func (m *mirror) copy(ctx context.Context, d store.Duty, all bool) ([]int64, error) {
-	source, own, err := m.compare(ctx, d)
-	if err != nil {
-		return nil, err
-	}
-	if err := m.Brokers.Know(ctx, d.Topic, d.Revision); err != nil { // otherwise they reject the records
-		return nil, err
-	}
+func (m *mirror) copy(ctx context.Context, source, own topic, all bool) ([]int64, error) {
 	next, begin := own.EndOffsets, map[int32]kgo.Offset{}
 	for i, end := range next {
 		begin[int32(i)] = kgo.NewOffset().At(end)
 	}
 	from, err := connect(append(clientOptions(&m.Link),
-		kgo.ConsumePartitions(map[string]map[int32]kgo.Offset{d.SourceTopic: begin}),
+		kgo.ConsumePartitions(map[string]map[int32]kgo.Offset{m.Mirror.SourceTopic: begin}),
 		kgo.FetchIsolationLevel(kgo.ReadCommitted()), kgo.KeepControlRecords())...)
 	if err != nil {
 		return nil, err

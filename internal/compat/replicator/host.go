@@ -1,7 +1,7 @@
 // Package replicator is an example of a host: it does the work of a [store.Cluster] for a Kafka
 // cluster, with a real client.
 //
-// Read host.go first: [Host.Run] gets the work, and mirror.go has a case for each duty. The rest
+// Read mirror.go first: it has the methods of [host.DataPlane], which [host.Run] calls. The rest
 // is about Kafka: copy.go appends records so that a late host can't damage the log, sync.go copies
 // topic configs and consumer offsets, and kafka.go connects to the other cluster. The example does
 // not copy ACLs, and does not create mirror topics automatically.
@@ -9,12 +9,11 @@ package replicator
 
 import (
 	"context"
-	"errors"
 	"log/slog"
 	"sync"
-	"time"
 
 	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/host"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 	"github.com/twmb/franz-go/pkg/kgo"
 )
@@ -73,102 +72,5 @@ func (h *Host) Close() {
 // Run does this host's share of the work until ctx is done. If another process uses the same name,
 // it returns an error that matches [kv.ErrConflict].
 func (h *Host) Run(ctx context.Context) error {
-	go h.every(time.Second, "deadlines", func(ctx context.Context) error {
-		_, err := h.Store.Tick(ctx, time.Time{})
-		return err
-	})(ctx)
-	for {
-		err := h.work(ctx)
-		if ctx.Err() != nil || errors.Is(err, kv.ErrConflict) {
-			return err
-		}
-		h.Log.Warn("work ended", "err", err) // for instance, the store can't be reached
-		sleep(ctx, time.Second)
-	}
-}
-
-// work starts goroutines for each Work. They repeat it until new work for the same link or mirror
-// topic replaces it.
-func (h *Host) work(ctx context.Context) error {
-	stops := map[string]func(){} // by link and mirror topic
-	defer func() {
-		for _, stop := range stops {
-			stop()
-		}
-	}()
-	for w, err := range h.Store.Work(ctx) {
-		if err != nil {
-			return err
-		}
-		about := w.Link.ID.String() + w.Mirror.Topic
-		stop := stops[about]
-		if !w.Stop {
-			stops[about] = h.start(ctx, w, stop)
-		} else if stop != nil { // after this iteration, another host does the work
-			stop()
-			delete(stops, about)
-		}
-	}
-	return nil
-}
-
-// start does work in the background, after the previous work has stopped.
-func (h *Host) start(ctx context.Context, w store.Work, before func()) (stop func()) {
-	ctx, cancel := context.WithCancel(ctx)
-	done := make(chan struct{})
-	go func() {
-		defer close(done)
-		if before != nil {
-			before()
-		}
-		var running sync.WaitGroup
-		for _, task := range (&mirror{h, w}).tasks() {
-			running.Go(func() { task(ctx) })
-		}
-		running.Wait()
-	}()
-	return func() {
-		cancel()
-		<-done
-	}
-}
-
-// task is a function that runs in a goroutine until its context is done.
-type task func(ctx context.Context)
-
-// until repeats do, with growing pauses, until it succeeds. The store does not repeat failed work.
-func (h *Host) until(name string, do func(context.Context) error) task {
-	return func(ctx context.Context) {
-		pause := 10 * time.Millisecond
-		for ctx.Err() == nil {
-			err := do(ctx)
-			switch {
-			case err == nil, errors.Is(err, kv.ErrConflict): // it is done, or new work replaces it
-				return
-			case ctx.Err() == nil && !errors.Is(err, store.ErrNotYet):
-				h.Log.Info("not done", "what", name, "err", err)
-				pause = min(2*pause, time.Second)
-			}
-			sleep(ctx, pause)
-		}
-	}
-}
-
-// every calls do once in each period.
-func (h *Host) every(period time.Duration, name string, do func(context.Context) error) task {
-	return func(ctx context.Context) {
-		for ctx.Err() == nil {
-			if err := do(ctx); err != nil && ctx.Err() == nil {
-				h.Log.Info("not done", "what", name, "err", err)
-			}
-			sleep(ctx, period)
-		}
-	}
-}
-
-func sleep(ctx context.Context, d time.Duration) {
-	select {
-	case <-ctx.Done():
-	case <-time.After(d):
-	}
+	return host.Run(ctx, h.Store, h, &host.Options{Logger: h.Log, GroupActive: h.groupActive})
 }

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/clusterlink-go/clusterlink/link"
-	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/host"
 	"github.com/twmb/franz-go/pkg/kgo"
 )
 
@@ -32,7 +32,7 @@ func TestLateAppends(t *testing.T) {
 		return func(after string) {
 			t.Helper()
 			before, next := c.read("orders"), own.EndOffsets[0]
-			err := (&mirror{h, store.Work{Mirror: m}}).send(t.Context(), &own, 0, &next, []*kgo.Record{{Value: []byte("late")}})
+			err := (&mirror{h, &host.Job{Mirror: m}}).send(t.Context(), &own, 0, &next, []*kgo.Record{{Value: []byte("late")}})
 			if log := c.read("orders"); !slices.EqualFunc(before, log, slices.Equal) {
 				t.Errorf("after %s a late record is appended: %q, %v", after, log, err)
 			}

@@ -6,83 +6,151 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"sync"
+	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
-	"github.com/clusterlink-go/clusterlink/store/kv"
+	"github.com/clusterlink-go/clusterlink/store/host"
 	"github.com/twmb/franz-go/pkg/kerr"
 )
 
-// mirror is the work for one mirror topic, or for a link if there is no topic.
+// mirror is the work for one mirror topic.
 type mirror struct {
 	*Host
-	store.Work
+	*host.Job
 }
 
-// tasks returns a task for each duty, and tasks that copy configs and consumer offsets.
-func (m *mirror) tasks() (tasks []task) {
-	if m.Mirror.Topic == "" {
-		return []task{m.every(m.Link.Duration("availability.check.ms"), "probe of "+m.Link.Name, func(ctx context.Context) error {
-			_, err := m.Store.Probe(ctx, m.Link.Name)
-			return err
-		})}
-	}
-	has := func(kind fsm.DutyKind) bool {
-		return slices.ContainsFunc(m.Duties, func(d store.Duty) bool { return d.Kind == kind })
-	}
-	for _, d := range m.Duties {
-		if d.Kind == fsm.Fetch && (has(fsm.Synchronize) || has(fsm.Drain)) {
-			continue // these duties fetch records themselves
-		}
-		name := string(d.Kind) + " " + d.Topic
-		tasks = append(tasks, m.until(name, func(ctx context.Context) error { return m.do(ctx, d) }))
-	}
-	if has(fsm.Fetch) && !has(fsm.Drain) {
-		tasks = append(tasks, m.every(m.Link.Duration("topic.config.sync.ms"), "configs of "+m.Mirror.Topic, m.syncConfigs))
-		if m.Link.Value("consumer.offset.sync.enable") == "true" {
-			tasks = append(tasks, m.every(m.Link.Duration("consumer.offset.sync.ms"), "offsets of "+m.Mirror.Topic, m.syncOffsets))
-		}
-	}
-	return tasks
-}
-
-// do does a duty once and reports it.
-func (m *mirror) do(ctx context.Context, d store.Duty) (err error) {
-	var e fsm.MirrorEvent
-	switch d.Kind {
-	case fsm.Fetch:
-		_, err = m.copy(ctx, d, false)
+// Fetch copies records until ctx is done, and configs and consumer offsets from time to time.
+func (h *Host) Fetch(ctx context.Context, job *host.Job) error {
+	m := &mirror{h, job}
+	source, own, err := m.prepare(ctx)
+	if err != nil {
 		return err
-	case fsm.Synchronize: // the source accepts no more records, so it has all of them now
-		e = fsm.MirrorEvent{Name: fsm.EventSynchronized, Facts: fsm.CaughtUp}
-		_, err = m.copy(ctx, d, true)
-	case fsm.Drain: // after the report, producers may write, so copying must have ended
-		e = fsm.MirrorEvent{Name: fsm.EventDrained, Facts: fsm.CaughtUp | fsm.Synced}
-		if e.Offsets, err = m.copy(ctx, d, true); err == nil {
-			err = m.syncLast(ctx, d)
-		}
-	case fsm.StopLocally: // the source may be gone
-		e = fsm.MirrorEvent{Name: fsm.EventDrained}
-		e.Offsets, err = m.stop(ctx)
-	case fsm.Fence:
-		e = fsm.MirrorEvent{Name: fsm.EventFenced, Sequence: d.Sequence}
-		err = m.fence(ctx)
-	case fsm.Truncate:
-		e = fsm.MirrorEvent{Name: fsm.EventTruncated}
-		err = m.truncate(ctx, d)
-	case fsm.FindTruncationOffsets:
-		if d.Facts, err = m.own.groupFacts(ctx, d.Topic); err != nil {
-			return err
-		}
-		fallthrough
-	default: // requests and reports to the other cluster
-		return m.Store.Deliver(ctx, d)
 	}
-	if err == nil {
-		_, err = m.Store.Done(ctx, d, e)
+
+	var syncs sync.WaitGroup
+	defer syncs.Wait()
+	ctx, end := context.WithCancelCause(ctx)
+	defer end(nil)
+	syncs.Go(func() {
+		m.repeat(ctx, "topic.config.sync.ms", func(ctx context.Context) error {
+			if _, _, err := m.prepare(ctx); err != nil { // the source topic may have changed
+				end(err)
+				return nil
+			}
+			return m.syncConfigs(ctx)
+		})
+	})
+	syncs.Go(func() { m.repeat(ctx, "consumer.offset.sync.ms", m.syncOffsets) })
+
+	_, err = m.copy(ctx, source, own, false)
+	return cmp.Or(context.Cause(ctx), err)
+}
+
+// repeat calls do once in each period that a config sets. Its errors must not stop the copying of records.
+func (m *mirror) repeat(ctx context.Context, config string, do func(context.Context) error) {
+	for ctx.Err() == nil {
+		if err := do(ctx); err != nil && ctx.Err() == nil {
+			m.Log.Info("not synchronized", "topic", m.Mirror.Topic, "period", config, "err", err)
+		}
+		select {
+		case <-ctx.Done():
+		case <-time.After(m.Link.Duration(config)):
+		}
+	}
+}
+
+// Drain copies the last records, configs and consumer offsets.
+func (h *Host) Drain(ctx context.Context, job *host.Job) ([]int64, error) {
+	m := &mirror{h, job}
+	source, own, err := m.prepare(ctx)
+	if err != nil {
+		return nil, err
+	}
+
+	ends, err := m.copy(ctx, source, own, true)
+	if err != nil || job.Duty.Kind == fsm.Synchronize {
+		return ends, err
+	}
+
+	if err := m.syncConfigs(ctx); err != nil {
+		return nil, err
+	}
+	return ends, m.syncOffsets(ctx)
+}
+
+// Stop finishes a failover.
+func (h *Host) Stop(ctx context.Context, job *host.Job) ([]int64, error) {
+	m := &mirror{h, job}
+	if err := m.create(ctx, max(m.Mirror.Partitions, 1)); err != nil { // the topic may not have been created yet
+		return nil, err
+	}
+	ends, err := m.closed(ctx)
+	if err != nil {
+		return nil, err
+	}
+
+	offsets, err := m.own.committed(ctx, m.Mirror.Topic, nil)
+	if err != nil || len(offsets) == 0 {
+		return ends, err
+	}
+	if err := job.Check(ctx); err != nil { // brokers accept late offsets
+		return nil, err
+	}
+	return ends, m.own.commit(ctx, m.Mirror.Topic, offsets, ends)
+}
+
+// Fence waits until no producer can append records to the log any more.
+func (h *Host) Fence(ctx context.Context, job *host.Job) error {
+	m := &mirror{h, job}
+	ends, err := m.closed(ctx)
+	if err != nil {
+		return err
+	}
+
+	stable, err := offsetsOf(m.own.ListCommittedOffsets(ctx, m.Mirror.Topic))
+	if err == nil && !slices.Equal(stable, ends) {
+		err = fmt.Errorf("%w: a transaction is open, and its end marker will also need an offset", store.ErrNotYet)
 	}
 	return err
+}
+
+// Truncate truncates the log to the offsets of the duty. A client can't do that directly: it deletes
+// the topic, creates it again, and copies it from its source, which has the same records.
+//
+// The order makes this safe: read the id of the topic, ask whether the duty is still due, and delete
+// the topic with that id. If another host was faster, the new topic has another id.
+func (h *Host) Truncate(ctx context.Context, job *host.Job) (string, error) {
+	m, name, ends := &mirror{h, job}, job.Mirror.Topic, job.Duty.Offsets
+	t, err := m.own.describe(ctx, name)
+	if err != nil || t.Exists && !beyond(t.EndOffsets, ends) {
+		return t.ID, err
+	}
+	offsets, err := m.own.committed(ctx, name, nil) // Kafka deletes them with the topic
+	if err != nil {
+		return "", err
+	}
+
+	if err := job.Check(ctx); err != nil {
+		return "", err
+	}
+	if t.Exists {
+		if err := m.own.deleteTopic(ctx, t); err != nil {
+			return "", err
+		}
+		m.Log.Info("truncated", "topic", name)
+	}
+
+	if err := m.create(ctx, len(ends)); err != nil {
+		return "", err
+	}
+	if err := m.own.commit(ctx, name, offsets, ends); err != nil {
+		return "", err
+	}
+	t, err = m.own.describe(ctx, name)
+	return t.ID, err
 }
 
 // closed waits until the brokers know that nobody may write to the log, and returns its end offsets.
@@ -91,67 +159,6 @@ func (m *mirror) closed(ctx context.Context) ([]int64, error) {
 		return nil, err
 	}
 	return m.own.ends(ctx, m.Mirror.Topic)
-}
-
-// fence waits until no producer can append records to the log any more.
-func (m *mirror) fence(ctx context.Context) error {
-	ends, err := m.closed(ctx)
-	if err != nil {
-		return err
-	}
-	stable, err := offsetsOf(m.own.ListCommittedOffsets(ctx, m.Mirror.Topic))
-	if err == nil && !slices.Equal(stable, ends) {
-		err = fmt.Errorf("%w: a transaction is open, and its end marker will also need an offset", store.ErrNotYet)
-	}
-	return err
-}
-
-// stop finishes a failover, and returns the end offsets of the log.
-func (m *mirror) stop(ctx context.Context) ([]int64, error) {
-	if err := m.create(ctx, max(m.Mirror.Partitions, 1)); err != nil { // the topic may not have been created yet
-		return nil, err
-	}
-	ends, err := m.closed(ctx)
-	if err != nil {
-		return nil, err
-	}
-	offsets, err := m.own.committed(ctx, m.Mirror.Topic, nil)
-	if err != nil {
-		return nil, err
-	}
-	return ends, m.own.commit(ctx, m.Mirror.Topic, offsets, ends)
-}
-
-// truncate truncates the log to the offsets of the duty. A client can't do that directly: it deletes
-// the topic, creates it again, and copies it from its source, which has the same records.
-//
-// The order makes this safe: read the id of the topic, ask whether the duty is still due, and delete
-// the topic with that id. If another host was faster, the new topic has another id.
-func (m *mirror) truncate(ctx context.Context, d store.Duty) error {
-	t, err := m.own.describe(ctx, d.Topic)
-	if err != nil {
-		return err
-	}
-	offsets, err := m.own.committed(ctx, d.Topic, nil) // Kafka deletes them with the topic
-	if err != nil {
-		return err
-	}
-	if t.Exists && !beyond(t.EndOffsets, d.Offsets) {
-		return nil
-	}
-	if due, err := m.Store.Due(ctx, d); err != nil || !due {
-		return cmp.Or(err, kv.ErrConflict)
-	}
-	if t.Exists {
-		if err := m.own.deleteTopic(ctx, t); err != nil {
-			return err
-		}
-		m.Log.Info("truncated", "topic", d.Topic)
-	}
-	if err := m.create(ctx, len(d.Offsets)); err != nil {
-		return err
-	}
-	return m.own.commit(ctx, d.Topic, offsets, d.Offsets)
 }
 
 // create makes the mirror topic unless it exists.
@@ -170,49 +177,38 @@ func (m *mirror) create(ctx context.Context, partitions int) error {
 	return err
 }
 
-// compare reads the state of both topics, first of the mirror, so that it can't seem to be ahead of the
-// source. If nothing can be copied, it returns an error and reports the reason to the store.
-func (m *mirror) compare(ctx context.Context, d store.Duty) (source, own topic, err error) {
+// prepare gives the mirror topic the partitions of its source, and returns both topics if records can be
+// copied. It reads the mirror topic first, so that it can't seem to be ahead of the source.
+func (m *mirror) prepare(ctx context.Context) (source, own topic, err error) {
+	name := m.Mirror.Topic
 	from, err := m.connectTo(&m.Link)
 	if err != nil {
 		return source, own, err
 	}
-	if own, err = m.own.describe(ctx, m.Mirror.Topic); err == nil {
-		source, err = from.describe(ctx, m.Mirror.SourceTopic)
-	}
-	if err != nil {
+	if err := m.Brokers.Know(ctx, name, m.Mirror.Revision); err != nil { // from then on, only mirrors can write
 		return source, own, err
 	}
-	report := func(e fsm.MirrorEvent) error { // after the report, the store yields new work
-		_, err := m.Store.Done(ctx, d, e)
-		return errors.Join(err, fmt.Errorf("%s %s", e.Name, e.Error))
+
+	if own, err = m.own.describe(ctx, name); err != nil {
+		return source, own, err
 	}
-	failed := func(why link.MirrorError) error {
-		return report(fsm.MirrorEvent{Name: fsm.EventSourceFailed, Error: why})
+	if source, err = from.describe(ctx, m.Mirror.SourceTopic); err != nil {
+		return source, own, err
 	}
-	switch {
-	case !source.Exists: // the topic may be created again
-		_, err = m.Store.SourceMissing(ctx, d.Link, d.Topic, nil)
-		err = errors.Join(err, errors.New("the source topic is missing"))
-	case m.Mirror.SourceID != "" && m.Mirror.SourceID != source.ID:
-		err = failed(link.MirrorSourceTopicIDChanged)
-	case m.Mirror.SourceMissing:
-		err = report(fsm.MirrorEvent{Name: fsm.EventSourceBack})
-	case !own.Exists:
-		if err = m.Brokers.Know(ctx, d.Topic, d.Revision); err == nil { // before producers can write to it
-			err = m.create(ctx, source.Partitions)
-		}
-		if err == nil {
-			own, err = m.own.describe(ctx, d.Topic)
-		}
-	case own.Partitions > source.Partitions:
-		err = failed(link.MirrorSourcePartitionsDecreased)
-	case beyond(own.EndOffsets, source.EndOffsets):
-		err = failed(link.MirrorUnexpectedTruncation)
-	case own.Partitions < source.Partitions:
-		if _, err = m.own.UpdatePartitions(ctx, source.Partitions, d.Topic); err == nil {
-			err = report(fsm.MirrorEvent{Name: fsm.EventPartitionsAdded})
-		}
+
+	// CheckSource stores the id before the first record is copied.
+	isNew := m.Mirror.TopicID == "" && m.Mirror.State.HighSequence() == 0
+	if isNew && slices.ContainsFunc(own.EndOffsets, func(end int64) bool { return end > 0 }) {
+		return source, own, host.Failed(link.MirrorIllegalState, errors.New("a producer wrote to the topic while it became a mirror topic"))
 	}
-	return source, own, err
+	if err := m.CheckSource(ctx, source.TopicInfo, own.TopicInfo); err != nil || own.Partitions == source.Partitions {
+		return source, own, err
+	}
+
+	if own.Exists {
+		_, err = m.own.UpdatePartitions(ctx, source.Partitions, name)
+	} else {
+		err = m.create(ctx, source.Partitions)
+	}
+	return source, own, cmp.Or(err, store.ErrNotYet) // the next call finds the new partitions
 }

@@ -12,7 +12,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
-	"github.com/clusterlink-go/clusterlink/store/kv"
+	"github.com/clusterlink-go/clusterlink/store/host"
 	"github.com/clusterlink-go/clusterlink/validate"
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -21,25 +21,8 @@ import (
 
 var errGroupInUse = errors.New("a consumer group is in use")
 
-// syncLast copies the configs and offsets a last time, before producers may write.
-func (m *mirror) syncLast(ctx context.Context, d store.Duty) error {
-	err := m.syncConfigs(ctx)
-	if err == nil && m.Link.Value("consumer.offset.sync.enable") == "true" {
-		err = m.syncOffsets(ctx)
-	}
-	if errors.Is(err, errGroupInUse) { // show the user why the topic is still pending
-		_, failed := m.Store.Done(ctx, d, fsm.MirrorEvent{Name: fsm.EventStalled, Transition: link.TaskConsumerGroupInUse})
-		return errors.Join(err, failed)
-	}
-	return err
-}
-
-// syncConfigs copies the topic configs that the link includes. It also reports other changes of the
-// source topic.
+// syncConfigs copies the topic configs that the link includes.
 func (m *mirror) syncConfigs(ctx context.Context) error {
-	if _, _, err := m.compare(ctx, m.Duties[0]); err != nil {
-		return err
-	}
 	from, err := m.connectTo(&m.Link)
 	if err != nil {
 		return err
@@ -85,6 +68,10 @@ func (k *kafka) topicConfigs(ctx context.Context, topic string) (map[string]stri
 // syncOffsets copies the offsets that the selected groups have committed, at most up to the end of the
 // mirror topic.
 func (m *mirror) syncOffsets(ctx context.Context) error {
+	if !strings.EqualFold(m.Link.Value("consumer.offset.sync.enable"), "true") {
+		return nil
+	}
+
 	const key = "consumer.offset.group.filters"
 	filter, err := validate.ParseLocalFilterSet(key, m.Link.Value(key))
 	if err != nil {
@@ -99,15 +86,19 @@ func (m *mirror) syncOffsets(ctx context.Context) error {
 		return err
 	}
 	ends, err := m.own.ends(ctx, m.Mirror.Topic)
-	if due, failed := m.Store.Due(ctx, m.Duties[0]); err != nil || failed != nil || !due { // ask first, because brokers accept late offsets
-		return cmp.Or(err, failed, kv.ErrConflict)
+	if err != nil {
+		return err
+	}
+
+	if err := m.Check(ctx); err != nil { // brokers accept late offsets
+		return err
 	}
 	err = m.own.commit(ctx, m.Mirror.Topic, offsets, ends)
 	r := store.TaskReport{Task: link.TaskConsumerOffsetSync, Event: fsm.EventTaskRecover}
 	if errors.Is(err, errGroupInUse) {
 		r.Event, r.Error, r.Message = fsm.EventTaskError, link.TaskConsumerGroupInUse, err.Error()
 	}
-	_, failed := m.Store.ReportTask(ctx, m.Link.Name, r, nil) // an error is ignored: the next sync reports again
+	_, failed := m.Store.ReportTask(ctx, m.Link.Name, r, nil)
 	return errors.Join(err, failed)
 }
 
@@ -152,21 +143,19 @@ func (k *kafka) commit(ctx context.Context, topic string, groups map[string]kadm
 		}
 		err = k.CommitAllOffsets(ctx, group, change)
 		if errors.Is(err, kerr.UnknownMemberID) || errors.Is(err, kerr.RebalanceInProgress) || errors.Is(err, kerr.IllegalGeneration) {
-			err = fmt.Errorf("%w: %s", errGroupInUse, group)
+			err = host.Stalled(link.TaskConsumerGroupInUse, fmt.Errorf("%w: %s", errGroupInUse, group))
 		}
 	}
 	return err
 }
 
-// groupFacts reports whether consumers are reading a topic.
-func (k *kafka) groupFacts(ctx context.Context, topic string) (fsm.Facts, error) {
-	offsets, err := k.committed(ctx, topic, nil)
+// groupActive reports whether consumers are reading the topic of a job.
+func (h *Host) groupActive(ctx context.Context, job *host.Job) (bool, error) {
+	offsets, err := h.own.committed(ctx, job.Mirror.Topic, nil)
 	if err != nil || len(offsets) == 0 {
-		return 0, err
+		return false, err
 	}
-	groups, err := k.DescribeGroups(ctx, slices.Collect(maps.Keys(offsets))...)
-	if slices.ContainsFunc(groups.Sorted(), func(g kadm.DescribedGroup) bool { return len(g.Members) > 0 }) {
-		return fsm.GroupActive, err
-	}
-	return 0, err
+
+	groups, err := h.own.DescribeGroups(ctx, slices.Collect(maps.Keys(offsets))...)
+	return slices.ContainsFunc(groups.Sorted(), func(g kadm.DescribedGroup) bool { return len(g.Members) > 0 }), err
 }

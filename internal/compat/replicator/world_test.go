@@ -50,24 +50,7 @@ func newWorld(t *testing.T, backend func(id string) kv.Backend, configs ...strin
 	t.Parallel()
 	w := &world{t, map[string]*cluster{}}
 	for _, id := range []string{"east", "west"} {
-		c := &cluster{w: w, id: id, log: logger(t).With("cluster", id)}
-		c.brokers = newBrokers()
-		c.dir, c.ports = t.TempDir(), []int{0, 0}
-		c.up()
-		t.Cleanup(func() { c.fake.Close() })
-		if backend == nil {
-			c.backend = memstore.New(nil)
-		} else {
-			c.backend = backend(id)
-		}
-		var err error
-		c.client, err = connect(append(c.options(),
-			kgo.DisableIdempotentWrite(),           // the ids of kfake's producers may be those of mirrors
-			kgo.RecordRetries(0),                   // so the client itself could append a record twice
-			kgo.MaxVersions(kversion.V3_9_0()))...) // kfake fails if a request has two unknown topic ids
-		w.check(err)
-		t.Cleanup(c.client.Close)
-		w.clusters[id] = c
+		w.clusters[id] = w.newCluster(id, backend)
 	}
 	for _, c := range w.clusters {
 		c.store = c.newHost("api").Store
@@ -82,6 +65,28 @@ func newWorld(t *testing.T, backend func(id string) kv.Backend, configs ...strin
 		w.check(err)
 	}
 	return w
+}
+
+// newCluster starts the brokers of a cluster. A nil backend means one in memory.
+func (w *world) newCluster(id string, backend func(id string) kv.Backend) *cluster {
+	c := &cluster{w: w, id: id, log: logger(w.T).With("cluster", id)}
+	c.brokers = newBrokers()
+	c.dir, c.ports = w.TempDir(), []int{0, 0}
+	c.up()
+	w.Cleanup(func() { c.fake.Close() })
+	if backend == nil {
+		c.backend = memstore.New(nil)
+	} else {
+		c.backend = backend(id)
+	}
+	var err error
+	c.client, err = connect(append(c.options(),
+		kgo.DisableIdempotentWrite(),           // the ids of kfake's producers may be those of mirrors
+		kgo.RecordRetries(0),                   // so the client itself could append a record twice
+		kgo.MaxVersions(kversion.V3_9_0()))...) // kfake fails if a request has two unknown topic ids
+	w.check(err)
+	w.Cleanup(c.client.Close)
+	return c
 }
 
 // up starts the brokers, with the data and the ports that they had.

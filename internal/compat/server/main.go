@@ -7,175 +7,114 @@ import (
 	"errors"
 	"io"
 	"log"
+	"log/slog"
 	"net/http"
 	"slices"
+	"strings"
 	"sync"
-	"time"
 
-	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
-	"github.com/clusterlink-go/clusterlink/store/kv"
+	"github.com/clusterlink-go/clusterlink/store/host"
 	"github.com/clusterlink-go/clusterlink/store/memstore"
 )
 
 // broker is a cluster with a single broker. Its topics have one partition.
 type broker struct {
+	id     string
 	links  *store.Cluster
-	others map[string]*broker // by address
-
+	other  *broker
 	mu     sync.Mutex
 	topics map[string][]string // records
 }
 
-// produce appends a record of a producer. It locks the topics before it asks whether producers may
-// write, and unlocks them after the record is in the log.
+// produce asks whether producers may write, and appends the record under the same lock.
 func (b *broker) produce(ctx context.Context, topic, record string) error {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	m, err := b.links.FindMirror(ctx, topic)
-	switch {
-	case errors.Is(err, store.ErrMirrorNotFound): // an ordinary topic
-	case err != nil:
-		return err
-	case !m.Writable():
-		return errors.New("mirror topics are read-only")
+	if m, err := b.links.FindMirror(ctx, topic); !errors.Is(err, store.ErrMirrorNotFound) && (err != nil || !m.Writable()) {
+		return cmp.Or(err, errors.New("mirror topics are read-only"))
 	}
 	b.topics[topic] = append(b.topics[topic], record)
 	return nil
 }
 
-// records returns the records of a topic from an offset on.
-func (b *broker) records(topic string, from int) []string {
+func (b *broker) records(topic string, from int64) []string {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	return b.topics[topic][min(from, len(b.topics[topic])):]
+	return b.topics[topic][min(int(from), len(b.topics[topic])):]
 }
 
 // Topic implements [store.Topics].
 func (b *broker) Topic(_ context.Context, name string) (store.TopicInfo, error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	log, ok := b.topics[name]
-	return store.TopicInfo{Exists: ok, Partitions: 1, EndOffsets: []int64{int64(len(log))}}, nil
+	records, exists := b.topics[name]
+	return store.TopicInfo{Exists: exists, Partitions: 1, EndOffsets: []int64{int64(len(records))}}, nil
 }
 
-// Dial implements [store.Dialer].
-func (b *broker) Dial(_ context.Context, l store.Link) (store.Peer, error) {
-	if other := b.others[l.Value("bootstrap.servers")]; other != nil {
-		return other.links, nil
+// change changes the log of a job if that is still due, and returns its end. No producer writes in between.
+func (b *broker) change(ctx context.Context, job *host.Job, edit func([]string) []string) ([]int64, error) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if err := job.Check(ctx); err != nil {
+		return nil, err
 	}
-	return nil, store.ErrPeerUnreachable
+	b.topics[job.Mirror.Topic] = edit(b.topics[job.Mirror.Topic])
+	return []int64{int64(len(b.topics[job.Mirror.Topic]))}, nil
 }
 
-// work does the duties of the cluster's links until ctx is done.
-func (b *broker) work(ctx context.Context) error {
-	stops := map[string]func(){} // by link and mirror topic
-	defer func() {
-		for _, stop := range stops {
-			stop()
-		}
-	}()
-	for w, err := range b.links.Work(ctx) {
-		if err != nil {
-			return err
-		}
-		about := w.Link.ID.String() + w.Mirror.Topic
-		if stop := stops[about]; stop != nil {
-			stop()
-			delete(stops, about)
-		}
-		if !w.Stop {
-			ctx, cancel := context.WithCancel(ctx)
-			var running sync.WaitGroup
-			running.Go(func() { b.attend(ctx, &w) })
-			stops[about] = func() { cancel(); running.Wait() }
-		}
+// Drain, Fetch, Stop, Fence and Truncate implement [host.DataPlane].
+func (b *broker) Drain(ctx context.Context, job *host.Job) ([]int64, error) {
+	mirror, _ := b.Topic(ctx, job.Mirror.Topic)
+	source, _ := b.other.Topic(ctx, job.Mirror.SourceTopic)
+	news := b.other.records(job.Mirror.SourceTopic, mirror.EndOffsets[0])
+	if err := job.CheckSource(ctx, source, mirror); err != nil || mirror.Exists && len(news) == 0 {
+		return mirror.EndOffsets, err
 	}
-	return nil
+	if _, err := b.Dial(ctx, job.Link); err != nil {
+		return nil, err
+	}
+	return b.change(ctx, job, func(log []string) []string { return append(log, news...) })
 }
 
-// attend repeats the duties for a mirror topic, or for a link, until new work replaces them.
-func (b *broker) attend(ctx context.Context, w *store.Work) {
-	for ctx.Err() == nil {
-		w.Duties = slices.DeleteFunc(w.Duties, func(d store.Duty) bool {
-			err := b.do(ctx, &w.Link, d)
-			overtaken := errors.Is(err, kv.ErrConflict)
-			if err != nil && !overtaken && !errors.Is(err, store.ErrNotYet) {
-				log.Printf("%s of %s: %v", d.Kind, d.Topic, err)
-			}
-			return overtaken || err == nil && d.Kind != fsm.Fetch
-		})
-		pause := 10 * time.Millisecond
-		if w.Mirror.Topic == "" {
-			b.links.Probe(ctx, w.Link.Name)
-			b.links.Tick(ctx, time.Time{})
-			pause = w.Link.Duration("availability.check.ms")
-		}
-		select {
-		case <-ctx.Done():
-		case <-time.After(pause):
-		}
-	}
-}
-
-func (b *broker) do(ctx context.Context, l *store.Link, d store.Duty) error {
-	e := fsm.MirrorEvent{Sequence: d.Sequence}
-	var err error
-	switch d.Kind {
-	case fsm.Fetch:
-		return b.fetch(ctx, l, d)
-	case fsm.Synchronize:
-		err = b.fetch(ctx, l, d)
-		e.Name, e.Facts = fsm.EventSynchronized, fsm.CaughtUp
-	case fsm.Drain:
-		err = b.fetch(ctx, l, d)
-		e.Name, e.Facts = fsm.EventDrained, fsm.CaughtUp|fsm.Synced
-	case fsm.StopLocally:
-		e.Name = fsm.EventDrained
-	case fsm.Fence:
-		b.mu.Lock() // a producer that gets the lock after this sees that the topic is read-only
-		b.mu.Unlock()
-		e.Name = fsm.EventFenced
-	case fsm.Truncate:
-		err = b.change(ctx, d, func(log []string) []string { return log[:min(len(log), int(d.Offsets[0]))] })
-		e.Name = fsm.EventTruncated
-	default: // requests and reports to the other cluster
-		return b.links.Deliver(ctx, d)
-	}
-	if err == nil {
-		_, err = b.links.Done(ctx, d, e)
-	}
+func (b *broker) Fetch(ctx context.Context, job *host.Job) error {
+	_, err := b.Drain(ctx, job)
 	return err
 }
 
-// fetch copies all records that the source topic has now.
-func (b *broker) fetch(ctx context.Context, l *store.Link, d store.Duty) error {
-	have := len(b.records(d.Topic, 0))
-	news := b.others[l.Value("bootstrap.servers")].records(d.SourceTopic, have)
-	return b.change(ctx, d, func(log []string) []string { return append(log, news...) })
+func (b *broker) Stop(ctx context.Context, job *host.Job) ([]int64, error) {
+	return b.change(ctx, job, slices.Clip)
 }
 
-// change changes the log of a mirror topic if the duty is still due. No producer can write between the
-// check and the change.
-func (b *broker) change(ctx context.Context, d store.Duty, do func(log []string) []string) error {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	if due, err := b.links.Due(ctx, d); err != nil || !due {
-		return cmp.Or(err, kv.ErrConflict)
+func (b *broker) Fence(ctx context.Context, job *host.Job) error {
+	_, err := b.change(ctx, job, slices.Clip) // a producer that gets the lock after this sees the fence
+	return err
+}
+
+func (b *broker) Truncate(ctx context.Context, job *host.Job) (string, error) {
+	_, err := b.change(ctx, job, func(log []string) []string { return slices.Clone(log[:min(len(log), int(job.Duty.Offsets[0]))]) })
+	return "", err
+}
+
+// Dial implements [store.Dialer]. An INBOUND half has no address: it uses the connection of the other half.
+func (b *broker) Dial(ctx context.Context, l store.Link) (store.Peer, error) {
+	half, err := b.other.links.Half(ctx, l.Name)
+	accepted := l.ConnectionMode == link.ConnectionInbound && err == nil && half.ID == l.ID
+	if !accepted && !strings.Contains(l.Value("bootstrap.servers"), b.other.id+":9092") {
+		return nil, store.ErrPeerUnreachable
 	}
-	b.topics[d.Topic] = do(b.topics[d.Topic])
-	return nil
+	return b.other.links, nil
 }
 
-// serve answers the requests of the API of cluster links.
-func serve(mux *http.ServeMux, clusters map[string]*broker) {
+// serve answers the API of cluster links, and producers.
+func (b *broker) serve(mux *http.ServeMux) {
 	for _, route := range link.Routes() {
-		mux.HandleFunc(route.Method+" /kafka/v3"+route.Path, func(w http.ResponseWriter, r *http.Request) {
-			b := clusters[r.PathValue("cluster_id")]
+		path := strings.Replace(route.Path, "{cluster_id}", b.id, 1)
+		mux.HandleFunc(route.Method+" /kafka/v3"+path, func(w http.ResponseWriter, r *http.Request) {
 			body, err := io.ReadAll(http.MaxBytesReader(w, r.Body, link.MaxBytes))
-			if b == nil || err != nil {
-				http.Error(w, "unknown cluster, or the body is too large", http.StatusBadRequest)
+			if err != nil {
+				http.Error(w, err.Error(), http.StatusBadRequest)
 				return
 			}
 			reply := b.links.Do(r.Context(), store.Call{
@@ -187,27 +126,26 @@ func serve(mux *http.ServeMux, clusters map[string]*broker) {
 			w.Write(reply.Body)
 		})
 	}
+	mux.HandleFunc("POST /produce/"+b.id+"/{topic}/{record}", func(w http.ResponseWriter, r *http.Request) {
+		if err := b.produce(r.Context(), r.PathValue("topic"), r.PathValue("record")); err != nil {
+			http.Error(w, err.Error(), http.StatusConflict)
+		}
+	})
 }
 
 // start starts two clusters. Their links work until ctx is done.
-func start(ctx context.Context) (map[string]*broker, error) {
-	clusters := map[string]*broker{"east": {}, "west": {}}
-	byAddress := map[string]*broker{"east:9092": clusters["east"], "west:9092": clusters["west"]}
-	for id, b := range clusters {
-		b.topics, b.others = map[string][]string{}, byAddress
-		var err error
-		if b.links, err = store.New(id, memstore.New(nil), &store.Options{Host: "broker-1", Dialer: b, Topics: b}); err != nil {
+func start(ctx context.Context) (_ map[string]*broker, err error) {
+	east, west := &broker{id: "east", topics: map[string][]string{}}, &broker{id: "west", topics: map[string][]string{}}
+	east.other, west.other = west, east
+	for _, b := range []*broker{east, west} {
+		if b.links, err = store.New(b.id, memstore.New(nil), &store.Options{Host: "broker-1", Dialer: b, Topics: b}); err != nil {
 			return nil, err
 		}
 	}
-	for id, b := range clusters {
-		go func() {
-			if err := b.work(ctx); err != nil {
-				log.Printf("%s: %v", id, err)
-			}
-		}()
+	for _, b := range []*broker{east, west} {
+		go func() { slog.Info("ended", "error", host.Run(ctx, b.links, b, &host.Options{Logger: slog.Default()})) }()
 	}
-	return clusters, nil
+	return map[string]*broker{"east": east, "west": west}, nil
 }
 
 func main() {
@@ -215,12 +153,8 @@ func main() {
 	if err != nil {
 		log.Fatal(err)
 	}
-	mux := http.NewServeMux()
-	serve(mux, clusters)
-	mux.HandleFunc("POST /produce/{cluster}/{topic}/{record}", func(w http.ResponseWriter, r *http.Request) {
-		if err := clusters[r.PathValue("cluster")].produce(r.Context(), r.PathValue("topic"), r.PathValue("record")); err != nil {
-			http.Error(w, err.Error(), http.StatusConflict)
-		}
-	})
-	log.Fatal(http.ListenAndServe("127.0.0.1:8090", mux))
+	for _, b := range clusters {
+		b.serve(http.DefaultServeMux)
+	}
+	log.Fatal(http.ListenAndServe("127.0.0.1:8090", nil))
 }

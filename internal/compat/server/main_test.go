@@ -1,6 +1,8 @@
 package main
 
 import (
+	"context"
+	"fmt"
 	"net/http"
 	"net/http/httptest"
 	"slices"
@@ -9,67 +11,209 @@ import (
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/host/hosttest"
 )
 
-// The server mirrors a topic, reverses it, and restores it after a failover.
-func TestServer(t *testing.T) {
+// client uses both clusters of the server.
+type client struct {
+	*testing.T
+	clusters map[string]*broker
+	mux      *http.ServeMux
+}
+
+func newClient(t *testing.T) *client {
+	t.Parallel()
 	clusters, err := start(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
-	mux := http.NewServeMux()
-	serve(mux, clusters)
-	call := func(path, body string) {
-		t.Helper()
-		answer := httptest.NewRecorder()
-		mux.ServeHTTP(answer, httptest.NewRequest(http.MethodPost, "/kafka/v3/clusters/"+path, strings.NewReader(body)))
-		if answer.Code >= 300 || strings.Contains(answer.Body.String(), `"error_code":4`) {
-			t.Fatalf("%s: %d %s", path, answer.Code, answer.Body)
+	c := &client{t, clusters, http.NewServeMux()}
+	for _, b := range clusters {
+		b.serve(c.mux)
+	}
+	return c
+}
+
+func (c *client) send(method, path, body string) *httptest.ResponseRecorder {
+	answer := httptest.NewRecorder()
+	c.mux.ServeHTTP(answer, httptest.NewRequest(method, path, strings.NewReader(body)))
+	return answer
+}
+
+func (c *client) call(method, path, body string) {
+	c.Helper()
+	answer := c.send(method, "/kafka/v3/clusters/"+path, body)
+	if answer.Code >= 300 || strings.Contains(answer.Body.String(), `"error_code":4`) {
+		c.Fatalf("%s: %d %s", path, answer.Code, answer.Body)
+	}
+}
+
+func (c *client) verb(cluster string, v link.Verb) {
+	c.Helper()
+	c.call("POST", cluster+"/links/dr/mirrors:"+string(v), `{"mirror_topic_names":["orders"]}`)
+}
+
+func (c *client) produce(cluster, record string) {
+	c.Helper()
+	if answer := c.send("POST", "/produce/"+cluster+"/orders/"+record, ""); answer.Code != http.StatusOK {
+		c.Fatalf("%s rejects %s: %s", cluster, record, answer.Body)
+	}
+}
+
+// until waits for as long as a busy machine may need.
+func (c *client) until(what string, holds func() bool) {
+	c.Helper()
+	for begin := time.Now(); !holds(); time.Sleep(2 * time.Millisecond) {
+		if time.Since(begin) > time.Minute {
+			c.Fatal("it does not happen that " + what)
 		}
 	}
-	status := func(cluster string, want link.MirrorStatus) {
-		t.Helper()
-		for range 300 {
-			if m, err := clusters[cluster].links.FindMirror(t.Context(), "orders"); err == nil && m.Status == want {
-				return
+}
+
+func (c *client) status(cluster string, want link.MirrorStatus) {
+	c.Helper()
+	c.until(fmt.Sprintf("orders of %s is %s", cluster, want), func() bool {
+		m, err := c.clusters[cluster].links.FindMirror(c.Context(), "orders")
+		return err == nil && m.Status == want
+	})
+}
+
+func (c *client) has(cluster string, want ...string) {
+	c.Helper()
+	c.until(fmt.Sprintf("%s has %q", cluster, want), func() bool { return slices.Equal(c.clusters[cluster].records("orders", 0), want) })
+}
+
+// shapes has the requests that create each shape of link, as a cluster and a body.
+var shapes = map[string][][2]string{
+	"destination-initiated": {
+		{"west", `{"source_cluster_id":"east","configs":[{"name":"bootstrap.servers","value":"east:9092"}]}`},
+	},
+	"source-initiated": {
+		{"west", `{"source_cluster_id":"east","configs":[{"name":"link.mode","value":"DESTINATION"},{"name":"connection.mode","value":"INBOUND"}]}`},
+		{"east", `{"destination_cluster_id":"west","configs":[{"name":"link.mode","value":"SOURCE"},{"name":"bootstrap.servers","value":"west:9092"}]}`},
+	},
+	"bidirectional": {
+		{"east", `{"configs":[{"name":"link.mode","value":"BIDIRECTIONAL"},{"name":"bootstrap.servers","value":"west:9092"}]}`},
+		{"west", `{"configs":[{"name":"link.mode","value":"BIDIRECTIONAL"},{"name":"bootstrap.servers","value":"east:9092"}]}`},
+	},
+	"bidirectional with an INBOUND half": {
+		{"west", `{"remote_cluster_id":"east","configs":[{"name":"link.mode","value":"BIDIRECTIONAL"},{"name":"connection.mode","value":"INBOUND"}]}`},
+		{"east", `{"configs":[{"name":"link.mode","value":"BIDIRECTIONAL"},{"name":"bootstrap.servers","value":"west:9092"}]}`},
+	},
+}
+
+// mirror lets west mirror the topic orders, which has one record.
+func (c *client) mirror(shape string) {
+	c.Helper()
+	for _, request := range shapes[shape] {
+		c.call("POST", request[0]+"/links?link_name=dr", request[1])
+	}
+	c.produce("east", "one")
+	c.call("POST", "west/links/dr/mirrors", `{"source_topic_name":"orders"}`)
+	c.has("west", "one")
+}
+
+func TestEachShapeMirrorsAndPromotes(t *testing.T) {
+	for shape := range shapes {
+		t.Run(shape, func(t *testing.T) {
+			c := newClient(t)
+			c.mirror(shape)
+			if answer := c.send("POST", "/produce/west/orders/rejected", ""); answer.Code != http.StatusConflict {
+				t.Errorf("a mirror topic answers a producer with %d", answer.Code)
 			}
-			time.Sleep(10 * time.Millisecond)
+
+			c.produce("east", "two")
+			c.verb("west", link.Promote)
+			c.status("west", link.MirrorStopped)
+			c.produce("west", "three")
+			c.has("west", "one", "two", "three")
+		})
+	}
+}
+
+func TestInboundHalfNeedsTheOtherHalf(t *testing.T) {
+	c := newClient(t)
+	c.call("POST", "west/links?link_name=dr", shapes["source-initiated"][0][1])
+	c.produce("east", "one")
+	if answer := c.send("POST", "/kafka/v3/clusters/west/links/dr/mirrors", `{"source_topic_name":"orders"}`); answer.Code < 400 {
+		t.Errorf("a mirror topic is created without a connection: %d", answer.Code)
+	}
+}
+
+// The server mirrors a topic, reverses it, and restores it after a failover.
+func TestServer(t *testing.T) {
+	c := newClient(t)
+	c.mirror("bidirectional")
+	c.verb("west", link.ReverseAndStart)
+	c.status("east", link.MirrorActive)
+	c.status("west", link.MirrorStopped)
+	c.produce("west", "two")
+	c.has("east", "one", "two")
+
+	c.verb("east", link.Failover)
+	c.status("east", link.MirrorStopped)
+	c.produce("west", "given-up")
+	c.produce("east", "three")
+	c.verb("west", link.TruncateAndRestore)
+	c.status("west", link.MirrorActive)
+	c.verb("west", link.Promote)
+	c.status("west", link.MirrorStopped)
+	c.has("west", "one", "two", "three")
+	c.has("east", "one", "two", "three")
+}
+
+func TestChangedAddress(t *testing.T) {
+	c := newClient(t)
+	c.mirror("destination-initiated")
+	c.call("PUT", "west/links/dr/configs/bootstrap.servers", `{"value":"east:9092,east2:9092"}`)
+	c.produce("east", "two")
+	c.has("west", "one", "two")
+
+	c.call("PUT", "west/links/dr/configs/availability.check.ms", `{"value":"10"}`)
+	c.call("PUT", "west/links/dr/configs/bootstrap.servers", `{"value":"north:9092"}`)
+	c.produce("east", "three")
+	c.status("west", link.MirrorSourceUnavailable)
+	c.verb("west", link.Failover)
+	c.status("west", link.MirrorStopped)
+	c.has("west", "one", "two")
+}
+
+func TestUnknownCluster(t *testing.T) {
+	c := newClient(t)
+	for _, path := range []string{"/produce/north/orders/one", "/kafka/v3/clusters/north/links?link_name=dr"} {
+		if answer := c.send("POST", path, "{}"); answer.Code != http.StatusNotFound {
+			t.Errorf("%s: %d", path, answer.Code)
 		}
-		m, err := clusters[cluster].links.FindMirror(t.Context(), "orders")
-		t.Fatalf("orders of %s is %+v, %v, not %s", cluster, m.State, err, want)
 	}
-	produce := func(cluster, record string) {
-		t.Helper()
-		if err := clusters[cluster].produce(t.Context(), "orders", record); err != nil {
-			t.Fatal(err)
-		}
-	}
-	for cluster, other := range map[string]string{"east": "west", "west": "east"} {
-		call(cluster+"/links?link_name=dr", `{"configs":[{"name":"link.mode","value":"BIDIRECTIONAL"},{"name":"bootstrap.servers","value":"`+other+`:9092"}]}`)
-	}
-	produce("east", "one")
-	call("west/links/dr/mirrors", `{"source_topic_name":"orders"}`)
-	if clusters["west"].produce(t.Context(), "orders", "refused") == nil {
-		t.Error("a mirror topic takes a record")
-	}
-	verb := func(cluster, v string) {
-		t.Helper()
-		call(cluster+"/links/dr/mirrors:"+v, `{"mirror_topic_names":["orders"]}`)
-	}
-	verb("west", "reverse-and-start-mirror")
-	status("east", link.MirrorActive)
-	status("west", link.MirrorStopped)
-	produce("west", "two")
-	verb("east", "failover")
-	status("east", link.MirrorStopped)
-	produce("west", "given up")
-	produce("east", "three")
-	verb("west", "truncate-and-restore")
-	status("west", link.MirrorActive)
-	verb("west", "promote")
-	status("west", link.MirrorStopped)
-	east, west := clusters["east"].records("orders", 0), clusters["west"].records("orders", 0)
-	if !slices.Equal(east, west) || east[0] != "one" || east[len(east)-1] != "three" {
-		t.Errorf("the logs are %q and %q", east, west)
-	}
+}
+
+// checked is a broker with the methods that package hosttest needs.
+type checked struct{ *broker }
+
+func (b checked) LinkConfigs() []string { return []string{"bootstrap.servers", b.id + ":9092"} }
+
+func (b checked) CreateTopic(_ context.Context, topic string) error {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.topics[topic] = nil
+	return nil
+}
+
+func (b checked) Produce(ctx context.Context, topic, record string) error {
+	return b.produce(ctx, topic, record)
+}
+
+func (b checked) Records(_ context.Context, topic string) ([]string, error) {
+	return b.records(topic, 0), nil
+}
+
+func TestDataPlane(t *testing.T) {
+	t.Parallel()
+	hosttest.Run(t, func(_ context.Context, eastLinks, westLinks *store.Cluster) (hosttest.Server, hosttest.Server, error) {
+		east := &broker{id: "east", links: eastLinks, topics: map[string][]string{}}
+		west := &broker{id: "west", links: westLinks, topics: map[string][]string{}, other: east}
+		east.other = west
+		return checked{east}, checked{west}, nil
+	}, &hosttest.Options{Quiet: 150 * time.Millisecond})
 }

@@ -1,0 +1,98 @@
+package replicator
+
+import (
+	"context"
+	"strings"
+	"testing"
+
+	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/host/hosttest"
+	"github.com/twmb/franz-go/pkg/kgo"
+)
+
+// checked is a host with the methods that package hosttest needs.
+type checked struct {
+	*Host
+	cluster *cluster
+}
+
+func (c checked) LinkConfigs() []string { return c.cluster.configs() }
+
+func (c checked) Topic(ctx context.Context, name string) (store.TopicInfo, error) {
+	return c.own.Topic(ctx, name)
+}
+
+func (c checked) CreateTopic(_ context.Context, topic string) error {
+	return c.cluster.fake.CreateTopic(topic, 1, nil)
+}
+
+func (c checked) Produce(ctx context.Context, topic, record string) error {
+	client := c.cluster.client.cl
+	err := client.ProduceSync(ctx, &kgo.Record{Topic: topic, Value: []byte(record)}).FirstErr()
+	if err != nil { // the client may know the topic that was there before
+		client.PurgeTopicsFromProducing(topic)
+	}
+	return err
+}
+
+func (c checked) Records(ctx context.Context, topic string) ([]string, error) {
+	if info, err := c.Topic(ctx, topic); err != nil || !info.Exists {
+		return nil, err
+	}
+	return c.cluster.read(topic)[0], nil
+}
+
+func openChecked(t *testing.T, hasty bool) hosttest.Open {
+	return func(ctx context.Context, east, west *store.Cluster) (hosttest.Server, hosttest.Server, error) {
+		w := &world{T: t}
+		open := func(id string, links *store.Cluster) checked {
+			c := w.newCluster(id, nil)
+			c.brokers.hasty = hasty
+			from, err := links.Revision(ctx)
+			w.check(err)
+			go c.brokers.follow(ctx, t, links, from)
+
+			h := c.newHost("host")
+			h.Store = links
+			return checked{h, c}
+		}
+		return open("east", east), open("west", west), nil
+	}
+}
+
+func TestDataPlane(t *testing.T) {
+	t.Parallel()
+	hosttest.Run(t, openChecked(t, false), nil)
+}
+
+func TestKitFindsEarlyFence(t *testing.T) {
+	if testing.Short() {
+		t.Skip("it repeats TestDataPlane")
+	}
+	t.Parallel()
+	err := hosttest.Check(t.Context(), openChecked(t, true), nil)
+	if err == nil || !strings.Contains(err.Error(), "fence: the fence is reported early") {
+		t.Errorf("the result is %v", err)
+	}
+}
+
+// A producer creates the topic before the brokers know that it is a mirror topic.
+func TestForeignRecordFailsTheMirror(t *testing.T) {
+	w := newWorld(t, nil)
+	east, west := w.clusters["east"], w.clusters["west"]
+	var l ledger
+	east.createTopic("orders", 1)
+	w.check(l.produce(east, "orders", 0, 2))
+
+	func() {
+		west.brokers.mu.Lock() // they learn nothing meanwhile
+		defer west.brokers.mu.Unlock()
+		west.mirror("orders")
+		west.createTopic("orders", 1)
+		w.check(l.produce(west, "orders", 0, 1))
+	}()
+
+	west.run(west.newHost("host"))
+	west.status("orders", link.MirrorFailed)
+}
