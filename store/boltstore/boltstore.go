@@ -15,6 +15,7 @@ import (
 	"go.etcd.io/bbolt"
 	bolterrors "go.etcd.io/bbolt/errors"
 
+	"github.com/clusterlink-go/clusterlink/store/internal/leases"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
 
@@ -70,6 +71,7 @@ type Store struct {
 	failed  atomic.Pointer[error]
 	queue   queue
 	watches kv.Watches
+	leases  leases.Table
 
 	// token is held by the caller that commits; after Close nobody can get it. It guards the
 	// fields below.

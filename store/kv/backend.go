@@ -21,7 +21,7 @@ const (
 type Revision uint64
 
 // Backend keeps records: an ordered map from keys to values with transactions, scans
-// from a snapshot and a watch. The clauses C1 to C20 in the package documentation are
+// from a snapshot and a watch. The clauses in the package documentation are
 // the requirements for an implementation; package kvtest checks each of them.
 // Implementations are safe for concurrent use. The caller keeps the slices that it
 // passes; results belong to the caller, but may share memory with other readers and

@@ -76,4 +76,8 @@
 //
 // C20 durable: A durable backend that is opened again has everything that it acknowledged,
 // and its revisions continue from there.
+//
+// C21 leases: If the backend is a Leaser, a lease is alive for at least its ttl after the
+// begin of its Grant or of its last successful Renew, and expires soon after. Then Alive
+// returns false and Renew returns ErrExpired, for good. Leases create no revisions.
 package kv

@@ -12,6 +12,7 @@ import (
 
 	"github.com/tidwall/btree"
 
+	"github.com/clusterlink-go/clusterlink/store/internal/leases"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
 
@@ -44,6 +45,7 @@ type Store struct {
 
 	snapshots snapshots
 	watches   kv.Watches
+	leases    leases.Table
 }
 
 var _ kv.Backend = (*Store)(nil)

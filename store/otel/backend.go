@@ -3,6 +3,7 @@ package otel
 import (
 	"context"
 	"errors"
+	"time"
 
 	"go.opentelemetry.io/otel/attribute"
 	"go.opentelemetry.io/otel/codes"
@@ -20,8 +21,8 @@ const (
 
 // Backend makes a span for each request to a [kv.Backend], inside the span of the
 // operation that sends it. The spans have the number of records of a request, but
-// neither keys nor values. Watches have no spans, because they last as long as their
-// consumers. Make one with [NewBackend]; the zero Backend is not usable. It is as safe
+// neither keys nor values. Watches and leases have no spans, because they last as long as
+// their users. Make one with [NewBackend]; the zero Backend is not usable. It is as safe
 // for concurrent use as the wrapped backend.
 type Backend struct {
 	kv.Backend
@@ -31,6 +32,7 @@ type Backend struct {
 var (
 	_ kv.Backend     = Backend{}
 	_ kv.BatchGetter = Backend{}
+	_ kv.Leaser      = Backend{}
 )
 
 // NewBackend follows b with tracer. Closing it closes b.
@@ -73,6 +75,21 @@ func (b Backend) Commit(ctx context.Context, t kv.Txn) (kv.Revision, error) {
 	rev, err := b.Backend.Commit(ctx, t)
 	endRequest(span, len(t.Ops), err)
 	return rev, err
+}
+
+// Grant implements [kv.Leaser].
+func (b Backend) Grant(ctx context.Context, ttl time.Duration) (kv.Lease, error) {
+	return kv.Leases(b.Backend).Grant(ctx, ttl)
+}
+
+// Renew implements [kv.Leaser].
+func (b Backend) Renew(ctx context.Context, l kv.Lease) error {
+	return kv.Leases(b.Backend).Renew(ctx, l)
+}
+
+// Alive implements [kv.Leaser].
+func (b Backend) Alive(ctx context.Context, l kv.Lease) (bool, error) {
+	return kv.Leases(b.Backend).Alive(ctx, l)
 }
 
 // endRequest ends the span of a request. A conflict is not an error of the backend: it

@@ -174,4 +174,13 @@ var contract = []struct {
 			"continue from there."},
 		[]check{{name: "durable-reopen", need: reopening, run: durableReopen}},
 	},
+	{
+		Clause{"C21", "leases", "If the backend is a Leaser, a lease is alive for at least its ttl after the begin of its Grant or " +
+			"of its last successful Renew, and expires soon after. Then Alive returns false and Renew returns ErrExpired, " +
+			"for good. Leases create no revisions."},
+		[]check{
+			{name: "leases-alive", run: leasesAlive},
+			{name: "leases-expire", run: leasesExpire},
+		},
+	},
 }
