@@ -175,6 +175,8 @@ func (s *Store) commitMarked(ctx context.Context, r request, m *marker) (kv.Revi
 				n--
 				continue
 			}
+		case errors.Is(err, rpctypes.ErrNoSpace) && !doubt:
+			return s.outcomeAtQuota(ctx, m, value, err)
 		case certain(err):
 			last = readError(err)
 			if errors.Is(err, rpctypes.ErrLeaseNotFound) {
@@ -190,6 +192,28 @@ func (s *Store) commitMarked(ctx context.Context, r request, m *marker) (kv.Revi
 		return 0, last
 	}
 	return s.settle(ctx, m, value, last)
+}
+
+// outcomeAtQuota finds out whether a transaction was applied that etcd has answered with cause, "database
+// space exceeded". etcd applies the transactions that cross its quota, and rejects only later ones.
+func (s *Store) outcomeAtQuota(ctx context.Context, m *marker, value string, cause error) (kv.Revision, error) {
+	if s.patience < 0 {
+		return 0, unknown(ctx, cause)
+	}
+	asking, cancel := context.WithTimeout(context.WithoutCancel(ctx), s.patience)
+	defer cancel()
+
+	resp, err := ask(asking, s, func(ctx context.Context) (*clientv3.GetResponse, error) { return s.client.Get(ctx, m.key) })
+	switch {
+	case err != nil:
+		return 0, unknown(ctx, fmt.Errorf("%w, and then %w", cause, err))
+	case len(resp.Kvs) == 0 && m.revision != 0:
+		return 0, unknown(ctx, errMarkerGone)
+	case len(resp.Kvs) == 0 || string(resp.Kvs[0].Value) != value:
+		return 0, readError(cause)
+	}
+	m.revision = resp.Kvs[0].ModRevision
+	return kv.Revision(m.revision), nil
 }
 
 // settle finds out whether a transaction was applied that may still be on its way to the

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"net"
 	"net/url"
+	"sync"
 	"testing"
 	"time"
 
@@ -26,6 +27,13 @@ func freeURL(t testing.TB) url.URL {
 // startServer runs an etcd in this process and returns the URL for clients.
 func startServer(t testing.TB) string {
 	t.Helper()
+	cfg := serverConfig(t)
+	runServer(t, cfg)
+	return cfg.ListenClientUrls[0].String()
+}
+
+func serverConfig(t testing.TB) *embed.Config {
+	t.Helper()
 	cfg := embed.NewConfig()
 	cfg.Name = "one"
 	cfg.Dir = t.TempDir()
@@ -36,17 +44,24 @@ func startServer(t testing.TB) string {
 	cfg.ListenClientUrls, cfg.AdvertiseClientUrls = []url.URL{client}, []url.URL{client}
 	cfg.ListenPeerUrls, cfg.AdvertisePeerUrls = []url.URL{peer}, []url.URL{peer}
 	cfg.InitialCluster = fmt.Sprintf("%s=%s", cfg.Name, peer.String())
+	return cfg
+}
+
+// runServer runs an etcd until stop is called or the test ends.
+func runServer(t testing.TB, cfg *embed.Config) (stop func()) {
+	t.Helper()
 	server, err := embed.StartEtcd(cfg)
 	if err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(server.Close)
+	stop = sync.OnceFunc(server.Close)
+	t.Cleanup(stop)
 	select {
 	case <-server.Server.ReadyNotify():
 	case <-time.After(30 * time.Second):
 		t.Fatal("the server does not start")
 	}
-	return client.String()
+	return stop
 }
 
 func newClient(t testing.TB, endpoints ...string) *clientv3.Client {

@@ -1,18 +1,25 @@
 package etcdstore
 
 import (
+	"bytes"
 	"context"
+	"errors"
 	"fmt"
 	"iter"
+	"math"
+	"time"
 
 	"go.etcd.io/etcd/api/v3/mvccpb"
+	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	clientv3 "go.etcd.io/etcd/client/v3"
 
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
 
 // Watch implements [kv.Backend]. It continues after the loss of a server. If the consumer is
-// slow, a few changes wait in memory, and the others in etcd until it compacts them.
+// slow, a few changes wait in memory, and the others in etcd until it compacts them. If etcd is
+// restored from a snapshot that lacks a change which was yielded, the error matches
+// [kv.ErrCompacted]. To notice that, a watch without changes reads one key each second.
 func (s *Store) Watch(ctx context.Context, prefix string, from kv.Revision) iter.Seq2[kv.Change, error] {
 	return func(yield func(kv.Change, error) bool) {
 		if err := s.watch(ctx, prefix, from, yield); err != nil && ctx.Err() == nil {
@@ -21,92 +28,180 @@ func (s *Store) Watch(ctx context.Context, prefix string, from kv.Revision) iter
 	}
 }
 
+// position is the place of a watch in etcd's history.
+type position struct {
+	// after is the revision up to which changes were received.
+	after int64
+	// newest is a revision that etcd has reached, and lastPut the last record that was received.
+	// A history without them is another one.
+	newest  int64
+	lastPut *mvccpb.KeyValue
+}
+
+func (p *position) advance(events []*clientv3.Event) {
+	for _, event := range events {
+		p.after = event.Kv.ModRevision
+		p.newest = max(p.newest, p.after)
+		if event.Type == mvccpb.PUT {
+			p.lastPut = event.Kv
+		}
+	}
+}
+
 // watch returns nil if it ended without an error.
-func (s *Store) watch(ctx context.Context, prefix string, after kv.Revision, yield func(kv.Change, error) bool) error {
+func (s *Store) watch(ctx context.Context, prefix string, from kv.Revision, yield func(kv.Change, error) bool) error {
 	// etcd would wait for a revision that does not exist yet.
-	resp, err := ask(ctx, s, func(ctx context.Context) (*clientv3.GetResponse, error) { return s.client.Get(ctx, s.recordKey("")) })
-	if err != nil {
+	after := int64(min(from, math.MaxInt64))
+	at := position{after: after, newest: after}
+	if err := s.checkHistory(ctx, &at); err != nil {
 		return err
 	}
-	if newest := kv.Revision(resp.Header.Revision); after > newest {
-		return fmt.Errorf("%w: watch: revision %d does not exist yet, the newest is %d", kv.ErrCompacted, after, newest)
-	}
-	for n := 1; ; n++ {
-		more, err := s.watchOnce(ctx, prefix, &after, yield)
-		if err != nil || !more {
-			return err
-		}
-		if err := s.pause(ctx, n); err != nil {
-			return err
-		}
-	}
-}
 
-// maxWaiting is how many responses of the server may wait for the consumer of a watch.
-const maxWaiting = 64
-
-// receive starts a watch and returns its responses. It stops when too many of them wait, because
-// the client would collect them without limit. The last response is then nil; after it, the
-// caller can continue with a new watch, if the server still has the changes.
-func (s *Store) receive(ctx context.Context, prefix string, after kv.Revision) <-chan *clientv3.WatchResponse {
-	ctx, cancel := context.WithCancel(clientv3.WithRequireLeader(ctx))
-	key := s.recordKey(prefix)
-	responses := s.client.Watch(ctx, key, clientv3.WithRange(kv.PrefixEnd(key)), clientv3.WithRev(int64(after)+1))
-	waiting := make(chan *clientv3.WatchResponse, maxWaiting)
-	go func() {
-		defer close(waiting)
-		defer cancel()
-		for resp := range responses {
-			if waiting <- &resp; len(waiting) == maxWaiting-1 {
-				waiting <- nil
-				return
+	for failures := 0; ; {
+		err := s.watchOnce(ctx, prefix, &at, yield)
+		switch {
+		case errors.Is(err, errDisconnected):
+			failures++
+			if err := s.pause(ctx, failures); err != nil {
+				return err
 			}
+		case !errors.Is(err, errConsumerBehind):
+			return err
 		}
-	}()
-	return waiting
+
+		if err := s.awaitHistory(ctx, &at); err != nil {
+			return err
+		}
+	}
 }
 
-// watchOnce yields the changes after a revision, and moves after along with them. If more is
-// true, the connection to the server failed, and the caller should continue with another call.
-func (s *Store) watchOnce(ctx context.Context, prefix string, after *kv.Revision, yield func(kv.Change, error) bool) (more bool, err error) {
+// Reasons why a watch must continue with a new request to the server.
+var (
+	errDisconnected   = errors.New("etcdstore: the connection of a watch has failed")
+	errConsumerBehind = errors.New("etcdstore: too many changes wait for the consumer")
+)
+
+// watchOnce yields the changes of one request to the server, and moves at along with them. It returns
+// nil if the consumer has stopped.
+func (s *Store) watchOnce(ctx context.Context, prefix string, at *position, yield func(kv.Change, error) bool) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	responses := s.receive(ctx, prefix, *after)
+
+	waiting := make(chan []*clientv3.Event, maxWaiting)
+	var ended error // set before waiting is closed
+	go func(at position) {
+		defer close(waiting)
+		ended = s.receive(ctx, prefix, at, waiting)
+	}(*at)
+
 	for {
-		var resp *clientv3.WatchResponse
-		var ok bool
 		select {
 		case <-s.life.Done():
-			return false, kv.ErrClosed
-		case resp, ok = <-responses:
-		}
-		switch {
-		case ctx.Err() != nil:
-			return false, nil
-		case !ok:
-			return true, nil
-		case resp == nil:
-			responses = s.receive(ctx, prefix, *after)
-			continue
-		case resp.CompactRevision != 0:
-			return false, fmt.Errorf("%w: watch: etcd has compacted the revisions before %d, but those after %d are needed", kv.ErrCompacted, resp.CompactRevision, *after)
-		case resp.Err() != nil && certain(resp.Err()):
-			return false, readError(resp.Err())
-		case resp.Err() != nil:
-			return true, nil
-		}
-		for _, event := range resp.Events {
-			if ctx.Err() != nil {
-				return false, nil
+			return kv.ErrClosed
+		case events, ok := <-waiting:
+			if !ok {
+				return ended
 			}
-			c := kv.Change{Key: s.keyOf(event.Kv), Revision: kv.Revision(event.Kv.ModRevision)}
-			if c.Deleted = event.Type == mvccpb.DELETE; !c.Deleted {
-				c.Value = event.Kv.Value
+			for _, event := range events {
+				if ctx.Err() != nil || !yield(s.change(event), nil) {
+					return nil
+				}
 			}
-			if !yield(c, nil) {
-				return false, nil
-			}
-			*after = c.Revision
+			at.advance(events)
 		}
 	}
+}
+
+func (s *Store) change(event *clientv3.Event) kv.Change {
+	c := kv.Change{Key: s.keyOf(event.Kv), Revision: kv.Revision(event.Kv.ModRevision), Deleted: event.Type == mvccpb.DELETE}
+	if !c.Deleted {
+		c.Value = event.Kv.Value
+	}
+	return c
+}
+
+const (
+	// maxWaiting is how many responses of the server may wait for the consumer of a watch.
+	maxWaiting = 64
+	// quietPeriod is the time without responses after which a watch checks etcd's history. The client
+	// connects again without saying so, but to replace a cluster of etcd lasts longer than this.
+	quietPeriod = time.Second
+)
+
+// receive passes the responses of one request to waiting. It ends when that is full, because the client
+// would collect them without limit.
+func (s *Store) receive(ctx context.Context, prefix string, at position, waiting chan<- []*clientv3.Event) error {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+
+	key := s.recordKey(prefix)
+	responses := s.client.Watch(clientv3.WithRequireLeader(ctx), key, clientv3.WithRange(kv.PrefixEnd(key)), clientv3.WithRev(at.after+1))
+	quiet := time.NewTimer(quietPeriod)
+	defer quiet.Stop()
+
+	for len(waiting) < cap(waiting) {
+		select {
+		case <-quiet.C:
+			if err := s.awaitHistory(ctx, &at); err != nil {
+				return err
+			}
+		case resp, ok := <-responses:
+			switch {
+			case ctx.Err() != nil:
+				return ctx.Err()
+			case resp.CompactRevision != 0:
+				return fmt.Errorf("%w: watch: etcd has compacted the revisions before %d, but those after %d are needed", kv.ErrCompacted, resp.CompactRevision, at.after)
+			case resp.Err() != nil && certain(resp.Err()):
+				return readError(resp.Err())
+			case resp.Err() != nil, !ok:
+				return errDisconnected
+			}
+			at.advance(resp.Events)
+			waiting <- resp.Events
+		}
+		quiet.Reset(quietPeriod)
+	}
+	return errConsumerBehind
+}
+
+// awaitHistory is checkHistory for a running watch, which waits for as long as etcd does not answer.
+func (s *Store) awaitHistory(ctx context.Context, at *position) error {
+	for {
+		err := s.checkHistory(ctx, at)
+		if err == nil || errors.Is(err, kv.ErrCompacted) || certain(err) {
+			return err
+		}
+		if err := s.sleep(ctx, maxRetryDelay); err != nil {
+			return err
+		}
+	}
+}
+
+// checkHistory returns an error that matches [kv.ErrCompacted] if etcd's history lacks a position.
+func (s *Store) checkHistory(ctx context.Context, at *position) error {
+	key, revision := s.recordKey(""), int64(0) // any read has the newest revision
+	if at.lastPut != nil {
+		key, revision = string(at.lastPut.Key), at.lastPut.ModRevision
+	}
+	resp, err := ask(ctx, s, func(ctx context.Context) (*clientv3.GetResponse, error) {
+		return s.client.Get(ctx, key, clientv3.WithRev(revision))
+	})
+
+	switch {
+	case errors.Is(err, rpctypes.ErrCompacted) && at.lastPut != nil: // usual for an idle watch
+		at.lastPut = nil
+		return s.checkHistory(ctx, at)
+	case err != nil:
+		return err
+	case resp.Header.Revision < at.newest:
+		return fmt.Errorf("%w: watch: revision %d does not exist, the newest is %d", kv.ErrCompacted, at.newest, resp.Header.Revision)
+	case at.lastPut != nil && !sameWrite(resp.Kvs, at.lastPut):
+		return fmt.Errorf("%w: watch: etcd has other changes at revision %d than before; it was probably restored", kv.ErrCompacted, revision)
+	}
+	at.newest = resp.Header.Revision
+	return nil
+}
+
+func sameWrite(found []*mvccpb.KeyValue, want *mvccpb.KeyValue) bool {
+	return len(found) == 1 && found[0].ModRevision == want.ModRevision && bytes.Equal(found[0].Value, want.Value)
 }
