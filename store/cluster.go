@@ -8,6 +8,7 @@ import (
 	"net/url"
 	"strings"
 	"sync"
+	"sync/atomic"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
@@ -39,6 +40,9 @@ type Cluster struct {
 		sync.Mutex
 		sighting
 	}
+	leases kv.Leaser
+	// interrupted is the identity of an iteration of Work that failed; the next one continues it.
+	interrupted atomic.Pointer[identity]
 }
 
 var _ Peer = (*Cluster)(nil)
@@ -60,6 +64,7 @@ func New(clusterID string, b kv.Backend, opts *Options) (*Cluster, error) {
 	backend := observed{Backend: b, c: c}
 	c.backend, c.reads = backend, newSharedReads(backend)
 	c.writes = newWriteQueues(c)
+	c.leases = kv.Leases(b)
 	if c.opts.Keyring != nil {
 		c.sealer = &sealer{keys: c.opts.Keyring}
 	}

@@ -1,6 +1,7 @@
 package store
 
 import (
+	"fmt"
 	"maps"
 	"slices"
 	"time"
@@ -11,23 +12,25 @@ import (
 )
 
 // The work of a cluster is divided into shares. The name of a link or mirror topic determines its
-// share. One record, the roster, assigns the shares to hosts.
+// share. One record, the roster, assigns the shares to hosts. Each host also has a record of its own.
 //
-//   - In each interval beat, a host reads the roster, writes its own record, and changes the roster if
-//     necessary. The transaction fails if another host has changed the roster meanwhile. The host does
-//     the work of its shares, and stops if it could not write its record for the time patience.
-//   - A host is removed if its record has not changed for the time lapse, by the clock of another host.
+//   - In each confirmInterval, a host confirms its membership: it reads the roster, and renews its
+//     lease or writes its record again (a heartbeat). It stops its work if it could not do that for
+//     leaseTimeout.
+//   - Another host evicts it when its lease of evictAfter has expired, or when its record has not
+//     changed for that time, by the clock of the other host.
 //   - A host stops the work of a share before it releases the share.
+//   - Each change of the roster requires that the roster is still the one that was read.
 //
 // A call to the backend can last for backendPatience after its context is done. Even then, a host stops
-// before lapse is over. The clocks may show different times, but their speeds must not differ by more
-// than a tenth.
+// before it is evicted. The clocks may show different times, but their speeds must not differ by more
+// than a tenth. Processes of different versions work together, so these numbers can't change.
 const (
 	shares          = 64
-	beat            = time.Second
-	patience        = 3 * time.Second
+	confirmInterval = time.Second
+	leaseTimeout    = 3 * time.Second
 	backendPatience = 2 * time.Second
-	lapse           = 6 * time.Second
+	evictAfter      = 6 * time.Second
 )
 
 // roster maps each share to its host. It is a value of the protocol: methods that
@@ -55,8 +58,12 @@ func decodeRoster(record []byte) roster {
 }
 
 func (r roster) encode() []byte {
-	record, _ := json.Marshal(r, json.Deterministic(true)) // can't fail for these types
+	record, _ := json.Marshal(r, json.Deterministic(true)) // can't fail: Work checks the name of its host
 	return record
+}
+
+func (r roster) equal(other roster) bool {
+	return maps.Equal(r.Hosts, other.Hosts) && slices.Equal(r.Shares, other.Shares)
 }
 
 // join returns the roster with a process as the host of this name. If another process had the name, its
@@ -133,4 +140,18 @@ func (r roster) surplus(host string) (n int, ok bool) {
 		return 0, false
 	}
 	return slices.IndexFunc(r.Shares, func(s share) bool { return s.Host == host }), true
+}
+
+// tenure is the time during which a host has the work of a topic. The zero tenure is not checked.
+type tenure struct {
+	topic string
+	term  kv.Revision
+}
+
+// check returns the condition for a transaction that the tenure has not ended. record is the roster.
+func (t tenure) check(record kv.Record) (kv.Condition, error) {
+	if decodeRoster(record.Value).Shares[shareOf(t.topic)].Term != t.term {
+		return kv.Condition{}, fmt.Errorf("%w: topic %q is another host's", errStale, escapeInvisible(t.topic))
+	}
+	return kv.Condition{Key: record.Key, Revision: record.Revision}, nil
 }

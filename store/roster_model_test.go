@@ -136,7 +136,7 @@ func (o *modelOptions) write(w *model, i int) (r request, ok bool) {
 		p.joined, p.replaced = false, true
 		return r, false
 	}
-	lapse := uint8(lapse / time.Second)
+	lapse := uint8(evictAfter / time.Second)
 	if o.weak == impatient {
 		lapse = 4
 	}
@@ -209,7 +209,7 @@ func (o *modelOptions) next(w *model, yield func(what string, fault bool, after 
 		yield(string(rune('A'+i))+what, fault, n)
 	}
 	tick := true
-	const until, most = uint8(patience / time.Second), uint8((patience + backendPatience) / time.Second)
+	const until, most = uint8(leaseTimeout / time.Second), uint8((leaseTimeout + backendPatience) / time.Second)
 	for i := range w.process {
 		p := &w.process[i]
 		if p.late.state == sent {
@@ -292,7 +292,7 @@ func (o *modelOptions) next(w *model, yield func(what string, fault bool, after 
 			continue
 		}
 		for _, age := range append([]*uint8{&p.beaten, &p.call.age}, &p.age[0], &p.age[1]) {
-			*age = min(*age+1, uint8(lapse/time.Second))
+			*age = min(*age+1, uint8(evictAfter/time.Second))
 		}
 		if p.call.state == noRequest {
 			p.call.age = 0

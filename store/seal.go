@@ -90,6 +90,9 @@ func (s *sealer) key(ctx context.Context, id string) (cipher.AEAD, error) {
 	if id == "" || len(id) > 128 || strings.Contains(id, "/") {
 		return nil, fmt.Errorf("%w: %q is not the id of a key", ErrSealed, id)
 	}
+	if err := ctx.Err(); err != nil {
+		return nil, err
+	}
 	raw, err := s.keys.Key(ctx, id)
 	switch {
 	case ctx.Err() != nil:

@@ -1,0 +1,374 @@
+package store
+
+import (
+	"context"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"log/slog"
+	"sync"
+	"time"
+
+	"github.com/clusterlink-go/clusterlink/store/kv"
+)
+
+// Reasons why a host can't join the roster, or why its membership has ended.
+var (
+	errReplaced = fmt.Errorf("%w: another process has begun the work under the name of this host", kv.ErrConflict)
+	errSilent   = fmt.Errorf("%w: this host could not tell the others in time that it is alive", kv.ErrUnknownOutcome)
+	errEvicted  = errors.New("store: this process is no longer one of the hosts")
+	errRestored = errors.New("store: the backend has gone back to an earlier revision")
+)
+
+const (
+	// retryPause is the wait after a call to the backend has failed.
+	retryPause = confirmInterval / 10
+	// callTimeout ends a step of a few calls to the backend that has no other deadline.
+	callTimeout = 10 * time.Second
+	// heartbeatGrace is how long heartbeats go on after the last host without a lease has left. That
+	// host may return, and evict a host whose record is the one that it saw last.
+	heartbeatGrace = 10 * time.Minute
+)
+
+// identity is a process as the other hosts know it. It outlasts its memberships.
+type identity struct {
+	process string
+
+	// claimed is set once the process may have been in the roster. From then on it replaces only its
+	// predecessor: any other process that got the name after revision since is a later one.
+	claimed     bool
+	predecessor string
+	since       kv.Revision
+}
+
+func newIdentity() *identity { return &identity{process: rand.Text()} }
+
+// replacedBy reports whether holder, which has the name in the roster of a revision, is a later process.
+func (id *identity) replacedBy(holder string, revision kv.Revision) bool {
+	known := holder == "" || holder == id.process || holder == id.predecessor
+	return id.claimed && !known && revision > id.since
+}
+
+// membership is one stay of a process in the roster. Its methods are safe for concurrent use.
+type membership struct {
+	c       *Cluster
+	process string
+	lease   kv.Lease    // empty if the backend has no leases
+	joined  kv.Revision // the revision of the roster that it began with
+
+	// life is done when the membership has ended; its cause says why.
+	life context.Context
+	end  context.CancelCauseFunc
+
+	steward *steward
+
+	mu             sync.Mutex
+	confirmed      time.Time   // the begin of the last successful confirmation
+	latest         *presence   // as read by that confirmation
+	recordRevision kv.Revision // of this host's record
+	heartbeatsEnd  time.Time   // until then, a host with a lease also writes heartbeats
+	lastFailure    error
+}
+
+// join adds a process to the roster. The membership lasts beyond ctx, until it is ended.
+func (c *Cluster) join(ctx context.Context, id *identity) (*membership, error) {
+	began := ticks()
+	for {
+		m, err := c.tryJoin(ctx, id)
+		switch {
+		case err == nil, errors.Is(err, errReplaced), errors.Is(err, kv.ErrClosed):
+			return m, err
+		case ctx.Err() != nil:
+			return nil, ctx.Err()
+		case errors.Is(err, kv.ErrConflict):
+			continue // another host has changed the roster
+		case ticks().Sub(began) >= leaseTimeout:
+			return nil, fmt.Errorf("%w: %v", errSilent, err)
+		}
+		sleep(ctx, retryPause)
+	}
+}
+
+func (c *Cluster) tryJoin(ctx context.Context, id *identity) (*membership, error) {
+	ctx, cancel := context.WithTimeout(ctx, callTimeout)
+	defer cancel()
+
+	p, err := c.readPresence(ctx)
+	if err != nil {
+		return nil, err
+	}
+	host := c.opts.Host
+	if id.replacedBy(p.roster.Hosts[host], p.revision) {
+		return nil, errReplaced
+	}
+	if !id.claimed {
+		id.predecessor = p.roster.Hosts[host]
+	}
+
+	lease, err := c.leases.Grant(ctx, evictAfter)
+	if err != nil && !errors.Is(err, errors.ErrUnsupported) {
+		return nil, err
+	}
+	record := hostRecord{process: id.process, lease: lease}
+	next := p.roster.join(host, id.process).deal(ticks())
+	t := c.changeRoster(p, next)
+	t.Ops = append(t.Ops, kv.Op{Key: c.key(keyHosts, host), Value: record.encode()})
+
+	rev, err := c.backend.Commit(ctx, t)
+	if !errors.Is(err, kv.ErrConflict) {
+		id.claimed = true
+		id.since = p.revision
+	}
+	if err != nil {
+		return nil, err
+	}
+
+	record.revision = rev
+	p.hosts[host] = record
+	p.roster, p.revision = next, rev
+
+	m := &membership{c: c, process: id.process, lease: lease, joined: rev, recordRevision: rev}
+	m.life, m.end = context.WithCancelCause(context.WithoutCancel(ctx))
+	m.steward = newSteward(m)
+	m.noteConfirmed(p.began, p)
+
+	// On a slow store, joining has used up much of leaseTimeout.
+	if m.silence() >= confirmInterval {
+		if err := m.confirm(ctx); err != nil {
+			m.end(err)
+			return nil, err
+		}
+	}
+	return m, nil
+}
+
+// silence returns the time since the last confirmation. It uses both clocks, because the monotonic
+// clock stops while the machine is suspended, and the other one can be set.
+func (m *membership) silence() time.Duration {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	now := ticks()
+	return max(now.Sub(m.confirmed), now.Round(0).Sub(m.confirmed.Round(0)))
+}
+
+// check returns why the membership has ended, or nil while the host may work.
+func (m *membership) check() error {
+	if m.silence() >= leaseTimeout {
+		m.expire()
+	}
+	return context.Cause(m.life)
+}
+
+func (m *membership) expire() {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if m.lastFailure == nil {
+		m.end(errSilent)
+	} else {
+		m.end(fmt.Errorf("%w: %v", errSilent, m.lastFailure))
+	}
+}
+
+// keepAlive confirms the membership until it ends, and ends it when a confirmation is too late. It
+// sends none while blocked reports true and another host can do the work.
+func (m *membership) keepAlive(blocked func() bool) {
+	for m.check() == nil {
+		ctx, cancel := context.WithTimeout(m.life, leaseTimeout-m.silence())
+		cancelExpiry := context.AfterFunc(ctx, m.expire) // a call may return long after ctx is done
+
+		sleep(ctx, confirmInterval-m.silence())
+		for ctx.Err() == nil && blocked() && !m.alone() {
+			sleep(ctx, retryPause)
+		}
+		if m.check() == nil {
+			if err := m.confirm(ctx); err != nil && ctx.Err() == nil {
+				m.end(err)
+			}
+		}
+		if ctx.Err() != nil {
+			m.expire()
+		}
+
+		cancelExpiry()
+		cancel()
+	}
+}
+
+func (m *membership) alone() bool {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return len(m.latest.roster.Hosts) == 1
+}
+
+// confirm tells the other hosts that this one is alive, and checks that it is still in the roster. Its
+// calls run concurrently, so that it lasts for one round trip. They are repeated until ctx is done.
+func (m *membership) confirm(ctx context.Context) error {
+	began := ticks()
+	ctx, fail := context.WithCancelCause(ctx)
+	defer fail(nil)
+
+	var calls sync.WaitGroup
+	start := func(call func(context.Context) error) {
+		calls.Go(func() {
+			if err := m.repeat(ctx, call); err != nil {
+				fail(err)
+			}
+		})
+	}
+
+	beating := m.needsHeartbeats()
+	if beating {
+		start(m.heartbeat)
+	}
+	if m.lease != "" {
+		start(m.renew)
+	}
+	var p *presence
+	start(func(ctx context.Context) (err error) {
+		p, err = m.readOwnPresence(ctx)
+		if err == nil && !beating && !p.allHaveLeases() {
+			start(m.heartbeat) // a host without leases has just joined
+		}
+		return err
+	})
+	calls.Wait()
+
+	if err := context.Cause(ctx); err != nil {
+		return err
+	}
+	m.noteConfirmed(began, p)
+	m.steward.offer(p)
+	return nil
+}
+
+// repeat makes a call until it succeeds, ctx is done, or its error ends the membership.
+func (m *membership) repeat(ctx context.Context, call func(context.Context) error) error {
+	for ctx.Err() == nil {
+		err := call(ctx)
+		if err == nil || errors.Is(err, errEvicted) || errors.Is(err, errRestored) || errors.Is(err, kv.ErrClosed) {
+			return err
+		}
+
+		m.mu.Lock()
+		m.lastFailure = err
+		m.mu.Unlock()
+		if !errors.Is(err, kv.ErrConflict) {
+			sleep(ctx, retryPause)
+		}
+	}
+	return ctx.Err()
+}
+
+func (m *membership) noteConfirmed(began time.Time, p *presence) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+
+	if !p.allHaveLeases() {
+		m.heartbeatsEnd = began.Add(heartbeatGrace)
+	}
+	if began.Before(m.confirmed) {
+		return
+	}
+	m.confirmed = began
+	m.latest = p
+	m.lastFailure = nil
+}
+
+func (m *membership) needsHeartbeats() bool {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return m.lease == "" || ticks().Before(m.heartbeatsEnd)
+}
+
+// readOwnPresence reads the roster, and checks that this process is in it.
+func (m *membership) readOwnPresence(ctx context.Context) (*presence, error) {
+	m.mu.Lock()
+	known := m.latest
+	m.mu.Unlock()
+
+	p, err := m.c.readPresence(ctx)
+	switch {
+	case err != nil:
+		return nil, err
+	case p.newest < known.newest, p.revision < known.revision:
+		return nil, errRestored
+	case !m.isIn(p.roster):
+		return nil, errEvicted
+	}
+	return p, nil
+}
+
+func (m *membership) isIn(r roster) bool { return r.Hosts[m.c.opts.Host] == m.process }
+
+func (m *membership) renew(ctx context.Context) error {
+	err := m.c.leases.Renew(ctx, m.lease)
+	if errors.Is(err, kv.ErrExpired) {
+		return fmt.Errorf("%w: %v", errEvicted, err)
+	}
+	return err
+}
+
+// heartbeat writes this host's record again, unless another process has deleted or replaced it.
+func (m *membership) heartbeat(ctx context.Context) error {
+	m.mu.Lock()
+	own := hostRecord{process: m.process, lease: m.lease, revision: m.recordRevision}
+	m.mu.Unlock()
+
+	key := m.c.key(keyHosts, m.c.opts.Host)
+	rev, err := m.c.backend.Commit(ctx, kv.Txn{
+		If:  []kv.Condition{{Key: key, Revision: own.revision}},
+		Ops: []kv.Op{{Key: key, Value: own.encode()}},
+	})
+	if errors.Is(err, kv.ErrConflict) { // perhaps with an earlier heartbeat whose answer was lost
+		rec, readErr := m.c.backend.Get(ctx, key)
+		switch {
+		case readErr != nil:
+			return readErr
+		case decodeHostRecord(rec).process != m.process:
+			return errEvicted
+		case rec.Revision < own.revision:
+			return errRestored
+		}
+		rev = rec.Revision
+	}
+
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.recordRevision = max(m.recordRevision, rev)
+	return err
+}
+
+// leave ends the membership and releases all shares, so that others can take them at once. The work
+// must have stopped.
+func (m *membership) leave() {
+	m.end(nil)
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(m.life), leaseTimeout)
+	defer cancel()
+
+	host := m.c.opts.Host
+	err := retry(ctx, func() error {
+		p, err := m.c.readPresence(ctx)
+		if err != nil || !m.isIn(p.roster) {
+			return err
+		}
+		t := m.c.changeRoster(p, p.roster.leave(host).deal(ticks()))
+		t.Ops = append(t.Ops, kv.Op{Key: m.c.key(keyHosts, host), Delete: true})
+		_, err = m.c.backend.Commit(ctx, t)
+		return err
+	})
+	if err != nil {
+		m.c.warnOfHost(ctx, "the host could not release its shares: the other hosts get them in a few seconds", err)
+	}
+}
+
+func (c *Cluster) warnOfHost(ctx context.Context, message string, err error) {
+	c.opts.Logger.LogAttrs(ctx, slog.LevelWarn, message,
+		slog.String("cluster", c.id), slog.String("host", c.opts.Host), slog.String("error", err.Error()))
+}
+
+// sleep waits for d, or until ctx is done.
+func sleep(ctx context.Context, d time.Duration) {
+	ctx, cancel := context.WithTimeout(ctx, d)
+	defer cancel()
+	<-ctx.Done()
+}

@@ -1,0 +1,167 @@
+package store
+
+import (
+	"context"
+	"errors"
+	"maps"
+	"slices"
+	"sync"
+
+	"github.com/clusterlink-go/clusterlink/store/kv"
+)
+
+// maxEvictions is how many hosts one transaction evicts. Each needs a condition and an operation.
+const maxEvictions = 16
+
+// steward changes the roster for one member: it evicts dead hosts, frees the shares whose work the
+// member has stopped, and assigns free shares. It runs beside the confirmations, which it can't delay.
+type steward struct {
+	m *membership
+	// readings has the next presence to act on; nil means that it must be read.
+	readings chan *presence
+
+	mu        sync.Mutex
+	sightings map[string]sighting
+	released  releasedTerms
+}
+
+// releasedTerms has, for each share, the last term whose work this host has given up.
+type releasedTerms [shares]kv.Revision
+
+// freeIn returns the roster without these terms of a host. A share with another term is not freed, even
+// if the host never learnt that it was released.
+func (released *releasedTerms) freeIn(r roster, host string) roster {
+	for n, term := range released {
+		if r.Shares[n] == (share{Host: host, Term: term}) {
+			r = r.free(n)
+		}
+	}
+	return r
+}
+
+func newSteward(m *membership) *steward {
+	return &steward{m: m, readings: make(chan *presence, 1), sightings: map[string]sighting{}}
+}
+
+// offer asks for a check of the roster. It does nothing if one is waiting already.
+func (s *steward) offer(p *presence) {
+	select {
+	case s.readings <- p:
+	default:
+	}
+}
+
+// release frees shares soon. Their work must have stopped.
+func (s *steward) release(terms releasedTerms) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.released != terms {
+		s.released = terms
+		s.offer(nil)
+	}
+}
+
+// run tends the roster until the membership ends.
+func (s *steward) run() {
+	ctx := s.m.life
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case p := <-s.readings:
+			s.tend(ctx, p)
+		}
+	}
+}
+
+// tend makes the changes that are due. A failure is only logged, because the next confirmation leads to
+// another attempt.
+func (s *steward) tend(ctx context.Context, p *presence) {
+	limited, cancel := context.WithTimeout(ctx, callTimeout)
+	defer cancel()
+
+	err := retry(limited, func() error {
+		read := p
+		p = nil // a conflict means that it is outdated
+		return s.changeRoster(limited, read)
+	})
+	if err != nil && ctx.Err() == nil {
+		s.m.c.warnOfHost(ctx, "the host could not bring the shares of the hosts up to date, and tries again", err)
+	}
+}
+
+func (s *steward) changeRoster(ctx context.Context, p *presence) (err error) {
+	c := s.m.c
+	if p == nil {
+		if p, err = c.readPresence(ctx); err != nil {
+			return err
+		}
+	}
+	if !s.m.isIn(p.roster) {
+		return nil // the next confirmation ends the membership
+	}
+
+	dead, unchecked := s.findDead(ctx, p)
+	next := p.roster
+	for _, name := range dead {
+		next = next.leave(name)
+	}
+	s.mu.Lock()
+	next = s.released.freeIn(next, c.opts.Host)
+	s.mu.Unlock()
+	next = next.deal(ticks())
+	if next.equal(p.roster) {
+		return unchecked
+	}
+
+	t := c.changeRoster(p, next)
+	for _, name := range dead {
+		key := c.key(keyHosts, name)
+		t.If = append(t.If, kv.Condition{Key: key, Revision: p.hosts[name].revision})
+		t.Ops = append(t.Ops, kv.Op{Key: key, Delete: true})
+	}
+	_, err = c.backend.Commit(ctx, t)
+	return errors.Join(err, unchecked)
+}
+
+// findDead returns hosts to evict. The error is about those that could not be checked.
+func (s *steward) findDead(ctx context.Context, p *presence) (dead []string, err error) {
+	silent := s.silentHosts(p)
+	for _, name := range slices.Sorted(maps.Keys(p.roster.Hosts)) {
+		if name == s.m.c.opts.Host || len(dead) == maxEvictions {
+			continue
+		}
+
+		alive := !silent[name]
+		if lease := p.hosts[name].lease; lease != "" && s.m.lease != "" {
+			var failed error
+			if alive, failed = s.m.c.leases.Alive(ctx, lease); failed != nil {
+				err = errors.Join(err, failed)
+				continue
+			}
+		}
+		if !alive {
+			dead = append(dead, name)
+		}
+	}
+	return dead, err
+}
+
+// silentHosts notes the records of p, and returns the hosts whose record has not changed for evictAfter.
+func (s *steward) silentHosts(p *presence) map[string]bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+
+	silent := map[string]bool{}
+	sightings := map[string]sighting{}
+	for name := range p.roster.Hosts {
+		seen, known := s.sightings[name]
+		if revision := p.hosts[name].revision; !known || seen.revision != revision {
+			seen = sighting{revision: revision, at: p.ended}
+		}
+		sightings[name] = seen
+		silent[name] = p.began.Sub(seen.at) >= evictAfter
+	}
+	s.sightings = sightings
+	return silent
+}
