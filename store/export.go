@@ -73,6 +73,7 @@ type exportMirror struct {
 	Source string `json:"source"`
 	exportState
 	SourceID          string         `json:"source_id,omitempty"`
+	TopicID           string         `json:"topic_id,omitempty"`
 	Partitions        int            `json:"partitions,omitempty"`
 	StateTime         int64          `json:"state_time_ms,omitempty"`
 	ReplicationFactor int            `json:"replication_factor,omitempty"`
@@ -210,7 +211,7 @@ func toExportLink(r *linkRecord, sealed bool) exportLink {
 func toExportMirror(r *mirrorRecord, sealed bool) exportMirror {
 	return exportMirror{
 		Link: r.Link, Topic: r.Topic, Source: r.SourceTopic, exportState: exportState(r.State),
-		SourceID: r.SourceID, Partitions: r.Partitions, StateTime: millis(r.StateTime),
+		SourceID: r.SourceID, TopicID: r.TopicID, Partitions: r.Partitions, StateTime: millis(r.StateTime),
 		ReplicationFactor: r.ReplicationFactor, Missing: r.missing, Due: r.dueAt,
 		Configs: toExportConfigs(r.stored(), secretOfTopic, sealed),
 	}
@@ -238,7 +239,7 @@ func (l *exportLink) record(clusterID string) (*linkRecord, error) {
 func (m *exportMirror) record() (*mirrorRecord, error) {
 	configs, err := exported(m.Configs)
 	return &mirrorRecord{missing: m.Missing, dueAt: m.Due, Mirror: Mirror{
-		Link: m.Link, Topic: m.Topic, SourceTopic: m.Source, SourceID: m.SourceID, Partitions: m.Partitions,
+		Link: m.Link, Topic: m.Topic, SourceTopic: m.Source, SourceID: m.SourceID, TopicID: m.TopicID, Partitions: m.Partitions,
 		StateTime: timeOf(m.StateTime), ReplicationFactor: m.ReplicationFactor, State: fsm.MirrorState(m.exportState),
 		Configs: configs,
 	}}, err

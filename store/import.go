@@ -155,7 +155,7 @@ func (c *Cluster) checkImport(ctx context.Context, doc *importDoc) error {
 		}
 		record, bad := m.write()
 		switch {
-		case link.CheckTopic(m.Topic) != nil, link.CheckTopic(m.SourceTopic) != nil, !validTopicID(m.SourceID):
+		case link.CheckTopic(m.Topic) != nil, link.CheckTopic(m.SourceTopic) != nil, !validTopicID(m.SourceID), !validTopicID(m.TopicID):
 			return wrong("has an invalid name")
 		case l == nil:
 			return wrong("belongs to a cluster link that is not in the document")

@@ -55,6 +55,7 @@ type mirrorAnswer struct {
 	Link         string             `json:"link"`
 	Topic        string             `json:"topic"`
 	Source       string             `json:"source"`
+	TopicID      string             `json:"topic_id,omitempty"`
 	Status       link.MirrorStatus  `json:"status"`
 	StoredStatus link.MirrorStatus  `json:"stored_status"`
 	Error        link.MirrorError   `json:"error,omitempty"`
@@ -110,7 +111,7 @@ func ask(ctx context.Context, c *store.Cluster) (*answers, error) {
 	for i := range mirrors.Mirrors {
 		m := &mirrors.Mirrors[i]
 		a.Mirrors = append(a.Mirrors, mirrorAnswer{
-			Link: m.Link, Topic: m.Topic, Source: m.SourceTopic, Status: m.Status, StoredStatus: m.State.Status, Error: m.State.Error,
+			Link: m.Link, Topic: m.Topic, Source: m.SourceTopic, TopicID: m.TopicID, Status: m.Status, StoredStatus: m.State.Status, Error: m.State.Error,
 			Transition: m.State.Transition, Writable: m.Writable(), StopOffsets: m.State.StopOffsets, Since: m.StateTime,
 			Partitions: m.Partitions, Replication: m.ReplicationFactor, Configs: configsOf(m.Configs),
 		})

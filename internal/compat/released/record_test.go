@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/boltstore"
@@ -52,6 +53,7 @@ func TestRecord(t *testing.T) {
 			if kind.keys == nil {
 				setSecrets(t, c, want.Clusters[id].Secrets)
 			}
+			useLaterFormats(t, c)
 			var out bytes.Buffer
 			if err := c.Export(t.Context(), &out, &store.ExportOptions{Sealed: kind.keys != nil}); err != nil {
 				t.Fatal(err)
@@ -85,6 +87,40 @@ func TestRecord(t *testing.T) {
 	if *recordFlag && !t.Failed() {
 		if err := os.CopyFS(commit, os.DirFS(dir)); err != nil { // which never overwrites a file
 			t.Fatal(err)
+		}
+	}
+}
+
+// useLaterFormats stores what the imported states lack: ids of mirror topics, and the notes of batches.
+func useLaterFormats(t *testing.T, c *store.Cluster) {
+	t.Helper()
+	active, err := c.ListMirrors(t.Context(), store.MirrorQuery{Status: link.MirrorActive})
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	byLink := map[string][]string{}
+	for _, m := range active.Mirrors {
+		if m.SourceMissing { // a pause would end its deadline
+			continue
+		}
+		created := fsm.MirrorEvent{Name: fsm.EventPartitionsAdded, TopicID: "id-of-" + m.Topic}
+		if _, err := c.Report(t.Context(), m.Link, m.Topic, created, nil); err != nil {
+			t.Fatal(err)
+		}
+		byLink[m.Link] = append(byLink[m.Link], m.Topic)
+	}
+
+	c.AllowBatches()
+	for name, topics := range byLink {
+		body, err := json.Marshal(map[string][]string{"mirror_topic_names": topics})
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, verb := range []link.Verb{link.Pause, link.Resume} {
+			if reply := c.Do(t.Context(), store.Call{Operation: link.Operation(verb), Link: name, Body: body}); reply.Err != nil {
+				t.Fatal(reply.Err)
+			}
 		}
 	}
 }

@@ -129,6 +129,11 @@ func check(t *testing.T, want *expected, keys store.Keyring, secrets bool, load 
 		got.Deadline = tick.Next
 		now := *want.Clusters[id]
 		now.Secrets, now.Finished = nil, nil
+		if !slices.ContainsFunc(now.Mirrors, func(m mirrorAnswer) bool { return m.TopicID != "" }) { // not recorded up to 0f34ed4
+			for i := range got.Mirrors {
+				got.Mirrors[i].TopicID = ""
+			}
+		}
 		if diff := cmp.Diff(lines(now), lines(got)); diff != "" {
 			t.Errorf("%s (-want +got):\n%s", id, diff)
 		}
