@@ -130,6 +130,8 @@ type verbRequest struct {
 	options WriteOptions
 	// linkOutdated is set if the link must be read again.
 	linkOutdated bool
+	// peerSilent is set if the peer has not answered in time. It is not asked about further topics.
+	peerSilent bool
 }
 
 // topicVerb is the part of a request that is about one topic.
@@ -196,6 +198,9 @@ func (r *verbRequest) attempt(ctx context.Context, verbs []*topicVerb) {
 		case v.write == nil:
 		case len(verbs) == 1: // it may share a batch with concurrent calls
 			v.err = r.c.commitWrite(ctx, v.write)
+			if v.err == nil {
+				v.write.committed()
+			}
 		default:
 			stream.add(ctx, v.write)
 		}
@@ -271,7 +276,12 @@ func (r *verbRequest) verbFacts(ctx context.Context, a *topicChange) (PeerTopic,
 	if !restore && verb != link.ReverseAndStart && verb != link.ReverseAndPause || a.link.Mode != link.ModeBidirectional {
 		return PeerTopic{}, nil // the answer does not depend on the peer
 	}
-	t, err := c.askPeer(ctx, a)
+
+	t, err := PeerTopic{}, errPeerSilent
+	if !r.peerSilent {
+		t, err = c.askPeer(ctx, a)
+		r.peerSilent = errors.Is(err, errPeerSilent)
+	}
 	switch {
 	case ctx.Err() != nil:
 		return t, ctx.Err()
@@ -302,6 +312,8 @@ func (c *Cluster) askPeer(ctx context.Context, a *topicChange) (PeerTopic, error
 	if err != nil {
 		return PeerTopic{}, err
 	}
+	defer peer.release()
+
 	half, both, err := otherHalf(ctx, &a.link, peer)
 	if err != nil {
 		return PeerTopic{}, err

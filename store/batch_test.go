@@ -398,11 +398,10 @@ func TestBatchEndsWithItsLastCaller(t *testing.T) {
 		s := newBatchScene(t, 200, store.Options{})
 		duties := s.failOver()
 		var hanging atomic.Int64
-		s.backend.replaceCommit(func(ctx context.Context, _ kv.Txn) (kv.Revision, error) {
+		s.backend.replaceCommit(func(ctx context.Context, txn kv.Txn) (kv.Revision, error) {
 			hanging.Add(1)
 			defer hanging.Add(-1)
-			<-ctx.Done()
-			return 0, ctx.Err()
+			return hangingCommit(ctx, txn)
 		})
 
 		failed := reportAll(s.Cluster, duties, func(topic string) context.Context {
@@ -677,4 +676,9 @@ func (s *batchScene) records() map[string]string {
 		values[rec.Key] = string(rec.Value)
 	}
 	return values
+}
+
+func hangingCommit(ctx context.Context, _ kv.Txn) (kv.Revision, error) {
+	<-ctx.Done()
+	return 0, ctx.Err()
 }

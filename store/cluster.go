@@ -23,16 +23,17 @@ import (
 // errors of this package, [validate.ErrInvalid], [fsm.ErrRejected], the errors of
 // package store/kv, or the context's error.
 type Cluster struct {
-	id      string
-	keys    string // the prefix of the keys of the cluster's records
-	backend kv.Backend
-	opts    Options
-	sealer  *sealer // nil without a Keyring
-	url     string  // of the cluster, in answers
-	looks   looks   // at the index of missing sources
-	reads   *sharedReads
-	writes  *writeQueues
-	tenures checkedTenures
+	id        string
+	keys      string // the prefix of the keys of the cluster's records
+	backend   kv.Backend
+	opts      Options
+	sealer    *sealer // nil without a Keyring
+	url       string  // of the cluster, in answers
+	looks     looks   // at the index of missing sources
+	reads     *sharedReads
+	writes    *writeQueues
+	tenures   checkedTenures
+	creations creations
 	// collecting has a [collected] for each id of a deleted link.
 	collecting sync.Map
 

@@ -176,6 +176,8 @@ func (c *Cluster) checkRemote(ctx context.Context, r *linkRecord) error {
 	if err != nil {
 		return err
 	}
+	defer peer.release()
+
 	id, err := peer.ClusterID(ctx)
 	if err != nil {
 		return peerError(ctx, err)
@@ -296,23 +298,6 @@ func (c *Cluster) mirrorsBelowLimit(ctx context.Context, l *linkRecord, t *kv.Tx
 
 // touched is the value of keys that are only written to change their revision.
 var touched = []byte{recordVersion}
-
-func (c *Cluster) dial(ctx context.Context, r *linkRecord) (Peer, error) {
-	l := r.Link
-	var err error
-	if l.Configs, err = c.openConfigs(ctx, r); err != nil { // the host needs the secrets, too
-		return nil, err
-	}
-	if c.opts.Dialer == nil {
-		return nil, refuse(ErrPeerUnreachable, "Unable to validate cluster link due to error: this server has no Dialer (store.Options), so it can't connect to other clusters.")
-	}
-	p := &peerOfLink{c: c, name: r.Name, secrets: secretTexts(l.Configs)}
-	p.Peer, err = c.opts.Dialer.Dial(ctx, l)
-	if err == nil && p.Peer == nil {
-		err = errNoPeer
-	}
-	return p, peerError(ctx, p.fault(ctx, err))
-}
 
 const textInvalidValue = "Invalid value for configuration %s."
 

@@ -16,6 +16,10 @@ import (
 // CreateMirror makes a topic of this cluster a mirror of one on the other cluster. The
 // host creates the topic itself. The options are about the link's record.
 //
+// If a producer creates the topic at the same time, one of the two is refused, provided that both
+// use this Cluster as [Cluster.FindMirror] describes. A producer at another process can't be seen,
+// so the host must not copy records into a topic that it has not created for this mirror.
+//
 // The error is a [*validate.Error], with the problems also in the result, or matches
 // ErrInvalidRequest, ErrLinkNotFound, ErrTopicExists, ErrLimit, ErrPeerUnreachable,
 // ErrPeerRefused, ErrUnauthorized or [fsm.ErrRejected], or [kv.ErrTooLarge] if the
@@ -32,17 +36,31 @@ func (c *Cluster) CreateMirror(ctx context.Context, linkName string, req *link.C
 }
 
 func (c *Cluster) createMirror(ctx context.Context, linkName string, req *link.CreateMirrorRequest, o WriteOptions) (result MirrorResult, err error) {
+	var attempt *creation // nil if producers don't matter
+	defer func() { c.creations.end(attempt) }()
+
+	interruptions := 0
 	find := func(ctx context.Context) (linkRecord, string, error) {
+		c.creations.end(attempt)
+		if attempt != nil && attempt.interrupted {
+			interruptions++
+		}
 		l, err := c.readLink(ctx, linkName)
 		if err != nil {
 			return l, "", err
 		}
+
 		topic := cmp.Or(req.MirrorTopicName, l.Prefix+req.SourceTopicName)
 		result.Problems = validate.CreateMirror(l.current(), req, &validate.Options{LocalCluster: c.id, Edition: c.opts.Edition})
-		return l, topic, cmp.Or(result.Problems.Err(), checkConfigSize(req.Configs, maxMirrorConfigs),
+		err = cmp.Or(result.Problems.Err(), checkConfigSize(req.Configs, maxMirrorConfigs),
 			checkRequested(req.Configs...), checkTopic(req.SourceTopicName), checkTopic(topic), // a placeholder is valid for package validate
 			checkRevision(o.IfRevision, l.Revision))
+		if err == nil && c.opts.Topics != nil && !o.ValidateOnly {
+			attempt = c.creations.begin(topic, interruptions >= maxInterruptions)
+		}
+		return l, topic, err
 	}
+
 	create := fsm.MirrorEvent{Name: fsm.EventCreate}
 	err = c.onTopic(ctx, find, create, &WriteOptions{ValidateOnly: o.ValidateOnly}, func(a *topicChange) (err error) {
 		if a.after.State.Status != fsm.Absent { // a mirror topic exists already, so don't ask the peer
@@ -54,6 +72,8 @@ func (c *Cluster) createMirror(ctx context.Context, linkName string, req *link.C
 		if err := c.sourceFacts(ctx, a); err != nil {
 			return err
 		}
+
+		a.creation = attempt
 		result.Mirror, err = c.step(ctx, a)
 		return err
 	})
@@ -99,7 +119,14 @@ func (c *Cluster) GetMirror(ctx context.Context, linkName, topic string) (m Mirr
 
 // FindMirror returns the mirror topic with that name, of any link, to a host that must know
 // whether producers may write. The error matches ErrMirrorNotFound for an ordinary topic.
+//
+// Call it and then append the record, or create the topic, under a lock that [Topics] also takes.
+// Then a [Cluster.CreateMirror] of that topic by this Cluster either finds the topic or is found.
+// FindMirror may wait for it; after two seconds, the error matches ErrNotYet.
 func (c *Cluster) FindMirror(ctx context.Context, topic string) (m Mirror, err error) {
+	if err := c.creations.settle(ctx, topic); err != nil {
+		return Mirror{}, err
+	}
 	err = retry(ctx, func() error {
 		id, err := c.ownerOf(ctx, topic)
 		if err == nil && id.IsZero() {

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
@@ -38,14 +39,62 @@ func (*peerFault) Error() string { return "the text of the error contains a secr
 
 func (f *peerFault) Unwrap() error { return f.err }
 
-var errNoPeer = errors.New("the Dialer returned no Peer")
+var (
+	errNoPeer     = errors.New("the Dialer returned no Peer")
+	errPeerSilent = errors.New("no answer within Options.PeerTimeout")
+)
 
-// peerOfLink is the Peer that a Dialer returned. It logs errors, and hides texts with secrets.
+// peerOfLink is the Peer that a Dialer returned. It limits the time of calls, logs errors, and hides
+// texts with secrets.
 type peerOfLink struct {
 	Peer
 	c       *Cluster
 	name    string
 	secrets []string
+	// release ends the context that the Dialer got.
+	release context.CancelFunc
+}
+
+// dial connects to the other cluster of a link. The caller must release the peer. Until then the
+// context of the Dialer lasts, because the connection may depend on it.
+func (c *Cluster) dial(ctx context.Context, r *linkRecord) (*peerOfLink, error) {
+	l := r.Link
+	var err error
+	if l.Configs, err = c.openConfigs(ctx, r); err != nil { // the host needs the secrets, too
+		return nil, err
+	}
+	if c.opts.Dialer == nil {
+		return nil, refuse(ErrPeerUnreachable, "Unable to validate cluster link due to error: this server has no Dialer (store.Options), so it can't connect to other clusters.")
+	}
+
+	connection, release := context.WithCancel(ctx)
+	p := &peerOfLink{c: c, name: r.Name, secrets: secretTexts(l.Configs), release: release}
+	timeout := time.AfterFunc(c.opts.PeerTimeout, release)
+	p.Peer, err = c.opts.Dialer.Dial(connection, l)
+	switch inTime := timeout.Stop(); {
+	case err != nil && !inTime:
+		err = errPeerSilent
+	case err == nil && p.Peer == nil:
+		err = errNoPeer
+	}
+
+	if err != nil {
+		release()
+		return nil, peerError(ctx, p.fault(ctx, err))
+	}
+	return p, nil
+}
+
+// callPeer makes one call of the peer.
+func callPeer[T any](ctx context.Context, p *peerOfLink, call func(context.Context) (T, error)) (T, error) {
+	limited, cancel := context.WithTimeout(ctx, p.c.opts.PeerTimeout)
+	defer cancel()
+
+	answer, err := call(limited)
+	if err != nil && limited.Err() != nil && ctx.Err() == nil && !isPeerAnswer(err) {
+		err = errPeerSilent
+	}
+	return answer, p.fault(ctx, err)
 }
 
 // fault returns an error of the Dialer or the Peer without secrets. It also logs the error, unless it is an
@@ -73,23 +122,19 @@ func isPeerAnswer(err error) bool {
 }
 
 func (p *peerOfLink) ClusterID(ctx context.Context) (string, error) {
-	id, err := p.Peer.ClusterID(ctx)
-	return id, p.fault(ctx, err)
+	return callPeer(ctx, p, p.Peer.ClusterID)
 }
 
 func (p *peerOfLink) Half(ctx context.Context, name string) (Half, error) {
-	half, err := p.Peer.Half(ctx, name)
-	return half, p.fault(ctx, err)
+	return callPeer(ctx, p, func(ctx context.Context) (Half, error) { return p.Peer.Half(ctx, name) })
 }
 
 func (p *peerOfLink) PeerTopic(ctx context.Context, id link.ID, topic string) (PeerTopic, error) {
-	t, err := p.Peer.PeerTopic(ctx, id, topic)
-	return t, p.fault(ctx, err)
+	return callPeer(ctx, p, func(ctx context.Context) (PeerTopic, error) { return p.Peer.PeerTopic(ctx, id, topic) })
 }
 
 func (p *peerOfLink) Inbound(ctx context.Context, r PeerRequest) (PeerReply, error) {
-	reply, err := p.Peer.Inbound(ctx, r)
-	return reply, p.fault(ctx, err)
+	return callPeer(ctx, p, func(ctx context.Context) (PeerReply, error) { return p.Peer.Inbound(ctx, r) })
 }
 
 // jaasOption matches an option of a login module, and escape an escaped character in its value.

@@ -45,7 +45,8 @@ func newWriteQueues(c *Cluster) *writeQueues {
 // commitGrace is how long a call whose context is done waits for the outcome of its batch.
 const commitGrace = 250 * time.Millisecond
 
-// commitWrite commits one write, under load in a batch with those of concurrent calls.
+// commitWrite commits one write, under load in a batch with those of concurrent calls. After a
+// success, the caller must call w.committed.
 func (c *Cluster) commitWrite(ctx context.Context, w *mirrorWrite) error {
 	for repeated := false; ; repeated = true {
 		var err error
@@ -59,9 +60,6 @@ func (c *Cluster) commitWrite(ctx context.Context, w *mirrorWrite) error {
 		}
 
 		switch {
-		case err == nil:
-			w.committed()
-			return nil
 		case !errors.Is(err, errAgain):
 			return err
 		case ctx.Err() != nil:
