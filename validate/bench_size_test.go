@@ -108,6 +108,10 @@ const (
 // TestGrowth: a body twelve times as long takes about twelve times as much
 // memory, whatever is in it. The time is [BenchmarkGrowth]'s.
 func TestGrowth(t *testing.T) {
+	if testing.Short() {
+		t.Skip("checks large requests")
+	}
+
 	short, long := adversaries(growthFrom), adversaries(growthFrom*growthFactor)
 	for name, body := range short {
 		more := long[name]

@@ -73,6 +73,10 @@ var told = map[string]string{
 // TestFaults: every wrong system is found out, by calls that show it again, and nothing
 // is said of all having gone well.
 func TestFaults(t *testing.T) {
+	if testing.Short() {
+		t.Skip("some faults need more draws than rapid makes with -short")
+	}
+
 	settings(t, "seed", "1")
 	for _, name := range slices.Sorted(maps.Keys(faults)) {
 		t.Run(name, func(t *testing.T) {

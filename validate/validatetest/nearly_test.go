@@ -34,13 +34,13 @@ func TestNearlyValid(t *testing.T) {
 // Every fault is drawn, and so is every mode.
 func TestNearlyValidDistribution(t *testing.T) {
 	codes, modes := map[link.Code]bool{}, map[link.Mode]bool{}
-	rapid.Check(t, func(t *rapid.T) {
-		for range 60 {
-			n := validatetest.NearlyValid().Draw(t, "nearly")
+	batch := rapid.SliceOfN(validatetest.NearlyValid(), 60, 60)
+	for seed := range 100 {
+		for _, n := range batch.Example(seed) {
 			codes[n.Want.Code] = true
 			modes[n.Valid.Mode()] = true
 		}
-	})
+	}
 	if len(codes) < 95 || len(modes) != len(link.Modes()) {
 		t.Errorf("%d codes and %d modes were drawn", len(codes), len(modes))
 	}
@@ -48,17 +48,20 @@ func TestNearlyValidDistribution(t *testing.T) {
 
 // Every fault of a pair is drawn and found.
 func TestNearlyValidPair(t *testing.T) {
-	codes := map[link.Code]bool{}
 	rapid.Check(t, func(t *rapid.T) {
 		for range 10 {
 			n := validatetest.NearlyValidPair().Draw(t, "nearly")
-			codes[n.Want.Code] = true
 			_, ps := validate.Pair(&n.A, &n.B)
 			if !slices.ContainsFunc(ps, func(p validate.Problem) bool { return validatetest.Found(&p) == n.Want }) {
 				t.Fatalf("no %v: %v", n.Want, ps)
 			}
 		}
 	})
+
+	codes := map[link.Code]bool{}
+	for seed := range 500 {
+		codes[validatetest.NearlyValidPair().Example(seed).Want.Code] = true
+	}
 	if len(codes) != 15 {
 		t.Errorf("%d codes were drawn: %v", len(codes), codes)
 	}

@@ -90,12 +90,10 @@ func briefs(ps validate.Problems, place func(link.Pointer) link.Pointer) []brief
 // Halves in the other order give the mirrored answer, but for the one rule that
 // is about the order.
 func TestPairIsMirrored(t *testing.T) {
-	shapes := map[validate.Shape]int{}
 	rapid.Check(t, func(t *rapid.T) {
 		a, b := drawSides(t)
 		shape, there := validate.Pair(a.definition(), b.definition())
 		other, back := validate.Pair(b.definition(), a.definition())
-		shapes[shape]++
 		ordered := func(p validate.Problem) bool { return p.Code == "pair-order" }
 		there, back = slices.DeleteFunc(there, ordered), slices.DeleteFunc(back, ordered)
 		want := briefs(there, func(p link.Pointer) link.Pointer { return p })
@@ -109,6 +107,16 @@ func TestPairIsMirrored(t *testing.T) {
 			t.Fatalf("%s: %v\nthe other way round %s: %v", shape, there, other, back)
 		}
 	})
+
+	shapes := map[validate.Shape]int{}
+	drawShape := rapid.Custom(func(t *rapid.T) validate.Shape {
+		a, b := drawSides(t)
+		shape, _ := validate.Pair(a.definition(), b.definition())
+		return shape
+	})
+	for seed := range 200 {
+		shapes[drawShape.Example(seed)]++
+	}
 	for _, shape := range append(linktest.Shapes()[1:], string(validate.TwoDestinationInitiated), string(validate.NoShape)) {
 		if shapes[validate.Shape(shape)] == 0 {
 			t.Errorf("no pair of the shape %s was drawn", shape)
