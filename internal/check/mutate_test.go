@@ -1,12 +1,27 @@
 package main
 
 import (
+	"path/filepath"
 	"slices"
 	"sync"
 	"testing"
 
 	"github.com/clusterlink-go/clusterlink/internal/check/mutant"
 )
+
+// A package that is moved must not break the long job unnoticed.
+func TestMutatedPackagesExist(t *testing.T) {
+	for _, p := range mutatedPackages {
+		if files, err := filepath.Glob("../../" + p.pkg + "/*.go"); err != nil || len(files) == 0 {
+			t.Errorf("%s is not a package: %v", p.pkg, err)
+		}
+		for _, pkg := range p.tests {
+			if files, err := filepath.Glob("../../" + pkg + "/*_test.go"); err != nil || len(files) == 0 {
+				t.Errorf("%s has no tests: %v", pkg, err)
+			}
+		}
+	}
+}
 
 func TestSample(t *testing.T) {
 	var edits []mutant.Edit
