@@ -183,7 +183,7 @@ var decoderRules = []*Rule{
 		Example: `{"format":"terraform","text":"resource \"confluent_cluster_link\" \"west\" {\n  link_name = \"west\"\n  link_modes = \"DESTINATION\"\n  source_kafka_cluster {\n    id = \"lkc-a\"\n    bootstrap_endpoint = \"broker-a.example.com:9092\"\n  }\n}\n"}`,
 	},
 	{
-		Code: codes.MissingField, Severity: SeverityWarning, Confidence: link.Documented, Source: "TF resource_cluster_link.go:904-963",
+		Code: codes.MissingField, Severity: SeverityWarning, Confidence: link.Documented, Source: "TF resource_cluster_link.go:904-963; CRD33",
 		Title:   "A field that the tool requires is missing.",
 		Why:     "The Terraform provider needs the address and the credentials of both clusters.",
 		Cure:    "Add the field that the message names.",

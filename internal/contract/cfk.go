@@ -38,7 +38,7 @@ metadata
 	selfLink:any
 status:any
 spec
-	name
+	name ~name
 	sourceInitiatedLink
 		linkMode! [Source Destination Bidirectional]
 		connectionMode [Outbound Inbound]
@@ -47,76 +47,98 @@ spec
 	destinationKafkaCluster!
 ` + cluster + `
 	mirrorTopics:list
-		name!
-		sourceTopicName
+		name! ~name
+		sourceTopicName ~name
 		state [ACTIVE PAUSE PROMOTE FAILOVER]
 		direction [toDestination toSource]
 		replicationFactor:integer alone
 		configs:map alone
 	mirrorTopicOptions
-		prefix > cluster.link.prefix
+		prefix ~name > cluster.link.prefix
 		deleteRemovedMirrorTopics:boolean alone
 		autoCreateTopics
 			enabled:boolean > auto.create.mirror.topics.enable
 			topicFilters:filters > auto.create.mirror.topics.filters
+` + indent(nameFilter, "\t\t\t\t") + `
 	consumerGroupFilters:filters > consumer.offset.group.filters
+` + indent(nameFilter, "\t\t") + `
 	aclFilters:filters > acl.filters
+		resourceFilter!
+			resourceType! [any cluster group topic transcationId delegationToken]
+			patternType! [prefixed literal any match]
+			name
+		accessFilter!
+			operation!
+			permissionType! [any allow deny]
+			principal
+			host
+		clusterLinkIds:any
 	configs:map
 `)}
 
+// nameFilter is a filter for topics or groups.
+const nameFilter = `
+name!
+patternType! [PREFIXED LITERAL]
+filterType! [INCLUDE EXCLUDE]
+`
+
+// TopicTypes is the member that a filter for groups has in a request, but not in the resource.
+const TopicTypes = "topicTypes"
+
 // cluster is the block of a cluster. The accepted types of authentication are those since 2.2.1.
 var cluster = indent(`
-bootstrapEndpoint
-clusterID
+bootstrapEndpoint ~address
+clusterID ~text
 kafkaRestClassRef
-	name!
+	name! ~text
 	namespace
 authentication
 	type! [plain oauthbearer digest mtls oauth none]
 	jaasConfig > sasl.jaas.config
-		secretRef!
+		secretRef! ~secret30
 	jaasConfigPassThrough > sasl.jaas.config
-		secretRef
-		directoryPathInContainer
+		secretRef ~secret30
+		directoryPathInContainer ~text
 	oauthbearer > sasl.jaas.config
-		secretRef
-		directoryPathInContainer
+		secretRef ~secret30
+		directoryPathInContainer ~text
 	sslClientAuthentication:boolean
 	oauthSettings
-		tokenEndpointUri > sasl.oauthbearer.token.endpoint.url
-		jwksEndpointUri > sasl.oauthbearer.jwks.endpoint.url
-		expectedIssuer > sasl.oauthbearer.expected.issuer
-		audience > sasl.oauthbearer.expected.audience
-		subClaimName > sasl.oauthbearer.sub.claim.name
-		groupsClaimName alone
-		scope alone
+		tokenEndpointUri ~text > sasl.oauthbearer.token.endpoint.url
+		jwksEndpointUri ~text > sasl.oauthbearer.jwks.endpoint.url
+		expectedIssuer ~text > sasl.oauthbearer.expected.issuer
+		audience ~text > sasl.oauthbearer.expected.audience
+		subClaimName ~text > sasl.oauthbearer.sub.claim.name
+		groupsClaimName ~text alone
+		scope ~text alone
 		loginConnectTimeoutMs:integer > sasl.login.connect.timeout.ms
 		loginReadTimeoutMs:integer > sasl.login.read.timeout.ms
 		loginRetryBackoffMs:integer > sasl.login.retry.backoff.ms
 		loginRetryBackoffMaxMs:integer > sasl.login.retry.backoff.max.ms
 		clientAssertion
-			clientId alone
+			clientId ~text alone
 			jwtTokenFile > sasl.oauthbearer.assertion.file
-				secretRef
-				directoryPathInContainer
+				secretRef ~secret30
+				directoryPathInContainer ~text
 			localClientAssertion
-				audience > sasl.oauthbearer.assertion.claim.aud
-				issuer > sasl.oauthbearer.assertion.claim.iss
-				subject > sasl.oauthbearer.assertion.claim.sub
+				audience ~text > sasl.oauthbearer.assertion.claim.aud
+				issuer ~text > sasl.oauthbearer.assertion.claim.iss
+				subject ~text > sasl.oauthbearer.assertion.claim.sub
 				includeJtiClaim:boolean > sasl.oauthbearer.assertion.claim.jti.include
 				includeNbfClaim:boolean alone
 				tokenLifetime:integer alone
 				privateKeyFile > sasl.oauthbearer.assertion.private.key.file
-					secretRef
-					directoryPathInContainer
+					secretRef ~secret30
+					directoryPathInContainer ~text
 					encryptedPrivateKey:boolean alone
 					includeAssertionTemplate:boolean alone
 tls
 	enabled!:boolean
-	secretRef
-	directoryPathInContainer
+	secretRef ~secret63
+	directoryPathInContainer ~text
 	keyPassword > ssl.key.password
-		secretRef!
+		secretRef! ~secret30
 `, "\t\t")
 
 func indent(table, by string) string {
@@ -152,6 +174,9 @@ func SameFilters(filters string) string {
 	}
 	return FilterWords(b.String(), func(word string) string { return strings.ToUpper(APIWord(word)) })
 }
+
+// SameWord reports whether two words of filters are spellings of the same one.
+func SameWord(a, b string) bool { return strings.EqualFold(APIWord(a), APIWord(b)) }
 
 // APIWord returns a word of the API for one of the resource, which has some in camel case: describeConfigs is
 // DESCRIBE_CONFIGS. The resource misspells TRANSACTIONAL_ID.

@@ -10,11 +10,13 @@ import (
 type Field struct {
 	Name string
 	// Type is "" for a string, or one of boolean, integer, map (of strings), object, list (of
-	// objects), filters (a list that becomes a part of the config's JSON) and any.
+	// objects), filters (a list of objects that becomes a part of the config's JSON) and any.
 	Type string
 	// Values are the accepted values; if there are none, every value of the type is accepted.
 	Values   []string
 	Required bool
+	// Limit restricts the text of a string.
+	Limit Limit
 	// Config is the config of the link that the field sets. In the block of the local cluster, the
 	// config has the prefix "local.".
 	Config string
@@ -25,6 +27,25 @@ type Field struct {
 	// Since is the first version of the tool with the field; empty if all supported versions have it.
 	Since  string
 	Fields []Field
+}
+
+// Limit is the length and the pattern that a schema requires of a string. The zero value accepts all.
+type Limit struct {
+	// Description is a noun phrase for the accepted texts.
+	Description string
+	pattern     *regexp.Regexp
+}
+
+// Accepts reports whether a text is within the limit.
+func (l Limit) Accepts(text string) bool { return l.pattern == nil || l.pattern.MatchString(text) }
+
+// limits are those of the ClusterLink resource, by their names in its table.
+var limits = map[string]Limit{
+	"text":     {"a text that is not empty", regexp.MustCompile(`(?s).`)},
+	"address":  {"an address with a port", regexp.MustCompile(`.+:[0-9]+`)},
+	"name":     {"1 to 255 letters, digits, dots, dashes and underscores", regexp.MustCompile(`^[\w.-]{1,255}$`)},
+	"secret30": {"a name of 1 to 30 small letters, digits and inner dashes", regexp.MustCompile(`^[a-z0-9]([-a-z0-9]{0,28}[a-z0-9])?$`)},
+	"secret63": {"a name of 1 to 63 small letters, digits and inner dashes", regexp.MustCompile(`^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$`)},
 }
 
 // Field returns an inner field, nil if there is none.
@@ -75,8 +96,8 @@ func (f *Field) Find(name string) string {
 func isPoint(r rune) bool { return r == '.' }
 
 // fieldLine matches a field in a table: NAME, then ! if it is required, :TYPE, the accepted values
-// in brackets, > and the config that it sets, @ and a version, and the words alone or fixed.
-var fieldLine = regexp.MustCompile(`^(\t*)([\w.]+)(!?)(?::(\w+))?(?: \[([^\]]*)\])?(?: > (\S+))?(?: @(\S+))?((?: alone| fixed)*)$`)
+// in brackets, ~ and the name of its limit, > and the config that it sets, @ and a version, and the words alone or fixed.
+var fieldLine = regexp.MustCompile(`^(\t*)([\w.]+)(!?)(?::(\w+))?(?: \[([^\]]*)\])?(?: ~(\w+))?(?: > (\S+))?(?: @(\S+))?((?: alone| fixed)*)$`)
 
 // fields parses a table of fields. A field with one more tab belongs to the field above it.
 func fields(table string) []Field {
@@ -84,13 +105,13 @@ func fields(table string) []Field {
 	open := []*Field{&root} // the possible parents of the next field
 	for line := range strings.Lines(strings.Trim(table, "\n")) {
 		part := fieldLine.FindStringSubmatch(strings.TrimRight(line, "\n"))
-		if part == nil {
+		if part == nil || part[6] != "" && limits[part[6]].pattern == nil {
 			panic("contract: no field: " + line)
 		}
 		to := open[len(part[1])]
 		to.Fields = append(to.Fields, Field{
-			Name: part[2], Required: part[3] != "", Type: part[4], Values: strings.Fields(part[5]), Config: part[6], Since: part[7],
-			Alone: strings.Contains(part[8], "alone"), Fixed: strings.Contains(part[8], "fixed"),
+			Name: part[2], Required: part[3] != "", Type: part[4], Values: strings.Fields(part[5]), Limit: limits[part[6]],
+			Config: part[7], Since: part[8], Alone: strings.Contains(part[9], "alone"), Fixed: strings.Contains(part[9], "fixed"),
 		})
 		if to.Type == "" && to != &root {
 			to.Type = "object"

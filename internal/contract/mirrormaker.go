@@ -1,6 +1,7 @@
 package contract
 
 import (
+	"maps"
 	"slices"
 	"strings"
 )
@@ -30,6 +31,7 @@ var settings = []Setting{
 	{"replication.policy.class", "DefaultReplicationPolicy", "cluster.link.prefix", "", ""},
 	{"replication.policy.separator", ".", "cluster.link.prefix", "", ""},
 	{"replication.policy.internal.topic.separator.enabled", "true", "", ownTopics, ""},
+	{"source.cluster.alias", "", "cluster.link.prefix", "", ""},
 	{"admin.timeout.ms", "60000", "", "the closest config is default.api.timeout.ms", ""},
 	{"forwarding.admin.class", "ForwardingAdmin", "", noCounterpart, ""},
 	{"tasks.max", "1", "", "the closest config is num.cluster.link.fetchers", ""},
@@ -89,6 +91,9 @@ var consumerConfigs = map[string]string{
 	"fetch.max.bytes": "replica.fetch.response.max.bytes", "fetch.min.bytes": "replica.fetch.min.bytes",
 	"fetch.max.wait.ms": "replica.fetch.wait.max.ms", "max.partition.fetch.bytes": "replica.fetch.max.bytes",
 }
+
+// ConsumerSettings returns the names of the consumer's own settings that a link has a config for, sorted.
+func ConsumerSettings() []string { return slices.Sorted(maps.Keys(consumerConfigs)) }
 
 // SourceClient is about a setting of the client that reads from the source. It returns the config of a
 // link with the same meaning, empty if there is none, and the prefixes with which MirrorMaker looks up

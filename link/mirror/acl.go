@@ -25,16 +25,11 @@ var aclFields = []struct {
 // acls checks the rules of a filter for ACLs.
 func (c *checker) acls(config *link.Config, value string) {
 	const order = "Use resourceType;resourceName;host;operation;permissionType;principal. Fields that are missing at the end match everything."
-	if value == "" || value == ".*" {
-		return
-	}
 	for rule := range strings.SplitSeq(value, "||") {
-		fields := strings.Split(strings.TrimSpace(rule), ";")
-		if len(fields) > len(aclFields) {
-			c.at(codeACL, config, "a rule has more than six fields", order)
+		if rule = strings.TrimSpace(rule); rule == ".*" {
 			continue
 		}
-		for i, text := range fields {
+		for i, text := range strings.SplitN(rule, ";", len(aclFields)) { // the principal may contain semicolons
 			text = strings.TrimSpace(text)
 			field := aclFields[i]
 			if field.words != nil && text != "" && !slices.Contains(field.words, strings.ToUpper(text)) {

@@ -203,6 +203,9 @@ func (c *checker) together() {
 	if acls, given := c.valueOf("acls.include"); given != nil && acls == "" {
 		c.at(codeBlank, given, "an empty list does not switch off the sync of ACLs: it may remove all ACLs of the destination", "Remove acls.include, or list the ACLs that both clusters should have.")
 	}
+	if acls, given := c.valueOf("acls.exclude"); given != nil && acls == ".*" {
+		c.at(codeBlank, given, "excluding all ACLs does not switch off their sync: it may remove all ACLs of the destination", "List the ACLs that both clusters should have in acls.include.")
+	}
 	include, given := c.valueOf("topics.include")
 	exclude, excluding := c.valueOf("topics.exclude")
 	if in, out := selects(include, ""), selects(include, exclude); given != nil && len(in.include) > 0 && !text.TemplatedExpression(include+","+exclude) {

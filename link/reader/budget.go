@@ -34,10 +34,12 @@ type budget struct {
 	locals int
 	// hints counts the names that were compared with others.
 	hints int
+	// dollars records the references of the file.
+	dollars *dollars
 }
 
 func newBudget(d disk) *budget {
-	return &budget{disk: d, encoded: maxEncoded}
+	return &budget{disk: d, encoded: maxEncoded, dollars: &dollars{}}
 }
 
 // maxEncoded is how many bytes filters and functions may produce in total, because encoded text can be

@@ -8,6 +8,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/internal/codes"
 	"github.com/clusterlink-go/clusterlink/internal/contract"
 	"github.com/clusterlink-go/clusterlink/internal/document"
+	"github.com/clusterlink-go/clusterlink/internal/text"
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
@@ -40,6 +41,9 @@ func (c *cfk) read() {
 	}
 	if (remote.Value == nil || local.Value == nil) && c.budget.disk.kustomized() {
 		c.addFinding(unreadFinding("the resource names less than two clusters, so it is a Kustomize patch, and the resource that it changes was not read", c.doc.At))
+	} else if c.mode != link.ModeSource && remote.Value.Get("bootstrapEndpoint") != nil && local.Value == nil {
+		c.addFindingAt(codes.MissingField, c.doc.Field("spec").At, "spec has no destinationKafkaCluster, which the operator requires",
+			"Add destinationKafkaCluster with the kafkaRestClassRef of this cluster.")
 	}
 	c.remote(remote)
 	c.LocalCluster = local.Value.Get("clusterID").String()
@@ -52,6 +56,9 @@ func (c *cfk) read() {
 	c.settings("", c.spec, contract.ClusterLink().Field("spec"))
 	if f := c.spec.Field("consumerGroupFilters"); f.Value != nil {
 		c.put("consumer.offset.sync.enable", "true", f)
+	}
+	if f := c.spec.Field("aclFilters"); len(f.Value.Each()) > 0 { // observed in a link that the operator created (PSCFK)
+		c.put("acl.sync.enable", "true", f)
 	}
 	c.configs()
 	c.mirrors()
@@ -174,8 +181,8 @@ var pemFiles = [][2]string{
 	{"ssl.truststore.certificates", "cacerts.pem"}, {"ssl.keystore.certificate.chain", "fullchain.pem"}, {"ssl.keystore.key", "privkey.pem"},
 }
 
-func clusterField(name string) *contract.Field {
-	return contract.ClusterLink().Field("spec", "sourceKafkaCluster", name)
+func clusterField(path ...string) *contract.Field {
+	return contract.ClusterLink().Field("spec", "sourceKafkaCluster").Field(path...)
 }
 
 // oauthLogin stands for the JAAS value that the operator builds from the settings for OAuth.
@@ -217,12 +224,12 @@ func (c *cfk) filter(config string, f document.Field) {
 	if f.Value.Kind == document.NullKind {
 		return
 	}
-	text := c.budget.json(document.Object(document.Member(contract.FilterLists[config], f.Value)), false)
-	if text == nil {
+	list := c.budget.json(document.Object(document.Member(contract.FilterLists[config], f.Value)), false)
+	if list == nil {
 		c.addFinding(link.Finding{Code: codes.MalformedYAML, Key: config, Offset: f.Value.At, Detail: "aliases make the list too large"})
 		return
 	}
-	c.put(config, contract.FilterWords(text.String(), contract.APIWord), f)
+	c.put(config, contract.FilterWords(list.String(), contract.APIWord), f)
 }
 
 func (c *cfk) configs() {
@@ -292,6 +299,14 @@ func (c *cfk) fields(n *document.Node, f *contract.Field, path string) {
 		}
 		c.addFindingAt(code, n.At, path+" is "+cmp.Or(shorten(n.Text), `""`)+", which the operator does not accept", nameHint(n.Text, f.Values, "Use "+alternatives(f.Values)+"."))
 	}
+	if f.Type == "" && !f.Limit.Accepts(n.Text) && !text.Templated(n.Text) {
+		c.addFindingAt(codes.WrongType, n.At, path+" must be "+f.Limit.Description+", or Kubernetes rejects the resource", "Use "+f.Limit.Description+".")
+	}
+	if f.Type == "filters" {
+		for _, item := range n.Items {
+			c.filterFields(item, f, path+"[]")
+		}
+	}
 	if f.Type == "list" {
 		for _, item := range n.Items {
 			c.fields(item, &contract.Field{Type: "object", Fields: f.Fields}, path+"[]")
@@ -303,6 +318,26 @@ func (c *cfk) fields(n *document.Node, f *contract.Field, path string) {
 	if f.Type == "map" && path != "spec.configs" { // whose values are configs of the link
 		for _, in := range n.Fields {
 			c.fields(in.Value, &contract.Field{}, path+"."+fieldName(in.Name))
+		}
+	}
+}
+
+// filterFields reports what the API accepts in a filter, but the resource does not. The rules for requests find the rest.
+func (c *cfk) filterFields(n *document.Node, f *contract.Field, path string) {
+	for _, in := range n.Fields {
+		known, word := f.Field(in.Name), in.Value.String()
+		switch {
+		case c.full():
+			return
+		case known == nil && in.Name == contract.TopicTypes:
+			c.addFindingAt(codes.UnknownField, in.At, path+" has no field "+in.Name, "Move the filters to spec.configs, as the JSON of their config.")
+		case known == nil:
+		case known.Type == "object":
+			c.filterFields(in.Value, known, path+"."+in.Name)
+		case !slices.Contains(known.Values, word):
+			if k := slices.IndexFunc(known.Values, func(v string) bool { return contract.SameWord(v, word) }); k >= 0 {
+				c.addFindingAt(codes.WrongType, in.Value.At, path+"."+in.Name+" is "+word+", which the resource spells "+known.Values[k], "Use "+known.Values[k]+".")
+			}
 		}
 	}
 }

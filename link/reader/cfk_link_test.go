@@ -55,13 +55,13 @@ func TestWriteOriginal(t *testing.T) {
 	for _, l := range lost {
 		details = append(details, l.Detail)
 	}
-	for _, want := range []string{"the mirror topics are omitted", "spec.mirrorTopics[].replicationFactor is left out", "the mirror topic on the other cluster is omitted"} {
+	for _, want := range []string{"the mirror topics are omitted", "spec.mirrorTopics[].replicationFactor is left out", "the mirror topic on the other cluster is left out"} {
 		if !slices.Contains(details, want) {
 			t.Errorf("no %q in %q", want, details)
 		}
 	}
-	item.Request.Configs = append(item.Request.Configs, link.NewConfig("acl.sync.ms", "5000")) // it is another definition now
-	if text, lost, _ = Write(&item, CFK); !strings.Contains(string(text), "acl.sync.ms: \"5000\"") || len(lost) != 2 {
+	item.Request.Configs = append(item.Request.Configs, link.NewConfig("acl.sync.ms", "5000"))                         // it is another definition now
+	if text, lost, _ = Write(&item, CFK); !strings.Contains(string(text), "acl.sync.ms: \"5000\"") || len(lost) != 4 { // also the namespace and the REST class
 		t.Errorf("%s%v", text, lost)
 	}
 }
@@ -184,5 +184,42 @@ func TestPasswordEncoderNamespaces(t *testing.T) {
 		if got != tt.want {
 			t.Errorf("cluster in %s, links in %s: finding at link %d, want %d", tt.kafka, tt.links, got, tt.want)
 		}
+	}
+}
+
+// Each case is one change that the resource's schema rejects (CRD33), or a similar one that it accepts.
+func TestLimitsOfResource(t *testing.T) {
+	const (
+		resource = "apiVersion: platform.confluent.io/v1beta1\nkind: ClusterLink\nmetadata: {name: a}\nspec:\n" +
+			"  destinationKafkaCluster: {}\n  sourceKafkaCluster:\n    bootstrapEndpoint: a:1\n"
+		login = "    authentication: {type: plain, jaasConfig: {secretRef: %s}}"
+		tls   = "    tls: {enabled: true, secretRef: %s}"
+		acl   = "  aclFilters: [{resourceFilter: {patternType: any, resourceType: %s}, accessFilter: {operation: READ, permissionType: allow}}]"
+		group = "  consumerGroupFilters: [{name: a, filterType: INCLUDE, patternType: %s}]"
+	)
+	for _, test := range []struct {
+		name, line, value string
+		want              link.Code
+	}{
+		{"longest name of a login", login, strings.Repeat("a", 30), ""},
+		{"longer name of a login", login, strings.Repeat("a", 31), "wrong-type"},
+		{"longest name of certificates", tls, strings.Repeat("a", 63), ""},
+		{"longer name of certificates", tls, strings.Repeat("a", 64), "wrong-type"},
+		{"dot in a Secret's name", tls, "a.b", "wrong-type"},
+		{"placeholder for a Secret", tls, "$SECRET_NAME", ""},
+		{"empty id", "    clusterID: %s", `""`, "wrong-type"},
+		{"empty prefix", "  mirrorTopicOptions: {prefix: %s}", `""`, "wrong-type"},
+		{"resource type in capitals", acl, "TOPIC", "wrong-type"},
+		{"correct spelling that the schema lacks", acl, "transactionalId", "wrong-type"},
+		{"spelling of the schema", acl, "transcationId", ""},
+		{"pattern type in small letters", group, "literal", "wrong-type"},
+		{"types of topics", group, "LITERAL, topicTypes: [LOCAL_MIRROR]", "unknown-field"},
+	} {
+		t.Run(test.name, func(t *testing.T) {
+			found := Read("f", []byte(resource+strings.Replace(test.line, "%s", test.value, 1)), CFK)[0].Findings
+			if len(found) > 1 || append(found, link.Finding{})[0].Code != test.want {
+				t.Errorf("findings %v, want %q", found, test.want)
+			}
+		})
 	}
 }

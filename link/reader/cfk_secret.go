@@ -58,10 +58,13 @@ func secretText(s *document.Node, file string) *document.Node {
 // userFile matches the file plain.txt with a user name and a password.
 var userFile = regexp.MustCompile(`^\s*username=(.*?)\s*\n\s*password=(.*?)\s*$`)
 
+// oauthFileOfOperator is the spelling of oauth-jaas.conf in the examples of the operator (CFKX). Users report both.
+const oauthFileOfOperator = "oauth-jass.conf"
+
 // login returns the JAAS text in a Secret: a property in one file, or made from the user name and the password in another
 // one (confluent-kubernetes-examples, hybrid/clusterlink/ccloud_source_cluster).
 func login(s *document.Node) *document.Node {
-	for _, file := range []string{"plain.txt", "plain-jaas.conf", "oauth-jaas.conf"} {
+	for _, file := range []string{"plain.txt", "plain-jaas.conf", "oauth.txt", "oauth-jaas.conf", oauthFileOfOperator} {
 		n := secretText(s, file)
 		if n == nil {
 			continue
@@ -70,6 +73,9 @@ func login(s *document.Node) *document.Node {
 		text := exact(r, "sasl.jaas.config")
 		if user := userFile.FindStringSubmatch(n.Text); user != nil {
 			text = contract.PlainLogin(user[1], user[2])
+		}
+		if id, secret := exact(r, "clientId"), exact(r, "clientSecret"); file == "oauth.txt" && id != "" && secret != "" {
+			text = contract.BearerModule + ` required clientId="` + id + `" clientSecret="` + secret + `";`
 		}
 		if text != "" {
 			return &document.Node{Kind: document.TextKind, Text: text, At: n.At}

@@ -151,7 +151,12 @@ func (c *cli) confluent() {
 	}
 	c.ValidateOnly, c.NoValidate = c.has("--dry-run"), c.has("--no-validate")
 	c.LocalCluster = c.value("--cluster").String()
+	c.Item.flags = slices.Sorted(maps.Keys(c.flags))
 	c.settings("--config-file")
+	for i := range c.Request.Configs {
+		config := &c.Request.Configs[i]
+		config.Value = link.NewSecret(cliEscapes.Replace(config.Value.Reveal()))
+	}
 	if _, given := c.index["link.mode"]; !given {
 		if mode, at := c.meantMode(); mode != "" {
 			c.add("link.mode", string(mode), at, at)
@@ -285,6 +290,7 @@ func (c *cli) clusterLinks() {
 	}
 	c.strayWords(c.words)
 	c.ValidateOnly, c.NoValidate = c.has("--validate-only"), c.has("--exclude-validate-link")
+	c.Item.flags = slices.Sorted(maps.Keys(c.flags))
 	c.settings("--config-file")
 	c.filter("--consumer-group-filters-json", "consumer.offset.group.filters")
 	c.filter("--acl-filters-json", "acl.filters")

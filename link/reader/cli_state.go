@@ -13,6 +13,7 @@ import (
 
 // follow records what a command changes for the next ones: variables, files and the folder.
 func (s *script) follow(cmd *shellCommand) {
+	s.budget.dollars.add(cmd.dollars...)
 	if len(cmd.words) > 0 {
 		s.assign(cmd)
 		if name := cmd.words[0].String(); name == "cd" || name == "pushd" || name == "popd" {

@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/clusterlink-go/clusterlink/internal/document"
 	"github.com/clusterlink-go/clusterlink/internal/quote"
@@ -73,15 +74,40 @@ func (s *script) clusterMirrors(w *document.Fragment, rest []*document.Fragment)
 // result is for a file, never for a log.
 func WriteMirror(i *Item) []byte {
 	var b bytes.Buffer
-	file, destination := quote.Shell(cmp.Or(i.Name, "mirror")+".properties"), `"$DESTINATION"`
+	file, destination := label(cmp.Or(i.Name, "mirror"))+".properties", `"$DESTINATION"`
 	b.WriteString("# " + quote.Comment("Cluster mirror "+i.Name+", "+mirror.EarlyAccess) + ".\n")
 	if i.LocalCluster != "" {
-		destination = quote.Shell(i.LocalCluster)
+		destination = shellWord(i.split(i.LocalCluster))
 	} else {
 		b.WriteString("# Set DESTINATION to an address of the cluster that the mirror is for.\n")
 	}
-	b.WriteString("cat > " + file + " <<'END'\n")
-	writeConfigs(&b, i.Request)
-	b.WriteString("END\nkafka-cluster-mirrors.sh --bootstrap-server " + destination + " --create --mirror " + quote.Shell(i.Name) + " --mirror-config " + file + "\n")
+
+	b.WriteString("umask 077\ncat > " + file + " " + settingsDocument(i))
+	b.WriteString("kafka-cluster-mirrors.sh --bootstrap-server " + destination + " --create --mirror " + shellWord(i.split(i.Name)) + " --mirror-config " + file + "\n")
 	return b.Bytes()
+}
+
+// inDocument escapes the characters that a shell replaces in a here-document.
+var inDocument = strings.NewReplacer(`\`, `\\`, "$", `\$`, "`", "\\`")
+
+// settingsDocument returns the configs as a here-document. The shell replaces only its own references in it.
+func settingsDocument(i *Item) string {
+	var plain bytes.Buffer
+	writeConfigs(&plain, i.Request)
+
+	var expanded strings.Builder
+	hasReference := false
+	for _, p := range i.split(plain.String()) {
+		if p.origin == fromShell {
+			hasReference = true
+			expanded.WriteString(namedVariable.ReplaceAllString(p.text, "$${$1$2}"))
+		} else {
+			expanded.WriteString(inDocument.Replace(p.text))
+		}
+	}
+
+	if hasReference {
+		return "<<END\n" + expanded.String() + "END\n"
+	}
+	return "<<'END'\n" + plain.String() + "END\n"
 }

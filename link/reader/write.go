@@ -2,175 +2,111 @@ package reader
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/go-json-experiment/json/jsontext"
 
-	"github.com/clusterlink-go/clusterlink/internal/contract"
 	"github.com/clusterlink-go/clusterlink/internal/quote"
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
-// Loss is a part of a definition that a format can't express, or that its tool adds. The
-// zero value is empty.
-type Loss struct {
-	// Pointer points at the part, or at the parent of an added one. It is empty if the part
-	// is not in the request.
-	Pointer link.Pointer
-	// Key is the config concerned, if there is one.
-	Key string
-	// Detail is one clause for people, without secrets. It is not a promise.
-	Detail string
-}
-
 // Write returns a definition as a file in the format f, and a Loss for each difference: if
-// there is none, [Read] returns the same name and request, with configs in any order. A value
-// that only the tool of the item's own format fills in, such as a variable, is a Loss too. IT
+// there is none, [Read] returns the same name and request, with configs in any order. IT
 // REVEALS SECRETS: the result is for a file, never for a log. The error says that the
 // format is unknown or that the item has no request. The item is not changed.
+//
+// A value is a reference only if it was one in the file that the item was read from; any other
+// dollar sign is written as text. A reference of another tool is a Loss, and becomes a declared
+// variable in Terraform and in a script. So does what Terraform's provider needs and the
+// definition lacks, which is a Loss only if it changes the request.
 func Write(i *Item, f Format) ([]byte, []Loss, error) {
-	if i == nil || i.Request == nil {
-		return nil, nil, fmt.Errorf("reader: write: the item has no request")
+	data, losses, err := WriteAll([]*Item{i}, f)
+	if err != nil {
+		return nil, nil, err
 	}
-	var data []byte
+	return data, losses[0], nil
+}
+
+// WriteAll is like [Write] for several definitions in one file, and returns the losses of each. Resources, Secrets
+// and variables get names that differ, and Terraform creates the halves of a link in the right order. Properties
+// can hold only one definition.
+func WriteAll(items []*Item, f Format) ([]byte, [][]Loss, error) {
+	if slices.ContainsFunc(items, func(i *Item) bool { return i == nil || i.Request == nil }) {
+		return nil, nil, errors.New("reader: write: the item has no request")
+	}
+
+	var w fileWriter
 	switch f {
 	case JSON:
-		data = writeJSON(i)
+		w = plainWriter(writeJSON)
 	case Properties:
-		data = writeProperties(i)
+		if len(items) > 1 {
+			return nil, nil, errors.New("reader: write: properties can hold only one definition")
+		}
+		w = plainWriter(writeProperties)
 	case CFK:
-		data = writeCFK(i)
+		w = newManifestWriter(items)
 	case Terraform:
-		data = writeTerraform(i)
+		w = newModuleWriter(items)
 	case CLI:
-		data = writeCLI(i)
+		w = &scriptWriter{names: uniqueNames{}, byReference: map[string]string{}, inHead: map[string]bool{}}
 	default:
 		return nil, nil, fmt.Errorf("reader: write: %q is not a format", string(f))
 	}
-	if len(data) > link.MaxBytes {
-		return data, []Loss{{Detail: fmt.Sprintf("the file has %d bytes, and a definition of more than %d is not read", len(data), link.MaxBytes)}}, nil
+
+	texts, losses := make([][]byte, len(items)), make([][]Loss, len(items))
+	for k, i := range items {
+		report := &lossReport{item: i, explained: map[string]bool{}}
+		texts[k] = w.definition(k, report)
+		losses[k] = report.compare(texts[k], f)
 	}
-	items := Read("", data, f)
-	lost, kept := losses(i, &items[0]), f == CFK && i.original() != nil
-	if !kept && (i.format != f || f == CFK) {
-		lost = append(lost, references(i, lost)...)
-	}
-	if !kept {
-		lost = append(lost, lostFields(nil, i.resource, contract.ClusterLink(), "")...)
-	}
-	return data, slices.CompactFunc(lost, func(a, b Loss) bool { return a == b }), nil
+	return w.file(texts), losses, nil
 }
 
-// expressions matches the references that the tool of a format replaces by values, with a description.
-var expressions = map[Format]struct {
-	what  string
-	match *regexp.Regexp
-}{
-	Terraform: {"a Terraform expression", regexp.MustCompile(`(?:^|[^$])\$\{`)},
-	CFK:       {"a secret or another Kubernetes resource", regexp.MustCompile(`\$\{(?:secret|kafkaRestClass):`)},
-	CLI:       {"a shell variable", quote.Variable()},
+// fileWriter writes one format. It need not report what it leaves out: that is found when the text is read again.
+type fileWriter interface {
+	// definition returns the text for the item of a report, which has this index.
+	definition(index int, r *lossReport) []byte
+	// file joins the texts of all definitions.
+	file(texts [][]byte) []byte
 }
 
-// references lists the values that only the tool of the item's format fills in, unless they are lost.
-func references(i *Item, lost []Loss) (list []Loss) {
-	from, known := expressions[i.format]
-	if !known {
-		return nil
-	}
-	lose := func(p link.Pointer, key, what, value string) {
-		if from.match.MatchString(value) && (key == "" || !slices.ContainsFunc(lost, func(l Loss) bool { return l.Key == key })) {
-			list = append(list, Loss{Pointer: p, Key: key, Detail: what + " refers to " + from.what + "; the reference is written unchanged"})
-		}
-	}
-	lose("", "", "the link's name", i.Name)
-	for k, id := range ids(i.Request) {
-		lose(link.Pointer("/"+requestWords[k]), "", requestWords[k], id)
-	}
-	lose("", "", "the cluster that the request goes to", i.LocalCluster)
-	for k := range i.Request.Configs {
-		c := &i.Request.Configs[k]
-		lose(c.ValuePointer(), c.Name, "the value", c.Value.Reveal())
-	}
-	return list
+// plainWriter writes a format without references or names of its own.
+type plainWriter func(*Item) []byte
+
+func (w plainWriter) definition(_ int, r *lossReport) []byte {
+	r.references(func(part) string { return writtenAsText })
+	return w(r.item)
 }
 
-func losses(was, is *Item) []Loss {
-	var list []Loss
-	compare := func(p link.Pointer, what string, same, was, is bool) {
-		if !same {
-			list = append(list, Loss{Pointer: p, Detail: change(what, was, is)})
-		}
+func (plainWriter) file(texts [][]byte) []byte { return bytes.Join(texts, []byte("\n")) }
+
+// uniqueNames has the names that are taken, each with the number of clashes so far.
+type uniqueNames map[string]int
+
+// claim returns name or, if that is taken, name with a separator and a number.
+func (u uniqueNames) claim(name, separator string) string {
+	free := name
+	for u[free] > 0 {
+		u[name]++
+		free = name + separator + strconv.Itoa(u[name])
 	}
-	compare("", "the link's name", was.NameGiven == is.NameGiven && was.Name == is.Name, was.NameGiven, is.NameGiven)
-	for k, a := range ids(was.Request) {
-		b := ids(is.Request)[k]
-		compare(link.Pointer("/"+requestWords[k]), requestWords[k], a == b, a != "", b != "")
-	}
-	list = append(list, configLosses(was.Request.Configs, is.Request.Configs)...)
-	compare("", "the cluster that the request goes to", was.LocalCluster == is.LocalCluster, was.LocalCluster != "", is.LocalCluster != "")
-	compare("", "that nothing is to be created (validate_only)", was.ValidateOnly == is.ValidateOnly, was.ValidateOnly, is.ValidateOnly)
-	compare("", "that the link is not to be checked (validate_link)", was.NoValidate == is.NoValidate, was.NoValidate, is.NoValidate)
-	topics := func(a, b MirrorTopic) bool { a.Offset, b.Offset = 0, 0; return a == b }
-	if !slices.EqualFunc(was.MirrorTopics, is.MirrorTopics, topics) {
-		list = append(list, Loss{Detail: "the mirror topics are omitted"})
-	}
-	return list
+	u[free] = 1
+	return free
 }
 
-func change(what string, was, is bool) string {
-	switch {
-	case !is:
-		return what + " is left out"
-	case !was:
-		return what + " is added"
-	}
-	return what + " is changed"
-}
+var notInVariables = regexp.MustCompile(`[^A-Za-z0-9]+`)
 
-type said struct {
-	name, value string
-	null        bool
-}
-
-func saying(c *link.Config) said {
-	value := c.Value.Reveal()
-	if contract.FilterLists[c.Name] != "" {
-		value = contract.SameFilters(value)
-	}
-	return said{c.Name, value, c.Null}
-}
-
-func configLosses(was, is []link.Config) []Loss {
-	count, names := map[said]int{}, map[string]int{}
-	for i := range is {
-		count[saying(&is[i])]++
-		names[is[i].Name]++
-	}
-	var list []Loss
-	for i := range was {
-		c := &was[i]
-		s := saying(c)
-		switch {
-		case count[s] > 0:
-			count[s]--
-			names[c.Name]--
-		case names[c.Name] > 0:
-			names[c.Name]--
-			list = append(list, Loss{Pointer: c.ValuePointer(), Key: c.Name, Detail: change("the value", true, true)})
-		default:
-			list = append(list, Loss{Pointer: c.Pointer(), Key: c.Name, Detail: change("the setting", true, false)})
-		}
-	}
-	for i := range is {
-		if name := is[i].Name; names[name] > 0 {
-			names[name]--
-			list = append(list, Loss{Pointer: link.ConfigsPointer, Key: name, Detail: change("the setting", false, true)})
-		}
-	}
-	return list
+// variableFor returns the words in a reference as the name of a variable.
+func variableFor(reference string) string {
+	const longest = 60
+	name := notInVariables.ReplaceAllString(strings.Replace(reference, "${var.", "", 1), "_")
+	return strings.Trim(name[:min(len(name), longest)], "_")
 }
 
 // writeJSON writes the request, in an envelope where there is a name.
@@ -232,48 +168,4 @@ func otherID(r *link.CreateRequest) string {
 		return ids(r)[k]
 	}
 	return ""
-}
-
-func writeCLI(i *Item) []byte {
-	var b bytes.Buffer
-	b.WriteString("confluent kafka link create")
-	// A name that looks like a flag comes last, behind the end of the flags.
-	last := strings.HasPrefix(i.Name, "-")
-	if i.NameGiven && !last {
-		b.WriteString(" " + quote.Shell(i.Name))
-	}
-	flag := func(name, value string) { b.WriteString(" \\\n  --" + name + " " + quote.Shell(value)) }
-	r := i.Request
-	side, known := sides[r.Mode()]
-	if id := otherID(r); id != "" {
-		flag(side.remote+"-cluster", id)
-	}
-	// The flag goes where it says the same: over an only setting.
-	bootstrap := ""
-	first := slices.IndexFunc(r.Configs, func(c link.Config) bool { return c.Name == "bootstrap.servers" })
-	if c := r.Lookup("bootstrap.servers"); known && c != nil && !c.Null && c == &r.Configs[first] {
-		bootstrap = c.Value.Reveal()
-		flag(side.remote+"-bootstrap-server", bootstrap)
-	}
-	if i.LocalCluster != "" {
-		flag("cluster", i.LocalCluster)
-	}
-	for k := range r.Configs {
-		c := &r.Configs[k]
-		if c.Null || c.Name == "bootstrap.servers" && bootstrap != "" {
-			continue
-		}
-		flag("config", quote.CSV(c.Name+"="+c.Value.Reveal()))
-	}
-	if i.ValidateOnly {
-		b.WriteString(" \\\n  --dry-run")
-	}
-	if i.NoValidate {
-		b.WriteString(" \\\n  --no-validate")
-	}
-	if i.NameGiven && last {
-		b.WriteString(" \\\n  -- " + quote.Shell(i.Name))
-	}
-	b.WriteByte('\n')
-	return b.Bytes()
 }

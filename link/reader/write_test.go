@@ -117,7 +117,7 @@ func mayLose(i *Item, f Format) bool {
 		return strings.ContainsRune(s, 0) || strings.ContainsFunc(s, func(r rune) bool { return r == 0xFFFD })
 	}
 	for _, c := range r.Configs {
-		if odd(c.Value.Reveal()) && f != JSON {
+		if odd(c.Value.Reveal()) && f != JSON || f == CLI && changedByCLI(part{text: c.Value.Reveal()}) {
 			return true
 		}
 	}
@@ -167,6 +167,9 @@ func TestWriteReadIsTheIdentity(t *testing.T) {
 						t.Fatalf("%v in\n%s", found, data)
 					}
 				}
+				if f == Terraform && i.LocalCluster == "" { // a variable, which is no part of the request
+					i.LocalCluster = items[0].LocalCluster
+				}
 				same := slices.Equal(says(i), says(&items[0]))
 				if same != (len(lost) == 0) {
 					t.Fatalf("losses %v\nwrote\n%s\nread %q\nwant %q", lost, data, says(&items[0]), says(i))
@@ -176,7 +179,9 @@ func TestWriteReadIsTheIdentity(t *testing.T) {
 				}
 				again, lostAgain, _ := Write(&items[0], f)
 				if twice := Read("x", again, f); !slices.Equal(says(&twice[0]), says(&items[0])) || len(lostAgain) != 0 {
-					if f != CLI || items[0].NameGiven {
+					// What the tool rejects for its name or mode is built again.
+					rejected := f == CFK && items[0].original() == nil || f == Terraform && !i.Request.Mode().Known()
+					if (f != CLI || items[0].NameGiven) && !rejected {
 						t.Fatalf("written again it differs: %v\n%s\n%s", lostAgain, data, again)
 					}
 				}

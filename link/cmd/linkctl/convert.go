@@ -1,12 +1,13 @@
 package main
 
 import (
-	"cmp"
+	"bytes"
 	"errors"
 	"flag"
 	"fmt"
-	"slices"
+	"regexp"
 	"strconv"
+	"strings"
 
 	"github.com/clusterlink-go/clusterlink/internal/lint"
 	"github.com/clusterlink-go/clusterlink/link"
@@ -19,19 +20,25 @@ const convertHelp = `SECRETS ARE WRITTEN AS THEY ARE: passwords, API secrets and
 output, because a definition needs them to be applied. Send it to a file that only you
 can read, never to a log.
 
-With --from mirrormaker, FILE holds the properties of MirrorMaker 2, and each enabled
-flow becomes a link on its target; settings without a counterpart are listed on stderr.
-
-With --to mirror, the output is a script that creates cluster mirrors of Apache Kafka 4.5
-(early access). The other formats convert mirrors to links. Add --from mirror if FILE has the
-settings of a mirror, but none that only mirrors have.
-
 FILE is a path or - for standard input. Every definition in it is written; json and
-properties can hold only one, so select it with --item if there are several. Anything that
-the format can't express, or that its tool adds, is listed on stderr, one item on each line.
+properties can hold only one, so select it with --item if there are several. Each setting
+is carried over with the same meaning, or a note on stderr names it; so does anything that
+the tool of the format adds. A filter without an exact counterpart selects less, not more.
+
+A value is a reference only if it was one in FILE; any other dollar sign is written as text.
+In Terraform and in a script, references become declared variables. So do the values that
+Terraform's provider needs and FILE lacks, such as the address of the REST API.
+
+With --from mirrormaker, FILE holds the properties of MirrorMaker 2, and each enabled
+flow becomes a link on its target.
+
+With --to mirror, the output is a script that creates cluster mirrors, which are planned for
+Apache Kafka 4.5 as early access. The other formats convert mirrors to links. Add --from mirror
+if FILE has the settings of a mirror, but none that only mirrors have.
+
 The exit code is 0 if the definitions were written, 1 if one could not be read completely or
-uses a file that was not read (then nothing is written) or, with --strict, if something was
-lost, and 2 for a usage error or a file that can't be read.
+uses a file that was not read (then nothing is written) or, with --strict, if there is a note,
+and 2 for a usage error or a file that can't be read. A line with "remark:" is no note.
 `
 
 func runConvert(e *env, fs *flag.FlagSet) action {
@@ -39,7 +46,7 @@ func runConvert(e *env, fs *flag.FlagSet) action {
 	choice(fs, to, "to", "write `"+outputs()+"|"+string(toMirror)+"`; required", append(reader.Formats(), toMirror))
 	o := &options{Linter: sourceFlags(e, fs)}
 	o.nameFlag(fs)
-	strict := fs.Bool("strict", false, "fail if something is lost")
+	strict := fs.Bool("strict", false, "fail if something is lost or changed")
 	item := itemFlag(fs)
 	other := oneOf(fs, "from", "FILE contains", "links", fromMirrorMaker, fromMirror)
 	return func(files []string) int {
@@ -51,96 +58,82 @@ func runConvert(e *env, fs *flag.FlagSet) action {
 		case *other == fromMirrorMaker && o.Input != "":
 			return e.misuse("--input can't be used with --from mirrormaker, which always reads properties")
 		}
-		var list []*lint.Definition
-		if *other == fromMirrorMaker {
-			list = e.migrated(*o.Linter, files, *to == toMirror)
-		} else {
-			list, _ = o.Read(files)
-		}
-		for _, d := range list {
-			if d.Kind == lint.Link && *other == fromMirror {
-				d.Kind = lint.Mirror
-			}
-		}
-		if *to == toMirror || slices.ContainsFunc(list, func(d *lint.Definition) bool { return d.Kind == lint.Mirror }) {
-			e.printEarlyAccess("")
-		}
-		list, err := pick(lint.Links(list), *item, *to, o.Named)
+
+		c := &converter{env: e, to: *to}
+		all := c.read(o.Linter, files, *other)
+		list, err := pick(all, *item, *to, o.Named)
 		if err != nil {
 			return e.fail(fmt.Errorf("%s: %w", files[0], err))
 		}
-		var out []byte
-		lost, broken := 0, false
-		for _, d := range list {
-			if o.Named {
-				d.Item.Name, d.Item.NameGiven = o.Name, true
-			}
-			lost += e.dropped(d) + e.addMirrors(d)
-			if !d.Legible() || e.refused(d) {
-				broken = true
-				continue
-			}
-			if d.Item.Name == "" && *to != reader.JSON && *to != reader.Properties { // these formats have no name
-				e.tell("%s: %s: the link has no name, so the output can't be applied; add --name NAME", placeOf(d, 0), *to)
-				lost++
-			}
-			lost += e.acrossMirrors(d, *to)
-			if *to == toMirror {
-				out = append(out, separate(out, reader.WriteMirror(&d.Item), *to)...)
-				continue
-			}
-			data, losses, err := reader.Write(&d.Item, *to)
-			if err != nil {
-				return e.fail(err)
-			}
-			for i := range losses {
-				e.tell("%s: %s: %s", placeOf(d, d.Item.Offset(losses[i].Pointer)), *to, lossText(&losses[i]))
-			}
-			lost += len(losses)
-			out = append(out, separate(out, data, *to)...)
+
+		c.addOperations(all, list)
+		if o.Named {
+			list[0].Item.Name, list[0].Item.NameGiven = o.Name, true
 		}
-		if broken {
+		if !c.complete(list) {
 			return exitInvalid
 		}
+
+		out, err := c.write(list)
+		if err != nil {
+			return e.fail(err)
+		}
 		_, _ = e.out.Write(out) // run reports an error
-		return invalidIf(lost > 0 && *strict)
+		return invalidIf(c.notes > 0 && *strict)
 	}
 }
 
-// addMirrors adds the mirror topics that other parts of the file create on the link, and returns how
-// many of their settings are lost.
-func (e *env) addMirrors(d *lint.Definition) (lost int) {
-	if d.Document == nil || d.Read == nil {
-		return 0
-	}
-	for i := range d.Read.Operations {
-		o := &d.Read.Operations[i]
-		if o.CreateMirror == nil || o.ValidateOnly || o.Link != d.Item.Name || d.Item.Name == "" {
-			continue
-		}
-		m := reader.MirrorTopic{Name: cmp.Or(o.CreateMirror.MirrorTopicName, o.CreateMirror.SourceTopicName), Offset: o.Start}
-		if o.CreateMirror.SourceTopicName != m.Name {
-			m.SourceName = o.CreateMirror.SourceTopicName
-		}
-		if d.Item.MirrorTopics = append(slices.Clip(d.Item.MirrorTopics), m); o.CreateMirror.ReplicationFactor != 0 || len(o.CreateMirror.Configs) > 0 {
-			e.tell("%s: replication factor and configs of the mirror topic %s are not written", placeOf(d, o.Start), m.Name)
-			lost++
-		}
-	}
-	return lost
+// The values of --from and --to that are no formats of package reader.
+const (
+	toMirror        reader.Format = "mirror"
+	fromMirror                    = string(toMirror)
+	fromMirrorMaker               = "mirrormaker"
+)
+
+// converter is one run of convert.
+type converter struct {
+	*env
+	to reader.Format
+	// notes counts the differences between the input and the output, on which --strict fails.
+	notes int
 }
 
-const fromMirrorMaker = "mirrormaker"
+// note reports a difference between the input and the output.
+func (c *converter) note(d *lint.Definition, at link.Offset, text string) {
+	c.notes++
+	c.tell("%s: %s", placeOf(d, at), text)
+}
 
-// migrated reads links from MirrorMaker's properties, and reports settings without a
-// counterpart.
-func (e *env) migrated(from lint.Linter, files []string, mirrors bool) (list []*lint.Definition) {
+// read returns the definitions of links and cluster mirrors in a file.
+func (c *converter) read(linter *lint.Linter, files []string, from string) (list []*lint.Definition) {
+	if from == fromMirrorMaker {
+		list = c.readMirrorMaker(*linter, files)
+	} else {
+		list, _ = linter.Read(files)
+	}
+
+	hasMirrors := c.to == toMirror
+	for _, d := range list {
+		if d.Kind == lint.Link && from == fromMirror {
+			d.Kind = lint.Mirror
+		}
+		hasMirrors = hasMirrors || d.Kind == lint.Mirror
+	}
+	if hasMirrors {
+		c.printEarlyAccess("")
+	}
+	return lint.Links(list)
+}
+
+// readMirrorMaker converts the flows in MirrorMaker's properties.
+func (c *converter) readMirrorMaker(linter lint.Linter, files []string) (list []*lint.Definition) {
 	read, kind := migrate.MirrorMaker, lint.Link
-	if mirrors {
+	if c.to == toMirror {
 		read, kind = migrate.MirrorMakerToMirrors, lint.Mirror
 	}
-	from.Input = reader.Properties
-	for _, d := range from.Documents(files) {
+
+	linter.Input = reader.Properties
+	for _, d := range linter.Documents(files) {
 		var items []reader.Item
 		var notes []migrate.Note
 		if d.Err == nil {
@@ -150,12 +143,89 @@ func (e *env) migrated(from lint.Linter, files []string, mirrors bool) (list []*
 			list = append(list, lint.NewUnreadable(d.Name, d.Err))
 			continue
 		}
+
 		for _, item := range items {
 			list = append(list, &lint.Definition{Document: d, Item: item, Kind: kind})
 		}
-		e.tellNotes(list[len(list)-1], notes)
+		last := list[len(list)-1]
+		c.noteMigration(last, notes)
+		c.tell("%s: remark: the topics that MirrorMaker has written on the target block mirror topics of the same names", clean(last.Name))
 	}
 	return list
+}
+
+func (c *converter) noteMigration(d *lint.Definition, notes []migrate.Note) {
+	for _, n := range notes {
+		of := about(n.Link, "")
+		if d.Kind == lint.Mirror && of != "" {
+			of = "mirror " + strings.TrimPrefix(of, "link ")
+		}
+		c.note(d, n.Offset, of+n.Setting+": "+n.Detail)
+	}
+}
+
+// complete notes the parts of the file that did not become part of the definitions, and reports whether enough was
+// read to write them.
+func (c *converter) complete(list []*lint.Definition) bool {
+	complete := true
+	for _, d := range list {
+		c.notes += c.dropped(d)
+		if !d.Legible() || c.refused(d) {
+			complete = false
+		}
+	}
+	return complete
+}
+
+// write returns the definitions in the wanted format, and notes the differences.
+func (c *converter) write(list []*lint.Definition) ([]byte, error) {
+	var items []*reader.Item
+	for _, d := range list {
+		if d.Item.Name == "" && c.to != reader.JSON && c.to != reader.Properties { // these formats have no name
+			c.note(d, 0, string(c.to)+": the link has no name, so the output can't be applied; add --name NAME")
+		}
+		c.remarkOnPlaceholders(d)
+
+		var notes []migrate.Note
+		switch {
+		case c.to == toMirror && d.Kind != lint.Mirror:
+			d.Item, notes = migrate.LinkToMirror(&d.Item)
+		case c.to != toMirror && d.Kind == lint.Mirror:
+			d.Item, notes = migrate.MirrorToLink(&d.Item)
+		}
+		c.noteMigration(d, notes)
+		items = append(items, &d.Item)
+	}
+
+	if c.to == toMirror {
+		var scripts [][]byte
+		for _, item := range items {
+			scripts = append(scripts, reader.WriteMirror(item))
+		}
+		return bytes.Join(scripts, []byte("\n")), nil
+	}
+
+	out, losses, err := reader.WriteAll(items, c.to)
+	for i, d := range list[:len(losses)] {
+		for _, loss := range losses[i] {
+			c.note(d, d.Item.Offset(loss.Pointer), string(c.to)+": "+lossText(&loss))
+		}
+	}
+	return out, err
+}
+
+// bracedName matches what a shell or Terraform would replace, if it were not quoted.
+var bracedName = regexp.MustCompile(`\$\{[A-Za-z_][\w.]*\}`)
+
+// remarkOnPlaceholders tells the author of a template that the tool of the output will not fill it in.
+func (c *converter) remarkOnPlaceholders(d *lint.Definition) {
+	hasReferences := func(f reader.Format) bool { return f != reader.JSON && f != reader.Properties }
+	if hasReferences(d.Format) || !hasReferences(c.to) || c.to == reader.CFK {
+		return
+	}
+	if at := bracedName.FindIndex(d.Data); at != nil {
+		c.tell("%s: remark: ${…} is no reference in %s, so it is written as text; fill in a template before you convert it", placeOf(d, link.At(at[0])), d.Format)
+	}
 }
 
 // itemFlag declares the flag for the index of one definition in its file; a value below 0
@@ -215,16 +285,4 @@ func lossText(l *reader.Loss) string {
 		return l.Key + ": " + l.Detail
 	}
 	return string(l.Pointer) + ": " + l.Detail
-}
-
-// separate appends a definition to those before it.
-func separate(before, data []byte, f reader.Format) []byte {
-	if len(before) == 0 {
-		return data
-	}
-	mark := "\n"
-	if f == reader.CFK {
-		mark = "---\n"
-	}
-	return append([]byte(mark), data...)
 }

@@ -175,3 +175,33 @@ func TestConvertMirrorTopics(t *testing.T) {
 		t.Errorf("exit %d, %s", code, stderr)
 	}
 }
+
+// TestConvertStrict holds that each kind of note fails --strict, and that a remark does not.
+func TestConvertStrict(t *testing.T) {
+	const (
+		flow = "clusters=a,b\na.bootstrap.servers=a:1\na->b.enabled=true\ntopics=orders\nsync.topic.acls.enabled=false\n"
+		east = "confluent kafka link create dr --cluster lkc-east --config link.mode=BIDIRECTIONAL\n"
+		west = "confluent kafka link create dr --cluster lkc-west --config link.mode=BIDIRECTIONAL\n"
+	)
+	for _, test := range []struct {
+		name, args, input string
+		code              int
+		said              string
+	}{
+		{"exact flow", "--from mirrormaker --to json", flow, exitOK, "remark: the topics that MirrorMaker has written"},
+		{"setting of MirrorMaker", "--from mirrormaker --to json", flow + "tasks.max=3", exitInvalid, "tasks.max"},
+		{"placeholder in properties", "--input properties --name a --to cli", "link.mode=DESTINATION\nssl.key.password=${KEY}", exitOK, "remark: ${…} is no reference"},
+		{"later change", "--input cli --to cli", east + "confluent kafka link configuration update dr --config acl.sync.ms=9000", exitInvalid, "-:2:1: the operation"},
+		{"command that only reads", "--input cli --to cli", east + "confluent kafka mirror list --link dr", exitOK, ""},
+		{"mirror topic of either half", "--input cli --to cfk", east + west + "confluent kafka mirror create orders --link dr", exitInvalid, "the mirror topic orders is not written"},
+		{"mirror topic of the other half", "--input cli --to cli --item 0", east + west + "confluent kafka mirror create orders --link dr --cluster lkc-west", exitOK, ""},
+		{"mirror topic of this half", "--input cli --to cli --item 1", east + west + "confluent kafka mirror create orders --link dr --cluster lkc-west", exitInvalid, "the mirror topics are omitted"},
+	} {
+		t.Run(test.name, func(t *testing.T) {
+			code, _, stderr := callWith(test.input, strings.Fields("convert --strict "+test.args+" -")...)
+			if code != test.code || !strings.Contains(stderr, test.said) {
+				t.Errorf("exit %d, want %d and %q in\n%s", code, test.code, test.said, stderr)
+			}
+		})
+	}
+}

@@ -2,13 +2,9 @@ package main
 
 import (
 	"cmp"
-	"strings"
 
-	"github.com/clusterlink-go/clusterlink/internal/lint"
 	"github.com/clusterlink-go/clusterlink/link"
-	"github.com/clusterlink-go/clusterlink/link/migrate"
 	"github.com/clusterlink-go/clusterlink/link/mirror"
-	"github.com/clusterlink-go/clusterlink/link/reader"
 	"github.com/clusterlink-go/clusterlink/validate"
 )
 
@@ -28,36 +24,5 @@ func (g *graph) addMirrors(places []int, at locals) {
 			early := []link.Finding{{Code: "kafka-mirror-early-access", Detail: "cluster mirrors of Apache Kafka are " + mirror.EarlyAccess}}
 			g.list[i].Problems = append(validate.Findings(early), g.list[i].Problems...)
 		}
-	}
-}
-
-// The names of cluster mirrors in the flags of convert.
-const (
-	toMirror   reader.Format = "mirror"
-	fromMirror               = string(toMirror)
-)
-
-// acrossMirrors converts a link to a mirror, or a mirror to a link, if the output format needs it. It returns the
-// number of settings without a counterpart.
-func (e *env) acrossMirrors(d *lint.Definition, to reader.Format) int {
-	var notes []migrate.Note
-	switch {
-	case to == toMirror && d.Kind != lint.Mirror:
-		d.Item, notes = migrate.LinkToMirror(&d.Item)
-	case to != toMirror && d.Kind == lint.Mirror:
-		d.Item, notes = migrate.MirrorToLink(&d.Item)
-	}
-	e.tellNotes(d, notes)
-	return len(notes)
-}
-
-// tellNotes lists on stderr what a conversion loses or changes.
-func (e *env) tellNotes(d *lint.Definition, notes []migrate.Note) {
-	for _, n := range notes {
-		of := about(n.Link, "")
-		if d.Kind == lint.Mirror && of != "" {
-			of = "mirror " + strings.TrimPrefix(of, "link ")
-		}
-		e.tell("%s: %s", placeOf(d, n.Offset), of+n.Setting+": "+n.Detail)
 	}
 }

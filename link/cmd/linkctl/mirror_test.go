@@ -160,8 +160,8 @@ func TestMirrorConversions(t *testing.T) {
 			"link.mode: Apache Kafka has no bidirectional mirror", "cluster.link.prefix: a mirror can't rename topics", "acl.sync.enable: a mirror also removes", "num.cluster.link.fetchers: a mirror has no counterpart",
 		}},
 		{"--to mirror source.json", []string{`"$DESTINATION"`, "\ntopics.include=\n"}, []string{"link.mode: the source can't start a mirror of Apache Kafka", "topics.include: the link doesn't create mirror topics automatically"}},
-		{"--to json whole.properties", []string{`"replica.socket.receive.buffer.bytes"`, `{\"name\":\"stock-\",\"patternType\":\"PREFIXED\",\"filterType\":\"INCLUDE\"}`, `"acl.filters"`}, []string{"acls.exclude: a link's filters", "acls.include: a link does not remove"}},
-		{"--to json --from mirror least.properties", []string{`{\"name\":\"*\"`}, []string{"acls.include: a link does not remove"}},
+		{"--to json whole.properties", []string{`"replica.socket.receive.buffer.bytes"`, `{\"name\":\"stock-\",\"patternType\":\"PREFIXED\",\"filterType\":\"INCLUDE\"}`, `"acl.filters"`}, []string{"acls.exclude: a link's filters", "acls.include: no filter of a link"}},
+		{"--to json --from mirror least.properties", []string{`{\"name\":\"*\"`}, []string{"acls.include: a link also deletes"}},
 	} {
 		code, out, errs := call(append([]string{"convert"}, strings.Fields(c.args)...)...)
 		if code != 0 || !strings.Contains(errs, earlyAccess) || strings.Contains(errs, "sw0rdfish") {

@@ -64,7 +64,7 @@ func TestRepository(t *testing.T) {
 // What has the words of links and defines none is skipped, and what defines
 // some in a way of its own is not.
 func TestRepositoryOfWords(t *testing.T) {
-	const resource = "apiVersion: platform.confluent.io/v1beta1\nkind: ClusterLink\nmetadata:\n  name: a\nspec:\n  sourceKafkaCluster:\n    bootstrapEndpoint: a.example.com:9092\n"
+	const resource = "apiVersion: platform.confluent.io/v1beta1\nkind: ClusterLink\nmetadata:\n  name: a\nspec:\n  destinationKafkaCluster: {}\n  sourceKafkaCluster:\n    bootstrapEndpoint: a.example.com:9092\n"
 	dir := tree(
 		t,
 		"about.sh", "# see confluent kafka link create\nkubectl get pods\n",

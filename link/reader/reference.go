@@ -1,0 +1,212 @@
+package reader
+
+import (
+	"cmp"
+	"maps"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+
+	"mvdan.cc/sh/v3/syntax"
+
+	"github.com/clusterlink-go/clusterlink/internal/document"
+	"github.com/clusterlink-go/clusterlink/link"
+)
+
+// A request has references as text, such as $KEY or ${var.key}, and a password may look the same. So the readers
+// record which of these texts a tool really replaces, and the writers treat only those as references.
+
+// origin is the tool that replaces a reference, as the end of the clause "the value refers to …".
+type origin string
+
+const (
+	plainText     origin = ""
+	fromShell     origin = "a shell variable or command"
+	fromTerraform origin = "a Terraform expression"
+	fromPlan      origin = "a value that Terraform knows only after the apply"
+	fromCluster   origin = "a Secret or another Kubernetes resource"
+	fromTemplate  origin = "an expression of a template"
+)
+
+// dollar is a text in a file that looks like a reference.
+type dollar struct {
+	text   string
+	at     link.Offset
+	origin origin
+}
+
+// dollars records the texts of one file that look like references. After the file is read, it is safe for concurrent use.
+type dollars struct {
+	found []dollar
+
+	once sync.Once
+	// distinct has each text once, and marker replaces a text by its index between two marks.
+	distinct []part
+	marker   *strings.Replacer
+}
+
+// part is a piece of a value: a reference, or plain text.
+type part struct {
+	text   string
+	origin origin
+	// ambiguous is set if the file has the text both as a reference and as plain text.
+	ambiguous bool
+}
+
+// referenceLike matches the plain texts that can be mistaken for a reference.
+var referenceLike = regexp.MustCompile(`\$(?:\{[^{}$]*\}|\([^()$]*\)|\w+)`)
+
+// plainDollars returns the texts in a fragment that look like references, although no tool replaces them there.
+func plainDollars(t *document.Fragment) (list []dollar) {
+	for _, m := range referenceLike.FindAllIndex(t.Text, -1) {
+		list = append(list, dollar{string(t.Text[m[0]:m[1]]), t.Place(m[0]), plainText})
+	}
+	return list
+}
+
+func (d *dollars) add(list ...dollar) { d.found = append(d.found, list...) }
+
+// recordDollars adds the references in the parts of a word, and the texts like them, to the current command.
+func (r *shellReader) recordDollars(parts []syntax.WordPart) {
+	cmd := r.list[len(r.list)-1]
+	for _, p := range parts {
+		text := r.src.Sub(r.at(p.Pos()), max(r.at(p.Pos()), r.at(p.End())))
+		switch x := p.(type) {
+		case *syntax.DblQuoted:
+			r.recordDollars(x.Parts)
+		case *syntax.Lit, *syntax.SglQuoted:
+			if slices.Contains(text.Text, '$') {
+				cmd.dollars = append(cmd.dollars, plainDollars(text)...)
+			}
+		case *syntax.ParamExp, *syntax.CmdSubst, *syntax.ArithmExp:
+			cmd.dollars = append(cmd.dollars, dollar{text.String(), text.From, fromShell})
+			if scriptArgument.Match(text.Text) { // words have it in braces
+				cmd.dollars = append(cmd.dollars, dollar{"${" + text.String()[1:] + "}", text.From, fromShell})
+			}
+		}
+	}
+}
+
+// mark is a byte that UTF-8 lacks. Two in a row stand for the byte itself.
+const mark = "\xff"
+
+// index prepares the search for the recorded texts.
+func (d *dollars) index() {
+	type occurrence struct {
+		text string
+		at   link.Offset
+	}
+	replaced := map[occurrence]bool{} // by any tool: an inner shell replaces what the outer one has in quotes
+	for _, f := range d.found {
+		if f.origin != plainText {
+			replaced[occurrence{f.text, f.at}] = true
+		}
+	}
+
+	byText, alsoPlain := map[string]origin{}, map[string]bool{}
+	for _, f := range d.found {
+		byText[f.text] = cmp.Or(byText[f.text], f.origin)
+		if !replaced[occurrence{f.text, f.at}] {
+			alsoPlain[f.text] = true
+		}
+	}
+	delete(byText, "")
+
+	pairs := []string{mark, mark + mark}
+	longestFirst := func(a, b string) int { return cmp.Or(cmp.Compare(len(b), len(a)), strings.Compare(a, b)) }
+	for i, text := range slices.SortedFunc(maps.Keys(byText), longestFirst) {
+		d.distinct = append(d.distinct, part{text, byText[text], byText[text] != plainText && alsoPlain[text]})
+		pairs = append(pairs, text, mark+strconv.Itoa(i)+mark)
+	}
+	d.marker = strings.NewReplacer(pairs...)
+}
+
+// References that the readers make or keep without recording them.
+var (
+	clusterReference  = regexp.MustCompile(`\$\{(?:secret|kafkaRestClass):[^{}]*\}`)
+	planReference     = regexp.MustCompile(`\$\{[^{}]*` + linkResource + `\.[^{}]*\}`)
+	jsonReference     = regexp.MustCompile(`\$\{[^{}]+\}`) // in Terraform's JSON syntax
+	templateReference = regexp.MustCompile(`\$?\{\{[^{}]+\}\}`)
+)
+
+// split returns the parts of a value of the item.
+func (i *Item) split(value string) (parts []part) {
+	if i.dollars == nil || i.format == JSON || i.format == Properties || !strings.ContainsAny(value, "$`{") {
+		return []part{{text: value}}
+	}
+
+	i.dollars.once.Do(i.dollars.index)
+	for k, piece := range strings.Split(i.dollars.marker.Replace(value), mark) {
+		n, err := strconv.Atoi(piece)
+		switch {
+		case k%2 == 0:
+			parts = append(parts, i.splitUnrecorded(piece)...)
+		case err != nil:
+			parts = append(parts, part{text: mark})
+		default:
+			p := i.dollars.distinct[n]
+			if p.ambiguous && p.text != value { // within a longer text, it is more likely a part of a password
+				p.origin = plainText
+			}
+			parts = append(parts, p)
+		}
+	}
+	return parts
+}
+
+// splitUnrecorded returns the parts of a text that has no recorded reference.
+func (i *Item) splitUnrecorded(text string) []part {
+	parts := []part{{text: text}}
+	switch {
+	case i.planned:
+		return splitAt(parts, planReference, fromPlan)
+	case i.block != nil:
+		return splitAt(parts, jsonReference, fromTerraform)
+	case i.resource != nil:
+		parts = splitAt(parts, clusterReference, fromCluster)
+	}
+
+	if i.format == CFK { // any YAML: a chart, a playbook or a workflow
+		parts = splitAt(parts, templateReference, fromTemplate)
+	}
+	return parts
+}
+
+// splitAt makes references of the matches in the plain parts.
+func splitAt(parts []part, pattern *regexp.Regexp, o origin) (split []part) {
+	for _, p := range parts {
+		from := 0
+		for _, m := range pattern.FindAllStringIndex(p.text, -1) {
+			if p.origin == plainText {
+				split = append(split, part{text: p.text[from:m[0]]}, part{text: p.text[m[0]:m[1]], origin: o})
+				from = m[1]
+			}
+		}
+		split = append(split, part{text: p.text[from:], origin: p.origin})
+	}
+	return split
+}
+
+// joinPlain returns the parts without empty ones, and with adjacent plain texts as one.
+func joinPlain(parts []part) (joined []part) {
+	var plain strings.Builder
+	flush := func() {
+		if plain.Len() > 0 {
+			joined = append(joined, part{text: plain.String()})
+			plain.Reset()
+		}
+	}
+
+	for _, p := range parts {
+		if p.origin == plainText {
+			plain.WriteString(p.text)
+			continue
+		}
+		flush()
+		joined = append(joined, p)
+	}
+	flush()
+	return joined
+}

@@ -1,0 +1,187 @@
+package reader
+
+import (
+	"bytes"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/clusterlink-go/clusterlink/internal/quote"
+	"github.com/clusterlink-go/clusterlink/link"
+)
+
+// scriptWriter writes commands of the Confluent CLI.
+type scriptWriter struct {
+	// byReference has the variable for each reference of another tool.
+	names       uniqueNames
+	byReference map[string]string
+	// head has the commands that check and prepare the variables, and inHead has the same as a set.
+	head   []string
+	inHead map[string]bool
+}
+
+func (w *scriptWriter) file(texts [][]byte) []byte {
+	head := w.head
+	if len(texts) > 1 {
+		head = append([]string{"set -e\n"}, head...)
+	}
+	if len(head) > 0 {
+		texts = append([][]byte{[]byte(strings.Join(head, ""))}, texts...)
+	}
+	return bytes.Join(texts, []byte("\n"))
+}
+
+func (w *scriptWriter) definition(_ int, report *lossReport) []byte {
+	i, r := report.item, report.item.Request
+	var b bytes.Buffer
+	b.WriteString("confluent kafka link create")
+	flag := func(name string, value []part) { b.WriteString(" \\\n  " + name + " " + w.word(value)) }
+
+	// A name that looks like a flag comes last, behind the end of the flags.
+	nameLast := strings.HasPrefix(i.Name, "-")
+	if i.NameGiven && !nameLast {
+		b.WriteString(" " + w.word(i.split(i.Name)))
+	}
+
+	side, known := sides[r.Mode()]
+	if id := otherID(r); id != "" {
+		flag("--"+side.remote+"-cluster", i.split(id))
+	}
+	// The flag goes where it says the same: over an only setting.
+	bootstrap := ""
+	first := slices.IndexFunc(r.Configs, func(c link.Config) bool { return c.Name == "bootstrap.servers" })
+	if c := r.Lookup("bootstrap.servers"); known && c != nil && !c.Null && c == &r.Configs[first] {
+		bootstrap = c.Value.Reveal()
+		flag("--"+side.remote+"-bootstrap-server", i.split(bootstrap))
+	}
+	if i.LocalCluster != "" {
+		flag("--cluster", i.split(i.LocalCluster))
+	}
+
+	for k := range r.Configs {
+		c := &r.Configs[k]
+		if c.Null || c.Name == "bootstrap.servers" && bootstrap != "" {
+			continue
+		}
+		value := i.split(c.Value.Reveal())
+		flag("--config", w.asCSV(append([]part{{text: c.Name + "="}}, value...)))
+		if slices.ContainsFunc(value, changedByCLI) {
+			report.explain(subject{pointer: c.ValuePointer(), key: c.Name}, `is changed: the tool reads \n, \r and \t as control characters, and drops a carriage return before a line feed`)
+		}
+	}
+
+	if i.ValidateOnly {
+		b.WriteString(" \\\n  --dry-run")
+	}
+	if i.NoValidate {
+		b.WriteString(" \\\n  --no-validate")
+	}
+	if i.NameGiven && nameLast {
+		flag("--", i.split(i.Name))
+	}
+	b.WriteByte('\n')
+
+	report.references(func(p part) string {
+		if p.origin == fromShell {
+			return ""
+		}
+		return "set the variable " + w.variable(p) + " instead"
+	})
+	return b.Bytes()
+}
+
+// cliEscapes are the sequences that the Confluent CLI replaces in every value since 2024; nothing escapes the
+// backslash (CLI pkg/properties).
+var cliEscapes = strings.NewReplacer(`\n`, "\n", `\r`, "\r", `\t`, "\t")
+
+// changedByCLI reports whether the tool reads a plain text in --config as another one.
+func changedByCLI(p part) bool {
+	return p.origin == plainText && (cliEscapes.Replace(p.text) != p.text || strings.Contains(p.text, "\r\n"))
+}
+
+// asCSV returns the parts as one field of comma-separated values. The script doubles the quotation marks in the
+// variables that it introduces, since a login has some.
+func (w *scriptWriter) asCSV(parts []part) []part {
+	needsQuotes := func(p part) bool { return p.isForeignToShell() || p.origin == plainText && quote.CSV(p.text) != p.text }
+	if !slices.ContainsFunc(parts, needsQuotes) {
+		return parts
+	}
+
+	field := []part{{text: `"`}}
+	for _, p := range parts {
+		if p.origin == plainText {
+			p.text = strings.ReplaceAll(p.text, `"`, `""`)
+		}
+		if p.isForeignToShell() {
+			name := w.variable(p)
+			w.declare(name)
+			w.prepare("csv_" + name + `=$(printf %s "$` + name + `" | sed 's/"/""/g')`)
+			p = part{text: "${csv_" + name + "}", origin: fromShell}
+		}
+		field = append(field, p)
+	}
+	return append(field, part{text: `"`})
+}
+
+func (p part) isForeignToShell() bool { return p.origin != plainText && p.origin != fromShell }
+
+// namedVariable matches a reference to a variable without a default.
+var namedVariable = regexp.MustCompile(`^\$(?:([A-Za-z_]\w*)|\{([A-Za-z_]\w*)\})$`)
+
+// word returns the parts as one word of a shell, and declares its variables.
+func (w *scriptWriter) word(parts []part) string {
+	parts = joinPlain(parts)
+	for k, p := range parts {
+		switch p.origin {
+		case plainText:
+		case fromShell:
+			if m := namedVariable.FindStringSubmatch(p.text); m != nil && !strings.HasPrefix(p.text, "${csv_"+variablePrefix) {
+				w.declare(m[1] + m[2])
+			}
+		default:
+			name := w.variable(p)
+			w.declare(name)
+			parts[k] = part{text: "${" + name + "}", origin: fromShell}
+		}
+	}
+	return shellWord(parts)
+}
+
+// shellWord returns the parts as one word. Only the shell's own references are replaced in it.
+func shellWord(parts []part) string {
+	var b strings.Builder
+	for _, p := range joinPlain(parts) {
+		if p.origin == fromShell {
+			b.WriteString(`"` + p.text + `"`)
+		} else {
+			b.WriteString(quote.Literal(p.text))
+		}
+	}
+
+	if b.Len() == 0 {
+		return quote.Literal("")
+	}
+	return b.String()
+}
+
+// variablePrefix keeps new variables apart from those that every shell has, such as USER.
+const variablePrefix = "LINK_"
+
+// variable returns the name of the variable for a reference of another tool.
+func (w *scriptWriter) variable(p part) string {
+	if w.byReference[p.text] == "" {
+		w.byReference[p.text] = w.names.claim(variablePrefix+strings.ToUpper(variableFor(p.text)), "_")
+	}
+	return w.byReference[p.text]
+}
+
+// declare makes the script end at once if a variable is not set.
+func (w *scriptWriter) declare(name string) { w.prepare(`: "${` + name + `?}"`) }
+
+// prepare adds a command to the head of the script, once.
+func (w *scriptWriter) prepare(command string) {
+	if !w.inHead[command] {
+		w.inHead[command] = true
+		w.head = append(w.head, command+"\n")
+	}
+}
