@@ -1,0 +1,290 @@
+package progress
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"iter"
+	"math/rand/v2"
+	"sync"
+	"time"
+
+	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/host"
+	"github.com/clusterlink-go/clusterlink/store/kv"
+)
+
+var errInjected = errors.New("injected fault")
+
+// process is one run of a server. It is the backend, the keyring, the dialer and the data plane of its
+// store.Cluster, and has the faults of all four.
+type process struct {
+	*site
+	name    string
+	leases  bool
+	cluster *store.Cluster
+	monitor host.Monitor
+	stop    context.CancelFunc
+
+	mu      sync.Mutex
+	random  *rand.Rand
+	until   map[stepKind]time.Time // the ends of faults
+	started bool                   // calls before that have no delay
+	killed  bool
+	deafAt  time.Time // watches that began before it are deaf
+	// fetches and linkTasks are the calls that are running.
+	fetches   map[string]*host.Job
+	linkTasks int
+}
+
+func (p *process) inject(kind stepKind, lasts time.Duration) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if end := time.Now().Add(lasts); end.After(p.until[kind]) {
+		p.until[kind] = end
+	}
+	if kind == deafWatch {
+		p.deafAt = time.Now()
+	}
+}
+
+// remaining returns for how long a fault still lasts.
+func (p *process) remaining(kind stepKind) time.Duration {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return max(time.Until(p.until[kind]), 0)
+}
+
+// draw returns a number below n while a fault lasts, and otherwise 0.
+func (p *process) draw(kind stepKind, n int) int {
+	if p.remaining(kind) == 0 {
+		return 0
+	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.random.IntN(n)
+}
+
+func (p *process) isKilled() bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.killed
+}
+
+// awaken returns when the process is not suspended. A context has no effect on that.
+func (p *process) awaken() {
+	for d := p.remaining(stall); d > 0; d = p.remaining(stall) {
+		time.Sleep(d)
+	}
+}
+
+func sleep(ctx context.Context, d time.Duration) error {
+	if d == 0 {
+		return ctx.Err()
+	}
+	timer := time.NewTimer(d)
+	defer timer.Stop()
+	select {
+	case <-timer.C:
+	case <-ctx.Done():
+	}
+	return ctx.Err()
+}
+
+// travel is the way of a request to the store, or of its answer.
+func (p *process) travel(ctx context.Context) error {
+	p.mu.Lock()
+	started := p.started
+	p.mu.Unlock()
+	if !started {
+		return nil
+	}
+
+	p.awaken()
+	delay := p.RoundTrip/2 + time.Duration(p.draw(slowStore, 500))*time.Millisecond + p.remaining(storeHangs)
+	err := sleep(ctx, delay)
+	p.awaken()
+	if p.isKilled() {
+		return kv.ErrClosed
+	}
+	return err
+}
+
+// request sends a request that changes no record.
+func request[T any](ctx context.Context, p *process, call func() (T, error)) (T, error) {
+	var none T
+	if err := p.travel(ctx); err != nil {
+		return none, err
+	}
+	if p.draw(storeErrors, 3) == 1 {
+		return none, errInjected
+	}
+	result, err := call()
+	if lost := p.travel(ctx); lost != nil {
+		return none, lost
+	}
+	return result, err
+}
+
+func (p *process) Get(ctx context.Context, key string) (kv.Record, error) {
+	return request(ctx, p, func() (kv.Record, error) { return p.store.Get(ctx, key) })
+}
+
+func (p *process) GetAll(ctx context.Context, keys []string) ([]kv.Record, error) {
+	return request(ctx, p, func() ([]kv.Record, error) { return kv.GetAll(ctx, p.store, keys) })
+}
+
+func (p *process) Scan(ctx context.Context, r kv.Range) (kv.Page, error) {
+	return request(ctx, p, func() (kv.Page, error) { return p.store.Scan(ctx, r) })
+}
+
+func (p *process) Commit(ctx context.Context, t kv.Txn) (kv.Revision, error) {
+	if err := p.travel(ctx); err != nil {
+		return 0, err
+	}
+	if p.draw(storeErrors, 3) == 1 {
+		return 0, errInjected
+	}
+
+	var rev kv.Revision
+	var err error
+	fate := p.draw(lostAnswers, 6)
+	if fate != 1 {
+		rev, err = p.store.Commit(ctx, t)
+	}
+	if p.travel(ctx) != nil || fate == 1 || fate == 2 {
+		return 0, kv.ErrUnknownOutcome
+	}
+	return rev, err
+}
+
+// Watch needs two round trips to begin, like that of etcdstore.
+func (p *process) Watch(ctx context.Context, prefix string, from kv.Revision) iter.Seq2[kv.Change, error] {
+	return func(yield func(kv.Change, error) bool) {
+		began := time.Now()
+		for range 2 {
+			if _, err := request(ctx, p, func() (bool, error) { return true, nil }); err != nil {
+				if ctx.Err() == nil {
+					yield(kv.Change{}, err)
+				}
+				return
+			}
+		}
+
+		for change, err := range p.store.Watch(ctx, prefix, from) {
+			p.awaken()
+			p.mu.Lock()
+			deaf := p.killed || began.Before(p.deafAt)
+			p.mu.Unlock()
+			if deaf {
+				<-ctx.Done()
+			}
+			if sleep(ctx, p.remaining(storeHangs)) != nil {
+				return
+			}
+			if err == nil && p.draw(storeErrors, 30) == 1 {
+				change, err = kv.Change{}, errInjected
+			}
+			if !yield(change, err) || err != nil {
+				return
+			}
+		}
+	}
+}
+
+func (p *process) MaxOps() int  { return p.store.MaxOps() }
+func (p *process) Close() error { return nil }
+
+func (p *process) Grant(ctx context.Context, ttl time.Duration) (kv.Lease, error) {
+	if !p.leases {
+		return "", errors.ErrUnsupported
+	}
+	return request(ctx, p, func() (kv.Lease, error) { return p.store.Grant(ctx, ttl) })
+}
+
+func (p *process) Renew(ctx context.Context, l kv.Lease) error {
+	_, err := request(ctx, p, func() (bool, error) { return true, p.store.Renew(ctx, l) })
+	return err
+}
+
+func (p *process) Alive(ctx context.Context, l kv.Lease) (bool, error) {
+	if !p.leases {
+		return false, errors.ErrUnsupported
+	}
+	return request(ctx, p, func() (bool, error) { return p.store.Alive(ctx, l) })
+}
+
+// Key implements store.Keyring.
+func (p *process) Key(_ context.Context, id string) ([]byte, error) {
+	if p.remaining(keyringFails) > 0 {
+		return nil, errInjected
+	}
+	return bytes.Repeat([]byte(id), 32)[:32], nil
+}
+
+// Dial returns a process of the other cluster, which may have faults of its own.
+func (p *process) Dial(context.Context, store.Link) (store.Peer, error) {
+	if p.remaining(silentPeer) > 0 {
+		return neverAnswers{}, nil
+	}
+	p.mu.Lock()
+	n := p.random.IntN(3)
+	p.mu.Unlock()
+	return p.other.process(n).cluster, nil
+}
+
+// callPlane has the faults of the data plane.
+func (p *process) callPlane(ctx context.Context) error {
+	p.awaken()
+	switch p.draw(planeFails, 6) {
+	case 1:
+		return errInjected
+	case 2:
+		panic(errInjected)
+	}
+	return sleep(ctx, time.Millisecond)
+}
+
+func (p *process) Fetch(ctx context.Context, job *host.Job) error {
+	if err := p.callPlane(ctx); err != nil {
+		return err
+	}
+
+	topic := job.Mirror.Topic
+	p.mu.Lock()
+	p.fetches[topic] = job
+	p.mu.Unlock()
+	p.checkSingleFetcher(topic)
+
+	<-ctx.Done()
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	delete(p.fetches, topic)
+	return ctx.Err()
+}
+
+func (p *process) Drain(ctx context.Context, _ *host.Job) ([]int64, error) {
+	return []int64{5}, p.callPlane(ctx)
+}
+
+func (p *process) Stop(ctx context.Context, _ *host.Job) ([]int64, error) {
+	return []int64{5}, p.callPlane(ctx)
+}
+
+func (p *process) Fence(ctx context.Context, _ *host.Job) error { return p.callPlane(ctx) }
+
+func (p *process) Truncate(ctx context.Context, _ *host.Job) (string, error) {
+	return "", p.callPlane(ctx)
+}
+
+func (p *process) runLinkTasks(ctx context.Context, _ store.Link) error {
+	p.mu.Lock()
+	p.linkTasks++
+	p.mu.Unlock()
+
+	<-ctx.Done()
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.linkTasks--
+	return ctx.Err()
+}

@@ -1,0 +1,230 @@
+package progress
+
+import (
+	"context"
+	"errors"
+	"flag"
+	"fmt"
+	"log/slog"
+	"os"
+	"testing"
+	"time"
+
+	"pgregory.net/rapid"
+
+	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/bubble"
+	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store"
+)
+
+var logRuns = flag.Bool("progress.log", false, "print the steps and the warnings of the hosts")
+
+func TestMain(m *testing.M) {
+	if os.Getenv("RAPID_CHECKS") == "" {
+		if err := errors.Join(flag.Set("rapid.seed", "1"), flag.Set("rapid.checks", "60")); err != nil {
+			panic(err)
+		}
+	}
+	os.Exit(m.Run())
+}
+
+// timeLimit is how long after the end of the faults everything must be finished.
+func (s *scenario) timeLimit() time.Duration {
+	roundTrips := 200 + 2*s.Topics
+	if s.MaxBatch == 1 {
+		roundTrips = 200 + 10*s.Topics
+	}
+	return time.Minute + time.Duration(roundTrips)*s.RoundTrip
+}
+
+func TestProgress(t *testing.T) {
+	maxTopics := 2000
+	if os.Getenv("RAPID_CHECKS") == "" {
+		maxTopics = 200 // TestProgressAtSize has the large ones
+	}
+
+	events := &eventCounts{byName: map[string]int{}}
+	var longest time.Duration
+	rapid.Check(t, func(rt *rapid.T) {
+		s := drawScenario(rt, maxTopics)
+		took, err := s.play(t, events)
+		if err != nil {
+			rt.Fatalf("%v\n%+v", err, s)
+		}
+		if s.RoundTrip <= time.Millisecond {
+			longest = max(longest, took)
+		}
+	})
+	t.Logf("on a fast store, work ended at most %v after the faults; changes: %v", longest, events.byName)
+
+	for _, verb := range link.Verbs() {
+		if events.byName[string(verb)] == 0 {
+			t.Errorf("no scenario had an accepted %s", verb)
+		}
+	}
+}
+
+// These scenarios have the sizes and delays at which contention and slow watches matter.
+func TestProgressAtSize(t *testing.T) {
+	topics := 2000
+	if testing.Short() {
+		topics = 100
+	}
+	failOverAll := step{After: 3 * time.Second, Kind: alterMirrors, Verb: link.Failover, Count: 100}
+	one, three := [2][]bool{{true}, {true}}, [2][]bool{{true, true, false}, {true}}
+
+	for _, c := range []struct {
+		name string
+		scenario
+	}{
+		{"hosts compete for counters", scenario{Topics: topics, Hosts: three, RoundTrip: time.Millisecond, Steps: []step{failOverAll}}},
+		{"hosts compete without batches", scenario{Topics: topics, Hosts: three, RoundTrip: time.Millisecond, MaxBatch: 1, Steps: []step{failOverAll}}},
+		{"a burst overruns the history", scenario{Topics: topics, Hosts: three, RoundTrip: 20 * time.Millisecond, History: 100, Steps: []step{
+			{Kind: lostAnswers, Lasts: 20 * time.Second}, failOverAll,
+		}}},
+		{"a topic is deleted", scenario{Topics: 2, Hosts: one, Steps: []step{{After: 3 * time.Second, Kind: deleteTopics, Count: 1}}}},
+		{"the store is far away", scenario{Topics: 10, Hosts: three, RoundTrip: 260 * time.Millisecond, Steps: []step{failOverAll}}},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			events := &eventCounts{byName: map[string]int{}}
+			if _, err := c.play(t, events); err != nil {
+				t.Error(err)
+			}
+			failsOver := c.Steps[len(c.Steps)-1] == failOverAll
+			if n := events.byName[string(link.Failover)]; failsOver && n < c.Topics/4 {
+				t.Errorf("only %d of %d topics have failed over", n, c.Topics)
+			}
+		})
+	}
+}
+
+// play runs a scenario, and returns how long the work went on after the end of the faults.
+func (s scenario) play(t *testing.T, events *eventCounts) (took time.Duration, err error) {
+	bubble.Test(t, func(t *testing.T) {
+		ctx, cancel := context.WithCancel(t.Context())
+		r := &run{scenario: s, ctx: ctx, events: events, log: slog.New(slog.DiscardHandler)}
+		if *logRuns {
+			r.log = slog.New(slog.NewTextHandler(os.Stderr, nil))
+		}
+		defer r.servers.Wait()
+		defer cancel()
+		if err = r.setUp(); err != nil {
+			return
+		}
+
+		for _, st := range s.Steps {
+			time.Sleep(st.After)
+			r.sites[st.Cluster].apply(st)
+		}
+		r.users.Wait()
+
+		took, err = r.awaitEnd()
+		if violation := r.violation.Load(); violation != nil {
+			err = *violation
+		}
+	})
+	return took, err
+}
+
+// awaitEnd waits until nothing is left to do, and that has been so for a while.
+func (r *run) awaitEnd() (time.Duration, error) {
+	const lasting = 10 * time.Second
+	began := time.Now()
+	interval := max(time.Second, r.timeLimit()/200)
+
+	for {
+		took := time.Since(began)
+		err := r.unfinished()
+		if err == nil {
+			time.Sleep(lasting)
+			if err = r.unfinished(); err == nil {
+				return took, nil
+			}
+		}
+		if took >= r.timeLimit() {
+			return took, fmt.Errorf("%v after the end of the faults: %w", took, err)
+		}
+		time.Sleep(interval)
+	}
+}
+
+func (r *run) unfinished() error {
+	for _, s := range r.sites {
+		if err := s.unfinished(); err != nil {
+			return fmt.Errorf("%s: %w", s.id, err)
+		}
+	}
+	return nil
+}
+
+// unfinished returns the first thing that is not as it must be in the end.
+func (s *site) unfinished() error {
+	snapshot, err := s.admin.Snapshot(s.ctx)
+	if err != nil {
+		return err
+	}
+	l := snapshot.Links[0]
+	if l.Displayed() != link.LinkActive {
+		return fmt.Errorf("the link is %s: %+v", l.Displayed(), l.State)
+	}
+
+	fetchers, linkHosts := map[string]int{}, 0
+	for _, p := range s.all() {
+		if err := p.countCalls(fetchers, &linkHosts); err != nil {
+			return err
+		}
+	}
+	if linkHosts != 1 {
+		return fmt.Errorf("%d processes do the work of the link", linkHosts)
+	}
+
+	for m, err := range snapshot.Mirrors(s.ctx) {
+		if err != nil {
+			return err
+		}
+		if err := checkMirror(&m, &l, fetchers[m.Topic]); err != nil {
+			return fmt.Errorf("%s is %s and %w: %+v", m.Topic, m.Status, err, m.State)
+		}
+		delete(fetchers, m.Topic)
+	}
+	if len(fetchers) > 0 {
+		return fmt.Errorf("topics that are no mirror topics are fetched: %v", fetchers)
+	}
+	return nil
+}
+
+func (p *process) countCalls(fetchers map[string]int, linkHosts *int) error {
+	if err := p.monitor.Status().Err(); err != nil {
+		return fmt.Errorf("%s: %w", p.name, err)
+	}
+
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	*linkHosts += p.linkTasks
+	for topic, job := range p.fetches {
+		fetchers[topic]++
+		if login := job.Link.Value("sasl.jaas.config"); login != p.login() {
+			return fmt.Errorf("%s fetches %s with the login %q", p.name, topic, login)
+		}
+	}
+	return nil
+}
+
+// checkMirror requires that a verb has ended, or shows a reason that only a user can remove, and that the
+// topic is fetched once if that is due.
+func checkMirror(m *store.Mirror, l *store.Link, fetchers int) error {
+	wantFetchers := 0
+	for _, d := range fsm.MirrorDuties(m.State, l.State) {
+		switch {
+		case d.Kind == fsm.Fetch:
+			wantFetchers = 1
+		case m.State.Transition == "", m.State.Transition == link.TaskInternalError:
+			return fmt.Errorf("has the duty %s without a lasting reason", d.Kind)
+		}
+	}
+	if fetchers != wantFetchers {
+		return fmt.Errorf("is fetched by %d processes", fetchers)
+	}
+	return nil
+}
