@@ -30,11 +30,12 @@ var errWorkEnded = errors.New("host: the store has ended the work without an err
 
 func (*follower) describe() description { return description{what: "work", endless: true} }
 
-func (f *follower) do(ctx context.Context, _ *attempt) (pause, error) {
+func (f *follower) do(ctx context.Context, a *attempt) (pause, error) {
 	f.owned, f.shared = map[string]*store.Link{}, map[string]*store.Link{}
 	defer f.tasks.removeLinksAndTopics()
 
 	for w, err := range f.cluster.Work(ctx) {
+		a.works.Store(err == nil)
 		switch {
 		case err != nil:
 			if ctx.Err() == nil && isFatal(err) {
@@ -68,9 +69,10 @@ func (f *follower) stop(w *store.Work) {
 		f.tasks.remove(subjectID{subjectLinkTasks, w.Link.Name}, w.Link.Name)
 	}
 
-	// The reason may be that the store does not answer. Then the tick fails, and the status shows it.
-	f.tasks.wake(f.ticks)
-	f.tasks.awaitRemoved()
+	if !w.More {
+		f.tasks.wake(f.ticks) // if the reason is that the store does not answer, the status shows the failed tick
+		f.tasks.awaitRemoved()
+	}
 }
 
 // updateLink restarts only the tasks that the change concerns. Each failed probe changes the link, so

@@ -120,8 +120,9 @@ func (s *scheduler) removeSubject(sub *subject) {
 	}
 }
 
-// stopTimeout is how long an attempt may need to return after its task was replaced.
-const stopTimeout = 2 * time.Second
+// stopTimeout is how long an attempt may need to return after its task was replaced. It is less than the
+// time that Work allows for the body of its loop.
+const stopTimeout = 1500 * time.Millisecond
 
 // awaitRemoved waits for the attempts of removed subjects, because another process may get their work
 // next. An attempt that hangs must not stop all other work, so after stopTimeout it counts as a late call.

@@ -141,7 +141,7 @@ func (s *scheduler) status() Status {
 
 	for t := range s.setBack {
 		b := t.setback
-		recovered := t.attempt != nil && t.attempt.hasRecovered(now)
+		recovered := t.attempt != nil && (t.attempt.works.Load() || t.attempt.hasRecovered(now))
 		if !recovered && (b.failures > 0 || now.Sub(b.since) > s.opts.Timeout) {
 			add(t, b.since, b.attempts, b.err)
 		}

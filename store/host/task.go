@@ -70,6 +70,7 @@ type attempt struct {
 	canceled  time.Time // when its task was replaced
 	lane      *lane     // nil once it has left the lane
 	hasWaker  atomic.Bool
+	works     atomic.Bool // an endless attempt has shown that it succeeds, so the status omits earlier failures
 }
 
 func (a *attempt) waker() func() {
