@@ -7,6 +7,7 @@ import (
 	"net/http/httptest"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -184,6 +185,41 @@ func TestUnknownCluster(t *testing.T) {
 	for _, path := range []string{"/produce/north/orders/one", "/kafka/v3/clusters/north/links?link_name=dr"} {
 		if answer := c.send("POST", path, "{}"); answer.Code != http.StatusNotFound {
 			t.Errorf("%s: %d", path, answer.Code)
+		}
+	}
+}
+
+// A producer and CreateMirror create the same topic at the same time. Only one of them succeeds.
+func TestCreateRace(t *testing.T) {
+	c := newClient(t)
+	c.mirror("destination-initiated")
+	ctx, east, west := t.Context(), c.clusters["east"], c.clusters["west"]
+	rounds := 3000
+	if testing.Short() {
+		rounds = 300
+	}
+
+	for i := range rounds {
+		topic := fmt.Sprint("t", i)
+		if err := east.produce(ctx, topic, "east"); err != nil {
+			t.Fatal(err)
+		}
+
+		var produced, created error
+		var both sync.WaitGroup
+		both.Go(func() { produced = west.produce(ctx, topic, "west") })
+		both.Go(func() {
+			_, created = west.links.CreateMirror(ctx, "dr", &link.CreateMirrorRequest{SourceTopicName: topic}, nil)
+		})
+		both.Wait()
+		if (produced == nil) == (created == nil) {
+			t.Fatalf("round %d: the producer gets %v, CreateMirror %v", i, produced, created)
+		}
+
+		if created == nil { // so that it is not fetched any more
+			if _, err := west.links.AlterMirror(ctx, "dr", topic, link.Pause, nil); err != nil {
+				t.Fatal(err)
+			}
 		}
 	}
 }

@@ -1,0 +1,214 @@
+package host_test
+
+import (
+	"context"
+	"errors"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/bubble"
+	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/host"
+)
+
+func TestFetchWithoutWakerIsRepeated(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		_, west := newSites(t)
+		west.on(fsm.Fetch, returning(nil))
+		west.createMirrors("dr", "t")
+		west.run(host.Options{})
+		settle()
+
+		west.takeCalls()
+		time.Sleep(time.Second)
+		if calls := len(west.takeCalls()); calls < 9 || calls > 11 {
+			t.Errorf("there were %d calls in a second", calls)
+		}
+	})
+}
+
+func TestWaker(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		_, west := newSites(t)
+		var wake atomic.Pointer[func()]
+		west.on(fsm.Fetch, func(_ context.Context, job *host.Job) error {
+			wake.Store(new(job.Waker()))
+			time.Sleep(time.Second)
+			return nil
+		})
+		west.createMirrors("dr", "t")
+		west.run(host.Options{})
+		time.Sleep(time.Minute)
+		west.wantCalls("fetch t")
+
+		(*wake.Load())()
+		synctest.Wait()
+		west.wantCalls("fetch t")
+
+		for range 3 { // while Fetch runs
+			(*wake.Load())()
+		}
+		time.Sleep(time.Minute)
+		west.wantCalls("fetch t")
+
+		west.alter(link.Pause, "t")
+		settle()
+		(*wake.Load())()
+		settle()
+		west.wantCalls()
+	})
+}
+
+func TestIdleTopicsCauseNoReads(t *testing.T) {
+	source := store.TopicInfo{Exists: true, EndOffsets: []int64{5}}
+	for name, fetch := range map[string]func(context.Context, *host.Job) error{
+		"Fetch waits for its waker": nil,
+		"Fetch does not return":     untilDone,
+		"Fetch is repeated":         func(ctx context.Context, job *host.Job) error { return job.CheckSource(ctx, source, source) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			readsWith := func(topics int) (reads int64) {
+				bubble.Test(t, func(t *testing.T) {
+					_, west := newSites(t)
+					west.on(fsm.Fetch, fetch)
+					west.createMirrors("dr", numberedTopics("t", topics)...)
+					west.run(host.Options{})
+					time.Sleep(3250 * time.Millisecond)
+
+					before := west.backend.reads.Load()
+					time.Sleep(20 * time.Second)
+					reads = west.backend.reads.Load() - before
+					if status := west.monitor.Status(); status.Mirrors != topics || status.Links != 1 || status.Pending != 0 {
+						t.Errorf("the status is %+v", status)
+					}
+				})
+				return reads
+			}
+			if without, with := readsWith(0), readsWith(20); with != without {
+				t.Errorf("there are %d reads without topics, and %d with 20", without, with)
+			}
+		})
+	}
+}
+
+func TestCheck(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		_, west := newSites(t)
+		jobs := make(chan *host.Job, 1)
+		west.on(fsm.Fetch, func(ctx context.Context, job *host.Job) error {
+			jobs <- job
+			return untilDone(ctx, job)
+		})
+		west.createMirrors("dr", "t")
+		west.run(host.Options{})
+		job := <-jobs
+		west.must(job.Check(t.Context()))
+
+		west.alter(link.Failover, "t")
+		for name, job := range map[string]*host.Job{"an old job": job, "a job that Run has not made": {}} {
+			job.Waker()()
+			for _, err := range []error{job.Check(t.Context()), job.CheckSource(t.Context(), store.TopicInfo{}, store.TopicInfo{})} {
+				if !errors.Is(err, host.ErrOvertaken) {
+					t.Errorf("%s: the error is %v", name, err)
+				}
+			}
+		}
+	})
+}
+
+// identifiedPeer is a cluster whose topics have the id "source".
+type identifiedPeer struct{ store.Peer }
+
+func (p identifiedPeer) Dial(context.Context, store.Link) (store.Peer, error) { return p, nil }
+
+func (p identifiedPeer) PeerTopic(ctx context.Context, id link.ID, topic string) (store.PeerTopic, error) {
+	t, err := p.Peer.PeerTopic(ctx, id, topic)
+	t.ID, t.Partitions = "source", 2
+	return t, err
+}
+
+// fixedTopic is [store.Topics] with one answer for all names.
+type fixedTopic struct {
+	atomic.Pointer[store.TopicInfo]
+}
+
+func (f *fixedTopic) Topic(context.Context, string) (store.TopicInfo, error) { return *f.Load(), nil }
+
+func TestCheckSource(t *testing.T) {
+	topic := func(id string, ends ...int64) store.TopicInfo {
+		return store.TopicInfo{Exists: true, ID: id, Partitions: len(ends), EndOffsets: ends}
+	}
+	for _, c := range []struct {
+		name           string
+		source, mirror store.TopicInfo
+		failed         link.MirrorError
+		partitions     int
+		topicID        string
+	}{
+		{name: "the mirror topic is behind", source: topic("source", 5, 5), mirror: topic("", 5, 4), partitions: 2},
+		{name: "it does not exist yet", source: topic("source", 5, 5), partitions: 2},
+		{name: "nothing is known of the source", source: store.TopicInfo{Exists: true}, mirror: topic("", 5, 4), partitions: 2},
+		{name: "it has got an id", source: topic("source", 5, 5), mirror: topic("mirror", 0, 0), partitions: 2, topicID: "mirror"},
+		{name: "it has got a partition", source: topic("source", 5, 5, 5), mirror: topic("", 5, 5, 0), partitions: 3},
+		{name: "another source", source: topic("other", 5, 5), mirror: topic("", 0, 0), failed: link.MirrorSourceTopicIDChanged, partitions: 2},
+		{name: "fewer partitions", source: topic("source", 5), mirror: topic("", 0, 0), failed: link.MirrorSourcePartitionsDecreased, partitions: 2},
+		{name: "a shorter log", source: topic("source", 5, 5), mirror: topic("", 5, 6), failed: link.MirrorUnexpectedTruncation, partitions: 2},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			bubble.Test(t, func(t *testing.T) {
+				east, west := newSites(t)
+				var local fixedTopic
+				local.Store(&store.TopicInfo{})
+				var err error
+				west.cluster, err = store.New("west", west.backend, &store.Options{Host: "host-1", Dialer: identifiedPeer{east.cluster}, Topics: &local})
+				west.must(err)
+				west.createMirrors("dr", "t")
+				local.Store(&c.mirror)
+
+				var copies atomic.Bool
+				west.on(fsm.Fetch, func(ctx context.Context, job *host.Job) error {
+					err := job.CheckSource(ctx, c.source, c.mirror)
+					copies.Store(err == nil)
+					return err
+				})
+				west.run(host.Options{})
+				settle()
+
+				m := west.mirror("t")
+				if m.State.Error != c.failed || m.Partitions != c.partitions || m.TopicID != c.topicID || copies.Load() != (c.failed == "") {
+					t.Errorf("the mirror topic is %+v; records are copied: %t", m, copies.Load())
+				}
+			})
+		})
+	}
+}
+
+func TestMissingSource(t *testing.T) {
+	for name, want := range map[string]link.MirrorStatus{"it stays missing": link.MirrorFailed, "it comes back": link.MirrorActive} {
+		t.Run(name, func(t *testing.T) {
+			bubble.Test(t, func(t *testing.T) {
+				_, west := newSites(t, "cluster.link.retry.timeout.ms", "20000")
+				var exists atomic.Bool
+				west.on(fsm.Fetch, func(ctx context.Context, job *host.Job) error {
+					return job.CheckSource(ctx, store.TopicInfo{Exists: exists.Load()}, store.TopicInfo{})
+				})
+				west.run(host.Options{})
+				settle()
+				west.createMirrors("dr", "t")
+				time.Sleep(10 * time.Second)
+				if m := west.mirror("t"); m.Status != link.MirrorActive || !m.SourceMissing || west.monitor.Status().Err() == nil {
+					t.Errorf("the mirror topic is %+v", m)
+				}
+
+				exists.Store(want == link.MirrorActive)
+				time.Sleep(11 * time.Second)
+				west.wantStatus(want, "t")
+				west.must(west.monitor.Status().Err())
+			})
+		})
+	}
+}

@@ -1,0 +1,256 @@
+package host_test
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"runtime"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/bubble"
+	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/host"
+	"github.com/clusterlink-go/clusterlink/store/kv"
+)
+
+var errDisk = errors.New("the disk is full")
+
+func TestFailingDutyIsShownAndRepeated(t *testing.T) {
+	var flips atomic.Int32
+	for _, c := range []struct {
+		name   string
+		drain  func(context.Context, *host.Job) error
+		reason link.TaskErrorCode // in the API
+		text   string             // in the status
+	}{
+		{"an error", returning(errDisk), link.TaskInternalError, "the disk is full"},
+		{"a conflict in the server's own store", returning(kv.ErrConflict), link.TaskInternalError, "conflict"},
+		{"a canceled context of the server", returning(context.Canceled), link.TaskInternalError, "canceled"},
+		{"a rejected login", returning(store.ErrPeerRefused), link.TaskAuthenticationError, "credentials"},
+		{"a reason", returning(fmt.Errorf("drain: %w", host.Stalled(link.TaskConsumerGroupInUse, nil))), link.TaskConsumerGroupInUse, "CONSUMER_GROUP_IN_USE_ERROR"},
+		{"a panic", func(context.Context, *host.Job) error { panic("boom") }, link.TaskInternalError, "panic: boom"},
+		{"the end of the goroutine", func(context.Context, *host.Job) error { runtime.Goexit(); return nil }, "", "ended its goroutine"},
+		{"a timeout", untilDone, link.TaskInternalError, "deadline exceeded"},
+		{"a long wait", returning(store.ErrNotYet), "", "not yet"},
+		{"reasons that alternate", func(context.Context, *host.Job) error {
+			return host.Stalled([]link.TaskErrorCode{link.TaskAuthorizationError, link.TaskPolicyViolation}[flips.Add(1)%2], errDisk)
+		}, "any", "the disk is full"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			bubble.Test(t, func(t *testing.T) {
+				_, west := mirroring(t, host.Options{Timeout: 5 * time.Second})
+				west.on(fsm.Drain, c.drain)
+				west.alter(link.Promote, "t")
+				time.Sleep(time.Minute)
+
+				if got := west.mirror("t").State; got.Status != link.MirrorPendingStopped || got.Transition != c.reason && c.reason != "any" {
+					t.Errorf("the state is %+v, want the reason %q", got, c.reason)
+				}
+				status := west.monitor.Status()
+				if f := status.Failures; len(f) != 1 || f[0].What != "drain" || f[0].Link != "dr" || f[0].Topic != "t" || !strings.Contains(status.Err().Error(), c.text) {
+					t.Errorf("the failures are %+v", f)
+				}
+				if calls := len(west.takeCalls()); calls < 10 || calls > 90 || status.Pending != 1 {
+					t.Errorf("there were %d calls in a minute; %d topics are pending", calls, status.Pending)
+				}
+
+				west.on(fsm.Drain, nil)
+				time.Sleep(11 * time.Second)
+				west.wantStatus(link.MirrorStopped, "t")
+				if after := west.monitor.Status(); after.Err() != nil || after.Pending != 0 || !after.LastProgress.After(status.LastProgress) {
+					t.Errorf("the status is %+v", after)
+				}
+			})
+		})
+	}
+}
+
+func TestShortFailureIsNotShownInTheAPI(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		_, west := mirroring(t, host.Options{})
+		var calls atomic.Int32
+		west.on(fsm.StopLocally, func(_ context.Context, job *host.Job) error {
+			if reason := job.Mirror.State.Transition; reason != "" {
+				t.Errorf("the reason is %s", reason)
+			}
+			if calls.Add(1) <= 2 {
+				return errDisk
+			}
+			return nil
+		})
+		west.alter(link.Failover, "t")
+		settle()
+		west.wantStatus(link.MirrorStopped, "t")
+	})
+}
+
+func TestPanicIsLoggedWithItsStack(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		_, west := newSites(t)
+		west.on(fsm.Fetch, func(context.Context, *host.Job) error { panic("boom") })
+		west.createMirrors("dr", "t")
+		var log bytes.Buffer
+		stop := west.run(host.Options{Logger: slog.New(slog.NewTextHandler(&log, nil))})
+		settle()
+		west.must(stop())
+
+		for _, want := range []string{"level=ERROR", "panic: boom", "retry_test.go", "what=fetch link=dr topic=t", "level=WARN"} {
+			if !strings.Contains(log.String(), want) {
+				t.Errorf("the log lacks %q:\n%s", want, &log)
+			}
+		}
+	})
+}
+
+func TestFetchThatRunsAgainCountsAsRepaired(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		_, west := newSites(t)
+		west.on(fsm.Fetch, returning(errDisk))
+		west.createMirrors("dr", "t")
+		west.run(host.Options{})
+		settle()
+		if err := west.monitor.Status().Err(); !errors.Is(err, errDisk) {
+			t.Errorf("the status has the error %v", err)
+		}
+
+		west.on(fsm.Fetch, untilDone)
+		time.Sleep(16 * time.Second)
+		west.must(west.monitor.Status().Err())
+	})
+}
+
+func TestFailedEndsTheMirrorTopic(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		_, west := newSites(t)
+		west.on(fsm.Fetch, returning(host.Failed(link.MirrorUnsupportedMessageFormat, errDisk)))
+		west.createMirrors("dr", "t")
+		west.run(host.Options{})
+		settle()
+
+		west.wantCalls("fetch t")
+		if got := west.mirror("t").State; got.Status != link.MirrorFailed || got.Error != link.MirrorUnsupportedMessageFormat {
+			t.Errorf("the state is %+v", got)
+		}
+		west.must(west.monitor.Status().Err())
+	})
+}
+
+// A report that failed may have been stored, and producers may write by now.
+func TestOnlyTheReportIsRepeated(t *testing.T) {
+	for name, stored := range map[string]bool{"it was lost": false, "it was stored": true} {
+		t.Run(name, func(t *testing.T) {
+			bubble.Test(t, func(t *testing.T) {
+				_, west := mirroring(t, host.Options{})
+				var commits atomic.Int32
+				commit := func(ctx context.Context, txn kv.Txn) (kv.Revision, error) {
+					isReport := slices.ContainsFunc(txn.Ops, func(op kv.Op) bool { return strings.HasSuffix(op.Key, "/t") })
+					if !isReport || commits.Add(1) > 4 {
+						return west.backend.Backend.Commit(ctx, txn)
+					}
+					if stored {
+						west.backend.Backend.Commit(ctx, txn)
+					}
+					return 0, kv.ErrUnknownOutcome
+				}
+				west.on(fsm.Drain, func(context.Context, *host.Job) error {
+					west.backend.commit.Store(&commit)
+					return nil
+				})
+				west.alter(link.Promote, "t")
+				settle()
+
+				west.wantStatus(link.MirrorStopped, "t")
+				west.wantCalls("drain t")
+				if commits.Load() == 0 {
+					t.Error("no report has failed")
+				}
+			})
+		})
+	}
+}
+
+// wrongOffsets is a data plane whose first Stop returns an offset that no log has.
+type wrongOffsets struct {
+	*site
+	calls atomic.Int32
+}
+
+func (w *wrongOffsets) Stop(context.Context, *host.Job) ([]int64, error) {
+	return []int64{int64(w.calls.Add(1)) - 2}, nil
+}
+
+func TestInvalidResultIsAskedForAgain(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		_, west := newSites(t)
+		west.createMirrors("dr", "t")
+		west.alter(link.Failover, "t")
+		startRun(t, west.cluster, &wrongOffsets{site: west}, nil)
+		settle()
+		west.wantStatus(link.MirrorStopped, "t")
+	})
+}
+
+func TestRunOutlastsAnOutageOfTheStore(t *testing.T) {
+	for name, fromTheStart := range map[string]bool{"from the start": true, "later": false} {
+		t.Run(name, func(t *testing.T) {
+			bubble.Test(t, func(t *testing.T) {
+				_, west := newSites(t)
+				west.createMirrors("dr", "t")
+				west.backend.down.Store(fromTheStart)
+				west.run(host.Options{})
+				settle()
+				west.backend.down.Store(true)
+				time.Sleep(2 * time.Minute)
+				if status := west.monitor.Status(); !status.Running || !errors.Is(status.Err(), errBackendDown) {
+					t.Errorf("the status is %+v", status)
+				}
+
+				west.backend.down.Store(false)
+				west.alter(link.Failover, "t")
+				time.Sleep(7 * time.Second)
+				west.wantStatus(link.MirrorStopped, "t")
+				west.must(west.monitor.Status().Err())
+			})
+		})
+	}
+}
+
+func TestRunEndsIfTheBackendIsClosed(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		_, west := mirroring(t, host.Options{})
+		west.must(west.backend.Close())
+		time.Sleep(10 * time.Second)
+		if status := west.monitor.Status(); status.Running || !errors.Is(status.Ended, kv.ErrClosed) {
+			t.Errorf("the status is %+v", status)
+		}
+	})
+}
+
+func TestReversalOutlastsAnOutageOfThePeer(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		east, west := mirroring(t, host.Options{})
+		east.on(fsm.Fence, func(context.Context, *host.Job) error {
+			west.unreachable.Store(true)
+			time.Sleep(time.Second)
+			return nil
+		})
+		west.alter(link.ReverseAndStart, "t")
+		time.Sleep(30 * time.Second)
+		if got := west.mirror("t").State.Transition; got != link.TaskInternalError || !errors.Is(west.monitor.Status().Err(), store.ErrPeerUnreachable) {
+			t.Errorf("the reason is %q, the status %v", got, west.monitor.Status().Err())
+		}
+
+		west.unreachable.Store(false)
+		time.Sleep(10 * time.Second)
+		west.wantStatus(link.MirrorStopped, "t")
+		east.wantStatus(link.MirrorActive, "t")
+	})
+}
