@@ -6,6 +6,8 @@ import (
 	"errors"
 	"iter"
 	"math/rand/v2"
+	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -146,6 +148,12 @@ func (p *process) Commit(ctx context.Context, t kv.Txn) (kv.Revision, error) {
 		return 0, errInjected
 	}
 
+	if p.remaining(lostRaces) > 0 {
+		if err := p.overtake(ctx, t); err != nil {
+			return 0, err
+		}
+	}
+
 	var rev kv.Revision
 	var err error
 	fate := p.draw(lostAnswers, 6)
@@ -156,6 +164,22 @@ func (p *process) Commit(ctx context.Context, t kv.Txn) (kv.Revision, error) {
 		return 0, kv.ErrUnknownOutcome
 	}
 	return rev, err
+}
+
+// overtake is another writer, which writes a counter of t again before t arrives.
+func (p *process) overtake(ctx context.Context, t kv.Txn) error {
+	i := slices.IndexFunc(t.If, func(c kv.Condition) bool { return c.Revision != 0 && strings.Contains(c.Key, "/q/") })
+	if i < 0 {
+		return nil
+	}
+	time.Sleep(20 * time.Millisecond)
+
+	rec, err := p.store.Get(ctx, t.If[i].Key)
+	if err != nil || rec.Revision == 0 {
+		return err
+	}
+	_, err = p.store.Commit(ctx, kv.Txn{If: []kv.Condition{{Key: rec.Key, Revision: rec.Revision}}, Ops: []kv.Op{{Key: rec.Key, Value: rec.Value}}})
+	return err
 }
 
 // Watch needs two round trips to begin, like that of etcdstore.

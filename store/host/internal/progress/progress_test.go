@@ -83,6 +83,7 @@ func TestProgressAtSize(t *testing.T) {
 		{"a burst overruns the history", scenario{Topics: topics, Hosts: three, RoundTrip: 20 * time.Millisecond, History: 100, Steps: []step{
 			{Kind: lostAnswers, Lasts: 20 * time.Second}, failOverAll,
 		}}},
+		{"a host loses all races for a time", scenario{Topics: 10, Hosts: one, Steps: []step{{Kind: lostRaces, Lasts: 20 * time.Second}, failOverAll}}},
 		{"a topic is deleted", scenario{Topics: 2, Hosts: one, Steps: []step{{After: 3 * time.Second, Kind: deleteTopics, Count: 1}}}},
 		{"the store is far away", scenario{Topics: 10, Hosts: three, RoundTrip: 260 * time.Millisecond, Steps: []step{failOverAll}}},
 	} {

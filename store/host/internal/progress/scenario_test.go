@@ -50,6 +50,7 @@ const (
 	slowStore    stepKind = "calls to the store last up to a second longer"
 	storeErrors  stepKind = "a third of the calls to the store fail"
 	lostAnswers  stepKind = "a third of the commits lose their answer"
+	lostRaces    stepKind = "another writer wins every race for a counter"
 	storeHangs   stepKind = "the store does not answer"
 	deafWatch    stepKind = "running watches never yield again"
 	compaction   stepKind = "the store is compacted"
@@ -63,7 +64,7 @@ const (
 
 var (
 	actions = []stepKind{alterMirrors, alterMirrors, alterMirrors, alterMirrors, alterMirrors, deleteTopics, createMirrors, pauseLink, recreateLink, changeLogin}
-	faults  = []stepKind{slowStore, storeErrors, lostAnswers, storeHangs, deafWatch, compaction, stall, kill, restart, keyringFails, silentPeer, planeFails}
+	faults  = []stepKind{slowStore, storeErrors, lostAnswers, lostRaces, storeHangs, deafWatch, compaction, stall, kill, restart, keyringFails, silentPeer, planeFails}
 )
 
 func milliseconds(t *rapid.T, label string, most int) time.Duration {
