@@ -28,7 +28,7 @@ type CreateRequest struct {
 	origin
 }
 
-// Config is one entry of configs. Printing it with fmt or slog shows the value only if
+// Config is one entry of configs. Printing it with fmt, slog or JSON shows the value only if
 // the key is known and not sensitive.
 type Config struct {
 	_ struct{}
@@ -39,7 +39,8 @@ type Config struct {
 	Null bool
 
 	// Index is the index of the entry in the array that was sent, which pointers use.
-	// Entries that could not be read leave a gap.
+	// Entries that could not be read leave a gap. If the indexes of a request don't
+	// increase, the position in the slice counts for entries that were not read from a document.
 	Index int
 	// NameOffset and ValueOffset are the positions of the name and the value in the
 	// document.
@@ -48,8 +49,8 @@ type Config struct {
 	offset Offset
 }
 
-// NewConfig returns an entry that was not read from a document. Its Index is 0;
-// [NewCreateRequest] numbers entries.
+// NewConfig returns an entry that was not read from a document. Its Index is 0,
+// and it can be added to the configs of a request as it is.
 func NewConfig(name, value string) Config {
 	return Config{Name: name, Value: NewSecret(value)}
 }
@@ -95,6 +96,27 @@ func (r *CreateRequest) SetRemote(mode Mode, cluster string) {
 	default:
 		r.SourceClusterID = cluster
 	}
+}
+
+// Remote returns the id of the other cluster, empty if the request has none. Each mode has its own
+// member for it, see [CreateRequest.SetRemote]. But an example of the specification has the source of a
+// DESTINATION half in destination_cluster_id, so the other members count too, unless they contain
+// local, the id of the cluster that receives the request.
+func (r *CreateRequest) Remote(local string) string {
+	order := [...]string{r.SourceClusterID, r.RemoteClusterID, r.DestinationClusterID}
+	switch r.Mode() {
+	case ModeSource:
+		order = [...]string{r.DestinationClusterID, r.RemoteClusterID, r.SourceClusterID}
+	case ModeBidirectional:
+		order = [...]string{r.RemoteClusterID, r.SourceClusterID, r.DestinationClusterID}
+	}
+
+	for i, id := range order {
+		if id != "" && (i == 0 || id != local) {
+			return id
+		}
+	}
+	return ""
 }
 
 // Lookup returns a pointer to the entry of r.Configs with this name, or nil. If there
@@ -179,3 +201,20 @@ func (c Config) Format(f fmt.State, _ rune) { fmt.Fprint(f, c.String()) }
 
 // LogValue implements [slog.LogValuer].
 func (c Config) LogValue() slog.Value { return slog.StringValue(c.String()) }
+
+// MarshalJSON implements [encoding/json.Marshaler]. It writes the exported fields, with the value as
+// [Config.String] shows it. A hidden value is read back as the text "[redacted]".
+func (c Config) MarshalJSON() ([]byte, error) {
+	return appendObject(nil, func(o *objectWriter) {
+		o.text("Name", c.Name)
+		if c.Null {
+			o.null("Value")
+		} else {
+			o.text("Value", c.shown())
+		}
+		o.boolean("Null", c.Null)
+		o.number("Index", int64(c.Index))
+		o.number("NameOffset", int64(c.NameOffset))
+		o.number("ValueOffset", int64(c.ValueOffset))
+	}), nil
+}

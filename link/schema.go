@@ -88,7 +88,8 @@ func (k *Key) schemaPattern() (pattern, message string) {
 	case TypeShort, TypeInt, TypeLong:
 		pattern, message = `[+-]?[0-9]+`, "a whole number"
 	case TypeEnum:
-		if !k.OpenValues && !k.FoldCase {
+		// Java's security providers add types of stores.
+		if !k.OpenValues && !k.FoldCase && !strings.HasSuffix(k.Name, "store.type") {
 			pattern = strings.ReplaceAll(regexp.QuoteMeta(strings.Join(k.Values, " ")), " ", "|") // no value has a space
 			message = "one of " + strings.Join(k.Values, ", ")
 		}

@@ -44,5 +44,12 @@ func (s Secret) Format(f fmt.State, _ rune) {
 // MarshalText implements [encoding.TextMarshaler], which JSON uses too.
 func (s Secret) MarshalText() ([]byte, error) { return []byte(redacted), nil }
 
+// UnmarshalText implements [encoding.TextUnmarshaler]. A Secret that [Secret.MarshalText] wrote
+// comes back hidden: its string is "[redacted]", which package validate reports.
+func (s *Secret) UnmarshalText(text []byte) error {
+	*s = NewSecret(string(text))
+	return nil
+}
+
 // LogValue implements [slog.LogValuer].
 func (s Secret) LogValue() slog.Value { return slog.StringValue(redacted) }
