@@ -99,7 +99,10 @@ func (c *Cluster) namesOf(ctx context.Context, l *linkRecord, req *link.AlterMir
 	case req.Pattern == "":
 		return nil, badRequest("Select mirror topics by names or by a pattern.")
 	}
-	pattern, err := regexp.Compile("^(?:" + req.Pattern + ")$")
+	pattern, err := regexp.Compile(req.Pattern) // by itself, or a)|(b would close the group below
+	if err == nil {
+		pattern, err = regexp.Compile("^(?:" + req.Pattern + ")$")
+	}
 	if err != nil {
 		return nil, badMember("/mirror_topic_name_pattern", "The pattern of mirror topics is not a regular expression.")
 	}

@@ -19,9 +19,11 @@ import (
 // [kv.Backend]. Make one with [New]; the zero Cluster is not usable. It is safe for
 // concurrent use, also by several processes on one backend, which clusters may share.
 //
-// An operation that fails has changed nothing. Each error matches exactly one of the
-// errors of this package, [validate.ErrInvalid], [fsm.ErrRejected], the errors of
-// package store/kv, or the context's error.
+// An operation that fails has changed nothing, unless its error matches
+// [kv.ErrUnknownOutcome]: then the change may have been stored, or may still be, so read
+// the record or repeat the call. That error may also match its cause. Each other error
+// matches exactly one of the errors of this package, [validate.ErrInvalid],
+// [fsm.ErrRejected], the errors of package store/kv, or the context's error.
 type Cluster struct {
 	id        string
 	keys      string // the prefix of the keys of the cluster's records

@@ -72,10 +72,20 @@ func (c *Cluster) alterConfigs(ctx context.Context, op link.Operation, linkName 
 				return err
 			}
 			r.Configs = opened
-			result.Problems = check(r.current(), &validate.Options{LocalCluster: c.id, Edition: c.opts.Edition})
-			if err := cmp.Or(result.Problems.Err(), checkOperations(changes)); err != nil {
+			options := c.validateOptions()
+			result.Problems = check(r.current(), options)
+			if err := result.Problems.Err(); err != nil {
+				options.Literal = false
+				after := Link{Configs: applyChanges(opened, changes)}
+				if !literalPrefix(after.Value(prefixKey)) && check(r.current(), options).Valid() {
+					return badRequest(textInvalidValue, prefixKey) // as in CreateLink
+				}
 				return err
 			}
+			if err := checkOperations(changes); err != nil {
+				return err
+			}
+
 			r.Configs = applyChanges(opened, changes)
 			if err := cmp.Or(checkConfigSize(r.Configs, maxLinkConfigs), c.applyConfigs(&before, r)); err != nil {
 				return err
@@ -140,12 +150,14 @@ func applyChanges(configs []link.Config, changes []link.ConfigChange) []link.Con
 	return after.Configs
 }
 
+// setConfig puts entry in the place of the first entry with its name, and removes the others.
 func setConfig(configs []link.Config, entry link.Config) []link.Config {
-	if c := findConfig(configs, entry.Name); c != nil {
-		*c = entry
-		return configs
+	same := func(c link.Config) bool { return c.Name == entry.Name || shownName(c.Name) == entry.Name }
+	first := slices.IndexFunc(configs, same)
+	if first < 0 {
+		return append(configs, entry)
 	}
-	return append(configs, entry)
+	return slices.Insert(slices.DeleteFunc(configs, same), first, entry)
 }
 
 // applyConfigs updates the prefix, the tasks and the state of r from its configs.

@@ -32,6 +32,9 @@ type CreateLinkOptions struct {
 // connection and always gets a new id, so it must be created first (fsm/SOURCES.md
 // P31). Two halves that are created at the same moment may end up with different ids.
 //
+// Values are checked as literal ones, see [validate.Options]: encode a request with
+// [link.CreateRequest.AppendJSON], because json.Marshal hides its secrets.
+//
 // The error is a [*validate.Error], with the problems also in the result, or matches
 // ErrInvalidRequest, ErrUnauthorized, ErrLinkExists, ErrPrefixExists, ErrLimit,
 // ErrRemoteInvalid, ErrPeerUnreachable or ErrPeerRefused, or [kv.ErrTooLarge] if the
@@ -42,12 +45,19 @@ func (c *Cluster) CreateLink(ctx context.Context, name string, req *link.CreateR
 	}
 	o := valueOrZero(opts)
 	err = c.operation(ctx, link.OpCreateLink, name, "", func(ctx context.Context) error {
-		result.Problems = validate.Create(req, &validate.Options{
-			Name: name, NameGiven: true, LocalCluster: c.id, Edition: c.opts.Edition, SkipRemote: o.SkipRemote,
-		})
+		options := c.validateOptions()
+		options.Name, options.NameGiven = name, true
+		options.SkipRemote = o.SkipRemote
+		result.Problems = validate.Create(req, options)
 		if err := result.Problems.Err(); err != nil {
+			options.Literal = false
+			if validate.Create(req, options).Valid() { // a placeholder in a name or an id has a refusal of its own
+				_, refusal := c.newLink(name, req)
+				return cmp.Or(refusal, err)
+			}
 			return err
 		}
+
 		r, err := c.newLink(name, req)
 		if err != nil {
 			return err
@@ -68,6 +78,11 @@ func (c *Cluster) CreateLink(ctx context.Context, name string, req *link.CreateR
 		return nil
 	})
 	return result, err
+}
+
+// validateOptions returns the options for checking a request, which is never a template.
+func (c *Cluster) validateOptions() *validate.Options {
+	return &validate.Options{LocalCluster: c.id, Edition: c.opts.Edition, Literal: true}
 }
 
 // insertLink stores a new link, unless it is only to be validated. It sets the revision, and
@@ -120,7 +135,7 @@ func (c *Cluster) newLink(name string, req *link.CreateRequest) (linkRecord, err
 		Created: c.now(),
 	}, hasCounters: true}
 	r.Prefix, _ = req.Value(prefixKey)
-	r.RemoteClusterID = remoteClusterID(req, c.id)
+	r.RemoteClusterID = req.Remote(c.id)
 	r.Configs = slices.Grow(r.Configs, len(req.Configs))
 	for i := range req.Configs {
 		config := &req.Configs[i]
@@ -148,25 +163,6 @@ func (c *Cluster) newLink(name string, req *link.CreateRequest) (linkRecord, err
 	}
 	r.Tasks = startTasks(&r)
 	return r, verdict.Err(fsm.Link(), fsm.EventCreateLink)
-}
-
-// remoteClusterID returns the id of the other cluster in a request. Each mode has its own
-// member for it (fsm/SOURCES.md P15), but an example of the specification has the source of a
-// DESTINATION half in destination_cluster_id, so the others count unless they name this one.
-func remoteClusterID(req *link.CreateRequest, local string) string {
-	order := [...]string{req.SourceClusterID, req.RemoteClusterID, req.DestinationClusterID}
-	switch req.Mode() {
-	case link.ModeSource:
-		order = [...]string{req.DestinationClusterID, req.RemoteClusterID, req.SourceClusterID}
-	case link.ModeBidirectional:
-		order = [...]string{req.RemoteClusterID, req.SourceClusterID, req.DestinationClusterID}
-	}
-	for i, id := range order {
-		if id != "" && (i == 0 || id != local) {
-			return id
-		}
-	}
-	return ""
 }
 
 // checkRemote asks the other cluster for the half that r needs, and sets its id and the
@@ -301,8 +297,7 @@ var touched = []byte{recordVersion}
 
 const textInvalidValue = "Invalid value for configuration %s."
 
-// literal checks the values that become parts of records and keys. Package validate accepts a
-// placeholder of a template for any value, but a request to a cluster is not a template.
+// literal checks the values that become parts of records and keys.
 func literal(name string, req *link.CreateRequest) error {
 	if link.CheckName(name) != nil {
 		return (&Refusal{Kind: ErrInvalidRequest, Status: 400, Message: "Invalid Cluster Link Name.", Parameter: link.ParamLinkName}).complete()
@@ -320,7 +315,13 @@ func literal(name string, req *link.CreateRequest) error {
 		ok   bool
 	}{{"link.mode", req.Mode().Known()}, {"connection.mode", req.ConnectionMode().Known()}, {prefixKey, literalPrefix(prefix)}} {
 		if !config.ok {
-			at := link.ConfigsPointer.Index(req.Lookup(config.name).Index).Append("value")
+			entry := req.Lookup(config.name)
+			at := entry.ValuePointer()
+			for i := range req.Configs {
+				if entry == &req.Configs[i] && entry.Index == 0 { // a program added it
+					at = link.ConfigsPointer.Index(i).Append("value")
+				}
+			}
 			return badMember(at, textInvalidValue, config.name)
 		}
 	}

@@ -51,7 +51,7 @@ func (c *Cluster) createMirror(ctx context.Context, linkName string, req *link.C
 		}
 
 		topic := cmp.Or(req.MirrorTopicName, l.Prefix+req.SourceTopicName)
-		result.Problems = validate.CreateMirror(l.current(), req, &validate.Options{LocalCluster: c.id, Edition: c.opts.Edition})
+		result.Problems = validate.CreateMirror(l.current(), req, c.validateOptions())
 		err = cmp.Or(result.Problems.Err(), checkConfigSize(req.Configs, maxMirrorConfigs),
 			checkRequested(req.Configs...), checkTopic(req.SourceTopicName), checkTopic(topic), // a placeholder is valid for package validate
 			checkRevision(o.IfRevision, l.Revision))

@@ -273,7 +273,7 @@ func (a *alteration) checkName(i int) bool {
 	} else if slices.Contains(bodyOnly, name) {
 		a.add(ruleChangeIdentity, a.nameOf(i), name+" is not a config, and is fixed when the link is created")
 	} else {
-		return !text.Templated(name)
+		return a.opts.Literal || !text.Templated(name)
 	}
 	return false
 }

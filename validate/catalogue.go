@@ -18,6 +18,7 @@ var rules = slices.Concat(decoderRules, []*Rule{
 	ruleEmptyValue, ruleEmptyItem, ruleClassName, rulePrefixCharacters, rulePrefixLength, ruleStartOffset, ruleTopicConfig,
 	ruleRepeatsKey, ruleGlued, ruleQuotedValue, ruleNullWord, ruleInlineComment, ruleEscapedValue, ruleFailedTemplate, ruleInvisible,
 	ruleCurly, ruleBlanks, ruleBlockMarker, ruleURLEncoded, ruleBase64, ruleBackslash, ruleTrailingMark, ruleLookAlike,
+	ruleRedacted, ruleRedactedSent, ruleClusterIDSent,
 	ruleNoBootstrap, ruleNoBootstrapYet, ruleInboundBootstrap, ruleNoPort, ruleBadAddress, ruleReadInPart, ruleNotConfluent,
 	ruleUnroutable, ruleLoopback, ruleURLBootstrap, ruleRestPort, ruleSchemeDiffers, ruleOddHost, ruleOtherCluster, ruleSwitchover, ruleCloudProtocol,
 	ruleCloudMechanism,

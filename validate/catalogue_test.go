@@ -26,6 +26,8 @@ var inferredErrors = map[link.Code]string{
 	codes.MalformedNoLink:  "there is nothing to check, so the answer can't be yes",
 	ruleBelowZero.Code:     "an interval below zero is none, whatever its minimum is",
 	ruleConflict.Code:      "which entry counts is left open, so nothing can be decided",
+	ruleRedactedSent.Code:  "only this library writes the text, and its own clusters reject it",
+	ruleClusterIDSent.Code: "it can't be the id that the other cluster reports",
 	ruleLinkName.Code:      "the refusal is documented, the grammar behind it is not",
 }
 

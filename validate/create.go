@@ -25,7 +25,7 @@ func Create(req *link.CreateRequest, opts *Options) Problems {
 	if len(findings) > 0 && unreadable(findings) {
 		return Findings(findings)
 	}
-	var r report
+	r := report{literal: opts.Literal}
 	var h half
 	if opts.Name != "" || opts.NameGiven {
 		checkName(&r, opts.Name)
@@ -51,6 +51,7 @@ func Create(req *link.CreateRequest, opts *Options) Problems {
 
 // read stores the entries of a request in h, and reports what is wrong with each one.
 func (h *half) read(r *report, req *link.CreateRequest, opts Options) {
+	req = numbered(req)
 	h.req, h.opts, h.local = req, opts, opts.LocalCluster
 	h.partial = opts.partial || opts.Unknown == "*" || len(req.Findings()) > 0 && isPartial(req)
 	h.mayHideKeys = h.partial
@@ -72,6 +73,7 @@ func (h *half) read(r *report, req *link.CreateRequest, opts Options) {
 	var faulty *spec // the key of the previous entry, if its value has a problem
 	for i := range req.Configs {
 		e := &req.Configs[i]
+		redacted := checkRedacted(r, e, valueOf(e))
 		s := specOf[e.Name]
 		if s == nil && faulty != nil && faulty.goesOn(e.Name) {
 			continue // the problem with the value covers it
@@ -94,7 +96,11 @@ func (h *half) read(r *report, req *link.CreateRequest, opts Options) {
 			k.isFalse = !k.conflicting && text.EqualFold(v, "false")
 			h.connects[s.side] = h.connects[s.side] || s.id >= kProtocol
 			listed := len(r.problems)
-			is := h.readValue(r, i, s, v)
+			target := r
+			if redacted {
+				target = &report{} // other problems would only be consequences
+			}
+			is := h.readValue(target, i, s, v)
 			if len(r.problems) > listed {
 				faulty = s
 			}
@@ -114,6 +120,25 @@ func (h *half) read(r *report, req *link.CreateRequest, opts Options) {
 	readModes(r, h)
 }
 
+// numbered returns req, or a copy in which the entries that a program added have their position as Index.
+func numbered(req *link.CreateRequest) *link.CreateRequest {
+	increasing := true
+	for i := 1; i < len(req.Configs) && increasing; i++ {
+		increasing = req.Configs[i-1].Index < req.Configs[i].Index
+	}
+	if increasing {
+		return req
+	}
+
+	req = req.Clone()
+	for i := range req.Configs {
+		if e := &req.Configs[i]; !e.NameOffset.IsValid() {
+			e.Index = i
+		}
+	}
+	return req
+}
+
 // readBesides reads a definition in order to compare it with others. It reports no problems, which
 // [Definition.Check] does.
 func (h *half) readBesides(d *Definition) {
@@ -121,8 +146,8 @@ func (h *half) readBesides(d *Definition) {
 	if req == nil {
 		req = &link.CreateRequest{}
 	}
-	h.read(&report{}, req, d.options())
-	h.local, h.peer = known(h.local), known(h.remote)
+	h.read(&report{literal: d.Literal}, req, d.options())
+	h.local, h.peer = h.knownID(h.local), h.knownID(h.remote)
 }
 
 // goesOn reports whether the name of an entry is really a part of the previous value, whose
@@ -177,7 +202,7 @@ func (h *half) readValue(r *report, i int, s *spec, v string) outcome {
 	case className:
 		return checkClass(r, e, s, v)
 	case tokenURL:
-		return checkTokenURL(r, e, s, v, h.idle(s.side, true))
+		return checkTokenURL(r, e, s, v, h.idle(s.side, true) || !h.mayUseOAuth(s.side))
 	case jaasText:
 		checkJAAS(r, h, i, s, v)
 		return 0

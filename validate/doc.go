@@ -15,6 +15,6 @@
 // lists all rules, with their sources.
 //
 // As Kafka does, the checks ignore whitespace around values and the case of booleans. A
-// value with a template's placeholder counts as set and is never malformed. No message
-// shows the value of a sensitive or unknown key.
+// value with a template's placeholder counts as set and is never malformed, unless
+// [Options].Literal is set. No message shows the value of a sensitive or unknown key.
 package validate

@@ -300,9 +300,9 @@ func TestFindingEdges(t *testing.T) {
 // Hints at the edges of what they go by.
 func TestHintEdges(t *testing.T) {
 	for v, want := range map[string]string{
-		"80%": "0.8", "0,05": "0.05", "0,": "such as 0.8", ",5": "Use .5.", "a,b": "such as 0.8", "5": "such as 0.8", "x%": "such as 0.8",
+		"80%": "0.8", "0,05": "0.05", "0,": "such as 0.8", ",5": "Use 0.5.", "a,b": "such as 0.8", "x%": "such as 0.8",
 	} {
-		if got := decimalHint(v); !strings.Contains(got, want) {
+		if got := decimalHint(&link.Key{}, v); !strings.Contains(got, want) {
 			t.Errorf("decimalHint(%q) = %q, want %q in it", v, got, want)
 		}
 	}

@@ -69,7 +69,7 @@ var (
 		Code: "cloud-kerberos", Severity: SeverityWarning, Confidence: link.Inferred, Source: "DOC-SEC",
 		Title:   "A link in Confluent Cloud uses Kerberos.",
 		Why:     "Its links support only PLAIN, SCRAM and OAUTHBEARER.",
-		Cure:    "Use PLAIN, SCRAM or OAUTHBEARER.",
+		Cure:    "Change the mechanism and the login to PLAIN, SCRAM or OAUTHBEARER.",
 		Example: exampleWith("edition=cloud", "security.protocol=SASL_SSL", "sasl.mechanism=GSSAPI", "sasl.kerberos.service.name=kafka", "sasl.jaas.config=com.sun.security.auth.module.Krb5LoginModule required useKeyTab=true;"),
 	}
 	ruleCloudNoLocal = &Rule{

@@ -3,6 +3,7 @@ package validate
 import (
 	"strings"
 
+	"github.com/clusterlink-go/clusterlink/internal/text"
 	"github.com/clusterlink-go/clusterlink/validate/internal/jaas"
 )
 
@@ -30,6 +31,9 @@ func (e connectionSide) addMissing(r *report, rule *Rule, id keyID, at place, me
 	if i > 0 {
 		entry, key := &e.req.Configs[i-1], e.name(id)
 		at, hint = nameOf(entry), []string{"Rename this entry to " + key + "."}
+		if id == kJAAS && !isLogin(entry.Value.Reveal()) {
+			hint = []string{"Replace this entry with " + key + ", whose value is a login module with its options."}
+		}
 		message = key + " is missing, and " + showName(entry.Name) + " is another key"
 		if at.key == key {
 			message = key + " is missing: the name of this entry is misspelt"
@@ -37,6 +41,9 @@ func (e connectionSide) addMissing(r *report, rule *Rule, id keyID, at place, me
 	}
 	r.add(rule, at, message, hint...)
 }
+
+// isLogin reports whether a value can be that of sasl.jaas.config, unlike a user name by itself.
+func isLogin(v string) bool { return strings.Contains(v, "LoginModule") || text.Wholly(v) }
 
 // missing returns the place for a key that is missing although another one requires it.
 func (e connectionSide) missing(id, because keyID) place {

@@ -78,13 +78,14 @@ func checkFilters(r *report, e *link.Config, s *spec, v string) (set *FilterSet,
 	case text.IsFailedTemplate(v) && !strings.HasPrefix(v, "{"):
 		oddCharacters(r, e, v)
 		return nil, false
-	case v == "" || text.Wholly(v):
+	case v == "" || (text.Wholly(v) && r.mayReplace(v)):
 		return nil, false
 	case text.QuotedWhole(v):
 		addQuoted(r, e)
 		return nil, false
 	}
 	f := filterReader{kind: kindOf(s.id), at: valueOf(e)}
+	f.literal = r.literal
 	if err := f.read(v); err != nil {
 		badFilter(r, e, f.kind.member, v, err)
 		return nil, false
@@ -113,7 +114,7 @@ func badFilter(r *report, e *link.Config, member, v string, err error) {
 		return
 	}
 	// A placeholder outside a string can stand for any JSON.
-	if text.Templated(v) && (v[0] != '{' || templatedOutside(v)) {
+	if r.replacedLater(v) && (v[0] != '{' || templatedOutside(v)) {
 		return
 	}
 	where := ""

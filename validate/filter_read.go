@@ -312,7 +312,7 @@ func (f *filterReader) value(n *node, k *field, path string, rule *filterRule) {
 			f.checkCriterion(k, path, v)
 		}
 	case slices.Contains(k.values, v):
-	case text.Templated(v):
+	case f.replacedLater(v):
 		f.broken = f.broken || f.kind.rules
 	case fold && k.fold:
 	case fold:

@@ -48,7 +48,7 @@ func TestHintOracle(t *testing.T) {
 			for i := 2; i < len(row); i += 2 {
 				measures = append(measures, row[1]+" "+row[i+1])
 				want := "Use " + row[i] + ", without a unit."
-				if got := numberHint("acl.sync"+row[1], "2 "+row[i+1]); got != want {
+				if got := numberHint(&link.Key{Name: "acl.sync" + row[1], Type: link.TypeLong}, "2 "+row[i+1]); got != want {
 					t.Errorf("%s: 2 %s: %q, the oracle says %s", row[1], row[i+1], got, row[i])
 				}
 			}

@@ -95,7 +95,7 @@ var linkName = place{parameter: "link_name"}
 // checkName checks the query parameter link_name.
 func checkName(r *report, name string) {
 	switch err := link.CheckName(name); {
-	case err == nil && link.PlainName(name), text.Templated(name):
+	case err == nil && link.PlainName(name), r.isTemplate(name), err == nil && text.Templated(name):
 	case err != nil:
 		r.add(ruleLinkName, linkName, "the link name "+reason(err))
 	default:
@@ -123,7 +123,7 @@ func checkIdentity(r *report, h *half) {
 		}
 		given++
 		checkClusterID(r, h, m.name, m.id)
-		if m.name == h.remoteMember && m.id == h.local && !templated(m.id) {
+		if m.name == h.remoteMember && m.id == h.local && h.knownID(m.id) != "" {
 			r.add(ruleSelfLink, h.member(m.name), m.name+" is the id of the cluster that the link is created on")
 		}
 	}
@@ -156,6 +156,8 @@ func checkClusterID(r *report, h *half, member, id string) {
 	prefix := id[:strings.IndexByte(id, '-')+1]
 	rest := id[len(prefix):]
 	switch what := foreignKinds[prefix]; {
+	case err != nil && r.literal:
+		r.add(ruleClusterIDSent, h.member(member), member+" "+reason(err)+", which no cluster id does")
 	case err != nil && !text.Templated(id):
 		r.add(ruleClusterID, h.member(member), member+" "+reason(err)+", which no cluster id does",
 			"Copy the id that the cluster reports, such as lkc-12345 or 22 characters of base64url.")
@@ -220,9 +222,9 @@ func checkLinkID(r *report, h *half) {
 	switch {
 	case mints:
 		r.add(ruleLinkIDInbound, h.member(memberLinkID), "cluster_link_id can't be set on an INBOUND half of a bidirectional link")
-	case err != nil && !text.Templated(id) && len(id) == 36:
+	case err != nil && !r.isTemplate(id) && len(id) == 36:
 		r.add(ruleLinkID, h.member(memberLinkID), "cluster_link_id "+reason(err), "Copy cluster_link_id from the listing of the other half: it has 22 characters of base64url, not the form of a UUID.")
-	case err != nil && !text.Templated(id):
+	case err != nil && !r.isTemplate(id):
 		r.add(ruleLinkID, h.member(memberLinkID), "cluster_link_id "+reason(err))
 	case h.mode == link.ModeDestination && h.conn == link.ConnectionOutbound:
 		r.add(ruleLinkIDUseless, h.member(memberLinkID), "cluster_link_id has no effect: a destination-initiated link has only one half")

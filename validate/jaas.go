@@ -116,10 +116,11 @@ func checkJAAS(r *report, h *half, i int, s *spec, v string) {
 	fault, key := jaas.Parse(v, l)
 	failed := text.IsFailedTemplate(v)
 	if fault != jaas.Fine && !failed {
-		if text.IsStandIn(v) && jaas.ModuleOf[v] == "" || text.Wholly(v) {
+		whole := (text.IsStandIn(v) && jaas.ModuleOf[v] == "") || text.Wholly(v)
+		if whole && r.mayReplace(v) {
 			return
 		}
-		if filled, changed := fillIn(v); changed {
+		if filled, changed := fillIn(v); changed && !whole {
 			if fault, key = jaas.Parse(filled, l); fault != jaas.Fine && bareFiller(filled) {
 				return
 			}

@@ -1,7 +1,6 @@
 package validate
 
 import (
-	"github.com/clusterlink-go/clusterlink/internal/text"
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
@@ -80,7 +79,7 @@ func readModes(r *report, h *half) {
 }
 
 func unknownMode(r *report, h *half, id keyID, rule *Rule) {
-	if v := h.keys[id].value; !h.keys[id].conflicting && !text.Templated(v) {
+	if v := h.keys[id].value; !h.keys[id].conflicting && !r.isTemplate(v) {
 		s := specOf[keyNames[id]]
 		r.add(rule, h.valueOf(id), s.key.Name+" is "+s.show(v)+", which is not a mode", cure(s, v, oneOf(v, s.key.Values)))
 		h.addEmbedded(v)

@@ -54,8 +54,12 @@ func checkOAuth(r *report, e connectionSide, login *jaas.Login) {
 	handler := e.key(kLoginHandler).value
 	if handler == "" {
 		if e.key(kLoginHandler).likelyEntry == 0 && !e.key(kLoginClass).set && !login.HasPrefix("unsecured") {
+			hint := "Add " + e.name(kLoginHandler) + "=" + apacheHandler
+			if !e.key(kTokenURL).set {
+				hint += " and " + e.name(kTokenURL)
+			}
 			r.add(ruleNoHandler, e.missing(kLoginHandler, kMechanism), e.name(kMechanism)+" is OAUTHBEARER, but "+e.name(kLoginHandler)+" is missing: the default handler creates unsecured tokens",
-				"Add "+e.name(kLoginHandler)+"="+apacheHandler+".")
+				hint+".")
 		}
 		return
 	}

@@ -1,7 +1,9 @@
 package validate
 
 import (
+	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/clusterlink-go/clusterlink/link"
 )
@@ -23,8 +25,26 @@ var (
 	}
 )
 
+// CheckPair checks both halves of a link, like [Definition.Check], and how they fit together, like [Pair].
+// It returns all problems, those of a first, with pointers that begin with /a or /b. A nil b means that a
+// is alone.
+func CheckPair(a, b *Definition) (Shape, Problems) {
+	a = cmp.Or(a, &Definition{})
+	shape, between := Pair(a, b)
+	ofB := slices.IndexFunc(between, func(p Problem) bool { return strings.HasPrefix(string(p.Pointer), "/b") })
+	if ofB < 0 {
+		ofB = len(between)
+	}
+
+	all := append(a.Check().Prefixed("/a"), between[:ofB]...)
+	if b != nil {
+		all = append(all, b.Check().Prefixed("/b")...)
+	}
+	return shape, append(all, between[ofB:]...)
+}
+
 // Pair returns how two halves of one link fit together, and the problems between them;
-// [Definition.Check] returns those of one half. A nil b means that a is alone. Pointers
+// [CheckPair] adds those of each half, which a valid pair needs too. A nil b means that a is alone. Pointers
 // begin with /a or /b. The shape is [NoShape] if the halves don't make a link or a mode
 // is unknown. If a half is incomplete or malformed, there are no problems either.
 //
@@ -37,11 +57,12 @@ func Pair(a, b *Definition) (Shape, Problems) {
 		}
 	}
 	var sides [2]pairSide
-	p := pair{a: sides[0].read("/a", a)}
+	p := pair{a: sides[0].read("/a", cmp.Or(a, &Definition{}))}
 	if b == nil {
 		return p.alone(), p.list()
 	}
 	p.b = sides[1].read("/b", b)
+	p.readOtherMembers()
 	shape := p.shape()
 	twin := p.isOneDefinition(shape)
 	if shape != NoShape || !p.modesKnown() {

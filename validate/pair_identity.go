@@ -1,6 +1,7 @@
 package validate
 
 import (
+	"cmp"
 	"iter"
 	"slices"
 	"strings"
@@ -125,7 +126,7 @@ func sameConfigs(a, b *link.CreateRequest) bool {
 // names checks that the halves have the same name, or two links different ones.
 func (p *pair) names(shape Shape) {
 	a, b := p.a.opts.Name, p.b.opts.Name
-	if a == "" || b == "" || a != b && (text.Templated(a) || text.Templated(b)) {
+	if a == "" || b == "" || a != b && (p.a.isTemplate(a) || p.b.isTemplate(b)) {
 		return
 	}
 	if shape == TwoDestinationInitiated {
@@ -153,6 +154,28 @@ func (p *pair) names(shape Shape) {
 			}
 		default:
 			h.add(rulePairNamesApart, linkName, message, hint)
+		}
+	})
+}
+
+// readOtherMembers finds the other cluster of a half that has its id in a member for another mode. The id may
+// be that of the half's own cluster, so it counts only if this is known.
+func (p *pair) readOtherMembers() {
+	p.each(func(h, other *pairSide) {
+		own := cmp.Or(h.local, other.knownID(other.remote))
+		if h.remote != "" || h.mode == "" || own == "" {
+			return
+		}
+
+		h.peer = h.knownID(h.req.Remote(own))
+		switch h.peer {
+		case "":
+		case h.req.SourceClusterID:
+			h.remoteMember = memberSource
+		case h.req.DestinationClusterID:
+			h.remoteMember = memberDestination
+		default:
+			h.remoteMember = memberRemote
 		}
 	})
 }

@@ -57,6 +57,8 @@ func exampleWith(settings ...string) string {
 	for _, setting := range settings {
 		name, value, _ := strings.Cut(setting, "=")
 		switch member := strconv.Quote(name) + ":" + strconv.Quote(value) + ","; {
+		case name == "literal":
+			beside += `"literal":` + value + ","
 		case name == "edition" || name == "link_name" || name == "local_cluster":
 			beside += member
 		case strings.HasSuffix(name, "_id"):

@@ -26,6 +26,8 @@ type report struct {
 	problems Problems
 	// counts has the numbers of errors, warnings and infos, listed or not.
 	counts [3]int
+	// literal is [Options].Literal.
+	literal bool
 }
 
 // place is where a problem is. The zero place is the whole body.

@@ -83,7 +83,7 @@ var (
 		Code: "sasl-mechanism-unused", Severity: SeverityInfo, Confidence: link.Inferred, Source: "APACHE AdminClientConfig.java:258",
 		Title:   "sasl.mechanism is set, but security.protocol doesn't use SASL.",
 		Why:     "It has no effect; the default protocol is PLAINTEXT.",
-		Cure:    "Set security.protocol=SASL_SSL, or remove sasl.mechanism.",
+		Cure:    "Set security.protocol=SASL_SSL and add sasl.jaas.config, or remove sasl.mechanism.",
 		Example: exampleWith("sasl.mechanism=PLAIN"),
 	}
 	ruleUnusedTLS = &Rule{
@@ -237,10 +237,10 @@ func checkModule(r *report, e connectionSide, mechanism string, login *jaas.Logi
 		if e.side == remoteSide && is == jaas.PlainModule && e.conn == link.ConnectionOutbound && e.protocol() == "SASL_SSL" && unsupportedByCloud(mechanism) && cloudRemote(e.half) != "" {
 			return false // the mechanism is wrong, which checkCloudLogin reports
 		}
-		r.add(ruleWrongModule, e.valueOf(kJAAS), e.name(kJAAS)+" names "+is+", but "+e.name(kMechanism)+" is "+mechanism+", which needs "+want, "Use "+want+", or the mechanism of "+is+".")
+		r.add(ruleWrongModule, e.valueOf(kJAAS), e.name(kJAAS)+" names "+is+", but "+e.name(kMechanism)+" is "+mechanism+", which needs "+want, "Replace the login module with "+want+", or use the mechanism of "+is+".")
 		return false
 	case near != "":
-		r.add(ruleUnknownModule, e.valueOf(kJAAS), e.name(kJAAS)+" names a login module that brokers don't have", "Use "+jaas.PackageOf[near]+near+".")
+		r.add(ruleUnknownModule, e.valueOf(kJAAS), e.name(kJAAS)+" names a login module that brokers don't have", "Replace the login module with "+jaas.PackageOf[near]+near+".")
 		return true
 	case is != jaas.PlainModule && is != jaas.ScramModule || e.key(kJAAS).likelyEntry != 0:
 		return true
@@ -278,7 +278,7 @@ func checkUnused(r *report, e connectionSide, protocol string, sasl, tls bool) {
 		return // the stores have the same problem
 	}
 	if !sasl && e.key(kMechanism).set {
-		unused(ruleUnusedMechanism, kMechanism)
+		unused(ruleUnusedMechanism, kMechanism, "Set "+e.name(kProtocol)+"=SASL_SSL and add "+e.name(kJAAS)+", or remove "+e.name(kMechanism)+".")
 	}
 	if id, ok := e.firstSet(kTruststoreLocation, kTruststoreCertificates, kKeystoreLocation, kKeystoreKey, kKeystoreChain); ok && !tls {
 		unused(ruleUnusedTLS, id, "Set "+e.name(kProtocol)+" to SSL or SASL_SSL, or remove the ssl.* configs.")

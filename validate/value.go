@@ -121,7 +121,7 @@ func refuse(r *report, e *link.Config, s *spec, v string, rule *Rule, what, hint
 }
 
 func checkBoolean(r *report, e *link.Config, s *spec, v string) outcome {
-	if keyvalue.IsBoolean(v) || text.Templated(v) {
+	if keyvalue.IsBoolean(v) || r.replacedLater(v) {
 		return 0
 	}
 	return refuse(r, e, s, v, s.refusal(ruleNotBoolean), "is neither true nor false", boolHint(v))
@@ -132,8 +132,8 @@ func checkInteger(r *report, e *link.Config, s *spec, v string) outcome {
 	switch n, ok := keyvalue.Number(s.key.Type, v); {
 	case ok:
 		checkBounds(r, e, s, v, n)
-	case !text.Templated(v):
-		return refuse(r, e, s, v, s.refusal(ruleNotNumber), "is not a whole number of "+strconv.Itoa(bits)+" bits", numberHint(e.Name, v)+unitHint(e.Name))
+	case !r.replacedLater(v):
+		return refuse(r, e, s, v, s.refusal(ruleNotNumber), "is not a whole number of "+strconv.Itoa(bits)+" bits", numberHint(&s.key, v)+unitHint(e.Name))
 	}
 	return 0
 }
@@ -142,8 +142,8 @@ func checkDecimal(r *report, e *link.Config, s *spec, v string) outcome {
 	switch n, ok := keyvalue.Number(s.key.Type, v); {
 	case ok:
 		checkBounds(r, e, s, v, n)
-	case !text.Templated(v):
-		return refuse(r, e, s, v, s.refusal(ruleNotNumber), "is not a number", decimalHint(v))
+	case !r.replacedLater(v):
+		return refuse(r, e, s, v, s.refusal(ruleNotNumber), "is not a number", decimalHint(&s.key, v))
 	}
 	return 0
 }
@@ -179,7 +179,7 @@ func checkEnum(r *report, e *link.Config, s *spec, v string) outcome {
 		rule = s.refusal(ruleValueNotAllowed)
 	}
 	// checkSASL reports an empty mechanism. Other empty values mean that there is none.
-	if text.Templated(v) || v == "" && rule == ruleValueUnknown || otherStore(s, v) {
+	if r.replacedLater(v) || v == "" && rule == ruleValueUnknown || otherStore(s, v) {
 		return 0
 	}
 	return refuse(r, e, s, v, rule, "is not one of its known values", oneOf(v, s.key.Values))
@@ -227,7 +227,7 @@ func checkEmptyItem(r *report, edition link.Edition, e *link.Config) {
 
 func checkPrefix(r *report, e *link.Config, s *spec, v string) outcome {
 	switch plain := link.PlainName(v); {
-	case plain && len(v) <= s.key.MaxLength, text.Templated(v):
+	case plain && len(v) <= s.key.MaxLength, r.isTemplate(v):
 	case !plain:
 		return refuse(r, e, s, v, rulePrefixCharacters, "contains characters that topic names can't have", "Use only a-z A-Z 0-9 . _ and -.")
 	default:

@@ -1,11 +1,14 @@
 package validate
 
 import (
+	"cmp"
 	"math"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
+	"github.com/clusterlink-go/clusterlink/internal/keyvalue"
 	"github.com/clusterlink-go/clusterlink/internal/text"
 	"github.com/clusterlink-go/clusterlink/link"
 )
@@ -96,28 +99,68 @@ var units = map[string]map[string]float64{
 	".bytes":   {"b": 1, "bytes": 1, "k": 1 << 10, "kb": 1 << 10, "kib": 1 << 10, "m": 1 << 20, "mb": 1 << 20, "mib": 1 << 20, "g": 1 << 30, "gb": 1 << 30, "gib": 1 << 30},
 }
 
-func numberHint(key, v string) string {
-	plain := strings.NewReplacer("_", "", " ", "", "'", "", ",", "", "\u00a0", "").Replace(strings.ToLower(strings.Trim(v, `"'`)))
-	end := len(strings.TrimRight(plain, "abcdefghijklmnopqrstuvwxyz"))
-	digits, unit := plain[:end], plain[end:]
-	if strings.Trim(v, "0123456789-+") == "" {
-		return "Use a number that is nearer to zero."
-	}
-	if _, err := strconv.ParseInt(digits, 10, 64); err == nil && unit != "" {
-		if factor := units[key[max(strings.LastIndexByte(key, '.'), 0):]][unit]; factor > 0 {
-			n, _ := strconv.ParseFloat(digits, 64)
-			return "Use " + number(n*factor) + ", without a unit."
-		}
-		if unit == "l" {
-			return "Use " + digits + "."
-		}
+// numberHint returns a hint for a value that is not a whole number of its key's type. It gives the number
+// that was probably meant, if the key accepts it.
+func numberHint(k *link.Key, v string) string {
+	n, hadUnit, ok := meantNumber(k.Name, v)
+	switch {
+	case !ok:
 		return "Use only digits."
+	case !accepts(k, n):
+		return "Use a whole number " + validRange(k) + "."
+	case hadUnit:
+		return "Use " + number(n) + ", without a unit."
 	}
+	return "Use " + number(n) + "."
+}
+
+// thousands matches a number with commas between groups of three digits. Other commas may be decimal ones.
+var thousands = regexp.MustCompile(`^[-+]?\d{1,3}(,\d{3})+(\D|$)`)
+
+// meantNumber reads a whole number with separators, a unit or an exponent.
+func meantNumber(key, v string) (n float64, hadUnit, ok bool) {
+	plain := strings.NewReplacer("_", "", " ", "", "'", "", "\u00a0", "").Replace(strings.ToLower(strings.Trim(v, `"',`)))
+	if thousands.MatchString(plain) {
+		plain = strings.ReplaceAll(plain, ",", "")
+	}
+	digits := strings.TrimRight(plain, "abcdefghijklmnopqrstuvwxyz")
+	unit := plain[len(digits):]
+
+	n, err := strconv.ParseFloat(digits, 64)
 	// 1e3 and 5000.0 are whole numbers. 5.000 can mean 5 or 5000.
-	if f, err := strconv.ParseFloat(plain, 64); err == nil && f == math.Trunc(f) && math.Abs(f) < 1e15 && (!strings.Contains(plain, ".") || strings.HasSuffix(plain, ".0") || strings.HasSuffix(plain, ".")) && !strings.HasPrefix(plain, "0x") {
-		return "Use " + number(f) + "."
+	ambiguous := strings.Contains(digits, ".") && !strings.HasSuffix(digits, ".0") && !strings.HasSuffix(digits, ".")
+	if err != nil || n != math.Trunc(n) || ambiguous || strings.HasPrefix(digits, "0x") {
+		return 0, false, false
 	}
-	return "Use only digits."
+	if unit == "" || unit == "l" { // as in Java's 5000L
+		return n, false, true
+	}
+	factor := units[key[max(strings.LastIndexByte(key, '.'), 0):]][unit]
+	return n * factor, true, factor > 0
+}
+
+// accepts reports whether a number has the type of a key and is within its bounds.
+func accepts(k *link.Key, n float64) bool {
+	const exact = 1 << 53 // greater numbers were rounded
+	_, ok := keyvalue.Number(k.Type, number(n))
+	return ok && math.Abs(n) < exact && keyvalue.InBounds(k, n)
+}
+
+// validRange returns the numbers that a key accepts, such as "between 1000 and 2147483647".
+func validRange(k *link.Key) string {
+	greatest := int64(math.MaxInt64)
+	if bits := keyvalue.Bits(k.Type); bits > 0 {
+		greatest >>= 64 - bits
+	}
+
+	low, high := strconv.FormatInt(-greatest-1, 10), strconv.FormatInt(greatest, 10)
+	if k.Bounds.HasMin {
+		low = number(k.Bounds.Min)
+	}
+	if k.Bounds.HasMax {
+		high = number(k.Bounds.Max)
+	}
+	return "between " + low + " and " + high
 }
 
 // unitHint returns a sentence about the unit that the name of a key ends with.
@@ -133,16 +176,21 @@ func unitHint(key string) string {
 	return ""
 }
 
-func decimalHint(v string) string {
-	if percent, ok := strings.CutSuffix(v, "%"); ok {
-		if f, err := strconv.ParseFloat(text.Trim(percent), 64); err == nil {
-			return "Use " + number(f/100) + "."
-		}
+// decimalHint is like [numberHint] for a key of type double.
+func decimalHint(k *link.Key, v string) string {
+	digits, percent := strings.CutSuffix(v, "%")
+	n, err := strconv.ParseFloat(strings.Replace(text.Trim(digits), ",", ".", 1), 64)
+	if percent {
+		n /= 100
 	}
-	if whole, part, ok := strings.Cut(v, ","); ok && part != "" && strings.Trim(whole+part, "0123456789") == "" {
-		return "Use " + whole + "." + part + "."
+
+	switch {
+	case err != nil || strings.HasSuffix(v, ","):
+		return "Use a number such as " + cmp.Or(k.Default, "0.8") + "."
+	case !accepts(k, n):
+		return "Use a number " + validRange(k) + "."
 	}
-	return "Use a number such as 0.8."
+	return "Use " + number(n) + "."
 }
 
 // listHint returns a hint for an unknown item of a list, or for an unknown string.

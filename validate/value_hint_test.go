@@ -19,7 +19,7 @@ func TestHintsNameWhatIsMeant(t *testing.T) {
 		{"acl.sync.ms", "1e4", "Use 10000. The unit is milliseconds."},
 		{"acl.sync.ms", "5000L", "Use 5000. The unit is milliseconds."},
 		{"acl.sync.ms", "5.000", "Use only digits. The unit is milliseconds."},
-		{"acl.sync.ms", "99999999999", "Use a number that is nearer to zero. The unit is milliseconds."},
+		{"acl.sync.ms", "99999999999", "Use a whole number between 1000 and 2147483647. The unit is milliseconds."},
 		{"retries", "5s", "Use only digits."},
 		{"retries", "5 # times", "Remove the comment: it is part of the value. Use only digits."},
 		{"cluster.link.prefix", "west. # mine", "Remove the comment: it is part of the value. Use only a-z A-Z 0-9 . _ and -."},
@@ -68,5 +68,25 @@ func TestAnyValueOfAnyKey(t *testing.T) {
 				}
 			}
 		}
+	}
+}
+
+func TestNumberHints(t *testing.T) {
+	for _, c := range []struct{ key, value, want string }{
+		{"consumer.offset.sync.ms", "30s", "Use 30000, without a unit."},
+		{"consumer.offset.sync.ms", "30,000", "Use 30000."},
+		{"consumer.offset.sync.ms", "", "Use only digits."},
+		{"consumer.offset.sync.ms", "1,5s", "Use only digits."},
+		{"cluster.link.retry.timeout.ms", "30d", "Use a whole number between 0 and 2147483647."},
+		{"cluster.link.retry.timeout.ms", "99999999999", "Use a whole number between 0 and 2147483647."},
+		{"sasl.login.refresh.window.jitter", "80%", "Use a number between 0 and 0.25."},
+		{"sasl.login.refresh.window.jitter", "some", "Use a number such as 0.05."},
+	} {
+		t.Run(c.key+"="+c.value, func(t *testing.T) {
+			ps := Create(link.NewCreateRequest(dest(c.key, c.value)...), nil)
+			if len(ps) != 1 || !strings.HasPrefix(ps[0].Hint, c.want) {
+				t.Errorf("%+v, want %q", ps, c.want)
+			}
+		})
 	}
 }

@@ -30,7 +30,8 @@ var (
 
 // checkClass checks the name of a class. Kafka loads the class whatever the other configs are.
 func checkClass(r *report, e *link.Config, s *spec, v string) outcome {
-	if text.Templated(v) && !text.IsNullWord(v) || text.IsStandIn(v) && strings.IndexByte(v, '_') > 0 {
+	placeholder := (text.Templated(v) && !text.IsNullWord(v)) || (text.IsStandIn(v) && strings.IndexByte(v, '_') > 0)
+	if placeholder && r.mayReplace(v) {
 		return 0
 	}
 	what := "is not the full name of a Java class"

@@ -28,6 +28,8 @@ type Definition struct {
 	Edition      string `json:"edition"`
 	// SkipRemote is set if the request has validate_link=false.
 	SkipRemote bool `json:"skip_remote"`
+	// Literal is set if the request is sent as it is; see [validate.Options].
+	Literal bool `json:"literal,omitempty"`
 
 	// Body is the document. A document that is not valid JSON is in Text, or in Bytes as base64.
 	// Repeat is how often the document repeats Text; 0 means once.
@@ -51,7 +53,7 @@ func (d *Definition) Document() []byte {
 // Options returns what is known apart from the document. The error says that the edition is
 // not valid.
 func (d *Definition) Options() (*validate.Options, error) {
-	o := &validate.Options{LocalCluster: d.LocalCluster, SkipRemote: d.SkipRemote}
+	o := &validate.Options{LocalCluster: d.LocalCluster, SkipRemote: d.SkipRemote, Literal: d.Literal}
 	if d.LinkName != nil {
 		o.Name, o.NameGiven = *d.LinkName, true
 	}
@@ -133,11 +135,10 @@ func (c *Case) Problems() (validate.Problems, error) {
 		return c.Act.problems(c.Document(), options)
 	}
 	a := &validate.Definition{Options: *options, Request: link.DecodeCreateRequest(c.Document())}
-	problems := a.Check()
 	if c.Other == nil && !c.Alone {
-		return problems, nil
+		return a.Check(), nil
 	}
-	all := problems.Prefixed("/a")
+
 	var b *validate.Definition
 	if c.Other != nil {
 		options, err = c.Other.Options()
@@ -145,8 +146,7 @@ func (c *Case) Problems() (validate.Problems, error) {
 			return nil, err
 		}
 		b = &validate.Definition{Options: *options, Request: link.DecodeCreateRequest(c.Other.Document())}
-		all = append(all, b.Check().Prefixed("/b")...)
 	}
-	_, problems = validate.Pair(a, b)
-	return append(all, problems...), nil
+	_, problems := validate.CheckPair(a, b)
+	return problems, nil
 }

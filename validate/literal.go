@@ -1,0 +1,64 @@
+package validate
+
+import (
+	"regexp"
+	"strings"
+
+	"github.com/clusterlink-go/clusterlink/internal/text"
+	"github.com/clusterlink-go/clusterlink/link"
+)
+
+const cureRedacted = "Set the real value. In Go, encode a request with its method AppendJSON: json.Marshal, fmt and slog hide secrets."
+
+var (
+	ruleRedacted = &Rule{
+		Code: "value-redacted", Severity: SeverityWarning, Confidence: link.Inferred, Source: "APACHE ConfigDef.java:690-770",
+		Title:   "The value contains [redacted], which is printed in place of a secret.",
+		Why:     "The service would use this text instead of the secret.",
+		Cure:    cureRedacted,
+		Example: exampleWith("ssl.provider=[redacted]"),
+	}
+	ruleRedactedSent = &Rule{
+		Code: "value-redacted-in-request", Severity: SeverityError, Confidence: link.Inferred, Source: "APACHE ConfigDef.java:690-770",
+		Title:   "A request to a cluster contains [redacted], which is printed in place of a secret.",
+		Why:     "This text would be stored instead of the secret, and the link could no longer log in.",
+		Cure:    cureRedacted,
+		Example: exampleWith("literal=true", "ssl.provider=[redacted]"),
+	}
+	ruleClusterIDSent = &Rule{
+		Code: "cluster-id-invalid-in-request", Severity: SeverityError, Confidence: link.Inferred, Source: "OAS 16870; SEED",
+		Title:   "A request to a cluster contains an id that no cluster can have.",
+		Why:     "It can't be the id of the other cluster, and package store rejects it.",
+		Cure:    "Copy the id from the other cluster.",
+		Example: exampleWith("literal=true", "source_cluster_id=env-1/lkc-12345"),
+	}
+)
+
+// checkRedacted reports a value that this library wrote for a log, and returns whether it is one.
+func checkRedacted(r *report, e *link.Config, at place) bool {
+	if e.Null || !strings.Contains(e.Value.Reveal(), "[redacted]") {
+		return false
+	}
+
+	rule, why := ruleRedacted, "the real value was hidden when it was printed"
+	if r.literal { // the API's answer has no hint
+		rule, why = ruleRedactedSent, "json.Marshal hides secrets, so encode the request with AppendJSON"
+	}
+	at.key = bareName(at.key)
+	r.add(rule, at, "the value of "+namedText(e.Name)+" contains [redacted]: "+why)
+	return true
+}
+
+// providerReference matches ${provider:key} and ${provider:path:key}, which brokers replace before they parse a
+// value (Apache Kafka, ConfigTransformer.java), but not the shell's ${NAME:-default}.
+var providerReference = regexp.MustCompile(`\$\{[\w.-]+:[^-=?+}][^}]*\}`)
+
+// replacedLater reports whether the value of a config has a placeholder that is replaced before it is parsed.
+func (r *report) replacedLater(v string) bool { return text.Templated(v) && r.mayReplace(v) }
+
+// mayReplace reports whether placeholders in the value of a config can still be replaced.
+func (r *report) mayReplace(v string) bool { return !r.literal || providerReference.MatchString(v) }
+
+// isTemplate reports whether a name, an id, a mode or a prefix has a placeholder. They identify a link, so
+// references to providers are not replaced in them.
+func (r *report) isTemplate(v string) bool { return !r.literal && text.Templated(v) }

@@ -1,0 +1,95 @@
+package validate
+
+import (
+	"os"
+	"path/filepath"
+	"slices"
+	"testing"
+
+	"github.com/clusterlink-go/clusterlink/link"
+)
+
+func TestSeedIsValidAsLiteral(t *testing.T) {
+	files, err := filepath.Glob("testdata/seed/*.json")
+	if err != nil || len(files) != 5 {
+		t.Fatal(files, err)
+	}
+	for _, file := range files {
+		body, err := os.ReadFile(file)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if err := Create(link.DecodeCreateRequest(body), &Options{Literal: true}).Err(); err != nil {
+			t.Errorf("%s: %v", file, err)
+		}
+	}
+}
+
+// What identifies a link is never replaced in a literal request.
+func TestLiteralIdentity(t *testing.T) {
+	withID := link.NewCreateRequest(dest("link.mode", "BIDIRECTIONAL")...)
+	withID.ClusterLinkID = "$LINK_ID"
+	for name, c := range map[string]struct {
+		req        *link.CreateRequest
+		name, want string
+	}{
+		"mode":    {link.NewCreateRequest(dest("link.mode", "${env:MODE}")...), "dr", "unknown-link-mode"},
+		"prefix":  {link.NewCreateRequest(dest("cluster.link.prefix", "${env:SITE}.")...), "dr", "prefix-characters"},
+		"link id": {withID, "dr", "link-id-malformed"},
+		"name":    {link.NewCreateRequest(dest()...), "${file:/etc/link:name}", "link-name-invalid"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			if got := codesOf(Create(c.req, &Options{Name: c.name, Literal: true})); got != c.want {
+				t.Errorf("literal: %s, want %s", got, c.want)
+			}
+			if got := codesOf(Create(c.req, &Options{Name: c.name})); got != "" {
+				t.Errorf("as a template: %s", got)
+			}
+		})
+	}
+}
+
+// A value that is hidden is not a placeholder that was sent.
+func TestLiteralChangeBesideHiddenValues(t *testing.T) {
+	current := &Current{Configs: link.NewCreateRequest(dest("sasl.mechanism", "PLAIN", "security.protocol", "SSL", "sasl.jaas.config")...).Configs}
+	change := link.NewAlterConfigsRequest(link.SetConfig("security.protocol", "SASL_SSL"))
+	if err := Alter(current, change, &Options{Literal: true}).Err(); err != nil {
+		t.Error(err)
+	}
+}
+
+func TestPointersOfAddedConfigs(t *testing.T) {
+	wrong := link.NewConfig("acl.sync.ms", "soon")
+	built := func() *link.CreateRequest { return link.NewCreateRequest(dest("topic.config.sync.ms", "5000")...) }
+	for name, c := range map[string]struct {
+		req  *link.CreateRequest
+		at   int
+		want link.Pointer
+	}{
+		"appended":               {built(), 2, "/configs/2/value"},
+		"inserted":               {built(), 1, "/configs/1/value"},
+		"first":                  {built(), 0, "/configs/0/value"},
+		"appended to a document": {link.DecodeCreateRequest(built().AppendJSON(nil)), 2, "/configs/2/value"},
+		"in a literal":           {&link.CreateRequest{Configs: []link.Config{link.NewConfig("bootstrap.servers", brokerA)}}, 1, "/configs/1/value"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			c.req.Configs = slices.Insert(c.req.Configs, c.at, wrong)
+			if ps := Create(c.req, nil); len(ps) != 1 || ps[0].Pointer != c.want {
+				t.Errorf("%v, want %s", ps, c.want)
+			}
+			if c.req.Configs[c.at].Index != 0 {
+				t.Error("the request was changed")
+			}
+		})
+	}
+}
+
+func TestTokenEndpointOfAnotherMechanism(t *testing.T) {
+	for _, side := range []string{"", "local."} {
+		req := link.NewCreateRequest(dest("link.mode", "SOURCE", side+"security.protocol", "SASL_SSL", side+"sasl.mechanism", "PLAIN",
+			side+"sasl.jaas.config", plainLogin, side+"sasl.oauthbearer.token.endpoint.url", "")...)
+		if err := Create(req, nil).Err(); err != nil {
+			t.Error(err)
+		}
+	}
+}
