@@ -66,7 +66,9 @@ func (c *Cluster) alterMirrors(ctx context.Context, linkName string, verb link.V
 		r := verbRequest{c: c, link: l, verb: verb, options: valueOrZero(opts)}
 		for group := range slices.Chunk(names, c.groupSize()) {
 			counted = true
-			for _, v := range r.alter(ctx, group) {
+			verbs := r.alter(ctx, group)
+			for i := range verbs {
+				v := &verbs[i]
 				if req.Pattern == "" || !errors.Is(v.err, ErrUnauthorized) {
 					tell(v.topic, v.result, v.err)
 				}
@@ -135,6 +137,8 @@ type verbRequest struct {
 	linkOutdated bool
 	// peerSilent is set if the peer has not answered in time. It is not asked about further topics.
 	peerSilent bool
+	// group has the topics in work. They are large, so the next group reuses the memory.
+	group []topicVerb
 }
 
 // topicVerb is the part of a request that is about one topic.
@@ -151,9 +155,11 @@ type topicVerb struct {
 	write  *mirrorWrite
 }
 
-// alter requests the verb for topics, and returns their results in the same order.
+// alter requests the verb for topics, and returns their results in the same order. They are valid
+// until the next call.
 func (r *verbRequest) alter(ctx context.Context, topics []string) []topicVerb {
-	verbs := make([]topicVerb, 0, len(topics))
+	r.group = slices.Grow(r.group[:0], len(topics))
+	verbs := r.group
 	defer func() {
 		for i := range verbs {
 			verbs[i].end(verbs[i].err)

@@ -52,12 +52,19 @@ type batch struct {
 
 // add adds w unless it does not fit. An empty batch accepts any write.
 func (b *batch) add(w *mirrorWrite) bool {
+	n := len(b.writes)
 	entries, size, ok := b.cost(w)
-	if len(b.writes) > 0 && (!ok || !b.hasRoom(w, entries, size)) {
+	if n > 0 && (!ok || !b.hasRoom(w, entries, size)) {
 		return false
 	}
 
-	if n := len(b.writes); n > 0 {
+	switch n { // few allocations for both a single write and a full batch
+	case 0:
+		b.txn = kv.Txn{If: make([]kv.Condition, 0, len(w.txn.If)+1), Ops: make([]kv.Op, 0, len(w.txn.Ops)+2)}
+	case 2:
+		b.txn.If, b.txn.Ops = slices.Grow(b.txn.If, 32), slices.Grow(b.txn.Ops, 88)
+	}
+	if n > 0 {
 		b.txn.Ops = append(b.txn.Ops, kv.Op{Key: b.c.key(keyNote, strconv.Itoa(n-1)), Value: b.writes[n-1].note})
 	}
 	for _, condition := range w.txn.If {

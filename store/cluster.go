@@ -1,6 +1,7 @@
 package store
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -36,6 +37,7 @@ type Cluster struct {
 	writes    *writeQueues
 	tenures   checkedTenures
 	creations creations
+	lastLink  atomic.Pointer[decodedLink]
 	// collecting has a [collected] for each id of a deleted link.
 	collecting sync.Map
 
@@ -116,14 +118,43 @@ func checkRevision(want, have kv.Revision) error {
 }
 
 func (c *Cluster) readLink(ctx context.Context, name string) (linkRecord, error) {
-	rec, err := c.reads.get(ctx, c.key(keyLink, name))
+	rec, err := c.readLinkRecord(ctx, name)
 	if err != nil {
 		return linkRecord{}, err
 	}
-	if rec.Revision == 0 {
-		return linkRecord{}, noLink(name)
-	}
 	return c.decodeLink(rec)
+}
+
+func (c *Cluster) readLinkRecord(ctx context.Context, name string) (kv.Record, error) {
+	rec, err := c.reads.get(ctx, c.key(keyLink, name))
+	if err == nil && rec.Revision == 0 {
+		err = noLink(name)
+	}
+	return rec, err
+}
+
+// decodedLink is a link with the bytes that it was decoded from.
+type decodedLink struct {
+	link   linkRecord
+	record []byte
+}
+
+// readSharedLink is readLink for the events of topics, which come in thousands for one link. It
+// decodes the same record only once, so the slices of the result must not be modified.
+func (c *Cluster) readSharedLink(ctx context.Context, name string) (linkRecord, error) {
+	rec, err := c.readLinkRecord(ctx, name)
+	if err != nil {
+		return linkRecord{}, err
+	}
+	if known := c.lastLink.Load(); known != nil && known.link.Revision == rec.Revision && bytes.Equal(known.record, rec.Value) {
+		return known.link, nil
+	}
+
+	l, err := c.decodeLink(rec)
+	if err == nil {
+		c.lastLink.Store(&decodedLink{link: l, record: rec.Value})
+	}
+	return l, err
 }
 
 func (c *Cluster) decodeLink(rec kv.Record) (linkRecord, error) {

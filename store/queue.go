@@ -10,14 +10,18 @@ import (
 const (
 	// maxFlights is the limit of the queues for reads and batches.
 	maxFlights = 4
+	// enoughCalls is how many waiting calls are worth a request beside a running one.
+	enoughCalls = 64
+	// slowFlight is how long fewer calls wait for a running request, which may hang.
+	slowFlight = 100 * time.Millisecond
 	// lookAhead is how many waiting calls are considered for a request, so that planning one
 	// costs the same however many are waiting.
 	lookAhead = 512
 )
 
-// queue joins concurrent calls into few requests to the backend. A call waits only if limit
-// requests are running, so a few callers cause no delay and no goroutine. The calls that have
-// waited are sent together, by a goroutine that ends with the request.
+// queue joins concurrent calls into few requests to the backend. Up to limit callers send their own
+// requests, so a few cause no delay and no goroutine. Further calls wait, and are sent together by a
+// goroutine that ends with the request. While it runs, new calls collect for the next one.
 type queue[T comparable] struct {
 	// plan chooses the calls of the next request, and returns the function that sends it and
 	// stores the results in their items. It must choose some if none are running.
@@ -27,10 +31,13 @@ type queue[T comparable] struct {
 	// grace is how long a call still waits for its running request after its context is done.
 	grace time.Duration
 
-	mu      sync.Mutex
-	flights int
-	running []T
+	mu sync.Mutex
+	// flights is the number of running requests, and joined that of the joined ones that are not slow.
+	flights, joined int
+	running         []T
+	// waiting also has tickets that were sent or withdrawn. unsent is the number of the others.
 	waiting []*ticket[T]
+	unsent  int
 }
 
 // ticket is a call that has to wait.
@@ -42,10 +49,11 @@ type ticket[T comparable] struct {
 	done      chan struct{}
 }
 
-// flight is a running request. It is cancelled when the contexts of all its callers are done.
+// flight is a running request of calls that have waited. It is cancelled when the contexts of all its callers are done.
 type flight struct {
 	callers int
 	cancel  context.CancelFunc
+	awaited bool // it counts in queue.joined
 }
 
 // outcome is what became of a call that had to wait.
@@ -70,7 +78,7 @@ func (q *queue[T]) enter(item T) bool {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 
-	if q.flights == q.limit || len(q.waiting) > 0 {
+	if q.flights == q.limit || q.joined > 0 || q.unsent > 0 {
 		return false
 	}
 	q.flights++
@@ -78,17 +86,19 @@ func (q *queue[T]) enter(item T) bool {
 	return true
 }
 
-// leave ends the request of these calls.
-func (q *queue[T]) leave(items ...T) {
+// leave ends the request of a caller that has entered.
+func (q *queue[T]) leave(item T) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 
-	for _, item := range items {
-		i := slices.Index(q.running, item)
-		q.running = slices.Delete(q.running, i, i+1)
-	}
+	q.removeRunning(item)
 	q.flights--
 	q.dispatch()
+}
+
+func (q *queue[T]) removeRunning(item T) {
+	i := slices.Index(q.running, item)
+	q.running = slices.Delete(q.running, i, i+1)
 }
 
 // wait adds a call to the queue, and returns when it is answered or ctx is done.
@@ -120,6 +130,7 @@ func (q *queue[T]) add(t *ticket[T]) {
 	defer q.mu.Unlock()
 
 	q.waiting = append(q.waiting, t)
+	q.unsent++
 	q.dispatch()
 }
 
@@ -130,6 +141,7 @@ func (q *queue[T]) withdraw(t *ticket[T]) bool {
 
 	if t.flight == nil {
 		t.withdrawn = true
+		q.unsent--
 		return true
 	}
 	t.flight.callers--
@@ -139,18 +151,17 @@ func (q *queue[T]) withdraw(t *ticket[T]) bool {
 	return false
 }
 
-// dispatch starts as many requests as may run. The queue must be locked.
+// dispatch starts the requests that are due. The queue must be locked.
 func (q *queue[T]) dispatch() {
-	for q.flights < q.limit {
-		oldest := q.oldest()
-		if len(oldest) == 0 {
-			return
-		}
-		chosen, send := q.plan(oldest, q.running)
+	for q.flights < q.limit && (q.unsent >= enoughCalls || q.unsent > 0 && q.joined == 0) {
+		chosen, send := q.plan(q.oldest(), q.running)
 		if len(chosen) == 0 {
 			return
 		}
 		q.start(chosen, send)
+	}
+	if q.unsent == 0 {
+		q.waiting = nil
 	}
 }
 
@@ -175,21 +186,50 @@ func (q *queue[T]) oldest() []*ticket[T] {
 // start sends a request for the chosen calls, with the values of the first one's context.
 func (q *queue[T]) start(chosen []*ticket[T], send func(context.Context)) {
 	ctx, cancel := context.WithCancel(context.WithoutCancel(chosen[0].ctx))
-	f := &flight{callers: len(chosen), cancel: cancel}
-	items := make([]T, len(chosen))
-	for i, t := range chosen {
+	f := &flight{callers: len(chosen), cancel: cancel, awaited: true}
+	for _, t := range chosen {
 		t.flight = f
-		items[i] = t.item
+		q.running = append(q.running, t.item)
 	}
+	q.unsent -= len(chosen)
 	q.flights++
-	q.running = append(q.running, items...)
+	q.joined++
 
 	go func() {
+		slow := time.AfterFunc(slowFlight, func() { q.overtake(f) })
 		send(ctx)
+		slow.Stop()
 		cancel()
-		q.leave(items...)
-		for _, t := range chosen {
-			close(t.done)
-		}
+		q.land(f, chosen)
 	}()
+}
+
+// overtake lets calls be sent beside a slow request.
+func (q *queue[T]) overtake(f *flight) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+
+	q.stopAwaiting(f)
+	q.dispatch()
+}
+
+// land ends a joined request, and answers its calls.
+func (q *queue[T]) land(f *flight, calls []*ticket[T]) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+
+	for _, t := range calls {
+		q.removeRunning(t.item)
+		close(t.done)
+	}
+	q.stopAwaiting(f)
+	q.flights--
+	q.dispatch()
+}
+
+func (q *queue[T]) stopAwaiting(f *flight) {
+	if f.awaited {
+		f.awaited = false
+		q.joined--
+	}
 }
