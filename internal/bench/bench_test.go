@@ -103,7 +103,7 @@ func TestBenchmarks(t *testing.T) {
 		"Accepted": BenchmarkAccepted, "Refused": BenchmarkRefused, "Instance": BenchmarkInstance,
 		"Body": BenchmarkBody, "CleanBody": BenchmarkCleanBody, "Pair": BenchmarkPair,
 		"Links": BenchmarkLinks, "World": BenchmarkWorld, "Files": BenchmarkFiles, "Memstore": BenchmarkMemstore,
-		"Deletion": BenchmarkDeletion, "Boltstore": BenchmarkBoltstore, "Etcd": BenchmarkEtcd,
+		"Deletion": BenchmarkDeletion, "Boltstore": BenchmarkBoltstore, "Etcd": BenchmarkEtcd, "FailoverAll": BenchmarkFailoverAll,
 	} {
 		testing.Benchmark(func(b *testing.B) {
 			defer func() {

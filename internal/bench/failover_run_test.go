@@ -1,0 +1,30 @@
+package bench
+
+import (
+	"context"
+
+	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/host"
+)
+
+func init() {
+	run := func(ctx context.Context, c *store.Cluster, fetching func()) error {
+		return host.Run(ctx, c, emptyPlane{fetching}, nil)
+	}
+	failoverWays = append(failoverWays, failoverWay{"run", hostedBy(run)})
+}
+
+// emptyPlane is a data plane whose duties cost nothing.
+type emptyPlane struct{ fetching func() }
+
+func (p emptyPlane) Fetch(_ context.Context, job *host.Job) error {
+	job.Waker() // never called: no records arrive
+	p.fetching()
+	return nil
+}
+
+func (emptyPlane) Drain(context.Context, *host.Job) ([]int64, error) { return stoppedAt.Offsets, nil }
+
+func (emptyPlane) Stop(context.Context, *host.Job) ([]int64, error)    { return stoppedAt.Offsets, nil }
+func (emptyPlane) Fence(context.Context, *host.Job) error              { return nil }
+func (emptyPlane) Truncate(context.Context, *host.Job) (string, error) { return "", nil }
