@@ -7,13 +7,11 @@ import (
 	"strings"
 	"testing"
 	"time"
-
-	"github.com/clusterlink-go/clusterlink/store/kv"
 )
 
 // An explicit-state model of who has which share: two processes, two shares, and a store whose
 // requests and answers may be late or lost. A step takes no time, a tick is a second. What becomes of
-// the roster is decided by its own methods; the steps are those of presence.go.
+// the roster is decided by its own methods; the steps are those of membership.go and steward.go.
 
 var (
 	modelFaults = flag.Int("model.faults", 1, "late requests and answers in the model of the hosts")
@@ -22,14 +20,20 @@ var (
 
 const modelled = 2 // processes and shares
 
+// The times of the protocol, in ticks.
+const (
+	expiresAt = uint8(leaseTimeout / time.Second)
+	stoppedAt = uint8((leaseTimeout + backendPatience) / time.Second)
+	evictedAt = uint8(evictAfter / time.Second)
+)
+
 // weakness is a rule of the protocol that is left out.
 type weakness string
 
 const (
-	sound           weakness = ""
 	unread          weakness = "a write does not require that the roster is the one that was read"
-	fromAnswer      weakness = "a heartbeat counts from its answer"
-	impatient       weakness = "others wait for a lapse of 4 seconds"
+	fromAnswer      weakness = "a confirmation counts from its answer"
+	impatient       weakness = "others evict a host after 4 seconds"
 	neverSilent     weakness = "a host goes on however long it was silent"
 	givesBeforeStop weakness = "a host gives a share away before it has stopped"
 	frozenClock     weakness = "only the monotonic clock counts, on a machine that was suspended"
@@ -45,22 +49,26 @@ const (
 	refused
 )
 
-// request is a transaction of presence.write. Its conditions hold as long as nobody broke them.
+// request is a confirmation, or a change of the roster. Its conditions hold until another one breaks them.
 type request struct {
-	state, age uint8
-	holds      bool // the conditions
-	changes    bool
-	next       modelRoster
+	state, age    uint8
+	holds         bool
+	joins, evicts bool
+	changes       bool
+	next          modelRoster
+	newTerm       [modelled]bool
 }
 
 type modelProcess struct {
-	asleep, joined, replaced bool
-	beaten                   uint8 // seconds since the newest heartbeat was begun
-	roster                   modelRoster
-	heard                    [modelled]bool  // the newest record of that host was seen
-	age                      [modelled]uint8 // for how long
-	giving                   [modelled]bool
-	call, late               request // late was given up, and may arrive yet
+	asleep, member    bool
+	claimed, replaced bool
+	silence           uint8 // since the begin of its last confirmation
+	works, released   [modelled]bool
+
+	// unconfirmed is the age of its lease or of its last heartbeat, as the other process can know it.
+	unconfirmed uint8
+	// call joins or confirms. late is such a call that was given up, and may arrive yet.
+	call, late, steward request
 }
 
 type model struct {
@@ -71,9 +79,9 @@ type model struct {
 
 // modelOptions are what does not change.
 type modelOptions struct {
-	weak     weakness
-	faults   int
-	sameName bool
+	weak             weakness
+	faults           int
+	sameName, leases bool
 }
 
 func (o *modelOptions) name(i int) int {
@@ -83,10 +91,9 @@ func (o *modelOptions) name(i int) int {
 	return i
 }
 
-func (o *modelOptions) has(p *modelProcess, i, n int) bool {
-	giving := p.giving[n] && o.weak != givesBeforeStop
-	return !p.asleep && p.joined && int(p.roster.shares[n]) == o.name(i)+1 && !giving
-}
+func (o *modelOptions) inRoster(w *model, i int) bool { return int(w.roster.hosts[o.name(i)]) == i+1 }
+
+func (p *modelProcess) has(n int) bool { return !p.asleep && p.works[n] }
 
 func (m modelRoster) real() roster {
 	r := roster{Hosts: map[string]string{}, Shares: make([]share, modelled)}
@@ -103,202 +110,253 @@ func (m modelRoster) real() roster {
 	return r
 }
 
-func modelOf(r roster) (m modelRoster) {
-	for name, process := range r.Hosts {
-		m.hosts[name[0]-'1'] = process[0] - '0'
+// changeTo returns the request that deals the free shares of a roster, and stores it.
+func changeTo(next roster) request {
+	r := request{state: sent, holds: true, changes: true}
+	next = next.deal(time.UnixMilli(0))
+	for name, process := range next.Hosts {
+		r.next.hosts[name[0]-'1'] = process[0] - '0'
 	}
-	for n, s := range r.Shares {
+	for n, s := range next.Shares {
 		if s.Host != "" {
-			m.shares[n] = s.Host[0] - '0'
+			r.next.shares[n] = s.Host[0] - '0'
 		}
+		r.newTerm[n] = s.Term != 0
 	}
-	return m
+	return r
 }
 
-// write is presence.write up to the commit: it looks, and makes the transaction.
-func (o *modelOptions) write(w *model, i int) (r request, ok bool) {
-	p, me := &w.process[i], o.name(i)
-	for h := range p.heard {
-		if !p.heard[h] {
-			p.heard[h], p.age[h] = true, 0
-		}
+// nextCall returns the request by which process i joins or confirms; false if it has ended instead.
+func (o *modelOptions) nextCall(w *model, i int) (request, bool) {
+	p, holder := &w.process[i], int(w.roster.hosts[o.name(i)])
+	switch {
+	case p.member:
+		return request{state: sent, holds: true}, true
+	case p.claimed && holder != 0 && holder != i+1:
+		p.replaced = true
+		return request{}, false
 	}
-	host, process := fmt.Sprint(me+1), fmt.Sprint(i+1)
-	next := w.roster.real()
-	r = request{state: sent, holds: true}
-	switch now := next.Hosts[host]; {
-	case !p.joined:
-		next = next.join(host, process)
-	case now == "":
-		o.stop(p)
-		return r, false
-	case now != process:
-		p.joined, p.replaced = false, true
-		return r, false
-	}
-	lapse := uint8(evictAfter / time.Second)
-	if o.weak == impatient {
-		lapse = 4
-	}
-	for h := range modelled {
-		if h != me && w.roster.hosts[h] > 0 && p.age[h] >= lapse {
-			next = next.leave(fmt.Sprint(h + 1))
-		}
-	}
-	for n, giving := range p.giving {
-		if giving {
-			next = next.free(n)
-		}
-	}
-	next = next.deal(time.UnixMilli(0))
-	r.changes = slices.ContainsFunc(next.Shares, func(s share) bool { return s.Term != kv.Revision(0) }) || modelOf(next) != w.roster
-	r.next = modelOf(next)
+
+	r := changeTo(w.roster.real().join(fmt.Sprint(o.name(i)+1), fmt.Sprint(i+1)))
+	r.joins = true
 	return r, true
 }
 
-func (o *modelOptions) stop(p *modelProcess) {
-	p.joined, p.beaten, p.giving, p.roster = false, 0, [modelled]bool{}, modelRoster{}
+// tend returns the change of the roster that the steward of process i makes; false if there is none.
+func (o *modelOptions) tend(w *model, i int) (request, bool) {
+	limit := evictedAt
+	if o.weak == impatient {
+		limit = 4
+	}
+
+	next, other := w.roster.real(), 1-i
+	evicts := o.inRoster(w, other) && w.process[other].unconfirmed >= limit
+	if evicts {
+		next = next.leave(fmt.Sprint(o.name(other) + 1))
+	}
+	for n, released := range w.process[i].released {
+		if released && int(w.roster.shares[n]) == o.name(i)+1 {
+			next = next.free(n)
+		}
+	}
+
+	r := changeTo(next)
+	r.evicts = evicts
+	return r, evicts || r.newTerm != [modelled]bool{}
 }
 
 // apply is what the store does with a request of process i.
 func (o *modelOptions) apply(w *model, i int, r *request) {
-	if r.state = refused; !r.holds {
+	p, other := &w.process[i], &w.process[1-i]
+	if !r.changes {
+		expired := o.leases && p.unconfirmed >= evictedAt
+		r.holds = r.holds && o.inRoster(w, i) && !expired
+	}
+	if !r.holds {
+		r.state = refused
 		return
 	}
+
 	r.state = applied
-	me := o.name(i)
-	for k := range w.process {
-		p := &w.process[k]
-		for _, other := range []*request{&p.call, &p.late} {
-			if other == r {
-				continue
-			}
-			if r.changes {
-				other.holds = other.holds && o.weak == unread
-			}
-		}
-		if k != i {
-			p.heard[me] = false
+	if r.joins || !r.changes {
+		p.unconfirmed = 0
+		p.claimed = true
+		if other.steward.evicts && !o.leases { // its condition on the record of this host
+			other.steward.holds = false
 		}
 	}
+	if r.joins && !p.late.changes { // a confirmation is for one membership
+		p.late.holds = false
+	}
 	if r.changes {
-		w.roster = r.next
+		o.changeRoster(w, r)
+	}
+}
+
+func (o *modelOptions) changeRoster(w *model, r *request) {
+	w.roster = r.next
+	for i := range w.process {
+		p := &w.process[i]
+		for _, pending := range []*request{&p.call, &p.late, &p.steward} {
+			if pending != r && pending.changes && o.weak != unread {
+				pending.holds = false
+			}
+		}
+		for n, isNew := range r.newTerm {
+			p.released[n] = p.released[n] && !isNew
+		}
+		o.startWork(w, i)
+	}
+}
+
+// startWork lets a member begin with its new shares at once; a real one begins later.
+func (o *modelOptions) startWork(w *model, i int) {
+	p := &w.process[i]
+	for n, host := range w.roster.shares {
+		if p.member && o.inRoster(w, i) && int(host) == o.name(i)+1 && !p.released[n] {
+			p.works[n] = true
+		}
 	}
 }
 
 // answered goes on with the answer to the call of process i.
-func (o *modelOptions) answered(p *modelProcess) {
+func (o *modelOptions) answered(w *model, i int) {
+	p := &w.process[i]
 	r := p.call
-	if p.call = (request{}); r.state != applied {
+	p.call = request{}
+	if r.state != applied || !r.joins && !p.member {
+		if !r.joins {
+			p.stop()
+		}
 		return
 	}
-	p.joined, p.beaten, p.giving = true, r.age, [modelled]bool{}
+
+	p.member = true
+	p.silence = r.age
 	if o.weak == fromAnswer {
-		p.beaten = 0
+		p.silence = 0
 	}
-	p.roster = r.next
+	if r.joins && p.silence >= expiresAt {
+		p.stop()
+	}
+	o.startWork(w, i)
 }
 
-// next calls yield for all that may happen. A fault, a sleep or a crash is not needed for progress.
-func (o *modelOptions) next(w *model, yield func(what string, fault bool, after model)) {
-	try := func(what string, fault bool, i int, f func(n *model, p *modelProcess)) {
-		n := *w
-		if f(&n, &n.process[i]); fault {
-			n.faults++
-		}
-		yield(string(rune('A'+i))+what, fault, n)
+// stop ends the membership and all work.
+func (p *modelProcess) stop() {
+	if p.call.state == sent {
+		p.late = p.call
 	}
-	tick := true
-	const until, most = uint8(leaseTimeout / time.Second), uint8((leaseTimeout + backendPatience) / time.Second)
-	for i := range w.process {
-		p := &w.process[i]
-		if p.late.state == sent {
-			try("'s late request arrives", false, i, func(n *model, p *modelProcess) { o.apply(n, i, &p.late); p.late = request{} })
-			try("'s late request is lost", false, i, func(_ *model, p *modelProcess) { p.late = request{} })
-		}
-		if p.asleep {
-			try(" wakes up", false, i, func(_ *model, p *modelProcess) { p.asleep = false })
-			continue
-		}
-		if p.replaced {
-			continue
-		}
-		if int(w.sleeps) < *modelSleeps {
-			try(" sleeps", false, i, func(n *model, p *modelProcess) { n.sleeps++; p.asleep = true })
-			try(" crashes, and begins again", false, i, func(n *model, p *modelProcess) {
-				late := p.late
-				if p.call.state == sent {
-					late = p.call
-				}
-				n.sleeps++
-				*p = modelProcess{late: late}
-			})
-		}
-		if p.call.state != noRequest {
-			if p.call.state == sent {
-				try("'s request arrives", false, i, func(n *model, p *modelProcess) { o.apply(n, i, &p.call) })
-			} else {
-				try(" gets the answer", false, i, func(_ *model, p *modelProcess) { o.answered(p) })
-			}
-			if p.beaten >= until { // its context is done
-				try(" gives up", false, i, func(_ *model, p *modelProcess) {
-					if p.call.state == sent {
-						p.late = p.call
-					}
-					p.call = request{}
-				})
-			}
-			tick = tick && (p.beaten < most || p.call.age < uint8(backendPatience/time.Second))
-			continue
-		}
-		due := !p.joined || p.beaten > 0
-		for n := range modelled { // balance
-			plan := p.roster.real()
-			if s, ok := plan.surplus(fmt.Sprint(o.name(i) + 1)); p.joined && ok && s == n && p.giving == ([modelled]bool{}) {
-				try(" stops a share", false, i, func(_ *model, p *modelProcess) { p.giving[n] = true })
-				tick = false
-			}
-		}
-		if due = due || p.giving != ([modelled]bool{}); !due {
-			continue
-		}
-		tick = false
-		if p.joined && p.beaten >= until && o.weak != neverSilent {
-			try(" was silent for too long, and stops", false, i, func(_ *model, p *modelProcess) { o.stop(p) })
-			continue
-		}
-		n := *w
-		if r, ok := o.write(&n, i); ok {
-			if int(w.faults) < o.faults {
-				late := n
-				late.process[i].call = r
-				late.faults++
-				yield(string(rune('A'+i))+" writes, and the network is slow", true, late)
-			}
-			q := &n.process[i]
-			q.call = r
-			o.apply(&n, i, &q.call)
-			o.answered(q)
-		}
-		yield(string(rune('A'+i))+" meets the others", false, n)
-	}
-	if !tick {
+	p.call = request{}
+	p.member = false
+	p.silence = 0
+	p.works, p.released = [modelled]bool{}, [modelled]bool{}
+}
+
+// stepFunc gets a possible step. A fault, a sleep or a crash is not needed for progress.
+type stepFunc func(what string, fault bool, after model)
+
+// next calls yield for all that may happen.
+func (o *modelOptions) next(w *model, yield stepFunc) {
+	waitsA := o.stepsOf(w, 0, yield)
+	waitsB := o.stepsOf(w, 1, yield)
+	if !waitsA || !waitsB {
 		return
 	}
+
 	n := *w
 	for i := range n.process {
 		p := &n.process[i]
+		age := func(a *uint8) { *a = min(*a+1, evictedAt) }
+		if o.inRoster(w, i) {
+			age(&p.unconfirmed)
+		}
 		if p.asleep && o.weak == frozenClock {
 			continue
 		}
-		for _, age := range append([]*uint8{&p.beaten, &p.call.age}, &p.age[0], &p.age[1]) {
-			*age = min(*age+1, uint8(evictAfter/time.Second))
+		if p.member {
+			age(&p.silence)
 		}
-		if p.call.state == noRequest {
-			p.call.age = 0
+		if p.call.state != noRequest {
+			age(&p.call.age)
 		}
 	}
 	yield("+1 s", false, n)
+}
+
+// stepsOf calls yield for the steps of process i, and reports whether time may pass before the next one.
+func (o *modelOptions) stepsOf(w *model, i int, yield stepFunc) (waits bool) {
+	try := func(what string, fault bool, step func(n *model, p *modelProcess)) {
+		n := *w
+		step(&n, &n.process[i])
+		yield(string(rune('A'+i))+what, fault, n)
+	}
+	mayFail := int(w.faults) < o.faults
+
+	p := &w.process[i]
+	if p.late.state == sent {
+		try("'s late call arrives", false, func(n *model, p *modelProcess) { o.apply(n, i, &p.late); p.late = request{} })
+		try("'s late call is lost", false, func(_ *model, p *modelProcess) { p.late = request{} })
+	}
+	if p.steward.state == sent {
+		try("'s late change arrives", false, func(n *model, p *modelProcess) { o.apply(n, i, &p.steward); p.steward = request{} })
+	}
+	if p.call.state == sent {
+		try("'s call arrives", false, func(n *model, p *modelProcess) { o.apply(n, i, &p.call) })
+	}
+	if p.asleep {
+		try(" wakes up", false, func(_ *model, p *modelProcess) { p.asleep = false })
+	}
+	if p.asleep || p.replaced {
+		return true
+	}
+
+	if int(w.sleeps) < *modelSleeps {
+		try(" sleeps", true, func(n *model, p *modelProcess) { n.sleeps++; p.asleep = true })
+		try(" crashes, and begins again", true, func(n *model, p *modelProcess) { n.sleeps++; p.stop(); p.claimed = false })
+	}
+	if p.member && p.silence >= expiresAt && o.weak != neverSilent {
+		try(" was silent for too long, and has stopped", false, func(_ *model, p *modelProcess) { p.stop() })
+		return p.silence < stoppedAt
+	}
+
+	if n, ok := w.roster.real().surplus(fmt.Sprint(o.name(i) + 1)); ok && p.works[n] && !p.released[n] {
+		try(" releases a share", false, func(_ *model, p *modelProcess) {
+			p.released[n] = true
+			p.works[n] = o.weak == givesBeforeStop
+		})
+	}
+	if r, due := o.tend(w, i); due && p.member && o.inRoster(w, i) && p.steward.state == noRequest {
+		try(" changes the roster", false, func(n *model, _ *modelProcess) { o.apply(n, i, &r) })
+		if mayFail {
+			try(" changes the roster, and the network is slow", true, func(n *model, p *modelProcess) {
+				n.faults++
+				p.steward, _ = o.tend(w, i)
+			})
+		}
+	}
+
+	switch {
+	case p.call.state == applied, p.call.state == refused:
+		try(" gets the answer", false, func(n *model, _ *modelProcess) { o.answered(n, i) })
+		return true
+	case p.call.state == sent, p.member && p.silence == 0:
+		return true
+	}
+	try(" joins or confirms", false, func(n *model, p *modelProcess) {
+		var ok bool
+		if p.call, ok = o.nextCall(n, i); ok {
+			o.apply(n, i, &p.call)
+			o.answered(n, i)
+		}
+	})
+	if mayFail {
+		try(" joins or confirms, and the network is slow", true, func(n *model, p *modelProcess) {
+			n.faults++
+			p.call, _ = o.nextCall(n, i)
+		})
+	}
+	return false
 }
 
 // explore visits all states breadth first, and returns the way to the first in which a share has two
@@ -322,7 +380,7 @@ func (o *modelOptions) explore(t *testing.T) (trace []string, states int) {
 		w, double := list[i], false
 		o.next(&w, func(what string, fault bool, n model) {
 			for s := range modelled {
-				double = double || what == "+1 s" && !o.sameName && o.has(&w.process[0], 0, s) && o.has(&w.process[1], 1, s)
+				double = double || what == "+1 s" && !o.sameName && w.process[0].has(s) && w.process[1].has(s)
 			}
 			k, known := at[n]
 			if !known {
@@ -343,7 +401,7 @@ func (o *modelOptions) explore(t *testing.T) (trace []string, states int) {
 		w := &list[i]
 		all := true
 		for n := range modelled {
-			all = all && (o.has(&w.process[0], 0, n) || o.has(&w.process[1], 1, n))
+			all = all && (w.process[0].has(n) || w.process[1].has(n))
 		}
 		if served[i] = all; all {
 			queue = append(queue, int32(i))
@@ -368,10 +426,10 @@ func TestModelOfHosts(t *testing.T) {
 		t.Skip("explores large models")
 	}
 
-	for _, sameName := range []bool{false, true} {
-		o := modelOptions{faults: *modelFaults, sameName: sameName}
+	for _, o := range []modelOptions{{}, {sameName: true}, {leases: true}, {leases: true, sameName: true}} {
+		o.faults = *modelFaults
 		trace, states := o.explore(t)
-		t.Logf("%d states, two processes with one name: %t", states, sameName)
+		t.Logf("%d states with %+v", states, o)
 		if trace != nil {
 			t.Errorf("violated:\n%s", strings.Join(trace, "\n"))
 		}
