@@ -22,7 +22,9 @@ var crashes = []struct {
 	kills  int
 }{{"store/boltstore", 500}, {"store/etcdstore", 100}}
 
-func deepNames() []string { return []string{"fuzz", "soak", "mutate", "crash", "hosts", "released"} }
+func deepNames() []string {
+	return []string{"fuzz", "soak", "mutate", "crash", "hosts", "progress", "upgrade", "released"}
+}
 
 // deepSteps returns the steps of the chosen long job.
 func (g *gate) deepSteps() []step {
@@ -68,6 +70,16 @@ func (g *gate) deepSteps() []step {
 				"go", "test", "-count=1", "-v", "-timeout=" + deepTimeout.String(), "-run=^(TestFences|TestTruncations|TestProcesses)$", "./replicator",
 				"-replicator.reverses=300", "-replicator.truncations=1500", "-replicator.kills=5",
 			},
+		})}}
+	case "progress":
+		return []step{{"deep-progress", "5000 scenarios in which hosts must finish their work after faults", g.commandStep(command{
+			env:  []string{"RAPID_CHECKS=5000"},
+			args: []string{"go", "test", "-count=1", "-v", "-timeout=" + deepTimeout.String(), "./store/host/internal/progress"},
+		})}}
+	case "upgrade":
+		return []step{{"deep-upgrade", "processes of 0f34ed4 beside today's, on one etcd", g.commandStep(command{
+			dir:  "internal/compat",
+			args: []string{"go", "test", "-count=1", "-v", "-timeout=" + deepTimeout.String(), "./upgrade", "-upgrade.from=0f34ed4"},
 		})}}
 	case "released":
 		return g.releasedSteps()

@@ -30,7 +30,10 @@ import (
 	"go.uber.org/zap"
 )
 
-var kills = flag.Int("replicator.kills", 1, "how often TestProcesses kills a process, and suspends one")
+var (
+	kills = flag.Int("replicator.kills", 1, "how often TestProcesses kills a process, and suspends one")
+	other = flag.String("replicator.other", "", "the test `program` of another commit, which TestProcesses runs as one of its processes")
+)
 
 // child tells a process which host it is, in JSON.
 type child struct {
@@ -155,6 +158,9 @@ func TestProcesses(t *testing.T) {
 		text, err := json.Marshal(child{name, etcd, brokers.URL, east.fake.ListenAddrs(), west.fake.ListenAddrs()})
 		w.check(err)
 		cmd := exec.Command(os.Args[0])
+		if name == "b" && *other != "" {
+			cmd = exec.Command(*other)
+		}
 		cmd.Env, cmd.Stderr = append(os.Environ(), childEnv+"="+string(text)), os.Stderr
 		_, err = cmd.StdinPipe()
 		w.check(err)
