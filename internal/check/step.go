@@ -181,8 +181,13 @@ func (g *gate) all(ctx context.Context, note string, commands ...command) result
 	return pass(note)
 }
 
-// String returns the command as a user would type it in the root.
+// String returns the command as a user would type it in the root. For a command in a temporary
+// directory, it omits the environment, which is about that directory.
 func (c command) String() string {
+	if c.abs != "" {
+		return strings.Join(c.args, " ")
+	}
+
 	words := slices.Concat(c.env, c.args)
 	if c.dir != "" {
 		words = slices.Concat([]string{"cd", c.dir, "&&"}, words)
