@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/clusterlink-go/clusterlink/internal/codes"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/link/reader"
 	"github.com/clusterlink-go/clusterlink/validate"
@@ -27,6 +28,9 @@ func TestExamplesOfOtherFormats(t *testing.T) {
 		var example struct {
 			Format reader.Format
 			Text   string
+		}
+		if r.Code == codes.SingleBroker || r.Code == codes.StoppedTopicDeleted {
+			continue // package internal/lint runs their examples
 		}
 		if r.Example == "" || ofOperations[r.Code] || strings.HasPrefix(string(r.Code), "kafka-mirror-") { // whose examples link/mirror runs
 			continue

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/clusterlink-go/clusterlink/internal/keyvalue"
 	"github.com/clusterlink-go/clusterlink/internal/text"
 	"github.com/clusterlink-go/clusterlink/link"
 )
@@ -96,7 +97,7 @@ func (n *unknownNames) check(r *report, h *half, i int) (means string) {
 	if n.last == nil {
 		n.last = make(map[string]int)
 	}
-	if last, again := n.last[e.Name]; again && !full {
+	if last, again := n.last[e.Name]; again && !full && !keyvalue.MayBeSecret(h.req.Configs, i) {
 		checkDuplicate(r, h, i, last, nil)
 	}
 	n.last[e.Name] = i
@@ -144,6 +145,9 @@ func (n *unknownNames) check(r *report, h *half, i int) (means string) {
 		r.add(ruleUnknownKey, at, "the file begins with a byte order mark, which became part of the first key", "Save the file as UTF-8 without a byte order mark.")
 	case key != "":
 		r.add(ruleUnknownKey, at, "unknown key "+showName(e.Name)+"; did you mean "+key+"?", "Rename it to "+key+", or remove it if "+key+" is already set.")
+	case !keyMaterial(e.Name) && keyvalue.MayBeSecret(h.req.Configs, i):
+		at.key = ""
+		r.add(ruleUnknownKey, at, "unknown key "+notShown+": it may be a value that slipped onto a line of its own", "Join it with the line before, or remove it.")
 	case !keyMaterial(e.Name):
 		r.add(ruleUnknownKey, at, "unknown key "+showName(e.Name), "Remove it: links have no such config.")
 	case !n.pasted: // one problem for all lines of a text

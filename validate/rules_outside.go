@@ -57,6 +57,21 @@ var outsideRules = []*Rule{
 		Cure:    "Wait until the mirror topic is ACTIVE and its lag is 0.",
 		Example: `{"format":"cli","text":"confluent kafka mirror describe orders --link west --cluster lkc-b\nconfluent kafka mirror truncate-and-restore orders --link west --cluster lkc-b\nconfluent kafka mirror failover orders --link west --cluster lkc-b\n"}`,
 	},
+	{
+		Code: codes.StoppedTopicDeleted, Severity: SeverityWarning, Confidence: link.Documented, Source: "TF resource_kafka_mirror_topic.go",
+		Title:   "The plan deletes a topic that was promoted or failed over.",
+		Why:     "The provider deletes the topic itself, with the records written since then, which exist nowhere else.",
+		Cure:    "Take the resource out of the state instead, with terraform state rm, or a removed block with destroy = false.",
+		Example: `{"format":"terraform","text":"{\"resource_changes\":[{\"type\":\"confluent_kafka_mirror_topic\",\"change\":{\"actions\":[\"delete\"],\"before\":{\"mirror_topic_name\":\"orders\",\"status\":\"STOPPED\"}}}]}"}`,
+	},
+	{
+		Code: codes.SingleBroker, Severity: SeverityWarning, Confidence: link.Observed, Source: "ISS vdesabou/kafka-docker-playground issue 7419",
+		Title: "A link is created on a cluster with KRaft and a single broker.",
+		Why:   "Links need a metadata topic, which has 3 replicas by default, so they fail.",
+		Cure:  "Set confluent.cluster.link.metadata.topic.replication.factor to 1 on the broker.",
+		Example: `{"format":"cli","text":"docker run -d --name b -e KAFKA_PROCESS_ROLES=broker,controller confluentinc/cp-server:8.0.0\n` +
+			`kafka-cluster-links --bootstrap-server b:9092 --create --link west --config bootstrap.servers=broker-a.example.com:9092\n"}`,
+	},
 }
 
 // ruleMirrorMaybeSynced is about configs of mirror topics, which package link/reader and this one find.

@@ -49,6 +49,10 @@ const (
 	ToolTooOld = "tool-too-old"
 	// LinkDeleted: a plan deletes a link, perhaps to create it again.
 	LinkDeleted = "plan-deletes-link"
+	// StoppedTopicDeleted: a plan deletes a topic that was promoted or failed over.
+	StoppedTopicDeleted = "plan-deletes-stopped-topic"
+	// SingleBroker: the link is created on a cluster that has too few brokers for the metadata topic of links.
+	SingleBroker = "single-broker"
 	// UnusedSetting: the setting has no effect on a link of this mode; the tool ignores or
 	// rejects it.
 	UnusedSetting = "unused-setting"

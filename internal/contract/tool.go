@@ -141,13 +141,13 @@ var commands = map[string][]Command{
 	// beginning of their documentation; there is no public list of all flags. --force,
 	// --exclude-validate-link and --alter of kafka-cluster-links have no public source.
 	"kafka-cluster-links": {
-		{Words: "--create", Operation: link.OpCreateLink, Flags: flags(toolFlags, `--link= --link-name= --config= --config-file= --cluster-id=
+		{Words: "--create", Operation: link.OpCreateLink, Flags: flags(toolFlags, `--link= --link-name=@..6.2>--link --config= --config-file= --cluster-id=
 			--consumer-group-filters-json= --consumer-group-filters-json-file= --acl-filters-json= --acl-filters-json-file= --topic-filters-json= --topic-filters-json-file=
 			--validate-only --exclude-validate-link`)},
-		{Words: "--list", Operation: link.OpListLinks, Flags: flags(toolFlags, "--link= --link-name= --include-topics")},
-		{Words: "--describe", Operation: link.OpGetLink, Flags: flags(toolFlags, "--link= --link-name= --include-topics")},
-		{Words: "--delete", Operation: link.OpDeleteLink, Flags: flags(toolFlags, "--link= --link-name= --force")},
-		{Words: "--alter", Operation: link.OpAlterConfigs, Flags: flags(toolFlags, "--link= --link-name= --config= --config-file= --add-config= --add-config-file= --delete-config=")},
+		{Words: "--list", Operation: link.OpListLinks, Flags: flags(toolFlags, "--link= --link-name=@..6.2>--link --include-topics")},
+		{Words: "--describe", Operation: link.OpGetLink, Flags: flags(toolFlags, "--link= --link-name=@..6.2>--link --include-topics")},
+		{Words: "--delete", Operation: link.OpDeleteLink, Flags: flags(toolFlags, "--link= --link-name=@..6.2>--link --force")},
+		{Words: "--alter", Operation: link.OpAlterConfigs, Flags: flags(toolFlags, "--link= --link-name=@..6.2>--link --config= --config-file= --add-config= --add-config-file= --delete-config=")},
 	},
 	"kafka-mirrors": {
 		{Words: "--create", Operation: link.OpCreateMirror, Flags: flags(toolFlags, "--mirror-topic= --source-topic= --link= --link-name= --replication-factor= --config= --config-file=")},

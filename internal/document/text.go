@@ -19,6 +19,8 @@ type Fragment struct {
 	// Plain is set if no part is quoted. Joined is set if [Join] made the text; then it shares no
 	// memory with others.
 	Plain, Joined bool
+	// SingleQuoted is set if a part is in single quotes, in which a shell replaces no variable.
+	SingleQuoted bool
 	// File is the file that was read to get the text, empty for the document itself.
 	File string
 	// Literal is the offset of a variable in single quotes, which no shell replaces.

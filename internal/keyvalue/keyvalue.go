@@ -74,3 +74,37 @@ func IsListed(k *link.Key, v string) bool {
 		return v == known || (anyCase && text.EqualFold(v, known))
 	})
 }
+
+// MayBeSecret reports whether the name of entry i may be a password that slipped onto a line of its own: it resembles no
+// key, and it has no value or follows a secret that has none.
+func MayBeSecret(configs []link.Config, i int) bool {
+	c := &configs[i]
+	if !standsAlone(c) && (i == 0 || !lacksSecret(&configs[i-1])) {
+		return false
+	}
+
+	_, known := link.LookupKey(c.Name)
+	_, foreign := link.NonLinkKey(c.Name)
+	if known || foreign {
+		return false
+	}
+	_, near := link.SuggestKey(c.Name)
+	return !near
+}
+
+// standsAlone reports whether a name is all of its line, but for what may be the padding of Base64.
+func standsAlone(c *link.Config) bool {
+	if !c.NameOffset.IsValid() || strings.Trim(c.Value.Reveal(), "=") != "" {
+		return false
+	}
+
+	separator := int(c.ValueOffset-c.NameOffset) - len(c.Name) // negative if both have the offset of their file's name
+	unlikeKey := strings.ContainsAny(c.Name, "0123456789") || strings.ToLower(c.Name) != c.Name
+	return separator <= 0 || (separator == 1 && unlikeKey)
+}
+
+func lacksSecret(c *link.Config) bool {
+	k, known := link.LookupKey(c.Name)
+	value := strings.TrimSpace(c.Value.Reveal())
+	return known && k.Sensitive && (value == "" || strings.HasSuffix(value, "password="))
+}

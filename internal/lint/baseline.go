@@ -6,13 +6,10 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"os"
 	"path"
 	"path/filepath"
 	"slices"
 
-	"github.com/clusterlink-go/clusterlink/internal/lint/files"
-	"github.com/clusterlink-go/clusterlink/internal/plain"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/validate"
 )
@@ -62,11 +59,11 @@ type Baseline map[Identity]int
 
 // ReadBaseline reads the output of check, pair or graph with --format json.
 func ReadBaseline(file string) (Baseline, error) {
-	data, err := os.ReadFile(file)
+	data, err := readFile(file, maxBaseline)
 	if err != nil {
-		return nil, files.Reason(err)
+		return nil, err
 	}
-	data = bytes.TrimPrefix(plain.UTF8(data), []byte(plain.Mark)) // as PowerShell saves it
+
 	list := make([]struct {
 		File     string
 		Item     int
@@ -112,7 +109,8 @@ func (b Baseline) drop(d *Definition, identityOf Identifier) {
 	if b == nil {
 		return
 	}
-	d.Problems = slices.DeleteFunc(d.Problems, func(p validate.Problem) bool {
+
+	known := func(p validate.Problem) bool {
 		id := identityOf(d.Name, d.Item.Index, &p)
 		if b[id] == 0 {
 			return false
@@ -120,7 +118,9 @@ func (b Baseline) drop(d *Definition, identityOf Identifier) {
 		b[id]--
 		d.Baselined++
 		return true
-	})
+	}
+	d.Problems = slices.DeleteFunc(d.Problems, known)
+	d.Repeated = slices.DeleteFunc(d.Repeated, known)
 }
 
 // String returns the identity in a form that never changes, because fingerprints are made of it.

@@ -7,6 +7,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/internal/codes"
 	"github.com/clusterlink-go/clusterlink/internal/lint/files"
+	"github.com/clusterlink-go/clusterlink/internal/text"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/link/reader"
 	"github.com/clusterlink-go/clusterlink/validate"
@@ -34,6 +35,10 @@ type Definition struct {
 	Err      error
 	Item     reader.Item
 	Problems validate.Problems
+	// Repeated are the problems that make it invalid, but are reported with another definition.
+	Repeated validate.Problems
+	// singleBroker is the name of a file that starts its cluster with too few brokers, empty if there is none.
+	singleBroker string
 	// Suppressed and Baselined count the problems that are not shown.
 	Suppressed, Baselined int
 }
@@ -127,4 +132,20 @@ func (d *Definition) Start() link.Offset {
 		}
 	}
 	return cmp.Or(first, d.Item.Start)
+}
+
+// MostlyUnknown reports whether the configs of a definition are in something that was not read, but for a few.
+func (d *Definition) MostlyUnknown() bool {
+	if !d.Defines() || d.Item.Unknown() != "*" {
+		return false
+	}
+
+	const few = 2
+	known := 0
+	for _, c := range d.Item.Request.Configs {
+		if c.Name != "link.mode" && c.Name != "connection.mode" && !text.Wholly(c.Value.Reveal()) {
+			known++
+		}
+	}
+	return known < few
 }

@@ -10,6 +10,7 @@ import (
 	"regexp"
 	"slices"
 
+	"github.com/clusterlink-go/clusterlink/internal/evidence"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/link/reader"
 	"github.com/clusterlink-go/clusterlink/store/dryrun"
@@ -43,18 +44,24 @@ type Linter struct {
 	Identify Identifier
 }
 
-// Check sets the problems of a definition. An internal error makes the definition unreadable.
-func (l *Linter) Check(d *Definition) {
-	if d.Kind == Unreadable {
-		return
+// Check sets the problems of definitions. Each fault is reported once. An internal error makes a definition unreadable.
+func (l *Linter) Check(list []*Definition) {
+	for _, d := range list {
+		if d.Kind == Unreadable {
+			continue
+		}
+		err := Protect(fmt.Sprintf("definition %d", d.Item.Index), func() {
+			d.Problems = l.problems(d)
+			l.applySettings(d)
+		})
+		if err != nil {
+			d.Kind, d.Err, d.Problems = Unreadable, err, nil
+		}
 	}
 
-	err := Protect(fmt.Sprintf("definition %d", d.Item.Index), func() {
-		d.Problems = l.problems(d)
-		l.Suppress(d)
-	})
-	if err != nil {
-		d.Kind, d.Err = Unreadable, err
+	l.removeRepeats(list)
+	for _, d := range list {
+		l.Baseline.drop(d, l.Identify)
 	}
 }
 
@@ -71,7 +78,7 @@ func (l *Linter) CheckHalf(d *Definition, side link.Pointer) {
 // problems returns all problems of a definition by itself, in the order of the file.
 func (l *Linter) problems(d *Definition) validate.Problems {
 	if d.Kind == Operations {
-		return dryrun.Check(d.Read, l.editionOf(d))
+		return append(dryrun.Check(d.Read, l.editionOf(d)), d.unfollowedProblems()...)
 	}
 	if l.Named {
 		d.Item.NameOffset = 0 // the name in the file is not used
@@ -81,7 +88,10 @@ func (l *Linter) problems(d *Definition) validate.Problems {
 	if d.Kind == Mirror {
 		problems = l.mirrorProblems(d)
 	} else {
-		problems = l.ForValidate(d, l.LocalCluster).Check()
+		problems = append(l.ForValidate(d, l.LocalCluster).Check(), d.brokerProblems()...)
+	}
+	if d.Item.Context().Excerpt {
+		problems = evidence.Weigh(problems, evidence.Excerpt)
 	}
 	slices.SortStableFunc(problems, func(p, q validate.Problem) int { return cmp.Compare(d.Offset(&p), d.Offset(&q)) })
 	return problems
@@ -115,7 +125,7 @@ func (l *Linter) Counts(p *validate.Problem) bool {
 
 // Valid reports whether a definition was read and its problems leave it valid.
 func (l *Linter) Valid(d *Definition) bool {
-	return d.Err == nil && !slices.ContainsFunc(d.Problems, func(p validate.Problem) bool { return l.Counts(&p) })
+	return d.Err == nil && len(d.Repeated) == 0 && !slices.ContainsFunc(d.Problems, func(p validate.Problem) bool { return l.Counts(&p) })
 }
 
 // Protect runs do and turns a panic into an error, so that one unexpected input does not

@@ -2,6 +2,7 @@ package lint
 
 import (
 	"cmp"
+	"regexp"
 	"slices"
 
 	"github.com/clusterlink-go/clusterlink/internal/codes"
@@ -55,5 +56,42 @@ func (l *Linter) mirrorProblems(d *Definition) validate.Problems {
 			found[i].Detail = cmp.Or(found[i].Detail, "the settings of the mirror are in a file that was not read")
 		}
 	}
-	return validate.Findings(found)
+
+	problems := validate.Findings(found)
+	if d.Legible() {
+		problems = append(problems, clientProblems(d, problems)...)
+	}
+	return problems
+}
+
+// aboutClients matches the codes of the rules for links that hold for every client of Kafka: those about addresses,
+// logins, TLS, and values that were damaged when they were written.
+var aboutClients = regexp.MustCompile(`^(?:bootstrap-(?:malformed|without-port|read-in-part|web-address|odd-|unroutable|scheme-differs)|` +
+	`(?:jaas|sasl|oauth|kerberos|iam|tls|pem|store|keystore|value|list)-)`)
+
+// clientProblems returns the problems of the settings with which a mirror connects, unless they have one already. They are
+// at most warnings, because Kafka accepts the mirror and then can't connect.
+func clientProblems(d *Definition, known validate.Problems) (problems validate.Problems) {
+	shared := &link.CreateRequest{Configs: slices.DeleteFunc(slices.Clone(d.Item.Request.Configs), func(c link.Config) bool {
+		ofLink, inLinks := link.LookupKey(c.Name)
+		_, inMirrors := mirror.LookupKey(c.Name)
+		return !inLinks || !inMirrors || ofLink.Category == link.CategoryLink
+	})}
+	reported := map[string]bool{}
+	for _, p := range known {
+		reported[p.Key] = reported[p.Key] || p.Severity != validate.SeverityInfo
+	}
+
+	v := validate.Definition{Request: shared, Format: string(reader.Properties), Options: validate.Options{Unknown: d.Item.Unknown()}}
+	for _, p := range v.Check() {
+		ofType := p.Code == "value-not-number" || p.Code == "value-out-of-bounds" || p.Code == "value-beyond-known-bounds" || p.Code == "value-below-zero"
+		if !aboutClients.MatchString(string(p.Code)) || ofType || reported[p.Key] || p.Code == "sasl-mechanism-missing" {
+			continue
+		}
+		if p.Severity == validate.SeverityError {
+			p.Severity = validate.SeverityWarning
+		}
+		problems = append(problems, p)
+	}
+	return problems
 }

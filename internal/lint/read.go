@@ -15,6 +15,7 @@ func (l *Linter) Read(args []string) (list []*Definition, passed []*Document) {
 	about := map[string]bool{} // by directory: whether one of its files defines a link
 	configured := configs{}
 	docs := l.Documents(args)
+	readModules(docs)
 	parts := map[string]string{} // config files of commands, each with the script that uses it
 	for _, d := range docs {
 		if d.Err == nil && d.Passed == "" {
@@ -26,6 +27,8 @@ func (l *Linter) Read(args []string) (list []*Definition, passed []*Document) {
 			}
 		}
 	}
+
+	brokers := brokersOf(docs)
 	for _, d := range docs {
 		if script := parts[filepath.Clean(d.Name)]; script != "" && d.Dir != "" && d.Passed == "" {
 			d.Passed = "it is a config file of a command in " + script
@@ -46,13 +49,14 @@ func (l *Linter) Read(args []string) (list []*Definition, passed []*Document) {
 		}
 		for _, def := range found {
 			l.recognizeMirror(def)
+			def.singleBroker = brokers.singleFor(def)
 		}
 		list = append(list, found...)
 	}
 	for _, arg := range args {
 		if info, err := os.Stat(arg); err == nil && info.IsDir() && !about[arg] {
 			why := "no file in the directory defines a link"
-			if i := slices.IndexFunc(passed, func(d *Document) bool { return d.Dir == arg && d.Passed != definesNone }); i >= 0 {
+			if i := slices.IndexFunc(passed, func(d *Document) bool { return d.Dir == arg && d.Passed != definesNone && d.Passed != noFormat }); i >= 0 {
 				why += ": in " + filepath.ToSlash(passed[i].Name) + ", " + passed[i].Passed
 			}
 			list = append(list, NewUnreadable(arg, errors.New(why)))

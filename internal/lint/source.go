@@ -9,6 +9,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 
 	"github.com/clusterlink-go/clusterlink/internal/lint/files"
@@ -19,14 +20,6 @@ import (
 
 // StdinName stands for standard input, as an argument and in reports.
 const StdinName = "-"
-
-// Limits of the length of a file, in bytes. The first is for definitions; it is far above the
-// limit of the decoder, so that the decoder reports files that are too long. The second is for
-// files without definitions, such as a listing of a million mirror topics.
-const (
-	maxRead    = 32 << 20
-	maxListing = 512 << 20
-)
 
 // Document is a file with its content, or the reason why it was not read.
 type Document struct {
@@ -40,16 +33,24 @@ type Document struct {
 	public  []reader.Span // set by Public
 	// Settings are the settings of the configuration file.
 	Settings Settings
-	// loneBroker is set if the file starts a single broker on which links fail.
-	loneBroker bool
-	// setsCopies is set if the file has the setting that such a broker needs.
-	setsCopies bool
+	// root is the folder in which the file refers to other files.
+	root string
+	// module is the text of a file of Terraform that is read with its module, even if it is skipped.
+	module []byte
+	// others are the other files in which values of definitions stand, by their paths. All documents share them.
+	others map[string]*otherFile
+	// operationOrigins are the origins of parts of its operations.
+	operationOrigins map[link.Pointer]map[link.Offset]origin
+	brokers          brokerFile
+	// unfollowed are the offsets of commands that create links in a file of no known format.
+	unfollowed []link.Offset
 }
 
 // Documents reads the files that the arguments name: a path, "-", or a directory, which
 // means the files in it and below it.
 func (l *Linter) Documents(args []string) []*Document {
 	var docs []*Document
+	others := map[string]*otherFile{}
 	for i, arg := range args {
 		found := []files.File{{Name: arg}}
 		if arg != StdinName {
@@ -58,7 +59,7 @@ func (l *Linter) Documents(args []string) []*Document {
 			found[0].Err = errors.New("standard input can be read only once")
 		}
 		for _, f := range found {
-			d := &Document{File: f}
+			d := &Document{File: f, others: others}
 			if f.Err == nil && f.Passed == "" { // an internal error is reported for that file
 				if err := Protect("reading", func() { d.Err = l.load(d) }); err != nil {
 					d.Err = err
@@ -70,14 +71,23 @@ func (l *Linter) Documents(args []string) []*Document {
 	return docs
 }
 
-// load reads a document and finds its format. A file of a directory is skipped if it is
-// not about links.
+// load reads a document and finds its format. A file of a directory is skipped if it is not about links.
 func (l *Linter) load(d *Document) error {
 	named := d.Dir == ""
-	if !named && l.Input == "" && filepath.Ext(d.Name) != "" && reader.FormatOf(d.Name, nil) == "" {
-		d.Passed = "no format has this extension"
+	if !named && l.Input == "" && !mayHaveFormat(d.Name) {
+		d.Passed = noFormat
+		l.findUnfollowed(d)
 		return nil
 	}
+	if !named {
+		if skip, err := l.isLongAndUnrelated(d); err != nil {
+			return err
+		} else if skip {
+			d.Passed = definesNone
+			return nil
+		}
+	}
+
 	in, err := l.open(d.Name)
 	if err != nil {
 		return err
@@ -86,18 +96,56 @@ func (l *Linter) load(d *Document) error {
 	if err := l.readAll(d, in); err != nil || d.Read != nil {
 		return files.Reason(err)
 	}
-	d.loneBroker, d.setsCopies = hasLoneBroker(d.Data), setsCopies(d.Data)
-	if d.Format = l.Input; d.Format == "" {
-		d.Format = reader.FormatOf(d.Name, d.Data)
-	}
-	switch {
-	case named && d.Format == "":
+
+	d.brokers = readBrokers(d.Data)
+	d.Format = cmp.Or(l.Input, reader.FormatOf(d.Name, d.Data))
+	if named && d.Format == "" {
 		return fmt.Errorf("unknown file format; set it with --input %s|%s", join(reader.Formats(), "|"), reader.Markdown)
-	case !named && !reader.AboutLinks(d.Name, d.Data, d.Format):
-		d.Data, d.Passed = nil, definesNone
+	}
+	if !named && !reader.AboutLinks(d.Name, d.Data, d.Format) {
+		d.Passed = definesNone
+	}
+
+	if d.isInModule() {
+		d.module = d.Data
+	}
+	if d.Passed != "" {
+		d.Data = nil
 	}
 	return nil
 }
+
+// templateEnding matches the extension of a template, after which only the content may show the format.
+var templateEnding = regexp.MustCompile(`(?i)\.(?:template|tmpl|tpl|tftpl|gotmpl|j2|jinja2?|erb)$`)
+
+func mayHaveFormat(name string) bool {
+	return filepath.Ext(templateEnding.ReplaceAllString(name, "")) == "" || reader.FormatOf(name, nil) != ""
+}
+
+// isLongAndUnrelated reports whether a file exceeds a limit, but defines no link.
+func (l *Linter) isLongAndUnrelated(d *Document) (bool, error) {
+	info, err := os.Stat(d.Name)
+	if err != nil || info.Size() <= min(link.MaxBytes, cmp.Or(l.MaxBytes, link.MaxBytes)) {
+		return false, nil // opening the file reports the error
+	}
+
+	f, err := os.Open(d.Name)
+	if err != nil {
+		return false, nil
+	}
+	defer func() { _ = f.Close() }()
+	head, err := io.ReadAll(io.LimitReader(f, link.MaxBytes))
+	format := cmp.Or(l.Input, reader.FormatOf(d.Name, head))
+	if err != nil || format == "" {
+		return err == nil, files.Reason(err)
+	}
+
+	defines, err := definesLink(io.MultiReader(bytes.NewReader(head), f), format)
+	return err == nil && !defines, files.Reason(err)
+}
+
+// noFormat is the reason why programs, images and the like are skipped.
+const noFormat = "no format has this extension"
 
 // definesNone is the reason why most files are skipped.
 const definesNone = "it defines no link"
@@ -110,26 +158,6 @@ func (l *Linter) open(name string) (io.ReadCloser, error) {
 	return f, files.Reason(err)
 }
 
-// ReadText reads a file without definitions, or standard input, and converts it to UTF-8 without a byte order mark.
-func (l *Linter) ReadText(name string) ([]byte, error) {
-	in, err := l.open(name)
-	if err != nil {
-		return nil, err
-	}
-	defer func() { _ = in.Close() }()
-	data, err := readAtMost(in, maxListing)
-	return bytes.TrimPrefix(plain.UTF8(data), []byte(plain.Mark)), err
-}
-
-// readAtMost reads everything, and returns an error if there are more than most bytes.
-func readAtMost(r io.Reader, most int64) ([]byte, error) {
-	data, err := io.ReadAll(io.LimitReader(r, most+1))
-	if err == nil && int64(len(data)) > most {
-		return nil, fmt.Errorf("the file has more than %d bytes", most)
-	}
-	return data, files.Reason(err)
-}
-
 // readAll reads a whole file. If it is a plan that exceeds the limit for definitions, it is
 // read as a stream, which needs little memory.
 func (l *Linter) readAll(d *Document, r io.Reader) error {
@@ -137,6 +165,7 @@ func (l *Linter) readAll(d *Document, r io.Reader) error {
 	if err != nil {
 		return err
 	}
+
 	long := len(data) > link.MaxBytes
 	all := io.MultiReader(bytes.NewReader(data), r)
 	plan := long && (l.Input == reader.Terraform || l.Input == "" && reader.FormatOf(d.Name, data) == reader.Terraform)
@@ -146,12 +175,14 @@ func (l *Linter) readAll(d *Document, r io.Reader) error {
 		}
 		return err
 	}
-	most := cmp.Or(l.MaxBytes, maxRead)
-	if long {
+
+	most := min(cmp.Or(l.MaxBytes, maxRead), maxRead)
+	size := sizeOf(r)
+	if long && (l.MaxBytes == 0 || size <= l.MaxBytes) {
 		data, err = io.ReadAll(io.LimitReader(all, most+1))
 	}
-	if int64(len(data)) > most && l.MaxBytes > 0 {
-		return fmt.Errorf("the file has more than the %d bytes that --max-bytes allows", most)
+	if l.MaxBytes > 0 && max(size, int64(len(data))) > l.MaxBytes {
+		return fmt.Errorf("the file has more than the %d bytes that --max-bytes allows", l.MaxBytes)
 	}
 	d.Data = data[:min(int64(len(data)), most)]
 	return err
@@ -161,7 +192,8 @@ func (l *Linter) readAll(d *Document, r io.Reader) error {
 // it refers to.
 func (d *Document) parse() {
 	if d.Read == nil {
-		folder, done := folderOf(d.Name)
+		d.root = rootOf(d.Name, filepath.Dir(d.Name))
+		folder, done := openFolder(d.root)
 		defer done()
 		d.Read = reader.ReadFileIn(folder, d.Name, d.Data, d.Format)
 		d.Data = d.Read.Kept()
@@ -171,27 +203,61 @@ func (d *Document) parse() {
 	}
 }
 
-// folderOf opens the folder in which a file may refer to other files: the current one or, if the file is not below
-// it, that of the file. Files outside the folder can't be opened, not even through a symbolic link. The result is nil
-// if there is no folder. The caller must call done.
-func folderOf(file string) (folder fs.FS, done func()) {
-	for _, dir := range []string{".", filepath.Dir(file)} {
-		root, err := os.OpenRoot(dir)
-		if err != nil || file == StdinName {
-			break
-		}
-		if _, err = root.Stat(file); err == nil || dir != "." {
-			return root.FS(), func() { _ = root.Close() }
-		}
-		_ = root.Close()
-	}
-	return nil, func() {} // not an error: the file itself was read
-}
-
 // Public returns the parts of Data that have no secrets.
 func (d *Document) Public() []reader.Span {
 	if d.public == nil {
 		d.public = append([]reader.Span{}, d.Read.Public()...)
 	}
 	return d.public
+}
+
+// rootOf returns the folder in which a file may refer to other files: the current one if the file is below it, and
+// otherwise the given one. It is empty for standard input.
+func rootOf(file, otherwise string) string {
+	if file == StdinName {
+		return ""
+	}
+
+	root, err := os.OpenRoot(".")
+	if err != nil {
+		return otherwise
+	}
+	defer func() { _ = root.Close() }()
+	if _, err := root.Stat(file); err != nil {
+		return otherwise
+	}
+	return "."
+}
+
+// openFolder opens a folder, so that files outside it can't be opened, not even through a symbolic link. The result is
+// nil if there is no such folder, which is no error: a reader says which files it misses. The caller must call done.
+func openFolder(dir string) (folder fs.FS, done func()) {
+	root, err := os.OpenRoot(dir)
+	if err != nil {
+		return nil, func() {}
+	}
+	return root.FS(), func() { _ = root.Close() }
+}
+
+// readFile reads a file of at most so many bytes, as UTF-8 without a byte order mark.
+func readFile(name string, most int64) ([]byte, error) {
+	f, err := os.Open(name)
+	if err != nil {
+		return nil, files.Reason(err)
+	}
+	defer func() { _ = f.Close() }()
+	return readText(f, most)
+}
+
+func readText(r io.Reader, most int64) ([]byte, error) {
+	data, err := readAtMost(r, most)
+	return bytes.TrimPrefix(plain.UTF8(data), []byte(plain.Mark)), err
+}
+
+// ReadText reads a file without definitions, or standard input, as UTF-8 without a byte order mark.
+func (l *Linter) ReadText(name string) ([]byte, error) {
+	if name == StdinName {
+		return readText(l.Stdin, maxListing)
+	}
+	return readFile(name, maxListing)
 }

@@ -57,6 +57,12 @@ func (s *ignores) covers(code link.Code, line int) bool {
 // that comments or the configuration file suppress, and those in the baseline. The others get
 // the severity that the configuration file sets.
 func (l *Linter) Suppress(d *Definition) {
+	l.applySettings(d)
+	l.Baseline.drop(d, l.Identify)
+}
+
+// applySettings is [Linter.Suppress] without the baseline.
+func (l *Linter) applySettings(d *Definition) {
 	for i := range d.Problems {
 		p := &d.Problems[i]
 		p.Severity = cmp.Or(d.Settings.Rules[p.Code], p.Severity)
@@ -69,17 +75,12 @@ func (l *Linter) Suppress(d *Definition) {
 		if slices.Contains(l.Ignored, p.Code) || l.Quiet && !l.Counts(&p) {
 			return true
 		}
-		if len(d.ignores.list) == 0 {
-			return false
-		}
-		line, _ := d.Position(&p)
-		covered := d.ignores.covers(p.Code, line)
+		covered := d.isIgnored(&p)
 		if covered {
 			d.Suppressed++
 		}
 		return covered
 	})
-	l.Baseline.drop(d, l.Identify)
 }
 
 // Notice is a remark about a file, not a problem of its definitions.

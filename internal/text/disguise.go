@@ -24,6 +24,8 @@ func Disguise(v string) string {
 		return "Replace the escapes of HTML with the characters that they stand for."
 	case URLEncoded(v):
 		return "Decode the value: it is URL-encoded."
+	case strings.HasPrefix(v, "\ufeff"):
+		return "Remove the byte order mark at its beginning: save the file as UTF-8 without one."
 	case hidden:
 		return "Remove the invisible characters, such as no-break spaces: they are part of the value."
 	case Quoted(v):

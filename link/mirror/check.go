@@ -33,12 +33,17 @@ func Check(req *link.CreateRequest, whole bool) []link.Finding {
 			c.findings = append(c.findings, link.Finding{Code: codes.MalformedTooMany, Offset: config.NameOffset, Detail: fmt.Sprintf("there are more than %d problems; the rest was not checked", link.MaxFindings)})
 			return c.findings
 		}
-		if seen[config.Name] {
+		if seen[config.Name] && !keyvalue.MayBeSecret(req.Configs, i) {
 			c.at(codeTwice, config, config.Name+" is set twice, and Java uses the last value", "")
 		}
 		seen[config.Name] = true
 		if k, _ := LookupKey(config.Name); ofMirror(k) {
 			c.value(k, config)
+		} else if k == nil && keyvalue.MayBeSecret(req.Configs, i) {
+			c.findings = append(c.findings, link.Finding{
+				Code: codeUnknown, Pointer: config.NamePointer(), Offset: config.NameOffset,
+				Detail: "mirrors have no such setting: it may be a value that slipped onto a line of its own", Cure: "Join it with the line before, or remove it.",
+			})
 		} else if !strings.HasPrefix(config.Name, "config.providers") { // mirrors may have these: no source says
 			c.unknown(config)
 		}

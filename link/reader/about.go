@@ -26,7 +26,7 @@ var extensions = map[string]Format{
 
 var (
 	// drafts matches the endings of templates and backups; the format follows from the extension before them.
-	drafts = regexp.MustCompile(`(?:\.(?:example|sample|template|tmpl|tpl|j2|dist|bak|orig))+$`)
+	drafts = regexp.MustCompile(`(?:\.(?:example|sample|template|tmpl|tpl|tftpl|gotmpl|j2|jinja2?|erb|dist|bak|orig))+$`)
 	// commandFiles matches the names of files that contain commands with any extension, such as
 	// Dockerfile.dev.
 	commandFiles = regexp.MustCompile(`^(?:dockerfile|makefile|jenkinsfile)(?:\.|$)`)

@@ -123,7 +123,7 @@ func TestAddedToItself(t *testing.T) {
 func TestProviderBudget(t *testing.T) {
 	secret := strings.Repeat("s", maxUsed/4)
 	data := "provider \"confluent\" {\n oauth {\n  oauth_external_client_secret = \"" + secret + "\"\n }\n}\n" +
-		strings.Repeat("resource \"confluent_cluster_link\" \"a\" {\n source_kafka_cluster {\n }\n}\n", 6)
+		strings.Repeat("resource \"confluent_cluster_link\" \"a\" {\n source_kafka_cluster {\n }\n destination_kafka_cluster {\n rest_endpoint = \"r\"\n }\n}\n", 6)
 	for k, i := range Read("f.tf", []byte(data), Terraform) {
 		c := i.Request.Lookup("sasl.jaas.config")
 		if k < 4 && (c == nil || !strings.Contains(c.Value.Reveal(), secret)) {

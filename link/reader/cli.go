@@ -58,6 +58,7 @@ func (s *script) cli(command *document.Fragment, args []*document.Fragment, tool
 			}
 		}
 	}
+	c.context.place(c.target())
 	return c
 }
 
@@ -116,6 +117,9 @@ func shorten(s string) string {
 
 const maxWord = 40
 
+// omitted matches a word by which a manual leaves out arguments.
+var omitted = regexp.MustCompile(`^(?:\.\.\.|…|[\[<](?i:flags|options|args|\.\.\.)[\]>])$`)
+
 func (c *cli) strayWords(words []*document.Fragment) {
 	shells := false
 	for _, w := range words {
@@ -130,7 +134,9 @@ func (c *cli) strayWords(words []*document.Fragment) {
 				Code: codes.StrayArgument, Pointer: link.ConfigsPointer, Offset: w.From,
 				Detail: "an empty argument", Cure: "Remove it, or see why the variable in it is empty.",
 			})
-		case strings.HasPrefix(w.String(), "$"):
+		case omitted.Match(w.Text):
+			c.context.Excerpt = true
+		case strings.HasPrefix(w.String(), "$"), strings.HasPrefix(w.String(), "{{"):
 			if !shells { // report this only once per command
 				c.addFinding(unreadFinding("the shell expands this argument, so its value is unknown", w.From))
 			}

@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"encoding/csv"
 	"maps"
+	"path"
 	"regexp"
 	"slices"
 	"strings"
@@ -47,7 +48,7 @@ func (c *cli) pairs(a *argument, text *document.Fragment) {
 		if listed {
 			value = value.Sub(1, len(value.Text)-1)
 		}
-		config := c.add(name.String(), value.String(), f.From, value.From)
+		config := c.add(name.String(), c.sent(value), f.From, value.From)
 		if f.Joined && !listed && !c.confluentCLI {
 			c.addFinding(link.Finding{
 				Code: codes.StrayArgument, Pointer: config.ValuePointer(), Key: config.Name, Offset: value.From,
@@ -55,6 +56,14 @@ func (c *cli) pairs(a *argument, text *document.Fragment) {
 			})
 		}
 	}
+}
+
+// sent returns a value as the tool sends it.
+func (c *cli) sent(value *document.Fragment) string {
+	if c.confluentCLI {
+		return cliEscapes.Replace(value.String())
+	}
+	return value.String()
 }
 
 // splitCSV splits a text at its commas, except those in double quotes.
@@ -102,7 +111,7 @@ func (c *cli) lines(body *document.Fragment) {
 			if value = value.Trim(); len(value.Text) == 0 {
 				value.From = line.Place(len(name.Text))
 			}
-			c.add(name.Trim().String(), value.String(), name.From, value.From)
+			c.add(name.Trim().String(), c.sent(value), name.From, value.From)
 		}
 	}
 }
@@ -153,10 +162,6 @@ func (c *cli) confluent() {
 	c.LocalCluster = c.value("--cluster").String()
 	c.Item.flags = slices.Sorted(maps.Keys(c.flags))
 	c.settings("--config-file")
-	for i := range c.Request.Configs {
-		config := &c.Request.Configs[i]
-		config.Value = link.NewSecret(cliEscapes.Replace(config.Value.Reveal()))
-	}
 	if _, given := c.index["link.mode"]; !given {
 		if mode, at := c.meantMode(); mode != "" {
 			c.add("link.mode", string(mode), at, at)
@@ -202,14 +207,11 @@ func (c *cli) settings(flags ...string) {
 		text, file := c.script.expand(a.value), strings.HasSuffix(a.flag, "-file")
 		var body *document.Fragment
 		if file || c.confluentCLI {
-			body = c.script.settingsFile(a.value)
+			body = cmp.Or(c.script.settingsFile(a.value), c.script.knownLines(a.value))
 		}
 		switch {
 		case body != nil:
-			body, unknown := c.script.filled(body, inLines.FindAllSubmatchIndex(body.Text, -1))
-			if read(body); unknown != nil {
-				c.addUnread(&argument{value: unknown}, "a part of the configuration")
-			}
+			c.readSettingsFile(a, body, read)
 		case !file && text != nil && (!c.confluentCLI || strings.Contains(text.String(), "=")):
 			if full, unknown := c.script.filled(text, inPairs.FindAllSubmatchIndex(text.Text, -1)); unknown == nil {
 				text = full
@@ -218,6 +220,28 @@ func (c *cli) settings(flags ...string) {
 		default:
 			c.addUnread(a, "the configuration")
 		}
+	}
+}
+
+// readSettingsFile reads the text of the file that a flag names.
+func (c *cli) readSettingsFile(a *argument, body *document.Fragment, read func(*document.Fragment)) {
+	first := len(c.Request.Configs)
+	full, unknown := c.script.filled(body, inLines.FindAllSubmatchIndex(body.Text, -1))
+	read(full)
+
+	if body.File != "" {
+		from := otherPlace{file: path.Join(c.script.disk.dir, body.File)}
+		for i := range c.Request.Configs[first:] {
+			config := &c.Request.Configs[first+i]
+			c.setOrigin(config.NamePointer(), from)
+			c.setOrigin(config.ValuePointer(), from)
+		}
+	}
+	if name, _ := c.script.file(a.value); unknown == nil && c.script.open[name] {
+		unknown = a.value
+	}
+	if unknown != nil {
+		c.addUnread(&argument{value: unknown}, "a part of the configuration")
 	}
 }
 

@@ -104,6 +104,12 @@ var toLinks = regexp.MustCompile(`^[^?]*` + linksPath + `/*(?:\?|$)`)
 // request reads a request of the API; name is the command that sends it.
 func (s *script) request(name *document.Fragment, c *curl) {
 	if c.address == nil {
+		if c.method != "GET" {
+			s.turn(name.From) // an unknown address may be one of the API
+		}
+		if c.method == "POST" && slices.ContainsFunc(s.cmd.words, func(w *document.Fragment) bool { return nameParameter.Match(w.Text) }) {
+			s.notFollowed(name.From)
+		}
 		return
 	}
 	cut := s.cmd.cut
@@ -122,6 +128,7 @@ func (s *script) request(name *document.Fragment, c *curl) {
 	}
 	d.Start = name.From
 	d.address(c.address)
+	d.context.place(s.cluster(d.LocalCluster))
 	switch {
 	case !cut.IsValid():
 	case whole:

@@ -105,7 +105,6 @@ func TestReadFileIn(t *testing.T) {
 		{use + "binary", ""},
 		{"envsubst < t > f; " + use + "f", ""},
 		{"sed -i s/here/there/ f; " + use + "f", ""},
-		{"echo link.mode=SOURCE >> none; " + use + "none", ""},
 		{"docker cp broker:/tmp/f f; " + use + "f", ""},
 		{"kubectl cp d/f kafka-0:f; " + use + "/home/f", ""},
 		{post + "-d @../body.json", ""},

@@ -14,6 +14,9 @@ import (
 // follow records what a command changes for the next ones: variables, files and the folder.
 func (s *script) follow(cmd *shellCommand) {
 	s.budget.dollars.add(cmd.dollars...)
+	if cmd.loopVariable != "" {
+		s.set(cmd.loopVariable, nil)
+	}
 	if len(cmd.words) > 0 {
 		s.assign(cmd)
 		if name := cmd.words[0].String(); name == "cd" || name == "pushd" || name == "popd" {
@@ -24,12 +27,18 @@ func (s *script) follow(cmd *shellCommand) {
 	s.writeFiles(cmd)
 }
 
+func (s *script) set(name string, value *document.Fragment) {
+	s.vars[name] = value
+	s.assigned[name]++
+}
+
 var declarers = []string{"export", "local", "readonly", "declare", "typeset"}
 
 // assign records the variables that a command sets.
 func (s *script) assign(cmd *shellCommand) {
 	if name := variableOf(cmd.words[0]); name != "" && len(cmd.words) == 3 && cmd.words[1].String() == "=" { // in PowerShell
-		if s.vars[name] = nil; !cmd.words[2].Plain {
+		s.set(name, nil)
+		if !cmd.words[2].Plain {
 			s.vars[name] = cmd.words[2]
 		}
 		return
@@ -41,20 +50,20 @@ func (s *script) assign(cmd *shellCommand) {
 		case i == 0 && slices.Contains(declarers, w.String()), i > 0 && !sets && bytes.HasPrefix(w.Text, []byte("-")):
 			continue
 		case w.String() == "read": // read -r -d '' NAME <<EOF
-			s.vars[cmd.words[len(cmd.words)-1].String()] = cmd.input
+			s.set(cmd.words[len(cmd.words)-1].String(), cmd.input)
 			return
 		case !sets || !variableName.MatchString(name):
 			return
 		}
 		if known := s.vars[name]; !adds {
-			s.vars[name] = s.addressed(value)
+			s.set(name, s.addressed(value))
 		} else if n := len(known.String()) - 1; n > 0 && known.Text[0] == '(' && bytes.HasPrefix(value.Text, []byte("(")) { // arrays
 			if known = s.budget.take(known); known != nil {
 				known = document.Join(document.Join(known.Sub(0, n), &document.Fragment{Text: []byte(" "), From: value.From}), value.Sub(1, len(value.Text)))
 			}
-			s.vars[name] = known
+			s.set(name, known)
 		} else if known != nil {
-			s.vars[name] = document.Join(known, value)
+			s.set(name, document.Join(known, value))
 		}
 	}
 }

@@ -1,8 +1,9 @@
 package reader
 
 import (
-	"bytes"
-	"io/fs"
+	"cmp"
+	"fmt"
+	"path"
 	"regexp"
 	"slices"
 	"strings"
@@ -11,135 +12,252 @@ import (
 	"github.com/hashicorp/hcl/v2/hclsyntax"
 
 	"github.com/clusterlink-go/clusterlink/internal/codes"
-	"github.com/clusterlink-go/clusterlink/internal/document"
+	"github.com/clusterlink-go/clusterlink/internal/contract"
+	"github.com/clusterlink-go/clusterlink/internal/text"
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
-// module is a Terraform file together with the other files in its folder, which Terraform combines. A
-// file that defines a resource a second time is excluded, because the folder then contains several modules.
+// module is the files of a folder that Terraform combines.
 type module struct {
-	// files are the given file, and the others that are relevant for links.
-	files []*hclReader
-	provider
-	halves []half
-	// names maps references to the names of links.
-	names map[string]string
-	// uses maps a block to those that it refers to; it is nil before the first use.
-	uses map[string][]string
+	files []*hclFile
+	// locals maps the name of a local value to the first file that defines it.
+	locals map[string]*hclFile
+	// variables are the declarations of variables, inputs their values in the files of variables.
+	variables map[string]declaration
+	inputs    map[string]value
+	// overridden has the resources that a file of overrides changes.
+	overridden map[string]bool
+	// uses maps a block to those that it refers to, and providers are the blocks about the provider. Both are nil
+	// before their first use.
+	uses      map[string][]string
+	providers []fileBlock
 }
 
-type half struct {
-	*terraform
-	// resource is the reference that other blocks use.
-	resource string
-	// item is its index among the items of the file, -1 if it is in another file.
-	item int
-}
-
-func newModule(h *hclReader) *module {
-	m := &module{files: []*hclReader{h}, names: map[string]string{}}
-	defined := map[string]bool{}
-	define(h, defined)
-	if folder := h.budget.disk.files; folder != nil && bytes.Contains(h.src, []byte("confluent_")) {
-		names, _ := fs.Glob(folder, "*.tf") // can't fail: the pattern is valid
-		for _, name := range append(names, ".terraform.lock.hcl") {
-			text := h.budget.disk.read(name)
-			if text == nil || !moduleWords.Match(text.Text) || bytes.Equal(text.Text, h.src) {
-				continue
-			}
-			if other, _ := parseHCL(h.budget, text.Text); other != nil && define(other, defined) {
-				m.files = append(m.files, other)
+func newModule(files []*hclFile, inputs map[string]value) *module {
+	m := &module{files: files, inputs: inputs, locals: map[string]*hclFile{}, variables: map[string]declaration{}, overridden: map[string]bool{}}
+	for _, f := range slices.Backward(files) {
+		for name := range f.locals {
+			m.locals[name] = f
+		}
+		for _, b := range f.blocks("variable") {
+			if len(b.Labels) == 1 {
+				m.variables[b.Labels[0]] = declaration{f, b.Body}
 			}
 		}
-	}
-	m.setLocals()
-	for _, f := range m.files {
-		m.settled(f)
-	}
-	for _, f := range m.files[1:] {
-		for _, b := range f.resources(linkResource) {
-			m.link(f, b, -1)
+		if isOverride(f) {
+			for _, b := range f.resources("") {
+				m.overridden[resourceOf(b)] = true
+			}
 		}
 	}
 	return m
 }
 
-// settled reads what a file says about the provider.
-func (m *module) settled(f *hclReader) {
-	for _, b := range f.blocks {
-		switch {
-		case b.Type == "terraform":
-			m.require(f.body(b.Body, b.TypeRange))
-		case b.Type != "provider" || len(b.Labels) != 1:
-		case strings.HasSuffix(b.Labels[0], "/confluentinc/confluent"): // in the lock file
-			m.version = f.body(b.Body, b.TypeRange).Get("version").String()
-		case b.Labels[0] == "confluent" && m.settings == nil:
-			m.settings = f.body(b.Body, b.TypeRange)
+// isOverride reports whether Terraform merges the blocks of a file into those of the others.
+func isOverride(f *hclFile) bool {
+	return strings.HasSuffix(f.name, "_override.tf") || path.Base(f.name) == "override.tf"
+}
+
+// hcl reads a text of Terraform that is a module by itself.
+func (f *found) hcl(data []byte) {
+	f.none = noResource
+	file, bad := parseHCL("", data)
+	if file == nil {
+		f.fail(bad)
+		return
+	}
+	(&scope{module: newModule([]*hclFile{file}, nil)}).read(map[*hclFile]*found{file: f}, f.budget)
+}
+
+// half is a resource that creates a half of a link.
+type half struct {
+	*terraform
+	file *hclFile
+	// resource is the reference that other blocks use.
+	resource string
+}
+
+// read adds the links and mirror topics of the module, and the commands of its provisioners, to the results of their
+// files. Files without a result share the spare budget. A resource with count or for_each is one link.
+func (s *scope) read(results map[*hclFile]*found, spare *budget) {
+	reader := func(f *hclFile, b *hclsyntax.Block) *hclReader {
+		h := &hclReader{f, s, &reading{budget: spare}}
+		if result := results[f]; result != nil {
+			h.budget = result.budget
+		}
+		if b != nil && !h.isCreated(b) {
+			h.scope = s.unbound() // the values may be meant for another resource
+		}
+		return h
+	}
+
+	var halves []half
+	for _, f := range s.files {
+		for _, b := range f.resources(linkResource) {
+			halves = append(halves, reader(f, b).link(b))
+		}
+	}
+	s.checkCreationOrder(halves)
+
+	links := &moduleLinks{named: map[string][]*Item{}, values: map[string]string{}}
+	for _, h := range halves {
+		links.add(h)
+		if result := results[h.file]; result != nil {
+			result.items = append(result.items, h.Item)
+		}
+	}
+
+	for _, f := range s.files {
+		result := results[f]
+		if result == nil {
+			continue
+		}
+		for _, b := range f.resources("") {
+			h := reader(f, b)
+			h.execs(result, b)
+			if b.Labels[0] == mirrorResource {
+				result.operations = append(result.operations, h.mirrorTopic(b, links)...)
+			}
 		}
 	}
 }
 
-// moduleWords matches the files of a module that can be relevant for its links.
-var moduleWords = regexp.MustCompile(`confluent|\b(?:locals|variable)\b`)
+// readProvider returns what the module says about the provider. Its values have the offset at.
+func (h *hclReader) readProvider(at link.Offset) provider {
+	var p provider
+	for _, b := range h.scope.providerBlocks() {
+		body := (&hclReader{b.file, h.scope, h.reading}).body(b.Body, b.TypeRange)
+		if b.file != h.hclFile {
+			h.borrowed.borrow(body, b.file.name, at)
+		}
 
-// define adds the resources of a file, unless one is defined already.
-func define(h *hclReader, defined map[string]bool) bool {
-	resources := h.resources("")
-	if slices.ContainsFunc(resources, func(b *hclsyntax.Block) bool { return defined[resourceOf(b)] }) {
-		return false
+		switch {
+		case b.Type == "terraform":
+			p.require(body)
+		case b.Labels[0] != "confluent": // in the lock file
+			p.version = body.Get("version").String()
+		case p.settings == nil:
+			p.settings = body
+		}
 	}
-	for _, b := range resources {
-		defined[resourceOf(b)] = true
-	}
-	return true
+	return p
 }
 
-// link reads a resource. item is its index in the file, or -1 if it is in another file.
-func (m *module) link(h *hclReader, b *hclsyntax.Block, item int) *terraform {
-	t := &terraform{draft: newDraft(), n: h.body(b.Body, b.TypeRange), provider: m.provider, budget: h.budget}
+// fileBlock is a block with its file.
+type fileBlock struct {
+	*hclsyntax.Block
+	file *hclFile
+}
+
+// providerBlocks returns the first few blocks that are about the provider.
+func (m *module) providerBlocks() []fileBlock {
+	const most = 8
+	if m.providers != nil {
+		return m.providers
+	}
+
+	m.providers = []fileBlock{}
+	for _, f := range m.files {
+		for _, b := range f.top.Blocks {
+			ofConfluent := b.Type == "provider" && len(b.Labels) == 1 && (b.Labels[0] == "confluent" || strings.HasSuffix(b.Labels[0], "/confluentinc/confluent"))
+			if (ofConfluent || b.Type == "terraform") && len(m.providers) < most {
+				m.providers = append(m.providers, fileBlock{b, f})
+			}
+		}
+	}
+	return m.providers
+}
+
+// link reads a resource of a link.
+func (h *hclReader) link(b *hclsyntax.Block) half {
+	p := h.readProvider(place(b.TypeRange))
+	t := &terraform{draft: newDraft(), n: h.body(b.Body, b.TypeRange), provider: p, budget: h.budget}
 	t.read()
-	m.names["${"+resourceOf(b)+".link_name}"] = t.Name
-	m.halves = append(m.halves, half{t, resourceOf(b), item})
-	return t
+	for _, at := range h.bare {
+		t.addFindingAt(codes.MalformedTerraform, at, "a key with dots needs quotes: Terraform reads it as a reference, and rejects it", "Put it in quotes, as in \"link.mode\".")
+	}
+
+	h.borrowed.settleItem(&t.Item)
+	t.context.Excerpt = h.scope.overridden[resourceOf(b)]
+	t.context.place(h.cluster(b, t.LocalCluster))
+	return half{t, h.hclFile, resourceOf(b)}
 }
 
-// order reports two halves of a link that Terraform creates at once or in the wrong order:
+// cluster returns the [Context.Cluster] of a resource that names its cluster by this id.
+func (h *hclReader) cluster(b *hclsyntax.Block, id string) string {
+	_, counted := b.Body.Attributes["count"]
+	switch {
+	case counted && !h.isCreated(b), strings.Contains(id, "each."), strings.Contains(id, "count."):
+		return ""
+	case id == "" || strings.Contains(id, "${"):
+		return fmt.Sprintf("$%d %s", h.scope.number, id)
+	case text.Templated(id):
+		return ""
+	}
+	return id
+}
+
+// moduleLinks are the links of a module, for its mirror topics.
+type moduleLinks struct {
+	named map[string][]*Item
+	// values maps references to fields of links to their values.
+	values map[string]string
+}
+
+func (l *moduleLinks) add(h half) {
+	l.named[h.Name] = append(l.named[h.Name], &h.Item)
+	l.values["${"+h.resource+".link_name}"] = h.Name
+	for _, f := range h.n.Fields {
+		if id := f.Value.First().Get("id"); id.Scalar() {
+			l.values["${"+h.resource+"."+f.Name+"[0].id}"] = id.Text
+		}
+	}
+}
+
+// mirrorTopic reads a resource of a mirror topic.
+func (h *hclReader) mirrorTopic(b *hclsyntax.Block, links *moduleLinks) []Operation {
+	d, n := newDraft(), h.body(b.Body, b.TypeRange)
+	d.members(n, contract.TerraformMirror(), "the resource")
+	list := mirrorOperations(nil, n)
+	list[0].Findings = append(list[0].Findings, d.Findings...)
+
+	for i := range list {
+		o := &list[i]
+		o.Link = cmp.Or(links.values[o.Link], o.Link)
+		o.context.Links = links.named[o.Link]
+		o.context.place(h.cluster(b, cmp.Or(links.values[o.LocalCluster], o.LocalCluster)))
+		h.borrowed.settleOperation(o)
+	}
+	return list
+}
+
+// checkCreationOrder reports two halves of a link that Terraform creates at once or in the wrong order:
 // the INBOUND half must be created first (P30, P31). If both halves open a connection, they can be
 // created in any order, but not at once: the second one gets the id of the first (P32). It does not see
 // halves in other modules.
-func (m *module) order(items []Item) {
-	// last maps a name to the previous link with it.
-	last := map[string]half{}
-	for _, b := range m.halves {
-		if b.Name == "" {
+func (m *module) checkCreationOrder(halves []half) {
+	previous := map[string]half{} // by name
+	for _, b := range halves {
+		a, again := previous[b.Name]
+		previous[b.Name] = b
+		if b.Name == "" || !again || !opposite(a, b) || a.resource == b.resource {
 			continue
 		}
-		a, again := last[b.Name]
-		if last[b.Name] = b; !again || !opposite(a, b) {
-			continue
+
+		first, second := a, b
+		inbound := a.conn == link.ConnectionInbound || b.conn == link.ConnectionInbound
+		if b.conn == link.ConnectionInbound || (!inbound && a.file != b.file && a.resource > b.resource) {
+			first, second = b, a
 		}
-		second, first := b, a
-		if b.conn == link.ConnectionInbound || a.conn != link.ConnectionInbound && (a.item < 0) != (b.item < 0) && a.resource > b.resource {
-			second, first = a, b // sort by name, so that only one of two files reports it
-		}
-		item, waits, f := second.item, first.conn == link.ConnectionInbound, link.Finding{
-			Code:   codes.HalvesAtOnce,
-			Detail: "Terraform may create this half and its other half, " + first.resource + ", at the same time",
-			Cure:   "Add depends_on = [" + first.resource + "] here.",
-		}
+
 		switch {
-		case m.after(second.resource, first.resource), !waits && m.after(first.resource, second.resource):
-			continue
-		case m.after(first.resource, second.resource):
-			item, f = first.item, link.Finding{
-				Code:   codes.HalvesOrder,
-				Detail: "this half is INBOUND, so it must be created before " + second.resource + ", which connects to it",
-				Cure:   "Remove the reference to " + second.resource + " here, and add depends_on = [" + first.resource + "] there.",
-			}
-		}
-		if item >= 0 { // the link is in this file
-			f.Offset = items[item].Start
-			items[item].addFinding(f)
+		case m.after(second.resource, first.resource):
+		case !m.after(first.resource, second.resource):
+			second.addFindingAt(codes.HalvesAtOnce, second.Start, "Terraform may create this half and its other half, "+first.resource+", at the same time",
+				"Add depends_on = ["+first.resource+"] here.")
+		case inbound:
+			first.addFindingAt(codes.HalvesOrder, first.Start, "this half is INBOUND, so it must be created before "+second.resource+", which connects to it",
+				"Remove the reference to "+second.resource+" here, and add depends_on = ["+first.resource+"] there.")
 		}
 	}
 }
@@ -163,25 +281,26 @@ func (m *module) after(from, to string) bool {
 	if m.uses == nil {
 		m.uses = map[string][]string{}
 		for _, f := range m.files {
-			for _, b := range f.blocks {
+			for _, b := range f.top.Blocks {
 				name := strings.TrimPrefix(b.Type+"."+strings.Join(b.Labels, "."), "resource.")
 				m.uses[name] = append(m.uses[name], f.references(b.Body)...)
 			}
 		}
-		for name, l := range m.files[0].locals {
-			m.uses[name] = l.file.references(l.expr)
+		for name, f := range m.locals {
+			m.uses["local."+name] = f.references(f.locals[name])
 		}
 	}
+
 	seen := map[string]bool{}
 	var leads func(string) bool
 	leads = func(from string) bool {
 		seen[from] = true
-		return slices.ContainsFunc(m.uses[from], func(name string) bool { return name == to || !seen[name] && leads(name) })
+		return slices.ContainsFunc(m.uses[from], func(name string) bool { return name == to || (!seen[name] && leads(name)) })
 	}
 	return leads(from)
 }
 
-func (h *hclReader) references(in hclsyntax.Node) (names []string) {
+func (h *hclFile) references(in hclsyntax.Node) (names []string) {
 	hclsyntax.VisitAll(in, func(n hclsyntax.Node) hcl.Diagnostics {
 		switch n.(type) {
 		case *hclsyntax.ScopeTraversalExpr, *hclsyntax.LiteralValueExpr: // in old files, the references are in quotes
@@ -193,77 +312,3 @@ func (h *hclReader) references(in hclsyntax.Node) (names []string) {
 }
 
 var referred = regexp.MustCompile(`^(?:data\.)?[^.\[]+\.[^.\[]+`)
-
-// local is a local value of a module, or the default of a variable, with the file that sets it.
-type local struct {
-	file *hclReader
-	expr hclsyntax.Expression
-}
-
-// maxLocals is the greatest length of a chain of local values that refer to each other.
-const maxLocals = 20
-
-// setLocals shares the local values and variables between the files of a module.
-func (m *module) setLocals() {
-	locals := map[string]local{}
-	for _, f := range m.files {
-		f.locals = locals
-		for _, b := range f.blocks {
-			for name, a := range b.Body.Attributes {
-				switch {
-				case b.Type == "locals":
-					name = "local." + name
-				case b.Type == "variable" && name == "default" && len(b.Labels) == 1:
-					name = "var." + b.Labels[0]
-				default:
-					continue
-				}
-				if _, again := locals[name]; !again {
-					locals[name] = local{f, a.Expr}
-				}
-			}
-		}
-	}
-}
-
-// local returns the value of local.NAME or of a part of it, nil if it is unknown. For a variable, it
-// returns the default if that is an object; but the actual value may have more members.
-func (h *hclReader) local(e hclsyntax.Expression) *document.Node {
-	t, ok := e.(*hclsyntax.ScopeTraversalExpr)
-	if !ok || len(t.Traversal) < 2 {
-		return nil
-	}
-	l := h.locals[t.Traversal.RootName()+"."+stepName(t.Traversal[1])]
-	if l.expr == nil || h.budget.locals == maxLocals || !h.budget.use(len(l.expr.Range().SliceBytes(l.file.src))) {
-		return nil
-	}
-	h.budget.locals++
-	n := l.file.expr(l.expr)
-	h.budget.locals--
-	for _, step := range t.Traversal[2:] {
-		n = n.Get(stepName(step))
-	}
-	if t.Traversal.RootName() == "var" {
-		if n == nil || n.Kind != document.MapKind || len(n.Fields) == 0 {
-			return nil
-		}
-		n.Open = true
-	}
-	if l.file != h {
-		n.Move(place(e.Range()))
-	}
-	return n
-}
-
-// stepName returns the member that a step of a reference selects, empty if it selects none.
-func stepName(step hcl.Traverser) string {
-	switch s := step.(type) {
-	case hcl.TraverseAttr:
-		return s.Name
-	case hcl.TraverseIndex:
-		if s.Key.Type().FriendlyName() == "string" {
-			return s.Key.AsString()
-		}
-	}
-	return ""
-}

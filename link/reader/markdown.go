@@ -18,11 +18,17 @@ type block struct {
 	format Format
 	// file is the name of the file that the block shows, empty if the document has none.
 	file string
+	// adds is set if the block shows only lines that are added to the file.
+	adds bool
+	// begin and end are the indexes of its fences in the document.
+	begin, end int
 }
 
 var (
 	// fence matches the line that opens a code block (CommonMark 0.31, 4.5), also in a list or a quotation.
 	fence = regexp.MustCompile("(?m)^([ \t>]*(?:(?:[-*+]|[0-9]+[.)])[ \t]+)*)(`{3,}|~{3,})([^`\r\n]*)\r?\n")
+	// writesFile matches a block that begins with a command that writes a file.
+	writesFile = regexp.MustCompile(`^(?:\s*#.*\n)*\s*(?:\$ )?(?:sudo )?(?:cat|tee|echo|printf)[ <>]`)
 	// fileTitle matches the name of a file in the line before a block, or after its language.
 	fileTitle = regexp.MustCompile("(?:^|[\\s`\"'*(=:])([\\w./-]*\\w\\.(?:properties|config|conf|cfg|json|txt|ya?ml))(?:$|[\\s`\"'*):,.])")
 )
@@ -44,7 +50,7 @@ func codeBlocks(data []byte) (list []block) {
 		}
 		before, start := data[:at+m[0]], at+m[1]
 		indent, sign, info := m[3]-m[2], string(data[at+m[4]:at+m[5]]), string(data[at+m[6]:at+m[7]])
-		b := block{Fragment: &document.Fragment{From: link.At(min(start, len(data)-1))}}
+		b := block{Fragment: &document.Fragment{From: link.At(min(start, len(data)-1))}, begin: len(before)}
 		for at = start; at < len(data); {
 			end := min(upTo(data, at, '\n')+1, len(data))
 			line := at
@@ -61,6 +67,10 @@ func codeBlocks(data []byte) (list []block) {
 		if b.format = languages[strings.TrimRight(language, "}")]; b.format == "" || b.format == JSON {
 			b.format = formatOfContent(b.Text)
 		}
+		if b.format != CFK && b.format != Terraform && writesFile.Match(b.Text) {
+			b.format = CLI
+		}
+		b.end = at
 		if b.format == "" {
 			continue
 		}
@@ -70,7 +80,7 @@ func codeBlocks(data []byte) (list []block) {
 			title = string(lines[bytes.LastIndexByte(lines, '\n')+1:])
 		}
 		if names := fileTitle.FindAllStringSubmatch(title, -1); len(names) == 1 {
-			b.file = names[0][1]
+			b.file, b.adds = names[0][1], addsWords.MatchString(title) || ellipsis.Match(b.Text)
 		}
 		list = append(list, b)
 	}
@@ -82,35 +92,73 @@ func (f *found) markdown(data []byte) {
 	f.none = "no code block of the file defines a link"
 	s := newScript(f)
 	list := codeBlocks(data)
+	end := 0 // of the last block with commands
 	for _, b := range list {
-		if b.format == CLI {
+		switch {
+		case b.format == CLI:
+			if !continues(data[end:b.begin]) {
+				f.turn(link.At(b.begin))
+			}
 			s.read(b.Fragment, 0, false)
-		} else if b.file != "" {
-			s.write(&document.Fragment{Text: []byte(b.file), From: b.From}, b.Fragment, false)
+			end = b.end
+		case b.file != "":
+			s.write(&document.Fragment{Text: []byte(b.file), From: b.From}, b.Fragment.Without(ellipsisLine.FindAllIndex(b.Text, -1)), false)
+			name, _ := s.path(b.file)
+			s.open[name] = b.adds
 		}
 	}
 	for i := range f.items {
-		f.items[i].format = CLI
+		item := &f.items[i]
+		item.format = CLI
+		item.context.Excerpt = item.context.Excerpt || !namesOtherCluster(item)
 	}
+
 	for _, b := range list {
-		if name, _ := s.path(b.file); b.format == CLI || !AboutLinks("", b.Text, b.format) || b.file != "" && s.settings[name] {
+		name, _ := s.path(b.file)
+		usedByCommand := b.file != "" && s.settings[name]
+		if b.format != CLI && !usedByCommand && AboutLinks("", b.Text, b.format) {
+			f.definitionBlock(b)
+		}
+	}
+
+	for i := range f.items {
+		f.items[i].context.Guide = true
+	}
+	for i := range f.operations {
+		f.operations[i].context.Guide = true
+	}
+	for i := range f.mirrors {
+		f.mirrors[i].context.Guide = true
+	}
+}
+
+var ellipsisLine = regexp.MustCompile(`(?m)^[ \t]*(?:\.\.\.|…)[ \t]*\r?$`)
+
+// definitionBlock reads a block that has no commands.
+func (f *found) definitionBlock(b block) {
+	shortened := bytes.Contains(b.Text, []byte("...")) || bytes.Contains(b.Text, []byte("…"))
+	if b.format == Properties {
+		b.Fragment = b.Without(ellipsisLine.FindAllIndex(b.Text, -1))
+	}
+	inner := &found{budget: f.budget, settings: map[string]bool{}}
+	inner.read(b.Text, b.format)
+	f.turn(link.At(b.begin), link.At(b.end))
+
+	for i := range inner.items {
+		item := &inner.items[i]
+		noDefinition := slices.ContainsFunc(item.Findings, func(f link.Finding) bool {
+			return f.Code == codes.MalformedNoLink || (f.Code.Malformed() && shortened)
+		})
+		if noDefinition {
 			continue
 		}
-		inner := &found{budget: f.budget, settings: map[string]bool{}}
-		inner.read(b.Text, b.format)
-		shortened := bytes.Contains(b.Text, []byte("...")) || bytes.Contains(b.Text, []byte("…"))
-		for i := range inner.items {
-			if item := &inner.items[i]; !slices.ContainsFunc(item.Findings, func(f link.Finding) bool {
-				return f.Code == codes.MalformedNoLink || f.Code.Malformed() && shortened
-			}) {
-				item.relocated(b.Origin)
-				item.Start, item.format = cmp.Or(item.Start, b.From), b.format
-				f.items = append(f.items, *item)
-			}
-		}
-		for i := range inner.operations {
-			inner.operations[i].relocated(b.Origin)
-		}
-		f.operations = append(f.operations, inner.operations...)
+		item.relocated(b.Origin)
+		item.Start, item.format = cmp.Or(item.Start, b.From), b.format
+		item.context.Excerpt = shortened || b.adds || !looksWhole(item)
+		f.items = append(f.items, *item)
 	}
+	for i := range inner.operations {
+		inner.operations[i].relocated(b.Origin)
+	}
+	f.operations = append(f.operations, inner.operations...)
 }

@@ -39,8 +39,10 @@ type Operation struct {
 	// Findings are syntax problems, in document order, with offsets in the file.
 	Findings []link.Finding
 
-	places map[link.Pointer]link.Offset
-	names  []NamedTopic
+	places  map[link.Pointer]link.Offset
+	names   []NamedTopic
+	context context
+	origins map[link.Pointer]otherPlace
 }
 
 // Pointers to parts of an operation that are not in the body of its request.

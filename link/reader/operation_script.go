@@ -61,6 +61,7 @@ func (s *script) addOperation(c *cli, does *contract.Command, words ...*document
 	o.ValidateOnly = c.has("--dry-run") || c.has("--validate-only")
 	o.Force = op == link.OpDeleteLink && !c.confluentCLI && c.has("--force")
 	o.LocalCluster = c.value("--cluster", "--bootstrap-server").String()
+	o.context = c.context
 	s.operations = append(s.operations, *o)
 }
 
@@ -145,6 +146,11 @@ func (s *script) platformCommand(tool string, name *document.Fragment, args []*d
 			break
 		}
 	}
+	if a := c.flags["--link-name"]; a != nil {
+		if f, _ := does.Flag(a.flag); f.Last != "" {
+			c.older(a.at, a.flag, &f.Versions, f.Instead)
+		}
+	}
 	if tool != "kafka-cluster-links" {
 		c.strayWords(c.words)
 	}
@@ -169,6 +175,9 @@ func (s *script) platformCommand(tool string, name *document.Fragment, args []*d
 
 // deleteTopics adds the deletion of topics, because these can be mirror topics from earlier commands.
 func (s *script) deleteTopics(c *cli, topics ...*document.Fragment) {
+	if len(topics) == 0 || topics[0] == nil { // as with xargs
+		s.turn(c.at)
+	}
 	for _, w := range topics {
 		if c.Findings = nil; s.operations != nil && w != nil {
 			s.addOperation(c, &contract.Command{Operation: DeleteTopic}, w)
@@ -242,6 +251,9 @@ func (s *script) curlOperation(name *document.Fragment, c *curl) {
 	case allowed == nil && len(parts) == 5 && parts[3] == "topics" && c.method == "DELETE" && s.operations != nil:
 		o.Name = DeleteTopic
 	case allowed == nil:
+		if c.method != "GET" && strings.Contains(path, "$") {
+			s.turn(name.From)
+		}
 		if len(parts) > 3 && parts[3] == "links" && !strings.Contains(path, "$") {
 			s.unknown(name.From, resource.Place(start+len(belowClusters)), "the API has no such path below links, so the request is not checked", "Correct the path.")
 		}
@@ -258,6 +270,7 @@ func (s *script) curlOperation(name *document.Fragment, c *curl) {
 		}
 	}
 	o.Findings = d.Findings
+	o.context.place(s.cluster(o.LocalCluster))
 	s.operations = append(s.operations, *o)
 }
 

@@ -24,6 +24,11 @@ func (f *found) plan(root *document.Node) {
 			}
 		}
 	}
+	for n := range root.Get("prior_state").Within() {
+		if n.Get("type").String() == mirrorResource {
+			list = append(list, n)
+		}
+	}
 	f.resources(list)
 	// In JSON syntax, a block is an object or a list of them.
 	p := provider{settings: root.Get("provider", "confluent").First()}
@@ -41,6 +46,13 @@ func (f *found) plan(root *document.Node) {
 
 // resources reads the changed resources of a plan. If no link is changed, or for a state, it reads all resources.
 func (f *found) resources(list []*document.Node) {
+	stopped := map[string]bool{} // by address; the state may know it when the change does not
+	for _, r := range list {
+		if isStopped(r.Get("values")) {
+			stopped[r.Get("address").String()] = true
+		}
+	}
+
 	var links []*document.Node // existing or planned
 	for _, r := range list {
 		change, kind := r.Get("change"), r.Get("type").String()
@@ -49,11 +61,11 @@ func (f *found) resources(list []*document.Node) {
 		case kind == mirrorResource && change != nil:
 			before, after := change.Get("before"), change.Get("after")
 			fillUnknown(after, change.Get("after_unknown"), r.Get("address").String())
-			if before != nil && after != nil && deletes(change) { // and creates it again
-				f.operations = append(f.operations, mirrorOperations(before, nil)...)
+			if before != nil && deletes(change) { // and may create it again
+				f.deleteTopic(before, stopped[r.Get("address").String()] || isStopped(before))
 				before = nil
 			}
-			if after != nil || deletes(change) {
+			if after != nil {
 				f.operations = append(f.operations, mirrorOperations(before, after)...)
 			}
 		case kind == linkResource && change != nil:
@@ -72,6 +84,25 @@ func (f *found) resources(list []*document.Node) {
 	}
 }
 
+// isStopped reports whether the resource of a mirror topic was promoted or failed over.
+func isStopped(values *document.Node) bool {
+	written := values.Get("status").String()
+	status := cmp.Or(contract.TerraformStopped[written], link.MirrorStatus(written))
+	return status == link.MirrorStopped || status == link.MirrorPendingStopped
+}
+
+// deleteTopic adds the deletion of a mirror topic's resource, for which the provider deletes the topic.
+func (f *found) deleteTopic(before *document.Node, stopped bool) {
+	o := mirrorOperations(before, nil)[0]
+	if stopped {
+		o.Findings = []link.Finding{{
+			Code: codes.StoppedTopicDeleted, Offset: before.At,
+			Detail: "the plan deletes the topic " + fieldName(o.Topic) + ", which was promoted or failed over, so its newer records exist nowhere else",
+		}}
+	}
+	f.operations = append(f.operations, o)
+}
+
 // deletes reports whether a planned change deletes the object, possibly to create it again. Terraform can also forget it.
 func deletes(change *document.Node) bool {
 	actions := change.Get("actions").Each()
@@ -87,6 +118,7 @@ func (f *found) linkChange(change *document.Node, address string) {
 	fillUnknown(after, change.Get("after_unknown"), address)
 	if after == nil && before != nil && deletes(change) {
 		o := newOperation(link.OpDeleteLink, before.At)
+		o.context.Declared = true
 		o.link(before.Get("link_name").String(), before.Get("link_name").Place())
 		o.Findings = []link.Finding{{Code: codes.LinkDeleted, Offset: before.At, Detail: "the plan deletes the link: its mirror topics stop"}}
 		f.operations = append(f.operations, *o)
@@ -145,9 +177,24 @@ func replaced(change, before, after *document.Node) (names []string) {
 // refused reports settings that the plan changes, although the provider can't change them: the apply will
 // fail.
 func (i *Item) refused(before, after *document.Node) {
-	if before == nil || after == nil {
+	if before == nil || (after != nil && after.Kind != document.MapKind) { // a text stands for an unknown value
 		return
 	}
+
+	after = cmp.Or(after, &document.Node{})
+	kept := map[string]bool{}
+	for _, f := range after.Fields {
+		kept[f.Name] = true
+	}
+	for _, f := range before.Fields {
+		if _, known := link.LookupKey(f.Name); known && !kept[f.Name] {
+			i.addFinding(link.Finding{
+				Code: codes.FixedByTool, Key: f.Name, Offset: f.At, Detail: "the plan removes " + f.Name + " from config, which the provider refuses when it is applied",
+				Cure: "Keep it in config, with its default value.",
+			})
+		}
+	}
+
 	for _, f := range after.Fields {
 		if was := before.Get(f.Name); contract.TerraformConfigs().Field(f.Name) != nil || !f.Value.Scalar() || was.String() == f.Value.Text {
 			continue
@@ -213,6 +260,7 @@ func mirrorOperations(before, after *document.Node) []Operation {
 	add := func(name link.Operation) *Operation {
 		list = append(list, *newOperation(name, n.At))
 		o := &list[len(list)-1]
+		o.context.Declared = true
 		if name := n.Get("cluster_link").First().Get("link_name"); name.Scalar() {
 			o.link(name.Text, name.At)
 		}

@@ -75,6 +75,8 @@ type planStream struct {
 	ahead  bytes.Buffer
 	passed document.Mark
 
+	// prior is set within the state before the plan, of which only stopped mirror topics are kept.
+	prior bool
 	// kept has the resources one after the other, marks their places in the stream.
 	kept  []byte
 	marks []document.Mark
@@ -147,8 +149,11 @@ func (s *planStream) document() error {
 		if in, n := s.d.StackIndex(s.d.StackDepth()); in != '{' || n%2 == 0 {
 			continue // not the name of a member
 		}
+		if s.d.StackDepth() == 1 {
+			s.prior = t.String() == "prior_state"
+		}
 		switch t.String() {
-		case "planned_values", "values", "root_module", "child_modules":
+		case "prior_state", "planned_values", "values", "root_module", "child_modules":
 		case "resource_changes", "resources":
 			err = s.resources()
 		default:
@@ -170,7 +175,7 @@ func (s *planStream) resources() error {
 		var v jsontext.Value
 		if v, err = s.d.ReadValue(); errors.Is(err, errValue) && !aboutResources(s.d.UnreadBuffer()) {
 			err = s.d.SkipValue()
-		} else if err == nil && aboutResources(v) {
+		} else if err == nil && aboutResources(v) && (!s.prior || isStoppedTopic(v)) {
 			s.mark(s.d.InputOffset() - int64(len(v)))
 			s.kept = append(s.kept, v...)
 			switch {
@@ -185,6 +190,11 @@ func (s *planStream) resources() error {
 		_, err = s.d.ReadToken()
 	}
 	return err
+}
+
+func isStoppedTopic(resource []byte) bool {
+	n, _ := parseJSON(resource) // the decoder has read it
+	return n.Get("type").String() == mirrorResource && isStopped(n.Get("values"))
 }
 
 func aboutResources(data []byte) bool {

@@ -6,6 +6,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/internal/contract"
+	"github.com/clusterlink-go/clusterlink/internal/identity"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/link/mirror"
 	"github.com/clusterlink-go/clusterlink/link/reader"
@@ -20,20 +21,24 @@ const (
 )
 
 // mirrorTopic is a topic of a cluster mirror of Apache Kafka, as a command names it.
-type mirrorTopic struct{ cluster, mirror, topic string }
+type mirrorTopic struct {
+	mirror identity.Half
+	topic  string
+}
 
 // mirrorWorld has the states of topics that follow from the commands of the file.
 type mirrorWorld struct {
 	*world
 	states map[mirrorTopic]fsm.State
-	at     map[mirrorTopic]link.Offset
+	// last has the command that led to each state.
+	last map[mirrorTopic]request
 	// fresh are the mirrors and topics that were started, and whose state was not read since then.
 	fresh map[mirrorTopic]bool
 }
 
 // mirrors follows the commands of kafka-cluster-mirrors in the order of the file.
 func (w *world) mirrors(list []reader.MirrorCommand) {
-	m := &mirrorWorld{w, map[mirrorTopic]fsm.State{}, map[mirrorTopic]link.Offset{}, map[mirrorTopic]bool{}}
+	m := &mirrorWorld{w, map[mirrorTopic]fsm.State{}, map[mirrorTopic]request{}, map[mirrorTopic]bool{}}
 	for i := range list {
 		c := &list[i]
 		if !c.Creates() { // otherwise the findings belong to its definition
@@ -86,7 +91,8 @@ func (w *world) mirrorAction(c *reader.MirrorCommand) string {
 
 // follow applies a command to the known states, and reports it if they don't allow it.
 func (m *mirrorWorld) follow(c *reader.MirrorCommand, does string) {
-	whole := mirrorTopic{c.LocalCluster, c.Name, ""}
+	r := newRequest(c.Context(), c.LocalCluster, c.Start)
+	whole := mirrorTopic{r.cluster.Half(c.Name), ""}
 	switch does {
 	case "--describe", "--list":
 		clear(m.fresh)
@@ -95,17 +101,18 @@ func (m *mirrorWorld) follow(c *reader.MirrorCommand, does string) {
 		m.fresh[whole] = true
 		return
 	case "--delete":
-		m.remove(c, whole)
+		m.remove(r, whole)
 		return
 	}
 	event := fsm.Event(strings.TrimPrefix(does, "--"))
 	topics := c.Flag("--topics")
 	for topic := range strings.SplitSeq(topics.Value, ",") {
-		t := mirrorTopic{c.LocalCluster, c.Name, strings.TrimSpace(topic)}
+		t := mirrorTopic{whole.mirror, strings.TrimSpace(topic)}
 		state := m.states[t]
-		if hasPlaceholder(c.Name+t.topic) || state != "" && !m.follows(c.Start, m.at[t]) {
+		if hasPlaceholder(c.Name) || hasPlaceholder(t.topic) || !m.certain(r, m.last[t]) {
 			state = ""
 		}
+		m.forgetOthers(r, t)
 		v := fsm.KafkaTopic().Next(state, event, 0)
 		switch {
 		case state != "" && !v.Accepted():
@@ -117,10 +124,24 @@ func (m *mirrorWorld) follow(c *reader.MirrorCommand, does string) {
 			m.add(mirrorNeeds, topics.Offset, "", does+" is rejected until the earlier --start has finished", "Wait until --describe shows all partitions as MIRRORING.")
 		}
 		if to := map[string]fsm.State{"--start": "MIRRORING", "--resume": "MIRRORING", "--stop": "STOPPED", "--pause": "PAUSED"}[does]; to != "" {
-			m.states[t], m.at[t], m.fresh[t] = to, c.Start, does == "--start"
+			m.states[t] = to
+			m.last[t] = r
+			m.fresh[t] = does == "--start"
 		}
 	}
 	delete(m.fresh, whole)
+}
+
+// forgetOthers makes the states unknown that a command may change under another name: by a pattern, a placeholder, or
+// another address of the cluster.
+func (m *mirrorWorld) forgetOthers(r request, named mirrorTopic) {
+	meant := selects(named.topic)
+	for t := range m.states {
+		sameMirror := t.mirror.Link == named.mirror.Link || hasPlaceholder(named.mirror.Link)
+		if t != named && sameMirror && meant(t.topic) && m.mayShare(r, m.last[t]) {
+			delete(m.states, t)
+		}
+	}
 }
 
 // needed has the step that must come before a rejected action.
@@ -129,10 +150,10 @@ var needed = map[string]string{
 }
 
 // remove deletes a mirror. All its topics must be stopped before.
-func (m *mirrorWorld) remove(c *reader.MirrorCommand, whole mirrorTopic) {
+func (m *mirrorWorld) remove(r request, whole mirrorTopic) {
 	stopped, live := false, []string{}
 	for t, state := range m.states {
-		if t.cluster != whole.cluster || t.mirror != whole.mirror || !m.follows(c.Start, m.at[t]) {
+		if t.mirror.Link != whole.mirror.Link || !m.certain(r, m.last[t]) {
 			continue
 		}
 		if stopped = stopped || state == "STOPPED"; state != "STOPPED" {
@@ -144,8 +165,8 @@ func (m *mirrorWorld) remove(c *reader.MirrorCommand, whole mirrorTopic) {
 	const hint = "Stop all topics first: --stop --topics '.*'."
 	switch {
 	case len(live) > 0:
-		m.add(mirrorRefused, c.Start, "", "--delete is rejected until all topics of the mirror are stopped; not stopped: "+strings.Join(live, ", "), hint)
+		m.add(mirrorRefused, r.at, "", "--delete is rejected until all topics of the mirror are stopped; not stopped: "+strings.Join(live, ", "), hint)
 	case !stopped:
-		m.add(mirrorNeeds, c.Start, "", "--delete is rejected until all topics of the mirror are stopped, and no earlier command stops them", hint)
+		m.add(mirrorNeeds, r.at, "", "--delete is rejected until all topics of the mirror are stopped, and no earlier command stops them", hint)
 	}
 }

@@ -1,65 +1,149 @@
 package dryrun
 
 import (
+	"cmp"
 	"fmt"
+	"regexp"
 	"slices"
+	"strings"
 
-	"github.com/clusterlink-go/clusterlink/internal/contract"
+	"github.com/clusterlink-go/clusterlink/internal/identity"
 	"github.com/clusterlink-go/clusterlink/link"
-	"github.com/clusterlink-go/clusterlink/link/reader"
+	"github.com/clusterlink-go/clusterlink/validate"
 )
 
-// topicKnown is a topic whose mirroring a command of the file ended, or restores.
-type topicKnown struct {
-	cluster, link, name string
-	verb                link.Verb
-	at                  link.Offset
+// topic is a topic as the last request of the file left it.
+type topic struct {
+	// request is that last request.
+	request
+	name string
+	// link is the name of its link, empty if no request named it.
+	link string
+	// status is empty if it is unknown.
+	status link.MirrorStatus
+	// verb is the verb that ended its mirroring or restores it, empty if there is none.
+	verb link.Verb
 }
 
-// lastVerb returns the index of the file's last operation on a topic, -1 if none is known. If
-// commands name no cluster, all commands about a link are assumed to go to the same one.
-func (w *world) lastVerb(o *reader.Operation, name string, at link.Offset) int {
-	return slices.IndexFunc(w.topics, func(t topicKnown) bool {
-		return t.name == name && t.cluster == o.LocalCluster && (t.cluster != "" || t.link == o.Link) && w.follows(at, t.at)
+func (t *topic) id() identity.Topic { return t.cluster.Topic(t.name) }
+
+func (t *topic) forget() { t.status, t.verb = "", "" }
+
+// known returns a topic if the request certainly finds it as the file left it, otherwise nil.
+func (w *world) known(r request, name string) *topic {
+	for _, t := range slices.Backward(w.topics[name]) {
+		if w.certain(r, t.request) {
+			return t
+		}
+	}
+	return nil
+}
+
+// record stores the state of a topic. It replaces that of every topic which may be the same one.
+func (w *world) record(t *topic) {
+	others := w.topics[t.name]
+	for _, other := range others {
+		if w.mayShare(t.request, other.request) {
+			other.forget()
+		}
+	}
+
+	others = slices.DeleteFunc(others, func(other *topic) bool { return other.id() == t.id() })
+	if len(others) < maxSameName {
+		w.topics[t.name] = append(others, t)
+		w.mirrorsOf[t.link] = append(w.mirrorsOf[t.link], t)
+	}
+}
+
+// forgetStatuses makes the states of the topics unknown that an operation may have changed.
+func (w *world) forgetStatuses(o *operation, meant func(name string) bool) {
+	forget := func(linkName string) {
+		w.mirrorsOf[linkName] = slices.DeleteFunc(w.mirrorsOf[linkName], func(t *topic) bool {
+			if meant(t.name) && w.mayShare(o.request, t.request) {
+				t.status = ""
+				if o.Name != link.OpDeleteLink { // a stopped topic outlives its link
+					t.forget()
+				}
+			}
+			return t.status == "" && t.verb == ""
+		})
+		if len(w.mirrorsOf[linkName]) == 0 {
+			delete(w.mirrorsOf, linkName)
+		}
+	}
+
+	if o.Link != "" && !hasPlaceholder(o.Link) {
+		forget(o.Link)
+		forget("")
+		return
+	}
+	for linkName := range w.mirrorsOf {
+		forget(linkName)
+	}
+}
+
+// selects returns whether a command may be about a topic that it names by a list, pattern or placeholder.
+func selects(topics string) func(name string) bool {
+	pattern, err := regexp.Compile("^(?:" + strings.ReplaceAll(topics, ",", "|") + ")$")
+	if err != nil || topics == "" || hasPlaceholder(topics) {
+		return func(string) bool { return true }
+	}
+	return pattern.MatchString
+}
+
+// isOneName reports whether a word is the name of a topic, and no list, pattern or placeholder.
+func isOneName(word string) bool { return word != "" && link.PlainName(word) && !hasPlaceholder(word) }
+
+func (w *world) deleteTopic(o *operation) {
+	if isOneName(o.Topic) {
+		w.record(&topic{request: o.request, name: o.Topic})
+		return
+	}
+	w.forgetStatuses(o, selects(o.Topic))
+}
+
+func (w *world) createMirror(o *operation) {
+	// complete returns the request with both names. A tool may expect only that of the mirror topic.
+	complete := func(prefix string) *link.CreateMirrorRequest {
+		req := *o.CreateMirror
+		req.SourceTopicName = cmp.Or(req.SourceTopicName, strings.TrimPrefix(req.MirrorTopicName, prefix))
+		return &req
+	}
+	w.checkWithLink(o, func(current *validate.Current) validate.Problems {
+		return validate.CreateMirror(current, complete((&half{current: *current}).prefix()), &w.opts)
 	})
-}
-
-// release reports a verb that the release lacks, or with which it may lose data.
-func (w *world) release(v link.Verb, o *reader.Operation) {
-	e := w.opts.Edition
-	if e.Product != link.Platform || e.Major == 0 {
+	if o.ValidateOnly {
 		return
 	}
-	for _, r := range contract.Releases() {
-		switch {
-		case r.Verb != v || !r.Has(fmt.Sprintf("%d.%d", e.Major, e.Minor)):
-		case r.Missing:
-			w.add("verb-not-in-release", o.Start, "", string(v)+" needs Confluent Platform "+r.Fixed+", this is "+e.String(), "Upgrade the cluster to "+r.Fixed+" or newer.")
-		default:
-			w.add("restore-loses-data", o.Start, "", string(v)+" "+r.Harm+" in releases "+r.First+" to "+r.Last, "Use "+r.Fixed+" or newer.")
+
+	name := o.CreateMirror.MirrorTopicName
+	if name == "" {
+		name = o.CreateMirror.SourceTopicName
+		if h, _ := w.halfOf(o); h != nil && name != "" {
+			name = h.prefix() + name
 		}
 	}
+	w.addMirror(o.request, o.Link, name, cmp.Or(o.Names()[0].Offset, o.Start))
 }
 
-// after reports a verb or the creation of a mirror topic that does not fit the file's
-// earlier operations on the topic, and records it. The verb is empty for a creation.
-func (w *world) after(o *reader.Operation, v link.Verb, name string, at link.Offset) {
-	if name == "" || hasPlaceholder(name) || o.ValidateOnly {
+// addMirror records a new mirror topic, and reports if the cluster has a topic of that name.
+func (w *world) addMirror(r request, linkName, name string, at link.Offset) {
+	if !isOneName(name) {
 		return
 	}
-	i := w.lastVerb(o, name, at)
-	if i >= 0 {
-		switch last := w.topics[i].verb; {
-		case o.Name == link.OpCreateMirror && last != link.TruncateAndRestore:
-			w.add("mirror-over-stopped-topic", at, "", "the topic "+quote(name)+" still exists after "+string(last)+", so no mirror topic of this name can be created",
-				"Delete the topic first if its records are not needed, or use truncate-and-restore on a bidirectional link.")
-		case v == link.Failover && last == link.TruncateAndRestore:
-			w.add("failover-while-restoring", at, "", "the mirror topic "+quote(name)+" is still being restored: a failover now loses the records that are not copied yet",
-				"Wait until the mirror topic is ACTIVE and its lag is 0.")
-		}
-		w.topics = slices.Delete(w.topics, i, i+1)
+	if hasPlaceholder(linkName) {
+		linkName = ""
 	}
-	if v == link.Promote || v == link.Failover || v == link.TruncateAndRestore {
-		w.topics = append(w.topics, topicKnown{o.LocalCluster, o.Link, name, v, at})
+
+	switch t := w.known(r, name); {
+	case t == nil:
+	case t.verb == link.Promote || t.verb == link.Failover:
+		w.add("mirror-over-stopped-topic", at, "", fmt.Sprintf("the topic %s still exists after %s, so no mirror topic of this name can be created", quote(name), t.verb),
+			"Delete the topic first if its records are not needed, or use truncate-and-restore on a bidirectional link.")
+	case t.status != "" && t.link != linkName && t.link != "" && linkName != "" && t.at != r.at:
+		w.add("mirror-of-two-links", at, "", fmt.Sprintf("topic %s is the mirror topic of link %s already", quote(name), quote(t.link)),
+			"Set cluster.link.prefix on one of the links, or mirror the topic over only one of them.")
+		return
 	}
+	w.record(&topic{request: r, name: name, link: linkName, status: link.MirrorActive})
 }

@@ -2,79 +2,135 @@ package dryrun
 
 import (
 	"cmp"
-	"maps"
+	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/contract"
+	"github.com/clusterlink-go/clusterlink/internal/evidence"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/link/reader"
 	"github.com/clusterlink-go/clusterlink/validate"
 )
 
-func (w *world) verb(l *linkKnown, current *validate.Current, v link.Verb, o *reader.Operation) {
-	req := o.AlterMirrors
-	if req == nil {
-		req = &link.AlterMirrorsRequest{}
-	}
-	w.report(validate.AlterMirrors(current, v, req), o.Start, o)
-	w.unchecked(v, o)
-	w.release(v, o)
-	for _, t := range o.Names() {
+// verb checks a verb, and applies it to the topics that it names.
+func (w *world) verb(v link.Verb, o *operation) {
+	req := cmp.Or(o.AlterMirrors, &link.AlterMirrorsRequest{})
+	w.checkWithLink(o, func(current *validate.Current) validate.Problems { return validate.AlterMirrors(current, v, req) })
+	w.checkLagWasRead(v, o)
+	w.checkRelease(v, o)
+
+	names := o.Names()
+	allNamed := len(names) > 0 && req.Pattern == ""
+	for _, t := range names {
 		at := cmp.Or(t.Offset, o.Start)
 		switch {
-		case hasPlaceholder(t.Name):
+		case !isOneName(t.Name):
+			allNamed = false
 		case o.Before != "":
-			w.provider(v, o, t.Name, at)
+			w.checkProviderTransition(v, o.Operation, t.Name, at)
 		default:
-			w.after(o, v, t.Name, at)
-			if l != nil {
-				w.known(l, v, o, t.Name, at)
-			}
+			w.applyVerb(v, o, t.Name, at)
 		}
 	}
-	if l != nil && req.Pattern != "" && !o.ValidateOnly {
-		for _, m := range l.mirrors {
-			m.status = "" // which of them are meant is not looked at
-		}
+	if !allNamed && !o.ValidateOnly {
+		w.forgetStatuses(o, func(string) bool { return true })
 	}
 }
 
-// unchecked reports a verb that can't be undone without a check of the lag before it.
-func (w *world) unchecked(v link.Verb, o *reader.Operation) {
+func irreversible(v link.Verb) bool {
+	return v == link.Promote || v == link.Failover || v == link.TruncateAndRestore
+}
+
+// checkLagWasRead reports the first verb that can't be undone, unless something before it may have checked the lag.
+func (w *world) checkLagWasRead(v link.Verb, o *operation) {
 	if o.ValidateOnly {
 		w.lagChecked = true
+	}
+	if w.lagChecked || o.declared || !irreversible(v) {
 		return
 	}
-	if w.lagChecked || o.Before != "" || o.Offset(reader.StatusPointer) > 0 || v != link.Failover && v != link.TruncateAndRestore && v != link.Promote {
-		return
-	}
-	w.lagChecked = true // once
-	w.add("operation-without-a-look", o.Start, "", string(v)+" can't be undone, and no command before it checks the mirror lag",
+
+	w.lagChecked = true
+	allShown := !o.guide && o.stretch == 0
+	w.addWeighed(evidence.StateUnless(allShown), "operation-without-a-look", o.Start, "", string(v)+" can't be undone, and no command before it checks the mirror lag",
 		"Describe the mirror topic and compare its lag first, or run the verb with --dry-run or validate_only=true.")
 }
 
-// known applies a verb to a mirror topic that the file created.
-func (w *world) known(l *linkKnown, v link.Verb, o *reader.Operation, name string, at link.Offset) {
-	m := l.mirrors[name]
-	if m == nil {
-		if near := link.NearestName(name, slices.Sorted(maps.Keys(l.mirrors))...); near != "" {
-			w.add("operation-on-unknown-mirror", at, "", "the file creates no mirror topic "+quote(name)+"; did you mean "+quote(near)+"?", "Change the name to "+near+".")
+// checkRelease reports a verb that the release lacks, or with which it may lose data.
+func (w *world) checkRelease(v link.Verb, o *operation) {
+	e := w.opts.Edition
+	if e.Product != link.Platform || e.Major == 0 {
+		return
+	}
+	for _, r := range contract.Releases() {
+		switch {
+		case r.Verb != v || !r.Has(fmt.Sprintf("%d.%d", e.Major, e.Minor)):
+		case r.Missing:
+			w.add("verb-not-in-release", o.Start, "", string(v)+" needs Confluent Platform "+r.Fixed+", this is "+e.String(), "Upgrade the cluster to "+r.Fixed+" or newer.")
+		default:
+			w.add("restore-loses-data", o.Start, "", string(v)+" "+r.Harm+" in releases "+r.First+" to "+r.Last, "Use "+r.Fixed+" or newer.")
 		}
+	}
+}
+
+// applyVerb applies a verb to one topic, and reports if the topic's known state does not allow it.
+func (w *world) applyVerb(v link.Verb, o *operation, name string, at link.Offset) {
+	after := &topic{request: o.request, name: name}
+	if !hasPlaceholder(o.Link) {
+		after.link = o.Link
+	}
+	if irreversible(v) {
+		after.verb = v
+	}
+
+	before := w.known(o.request, name)
+	switch {
+	case before == nil:
+		w.checkSpelling(o, name, at)
+	case before.verb == link.TruncateAndRestore && v == link.Failover && !o.ValidateOnly:
+		w.add("failover-while-restoring", at, "", "the mirror topic "+quote(name)+" is still being restored: a failover now loses the records that are not copied yet",
+			"Wait until the mirror topic is ACTIVE and its lag is 0.")
+	case before.status != "":
+		to, refusal := next(before.status, v)
+		if refusal != nil {
+			message := fmt.Sprintf("%s is rejected, because mirror topic %s is %s at this point: %s", v, quote(name), before.status, refusal.Message(name, cmp.Or(o.Link, "LINK")))
+			w.add("operation-refused-in-state", at, "", message, legal(before.status))
+			return
+		}
+		after.status, after.link = to, before.link
+	}
+	if o.ValidateOnly {
 		return
 	}
-	if m.status == "" || !w.follows(at, m.at) {
-		m.status = ""
+
+	w.record(after)
+	switch v {
+	case link.TruncateAndRestore:
+		w.restoring = append(w.restoring, after)
+	case link.ReverseAndStart, link.ReverseAndPause: // they change the topic of the other cluster, too
+		for _, t := range w.topics[name] {
+			t.forget()
+		}
+	}
+}
+
+// checkSpelling reports a name that is nearly that of a mirror topic which the file creates.
+func (w *world) checkSpelling(o *operation, name string, at link.Offset) {
+	if len(w.topics[name]) > 0 || o.Link == "" {
 		return
 	}
-	to, refusal := next(m.status, v)
-	if refusal != nil {
-		w.add("operation-refused-in-state", at, "", string(v)+" is rejected, because mirror topic "+quote(name)+" is "+string(m.status)+" at this point: "+refusal.Message(name, cmp.Or(o.Link, "LINK")),
-			legal(m.status))
-		return
+
+	var names []string
+	mirrors := w.mirrorsOf[o.Link]
+	for _, t := range mirrors[:min(len(mirrors), maxSameName)] {
+		if t.status != "" && stem(t.name) != stem(name) && w.mayShare(o.request, t.request) {
+			names = append(names, t.name)
+		}
 	}
-	if !o.ValidateOnly {
-		m.status, m.at = to, at
+	if near := link.NearestName(name, names...); near != "" {
+		w.add("operation-on-unknown-mirror", at, "", "the file creates no mirror topic "+quote(name)+"; did you mean "+quote(near)+"?", "Change the name to "+near+".")
 	}
 }
 
@@ -85,8 +141,8 @@ var providerAllows = map[link.MirrorStatus][]link.Verb{
 	link.MirrorPaused: {link.Resume, link.Promote, link.Failover},
 }
 
-// provider checks a change whose status before is in the plan.
-func (w *world) provider(v link.Verb, o *reader.Operation, name string, at link.Offset) {
+// checkProviderTransition checks a change whose status before is in the plan.
+func (w *world) checkProviderTransition(v link.Verb, o *reader.Operation, name string, at link.Offset) {
 	if slices.Contains(providerAllows[o.Before], v) {
 		return
 	}

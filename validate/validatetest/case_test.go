@@ -52,6 +52,8 @@ var noCase = map[link.Code]string{
 	"operation-without-a-look":       "it is about what scripts do: store/dryrun",
 	codes.OlderTool:                  "it is about command lines",
 	codes.ToolTooOld:                 "it is about Terraform files",
+	codes.StoppedTopicDeleted:        "it is about Terraform files",
+	codes.SingleBroker:               "it is about scripts and the containers beside them",
 	codes.LinkDeleted:                "it is about Terraform files",
 	"verb-not-in-release":            "it is about what scripts do: store/dryrun",
 	"restore-loses-data":             "it is about what scripts do: store/dryrun",

@@ -10,7 +10,8 @@ import (
 // A single broker that lacks a config for links is reported beside the link, and nothing else.
 func TestLoneBroker(t *testing.T) {
 	const setting = "      KAFKA_CONFLUENT_CLUSTER_LINK_METADATA_TOPIC_REPLICATION_FACTOR: "
-	const broker = "services:\n  pier:\n    image: confluentinc/cp-server:8.0.0\n    environment:\n      KAFKA_NODE_ID: 1\n"
+	const broker = "services:\n  pier:\n    image: confluentinc/cp-server:8.0.0\n    environment:\n      KAFKA_PROCESS_ROLES: broker\n"
+	dock := strings.TrimPrefix(strings.ReplaceAll(broker, "pier", "dock"), "services:\n")
 	for name, tt := range map[string]struct {
 		compose string
 		want    bool
@@ -20,13 +21,17 @@ func TestLoneBroker(t *testing.T) {
 		"with its default":               {broker + setting + "3\n", true},
 		"in a comment":                   {broker + "      #" + setting + "1\n", true},
 		"from another file":              {broker + "    env_file: pier.env\n", false},
-		"a list of variables":            {"services:\n  pier:\n    image: ${REPOSITORY:-confluentinc}/cp-server:8.0.0\n    environment:\n      - KAFKA_NODE_ID=1\n", true},
-		"two clusters":                   {broker + "      CLUSTER_ID: a\n" + strings.TrimPrefix(strings.ReplaceAll(broker, "pier", "dock"), "services:\n") + "      CLUSTER_ID: b\n", true},
-		"a broker and its controller":    {broker + "      KAFKA_PROCESS_ROLES: broker\n" + strings.TrimPrefix(strings.ReplaceAll(broker, "pier", "dock"), "services:\n") + "      KAFKA_PROCESS_ROLES: controller\n", true},
+		"a list of variables":            {"services:\n  pier:\n    image: ${REPOSITORY:-confluentinc}/cp-server:8.0.0\n    environment:\n      - KAFKA_PROCESS_ROLES=broker\n", true},
+		"two clusters":                   {broker + "      CLUSTER_ID: a\n" + dock + "      CLUSTER_ID: b\n", true},
+		"a broker and its controller":    {broker + strings.Replace(dock, "broker", "controller", 1), true},
 		"with the property in a command": {broker + "    command: run --override confluent.cluster.link.metadata.topic.replication.factor=1\n", false},
-		"docker run":                     {"#!/bin/sh\ndocker run -d --name pier \\\n  -e KAFKA_NODE_ID=1 confluentinc/cp-server:8.0.0\n", true},
-		"docker run with the config":     {"#!/bin/sh\ndocker run -d -e" + strings.Replace(strings.TrimSpace(setting), ":", "=", 1) + "1 confluentinc/cp-server:8.0.0\n", false},
-		"two brokers":                    {broker + strings.TrimPrefix(strings.ReplaceAll(broker, "pier", "dock"), "services:\n"), false},
+		"docker run":                     {"#!/bin/sh\ndocker run -d --name pier \\\n  -e KAFKA_PROCESS_ROLES=broker,controller confluentinc/cp-server:8.0.0\n", true},
+		"docker run with the config":     {"#!/bin/sh\ndocker run -d --name pier -e KAFKA_PROCESS_ROLES=broker -e" + strings.Replace(strings.TrimSpace(setting), ":", "=", 1) + "1 confluentinc/cp-server:8.0.0\n", false},
+		"with ZooKeeper":                 {strings.Replace(broker, "PROCESS_ROLES: broker", "ZOOKEEPER_CONNECT: zk:2181", 1), false},
+		"another broker":                 {strings.ReplaceAll(broker, "pier", "dock"), false},
+		"by its host name":               {strings.ReplaceAll(broker, "pier", "dock") + "    hostname: pier\n", true},
+		"beside a tool":                  {broker + "  seed:\n    image: confluentinc/cp-server:8.0.0\n", true},
+		"two brokers":                    {broker + dock, false},
 		"copies of one":                  {broker + "    deploy:\n      replicas: 3\n", false},
 		"Apache Kafka":                   {strings.ReplaceAll(broker, "confluentinc/cp-server", "apache/kafka"), false},
 		"a Connect worker":               {strings.ReplaceAll(broker, "cp-server", "cp-server-connect"), false},
@@ -41,9 +46,9 @@ func TestLoneBroker(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		_, _, stderr := call("check", dir)
-		if got := strings.Contains(stderr, "METADATA_TOPIC_REPLICATION_FACTOR"); got != tt.want {
-			t.Errorf("%s: %q", name, stderr)
+		_, stdout, _ := call("check", dir)
+		if got := strings.Contains(stdout, "[single-broker]"); got != tt.want {
+			t.Errorf("%s: %q", name, stdout)
 		}
 	}
 }

@@ -53,16 +53,13 @@ func runCheck(e *env, fs *flag.FlagSet) action {
 		o.Edition, o.LocalCluster = o.editions[0], o.local
 		list, passed := o.Read(files)
 		e.notify(list)
-		for _, notice := range lint.LoneBrokers(list, passed) {
-			e.tell("%s", notice)
-		}
-		for _, d := range list {
-			o.Check(d)
-		}
+		list = append(list, lint.Unfollowed(passed)...)
+		o.Check(list)
+
 		code := o.exitCode(list)
 		// The operations of a file are reported if they have problems.
 		list = slices.DeleteFunc(list, func(d *lint.Definition) bool {
-			return d.Kind == lint.Operations && len(d.Read.Items) > 0 && max(len(d.Problems), d.Baselined, d.Suppressed) == 0
+			return d.Kind == lint.Operations && len(d.Read.Items) > 0 && max(len(d.Problems), len(d.Repeated), d.Baselined, d.Suppressed) == 0
 		})
 		if o.verbose {
 			for _, d := range passed {

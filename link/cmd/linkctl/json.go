@@ -2,6 +2,7 @@ package main
 
 import (
 	"path/filepath"
+	"slices"
 
 	"github.com/clusterlink-go/clusterlink/internal/lint"
 	"github.com/clusterlink-go/clusterlink/link"
@@ -20,6 +21,14 @@ type jsonProblem struct {
 	Confidence link.Confidence   `json:"confidence,omitempty"`
 	Line       int               `json:"line,omitempty"`
 	Column     int               `json:"column,omitempty"`
+	// Origin is where the value stands, if line and column are those of a reference to it.
+	Origin *jsonPlace `json:"origin,omitempty"`
+}
+
+type jsonPlace struct {
+	File   string `json:"file"`
+	Line   int    `json:"line"`
+	Column int    `json:"column"`
 }
 
 // jsonLeftOut counts the problems that are hidden by the baseline or by comments.
@@ -44,6 +53,8 @@ type jsonDefinition struct {
 	// Operations is set if the object does not stand for a definition, but for a file's
 	// operations on existing links: it is their number.
 	Operations int `json:"operations,omitempty"`
+	// MostlyUnknown is set if few of its configs were read, so that little was checked.
+	MostlyUnknown bool `json:"mostly_unknown,omitempty"`
 	jsonLeftOut
 }
 
@@ -63,7 +74,7 @@ func (o *options) jsonDefinitions(list []*lint.Definition) []any {
 			objects[i] = jsonUnreadable{File: filename(d.Name), Error: d.Err.Error()}
 			continue
 		}
-		objects[i] = jsonDefinition{filename(d.Name), d.Item.Index, o.Valid(d), jsonProblems(d, d.Problems), d.CountOperations(), jsonLeftOut{d.Baselined, d.Suppressed}}
+		objects[i] = jsonDefinition{filename(d.Name), d.Item.Index, o.Valid(d), jsonProblems(d, slices.Concat(d.Problems, d.Repeated)), d.CountOperations(), d.MostlyUnknown(), jsonLeftOut{d.Baselined, d.Suppressed}}
 	}
 	return objects
 }
@@ -74,7 +85,10 @@ func jsonProblems(d *lint.Definition, ps validate.Problems) []jsonProblem {
 	for i := range ps {
 		p := &ps[i]
 		line, column := d.Position(p)
-		list[i] = jsonProblem{p.Code, p.Severity, p.Pointer, p.Parameter, p.Key, p.Message, p.Hint, p.Confidence, line, column}
+		list[i] = jsonProblem{p.Code, p.Severity, p.Pointer, p.Parameter, p.Key, p.Message, p.Hint, p.Confidence, line, column, nil}
+		if at, elsewhere := d.PlaceElsewhere(p); elsewhere {
+			list[i].Origin = &jsonPlace{filename(at.File), at.Line, at.Column}
+		}
 	}
 	return list
 }

@@ -4,6 +4,7 @@ import (
 	"encoding/xml"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"github.com/clusterlink-go/clusterlink/internal/lint"
@@ -41,12 +42,13 @@ func printGitHub(w io.Writer, list []*lint.Definition) {
 		}
 		for i := range d.Problems {
 			p := &d.Problems[i]
-			command, place := string(p.Severity), file
+			at := d.Place(p)
+			command, place := string(p.Severity), "file="+workflowProperty(filename(at.File))
 			if p.Severity == validate.SeverityInfo {
 				command = "notice"
 			}
-			if line, column := d.Position(p); line > 0 {
-				place += fmt.Sprintf(",line=%d,col=%d", line, column)
+			if at.Line > 0 {
+				place += fmt.Sprintf(",line=%d,col=%d", at.Line, at.Column)
 			}
 			text := strings.TrimSuffix(sentence(p)+"\n"+p.Hint, "\n")
 			fmt.Fprintf(w, "::%s %s,title=%s::%s\n", command, place, workflowProperty(string(p.Code)), workflowText(text))
@@ -101,9 +103,10 @@ func (e *env) printJUnit(o *options, list []*lint.Definition) {
 		var b strings.Builder
 		t := newText(&env{out: &output{w: &b}})
 		t.excerpts = maxExcerpts // no excerpts: the text becomes the name of the failure
-		t.add(&lint.Definition{Problems: d.Problems})
-		for i := range d.Problems {
-			t.problem(d, &d.Problems[i])
+		problems := slices.Concat(d.Problems, d.Repeated)
+		t.add(&lint.Definition{Problems: problems})
+		for i := range problems {
+			t.problem(d, &problems[i])
 		}
 		text := strings.TrimSuffix(b.String(), "\n")
 		switch {

@@ -144,7 +144,7 @@ func (s *sarif) problem(d *lint.Definition, p *validate.Problem) {
 	if !ok { // the catalogue has no rule for this code
 		index = s.rule(&validate.Rule{Code: p.Code, Severity: p.Severity, Confidence: p.Confidence, Title: string(p.Code), Why: "The file can't be read as a link definition."})
 	}
-	at := location(d.Name, regionOf(d, p))
+	at := location(d.Place(p).File, regionOf(d, p))
 	if p.Pointer != "" {
 		at["logicalLocations"] = []object{{"fullyQualifiedName": clean(string(p.Pointer))}}
 	}
@@ -171,8 +171,8 @@ func message(p *validate.Problem) string {
 // regionOf returns the position of a problem, which some services require. If it is
 // unknown, the result is the beginning of the definition or of the file.
 func regionOf(d *lint.Definition, p *validate.Problem) object {
-	if line, column := d.Position(p); line > 0 {
-		return object{"startLine": line, "startColumn": column}
+	if at := d.Place(p); at.Line > 0 {
+		return object{"startLine": at.Line, "startColumn": at.Column}
 	}
 	line, _ := d.Item.Position(d.Start())
 	return object{"startLine": max(line, 1)}

@@ -27,6 +27,8 @@ type text struct {
 	// definitions, valid and operations are the numbers of definitions, of valid ones and
 	// of operations.
 	definitions, valid, operations int
+	// mostlyUnknown is the number of definitions of which little was read.
+	mostlyUnknown int
 	counts
 }
 
@@ -73,20 +75,33 @@ func (t *text) list(o *options, list []*lint.Definition) {
 			t.operations += d.CountOperations()
 			continue
 		}
-		if t.definitions++; o.Valid(d) {
+		t.definitions++
+		if o.Valid(d) {
 			t.valid++
+		}
+		if d.MostlyUnknown() {
+			t.mostlyUnknown++
 		}
 	}
 }
 
 func (t *text) problem(d *lint.Definition, p *validate.Problem) {
 	line, _ := d.Position(p)
-	first := fmt.Sprintf("%s %s %s [%s]\n", t.paint(bold, placeOf(d, d.Offset(p))+":"), t.severity(p.Severity), clean(sentence(p)), p.Code)
+	used := placeOf(d, d.Offset(p))
+	place := used
+	if at, elsewhere := d.PlaceElsewhere(p); elsewhere {
+		place = fmt.Sprintf("%s:%d:%d", clean(at.File), at.Line, at.Column)
+	}
+
+	first := fmt.Sprintf("%s %s %s [%s]\n", t.paint(bold, place+":"), t.severity(p.Severity), clean(sentence(p)), p.Code)
 	if d.Offset(p).IsValid() && t.printed[first] {
 		return
 	}
 	t.printed[first] = true
 	t.printf("%s", first)
+	if place != used {
+		t.printf("  used at %s\n", used)
+	}
 	t.excerpt(d, p, line)
 	if p.Hint != "" {
 		t.printf("  hint: %s\n", clean(p.Hint))
@@ -146,6 +161,9 @@ func (t *text) summary(passed int) {
 	s := fmt.Sprintf("%s: %d valid, %s", plural(t.definitions, "definition"), t.valid, &t.counts)
 	if t.operations > 0 {
 		s += ", " + plural(t.operations, "operation")
+	}
+	if t.mostlyUnknown > 0 {
+		s += fmt.Sprintf("; %d checked, %d mostly unknown", t.definitions-t.mostlyUnknown, t.mostlyUnknown)
 	}
 	if passed > 0 {
 		s += "; " + plural(passed, "file") + " skipped"

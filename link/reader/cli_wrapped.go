@@ -1,0 +1,74 @@
+package reader
+
+import (
+	"bytes"
+	"regexp"
+	"slices"
+
+	"github.com/clusterlink-go/clusterlink/internal/codes"
+	"github.com/clusterlink-go/clusterlink/link"
+)
+
+// Scripts often run a tool through a function or a variable. This file reads such a command if its arguments show
+// which tool gets them, and otherwise says that it was not read.
+
+// createWords matches the words that create a link, whatever program gets them.
+var createWords = regexp.MustCompile(`\bkafka["',\s]+link["',\s]+create\b|/links/?\?(?:[^\s"']{0,200}&)?link_name=` +
+	`|--create\b` + sameCommand + `--link(?:-name)?\b` + sameCommand + `--(?:config|cluster-id)` +
+	`|kafka-cluster-links` + sameCommand + `--create\b`)
+
+// sameCommand is a pattern for the text between two words of a command.
+const sameCommand = `(?:[^\n]|[\\,]\r?\n)*?`
+
+// mentionsCreate reports whether a text has the words that create a link.
+func mentionsCreate(text []byte) bool {
+	has := func(word string) bool { return bytes.Contains(text, []byte(word)) }
+	return has("link") && (has("create") || has(link.ParamLinkName)) && createWords.Match(text)
+}
+
+// wrapped reads the arguments of an unknown command, and reports whether they create a link.
+func (s *script) wrapped(cmd *shellCommand) bool {
+	name, args := cmd.words[0], cmd.words[1:]
+	if assignment.Match(name.Text) || slices.Contains(bystanders, name.String()) {
+		return false
+	}
+
+	for i := range args {
+		if i+2 < len(args) && joinWords(args[i:i+3]) == "kafka link create " {
+			s.confluent(name, args[i:])
+			s.items[len(s.items)-1].context.Excerpt = true // the function may add flags
+			s.items[len(s.items)-1].context.place("")
+			return true
+		}
+	}
+
+	c := s.readCurl(args)
+	toCreate := c.address != nil && toLinks.Match(c.address.Text) && nameParameter.Match(c.address.Text)
+	switch {
+	case toCreate && c.method == "POST" && len(c.data) > 0:
+		s.request(name, c)
+	case toCreate, s.hidesCreate(cmd):
+		s.notFollowed(name.From)
+	default:
+		return false
+	}
+	return true
+}
+
+// hidesCreate reports whether a command that was not read creates a link.
+func (s *script) hidesCreate(cmd *shellCommand) bool {
+	words := []byte(joinWords(cmd.words) + cmd.input.String())
+	return mentionsCreate(words) && !bytes.Contains(words, []byte("--mirror-topic"))
+}
+
+// notFollowed adds a link of which nothing is known but its place.
+func (s *script) notFollowed(at link.Offset) {
+	d := newDraft()
+	d.Start, d.unread = at, "the command"
+	d.addFinding(link.Finding{
+		Code: codes.Elsewhere, Pointer: link.ConfigsPointer, Offset: at,
+		Detail: "this command seems to create a link, but it can't be followed, so the link was not read",
+		Cure:   "To have it checked, put its configs in a file of properties, or call the tool directly.",
+	})
+	s.items = append(s.items, d.Item)
+}

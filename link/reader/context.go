@@ -1,0 +1,202 @@
+package reader
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/clusterlink-go/clusterlink/internal/document"
+	"github.com/clusterlink-go/clusterlink/internal/text"
+	"github.com/clusterlink-go/clusterlink/link"
+)
+
+// Context is what a file shows about where and when a request is sent. The zero value means that it shows nothing.
+type Context struct {
+	_ struct{}
+
+	// Cluster stands for the cluster that gets the request, and is empty if that is unknown. It is an id, a list of
+	// addresses, or a symbol, which begins with $. Equal symbols in one file mean the same cluster; different ones may, too.
+	Cluster string
+	// Stretch numbers the parts of the file in which the commands run one after the other, and nothing else happens. A new
+	// one begins at a branch, a function, a job, a command that was not understood, and a block of a guide that does
+	// not continue the one before. It is 0 if nothing of that precedes the request.
+	Stretch int
+	// Declared is set for a resource of Terraform: its place in the file does not say when it is applied.
+	Declared bool
+	// Guide is set in a Markdown document, whose blocks may be alternatives.
+	Guide bool
+	// Excerpt is set if the definition is only a part of the real one.
+	Excerpt bool
+	// Links are, for a mirror topic of a Terraform module, the links in all files of the module that have the name
+	// of its link. They must not be changed.
+	Links []*Item
+}
+
+// Context returns what the file shows about where and when the link is created.
+func (i *Item) Context() Context { return i.context.or(i.LocalCluster) }
+
+// Context returns what the file shows about where and when the request is sent.
+func (o *Operation) Context() Context { return o.context.or(o.LocalCluster) }
+
+// context is a [Context] that is being built.
+type context struct {
+	Context
+	// placed is set if Cluster was decided. Otherwise it follows from the id in the request.
+	placed bool
+}
+
+func (c *context) place(cluster string) { c.Cluster, c.placed = cluster, true }
+
+func (c *context) or(id string) Context {
+	result := c.Context
+	if !c.placed && !text.Templated(id) {
+		result.Cluster = id
+	}
+	return result
+}
+
+// loopback matches the host of an address that depends on where the command runs.
+var loopback = regexp.MustCompile(`\b(?:localhost|127\.0\.0\.1|0\.0\.0\.0):`)
+
+// cluster returns the [Context.Cluster] for the id or the addresses in the current command.
+func (s *script) cluster(name string) string {
+	name = variables.ReplaceAllStringFunc(name[:min(len(name), maxPath)], func(v string) string {
+		v = strings.Trim(v, "${}")
+		value := s.vars[v].String()
+		if s.assigned[v] == 1 && value != "" && len(value) <= maxPath && !strings.ContainsAny(value, "$`") {
+			return value
+		}
+		return fmt.Sprintf("${%s#%d}", v, s.assigned[v])
+	})
+
+	switch {
+	case strings.Contains(name, "${{"), text.Templated(name) && !strings.Contains(name, "$"):
+		return "" // a person or a template may fill in each one differently
+	case strings.Contains(name, "$"), loopback.MatchString(name) && s.runner != "":
+		return "$" + name + " " + s.runner
+	}
+	return loopback.ReplaceAllString(name, "localhost:")
+}
+
+// target returns the [Context.Cluster] of a command of a tool.
+func (c *cli) target() string {
+	if name := c.value("--cluster", "--bootstrap-server"); name != nil {
+		return c.script.cluster(name.String())
+	}
+	if !c.confluentCLI {
+		return ""
+	}
+	return fmt.Sprintf("$current#%d %s %s %s %s", c.script.logins, c.value("--context"), c.value("--environment"), c.value("--url"), c.script.runner)
+}
+
+// remoteRunners are the commands that run another one in a container or on another computer.
+var remoteRunners = strings.Fields("docker podman nerdctl docker-compose kubectl oc ssh")
+
+// runnerOf returns a name for the place where the words before a command make it run, empty if that is the script's
+// own computer.
+func runnerOf(words []*document.Fragment) string {
+	first := slices.IndexFunc(words, func(w *document.Fragment) bool { return slices.Contains(remoteRunners, w.String()) })
+	if first < 0 {
+		return ""
+	}
+
+	const most = 12
+	var names []string
+	for _, w := range words[first:min(len(words), first+most)] {
+		word := w.String()
+		if slices.Contains(shells, word) {
+			break
+		}
+		if !strings.HasPrefix(word, "-") {
+			names = append(names, shorten(word))
+		}
+	}
+	return strings.Join(names, " ")
+}
+
+var (
+	// bystanders are commands that change no link and no topic.
+	bystanders = strings.Fields(`[ [[ : test true false set shift export local readonly declare typeset unset trap exit return cd pushd popd pwd
+		echo printf log info warn die cat tee envsubst sleep wait date seq ls mkdir mktemp touch chmod cp mv rm grep sed awk cut tr head tail sort wc jq yq base64`)
+	// clientTools matches the tools of Kafka that change no link and delete no topic.
+	clientTools = regexp.MustCompile(`\bkafka-(?:(?:[a-z-]+-)?console-(?:producer|consumer)|(?:producer|consumer)-perf-test|consumer-groups|configs|acls|get-offsets|broker-api-versions|cluster(?:\.sh)?$)`)
+	// byHandWords matches a prompt at which somebody may change links or topics by hand.
+	byHandWords = regexp.MustCompile(`(?i)\b(?:promot|fail|stop|paus|delet|remov|console|ui\b)`)
+	// selectsCluster matches the commands of the Confluent CLI after which another cluster may be the current one.
+	selectsCluster = regexp.MustCompile(`\b(?:login|logout|(?:cluster|context|environment) use)\b`)
+)
+
+// skip records the effect of a command that is not about links. If the command is unknown, so is the state after it.
+func (s *script) skip(cmd *shellCommand) {
+	words := cmd.words
+	for len(words) > 0 && assignment.Match(words[0].Text) {
+		words = words[1:]
+	}
+	if len(words) == 0 {
+		return
+	}
+
+	switch name := words[0].String(); {
+	case slices.Contains(printCommands, name):
+		s.printed = joinWords(words)
+		return
+	case name == "read" && !byHandWords.MatchString(s.printed+joinWords(words)):
+		s.printed = ""
+		return
+	case slices.Contains(bystanders, name):
+		return
+	}
+	s.printed = ""
+
+	for i, w := range words {
+		switch {
+		case clientTools.Match(w.Text):
+			return
+		case toolOf(w) == "confluent":
+			if selectsCluster.MatchString(joinWords(words[i:])) {
+				s.logins++
+			}
+			return
+		}
+	}
+	s.turn(words[0].From)
+}
+
+var assignment = regexp.MustCompile(`^\w+\+?=`)
+
+func joinWords(words []*document.Fragment) string {
+	var b strings.Builder
+	for _, w := range words {
+		b.Write(w.Text)
+		b.WriteByte(' ')
+	}
+	return b.String()
+}
+
+// turn records offsets at which another [Context.Stretch] begins.
+func (f *found) turn(at ...link.Offset) { f.turns = append(f.turns, at...) }
+
+// numberStretches sets the [Context.Stretch] of all requests. Turns are those that reading has found.
+func (f *File) numberStretches(turns []link.Offset) {
+	if len(f.Items) < 2 && len(f.Operations)+len(f.Mirrors) == 0 {
+		return
+	}
+
+	all := sync.OnceValue(func() []link.Offset { return slices.Sorted(slices.Values(append(f.Turns(), turns...))) })
+	number := func(c *context, start link.Offset) {
+		if !c.Declared || c.Guide {
+			c.Stretch, _ = slices.BinarySearch(all(), start+1)
+		}
+	}
+	for i := range f.Items {
+		number(&f.Items[i].context, f.Items[i].Start)
+	}
+	for i := range f.Operations {
+		number(&f.Operations[i].context, f.Operations[i].Start)
+	}
+	for i := range f.Mirrors {
+		number(&f.Mirrors[i].context, f.Mirrors[i].Start)
+	}
+}

@@ -1,0 +1,310 @@
+package reader
+
+import (
+	"cmp"
+	"io/fs"
+	"maps"
+	"path"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/hashicorp/hcl/v2/hclsyntax"
+
+	"github.com/clusterlink-go/clusterlink/internal/document"
+	"github.com/clusterlink-go/clusterlink/link"
+)
+
+// ReadModules reads files of Terraform in HCL, and returns the result for each. The keys of files are paths in folder.
+// It is like [ReadFileIn] for each of them, but parses every file of a module only once, and follows the calls of
+// local modules: a link of a module that the files call has one item for each call, with its arguments.
+func ReadModules(folder fs.FS, files map[string][]byte) map[string]*File {
+	w := &workspace{folder: folder, texts: map[string][]byte{}, found: map[string]*found{}, inDir: map[string][]string{}, dirs: map[string]*directory{}, results: map[*hclFile]*found{}}
+	all := map[string]*File{}
+	for _, name := range slices.Sorted(maps.Keys(files)) {
+		text := textOf(files[name], Terraform)
+		if !isHCL(text) {
+			all[name] = readText(folder, name, text, Terraform)
+			continue
+		}
+		w.texts[name] = text
+		w.found[name] = &found{budget: newBudget(newDisk(folder, name)), settings: map[string]bool{}, none: noResource}
+		w.found[name].disk.text = text
+		w.inDir[path.Dir(name)] = append(w.inDir[path.Dir(name)], name)
+	}
+
+	w.read()
+	for name, f := range w.found {
+		for i := range f.items {
+			f.items[i].format = Terraform
+		}
+		all[name] = f.file(name, w.texts[name], document.NewSource(w.texts[name]))
+	}
+	return all
+}
+
+// isHCL reports whether a text of Terraform can be read, and is not in JSON.
+func isHCL(text []byte) bool {
+	_, bad := unreadable(text)
+	return !bad && !isJSON(afterComments(text)) && formatOfJSON(text) != Terraform
+}
+
+// readInModule reads one file in HCL. The folder is that of the file, or has the file at its path.
+func readInModule(folder fs.FS, file string, text []byte) *File {
+	name := path.Join(newDisk(folder, file).dir, path.Base(filepath.ToSlash(file)))
+	f := ReadModules(folder, map[string][]byte{name: text})[name]
+	f.name = file
+	for _, items := range [][]Item{f.Items, f.noLink} {
+		for i := range items {
+			items[i].File = file
+		}
+	}
+	return f
+}
+
+// workspace is the state of [ReadModules].
+type workspace struct {
+	folder fs.FS
+	// texts and found have the given files and their results by path, results by the parsed file.
+	texts   map[string][]byte
+	found   map[string]*found
+	results map[*hclFile]*found
+	// inDir has the paths of the given files in each directory.
+	inDir map[string][]string
+	dirs  map[string]*directory
+	// calls counts the calls of modules that were followed.
+	calls int
+}
+
+// directory has the modules of a folder. The first has all files but those that define a resource a second time: such a
+// file is another example, and a module of its own.
+type directory struct {
+	modules []*module
+	// scopes are the calls of the first module.
+	scopes []*scope
+}
+
+// Limits for the calls of local modules. Beyond them, the arguments of a call are not followed.
+const (
+	maxCallsOfOne = 100
+	maxCalls      = 10_000
+	maxCallDepth  = 10
+)
+
+// localSource matches the source of a module in a local folder.
+var localSource = regexp.MustCompile(`\bsource\s*=\s*"\.\.?/`)
+
+func (w *workspace) read() {
+	var roots, others []string
+	for _, dir := range slices.Sorted(maps.Keys(w.inDir)) {
+		if slices.ContainsFunc(w.inDir[dir], func(name string) bool { return localSource.Match(w.texts[name]) }) {
+			roots = append(roots, dir)
+		}
+		others = append(others, dir)
+	}
+
+	called := map[string]bool{}
+	for _, dir := range roots {
+		for _, call := range w.directory(dir).modules[0].calls() {
+			called[call.dir] = called[call.dir] || call.dir != dir
+		}
+	}
+	for _, dir := range roots {
+		if m := w.directory(dir).modules[0]; !called[dir] {
+			w.followCalls(&scope{module: m, values: m.inputs}, 0)
+		}
+	}
+
+	for _, dir := range others {
+		d := w.directory(dir)
+		for i, m := range d.modules {
+			scopes := d.scopes
+			if i > 0 || scopes == nil {
+				scopes = []*scope{{module: m, values: m.inputs}}
+			}
+			for _, s := range scopes {
+				s.read(w.resultsOf(m, i > 0), newBudget(disk{}))
+			}
+		}
+	}
+}
+
+// resultsOf returns the results that reading a module adds to. Another example shares its other files with the first module.
+func (w *workspace) resultsOf(m *module, example bool) map[*hclFile]*found {
+	if example {
+		return map[*hclFile]*found{m.files[0]: w.results[m.files[0]]}
+	}
+	return w.results
+}
+
+// call is a block that calls the module in a local directory.
+type call struct {
+	fileBlock
+	dir string
+}
+
+func (m *module) calls() (list []call) {
+	for _, f := range m.files {
+		for _, b := range f.blocks("module") {
+			source := b.Body.Attributes["source"]
+			if source == nil {
+				continue
+			}
+			if dir := strings.Trim(string(source.Expr.Range().SliceBytes(f.src)), `"`); strings.HasPrefix(dir, "./") || strings.HasPrefix(dir, "../") {
+				list = append(list, call{fileBlock{b, f}, path.Join(path.Dir(f.name), dir)})
+			}
+		}
+	}
+	return list
+}
+
+// followCalls adds a scope to each of the given modules that a scope calls, directly or indirectly.
+func (w *workspace) followCalls(caller *scope, depth int) {
+	for _, c := range caller.calls() {
+		if w.inDir[c.dir] == nil || depth == maxCallDepth || w.calls == maxCalls {
+			continue
+		}
+		d := w.directory(c.dir)
+		if len(d.scopes) == maxCallsOfOne {
+			continue
+		}
+
+		w.calls++
+		s := &scope{module: d.modules[0], number: w.calls}
+		if (&hclReader{c.file, caller, &reading{budget: newBudget(disk{})}}).isCreated(c.Block) {
+			s.called, s.values = true, map[string]value{}
+			for name, a := range c.Body.Attributes {
+				s.values[name] = value{file: c.file, scope: caller, expr: a.Expr}
+			}
+		}
+		d.scopes = append(d.scopes, s)
+		w.followCalls(s, depth+1)
+	}
+}
+
+// moduleWords matches the files of a module that can be relevant for its links.
+var moduleWords = regexp.MustCompile(`confluent|\b(?:locals|variable|module|depends_on)\b`)
+
+// directory parses the files of a directory, once.
+func (w *workspace) directory(dir string) *directory {
+	if d := w.dirs[dir]; d != nil {
+		return d
+	}
+
+	var files, examples, shared []*hclFile
+	defined := map[string]bool{}
+	for _, f := range w.parseAll(dir) {
+		switch {
+		case !isOverride(f) && !define(f, defined):
+			examples = append(examples, f)
+		case len(f.resources(linkResource))+len(f.resources(mirrorResource)) == 0:
+			shared = append(shared, f)
+			fallthrough
+		default:
+			files = append(files, f)
+		}
+	}
+
+	inputs := w.inputs(dir)
+	d := &directory{modules: []*module{newModule(files, inputs)}}
+	for _, f := range examples {
+		if w.results[f] != nil {
+			d.modules = append(d.modules, newModule(append([]*hclFile{f}, shared...), inputs))
+		}
+	}
+	w.dirs[dir] = d
+	return d
+}
+
+// define adds the resources of a file, unless one is defined already.
+func define(f *hclFile, defined map[string]bool) bool {
+	resources := f.resources("")
+	if slices.ContainsFunc(resources, func(b *hclsyntax.Block) bool { return defined[resourceOf(b)] }) {
+		return false
+	}
+	for _, b := range resources {
+		defined[resourceOf(b)] = true
+	}
+	return true
+}
+
+// parseAll parses the given files of a directory and the other files of its module, in the order of their names.
+func (w *workspace) parseAll(dir string) (files []*hclFile) {
+	names := slices.Concat(w.inDir[dir], w.list(dir, ".tf", ".tofu", ".terraform.lock.hcl"))
+	slices.Sort(names)
+	for _, name := range slices.Compact(names) {
+		result, text := w.found[name], w.texts[name]
+		if result == nil {
+			text = w.readFile(name)
+		}
+		if result == nil && !moduleWords.Match(text) {
+			continue
+		}
+
+		f, bad := parseHCL(name, text)
+		switch {
+		case f != nil:
+			files = append(files, f)
+			w.results[f] = result
+		case result != nil:
+			result.fail(bad)
+		}
+	}
+	return files
+}
+
+// inputs returns the values in the files of variables that Terraform reads by itself. Later files override earlier ones.
+func (w *workspace) inputs(dir string) map[string]value {
+	values := map[string]value{}
+	names := []string{path.Join(dir, "terraform.tfvars"), path.Join(dir, "terraform.tfvars.json")}
+	for _, name := range append(names, w.list(dir, ".auto.tfvars", ".auto.tfvars.json")...) {
+		text := w.readFile(name)
+		if text == nil {
+			continue
+		}
+
+		if isJSON(text) {
+			root, _ := parseJSON(text) // Terraform reports a malformed file; here its values stay unknown
+			for _, f := range cmp.Or(root, &document.Node{}).Fields {
+				values[f.Name] = value{file: &hclFile{name: name}, node: f.Value}
+			}
+		} else if f, _ := parseHCL(name, text); f != nil {
+			for key, a := range f.top.Attributes {
+				values[key] = value{file: f, expr: a.Expr}
+			}
+		}
+	}
+	return values
+}
+
+// list returns the paths of the files in a directory with one of the endings, in order.
+func (w *workspace) list(dir string, endings ...string) (names []string) {
+	if w.folder == nil {
+		return nil
+	}
+
+	entries, _ := fs.ReadDir(w.folder, dir) // files that can't be listed leave their values unknown
+	for _, e := range entries {
+		if slices.ContainsFunc(endings, func(ending string) bool { return strings.HasSuffix(e.Name(), ending) }) {
+			names = append(names, path.Join(dir, e.Name()))
+		}
+	}
+	return names
+}
+
+// readFile returns the text of a file that was not given, nil if it can't be read.
+func (w *workspace) readFile(name string) []byte {
+	if w.folder == nil {
+		return nil
+	}
+	if info, err := fs.Stat(w.folder, name); err != nil || !info.Mode().IsRegular() || info.Size() > link.MaxBytes {
+		return nil
+	}
+
+	data, err := fs.ReadFile(w.folder, name)
+	if _, bad := unreadable(data); err != nil || bad {
+		return nil
+	}
+	return textOf(data, Terraform)
+}
