@@ -1,6 +1,7 @@
 package storetest
 
 import (
+	"errors"
 	"fmt"
 	"time"
 
@@ -18,6 +19,10 @@ import (
 // The expected answers do not come from package store, but from a simple model of one link
 // and its mirrors.
 func (m Mix) Check(calls []LinkCall, timeout time.Duration) error {
+	if len(calls) == 0 {
+		return errors.New("storetest: nothing was checked: there are no calls")
+	}
+
 	var ops []porcupine.Operation
 	for _, c := range calls {
 		if c.Answer == mixNothing {
