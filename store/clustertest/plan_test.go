@@ -39,11 +39,11 @@ func (p plannedTopic) state(cluster string) fsm.MirrorState {
 	if err == nil {
 		return m.State
 	}
-	if !errors.Is(err, store.ErrMirrorNotFound) {
+	if !errors.Is(err, store.ErrMirrorNotFound) && !errors.Is(err, store.ErrLinkNotFound) {
 		p.t.Fatal(err)
 	}
 
-	l, err := c.GetLink(ctx, "dr")
+	l, err := p.Cluster("west").GetLink(ctx, "dr") // east has no half of a one-way link
 	if err != nil {
 		p.t.Fatal(err)
 	}
@@ -89,7 +89,13 @@ func TestPlansReachTheirGoal(t *testing.T) {
 		clusters := rapid.Permutation([]string{"east", "west"}).Draw(t, "local and peer")
 		w.AddCluster("east", options)
 		w.AddCluster("west", options)
-		w.Link("dr", "east", "west")
+		conditions := fsm.Conditions{Policy: policy}
+		if rapid.IntRange(0, 3).Draw(t, "kind of link") == 3 {
+			w.Link("dr", "east", "west", "link.mode", "DESTINATION")
+			conditions.Never, clusters = fsm.Bidirectional, []string{"west", "east"}
+		} else {
+			w.Link("dr", "east", "west")
+		}
 		w.CreateTopic("east", "orders", 1)
 		w.Produce("east", "orders", 3)
 		w.Mirror("west", "dr", "orders")
@@ -102,18 +108,28 @@ func TestPlansReachTheirGoal(t *testing.T) {
 					break
 				}
 			}
-			w.Settle()
-			w.produce(clusters)
+			if rapid.IntRange(0, 3).Draw(t, "pace") < 3 {
+				w.Settle()
+				w.produce(clusters)
+			}
 		}
 
-		goal := rapid.SampledFrom(fsm.Goals()[:4]).Draw(t, "goal")
+		for range rapid.IntRange(0, 3).Draw(t, "steps of pending verbs") {
+			w.Step()
+		}
+
+		lasting := append(fsm.Goals()[:4], "PAUSED", "STOPPED")
+		goal := rapid.SampledFrom(lasting).Draw(t, "goal")
 		plan := func() (fsm.TopicPair, []fsm.PlanStep, error) {
 			pair := fsm.TopicPair{Local: w.state(clusters[0]), Peer: w.state(clusters[1])}
-			steps, err := fsm.Plan(pair, goal, fsm.Conditions{Policy: policy})
+			steps, err := fsm.Plan(pair, goal, conditions)
 			return pair, steps, err
 		}
 		from, steps, err := plan()
 		if err != nil {
+			if conditions.Never != 0 {
+				return // a one-way link can't reach every goal
+			}
 			if !fsm.Writable(from.Local.Status) && !fsm.Writable(from.Peer.Status) {
 				return // no topic with records is left, or the strict policy rejects its failover
 			}
@@ -126,13 +142,14 @@ func TestPlansReachTheirGoal(t *testing.T) {
 				cluster = clusters[1]
 			}
 			if s.Wait {
+				w.Settle()
 				continue
 			}
 			if err := w.operate(cluster, s.Event); err != nil {
 				t.Fatalf("from %+v: %s: %v\nplan: %v", from, s, err, steps)
 			}
-			w.Settle()
 		}
+		w.Settle()
 		w.produce(clusters)
 		if end, left, err := plan(); err != nil || len(left) > 0 {
 			t.Fatalf("from %+v to %+v, which is not %s: %v\nplan: %v", from, end, goal, err, steps)

@@ -14,11 +14,12 @@ import (
 
 // The forms of hints that give a value. Each may follow other sentences.
 var (
-	useValues = regexp.MustCompile(`(?:^|\. )Use ([^\s,;]+(?:, [^\s,;]+)*(?: or [^\s,;]+)?)(?:\.$|\. |, without a unit|; the valid)`)
-	useSample = regexp.MustCompile(`(?:^|\. )Use [a-zA-Z ,]+ such as (\S+)\.(?:$| )`)
-	renameTo  = regexp.MustCompile(`(?:^|\. )Rename (?:it|this entry) to ([a-z0-9.]*[a-z0-9])(?:\.$|\. |,)`)
-	setConfig = regexp.MustCompile(`(?:^|\. )(?:Set|Add) ([a-z.]+)=([^\s,]*[^\s,.])(?:\.$|\. |, or )`)
-	entryAt   = regexp.MustCompile(`^/configs/(\d+)/(name|value)$`)
+	useValues   = regexp.MustCompile(`(?:^|\. )Use ([^\s,;]+(?:, [^\s,;]+)*(?: or [^\s,;]+)?)(?:\.$|\. |, without a unit|; the valid)`)
+	useSample   = regexp.MustCompile(`(?:^|\. )Use [a-zA-Z ,]+ such as (\S+)\.(?:$| )`)
+	renameTo    = regexp.MustCompile(`(?:^|\. )Rename (?:it|this entry) to ([a-z0-9.]*[a-z0-9])(?:\.$|\. |,)`)
+	setConfig   = regexp.MustCompile(`(?:^|\. )(?:Set|Add) ([a-z.]+)=([^\s,]*[^\s,.])(?:\.$|\. |, or | on this half)`)
+	wrongMember = regexp.MustCompile(` is ("[^"]*"), `)
+	entryAt     = regexp.MustCompile(`^/configs/(\d+)/(name|value)$`)
 )
 
 // followed returns a request for each value that the hint of a problem gives.
@@ -47,7 +48,7 @@ func followed(req *link.CreateRequest, p *validate.Problem) (list []*link.Create
 	if m := renameTo.FindStringSubmatch(p.Hint); m != nil && at[2] == "name" && req.Lookup(m[1]) == nil {
 		edit(func(r *link.CreateRequest) { r.Configs[i].Name = m[1] })
 	}
-	if at[2] == "name" || strings.HasSuffix(req.Configs[i].Name, ".filters") { // hints about filters name a member's value
+	if at[2] == "name" {
 		return list
 	}
 
@@ -58,6 +59,13 @@ func followed(req *link.CreateRequest, p *validate.Problem) (list []*link.Create
 		values = m[1:]
 	}
 	for _, value := range values {
+		if strings.HasSuffix(req.Configs[i].Name, ".filters") { // the hint is about the member that the message shows
+			shown := wrongMember.FindStringSubmatch(p.Message)
+			if shown == nil {
+				continue
+			}
+			value = strings.Replace(req.Configs[i].Value.Reveal(), shown[1], strconv.Quote(value), 1)
+		}
 		edit(func(r *link.CreateRequest) { r.Configs[i].Value = link.NewSecret(value) })
 	}
 	return list
@@ -73,14 +81,16 @@ func uncovered(req, edited *link.CreateRequest, q *validate.Problem) bool {
 }
 
 // followHints checks the hints of one request, and returns how many values they gave.
-func followHints(t *testing.T, name string, req *link.CreateRequest, opts *validate.Options) (values int) {
+func followHints(t *testing.T, name string, req *link.CreateRequest, check func(*link.CreateRequest) validate.Problems) (values int) {
 	t.Helper()
-	before := validate.Create(req, opts)
+	before := check(req)
 	for _, p := range before {
 		for _, edited := range followed(req, &p) {
 			values++
-			for _, q := range validate.Create(edited, opts) {
-				same := func(p validate.Problem) bool { return p.Code == q.Code && p.Key == q.Key }
+			for _, q := range check(edited) {
+				same := func(p validate.Problem) bool {
+					return p.Code == q.Code && p.Key == q.Key && (!strings.HasSuffix(p.Key, ".filters") || p.Message == q.Message)
+				}
 				added := q.Severity == validate.SeverityError && !slices.ContainsFunc(before, same) && !uncovered(req, edited, &q)
 				if same(p) || added {
 					t.Errorf("%s: %s: %q leads to %v", name, p.Code, p.Hint, &q)
@@ -91,18 +101,45 @@ func followHints(t *testing.T, name string, req *link.CreateRequest, opts *valid
 	return values
 }
 
-// A hint that gives a value, applied, removes its problem and adds no error.
-func TestHintsHelp(t *testing.T) {
-	followCase := func(t *testing.T, name string, c *validatetest.Case) int {
-		opts, err := c.Options()
+// followCase is followHints for the requests of a case: one, or both halves of a pair.
+func followCase(t *testing.T, name string, c *validatetest.Case) (values int) {
+	t.Helper()
+	if c.Act != nil || c.Repeat > 1 {
+		return 0
+	}
+	var halves [2]*validate.Definition
+	for i, d := range []*validatetest.Definition{&c.Definition, c.Other} {
+		if d == nil {
+			continue
+		}
+		opts, err := d.Options()
 		if err != nil {
 			t.Fatal(err)
 		}
-		if c.Act != nil || c.Repeat > 1 {
-			return 0
-		}
-		return followHints(t, name, link.DecodeCreateRequest(c.Document()), opts)
+		halves[i] = &validate.Definition{Request: link.DecodeCreateRequest(d.Document()), Options: *opts}
 	}
+
+	for i, half := range halves {
+		if half == nil {
+			continue
+		}
+		values += followHints(t, name, half.Request, func(req *link.CreateRequest) (own validate.Problems) {
+			edited := &validate.Definition{Request: req, Options: half.Options}
+			_, problems := validate.CheckPair(edited, halves[1-i])
+			for _, p := range problems {
+				if pointer, ok := strings.CutPrefix(string(p.Pointer), "/a"); ok {
+					p.Pointer = link.Pointer(pointer)
+					own = append(own, p)
+				}
+			}
+			return own
+		})
+	}
+	return values
+}
+
+// A hint that gives a value, applied, removes its problem and adds no error.
+func TestHintsHelp(t *testing.T) {
 	atLeast := func(t *testing.T, values, want int) {
 		t.Logf("%d values", values)
 		if values < want {
@@ -135,7 +172,7 @@ func TestHintsHelp(t *testing.T) {
 		for _, k := range link.Keys() {
 			for _, value := range wrong {
 				req := link.NewCreateRequest("bootstrap.servers", "west.example.com:9092", k.Name, value)
-				values += followHints(t, k.Name+"="+value, req, nil)
+				values += followHints(t, k.Name+"="+value, req, func(r *link.CreateRequest) validate.Problems { return validate.Create(r, nil) })
 			}
 		}
 		atLeast(t, values, 1000)
