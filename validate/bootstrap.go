@@ -146,7 +146,11 @@ func checkBootstrap(r *report, h *half) {
 		r.add(ruleInboundBootstrap, h.valueOf(kBootstrap), "bootstrap.servers is not used on an INBOUND half: the other cluster opens the connection")
 	}
 	if h.conn == link.ConnectionOutbound && !text.IsNullWord(h.addresses) { // readAddresses reports such a word
+		listed := len(r.problems)
 		checkAddresses(r, h)
+		if len(r.problems) == listed && !r.mayReplace(h.addresses) && text.Templated(h.addresses) && strings.ContainsAny(h.addresses, "<${(@#!`") {
+			r.add(ruleOddHost, h.valueOf(kBootstrap), "bootstrap.servers contains a placeholder, which nothing replaces in a request to a cluster")
+		}
 	}
 }
 

@@ -93,3 +93,16 @@ func TestTokenEndpointOfAnotherMechanism(t *testing.T) {
 		}
 	}
 }
+
+// Kafka's typed parser accepts any list, so a placeholder for an address is not rejected.
+func TestLiteralAddress(t *testing.T) {
+	for address, want := range map[string]string{
+		"$BOOTSTRAP": "bootstrap-odd-host", "<host>:9092": "bootstrap-odd-host", "${env:BOOTSTRAP}": "", "todo.example.com:9092": "",
+	} {
+		t.Run(address, func(t *testing.T) {
+			if got := codesOf(Create(link.NewCreateRequest("bootstrap.servers", address), &Options{Literal: true})); got != want {
+				t.Errorf("%s, want %q", got, want)
+			}
+		})
+	}
+}
