@@ -2,7 +2,9 @@ package host_test
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"iter"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -214,12 +216,13 @@ func settle() { time.Sleep(3 * time.Second) }
 // faultyBackend counts reads, and lets a test intercept them and commits.
 type faultyBackend struct {
 	kv.Backend
-	reads  atomic.Int64
-	down   atomic.Bool
-	commit atomic.Pointer[func(context.Context, kv.Txn) (kv.Revision, error)]
+	reads       atomic.Int64
+	down        atomic.Bool
+	watchesLate atomic.Bool // by 4 seconds
+	commit      atomic.Pointer[func(context.Context, kv.Txn) (kv.Revision, error)]
 }
 
-var errBackendDown = fmt.Errorf("the backend is down")
+var errBackendDown = errors.New("the backend is down")
 
 func (b *faultyBackend) Get(ctx context.Context, key string) (kv.Record, error) {
 	b.reads.Add(1)
@@ -235,6 +238,19 @@ func (b *faultyBackend) Scan(ctx context.Context, r kv.Range) (kv.Page, error) {
 		return kv.Page{}, errBackendDown
 	}
 	return b.Backend.Scan(ctx, r)
+}
+
+func (b *faultyBackend) Watch(ctx context.Context, prefix string, from kv.Revision) iter.Seq2[kv.Change, error] {
+	return func(yield func(kv.Change, error) bool) {
+		for change, err := range b.Backend.Watch(ctx, prefix, from) {
+			if b.watchesLate.Load() {
+				time.Sleep(4 * time.Second)
+			}
+			if !yield(change, err) {
+				return
+			}
+		}
+	}
 }
 
 func (b *faultyBackend) Commit(ctx context.Context, t kv.Txn) (kv.Revision, error) {

@@ -236,6 +236,17 @@ func TestServePeerRejectsMalformedRequests(t *testing.T) {
 	}
 }
 
+func TestPeerSendsNoMessageThatIsTooLarge(t *testing.T) {
+	large := strings.Repeat("x", host.MaxPeerBytes)
+	served := &cannedPeer{half: store.Half{Prefix: large}}
+	if _, err := overBytes(served).Half(t.Context(), large); !errors.Is(err, store.ErrPeerUnreachable) || served.got != nil {
+		t.Errorf("for a request, the error is %.1000v", err)
+	}
+	if response, err := host.ServePeer(t.Context(), served, []byte(version1[1].request)); err == nil {
+		t.Errorf("the response has %d bytes", len(response))
+	}
+}
+
 func TestServePeerTellsThatItLacksAVersion(t *testing.T) {
 	p := host.NewPeer(func(ctx context.Context, _ []byte) ([]byte, error) {
 		return host.ServePeer(ctx, &cannedPeer{}, []byte(`{"version":2,"half":"in another form"}`))

@@ -12,7 +12,8 @@ import (
 //
 // These rules apply to all methods:
 //
-//  1. A method changes the log only until it returns, and returns soon after ctx is done.
+//  1. A method changes the log only until it returns, and returns within a second after ctx is
+//     done. Otherwise its topic waits for it, and another process may begin the same work.
 //  2. A method can be called again for the same duty, also after it has succeeded.
 //  3. A call can be late: the process may have been suspended, while another one finished the duty and
 //     producers wrote to the topic. So a method changes the log only if [Job.Check] agrees and no producer

@@ -36,6 +36,7 @@ func TestFailingDutyIsShownAndRepeated(t *testing.T) {
 		{"a canceled context of the server", returning(context.Canceled), link.TaskInternalError, "canceled"},
 		{"a rejected login", returning(store.ErrPeerRefused), link.TaskAuthenticationError, "credentials"},
 		{"a reason", returning(fmt.Errorf("drain: %w", host.Stalled(link.TaskConsumerGroupInUse, nil))), link.TaskConsumerGroupInUse, "CONSUMER_GROUP_IN_USE_ERROR"},
+		{"a reason for a wait", returning(host.Stalled(link.TaskConsumerGroupInUse, store.ErrNotYet)), link.TaskConsumerGroupInUse, "not yet"},
 		{"a panic", func(context.Context, *host.Job) error { panic("boom") }, link.TaskInternalError, "panic: boom"},
 		{"the end of the goroutine", func(context.Context, *host.Job) error { runtime.Goexit(); return nil }, "", "ended its goroutine"},
 		{"a timeout", untilDone, link.TaskInternalError, "deadline exceeded"},
@@ -130,7 +131,7 @@ func TestFetchThatRunsAgainCountsAsRepaired(t *testing.T) {
 func TestFailedEndsTheMirrorTopic(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		_, west := newSites(t)
-		west.on(fsm.Fetch, returning(host.Failed(link.MirrorUnsupportedMessageFormat, errDisk)))
+		west.on(fsm.Fetch, returning(fmt.Errorf("fetch: %w", host.Failed(link.MirrorUnsupportedMessageFormat, errDisk))))
 		west.createMirrors("dr", "t")
 		west.run(host.Options{})
 		settle()
@@ -175,6 +176,25 @@ func TestOnlyTheReportIsRepeated(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestDrainIsNotRepeatedForAWritableTopic(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		_, west := mirroring(t, host.Options{})
+		west.on(fsm.Drain, returning(store.ErrNotYet))
+		west.alter(link.Promote, "t")
+		settle()
+
+		west.backend.watchesLate.Store(true)
+		_, err := west.cluster.Report(t.Context(), "dr", "t", fsm.MirrorEvent{Name: fsm.EventDrained, Facts: fsm.CaughtUp | fsm.Synced}, nil)
+		west.must(err)
+		west.takeCalls()
+		settle()
+		west.wantCalls()
+		if status := west.monitor.Status(); status.Pending != 1 || status.Err() != nil {
+			t.Errorf("before Run learns of the change, the status is %+v", status)
+		}
+	})
 }
 
 // wrongOffsets is a data plane whose first Stop returns an offset that no log has.

@@ -163,7 +163,9 @@ type setback struct {
 
 // isExpected reports whether an error only means that the task must wait.
 func isExpected(err error) bool {
-	return errors.Is(err, store.ErrNotYet) || errors.Is(err, ErrOvertaken)
+	_, stalled := errors.AsType[*stalledError](err)
+	_, failed := errors.AsType[*failedError](err)
+	return !stalled && !failed && (errors.Is(err, store.ErrNotYet) || errors.Is(err, ErrOvertaken))
 }
 
 func (b *setback) add(err error, topic string, now time.Time) {
