@@ -1,6 +1,7 @@
 package store
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -99,15 +100,23 @@ func (cs *creations) settle(ctx context.Context, topic string) error {
 		return nil
 	}
 	for _, cr := range cs.interrupt(topic) {
-		select {
-		case <-cr.ended:
-		case <-ctx.Done():
-			return ctx.Err()
-		case <-time.After(time.Until(cr.waitUntil)):
-			return fmt.Errorf("%w: topic %q is becoming a mirror topic", ErrNotYet, escapeInvisible(topic))
+		if err := cr.await(ctx); err != nil {
+			return err
 		}
 	}
 	return nil
+}
+
+func (cr *creation) await(ctx context.Context) error {
+	patient, cancel := context.WithDeadline(ctx, cr.waitUntil)
+	defer cancel()
+
+	select {
+	case <-cr.ended:
+		return nil
+	case <-patient.Done():
+		return cmp.Or(ctx.Err(), fmt.Errorf("%w: topic %q is becoming a mirror topic", ErrNotYet, escapeInvisible(cr.topic)))
+	}
 }
 
 // interrupt interrupts the attempts for a topic, and returns those that are protected.
@@ -121,7 +130,7 @@ func (cs *creations) interrupt(topic string) (protected []*creation) {
 			continue
 		}
 		if cr.waitUntil.IsZero() {
-			cr.waitUntil = time.Now().Add(creationPatience)
+			cr.waitUntil = ticks().Add(creationPatience)
 		}
 		protected = append(protected, cr)
 	}

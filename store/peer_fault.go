@@ -9,7 +9,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
@@ -69,7 +68,7 @@ func (c *Cluster) dial(ctx context.Context, r *linkRecord) (*peerOfLink, error) 
 
 	connection, release := context.WithCancel(ctx)
 	p := &peerOfLink{c: c, name: r.Name, secrets: secretTexts(l.Configs), release: release}
-	timeout := time.AfterFunc(c.opts.PeerTimeout, release)
+	timeout := callAfter(c.opts.PeerTimeout, release)
 	p.Peer, err = c.opts.Dialer.Dial(connection, l)
 	switch inTime := timeout.Stop(); {
 	case err != nil && !inTime:

@@ -115,12 +115,12 @@ func (q *queue[T]) wait(ctx context.Context, item T) outcome {
 		return withdrawn
 	}
 
-	grace := time.NewTimer(q.grace)
-	defer grace.Stop()
+	grace, cancel := context.WithTimeout(context.Background(), q.grace)
+	defer cancel()
 	select {
 	case <-t.done:
 		return answered
-	case <-grace.C:
+	case <-grace.Done():
 		return abandoned
 	}
 }
@@ -196,7 +196,7 @@ func (q *queue[T]) start(chosen []*ticket[T], send func(context.Context)) {
 	q.joined++
 
 	go func() {
-		slow := time.AfterFunc(slowFlight, func() { q.overtake(f) })
+		slow := callAfter(slowFlight, func() { q.overtake(f) })
 		send(ctx)
 		slow.Stop()
 		cancel()
