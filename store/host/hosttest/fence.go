@@ -95,8 +95,13 @@ func (p *pair) reverseDuringProduce(ctx context.Context, record string) (accepte
 func happens[T any](limit <-chan T, event <-chan struct{}) bool {
 	select {
 	case <-event:
-		return true
 	case <-limit:
+	}
+
+	select { // on a busy machine, both may be ready
+	case <-event:
+		return true
+	default:
 		return false
 	}
 }
