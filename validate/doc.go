@@ -7,6 +7,7 @@
 // [CreateMirror] and [AlterMirrors] requests about their mirror topics. [Graph] checks
 // many links between many clusters, and [GraphOf] returns those that definitions
 // create. A [FilterSet] is what a filter of topics or groups selects.
+// [Compare] returns the changes that give an existing link the wanted configs.
 //
 // All functions are pure: they do no input or output and use no clock.
 //

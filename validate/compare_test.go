@@ -1,0 +1,218 @@
+package validate_test
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"testing"
+
+	"pgregory.net/rapid"
+
+	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/validate"
+)
+
+// listedConfigs returns the API's list for configs that are set, from alternating names and values.
+func listedConfigs(pairs ...string) []link.LinkConfigData {
+	var list []link.LinkConfigData
+	for i := 0; i < len(pairs); i += 2 {
+		d := link.LinkConfigData{Name: pairs[i], Value: &pairs[i+1], Source: link.SourceDynamicClusterLink}
+		if key, known := link.LookupKey(d.Name); known && key.Sensitive {
+			d.Value, d.IsSensitive = nil, true
+		}
+		list = append(list, d)
+	}
+	return list
+}
+
+// listsOf returns the names in each list of a difference.
+func listsOf(d *validate.Difference) []string {
+	var all []string
+	add := func(list string, changes []link.ConfigChange) {
+		for _, change := range changes {
+			all = append(all, list+" "+change.Name)
+		}
+	}
+	add("set", d.Set)
+	add("reset", d.Reset)
+	add("fixed", d.Fixed)
+	add("hidden", d.Hidden)
+	for _, name := range d.Unresolved {
+		all = append(all, "unresolved "+name)
+	}
+	for _, p := range d.Invalid {
+		all = append(all, "invalid "+p.Key)
+	}
+	return all
+}
+
+const (
+	groupFiltersKey = "consumer.offset.group.filters"
+	plainLogin      = `org.apache.kafka.common.security.plain.PlainLoginModule required username="u" password="pear-tree";`
+)
+
+func filterOfGroup(name string) string {
+	return `{"groupFilters":[{"name":"` + name + `","patternType":"LITERAL","filterType":"INCLUDE"}]}`
+}
+
+func ExampleCompare() {
+	existing := listedConfigs( // the answer to "list the configs of a link"
+		"bootstrap.servers", "a.example.com:9092,b.example.com:9092",
+		"acl.sync.ms", "9000",
+		"consumer.offset.sync.ms", "30000",
+		"sasl.jaas.config", "",
+	)
+	wanted := link.NewCreateRequest(
+		"bootstrap.servers", "b.example.com:9092, a.example.com:9092",
+		"link.mode", "BIDIRECTIONAL",
+		"consumer.offset.sync.ms", "10000",
+		"topic.config.sync.ms", "${SYNC_MS}",
+		"sasl.jaas.config", plainLogin,
+	)
+
+	d := validate.Compare(existing, wanted, nil)
+	for _, change := range d.Changes() { // send link.NewAlterConfigsRequest(d.Changes()...)
+		fmt.Println(change.Operation, change.Name)
+	}
+	fmt.Println("needs a new link:", d.Fixed[0].Name)
+	fmt.Println("not compared:", d.Hidden[0].Name, d.Unresolved)
+	// Output:
+	// SET consumer.offset.sync.ms
+	// DELETE acl.sync.ms
+	// needs a new link: link.mode
+	// not compared: sasl.jaas.config [topic.config.sync.ms]
+}
+
+func TestCompare(t *testing.T) {
+	type pairs = []string
+	for _, c := range []struct {
+		name             string
+		existing, wanted pairs
+		opts             validate.CompareOptions
+		want             string
+	}{
+		{name: "a boolean in capitals", existing: pairs{"acl.sync.enable", "false"}, wanted: pairs{"acl.sync.enable", " FALSE "}},
+		{name: "a number with a sign", existing: pairs{"acl.sync.ms", "7000"}, wanted: pairs{"acl.sync.ms", "+07000"}},
+		{name: "a default that is spelled out", wanted: pairs{"link.mode", "DESTINATION", "acl.sync.ms", "5000"}},
+		{name: "a default that is set", existing: pairs{"link.mode", "DESTINATION", "acl.sync.ms", "5000"}},
+		{name: "a string in other letters", existing: pairs{"client.id", "Shop"}, wanted: pairs{"client.id", "shop"}, want: "set client.id"},
+		{name: "filters with other spaces", existing: pairs{groupFiltersKey, filterOfGroup("a")}, wanted: pairs{groupFiltersKey, strings.ReplaceAll(filterOfGroup("a"), ":", " : ")}},
+		{name: "a group in other letters", existing: pairs{groupFiltersKey, filterOfGroup("Billing")}, wanted: pairs{groupFiltersKey, filterOfGroup("billing")}, want: "set " + groupFiltersKey},
+		{name: "a list whose order matters", existing: pairs{"ssl.enabled.protocols", "TLSv1.2,TLSv1.3"}, wanted: pairs{"ssl.enabled.protocols", "TLSv1.3,TLSv1.2"}, want: "set ssl.enabled.protocols"},
+		{name: "a config that is not wanted", existing: pairs{"acl.sync.ms", "7000"}, want: "reset acl.sync.ms"},
+		{name: "a partial definition", existing: pairs{"acl.sync.ms", "7000"}, opts: validate.CompareOptions{Partial: true}},
+		{name: "null in a partial definition", existing: pairs{"acl.sync.ms", "7000"}, wanted: pairs{"acl.sync.ms"}, opts: validate.CompareOptions{Partial: true}, want: "reset acl.sync.ms"},
+		{name: "configs of the service", existing: pairs{"dest.cluster.id", "lkc-a", "link.prefix", "a.", "future.key", "1"}},
+		{name: "a mode that is left out", existing: pairs{"link.mode", "BIDIRECTIONAL"}, want: "fixed link.mode"},
+		{name: "the mode of the other half", existing: pairs{"link.mode", "BIDIRECTIONAL"}, wanted: pairs{"link.mode", "BIDIRECTIONAL", "remote.link.connection.mode", "INBOUND"}, want: "unresolved remote.link.connection.mode"},
+		{name: "the same if it is listed", existing: pairs{"link.mode", "BIDIRECTIONAL", "remote.link.connection.mode", "OUTBOUND"}, wanted: pairs{"link.mode", "BIDIRECTIONAL", "remote.link.connection.mode", "INBOUND"}, want: "fixed remote.link.connection.mode"},
+		{name: "read-only in the edition", wanted: pairs{"request.timeout.ms", "60000"}, opts: validate.CompareOptions{Edition: link.Edition{Product: link.Cloud}}, want: "fixed request.timeout.ms"},
+		{name: "a secret", existing: pairs{"sasl.jaas.config", ""}, wanted: pairs{"sasl.jaas.config", plainLogin}, want: "hidden sasl.jaas.config"},
+		{name: "an unknown key", wanted: pairs{"my.password", "x"}, want: "hidden my.password"},
+		{name: "a secret from a variable", wanted: pairs{"sasl.jaas.config", "${LOGIN}"}, want: "unresolved sasl.jaas.config"},
+		{name: "a literal dollar sign", wanted: pairs{"client.id", "a$HOME"}, opts: validate.CompareOptions{Literal: true}, want: "set client.id"},
+		{name: "one of two values is invalid", wanted: pairs{"acl.sync.ms", "soon", "client.id", "a"}, want: "set client.id, invalid acl.sync.ms"},
+		{
+			name: "a sync with an expression in its filters", existing: pairs{groupFiltersKey, filterOfGroup("*")},
+			wanted: pairs{"consumer.offset.sync.enable", "true", groupFiltersKey, filterOfGroup("${var.group}")},
+			want:   "unresolved " + groupFiltersKey + ", unresolved consumer.offset.sync.enable",
+		},
+		{
+			name: "a sync with invalid filters", existing: pairs{groupFiltersKey, filterOfGroup("*")},
+			wanted: pairs{"consumer.offset.sync.enable", "true", groupFiltersKey, `{"groupFilters":[`},
+			want:   "unresolved consumer.offset.sync.enable, invalid " + groupFiltersKey,
+		},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			d := validate.Compare(listedConfigs(c.existing...), link.NewCreateRequest(c.wanted...), &c.opts)
+			if got := strings.Join(listsOf(d), ", "); got != c.want {
+				t.Errorf("got %q, want %q", got, c.want)
+			}
+		})
+	}
+}
+
+func TestCompareReadOnly(t *testing.T) {
+	existing := listedConfigs("client.id", "a")
+	existing[0].IsReadOnly = true
+	if got := listsOf(validate.Compare(existing, link.NewCreateRequest("client.id", "b"), nil)); !slices.Equal(got, []string{"fixed client.id"}) {
+		t.Errorf("got %q", got)
+	}
+}
+
+// spellings has for some keys their values, each in spellings with one meaning. The first value is the default.
+var spellings = map[string][][]string{
+	"bootstrap.servers":           {{""}, {"a.example.com:9092,b.example.com:9092", "b.example.com:9092 , a.example.com:9092"}, {"c.example.com:9092"}},
+	"link.mode":                   {{"DESTINATION"}, {"BIDIRECTIONAL", " BIDIRECTIONAL"}},
+	"acl.sync.ms":                 {{"5000", "05000"}, {"7000", "+7000"}},
+	"client.id":                   {{""}, {"shop", "shop "}, {"Shop"}},
+	"consumer.offset.sync.enable": {{"false", "False"}, {"true", "TRUE"}},
+	groupFiltersKey:               {{""}, {filterOfGroup("a"), filterOfGroup(`\u0061`)}, {filterOfGroup("A")}},
+	"sasl.jaas.config":            {{""}, {plainLogin}},
+}
+
+// A config is in one list if its meaning differs, and otherwise in none. The service accepts the changes, which have
+// no placeholder, and after them there are no more.
+func TestCompareConverges(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		existing, wanted, differs := map[string]string{}, link.NewCreateRequest(), map[string]bool{}
+		for _, name := range slices.Sorted(maps.Keys(spellings)) {
+			values := spellings[name]
+			has, wants := rapid.IntRange(0, len(values)-1).Draw(t, "has"), rapid.IntRange(0, len(values)-1).Draw(t, "wants")
+			if value := rapid.SampledFrom(values[has]).Draw(t, "existing"); value != "" {
+				existing[name] = value
+			}
+			value := rapid.SampledFrom(values[wants]).Draw(t, "wanted")
+			differs[name] = has != wants || value == plainLogin
+			if rapid.IntRange(0, 9).Draw(t, "template") == 9 {
+				value, differs[name] = "${VALUE}", true
+			}
+			if value != "" {
+				wanted.Configs = append(wanted.Configs, link.NewConfig(name, value))
+			}
+		}
+		compare := func() *validate.Difference {
+			var pairs []string
+			for name, value := range existing {
+				pairs = append(pairs, name, value)
+			}
+			return validate.Compare(listedConfigs(pairs...), wanted, nil)
+		}
+
+		d := compare()
+		lists := map[string]int{}
+		for _, entry := range listsOf(d) {
+			_, name, _ := strings.Cut(entry, " ")
+			lists[name]++
+		}
+		for name, differs := range differs {
+			if differs && lists[name] != 1 || !differs && lists[name] != 0 {
+				t.Fatalf("%s differs: %t; the lists are %q", name, differs, listsOf(d))
+			}
+		}
+		if printed := fmt.Sprintf("%v %+v", d, *d); strings.Contains(printed, "pear-tree") {
+			t.Fatalf("a secret is printed: %s", printed)
+		}
+
+		current := &validate.Current{}
+		for name, value := range existing {
+			current.Configs = append(current.Configs, link.NewConfig(name, value))
+		}
+		if err := validate.Alter(current, link.NewAlterConfigsRequest(d.Changes()...), nil).Err(); err != nil {
+			t.Fatalf("%q are rejected: %v", listsOf(d), err)
+		}
+		for _, change := range d.Changes() {
+			if strings.Contains(change.Value.Reveal(), "${") {
+				t.Fatalf("%s is set to a placeholder", change.Name)
+			}
+			delete(existing, change.Name)
+			if change.Operation == link.OperationSet {
+				existing[change.Name] = change.Value.Reveal()
+			}
+		}
+		if again := compare(); len(again.Changes()) > 0 {
+			t.Fatalf("after %q there are %q", listsOf(d), listsOf(again))
+		}
+	})
+}
