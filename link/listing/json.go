@@ -1,6 +1,7 @@
 package listing
 
 import (
+	"bytes"
 	"encoding/json"
 	"fmt"
 	"maps"
@@ -107,7 +108,8 @@ func kindByMembers(item []byte) string {
 	switch {
 	case has("error_code") && has("message"):
 		return kindError
-	case has("mirror_topic_name") && has("error_code") && !has("partition"): // the confluent command has a row for each partition
+	case has("mirror_topic_name") && has("error_code") && !has("partition") && !bytes.HasPrefix(members["error_code"], []byte(`"`)):
+		// The confluent command has a row for each partition, or totals whose code is a string.
 		return link.KindAlterMirror
 	case has("mirror_topic_name") && has("mirror_lags", "mirror_status") && !has("status_time_ms", "status_time", "num_partition"):
 		return link.KindMirror

@@ -135,6 +135,9 @@ func (l *Listing) link(r record) {
 	case d.LinkState == "SOURCE_UNAVAILABLE": // from Confluent Platform 7.0 and 7.1
 		d.LinkState = link.LinkUnavailable
 	}
+	if available == "true" && d.LinkState == "" { // Confluent Platform 7.0 to 7.3 lists no state
+		d.LinkState = link.LinkActive
+	}
 	if available == "false" && (d.LinkState == "" || d.LinkState == link.LinkActive) { // the state follows after minutes
 		d.LinkState = link.LinkUnavailable
 	}
@@ -269,6 +272,9 @@ func (l *Listing) config(r record) {
 		{"synonyms", &d.Synonyms},
 		{"linkname", &d.LinkName},
 	})
+	if d.Name == "dest.cluster.id" && strings.HasPrefix(value, "lkc-") { // the confluent command adds the cluster that it asked
+		l.setCluster(value)
+	}
 	if value != "" && !d.IsSensitive {
 		d.Value = &value
 	}
@@ -333,10 +339,10 @@ func (l *Listing) answer(r record) {
 		{"lastsourcefetchoffset", nil},
 	})
 	at := &d
-	if n := len(l.Altered); n > 0 && l.Altered[n-1].MirrorTopicName == d.MirrorTopicName && !d.Failed() {
+	lag, ok := r.lag()
+	if n := len(l.Altered); n > 0 && ok && continuesAnswer(&l.Altered[n-1], &d, lag.Partition) {
 		at = &l.Altered[n-1]
 	}
-	lag, ok := r.lag()
 	if ok && lag.Partition >= 0 {
 		at.MirrorLags = append(at.MirrorLags, lag)
 	}
@@ -352,6 +358,15 @@ func (l *Listing) answer(r record) {
 	if at == &d {
 		l.Altered = append(l.Altered, d)
 	}
+}
+
+// continuesAnswer reports whether a row is about another partition of the answer before it. If a partition comes again,
+// it is the answer to another request, and the numbers must not be added.
+func continuesAnswer(before, row *link.AlterMirrorData, partition int) bool {
+	if before.MirrorTopicName != row.MirrorTopicName || before.Failed() || row.Failed() || len(before.MirrorLags) == 0 {
+		return false
+	}
+	return before.MirrorLags[0].Partition != partition
 }
 
 func words(list string) []string {

@@ -20,6 +20,11 @@ func (l *Listing) tables(text string) error {
 		next := i // the line where the next table begins
 		switch {
 		case i == len(lines):
+		case i >= 2 && ruler(lines[i]) && isWrappedHead(lines[i-2], lines[i-1]):
+			if i-2 <= start {
+				continue
+			}
+			next = i - 2
 		case i-1 > start && ruler(lines[i]) && !bordered(lines[i]):
 			next = i - 1
 		case i-1 > start && ruler(lines[i]) && ruler(lines[i-1]):
@@ -80,13 +85,13 @@ func (l *Listing) table(lines []string) error {
 	return nil
 }
 
-// tableOf splits lines into the cells of their rows. If a ruler follows the first row, that
-// row has the column names.
+// tableOf splits lines into the cells of their rows. If a ruler follows the first rows, they
+// have the column names.
 func tableOf(lines []string) (names []string, rows [][]string) {
 	for _, line := range lines {
 		if ruler(line) {
-			if names == nil && len(rows) == 1 {
-				names, rows = rows[0], nil
+			if names == nil && (len(rows) == 1 || len(rows) > 1 && !bordered(line)) {
+				names, rows = joinNames(rows), nil
 			}
 			continue
 		}
@@ -98,6 +103,22 @@ func tableOf(lines []string) (names []string, rows [][]string) {
 		return nil, [][]string{names}
 	}
 	return names, rows
+}
+
+// joinNames returns the names of columns, of which long ones take several rows.
+func joinNames(rows [][]string) []string {
+	names := make([]string, len(rows[0]))
+	for i := range names {
+		names[i] = joinCells(rows, i)
+	}
+	return names
+}
+
+// isWrappedHead reports whether two lines are the column names of the confluent command's list of state transition
+// errors, the only one whose names are too long for one line.
+func isWrappedHead(first, second string) bool {
+	above, below := split(first), split(second)
+	return len(above) == 2 && len(below) == 2 && strings.HasPrefix(above[0], "Mirror State Transition") && !ruler(second)
 }
 
 // ruler reports whether a line only consists of drawing characters.
