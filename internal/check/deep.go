@@ -23,7 +23,7 @@ var crashes = []struct {
 }{{"store/boltstore", 500}, {"store/etcdstore", 100}}
 
 func deepNames() []string {
-	return []string{"fuzz", "soak", "mutate", "crash", "hosts", "progress", "upgrade", "released"}
+	return []string{"fuzz", "soak", "mutate", "crash", "hosts", "progress", "upgrade", "scripts", "released"}
 }
 
 // deepSteps returns the steps of the chosen long job.
@@ -80,6 +80,12 @@ func (g *gate) deepSteps() []step {
 		return []step{{"deep-upgrade", "processes of 0f34ed4 beside today's, on one etcd", g.commandStep(command{
 			dir:  "internal/compat",
 			args: []string{"go", "test", "-count=1", "-v", "-timeout=" + deepTimeout.String(), "./upgrade", "-upgrade.from=0f34ed4"},
+		})}}
+	case "scripts":
+		return []step{{"deep-scripts", "the scripts of linkctl plan in 1400 drills with a failing command, and in 500 random worlds", g.commandStep(command{
+			dir: "internal/compat", args: []string{
+				"go", "test", "-count=1", "-timeout=" + deepTimeout.String(), "-run=DoNoHarm$", "./oncall", "-drills=1400", "-worlds=500",
+			},
 		})}}
 	case "released":
 		return g.releasedSteps()

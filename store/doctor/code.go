@@ -10,7 +10,7 @@ import (
 )
 
 // Code is an error code that the API shows on a link, a mirror topic or a task, or as the
-// reason why a mirror topic stays in a pending status. It is a comparable value.
+// reason why a mirror topic stays in a pending status; or it is the code of a [Finding]. It is a comparable value.
 type Code struct {
 	// Name is the code, Of is the kind of object that has it.
 	Name, Of string

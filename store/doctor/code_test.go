@@ -34,7 +34,8 @@ func TestCodes(t *testing.T) {
 func TestGroupInUse(t *testing.T) {
 	const pending = `{"kind":"KafkaMirrorData","link_name":"dr","mirror_topic_name":"orders","mirror_status":"PENDING_STOPPED"`
 	const inUse = `[{"error_code":"CONSUMER_GROUP_IN_USE_ERROR","error_message":"Consumer group 'billing' is in use."}]`
-	want := "warning dr/orders: the mirror topic is changing state: PENDING_STOPPED; blocked by CONSUMER_GROUP_IN_USE_ERROR: Consumer group 'billing' is in use. | Stop the consumers of group billing on this cluster."
+	want := "warning dr/orders: the mirror topic is changing state: PENDING_STOPPED; blocked by CONSUMER_GROUP_IN_USE_ERROR: Consumer group 'billing' is in use. | Stop the consumers of group billing on this cluster." +
+		" In a reverse, stop them on the other cluster too: until then, nobody can write to either topic."
 	for name, documents := range map[string][]string{
 		"in the answer":        {pending + `,"mirror_state_transition_errors":` + inUse + `}`},
 		"in a list of its own": {pending + `}`, inUse},

@@ -2,79 +2,170 @@ package doctor
 
 import (
 	"cmp"
-	"encoding/json"
 	"fmt"
-	"reflect"
 	"regexp"
 	"slices"
 	"strings"
 
-	"github.com/clusterlink-go/clusterlink/internal/userinfo"
+	"github.com/clusterlink-go/clusterlink/internal/text"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/link/reader"
 	"github.com/clusterlink-go/clusterlink/validate"
 )
 
-// configs adds the steps that give a link the configs of its definition.
-func (p *planner) configs(item *reader.Item) {
-	list, unnamed := p.configsOf(item.Name)
-	if len(list) == 0 {
-		text, command := "no listing has the link's configs, so they are not compared", p.tool.listConfigs(item.Name, p.target(item.Name, false))
-		if unnamed {
-			text = "several links are listed, and a listing of configs does not name its link, so they are not compared"
-			p.add(validate.SeverityInfo, item.Name, "", text, "Plan for each link by itself: add --link "+quote(item.Name)+", and name no other listing of configs than the output of: "+command)
-			return
+// linkStepFor returns a step of a defined link, without its kind.
+func (p *planner) linkStepFor(item *reader.Item, text string) Step {
+	at := p.site(p.assumedCluster(item.LocalCluster))
+	return Step{Cluster: at.cluster, Link: item.Name, Text: text, at: at, guard: guard{here: at}}
+}
+
+// planConfigs adds the steps that give a link the configs of its definition. It returns false if the definition
+// has an error: then it adds none, as the service would reject them together.
+func (p *planner) planConfigs(item *reader.Item) bool {
+	if assumed := p.assumedCluster(item.LocalCluster); assumed != "" {
+		p.add(codeWhichCluster, validate.SeverityInfo, item.Name, "", fmt.Sprintf("no listing names its cluster, so it is compared with the definition for cluster %s, where the commands go", assumed),
+			"Add --cluster with the id of the listed cluster.")
+	}
+	existing, unnamed := p.configsOf(item.Name)
+	if len(existing) == 0 {
+		p.reportUnlistedConfigs(item, unnamed)
+		return true
+	}
+	d := validate.Compare(existing, item.Request, nil)
+	isWanted := func(change link.ConfigChange) bool { return change.Operation == link.OperationSet }
+
+	changes := d.Set
+	if slices.ContainsFunc(d.Set, changesConnection) { // the old login may not work with it
+		changes = slices.Concat(changes, slices.DeleteFunc(slices.Clone(d.Hidden), isUnknownKey), unresolvedSecrets(item, d))
+	}
+	p.reportUncompared(item, d, changes)
+	p.reportUnwanted(item, existing, slices.DeleteFunc(slices.Concat(d.Reset, d.Fixed), isWanted))
+	if !p.checkChanges(item, d, changes) {
+		return false
+	}
+
+	for _, change := range changes {
+		c := p.linkConfig(item.Name, change.Name, change.Value.Reveal())
+		step := p.linkStepFor(item, "set "+change.Name+" to "+shownValue(change.Name, change.Value.Reveal()))
+		step.kind, step.configs = setConfigs, []config{c}
+		p.steps = append(p.steps, step)
+	}
+	for _, change := range d.Fixed {
+		if isWanted(change) {
+			step := p.linkStepFor(item, change.Name+" differs, and can't be changed: stop the mirror topics, delete the link and create it again")
+			step.Irreversible = true
+			p.steps = append(p.steps, step)
 		}
-		p.add(validate.SeverityInfo, item.Name, "", text, "Add the output of: "+command)
+	}
+	return true
+}
+
+func (p *planner) reportUnlistedConfigs(item *reader.Item, unnamed bool) {
+	command := p.site(p.assumedCluster(item.LocalCluster)).listConfigs(item.Name)
+	if unnamed {
+		p.add(codeNotListed, validate.SeverityInfo, item.Name, "", "several links are listed, and a listing of configs does not name its link, so they are not compared",
+			"Plan for each link by itself: add"+flag("--link", item.Name)+", and name no other listing of configs than the output of: "+command)
 		return
 	}
-	listed := map[string]*link.LinkConfigData{}
-	var current validate.Current
-	for _, d := range list {
-		listed[d.Name] = d
-		if d.Value != nil {
-			current.Configs = append(current.Configs, link.Config{Name: d.Name, Value: link.NewSecret(*d.Value)})
+	p.add(codeNotListed, validate.SeverityInfo, item.Name, "", "no listing has the link's configs, so they are not compared", "Add the output of: "+command)
+}
+
+func changesConnection(change link.ConfigChange) bool {
+	key, known := link.LookupKey(change.Name)
+	return known && (key.Name == "bootstrap.servers" || key.Category == link.CategorySecurity || key.Category == link.CategoryLocalSecurity)
+}
+
+func isUnknownKey(change link.ConfigChange) bool {
+	_, known := link.LookupKey(change.Name)
+	return !known
+}
+
+// unresolvedSecrets returns the secrets that a definition has expressions for. A script reads them from variables.
+func unresolvedSecrets(item *reader.Item, d *validate.Difference) (changes []link.ConfigChange) {
+	for _, name := range d.Unresolved {
+		if key, known := link.LookupKey(name); known && key.Sensitive {
+			value, _ := item.Request.Value(name)
+			changes = append(changes, link.SetConfig(name, value))
 		}
 	}
-	for i := range item.Request.Configs {
-		c := &item.Request.Configs[i]
-		wanted := strings.TrimSpace(c.Value.Reveal())
-		usual := unlisted(c.Name)
-		d := cmp.Or(listed[c.Name], usual)
-		switch {
-		case d.IsSensitive, usual.IsSensitive:
-			p.add(validate.SeverityInfo, item.Name, "", c.Name+" is not compared: listings show no secrets", "")
-		case isTemplate(wanted):
-			p.add(validate.SeverityInfo, item.Name, "", c.Name+" is not compared: the definition has an expression instead of a value", "")
-		case d.Value == nil && wanted == "", d.Value != nil && sameValue(*d.Value, wanted):
-		default:
-			p.set(item.Name, c.Name, wanted, &current)
+	return changes
+}
+
+// reportUncompared reports the wanted configs that may differ, but are not among the changes.
+func (p *planner) reportUncompared(item *reader.Item, d *validate.Difference, changes []link.ConfigChange) {
+	isSent := func(name string) bool {
+		return slices.ContainsFunc(changes, func(c link.ConfigChange) bool { return c.Name == name })
+	}
+	for _, change := range d.Hidden {
+		if !isSent(change.Name) {
+			p.add(codeNotCompared, validate.SeverityInfo, item.Name, "", shownName(change.Name)+" is not compared: listings show no secrets", "")
 		}
+	}
+	for _, name := range d.Unresolved {
+		switch value, _ := item.Request.Value(name); {
+		case isSent(name):
+		case text.Templated(value):
+			p.add(codeUnresolved, validate.SeverityInfo, item.Name, "", shownName(name)+" is not compared: the definition has an expression instead of a value", cureUnresolved)
+		case slices.ContainsFunc(filterOf, func(sync [2]string) bool { return sync[0] == name }):
+			p.add(codeUnresolved, validate.SeverityWarning, item.Name, "", name+" is not set: the sync would start without its wanted filters", cureUnresolved)
+		default:
+			p.add(codeNotCompared, validate.SeverityInfo, item.Name, "", name+" is not compared: the listing does not show it", "")
+		}
+	}
+	if item.Unknown() == "*" {
+		p.add(codeUnresolved, validate.SeverityInfo, item.Name, "", "a part of the definition was not read, so it is not compared", "Run linkctl check to see which part.")
 	}
 }
 
-// set adds the step that sets a config.
-func (p *planner) set(linkName, name, value string, current *validate.Current) {
-	step := Step{Cluster: p.l.LocalCluster, Link: linkName, Text: "set " + name + " to " + userinfo.Hide(value), tool: p.tool, target: p.target(linkName, false)}
-	step.add(name, value)
-	step.Command = configCommand(&step)
-	problems := validate.Alter(current, link.NewAlterConfigsRequest(link.SetConfig(name, value)), nil)
-	bad := slices.IndexFunc(problems, func(b validate.Problem) bool { return b.Severity == validate.SeverityError })
-	switch {
-	case bad >= 0 && problems[bad].Code != "immutable-key":
-		p.add(validate.SeverityError, linkName, "", name+" can't be set to the value of the definition: "+problems[bad].Message, problems[bad].Hint)
-		return
-	case bad < 0 && name == "cluster.link.prefix":
-		if n := p.liveMirrors(linkName); n > 0 {
-			p.add(validate.SeverityError, linkName, "", fmt.Sprintf("cluster.link.prefix can't change while the link has mirror topics that are not STOPPED: %d", n),
-				"Keep the prefix, or create another link with the new one.")
-			return
+// reportUnwanted reports the configs that are set on a link, but not in its definition, which may have only some.
+func (p *planner) reportUnwanted(item *reader.Item, existing []link.LinkConfigData, resets []link.ConfigChange) {
+	var unwanted []string
+	for _, change := range resets {
+		if slices.ContainsFunc(existing, func(d link.LinkConfigData) bool {
+			return d.Name == change.Name && d.Source == link.SourceDynamicClusterLink
+		}) {
+			unwanted = append(unwanted, change.Name)
 		}
-	case bad >= 0:
-		step.Irreversible, step.Command, step.configs = true, "", nil
-		step.Text = name + " differs, and can't be changed: stop the mirror topics, delete the link and create it again"
 	}
-	p.steps = append(p.steps, step)
+	if len(unwanted) > 0 && item.Unknown() == "" {
+		p.add(codeNotDefined, validate.SeverityInfo, item.Name, "", "configs of the link that are not in its definition stay as they are: "+strings.Join(unwanted, ", "), "")
+	}
+}
+
+// checkChanges reports whether the changes of an existing link can be made, and adds findings if not.
+func (p *planner) checkChanges(item *reader.Item, d *validate.Difference, changes []link.ConfigChange) bool {
+	before := len(p.findings)
+	for _, problem := range d.Invalid {
+		if item.Request.Lookup(problem.Key) != nil && !slices.ContainsFunc(p.findings[before:], func(f Finding) bool { return strings.HasPrefix(f.Text, problem.Key+" ") }) {
+			p.reportInvalid(item.Name, "", shownName(problem.Key)+" can't be set to the value of the definition", &problem)
+		}
+	}
+	for _, change := range changes {
+		p.checkSendable(item.Name, "", change.Name, change.Value.Reveal(), isPlainLinkConfig(change.Name, change.Value.Reveal()))
+		if n := p.liveMirrors(item.Name); change.Name == prefixKey && n > 0 {
+			p.add(codeInvalid, validate.SeverityError, item.Name, "", fmt.Sprintf("cluster.link.prefix can't change while the link has mirror topics that are not STOPPED: %d", n),
+				"Keep the prefix, or create another link with the new one.")
+		}
+	}
+	return len(p.findings) == before
+}
+
+func (p *planner) reportInvalid(linkName, topic, text string, problem *validate.Problem) {
+	p.add(codeInvalid, validate.SeverityError, linkName, topic, text+because(problem.Message), hideInMessage(problem.Hint))
+}
+
+var configName = regexp.MustCompile(`^\w[\w.-]*$`)
+
+// checkSendable adds a finding if the tool can't send a config unchanged. The script checks values in variables.
+func (p *planner) checkSendable(linkName, topic, name, value string, plain bool) {
+	if !configName.MatchString(name) {
+		p.add(codeInvalid, validate.SeverityError, linkName, topic, "the name of a config has signs that no key has", "Run linkctl check to find it.")
+		return
+	}
+	if _, ok := p.site("").configLine(config{name: name, value: value}); plain && !ok {
+		p.add(codeInvalid, validate.SeverityError, linkName, topic, name+` has a control character, or a backslash before n, r or t, which the tool would change`,
+			"Remove it, or set the config through the REST API.")
+	}
 }
 
 // liveMirrors returns the number of the link's mirror topics that are not STOPPED.
@@ -85,98 +176,149 @@ func (p *planner) liveMirrors(linkName string) (n int) {
 		}
 	}
 	for i := range p.l.Links {
-		if d := &p.l.Links[i]; n == 0 && d.LinkName == linkName && !slices.ContainsFunc(p.l.Mirrors, func(m link.MirrorData) bool { return m.LinkName == linkName }) {
+		if d := &p.l.Links[i]; d.LinkName == linkName && p.health[linkName].mirrors == 0 {
 			n = len(d.TopicNames)
 		}
 	}
 	return n
 }
 
-// createLink is the text of a step that creates a link.
-const createLink = "create the link"
+// isPlainValue reports whether a value has neither a secret in an address nor a placeholder.
+func isPlainValue(value string) bool { return value == hideInValue(value) && !text.Templated(value) }
 
-// add adds a config to the command of a step. A value that is or contains a secret is a variable
-// that the shell requires.
-func (s *Step) add(name, value string) {
+// isPlainLinkConfig reports whether a script may contain the value of a config. An unknown key may be a secret.
+func isPlainLinkConfig(name, value string) bool {
 	key, known := link.LookupKey(name)
-	if _, _, login := userinfo.Find(value); known && !key.Sensitive && !isTemplate(value) && !login {
-		s.configs = append(s.configs, quoteConfig(name+"="+value))
-		s.inFile = s.inFile || needsFile(value)
-		return
-	}
-	variable := strings.ToUpper(notWord.ReplaceAllString(name, "_"))
-	s.configs, s.inFile = append(s.configs, `"`+notName.ReplaceAllString(name, "_")+"=${"+variable+`:?}"`), true
-	if len(s.Needs) == 0 {
-		s.Needs = []string{"the values that are not shown here in the variables " + variable}
-	} else {
-		s.Needs[0] += ", " + variable
-	}
+	return known && !key.Sensitive && isPlainValue(value)
 }
 
-// create adds the step that creates a link.
-func (p *planner) create(item *reader.Item) {
-	step := Step{Cluster: cmp.Or(item.LocalCluster, p.l.LocalCluster), Link: item.Name, Text: createLink, tool: p.tool, target: p.target(item.Name, false)}
-	if p.l.LocalCluster == "" && item.LocalCluster != "" {
-		step.target = p.tool.cluster(item.LocalCluster, "", "")
+func isPlainTopicConfig(name, value string) bool {
+	return !secretTopicConfig.MatchString(name) && isPlainValue(value)
+}
+
+// shownName returns the name of a config, unless it may be a secret that lost its name.
+func shownName(name string) string {
+	if link.Secretive(name) {
+		return redacted
 	}
-	for i := range item.Request.Configs {
-		c := &item.Request.Configs[i]
-		step.add(c.Name, strings.TrimSpace(c.Value.Reveal()))
+	return name
+}
+
+func shownValue(name, value string) string {
+	if key, known := link.LookupKey(name); !known || key.Sensitive {
+		return "its wanted value"
 	}
-	r := item.Request
-	for _, id := range []struct{ role, value string }{
-		{"source", r.SourceClusterID}, {"destination", r.DestinationClusterID}, {"remote", r.RemoteClusterID},
-	} {
-		if id.value != "" && !isTemplate(id.value) {
-			step.source += p.tool.clusterID(id.role, id.value)
+	return hideInValue(value)
+}
+
+// linkConfig returns a config for a command, with a variable if a script must not contain its value.
+func (p *planner) linkConfig(linkName, name, value string) config {
+	if isPlainLinkConfig(name, value) {
+		return config{name: name, value: value}
+	}
+	return config{name: name, variable: p.newVariable(name, linkName, "the value of "+name+" of link "+linkName, value)}
+}
+
+// setConfigsOf returns the configs of a request that count: the last one of each name, unless it is null.
+func setConfigsOf(configs []link.Config) (set []*link.Config) {
+	last := map[string]int{}
+	for i := range configs {
+		last[configs[i].Name] = i
+	}
+	for i := range configs {
+		if c := &configs[i]; last[c.Name] == i && !c.Null {
+			set = append(set, c)
 		}
 	}
-	step.Command = configCommand(&step)
+	return set
+}
+
+// planCreation adds the step that creates a link. It returns false if the definition has an error.
+func (p *planner) planCreation(item *reader.Item) bool {
+	if !p.checkCreation(item) {
+		return false
+	}
+
+	step := p.linkStepFor(item, "create the link")
+	step.kind = createLink
+	step.remote = remote{mode: item.Request.Mode(), id: remoteOf(item)}
+	if isExpression(step.remote.id) {
+		step.remote.variable = p.newVariable("REMOTE_CLUSTER", item.Name, "the id of the other cluster of link "+item.Name, step.remote.id)
+	}
+	for _, c := range setConfigsOf(item.Request.Configs) {
+		step.configs = append(step.configs, p.linkConfig(item.Name, c.Name, text.Trim(c.Value.Reveal())))
+	}
 	p.steps = append(p.steps, step)
-}
-
-var (
-	notWord = regexp.MustCompile(`\W`)
-	notName = regexp.MustCompile(`[^\w.-]`)
-)
-
-// needsFile reports whether the confluent command reads a value only from a file, such as
-// JSON: it separates configs in an argument by commas, and unquotes them.
-func needsFile(value string) bool { return strings.ContainsAny(value, "\",\\\n\r\t") }
-
-// configCommand returns the command that sets the configs of a step, or creates its link
-// with them.
-func configCommand(s *Step) string {
-	return s.tool.setConfigs(s.Link, s.Text == createLink, s.source, s.target, s.configs, s.inFile)
-}
-
-// quoteConfig returns a config as a line of a properties file, quoted for a shell.
-func quoteConfig(config string) string {
-	return quote(strings.NewReplacer(`\`, `\\`, "\n", `\n`, "\r", `\r`, "\t", `\t`).Replace(config))
-}
-
-// template matches a placeholder for a value that a definition does not have.
-var template = regexp.MustCompile(`\$[{(\w]|\{\{|<[\w -]+>`)
-
-// isTemplate reports whether a value has a placeholder to fill in. JSON, such as filters, has none.
-func isTemplate(value string) bool {
-	return template.MatchString(value) && !json.Valid([]byte(value))
-}
-
-// sameValue reports whether two values of a config have the same meaning.
-func sameValue(a, b string) bool {
-	if strings.EqualFold(strings.TrimSpace(a), b) {
-		return true
+	if item.Request.ClusterLinkID != "" {
+		p.add(codeInvalid, validate.SeverityWarning, item.Name, "", "the command can't set the link's id, so the service chooses it", "If you need that id, create the link through the REST API.")
 	}
-	var x, y any
-	return strings.HasPrefix(b, "{") && json.Unmarshal([]byte(a), &x) == nil && json.Unmarshal([]byte(b), &y) == nil && reflect.DeepEqual(x, y)
+	return true
 }
 
-// unlisted returns the value of a config that a listing does not have, which is its
-// default. An unknown config may be a secret.
-func unlisted(name string) *link.LinkConfigData {
-	if key, known := link.LookupKey(name); known {
-		return &link.LinkConfigData{Value: &key.Default, IsSensitive: key.Sensitive}
+// checkCreation reports whether a link can be created as it is defined, and adds findings if not. It does not judge
+// the values that a script reads from variables.
+func (p *planner) checkCreation(item *reader.Item) bool {
+	before := len(p.findings)
+	mode, _ := item.Request.Value("link.mode")
+	if item.Unknown() == "*" || text.Templated(mode) {
+		p.add(codeUnresolved, validate.SeverityError, item.Name, "", "the link is not created: a part of its definition was not read, or its mode is an expression",
+			"Run linkctl check to see which part. "+cureUnresolved)
+		return false
 	}
-	return &link.LinkConfigData{IsSensitive: true}
+
+	plain := map[link.Pointer]bool{}
+	for _, c := range setConfigsOf(item.Request.Configs) {
+		value := text.Trim(c.Value.Reveal())
+		plain[c.ValuePointer()] = isPlainLinkConfig(c.Name, value)
+		if link.Secretive(c.Name) {
+			p.add(codeInvalid, validate.SeverityError, item.Name, "", "the link is not created: the name of a config looks like a secret", "Run linkctl check to find it.")
+			continue
+		}
+		p.checkSendable(item.Name, "", c.Name, value, plain[c.ValuePointer()])
+	}
+	for _, problem := range validate.Create(item.Request, &validate.Options{Name: item.Name, Unknown: "*"}) {
+		if problem.Severity == validate.SeverityError && (plain[problem.Pointer] || problem.Parameter != "") {
+			p.reportInvalid(item.Name, "", "the link is not created", &problem)
+		}
+	}
+	return len(p.findings) == before
+}
+
+// checkMirrorSettings reports whether a mirror topic can be created as it is defined, and adds findings if not.
+func (p *planner) checkMirrorSettings(m *mirror) bool {
+	before := len(p.findings)
+	if m.request.ReplicationFactor < 0 || slices.ContainsFunc(m.request.Configs, func(c link.Config) bool { return c.Null }) {
+		p.add(codeUnresolved, validate.SeverityError, m.link, m.topic, "the mirror topic is not created: its replication factor or a config has no valid value", cureUnresolved)
+		return false
+	}
+
+	for _, c := range setConfigsOf(m.request.Configs) {
+		value := text.Trim(c.Value.Reveal())
+		p.checkSendable(m.link, m.topic, c.Name, value, isPlainTopicConfig(c.Name, value))
+	}
+	request := &link.CreateMirrorRequest{
+		SourceTopicName: cmp.Or(m.source, m.topic), MirrorTopicName: m.topic, ReplicationFactor: m.request.ReplicationFactor, Configs: m.request.Configs,
+	}
+	for _, problem := range validate.CreateMirror(&validate.Current{Unknown: "*"}, request, nil) {
+		if problem.Severity == validate.SeverityError {
+			p.reportInvalid(m.link, m.topic, "the mirror topic is not created", &problem)
+		}
+	}
+	return len(p.findings) == before
+}
+
+// addMirrorSettings adds the source topic, the replication factor and the configs to the step that creates a topic.
+func (p *planner) addMirrorSettings(step *Step, m *mirror) {
+	step.source = m.source
+	if m.request == nil {
+		return
+	}
+	step.replicationFactor = m.request.ReplicationFactor
+	for _, c := range setConfigsOf(m.request.Configs) {
+		setting := config{name: c.Name, value: text.Trim(c.Value.Reveal())}
+		if !isPlainTopicConfig(c.Name, setting.value) {
+			setting = config{name: c.Name, variable: p.newVariable(c.Name, "topic "+m.topic, "the value of "+c.Name+" of topic "+m.topic, setting.value)}
+		}
+		step.configs = append(step.configs, setting)
+	}
 }

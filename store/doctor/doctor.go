@@ -8,6 +8,7 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -17,27 +18,13 @@ import (
 	"github.com/clusterlink-go/clusterlink/validate"
 )
 
-// Finding is a problem of a link or a mirror topic, or something unusual about it. An
-// error stops the copying of data, a warning may soon stop it, an info is a remark.
-// It contains no secret.
-type Finding struct {
-	Severity validate.Severity `json:"severity"`
-	// Link and Topic name the mirror topic. Topic is empty for a finding about a link, and
-	// both are for one about the cluster.
-	Link  string `json:"link,omitempty"`
-	Topic string `json:"topic,omitempty"`
-	// Text describes the finding, Cure is a hint.
-	Text string `json:"text"`
-	Cure string `json:"cure,omitempty"`
-}
-
 // Examine lists problems and unusual states, links and their mirror topics in the order
 // of the listing. A healthy cluster has no findings.
 func Examine(l *listing.Listing) []Finding {
 	l = newest(l)
 	x := examiner{l: l, health: healths(l)}
 	for i := range l.Mirrors {
-		if strings.HasPrefix(string(l.Mirrors[i].MirrorStatus), "PENDING_") {
+		if isPending(l.Mirrors[i].MirrorStatus) {
 			x.pending++
 		}
 	}
@@ -56,7 +43,7 @@ func Examine(l *listing.Listing) []Finding {
 	x.syncs()
 	if x.pending != 1 { // otherwise they are reported with the mirror topic
 		for _, e := range l.TransitionErrors {
-			x.add(validate.SeverityWarning, "", "", "a mirror topic waits because of "+reason(e), cureOf(ofTask, string(e.ErrorCode), e.ErrorMessage))
+			x.add(codeMirrorPending, validate.SeverityWarning, "", "", "a mirror topic waits because of "+reason(e), cureOf(ofTask, string(e.ErrorCode), e.ErrorMessage))
 		}
 	}
 	for i := range l.Altered {
@@ -68,15 +55,11 @@ func Examine(l *listing.Listing) []Finding {
 		if b.ErrorCode == 0 {
 			text = "a command failed"
 		}
-		x.add(validate.SeverityError, "", "", text+": "+cmp.Or(b.Message, b.Detail, b.Title), "")
+		message := cmp.Or(b.Message, b.Detail, b.Title)
+		code, cure := rejection(b.ErrorCode, message)
+		x.add(code, validate.SeverityError, "", "", text+": "+hideInMessage(message), cure)
 	}
 	return x.findings
-}
-
-type findings []Finding
-
-func (x *findings) add(s validate.Severity, linkName, topic, text, cure string) {
-	*x = append(*x, Finding{s, linkName, topic, text, cure})
 }
 
 type examiner struct {
@@ -87,8 +70,19 @@ type examiner struct {
 	pending int
 }
 
-// nextPlan ends the hint for an outage. FILE stands for the files with the listings.
-const nextPlan = " If the other cluster does not come back soon, this command prints a script that makes the mirror topics writable: linkctl plan --goal writable --format commands FILE"
+// nextPlan returns the end of the hint for an outage.
+func (x *examiner) nextPlan(linkName string) string {
+	return " If the other cluster does not come back soon, this command prints a script that makes the mirror topics writable: " + x.planCommand(linkName)
+}
+
+// planCommand returns the command that plans the failover of one link. FILE stands for the files with the listings.
+func (x *examiner) planCommand(linkName string) string {
+	command := "linkctl plan" + flag("--link", cmp.Or(linkName, "LINK"))
+	if x.l.LocalCluster != "" {
+		command += flag("--cluster", x.l.LocalCluster)
+	}
+	return command + " --goal writable --format commands FILE"
+}
 
 // ownMistakes are errors in the link's configuration. The other cluster is there, so a failover would lose records for
 // nothing.
@@ -99,7 +93,7 @@ var ownMistakes = []link.LinkError{link.LinkAuthenticationError, link.LinkInvali
 func (x *examiner) link(d *link.LinkData) {
 	if d.LinkName == "" {
 		if d.LinkState == link.LinkUnmanagedSource {
-			x.add(validate.SeverityInfo, "", "", "link "+cmp.Or(d.ClusterLinkID, "without a name")+" is the remnant of a deleted source-initiated link", "Nothing to do: a remnant has no name that a request could use.")
+			x.add(codeLinkRemnant, validate.SeverityInfo, "", "", "link "+cmp.Or(d.ClusterLinkID, "without a name")+" is the remnant of a deleted source-initiated link", "Nothing to do: a remnant has no name that a request could use.")
 		}
 		return
 	}
@@ -107,28 +101,28 @@ func (x *examiner) link(d *link.LinkData) {
 	case !d.LinkError.Healthy():
 		cure := cureOf(ofLink, string(d.LinkError), d.LinkErrorMessage)
 		if !slices.Contains(ownMistakes, d.LinkError) {
-			cure = strings.TrimSpace(cure + nextPlan)
+			cure = strings.TrimSpace(cure + x.nextPlan(d.LinkName))
 		}
-		x.add(validate.SeverityError, d.LinkName, "", "the link reports "+string(d.LinkError)+because(d.LinkErrorMessage), cure)
+		x.add(codeLinkError, validate.SeverityError, d.LinkName, "", "the link reports "+string(d.LinkError)+because(d.LinkErrorMessage), cure)
 	case d.LinkState == link.LinkPaused:
-		x.add(validate.SeverityWarning, d.LinkName, "", "the link is paused: its mirror topics copy nothing", "To resume the link, set cluster.link.paused=false.")
+		x.add(codeLinkPaused, validate.SeverityWarning, d.LinkName, "", "the link is paused: its mirror topics copy nothing", "To resume the link, set cluster.link.paused=false.")
 	case d.LinkState == link.LinkUnavailable:
-		x.add(validate.SeverityError, d.LinkName, "", "the other cluster can't be reached", "Check bootstrap.servers, the network and the credentials. The link resumes by itself once it can connect."+nextPlan)
+		x.add(codeLinkUnavailable, validate.SeverityError, d.LinkName, "", "the other cluster can't be reached", "Check bootstrap.servers, the network and the credentials. The link resumes by itself once it can connect."+x.nextPlan(d.LinkName))
 	case d.LinkState == link.LinkFailed:
-		x.add(validate.SeverityError, d.LinkName, "", "the link has failed and does not continue by itself", "Correct its configuration or security settings; otherwise delete it and create it again."+nextPlan)
+		x.add(codeLinkFailed, validate.SeverityError, d.LinkName, "", "the link has failed and does not continue by itself", "Correct its configuration or security settings; otherwise delete it and create it again."+x.nextPlan(d.LinkName))
 	case d.LinkState != "" && d.LinkState != link.LinkActive:
-		x.add(validate.SeverityWarning, d.LinkName, "", "the link's state is "+string(d.LinkState), "List the link again: the broker that answered may not know the new state yet.")
+		x.add(codeStateUnknown, validate.SeverityWarning, d.LinkName, "", "the link's state is "+string(d.LinkState), "List the link again: the broker that answered may not know the new state yet.")
 	}
 	same := d.SourceClusterID != "" && (d.SourceClusterID == d.DestinationClusterID || d.SourceClusterID == x.l.LocalCluster && d.DestinationClusterID+d.RemoteClusterID == "")
 	if same || d.RemoteClusterID != "" && d.RemoteClusterID == x.l.LocalCluster {
-		x.add(validate.SeverityWarning, d.LinkName, "", "the link connects cluster "+cmp.Or(d.RemoteClusterID, d.SourceClusterID)+" to itself", "Create it again with bootstrap.servers of the other cluster.")
+		x.add(codeLinkToItself, validate.SeverityWarning, d.LinkName, "", "the link connects cluster "+cmp.Or(d.RemoteClusterID, d.SourceClusterID)+" to itself", "Create it again with bootstrap.servers of the other cluster.")
 	}
 	for i := range d.Tasks {
 		x.task(d.LinkName, &d.Tasks[i])
 	}
 	for _, c := range d.CategoryCounts {
 		if c.StateCategory == link.CategoryInError && c.Count > 0 {
-			x.add(validate.SeverityError, d.LinkName, "", fmt.Sprintf("mirror topics of the link that are IN_ERROR: %d", c.Count), "List its mirror topics to see which have failed.")
+			x.add(codeMirrorFailed, validate.SeverityError, d.LinkName, "", fmt.Sprintf("mirror topics of the link that are IN_ERROR: %d", c.Count), "List its mirror topics to see which have failed.")
 		}
 	}
 }
@@ -137,7 +131,7 @@ func because(message string) string {
 	if message == "" {
 		return ""
 	}
-	return ": " + message
+	return ": " + hideInMessage(message)
 }
 
 // reason returns an error of a task or a transition with its message.
@@ -161,7 +155,7 @@ func (x *examiner) task(linkName string, t *link.LinkTask) {
 		text += " " + reason(e)
 	}
 	if reports {
-		x.add(severity, linkName, "", text, cureOfAll(t.Errors))
+		x.add(codeTaskError, severity, linkName, "", text, cureOfAll(t.Errors))
 	}
 }
 
@@ -189,20 +183,20 @@ func (x *examiner) overlays() {
 	}
 	for _, name := range order {
 		s := byLink[name]
-		text := "mirror topics are " + string(s.status) + " and copy nothing: " + some(s.topics)
+		text := "mirror topics are " + string(s.status) + " and copy nothing: " + listNames(s.topics)
 		switch s.status {
 		case link.MirrorLinkPaused:
-			x.add(validate.SeverityWarning, name, "", text, "To resume the link, set cluster.link.paused=false.")
+			x.add(codeLinkPaused, validate.SeverityWarning, name, "", text, "To resume the link, set cluster.link.paused=false.")
 		case link.MirrorLinkFailed:
-			x.add(validate.SeverityError, name, "", text, "Describe the link to see its error; a failed link does not continue by itself."+nextPlan)
+			x.add(codeLinkFailed, validate.SeverityError, name, "", text, "Describe the link to see its error; a failed link does not continue by itself."+x.nextPlan(name))
 		default:
-			x.add(validate.SeverityError, name, "", text, "Describe the link to see its error; it continues by itself when the other cluster can be reached."+nextPlan)
+			x.add(codeLinkUnavailable, validate.SeverityError, name, "", text, "Describe the link to see its error; it continues by itself when the other cluster can be reached."+x.nextPlan(name))
 		}
 	}
 }
 
-// some returns the first names of a list, and the number of the others.
-func some(names []string) string {
+// listNames returns the first names of a list, and the number of the others.
+func listNames(names []string) string {
 	const most = 3
 	if len(names) <= most {
 		return strings.Join(names, ", ")
@@ -213,8 +207,8 @@ func some(names []string) string {
 // mirror examines the stored status of a mirror topic.
 func (x *examiner) mirror(d *link.MirrorData) {
 	s := d.MirrorStatus
-	add := func(severity validate.Severity, text, cure string) {
-		x.add(severity, d.LinkName, d.MirrorTopicName, text, cure)
+	add := func(code link.Code, severity validate.Severity, text, cure string) {
+		x.add(code, severity, d.LinkName, d.MirrorTopicName, text, cure)
 	}
 	switch {
 	case s == "" && len(d.TransitionErrors) > 0:
@@ -222,25 +216,25 @@ func (x *examiner) mirror(d *link.MirrorData) {
 		for _, e := range d.TransitionErrors {
 			text += "; blocked by " + reason(e)
 		}
-		add(validate.SeverityWarning, text, cureOfAll(d.TransitionErrors))
+		add(codeMirrorPending, validate.SeverityWarning, text, cureOfAll(d.TransitionErrors))
 	case s == link.MirrorActive, s == link.MirrorStopped, s == "", s.Overlay():
 	case s == link.MirrorPaused:
-		add(validate.SeverityInfo, "the mirror topic is paused and copies nothing", "To continue, resume it.")
+		add(codeMirrorPaused, validate.SeverityInfo, "the mirror topic is paused and copies nothing", "To continue, resume it.")
 	case s == link.MirrorFailed:
 		text, cure := "the mirror topic has failed", ""
 		if why := d.MirrorTopicError; why != "" && why != link.MirrorNoError && why != link.MirrorErrorNotSet {
 			text += " with " + string(why)
 			cure = cureOf(ofMirror, string(why), "")
 		}
-		add(validate.SeverityError, text, strings.TrimSpace(cure+" It does not continue by itself: a failover makes it writable, but loses the records that were not copied. To mirror the source topic again, delete the topic and create the mirror topic again."))
-	case strings.HasPrefix(string(s), "PENDING_"):
+		add(codeMirrorFailed, validate.SeverityError, text, strings.TrimSpace(cure+" It does not continue by itself: a failover makes it writable, but loses the records that were not copied. To mirror the source topic again, delete the topic and create the mirror topic again."))
+	case isPending(s):
 		text, errors := "the mirror topic is changing state: "+string(s), x.waitsFor(d)
 		for _, e := range errors {
 			text += "; blocked by " + reason(e)
 		}
-		add(validate.SeverityWarning, text, cmp.Or(cureOfAll(errors), x.waitCure(d)))
+		add(codeMirrorPending, validate.SeverityWarning, text, cmp.Or(cureOfAll(errors), x.waitCure(d))+x.reverseCure(d, errors))
 	default:
-		add(validate.SeverityWarning, "the mirror topic has the status "+string(s)+", which is unknown", "")
+		add(codeStateUnknown, validate.SeverityWarning, "the mirror topic has the status "+string(s)+", which is unknown", "")
 	}
 }
 
@@ -274,15 +268,26 @@ func (x *examiner) waitsFor(d *link.MirrorData) []link.LinkTaskError {
 	return inUse
 }
 
+// reverseCure returns more of the hint for a topic that waits for a consumer group, if it may be in a reverse. A
+// promote and a reverse both lead through PENDING_STOPPED.
+func (x *examiner) reverseCure(d *link.MirrorData, errors []link.LinkTaskError) string {
+	inUse := slices.ContainsFunc(errors, func(e link.LinkTaskError) bool { return e.ErrorCode == link.TaskConsumerGroupInUse })
+	mayBeReversed := d.MirrorStatus == link.MirrorPendingStopped || d.MirrorStatus == link.MirrorPendingMirror
+	if !inUse || !mayBeReversed || x.health[d.LinkName].oneWay {
+		return ""
+	}
+	return " In a reverse, stop them on the other cluster too: until then, nobody can write to either topic."
+}
+
 // waitCure returns the hint for a pending mirror topic without a listed error.
 func (x *examiner) waitCure(d *link.MirrorData) string {
-	name, other := quote(cmp.Or(d.MirrorTopicName, "TOPIC")), x.health[d.LinkName]
+	other := x.health[d.LinkName]
 	switch {
 	case other != nil && other.state == link.LinkFailed && d.MirrorStatus != link.MirrorPendingStopped:
 		return "It waits for its link, which has failed: describe the link for its error."
 	case other != nil && (other.state == link.LinkUnavailable || other.state == link.LinkFailed):
 		if d.MirrorStatus == link.MirrorPendingStopped {
-			return "It waits for the other cluster, which can't be reached (" + other.why + "). A failover ends that, but loses the records that were not copied. This command prints a script for it: linkctl plan --goal writable --format commands FILE"
+			return "It waits for the other cluster, which can't be reached (" + other.why + "). A failover ends that, but loses the records that were not copied. This command prints a script for it: " + x.planCommand(d.LinkName)
 		}
 		return "It waits for the other cluster, which can't be reached (" + other.why + ")."
 	case other != nil && other.state == link.LinkPaused:
@@ -303,18 +308,14 @@ func (x *examiner) waitCure(d *link.MirrorData) string {
 	case lagOf(d) > 0:
 		text = fmt.Sprintf("It waits until the last records are copied, up to %d when they were listed: stop the producers of the source topic.", lagOf(d))
 	}
-	if toolOf(x.l).platform {
+	if isPlatform(x.l) {
 		return text + " If that does not help, the REST API of the brokers shows the reason: GET /kafka/v3/clusters/" + cmp.Or(x.l.LocalCluster, "ID") + "/links/" + cmp.Or(d.LinkName, "LINK") + "/mirrors/" + cmp.Or(d.MirrorTopicName, "TOPIC") + "?include_state_transition_errors=true"
 	}
-	return text + " If that does not help, this command shows the reason: confluent kafka mirror state-transition-error list " + name + " --link " + quote(cmp.Or(d.LinkName, "LINK")) + x.cluster()
-}
-
-// cluster returns the flag of a command that names the cluster, if a listing has its id.
-func (x *examiner) cluster() string {
-	if !strings.HasPrefix(x.l.LocalCluster, "lkc-") {
-		return ""
+	cluster := ""
+	if inCloud(x.l) {
+		cluster = x.l.LocalCluster
 	}
-	return " --cluster " + quote(x.l.LocalCluster)
+	return text + " If that does not help, this command shows the reason: " + listTransitionErrors(cmp.Or(d.MirrorTopicName, "TOPIC"), cmp.Or(d.LinkName, "LINK"), cluster)
 }
 
 // answer reports a verb that was refused for a mirror topic.
@@ -326,14 +327,34 @@ func (x *examiner) answer(a *link.AlterMirrorData) {
 	if a.ErrorCode != 0 {
 		text += " with " + strconv.Itoa(a.ErrorCode)
 	}
-	cure := "List the mirror topic again, correct the cause that the message names, and make a new plan with linkctl plan."
+	code, cure := rejection(a.ErrorCode, a.ErrorMessage)
 	switch {
-	case strings.Contains(a.ErrorMessage, "has already stopped its mirror"):
+	case isAlreadyStopped(a):
 		cure = "Nothing to do: the topic is STOPPED, and producers may write to it."
-	case a.ErrorCode == 401, a.ErrorCode == 403:
-		cure = "Repeat the command with an account that may alter this cluster's links and mirror topics."
+	case cure == "":
+		cure = "List the mirror topic again, correct the cause that the message names, and make a new plan with linkctl plan."
 	}
-	x.add(validate.SeverityError, "", a.MirrorTopicName, text+because(a.ErrorMessage), cure)
+	x.add(code, validate.SeverityError, "", a.MirrorTopicName, text+because(a.ErrorMessage), cure)
+}
+
+func isAlreadyStopped(a *link.AlterMirrorData) bool {
+	return strings.Contains(a.ErrorMessage, "has already stopped its mirror")
+}
+
+var (
+	notAuthorized = regexp.MustCompile(`(?i)authorization ?(?:failed|exception)|not authorized`)
+	linkExists    = regexp.MustCompile(`(?i)link (?:\S+ )?already exists|ClusterLinkExistsException`)
+)
+
+// rejection returns the code of the finding about a rejected request, and its hint if the cause is a known one.
+func rejection(errorCode int, message string) (code link.Code, cure string) {
+	switch {
+	case linkExists.MatchString(message):
+		return codeLinkExists, cureLinkExists
+	case notAuthorized.MatchString(message), errorCode == 401, errorCode == 403, errorCode == 40301:
+		return codeNotAuthorized, cureNotAuthorized
+	}
+	return codeRejected, ""
 }
 
 // lags reports the mirror topic of each link with the greatest lag: a promote waits for it,
@@ -375,11 +396,11 @@ func (x *examiner) lags() {
 	for _, name := range slices.Sorted(maps.Keys(byLink)) {
 		f := byLink[name]
 		if f.n > 0 {
-			x.add(validate.SeverityInfo, name, f.topic, fmt.Sprintf("mirror topics that lag: %d; this one most, by %d records in one partition", f.n, f.lag),
+			x.add(codeMirrorLags, validate.SeverityInfo, name, f.topic, fmt.Sprintf("mirror topics that lag: %d; this one most, by %d records in one partition", f.n, f.lag),
 				"A promote waits for them; a failover loses them.")
 		}
 		if len(f.unknown) > 0 {
-			x.add(validate.SeverityInfo, name, "", "the lag of some partitions is unknown, as nothing was fetched: "+some(f.unknown), "List them again in a minute; if it stays so, check the link.")
+			x.add(codeLagUnknown, validate.SeverityInfo, name, "", "the lag of some partitions is unknown, as nothing was fetched: "+listNames(f.unknown), "List them again in a minute; if it stays so, check the link.")
 		}
 	}
 }

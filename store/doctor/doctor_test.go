@@ -79,7 +79,7 @@ func TestTasksInError(t *testing.T) {
 	}}}}
 	want := doctor.Finding{
 		Severity: validate.SeverityError, Link: "l", Text: "task ConsumerOffsetSync is in error INTERNAL_ERROR: odd CONSUMER_GROUP_IN_USE_ERROR",
-		Cure: "Stop the consumers of that group on this cluster.",
+		Cure: "Stop the consumers of that group on this cluster.", Code: "task-reports-error",
 	}
 	if got := doctor.Examine(l); len(got) != 1 || got[0] != want {
 		t.Errorf("got %+v, want %+v", got, want)
@@ -302,7 +302,7 @@ func TestStepsOfDefinitions(t *testing.T) {
 		{"no status", topics(mirror("old", "orders", "")), reader.Terraform, mirrors("orders", ""), []string{"info old/orders: the mirror topic stays in its unknown status: the definition sets no status"}},
 		{"no status to pause", topics(mirror("old", "orders", "")), reader.Terraform, mirrors("orders", `status = "PAUSED"`), []string{"error old/orders: no listing shows the status of the topic"}},
 		{"failed, to be paused", topics(mirror("old", "orders", link.MirrorFailed)), reader.Terraform, mirrors("orders", `status = "PAUSED"`), []string{"error old/orders: each way from FAILED to PAUSED deletes or truncates a topic, and may lose records that exist only there"}},
-		{"a name to be filled in", topics(), reader.Terraform, mirrors("${var.topic}", ""), nil},
+		{"a name to be filled in", topics(), reader.Terraform, mirrors("${var.topic}", ""), []string{"warning old/${var.topic}: the mirror topic is not compared: a name in its definition is missing or an expression"}},
 		{"a verb in a script", topics(mirror("old", "orders", link.MirrorActive)), reader.CLI, "confluent kafka mirror pause orders --link old", nil},
 		{"an operator's state", topics(mirror("old", "w.orders", link.MirrorActive)), reader.CFK, "apiVersion: platform.confluent.io/v1beta1\nkind: ClusterLink\nmetadata:\n  name: old\nspec:\n  mirrorTopicOptions:\n    prefix: w.\n  mirrorTopics:\n  - name: w.orders\n    state: PAUSE\n  - name: w.users\n", []string{"old/w.orders: pause | confluent kafka mirror pause w.orders --link old", "old/w.users: create the mirror topic | confluent kafka mirror create w.users --source-topic users --link old", "info old: no listing has the link's configs, so they are not compared"}},
 	} {

@@ -2,8 +2,10 @@ package doctor
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/identity"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/link/listing"
 )
@@ -18,8 +20,16 @@ type health struct {
 	why string
 	// refused is set if the other cluster answers, but rejects the credentials.
 	refused bool
-	// other is the id of the other cluster, empty if it is not listed.
-	other string
+	// inLinkList is set if the link's own state or error shows an outage.
+	inLinkList bool
+	// other is the other cluster, empty if it is unknown.
+	other identity.Cluster
+	// oneWay is set if the link's configs show that it is not bidirectional.
+	oneWay bool
+	// prefixed is set if a mirror topic has another name than its source topic.
+	prefixed bool
+	// mirrors is the number of its listed mirror topics.
+	mirrors int
 }
 
 // healths returns the health of each link that a listing names.
@@ -40,6 +50,8 @@ func healths(l *listing.Listing) map[string]*health {
 	for i := range l.Mirrors {
 		d := &l.Mirrors[i]
 		h := of(d.LinkName)
+		h.mirrors++
+		h.prefixed = h.prefixed || d.SourceTopicName != "" && d.SourceTopicName != d.MirrorTopicName
 		switch d.MirrorStatus {
 		case link.MirrorSourceUnavailable:
 			h.worsen(link.LinkUnavailable, "mirror topics are SOURCE_UNAVAILABLE")
@@ -58,6 +70,11 @@ func healths(l *listing.Listing) map[string]*health {
 			all[name].worsen(link.LinkUnavailable, "the lag can't be read any more")
 		}
 	}
+	for i := range l.Configs {
+		if d := &l.Configs[i]; all[d.LinkName] != nil && isOneWay(d) {
+			all[d.LinkName].oneWay = true
+		}
+	}
 	if len(all) == 1 { // so tasks and errors without a link's name belong to it
 		for _, h := range all {
 			h.tasks(l.Tasks)
@@ -73,12 +90,7 @@ func lostSight(lags []link.MirrorLag) bool {
 }
 
 func linkHealth(d *link.LinkData, local string) health {
-	h := health{state: link.LinkActive}
-	for _, id := range []string{d.RemoteClusterID, d.SourceClusterID, d.DestinationClusterID} {
-		if h.other == "" && id != local {
-			h.other = id
-		}
-	}
+	h := health{state: link.LinkActive, other: otherCluster(d, local)}
 	switch {
 	case d.LinkState == link.LinkFailed, d.LinkState == link.LinkPaused, d.LinkState == link.LinkUnavailable:
 		h.worsen(d.LinkState, "the link is "+string(d.LinkState))
@@ -89,9 +101,38 @@ func linkHealth(d *link.LinkData, local string) health {
 		h.worsen(link.LinkUnavailable, "the link reports "+string(d.LinkError))
 		h.refused = d.LinkError == link.LinkAuthenticationError
 	}
+	h.inLinkList = h.isBroken()
 	h.tasks(d.Tasks)
 	return h
 }
+
+// otherCluster returns the other cluster of a listed link. It is unknown if the listing names both clusters, and not
+// which one it is of.
+func otherCluster(d *link.LinkData, local string) identity.Cluster {
+	if d.RemoteClusterID != "" && d.RemoteClusterID != local {
+		return identity.Cluster(d.RemoteClusterID)
+	}
+	ids := slices.DeleteFunc([]string{d.SourceClusterID, d.DestinationClusterID}, func(id string) bool { return id == "" || id == local })
+	ids = slices.Compact(ids)
+	if len(ids) != 1 {
+		return ""
+	}
+	return identity.Cluster(ids[0])
+}
+
+func isOneWay(d *link.LinkConfigData) bool {
+	return d.Name == "link.mode" && d.Value != nil && !strings.EqualFold(*d.Value, string(link.ModeBidirectional))
+}
+
+func (h *health) isBroken() bool {
+	return h.state == link.LinkUnavailable || h.state == link.LinkFailed
+}
+
+// inCloud reports whether a listing has the id of a cluster of Confluent Cloud.
+func inCloud(l *listing.Listing) bool { return strings.HasPrefix(l.LocalCluster, "lkc-") }
+
+// isPlatform reports whether the commands for the cluster of a listing are those of Kafka's own tools.
+func isPlatform(l *listing.Listing) bool { return l.FromKafkaTools() && !inCloud(l) }
 
 // tasks adds the evidence from the tasks of the link.
 func (h *health) tasks(tasks []link.LinkTask) {

@@ -38,11 +38,11 @@ func kafkaPartitions(l *listing.Listing) (list []kafka.Partition) {
 // kafkaMirrors examines the cluster mirrors of Apache Kafka, which are early access.
 func (x *examiner) kafkaMirrors() {
 	if len(x.l.ClusterMirrors.Partitions)+len(x.l.ClusterMirrors.Mirrors) > 0 {
-		x.add(validate.SeverityInfo, "", "", "these are cluster mirrors of Apache Kafka, "+kafka.EarlyAccess, "")
+		x.add(codeKafkaMirror, validate.SeverityInfo, "", "", "these are cluster mirrors of Apache Kafka, "+kafka.EarlyAccess, "")
 	}
 	for _, m := range x.l.ClusterMirrors.Mirrors {
 		if m.Topics == 0 {
-			x.add(validate.SeverityInfo, m.Name, "", "the mirror has no topics", "Check whether topics.include matches topics of the source.")
+			x.add(codeKafkaMirror, validate.SeverityInfo, m.Name, "", "the mirror has no topics", "Check whether topics.include matches topics of the source.")
 		}
 	}
 	type reason struct{ mirror, topic, state, text string }
@@ -52,7 +52,8 @@ func (x *examiner) kafkaMirrors() {
 		r := reason{p.Mirror, p.Topic, p.State, ""}
 		switch {
 		case p.State == "FAILED":
-			if r.text = p.ErrorMessage; r.text == "" {
+			r.text = hideInMessage(p.ErrorMessage)
+			if r.text == "" {
 				r.text = "the list does not say why"
 			} else if p.RetryAttempt < 0 {
 				r.text += "; Kafka does not retry"
@@ -69,15 +70,15 @@ func (x *examiner) kafkaMirrors() {
 	}
 	for _, r := range order {
 		partitions := "partition " + strings.Join(failed[r], ", ")
-		switch recover := fmt.Sprintf("kafka-cluster-mirrors.sh --recover --mirror %s --topics %s", r.mirror, r.topic); {
+		switch recover := "kafka-cluster-mirrors.sh --recover" + flag("--mirror", r.mirror) + flag("--topics", r.topic); {
 		case r.state == "FAILED" && r.text[0] == 't' && strings.HasSuffix(r.text, "say why"):
-			x.add(validate.SeverityError, r.mirror, r.topic, partitions+" FAILED; "+r.text, "List the reasons with --describe --failed.")
+			x.add(codeMirrorFailed, validate.SeverityError, r.mirror, r.topic, partitions+" FAILED; "+r.text, "List the reasons with --describe --failed.")
 		case r.state == "FAILED":
-			x.add(validate.SeverityError, r.mirror, r.topic, partitions+" FAILED: "+r.text, "Remove the cause, then run "+recover+". Until then, --stop is rejected.")
+			x.add(codeMirrorFailed, validate.SeverityError, r.mirror, r.topic, partitions+" FAILED: "+r.text, "Remove the cause, then run "+recover+". Until then, --stop is rejected.")
 		case behind[r] > 0:
-			x.add(validate.SeverityInfo, r.mirror, r.topic, fmt.Sprintf("%s is %d records behind", partitions, behind[r]), "Wait until they are copied before you use --stop, which does not check the lag: these records would be missing.")
+			x.add(codeMirrorLags, validate.SeverityInfo, r.mirror, r.topic, fmt.Sprintf("%s is %d records behind", partitions, behind[r]), "Wait until they are copied before you use --stop, which does not check the lag: these records would be missing.")
 		default:
-			x.add(validate.SeverityWarning, r.mirror, r.topic, partitions+" has the state "+r.state+", which is unknown", "")
+			x.add(codeStateUnknown, validate.SeverityWarning, r.mirror, r.topic, partitions+" has the state "+r.state+", which is unknown", "")
 		}
 	}
 }

@@ -3,11 +3,13 @@ package doctor
 import (
 	"cmp"
 	"errors"
+	"fmt"
+	"maps"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/identity"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/link/listing"
 	"github.com/clusterlink-go/clusterlink/validate"
@@ -22,31 +24,65 @@ func Reach(l *listing.Listing, goal fsm.Goal, c fsm.Conditions) ([]Step, []Findi
 	return Plan(l, nil, goal, &Options{Conditions: c})
 }
 
+// mirror is a mirror topic on the listed cluster, with the way that it is to go.
+type mirror struct {
+	link, topic, source string
+	// assumed is the cluster in its definition, if no listing names a cluster.
+	assumed identity.Cluster
+	// status is the displayed one, and lag the largest possible one.
+	status link.MirrorStatus
+	lag    int64
+
+	goal fsm.Goal
+	// failover is set if the definition asks for that verb.
+	failover bool
+	// request is the one that creates it, nil if there is no definition.
+	request *link.CreateMirrorRequest
+}
+
 // reach adds the steps that lead every selected mirror topic to a goal.
 func (p *planner) reach(goal fsm.Goal) {
-	unclear := []string{}
 	for i := range p.l.Mirrors {
-		d := &p.l.Mirrors[i]
-		switch {
-		case !p.selects(d.LinkName, d.MirrorTopicName):
-		case p.unclear[d.LinkName] && d.MirrorStatus != link.MirrorStopped:
-			if !slices.Contains(unclear, d.LinkName) {
-				unclear = append(unclear, d.LinkName)
-			}
-		default:
-			p.way(&mirror{link: d.LinkName, topic: d.MirrorTopicName, source: d.SourceTopicName, lag: lagOf(d)}, d.MirrorStatus, goal)
+		if d := &p.l.Mirrors[i]; p.selects(d.LinkName, d.MirrorTopicName) {
+			p.planTopic(&mirror{link: d.LinkName, topic: d.MirrorTopicName, source: d.SourceTopicName, status: d.MirrorStatus, lag: lagOf(d), goal: goal})
 		}
 	}
-	for _, name := range unclear {
-		p.add(validate.SeverityError, name, "", "several links are listed, none shows an outage, and --unreachable does not name a link",
-			"If the other cluster of this link can't be reached, add --unreachable="+quote(name)+". Promote the topics of the other links in a separate plan.")
+	p.reportUnlistedMirrors()
+}
+
+// reportUnlistedMirrors reports the selected links without listed mirror topics: what they need is unknown.
+func (p *planner) reportUnlistedMirrors() {
+	selected, listed := slices.Sorted(maps.Keys(p.links)), false
+	if p.links == nil {
+		selected = slices.Sorted(maps.Keys(p.health))
+	}
+	for _, name := range selected {
+		listed = listed || p.health[name] != nil && p.health[name].mirrors > 0
+	}
+	if len(selected) == 0 && len(p.l.Errors) == 0 {
+		selected = []string{""}
+	}
+
+	for _, name := range selected {
+		h := cmp.Or(p.health[name], &health{})
+		severity := validate.SeverityInfo
+		switch {
+		case h.mirrors > 0:
+			continue
+		case !listed:
+			severity = validate.SeverityError
+		case h.isBroken(), p.unreachable[name], p.links != nil:
+			severity = validate.SeverityWarning
+		}
+		p.add(codeNotListed, severity, name, "", "no mirror topic is listed, so the plan has no steps for any",
+			"If there are some, add the output of: "+p.site("").listMirrors(cmp.Or(name, "LINK")))
 	}
 }
 
 // pair returns the states of a mirror topic and its source topic, with the states of
 // the listed link.
-func (p *planner) pair(m *mirror, status link.MirrorStatus) fsm.TopicPair {
-	pair := fsm.LikelyPair(status, p.peers[mirrorKey{m.link, cmp.Or(m.source, m.topic)}])
+func (p *planner) pair(m *mirror) fsm.TopicPair {
+	pair := fsm.LikelyPair(m.status, p.peers[p.otherHalf(m.link)][cmp.Or(m.source, m.topic)])
 	if h := p.health[m.link]; h != nil && h.state != "" && h.state != link.LinkActive {
 		pair.LocalLink = h.half()
 	}
@@ -56,59 +92,152 @@ func (p *planner) pair(m *mirror, status link.MirrorStatus) fsm.TopicPair {
 	return pair
 }
 
-// way adds the steps that lead a mirror topic from the status it has to a goal.
-func (p *planner) way(m *mirror, status link.MirrorStatus, goal fsm.Goal) {
-	pair := p.pair(m, status)
-	if fsm.Writable(pair.Local.Status) && (goal == fsm.GoalSource || goal == fsm.GoalMirror) && !p.mayCut(m) && !p.isMirrored(pair) {
-		p.lookFirst(m, status, goal)
+// planTopic adds the steps that lead a mirror topic from its status to its goal.
+func (p *planner) planTopic(m *mirror) {
+	if m.link == "" {
+		p.add(codeNotListed, validate.SeverityError, "", m.topic, "no listing shows the link of the topic", "Add the output of: "+p.site("").listMirrors("LINK"))
 		return
 	}
-	moves := goal == fsm.GoalWritable || goal == fsm.GoalSource || goal == fsm.Goal(link.MirrorStopped)
-	if pair.LocalLink.Paused && pair.LocalLink.Health == fsm.Healthy && moves && !fsm.Writable(pair.Local.Status) {
-		p.addLink(m, fsm.EventResumeLink) // a failover would lose records that the source still has
+	if p.unclear[m.link] && m.status != link.MirrorStopped && !m.failover {
+		p.reportUnclearOutage(m.link)
+		return
+	}
+	pair := p.pair(m)
+	failsBack := fsm.Writable(pair.Local.Status) && (m.goal == fsm.GoalSource || m.goal == fsm.GoalMirror)
+	if failsBack && !p.mayTruncate(m) && !p.isMirrored(m, pair) {
+		p.addDryRun(m)
+		return
+	}
+
+	stops := m.goal == fsm.GoalWritable || m.goal == fsm.GoalSource || m.goal == fsm.Goal(link.MirrorStopped)
+	onlyPaused := pair.LocalLink.Paused && pair.LocalLink.Health == fsm.Healthy
+	resumes := onlyPaused && stops && !m.failover && !fsm.Writable(pair.Local.Status) // a failover would lose records that the source still has
+	if resumes {
 		pair.LocalLink.Paused = false
 	}
-	key := wayKey{m.link, status, pair.Peer.Status, goal}
-	found, known := p.ways[key]
-	if !known {
-		found.steps, found.err = fsm.Plan(pair, goal, p.conditions(m.link, goal))
-		p.ways[key] = found
-	}
-	steps, err := found.steps, found.err
+	r, err := p.route(m, pair)
 	if err != nil {
-		p.noWay(m, status, goal, err)
+		p.reportNoWay(m, err)
 		return
 	}
-	if slices.ContainsFunc(steps, func(s fsm.PlanStep) bool { return losesRecords(s, goal) && !(s.Side == fsm.Peer && p.mayCut(m)) }) {
-		if strings.HasPrefix(string(pair.Local.Status), "PENDING_") {
-			p.add(validate.SeverityError, m.link, m.topic, "no steps lead from "+string(status)+" to "+string(goal)+" while the topic is in that status", "Wait for the next status, and plan again.")
-			return
+	if !p.mayFollow(m, r) {
+		return
+	}
+
+	first := len(p.steps)
+	if resumes {
+		p.addLinkStep(m, fsm.EventResumeLink)
+	}
+	for i := range r.steps {
+		p.addTopicStep(m, r, i)
+	}
+	if len(r.steps) > 0 && r.steps[0].Event == fsm.EventFailover && !r.both && !resumes {
+		for i := first; i < len(p.steps) && (i == first || p.steps[i].Wait); i++ {
+			p.steps[i].urgent = true
 		}
-		p.add(validate.SeverityError, m.link, m.topic, "each way from "+string(status)+" to "+string(goal)+" deletes or truncates a topic, and may lose records that exist only there",
-			"Make it writable first: the plan from there counts the records that are lost. "+p.wholeWay(m, status, goal)+" shows the whole way.")
-		return
-	}
-	for i := range steps {
-		p.step(&steps[i], m)
 	}
 }
 
-// noWay reports that no steps lead to a goal.
-func (p *planner) noWay(m *mirror, status link.MirrorStatus, goal fsm.Goal, err error) {
-	if status == "" {
-		p.add(validate.SeverityError, m.link, m.topic, "no listing shows the status of the topic", "Add the output of: "+p.tool.listMirrors(nil, m.link, p.target(m.link, false))+p.tool.json())
+func (p *planner) reportUnclearOutage(linkName string) {
+	if key := (linkStep{linkName, "unclear outage"}); !p.linkSteps[key] {
+		p.linkSteps[key] = true
+		p.add(codeWhichOutage, validate.SeverityError, linkName, "", "several links are listed, this one shows no outage, and --unreachable does not name a link",
+			"If the other cluster of this link can't be reached, add --unreachable="+quote(linkName)+". Promote the topics of the other links in a separate plan.")
+	}
+}
+
+// routeKey identifies the topics that need the same steps.
+type routeKey struct {
+	link         string
+	status, peer link.MirrorStatus
+	goal         fsm.Goal
+	failover     bool
+}
+
+type routeResult struct {
+	route *route
+	err   error
+}
+
+// route returns the way of a mirror topic from a pair of states.
+func (p *planner) route(m *mirror, pair fsm.TopicPair) (*route, error) {
+	key := routeKey{m.link, m.status, pair.Peer.Status, m.goal, m.failover}
+	result, known := p.routes[key]
+	if !known {
+		steps, err := p.search(m, pair)
+		result = routeResult{newRoute(pair, steps), err}
+		p.routes[key] = result
+	}
+	return result.route, result.err
+}
+
+func (p *planner) search(m *mirror, pair fsm.TopicPair) ([]fsm.PlanStep, error) {
+	c := p.conditions(m.link, m.goal)
+	if !m.failover {
+		return fsm.Plan(pair, m.goal, c)
+	}
+
+	var creation []fsm.PlanStep
+	if m.status == fsm.Absent {
+		var err error
+		if creation, err = fsm.Plan(pair, fsm.Goal(link.MirrorActive), c); err != nil {
+			return nil, err
+		}
+		pair = fsm.LikelyPair(link.MirrorActive, "")
+	}
+	c.Never |= fsm.PeerReachable // which leaves only the failover
+	steps, err := fsm.Plan(pair, m.goal, c)
+	return append(creation, steps...), err
+}
+
+// mayFollow reports whether the steps of a route are allowed, and adds a finding if not.
+func (p *planner) mayFollow(m *mirror, r *route) bool {
+	loses := slices.ContainsFunc(r.steps, func(s fsm.PlanStep) bool {
+		if s.Event == fsm.EventTruncateAndRestore && !s.Wait {
+			return s.Side != fsm.Peer || !p.mayTruncate(m) || m.status != link.MirrorStopped
+		}
+		return s.Event == fsm.EventDeleteTopic && (m.goal != fsm.GoalGone || s.Side == fsm.Peer)
+	})
+	irreversible := slices.ContainsFunc(r.steps, func(s fsm.PlanStep) bool { return s.Irreversible })
+
+	switch {
+	case loses && isPending(m.status):
+		p.add(codeNoWay, validate.SeverityError, m.link, m.topic, fmt.Sprintf("no steps lead from %s to %s while the topic is in that status", m.status, m.goal),
+			"Wait for the next status, and plan again.")
+	case loses:
+		p.reportLoss(m, "Make it writable first: the plan from there counts the records that are lost. "+p.wholeWay(m)+" shows the whole way.")
+	case irreversible && m.assumed != "":
+		p.add(codeWhichCluster, validate.SeverityError, m.link, m.topic,
+			fmt.Sprintf("the definition asks for a step on cluster %s that can't be undone, and no listing names its cluster", m.assumed),
+			"Add --cluster with the id of the listed cluster.")
+	default:
+		return true
+	}
+	return false
+}
+
+func (p *planner) reportLoss(m *mirror, cure string) {
+	text := fmt.Sprintf("each way from %s to %s deletes or truncates a topic, and may lose records that exist only there", m.status, m.goal)
+	p.add(codeLosesRecords, validate.SeverityError, m.link, m.topic, text, cure)
+}
+
+// reportNoWay reports that no steps lead to a goal.
+func (p *planner) reportNoWay(m *mirror, err error) {
+	if m.status == "" {
+		p.add(codeNotListed, validate.SeverityError, m.link, m.topic, "no listing shows the status of the topic", "Add the output of: "+p.site(m.assumed).listMirrors(m.link))
 		return
 	}
 	why := err.Error()
 	if none, ok := errors.AsType[*fsm.PlanError](err); ok {
 		why = strings.Join(none.Reasons, "; ")
 	}
-	p.add(validate.SeverityError, m.link, m.topic, "no allowed steps lead from "+string(status)+" to "+string(goal), why)
+	p.add(codeNoWay, validate.SeverityError, m.link, m.topic, fmt.Sprintf("no allowed steps lead from %s to %s", m.status, m.goal), why)
 }
 
 // wholeWay returns the command that shows all steps from a status to a goal, also those that lose records.
-func (p *planner) wholeWay(m *mirror, status link.MirrorStatus, goal fsm.Goal) string {
-	command, c := "linkctl plan "+string(status)+" "+string(goal), p.conditions(m.link, goal)
+func (p *planner) wholeWay(m *mirror) string {
+	command := fmt.Sprintf("linkctl plan %s %s", m.status, m.goal)
+	c := p.conditions(m.link, m.goal)
 	if c.Never.Has(fsm.Bidirectional) {
 		command += " --one-way"
 	}
@@ -119,94 +248,117 @@ func (p *planner) wholeWay(m *mirror, status link.MirrorStatus, goal fsm.Goal) s
 }
 
 // isMirrored reports whether the other cluster has a mirror topic of a writable one.
-func (p *planner) isMirrored(pair fsm.TopicPair) bool {
-	return p.Other != nil && pair.Peer.Status != fsm.Regular && pair.Peer.Status != link.MirrorStopped
+func (p *planner) isMirrored(m *mirror, pair fsm.TopicPair) bool {
+	return p.isOtherListed(m.link) && !fsm.Writable(pair.Peer.Status)
 }
 
-// counted returns how many records a dry run found that a failback deletes on the other
-// cluster, -1 if no output of one is listed.
-func (p *planner) counted(m *mirror) int64 {
-	if n, ok := p.lost[cmp.Or(m.source, m.topic)]; ok {
-		return n
+// recordsAtRisk returns how many records a dry run found that a failback deletes on the other cluster. Counted is
+// false if no such output is listed, or if a script could not count again.
+func (p *planner) recordsAtRisk(m *mirror) (n int64, counted bool) {
+	a := p.dryRuns[cmp.Or(m.source, m.topic)]
+	if a == nil || a.Failed() || *a.MessagesTruncated < 0 || p.platform {
+		return 0, false
 	}
-	return -1
+	return *a.MessagesTruncated, true
 }
 
-// mayCut reports whether the topic of the other cluster may be truncated: a dry run showed that
+// mayTruncate reports whether the topic of the other cluster may be truncated: a dry run showed that
 // this deletes no records, or the user accepts the loss.
-func (p *planner) mayCut(m *mirror) bool {
-	n := p.counted(m)
-	return n == 0 || n > 0 && p.AcceptLoss
+func (p *planner) mayTruncate(m *mirror) bool {
+	n, counted := p.recordsAtRisk(m)
+	return counted && (n == 0 || p.options.AcceptLoss)
 }
 
-// lookFirst adds the dry run that counts the records which the other cluster would lose if
-// its topic became a mirror of the local one.
-func (p *planner) lookFirst(m *mirror, status link.MirrorStatus, goal fsm.Goal) {
-	c := p.conditions(m.link, goal)
-	if _, err := fsm.Plan(p.pair(m, status), goal, c); err != nil {
-		p.noWay(m, status, goal, err)
+// addDryRun adds the dry run that counts the records which the other cluster would lose if
+// its topic became a mirror of the local one, or says why that does not help.
+func (p *planner) addDryRun(m *mirror) {
+	name, there := cmp.Or(m.source, m.topic), p.otherSite(m.link)
+	if a := p.dryRuns[name]; a != nil && a.Failed() {
+		p.add(codeDryRunRejected, validate.SeverityError, m.link, m.topic, "the dry run of truncate-and-restore was rejected"+because(a.ErrorMessage),
+			"It needs a bidirectional link without a prefix. Correct the cause, and plan again without this output. If the other cluster mirrors the topic already, add a listing of it with --other.")
+		return
+	}
+	c := p.conditions(m.link, m.goal)
+	if _, err := p.route(m, p.pair(m)); err != nil {
+		p.reportNoWay(m, err)
 		return
 	}
 	if c.Never.Has(fsm.Bidirectional) || c.Never.Has(fsm.PeerReachable) || c.Always.Has(fsm.Prefixed) {
-		p.add(validate.SeverityError, m.link, m.topic, "each way from "+string(status)+" to "+string(goal)+" deletes or truncates a topic, and may lose records that exist only there",
-			"Compare the topics on both clusters first; "+p.wholeWay(m, status, goal)+" shows the way.")
+		p.reportLoss(m, "Compare the topics on both clusters first; "+p.wholeWay(m)+" shows the way.")
 		return
 	}
-	text := "the topic is writable on this cluster; before the other cluster can mirror it, its own topic must be truncated to the offsets where this one was stopped"
-	if lost := p.counted(m); lost > 0 {
-		p.add(validate.SeverityError, m.link, m.topic, text+", which deletes "+strconv.FormatInt(lost, 10)+" records there",
-			"Save them first if they are needed, then plan again with --accept-loss.")
+
+	const text = "the topic is writable on this cluster; before the other cluster can mirror it, its own topic must be truncated to the offsets where this one was stopped"
+	if lost, counted := p.recordsAtRisk(m); counted {
+		p.add(codeLosesRecords, validate.SeverityError, m.link, m.topic, fmt.Sprintf("%s, which deletes %d records there", text, lost),
+			"Save them first if they are needed: the dry run with --include-partitions shows their offsets. Then plan again with --accept-loss.")
 		return
 	}
-	p.add(validate.SeverityError, m.link, m.topic, text+", unless it is already a mirror topic",
+	p.add(codeLosesRecords, validate.SeverityError, m.link, m.topic, text+", unless it is already a mirror topic",
 		"Run the dry run in the plan, and plan again with the listing and its output. To find out whether the other cluster mirrors the topic already, add a listing of it with --other.")
-	name := cmp.Or(m.source, m.topic)
 	p.steps = append(p.steps, Step{
-		Cluster: p.otherCluster(m.link), Peer: true, Link: m.link, Topic: name, Event: fsm.Event(link.TruncateAndRestore), dryRun: true,
-		Text:    "count the records that a failback deletes on the other cluster; this changes nothing",
-		Command: p.tool.verb("truncate-and-restore", []string{name}, m.link, p.target(m.link, true), true), tool: p.tool, target: p.target(m.link, true),
+		Cluster: there.cluster, Peer: true, Link: m.link, Topic: name, Event: fsm.EventTruncateAndRestore,
+		Text: "count the records that a failback deletes on the other cluster; this changes nothing",
+		kind: countLoss, at: there, guard: guard{here: p.site(m.assumed)},
 	})
 }
 
-// actions has texts for the events whose name is no verb of the API.
-var actions = map[fsm.Event]string{fsm.EventCreate: "create the mirror topic", fsm.EventDeleteTopic: "delete the topic"}
-
-// step adds a step of a plan.
-func (p *planner) step(s *fsm.PlanStep, m *mirror) {
-	onOther := s.Side != fsm.Local
-	text := actions[s.Event]
-	if text == "" {
-		text = string(s.Event)
-	}
-	if s.Wait {
-		text = "wait until " + string(s.To)
-	}
-	if onOther {
-		text += " on the other cluster"
-	}
+// addTopicStep adds step i of a route.
+func (p *planner) addTopicStep(m *mirror, r *route, i int) {
+	s := &r.steps[i]
 	if s.Machine == fsm.Link().Name() {
-		p.addLink(m, s.Event)
+		p.addLinkStep(m, s.Event)
 		return
 	}
+
 	step := Step{
-		Cluster: p.l.LocalCluster, Peer: onOther, Link: m.link, Topic: m.topic, Wait: s.Wait, Irreversible: s.Irreversible,
-		Text: text, Needs: s.Requirements(), Event: s.Event, To: link.MirrorStatus(s.To), tool: p.tool, target: p.target(m.link, onOther), source: m.source,
+		Link: m.link, Topic: m.topic, Wait: s.Wait, Irreversible: s.Irreversible, Text: string(s.Event),
+		Needs: s.Requirements(), Event: s.Event, To: link.MirrorStatus(s.To),
+		kind: requestVerb, at: p.site(m.assumed), guard: r.guard(i),
 	}
-	if onOther {
-		step.Cluster, step.Topic = p.otherCluster(m.link), cmp.Or(m.source, m.topic)
+	step.guard.here = step.at
+	if r.both {
+		step.guard.there = p.otherSite(m.link)
 	}
-	if s.Event == fsm.EventFailover {
+	switch {
+	case s.Wait:
+		step.kind, step.Text = awaitTopic, "wait until "+string(s.To)
+	case s.Event == fsm.EventCreate:
+		step.kind, step.Text = createMirror, "create the mirror topic"
+		p.addMirrorSettings(&step, m)
+	case s.Event == fsm.EventDeleteTopic:
+		step.kind, step.Text = deleteTopic, "delete the topic"
+		if !p.platform {
+			step.Needs = append(step.Needs, "your answer to the question of the confluent command")
+		}
+	case s.Event == fsm.EventFailover:
 		step.Lag = m.lag
 		step.Loses = notCopied(m.lag)
-	}
-	if s.Event == fsm.Event(link.TruncateAndRestore) {
-		step.Lag = p.counted(m)
+		p.tieToOutage(&step.guard, m)
+	case s.Event == fsm.EventTruncateAndRestore:
+		step.Lag, _ = p.recordsAtRisk(m)
 		step.Loses = notKept(step.Lag)
 	}
-	if !s.Wait {
-		step.Command = p.command(&step)
+	if s.Side == fsm.Peer {
+		step.Peer = true
+		step.at = step.guard.there
+		step.Text += " on the other cluster"
 	}
+	step.Cluster = step.at.cluster
 	p.steps = append(p.steps, step)
+}
+
+// tieToOutage lets a failover that nobody asked for by name happen only while the outage in the listing lasts.
+func (p *planner) tieToOutage(g *guard, m *mirror) {
+	if m.failover || p.declared[m.link] || m.status == link.MirrorFailed {
+		return
+	}
+	switch {
+	case p.health[m.link].inLinkList:
+		g.outage = true
+	case m.status.Overlay():
+		g.from = withoutState(g.from, link.MirrorActive)
+	}
 }
 
 // notCopied describes the records that a failover loses.
@@ -214,44 +366,32 @@ func notCopied(lag int64) string {
 	if lag == 0 { // the lag is also 0 if the source can't be read
 		return "the records that were not copied, whose number is unknown"
 	}
-	return "the records that were not copied: up to " + strconv.FormatInt(lag, 10) + " when they were listed, and later ones"
+	return fmt.Sprintf("the records that were not copied: up to %d when they were listed, and later ones", lag)
 }
 
 // notKept describes the records that a truncation on the other cluster loses.
 func notKept(counted int64) string {
-	return "the records that only the other cluster has: " + strconv.FormatInt(counted, 10) + " when they were counted, and later ones"
+	return fmt.Sprintf("the records that only the other cluster has: %d when they were counted; the script stops if there are more", counted)
 }
 
-// addLink adds a step of the link half, once for all its mirror topics.
-func (p *planner) addLink(m *mirror, event fsm.Event) {
-	step := Step{Cluster: p.l.LocalCluster, Link: m.link, Event: event, Wait: event != fsm.EventResumeLink, Text: "resume the link", tool: p.tool, target: p.target(m.link, false)}
-	if step.Wait {
-		step.Text, step.To = "wait until ACTIVE", link.MirrorStatus(link.LinkActive)
+// linkStep identifies what is added once for all mirror topics of a link.
+type linkStep struct{ link, text string }
+
+// addLinkStep adds a step of the link half, once for all its mirror topics.
+func (p *planner) addLinkStep(m *mirror, event fsm.Event) {
+	at := p.site(m.assumed)
+	step := Step{Cluster: at.cluster, Link: m.link, Event: event, at: at, guard: guard{here: at}}
+	if event == fsm.EventResumeLink {
+		step.kind, step.Text = setConfigs, "resume the link"
+		step.configs = []config{{name: "cluster.link.paused", value: "false"}}
 	} else {
-		step.Command = p.tool.setConfigs(m.link, false, "", step.target, []string{"cluster.link.paused=false"}, false)
+		step.kind, step.Text = awaitLink, "wait until ACTIVE"
+		step.Wait = true
+		step.To = link.MirrorStatus(link.LinkActive)
 	}
-	if key := step.Link + " " + step.Text; !p.linkStep[key] {
-		p.linkStep[key] = true
+
+	if key := (linkStep{step.Link, step.Text}); !p.linkSteps[key] {
+		p.linkSteps[key] = true
 		p.steps = append(p.steps, step)
 	}
-}
-
-// losesRecords reports whether a step deletes records of a topic although the goal is not
-// to delete it.
-func losesRecords(s fsm.PlanStep, goal fsm.Goal) bool {
-	return s.Event == fsm.EventDeleteTopic && goal != fsm.GoalGone || s.Event == fsm.Event(link.TruncateAndRestore) && !s.Wait
-}
-
-// command returns the command for a step.
-func (p *planner) command(s *Step) string {
-	switch {
-	case s.Event == fsm.EventCreate:
-		create, _ := p.tool.createMirror(s.Topic, s.source, s.Link, s.target)
-		return create
-	case s.Event == fsm.EventDeleteTopic:
-		return p.tool.deleteTopics([]string{s.Topic}, s.target)
-	case link.Verb(s.Event).Known():
-		return p.tool.verb(string(s.Event), []string{s.Topic}, s.Link, s.target, false)
-	}
-	return ""
 }

@@ -2,128 +2,309 @@ package doctor
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
+	"strconv"
 	"strings"
-	"unicode"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
-// Script returns steps of [Plan] as a script for a POSIX shell, for the confluent
-// command, or for Kafka's own tools if only they printed the listing. It has one command for many topics, waits for the statuses that must be
-// reached between them, and stops at the first rejection. It can be run again: steps
-// that were done already are not rejected.
+// Script returns steps of [Plan] as a script for a POSIX shell, for the confluent command, or for Kafka's own tools
+// if only they printed the listing. It is empty if there are no steps.
+//
+// The script has one command for many topics. Before each, it lists the topics again: it skips those that are done or
+// gone, and stops if one is in a state that the plan does not expect. So it can be run again. Before a truncation it
+// counts the records again, and stops if a topic would lose more than the step's Lag.
+//
+// Failovers come first, and are all tried. Otherwise the script stops at the first error. Its exit code is 0 only if
+// all steps are done. Only dry runs write to standard output.
 func Script(steps []Step) string {
-	var body strings.Builder
-	for _, g := range groups(steps) {
-		g.write(&body)
-	}
-	text := body.String()
-	if text == "" {
+	all := groups(steps)
+	if len(all) == 0 {
 		return ""
 	}
-	used := steps[0].tool
-	if !command.MatchString(text) {
-		return strings.TrimPrefix(used.variables(text)+text, "\n")
-	}
-	head := "# Save this, read it, and run it with sh. It stops at the first error, and can be run again.\n" + used.variables(text) + "(set -eu\n"
-	if strings.Contains(text, "| accepted") {
-		head += used.acceptedFunction()
-	}
-	if strings.Contains(text, "\nwait_for ") {
-		head += used.waitFunction()
-	}
-	return head + text + ")\n"
-}
 
-// Outline returns steps of [Plan] in words, in numbered lines that each can have many topics.
-func Outline(steps []Step) string {
-	var b strings.Builder
-	for i, g := range groups(steps) {
-		fmt.Fprintf(&b, "%d. %s", i+1, printable(g.title()))
-		if loses := g.loses(); loses != "" {
-			b.WriteString("; it loses " + loses)
-		}
-		b.WriteByte('\n')
+	w := &scriptWriter{used: map[string]bool{}, listers: map[listerKey]string{}}
+	others := slices.IndexFunc(all, func(g *group) bool { return !g.isUrgentFailover() })
+	if others < 0 {
+		others = len(all)
 	}
+	w.section(all[:others])
+	w.section(all[others:])
+
+	var b strings.Builder
+	b.WriteString(scriptTitle)
+	needed, optional := variablesOf(all)
+	for _, v := range slices.Concat(needed, optional) {
+		fmt.Fprintf(&b, "# Set %s to %s.\n", v.name, printable(v.meaning))
+	}
+	b.WriteString("(set -euf\n")
+	b.WriteString(shellFunctions(w.used, all[0].at.platform))
+	b.WriteString(w.definitions.String())
+	b.WriteString(w.body.String())
+	b.WriteString(")\n")
 	return b.String()
 }
 
-// command is a line that is not a comment.
-var command = regexp.MustCompile(`(?m)^[^#\n]`)
+const scriptTitle = "# Save this, read it, and run it with sh. It checks the state before each step, stops at an error, and can be run again.\n"
 
-// group is a step for several topics.
-type group struct {
-	Step
-	topics []string
-	lag    int64
-	// commands are the commands of steps that accept only one topic.
-	commands []string
+type scriptWriter struct {
+	body, definitions strings.Builder
+	// used has the shell functions that the body calls.
+	used map[string]bool
+	// listers has the names of the functions in definitions.
+	listers map[listerKey]string
+	// orGoOn follows each statement. It is empty if a failure ends the script at once.
+	orGoOn string
+	// unfinished is set if the statements so far may have set the script's variable failed.
+	unfinished bool
 }
 
-// same has the fields that are equal for all steps of a group.
-type same struct {
-	link, target string
-	event        fsm.Event
-	to           link.MirrorStatus
-	wait, dryRun bool
+// listerKey says what a function of the script lists.
+type listerKey struct {
+	// link is empty for the list of links.
+	link        string
+	here, there site
+	both        bool
 }
 
-// groups combines equal steps of several topics. Each topic keeps the order of its steps. All
-// configs of a link are set with one command.
-func groups(steps []Step) []*group {
-	var list []*group
-	type topic struct{ link, name string }
-	next := map[topic]int{} // the first group that a topic's next step may be in
-	alike, settings := map[same][]int{}, map[string]*group{}
-	for i := range steps {
-		s := &steps[i]
-		switch g := settings[s.Link]; {
-		case s.Wait && followsWait(steps[i+1:], s):
-			continue
-		case s.Topic == "" && g != nil && isSetting(s):
-			g.Text += ", " + s.Text
-			g.configs, g.inFile = slices.Concat(g.configs, s.configs), g.inFile || s.inFile
-			g.Command = configCommand(&g.Step)
-			continue
-		case s.Topic == "":
-			list = append(list, &group{Step: *s})
-			if isSetting(s) {
-				settings[s.Link] = list[len(list)-1]
+func (w *scriptWriter) line(format string, args ...any) { fmt.Fprintf(&w.body, format+"\n", args...) }
+
+// statement writes a command whose failure is noticed.
+func (w *scriptWriter) statement(command string) { w.line("%s%s", command, w.orGoOn) }
+
+// call writes a statement that calls a function of the script.
+func (w *scriptWriter) call(function string, arguments ...string) {
+	w.used[function] = true
+	w.statement(strings.Join(append([]string{function}, arguments...), " "))
+}
+
+// section writes groups, after a check of their variables: a missing one must not stop the script half way.
+func (w *scriptWriter) section(all []*group) {
+	needed, _ := variablesOf(all)
+	if len(needed) > 0 {
+		w.line("")
+	}
+	for _, v := range needed {
+		if v.fallback != "" {
+			w.line(`: "${%s:=${%s:-}}"`, v.name, v.fallback)
+		}
+		w.line(`: "${%s:?see the top of this script}"`, v.name)
+	}
+
+	for _, g := range all {
+		if g.isUrgentFailover() {
+			w.orGoOn, w.unfinished = " || failed=1", true
+		}
+		w.group(g)
+	}
+	if w.unfinished {
+		w.used["failed"] = true
+		w.line("\n" + `[ -z "$failed" ] || exit 1`)
+	}
+	w.orGoOn, w.unfinished = "", false
+}
+
+// variablesOf returns the variables of groups, each once: those that must be set, and those that may be.
+func variablesOf(all []*group) (needed, optional []*variable) {
+	seen := map[string]bool{}
+	add := func(list *[]*variable, more []*variable) {
+		for _, v := range more {
+			if !seen[v.name] {
+				seen[v.name] = true
+				*list = append(*list, v)
 			}
+		}
+	}
+	for _, g := range all {
+		if g.kind == byHand {
 			continue
 		}
-		of, key := topic{s.Link, s.Topic}, same{s.Link, s.target, s.Event, s.To, s.Wait, s.dryRun}
-		from, _ := slices.BinarySearch(alike[key], next[of])
-		if from == len(alike[key]) {
-			alike[key] = append(alike[key], len(list))
-			list = append(list, &group{Step: *s})
+		sites := []site{g.at}
+		if g.guard.both {
+			sites = []site{g.guard.here, g.guard.there}
 		}
-		g := list[alike[key][from]]
-		g.topics, g.lag, next[of] = append(g.topics, s.Topic), g.lag+s.Lag, alike[key][from]+1
-		if s.Event == fsm.EventCreate {
-			_, exists := s.tool.createMirror(s.Topic, s.source, s.Link, s.target)
-			g.commands = append(g.commands, exists+" ||\n  "+s.Command)
+		for _, s := range sites {
+			must, may := s.variables(g.Link)
+			add(&needed, must)
+			add(&optional, may)
+		}
+		add(&needed, g.variables())
+		for _, s := range g.members {
+			add(&needed, s.variables())
 		}
 	}
-	return list
+	return needed, optional
 }
 
-func isSetting(s *Step) bool { return len(s.configs) > 0 && s.Text != createLink }
-
-// followsWait reports whether another wait for the same topic on the same cluster follows, so
-// that the script can skip this one.
-func followsWait(next []Step, s *Step) bool {
-	for i := range next {
-		if n := &next[i]; !n.Wait || n.Link != s.Link || n.Topic != s.Topic {
-			return false
-		} else if n.Peer == s.Peer {
-			return true
-		}
+func (w *scriptWriter) group(g *group) {
+	w.line("\n# %s", printable(g.title()))
+	if loses := g.loses(); loses != "" {
+		w.line("# It loses %s.", printable(loses))
 	}
-	return false
+	for _, need := range g.Needs {
+		w.line("# It needs: %s", printable(need))
+	}
+
+	switch g.kind {
+	case byHand:
+		w.line("echo %s >&2", quote("do this yourself, and plan again: "+g.title()))
+		w.line("exit 1")
+	case createLink:
+		w.line("if ! %s; then", g.at.linkExists(g.Link))
+		w.withConfigs(&g.Step)
+		w.line("fi")
+	case setConfigs:
+		w.withConfigs(&g.Step)
+		if g.Event == fsm.EventResumeLink {
+			w.awaitLink(g)
+		}
+	case awaitLink:
+		w.awaitLink(g)
+	case awaitTopic:
+		w.await(g, g.guard.done)
+	case countLoss:
+		w.dryRun(g)
+	default:
+		w.act(g)
+	}
+}
+
+// withConfigs writes the commands of a step that may need a file with configs.
+func (w *scriptWriter) withConfigs(s *Step) {
+	writes, command := s.configCommands()
+	for _, write := range writes {
+		w.statement(write)
+	}
+	w.statement(command + " >&2")
+	if writes != nil {
+		w.used["configs"] = true
+		w.statement(`rm "$configs"`)
+	}
+}
+
+func (w *scriptWriter) awaitLink(g *group) {
+	w.line("names=%s", quote(g.Link))
+	w.call("wait_for", string(link.LinkActive), w.lister(listerKey{here: g.at}))
+}
+
+// await writes a wait for all topics of a group.
+func (w *scriptWriter) await(g *group, states string) {
+	var lines []string
+	for _, batch := range batches(g.members, maxTopics) {
+		lines = append(lines, strings.Trim(printable(strings.Join(topicsOf(batch), " ")), " "))
+	}
+	w.line("names='%s'", strings.ReplaceAll(strings.Join(lines, "\n"), `'`, `'\''`))
+	w.call("wait_for", quote(states), w.topicLister(g))
+}
+
+func (w *scriptWriter) dryRun(g *group) {
+	for _, batch := range batches(g.members, maxTopics) {
+		command := g.at.verb(link.TruncateAndRestore, topicsOf(batch), g.Link, verbMode{dryRun: true, parsed: true})
+		if g.at.platform { // older versions have no dry run, and nothing may be truncated by mistake
+			w.line("# In Confluent Platform 8.4: %s", command)
+			continue
+		}
+		w.statement(command)
+	}
+	if g.at.platform {
+		w.line("echo %s >&2", quote("count the records yourself: see the comments in this script"))
+		w.line("exit 1")
+	}
+}
+
+// act writes the commands of an action on topics, each for the topics that are still due.
+func (w *scriptWriter) act(g *group) {
+	size := maxTopics
+	if g.kind == createMirror || g.kind == deleteTopic && g.at.platform {
+		size = 1
+	}
+	deletesRecords := g.kind == deleteTopic || g.Event == fsm.EventTruncateAndRestore
+
+	for i, batch := range batches(g.members, size) {
+		topics := topicsOf(batch)
+		if i == 0 || deletesRecords {
+			w.call("look", w.topicLister(g))
+		}
+		w.line("names=%s", quote(strings.Join(topics, " ")))
+		w.call("choose", quote(g.guard.from), quote(g.guard.done))
+		if g.guard.outage {
+			w.call("still_broken", quote(g.Link), g.at.listLinks())
+		}
+		if g.Event == fsm.EventTruncateAndRestore {
+			w.recount(g, batch)
+		}
+
+		w.line(`if [ "$left" = "$names" ]; then`)
+		w.action(g, batch[0], topics)
+		if len(batch) > 1 {
+			w.line(`elif [ -n "$left" ]; then`)
+			w.action(g, batch[0], nil)
+		}
+		w.line("fi")
+	}
+	if g.guard.then != "" {
+		w.await(g, g.guard.then)
+	}
+}
+
+// action writes the command of a group for some of its topics, of which first is the step of the first.
+func (w *scriptWriter) action(g *group, first *Step, topics names) {
+	switch g.kind {
+	case createMirror:
+		w.withConfigs(first)
+	case deleteTopic:
+		w.statement(g.at.deleteTopics(topics) + " >&2")
+	default:
+		w.request(g, topics, verbMode{parsed: true})
+	}
+}
+
+func (w *scriptWriter) request(g *group, topics names, mode verbMode) {
+	command := g.at.verb(link.Verb(g.Event), topics, g.Link, mode) + ` > "$answer"`
+	if g.at.platform { // the tool writes its errors to standard output
+		w.statement(command + ` 2>&1 || echo "Error: exit code $?" >> "$answer"`)
+	} else {
+		w.statement(command)
+	}
+	w.call("accepted")
+}
+
+// recount writes a dry run of a truncation, and the check of its numbers.
+func (w *scriptWriter) recount(g *group, batch []*Step) {
+	var limits []string
+	for _, s := range batch {
+		limits = append(limits, strconv.FormatInt(s.Lag, 10))
+	}
+	w.line(`if [ -n "$left" ]; then`)
+	w.request(g, nil, verbMode{dryRun: true, parsed: true})
+	w.call("loses_at_most", quote(strings.Join(limits, " ")))
+	w.line("fi")
+}
+
+func (w *scriptWriter) topicLister(g *group) string {
+	return w.lister(listerKey{g.Link, g.guard.here, g.guard.there, g.guard.both})
+}
+
+// lister returns the name of a function of the script that lists links or mirror topics.
+func (w *scriptWriter) lister(key listerKey) string {
+	if name, defined := w.listers[key]; defined {
+		return name
+	}
+	name := "list_" + strconv.Itoa(len(w.listers)+1)
+	w.listers[key] = name
+
+	fmt.Fprintf(&w.definitions, "%s() {\n", name)
+	if key.both { // first, so that a reverse in between does not look like two writable topics
+		fmt.Fprintf(&w.definitions, "  %s > \"$work/there\" || return\n", key.there.listMirrors(key.link))
+	}
+	list := key.here.listLinks()
+	if key.link != "" {
+		list = key.here.listMirrors(key.link)
+	}
+	fmt.Fprintf(&w.definitions, "  %s > \"$work/here\"\n}\n", list)
+	return name
 }
 
 // maxCommand is how long the names of topics in one command may be: Windows accepts 8191
@@ -133,103 +314,16 @@ const (
 	maxTopics  = 200
 )
 
-// batches cuts a list of topics into parts for one command each.
-func batches(topics []string) (parts [][]string) {
+// batches cuts the steps of a group into parts for one command each, with at most that many topics.
+func batches(steps []*Step, most int) (parts [][]*Step) {
 	size := 0
-	for _, t := range topics {
-		if last := len(parts) - 1; last < 0 || size+len(t) > maxCommand || len(parts[last]) == maxTopics {
-			parts, size = append(parts, nil), 0
+	for _, s := range steps {
+		if last := len(parts) - 1; last < 0 || size+len(s.Topic) > maxCommand || len(parts[last]) == most {
+			parts = append(parts, nil)
+			size = 0
 		}
-		parts[len(parts)-1] = append(parts[len(parts)-1], t)
-		size += len(t) + 1
+		parts[len(parts)-1] = append(parts[len(parts)-1], s)
+		size += len(s.Topic) + 1
 	}
 	return parts
-}
-
-func (g *group) write(b *strings.Builder) {
-	b.WriteString("\n# " + printable(g.title()) + "\n")
-	if loses := g.loses(); loses != "" {
-		b.WriteString("# It loses " + loses + ".\n")
-	}
-	for _, need := range g.Needs {
-		b.WriteString("# It needs: " + printable(need) + "\n")
-	}
-	each := func(write func(topics []string)) {
-		for _, part := range batches(g.topics) {
-			write(part)
-		}
-	}
-	switch {
-	case len(g.topics) == 0 && g.Wait:
-		fmt.Fprintf(b, "wait_for %s %s %s\n", g.To, quote(g.Link), g.tool.listLinks(g.target))
-	case g.Text == createLink:
-		_, exists := g.tool.describeLink(g.Link, g.target)
-		fmt.Fprintf(b, "%s || {\n  %s\n}\n", exists, g.Command)
-	case len(g.topics) == 0 && g.Command != "":
-		b.WriteString(g.Command + "\n")
-	case g.Wait:
-		each(func(topics []string) {
-			fmt.Fprintf(b, "wait_for %s %s %s\n", g.To, quote(strings.Join(topics, " ")), g.tool.listMirrors(topics, g.Link, g.target))
-		})
-	case g.Event == fsm.EventCreate:
-		for _, command := range g.commands {
-			b.WriteString(command + "\n")
-		}
-	case g.Event == fsm.EventDeleteTopic:
-		each(func(topics []string) { b.WriteString(g.tool.deleteTopics(topics, g.target) + "\n") })
-	case link.Verb(g.Event).Known():
-		each(func(topics []string) {
-			if cloud := (tool{}); g.tool.platform {
-				b.WriteString("# In Confluent Cloud: " + cloud.verb(string(g.Event), topics, g.Link, "", g.dryRun) + " --cluster ID\n")
-			}
-			if g.tool.platform && g.dryRun { // older versions have no dry run, and nothing may be cut by mistake
-				b.WriteString("# In Confluent Platform 8.4: ")
-			}
-			b.WriteString(g.tool.verb(string(g.Event), topics, g.Link, g.target, g.dryRun) + g.tool.answer(g.dryRun) + "\n")
-		})
-	}
-}
-
-// title describes a group of steps.
-func (g *group) title() string {
-	text := ""
-	if g.Link != "" {
-		text = "link " + g.Link
-	}
-	switch {
-	case len(g.topics) == 1:
-		text += ", topic " + g.topics[0]
-	case len(g.topics) > 1:
-		text += ", topics " + some(g.topics)
-	}
-	if text = strings.TrimPrefix(text, ", "); text != "" {
-		text += ": "
-	}
-	text += g.Text
-	if g.Irreversible {
-		text += ", CAN'T BE UNDONE"
-	}
-	return text
-}
-
-// loses names the records that the steps of a group lose.
-func (g *group) loses() string {
-	switch {
-	case g.Loses == "":
-	case g.Event == fsm.EventFailover:
-		return notCopied(g.lag)
-	case g.Event == fsm.Event(link.TruncateAndRestore):
-		return notKept(g.lag)
-	}
-	return g.Loses
-}
-
-// printable replaces characters that would end a comment or hide a part of a command.
-func printable(text string) string {
-	return strings.Map(func(r rune) rune {
-		if !unicode.IsPrint(r) {
-			return unicode.ReplacementChar
-		}
-		return r
-	}, text)
 }

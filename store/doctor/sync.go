@@ -34,7 +34,10 @@ func (x *examiner) syncs() {
 			default:
 				continue
 			}
-			f := Finding{validate.SeverityWarning, configs.link, "", sync[0] + " is true, but " + text + ", so nothing is synced", "Set " + sync[1] + ", or set " + sync[0] + "=false."}
+			f := Finding{
+				Code: codeSyncIdle, Severity: validate.SeverityWarning, Link: configs.link,
+				Text: sync[0] + " is true, but " + text + ", so nothing is synced", Cure: "Set " + sync[1] + ", or set " + sync[0] + "=false.",
+			}
 			if !slices.Contains(x.findings, f) {
 				x.findings = append(x.findings, f)
 			}

@@ -22,7 +22,7 @@ func TestTool(t *testing.T) {
 		goal          fsm.Goal
 		want, never   string
 	}{
-		{"Platform", link + topic, fsm.GoalWritable, `--promote --topics cargo.a 2>&1 | accepted`, "\nconfluent "},
+		{"Platform", link + topic, fsm.GoalWritable, `--promote --topics cargo.a > "$answer"`, "\nconfluent "},
 		{"Cloud", rows, fsm.GoalWritable, "\nconfluent kafka mirror promote cargo.a --link ferry", "kafka-mirrors"},
 		{"both tools", link + rows, fsm.GoalWritable, "\nconfluent kafka mirror promote cargo.a --link ferry", "kafka-mirrors"},
 		{"Kafka's tools in Cloud", strings.Replace(link, "'here'", "'lkc-pier1'", 1) + topic, fsm.GoalWritable, "--cluster lkc-pier1", "kafka-mirrors"},

@@ -2,6 +2,7 @@ package oncall
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/csv"
 	"encoding/json"
 	"errors"
@@ -10,6 +11,7 @@ import (
 	"net/http"
 	"net/url"
 	"os"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -23,6 +25,10 @@ const (
 	activeVariable = "ONCALL_ACTIVE" // the cluster that a command without --cluster means
 	callsVariable  = "ONCALL_CALLS"  // a file that gets a line for each command
 	breakVariable  = "ONCALL_BREAK"  // the words of a command that fails, as if the connection broke
+	// faultVariable is the number of a command that fails. After "+", it has its effect first.
+	faultVariable = "ONCALL_FAULT"
+	// farVariable is the cluster that is in the environment env-far. The others are in env-near, the active one.
+	farVariable = "ONCALL_FAR"
 
 	patienceVariable = "ONCALL_PATIENCE" // the number of minutes after which a script gives up
 )
@@ -32,6 +38,8 @@ type call struct {
 	contract.Command
 	args  []string
 	flags map[string][]string
+	// server is the address of the clusters, if the environment does not have it.
+	server string
 }
 
 func (c *call) flag(name string) string {
@@ -41,34 +49,25 @@ func (c *call) flag(name string) string {
 	return ""
 }
 
-// confluent is a small interpreter of the confluent command. It accepts the flags that the
-// command has, and exits with 0 although a verb was refused for a topic, as that does.
+// confluent is a small interpreter of the confluent command 4.56.0, for its JSON output. It accepts the flags that
+// the command has, and exits with 0 although a verb was refused for a topic, as that does.
 func confluent(args []string, out io.Writer) error {
-	if err := note(args); err != nil {
-		return err
-	}
 	c, err := parse(args)
 	if err != nil {
 		return err
 	}
+	if far := c.cluster() == os.Getenv(farVariable); far != (c.flag("--environment") == "env-far") {
+		return fmt.Errorf("Kafka cluster %q not found", c.cluster())
+	}
+
 	verb, isVerb := c.Operation.Verb()
 	switch {
 	case c.Words == "kafka topic delete":
-		for _, topic := range c.args {
-			if _, err := c.request("DELETE", "/topics/"+url.PathEscape(topic), nil); err != nil {
-				return err
-			}
-		}
-		return nil
+		return c.deleteTopics()
 	case isVerb:
 		return c.alter(verb, out)
 	case c.Words == "kafka mirror create":
-		body := &link.CreateMirrorRequest{SourceTopicName: c.args[0]}
-		if source := c.flag("--source-topic"); source != "" {
-			body.SourceTopicName, body.MirrorTopicName = source, c.args[0]
-		}
-		_, err := c.request("POST", c.link()+"/mirrors", body.AppendJSON(nil))
-		return err
+		return c.createMirror()
 	case c.Words == "kafka link create":
 		return c.createLink()
 	case c.Words == "kafka link configuration update":
@@ -77,21 +76,32 @@ func confluent(args []string, out io.Writer) error {
 	return c.read(out)
 }
 
-// note writes a command down, and breaks it if a test wants that.
-func note(args []string) error {
-	file, err := os.OpenFile(os.Getenv(callsVariable), os.O_APPEND|os.O_CREATE|os.O_WRONLY, 0o600)
-	if err != nil {
+// failedMark begins the line of a command that a test let fail.
+const failedMark = "FAILED "
+
+// logged writes a command down and runs it, unless a test wants it to fail.
+func logged(args []string, run func(out io.Writer) error) error {
+	name, line := os.Getenv(callsVariable), strings.Join(args, " ")
+	earlier, err := os.ReadFile(name)
+	if err != nil && !errors.Is(err, os.ErrNotExist) {
 		return err
 	}
-	defer file.Close()
-	line := strings.Join(args, " ")
-	if _, err := fmt.Fprintln(file, line); err != nil {
+	number, fault, broken := strconv.Itoa(bytes.Count(earlier, []byte("\n"))+1), os.Getenv(faultVariable), os.Getenv(breakVariable)
+	fails := strings.TrimPrefix(fault, "+") == number || broken != "" && strings.Contains(line, broken)
+	if fails {
+		line = failedMark + line
+	}
+	if err := os.WriteFile(name, append(earlier, line+"\n"...), 0o600); err != nil {
 		return err
 	}
-	if broken := os.Getenv(breakVariable); broken != "" && strings.Contains(line, broken) {
-		return errors.New("the connection is lost")
+
+	switch {
+	case !fails:
+		return run(os.Stdout)
+	case strings.HasPrefix(fault, "+"):
+		return errors.Join(errors.New("the answer is lost"), run(io.Discard))
 	}
-	return nil
+	return errors.New("the connection is lost")
 }
 
 // parse finds the command and its flags, as the tables of this module have them.
@@ -108,6 +118,10 @@ func parse(args []string) (*call, error) {
 	}
 	c := &call{Command: best, flags: map[string][]string{}}
 	for rest := args[len(strings.Fields(best.Words)):]; len(rest) > 0; rest = rest[1:] {
+		if rest[0] == "--" {
+			c.args = append(c.args, rest[1:]...)
+			break
+		}
 		if !strings.HasPrefix(rest[0], "-") {
 			c.args = append(c.args, rest[0])
 			continue
@@ -132,6 +146,8 @@ func parse(args []string) (*call, error) {
 	return c, nil
 }
 
+func (c *call) cluster() string { return cmp.Or(c.flag("--cluster"), os.Getenv(activeVariable)) }
+
 func (c *call) link() string {
 	name := c.flag("--link")
 	if name == "" && !strings.HasPrefix(c.Words, "kafka mirror") && len(c.args) > 0 {
@@ -145,11 +161,7 @@ func (c *call) link() string {
 
 // request sends a request about the cluster of the command.
 func (c *call) request(method, path string, body []byte) ([]byte, error) {
-	cluster := c.flag("--cluster")
-	if cluster == "" {
-		cluster = os.Getenv(activeVariable)
-	}
-	req, err := http.NewRequest(method, os.Getenv(serverVariable)+"/kafka/v3/clusters/"+url.PathEscape(cluster)+path, bytes.NewReader(body))
+	req, err := http.NewRequest(method, cmp.Or(c.server, os.Getenv(serverVariable))+"/kafka/v3/clusters/"+url.PathEscape(c.cluster())+path, bytes.NewReader(body))
 	if err != nil {
 		return nil, err
 	}
@@ -192,10 +204,14 @@ func (c *call) print(out io.Writer, rows []object) error {
 		_, err := fmt.Fprintln(out, "None found.")
 		return err
 	}
+	slices.SortStableFunc(rows, func(a, b object) int { return strings.Compare(fmt.Sprint(a), fmt.Sprint(b)) })
+	return printJSON(out, append([]object{}, rows...))
+}
+
+func printJSON[T object | []object](out io.Writer, value T) error {
 	encoder := json.NewEncoder(out)
 	encoder.SetIndent("", "  ")
-	encoder.SetEscapeHTML(false)
-	return encoder.Encode(append([]object{}, rows...))
+	return encoder.Encode(value)
 }
 
 func (c *call) alter(verb link.Verb, out io.Writer) error {
@@ -215,49 +231,57 @@ func (c *call) alter(verb link.Verb, out io.Writer) error {
 	if err := list.UnmarshalJSON(answer); err != nil {
 		return err
 	}
-	rows := []object{}
-	for _, d := range list.Data {
-		row := func(partition int, more ...[2]any) {
-			code := ""
-			if d.ErrorCode != 0 {
-				code = strconv.Itoa(d.ErrorCode)
-			}
-			rows = append(rows, append(object{{"mirror_topic_name", d.MirrorTopicName}, {"partition", partition}, {"error_message", d.ErrorMessage}, {"error_code", code}}, more...))
-		}
-		switch {
-		case d.Failed():
-			row(-1)
-		case verb == link.TruncateAndRestore && partitions:
-			for _, p := range d.Partitions {
-				row(p.PartitionID, [2]any{"offset_truncated_to", strconv.FormatInt(p.OffsetTruncatedTo, 10)}, [2]any{"messages_truncated", p.MessagesTruncated})
-			}
-		case verb == link.TruncateAndRestore:
-			truncated := int64(0)
-			if d.MessagesTruncated != nil {
-				truncated = *d.MessagesTruncated
-			}
-			row(0, [2]any{"messages_truncated", truncated})
-		default:
-			for _, lag := range d.MirrorLags {
-				row(lag.Partition, [2]any{"partition_mirror_lag", lag.Lag}, [2]any{"last_source_fetch_offset", lag.LastSourceFetchOffset})
-			}
-			if len(d.MirrorLags) == 0 {
-				row(0)
-			}
-		}
+	var rows []object
+	for i := range list.Data {
+		rows = append(rows, answerRows(&list.Data[i], verb == link.TruncateAndRestore, partitions)...)
 	}
 	return c.print(out, rows)
 }
 
-// configs reads the flag --config: one existing file, or pairs separated by commas.
+// answerRows returns the rows for the answer about one topic. Except for a rejection and the total of a truncation,
+// there is one for each lag: none if the answer has no lags.
+func answerRows(d *link.AlterMirrorData, truncates, partitions bool) (rows []object) {
+	code := ""
+	if d.ErrorCode != 0 {
+		code = strconv.Itoa(d.ErrorCode)
+	}
+	name, message, errorCode := [2]any{"mirror_topic_name", d.MirrorTopicName}, [2]any{"error_message", d.ErrorMessage}, [2]any{"error_code", code}
+	if truncates && !partitions {
+		return []object{{name, message, errorCode, {"messages_truncated", *cmp.Or(d.MessagesTruncated, new(int64))}}}
+	}
+
+	lags := d.MirrorLags
+	if d.ErrorMessage != "" {
+		lags = []link.MirrorLag{{Partition: -1, Lag: -1, LastSourceFetchOffset: -1}}
+	}
+	for _, lag := range lags {
+		partition := [2]any{"partition", lag.Partition}
+		if !truncates {
+			rows = append(rows, object{name, partition, {"partition_mirror_lag", lag.Lag}, {"last_source_fetch_offset", lag.LastSourceFetchOffset}, message, errorCode})
+			continue
+		}
+		truncated, offset := int64(0), ""
+		for _, p := range d.Partitions {
+			if p.PartitionID == lag.Partition {
+				truncated, offset = p.MessagesTruncated, strconv.FormatInt(p.OffsetTruncatedTo, 10)
+			}
+		}
+		rows = append(rows, object{name, partition, message, errorCode, {"messages_truncated", truncated}, {"offset_truncated_to", offset}})
+	}
+	return rows
+}
+
+// configs reads the flag --config: one existing file, or pairs separated by commas. In a file, a backslash joins two
+// lines. In values it only escapes n, r and t.
 func (c *call) configs() (names, values []string, err error) {
 	given := c.flags["--config"]
 	var pairs []string
 	if len(given) == 1 {
 		if data, err := os.ReadFile(given[0]); err == nil {
-			pairs = strings.Split(strings.TrimSpace(string(data)), "\n")
-			for i := range pairs {
-				pairs[i] = strings.ReplaceAll(pairs[i], `\\`, `\`)
+			for line := range strings.Lines(strings.ReplaceAll(string(data), "\\\n", "")) {
+				if line := strings.TrimSpace(line); line != "" && line[0] != '#' {
+					pairs = append(pairs, line)
+				}
 			}
 			given = nil
 		}
@@ -269,12 +293,14 @@ func (c *call) configs() (names, values []string, err error) {
 		}
 		pairs = append(pairs, fields...)
 	}
+
+	escapes := strings.NewReplacer(`\n`, "\n", `\r`, "\r", `\t`, "\t")
 	for _, pair := range pairs {
 		name, value, ok := strings.Cut(pair, "=")
 		if !ok {
 			return nil, nil, fmt.Errorf("failed to parse %q as key=value", pair)
 		}
-		names, values = append(names, name), append(values, value)
+		names, values = append(names, name), append(values, escapes.Replace(value))
 	}
 	return names, values, nil
 }
@@ -288,7 +314,11 @@ func (c *call) createLink() error {
 	for i := range names {
 		r.Configs = append(r.Configs, link.Config{Name: names[i], Value: link.NewSecret(values[i])})
 	}
-	r.SourceClusterID, r.DestinationClusterID, r.RemoteClusterID = c.flag("--source-cluster"), c.flag("--destination-cluster"), c.flag("--remote-cluster")
+	if r.Lookup("link.mode") == nil {
+		r.Configs = append(r.Configs, link.NewConfig("link.mode", string(link.ModeDestination)))
+	}
+	flagOfMode := map[link.Mode]string{link.ModeDestination: "--source-cluster", link.ModeSource: "--destination-cluster", link.ModeBidirectional: "--remote-cluster"}
+	r.SetRemote(r.Mode(), c.flag(flagOfMode[r.Mode()])) // the others are ignored
 	_, err = c.request("POST", "/links?link_name="+url.QueryEscape(c.args[0]), r.AppendJSON(nil))
 	return err
 }
@@ -302,6 +332,52 @@ func (c *call) alterConfigs() error {
 	for i := range names {
 		changes = append(changes, link.SetConfig(names[i], values[i]))
 	}
-	_, err = c.request("PUT", c.link()+"/configs:alter", link.NewAlterConfigsRequest(changes...).AppendJSON(nil))
+	if _, err = c.request("PUT", c.link()+"/configs:alter", link.NewAlterConfigsRequest(changes...).AppendJSON(nil)); err != nil {
+		return err
+	}
+	_, err = fmt.Printf("Updated cluster link %q.\n", c.args[0])
 	return err
+}
+
+func (c *call) createMirror() error {
+	names, values, err := c.configs()
+	if err != nil {
+		return err
+	}
+	factor, err := strconv.Atoi(cmp.Or(c.flag("--replication-factor"), "3"))
+	if err != nil {
+		return err
+	}
+	body := &link.CreateMirrorRequest{SourceTopicName: c.args[0], ReplicationFactor: factor}
+	if source := c.flag("--source-topic"); source != "" {
+		body.SourceTopicName, body.MirrorTopicName = source, c.args[0]
+	}
+	for i := range names {
+		body.Configs = append(body.Configs, link.NewConfig(names[i], values[i]))
+	}
+	_, err = c.request("POST", c.link()+"/mirrors", body.AppendJSON(nil))
+	return err
+}
+
+// deleteTopics deletes no topic if one is missing, and asks first. It succeeds if the answer is no.
+func (c *call) deleteTopics() error {
+	for _, topic := range c.args {
+		if _, err := c.request("GET", "/topics/"+url.PathEscape(topic), nil); err != nil {
+			return err
+		}
+	}
+	var answer string
+	if _, err := fmt.Scanln(&answer); err != nil {
+		return errors.New("failed to read input")
+	}
+	if answer != "y" {
+		return nil
+	}
+
+	for _, topic := range c.args {
+		if _, err := c.request("DELETE", "/topics/"+url.PathEscape(topic), nil); err != nil {
+			return err
+		}
+	}
+	return nil
 }

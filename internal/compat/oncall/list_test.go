@@ -1,8 +1,10 @@
 package oncall
 
 import (
+	"fmt"
 	"io"
 	"net/url"
+	"slices"
 
 	"github.com/clusterlink-go/clusterlink/link"
 )
@@ -44,8 +46,8 @@ func (c *call) read(out io.Writer) error {
 			return err
 		}
 		if c.Words == "kafka link describe" {
-			rows = append(rows, linkRow(&d))
-			break
+			d.ClusterLinkID = ""
+			return printJSON(out, linkRow(&d))
 		}
 		for _, t := range d.Tasks {
 			rows = append(rows, object{{"task_name", t.TaskName}, {"state", t.State}, {"errors", errorRows(t.Errors)}})
@@ -60,8 +62,9 @@ func (c *call) read(out io.Writer) error {
 			if d.Value != nil {
 				value = *d.Value
 			}
-			rows = append(rows, object{{"config_name", d.Name}, {"config_value", value}, {"read_only", d.IsReadOnly}, {"sensitive", d.IsSensitive}, {"source", d.Source}})
+			rows = append(rows, object{{"config_name", d.Name}, {"config_value", value}, {"read_only", d.IsReadOnly}, {"sensitive", d.IsSensitive}, {"source", d.Source}, {"synonyms", append([]string{}, d.Synonyms...)}})
 		}
+		rows = append(rows, object{{"config_name", "dest.cluster.id"}, {"config_value", c.cluster()}, {"read_only", true}, {"sensitive", true}, {"source", ""}, {"synonyms", nil}})
 	case "kafka mirror list":
 		var list link.List[link.MirrorData]
 		if err := list.UnmarshalJSON(answer); err != nil {
@@ -96,8 +99,11 @@ func (c *call) read(out io.Writer) error {
 				{"mirror_topic_name", d.MirrorTopicName},
 				{"source_topic_name", d.SourceTopicName},
 				{"mirror_status", d.MirrorStatus},
+				{"mirror_topic_error", d.MirrorTopicError},
+				{"status_time_ms", d.StateTimeMS},
 				{"partition", lag.Partition},
 				{"partition_mirror_lag", lag.Lag},
+				{"last_source_fetch_offset", lag.LastSourceFetchOffset},
 			})
 		}
 	}
@@ -109,7 +115,7 @@ func linkRow(d *link.LinkData) object {
 	if problem.Healthy() { // the command hides NO_ERROR
 		problem, message = "", ""
 	}
-	return object{
+	row := object{
 		{"link_name", d.LinkName},
 		{"link_id", d.ClusterLinkID},
 		{"source_cluster", d.SourceClusterID},
@@ -119,6 +125,9 @@ func linkRow(d *link.LinkData) object {
 		{"error", problem},
 		{"error_message", message},
 	}
+	return slices.DeleteFunc(row, func(member [2]any) bool {
+		return fmt.Sprint(member[1]) == "" && member[0] != "link_name" && member[0] != "state"
+	})
 }
 
 func errorRows(errors []link.LinkTaskError) []object {

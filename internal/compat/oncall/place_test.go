@@ -29,9 +29,14 @@ func TestMain(m *testing.M) {
 	var err error
 	switch program := filepath.Base(os.Args[0]); program {
 	case "confluent":
-		err = confluent(os.Args[1:], os.Stdout)
+		err = logged(os.Args[1:], func(out io.Writer) error {
+			if real := os.Getenv(realVariable); real != "" {
+				return runReal(real, os.Args[1:], out)
+			}
+			return confluent(os.Args[1:], out)
+		})
 	case "kafka-mirrors", "kafka-cluster-links", "kafka-configs", "kafka-topics":
-		err = platform(program, os.Args[1:], os.Stdout)
+		err = logged(append([]string{program}, os.Args[1:]...), func(out io.Writer) error { return platform(program, os.Args[1:], out) })
 	case "sleep": // lets a minute pass on the clusters
 		if _, err = control(os.Getenv(serverVariable), "step", nil); err == nil {
 			err = losePatience()
@@ -43,6 +48,15 @@ func TestMain(m *testing.M) {
 		fmt.Fprintln(os.Stderr, "Error:", err)
 		os.Exit(1)
 	}
+}
+
+// realVariable names a program that runs the real confluent command against the server, in place of the interpreter.
+const realVariable = "ONCALL_CONFLUENT"
+
+func runReal(program string, args []string, out io.Writer) error {
+	cmd := exec.Command(program, args...)
+	cmd.Stdin, cmd.Stdout, cmd.Stderr = os.Stdin, out, os.Stderr
+	return cmd.Run()
 }
 
 // losePatience fails after the number of minutes that a test is ready to wait.
@@ -115,11 +129,10 @@ func start(t testing.TB, clusters ...string) *place {
 	if err == nil {
 		err = os.Mkdir(bin, 0o700)
 	}
-	real := os.Getenv("ONCALL_CONFLUENT") // a program that runs the real command against ONCALL_SERVER
-	if real == "" {
-		real = self
+	if err == nil {
+		err = os.Mkdir(filepath.Join(dir, "tmp"), 0o700)
 	}
-	programs := map[string]string{"confluent": real, "sleep": self, "linkctl": linkctl}
+	programs := map[string]string{"confluent": self, "sleep": self, "linkctl": linkctl}
 	for _, tool := range platformTools {
 		programs[tool] = self
 	}
@@ -132,7 +145,7 @@ func start(t testing.TB, clusters ...string) *place {
 		t.Fatal(err)
 	}
 	// Programs with the race detector otherwise sleep for a second before they exit.
-	p.vars = append(os.Environ(), "GORACE=atexit_sleep_ms=0", "PATH="+bin+":"+os.Getenv("PATH"), "PAGER=cat", serverVariable+"="+p.url, activeVariable+"="+clusters[0], callsVariable+"="+filepath.Join(dir, "calls"))
+	p.vars = append(os.Environ(), "GORACE=atexit_sleep_ms=0", "PATH="+bin+":"+os.Getenv("PATH"), "PAGER=cat", "TMPDIR="+filepath.Join(dir, "tmp"), serverVariable+"="+p.url, activeVariable+"="+clusters[0], callsVariable+"="+filepath.Join(dir, "calls"))
 	return p
 }
 
@@ -204,8 +217,7 @@ func control(server, what string, pairs []string) (string, error) {
 // request sends a request to the API.
 func (p *place) request(method, cluster, path, body string) []byte {
 	p.t.Helper()
-	p.t.Setenv(serverVariable, p.url)
-	c := &call{flags: map[string][]string{"--cluster": {cluster}}}
+	c := &call{server: p.url, flags: map[string][]string{"--cluster": {cluster}}}
 	answer, err := c.request(method, path, []byte(body))
 	if err != nil {
 		p.t.Fatalf("%s %s of %s: %v", method, path, cluster, err)

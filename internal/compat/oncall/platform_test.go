@@ -19,12 +19,13 @@ var platformTools = []string{"kafka-mirrors", "kafka-cluster-links", "kafka-conf
 
 // platform is a small interpreter of these tools. The address of a cluster is its id.
 func platform(tool string, args []string, out io.Writer) error {
-	if err := note(append([]string{tool}, args...)); err != nil {
-		return err
-	}
 	flags := map[string]string{}
 	for i := 0; i < len(args); i++ {
 		name := args[i]
+		if name, value, ok := strings.Cut(name, "="); ok {
+			flags[name] = value
+			continue
+		}
 		if i+1 < len(args) && !strings.HasPrefix(args[i+1], "--") {
 			i++
 			flags[name] = args[i]
@@ -43,7 +44,7 @@ func platform(tool string, args []string, out io.Writer) error {
 			return fmt.Errorf("%s is not a recognized option", name)
 		}
 	}
-	c := &call{Command: contract.Command{Words: "kafka mirror"}, flags: map[string][]string{"--cluster": {flags["--bootstrap-server"]}, "--link": {flags["--link"] + flags["--cluster-link"]}}}
+	c := &call{Command: contract.Command{Words: "kafka mirror"}, flags: map[string][]string{"--cluster": {flags["--bootstrap-server"]}, "--link": {flags["--link"] + flags["--links"] + flags["--cluster-link"]}}}
 	if flags["--topics"] != "" {
 		c.args = strings.Split(flags["--topics"], ",")
 	}
@@ -106,7 +107,7 @@ func (c *call) platform(tool string, action contract.Command, flags map[string]s
 }
 
 func (c *call) mirrors() ([]link.MirrorData, error) {
-	answer, err := c.request("GET", "/links/-/mirrors", nil)
+	answer, err := c.request("GET", c.link()+"/mirrors", nil)
 	var list link.List[link.MirrorData]
 	if err == nil {
 		err = list.UnmarshalJSON(answer)
@@ -161,6 +162,16 @@ func TestPlatform(t *testing.T) {
 	p.is("west", "dr", "orders", link.MirrorStopped, 10)
 	p.is("west", "dr", "users", link.MirrorActive, 10)
 	p.must("BOOTSTRAP_SERVER=west sh promote.sh") // it can be run again
+
+	// The tool stops at a topic that is done, so the script must not name it.
+	p.topic("prices", "dr", "east", "west", 10)
+	p.topic("stock", "dr", "east", "west", 10)
+	p.control("settle")
+	p.must(list + "; linkctl plan --goal writable --topic prices --topic stock --format commands now.txt > two.sh")
+	p.must("kafka-mirrors --bootstrap-server west --promote --topics prices")
+	p.control("settle")
+	p.must("BOOTSTRAP_SERVER=west sh two.sh")
+	p.is("west", "dr", "stock", link.MirrorStopped, 10)
 
 	p.control("cut", "from", "east", "to", "west")
 	p.control("step")

@@ -1,6 +1,7 @@
 package oncall
 
 import (
+	"encoding/json"
 	"fmt"
 	"os"
 	"strings"
@@ -9,9 +10,9 @@ import (
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
-// documented returns the commands of linkctl's manual for an outage: to fail over, and to go
-// back.
-func documented(t *testing.T) (failover, failback string) {
+// documented returns the commands of linkctl's manual for an outage: to fail over, to count what a
+// failback loses, and to fail back. Each stops at its first error.
+func documented(t *testing.T) (failover, count, failback string) {
 	t.Helper()
 	manual, err := os.ReadFile("../../../link/cmd/linkctl/README.md")
 	if err != nil {
@@ -20,10 +21,11 @@ func documented(t *testing.T) (failover, failback string) {
 	_, section, _ := strings.Cut(string(manual), "\n## An outage\n")
 	section, _, _ = strings.Cut(section, "\n## ")
 	blocks := strings.Split(section, "```")
-	if len(blocks) != 5 {
-		t.Fatalf("the manual has %d blocks of commands about outages, want 2", len(blocks)/2)
+	if len(blocks) != 7 {
+		t.Fatalf("the manual has %d blocks of commands about outages, want 3", len(blocks)/2)
 	}
-	return strings.TrimPrefix(blocks[1], "sh"), strings.TrimPrefix(blocks[3], "sh")
+	block := func(i int) string { return "set -e" + strings.TrimPrefix(blocks[i], "sh") }
+	return block(1), block(3), block(5)
 }
 
 // outage returns a place where the topics of lkc-west are mirrors of those on lkc-east, which
@@ -54,7 +56,7 @@ func (p *place) calm() {
 // The manual's commands are right in the first minute, when everything still says ACTIVE, and
 // after five.
 func TestOutage(t *testing.T) {
-	failover, _ := documented(t)
+	failover, _, _ := documented(t)
 	for _, minutes := range []int{0, 1, 7} {
 		p := outage(t)
 		if minutes > 0 {
@@ -98,44 +100,107 @@ func TestUnnamedCluster(t *testing.T) {
 	p.calm()
 }
 
-// On the way back nothing is cut before its loss was counted and accepted.
+// afterOutage returns the place of an outage when the source works again. Both clusters have records of their own.
+func afterOutage(t *testing.T, failover string) *place {
+	t.Helper()
+	p := outage(t)
+	p.must(failover)
+	p.produce("lkc-west", "users", 3)
+	p.control("heal", "from", "lkc-east", "to", "lkc-west")
+	p.control("settle")
+	return p
+}
+
+// The manual's blocks, one after the other, lead back to the state before the outage.
 func TestFailback(t *testing.T) {
-	failover, failback := documented(t)
-	for _, written := range []int{0, 4} {
-		p := outage(t)
-		p.must(failover)
-		p.produce("lkc-west", "users", 3)
-		p.produce("lkc-east", "users", written)
-		p.control("heal", "from", "lkc-east", "to", "lkc-west")
-		p.control("settle")
-		p.must("confluent kafka mirror list --link dr --cluster lkc-west -o json > now.json; confluent kafka link list --cluster lkc-west -o json >> now.json")
-		p.sh(failback)
-		if lost := p.file("lost.json"); !strings.Contains(lost, `"messages_truncated": 4`) {
-			t.Errorf("the dry run counts\n%s", lost)
-		}
-		if script := p.file("failback.sh"); strings.Contains(script, "truncate-and-restore orders") {
-			t.Errorf("a loss that nobody accepted:\n%s", script)
-		}
-		p.must("sh failback.sh") // for users, if that loses nothing
-		p.is("lkc-east", "", "orders", "", 14)
-		if written == 0 {
-			p.is("lkc-west", "dr", "users", link.MirrorActive, 13)
-		} else {
-			p.is("lkc-east", "", "users", "", 10+written)
-		}
-		p.must("confluent kafka mirror list --link dr --cluster lkc-west -o json > now.json; confluent kafka link list --cluster lkc-west -o json >> now.json")
-		p.must("linkctl plan --goal mirror --accept-loss --cluster lkc-west --format commands now.json lost.json > failback.sh && sh failback.sh")
-		p.control("settle")
-		p.is("lkc-west", "dr", "orders", link.MirrorActive, 10)
-		p.is("lkc-west", "dr", "users", link.MirrorActive, 13)
-		if n := p.records("lkc-east", "users"); n != 13 {
-			t.Errorf("lkc-east has %d records of users, want the 13 of lkc-west", n)
-		}
-		p.calm()
-		after := p.must(`confluent kafka mirror list --link dr --cluster lkc-west -o json | linkctl plan --goal mirror -`)
-		if strings.TrimSpace(after) != "nothing to do" {
-			t.Errorf("afterwards the plan is %q", after)
-		}
+	failover, count, failback := documented(t)
+	p := afterOutage(t, failover)
+	if lost := p.must(count); !strings.Contains(lost, `"messages_truncated": 4`) {
+		t.Errorf("the dry run counts\n%s", lost)
+	}
+	p.is("lkc-east", "", "orders", "", 14)
+
+	p.must(failback)
+	p.must("sh failback.sh") // it can be run again
+	p.control("settle")
+	p.is("lkc-west", "dr", "orders", link.MirrorActive, 10)
+	p.is("lkc-west", "dr", "users", link.MirrorActive, 13)
+	p.is("lkc-east", "dr", "users", link.MirrorStopped, 13)
+	p.calm()
+	after := p.must(`confluent kafka mirror list --link dr --cluster lkc-west -o json | linkctl plan --goal mirror -`)
+	if strings.TrimSpace(after) != "nothing to do" {
+		t.Errorf("afterwards the plan is %q", after)
+	}
+}
+
+// Nothing is truncated beyond what was counted and accepted.
+func TestFailbackNeedsConsent(t *testing.T) {
+	failover, count, failback := documented(t)
+	p := afterOutage(t, failover)
+	p.must(count)
+	p.sh(strings.Replace(failback, " --accept-loss", "", 1))
+	if script := p.file("failback.sh"); strings.Contains(script, "orders") || !strings.Contains(script, "truncate-and-restore users ") {
+		t.Errorf("only users loses nothing, and the plan is\n%s", script)
+	}
+
+	p.produce("lkc-east", "users", 500)
+	if _, stderr, code := p.sh("sh failback.sh"); code == 0 || !strings.Contains(stderr, "users would lose 500 records, but only 0 were accepted") {
+		t.Errorf("exit code %d, %s", code, stderr)
+	}
+	p.is("lkc-east", "", "users", "", 510)
+	p.is("lkc-east", "", "orders", "", 14)
+}
+
+// A failover that rests on a listing is not made if the link works again.
+func TestOutageEnds(t *testing.T) {
+	for name, c := range map[string]struct{ minutes, list string }{
+		"the link showed it":          {"1", "confluent kafka link list --cluster lkc-west -o json;"},
+		"the mirror topics showed it": {"7", ""},
+	} {
+		t.Run(name, func(t *testing.T) {
+			p := outage(t)
+			p.control("step", "n", c.minutes)
+			p.must("(" + c.list + "confluent kafka mirror list --cluster lkc-west -o json) | linkctl plan --goal writable --cluster lkc-west --format commands - > plan.sh")
+			p.control("heal", "from", "lkc-east", "to", "lkc-west")
+			p.control("settle")
+			if _, stderr, code := p.sh("sh plan.sh"); code == 0 || !strings.Contains(stderr, "make a new plan") {
+				t.Errorf("exit code %d, %s", code, stderr)
+			}
+			p.is("lkc-west", "dr", "orders", link.MirrorActive, 14)
+		})
+	}
+}
+
+// The values of a definition and of variables reach the cluster unchanged, or not at all.
+func TestValuesArrive(t *testing.T) {
+	p := start(t, "lkc-west", "lkc-east")
+	p.link("-dr", "lkc-west", "lkc-east")
+	const filters = `{"groupFilters":[{"name":"CORP\\tom's","patternType":"LITERAL","filterType":"INCLUDE"}]}`
+	p.write("wanted.json", fmt.Sprintf(`{"link_name":"-dr","request":{"configs":[{"name":"consumer.offset.group.filters","value":%q},{"name":"client.id","value":"a, b\\"},
+		{"name":"sasl.oauthbearer.token.endpoint.url","value":"https://idp.example.com/token?secret=plum"}]}}`, filters))
+	const plan = `(confluent kafka link list -o json; confluent kafka link configuration list -o json -- -dr) | linkctl plan --to wanted.json --format commands -`
+	p.write("plan.sh", p.must(plan))
+
+	if _, stderr, code := p.sh("sh plan.sh", `SASL_OAUTHBEARER_TOKEN_ENDPOINT_URL=https://idp.example.com/token?secret=pl\tum`); code == 0 || !strings.Contains(stderr, "backslash") {
+		t.Errorf("a value that the command would change: exit code %d, %s", code, stderr)
+	}
+	p.must("sh plan.sh", "SASL_OAUTHBEARER_TOKEN_ENDPOINT_URL=https://idp.example.com/token?secret=plum")
+	if again := p.must(plan); !strings.HasPrefix(again, "# nothing to do") {
+		t.Errorf("afterwards the plan is\n%s", again)
+	}
+
+	// The command of a step stands by itself. A line break in a variable does not begin another config.
+	p.write("wanted.json", `{"link_name":"-dr","request":{"configs":[{"name":"client.id","value":"https://a.example.com/?b"}]}}`)
+	var steps struct{ Steps []struct{ Command string } }
+	if err := json.Unmarshal([]byte(p.must(strings.Replace(plan, "commands", "json", 1))), &steps); err != nil || len(steps.Steps) != 1 {
+		t.Fatal(steps, err)
+	}
+	p.must(steps.Steps[0].Command, "CLIENT_ID=one\\\nacl.sync.ms=7000")
+	if value := string(p.request("GET", "lkc-west", "/links/-dr/configs/client.id", "")); !strings.Contains(value, `"one\\\nacl.sync.ms=7000"`) {
+		t.Errorf("the config is %s", value)
+	}
+	if left := p.must("ls tmp"); left != "" {
+		t.Errorf("temporary files are left: %s", left)
 	}
 }
 
@@ -213,7 +278,7 @@ func TestDrift(t *testing.T) {
 	p.is("lkc-west", "dr", "orders", link.MirrorActive, 10)
 	p.write("dr.json", `{"link_name":"dr","request":{"configs":[{"name":"consumer.offset.sync.ms","value":"20000"}]}}`)
 	after := p.must("confluent kafka link configuration list dr -o json > now.json; confluent kafka mirror list --link dr -o json | linkctl plan --to dr.json now.json -")
-	if strings.TrimSpace(after) != "nothing to do" {
+	if !strings.HasPrefix(after, "nothing to do") {
 		t.Errorf("afterwards the plan is %q", after)
 	}
 }

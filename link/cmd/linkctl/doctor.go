@@ -27,9 +27,11 @@ the cluster mirrors of Apache Kafka 4.5 (early access). All files together descr
 
   confluent kafka link list -o json | linkctl doctor -
 
-It prints problems and unusual states, with hints. With --wanted, which may be
-repeated, it also prints how the cluster differs from link definitions; linkctl plan --to
-turns that into steps. With --goal it prints the steps that lead every mirror topic there.
+It prints problems and unusual states, with hints and with codes that linkctl explain knows.
+With --wanted, which may be repeated, it also prints how the cluster differs from link
+definitions; linkctl plan --to turns that into steps. If the definitions are for several
+clusters, name the listed one with --cluster. With --goal it prints the steps that lead every
+mirror topic there.
 The exit code is 1 if something is in error or differs, 2 for a usage error or a file that
 can't be read.
 `
@@ -38,11 +40,12 @@ func runDoctor(e *env, fs *flag.FlagSet) action {
 	format := oneOf(fs, "format", "print as", formatText, formatJSON)
 	wanted := wantedFlag(fs, "wanted")
 	goal := goalFlag(fs)
+	cluster := fs.String("cluster", "", "`ID` of the cluster in the listings, which decides which definitions are compared")
 	return func(files []string) int {
 		if len(files) == 0 {
 			return e.misuse("name a file with a listing, or - for standard input")
 		}
-		w, err := e.way(files, *wanted, *goal, "", &doctor.Options{})
+		w, err := e.way(files, *wanted, *goal, *cluster, &doctor.Options{})
 		if err != nil {
 			return e.fail(err)
 		}
@@ -79,7 +82,7 @@ func (w *way) text() string {
 		if w.from.ClusterMirrors.Has(f.Link) {
 			of = "mirror " + strings.TrimPrefix(of, "link ")
 		}
-		fmt.Fprintf(&b, "%s: %s%s\n", f.Severity, of, f.Text)
+		fmt.Fprintf(&b, "%s: %s%s [%s]\n", f.Severity, of, f.Text, f.Code)
 		if f.Cure != "" {
 			fmt.Fprintf(&b, "  hint: %s\n", f.Cure)
 		}

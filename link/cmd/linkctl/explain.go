@@ -13,10 +13,12 @@ import (
 )
 
 const explainHelp = `Without arguments, it lists the codes of the problems that check and pair report, of the
-verdicts of the state machines, and of the errors that the API shows on links, mirror
-topics and tasks, with their titles. With the code of a rule, it prints why the rule exists,
+verdicts of the state machines, of the errors that the API shows on links, mirror topics and
+tasks, and of the findings of doctor and plan, with their titles.
+With the code of a rule, it prints why the rule exists,
 what to do, its sources and an example. With the code of a verdict, it prints the states and
-events that lead to it, and with the code of an error, its meaning. With other words, it
+events that lead to it, and with the code of an error or finding, its meaning.
+With other words, it
 lists the codes that have all of them in their name or title.
 `
 
@@ -24,7 +26,7 @@ func runExplain(e *env, _ *flag.FlagSet) action {
 	return func(words []string) int {
 		named := strings.Join(words, " ")
 		if named == "" {
-			return e.print("rules\n\n" + ruleList("") + "\nverdicts of the state machines\n\n" + verdictList() + "\nerrors of the API\n\n" + errorList(""))
+			return e.print("rules\n\n" + ruleList("") + "\nverdicts of the state machines\n\n" + verdictList() + "\nerrors of the API, and findings of doctor and plan\n\n" + errorList(""))
 		}
 		if text := errorText(named); text != "" {
 			return e.print(text)

@@ -68,7 +68,7 @@ func TestHintIsCommand(t *testing.T) {
 		t.Fatal(err)
 	}
 	_, stdout, _ := call("doctor", file)
-	if want := "linkctl plan --goal writable --format commands '" + strings.ReplaceAll(file, "'", `'\''`) + "'\n"; !strings.Contains(stdout, want) {
+	if want := "linkctl plan --link ferry --goal writable --format commands '" + strings.ReplaceAll(file, "'", `'\''`) + "'\n"; !strings.Contains(stdout, want) {
 		t.Errorf("%s\nwant %s", stdout, want)
 	}
 }

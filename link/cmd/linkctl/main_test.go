@@ -168,7 +168,7 @@ func TestMeant(t *testing.T) {
 		{"plan --to testdata/check/truncated.json testdata/doctor/links.txt", exitUsage, "", "nothing", "truncated.json: can't be read completely"},
 		{"plan --to testdata/check/clean.json testdata/doctor/links.txt", exitOK, "nothing to do", "", "clean.json does not name its link"},
 		{"plan --to testdata/simulate testdata/doctor/links.txt", exitUsage, "", "nothing", "no file in the directory defines a link"},
-		{"plan --format commands --goal mirror testdata/doctor/links.txt", exitOK, "# nothing to do\n", "", ""},
+		{"plan --format commands --goal mirror testdata/doctor/links.txt", exitInvalid, "", "nothing", "no mirror topic is listed"},
 		{"plan --goal writable testdata/doctor/outage.json", exitOK, "failover", "promote", ""},
 		{"plan --unreachable --goal writable testdata/doctor/calm.json", exitOK, "failover", "promote", ""},
 		{"plan --goal writable testdata/doctor/calm.json", exitOK, "promote", "failover", ""},

@@ -34,25 +34,31 @@ With --to or --goal, the arguments are files with listings of a cluster, as for 
 --to, the plan changes the listed links and mirror topics to those that FILE defines; with
 --goal, it leads every listed mirror topic to GOAL. --link and --topic select topics.
 
+A definition has no steps if it may be for another cluster: name the listed one with --cluster.
+Neither has a value that is invalid, or an expression.
+
 --format commands prints a shell script. It names the cluster in each command, changes many
-topics with one command, waits for the result, stops at the first error, and can be run
-again. It uses the confluent command, or the tools of Confluent Platform if kafka-cluster-links
+topics with one command, and waits for the result. Before each command it lists the topics
+again: it skips those that are done or gone, and stops if one is in another state than the
+plan expects. So it can be run again. Failovers come first, and are all tried; otherwise it
+stops at the first error. Its first lines name the variables that it reads, such as secrets.
+It uses the confluent command, or the tools of Confluent Platform if kafka-cluster-links
 and kafka-mirrors printed the listings. This works from the first minute of an outage, when the
 listings still say ACTIVE:
 
   confluent kafka link list --cluster lkc-west -o json > now.json
   confluent kafka mirror list --link dr --cluster lkc-west -o json >> now.json
-  linkctl plan --goal writable --unreachable --cluster lkc-west --format commands now.json > failover.sh
+  linkctl plan --goal writable --unreachable=dr --cluster lkc-west --format commands now.json > failover.sh
 
 --unreachable applies to the links that show an outage or, if none does, to the only link with
-mirror topics in the listing; --unreachable=LINK names the link. Mirror topics of other links
-are promoted, which loses no records. Without --unreachable, plan assumes that a link works
-unless the listing shows an outage.
+mirror topics in the listing; --unreachable=LINK names links, also by a pattern. Mirror topics
+of other links are promoted, which loses no records. Without --unreachable, plan assumes that
+a link works unless the listing shows an outage.
 
 A plan never deletes records without your consent. If a topic of the other cluster must be
-truncated, the plan is a dry run that counts the records that would be lost, per partition.
-Then run plan again with the listings and the output of the dry run, and with --accept-loss
-if it counted any.
+truncated, the plan is a dry run that counts the records that would be lost. Then run plan
+again with the listings and the output of the dry run, and with --accept-loss if it counted
+any. That script counts again, and stops if a topic would lose more.
 `
 
 func runPlan(e *env, fs *flag.FlagSet) action {
@@ -61,7 +67,7 @@ func runPlan(e *env, fs *flag.FlagSet) action {
 	all := goalFlag(fs)
 	o, other, cluster := &doctor.Options{}, "", ""
 	conditions := conditionFlags(fs, &o.Unreachable)
-	fs.StringVar(&cluster, "cluster", "", "`ID` of the cluster in the listings, for the printed commands")
+	fs.StringVar(&cluster, "cluster", "", "`ID` of the cluster in the listings, for the printed commands; it also decides which definitions apply")
 	fs.StringVar(&o.Environment, "environment", "", "`ID` of the cluster's environment, for the printed commands")
 	fs.Func("link", "plan only for mirror topics of the link `NAME`, which may be a pattern; may be repeated", appendTo(&o.Links))
 	fs.Func("topic", "plan only for the mirror topic `NAME`, which may be a pattern; may be repeated", appendTo(&o.Topics))
@@ -207,7 +213,7 @@ func (e *env) reportWay(format string, w *way) int {
 		return w.exitCode()
 	}
 	for _, f := range combine(w.findings) {
-		e.tell("%s", about(f.Link, f.Topic)+f.Text)
+		e.tell("%s", about(f.Link, f.Topic)+f.Text+" ["+string(f.Code)+"]")
 		if f.Cure != "" {
 			fmt.Fprintf(e.errs, "  hint: %s\n", clean(f.Cure))
 		}

@@ -64,22 +64,26 @@ func verdictText(code link.Code) string {
 	return fmt.Sprintf("%s (%s, of a state machine)\n%s\nwhere\n  %s\n", code, strings.Join(kinds, ", "), rows("", text), strings.Join(places, "\n  "))
 }
 
-// errorList returns a line for each error code of the API that has all the words of a text;
+// errorList returns a line for each code of the API or of a finding that has all the words of a text;
 // without words, for every one.
 func errorList(words string) string {
 	var b strings.Builder
-	for _, c := range doctor.Codes() {
+	for _, c := range slices.Concat(doctor.Codes(), doctor.FindingCodes()) {
 		if words == "" || mentions(c.Name+" "+c.Meaning, words) {
-			fmt.Fprintf(&b, "%-34s %-8s %s\n", c.Name, "error", c.Meaning+" ("+c.Of+")")
+			kind := "error"
+			if c.Name == strings.ToLower(c.Name) { // the API's codes are in capitals
+				kind = "finding"
+			}
+			fmt.Fprintf(&b, "%-34s %-8s %s\n", c.Name, kind, c.Meaning+" ("+c.Of+")")
 		}
 	}
 	return b.String()
 }
 
-// errorText describes an error code of the API, in any spelling; it is empty for other codes.
+// errorText describes an error code of the API or the code of a finding, in any spelling; it is empty for other codes.
 func errorText(name string) string {
 	var b strings.Builder
-	for _, c := range doctor.Codes() {
+	for _, c := range slices.Concat(doctor.Codes(), doctor.FindingCodes()) {
 		if letters(c.Name) == letters(name) || letters(c.Name) == letters(name)+"error" {
 			fmt.Fprintf(&b, "%s (of a %s)\n%s", c.Name, c.Of, rows("", c.Meaning, "cure", c.Cure, "source", string(c.Source)))
 		}

@@ -1,0 +1,281 @@
+package doctor
+
+import (
+	"cmp"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/identity"
+	"github.com/clusterlink-go/clusterlink/internal/text"
+	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/link/listing"
+	"github.com/clusterlink-go/clusterlink/link/reader"
+	"github.com/clusterlink-go/clusterlink/validate"
+)
+
+// Steps lists the steps that lead from a listing to the definitions in files, in an order
+// in which the service accepts them: links before their mirror topics, and an INBOUND half before the
+// one that connects to it. Links and topics that no file has stay as they are, and no step
+// deletes or truncates a topic. A definition has no steps if it may be for another cluster, and neither
+// has a value that is unresolved or invalid. The conditions add to those in the listing. The findings
+// name these, differences that are unknown, such as in sensitive values, statuses that can't be
+// reached, and links that no file has.
+func Steps(l *listing.Listing, wanted []*reader.File, c fsm.Conditions) ([]Step, []Finding) {
+	return Plan(l, wanted, "", &Options{Conditions: c})
+}
+
+// definitions are the links and mirror topics in files, on any cluster.
+type definitions struct {
+	links   []*reader.Item
+	mirrors []*wantedMirror
+	// unnamed is set if there is also a link whose name is unknown.
+	unnamed bool
+}
+
+// wantedMirror is a mirror topic as a file defines it.
+type wantedMirror struct {
+	// cluster is spelled as in the file: an id, an expression, an address, or empty.
+	cluster, link, topic string
+	// owner is the definition that it is a part of, nil if it stands by itself.
+	owner   *reader.Item
+	request *link.CreateMirrorRequest
+	// status is spelled as in the file, and verb leads there. The verb is empty if the status is ACTIVE, missing or unknown.
+	status string
+	verb   link.Verb
+}
+
+// operatorVerbs has the verb for each state of the Kubernetes operator.
+var operatorVerbs = map[string]link.Verb{"PAUSE": link.Pause, "PROMOTE": link.Promote, "FAILOVER": link.Failover}
+
+func (p *planner) readDefinitions(files []*reader.File) *definitions {
+	d := &definitions{}
+	named := map[string]bool{}
+	for _, f := range files {
+		for i := range f.Items {
+			named[f.Items[i].Name] = true
+		}
+	}
+	for _, f := range files {
+		for _, item := range f.Items {
+			if item.Name == "" {
+				item.Name = p.nameFor(&item, named)
+			}
+			p.readLink(d, &item)
+		}
+		d.readOperations(f.Operations)
+	}
+	slices.SortStableFunc(d.links, func(a, b *reader.Item) int { return cmp.Compare(creationRank(a), creationRank(b)) })
+	return d
+}
+
+// nameFor returns the name of the link that a definition without a name is about, such as the properties for a
+// command: the selected one, or the listed one that the file is named after. It is empty if that is unknown, or if
+// another definition has that name.
+func (p *planner) nameFor(item *reader.Item, named map[string]bool) string {
+	file := path.Base(strings.ReplaceAll(item.File, `\`, "/"))
+	name := strings.TrimSuffix(file, path.Ext(file))
+	switch selected := p.options.Links; {
+	case p.health[name] != nil:
+	case len(selected) == 1 && !strings.ContainsAny(selected[0], "*?["):
+		name = selected[0]
+	default:
+		return ""
+	}
+	if named[name] {
+		return ""
+	}
+	return name
+}
+
+func (p *planner) readLink(d *definitions, item *reader.Item) {
+	switch {
+	case item.ValidateOnly:
+		return
+	case item.Name == "":
+		d.unnamed = true
+		p.add(codeWhichLink, validate.SeverityWarning, "", "", "a definition in "+item.File+" does not name its link, so it is not compared", "Name its link with --link.")
+		return
+	case isExpression(item.Name):
+		d.unnamed = true
+		p.add(codeUnresolved, validate.SeverityWarning, "", "", "the name of a link in "+item.File+" is an expression, so it is not compared", cureUnresolved)
+		return
+	}
+
+	d.links = append(d.links, item)
+	prefix, _ := item.Request.Value(prefixKey)
+	for i, r := range item.MirrorRequests() {
+		r.SourceTopicName = cmp.Or(r.SourceTopicName, strings.TrimPrefix(r.MirrorTopicName, prefix))
+		state := item.MirrorTopics[i].State
+		d.mirrors = append(d.mirrors, &wantedMirror{
+			cluster: item.LocalCluster, link: item.Name, topic: r.MirrorTopicName, owner: item, request: r, status: state, verb: operatorVerbs[state],
+		})
+	}
+}
+
+const cureUnresolved = "Fill in the values; for Terraform, pass the output of terraform show -json for a plan."
+
+// isExpression reports whether a name or an id is a placeholder. Names such as YOUR_TOPIC are valid, so only
+// the signs of templates count.
+func isExpression(name string) bool {
+	return strings.ContainsAny(name, "$<{%`([@!#") && text.Templated(name)
+}
+
+// creationRank returns the order of definitions: INBOUND halves come first.
+func creationRank(i *reader.Item) int {
+	if i.Request.ConnectionMode() == link.ConnectionInbound {
+		return 0
+	}
+	return 1
+}
+
+// readOperations reads the mirror topics that a module or a script defines. A module creates one and, if its status
+// is not ACTIVE, requests a verb for it next.
+func (d *definitions) readOperations(operations []reader.Operation) {
+	var last *wantedMirror
+	for i := range operations {
+		o := &operations[i]
+		switch {
+		case o.ValidateOnly:
+		case o.CreateMirror != nil:
+			r := *o.CreateMirror
+			if o.Offset("/replication_factor").IsValid() && r.ReplicationFactor == 0 { // it is no number
+				r.ReplicationFactor = -1
+			}
+			last = &wantedMirror{cluster: o.LocalCluster, link: o.Link, topic: cmp.Or(r.MirrorTopicName, r.SourceTopicName), request: &r}
+			d.mirrors = append(d.mirrors, last)
+		case o.Status != "":
+			for _, t := range o.Names() {
+				if last == nil || last.cluster != o.LocalCluster || last.link != o.Link || last.topic != t.Name {
+					last = &wantedMirror{cluster: o.LocalCluster, link: o.Link, topic: t.Name, request: &link.CreateMirrorRequest{SourceTopicName: t.Name}}
+					d.mirrors = append(d.mirrors, last)
+				}
+				last.status = o.Status
+				last.verb, _ = o.Name.Verb()
+			}
+		}
+	}
+}
+
+// planDefinitions adds the steps that lead to the definitions that are for the listed cluster.
+func (p *planner) planDefinitions(all *definitions) {
+	d := p.tie(all)
+	prefixes := map[string]string{}
+	blocked := map[string]bool{} // links whose mirror topics must wait
+	for _, item := range d.links {
+		prefixes[item.Name], _ = item.Request.Value(prefixKey)
+		if p.health[item.Name] != nil { // the link exists, even if only its mirror topics are listed
+			blocked[item.Name] = !p.planConfigs(item)
+		} else {
+			blocked[item.Name] = !p.planCreation(item)
+		}
+	}
+	p.planMirrors(d.mirrors, prefixes, blocked)
+
+	if len(all.links) == 0 || all.unnamed {
+		return
+	}
+	defined := map[string]bool{}
+	for _, item := range all.links {
+		defined[item.Name] = true
+	}
+	for _, m := range all.mirrors {
+		defined[m.link] = true
+	}
+	for i := range p.l.Links {
+		if name := p.l.Links[i].LinkName; name != "" && !defined[name] && p.selectsLink(name) {
+			p.add(codeNotDefined, validate.SeverityInfo, name, "", "the link is in no definition, and stays as it is", "")
+		}
+	}
+}
+
+// planMirrors adds the steps that lead to the wanted mirror topics. Prefixes has those of the defined links.
+func (p *planner) planMirrors(wanted []*wantedMirror, prefixes map[string]string, blocked map[string]bool) {
+	listed := map[identity.Topic]*link.MirrorData{}
+	for i := range p.l.Mirrors {
+		d := &p.l.Mirrors[i]
+		listed[p.cluster.Topic(d.MirrorTopicName)] = d
+		if prefix, found := strings.CutSuffix(d.MirrorTopicName, d.SourceTopicName); found && d.SourceTopicName != "" {
+			prefixes[d.LinkName] = prefix
+		}
+	}
+
+	var order []identity.Topic
+	byTopic := map[identity.Topic][]*wantedMirror{}
+	for _, w := range wanted {
+		if w.request.MirrorTopicName == "" && w.topic != "" {
+			w.topic = prefixes[w.link] + w.topic
+		}
+		topic := p.cluster.Topic(w.topic)
+		if d := listed[topic]; w.link == "" && d != nil {
+			w.link = d.LinkName
+		}
+		if byTopic[topic] == nil {
+			order = append(order, topic)
+		}
+		byTopic[topic] = append(byTopic[topic], w)
+	}
+
+	for _, topic := range order {
+		w := byTopic[topic][0]
+		differs := slices.ContainsFunc(byTopic[topic], func(other *wantedMirror) bool { return other.link != w.link || other.verb != w.verb })
+		switch {
+		case w.topic == "" || w.link == "" || isExpression(w.topic) || isExpression(w.link) || isExpression(w.request.SourceTopicName):
+			p.add(codeUnresolved, validate.SeverityWarning, w.link, w.topic, "the mirror topic is not compared: a name in its definition is missing or an expression", cureUnresolved)
+		case !p.selects(w.link, w.topic):
+		case differs:
+			p.add(codeWhichCluster, validate.SeverityError, w.link, w.topic, "the topic has several definitions, which differ", cureOnlyOneCluster)
+		case blocked[w.link] && (w.verb != link.Failover || listed[topic] == nil):
+			p.add(codeInvalid, validate.SeverityInfo, w.link, w.topic, "the mirror topic has no steps until the definition of its link is corrected", "")
+		default:
+			p.planWantedMirror(w, listed[topic])
+		}
+	}
+}
+
+// planWantedMirror adds the steps that lead to a wanted mirror topic from the listed topic of its name, which may be nil.
+func (p *planner) planWantedMirror(w *wantedMirror, listed *link.MirrorData) {
+	m := &mirror{
+		link: w.link, topic: w.topic, source: w.request.SourceTopicName, assumed: p.assumedCluster(w.cluster),
+		status: fsm.Absent, goal: fsm.Goal(link.MirrorActive), failover: w.verb == link.Failover, request: w.request,
+	}
+	if listed != nil && listed.LinkName == w.link {
+		m.status, m.lag = listed.MirrorStatus, lagOf(listed)
+		m.source = cmp.Or(listed.SourceTopicName, m.source)
+	}
+	switch w.verb {
+	case link.Pause:
+		m.goal = fsm.Goal(link.MirrorPaused)
+	case link.Promote, link.Failover:
+		m.goal = fsm.Goal(link.MirrorStopped)
+	}
+	stored := m.status
+	if stored.Overlay() {
+		stored = link.MirrorActive // this status only shows the state of the link, which has its own findings
+	}
+
+	switch {
+	case w.verb == "" && w.status != "" && w.status != string(link.MirrorActive):
+		p.add(codeUnresolved, validate.SeverityWarning, m.link, m.topic, "the mirror topic is not compared: its wanted status is unknown or an expression", cureUnresolved)
+	case fsm.Goal(stored) == m.goal:
+	case m.goal == fsm.Goal(link.MirrorActive) && stored != fsm.Absent && stored != link.MirrorPaused:
+		p.add(codeNotDefined, validate.SeverityInfo, m.link, m.topic, "the mirror topic stays "+cmp.Or(string(m.status), "in its unknown status")+": the definition sets no status", "")
+	case stored != fsm.Absent:
+		p.planTopic(m)
+	case p.checkMirrorSettings(m):
+		p.reportUnlistedTopics(m)
+		p.planTopic(m)
+	}
+}
+
+// reportUnlistedTopics says, once for a link, that the listing may lack the topics that the plan creates.
+func (p *planner) reportUnlistedTopics(m *mirror) {
+	h, key := p.health[m.link], linkStep{m.link, "unlisted topics"}
+	if h == nil || h.mirrors > 0 || p.linkSteps[key] {
+		return
+	}
+	p.linkSteps[key] = true
+	p.add(codeNotListed, validate.SeverityInfo, m.link, "", "no mirror topic of the link is listed, so the plan creates them; the service rejects this for existing ones",
+		"If there are some, add the output of: "+p.site(m.assumed).listMirrors(m.link))
+}

@@ -1,0 +1,121 @@
+package doctor
+
+import (
+	"slices"
+
+	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/validate"
+)
+
+// Finding is a problem of a link or a mirror topic, or something unusual about it. An
+// error stops the copying of data, a warning may soon stop it, an info is a remark.
+// It contains no secret.
+type Finding struct {
+	Severity validate.Severity `json:"severity"`
+	// Link and Topic name the mirror topic. Topic is empty for a finding about a link, and
+	// both are for one about the cluster.
+	Link  string `json:"link,omitempty"`
+	Topic string `json:"topic,omitempty"`
+	// Text describes the finding, Cure is a hint. Both may change between versions.
+	Text string `json:"text"`
+	Cure string `json:"cure,omitempty"`
+	// Code is the stable name of its kind, one of [FindingCodes].
+	Code link.Code `json:"code,omitempty"`
+}
+
+type findings []Finding
+
+func (x *findings) add(code link.Code, s validate.Severity, linkName, topic, text, cure string) {
+	*x = append(*x, Finding{Severity: s, Link: linkName, Topic: topic, Text: text, Cure: cure, Code: code})
+}
+
+// FindingCodes lists the codes of findings, with their meanings. The result is a fresh slice.
+func FindingCodes() []Code { return slices.Clone(findingCodes) }
+
+const (
+	ofFinding = "finding of doctor or plan"
+
+	ownRule   link.Source = "own rule"
+	linkState link.Source = "OAS ListLinksResponseData"
+	statuses  link.Source = "OAS MirrorTopicStatus"
+)
+
+// Hints that a finding and its code have in common.
+const (
+	cureNotAuthorized = "Repeat the command with an account that may alter this cluster's links and mirror topics. " +
+		"If it creates a link or a mirror topic, check also that the link's principal may describe the other cluster and read its topics."
+	cureLinkExists = "Describe the existing link. If it is the wanted one, update its configs instead: linkctl plan --to prints the commands. Otherwise choose another name."
+)
+
+// The codes of [Examine].
+const (
+	codeLinkError       link.Code = "link-reports-error"
+	codeLinkPaused      link.Code = "link-is-paused"
+	codeLinkUnavailable link.Code = "link-is-unavailable"
+	codeLinkFailed      link.Code = "link-has-failed"
+	codeLinkRemnant     link.Code = "link-is-remnant"
+	codeLinkToItself    link.Code = "link-leads-to-itself"
+	codeStateUnknown    link.Code = "listed-state-unknown"
+	codeTaskError       link.Code = "task-reports-error"
+	codeSyncIdle        link.Code = "sync-selects-nothing"
+	codeMirrorPaused    link.Code = "mirror-is-paused"
+	codeMirrorFailed    link.Code = "mirror-has-failed"
+	codeMirrorPending   link.Code = "mirror-is-pending"
+	codeMirrorLags      link.Code = "mirror-lags"
+	codeLagUnknown      link.Code = "mirror-lag-unknown"
+	codeKafkaMirror     link.Code = "listed-kafka-mirror"
+	codeRejected        link.Code = "request-was-rejected"
+	codeNotAuthorized   link.Code = "request-not-authorized"
+	codeLinkExists      link.Code = "request-for-existing-link"
+)
+
+// The codes of [Plan].
+const (
+	codeNothingSelected link.Code = "plan-name-not-found"
+	codeNotListed       link.Code = "plan-needs-listing"
+	codeWhichOutage     link.Code = "plan-outage-unclear"
+	codeNoWay           link.Code = "plan-has-no-way"
+	codeLosesRecords    link.Code = "plan-loses-records"
+	codeDryRunRejected  link.Code = "plan-dry-run-rejected"
+	codeOtherCluster    link.Code = "wanted-on-other-cluster"
+	codeWhichCluster    link.Code = "wanted-cluster-unclear"
+	codeWhichLink       link.Code = "wanted-link-unclear"
+	codeNotDefined      link.Code = "listed-not-wanted"
+	codeNotCompared     link.Code = "wanted-not-compared"
+	codeUnresolved      link.Code = "wanted-unresolved"
+	codeInvalid         link.Code = "wanted-invalid"
+)
+
+var findingCodes = []Code{
+	{string(codeLinkError), ofFinding, "a link reports an error", "Run linkctl explain with the error's code.", linkState},
+	{string(codeLinkPaused), ofFinding, "a link is paused, and copies nothing", "To resume it, set cluster.link.paused=false.", linkState},
+	{string(codeLinkUnavailable), ofFinding, "a link can't reach the other cluster", "Repair the connection, or fail its mirror topics over.", linkState},
+	{string(codeLinkFailed), ofFinding, "a link has failed, and does not continue by itself", "Correct its configs, or create it again.", linkState},
+	{string(codeLinkRemnant), ofFinding, "a deleted source-initiated link has left a remnant", "None is needed.", linkState},
+	{string(codeLinkToItself), ofFinding, "a link connects a cluster to itself", "Create it again with the other cluster's address.", ownRule},
+	{string(codeStateUnknown), ofFinding, "a link, mirror topic or partition has a state that is not known here", "List it again, or update linkctl.", ownRule},
+	{string(codeTaskError), ofFinding, "a task of a link reports an error", "Run linkctl explain with the error's code.", taskEnum},
+	{string(codeSyncIdle), ofFinding, "a sync is enabled, but its filters select nothing", "Set the filters, or disable the sync.", "ISS confluentinc/cli#3072"},
+	{string(codeMirrorPaused), ofFinding, "a mirror topic is paused", "To continue, resume it.", statuses},
+	{string(codeMirrorFailed), ofFinding, "a mirror topic or partition has failed", "Remove the cause. A failover makes the topic writable.", statuses},
+	{string(codeMirrorPending), ofFinding, "a mirror topic has not reached its next status yet", "List its state transition errors.", statuses},
+	{string(codeMirrorLags), ofFinding, "a mirror topic has not copied all records", "Wait, or stop the producers of the source topic.", ownRule},
+	{string(codeLagUnknown), ofFinding, "nothing was fetched for a partition, so its lag is unknown", "List it again in a minute.", ownRule},
+	{string(codeKafkaMirror), ofFinding, "a remark about a cluster mirror of Apache Kafka", "Read the text of the finding.", ownRule},
+	{string(codeRejected), ofFinding, "the API rejected a request, or a command failed", "Correct the cause that the message names.", ownRule},
+	{string(codeNotAuthorized), ofFinding, `a request was rejected with "Not authorized" or "Cluster authorization failed"`, cureNotAuthorized, "TF issue #287; DOC-CL"},
+	{string(codeLinkExists), ofFinding, `a new link was rejected with "link already exists"`, cureLinkExists, "OAS 19753"},
+	{string(codeNothingSelected), ofFinding, "a name or pattern of an option matches nothing", "Use a name from the listings or definitions.", ownRule},
+	{string(codeNotListed), ofFinding, "the listings lack something that a plan needs", "Add the output of the command in the hint.", ownRule},
+	{string(codeWhichOutage), ofFinding, "it is unknown whether a link can reach the other cluster", "If it can't, add --unreachable=LINK.", ownRule},
+	{string(codeNoWay), ofFinding, "no allowed steps lead to the goal", "Remove the obstacle in the hint, or choose another goal.", ownRule},
+	{string(codeLosesRecords), ofFinding, "the way to the goal deletes records", "Count them with the dry run, save them, and add --accept-loss.", "OAS 12160"},
+	{string(codeDryRunRejected), ofFinding, "the dry run of a truncation was rejected", "Correct the cause that the message names.", "OAS 12160"},
+	{string(codeOtherCluster), ofFinding, "a definition is for another cluster than the listings", "Run a separate plan for that cluster.", ownRule},
+	{string(codeWhichCluster), ofFinding, "it is unknown whether a definition is for the listed cluster", "Add --cluster, or pass only the definitions of that cluster.", ownRule},
+	{string(codeWhichLink), ofFinding, "a definition does not name its link", "Name it with --link.", ownRule},
+	{string(codeNotDefined), ofFinding, "a link, config or status is in no definition, and stays as it is", "Add it to a definition, or change it yourself.", ownRule},
+	{string(codeNotCompared), ofFinding, "a wanted value can't be compared, because listings hide it", "Set it yourself if it has changed.", ownRule},
+	{string(codeUnresolved), ofFinding, "a definition has an expression instead of a value, or a part that was not read", "Fill in the values; for Terraform, pass the output of terraform show -json for a plan.", ownRule},
+	{string(codeInvalid), ofFinding, "a wanted value would be rejected, or the tool can't send it", "Correct it: linkctl check shows all problems of a definition.", ownRule},
+}

@@ -1,0 +1,129 @@
+package doctor
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/link"
+)
+
+// guard is what a script checks before a step on a topic. A state is the status of the topic on the listed cluster, or
+// NONE if it is no mirror topic of the link. If the other cluster has a mirror topic of that name which is not STOPPED,
+// a slash and its status follow, as in STOPPED/ACTIVE. A guard is comparable.
+type guard struct {
+	// here and there are the two clusters; there is read only if both is set.
+	here, there site
+	both        bool
+	// from has the states in which the step is due, and done those in which it is skipped, or in which a wait ends.
+	// Both are patterns of a shell, separated by spaces. In any other state a person must decide.
+	from, done string
+	// then has the states to wait for after an action that the plan has no wait for; it is empty if there are none.
+	then string
+	// outage is set if the step is due only while the list of links shows the outage.
+	outage bool
+}
+
+const (
+	noMirror = "NONE"
+	// anyPending matches the states between two others. A wait follows, so a wrong one does not go unnoticed.
+	anyPending = "*PENDING*"
+)
+
+// overlays are the statuses that hide ACTIVE and the pending ones while a link does not work.
+var overlays = []string{string(link.MirrorLinkPaused), string(link.MirrorLinkFailed), string(link.MirrorSourceUnavailable)}
+
+func isPending(status link.MirrorStatus) bool { return fsm.Category(status) == link.CategoryPending }
+
+// route has the states of a topic on its way: element i is the state before step i, and the last one is the goal.
+type route struct {
+	steps  []fsm.PlanStep
+	states []string
+	both   bool
+}
+
+func newRoute(start fsm.TopicPair, steps []fsm.PlanStep) *route {
+	r := &route{steps: steps, both: slices.ContainsFunc(steps, func(s fsm.PlanStep) bool { return s.Side == fsm.Peer })}
+	r.states = []string{r.state(start.Local.Status, start.Peer.Status)}
+	for i := range steps {
+		r.states = append(r.states, r.state(steps[i].Local, steps[i].Peer))
+	}
+	return r
+}
+
+func (r *route) state(local, peer link.MirrorStatus) string {
+	state := string(local)
+	if local == fsm.Absent || local == fsm.Regular {
+		state = noMirror
+	}
+	if r.both && peer != fsm.Absent && !fsm.Writable(peer) {
+		state += "/" + string(peer)
+	}
+	return state
+}
+
+// reached returns the states that show that step i has had its effect, without those that pass by themselves. A topic
+// that is gone needs no more steps, unless the plan creates it.
+func (r *route) reached(i int) []string {
+	var states []string
+	for j := i + 1; j < len(r.states); j++ {
+		passes := j < len(r.steps) && strings.Contains(r.states[j], "PENDING")
+		if !passes && !slices.Contains(states, r.states[j]) {
+			states = append(states, r.states[j])
+		}
+	}
+	if !strings.HasPrefix(r.states[0], noMirror) {
+		states = append(slices.DeleteFunc(states, func(s string) bool { return s == noMirror }), noMirror+"*")
+	}
+	return states
+}
+
+// due returns the states in which the action of step i is still to be done.
+func (r *route) due(i int) []string {
+	listed := r.states[i]
+	var more []string
+	switch step := &r.steps[i]; {
+	case r.both:
+	case step.Event == fsm.EventFailover && step.From == fsm.State(link.MirrorFailed):
+	case step.Event == fsm.EventFailover:
+		more = slices.Concat([]string{string(link.MirrorActive), string(link.MirrorPaused), string(link.MirrorPendingStopped), string(link.MirrorFailed)}, overlays)
+	case step.Event == fsm.EventPromote:
+		more = []string{string(link.MirrorActive), string(link.MirrorPaused)}
+	case listed == string(link.MirrorActive) && (step.Event == fsm.EventPause || step.Event == fsm.EventDeleteTopic):
+		more = overlays
+	}
+
+	reached := r.reached(i)
+	more = slices.DeleteFunc(slices.Clone(more), func(s string) bool { return s == listed || slices.Contains(reached, s) })
+	return slices.Sorted(slices.Values(append(more, listed)))
+}
+
+// guard returns the states of the guard of step i.
+func (r *route) guard(i int) guard {
+	reached := r.reached(i)
+	g := guard{both: r.both, done: strings.Join(reached, " ")}
+	if r.steps[i].Wait {
+		return g
+	}
+
+	g.from = strings.Join(r.due(i), " ")
+	last := i == len(r.steps)-1
+	switch event := r.steps[i].Event; {
+	case event == fsm.EventDeleteTopic: // the confluent command also exits with 0 if its question is answered with no
+		g.then = g.done
+	case last:
+	case r.steps[i+1].Wait:
+		g.done += " " + anyPending
+	default:
+		g.then = g.done
+	}
+	if r.steps[i].Event == fsm.EventCreate {
+		g.done = "*"
+	}
+	return g
+}
+
+// withoutState returns states without one of them.
+func withoutState(states string, state link.MirrorStatus) string {
+	return strings.Join(slices.DeleteFunc(strings.Fields(states), func(s string) bool { return s == string(state) }), " ")
+}

@@ -1,0 +1,68 @@
+package doctor
+
+import (
+	"regexp"
+	"strings"
+
+	"github.com/clusterlink-go/clusterlink/internal/userinfo"
+	"github.com/clusterlink-go/clusterlink/link"
+)
+
+const (
+	redacted = "[redacted]"
+	// secretName matches names such as password, client_secret or ssl.keystore.key.
+	secretName = `[\w.-]*(?:password|passwd|pwd|secret|token|credentials?|api[._-]?key|keystore\.key|user\.info)`
+	// anyValue matches a value in quotes, which may be escaped, or else up to a separator.
+	anyValue = `\\".*?\\"|"(?:[^"\\]|\\.)*"|'[^']*'|[^\s;]+`
+)
+
+var (
+	// query matches the query and the fragment of an address, and parameter one value in them.
+	query     = regexp.MustCompile(`(://[^\s?#"']*[?#])([^\s"']+)`)
+	parameter = regexp.MustCompile(`(^|[&;#])([\w.%-]+=)?[^&;#]+`)
+	// invalidValue matches Kafka's message about a value of a config (ConfigException).
+	invalidValue = regexp.MustCompile(`(?s)(Invalid value )(.*?)( for configuration )([\w.-]*\w)`)
+
+	// secretsInText match a secret after the text in their first group.
+	secretsInText = []*regexp.Regexp{
+		regexp.MustCompile(`(?s)(-----BEGIN [A-Z ]*PRIVATE KEY-----).*?(?:-----END [A-Z ]*-----|$)`),
+		regexp.MustCompile(`(?i)(` + secretName + `(?:\\?["'])?\s*=\s*)(?:` + anyValue + `)`),
+		regexp.MustCompile(`(?i)(` + secretName + `\\?["']\s*:\s*)(?:` + anyValue + `)`),
+		regexp.MustCompile(`(?i)(\b(?:password|secret):\s*)(?:` + anyValue + `)`),
+		regexp.MustCompile(`(?i)(--` + secretName + `\s+)(?:` + anyValue + `)`),
+		regexp.MustCompile(`(\b(?:Bearer|Basic) )[\w.~+/=-]*[0-9A-Z=][\w.~+/=-]{6,}`),
+		// Kafka's parser of JAAS names the word that it stumbles on, which is often a part of the password.
+		regexp.MustCompile(`(Value not specified for key |Invalid login module control flag )'[^']*'`),
+	}
+)
+
+// hideInValue returns the value of a config without the logins and the queries of its addresses.
+func hideInValue(value string) string {
+	return query.ReplaceAllStringFunc(userinfo.Hide(value), func(address string) string {
+		parts := query.FindStringSubmatch(address)
+		return parts[1] + parameter.ReplaceAllString(parts[2], "${1}${2}"+redacted)
+	})
+}
+
+// hideInMessage returns the message of a server or a tool without the secrets that it quotes.
+func hideInMessage(message string) string {
+	message = invalidValue.ReplaceAllStringFunc(message, func(match string) string {
+		parts := invalidValue.FindStringSubmatch(match)
+		if key, known := link.LookupKey(parts[4]); known && !key.Sensitive {
+			return match
+		}
+		return parts[1] + redacted + parts[3] + parts[4]
+	})
+	for _, secret := range secretsInText {
+		message = secret.ReplaceAllString(message, "${1}"+redacted)
+	}
+
+	words := strings.Split(message, " ") // an address ends at a space, so that the rest stays readable
+	for i := range words {
+		words[i] = hideInValue(words[i])
+	}
+	return strings.Join(words, " ")
+}
+
+// secretTopicConfig matches the names of topic configs whose values may be secrets.
+var secretTopicConfig = regexp.MustCompile(`(?i)` + secretName)

@@ -1,0 +1,112 @@
+package doctor
+
+import (
+	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/link"
+)
+
+// Step is one step of a plan: an action, or a wait. It contains no secret.
+type Step struct {
+	// Cluster is the id of the step's cluster, if it is known; Peer is set if that is the other
+	// cluster.
+	Cluster string `json:"cluster,omitempty"`
+	Peer    bool   `json:"peer,omitempty"`
+	// Link and Topic name the link and the mirror topic.
+	Link  string `json:"link,omitempty"`
+	Topic string `json:"topic,omitempty"`
+	// Text describes the step.
+	Text string `json:"text"`
+	// Needs has a clause for each condition that must be true.
+	Needs []string `json:"needs,omitempty"`
+	// Command is a shell command for the step, empty if there is none. Unlike [Script], it does not check the
+	// state first.
+	Command string `json:"command,omitempty"`
+	// Wait is set if the step happens by itself, Irreversible if it can't be undone.
+	Wait         bool `json:"wait,omitempty"`
+	Irreversible bool `json:"irreversible,omitempty"`
+	// Event is the event of the state machine, and To the status that follows; both are
+	// empty for a step that concerns no status.
+	Event fsm.Event         `json:"event,omitempty"`
+	To    link.MirrorStatus `json:"to,omitempty"`
+	// Loses names the records that the step loses, empty if there are none. Lag is
+	// their largest possible number when the topic was listed, or counted by a dry run.
+	Loses string `json:"loses,omitempty"`
+	Lag   int64  `json:"lag,omitempty"`
+
+	kind kind
+	// at is the cluster that gets the command.
+	at    site
+	guard guard
+	// urgent is set for a failover that needs no other step, and for the wait after it.
+	urgent bool
+
+	// configs are those to set, or those of a new link or mirror topic.
+	configs []config
+	// remote is the other cluster of a new link.
+	remote remote
+	// source and replicationFactor belong to a new mirror topic; 0 is the tool's default.
+	source            string
+	replicationFactor int
+}
+
+// kind says which command a step has. The zero kind has none that this package knows: a person must do the step.
+type kind int
+
+const (
+	byHand kind = iota
+	createLink
+	setConfigs
+	awaitLink
+	createMirror
+	requestVerb
+	countLoss
+	deleteTopic
+	awaitTopic
+)
+
+// site is a cluster as commands name it.
+type site struct {
+	// platform is set for Kafka's own tools: the confluent command has no commands for the mirror topics of
+	// Confluent Platform.
+	platform bool
+	// cluster and environment are ids. The script reads those that are empty from variables.
+	cluster, environment string
+	// otherOf is empty for the listed cluster. For the other cluster of a link it is the end of the names of that
+	// link's variables, and environment is only a default.
+	otherOf string
+}
+
+// config is a config with its value, or with the variable that has it.
+type config struct {
+	name, value string
+	variable    *variable
+}
+
+// remote is the other cluster of a new link: its id, or the variable that has it.
+type remote struct {
+	mode     link.Mode
+	id       string
+	variable *variable
+}
+
+// variable is a value that the person who runs a script must set.
+type variable struct {
+	name string
+	// fallback is the variable whose value it gets if it is not set, empty if there is none.
+	fallback string
+	// meaning says what to set it to.
+	meaning string
+}
+
+// variables lists the variables of a step's configs and of a new link's other cluster.
+func (s *Step) variables() (list []*variable) {
+	if s.remote.variable != nil {
+		list = append(list, s.remote.variable)
+	}
+	for _, c := range s.configs {
+		if c.variable != nil {
+			list = append(list, c.variable)
+		}
+	}
+	return list
+}

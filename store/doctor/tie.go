@@ -1,0 +1,216 @@
+package doctor
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/clusterlink-go/clusterlink/internal/identity"
+	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/link/reader"
+	"github.com/clusterlink-go/clusterlink/validate"
+)
+
+// clusterOf returns the cluster that a definition names. It is unknown for an expression, and for an address.
+func clusterOf(spelled string) identity.Cluster {
+	if isExpression(spelled) || strings.Contains(spelled, ":") {
+		return ""
+	}
+	return identity.Cluster(spelled)
+}
+
+// remoteOf returns the other cluster of a definition, as it is spelled.
+func remoteOf(item *reader.Item) string {
+	r := item.Request
+	ids := []string{r.RemoteClusterID, r.SourceClusterID, r.DestinationClusterID}
+	if r.Mode() == link.ModeSource {
+		slices.Reverse(ids)
+	}
+	return cmp.Or(ids...)
+}
+
+// assumedCluster returns the cluster of a definition if no listing names its own. The definition's commands go there.
+func (p *planner) assumedCluster(spelled string) identity.Cluster {
+	if p.cluster != "" {
+		return ""
+	}
+	return clusterOf(spelled)
+}
+
+// claim is what a definition of a link or a mirror topic says about its half.
+type claim struct {
+	// local is spelled as in the file. Equal spellings mean one cluster, even if its id is unknown.
+	local  string
+	link   string
+	remote identity.Cluster
+}
+
+// matchIDs compares the half of a claim with the listed one by the ids of both clusters.
+func (p *planner) matchIDs(c claim) identity.Match {
+	half := clusterOf(c.local).Half(c.link)
+	if match := half.Match(p.cluster.Half(c.link)); match != identity.Unknown {
+		return match
+	}
+	isOtherHalf := half.Match(p.otherHalf(c.link)) == identity.Same || c.remote.Match(p.cluster) == identity.Same
+	if isOtherHalf || p.leadsElsewhere(c) {
+		return identity.Different
+	}
+	return identity.Unknown
+}
+
+// leadsElsewhere reports whether the listed link of that name has another cluster at its other end.
+func (p *planner) leadsElsewhere(c claim) bool {
+	return c.remote.Match(p.otherHalf(c.link).Cluster) == identity.Different
+}
+
+// locator decides which claims are about the listed cluster.
+type locator struct {
+	*planner
+	// home is the spelling of the listed cluster in the files; it is empty if that is unknown.
+	home string
+	// elsewhere has the spellings that ids show to be other clusters.
+	elsewhere map[string]bool
+}
+
+// newLocator finds the spelling of the listed cluster. It is the only one under which listed links are defined or, if
+// none is defined, the only one at all.
+func (p *planner) newLocator(claims []claim) *locator {
+	l := &locator{planner: p, elsewhere: map[string]bool{}}
+	for _, c := range claims {
+		if c.local != "" && p.matchIDs(c) == identity.Different {
+			l.elsewhere[c.local] = true
+		}
+	}
+
+	all, withListedLink := map[string]bool{}, map[string]bool{}
+	for _, c := range claims {
+		if c.local == "" || l.elsewhere[c.local] {
+			continue
+		}
+		all[c.local] = true
+		if p.health[c.link] != nil {
+			withListedLink[c.local] = true
+		}
+	}
+	candidates := withListedLink
+	if len(candidates) == 0 {
+		candidates = all
+	}
+	if len(candidates) == 1 {
+		l.home = slices.Collect(maps.Keys(candidates))[0]
+	}
+	return l
+}
+
+// locate returns whether a claim is about the listed cluster. One that names no cluster is, unless its ids
+// contradict that.
+func (l *locator) locate(c claim) identity.Match {
+	switch match := l.matchIDs(c); {
+	case match != identity.Unknown:
+		return match
+	case c.local == "" || c.local == l.home:
+		return identity.Same
+	case l.elsewhere[c.local] || l.home != "":
+		return identity.Different
+	}
+	return identity.Unknown
+}
+
+const cureOnlyOneCluster = "Pass only the definitions of the listed cluster, or give them the ids of their clusters and add --cluster."
+
+// tie returns the selected definitions that are about the listed cluster, and reports the others.
+func (p *planner) tie(all *definitions) *definitions {
+	var claims []claim
+	for _, item := range all.links {
+		claims = append(claims, claim{item.LocalCluster, item.Name, clusterOf(remoteOf(item))})
+	}
+	for _, m := range all.mirrors {
+		claims = append(claims, claim{local: m.cluster, link: m.link})
+	}
+	l := p.newLocator(claims)
+
+	halves, here := map[string]int{}, map[string]int{} // the numbers of definitions of each link
+	for _, c := range claims[:len(all.links)] {
+		halves[c.link]++
+		if l.locate(c) == identity.Same {
+			here[c.link]++
+		}
+	}
+
+	tied, isTied := &definitions{}, map[*reader.Item]bool{}
+	usable := map[string]bool{}
+	for i, item := range all.links {
+		if p.selectsLink(item.Name) && l.tieLink(claims[i], here[item.Name]) {
+			tied.links = append(tied.links, item)
+			isTied[item], usable[item.Name] = true, true
+		}
+	}
+	for i, m := range all.mirrors {
+		c := claims[len(all.links)+i]
+		match := l.locate(c)
+		switch {
+		case m.owner != nil && isTied[m.owner]:
+			tied.mirrors = append(tied.mirrors, m)
+		case m.owner != nil, !p.selectsLink(m.link) && m.link != "":
+		case match != identity.Same:
+			l.reportUntied(c, m.topic, match)
+		case m.cluster == "" && (halves[m.link] > 1 || halves[m.link] == 1 && !usable[m.link]):
+			p.add(codeWhichCluster, validate.SeverityError, m.link, m.topic, "the definition names no cluster, and its link is also defined for another one", cureOnlyOneCluster)
+		case here[m.link] > 0 && !usable[m.link]: // the finding about its link says why
+		default:
+			tied.mirrors = append(tied.mirrors, m)
+		}
+	}
+	return tied
+}
+
+// tieLink reports whether the definition of a link is the one of the listed half, and adds a finding if not. Here is
+// the number of definitions that seem to be.
+func (l *locator) tieLink(c claim, here int) bool {
+	match := l.locate(c)
+	other := l.otherHalf(c.link).Cluster
+	knownElsewhere := clusterOf(c.local).Match(l.cluster) == identity.Different || clusterOf(c.local).Match(other) == identity.Same || c.remote.Match(l.cluster) == identity.Same
+	switch {
+	case l.leadsElsewhere(c) && (match == identity.Same || here == 0 && !knownElsewhere):
+		l.add(codeWhichCluster, validate.SeverityError, c.link, "", fmt.Sprintf("the definition leads to cluster %s, but the listed link to %s", c.remote, other),
+			"If the definition is for another cluster, plan with that cluster's listings and --cluster. Otherwise create a new link: the other cluster of a link can't be changed.")
+	case match != identity.Same:
+		l.reportUntied(c, "", match)
+	case here > 1:
+		l.addOnce(Finding{Code: codeWhichCluster, Severity: validate.SeverityError, Link: c.link, Text: "several definitions may be this half of the link", Cure: l.cureWhichCluster(c)})
+	default:
+		return true
+	}
+	return false
+}
+
+// reportUntied reports a definition that is for another cluster, or may be.
+func (l *locator) reportUntied(c claim, topic string, match identity.Match) {
+	cluster := "cluster " + hideInValue(c.local)
+	if c.local == "" {
+		cluster = "the other half of the link"
+	}
+	if match == identity.Different {
+		l.add(codeOtherCluster, validate.SeverityInfo, c.link, topic, "the definition is for "+cluster+", but the listing is of another cluster", "Run a separate plan for that cluster.")
+		return
+	}
+	l.add(codeWhichCluster, validate.SeverityError, c.link, topic, "the definition is for "+cluster+", and it is unknown whether that is the listed one", l.cureWhichCluster(c))
+}
+
+func (l *locator) cureWhichCluster(c claim) string {
+	switch {
+	case l.cluster == "" && clusterOf(cmp.Or(c.local, string(c.remote))) != "":
+		return "Add --cluster with the id of the listed cluster."
+	case isExpression(c.local):
+		return cureUnresolved + " Name the listed cluster with --cluster."
+	}
+	return cureOnlyOneCluster
+}
+
+func (l *locator) addOnce(f Finding) {
+	if !slices.Contains(l.findings, f) {
+		l.findings = append(l.findings, f)
+	}
+}

@@ -1,0 +1,120 @@
+package doctor_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/link/reader"
+	"github.com/clusterlink-go/clusterlink/store/doctor"
+	"github.com/clusterlink-go/clusterlink/validate"
+)
+
+// brief returns the actions of a plan with their clusters, and the codes of its errors and warnings.
+func brief(steps []doctor.Step, findings []doctor.Finding) string {
+	var got []string
+	for _, s := range steps {
+		if !s.Wait {
+			got = append(got, strings.Join(strings.Fields(s.Cluster+" "+s.Topic+" "+s.Text), " "))
+		}
+	}
+	for _, f := range findings {
+		if f.Severity != validate.SeverityInfo && (len(got) == 0 || got[len(got)-1] != string(f.Code)) {
+			got = append(got, string(f.Code))
+		}
+	}
+	return strings.Join(got, "; ")
+}
+
+// half defines a half of link dr, whose acl.sync.ms tells it from others.
+func half(local, remote string, ms int) string {
+	return fmt.Sprintf(`resource "confluent_cluster_link" "l%d" {
+  link_name = "dr"
+  link_mode = "BIDIRECTIONAL"
+  local_kafka_cluster { id = %q }
+  remote_kafka_cluster {
+    id = %q
+    bootstrap_endpoint = "a.example.com:9092"
+  }
+  config = { "acl.sync.ms" = "%[1]d" }
+}
+`, ms, local, remote)
+}
+
+// orders defines the mirror topic orders of link dr.
+func orders(cluster, status string) string {
+	if cluster != "" {
+		cluster = fmt.Sprintf("kafka_cluster { id = %q }", cluster)
+	}
+	return fmt.Sprintf(`resource "confluent_kafka_mirror_topic" "m%d" {
+  source_kafka_topic { topic_name = "orders" }
+  cluster_link { link_name = "dr" }
+  status = %q
+  %s
+}
+`, len(cluster), status, cluster)
+}
+
+// The listing is of west, whose link dr leads to east.
+func TestDefinitionsOfSeveralClusters(t *testing.T) {
+	const unclear = "wanted-cluster-unclear"
+	for _, c := range []struct{ name, cluster, module, want string }{
+		{"both halves", "west", half("east", "west", 1000) + half("west", "east", 2000), "west set acl.sync.ms to 2000"},
+		{"both halves, and no listed cluster", "", half("east", "west", 1000) + half("west", "east", 2000), "west set acl.sync.ms to 2000"},
+		{"only the other half", "", half("east", "west", 1000), ""},
+		{"two destinations", "west", half("north", "east", 1000) + half("west", "east", 2000), "west set acl.sync.ms to 2000"},
+		{"two destinations, and no listed cluster", "", half("north", "east", 1000) + half("west", "east", 2000), unclear},
+		{"both halves with expressions", "west", half("${var.a}", "${var.b}", 1000) + half("${var.b}", "${var.a}", 2000), unclear},
+		{"an expression whose other cluster fits", "west", half("${var.a}", "west", 1000) + half("${var.b}", "east", 2000), "west set acl.sync.ms to 2000"},
+		{"one expression", "west", half("${var.a}", "${var.b}", 1000) + orders("${var.a}", "PAUSED"), "west set acl.sync.ms to 1000; west orders pause"},
+		{"a link to another cluster", "west", half("west", "north", 1000) + orders("west", "PROMOTED"), unclear},
+		{"one half twice", "west", half("west", "east", 1000) + half("west", "east", 2000), unclear},
+		{"the status of another cluster", "west", orders("west", "ACTIVE") + orders("north", "PROMOTED"), ""},
+		{"the status of one of two clusters", "", orders("west", "ACTIVE") + orders("north", "PROMOTED"), unclear},
+		{"a status at the other end", "", orders("east", "PROMOTED"), ""},
+		{"an irreversible step, and no listed cluster", "", orders("north", "PROMOTED"), unclear},
+		{"a reversible step goes to its own cluster", "", orders("north", "PAUSED"), "north orders pause"},
+		{"a topic without a cluster, and two halves", "west", half("east", "west", 1000) + half("west", "east", 5000) + orders("", "PROMOTED"), unclear},
+		{"a failover", "west", orders("west", "FAILED_OVER"), "west orders failover"},
+		{"a status from a variable", "west", orders("west", "${var.status}"), "wanted-unresolved"},
+		{"an invalid config", "west", half("west", "east", 1) + orders("west", "PROMOTED"), "wanted-invalid"},
+		{"a failover does not wait for a correction", "west", half("west", "east", 1) + orders("west", "FAILED_OVER"), "west orders failover; wanted-invalid"},
+		{"a name from a variable", "west", strings.Replace(half("west", "east", 1000), `"dr"`, "var.name", 1), "wanted-unresolved"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			l := listed(t, `[{"link_name":"dr","remote_cluster":"east","state":"ACTIVE"}]`, `[{"link_name":"dr","mirror_topic_name":"orders","mirror_status":"ACTIVE"}]`,
+				`[{"config_name":"link.mode","config_value":"BIDIRECTIONAL"},{"config_name":"bootstrap.servers","config_value":"a.example.com:9092"}]`)
+			l.LocalCluster = c.cluster
+			module := reader.ReadFile("main.tf", []byte(c.module), reader.Terraform)
+			if got := brief(doctor.Steps(l, []*reader.File{module}, fsm.Conditions{})); got != c.want {
+				t.Errorf("got %q, want %q", got, c.want)
+			}
+		})
+	}
+}
+
+func TestPatternsActLikeNames(t *testing.T) {
+	l := listed(t, twoLinks, `[{"link_name":"dr","state":"ACTIVE"},{"link_name":"up","state":"ACTIVE"}]`)
+	for name, options := range map[string][2]doctor.Options{
+		"unreachable": {{Unreachable: []string{"d*"}}, {Unreachable: []string{"dr"}}},
+		"links":       {{Links: []string{"u?"}, Conditions: fsm.Conditions{Never: fsm.PeerReachable}}, {Links: []string{"up"}, Unreachable: []string{"up"}}},
+		"topics":      {{Topics: []string{"[op]r*"}}, {Topics: []string{"orders", "prices"}}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			byPattern, _ := doctor.Plan(l, nil, fsm.GoalWritable, &options[0])
+			byName, _ := doctor.Plan(l, nil, fsm.GoalWritable, &options[1])
+			if got, want := doctor.Script(byPattern), doctor.Script(byName); got != want || want == "" {
+				t.Errorf("got\n%s\nwant\n%s", got, want)
+			}
+		})
+	}
+}
+
+// A link that works is not failed over because another one, whose mirror topics are not listed, has an outage.
+func TestOutageOfAnUnlistedLink(t *testing.T) {
+	l := listed(t, `[{"link_name":"dr","state":"UNAVAILABLE"},{"link_name":"up","state":"ACTIVE"}]`, `[{"link_name":"up","mirror_topic_name":"prices","mirror_status":"ACTIVE"}]`)
+	if got, want := brief(doctor.Reach(l, fsm.GoalWritable, fsm.Conditions{Never: fsm.PeerReachable})), "plan-outage-unclear; plan-needs-listing"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
