@@ -24,11 +24,11 @@ const (
 
 // Sources of the rows: the check of state changes in Apache's repository, and the code of the prototype.
 var (
-	partitionCheck = cited{"M8", obs, "KTRUNK MirrorPartitionMetadata.java"}
+	partitionCheck = cited{"M8", doc, "KTRUNK MirrorPartitionMetadata.java"}
 	partitionGuess = cited{"M8", inf, "KTRUNK MirrorPartitionMetadata.java; KPROTO MirrorMetadataManager.java"}
-	topicControl   = cited{"M9", obs, "KPROTO ConfigurationControlManager.java"}
-	topicBroker    = cited{"M9", obs, "KPROTO KafkaApis.scala; KPROTO ConfigurationControlManager.java"}
-	topicManager   = cited{"M9", obs, "KPROTO MirrorMetadataManager.java; KPROTO ClusterMirroringIntegrationTest.java"}
+	topicControl   = cited{"M9", inf, "KPROTO ConfigurationControlManager.java"}
+	topicBroker    = cited{"M9", inf, "KPROTO KafkaApis.scala; KPROTO ConfigurationControlManager.java"}
+	topicManager   = cited{"M9", inf, "KPROTO MirrorMetadataManager.java; KPROTO ClusterMirroringIntegrationTest.java"}
 	topicGuess     = cited{"M9", inf, "KPROTO KafkaApis.scala"}
 	topicOpen      = cited{"M1", inf, "own rule: what the sources leave open is refused"}
 )
@@ -39,7 +39,7 @@ func (r Row) when(text string) Row {
 	return r
 }
 
-// KafkaPartition returns the machine of one partition of a mirror topic in Apache Kafka 4.5, which is
+// KafkaPartition returns the machine of one partition of a mirror topic as planned for Apache Kafka 4.5, which is
 // EARLY ACCESS. Each event writes a state: a broker replaces the current one. The table is immutable and
 // shared.
 func KafkaPartition() *Table { return partitionTable }
@@ -124,7 +124,7 @@ const (
 	kafkaDeleteMirror  Event = "delete-mirror"
 )
 
-// KafkaTopic returns the machine of a topic in a mirror of Apache Kafka 4.5, which is EARLY ACCESS. Its
+// KafkaTopic returns the machine of a topic in a mirror as planned for Apache Kafka 4.5, which is EARLY ACCESS. Its
 // state is the one that the operator requested; it does not follow from the states of the partitions. The table
 // is immutable and shared.
 func KafkaTopic() *Table { return topicTable }
@@ -138,7 +138,8 @@ func topicRows() []Row {
 	none, mirroring, paused, stopped := at(kafkaNone), at(kafkaMirroring), at(kafkaPaused), at(kafkaStopped)
 	stays := func(s at, on Event, c cited) Row { return s.goes(on, always, State(s), c) }
 	outside := func(on Event) Row {
-		return none.says(on, always, codes.NotAMirror, "TOPIC_NOT_IN_CLUSTER_MIRROR", topicControl).when("UNKNOWN_TOPIC_OR_PARTITION if there is no such topic")
+		return none.says(on, always, codes.NotAMirror, "UNKNOWN_CLUSTER_MIRROR", topicControl).
+			when("TOPIC_NOT_IN_CLUSTER_MIRROR in another mirror, UNKNOWN_TOPIC_OR_PARTITION if there is no such topic")
 	}
 	open := func(s at, on Event) Row { return s.no(on, always, codes.OutOfPlace, topicOpen) }
 	return []Row{
@@ -152,7 +153,7 @@ func topicRows() []Row {
 		mirroring.goes(kafkaStop, always, kafkaStopped, topicBroker).when("every partition is MIRRORING or PAUSED"),
 		mirroring.says(kafkaStopFailed, always, codes.MirrorFailed, refused+"a partition is FAILED", topicGuess).when("recover has to come first"),
 		mirroring.goes(kafkaPause, always, kafkaPaused, topicBroker).when("every partition is MIRRORING"),
-		mirroring.says(kafkaResume, always, codes.OutOfPlace, refused+"must be paused before resuming", topicControl),
+		mirroring.no(kafkaResume, always, codes.OutOfPlace, topicGuess).when("the broker rejects it: not every partition is PAUSED"),
 		stays(mirroring, kafkaRecover, topicBroker).when("only FAILED partitions move"),
 		mirroring.goes(kafkaExclude, always, kafkaStopped, topicManager).when("topics.exclude now has the topic; it becomes writable"),
 		stays(mirroring, kafkaSourceDeleted, topicManager).when("its partitions are FAILED after two refreshes"),
@@ -162,7 +163,7 @@ func topicRows() []Row {
 		open(paused, kafkaDiscover),
 		paused.goes(kafkaStop, always, kafkaStopped, topicBroker).when("every partition is MIRRORING or PAUSED"),
 		open(paused, kafkaStopFailed),
-		stays(paused, kafkaPause, topicControl),
+		paused.no(kafkaPause, always, codes.MirrorPaused, topicGuess).when("the broker rejects it: not every partition is MIRRORING"),
 		paused.goes(kafkaResume, always, kafkaMirroring, topicBroker).when("every partition is PAUSED"),
 		stays(paused, kafkaRecover, topicBroker).when("only FAILED partitions move"),
 		open(paused, kafkaExclude), open(paused, kafkaSourceDeleted),

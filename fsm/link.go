@@ -40,10 +40,12 @@ var (
 	unpaused = cited{"L17", obs, "LAB4:343"}
 	silent   = cited{"L18", inf, "precedence assumed"}
 	fatal    = cited{"L19", doc, "OAS 20541, 20618, 20771; DOC-IDX"}
-	repaired = cited{"L20", inf, "unpublished"}
-	rotated  = cited{"L15", doc, "DOC-CL; TF 39-53"}
-	noLink   = cited{"L26", doc, "OAS 19726; KCP:359-363"}
-	same     = cited{"M5", inf, "setting a config to its present value"}
+	// No source says in which states a link can fail.
+	alsoFatal = cited{"L19", inf, "OAS 20541, 20618, 20771; DOC-IDX"}
+	repaired  = cited{"L20", inf, "unpublished"}
+	rotated   = cited{"L15", doc, "DOC-CL; TF 39-53"}
+	noLink    = cited{"L26", doc, "OAS 19726; KCP:359-363"}
+	same      = cited{"M5", inf, "setting a config to its present value"}
 )
 
 func linkAbsentRows() []Row {
@@ -77,7 +79,7 @@ func linkPausedRows() []Row {
 		s.goes(EventProbeOK, always, linkPaused, silent),
 		s.goes(EventProbeFailed, always, linkPaused, silent),
 		s.goes(EventRemoteError, always, linkPaused, silent),
-		s.goes(EventLinkFailed, always, linkFailed, fatal),
+		s.goes(EventLinkFailed, always, linkFailed, alsoFatal),
 		s.goes(EventRepaired, always, linkPaused, silent),
 	})
 }
@@ -90,7 +92,7 @@ func linkUnavailableRows() []Row {
 		s.goes(EventProbeOK, always, linkActive, cited{"L13", doc, "DOC-IDX; LAB4:334"}),
 		s.skip(EventProbeFailed, always, codes.AlreadySo, cited{"L12", doc, "DOC-MET; LAB4:301"}),
 		s.goes(EventRemoteError, always, linkUnavailable, cited{"L14", doc, "OAS 20541; CLI list-link-plain.golden"}),
-		s.goes(EventLinkFailed, always, linkFailed, fatal),
+		s.goes(EventLinkFailed, always, linkFailed, alsoFatal),
 		s.goes(EventRepaired, always, linkActive, rotated),
 	})
 }
@@ -105,7 +107,7 @@ func linkFailedRows() []Row {
 		s.skip(EventProbeOK, always, codes.AlreadySo, repaired),
 		s.skip(EventProbeFailed, always, codes.AlreadySo, repaired),
 		s.skip(EventRemoteError, always, codes.AlreadySo, repaired),
-		s.skip(EventLinkFailed, always, codes.AlreadySo, fatal),
+		s.skip(EventLinkFailed, always, codes.AlreadySo, alsoFatal),
 		s.goes(EventRepaired, need(LinkIsPaused), linkPaused, repaired),
 		s.goes(EventRepaired, always, linkActive, repaired),
 	})
@@ -116,7 +118,7 @@ func (s at) present() []Row {
 	return []Row{
 		s.says(EventCreateLink, always, codes.LinkExists, textLinkExists, cited{"L7", doc, "OAS 19753; KCP clusterlink.go:781-785"}),
 		s.no(EventDeleteLink, Guard{Need: LiveMirrors, Forbid: Force}, codes.LiveMirrors, cited{"L22", doc, "KCP migrate_clusterlink_test.go:347; L23"}),
-		s.goes(EventDeleteLink, need(LiveMirrors), linkAbsent, cited{"L24", doc, "OAS 7911-7940; LAB13"}),
+		s.goes(EventDeleteLink, need(LiveMirrors), linkAbsent, cited{"L24", inf, "OAS 7911-7940; LAB13"}),
 		s.goes(EventDeleteLink, always, linkAbsent, cited{"L21", doc, "DOC-IDX; KCP migrate_clusterlink_test.go:345-365"}),
 		s.goes(EventConfigChange, always, State(s), cited{"L30", doc, "OAS 9410"}),
 	}

@@ -54,7 +54,7 @@ var (
 	drop    = cited{"T9", inf, "TF resource delete; by analogy"}
 	waiting = cited{"T17", inf, "no evidence"}
 	forced  = cited{"L24", inf, "LAB13; OAS 7911-7940"}
-	midway  = cited{"T36", inf, "no evidence"}
+	midway  = cited{"T36", inf, "own model; an untested runbook uses it"}
 	halfway = cited{"T37", inf, "no evidence"}
 	reverse = cited{"T40", doc, "OAS 11618, 11889; LAB1; PAT2"}
 	fencing = cited{"T40", obs, "LAB3 README:165-266; PAT2"}
@@ -179,8 +179,8 @@ func pendingStoppedRows() []Row {
 		s.skip(EventSynchronized, need(ReverseUnderWay), codes.AlreadySo, report),
 		s.no(EventSynchronized, always, codes.OutOfPlace, report),
 		s.ok(EventDrained, need(FailoverUnderWay), link.MirrorStopped, cited{"T30", doc, "OAS 10805; TF 280; LAB1"}),
-		s.no(EventDrained, without(CaughtUp), codes.NotCaughtUp, cited{"T23", obs, "DOC-MT as paraphrased; PAT1"}),
-		s.no(EventDrained, without(Synced), codes.NotSynced, cited{"T23", obs, "DOC-MT as paraphrased; PAT1"}),
+		s.no(EventDrained, without(CaughtUp), codes.NotCaughtUp, cited{"T23", inf, "DOC-MT as paraphrased; PAT1"}),
+		s.no(EventDrained, without(Synced), codes.NotSynced, cited{"T23", inf, "DOC-MT as paraphrased; PAT1"}),
 		s.no(EventDrained, need(GroupActive), codes.GroupInUse, cited{"T24", obs, "LAB10; LAB3 README:266"}),
 		s.ok(EventDrained, always, link.MirrorStopped, cited{"T23", obs, "DOC-MT as paraphrased; PAT1; PAT2; T42"}),
 		s.ok(EventStalled, always, link.MirrorPendingStopped, cited{"T25", doc, "ISS-kcp371; KCP workflow_test.go:730-778; T24"}),
@@ -230,7 +230,7 @@ func failedRows() []Row {
 
 func pendingSynchronizeRows() []Row {
 	s := at(pendingSynchronize)
-	catchUp := cited{"T41", obs, "LAB11; PAT2"}
+	catchUp := cited{"T41", inf, "LAB11; PAT2"}
 	return s.and(s.pending(), []Row{
 		s.ok(EventFailover, need(midReverseFailover), link.MirrorPendingStopped, midway),
 		s.no(EventFailover, always, codes.MidReverse, midway),
@@ -278,7 +278,7 @@ func pendingSetupRows() []Row {
 		s.no(EventOffsetsAgreed, unfenced, codes.NotFenced, cited{"T50", inf, ours}),
 		s.no(EventOffsetsAgreed, need(GroupActive), codes.GroupInUse, cited{"T51", obs, "LAB2:192,421"}),
 		s.ok(EventOffsetsAgreed, always, link.MirrorPendingRestore, cited{"T51", obs, "LAB2:295; PAT1"}),
-		s.ok(EventStalled, always, link.MirrorPendingSetupForRestore, cited{"T53", doc, "OAS 20628; LAB2:421"}),
+		s.ok(EventStalled, always, link.MirrorPendingSetupForRestore, cited{"T53", obs, "OAS 20628; LAB2:421"}),
 	}, s.fence(), s.noSource())
 }
 

@@ -56,7 +56,7 @@ func taskActiveRows() []Row {
 		s.goes(EventTaskEnable, without(Filtered), taskInError, unset),
 		s.skip(EventTaskEnable, always, codes.AlreadySo, enabled),
 		s.goes(EventTaskDisable, always, taskOff, disabled),
-		s.goes(EventTaskError, need(GroupActive), taskActive, cited{"K8", doc, "OAS 20628; LAB10"}),
+		s.goes(EventTaskError, need(GroupActive), taskActive, cited{"K8", inf, "OAS 20628; LAB10"}),
 		s.goes(EventTaskError, always, taskInError, failing),
 		s.goes(EventTaskRecover, always, taskActive, healing),
 	}

@@ -12,23 +12,23 @@ var fetchKeys = keyRows(Key{
 	{
 		Name: "link.fetcher.max.lagging.partitions", Type: TypeInt, Availability: platformListed, Default: "-1", Bounds: likely(-1),
 		Doc:    "Judging by its name, the number of lagging partitions one fetcher may carry, with -1 for no limit.",
-		Source: "CPCAP 137",
+		Source: "CPCAP 137", Confidence: Observed,
 	},
 	{
 		Name: "link.fetcher.lagging.partition.ms", Type: TypeInt, Availability: platformListed, Default: "300000", Bounds: likely(0),
 		Doc:    "Judging by its name, the time for which a partition must lag before it counts as lagging.",
-		Source: "CPCAP 131",
+		Source: "CPCAP 131", Confidence: Observed,
 	},
 	{
 		Name: "link.fetcher.enforce.max.lagging.partitions.ms", Type: TypeInt, Availability: platformListed,
 		Default: "300000", Bounds: likely(0),
 		Doc:    "Judging by its name, the period or grace time in which the limit on lagging partitions is enforced.",
-		Source: "CPCAP 125",
+		Source: "CPCAP 125", Confidence: Observed,
 	},
 	{
 		Name: "confluent.replica.fetch.backoff.max.ms", Type: TypeInt, Availability: platformListed, Default: "1000", Bounds: likely(0),
 		Doc:    "Judging by its name, the longest pause between failed fetches.",
-		Source: "CPCAP 84",
+		Source: "CPCAP 84", Confidence: Observed,
 	},
 	{
 		Name: "replica.fetch.backoff.ms", Type: TypeInt, Default: "1000", Bounds: atLeast(0),
@@ -74,7 +74,7 @@ var clientKeys = keyRows(Key{
 	{
 		Name: "reverse.connection.setup.timeout.ms", Type: TypeInt, Availability: platformListed, Default: "60000", Bounds: likely(1),
 		Doc:    "Judging by its name, the time allowed for setting up a connection in the reverse direction.",
-		Source: "CPCAP 498",
+		Source: "CPCAP 498", Confidence: Observed,
 	},
 	{
 		Name: "bootstrap.servers", Type: TypeList, Availability: bothListed, Connections: outbound, NonEmpty: true,

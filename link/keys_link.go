@@ -56,7 +56,7 @@ var linkKeys = keyRows(Key{
 		Name: "cluster.link.paused", Type: TypeBoolean,
 		Availability: Availability{Products: onPlatform, ListedPlatform: true, MutablePlatform: Yes}, Modes: allModes, Default: "false",
 		Doc:    "While true, the link fetches nothing and runs no sync task, but keeps its mirrors and settings.",
-		Source: "CPCAP 57; LAB4 README.md:205, 336; LAB15",
+		Source: "CPCAP 57; LAB4 README.md:205, 336; LAB15", Confidence: Observed,
 	},
 	{
 		Name: "cluster.link.retry.timeout.ms", Type: TypeInt, Availability: fixedInCloud, Default: "300000", Bounds: likely(0),
@@ -67,13 +67,13 @@ var linkKeys = keyRows(Key{
 		Name: "availability.check.ms", Type: TypeInt, Availability: platformListed, Modes: allModes, Default: "60000",
 		Bounds: likely(1),
 		Doc:    "Time between two probes of whether the other cluster can be reached.",
-		Source: "CPCAP 39",
+		Source: "CPCAP 39", Confidence: Observed,
 	},
 	{
 		Name: "availability.check.consecutive.failure.threshold", Type: TypeInt, Availability: platformListed, Modes: allModes,
 		Default: "5", Bounds: likely(1),
 		Doc:    "Number of failed probes in a row after which the other cluster counts as unavailable.",
-		Source: "CPCAP 33",
+		Source: "CPCAP 33", Confidence: Observed,
 	},
 	{
 		Name: "acl.sync.enable", Type: TypeBoolean, Default: "false",

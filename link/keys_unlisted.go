@@ -14,13 +14,13 @@ var providerKeys = keyRows(Key{
 		Name: "config.providers.file.class", Type: TypeClass, Sensitive: true,
 		DependsOn: "config.providers contains file",
 		Doc:       "Class of the config provider that is named file.",
-		Source:    "CPCAP 79",
+		Source:    "CPCAP 79", Confidence: Observed,
 	},
 	{
 		Name: storedSecret + family, Category: CategoryInternal, Type: TypePassword,
 		Availability: Availability{Products: onPlatform, MutablePlatform: No}, Sensitive: true,
 		Doc:    "Form in which Confluent Platform stores an encrypted secret of the link, seen in metadata dumps and not for users to set.",
-		Source: "LAB4 README.md:189-205",
+		Source: "LAB4 README.md:189-205", Confidence: Observed,
 	},
 	{
 		Name: "dest.cluster.id", Category: CategoryPseudo, Type: TypeString,

@@ -30,7 +30,7 @@ type LinkConfigData struct {
 
 	// OldNames also writes the flags under their former names default, read_only and
 	// sensitive, which Confluent Platform's specification has and older clients read
-	// (CPSPEC, CPSDK). Reading sets it if it finds them.
+	// (CPOAS, CPSDK). Reading sets it if it finds them.
 	OldNames bool `json:"-"`
 
 	Extra map[string]json.RawMessage `json:",embed"`

@@ -73,7 +73,7 @@ var (
 		Example: `{"act":{"current":[{"name":"bootstrap.servers","value":"broker-a.example.com:9092"},{"name":"acl.sync.enable","value":"true"},{"name":"acl.filters","value":"{\"aclFilters\":[{\"resourceFilter\":{\"resourceType\":\"ANY\",\"patternType\":\"ANY\"},\"accessFilter\":{\"operation\":\"ANY\",\"permissionType\":\"ANY\"}}]}"}],"of":"alter"},"body":{"data":[{"name":"acl.sync.enable","value":"false","operation":"SET"}]}}`,
 	}
 	ruleChangeNoData = &Rule{
-		Code: "change-without-data", Severity: SeverityError, Confidence: link.Documented, Source: "OAS 20490",
+		Code: "change-without-data", Severity: SeverityError, Confidence: link.Documented, Source: "OAS 19825",
 		Title:   "The request has no member data.",
 		Why:     "The API requires it.",
 		Cure:    "Add the changes as an array in data.",

@@ -29,6 +29,14 @@ var inferredErrors = map[link.Code]string{
 	ruleRedactedSent.Code:  "only this library writes the text, and its own clusters reject it",
 	ruleClusterIDSent.Code: "it can't be the id that the other cluster reports",
 	ruleLinkName.Code:      "the refusal is documented, the grammar behind it is not",
+	codes.MalformedEmpty:   "there is nothing to check, so the answer can't be yes",
+	"link-id-malformed":    "the id must equal that of the other half, and every known id has this form",
+
+	"acl-sync-with-prefix":       "two third parties repeat a part of the documentation that could not be read",
+	"group-prefix-bidirectional": "a third party quotes a part of the documentation that could not be read",
+
+	"kafka-mirror-command":          "the only implementation of the tool, a prototype, rejects it",
+	"kafka-mirror-refused-in-state": "the only implementation of the request, a prototype, rejects it",
 }
 
 func TestCatalogue(t *testing.T) {

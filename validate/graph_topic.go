@@ -43,7 +43,7 @@ var (
 		Example: `{"act":{"graph":[{"name":"east","from":"cluster-a","to":"cluster-c","topics":{"topicFilters":[{"name":"*","patternType":"LITERAL","filterType":"INCLUDE"}]}},{"name":"west","from":"cluster-b","to":"cluster-c","topics":{"topicFilters":[{"name":"*","patternType":"LITERAL","filterType":"INCLUDE"}]}}]}}`,
 	}
 	ruleGraphChain = &Rule{
-		Code: "graph-chain-with-prefix", Severity: SeverityWarning, Confidence: link.Observed, Source: "LAB13; LAB11",
+		Code: "graph-chain-with-prefix", Severity: SeverityWarning, Confidence: link.Inferred, Source: "LAB13; LAB11",
 		Title:   "A link with a prefix should copy mirror topics by auto-create.",
 		Why:     "On a link with a prefix, auto-create skips mirror topics.",
 		Cure:    "Remove the prefix, exclude the mirror topics, or create their mirrors by request.",

@@ -74,7 +74,7 @@ var (
 		Example: exampleWith("remote_cluster_id=cluster-a", "cluster_link_id=AAECAwQFBgcICQoLDA0ODw", "link.mode=BIDIRECTIONAL", "connection.mode=INBOUND"),
 	}
 	ruleLinkID = &Rule{
-		Code: "link-id-malformed", Severity: SeverityError, Confidence: link.Documented, Source: "OAS 20519-20523; CFKX 926-936",
+		Code: "link-id-malformed", Severity: SeverityError, Confidence: link.Inferred, Source: "OAS 20519-20523, 22158-22215; P12",
 		Title:   "cluster_link_id is not the id of a link.",
 		Why:     "A link id has 22 characters of base64url.",
 		Cure:    "Copy the id from the listing of the other half.",

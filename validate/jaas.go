@@ -46,7 +46,7 @@ var (
 		Example: exampleWith("security.protocol=SASL_SSL", "sasl.mechanism=PLAIN", `sasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule required username="alice" password=$PASSWORD;`),
 	}
 	ruleJAASBackslash = &Rule{
-		Code: "jaas-backslash", Severity: SeverityWarning, Confidence: link.Observed, Source: "APACHE JaasConfig.java",
+		Code: "jaas-backslash", Severity: SeverityWarning, Confidence: link.Observed, Source: "APACHE JaasConfig.java; KRUN",
 		Title:   "A quoted JAAS value contains a backslash.",
 		Why:     "It starts an escape sequence, so the secret changes.",
 		Cure:    "Use two backslashes for one.",
@@ -60,7 +60,7 @@ var (
 		Example: exampleWith("security.protocol=SASL_SSL", "sasl.mechanism=PLAIN", `sasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule required username="alice" password="wonder ";`),
 	}
 	ruleJAASTwice = &Rule{
-		Code: "jaas-option-twice", Severity: SeverityWarning, Confidence: link.Observed, Source: "APACHE JaasConfig.java",
+		Code: "jaas-option-twice", Severity: SeverityWarning, Confidence: link.Observed, Source: "APACHE JaasConfig.java; KRUN",
 		Title:   "The login module has the same option twice.",
 		Why:     "Kafka uses the last one.",
 		Cure:    "Remove one of them.",

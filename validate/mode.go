@@ -20,7 +20,7 @@ var (
 		Example: exampleWith("connection.mode=DIALS"),
 	}
 	ruleSourceInbound = &Rule{
-		Code: "source-inbound", Severity: SeverityError, Confidence: link.Documented, Source: "TF 963; CFKX 281-282",
+		Code: "source-inbound", Severity: SeverityError, Confidence: link.Documented, Source: "TF 963",
 		Title:   "A SOURCE half has connection.mode=INBOUND.",
 		Why:     "A SOURCE half always opens the connection.",
 		Cure:    "Set connection.mode=OUTBOUND here and connection.mode=INBOUND on the DESTINATION half, or set link.mode=DESTINATION here.",

@@ -20,7 +20,7 @@ var (
 		Example: `{"body":{"remote_cluster_id":"cluster-b","configs":[{"name":"link.mode","value":"BIDIRECTIONAL"},{"name":"connection.mode","value":"INBOUND"}]},"other":{"body":{"remote_cluster_id":"cluster-a","configs":[{"name":"link.mode","value":"BIDIRECTIONAL"},{"name":"connection.mode","value":"INBOUND"}]}}}`,
 	}
 	rulePairModes = &Rule{
-		Code: "pair-modes", Severity: SeverityError, Confidence: link.Documented, Source: "CFKX 281-282; TF 963",
+		Code: "pair-modes", Severity: SeverityError, Confidence: link.Documented, Source: "CFKX 330-339; TF 963",
 		Title:   "The modes of the two halves don't match.",
 		Why:     "One link needs SOURCE with DESTINATION and INBOUND, or BIDIRECTIONAL on both halves.",
 		Cure:    "Change link.mode or connection.mode of one half.",

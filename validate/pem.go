@@ -12,7 +12,7 @@ import (
 
 var (
 	rulePEMMarker = &Rule{
-		Code: "pem-marker", Severity: SeverityWarning, Confidence: link.Observed, Source: "APACHE DefaultSslEngineFactory.java",
+		Code: "pem-marker", Severity: SeverityWarning, Confidence: link.Observed, Source: "APACHE DefaultSslEngineFactory.java; KRUN",
 		Title:   "A PEM marker is not standard.",
 		Why:     "Kafka accepts any number of hyphens, but other tools need five; and it ignores a block without whitespace after its markers.",
 		Cure:    "Use five hyphens on each side, and a line break after each marker.",
@@ -54,14 +54,14 @@ var (
 		Example: exampleWith("security.protocol=SSL", "ssl.keystore.type=PEM", "ssl.keystore.certificate.chain=CHAIN", "ssl.keystore.key=-----BEGIN RSA PRIVATE KEY----- MIIB -----END RSA PRIVATE KEY-----"),
 	}
 	rulePEMEncryption = &Rule{
-		Code: "pem-key-encryption", Severity: SeverityWarning, Confidence: link.Observed, Source: "APACHE DefaultSslEngineFactory.java",
+		Code: "pem-key-encryption", Severity: SeverityWarning, Confidence: link.Observed, Source: "APACHE DefaultSslEngineFactory.java; KRUN",
 		Title:   "The private key is encrypted in a form that only newer versions of Java can read.",
 		Why:     "Brokers with Java 17 or older reject PBES2, the default of openssl.",
 		Cure:    "Encrypt it with openssl pkcs8 -topk8 -v1 PBE-SHA1-3DES, unless the brokers have Java 21.",
 		Example: exampleWith("security.protocol=SSL", "ssl.keystore.type=PEM", "ssl.keystore.certificate.chain=CHAIN", "ssl.key.password=SECRET", "ssl.keystore.key=-----BEGIN ENCRYPTED PRIVATE KEY----- MBIwDQYJKoZIhvcNAQUNBQAEAQA= -----END ENCRYPTED PRIVATE KEY-----"),
 	}
 	rulePEMOrder = &Rule{
-		Code: "pem-chain-order", Severity: SeverityError, Confidence: link.Observed, Source: "APACHE DefaultSslEngineFactory.java",
+		Code: "pem-chain-order", Severity: SeverityError, Confidence: link.Observed, Source: "APACHE DefaultSslEngineFactory.java; KRUN",
 		Title:   "The certificates of the chain are not in order.",
 		Why:     "Java rejects a chain in which a certificate is not followed by that of its issuer.",
 		Cure:    "Begin with the certificate of the key, followed by that of its issuer, and so on.",

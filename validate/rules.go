@@ -9,7 +9,7 @@ import (
 // problems.
 var decoderRules = []*Rule{
 	{
-		Code: codes.MalformedEmpty, Severity: SeverityError, Confidence: link.Documented, Source: "SEED; OAS 16870",
+		Code: codes.MalformedEmpty, Severity: SeverityError, Confidence: link.Inferred, Source: "SEED; OAS 16870",
 		Title:   "The body is empty.",
 		Why:     "There is nothing to create.",
 		Cure:    `Send a JSON object such as {"configs":[{"name":"bootstrap.servers","value":"broker-a.example.com:9092"}]}.`,
@@ -78,14 +78,14 @@ var decoderRules = []*Rule{
 		Example: `{"body":{"source_cluster_id":"cluster-a","source_cluster_id":"cluster-a","configs":[{"name":"bootstrap.servers","value":"broker-a.example.com:9092"}]}}`,
 	},
 	{
-		Code: codes.MissingName, Severity: SeverityError, Confidence: link.Documented, Source: "SEED; OAS 20532",
+		Code: codes.MissingName, Severity: SeverityError, Confidence: link.Documented, Source: "SEED; OAS 20490",
 		Title:   "A config has no name.",
 		Why:     "The API requires it.",
 		Cure:    "Add the member name with the key.",
 		Example: `{"body":{"configs":[{"name":"bootstrap.servers","value":"broker-a.example.com:9092"},{"value":"x"}]}}`,
 	},
 	{
-		Code: codes.MissingValue, Severity: SeverityError, Confidence: link.Documented, Source: "SEED; OAS 20532",
+		Code: codes.MissingValue, Severity: SeverityError, Confidence: link.Documented, Source: "SEED; OAS 20490",
 		Title:   "A config has no value.",
 		Why:     "The API requires it.",
 		Cure:    "Add a value, or remove the config.",
@@ -148,7 +148,7 @@ var decoderRules = []*Rule{
 		Example: `{"format":"cfk","text":"kind: Service\n"}`,
 	},
 	{
-		Code: codes.StrayArgument, Severity: SeverityWarning, Confidence: link.Observed, Source: "CLI command_link_create.go",
+		Code: codes.StrayArgument, Severity: SeverityWarning, Confidence: link.Documented, Source: "CLI command_link_create.go",
 		Title:   "The command ignores an argument.",
 		Why:     "A config that was meant is not set.",
 		Cure:    "Add a comma or --config before the argument, or quote it together with the previous one.",
@@ -169,14 +169,14 @@ var decoderRules = []*Rule{
 		Example: `{"format":"terraform","text":"resource \"confluent_kafka_mirror_topic\" \"orders\" {\n  status = \"PROMOTTED\"\n  source_kafka_topic {\n    topic_name = \"orders\"\n  }\n  cluster_link {\n    link_name = \"west\"\n  }\n}\n"}`,
 	},
 	{
-		Code: codes.HalvesAtOnce, Severity: SeverityWarning, Confidence: link.Inferred, Source: "CFK README 896-936; TF resource_cluster_link.go",
+		Code: codes.HalvesAtOnce, Severity: SeverityWarning, Confidence: link.Inferred, Source: "CFKX 896-936; TF resource_cluster_link.go",
 		Title:   "Terraform may create both halves of a link at the same time.",
 		Why:     "The INBOUND half must exist before the OUTBOUND half. Of two OUTBOUND halves, the second takes the id of the first.",
 		Cure:    "Add depends_on to the half that opens the connection, with the other half.",
 		Example: `{"format":"terraform","text":"resource \"confluent_cluster_link\" \"east\" {\n  link_name = \"both\"\n  link_mode = \"BIDIRECTIONAL\"\n  local_kafka_cluster {\n    id = \"lkc-a\"\n    credentials {\n      key    = \"K\"\n      secret = \"S\"\n    }\n  }\n  remote_kafka_cluster {\n    id                 = \"lkc-b\"\n    bootstrap_endpoint = \"broker-b.example.com:9092\"\n    credentials {\n      key    = \"K\"\n      secret = \"S\"\n    }\n  }\n}\nresource \"confluent_cluster_link\" \"west\" {\n  link_name = \"both\"\n  link_mode = \"BIDIRECTIONAL\"\n  local_kafka_cluster {\n    id = \"lkc-b\"\n    credentials {\n      key    = \"K\"\n      secret = \"S\"\n    }\n  }\n  remote_kafka_cluster {\n    id                 = \"lkc-a\"\n    bootstrap_endpoint = \"broker-a.example.com:9092\"\n    credentials {\n      key    = \"K\"\n      secret = \"S\"\n    }\n  }\n}\n"}`,
 	},
 	{
-		Code: codes.UnknownField, Severity: SeverityWarning, Confidence: link.Observed, Source: "CRD; TF resource_cluster_link.go",
+		Code: codes.UnknownField, Severity: SeverityWarning, Confidence: link.Documented, Source: "CRD; TF resource_cluster_link.go",
 		Title:   "The tool's resource probably has no such field.",
 		Why:     "Terraform rejects unknown fields, and Kubernetes ignores them: the config that was meant is not set.",
 		Cure:    "Correct the name, or check whether your version of the tool has this field.",
@@ -286,7 +286,7 @@ var operationRules = []*Rule{
 		Example: `{"format":"cli","text":"confluent kafka link create south --cluster lkc-b --source-cluster lkc-a --source-bootstrap-server broker-a.example.com:9092 --source-api-key K --source-api-secret S\nconfluent kafka link create west --cluster lkc-b --source-cluster lkc-a --source-bootstrap-server broker-a.example.com:9092 --source-api-key K --source-api-secret S\nconfluent kafka mirror create orders --cluster lkc-b --link west\nconfluent kafka mirror create orders --cluster lkc-b --link south\n"}`,
 	},
 	{
-		Code: codes.HalvesOrder, Severity: SeverityWarning, Confidence: link.Documented, Source: "KCP internal/migrate/clusterlink/reconciler.go:388-400; CFK README 896-936",
+		Code: codes.HalvesOrder, Severity: SeverityWarning, Confidence: link.Documented, Source: "KCP internal/migrate/clusterlink/reconciler.go:388-400; CFKX 896-936",
 		Title:   "The OUTBOUND half is created before the INBOUND half.",
 		Why:     "The service looks for the other half, finds none and rejects the request.",
 		Cure:    "Create the INBOUND half first.",

@@ -30,14 +30,14 @@ var outsideRules = []*Rule{
 		Example: `{"format":"terraform","text":"{\"resource_changes\":[{\"type\":\"confluent_cluster_link\",\"change\":{\"actions\":[\"delete\",\"create\"],\"before\":{\"link_name\":\"west\"},\"after\":{\"link_name\":\"west\",\"source_kafka_cluster\":[{\"id\":\"lkc-a\",\"bootstrap_endpoint\":\"broker-a.example.com:9092\",\"credentials\":[{\"key\":\"K\",\"secret\":\"S\"}]}]}}}]}"}`,
 	},
 	{
-		Code: "verb-not-in-release", Severity: SeverityError, Confidence: link.Documented, Source: "LAB13",
-		Title:   "This release doesn't have the verb.",
-		Why:     "The service rejects the request.",
+		Code: "verb-not-in-release", Severity: SeverityWarning, Confidence: link.Inferred, Source: "LAB13",
+		Title:   "This release probably doesn't have the verb.",
+		Why:     "The service would reject the request. Only a third party names the first release.",
 		Cure:    "Upgrade the cluster.",
 		Example: `{"format":"cli","edition":"platform:7.5","text":"kafka-mirrors --bootstrap-server b:9092 --describe --links west\nkafka-mirrors --bootstrap-server b:9092 --reverse-and-start --topics orders\n"}`,
 	},
 	{
-		Code: "restore-loses-data", Severity: SeverityWarning, Confidence: link.Documented, Source: "LAB13; LAB1",
+		Code: "restore-loses-data", Severity: SeverityWarning, Confidence: link.Inferred, Source: "LAB1",
 		Title:   "In this release, truncate-and-restore can lose data.",
 		Why:     "Topics with Tiered Storage can lose or corrupt records without a message.",
 		Cure:    "Upgrade the cluster first.",

@@ -31,7 +31,7 @@ var (
 		Example: exampleWith("destination_cluster_id=cluster-b", "link.mode=SOURCE", "consumer.offset.sync.enable=true"),
 	}
 	ruleACLWithPrefix = &Rule{
-		Code: "acl-sync-with-prefix", Severity: SeverityError, Confidence: link.Documented, Source: "DOC-CL; LAB13; LAB11",
+		Code: "acl-sync-with-prefix", Severity: SeverityError, Confidence: link.Inferred, Source: "LAB13; LAB11",
 		Title:   "A link has both ACL sync and a prefix.",
 		Why:     "The documentation excludes this combination.",
 		Cure:    "Set acl.sync.enable=false, or remove the prefix.",
@@ -45,7 +45,7 @@ var (
 		Example: exampleWith("remote_cluster_id=cluster-b", "link.mode=BIDIRECTIONAL", "acl.sync.enable=true", `acl.filters={"aclFilters":[{"resourceFilter":{"resourceType":"any","patternType":"any"},"accessFilter":{"operation":"any","permissionType":"any"}}]}`),
 	}
 	ruleGroupPrefixBidirectional = &Rule{
-		Code: "group-prefix-bidirectional", Severity: SeverityError, Confidence: link.Documented, Source: "LAB12; DOC-CL",
+		Code: "group-prefix-bidirectional", Severity: SeverityError, Confidence: link.Inferred, Source: "LAB12, which quotes DOC-CL",
 		Title:   "A bidirectional link has consumer.group.prefix.enable=true.",
 		Why:     "The service rejects it as an invalid configuration.",
 		Cure:    "Remove it.",

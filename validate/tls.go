@@ -67,7 +67,7 @@ var (
 		Example: exampleWith("security.protocol=SSL", "ssl.keystore.type=PEM", "ssl.keystore.certificate.chain=CHAIN", "ssl.keystore.key=-----BEGIN ENCRYPTED PRIVATE KEY----- MIIB -----END ENCRYPTED PRIVATE KEY-----"),
 	}
 	rulePEMKeyPlain = &Rule{
-		Code: "pem-key-not-encrypted", Severity: SeverityError, Confidence: link.Observed, Source: "APACHE DefaultSslEngineFactory.java",
+		Code: "pem-key-not-encrypted", Severity: SeverityError, Confidence: link.Observed, Source: "APACHE DefaultSslEngineFactory.java; KRUN",
 		Title:   "A key password is set, but the private key is not encrypted.",
 		Why:     "Kafka tries to decrypt the key, and rejects it.",
 		Cure:    "Remove ssl.key.password, or use the encrypted key.",

@@ -83,7 +83,7 @@ var (
 		Example: exampleWith("cluster.link.prefix=east/"),
 	}
 	rulePrefixLength = &Rule{
-		Code: "prefix-length", Severity: SeverityWarning, Confidence: link.Observed, Source: "LAB13; CRD",
+		Code: "prefix-length", Severity: SeverityWarning, Confidence: link.Inferred, Source: "LAB13; CRD",
 		Title:   "The prefix is longer than 12 characters.",
 		Why:     "One source documents 12 as the maximum, another 255.",
 		Cure:    "Use a shorter prefix; it can't be changed later.",

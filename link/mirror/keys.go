@@ -2,8 +2,8 @@
 // clusters (KIP-1279), and checks their values. A mirror lives on its destination, like a
 // link of mode DESTINATION.
 //
-// EARLY ACCESS: Apache Kafka 4.5 has mirrors switched off by default, and their settings, states
-// and tools may still change. This package will follow.
+// EARLY ACCESS: mirrors are planned for Apache Kafka 4.5, which is not released yet. They will be switched off by
+// default, and their settings, states and tools may still change. This package will follow.
 package mirror
 
 import (
@@ -15,7 +15,7 @@ import (
 )
 
 // EarlyAccess warns that the feature is not final; every output about mirrors contains it.
-const EarlyAccess = "early access: Apache Kafka 4.5 has cluster mirrors switched off by default, and they may still change"
+const EarlyAccess = "early access: cluster mirrors are planned for Apache Kafka 4.5, switched off by default, and may still change"
 
 // The sections of the reference.
 const (
@@ -34,11 +34,15 @@ func complete(c link.Category, rows []link.Key) []link.Key {
 		k.Category = cmp.Or(k.Category, c)
 		k.HasDefault = k.HasDefault || k.Default != ""
 		k.Modes, k.Connections, k.Products = []link.Mode{link.ModeDestination}, []link.ConnectionMode{link.ConnectionOutbound}, []link.Product{link.Kafka}
-		k.Since = "Apache Kafka 4.5, early access"
-		k.Confidence = cmp.Or(k.Confidence, link.Observed)
+		k.Since = "planned for Apache Kafka 4.5, early access"
 		k.Source = cmp.Or(k.Source, map[link.Category]link.Source{
 			categoryMirror: "KTRUNK ClusterMirrorConfig.java", categorySecurity: "KTRUNK ClusterMirrorConfig.java; APACHE SaslConfigs.java and SslConfigs.java",
 		}[k.Category], "KTRUNK ClusterMirrorBrokerConfig.java")
+
+		k.Confidence = link.Documented
+		if strings.HasPrefix(string(k.Source), "KPROTO") {
+			k.Confidence = link.Inferred
+		}
 	}
 	return rows
 }

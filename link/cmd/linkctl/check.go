@@ -23,7 +23,7 @@ The operations of scripts, plans and modules on existing links and mirror topics
 checked in the order of the file: a verb in a state that does not allow it, a mirror
 topic with another prefix than its link's, a failover without a check of the lag.
 
-Cluster mirrors of Apache Kafka 4.5 are early access. Their properties are recognized by
+Cluster mirrors are planned for Apache Kafka 4.5 as early access. Their properties are recognized by
 a setting that only mirrors have, such as topics.include, or by --edition kafka:4.5, and
 their commands, kafka-cluster-mirrors.sh, in every script.
 

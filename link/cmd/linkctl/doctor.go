@@ -23,7 +23,7 @@ descriptions of links, mirror topics, configs and tasks, in JSON from the API, a
 json or yaml from the confluent command, or from kafka-cluster-links, kafka-mirrors,
 kafka-configs and kafka-replica-status. It can be copied from a terminal, a ticket or a log.
 It also reads kafka-cluster-mirrors.sh --list and --describe, with --failed or --json, for
-the cluster mirrors of Apache Kafka 4.5 (early access). All files together describe the cluster.
+the cluster mirrors planned for Apache Kafka 4.5 (early access). All files together describe the cluster.
 
   confluent kafka link list -o json | linkctl doctor -
 

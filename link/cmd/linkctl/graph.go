@@ -19,7 +19,7 @@ From these ids, graph also infers the cluster of each half. To set it yourself, 
 definition N of a file, counted from 0. The flag may be repeated; the most specific one
 applies. If a cluster of a link is unknown, fewer rules apply.
 
-The graph includes cluster mirrors of Apache Kafka 4.5 (early access): those that
+The graph includes the cluster mirrors planned for Apache Kafka 4.5 (early access): those that
 kafka-cluster-mirrors.sh creates in a script, and the settings of a mirror in a file with a
 --local-cluster, which may also be an address. It reports mirrors that copy a topic in a
 cycle, and two mirrors that copy the same topic to one cluster.

@@ -13,7 +13,7 @@ task (a task that a link runs). Every event has a verdict in every state: accept
 reject. The formats markdown and json show each verdict with its guards, confidence and
 source; quint is a specification in the language Quint, for its tools.
 
-partition and topic belong to cluster mirrors of Apache Kafka 4.5 (early access). Brokers set
+partition and topic belong to cluster mirrors, planned for Apache Kafka 4.5 (early access). Brokers set
 the state of a partition; an operator sets that of a topic.
 `
 
