@@ -208,7 +208,7 @@ func PeerNews(mine MirrorState, status link.MirrorStatus, sequence uint32, offse
 	return MirrorEvent{}, false
 }
 
-// MidReverse is the effect of failover during a reverse, which is undocumented (M6).
+// MidReverse is the effect of failover during a reverse, which is undocumented.
 // The zero value rejects it.
 type MidReverse uint8
 

@@ -25,7 +25,7 @@ const (
 	Promoted
 	FailedOver
 	Reversed
-	// LinkDeleted: the link was deleted by force while the mirror was active (L24).
+	// LinkDeleted: the link was deleted by force while the mirror was active.
 	LinkDeleted
 )
 
@@ -125,7 +125,7 @@ type TaskStatus struct {
 	// states of the API.
 	State link.TaskState
 	// Error and Message are the reason why the task is IN_ERROR, or the part that an
-	// ACTIVE task skips because it can't do it (K8).
+	// ACTIVE task skips because it can't do it.
 	Error   link.TaskErrorCode
 	Message string
 }
@@ -148,7 +148,7 @@ func DisplayLink(l HalfState) link.LinkState {
 }
 
 // DisplayMirror returns the mirror_status that the API shows for a stored status
-// while the link is in state l (M3): a link that is not ACTIVE hides the status
+// while the link is in state l: a link that is not ACTIVE hides the status
 // of its mirror topics, except STOPPED, FAILED, PAUSED and statuses that this
 // package does not know. Partitions always show the stored status (LAB5).
 func DisplayMirror(stored link.MirrorStatus, l HalfState) link.MirrorStatus {
@@ -218,7 +218,7 @@ func Category(displayed link.MirrorStatus) link.StateCategory {
 }
 
 // Writable reports whether producers may write to a topic with this stored
-// status: only to ordinary and STOPPED topics (T10; observed for ACTIVE).
+// status: only to ordinary and STOPPED topics (observed for ACTIVE).
 func Writable(stored link.MirrorStatus) bool {
 	return stored == Regular || stored == link.MirrorStopped
 }

@@ -54,8 +54,8 @@ func (v Verdict) Err(t *Table, event Event) error {
 	}
 }
 
-// Cite returns the rows and sources of outcomes in a text for people: "T20 (documented:
-// OAS 10534) or T21 (documented: TF 281)". It contains the outcomes for which meant
+// Cite returns the rows and sources of outcomes in a text for people:
+// "T20 (documented: OAS 10534) or T21 (documented: TF 281)". It contains the outcomes for which meant
 // returns true, or all if meant is nil, except outcomes without a row.
 func Cite(outcomes []Outcome, meant func(*Outcome) bool) string {
 	var list []string

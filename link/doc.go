@@ -12,8 +12,8 @@
 //   - Requests: [DecodeCreateRequest] and similar functions read a body. Each syntax or type error
 //     in it is a [Finding] with a [Pointer] and an offset. [CreateRequest.AppendJSON] writes a body.
 //   - A [Secret] is never printed.
-//   - Each row of a table has a [Source], the evidence for it, and a [Confidence]. Comments cite sources in the
-//     same way, such as OAS 9416 or P12; fsm/SOURCES.md describes them.
+//   - Each row of a table has a [Source], the evidence for it, and a [Confidence]. fsm/SOURCES.md lists the
+//     documents that a source cites.
 //
 // The package has no rules (see package validate) and no state machines (see package
 // fsm), and does no input or output: the same arguments give the same result. Unless a

@@ -8,7 +8,7 @@ import (
 	"strings"
 )
 
-// ID is the id of a link, 16 bytes that both halves share (fsm/SOURCES.md P12). As a string it is
+// ID is the id of a link, 16 bytes that both halves share. As a string it is
 // cluster_link_id, 22 characters of base64url without padding. An ID is a comparable value; the
 // zero ID is invalid.
 type ID [16]byte

@@ -29,8 +29,8 @@ type CreateLinkOptions struct {
 //
 // For an OUTBOUND half, the other cluster is asked for its id and for the half that
 // must exist before this one, whose id the new half gets. An INBOUND half opens no
-// connection and always gets a new id, so it must be created first (fsm/SOURCES.md
-// P31). Two halves that are created at the same moment may end up with different ids.
+// connection and always gets a new id, so it must be created first.
+// Two halves that are created at the same moment may end up with different ids.
 //
 // Values are checked as literal ones, see [validate.Options]: encode a request with
 // [link.CreateRequest.AppendJSON], because json.Marshal hides its secrets.

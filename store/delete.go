@@ -15,7 +15,7 @@ import (
 type DeleteLinkOptions struct {
 	_ struct{}
 
-	// Force also deletes a link with active mirror topics, which become ordinary topics (L24, inferred).
+	// Force also deletes a link with active mirror topics, which become ordinary topics (inferred).
 	Force bool
 	// ValidateOnly makes all checks and deletes nothing.
 	ValidateOnly bool
@@ -29,7 +29,7 @@ type DeleteLinkOptions struct {
 //
 // Without Force the error matches ErrLinkInUse if a mirror topic is not STOPPED, or if
 // the peer does not know yet that it is (inferred). With Force, a mirror topic
-// can't be restored afterwards (L21), and a topic that the peer fenced for it is
+// can't be restored afterwards, and a topic that the peer fenced for it is
 // released. While a topic is being truncated for a restore, the error matches ErrLinkInUse with
 // Force, too. It matches ErrLinkNotFound if there is no such link.
 //
@@ -283,7 +283,7 @@ func (c *Cluster) collectChunk(ctx context.Context, id link.ID, note kv.Record, 
 }
 
 // Remnants returns the ids of deleted SOURCE halves that the API still lists, without a
-// name, as UNMANAGED_SOURCE (fsm/SOURCES.md L28). A remnant disappears when a half with
+// name, as UNMANAGED_SOURCE. A remnant disappears when a half with
 // its id is created again, or by [Cluster.DropRemnant]; the behaviour of servers is
 // undocumented.
 func (c *Cluster) Remnants(ctx context.Context) ([]link.ID, error) {

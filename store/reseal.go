@@ -18,7 +18,7 @@ type ResealOptions struct {
 }
 
 // Reseal seals all secrets with the current key of the keyring if they are sealed with another one, or if
-// f8e6865 sealed them. It also seals unencrypted configs of mirror topics that are unknown, see [Keyring].
+// they have version 1 of the sealed format. It also seals unencrypted configs of mirror topics that are unknown, see [Keyring].
 // It works link by link, and returns the number of links with changes. After that, the other keys are no
 // longer needed, unless a process still uses one as its current key. The error matches [ErrSealed] if a
 // secret of a link is stored unencrypted and TakeClear is not set.

@@ -38,7 +38,7 @@ var ErrSealed = errors.New("store: sealed")
 // because nothing is sent where they say, and are sealed by the next change of the topic or by
 // [Cluster.Reseal].
 //
-// Secrets that commit f8e6865 sealed are bound to cluster, link and config alone, until the
+// Secrets in version 1 of the sealed format are bound to cluster, link and config alone, until the
 // link is changed or [Cluster.Reseal] is called.
 type Keyring interface {
 	// Current returns the id of the key to seal with: 1 to 128 bytes without a slash.

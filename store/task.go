@@ -108,7 +108,7 @@ type TaskReport struct {
 }
 
 // ReportTask reports an error, or its end, in one of a link's tasks. A task whose
-// consumer group is in use stays ACTIVE (fsm/SOURCES.md K8). The error matches
+// consumer group is in use stays ACTIVE. The error matches
 // ErrLinkNotFound, ErrInvalidRequest or fsm.ErrRejected.
 func (c *Cluster) ReportTask(ctx context.Context, linkName string, report TaskReport, opts *WriteOptions) (Link, error) {
 	at := slices.Index(link.TaskNames(), report.Task)

@@ -28,7 +28,7 @@ const eventSourceMissing = "source-missing"
 
 // SourceMissing reports that the source topic of a mirror can't be found. If that is
 // still so after cluster.link.retry.timeout.ms, [Cluster.Tick] makes the mirror FAILED
-// with SOURCE_TOPIC_MAY_BE_DELETED (fsm/SOURCES.md T60). A [Cluster.Report] of
+// with SOURCE_TOPIC_MAY_BE_DELETED. A [Cluster.Report] of
 // fsm.EventSourceBack cancels this, and so does a verb after which the mirror no longer
 // fetches. Repeating the report changes nothing, and neither does a report about a
 // mirror that does not fetch. The error matches ErrLinkNotFound or ErrMirrorNotFound.

@@ -28,21 +28,21 @@ var (
 	}
 )
 
-// Shape says how the two halves of a link fit together (P1 to P10). The zero value is invalid.
+// Shape says how the two halves of a link fit together. The zero value is invalid.
 type Shape string
 
 // The shapes of a pair.
 const (
-	// DestinationInitiated: one OUTBOUND half on the destination (P1).
+	// DestinationInitiated: one OUTBOUND half on the destination.
 	DestinationInitiated Shape = "destination-initiated"
-	// SourceInitiated: SOURCE+OUTBOUND with DESTINATION+INBOUND (P2).
+	// SourceInitiated: SOURCE+OUTBOUND with DESTINATION+INBOUND.
 	SourceInitiated Shape = "source-initiated"
 	// BidirectionalOutbound: both halves BIDIRECTIONAL+OUTBOUND, or one of
-	// them alone (P3, P9).
+	// them alone.
 	BidirectionalOutbound Shape = "bidirectional-outbound"
-	// BidirectionalInbound: BIDIRECTIONAL+OUTBOUND with BIDIRECTIONAL+INBOUND (P4).
+	// BidirectionalInbound: BIDIRECTIONAL+OUTBOUND with BIDIRECTIONAL+INBOUND.
 	BidirectionalInbound Shape = "bidirectional-inbound"
-	// TwoDestinationInitiated: two independent one-way links, one each way (P10).
+	// TwoDestinationInitiated: two independent one-way links, one each way.
 	TwoDestinationInitiated Shape = "two-destination-initiated"
 	// NoShape: the halves do not fit together.
 	NoShape Shape = "none"

@@ -15,10 +15,10 @@ import (
 // references are the files that are rendered as a whole from the tables.
 var references = []struct {
 	file   string
-	render func() string
+	render func(*testing.T) string
 }{
-	{"link/CONFIG.md", link.KeysMarkdown},
-	{"link/create-request.schema.json", func() string { return string(link.CreateRequestSchema()) }},
+	{"link/CONFIG.md", func(*testing.T) string { return link.KeysMarkdown() }},
+	{"link/create-request.schema.json", func(*testing.T) string { return string(link.CreateRequestSchema()) }},
 	{"link/mirror/CONFIG.md", mirrorKeys},
 	{"fsm/STATES.md", states},
 	{"validate/RULES.md", rules},
@@ -26,14 +26,22 @@ var references = []struct {
 
 func TestReferencesAreFresh(t *testing.T) {
 	for _, r := range references {
-		t.Run(r.file, func(t *testing.T) { golden.File(t, r.file, r.render()) })
+		t.Run(r.file, func(t *testing.T) { golden.File(t, r.file, r.render(t)) })
 	}
 }
 
+const statesIntroduction = `# States, events and verdicts
+
+Each state has a table with the outcomes of every event. They are tried in order: the first one whose guard holds
+decides. In a guard, ! means "not". The verdict accepts the event, rejects it, or lets it have no effect (noop).
+[SOURCES.md](SOURCES.md) explains the confidence, has the fact that the column "row" names, and lists the documents
+in the column "source".
+`
+
 // states is the reference of the machines: every state × event.
-func states() string {
+func states(*testing.T) string {
 	var b strings.Builder
-	b.WriteString("# States, events and verdicts\n\nEvery state × event of the machines of cluster links. The outcomes of a cell are tried in order.\n")
+	b.WriteString(statesIntroduction)
 	for _, t := range []*fsm.Table{fsm.Link(), fsm.Task(), fsm.Mirror()} {
 		fmt.Fprintf(&b, "\n## %s\n\n%s\n%s", t.Name(), mermaid(t), t.Markdown())
 	}
@@ -45,7 +53,7 @@ func states() string {
 }
 
 // mirrorKeys is the reference of the settings of Apache Kafka's cluster mirrors.
-func mirrorKeys() string {
+func mirrorKeys(*testing.T) string {
 	var b strings.Builder
 	b.WriteString("# Settings of Apache Kafka's cluster mirrors\n\n" + mirror.EarlyAccess + ".\nKTRUNK is Apache's repository, KPROTO the prototype of the authors; see [SOURCES.md](../../fsm/SOURCES.md).\n")
 	category := link.Category("")
@@ -60,11 +68,12 @@ func mirrorKeys() string {
 }
 
 // rules is the reference of the rules: what each finds, why, and the cure.
-func rules() string {
+func rules(t *testing.T) string {
 	var b strings.Builder
 	all := validate.Rules()
-	fmt.Fprintf(&b, "# Rules\n\n%d rules. An *error* is something the service, or Apache Kafka's own parser, refuses; a *warning* is something it accepts and the user regrets; "+
-		"an *info* is worth saying once.\n\n| code | severity | what is wrong | confidence |\n|---|---|---|---|\n", len(all))
+	fmt.Fprintf(&b, "# Rules\n\n%d rules. An *error* is something that the service, or Apache Kafka's own parser, rejects. A *warning* is\n"+
+		"something that it accepts, but that will probably cause trouble. An *info* is a remark. Each rule has an example that\n"+
+		"breaks it. [SOURCES.md](../fsm/SOURCES.md) explains the confidence, and lists the documents that are cited.\n\n| code | severity | what is wrong | confidence |\n|---|---|---|---|\n", len(all))
 	for _, r := range all {
 		fmt.Fprintf(&b, "| [`%s`](#%s) | %s | %s | %s |\n", r.Code, r.Code, r.Severity, cell(r.Title), r.Confidence)
 	}
@@ -73,8 +82,8 @@ func rules() string {
 		if cure == "" {
 			cure = "nothing to do."
 		}
-		fmt.Fprintf(&b, "\n## %s\n\n**%s.** %s\n\n%s\n\nCure: %s\n\nConfidence: %s. Source: %s.\n",
-			r.Code, r.Severity, r.Title, r.Why, cure, r.Confidence, r.Source)
+		fmt.Fprintf(&b, "\n## %s\n\n**%s.** %s\n\n%s\n\n%s\nCure: %s\n\nConfidence: %s. Source: %s.\n",
+			r.Code, r.Severity, r.Title, r.Why, exampleOf(t, &r), cure, r.Confidence, r.Source)
 	}
 	return b.String()
 }

@@ -30,8 +30,8 @@ func (c *configs) milliseconds(name string) {
 }
 
 // ConfigFor draws the configs of one half of a link in random order: a half that
-// connects has bootstrap servers and credentials (fsm/SOURCES.md P20 to P25), a half
-// with mirror topics may have syncs with their filters (P40). Entries that equal the
+// connects has bootstrap servers and credentials, a half
+// with mirror topics may have syncs with their filters. Entries that equal the
 // default are sometimes omitted. It also draws configs for the invalid combination of
 // SOURCE and INBOUND.
 func ConfigFor(mode link.Mode, conn link.ConnectionMode) *rapid.Generator[[]link.Config] {

@@ -9,7 +9,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
-// The shapes of a pair (fsm/SOURCES.md P1 to P4), with the names that package validate uses.
+// The shapes of a pair, with the names that package validate uses.
 const (
 	DestinationInitiated  = "destination-initiated"
 	SourceInitiated       = "source-initiated"
@@ -71,7 +71,7 @@ func PairOf(shape string) *rapid.Generator[Halves] {
 		b.site, b.prefix = "west", prefixed().Filter(func(s string) bool { return s == "" || s != a.prefix }).Draw(t, "prefix b")
 		a.other, b.other = b.prefix, a.prefix
 		// In a bidirectional link, the half that is created second may set the expected
-		// id (P13): that is B, or A if B is INBOUND.
+		// id: that is B, or A if B is INBOUND.
 		var idA, idB string
 		switch shape {
 		case SourceInitiated:

@@ -318,7 +318,7 @@ func (l *linkWriter) credentials(side, prefix string) {
 	case asked != "" && login.value == "":
 		l.report.explain(login, "is missing, but the provider always logs in with an API key; set "+asked)
 	case asked != "":
-		l.report.explain(login, "is not an API key for PLAIN over SASL_SSL, which is what the provider logs in with; set "+asked)
+		l.report.explain(login, "has no API key for PLAIN over SASL_SSL, which is what the provider logs in with; set "+asked)
 	case contract.PlainLogin(key, secret) != login.value:
 		l.report.explain(login, "is spelled as the provider does, with the same key and secret")
 	}

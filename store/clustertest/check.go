@@ -11,11 +11,15 @@ import (
 	"github.com/clusterlink-go/clusterlink/store"
 )
 
-// Check checks the safety properties in fsm/SOURCES.md, and returns an error that names a violated
-// one. Links have S1, S16 and S17, mirror topics S14 and S15, and pairs of topics S2 and S3; S10,
-// S11, S20, S21 and S24 are about all changes since the world was created. Other goroutines must
-// not use the world meanwhile.
+// Check returns an error if the clusters violate a safety property:
+//   - no cluster links to itself, and two halves have matching modes and the same id;
+//   - a mirror topic has the prefix of its only link, and no mirror topics form a cycle;
+//   - since the world was created, topics left STOPPED and FAILED only in the allowed ways, stop sequences only
+//     grew, no half changed its name, modes or ids, and no task changed the state of its link.
+//
+// The error names the property by its id in fsm/SOURCES.md. Other goroutines must not use the world meanwhile.
 func (w *World) Check(ctx context.Context) error {
+	// Links have S1, S16 and S17, mirror topics S14 and S15, pairs of topics S2 and S3, and changes S10, S11, S20, S21 and S24.
 	for _, id := range w.Clusters() {
 		n, err := w.node(id)
 		if err != nil {

@@ -11,7 +11,7 @@ type Lag struct {
 	_ struct{}
 
 	// Read is the delay for clients: their reads return the state of that long ago, and their other
-	// operations can't find a link until it is that old (fsm/SOURCES.md T5).
+	// operations can't find a link until it is that old.
 	Read time.Duration
 	// Peer is the delay with which a cluster sees the state of the links and mirror
 	// topics of another one.

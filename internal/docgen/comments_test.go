@@ -1,0 +1,64 @@
+package docgen
+
+import (
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"regexp"
+	"testing"
+
+	"github.com/clusterlink-go/clusterlink/internal/check/tree"
+)
+
+var (
+	// commitID matches the short id of a commit, which has digits and letters.
+	commitID = regexp.MustCompile(`\b(?:[0-9]+[a-f]|[a-f]+[0-9])[0-9a-f]*\b`)
+	// quoted matches an example in quotation marks.
+	quoted = regexp.MustCompile(`"[^"]*"`)
+)
+
+// unexplained returns the first id of a fact or a commit in a comment, except those in examples.
+func unexplained(comment string) string {
+	comment = quoted.ReplaceAllString(comment, "")
+	for _, id := range commitID.FindAllString(comment, -1) {
+		if len(id) == 7 || len(id) == 8 {
+			return id
+		}
+	}
+	return factID.FindString(comment)
+}
+
+func TestUnexplained(t *testing.T) {
+	for comment, want := range map[string]string{
+		"One half on the destination (" + "P" + "1).": "P" + "1",
+		"Secrets that f8e6865 sealed.":                "f8e6865",
+		`A row, such as "T20", of 1048576 bytes.`:     "",
+	} {
+		if got := unexplained(comment); got != want {
+			t.Errorf("%s: %q, want %q", comment, got, want)
+		}
+	}
+}
+
+// What go doc prints can be read without fsm/SOURCES.md and without the history.
+func TestDocCommentsStandAlone(t *testing.T) {
+	for _, p := range repository(t) {
+		if p.Kind() == tree.Internal || p.Kind() == tree.Command {
+			continue
+		}
+
+		for _, f := range p.Files {
+			exported, err := parser.ParseFile(token.NewFileSet(), f.Name, f.Src, parser.ParseComments) // a copy, to be filtered
+			if err != nil {
+				t.Fatal(err)
+			}
+			ast.FileExports(exported)
+			ast.Inspect(exported, func(n ast.Node) bool {
+				if comment, ok := n.(*ast.CommentGroup); ok && unexplained(comment.Text()) != "" {
+					t.Errorf("%s, %s: a doc comment cites %s; say it in words", p.Path, f.Name, unexplained(comment.Text()))
+				}
+				return true
+			})
+		}
+	}
+}
