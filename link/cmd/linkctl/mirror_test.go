@@ -30,7 +30,7 @@ func TestMirrorTables(t *testing.T) {
 		{"keys --edition kafka:4.5 offsets", 0, "groups.include"},
 		{"keys --edition kafka", 2, "want kafka:4.5 or newer"},
 		{"keys --edition kafka:4.4", 2, "want kafka:4.5 or newer"},
-		{"states topic", 0, "MIRRORING --> STOPPED : stop (o), exclude (o)"},
+		{"states topic", 0, "MIRRORING --> STOPPED : stop (i), exclude (i)"},
 		{"states --format json partition", 0, `"write-paused"`},
 		{"explain live-mirrors", 0, "topic: delete-mirror in PAUSED"},
 	} {
