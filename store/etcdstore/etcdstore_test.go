@@ -3,6 +3,7 @@ package etcdstore_test
 import (
 	"flag"
 	"fmt"
+	"net"
 	"os"
 	"testing"
 
@@ -39,7 +40,8 @@ func fewChecks(t *testing.T) {
 
 func TestContract(t *testing.T) {
 	fewChecks(t)
-	c := newClient(t, startServer(t))
+	endpoint := startServer(t)
+	c := newClient(t, endpoint)
 	n := 0
 	prefixes := map[kv.Backend]string{}
 	kvtest.Run(t, func(tb kvtest.TB) kv.Backend {
@@ -59,6 +61,9 @@ func TestContract(t *testing.T) {
 			if err != nil {
 				tb.Fatalf("%v", err)
 			}
+		},
+		OpenAgain: func(tb kvtest.TB, b kv.Backend, wrap func(net.Conn) net.Conn) kv.Backend {
+			return open(tb, wrappedClient(tb, endpoint, wrap), prefixes[b])
 		},
 		Reopen: func(tb kvtest.TB, b kv.Backend) kv.Backend {
 			if err := b.Close(); err != nil {

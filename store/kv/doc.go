@@ -3,9 +3,9 @@
 // watch. An implementation imports only this package, not the rules and state machines
 // of cluster links.
 //
-// Package store/memstore keeps records in memory and is the reference; store/boltstore
-// and store/etcdstore are separate modules. Package kvtest checks an implementation
-// against the clauses below.
+// Package store/memstore keeps records in memory and is the reference; store/boltstore,
+// store/etcdstore and store/pgstore are separate modules. Package kvtest checks an
+// implementation against the clauses below.
 //
 // # Contract
 //
@@ -72,7 +72,10 @@
 // closing again returns nil.
 //
 // C19 concurrent: Calls from any number of goroutines have the same results as if they
-// took effect one after the other, each between its begin and its end.
+// took effect one after the other, each between its begin and its end. This includes the
+// calls and watches of all handles, if several processes can open one store. A Commit whose
+// connection is cut is applied at most once, and returns its true result or
+// ErrUnknownOutcome.
 //
 // C20 durable: A durable backend that is opened again has everything that it acknowledged,
 // and its revisions continue from there.

@@ -159,7 +159,9 @@ var contract = []struct {
 	},
 	{
 		Clause{"C19", "concurrent", "Calls from any number of goroutines have the same results as if they took effect one after the " +
-			"other, each between its begin and its end."},
+			"other, each between its begin and its end. This includes the calls and watches of all handles, if several " +
+			"processes can open one store. A Commit whose connection is cut is applied at most once, and returns its " +
+			"true result or ErrUnknownOutcome."},
 		[]check{
 			{name: "concurrent-counter", run: concurrentCounter},
 			{name: "concurrent-create", run: concurrentCreate},
@@ -167,6 +169,19 @@ var contract = []struct {
 			{name: "concurrent-get-all", run: concurrentGetAll},
 			{name: "concurrent-history", run: concurrentHistory},
 			{name: "model", run: modelRun},
+			{name: "handles-newest", handles: true, run: onThreeHandles(getNewest)},
+			{name: "handles-conditions", handles: true, run: onThreeHandles(conditionRevision)},
+			{name: "handles-snapshot", handles: true, need: snapshots, run: onThreeHandles(snapshotTwo)},
+			{name: "handles-counter", handles: true, run: onThreeHandles(concurrentCounter)},
+			{name: "handles-create", handles: true, run: onThreeHandles(concurrentCreate)},
+			{name: "handles-atomic", handles: true, run: onThreeHandles(concurrentAtomic)},
+			{name: "handles-history", handles: true, run: onThreeHandles(concurrentHistory)},
+			{name: "handles-order", handles: true, need: watch, run: onThreeHandles(handlesOrder)},
+			{name: "handles-watch", handles: true, need: watch, run: handlesWatch},
+			{name: "handles-close", handles: true, run: handlesClose},
+			{name: "handles-lease", handles: true, run: handlesLease},
+			{name: "cut-commit", handles: true, need: watch, run: cutCommit},
+			{name: "cut-watch", handles: true, need: watch, run: cutWatch},
 		},
 	},
 	{

@@ -9,6 +9,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net"
 	"testing"
 
 	"github.com/clusterlink-go/clusterlink/store/kv"
@@ -44,6 +45,10 @@ type Caps struct {
 	// Reopen closes b and opens the same store again, as after a restart; nil means
 	// that the backend is not durable.
 	Reopen func(tb TB, b kv.Backend) kv.Backend
+	// OpenAgain opens another handle of the store of b, as another process would: with connections of its own and
+	// no shared memory. It registers its Close with tb. It passes each connection that it makes through wrap, so
+	// that cases can cut it; a backend without connections ignores wrap. Nil means that a store has only one handle.
+	OpenAgain func(tb TB, b kv.Backend, wrap func(net.Conn) net.Conn) kv.Backend
 	// Skipped gets a line such as "SKIP C20 durable-reopen: not durable" for each case that
 	// [Check] does not run; nil prints it to standard error. [Run] skips the subtest
 	// instead.
@@ -112,7 +117,9 @@ type check struct {
 	clause Clause
 	name   string
 	need   need
-	run    func(e *env)
+	// handles is set if the case needs Caps.OpenAgain.
+	handles bool
+	run     func(e *env)
 }
 
 func (c check) String() string { return c.clause.ID + " " + c.name }
@@ -121,6 +128,9 @@ func (c check) do(tb TB, open func(tb TB) kv.Backend, caps Caps) {
 	tb.Helper()
 	if missing := c.need.missing(caps); missing != "" {
 		tb.Skipf("SKIP %s: %s", c, missing)
+	}
+	if c.handles && caps.OpenAgain == nil {
+		tb.Skipf("SKIP %s: a store has only one handle", c)
 	}
 	c.run(&env{TB: tb, check: c, open: open, caps: caps, ctx: tb.Context(), Backend: open(tb)})
 }

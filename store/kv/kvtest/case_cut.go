@@ -1,0 +1,161 @@
+package kvtest
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/clusterlink-go/clusterlink/store/kv"
+)
+
+// network has the connections of a handle, and cuts them on demand.
+type network struct {
+	mu          sync.Mutex
+	connections []net.Conn
+	// writesLeft counts down to the write at which a connection is cut; 0 means never. If arrives is set, the server
+	// gets that write, and its answer is lost.
+	writesLeft int
+	arrives    bool
+}
+
+func (n *network) wrap(c net.Conn) net.Conn {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	n.connections = append(n.connections, c)
+	return &connection{Conn: c, network: n}
+}
+
+// cutAt cuts a connection at a write from now on, counted from 1; with 0, at none.
+func (n *network) cutAt(write int, arrives bool) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	n.writesLeft = write
+	n.arrives = arrives
+}
+
+// countWrite reports whether the connection is cut at this write, and whether the write arrives.
+func (n *network) countWrite() (cut, arrives bool) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	if n.writesLeft == 0 {
+		return false, true
+	}
+	n.writesLeft--
+	return n.writesLeft == 0, n.writesLeft > 0 || n.arrives
+}
+
+func (n *network) cutAll() {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	for _, c := range n.connections {
+		_ = c.Close() // it may be closed already
+	}
+}
+
+func (n *network) isUsed() bool {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	return len(n.connections) > 0
+}
+
+type connection struct {
+	net.Conn
+	network *network
+	// deaf is set if the connection breaks when the next answer comes.
+	deaf atomic.Bool
+}
+
+func (c *connection) Write(p []byte) (int, error) {
+	cut, arrives := c.network.countWrite()
+	if cut {
+		c.deaf.Store(true)
+	}
+	if !arrives {
+		return len(p), c.Close()
+	}
+	return c.Conn.Write(p)
+}
+
+func (c *connection) Read(p []byte) (int, error) {
+	n, err := c.Conn.Read(p)
+	if c.deaf.Load() {
+		return 0, errors.Join(net.ErrClosed, c.Close())
+	}
+	return n, err
+}
+
+// behindNetwork returns the case with another handle, and its connections.
+func (e *env) behindNetwork() (*env, *network) {
+	n := &network{}
+	other := e.another(n)
+	other.must(set("connected", ""))
+	if !n.isUsed() {
+		e.Skipf("SKIP %s: the handles have no connections", e.check)
+	}
+	return other, n
+}
+
+// reconnect requires that a handle works again after its connection was cut.
+func (e *env) reconnect() {
+	e.Helper()
+	ctx, cancel := context.WithTimeout(e.ctx, patience)
+	defer cancel()
+	for {
+		_, err := e.Commit(ctx, kv.Txn{Ops: []kv.Op{set("connected", "")}})
+		if err == nil {
+			return
+		}
+		if ctx.Err() != nil {
+			e.fail("after its connection was cut, a handle does not work again: %v", err)
+		}
+		time.Sleep(settleTime)
+	}
+}
+
+// cutCommit cuts the connection at each of the first writes of a commit, before and after the server gets it. Another
+// handle sees whether the result is true. A backend that simply sends the transaction again reports a conflict with
+// itself, or applies it twice.
+func cutCommit(e *env) {
+	other, n := e.behindNetwork()
+	for write := 1; write <= 4; write++ {
+		for _, kind := range []struct{ arrives, conditional bool }{{true, true}, {true, false}, {false, true}} {
+			key := fmt.Sprintf("write %d %+v", write, kind)
+			t := kv.Txn{Ops: []kv.Op{set(key, "1")}}
+			if kind.conditional {
+				t.If = []kv.Condition{{Key: key}}
+			}
+			start := e.all().At
+
+			n.cutAt(write, kind.arrives)
+			ctx, cancel := context.WithTimeout(e.ctx, patience)
+			rev, err := other.Commit(ctx, t)
+			cancel()
+			n.cutAt(0, true)
+			other.reconnect()
+
+			e.must(set(key+" end", ""))
+			applied := e.follow(key, start, key+" end")
+			switch {
+			case len(applied) > 1:
+				e.fail("a Commit whose connection is cut at %s is applied %d times", key, len(applied))
+			case err == nil && (len(applied) == 0 || applied[0].Revision != rev):
+				e.fail("a Commit whose connection is cut at %s returns revision %d, but the changes are %s", key, rev, changesText(applied))
+			case err != nil && !errors.Is(err, kv.ErrUnknownOutcome) && len(applied) > 0:
+				e.fail("a Commit whose connection is cut at %s is applied, but its error does not match ErrUnknownOutcome: %v", key, err)
+			}
+		}
+	}
+}
+
+// cutWatch requires that a watch continues after its connection was cut, or ends with an error. It must not stay
+// silent.
+func cutWatch(e *env) {
+	other, n := e.behindNetwork()
+	if err := e.wakes(other, n.cutAll); err != nil {
+		e.Logf("the watch ends with error %v", err)
+	}
+}

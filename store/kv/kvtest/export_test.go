@@ -1,0 +1,24 @@
+package kvtest
+
+import (
+	"net"
+
+	"github.com/clusterlink-go/clusterlink/store/kv"
+)
+
+// FailedHandleCases runs only the cases that need several handles, and returns the failures by the names of cases.
+func FailedHandleCases(open func(TB) kv.Backend, again func(TB, kv.Backend, func(net.Conn) net.Conn) kv.Backend) map[string]string {
+	failed := map[string]string{}
+	for _, c := range cases() {
+		if !c.handles {
+			continue
+		}
+		tb := newRecorder(c.String())
+		tb.skipped = func(line string) { failed[c.name] = line }
+		tb.run(func() { c.do(tb, open, Caps{OpenAgain: again}) })
+		if text := tb.failure(); text != "" {
+			failed[c.name] = text
+		}
+	}
+	return failed
+}

@@ -1,0 +1,125 @@
+package kvtest_test
+
+import (
+	"context"
+	"io"
+	"iter"
+	"net"
+	"runtime"
+	"slices"
+	"sync"
+	"testing"
+
+	"github.com/clusterlink-go/clusterlink/internal/bubble"
+	"github.com/clusterlink-go/clusterlink/store/kv"
+	"github.com/clusterlink-go/clusterlink/store/kv/kvtest"
+)
+
+// handle is a process's access to a store in memory. Each commit sends a byte to a server that answers with one.
+type handle struct {
+	kv.Backend
+	flaw string
+	wrap func(net.Conn) net.Conn
+
+	mu      sync.Mutex // held during a commit
+	watches kv.Watches // woken by its own commits
+}
+
+func (h *handle) Close() error {
+	if h.wrap == nil || h.flaw == "closes the store" {
+		defer h.watches.Wake()
+		return h.Backend.Close()
+	}
+	return nil
+}
+
+func (h *handle) Commit(ctx context.Context, t kv.Txn) (kv.Revision, error) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	defer h.watches.Wake()
+	if h.flaw == "locks only its process" && t.Check(h.MaxOps()) == nil {
+		if _, err := h.Backend.Commit(ctx, kv.Txn{If: t.If}); err != nil {
+			return 0, err
+		}
+		runtime.Gosched()
+		t.If = nil
+	}
+
+	rev, lost, err := h.send(ctx, t)
+	switch {
+	case !lost:
+		return rev, err
+	case h.flaw == "sends again":
+		return h.Backend.Commit(ctx, t)
+	case h.flaw == "calls it a failure":
+		return 0, io.ErrUnexpectedEOF
+	case h.flaw == "calls it a success":
+		return rev, nil
+	}
+	return 0, kv.ErrUnknownOutcome
+}
+
+// send commits over a new connection, and reports whether the request or its answer was lost.
+func (h *handle) send(ctx context.Context, t kv.Txn) (rev kv.Revision, lost bool, err error) {
+	if h.wrap == nil {
+		rev, err = h.Backend.Commit(ctx, t)
+		return rev, false, err
+	}
+	client, server := net.Pipe()
+	var serving sync.WaitGroup
+	serving.Go(func() {
+		if _, failed := server.Read(make([]byte, 1)); failed == nil {
+			rev, err = h.Backend.Commit(ctx, t)
+			_, _ = server.Write([]byte{1}) // the client sees whether it fails
+		}
+	})
+
+	client = h.wrap(client)
+	_, notSent := client.Write([]byte{1})
+	_, notAnswered := client.Read(make([]byte, 1))
+	client.Close()
+	serving.Wait()
+	return rev, notSent != nil || notAnswered != nil, err
+}
+
+func (h *handle) Watch(ctx context.Context, prefix string, from kv.Revision) iter.Seq2[kv.Change, error] {
+	if h.flaw != "wakes only its own watches" || h.wrap == nil {
+		return h.Backend.Watch(ctx, prefix, from)
+	}
+	return h.watches.Follow(ctx, from, func(changes []kv.Change, after kv.Revision) ([]kv.Change, kv.Revision, error) {
+		page, err := h.Scan(ctx, kv.Range{From: prefix, To: kv.PrefixEnd(prefix), Limit: 1000})
+		for _, r := range page.Records {
+			if r.Revision > after {
+				changes = append(changes, kv.Change{Key: r.Key, Value: r.Value, Revision: r.Revision})
+			}
+		}
+		slices.SortFunc(changes, func(a, b kv.Change) int { return int(a.Revision) - int(b.Revision) })
+		return changes, page.At, err
+	})
+}
+
+// Each of these backends is right in one process, and only the cases with several handles find its flaw.
+func TestFlawsAcrossHandles(t *testing.T) {
+	for flaw, want := range map[string]string{
+		"none":                       "",
+		"locks only its process":     "handles-counter",
+		"wakes only its own watches": "handles-watch",
+		"closes the store":           "handles-close",
+		"sends again":                "cut-commit",
+		"calls it a failure":         "cut-commit",
+		"calls it a success":         "cut-commit",
+	} {
+		t.Run(flaw, func(t *testing.T) {
+			bubble.Test(t, func(t *testing.T) {
+				failed := kvtest.FailedHandleCases(
+					func(tb kvtest.TB) kv.Backend { return &handle{Backend: open(tb), flaw: flaw} },
+					func(_ kvtest.TB, b kv.Backend, wrap func(net.Conn) net.Conn) kv.Backend {
+						return &handle{Backend: b.(*handle).Backend, flaw: flaw, wrap: wrap}
+					})
+				if (want == "" && len(failed) > 0) || (want != "" && failed[want] == "") {
+					t.Errorf("want a failure of %q, got %v", want, failed)
+				}
+			})
+		})
+	}
+}

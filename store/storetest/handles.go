@@ -1,0 +1,85 @@
+package storetest
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/clusterlink-go/clusterlink/store/kv"
+	"github.com/clusterlink-go/clusterlink/store/kv/kvtest"
+)
+
+// RunHandles is [Run] for a backend that several processes can share: each handle has a cluster of its own. open
+// returns at least two handles of one new, empty store, which share nothing but that store.
+func RunHandles(t *testing.T, open func(tb kvtest.TB) []kv.Backend) {
+	several := func(t *testing.T) []kv.Backend {
+		handles := open(t)
+		if len(handles) < 2 {
+			t.Fatalf("open returns %d handles, want at least 2", len(handles))
+		}
+		return handles
+	}
+
+	t.Run("operations", func(t *testing.T) {
+		if err := operationsOnHandles(t.Context(), several(t)); err != nil {
+			t.Error(err)
+		}
+	})
+	for _, what := range Races() {
+		t.Run("race for one "+what, func(t *testing.T) {
+			var winners atomic.Int64
+			err := onEach(several(t), func(i int, b kv.Backend) error {
+				won, err := Race(t.Context(), b, what, fmt.Sprint(i), 16)
+				winners.Add(int64(won))
+				return err
+			})
+			if winners.Load() != 1 || err != nil {
+				t.Errorf("%d succeed, want 1; wrong errors: %v", winners.Load(), err)
+			}
+		})
+	}
+}
+
+// onEach calls do for all handles at once.
+func onEach(handles []kv.Backend, do func(i int, b kv.Backend) error) error {
+	errs := make([]error, len(handles))
+	var wg sync.WaitGroup
+	for i, b := range handles {
+		wg.Go(func() { errs[i] = do(i, b) })
+	}
+	wg.Wait()
+	return errors.Join(errs...)
+}
+
+// operationsOnHandles runs a Mix on each handle, and checks their calls as one history.
+func operationsOnHandles(ctx context.Context, handles []kv.Backend) error {
+	const links, clients = 2, 2
+	before, err := handles[0].Scan(ctx, kv.Range{Limit: 1})
+	if err != nil {
+		return err
+	}
+
+	var mu sync.Mutex
+	var calls []LinkCall
+	told := func(c LinkCall) {
+		mu.Lock()
+		defer mu.Unlock()
+		calls = append(calls, c)
+	}
+	err = onEach(handles, func(i int, b kv.Backend) error {
+		return Mix{Links: links, Clients: clients, Calls: 40, First: i * clients}.Run(ctx, b, told)
+	})
+	if err != nil {
+		return err
+	}
+
+	last := Mix{Links: links, First: len(handles) * clients}
+	if err := last.Look(ctx, handles[0], told); err != nil {
+		return err
+	}
+	return errors.Join(last.Check(calls, time.Minute), Sound(ctx, handles[1], before.At))
+}
