@@ -20,7 +20,7 @@ const (
 var crashes = []struct {
 	module string
 	kills  int
-}{{"store/boltstore", 500}, {"store/etcdstore", 100}}
+}{{"store/boltstore", 500}, {"store/etcdstore", 100}, {"store/pgstore", 200}}
 
 func deepNames() []string {
 	return []string{"fuzz", "soak", "mutate", "crash", "hosts", "progress", "upgrade", "scripts", "released"}
@@ -58,6 +58,10 @@ func (g *gate) deepSteps() []step {
 		}
 		list = append(list, step{"crash/linksim", "200 kills of linksim with a state file and slow saves", g.long(
 			"./store/cmd/linksim", "-run=^TestKills$", "-v", "-linksim.kills=200")})
+		list = append(list, step{"server-kills/store/pgstore", "three processes, and a failover of 10 000 topics, while the server is killed", g.commandStep(command{
+			dir: "store/pgstore", env: processEnv(),
+			args: []string{"go", "test", "-count=1", "-run=^(TestProcesses|TestFailoverWhileServerIsKilled)$", "-v", ".", "-pgstore.topics=10000"},
+		})})
 		return append(list, step{
 			"processes/" + processModule, fmt.Sprintf("three processes with %d operations each, while the leader is killed", processCalls), g.commandStep(command{
 				dir: processModule, env: processEnv(),

@@ -1,0 +1,9 @@
+package pgstore
+
+import (
+	"testing"
+
+	"github.com/clusterlink-go/clusterlink/internal/apitest"
+)
+
+func TestAPI(t *testing.T) { apitest.Check(t, "testdata/api") }

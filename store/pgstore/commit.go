@@ -1,0 +1,233 @@
+package pgstore
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgconn"
+
+	"github.com/clusterlink-go/clusterlink/store/kv"
+)
+
+// All commits to a store wait for one lock, which is held until the log is on disk. So a process sends the commits
+// that have waited meanwhile as one transaction of the server: at most maxGroup, and no more once they have
+// kv.MaxTxnBytes.
+const maxGroup = 64
+
+// commit is a call of Commit that waits for its result.
+type commit struct {
+	// mu guards txn, sent and abandoned. The caller's txn is not read after it has abandoned the commit.
+	mu              sync.Mutex
+	txn             kv.Txn
+	sent, abandoned bool
+
+	// done is closed when result or err is set. The result is that of the function clusterlink_commit.
+	done   chan struct{}
+	result int64
+	err    error
+}
+
+// Commit implements [kv.Backend]. The error matches [kv.ErrUnknownOutcome] if the connection breaks, the context is
+// done or the time is up after the transaction was sent. Then it may still be applied later, but only once.
+func (s *Store) Commit(ctx context.Context, t kv.Txn) (kv.Revision, error) {
+	if err := t.Check(maxOps); err != nil {
+		return 0, err
+	}
+	if err := s.usable(ctx); err != nil {
+		return 0, err
+	}
+	if len(t.Ops) == 0 {
+		return s.checkConditions(ctx, t.If)
+	}
+
+	c := &commit{txn: t, done: make(chan struct{})}
+	timeout := time.NewTimer(s.opts.Timeout)
+	defer timeout.Stop()
+	select {
+	case s.commits <- c:
+	case <-timeout.C:
+		return 0, fmt.Errorf("pgstore: %w in %v: earlier commits still wait", errNoAnswer, s.opts.Timeout)
+	case <-ctx.Done():
+		return 0, ctx.Err()
+	case <-s.life.Done():
+		return 0, kv.ErrClosed
+	}
+
+	select {
+	case <-c.done:
+	case <-ctx.Done():
+		return 0, c.abandon(ctx.Err())
+	}
+	switch {
+	case c.err != nil:
+		return 0, c.err
+	case c.result < 0:
+		return 0, conflict(t.If[-c.result-1])
+	}
+	return kv.Revision(c.result), nil
+}
+
+func conflict(c kv.Condition) error {
+	return fmt.Errorf("%w: key %q is not at revision %d", kv.ErrConflict, c.Key, c.Revision)
+}
+
+// checkConditions commits a transaction that writes nothing, and so needs no lock.
+func (s *Store) checkConditions(ctx context.Context, conditions []kv.Condition) (kv.Revision, error) {
+	keys := make([]string, len(conditions))
+	for i, c := range conditions {
+		keys[i] = c.Key
+	}
+	newest, records, err := s.get(ctx, keys)
+	if err != nil {
+		return 0, err
+	}
+
+	for i, c := range conditions {
+		if records[i].Revision != c.Revision {
+			return 0, conflict(c)
+		}
+	}
+	return newest, nil
+}
+
+// abandon prevents that the commit is sent from now on, and returns the error for its caller.
+func (c *commit) abandon(cause error) error {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.abandoned = true
+	if c.sent {
+		return fmt.Errorf("%w: %w", kv.ErrUnknownOutcome, cause)
+	}
+	return cause
+}
+
+func (c *commit) size() (bytes int) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.abandoned {
+		return 0
+	}
+	for _, op := range c.txn.Ops {
+		bytes += len(op.Key) + len(op.Value)
+	}
+	return bytes
+}
+
+// sendCommits sends groups of commits, one after the other, until the store is closed.
+func (s *Store) sendCommits() {
+	for {
+		var group []*commit
+		select {
+		case first := <-s.commits:
+			group = s.gather(first)
+		case <-s.life.Done():
+			return
+		}
+
+		err := s.call(context.Background(), func(ctx context.Context, conn *pgx.Conn) error { return s.sendGroup(ctx, conn, group) })
+		for _, c := range group {
+			c.err = err
+			close(c.done)
+		}
+		s.watches.Wake()
+	}
+}
+
+// gather returns a commit and those that wait behind it.
+func (s *Store) gather(first *commit) []*commit {
+	group := []*commit{first}
+	for bytes := first.size(); len(group) < maxGroup && bytes < kv.MaxTxnBytes; {
+		select {
+		case c := <-s.commits:
+			group = append(group, c)
+			bytes += c.size()
+		default:
+			return group
+		}
+	}
+	return group
+}
+
+// sendGroup sends the commits that are not abandoned, and sets their results.
+func (s *Store) sendGroup(ctx context.Context, conn *pgx.Conn, group []*commit) error {
+	var a arguments
+	for _, c := range group {
+		a.add(c)
+	}
+	if len(a.commits) == 0 {
+		return nil
+	}
+
+	var results []int64
+	err := write(ctx, conn, func(b *pgx.Batch) {
+		b.Queue(
+			s.sql(`select @schema.clusterlink_commit($1::integer[], $2::bytea[], $3::bigint[], $4::integer[], $5::bytea[], $6::bytea[], $7::text)`),
+			a.conditionEnds, a.conditionKeys, a.conditionRevisions, a.opEnds, a.opKeys, a.opValues, s.channel,
+		).QueryRow(func(row pgx.Row) error { return row.Scan(&results) })
+	})
+	switch {
+	case err != nil && hadNoEffect(err):
+		return err
+	case err != nil: // the reason is not wrapped: it may be a deadline, but not the caller's
+		return fmt.Errorf("%w: pgstore: %v", kv.ErrUnknownOutcome, err)
+	case len(results) != len(a.commits):
+		return fmt.Errorf("%w: pgstore: %d results for %d transactions", kv.ErrUnknownOutcome, len(results), len(a.commits))
+	}
+
+	for i, c := range a.commits {
+		c.result = results[i]
+	}
+	return nil
+}
+
+// hadNoEffect reports whether a transaction with this error was not sent, or was rolled back. A server that ends the
+// session may have committed before, and so may one behind a pooler that reports a broken connection.
+func hadNoEffect(err error) bool {
+	if answer, ok := errors.AsType[*pgconn.PgError](err); ok {
+		const unknownCompletion = "40003"
+		return answer.SeverityUnlocalized == "ERROR" && !strings.HasPrefix(answer.Code, "08") && answer.Code != unknownCompletion
+	}
+	return pgconn.SafeToRetry(err)
+}
+
+// arguments are those of the function clusterlink_commit, for some commits.
+type arguments struct {
+	commits            []*commit
+	conditionEnds      []int32
+	conditionKeys      [][]byte
+	conditionRevisions []int64
+	opEnds             []int32
+	opKeys             [][]byte
+	opValues           [][]byte // nil for a delete
+}
+
+// add copies the transaction of a commit, unless it is abandoned.
+func (a *arguments) add(c *commit) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.abandoned {
+		return
+	}
+	c.sent = true
+
+	for _, condition := range c.txn.If {
+		a.conditionKeys = append(a.conditionKeys, []byte(condition.Key))
+		a.conditionRevisions = append(a.conditionRevisions, int64(condition.Revision))
+	}
+	for _, op := range c.txn.Ops {
+		var value []byte
+		if !op.Delete {
+			value = append([]byte{}, op.Value...)
+		}
+		a.opKeys = append(a.opKeys, []byte(op.Key))
+		a.opValues = append(a.opValues, value)
+	}
+	a.commits = append(a.commits, c)
+	a.conditionEnds = append(a.conditionEnds, int32(len(a.conditionKeys)))
+	a.opEnds = append(a.opEnds, int32(len(a.opKeys)))
+}

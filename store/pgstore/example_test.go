@@ -1,0 +1,34 @@
+package pgstore_test
+
+import (
+	"context"
+	"log"
+	"os"
+
+	"github.com/jackc/pgx/v5/pgxpool"
+
+	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/pgstore"
+)
+
+// Each process opens the same schema, and has a host name of its own.
+func Example() {
+	ctx := context.Background()
+	pool, err := pgxpool.New(ctx, os.Getenv("DATABASE_URL"))
+	if err != nil {
+		log.Fatal(err)
+	}
+	defer pool.Close()
+
+	backend, err := pgstore.Open(ctx, pool, "links", nil)
+	if err != nil {
+		log.Fatal(err)
+	}
+	defer backend.Close()
+
+	cluster, err := store.New("east", backend, &store.Options{Host: "process-1"})
+	if err != nil {
+		log.Fatal(err)
+	}
+	log.Print(cluster.ListLinks(ctx, store.PageQuery{}))
+}
