@@ -7,6 +7,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/host"
 	"github.com/clusterlink-go/clusterlink/store/host/hosttest"
 	"github.com/twmb/franz-go/pkg/kgo"
 )
@@ -95,4 +96,26 @@ func TestForeignRecordFailsTheMirror(t *testing.T) {
 
 	west.run(west.newHost("host"))
 	west.status("orders", link.MirrorFailed)
+}
+
+// Earlier hosts copied records without storing the id of the mirror topic, and old exports lack it.
+func TestMirrorWithoutIDGoesOn(t *testing.T) {
+	w := newWorld(t, nil)
+	east, west := w.clusters["east"], w.clusters["west"]
+	east.createTopic("orders", 1)
+	w.check((&ledger{}).produce(east, "orders", 0, 3))
+	west.mirror("orders")
+
+	h := west.newHost("host")
+	m, err := west.store.FindMirror(t.Context(), "orders")
+	w.check(err)
+	w.check(west.brokers.Know(t.Context(), "orders", m.Revision))
+	west.createTopic("orders", 1)
+	own, err := h.own.describe(t.Context(), "orders")
+	w.check(err)
+	first := []*kgo.Record{{Value: []byte(east.read("orders")[0][0])}}
+	w.check((&mirror{h, &host.Job{Mirror: m}}).send(t.Context(), &own, 0, new(int64), first))
+
+	west.run(h)
+	w.same("orders")
 }
