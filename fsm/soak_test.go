@@ -85,6 +85,10 @@ const soakSteps = "FSM_SOAK_STEPS"
 // model, as many steps as FSM_SOAK_STEPS says, and prints what it saw. In the
 // normal run it takes half a million.
 func TestSoak(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes many steps")
+	}
+
 	steps := 500_000
 	if text := os.Getenv(soakSteps); text != "" {
 		n, err := strconv.Atoi(text)

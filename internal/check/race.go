@@ -51,9 +51,9 @@ func concurrentPackages(root string) ([]string, error) {
 	return packages, nil
 }
 
-// concurrentImports are the packages that code imports to start or synchronize goroutines.
+// concurrentImports are the packages, besides sync, that start or synchronize goroutines.
 var concurrentImports = []string{
-	"sync", "sync/atomic", "testing/synctest", "golang.org/x/sync/errgroup", tree.Module + "/internal/bubble",
+	"sync/atomic", "testing/synctest", "golang.org/x/sync/errgroup", tree.Module + "/internal/bubble",
 }
 
 // isConcurrent reports whether a file starts or synchronizes goroutines.
@@ -62,6 +62,11 @@ func isConcurrent(f *tree.File) bool {
 		switch node := node.(type) {
 		case *ast.GoStmt:
 			return true
+		case *ast.SelectorExpr:
+			// sync.Once and its variants also serve to compute a value lazily.
+			if pkg, ok := node.X.(*ast.Ident); ok && pkg.Name == "sync" && !strings.HasPrefix(node.Sel.Name, "Once") {
+				return true
+			}
 		case *ast.ImportSpec:
 			if path, err := strconv.Unquote(node.Path.Value); err == nil && slices.Contains(concurrentImports, path) {
 				return true

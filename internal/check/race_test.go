@@ -12,12 +12,14 @@ func TestConcurrentPackages(t *testing.T) {
 		"pure/a_test.go":    "package a\n",
 		"starts/a.go":       "package a\n\nfunc f() { go f() }\n",
 		"starts/a_test.go":  "package a\n",
-		"tested/a_test.go":  "package a\n\nimport \"sync\"\n",
-		"without_test/a.go": "package a\n\nimport \"sync\"\n",
+		"tested/a_test.go":  "package a\n\nimport \"sync\"\n\nvar wg sync.WaitGroup\n",
+		"lazy/a_test.go":    "package a\n\nimport \"sync\"\n\nvar once sync.Once\n",
+		"counts/a_test.go":  "package a\n\nimport \"sync/atomic\"\n",
+		"without_test/a.go": "package a\n\nimport \"sync/atomic\"\n",
 	})
 
 	got, err := concurrentPackages(g.root)
-	if want := []string{"./starts", "./tested"}; err != nil || !slices.Equal(got, want) {
+	if want := []string{"./counts", "./starts", "./tested"}; err != nil || !slices.Equal(got, want) {
 		t.Errorf("%q, %v, want %q", got, err, want)
 	}
 }
