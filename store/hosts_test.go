@@ -252,13 +252,13 @@ func TestBackendThatGivesUpLate(t *testing.T) {
 					stopped = time.Since(begin)
 				})
 				long, most := s.doubles(14 * time.Second)
-				t.Logf("stopped %v after the cut", stopped)
 				if most > 0 {
 					t.Errorf("%d topics had two hosts, for %v", most, long)
 				}
 				net.set(func() { net.down = false })
 				cancel()
 				s.all.Wait()
+				t.Logf("stopped %v after the cut", stopped)
 			})
 		})
 	}
