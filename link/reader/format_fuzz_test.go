@@ -57,8 +57,12 @@ func checkRead(t *testing.T, data []byte, f Format) {
 			continue
 		}
 		for _, to := range Formats() {
+			if _, _, err := Write(i, to); err != nil {
+				t.Fatal(err)
+			}
+
 			bare := *i // without what refers to other places, or only its own format has
-			bare.format, bare.resource = "", nil
+			bare.format, bare.resource, bare.block, bare.flags, bare.dollars = "", nil, nil, nil, nil
 			out, lost, err := Write(&bare, to)
 			if err != nil {
 				t.Fatal(err)

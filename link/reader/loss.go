@@ -70,7 +70,11 @@ func (i *Item) subjects() []subject {
 	return list
 }
 
-const writtenAsText = "the reference is written unchanged"
+// What becomes of a reference. The clauses don't name it: it may be a part of a password that lacks its quotes.
+const (
+	writtenAsText  = "the reference is written unchanged"
+	becameVariable = "set the variable that the output declares for it"
+)
 
 // references adds a Loss for each value with a reference. outcome says what the writer has made of a reference; it
 // returns an empty string if the meaning stays the same.

@@ -40,6 +40,8 @@ type dollar struct {
 // dollars records the texts of one file that look like references. After the file is read, it is safe for concurrent use.
 type dollars struct {
 	found []dollar
+	// assigned has the references to variables that the script itself sets.
+	assigned map[string]bool
 
 	once sync.Once
 	// distinct has each text once, and marker replaces a text by its index between two marks.
@@ -68,6 +70,19 @@ func plainDollars(t *document.Fragment) (list []dollar) {
 
 func (d *dollars) add(list ...dollar) { d.found = append(d.found, list...) }
 
+// addCommand records the texts of a command, which runs with these variables.
+func (d *dollars) addCommand(cmd *shellCommand, variables map[string]*document.Fragment) {
+	d.add(cmd.dollars...)
+	for _, f := range cmd.dollars {
+		if _, set := variables[strings.Trim(f.text, "${}")]; set && f.origin == fromShell {
+			d.assigned[f.text] = true
+		}
+	}
+}
+
+// notOfShell matches the references of workflows, other templates and make, which are replaced before a shell runs.
+var notOfShell = regexp.MustCompile(`^\$(?:\{\{|\{\w+\.|\([A-Z_][A-Z0-9_]*\)$)`)
+
 // recordDollars adds the references in the parts of a word, and the texts like them, to the current command.
 func (r *shellReader) recordDollars(parts []syntax.WordPart) {
 	cmd := r.list[len(r.list)-1]
@@ -81,7 +96,11 @@ func (r *shellReader) recordDollars(parts []syntax.WordPart) {
 				cmd.dollars = append(cmd.dollars, plainDollars(text)...)
 			}
 		case *syntax.ParamExp, *syntax.CmdSubst, *syntax.ArithmExp:
-			cmd.dollars = append(cmd.dollars, dollar{text.String(), text.From, fromShell})
+			found := dollar{text.String(), text.From, fromShell}
+			if notOfShell.MatchString(found.text) {
+				found.origin = fromTemplate
+			}
+			cmd.dollars = append(cmd.dollars, found)
 			if scriptArgument.Match(text.Text) { // words have it in braces
 				cmd.dollars = append(cmd.dollars, dollar{"${" + text.String()[1:] + "}", text.From, fromShell})
 			}

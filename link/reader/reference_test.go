@@ -124,11 +124,13 @@ func TestLossesOfReferences(t *testing.T) {
 	}{
 		{"variable of a script", CLI, JSON, "$KEY", prefix + "refers to a shell variable or command; the reference is written unchanged"},
 		{"variable in small letters", CLI, CFK, "$key", prefix + "refers to a shell variable or command; the reference is written unchanged"},
-		{"command", CLI, Terraform, "$(cat f)", prefix + "refers to a shell variable or command; set the variable cat_f instead"},
+		{"command", CLI, Terraform, "$(cat f)", prefix + "refers to a shell variable or command; set the variable that the output declares for it"},
 		{"both meanings", CLI, CLI, `'a$ID'`, prefix + "contains a text that the file has both as a reference and as plain text; check which was written"},
-		{"function", Terraform, CLI, `upper(var.a)`, prefix + "refers to a Terraform expression; set the variable LINK_UPPER_VAR_A instead"},
+		{"function", Terraform, CLI, `upper(var.a)`, prefix + "refers to a Terraform expression; set the variable that the output declares for it"},
 		{"other resource", Terraform, Terraform, "random_id.a.hex", prefix + "refers to a Terraform expression; it needs other blocks of its module"},
 		{"backslash", Properties, CLI, `CORP\\tom`, prefix + `is changed: the tool reads \n, \r and \t as control characters, and drops a carriage return before a line feed`},
+		{"expression of a workflow", CLI, CLI, "${{ secrets.KEY }}", prefix + "refers to an expression of a template; set the variable that the output declares for it"},
+		{"variable of make", CLI, CLI, "$(KEY)", prefix + "refers to an expression of a template; set the variable that the output declares for it"},
 		{"text in a script", CLI, JSON, `'$KEY'`, ""},
 		{"text in a module", Terraform, JSON, `"$${key}"`, ""},
 		{"function of variables", Terraform, Terraform, `join("}", var.a)`, ""},
@@ -140,6 +142,14 @@ func TestLossesOfReferences(t *testing.T) {
 				t.Errorf("losses %q, want %q", got, test.want)
 			}
 		})
+	}
+}
+
+func TestAssignmentIsALoss(t *testing.T) {
+	_, losses, _ := Write(&Read("f", []byte("ID=lkc-1\n"+withPrefix(CLI, "a")), CLI)[0], CLI)
+	want := []string{"source_cluster_id refers to a shell variable or command; the command that sets it is left out"}
+	if got := details(losses); !slices.Equal(got, want) {
+		t.Errorf("losses %q, want %q", got, want)
 	}
 }
 

@@ -82,10 +82,13 @@ func (w *scriptWriter) definition(_ int, report *lossReport) []byte {
 	b.WriteByte('\n')
 
 	report.references(func(p part) string {
-		if p.origin == fromShell {
-			return ""
+		switch {
+		case p.origin != fromShell:
+			return becameVariable
+		case i.dollars.assigned[p.text]:
+			return "the command that sets it is left out"
 		}
-		return "set the variable " + w.variable(p) + " instead"
+		return ""
 	})
 	return b.Bytes()
 }

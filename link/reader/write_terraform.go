@@ -204,7 +204,7 @@ func (w *moduleWriter) definition(index int, report *lossReport) []byte {
 		case text != "":
 			return "it needs other blocks of its module"
 		case w.byReference[p.text] != nil:
-			return "set the variable " + w.byReference[p.text].name + " instead"
+			return becameVariable
 		}
 		return "" // the value is not written, which is a Loss of its own
 	})

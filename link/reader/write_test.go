@@ -216,6 +216,9 @@ func TestLocalCluster(t *testing.T) {
 		if err != nil {
 			t.Error(err)
 		}
+		if tc.f == Terraform && tc.want == "" { // the provider needs it
+			tc.want = "${var.x_destination_cluster_id}"
+		}
 		if second := Read("x", again, tc.f); len(second) != 1 || second[0].LocalCluster != tc.want {
 			t.Errorf("%q, written again as %s, is read as %+v", tc.data, again, second)
 		}
