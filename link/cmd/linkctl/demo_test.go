@@ -1,9 +1,18 @@
 package main
 
-import "testing"
+import (
+	"strings"
+	"testing"
+)
 
 func TestDemo(t *testing.T) {
-	if code, stdout, stderr := call("demo"); code != exitOK || stdout == "" {
+	code, stdout, stderr := call("demo")
+	if code != exitOK {
 		t.Errorf("exit %d: %s", code, stderr)
+	}
+
+	first, _, hasStories := strings.Cut(stdout, "\n1. ")
+	if !hasStories || !strings.Contains(first, "1 definition: 0 valid, 1 error, 2 warnings") {
+		t.Errorf("it begins with %s", first)
 	}
 }
