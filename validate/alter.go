@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/clusterlink-go/clusterlink/internal/keyvalue"
 	"github.com/clusterlink-go/clusterlink/internal/text"
 	"github.com/clusterlink-go/clusterlink/link"
 )
@@ -241,6 +242,8 @@ func (a *alteration) change(i int) bool {
 	deletes := a.deletes(i)
 	_, set := a.old(ch.Name)
 	switch {
+	case a.last[ch.Name] != i && keyvalue.MayBeSecret(a.entries, i):
+		return false // the last one is reported as an unknown key
 	case a.last[ch.Name] != i:
 		a.add(ruleChangeTwice, a.nameOf(i), show(ch.Name)+" is changed more than once in one request; which change applies is not documented")
 		return false

@@ -100,7 +100,7 @@ func standsAlone(c *link.Config) bool {
 
 	separator := int(c.ValueOffset-c.NameOffset) - len(c.Name) // negative if both have the offset of their file's name
 	unlikeKey := strings.ContainsAny(c.Name, "0123456789") || strings.ToLower(c.Name) != c.Name
-	return separator <= 0 || (separator == 1 && unlikeKey)
+	return separator <= 0 || (separator == 1 && (unlikeKey || c.Value.Reveal() != ""))
 }
 
 func lacksSecret(c *link.Config) bool {

@@ -12,6 +12,7 @@ import (
 
 	"github.com/hashicorp/hcl/v2/hclsyntax"
 
+	"github.com/clusterlink-go/clusterlink/internal/codes"
 	"github.com/clusterlink-go/clusterlink/internal/document"
 	"github.com/clusterlink-go/clusterlink/link"
 )
@@ -83,6 +84,8 @@ type directory struct {
 	modules []*module
 	// scopes are the calls of the first module.
 	scopes []*scope
+	// skippedCalls is set if there are more calls than the limits allow.
+	skippedCalls bool
 }
 
 // Limits for the calls of local modules. Beyond them, the arguments of a call are not followed.
@@ -127,6 +130,24 @@ func (w *workspace) read() {
 				s.read(w.resultsOf(m, i > 0), newBudget(disk{}))
 			}
 		}
+		if d.skippedCalls {
+			w.noteSkippedCalls(dir)
+		}
+	}
+}
+
+// noteSkippedCalls says at the first link or mirror topic of each file in a directory that not all calls were followed.
+func (w *workspace) noteSkippedCalls(dir string) {
+	for _, name := range w.inDir[dir] {
+		note := link.Finding{Code: codes.NotRead, Detail: "the module is called too often, so the arguments of some calls were not checked", Cure: "Check a plan instead."}
+		switch f := w.found[name]; {
+		case len(f.items) > 0:
+			note.Offset = f.items[0].Start
+			f.items[0].addFinding(note)
+		case len(f.operations) > 0:
+			note.Offset = f.operations[0].Start
+			f.operations[0].Findings = append(f.operations[0].Findings, note)
+		}
 	}
 }
 
@@ -162,11 +183,12 @@ func (m *module) calls() (list []call) {
 // followCalls adds a scope to each of the given modules that a scope calls, directly or indirectly.
 func (w *workspace) followCalls(caller *scope, depth int) {
 	for _, c := range caller.calls() {
-		if w.inDir[c.dir] == nil || depth == maxCallDepth || w.calls == maxCalls {
+		if w.inDir[c.dir] == nil {
 			continue
 		}
 		d := w.directory(c.dir)
-		if len(d.scopes) == maxCallsOfOne {
+		if len(d.scopes) == maxCallsOfOne || depth == maxCallDepth || w.calls == maxCalls {
+			d.skippedCalls = true
 			continue
 		}
 

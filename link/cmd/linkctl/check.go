@@ -20,7 +20,7 @@ JSON; cli is a script with the commands that create links, also within YAML, as 
 workflows and playbooks; markdown has all of these in code blocks.
 
 The operations of scripts, plans and modules on existing links and mirror topics are
-checked in the order of the file: a verb in a state that does not allow it, a mirror
+checked in the order in which they run: a verb in a state that does not allow it, a mirror
 topic with another prefix than its link's, a failover without a check of the lag.
 
 Cluster mirrors are planned for Apache Kafka 4.5 as early access. Their properties are recognized by
@@ -28,7 +28,8 @@ a setting that only mirrors have, such as topics.include, or by --edition kafka:
 their commands, kafka-cluster-mirrors.sh, in every script.
 
 An error is something that the service rejects. A warning is something that it accepts,
-but that will probably cause trouble. An info is a remark. The exit code is 0 if all
+but that will probably cause trouble. A problem that rests on something missing, on an order
+or on a cluster is an error only if the file shows all of that. An info is a remark. The exit code is 0 if all
 definitions are valid, 1 if one is not, and 2 if a file can't be read.
 
 ` + leaveOutHelp
