@@ -1,12 +1,14 @@
 package store_test
 
 import (
+	"fmt"
 	"testing"
 	"time"
 	"unsafe"
 
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/kv"
 )
 
 // clocks are two processes on one backend, each with a clock of its own, and a mirror T0 of the
@@ -236,4 +238,19 @@ func TestProcessThatTicksOnceWithWrongClock(t *testing.T) {
 		c.at = 2 * time.Hour
 		tick(t, c.open(&c.one), time.Time{}, 2)
 	})
+}
+
+// The stored form of an entry that a Tick has found overdue must stay readable.
+func TestStoredOverdueEntry(t *testing.T) {
+	c := newClocks(t, 0, 0)
+	m := missing(t, c.first, "T0")
+	key := fmt.Sprintf("c/a/t/%s/%016x/T0", m.LinkID, c.start.UnixMilli())
+	const revisionAndTime = "\x00\x00\x00\x00\x00\x00\x00\x01" + "\x00\x00\x01\x9b\x77\x11\x96\x80" // 2026-01-01T01:00:00Z
+	_, err := c.disk.Commit(t.Context(), kv.Txn{Ops: []kv.Op{{Key: key, Value: []byte(revisionAndTime)}}})
+	c.must(err)
+
+	c.at = time.Hour + 74*time.Second
+	tick(t, c.open(&c.one), time.Time{}, 0)
+	c.at += time.Second
+	tick(t, c.open(&c.one), time.Time{}, 1)
 }
