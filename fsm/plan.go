@@ -102,7 +102,8 @@ func (e *PlanError) Is(target error) bool { return target == ErrNoPlan }
 // promote comes before failover.
 //
 // A plan is legal, but may not succeed: a step that waits may wait for ever. Make a new
-// plan after any event that the plan does not have.
+// plan after any event that the plan does not have. The goal is about the present: a topic
+// that is writable has reached [GoalWritable], even if its peer has begun a reverse.
 func Plan(from TopicPair, goal Goal, c Conditions) ([]PlanStep, error) {
 	none := func(reasons ...string) error {
 		return &PlanError{Goal: goal, Local: from.Local.Status, Peer: from.Peer.Status, Reasons: reasons}

@@ -149,8 +149,11 @@ func TestPlansReachTheirGoal(t *testing.T) {
 				t.Fatalf("from %+v: %s: %v\nplan: %v", from, s, err, steps)
 			}
 		}
-		w.Settle()
-		w.produce(clusters)
+		// The goal must also last, unless the topic was there already and the peer is about to fence it.
+		if len(steps) > 0 || from.Peer.Status != link.MirrorPendingSynchronize {
+			w.Settle()
+			w.produce(clusters)
+		}
 		if end, left, err := plan(); err != nil || len(left) > 0 {
 			t.Fatalf("from %+v to %+v, which is not %s: %v\nplan: %v", from, end, goal, err, steps)
 		}
