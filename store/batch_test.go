@@ -590,6 +590,33 @@ func TestLimitHoldsForConcurrentCreations(t *testing.T) {
 	})
 }
 
+// denyTopic is an Authorizer that denies one topic.
+type denyTopic string
+
+func (topic denyTopic) Authorize(_ context.Context, a store.Action) error {
+	if a.Topic == string(topic) {
+		return errors.New("denied")
+	}
+	return nil
+}
+
+// Restored topics count for the limit in the order of the request, unless they are denied.
+func TestLimitHoldsWithinARequest(t *testing.T) {
+	peer := &fake{
+		half:  store.Half{ID: link.ID{1}, Mode: link.ModeBidirectional, RemoteClusterID: "a"},
+		topic: store.PeerTopic{Exists: true, Status: link.MirrorStopped, Sequence: 1, HighSequence: 1, StopOffsets: []int64{5}},
+	}
+	c, _ := standalone(t, store.Options{MaxBatch: 100, Limits: store.Limits{Mirrors: 2}, Authorizer: denyTopic("B")}, peer)
+	s := &batchScene{Cluster: c, t: t}
+	_, err := c.CreateLink(t.Context(), "L", bidirectional("b"), nil)
+	s.must(err)
+
+	failed := s.alter(t.Context(), link.TruncateAndRestore, "A", "B", "C", "D", "E")
+	if diff := cmp.Diff([]string{"A", "C"}, s.withStatus(link.MirrorPendingSetupForRestore)); diff != "" || len(failed) != 3 {
+		t.Errorf("failed: %v\n%s", failed, diff)
+	}
+}
+
 func TestWatchOfBatchesMissesNothing(t *testing.T) {
 	for name, maxBatch := range withAndWithoutBatches {
 		t.Run(name, func(t *testing.T) {

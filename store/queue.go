@@ -28,7 +28,7 @@ type queue[T comparable] struct {
 	plan func(waiting []*ticket[T], running []T) (chosen []*ticket[T], send func(context.Context))
 	// limit is how many requests can be at the backend at a time.
 	limit int
-	// grace is how long a call still waits for its running request after its context is done.
+	// grace is how long a call still waits after its context is done, if its request goes on for others.
 	grace time.Duration
 
 	mu sync.Mutex
@@ -111,8 +111,12 @@ func (q *queue[T]) wait(ctx context.Context, item T) outcome {
 		return answered
 	case <-ctx.Done():
 	}
-	if q.withdraw(t) {
+	switch sent, last := q.withdraw(t); {
+	case !sent:
 		return withdrawn
+	case last: // the request ends with this context, as if it were the caller's own
+		<-t.done
+		return answered
 	}
 
 	grace, cancel := context.WithTimeout(context.Background(), q.grace)
@@ -134,21 +138,22 @@ func (q *queue[T]) add(t *ticket[T]) {
 	q.dispatch()
 }
 
-// withdraw gives up a call, and reports whether it was not sent yet.
-func (q *queue[T]) withdraw(t *ticket[T]) bool {
+// withdraw gives up a call. It reports whether that was sent, and was the last one of its request.
+func (q *queue[T]) withdraw(t *ticket[T]) (sent, last bool) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 
 	if t.flight == nil {
 		t.withdrawn = true
 		q.unsent--
-		return true
+		return false, false
 	}
 	t.flight.callers--
-	if t.flight.callers == 0 {
-		t.flight.cancel()
+	if t.flight.callers > 0 {
+		return true, false
 	}
-	return false
+	t.flight.cancel()
+	return true, true
 }
 
 // dispatch starts the requests that are due. The queue must be locked.

@@ -6,12 +6,12 @@ import (
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
 
-// sharedReads joins the reads of concurrent calls if the backend is a [kv.BatchGetter], whose
-// requests are slow. A read only joins a request that is not sent yet, so it sees all that was
-// committed before it began.
+// sharedReads joins the reads of concurrent calls, if the cluster commits batches and its backend is a
+// [kv.BatchGetter], whose requests are slow. A read only joins a request that is not sent yet, so it
+// sees all that was committed before it began.
 type sharedReads struct {
-	backend kv.Backend
-	queue   *queue[*sharedRead] // nil if reads are not joined
+	backend observed
+	queue   *queue[*sharedRead] // nil for other backends
 }
 
 // sharedRead is a read that waits for a request, with its result.
@@ -30,9 +30,11 @@ func newSharedReads(b observed) *sharedReads {
 	return r
 }
 
+func (r *sharedReads) joins() bool { return r.queue != nil && r.backend.c.maxBatch() > 1 }
+
 // get is [kv.Backend].Get.
 func (r *sharedReads) get(ctx context.Context, key string) (kv.Record, error) {
-	if r.queue == nil {
+	if !r.joins() {
 		return r.backend.Get(ctx, key)
 	}
 	if r.queue.enter(nil) {
@@ -49,7 +51,7 @@ func (r *sharedReads) get(ctx context.Context, key string) (kv.Record, error) {
 
 // getAll is [kv.GetAll]. Keys that many calls read should come first: then they are read once.
 func (r *sharedReads) getAll(ctx context.Context, keys []string) ([]kv.Record, error) {
-	if r.queue == nil {
+	if !r.joins() {
 		return kv.GetAll(ctx, r.backend, keys)
 	}
 	if r.queue.enter(nil) {
