@@ -39,7 +39,7 @@ type budget struct {
 }
 
 func newBudget(d disk) *budget {
-	return &budget{disk: d, encoded: maxEncoded, dollars: &dollars{assigned: map[string]bool{}}}
+	return &budget{disk: d, encoded: maxEncoded, dollars: newDollars()}
 }
 
 // maxEncoded is how many bytes filters and functions may produce in total, because encoded text can be

@@ -42,6 +42,8 @@ type dollars struct {
 	found []dollar
 	// assigned has the references to variables that the script itself sets.
 	assigned map[string]bool
+	// encoded maps a result of Terraform's jsonencode that contains references to the text of the call.
+	encoded map[string]string
 
 	once sync.Once
 	// distinct has each text once, and marker replaces a text by its index between two marks.
@@ -66,6 +68,17 @@ func plainDollars(t *document.Fragment) (list []dollar) {
 		list = append(list, dollar{string(t.Text[m[0]:m[1]]), t.Place(m[0]), plainText})
 	}
 	return list
+}
+
+func newDollars() *dollars {
+	return &dollars{assigned: map[string]bool{}, encoded: map[string]string{}}
+}
+
+// addEncoded records a call of jsonencode. Its result is no template: a reference in it may be a list, or need escapes.
+func (d *dollars) addEncoded(result string, call []byte) {
+	if strings.Contains(result, "${") {
+		d.encoded[result] = string(call)
+	}
 }
 
 func (d *dollars) add(list ...dollar) { d.found = append(d.found, list...) }

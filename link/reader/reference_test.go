@@ -82,6 +82,7 @@ func TestOnlyReferencesAreReplaced(t *testing.T) {
 		{"password that contains a used variable", CLI, `'x7$ID'`, "x7$ID", `"x7$ID"`},
 		{"variable of a module", Terraform, "var.key", `a="b",c`, "var.key"},
 		{"template", Terraform, `"$KEY-${var.key}"`, `$KEY-a="b",c`, `"$KEY-${var.key}"`},
+		{"variable in JSON", Terraform, `jsonencode([var.key])`, `["a="b",c"]`, `jsonencode([var.key])`},
 		{"escape in a module", Terraform, `"$${var.key}"`, "${var.key}", `"$${var.key}"`},
 	} {
 		t.Run(test.name, func(t *testing.T) {

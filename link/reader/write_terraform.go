@@ -129,6 +129,8 @@ func (w *moduleWriter) variableFor(p part) *variable {
 	return w.byReference[p.text]
 }
 
+const needsModule = "it needs other blocks of its module"
+
 // keptExpression returns the expression in a reference of Terraform, and whether it uses only variables. The text is
 // empty for any other part.
 func keptExpression(p part) (text string, onlyVariables bool) {
@@ -202,7 +204,7 @@ func (w *moduleWriter) definition(index int, report *lossReport) []byte {
 		case onlyVariables:
 			return ""
 		case text != "":
-			return "it needs other blocks of its module"
+			return needsModule
 		case w.byReference[p.text] != nil:
 			return becameVariable
 		}
@@ -362,10 +364,25 @@ func (l *linkWriter) configs() {
 		if c.Null {
 			l.attribute(quote.HCL(c.Name), "null")
 		} else {
-			l.attribute(quote.HCL(c.Name), l.value(c.Value.Reveal(), false))
+			l.attribute(quote.HCL(c.Name), l.config(c))
 		}
 	}
 	l.out.WriteString("}\n")
+}
+
+// config returns the value of a config as an expression. It keeps a call of jsonencode that has references.
+func (l *linkWriter) config(c *link.Config) string {
+	value := c.Value.Reveal()
+	if l.block == nil || l.dollars == nil || l.dollars.encoded[value] == "" {
+		return l.value(value, false)
+	}
+
+	call := part{text: "${" + l.dollars.encoded[value] + "}", origin: fromTerraform}
+	l.report.explained[c.Name] = true
+	if _, onlyVariables := keptExpression(call); !onlyVariables {
+		l.report.explain(subject{pointer: c.ValuePointer(), key: c.Name}, "refers to "+string(fromTerraform)+"; "+needsModule)
+	}
+	return l.expression(call, false)
 }
 
 var notInLabels = regexp.MustCompile(`[^A-Za-z0-9_-]+`)
