@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"log/slog"
 	"os"
+	"slices"
 	"testing"
 	"time"
 
@@ -16,6 +17,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/internal/bubble"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/host"
 )
 
 var logRuns = flag.Bool("progress.log", false, "print the steps and the warnings of the hosts")
@@ -196,7 +198,11 @@ func (s *site) unfinished() error {
 }
 
 func (p *process) countCalls(fetchers map[string]int, linkHosts *int) error {
-	if err := p.monitor.Status().Err(); err != nil {
+	status := p.monitor.Status()
+	status.Failures = slices.DeleteFunc(status.Failures, func(f host.Failure) bool {
+		return errors.Is(f.Err, store.ErrNotYet) && f.Topic != "" // checkMirror requires a reason for it
+	})
+	if err := status.Err(); err != nil {
 		return fmt.Errorf("%s: %w", p.name, err)
 	}
 
