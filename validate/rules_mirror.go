@@ -70,7 +70,7 @@ var mirrorRules = []*Rule{
 	},
 	{
 		Code: "kafka-mirror-blank-filter", Severity: SeverityWarning, Confidence: link.Inferred, Source: "KPROTO MirrorSourceSyncer.java",
-		Title:   "An empty filter of a cluster mirror does not switch copying off.",
+		Title:   "A filter of a cluster mirror that is empty, or excludes all ACLs, does not switch the sync off.",
 		Why:     "The offsets of all groups are copied, and ACLs may be removed.",
 		Cure:    "Set groups.exclude=.* to exclude all groups.",
 		Example: `{"format":"properties","edition":"kafka:4.5","text":"bootstrap.servers=b.example.com:9092\ntopics.include=orders\ngroups.include=\n"}`,

@@ -161,3 +161,28 @@ func TestUnconsumedInputIsALoss(t *testing.T) {
 		})
 	}
 }
+
+func TestFilesOfOAuthLogin(t *testing.T) {
+	const (
+		login    = contract.BearerModule + ` required clientId="id" clientSecret="s";`
+		resource = "---\napiVersion: platform.confluent.io/v1beta1\nkind: ClusterLink\nmetadata: {name: a}\nspec:\n" +
+			"  sourceKafkaCluster:\n    authentication: {type: oauth, jaasConfigPassThrough: {secretRef: s}}\n"
+	)
+	written, _, _ := Write(named("a", "security.protocol", "SASL_SSL", "sasl.mechanism", "OAUTHBEARER", "sasl.jaas.config", login), CFK)
+
+	for file, text := range map[string]string{
+		"oauth.txt":       `"clientId=id\nclientSecret=s"`,
+		"oauth-jaas.conf": "'sasl.jaas.config=" + login + "'",
+		"oauth-jass.conf": "'sasl.jaas.config=" + login + "'",
+	} {
+		t.Run(file, func(t *testing.T) {
+			secret := "kind: Secret\nmetadata: {name: s}\nstringData:\n  " + file + ": " + text + "\n"
+			if got := exact(Read("f", []byte(secret+resource), CFK)[0].Request, "sasl.jaas.config"); got != login {
+				t.Errorf("the login is %s", got)
+			}
+			if strings.HasSuffix(file, ".conf") && !strings.Contains(string(written), file+": ") {
+				t.Errorf("the file is missing in\n%s", written)
+			}
+		})
+	}
+}
