@@ -163,7 +163,11 @@ func (p *player) link(w []string) error {
 }
 
 func (p *player) unlink(w []string) error {
-	return p.at.DeleteLink(p.ctx, w[1], nil)
+	if err := p.at.DeleteLink(p.ctx, w[1], nil); err != nil {
+		return err
+	}
+	delete(p.held, [2]string{w[0], w[1]})
+	return nil
 }
 
 func (p *player) config(w []string) error {
