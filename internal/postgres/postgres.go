@@ -40,7 +40,8 @@ func SkipIfMissing(tb TB) {
 // findPrograms returns the directory with initdb and postgres: from PATH, or where Debian's package puts them.
 func findPrograms() (string, error) {
 	if initdb, err := exec.LookPath("initdb"); err == nil {
-		return filepath.Dir(initdb), nil
+		initdb, err = filepath.EvalSymlinks(initdb)
+		return filepath.Dir(initdb), err
 	}
 	found, _ := filepath.Glob("/usr/lib/postgresql/*/bin/initdb") // can't fail: the pattern is valid
 	if len(found) == 0 {

@@ -36,6 +36,8 @@ func (s *Store) compact(ctx context.Context, keep time.Duration) error {
 	for deleted := true; deleted && err == nil; {
 		err = s.call(ctx, func(ctx context.Context, conn *pgx.Conn) error {
 			return write(ctx, conn, func(b *pgx.Batch) {
+				// Without the index, each part would read the whole table.
+				b.Queue(`select set_config('enable_seqscan', 'off', true), set_config('jit', 'off', true)`)
 				b.Queue(s.sql(`delete from @schema.clusterlink_changes where revision <= least(
 					(select compacted from @schema.clusterlink_head), (select min(revision) + 200 from @schema.clusterlink_changes))`,
 				)).Exec(func(tag pgconn.CommandTag) error {

@@ -139,4 +139,12 @@ func TestCallsReadFewRows(t *testing.T) {
 	if n := rowsRead() - before; n > 500 || n == 0 {
 		t.Errorf("six small calls read %d rows of a store with 5000 records", n)
 	}
+
+	execute(t, pool, fmt.Sprintf(`insert into %s.clusterlink_changes select n, 1, 'key' from generate_series(101, 10000) n;
+		update %[1]s.clusterlink_head set revision = 10000`, s.Schema()))
+	before = rowsRead()
+	must(t, s.Compact(t.Context()))
+	if n := rowsRead() - before; n > 100_000 {
+		t.Errorf("removing 20 000 changes reads %d rows", n)
+	}
 }
