@@ -130,7 +130,7 @@ func (c check) do(tb TB, open func(tb TB) kv.Backend, caps Caps) {
 		tb.Skipf("SKIP %s: %s", c, missing)
 	}
 	if c.handles && caps.OpenAgain == nil {
-		tb.Skipf("SKIP %s: a store has only one handle", c)
+		tb.Skipf("SKIP %s with several handles: Caps.OpenAgain is nil", c.clause.ID)
 	}
 	c.run(&env{TB: tb, check: c, open: open, caps: caps, ctx: tb.Context(), Backend: open(tb)})
 }
