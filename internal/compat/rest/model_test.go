@@ -25,8 +25,10 @@ type system struct {
 }
 
 func (s *system) Reset(context.Context) error {
-	if err := trace.Check(&s.trace); err != nil {
-		return err
+	if s.trace.Len() > 0 { // Check does not pass an empty trace, as that of the first Reset is
+		if err := trace.Check(&s.trace); err != nil {
+			return err
+		}
 	}
 	s.trace.Reset()
 	world := newWorld(s.t, "", s.Base)
