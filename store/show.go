@@ -245,7 +245,7 @@ func (c *Cluster) lags(ctx context.Context, m *Mirror) ([]link.MirrorLag, error)
 
 // showVerb answers with the results of a verb. It omits unknown lags, because the verb has already been accepted.
 func (c *Cluster) showVerb(ctx context.Context, b *body, linkName string, verb link.Verb, req *link.AlterMirrorsRequest, o *WriteOptions, byPartition bool) error {
-	list := link.List[link.AlterMirrorData]{Metadata: link.ListMetadata{Self: c.self("links", linkName, "mirrors")}, Data: []link.AlterMirrorData{}}
+	b.list(link.KindAlterMirrorsList, c.self("links", linkName, "mirrors"))
 	problems, err := c.alterMirrors(ctx, linkName, verb, req, o, func(topic string, m MirrorResult, err error) {
 		d := link.AlterMirrorData{
 			Metadata: link.Metadata{Self: c.self("links", linkName, "mirrors", topic)}, MirrorTopicName: topic,
@@ -264,9 +264,11 @@ func (c *Cluster) showVerb(ctx context.Context, b *body, linkName string, verb l
 		if byPartition {
 			d.Partitions = m.Truncated
 		}
-		list.Data = append(list.Data, d)
+
+		b.nextKept()
+		b.buf = d.AppendJSON(b.buf)
 	})
-	b.buf = list.AppendJSON(b.buf)
+	b.buf = append(b.buf, b.tail...)
 	// The error of a topic is in its own result.
 	b.problems = slices.DeleteFunc(problems, func(p validate.Problem) bool { return p.Severity == validate.SeverityError })
 	return err
