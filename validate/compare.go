@@ -105,7 +105,7 @@ func (c *configComparison) compareWanted(name, wanted string) {
 	value, readable := c.existingValue(name)
 	switch {
 	case readable && sameConfigValue(name, value, wanted):
-	case !c.opts.Literal && text.Templated(wanted):
+	case !c.opts.Literal && text.Unresolved(wanted):
 		c.Unresolved = append(c.Unresolved, name)
 	case !readable:
 		c.Hidden = append(c.Hidden, link.SetConfig(name, wanted))
