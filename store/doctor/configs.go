@@ -53,6 +53,7 @@ func (p *planner) planConfigs(item *reader.Item) bool {
 	for _, change := range d.Fixed {
 		if isWanted(change) {
 			step := p.linkStepFor(item, change.Name+" differs, and can't be changed: stop the mirror topics, delete the link and create it again")
+			step.kind = byHand
 			step.Irreversible = true
 			p.steps = append(p.steps, step)
 		}
@@ -104,7 +105,7 @@ func (p *planner) reportUncompared(item *reader.Item, d *validate.Difference, ch
 	for _, name := range d.Unresolved {
 		switch value, _ := item.Request.Value(name); {
 		case isSent(name):
-		case text.Templated(value):
+		case text.Unresolved(value):
 			p.add(codeUnresolved, validate.SeverityInfo, item.Name, "", shownName(name)+" is not compared: the definition has an expression instead of a value", cureUnresolved)
 		case slices.ContainsFunc(filterOf, func(sync [2]string) bool { return sync[0] == name }):
 			p.add(codeUnresolved, validate.SeverityWarning, item.Name, "", name+" is not set: the sync would start without its wanted filters", cureUnresolved)
@@ -142,7 +143,10 @@ func (p *planner) checkChanges(item *reader.Item, d *validate.Difference, change
 	}
 	for _, change := range changes {
 		p.checkSendable(item.Name, "", change.Name, change.Value.Reveal(), isPlainLinkConfig(change.Name, change.Value.Reveal()))
-		if n := p.liveMirrors(item.Name); change.Name == prefixKey && n > 0 {
+		if change.Name != prefixKey {
+			continue
+		}
+		if n := p.liveMirrors(item.Name); n > 0 {
 			p.add(codeInvalid, validate.SeverityError, item.Name, "", fmt.Sprintf("cluster.link.prefix can't change while the link has mirror topics that are not STOPPED: %d", n),
 				"Keep the prefix, or create another link with the new one.")
 		}
@@ -184,7 +188,7 @@ func (p *planner) liveMirrors(linkName string) (n int) {
 }
 
 // isPlainValue reports whether a value has neither a secret in an address nor a placeholder.
-func isPlainValue(value string) bool { return value == hideInValue(value) && !text.Templated(value) }
+func isPlainValue(value string) bool { return value == hideInValue(value) && !text.Unresolved(value) }
 
 // isPlainLinkConfig reports whether a script may contain the value of a config. An unknown key may be a secret.
 func isPlainLinkConfig(name, value string) bool {

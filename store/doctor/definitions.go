@@ -219,11 +219,12 @@ func (p *planner) planMirrors(wanted []*wantedMirror, prefixes map[string]string
 
 	for _, topic := range order {
 		w := byTopic[topic][0]
+		spelled := cmp.Or(w.request.MirrorTopicName, w.request.SourceTopicName) // without the prefix that the link adds
 		differs := slices.ContainsFunc(byTopic[topic], func(other *wantedMirror) bool { return other.link != w.link || other.verb != w.verb })
 		switch {
 		case w.topic == "" || w.link == "" || isExpression(w.topic) || isExpression(w.link) || isExpression(w.request.SourceTopicName):
 			p.add(codeUnresolved, validate.SeverityWarning, w.link, w.topic, "the mirror topic is not compared: a name in its definition is missing or an expression", cureUnresolved)
-		case !p.selects(w.link, w.topic):
+		case !p.selects(w.link, w.topic) && !p.selects(w.link, spelled):
 		case differs:
 			p.add(codeWhichCluster, validate.SeverityError, w.link, w.topic, "the topic has several definitions, which differ", cureOnlyOneCluster)
 		case blocked[w.link] && (w.verb != link.Failover || listed[topic] == nil):

@@ -45,14 +45,15 @@ type groupKey struct {
 // groups combines equal steps of several topics, and all configs of a link. Each topic keeps the order of its steps,
 // and follows the earlier steps of its link. Failovers come first, and then the waits for them.
 func groups(steps []Step) []*group {
+	steps = completed(steps)
+	var listed identity.Cluster // a plan is for one cluster, and its steps on other ones belong to the topics of that
 	var list []*group
 	// The first group that the next step of a topic, or of any topic of a half, may be in.
 	nextOfTopic, nextOfHalf := map[identity.Topic]int{}, map[identity.Half]int{}
 	alike, settings := map[groupKey][]int{}, map[identity.Half]*group{}
 	for i := range steps {
 		s := &steps[i]
-		cluster := identity.Cluster(s.guard.here.cluster)
-		half, topic := cluster.Half(s.Link), cluster.Topic(s.Topic)
+		half, topic := listed.Half(s.Link), listed.Topic(s.Topic)
 		switch g := settings[half]; {
 		case s.kind == awaitTopic && i+1 < len(steps) && continuesWait(&steps[i+1], s):
 			continue
@@ -61,7 +62,7 @@ func groups(steps []Step) []*group {
 			g.configs = slices.Concat(g.configs, s.configs)
 			g.Needs = appendNew(slices.Clone(g.Needs), s.Needs...)
 			continue
-		case s.Topic == "" || s.kind == byHand:
+		case s.Topic == "" || s.kind == byHand || s.kind == verbatim:
 			list = append(list, &group{Step: *s})
 			nextOfHalf[half] = len(list)
 			if s.kind == setConfigs && s.Event == "" {
@@ -86,7 +87,7 @@ func groups(steps []Step) []*group {
 
 // continuesWait reports whether a step is another wait for the same topic, which includes the one before it.
 func continuesWait(next, s *Step) bool {
-	return next.kind == awaitTopic && next.Link == s.Link && next.Topic == s.Topic && next.guard.here == s.guard.here
+	return next.kind == awaitTopic && next.Link == s.Link && next.Topic == s.Topic
 }
 
 func appendNew(list []string, more ...string) []string {

@@ -19,6 +19,9 @@ import (
 //
 // Failovers come first, and are all tried. Otherwise the script stops at the first error. Its exit code is 0 only if
 // all steps are done. Only dry runs write to standard output.
+//
+// Steps that were read from JSON lack the expected states and the rank of failovers: they run in their order, and only
+// their waits and the numbers of records are checked.
 func Script(steps []Step) string {
 	all := groups(steps)
 	if len(all) == 0 {
@@ -151,6 +154,8 @@ func (w *scriptWriter) group(g *group) {
 	case byHand:
 		w.line("echo %s >&2", quote("do this yourself, and plan again: "+g.title()))
 		w.line("exit 1")
+	case verbatim:
+		w.statement(g.Command)
 	case createLink:
 		w.line("if ! %s; then", g.at.linkExists(g.Link))
 		w.withConfigs(&g.Step)

@@ -1,6 +1,8 @@
 package doctor_test
 
 import (
+	"encoding/json"
+	"errors"
 	"fmt"
 	"regexp"
 	"slices"
@@ -40,6 +42,7 @@ func TestScriptOfDefinitions(t *testing.T) {
 		{"an id from a variable", old, strings.Replace(newLink("a", ""), "lkc-a", "${var.id}", 1), []string{`--source-cluster="${REMOTE_CLUSTER:?}"`}, "var.id"},
 		{"settings of a mirror topic", old, resource + "    replicationFactor: 5\n    configs: {segment.ms: \"600000\"}\n", []string{"--replication-factor 5 --config segment.ms=600000"}, "\nkafka-mirrors"},
 		{"the same in a script", platform, "confluent kafka mirror create ledger --link old --replication-factor 5 --config segment.ms=600000", []string{"--replication-factor 5 --config-file", "segment.ms=600000"}, "confluent"},
+		{"a topic gets the prefix of its link", old + `[{"link_name":"old","mirror_topic_name":"w.a","source_topic_name":"a","mirror_status":"ACTIVE"}]`, mirrors("ledger", ""), []string{"create w.ledger --source-topic ledger"}, "create ledger"},
 		{"a replication factor from a variable", old, "confluent kafka mirror create ledger --link old --replication-factor $N", nil, "mirror create"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -101,6 +104,28 @@ func TestKnownRejections(t *testing.T) {
 	} {
 		if got := doctor.Examine(listed(t, document)); len(got) != 1 || string(got[0].Code) != want || got[0].Cure == "" {
 			t.Errorf("%s: %+v, want %s with a hint", document, got, want)
+		}
+	}
+}
+
+// A program may store the steps of a plan until somebody approves them.
+func TestStepsFromJSON(t *testing.T) {
+	l := listed(t, `[{"link_name":"dr","remote_cluster":"lkc-east","state":"ACTIVE"}]`, `[{"link_name":"dr","mirror_topic_name":"orders","mirror_status":"STOPPED"}]`,
+		`[{"mirror_topic_name":"orders","error_message":"","error_code":"","messages_truncated":7}]`)
+	l.LocalCluster = "lkc-west"
+	steps, _ := doctor.Plan(l, nil, fsm.GoalMirror, &doctor.Options{AcceptLoss: true})
+	data, err := json.Marshal(steps)
+	var stored []doctor.Step
+	if err := errors.Join(err, json.Unmarshal(data, &stored)); err != nil {
+		t.Fatal(err)
+	}
+
+	if got, want := doctor.Outline(stored), doctor.Outline(steps); got != want {
+		t.Errorf("got\n%s\nwant\n%s", got, want)
+	}
+	for _, want := range []string{"\nloses_at_most 7\n", "\nconfluent kafka mirror reverse-and-start orders --link dr --cluster lkc-east ", "\nwait_for ACTIVE "} {
+		if script := doctor.Script(stored); !strings.Contains(script, want) {
+			t.Errorf("no %q in\n%s", want, script)
 		}
 	}
 }

@@ -70,6 +70,7 @@ trap 'exit 1' HUP INT PIPE TERM
 }
 `},
 	{name: "look", needs: []string{"work", "rows"}, text: `look() { # FUNCTION: reads the lists that it makes
+  kill -0 $$ 2> /dev/null || exit 1 # the shell that started this one was ended
   seen=
   rm -f "$work/here" "$work/there"
   "$1" || { grep -hs -e Error -e Exception "$work/here" "$work/there" >&2; return 1; }
@@ -159,7 +160,7 @@ is() { # STATE 'PATTERN...'
     while read -r name state; do
       is "$state" "$1" || { waiting="$name is $state"; break; }
     done < "$work/states"
-    [ -n "$waiting" ] || return 0
+    [ -n "$waiting" ] || break
     tries=$((tries + 1))
     if [ "$tries" -ge 60 ]; then
       echo "$waiting, not $1. To find out why, list it again for linkctl doctor." >&2
@@ -167,6 +168,7 @@ is() { # STATE 'PATTERN...'
     fi
     sleep 5 || return
   done
+  sed -n 's/ NONE.*/ is no mirror topic of the link any more/p' "$work/states" >&2
 }
 `},
 }

@@ -1,6 +1,9 @@
 package doctor
 
 import (
+	"slices"
+	"strings"
+
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
 )
@@ -49,11 +52,14 @@ type Step struct {
 	replicationFactor int
 }
 
-// kind says which command a step has. The zero kind has none that this package knows: a person must do the step.
+// kind says which command a step has. The zero kind is that of a step which [Plan] did not return.
 type kind int
 
 const (
-	byHand kind = iota
+	foreign kind = iota
+	// byHand has no command, and verbatim only the one in the field Command.
+	byHand
+	verbatim
 	createLink
 	setConfigs
 	awaitLink
@@ -109,4 +115,41 @@ func (s *Step) variables() (list []*variable) {
 		}
 	}
 	return list
+}
+
+// completed returns steps with the unexported fields that those lack which a program has built, or read from JSON.
+// The states in which these are due are unknown, so their guards accept any.
+func completed(steps []Step) []Step {
+	platform := slices.ContainsFunc(steps, func(s Step) bool { return s.at.platform || strings.HasPrefix(s.Command, "kafka-") })
+	var names variables
+	steps = slices.Clone(steps)
+	for i := range steps {
+		s := &steps[i]
+		if s.kind != foreign {
+			continue
+		}
+		s.kind = s.kindOfFields()
+		s.at = site{platform: platform, cluster: s.Cluster}
+		if s.Peer {
+			s.at.otherOf = names.suffixOf(s.Link)
+		}
+		s.guard = guard{here: s.at, from: "*", done: string(s.To)}
+	}
+	return steps
+}
+
+func (s *Step) kindOfFields() kind {
+	switch {
+	case s.Wait && s.Topic == "":
+		return awaitLink
+	case s.Wait:
+		return awaitTopic
+	case s.Event == fsm.EventTruncateAndRestore && !s.Irreversible:
+		return countLoss
+	case s.Topic != "" && link.Verb(s.Event).Known():
+		return requestVerb
+	case s.Command != "":
+		return verbatim
+	}
+	return byHand
 }

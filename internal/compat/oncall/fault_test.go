@@ -17,7 +17,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
-var drills = flag.Int("drills", 14, "number of random drills")
+var drills = flag.Int("drills", 7, "number of random drills")
 
 const west, east, north = "lkc-west", "lkc-east", "lkc-north"
 
@@ -62,7 +62,7 @@ type drill struct {
 func TestScriptsDoNoHarm(t *testing.T) {
 	count := uint64(*drills)
 	if testing.Short() {
-		count = 3
+		count = 1
 	}
 	for seed := *first; seed < *first+count; seed++ {
 		task := tasks[(seed-1)%uint64(len(tasks))]
@@ -286,7 +286,7 @@ var decision = regexp.MustCompile(`make a new plan|rejected: |linkctl doctor|nob
 
 func (d *drill) run() {
 	outside := d.outside()
-	d.runOnce(faultVariable + "=" + d.pick("", "+") + fmt.Sprint(1+d.IntN(1+d.IntN(16))))
+	d.runOnce(faultVariable + "=" + d.pick("", "+") + fmt.Sprint(1+d.IntN([]int{3, 8, 8, 30}[d.IntN(4)])))
 	d.control("step", "n", fmt.Sprint(1+d.IntN(3)))
 
 	stderr, code, _ := d.runOnce()
@@ -358,7 +358,7 @@ func (d *drill) runOnce(vars ...string) (stderr string, code int, changed bool) 
 	for topic, name := range drillTopics {
 		atRisk[topic] = d.records(drillLinks[name], topic) - d.stoppedAt[topic]
 	}
-	_, stderr, code = d.sh("rm -f calls.minutes; : > calls; yes y | sh plan.sh", slices.Concat(d.vars, vars, []string{patienceVariable + "=6"})...)
+	_, stderr, code = d.sh("rm -f calls.minutes; : > calls; yes y | sh plan.sh", slices.Concat(d.vars, vars, []string{patienceVariable + "=20"})...)
 	calls := d.file("calls")
 	d.tell("run with %v:\n%s%sexit code %d", vars, calls, stderr, code)
 

@@ -5,6 +5,7 @@ import (
 	"io"
 	"net/url"
 	"slices"
+	"strings"
 
 	"github.com/clusterlink-go/clusterlink/link"
 )
@@ -47,7 +48,7 @@ func (c *call) read(out io.Writer) error {
 		}
 		if c.Words == "kafka link describe" {
 			d.ClusterLinkID = ""
-			return printJSON(out, linkRow(&d))
+			return printJSON(out, append(linkRow(&d), countMembers(&d)...))
 		}
 		for _, t := range d.Tasks {
 			rows = append(rows, object{{"task_name", t.TaskName}, {"state", t.State}, {"errors", errorRows(t.Errors)}})
@@ -128,6 +129,18 @@ func linkRow(d *link.LinkData) object {
 	return slices.DeleteFunc(row, func(member [2]any) bool {
 		return fmt.Sprint(member[1]) == "" && member[0] != "link_name" && member[0] != "state"
 	})
+}
+
+// countMembers returns the member with the numbers of mirror topics in each category, if there are any.
+func countMembers(d *link.LinkData) object {
+	var counts []string
+	for _, c := range d.CategoryCounts {
+		counts = append(counts, fmt.Sprintf("%s: %d", c.StateCategory, c.Count))
+	}
+	if counts == nil {
+		return nil
+	}
+	return object{{"mirror_partition_states_count", strings.Join(counts, ", ")}}
 }
 
 func errorRows(errors []link.LinkTaskError) []object {

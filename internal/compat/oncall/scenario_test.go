@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -149,6 +150,25 @@ func TestFailbackNeedsConsent(t *testing.T) {
 	}
 	p.is("lkc-east", "", "users", "", 510)
 	p.is("lkc-east", "", "orders", "", 14)
+}
+
+// A script whose shell is ended does not go on by itself, and removes its files.
+func TestScriptIsEnded(t *testing.T) {
+	failover, count, failback := documented(t)
+	p := afterOutage(t, failover)
+	p.must(count + strings.Replace(failback, "sh failback.sh", "", 1))
+	if err := os.Remove(filepath.Join(p.dir, "bin", "sleep")); err != nil {
+		t.Fatal(err)
+	}
+	p.write("bin/sleep", "#!/bin/sh\nkill $(cat pid)\nwhile kill -0 $(cat pid) 2> /dev/null; do :; done\n")
+	p.sh(`chmod +x bin/sleep; : > calls; sh -c 'echo $$ > pid; exec sh failback.sh'; :`) // returns when the script has closed its output
+
+	if calls := p.file("calls"); !strings.Contains(calls, "truncate-and-restore orders") || strings.Count(calls, "mirror list") > 4 {
+		t.Errorf("the script should end in its first wait, and called\n%s", calls)
+	}
+	if left := p.must("ls tmp"); left != "" {
+		t.Errorf("temporary files are left: %s", left)
+	}
 }
 
 // A failover that rests on a listing is not made if the link works again.
