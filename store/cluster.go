@@ -48,6 +48,8 @@ type Cluster struct {
 	leases kv.Leaser
 	// interrupted is the identity of an iteration of Work that failed; the next one continues it.
 	interrupted atomic.Pointer[identity]
+	// importSeen is the newest sign of an import that a Tick has read.
+	importSeen atomic.Pointer[sighting]
 }
 
 var _ Peer = (*Cluster)(nil)
@@ -75,6 +77,9 @@ func New(clusterID string, b kv.Backend, opts *Options) (*Cluster, error) {
 	}
 	ctx := context.Background()
 	if err := c.checkKeyring(ctx); err != nil {
+		return nil, err
+	}
+	if err := c.undoImport(ctx); err != nil {
 		return nil, err
 	}
 	if err := c.collectSome(ctx, fewSteps); err != nil {

@@ -156,17 +156,19 @@ func (c *Cluster) hasLive(ctx context.Context, r *linkRecord, t *kv.Txn) (bool, 
 // Collect deletes the remaining mirrors of deleted links, and the records of an
 // interrupted import. New and each Tick do a part of the work, so that neither is slow.
 // It may run at any time except during an import, and in several processes at once.
-func (c *Cluster) Collect(ctx context.Context) error { return c.collectSome(ctx, math.MaxInt) }
+func (c *Cluster) Collect(ctx context.Context) error {
+	if err := c.undoImport(ctx); err != nil {
+		return err
+	}
+	return c.collectSome(ctx, math.MaxInt)
+}
 
 // fewSteps is how many transactions New and Tick spend on deleted links.
 const fewSteps = 40
 
-// collectSome is Collect with a limited number of steps for deleted links. Remaining
+// collectSome deletes the mirrors of deleted links, in a limited number of steps. Remaining
 // records have no effect.
 func (c *Cluster) collectSome(ctx context.Context, steps int) error {
-	if err := c.undoImport(ctx); err != nil {
-		return err
-	}
 	for rec, err := range c.scan(ctx, c.key(keyDeleted, "")) {
 		if err != nil || steps == 0 {
 			return err

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"io"
 	"log/slog"
+	"time"
 
 	jsonv2 "github.com/go-json-experiment/json"
 	"github.com/go-json-experiment/json/jsontext"
@@ -25,7 +26,8 @@ type importDoc struct {
 // Import fills an empty cluster with an export of a cluster with the same id, also one
 // that an older version of this package wrote: see [Cluster.Export]. Obsolete members
 // are named in the log. The cluster must have no links and no [Cluster.Remnants], and
-// nothing else may use or open it meanwhile. Secrets that the export lacks are null.
+// nothing else may use or open it meanwhile, except [Cluster.Work], [Cluster.Tick] and Run of
+// package store/host. Secrets that the export lacks are null.
 //
 // The whole document is read into memory and checked first. If the import fails later,
 // or is interrupted, its records are deleted, at the latest by the next New or Collect.
@@ -196,7 +198,7 @@ func (c *Cluster) writeImport(ctx context.Context, doc *importDoc) error {
 	if err != nil {
 		return err
 	}
-	w := &chunks{c: c, t: kv.Txn{If: []kv.Condition{{Key: c.key(keyImport), Revision: rev}}}}
+	w := &chunks{c: c, sign: rev}
 	if w.writeAll(ctx, doc); w.err != nil {
 		// Undoing the import must not end with the context. Its own error is dropped,
 		// because the next Collect tries again.
@@ -261,9 +263,12 @@ func (c *Cluster) noteImportedKeys(ctx context.Context, doc *importDoc, t *kv.Tx
 }
 
 // chunks commits many operations in transactions of the permitted size, until one fails.
+// Each requires that the sign of the import is unchanged, and changes it. So an import and its
+// undoing can't both go on, and others see that they advance.
 type chunks struct {
 	c    *Cluster
-	t    kv.Txn
+	sign kv.Revision
+	ops  []kv.Op
 	size int
 	err  error
 }
@@ -273,18 +278,25 @@ func (w *chunks) add(ctx context.Context, ops ...kv.Op) {
 	for _, op := range ops {
 		size += len(op.Key) + len(op.Value)
 	}
-	if len(w.t.Ops)+len(ops)+len(w.t.If) > w.c.backend.MaxOps() || w.size+size > kv.MaxTxnBytes*3/4 {
-		w.flush(ctx)
+	const forSign = 2 // a condition and an operation
+	if len(w.ops)+len(ops)+forSign > w.c.backend.MaxOps() || w.size+size > kv.MaxTxnBytes*3/4 {
+		w.flush(ctx, kv.Op{Key: w.c.key(keyImport), Value: touched})
 	}
-	w.t.Ops = append(w.t.Ops, ops...)
+	w.ops = append(w.ops, ops...)
 	w.size += size
 }
 
-func (w *chunks) flush(ctx context.Context) {
+// finish commits the remaining operations, and deletes the sign.
+func (w *chunks) finish(ctx context.Context) {
+	w.flush(ctx, kv.Op{Key: w.c.key(keyImport), Delete: true})
+}
+
+func (w *chunks) flush(ctx context.Context, onSign kv.Op) {
 	if w.err == nil {
-		_, w.err = w.c.backend.Commit(ctx, w.t)
+		unchanged := []kv.Condition{{Key: onSign.Key, Revision: w.sign}}
+		w.sign, w.err = w.c.backend.Commit(ctx, kv.Txn{If: unchanged, Ops: append(w.ops, onSign)})
 	}
-	w.t.Ops, w.size = nil, 0
+	w.ops, w.size = nil, 0
 }
 
 // writeAll writes the mirrors, which have no effect without their links, and then the
@@ -324,8 +336,27 @@ func (w *chunks) writeAll(ctx context.Context, doc *importDoc) {
 	for _, id := range doc.remnants {
 		w.add(ctx, kv.Op{Key: w.c.key(keyRemnant, id.String()), Value: touched})
 	}
-	w.add(ctx, kv.Op{Key: w.c.key(keyImport), Delete: true}, kv.Op{Key: w.c.key(keyLinkCount), Value: touched}, w.c.noteOp(ctx, &changeNote{kind: noteReset}))
-	w.flush(ctx)
+	w.add(ctx, kv.Op{Key: w.c.key(keyLinkCount), Value: touched}, w.c.noteOp(ctx, &changeNote{kind: noteReset}))
+	w.finish(ctx)
+}
+
+// importPatience is how long an import may write nothing before a Tick takes it for interrupted.
+const importPatience = 30 * time.Second
+
+// undoStalledImport deletes the records of an import that has not advanced since an earlier call.
+func (c *Cluster) undoStalledImport(ctx context.Context) error {
+	sign, err := c.backend.Get(ctx, c.key(keyImport))
+	if err != nil || sign.Revision == 0 {
+		return err
+	}
+
+	switch seen := c.importSeen.Load(); {
+	case seen == nil || seen.revision != sign.Revision:
+		c.importSeen.Store(&sighting{revision: sign.Revision, at: ticks()})
+	case ticks().Sub(seen.at) >= importPatience:
+		return c.undoImport(ctx)
+	}
+	return nil
 }
 
 // undoImport deletes the records of an interrupted import.
@@ -334,7 +365,7 @@ func (c *Cluster) undoImport(ctx context.Context) error {
 	if err != nil || sign.Revision == 0 {
 		return err
 	}
-	w := &chunks{c: c, t: kv.Txn{If: []kv.Condition{{Key: sign.Key, Revision: sign.Revision}}}}
+	w := &chunks{c: c, sign: sign.Revision}
 	for _, part := range []string{"i/", "l/", "m/", "o/", "p/", "q/", "s/", "t/", "u/"} {
 		for rec, err := range c.scan(ctx, c.keys+part) {
 			if err != nil {
@@ -343,7 +374,6 @@ func (c *Cluster) undoImport(ctx context.Context) error {
 			w.add(ctx, kv.Op{Key: rec.Key, Delete: true})
 		}
 	}
-	w.add(ctx, kv.Op{Key: sign.Key, Delete: true})
-	w.flush(ctx)
+	w.finish(ctx)
 	return w.err
 }

@@ -82,7 +82,7 @@ func (c *Cluster) changeRoster(read *presence, next roster) kv.Txn {
 	}
 }
 
-// sighting is the record of a host, and the time when this process first read it.
+// sighting is the revision of a record, and the time when this process first read it.
 type sighting struct {
 	revision kv.Revision
 	at       time.Time

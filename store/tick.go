@@ -124,6 +124,9 @@ type TickResult struct {
 // Clocks should still differ by only a small part of the timeout, because a deadline can pass
 // too early or too late by that difference.
 func (c *Cluster) Tick(ctx context.Context, now time.Time) (TickResult, error) {
+	if err := c.undoStalledImport(ctx); err != nil {
+		return TickResult{}, err
+	}
 	if err := c.collectSome(ctx, fewSteps); err != nil {
 		return TickResult{}, err
 	}

@@ -1,0 +1,86 @@
+package store_test
+
+import (
+	"context"
+	"errors"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/clusterlink-go/clusterlink/internal/bubble"
+	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/kv"
+	"github.com/clusterlink-go/clusterlink/store/memstore"
+)
+
+// pacedBackend lets a test delay or fail each commit, by its number.
+type pacedBackend struct {
+	kv.Backend
+	commits int
+	before  func(commit int) error
+}
+
+func (b *pacedBackend) Commit(ctx context.Context, t kv.Txn) (kv.Revision, error) {
+	b.commits++
+	if err := b.before(b.commits); err != nil {
+		return 0, err
+	}
+	return b.Backend.Commit(ctx, t)
+}
+
+// exportOfTopics returns an export whose import needs several transactions.
+func (r *workRig) exportOfTopics() string {
+	from := r.open(memstore.New(nil), store.Options{})
+	r.fill(from, 400)
+	return export(r.t, from, nil)
+}
+
+func TestTickUndoesAnImportThatHasStalled(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		r := &workRig{t: t, store: memstore.New(nil)}
+		ticking := r.open(r.store, store.Options{})
+		crashing := r.open(&pacedBackend{Backend: r.store, before: func(commit int) error {
+			if commit > 2 {
+				return errNoRoute
+			}
+			return nil
+		}}, store.Options{})
+		if err := crashing.Import(t.Context(), strings.NewReader(r.exportOfTopics())); !errors.Is(err, errNoRoute) {
+			t.Fatalf("the error is %v", err)
+		}
+
+		r.check(ticking.Tick(t.Context(), time.Time{}))
+		if len(dump(t, r.store)) == 0 {
+			t.Error("the first Tick has undone an import that might have gone on")
+		}
+		time.Sleep(time.Minute)
+		r.check(ticking.Tick(t.Context(), time.Time{}))
+		if left := dump(t, r.store); len(left) > 0 {
+			t.Errorf("%d records are left", len(left))
+		}
+	})
+}
+
+// Another process deletes a part of the records. The import must not succeed without them.
+func TestImportFailsIfItIsPartlyUndone(t *testing.T) {
+	r := &workRig{t: t, store: memstore.New(nil)}
+	other := r.open(&pacedBackend{Backend: r.store, before: func(commit int) error {
+		if commit > 1 {
+			return errNoRoute
+		}
+		return nil
+	}}, store.Options{})
+	importing := r.open(&pacedBackend{Backend: r.store, before: func(commit int) error {
+		if commit == 4 {
+			if err := other.Collect(t.Context()); !errors.Is(err, errNoRoute) {
+				t.Errorf("Collect returns %v", err)
+			}
+		}
+		return nil
+	}}, store.Options{})
+
+	err := importing.Import(t.Context(), strings.NewReader(r.exportOfTopics()))
+	if left := dump(t, r.store); !errors.Is(err, kv.ErrConflict) || len(left) > 0 {
+		t.Errorf("the error is %v, and %d records are left", err, len(left))
+	}
+}
