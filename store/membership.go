@@ -43,7 +43,8 @@ type identity struct {
 
 func newIdentity() *identity { return &identity{process: rand.Text()} }
 
-// replacedBy reports whether holder, which has the name in the roster of a revision, is a later process.
+// replacedBy reports whether holder, which has the name and wrote its record at a revision, is a later
+// process. The revision of the roster would not tell: a backup has earlier processes, and any host changes it.
 func (id *identity) replacedBy(holder string, revision kv.Revision) bool {
 	known := holder == "" || holder == id.process || holder == id.predecessor
 	return id.claimed && !known && revision > id.since
@@ -98,7 +99,7 @@ func (c *Cluster) tryJoin(ctx context.Context, id *identity) (*membership, error
 		return nil, err
 	}
 	host := c.opts.Host
-	if id.replacedBy(p.roster.Hosts[host], p.revision) {
+	if id.replacedBy(p.roster.Hosts[host], p.hosts[host].revision) {
 		return nil, errReplaced
 	}
 	if !id.claimed {
@@ -117,7 +118,7 @@ func (c *Cluster) tryJoin(ctx context.Context, id *identity) (*membership, error
 	rev, err := c.backend.Commit(ctx, t)
 	if !errors.Is(err, kv.ErrConflict) {
 		id.claimed = true
-		id.since = p.revision
+		id.since = p.newest
 	}
 	if err != nil {
 		return nil, err
