@@ -7,7 +7,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/internal/bubble"
+	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 	"github.com/clusterlink-go/clusterlink/store/memstore"
@@ -67,6 +69,34 @@ func TestHostsOutlastABackupWithEarlierProcesses(t *testing.T) {
 		one, other := first.after(20*time.Second), second.after(0)
 		if one.err != nil || other.err != nil || len(one.has)+len(other.has) != 21 {
 			t.Errorf("the hosts have %d and %d works, and the errors %v and %v", len(one.has), len(other.has), one.err, other.err)
+		}
+	})
+}
+
+// A host has one goroutine for a topic, so the old link's Stop must precede the new link's Work.
+func TestMissedMoveOfATopicStopsItFirst(t *testing.T) {
+	withAndWithoutLeases(t, func(t *testing.T, r *workRig) {
+		c := r.open(r.connect(), store.Options{Host: "a"})
+		r.fill(c, 1)
+		request := link.NewCreateRequest("bootstrap.servers", "east:9092", "link.mode", "BIDIRECTIONAL")
+		old, err := c.CreateLink(t.Context(), "old", request, &store.CreateLinkOptions{SkipRemote: true})
+		r.check(old, err)
+		r.check(c.Inbound(t.Context(), store.PeerRequest{LinkID: old.ID, Topic: "moved", Event: fsm.EventPeerReverse, Sequence: 1}))
+		loop := r.run(c, func(w store.Work) {
+			if w.Mirror.Status == link.MirrorPaused {
+				time.Sleep(900 * time.Millisecond)
+			}
+		})
+		time.Sleep(time.Second)
+
+		r.check(c.AlterMirror(t.Context(), "dr", "t0", link.Pause, nil))
+		time.Sleep(100 * time.Millisecond)
+		r.check(c.Report(t.Context(), "old", "moved", fsm.MirrorEvent{Name: fsm.EventDeleteTopic}, nil))
+		r.check(c.CreateMirror(t.Context(), "dr", &link.CreateMirrorRequest{SourceTopicName: "moved"}, nil))
+		r.store.Compact()
+
+		if s := loop.after(5 * time.Second); s.has["moved"].Link.Name != "dr" || s.stops != 1 {
+			t.Errorf("after %d stops, the host has the topic for link %q", s.stops, s.has["moved"].Link.Name)
 		}
 	})
 }

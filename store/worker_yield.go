@@ -238,8 +238,8 @@ func (w *worker) stopLost(ids ...link.ID) error {
 // lostWork returns the work for a link that must stop: first the mirror topics, then the link itself.
 func (w *worker) lostWork(id link.ID) (lost []workID) {
 	yielded, l := w.yieldedOf(id), w.view.links[id]
-	for topic := range yielded.mirrors {
-		if l == nil || l.mirrors[topic].revision == 0 || w.termOf(topic) == 0 {
+	for topic, last := range yielded.mirrors {
+		if l == nil || w.termOf(topic) == 0 || l.hasLost(topic, last.stored) {
 			lost = append(lost, workID{link: id, topic: topic})
 		}
 	}
@@ -249,6 +249,17 @@ func (w *worker) lostWork(id link.ID) (lost []workID) {
 		lost = append(lost, workID{link: id})
 	}
 	return lost
+}
+
+// hasLost reports whether a topic is no mirror topic of the link any more. Its record may remain, for its
+// sequence numbers, while another link has the topic.
+func (l *linkView) hasLost(topic string, last storedMirror) bool {
+	now, exists := l.mirrors[topic]
+	if !exists || now.equal(last) {
+		return !exists
+	}
+	m, err := decodeMirror(topic, now.value)
+	return err != nil || !belongsToLink(m.State.Status) // offerMirror logs the error
 }
 
 // stop yields a Stop for each of these works that the host has. It fails if there is no time left to
