@@ -1,6 +1,7 @@
 package store_test
 
 import (
+	"bytes"
 	"context"
 	"iter"
 	"sync/atomic"
@@ -97,6 +98,35 @@ func TestMissedMoveOfATopicStopsItFirst(t *testing.T) {
 
 		if s := loop.after(5 * time.Second); s.has["moved"].Link.Name != "dr" || s.stops != 1 {
 			t.Errorf("after %d stops, the host has the topic for link %q", s.stops, s.has["moved"].Link.Name)
+		}
+	})
+}
+
+// slowKeys is a keyring that ignores contexts.
+type slowKeys struct{ delay atomic.Int64 }
+
+func (*slowKeys) Current() string { return "1" }
+
+func (k *slowKeys) Key(_ context.Context, id string) ([]byte, error) {
+	time.Sleep(time.Duration(k.delay.Load()))
+	return bytes.Repeat([]byte(id), 32), nil
+}
+
+func TestFailoverBesideAKeyringThatIgnoresItsContext(t *testing.T) {
+	withAndWithoutLeases(t, func(t *testing.T, r *workRig) {
+		keys := &slowKeys{}
+		c := r.open(r.connect(), store.Options{Host: "a", Keyring: keys})
+		r.fill(c, 1, "security.protocol", "SASL_SSL", "sasl.mechanism", "PLAIN", "sasl.jaas.config", loginWith("old"))
+		loop := r.run(c, nil)
+		time.Sleep(time.Second)
+
+		keys.delay.Store(int64(30 * time.Second))
+		other := r.open(r.store, store.Options{Host: "b", Keyring: &keyService{current: "2"}})
+		r.check(other.Reseal(t.Context(), nil))
+		r.check(other.AlterMirror(t.Context(), "dr", "t0", link.Failover, nil))
+
+		if status := loop.after(2 * time.Second).has["t0"].Mirror.Status; status != link.MirrorPendingStopped {
+			t.Errorf("the topic that fails over is %s", status)
 		}
 	})
 }

@@ -100,9 +100,7 @@ func (f *keyFetcher) fetchKey(ctx context.Context, id string) error {
 		return err
 	}
 
-	ctx, cancel := context.WithTimeout(ctx, confirmInterval)
-	defer cancel()
-	if _, err = f.c.sealer.key(ctx, id); err == nil {
+	if err = f.askBriefly(ctx, id); err == nil {
 		return nil
 	}
 
@@ -112,6 +110,28 @@ func (f *keyFetcher) fetchKey(ctx context.Context, id string) error {
 	f.mu.Unlock()
 	f.background.Go(func() { f.awaitKey(id) })
 	return err
+}
+
+// askBriefly waits for a key for confirmInterval at most, even if the keyring ignores its context.
+func (f *keyFetcher) askBriefly(ctx context.Context, id string) error {
+	if _, err := f.c.sealer.key(f.cacheOnly, id); err == nil {
+		return nil
+	}
+
+	ctx, cancel := context.WithTimeout(ctx, confirmInterval)
+	defer cancel()
+	answer := make(chan error, 1)
+	f.background.Go(func() {
+		_, err := f.c.sealer.key(ctx, id)
+		answer <- err
+	})
+
+	select {
+	case err := <-answer:
+		return err
+	case <-ctx.Done():
+		return ctx.Err()
+	}
 }
 
 func (f *keyFetcher) awaitKey(id string) {
