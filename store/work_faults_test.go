@@ -535,8 +535,12 @@ func TestDeafWatchIsNoticed(t *testing.T) {
 			t.Errorf("the host still has %d works; the log:\n%s", len(s.has), r.log.String())
 		}
 
+		if s := loop.after(7 * time.Second); s.err == nil {
+			t.Error("Work goes on, although a new watch is deaf, too")
+		}
+
 		b.watchIsDeaf.Store(false)
-		if s := loop.after(10 * time.Second); s.has["t0"].Mirror.Status != link.MirrorPendingStopped {
+		if s := r.run(c, nil).after(time.Second); s.has["t0"].Mirror.Status != link.MirrorPendingStopped {
 			t.Errorf("the topic is %q", s.has["t0"].Mirror.Status)
 		}
 	})

@@ -130,3 +130,39 @@ func TestFailoverBesideAKeyringThatIgnoresItsContext(t *testing.T) {
 		}
 	})
 }
+
+// wedgedWatch is a backend whose watches can hang, whatever happens to their context.
+type wedgedWatch struct {
+	*remoteBackend
+	hangs atomic.Bool
+}
+
+func (b *wedgedWatch) Watch(ctx context.Context, prefix string, from kv.Revision) iter.Seq2[kv.Change, error] {
+	return func(yield func(kv.Change, error) bool) {
+		for change, err := range b.Backend.Watch(ctx, prefix, from) {
+			if b.hangs.Swap(false) {
+				time.Sleep(time.Minute)
+			}
+			if !yield(change, err) {
+				return
+			}
+		}
+	}
+}
+
+func TestHostThatHangsInAWatchLosesItsWork(t *testing.T) {
+	withAndWithoutLeases(t, func(t *testing.T, r *workRig) {
+		b := &wedgedWatch{remoteBackend: r.connect()}
+		c := r.open(b, store.Options{Host: "a"})
+		r.fill(c, 20)
+		r.run(c, nil)
+		other := r.run(r.open(r.connect(), store.Options{Host: "b"}), nil)
+		time.Sleep(2500 * time.Millisecond)
+
+		b.hangs.Store(true)
+		r.check(c.AlterMirror(t.Context(), "dr", "t0", link.Failover, nil))
+		if s := other.after(15 * time.Second); len(s.has) != 21 || !r.log.has("does not receive the changes") {
+			t.Errorf("the other host has %d of 21 works; the log:\n%s", len(s.has), r.log.String())
+		}
+	})
+}

@@ -3,10 +3,14 @@ package host_test
 import (
 	"bytes"
 	"context"
+	"iter"
 	"testing"
 	"time"
 
+	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/internal/bubble"
+	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
@@ -36,5 +40,45 @@ func TestImportBesideRun(t *testing.T) {
 		if status := west.monitor.Status(); status.Mirrors != 600 || status.Err() != nil {
 			t.Errorf("the status is %+v", status)
 		}
+	})
+}
+
+// deafBackend answers all calls, but its watches yield nothing.
+type deafBackend struct{ kv.Backend }
+
+func (deafBackend) Watch(ctx context.Context, _ string, _ kv.Revision) iter.Seq2[kv.Change, error] {
+	return func(func(kv.Change, error) bool) { <-ctx.Done() }
+}
+
+func TestProcessWithoutWatchesShowsItAndMakesRoom(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		_, west := newSites(t)
+		topics := numberedTopics("t", 20)
+		west.createMirrors("dr", topics...)
+		west.run(host.Options{})
+
+		deaf, err := store.New("west", deafBackend{west.backend}, &store.Options{Host: "host-2", Dialer: west})
+		west.must(err)
+		var monitor host.Monitor
+		startRun(t, deaf, west, &host.Options{Monitor: &monitor})
+		time.Sleep(10 * time.Second)
+
+		west.on(fsm.StopLocally, func(ctx context.Context, _ *host.Job) error {
+			select {
+			case <-ctx.Done():
+			case <-time.After(2 * time.Second):
+			}
+			return ctx.Err()
+		})
+		west.alter(link.Failover, topics...)
+		for range 90 {
+			time.Sleep(time.Second)
+			if f := monitor.Status().Failures; len(f) != 1 || f[0].What != "work" {
+				t.Errorf("the failures are %+v", f)
+				break
+			}
+		}
+		time.Sleep(time.Minute)
+		west.wantStatus(link.MirrorStopped, topics...)
 	})
 }
