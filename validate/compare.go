@@ -19,7 +19,8 @@ type CompareOptions struct {
 	Edition link.Edition
 	// Partial means that configs which are not wanted stay as they are, so nothing is reset.
 	Partial bool
-	// Literal means that the wanted values are final, so text that looks like a placeholder is a value.
+	// Literal means that the wanted values are final, so text that looks like a placeholder is a value. See
+	// [Options.Literal].
 	Literal bool
 
 	_ struct{}
@@ -187,7 +188,7 @@ func (c *configComparison) current() *Current {
 func (c *configComparison) removeRejected() bool {
 	changes := c.Changes()
 	rejected := map[string]bool{}
-	for _, p := range alter(c.current(), changes, &Options{Edition: c.opts.Edition}) {
+	for _, p := range alter(c.current(), changes, &Options{Edition: c.opts.Edition, Literal: c.opts.Literal}) {
 		if p.Severity != SeverityError && !needsNewLink(&p) {
 			continue
 		}

@@ -112,6 +112,7 @@ func TestCompare(t *testing.T) {
 		{name: "an unknown key", wanted: pairs{"my.password", "x"}, want: "hidden my.password"},
 		{name: "a secret from a variable", wanted: pairs{"sasl.jaas.config", "${LOGIN}"}, want: "unresolved sasl.jaas.config"},
 		{name: "a literal dollar sign", wanted: pairs{"client.id", "a$HOME"}, opts: validate.CompareOptions{Literal: true}, want: "set client.id"},
+		{name: "a literal placeholder for a number", wanted: pairs{"acl.sync.ms", "${MS}"}, opts: validate.CompareOptions{Literal: true}, want: "invalid acl.sync.ms"},
 		{name: "one of two values is invalid", wanted: pairs{"acl.sync.ms", "soon", "client.id", "a"}, want: "set client.id, invalid acl.sync.ms"},
 		{
 			name: "a sync with an expression in its filters", existing: pairs{groupFiltersKey, filterOfGroup("*")},
