@@ -74,7 +74,7 @@ func TestScriptsDoNoHarm(t *testing.T) {
 				}
 			}()
 			d.plan()
-			d.disturb()
+			d.disturb(seed)
 			d.run()
 		})
 	}
@@ -257,16 +257,18 @@ func (d *drill) prepareDrift() (flags string) {
 	return "--to main.tf --to new.json dr.json up.json"
 }
 
-// disturb may change the world after the listing.
-func (d *drill) disturb() {
+// disturb may change the world after the listing. In every second failback, producers go on writing after the count.
+func (d *drill) disturb(seed uint64) {
 	topic := d.pick(sorted(d.selected)...)
 	what := d.pick("nothing", "nothing", "produce", "network", "delete", "failover", "pause", "reverse-and-start-mirror")
-	if d.task == "failback" && d.IntN(2) == 0 {
+	if d.task == "failback" && seed%2 == 0 {
 		what = "produce"
 	}
 	switch what {
 	case "produce":
-		d.produce(drillLinks[drillTopics[topic]], topic, 500)
+		for _, topic := range sorted(d.selected) {
+			d.produce(drillLinks[drillTopics[topic]], topic, 1+499*d.IntN(2))
+		}
 	case "network":
 		d.setCut(!d.cut)
 	case "delete":
