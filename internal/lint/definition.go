@@ -37,6 +37,8 @@ type Definition struct {
 	Problems validate.Problems
 	// Repeated are the problems that make it invalid, but are reported with another definition.
 	Repeated validate.Problems
+	// excerpt is set if it is only a part of the real definition, such as a file to which a command may add flags.
+	excerpt bool
 	// singleBroker is the name of a file that starts its cluster with too few brokers, empty if there is none.
 	singleBroker string
 	// Suppressed and Baselined count the problems that are not shown.

@@ -7,8 +7,11 @@ import (
 	"io"
 	"io/fs"
 	"regexp"
+	"slices"
+	"strings"
 
 	"github.com/clusterlink-go/clusterlink/internal/lint/files"
+	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/link/reader"
 )
 
@@ -92,9 +95,17 @@ func definesLink(r io.Reader, format reader.Format) (bool, error) {
 }
 
 func hasDefinition(text []byte, format reader.Format) bool {
-	if mark := definitionMarks[format]; mark != nil && mark.Match(text) {
+	if mark := definitionMarks[format]; mark != nil && matchesIfMentioned(mark, text, markWords) {
 		return true
 	}
 	hasCommands := format == reader.CLI || format == reader.CFK || format == reader.Markdown
-	return hasCommands && bytes.Contains(text, []byte("link")) && createCommand.Match(text)
+	return hasCommands && matchesIfMentioned(createCommand, text, []string{"create", link.ParamLinkName})
+}
+
+// markWords are words of which each match of definitionMarks has one.
+var markWords = strings.Fields(`"configs" .mode cluster.link topics.include auto.create consumer.offset acl.sync ClusterLink confluent_`)
+
+// matchesIfMentioned searches a pattern only in a text that has one of some words, which is much faster.
+func matchesIfMentioned(pattern *regexp.Regexp, text []byte, words []string) bool {
+	return slices.ContainsFunc(words, func(word string) bool { return bytes.Contains(text, []byte(word)) }) && pattern.Match(text)
 }

@@ -90,7 +90,7 @@ func (l *Linter) problems(d *Definition) validate.Problems {
 	} else {
 		problems = append(l.ForValidate(d, l.LocalCluster).Check(), d.brokerProblems()...)
 	}
-	if d.Item.Context().Excerpt {
+	if d.excerpt {
 		problems = evidence.Weigh(problems, evidence.Excerpt)
 	}
 	slices.SortStableFunc(problems, func(p, q validate.Problem) int { return cmp.Compare(d.Offset(&p), d.Offset(&q)) })
@@ -112,6 +112,9 @@ func (l *Linter) ForValidate(d *Definition, local string) *validate.Definition {
 	v := &validate.Definition{Request: item.Request, Format: string(d.Format), Options: validate.Options{
 		Name: item.Name, NameGiven: item.NameGiven, LocalCluster: cmp.Or(local, item.LocalCluster, d.Settings.LocalCluster), Edition: l.editionOf(d), SkipRemote: item.NoValidate, Unknown: item.Unknown(),
 	}}
+	if d.excerpt {
+		v.Unknown = "*"
+	}
 	if l.Named {
 		v.Name, v.NameGiven = l.Name, true
 	}

@@ -2,6 +2,7 @@ package lint
 
 import (
 	"cmp"
+	"path/filepath"
 	"slices"
 
 	"github.com/clusterlink-go/clusterlink/internal/text"
@@ -34,7 +35,7 @@ func (l *Linter) removeRepeats(list []*Definition) {
 	inGuide := map[fault]*Definition{} // the named definitions of guides, without the line of the fault
 	for _, d := range list {
 		d.Problems = slices.DeleteFunc(d.Problems, func(p validate.Problem) bool {
-			f, anywhere := d.fault(&p), fault{Place{File: d.Name}, p.Code, p.Message}
+			f, anywhere := d.fault(&p), fault{Place{File: filepath.Clean(d.Name)}, p.Code, p.Message}
 			before := first[f]
 			if command := inGuide[anywhere]; before == nil && command != nil && d.showsConfigsOf(command) {
 				before = command
@@ -42,6 +43,9 @@ func (l *Linter) removeRepeats(list []*Definition) {
 
 			if before == nil || before == d || f.place == (Place{File: d.Name}) {
 				first[f] = d
+				if d.isPlainFile() { // commands may send it
+					first[anywhere] = d
+				}
 				if d.Item.Name != "" {
 					inGuide[anywhere] = d
 				}
@@ -55,10 +59,12 @@ func (l *Linter) removeRepeats(list []*Definition) {
 	}
 }
 
-// vagueness orders definitions: those of scripts and resources, a guide's commands, its commands with placeholders, and
+// vagueness orders definitions: plain files, scripts and resources, a guide's commands, its commands with placeholders, and
 // the files that it shows.
 func (d *Definition) vagueness() int {
 	switch {
+	case d.isPlainFile():
+		return -1
 	case d.Format != reader.Markdown:
 		return 0
 	case d.Item.Name == "":
@@ -67,6 +73,11 @@ func (d *Definition) vagueness() int {
 		return 2
 	}
 	return 1
+}
+
+// isPlainFile reports whether the definition is a request or a list of configs, which a command may read.
+func (d *Definition) isPlainFile() bool {
+	return d.Format == reader.JSON || d.Format == reader.Properties
 }
 
 // showsConfigsOf reports whether d is a block of a guide that shows the config file of one of its commands.

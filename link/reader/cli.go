@@ -121,7 +121,7 @@ const maxWord = 40
 var omitted = regexp.MustCompile(`^(?:\.\.\.|…|[\[<](?i:flags|options|args|\.\.\.)[\]>])$`)
 
 func (c *cli) strayWords(words []*document.Fragment) {
-	shells := false
+	shells, strays := false, false
 	for _, w := range words {
 		key, _, pair := strings.Cut(w.String(), "=")
 		switch {
@@ -145,8 +145,11 @@ func (c *cli) strayWords(words []*document.Fragment) {
 			c.addFindingAt(codes.StrayArgument, w.From, "the argument begins with a typographic dash, so it is not a flag", "Replace it with two hyphens.")
 		case pair && plausibleKey(key) && strings.Contains(key, "."): // not a part of a secret in Base64
 			c.addFinding(link.Finding{Code: codes.StrayArgument, Key: key, Offset: w.From, Detail: "the config " + shorten(key) + " is ignored, because no --config precedes it; put a comma or --config before it"})
-		default:
+		case strings.HasPrefix(w.String(), "‹"): // the right prompt of a copied terminal
+			return
+		case !strays: // several words in a row usually have one cause
 			c.addFindingAt(codes.StrayArgument, w.From, "the argument belongs to no flag", "")
+			strays = true
 		}
 	}
 }

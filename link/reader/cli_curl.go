@@ -172,6 +172,9 @@ func (s *script) body(d *draft, c *curl) *document.Fragment {
 			hidden = part.text
 			break
 		}
+		if text.File != "" && len(c.data) == 1 {
+			d.setOrigin("", otherPlace{file: path.Join(s.disk.dir, text.File)})
+		}
 		body = document.Join(body, text)
 	}
 	if hidden == nil {

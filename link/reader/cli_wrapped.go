@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/clusterlink-go/clusterlink/internal/codes"
+	"github.com/clusterlink-go/clusterlink/internal/document"
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
@@ -13,7 +14,7 @@ import (
 // which tool gets them, and otherwise says that it was not read.
 
 // createWords matches the words that create a link, whatever program gets them.
-var createWords = regexp.MustCompile(`\bkafka["',\s]+link["',\s]+create\b|/links/?\?(?:[^\s"']{0,200}&)?link_name=` +
+var createWords = regexp.MustCompile(`\bkafka["',\s]+link["',\s]+create\b|/links/?\?(?:[^\s"']{0,200}&)?link_name=|/links["']?\s+link_name==` +
 	`|--create\b` + sameCommand + `--link(?:-name)?\b` + sameCommand + `--(?:config|cluster-id)` +
 	`|kafka-cluster-links` + sameCommand + `--create\b`)
 
@@ -24,6 +25,28 @@ const sameCommand = `(?:[^\n]|[\\,]\r?\n)*?`
 func mentionsCreate(text []byte) bool {
 	has := func(word string) bool { return bytes.Contains(text, []byte(word)) }
 	return has("link") && (has("create") || has(link.ParamLinkName)) && createWords.Match(text)
+}
+
+var (
+	// reportsWords matches the names that scripts give to functions which print a message, runsWords those of
+	// functions which also run it.
+	reportsWords = regexp.MustCompile(`(?i)(?:^|[_-])(?:log\w*|echo|print\w*|say|msg|message|info|warn\w*|err|error|fail|fatal|die|debug|success|note|usage|title)(?:$|[_-])`)
+	runsWords    = regexp.MustCompile(`(?i)run|exec|eval|cmd|command`)
+)
+
+// onlyReports reports whether a command is a function that prints one message.
+func (cmd *shellCommand) onlyReports() bool {
+	name := cmd.words[0].Text
+	return len(cmd.words) == 2 && !bytes.Contains(cmd.words[1].Text, []byte("$(")) && reportsWords.Match(name) && !runsWords.Match(name)
+}
+
+// mayRun reports whether an unknown command may run the value of a variable, which creates a link.
+func (cmd *shellCommand) mayRun(value *document.Fragment) bool {
+	const longest = 4 << 10
+	if value == nil || len(value.Text) > longest || slices.Contains(bystanders, cmd.words[0].String()) {
+		return false
+	}
+	return inside(value) == nil && bytes.ContainsAny(value.Text, document.Blanks) && mentionsCreate(value.Text)
 }
 
 // wrapped reads the arguments of an unknown command, and reports whether they create a link.

@@ -14,11 +14,15 @@ type otherPlace struct {
 }
 
 // Origin returns the file in which a part of the definition stands, if that is not the definition's own: the config file
-// of a command, or for Terraform the file with a local value, a variable's value or a module's argument. The file is a
+// or the body of a command, or for Terraform the file with a local value, a variable's value or a module's argument. The file is a
 // path in the folder that was passed to [ReadFileIn] or [ReadModules], and empty for the definition's own. The offset in it is
 // known only for Terraform. p is a pointer into the request, or [LinkPointer].
 func (i *Item) Origin(p link.Pointer) (file string, at link.Offset) {
-	return i.origins[p].file, i.origins[p].at
+	from, known := i.origins[p]
+	if !known && p != LinkPointer {
+		from = i.origins[""] // the whole request
+	}
+	return from.file, from.at
 }
 
 // Origin is like [Item.Origin] for a part of an operation.

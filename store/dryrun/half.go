@@ -21,14 +21,36 @@ type half struct {
 	current validate.Current
 	// exists is set from its creation to its deletion.
 	exists bool
+	// checked is set once its definition was checked.
+	checked bool
 }
 
-func newHalf(item *reader.Item) *half {
-	return &half{
+// half returns the half that an item creates.
+func (w *world) half(item *reader.Item) *half {
+	if h := w.ofItem[item]; h != nil {
+		return h
+	}
+
+	h := &half{
 		request: newRequest(item.Context(), item.LocalCluster, item.Start),
 		item:    item,
 		current: validate.Current{Configs: item.Request.Configs, Unknown: item.Unknown()},
 	}
+	w.ofItem[item] = h
+	return h
+}
+
+// configs returns what is known about the configs of the half. If its definition has an error, the missing ones are
+// unknown: the error may hide them, as when several lines ran together.
+func (h *half) configs() *validate.Current {
+	if !h.checked {
+		h.checked = true
+		definition := validate.Definition{Request: h.item.Request, Format: string(reader.CLI), Options: validate.Options{SkipRemote: true}}
+		if !definition.Check().Valid() {
+			h.current.Unknown = "*"
+		}
+	}
+	return &h.current
 }
 
 func (h *half) prefix() string {
@@ -44,7 +66,7 @@ func (w *world) define(item *reader.Item) *half {
 	if item.Name == "" || hasPlaceholder(item.Name) || len(w.halves[item.Name]) == maxSameName {
 		w.unnamed = true
 	}
-	h := newHalf(item)
+	h := w.half(item)
 	if item.Name == "" || len(w.halves[item.Name]) == maxSameName {
 		return h
 	}
@@ -117,7 +139,7 @@ func (w *world) candidates(o *operation) (list []*half) {
 	if ofModule := o.Context().Links; ofModule != nil {
 		halves = nil
 		for _, item := range ofModule[:min(len(ofModule), maxSameName)] {
-			h := newHalf(item)
+			h := w.half(item)
 			h.exists = true
 			halves = append(halves, h)
 		}

@@ -135,6 +135,10 @@ func (m *mirrorWorld) follow(c *reader.MirrorCommand, does string) {
 // forgetOthers makes the states unknown that a command may change under another name: by a pattern, a placeholder, or
 // another address of the cluster.
 func (m *mirrorWorld) forgetOthers(r request, named mirrorTopic) {
+	if len(m.states) > maxCompared {
+		clear(m.states)
+	}
+
 	meant := selects(named.topic)
 	for t := range m.states {
 		sameMirror := t.mirror.Link == named.mirror.Link || hasPlaceholder(named.mirror.Link)

@@ -3,6 +3,7 @@ package dryrun
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"regexp"
 	"slices"
 	"strings"
@@ -55,30 +56,36 @@ func (w *world) record(t *topic) {
 	}
 }
 
+// maxCompared is how many topics are compared with a pattern. If there are more, the states of all become unknown.
+const maxCompared = 200
+
 // forgetStatuses makes the states of the topics unknown that an operation may have changed.
 func (w *world) forgetStatuses(o *operation, meant func(name string) bool) {
-	forget := func(linkName string) {
-		w.mirrorsOf[linkName] = slices.DeleteFunc(w.mirrorsOf[linkName], func(t *topic) bool {
-			if meant(t.name) && w.mayShare(o.request, t.request) {
+	links := []string{o.Link, ""}
+	if o.Link == "" || hasPlaceholder(o.Link) {
+		links = slices.Collect(maps.Keys(w.mirrorsOf))
+	}
+	total := 0
+	for _, name := range links {
+		total += len(w.mirrorsOf[name])
+	}
+
+	for _, name := range links {
+		w.mirrorsOf[name] = slices.DeleteFunc(w.mirrorsOf[name], func(t *topic) bool {
+			switch {
+			case total > maxCompared:
+				t.forget()
+			case !meant(t.name) || !w.mayShare(o.request, t.request):
+			case o.Name == link.OpDeleteLink: // a stopped topic outlives its link
 				t.status = ""
-				if o.Name != link.OpDeleteLink { // a stopped topic outlives its link
-					t.forget()
-				}
+			default:
+				t.forget()
 			}
 			return t.status == "" && t.verb == ""
 		})
-		if len(w.mirrorsOf[linkName]) == 0 {
-			delete(w.mirrorsOf, linkName)
+		if len(w.mirrorsOf[name]) == 0 {
+			delete(w.mirrorsOf, name)
 		}
-	}
-
-	if o.Link != "" && !hasPlaceholder(o.Link) {
-		forget(o.Link)
-		forget("")
-		return
-	}
-	for linkName := range w.mirrorsOf {
-		forget(linkName)
 	}
 }
 
