@@ -53,6 +53,10 @@ const (
 	StoppedTopicDeleted = "plan-deletes-stopped-topic"
 	// SingleBroker: the link is created on a cluster that has too few brokers for the metadata topic of links.
 	SingleBroker = "single-broker"
+	// KafkaMirrorEarly: cluster mirrors of Apache Kafka are early access.
+	KafkaMirrorEarly = "kafka-mirror-early-access"
+	// KafkaMirrorNoAddress: a cluster mirror lacks the address of its source.
+	KafkaMirrorNoAddress = "kafka-mirror-no-bootstrap"
 	// UnusedSetting: the setting has no effect on a link of this mode; the tool ignores or
 	// rejects it.
 	UnusedSetting = "unused-setting"

@@ -1,5 +1,7 @@
 package mirror
 
+import "github.com/clusterlink-go/clusterlink/internal/codes"
+
 // Codes of the problems of mirrors; package validate has their rules.
 const (
 	codeName       = "kafka-mirror-name"
@@ -8,13 +10,13 @@ const (
 	codeValue      = "kafka-mirror-value"
 	codeExpression = "kafka-mirror-expression"
 	codeACL        = "kafka-mirror-acl-rule"
-	codeNoAddress  = "kafka-mirror-no-bootstrap"
+	codeNoAddress  = codes.KafkaMirrorNoAddress
 	codeGlob       = "kafka-mirror-glob"
 	codeNothing    = "kafka-mirror-matches-nothing"
 	codeBlank      = "kafka-mirror-blank-filter"
 	codeMechanism  = "kafka-mirror-default-mechanism"
 	codeEverything = "kafka-mirror-takes-everything"
-	codeEarly      = "kafka-mirror-early-access"
+	codeEarly      = codes.KafkaMirrorEarly
 	codeLoop       = "kafka-mirror-loop"
 	codeShared     = "kafka-mirror-topic-taken"
 	codeACLs       = "kafka-mirror-acls-undone"

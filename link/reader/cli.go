@@ -11,6 +11,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/internal/contract"
 	"github.com/clusterlink-go/clusterlink/internal/document"
 	"github.com/clusterlink-go/clusterlink/internal/redact"
+	"github.com/clusterlink-go/clusterlink/internal/text"
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
@@ -108,12 +109,7 @@ func fieldName(s string) string {
 	return s
 }
 
-func shorten(s string) string {
-	if len(s) > maxWord {
-		return strings.ToValidUTF8(s[:maxWord], "") + "…"
-	}
-	return s
-}
+func shorten(s string) string { return text.Clip(s, maxWord) }
 
 const maxWord = 40
 

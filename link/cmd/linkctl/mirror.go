@@ -3,6 +3,7 @@ package main
 import (
 	"cmp"
 
+	"github.com/clusterlink-go/clusterlink/internal/codes"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/link/mirror"
 	"github.com/clusterlink-go/clusterlink/validate"
@@ -21,7 +22,7 @@ func (g *graph) addMirrors(places []int, at locals) {
 		g.links = append(g.links, validate.GraphLink{Name: g.list[i].Item.Name, From: flows[k].From, To: flows[k].To, Shape: validate.DestinationInitiated, At: link.Pointer("").Index(i)})
 		g.list[i].Problems = append(g.list[i].Problems, validate.Findings(found[k])...)
 		if k == 0 {
-			early := []link.Finding{{Code: "kafka-mirror-early-access", Detail: "cluster mirrors of Apache Kafka are " + mirror.EarlyAccess}}
+			early := []link.Finding{{Code: codes.KafkaMirrorEarly, Detail: "cluster mirrors of Apache Kafka are " + mirror.EarlyAccess}}
 			g.list[i].Problems = append(validate.Findings(early), g.list[i].Problems...)
 		}
 	}
