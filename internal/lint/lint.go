@@ -90,6 +90,9 @@ func (l *Linter) problems(d *Definition) validate.Problems {
 	} else {
 		problems = append(l.ForValidate(d, l.LocalCluster).Check(), d.brokerProblems()...)
 	}
+	if d.hasDirectives() {
+		problems = withoutDirectives(problems)
+	}
 	if d.excerpt {
 		problems = evidence.Weigh(problems, evidence.Excerpt)
 	}

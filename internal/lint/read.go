@@ -56,7 +56,7 @@ func (l *Linter) Read(args []string) (list []*Definition, passed []*Document) {
 		}
 		for _, def := range found {
 			l.recognizeMirror(def)
-			def.excerpt = def.Item.Context().Excerpt || (d.Dir != "" && d.Format == reader.Properties && namedByCommand[filepath.Base(d.Name)])
+			def.excerpt = def.Item.Context().Excerpt || def.hasDirectives() || (d.Dir != "" && d.Format == reader.Properties && namedByCommand[filepath.Base(d.Name)])
 			def.singleBroker = brokers.singleFor(def)
 		}
 		list = append(list, found...)

@@ -49,7 +49,7 @@ func (c *cli) pairs(a *argument, text *document.Fragment) {
 			value = value.Sub(1, len(value.Text)-1)
 		}
 		config := c.add(name.String(), c.sent(value), f.From, value.From)
-		if f.Joined && !listed && !c.confluentCLI {
+		if f.Joined && !listed && !c.confluentCLI && hasOwnComma(value.String()) {
 			c.addFinding(link.Finding{
 				Code: codes.StrayArgument, Pointer: config.ValuePointer(), Key: config.Name, Offset: value.From,
 				Detail: "the settings are split at commas, so the value of " + shorten(config.Name) + " ends at its first comma", Cure: "Put the setting in a file.",
@@ -64,6 +64,11 @@ func (c *cli) sent(value *document.Fragment) string {
 		return cliEscapes.Replace(value.String())
 	}
 	return value.String()
+}
+
+// hasOwnComma reports whether a value has a comma that is not a part of a placeholder.
+func hasOwnComma(value string) bool {
+	return strings.Contains(placeholders.ReplaceAllString(value, ""), ",")
 }
 
 // splitCSV splits a text at its commas, except those in double quotes.

@@ -95,3 +95,39 @@ func (s *script) notFollowed(at link.Offset) {
 	})
 	s.items = append(s.items, d.Item)
 }
+
+// createLine matches a line that begins with a command that creates a link.
+var createLine = regexp.MustCompile(`(?m)^[ \t]*(?:\$ )?([\w./-]*(?:confluent kafka link create\b|kafka-cluster-links` + sameCommand + `--create\b))`)
+
+// nameLostCommands names the commands that create links, but that the grammar of the shell took for something else, as
+// it may in a template. Items are the links that were read from the text.
+func (s *script) nameLostCommands(src *document.Fragment, commands []*shellCommand, items []Item) {
+	if !mentionsCreate(src.Text) {
+		return
+	}
+
+	read := map[link.Offset]bool{}
+	for i := range items {
+		read[items[i].Start] = true
+	}
+	const most = 100
+	for _, m := range createLine.FindAllSubmatchIndex(src.Text, most) {
+		at := src.Place(m[2])
+		if !read[at] && !slices.ContainsFunc(commands, func(cmd *shellCommand) bool { return cmd.quotes(at) }) {
+			s.notFollowed(at)
+		}
+	}
+}
+
+// quotes reports whether an offset is in the here-document of a command, or in an argument that it gets.
+func (cmd *shellCommand) quotes(at link.Offset) bool {
+	has := func(t *document.Fragment) bool {
+		return t != nil && len(t.Text) > 0 && t.From <= at && at <= t.Place(len(t.Text)-1)
+	}
+	for i, w := range cmd.words {
+		if has(w) && (i > 0 || w.From < at) {
+			return true
+		}
+	}
+	return has(cmd.input)
+}

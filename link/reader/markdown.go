@@ -154,7 +154,8 @@ func (f *found) definitionBlock(b block) {
 		}
 		item.relocated(b.Origin)
 		item.Start, item.format = cmp.Or(item.Start, b.From), b.format
-		item.context.Excerpt = shortened || b.adds || !looksWhole(item)
+		lacksField := slices.ContainsFunc(item.Findings, func(f link.Finding) bool { return f.Code == codes.MissingField })
+		item.context.Excerpt = shortened || b.adds || lacksField || !looksWhole(item)
 		f.items = append(f.items, *item)
 	}
 	for i := range inner.operations {
