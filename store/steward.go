@@ -124,27 +124,32 @@ func (s *steward) changeRoster(ctx context.Context, p *presence) (err error) {
 	return errors.Join(err, unchecked)
 }
 
-// findDead returns hosts to evict. The error is about those that could not be checked.
+// findDead returns hosts to evict. The error is about those that could not be checked. It asks for all
+// leases at once, so that it lasts for one round trip however many hosts there are.
 func (s *steward) findDead(ctx context.Context, p *presence) (dead []string, err error) {
 	silent := s.silentHosts(p)
-	for _, name := range slices.Sorted(maps.Keys(p.roster.Hosts)) {
-		if name == s.m.c.opts.Host || len(dead) == maxEvictions {
-			continue
-		}
+	names := slices.Sorted(maps.Keys(p.roster.Hosts))
+	alive, failures := make([]bool, len(names)), make([]error, len(names))
 
-		alive := !silent[name]
-		if lease := p.hosts[name].lease; lease != "" && s.m.lease != "" {
-			var failed error
-			if alive, failed = s.m.c.leases.Alive(ctx, lease); failed != nil {
-				err = errors.Join(err, failed)
-				continue
-			}
+	var calls sync.WaitGroup
+	for i, name := range names {
+		switch lease := p.hosts[name].lease; {
+		case name == s.m.c.opts.Host:
+			alive[i] = true
+		case lease == "" || s.m.lease == "":
+			alive[i] = !silent[name]
+		default:
+			calls.Go(func() { alive[i], failures[i] = s.m.c.leases.Alive(ctx, lease) })
 		}
-		if !alive {
+	}
+	calls.Wait()
+
+	for i, name := range names {
+		if !alive[i] && failures[i] == nil && len(dead) < maxEvictions {
 			dead = append(dead, name)
 		}
 	}
-	return dead, err
+	return dead, errors.Join(failures...)
 }
 
 // silentHosts notes the records of p, and returns the hosts whose record has not changed for evictAfter.

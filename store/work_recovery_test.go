@@ -166,3 +166,28 @@ func TestHostThatHangsInAWatchLosesItsWork(t *testing.T) {
 		}
 	})
 }
+
+func TestManyHostsOnASlowStoreEvictADeadOne(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		r := &workRig{t: t, store: memstore.New(nil), leases: true}
+		r.fill(r.open(r.store, store.Options{}), 100)
+		b, cutOff := r.connect(), r.connect()
+		r.run(r.open(cutOff, store.Options{Host: "dead"}), nil)
+		var loops []*workLoop
+		for _, name := range "abcdefghijkl" {
+			loops = append(loops, r.run(r.open(b, store.Options{Host: string(name)}), nil))
+		}
+		time.Sleep(5 * time.Second)
+
+		b.roundTrip.Store(int64(time.Second))
+		cutOff.scansFail.Store(true)
+		time.Sleep(20 * time.Second)
+		works := 0
+		for _, loop := range loops {
+			works += len(loop.after(0).has)
+		}
+		if works != 101 {
+			t.Errorf("the other hosts have %d of 101 works", works)
+		}
+	})
+}
