@@ -48,6 +48,8 @@ type Cluster struct {
 	leases kv.Leaser
 	// interrupted is the identity of an iteration of Work that failed; the next one continues it.
 	interrupted atomic.Pointer[identity]
+	// outage is set while an iteration of Work has stopped all work and tries to start again.
+	outage atomic.Pointer[outage]
 	// importSeen is the newest sign of an import that a Tick has read.
 	importSeen atomic.Pointer[sighting]
 }

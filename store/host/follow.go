@@ -28,7 +28,10 @@ const maxShared = 1024
 
 var errWorkEnded = errors.New("host: the store has ended the work without an error")
 
-func (*follower) describe() description { return description{what: "work", endless: true} }
+// whatWork is the [Failure].What of [store.Cluster.Work].
+const whatWork = "work"
+
+func (*follower) describe() description { return description{what: whatWork, endless: true} }
 
 func (f *follower) do(ctx context.Context, a *attempt) (pause, error) {
 	f.owned, f.shared = map[string]*store.Link{}, map[string]*store.Link{}

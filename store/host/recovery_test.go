@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"iter"
+	"strings"
 	"testing"
 	"time"
 
@@ -80,5 +81,26 @@ func TestProcessWithoutWatchesShowsItAndMakesRoom(t *testing.T) {
 		}
 		time.Sleep(time.Minute)
 		west.wantStatus(link.MirrorStopped, topics...)
+	})
+}
+
+// Ticks and reads succeed, so no task fails; but the process can't stay one of the hosts.
+func TestStatusShowsThatTheStoreRejectsWrites(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		_, west := mirroring(t, host.Options{})
+		reject := func(context.Context, kv.Txn) (kv.Revision, error) { return 0, errDisk }
+		west.backend.commit.Store(&reject)
+		time.Sleep(time.Minute)
+
+		status := west.monitor.Status()
+		if f := status.Failures; len(f) != 1 || f[0].What != "work" || time.Since(f[0].Since) < 50*time.Second || !strings.Contains(f[0].Err.Error(), errDisk.Error()) {
+			t.Errorf("the status is %+v", status)
+		}
+
+		west.backend.commit.Store(nil)
+		settle()
+		if status := west.monitor.Status(); status.Mirrors != 1 || status.Err() != nil {
+			t.Errorf("afterwards, the status is %+v", status)
+		}
 	})
 }

@@ -69,7 +69,7 @@ func Run(ctx context.Context, cluster *store.Cluster, plane DataPlane, opts *Opt
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	h.tasks = newScheduler(ctx, &h.opts)
-	if !h.opts.Monitor.attach(h.tasks) {
+	if !h.opts.Monitor.attach(h) {
 		return fmt.Errorf("%w: another Run uses the Monitor", store.ErrInvalidRequest)
 	}
 	defer func() { h.opts.Monitor.detach(err) }()

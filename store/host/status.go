@@ -14,9 +14,9 @@ import (
 // Monitor shows the status of [Run], for a health check. Pass it in [Options], to one Run at a time. The
 // zero Monitor is ready for use. It is safe for concurrent use and must not be copied.
 type Monitor struct {
-	mu    sync.Mutex
-	tasks *scheduler // nil unless Run is running
-	ended error      // the result of the last Run
+	mu      sync.Mutex
+	running *host // nil unless Run is running
+	ended   error // the result of the last Run
 }
 
 // Status is the state of [Run] at one moment. Its slice belongs to the caller.
@@ -81,13 +81,16 @@ func (s Status) Err() error {
 // Status returns the present status. It does not read the store.
 func (m *Monitor) Status() Status {
 	m.mu.Lock()
-	tasks, ended := m.tasks, m.ended
+	h, ended := m.running, m.ended
 	m.mu.Unlock()
-	if tasks == nil {
+	if h == nil || h.cluster == nil {
 		return Status{Ended: ended}
 	}
 
-	status := tasks.status()
+	status := h.tasks.status()
+	if since, err := h.cluster.WorkOutage(); err != nil {
+		status.Failures = append(status.Failures, Failure{What: whatWork, Since: since, Attempts: 1, Err: err})
+	}
 	slices.SortFunc(status.Failures, func(a, b Failure) int {
 		return cmp.Or(a.Since.Compare(b.Since), cmp.Compare(a.Link, b.Link), cmp.Compare(a.Topic, b.Topic), cmp.Compare(a.What, b.What))
 	})
@@ -95,21 +98,21 @@ func (m *Monitor) Status() Status {
 }
 
 // attach reports whether the monitor was free.
-func (m *Monitor) attach(tasks *scheduler) bool {
+func (m *Monitor) attach(h *host) bool {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 
-	if m.tasks != nil {
+	if m.running != nil {
 		return false
 	}
-	m.tasks, m.ended = tasks, nil
+	m.running, m.ended = h, nil
 	return true
 }
 
 func (m *Monitor) detach(result error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.tasks, m.ended = nil, result
+	m.running, m.ended = nil, result
 }
 
 // counts are the numbers of [Status].
