@@ -70,6 +70,7 @@ func restore(w *world, topics []string) {
 		close(finished)
 	}()
 	hosts := 0
+	begin := time.Now()
 	var stops []func()
 	for more := true; more; {
 		stops = append(stops, east.run(east.hostOn("host", sleepy{east.backend})))
@@ -77,7 +78,7 @@ func restore(w *world, topics []string) {
 		select {
 		case <-finished:
 			more = false
-		case <-time.After(100*time.Millisecond + time.Duration(hosts)*5*time.Millisecond): // a busy machine needs more
+		case <-time.After(100*time.Millisecond + time.Since(begin)/20): // a busy machine needs more
 		}
 	}
 	time.Sleep(time.Second) // those that sleep wake up

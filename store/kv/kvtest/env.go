@@ -162,17 +162,27 @@ func (e *env) follow(prefix string, from kv.Revision, last string) []kv.Change {
 var errPatience = errors.New("no further change in time")
 
 // watch calls f with each change until f returns false; then it returns nil. Otherwise it returns
-// the error of the watch, or errPatience if no change comes in time.
+// the error of the watch, or errPatience if no change comes in time. The time that f needs does not
+// count, because f may commit hundreds of transactions to a slow disk.
 func (e *env) watch(prefix string, from kv.Revision, f func(kv.Change) bool) error {
-	ctx, cancel := context.WithTimeout(e.ctx, patience)
+	ctx, cancel := context.WithCancel(e.ctx)
 	defer cancel()
+	deadline := time.Now().Add(patience)
+	timer := time.AfterFunc(patience, cancel)
+	defer timer.Stop()
+
 	for c, err := range e.Watch(ctx, prefix, from) {
 		if err != nil {
 			return err
 		}
+
+		timer.Stop()
+		left := time.Until(deadline)
 		if !f(c) {
 			return nil
 		}
+		deadline = time.Now().Add(left)
+		timer.Reset(left)
 	}
 	return errPatience
 }
