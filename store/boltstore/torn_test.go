@@ -110,6 +110,10 @@ func TestTruncated(t *testing.T) {
 // TestTorn: where not every page of a commit came to disk, the file is as before
 // the commit, as after it, or refused.
 func TestTorn(t *testing.T) {
+	if testing.Short() {
+		t.Skip("opens many damaged files")
+	}
+
 	files, worlds, gone := tornFiles(t)
 	path := filepath.Join(t.TempDir(), "links.db")
 	n := max(len(files[0]), len(files[1]))
@@ -161,6 +165,10 @@ func TestTorn(t *testing.T) {
 // read, or does not matter. A damaged newest meta page is like one that was
 // never written.
 func TestFlipped(t *testing.T) {
+	if testing.Short() {
+		t.Skip("opens many damaged files")
+	}
+
 	files, worlds, gone := tornFiles(t)
 	whole := files[1]
 	path := filepath.Join(t.TempDir(), "links.db")
