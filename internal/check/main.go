@@ -179,11 +179,11 @@ func newGate(ctx context.Context, opts options, out io.Writer) (*gate, error) {
 func (g *gate) steps() []step {
 	list := []step{
 		// This step is first because with -tested, go test waits until its output is read.
-		{"test", "go test ./...", g.test},
+		{"test/root", "go test ./...", g.test},
 		{"fmt", "gofumpt finds nothing to change, in any module", g.format},
-		{"vet", "go vet ./...", g.vet("")},
-		{"staticcheck", "staticcheck ./...", g.staticcheck("")},
-		{"race", "go test -race -short, for packages with goroutines or locks", g.race("")},
+		{"vet/root", "go vet ./...", g.vet("")},
+		{"staticcheck/root", "staticcheck ./...", g.staticcheck("")},
+		{"race/root", "go test -race -short, for packages with goroutines or locks", g.race("")},
 		{"cross", "the core builds for macOS, Windows and WebAssembly", g.cross},
 	}
 	for _, m := range g.modules {

@@ -60,6 +60,7 @@ var mutatedPackages = []mutated{
 	{"store/memstore", []string{"store/memstore"}, false},
 	{"store/boltstore", []string{"store/boltstore"}, false},
 	{"store/etcdstore", []string{"store/etcdstore"}, false},
+	{"store/pgstore", []string{"store/pgstore"}, false}, // needs PostgreSQL
 	{"store/internal/leases", []string{"store/memstore"}, false},
 	{"internal/lint", []string{"internal/lint", "link/cmd/linkctl"}, false},
 	{"internal/keyvalue", []string{"link/mirror", "validate/validatetest", "validate"}, false},
