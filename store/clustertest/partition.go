@@ -1,6 +1,7 @@
 package clustertest
 
 import (
+	"math"
 	"slices"
 	"sort"
 	"time"
@@ -27,9 +28,49 @@ type run struct {
 	Writer uint64
 }
 
+// mark says that the records from Offset on have the time At. It also stands for Repeats further marks, each
+// Records and Every after the one before. So a steady producer needs no more memory as it goes on.
 type mark struct {
-	Offset int64
-	At     time.Time
+	Offset  int64
+	At      time.Time
+	Repeats int           `json:",omitempty"`
+	Records int64         `json:",omitempty"`
+	Every   time.Duration `json:",omitempty"`
+}
+
+// maxRepeats limits the work that one mark of a snapshot can cause.
+const maxRepeats = 10_000
+
+// offset and time return those of the ith repetition; 0 is the mark itself.
+func (m *mark) offset(i int) int64   { return m.Offset + int64(i)*m.Records }
+func (m *mark) time(i int) time.Time { return m.At.Add(time.Duration(i) * m.Every) }
+
+// repetitionAt returns the last repetition that is not after an offset, 0 if there is none.
+func (m *mark) repetitionAt(offset int64) int {
+	return sort.Search(m.Repeats, func(i int) bool { return m.offset(i+1) > offset })
+}
+
+// repeatsInOrder reports whether the offsets and times of the repetitions grow, and don't overflow.
+func (m *mark) repeatsInOrder() bool {
+	n := int64(m.Repeats)
+	if n <= 0 || n > maxRepeats {
+		return n == 0
+	}
+	return m.Records > 0 && m.Records <= MaxRecords/n && m.Every > 0 && int64(m.Every) <= math.MaxInt64/n
+}
+
+// repeat adds a repetition if the next one has this offset and time, and reports whether it did.
+func (m *mark) repeat(offset int64, at time.Time) bool {
+	longer := *m
+	if m.Repeats == 0 {
+		longer.Records, longer.Every = offset-m.Offset, at.Sub(m.At)
+	}
+	longer.Repeats++
+	if !longer.repeatsInOrder() || longer.offset(longer.Repeats) != offset || !longer.time(longer.Repeats).Equal(at) {
+		return false
+	}
+	*m = longer
+	return true
 }
 
 func (p *partition) end() int64 {
@@ -69,9 +110,12 @@ func (p *partition) extend(end int64, writer uint64) {
 
 // markTime sets the time of the records from an offset on.
 func (p *partition) markTime(offset int64, at time.Time) {
-	if n := len(p.Times); n == 0 || !p.Times[n-1].At.Equal(at) {
-		p.Times = append(p.Times, mark{offset, at})
+	if n := len(p.Times); n > 0 {
+		if last := &p.Times[n-1]; last.time(last.Repeats).Equal(at) || last.repeat(offset, at) {
+			return
+		}
 	}
+	p.Times = append(p.Times, mark{Offset: offset, At: at})
 }
 
 // copyFrom appends the records that a source has after the end of p, and returns their number. It
@@ -93,7 +137,9 @@ func (p *partition) copyFrom(source *partition, limit int) int64 {
 		if m.Offset >= to {
 			break
 		}
-		p.markTime(max(m.Offset, from), m.At)
+		for i := m.repetitionAt(from); i <= m.Repeats && m.offset(i) < to; i++ {
+			p.markTime(max(m.offset(i), from), m.time(i))
+		}
 	}
 	for i := source.runAt(from); p.end() < to; i++ {
 		p.extend(min(source.Runs[i].End, to), source.Runs[i].Writer)
@@ -113,14 +159,17 @@ func (p *partition) cut(offset int64) int64 {
 		p.Runs[last].End = offset
 	}
 	p.Times = slices.DeleteFunc(p.Times, func(m mark) bool { return m.Offset >= offset })
+	if n := len(p.Times); n > 0 {
+		p.Times[n-1].Repeats = p.Times[n-1].repetitionAt(offset - 1)
+	}
 	return before - p.end()
 }
 
 // since returns the first offset whose record is not older than a time.
 func (p *partition) since(at time.Time) int64 {
 	for _, m := range p.Times {
-		if !m.At.Before(at) {
-			return m.Offset
+		if !m.time(m.Repeats).Before(at) {
+			return m.offset(sort.Search(m.Repeats, func(i int) bool { return !m.time(i).Before(at) }))
 		}
 	}
 	return p.end()

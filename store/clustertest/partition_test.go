@@ -2,6 +2,7 @@ package clustertest
 
 import (
 	"encoding/json"
+	"os"
 	"runtime"
 	"slices"
 	"strings"
@@ -31,16 +32,24 @@ func TestRunsAreLikeLists(t *testing.T) {
 			return len(lists[a]) <= len(lists[b]) && slices.Equal(lists[a], lists[b][:len(lists[a])])
 		}
 		var numbers uint64
+		produce := func(a, n int) {
+			if err := w.appendRecords(topics[a], int64(n)); err != nil {
+				t.Fatal(err)
+			}
+			for range n {
+				numbers++
+				lists[a] = append(lists[a], record{numbers, w.now})
+			}
+		}
 		for range 30 {
 			a, b, n := rapid.IntRange(0, 2).Draw(t, "a"), rapid.IntRange(0, 2).Draw(t, "b"), rapid.IntRange(0, 5).Draw(t, "n")
-			switch rapid.SampledFrom([]string{"produce", "copy", "copy", "cut", "wait"}).Draw(t, "action") {
+			switch rapid.SampledFrom([]string{"produce", "copy", "copy", "cut", "wait", "steady"}).Draw(t, "action") {
 			case "produce":
-				if err := w.appendRecords(topics[a], int64(n)); err != nil {
-					t.Fatal(err)
-				}
-				for range n {
-					numbers++
-					lists[a] = append(lists[a], record{numbers, w.now})
+				produce(a, n)
+			case "steady":
+				for range b + 2 {
+					produce(a, n)
+					w.now = w.now.Add(time.Minute)
 				}
 			case "copy":
 				if listIsPrefix(a, b) {
@@ -98,21 +107,100 @@ func TestBillionRecords(t *testing.T) {
 	before := heap()
 	w := NewT(t, "east", "west")
 	w.Link("dr", "east", "west")
-	w.CreateTopic("east", "orders", 10)
+	w.CreateTopic("east", "orders", 1000)
 	w.Mirror("west", "dr", "orders")
 	for range 1000 {
 		w.Produce("east", "orders", 1_000_000)
 		w.Step()
 	}
 
-	if got := w.EndOffsets("west", "orders"); !slices.Equal(got, slices.Repeat([]int64{100_000_000}, 10)) || !w.Prefix("east", "orders", "west", "orders") {
+	if got := w.EndOffsets("west", "orders"); !slices.Equal(got, slices.Repeat([]int64{1_000_000}, 1000)) || !w.Prefix("east", "orders", "west", "orders") {
 		t.Errorf("the mirror topic has the ends %v", got)
 	}
-	if grown := heap() - before; grown > 20<<20 { // other tests may run meanwhile
+	grown := heap() - before
+	t.Logf("the heap grew by %d kB", grown/1000)
+	if grown > 20<<20 { // other tests may run meanwhile
 		t.Errorf("the heap grew by %d bytes", grown)
 	}
 	if size := len(w.Snapshot()); size > 2<<20 {
 		t.Errorf("a snapshot has %d bytes", size)
+	}
+}
+
+// Times stay exact where one mark can't stand for all of them.
+func TestLongRepetitions(t *testing.T) {
+	for _, tt := range []struct {
+		name    string
+		batches int64
+		next    func(time.Time) time.Time
+	}{
+		{"many", 2*maxRepeats + 5, func(at time.Time) time.Time { return at.Add(time.Second) }},
+		{"for centuries", 400, func(at time.Time) time.Time { return at.Add(1_000_000 * time.Minute) }},
+		{"centuries apart", 4, func(at time.Time) time.Time { return at.AddDate(400, 0, 0) }},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			var source, copied partition
+			times := []time.Time{time.Unix(0, 0)}
+			for i := range tt.batches {
+				source.append(3, 1, times[i])
+				times = append(times, tt.next(times[i]))
+			}
+			copied.copyFrom(&source, 0)
+
+			if len(copied.Times) > 4 || !copied.timesInOrder() {
+				t.Fatalf("the marks are %+v", copied.Times)
+			}
+			for i, at := range times {
+				if got := copied.since(at); got != int64(3*i) {
+					t.Fatalf("the first offset since %v is %d, want %d", at, got, 3*i)
+				}
+			}
+		})
+	}
+}
+
+// Repetitions that leave the log, overlap or overflow are rejected.
+func TestMalformedRepetitions(t *testing.T) {
+	for name, marks := range map[string][]mark{
+		"negative":         {{Repeats: -1, Records: 1, Every: 1}},
+		"too many":         {{Repeats: maxRepeats + 1, Records: 1, Every: 1}},
+		"no records":       {{Repeats: 1, Every: 1}},
+		"backwards":        {{Repeats: 1, Records: 1, Every: -1}},
+		"beyond the end":   {{Repeats: 2, Records: 50_000, Every: 1}},
+		"overlap":          {{Repeats: 2, Records: 5, Every: 1}, {Offset: 10}},
+		"offsets overflow": {{Repeats: 4, Records: 1 << 62, Every: 1}},
+		"times overflow":   {{Repeats: 4, Records: 1, Every: 1 << 62}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			if p := (partition{Runs: []run{{End: 100_000}}, Times: marks}); p.timesInOrder() {
+				t.Errorf("%+v is accepted", marks)
+			}
+		})
+	}
+}
+
+// The fixture has runs, and marks without repetitions: 5 records in each partition in each of 4 minutes. Its
+// times stay exact beside repeated ones, also in the next snapshot.
+func TestSnapshotWithSingleMarks(t *testing.T) {
+	old, err := os.ReadFile("testdata/snapshot-runs.json")
+	if err != nil {
+		t.Fatal(err)
+	}
+	w := NewT(t, "lkc-east", "lkc-west")
+	w.Restore(old)
+	for range 4 {
+		w.Produce("lkc-west", "t", 10)
+		w.Step()
+	}
+	w.Restore(w.Snapshot())
+
+	for _, cluster := range []string{"lkc-west", "lkc-east"} {
+		p := &w.nodes[cluster].topics["t"].Partitions[1]
+		for minute := range 9 {
+			if got := p.since(time.Date(2026, 1, 1, 0, minute, 0, 0, time.UTC)); got != int64(5*minute) {
+				t.Errorf("%s: the first offset since minute %d is %d, want %d", cluster, minute, got, 5*minute)
+			}
+		}
 	}
 }
 

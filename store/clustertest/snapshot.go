@@ -298,10 +298,10 @@ func (p *partition) runsInOrder() bool {
 func (p *partition) timesInOrder() bool {
 	after := p.Start - 1
 	for _, m := range p.Times {
-		if m.Offset <= after || m.Offset >= p.end() {
+		if m.Offset <= after || m.Offset >= p.end() || !m.repeatsInOrder() || m.offset(m.Repeats) >= p.end() {
 			return false
 		}
-		after = m.Offset
+		after = m.offset(m.Repeats)
 	}
 	return true
 }
