@@ -1,7 +1,6 @@
 package reader
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
 	"io"
@@ -135,21 +134,16 @@ func TestStreamBounded(t *testing.T) {
 		size  = 16 << 20
 		links = 10
 	)
-	r, w := io.Pipe()
-	go func() {
-		other := []byte(`{"address":"a.b","mode":"managed","type":"kubernetes_manifest","change":{"after":{"text":"` + strings.Repeat("x", 20_000) + `","list":[` + strings.Repeat("1,", 10_000) + "1]}}},\n")
-		_, err := io.WriteString(w, `{"format_version":"1.2","resource_changes":[`)
-		for n := 0; n < size && err == nil; n += len(other) {
-			_, err = w.Write(other)
-		}
-		for i := 0; i < links && err == nil; i++ {
-			_, err = fmt.Fprintf(w, `{"type":"confluent_cluster_link","change":{"after":{"link_name":"l%d"}}},`, i)
-		}
-		if err == nil {
-			_, err = w.Write(append(bytes.TrimRight(other, ",\n"), "]}"...))
-		}
-		w.CloseWithError(err)
-	}()
+	other := `{"address":"a.b","mode":"managed","type":"kubernetes_manifest","change":{"after":{"text":"` + strings.Repeat("x", 20_000) + `","list":[` + strings.Repeat("1,", 10_000) + "1]}}},\n"
+	parts := []io.Reader{strings.NewReader(`{"format_version":"1.2","resource_changes":[`)}
+	for n := 0; n < size; n += len(other) {
+		parts = append(parts, strings.NewReader(other))
+	}
+	for i := range links {
+		parts = append(parts, strings.NewReader(fmt.Sprintf(`{"type":"confluent_cluster_link","change":{"after":{"link_name":"l%d"}}},`, i)))
+	}
+	r := io.MultiReader(append(parts, strings.NewReader(strings.TrimRight(other, ",\n")+"]}"))...)
+
 	var before, after runtime.MemStats
 	runtime.ReadMemStats(&before)
 	f, err := ReadStream("f.json", r, 0)
