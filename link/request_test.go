@@ -86,3 +86,26 @@ func TestOffsetByIndex(t *testing.T) {
 		}
 	}
 }
+
+func TestRemote(t *testing.T) {
+	for _, tc := range []struct{ name, mode, source, destination, remote, want string }{
+		{name: "destination half", mode: "DESTINATION", source: "s", destination: "d", remote: "r", want: "s"},
+		{name: "source half", mode: "SOURCE", source: "s", destination: "d", remote: "r", want: "d"},
+		{name: "bidirectional half", mode: "BIDIRECTIONAL", source: "s", destination: "d", remote: "r", want: "r"},
+		{name: "only in another member", mode: "DESTINATION", destination: "d", want: "d"},
+		{name: "own id in another member", mode: "DESTINATION", destination: "here"},
+		{name: "own id in the mode's member", mode: "DESTINATION", source: "here", destination: "d", want: "here"},
+		{name: "no id", mode: "SOURCE"},
+	} {
+		t.Run(tc.name, func(t *testing.T) {
+			r := link.NewCreateRequest("link.mode", tc.mode)
+			r.SourceClusterID = tc.source
+			r.DestinationClusterID = tc.destination
+			r.RemoteClusterID = tc.remote
+
+			if got := r.Remote("here"); got != tc.want {
+				t.Errorf("got %q, want %q", got, tc.want)
+			}
+		})
+	}
+}

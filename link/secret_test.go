@@ -121,3 +121,15 @@ func TestConfigPrints(t *testing.T) {
 		t.Errorf("a request prints as %s", got)
 	}
 }
+
+func TestSecretComesBackHidden(t *testing.T) {
+	text, err := json.Marshal(link.NewSecret("hunter2"))
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	var back link.Secret
+	if err := json.Unmarshal(text, &back); err != nil || back.Reveal() != "[redacted]" {
+		t.Errorf("got %q, %v, want [redacted]", back.Reveal(), err)
+	}
+}
