@@ -21,6 +21,10 @@ func tally[T any](g *rapid.Generator[T], kind func(T) string) map[string]int {
 }
 
 func TestDistribution(t *testing.T) {
+	if testing.Short() {
+		t.Skip("draws many requests")
+	}
+
 	modes := func(r *link.CreateRequest) string { return string(r.Mode()) + "+" + string(r.ConnectionMode()) }
 	has := func(key string) func(*link.CreateRequest) string {
 		return func(r *link.CreateRequest) string {

@@ -13,6 +13,10 @@ import (
 // What the HCL parser would recurse into, or take too long for, is refused where
 // it becomes too much, however it is written, and not before.
 func TestHCLBounded(t *testing.T) {
+	if testing.Short() {
+		t.Skip("reads large inputs")
+	}
+
 	const (
 		chained = "an expression has more than"
 		joined  = "a string has too many lines"
@@ -62,6 +66,10 @@ func TestHCLBounded(t *testing.T) {
 
 // What people write is below the bounds: long lists, many lines, comments.
 func TestHCLUnbounded(t *testing.T) {
+	if testing.Short() {
+		t.Skip("reads large inputs")
+	}
+
 	for name, data := range map[string]string{
 		"signs in a list":  "a = [\n" + strings.Repeat("-1,\n", 5000) + "]\n",
 		"signs in objects": "a = {\n" + strings.Repeat("b = !c\n", 5000) + "}\n",

@@ -12,6 +12,10 @@ import (
 // What a script uses again and again is read up to a bound, and what is not read
 // says so where it is used.
 func TestScriptBudget(t *testing.T) {
+	if testing.Short() {
+		t.Skip("reads large inputs")
+	}
+
 	const (
 		create  = "confluent kafka link create west "
 		request = "curl -X POST \"$R/clusters/c/links?link_name=west\" "
@@ -76,6 +80,10 @@ func TestScriptBudgetOfOne(t *testing.T) {
 
 // Scripts in resources, and resources in scripts, have one budget together.
 func TestOneBudgetAFile(t *testing.T) {
+	if testing.Short() {
+		t.Skip("reads large inputs")
+	}
+
 	const (
 		settings = 2000
 		uses     = 60
@@ -137,6 +145,10 @@ func TestProviderBudget(t *testing.T) {
 
 // A file defines so many links and no more.
 func TestItemsBounded(t *testing.T) {
+	if testing.Short() {
+		t.Skip("reads large inputs")
+	}
+
 	const one = "confluent kafka link create a\n"
 	for _, more := range []int{0, 1} {
 		items := Read("f.sh", []byte(strings.Repeat(one, maxItems+more)), CLI)

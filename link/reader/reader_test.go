@@ -183,6 +183,10 @@ func TestReadSeveral(t *testing.T) {
 
 // The longest file is read whole.
 func TestReadLongest(t *testing.T) {
+	if testing.Short() {
+		t.Skip("reads large inputs")
+	}
+
 	for f, data := range map[Format]string{
 		JSON: `{"link_name":"west","request":{}}`, Properties: "acl.sync.ms=1000\n", CLI: "kafka-cluster-links --create --link west\n",
 		Terraform: "resource \"confluent_cluster_link\" \"west\" {\n}\n",

@@ -33,6 +33,10 @@ func TestNearlyValid(t *testing.T) {
 
 // Every fault is drawn, and so is every mode.
 func TestNearlyValidDistribution(t *testing.T) {
+	if testing.Short() {
+		t.Skip("draws many requests")
+	}
+
 	codes, modes := map[link.Code]bool{}, map[link.Mode]bool{}
 	batch := rapid.SliceOfN(validatetest.NearlyValid(), 60, 60)
 	for seed := range 100 {

@@ -30,6 +30,10 @@ func blocks(page, language string) (list []string) {
 
 // The programs on the page print what the page says.
 func TestReadmePrograms(t *testing.T) {
+	if testing.Short() {
+		t.Skip("starts other programs")
+	}
+
 	page := readme(t)
 	want := blocks(page, "text")[1]
 	_, api, stop := start(t)
