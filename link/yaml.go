@@ -1,8 +1,13 @@
 package link
 
 import (
+	"encoding"
 	"encoding/json"
+	"errors"
 	"fmt"
+	"maps"
+	"slices"
+	"unicode/utf8"
 )
 
 // The methods of this file have the form that all common YAML libraries call, so that the
@@ -52,7 +57,12 @@ func fromYAML(read func(any) error, r json.Unmarshaler) error {
 		return err
 	}
 
-	text, err := json.Marshal(withTextKeys(value))
+	value = withTextKeys(value)
+	if !isPlain(value) {
+		return errors.New("link: the request has a date or binary data, which JSON would change; put the text in quotes")
+	}
+
+	text, err := json.Marshal(value)
 	if err != nil {
 		return fmt.Errorf("link: the request can't be written as JSON: %w", err)
 	}
@@ -78,4 +88,20 @@ func withTextKeys(value any) any {
 		}
 	}
 	return value
+}
+
+// isPlain reports whether JSON keeps the texts of a value. YAML reads 2024-01-01 as a time, which JSON would
+// write as 2024-01-01T00:00:00Z.
+func isPlain(value any) bool {
+	switch v := value.(type) {
+	case map[string]any:
+		return isPlain(slices.Collect(maps.Values(v)))
+	case []any:
+		return !slices.ContainsFunc(v, func(item any) bool { return !isPlain(item) })
+	case string:
+		return utf8.ValidString(v)
+	case []byte, encoding.TextMarshaler:
+		return false
+	}
+	return true
 }
