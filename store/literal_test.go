@@ -112,6 +112,42 @@ func TestPlaceholdersAreRejected(t *testing.T) {
 	}
 }
 
+func TestValuesOfTopicConfigs(t *testing.T) {
+	for _, c := range []struct{ key, value, want string }{
+		{"retention.ms", "$RETENTION", "value-not-number"},
+		{"segment.ms", "7d", "value-not-number"},
+		{"segment.bytes", "4294967296", "value-not-number"},
+		{"min.cleanable.dirty.ratio", "<ratio>", "value-not-number"},
+		{"preallocate", "TODO", "value-not-boolean"},
+		{"cleanup.policy", "compact,${POLICY}", "value-not-allowed"},
+		{"compression.type", "xxx", "value-not-allowed"},
+		{"compression.type", "", "value-not-allowed"},
+		{"retention.ms", " -1 ", ""},
+		{"retention.bytes", "4294967296", ""},
+		{"retention.ms", "${env:RETENTION}", ""},
+		{"min.cleanable.dirty.ratio", "0.5", ""},
+		{"preallocate", "TRUE", ""},
+		{"cleanup.policy", "compact, delete", ""},
+		{"cleanup.policy", "", ""},
+		{"message.timestamp.type", "LogAppendTime", ""},
+		{"vendor.token", "$ecret", ""},
+	} {
+		t.Run(c.key+"="+c.value, func(t *testing.T) {
+			w, west := mirroredOrders(t, "orders")
+			w.CreateTopic("east", "bills", 1)
+			req := &link.CreateMirrorRequest{SourceTopicName: "bills", Configs: []link.Config{link.NewConfig(c.key, c.value)}}
+
+			_, err := west.CreateMirror(t.Context(), "dr", req, nil)
+			if (c.want == "" && err != nil) || (c.want != "" && !errors.Is(err, &validate.Problem{Code: link.Code(c.want)})) {
+				t.Errorf("%v, want %q", err, c.want)
+			}
+			if err := validate.CreateMirror(nil, req, nil).Err(); err != nil {
+				t.Errorf("as a template: %v", err)
+			}
+		})
+	}
+}
+
 // Earlier versions stored such values. They are in nobody's way, and can be corrected.
 func TestStoredPlaceholders(t *testing.T) {
 	ctx := t.Context()
