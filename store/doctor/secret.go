@@ -11,15 +11,17 @@ import (
 const (
 	redacted = "[redacted]"
 	// secretName matches names such as password, client_secret or ssl.keystore.key.
-	secretName = `[\w.-]*(?:password|passwd|pwd|secret|token|credentials?|api[._-]?key|keystore\.key|user\.info)`
-	// anyValue matches a value in quotes, which may be escaped, or else up to a separator.
-	anyValue = `\\".*?\\"|"(?:[^"\\]|\\.)*"|'[^']*'|[^\s;]+`
+	secretName = `[\w.-]*(?:password|passwd|passphrase|pwd|secret|token|credentials?|assertion|(?:api|secret|access|private)[._-]?key|keystore\.key|user\.info)`
+	// quotedValue matches a value in quotes, which may be escaped; anyValue also one that ends at a space.
+	quotedValue = `\\".*?\\"|"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'|'[^']*'`
+	anyValue    = quotedValue + `|\S*[^\s;]`
 )
 
 var (
-	// query matches the query and the fragment of an address, and parameter one value in them.
-	query     = regexp.MustCompile(`(://[^\s?#"']*[?#])([^\s"']+)`)
-	parameter = regexp.MustCompile(`(^|[&;#])([\w.%-]+=)?[^&;#]+`)
+	// query matches the parameters, the query and the fragment of an address, and parameter one value in them. The
+	// padding of Base64 does not make a name of what is before it.
+	query     = regexp.MustCompile(`(://[^\s?#;"']*[?#;])([^"]*[^\s"'])`)
+	parameter = regexp.MustCompile(`(^|[&;#])(?:([\w.%-]+=)[^&;#=][^&;#]*|[^&;#]+)`)
 	// invalidValue matches Kafka's message about a value of a config (ConfigException).
 	invalidValue = regexp.MustCompile(`(?s)(Invalid value )(.*?)( for configuration )([\w.-]*\w)`)
 
@@ -28,9 +30,13 @@ var (
 		regexp.MustCompile(`(?s)(-----BEGIN [A-Z ]*PRIVATE KEY-----).*?(?:-----END [A-Z ]*-----|$)`),
 		regexp.MustCompile(`(?i)(` + secretName + `(?:\\?["'])?\s*=\s*)(?:` + anyValue + `)`),
 		regexp.MustCompile(`(?i)(` + secretName + `\\?["']\s*:\s*)(?:` + anyValue + `)`),
-		regexp.MustCompile(`(?i)(\b(?:password|secret):\s*)(?:` + anyValue + `)`),
+		regexp.MustCompile(`(?i)((?:password|passphrase|secret(?:[._-]?key)?|(?:access|refresh|id)[._-]?token):\s*)(?:` + anyValue + `)`),
+		regexp.MustCompile(`(?i)((?:password|passphrase|secret|token)\s+)(?:` + quotedValue + `)`),
+		// The login module of a broker has a password for each user.
+		regexp.MustCompile(`(\buser_[\w.-]+\s*=\s*)(?:` + quotedValue + `)`),
 		regexp.MustCompile(`(?i)(--` + secretName + `\s+)(?:` + anyValue + `)`),
 		regexp.MustCompile(`(\b(?:Bearer|Basic) )[\w.~+/=-]*[0-9A-Z=][\w.~+/=-]{6,}`),
+		regexp.MustCompile(`(?i)(\bauthorization["']?\s*[:=]\s*["']?(?:bearer|basic) )[\w.~+/=-]+`),
 		// Kafka's parser of JAAS names the word that it stumbles on, which is often a part of the password.
 		regexp.MustCompile(`(Value not specified for key |Invalid login module control flag )'[^']*'`),
 	}
