@@ -126,6 +126,8 @@ type selection struct {
 	included, excluded []filter
 	// onInclude and onExclude are the differences from each list, as clauses.
 	onInclude, onExclude []string
+	// dotted counts the exclusions with bare dots that were compared with the included names.
+	dotted int
 }
 
 // maxInexact is how many exclusions without a filter are compared with the included names.
@@ -153,6 +155,7 @@ func newSelection(includes, excludes []string) *selection {
 			f.FilterType = exclude
 			s.excluded = append(s.excluded, f)
 			s.onExclude = appendDotRemark(s.onExclude, expression)
+			s.excludeByDots(expression, f)
 			continue
 		}
 
@@ -173,6 +176,21 @@ func appendDotRemark(remarks []string, expression string) []string {
 		return remarks
 	}
 	return append(remarks, "a dot in "+expression+" matches any character, but the link's filter matches only a dot")
+}
+
+// excludeByDots removes the included names that an expression matches only because its dots match any character.
+func (s *selection) excludeByDots(expression string, exclusion filter) {
+	if !bareDot.MatchString(expression) || s.dotted == maxInexact {
+		return
+	}
+	s.dotted++
+	pattern, err := regexp.Compile("^(?:" + expression + ")$")
+	if err != nil { // the remark about its dots stays true
+		return
+	}
+	s.included = slices.DeleteFunc(s.included, func(f filter) bool {
+		return f.isOneName() && !strings.HasPrefix(f.Name, exclusion.Name) && pattern.MatchString(f.Name)
+	})
 }
 
 // excludeWithoutFilter removes the names that an expression matches, and others if that is not possible otherwise.

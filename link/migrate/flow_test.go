@@ -125,6 +125,7 @@ func TestFlowToLink(t *testing.T) {
 		{"expression with a prefix", exactFlow + "topics=pay.*\ntopics.exclude=pay-[0-9]+", outcome{topics("+pay*", "-pay-*", "-__*"), []string{inexact + "skips all names that begin with pay-"}}},
 		{"expression of Java", exactFlow + "topics.exclude=(?!keep).*", outcome{off(topicFilters), []string{"topics.exclude: the expression (?!keep).* can't be evaluated"}}},
 		{"anchors and escapes", exactFlow + `topics=^a\\-b$`, outcome{configs: topics("+a-b", "-__*")}},
+		{"bare dot that excludes a name", exactFlow + "topics=orders,hr-pay\ntopics.exclude=hr.pay", outcome{topics("+orders", "-hr.pay", "-__*"), []string{"topics.exclude: a dot in hr.pay"}}},
 		{"bare dot", exactFlow + "topics=shop.eu", outcome{topics("+shop.eu", "-__*"), []string{"topics: a dot in shop.eu"}}},
 		{"custom filter", exactFlow + "topic.filter.class=com.example.Own", outcome{off(topicFilters), []string{"topic.filter.class: a custom class"}}},
 
