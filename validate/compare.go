@@ -223,6 +223,10 @@ func needsNewLink(p *Problem) bool {
 
 func (c *configComparison) reject(change link.ConfigChange, p Problem) {
 	if needsNewLink(&p) {
+		if invalid, found := c.invalidValue(change); found { // a new link could not have it either
+			c.reject(change, invalid)
+			return
+		}
 		if key, _ := keyOrZero(change.Name); c.existing[change.Name] == nil && !key.ListedCloud && !key.ListedPlatform {
 			c.Unresolved = append(c.Unresolved, change.Name) // the link may have it, so it is no reason for a new one
 			return
@@ -237,6 +241,20 @@ func (c *configComparison) reject(change link.ConfigChange, p Problem) {
 		p.Pointer, p.Offset = wanted.ValuePointer(), wanted.ValueOffset
 	}
 	c.Invalid = append(c.Invalid, p)
+}
+
+// invalidValue returns the error in the value of a change, whatever the other configs are.
+func (c *configComparison) invalidValue(change link.ConfigChange) (p Problem, found bool) {
+	if change.Operation != link.OperationSet {
+		return Problem{}, false
+	}
+	request := link.NewCreateRequest(change.Name, change.Value.Reveal())
+	for _, p := range Create(request, &Options{Unknown: "*", Literal: c.opts.Literal}) {
+		if p.Severity == SeverityError && p.Pointer == request.Configs[0].ValuePointer() && !needsNewLink(&p) {
+			return p, true
+		}
+	}
+	return Problem{}, false
 }
 
 // filtersOfSync has the configs that start a sync, each with the config that selects what it copies.

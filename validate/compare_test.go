@@ -105,6 +105,7 @@ func TestCompare(t *testing.T) {
 		{name: "null in a partial definition", existing: pairs{"acl.sync.ms", "7000"}, wanted: pairs{"acl.sync.ms"}, opts: validate.CompareOptions{Partial: true}, want: "reset acl.sync.ms"},
 		{name: "configs of the service", existing: pairs{"dest.cluster.id", "lkc-a", "link.prefix", "a.", "future.key", "1"}},
 		{name: "a mode that is left out", existing: pairs{"link.mode", "BIDIRECTIONAL"}, want: "fixed link.mode"},
+		{name: "a mode that is none", wanted: pairs{"link.mode", "destination"}, want: "invalid link.mode"},
 		{name: "the mode of the other half", existing: pairs{"link.mode", "BIDIRECTIONAL"}, wanted: pairs{"link.mode", "BIDIRECTIONAL", "remote.link.connection.mode", "INBOUND"}, want: "unresolved remote.link.connection.mode"},
 		{name: "the same if it is listed", existing: pairs{"link.mode", "BIDIRECTIONAL", "remote.link.connection.mode", "OUTBOUND"}, wanted: pairs{"link.mode", "BIDIRECTIONAL", "remote.link.connection.mode", "INBOUND"}, want: "fixed remote.link.connection.mode"},
 		{name: "read-only in the edition", wanted: pairs{"request.timeout.ms", "60000"}, opts: validate.CompareOptions{Edition: link.Edition{Product: link.Cloud}}, want: "fixed request.timeout.ms"},
