@@ -170,6 +170,7 @@ func (m *module) providerBlocks() []fileBlock {
 
 // link reads a resource of a link.
 func (h *hclReader) link(b *hclsyntax.Block) half {
+	optional := !h.isCreated(b)
 	p := h.readProvider(place(b.TypeRange))
 	t := &terraform{draft: newDraft(), n: h.body(b.Body, b.TypeRange), provider: p, budget: h.budget}
 	t.read()
@@ -179,6 +180,7 @@ func (h *hclReader) link(b *hclsyntax.Block) half {
 
 	h.borrowed.settleItem(&t.Item)
 	t.context.Excerpt = h.scope.overridden[resourceOf(b)]
+	t.context.Optional = optional
 	t.context.place(h.cluster(b, t.LocalCluster))
 	return half{t, h.hclFile, resourceOf(b)}
 }
@@ -216,6 +218,7 @@ func (l *moduleLinks) add(h half) {
 
 // mirrorTopic reads a resource of a mirror topic.
 func (h *hclReader) mirrorTopic(b *hclsyntax.Block, links *moduleLinks) []Operation {
+	optional := !h.isCreated(b)
 	d, n := newDraft(), h.body(b.Body, b.TypeRange)
 	d.members(n, contract.TerraformMirror(), "the resource")
 	list := mirrorOperations(nil, n)
@@ -225,6 +228,7 @@ func (h *hclReader) mirrorTopic(b *hclsyntax.Block, links *moduleLinks) []Operat
 		o := &list[i]
 		o.Link = cmp.Or(links.values[o.Link], o.Link)
 		o.context.Links = links.named[o.Link]
+		o.context.Optional = optional
 		o.context.place(h.cluster(b, cmp.Or(links.values[o.LocalCluster], o.LocalCluster)))
 		h.borrowed.settleOperation(o)
 	}

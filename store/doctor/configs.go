@@ -143,6 +143,10 @@ func (p *planner) checkChanges(item *reader.Item, d *validate.Difference, change
 	}
 	for _, change := range changes {
 		p.checkSendable(item.Name, "", change.Name, change.Value.Reveal(), isPlainLinkConfig(change.Name, change.Value.Reveal()))
+		if change.Name == "bootstrap.servers" && change.Value.Reveal() == "" && item.Request.ConnectionMode() != link.ConnectionInbound {
+			p.add(codeInvalid, validate.SeverityError, item.Name, "", "bootstrap.servers is empty in the definition, and the link can't connect without an address",
+				"Add the address of the other cluster to the definition.")
+		}
 		if change.Name != prefixKey {
 			continue
 		}

@@ -44,6 +44,8 @@ type wantedMirror struct {
 	// status is spelled as in the file, and verb leads there. The verb is empty if the status is ACTIVE, missing or unknown.
 	status string
 	verb   link.Verb
+	// optional is set if the file may not ask for the topic at all.
+	optional bool
 }
 
 // operatorVerbs has the verb for each state of the Kubernetes operator.
@@ -116,6 +118,8 @@ func (p *planner) readLink(d *definitions, item *reader.Item) {
 
 const cureUnresolved = "Fill in the values; for Terraform, pass the output of terraform show -json for a plan."
 
+const mayNotExist = "its resource may not exist, because of its count or for_each"
+
 // isExpression reports whether a name or an id is a placeholder. Names such as YOUR_TOPIC are valid, so only
 // the signs of templates count.
 func isExpression(name string) bool {
@@ -143,7 +147,7 @@ func (d *definitions) readOperations(operations []reader.Operation) {
 			if o.Offset("/replication_factor").IsValid() && r.ReplicationFactor == 0 { // it is no number
 				r.ReplicationFactor = -1
 			}
-			last = &wantedMirror{cluster: o.LocalCluster, link: o.Link, topic: cmp.Or(r.MirrorTopicName, r.SourceTopicName), request: &r}
+			last = &wantedMirror{cluster: o.LocalCluster, link: o.Link, topic: cmp.Or(r.MirrorTopicName, r.SourceTopicName), request: &r, optional: o.Context().Optional}
 			d.mirrors = append(d.mirrors, last)
 		case o.Status != "":
 			for _, t := range o.Names() {
@@ -151,6 +155,7 @@ func (d *definitions) readOperations(operations []reader.Operation) {
 					last = &wantedMirror{cluster: o.LocalCluster, link: o.Link, topic: t.Name, request: &link.CreateMirrorRequest{SourceTopicName: t.Name}}
 					d.mirrors = append(d.mirrors, last)
 				}
+				last.optional = o.Context().Optional
 				last.status = o.Status
 				last.verb, _ = o.Name.Verb()
 			}
@@ -165,9 +170,14 @@ func (p *planner) planDefinitions(all *definitions) {
 	blocked := map[string]bool{} // links whose mirror topics must wait
 	for _, item := range d.links {
 		prefixes[item.Name], _ = item.Request.Value(prefixKey)
-		if p.health[item.Name] != nil { // the link exists, even if only its mirror topics are listed
+		exists := p.health[item.Name] != nil // even if only its mirror topics are listed
+		switch {
+		case item.Context().Optional:
+			p.add(codeUnresolved, validate.SeverityWarning, item.Name, "", "the link is not compared: "+mayNotExist, cureUnresolved)
+			blocked[item.Name] = !exists
+		case exists:
 			blocked[item.Name] = !p.planConfigs(item)
-		} else {
+		default:
 			blocked[item.Name] = !p.planCreation(item)
 		}
 	}
@@ -225,6 +235,8 @@ func (p *planner) planMirrors(wanted []*wantedMirror, prefixes map[string]string
 		case w.topic == "" || w.link == "" || isExpression(w.topic) || isExpression(w.link) || isExpression(w.request.SourceTopicName):
 			p.add(codeUnresolved, validate.SeverityWarning, w.link, w.topic, "the mirror topic is not compared: a name in its definition is missing or an expression", cureUnresolved)
 		case !p.selects(w.link, w.topic) && !p.selects(w.link, spelled):
+		case w.optional:
+			p.add(codeUnresolved, validate.SeverityWarning, w.link, w.topic, "the mirror topic is not compared: "+mayNotExist, cureUnresolved)
 		case differs:
 			p.add(codeWhichCluster, validate.SeverityError, w.link, w.topic, "the topic has several definitions, which differ", cureOnlyOneCluster)
 		case blocked[w.link] && (w.verb != link.Failover || listed[topic] == nil):
@@ -240,6 +252,9 @@ func (p *planner) planWantedMirror(w *wantedMirror, listed *link.MirrorData) {
 	m := &mirror{
 		link: w.link, topic: w.topic, source: w.request.SourceTopicName, assumed: p.assumedCluster(w.cluster),
 		status: fsm.Absent, goal: fsm.Goal(link.MirrorActive), failover: w.verb == link.Failover, request: w.request,
+	}
+	if isExpression(w.cluster) {
+		m.expression = hideInValue(w.cluster)
 	}
 	if listed != nil && listed.LinkName == w.link {
 		m.status, m.lag = listed.MirrorStatus, lagOf(listed)

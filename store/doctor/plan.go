@@ -44,7 +44,7 @@ type Options struct {
 func Plan(l *listing.Listing, wanted []*reader.File, goal fsm.Goal, o *Options) ([]Step, []Finding) {
 	p := newPlanner(newest(l), cmp.Or(o, &Options{}))
 	defined := p.readDefinitions(wanted)
-	if !p.resolvePatterns(defined) {
+	if !p.checkCluster() || !p.resolvePatterns(defined) {
 		return nil, p.findings
 	}
 	p.findUnreachable()
@@ -105,6 +105,20 @@ func newPlanner(l *listing.Listing, o *Options) *planner {
 		}
 	}
 	return p
+}
+
+// checkCluster reports whether the listing can be of the cluster that it is said to be of, and adds a finding if not.
+// The other end of a link often has a link and topics of the same names, which the commands would change.
+func (p *planner) checkCluster() bool {
+	for i := range p.l.Links {
+		d := &p.l.Links[i]
+		if identity.Cluster(d.RemoteClusterID).Match(p.cluster) == identity.Same && otherCluster(d, p.l.LocalCluster) == "" {
+			p.add(codeWhichCluster, validate.SeverityError, d.LinkName, "", "the link leads to cluster "+string(p.cluster)+", so the listing is not of that cluster",
+				"Give --cluster the id of the cluster that was listed. Listings of the other cluster belong after --other.")
+			return false
+		}
+	}
+	return true
 }
 
 // readPeers reads the statuses in the listing of the other cluster.

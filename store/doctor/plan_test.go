@@ -62,6 +62,7 @@ func TestWhichLinkIsCut(t *testing.T) {
 		{"said of a link that is not listed", doctor.Options{Unreachable: []string{"upp"}}, []string{twoLinks, state("", "")}, " ?"},
 		{"a link is selected that is not listed", doctor.Options{Links: []string{"upp"}}, []string{twoLinks}, " ?"},
 		{"a topic is selected that is not listed", doctor.Options{Topics: []string{"price"}}, []string{twoLinks}, " ?"},
+		{"a topic of another link is selected", doctor.Options{Links: []string{"dr"}, Topics: []string{"prices"}}, []string{twoLinks}, " ?"},
 		{"said of one of them", doctor.Options{Unreachable: []string{"up"}}, []string{twoLinks, state("", "")}, "orders promote, prices failover"},
 		{"said, and one is selected", doctor.Options{Conditions: cut, Links: []string{"dr"}}, []string{twoLinks}, "orders failover"},
 		{"said, and a topic is selected", doctor.Options{Conditions: cut, Topics: []string{"pri*"}}, []string{twoLinks}, "prices failover"},

@@ -29,6 +29,8 @@ type mirror struct {
 	link, topic, source string
 	// assumed is the cluster in its definition, if no listing names a cluster.
 	assumed identity.Cluster
+	// expression is the cluster in its definition, if that is no id.
+	expression string
 	// status is the displayed one, and lag the largest possible one.
 	status link.MirrorStatus
 	lag    int64
@@ -42,10 +44,16 @@ type mirror struct {
 
 // reach adds the steps that lead every selected mirror topic to a goal.
 func (p *planner) reach(goal fsm.Goal) {
+	selected := false
 	for i := range p.l.Mirrors {
 		if d := &p.l.Mirrors[i]; p.selects(d.LinkName, d.MirrorTopicName) {
+			selected = true
 			p.planTopic(&mirror{link: d.LinkName, topic: d.MirrorTopicName, source: d.SourceTopicName, status: d.MirrorStatus, lag: lagOf(d), goal: goal})
 		}
+	}
+
+	if !selected && p.links != nil && p.topics != nil && len(p.l.Mirrors) > 0 {
+		p.add(codeNothingSelected, validate.SeverityError, "", "", "no listed mirror topic matches both --link and --topic", "Select the link that the topic belongs to.")
 	}
 	p.reportUnlistedMirrors()
 }
@@ -338,6 +346,9 @@ func (p *planner) addTopicStep(m *mirror, r *route, i int) {
 	case s.Event == fsm.EventTruncateAndRestore:
 		step.Lag, _ = p.recordsAtRisk(m)
 		step.Loses = notKept(step.Lag)
+	}
+	if s.Irreversible && m.expression != "" {
+		step.Needs = append(step.Needs, "the cluster "+m.expression+" of the definition is the listed one, which no file shows")
 	}
 	if s.Side == fsm.Peer {
 		step.Peer = true

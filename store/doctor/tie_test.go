@@ -56,6 +56,22 @@ func orders(cluster, status string) string {
 `, len(cluster), status, cluster)
 }
 
+// counted adds a count to a resource.
+func counted(count, resource string) string {
+	return strings.Replace(resource, "{\n", "{\n  count = "+count+"\n", 1)
+}
+
+func TestIrreversibleStepNamesAnAssumedCluster(t *testing.T) {
+	l := listed(t, twoLinks)
+	l.LocalCluster = "west"
+	module := reader.ReadFile("main.tf", []byte(orders("${var.north}", "PROMOTED")), reader.Terraform)
+
+	steps, _ := doctor.Steps(l, []*reader.File{module}, fsm.Conditions{})
+	if len(steps) == 0 || !strings.Contains(strings.Join(steps[0].Needs, "\n"), "${var.north}") {
+		t.Errorf("no step says what it assumes: %+v", steps)
+	}
+}
+
 // The listing is of west, whose link dr leads to east.
 func TestDefinitionsOfSeveralClusters(t *testing.T) {
 	const unclear = "wanted-cluster-unclear"
@@ -80,6 +96,13 @@ func TestDefinitionsOfSeveralClusters(t *testing.T) {
 		{"a status from a variable", "west", orders("west", "${var.status}"), "wanted-unresolved"},
 		{"an invalid config", "west", half("west", "east", 1) + orders("west", "PROMOTED"), "wanted-invalid"},
 		{"a failover does not wait for a correction", "west", half("west", "east", 1) + orders("west", "FAILED_OVER"), "west orders failover; wanted-invalid"},
+		{"the cluster at the other end is named", "east", orders("east", "PROMOTED"), unclear},
+		{"a count of 1", "west", counted("1", orders("west", "PROMOTED")), "west orders promote"},
+		{"a count of 0", "west", counted("0", orders("west", "PROMOTED")), "wanted-unresolved"},
+		{"an unknown count", "west", counted("var.on ? 1 : 0", orders("west", "FAILED_OVER")), "wanted-unresolved"},
+		{"a count from a local value", "west", "locals { on = true }\n" + counted("local.on ? 1 : 0", orders("west", "PAUSED")), "west orders pause"},
+		{"a link with a count of 0", "west", counted("0", half("west", "east", 2000)) + orders("west", "PAUSED"), "west orders pause; wanted-unresolved"},
+		{"a link without an address", "west", strings.Replace(half("west", "east", 2000), "bootstrap_endpoint", "rest_endpoint", 1), "wanted-invalid"},
 		{"a name from a variable", "west", strings.Replace(half("west", "east", 1000), `"dr"`, "var.name", 1), "wanted-unresolved"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
