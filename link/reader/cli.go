@@ -60,6 +60,7 @@ func (s *script) cli(command *document.Fragment, args []*document.Fragment, tool
 		}
 	}
 	c.context.place(c.target())
+	c.context.Named = c.named()
 	return c
 }
 

@@ -19,6 +19,9 @@ type Context struct {
 	// Cluster stands for the cluster that gets the request, and is empty if that is unknown. It is an id, a list of
 	// addresses, or a symbol, which begins with $. Equal symbols in one file mean the same cluster; different ones may, too.
 	Cluster string
+	// Named is the cluster as a script spells it without --cluster: the value of --bootstrap-server, or the argument
+	// of the last "confluent kafka cluster use". It is empty if there is neither.
+	Named string
 	// Stretch numbers the parts of the file in which the commands run one after the other, and nothing else happens. A new
 	// one begins at a branch, a function, a job, a command that was not understood, and a block of a guide that does
 	// not continue the one before. It is 0 if nothing of that precedes the request.
@@ -94,6 +97,27 @@ func (c *cli) target() string {
 	return fmt.Sprintf("$current#%d %s %s %s %s", c.script.logins, c.value("--context"), c.value("--environment"), c.value("--url"), c.script.runner)
 }
 
+// named returns the [Context.Named] of a command of a tool.
+func (c *cli) named() string {
+	if c.confluentCLI {
+		return c.script.selected
+	}
+	return c.value("--bootstrap-server").String()
+}
+
+// selectedCluster returns the argument of "confluent kafka cluster use", empty for any other command.
+func selectedCluster(words []*document.Fragment) string {
+	if len(words) < 5 || words[1].String() != "kafka" || words[2].String() != "cluster" || words[3].String() != "use" {
+		return ""
+	}
+	for _, a := range toolFlags["confluent"].arguments(words[4:]) {
+		if a.flag == "" {
+			return a.value.String()
+		}
+	}
+	return ""
+}
+
 // remoteRunners are the commands that run another one in a container or on another computer.
 var remoteRunners = strings.Fields("docker podman nerdctl docker-compose kubectl oc ssh")
 
@@ -160,6 +184,7 @@ func (s *script) skip(cmd *shellCommand) {
 		case toolOf(w) == "confluent":
 			if selectsCluster.MatchString(joinWords(words[i:])) {
 				s.logins++
+				s.selected = selectedCluster(words[i:])
 			}
 			return
 		}

@@ -64,6 +64,7 @@ func (p *planner) readDefinitions(files []*reader.File) *definitions {
 			if item.Name == "" {
 				item.Name = p.nameFor(&item, named)
 			}
+			item.LocalCluster = cmp.Or(item.LocalCluster, item.Context().Named)
 			p.readLink(d, &item)
 		}
 		d.readOperations(f.Operations)
@@ -140,6 +141,7 @@ func (d *definitions) readOperations(operations []reader.Operation) {
 	var last *wantedMirror
 	for i := range operations {
 		o := &operations[i]
+		cluster := cmp.Or(o.LocalCluster, o.Context().Named)
 		switch {
 		case o.ValidateOnly:
 		case o.CreateMirror != nil:
@@ -147,12 +149,12 @@ func (d *definitions) readOperations(operations []reader.Operation) {
 			if o.Offset("/replication_factor").IsValid() && r.ReplicationFactor == 0 { // it is no number
 				r.ReplicationFactor = -1
 			}
-			last = &wantedMirror{cluster: o.LocalCluster, link: o.Link, topic: cmp.Or(r.MirrorTopicName, r.SourceTopicName), request: &r, optional: o.Context().Optional}
+			last = &wantedMirror{cluster: cluster, link: o.Link, topic: cmp.Or(r.MirrorTopicName, r.SourceTopicName), request: &r, optional: o.Context().Optional}
 			d.mirrors = append(d.mirrors, last)
 		case o.Status != "":
 			for _, t := range o.Names() {
-				if last == nil || last.cluster != o.LocalCluster || last.link != o.Link || last.topic != t.Name {
-					last = &wantedMirror{cluster: o.LocalCluster, link: o.Link, topic: t.Name, request: &link.CreateMirrorRequest{SourceTopicName: t.Name}}
+				if last == nil || last.cluster != cluster || last.link != o.Link || last.topic != t.Name {
+					last = &wantedMirror{cluster: cluster, link: o.Link, topic: t.Name, request: &link.CreateMirrorRequest{SourceTopicName: t.Name}}
 					d.mirrors = append(d.mirrors, last)
 				}
 				last.optional = o.Context().Optional

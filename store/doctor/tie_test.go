@@ -2,6 +2,7 @@ package doctor_test
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -139,5 +140,39 @@ func TestOutageOfAnUnlistedLink(t *testing.T) {
 	l := listed(t, `[{"link_name":"dr","state":"UNAVAILABLE"},{"link_name":"up","state":"ACTIVE"}]`, `[{"link_name":"up","mirror_topic_name":"prices","mirror_status":"ACTIVE"}]`)
 	if got, want := brief(doctor.Reach(l, fsm.GoalWritable, fsm.Conditions{Never: fsm.PeerReachable})), "plan-outage-unclear; plan-needs-listing"; got != want {
 		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+// The listing is of west. Each script creates the mirror topic prices, or the link up.
+func TestScriptsThatNameTheirClusterElsewhere(t *testing.T) {
+	const (
+		mirror  = "confluent kafka mirror create prices --link dr\n"
+		create  = "confluent kafka link create up --source-cluster east --source-bootstrap-server a.example.com:9092\n"
+		onAHost = "kafka-cluster-links --bootstrap-server %s.example.com:9092 --create --link %s --config bootstrap.servers=a.example.com:9092\n"
+	)
+	for _, c := range []struct {
+		name, script string
+		wantSteps    int
+	}{
+		{"no cluster is selected", mirror, 1},
+		{"the listed cluster is selected", "confluent kafka cluster use west\n" + mirror, 1},
+		{"another cluster is selected for a mirror topic", "confluent kafka cluster use north\n" + mirror, 0},
+		{"another cluster is selected for a link", "confluent kafka cluster use north\n" + create, 0},
+		{"a flag precedes the cluster", "confluent kafka cluster use --environment env-1 north\n" + create, 0},
+		{"the flag wins", "confluent kafka cluster use north\nconfluent kafka mirror create prices --link dr --cluster west\n", 1},
+		{"one after the other", "confluent kafka cluster use north\n" + create + "confluent kafka cluster use west\n" + mirror, 1},
+		{"two addresses", fmt.Sprintf(onAHost, "north", "up") + fmt.Sprintf(onAHost, "south", "down"), 0},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			l := listed(t, `[{"link_name":"dr","remote_cluster":"east","state":"ACTIVE"}]`, `[{"link_name":"dr","mirror_topic_name":"orders","mirror_status":"ACTIVE"}]`)
+			l.LocalCluster = "west"
+			script := reader.ReadFile("links.sh", []byte(c.script), reader.CLI)
+
+			steps, findings := doctor.Steps(l, []*reader.File{script}, fsm.Conditions{})
+			actions := slices.DeleteFunc(slices.Clone(steps), func(s doctor.Step) bool { return s.Wait })
+			if len(actions) != c.wantSteps || len(actions) == 0 && len(findings) == 0 {
+				t.Errorf("got %q, want %d steps", brief(steps, findings), c.wantSteps)
+			}
+		})
 	}
 }
