@@ -4,9 +4,9 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/text"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
@@ -21,12 +21,7 @@ func validOffsets(offsets []int64) bool {
 func validTopicID(id string) bool { return len(id) <= 64 && link.PlainName(id) }
 
 // clip shortens a string of a peer to a length that is worth repeating.
-func clip(s string) string {
-	if len(s) > 100 {
-		return strings.ToValidUTF8(s[:100], "") + "…"
-	}
-	return s
-}
+func clip(s string) string { return text.Clip(s, 100) }
 
 // topicOfPeer asks the peer for the source topic of m and checks the answer, because a
 // peer is another program. If its half has another id, it has no half of this link, and the

@@ -60,6 +60,16 @@ func Clip(s string, n int) string {
 	return s[:n] + "…"
 }
 
+// Printable replaces the characters that could end a line, control a terminal or hide a part of a text.
+func Printable(s string) string {
+	return strings.Map(func(r rune) rune {
+		if !unicode.IsPrint(r) {
+			return unicode.ReplacementChar
+		}
+		return r
+	}, s)
+}
+
 // Invisible finds an invisible character that Java does not trim: a no-break space, a zero-width
 // character or a byte order mark.
 func Invisible(s string) (rune, bool) {

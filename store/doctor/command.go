@@ -8,9 +8,9 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"unicode"
 
 	shell "github.com/clusterlink-go/clusterlink/internal/quote"
+	"github.com/clusterlink-go/clusterlink/internal/text"
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
@@ -21,17 +21,7 @@ func quote(word string) string {
 	if word == "" {
 		return ""
 	}
-	return shell.Literal(printable(word))
-}
-
-// printable replaces characters that would end a comment or hide a part of a command.
-func printable(text string) string {
-	return strings.Map(func(r rune) rune {
-		if !unicode.IsPrint(r) {
-			return unicode.ReplacementChar
-		}
-		return r
-	}, text)
+	return shell.Literal(text.Printable(word))
 }
 
 // required returns a word with the value of a variable, without which the shell runs no command.
@@ -238,7 +228,7 @@ var plainValue = regexp.MustCompile(`^[^",\\\[\]\x00-\x1f]+$`)
 func (s *Step) configCommands() (writes []string, command string) {
 	at := s.at
 	inFile := at.platform && s.kind != setConfigs || slices.ContainsFunc(s.configs, func(c config) bool {
-		return c.variable != nil || !plainValue.MatchString(c.value) || c.value != printable(c.value) || at.platform && strings.Contains(c.value, "=")
+		return c.variable != nil || !plainValue.MatchString(c.value) || c.value != text.Printable(c.value) || at.platform && strings.Contains(c.value, "=")
 	})
 	configs := func(argumentFlag, fileFlag string) string {
 		if len(s.configs) == 0 {
@@ -351,7 +341,7 @@ func (s site) configLine(c config) (line string, ok bool) {
 		var b bytes.Buffer
 		shell.Property(&b, c.value, false)
 		line = c.name + "=" + b.String()
-		return line, line == printable(line)
+		return line, line == text.Printable(line)
 	}
 
 	value := c.value
@@ -362,5 +352,5 @@ func (s site) configLine(c config) (line string, ok bool) {
 	if strings.HasSuffix(line, `\`) {
 		line += " "
 	}
-	return line, !replacedPair.MatchString(value) && line == printable(line)
+	return line, !replacedPair.MatchString(value) && line == text.Printable(line)
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/internal/identity"
+	"github.com/clusterlink-go/clusterlink/internal/text"
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
@@ -15,7 +16,7 @@ import (
 func Outline(steps []Step) string {
 	var b strings.Builder
 	for i, g := range groups(steps) {
-		fmt.Fprintf(&b, "%d. %s", i+1, printable(g.title()))
+		fmt.Fprintf(&b, "%d. %s", i+1, text.Printable(g.title()))
 		if loses := g.loses(); loses != "" {
 			b.WriteString("; it loses " + loses)
 		}

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/text"
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
@@ -40,7 +41,7 @@ func Script(steps []Step) string {
 	b.WriteString(scriptTitle)
 	needed, optional := variablesOf(all)
 	for _, v := range slices.Concat(needed, optional) {
-		fmt.Fprintf(&b, "# Set %s to %s.\n", v.name, printable(v.meaning))
+		fmt.Fprintf(&b, "# Set %s to %s.\n", v.name, text.Printable(v.meaning))
 	}
 	b.WriteString("(set -euf\n")
 	b.WriteString(shellFunctions(w.used, all[0].at.platform))
@@ -142,12 +143,12 @@ func variablesOf(all []*group) (needed, optional []*variable) {
 }
 
 func (w *scriptWriter) group(g *group) {
-	w.line("\n# %s", printable(g.title()))
+	w.line("\n# %s", text.Printable(g.title()))
 	if loses := g.loses(); loses != "" {
-		w.line("# It loses %s.", printable(loses))
+		w.line("# It loses %s.", text.Printable(loses))
 	}
 	for _, need := range g.Needs {
-		w.line("# It needs: %s", printable(need))
+		w.line("# It needs: %s", text.Printable(need))
 	}
 
 	switch g.kind {
@@ -198,7 +199,7 @@ func (w *scriptWriter) awaitLink(g *group) {
 func (w *scriptWriter) await(g *group, states string) {
 	var lines []string
 	for _, batch := range batches(g.members, maxTopics) {
-		lines = append(lines, strings.Trim(printable(strings.Join(topicsOf(batch), " ")), " "))
+		lines = append(lines, strings.Trim(text.Printable(strings.Join(topicsOf(batch), " ")), " "))
 	}
 	w.line("names='%s'", strings.ReplaceAll(strings.Join(lines, "\n"), `'`, `'\''`))
 	w.call("wait_for", quote(states), w.topicLister(g))

@@ -49,8 +49,8 @@ func (m mask) line(at int) (shown string, caret int, ok bool) {
 		end := to
 		if next < len(m.visible) && i >= m.visible[next].Start {
 			end = min(to, m.visible[next].End)
-			caret += len(printable(m.data[i:max(i, min(at, end))]))
-			part := printable(m.data[i:end])
+			caret += len(oneColumnEach(m.data[i:max(i, min(at, end))]))
+			part := oneColumnEach(m.data[i:end])
 			ok = ok || strings.ContainsFunc(string(part), isWordRune)
 			out = append(out, part...)
 			next++
@@ -72,8 +72,8 @@ func (m mask) line(at int) (shown string, caret int, ok bool) {
 // isWordRune reports whether a character is a letter or a digit.
 func isWordRune(r rune) bool { return unicode.IsLetter(r) || unicode.IsDigit(r) }
 
-// printable returns a string in which each character takes one column.
-func printable(b []byte) []rune {
+// oneColumnEach returns a string in which each character takes one column.
+func oneColumnEach(b []byte) []rune {
 	return []rune(clean(strings.ReplaceAll(string(b), "\t", " ")))
 }
 
