@@ -80,10 +80,17 @@ func (s *script) cluster(name string) string {
 	switch {
 	case strings.Contains(name, "${{"), text.Templated(name) && !strings.Contains(name, "$"):
 		return "" // a person or a template may fill in each one differently
-	case strings.Contains(name, "$"), loopback.MatchString(name) && s.runner != "":
+	case strings.Contains(name, "$"), loopback.MatchString(name) && s.runner != "", s.isLocalService(name):
 		return "$" + name + " " + s.runner
 	}
 	return loopback.ReplaceAllString(name, "localhost:")
+}
+
+// isLocalService reports whether an address has a host without a domain and is used in a pod, where it names a service of
+// the pod's own namespace.
+func (s *script) isLocalService(address string) bool {
+	inPod := strings.HasPrefix(s.runner, "kubectl ") || strings.HasPrefix(s.runner, "oc ")
+	return inPod && strings.Contains(address, ":") && !strings.Contains(address, ".")
 }
 
 // target returns the [Context.Cluster] of a command of a tool.
@@ -151,6 +158,10 @@ var (
 	clientTools = regexp.MustCompile(`\bkafka-(?:(?:[a-z-]+-)?console-(?:producer|consumer)|(?:producer|consumer)-perf-test|consumer-groups|configs|acls|get-offsets|broker-api-versions|cluster(?:\.sh)?$)`)
 	// byHandWords matches a prompt at which somebody may change links or topics by hand.
 	byHandWords = regexp.MustCompile(`(?i)\b(?:promot|fail|stop|paus|delet|remov|console|ui\b)`)
+	// runsScript matches a substitution that runs another script.
+	runsScript = regexp.MustCompile(`\$\(\s*(?:(?:bash|sh|python3?)\s+)?(?:\./[\w./-]+|[\w./-]+\.(?:sh|py)\b)`)
+	// editsFiles matches the commands that may add lines to a file that they are given: editors and other scripts.
+	editsFiles = regexp.MustCompile(`^(?:vim?|nano|emacs|\$\{?EDITOR\b.*|\./.+)$`)
 	// selectsCluster matches the commands of the Confluent CLI after which another cluster may be the current one.
 	selectsCluster = regexp.MustCompile(`\b(?:login|logout|(?:cluster|context|environment) use)\b`)
 )
@@ -158,6 +169,11 @@ var (
 // skip records the effect of a command that is not about links. If the command is unknown, so is the state after it.
 func (s *script) skip(cmd *shellCommand) {
 	words := cmd.words
+	for _, w := range words {
+		if script := runsScript.Find(w.Text); script != nil && !clientTools.Match(script) {
+			s.turn(w.From)
+		}
+	}
 	for len(words) > 0 && assignment.Match(words[0].Text) {
 		words = words[1:]
 	}
@@ -190,6 +206,9 @@ func (s *script) skip(cmd *shellCommand) {
 		}
 	}
 	s.turn(words[0].From)
+	if editsFiles.Match(words[0].Text) {
+		s.mayAddTo(words[1:])
+	}
 }
 
 var assignment = regexp.MustCompile(`^\w+\+?=`)

@@ -99,6 +99,9 @@ func (f *found) markdown(data []byte) {
 			if !continues(data[end:b.begin]) {
 				f.turn(link.At(b.begin))
 			}
+			for _, at := range otherWayComment.FindAllIndex(b.Text, -1) {
+				f.turn(b.Place(at[0]))
+			}
 			s.read(b.Fragment, 0, false)
 			end = b.end
 		case b.file != "":
@@ -134,12 +137,20 @@ func (f *found) markdown(data []byte) {
 
 var ellipsisLine = regexp.MustCompile(`(?m)^[ \t]*(?:\.\.\.|…)[ \t]*\r?$`)
 
+// omissions returns the lines with an ellipsis without which the rest of a block means the same. In YAML, one that is
+// not indented ends a document, and one before a deeper line may stand for the parents of that line.
+func (b block) omissions() [][]int {
+	indent := func(text []byte) int { return len(text) - len(bytes.TrimLeft(text, " ")) }
+	return slices.DeleteFunc(ellipsisLine.FindAllIndex(b.Text, -1), func(at []int) bool {
+		own, next := indent(b.Text[at[0]:]), indent(bytes.TrimLeft(b.Text[at[1]:], "\r\n"))
+		return b.format == CFK && (own == 0 || next > own)
+	})
+}
+
 // definitionBlock reads a block that has no commands.
 func (f *found) definitionBlock(b block) {
 	shortened := bytes.Contains(b.Text, []byte("...")) || bytes.Contains(b.Text, []byte("…"))
-	if b.format == Properties {
-		b.Fragment = b.Without(ellipsisLine.FindAllIndex(b.Text, -1))
-	}
+	b.Fragment = b.Without(b.omissions())
 	inner := &found{budget: f.budget, settings: map[string]bool{}}
 	inner.read(b.Text, b.format)
 	f.turn(link.At(b.begin), link.At(b.end))

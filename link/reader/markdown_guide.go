@@ -16,8 +16,10 @@ var (
 	// nextWords introduce the next step.
 	nextWords = regexp.MustCompile(`(?i)\b(?:then|next|now|finally|afterwards)\b`)
 	// otherWayWords introduce an alternative, or something that the reader may do outside the blocks.
-	otherWayWords = regexp.MustCompile(`(?i)\b(?:or|if|once|either|instead|otherwise|option\w*|alternativ\w*|equivalent\w*|example\w*|variant|scenario|again|` +
+	otherWayWords = regexp.MustCompile(`(?i)\b(?:or|if|once|either|instead|otherwise|option\w*|alternativ\w*|equivalent\w*|example\w*|variant|scenario|again|the same|next time|(?:full|complete) command|` +
 		`promot\w*|fail\w*|stop\w*|switch\w*|log ?in|console|ui|control center|(?:delet|remov)\w*(?: \w+){0,3} (?:topic|mirror)s?)\b`)
+	// otherWayComment matches a comment that introduces an alternative inside a block.
+	otherWayComment = regexp.MustCompile(`(?im)^[ \t]*#+[ \t]*(?:or|option|alternativ\w*)\b`)
 	// addsWords introduce lines that are added to a file.
 	addsWords = regexp.MustCompile(`(?i)\b(?:add|adding|additional|append\w*)\b`)
 	// ellipsis matches the signs that stand for an omitted part.

@@ -42,7 +42,7 @@ func (w *world) match(a, b identity.Cluster) identity.Match {
 		return identity.Different
 	}
 
-	ours, theirs := strings.Split(string(a), ","), strings.Split(string(b), ",")
+	ours, theirs := strings.Split(strings.ToLower(string(a)), ","), strings.Split(strings.ToLower(string(b)), ",")
 	switch {
 	case slices.ContainsFunc(ours, func(address string) bool { return slices.Contains(theirs, address) }):
 		return identity.Same
