@@ -28,8 +28,8 @@ type Context struct {
 	Stretch int
 	// Declared is set for a resource of Terraform: its place in the file does not say when it is applied.
 	Declared bool
-	// Optional is set for a resource of Terraform that may not exist: its count is 0 or unknown, or its for_each has a
-	// condition.
+	// Optional is set for a resource of Terraform that may not exist: its count, or that of its module's call, is
+	// 0 or unknown, or its for_each has a condition.
 	Optional bool
 	// Guide is set in a Markdown document, whose blocks may be alternatives.
 	Guide bool

@@ -193,8 +193,9 @@ func (w *workspace) followCalls(caller *scope, depth int) {
 		}
 
 		w.calls++
-		s := &scope{module: d.modules[0], number: w.calls}
-		if (&hclReader{c.file, caller, &reading{budget: newBudget(disk{})}}).isCreated(c.Block) {
+		created := (&hclReader{c.file, caller, &reading{budget: newBudget(disk{})}}).isCreated(c.Block)
+		s := &scope{module: d.modules[0], optional: caller.optional || !created, number: w.calls}
+		if created {
 			s.called, s.values = true, map[string]value{}
 			for name, a := range c.Body.Attributes {
 				s.values[name] = value{file: c.file, scope: caller, expr: a.Expr}

@@ -170,7 +170,7 @@ func (m *module) providerBlocks() []fileBlock {
 
 // link reads a resource of a link.
 func (h *hclReader) link(b *hclsyntax.Block) half {
-	optional := !h.isCreated(b)
+	optional := h.scope.optional || !h.isCreated(b)
 	p := h.readProvider(place(b.TypeRange))
 	t := &terraform{draft: newDraft(), n: h.body(b.Body, b.TypeRange), provider: p, budget: h.budget}
 	t.read()
@@ -218,7 +218,7 @@ func (l *moduleLinks) add(h half) {
 
 // mirrorTopic reads a resource of a mirror topic.
 func (h *hclReader) mirrorTopic(b *hclsyntax.Block, links *moduleLinks) []Operation {
-	optional := !h.isCreated(b)
+	optional := h.scope.optional || !h.isCreated(b)
 	d, n := newDraft(), h.body(b.Body, b.TypeRange)
 	d.members(n, contract.TerraformMirror(), "the resource")
 	list := mirrorOperations(nil, n)

@@ -17,12 +17,16 @@ type scope struct {
 	values map[string]value
 	// called is set for a call, in which a variable without a value has its default.
 	called bool
+	// optional is set if the call, or one that leads to it, may not exist.
+	optional bool
 	// number tells the calls of one module apart.
 	number int
 }
 
 // unbound returns the scope without the values of its variables.
-func (s *scope) unbound() *scope { return &scope{module: s.module, number: s.number} }
+func (s *scope) unbound() *scope {
+	return &scope{module: s.module, optional: s.optional, number: s.number}
+}
 
 // declaration is the block that declares a variable.
 type declaration struct {

@@ -176,3 +176,20 @@ func TestScriptsThatNameTheirClusterElsewhere(t *testing.T) {
 		})
 	}
 }
+
+func TestModuleWithACountOfZeroHasNoSteps(t *testing.T) {
+	for count, want := range map[string]string{"1": "west orders promote", "0": "wanted-unresolved"} {
+		t.Run("count "+count, func(t *testing.T) {
+			l := listed(t, `[{"link_name":"dr","remote_cluster":"east","state":"ACTIVE"}]`, `[{"link_name":"dr","mirror_topic_name":"orders","mirror_status":"ACTIVE"}]`)
+			l.LocalCluster = "west"
+			files := reader.ReadModules(nil, map[string][]byte{
+				"main.tf":    []byte("module \"dr\" {\n  source = \"./dr\"\n  count = " + count + "\n}\n"),
+				"dr/main.tf": []byte(orders("west", "PROMOTED")),
+			})
+
+			if got := brief(doctor.Steps(l, []*reader.File{files["dr/main.tf"]}, fsm.Conditions{})); got != want {
+				t.Errorf("got %q, want %q", got, want)
+			}
+		})
+	}
+}
