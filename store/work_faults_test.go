@@ -746,3 +746,45 @@ func TestMissedPauseYieldsDutiesAgain(t *testing.T) {
 		}
 	})
 }
+
+// stopsInTransaction is a backend whose watch hangs after the next change once it is armed.
+type stopsInTransaction struct {
+	kv.Backend
+	armed atomic.Bool
+}
+
+func (b *stopsInTransaction) Watch(ctx context.Context, prefix string, from kv.Revision) iter.Seq2[kv.Change, error] {
+	return func(yield func(kv.Change, error) bool) {
+		for change, err := range b.Backend.Watch(ctx, prefix, from) {
+			if !yield(change, err) {
+				return
+			}
+			if b.armed.Swap(false) {
+				<-ctx.Done()
+				return
+			}
+		}
+	}
+}
+
+func TestWatchThatStopsInATransactionIsNoticed(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		r := &workRig{t: t, store: memstore.New(nil)}
+		b := &stopsInTransaction{Backend: r.store}
+		c := r.open(b, store.Options{Host: "a", MaxBatch: 2})
+		r.fill(c, 2)
+		loop := r.run(c, nil)
+		time.Sleep(2500 * time.Millisecond)
+
+		b.armed.Store(true)
+		if _, err := alterMirrors(t.Context(), c, "dr", link.Failover, link.AlterMirrorsRequest{Names: []string{"t0", "t1"}}); err != nil {
+			t.Fatal(err)
+		}
+		s := loop.after(time.Minute)
+		for _, topic := range []string{"t0", "t1"} {
+			if status := s.has[topic].Mirror.Status; status != link.MirrorPendingStopped {
+				t.Errorf("%s is %q for the host", topic, status)
+			}
+		}
+	})
+}

@@ -140,10 +140,15 @@ func (v *view) ownerOf(parts string) (*linkView, string) {
 // transaction may be applied twice.
 func (w *worker) apply(ctx context.Context, change kv.Change) error {
 	w.view.complete = max(w.view.complete, change.Revision-1)
-	w.activity.revision.Store(uint64(change.Revision))
 	w.activity.steps.Add(1)
 
+	// A watch may stop within a transaction. The note is its last change, and the roster is the only
+	// change of its own transaction that matters.
 	kind, rest, _ := strings.Cut(change.Key[len(w.c.keys):], "/")
+	if (kind == keyNote || kind == keyHosts) && rest == "" {
+		w.activity.revision.Store(uint64(change.Revision))
+	}
+
 	switch {
 	case kind == keyHosts && rest == "" && change.Revision != w.view.rosterRevision:
 		w.view.roster, w.view.rosterRevision = decodeRoster(change.Value), change.Revision
