@@ -3,7 +3,7 @@ module github.com/clusterlink-go/clusterlink/store/pgstore
 go 1.26.0
 
 require (
-	github.com/clusterlink-go/clusterlink v0.0.0-20261225192126-0871b0475ca9
+	github.com/clusterlink-go/clusterlink v0.0.0-20261225204224-ba7e926581ad
 	github.com/jackc/pgx/v5 v5.13.0
 )
 
