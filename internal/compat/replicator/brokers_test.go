@@ -18,8 +18,6 @@ import (
 // brokers let kfake ask [Writer]. They learn of each change late.
 type brokers struct {
 	fake *kfake.Cluster
-	// late returns how late the brokers learn of a change.
-	late func(topic string) time.Duration
 	// hasty lets hosts report a fence before the brokers know of it.
 	hasty bool
 
@@ -28,6 +26,8 @@ type brokers struct {
 	news    chan struct{} // closed and replaced when known changes
 	writers map[string]*atomic.Int64
 	links   map[string]string // by mirror topic
+	// late returns how late the brokers learn of a change.
+	late func(topic string) time.Duration
 }
 
 func newBrokers() *brokers {
@@ -35,6 +35,20 @@ func newBrokers() *brokers {
 		late: func(string) time.Duration { return 0 },
 		news: make(chan struct{}), writers: map[string]*atomic.Int64{}, links: map[string]string{},
 	}
+}
+
+// setLate may be called while the brokers already follow their store.
+func (b *brokers) setLate(late func(topic string) time.Duration) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.late = late
+}
+
+func (b *brokers) delayOf(topic string) time.Duration {
+	b.mu.Lock()
+	late := b.late
+	b.mu.Unlock()
+	return late(topic) // it may wait
 }
 
 // attach lets the brokers know what they knew before a restart.
@@ -79,7 +93,7 @@ func (b *brokers) follow(ctx context.Context, t testing.TB, s *store.Cluster, fr
 				t.Errorf("the brokers no longer learn anything: %v", err)
 				return
 			}
-			changes <- change{e, time.Now().Add(b.late(e.Topic))}
+			changes <- change{e, time.Now().Add(b.delayOf(e.Topic))}
 		}
 	}()
 	for c := range changes {

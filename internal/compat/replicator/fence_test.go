@@ -38,12 +38,12 @@ func reverse(t *testing.T, n int, hasty bool) (lost, doubled int) {
 	w := newWorld(t, nil)
 	east, west := w.clusters["east"], w.clusters["west"]
 	east.brokers.hasty = hasty
-	east.brokers.late = func(topic string) time.Duration {
+	east.brokers.setLate(func(topic string) time.Duration {
 		if topic != "" && hasty { // on a busy machine a reverse takes longer than 200 ms
 			west.status(topic, link.MirrorStopped)
 		}
 		return rand.N(200 * time.Millisecond)
-	}
+	})
 	east.run(east.newHost("host"))
 	west.run(west.newHost("host"))
 	sent := 0
