@@ -28,7 +28,8 @@ import (
 type Cluster struct {
 	id        string
 	keys      string // the prefix of the keys of the cluster's records
-	backend   kv.Backend
+	backend   *budgeted
+	exempt    observed // the backend without a budget, for the membership
 	opts      Options
 	sealer    *sealer // nil without a Keyring
 	url       string  // of the cluster, in answers
@@ -37,7 +38,9 @@ type Cluster struct {
 	writes    *writeQueues
 	tenures   checkedTenures
 	creations creations
-	lastLink  atomic.Pointer[decodedLink]
+	warnings  peerWarnings
+	// recentLinks has the link that was last read in each share.
+	recentLinks [shares]atomic.Pointer[decodedLink]
 	// collecting has a [collected] for each id of a deleted link.
 	collecting sync.Map
 
@@ -70,8 +73,9 @@ func New(clusterID string, b kv.Backend, opts *Options) (*Cluster, error) {
 	}
 	c := &Cluster{id: clusterID, keys: "c/" + clusterID + "/", opts: opts.withDefaults()}
 	c.url = strings.TrimRight(c.opts.BaseURL, "/") + "/clusters/" + url.PathEscape(clusterID)
-	backend := observed{Backend: b, c: c}
-	c.backend, c.reads = backend, newSharedReads(backend)
+	c.exempt = observed{Backend: b, c: c}
+	c.backend = &budgeted{observed: c.exempt}
+	c.reads = newSharedReads(c.backend)
 	c.writes = newWriteQueues(c)
 	c.leases = kv.Leases(b)
 	if c.opts.Keyring != nil {
@@ -153,13 +157,18 @@ func (c *Cluster) readSharedLink(ctx context.Context, name string) (linkRecord, 
 	if err != nil {
 		return linkRecord{}, err
 	}
-	if known := c.lastLink.Load(); known != nil && known.link.Revision == rec.Revision && bytes.Equal(known.record, rec.Value) {
+	return c.decodeSharedLink(rec)
+}
+
+func (c *Cluster) decodeSharedLink(rec kv.Record) (linkRecord, error) {
+	recent := &c.recentLinks[shareOf(last(rec.Key))]
+	if known := recent.Load(); known != nil && known.link.Revision == rec.Revision && bytes.Equal(known.record, rec.Value) {
 		return known.link, nil
 	}
 
 	l, err := c.decodeLink(rec)
 	if err == nil {
-		c.lastLink.Store(&decodedLink{link: l, record: rec.Value})
+		recent.Store(&decodedLink{link: l, record: rec.Value})
 	}
 	return l, err
 }
@@ -176,6 +185,7 @@ func (c *Cluster) decodeLink(rec kv.Record) (linkRecord, error) {
 	return r, nil
 }
 
+// readLinkByID is readSharedLink for an id.
 func (c *Cluster) readLinkByID(ctx context.Context, id link.ID) (linkRecord, error) {
 	rec, err := c.reads.get(ctx, c.key(keyID, id.String()))
 	if err != nil {
@@ -184,7 +194,7 @@ func (c *Cluster) readLinkByID(ctx context.Context, id link.ID) (linkRecord, err
 	if rec.Revision == 0 {
 		return linkRecord{}, refuse(ErrLinkNotFound, "The cluster link doesn't exist: no cluster link has the id %s.", id)
 	}
-	l, err := c.readLink(ctx, string(rec.Value))
+	l, err := c.readSharedLink(ctx, string(rec.Value))
 	if err == nil && l.ID == id || err != nil && !errors.Is(err, ErrLinkNotFound) {
 		return l, err
 	}
@@ -243,7 +253,7 @@ func (c *Cluster) readMirror(ctx context.Context, l *linkRecord, topic string) (
 
 // readMirrorChecked returns a mirror of l. The same request checks that l is unchanged.
 func (c *Cluster) readMirrorChecked(ctx context.Context, l *linkRecord, topic string) (Mirror, error) {
-	records, err := kv.GetAll(ctx, c.backend, []string{c.key(keyMirror, l.ID.String(), topic), c.key(keyLink, l.Name)})
+	records, err := c.reads.getAll(ctx, []string{c.key(keyMirror, l.ID.String(), topic), c.key(keyLink, l.Name)})
 	if err == nil {
 		err = l.same(records[1])
 	}

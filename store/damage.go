@@ -133,7 +133,7 @@ func (c *Cluster) dropLink(ctx context.Context, name string, t *kv.Txn) (id link
 }
 
 func (c *Cluster) ownerOf(ctx context.Context, topic string) (id link.ID, err error) {
-	owner, err := c.backend.Get(ctx, c.key(keyOwner, topic))
+	owner, err := c.reads.get(ctx, c.key(keyOwner, topic))
 	if err != nil {
 		return id, err
 	}

@@ -39,6 +39,11 @@ type identity struct {
 	claimed     bool
 	predecessor string
 	since       kv.Revision
+
+	// Beside other hosts, the process does not join before absentUntil. nextAbsence is its pause after
+	// another short membership.
+	absentUntil time.Time
+	nextAbsence time.Duration
 }
 
 func newIdentity() *identity { return &identity{process: rand.Text()} }
@@ -115,7 +120,7 @@ func (c *Cluster) tryJoin(ctx context.Context, id *identity) (*membership, error
 	t := c.changeRoster(p, next)
 	t.Ops = append(t.Ops, kv.Op{Key: c.key(keyHosts, host), Value: record.encode()})
 
-	rev, err := c.backend.Commit(ctx, t)
+	rev, err := c.exempt.Commit(ctx, t)
 	if !errors.Is(err, kv.ErrConflict) {
 		id.claimed = true
 		id.since = p.newest
@@ -316,12 +321,12 @@ func (m *membership) heartbeat(ctx context.Context) error {
 	m.mu.Unlock()
 
 	key := m.c.key(keyHosts, m.c.opts.Host)
-	rev, err := m.c.backend.Commit(ctx, kv.Txn{
+	rev, err := m.c.exempt.Commit(ctx, kv.Txn{
 		If:  []kv.Condition{{Key: key, Revision: own.revision}},
 		Ops: []kv.Op{{Key: key, Value: own.encode()}},
 	})
 	if errors.Is(err, kv.ErrConflict) { // perhaps with an earlier heartbeat whose answer was lost
-		rec, readErr := m.c.backend.Get(ctx, key)
+		rec, readErr := m.c.exempt.Get(ctx, key)
 		switch {
 		case readErr != nil:
 			return readErr
@@ -354,7 +359,7 @@ func (m *membership) leave() {
 		}
 		t := m.c.changeRoster(p, p.roster.leave(host).deal(ticks()))
 		t.Ops = append(t.Ops, kv.Op{Key: m.c.key(keyHosts, host), Delete: true})
-		_, err = m.c.backend.Commit(ctx, t)
+		_, err = m.c.exempt.Commit(ctx, t)
 		return err
 	})
 	if err != nil {

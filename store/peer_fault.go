@@ -9,6 +9,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
+	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
@@ -49,7 +51,8 @@ type peerOfLink struct {
 	Peer
 	c       *Cluster
 	name    string
-	secrets []string
+	configs []link.Config // with the secrets
+	stored  bool          // the link exists
 	// release ends the context that the Dialer got.
 	release context.CancelFunc
 }
@@ -67,7 +70,7 @@ func (c *Cluster) dial(ctx context.Context, r *linkRecord) (*peerOfLink, error) 
 	}
 
 	connection, release := context.WithCancel(ctx)
-	p := &peerOfLink{c: c, name: r.Name, secrets: secretTexts(l.Configs), release: release}
+	p := &peerOfLink{c: c, name: r.Name, configs: slices.Clone(l.Configs), stored: r.Revision != 0, release: release}
 	timeout := callAfter(c.opts.PeerTimeout, release)
 	p.Peer, err = c.opts.Dialer.Dial(connection, l)
 	switch inTime := timeout.Stop(); {
@@ -97,20 +100,44 @@ func callPeer[T any](ctx context.Context, p *peerOfLink, call func(context.Conte
 }
 
 // fault returns an error of the Dialer or the Peer without secrets. It also logs the error, unless it is an
-// answer of the other cluster.
+// answer of the other cluster, or the link has just had a warning.
 func (p *peerOfLink) fault(ctx context.Context, err error) error {
 	if err == nil || ctx.Err() != nil {
 		return err
 	}
 	text := err.Error()
-	if slices.ContainsFunc(p.secrets, func(secret string) bool { return strings.Contains(text, secret) }) {
+	if slices.ContainsFunc(secretTexts(p.configs), func(secret string) bool { return strings.Contains(text, secret) }) {
 		err = &peerFault{err}
 	}
-	if !isPeerAnswer(err) {
+	if !isPeerAnswer(err) && (!p.stored || p.c.warnings.allow(p.name)) {
 		p.c.opts.Logger.LogAttrs(ctx, slog.LevelWarn, "the other cluster of a link can't be reached",
 			slog.String("cluster", p.c.id), slog.String("link", escapeInvisible(p.name)), slog.String("error", err.Error()))
 	}
 	return err
+}
+
+// warningPeriod is the time in which a link has one warning about its other cluster.
+const warningPeriod = time.Minute
+
+// peerWarnings has the links that had a warning in the present period. The zero value is ready.
+type peerWarnings struct {
+	mu    sync.Mutex
+	began time.Time
+	links map[string]bool
+}
+
+// allow reports whether a link may have a warning now, and counts it.
+func (w *peerWarnings) allow(name string) bool {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+
+	if now := ticks(); now.Sub(w.began) >= warningPeriod {
+		w.began = now
+		w.links = map[string]bool{}
+	}
+	warned := w.links[name]
+	w.links[name] = true
+	return !warned
 }
 
 // isPeerAnswer reports whether an error of a Peer is its answer; see [Peer].

@@ -46,7 +46,7 @@ func (c *Cluster) readPresence(ctx context.Context) (*presence, error) {
 
 	rosterKey := c.key(keyHosts)
 	all := kv.Range{From: rosterKey, To: kv.PrefixEnd(rosterKey), Limit: scanPage}
-	for page, err := range c.pages(ctx, all, scanPage) {
+	for page, err := range pagesOf(ctx, c.exempt, all, scanPage) {
 		if err != nil {
 			return nil, err
 		}
@@ -95,17 +95,21 @@ func (c *Cluster) otherHosts(ctx context.Context) (bool, error) {
 		return false, err
 	}
 
-	working, err := c.anyLeaseAlive(ctx, p)
-	if err != nil {
+	if alive, err := c.anyHostAlive(ctx, p); err != nil || !alive {
 		return false, err
-	}
-	if !working && !c.heartbeatsGoOn(p) {
-		return false, nil
 	}
 
 	c.opts.Logger.LogAttrs(ctx, slog.LevelWarn, "Options.Host is empty, and other processes of this cluster have set it: set it here, too",
 		slog.String("cluster", c.id))
 	return true, nil
+}
+
+func (c *Cluster) anyHostAlive(ctx context.Context, p *presence) (bool, error) {
+	alive, err := c.anyLeaseAlive(ctx, p)
+	if err != nil {
+		return false, err
+	}
+	return alive || c.heartbeatsGoOn(p), nil
 }
 
 // anyLeaseAlive reports whether a host has a lease that has not expired, or that this process can't check.

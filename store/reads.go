@@ -10,7 +10,7 @@ import (
 // [kv.BatchGetter], whose requests are slow. A read only joins a request that is not sent yet, so it
 // sees all that was committed before it began.
 type sharedReads struct {
-	backend observed
+	backend *budgeted
 	queue   *queue[*sharedRead] // nil for other backends
 }
 
@@ -22,7 +22,7 @@ type sharedRead struct {
 	err     error
 }
 
-func newSharedReads(b observed) *sharedReads {
+func newSharedReads(b *budgeted) *sharedReads {
 	r := &sharedReads{backend: b}
 	if _, slow := b.Backend.(kv.BatchGetter); slow {
 		r.queue = &queue[*sharedRead]{plan: r.plan, limit: maxFlights}

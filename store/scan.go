@@ -42,9 +42,13 @@ func (c *Cluster) scanFrom(ctx context.Context, prefix, from string, some int) i
 // pages yields the pages of a range, the first with the given length, later ones with
 // up to most records.
 func (c *Cluster) pages(ctx context.Context, r kv.Range, most int) iter.Seq2[kv.Page, error] {
+	return pagesOf(ctx, c.backend, r, most)
+}
+
+func pagesOf(ctx context.Context, b kv.Backend, r kv.Range, most int) iter.Seq2[kv.Page, error] {
 	return func(yield func(kv.Page, error) bool) {
 		for {
-			page, err := c.backend.Scan(ctx, r)
+			page, err := b.Scan(ctx, r)
 			if !yield(page, err) || err != nil || !page.More {
 				return
 			}

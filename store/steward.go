@@ -120,7 +120,7 @@ func (s *steward) changeRoster(ctx context.Context, p *presence) (err error) {
 		t.If = append(t.If, kv.Condition{Key: key, Revision: p.hosts[name].revision})
 		t.Ops = append(t.Ops, kv.Op{Key: key, Delete: true})
 	}
-	_, err = c.backend.Commit(ctx, t)
+	_, err = c.exempt.Commit(ctx, t)
 	return errors.Join(err, unchecked)
 }
 
