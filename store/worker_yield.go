@@ -10,6 +10,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store/internal/hostcall"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
 
@@ -47,9 +48,13 @@ func (w *worker) yieldDifferences(ctx context.Context) error {
 		return errEvicted
 	}
 
+	earlier := w.released
 	w.markSurplus()
 	if err := w.stopLost(w.yieldedIDs()...); err != nil {
 		return err
+	}
+	if w.released != earlier {
+		hostcall.AwaitStopped(ctx)
 	}
 	w.member.steward.release(w.released)
 

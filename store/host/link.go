@@ -5,6 +5,7 @@ import (
 	"errors"
 	"time"
 
+	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/store"
 )
 
@@ -12,7 +13,23 @@ import (
 type prober struct {
 	*host
 	link *store.Link
+	// first is the time of the first probe. The others are whole periods later, however long each one lasts.
+	first time.Time
 }
+
+// probeGap is the time between the first probes of two links, so that many links are not probed together.
+const probeGap = 20 * time.Millisecond
+
+func (f *follower) newProbes(l *store.Link) *task {
+	now := time.Now()
+	wait := max(f.nextProbe.Sub(now), 0)
+	f.nextProbe = now.Add(wait + probeGap)
+
+	delay := wait % probePeriod(l)
+	return &task{action: prober{host: f.host, link: l, first: now.Add(delay)}, delay: delay}
+}
+
+func probePeriod(l *store.Link) time.Duration { return l.Duration("availability.check.ms") }
 
 func (p prober) describe() description { return description{what: "probe", link: p.link.Name} }
 
@@ -20,11 +37,18 @@ func (p prober) do(ctx context.Context, _ *attempt) (pause, error) {
 	ctx, cancel := context.WithTimeout(ctx, p.opts.storeTimeout())
 	defer cancel()
 
-	_, err := p.cluster.Probe(ctx, p.link.Name)
-	if errors.Is(err, store.ErrLinkNotFound) {
-		err = ErrOvertaken
+	result, err := p.cluster.Probe(ctx, p.link.Name)
+	switch {
+	case errors.Is(err, store.ErrLinkNotFound):
+		return 0, ErrOvertaken
+	case err != nil:
+		return 0, err
+	case result.Event == fsm.EventProbeOK:
+		p.noteProgress()
 	}
-	return pause(p.link.Duration("availability.check.ms")), err
+
+	period := probePeriod(p.link)
+	return pause(period - time.Since(p.first)%period), nil
 }
 
 // linkTasks is the action that calls [Options].LinkTasks.

@@ -5,15 +5,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"hash/fnv"
 	"log/slog"
-	"math/bits"
 	"runtime/debug"
 	"sync/atomic"
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
-	"github.com/clusterlink-go/clusterlink/store"
 )
 
 // action is work that the scheduler repeats.
@@ -23,9 +20,16 @@ type action interface {
 	do(ctx context.Context, a *attempt) (pause, error)
 }
 
-// explainer is an action that does something about each of its failures.
+// explainer is an action that does something about each of its failures. It is also told, with 0 failures,
+// when it only waits but may have failed before.
 type explainer interface {
 	explain(ctx context.Context, a *attempt, err error, failures int) error
+}
+
+// represented is an action for which another one can run while it waits for its lane.
+type represented interface {
+	// standIn returns that action, or nil.
+	standIn() action
 }
 
 type description struct {
@@ -34,6 +38,10 @@ type description struct {
 	lane fsm.DutyKind
 	// endless is set if an attempt may last until its context is done.
 	endless bool
+	// fallback is set if the action asks for news that usually arrives by itself.
+	fallback bool
+	// linkActive is set if the link was ACTIVE when the action became due.
+	linkActive bool
 }
 
 // pause is the time until the next attempt, or one of the constants.
@@ -42,22 +50,33 @@ type pause time.Duration
 const (
 	untilWoken pause = -1
 	finished   pause = -2
+	// nextLane is no success yet: the action goes on in the lane that it describes now.
+	nextLane pause = -3
 )
 
 // task is an action with its state in the scheduler, whose lock guards the fields. A task has a goroutine
 // only during an attempt.
 type task struct {
 	action  action
-	subject *subject // nil once the task is replaced
+	delay   time.Duration // before the first attempt
+	subject *subject      // nil once the task is replaced
 
 	// At most one of these is set: the task runs, waits for its lane, or pauses.
 	attempt *attempt
 	queued  *list.Element
 	timer   *time.Timer
 
+	queuedAt time.Time
+	standIn  *task // only while it is queued
+
 	asleep  bool // it pauses after a success, so a wake ends the pause
 	woken   bool // during the attempt
 	setback *setback
+	// mayShowOldReason is set if the work has failed, or comes from another process where it may have.
+	mayShowOldReason bool
+
+	outage *outage // set while awaitsPeer is true
+	held   *list.Element
 }
 
 // attempt is one call of an action.
@@ -67,10 +86,16 @@ type attempt struct {
 	subject   *subject
 	cancel    context.CancelFunc
 	began     time.Time
-	canceled  time.Time // when its task was replaced
-	lane      *lane     // nil once it has left the lane
+	returned  chan struct{}
+	lane      *lane // nil once it has left the lane
+
+	// These are set once, when its task is replaced. The timer logs that the attempt does not return.
+	canceled time.Time
+	overdue  *time.Timer
+
 	hasWaker  atomic.Bool
-	works     atomic.Bool // an endless attempt has shown that it succeeds, so the status omits earlier failures
+	works     atomic.Bool // an endless attempt has shown that it succeeds, so earlier failures are over
+	explained bool        // the reason of its failure is stored, if there is one to store
 }
 
 func (a *attempt) waker() func() {
@@ -86,29 +111,52 @@ func (a *attempt) leaveLane() {
 	a.scheduler.releaseLane(a)
 }
 
-// run is the goroutine of an attempt.
-func (a *attempt) run(ctx context.Context) {
+// reaction is what an attempt does about its error.
+type reaction struct {
+	failures        int // in a row
+	warns, explains bool
+}
+
+// run is the goroutine of an attempt. It first waits for the attempt of the stand-in, which may be nil.
+func (a *attempt) run(ctx context.Context, standIn *attempt) {
 	next, err := pause(0), errGoexit
 	defer func() { a.scheduler.endAttempt(a, next, err) }()
+
+	if standIn != nil {
+		// A stand-in that hangs must not keep the other tasks of the lane waiting.
+		overdue := time.AfterFunc(stopTimeout, a.leaveLane)
+		<-standIn.returned
+		overdue.Stop()
+	}
 
 	err = a.catchPanic(ctx, func() (err error) {
 		next, err = a.task.action.do(ctx, a)
 		return err
 	})
-	if err == nil || ctx.Err() != nil {
-		return
+	if err != nil && ctx.Err() == nil {
+		a.react(ctx, err)
+	}
+}
+
+func (a *attempt) react(ctx context.Context, err error) {
+	r := a.scheduler.recordSetback(a, err)
+	switch {
+	case !r.warns:
+	case isPeerError(err):
+		a.log(ctx, slog.LevelWarn, "work of a link waits for the other cluster", slog.Any("error", err))
+	default:
+		a.log(ctx, slog.LevelWarn, "work of the host has failed and is repeated", slog.Any("error", err), slog.Int("failures", r.failures))
 	}
 
-	failures := a.scheduler.recordSetback(a, err)
-	if bits.OnesCount(uint(failures)) == 1 { // the 1st, 2nd, 4th and so on
-		a.log(ctx, slog.LevelWarn, "work of the host has failed and is repeated", slog.Any("error", err), slog.Int("failures", failures))
+	e, ok := a.task.action.(explainer)
+	if !ok || !r.explains {
+		return
 	}
-	if e, ok := a.task.action.(explainer); ok && failures > 0 {
-		unexplained := a.catchPanic(ctx, func() error { return e.explain(ctx, a, err, failures) })
-		if unexplained != nil && ctx.Err() == nil {
-			a.log(ctx, slog.LevelWarn, "the reason of a failure was not stored", slog.Any("error", unexplained))
-		}
+	unexplained := a.catchPanic(ctx, func() error { return e.explain(ctx, a, err, r.failures) })
+	if unexplained != nil && ctx.Err() == nil {
+		a.log(ctx, slog.LevelWarn, "the reason of a failure was not stored", slog.Any("error", unexplained))
 	}
+	a.explained = unexplained == nil
 }
 
 var errGoexit = errors.New("host: the call has ended its goroutine")
@@ -136,52 +184,4 @@ func (a *attempt) deadline() time.Time {
 	}
 	// An attempt may call the data plane, wait for its turn to report, and call the store.
 	return a.began.Add(a.scheduler.opts.Timeout + 2*a.scheduler.opts.storeTimeout())
-}
-
-// recoveredAfter is how long an endless attempt must last to count as a success.
-const recoveredAfter = 10 * time.Second
-
-func (a *attempt) hasRecovered(now time.Time) bool {
-	return a.task.action.describe().endless && now.Sub(a.began) >= recoveredAfter
-}
-
-const (
-	minBackoff = 10 * time.Millisecond
-	maxBackoff = 5 * time.Second
-	// maxWait is the longest pause of a task that waits for something, and has not failed.
-	maxWait = time.Second
-)
-
-// setback describes the attempts of a task since its last success.
-type setback struct {
-	err      error // of the last attempt
-	since    time.Time
-	attempts int
-	failures int // the last attempts whose errors were not expected
-	retryAt  time.Time
-}
-
-// isExpected reports whether an error only means that the task must wait.
-func isExpected(err error) bool {
-	_, stalled := errors.AsType[*stalledError](err)
-	_, failed := errors.AsType[*failedError](err)
-	return !stalled && !failed && (errors.Is(err, store.ErrNotYet) || errors.Is(err, ErrOvertaken))
-}
-
-func (b *setback) add(err error, topic string, now time.Time) {
-	b.err = err
-	b.attempts++
-
-	limit := maxBackoff
-	if isExpected(err) {
-		b.failures, limit = 0, maxWait
-	} else {
-		b.failures++
-	}
-
-	// The pause is shorter by up to a quarter, so that topics which failed together don't stay together.
-	backoff := min(minBackoff<<min(b.attempts-1, 16), limit)
-	hash := fnv.New32a()
-	hash.Write([]byte(topic))
-	b.retryAt = now.Add(backoff - backoff/1024*time.Duration(hash.Sum32()%256))
 }

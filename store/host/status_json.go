@@ -1,0 +1,72 @@
+package host
+
+import (
+	"encoding/json"
+	"errors"
+)
+
+// Status has no MarshalJSON, because a struct that embeds it would lose its other members. Instead its one
+// error, Ended, encodes itself.
+type encodableError struct{ error }
+
+func encodable(err error) error {
+	if err == nil {
+		return nil
+	}
+	return &encodableError{err}
+}
+
+func (e *encodableError) Unwrap() error { return e.error }
+
+func (e *encodableError) MarshalText() ([]byte, error) { return []byte(e.Error()), nil }
+
+// decodeError returns the error for a text of JSON, which is nil for null.
+func decodeError(text *string) error {
+	switch {
+	case text == nil:
+		return nil
+	case *text == errStuck.Error():
+		return errStuck
+	}
+	return encodable(errors.New(*text))
+}
+
+// These have the fields of their originals, without the methods.
+type (
+	statusFields  Status
+	failureFields Failure
+)
+
+// UnmarshalJSON decodes an encoded Status.
+func (s *Status) UnmarshalJSON(data []byte) error {
+	decoded := struct {
+		*statusFields
+		Ended *string
+	}{statusFields: (*statusFields)(s)}
+	if err := json.Unmarshal(data, &decoded); err != nil {
+		return err
+	}
+
+	s.Ended = decodeError(decoded.Ended)
+	return nil
+}
+
+// MarshalJSON encodes the fields by their names, and Err as its text.
+func (f Failure) MarshalJSON() ([]byte, error) {
+	f.Err = encodable(f.Err)
+	return json.Marshal(failureFields(f))
+}
+
+// UnmarshalJSON decodes an encoded Failure.
+func (f *Failure) UnmarshalJSON(data []byte) error {
+	decoded := struct {
+		*failureFields
+		Err *string
+	}{failureFields: (*failureFields)(f)}
+	if err := json.Unmarshal(data, &decoded); err != nil {
+		return err
+	}
+
+	f.Err = decodeError(decoded.Err)
+	return nil
+}
