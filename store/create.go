@@ -136,12 +136,8 @@ func (c *Cluster) newLink(name string, req *link.CreateRequest) (linkRecord, err
 	}, hasCounters: true}
 	r.Prefix, _ = req.Value(prefixKey)
 	r.RemoteClusterID = req.Remote(c.id)
-	r.Configs = slices.Grow(r.Configs, len(req.Configs))
-	for i := range req.Configs {
-		config := &req.Configs[i]
-		r.Configs = append(r.Configs, newConfig(config.Name, config.Value, config.Null, i))
-	}
-	if err := cmp.Or(checkRequested(r.Configs...), checkConfigSize(r.Configs, maxLinkConfigs)); err != nil {
+	r.Configs = withoutNulls(req.Configs)
+	if err := cmp.Or(checkRequested(req.Configs...), checkConfigSize(req.Configs, maxLinkConfigs)); err != nil {
 		return r, err
 	}
 	if req.ClusterLinkID != "" {
@@ -163,6 +159,26 @@ func (c *Cluster) newLink(name string, req *link.CreateRequest) (linkRecord, err
 	}
 	r.Tasks = startTasks(&r)
 	return r, verdict.Err(fsm.Link(), fsm.EventCreateLink)
+}
+
+// withoutNulls returns the configs that a request sets. A null sets nothing, and cancels the earlier
+// entries of its name. It is not stored, because a stored null means that the value is unknown.
+func withoutNulls(requested []link.Config) []link.Config {
+	lastNull := map[string]int{}
+	for i := range requested {
+		if requested[i].Null {
+			lastNull[requested[i].Name] = i
+		}
+	}
+
+	configs := slices.Grow([]link.Config(nil), len(requested))
+	for i := range requested {
+		config := &requested[i]
+		if at, found := lastNull[config.Name]; !found || i > at {
+			configs = append(configs, newConfig(config.Name, config.Value, false, len(configs)))
+		}
+	}
+	return configs
 }
 
 // checkRemote asks the other cluster for the half that r needs, and sets its id and the

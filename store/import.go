@@ -27,7 +27,8 @@ type importDoc struct {
 // that an older version of this package wrote: see [Cluster.Export]. Obsolete members
 // are named in the log. The cluster must have no links and no [Cluster.Remnants], and
 // nothing else may use or open it meanwhile, except [Cluster.Work], [Cluster.Tick] and Run of
-// package store/host. Secrets that the export lacks are null.
+// package store/host. Secrets that the export lacks count as set, but are null
+// until they are sent again.
 //
 // The whole document is read into memory and checked first. If the import fails later,
 // or is interrupted, its records are deleted, at the latest by the next New or Collect.
