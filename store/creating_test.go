@@ -122,3 +122,110 @@ func TestProducerIsRefusedWhileACreationHangs(t *testing.T) {
 		matches(t, err, store.ErrMirrorNotFound)
 	})
 }
+
+type topicsFunc func(context.Context, string) (store.TopicInfo, error)
+
+func (f topicsFunc) Topic(ctx context.Context, name string) (store.TopicInfo, error) {
+	return f(ctx, name)
+}
+
+// A host whose mirror topics are known only to the store looks them up there.
+func TestTopicsMayCallFindMirror(t *testing.T) {
+	for name, c := range map[string]struct {
+		context func(context.Context) context.Context
+		waits   time.Duration
+	}{
+		"with its context":    {context.WithoutCancel, 0},
+		"without its context": {func(context.Context) context.Context { return context.Background() }, 100 * time.Millisecond},
+	} {
+		t.Run(name, func(t *testing.T) {
+			bubble.Test(t, func(t *testing.T) {
+				var cluster *store.Cluster
+				cluster = withSlowPeer(t, 0, topicsFunc(func(ctx context.Context, name string) (store.TopicInfo, error) {
+					_, err := cluster.FindMirror(c.context(ctx), name)
+					if errors.Is(err, store.ErrMirrorNotFound) {
+						return store.TopicInfo{}, nil
+					}
+					return store.TopicInfo{Exists: err == nil}, err
+				}))
+
+				begin := time.Now()
+				_, err := cluster.CreateMirror(t.Context(), "L", &link.CreateMirrorRequest{SourceTopicName: "T"}, nil)
+				if waited := time.Since(begin); err != nil || waited != c.waits {
+					t.Errorf("after %v: %v", waited, err)
+				}
+			})
+		})
+	}
+}
+
+// withSlowPeer returns a cluster with the link L to a cluster that is reached after some time.
+func withSlowPeer(t *testing.T, latency time.Duration, topics store.Topics) *store.Cluster {
+	t.Helper()
+	b, err := store.New("b", newBackend(), nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	a, err := store.New("a", newBackend(), &store.Options{Topics: topics, Dialer: dialFunc(func(store.Link) (store.Peer, error) {
+		time.Sleep(latency)
+		return b, nil
+	})})
+	if err == nil {
+		_, err = a.CreateLink(t.Context(), "L", fromB(), &store.CreateLinkOptions{SkipRemote: true})
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	return a
+}
+
+// Clients keep asking for a topic that does not exist yet, under the lock that Topics takes, and at some time a
+// producer comes. The clients neither prevent the creation nor keep the lock, and the race stays closed.
+func TestClientsOfAComingMirror(t *testing.T) {
+	producerWins := 0
+	const rounds = 120
+	for round := range rounds {
+		bubble.Test(t, func(t *testing.T) {
+			topics := newLockedTopics(time.Duration(round%4) * 5 * time.Millisecond)
+			c := withSlowPeer(t, 40*time.Millisecond, topics)
+
+			ctx, stop := context.WithCancel(t.Context())
+			var others sync.WaitGroup
+			var longest time.Duration
+			for client := range 1 + round%3 {
+				others.Go(func() {
+					for ctx.Err() == nil {
+						topics.lock <- struct{}{}
+						begin := time.Now()
+						_, _ = c.FindMirror(ctx, "T")
+						longest = max(longest, time.Since(begin))
+						time.Sleep(2 * time.Millisecond)
+						<-topics.lock
+						time.Sleep(time.Duration(client+round%7) * time.Millisecond)
+					}
+				})
+			}
+			var produced bool
+			others.Go(func() {
+				time.Sleep(time.Duration(round) * time.Millisecond)
+				produced = topics.produce(c, "T")
+			})
+			_, err := c.CreateMirror(ctx, "L", &link.CreateMirrorRequest{SourceTopicName: "T"}, nil)
+			stop()
+			others.Wait()
+
+			if produced && !errors.Is(err, store.ErrTopicExists) || !produced && err != nil {
+				t.Errorf("round %d: the record was accepted: %t; the mirror topic: %v", round, produced, err)
+			}
+			if longest > 100*time.Millisecond {
+				t.Errorf("round %d: FindMirror kept the lock for %v", round, longest)
+			}
+			if produced {
+				producerWins++
+			}
+		})
+	}
+	if producerWins == 0 || producerWins == rounds {
+		t.Errorf("the producer won %d of %d races", producerWins, rounds)
+	}
+}

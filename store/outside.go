@@ -63,7 +63,7 @@ func (c *Cluster) localTopic(ctx context.Context, topic string) (TopicInfo, erro
 	if c.opts.Topics == nil {
 		return TopicInfo{}, ctx.Err()
 	}
-	info, err := c.opts.Topics.Topic(ctx, topic)
+	info, err := c.opts.Topics.Topic(context.WithValue(ctx, withinTopics{}, true), topic)
 	if err == nil && (!validCount(info.Partitions) || !validOffsets(info.EndOffsets) || !validTopicID(info.ID)) {
 		err = fmt.Errorf("%w: Topics reports for topic %q %d partitions, the id %q, or an offset below 0", kv.ErrMisuse, topic, info.Partitions, clip(info.ID))
 	}
