@@ -47,6 +47,7 @@ func (w *worker) yieldDifferences(ctx context.Context) error {
 	if !w.member.isIn(w.view.roster) {
 		return errEvicted
 	}
+	w.c.outage.Store(nil)
 
 	earlier := w.released
 	w.markSurplus()
