@@ -29,6 +29,8 @@ type MirrorResult struct {
 // to be restored. The status changes later, when the host reports events. For many
 // topics, by name or by a pattern, see [Cluster.Do].
 //
+// A restore is rejected if the topic has more partitions than that of the other cluster.
+//
 // The error matches ErrInvalidRequest, ErrLinkNotFound, ErrUnauthorized or
 // [fsm.ErrRejected], and for a mirror of another link ErrMirrorNotFound or ErrTopicExists.
 func (c *Cluster) AlterMirror(ctx context.Context, linkName, topic string, verb link.Verb, opts *WriteOptions) (MirrorResult, error) {
@@ -64,7 +66,7 @@ func (c *Cluster) alterMirrors(ctx context.Context, linkName string, verb link.V
 		problems = validate.AlterMirrors(l.current(), verb, req)
 		names, err := c.namesOf(ctx, &l, req)
 		r := verbRequest{c: c, link: l, verb: verb, options: valueOrZero(opts)}
-		for group := range slices.Chunk(names, c.groupSize()) {
+		for group := range slices.Chunk(names, r.groupSize()) {
 			counted = true
 			verbs := r.alter(ctx, group)
 			for i := range verbs {
@@ -87,7 +89,6 @@ func (c *Cluster) namesOf(ctx context.Context, l *linkRecord, req *link.AlterMir
 	if err := validate.Findings(req.Findings()).Err(); err != nil {
 		return nil, err
 	}
-	var names []string
 	switch {
 	case len(req.Names) > 0 && req.Pattern != "":
 		return nil, badRequest("Select mirror topics by names or by a pattern, not both.")
@@ -108,23 +109,41 @@ func (c *Cluster) namesOf(ctx context.Context, l *linkRecord, req *link.AlterMir
 	if err != nil {
 		return nil, badMember("/mirror_topic_name_pattern", "The pattern of mirror topics is not a regular expression.")
 	}
-	for m, err := range c.mirrorsOf(ctx, l, "", "", 0) {
+	return c.mirrorsMatching(ctx, l, pattern)
+}
+
+// mirrorsMatching returns the names of the mirror topics that a pattern matches. It reads them all before
+// the request changes one, so that a request that fails as a whole has changed nothing.
+func (c *Cluster) mirrorsMatching(ctx context.Context, l *linkRecord, pattern *regexp.Regexp) (names []string, _ error) {
+	prefix := c.key(keyMirror, l.ID.String(), "")
+	all := kv.Range{From: prefix, To: kv.PrefixEnd(prefix), Limit: viewPage}
+	for page, err := range c.pages(ctx, all, viewPage) {
 		if err != nil {
 			return nil, err
 		}
-		if pattern.MatchString(m.Topic) {
-			names = append(names, m.Topic)
+		for _, rec := range page.Records {
+			topic := rec.Key[len(prefix):]
+			if !pattern.MatchString(topic) {
+				continue
+			}
+
+			switch m, err := decodeMirror(topic, rec.Value); {
+			case err != nil:
+				c.logSkipped(ctx, rec.Key, err)
+			case belongsToLink(m.State.Status):
+				names = append(names, topic)
+			}
 		}
 	}
 	return names, nil
 }
 
-// groupSize returns how many topics of a request are read together.
-func (c *Cluster) groupSize() int {
-	if c.maxBatch() == 1 {
-		return 1 // each topic is finished before the next begins
+// groupSize returns how many topics are in work together.
+func (r *verbRequest) groupSize() int {
+	if r.c.maxBatch() > 1 || r.asksPeer() && r.c.writes.batchesAllowed.Load() {
+		return 512
 	}
-	return 512
+	return 1 // each topic is finished before the next begins
 }
 
 // verbRequest is a verb for topics of one link.
@@ -135,6 +154,8 @@ type verbRequest struct {
 	options WriteOptions
 	// linkOutdated is set if the link must be read again.
 	linkOutdated bool
+	// half is nil until the peer has been asked for it.
+	half *peerHalf
 	// peerSilent is set if the peer has not answered in time. It is not asked about further topics.
 	peerSilent bool
 	// group has the topics in work. They are large, so the next group reuses the memory.
@@ -149,10 +170,17 @@ type topicVerb struct {
 	result MirrorResult
 	err    error
 
-	// These fields belong to the newest attempt. write is nil if there is nothing to write.
-	change topicChange
-	peer   PeerTopic
-	write  *mirrorWrite
+	record kv.Record
+	verbAttempt
+}
+
+// verbAttempt is the newest attempt of a verb for one topic.
+type verbAttempt struct {
+	change  topicChange
+	peer    PeerTopic
+	peerErr error
+	local   TopicInfo    // only for a restore
+	write   *mirrorWrite // nil if there is nothing to write
 }
 
 // alter requests the verb for topics, and returns their results in the same order. They are valid
@@ -192,17 +220,27 @@ func (r *verbRequest) attempt(ctx context.Context, verbs []*topicVerb) {
 	if len(verbs) == 1 {
 		ctx = verbs[0].ctx
 	}
-	records, err := r.read(ctx, verbs)
-	if err != nil {
+	if err := r.read(ctx, verbs); err != nil {
 		for _, v := range verbs {
 			v.err = err
 		}
 		return
 	}
 
+	if r.asksPeer() {
+		concurrently(verbs, r.begin) // for an ordinary topic, it asks the store and the host
+		r.addPeerFacts(ctx, verbs)
+	} else {
+		for _, v := range verbs {
+			r.begin(v)
+		}
+	}
+
 	stream := writeStream{open: batch{c: r.c}}
-	for i, v := range verbs {
-		v.err = r.decide(v, records[i])
+	for _, v := range verbs {
+		if v.err == nil {
+			v.err = r.decide(v)
+		}
 		switch {
 		case v.write == nil:
 		case len(verbs) == 1: // it may share a batch with concurrent calls
@@ -228,25 +266,28 @@ func (r *verbRequest) attempt(ctx context.Context, verbs []*topicVerb) {
 		case len(verbs) > 1:
 			v.err = v.write.err
 		}
-		if v.err != nil {
-			continue
+		if v.err == nil {
+			v.result.Mirror = v.change.after.Mirror
 		}
+	}
 
-		v.result.Mirror = v.change.after.Mirror
-		if r.verb == link.TruncateAndRestore {
-			v.result.Truncated = r.c.truncation(v.ctx, v.topic, &v.peer)
-		}
+	if r.verb == link.TruncateAndRestore && r.asksPeer() {
+		concurrently(verbs, func(v *topicVerb) {
+			if v.err == nil {
+				v.result.Truncated = r.c.truncation(v.ctx, v.topic, &v.peer)
+			}
+		})
 	}
 }
 
-// read returns the records of the topics, and updates the link if necessary.
-func (r *verbRequest) read(ctx context.Context, verbs []*topicVerb) ([]kv.Record, error) {
+// read sets the records of the topics, and updates the link if necessary.
+func (r *verbRequest) read(ctx context.Context, verbs []*topicVerb) error {
 	if r.linkOutdated {
 		l, err := r.c.readLink(ctx, r.link.Name)
 		if err != nil {
-			return nil, err
+			return err
 		}
-		r.link, r.linkOutdated = l, false
+		r.link, r.linkOutdated, r.half = l, false, nil
 	}
 
 	id := r.link.ID.String()
@@ -254,109 +295,37 @@ func (r *verbRequest) read(ctx context.Context, verbs []*topicVerb) ([]kv.Record
 	for i, v := range verbs {
 		keys[i] = r.c.key(keyMirror, id, v.topic)
 	}
-	return r.c.reads.getAll(ctx, keys)
+	records, err := r.c.reads.getAll(ctx, keys)
+	if err != nil {
+		return err
+	}
+	for i, v := range verbs {
+		v.record = records[i]
+	}
+	return nil
 }
 
-// decide applies the verb to the record of a topic, and prepares the write if there is a change.
-func (r *verbRequest) decide(v *topicVerb, rec kv.Record) (err error) {
-	v.change = topicChange{link: r.link, event: fsm.MirrorEvent{Name: fsm.Event(r.verb)}, options: r.options}
-	v.write = nil
-	ctx, a := v.ctx, &v.change
-
-	if err := r.c.setTopic(ctx, a, v.topic, rec); err != nil {
-		return err
-	}
-	if v.peer, err = r.verbFacts(ctx, a); err != nil {
-		return err
-	}
-	changed, err := r.c.applyEvent(ctx, a)
-	if err != nil || !changed {
-		return err
-	}
-
-	v.write, err = r.c.prepareWrite(ctx, a)
-	return err
+// begin sets the state of a topic before the verb, from its record.
+func (r *verbRequest) begin(v *topicVerb) {
+	v.verbAttempt = verbAttempt{change: topicChange{link: r.link, event: fsm.MirrorEvent{Name: fsm.Event(r.verb)}, options: r.options}}
+	v.err = r.c.setTopic(v.ctx, &v.change, v.topic, v.record)
 }
 
-// verbFacts asks the peer, if a verb depends on it. That it can't be reached is a fact, too.
-func (r *verbRequest) verbFacts(ctx context.Context, a *topicChange) (PeerTopic, error) {
-	c, verb := r.c, r.verb
-	restore := verb == link.TruncateAndRestore
-	if !restore && verb != link.ReverseAndStart && verb != link.ReverseAndPause || a.link.Mode != link.ModeBidirectional {
-		return PeerTopic{}, nil // the answer does not depend on the peer
+// decide applies the verb to a topic, and prepares the write if there is a change.
+func (r *verbRequest) decide(v *topicVerb) error {
+	changed, err := r.c.applyEvent(v.ctx, &v.change)
+	if err != nil {
+		return err
 	}
 
-	t, err := PeerTopic{}, errPeerSilent
-	if !r.peerSilent {
-		t, err = c.askPeer(ctx, a)
-		r.peerSilent = errors.Is(err, errPeerSilent)
-	}
-	switch {
-	case ctx.Err() != nil:
-		return t, ctx.Err()
-	case err != nil:
-		// This half is bidirectional; whether the other one is, is unknown now. The verb is
-		// rejected because the other half does not answer.
-		a.event.Facts |= fsm.Bidirectional
-		return PeerTopic{}, nil
-	}
-	a.event.Facts |= fsm.PeerReachable
-	a.event.Sequence = t.HighSequence
-	stopped := t.Status == link.MirrorStopped
-	if !t.OtherLink && (stopped || t.Status == fsm.Regular) {
-		a.event.Facts |= fsm.PeerWritable
-	}
-	if restore {
-		a.event.Sequence = t.Sequence
-		var mirrored bool
-		if mirrored, err = c.mirroredBy(ctx, &t, a.after.Topic); mirrored && stopped && !t.OtherLink {
-			a.event.Facts |= fsm.PeerStopped
+	if r.verb == link.TruncateAndRestore {
+		if _, err := v.peer.restoreOffsets(v.topic, &v.local); err != nil {
+			return err
 		}
 	}
-	return t, err
-}
 
-func (c *Cluster) askPeer(ctx context.Context, a *topicChange) (PeerTopic, error) {
-	peer, err := c.dial(ctx, &a.link)
-	if err != nil {
-		return PeerTopic{}, err
+	if changed {
+		v.write, err = r.c.prepareWrite(v.ctx, &v.change)
 	}
-	defer peer.release()
-
-	half, both, err := otherHalf(ctx, &a.link, peer)
-	if err != nil {
-		return PeerTopic{}, err
-	}
-	if both {
-		a.event.Facts |= fsm.Bidirectional
-	}
-	if half.Prefix != "" {
-		a.event.Facts |= fsm.Prefixed // the peer would also reject it
-	}
-	return c.topicOfPeer(ctx, peer, &a.link, &a.after)
-}
-
-// mirroredBy reports whether the stopped topic of the peer was a mirror of this
-// cluster's topic, not of a deleted one of the same name. Unknown ids match.
-func (c *Cluster) mirroredBy(ctx context.Context, t *PeerTopic, topic string) (bool, error) {
-	if t.SourceID == "" {
-		return true, nil
-	}
-	info, err := c.localTopic(ctx, topic)
-	return info.ID == "" || info.ID == t.SourceID, err
-}
-
-// truncation returns the part that truncate-and-restore removes, nil if the log ends
-// are unknown.
-func (c *Cluster) truncation(ctx context.Context, topic string, peer *PeerTopic) []link.PartitionTruncation {
-	info, err := c.localTopic(ctx, topic)
-	if err != nil || len(info.EndOffsets) != len(peer.StopOffsets) {
-		return nil
-	}
-	cuts := make([]link.PartitionTruncation, len(info.EndOffsets))
-	for i, end := range info.EndOffsets {
-		to := min(end, peer.StopOffsets[i])
-		cuts[i] = link.PartitionTruncation{PartitionID: i, OffsetTruncatedTo: to, MessagesTruncated: end - to}
-	}
-	return cuts
+	return err
 }

@@ -38,6 +38,8 @@ type Cluster struct {
 	writes    *writeQueues
 	tenures   checkedTenures
 	creations creations
+	fences    fenceWaiters
+	working   atomic.Bool // an iteration of Work runs
 	warnings  peerWarnings
 	// recentLinks has the link that was last read in each share.
 	recentLinks [shares]atomic.Pointer[decodedLink]

@@ -209,6 +209,7 @@ func (w *worker) applyMirror(ctx context.Context, parts string, change kv.Change
 		return w.stop(workID{link: l.version.record.ID, topic: topic})
 	}
 	l.mirrors[topic] = storedMirror{value: change.Value, revision: change.Revision}
+	w.c.fences.notice(workID{link: l.version.record.ID, topic: topic}, change.Value)
 	return w.offerMirror(ctx, l, topic)
 }
 

@@ -1,0 +1,66 @@
+package store
+
+import (
+	"context"
+	"sync"
+	"time"
+
+	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/link"
+)
+
+// fencePatience is how long the request that begins a fence waits for its report. An answer that the
+// fence is not complete costs another round trip, during which the topic is writable nowhere.
+const fencePatience = 250 * time.Millisecond
+
+// fenceWaiters are the requests of peers that wait for the report of a fence. The view of [Cluster.Work]
+// wakes them, whichever host has reported. The zero value is ready.
+type fenceWaiters struct {
+	byTopic sync.Map // of workID to *fenceWaiter
+}
+
+type fenceWaiter struct {
+	attempt  uint32
+	reported chan struct{}
+}
+
+// add returns a waiter for the fence of a reverse. The caller must call remove.
+func (f *fenceWaiters) add(id workID, attempt uint32) (_ *fenceWaiter, remove func()) {
+	waiter := &fenceWaiter{attempt: attempt, reported: make(chan struct{})}
+	f.byTopic.Store(id, waiter)
+	return waiter, func() { f.byTopic.CompareAndDelete(id, waiter) }
+}
+
+// notice wakes the waiter of a topic if the new record shows its fence.
+func (f *fenceWaiters) notice(id workID, record []byte) {
+	found, ok := f.byTopic.Load(id)
+	if !ok {
+		return
+	}
+
+	waiter := found.(*fenceWaiter)
+	m, err := decodeMirror(id.topic, record)
+	complete := err != nil || m.State.Attempt >= waiter.attempt && !isFencing(&m.State) // the waiter gets the error, too
+	if complete && f.byTopic.CompareAndDelete(id, waiter) {
+		close(waiter.reported)
+	}
+}
+
+func isFencing(s *fsm.MirrorState) bool { return s.Status == link.MirrorPendingMirror && s.Unfenced }
+
+// wait reports whether the fence was reported in time. It leaves half of the time of ctx for the answer.
+func (w *fenceWaiter) wait(ctx context.Context) bool {
+	patience := fencePatience
+	if deadline, limited := ctx.Deadline(); limited {
+		patience = min(patience, deadline.Sub(ticks())/2)
+	}
+	ctx, cancel := context.WithTimeout(ctx, patience)
+	defer cancel()
+
+	select {
+	case <-w.reported:
+		return true
+	case <-ctx.Done():
+		return false
+	}
+}

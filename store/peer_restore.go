@@ -1,0 +1,54 @@
+package store
+
+import (
+	"context"
+	"slices"
+
+	"github.com/clusterlink-go/clusterlink/link"
+)
+
+// mirrored reports whether the stopped topic of the peer was a mirror of the local
+// topic, not of a deleted one of the same name. Unknown ids match.
+func (t *PeerTopic) mirrored(local *TopicInfo) bool {
+	return t.SourceID == "" || local.ID == "" || local.ID == t.SourceID
+}
+
+// restoreOffsets returns the offsets to which a restore truncates the local topic, one for each of its
+// partitions. It fails if that has more partitions than the peer's topic, which it then can't mirror.
+func (t *PeerTopic) restoreOffsets(topic string, local *TopicInfo) ([]int64, error) {
+	if t.Partitions == 0 { // unknown
+		return t.StopOffsets, nil
+	}
+
+	here := max(local.Partitions, len(local.EndOffsets))
+	there := max(t.Partitions, len(t.StopOffsets))
+	if here > there {
+		return nil, badRequest("Topic '%s' has %d partitions, but only %d on the other cluster, so it can't become its mirror. Add the missing partitions there.", topic, here, there)
+	}
+
+	known := len(t.StopOffsets)
+	if known == 0 || here <= known {
+		return t.StopOffsets, nil
+	}
+	// The peer has copied nothing from the partitions that it did not have when it stopped.
+	return slices.Concat(t.StopOffsets, make([]int64, here-known)), nil
+}
+
+// truncation returns the part of a log that a restore removes, nil if the log ends are unknown.
+func (c *Cluster) truncation(ctx context.Context, topic string, peer *PeerTopic) []link.PartitionTruncation {
+	local, err := c.localTopic(ctx, topic)
+	if err != nil {
+		return nil
+	}
+	offsets, err := peer.restoreOffsets(topic, &local)
+	if err != nil || len(local.EndOffsets) != len(offsets) {
+		return nil
+	}
+
+	cuts := make([]link.PartitionTruncation, len(offsets))
+	for i, end := range local.EndOffsets {
+		to := min(end, offsets[i])
+		cuts[i] = link.PartitionTruncation{PartitionID: i, OffsetTruncatedTo: to, MessagesTruncated: end - to}
+	}
+	return cuts
+}
