@@ -121,7 +121,9 @@ func (c *Cluster) commitLink(ctx context.Context, t kv.Txn, event string, before
 func (c *Cluster) commit(ctx context.Context, t kv.Txn, n *changeNote, key string) (kv.Revision, error) {
 	note := c.noteOp(ctx, n)
 	t.Ops = append(t.Ops, note)
-	rev, err := c.backend.Commit(ctx, t)
+	sending, release := c.awaitingOutcome(ctx)
+	rev, err := c.backend.Commit(sending, t)
+	release()
 	if err != nil {
 		return 0, err
 	}
@@ -129,6 +131,45 @@ func (c *Cluster) commit(ctx context.Context, t kv.Txn, n *changeNote, key strin
 	written := t.Ops[slices.IndexFunc(t.Ops, func(op kv.Op) bool { return op.Key == key })]
 	c.announce(ctx, n, note.Value, written, rev)
 	return rev, nil
+}
+
+// outcomePatience is how long a commit goes on after its caller has canceled, if its outcome is to be announced.
+const outcomePatience = 3 * time.Second
+
+// awaitingOutcome returns the context for a commit that begins now. A commit that is canceled may be stored
+// all the same, and could not be announced. So it outlasts a cancellation of ctx, though not its deadline.
+func (c *Cluster) awaitingOutcome(ctx context.Context) (_ context.Context, release func()) {
+	if ctx.Err() != nil {
+		return ctx, func() {}
+	}
+	return c.outlasting(ctx)
+}
+
+// outlasting is awaitingOutcome for a commit that has begun, so ctx may be done already.
+func (c *Cluster) outlasting(ctx context.Context) (_ context.Context, release func()) {
+	if c.opts.Changed == nil && c.opts.Metrics == nil {
+		return ctx, func() {}
+	}
+
+	lasting, cancel := context.WithCancel(context.WithoutCancel(ctx))
+	stop := context.AfterFunc(ctx, func() {
+		sleep(lasting, outcomePatience)
+		cancel()
+	})
+	end := func() {
+		stop()
+		cancel()
+	}
+
+	deadline, limited := ctx.Deadline()
+	if !limited {
+		return lasting, end
+	}
+	untilDeadline, endDeadline := context.WithDeadline(lasting, deadline)
+	return untilDeadline, func() {
+		endDeadline()
+		end()
+	}
 }
 
 // announce reports a committed change to the log, Options.Metrics and Options.Changed. note is

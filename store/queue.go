@@ -30,6 +30,8 @@ type queue[T comparable] struct {
 	limit int
 	// grace is how long a call still waits after its context is done, if its request goes on for others.
 	grace time.Duration
+	// outlasting returns the context by which a call waits once it is sent. Nil means the call's own.
+	outlasting func(context.Context) (_ context.Context, release func())
 
 	mu sync.Mutex
 	// flights is the number of running requests, and joined that of the joined ones that are not slow.
@@ -111,10 +113,20 @@ func (q *queue[T]) wait(ctx context.Context, item T) outcome {
 		return answered
 	case <-ctx.Done():
 	}
-	switch sent, last := q.withdraw(t); {
-	case !sent:
+	if q.withdraw(t) {
 		return withdrawn
-	case last: // the request ends with this context, as if it were the caller's own
+	}
+
+	if q.outlasting != nil {
+		lasting, release := q.outlasting(ctx)
+		defer release()
+		select {
+		case <-t.done:
+			return answered
+		case <-lasting.Done():
+		}
+	}
+	if last := q.abandon(t); last { // the request ends with this context, as if it were the caller's own
 		<-t.done
 		return answered
 	}
@@ -138,22 +150,30 @@ func (q *queue[T]) add(t *ticket[T]) {
 	q.dispatch()
 }
 
-// withdraw gives up a call. It reports whether that was sent, and was the last one of its request.
-func (q *queue[T]) withdraw(t *ticket[T]) (sent, last bool) {
+// withdraw gives up a call unless it was sent, and reports whether it did.
+func (q *queue[T]) withdraw(t *ticket[T]) bool {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 
-	if t.flight == nil {
-		t.withdrawn = true
-		q.unsent--
-		return false, false
+	if t.flight != nil {
+		return false
 	}
+	t.withdrawn = true
+	q.unsent--
+	return true
+}
+
+// abandon gives up a call that was sent. It reports whether that was the last one of its request.
+func (q *queue[T]) abandon(t *ticket[T]) (last bool) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+
 	t.flight.callers--
 	if t.flight.callers > 0 {
-		return true, false
+		return false
 	}
 	t.flight.cancel()
-	return true, true
+	return true
 }
 
 // dispatch starts the requests that are due. The queue must be locked.

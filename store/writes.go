@@ -36,9 +36,9 @@ type writeQueues struct {
 }
 
 func newWriteQueues(c *Cluster) *writeQueues {
-	q := &writeQueues{batches: queue[*mirrorWrite]{plan: c.planBatch, limit: maxFlights, grace: commitGrace}}
+	q := &writeQueues{batches: queue[*mirrorWrite]{plan: c.planBatch, limit: maxFlights, grace: commitGrace, outlasting: c.outlasting}}
 	for i := range q.byCounter {
-		q.byCounter[i] = queue[*mirrorWrite]{plan: q.batches.plan, limit: 1, grace: commitGrace}
+		q.byCounter[i] = queue[*mirrorWrite]{plan: q.batches.plan, limit: 1, grace: commitGrace, outlasting: c.outlasting}
 	}
 	return q
 }
@@ -72,8 +72,15 @@ func (c *Cluster) commitWrite(ctx context.Context, w *mirrorWrite) error {
 func (c *Cluster) commitAlone(ctx context.Context, w *mirrorWrite) error {
 	b := batch{c: c}
 	b.add(w)
-	b.commit(ctx)
+	b.commitForCaller(ctx)
 	return w.err
+}
+
+// commitForCaller commits a batch that has not waited in a queue.
+func (b *batch) commitForCaller(ctx context.Context) {
+	ctx, release := b.c.awaitingOutcome(ctx)
+	defer release()
+	b.commit(ctx)
 }
 
 func (c *Cluster) commitInTurn(ctx context.Context, q *queue[*mirrorWrite], w *mirrorWrite) error {
@@ -146,7 +153,7 @@ func (s *writeStream) flush(ctx context.Context) {
 func (s *writeStream) commit(ctx context.Context) {
 	b := s.open
 	s.open = batch{c: b.c}
-	b.commit(ctx)
+	b.commitForCaller(ctx)
 
 	for _, w := range b.writes {
 		switch {
