@@ -2,9 +2,7 @@
 package main
 
 import (
-	"cmp"
 	"context"
-	"errors"
 	"io"
 	"log"
 	"log/slog"
@@ -24,58 +22,74 @@ type broker struct {
 	id     string
 	links  *store.Cluster
 	other  *broker
-	mu     sync.Mutex
-	topics map[string][]string // records
+	topics sync.Map // of *topic
+}
+
+// topic is a log. Its gate knows who writes to it, so an append needs no read of the store.
+type topic struct {
+	sync.Mutex
+	gate    host.Gate
+	exists  bool
+	records []string
+}
+
+// lock returns a topic, which need not exist, with its lock.
+func (b *broker) lock(name string) *topic {
+	entry, _ := b.topics.LoadOrStore(name, &topic{})
+	t := entry.(*topic)
+	t.Lock()
+	return t
 }
 
 // produce asks whether producers may write, and appends the record under the same lock.
-func (b *broker) produce(ctx context.Context, topic, record string) error {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	if m, err := b.links.FindMirror(ctx, topic); !errors.Is(err, store.ErrMirrorNotFound) && (err != nil || !m.Writable()) {
-		return cmp.Or(err, errors.New("mirror topics are read-only"))
+func (b *broker) produce(ctx context.Context, name, record string) error {
+	t := b.lock(name)
+	defer t.Unlock()
+	if err := t.gate.AdmitProducer(ctx, b.links, name); err != nil {
+		return err
 	}
-	b.topics[topic] = append(b.topics[topic], record)
+	t.exists, t.records = true, append(t.records, record)
 	return nil
 }
 
-func (b *broker) records(topic string, from int64) []string {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	return b.topics[topic][min(int(from), len(b.topics[topic])):]
+func (b *broker) records(name string, from int64) []string {
+	t := b.lock(name)
+	defer t.Unlock()
+	return t.records[min(int(from), len(t.records)):]
 }
 
 // Topic implements [store.Topics].
 func (b *broker) Topic(_ context.Context, name string) (store.TopicInfo, error) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	records, exists := b.topics[name]
-	return store.TopicInfo{Exists: exists, Partitions: 1, EndOffsets: []int64{int64(len(records))}}, nil
+	t := b.lock(name)
+	defer t.Unlock()
+	return store.TopicInfo{Exists: t.exists, Partitions: 1, EndOffsets: []int64{int64(len(t.records))}}, nil
 }
 
 // change changes the log of a job if that is still due, and returns its end. No producer writes in between.
 func (b *broker) change(ctx context.Context, job *host.Job, edit func([]string) []string) ([]int64, error) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	if err := job.Check(ctx); err != nil {
+	t := b.lock(job.Mirror.Topic)
+	defer t.Unlock()
+	if err := t.gate.AdmitDuty(ctx, b.links, job.Duty); err != nil {
 		return nil, err
 	}
-	b.topics[job.Mirror.Topic] = edit(b.topics[job.Mirror.Topic])
-	return []int64{int64(len(b.topics[job.Mirror.Topic]))}, nil
+	t.exists, t.records = true, edit(t.records)
+	return []int64{int64(len(t.records))}, nil
 }
 
 // Drain, Fetch, Stop, Fence and Truncate implement [host.DataPlane].
 func (b *broker) Drain(ctx context.Context, job *host.Job) ([]int64, error) {
 	mirror, _ := b.Topic(ctx, job.Mirror.Topic)
 	source, _ := b.other.Topic(ctx, job.Mirror.SourceTopic)
-	news := b.other.records(job.Mirror.SourceTopic, mirror.EndOffsets[0])
-	if err := job.CheckSource(ctx, source, mirror); err != nil || mirror.Exists && len(news) == 0 {
-		return mirror.EndOffsets, err
-	}
-	if _, err := b.Dial(ctx, job.Link); err != nil {
+	if err := job.CheckSource(ctx, source, mirror); err != nil {
 		return nil, err
 	}
-	return b.change(ctx, job, func(log []string) []string { return append(log, news...) })
+	all := b.other.records(job.Mirror.SourceTopic, 0)
+	if int64(len(all)) > mirror.EndOffsets[0] {
+		if _, err := b.Dial(ctx, job.Link); err != nil {
+			return nil, err
+		}
+	}
+	return b.change(ctx, job, func(log []string) []string { return append(log, all[min(len(log), len(all)):]...) })
 }
 
 func (b *broker) Fetch(ctx context.Context, job *host.Job) error {
@@ -99,9 +113,12 @@ func (b *broker) Truncate(ctx context.Context, job *host.Job) (string, error) {
 
 // Dial implements [store.Dialer]. An INBOUND half has no address: it uses the connection of the other half.
 func (b *broker) Dial(ctx context.Context, l store.Link) (store.Peer, error) {
-	half, err := b.other.links.Half(ctx, l.Name)
-	accepted := l.ConnectionMode == link.ConnectionInbound && err == nil && half.ID == l.ID
-	if !accepted && !strings.Contains(l.Value("bootstrap.servers"), b.other.id+":9092") {
+	connected := strings.Contains(l.Value("bootstrap.servers"), b.other.id+":9092")
+	if l.ConnectionMode == link.ConnectionInbound {
+		half, err := b.other.links.Half(ctx, l.Name)
+		connected = err == nil && half.ID == l.ID
+	}
+	if !connected {
 		return nil, store.ErrPeerUnreachable
 	}
 	return b.other.links, nil
@@ -135,7 +152,7 @@ func (b *broker) serve(mux *http.ServeMux) {
 
 // start starts two clusters. Their links work until ctx is done.
 func start(ctx context.Context) (_ map[string]*broker, err error) {
-	east, west := &broker{id: "east", topics: map[string][]string{}}, &broker{id: "west", topics: map[string][]string{}}
+	east, west := &broker{id: "east"}, &broker{id: "west"}
 	east.other, west.other = west, east
 	for _, b := range []*broker{east, west} {
 		if b.links, err = store.New(b.id, memstore.New(nil), &store.Options{Host: "broker-1", Dialer: b, Topics: b}); err != nil {

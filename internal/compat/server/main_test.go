@@ -14,6 +14,8 @@ import (
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host/hosttest"
+	"github.com/clusterlink-go/clusterlink/store/kv"
+	"github.com/clusterlink-go/clusterlink/store/memstore"
 )
 
 // client uses both clusters of the server.
@@ -224,15 +226,44 @@ func TestCreateRace(t *testing.T) {
 	}
 }
 
+// countingBackend counts the reads of single records.
+type countingBackend struct {
+	kv.Backend
+	reads int
+}
+
+func (b *countingBackend) Get(ctx context.Context, key string) (kv.Record, error) {
+	b.reads++
+	return b.Backend.Get(ctx, key)
+}
+
+func TestThousandAppendsReadTheStoreOnce(t *testing.T) {
+	backend := &countingBackend{Backend: memstore.New(nil)}
+	links, err := store.New("east", backend, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	east, before := &broker{id: "east", links: links}, backend.reads
+	for range 1000 {
+		if err := east.produce(t.Context(), "orders", "record"); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if reads := backend.reads - before; reads != 1 {
+		t.Errorf("the store was read %d times", reads)
+	}
+}
+
 // checked is a broker with the methods that package hosttest needs.
 type checked struct{ *broker }
 
 func (b checked) LinkConfigs() []string { return []string{"bootstrap.servers", b.id + ":9092"} }
 
 func (b checked) CreateTopic(_ context.Context, topic string) error {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	b.topics[topic] = nil
+	t := b.lock(topic)
+	defer t.Unlock()
+	t.exists = true
 	return nil
 }
 
@@ -247,8 +278,8 @@ func (b checked) Records(_ context.Context, topic string) ([]string, error) {
 func TestDataPlane(t *testing.T) {
 	t.Parallel()
 	hosttest.Run(t, func(_ context.Context, eastLinks, westLinks *store.Cluster) (hosttest.Server, hosttest.Server, error) {
-		east := &broker{id: "east", links: eastLinks, topics: map[string][]string{}}
-		west := &broker{id: "west", links: westLinks, topics: map[string][]string{}, other: east}
+		east := &broker{id: "east", links: eastLinks}
+		west := &broker{id: "west", links: westLinks, other: east}
 		east.other = west
 		return checked{east}, checked{west}, nil
 	}, &hosttest.Options{Quiet: 150 * time.Millisecond})

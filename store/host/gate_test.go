@@ -1,0 +1,280 @@
+package host_test
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/bubble"
+	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/host"
+)
+
+// fetchDuty returns the duty to fetch a topic, as a host without a term has it.
+func (s *site) fetchDuty(topic string) store.Duty {
+	m := s.mirror(topic)
+	return store.Duty{Duty: fsm.Duty{Kind: fsm.Fetch}, Link: m.Link, LinkID: m.LinkID, Topic: topic, Revision: m.Revision}
+}
+
+func TestThousandAppendsReadTheStoreAsOneDoes(t *testing.T) {
+	_, west := newSites(t)
+	west.createMirrors("dr", "mirrored", "stopped")
+	west.alter(link.Failover, "stopped")
+	_, err := west.cluster.Report(t.Context(), "dr", "stopped", fsm.MirrorEvent{Name: fsm.EventDrained}, nil)
+	west.must(err)
+	fetch := west.fetchDuty("mirrored")
+
+	for name, admit := range map[string]func(*host.Gate) error{
+		"an ordinary topic": func(g *host.Gate) error { return g.AdmitProducer(t.Context(), west.cluster, "ordinary") },
+		"after a failover":  func(g *host.Gate) error { return g.AdmitProducer(t.Context(), west.cluster, "stopped") },
+		"a Fetch":           func(g *host.Gate) error { return g.AdmitDuty(t.Context(), west.cluster, fetch) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			var gate host.Gate
+			west.backend.down.Store(true)
+			if err := admit(&gate); !errors.Is(err, errBackendDown) {
+				t.Errorf("the first append without a store: %v", err)
+			}
+			west.backend.down.Store(false)
+			west.must(admit(&gate))
+
+			before := west.backend.reads.Load()
+			west.backend.down.Store(true)
+			defer west.backend.down.Store(false)
+			for range 999 {
+				west.must(admit(&gate))
+			}
+			if reads := west.backend.reads.Load() - before; reads != 0 {
+				t.Errorf("the other appends have read the store %d times", reads)
+			}
+		})
+	}
+}
+
+func TestGateChecksEachNewWriter(t *testing.T) {
+	_, west := newSites(t)
+	west.createMirrors("dr", "t")
+	ctx, fetch := t.Context(), west.fetchDuty("t")
+	var gate host.Gate
+	want := func(when string, err, want error) {
+		t.Helper()
+		if !errors.Is(err, want) {
+			t.Errorf("%s: the error is %v, want %v", when, err, want)
+		}
+	}
+
+	want("a Fetch of no topic", gate.AdmitDuty(ctx, west.cluster, store.Duty{Duty: fsm.Duty{Kind: fsm.Fetch}}), host.ErrOvertaken)
+	want("the Fetch", gate.AdmitDuty(ctx, west.cluster, fetch), nil)
+	want("a producer beside it", gate.AdmitProducer(ctx, west.cluster, "t"), host.ErrReadOnly)
+	otherTerm := fetch
+	otherTerm.Term = 7
+	want("a Fetch of another term", gate.AdmitDuty(ctx, west.cluster, otherTerm), host.ErrOvertaken)
+	canceled, cancel := context.WithCancel(ctx)
+	cancel()
+	want("a canceled Fetch", gate.AdmitDuty(canceled, west.cluster, fetch), context.Canceled)
+
+	west.must(west.cluster.DeleteLink(ctx, "dr", &store.DeleteLinkOptions{Force: true}))
+	want("a producer after the deletion of the link", gate.AdmitProducer(ctx, west.cluster, "t"), nil)
+	want("a late Fetch", gate.AdmitDuty(ctx, west.cluster, fetch), host.ErrOvertaken)
+}
+
+// gatedLog is a log at its leader. Its lock is a channel, because virtual time stands still for a mutex.
+type gatedLog struct {
+	lock    chan struct{}
+	leader  *store.Cluster
+	gate    host.Gate
+	records []string
+}
+
+// gatedServer is a cluster of several processes. Each sends its duties to the leader of the log.
+type gatedServer struct {
+	*site
+	source *gatedServer
+	logs   map[string]*gatedLog
+}
+
+// newGatedServer starts three processes, and lets them lead the logs in turn.
+func newGatedServer(s *site, topics []string) (_ *gatedServer, start func()) {
+	g := &gatedServer{site: s, logs: map[string]*gatedLog{}}
+	processes := []*store.Cluster{s.cluster, s.open("host-2"), s.open("host-3")}
+	for i, topic := range topics {
+		g.logs[topic] = &gatedLog{lock: make(chan struct{}, 1), leader: processes[i%len(processes)]}
+	}
+	return g, func() {
+		for _, p := range processes {
+			startRun(s.t, p, g, nil)
+		}
+	}
+}
+
+func (g *gatedServer) locked(topic string, do func(*gatedLog) error) error {
+	l := g.logs[topic]
+	l.lock <- struct{}{}
+	defer func() { <-l.lock }()
+	return do(l)
+}
+
+func (g *gatedServer) produce(topic, record string) error {
+	return g.locked(topic, func(l *gatedLog) error {
+		err := l.gate.AdmitProducer(g.t.Context(), l.leader, topic)
+		if err == nil {
+			l.records = append(l.records, record)
+		}
+		return err
+	})
+}
+
+func (g *gatedServer) records(topic string) (records []string) {
+	g.must(g.locked(topic, func(l *gatedLog) error {
+		records = slices.Clone(l.records)
+		return nil
+	}))
+	return records
+}
+
+func (g *gatedServer) change(ctx context.Context, job *host.Job, edit func([]string) []string) (ends []int64, _ error) {
+	err := g.locked(job.Duty.Topic, func(l *gatedLog) error {
+		if err := l.gate.AdmitDuty(ctx, l.leader, job.Duty); err != nil {
+			return err
+		}
+		l.records = edit(l.records)
+		ends = []int64{int64(len(l.records))}
+		return nil
+	})
+	return ends, err
+}
+
+func (g *gatedServer) Drain(ctx context.Context, job *host.Job) ([]int64, error) {
+	all := g.source.records(job.Duty.Topic)
+	return g.change(ctx, job, func(log []string) []string { return append(log, all[min(len(log), len(all)):]...) })
+}
+
+func (g *gatedServer) Fetch(ctx context.Context, job *host.Job) error {
+	_, err := g.Drain(ctx, job)
+	return err
+}
+
+func (g *gatedServer) Stop(ctx context.Context, job *host.Job) ([]int64, error) {
+	return g.change(ctx, job, slices.Clip)
+}
+
+func (g *gatedServer) Fence(ctx context.Context, job *host.Job) error {
+	_, err := g.Stop(ctx, job)
+	return err
+}
+
+func (g *gatedServer) Truncate(ctx context.Context, job *host.Job) (string, error) {
+	_, err := g.change(ctx, job, func(log []string) []string { return log[:job.Duty.Offsets[0]] })
+	return "", err
+}
+
+func gatedServers(t *testing.T, topics ...string) (east, west *gatedServer) {
+	e, w := newSites(t)
+	east, startEast := newGatedServer(e, topics)
+	west, startWest := newGatedServer(w, topics)
+	east.source, west.source = west, east
+	startEast()
+	startWest()
+	return east, west
+}
+
+func TestGatesOfSeveralProcessesLoseNoRecord(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		topics := numberedTopics("t", 9)
+		east, west := gatedServers(t, topics...)
+		west.createMirrors("dr", topics...)
+		settle()
+
+		// Each producer tries both clusters, so it uses any moment in which the wrong one is writable.
+		ctx, stop := context.WithCancel(t.Context())
+		var producers sync.WaitGroup
+		acknowledged := make([][]string, len(topics))
+		for i, topic := range topics {
+			producers.Go(func() {
+				for n := 0; ctx.Err() == nil; n++ {
+					for _, s := range []*gatedServer{east, west} {
+						if record := fmt.Sprint(s.id, n); s.produce(topic, record) == nil {
+							acknowledged[i] = append(acknowledged[i], record)
+						}
+					}
+					time.Sleep(70 * time.Millisecond)
+				}
+			})
+		}
+		for _, s := range []*gatedServer{west, east, west, east} {
+			settle()
+			s.alter(link.ReverseAndStart, topics...)
+		}
+		settle()
+		stop()
+		producers.Wait()
+		settle()
+
+		for i, topic := range topics {
+			for _, s := range []*gatedServer{east, west} {
+				if got := s.records(topic); len(got) < 200 || !slices.Equal(got, acknowledged[i]) {
+					t.Fatalf("%s of %s has %d records, and %d were acknowledged: %q", topic, s.id, len(got), len(acknowledged[i]), got)
+				}
+			}
+		}
+	})
+}
+
+func TestGateRejectsProducersAfterARestore(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		east, west := gatedServers(t, "t")
+		west.createMirrors("dr", "t")
+		east.must(east.produce("t", "kept"))
+		settle()
+		west.alter(link.Failover, "t")
+		settle()
+		east.must(errors.Join(east.produce("t", "given up"), west.produce("t", "new")))
+
+		east.alter(link.TruncateAndRestore, "t")
+		settle()
+		if err := east.produce("t", "late"); !errors.Is(err, host.ErrReadOnly) || !slices.Equal(east.records("t"), []string{"kept", "new"}) {
+			t.Errorf("a producer gets %v, and the records are %q", err, east.records("t"))
+		}
+	})
+}
+
+// A topic that producers have used becomes a mirror topic without a fence. It is paused, so no Fetch helps.
+func TestNewGateRejectsProducers(t *testing.T) {
+	for name, becomeMirror := range map[string]func(west *site){
+		"after the deletion of the topic": func(west *site) {
+			west.createLink("dr")
+			west.must(west.cluster.TopicDeleted(west.t.Context(), "t"))
+			west.createMirrors("dr", "t")
+			west.alter(link.Pause, "t")
+		},
+		"after an import": func(west *site) {
+			_, from := newSites(west.t)
+			from.createMirrors("dr", "t")
+			from.alter(link.Pause, "t")
+			var export bytes.Buffer
+			from.must(from.cluster.Export(west.t.Context(), &export, nil))
+			west.must(west.cluster.Import(west.t.Context(), &export))
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			west := newSite(t, "west")
+			west.other = newSite(t, "east")
+			leader := west.open("host-2")
+			var gate host.Gate
+			west.must(gate.AdmitProducer(t.Context(), leader, "t"))
+
+			becomeMirror(west)
+			gate = host.Gate{}
+			if err := gate.AdmitProducer(t.Context(), leader, "t"); !errors.Is(err, host.ErrReadOnly) {
+				t.Errorf("a producer gets %v", err)
+			}
+		})
+	}
+}
