@@ -30,6 +30,9 @@ const (
 	// Link means that an operation is probably, but not certainly, about a link of the file. Its errors are warnings,
 	// and its lesser problems are removed.
 	Link
+	// Cluster means that a request probably, but not certainly, goes to the cluster that the problem rests on. Its errors
+	// are warnings.
+	Cluster
 	// State means that an earlier command may not have run, may have gone to another cluster, or may have been undone.
 	// Nothing that rests on it is reported.
 	State
@@ -57,6 +60,9 @@ func Weigh(problems validate.Problems, doubt Doubt) (kept validate.Problems) {
 		case doubt == Values && p.Code == "immutable-key":
 			p.Severity = validate.SeverityWarning
 			p.Message += ", so the request fails unless the link has this value already"
+		case doubt == Cluster && p.Severity == validate.SeverityError:
+			p.Severity = validate.SeverityWarning
+			p.Message += ", if both names mean one cluster when this runs"
 		case doubt == Half && p.Code == "verb-needs-bidirectional":
 		case (doubt == Half || doubt == Link) && p.Severity != validate.SeverityError:
 			continue

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -78,6 +79,11 @@ var words = strings.NewReplacer(
   }
 `)
 
+// between stands for the blocks of a link between two expressions.
+var between = regexp.MustCompile(`BETWEEN (\S+) AND (\S+)`)
+
+var clusterBlocks = strings.NewReplacer(`"lkc-aa11"`, "$1", `"lkc-bb22"`, "$2").Replace(strings.TrimSpace(words.Replace("CLUSTERS\n")))
+
 // The cases are folders, each with everything that must be found in it.
 func TestFolders(t *testing.T) {
 	data, err := os.ReadFile("testdata/folders.txt")
@@ -91,7 +97,7 @@ func TestFolders(t *testing.T) {
 		files := map[string]string{}
 		for _, part := range parts[1:] {
 			name, content, _ := strings.Cut(part, "\n")
-			files[name] = words.Replace(content + "\n")
+			files[name] = words.Replace(between.ReplaceAllString(content, clusterBlocks) + "\n")
 		}
 
 		t.Run(head[0], func(t *testing.T) {

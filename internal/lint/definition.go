@@ -67,15 +67,15 @@ func (d *Definition) CountOperations() int {
 	return n
 }
 
-// Links returns the definitions of links, without the ones for operations. A file that
-// has only operations has an item with the problem that it defines no link.
+// Links returns the definitions of links, without the ones for operations. A file that has only operations is skipped in
+// a directory. If an argument names it, it has an item with the problem that it defines no link.
 func Links(list []*Definition) []*Definition {
 	var kept []*Definition
 	for _, d := range list {
 		switch {
 		case d.Kind != Operations:
 			kept = append(kept, d)
-		case len(d.Read.Items) == 0 && !slices.ContainsFunc(d.Read.Mirrors, func(m reader.MirrorCommand) bool { return m.Creates() }):
+		case d.Dir == "" && len(d.Read.Items) == 0 && !slices.ContainsFunc(d.Read.Mirrors, func(m reader.MirrorCommand) bool { return m.Creates() }):
 			d.Kind, d.Item = Link, d.Read.Links()[0]
 			kept = append(kept, d)
 		}

@@ -89,6 +89,7 @@ func (l *Linter) problems(d *Definition) validate.Problems {
 		problems = l.mirrorProblems(d)
 	} else {
 		problems = append(l.ForValidate(d, l.LocalCluster).Check(), d.brokerProblems()...)
+		problems = append(problems, l.clusterProblems(d, problems)...)
 	}
 	if d.hasDirectives() {
 		problems = withoutDirectives(problems)

@@ -3,12 +3,10 @@ package lint
 import (
 	"errors"
 	"os"
-	"path"
 	"path/filepath"
 	"slices"
 
 	"github.com/clusterlink-go/clusterlink/internal/codes"
-	"github.com/clusterlink-go/clusterlink/link/reader"
 )
 
 // Read reads the files and everything in them, in order, and reports the skipped
@@ -18,26 +16,16 @@ func (l *Linter) Read(args []string) (list []*Definition, passed []*Document) {
 	configured := configs{}
 	docs := l.Documents(args)
 	readModules(docs)
-	namedByCommand := map[string]bool{} // the names of config files, whatever their folders are
-	parts := map[string]string{}        // config files of commands, each with the script that uses it
 	for _, d := range docs {
 		if d.Err == nil && d.Passed == "" {
 			d.Err = Protect("reading", d.parse)
 		}
-		if d.Read != nil {
-			for i := range d.Read.Items {
-				namedByCommand[path.Base(d.Read.Items[i].Unread())] = true
-			}
-			for _, name := range d.Read.SettingsFiles() {
-				namedByCommand[path.Base(name)] = true
-				parts[filepath.Join(filepath.Dir(d.Name), filepath.FromSlash(name))] = d.Name
-			}
-		}
 	}
 
+	commands := commandsOf(docs)
 	brokers := brokersOf(docs)
 	for _, d := range docs {
-		if script := parts[filepath.Clean(d.Name)]; script != "" && d.Dir != "" && d.Passed == "" {
+		if script := commands.scripts[filepath.Clean(d.Name)]; script != "" && d.Dir != "" && d.Passed == "" {
 			d.Passed = "it is a config file of a command in " + script
 			about[d.Dir] = true
 		}
@@ -56,7 +44,7 @@ func (l *Linter) Read(args []string) (list []*Definition, passed []*Document) {
 		}
 		for _, def := range found {
 			l.recognizeMirror(def)
-			def.excerpt = def.Item.Context().Excerpt || def.hasDirectives() || (d.Dir != "" && d.Format == reader.Properties && namedByCommand[filepath.Base(d.Name)])
+			def.excerpt = def.Item.Context().Excerpt || def.hasDirectives() || commands.mayComplete(def)
 			def.singleBroker = brokers.singleFor(def)
 		}
 		list = append(list, found...)

@@ -85,5 +85,5 @@ func (d *Definition) showsConfigsOf(command *Definition) bool {
 	if d.Format != reader.Markdown || d.Item.Name != "" || !d.Defines() {
 		return false
 	}
-	return !slices.ContainsFunc(d.Item.Request.Configs, func(c link.Config) bool { return command.Item.Request.Lookup(c.Name) == nil })
+	return hasKeysOf(command.Item.Request, d.Item.Request)
 }

@@ -150,7 +150,7 @@ func AboutLinks(file string, data []byte, f Format) bool {
 	case CLI:
 		return creates(data)
 	case Markdown:
-		return slices.ContainsFunc(codeBlocks(data), func(b block) bool { return AboutLinks("", b.Text, b.format) })
+		return slices.ContainsFunc(codeBlocks(data), block.aboutLinks)
 	}
 	return false
 }

@@ -47,6 +47,7 @@ func (c *cfk) read() {
 	}
 	c.remote(remote)
 	c.LocalCluster = local.Value.Get("clusterID").String()
+	c.context.Intended, c.context.Other = c.restClassOf(local.Value), c.restClassOf(remote.Value)
 	if c.conn == link.ConnectionOutbound {
 		c.security("", remote.Value)
 		if c.mode != link.ModeDestination {
@@ -62,6 +63,16 @@ func (c *cfk) read() {
 	}
 	c.configs()
 	c.mirrors()
+}
+
+// restClassOf returns a symbol for a cluster whose id the operator asks of a KafkaRestClass, empty for any other.
+func (c *cfk) restClassOf(cluster *document.Node) string {
+	class := cluster.Get("kafkaRestClassRef")
+	name := class.Get("name").String()
+	if cluster.Get("clusterID").String() != "" || symbolOf(name) == "" {
+		return ""
+	}
+	return "$" + cmp.Or(class.Get("namespace"), c.doc.Get("metadata", "namespace")).String() + "/" + name
 }
 
 // modes sets the modes of the link. A plain resource sends no mode.

@@ -1,6 +1,7 @@
 package reader
 
 import (
+	"bytes"
 	"cmp"
 	"maps"
 	"regexp"
@@ -26,6 +27,8 @@ type cli struct {
 	words   []*document.Fragment
 	// confluentCLI is set if the tool is the Confluent CLI.
 	confluentCLI bool
+	// expands is set if the shell replaces an argument by an unknown number of others.
+	expands bool
 }
 
 // cli parses the arguments of a command. If does is not nil, it reports flags that this command lacks.
@@ -61,6 +64,7 @@ func (s *script) cli(command *document.Fragment, args []*document.Fragment, tool
 	}
 	c.context.place(c.target())
 	c.context.Named = c.named()
+	c.intend()
 	return c
 }
 
@@ -118,7 +122,7 @@ const maxWord = 40
 var omitted = regexp.MustCompile(`^(?:\.\.\.|…|[\[<](?i:flags|options|args|\.\.\.)[\]>])$`)
 
 func (c *cli) strayWords(words []*document.Fragment) {
-	shells, strays := false, false
+	strays := false
 	for _, w := range words {
 		key, _, pair := strings.Cut(w.String(), "=")
 		switch {
@@ -133,11 +137,8 @@ func (c *cli) strayWords(words []*document.Fragment) {
 			})
 		case omitted.Match(w.Text):
 			c.context.Excerpt = true
-		case strings.HasPrefix(w.String(), "$"), strings.HasPrefix(w.String(), "{{"):
-			if !shells { // report this only once per command
-				c.addFinding(unreadFinding("the shell expands this argument, so its value is unknown", w.From))
-			}
-			shells = true
+		case strings.HasPrefix(w.String(), "$"), strings.HasPrefix(w.String(), "{{"), severalWords.Match(w.Text):
+			c.addExpanded(w)
 		case strings.HasPrefix(w.String(), "–") || strings.HasPrefix(w.String(), "—"):
 			c.addFindingAt(codes.StrayArgument, w.From, "the argument begins with a typographic dash, so it is not a flag", "Replace it with two hyphens.")
 		case pair && plausibleKey(key) && strings.Contains(key, "."): // not a part of a secret in Base64
@@ -147,6 +148,36 @@ func (c *cli) strayWords(words []*document.Fragment) {
 		case !strays: // several words in a row usually have one cause
 			c.addFindingAt(codes.StrayArgument, w.From, "the argument belongs to no flag", "")
 			strays = true
+		}
+	}
+}
+
+// addExpanded reports an argument that may stand for flags, once for each command.
+func (c *cli) addExpanded(w *document.Fragment) {
+	if !c.expands {
+		c.addFinding(unreadFinding("the shell expands this argument, so its value is unknown", w.From))
+	}
+	c.expands = true
+}
+
+// severalWords matches all arguments of a script or function, or all elements of an array.
+var severalWords = regexp.MustCompile(`^(?:\$\{(?:\w+\[[@*]\]|[@*])[^}]*\}|\$\{1\+.*\}|%\*|[$@]args)$`)
+
+// findForwarded reports a name or the value of a flag that may be several words, so that flags may follow it. An
+// unquoted variable counts only if it is all that the command has.
+func (c *cli) findForwarded() {
+	var words []*document.Fragment
+	for _, flag := range slices.Sorted(maps.Keys(c.flags)) {
+		words = append(words, c.flags[flag].value)
+	}
+	if len(c.words) > 0 {
+		words = append(words, c.words[0])
+	}
+
+	for _, w := range words {
+		alone := len(words) == 1 && w != nil && w.Plain && bytes.HasPrefix(w.Text, []byte("$")) && c.script.expand(w) == nil
+		if alone || severalWords.MatchString(w.String()) {
+			c.addExpanded(w)
 		}
 	}
 }
@@ -171,10 +202,9 @@ func (c *cli) value(flags ...string) *document.Fragment {
 	return nil
 }
 
-// mode returns the link.mode of the configs. It is empty if a file that was not read may contain
-// it.
+// mode returns the link.mode of the configs. It is empty if a file or an argument that was not read may contain it.
 func (c *cli) mode() link.Mode {
-	if _, given := c.index["link.mode"]; !given && c.unread != "" {
+	if _, given := c.index["link.mode"]; !given && (c.unread != "" || c.expands) {
 		return ""
 	}
 	return c.Request.Mode()

@@ -157,6 +157,7 @@ func (c *cli) filter(flag, config string) {
 // confluent returns the request that the Confluent CLI sends (CLI command_link_create.go):
 // the settings of --config, which the other flags override.
 func (c *cli) confluent() {
+	c.findForwarded()
 	if len(c.words) > 0 {
 		c.name(c.words[0].String(), c.words[0].From)
 		c.strayWords(c.words[1:])
@@ -167,21 +168,17 @@ func (c *cli) confluent() {
 	c.LocalCluster = c.value("--cluster").String()
 	c.Item.flags = slices.Sorted(maps.Keys(c.flags))
 	c.settings("--config-file")
-	if _, given := c.index["link.mode"]; !given {
-		if mode, at := c.meantMode(); mode != "" {
-			c.add("link.mode", string(mode), at, at)
-		}
-	}
 	mode := c.mode()
 	side, known := sides[mode]
 	if !known {
-		// The tool rejects the mode, or it is unknown; then the request is unknown, too.
-		for _, name := range []string{"source", "destination", "remote"} {
-			c.bootstrap(name)
-		}
+		c.withoutMode()
 		return
 	}
-	if id := c.value("--"+side.remote+"-cluster", "--"+side.remote+"-cluster-id"); id != nil {
+
+	if _, given := c.index["link.mode"]; !given { // the default of the tool
+		c.add("link.mode", string(mode), c.at, c.at)
+	}
+	if id := c.clusterID(side.remote); id != nil {
 		c.remoteID(mode, id.String(), id.From)
 	}
 	c.apiKey("", side.remote)
@@ -250,20 +247,32 @@ func (c *cli) readSettingsFile(a *argument, body *document.Fragment, read func(*
 	}
 }
 
-// meantMode returns the mode if the settings don't contain it. That is DESTINATION, the default of the
-// tool. If settings are in a file that was not read, it is the mode that the flags suggest (inferred).
-func (c *cli) meantMode() (link.Mode, link.Offset) {
-	if c.unread == "" {
-		return link.ModeDestination, c.at
-	}
-	for _, m := range []link.Mode{link.ModeDestination, link.ModeBidirectional, link.ModeSource} {
-		for _, part := range []string{"-cluster", "-cluster-id", "-bootstrap-server"} {
-			if a := c.flags["--"+sides[m].remote+part]; a != nil {
-				return m, a.at
-			}
+// withoutMode reads the flags of a command whose mode is unknown, or one that the tool rejects. The tool takes the mode
+// from link.mode alone, so no flag shows it. But if the flags name only one other cluster, they describe that one.
+func (c *cli) withoutMode() {
+	var named []link.Mode
+	for _, mode := range []link.Mode{link.ModeDestination, link.ModeSource, link.ModeBidirectional} {
+		side := sides[mode].remote
+		id := c.clusterID(side)
+		if c.flags["--"+side+"-bootstrap-server"] != nil || id != nil && id.String() != c.LocalCluster {
+			named = append(named, mode)
 		}
+		c.bootstrap(side)
 	}
-	return "", 0
+	if _, given := c.index["link.mode"]; given || len(named) != 1 {
+		return
+	}
+
+	side := sides[named[0]].remote
+	if id := c.clusterID(side); id != nil {
+		c.remoteID(named[0], id.String(), id.From)
+	}
+	c.apiKey("", side)
+}
+
+// clusterID returns the value of the flag with the id of one side's cluster, nil if there is none.
+func (c *cli) clusterID(side string) *document.Fragment {
+	return c.value("--"+side+"-cluster", "--"+side+"-cluster-id")
 }
 
 func (c *cli) bootstrap(side string) {
@@ -314,6 +323,7 @@ func (c *cli) unused(mode link.Mode, remote string, local []string) {
 // clusterLinks returns the request with the same meaning as a command of
 // kafka-cluster-links. It adds no link.mode.
 func (c *cli) clusterLinks() {
+	c.findForwarded()
 	if name := c.value("--link-name", "--link"); name != nil {
 		c.name(name.String(), name.From)
 	}

@@ -129,6 +129,7 @@ func (s *script) request(name *document.Fragment, c *curl) {
 	d.Start = name.From
 	d.address(c.address)
 	d.context.place(s.cluster(d.LocalCluster))
+	d.context.Other = s.otherCluster(d.otherCluster(), false)
 	switch {
 	case !cut.IsValid():
 	case whole:

@@ -60,8 +60,10 @@ func (s *script) wrapped(cmd *shellCommand) bool {
 	for i := range args {
 		if i+2 < len(args) && joinWords(args[i:i+3]) == "kafka link create " {
 			s.confluent(name, args[i:])
-			s.items[len(s.items)-1].context.Excerpt = true // the function may add flags
-			s.items[len(s.items)-1].context.place("")
+			c := &s.items[len(s.items)-1].context
+			c.Excerpt = true // the function may add flags
+			c.Intended = ""
+			c.place("")
 			return true
 		}
 	}

@@ -1,6 +1,7 @@
 package reader
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
 	"slices"
@@ -19,6 +20,14 @@ type Context struct {
 	// Cluster stands for the cluster that gets the request, and is empty if that is unknown. It is an id, a list of
 	// addresses, or a symbol, which begins with $. Equal symbols in one file mean the same cluster; different ones may, too.
 	Cluster string
+	// Intended is like Cluster, but also stands for a cluster that is only probable: the one that a script has just
+	// selected, or that of a resource which may not exist.
+	Intended string
+	// Other stands for the cluster at the other end of a link, like Intended. It is empty for an operation.
+	Other string
+	// Types are those that the cluster of a link can have, if the link's Terraform module creates that cluster. They
+	// must not be changed.
+	Types []link.ClusterType
 	// Named is the cluster as a script spells it without --cluster: the value of --bootstrap-server, or the argument
 	// of the last "confluent kafka cluster use". It is empty if there is neither.
 	Named string
@@ -41,7 +50,21 @@ type Context struct {
 }
 
 // Context returns what the file shows about where and when the link is created.
-func (i *Item) Context() Context { return i.context.or(i.LocalCluster) }
+func (i *Item) Context() Context {
+	c := i.context.or(i.LocalCluster)
+	if !i.context.placed && i.Request != nil {
+		c.Other = cmp.Or(c.Other, symbolOf(i.otherCluster()))
+	}
+	return c
+}
+
+// otherCluster returns the id of the cluster at the other end, empty if the definition does not show it.
+func (i *Item) otherCluster() string {
+	if i.Request.Lookup("link.mode") == nil && i.Unknown() == "*" {
+		return cmp.Or(i.Request.SourceClusterID, i.Request.RemoteClusterID)
+	}
+	return otherID(i.Request)
+}
 
 // Context returns what the file shows about where and when the request is sent.
 func (o *Operation) Context() Context { return o.context.or(o.LocalCluster) }
@@ -51,6 +74,8 @@ type context struct {
 	Context
 	// placed is set if Cluster was decided. Otherwise it follows from the id in the request.
 	placed bool
+	// selectedAt is the offset of the command that has selected the intended cluster, if any.
+	selectedAt link.Offset
 }
 
 func (c *context) place(cluster string) { c.Cluster, c.placed = cluster, true }
@@ -60,7 +85,20 @@ func (c *context) or(id string) Context {
 	if !c.placed && !text.Templated(id) {
 		result.Cluster = id
 	}
+	result.Intended = cmp.Or(result.Intended, result.Cluster, symbolOf(id))
 	return result
+}
+
+// symbolOf returns an id, or a symbol for an expression that a program fills in. It is empty for a placeholder that a
+// person fills in, each time differently.
+func symbolOf(id string) string {
+	switch {
+	case !text.Templated(id):
+		return id
+	case strings.Contains(id, "${"), strings.Contains(id, "{{"):
+		return "$" + id
+	}
+	return ""
 }
 
 // loopback matches the host of an address that depends on where the command runs.
@@ -86,6 +124,16 @@ func (s *script) cluster(name string) string {
 	return loopback.ReplaceAllString(name, "localhost:")
 }
 
+// otherCluster returns the [Context.Other] for an id or addresses in the current command. Unless they are an argument,
+// they may have been written when their variables had other values.
+func (s *script) otherCluster(name string, isArgument bool) string {
+	changed := func(v string) bool { return s.assigned[strings.Trim(v, "${}")] > 1 }
+	if !isArgument && slices.ContainsFunc(variables.FindAllString(name, -1), changed) {
+		return ""
+	}
+	return cmp.Or(s.cluster(name), symbolOf(name))
+}
+
 // isLocalService reports whether an address has a host without a domain and is used in a pod, where it names a service of
 // the pod's own namespace.
 func (s *script) isLocalService(address string) bool {
@@ -104,10 +152,25 @@ func (c *cli) target() string {
 	return fmt.Sprintf("$current#%d %s %s %s %s", c.script.logins, c.value("--context"), c.value("--environment"), c.value("--url"), c.script.runner)
 }
 
+// intend sets the [Context.Intended] of a command that goes to the selected cluster.
+func (c *cli) intend() {
+	if c.confluentCLI && c.value("--cluster", "--context", "--environment", "--url") == nil && c.script.selected.runner == c.script.runner {
+		c.context.Intended, c.context.selectedAt = c.script.selected.cluster, c.script.selected.at
+	}
+}
+
+// selection is the last "confluent kafka cluster use" of a script.
+type selection struct {
+	// name is its argument, and cluster the [Context.Cluster] for that.
+	name, cluster string
+	runner        string
+	at            link.Offset
+}
+
 // named returns the [Context.Named] of a command of a tool.
 func (c *cli) named() string {
 	if c.confluentCLI {
-		return c.script.selected
+		return c.script.selected.name
 	}
 	return c.value("--bootstrap-server").String()
 }
@@ -200,7 +263,8 @@ func (s *script) skip(cmd *shellCommand) {
 		case toolOf(w) == "confluent":
 			if selectsCluster.MatchString(joinWords(words[i:])) {
 				s.logins++
-				s.selected = selectedCluster(words[i:])
+				name := selectedCluster(words[i:])
+				s.selected = selection{name: name, cluster: s.cluster(name), runner: s.runner + runnerOf(words[:i]), at: w.From}
 			}
 			return
 		}
@@ -227,14 +291,21 @@ func (f *found) turn(at ...link.Offset) { f.turns = append(f.turns, at...) }
 
 // numberStretches sets the [Context.Stretch] of all requests. Turns are those that reading has found.
 func (f *File) numberStretches(turns []link.Offset) {
-	if len(f.Items) < 2 && len(f.Operations)+len(f.Mirrors) == 0 {
+	if len(f.Items) < 2 && len(f.Operations)+len(f.Mirrors) == 0 && !slices.ContainsFunc(f.Items, func(i Item) bool { return i.context.selectedAt.IsValid() }) {
 		return
 	}
 
 	all := sync.OnceValue(func() []link.Offset { return slices.Sorted(slices.Values(append(f.Turns(), turns...))) })
+	stretchAt := func(at link.Offset) int {
+		n, _ := slices.BinarySearch(all(), at+1)
+		return n
+	}
 	number := func(c *context, start link.Offset) {
 		if !c.Declared || c.Guide {
-			c.Stretch, _ = slices.BinarySearch(all(), start+1)
+			c.Stretch = stretchAt(start)
+		}
+		if c.selectedAt.IsValid() && stretchAt(c.selectedAt) != c.Stretch { // another cluster may be selected by now
+			c.Intended = ""
 		}
 	}
 	for i := range f.Items {

@@ -27,6 +27,8 @@ type module struct {
 	inputs    map[string]value
 	// overridden has the resources that a file of overrides changes.
 	overridden map[string]bool
+	// clusters are the resources of Kafka clusters and clusterSources their data sources, by their names.
+	clusters, clusterSources map[string]fileBlock
 	// uses maps a block to those that it refers to, and providers are the blocks about the provider. Both are nil
 	// before their first use.
 	uses      map[string][]string
@@ -34,7 +36,10 @@ type module struct {
 }
 
 func newModule(files []*hclFile, inputs map[string]value) *module {
-	m := &module{files: files, inputs: inputs, locals: map[string]*hclFile{}, variables: map[string]declaration{}, overridden: map[string]bool{}}
+	m := &module{
+		files: files, inputs: inputs, locals: map[string]*hclFile{}, variables: map[string]declaration{}, overridden: map[string]bool{},
+		clusters: map[string]fileBlock{}, clusterSources: map[string]fileBlock{},
+	}
 	for _, f := range slices.Backward(files) {
 		for name := range f.locals {
 			m.locals[name] = f
@@ -43,6 +48,12 @@ func newModule(files []*hclFile, inputs map[string]value) *module {
 			if len(b.Labels) == 1 {
 				m.variables[b.Labels[0]] = declaration{f, b.Body}
 			}
+		}
+		for _, b := range f.resources(clusterResource) {
+			m.clusters[b.Labels[1]] = fileBlock{b, f}
+		}
+		for _, b := range f.blocks("data") {
+			m.addClusterSource(fileBlock{b, f})
 		}
 		if isOverride(f) {
 			for _, b := range f.resources("") {
@@ -99,9 +110,8 @@ func (s *scope) read(results map[*hclFile]*found, spare *budget) {
 	}
 	s.checkCreationOrder(halves)
 
-	links := &moduleLinks{named: map[string][]*Item{}, values: map[string]string{}}
+	links := newModuleLinks(halves)
 	for _, h := range halves {
-		links.add(h)
 		if result := results[h.file]; result != nil {
 			result.items = append(result.items, h.Item)
 		}
@@ -182,6 +192,13 @@ func (h *hclReader) link(b *hclsyntax.Block) half {
 	t.context.Excerpt = h.scope.overridden[resourceOf(b)]
 	t.context.Optional = optional
 	t.context.place(h.cluster(b, t.LocalCluster))
+
+	other, own := clusterBlocks(t.mode)
+	if t.mode.Known() && !t.context.Excerpt {
+		t.context.Intended = h.intended(b, t.n.Get(own).First().Get("id"))
+		t.context.Other = h.intended(b, t.n.Get(other).First().Get("id"))
+		t.context.Types = h.clusterTypes(t.n.Get(own).First().Get("id"))
+	}
 	return half{t, h.hclFile, resourceOf(b)}
 }
 
@@ -204,16 +221,41 @@ type moduleLinks struct {
 	named map[string][]*Item
 	// values maps references to fields of links to their values.
 	values map[string]string
+	// intended maps references to the ids in links to their [Context.Intended].
+	intended map[string]string
 }
 
-func (l *moduleLinks) add(h half) {
-	l.named[h.Name] = append(l.named[h.Name], &h.Item)
-	l.values["${"+h.resource+".link_name}"] = h.Name
-	for _, f := range h.n.Fields {
-		if id := f.Value.First().Get("id"); id.Scalar() {
-			l.values["${"+h.resource+"."+f.Name+"[0].id}"] = id.Text
+func newModuleLinks(halves []half) *moduleLinks {
+	l := &moduleLinks{named: map[string][]*Item{}, values: map[string]string{}, intended: map[string]string{}}
+	for _, h := range halves {
+		l.values["${"+h.resource+".link_name}"] = h.Name
+		for _, f := range h.n.Fields {
+			if id := f.Value.First().Get("id"); id.Scalar() {
+				l.values["${"+h.resource+"."+f.Name+"[0].id}"] = id.Text
+			}
 		}
+
+		other, own := clusterBlocks(h.mode)
+		l.intended["${"+h.resource+"."+own+"[0].id}"] = h.context.Intended
+		l.intended["${"+h.resource+"."+other+"[0].id}"] = h.context.Other
 	}
+
+	for _, h := range halves {
+		name := l.nameOf(h.Name) // a half may take it from the other half
+		l.named[name] = append(l.named[name], &h.Item)
+	}
+	return l
+}
+
+// onlyInstance matches the index in a reference to the name of a resource with count.
+var onlyInstance = regexp.MustCompile(`\[0\]\.link_name\}$`)
+
+// nameOf returns the name of the link that a text refers to, and any other text itself.
+func (l *moduleLinks) nameOf(text string) string {
+	for range 2 {
+		text = cmp.Or(l.values[onlyInstance.ReplaceAllString(text, ".link_name}")], text)
+	}
+	return text
 }
 
 // mirrorTopic reads a resource of a mirror topic.
@@ -226,10 +268,11 @@ func (h *hclReader) mirrorTopic(b *hclsyntax.Block, links *moduleLinks) []Operat
 
 	for i := range list {
 		o := &list[i]
-		o.Link = cmp.Or(links.values[o.Link], o.Link)
+		o.Link = links.nameOf(o.Link)
 		o.context.Links = links.named[o.Link]
 		o.context.Optional = optional
 		o.context.place(h.cluster(b, cmp.Or(links.values[o.LocalCluster], o.LocalCluster)))
+		o.context.Intended = cmp.Or(links.intended[o.LocalCluster], h.intended(b, n.Get("kafka_cluster").First().Get("id")))
 		h.borrowed.settleOperation(o)
 	}
 	return list

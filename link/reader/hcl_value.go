@@ -99,8 +99,9 @@ func copyNode(n *document.Node) *document.Node {
 	return c
 }
 
-// local returns the value of local.NAME or var.NAME, or of a part of it; nil if it is unknown. The default of a
-// variable that may get another value counts only if it is an object, and then it may have more members.
+// local returns the value of local.NAME or var.NAME, of a part of it, or of the id of a cluster's data source; nil if it
+// is unknown. The default of a variable that may get another value counts only if it is an object, and then it may have
+// more members.
 func (h *hclReader) local(e hclsyntax.Expression) *document.Node {
 	t, ok := e.(*hclsyntax.ScopeTraversalExpr)
 	if !ok || len(t.Traversal) < 2 {
@@ -108,14 +109,20 @@ func (h *hclReader) local(e hclsyntax.Expression) *document.Node {
 	}
 
 	v, certain := h.lookUp(t.Traversal.RootName(), stepName(t.Traversal[1]))
+	steps := t.Traversal[2:]
+	if id, found := h.idOfDataSource(t.Traversal); found {
+		v, certain, steps = id, true, nil
+	}
 	n := h.evaluate(v)
-	for _, step := range t.Traversal[2:] {
+	for _, step := range steps {
 		n = n.Get(stepName(step))
 	}
 
 	switch {
 	case n == nil:
 		return nil
+	case t.Traversal.RootName() == "data" && (!n.Scalar() || n.Text == "" || strings.Contains(n.Text, "${")):
+		return nil // the reference is as good a name as another expression
 	case !certain && (n.Kind != document.MapKind || len(n.Fields) == 0):
 		return nil
 	case !certain:

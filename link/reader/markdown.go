@@ -3,6 +3,7 @@ package reader
 import (
 	"bytes"
 	"cmp"
+	"path"
 	"regexp"
 	"slices"
 	"strings"
@@ -20,6 +21,12 @@ type block struct {
 	file string
 	// adds is set if the block shows only lines that are added to the file.
 	adds bool
+	// inline is set for a command in running text.
+	inline bool
+	// written is set if it is no block, but the text of a file that a command writes.
+	written bool
+	// partial is set if a command that was not read may add to it.
+	partial bool
 	// begin and end are the indexes of its fences in the document.
 	begin, end int
 }
@@ -29,9 +36,19 @@ var (
 	fence = regexp.MustCompile("(?m)^([ \t>]*(?:(?:[-*+]|[0-9]+[.)])[ \t]+)*)(`{3,}|~{3,})([^`\r\n]*)\r?\n")
 	// writesFile matches a block that begins with a command that writes a file.
 	writesFile = regexp.MustCompile(`^(?:\s*#.*\n)*\s*(?:\$ )?(?:sudo )?(?:cat|tee|echo|printf)[ <>]`)
+	// runsCommand matches a block that is no manifest or module, whatever its language says: it begins with a command, or
+	// has one with a here-document.
+	runsCommand = regexp.MustCompile(`^(?:\s*#.*\n)*\s*` + usualCommand + `(?: +[^\s=:{]|<<|>)|\n` + usualCommand + `(?: .*)?<<`)
+	// codeSpan matches a text in back quotes on one line.
+	codeSpan = regexp.MustCompile("`([^`\n]+)`")
+	// spelledOut matches a command that names its link and has configs or an address, unlike the mention of a command.
+	spelledOut = regexp.MustCompile(`(?:link create +[^\s-]|--link(?:-name)?[ =]+[^\s-]).*--(?:config(?:-file)?|\w+-bootstrap-server)[ =]+[^\s-]|--config(?:-file)?[ =]+[^\s-].*--link[ =]+[^\s-]`)
 	// fileTitle matches the name of a file in the line before a block, or after its language.
 	fileTitle = regexp.MustCompile("(?:^|[\\s`\"'*(=:])([\\w./-]*\\w\\.(?:properties|config|conf|cfg|json|txt|ya?ml))(?:$|[\\s`\"'*):,.])")
 )
+
+// usualCommand is a pattern for the beginning of a command that a guide runs with a definition.
+const usualCommand = `(?:\$ )?(?:sudo )?(?:cat|tee|echo|printf|envsubst|kubectl|k|oc|docker|helm|confluent|curl|kafka-[\w.-]+)`
 
 // languages maps the language after a fence to a format.
 var languages = map[string]Format{
@@ -41,13 +58,15 @@ var languages = map[string]Format{
 	"powershell": CLI, "pwsh": CLI, "ps1": CLI, "cmd": CLI, "bat": CLI, "dockerfile": CLI, "makefile": CLI,
 }
 
-// codeBlocks lists the code blocks of a document in a format that may be about links.
+// codeBlocks lists the code blocks of a document in a format that may be about links, and the commands between them that
+// create links.
 func codeBlocks(data []byte) (list []block) {
 	for at := 0; ; {
 		m := fence.FindSubmatchIndex(data[at:])
 		if m == nil {
-			return list
+			return append(list, inlineCommands(data, at, len(data))...)
 		}
+		list = append(list, inlineCommands(data, at, at+m[0])...)
 		before, start := data[:at+m[0]], at+m[1]
 		indent, sign, info := m[3]-m[2], string(data[at+m[4]:at+m[5]]), string(data[at+m[6]:at+m[7]])
 		b := block{Fragment: &document.Fragment{From: link.At(min(start, len(data)-1))}, begin: len(before)}
@@ -67,7 +86,7 @@ func codeBlocks(data []byte) (list []block) {
 		if b.format = languages[strings.TrimRight(language, "}")]; b.format == "" || b.format == JSON {
 			b.format = formatOfContent(b.Text)
 		}
-		if b.format != CFK && b.format != Terraform && writesFile.Match(b.Text) {
+		if b.format != CFK && b.format != Terraform && writesFile.Match(b.Text) || b.format != "" && runsCommand.Match(b.Text) {
 			b.format = CLI
 		}
 		b.end = at
@@ -86,42 +105,55 @@ func codeBlocks(data []byte) (list []block) {
 	}
 }
 
+// inlineCommands returns the commands in back quotes that create links, in a part of a document without code blocks.
+func inlineCommands(data []byte, from, to int) (list []block) {
+	if !bytes.Contains(data[from:to], []byte("create")) {
+		return nil
+	}
+
+	for _, m := range codeSpan.FindAllSubmatchIndex(data[from:to], -1) {
+		text := document.Whole(data).Sub(from+m[2], from+m[3])
+		if mentionsCreate(text.Text) && spelledOut.Match(text.Text) {
+			list = append(list, block{Fragment: text, format: CLI, inline: true, begin: from + m[0], end: from + m[1]})
+		}
+	}
+	return list
+}
+
+// aboutLinks reports whether a block is about links, or writes a file that may be.
+func (b block) aboutLinks() bool {
+	if AboutLinks("", b.Text, b.format) {
+		return true
+	}
+	return b.format == CLI && bytes.ContainsAny(b.Text, "<>") && (linkSetting.Match(b.Text) || aboutProperties("", b.Text))
+}
+
+// linkSetting matches words that only the definition of a link has, wherever they stand in a command.
+var linkSetting = regexp.MustCompile(`\b(?:link\.mode|connection\.mode|(?:source|destination|remote)_cluster_id|` + linkResource + `)\b`)
+
 // markdown reads the code blocks of a document. All blocks with commands are one script. Each other block is a
 // separate text, unless it shows a file that a command reads.
 func (f *found) markdown(data []byte) {
 	f.none = "no code block of the file defines a link"
 	s := newScript(f)
 	list := codeBlocks(data)
-	end := 0 // of the last block with commands
-	for _, b := range list {
-		switch {
-		case b.format == CLI:
-			if !continues(data[end:b.begin]) {
-				f.turn(link.At(b.begin))
-			}
-			for _, at := range otherWayComment.FindAllIndex(b.Text, -1) {
-				f.turn(b.Place(at[0]))
-			}
-			s.read(b.Fragment, 0, false)
-			end = b.end
-		case b.file != "":
-			s.write(&document.Fragment{Text: []byte(b.file), From: b.From}, b.Fragment.Without(ellipsisLine.FindAllIndex(b.Text, -1)), false)
-			name, _ := s.path(b.file)
-			s.open[name] = b.adds
-		}
-	}
+	written := s.readGuide(data, list)
+
+	passesFilter := false // whether a command adds a filter to a file that was not read
 	for i := range f.items {
 		item := &f.items[i]
 		item.format = CLI
 		item.context.Excerpt = item.context.Excerpt || !namesOtherCluster(item)
+		passesFilter = passesFilter || item.unread != "" && slices.ContainsFunc(item.flags, isFilterFlag)
 	}
 
-	for _, b := range list {
+	for _, b := range slices.Concat(list, written) {
 		name, _ := s.path(b.file)
-		usedByCommand := b.file != "" && s.settings[name]
-		if b.format != CLI && !usedByCommand && AboutLinks("", b.Text, b.format) {
-			f.definitionBlock(b)
+		if b.format == CLI || b.file != "" && (s.settings[name] || b.written && s.used[name]) || !AboutLinks("", b.Text, b.format) {
+			continue
 		}
+		b.partial = b.written || b.format == Properties && (passesFilter || s.isOnDisk(name))
+		f.definitionBlock(b)
 	}
 
 	for i := range f.items {
@@ -133,6 +165,73 @@ func (f *found) markdown(data []byte) {
 	for i := range f.mirrors {
 		f.mirrors[i].context.Guide = true
 	}
+}
+
+// readGuide reads the blocks with commands as one script, in which the other blocks are files. It returns the files that
+// the commands write.
+func (s *script) readGuide(data []byte, list []block) (written []block) {
+	end := 0 // of the last block with commands
+	for _, b := range list {
+		switch {
+		case b.inline:
+			s.readInline(b)
+		case b.format == CLI:
+			if !continues(data[end:b.begin]) {
+				s.turn(link.At(b.begin))
+			}
+			for _, at := range otherWayComment.FindAllIndex(b.Text, -1) {
+				s.turn(b.Place(at[0]))
+			}
+			s.changed = nil
+			s.read(b.Fragment, 0, false)
+			written = append(written, s.writtenBy(b)...)
+			end = b.end
+		case b.file != "":
+			s.write(&document.Fragment{Text: []byte(b.file), From: b.From}, b.Without(ellipsisLine.FindAllIndex(b.Text, -1)), false)
+			name, _ := s.path(b.file)
+			s.open[name] = b.adds
+		}
+	}
+	return written
+}
+
+// readInline reads a command in running text, which may be shortened and is no certain step.
+func (s *script) readInline(b block) {
+	first := len(s.items)
+	s.turn(link.At(b.begin), link.At(b.end-1))
+	s.read(b.Fragment, 0, false)
+	for i := first; i < len(s.items); i++ {
+		s.items[i].context.Excerpt = true
+	}
+}
+
+// writtenBy returns the files that a block has just written, as far as they may be definitions. Manifests were read with
+// the block.
+func (s *script) writtenBy(b block) (list []block) {
+	slices.Sort(s.changed)
+	for _, name := range slices.Compact(s.changed) {
+		text := s.files[name]
+		if text == nil || text.File != "" || len(text.Text) == 0 || s.budget.take(text) == nil {
+			continue
+		}
+
+		text, _ = s.filled(text, inLines.FindAllSubmatchIndex(text.Text, -1))
+		format := cmp.Or(FormatOf(name, text.Text), formatOfContent(text.Text))
+		if format == JSON && inJSON(text.Text) != nil { // it is no JSON until the shell has filled it in
+			continue
+		}
+		if format == Properties || format == JSON || format == Terraform {
+			list = append(list, block{Fragment: text, format: format, file: name, written: true, begin: b.begin, end: b.end})
+		}
+	}
+	return list
+}
+
+func isFilterFlag(flag string) bool { return strings.Contains(flag, "-filters-json") }
+
+// isOnDisk reports whether the folder has a file that a guide shows. That file is the definition, or a part of one.
+func (s *script) isOnDisk(name string) bool {
+	return name != "." && (s.disk.read(name) != nil || s.disk.read(s.disk.up+name) != nil || len(s.disk.find(path.Base(name))) > 0)
 }
 
 var ellipsisLine = regexp.MustCompile(`(?m)^[ \t]*(?:\.\.\.|…)[ \t]*\r?$`)
@@ -153,7 +252,9 @@ func (f *found) definitionBlock(b block) {
 	b.Fragment = b.Without(b.omissions())
 	inner := &found{budget: f.budget, settings: map[string]bool{}}
 	inner.read(b.Text, b.format)
-	f.turn(link.At(b.begin), link.At(b.end))
+	if !b.written {
+		f.turn(link.At(b.begin), link.At(b.end))
+	}
 
 	for i := range inner.items {
 		item := &inner.items[i]
@@ -166,7 +267,7 @@ func (f *found) definitionBlock(b block) {
 		item.relocated(b.Origin)
 		item.Start, item.format = cmp.Or(item.Start, b.From), b.format
 		lacksField := slices.ContainsFunc(item.Findings, func(f link.Finding) bool { return f.Code == codes.MissingField })
-		item.context.Excerpt = shortened || b.adds || lacksField || !looksWhole(item)
+		item.context.Excerpt = shortened || b.adds || b.partial || lacksField || !looksWhole(item)
 		f.items = append(f.items, *item)
 	}
 	for i := range inner.operations {

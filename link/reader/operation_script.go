@@ -121,6 +121,7 @@ func (s *script) confluentArguments(c *cli, does *contract.Command) {
 	switch {
 	case does.Operation == link.OpCreateLink:
 		c.confluent()
+		c.context.Other = s.otherCluster(c.otherCluster(), true)
 		s.items = append(s.items, c.Item)
 	case does.Operation == DeleteTopic:
 		s.deleteTopics(c, c.words...)
@@ -158,6 +159,7 @@ func (s *script) platformCommand(tool string, name *document.Fragment, args []*d
 	switch topics := c.value("--topics", "--mirror-topic"); {
 	case does.Operation == link.OpCreateLink:
 		c.clusterLinks()
+		c.context.Other = s.otherCluster(exact(c.Request, "bootstrap.servers"), false)
 		s.items = append(s.items, c.Item)
 	case does.Operation == DeleteTopic:
 		s.deleteTopics(c, c.value("--topic"))
@@ -194,6 +196,7 @@ func (s *script) unknown(start, at link.Offset, detail, cure string) {
 
 // changes adds the configs that a command sets or deletes.
 func (c *cli) changes(o *Operation) {
+	c.findForwarded()
 	c.settings("--add-config", "--config-file", "--add-config-file")
 	for _, f := range c.Request.Configs {
 		o.Changes = append(o.Changes, link.ConfigChange{

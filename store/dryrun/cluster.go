@@ -14,6 +14,8 @@ import (
 // request says where and when a request of the file is sent.
 type request struct {
 	cluster identity.Cluster
+	// intended is the probable cluster, on which only a warning may rest.
+	intended identity.Cluster
 	// written is the cluster as the file names it, empty if it doesn't.
 	written         string
 	at              link.Offset
@@ -22,7 +24,7 @@ type request struct {
 }
 
 func newRequest(c reader.Context, written string, at link.Offset) request {
-	return request{cluster: identity.Cluster(c.Cluster), written: written, at: at, stretch: c.Stretch, declared: c.Declared, guide: c.Guide}
+	return request{cluster: identity.Cluster(c.Cluster), intended: identity.Cluster(c.Intended), written: written, at: at, stretch: c.Stretch, declared: c.Declared, guide: c.Guide}
 }
 
 // hasPlaceholder reports whether a name of a link, a topic or a cluster is filled in later.

@@ -66,6 +66,7 @@ func (w *world) define(item *reader.Item) *half {
 	if item.Name == "" || hasPlaceholder(item.Name) || len(w.halves[item.Name]) == maxSameName {
 		w.unnamed = true
 	}
+	w.nameless = w.nameless || item.Name == ""
 	h := w.half(item)
 	if item.Name == "" || len(w.halves[item.Name]) == maxSameName {
 		return h
@@ -133,19 +134,24 @@ func (w *world) checkInboundIsFirst(h *half, at link.Offset) {
 	}
 }
 
-// candidates returns the halves that an operation may be about.
-func (w *world) candidates(o *operation) (list []*half) {
-	halves := w.halves[o.Link]
-	if ofModule := o.Context().Links; ofModule != nil {
-		halves = nil
-		for _, item := range ofModule[:min(len(ofModule), maxSameName)] {
-			h := w.half(item)
-			h.exists = true
-			halves = append(halves, h)
-		}
+// named returns the halves with the name of an operation's link. Those of its Terraform module exist before it.
+func (w *world) named(o *operation) (halves []*half) {
+	ofModule := o.Context().Links
+	if ofModule == nil {
+		return w.halves[o.Link]
 	}
 
-	for _, h := range halves {
+	for _, item := range ofModule[:min(len(ofModule), maxSameName)] {
+		h := w.half(item)
+		h.exists = true
+		halves = append(halves, h)
+	}
+	return halves
+}
+
+// candidates returns the halves that an operation may be about.
+func (w *world) candidates(o *operation) (list []*half) {
+	for _, h := range w.named(o) {
 		if h.exists && w.mayShare(o.request, h.request) {
 			list = append(list, h)
 		}

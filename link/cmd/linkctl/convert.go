@@ -250,6 +250,8 @@ func pick(list []*lint.Definition, item int, to reader.Format, named bool) ([]*l
 		}
 	}
 	switch n := len(list); {
+	case n == 0:
+		return nil, errors.New("no definition found")
 	case item >= n:
 		return nil, fmt.Errorf("there is no definition %d: the file has %s, counted from 0", item, plural(n, "definition"))
 	case item >= 0:

@@ -26,7 +26,8 @@ cycle, and two mirrors that copy the same topic to one cluster.
 
 It reports only problems between links, each with a topic or group as an example and its path
 from cluster to cluster. To find the problems of each definition, use check. A definition that
-can't be read completely is an error. FILE has the same meaning as for check.
+can't be read completely is an error. FILE has the same meaning as for check; in a directory,
+files that only operate on links are skipped.
 
 ` + leaveOutHelp
 

@@ -33,7 +33,7 @@ func (g *graph) check(o *options, at locals) {
 			mirrors = append(mirrors, i)
 		default:
 			places = append(places, i)
-			defs = append(defs, *o.ForValidate(d, at.of(d)))
+			defs = append(defs, withProbableMode(o.ForValidate(d, at.of(d))))
 		}
 	}
 	g.links = validate.GraphOf(defs)
@@ -48,7 +48,7 @@ func (g *graph) check(o *options, at locals) {
 			l.Mirrors = append(l.Mirrors, cmp.Or(m.SourceName, strings.TrimPrefix(m.Name, l.Prefix)))
 		}
 	}
-	for _, p := range validate.Graph(g.links) {
+	for _, p := range validate.Graph(g.withoutRepeats()) {
 		d := g.list[number(p.Pointer)]
 		p.Offset = d.Start()
 		if c := d.Item.Request.Lookup(p.Key); c != nil {
@@ -60,6 +60,45 @@ func (g *graph) check(o *options, at locals) {
 	for _, d := range g.list {
 		o.Suppress(d)
 	}
+}
+
+// withProbableMode returns a definition with the mode that its cluster id fits, if the real one was not read. Otherwise
+// the graph would lack a link that copies from that cluster in any mode.
+func withProbableMode(d *validate.Definition) validate.Definition {
+	r := d.Request
+	if d.Unknown != "*" || r.Lookup("link.mode") != nil || r.SourceClusterID+r.RemoteClusterID == "" {
+		return *d
+	}
+
+	mode := link.ModeDestination
+	if r.RemoteClusterID != "" {
+		mode = link.ModeBidirectional
+	}
+	d.Request = r.Clone()
+	d.Request.Configs = append(d.Request.Configs, link.Config{Name: "link.mode", Value: link.NewSecret(string(mode)), Index: len(r.Configs)})
+	return *d
+}
+
+// withoutRepeats returns the links except those of guides that have the name and the cluster of another one. A guide
+// shows links that other files create, or one link in several ways.
+func (g *graph) withoutRepeats() []validate.GraphLink {
+	inGuide := func(l validate.GraphLink) bool { return g.list[number(l.At)].Item.Context().Guide }
+	seen := map[[2]string]bool{}
+	for _, l := range g.links {
+		if !inGuide(l) {
+			seen[[2]string{l.Name, l.To}] = true
+		}
+	}
+
+	var kept []validate.GraphLink
+	for _, l := range g.links {
+		half := [2]string{l.Name, l.To}
+		if !inGuide(l) || !seen[half] {
+			kept = append(kept, l)
+		}
+		seen[half] = true
+	}
+	return kept
 }
 
 // number returns the index with which a pointer of the graph begins.

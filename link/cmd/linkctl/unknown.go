@@ -30,7 +30,11 @@ func unread(d *lint.Definition) string {
 func unknowns(list []*lint.Definition) (all []jsonUnknown) {
 	for _, d := range list {
 		r := d.Item.Request
-		if reason := unread(d); reason != "" && (r == nil || r.Lookup("link.mode") == nil || r.Lookup("connection.mode") == nil) {
+		reason := unread(d)
+		if reason == "" && d.Item.Unknown() == "*" && !d.Item.Context().Excerpt && r.Lookup("link.mode") == nil {
+			reason = "configs unknown: a part of the definition was not read"
+		}
+		if reason != "" && (r == nil || r.Lookup("link.mode") == nil || r.Lookup("connection.mode") == nil) {
 			all = append(all, jsonUnknown{filename(d.Name), d.Item.Index, reason, placeOf(d, d.Item.Start)})
 		}
 	}
