@@ -1,10 +1,13 @@
 package servertest
 
 import (
+	"fmt"
+	"iter"
+	"maps"
+	"math/rand/v2"
 	"slices"
 
-	"pgregory.net/rapid"
-
+	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/trace"
@@ -14,175 +17,409 @@ type object = map[string]any
 
 func body(o object) []byte { return []byte(text(o)) }
 
-type drawing struct {
-	t *rapid.T
-	o *Options
-	// here is the cluster that gets the call, 0 or 1.
-	here int
-	// near is the link or topic that the call is about, if it exists already.
-	near thing
+// The names are parts of each other, so that a search by a prefix or a part finds too much.
+var (
+	topics    = []string{"T", "T2", "aT", "U", "p.T", "_confluent-T"}
+	linkNames = []string{mainLink, "L2", "l", "M-1_b"}
+	prefixes  = []string{"p.", "q-"}
+	patterns  = []string{".*", ".*", "T", "T.*", ".*T", "T.", "T|U", `p\..*`, "[^T].*", "t", "none", "(", "*"}
+	linkIDs   = []string{"AAAAAAAAQACAAAAAAAAAAQ", "AAAAAAAAQACAAAAAAAAAAg"}
+)
+
+const (
+	// mainLink is the link that most sequences begin with.
+	mainLink = "L"
+	// dormantLink stays paused and is never checked against the other cluster, so it can have any login.
+	dormantLink = "V"
+	// crowd is more mirror topics than a page of the store has.
+	crowd = 105
+)
+
+// drawer draws the calls of a run. It looks at the model, so that most calls are about things that exist. Its choices
+// are uniform, while rapid prefers the first alternative of each.
+type drawer struct {
+	rand  *rand.Rand
+	opts  *Options
+	admin bool
+	// tried counts how often each verb has met each situation.
+	tried map[situation]int
+	// keysLeft are the keys of the table that have not had their turn yet.
+	keysLeft []link.Key
+
+	// model and home belong to the current sequence. home is the cluster with the first mirror topics.
+	model *model
+	home  string
 }
 
-func (d *drawing) one(what string, of ...string) string {
-	return rapid.SampledFrom(of).Draw(d.t, what)
+func newDrawer(seed uint64, o *Options, admin bool) *drawer {
+	return &drawer{rand: rand.New(rand.NewPCG(seed, 0)), opts: o, admin: admin, tried: map[situation]int{}}
 }
 
-func (d *drawing) link() string {
-	if d.near.link != "" {
-		return d.near.link
+func pick[T any](d *drawer, of ...T) T { return of[d.rand.IntN(len(of))] }
+
+func (d *drawer) chance(percent int) bool { return d.rand.IntN(100) < percent }
+
+func (d *drawer) other(cluster string) string {
+	return d.opts.Clusters[1-slices.Index(d.opts.Clusters[:], cluster)]
+}
+
+// script yields calls. Each is made before the next is drawn.
+type script func(*model) iter.Seq[store.Call]
+
+// sequence returns an opening, so many random calls, and then reads of everything.
+func (d *drawer) sequence(opening func() []store.Call, length int) script {
+	return func(m *model) iter.Seq[store.Call] {
+		return func(yield func(store.Call) bool) {
+			d.model, d.home = m, pick(d, d.opts.Clusters[:]...)
+			all := func(calls ...store.Call) bool {
+				return !slices.ContainsFunc(calls, func(call store.Call) bool { return !yield(call) })
+			}
+
+			for _, call := range opening() {
+				if !all(d.withDryRun(call, 15)...) {
+					return
+				}
+			}
+			for range length {
+				if !all(d.withDryRun(d.call(), 25)...) {
+					return
+				}
+			}
+			all(d.allReads()...)
+		}
 	}
-	return d.one("link", "L", "L", "M", "none")
 }
 
-func (d *drawing) topic() string {
-	if d.near.topic != "" {
-		return d.near.topic
+// withDryRun returns a call, and with a chance its dry run before it.
+func (d *drawer) withDryRun(call store.Call, percent int) []store.Call {
+	_, verb := call.Operation.Verb()
+	has := verb || call.Operation == link.OpCreateLink || call.Operation == link.OpDeleteLink || call.Operation == link.OpAlterConfigs
+	if !has || !d.chance(percent) {
+		return []store.Call{call}
 	}
-	return d.one("topic", topics...)
+
+	dry := call
+	dry.Query = map[string][]string{}
+	maps.Copy(dry.Query, call.Query)
+	dry.Query[link.ParamValidateOnly] = []string{"true"}
+	return []store.Call{dry, call}
 }
 
-var topics = []string{"T", "T", "p.T", "U"}
+// opening returns the first calls of a sequence: mostly topics, a link of any shape, and mirror topics.
+func (d *drawer) opening() (list []store.Call) {
+	switch n := d.rand.IntN(100); {
+	case n < 5:
+		return nil
+	case n < 20:
+		return []store.Call{d.createDormantLink(d.home)}
+	}
 
-// flags draws query parameters that are usually absent.
-func (d *drawing) flags(names ...string) map[string][]string {
+	source := d.other(d.home)
+	names := slices.Clone(topics)
+	d.rand.Shuffle(len(names)-1, func(i, j int) { names[i+1], names[j+1] = names[j+1], names[i+1] })
+	names = names[:2+d.rand.IntN(2)]
+	for _, name := range names {
+		list = append(list, createTopic(source, name, 1+d.rand.IntN(3)))
+	}
+
+	here, there := thing{cluster: d.home, link: mainLink}, thing{cluster: source, link: mainLink}
+	features := d.features(here)
+	halves := pick(d, shapes...)
+	first, second := d.half(here, halves[0], features), d.half(there, halves[1], d.features(there))
+	switch {
+	case halves[1] == (role{}):
+		list = append(list, first.call())
+	case halves[1].inbound:
+		list = append(list, second.call(), first.call())
+	default:
+		list = append(list, first.call(), second.call())
+	}
+
+	for _, name := range names[:1+d.rand.IntN(len(names))] {
+		list = append(list, createMirror(here, object{"source_topic_name": name}))
+	}
+	if d.chance(15) {
+		list = append(list, createMirror(there, object{"source_topic_name": "B"}))
+		list = slices.Insert(list, 0, createTopic(d.home, "B", 2))
+	}
+	return append(list, d.prelude(here, there, names[0])...)
+}
+
+// prelude returns calls that lead to a situation which random calls rarely reach.
+func (d *drawer) prelude(here, there thing, topic string) []store.Call {
+	verb := func(at thing, verb link.Verb) store.Call {
+		call := verbCall(at, verb, object{"mirror_topic_names": []string{topic}})
+		if verb == link.TruncateAndRestore {
+			call.Query = d.flags(50, link.ParamPartitions)
+		}
+		return call
+	}
+	pause := func(at thing) store.Call {
+		return store.Call{Operation: link.OpAlterConfig, Cluster: at.cluster, Link: at.link, Config: pausedKey, Body: body(object{"value": "true"})}
+	}
+	removeOtherHalf := store.Call{Operation: link.OpDeleteLink, Cluster: there.cluster, Link: there.link}
+	reverse := pick(d, link.ReverseAndStart, link.ReverseAndPause)
+
+	return pick(d, nil, nil, nil,
+		[]store.Call{verb(here, link.Failover)},
+		[]store.Call{verb(here, link.Failover), verb(there, link.TruncateAndRestore)},
+		[]store.Call{verb(here, pick(d, link.Failover, link.Promote)), verb(there, link.TruncateAndRestore)},
+		[]store.Call{verb(here, reverse)},
+		[]store.Call{pause(pick(d, here, there)), verb(here, pick(d, link.Promote, reverse))},
+		[]store.Call{removeOtherHalf, verb(here, link.Promote)},
+		[]store.Call{{Operation: trace.OpDeleteTopic, Cluster: there.cluster, Topic: topic}},
+	)
+}
+
+// crowdedOpening creates a link with many mirror topics, and pauses and resumes all of them.
+func (d *drawer) crowdedOpening() []store.Call {
+	here := thing{cluster: d.home, link: mainLink}
+	list := []store.Call{d.half(here, role{mode: link.ModeDestination}, nil).call()}
+	var names []string
+	for i := range crowd {
+		name := fmt.Sprint("T", i)
+		names = append(names, name)
+		list = append(list, createTopic(d.other(d.home), name, 1), createMirror(here, object{"source_topic_name": name}))
+	}
+	return append(list,
+		verbCall(here, link.Pause, object{"mirror_topic_name_pattern": ".*"}),
+		verbCall(here, link.Resume, object{"mirror_topic_names": names}),
+	)
+}
+
+// call draws any call.
+func (d *drawer) call() store.Call {
+	if d.admin && d.chance(30) {
+		return d.changeData()
+	}
+
+	at := d.link()
+	kinds := callKinds
+	if at.link == dormantLink {
+		kinds = dormantCallKinds
+	}
+
+	call := pick(d, kinds...)(d, at)
+	if call.Body != nil && call.Operation != trace.OpCreateTopic && d.chance(3) {
+		call.Body = []byte(pick(d, `{`, `{}`))
+	}
+	return call
+}
+
+// callKind draws a call, about a half if it needs one.
+type callKind func(*drawer, thing) store.Call
+
+func times(n int, kind callKind) []callKind { return slices.Repeat([]callKind{kind}, n) }
+
+var (
+	callKinds = slices.Concat(
+		times(10, (*drawer).verb), times(6, (*drawer).changeConfigs), times(2, (*drawer).read), times(3, (*drawer).createLink),
+		times(2, (*drawer).createMirror), times(1, (*drawer).createTopic), times(1, (*drawer).deleteTopic), times(1, (*drawer).deleteLink),
+	)
+	dormantCallKinds = slices.Concat(
+		times(10, (*drawer).changeConfigs), times(2, (*drawer).read), times(2, (*drawer).createLink), times(1, (*drawer).deleteLink),
+	)
+)
+
+func (d *drawer) createTopic(at thing) store.Call {
+	return createTopic(at.cluster, pick(d, topics...), 1+d.rand.IntN(3))
+}
+
+func (d *drawer) deleteTopic(thing) store.Call {
+	cluster := pick(d, d.opts.Clusters[:]...)
+	return store.Call{Operation: trace.OpDeleteTopic, Cluster: cluster, Topic: d.topicOf(cluster)}
+}
+
+func (d *drawer) deleteLink(at thing) store.Call {
+	call := store.Call{Operation: link.OpDeleteLink, Cluster: at.cluster, Link: at.link, Query: d.flags(5, link.ParamValidateOnly)}
+	if force := pick(d, "", "false", "true", "true"); force != "" {
+		call.Query[link.ParamForce] = []string{force}
+	}
+	return call
+}
+
+// link draws a half: mostly one that exists, and of those mostly one with mirror topics.
+func (d *drawer) link() thing {
+	links := sorted(d.model.links)
+	if len(links) == 0 || d.chance(6) {
+		return thing{cluster: pick(d, d.opts.Clusters[:]...), link: pick(d, linkNames...)}
+	}
+	if mirrors := sorted(d.model.mirrors); len(mirrors) > 0 && d.chance(45) {
+		at := pick(d, mirrors...)
+		return thing{cluster: at.cluster, link: at.link}
+	}
+	return pick(d, links...)
+}
+
+// topicOf draws the name of a topic, mostly one that the cluster has.
+func (d *drawer) topicOf(cluster string) string {
+	if existing := d.model.world.Topics(cluster); len(existing) > 0 && d.chance(85) {
+		return pick(d, existing...)
+	}
+	return pick(d, topics...)
+}
+
+// flags draws query parameters, each of which is true with a chance, and otherwise mostly absent.
+func (d *drawer) flags(percent int, names ...string) map[string][]string {
 	query := map[string][]string{}
 	for _, name := range names {
-		if value := d.one(name, "", "", "", "true", "false"); value != "" {
-			query[name] = []string{value}
+		if d.chance(percent) {
+			query[name] = []string{"true"}
+		} else if d.chance(25) {
+			query[name] = []string{"false"}
 		}
 	}
 	return query
 }
 
-func (d *drawing) at(call store.Call) store.Call {
-	call.Cluster = d.o.Clusters[d.here]
-	return call
+func createTopic(cluster, name string, partitions int) store.Call {
+	return store.Call{Operation: trace.OpCreateTopic, Cluster: cluster, Body: body(object{"topic_name": name, "partitions_count": partitions})}
 }
 
-// opening returns the first calls: none, or the creation of a link and a mirror topic.
-func opening(t *rapid.T, o *Options) []store.Call {
-	here, there := drawing{t: t, o: o}, drawing{t: t, o: o, here: 1}
-	list := []store.Call{
-		there.at(store.Call{Operation: trace.OpCreateTopic, Body: body(object{"topic_name": "T", "partitions_count": 1})}),
-		there.at(there.half("BIDIRECTIONAL")), here.at(here.half("BIDIRECTIONAL")),
-		here.at(store.Call{Operation: link.OpCreateMirror, Link: "L", Body: body(object{"source_topic_name": "T"})}),
-		here.at(store.Call{Operation: link.OpAlterConfig, Link: "L", Config: "cluster.link.paused", Body: body(object{"value": "true"})}),
+func createMirror(at thing, request object) store.Call {
+	return store.Call{Operation: link.OpCreateMirror, Cluster: at.cluster, Link: at.link, Body: body(request)}
+}
+
+func (d *drawer) createMirror(at thing) store.Call {
+	source := d.topicOf(d.other(at.cluster))
+	request := object{"source_topic_name": source}
+	if d.chance(40) {
+		right := d.model.links[at].Prefix + source
+		request["mirror_topic_name"] = pick(d, right, right, source, "p."+source, "U", "a/b")
 	}
-	return list[:rapid.SampledFrom([]int{0, 4, 4, 5}).Draw(t, "opening")]
-}
-
-// half returns the call that creates a half of link L. The half that a SOURCE half
-// connects to is INBOUND.
-func (d *drawing) half(mode string, configs ...string) store.Call {
-	if mode == "INBOUND" {
-		configs = append(configs, "link.mode", "DESTINATION", "connection.mode", mode)
-	} else {
-		configs = append(append(configs, "link.mode", mode, "bootstrap.servers", d.o.Bootstrap[1-d.here]), d.o.Configs...)
+	if d.chance(15) {
+		request["replication_factor"] = pick(d, 1, 1, -2)
 	}
-	req := link.NewCreateRequest(configs...)
-	req.SetRemote(link.Mode(mode), d.o.Clusters[1-d.here])
-	return store.Call{Operation: link.OpCreateLink, Query: map[string][]string{"link_name": {"L"}}, Body: req.AppendJSON(nil)}
+	if d.chance(15) {
+		request["configs"] = []object{{"name": "segment.ms", "value": "3600000"}}
+	}
+	return createMirror(at, request)
 }
 
-// calls draws a call, mostly about an existing link or topic.
-func calls(o *Options, there []thing) *rapid.Generator[store.Call] {
-	return rapid.Custom(func(t *rapid.T) store.Call {
-		d := drawing{t: t, o: o, here: rapid.IntRange(0, 1).Draw(t, "cluster")}
-		if len(there) > 0 && d.one("about", "it", "it", "it", "any") == "it" {
-			d.near = rapid.SampledFrom(there).Draw(t, "thing")
-			d.here = slices.Index(o.Clusters[:], d.near.cluster)
+// situation is what decides about a verb for a topic.
+type situation struct {
+	verb              link.Verb
+	mode              link.Mode
+	link, topic, peer fsm.State
+}
+
+func verbCall(at thing, verb link.Verb, request object) store.Call {
+	return store.Call{Operation: link.Operation(verb), Cluster: at.cluster, Link: at.link, Body: body(request)}
+}
+
+// verb draws a verb for one topic, for a list or for a pattern.
+func (d *drawer) verb(at thing) store.Call {
+	verb, topic := pick(d, link.Verbs()...), d.topicOf(at.cluster)
+	if d.chance(70) {
+		at, verb, topic = d.rarestVerb(at, verb, topic)
+	}
+
+	names := []string{topic}
+	request := object{"mirror_topic_names": names}
+	switch n := d.rand.IntN(100); {
+	case n < 35:
+		for range 1 + d.rand.IntN(3) {
+			names = append(names, pick(d, d.topicOf(at.cluster), d.topicOf(at.cluster), d.topicOf(at.cluster), "none"))
 		}
-		return d.at(rapid.SampledFrom(callKinds).Draw(t, "way")(&d))
-	})
-}
-
-// callKinds are functions that return calls. Those that lead to new states are listed several times,
-// so they are drawn more often.
-var callKinds = []func(*drawing) store.Call{
-	(*drawing).verb, (*drawing).verb, (*drawing).verb, (*drawing).verb, (*drawing).verb, (*drawing).verb,
-	(*drawing).config, (*drawing).config, (*drawing).config, (*drawing).read, (*drawing).read,
-	(*drawing).createTopic, (*drawing).createLink, (*drawing).createMirror, (*drawing).remove,
-}
-
-func (d *drawing) createTopic() store.Call {
-	return store.Call{Operation: trace.OpCreateTopic, Body: body(object{"topic_name": d.one("topic", topics...), "partitions_count": 1})}
-}
-
-func (d *drawing) createLink() store.Call {
-	var configs []string
-	if prefix := d.one("prefix", "", "p.", "p.", "a/b"); prefix != "" {
-		configs = append(configs, "cluster.link.prefix", prefix)
+		d.rand.Shuffle(len(names), func(i, j int) { names[i], names[j] = names[j], names[i] })
+		request["mirror_topic_names"] = names
+	case n < 55:
+		request = object{"mirror_topic_name_pattern": pick(d, patterns...)}
+	case n < 58:
+		request["mirror_topic_name_pattern"] = ".*"
+	case n < 60:
+		request["mirror_topic_names"] = []string{}
 	}
-	if d.one("paused", "", "", "", "true") != "" {
-		configs = append(configs, "cluster.link.paused", "true")
-	}
-	call := d.half(d.one("mode", "BIDIRECTIONAL", "BIDIRECTIONAL", "DESTINATION", "SOURCE", "INBOUND", "SIDEWAYS"), configs...)
-	call.Query = d.flags(link.ParamValidateOnly, link.ParamValidateLink)
-	call.Query["link_name"] = []string{d.one("link", "L", "M", "N", "a b")}
-	return call
-}
 
-func (d *drawing) createMirror() store.Call {
-	o := object{"source_topic_name": d.one("source", topics...)}
-	if name := d.one("mirror topic", "", "", "", "p.T", "U"); name != "" {
-		o["mirror_topic_name"] = name
-	}
-	return store.Call{Operation: link.OpCreateMirror, Link: d.link(), Body: body(o)}
-}
-
-func (d *drawing) verb() store.Call {
-	verb := rapid.SampledFrom(link.Verbs()).Draw(d.t, "verb")
-	o := object{"mirror_topic_names": []string{d.topic()}}
-	if d.one("by", "name", "name", "pattern") == "pattern" {
-		o = object{"mirror_topic_name_pattern": d.one("pattern", ".*", "T", "p.*", "(")}
-	}
-	return store.Call{Operation: link.Operation(verb), Link: d.link(), Query: d.flags(link.ParamValidateOnly), Body: body(o)}
-}
-
-func (d *drawing) config() store.Call {
-	name, value := "cluster.link.paused", d.one("paused", "true", "false")
-	if d.one("config", "paused", "another") == "another" {
-		name = d.one("name", "metadata.max.age.ms", "metadata.max.age.ms", "metadata.max.age.ms", "no.such.key", "link.mode")
-		value = d.one("value", "30000", "60000", "soon")
-	}
-	call := store.Call{Link: d.link()}
-	switch d.one("how", "one", "many", "reset") {
-	case "one":
-		call.Operation, call.Config, call.Body = link.OpAlterConfig, name, body(object{"value": value})
-	case "many":
-		call.Operation, call.Query = link.OpAlterConfigs, d.flags(link.ParamValidateOnly)
-		call.Body = body(object{"data": []object{{"name": name, "value": value, "operation": "SET"}}})
-	default:
-		call.Operation, call.Config = link.OpResetConfig, name
+	call := verbCall(at, verb, request)
+	call.Query = d.flags(5, link.ParamValidateOnly)
+	if verb == link.TruncateAndRestore && d.chance(60) {
+		call.Query[link.ParamPartitions] = []string{pick(d, "true", "true", "false")}
 	}
 	return call
 }
 
-func (d *drawing) read() store.Call {
-	call := store.Call{Link: d.link()}
-	switch d.one("read", "link", "configs", "config", "mirrors", "mirror") {
-	case "link":
-		call.Operation, call.Query = link.OpGetLink, d.flags(link.ParamTasks)
-	case "configs":
+// rarestVerb returns, of all verbs for all topics, one whose situation was tried least. Without links or topics it
+// returns its arguments.
+func (d *drawer) rarestVerb(at thing, verb link.Verb, topic string) (thing, link.Verb, string) {
+	var rarest situation
+	least, ties := -1, 0
+	for _, half := range sorted(d.model.links) {
+		for _, name := range d.model.world.Topics(half.cluster) {
+			s := situation{
+				mode: d.model.links[half].Mode, link: d.model.state(half),
+				topic: d.model.state(thing{half.cluster, half.link, name}), peer: d.model.state(thing{d.other(half.cluster), half.link, name}),
+			}
+			if s.topic == fsm.State(fsm.Regular) && (s.peer == s.topic || s.peer == fsm.State(fsm.Absent)) {
+				continue // the link has nothing to do with it
+			}
+			for _, s.verb = range link.Verbs() {
+				switch n := d.tried[s]; {
+				case least < 0 || n < least:
+					least, ties = n, 1
+				case n == least:
+					ties++
+				default:
+					continue
+				}
+				if d.rand.IntN(ties) == 0 {
+					rarest, at, verb, topic = s, half, s.verb, name
+				}
+			}
+		}
+	}
+	d.tried[rarest]++
+	return at, verb, topic
+}
+
+func (d *drawer) read(at thing) store.Call {
+	call := store.Call{Cluster: at.cluster, Link: at.link}
+	switch d.rand.IntN(6) {
+	case 0:
+		call.Operation, call.Query = link.OpGetLink, d.flags(25, link.ParamTasks)
+	case 1:
 		call.Operation = link.OpListConfigs
-	case "config":
-		call.Operation, call.Config = link.OpGetConfig, d.one("name", "consumer.offset.sync.ms", "metadata.max.age.ms", "cluster.link.paused", "no.such.key")
-	case "mirrors":
-		status := rapid.SampledFrom(link.MirrorStatuses()).Draw(d.t, "status")
-		call.Operation, call.Query = link.OpListMirrors, map[string][]string{link.ParamStatus: {string(status)}}
+	case 2:
+		call.Operation, call.Config = link.OpGetConfig, pick(d, d.setting(at)[0].name, "link.mode", "link.prefix", "bootstrap.servers", unknownKey)
+	case 3:
+		call.Operation, call.Link = link.OpListMirrors, pick(d, at.link, at.link, "")
+		if status := pick(d, append(link.MirrorStatuses(), "", "", "SIDEWAYS")...); status != "" {
+			call.Query = map[string][]string{link.ParamStatus: {string(status)}}
+		}
 	default:
-		call.Operation, call.Topic, call.Query = link.OpGetMirror, d.topic(), d.flags(link.ParamErrors)
+		call.Operation, call.Topic, call.Query = link.OpGetMirror, d.topicOf(at.cluster), d.flags(40, link.ParamErrors)
 	}
 	return call
 }
 
-func (d *drawing) remove() store.Call {
-	if d.one("what", "topic", "link") == "topic" {
-		return store.Call{Operation: trace.OpDeleteTopic, Topic: d.topic()}
+// allReads returns calls that read each link and mirror topic in each way, and those that were deleted.
+func (d *drawer) allReads() (list []store.Call) {
+	for _, at := range sorted(d.model.past) {
+		add := func(op link.Operation, linkName string, query ...string) {
+			call := store.Call{Operation: op, Cluster: at.cluster, Link: linkName}
+			if op == link.OpGetMirror {
+				call.Topic = at.topic
+			}
+			if len(query) > 0 {
+				call.Query = map[string][]string{query[0]: query[1:]}
+			}
+			list = append(list, call)
+		}
+
+		if at.topic != "" {
+			add(link.OpGetMirror, at.link)
+			add(link.OpGetMirror, pick(d, linkNames[:2]...), link.ParamErrors, "true")
+			continue
+		}
+		add(link.OpGetLink, at.link)
+		add(link.OpGetLink, at.link, link.ParamTasks, "true")
+		add(link.OpListConfigs, at.link)
+		add(link.OpListMirrors, at.link)
+		if len(d.model.mirrorsOf(at)) > 0 {
+			for _, status := range link.MirrorStatuses() {
+				add(link.OpListMirrors, pick(d, at.link, ""), link.ParamStatus, string(status))
+			}
+		}
 	}
-	call := store.Call{Operation: link.OpDeleteLink, Link: d.link(), Query: d.flags(link.ParamValidateOnly)}
-	if force := d.one("force", "", "false", "true", "true"); force != "" {
-		call.Query[link.ParamForce] = []string{force}
-	}
-	return call
+	return list
 }

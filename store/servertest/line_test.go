@@ -16,8 +16,11 @@ import (
 // TestLines: a call that was written down is read as the same call.
 func TestLines(t *testing.T) {
 	o := (*Options)(nil).withDefaults()
+	m := right(t)
 	rapid.Check(t, func(t *rapid.T) {
-		call := calls(&o, nil).Draw(t, "call")
+		d := newDrawer(drawSeed(t), &o, false)
+		d.model = m
+		call := d.call()
 		call.Topic += rapid.SampledFrom([]string{"", "/ü?%", " &"}).Draw(t, "end")
 		if rapid.Bool().Draw(t, "no JSON") {
 			call.Body = []byte(`{"x`)
@@ -45,10 +48,8 @@ func TestTraces(t *testing.T) {
 	m := right(t)
 	rapid.Check(t, func(t *rapid.T) {
 		var text bytes.Buffer
-		err := play(t.Context(), &recorded{m, trace.Record(&text, m.Do)}, &o, func(_ int, m *model) store.Call {
-			return calls(&o, m.things()).Draw(t, "call")
-		}, length)
-		if err != nil {
+		d := newDrawer(drawSeed(t), &o, false)
+		if err := play(t.Context(), &recorded{m, trace.Record(&text, m.Do)}, &o, d.sequence(d.opening, length)); err != nil {
 			t.Fatal(err)
 		}
 		if err := trace.Check(bytes.NewReader(text.Bytes())); err != nil {

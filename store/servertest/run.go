@@ -5,12 +5,12 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"iter"
 	"slices"
 	"strings"
 
 	"pgregory.net/rapid"
 
-	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/trace"
 )
@@ -23,8 +23,8 @@ type Difference struct {
 	Calls []string
 	// What describes the difference, Why the rule that the answer breaks.
 	What, Why string
-	// steps is the number of calls, without calls that only read.
-	steps int
+	// calls are Calls before they were written.
+	calls []store.Call
 }
 
 // Error implements error.
@@ -35,33 +35,54 @@ func (d *Difference) Error() string {
 // Each check of rapid sends several short sequences of calls instead of a long one, because
 // links and topics soon reach states in which few calls have an effect.
 const (
-	sequences = 3
-	length    = 15
+	sequences = 4
+	length    = 14
+	// crowdedCheck is the check that also has a link with many mirror topics. A difference is hard to read there, so
+	// it comes late.
+	crowdedCheck = 60
+	// shortenBudget is the number of calls after which the search for a shorter sequence ends.
+	shortenBudget = 2000
 )
 
 // Run sends random calls to a system and to the model. It compares the answers and, after
 // each call that may have changed something, the state of both once they have settled. The
 // first difference ends the test with a [*Difference], which has only the calls that are
-// needed to reproduce it. The flags of rapid set the number of checks and the seed.
+// needed to reproduce it. The flags of rapid set the number of checks and the seed; the
+// default of 100 checks makes about 9 000 calls that may change something.
 func Run(tb rapid.TB, theirs System, opts *Options) {
 	tb.Helper()
 	o := opts.withDefaults()
+	_, admin := theirs.(Admin)
+
+	var d *drawer
 	var found error
-	var done []store.Call
+	checks := 0
 	rapid.Check(quiet{tb, &found}, func(t *rapid.T) {
+		if d == nil {
+			d = newDrawer(drawSeed(t), &o, admin)
+		}
 		for i := 0; i < sequences && found == nil; i++ {
-			done = opening(t, &o)
-			found = play(t.Context(), theirs, &o, func(i int, m *model) store.Call {
-				if i == len(done) {
-					done = append(done, calls(&o, m.things()).Draw(t, "call"))
-				}
-				return done[i]
-			}, length)
+			found = play(t.Context(), theirs, &o, d.sequence(d.opening, length))
+		}
+
+		checks++
+		if checks == crowdedCheck && found == nil {
+			found = play(t.Context(), theirs, &o, d.sequence(d.crowdedOpening, 0))
 		}
 	})
 	if found != nil {
-		tb.Fatalf("%v", shorten(theirs, done, &o, found))
+		tb.Fatalf("%v", shorten(theirs, &o, found))
 	}
+}
+
+// drawSeed draws single bits, because rapid prefers small numbers.
+func drawSeed(t *rapid.T) (seed uint64) {
+	for bit, set := range rapid.SliceOfN(rapid.Bool(), 64, 64).Draw(t, "seed") {
+		if set {
+			seed |= 1 << bit
+		}
+	}
+	return seed
 }
 
 // quiet is a test that ignores rapid's message about success if a difference was found.
@@ -78,22 +99,25 @@ func (q quiet) Logf(format string, args ...any) {
 }
 
 // shorten removes the calls that are not needed to reproduce a difference.
-func shorten(theirs System, done []store.Call, o *Options, found error) error {
+func shorten(theirs System, o *Options, found error) error {
 	var d *Difference
 	if !errors.As(found, &d) {
 		return found
 	}
-	done = done[:d.steps]
-	for left := -1; left != len(done); {
-		left = len(done)
-		for i := len(done) - 1; i >= 0; i-- {
-			if i >= len(done) {
-				continue
-			}
-			fewer := slices.Delete(slices.Clone(done), i, i+1)
-			if err := playList(context.Background(), theirs, o, fewer); errors.As(err, &d) {
-				done = fewer[:d.steps]
-			}
+
+	budget := shortenBudget
+	try := func(calls []store.Call) {
+		budget -= len(calls)
+		errors.As(play(context.Background(), theirs, o, listed(calls)), &d) // d stays if there is no difference
+	}
+
+	last := len(d.calls) - 1
+	writes := slices.DeleteFunc(slices.Clone(d.calls[:last]), func(call store.Call) bool { return reads(&call) })
+	try(append(writes, d.calls[last]))
+	for before := -1; before != len(d.calls); {
+		before = len(d.calls)
+		for i := before - 2; i >= 0 && budget > 0; i = min(i-1, len(d.calls)-2) {
+			try(slices.Delete(slices.Clone(d.calls), i, i+1))
 		}
 	}
 	return d
@@ -105,11 +129,13 @@ func shorten(theirs System, done []store.Call, o *Options, found error) error {
 func Replay(ctx context.Context, theirs System, r io.Reader, opts *Options) error {
 	var list []store.Call
 	for l, err := range trace.Read(r) {
-		if err != nil {
+		switch {
+		case err != nil:
 			return err
-		}
-		if l.Call.Operation != "" {
+		case l.Call.Operation != "":
 			list = append(list, l.Call)
+		case decodeAdminCall(l.Call.Body).Method != "":
+			list = append(list, decodeAdminCall(l.Call.Body).call())
 		}
 	}
 	if len(list) == 0 {
@@ -117,104 +143,28 @@ func Replay(ctx context.Context, theirs System, r io.Reader, opts *Options) erro
 	}
 
 	o := opts.withDefaults()
-	return playList(ctx, theirs, &o, list)
+	return play(ctx, theirs, &o, listed(list))
 }
 
-func playList(ctx context.Context, theirs System, o *Options, list []store.Call) error {
-	return play(ctx, theirs, o, func(i int, _ *model) store.Call { return list[i] }, len(list))
+func listed(calls []store.Call) script {
+	return func(*model) iter.Seq[store.Call] { return slices.Values(calls) }
 }
 
-// play sends n calls to a system and to the model, after both were reset.
-func play(ctx context.Context, theirs System, o *Options, next func(i int, m *model) store.Call, n int) error {
+// play sends calls to a system and to the model, after both were reset.
+func play(ctx context.Context, theirs System, o *Options, calls script) error {
 	m, err := newModel(o)
-	if err == nil {
-		err = theirs.Reset(ctx)
-	}
-	d := duel{theirs: theirs, model: m, opts: o, same: comparison{ids: map[string]string{}}}
-	for i := 0; i < n && err == nil; i++ {
-		err = d.step(ctx, next(i, m))
-	}
-	return err
-}
-
-type duel struct {
-	theirs System
-	model  *model
-	opts   *Options
-	same   comparison
-	calls  []string
-	steps  int
-}
-
-// step sends a call to both sides and, if it may have changed something, compares
-// everything once they have settled.
-func (d *duel) step(ctx context.Context, call store.Call) error {
-	d.steps++
-	if err := d.do(ctx, call, true); err != nil || reads(&call) {
+	if err != nil {
 		return err
 	}
-	if err := d.settle(ctx); err != nil {
+	if err := theirs.Reset(ctx); err != nil {
 		return err
 	}
-	for _, look := range d.view(&call) {
-		if err := d.do(ctx, look, false); err != nil {
+
+	d := duel{theirs: theirs, model: m, same: newComparison(o)}
+	for call := range calls(m) {
+		if err := d.step(ctx, call); err != nil {
 			return err
 		}
-	}
-	return d.settle(ctx)
-}
-
-func (d *duel) settle(ctx context.Context) error {
-	return errors.Join(d.model.Settle(ctx), d.theirs.Settle(ctx))
-}
-
-// view lists the calls that show the state after a call.
-func (d *duel) view(after *store.Call) []store.Call {
-	var list []store.Call
-	for _, id := range d.opts.Clusters {
-		list = append(list, store.Call{Operation: link.OpListLinks, Cluster: id}, store.Call{Operation: link.OpListMirrors, Cluster: id})
-		for _, topic := range d.model.world.Topics(id) {
-			list = append(list, store.Call{Operation: trace.OpProduce, Cluster: id, Topic: topic})
-		}
-	}
-	if after.Link != "" {
-		list = append(list, store.Call{
-			Operation: link.OpGetLink, Cluster: after.Cluster, Link: after.Link, Query: map[string][]string{link.ParamTasks: {"true"}},
-		})
-	}
-	if after.Config != "" || after.Operation == link.OpAlterConfigs {
-		list = append(list, store.Call{Operation: link.OpListConfigs, Cluster: after.Cluster, Link: after.Link})
-	}
-	return list
-}
-
-func written(call *store.Call) string {
-	l := trace.Line{Call: *call}
-	return l.String()
-}
-
-func reads(call *store.Call) bool {
-	method, _ := trace.Request(call)
-	return method == "GET"
-}
-
-// do sends a call to both sides and compares the answers. If keep is set, it also adds the
-// call to the trace.
-func (d *duel) do(ctx context.Context, call store.Call, keep bool) error {
-	want, got := d.model.Do(ctx, call), d.theirs.Do(ctx, call)
-	if got.Status == 0 {
-		return fmt.Errorf("servertest: no answer to %s: %w", written(&call), got.Err)
-	}
-	d.same.item = nil
-	if diff := d.same.replies(call.Operation, &want, &got); diff != "" {
-		method, path := trace.Request(&call)
-		return &Difference{
-			Calls: append(d.calls, written(&call)), steps: d.steps,
-			What: method + " " + path + ": " + diff, Why: d.model.why(&call, &want, d.same.item),
-		}
-	}
-	if keep {
-		d.calls = append(d.calls, written(&call))
 	}
 	return nil
 }

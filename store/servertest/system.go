@@ -1,7 +1,39 @@
-// Package servertest compares an implementation of the cluster linking API with this
-// project's. [Run] sends the same random calls to a [System] and to a [store.Cluster],
-// and reports the first difference: the fewest calls that lead to it, and the rule that
-// the answer breaks. [Replay] repeats recorded calls.
+// Package servertest compares an implementation of the cluster linking API with this project's. [Run] sends the
+// same random calls to a [System] and to a [store.Cluster], and reports the first difference: the fewest calls that
+// lead to it, and the rule that the answer breaks. [Replay] repeats recorded calls.
+//
+// # What is drawn
+//
+// Every operation with each of its query parameters, on existing, deleted and unknown links and topics:
+//
+//   - links of every shape, with prefixes, tasks, filters and ids, and with a wrong cluster id or a wrong config;
+//   - logins, secrets, and numbers, flags and choices from the table of keys, on a link that stays paused and is
+//     created with validate_link=false, so that it never connects;
+//   - batches of configs with SET, DELETE, no operation, a key twice and a rejected entry;
+//   - topics with one to three partitions, their deletion, and once a link with more than 100 mirror topics;
+//   - each verb in each status that it can meet, for lists with unknown and repeated names, and for patterns;
+//   - for a system that is an [Admin]: offsets, running consumers, topic configs and ACLs.
+//
+// After each call that may change something, both sides settle. Then links, mirror topics, tasks and the configs that
+// the call names are read, and a producer tries to write to the topics.
+//
+// # What is compared
+//
+// Whether a call succeeds, the status and error_code of a rejection, and every member of the model's answer, with
+// lists in any order. Link ids may be any, but each link keeps its own. A rejection must have a message. No answer
+// may contain a secret that was drawn, or one of Options.Configs.
+//
+// # What it can't find
+//
+//   - A wrong status of a success (200 for 204), headers, additional members, and the texts of messages.
+//   - Wrong values of metadata, kind, state_time_ms, last_source_fetch_offset, synonyms, source and category_counts,
+//     which servers omit or write in several ways.
+//   - Configs with their defaults that are wrong or missing in a list; they are compared only when read one by one.
+//   - A lag or truncation that is counted for the wrong partition: the partitions and the sum are compared.
+//   - Anything that shows only before the system has settled, such as a pending status on a working link.
+//   - Faults that need concurrent calls, a restart, a cluster that is down or rejects the login, an unknown cluster,
+//     permissions, more partitions of an existing topic, or more than a few links.
+//   - Lost or wrong records: package hosttest checks the data.
 package servertest
 
 import (
@@ -22,9 +54,12 @@ type System interface {
 	// Do sends one call to the cluster that it names, and returns the answer. Only Status
 	// and Body are compared. In addition to the operations of [link.Routes] there are
 	// operations on topics: [trace.OpCreateTopic], [trace.OpDeleteTopic] and
-	// [trace.OpProduce]. [trace.Request] returns the method and the path of each.
+	// [trace.OpProduce], which appends one record to any partition. [trace.Request] returns the
+	// method and the path of each.
 	Do(ctx context.Context, call store.Call) store.Reply
-	// Settle returns when all work in progress has finished or is blocked.
+	// Settle returns when all work in progress has finished or is blocked. That includes a round of
+	// each task, and cluster.link.retry.timeout.ms after the deletion of a source topic; a system in
+	// real time shortens these periods by Options.Configs.
 	Settle(ctx context.Context) error
 }
 
@@ -37,8 +72,13 @@ type Options struct {
 	// Bootstrap are their addresses for bootstrap.servers; empty is ID.example.com:9092.
 	Bootstrap [2]string
 	// Configs are additional configs that a link of the system needs to connect, such
-	// as credentials: alternating names and values.
+	// as credentials: alternating names and values. An INBOUND half gets those that have an
+	// effect on it. No call changes these keys, so they can also switch off a task that the
+	// system lacks.
 	Configs []string
+	// LastKnownLags is for a system that knows a lag only while it copies, as one on host.Run:
+	// lags are then compared only for ACTIVE mirror topics.
+	LastKnownLags bool
 	// Store are options of the model's clusters. Set Edition, Policy and Limits as your
 	// system behaves. The other fields work as in [clustertest.ClusterOptions].
 	Store store.Options

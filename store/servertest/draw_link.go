@@ -1,0 +1,130 @@
+package servertest
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store"
+)
+
+// role is the kind of a half. The zero role is no half.
+type role struct {
+	mode    link.Mode
+	inbound bool
+}
+
+// shapes has the half with the mirror topics, and the other one. Only bidirectional links have all verbs.
+var shapes = [][2]role{
+	{{mode: link.ModeBidirectional}, {mode: link.ModeBidirectional}},
+	{{mode: link.ModeBidirectional}, {mode: link.ModeBidirectional}},
+	{{mode: link.ModeBidirectional}, {mode: link.ModeBidirectional}},
+	{{mode: link.ModeBidirectional}, {mode: link.ModeBidirectional}},
+	{{mode: link.ModeBidirectional, inbound: true}, {mode: link.ModeBidirectional}},
+	{{mode: link.ModeBidirectional}, {mode: link.ModeBidirectional, inbound: true}},
+	{{mode: link.ModeDestination}},
+	{{mode: link.ModeDestination, inbound: true}, {mode: link.ModeSource}},
+}
+
+// creation is a request that creates a half.
+type creation struct {
+	at      thing
+	request *link.CreateRequest
+}
+
+func (c creation) call() store.Call {
+	return store.Call{
+		Operation: link.OpCreateLink, Cluster: c.at.cluster,
+		Query: map[string][]string{link.ParamLinkName: {c.at.link}}, Body: c.request.AppendJSON(nil),
+	}
+}
+
+// half returns the request for a half that can work. A SOURCE half has no mirror topics, so it gets no features.
+func (d *drawer) half(at thing, r role, features []config) creation {
+	var pairs []string
+	if r.mode != link.ModeDestination || r.inbound || d.chance(50) {
+		pairs = append(pairs, "link.mode", string(r.mode))
+	}
+	if r.inbound {
+		pairs = append(pairs, "connection.mode", string(link.ConnectionInbound))
+	} else {
+		pairs = append(pairs, "bootstrap.servers", d.address(d.other(at.cluster)))
+	}
+
+	for pair := range slices.Chunk(d.opts.Configs, 2) {
+		key, known := link.LookupKey(pair[0])
+		if at.link != dormantLink && (!r.inbound || known && slices.Contains(key.Connections, link.ConnectionInbound)) {
+			pairs = append(pairs, pair...)
+		}
+	}
+	if r.mode != link.ModeSource {
+		for _, c := range features {
+			pairs = append(pairs, c.name, c.value)
+		}
+	}
+
+	request := link.NewCreateRequest(pairs...)
+	request.SetRemote(r.mode, d.other(at.cluster))
+	return creation{at, request}
+}
+
+func (d *drawer) address(cluster string) string {
+	return d.opts.Bootstrap[slices.Index(d.opts.Clusters[:], cluster)]
+}
+
+// createLink draws the creation of a half, which may have one mistake.
+func (d *drawer) createLink(thing) store.Call {
+	at := thing{cluster: pick(d, d.opts.Clusters[:]...), link: pick(d, linkNames...)}
+	if d.chance(15) {
+		return d.createDormantLink(at.cluster)
+	}
+	if known := sorted(d.model.past); len(known) > 0 && d.chance(25) { // the other half, or one that was deleted
+		if name := pick(d, known...).link; name != dormantLink {
+			at.link = name
+		}
+	}
+
+	r := pick(d, shapes[3:]...)[0]
+	if d.chance(15) {
+		r = role{mode: link.ModeSource}
+	}
+	features := d.features(at)
+	if d.chance(30) {
+		features = append(features, d.setting(at)...)
+	}
+	c := d.half(at, r, features)
+
+	switch d.rand.IntN(20) {
+	case 0:
+		c.at.link = pick(d, "a b", "", "a/b", strings.Repeat("n", 300))
+	case 1:
+		c = d.half(at, role{mode: "SIDEWAYS"}, nil)
+	case 2:
+		c.request.SetRemote(r.mode, "another")
+	case 3:
+		c.request.SetRemote(r.mode, pick(d, at.cluster, ""))
+	case 4:
+		c.request.Configs = slices.DeleteFunc(c.request.Configs, func(c link.Config) bool { return c.Name == "bootstrap.servers" })
+	case 5:
+		wrong := pick(d, rejectedConfigs...)
+		c.request.Configs = append(c.request.Configs, link.NewConfig(wrong.name, wrong.value))
+	case 6, 7:
+		c.request.ClusterLinkID = pick(d, linkIDs[0], linkIDs[0], linkIDs[1], "no id")
+	}
+
+	call := c.call()
+	maps.Copy(call.Query, d.flags(20, link.ParamValidateOnly, link.ParamValidateLink))
+	return call
+}
+
+func (d *drawer) createDormantLink(cluster string) store.Call {
+	configs := append([]config{{pausedKey, "true"}}, pick(d, logins...)...)
+	for range d.rand.IntN(3) {
+		configs = append(configs, d.tableConfig(true))
+	}
+
+	call := d.half(thing{cluster: cluster, link: dormantLink}, role{mode: link.ModeDestination}, configs).call()
+	call.Query[link.ParamValidateLink] = []string{"false"}
+	return call
+}
