@@ -178,7 +178,7 @@ func (d *drawer) changeData() store.Call {
 	case 0, 1, 2:
 		a.Method, a.Group = "CommitOffsets", pick(d, groups...)
 		for _, end := range d.model.world.EndOffsets(a.Cluster, a.Topic) {
-			a.Offsets = append(a.Offsets, d.rand.Int64N(end+1))
+			a.Offsets = append(a.Offsets, d.rand.Int64N(end+3)) // also beyond the end, where a copy is lowered
 		}
 	case 3:
 		cluster := pick(d, d.opts.Clusters[:]...)

@@ -138,6 +138,9 @@ func (d *drawer) opening() (list []store.Call) {
 	for _, name := range names[:1+d.rand.IntN(len(names))] {
 		list = append(list, createMirror(here, object{"source_topic_name": name}))
 	}
+	if d.admin {
+		list = append(list, adminCall{Method: "CommitOffsets", Cluster: source, Group: pick(d, groups...), Topic: names[0], Offsets: []int64{2}}.call())
+	}
 	if d.chance(15) {
 		list = append(list, createMirror(there, object{"source_topic_name": "B"}))
 		list = slices.Insert(list, 0, createTopic(d.home, "B", 2))

@@ -116,7 +116,7 @@ func (d *drawer) tasksOf(at thing) []task {
 func (d *drawer) features(at thing) (configs []config) {
 	if d.chance(20) {
 		configs = append(configs, config{prefixKey, pick(d, prefixes[0], prefixes[0], prefixes[1])})
-		if d.chance(30) {
+		if d.chance(60) {
 			configs = append(configs, config{"consumer.group.prefix.enable", "true"})
 		}
 	}

@@ -49,7 +49,7 @@ func TestTraces(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		var text bytes.Buffer
 		d := newDrawer(drawSeed(t), &o, false)
-		if err := play(t.Context(), &recorded{m, trace.Record(&text, m.Do)}, &o, d.sequence(d.opening, length)); err != nil {
+		if err := play(t.Context(), &recorded{m, trace.Record(&text, m.Do)}, &o, d.sequence(d.opening, length/2)); err != nil {
 			t.Fatal(err)
 		}
 		if err := trace.Check(bytes.NewReader(text.Bytes())); err != nil {

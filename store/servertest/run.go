@@ -48,7 +48,7 @@ const (
 // each call that may have changed something, the state of both once they have settled. The
 // first difference ends the test with a [*Difference], which has only the calls that are
 // needed to reproduce it. The flags of rapid set the number of checks and the seed; the
-// default of 100 checks makes about 9 000 calls that may change something.
+// default of 100 checks makes about 8 000 calls that may change something.
 func Run(tb rapid.TB, theirs System, opts *Options) {
 	tb.Helper()
 	o := opts.withDefaults()

@@ -182,7 +182,8 @@ var requestFaults = map[string]faultReason{
 }
 
 func with(query map[string][]string, name, value string) map[string][]string {
-	query = maps.Clone(query)
-	query[name] = []string{value}
-	return query
+	changed := map[string][]string{}
+	maps.Copy(changed, query)
+	changed[name] = []string{value}
+	return changed
 }

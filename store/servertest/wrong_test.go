@@ -177,7 +177,7 @@ var faults = map[string]fault{
 	"validate_only deletes a link":                  without(link.ParamValidateOnly, link.OpDeleteLink),
 	"validate_only does a verb":                     without(link.ParamValidateOnly, verbs()...),
 	"force is ignored":                              without(link.ParamForce, link.OpDeleteLink),
-	"deletes a link in use":                         asked(func(c *store.Call) { c.Query = map[string][]string{"force": {"true"}} }, link.OpDeleteLink),
+	"deletes a link in use":                         asked(func(c *store.Call) { c.Query = with(c.Query, link.ParamForce, "true") }, link.OpDeleteLink),
 	"a filter by status is ignored":                 without(link.ParamStatus, link.OpListMirrors),
 	"no tasks are told":                             without(link.ParamTasks, link.OpGetLink),
 	"a pattern is a name":                           asked(blank("mirror_topic_name_pattern\":\"", "mirror_topic_names\":[\"\",\""), verbs()...),
