@@ -104,3 +104,6 @@ const (
 func PlainLogin(key, secret string) string {
 	return PlainModule + ` required username="` + key + `" password="` + secret + `";`
 }
+
+// SameMeaning ends the description of a difference by which a tool only spells a definition in its own way.
+const SameMeaning = "; the meaning stays the same"

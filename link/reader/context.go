@@ -141,6 +141,9 @@ func (s *script) isLocalService(address string) bool {
 	return inPod && strings.Contains(address, ":") && !strings.Contains(address, ".")
 }
 
+// currentCluster begins the symbol for the cluster that the Confluent CLI uses without --cluster.
+const currentCluster = "$current"
+
 // target returns the [Context.Cluster] of a command of a tool.
 func (c *cli) target() string {
 	if name := c.value("--cluster", "--bootstrap-server"); name != nil {
@@ -149,7 +152,7 @@ func (c *cli) target() string {
 	if !c.confluentCLI {
 		return ""
 	}
-	return fmt.Sprintf("$current#%d %s %s %s %s", c.script.logins, c.value("--context"), c.value("--environment"), c.value("--url"), c.script.runner)
+	return fmt.Sprintf("%s#%d %s %s %s %s", currentCluster, c.script.logins, c.value("--context"), c.value("--environment"), c.value("--url"), c.script.runner)
 }
 
 // intend sets the [Context.Intended] of a command that goes to the selected cluster.

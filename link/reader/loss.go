@@ -98,6 +98,38 @@ func (r *lossReport) references(outcome func(part) string) {
 	}
 }
 
+// What a shell or envsubst would replace. A class and a password may have a dollar sign, too, so a name without braces
+// must begin a word, and in a secret be a whole value.
+var (
+	variableInText   = regexp.MustCompile(`\$\{[A-Za-z_][\w.]*(?::?[-?=][^{}]*)?\}|(?:^|[^\w$])\$[A-Za-z_]|\$[A-Z][A-Z0-9]*_[A-Z]`)
+	variableInSecret = regexp.MustCompile(`\$\{[A-Za-z_][\w.]*(?::?[-?=][^{}]*)?\}|(?:^|["'=])\$[A-Za-z_]\w*(?:$|["'\s;])`)
+)
+
+// eventHubsUser is the user name that Azure Event Hubs requires.
+const eventHubsUser = "$ConnectionString"
+
+// placeholders adds a Loss for each value that looks like a variable, but is text in its file. That file is probably a
+// template, and the tool of the output will not fill it in.
+func (r *lossReport) placeholders() {
+	if i := r.item; i.format != JSON && i.format != Properties && i.resource == nil {
+		return
+	}
+
+	for _, s := range r.item.subjects() {
+		variable := variableInText
+		if k, known := link.LookupKey(s.key); s.key != "" && (!known || k.Sensitive) {
+			variable = variableInSecret
+		}
+		isPlaceholder := func(p part) bool {
+			return p.origin == plainText && variable.MatchString(strings.ReplaceAll(p.text, eventHubsUser, ""))
+		}
+		if slices.ContainsFunc(r.item.split(s.value), isPlaceholder) {
+			detail := cmp.Or(s.what, "the value") + " looks like it has a variable, but is written as text; fill in a template before you convert it"
+			r.list = append(r.list, Loss{Pointer: s.pointer, Key: s.key, Detail: detail})
+		}
+	}
+}
+
 // compare reads the written text again, and returns all losses: the differences of the requests, and the parts of
 // the input that neither the request nor the text has.
 func (r *lossReport) compare(text []byte, f Format) []Loss {
@@ -195,17 +227,26 @@ func configLosses(was, is []link.Config, explained map[string]bool) []Loss {
 				list = append(list, Loss{Pointer: c.ValuePointer(), Key: c.Name, Detail: change("the value", true, true)})
 			}
 		default:
-			list = append(list, Loss{Pointer: c.Pointer(), Key: c.Name, Detail: change("the setting", true, false)})
+			list = append(list, Loss{Pointer: c.Pointer(), Key: c.Name, Detail: change("the setting", true, false) + ifDefault(c)})
 		}
 	}
 
 	for i := range is {
 		if name := is[i].Name; names[name] > 0 && !explained[name] {
 			names[name]--
-			list = append(list, Loss{Pointer: link.ConfigsPointer, Key: name, Detail: change("the setting", false, true)})
+			list = append(list, Loss{Pointer: link.ConfigsPointer, Key: name, Detail: change("the setting", false, true) + ifDefault(&is[i])})
 		}
 	}
 	return list
+}
+
+// ifDefault returns the end of a [Loss.Detail] for a mode that a link has without the config, too.
+func ifDefault(c *link.Config) string {
+	defaults := map[string]string{"link.mode": string(link.ModeDestination), "connection.mode": string(link.ConnectionOutbound)}
+	if value, isMode := defaults[c.Name]; isMode && c.Value.Reveal() == value {
+		return contract.SameMeaning
+	}
+	return ""
 }
 
 // requestFlags matches the flags of commands that become a part of an item.

@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/clusterlink-go/clusterlink/internal/document"
@@ -74,12 +75,16 @@ func (s *script) clusterMirrors(w *document.Fragment, rest []*document.Fragment)
 // result is for a file, never for a log.
 func WriteMirror(i *Item) []byte {
 	var b bytes.Buffer
-	file, destination := label(cmp.Or(i.Name, "mirror"))+".properties", `"$DESTINATION"`
+	variable := "DESTINATION"
+	if i.Index > 0 { // the mirrors of one file may be for different clusters
+		variable += "_" + strconv.Itoa(i.Index+1)
+	}
+	file, destination := label(cmp.Or(i.Name, "mirror"))+".properties", `"$`+variable+`"`
 	b.WriteString("# " + quote.Comment("Cluster mirror "+i.Name+", "+mirror.EarlyAccess) + ".\n")
 	if i.LocalCluster != "" {
 		destination = shellWord(i.split(i.LocalCluster))
 	} else {
-		b.WriteString("# Set DESTINATION to an address of the cluster that the mirror is for.\n")
+		b.WriteString("# Set " + variable + " to an address of the cluster that the mirror is for.\n")
 	}
 
 	b.WriteString("umask 077\ncat > " + file + " " + settingsDocument(i))

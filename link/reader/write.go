@@ -21,7 +21,8 @@ import (
 // format is unknown or that the item has no request. The item is not changed.
 //
 // A value is a reference only if it was one in the file that the item was read from; any other
-// dollar sign is written as text. A reference of another tool is a Loss, and becomes a declared
+// dollar sign is written as text, with a Loss in Terraform and in a script if it looks like a
+// variable of a template. A reference of another tool is a Loss, and becomes a declared
 // variable in Terraform and in a script. So does what Terraform's provider needs and the
 // definition lacks, which is a Loss only if it changes the request.
 func Write(i *Item, f Format) ([]byte, []Loss, error) {
@@ -33,8 +34,9 @@ func Write(i *Item, f Format) ([]byte, []Loss, error) {
 }
 
 // WriteAll is like [Write] for several definitions in one file, and returns the losses of each. Resources, Secrets
-// and variables get names that differ, and Terraform creates the halves of a link in the right order. Properties
-// can hold only one definition.
+// and variables get names that differ, and Terraform creates the halves of a link in the right order. In a script,
+// links that may be for different clusters get a variable for each id that they lack. Properties can hold only one
+// definition.
 func WriteAll(items []*Item, f Format) ([]byte, [][]Loss, error) {
 	if slices.ContainsFunc(items, func(i *Item) bool { return i == nil || i.Request == nil }) {
 		return nil, nil, errors.New("reader: write: the item has no request")
@@ -54,7 +56,7 @@ func WriteAll(items []*Item, f Format) ([]byte, [][]Loss, error) {
 	case Terraform:
 		w = newModuleWriter(items)
 	case CLI:
-		w = &scriptWriter{names: uniqueNames{}, byReference: map[string]string{}, inHead: map[string]bool{}}
+		w = newScriptWriter(items)
 	default:
 		return nil, nil, fmt.Errorf("reader: write: %q is not a format", string(f))
 	}

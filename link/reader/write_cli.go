@@ -18,6 +18,34 @@ type scriptWriter struct {
 	// head has the commands that check and prepare the variables, and inHead has the same as a set.
 	head   []string
 	inHead map[string]bool
+	// oneCluster is set if all links are for one cluster, so that it can be the active one.
+	oneCluster bool
+	// byCluster has the variable for each cluster that the input has no id for.
+	byCluster map[string]string
+}
+
+func newScriptWriter(items []*Item) *scriptWriter {
+	w := &scriptWriter{names: uniqueNames{}, byReference: map[string]string{}, inHead: map[string]bool{}, byCluster: map[string]string{}}
+	w.oneCluster = len(items) < 2 || !slices.ContainsFunc(items, func(i *Item) bool {
+		cluster := i.Context().Cluster
+		return !strings.HasPrefix(cluster, currentCluster) || cluster != items[0].Context().Cluster
+	})
+	return w
+}
+
+// clusterVariable declares the variable for the id of the cluster that gets a link, and returns the reference to it. The
+// script ends if it is empty, because the tool would then use the active cluster.
+func (w *scriptWriter) clusterVariable(i *Item) part {
+	cluster := i.Context().Cluster
+	name := w.byCluster[cluster]
+	if name == "" || cluster == "" {
+		words := strings.ToUpper(variableFor(i.Name + "_" + sides[i.Request.Mode()].local + "_cluster"))
+		name = w.names.claim(variablePrefix+words, "_")
+		w.byCluster[cluster] = name
+		w.prepare("# " + quote.Comment(name+" is the id of the cluster that gets the link "+i.Name+"."))
+		w.prepare(`: "${` + name + `:?}"`)
+	}
+	return part{text: "${" + name + "}", origin: fromShell}
 }
 
 func (w *scriptWriter) file(texts [][]byte) []byte {
@@ -56,6 +84,9 @@ func (w *scriptWriter) definition(_ int, report *lossReport) []byte {
 	}
 	if i.LocalCluster != "" {
 		flag("--cluster", i.split(i.LocalCluster))
+	} else if !w.oneCluster {
+		b.WriteString(" \\\n  --cluster " + shellWord([]part{w.clusterVariable(i)}))
+		report.explained[localCluster] = true // it is no part of the request
 	}
 
 	for k := range r.Configs {
@@ -81,6 +112,7 @@ func (w *scriptWriter) definition(_ int, report *lossReport) []byte {
 	}
 	b.WriteByte('\n')
 
+	report.placeholders()
 	report.references(func(p part) string {
 		switch {
 		case p.origin != fromShell:

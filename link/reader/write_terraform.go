@@ -182,7 +182,9 @@ func (w *moduleWriter) definition(index int, report *lossReport) []byte {
 	if l.NameGiven {
 		l.attribute("link_name", l.value(l.Name, false))
 	} else {
-		l.attribute("link_name", l.ask("name", "Name of the link", false))
+		reference := l.ask("name", "Name of the link", false)
+		l.attribute("link_name", reference)
+		report.explain(subject{what: linkName}, "is "+reference+contract.SameMeaning)
 	}
 	l.attribute("link_mode", l.value(string(r.Mode()), false))
 	l.attribute("connection_mode", l.value(string(r.ConnectionMode()), false))
@@ -199,6 +201,7 @@ func (w *moduleWriter) definition(index int, report *lossReport) []byte {
 	}
 	l.out.WriteString("}\n")
 
+	report.placeholders()
 	report.references(func(p part) string {
 		switch text, onlyVariables := keptExpression(p); {
 		case onlyVariables:
@@ -322,7 +325,7 @@ func (l *linkWriter) credentials(side, prefix string) {
 	case asked != "":
 		l.report.explain(login, "has no API key for PLAIN over SASL_SSL, which is what the provider logs in with; set "+asked)
 	case contract.PlainLogin(key, secret) != login.value:
-		l.report.explain(login, "is spelled as the provider does, with the same key and secret")
+		l.report.explain(login, "is spelled as the provider does, with the same key and secret"+contract.SameMeaning)
 	}
 }
 

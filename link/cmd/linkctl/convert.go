@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/clusterlink-go/clusterlink/internal/contract"
 	"github.com/clusterlink-go/clusterlink/internal/lint"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/link/migrate"
@@ -23,11 +24,13 @@ can read, never to a log.
 FILE is a path or - for standard input. Every definition in it is written; json and
 properties can hold only one, so select it with --item if there are several. Each setting
 is carried over with the same meaning, or a note on stderr names it; so does anything that
-the tool of the format adds. A filter without an exact counterpart selects less, not more.
+the tool of the format adds, except a default mode. A filter without an exact counterpart
+selects less, not more.
 
-A value is a reference only if it was one in FILE; any other dollar sign is written as text.
-In Terraform and in a script, references become declared variables. So do the values that
-Terraform's provider needs and FILE lacks, such as the address of the REST API.
+A value is a reference only if it was one in FILE; any other dollar sign is written as text,
+with a note if it looks like a variable. In Terraform and in a script, references become declared
+variables. So do the values that Terraform's provider needs and FILE lacks, such as the address
+of the REST API, and in a script with several links the ids of their clusters.
 
 With --from mirrormaker, FILE holds the properties of MirrorMaker 2, and each enabled
 flow becomes a link on its target.
@@ -78,6 +81,7 @@ func runConvert(e *env, fs *flag.FlagSet) action {
 		if err != nil {
 			return e.fail(err)
 		}
+		c.remarkOnCluster(all, list, *other)
 		_, _ = e.out.Write(out) // run reports an error
 		return invalidIf(c.notes > 0 && *strict)
 	}
@@ -181,10 +185,10 @@ func (c *converter) complete(list []*lint.Definition) bool {
 func (c *converter) write(list []*lint.Definition) ([]byte, error) {
 	var items []*reader.Item
 	for _, d := range list {
-		if d.Item.Name == "" && c.to != reader.JSON && c.to != reader.Properties { // these formats have no name
-			c.note(d, 0, string(c.to)+": the link has no name, so the output can't be applied; add --name NAME")
+		c.noteMissingName(d)
+		if c.to == toMirror {
+			c.notePlaceholders(d)
 		}
-		c.remarkOnPlaceholders(d)
 
 		var notes []migrate.Note
 		switch {
@@ -199,7 +203,8 @@ func (c *converter) write(list []*lint.Definition) ([]byte, error) {
 
 	if c.to == toMirror {
 		var scripts [][]byte
-		for _, item := range items {
+		for i, item := range items {
+			item.Index = i // it numbers the variables
 			scripts = append(scripts, reader.WriteMirror(item))
 		}
 		return bytes.Join(scripts, []byte("\n")), nil
@@ -208,23 +213,51 @@ func (c *converter) write(list []*lint.Definition) ([]byte, error) {
 	out, losses, err := reader.WriteAll(items, c.to)
 	for i, d := range list[:len(losses)] {
 		for _, loss := range losses[i] {
-			c.note(d, d.Item.Offset(loss.Pointer), string(c.to)+": "+lossText(&loss))
+			if !strings.HasSuffix(loss.Detail, contract.SameMeaning) {
+				c.note(d, d.Item.Offset(loss.Pointer), string(c.to)+": "+lossText(&loss))
+			}
 		}
+	}
+	if c.to == reader.Properties && bytes.Contains(out, []byte(`\`)) {
+		c.tell("%s: remark: the output has escapes for Java, which the Confluent CLI does not read; for that tool, use --to cli", clean(list[0].Name))
 	}
 	return out, err
 }
 
-// bracedName matches what a shell or Terraform would replace, if it were not quoted.
-var bracedName = regexp.MustCompile(`\$\{[A-Za-z_][\w.]*\}`)
+// noteMissingName says what becomes of a link without a name. JSON and properties need none, and Terraform asks for it.
+func (c *converter) noteMissingName(d *lint.Definition) {
+	asked := c.to == reader.Terraform && !d.Item.NameGiven
+	switch {
+	case d.Item.Name != "", asked, c.to == reader.JSON, c.to == reader.Properties:
+	case c.to == reader.CFK && !d.Item.NameGiven:
+		c.note(d, 0, string(c.to)+": the link has no name, so it gets that of its resource; add --name NAME")
+	default:
+		c.note(d, 0, string(c.to)+": the link has no name, so the output can't be applied; add --name NAME")
+	}
+}
 
-// remarkOnPlaceholders tells the author of a template that the tool of the output will not fill it in.
-func (c *converter) remarkOnPlaceholders(d *lint.Definition) {
-	hasReferences := func(f reader.Format) bool { return f != reader.JSON && f != reader.Properties }
-	if hasReferences(d.Format) || !hasReferences(c.to) || c.to == reader.CFK {
+// variableLike matches what a shell would replace, if it were not quoted.
+var variableLike = regexp.MustCompile(`\$\{[A-Za-z_][\w.]*\}|[\s=:,"']\$[A-Z_][A-Z0-9_]*\b`)
+
+// notePlaceholders tells the author of a template that the script for a cluster mirror will not fill it in. For the other
+// formats, that is a [reader.Loss].
+func (c *converter) notePlaceholders(d *lint.Definition) {
+	if d.Format != reader.JSON && d.Format != reader.Properties {
 		return
 	}
-	if at := bracedName.FindIndex(d.Data); at != nil {
-		c.tell("%s: remark: ${…} is no reference in %s, so it is written as text; fill in a template before you convert it", placeOf(d, link.At(at[0])), d.Format)
+	if at := variableLike.FindIndex(d.Data); at != nil {
+		c.note(d, link.At(at[0]), string(c.to)+": this looks like a variable, but is written as text; fill in a template before you convert it")
+	}
+}
+
+// remarkOnCluster says that a script goes to the active cluster, if the file has more than one cluster to mistake it for.
+func (c *converter) remarkOnCluster(all, chosen []*lint.Definition, from string) {
+	d := chosen[0]
+	if c.to != reader.CLI || len(chosen) > 1 || d.Item.LocalCluster != "" {
+		return
+	}
+	if len(all) > 1 || from == fromMirrorMaker || d.Item.Context().Named != "" {
+		c.tell("%s: remark: the command has no --cluster, so select the cluster that gets this link before you run it", placeOf(d, d.Item.Start))
 	}
 }
 

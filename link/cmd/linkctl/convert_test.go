@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -55,7 +56,7 @@ func settings(t *testing.T, text string) string {
 			t.Fatal(err)
 		}
 	}
-	named := map[string]any{"": d.LinkName}
+	named := map[string]any{"": d.LinkName, "link.mode": "DESTINATION", "connection.mode": "OUTBOUND"}
 	configs, _ := d.Request["configs"].([]any)
 	for _, c := range configs {
 		entry := c.(map[string]any)
@@ -146,8 +147,9 @@ func TestConvertWithoutName(t *testing.T) {
 		said bool
 	}{
 		{"--to cli", exitOK, true},
-		{"--to terraform", exitOK, true},
-		{"--to cfk", exitOK, true},
+		{"--to terraform", exitOK, false},
+		{"--to cfk", exitOK, false},
+		{"--to cfk --strict", exitInvalid, false},
 		{"--to json", exitOK, false},
 		{"--to properties", exitOK, false},
 		{"--to cli --name a", exitOK, false},
@@ -179,9 +181,10 @@ func TestConvertMirrorTopics(t *testing.T) {
 // TestConvertStrict holds that each kind of note fails --strict, and that a remark does not.
 func TestConvertStrict(t *testing.T) {
 	const (
-		flow = "clusters=a,b\na.bootstrap.servers=a:1\na->b.enabled=true\ntopics=orders\nsync.topic.acls.enabled=false\n"
-		east = "confluent kafka link create dr --cluster lkc-east --config link.mode=BIDIRECTIONAL\n"
-		west = "confluent kafka link create dr --cluster lkc-west --config link.mode=BIDIRECTIONAL\n"
+		flow  = "clusters=a,b\na.bootstrap.servers=a:1\na->b.enabled=true\ntopics=orders\nsync.topic.acls.enabled=false\n"
+		plain = "sasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule required "
+		east  = "confluent kafka link create dr --cluster lkc-east --config link.mode=BIDIRECTIONAL\n"
+		west  = "confluent kafka link create dr --cluster lkc-west --config link.mode=BIDIRECTIONAL\n"
 	)
 	for _, test := range []struct {
 		name, args, input string
@@ -190,7 +193,19 @@ func TestConvertStrict(t *testing.T) {
 	}{
 		{"exact flow", "--from mirrormaker --to json", flow, exitOK, "remark: the topics that MirrorMaker has written"},
 		{"setting of MirrorMaker", "--from mirrormaker --to json", flow + "tasks.max=3", exitInvalid, "tasks.max"},
-		{"placeholder in properties", "--input properties --name a --to cli", "link.mode=DESTINATION\nssl.key.password=${KEY}", exitOK, "remark: ${…} is no reference"},
+		{"placeholder in properties", "--input properties --name a --to cli", "link.mode=DESTINATION\nssl.key.password=${KEY}", exitInvalid, "written as text"},
+		{"variable as an id", "--name a --to cli", `{"source_cluster_id": "$ID", "configs": []}`, exitInvalid, "source_cluster_id looks like it has a variable"},
+		{"variable in an address", "--input properties --name a --to terraform", "bootstrap.servers=a:1,$host:9092", exitInvalid, "bootstrap.servers: the value looks like"},
+		{"variable in a login", "--input properties --name a --to cli", plain + `username="u" password="$SECRET";`, exitInvalid, "written as text"},
+		{"variable in a manifest", "--input cfk --to cli", "kind: ClusterLink\nmetadata: {name: a}\nspec: {configs: {acl.sync.ms: $PERIOD}}", exitInvalid, "written as text"},
+		{"variable for a cluster mirror", "--input properties --name a --to mirror", "bootstrap.servers=$SOURCE", exitInvalid, "written as text"},
+		{"dollar signs that are text", "--input properties --name a --to cli", plain + `username="$ConnectionString" password="x!$Kq9z";` + "\nsasl.login.class=a.Outer$Inner", exitOK, ""},
+		{"default mode in a script", "--name a --to cli", `{"source_cluster_id": "lkc-a", "configs": [{"name": "bootstrap.servers", "value": "a:1"}]}`, exitOK, ""},
+		{"default modes, name and login in Terraform", "--to terraform", `{"source_cluster_id": "lkc-a", "configs": [{"name": "bootstrap.servers", "value": "a:1"},
+			{"name": "security.protocol", "value": "SASL_SSL"}, {"name": "sasl.mechanism", "value": "PLAIN"}, {"name": "sasl.jaas.config",
+			"value": "org.apache.kafka.common.security.plain.PlainLoginModule  required username=\"k\" password=\"s\";"}]}`, exitOK, ""},
+		{"escapes for Java", "--to properties", `{"configs": [{"name": "ssl.truststore.location", "value": "C:\\t.jks"}]}`, exitOK, "remark: the output has escapes"},
+		{"one of several flows", "--from mirrormaker --to cli --item 1", flow + "b.bootstrap.servers=b:1\nb->a.enabled=true", exitOK, "remark: the command has no --cluster"},
 		{"later change", "--input cli --to cli", east + "confluent kafka link configuration update dr --config acl.sync.ms=9000", exitInvalid, "-:2:1: the operation"},
 		{"command that only reads", "--input cli --to cli", east + "confluent kafka mirror list --link dr", exitOK, ""},
 		{"mirror topic of either half", "--input cli --to cfk", east + west + "confluent kafka mirror create orders --link dr", exitInvalid, "the mirror topic orders is not written"},
@@ -201,6 +216,42 @@ func TestConvertStrict(t *testing.T) {
 			code, _, stderr := callWith(test.input, strings.Fields("convert --strict "+test.args+" -")...)
 			if code != test.code || !strings.Contains(stderr, test.said) {
 				t.Errorf("exit %d, want %d and %q in\n%s", code, test.code, test.said, stderr)
+			}
+		})
+	}
+}
+
+func TestConvertKeepsClustersApart(t *testing.T) {
+	const (
+		flows  = "clusters=a,b,c\na.bootstrap.servers=a:1\na->b.enabled=true\na->c.enabled=true\n"
+		halves = `[{"link_name": "dr", "request": {"configs": [{"name": "connection.mode", "value": "INBOUND"}]}},
+			{"link_name": "dr", "request": {"configs": [{"name": "link.mode", "value": "SOURCE"}]}}]`
+		one, two = "confluent kafka link create one\n", "confluent kafka link create two\n"
+		onServer = "kafka-cluster-links --create --config bootstrap.servers=a:1 --link "
+	)
+	cluster := regexp.MustCompile(`(?:--cluster|--bootstrap-server) "?\$?\{?([\w-]+)`)
+	for name, tc := range map[string]struct{ args, input, want string }{
+		"flows to two targets":      {"--from mirrormaker --to cli", flows, "LINK_A_TO_B_DESTINATION_CLUSTER LINK_A_TO_C_DESTINATION_CLUSTER"},
+		"halves of one link":        {"--to cli", halves, "LINK_DR_DESTINATION_CLUSTER LINK_DR_SOURCE_CLUSTER"},
+		"one link":                  {"--input cli --to cli", one, ""},
+		"both on the active one":    {"--input cli --to cli", one + two, ""},
+		"another one is selected":   {"--input cli --to cli", one + "confluent kafka cluster use lkc-b\n" + two, "LINK_ONE_DESTINATION_CLUSTER LINK_TWO_DESTINATION_CLUSTER"},
+		"one id is known":           {"--input cli --to cli", one + "confluent kafka link create two --cluster lkc-b", "LINK_ONE_DESTINATION_CLUSTER lkc-b"},
+		"one address for both":      {"--input cli --to cli", onServer + "one --bootstrap-server b:1\n" + onServer + "two --bootstrap-server b:1", "LINK_ONE_DESTINATION_CLUSTER LINK_ONE_DESTINATION_CLUSTER"},
+		"cluster mirrors":           {"--input cli --to mirror", one + two, "DESTINATION DESTINATION_2"},
+		"the second cluster mirror": {"--input cli --to mirror --item 1", one + two, "DESTINATION"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			code, out, errs := callWith(tc.input, strings.Fields("convert "+tc.args+" -")...)
+			var got []string
+			for _, m := range cluster.FindAllStringSubmatch(out, -1) {
+				got = append(got, m[1])
+				if strings.HasPrefix(m[1], "LINK_") && !strings.Contains(out, `: "${`+m[1]+`:?}"`) {
+					t.Errorf("the script runs with an empty %s", m[1])
+				}
+			}
+			if code != exitOK || strings.Join(got, " ") != tc.want {
+				t.Errorf("exit %d, clusters %q, want %q:\n%s%s", code, got, tc.want, out, errs)
 			}
 		})
 	}
