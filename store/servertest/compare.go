@@ -185,7 +185,8 @@ func (c *comparison) values(at place, want, got any) *mismatch {
 
 func (c *comparison) member(owner place, key string, wanted, gotten object) *mismatch {
 	want, got := wanted[key], gotten[key]
-	if slices.Contains(ignored, key) {
+	health := key == "link_error" || key == "link_state" || key == "tasks"
+	if slices.Contains(ignored, key) || health && wanted["link_name"] == dormantLink {
 		return nil
 	}
 

@@ -29,8 +29,8 @@ var (
 const (
 	// mainLink is the link that most sequences begin with.
 	mainLink = "L"
-	// dormantLink stays paused and is never checked against the other cluster, so it can have any login.
-	dormantLink = "V"
+	// dormantLink stays paused and its health is not compared, so it can have a login that does not work.
+	dormantLink = "servertest-dormant"
 	// crowd is more mirror topics than a page of the store has.
 	crowd = 105
 )
@@ -139,7 +139,9 @@ func (d *drawer) opening() (list []store.Call) {
 		list = append(list, createMirror(here, object{"source_topic_name": name}))
 	}
 	if d.admin {
-		list = append(list, adminCall{Method: "CommitOffsets", Cluster: source, Group: pick(d, groups...), Topic: names[0], Offsets: []int64{2}}.call())
+		for _, group := range groups[:2] {
+			list = append(list, adminCall{Method: "CommitOffsets", Cluster: source, Group: group, Topic: names[0], Offsets: []int64{2}}.call())
+		}
 	}
 	if d.chance(15) {
 		list = append(list, createMirror(there, object{"source_topic_name": "B"}))

@@ -114,7 +114,7 @@ func (d *drawer) tasksOf(at thing) []task {
 
 // features draws the prefix and the tasks of a new half.
 func (d *drawer) features(at thing) (configs []config) {
-	if d.chance(20) {
+	if d.chance(20) || d.admin && d.chance(25) {
 		configs = append(configs, config{prefixKey, pick(d, prefixes[0], prefixes[0], prefixes[1])})
 		if d.chance(60) {
 			configs = append(configs, config{"consumer.group.prefix.enable", "true"})
@@ -124,7 +124,7 @@ func (d *drawer) features(at thing) (configs []config) {
 	for _, t := range d.tasksOf(at) {
 		percent := 15
 		if d.admin && t.enable != autoCreate.enable {
-			percent = 50
+			percent = 60
 		}
 		if d.chance(percent) && !d.given(t.enable) {
 			configs = append(configs, config{t.enable, "true"}, config{t.filtersKey, pick(d, t.filters...)})
@@ -228,7 +228,7 @@ func (d *drawer) removable(at thing) string {
 	for _, c := range d.model.links[at].Configs {
 		needed := c.Name == "bootstrap.servers" || d.given(c.Name)
 		if at.link == dormantLink {
-			needed = c.Name == pausedKey
+			needed = c.Name == "bootstrap.servers" || c.Name == pausedKey
 		}
 		if !needed {
 			names = append(names, c.Name)

@@ -8,7 +8,7 @@
 //
 //   - links of every shape, with prefixes, tasks, filters and ids, and with a wrong cluster id or a wrong config;
 //   - logins, secrets, and numbers, flags and choices from the table of keys, on a link that stays paused and is
-//     created with validate_link=false, so that it never connects;
+//     created with validate_link=false, so that its login need not work;
 //   - batches of configs with SET, DELETE, no operation, a key twice and a rejected entry;
 //   - topics with one to three partitions, their deletion, and once a link with more than 100 mirror topics;
 //   - each verb in each status that it can meet, for lists with unknown and repeated names, and for patterns;
