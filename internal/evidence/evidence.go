@@ -47,7 +47,9 @@ func StateUnless(certain bool) Doubt {
 }
 
 // aboutMissing are the codes that report something missing even if the other configs are unknown.
-var aboutMissing = []link.Code{codes.MissingField, "bootstrap-missing", "bootstrap-missing-unvalidated", codes.KafkaMirrorNoAddress, "change-of-default"}
+var aboutMissing = []link.Code{
+	codes.MissingField, "bootstrap-missing", "bootstrap-missing-unvalidated", codes.KafkaMirrorNoAddress, "change-of-default", "mirror-without-source",
+}
 
 // Weigh returns the problems that remain under a doubt, each with the severity that the evidence supports.
 func Weigh(problems validate.Problems, doubt Doubt) (kept validate.Problems) {

@@ -163,8 +163,11 @@ func (c *cli) addExpanded(w *document.Fragment) {
 // severalWords matches all arguments of a script or function, or all elements of an array.
 var severalWords = regexp.MustCompile(`^(?:\$\{(?:\w+\[[@*]\]|[@*])[^}]*\}|\$\{1\+.*\}|%\*|[$@]args)$`)
 
+// flagsVariable matches a variable whose name says that it has flags.
+var flagsVariable = regexp.MustCompile(`(?i)(?:args|arguments|flags|opts|options|params)[})]?$`)
+
 // findForwarded reports a name or the value of a flag that may be several words, so that flags may follow it. An
-// unquoted variable counts only if it is all that the command has.
+// unquoted variable counts only if it is all that the command has, or is named like flags.
 func (c *cli) findForwarded() {
 	var words []*document.Fragment
 	for _, flag := range slices.Sorted(maps.Keys(c.flags)) {
@@ -175,8 +178,8 @@ func (c *cli) findForwarded() {
 	}
 
 	for _, w := range words {
-		alone := len(words) == 1 && w != nil && w.Plain && bytes.HasPrefix(w.Text, []byte("$")) && c.script.expand(w) == nil
-		if alone || severalWords.MatchString(w.String()) {
+		unquoted := w != nil && w.Plain && bytes.HasPrefix(w.Text, []byte("$"))
+		if unquoted && (len(words) == 1 || flagsVariable.Match(w.Text)) && c.script.expand(w) == nil || severalWords.MatchString(w.String()) {
 			c.addExpanded(w)
 		}
 	}

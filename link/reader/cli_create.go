@@ -161,7 +161,7 @@ func (c *cli) confluent() {
 	if len(c.words) > 0 {
 		c.name(c.words[0].String(), c.words[0].From)
 		c.strayWords(c.words[1:])
-	} else {
+	} else if !c.expands {
 		c.addFindingAt(codes.StrayArgument, c.at, "the command does not name the link", "Add its name after create.")
 	}
 	c.ValidateOnly, c.NoValidate = c.has("--dry-run"), c.has("--no-validate")

@@ -38,7 +38,8 @@ var (
 	writesFile = regexp.MustCompile(`^(?:\s*#.*\n)*\s*(?:\$ )?(?:sudo )?(?:cat|tee|echo|printf)[ <>]`)
 	// runsCommand matches a block that is no manifest or module, whatever its language says: it begins with a command, or
 	// has one with a here-document.
-	runsCommand = regexp.MustCompile(`^(?:\s*#.*\n)*\s*` + usualCommand + `(?: +[^\s=:{]|<<|>)|\n` + usualCommand + `(?: .*)?<<`)
+	runsCommand = regexp.MustCompile(`^(?:\s*#.*\n)*\s*(?:` + usualCommand + `(?: +[^\s=:{]|<<|>)|(?:\w+=\S* +)*[\w./][\w./-]* +[^\s=:{].*<<)` +
+		`|\n` + usualCommand + `(?: .*)?<<`)
 	// codeSpan matches a text in back quotes on one line.
 	codeSpan = regexp.MustCompile("`([^`\n]+)`")
 	// spelledOut matches a command that names its link and has configs or an address, unlike the mention of a command.

@@ -24,8 +24,7 @@ func (w *world) checkLinkIsOnCluster(o *operation) {
 		return
 	}
 	for _, h := range slices.Concat(named, w.defined) {
-		mayHaveName := slices.Contains(named, h) || hasPlaceholder(h.item.Name) || hasPlaceholder(o.Link)
-		if mayHaveName && !w.isElsewhere(h, o) {
+		if (slices.Contains(named, h) || mayBeNamed(h, o.Link)) && !w.isElsewhere(h, o) {
 			return
 		}
 	}
@@ -50,6 +49,16 @@ func (w *world) checkLinkIsOnCluster(o *operation) {
 		return
 	}
 	w.add("operation-on-unknown-link", cmp.Or(o.Offset(reader.LinkPointer), o.Start), reader.LinkPointer, message, hint)
+}
+
+// mayBeNamed reports whether a half may have a name that is spelled differently. A link with only one half has a variable
+// of its own, so another variable means another link.
+func mayBeNamed(h *half, name string) bool {
+	r := h.item.Request
+	if hasPlaceholder(h.item.Name) && hasPlaceholder(name) {
+		return h.item.Unknown() == "*" || r.Mode() != link.ModeDestination || r.ConnectionMode() == link.ConnectionInbound
+	}
+	return hasPlaceholder(h.item.Name) || hasPlaceholder(name)
 }
 
 // isElsewhere reports whether a half is on another cluster than the one that an operation is meant for.

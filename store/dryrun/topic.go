@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/clusterlink-go/clusterlink/internal/codes"
+	"github.com/clusterlink-go/clusterlink/internal/evidence"
 	"github.com/clusterlink-go/clusterlink/internal/identity"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/validate"
@@ -117,7 +119,11 @@ func (w *world) createMirror(o *operation) {
 		return &req
 	}
 	w.checkWithLink(o, func(current *validate.Current) validate.Problems {
-		return validate.CreateMirror(current, complete((&half{current: *current}).prefix()), &w.opts)
+		problems := validate.CreateMirror(current, complete((&half{current: *current}).prefix()), &w.opts)
+		if slices.ContainsFunc(o.Findings, func(f link.Finding) bool { return f.Code == codes.Elsewhere }) {
+			problems = evidence.Weigh(problems, evidence.Excerpt)
+		}
+		return problems
 	})
 	if o.ValidateOnly {
 		return
