@@ -1,6 +1,7 @@
 // Package otel observes a [store.Cluster] with OpenTelemetry: [Metrics] counts its
 // operations and changes, [Tracer] makes a span for each operation, and [Backend] one
-// for each request that an operation sends to its backend.
+// for each request that an operation sends to its backend. [ObserveRun] and [TimeVerbs] measure the work
+// of package store/host.
 package otel
 
 import (
