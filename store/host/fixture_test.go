@@ -30,6 +30,8 @@ type site struct {
 
 	unreachable atomic.Bool  // the other cluster
 	dials       atomic.Int64 // of the other cluster
+	// dial replaces the connection to the other cluster.
+	dial atomic.Pointer[func(store.Link) (store.Peer, error)]
 
 	mu       sync.Mutex
 	behavior map[fsm.DutyKind]func(context.Context, *host.Job) error
@@ -193,12 +195,49 @@ func (s *site) Truncate(ctx context.Context, job *host.Job) (string, error) {
 	return "truncated-id", s.call(ctx, job)
 }
 
-func (s *site) Dial(context.Context, store.Link) (store.Peer, error) {
+func (s *site) Dial(_ context.Context, l store.Link) (store.Peer, error) {
 	s.dials.Add(1)
+	if dial := s.dial.Load(); dial != nil {
+		return (*dial)(l)
+	}
 	if s.unreachable.Load() {
 		return nil, store.ErrPeerUnreachable
 	}
 	return overBytes(s.other.cluster), nil
+}
+
+func (s *site) failDials(err error) {
+	s.dial.Store(new(func(store.Link) (store.Peer, error) { return nil, err }))
+}
+
+// dialing is a call of the data plane that needs the other cluster, and then waits for its waker.
+func (s *site) dialing(ctx context.Context, job *host.Job) error {
+	job.Waker()
+	_, err := s.Dial(ctx, job.Link)
+	return err
+}
+
+// statuses counts the mirror topics by their stored status.
+func (s *site) statuses() map[link.MirrorStatus]int {
+	s.t.Helper()
+	snapshot, err := s.cluster.Snapshot(s.t.Context())
+	s.must(err)
+
+	counts := map[link.MirrorStatus]int{}
+	for m, err := range snapshot.Mirrors(s.t.Context()) {
+		s.must(err)
+		counts[m.State.Status]++
+	}
+	return counts
+}
+
+// wait returns after a time, or when ctx is done.
+func wait(ctx context.Context, d time.Duration) error {
+	select {
+	case <-time.After(d):
+	case <-ctx.Done():
+	}
+	return ctx.Err()
 }
 
 func untilDone(ctx context.Context, _ *host.Job) error {

@@ -52,6 +52,8 @@ const (
 	finished   pause = -2
 	// nextLane is no success yet: the action goes on in the lane that it describes now.
 	nextLane pause = -3
+	// untilAdmitted is no success either: the action may begin only when it is woken.
+	untilAdmitted pause = -4
 )
 
 // task is an action with its state in the scheduler, whose lock guards the fields. A task has a goroutine
@@ -66,8 +68,7 @@ type task struct {
 	queued  *list.Element
 	timer   *time.Timer
 
-	queuedAt time.Time
-	standIn  *task // only while it is queued
+	standIn *task // only while it is queued
 
 	asleep  bool // it pauses after a success, so a wake ends the pause
 	woken   bool // during the attempt
@@ -102,6 +103,14 @@ func (a *attempt) waker() func() {
 	a.hasWaker.Store(true)
 	s, t := a.scheduler, a.task
 	return func() { s.wake(t) }
+}
+
+// noteSourceRead notes that the data plane has read the source topic. Long after its begin, that shows that
+// a Fetch goes round.
+func (a *attempt) noteSourceRead() {
+	if a.task.action.describe().endless && time.Since(a.began) >= recoveredAfter {
+		a.works.Store(true)
+	}
 }
 
 // leaveLane lets the next task of the lane begin.
