@@ -30,6 +30,7 @@ func PolicyOf(f fsm.Facts) fsm.Policy {
 // MirrorTarget returns a target for [fsm.Mirror] that calls a function like [fsm.StepMirror].
 // Such a function derives some facts itself, so the target changes the verb under way, the
 // marks of fences, the sequence numbers and the policy until the demanded row applies.
+// After the rows, [Run] compares the whole state that the function returns.
 func MirrorTarget(step func(fsm.MirrorState, fsm.MirrorEvent, fsm.Policy) (fsm.MirrorState, fsm.Verdict)) Target {
 	return &mirrorTarget{step: step, state: fsm.MirrorState{Status: fsm.Absent}}
 }

@@ -5,6 +5,19 @@
 // would notice a wrong row. [Tour] has sequences of events that cover every edge.
 // [Run], [Actions] and [RunScript] test a server through a small interface: [Target] is
 // one machine, [script.Clusters] is two clusters with a link between them.
+//
+// A step function is checked best, by [MirrorTarget], [LinkTarget] or [TaskTarget]: its verdict and every field of the
+// next state must equal the library's, for events with offsets, sequence numbers, reasons and times.
+//
+// # What it can't find
+//
+//   - Of any other [Target] it sees only the status, and whether an event was accepted. So it misses a wrong verb,
+//     reason, offset, sequence number or count until that changes a status. This includes a type that wraps one of the
+//     three adapters, and an adapter that runs with another table than its own.
+//   - Faults that need one special value, such as a certain offset, or state that a step function keeps elsewhere.
+//   - Wrong texts, sources and unmet facts of a verdict. Its code and its next status are compared unless they are empty.
+//   - Whether a server does the duties of a state, stores it, or is safe for concurrent use; see the kits hosttest and
+//     servertest.
 package fsmtest
 
 import (

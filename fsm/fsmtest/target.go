@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"pgregory.net/rapid"
@@ -66,10 +65,7 @@ func after(steps []Edge) string {
 			events = append(events, string(s.On))
 		}
 	}
-	if len(events) == 0 {
-		return ""
-	}
-	return "after " + strings.Join(events, ", ") + ": "
+	return afterEvents(events)
 }
 
 // Actions returns actions for [rapid.T.Repeat] that compare a target with a table. Each
@@ -79,7 +75,7 @@ func after(steps []Edge) string {
 //	rapid.Check(t, func(t *rapid.T) { t.Repeat(fsmtest.Actions(t, table, target)) })
 //
 // Events are skipped if the target can't make their facts true, and the test fails if that
-// is so for all of them. Fences are demanded as in [Run].
+// is so for all of them. Fences are demanded, and whole states are compared, as in [Run].
 func Actions(tb rapid.TB, t *fsm.Table, target Target) map[string]func(*rapid.T) {
 	tb.Helper()
 	edges, unknown := demanded(t, target)
@@ -107,8 +103,15 @@ func Actions(tb rapid.TB, t *fsm.Table, target Target) map[string]func(*rapid.T)
 		checked = true
 		return true
 	}
+	whole, unsearched := target.(wholeTarget)
 	return map[string]func(*rapid.T){
 		"": func(tb *rapid.T) {
+			if unsearched {
+				unsearched = false
+				if err := whole.firstDifference(t, newSearch(rapid.Uint64().Draw(tb, "histories"), 1, unknown)); err != nil {
+					tb.Fatalf("table %q: %v", t.Name(), err)
+				}
+			}
 			if got, err := target.State(); err != nil || got != at {
 				tb.Fatalf("the target is in %s, the table in %s: %v", got, at, err)
 			}

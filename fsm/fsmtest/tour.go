@@ -60,16 +60,19 @@ func shortest(edges []Edge, from fsm.State) map[fsm.State][]Edge {
 // error of the test. Events for which the target returns [ErrCannot] are skipped and
 // counted; the test fails if that leaves none.
 //
+// The targets of [MirrorTarget], [LinkTarget] and [TaskTarget] show their whole state. If one passes the tour, Run
+// goes on with events that have data, in every kind of state, and compares each next state with the library's.
+//
 // Waiting for fences is optional ([fsm.Policy].AwaitFence). The rows about it, and the event
 // [fsm.EventFenced], are demanded only of a target that waits in at least one of these rows.
 func Run(tb TB, t *fsm.Table, target Target) {
 	tb.Helper()
-	edges, _ := demanded(t, target)
+	edges, unknown := demanded(t, target)
 	played, reported := map[Edge]bool{}, map[Edge]bool{}
 	for _, seq := range tourOf(t, edges) {
 		err := target.Reset()
-		if at, unknown := target.State(); err != nil || unknown != nil || at != t.Initial() {
-			tb.Errorf("table %q: a reset leads to %s, want %s: %v", t.Name(), at, t.Initial(), errors.Join(err, unknown))
+		if at, stateErr := target.State(); err != nil || stateErr != nil || at != t.Initial() {
+			tb.Errorf("table %q: a reset leads to %s, want %s: %v", t.Name(), at, t.Initial(), errors.Join(err, stateErr))
 			return
 		}
 
@@ -96,6 +99,11 @@ func Run(tb TB, t *fsm.Table, target Target) {
 	if len(played) == 0 {
 		tb.Errorf("table %q: %s", t.Name(), nothingChecked)
 	}
+	if whole, ok := target.(wholeTarget); ok && len(reported) == 0 {
+		if err := whole.firstDifference(t, newSearch(1, drawsOfRun, unknown)); err != nil {
+			tb.Errorf("table %q: %v", t.Name(), err)
+		}
+	}
 	if logger, ok := tb.(interface{ Logf(string, ...any) }); ok {
 		all := len(Edges(t))
 		logger.Logf("table %q: the target played %d of %d steps", t.Name(), len(played), all)
@@ -104,6 +112,9 @@ func Run(tb TB, t *fsm.Table, target Target) {
 		}
 	}
 }
+
+// drawsOfRun is how often [Run] applies each row to each kind of state.
+const drawsOfRun = 10
 
 // demanded returns the edges that a target must follow, and the facts that it need not know.
 func demanded(t *fsm.Table, target Target) (edges []Edge, unknown fsm.Facts) {
