@@ -22,8 +22,11 @@ var crashes = []struct {
 	kills  int
 }{{"store/boltstore", 500}, {"store/etcdstore", 100}, {"store/pgstore", 200}}
 
+// upgradedCommits are the released commits whose processes can work beside today's.
+var upgradedCommits = releasedCommits[slices.Index(releasedCommits, "0f34ed4"):]
+
 func deepNames() []string {
-	return []string{"fuzz", "soak", "mutate", "crash", "hosts", "progress", "upgrade", "scripts", "released"}
+	return []string{"fuzz", "soak", "mutate", "crash", "hosts", "progress", "upgrade", "scripts", "released", "differential"}
 }
 
 // deepSteps returns the steps of the chosen long job.
@@ -81,10 +84,14 @@ func (g *gate) deepSteps() []step {
 			args: []string{"go", "test", "-count=1", "-v", "-timeout=" + deepTimeout.String(), "./store/host/internal/progress"},
 		})}}
 	case "upgrade":
-		return []step{{"deep-upgrade", "processes of 0f34ed4 beside today's, on one etcd", g.commandStep(command{
-			dir:  "internal/compat",
-			args: []string{"go", "test", "-count=1", "-v", "-timeout=" + deepTimeout.String(), "./upgrade", "-upgrade.from=0f34ed4"},
-		})}}
+		var list []step
+		for _, commit := range upgradedCommits {
+			list = append(list, step{"upgrade/" + commit, "processes of this commit beside today's, on one etcd and at the other end of a link", g.commandStep(command{
+				dir:  "internal/compat",
+				args: []string{"go", "test", "-count=1", "-v", "-timeout=" + deepTimeout.String(), "./upgrade", "-upgrade.from=" + commit},
+			})})
+		}
+		return list
 	case "scripts":
 		return []step{{"deep-scripts", "the scripts of linkctl plan in 1400 drills with a failing command, and in 500 random worlds", g.commandStep(command{
 			dir: "internal/compat", args: []string{
@@ -93,6 +100,8 @@ func (g *gate) deepSteps() []step {
 		})}}
 	case "released":
 		return g.releasedSteps()
+	case "differential":
+		return g.differentialSteps()
 	default:
 		return nil
 	}

@@ -19,9 +19,9 @@ import (
 )
 
 // releasedCommits are the commits whose external tests must pass with today's packages.
-var releasedCommits = []string{"bb9a6f7", "0f34ed4"}
+var releasedCommits = []string{"bb9a6f7", "0f34ed4", "1dc6ab9"}
 
-// differencesFile lists the tests of releasedCommits that may fail, and describes its own format.
+// differencesFile lists the tests of releasedCommits that fail, and describes its own format.
 const differencesFile = "internal/check/released/differences.txt"
 
 // difference is a line of differencesFile.
@@ -29,11 +29,9 @@ type difference struct {
 	pkg string
 	// test is a test, a subtest or a test file.
 	test string
-	// commit is empty if the line is about all commits.
-	commit string
 }
 
-var differenceLine = regexp.MustCompile(`^(\S+)\s+([^\s@]+)(?:@(\w+))?\s+(?:text|addition|corrected): \S`)
+var differenceLine = regexp.MustCompile(`^(\S+)\s+([^\s@]+)(?:@([\w,]+))?\s+(?:text|addition|corrected): \S`)
 
 // readDifferences returns the differences that are permitted for a commit.
 func readDifferences(file, commit string) ([]difference, error) {
@@ -53,15 +51,27 @@ func readDifferences(file, commit string) ([]difference, error) {
 		if m == nil {
 			return nil, fmt.Errorf("%s:%d: want PACKAGE TEST text|addition|corrected: reason", file, i+1)
 		}
-		d := difference{pkg: m[1], test: m[2], commit: m[3]}
-		if d.commit != "" && !slices.Contains(releasedCommits, d.commit) {
-			return nil, fmt.Errorf("%s:%d: %s is not one of %s", file, i+1, d.commit, strings.Join(releasedCommits, ", "))
+		applies, err := namesCommit(m[3], commit)
+		if err != nil {
+			return nil, fmt.Errorf("%s:%d: %w", file, i+1, err)
 		}
-		if d.commit == "" || d.commit == commit {
-			list = append(list, d)
+		if applies {
+			list = append(list, difference{pkg: m[1], test: m[2]})
 		}
 	}
 	return list, nil
+}
+
+// namesCommit reports whether a list of released commits, separated by commas, has this one. An
+// empty list has all.
+func namesCommit(list, commit string) (bool, error) {
+	commits := splitCommas(list)
+	for _, c := range commits {
+		if !slices.Contains(releasedCommits, c) {
+			return false, fmt.Errorf("%s is not one of %s", c, strings.Join(releasedCommits, ", "))
+		}
+	}
+	return len(commits) == 0 || slices.Contains(commits, commit), nil
 }
 
 // releasedSteps returns a step for each released commit.
@@ -105,24 +115,56 @@ func (g *gate) runReleased(ctx context.Context, commit string) result {
 
 	var errs []error
 	for _, pkg := range packages {
-		args := []string{"-count=1", "-vet=off", "-timeout=" + moduleTimeout.String(), "-skip=" + skipPattern(differences, pkg), "."}
-		if err := g.goTest(ctx, command{abs: filepath.Join(dir, filepath.FromSlash(pkg)), args: args}); err != nil {
+		if err := g.testReleasedPackage(ctx, dir, pkg, differences); err != nil {
 			errs = append(errs, fmt.Errorf("%s: %w", pkg, err))
 		}
 	}
 	if len(errs) > 0 {
-		return fail("restore the old behaviour, or give the reason in "+differencesFile, errors.Join(errs...).Error())
+		return fail("restore the old behaviour, or correct the list in "+differencesFile, errors.Join(errs...).Error())
 	}
 	return pass(fmt.Sprintf("%d packages, %d permitted differences", len(packages), len(differences)))
 }
 
-// skipPattern returns the value of go test -skip for the permitted differences of a package.
-func skipPattern(differences []difference, pkg string) string {
-	var patterns []string
-	for _, d := range differences {
-		if d.pkg == pkg {
-			patterns = append(patterns, "^"+strings.ReplaceAll(regexp.QuoteMeta(d.test), "/", "$/^")+"$")
+// testReleasedPackage checks that the listed tests of a package fail, and that all others pass.
+func (g *gate) testReleasedPackage(ctx context.Context, root, pkg string, differences []difference) error {
+	dir := filepath.Join(root, filepath.FromSlash(pkg))
+	listed := listedTests(differences, pkg)
+	timeout := "timeout=" + moduleTimeout.String()
+
+	errs := []error{g.goTest(ctx, command{abs: dir, args: []string{"-count=1", "-vet=off", "-" + timeout, "-skip=" + testPattern(listed...), "."}})}
+	if len(listed) == 0 {
+		return errs[0]
+	}
+
+	program := filepath.Join(root, "released.test")
+	if _, err := g.stdout(ctx, command{abs: dir, args: []string{"go", "test", "-c", "-vet=off", "-o", program, "."}}); err != nil {
+		return err
+	}
+	// Each has a process of its own, since one that panics would hide the others.
+	for _, test := range listed {
+		if _, err := g.stdout(ctx, command{abs: dir, args: []string{program, "-test." + timeout, "-test.run=" + testPattern(test)}}); err == nil {
+			errs = append(errs, fmt.Errorf("%s is listed, but it passes or does not exist", test))
 		}
+	}
+	return errors.Join(append(errs, ctx.Err())...)
+}
+
+// listedTests returns the tests and subtests of a package that must fail.
+func listedTests(differences []difference, pkg string) []string {
+	var tests []string
+	for _, d := range differences {
+		if d.pkg == pkg && !strings.HasSuffix(d.test, "_test.go") {
+			tests = append(tests, d.test)
+		}
+	}
+	return tests
+}
+
+// testPattern returns the value of go test -run or -skip for these tests.
+func testPattern(tests ...string) string {
+	var patterns []string
+	for _, test := range tests {
+		patterns = append(patterns, "^"+strings.ReplaceAll(regexp.QuoteMeta(test), "/", "$/^")+"$")
 	}
 	return strings.Join(patterns, "|")
 }
@@ -158,39 +200,47 @@ func (g *gate) copyWithoutTests(ctx context.Context, dir string) error {
 // extractTests writes the testdata of a commit and the external tests of its importable packages
 // to dir. It returns the directories of these packages.
 func (g *gate) extractTests(ctx context.Context, commit, dir string, differences []difference) ([]string, error) {
+	packages := map[string]bool{}
+	err := g.eachFileOf(ctx, commit, func(name string, content []byte) error {
+		pkg, base := path.Dir(name), path.Base(name)
+		if !hasElement(name, "testdata") {
+			omitted := slices.ContainsFunc(differences, func(d difference) bool { return d.pkg == pkg && d.test == base })
+			if omitted || hasElement(pkg, "internal") || !isExternalTest(base, content) {
+				return nil
+			}
+			packages[pkg] = true
+		}
+		return writeFile(dir, name, content)
+	})
+	return slices.Sorted(maps.Keys(packages)), err
+}
+
+// eachFileOf calls visit for each file of a commit, until it fails.
+func (g *gate) eachFileOf(ctx context.Context, commit string, visit func(name string, content []byte) error) error {
 	archive, err := g.stdout(ctx, command{args: []string{"git", "archive", "--format=tar", commit}})
 	if err != nil {
-		return nil, fmt.Errorf("%wA shallow clone needs git fetch --unshallow", err)
+		return fmt.Errorf("%wA shallow clone needs git fetch --unshallow", err)
 	}
 
-	packages := map[string]bool{}
 	files := tar.NewReader(strings.NewReader(archive))
 	for {
 		header, err := files.Next()
 		if errors.Is(err, io.EOF) {
-			return slices.Sorted(maps.Keys(packages)), nil
+			return nil
 		}
 		if err != nil {
-			return nil, err
+			return err
 		}
 		if header.Typeflag != tar.TypeReg {
 			continue
 		}
+
 		content, err := io.ReadAll(files)
 		if err != nil {
-			return nil, err
+			return err
 		}
-
-		pkg, base := path.Dir(header.Name), path.Base(header.Name)
-		if !hasElement(header.Name, "testdata") {
-			omitted := slices.ContainsFunc(differences, func(d difference) bool { return d.pkg == pkg && d.test == base })
-			if omitted || hasElement(pkg, "internal") || !isExternalTest(base, content) {
-				continue
-			}
-			packages[pkg] = true
-		}
-		if err := writeFile(dir, header.Name, content); err != nil {
-			return nil, err
+		if err := visit(header.Name, content); err != nil {
+			return err
 		}
 	}
 }

@@ -16,6 +16,7 @@ func TestReadDifferences(t *testing.T) {
 		"all commits":    {line: "store TestA text: why", skips: "^TestA$"},
 		"this commit":    {line: "store TestA@bb9a6f7 addition: why", skips: "^TestA$"},
 		"other commit":   {line: "store TestA@0f34ed4 addition: why"},
+		"two commits":    {line: "store TestA@0f34ed4,bb9a6f7 addition: why", skips: "^TestA$"},
 		"other package":  {line: "store/kv TestA text: why"},
 		"subtest":        {line: "store TestA/a.b corrected: why\nstore TestB text: why", skips: `^TestA$/^a\.b$|^TestB$`},
 		"no reason":      {line: "store TestA text:", err: ":2: want"},
@@ -30,7 +31,7 @@ func TestReadDifferences(t *testing.T) {
 			if (err != nil) != (tc.err != "") || (err != nil && !strings.Contains(err.Error(), tc.err)) {
 				t.Fatalf("error %v, want %q", err, tc.err)
 			}
-			if got := skipPattern(list, "store"); got != tc.skips {
+			if got := testPattern(listedTests(list, "store")...); got != tc.skips {
 				t.Errorf("skips %q, want %q", got, tc.skips)
 			}
 		})
@@ -80,4 +81,7 @@ func TestAnswer(t *testing.T) {
 
 	write(t, g, map[string]string{differencesFile: "store TestAnswer corrected: the old answer was wrong\n"})
 	wantResult(t, g.runReleased(t.Context(), released), ok, "1 permitted")
+
+	write(t, g, map[string]string{"store/store.go": "package store\n\nconst Answer = \"old\"\n"})
+	wantResult(t, g.runReleased(t.Context(), released), failed, "TestAnswer is listed, but it passes")
 }

@@ -3,7 +3,9 @@
 package main
 
 import (
+	"cmp"
 	"encoding/json"
+	"flag"
 	"fmt"
 	"io"
 	"net/http"
@@ -19,6 +21,12 @@ import (
 )
 
 const childEnv = "TWOHOSTS_IS_CHILD"
+
+// programs can replace this build of the command, by cluster.
+var programs = map[string]*string{
+	"east": flag.String("twohosts.east", "", "the `program` of another commit that runs the cluster east"),
+	"west": flag.String("twohosts.west", "", "the `program` of another commit that runs the cluster west"),
+}
 
 func TestMain(m *testing.M) {
 	if os.Getenv(childEnv) != "" {
@@ -36,7 +44,7 @@ type process struct {
 }
 
 func startProcess(t *testing.T, id string) *process {
-	p := &process{T: t, id: id, cmd: exec.Command(os.Args[0], id, "password of "+id)}
+	p := &process{T: t, id: id, cmd: exec.Command(cmp.Or(*programs[id], os.Args[0]), id, "password of "+id)}
 	p.cmd.Env, p.cmd.Stderr = append(os.Environ(), childEnv+"=1"), t.Output()
 	stdin, err := p.cmd.StdinPipe()
 	p.check(err)

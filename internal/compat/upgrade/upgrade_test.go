@@ -76,6 +76,18 @@ func TestUpgrade(t *testing.T) {
 		command(t, oldModule, "go", "test", "-c", "-o", oldReplicator, "./replicator")
 		command(t, "..", "go", "test", "-count=1", "-v", "-run=^TestProcesses$", "./replicator", "-replicator.other="+oldReplicator)
 	})
+
+	t.Run("at the other end of a link", func(t *testing.T) {
+		if _, err := os.Stat(filepath.Join(oldModule, "twohosts")); err != nil {
+			t.Skip("this commit has no messages between clusters")
+		}
+
+		oldCluster := filepath.Join(dir, "old-cluster")
+		command(t, oldModule, "go", "build", "-o", oldCluster, "./twohosts")
+		for _, side := range []string{"east", "west"} {
+			command(t, "..", "go", "test", "-count=1", "-v", "-run=^(TestTwoProcesses|TestSwitchOverOfManyTopics)$", "./twohosts", "-twohosts."+side+"="+oldCluster)
+		}
+	})
 }
 
 // shareWork goes through a rolling upgrade and a rollback, with kills and a failover on the way.
