@@ -3,13 +3,11 @@ package main
 import (
 	"bytes"
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"os"
 	"path"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strconv"
 )
@@ -51,7 +49,7 @@ func (g *gate) runDifferential(ctx context.Context, commit string) result {
 
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	before, today := g.observe(ctx, dir), g.observe(ctx, g.root)
+	before, today := g.observe(ctx, dir, "at"+commit), g.observe(ctx, g.root, "")
 	defer before.Close()
 	defer today.Close()
 
@@ -66,11 +64,11 @@ func (g *gate) runDifferential(ctx context.Context, commit string) result {
 }
 
 // observe starts the observer of a module, and returns its output. Reading fails if the observer does.
-func (g *gate) observe(ctx context.Context, module string) io.ReadCloser {
+func (g *gate) observe(ctx context.Context, module, buildTag string) io.ReadCloser {
 	steps, output := io.Pipe()
 	go func() {
 		var messages bytes.Buffer
-		err := g.start(ctx, command{abs: module, args: []string{"go", "run", "./" + observer, strconv.Itoa(observedSeeds)}}, output, &messages)
+		err := g.start(ctx, command{abs: module, args: []string{"go", "run", "-tags=" + buildTag, "./" + observer, strconv.Itoa(observedSeeds)}}, output, &messages)
 		if err != nil {
 			err = fmt.Errorf("%s in %s: %w\n%s", observer, module, err, &messages)
 		}
@@ -78,9 +76,6 @@ func (g *gate) observe(ctx context.Context, module string) io.ReadCloser {
 	}()
 	return steps
 }
-
-// sinceLine begins a file of the observer that needs the API of a later commit.
-var sinceLine = regexp.MustCompile(`^// Since (\w+)\.\n`)
 
 // extractWithObserver writes the files of a commit to dir, with today's observer.
 func (g *gate) extractWithObserver(ctx context.Context, commit, dir string) error {
@@ -94,21 +89,5 @@ func (g *gate) extractWithObserver(ctx context.Context, commit, dir string) erro
 		return err
 	}
 
-	files, err := filepath.Glob(filepath.Join(g.path(observer), "*.go"))
-	if err != nil {
-		return err
-	}
-	var errs []error
-	for _, file := range files {
-		content, err := os.ReadFile(file)
-		if err != nil {
-			return err
-		}
-
-		since := sinceLine.FindSubmatch(content)
-		if since == nil || slices.Index(releasedCommits, string(since[1])) <= slices.Index(releasedCommits, commit) {
-			errs = append(errs, writeFile(dir, path.Join(observer, filepath.Base(file)), content))
-		}
-	}
-	return errors.Join(errs...)
+	return os.CopyFS(filepath.Join(dir, filepath.FromSlash(observer)), os.DirFS(g.path(observer)))
 }

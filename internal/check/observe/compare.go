@@ -1,4 +1,4 @@
-// Since 1dc6ab9.
+//go:build !at0f34ed4
 
 package main
 
@@ -9,8 +9,6 @@ import (
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/validate"
 )
-
-func init() { families["compare"] = playCompare }
 
 // playCompare compares the listed configs of a link with other requests.
 func playCompare(s *scenario) {

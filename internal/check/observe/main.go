@@ -4,8 +4,8 @@
 //	observe SEEDS
 //
 // Each line is a step in JSON. The operations depend only on the seed and on earlier results. Messages are omitted,
-// since they are not promised. The program must compile with the released commits, so it uses their API: a file that
-// needs a later one begins with the line "// Since COMMIT.".
+// since they are not promised. The program must compile with the released commits, so it uses their API.
+// The build tag "at" with the commit's name replaces files that need a later one.
 package main
 
 import (
@@ -22,7 +22,7 @@ import (
 )
 
 // families are the kinds of scenarios, by name.
-var families = map[string]func(*scenario){"store": playStore, "rules": playRules, "steps": playSteps}
+var families = map[string]func(*scenario){"store": playStore, "rules": playRules, "steps": playSteps, "compare": playCompare}
 
 // step is a line of the output.
 type step struct {
