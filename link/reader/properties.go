@@ -130,7 +130,8 @@ func unescaped(data []byte, part Span, path bool) (text string, lost, broken lin
 		}
 		c = data[at+1]
 		word := c < utf8.RuneSelf && !redact.IsSign(rune(c))
-		if !lost.IsValid() && (word && (path || strings.IndexByte("tnrfu", c) < 0) || len(bytes.TrimSpace(buf)) > 0 && endsLine(data[at+1:])) {
+		meant := c == 'u' || !path && strings.IndexByte("tnrf", c) >= 0
+		if !lost.IsValid() && (word && !meant || len(bytes.TrimSpace(buf)) > 0 && endsLine(data[at+1:])) {
 			lost = link.At(at)
 		}
 		if c == 'u' {
