@@ -2,32 +2,37 @@ package linktest
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"pgregory.net/rapid"
 
+	"github.com/clusterlink-go/clusterlink/internal/uniform"
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
 // configs collects the entries of one half.
 type configs struct {
+	half
 	t    *rapid.T
 	list []link.Config
+	// remote and local are the logins to the other cluster and to the half's own.
+	remote, local login
 }
 
 func (c *configs) set(name, value string) {
 	c.list = append(c.list, link.NewConfig(name, value))
 }
 
+func (c *configs) has(name string) bool {
+	return slices.ContainsFunc(c.list, func(entry link.Config) bool { return entry.Name == name })
+}
+
 // maybe draws true or false.
 func (c *configs) maybe(what string) bool { return rapid.Bool().Draw(c.t, what) }
 
-// milliseconds sets a time of a second or more, or leaves the default.
-func (c *configs) milliseconds(name string) {
-	if c.maybe(name) {
-		c.set(name, fmt.Sprint(rapid.IntRange(1000, 10*60*1000).Draw(c.t, name+" value")))
-	}
-}
+// rarely draws true in one of four cases.
+func (c *configs) rarely(what string) bool { return c.maybe(what) && c.maybe(what) }
 
 // ConfigFor draws the configs of one half of a link in random order: a half that
 // connects has bootstrap servers and credentials, a half
@@ -55,16 +60,20 @@ type half struct {
 	prefix, other string
 	// toCloud means that the other cluster is in Confluent Cloud.
 	toCloud bool
+	// edition is that of the half's own cluster.
+	edition link.Edition
+	// alone means that the half is used without its other half.
+	alone bool
 }
 
 // prefixed draws the prefix of a half with mirror topics, or none.
 func prefixed() *rapid.Generator[string] {
-	return rapid.OneOf(rapid.Just(""), rapid.StringMatching(`[n-z]{1,8}[._-]`))
+	return rapid.OneOf(rapid.Just(""), rapid.StringMatching(`[n-z]{1,8}[._-]`), rapid.StringMatching(`[N-S][n-s0-9]{10}[._-]`))
 }
 
 func (h half) configs() *rapid.Generator[[]link.Config] {
 	return rapid.Custom(func(t *rapid.T) []link.Config {
-		c := &configs{t: t}
+		c := &configs{half: h, t: t}
 		if h.mode != link.ModeDestination || c.maybe("link.mode") {
 			c.set("link.mode", string(h.mode))
 		}
@@ -73,18 +82,19 @@ func (h half) configs() *rapid.Generator[[]link.Config] {
 		}
 		if h.conn == link.ConnectionOutbound {
 			c.set("bootstrap.servers", bootstrap(h.site+".example.com").Draw(t, "bootstrap.servers"))
-			c.security("", h.toCloud)
-			c.milliseconds("request.timeout.ms")
-			if h.waiting {
+			c.remote = c.security("", h.toCloud)
+			if h.waiting && c.offered("remote.link.connection.mode") {
 				c.set("remote.link.connection.mode", string(link.ConnectionInbound))
 			}
 			if h.waiting || h.mode == link.ModeSource {
-				c.security("local.", false)
+				c.local = c.security("local.", h.edition.Product == link.Cloud)
 			}
 		}
 		if h.mode != link.ModeSource {
-			c.mirrors(h)
+			c.mirrors()
 		}
+		c.addFreeKeys()
+
 		c.list = rapid.Permutation(c.list).Draw(t, "order")
 		for i := range c.list {
 			c.list[i].Index = i
@@ -98,98 +108,8 @@ func bootstrap(domain string) *rapid.Generator[string] {
 	return rapid.Custom(func(t *rapid.T) string {
 		hosts := rapid.SliceOfNDistinct(rapid.StringMatching(`[a-z][a-z0-9]{0,5}`), 1, 3, rapid.ID).Draw(t, "hosts")
 		for i := range hosts {
-			hosts[i] += fmt.Sprintf(".%s:%d", domain, rapid.SampledFrom([]int{9092, 9093, 29092}).Draw(t, "port"))
+			hosts[i] += fmt.Sprintf(".%s:%d", domain, rapid.SampledFrom([]int{9092, 9093, 29092, 65535}).Draw(t, "port"))
 		}
-		return strings.Join(hosts, ",")
+		return strings.Join(hosts, uniform.Pick(t, "separator", ",", ",", ",", ", "))
 	})
-}
-
-// JAAS draws a value of sasl.jaas.config for PLAIN or a SCRAM mechanism, with an invented user
-// name and password.
-func JAAS(mechanism string) *rapid.Generator[string] {
-	return rapid.Custom(func(t *rapid.T) string {
-		module := "plain.PlainLoginModule"
-		if strings.HasPrefix(mechanism, "SCRAM-") {
-			module = "scram.ScramLoginModule"
-		}
-		quote := rapid.SampledFrom([]string{`"`, `'`}).Draw(t, "quote")
-		// Without the letters that begin a placeholder such as TBD or xxx.
-		text := rapid.StringMatching(`[ABDGHJ-OQSUVWZabdghj-oqsuvwz0-9+/=]{8,32}`)
-		return fmt.Sprintf("org.apache.kafka.common.security.%s required username=%s%s%s password=%s%s%s;",
-			module, quote, rapid.StringMatching(`[abdghj-oqsuvwz][ABDGHJ-OQSUVWZabdghj-oqsuvwz0-9+/=]{7,31}`).Draw(t, "username"), quote, quote, text.Draw(t, "password"), quote)
-	})
-}
-
-// security draws the protocol and credentials for the connection to a cluster. A connection
-// without security is drawn only to the other cluster; Confluent Cloud accepts SASL_SSL with
-// PLAIN.
-func (c *configs) security(prefix string, inCloud bool) {
-	mechanisms := []string{"PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512"}
-	protocols := []string{"SASL_SSL", "SASL_PLAINTEXT", "SSL", "PLAINTEXT", ""}
-	if prefix != "" {
-		protocols = protocols[:2]
-	}
-	if inCloud {
-		protocols, mechanisms = protocols[:1], mechanisms[:1]
-	}
-	protocol := rapid.SampledFrom(protocols).Draw(c.t, prefix+"security.protocol")
-	if protocol == "" {
-		return
-	}
-	c.set(prefix+"security.protocol", protocol)
-	if !strings.HasPrefix(protocol, "SASL_") {
-		return
-	}
-	mechanism := rapid.SampledFrom(mechanisms).Draw(c.t, prefix+"sasl.mechanism")
-	c.set(prefix+"sasl.mechanism", mechanism)
-	c.set(prefix+"sasl.jaas.config", JAAS(mechanism).Draw(c.t, prefix+"sasl.jaas.config"))
-}
-
-// mirrors draws the configs for syncs, prefix and auto-create of a half with mirror topics. ACL
-// sync and a prefix exclude each other (P46), and only one half may sync ACLs.
-func (c *configs) mirrors(h half) {
-	twoWay := h.mode == link.ModeBidirectional
-	if h.prefix != "" {
-		c.set("cluster.link.prefix", h.prefix)
-	} else if !twoWay && c.maybe("acl sync") {
-		c.set("acl.sync.enable", "true")
-		c.set("acl.filters", `{"aclFilters":[{"resourceFilter":{"resourceType":"any","patternType":"any"},"accessFilter":{"operation":"any","permissionType":"any"}}]}`)
-		c.milliseconds("acl.sync.ms")
-	}
-	if c.maybe("offset sync") {
-		c.set("consumer.offset.sync.enable", "true")
-		if twoWay {
-			c.set("consumer.offset.group.filters", filters("groupFilters", entry(h.site+"-", "PREFIXED", "INCLUDE")))
-		} else {
-			c.set("consumer.offset.group.filters", filters("groupFilters", c.allBut("")...))
-		}
-		c.milliseconds("consumer.offset.sync.ms")
-	}
-	if c.maybe("auto-create") {
-		c.set("auto.create.mirror.topics.enable", "true")
-		c.set("auto.create.mirror.topics.filters", filters("topicFilters", c.allBut(h.other)...))
-	}
-	c.milliseconds("topic.config.sync.ms")
-}
-
-// allBut draws filter entries that include everything and exclude some names, among them those
-// that begin with prefix, unless it is empty. No entry covers another one.
-func (c *configs) allBut(prefix string) []string {
-	list := []string{entry("*", "LITERAL", "INCLUDE")}
-	if prefix != "" {
-		list = append(list, entry(prefix, "PREFIXED", "EXCLUDE"))
-	}
-	first := func(s string) byte { return s[0] }
-	for _, name := range rapid.SliceOfNDistinct(rapid.StringMatching(`[a-m][a-z]{0,7}`), 0, 2, first).Draw(c.t, "excluded") {
-		list = append(list, entry(name, rapid.SampledFrom([]string{"LITERAL", "PREFIXED"}).Draw(c.t, "patternType"), "EXCLUDE"))
-	}
-	return list
-}
-
-func entry(name, pattern, kind string) string {
-	return fmt.Sprintf(`{"name":%q,"patternType":%q,"filterType":%q}`, name, pattern, kind)
-}
-
-func filters(member string, entries ...string) string {
-	return fmt.Sprintf(`{%q:[%s]}`, member, strings.Join(entries, ","))
 }

@@ -1,9 +1,3 @@
-// Package linktest generates random values of package link for property tests: ids, names,
-// configs, requests, and pairs of requests for the two halves of a link.
-//
-// Requests and pairs are valid: the tests of package validate check that. All hosts are
-// under example.com, and all secrets are invented. The functions are safe for concurrent
-// use; the results belong to the caller.
 package linktest
 
 import (
@@ -33,11 +27,18 @@ func Topic() *rapid.Generator[string] { return name(link.CheckTopic) }
 
 // ClusterID draws a cluster id in one of the two usual forms: "lkc-…", or 22 characters of
 // base64url.
-func ClusterID() *rapid.Generator[string] {
-	return rapid.OneOf(
-		rapid.StringMatching(`lkc-[a-z0-9]{5,6}`),
-		rapid.Map(ID(), link.ID.String),
-	)
+func ClusterID() *rapid.Generator[string] { return clusterIDIn("") }
+
+// clusterIDIn draws the id of a cluster of a product, or of any.
+func clusterIDIn(product link.Product) *rapid.Generator[string] {
+	inCloud, elsewhere := rapid.StringMatching(`lkc-[a-z0-9]{5,6}`), rapid.Map(ID(), link.ID.String)
+	switch product {
+	case "":
+		return rapid.OneOf(elsewhere, inCloud)
+	case link.Cloud:
+		return inCloud
+	}
+	return elsewhere
 }
 
 func name(check func(string) error) *rapid.Generator[string] {

@@ -6,6 +6,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/clusterlink-go/clusterlink/internal/uniform"
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
@@ -54,19 +55,43 @@ func Text(r *link.CreateRequest) string {
 }
 
 // Pair draws both halves of a link of any shape.
-func Pair() *rapid.Generator[Halves] {
-	return rapid.Custom(func(t *rapid.T) Halves {
-		return PairOf(rapid.SampledFrom(Shapes()).Draw(t, "shape")).Draw(t, "pair")
-	})
+func Pair() *rapid.Generator[Halves] { return PairFor(link.Edition{}) }
+
+// PairFor is [Pair] for two clusters of an edition: it draws only the shapes, keys and logins that this has. Drawing
+// fails for an edition that can't store links, such as Apache Kafka.
+func PairFor(edition link.Edition) *rapid.Generator[Halves] {
+	return anyPair(half{edition: edition})
 }
 
 // PairOf draws both halves of a link of one shape; a string that is not one of [Shapes]
 // means [DestinationInitiated].
-func PairOf(shape string) *rapid.Generator[Halves] {
+func PairOf(shape string) *rapid.Generator[Halves] { return pairOf(shape, half{}) }
+
+// anyPair draws a shape that the edition of the halves has, and a pair of it.
+func anyPair(both half) *rapid.Generator[Halves] {
 	return rapid.Custom(func(t *rapid.T) Halves {
-		p := Halves{Shape: shape, Name: Name().Draw(t, "name"), ClusterA: ClusterID().Draw(t, "cluster a")}
-		p.ClusterB = ClusterID().Filter(func(id string) bool { return id != p.ClusterA }).Draw(t, "cluster b")
-		a := half{mode: link.ModeBidirectional, conn: link.ConnectionOutbound, site: "east", prefix: prefixed().Draw(t, "prefix a")}
+		shapes := Shapes()
+		switch e := both.edition; {
+		case e.Product == link.Kafka, e.Product == link.MSK, e.Type == link.Basic, e.Type == link.Standard:
+			t.Fatalf("linktest: %s can't store cluster links", e)
+		case e.Before(7, 1):
+			shapes = shapes[:1]
+		case e.Before(7, 5):
+			shapes = shapes[:2]
+		}
+		return pairOf(uniform.Pick(t, "shape", shapes...), both).Draw(t, "pair")
+	})
+}
+
+// pairOf draws a pair whose halves have the properties of both.
+func pairOf(shape string, both half) *rapid.Generator[Halves] {
+	return rapid.Custom(func(t *rapid.T) Halves {
+		clusterID := clusterIDIn(both.edition.Product)
+		p := Halves{Shape: shape, Name: Name().Draw(t, "name"), ClusterA: clusterID.Draw(t, "cluster a")}
+		p.ClusterB = clusterID.Filter(func(id string) bool { return id != p.ClusterA }).Draw(t, "cluster b")
+		a := both
+		a.mode, a.conn = link.ModeBidirectional, link.ConnectionOutbound
+		a.site, a.prefix = "east", prefixed().Draw(t, "prefix a")
 		b := a
 		b.site, b.prefix = "west", prefixed().Filter(func(s string) bool { return s == "" || s != a.prefix }).Draw(t, "prefix b")
 		a.other, b.other = b.prefix, a.prefix
@@ -95,10 +120,14 @@ func PairOf(shape string) *rapid.Generator[Halves] {
 	})
 }
 
-// CreateRequest draws one half of a link of any shape. Offsets are unknown.
-func CreateRequest() *rapid.Generator[*link.CreateRequest] {
+// CreateRequest draws one half of a link of any shape. It has more keys than a half of a [Pair]: those that pause the
+// link, switch off the check of host names, or are known only to Apache Kafka's client. Offsets are unknown.
+func CreateRequest() *rapid.Generator[*link.CreateRequest] { return CreateRequestFor(link.Edition{}) }
+
+// CreateRequestFor is [CreateRequest] for a cluster of an edition; see [PairFor].
+func CreateRequestFor(edition link.Edition) *rapid.Generator[*link.CreateRequest] {
 	return rapid.Custom(func(t *rapid.T) *link.CreateRequest {
-		p := Pair().Draw(t, "pair")
+		p := anyPair(half{edition: edition, alone: true}).Draw(t, "pair")
 		if p.B != nil && rapid.Bool().Draw(t, "second half") {
 			return p.B
 		}

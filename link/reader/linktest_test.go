@@ -2,6 +2,7 @@ package reader_test
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -25,6 +26,42 @@ func texts(r *link.CreateRequest, but ...string) []string {
 	}
 	slices.Sort(list)
 	return list
+}
+
+// asCFKHasIt returns a request with the spellings that typed fields of Kubernetes leave: those of booleans, protocols
+// and filters.
+func asCFKHasIt(r *link.CreateRequest) *link.CreateRequest {
+	r = r.Clone()
+	for i, c := range r.Configs {
+		value := c.Value.Reveal()
+		switch key, _ := link.LookupKey(c.Name); {
+		case key.Type == link.TypeBoolean, strings.HasSuffix(c.Name, "security.protocol"):
+			value = strings.ToLower(value)
+		case key.Type == link.TypeJSON:
+			value = filterWord.ReplaceAllStringFunc(filterLayout.ReplaceAllString(value, "$1"), strings.ToLower)
+		}
+		r.Configs[i].Value = link.NewSecret(value)
+	}
+	return r
+}
+
+var (
+	filterLayout = regexp.MustCompile(`\n\s*|(":) `)
+	filterWord   = regexp.MustCompile(`"(\w+Type|operation)":"\w+"`)
+)
+
+// changedByCommand returns the configs whose values the confluent command can't be given. Each must be reported as lost.
+func changedByCommand(t *rapid.T, r *link.CreateRequest, lost []reader.Loss) []string {
+	var names []string
+	for _, l := range lost {
+		if c := r.Lookup(l.Key); c != nil {
+			if !strings.ContainsAny(c.Value.Reveal(), "\\\r") {
+				t.Fatalf("lost without need: %v", l)
+			}
+			names = append(names, l.Key)
+		}
+	}
+	return names
 }
 
 // refusedByProvider reports whether the Terraform provider refuses a config, by its name.
@@ -64,8 +101,14 @@ func TestRoundTripOfValidRequests(t *testing.T) {
 					}
 				}
 				got, want := texts(is, added[f]...), texts(r, added[f]...)
-				if f == reader.Terraform {
+				switch f {
+				case reader.Terraform:
 					got, want = slices.DeleteFunc(got, refusedByProvider), slices.DeleteFunc(want, refusedByProvider)
+				case reader.CFK:
+					got, want = texts(asCFKHasIt(is)), texts(asCFKHasIt(r))
+				case reader.CLI:
+					but := append(changedByCommand(t, r, lost), added[f]...)
+					got, want = texts(is, but...), texts(r, but...)
 				}
 				if !slices.Equal(got, want) {
 					t.Fatalf("%s\ngot  %q\nwant %q\nlost %v", data, got, want, lost)

@@ -110,7 +110,7 @@ func read(name string) (Case, error) {
 }
 
 // Run checks every case with a validator, which can be one in another language, and reports
-// each case whose problems differ from Want. Only their codes and places are compared.
+// each case whose problems differ from Want. Only their codes and places are compared. [Check] does more.
 func Run(t *testing.T, validator func(*Case) (validate.Problems, error)) {
 	t.Helper()
 	for name, c := range Cases() {

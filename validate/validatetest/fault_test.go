@@ -7,16 +7,15 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/clusterlink-go/clusterlink/link"
-	"github.com/clusterlink-go/clusterlink/link/linktest"
 	"github.com/clusterlink-go/clusterlink/validate"
 )
 
 // Each fault fits some of the valid requests, and is found in all of them.
 func TestEachFaultIsFound(t *testing.T) {
-	list := slices.Concat(faults, valueFaults(), filterFaults())
+	list := allFaults
 	fits := func(f *fault, valid *link.CreateRequest) bool { return f.fits == nil || f.fits(valid) }
 	rapid.Check(t, func(t *rapid.T) {
-		valid := linktest.CreateRequest().Draw(t, "request")
+		valid := cleanRequest(t)
 		for _, f := range list {
 			if !fits(&f, valid) {
 				continue
@@ -30,7 +29,7 @@ func TestEachFaultIsFound(t *testing.T) {
 	})
 	same := make([]*link.CreateRequest, 300) // each time
 	for seed := range same {
-		same[seed] = linktest.CreateRequest().Example(seed)
+		same[seed] = rapid.Custom(cleanRequest).Example(seed)
 	}
 	for _, f := range list {
 		n := 0

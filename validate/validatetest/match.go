@@ -31,13 +31,25 @@ func (w Want) String() string {
 	return fmt.Sprintf("%s at %q", w.Code, string(w.Pointer))
 }
 
+// Severity returns the severity of the rule with this code, and "" if there is none. The service rejects a request only
+// for an error.
+func (w Want) Severity() validate.Severity {
+	rule, _ := validate.LookupRule(w.Code)
+	return rule.Severity
+}
+
 // Found returns the part of a problem that a Want can have.
 func Found(p *validate.Problem) Want { return Want{p.Code, p.Pointer, p.Parameter} }
 
 // Match fails tb unless problems and want have the same codes and places, in any order. It
-// prints in full each problem that is missing, unexpected or there twice.
+// prints in full each problem that is missing, unexpected or there twice. It ignores
+// severities; [Options.Match] can compare them.
 func Match(tb TB, problems validate.Problems, want ...Want) {
 	tb.Helper()
+	(&Options{}).Match(tb, problems, want...)
+}
+
+func (o *Options) mismatch(problems validate.Problems, want []Want) error {
 	open := make(map[Want]int, len(want))
 	for _, w := range want {
 		open[w]++
@@ -45,8 +57,12 @@ func Match(tb TB, problems validate.Problems, want ...Want) {
 	var faults []string
 	for i := range problems {
 		w := Found(&problems[i])
-		if open[w]--; open[w] < 0 {
+		open[w]--
+		switch {
+		case open[w] < 0:
 			faults = append(faults, fmt.Sprintf("not wanted: %s: %v", problems[i].Severity, &problems[i]))
+		case o != nil && o.Severity && problems[i].Severity != w.Severity():
+			faults = append(faults, fmt.Sprintf("%s has the severity %q, want %q", w, problems[i].Severity, w.Severity()))
 		}
 	}
 	for _, w := range want {
@@ -56,6 +72,7 @@ func Match(tb TB, problems validate.Problems, want ...Want) {
 		}
 	}
 	if faults != nil {
-		tb.Errorf("problems do not match:\n  %s", strings.Join(faults, "\n  "))
+		return fmt.Errorf("problems do not match:\n  %s", strings.Join(faults, "\n  "))
 	}
+	return nil
 }

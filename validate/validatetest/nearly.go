@@ -6,6 +6,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/clusterlink-go/clusterlink/internal/uniform"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/link/linktest"
 )
@@ -14,7 +15,7 @@ import (
 type Nearly struct {
 	// Valid is the request before the fault was made, Request the one with it.
 	Valid, Request *link.CreateRequest
-	// Want is the problem that the fault causes. It may cause others too.
+	// Want is the problem that the fault causes. It may cause others too. It is not always an error: see [Want.Severity].
 	Want Want
 }
 
@@ -24,19 +25,33 @@ func (n Nearly) GoString() string { return n.Want.String() + " of " + linktest.T
 // NearlyValid draws a valid request of any shape and puts one fault into it.
 func NearlyValid() *rapid.Generator[Nearly] {
 	return rapid.Custom(func(t *rapid.T) Nearly {
-		valid := linktest.CreateRequest().Draw(t, "request")
-		var fitting []fault
-		for _, f := range slices.Concat(faults, valueFaults(), filterFaults(), slipFaults(), tlsFaults()) {
-			if f.fits == nil || f.fits(valid) {
-				fitting = append(fitting, f)
+		f := uniform.Pick(t, "fault", allFaults...)
+		valid := cleanRequest(t)
+		for tries := 1; f.fits != nil && !f.fits(valid); tries++ {
+			if tries == 100 {
+				t.Skip("no request fits the fault")
 			}
+			valid = cleanRequest(t)
 		}
-		f := rapid.SampledFrom(fitting).Draw(t, "fault")
+
 		broken := valid.Clone()
 		pointer := f.make(t, broken)
 		return Nearly{Valid: valid, Request: broken, Want: Want{Code: f.code, Pointer: pointer}}
 	})
 }
+
+// cleanRequest draws a request in which package validate finds nothing at all.
+func cleanRequest(t *rapid.T) *link.CreateRequest {
+	pair := linktest.Pair().Draw(t, "pair")
+	r := pair.A
+	if pair.B != nil && rapid.Bool().Draw(t, "second half") {
+		r = pair.B
+	}
+	remove(r, "config.providers") // with these, no rule reports a config as missing
+	return r
+}
+
+var allFaults = slices.Concat(faults, valueFaults(), filterFaults(), slipFaults(), tlsFaults(), loginFaults())
 
 // fault is one way to break a request.
 type fault struct {
@@ -119,14 +134,12 @@ var faults = []fault{
 		return set(r, "bootstrap.servers", "a.example.com").ValuePointer()
 	}},
 	{code: "jaas-malformed", fits: has("sasl.jaas.config"), make: func(_ *rapid.T, r *link.CreateRequest) link.Pointer {
-		value, _ := r.Value("sasl.jaas.config")
-		return set(r, "sasl.jaas.config", strings.TrimSuffix(value, ";")).ValuePointer()
+		return set(r, "sasl.jaas.config", strings.TrimSuffix(plainLogin(r), ";")).ValuePointer()
 	}},
 	{code: "jaas-malformed", fits: has("sasl.jaas.config"), make: func(_ *rapid.T, r *link.CreateRequest) link.Pointer {
-		value, _ := r.Value("sasl.jaas.config")
-		return set(r, "sasl.jaas.config", "sasl.jaas.config="+value).ValuePointer()
+		return set(r, "sasl.jaas.config", "sasl.jaas.config="+plainLogin(r)).ValuePointer()
 	}},
-	{code: "sasl-jaas-missing", fits: has("sasl.jaas.config"), make: func(_ *rapid.T, r *link.CreateRequest) link.Pointer {
+	{code: "sasl-jaas-missing", fits: hasPassword, make: func(_ *rapid.T, r *link.CreateRequest) link.Pointer {
 		remove(r, "sasl.jaas.config")
 		return r.Lookup("sasl.mechanism").ValuePointer()
 	}},
@@ -176,6 +189,26 @@ func has(key string) func(*link.CreateRequest) bool {
 	return func(r *link.CreateRequest) bool { return r.Lookup(key) != nil }
 }
 
+// logsInOutsideCloud reports whether a request has a login, and its other cluster is not in Confluent Cloud, which
+// accepts only some.
+func logsInOutsideCloud(r *link.CreateRequest) bool {
+	return has("sasl.jaas.config")(r) && !strings.HasPrefix(r.SourceClusterID+r.DestinationClusterID+r.RemoteClusterID, "lkc-")
+}
+
+// plainLogin returns the module of sasl.jaas.config with plain options. Signs in a password can look like a placeholder,
+// and no rule judges a login that has one.
+func plainLogin(r *link.CreateRequest) string {
+	value, _ := r.Value("sasl.jaas.config")
+	module, _, _ := strings.Cut(value, " ")
+	return module + ` required username="k7Qm" password="b9Zh2w";`
+}
+
+// hasPassword reports whether a request logs in with a user name and a password.
+func hasPassword(r *link.CreateRequest) bool {
+	mechanism, _ := r.Value("sasl.mechanism")
+	return mechanism == "PLAIN" || strings.HasPrefix(mechanism, "SCRAM-")
+}
+
 // withConfigs returns the entries of a request, or a new one if there are none.
 func withConfigs(r *link.CreateRequest) []link.Config {
 	if len(r.Configs) == 0 {
@@ -201,14 +234,10 @@ func set(r *link.CreateRequest, key, value string) *link.Config {
 	return add(r, key, value)
 }
 
-// remove removes entries and renumbers the others.
-func remove(r *link.CreateRequest, key string) {
-	kept := r.Configs[:0]
-	for _, c := range r.Configs {
-		if c.Name != key {
-			c.Index = len(kept)
-			kept = append(kept, c)
-		}
+// remove removes the entries whose names begin with a text, and renumbers the others.
+func remove(r *link.CreateRequest, prefix string) {
+	r.Configs = slices.DeleteFunc(r.Configs, func(c link.Config) bool { return strings.HasPrefix(c.Name, prefix) })
+	for i := range r.Configs {
+		r.Configs[i].Index = i
 	}
-	r.Configs = kept
 }

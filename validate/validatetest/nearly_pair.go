@@ -1,10 +1,9 @@
 package validatetest
 
 import (
-	"strings"
-
 	"pgregory.net/rapid"
 
+	"github.com/clusterlink-go/clusterlink/internal/uniform"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/link/linktest"
 	"github.com/clusterlink-go/clusterlink/validate"
@@ -27,7 +26,7 @@ func (n NearlyPair) GoString() string {
 // NearlyValidPair draws two halves that fit together, and puts one fault between them.
 func NearlyValidPair() *rapid.Generator[NearlyPair] {
 	return rapid.Custom(func(t *rapid.T) NearlyPair {
-		f := rapid.SampledFrom(pairFaults()).Draw(t, "fault")
+		f := uniform.Pick(t, "fault", pairFaults()...)
 		h := linktest.PairOf(rapid.SampledFrom(f.shapes).Draw(t, "shape")).Draw(t, "pair")
 		n := NearlyPair{
 			A: validate.Definition{Request: h.A, Options: validate.Options{Name: h.Name, LocalCluster: h.ClusterA}},
@@ -94,11 +93,7 @@ func pairFaults() []pairFault {
 		{"pair-local-missing", []string{source, waiting}, func(_ *rapid.T, n *NearlyPair) {
 			// An id of Confluent Cloud would break another rule.
 			n.A.LocalCluster, n.Want.Pointer = "", "/a/configs"
-			for _, c := range append([]link.Config(nil), n.A.Request.Configs...) {
-				if strings.HasPrefix(c.Name, "local.") {
-					remove(n.A.Request, c.Name)
-				}
-			}
+			remove(n.A.Request, "local.")
 		}},
 		{"pair-local-unused", []string{dialling}, func(_ *rapid.T, n *NearlyPair) {
 			n.Want.Pointer = at("/b", set(n.B.Request, "local.security.protocol", "SSL"))

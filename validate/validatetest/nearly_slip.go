@@ -1,6 +1,7 @@
 package validatetest
 
 import (
+	"slices"
 	"strings"
 
 	"pgregory.net/rapid"
@@ -50,12 +51,22 @@ func tlsFaults() []fault {
 	pem := func(v string) []string {
 		return []string{"ssl.truststore.type", "PEM", "ssl.truststore.certificates", v}
 	}
-	var list []fault
-	for _, v := range []struct {
-		code link.Code
-		// settings replace existing ones; the last one has the fault.
-		settings []string
-	}{
+	block := func(kind, text string) string {
+		return "-----BEGIN " + kind + "-----\n" + text + "\n-----END " + kind + "-----\n"
+	}
+	key := func(v string) []string {
+		return []string{"ssl.keystore.type", "PEM", "ssl.keystore.certificate.chain", certificate, "ssl.keystore.key", v}
+	}
+	// The issuer comes first, which is the wrong order.
+	chain := block("CERTIFICATE", "MDEwLwIBATAKBggqhkjOPQQDAjANMQswCQYDVQQDDAJjYTAAMA0xCzAJBgNVBAMMAmNh") +
+		block("CERTIFICATE", "MDMwMQIBATAKBggqhkjOPQQDAjANMQswCQYDVQQDDAJjYTAAMA8xDTALBgNVBAMMBGxpbms=")
+
+	return replacing("ssl.", isSecure, []replacement{
+		{"pem-damaged", pem(block("CERTIFICATE", "MII_"))},
+		{"pem-key-format", key(block("RSA PRIVATE KEY", "MIIB"))},
+		{"pem-key-password", key(block("ENCRYPTED PRIVATE KEY", "MIIB"))},
+		{"pem-key-not-encrypted", append(key(block("PRIVATE KEY", "MIIB")), "ssl.key.password", "b9Zh2w")},
+		{"pem-chain-order", []string{"ssl.keystore.type", "PEM", "ssl.keystore.key", block("PRIVATE KEY", "MIIB"), "ssl.keystore.certificate.chain", chain}},
 		{"pem-marker", pem(strings.ReplaceAll(certificate, "-----", "----"))},
 		{"pem-marker", pem(strings.ReplaceAll(certificate, "\n", "") + "\n" + certificate)},
 		{"pem-escaped-line-ends", pem(strings.ReplaceAll(certificate, "\n", `\n`))},
@@ -72,11 +83,38 @@ func tlsFaults() []fault {
 		{"store-twice", []string{"ssl.truststore.type", "PEM", "ssl.truststore.certificates", certificate, "ssl.truststore.location", "/etc/kafka/trust.pem"}},
 		{"keystore-incomplete", []string{"ssl.keystore.type", "PEM", "ssl.keystore.certificate.chain", certificate}},
 		{"keystore-without-password", []string{"ssl.keystore.location", "/etc/kafka/key.jks"}},
-	} {
-		list = append(list, fault{code: v.code, fits: isSecure, make: func(_ *rapid.T, r *link.CreateRequest) link.Pointer {
+	})
+}
+
+// loginFaults are configs that a mechanism needs, and that are missing or malformed.
+func loginFaults() []fault {
+	const oauth = "org.apache.kafka.common.security.oauthbearer.OAuthBearerLogin"
+	login := []string{
+		"sasl.mechanism", "OAUTHBEARER", "sasl.jaas.config", oauth + `Module required clientId="k7Qm" clientSecret="b9Zh2w";`,
+		"sasl.login.callback.handler.class", oauth + "CallbackHandler",
+	}
+	return replacing("sasl.", logsInOutsideCloud, []replacement{
+		{"kerberos-service-name", []string{"sasl.jaas.config", "com.sun.security.auth.module.Krb5LoginModule required useKeyTab=true;", "sasl.mechanism", "GSSAPI"}},
+		{"oauth-endpoint-missing", login},
+		{"oauth-endpoint-malformed", slices.Concat(login, []string{"sasl.oauthbearer.token.endpoint.url", "login.example.com/token"})},
+	})
+}
+
+// replacement has names and values of configs, of which the last has a fault.
+type replacement struct {
+	code     link.Code
+	settings []string
+}
+
+// replacing returns faults that replace all configs whose names begin with a prefix.
+func replacing(prefix string, fits func(*link.CreateRequest) bool, replacements []replacement) []fault {
+	var list []fault
+	for _, v := range replacements {
+		list = append(list, fault{code: v.code, fits: fits, make: func(_ *rapid.T, r *link.CreateRequest) link.Pointer {
+			remove(r, prefix)
 			var last *link.Config
-			for i := 0; i < len(v.settings); i += 2 {
-				last = set(r, v.settings[i], v.settings[i+1])
+			for pair := range slices.Chunk(v.settings, 2) {
+				last = add(r, pair[0], pair[1])
 			}
 			return last.ValuePointer()
 		}})

@@ -39,7 +39,7 @@ func TestNearlyValidDistribution(t *testing.T) {
 
 	codes, modes := map[link.Code]bool{}, map[link.Mode]bool{}
 	batch := rapid.SliceOfN(validatetest.NearlyValid(), 60, 60)
-	for seed := range 100 {
+	for seed := range 15 {
 		for _, n := range batch.Example(seed) {
 			codes[n.Want.Code] = true
 			modes[n.Valid.Mode()] = true

@@ -16,9 +16,8 @@ func valueFaults() []fault {
 			value, _ := r.Value("sasl.jaas.config")
 			return set(r, "sasl.jaas.config", strings.ReplaceAll(value, "plain.PlainLoginModule", "scram.ScramLoginModule")).ValuePointer()
 		}},
-		{code: "jaas-two-modules", fits: has("sasl.jaas.config"), make: func(t *rapid.T, r *link.CreateRequest) link.Pointer {
-			value, _ := r.Value("sasl.jaas.config")
-			return set(r, "sasl.jaas.config", value+" "+linktest.JAAS("PLAIN").Draw(t, "second")).ValuePointer()
+		{code: "jaas-two-modules", fits: has("sasl.jaas.config"), make: func(_ *rapid.T, r *link.CreateRequest) link.Pointer {
+			return set(r, "sasl.jaas.config", plainLogin(r)+" "+plainLogin(r)).ValuePointer()
 		}},
 		{code: "several-cluster-ids", make: func(t *rapid.T, r *link.CreateRequest) link.Pointer {
 			r.SourceClusterID, r.DestinationClusterID = linktest.ClusterID().Draw(t, "source"), linktest.ClusterID().Draw(t, "destination")
@@ -55,6 +54,7 @@ func valueFaults() []fault {
 		values []string
 	}{
 		{"value-beyond-known-bounds", isReceiving, "consumer.offset.sync.ms", []string{"1", "999"}},
+		{"value-below-zero", isReceiving, "consumer.offset.sync.ms", []string{"-1", "-30000"}},
 		{"prefix-length", either(isReceiving, no(has("acl.sync.enable"))), "cluster.link.prefix", []string{"production.eu.", "abcdefghijklm"}},
 		{"start-offset-unknown", isReceiving, "mirror.start.offset.spec", []string{"yesterday", "begin"}},
 		{"bootstrap-unroutable", isOutbound, "bootstrap.servers", []string{"0.0.0.0:9092"}},
@@ -72,7 +72,7 @@ func valueFaults() []fault {
 		{"jaas-empty", has("sasl.jaas.config"), "sasl.jaas.config", []string{"", " "}},
 		{"jaas-jndi", has("sasl.jaas.config"), "sasl.jaas.config", []string{"com.sun.security.auth.module.JndiLoginModule required;"}},
 		{"sasl-mechanism-empty", has("sasl.jaas.config"), "sasl.mechanism", []string{"", " "}},
-		{"sasl-unused", has("sasl.jaas.config"), "security.protocol", []string{"SSL", "PLAINTEXT"}},
+		{"sasl-unused", logsInOutsideCloud, "security.protocol", []string{"SSL", "PLAINTEXT"}},
 		{"host-check-off", isSecure, "ssl.endpoint.identification.algorithm", []string{""}},
 	} {
 		list = append(list, fault{code: v.code, fits: v.fits, make: func(t *rapid.T, r *link.CreateRequest) link.Pointer {
@@ -140,5 +140,5 @@ func says(key, want string) func(*link.CreateRequest) bool {
 
 func isSecure(r *link.CreateRequest) bool {
 	v, _ := r.Value("security.protocol")
-	return strings.HasSuffix(v, "SSL")
+	return strings.HasSuffix(strings.ToUpper(v), "SSL")
 }

@@ -1,0 +1,97 @@
+package linktest
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/clusterlink-go/clusterlink/internal/uniform"
+	"github.com/clusterlink-go/clusterlink/link"
+)
+
+// dependentKeys are set together with others, so never by themselves. The keys with the prefix "local." are the same.
+var dependentKeys = []string{
+	"link.mode", "connection.mode", "remote.link.connection.mode", "bootstrap.servers", "cluster.link.prefix", "consumer.group.prefix.enable",
+	"acl.sync.enable", "acl.filters", "consumer.offset.sync.enable", "consumer.offset.group.filters",
+	"auto.create.mirror.topics.enable", "auto.create.mirror.topics.filters",
+	"security.protocol", "sasl.mechanism", "sasl.jaas.config", "sasl.kerberos.service.name", "sasl.oauthbearer.token.endpoint.url",
+	"ssl.key.password",
+}
+
+// omittedKeys are written by the service or by its tools, and the last excludes bootstrap.servers.
+var omittedKeys = []string{"cluster.link.id", "link.prefix", "dest.cluster.id", "bootstrap.controllers"}
+
+// freeKeys are the keys that a request may set by themselves.
+var freeKeys = slices.DeleteFunc(link.Keys(), func(key link.Key) bool {
+	name := strings.TrimPrefix(key.Name, "local.")
+	dependent := slices.Contains(dependentKeys, name) && key.Name != "local.bootstrap.servers"
+	return dependent || slices.Contains(omittedKeys, name) || strings.Contains(name, "store.") ||
+		key.Category == link.CategoryInternal
+})
+
+// addFreeKeys sets some of the keys that fit the half, its connections and its edition.
+func (c *configs) addFreeKeys() {
+	var fitting []*link.Key
+	for i := range freeKeys {
+		if key := &freeKeys[i]; c.fitsHalf(key) && c.fitsConnection(key.Name) && c.offered(key.Name) {
+			fitting = append(fitting, key)
+		}
+	}
+	if len(fitting) == 0 {
+		return
+	}
+
+	for range uniform.Pick(c.t, "more keys", 0, 1, 4, 12, len(fitting)) {
+		if key := uniform.Pick(c.t, "key", fitting...); !c.has(key.Name) {
+			c.set(key.Name, c.value(key))
+		}
+	}
+}
+
+func (c *configs) fitsHalf(key *link.Key) bool {
+	// A paused half can't be paired, and the others get a remark.
+	unusual := key.Category == link.CategoryClientUnlisted || key.Category == link.CategoryOAuthKafka4 ||
+		key.Name == "cluster.link.paused" || key.Name == "local.listener" || key.Name == "local.bootstrap.servers" ||
+		strings.HasSuffix(key.Name, "ssl.endpoint.identification.algorithm")
+	return slices.Contains(key.Modes, c.mode) && slices.Contains(key.Connections, c.conn) && (c.alone || !unusual)
+}
+
+// fitsConnection reports whether the connection that a key is about uses it.
+func (c *configs) fitsConnection(name string) bool {
+	login := c.remote
+	if rest, ok := strings.CutPrefix(name, "local."); ok {
+		name, login = rest, c.local
+		if login.protocol == "" {
+			return false
+		}
+	}
+
+	switch {
+	case strings.HasPrefix(name, "ssl."):
+		return login.usesTLS()
+	case strings.HasPrefix(name, "sasl.kerberos."):
+		return login.mechanism == kerberos
+	case strings.HasPrefix(name, "sasl.oauthbearer."):
+		return login.mechanism == oauth
+	case strings.HasPrefix(name, "sasl."):
+		return login.mechanism != ""
+	}
+	return true
+}
+
+// offered reports whether the edition accepts a key without doubt.
+func (c *configs) offered(name string) bool {
+	key, _ := link.LookupKey(name)
+	switch e := c.edition; {
+	case e.Product == link.Cloud:
+		return slices.Contains(key.Products, link.Cloud) && !key.ReadOnlyCloud && !strings.HasSuffix(name, "store.location")
+	case name == "cluster.link.prefix", name == "consumer.group.prefix.enable":
+		return !e.Before(7, 2)
+	case name == "acl.sync.enable":
+		return !e.Before(7, 1)
+	case name == "mirror.start.offset.spec":
+		return !e.Before(7, 5)
+	case strings.HasPrefix(key.Since, "Apache Kafka 4."):
+		return !e.Before(8, int(key.Since[len(key.Since)-1]-'0')) // Confluent Platform 8.N has Apache Kafka 4.N
+	}
+	return true
+}
