@@ -21,8 +21,15 @@ const (
 	longestPause = 500 * time.Millisecond
 )
 
-// errNoAnswer matches the error of a call that got no answer within Options.Timeout.
-var errNoAnswer = errors.New("no answer from the server")
+// The first attempt waits at most firstPatience for an answer. After each one that has waited in vain, the next waits
+// patienceFactor times as long, so a slow server is not mistaken for a silent one for long.
+const (
+	firstPatience  = time.Second
+	patienceFactor = 4
+)
+
+// errTimeout matches the error of a call whose attempts have all failed within Options.Timeout.
+var errTimeout = errors.New("no attempt has succeeded")
 
 // usable returns an error if the store was closed or the context is done.
 func (s *Store) usable(ctx context.Context) error {
@@ -43,14 +50,25 @@ func (s *Store) call(ctx context.Context, request func(context.Context, *pgx.Con
 	defer context.AfterFunc(s.life, cancel)()
 
 	var reason error
-	for pause := firstPause; ; pause = min(2*pause, longestPause) {
-		temporary, err := s.attempt(limited, request)
+	pause, patience := firstPause, min(firstPatience, s.opts.Timeout/4)
+	order := s.pool.mainFirst()
+	for attempts := 1; ; attempts++ {
+		failure, err := s.attempt(limited, order, patience, request)
 		switch {
 		case err == nil || errors.Is(err, kv.ErrUnknownOutcome):
 			return err
-		case !temporary && limited.Err() == nil:
+		case failure == badConnection && attempts <= int(s.pool.config.MaxConns): // the pool may have good ones
+			reason = err
+			continue
+		case (failure == permanent || errors.Is(err, errReplica)) && limited.Err() == nil:
 			return fmt.Errorf("pgstore: schema %q: %w", s.schema, err)
-		case reason == nil || limited.Err() == nil: // the timeout says less than the error before it
+		case failure == silence:
+			patience = min(patienceFactor*patience, s.opts.Timeout)
+			order = s.pool.spareFirst() // the other connections of the pool are probably silent too
+		default:
+			order = s.pool.mainFirst()
+		}
+		if reason == nil || limited.Err() == nil { // the timeout says less than the error before it
 			reason = err
 		}
 
@@ -60,34 +78,76 @@ func (s *Store) call(ctx context.Context, request func(context.Context, *pgx.Con
 				return err
 			}
 			// The reason is not wrapped: it may be a deadline, but not the caller's.
-			return fmt.Errorf("pgstore: %w in %v: %v", errNoAnswer, s.opts.Timeout, reason)
+			return fmt.Errorf("pgstore: %w in %v: %v", errTimeout, s.opts.Timeout, reason)
 		}
+		pause = min(2*pause, longestPause)
 	}
 }
 
-// attempt runs request once, and reports whether the reason for its error may pass.
-func (s *Store) attempt(ctx context.Context, request func(context.Context, *pgx.Conn) error) (temporary bool, err error) {
-	conn, err := s.pool.Acquire(ctx)
+// failure is the kind of reason why an attempt has failed.
+type failure int
+
+const (
+	permanent failure = iota
+	// temporary is a reason that may pass.
+	temporary
+	// badConnection is a connection that is broken, or to a server that does not write. It has been closed.
+	badConnection
+	// silence is the lack of a connection or an answer in time.
+	silence
+)
+
+// attempt runs request once.
+func (s *Store) attempt(ctx context.Context, order poolOrder, patience time.Duration, request func(context.Context, *pgx.Conn) error) (failure, error) {
+	conn, err := order.acquire(ctx, patience)
+	if errors.Is(err, errNoConnection) {
+		return silence, err
+	}
 	if err != nil {
 		_, unreachable := errors.AsType[*pgconn.ConnectError](err)
-		return isTemporary(err, unreachable), err
+		return failureOf(err, unreachable), err
 	}
 	defer conn.Release()
 
+	ctx, cancel := context.WithTimeout(ctx, patience)
+	defer cancel()
 	err = request(ctx, conn.Conn())
-	return isTemporary(err, conn.Conn().IsClosed()), err
+	closed := conn.Conn().IsClosed()
+
+	switch {
+	case closed && ctx.Err() != nil:
+		s.pool.discard(conn)
+		if errors.Is(ctx.Err(), context.DeadlineExceeded) {
+			s.pool.spare.Reset()
+		}
+		return silence, err
+	case errors.Is(err, errReplica), hasCode(err, readOnlyCode), closed && failureOf(err, true) == temporary:
+		s.pool.discard(conn)
+		return badConnection, err
+	}
+	return failureOf(err, false), err
 }
+
+// readOnlyCode is the code of the error of a replica, or of a database that is read-only.
+const readOnlyCode = "25006"
 
 // temporaryCodes begin the codes of errors that may pass: of the connection, a replica that is not promoted yet, a
 // deadlock, too many connections, a lock that is not free, and a server that stops or starts.
-var temporaryCodes = []string{"08", "25006", "25P03", "40", "53300", "55P03", "57"}
+var temporaryCodes = []string{"08", readOnlyCode, "25P03", "40", "53300", "55P03", "57"}
 
-// isTemporary reports whether the reason for an error may pass: by its code if the server sent one.
-func isTemporary(err error, disconnected bool) bool {
-	if answer, ok := errors.AsType[*pgconn.PgError](err); ok {
-		return slices.ContainsFunc(temporaryCodes, func(code string) bool { return strings.HasPrefix(answer.Code, code) })
+// failureOf returns whether the reason for an error may pass: by its code if the server sent one.
+func failureOf(err error, disconnected bool) failure {
+	_, answered := errors.AsType[*pgconn.PgError](err)
+	if hasCode(err, temporaryCodes...) || !answered && (disconnected || errors.Is(err, context.DeadlineExceeded)) {
+		return temporary
 	}
-	return disconnected
+	return permanent
+}
+
+// hasCode reports whether the server sent an error whose code begins with one of codes.
+func hasCode(err error, codes ...string) bool {
+	answer, ok := errors.AsType[*pgconn.PgError](err)
+	return ok && slices.ContainsFunc(codes, func(code string) bool { return strings.HasPrefix(answer.Code, code) })
 }
 
 // sleep waits, and reports whether the context still lasts.
@@ -101,13 +161,28 @@ func sleep(ctx context.Context, d time.Duration) bool {
 	return ctx.Err() == nil
 }
 
-// write runs the statements that queue adds in one transaction. They are sent together, so no lock is held while the
-// server waits for this process. The defaults of the pool can't weaken the isolation level or the durability.
-func write(ctx context.Context, conn *pgx.Conn, queue func(*pgx.Batch)) error {
-	var b pgx.Batch
-	b.Queue(`begin isolation level read committed`)
-	b.Queue(`select set_config('synchronous_commit', 'on', true) where current_setting('synchronous_commit') = 'off'`)
-	queue(&b)
-	b.Queue(`commit`)
-	return conn.SendBatch(ctx, &b).Close() // after an error, the pool closes a connection with an open transaction
+// With these statements, the defaults of the pool can't weaken the isolation level or the durability of a transaction.
+const (
+	beginWrite        = `begin isolation level read committed`
+	requireDurability = `select set_config('synchronous_commit', 'on', true) where current_setting('synchronous_commit') in ('off', 'local')`
+)
+
+// write runs statements in one transaction, and returns the number of rows that the last one has affected. They are one
+// message, which the server runs only when it has all of it: no lock is held while the server waits for this process.
+func (s *Store) write(ctx context.Context, conn *pgx.Conn, statements string) (rows int64, err error) {
+	message := beginWrite + ";" + requireDurability + ";" + s.sql(statements) + ";commit"
+	results, err := conn.PgConn().Exec(ctx, message).ReadAll()
+	if err != nil {
+		return 0, err // the pool closes a connection with an open transaction
+	}
+	return results[len(results)-2].CommandTag.RowsAffected(), nil
+}
+
+// callWrite is a call of write.
+func (s *Store) callWrite(ctx context.Context, statements string) (rows int64, err error) {
+	err = s.call(ctx, func(ctx context.Context, conn *pgx.Conn) (err error) {
+		rows, err = s.write(ctx, conn, statements)
+		return err
+	})
+	return rows, err
 }

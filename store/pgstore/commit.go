@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
+	"strconv"
 	"strings"
 	"sync"
 	"time"
@@ -51,7 +53,7 @@ func (s *Store) Commit(ctx context.Context, t kv.Txn) (kv.Revision, error) {
 	select {
 	case s.commits <- c:
 	case <-timeout.C:
-		return 0, fmt.Errorf("pgstore: %w in %v: earlier commits still wait", errNoAnswer, s.opts.Timeout)
+		return 0, fmt.Errorf("pgstore: %w in %v: earlier commits still wait", errTimeout, s.opts.Timeout)
 	case <-ctx.Done():
 		return 0, ctx.Err()
 	case <-s.life.Done():
@@ -129,12 +131,12 @@ func (s *Store) sendCommits() {
 			return
 		}
 
-		err := s.call(context.Background(), func(ctx context.Context, conn *pgx.Conn) error { return s.sendGroup(ctx, conn, group) })
+		err := s.sendGroup(group)
 		for _, c := range group {
 			c.err = err
 			close(c.done)
 		}
-		s.watches.Wake()
+		s.watches.announce()
 	}
 }
 
@@ -153,36 +155,101 @@ func (s *Store) gather(first *commit) []*commit {
 	return group
 }
 
-// sendGroup sends the commits that are not abandoned, and sets their results.
-func (s *Store) sendGroup(ctx context.Context, conn *pgx.Conn, group []*commit) error {
-	var a arguments
-	for _, c := range group {
-		a.add(c)
-	}
-	if len(a.commits) == 0 {
-		return nil
-	}
+// sendGroup sends the commits that are not abandoned, and sets their results. It needs two round trips. The first
+// passes the arguments, and can be repeated on another connection. The second is one message, which the server runs
+// only when it has all of it: no lock is held while the server waits for this process.
+func (s *Store) sendGroup(group []*commit) error {
+	whole, cancel := context.WithTimeout(s.life, s.opts.Timeout)
+	defer cancel()
 
-	var results []int64
-	err := write(ctx, conn, func(b *pgx.Batch) {
-		b.Queue(
-			s.sql(`select @schema.clusterlink_commit($1::integer[], $2::bytea[], $3::bigint[], $4::integer[], $5::bytea[], $6::bytea[], $7::text)`),
-			a.conditionEnds, a.conditionKeys, a.conditionRevisions, a.opEnds, a.opKeys, a.opValues, s.channel,
-		).QueryRow(func(row pgx.Row) error { return row.Scan(&results) })
+	return s.call(context.Background(), func(ctx context.Context, conn *pgx.Conn) error {
+		var a arguments
+		for _, c := range group {
+			a.add(c)
+		}
+		if len(a.commits) == 0 {
+			return nil
+		}
+
+		if err := s.declareCommit(ctx, conn, &a); err != nil {
+			return err
+		}
+		return s.finishCommit(whole, conn, a.commits)
 	})
+}
+
+// declareCommit begins a transaction with a cursor that applies the commits when it is fetched.
+func (s *Store) declareCommit(ctx context.Context, conn *pgx.Conn, a *arguments) error {
+	var b pgx.Batch
+	b.Queue(beginWrite)
+	b.Queue(requireDurability)
+	// Nothing cancels the transaction, so the server must end it if this process has given up.
+	b.Queue(`select set_config('lock_timeout', $1::text, true), set_config('idle_in_transaction_session_timeout', $1::text, true)`, s.serverTimeout())
+	b.Queue(
+		s.sql(`declare clusterlink no scroll cursor for select unnest(@schema.clusterlink_commit(
+			$1::integer[], $2::bytea[], $3::bigint[], $4::integer[], $5::bytea[], $6::bytea[], '')) where `+hasOwnFunctions),
+		a.conditionEnds, a.conditionKeys, a.conditionRevisions, a.opEnds, a.opKeys, a.opValues)
+	return conn.SendBatch(ctx, &b).Close() // after an error, the pool closes a connection with an open transaction
+}
+
+// serverTimeout returns Options.Timeout as a setting of the server.
+func (s *Store) serverTimeout() string {
+	return strconv.FormatInt(min(s.opts.Timeout.Milliseconds()+1, math.MaxInt32), 10)
+}
+
+// finishCommit fetches the cursor of declareCommit, ends the transaction, and sets the results of the commits.
+func (s *Store) finishCommit(ctx context.Context, conn *pgx.Conn, commits []*commit) error {
+	message := `fetch all from clusterlink; commit;`
+	if !s.opts.NoListen {
+		// A transaction that notifies holds one lock of the whole server until it ends. This one waits for no disk.
+		message += fmt.Sprintf(`set local synchronous_commit = off; set local lock_timeout = %s; notify %s, '%s'`, s.serverTimeout(), s.channel, s.sender)
+	}
+	results, err := execWithoutCancel(ctx, conn.PgConn(), message)
+
+	committed := len(results) >= 2 && results[1].CommandTag.String() == "COMMIT"
 	switch {
-	case err != nil && hadNoEffect(err):
+	case !committed && hadNoEffect(err):
 		return err
-	case err != nil: // the reason is not wrapped: it may be a deadline, but not the caller's
+	case !committed: // the reason is not wrapped: it may be a deadline, but not the caller's
 		return fmt.Errorf("%w: pgstore: %v", kv.ErrUnknownOutcome, err)
-	case len(results) != len(a.commits):
-		return fmt.Errorf("%w: pgstore: %d results for %d transactions", kv.ErrUnknownOutcome, len(results), len(a.commits))
+	case err != nil:
+		s.warn("other processes may get no notification of a commit, and find it when they poll", err)
 	}
 
-	for i, c := range a.commits {
-		c.result = results[i]
+	rows := results[0].Rows
+	switch {
+	case len(rows) == 0:
+		return errRenamed
+	case len(rows) != len(commits):
+		return fmt.Errorf("%w: pgstore: %d results for %d transactions", kv.ErrUnknownOutcome, len(rows), len(commits))
+	}
+	for i, c := range commits {
+		if c.result, err = strconv.ParseInt(string(rows[i][0]), 10, 64); err != nil {
+			return fmt.Errorf("%w: pgstore: %v", kv.ErrUnknownOutcome, err)
+		}
 	}
 	return nil
+}
+
+// execWithoutCancel runs statements that the server must not be asked to cancel. It would stop waiting for a
+// synchronous standby, and show a transaction that a promotion loses.
+//
+// pgx asks for that whenever it gives up a connection, and has no option against it. So the key of the connection is
+// made wrong meanwhile, and the server ignores the request.
+func execWithoutCancel(ctx context.Context, conn *pgconn.PgConn, statements string) ([]*pgconn.Result, error) {
+	invertKey := func() {
+		key := conn.SecretKey()
+		for i := range key {
+			key[i] = ^key[i]
+		}
+	}
+
+	invertKey()
+	results, err := conn.Exec(ctx, statements).ReadAll()
+	if !conn.IsClosed() { // pgx sends the request of a closed one in the background
+		invertKey()
+	}
+	return results, err
 }
 
 // hadNoEffect reports whether a transaction with this error was not sent, or was rolled back. A server that ends the

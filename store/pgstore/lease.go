@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/jackc/pgx/v5"
-	"github.com/jackc/pgx/v5/pgconn"
 
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
@@ -19,10 +18,9 @@ func (s *Store) Grant(ctx context.Context, ttl time.Duration) (kv.Lease, error) 
 	var id string
 	err := s.call(ctx, func(ctx context.Context, conn *pgx.Conn) error {
 		id = rand.Text() // the lease of an earlier attempt is not used, and expires by itself
-		return write(ctx, conn, func(b *pgx.Batch) {
-			b.Queue(s.sql(`insert into @schema.clusterlink_leases
-				select $1::text, ttl, clock_timestamp() + ttl from (select $2::bigint * interval '1 microsecond') l(ttl)`), id, ttl.Microseconds()+1)
-		})
+		_, err := s.write(ctx, conn, fmt.Sprintf(`insert into @schema.clusterlink_leases
+			select '%s', ttl, clock_timestamp() + ttl from (select %d * interval '1 microsecond') l(ttl)`, id, ttl.Microseconds()+1))
+		return err
 	})
 	if err != nil {
 		return "", err
@@ -32,7 +30,7 @@ func (s *Store) Grant(ctx context.Context, ttl time.Duration) (kv.Lease, error) 
 
 // Renew implements [kv.Leaser].
 func (s *Store) Renew(ctx context.Context, l kv.Lease) error {
-	alive, err := s.onLease(ctx, l, `update @schema.clusterlink_leases set expires = clock_timestamp() + ttl where id = $1::text`)
+	alive, err := s.onLease(ctx, l, `update @schema.clusterlink_leases set expires = clock_timestamp() + ttl`)
 	if err == nil && !alive {
 		return fmt.Errorf("%w: %q", kv.ErrExpired, l)
 	}
@@ -41,20 +39,13 @@ func (s *Store) Renew(ctx context.Context, l kv.Lease) error {
 
 // Alive implements [kv.Leaser].
 func (s *Store) Alive(ctx context.Context, l kv.Lease) (bool, error) {
-	return s.onLease(ctx, l, `select from @schema.clusterlink_leases where id = $1::text`)
+	return s.onLease(ctx, l, `select from @schema.clusterlink_leases`)
 }
 
-// onLease deletes a lease if its time is over, then runs a statement on it, and reports whether that found it. So a
+// onLease deletes a lease if its time is over, then runs a statement on its row, and reports whether that found it. So a
 // lease that anybody saw expired stays so, even if a renewal is on its way or the clock is set back.
 func (s *Store) onLease(ctx context.Context, l kv.Lease, statement string) (found bool, err error) {
-	err = s.call(ctx, func(ctx context.Context, conn *pgx.Conn) error {
-		return write(ctx, conn, func(b *pgx.Batch) {
-			b.Queue(s.sql(`delete from @schema.clusterlink_leases where id = $1::text and expires <= clock_timestamp()`), string(l))
-			b.Queue(s.sql(statement), string(l)).Exec(func(tag pgconn.CommandTag) error {
-				found = tag.RowsAffected() > 0
-				return nil
-			})
-		})
-	})
-	return found && err == nil, err
+	where := fmt.Sprintf(` where id = encode(decode('%x', 'hex'), 'escape')`, string(l)) // no text of l becomes SQL
+	rows, err := s.callWrite(ctx, `delete from @schema.clusterlink_leases`+where+` and expires <= clock_timestamp();`+statement+where)
+	return rows > 0, err
 }

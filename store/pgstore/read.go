@@ -11,11 +11,14 @@ import (
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
 
-// read calls one of the functions that read. It returns the revision in the first row, and the other rows.
-func (s *Store) read(ctx context.Context, function string, args ...any) (kv.Revision, []kv.Record, error) {
+// query returns the rows of a query that calls the functions that read. It must have at least one row.
+func (s *Store) query(ctx context.Context, query string, args ...any) ([]kv.Record, error) {
+	// Where results come as text, pgx reads only this form of bytea.
+	query = s.sql(`select * from (` + query + `) q where ` + hasOwnFunctions + ` and (select set_config('bytea_output', 'hex', true)) = 'hex'`)
+
 	var records []kv.Record
 	err := s.call(ctx, func(ctx context.Context, conn *pgx.Conn) error {
-		rows, err := conn.Query(ctx, s.sql(`select key, revision, value from @schema.`+function), args...)
+		rows, err := conn.Query(ctx, query, args...)
 		if err != nil {
 			return err
 		}
@@ -27,15 +30,49 @@ func (s *Store) read(ctx context.Context, function string, args ...any) (kv.Revi
 			records = append(records, kv.Record{Key: string(key), Revision: kv.Revision(revision), Value: value})
 			return nil
 		})
+		if err == nil && len(records) == 0 {
+			return errRenamed
+		}
 		return err
 	})
+	return records, err
+}
+
+// reading is the result of a scan or of a read of changes, with the state of the history at the same moment.
+type reading struct {
+	history
+	// at is the position of a scan, or up to which changes were read.
+	at      position
+	records []kv.Record
+}
+
+// read runs a query of clusterlink_scan or clusterlink_watch, whose arguments begin with $2. It also looks up the ids of
+// some revisions.
+func (s *Store) read(ctx context.Context, revisions []kv.Revision, query string, args ...any) (reading, error) {
+	wanted := []int64{0} // the newest
+	for _, revision := range revisions {
+		if revision != 0 {
+			wanted = append(wanted, int64(revision))
+		}
+	}
+
+	// An empty scan has one row with the id, or none.
+	rows, err := s.query(ctx, `(
+		select s.key, coalesce(s.revision, 0), s.value from unnest($1::bigint[]) with ordinality w(revision, n)
+		left join lateral @schema.clusterlink_scan('', '', 0, w.revision) s on true order by w.n
+	) union all (`+query+`)`, append([]any{wanted}, args...)...)
 	if err != nil {
-		return 0, nil, err
+		return reading{}, err
 	}
-	if len(records) == 0 {
-		return 0, nil, fmt.Errorf("%w: the revision is no longer kept, or does not exist yet", kv.ErrCompacted)
+	if len(rows) <= len(wanted) {
+		return reading{}, fmt.Errorf("%w: the revision is no longer kept, or does not exist yet", kv.ErrCompacted)
 	}
-	return records[0].Revision, records[1:], nil
+
+	r := reading{history: history{newest: rows[0].Revision}, at: positionOf(rows[len(wanted)]), records: rows[len(wanted)+1:]}
+	for _, row := range rows[:len(wanted)] {
+		r.positions = append(r.positions, positionOf(row))
+	}
+	return r, nil
 }
 
 // Get implements [kv.Backend].
@@ -63,10 +100,11 @@ func (s *Store) get(ctx context.Context, keys []string) (kv.Revision, []kv.Recor
 		bytes[i] = []byte(key)
 	}
 
-	newest, records, err := s.read(ctx, `clusterlink_get($1::bytea[])`, bytes)
+	rows, err := s.query(ctx, `select * from @schema.clusterlink_get($1::bytea[])`, bytes)
 	if err != nil {
 		return 0, nil, err
 	}
+	newest, records := rows[0].Revision, rows[1:]
 	if len(records) != len(keys) {
 		return 0, nil, fmt.Errorf("pgstore: %d records for %d keys", len(records), len(keys))
 	}
@@ -76,17 +114,25 @@ func (s *Store) get(ctx context.Context, keys []string) (kv.Revision, []kv.Recor
 	return newest, records, nil
 }
 
-// Scan implements [kv.Backend]. A snapshot is kept for [Options].History after the next commit.
+// Scan implements [kv.Backend]. A snapshot is kept for [Options].History after the next commit. The error
+// also matches [kv.ErrCompacted] if this store returned the snapshot's revision in another history.
 func (s *Store) Scan(ctx context.Context, r kv.Range) (kv.Page, error) {
 	if err := r.Check(); err != nil {
 		return kv.Page{}, err
 	}
 	wanted := int64(min(r.Limit, math.MaxInt32)) + 1 // one more shows that there is a next page
-	at, records, err := s.read(ctx, `clusterlink_scan($1::bytea, $2::bytea, $3::bigint, $4::bigint)`, []byte(r.From), rangeEnd(r.To), wanted, int64(r.At))
+	known := s.shown.find(r.At)
+	got, err := s.read(ctx, []kv.Revision{known.revision}, `select * from @schema.clusterlink_scan($2::bytea, $3::bytea, $4::bigint, $5::bigint)`,
+		[]byte(r.From), rangeEnd(r.To), wanted, int64(r.At))
 	if err != nil {
 		return kv.Page{}, err
 	}
-	return kv.Page{Records: records[:min(len(records), r.Limit)], More: len(records) > r.Limit, At: at}, nil
+	if !got.contains(known) {
+		return kv.Page{}, errOtherHistory
+	}
+
+	s.shown.add(got.at.revision, got.at)
+	return kv.Page{Records: got.records[:min(len(got.records), r.Limit)], More: len(got.records) > r.Limit, At: got.at.revision}, nil
 }
 
 // rangeEnd returns the end of a range; for an empty one, bytes after all keys.
