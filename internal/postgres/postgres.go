@@ -93,8 +93,13 @@ func (s *Server) command(program string, args ...string) *exec.Cmd {
 func (s *Server) DataDir() string { return filepath.Join(s.dir, "data") }
 
 // ConnString returns the settings with which a client connects as the superuser.
-func (s *Server) ConnString() string {
-	return fmt.Sprintf("host='%s' port=5432 user=postgres dbname=postgres sslmode=disable", s.dir)
+func (s *Server) ConnString() string { return connString(s.dir) }
+
+// socket is the name of the socket in the directory of a server, a name or a pooler.
+const socket = ".s.PGSQL.5432"
+
+func connString(dir string) string {
+	return fmt.Sprintf("host='%s' port=5432 user=postgres dbname=postgres sslmode=disable", dir)
 }
 
 // Start starts the server after Stop or Kill, and returns when it accepts connections.

@@ -52,7 +52,9 @@
 // revisions of that revision, whatever is committed in between.
 //
 // C13 compacted: A Scan at, or a Watch from, a revision that is no longer kept or does not
-// exist yet returns ErrCompacted and nothing else. A Watch never skips a change.
+// exist yet returns ErrCompacted and nothing else. A Watch never skips a change. If a restore
+// or a failover of the engine loses a change that a running Watch has yielded, the Watch ends
+// with ErrCompacted, even if other changes have the same revisions by then.
 //
 // C14 watch: Watch yields each change under its prefix after revision from exactly once,
 // with the value of its revision. Changes are ordered by revision, and within a revision
@@ -75,7 +77,8 @@
 // took effect one after the other, each between its begin and its end. This includes the
 // calls and watches of all handles, if several processes can open one store. A Commit whose
 // connection is cut is applied at most once, and returns its true result or
-// ErrUnknownOutcome.
+// ErrUnknownOutcome. A connection that has become silent is given up, and calls and watches
+// continue on another.
 //
 // C20 durable: A durable backend that is opened again has everything that it acknowledged,
 // and its revisions continue from there.

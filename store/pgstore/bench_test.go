@@ -16,9 +16,9 @@ import (
 )
 
 // durablePool returns a pool of a new server with PostgreSQL's defaults, so it syncs its log.
-func durablePool(b *testing.B) *pgxpool.Pool {
+func durablePool(b *testing.B, settings ...string) *pgxpool.Pool {
 	postgres.SkipIfMissing(b)
-	pg, err := postgres.New()
+	pg, err := postgres.New(settings...)
 	must(b, err)
 	b.Cleanup(func() { must(b, pg.Close()) })
 	return newPool(b, pg, func(c *pgxpool.Config) { c.MaxConns = 16 })
@@ -27,6 +27,35 @@ func durablePool(b *testing.B) *pgxpool.Pool {
 func BenchmarkStore(b *testing.B) {
 	pool := durablePool(b)
 	kvtest.Bench(b, func(tb kvtest.TB) kv.Backend { return open(tb, pool, newSchema(), nil) })
+}
+
+// BenchmarkSchemas has one client for each schema, on a server whose flush lasts 10 ms. An iteration is one commit.
+func BenchmarkSchemas(b *testing.B) {
+	pool := durablePool(b, "commit_delay=10000", "commit_siblings=0")
+	for _, schemas := range []int{1, 16} {
+		b.Run(fmt.Sprint("schemas=", schemas), func(b *testing.B) {
+			var stores []kv.Backend
+			for range schemas {
+				stores = append(stores, open(b, pool, newSchema(), nil))
+			}
+
+			var calls atomic.Int64
+			var clients sync.WaitGroup
+			b.ResetTimer()
+			for _, s := range stores {
+				clients.Go(func() {
+					for int(calls.Add(1)) <= b.N {
+						if _, err := s.Commit(b.Context(), writing("key", "value")); err != nil {
+							b.Error(err)
+							return
+						}
+					}
+				})
+			}
+			clients.Wait()
+			b.ReportMetric(float64(b.N)/b.Elapsed().Seconds(), "commits/s")
+		})
+	}
 }
 
 // BenchmarkCommit compares a commit with a transaction of pgx that writes the same rows to a plain table in one

@@ -1,6 +1,10 @@
 package pgstore
 
-import "context"
+import (
+	"context"
+
+	"github.com/clusterlink-go/clusterlink/store/kv"
+)
 
 // Schema returns the name of the store's schema.
 func (s *Store) Schema() string { return s.schema }
@@ -11,4 +15,16 @@ func (s *Store) Compact(ctx context.Context) error {
 		return err
 	}
 	return s.compact(ctx, 0)
+}
+
+// WaitingAt returns the number of watches that wait for a change after a revision.
+func (s *Store) WaitingAt(revision kv.Revision) (n int) {
+	s.watches.mu.Lock()
+	defer s.watches.mu.Unlock()
+	for _, at := range s.watches.positions {
+		if at.revision == revision {
+			n++
+		}
+	}
+	return n
 }

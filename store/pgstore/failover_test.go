@@ -18,7 +18,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/store/pgstore"
 )
 
-var failoverTopics = flag.Int("pgstore.topics", 1000, "number of topics in TestFailoverWhileServerIsKilled")
+var failoverTopics = flag.Int("pgstore.topics", 1000, "number of topics in the tests of failovers")
 
 // plane is a data plane without records. Its calls of Stop wait for permits.
 type plane struct {
@@ -75,10 +75,7 @@ func forTopics(t *testing.T, topics []string, do func(topic string) error) {
 	wg.Wait()
 }
 
-// Two hosts finish a failover although the server is killed twice: while they accept the requests, and while they stop
-// the topics. Each acknowledged change is still there, at its revision.
-func TestFailoverWhileServerIsKilled(t *testing.T) {
-	pg, schema, east := server(t), newSchema(), newSource(t)
+func topicNames() []string {
 	topics := make([]string, *failoverTopics)
 	if testing.Short() {
 		topics = topics[:len(topics)/5]
@@ -86,6 +83,26 @@ func TestFailoverWhileServerIsKilled(t *testing.T) {
 	for i := range topics {
 		topics[i] = fmt.Sprint("topic-", i)
 	}
+	return topics
+}
+
+// createMirrors creates the link dr with mirror topics.
+func createMirrors(t *testing.T, west *store.Cluster, topics []string) {
+	request := link.NewCreateRequest("bootstrap.servers", "east.example.com:9092")
+	request.SourceClusterID = "east"
+	_, err := west.CreateLink(t.Context(), "dr", request, nil)
+	must(t, err)
+	forTopics(t, topics, func(topic string) error {
+		_, err := west.CreateMirror(t.Context(), "dr", &link.CreateMirrorRequest{SourceTopicName: topic}, nil)
+		return err
+	})
+}
+
+// Two hosts finish a failover although the server is killed twice: while they accept the requests, and while they stop
+// the topics. Each acknowledged change is still there, at its revision.
+func TestFailoverWhileServerIsKilled(t *testing.T) {
+	pg, schema, east := server(t), newSchema(), newSource(t)
+	topics := topicNames()
 
 	var acknowledged sync.Map // the revision of each stop whose commit has returned
 	var stopped atomic.Int64
@@ -105,14 +122,7 @@ func TestFailoverWhileServerIsKilled(t *testing.T) {
 		must(t, err)
 	}
 	west := clusters[0]
-	request := link.NewCreateRequest("bootstrap.servers", "east.example.com:9092")
-	request.SourceClusterID = "east"
-	_, err := west.CreateLink(t.Context(), "dr", request, nil)
-	must(t, err)
-	forTopics(t, topics, func(topic string) error {
-		_, err := west.CreateMirror(t.Context(), "dr", &link.CreateMirrorRequest{SourceTopicName: topic}, nil)
-		return err
-	})
+	createMirrors(t, west, topics)
 
 	ctx, cancel := context.WithCancel(t.Context())
 	var hosts sync.WaitGroup

@@ -26,9 +26,12 @@ type history struct {
 	positions []position
 }
 
-// contains reports whether the history has a position that was looked up. Every history begins with revision 0.
+// contains reports whether the history has a position that was looked up. Every history begins with revision 0. A
+// position from before an upgrade has only its revision to compare.
 func (h history) contains(p position) bool {
-	return p.revision == 0 || slices.Contains(h.positions, p)
+	return p.revision == 0 || slices.ContainsFunc(h.positions, func(own position) bool {
+		return own.revision == p.revision && (p.id == "" || own.id == p.id)
+	})
 }
 
 // maxShown is how many spans a store remembers.

@@ -1,9 +1,12 @@
 package pgstore_test
 
 import (
+	"fmt"
 	"net"
 	"os"
 	"testing"
+
+	"github.com/jackc/pgx/v5/pgxpool"
 
 	"github.com/clusterlink-go/clusterlink/store/kv"
 	"github.com/clusterlink-go/clusterlink/store/kv/kvtest"
@@ -30,7 +33,28 @@ func TestContract(t *testing.T) {
 		OpenAgain: func(tb kvtest.TB, b kv.Backend, wrap func(net.Conn) net.Conn) kv.Backend {
 			return open(tb, newPool(tb, pg, wrapping(wrap)), b.(*pgstore.Store).Schema(), nil)
 		},
+		Fork:         forkSchema(newPool(t, pg)),
+		SilenceLimit: patience,
 	})
+}
+
+// forkSchema returns a Fork that copies the tables to another schema and back, like a dump and its restore.
+func forkSchema(pool *pgxpool.Pool) func(kvtest.TB, kv.Backend) (kv.Backend, func()) {
+	return func(tb kvtest.TB, b kv.Backend) (kv.Backend, func()) {
+		schema, fork := b.(*pgstore.Store).Schema(), open(tb, pool, newSchema(), nil)
+		copyTables(tb, pool, schema, fork.Schema())
+		return fork, func() { copyTables(tb, pool, fork.Schema(), schema) }
+	}
+}
+
+// copyTables replaces the rows of a store in one transaction.
+func copyTables(tb kvtest.TB, pool *pgxpool.Pool, from, to string) {
+	tb.Helper()
+	statements := "begin isolation level read committed;"
+	for _, table := range []string{"head", "records", "changes"} {
+		statements += fmt.Sprintf("delete from %[2]s.clusterlink_%[3]s; insert into %[2]s.clusterlink_%[3]s table %[1]s.clusterlink_%[3]s;", from, to, table)
+	}
+	execute(tb, pool, statements+"commit")
 }
 
 func TestCluster(t *testing.T) { storetest.Run(t, opener(t)) }

@@ -20,7 +20,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/store/pgstore"
 )
 
-// shared is the server of all tests, which run one after the other. The first one starts it.
+// shared is the server of most tests. The first one starts it. Tests that stop it or change its settings are not parallel.
 var shared *postgres.Server
 
 func TestMain(m *testing.M) {
@@ -31,6 +31,10 @@ func TestMain(m *testing.M) {
 		if err := flag.Set("rapid.checks", "15"); err != nil {
 			panic(err)
 		}
+	}
+
+	if err := flag.Set("test.parallel", "8"); err != nil { // unless the command line says otherwise; they mostly wait
+		panic(err)
 	}
 
 	code := m.Run()
@@ -64,7 +68,7 @@ func must(tb kvtest.TB, err error) {
 }
 
 // newPool returns a pool whose settings were changed by the functions.
-func newPool(tb kvtest.TB, s *postgres.Server, changes ...func(*pgxpool.Config)) *pgxpool.Pool {
+func newPool(tb kvtest.TB, s interface{ ConnString() string }, changes ...func(*pgxpool.Config)) *pgxpool.Pool {
 	tb.Helper()
 	config, err := pgxpool.ParseConfig(s.ConnString())
 	must(tb, err)

@@ -108,9 +108,13 @@ func TestSettingsOfPools(t *testing.T) {
 		"exec":            func(c *pgxpool.Config) { c.ConnConfig.DefaultQueryExecMode = pgx.QueryExecModeExec },
 		"simple protocol": func(c *pgxpool.Config) { c.ConnConfig.DefaultQueryExecMode = pgx.QueryExecModeSimpleProtocol },
 		"cache describe":  func(c *pgxpool.Config) { c.ConnConfig.DefaultQueryExecMode = pgx.QueryExecModeCacheDescribe },
-		"one connection":  func(c *pgxpool.Config) { c.MaxConns = 1 },
-		"serializable":    func(c *pgxpool.Config) { c.ConnConfig.RuntimeParams["default_transaction_isolation"] = "serializable" },
-		"no search path":  func(c *pgxpool.Config) { c.ConnConfig.RuntimeParams["search_path"] = "" },
+		"escaped bytea": func(c *pgxpool.Config) {
+			c.ConnConfig.DefaultQueryExecMode = pgx.QueryExecModeExec
+			c.ConnConfig.RuntimeParams["bytea_output"] = "escape"
+		},
+		"one connection": func(c *pgxpool.Config) { c.MaxConns = 1 },
+		"serializable":   func(c *pgxpool.Config) { c.ConnConfig.RuntimeParams["default_transaction_isolation"] = "serializable" },
+		"no search path": func(c *pgxpool.Config) { c.ConnConfig.RuntimeParams["search_path"] = "" },
 	} {
 		t.Run(name, func(t *testing.T) { exercise(t, open(t, newPool(t, pg, change), newSchema(), nil)) })
 	}
@@ -138,16 +142,25 @@ func TestPrivileges(t *testing.T) {
 		execute(t, admin, "grant usage on schema "+schema+" to "+role)
 		execute(t, admin, "grant select, insert, update, delete on all tables in schema "+schema+" to "+role)
 		exercise(t, open(t, pool, schema, nil))
+
+		execute(t, admin, "revoke execute on all functions in schema "+schema+" from public")
+		if _, err := pgstore.Open(t.Context(), pool, schema, nil); err == nil || !strings.Contains(err.Error(), "permission denied for function") {
+			t.Errorf("without EXECUTE, Open returns error %v", err)
+		}
+		execute(t, admin, "grant execute on all functions in schema "+schema+" to "+role)
+		put(t, open(t, pool, schema, nil), "key", "")
 	})
 }
 
-// The fixture is a dump of a store of format 1, with its functions. It never changes.
+// The fixtures are dumps of stores of format 1, with their functions. They never change.
 func TestFormat1(t *testing.T) {
-	dump, err := os.ReadFile("testdata/format-1.sql")
-	must(t, err)
-	pg := server(t)
-	execute(t, newPool(t, pg), "drop schema if exists format_1 cascade;\n"+string(dump))
-	s := open(t, newPool(t, pg), "format_1", &pgstore.Options{History: 100 * 365 * 24 * time.Hour})
+	for _, fixture := range []string{"format-1.sql", "format-1-ids.sql"} {
+		t.Run(fixture, func(t *testing.T) { checkFixture(t, fixture) })
+	}
+}
+
+func checkFixture(t *testing.T, fixture string) {
+	s := open(t, newPool(t, server(t)), restore(t, fixture), &pgstore.Options{History: 100 * 365 * 24 * time.Hour})
 
 	for at, want := range map[kv.Revision]string{1: "[{a [49] 1} {b [] 1}]", 0: "[{a [50] 2} {c [255] 2}]"} {
 		if page, err := s.Scan(t.Context(), kv.Range{Limit: 9, At: at}); err != nil || fmt.Sprint(page.Records) != want {

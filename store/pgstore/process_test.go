@@ -21,6 +21,8 @@ import (
 const mixVariable = "PGSTORE_MIX"
 
 type mixTask struct {
+	// program is the test binary that runs the task.
+	program            string
 	ConnString, Schema string
 	Mix                storetest.Mix
 }
@@ -60,7 +62,7 @@ func (task *mixTask) runInChild(ctx context.Context, told func(storetest.LinkCal
 	if err != nil {
 		return err
 	}
-	cmd := exec.CommandContext(ctx, os.Args[0], "-test.run=^$")
+	cmd := exec.CommandContext(ctx, task.program, "-test.run=^$")
 	cmd.Env = append(os.Environ(), mixVariable+"="+string(text))
 	cmd.Stderr = os.Stderr
 	out, err := cmd.StdoutPipe()
@@ -103,7 +105,7 @@ func TestProcesses(t *testing.T) {
 	}
 	var children sync.WaitGroup
 	for i := range processes {
-		task := mixTask{pg.ConnString(), schema, storetest.Mix{Links: links, Clients: clients, Calls: each / clients, First: i * clients, Timeout: 300 * time.Millisecond}}
+		task := mixTask{os.Args[0], pg.ConnString(), schema, storetest.Mix{Links: links, Clients: clients, Calls: each / clients, First: i * clients, Timeout: 300 * time.Millisecond}}
 		children.Go(func() {
 			if err := task.runInChild(t.Context(), told); err != nil {
 				t.Errorf("process %d: %v", i, err)

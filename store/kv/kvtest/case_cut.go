@@ -15,7 +15,7 @@ import (
 // network has the connections of a handle, and cuts them on demand.
 type network struct {
 	mu          sync.Mutex
-	connections []net.Conn
+	connections []*connection
 	// writesLeft counts down to the write at which a connection is cut; 0 means never. If arrives is set, the server
 	// gets that write, and its answer is lost.
 	writesLeft int
@@ -25,8 +25,9 @@ type network struct {
 func (n *network) wrap(c net.Conn) net.Conn {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	n.connections = append(n.connections, c)
-	return &connection{Conn: c, network: n}
+	wrapped := &connection{Conn: c, network: n}
+	n.connections = append(n.connections, wrapped)
+	return wrapped
 }
 
 // cutAt cuts a connection at a write from now on, counted from 1; with 0, at none.
@@ -56,6 +57,15 @@ func (n *network) cutAll() {
 	}
 }
 
+// silenceAll makes the present connections lose everything in both directions, without an error.
+func (n *network) silenceAll() {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	for _, c := range n.connections {
+		c.silent.Store(true)
+	}
+}
+
 func (n *network) isUsed() bool {
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -67,9 +77,15 @@ type connection struct {
 	network *network
 	// deaf is set if the connection breaks when the next answer comes.
 	deaf atomic.Bool
+	// silent is set if it loses all bytes.
+	silent atomic.Bool
 }
 
 func (c *connection) Write(p []byte) (int, error) {
+	if c.silent.Load() {
+		return len(p), nil
+	}
+
 	cut, arrives := c.network.countWrite()
 	if cut {
 		c.deaf.Store(true)
@@ -82,6 +98,9 @@ func (c *connection) Write(p []byte) (int, error) {
 
 func (c *connection) Read(p []byte) (int, error) {
 	n, err := c.Conn.Read(p)
+	for c.silent.Load() && n > 0 {
+		n, err = c.Conn.Read(p)
+	}
 	if c.deaf.Load() {
 		return 0, errors.Join(net.ErrClosed, c.Close())
 	}

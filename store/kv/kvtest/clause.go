@@ -106,13 +106,18 @@ var contract = []struct {
 	},
 	{
 		Clause{"C13", "compacted", "A Scan at, or a Watch from, a revision that is no longer kept or does not exist yet returns " +
-			"ErrCompacted and nothing else. A Watch never skips a change."},
+			"ErrCompacted and nothing else. A Watch never skips a change. If a restore or a failover of the engine loses a " +
+			"change that a running Watch has yielded, the Watch ends with ErrCompacted, even if other changes have the " +
+			"same revisions by then."},
 		[]check{
 			{name: "compacted-scan-ahead", run: compactedScanAhead},
 			{name: "compacted-watch-ahead", need: watch, run: compactedWatchAhead},
 			{name: "compacted-watch", need: compaction, run: compactedWatch},
 			{name: "compacted-watch-running", need: compaction, run: compactedWatchRunning},
 			{name: "compacted-scan", need: compaction, run: compactedScan},
+			{name: "other-history-behind", need: forking, run: otherHistory(1)},
+			{name: "other-history-level", need: forking, run: otherHistory(lostCommits)},
+			{name: "other-history-ahead", need: forking, run: otherHistory(2 * lostCommits)},
 		},
 	},
 	{
@@ -161,7 +166,8 @@ var contract = []struct {
 		Clause{"C19", "concurrent", "Calls from any number of goroutines have the same results as if they took effect one after the " +
 			"other, each between its begin and its end. This includes the calls and watches of all handles, if several " +
 			"processes can open one store. A Commit whose connection is cut is applied at most once, and returns its " +
-			"true result or ErrUnknownOutcome."},
+			"true result or ErrUnknownOutcome. A connection that has become silent is given up, and calls and watches " +
+			"continue on another."},
 		[]check{
 			{name: "concurrent-counter", run: concurrentCounter},
 			{name: "concurrent-create", run: concurrentCreate},
@@ -182,6 +188,7 @@ var contract = []struct {
 			{name: "handles-lease", handles: true, run: handlesLease},
 			{name: "cut-commit", handles: true, need: watch, run: cutCommit},
 			{name: "cut-watch", handles: true, need: watch, run: cutWatch},
+			{name: "silent-connections", need: silence, run: silentConnections},
 		},
 	},
 	{

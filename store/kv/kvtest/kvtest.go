@@ -11,6 +11,7 @@ import (
 	"fmt"
 	"net"
 	"testing"
+	"time"
 
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
@@ -49,6 +50,13 @@ type Caps struct {
 	// no shared memory. It registers its Close with tb. It passes each connection that it makes through wrap, so
 	// that cases can cut it; a backend without connections ignores wrap. Nil means that a store has only one handle.
 	OpenAgain func(tb TB, b kv.Backend, wrap func(net.Conn) net.Conn) kv.Backend
+	// Fork copies the store of b as it is now, like a backup or a replica that gets no further changes. It returns a
+	// handle of the copy, and registers its Close with tb. After promote, b stays open but reaches the copy, and the
+	// other handle is no longer used. Nil skips the cases with another history.
+	Fork func(tb TB, b kv.Backend) (fork kv.Backend, promote func())
+	// SilenceLimit is how long a handle of OpenAgain may need to replace connections on which nothing arrives any
+	// more, while new ones work. Choose it generously: only a failure lasts that long. 0 skips the case.
+	SilenceLimit time.Duration
 	// Skipped gets a line such as "SKIP C20 durable-reopen: not durable" for each case that
 	// [Check] does not run; nil prints it to standard error. [Run] skips the subtest
 	// instead.
@@ -143,6 +151,8 @@ const (
 	snapshots
 	compaction
 	reopening
+	forking
+	silence
 )
 
 // missing returns the capability that a backend lacks.
@@ -154,7 +164,11 @@ func (n need) missing(caps Caps) string {
 		return "not durable"
 	case n == compaction && caps.Compact == nil:
 		return "Caps.Compact is nil"
-	case (n == watch || n == compaction) && caps.NoWatch:
+	case n == forking && caps.Fork == nil:
+		return "Caps.Fork is nil"
+	case n == silence && (caps.SilenceLimit == 0 || caps.OpenAgain == nil):
+		return "Caps.SilenceLimit or Caps.OpenAgain is not set"
+	case (n == watch || n == compaction || n == forking) && caps.NoWatch:
 		return "Watch is not supported"
 	}
 	return ""

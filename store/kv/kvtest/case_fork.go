@@ -1,0 +1,57 @@
+package kvtest
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/clusterlink-go/clusterlink/store/kv"
+)
+
+// lostCommits is how many commits the copy of a store lacks.
+const lostCommits = 3
+
+// otherHistory returns a case in which a watch has yielded changes that a copy of the store lacks. The copy gets some
+// other commits, and then replaces the store.
+func otherHistory(otherCommits int) func(*env) {
+	return func(e *env) {
+		start := e.must(set("common", ""))
+		fork := *e
+		var promote func()
+		fork.Backend, promote = e.caps.Fork(e.TB, e.Backend)
+		for i := range otherCommits {
+			fork.must(set(fmt.Sprint("other ", i), ""))
+		}
+		var last kv.Revision
+		for i := range lostCommits {
+			last = e.must(set(fmt.Sprint("lost ", i), ""))
+		}
+
+		ctx, cancel := context.WithCancel(e.ctx)
+		defer cancel()
+		ended := e.idle(func(begun func()) error {
+			seenLast := false
+			for c, err := range e.Watch(ctx, "", start) {
+				switch {
+				case err != nil:
+					return err
+				case seenLast:
+					return fmt.Errorf("none, but it yields %s", changeText(c))
+				case c.Revision == last:
+					seenLast = true
+					begun()
+				}
+			}
+			return errPatience
+		})
+		time.Sleep(settleTime)
+
+		promote()
+		defer time.AfterFunc(3*patience, cancel).Stop() // the backend may have to connect again
+		if err := <-ended; !errors.Is(err, kv.ErrCompacted) {
+			e.fail("after %d commits were replaced by %d others, a Watch ends with error: %v", lostCommits, otherCommits, err)
+		}
+		e.wantAbsent("lost 0")
+	}
+}
