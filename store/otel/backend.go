@@ -8,7 +8,9 @@ import (
 	"go.opentelemetry.io/otel/attribute"
 	"go.opentelemetry.io/otel/codes"
 	"go.opentelemetry.io/otel/trace"
+	"go.opentelemetry.io/otel/trace/noop"
 
+	"github.com/clusterlink-go/clusterlink/store/internal/hostcall"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
 
@@ -22,7 +24,8 @@ const (
 // Backend makes a span for each request to a [kv.Backend], inside the span of the
 // operation that sends it. The spans have the number of records of a request, but
 // neither keys nor values. Watches and leases have no spans, because they last as long as
-// their users. Make one with [NewBackend]; the zero Backend is not usable. It is as safe
+// their users. Nor have the requests of a host that are in no span, such as its polls: each
+// would be a trace of its own. Make one with [NewBackend]; the zero Backend is not usable. It is as safe
 // for concurrent use as the wrapped backend.
 type Backend struct {
 	kv.Backend
@@ -49,7 +52,7 @@ func (b Backend) Get(ctx context.Context, key string) (kv.Record, error) {
 
 // GetAll implements [kv.BatchGetter]. It always has one span.
 func (b Backend) GetAll(ctx context.Context, keys []string) ([]kv.Record, error) {
-	ctx, span := b.tracer.Start(ctx, SpanGet, trace.WithSpanKind(trace.SpanKindClient))
+	ctx, span := b.start(ctx, SpanGet)
 	records, err := kv.GetAll(ctx, b.Backend, keys)
 	found := 0
 	for _, rec := range records {
@@ -63,7 +66,7 @@ func (b Backend) GetAll(ctx context.Context, keys []string) ([]kv.Record, error)
 
 // Scan implements [kv.Backend].
 func (b Backend) Scan(ctx context.Context, r kv.Range) (kv.Page, error) {
-	ctx, span := b.tracer.Start(ctx, SpanScan, trace.WithSpanKind(trace.SpanKindClient))
+	ctx, span := b.start(ctx, SpanScan)
 	page, err := b.Backend.Scan(ctx, r)
 	endRequest(span, len(page.Records), err)
 	return page, err
@@ -71,7 +74,7 @@ func (b Backend) Scan(ctx context.Context, r kv.Range) (kv.Page, error) {
 
 // Commit implements [kv.Backend].
 func (b Backend) Commit(ctx context.Context, t kv.Txn) (kv.Revision, error) {
-	ctx, span := b.tracer.Start(ctx, SpanCommit, trace.WithSpanKind(trace.SpanKindClient))
+	ctx, span := b.start(ctx, SpanCommit)
 	rev, err := b.Backend.Commit(ctx, t)
 	endRequest(span, len(t.Ops), err)
 	return rev, err
@@ -90,6 +93,14 @@ func (b Backend) Renew(ctx context.Context, l kv.Lease) error {
 // Alive implements [kv.Leaser].
 func (b Backend) Alive(ctx context.Context, l kv.Lease) (bool, error) {
 	return kv.Leases(b.Backend).Alive(ctx, l)
+}
+
+// start begins the span of a request, or returns one that records nothing.
+func (b Backend) start(ctx context.Context, name string) (context.Context, trace.Span) {
+	if hostcall.IsHost(ctx) && !trace.SpanContextFromContext(ctx).IsValid() {
+		return ctx, noop.Span{}
+	}
+	return b.tracer.Start(ctx, name, trace.WithSpanKind(trace.SpanKindClient))
 }
 
 // endRequest ends the span of a request. A conflict is not an error of the backend: it
