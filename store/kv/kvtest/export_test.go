@@ -2,6 +2,7 @@ package kvtest
 
 import (
 	"net"
+	"strings"
 
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
@@ -18,6 +19,22 @@ func FailedHandleCases(open func(TB) kv.Backend, again func(TB, kv.Backend, func
 		tb.run(func() { c.do(tb, open, Caps{OpenAgain: again}) })
 		if text := tb.failure(); text != "" {
 			failed[c.name] = text
+		}
+	}
+	return failed
+}
+
+// FailedCases runs the cases whose names begin with prefix, and returns the names of those that fail or are skipped.
+func FailedCases(prefix string, open func(TB) kv.Backend, caps Caps) (failed []string) {
+	for _, c := range cases() {
+		if !strings.HasPrefix(c.name, prefix) {
+			continue
+		}
+		tb := newRecorder(c.String())
+		tb.skipped = func(string) { failed = append(failed, c.name) }
+		tb.run(func() { c.do(tb, open, caps) })
+		if tb.failure() != "" {
+			failed = append(failed, c.name)
 		}
 	}
 	return failed
