@@ -26,7 +26,7 @@ var crashes = []struct {
 var upgradedCommits = releasedCommits[slices.Index(releasedCommits, "0f34ed4"):]
 
 func deepNames() []string {
-	return []string{"fuzz", "soak", "mutate", "crash", "hosts", "progress", "upgrade", "scripts", "released", "differential"}
+	return []string{"fuzz", "soak", "mutate", "crash", "hosts", "progress", "upgrade", "scripts", "postgres", "released", "differential"}
 }
 
 // deepSteps returns the steps of the chosen long job.
@@ -97,6 +97,11 @@ func (g *gate) deepSteps() []step {
 			dir: "internal/compat", args: []string{
 				"go", "test", "-count=1", "-timeout=" + deepTimeout.String(), "-run=DoNoHarm$", "./oncall", "-drills=1400", "-worlds=500",
 			},
+		})}}
+	case "postgres":
+		return []step{{"deep-postgres", "pgstore with a standby that is promoted, PgBouncer and a released process; needs the packages postgresql and pgbouncer", g.commandStep(command{
+			dir: "store/pgstore", env: []string{"CLUSTERLINK_REQUIRE_POSTGRES=1"},
+			args: []string{"go", "test", "-count=1", "-v", "-timeout=" + deepTimeout.String(), "-run=^TestDeployment", ".", "-pgstore.deployments", "-pgstore.topics=10000"},
 		})}}
 	case "released":
 		return g.releasedSteps()
