@@ -16,6 +16,7 @@ import (
 // TestDenied: a server that refuses the user says so at once, and what it refused is
 // known not to have happened.
 func TestDenied(t *testing.T) {
+	t.Parallel()
 	endpoint := startServer(t)
 	root := newClient(t, endpoint)
 	ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)

@@ -14,4 +14,7 @@ var crash = storetest.Crash{Late: true, Open: func(endpoint string) (kv.Backend,
 
 // TestCrash kills a writing process again and again and looks at the records
 // each time. CRASH_KILLS says how often.
-func TestCrash(t *testing.T) { crash.Run(t, startServer(t)) }
+func TestCrash(t *testing.T) {
+	t.Parallel()
+	crash.Run(t, startServer(t))
+}

@@ -5,6 +5,9 @@
 // marker, which shows whether the transaction was applied. Markers belong to a lease and expire
 // after the end of their process. Old revisions, which watches and the later pages of scans
 // need, are kept until the etcd cluster compacts them.
+//
+// Set DialKeepAliveTime and DialKeepAliveTimeout of the client. Without them it keeps a connection
+// that the network has lost silently, until the operating system gives up.
 package etcdstore
 
 import (
@@ -52,7 +55,7 @@ type Options struct {
 
 // Store is a [kv.Backend] on etcd. Make one with [Open]; the zero Store is not usable.
 // It is safe for concurrent use. From the first Commit to Close it has a lease and one
-// goroutine, in addition to those of the client.
+// goroutine, and from the first Renew two more, in addition to those of the client.
 type Store struct {
 	client         *clientv3.Client
 	prefix         string
@@ -68,6 +71,9 @@ type Store struct {
 	crowds  crowds
 	widths  widths
 	closing sync.Once
+
+	renewalsMu sync.Mutex
+	renewals   *renewalStream // nil before the first Renew
 }
 
 var (

@@ -1,11 +1,16 @@
 package etcdstore_test
 
 import (
+	"errors"
 	"flag"
 	"fmt"
 	"net"
 	"os"
+	"regexp"
+	"sync"
+	"sync/atomic"
 	"testing"
+	"time"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
 
@@ -24,36 +29,52 @@ func open(t kvtest.TB, c *clientv3.Client, prefix string) *etcdstore.Store {
 	return s
 }
 
-// checks is how many random scripts are played. Each watches from old revisions,
-// where etcd looks only every 100 ms.
-const checks = "20"
-
-// fewChecks sets it, unless the environment says how many.
-func fewChecks(t *testing.T) {
-	t.Helper()
+// setDefaultFlags sets what the command line can still change.
+func setDefaultFlags() error {
+	var err error
 	if os.Getenv("RAPID_CHECKS") == "" {
-		if err := flag.Set("rapid.checks", checks); err != nil {
-			t.Fatal(err)
-		}
+		// Each random script watches from old revisions, where etcd looks only every 100 ms.
+		err = flag.Set("rapid.checks", "20")
 	}
+	// Each test has its own servers, and mostly waits for them.
+	return errors.Join(err, flag.Set("test.parallel", "8"))
+}
+
+// slowCases are the cases of the contract that mostly wait. Each has a server of its own, and runs beside the others.
+var slowCases = regexp.MustCompile(`other-history|silent|counter|model`)
+
+// place is where a store has its records.
+type place struct {
+	server *replaceable
+	prefix string
 }
 
 func TestContract(t *testing.T) {
-	fewChecks(t)
-	endpoint := startServer(t)
-	c := newClient(t, endpoint)
-	n := 0
-	prefixes := map[kv.Backend]string{}
+	t.Parallel()
+	shared := startReplaceable(t)
+	var stores atomic.Int64
+	var places, ownServers sync.Map
+	placeOf := func(b kv.Backend) place {
+		p, _ := places.Load(b)
+		return p.(place)
+	}
+
 	kvtest.Run(t, func(tb kvtest.TB) kv.Backend {
-		n++
-		prefix := fmt.Sprintf("test %d/", n)
-		s := open(tb, c, prefix)
-		prefixes[s] = prefix
+		if t, ok := tb.(*testing.T); ok && slowCases.MatchString(t.Name()) {
+			t.Parallel()
+			ownServers.Store(t.Name(), startReplaceable(t))
+		}
+		server, _ := ownServers.LoadOrStore(tb.Name(), shared)
+
+		p := place{server.(*replaceable), fmt.Sprintf("test %d/", stores.Add(1))}
+		s := open(tb, p.server.client, p.prefix)
+		places.Store(s, p)
 		return s
 	}, kvtest.Caps{
 		SharedRevisions: true,
-		Compact: func(tb kvtest.TB, _ kv.Backend) {
+		Compact: func(tb kvtest.TB, b kv.Backend) {
 			// etcd keeps the changes of the revision that it compacts to.
+			c := placeOf(b).server.client
 			resp, err := c.Put(tb.Context(), "elsewhere", "")
 			if err == nil {
 				_, err = c.Compact(tb.Context(), resp.Header.Revision)
@@ -63,19 +84,29 @@ func TestContract(t *testing.T) {
 			}
 		},
 		OpenAgain: func(tb kvtest.TB, b kv.Backend, wrap func(net.Conn) net.Conn) kv.Backend {
-			return open(tb, wrappedClient(tb, endpoint, wrap), prefixes[b])
+			p := placeOf(b)
+			return open(tb, wrappedClient(tb, p.server.client.Endpoints()[0], wrap), p.prefix)
 		},
+		Fork: func(tb kvtest.TB, b kv.Backend) (kv.Backend, func()) {
+			p := placeOf(b)
+			return p.server.fork(tb, p.prefix)
+		},
+		SilenceLimit: 2 * time.Minute,
 		Reopen: func(tb kvtest.TB, b kv.Backend) kv.Backend {
 			if err := b.Close(); err != nil {
 				tb.Fatalf("%v", err)
 			}
-			return open(tb, c, prefixes[b])
+			p := placeOf(b)
+			s := open(tb, p.server.client, p.prefix)
+			places.Store(s, p)
+			return s
 		},
 	})
 }
 
 // TestCluster: what a cluster does on etcd.
 func TestCluster(t *testing.T) {
+	t.Parallel()
 	c := newClient(t, startServer(t))
 	n := 0
 	storetest.Run(t, func(tb kvtest.TB) kv.Backend {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net"
 	"testing"
+	"time"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"go.uber.org/zap"
@@ -26,6 +27,7 @@ func wrappedClient(tb kvtest.TB, endpoint string, wrap func(net.Conn) net.Conn) 
 	}
 	c, err := clientv3.New(clientv3.Config{
 		Endpoints: []string{endpoint}, Logger: zap.NewNop(), DialOptions: []grpc.DialOption{grpc.WithContextDialer(dial)},
+		DialKeepAliveTime: 10 * time.Second, DialKeepAliveTimeout: 3 * time.Second,
 	})
 	if err != nil {
 		tb.Fatalf("%v", err)
@@ -35,6 +37,7 @@ func wrappedClient(tb kvtest.TB, endpoint string, wrap func(net.Conn) net.Conn) 
 }
 
 func TestClusterOnHandles(t *testing.T) {
+	t.Parallel()
 	endpoint, n := startServer(t), 0
 	storetest.RunHandles(t, func(tb kvtest.TB) (handles []kv.Backend) {
 		n++

@@ -29,11 +29,10 @@ func (s *Store) Grant(ctx context.Context, ttl time.Duration) (kv.Lease, error) 
 	return kv.Lease(strconv.FormatInt(int64(resp.ID), 16)), nil
 }
 
-// Renew implements [kv.Leaser].
+// Renew implements [kv.Leaser]. All renewals of a store share a stream, so the client logs in again
+// only if that fails, for example because its token has expired.
 func (s *Store) Renew(ctx context.Context, l kv.Lease) error {
-	_, err := ask(ctx, s, func(ctx context.Context) (*clientv3.LeaseKeepAliveResponse, error) {
-		return s.client.KeepAliveOnce(ctx, leaseID(l))
-	})
+	_, err := ask(ctx, s, func(ctx context.Context) (*struct{}, error) { return nil, s.renew(ctx, leaseID(l)) })
 	if errors.Is(err, rpctypes.ErrLeaseNotFound) {
 		return fmt.Errorf("%w: %w", kv.ErrExpired, err)
 	}

@@ -12,7 +12,7 @@ import (
 // TestMetamorphic: a cluster on etcd answers as one in memory does, and ends in
 // the same world.
 func TestMetamorphic(t *testing.T) {
-	fewChecks(t)
+	t.Parallel()
 	c := newClient(t, startServer(t))
 	n := 0
 	storetest.Metamorphic(t, map[string]func(tb kvtest.TB) kv.Backend{

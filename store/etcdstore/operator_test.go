@@ -11,10 +11,12 @@ import (
 	"testing"
 	"time"
 
+	clientv3 "go.etcd.io/etcd/client/v3"
 	"go.etcd.io/etcd/server/v3/embed"
 
 	"github.com/clusterlink-go/clusterlink/store/etcdstore"
 	"github.com/clusterlink-go/clusterlink/store/kv"
+	"github.com/clusterlink-go/clusterlink/store/kv/kvtest"
 )
 
 // These tests are about what operators do to an etcd, or let happen.
@@ -66,6 +68,48 @@ func TestCommitsAtTheQuota(t *testing.T) {
 		})
 	}
 	writers.Wait()
+}
+
+// replaceable is a server that a copy of its files can replace.
+type replaceable struct {
+	t      *testing.T
+	cfg    *embed.Config
+	stop   func()
+	client *clientv3.Client
+}
+
+func startReplaceable(t *testing.T) *replaceable {
+	cfg := serverConfig(t)
+	cfg.TickMs, cfg.ElectionMs = 10, 100
+	return &replaceable{t: t, cfg: cfg, stop: runServer(t, cfg), client: newClient(t, cfg.ListenClientUrls[0].String())}
+}
+
+// fork is Caps.Fork of kvtest. The copy runs at another address until it is promoted.
+func (r *replaceable) fork(tb kvtest.TB, prefix string) (kv.Backend, func()) {
+	r.stop()
+	backup := *r.cfg
+	backup.Dir = filepath.Join(r.t.TempDir(), "backup")
+	if err := os.CopyFS(backup.Dir, os.DirFS(r.cfg.Dir)); err != nil {
+		tb.Fatalf("%v", err)
+	}
+	r.stop = runServer(r.t, r.cfg)
+
+	elsewhere := backup
+	elsewhere.ListenClientUrls, elsewhere.ListenPeerUrls = []url.URL{freeURL(r.t)}, []url.URL{freeURL(r.t)}
+	stopCopy := runServer(r.t, &elsewhere)
+	client := newClient(r.t, elsewhere.ListenClientUrls[0].String())
+	fork := open(tb, client, prefix)
+
+	return fork, func() {
+		fork.Close()
+		client.Close()
+		stopCopy()
+		r.stop()
+		time.Sleep(time.Second) // no operator is faster
+		r.cfg = &backup
+		r.stop = runServer(r.t, r.cfg)
+		r.t.Cleanup(func() { r.client.Close() }) // a server that stops waits for its clients
+	}
 }
 
 func TestWatchAcrossRestart(t *testing.T) {

@@ -44,6 +44,7 @@ func history(t *testing.T, s *etcdstore.Store, key string) (values []string) {
 // if Commit returns a revision, never if it returns an error, also when it arrives
 // later, and only an unknown outcome is either.
 func TestOutcome(t *testing.T) {
+	t.Parallel()
 	endpoint := startServer(t)
 	sure := open(t, newClient(t, endpoint), "outcome/")
 	many := func(f fate, n int) []fate { return slices.Repeat([]fate{f}, n) }
@@ -132,6 +133,7 @@ func TestOutcome(t *testing.T) {
 // TestLateAfterConflict: a transaction that failed by a condition is not applied
 // later, though it is still under way and its condition holds again.
 func TestLateAfterConflict(t *testing.T) {
+	t.Parallel()
 	endpoint := startServer(t)
 	sure := open(t, newClient(t, endpoint), "late/")
 	var n network
@@ -160,6 +162,7 @@ func TestLateAfterConflict(t *testing.T) {
 // TestUnknownIsNoConflict: of a transaction that failed by a condition and is still
 // under way nobody can tell, unless somebody asks.
 func TestUnknownIsNoConflict(t *testing.T) {
+	t.Parallel()
 	endpoint := startServer(t)
 	sure := open(t, newClient(t, endpoint), "impatient/")
 	var n network
@@ -182,6 +185,7 @@ func TestUnknownIsNoConflict(t *testing.T) {
 // TestMarkerReused: a transaction of unknown outcome does not spoil the marker
 // for the next one, whichever of them arrives first.
 func TestMarkerReused(t *testing.T) {
+	t.Parallel()
 	endpoint := startServer(t)
 	sure := open(t, newClient(t, endpoint), "reused/")
 	var n network
@@ -215,6 +219,7 @@ func TestMarkerReused(t *testing.T) {
 
 // TestFullTxn: the outcome of the largest transaction can be told, too.
 func TestFullTxn(t *testing.T) {
+	t.Parallel()
 	endpoint := startServer(t)
 	sure := open(t, newClient(t, endpoint), "full/")
 	var n network
@@ -235,6 +240,7 @@ func TestFullTxn(t *testing.T) {
 // TestLateUse: a late transaction of an earlier use of the marker does not take an
 // attempt from the next one, which would end without having been sent.
 func TestLateUse(t *testing.T) {
+	t.Parallel()
 	endpoint := startServer(t)
 	sure := open(t, newClient(t, endpoint), "late use/")
 	var n network
@@ -258,6 +264,7 @@ func TestLateUse(t *testing.T) {
 // more whether a transaction was applied: it is not sent again, nor does it pass
 // for one that met a conflict.
 func TestLeaseLostInDoubt(t *testing.T) {
+	t.Parallel()
 	endpoint := startServer(t)
 	c := newClient(t, endpoint)
 	sure := open(t, c, "doubt/")
@@ -339,6 +346,7 @@ func TestNoAnswer(t *testing.T) {
 
 // TestLeaseLost: a process that was away for too long goes on with new markers.
 func TestLeaseLost(t *testing.T) {
+	t.Parallel()
 	c := newClient(t, startServer(t))
 	s := open(t, c, "lease/")
 	for i := range 3 {

@@ -36,6 +36,7 @@ type ledger struct {
 // killed and comes back and the next one is cut off: what was acknowledged is
 // there once, what was refused is not, and watches tell all of it in order.
 func TestPartition(t *testing.T) {
+	t.Parallel()
 	c := startCluster(t, 3)
 	book := &ledger{acked: map[string]kv.Revision{}, refused: map[string]bool{}, unknown: map[string]bool{}}
 	writing, stop := context.WithCancel(t.Context())

@@ -60,6 +60,9 @@ func TestMain(m *testing.M) {
 			os.Exit(0)
 		}
 	}
+	if err := setDefaultFlags(); err != nil {
+		panic(err)
+	}
 	os.Exit(m.Run())
 }
 
@@ -163,6 +166,7 @@ func startChild(t *testing.T, todo task) *child {
 // leader is killed in the middle. What they saw is linearizable, what was
 // acknowledged is there, and what is there fits together.
 func TestProcesses(t *testing.T) {
+	t.Parallel()
 	each := 160
 	if text := os.Getenv(processCalls); text != "" {
 		var err error
@@ -277,6 +281,7 @@ func checkAnswers(t *testing.T, calls []storetest.LinkCall) {
 // TestProcessRaces has three processes create one name, one prefix and one
 // topic: one wins, and the others are told that it exists.
 func TestProcessRaces(t *testing.T) {
+	t.Parallel()
 	endpoint := startServer(t)
 	var list []*child
 	for i := range processes {

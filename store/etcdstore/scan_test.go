@@ -54,6 +54,7 @@ func pages(t testing.TB, s *etcdstore.Store, r kv.Range) (keys []string) {
 // TestPages reads many shapes of keys in pages, with whatever width was learnt
 // before.
 func TestPages(t *testing.T) {
+	t.Parallel()
 	s := open(t, newClient(t, startServer(t)), "pages/")
 	r := rand.New(rand.NewPCG(1, 2))
 	all := map[string]bool{}
@@ -99,6 +100,7 @@ func TestPages(t *testing.T) {
 // TestCompactedWhileScanning: the newest page is read although the revision at
 // which it was begun is compacted between its pieces.
 func TestCompactedWhileScanning(t *testing.T) {
+	t.Parallel()
 	endpoint := startServer(t)
 	sure := newClient(t, endpoint)
 	compacting := false

@@ -2,9 +2,11 @@ package etcdstore_test
 
 import (
 	"fmt"
+	"math/rand/v2"
 	"net"
 	"net/url"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -13,15 +15,29 @@ import (
 	"go.uber.org/zap"
 )
 
+// The ports of servers are below those that systems give to connections, and a process uses each once. So a port stays
+// free until its server starts, and while that restarts.
+const firstPort, ports = 12_000, 20_000
+
+var (
+	portOffset = rand.N(ports)
+	usedPorts  atomic.Int64
+)
+
 // freeURL returns a URL on loopback that nobody listens on.
 func freeURL(t testing.TB) url.URL {
 	t.Helper()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
+	var err error
+	for range 100 {
+		address := fmt.Sprint("127.0.0.1:", firstPort+(portOffset+int(usedPorts.Add(1)))%ports)
+		var l net.Listener
+		if l, err = net.Listen("tcp", address); err == nil {
+			l.Close()
+			return url.URL{Scheme: "http", Host: address}
+		}
 	}
-	defer l.Close()
-	return url.URL{Scheme: "http", Host: l.Addr().String()}
+	t.Fatal(err)
+	return url.URL{}
 }
 
 // startServer runs an etcd in this process and returns the URL for clients.
@@ -50,6 +66,12 @@ func serverConfig(t testing.TB) *embed.Config {
 // runServer runs an etcd until stop is called or the test ends.
 func runServer(t testing.TB, cfg *embed.Config) (stop func()) {
 	t.Helper()
+	_, stop = runEmbedded(t, cfg)
+	return stop
+}
+
+func runEmbedded(t testing.TB, cfg *embed.Config) (_ *embed.Etcd, stop func()) {
+	t.Helper()
 	server, err := embed.StartEtcd(cfg)
 	if err != nil {
 		t.Fatal(err)
@@ -61,7 +83,7 @@ func runServer(t testing.TB, cfg *embed.Config) (stop func()) {
 	case <-time.After(30 * time.Second):
 		t.Fatal("the server does not start")
 	}
-	return stop
+	return server, stop
 }
 
 func newClient(t testing.TB, endpoints ...string) *clientv3.Client {

@@ -1,0 +1,39 @@
+package etcdstore_test
+
+import (
+	"context"
+	"log"
+	"os"
+	"strings"
+	"time"
+
+	clientv3 "go.etcd.io/etcd/client/v3"
+
+	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/etcdstore"
+)
+
+// Each process opens the same prefix, and has a host name of its own.
+func Example() {
+	client, err := clientv3.New(clientv3.Config{
+		Endpoints: strings.Split(os.Getenv("ETCD_ENDPOINTS"), ","),
+		// With these, the client replaces a connection that has become silent.
+		DialKeepAliveTime: 10 * time.Second, DialKeepAliveTimeout: 3 * time.Second,
+	})
+	if err != nil {
+		log.Fatal(err)
+	}
+	defer client.Close()
+
+	backend, err := etcdstore.Open(client, &etcdstore.Options{Prefix: "links/"})
+	if err != nil {
+		log.Fatal(err)
+	}
+	defer backend.Close()
+
+	cluster, err := store.New("east", backend, &store.Options{Host: "process-1"})
+	if err != nil {
+		log.Fatal(err)
+	}
+	log.Print(cluster.ListLinks(context.Background(), store.PageQuery{}))
+}
