@@ -1,12 +1,14 @@
 package etcdstore_test
 
 import (
+	"errors"
 	"fmt"
 	"math/rand/v2"
 	"net"
 	"net/url"
 	"sync"
 	"sync/atomic"
+	"syscall"
 	"testing"
 	"time"
 
@@ -73,6 +75,11 @@ func runServer(t testing.TB, cfg *embed.Config) (stop func()) {
 func runEmbedded(t testing.TB, cfg *embed.Config) (_ *embed.Etcd, stop func()) {
 	t.Helper()
 	server, err := embed.StartEtcd(cfg)
+	// A child process that another test is starting has the closed listeners of this one for a moment.
+	for attempt := 0; errors.Is(err, syscall.EADDRINUSE) && attempt < 200; attempt++ {
+		time.Sleep(50 * time.Millisecond)
+		server, err = embed.StartEtcd(cfg)
+	}
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -17,7 +17,7 @@ func (s *Store) keepCompacting() {
 			return
 		}
 		if err := s.upgradeSchema(s.life); err != nil {
-			s.warn(notUpgraded, err)
+			s.warn("the schema was not checked or upgraded", err)
 		}
 	}
 }

@@ -29,9 +29,6 @@ var (
 	errRenamed = errors.New("the schema was renamed, and its functions use the tables of its old name; open it as the owner of its tables")
 )
 
-// notUpgraded is the warning about a schema that is used as an earlier version made it.
-const notUpgraded = "the schema is not upgraded, so watches may miss that a replica was promoted or a backup restored; open it as the owner of its tables"
-
 // hasOwnFunctions is a condition of each call of a function. Their text has the name of the schema, so after a rename
 // they would use the tables of another one.
 const hasOwnFunctions = `(select strpos(prosrc, $name$ from @schema.clusterlink_head$name$) > 0 from pg_catalog.pg_proc
@@ -51,7 +48,7 @@ func (s *Store) prepareSchema(ctx context.Context) error {
 		return errors.Join(err, upgradeErr)
 	}
 	if upgradeErr != nil {
-		s.warn(notUpgraded, upgradeErr)
+		s.warn("the schema is not upgraded, so watches may miss a promotion or a restore; open it as the owner of its tables", upgradeErr)
 	}
 	return nil
 }
