@@ -40,8 +40,8 @@ var (
 	ruleACLBidirectional = &Rule{
 		Code: "acl-sync-bidirectional", Severity: SeverityInfo, Confidence: link.Inferred, Source: "DOC-CL",
 		Title:   "A bidirectional link copies ACLs.",
-		Why:     "Each half owns the ACLs that its filters select, and may delete one that exists only on its own cluster.",
-		Cure:    "Use the same acl.filters on both halves.",
+		Why:     "Each half owns the ACLs that its filters select, and may delete one that exists only on its own cluster. If both halves select a new ACL, it can be deleted before the other half has copied it.",
+		Cure:    "Enable ACL sync on one half only, or set acl.filters that no ACL matches on both halves. Change the selected ACLs only on the other cluster.",
 		Example: exampleWith("remote_cluster_id=cluster-b", "link.mode=BIDIRECTIONAL", "acl.sync.enable=true", `acl.filters={"aclFilters":[{"resourceFilter":{"resourceType":"any","patternType":"any"},"accessFilter":{"operation":"any","permissionType":"any"}}]}`),
 	}
 	ruleGroupPrefixBidirectional = &Rule{

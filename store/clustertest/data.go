@@ -10,6 +10,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/internal/linktask"
 )
 
 // fetch copies the records that a mirror topic lacks.
@@ -170,7 +171,7 @@ func (s *stepper) drain(ctx context.Context, h *half, m *mirror, d store.Duty) (
 		return "", nil
 	}
 	s.w.mu.Lock()
-	reverse := m.State.Verb != fsm.Promoting
+	reverse := linktask.WaitsForSourceGroups(m.State.Verb)
 	s.w.mu.Unlock()
 	if b.why == "" {
 		b.why = s.syncLast(h, m)

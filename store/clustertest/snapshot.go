@@ -49,7 +49,7 @@ type nodeSnapshot struct {
 // halfSnapshot is the state of a link half that is not in the backend.
 type halfSnapshot struct {
 	Probed   time.Time
-	Ran      [len(tasks)]time.Time
+	Ran      [len(store.Tasks{})]time.Time
 	Sources  map[string]uint64 // the topic ids of the last fetches
 	Imported map[string]bool   `json:",omitempty"`
 	Lags     map[string][]link.MirrorLag

@@ -20,6 +20,9 @@ type prober struct {
 // probeGap is the time between the first probes of two links, so that many links are not probed together.
 const probeGap = 20 * time.Millisecond
 
+// otherHalfPeriod is the time between probes while the other half is missing. The link's tasks wait for it.
+const otherHalfPeriod = 10 * time.Second
+
 func (f *follower) newProbes(l *store.Link) *task {
 	now := time.Now()
 	wait := max(f.nextProbe.Sub(now), 0)
@@ -48,7 +51,11 @@ func (p prober) do(ctx context.Context, _ *attempt) (pause, error) {
 	}
 
 	period := probePeriod(p.link)
-	return pause(period - time.Since(p.first)%period), nil
+	next := period - time.Since(p.first)%period
+	if result.Event == fsm.EventProbeOK && lacksOtherHalf(&result.Link) {
+		next = min(next, otherHalfPeriod)
+	}
+	return pause(next), nil
 }
 
 // linkTasks is the action that calls [Options].LinkTasks.

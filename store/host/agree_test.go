@@ -1,0 +1,187 @@
+package host_test
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"flag"
+	"maps"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/clusterlink-go/clusterlink/internal/bubble"
+	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/servertest"
+	"github.com/clusterlink-go/clusterlink/store/trace"
+	"github.com/clusterlink-go/clusterlink/validate"
+	"pgregory.net/rapid"
+)
+
+// servers are two brokers on Run, as a [servertest.Admin]. They need virtual time.
+type servers struct {
+	t       *testing.T
+	settle  time.Duration
+	brokers map[string]*broker
+	stops   []func() error
+	changed bool
+}
+
+func (s *servers) Reset(context.Context) error {
+	var errs []error
+	for _, stop := range s.stops {
+		errs = append(errs, stop())
+	}
+
+	east, west := newBrokers(s.t)
+	s.brokers, s.stops = map[string]*broker{"east": east, "west": west}, []func() error{east.run(), west.run()}
+	return errors.Join(errs...)
+}
+
+func (s *servers) Settle(context.Context) error {
+	if s.changed {
+		time.Sleep(s.settle)
+	}
+	s.changed = false
+	return nil
+}
+
+// change returns the broker of a call that may change something.
+func (s *servers) change(cluster string) *broker {
+	s.changed = true
+	return s.brokers[cluster]
+}
+
+func (s *servers) Do(ctx context.Context, call store.Call) store.Reply {
+	b := s.brokers[call.Cluster]
+	if method, _ := trace.Request(&call); method != "GET" {
+		s.changed = true
+	}
+
+	info, _ := b.Topic(ctx, call.Topic)
+	var err error
+	switch call.Operation {
+	case trace.OpCreateTopic:
+		err = b.createTopic(ctx, call.Body)
+	case trace.OpDeleteTopic:
+		err = errors.New("no such topic")
+		if info.Exists {
+			b.remove(call.Topic)
+			err = b.cluster.TopicDeleted(ctx, call.Topic)
+		}
+	case trace.OpProduce:
+		err = errors.New("no such topic, or it is read-only")
+		if m, unknown := b.cluster.FindMirror(ctx, call.Topic); info.Exists && (unknown != nil || m.Writable()) {
+			b.produce(call.Topic, append([]int64{info.EndOffsets[0] + 1}, info.EndOffsets[1:]...)...)
+			err = nil
+		}
+	default:
+		return b.cluster.Do(ctx, call)
+	}
+
+	if err != nil {
+		return store.Reply{Status: 400, Err: err}
+	}
+	return store.Reply{Status: 200}
+}
+
+func (b *broker) createTopic(ctx context.Context, body []byte) error {
+	var topic struct {
+		Name       string `json:"topic_name"`
+		Partitions int    `json:"partitions_count"`
+	}
+	if err := errors.Join(json.Unmarshal(body, &topic), link.CheckTopic(topic.Name)); err != nil {
+		return err
+	}
+	if info, _ := b.Topic(ctx, topic.Name); info.Exists {
+		return store.ErrTopicExists
+	}
+	b.produce(topic.Name, make([]int64, topic.Partitions)...)
+	return nil
+}
+
+func (s *servers) CommitOffsets(ctx context.Context, cluster, group, topic string, offsets []int64) error {
+	b := s.change(cluster)
+	info, err := b.Topic(ctx, topic)
+	b.commit(group, topic, slices.Concat(offsets, make([]int64, info.Partitions-len(offsets)))...)
+	return err
+}
+
+func (s *servers) SetGroupActive(_ context.Context, cluster, group string, active bool) error {
+	s.change(cluster).setActive(group, active)
+	return nil
+}
+
+func (s *servers) SetTopicConfig(_ context.Context, cluster, topic, key, value string) error {
+	s.change(cluster).setConfig(topic, key, value)
+	return nil
+}
+
+func (s *servers) SetACL(ctx context.Context, cluster string, acl validate.ACL, present bool) error {
+	b := s.change(cluster)
+	b.with(func() {
+		b.acls = slices.DeleteFunc(b.acls, func(a validate.ACL) bool { return a == acl })
+		if present {
+			b.acls = append(b.acls, acl)
+		}
+	})
+	return nil
+}
+
+func (s *servers) Offsets(_ context.Context, cluster, group, topic string) ([]int64, error) {
+	return s.brokers[cluster].committed(group, topic), nil
+}
+
+func (s *servers) TopicConfigs(_ context.Context, cluster, topic string) (configs map[string]string, _ error) {
+	b := s.brokers[cluster]
+	b.with(func() {
+		if t := b.topics[topic]; t != nil {
+			configs = maps.Clone(t.configs)
+		}
+	})
+	return configs, nil
+}
+
+func (s *servers) ACLs(ctx context.Context, cluster string) ([]validate.ACL, error) {
+	return s.brokers[cluster].ACLs(ctx, nil)
+}
+
+// shortPeriods let the servers settle in half a minute.
+var shortPeriods = []string{
+	"availability.check.ms", "2000", "cluster.link.retry.timeout.ms", "5000", "metadata.max.age.ms", "5000", "consumer.offset.sync.ms", "5000",
+}
+
+func TestMain(m *testing.M) {
+	if os.Getenv("RAPID_CHECKS") == "" {
+		if err := errors.Join(flag.Set("rapid.seed", "1"), flag.Set("rapid.checks", "10")); err != nil {
+			panic(err)
+		}
+	}
+	os.Exit(m.Run())
+}
+
+func TestRunAgreesWithTheSimulator(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		system := &servers{t: t, settle: 30 * time.Second}
+		servertest.Run(inBubble{t}, system, &servertest.Options{Configs: shortPeriods, LastKnownLags: true})
+	})
+}
+
+// inBubble hides the method Deadline, which rapid calls and package synctest forbids.
+type inBubble struct{ rapid.TB }
+
+// The tasks of a paused half do not learn that the other half is missing.
+func TestPausedHalfAgreesWithTheSimulator(t *testing.T) {
+	const calls = `{"method":"POST","path":"/clusters/east/links?link_name=L","body":{"remote_cluster_id":"west","configs":[` +
+		`{"name":"cluster.link.paused","value":"true"},{"name":"link.mode","value":"BIDIRECTIONAL"},{"name":"bootstrap.servers","value":"west.example.com:9092"}]}}
+{"method":"GET","path":"/clusters/east/links/L?include_tasks=true"}
+`
+	bubble.Test(t, func(t *testing.T) {
+		if err := servertest.Replay(t.Context(), &servers{t: t, settle: 20 * time.Minute}, strings.NewReader(calls), nil); err != nil {
+			t.Error(err)
+		}
+	})
+}

@@ -1,0 +1,138 @@
+package host
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"sync"
+
+	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/internal/hostcall"
+)
+
+// autoCreate creates the mirror topics that the filters of a link select.
+type autoCreate struct {
+	*rounds
+	// skipped has the source topics that got no mirror topic, the longest known first. Each costs a call of the
+	// other cluster, so a round tries only maxTopics of them again.
+	skipped []skippedTopic
+}
+
+type skippedTopic struct {
+	name   string
+	reason error // nil for an echo
+}
+
+func (a *autoCreate) createMirrors(ctx context.Context) error {
+	names, failure := limited(ctx, a.host, func(ctx context.Context) ([]string, error) { return a.opts.Tasks.SourceTopics(ctx, a.link) })
+	wanted := map[string]bool{}
+	for _, name := range names {
+		if a.rules.SelectsTopic(name) {
+			wanted[name] = true
+		}
+	}
+	if err := a.removeMirrored(ctx, wanted); err != nil {
+		return err
+	}
+
+	a.skipped = slices.DeleteFunc(a.skipped, func(t skippedTopic) bool { return !wanted[t.name] })
+	a.skipped = a.skipped[min(len(a.skipped), maxTopics):]
+	for _, t := range a.skipped {
+		delete(wanted, t.name)
+	}
+
+	for names := range slices.Chunk(slices.Sorted(maps.Keys(wanted)), a.opts.Concurrency) {
+		if err := a.createSome(ctx, names); err != nil {
+			return err
+		}
+	}
+	return worse(failure, a.firstReason())
+}
+
+// firstReason returns the reason of the topic with the lowest name, so that the message stays the same.
+func (a *autoCreate) firstReason() error {
+	var first skippedTopic
+	for _, t := range a.skipped {
+		if t.reason != nil && (first.reason == nil || t.name < first.name) {
+			first = t
+		}
+	}
+	return first.reason
+}
+
+// removeMirrored removes the source topics that have a mirror topic, also a stopped one.
+func (a *autoCreate) removeMirrored(ctx context.Context, wanted map[string]bool) error {
+	q := store.MirrorQuery{Link: a.link.Name, Limit: maxTopics}
+	for len(wanted) > 0 {
+		page, err := limited(ctx, a.host, func(ctx context.Context) (store.MirrorPage, error) {
+			return a.cluster.ListMirrors(hostcall.With(ctx, hostcall.Read), q)
+		})
+		if err != nil {
+			return markOvertaken(err)
+		}
+
+		for i := range page.Mirrors {
+			delete(wanted, page.Mirrors[i].SourceTopic)
+		}
+		if page.Next == "" {
+			break
+		}
+		q.After = page.Next
+	}
+	return nil
+}
+
+// createSome creates mirror topics at the same time. It returns the errors that concern more than one topic.
+func (a *autoCreate) createSome(ctx context.Context, names []string) (failure error) {
+	now, _, err := a.readTask(ctx, a.link, a.name)
+	if err != nil {
+		return err
+	}
+
+	errs := make([]error, len(names))
+	var running sync.WaitGroup
+	for i, name := range names {
+		running.Go(func() {
+			errs[i] = a.attempt.catchPanic(ctx, func() error { return a.create(ctx, &now, name) })
+		})
+	}
+	running.Wait()
+
+	for i, err := range errs {
+		switch {
+		case errors.Is(err, hostcall.ErrEcho):
+			a.skipped = append(a.skipped, skippedTopic{name: names[i]})
+		case errors.Is(err, hostcall.ErrNoOtherHalf):
+			failure = worse(failure, Stalled(link.TaskRemoteLinkNotFound, nil))
+		case hasReason(err):
+			a.skipped = append(a.skipped, skippedTopic{name: names[i], reason: err})
+		default:
+			failure = worse(failure, err)
+		}
+	}
+	return failure
+}
+
+func (a *autoCreate) create(ctx context.Context, l *store.Link, name string) error {
+	ctx, cancel := context.WithTimeout(hostcall.With(ctx, hostcall.AutoCreate), a.opts.storeTimeout())
+	defer cancel()
+
+	_, err := a.cluster.CreateMirror(ctx, l.Name, &link.CreateMirrorRequest{SourceTopicName: name}, &store.WriteOptions{IfRevision: l.Revision})
+	err = markOvertaken(err)
+	switch {
+	case err == nil, isExpected(err), isPeerError(err), errors.Is(err, hostcall.ErrEcho), errors.Is(err, hostcall.ErrNoOtherHalf):
+		return err
+	case errors.Is(err, store.ErrTopicExists):
+		return Stalled(link.TaskTopicExists, fmt.Errorf("topic %q already exists", l.Prefix+name))
+	case errors.Is(err, store.ErrUnauthorized):
+		return Stalled(link.TaskBrokerAuthorizationError, fmt.Errorf("the server may not create topic %q", l.Prefix+name))
+	}
+
+	if answer := store.APIError(err, link.Edition{}); answer.Status < 500 {
+		return Stalled(link.TaskInvalidRequest, errors.New(answer.Body.Message))
+	}
+	return err
+}

@@ -1,0 +1,260 @@
+package host
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/internal/hostcall"
+	"github.com/clusterlink-go/clusterlink/store/internal/linktask"
+)
+
+const (
+	// maxTopics is the greatest number of topics in one call of the server.
+	maxTopics = 1000
+	// minPeriod is the shortest pause between two rounds. The first one waits as long, for the first probe and for
+	// the link's other topics.
+	minPeriod = time.Second
+	// maxMessage is shorter than the message that the store keeps, so that a process knows its own again.
+	maxMessage = 900
+)
+
+// rounds is the action that does one task of a link once in each period, and stores its state.
+type rounds struct {
+	*host
+	link  *store.Link
+	rules *linktask.Rules
+	name  link.TaskName
+	work  func(context.Context) error
+	// topics is nil if this process does the whole task. Otherwise each process does it for its own topics.
+	topics *topicSync
+
+	attempt      *attempt // the present one
+	failures     int      // in a row
+	failingSince time.Time
+	shown        string // the message that this process has stored
+	gains        int    // of topics, when it last stored or cleared an error
+}
+
+func (r *rounds) task() *task { return &task{action: r, delay: minPeriod} }
+
+func (r *rounds) describe() description {
+	return description{what: string(r.name), link: r.link.Name, endless: true} // each call has its own timeout
+}
+
+func (r *rounds) do(ctx context.Context, a *attempt) (pause, error) {
+	r.attempt = a
+	if r.topics == nil {
+		return r.round(ctx, 0)
+	}
+
+	n, gains := r.topics.size()
+	if n > 0 {
+		return r.round(ctx, gains)
+	}
+	if r.shown != "" || gains != r.gains {
+		if err := r.clear(ctx, gains); err != nil {
+			return 0, err
+		}
+	}
+	r.topics.noteUnused(r.name, gains)
+	return r.period(), nil
+}
+
+func (r *rounds) period() pause {
+	_, key := linktask.Keys(r.name)
+	return pause(max(r.link.Duration(key), minPeriod))
+}
+
+func (r *rounds) round(ctx context.Context, gains int) (pause, error) {
+	soon := min(r.period(), pause(maxBackoff))
+	now, stored, err := r.readTask(ctx, r.link, r.name)
+	switch {
+	case err != nil:
+		return soon, ignoreOvertaken(err)
+	case stored.Error == link.TaskRemoteLinkNotFound: // the probe clears that error (K5)
+		return soon, nil
+	case lacksOtherHalf(&now): // the probe has skipped this task, because it had another error
+		return soon, r.show(ctx, link.TaskRemoteLinkNotFound, "", gains)
+	}
+
+	if r.failures == 0 {
+		r.failingSince = time.Now()
+	}
+	r.failures++ // also if the work panics
+	if unreadable := r.rules.Err(r.name); unreadable != nil {
+		err = Stalled(link.TaskMisconfigurationError, unreadable)
+	} else {
+		err = r.work(ctx)
+	}
+
+	stalled, isStalled := errors.AsType[*stalledError](err)
+	switch {
+	case err == nil:
+		r.failures = 0
+		if stored.Error == "" {
+			r.shown, r.gains = "", gains
+			return r.period(), nil
+		}
+		return r.period(), r.clear(ctx, gains)
+	case isStalled && stalled.reason == link.TaskRemoteLinkNotFound:
+		r.failures = 0
+		return soon, r.show(ctx, stalled.reason, "", gains)
+	case isStalled && stalled.reason != "": // a matter for users, and no failure of the host
+		r.failures = 0
+		return r.period(), r.show(ctx, stalled.reason, stalled.text(), gains)
+	}
+	return 0, err
+}
+
+// explain implements explainer: it shows that the task fails, with a text that contains nothing of the error.
+func (r *rounds) explain(ctx context.Context, _ *attempt, err error, _ int) error {
+	gains := 0
+	if r.topics != nil {
+		_, gains = r.topics.size()
+	}
+
+	failing := time.Since(r.failingSince)
+	switch {
+	case r.failures == 0: // the store fails
+	case errors.Is(err, store.ErrPeerRefused):
+		return r.show(ctx, link.TaskAuthenticationError, "The remote cluster rejects the login.", gains)
+	case errors.Is(err, store.ErrPeerUnreachable) && failing < 2*probePeriod(r.link): // the probe may find that too
+	case errors.Is(err, store.ErrPeerUnreachable):
+		now, _, err := r.readTask(ctx, r.link, r.name)
+		if err != nil || now.State.Failures > 0 { // the state of the link will show it
+			return ignoreOvertaken(err)
+		}
+		return r.show(ctx, link.TaskInternalError, "The task can't reach the remote cluster.", gains)
+	case isExpected(err) && failing < r.opts.Timeout:
+	case r.failures >= failuresBeforeReason, failing >= r.opts.Timeout:
+		return r.show(ctx, link.TaskInternalError, "The task fails. The server's log has the reason.", gains)
+	}
+	return nil
+}
+
+// owns reports whether this process may replace or remove a stored error. If processes share a task, each owns the
+// error that it has stored, or they would overwrite each other in every period. One that has gained topics owns any
+// error, because that may be of their last host. If it is not, its process stores it again in the next round.
+func (r *rounds) owns(stored fsm.TaskStatus, gains int) bool {
+	return r.topics == nil || gains != r.gains || stored.Message == r.shown
+}
+
+func (r *rounds) show(ctx context.Context, code link.TaskErrorCode, message string, gains int) error {
+	message = strings.ToValidUTF8(message[:min(len(message), maxMessage)], "")
+	err := r.changeTask(ctx, r.link, r.name, func(stored fsm.TaskStatus) (link.TaskErrorCode, string) {
+		isWorse := stored.State == link.TaskActive && code != link.TaskConsumerGroupInUse
+		if stored.Error == "" || isWorse || r.owns(stored, gains) {
+			return code, message
+		}
+		return stored.Error, stored.Message
+	})
+	if err == nil {
+		r.shown, r.gains = message, gains
+	}
+	return err
+}
+
+func (r *rounds) clear(ctx context.Context, gains int) error {
+	err := r.changeTask(ctx, r.link, r.name, func(stored fsm.TaskStatus) (link.TaskErrorCode, string) {
+		if r.owns(stored, gains) {
+			return "", ""
+		}
+		return stored.Error, stored.Message
+	})
+	if err == nil {
+		r.shown, r.gains = "", gains
+	}
+	return err
+}
+
+// readTask returns a link and the stored state of its task. The error matches ErrOvertaken unless l is still ACTIVE
+// with the same filters.
+func (h *host) readTask(ctx context.Context, l *store.Link, name link.TaskName) (store.Link, fsm.TaskStatus, error) {
+	ctx, cancel := context.WithTimeout(ctx, h.opts.storeTimeout())
+	defer cancel()
+
+	now, err := h.cluster.GetLink(hostcall.With(ctx, hostcall.Read), l.Name)
+	if err != nil {
+		return now, fsm.TaskStatus{}, markOvertaken(err)
+	}
+
+	filters, _ := linktask.Keys(name)
+	if now.ID != l.ID || now.Displayed() != link.LinkActive || now.Value(filters) != l.Value(filters) || !isOn(&now, name) {
+		return now, fsm.TaskStatus{}, ErrOvertaken
+	}
+	return now, taskOf(&now, name), nil
+}
+
+// changeTask gives a task the error that want returns for its stored state, or none. It never replaces the error of
+// the probe, and does nothing if the task is no longer due.
+func (h *host) changeTask(ctx context.Context, l *store.Link, name link.TaskName, want func(fsm.TaskStatus) (link.TaskErrorCode, string)) error {
+	now, stored, err := h.readTask(ctx, l, name)
+	if err != nil || stored.Error == link.TaskRemoteLinkNotFound {
+		return ignoreOvertaken(err)
+	}
+
+	ctx, cancel := context.WithTimeout(ctx, h.opts.storeTimeout())
+	defer cancel()
+	code, message := want(stored)
+	for _, e := range linktask.Events(stored, code, message) {
+		report := store.TaskReport{Task: name, Event: e, Error: code, Message: message}
+		now, err = h.cluster.ReportTask(ctx, l.Name, report, &store.WriteOptions{IfRevision: now.Revision})
+		if err != nil {
+			return markOvertaken(err)
+		}
+	}
+	return nil
+}
+
+func ignoreOvertaken(err error) error {
+	if errors.Is(err, ErrOvertaken) {
+		return nil
+	}
+	return err
+}
+
+func taskOf(l *store.Link, name link.TaskName) fsm.TaskStatus {
+	return l.Tasks[slices.Index(link.TaskNames(), name)]
+}
+
+func isOn(l *store.Link, name link.TaskName) bool { return linktask.IsOn(l, name, taskOf(l, name)) }
+
+func lacksOtherHalf(l *store.Link) bool {
+	return slices.ContainsFunc(l.Tasks[:], func(t fsm.TaskStatus) bool { return t.Error == link.TaskRemoteLinkNotFound })
+}
+
+// worse returns the error that a task shows if it has both: a failure before a reason for users, and a group in use
+// last, because the task stays ACTIVE with that. Of two equal ones it returns the first.
+func worse(a, b error) error {
+	rank := func(err error) int {
+		stalled, isStalled := errors.AsType[*stalledError](err)
+		switch {
+		case err == nil:
+			return 0
+		case isStalled && stalled.reason == link.TaskConsumerGroupInUse:
+			return 1
+		case isStalled:
+			return 2
+		case errors.Is(err, ErrOvertaken):
+			return 3
+		}
+		return 4
+	}
+	if b != nil && rank(b) > rank(a) {
+		return b
+	}
+	return a
+}
+
+// limited calls a read of the server with [Options].Timeout.
+func limited[T any](ctx context.Context, h *host, read func(context.Context) (T, error)) (T, error) {
+	ctx, cancel := context.WithTimeout(ctx, h.opts.Timeout)
+	defer cancel()
+	return read(ctx)
+}

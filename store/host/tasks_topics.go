@@ -1,0 +1,355 @@
+package host
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/internal/linktask"
+	"github.com/clusterlink-go/clusterlink/store/kv"
+)
+
+const (
+	// maxLastSyncs is the greatest number of a link's drained topics that wait for their last sync.
+	maxLastSyncs = 10_000
+	// gatherTime is how long a sync outside the period waits for more topics, which then share its calls.
+	gatherTime = 50 * time.Millisecond
+)
+
+// topicSyncs has a topicSync for each link that has work in this process.
+type topicSyncs struct {
+	mu     sync.Mutex // also guards the fields of each topicSync
+	byLink map[string]*topicSync
+}
+
+// topicSync copies configs and consumer offsets for the mirror topics of one link whose work this process has.
+// The same process drains and stops them, so it can order its writes before that. It is also the action for
+// the syncs that can't wait for the next round.
+type topicSync struct {
+	*host
+	link   *store.Link
+	rules  *linktask.Rules
+	prompt *task
+	rounds []*task
+	places chan struct{} // has an element for each topic that waits for its last sync
+
+	// topics has the duty that copies the records of each topic. sorted has the same, or is nil after a change.
+	topics map[string]*duty
+	sorted []*duty
+	// hasLink is set in the process that has the link itself. It removes old errors even if nobody has topics.
+	hasLink bool
+	// term is the newest term of the topics. gains counts the times that work of another process may have come.
+	term  kv.Revision
+	gains int
+	// busy has the tasks that may still have to remove an error.
+	busy    map[link.TaskName]bool
+	waiting []*item // for their last sync
+	fresh   []*duty // new or changed, so that they get their configs at once
+}
+
+// item is one topic in one sync.
+type item struct {
+	*duty
+	ends []int64 // of the log, once they are known
+	err  error
+	done chan struct{} // nil unless it is a last sync
+}
+
+func (it *item) isLast() bool   { return it.done != nil }
+func (it *item) fail(err error) { it.err = worse(it.err, err) }
+
+// failUnread fails a topic that a read has omitted. If it only does not exist yet, the next period will do.
+func (it *item) failUnread(err error) {
+	if err == nil && it.isLast() {
+		err = Stalled(link.TaskUnknownTopicOrPartition, fmt.Errorf("topic %q or its source is missing", it.Topic))
+	}
+	it.fail(err)
+}
+
+func failAll(items []*item, err error) {
+	for _, it := range items {
+		it.fail(err)
+	}
+}
+
+// failUnlessExplained fails all items for the error of a read, unless it has failed one that it concerns.
+func failUnlessExplained(items []*item, err error) {
+	if err != nil && !slices.ContainsFunc(items, func(it *item) bool { return errors.Is(it.err, err) }) {
+		failAll(items, err)
+	}
+}
+
+func itemsOf(duties []*duty) []*item {
+	values, items := make([]item, len(duties)), make([]*item, len(duties))
+	for i, d := range duties {
+		values[i].duty = d
+		items[i] = &values[i]
+	}
+	return items
+}
+
+func (h *host) syncsTopics() bool {
+	return h.opts.Tasks.does(link.TaskTopicConfigsSync) || h.opts.Tasks.does(link.TaskConsumerOffsetSync)
+}
+
+// syncTopic lets the sync of a link include the topic of a duty that copies records.
+func (h *host) syncTopic(d *duty) {
+	if !h.syncsTopics() {
+		return
+	}
+	h.syncs.mu.Lock()
+	defer h.syncs.mu.Unlock()
+
+	s := h.syncOf(d.link)
+	d.sync = s
+	s.topics[d.Topic], s.sorted = d, nil
+	if d.Term > s.term {
+		s.term = d.Term
+		s.gains++
+	}
+
+	if h.opts.Tasks.Configs != nil {
+		s.fresh = append(s.fresh, d)
+		h.tasks.wake(s.prompt)
+	}
+}
+
+// unsyncTopic ends the sync of a topic.
+func (h *host) unsyncTopic(linkName, topic string) {
+	h.syncs.mu.Lock()
+	defer h.syncs.mu.Unlock()
+
+	if s := h.syncs.byLink[linkName]; s != nil && s.topics[topic] != nil {
+		delete(s.topics, topic)
+		s.sorted = nil
+		s.endIfUnused()
+	}
+}
+
+// syncLink notes whether this process has the work of an ACTIVE link itself.
+func (h *host) syncLink(l *store.Link, has bool) {
+	if !h.syncsTopics() {
+		return
+	}
+	h.syncs.mu.Lock()
+	defer h.syncs.mu.Unlock()
+
+	if has {
+		s := h.syncOf(l)
+		s.hasLink = true
+		s.gains++
+	} else if s := h.syncs.byLink[l.Name]; s != nil {
+		s.hasLink = false
+		s.endIfUnused()
+	}
+}
+
+// forgetSyncs is for the end of all work, which also ends their tasks.
+func (h *host) forgetSyncs() {
+	h.syncs.mu.Lock()
+	defer h.syncs.mu.Unlock()
+	h.syncs.byLink = nil
+}
+
+// syncOf returns the sync for this version of a link. A new one has no topics, because Work yields them all again
+// after a change of configs. The caller must hold the lock.
+func (h *host) syncOf(l *store.Link) *topicSync {
+	if s := h.syncs.byLink[l.Name]; s != nil && (s.link == l || s.link.ID == l.ID && sameConfigs(s.link, l)) {
+		return s
+	}
+
+	s := &topicSync{
+		host: h, link: l, rules: linktask.New(l, l.Prefix), places: make(chan struct{}, maxLastSyncs),
+		topics: map[string]*duty{}, busy: map[link.TaskName]bool{},
+	}
+	s.prompt = &task{action: s}
+	for _, name := range [...]link.TaskName{link.TaskTopicConfigsSync, link.TaskConsumerOffsetSync} {
+		if s.copies(name) {
+			work := func(ctx context.Context) error { return s.syncAll(ctx, name) }
+			r := &rounds{host: h, link: l, rules: s.rules, name: name, topics: s, work: work}
+			s.rounds = append(s.rounds, r.task())
+		}
+	}
+
+	if h.syncs.byLink == nil {
+		h.syncs.byLink = map[string]*topicSync{}
+	}
+	h.syncs.byLink[l.Name] = s
+	h.tasks.replace(subjectID{subjectTopicSync, l.Name}, append([]*task{s.prompt}, s.rounds...)...)
+	return s
+}
+
+func (s *topicSync) copies(name link.TaskName) bool {
+	return s.opts.Tasks.does(name) && isOn(s.link, name)
+}
+
+// endIfUnused lets the rounds of a sync without topics remove their errors, and end it. The caller must hold the
+// lock.
+func (s *topicSync) endIfUnused() {
+	if len(s.topics) > 0 {
+		return
+	}
+	for _, t := range s.rounds {
+		s.busy[t.action.(*rounds).name] = true
+		s.tasks.wake(t)
+	}
+	s.endIfDone()
+}
+
+// noteUnused is called by rounds that have found no topics, and show no error.
+func (s *topicSync) noteUnused(name link.TaskName, gains int) {
+	s.syncs.mu.Lock()
+	defer s.syncs.mu.Unlock()
+
+	if gains == s.gains {
+		delete(s.busy, name)
+	}
+	s.endIfDone()
+}
+
+func (s *topicSync) endIfDone() {
+	if len(s.topics) == 0 && len(s.busy) == 0 && !s.hasLink && s.syncs.byLink[s.link.Name] == s {
+		delete(s.syncs.byLink, s.link.Name)
+		s.tasks.replace(subjectID{subjectTopicSync, s.link.Name})
+	}
+}
+
+func (s *topicSync) size() (topics, gains int) {
+	s.syncs.mu.Lock()
+	defer s.syncs.mu.Unlock()
+	return len(s.topics), s.gains
+}
+
+// isOpen reports whether a sync may write for an item, as far as this process knows.
+func (s *topicSync) isOpen(it *item) bool {
+	s.syncs.mu.Lock()
+	defer s.syncs.mu.Unlock()
+	return s.topics[it.Topic] == it.duty && (it.isLast() || !it.closed.Load())
+}
+
+// duties returns the duties of all topics, sorted by topic. The slice must not be modified.
+func (s *topicSync) duties() []*duty {
+	s.syncs.mu.Lock()
+	defer s.syncs.mu.Unlock()
+
+	if s.sorted == nil {
+		s.sorted = slices.SortedFunc(maps.Values(s.topics), func(a, b *duty) int { return cmp.Compare(a.Topic, b.Topic) })
+	}
+	return s.sorted
+}
+
+// syncAll is one round.
+func (s *topicSync) syncAll(ctx context.Context, name link.TaskName) (failure error) {
+	items := itemsOf(s.duties())
+	if name == link.TaskConsumerOffsetSync {
+		s.copyOffsets(ctx, items)
+	} else {
+		s.copyConfigs(ctx, items)
+	}
+
+	for _, it := range items {
+		if it.err != nil {
+			failure = worse(failure, ignoreOvertaken(it.err))
+		}
+	}
+	return failure
+}
+
+// syncLast returns when the configs and offsets of a drained topic were read and copied after the call began.
+// Meanwhile the next topic may call the data plane.
+func (s *topicSync) syncLast(ctx context.Context, a *attempt, d *duty, ends []int64) (err error) {
+	select {
+	case s.places <- struct{}{}:
+		defer func() { <-s.places }()
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+	a.leaveLane()
+
+	// The last sync must win over the writes of rounds, and over those of the topic's last host.
+	d.closed.Store(true)
+	defer func() { d.closed.Store(err == nil) }()
+	if err := s.writes.await(ctx, d.Topic); err != nil {
+		return err
+	}
+	if err := sleep(ctx, time.Until(d.earlierWritesEnd)); err != nil {
+		return err
+	}
+
+	it := &item{duty: d, ends: ends, done: make(chan struct{})}
+	s.syncs.mu.Lock()
+	s.waiting = append(s.waiting, it)
+	s.syncs.mu.Unlock()
+	s.tasks.wake(s.prompt)
+
+	select {
+	case <-it.done:
+		return it.err
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+}
+
+func (s *topicSync) describe() description {
+	return description{what: string(link.TaskTopicConfigsSync), link: s.link.Name, endless: true}
+}
+
+func (s *topicSync) do(ctx context.Context, _ *attempt) (pause, error) {
+	if err := sleep(ctx, gatherTime); err != nil {
+		return 0, err
+	}
+	s.syncs.mu.Lock()
+	waiting, fresh := s.waiting, s.fresh
+	s.waiting, s.fresh = nil, nil
+	s.syncs.mu.Unlock()
+
+	s.syncWaiting(ctx, waiting)
+	if len(fresh) == 0 {
+		return untilWoken, nil
+	}
+
+	// The next round repeats and shows what fails here.
+	if now, _, err := s.readTask(ctx, s.link, link.TaskTopicConfigsSync); err != nil || lacksOtherHalf(&now) {
+		return untilWoken, ignoreOvertaken(err)
+	}
+	fresh = slices.DeleteFunc(fresh, func(d *duty) bool { return !s.isOpen(&item{duty: d}) })
+	s.copyConfigs(ctx, itemsOf(fresh))
+	return untilWoken, nil
+}
+
+var errNotSynced = errors.New("host: the last sync has not ended")
+
+// syncWaiting does the last sync of topics. Their duties show and repeat what fails.
+func (s *topicSync) syncWaiting(ctx context.Context, items []*item) {
+	unfinished := errNotSynced // after a panic
+	defer func() {
+		for _, it := range items {
+			it.fail(unfinished)
+			close(it.done)
+		}
+	}()
+
+	if len(items) > 0 && s.copies(link.TaskTopicConfigsSync) {
+		s.copyConfigs(ctx, items)
+	}
+	if len(items) > 0 && s.opts.Tasks.Offsets != nil {
+		s.copyOffsets(ctx, items)
+	}
+	unfinished = nil
+}
+
+func sleep(ctx context.Context, d time.Duration) error {
+	select {
+	case <-time.After(d):
+		return nil
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+}

@@ -1,0 +1,161 @@
+package host
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+	"sync"
+	"time"
+)
+
+// writeTimeout limits a write of a task, from before the check that it is due. The check may take half of it.
+const writeTimeout = 5 * time.Second
+
+// writes are the writes of configs and offsets that are in flight.
+type writes struct {
+	mu       sync.Mutex
+	inFlight map[*write]struct{}
+}
+
+type write struct {
+	topics   map[string]bool
+	cancel   context.CancelCauseFunc
+	canceled time.Time // guarded by writes.mu
+	returned chan struct{}
+}
+
+// write calls do for the topics that are still due, and returns these with its error. It fails the other items.
+//
+// It registers the topics before it checks them. So either the check sees a failover or a last sync, or that
+// finds the write and waits for it.
+func (s *topicSync) write(ctx context.Context, items []*item, do func(context.Context, []*item) error) ([]*item, error) {
+	if len(items) == 0 {
+		return nil, nil
+	}
+	deadline := time.Now().Add(writeTimeout)
+	ctx, end := context.WithDeadline(ctx, deadline)
+	defer end()
+	ctx, cancel := context.WithCancelCause(ctx)
+	defer cancel(nil)
+
+	w := s.writes.begin(items, cancel)
+	defer s.writes.end(w)
+
+	due := s.stillDue(ctx, items)
+	if len(due) == 0 {
+		return nil, nil
+	}
+
+	err := ctx.Err()
+	if !time.Now().Before(deadline) { // after a suspension, the timer of ctx may not have fired yet
+		err = context.DeadlineExceeded
+	}
+	if err == nil {
+		err = do(ctx, due)
+	}
+	if err != nil && errors.Is(context.Cause(ctx), ErrOvertaken) {
+		err = ErrOvertaken
+	}
+	return due, err
+}
+
+// stillDue returns the items whose duties are due, sorted by topic, and fails the others. The store joins
+// concurrent reads. If it is slow all the same, the topics that it has answered for are written.
+func (s *topicSync) stillDue(ctx context.Context, items []*item) (due []*item) {
+	ctx, cancel := context.WithTimeout(ctx, writeTimeout/2)
+	defer cancel()
+
+	errs := make([]error, len(items))
+	var checks sync.WaitGroup
+	for i, it := range items {
+		if s.isOpen(it) {
+			checks.Go(func() { errs[i] = checkDue(ctx, s.cluster, &it.Duty) })
+		} else {
+			errs[i] = ErrOvertaken
+		}
+	}
+	checks.Wait()
+
+	for i, it := range items {
+		switch {
+		case errs[i] == nil:
+			due = append(due, it)
+		case errors.Is(context.Cause(ctx), ErrOvertaken):
+			it.fail(ErrOvertaken)
+		default:
+			it.fail(errs[i])
+		}
+	}
+	slices.SortFunc(due, func(a, b *item) int { return cmp.Compare(a.Topic, b.Topic) })
+	return due
+}
+
+func (ws *writes) begin(items []*item, cancel context.CancelCauseFunc) *write {
+	w := &write{topics: make(map[string]bool, len(items)), cancel: cancel, returned: make(chan struct{})}
+	for _, it := range items {
+		w.topics[it.Topic] = true
+	}
+
+	ws.mu.Lock()
+	defer ws.mu.Unlock()
+	if ws.inFlight == nil {
+		ws.inFlight = map[*write]struct{}{}
+	}
+	ws.inFlight[w] = struct{}{}
+	return w
+}
+
+func (ws *writes) end(w *write) {
+	ws.mu.Lock()
+	defer ws.mu.Unlock()
+	delete(ws.inFlight, w)
+	close(w.returned)
+}
+
+func (ws *writes) where(selects func(*write) bool) (list []*write) {
+	ws.mu.Lock()
+	defer ws.mu.Unlock()
+	for w := range ws.inFlight {
+		if selects(w) {
+			list = append(list, w)
+		}
+	}
+	return list
+}
+
+// await returns when the writes for a topic have returned that began before the call.
+func (ws *writes) await(ctx context.Context, topic string) error {
+	for _, w := range ws.where(func(w *write) bool { return w.topics[topic] }) {
+		select {
+		case <-w.returned:
+		case <-ctx.Done():
+			return errors.Join(errWriteHangs, ctx.Err())
+		}
+	}
+	return nil
+}
+
+var errWriteHangs = errors.New("host: a write of configs or offsets has not returned")
+
+// cancel cancels the writes for a topic whose work this process has lost.
+func (ws *writes) cancel(topic string) {
+	ws.mu.Lock()
+	defer ws.mu.Unlock()
+	for w := range ws.inFlight {
+		if w.topics[topic] && w.canceled.IsZero() {
+			w.cancel(ErrOvertaken)
+			w.canceled = time.Now()
+		}
+	}
+}
+
+// awaitCanceled waits for the canceled writes as [scheduler.awaitStopped] does for attempts.
+func (ws *writes) awaitCanceled() {
+	for _, w := range ws.where(func(w *write) bool { return !w.canceled.IsZero() }) {
+		select {
+		case <-w.returned:
+		case <-time.After(time.Until(w.canceled.Add(stopTimeout))):
+		}
+	}
+}
