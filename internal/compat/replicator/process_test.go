@@ -136,7 +136,8 @@ func startEtcd(t *testing.T) string {
 }
 
 // Two processes share the mirror topics of a cluster. One is killed, one is suspended and wakes up.
-// Nothing is lost or copied twice, and the other one goes on.
+// Nothing is lost or copied twice, and the other one goes on. One is killed during promotions and reversals, after
+// which consumer groups go on where they were.
 func TestProcesses(t *testing.T) {
 	etcd := startEtcd(t)
 	w := newWorld(t, func(string) kv.Backend {
@@ -145,7 +146,7 @@ func TestProcesses(t *testing.T) {
 			t.Fatal(err)
 		}
 		return b
-	})
+	}, onlyLastSync...)
 	east, west := w.clusters["east"], w.clusters["west"]
 	brokers := httptest.NewServer(http.HandlerFunc(func(rw http.ResponseWriter, r *http.Request) {
 		since, _ := strconv.ParseUint(r.FormValue("since"), 10, 64)
@@ -179,6 +180,14 @@ func TestProcesses(t *testing.T) {
 	for i := range topics {
 		east.createTopic(name(i), 1)
 		west.mirror(name(i))
+	}
+	consumed := map[string]link.Verb{}
+	for i := range 8 {
+		topic := fmt.Sprint("consumed", i)
+		consumed[topic] = []link.Verb{link.Promote, link.ReverseAndStart}[i%2]
+		east.createTopic(topic, 1)
+		w.check((&ledger{}).produce(east, topic, 0, 10))
+		west.mirror(topic)
 	}
 	var producers sync.WaitGroup
 	for i := range ledgers {
@@ -225,8 +234,15 @@ func TestProcesses(t *testing.T) {
 		copied("and wakes up")
 	}
 
+	readAtEast := map[string][]string{}
+	for topic := range consumed {
+		readAtEast[topic] = east.consume("of-"+topic, topic, 5)
+	}
 	for i := range topics {
 		west.verb(name(i), link.ReverseAndStart)
+	}
+	for topic, verb := range consumed {
+		west.verb(topic, verb)
 	}
 	kill(a)
 	start("a")
@@ -239,6 +255,10 @@ func TestProcesses(t *testing.T) {
 		w.same(name(i))
 		ledgers[i].check(west, name(i))
 		n += len(ledgers[i].acknowledged)
+	}
+	for topic, first := range readAtEast {
+		west.status(topic, link.MirrorStopped)
+		west.wantRest("of-"+topic, topic, first)
 	}
 	t.Logf("%d records of %d topics are there, each once", n, topics)
 }

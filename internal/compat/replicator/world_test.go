@@ -47,6 +47,17 @@ type cluster struct {
 
 // newWorld creates both halves of the link, with these configs.
 func newWorld(t *testing.T, backend func(id string) kv.Backend, configs ...string) *world {
+	w := newWorldWithoutLink(t, backend)
+	for _, ends := range [][2]string{{"east", "west"}, {"west", "east"}} {
+		r := link.NewCreateRequest(append(w.clusters[ends[1]].configs(), append(configs, "link.mode", "BIDIRECTIONAL")...)...)
+		r.RemoteClusterID = ends[1]
+		_, err := w.clusters[ends[0]].store.CreateLink(t.Context(), "dr", r, nil)
+		w.check(err)
+	}
+	return w
+}
+
+func newWorldWithoutLink(t *testing.T, backend func(id string) kv.Backend) *world {
 	t.Parallel()
 	w := &world{t, map[string]*cluster{}}
 	for _, id := range []string{"east", "west"} {
@@ -57,12 +68,6 @@ func newWorld(t *testing.T, backend func(id string) kv.Backend, configs ...strin
 		from, err := c.store.Revision(t.Context())
 		w.check(err)
 		go c.brokers.follow(t.Context(), t, c.store, from)
-	}
-	for _, ends := range [][2]string{{"east", "west"}, {"west", "east"}} {
-		r := link.NewCreateRequest(append(w.clusters[ends[1]].configs(), append(configs, "link.mode", "BIDIRECTIONAL")...)...)
-		r.RemoteClusterID = ends[1]
-		_, err := w.clusters[ends[0]].store.CreateLink(t.Context(), "dr", r, nil)
-		w.check(err)
 	}
 	return w
 }

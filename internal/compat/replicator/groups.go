@@ -1,0 +1,132 @@
+package replicator
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"sync"
+
+	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/host"
+	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kerr"
+)
+
+// GroupOffsets, EndOffsets and CommitOffsets implement [host.OffsetAdmin].
+func (h *Host) GroupOffsets(ctx context.Context, remote *store.Link, selects func(string) bool) (list []host.GroupOffset, _ error) {
+	k, err := h.admin(remote)
+	if err != nil {
+		return nil, err
+	}
+	groups, err := k.ListGroups(ctx)
+	names := slices.DeleteFunc(groups.Groups(), func(group string) bool { return !selects(group) })
+
+	for group, r := range k.FetchManyOffsets(ctx, names...) {
+		err = errors.Join(err, r.Err, r.Fetched.Error())
+		active := !slices.Contains([]string{"Empty", "Dead", ""}, groups[group].State) // before Kafka 2.6, the commit finds out
+		r.Fetched.Each(func(o kadm.OffsetResponse) {
+			if o.Err == nil {
+				list = append(list, host.GroupOffset{
+					Group: group, Topic: o.Topic, Partition: int(o.Partition), Offset: o.At, Metadata: o.Metadata, Active: active,
+				})
+			}
+		})
+	}
+	return list, explain(remote, err)
+}
+
+func (h *Host) EndOffsets(ctx context.Context, topics []string) (map[string][]int64, error) {
+	listed, errs := h.own.ListEndOffsets(ctx, topics...)
+	all := map[string][]int64{}
+	for topic, partitions := range listed {
+		ends, err := offsetsOf(kadm.ListedOffsets{topic: partitions}, nil)
+		if err == nil {
+			all[topic] = ends
+		}
+		errs = errors.Join(errs, unlessMissing(err))
+	}
+	return all, errs
+}
+
+func (h *Host) CommitOffsets(ctx context.Context, offsets []host.GroupOffset) error {
+	byGroup := map[string]kadm.Offsets{}
+	for _, o := range offsets {
+		all := byGroup[o.Group]
+		all.Add(kadm.Offset{Topic: o.Topic, Partition: int32(o.Partition), At: o.Offset, LeaderEpoch: -1, Metadata: o.Metadata})
+		byGroup[o.Group] = all
+	}
+
+	errs := make([]error, len(byGroup))
+	var commits sync.WaitGroup
+	for i, group := range slices.Sorted(maps.Keys(byGroup)) {
+		commits.Go(func() { errs[i] = inUse(group, h.own.CommitAllOffsets(ctx, group, byGroup[group])) })
+	}
+	commits.Wait()
+	return errors.Join(errs...)
+}
+
+// inUse explains the errors by which Kafka rejects offsets for a group with running consumers.
+func inUse(group string, err error) error {
+	if errors.Is(err, kerr.UnknownMemberID) || errors.Is(err, kerr.RebalanceInProgress) || errors.Is(err, kerr.IllegalGeneration) {
+		return host.Stalled(link.TaskConsumerGroupInUse, fmt.Errorf("consumer group %s is in use", group))
+	}
+	return err
+}
+
+// committed returns the offsets that groups have committed for a topic. A nil selects means all groups.
+func (k *kafka) committed(ctx context.Context, topic string, selects func(group string) bool) (map[string]kadm.Offsets, error) {
+	groups, err := k.ListGroups(ctx)
+	names := slices.DeleteFunc(groups.Groups(), func(name string) bool { return selects != nil && !selects(name) })
+	if err != nil || len(names) == 0 {
+		return nil, err
+	}
+	all := map[string]kadm.Offsets{}
+	for group, r := range k.FetchManyOffsets(ctx, names...) {
+		if r.Err != nil {
+			return nil, r.Err
+		}
+		offsets := r.Fetched.Offsets()
+		offsets.KeepFunc(func(o kadm.Offset) bool { return o.Topic == topic && o.At >= 0 })
+		if len(offsets) > 0 {
+			all[group] = offsets
+		}
+	}
+	return all, nil
+}
+
+// commit commits offsets of groups for a topic, at most its end offsets. Kafka rejects this for a group
+// with running consumers.
+func (k *kafka) commit(ctx context.Context, topic string, groups map[string]kadm.Offsets, ends []int64) error {
+	now, err := k.committed(ctx, topic, func(group string) bool { return groups[group] != nil })
+	for group, offsets := range groups {
+		change := kadm.Offsets{}
+		offsets.Each(func(o kadm.Offset) {
+			if int(o.Partition) >= len(ends) {
+				return
+			}
+			at := min(o.At, ends[o.Partition])
+			if old, ok := now[group].Lookup(topic, o.Partition); !ok || old.At != at {
+				change.AddOffset(topic, o.Partition, at, -1)
+			}
+		})
+		if err != nil || len(change) == 0 {
+			continue
+		}
+		err = inUse(group, k.CommitAllOffsets(ctx, group, change))
+	}
+	return err
+}
+
+// groupActive reports whether consumers are reading the topic of a job.
+func (h *Host) groupActive(ctx context.Context, job *host.Job) (bool, error) {
+	offsets, err := h.own.committed(ctx, job.Mirror.Topic, nil)
+	if err != nil || len(offsets) == 0 {
+		return false, err
+	}
+
+	groups, err := h.own.DescribeGroups(ctx, slices.Collect(maps.Keys(offsets))...)
+	return slices.ContainsFunc(groups.Sorted(), func(g kadm.DescribedGroup) bool { return len(g.Members) > 0 }), err
+}
