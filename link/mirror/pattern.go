@@ -54,75 +54,102 @@ type search struct{ steps int }
 
 const maxSteps = 3_000_000
 
+// prefix is the beginning of a name.
+type prefix struct {
+	name string
+	// at has the instructions that each program has reached, in the order of the selections.
+	at [][]uint32
+}
+
+// lastLetter returns the last letter of the name, -1 if it is empty.
+func (p *prefix) lastLetter() rune {
+	if p.name == "" {
+		return -1
+	}
+	return rune(p.name[len(p.name)-1])
+}
+
+// key returns a text that is the same for prefixes after which the programs accept the same letters.
+func (p *prefix) key() string {
+	var key strings.Builder
+	for _, at := range p.at {
+		for _, pc := range at {
+			key.WriteRune(rune(pc))
+		}
+		key.WriteByte(0xff)
+	}
+	if syntax.IsWordChar(p.lastLetter()) {
+		key.WriteByte('w')
+	}
+	return key.String()
+}
+
 // common returns the shortest name of a topic that all selections take, empty if there is none. It is not
 // sure if the expressions are too many to compare.
 func (x *search) common(all ...selection) (name string, sure bool) {
-	type state struct {
-		name string
-		at   [][]uint32 // the instructions of each program, in the order of the selections
+	if x.steps > maxSteps {
+		return "", false
 	}
-	var programs []*syntax.Prog
-	start := state{}
+
+	programs, start := programsOf(all)
+	seen := map[string]bool{}
+	for queue := []prefix{start}; len(queue) > 0; queue = queue[1:] {
+		p := &queue[0]
+		if p.name != "" && x.allSelect(all, programs, p) {
+			return p.name, true
+		}
+
+		for _, letter := range topicLetters {
+			next := x.extend(programs, p, letter)
+			if x.steps > maxSteps {
+				return "", false
+			}
+			if key := next.key(); !seen[key] && reachable(all, next.at) {
+				seen[key] = true
+				queue = append(queue, next)
+			}
+		}
+	}
+	return "", true
+}
+
+// programsOf returns the programs of all selections, and the empty prefix for them.
+func programsOf(all []selection) (programs []*syntax.Prog, start prefix) {
 	for _, s := range all {
 		for _, p := range slices.Concat(s.include, s.exclude) {
 			programs = append(programs, p)
 			start.at = append(start.at, []uint32{uint32(p.Start)})
 		}
 	}
-	steps := &x.steps
-	matches := func(s *state, before rune) bool {
-		i := 0
-		for _, sel := range all {
-			included, excluded := false, false
-			for k := range len(sel.include) + len(sel.exclude) {
-				_, ends := follow(programs[i], s.at[i], before, -1, steps)
-				included = included || ends && k < len(sel.include)
-				excluded = excluded || ends && k >= len(sel.include)
-				i++
-			}
-			if !included || excluded {
-				return false
-			}
+	return programs, start
+}
+
+// allSelect reports whether every selection takes a prefix as a whole name.
+func (x *search) allSelect(all []selection, programs []*syntax.Prog, p *prefix) bool {
+	i := 0
+	for _, s := range all {
+		included, excluded := false, false
+		for k := range len(s.include) + len(s.exclude) {
+			_, ends := follow(programs[i], p.at[i], p.lastLetter(), -1, &x.steps)
+			included = included || ends && k < len(s.include)
+			excluded = excluded || ends && k >= len(s.include)
+			i++
 		}
-		return true
-	}
-	seen := map[string]bool{}
-	if *steps > maxSteps {
-		return "", false
-	}
-	for queue := []state{start}; len(queue) > 0; queue = queue[1:] {
-		s := &queue[0]
-		before := rune(-1)
-		if s.name != "" {
-			before = rune(s.name[len(s.name)-1])
-			if matches(s, before) {
-				return s.name, true
-			}
-		}
-		for _, letter := range topicLetters {
-			next := state{name: s.name + string(letter)}
-			var key strings.Builder
-			for i, p := range programs {
-				at, _ := follow(p, s.at[i], before, letter, steps)
-				next.at = append(next.at, at)
-				for _, pc := range at {
-					key.WriteRune(rune(pc))
-				}
-				key.WriteByte(0xff)
-			}
-			if syntax.IsWordChar(letter) {
-				key.WriteByte('w')
-			}
-			if *steps > maxSteps {
-				return "", false
-			}
-			if k := key.String(); !seen[k] && reachable(all, next.at) {
-				seen[k] = true
-				queue = append(queue, next)
-			}
+		if !included || excluded {
+			return false
 		}
 	}
-	return "", true
+	return true
+}
+
+// extend returns a prefix with one more letter.
+func (x *search) extend(programs []*syntax.Prog, p *prefix, letter rune) prefix {
+	next := prefix{name: p.name + string(letter)}
+	for i, program := range programs {
+		at, _ := follow(program, p.at[i], p.lastLetter(), letter, &x.steps)
+		next.at = append(next.at, at)
+	}
+	return next
 }
 
 // reachable reports whether every selection may still take the name.
