@@ -55,69 +55,98 @@ func (h *half) read(r *report, req *link.CreateRequest, opts Options) {
 	h.req, h.opts, h.local = req, opts, opts.LocalCluster
 	h.partial = opts.partial || opts.Unknown == "*" || len(req.Findings()) > 0 && isPartial(req)
 	h.mayHideKeys = h.partial
-	if opts.Unknown != "" {
-		for name := range strings.SplitSeq(opts.Unknown, ",") {
-			if s := specOf[name]; s != nil {
-				h.keys[s.slot].likelyEntry = embedded
-			}
+	h.markUnknown(opts.Unknown)
+	h.readProtocols()
+
+	h.readEntries(r)
+	if h.keys[kBootstrap].set {
+		h.host = addr.FirstHost(h.addresses)
+	}
+	readModes(r, h)
+}
+
+// markUnknown records the configs that may be set elsewhere.
+func (h *half) markUnknown(names string) {
+	for name := range strings.SplitSeq(names, ",") {
+		if s := specOf[name]; s != nil {
+			h.keys[s.slot].likelyEntry = embedded
 		}
 	}
-	// The protocols are read first, because the checks of other entries depend on them.
+}
+
+// readProtocols reads the security protocols, on which the checks of other entries depend.
+func (h *half) readProtocols() {
 	for i, name := range [...]string{"security.protocol", "local.security.protocol"} {
-		if e := req.Lookup(name); e != nil {
+		if e := h.req.Lookup(name); e != nil {
 			h.spelled[i] = strings.ToUpper(text.Trim(e.Value.Reveal()))
 		}
 	}
+}
+
+// readEntries reads all entries in their order.
+func (h *half) readEntries(r *report) {
 	var names unknownNames
 	var seen [maxSpecs]bool
 	var faulty *spec // the key of the previous entry, if its value has a problem
-	for i := range req.Configs {
-		e := &req.Configs[i]
+	for i := range h.req.Configs {
+		e := &h.req.Configs[i]
 		redacted := checkRedacted(r, e, valueOf(e))
 		s := specOf[e.Name]
 		if s == nil && faulty != nil && faulty.goesOn(e.Name) {
 			continue // the problem with the value covers it
 		}
+
 		faulty = nil
 		if s == nil {
 			h.addLikelyKeys(names.check(r, h, i), i)
 			continue
 		}
+
 		k := &h.keys[s.slot]
-		if seen[s.number] && checkDuplicate(r, h, i, lastBefore(req, i), s) {
+		if seen[s.number] && checkDuplicate(r, h, i, lastBefore(h.req, i), s) {
 			k.conflicting = true
 		}
 		seen[s.number] = true
 		*k = keyState{entry: int32(i + 1), likelyEntry: k.likelyEntry, conflicting: k.conflicting}
-		if !e.Null {
-			v := text.Trim(e.Value.Reveal())
-			k.value, k.given, k.set = v, true, v != ""
-			k.isTrue = !k.conflicting && text.EqualFold(v, "true")
-			k.isFalse = !k.conflicting && text.EqualFold(v, "false")
-			h.connects[s.side] = h.connects[s.side] || s.id >= kProtocol
-			listed := len(r.problems)
-			target := r
-			if redacted {
-				target = &report{} // other problems would only be consequences
-			}
-			is := h.readValue(target, i, s, v)
-			if len(r.problems) > listed {
-				faulty = s
-			}
-			h.mayHideKeys = h.mayHideKeys || is&hasEmbedded != 0
-			if is&unread != 0 {
-				h.addEmbedded(v)
-			}
+
+		if !e.Null && !h.storeValue(r, i, s, redacted) {
+			faulty = s
 		}
-		if s.remark != nil && (s.remark.rule != ruleLocalListener || opts.format != "cli") { // the Confluent CLI adds it by itself
-			r.add(s.remark.rule, nameOf(e), e.Name+s.remark.says, s.remark.hint)
-			h.addLikelyKeys(s.remark.hint, i)
-		}
+		h.addRemark(r, i, s)
 	}
-	if h.keys[kBootstrap].set {
-		h.host = addr.FirstHost(h.addresses)
+}
+
+// storeValue stores and checks the value of entry i, which is not null, and reports whether that found no problem.
+func (h *half) storeValue(r *report, i int, s *spec, redacted bool) bool {
+	k, v := &h.keys[s.slot], text.Trim(h.req.Configs[i].Value.Reveal())
+	k.value, k.given, k.set = v, true, v != ""
+	k.isTrue = !k.conflicting && text.EqualFold(v, "true")
+	k.isFalse = !k.conflicting && text.EqualFold(v, "false")
+	h.connects[s.side] = h.connects[s.side] || s.id >= kProtocol
+
+	listed := len(r.problems)
+	target := r
+	if redacted {
+		target = &report{} // other problems would only be consequences
 	}
-	readModes(r, h)
+	is := h.readValue(target, i, s, v)
+
+	h.mayHideKeys = h.mayHideKeys || is&hasEmbedded != 0
+	if is&unread != 0 {
+		h.addEmbedded(v)
+	}
+	return len(r.problems) == listed
+}
+
+// addRemark reports what is wrong with the key of entry i, whatever its value is.
+func (h *half) addRemark(r *report, i int, s *spec) {
+	if s.remark == nil || s.remark.rule == ruleLocalListener && h.opts.format == "cli" { // the Confluent CLI adds it by itself
+		return
+	}
+
+	e := &h.req.Configs[i]
+	r.add(s.remark.rule, nameOf(e), e.Name+s.remark.says, s.remark.hint)
+	h.addLikelyKeys(s.remark.hint, i)
 }
 
 // numbered returns req, or a copy in which the entries that a program added have their position as Index.
