@@ -12,53 +12,83 @@ import (
 // Read reads the files and everything in them, in order, and reports the skipped
 // files of directories.
 func (l *Linter) Read(args []string) (list []*Definition, passed []*Document) {
-	about := map[string]bool{} // by directory: whether one of its files defines a link
-	configured := configs{}
 	docs := l.Documents(args)
+	parseAll(docs)
+
+	around := &surroundings{configs: configs{}, commands: commandsOf(docs), brokers: brokersOf(docs), aboutLinks: map[string]bool{}}
+	for _, d := range docs {
+		list = append(list, l.definitionsOf(d, around)...)
+		if d.Passed != "" {
+			passed = append(passed, d)
+		}
+	}
+
+	for _, arg := range args {
+		if info, err := os.Stat(arg); err == nil && info.IsDir() && !around.aboutLinks[arg] {
+			list = append(list, NewUnreadable(arg, noLinkIn(arg, passed)))
+		}
+	}
+	return list, passed
+}
+
+// surroundings is what the other files of a run show about a document.
+type surroundings struct {
+	configs  configs
+	commands *commands
+	brokers  brokerFiles
+	// aboutLinks has the directories in which a file defines a link.
+	aboutLinks map[string]bool
+}
+
+// parseAll parses the documents that are not skipped.
+func parseAll(docs []*Document) {
 	readModules(docs)
 	for _, d := range docs {
 		if d.Err == nil && d.Passed == "" {
 			d.Err = Protect("reading", d.parse)
 		}
 	}
+}
 
-	commands := commandsOf(docs)
-	brokers := brokersOf(docs)
-	for _, d := range docs {
-		if script := commands.scripts[filepath.Clean(d.Name)]; script != "" && d.Dir != "" && d.Passed == "" {
-			d.Passed = "it is a config file of a command in " + script
-			about[d.Dir] = true
-		}
-		var found []*Definition
-		if d.Passed == "" {
-			found = d.define()
-		}
-		if d.Passed != "" {
-			passed = append(passed, d)
-			continue
-		}
-		about[d.Dir] = true
-		var bad *Definition
-		if d.Settings, bad = configured.of(d.Name); bad != nil {
-			list = append(list, bad)
-		}
-		for _, def := range found {
-			l.recognizeMirror(def)
-			def.excerpt = def.Item.Context().Excerpt || def.hasDirectives() || commands.mayComplete(def)
-			def.singleBroker = brokers.singleFor(def)
-		}
-		list = append(list, found...)
+// definitionsOf returns the definitions of a document, after one for its configuration file if that can't be read. It
+// returns none if the document is skipped, which it may decide.
+func (l *Linter) definitionsOf(d *Document, around *surroundings) (list []*Definition) {
+	if d.Passed != "" {
+		return nil
 	}
-	for _, arg := range args {
-		if info, err := os.Stat(arg); err == nil && info.IsDir() && !about[arg] {
-			why := "no file in the directory defines a link"
-			if i := slices.IndexFunc(passed, func(d *Document) bool { return d.Dir == arg && d.Passed != definesNone && d.Passed != noFormat }); i >= 0 {
-				why += ": in " + filepath.ToSlash(passed[i].Name) + ", " + passed[i].Passed
-			}
-			list = append(list, NewUnreadable(arg, errors.New(why)))
-		}
+	if script := around.commands.scripts[filepath.Clean(d.Name)]; script != "" && d.Dir != "" {
+		d.Passed = "it is a config file of a command in " + script
+		around.aboutLinks[d.Dir] = true
+		return nil
 	}
-	return list, passed
+
+	found := d.define()
+	if d.Passed != "" {
+		return nil
+	}
+	around.aboutLinks[d.Dir] = true
+
+	settings, bad := around.configs.of(d.Name)
+	d.Settings = settings
+	if bad != nil {
+		list = append(list, bad)
+	}
+
+	for _, def := range found {
+		l.recognizeMirror(def)
+		def.excerpt = def.Item.Context().Excerpt || def.hasDirectives() || around.commands.mayComplete(def)
+		def.singleBroker = around.brokers.singleFor(def)
+	}
+	return append(list, found...)
+}
+
+// noLinkIn returns the error for a directory without links. It names the first file that was skipped for an unusual reason.
+func noLinkIn(dir string, passed []*Document) error {
+	why := "no file in the directory defines a link"
+	if i := slices.IndexFunc(passed, func(d *Document) bool { return d.Dir == dir && d.Passed != definesNone && d.Passed != noFormat }); i >= 0 {
+		why += ": in " + filepath.ToSlash(passed[i].Name) + ", " + passed[i].Passed
+	}
+	return errors.New(why)
 }
 
 // define returns the definitions of a document. The last one has no request: it contains the
