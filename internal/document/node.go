@@ -155,16 +155,6 @@ func (n *Node) Within() iter.Seq[*Node] {
 	return func(yield func(*Node) bool) { walk(n, yield) }
 }
 
-// Move gives the value and everything in it the same offset.
-func (n *Node) Move(at link.Offset) {
-	for m := range n.Within() {
-		m.At = at
-		for i := range m.Fields {
-			m.Fields[i].At = at
-		}
-	}
-}
-
 // TextNode returns a text.
 func TextNode(s string) *Node { return &Node{Kind: TextKind, Text: s} }
 
