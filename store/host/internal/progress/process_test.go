@@ -27,6 +27,8 @@ type process struct {
 	cluster *store.Cluster
 	monitor host.Monitor
 	stop    context.CancelFunc
+	// connections has an element for each call to the store, if their number is limited.
+	connections chan struct{}
 
 	mu      sync.Mutex
 	random  *rand.Rand
@@ -36,7 +38,9 @@ type process struct {
 	deafAt  time.Time // watches that began before it are deaf
 	// fetches and linkTasks are the calls that are running.
 	fetches   map[string]*host.Job
-	linkTasks int
+	linkTasks map[string]int // by link
+	// fetchesBreak is closed and replaced when a fault ends the running fetches.
+	fetchesBreak chan struct{}
 }
 
 func (p *process) inject(kind stepKind, lasts time.Duration) {
@@ -45,8 +49,12 @@ func (p *process) inject(kind stepKind, lasts time.Duration) {
 	if end := time.Now().Add(lasts); end.After(p.until[kind]) {
 		p.until[kind] = end
 	}
-	if kind == deafWatch {
+	switch kind {
+	case deafWatch:
 		p.deafAt = time.Now()
+	case peerDown, loginRejected, fetchTimesOut:
+		close(p.fetchesBreak)
+		p.fetchesBreak = make(chan struct{})
 	}
 }
 
@@ -93,6 +101,26 @@ func sleep(ctx context.Context, d time.Duration) error {
 	return ctx.Err()
 }
 
+// slowAfter is the time from which on scenario.SlowHost applies.
+const slowAfter = 5 * time.Second
+
+func (p *process) isSlow() bool {
+	return p.SlowHost > 0 && p.name == "west-1" && time.Since(p.began) >= slowAfter
+}
+
+// connect waits for a connection to the store, in the order of arrival.
+func (p *process) connect(ctx context.Context) (release func(), _ error) {
+	if p.Connections == 0 {
+		return func() {}, nil
+	}
+	select {
+	case p.connections <- struct{}{}:
+		return func() { <-p.connections }, nil
+	case <-ctx.Done():
+		return nil, ctx.Err()
+	}
+}
+
 // travel is the way of a request to the store, or of its answer.
 func (p *process) travel(ctx context.Context) error {
 	p.mu.Lock()
@@ -103,7 +131,11 @@ func (p *process) travel(ctx context.Context) error {
 	}
 
 	p.awaken()
-	delay := p.RoundTrip/2 + time.Duration(p.draw(slowStore, 500))*time.Millisecond + p.remaining(storeHangs)
+	roundTrip := p.RoundTrip
+	if p.isSlow() {
+		roundTrip = p.SlowHost
+	}
+	delay := roundTrip/2 + time.Duration(p.draw(slowStore, 500))*time.Millisecond + p.remaining(storeHangs)
 	err := sleep(ctx, delay)
 	p.awaken()
 	if p.isKilled() {
@@ -115,6 +147,12 @@ func (p *process) travel(ctx context.Context) error {
 // request sends a request that changes no record.
 func request[T any](ctx context.Context, p *process, call func() (T, error)) (T, error) {
 	var none T
+	release, err := p.connect(ctx)
+	if err != nil {
+		return none, err
+	}
+	defer release()
+
 	if err := p.travel(ctx); err != nil {
 		return none, err
 	}
@@ -141,6 +179,12 @@ func (p *process) Scan(ctx context.Context, r kv.Range) (kv.Page, error) {
 }
 
 func (p *process) Commit(ctx context.Context, t kv.Txn) (kv.Revision, error) {
+	release, err := p.connect(ctx)
+	if err != nil {
+		return 0, err
+	}
+	defer release()
+
 	if err := p.travel(ctx); err != nil {
 		return 0, err
 	}
@@ -155,15 +199,27 @@ func (p *process) Commit(ctx context.Context, t kv.Txn) (kv.Revision, error) {
 	}
 
 	var rev kv.Revision
-	var err error
 	fate := p.draw(lostAnswers, 6)
 	if fate != 1 {
 		rev, err = p.store.Commit(ctx, t)
 	}
-	if p.travel(ctx) != nil || fate == 1 || fate == 2 {
+	lost := p.travel(ctx) != nil
+	if fate == 2 || p.mayLoseAnswers() {
+		p.store.excuse(rev)
+	}
+	if lost || fate == 1 || fate == 2 {
 		return 0, kv.ErrUnknownOutcome
 	}
 	return rev, err
+}
+
+// mayLoseAnswers reports whether a fault may have kept the answer to a commit from its caller.
+func (p *process) mayLoseAnswers() bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+
+	lately := func(kind stepKind) bool { return time.Since(p.until[kind]) < 3*time.Second }
+	return p.killed || p.isSlow() || slices.ContainsFunc([]stepKind{storeHangs, stall, slowStore}, lately)
 }
 
 // overtake is another writer, which writes a counter of t again before t arrives.
@@ -244,71 +300,4 @@ func (p *process) Key(_ context.Context, id string) ([]byte, error) {
 		return nil, errInjected
 	}
 	return bytes.Repeat([]byte(id), 32)[:32], nil
-}
-
-// Dial returns a process of the other cluster, which may have faults of its own.
-func (p *process) Dial(context.Context, store.Link) (store.Peer, error) {
-	if p.remaining(silentPeer) > 0 {
-		return neverAnswers{}, nil
-	}
-	p.mu.Lock()
-	n := p.random.IntN(3)
-	p.mu.Unlock()
-	return p.other.process(n).cluster, nil
-}
-
-// callPlane has the faults of the data plane.
-func (p *process) callPlane(ctx context.Context) error {
-	p.awaken()
-	switch p.draw(planeFails, 6) {
-	case 1:
-		return errInjected
-	case 2:
-		panic(errInjected)
-	}
-	return sleep(ctx, time.Millisecond)
-}
-
-func (p *process) Fetch(ctx context.Context, job *host.Job) error {
-	if err := p.callPlane(ctx); err != nil {
-		return err
-	}
-
-	topic := job.Mirror.Topic
-	p.mu.Lock()
-	p.fetches[topic] = job
-	p.mu.Unlock()
-	p.checkSingleFetcher(topic)
-
-	<-ctx.Done()
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	delete(p.fetches, topic)
-	return ctx.Err()
-}
-
-func (p *process) Drain(ctx context.Context, _ *host.Job) ([]int64, error) {
-	return []int64{5}, p.callPlane(ctx)
-}
-
-func (p *process) Stop(ctx context.Context, _ *host.Job) ([]int64, error) {
-	return []int64{5}, p.callPlane(ctx)
-}
-
-func (p *process) Fence(ctx context.Context, _ *host.Job) error { return p.callPlane(ctx) }
-
-func (p *process) Truncate(ctx context.Context, _ *host.Job) (string, error) {
-	return "", p.callPlane(ctx)
-}
-
-func (p *process) runLinkTasks(ctx context.Context, _ store.Link) error {
-	p.mu.Lock()
-	p.linkTasks++
-	p.mu.Unlock()
-
-	<-ctx.Done()
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	p.linkTasks--
-	return ctx.Err()
 }

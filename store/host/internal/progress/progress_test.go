@@ -33,23 +33,24 @@ func TestMain(m *testing.M) {
 
 // timeLimit is how long after the end of the faults everything must be finished.
 func (s *scenario) timeLimit() time.Duration {
-	roundTrips := 200 + 2*s.Topics
+	roundTrips := 200 + 2*s.Topics + 2*s.Links
 	if s.MaxBatch == 1 {
-		roundTrips = 200 + 10*s.Topics
+		roundTrips += 8 * s.Topics
 	}
-	return time.Minute + time.Duration(roundTrips)*s.RoundTrip
+	turns := time.Duration(1 + s.Topics/256) // of Options.Concurrency
+	return time.Minute + time.Duration(roundTrips)*s.RoundTrip + turns*4*(s.WorkTime+s.StopTime+s.PeerRoundTrip)
 }
 
 func TestProgress(t *testing.T) {
-	maxTopics := 2000
+	most := size{topics: 2000, links: 300}
 	if os.Getenv("RAPID_CHECKS") == "" {
-		maxTopics = 200 // TestProgressAtSize has the large ones
+		most = size{topics: 100, links: 20} // TestProgressAtSize has the large ones
 	}
 
 	events := &eventCounts{byName: map[string]int{}}
 	var longest time.Duration
 	rapid.Check(t, func(rt *rapid.T) {
-		s := drawScenario(rt, maxTopics)
+		s := drawScenario(rt, most)
 		took, err := s.play(t, events)
 		if err != nil {
 			rt.Fatalf("%v\n%+v", err, s)
@@ -63,6 +64,11 @@ func TestProgress(t *testing.T) {
 	for _, verb := range link.Verbs() {
 		if events.byName[string(verb)] == 0 {
 			t.Errorf("no scenario had an accepted %s", verb)
+		}
+	}
+	for _, trouble := range []string{linkIsDown, dutyIsOverdue, notFetched, storeIsSilent} {
+		if events.byName[trouble] == 0 && !testing.Short() {
+			t.Errorf("no status was checked while %s", trouble)
 		}
 	}
 }
@@ -88,6 +94,12 @@ func TestProgressAtSize(t *testing.T) {
 		{"a host loses all races for a time", scenario{Topics: 10, Hosts: one, Steps: []step{{Kind: lostRaces, Lasts: 20 * time.Second}, failOverAll}}},
 		{"a topic is deleted", scenario{Topics: 2, Hosts: one, Steps: []step{{After: 3 * time.Second, Kind: deleteTopics, Count: 1}}}},
 		{"the store is far away", scenario{Topics: 10, Hosts: three, RoundTrip: 260 * time.Millisecond, Steps: []step{failOverAll}}},
+		{"many links reverse on few connections", scenario{
+			Topics: topics, Links: topics * 3 / 20, Hosts: one, RoundTrip: 5 * time.Millisecond, Connections: 2, PeerRoundTrip: 70 * time.Millisecond,
+			WorkTime: 2 * time.Second, Steps: []step{{After: 10 * time.Second, Kind: alterMirrors, Verb: link.ReverseAndStart, Count: 100}},
+		}},
+		{"topics that stop slowly are deleted", scenario{Topics: 40, Links: 2, Hosts: one, StopTime: 900 * time.Millisecond, Steps: failoverAfterDeletions()}},
+		{"a host stays slow", scenario{Topics: 40, Hosts: three, SlowHost: 1600 * time.Millisecond, Steps: []step{{After: time.Minute, Kind: changeData}, failOverAll}}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			events := &eventCounts{byName: map[string]int{}}
@@ -104,6 +116,7 @@ func TestProgressAtSize(t *testing.T) {
 
 // play runs a scenario, and returns how long the work went on after the end of the faults.
 func (s scenario) play(t *testing.T, events *eventCounts) (took time.Duration, err error) {
+	s.Links = max(s.Links, 1)
 	bubble.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithCancel(t.Context())
 		r := &run{scenario: s, ctx: ctx, events: events, log: slog.New(slog.DiscardHandler)}
@@ -123,6 +136,9 @@ func (s scenario) play(t *testing.T, events *eventCounts) (took time.Duration, e
 		r.users.Wait()
 
 		took, err = r.awaitEnd()
+		if err == nil {
+			err = errors.Join(r.sites[0].compareChanges(), r.sites[1].compareChanges())
+		}
 		if violation := r.violation.Load(); violation != nil {
 			err = *violation
 		}
@@ -145,7 +161,7 @@ func (r *run) awaitEnd() (time.Duration, error) {
 				return took, nil
 			}
 		}
-		if took >= r.timeLimit() {
+		if took >= r.timeLimit() || r.violation.Load() != nil {
 			return took, fmt.Errorf("%v after the end of the faults: %w", took, err)
 		}
 		time.Sleep(interval)
@@ -167,26 +183,30 @@ func (s *site) unfinished() error {
 	if err != nil {
 		return err
 	}
-	l := snapshot.Links[0]
-	if l.Displayed() != link.LinkActive {
-		return fmt.Errorf("the link is %s: %+v", l.Displayed(), l.State)
-	}
 
-	fetchers, linkHosts := map[string]int{}, 0
+	fetchers, linkHosts := map[string]int{}, map[string]int{}
 	for _, p := range s.all() {
-		if err := p.countCalls(fetchers, &linkHosts); err != nil {
+		if err := p.countCalls(fetchers, linkHosts); err != nil {
 			return err
 		}
 	}
-	if linkHosts != 1 {
-		return fmt.Errorf("%d processes do the work of the link", linkHosts)
+
+	links := map[string]*store.Link{}
+	for _, l := range snapshot.Links {
+		links[l.Name] = &l
+		switch {
+		case l.Displayed() != link.LinkActive:
+			return fmt.Errorf("%s is %s: %+v", l.Name, l.Displayed(), l.State)
+		case linkHosts[l.Name] != 1:
+			return fmt.Errorf("%d processes do the work of %s", linkHosts[l.Name], l.Name)
+		}
 	}
 
 	for m, err := range snapshot.Mirrors(s.ctx) {
 		if err != nil {
 			return err
 		}
-		if err := checkMirror(&m, &l, fetchers[m.Topic]); err != nil {
+		if err := errors.Join(checkMirror(&m, links[m.Link], fetchers[m.Topic]), s.checkCopies(&m)); err != nil {
 			return fmt.Errorf("%s is %s and %w: %+v", m.Topic, m.Status, err, m.State)
 		}
 		delete(fetchers, m.Topic)
@@ -194,21 +214,23 @@ func (s *site) unfinished() error {
 	if len(fetchers) > 0 {
 		return fmt.Errorf("topics that are no mirror topics are fetched: %v", fetchers)
 	}
-	return nil
+	return s.checkTasks(links[s.link(0)])
 }
 
-func (p *process) countCalls(fetchers map[string]int, linkHosts *int) error {
+func (p *process) countCalls(fetchers, linkHosts map[string]int) error {
 	status := p.monitor.Status()
 	status.Failures = slices.DeleteFunc(status.Failures, func(f host.Failure) bool {
 		return errors.Is(f.Err, store.ErrNotYet) && f.Topic != "" // checkMirror requires a reason for it
 	})
-	if err := status.Err(); err != nil {
+	if err := status.Err(); err != nil && !p.isSlow() {
 		return fmt.Errorf("%s: %w", p.name, err)
 	}
 
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	*linkHosts += p.linkTasks
+	for name, n := range p.linkTasks {
+		linkHosts[name] += n
+	}
 	for topic, job := range p.fetches {
 		fetchers[topic]++
 		if login := job.Link.Value("sasl.jaas.config"); login != p.login() {

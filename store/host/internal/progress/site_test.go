@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"iter"
 	"log/slog"
 	"math/rand/v2"
 	"slices"
@@ -17,7 +18,6 @@ import (
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
-	"github.com/clusterlink-go/clusterlink/store/memstore"
 )
 
 // run is the state of one scenario.
@@ -26,10 +26,12 @@ type run struct {
 	ctx   context.Context
 	log   *slog.Logger
 	sites [2]*site
+	began time.Time
 
 	users   sync.WaitGroup // actions and faults that are in progress
 	servers sync.WaitGroup
 
+	faulted   atomic.Bool // a fault has begun
 	events    *eventCounts
 	violation atomic.Pointer[error] // the first one
 }
@@ -38,16 +40,16 @@ func (r *run) fail(format string, args ...any) {
 	r.violation.CompareAndSwap(nil, new(fmt.Errorf(format, args...)))
 }
 
-// eventCounts counts the changes that the processes have committed, by name.
+// eventCounts counts the changes that were committed, and the comparisons of a status with the truth, by name.
 type eventCounts struct {
 	sync.Mutex
 	byName map[string]int
 }
 
-func (c *eventCounts) count(_ context.Context, e store.WatchEvent) {
+func (c *eventCounts) count(name string) {
 	c.Lock()
 	defer c.Unlock()
-	c.byName[e.Name]++
+	c.byName[name]++
 }
 
 // site is one cluster.
@@ -55,7 +57,11 @@ type site struct {
 	*run
 	id    string
 	other *site
-	store *memstore.Store
+	store *recordedStore
+	truth *truth
+	data  *data
+	// changed has the events that Options.Changed has got in any process.
+	changed changeSet
 	// admin uses the store without faults and delays.
 	admin *store.Cluster
 	// generation is the current key, and the password of the link.
@@ -79,8 +85,11 @@ func (s *site) login() string {
 
 func (r *run) setUp() (err error) {
 	for i, id := range []string{"west", "east"} {
-		s := &site{run: r, id: id, store: memstore.New(&memstore.Options{MaxHistory: r.History})}
-		if s.admin, err = store.New(id, s.store, &store.Options{Host: "admin", Dialer: s, Keyring: s}); err != nil {
+		s := &site{run: r, id: id, store: newRecordedStore(r.History), data: newData()}
+		if s.admin, err = store.New(id, s.store, &store.Options{Host: "admin", Dialer: s, Keyring: s, Changed: s.noteChange}); err != nil {
+			return err
+		}
+		if s.truth, err = s.followTruth(); err != nil {
 			return err
 		}
 		r.sites[i] = s
@@ -88,15 +97,20 @@ func (r *run) setUp() (err error) {
 	west, east := r.sites[0], r.sites[1]
 	west.other, east.other = east, west
 
-	if err := errors.Join(west.createLink(), east.createLink()); err != nil {
-		return err
-	}
-	for _, topic := range r.topics(0, 100) {
-		if _, err := west.admin.CreateMirror(r.ctx, "dr", &link.CreateMirrorRequest{SourceTopicName: topic}, nil); err != nil {
+	for n := range r.Links {
+		if err := errors.Join(west.createLink(r.link(n)), east.createLink(r.link(n))); err != nil {
 			return err
 		}
 	}
+	for name, topics := range r.topics(0, 100) {
+		for _, topic := range topics {
+			if _, err := west.admin.CreateMirror(r.ctx, name, &link.CreateMirrorRequest{SourceTopicName: topic}, nil); err != nil {
+				return err
+			}
+		}
+	}
 
+	r.began = time.Now()
 	var all []*process
 	for i, s := range r.sites {
 		for n, leases := range r.Hosts[i] {
@@ -111,33 +125,68 @@ func (r *run) setUp() (err error) {
 	for _, p := range all {
 		p.start()
 	}
+
+	if r.SlowHost > 0 {
+		west.disturb(slowAfter)
+	}
+	for _, s := range r.sites {
+		s.truth.disturbUntil(r.began.Add(5*time.Second + 30*r.RoundTrip))
+		r.servers.Go(s.compareStatus)
+	}
 	return nil
 }
 
-func (s *site) createLink() error {
-	request := link.NewCreateRequest("link.mode", "BIDIRECTIONAL", "bootstrap.servers", s.other.id+":9092", "availability.check.ms", "5000",
-		"security.protocol", "SASL_SSL", "sasl.mechanism", "PLAIN", "sasl.jaas.config", s.login())
-	_, err := s.admin.CreateLink(s.ctx, "dr", request, nil)
+func (r *run) link(n int) string { return fmt.Sprint("dr", n%r.Links) }
+
+// probePeriod is short, so that a link becomes UNAVAILABLE within a fault; but not for many links.
+func (s *scenario) probePeriod() time.Duration {
+	if s.Links > 10 {
+		return 30 * time.Second
+	}
+	return 5 * time.Second
+}
+
+func (s *site) createLink(name string) error {
+	configs := []string{
+		"link.mode", "BIDIRECTIONAL", "bootstrap.servers", s.other.id + ":9092", "availability.check.ms", fmt.Sprint(s.probePeriod().Milliseconds()),
+		"security.protocol", "SASL_SSL", "sasl.mechanism", "PLAIN", "sasl.jaas.config", s.login(),
+	}
+	if s.Tasks && name == s.link(0) {
+		configs = append(configs, s.taskConfigs()...)
+	}
+	_, err := s.admin.CreateLink(s.ctx, name, link.NewCreateRequest(configs...), nil)
 	return err
 }
 
-// topics returns count hundredths of all topics, and at least one.
-func (r *run) topics(from, count int) (names []string) {
+// topics yields count hundredths of all topics, and at least one, by their links.
+func (r *run) topics(from, count int) iter.Seq2[string, []string] {
 	first := r.Topics * from / 100
-	for i := first; i < min(first+max(r.Topics*count/100, 1), r.Topics); i++ {
-		names = append(names, fmt.Sprint("t", i))
+	end := min(first+max(r.Topics*count/100, 1), r.Topics)
+	return func(yield func(string, []string) bool) {
+		for n := first; n < min(first+r.Links, end); n++ {
+			var names []string
+			for i := n; i < end; i += r.Links {
+				names = append(names, fmt.Sprint("t", i))
+			}
+			if !yield(r.link(n), names) {
+				return
+			}
+		}
 	}
-	return names
 }
 
 func (s *site) newProcess(name string, leases bool) (p *process, err error) {
 	p = &process{
 		site: s, name: name, leases: leases, random: rand.New(rand.NewPCG(s.Seed, uint64(time.Now().UnixNano()))),
-		until: map[stepKind]time.Time{}, fetches: map[string]*host.Job{},
+		until: map[stepKind]time.Time{}, fetches: map[string]*host.Job{}, linkTasks: map[string]int{},
+		fetchesBreak: make(chan struct{}), connections: make(chan struct{}, s.Connections),
 	}
-	p.cluster, err = store.New(s.id, p, &store.Options{Host: name, Dialer: p, Keyring: p, MaxBatch: s.MaxBatch, Logger: s.log, Changed: s.events.count})
+	p.cluster, err = store.New(s.id, p, &store.Options{Host: name, Dialer: p, Keyring: p, MaxBatch: s.MaxBatch, Logger: s.log, Changed: s.noteChange})
 	return p, err
 }
+
+// callTimeout is Options.Timeout. It is short, so that work becomes overdue within a fault.
+const callTimeout = 10 * time.Second
 
 func (p *process) start() {
 	ctx, stop := context.WithCancel(p.ctx)
@@ -147,7 +196,9 @@ func (p *process) start() {
 	p.mu.Unlock()
 
 	p.servers.Go(func() {
-		err := host.Run(ctx, p.cluster, p, &host.Options{Monitor: &p.monitor, LinkTasks: p.runLinkTasks, Logger: p.log.With("host", p.name)})
+		err := host.Run(ctx, p.cluster, p, &host.Options{
+			Monitor: &p.monitor, Timeout: callTimeout, LinkTasks: p.runLinkTasks, Tasks: p.tasks(), Logger: p.log.With("host", p.name),
+		})
 		if ctx.Err() == nil && !p.isKilled() {
 			p.fail("Run of %s has ended: %v", p.name, err)
 		}
@@ -170,7 +221,7 @@ func (s *site) checkSingleFetcher(topic string) {
 	var fetching []string
 	for _, p := range s.all() {
 		p.mu.Lock()
-		if p.fetches[topic] != nil && !p.killed && !p.until[stall].After(time.Now().Add(-time.Second)) {
+		if p.fetches[topic] != nil && !p.killed && !p.until[stall].After(time.Now().Add(-time.Second-s.StopTime)) {
 			fetching = append(fetching, p.name)
 		}
 		p.mu.Unlock()
@@ -182,49 +233,73 @@ func (s *site) checkSingleFetcher(topic string) {
 
 // apply begins a step. Users don't care about errors here: a verb that was rejected need not finish.
 func (s *site) apply(st step) {
-	p, topics := s.process(st.Host), s.topics(st.From, st.Count)
+	p, name, byLink := s.process(st.Host), s.link(st.Link), s.topics(st.From, st.Count)
 	s.log.Info("step", "cluster", s.id, "host", p.name, "step", st)
 
 	switch st.Kind {
 	case alterMirrors:
-		s.users.Go(func() {
-			body := (&link.AlterMirrorsRequest{Names: topics}).AppendJSON(nil)
-			p.cluster.Do(s.ctx, store.Call{Operation: link.Operation(st.Verb), Link: "dr", Body: body})
-		})
+		for name, topics := range byLink {
+			s.users.Go(func() {
+				body := (&link.AlterMirrorsRequest{Names: topics}).AppendJSON(nil)
+				p.cluster.Do(s.ctx, store.Call{Operation: link.Operation(st.Verb), Link: name, Body: body})
+			})
+		}
 	case deleteTopics:
-		for _, topic := range topics {
-			s.admin.Report(s.ctx, "dr", topic, fsm.MirrorEvent{Name: fsm.EventDeleteTopic}, nil)
+		for name, topics := range byLink {
+			for _, topic := range topics {
+				s.admin.Report(s.ctx, name, topic, fsm.MirrorEvent{Name: fsm.EventDeleteTopic}, nil)
+			}
 		}
 	case pauseLink:
-		s.setConfig("cluster.link.paused", "true")
-		s.later(st.Lasts, func() { s.setConfig("cluster.link.paused", "false") })
+		s.setConfig(name, "cluster.link.paused", "true")
+		s.later(st.Lasts, func() { s.setConfig(name, "cluster.link.paused", "false") })
 	case recreateLink:
-		if s.admin.DeleteLink(s.ctx, "dr", &store.DeleteLinkOptions{Force: true}) == nil {
-			if err := s.createLink(); err != nil {
+		if s.admin.DeleteLink(s.ctx, name, &store.DeleteLinkOptions{Force: true}) == nil {
+			if err := s.createLink(name); err != nil {
 				s.fail("the link can't be created again: %v", err)
 			}
 		}
 		fallthrough
 	case createMirrors:
-		for _, topic := range topics {
-			s.admin.CreateMirror(s.ctx, "dr", &link.CreateMirrorRequest{SourceTopicName: topic}, nil)
+		for name, topics := range byLink {
+			for _, topic := range topics {
+				s.admin.CreateMirror(s.ctx, name, &link.CreateMirrorRequest{SourceTopicName: topic}, nil)
+			}
 		}
 	case changeLogin:
 		s.generation.Add(1)
-		s.setConfig("sasl.jaas.config", s.login())
+		for n := range s.Links {
+			s.setConfig(s.link(n), "sasl.jaas.config", s.login())
+		}
+	case changeData:
+		s.changeData(byLink)
 	case compaction:
 		s.store.Compact()
 	case kill, restart:
+		s.disturb(st.Lasts)
 		s.replace(p, st)
-	case keyringFails, silentPeer:
+	case keyringFails, silentPeer, peerDown, loginRejected, fetchTimesOut:
 		for _, p := range s.all() {
 			p.inject(st.Kind, st.Lasts)
 		}
 		s.later(st.Lasts, func() {})
+	case planeFails:
+		p.inject(st.Kind, st.Lasts)
+		s.later(st.Lasts, func() {})
 	default:
+		s.disturb(st.Lasts)
 		p.inject(st.Kind, st.Lasts)
 		s.later(st.Lasts, func() {})
 	}
+
+	if slices.Contains(faults, st.Kind) {
+		s.faulted.Store(true)
+	}
+}
+
+// disturb notes a fault during which work can be without a host, and allows the hosts time to recover from it.
+func (s *site) disturb(lasts time.Duration) {
+	s.truth.disturbUntil(time.Now().Add(lasts + 15*time.Second + 30*s.RoundTrip + 10*s.SlowHost))
 }
 
 func (r *run) later(d time.Duration, do func()) {
@@ -234,8 +309,8 @@ func (r *run) later(d time.Duration, do func()) {
 	})
 }
 
-func (s *site) setConfig(name, value string) {
-	if _, err := s.admin.AlterLinkConfigs(s.ctx, "dr", link.NewAlterConfigsRequest(link.SetConfig(name, value)), nil); err != nil {
+func (s *site) setConfig(linkName, name, value string) {
+	if _, err := s.admin.AlterLinkConfigs(s.ctx, linkName, link.NewAlterConfigsRequest(link.SetConfig(name, value)), nil); err != nil {
 		s.fail("%s can't be set: %v", name, err)
 	}
 }
@@ -267,26 +342,4 @@ func (s *site) replace(p *process, st step) {
 		defer s.processesMu.Unlock()
 		s.processes[slices.Index(s.processes, p)] = next
 	})
-}
-
-// neverAnswers is a cluster whose connections hang.
-type neverAnswers struct{}
-
-func hang[T any](ctx context.Context) (none T, err error) {
-	<-ctx.Done()
-	return none, ctx.Err()
-}
-
-func (neverAnswers) ClusterID(ctx context.Context) (string, error) { return hang[string](ctx) }
-
-func (neverAnswers) Half(ctx context.Context, _ string) (store.Half, error) {
-	return hang[store.Half](ctx)
-}
-
-func (neverAnswers) Inbound(ctx context.Context, _ store.PeerRequest) (store.PeerReply, error) {
-	return hang[store.PeerReply](ctx)
-}
-
-func (neverAnswers) PeerTopic(ctx context.Context, _ link.ID, _ string) (store.PeerTopic, error) {
-	return hang[store.PeerTopic](ctx)
 }

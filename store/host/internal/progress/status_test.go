@@ -1,0 +1,161 @@
+package progress
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/host"
+)
+
+// These are the troubles that a status must show.
+const (
+	linkIsDown    = "a link is down"
+	dutyIsOverdue = "a duty is overdue"
+	notFetched    = "a topic is not fetched"
+	storeIsSilent = "the store is silent"
+)
+
+// compareStatus compares the statuses of the cluster's processes with the truth, every second of the run.
+func (s *site) compareStatus() {
+	silent := map[*process]time.Duration{}
+	for sleep(s.ctx, time.Second) == nil {
+		seen := observation{failures: map[subject]bool{}, fetched: map[string]bool{}}
+		for _, p := range s.all() {
+			silent[p] += time.Second
+			if p.remaining(storeHangs) == 0 || p.remaining(stall) > 0 {
+				silent[p] = 0
+			}
+			if err := p.observe(&seen, silent[p]); err != nil && s.ctx.Err() == nil {
+				s.fail("after %v, %s: %w", time.Since(s.began), p.name, err)
+			}
+		}
+		if err := s.compareWithTruth(&seen); err != nil && s.ctx.Err() == nil {
+			s.fail("after %v, %s: %w", time.Since(s.began), s.id, err)
+		}
+	}
+}
+
+// subject is a mirror topic, or without one a link.
+type subject struct{ link, topic string }
+
+// observation is what the processes of a cluster show and do at one moment.
+type observation struct {
+	failures map[subject]bool
+	fetched  map[string]bool
+}
+
+// observe adds a process to an observation, and checks what its status must say whatever the others do.
+func (p *process) observe(seen *observation, storeSilent time.Duration) error {
+	status := p.monitor.Status()
+	for _, f := range status.Failures {
+		if f.Topic != "" || f.What == "link" {
+			seen.failures[subject{f.Link, f.Topic}] = true
+		}
+	}
+
+	p.mu.Lock()
+	for topic := range p.fetches {
+		seen.fetched[topic] = true
+	}
+	ended, suspended := p.stop == nil, !p.until[stall].IsZero()
+	p.mu.Unlock()
+
+	if storeSilent > 15*time.Second+5*p.RoundTrip {
+		p.events.count(storeIsSilent)
+		if status.Err() == nil {
+			return fmt.Errorf("%s for %v, but the status has no error", storeIsSilent, storeSilent)
+		}
+	}
+	if err := status.Liveness(); err != nil && status.Running && !ended && !suspended {
+		return fmt.Errorf("the process is said to be broken: %w", err)
+	}
+
+	// Without a fault, work can only wait: for its turn, or for a user.
+	fails := func(f host.Failure) bool {
+		return f.Attempts > 0 && !errors.Is(f.Err, store.ErrNotYet) && !errors.Is(f.Err, host.ErrOvertaken)
+	}
+	if i := slices.IndexFunc(status.Failures, fails); i >= 0 && !p.faulted.Load() && p.SlowHost == 0 {
+		return fmt.Errorf("there was no fault, but the status has %+v", status.Failures[i])
+	}
+	return nil
+}
+
+// compareWithTruth requires that the failures name each link and topic that has been in trouble for long enough,
+// and no link that works; and that a failover has waited for nothing.
+func (s *site) compareWithTruth(seen *observation) error {
+	t := s.truth
+	t.mu.Lock()
+	defer t.mu.Unlock()
+
+	now := time.Now()
+	lag := 2*time.Second + 20*s.RoundTrip // until a host knows of a change
+	calmFor := func(times ...time.Time) time.Duration {
+		return now.Sub(slices.MaxFunc(append(times, t.calmFrom), time.Time.Compare))
+	}
+
+	for name, l := range t.links {
+		switch shown := seen.failures[subject{link: name}]; {
+		case l.isDown() && calmFor(l.since) > lag:
+			s.events.count(linkIsDown)
+			if !shown {
+				return fmt.Errorf("%s is %s, but no status shows that", name, l.Displayed())
+			}
+		case shown && !l.isDown() && calmFor(l.wasDown) > lag:
+			return fmt.Errorf("%s is %s, but a status has a failure for it", name, l.Displayed())
+		}
+	}
+
+	for topic, m := range t.mirrors {
+		l := t.links[m.Link]
+		if seen.fetched[topic] {
+			m.fetched = now
+		}
+		duties, unchanged := fsm.MirrorDuties(m.State, l.State), calmFor(m.since, l.since)
+
+		var trouble string
+		switch {
+		case len(duties) == 0:
+		case duties[0].Kind == fsm.StopLocally && !s.faulted.Load() && unchanged > s.timeOfFailover():
+			return fmt.Errorf("the failover of %s has lasted %v without any fault", topic, unchanged)
+		case slices.ContainsFunc(duties, mustEnd) && unchanged > callTimeout+lag:
+			trouble = dutyIsOverdue
+		case len(duties) == 1 && duties[0].Kind == fsm.Fetch && s.noFetchHangs() && calmFor(m.since, l.since, m.fetched) > 2*fetchTimeout+lag:
+			trouble = notFetched
+		}
+		if trouble == "" {
+			continue
+		}
+
+		s.events.count(trouble)
+		if !seen.failures[subject{m.Link, topic}] {
+			return fmt.Errorf("%s: %s has the duties %v since %v, but no status shows that", trouble, topic, duties, unchanged)
+		}
+	}
+	return nil
+}
+
+// mustEnd reports whether a duty ends with a change of its topic. A fence that was reported stays.
+func mustEnd(d fsm.Duty) bool { return d.Kind != fsm.Fetch && (d.Kind != fsm.Fence || d.Sequence != 0) }
+
+// noFetchHangs reports whether the other cluster has never been silent. A Fetch that hangs looks like one that works.
+func (s *site) noFetchHangs() bool {
+	for _, p := range s.all() {
+		p.mu.Lock()
+		hung := !p.until[silentPeer].IsZero()
+		p.mu.Unlock()
+		if hung {
+			return false
+		}
+	}
+	return true
+}
+
+// timeOfFailover is how long the failover of a topic may last, if all other topics fail over too.
+func (s *scenario) timeOfFailover() time.Duration {
+	turns := time.Duration(1 + s.Topics/256)
+	return 2*time.Second + turns*(s.StopTime+s.WorkTime) + time.Duration(20+10*s.Topics)*s.RoundTrip
+}
