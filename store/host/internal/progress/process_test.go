@@ -257,6 +257,7 @@ func (p *process) Watch(ctx context.Context, prefix string, from kv.Revision) it
 			deaf := p.killed || began.Before(p.deafAt)
 			p.mu.Unlock()
 			if deaf {
+				p.disturb(0) // the fault may have begun long ago, but shows only now
 				<-ctx.Done()
 			}
 			if sleep(ctx, p.remaining(storeHangs)) != nil {

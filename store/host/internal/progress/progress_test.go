@@ -95,7 +95,7 @@ func TestProgressAtSize(t *testing.T) {
 		{"a topic is deleted", scenario{Topics: 2, Hosts: one, Steps: []step{{After: 3 * time.Second, Kind: deleteTopics, Count: 1}}}},
 		{"the store is far away", scenario{Topics: 10, Hosts: three, RoundTrip: 260 * time.Millisecond, Steps: []step{failOverAll}}},
 		{"many links reverse on few connections", scenario{
-			Topics: topics, Links: topics * 3 / 20, Hosts: one, RoundTrip: 5 * time.Millisecond, Connections: 2, PeerRoundTrip: 70 * time.Millisecond,
+			Topics: topics / 5, Links: topics * 3 / 20, Hosts: one, RoundTrip: 20 * time.Millisecond, Connections: 2, PeerRoundTrip: 70 * time.Millisecond,
 			WorkTime: 2 * time.Second, Steps: []step{{After: 10 * time.Second, Kind: alterMirrors, Verb: link.ReverseAndStart, Count: 100}},
 		}},
 		{"topics that stop slowly are deleted", scenario{Topics: 40, Links: 2, Hosts: one, StopTime: 900 * time.Millisecond, Steps: failoverAfterDeletions()}},
