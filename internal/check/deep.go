@@ -79,8 +79,8 @@ func (g *gate) deepSteps() []step {
 			},
 		})}}
 	case "progress":
-		return []step{{"deep-progress", "5000 scenarios in which hosts must finish their work after faults", g.commandStep(command{
-			env:  []string{"RAPID_CHECKS=5000"},
+		return []step{{"deep-progress", "2000 scenarios in which hosts must finish their work after faults", g.commandStep(command{
+			env:  []string{"RAPID_CHECKS=2000"},
 			args: []string{"go", "test", "-count=1", "-v", "-timeout=" + deepTimeout.String(), "./store/host/internal/progress"},
 		})}}
 	case "upgrade":

@@ -3,5 +3,5 @@
 // clusters of up to three processes each run in virtual time.
 //
 //	go test ./store/host/internal/progress    # the same seeds each time
-//	go run ./internal/check -deep=progress    # 5000 others
+//	go run ./internal/check -deep=progress    # 2000 others
 package progress
