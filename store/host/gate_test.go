@@ -239,42 +239,78 @@ func TestGateRejectsProducersAfterARestore(t *testing.T) {
 
 		east.alter(link.TruncateAndRestore, "t")
 		settle()
-		if err := east.produce("t", "late"); !errors.Is(err, host.ErrReadOnly) || !slices.Equal(east.records("t"), []string{"kept", "new"}) {
-			t.Errorf("a producer gets %v, and the records are %q", err, east.records("t"))
+		east.wantReadOnly("t", "kept", "new")
+	})
+}
+
+// reset is what a server does with a log whose topic is deleted, or after an import.
+func (g *gatedServer) reset(topic string, records []string) {
+	g.must(g.locked(topic, func(l *gatedLog) error {
+		l.gate, l.records = host.Gate{}, records
+		return nil
+	}))
+}
+
+func (g *gatedServer) wantReadOnly(topic string, records ...string) {
+	g.t.Helper()
+	if err := g.produce(topic, "late"); !errors.Is(err, host.ErrReadOnly) || !slices.Equal(g.records(topic), records) {
+		g.t.Errorf("a producer of %s gets %v, and the records are %q", topic, err, g.records(topic))
+	}
+}
+
+func TestGateFollowsDeletions(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		topics := numberedTopics("t", 3)
+		east, west := gatedServers(t, topics...)
+		for _, topic := range topics {
+			west.must(errors.Join(east.produce(topic, "east"), west.produce(topic, "deleted")))
+			west.reset(topic, nil)
+			west.createMirrors("dr", topic)
+			if err := west.produce(topic, "early"); !errors.Is(err, host.ErrReadOnly) {
+				t.Errorf("a producer of the new mirror topic gets %v", err)
+			}
+			settle()
+			west.wantReadOnly(topic, "east")
+
+			// Run learns late that the mirror topic is deleted, so its Fetch goes on beside the producers.
+			west.backend.watchesLate.Store(true)
+			_, err := west.cluster.Report(t.Context(), "dr", topic, fsm.MirrorEvent{Name: fsm.EventDeleteTopic}, nil)
+			west.reset(topic, nil)
+			west.must(errors.Join(err, east.produce(topic, "not copied"), west.produce(topic, "new")))
+			time.Sleep(time.Second)
+			west.backend.watchesLate.Store(false)
+			time.Sleep(10 * time.Second)
+			if got := west.records(topic); !slices.Equal(got, []string{"new"}) {
+				t.Errorf("the new topic has the records %q", got)
+			}
 		}
 	})
 }
 
-// A topic that producers have used becomes a mirror topic without a fence. It is paused, so no Fetch helps.
-func TestNewGateRejectsProducers(t *testing.T) {
-	for name, becomeMirror := range map[string]func(west *site){
-		"after the deletion of the topic": func(west *site) {
-			west.createLink("dr")
-			west.must(west.cluster.TopicDeleted(west.t.Context(), "t"))
-			west.createMirrors("dr", "t")
-			west.alter(link.Pause, "t")
-		},
-		"after an import": func(west *site) {
-			_, from := newSites(west.t)
-			from.createMirrors("dr", "t")
-			from.alter(link.Pause, "t")
-			var export bytes.Buffer
-			from.must(from.cluster.Export(west.t.Context(), &export, nil))
-			west.must(west.cluster.Import(west.t.Context(), &export))
-		},
-	} {
-		t.Run(name, func(t *testing.T) {
-			west := newSite(t, "west")
-			west.other = newSite(t, "east")
-			leader := west.open("host-2")
-			var gate host.Gate
-			west.must(gate.AdmitProducer(t.Context(), leader, "t"))
+func TestGateFollowsAnImport(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		_, from := newSites(t)
+		from.createMirrors("dr", "paused", "active", "forgotten")
+		from.alter(link.Pause, "paused")
+		var export bytes.Buffer
+		from.must(from.cluster.Export(t.Context(), &export, nil))
 
-			becomeMirror(west)
-			gate = host.Gate{}
-			if err := gate.AdmitProducer(t.Context(), leader, "t"); !errors.Is(err, host.ErrReadOnly) {
-				t.Errorf("a producer gets %v", err)
-			}
-		})
-	}
+		topics := []string{"paused", "active", "forgotten", "ordinary"}
+		east, west := gatedServers(t, topics...)
+		west.must(west.cluster.DeleteLink(t.Context(), "dr", nil))
+		for _, topic := range topics {
+			west.must(errors.Join(east.produce(topic, "one"), east.produce(topic, "two"), west.produce(topic, "one")))
+		}
+		settle()
+
+		west.must(west.cluster.Import(t.Context(), &export))
+		for _, topic := range []string{"paused", "active", "ordinary"} {
+			west.reset(topic, west.records(topic))
+		}
+		west.wantReadOnly("paused", "one")
+		west.must(west.produce("ordinary", "two"))
+		settle()
+		west.wantReadOnly("active", "one", "two")
+		west.wantReadOnly("forgotten", "one", "two") // its Fetch has closed the gate
+	})
 }
