@@ -50,7 +50,8 @@ func Example() {
 	check(west, err)
 
 	var monitor host.Monitor
-	go func() { check(nil, host.Run(ctx, west, emptyLog{}, &host.Options{Monitor: &monitor})) }()
+	tasks := &host.Tasks{Own: []link.TaskName{link.TaskTopicConfigsSync}} // it has no configs, and offers no other task
+	go func() { check(nil, host.Run(ctx, west, emptyLog{}, &host.Options{Monitor: &monitor, Tasks: tasks})) }()
 
 	request := link.NewCreateRequest("bootstrap.servers", "east.example.com:9092")
 	request.SourceClusterID = "east"

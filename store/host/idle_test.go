@@ -4,15 +4,73 @@ package host_test
 
 import (
 	"context"
+	"errors"
+	"fmt"
 	"runtime"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"syscall"
 	"testing"
 	"time"
 
+	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
+	"github.com/clusterlink-go/clusterlink/validate"
 )
+
+// idleTasks answers with what it has prepared, so that its own time and memory are next to none. Each topic has two
+// configs, and an offset of one of 100 groups.
+type idleTasks struct {
+	topics  []string
+	configs map[string]map[string]string
+	ends    map[string][]int64
+	offsets []host.GroupOffset
+	calls   atomic.Int64
+}
+
+func newIdleTasks(topics []string) *idleTasks {
+	s := &idleTasks{topics: topics, configs: map[string]map[string]string{}, ends: map[string][]int64{}}
+	for i, topic := range topics {
+		s.configs[topic] = map[string]string{"retention.ms": "86400000", "cleanup.policy": "compact"}
+		s.ends[topic] = []int64{7}
+		s.offsets = append(s.offsets, host.GroupOffset{Group: fmt.Sprint("group-", i%100), Topic: topic, Offset: 7})
+	}
+	return s
+}
+
+func (s *idleTasks) sourceTopics(context.Context, *store.Link) ([]string, error) {
+	s.calls.Add(1)
+	return s.topics, nil
+}
+
+func (s *idleTasks) TopicConfigs(context.Context, *store.Link, []string) (map[string]map[string]string, error) {
+	s.calls.Add(1)
+	return s.configs, nil
+}
+
+func (s *idleTasks) GroupOffsets(context.Context, *store.Link, func(string) bool) ([]host.GroupOffset, error) {
+	s.calls.Add(1)
+	return s.offsets, nil
+}
+
+func (s *idleTasks) EndOffsets(context.Context, []string) (map[string][]int64, error) {
+	s.calls.Add(1)
+	return s.ends, nil
+}
+
+func (s *idleTasks) ACLs(context.Context, *store.Link) ([]validate.ACL, error) {
+	s.calls.Add(1)
+	return nil, nil
+}
+
+func (*idleTasks) AlterTopicConfigs(context.Context, map[string]map[string]*string) error {
+	return errNotIdle
+}
+func (*idleTasks) CommitOffsets(context.Context, []host.GroupOffset) error { return errNotIdle }
+func (*idleTasks) AlterACLs(_ context.Context, _, _ []validate.ACL) error  { return errNotIdle }
+
+var errNotIdle = errors.New("an idle task writes")
 
 // idlePlane has no memory of its own.
 type idlePlane struct {
@@ -26,19 +84,24 @@ func (p *idlePlane) Fetch(_ context.Context, job *host.Job) error {
 	return nil
 }
 
-// BenchmarkIdle measures a host with 100 000 mirror topics that get no records, beside a loop that only
-// receives the results of Work. The memory is what they add to the store. An iteration is one second, so
-// -benchtime 130x includes probes, ticks and a garbage collection.
+// BenchmarkIdle measures a host with 100 000 mirror topics that get no records, without and with all four
+// tasks, beside a loop that only receives the results of Work. The memory is what they add to the store. An iteration
+// is one second, so -benchtime 310x includes probes, ticks, garbage collections and a round of each task.
 func BenchmarkIdle(b *testing.B) {
 	const topics = 100_000
-	_, west := newSites(b)
-	west.createMirrors("dr", numberedTopics("orders-", topics)...)
+	_, west := newSites(b, slices.Concat(autoCreateAll, syncAllGroups, syncACLsOfAnn)...)
+	server := newIdleTasks(numberedTopics("orders-", topics))
+	west.createMirrors("dr", server.topics...)
+	tasks := &host.Tasks{SourceTopics: server.sourceTopics, Configs: server, Offsets: server, ACLs: server}
 
 	for _, c := range []struct {
 		name string
 		run  func(context.Context, *idlePlane)
 	}{
 		{"Run", func(ctx context.Context, plane *idlePlane) { host.Run(ctx, west.cluster, plane, nil) }},
+		{"Tasks", func(ctx context.Context, plane *idlePlane) {
+			host.Run(ctx, west.cluster, plane, &host.Options{Monitor: &west.monitor, Tasks: tasks})
+		}},
 		{"Work", func(ctx context.Context, plane *idlePlane) {
 			for w := range west.cluster.Work(ctx) {
 				plane.fetches.Add(int64(len(w.Duties)))
@@ -57,15 +120,21 @@ func BenchmarkIdle(b *testing.B) {
 			for plane.fetches.Load() < topics {
 				time.Sleep(100 * time.Millisecond)
 			}
+			time.Sleep(5 * time.Second) // the first rounds
 			added := liveBytes() - storeBytes
 
 			before := cpuTime(b)
+			server.calls.Store(0)
 			for b.Loop() {
 				time.Sleep(time.Second)
 			}
 			b.ReportMetric(100*float64(cpuTime(b)-before)/float64(b.Elapsed()), "%core")
 			b.ReportMetric(added/1e6, "MB")
+			b.ReportMetric(float64(server.calls.Load())/b.Elapsed().Seconds(), "calls/s")
 			b.ReportMetric(0, "ns/op")
+			if status := west.monitor.Status(); status.Running && status.Err() != nil {
+				b.Error(status.Err())
+			}
 		})
 	}
 }

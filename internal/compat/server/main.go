@@ -3,11 +3,15 @@ package main
 
 import (
 	"context"
+	"crypto/rand"
+	"errors"
+	"fmt"
 	"io"
 	"log"
 	"log/slog"
 	"net/http"
 	"slices"
+	"strconv"
 	"strings"
 	"sync"
 
@@ -17,12 +21,14 @@ import (
 	"github.com/clusterlink-go/clusterlink/store/memstore"
 )
 
-// broker is a cluster with a single broker. Its topics have one partition.
+// broker is a cluster with a single broker. Its topics have one partition and no configs, and it has no ACLs.
 type broker struct {
-	id     string
-	links  *store.Cluster
-	other  *broker
-	topics sync.Map // of *topic
+	id        string
+	links     *store.Cluster
+	other     *broker
+	monitor   host.Monitor
+	topics    sync.Map // of *topic
+	consuming sync.Map // has the groups with running consumers
 }
 
 // topic is a log. Its gate knows who writes to it, so an append needs no read of the store.
@@ -30,12 +36,14 @@ type topic struct {
 	sync.Mutex
 	gate    host.Gate
 	exists  bool
+	id      string // shows Run whether a topic was deleted
 	records []string
+	offsets map[string]int64 // by group
 }
 
 // lock returns a topic, which need not exist, with its lock.
 func (b *broker) lock(name string) *topic {
-	entry, _ := b.topics.LoadOrStore(name, &topic{})
+	entry, _ := b.topics.LoadOrStore(name, &topic{offsets: map[string]int64{}})
 	t := entry.(*topic)
 	t.Lock()
 	return t
@@ -62,7 +70,22 @@ func (b *broker) records(name string, from int64) []string {
 func (b *broker) Topic(_ context.Context, name string) (store.TopicInfo, error) {
 	t := b.lock(name)
 	defer t.Unlock()
-	return store.TopicInfo{Exists: t.exists, Partitions: 1, EndOffsets: []int64{int64(len(t.records))}}, nil
+	if !t.exists {
+		return store.TopicInfo{}, nil
+	}
+	if t.id == "" {
+		t.id = rand.Text()
+	}
+	return store.TopicInfo{Exists: true, ID: t.id, Partitions: 1, EndOffsets: []int64{int64(len(t.records))}}, nil
+}
+
+// delete deletes a topic, and reports that after it has released the lock.
+func (b *broker) delete(ctx context.Context, name string) error {
+	t := b.lock(name)
+	t.gate, t.exists, t.id, t.records = host.Gate{}, false, "", nil
+	clear(t.offsets)
+	t.Unlock()
+	return b.links.TopicDeleted(ctx, name)
 }
 
 // change changes the log of a job if that is still due, and returns its end. No producer writes in between.
@@ -72,7 +95,14 @@ func (b *broker) change(ctx context.Context, job *host.Job, edit func([]string) 
 	if err := t.gate.AdmitDuty(ctx, b.links, job.Duty); err != nil {
 		return nil, err
 	}
+	if !t.exists && job.Mirror.TopicID != "" {
+		return nil, store.ErrNotYet // it was just deleted
+	}
+
 	t.exists, t.records = true, edit(t.records)
+	for group, offset := range t.offsets {
+		t.offsets[group] = min(offset, int64(len(t.records)))
+	}
 	return []int64{int64(len(t.records))}, nil
 }
 
@@ -84,7 +114,7 @@ func (b *broker) Drain(ctx context.Context, job *host.Job) ([]int64, error) {
 		return nil, err
 	}
 	all := b.other.records(job.Mirror.SourceTopic, 0)
-	if int64(len(all)) > mirror.EndOffsets[0] {
+	if !slices.Equal(source.EndOffsets, mirror.EndOffsets) {
 		if _, err := b.Dial(ctx, job.Link); err != nil {
 			return nil, err
 		}
@@ -108,7 +138,92 @@ func (b *broker) Fence(ctx context.Context, job *host.Job) error {
 
 func (b *broker) Truncate(ctx context.Context, job *host.Job) (string, error) {
 	_, err := b.change(ctx, job, func(log []string) []string { return slices.Clone(log[:min(len(log), int(job.Duty.Offsets[0]))]) })
-	return "", err
+	info, _ := b.Topic(ctx, job.Mirror.Topic)
+	return info.ID, err
+}
+
+// tasks lets Run create mirror topics and copy offsets. A link that syncs ACLs shows an error.
+func (b *broker) tasks() *host.Tasks {
+	return &host.Tasks{SourceTopics: b.sourceTopics, Offsets: b, Own: []link.TaskName{link.TaskTopicConfigsSync}}
+}
+
+// eachTopic reads the topics of the other cluster of remote, or for nil those of this one.
+func (b *broker) eachTopic(ctx context.Context, remote *store.Link, read func(of *broker, name string, t *topic)) error {
+	of := b
+	if remote != nil {
+		if _, err := b.Dial(ctx, *remote); err != nil {
+			return err
+		}
+		of = b.other
+	}
+	for name := range of.topics.Range {
+		t := of.lock(name.(string))
+		if t.exists {
+			read(of, name.(string), t)
+		}
+		t.Unlock()
+	}
+	return nil
+}
+
+func (b *broker) sourceTopics(ctx context.Context, remote *store.Link) (names []string, err error) {
+	err = b.eachTopic(ctx, remote, func(_ *broker, name string, _ *topic) { names = append(names, name) })
+	return names, err
+}
+
+// GroupOffsets, EndOffsets and CommitOffsets implement [host.OffsetAdmin].
+func (b *broker) GroupOffsets(ctx context.Context, remote *store.Link, selects func(string) bool) (list []host.GroupOffset, err error) {
+	err = b.eachTopic(ctx, remote, func(of *broker, name string, t *topic) {
+		for group, offset := range t.offsets {
+			if _, active := of.consuming.Load(group); selects(group) {
+				list = append(list, host.GroupOffset{Group: group, Topic: name, Offset: offset, Active: active})
+			}
+		}
+	})
+	return list, err
+}
+
+func (b *broker) EndOffsets(ctx context.Context, topics []string) (map[string][]int64, error) {
+	ends := map[string][]int64{}
+	for _, name := range topics {
+		if info, _ := b.Topic(ctx, name); info.Exists {
+			ends[name] = info.EndOffsets
+		}
+	}
+	return ends, nil
+}
+
+func (b *broker) CommitOffsets(ctx context.Context, offsets []host.GroupOffset) (errs error) {
+	for _, o := range offsets {
+		errs = errors.Join(errs, b.copyOffset(ctx, o))
+	}
+	return errs
+}
+
+// copyOffset looks at the topic again under its lock, so that not even a suspended process writes too late.
+func (b *broker) copyOffset(ctx context.Context, o host.GroupOffset) error {
+	t := b.lock(o.Topic)
+	defer t.Unlock()
+	if _, active := b.consuming.Load(o.Group); active {
+		return host.Stalled(link.TaskConsumerGroupInUse, fmt.Errorf("group %q is in use", o.Group))
+	}
+	m, err := b.links.FindMirror(ctx, o.Topic)
+	if err == nil && !m.Writable() {
+		t.offsets[o.Group] = o.Offset
+	}
+	return err
+}
+
+// commit stores the offset of a consumer.
+func (b *broker) commit(group, name string, offset int64) {
+	t := b.lock(name)
+	defer t.Unlock()
+	t.offsets[group] = offset
+}
+
+func (b *broker) groupActive(ctx context.Context, job *host.Job) (bool, error) {
+	all, err := b.GroupOffsets(ctx, nil, func(string) bool { return true })
+	return slices.ContainsFunc(all, func(o host.GroupOffset) bool { return o.Active && o.Topic == job.Mirror.Topic }), err
 }
 
 // Dial implements [store.Dialer]. An INBOUND half has no address: it uses the connection of the other half.
@@ -124,7 +239,7 @@ func (b *broker) Dial(ctx context.Context, l store.Link) (store.Peer, error) {
 	return b.other.links, nil
 }
 
-// serve answers the API of cluster links, and producers.
+// serve answers the API of cluster links, producers and consumers.
 func (b *broker) serve(mux *http.ServeMux) {
 	for _, route := range link.Routes() {
 		path := strings.Replace(route.Path, "{cluster_id}", b.id, 1)
@@ -143,10 +258,29 @@ func (b *broker) serve(mux *http.ServeMux) {
 			w.Write(reply.Body)
 		})
 	}
-	mux.HandleFunc("POST /produce/"+b.id+"/{topic}/{record}", func(w http.ResponseWriter, r *http.Request) {
-		if err := b.produce(r.Context(), r.PathValue("topic"), r.PathValue("record")); err != nil {
-			http.Error(w, err.Error(), http.StatusConflict)
+
+	handle := func(pattern string, do func(*http.Request) error) {
+		mux.HandleFunc(strings.Replace(pattern, "{cluster}", b.id, 1), func(w http.ResponseWriter, r *http.Request) {
+			if err := do(r); err != nil {
+				http.Error(w, err.Error(), http.StatusConflict)
+			}
+		})
+	}
+	handle("POST /produce/{cluster}/{topic}/{record}", func(r *http.Request) error {
+		return b.produce(r.Context(), r.PathValue("topic"), r.PathValue("record"))
+	})
+	handle("DELETE /topics/{cluster}/{topic}", func(r *http.Request) error { return b.delete(r.Context(), r.PathValue("topic")) })
+	handle("POST /commit/{cluster}/{group}/{topic}/{offset}", func(r *http.Request) error { // its consumers run from now on
+		offset, err := strconv.ParseUint(r.PathValue("offset"), 10, 63)
+		if err == nil {
+			b.consuming.Store(r.PathValue("group"), true)
+			b.commit(r.PathValue("group"), r.PathValue("topic"), int64(offset))
 		}
+		return err
+	})
+	handle("POST /leave/{cluster}/{group}", func(r *http.Request) error {
+		b.consuming.Delete(r.PathValue("group"))
+		return nil
 	})
 }
 
@@ -155,12 +289,14 @@ func start(ctx context.Context) (_ map[string]*broker, err error) {
 	east, west := &broker{id: "east"}, &broker{id: "west"}
 	east.other, west.other = west, east
 	for _, b := range []*broker{east, west} {
-		if b.links, err = store.New(b.id, memstore.New(nil), &store.Options{Host: "broker-1", Dialer: b, Topics: b}); err != nil {
+		opts := &store.Options{Edition: link.Edition{Product: link.Platform}, Host: "broker-1", Dialer: b, Topics: b, Lags: &b.monitor}
+		if b.links, err = store.New(b.id, memstore.New(nil), opts); err != nil {
 			return nil, err
 		}
 	}
 	for _, b := range []*broker{east, west} {
-		go func() { slog.Info("ended", "error", host.Run(ctx, b.links, b, &host.Options{Logger: slog.Default()})) }()
+		opts := &host.Options{Logger: slog.Default(), Monitor: &b.monitor, Tasks: b.tasks(), GroupActive: b.groupActive}
+		go func() { slog.Info("ended", "error", host.Run(ctx, b.links, b, opts)) }()
 	}
 	return map[string]*broker{"east": east, "west": west}, nil
 }

@@ -27,6 +27,10 @@ type client struct {
 
 func newClient(t *testing.T) *client {
 	t.Parallel()
+	return startClient(t)
+}
+
+func startClient(t *testing.T) *client {
 	clusters, err := start(t.Context())
 	if err != nil {
 		t.Fatal(err)

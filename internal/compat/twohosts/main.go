@@ -45,8 +45,9 @@ func run(clusterID, password string) error {
 
 	b := &broker{topics: map[string][]string{}}
 	b.network = newNetwork(b, password)
+	var monitor host.Monitor
 	var err error
-	b.links, err = store.New(clusterID, memstore.New(nil), &store.Options{Host: "broker-1", Dialer: b.network, Topics: b})
+	b.links, err = store.New(clusterID, memstore.New(nil), &store.Options{Host: "broker-1", Dialer: b.network, Topics: b, Lags: &monitor})
 	if err != nil {
 		return err
 	}
@@ -59,12 +60,13 @@ func run(clusterID, password string) error {
 	if err != nil {
 		return err
 	}
-	var monitor host.Monitor
 	go func() { log.Fatal(http.Serve(clients, handler(clusterID, b, &monitor))) }()
 	go func() { log.Fatal(b.network.listen(clusters)) }()
 	fmt.Printf("http://%s %s\n", clients.Addr(), clusters.Addr())
 
-	return host.Run(ctx, b.links, b, &host.Options{Monitor: &monitor, Logger: slog.Default(), LinkTasks: b.network.offerConnection})
+	// Its topics have no configs. A link that switches on another task shows an error.
+	tasks := &host.Tasks{Own: []link.TaskName{link.TaskTopicConfigsSync}}
+	return host.Run(ctx, b.links, b, &host.Options{Monitor: &monitor, Logger: slog.Default(), Tasks: tasks, LinkTasks: b.network.offerConnection})
 }
 
 // handler answers the API of cluster links, producers, consumers and health checks.
