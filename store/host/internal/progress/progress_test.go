@@ -24,7 +24,7 @@ var logRuns = flag.Bool("progress.log", false, "print the steps and the warnings
 
 func TestMain(m *testing.M) {
 	if os.Getenv("RAPID_CHECKS") == "" {
-		if err := errors.Join(flag.Set("rapid.seed", "1"), flag.Set("rapid.checks", "60")); err != nil {
+		if err := errors.Join(flag.Set("rapid.seed", "2"), flag.Set("rapid.checks", "60")); err != nil {
 			panic(err)
 		}
 	}
