@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/link"
 	looplab "github.com/looplab/fsm"
 )
 
@@ -35,6 +36,25 @@ func ExampleMachine() {
 	// ACTIVE -> PENDING_STOPPED
 	// PENDING_STOPPED -> STOPPED
 	// fsm: mirror: resume in STOPPED: already-stopped
+}
+
+// A machine continues from a stored state, and returns the state to store.
+func ExampleNewMirrorMachine() {
+	stored := fsm.MirrorState{Status: link.MirrorActive, Sequence: 3}
+	topic, err := fsm.NewMirrorMachine(stored, fsm.Policy{}, fsm.Hooks{})
+	if err != nil {
+		fmt.Println(err)
+		return
+	}
+
+	for _, e := range []fsm.MirrorEvent{{Name: fsm.EventFailover}, {Name: fsm.EventDrained, Offsets: []int64{42}}} {
+		if _, err := topic.FireMirror(context.Background(), e); err != nil {
+			fmt.Println(err)
+		}
+	}
+	stored = topic.MirrorState()
+	fmt.Println(stored.Status, stored.StopOffsets, stored.Sequence)
+	// Output: STOPPED [42] 4
 }
 
 // A program that uses looplab/fsm itself keeps its callbacks, and lets the table apply the guards.

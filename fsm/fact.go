@@ -52,8 +52,8 @@ const (
 	LocalPrefixOfPeer
 )
 
-// Facts that the step finds out from the stored state and the event. On an event
-// they are ignored, except [Threshold].
+// Facts that the step finds out from the stored state and the event. On a [MirrorEvent] or
+// [LinkEvent] they are ignored, except [Threshold]; [Machine.Fire] accepts them.
 const (
 	// PromoteUnderWay, FailoverUnderWay, ReverseUnderWay: the verb that brought
 	// the topic into its pending status.

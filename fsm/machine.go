@@ -4,10 +4,14 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"sync"
 	"sync/atomic"
 
 	looplab "github.com/looplab/fsm"
 )
+
+// looplabEvents lets a [Table] keep its events, although only this file knows looplab/fsm.
+type looplabEvents = looplab.Events
 
 // LooplabEvents returns the table for NewFSM of github.com/looplab/fsm: an entry for each
 // transition that the table can accept. Callbacks and drawings of that library then work
@@ -64,23 +68,35 @@ func (c *cell) looplabName(to State) string {
 // Machine is one instance of a [Table] with a current state and hooks. The table
 // decides about an event; a machine of looplab/fsm, which is built from the table once,
 // has the state and calls the hooks. A Machine is safe for concurrent use and handles one
-// event at a time. It needs some kilobytes; without hooks, [StepMirror] does the same
-// faster and with less memory. Create one with [NewMachine].
+// event at a time. It needs some kilobytes; without hooks, the step functions do the same
+// faster and with less memory.
+//
+// A Machine of [Mirror], [Link] or [Task] keeps the whole state, as [StepMirror], [StepLink] and
+// [StepTask] return it. [NewMirrorMachine], [NewLinkMachine] and [NewTaskMachine] create one from a
+// stored state, and [NewMachine] one of any table from the name of a state.
 type Machine struct {
-	table *Table
-	hooks Hooks
-	under atomic.Pointer[looplab.FSM]
+	table  *Table
+	policy Policy
+	hooks  Hooks
+	under  atomic.Pointer[looplab.FSM]
 	// running is the hook that has been called and has not returned, if any.
 	running atomic.Pointer[hookCall]
 
-	// turn contains a value while an event is carried out; it guards current.
+	mu    sync.Mutex // guards whole
+	whole wholeState
+
+	// turn contains a value while an event is carried out; it guards the fields after it.
 	turn    chan struct{}
 	current firing
+	// nameOnly is set until the machine leaves a first state of which it got only the name, and
+	// callerRemembers if the caller has passed a fact about that state.
+	nameOnly, callerRemembers bool
 }
 
 // firing is the event that a machine with hooks carries out.
 type firing struct {
 	Transition
+	next wholeState
 	// values is the caller's context without its cancellation.
 	values context.Context
 	// failed is the first hook that failed.
@@ -90,16 +106,29 @@ type firing struct {
 // NewMachine returns a machine in the given state; the empty one means the initial
 // state of the table. The error is a [*TransitionError] if the table does not have
 // that state.
+//
+// The name of a state does not tell everything, such as the verb that led to PENDING_STOPPED. Pass
+// that as a fact, such as [FailoverUnderWay]. If you pass such a fact in the first state, the
+// machine relies on your facts alone until it leaves that state.
 func NewMachine(t *Table, initial State, hooks Hooks) (*Machine, error) {
 	if initial == "" {
 		initial = t.Initial()
 	}
-	if !slices.Contains(t.states, initial) {
-		return nil, t.unknown(initial).Err(t, "")
+	m, err := newMachine(t, initial, namedState(t, initial), hooks)
+	if err != nil {
+		return nil, err
+	}
+	m.nameOnly = true
+	return m, nil
+}
+
+func newMachine(t *Table, state State, whole wholeState, hooks Hooks) (*Machine, error) {
+	if !slices.Contains(t.states, state) {
+		return nil, t.unknown(state).Err(t, "")
 	}
 
-	m := &Machine{table: t, hooks: hooks, turn: make(chan struct{}, 1)}
-	m.build(initial)
+	m := &Machine{table: t, hooks: hooks, whole: whole, turn: make(chan struct{}, 1)}
+	m.build(state)
 	return m, nil
 }
 
@@ -113,12 +142,12 @@ func (m *Machine) build(state State) {
 		callbacks["leave_state"] = m.callback("leave", m.hooks.Leave)
 	}
 	if m.hooks.Enter != nil {
-		callbacks["enter_state"] = m.callback("enter", withoutError(m.hooks.Enter))
+		callbacks["enter_state"] = m.callback("enter", m.inNewState(m.hooks.Enter))
 	}
 	if m.hooks.After != nil {
-		callbacks["after_event"] = m.callback("after", withoutError(m.hooks.After))
+		callbacks["after_event"] = m.callback("after", m.inNewState(m.hooks.After))
 	}
-	m.under.Store(looplab.NewFSM(string(state), m.table.LooplabEvents(), callbacks))
+	m.under.Store(looplab.NewFSM(string(state), m.table.looplab, callbacks))
 }
 
 // callback adapts a hook to looplab/fsm, which does not survive a panic.
@@ -141,12 +170,25 @@ func (m *Machine) callback(name string, hook func(context.Context, Transition) e
 	}
 }
 
-// withoutError adapts a hook that can't reject an event.
-func withoutError(hook func(context.Context, Transition)) func(context.Context, Transition) error {
+// inNewState adapts a hook that can't reject an event, and sees the whole state after it.
+func (m *Machine) inNewState(hook func(context.Context, Transition)) func(context.Context, Transition) error {
 	return func(ctx context.Context, t Transition) error {
+		m.store(m.current.next)
 		hook(ctx, t)
 		return nil
 	}
+}
+
+func (m *Machine) load() wholeState {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return m.whole
+}
+
+func (m *Machine) store(s wholeState) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.whole = s
 }
 
 // State returns the current state; in Enter and After hooks that is the new one.
@@ -156,7 +198,17 @@ func (m *Machine) State() State { return State(m.under.Load().Current()) }
 // The error is ctx's own if ctx is done before the event begins, also while Fire waits for
 // another event; a [*TransitionError] if the table rejects the event; a [*HookError] if a
 // hook refuses it or panics; or [ErrReentrant]. The machine stays usable after any error.
-func (m *Machine) Fire(ctx context.Context, e Event, f Facts) (v Verdict, err error) {
+//
+// A machine of [Mirror] or [Link] adds the facts that it remembers, such as the verb under way or
+// the pause of a failed link. The caller may pass them too. The event has no sequence number, so a
+// message of the peer needs [SameAttempt] or [FreshRequest]. [Machine.FireMirror], [Machine.FireLink]
+// and [Machine.FireTask] accept events with all their data.
+func (m *Machine) Fire(ctx context.Context, e Event, f Facts) (Verdict, error) {
+	return m.fire(ctx, m.table, e, func(s wholeState) (wholeState, Verdict) { return m.stepByFacts(s, e, f) })
+}
+
+// fire carries out an event of table t, about which step decides.
+func (m *Machine) fire(ctx context.Context, t *Table, e Event, step func(wholeState) (wholeState, Verdict)) (Verdict, error) {
 	if err := ctx.Err(); err != nil {
 		return Verdict{}, err
 	}
@@ -173,18 +225,27 @@ func (m *Machine) Fire(ctx context.Context, e Event, f Facts) (v Verdict, err er
 	defer func() { <-m.turn }()
 
 	from := m.State()
-	c := m.table.cell(from, e)
-	o := c.pick(f)
-	if o == nil || o.Verdict != Accept {
-		v = m.table.Next(from, e, f)
+	if t != m.table {
+		v := m.table.unknown(from)
 		return v, v.Err(m.table, e)
 	}
-
-	v.Outcome = *o
-	if h := &m.hooks; h.Before == nil && h.Leave == nil && h.Enter == nil && h.After == nil {
-		return v, m.move(c.looplabName(o.To))
+	next, v := step(m.load())
+	if v.Verdict != Accept {
+		return v, v.Err(t, e)
 	}
-	return v, m.moveWithHooks(ctx, c.looplabName(o.To), Transition{Event: e, From: from, To: o.To})
+
+	name := t.cell(from, e).looplabName(v.To)
+	if m.nameOnly {
+		defer func() { m.nameOnly = m.State() == from }()
+	}
+	if h := &m.hooks; h.Before != nil || h.Leave != nil || h.Enter != nil || h.After != nil {
+		return v, m.moveWithHooks(ctx, name, Transition{Event: e, From: from, To: v.To}, next)
+	}
+	if err := m.move(name); err != nil {
+		return v, err
+	}
+	m.store(next)
+	return v, nil
 }
 
 // takeTurn waits until no other event is carried out.
@@ -218,8 +279,8 @@ func (m *Machine) move(name string) error {
 }
 
 // moveWithHooks is like move, and returns the error of the first hook that failed.
-func (m *Machine) moveWithHooks(ctx context.Context, name string, t Transition) error {
-	m.current = firing{Transition: t, values: context.WithoutCancel(ctx)}
+func (m *Machine) moveWithHooks(ctx context.Context, name string, t Transition, next wholeState) error {
+	m.current = firing{Transition: t, next: next, values: context.WithoutCancel(ctx)}
 	returned := false
 	defer func() {
 		m.current = firing{}
@@ -232,6 +293,9 @@ func (m *Machine) moveWithHooks(ctx context.Context, name string, t Transition) 
 	returned = true
 	if m.current.failed != nil {
 		return m.current.failed
+	}
+	if err == nil {
+		m.store(next)
 	}
 	return err
 }

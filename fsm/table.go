@@ -82,6 +82,8 @@ type Table struct {
 	events  []Event
 	rows    []Row
 	cells   []cell // see [Table.cell]
+	// looplab is [Table.LooplabEvents], which all machines of the table share.
+	looplab looplabEvents
 }
 
 // NewTable returns a table with these rows. The first state is the initial one. Rows of
@@ -110,6 +112,7 @@ func NewTable(name string, states []State, events []Event, rows []Row) *Table {
 			*c = cell{r.From, r.On, append(c.outcomes, r.Outcome)}
 		}
 	}
+	t.looplab = t.LooplabEvents()
 	return t
 }
 

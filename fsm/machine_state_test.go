@@ -1,0 +1,209 @@
+package fsm_test
+
+import (
+	"context"
+	"errors"
+	"reflect"
+	"testing"
+	"time"
+
+	"pgregory.net/rapid"
+
+	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/link"
+)
+
+func TestMachineRemembers(t *testing.T) {
+	type fired struct {
+		event fsm.Event
+		facts fsm.Facts
+	}
+	const (
+		reversible = fsm.Bidirectional | fsm.PeerReachable | fsm.PeerWritable
+		copied     = fsm.CaughtUp | fsm.Synced
+	)
+	failed := fired{fsm.EventProbeFailed, 0}
+	for name, c := range map[string]struct {
+		table    *fsm.Table
+		from, to fsm.State
+		events   []fired
+	}{
+		"a failover":                 {fsm.Mirror(), "ACTIVE", "STOPPED", []fired{{fsm.EventFailover, 0}, {fsm.EventDrained, 0}}},
+		"a failover after a promote": {fsm.Mirror(), "ACTIVE", "STOPPED", []fired{{fsm.EventPromote, 0}, {fsm.EventFailover, 0}, {fsm.EventDrained, 0}}},
+		"a failover of some stop":    {fsm.Mirror(), "PENDING_STOPPED", "STOPPED", []fired{{fsm.EventFailover, 0}, {fsm.EventDrained, 0}}},
+		"a promote with a lag":       {fsm.Mirror(), "ACTIVE", "PENDING_STOPPED", []fired{{fsm.EventPromote, 0}, {fsm.EventDrained, 0}}},
+		"a verb that is passed":      {fsm.Mirror(), "PENDING_STOPPED", "STOPPED", []fired{{fsm.EventDrained, fsm.FailoverUnderWay}}},
+		"a reverse": {fsm.Mirror(), "ACTIVE", "STOPPED", []fired{
+			{fsm.EventReverseAndStart, reversible}, {fsm.EventPeerFenced, fsm.SameAttempt}, {fsm.EventSynchronized, copied}, {fsm.EventDrained, copied},
+		}},
+		"a reverse that pauses": {fsm.Mirror(), "REGULAR", "PAUSED", []fired{
+			{fsm.EventPeerReverse, fsm.FreshRequest | fsm.PauseVariant}, {fsm.EventPeerStopped, fsm.FreshRequest | fsm.SameAttempt},
+		}},
+		"a late abort":         {fsm.Mirror(), "REGULAR", "PENDING_MIRROR", []fired{{fsm.EventPeerReverse, fsm.FreshRequest}, {fsm.EventPeerAbort, 0}}},
+		"a pause of a link":    {fsm.Link(), "ACTIVE", "PAUSED", []fired{{fsm.EventPauseLink, 0}, {fsm.EventLinkFailed, 0}, {fsm.EventRepaired, 0}}},
+		"an outage of a link":  {fsm.Link(), "ACTIVE", "UNAVAILABLE", []fired{{fsm.EventRemoteError, 0}, {fsm.EventPauseLink, 0}, {fsm.EventResumeLink, 0}}},
+		"four failed probes":   {fsm.Link(), "ACTIVE", "ACTIVE", []fired{failed, failed, failed, failed}},
+		"five failed probes":   {fsm.Link(), "ACTIVE", "UNAVAILABLE", []fired{failed, failed, failed, failed, failed}},
+		"a pause that is told": {fsm.Link(), "FAILED", "ACTIVE", []fired{{fsm.EventRepaired, fsm.LinkIsPaused}, {fsm.EventResumeLink, 0}}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			m := newMachine(t, c.table, c.from, fsm.Hooks{})
+			var err error
+			for _, e := range c.events {
+				_, err = m.Fire(t.Context(), e.event, e.facts)
+			}
+			if m.State() != c.to {
+				t.Errorf("the machine is %s, want %s; last error: %v", m.State(), c.to, err)
+			}
+		})
+	}
+}
+
+func TestHooksSeeTheWholeState(t *testing.T) {
+	var m *fsm.Machine
+	var verbs []fsm.Underway
+	m, err := fsm.NewMirrorMachine(fsm.MirrorState{Status: link.MirrorActive}, fsm.Policy{}, fsm.Hooks{
+		Leave: func(context.Context, fsm.Transition) error {
+			verbs = append(verbs, m.MirrorState().Verb)
+			return nil
+		},
+		Enter: func(context.Context, fsm.Transition) {
+			verbs = append(verbs, m.MirrorState().Verb)
+			panic("too late")
+		},
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	_, err = m.Fire(t.Context(), fsm.EventFailover, 0)
+	verbs = append(verbs, m.MirrorState().Verb)
+	if !errors.Is(err, fsm.ErrHook) || !reflect.DeepEqual(verbs, []fsm.Underway{fsm.Idle, fsm.FailingOver, fsm.FailingOver}) {
+		t.Errorf("%v, verbs %v", err, verbs)
+	}
+}
+
+func TestMachineRejectsWhatIsNotOfItsTable(t *testing.T) {
+	m := newMachine(t, fsm.Link(), "ACTIVE", fsm.Hooks{})
+	v, err := m.FireMirror(t.Context(), fsm.MirrorEvent{Name: fsm.EventPause})
+	if v.Code != "unknown-event" || !errors.Is(err, fsm.ErrRejected) || m.State() != "ACTIVE" {
+		t.Errorf("%s, %v in %s", v.Code, err, m.State())
+	}
+	if _, err := fsm.NewMirrorMachine(fsm.MirrorState{}, fsm.Policy{}, fsm.Hooks{}); !errors.Is(err, fsm.ErrRejected) {
+		t.Errorf("a mirror topic without a status: %v", err)
+	}
+	if _, err := fsm.NewTaskMachine(fsm.TaskStatus{}, fsm.Hooks{}); !errors.Is(err, fsm.ErrRejected) {
+		t.Errorf("a task without a state: %v", err)
+	}
+}
+
+// stepped is a table with the two ways to apply its events to a state of type S.
+type stepped[S any] struct {
+	table   *fsm.Table
+	initial S
+	restore func(S, fsm.Hooks) (*fsm.Machine, error)
+	state   func(*fsm.Machine) S
+	// both applies an event to a state and to a machine. If plain is set, the event has no data, and goes to Fire.
+	both func(s S, m *fsm.Machine, e fsm.Event, f fsm.Facts, plain bool) (next S, want, got fsm.Verdict)
+}
+
+// agree sends drawn events to both. A hook refuses some, and the machine is sometimes replaced by one that is made
+// from its state.
+func (x stepped[S]) agree(t *rapid.T) {
+	refuses := false
+	var hooks fsm.Hooks
+	if rapid.Bool().Draw(t, "hooks") {
+		hooks.Before = func(context.Context, fsm.Transition) error {
+			if refuses {
+				return errors.New("refused")
+			}
+			return nil
+		}
+	}
+	favourable := fsm.Bidirectional | fsm.SourceReadable | fsm.NameMatches | fsm.PeerReachable | fsm.PeerStopped | fsm.PeerWritable |
+		fsm.CaughtUp | fsm.Synced | fsm.Validated | fsm.Filtered | fsm.Enabled
+	turned := rapid.SampledFrom([]fsm.Facts{
+		0, 0, 0, 0, favourable, fsm.CaughtUp, fsm.PeerAhead, fsm.GroupActive, fsm.LocalPrefixOfPeer, fsm.Threshold, fsm.LiveMirrors, fsm.Filtered,
+	})
+
+	s := x.initial
+	m, err := x.restore(s, hooks)
+	for range 40 {
+		if err != nil {
+			t.Fatal(err)
+		}
+		e := rapid.SampledFrom(append(x.table.Legal(m.State()), x.table.Events()...)).Draw(t, "event")
+		refuses = hooks.Before != nil && rapid.IntRange(0, 9).Draw(t, "refusal") == 9
+		next, want, got := x.both(s, m, e, favourable^turned.Draw(t, "facts"), rapid.Bool().Draw(t, "plain"))
+		if !refuses {
+			s = next
+		}
+		if got != want || !reflect.DeepEqual(x.state(m), s) || !refuses && m.State() != want.To {
+			t.Fatalf("%s: the machine is %s, %+v after %+v\nthe step function has %+v after %+v", e, m.State(), x.state(m), got, s, want)
+		}
+		if rapid.IntRange(0, 9).Draw(t, "restart") == 9 {
+			m, err = x.restore(x.state(m), hooks)
+		}
+	}
+}
+
+// A Machine and the step function agree on each verdict and on the whole state, after any events.
+func TestMachineAgreesWithStepFunctions(t *testing.T) {
+	ctx := t.Context()
+	t.Run("mirror", rapid.MakeCheck(func(t *rapid.T) {
+		policy := fsm.Policy{
+			MidReverseFailover: fsm.MidReverse(rapid.IntRange(0, 2).Draw(t, "mid-reverse")),
+			AwaitFence:         rapid.Bool().Draw(t, "await"), Strict: rapid.Bool().Draw(t, "strict"),
+		}
+		stepped[fsm.MirrorState]{
+			table: fsm.Mirror(), state: (*fsm.Machine).MirrorState,
+			initial: fsm.LikelyState(link.MirrorStatus(rapid.SampledFrom(fsm.Mirror().States()).Draw(t, "status"))),
+			restore: func(s fsm.MirrorState, h fsm.Hooks) (*fsm.Machine, error) { return fsm.NewMirrorMachine(s, policy, h) },
+			both: func(s fsm.MirrorState, m *fsm.Machine, name fsm.Event, f fsm.Facts, plain bool) (next fsm.MirrorState, want, got fsm.Verdict) {
+				e := fsm.MirrorEvent{Name: name, Facts: f}
+				if plain {
+					got, _ = m.Fire(ctx, name, f)
+				} else {
+					e.Sequence = s.Attempt + rapid.Uint32Range(0, 2).Draw(t, "ahead")
+					e.Pause, e.Offsets = rapid.Bool().Draw(t, "pause"), []int64{7}
+					e.Error, e.Transition = "SOME_ERROR", link.TaskErrorUnknown
+					got, _ = m.FireMirror(ctx, e)
+				}
+				next, want = fsm.StepMirror(s, e, policy)
+				return next, want, got
+			},
+		}.agree(t)
+	}))
+	t.Run("link", rapid.MakeCheck(func(t *rapid.T) {
+		stepped[fsm.HalfState]{
+			table: fsm.Link(), restore: fsm.NewLinkMachine, state: (*fsm.Machine).HalfState,
+			both: func(s fsm.HalfState, m *fsm.Machine, name fsm.Event, f fsm.Facts, plain bool) (next fsm.HalfState, want, got fsm.Verdict) {
+				e := fsm.LinkEvent{Name: name, Facts: f}
+				if plain {
+					got, _ = m.Fire(ctx, name, f)
+				} else {
+					e.Error, e.Threshold, e.At = "SOME_ERROR", 2, time.Unix(rapid.Int64Range(1, 9).Draw(t, "time"), 0)
+					got, _ = m.FireLink(ctx, e)
+				}
+				next, want = fsm.StepLink(s, e)
+				return next, want, got
+			},
+		}.agree(t)
+	}))
+	t.Run("task", rapid.MakeCheck(func(t *rapid.T) {
+		stepped[fsm.TaskStatus]{
+			table: fsm.Task(), restore: fsm.NewTaskMachine, state: (*fsm.Machine).TaskStatus,
+			initial: fsm.TaskStatus{State: link.TaskNotConfigured},
+			both: func(s fsm.TaskStatus, m *fsm.Machine, name fsm.Event, f fsm.Facts, plain bool) (next fsm.TaskStatus, want, got fsm.Verdict) {
+				if plain {
+					got, _ = m.Fire(ctx, name, f)
+					next, want = fsm.StepTask(s, name, f, "", "")
+				} else {
+					got, _ = m.FireTask(ctx, name, f, "SOME_ERROR", "why")
+					next, want = fsm.StepTask(s, name, f, "SOME_ERROR", "why")
+				}
+				return next, want, got
+			},
+		}.agree(t)
+	}))
+}
