@@ -57,6 +57,8 @@ func likelyPeer(status link.MirrorStatus) link.MirrorStatus {
 		return Absent
 	case link.MirrorPendingMirror:
 		return link.MirrorPendingSynchronize
+	case link.MirrorPendingSetupForRestore, link.MirrorPendingRestore: // only a stop can be restored from
+		return link.MirrorStopped
 	}
 	return Regular
 }

@@ -98,8 +98,11 @@ func (e *PlanError) Is(target error) bool { return target == ErrNoPlan }
 // halves. It is empty if the goal is already reached; the error is a [*PlanError]. Each
 // step follows [StepMirror] or [StepLink], under the most favourable facts that the
 // conditions allow. The shortest plan deletes the fewest topics with records of their
-// own, then has the fewest steps for operators, then the fewest steps; among equals
-// promote comes before failover.
+// own, then has the fewest irreversible steps, then the fewest steps for operators, then the
+// fewest steps; among equals promote comes before failover.
+//
+// If the goal is to end the mirroring ([GoalWritable], PENDING_STOPPED or STOPPED), a reverse counts
+// like an irreversible step, because it makes the source topic read-only. [GoalSource] asks for that.
 //
 // A plan is legal, but may not succeed: a step that waits may wait for ever. Make a new
 // plan after any event that the plan does not have. The goal is about the present: a topic
@@ -126,6 +129,11 @@ func Plan(from TopicPair, goal Goal, c Conditions) ([]PlanStep, error) {
 		return nil, none(obstacles(start, goal, c)...)
 	}
 	return steps, nil
+}
+
+// endsMirroring reports whether the goal is what promote and failover are for.
+func (g Goal) endsMirroring() bool {
+	return g == GoalWritable || g == Goal(pendingStopped) || g == Goal(stopped)
 }
 
 // reached reports whether a pair has reached a goal.

@@ -32,12 +32,12 @@ type planNode struct {
 	step PlanStep
 }
 
-// The cost of a step: deleting a topic with records of its own costs more than any
-// number of actions, and an action more than any number of waits.
+// The costs of a step. Each is greater than any sum of those before it.
 const (
-	costStep   = 1
-	costAction = 1 << 10
-	costLoss   = 1 << 20
+	costStep         = 1
+	costAction       = 1 << 8
+	costIrreversible = 1 << 16
+	costLoss         = 1 << 24 // a topic with records of its own is deleted
 )
 
 func (p *planner) search(from halves, goal Goal) ([]PlanStep, bool) {
@@ -199,16 +199,27 @@ func (p *planner) link(at, side int, wait bool, e LinkEvent) {
 }
 
 func (p *planner) add(at int, pair halves, step PlanStep) {
-	cost := p.nodes[at].cost + costStep
+	step.Local, step.Peer = pair.topic[0].Status, pair.topic[1].Status
+	p.push(planNode{pair: pair, from: at, cost: p.nodes[at].cost + p.cost(&step), step: step})
+}
+
+func (p *planner) cost(step *PlanStep) int {
+	cost := costStep
 	if !step.Wait {
 		cost += costAction
 	}
+
+	// A reverse is no gentler way to stop a mirror topic: it locks out the producers of the source topic.
+	reverses := step.Event == EventReverseAndStart || step.Event == EventReverseAndPause
+	if step.Irreversible || reverses && p.goal.endsMirroring() {
+		cost += costIrreversible
+	}
+
 	asked := step.Side == Local && (p.goal == GoalGone || p.goal == Goal(Absent)) // the goal is to delete this topic
 	if step.Event == EventDeleteTopic && Writable(link.MirrorStatus(step.From)) && !asked {
 		cost += costLoss
 	}
-	step.Local, step.Peer = pair.topic[0].Status, pair.topic[1].Status
-	p.push(planNode{pair: pair, from: at, cost: cost, step: step})
+	return cost
 }
 
 // event returns an event for one side with the most favourable facts that the pair and
