@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/clusterlink-go/clusterlink/internal/codes"
 	"github.com/clusterlink-go/clusterlink/internal/text"
 	"github.com/clusterlink-go/clusterlink/link"
 )
@@ -34,22 +35,29 @@ type Difference struct {
 	Set, Reset []link.ConfigChange
 	// Fixed has the changes that an existing link does not accept, or probably not: only a new link can have them.
 	Fixed []link.ConfigChange
-	// Hidden has the wanted configs whose existing values can't be read, such as secrets. They may differ or not:
-	// send them whenever their wanted values change, and with a change of the connection. [Create] checks them.
+	// Hidden has the wanted configs whose existing values can't be read: secrets, unless the listing shows that they
+	// are not set, and unknown keys. They may differ or not. Send them whenever their wanted values change, and with a
+	// change of the connection: of bootstrap.servers, or of a key whose [link.Category] is about security.
 	Hidden []link.ConfigChange
 	// Unresolved names the configs that must not be sent: their wanted values have placeholders, they would start a
-	// sync whose wanted filters are unresolved or invalid, or they can't be changed and the service may not list them.
+	// sync whose wanted filters are unresolved or invalid, they can't be changed and the service may not list them, or
+	// they are set and may be wanted by a part of the request that was not read.
 	Unresolved []string
 	// Invalid has the reasons why the service would reject changes, which are in no other list. Key names the
-	// config, and Pointer and Offset are its place in the wanted request, if it is there.
+	// config, and Pointer and Offset are its place in the wanted request, if it is there. It also has the syntax and
+	// type errors among the request's [link.CreateRequest.Findings]; with one of those, nothing is reset.
 	Invalid Problems
+
+	// kept has the filters that don't differ, but would be deleted with their sync.
+	kept []link.ConfigChange
 
 	_ struct{}
 }
 
-// Changes returns Set and Reset in a new slice, for [link.NewAlterConfigsRequest]. It is empty if no config is known
-// to differ and can be changed.
-func (d *Difference) Changes() []link.ConfigChange { return slices.Concat(d.Set, d.Reset) }
+// Changes returns Set and Reset in a new slice, for [link.NewAlterConfigsRequest]. If they switch a sync off, it
+// also sets its wanted filters again, which the service would delete. It is empty if no config is known to differ and
+// can be changed.
+func (d *Difference) Changes() []link.ConfigChange { return slices.Concat(d.Set, d.kept, d.Reset) }
 
 // Compare returns how the configs of an existing half of a link differ from the wanted ones. Existing is the API's
 // list of the half's configs; a config that it lacks has its default. Wanted is the request that would create the
@@ -58,36 +66,53 @@ func (d *Difference) Changes() []link.ConfigChange { return slices.Concat(d.Set,
 // Values are compared by the type of their [link.Key], as the service reads them: booleans in any letter case,
 // numbers by value, lists item by item, and filters as JSON, in which the case of names matters.
 //
-// After the service has applied [Difference.Changes], another comparison has none, with one exception: the service
-// deletes the filters of a sync that is switched off, so wanted ones are set in a second round.
+// After the service has applied [Difference.Changes], another comparison has none. If the wanted document is
+// malformed, the result has only Invalid.
 func Compare(existing []link.LinkConfigData, wanted *link.CreateRequest, opts *CompareOptions) *Difference {
+	if wanted == nil {
+		wanted = &link.CreateRequest{}
+	}
+	wanted = numbered(wanted)
+	wrong := readingErrors(wanted)
+	if unreadable(wanted.Findings()) {
+		return &Difference{Invalid: wrong}
+	}
+
 	c := configComparison{existing: map[string]*link.LinkConfigData{}, wanted: map[string]*link.Config{}}
+	c.Invalid = wrong
 	if opts != nil {
 		c.opts = *opts
 	}
 	for i := range existing {
 		c.existing[existing[i].Name] = &existing[i]
 	}
-	if wanted != nil {
-		for i := range wanted.Configs {
-			c.wanted[wanted.Configs[i].Name] = &wanted.Configs[i]
-		}
+	for i := range wanted.Configs {
+		c.wanted[wanted.Configs[i].Name] = &wanted.Configs[i]
 	}
 
+	misread := misreadConfigs(wanted, wrong)
 	for _, name := range slices.Sorted(maps.Keys(c.wanted)) {
-		if !c.wanted[name].Null {
+		if !c.wanted[name].Null && !misread[name] {
 			c.compareWanted(name, text.Trim(c.wanted[name].Value.Reveal()))
 		}
 	}
+	whole := len(wrong) == 0 && !mayLackConfigs(wanted)
 	for _, name := range slices.Sorted(maps.Keys(c.existing)) {
-		if c.isUnwanted(name) {
+		switch {
+		case misread[name] || !c.isUnwanted(name):
+		case whole:
 			c.addChange(&c.Reset, link.DeleteConfig(name))
+		default:
+			c.Unresolved = append(c.Unresolved, name)
 		}
 	}
 
 	for c.removeRejected() || c.removeSyncsWithoutFilters() {
 		// Each removal changes the configs that the other changes are checked against.
 	}
+	c.removeRejectedHidden()
+	c.keepFilters()
+
 	slices.SortFunc(c.Fixed, func(a, b link.ConfigChange) int { return strings.Compare(a.Name, b.Name) })
 	slices.SortStableFunc(c.Invalid, func(a, b Problem) int { return strings.Compare(a.Key, b.Key) })
 	slices.Sort(c.Unresolved)
@@ -101,10 +126,60 @@ type configComparison struct {
 	wanted   map[string]*link.Config
 }
 
-// compareWanted adds a wanted config to its list, unless the link has it.
+// misreadCodes are the codes of errors after which a request may differ from what its author meant.
+var misreadCodes = []link.Code{codes.WrongType, codes.DuplicateMember, codes.MissingName, codes.MissingValue}
+
+// readingErrors returns the findings about parts of a request that could not be read, and an error for each name that
+// contains its value. What only the tool of a file rejects is no reason to distrust its configs.
+func readingErrors(req *link.CreateRequest) Problems {
+	wrong := slices.DeleteFunc(Findings(req.Findings()), func(p Problem) bool {
+		return !p.Code.Malformed() && !slices.Contains(misreadCodes, p.Code)
+	})
+	for i := range req.Configs {
+		if e := &req.Configs[i]; strings.Contains(e.Name, "=") {
+			wrong = append(wrong, Problem{
+				Code: ruleUnknownKey.Code, Severity: SeverityError, Pointer: e.NamePointer(), Offset: e.NameOffset, Confidence: link.Inferred,
+				Message: "the name of a config contains '='", Hint: "Move the text after it to the value.",
+			})
+		}
+	}
+	return wrong
+}
+
+// misreadConfigs returns the names of the configs in whose entries the reader of a request found errors.
+func misreadConfigs(req *link.CreateRequest, wrong Problems) map[string]bool {
+	entries := map[int]bool{}
+	for i := range wrong {
+		if entry, found := entryOf(wrong[i].Pointer, link.ConfigsPointer); found {
+			entries[entry] = true
+		}
+	}
+
+	names := map[string]bool{}
+	for i := range req.Configs {
+		if entries[req.Configs[i].Index] {
+			names[req.Configs[i].Name] = true
+		}
+	}
+	return names
+}
+
+// mayLackConfigs reports whether the document of a request may have configs that were not read: in another file, or in
+// a member with a wrong name, such as "config".
+func mayLackConfigs(req *link.CreateRequest) bool {
+	isUnknownMember := func(f link.Finding) bool { return f.Code == codes.UnknownMember || f.Code == codes.UnknownField }
+	namesKey := func(f link.Finding) bool {
+		return isUnknownMember(f) && specOf[strings.TrimPrefix(string(f.Pointer), "/")] != nil
+	}
+	return isPartial(req) || slices.ContainsFunc(req.Findings(), namesKey) ||
+		len(req.Configs) == 0 && slices.ContainsFunc(req.Findings(), isUnknownMember)
+}
+
+// compareWanted adds a wanted config to its list, unless the link has it or the service ignores it.
 func (c *configComparison) compareWanted(name, wanted string) {
 	value, readable := c.existingValue(name)
 	switch {
+	case isIgnored(name):
 	case readable && sameConfigValue(name, value, wanted):
 	case !c.opts.Literal && text.Unresolved(wanted):
 		c.Unresolved = append(c.Unresolved, name)
@@ -121,6 +196,8 @@ func (c *configComparison) existingValue(name string) (value string, readable bo
 	key, known := keyOrZero(name)
 	listed := c.existing[name]
 	switch {
+	case key.Sensitive && listed != nil && isDefault(listed): // the value of a secret is hidden, but not its absence
+		return "", true
 	case key.Sensitive, listed == nil && !known, listed != nil && listed.IsSensitive:
 		return "", false
 	case listed == nil:
@@ -144,11 +221,23 @@ func isSet(d *link.LinkConfigData) bool {
 	return d.Source == link.SourceDynamicClusterLink || d.Source == "" && !d.IsDefault && d.Value != nil
 }
 
+// isDefault reports whether a listing shows that nothing has set a config.
+func isDefault(d *link.LinkConfigData) bool {
+	return d.Source == link.SourceDefault || d.IsDefault && !isSet(d)
+}
+
+// isIgnored reports whether the service derives the value of a config, and ignores that of a request.
+func isIgnored(name string) bool {
+	key, _ := keyOrZero(name)
+	remark := remarkOf(key)
+	return remark != nil && remark.rule == ruleReadOnlyKey
+}
+
 // isUnwanted reports whether an existing config is to be reset. Those that the service sets by itself are not, nor are
 // those that it may set: configs with unknown names.
 func (c *configComparison) isUnwanted(name string) bool {
 	key, known := keyOrZero(name)
-	ofService := !known || key.Category == link.CategoryInternal || key.Category == link.CategoryPseudo || name == "link.prefix"
+	ofService := !known || key.Category == link.CategoryInternal || isIgnored(name)
 	wanted := c.wanted[name]
 	switch {
 	case ofService, !isSet(c.existing[name]), wanted != nil && !wanted.Null, wanted == nil && c.opts.Partial:
@@ -166,8 +255,15 @@ func (c *configComparison) addChange(list *[]link.ConfigChange, change link.Conf
 	*list = append(*list, change)
 }
 
-// current returns the existing half.
-func (c *configComparison) current() *Current {
+func namesOf(changes []link.ConfigChange) (names []string) {
+	for _, change := range changes {
+		names = append(names, change.Name)
+	}
+	return names
+}
+
+// check returns the problems of changes to the existing half. The unsent configs may have any value.
+func (c *configComparison) check(changes, unsent []link.ConfigChange) Problems {
 	current := &Current{}
 	for _, name := range slices.Sorted(maps.Keys(c.existing)) {
 		if isSet(c.existing[name]) {
@@ -175,23 +271,34 @@ func (c *configComparison) current() *Current {
 			current.Configs = append(current.Configs, link.Config{Name: name, Value: link.NewSecret(value), Null: !readable})
 		}
 	}
-	unknown := slices.Clone(c.Unresolved)
-	for _, change := range c.Hidden {
-		unknown = append(unknown, change.Name)
-	}
-	current.Unknown = strings.Join(unknown, ",")
-	return current
+	current.Unknown = strings.Join(slices.Concat(c.Unresolved, namesOf(unsent)), ",")
+	return alter(current, changes, &Options{Edition: c.opts.Edition, Literal: c.opts.Literal})
 }
 
 // removeRejected moves the changes that the service would reject to Fixed and Invalid, and reports whether there
 // were any.
 func (c *configComparison) removeRejected() bool {
 	changes := c.Changes()
+	problems := slices.DeleteFunc(c.check(changes, c.Hidden), func(p Problem) bool { return p.Severity != SeverityError && !needsNewLink(&p) })
+	isRejected := c.rejectBlamed(problems, changes)
+	c.Set = slices.DeleteFunc(c.Set, isRejected)
+	c.Reset = slices.DeleteFunc(c.Reset, isRejected)
+	return len(c.Set)+len(c.Reset) < len(changes)
+}
+
+// removeRejectedHidden moves the hidden configs to Invalid that the service would reject together with the changes,
+// which it accepts by themselves.
+func (c *configComparison) removeRejectedHidden() {
+	if len(c.Hidden) > 0 {
+		problems := onlyErrors(c.check(slices.Concat(c.Hidden, c.Changes()), nil))
+		c.Hidden = slices.DeleteFunc(c.Hidden, c.rejectBlamed(problems, c.Hidden))
+	}
+}
+
+// rejectBlamed rejects each change for the first problem that it is blamed for.
+func (c *configComparison) rejectBlamed(problems Problems, changes []link.ConfigChange) (isRejected func(link.ConfigChange) bool) {
 	rejected := map[string]bool{}
-	for _, p := range alter(c.current(), changes, &Options{Edition: c.opts.Edition, Literal: c.opts.Literal}) {
-		if p.Severity != SeverityError && !needsNewLink(&p) {
-			continue
-		}
+	for _, p := range problems {
 		for _, change := range blamedChanges(&p, changes) {
 			if !rejected[change.Name] {
 				rejected[change.Name] = true
@@ -199,26 +306,24 @@ func (c *configComparison) removeRejected() bool {
 			}
 		}
 	}
-
-	isRejected := func(change link.ConfigChange) bool { return rejected[change.Name] }
-	c.Set = slices.DeleteFunc(c.Set, isRejected)
-	c.Reset = slices.DeleteFunc(c.Reset, isRejected)
-	return len(rejected) > 0
+	return func(change link.ConfigChange) bool { return rejected[change.Name] }
 }
 
 // blamedChanges returns the change that a problem points at, or all of them if it points at none.
 func blamedChanges(p *Problem, changes []link.ConfigChange) []link.ConfigChange {
-	rest := strings.TrimPrefix(string(p.Pointer), string(link.ChangesPointer)+"/")
-	number, _, _ := strings.Cut(rest, "/")
-	i, err := strconv.Atoi(number)
-	if err != nil || i >= len(changes) {
+	i, found := entryOf(p.Pointer, link.ChangesPointer)
+	if !found || i >= len(changes) {
 		return changes
 	}
 	return changes[i : i+1]
 }
 
 func needsNewLink(p *Problem) bool {
-	return p.Code == ruleImmutable.Code || p.Code == ruleImmutableLikely.Code || p.Code == ruleAlterReadOnly.Code
+	switch p.Code {
+	case ruleImmutable.Code, ruleImmutableLikely.Code, ruleImmutablePrefix.Code, ruleAlterReadOnly.Code:
+		return true
+	}
+	return false
 }
 
 func (c *configComparison) reject(change link.ConfigChange, p Problem) {
@@ -235,7 +340,7 @@ func (c *configComparison) reject(change link.ConfigChange, p Problem) {
 		return
 	}
 
-	p.Key = change.Name
+	p.Key = shownKey(change.Name)
 	p.Pointer, p.Offset = link.ConfigsPointer, 0
 	if wanted := c.wanted[change.Name]; wanted != nil {
 		p.Pointer, p.Offset = wanted.ValuePointer(), wanted.ValueOffset
@@ -281,6 +386,21 @@ func (c *configComparison) removeSyncsWithoutFilters() bool {
 		return true
 	})
 	return len(c.Set) < before
+}
+
+// keepFilters notes the wanted filters of the syncs that the changes switch off, if the link has them already.
+func (c *configComparison) keepFilters() {
+	for _, change := range c.Changes() {
+		filters, isSync := filtersOfSync[change.Name]
+		if !isSync || text.EqualFold(change.Value.Reveal(), "true") || c.wanted[filters] == nil {
+			continue
+		}
+		value, readable := c.existingValue(filters)
+		wanted := text.Trim(c.wanted[filters].Value.Reveal())
+		if readable && value != "" && sameConfigValue(filters, value, wanted) {
+			c.kept = append(c.kept, link.SetConfig(filters, value))
+		}
+	}
 }
 
 // unorderedLists are the lists whose order has no effect.

@@ -110,6 +110,9 @@ func TestCompare(t *testing.T) {
 		{name: "the same if it is listed", existing: pairs{"link.mode", "BIDIRECTIONAL", "remote.link.connection.mode", "OUTBOUND"}, wanted: pairs{"link.mode", "BIDIRECTIONAL", "remote.link.connection.mode", "INBOUND"}, want: "fixed remote.link.connection.mode"},
 		{name: "read-only in the edition", wanted: pairs{"request.timeout.ms", "60000"}, opts: validate.CompareOptions{Edition: link.Edition{Product: link.Cloud}}, want: "fixed request.timeout.ms"},
 		{name: "a secret", existing: pairs{"sasl.jaas.config", ""}, wanted: pairs{"sasl.jaas.config", plainLogin}, want: "hidden sasl.jaas.config"},
+		{name: "an invalid secret", existing: pairs{"sasl.jaas.config", ""}, wanted: pairs{"sasl.jaas.config", "[redacted]"}, opts: validate.CompareOptions{Literal: true}, want: "invalid sasl.jaas.config"},
+		{name: "another prefix", existing: pairs{"cluster.link.prefix", "a."}, wanted: pairs{"cluster.link.prefix", "b."}, want: "fixed cluster.link.prefix"},
+		{name: "a config that the service ignores", wanted: pairs{"link.prefix", "a."}},
 		{name: "an unknown key", wanted: pairs{"my.password", "x"}, want: "hidden my.password"},
 		{name: "a secret from a variable", wanted: pairs{"sasl.jaas.config", "${LOGIN}"}, want: "unresolved sasl.jaas.config"},
 		{name: "a literal dollar sign", wanted: pairs{"client.id", "a$HOME"}, opts: validate.CompareOptions{Literal: true}, want: "set client.id"},
@@ -217,4 +220,52 @@ func TestCompareConverges(t *testing.T) {
 			t.Fatalf("after %q there are %q", listsOf(d), listsOf(again))
 		}
 	})
+}
+
+// The configs that were not read are not unwanted.
+func TestCompareResetsNothingThatWasNotRead(t *testing.T) {
+	existing := listedConfigs("acl.sync.ms", "7000", "sasl.jaas.config", "")
+	const unresolved = "unresolved acl.sync.ms, unresolved sasl.jaas.config"
+	for name, c := range map[string]struct{ body, want string }{
+		"a comma is missing":     {`{"configs":[{"name":"client.id","value":"a"}{"name":"acl.sync.ms","value":"7000"}]}`, "invalid "},
+		"the file is cut off":    {`{"configs":[{"name":"client.id","value":"a"},`, "invalid "},
+		"the file is empty":      {``, "invalid "},
+		"configs is an object":   {`{"configs":{"acl.sync.ms":"7000"}}`, unresolved + ", invalid "},
+		"configs is misspelt":    {`{"config":[{"name":"acl.sync.ms","value":"7000"}]}`, unresolved},
+		"a key is a member":      {`{"acl.sync.ms":"7000","configs":[{"name":"client.id","value":"a"}]}`, "set client.id, " + unresolved},
+		"a value is a number":    {`{"configs":[{"name":"acl.sync.ms","value":8000}]}`, "unresolved sasl.jaas.config, invalid acl.sync.ms"},
+		"a value is missing":     {`{"configs":[{"name":"acl.sync.ms"}]}`, "unresolved sasl.jaas.config, invalid acl.sync.ms"},
+		"a name is missing":      {`{"configs":[{"value":"7000"}]}`, unresolved + ", invalid "},
+		"a name has its value":   {`{"configs":[{"name":"acl.sync.ms=7000","value":""}]}`, unresolved + ", invalid "},
+		"another member is read": {`{"link_name":"dr","configs":[{"name":"acl.sync.ms","value":"7000"}]}`, "reset sasl.jaas.config"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			d := validate.Compare(existing, link.DecodeCreateRequest([]byte(c.body)), nil)
+			if got := strings.Join(listsOf(d), ", "); got != c.want {
+				t.Errorf("got %q, want %q", got, c.want)
+			}
+		})
+	}
+}
+
+// A listing hides the value of a secret, but shows whether it is set.
+func TestCompareTellsAbsentFromHidden(t *testing.T) {
+	for name, c := range map[string]struct {
+		listed link.LinkConfigData
+		want   string
+	}{
+		"not set":                   {link.LinkConfigData{Source: link.SourceDefault, IsDefault: true}, "set"},
+		"not set, without a source": {link.LinkConfigData{IsDefault: true}, "set"},
+		"not set, without the flag": {link.LinkConfigData{Source: link.SourceDefault}, "set"},
+		"set":                       {link.LinkConfigData{Source: link.SourceDynamicClusterLink}, "hidden"},
+		"neither is listed":         {link.LinkConfigData{}, "hidden"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			c.listed.Name, c.listed.IsSensitive = "sasl.jaas.config", true
+			d := validate.Compare([]link.LinkConfigData{c.listed}, link.NewCreateRequest("sasl.jaas.config", plainLogin), nil)
+			if got := listsOf(d); !slices.Equal(got, []string{c.want + " sasl.jaas.config"}) {
+				t.Errorf("got %q", got)
+			}
+		})
+	}
 }

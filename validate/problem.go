@@ -109,8 +109,11 @@ func (p *Problem) Error() string {
 }
 
 // Is reports whether target is a *Problem with the same code and, if it has one, the
-// same pointer.
+// same pointer. A problem whose severity is error also matches [ErrInvalid].
 func (p *Problem) Is(target error) bool {
+	if target == ErrInvalid {
+		return p.Severity == SeverityError
+	}
 	t, ok := target.(*Problem)
 	return ok && t.Code == p.Code && (t.Pointer == "" || t.Pointer == p.Pointer)
 }
@@ -125,14 +128,19 @@ func (ps Problems) Valid() bool {
 
 // Err returns an [*Error] with the problems whose severity is error, or nil if there are none.
 func (ps Problems) Err() error {
-	errs := slices.DeleteFunc(slices.Clone(ps), func(p Problem) bool { return p.Severity != SeverityError })
+	errs := onlyErrors(ps)
 	if len(errs) == 0 {
 		return nil
 	}
 	return &Error{errs}
 }
 
-// ErrInvalid matches every error of [Problems.Err].
+// onlyErrors returns the problems whose severity is error, in a new slice.
+func onlyErrors(ps Problems) Problems {
+	return slices.DeleteFunc(slices.Clone(ps), func(p Problem) bool { return p.Severity != SeverityError })
+}
+
+// ErrInvalid matches every error of [Problems.Err], also as a *multierror.Error.
 var ErrInvalid = errors.New("validate: invalid")
 
 // Error has all errors of a request. It matches [ErrInvalid] and each of its problems,

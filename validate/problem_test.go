@@ -34,7 +34,7 @@ func TestProblems(t *testing.T) {
 		t.Errorf("%+v", e)
 	}
 	var m *multierror.Error
-	if !errors.As(err, &m) || m.Error() != want || len(m.Errors) != 2 {
+	if !errors.As(err, &m) || m.Error() != want || len(m.Errors) != 2 || !errors.Is(m, ErrInvalid) || errors.Is(&Problem{Severity: SeverityWarning}, ErrInvalid) {
 		t.Errorf("%v", m)
 	}
 	var p *Problem

@@ -32,11 +32,14 @@ func (p *planner) planConfigs(item *reader.Item) bool {
 		return true
 	}
 	d := validate.Compare(existing, item.Request, nil)
+	acceptHidden(item, d, existing)
 	isWanted := func(change link.ConfigChange) bool { return change.Operation == link.OperationSet }
 
-	changes := d.Set
-	if slices.ContainsFunc(d.Set, changesConnection) { // the old login may not work with it
-		changes = slices.Concat(changes, slices.DeleteFunc(slices.Clone(d.Hidden), isUnknownKey), unresolvedSecrets(item, d))
+	changes := slices.DeleteFunc(d.Changes(), func(change link.ConfigChange) bool { return !isWanted(change) })
+	unresolved := unresolvedSecrets(item, d)
+	isLacking := func(secret link.ConfigChange) bool { return isListedAsDefault(existing, secret.Name) }
+	if slices.ContainsFunc(changes, changesConnection) || slices.ContainsFunc(unresolved, isLacking) { // the old login may not work with it
+		changes = slices.Concat(changes, slices.DeleteFunc(slices.Clone(d.Hidden), isUnknownKey), unresolved)
 	}
 	p.reportUncompared(item, d, changes)
 	p.reportUnwanted(item, existing, slices.DeleteFunc(slices.Concat(d.Reset, d.Fixed), isWanted))
@@ -84,12 +87,38 @@ func isUnknownKey(change link.ConfigChange) bool {
 // unresolvedSecrets returns the secrets that a definition has expressions for. A script reads them from variables.
 func unresolvedSecrets(item *reader.Item, d *validate.Difference) (changes []link.ConfigChange) {
 	for _, name := range d.Unresolved {
-		if key, known := link.LookupKey(name); known && key.Sensitive {
-			value, _ := item.Request.Value(name)
+		if value, wanted := item.Request.Value(name); wanted && isSecret(name) {
 			changes = append(changes, link.SetConfig(name, value))
 		}
 	}
 	return changes
+}
+
+func isSecret(name string) bool {
+	key, known := link.LookupKey(name)
+	return known && key.Sensitive
+}
+
+// isListedAsDefault reports whether a listing shows that a config is not set, which it also does for a secret.
+func isListedAsDefault(existing []link.LinkConfigData, name string) bool {
+	return slices.ContainsFunc(existing, func(d link.LinkConfigData) bool {
+		return d.Name == name && (d.IsDefault || d.Source == link.SourceDefault)
+	})
+}
+
+// acceptHidden moves the configs that can't be compared from Invalid back to Hidden. A script reads their values from
+// variables, so a plan does not depend on those in the definition.
+func acceptHidden(item *reader.Item, d *validate.Difference, existing []link.LinkConfigData) {
+	d.Invalid = slices.DeleteFunc(d.Invalid, func(problem validate.Problem) bool {
+		name := problem.Key
+		value, wanted := item.Request.Value(name)
+		listedAsSecret := slices.ContainsFunc(existing, func(d link.LinkConfigData) bool { return d.Name == name && d.IsSensitive })
+		hidden := wanted && (isSecret(name) || listedAsSecret) && !isListedAsDefault(existing, name)
+		if hidden {
+			d.Hidden = append(d.Hidden, link.SetConfig(name, value))
+		}
+		return hidden
+	})
 }
 
 // reportUncompared reports the wanted configs that may differ, but are not among the changes.
@@ -103,8 +132,8 @@ func (p *planner) reportUncompared(item *reader.Item, d *validate.Difference, ch
 		}
 	}
 	for _, name := range d.Unresolved {
-		switch value, _ := item.Request.Value(name); {
-		case isSent(name):
+		switch value, wanted := item.Request.Value(name); {
+		case isSent(name), !wanted:
 		case text.Unresolved(value):
 			p.add(codeUnresolved, validate.SeverityInfo, item.Name, "", shownName(name)+" is not compared: the definition has an expression instead of a value", cureUnresolved)
 		case slices.ContainsFunc(filterOf, func(sync [2]string) bool { return sync[0] == name }):
@@ -113,7 +142,8 @@ func (p *planner) reportUncompared(item *reader.Item, d *validate.Difference, ch
 			p.add(codeNotCompared, validate.SeverityInfo, item.Name, "", name+" is not compared: the listing does not show it", "")
 		}
 	}
-	if item.Unknown() == "*" {
+	isMisread := func(problem validate.Problem) bool { return problem.Key == "" }
+	if item.Unknown() == "*" || slices.ContainsFunc(d.Invalid, isMisread) {
 		p.add(codeUnresolved, validate.SeverityInfo, item.Name, "", "a part of the definition was not read, so it is not compared", "Run linkctl check to see which part.")
 	}
 }
@@ -147,13 +177,13 @@ func (p *planner) checkChanges(item *reader.Item, d *validate.Difference, change
 			p.add(codeInvalid, validate.SeverityError, item.Name, "", "bootstrap.servers is empty in the definition, and the link can't connect without an address",
 				"Add the address of the other cluster to the definition.")
 		}
-		if change.Name != prefixKey {
-			continue
-		}
-		if n := p.liveMirrors(item.Name); n > 0 {
-			p.add(codeInvalid, validate.SeverityError, item.Name, "", fmt.Sprintf("cluster.link.prefix can't change while the link has mirror topics that are not STOPPED: %d", n),
-				"Keep the prefix, or create another link with the new one.")
-		}
+	}
+	newPrefix := slices.ContainsFunc(d.Fixed, func(change link.ConfigChange) bool {
+		return change.Name == prefixKey && change.Operation == link.OperationSet
+	})
+	if n := p.liveMirrors(item.Name); newPrefix && n > 0 {
+		p.add(codeInvalid, validate.SeverityError, item.Name, "", fmt.Sprintf("cluster.link.prefix can't change while the link has mirror topics that are not STOPPED: %d", n),
+			"Keep the prefix, or create another link with the new one.")
 	}
 	return len(p.findings) == before
 }
