@@ -123,31 +123,65 @@ func checkOperations(changes []link.ConfigChange) error {
 	return nil
 }
 
+// applyChanges returns the configs after the changes. A config keeps the place of its first entry, unless it was
+// deleted meanwhile.
 func applyChanges(configs []link.Config, changes []link.ConfigChange) []link.Config {
-	before, after := Link{Configs: configs}, Link{Configs: slices.Clone(configs)}
-	drop := func(name string) {
-		after.Configs = slices.DeleteFunc(after.Configs, func(c link.Config) bool { return c.Name == name || shownName(c.Name) == name })
+	entries := slices.Clone(configs)
+	places := map[string][]int{} // of the entries of each name, also as it is shown
+	for i := range entries {
+		name := entries[i].Name
+		places[name] = append(places[name], i)
+		if shown := shownName(name); shown != name {
+			places[shown] = append(places[shown], i)
+		}
 	}
-	set := map[string]bool{}
+
+	dropped, set := map[int]bool{}, map[string]bool{}
+	drop := func(name string) {
+		for _, i := range places[name] {
+			dropped[i] = true
+		}
+		delete(places, name)
+	}
 	for _, ch := range changes {
 		if isReadOnly(ch.Name) {
 			continue
 		}
-		if set[ch.Name] = !strings.EqualFold(string(ch.Operation), string(link.OperationDelete)); set[ch.Name] {
-			after.Configs = setConfig(after.Configs, newConfig(ch.Name, ch.Value, ch.Null, 0))
-		} else {
-			drop(ch.Name)
+		earlier := places[ch.Name]
+		drop(ch.Name)
+		set[ch.Name] = !strings.EqualFold(string(ch.Operation), string(link.OperationDelete))
+		if !set[ch.Name] {
+			continue
 		}
+
+		place := len(entries)
+		if len(earlier) > 0 {
+			place = earlier[0]
+		} else {
+			entries = append(entries, link.Config{})
+		}
+		entries[place] = newConfig(ch.Name, ch.Value, ch.Null, 0)
+		places[ch.Name] = []int{place}
+		delete(dropped, place)
 	}
+
+	before := Link{Configs: configs}
 	for _, f := range features {
-		if before.isTrue(f.enable) && !after.isTrue(f.enable) && !set[f.filters] {
+		enabled := places[f.enable]
+		staysOn := len(enabled) > 0 && strings.EqualFold(strings.TrimSpace(entries[enabled[len(enabled)-1]].Value.Reveal()), "true")
+		if before.isTrue(f.enable) && !staysOn && !set[f.filters] {
 			drop(f.filters)
 		}
 	}
-	for i := range after.Configs {
-		after.Configs[i].Index = i
+
+	after := entries[:0]
+	for i, config := range entries {
+		if !dropped[i] {
+			config.Index = len(after)
+			after = append(after, config)
+		}
 	}
-	return after.Configs
+	return after
 }
 
 // setConfig puts entry in the place of the first entry with its name, and removes the others.
