@@ -2,20 +2,26 @@
 // mirror topic and a link task, the events that each state accepts, and the duties of
 // the host.
 //
+// Most programs need ten names:
+//
+//   - [MirrorState] and [HalfState] are all that is stored about a mirror topic and a link half.
+//   - [StepMirror] and [StepLink] are pure functions that apply an event to them. They return the
+//     next state and a [Verdict].
+//   - [MirrorDuties] returns what the host must do in a state, and [DisplayMirror] the status that
+//     the API shows.
+//   - A [Machine] keeps a state in memory, and calls [Hooks] around each transition.
+//   - [Plan] finds the steps on both halves that lead to a goal.
+//
+// # Tables and events
+//
 // A machine is a [Table]: states, events and, for every pair of them, a list of
 // [Outcome] values in guard order, each with its source and its confidence. [Mirror],
-// [Link] and [Task] return the three machines.
+// [Link] and [Task] return the three machines; [StepTask] is the step of a task.
 //
-// [StepMirror], [StepLink] and [StepTask] apply an event to the stored state; they are
-// pure functions. A verb such as promote is a request: it is accepted or rejected at
-// once, and the status changes later, when the host reports events. Until then the host
-// has duties, which [MirrorDuties] derives from the stored state. [DisplayMirror]
-// derives the status that the API shows from the stored status and the state of the
-// link.
-//
-// A [TransitionError] has the reason for a rejection and the events that are possible
-// instead. [Plan] finds the shortest sequence of steps on both halves that leads to a
-// goal.
+// A verb such as promote is a request: it is accepted or rejected at once, and the
+// status changes later, when the host has done its duties and reports events. A
+// [TransitionError] has the reason for a rejection and the events that are possible
+// instead.
 //
 // # Two halves
 //

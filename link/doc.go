@@ -1,6 +1,17 @@
 // Package link is the vocabulary of Kafka cluster links: names, ids and config keys of
 // links, and the requests and answers of the API.
 //
+// Most programs need ten names:
+//
+//   - [CreateRequest] is the body of "create a cluster link", and [Config] one of its configs.
+//     [NewCreateRequest] builds one, and [DecodeCreateRequest] reads one.
+//   - [CreateRequest.Findings] returns the syntax and type errors of what was read.
+//   - [CreateRequest.AppendJSON] writes the body to send. Printing and json.Marshal hide its secrets.
+//   - [LookupKey] describes a config key.
+//   - [List], [LinkData] and [MirrorData] are the answers that list links and mirror topics.
+//
+// # The other names
+//
 //   - Names: [ID] is the id of a link; [CheckName], [CheckTopic] and [CheckClusterID]
 //     say why a string is not a name.
 //   - States and roles are string types, spelled as in the API: [Mode],
@@ -9,8 +20,8 @@
 //     [Verb]. Unknown values survive reading and writing; the method Known reports
 //     whether this package knows a value.
 //   - Config keys: [Keys], [LookupKey] and [SuggestKey] use one table.
-//   - Requests: [DecodeCreateRequest] and similar functions read a body. Each syntax or type error
-//     in it is a [Finding] with a [Pointer] and an offset. [CreateRequest.AppendJSON] writes a body.
+//   - Other requests: [AlterConfigsRequest], [CreateMirrorRequest] and [AlterMirrorsRequest] are read and
+//     written in the same way. Each [Finding] has a [Pointer] and an offset.
 //   - A [Secret] is never printed.
 //   - Each row of a table has a [Source], the evidence for it, and a [Confidence]. fsm/SOURCES.md lists the
 //     documents that a source cites.
