@@ -13,8 +13,8 @@ func (r *CreateRequest) AppendJSON(dst []byte) []byte {
 
 // MarshalJSON implements [encoding/json.Marshaler] for logs and reports: it is like
 // [CreateRequest.AppendJSON], but with "[redacted]" as the value of every key that is
-// sensitive or unknown, and for the login in an address. So DON'T SEND THE RESULT:
-// package validate reports it, and package store rejects it. The error is always nil.
+// sensitive or unknown, and for secrets within a value, as in [Config.String]. So
+// DON'T SEND THE RESULT: package validate reports it, and package store rejects it. The error is always nil.
 func (r CreateRequest) MarshalJSON() ([]byte, error) {
 	return r.appendJSON(nil, (*Config).shown), nil
 }

@@ -29,7 +29,8 @@ type CreateRequest struct {
 }
 
 // Config is one entry of configs. Printing it with fmt, slog or JSON shows the value only if
-// the key is known and not sensitive.
+// the key is known and not sensitive. A struct that embeds a Config gets these methods, and
+// so prints and encodes only the Config: give the field a name to keep the other fields.
 type Config struct {
 	_ struct{}
 
@@ -179,7 +180,8 @@ func (r *CreateRequest) Clone() *CreateRequest {
 func (r *CreateRequest) SetFindings(list []Finding) { r.found = slices.Clone(list) }
 
 // String returns the name and the value, with "[redacted]" for the value of a key that
-// is sensitive or unknown, for a value with a part such as "password=", and for the login in an address.
+// is sensitive or unknown, for a value with a part such as "password=", and for the login and the
+// values of the query in an address.
 func (c Config) String() string { return c.Name + "=" + c.shown() }
 
 // shown returns the value as it may be printed.
@@ -187,28 +189,10 @@ func (c *Config) shown() string {
 	if c.Null {
 		return "null"
 	}
-	if k, ok := LookupKey(c.Name); ok && !k.Sensitive && !containsSecret(c.Value.Reveal()) {
-		return userinfo.Hide(c.Value.Reveal())
+	if k, ok := LookupKey(c.Name); ok && !k.Sensitive {
+		return userinfo.Conceal(c.Value.Reveal())
 	}
 	return redacted
-}
-
-// secretEndings are the ends of names whose values are secrets.
-var secretEndings = []string{"password", "passwd", "secret", "token", "apikey", "api_key", "api.key", "keystore.key", "jaas.config"}
-
-// containsSecret reports whether the value of a key that is not sensitive has a secret in it: in the query of
-// an address, or in a line that ran into it.
-func containsSecret(value string) bool {
-	if strings.Contains(value, "PRIVATE KEY-----") {
-		return true
-	}
-	for name, rest, found := strings.Cut(value, "="); found; name, rest, found = strings.Cut(rest, "=") {
-		name = strings.ToLower(strings.TrimSpace(name))
-		if slices.ContainsFunc(secretEndings, func(end string) bool { return strings.HasSuffix(name, end) }) {
-			return true
-		}
-	}
-	return false
 }
 
 // revealed returns the value as the service reads it.

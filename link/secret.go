@@ -4,10 +4,12 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
+
+	"github.com/clusterlink-go/clusterlink/internal/userinfo"
 )
 
 // redacted is the text that a [Secret] prints.
-const redacted = "[redacted]"
+const redacted = userinfo.Redacted
 
 // Secret is a string that is never printed: fmt with any verb, JSON, text encoding,
 // slog and errors show "[redacted]". Only [Secret.Reveal] returns the string. The zero

@@ -23,7 +23,8 @@ type ExportOptions struct {
 	_ struct{}
 
 	// Sealed includes secrets in their sealed form, for a cluster of the same id with
-	// the same keys. Secrets that are stored unencrypted are never exported.
+	// the same keys. Secrets that are stored unencrypted are never exported. But a secret within the
+	// value of a key that is not sensitive, such as the login or the query of an address, always is.
 	Sealed bool
 }
 

@@ -30,6 +30,9 @@ var ErrSealed = errors.New("store: sealed")
 // mode, remote cluster and unencrypted configs (such as addresses and
 // security.protocol) are the same. Unencrypted secrets are rejected.
 //
+// Only the values of sensitive and unknown keys are sealed. A secret within another value, such as
+// the login or the query of an address, is stored unencrypted, exported, and listed by the API.
+//
 // It does not detect that a whole record, or a secret for the same connection, was
 // replaced by an older one, that a secret was removed, or that something changed on which
 // no secret depends, such as the state of the link.

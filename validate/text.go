@@ -15,12 +15,10 @@ const shownLength = 60
 
 // show returns a value for a message: in quotes, shortened, and hidden if it may contain a secret.
 func show(value string) string {
-	if plain := userinfo.Replace(value, ""); mayHoldSecret(plain) {
+	if mayHoldSecret(userinfo.Replace(value, "")) {
 		return notShown
-	} else if len(plain) < len(value) {
-		value = userinfo.Hide(value)
 	}
-	value = text.Clip(value, shownLength)
+	value = text.Clip(userinfo.HideAddresses(value), shownLength)
 	if link.PlainName(value) {
 		return `"` + value + `"` // strconv.Quote takes longer
 	}
@@ -29,7 +27,7 @@ func show(value string) string {
 
 // showItem returns an item of a list for a message. A password with a comma is in several items.
 func showItem(list, item string) string {
-	if !strings.Contains(userinfo.Replace(list, ""), userinfo.Replace(item, "")) {
+	if !strings.Contains(userinfo.Conceal(list), userinfo.Conceal(item)) {
 		return notShown
 	}
 	return show(item)
@@ -37,7 +35,7 @@ func showItem(list, item string) string {
 
 // mayHoldSecret reports whether a value may contain a secret, although its key is not sensitive.
 func mayHoldSecret(value string) bool {
-	if strings.ContainsAny(value, "=@\n\r") || len(value) > 8*shownLength {
+	if strings.ContainsAny(value, "=@\n\r") || len(value) > 8*shownLength || userinfo.NamesSecret(value) {
 		return true
 	}
 	lower := strings.ToLower(value)

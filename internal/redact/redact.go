@@ -289,7 +289,10 @@ func isHarmless(key, text string) bool {
 		return true
 	}
 	kind, text := secrecyOf(key), Filled(text)
-	if kind < plainKey || len(text) > MaxShown {
+	if kind < plainKey || len(text) > MaxShown || userinfo.NamesSecret(text) {
+		return false
+	}
+	if _, isConfig := link.LookupKey(key); isConfig && userinfo.HideAddresses(text) != text { // the queries of the API are no secret
 		return false
 	}
 	if strings.HasPrefix(strings.TrimSpace(text), "{") && jsontext.Value(text).IsValid() {

@@ -1,5 +1,6 @@
-// Package userinfo finds user names and passwords in addresses, as in
-// https://user:password@proxy.example.com, so that the rest of such a value can be printed.
+// Package userinfo decides what is a secret inside a value, so that the rest can be printed: the
+// login of an address, as in https://user:password@proxy.example.com, its query, and the value
+// of a name such as password.
 //
 // Its functions are pure and safe for concurrent use.
 package userinfo
@@ -55,7 +56,7 @@ func login(address string, afterScheme bool) int {
 }
 
 // Hide replaces each login in a text, so that the text can be printed.
-func Hide(text string) string { return Replace(text, "[redacted]@") }
+func Hide(text string) string { return Replace(text, Redacted+"@") }
 
 // Replace replaces each login in a text, with the @ after it.
 func Replace(text, by string) string {

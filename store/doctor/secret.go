@@ -9,19 +9,14 @@ import (
 )
 
 const (
-	redacted = "[redacted]"
-	// secretName matches names such as password, client_secret or ssl.keystore.key.
-	secretName = `[\w.-]*(?:password|passwd|passphrase|pwd|secret|token|credentials?|assertion|(?:api|secret|access|private)[._-]?key|keystore\.key|user\.info)`
+	redacted = userinfo.Redacted
 	// quotedValue matches a value in quotes, which may be escaped; anyValue also one that ends at a space.
 	quotedValue = `\\".*?\\"|"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'|'[^']*'`
 	anyValue    = quotedValue + `|\S*[^\s;]`
 )
 
 var (
-	// query matches the parameters, the query and the fragment of an address, and parameter one value in them. The
-	// padding of Base64 does not make a name of what is before it.
-	query     = regexp.MustCompile(`(://[^\s?#;"']*[?#;])([^"]*[^\s"'])`)
-	parameter = regexp.MustCompile(`(^|[&;#])(?:([\w.%-]+=)[^&;#=][^&;#]*|[^&;#]+)`)
+	secretName = userinfo.SecretNamePattern()
 	// invalidValue matches Kafka's message about a value of a config (ConfigException).
 	invalidValue = regexp.MustCompile(`(?s)(Invalid value )(.*?)( for configuration )([\w.-]*\w)`)
 
@@ -42,13 +37,8 @@ var (
 	}
 )
 
-// hideInValue returns the value of a config without the logins and the queries of its addresses.
-func hideInValue(value string) string {
-	return query.ReplaceAllStringFunc(userinfo.Hide(value), func(address string) string {
-		parts := query.FindStringSubmatch(address)
-		return parts[1] + parameter.ReplaceAllString(parts[2], "${1}${2}"+redacted)
-	})
-}
+// hideInValue returns the value of a config without the secrets in it.
+func hideInValue(value string) string { return userinfo.Conceal(value) }
 
 // hideInMessage returns the message of a server or a tool without the secrets that it quotes.
 func hideInMessage(message string) string {
@@ -65,7 +55,7 @@ func hideInMessage(message string) string {
 
 	words := strings.Split(message, " ") // an address ends at a space, so that the rest stays readable
 	for i := range words {
-		words[i] = hideInValue(words[i])
+		words[i] = userinfo.HideAddresses(words[i])
 	}
 	return strings.Join(words, " ")
 }

@@ -13,9 +13,11 @@ import (
 	"iter"
 	"net/url"
 	"regexp"
+	"slices"
 	"strings"
 	"sync"
 
+	"github.com/clusterlink-go/clusterlink/internal/topicconfig"
 	"github.com/clusterlink-go/clusterlink/internal/userinfo"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
@@ -184,8 +186,8 @@ func matches(r *link.Route, path string, call *store.Call) bool {
 type Do func(ctx context.Context, call store.Call) store.Reply
 
 // Record returns a Do that writes each call and its answer to w, in the order of the
-// answers. Secrets in requests are replaced, and logins in the addresses that answers have. After an error of w, it stops recording, but
-// still handles calls.
+// answers. Secrets are replaced in both, also within a value, as in [link.Config.String].
+// After an error of w, it stops recording, but still handles calls.
 func Record(w io.Writer, do Do) Do {
 	var mu sync.Mutex
 	var broken error
@@ -195,7 +197,7 @@ func Record(w io.Writer, do Do) Do {
 			call.To = io.MultiWriter(call.To, &streamed)
 		}
 		reply := do(ctx, call)
-		l := Line{Call: call, Status: reply.Status, Answer: withoutLogins(append(streamed.Bytes(), reply.Body...))}
+		l := Line{Call: call, Status: reply.Status, Answer: withoutSecrets(append(streamed.Bytes(), reply.Body...))}
 		l.Call.Body = masked(&call)
 		mu.Lock()
 		defer mu.Unlock()
@@ -207,21 +209,22 @@ func Record(w io.Writer, do Do) Do {
 }
 
 // configValue matches the value of a config in an answer.
-var configValue = regexp.MustCompile(`"value":"(?:[^"\\]|\\.)*"`)
+var configValue = regexp.MustCompile(`("value"\s*:\s*)("(?:[^"\\]|\\.)*")`)
 
-// withoutLogins replaces the logins in the values of configs.
-func withoutLogins(answer []byte) []byte {
+// withoutSecrets replaces the secrets within the values of configs.
+func withoutSecrets(answer []byte) []byte {
 	return configValue.ReplaceAllFunc(answer, func(member []byte) []byte {
-		const name = `"value":`
+		parts := configValue.FindSubmatch(member)
 		var value string
-		if json.Unmarshal(member[len(name):], &value) != nil {
+		if json.Unmarshal(parts[2], &value) != nil {
+			value = string(parts[2]) // a malformed string may have a secret too
+		}
+		shown := userinfo.Conceal(value)
+		if shown == value {
 			return member
 		}
-		if _, _, login := userinfo.Find(value); !login {
-			return member
-		}
-		text, _ := json.Marshal(userinfo.Hide(value))
-		return append([]byte(name), text...)
+		text, _ := json.Marshal(shown) // can't fail for a string
+		return slices.Concat(parts[1], text)
 	})
 }
 
@@ -244,6 +247,8 @@ func masked(call *store.Call) []byte {
 		found = change.Findings()
 		config := link.NewConfig(call.Config, change.Value.Reveal())
 		body, _ = json.Marshal(map[string]string{"value": strings.TrimPrefix(config.String(), call.Config+"=")})
+	case link.OpCreateMirror:
+		return maskedMirror(call.Body)
 	default:
 		return call.Body
 	}
@@ -251,4 +256,24 @@ func masked(call *store.Call) []byte {
 		return nil
 	}
 	return body
+}
+
+// maskedMirror returns the body of "create a mirror topic" without the values of unknown topic configs, which
+// may be secrets, and without the parts that could not be read.
+func maskedMirror(body []byte) []byte {
+	req := link.DecodeCreateMirrorRequest(body)
+	changed := len(req.Findings()) > 0
+	for i := range req.Configs {
+		config := &req.Configs[i]
+		shown := userinfo.Redacted
+		if topicconfig.Known(config.Name) {
+			shown = userinfo.Conceal(config.Value.Reveal())
+		}
+		changed = changed || shown != config.Value.Reveal()
+		config.Value = link.NewSecret(shown)
+	}
+	if !changed {
+		return body
+	}
+	return req.AppendJSON(nil)
 }
