@@ -12,6 +12,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
+	"github.com/jackc/pgx/v5/pgtype"
 
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
@@ -182,14 +183,24 @@ func (s *Store) sendGroup(group []*commit) error {
 func (s *Store) declareCommit(ctx context.Context, conn *pgx.Conn, a *arguments) error {
 	var b pgx.Batch
 	b.Queue(beginWrite)
-	b.Queue(requireDurability)
+
 	// Nothing cancels the transaction, so the server must end it if this process has given up.
-	b.Queue(`select set_config('lock_timeout', $1::text, true), set_config('idle_in_transaction_session_timeout', $1::text, true)`, s.serverTimeout())
+	var own bool
+	b.Queue(s.sql(`select `+hasOwnFunctions+`, (`+requireDurability+`),
+		set_config('lock_timeout', $1::text, true), set_config('idle_in_transaction_session_timeout', $1::text, true)`), s.serverTimeout(),
+	).QueryRow(func(row pgx.Row) error { return row.Scan(&own, nil, nil, nil) })
+
+	// The server plans a cursor each time, so this one has nothing but the call.
 	b.Queue(
-		s.sql(`declare clusterlink no scroll cursor for select unnest(@schema.clusterlink_commit(
-			$1::integer[], $2::bytea[], $3::bigint[], $4::integer[], $5::bytea[], $6::bytea[], '')) where `+hasOwnFunctions),
+		s.sql(`declare clusterlink no scroll cursor for
+			select @schema.clusterlink_commit($1::integer[], $2::bytea[], $3::bigint[], $4::integer[], $5::bytea[], $6::bytea[], '')`),
 		a.conditionEnds, a.conditionKeys, a.conditionRevisions, a.opEnds, a.opKeys, a.opValues)
-	return conn.SendBatch(ctx, &b).Close() // after an error, the pool closes a connection with an open transaction
+
+	err := conn.SendBatch(ctx, &b).Close()
+	if err == nil && !own {
+		return errRenamed
+	}
+	return err // after an error, the pool closes a connection with an open transaction
 }
 
 // serverTimeout returns Options.Timeout as a setting of the server.
@@ -216,17 +227,13 @@ func (s *Store) finishCommit(ctx context.Context, conn *pgx.Conn, commits []*com
 		s.warn("other processes may get no notification of a commit, and find it when they poll", err)
 	}
 
-	rows := results[0].Rows
-	switch {
-	case len(rows) == 0:
-		return errRenamed
-	case len(rows) != len(commits):
-		return fmt.Errorf("%w: pgstore: %d results for %d transactions", kv.ErrUnknownOutcome, len(rows), len(commits))
+	var numbers []int64
+	err = conn.TypeMap().Scan(pgtype.Int8ArrayOID, pgtype.TextFormatCode, results[0].Rows[0][0], &numbers)
+	if err != nil || len(numbers) != len(commits) {
+		return fmt.Errorf("%w: pgstore: the result of %d transactions is %s", kv.ErrUnknownOutcome, len(commits), results[0].Rows[0][0])
 	}
 	for i, c := range commits {
-		if c.result, err = strconv.ParseInt(string(rows[i][0]), 10, 64); err != nil {
-			return fmt.Errorf("%w: pgstore: %v", kv.ErrUnknownOutcome, err)
-		}
+		c.result = numbers[i]
 	}
 	return nil
 }

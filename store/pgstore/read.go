@@ -56,9 +56,9 @@ func (s *Store) read(ctx context.Context, revisions []kv.Revision, query string,
 		}
 	}
 
-	// An empty scan has one row with the id, or none.
+	// An empty scan has one row with the id, or none. If the planner saw the array, it would plan each call anew.
 	rows, err := s.query(ctx, `(
-		select s.key, coalesce(s.revision, 0), s.value from unnest($1::bigint[]) with ordinality w(revision, n)
+		select s.key, coalesce(s.revision, 0), s.value from unnest((select $1::bigint[])) with ordinality w(revision, n)
 		left join lateral @schema.clusterlink_scan('', '', 0, w.revision) s on true order by w.n
 	) union all (`+query+`)`, append([]any{wanted}, args...)...)
 	if err != nil {
@@ -121,18 +121,32 @@ func (s *Store) Scan(ctx context.Context, r kv.Range) (kv.Page, error) {
 		return kv.Page{}, err
 	}
 	wanted := int64(min(r.Limit, math.MaxInt32)) + 1 // one more shows that there is a next page
-	known := s.shown.find(r.At)
-	got, err := s.read(ctx, []kv.Revision{known.revision}, `select * from @schema.clusterlink_scan($2::bytea, $3::bytea, $4::bigint, $5::bigint)`,
-		[]byte(r.From), rangeEnd(r.To), wanted, int64(r.At))
+	got, err := s.scan(ctx, r.At, []byte(r.From), rangeEnd(r.To), wanted)
 	if err != nil {
 		return kv.Page{}, err
-	}
-	if !got.contains(known) {
-		return kv.Page{}, errOtherHistory
 	}
 
 	s.shown.add(got.at.revision, got.at)
 	return kv.Page{Records: got.records[:min(len(got.records), r.Limit)], More: len(got.records) > r.Limit, At: got.at.revision}, nil
+}
+
+// scan reads records at a revision, in the history from which this store has returned it; 0 is the newest.
+func (s *Store) scan(ctx context.Context, at kv.Revision, from, to []byte, wanted int64) (reading, error) {
+	if at == 0 {
+		rows, err := s.query(ctx, `select * from @schema.clusterlink_scan($1::bytea, $2::bytea, $3::bigint, 0)`, from, to, wanted)
+		if err != nil {
+			return reading{}, err
+		}
+		return reading{at: positionOf(rows[0]), records: rows[1:]}, nil
+	}
+
+	known := s.shown.find(at)
+	got, err := s.read(ctx, []kv.Revision{known.revision},
+		`select * from @schema.clusterlink_scan($2::bytea, $3::bytea, $4::bigint, $5::bigint)`, from, to, wanted, int64(at))
+	if err == nil && !got.contains(known) {
+		return reading{}, errOtherHistory
+	}
+	return got, err
 }
 
 // rangeEnd returns the end of a range; for an empty one, bytes after all keys.

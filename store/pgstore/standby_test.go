@@ -66,11 +66,13 @@ func TestCommitIsNotShownBeforeTheStandbyHasIt(t *testing.T) {
 		}
 	}
 	local := func(c *pgxpool.Config) { c.ConnConfig.RuntimeParams["synchronous_commit"] = "local" }
+	limited := func(c *pgxpool.Config) { c.ConnConfig.RuntimeParams["statement_timeout"] = "2500ms" }
 	patient := &pgstore.Options{Timeout: patience}
 	stores := map[string]*pgstore.Store{
 		"the time is up":          openImpatient(t, newPool(t, pg), 3*time.Second),
 		"the pool cancels":        openImpatient(t, newPool(t, pg, cancelling), 3*time.Second),
 		"the default is local":    openImpatient(t, newPool(t, pg, local), 3*time.Second),
+		"statements have a limit": openImpatient(t, newPool(t, pg, limited), 3*time.Second),
 		"the connection breaks":   open(t, newPool(t, pg, remembering), newSchema(), patient),
 		"the store is closed":     open(t, newPool(t, pg), newSchema(), patient),
 		"the caller has given up": open(t, newPool(t, pg), newSchema(), patient),
