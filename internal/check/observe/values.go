@@ -39,13 +39,27 @@ func (v values) addTree(path string, tree any) {
 			}
 		}
 	case []any:
-		v[path+"/length"] = fmt.Sprint(len(node))
+		if !strings.HasPrefix(path, "/state/") {
+			v[path+"/length"] = fmt.Sprint(len(node))
+		}
 		for i, element := range node {
-			v.addTree(fmt.Sprint(path, "/", i), element)
+			v.addTree(path+"/"+elementName(path, i, element), element)
 		}
 	default:
 		v[path] = fmt.Sprint(node)
 	}
+}
+
+// elementName returns the index of an element. In the stored state it returns its name, if it has one, so that one
+// more element does not change the paths of the others.
+func elementName(path string, i int, element any) string {
+	object, _ := element.(map[string]any)
+	for _, member := range []string{"name", "topic"} {
+		if name, ok := object[member].(string); ok && strings.HasPrefix(path, "/state/") {
+			return name
+		}
+	}
+	return fmt.Sprint(i)
 }
 
 // add adds the members that a value has in JSON.
