@@ -3,6 +3,7 @@
 package main
 
 import (
+	"bytes"
 	"fmt"
 
 	"github.com/clusterlink-go/clusterlink/link"
@@ -33,5 +34,13 @@ func playCompare(s *scenario) {
 		seen["/configs/"+name] = "Unresolved"
 	}
 	seen.addProblems("/invalid", d.Invalid)
-	s.print("validate.Compare", fmt.Sprintf("%s has %s, wants %s", w.edition, body, wanted), seen)
+
+	operation := "validate.Compare"
+	switch {
+	case len(link.DecodeCreateRequest(wanted).Findings()) > 0:
+		operation += "+unread"
+	case bytes.Contains(body, []byte("null")):
+		operation += "+null"
+	}
+	s.print(operation, fmt.Sprintf("%s has %s, wants %s", w.edition, body, wanted), seen)
 }

@@ -53,7 +53,12 @@ func (c *cluster) call(call store.Call) bool {
 	seen.addJSON("/body", reply.Body)
 	seen.addError("/error", reply.Err)
 	seen.addProblems("/problems", reply.Problems)
-	c.world.finishStep(string(call.Operation), fmt.Sprintf("%s %s %s %s %v %s", c.id, call.Link, call.Config, call.Topic, call.Query, call.Body), seen)
+
+	operation := string(call.Operation)
+	if c.lostSecrets {
+		operation += "+imported"
+	}
+	c.world.finishStep(operation, fmt.Sprintf("%s %s %s %s %v %s", c.id, call.Link, call.Config, call.Topic, call.Query, call.Body), seen)
 	return reply.Err == nil
 }
 
@@ -229,14 +234,17 @@ func (c *cluster) moveByImport() {
 	operation, seen := "Import", values{}
 
 	var err error
+	sealed := false
 	if w.oneIn(3) {
 		operation = "ImportListings"
 		_, err = next.ImportListings(w.ctx, c.listings())
 	} else {
-		err = next.Import(w.ctx, bytes.NewReader(c.export(&store.ExportOptions{Sealed: c.keyring != nil && w.oneIn(2)})))
+		sealed = c.keyring != nil && w.oneIn(2)
+		err = next.Import(w.ctx, bytes.NewReader(c.export(&store.ExportOptions{Sealed: sealed})))
 	}
 	if err == nil {
 		c.Cluster = next
+		c.lostSecrets = c.lostSecrets || !sealed
 	}
 
 	seen.addError("/error", err)

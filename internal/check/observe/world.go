@@ -38,6 +38,8 @@ type cluster struct {
 	other   *cluster
 	keyring store.Keyring
 	topics  map[string]store.TopicInfo
+	// lostSecrets means that the store was imported without the values of its secrets.
+	lostSecrets bool
 	// changed has the events of Options.Changed in this step.
 	changed chan string
 }
