@@ -80,8 +80,8 @@ func TestRulesBite(t *testing.T) {
 		{"leak in a func type", "link/b.go", "package link\n\nimport \"" + jsontext + "\"\n\ntype H func(d *jsontext.Decoder) error\n", "exported declaration"},
 		{"leak in a variable", "link/b.go", "package link\n\nimport \"" + jsontext + "\"\n\nvar V jsontext.Value\n", "exported declaration"},
 		{"no package comment", "fsm/machine.go", "package fsm\n\nimport _ \"" + looplab + "\"\n", "no package comment"},
-		{"machine path in code", "link/b.go", "package link\n\nconst dir = \"/home/me\"\n", "path of a machine"},
-		{"machine path in a script", ".ci/run", "cd /work/main\n", "path of a machine"},
+		{"machine path in code", "link/b.go", "package link\n\nconst dir = \"/home/alice/src\"\n", "path of a machine"},
+		{"machine path in a script", ".ci/run", "cd /home/alice/src\n", "path of a machine"},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			wrong := all(plant(t, clean, tc.file, tc.src))

@@ -1,0 +1,53 @@
+name: Nightly
+
+on:
+  schedule:
+    - cron: "17 2 * * *"
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  deep:
+    runs-on: ubuntu-latest
+    timeout-minutes: 240
+    strategy:
+      fail-fast: false
+      matrix:
+        job: [fuzz, soak, mutate, crash, hosts, progress, upgrade, scripts, postgres, released, differential]
+    env:
+      CLUSTERLINK_REQUIRE_POSTGRES: "1"
+      JOB: ${{ matrix.job }}
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0 # some jobs build released commits
+          persist-credentials: false
+      - uses: actions/setup-go@v5
+        with:
+          go-version-file: go.mod
+          cache-dependency-path: "**/go.sum"
+      - run: sudo apt-get update -qq && sudo apt-get install -y -qq --no-install-recommends postgresql pgbouncer
+      - run: go run ./internal/check -deep="$JOB"
+
+  vulnerabilities:
+    runs-on: ubuntu-latest
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - uses: actions/setup-go@v5
+        with:
+          go-version-file: go.mod
+          check-latest: true
+          cache-dependency-path: "**/go.sum"
+      - run: go install golang.org/x/vuln/cmd/govulncheck@latest
+      - name: Check each module that users install
+        run: |
+          status=0
+          for module in go.mod store/*/go.mod; do
+            govulncheck -C "$(dirname "$module")" ./... || status=1
+          done
+          exit "$status"
