@@ -3,6 +3,8 @@ package hosttest
 import (
 	"context"
 	"fmt"
+	"slices"
+	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
@@ -14,8 +16,13 @@ var checks = []check{
 	{"stop", checkStop},
 	{"create/drain", checkCreateByDrain},
 	{"create/stop", checkCreateByStop},
+	{"stop/alone", checkStopAlone},
+	{"late", checkLateAppend},
 	{"fence", checkFence},
 	{"truncate", checkTruncate},
+	{"histories", checkHistories},
+	{"outage", checkOutage},
+	{"tasks", checkTasks},
 }
 
 // mirror lets west mirror a topic of east with the records a and b.
@@ -62,6 +69,8 @@ func checkDrain(ctx context.Context, p *pair) error {
 		west.has("a late Fetch appends to a promoted topic", "a", "b", "c", "d"),
 		west.callLate(fsm.Drain),
 		west.has("a late Drain appends to a promoted topic", "a", "b", "c", "d"),
+		whileStoreFails(west.callLate(fsm.Drain)),
+		west.has("a late Drain appends although its check has failed", "a", "b", "c", "d"),
 
 		west.produce("e"),
 		west.has("a promoted topic does not store a record", "a", "b", "c", "d", "e"),
@@ -103,7 +112,7 @@ func checkCreateByDrain(ctx context.Context, p *pair) error {
 func checkCreateByStop(ctx context.Context, p *pair) error {
 	east, west := p.east, p.west
 	exists := func(ctx context.Context) error {
-		info, err := west.server.Topic(ctx, topic)
+		info, err := west.server.Topic(ctx, west.name)
 		if err == nil && !info.Exists {
 			err = fmt.Errorf("after a failover, %s has no topic: Stop must create one that was never fetched", west.id)
 		}
@@ -143,4 +152,86 @@ func checkTruncate(ctx context.Context, p *pair) error {
 		east.callLate(fsm.Truncate),
 		east.has("a repeated Truncate removes records of producers", "a", "b", "c", "d"),
 	)
+}
+
+func whileStoreFails(do step) step {
+	return func(ctx context.Context) error { return do(withFailingStore(ctx)) }
+}
+
+// checkStopAlone keeps a producer waiting inside east, which blocks a server that asks the store under its lock. The
+// topic is new, because a server may remember the answer.
+func checkStopAlone(ctx context.Context, p *pair) error {
+	east, west := p.east, p.west
+	if err := inOrder(ctx, east.createTopic, west.skipFetch, west.createMirror); err != nil {
+		return err
+	}
+
+	west.cut.Store(west.link, true)
+	late := east.late.beginDelay()
+	defer late.end()
+	waiting := east.startProduce(ctx, "a")
+	select {
+	case <-late.readHeld:
+	case <-waiting.done:
+	case <-ctx.Done():
+	}
+
+	return named("a failover needs the other cluster",
+		west.request(link.Failover),
+		west.becomes(link.MirrorStopped),
+	)(ctx)
+}
+
+// checkLateAppend suspends a Fetch after the store has agreed to it. A right server keeps the failover waiting, or
+// rejects the append.
+func checkLateAppend(ctx context.Context, p *pair) error {
+	east, west := p.east, p.west
+	err := inOrder(ctx, p.mirror, west.pause, west.skipFetch, west.request(link.Resume), west.awaitSkippedFetch, east.produce("c"))
+	if err != nil {
+		return err
+	}
+
+	suspension := newDelay()
+	defer suspension.end()
+	fetchCtx, cancel := context.WithCancel(context.WithValue(ctx, heldKey{}, heldRead{west.name, suspension}))
+	defer cancel()
+	fetched := make(chan struct{})
+	go func() {
+		defer close(fetched)
+		west.call(fetchCtx, west.calls().jobOf(fsm.Fetch))
+	}()
+
+	select {
+	case <-suspension.readHeld:
+	case <-fetched:
+	case <-time.After(p.Quiet):
+		cancel()
+		happens(time.After(p.Timeout), fetched)
+	}
+
+	written := make(chan struct{})
+	failOver := func(ctx context.Context) error {
+		defer close(written)
+		return inOrder(ctx, west.request(link.Failover), west.becomes(link.MirrorStopped), west.produce("x"))
+	}
+	resume := func(context.Context) error {
+		happens(time.After(p.Quiet), written)
+		suspension.end()
+		happens(time.After(p.Quiet), fetched)
+		cancel()
+		return nil
+	}
+	if err := together(ctx, failOver, resume); err != nil {
+		return err
+	}
+
+	m, err := west.cluster.FindMirror(ctx, west.name)
+	if err != nil {
+		return err
+	}
+	want := []string{"a", "b", "x"}
+	if slices.Equal(m.State.StopOffsets, []int64{3}) {
+		want = []string{"a", "b", "c", "x"}
+	}
+	return west.has("a producer can write between the check of a Fetch and its append", want...)(ctx)
 }

@@ -3,7 +3,6 @@ package hosttest
 import (
 	"context"
 	"errors"
-	"fmt"
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/link"
@@ -49,12 +48,11 @@ func (p *pair) reverseDuringProduce(ctx context.Context, record string) (accepte
 	ctx, cancel := context.WithTimeout(ctx, p.Timeout+4*p.Quiet)
 	defer cancel()
 
-	info, err := east.server.Topic(ctx, topic)
+	unpin, err := east.pin(ctx)
 	if err != nil {
-		return false, fmt.Errorf("east does not describe its topic: %w", err)
+		return false, err
 	}
-	east.pinned.Store(&info)
-	defer east.pinned.Store(nil)
+	defer unpin()
 	late := east.late.beginDelay()
 	defer late.end()
 
@@ -112,11 +110,11 @@ type producer struct {
 	err  error
 }
 
-func (s *side) startProduce(ctx context.Context, record string) *producer {
+func (t *topic) startProduce(ctx context.Context, record string) *producer {
 	p := &producer{done: make(chan struct{})}
 	go func() {
 		defer close(p.done)
-		p.err = s.server.Produce(ctx, topic, record)
+		p.err = t.server.Produce(ctx, t.name, record)
 	}()
 	return p
 }

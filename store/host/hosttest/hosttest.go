@@ -1,19 +1,38 @@
-// Package hosttest checks that a server's [host.DataPlane] neither loses nor adds records: [Run] in a test,
-// [Check] anywhere else.
+// Package hosttest checks that a server's [host.DataPlane] neither loses nor adds records, and that its [host.Tasks]
+// read and write the right data: [Run] in a test, [Check] anywhere else.
 //
-// Each check connects two new servers by a link, lets [host.Run] work for them, and uses a topic with one
-// partition. It calls each method of the data plane again after it has succeeded, and once more when the
-// topic has long been writable. It also keeps a server from learning of a fence.
+// Each check connects two new servers by links, and lets [host.Run] work for them. It calls each method of the data
+// plane again after it has succeeded, and once more when its job is long overtaken.
 //
-//   - fetch: old and new records are copied, producers are rejected, and a pause ends the copying.
-//   - drain: a promotion copies all records, and none is appended afterwards.
-//   - stop: after a failover no record is appended.
+//   - fetch: old and new records are copied, producers are rejected, and a pause ends the copying in time.
+//   - drain: a promotion copies all records, and none is appended afterwards, even if the store fails.
+//   - stop: after a failover no record is appended. It ends while a producer hangs in the other server.
 //   - create: a promotion and a failover also end if Fetch was never called.
+//   - late: no producer writes between the check of a Fetch and its append.
 //   - fence: no record is accepted after Fence has returned, and a reversal loses none.
 //   - truncate: a restore removes exactly the records after the failover, and a late Truncate none.
+//   - histories: many topics at once go through drawn sequences of all verbs, back and forth, over bidirectional and
+//     destination-initiated links, with and without a prefix. A verb meets a topic that was never fetched, is paused,
+//     lags by none to 5 000 records, or has a running producer. Records are equal, empty or large. A producer tries in
+//     every read-only status, also while the link is paused or unavailable, and while the store fails. The result
+//     of each method and of [store.Topics] is compared with the log.
+//   - outage: see [Outages]. tasks: see [TaskServer].
 //
-// It does not check consumer offsets, topic configs, several partitions, or that Stop works without the
-// other cluster. The checks need real time, because they keep a producer waiting inside the server.
+// A server gets more checks for each of these interfaces that it implements: [Partitioned], [Deleter], [Outages],
+// [TaskServer] and [Consumers]. [Run] skips a check for which the server has no methods.
+//
+// # What it can't find
+//
+//   - Without those interfaces, the faults that they describe: for example a missing call of [host.Job.CheckSource],
+//     or an error of the other cluster that is taken for the end of its log.
+//   - Wrong keys, headers and timestamps of records; gaps in offsets, retention and transactions.
+//   - A Truncate that empties a topic without ids, since it may have created it again.
+//   - Configs and offsets that the server copies without [host.Tasks], the configs and the replication factor of a new
+//     mirror topic, and the functions GroupActive, PrefixOfPeer and LinkTasks of [host.Options].
+//   - Faults that need a restart, several brokers or hosts of one cluster, an INBOUND half, or a race that no read of
+//     the store is part of, such as a lost call of a waker.
+//
+// The checks need real time, because they keep a producer waiting inside the server.
 package hosttest
 
 import (
@@ -45,6 +64,59 @@ type Server interface {
 	Records(ctx context.Context, topic string) ([]string, error)
 }
 
+// Partitioned is a [Server] whose topics can have several partitions. Its Produce and Records are for partition 0.
+// Histories then have up to five partitions, some of which stay empty or are added while the topic is mirrored.
+type Partitioned interface {
+	Server
+
+	// SetPartitions raises the number of partitions of an ordinary topic.
+	SetPartitions(ctx context.Context, topic string, partitions int) error
+	// ProduceTo is Produce for any partition.
+	ProduceTo(ctx context.Context, topic string, partition int, record string) error
+	// RecordsOf is Records for any partition.
+	RecordsOf(ctx context.Context, topic string, partition int) ([]string, error)
+}
+
+// Deleter is a [Server] whose topics can be deleted. A deleted mirror topic must not come back, its name must be free
+// for an ordinary topic or a new mirror topic, and a mirror topic must keep its records and fail if its source is
+// deleted and created again. The mirror topics of a deleted link must become writable.
+type Deleter interface {
+	Server
+
+	// DeleteTopic deletes a topic as the server does it for a client, with the call of [store.Cluster.TopicDeleted].
+	DeleteTopic(ctx context.Context, topic string) error
+}
+
+// Outages is a [Server] that can lose its connection to the other one. A failover must end meanwhile, a promotion must
+// wait, no mirror topic may fail, and reads of [host.Tasks] must return errors. No error may contain the password in
+// LinkConfigs.
+type Outages interface {
+	Server
+
+	// SetCut cuts this server off from the other one, or connects it again. While it is cut, its requests to the
+	// other server fail or hang, and its own clients are served.
+	SetCut(cut bool)
+}
+
+// TaskServer is a [Server] with [host.Tasks]. The functions that it has are called directly, and checked against their
+// documentation: which cluster they read, that they change what is named and nothing else, and that a missing topic
+// does not keep them from the others. With Offsets, Stop and Truncate must lower offsets.
+type TaskServer interface {
+	Server
+
+	// Tasks returns what the server gives to [host.Run].
+	Tasks() *host.Tasks
+}
+
+// Consumers is a [TaskServer] whose consumer groups can have running consumers. Such a group must be read as active,
+// and keep its offsets while those of other groups are committed.
+type Consumers interface {
+	TaskServer
+
+	// StartConsumer returns when a group has a running consumer of a topic, which commits nothing. stop ends it.
+	StartConsumer(ctx context.Context, group, topic string) (stop func(), err error)
+}
+
 // Open starts two servers without topics, which end when ctx is done. They must learn from these clusters
 // whether producers may write, and must not call [host.Run]. The ids of the clusters are "east" and "west".
 type Open func(ctx context.Context, east, west *store.Cluster) (eastServer, westServer Server, err error)
@@ -56,8 +128,10 @@ type Options struct {
 	// Timeout is how long a check waits for something that must happen; 0 means 30 seconds.
 	Timeout time.Duration
 	// Quiet is how long it waits for something that must not happen; 0 means 300 ms. Raise it if the
-	// server needs longer to copy a record.
+	// server needs longer to copy a record. Large backlogs are what the server accepts in ten times as long.
 	Quiet time.Duration
+	// Seed chooses the histories. The same seed draws the same ones.
+	Seed uint64
 }
 
 // Run runs each check as a subtest.
@@ -65,23 +139,34 @@ func Run(t *testing.T, open Open, opts *Options) {
 	t.Helper()
 	for _, c := range checks {
 		t.Run(c.name, func(t *testing.T) {
-			if err := c.runOn(t.Context(), open, opts); err != nil {
+			err := c.runOn(t.Context(), open, opts)
+			if errors.Is(err, errNotOffered) {
+				t.Skip(err)
+			}
+			if err != nil {
 				t.Error(err)
 			}
 		})
 	}
 }
 
-// Check runs all checks. The error has a line for each one that failed, which begins with its name.
+// errNotOffered is the result of a check that needs an optional interface.
+var errNotOffered = errors.New("the server does not implement the interface")
+
+// Check runs all checks for which the server has the methods. The error has a line for each one that failed, which
+// begins with its name.
 func Check(ctx context.Context, open Open, opts *Options) error {
 	var failures []error
 	for _, c := range checks {
-		if err := c.runOn(ctx, open, opts); err != nil {
+		if err := c.runOn(ctx, open, opts); err != nil && !errors.Is(err, errNotOffered) {
 			failures = append(failures, fmt.Errorf("%s: %w", c.name, err))
 		}
 	}
 	return errors.Join(failures...)
 }
+
+// errPassed ends the context of a check that has found nothing.
+var errPassed = errors.New("hosttest: the check is over")
 
 type check struct {
 	name string
@@ -103,7 +188,13 @@ func (c check) runOn(ctx context.Context, open Open, opts *Options) error {
 		return err
 	}
 
-	stop := p.start(ctx)
-	err = c.run(ctx, p)
-	return cmp.Or(err, stop())
+	checked, abort := context.WithCancelCause(ctx)
+	stop := p.start(ctx, abort)
+	abort(cmp.Or(c.run(checked, p), errPassed))
+
+	stopErr := stop()
+	if err := context.Cause(checked); err != errPassed {
+		return err
+	}
+	return stopErr
 }

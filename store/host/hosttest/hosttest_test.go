@@ -87,6 +87,9 @@ func TestNoCheckPassesOnNothing(t *testing.T) {
 			bubble.Test(t, func(t *testing.T) {
 				err := Check(t.Context(), open, &Options{Timeout: time.Second})
 				for _, c := range checks {
+					if optional := c.name == "outage" || c.name == "tasks"; optional {
+						continue
+					}
 					if err == nil || !strings.Contains("\n"+err.Error(), "\n"+c.name+": ") {
 						t.Errorf("%s passes: %v", c.name, err)
 					}

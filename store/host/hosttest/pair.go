@@ -1,12 +1,11 @@
 package hosttest
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"slices"
-	"sync/atomic"
+	"sync"
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/link"
@@ -15,16 +14,20 @@ import (
 	"github.com/clusterlink-go/clusterlink/store/memstore"
 )
 
-const (
-	linkName = "hosttest"
-	topic    = "hosttest-topic"
-)
-
-// pair is the two servers of a check. At first, west mirrors a topic of east.
+// pair is the two servers of a check, with the topic of the fixed checks. At first, west mirrors it.
 type pair struct {
 	Options
-	east, west *side
+	east, west *topic
 }
+
+// route is a link over which west can mirror topics of east.
+type route struct {
+	link, prefix string
+	// oneWay is set for a destination-initiated link.
+	oneWay bool
+}
+
+var mainRoute = route{link: "hosttest"}
 
 // side is a server with its cluster.
 type side struct {
@@ -38,8 +41,10 @@ type side struct {
 	cluster, view *store.Cluster
 	late          *lateBackend
 	monitor       host.Monitor
-	// pinned answers for the server's Topics while a producer may hold the server's locks.
-	pinned atomic.Pointer[store.TopicInfo]
+	// pinned has answers for the server's Topics, by name: a producer may hold the server's locks.
+	pinned sync.Map
+	// cut has the names of the links that don't reach the other cluster.
+	cut sync.Map
 }
 
 func openPair(ctx context.Context, open Open, o Options) (*pair, error) {
@@ -59,30 +64,50 @@ func openPair(ctx context.Context, open Open, o Options) (*pair, error) {
 	}
 
 	for _, s := range []*side{east, west} {
-		s.plane = newRecorder(s.server)
-		request := link.NewCreateRequest(slices.Concat(s.other.server.LinkConfigs(), []string{"link.mode", "BIDIRECTIONAL"})...)
-		if _, err := s.cluster.CreateLink(ctx, linkName, request, nil); err != nil {
-			return nil, fmt.Errorf("the link of %s is not created with the LinkConfigs of %s: %w", s.id, s.other.id, err)
+		s.plane = newRecorder(s)
+	}
+	p := &pair{Options: o}
+	p.east, p.west = newTopics(east, mainRoute, "hosttest-topic")
+	return p, p.createLink(ctx, mainRoute)
+}
+
+func (p *pair) createLink(ctx context.Context, r route) error {
+	halves, configs := []*side{p.east.side, p.west.side}, []string{"link.mode", "BIDIRECTIONAL"}
+	if r.oneWay {
+		halves, configs = halves[1:], []string{"link.mode", "DESTINATION"}
+	}
+	if r.prefix != "" {
+		configs = append(configs, "cluster.link.prefix", r.prefix)
+	}
+
+	for _, s := range halves {
+		request := link.NewCreateRequest(slices.Concat(s.other.server.LinkConfigs(), configs)...)
+		if r.oneWay {
+			request.SourceClusterID = s.other.id
+		}
+		if _, err := s.cluster.CreateLink(ctx, r.link, request, nil); err != nil {
+			return fmt.Errorf("the link of %s is not created with the LinkConfigs of %s: %w", s.id, s.other.id, err)
 		}
 	}
-	return &pair{Options: o, east: east, west: west}, nil
+	return nil
 }
 
 func (s *side) openClusters() (err error) {
 	backend := memstore.New(nil)
-	s.late = &lateBackend{Backend: backend}
-	if s.cluster, err = store.New(s.id, backend, &store.Options{Host: "worker", Dialer: s, Topics: s}); err != nil {
+	s.late = &lateBackend{Store: backend}
+	if s.cluster, err = store.New(s.id, &lateBackend{Store: backend}, &store.Options{Host: "worker", Dialer: s, Topics: s}); err != nil {
 		return err
 	}
 	s.view, err = store.New(s.id, s.late, &store.Options{Host: "server", Dialer: s, Topics: s})
 	return err
 }
 
-// start runs both hosts until stop is called.
-func (p *pair) start(ctx context.Context) (stop func() error) {
+// start runs both hosts until stop is called. abort gets a fault that shows in a call of the data plane.
+func (p *pair) start(ctx context.Context, abort func(error)) (stop func() error) {
 	ctx, cancel := context.WithCancel(ctx)
 	results := make(chan error, 2)
-	for _, s := range []*side{p.east, p.west} {
+	for _, s := range []*side{p.east.side, p.west.side} {
+		s.plane.abort = abort
 		go func() { results <- host.Run(ctx, s.cluster, s.plane, &host.Options{Monitor: &s.monitor}) }()
 	}
 
@@ -102,18 +127,26 @@ func (p *pair) start(ctx context.Context) (stop func() error) {
 }
 
 // Dial implements [store.Dialer].
-func (s *side) Dial(context.Context, store.Link) (store.Peer, error) { return s.other.cluster, nil }
+func (s *side) Dial(_ context.Context, l store.Link) (store.Peer, error) {
+	if _, cut := s.cut.Load(l.Name); cut {
+		return nil, store.ErrPeerUnreachable
+	}
+	return s.other.cluster, nil
+}
 
 // Topic implements [store.Topics].
 func (s *side) Topic(ctx context.Context, name string) (store.TopicInfo, error) {
-	if info := s.pinned.Load(); info != nil && name == topic {
-		return *info, nil
+	if info, ok := s.pinned.Load(name); ok {
+		return info.(store.TopicInfo), nil
 	}
 	return s.server.Topic(ctx, name)
 }
 
-// eventually repeats try until it succeeds. After the timeout it returns the last error, with the work that
-// fails.
+// finalError is a difference that can't heal.
+type finalError struct{ error }
+
+// eventually repeats try until it succeeds or returns a finalError. After the timeout it returns the last error, with
+// the work that fails.
 func (s *side) eventually(ctx context.Context, try func(context.Context) error) error {
 	ctx, cancel := context.WithTimeout(ctx, s.Timeout)
 	defer cancel()
@@ -121,8 +154,8 @@ func (s *side) eventually(ctx context.Context, try func(context.Context) error) 
 	var last error
 	for pause := time.Millisecond; ; pause = min(2*pause, 50*time.Millisecond) {
 		err := try(ctx)
-		if err == nil {
-			return nil
+		if _, final := errors.AsType[finalError](err); err == nil || final {
+			return err
 		}
 		if last == nil || ctx.Err() == nil {
 			last = err
@@ -163,134 +196,32 @@ func inOrder(ctx context.Context, steps ...step) error {
 	return nil
 }
 
-func (s *side) createTopic(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(ctx, s.Timeout)
-	defer cancel()
+// together does steps at the same time. The first failure ends the others, and is the result.
+func together(ctx context.Context, steps ...step) error {
+	ctx, cancel := context.WithCancelCause(ctx)
+	defer cancel(nil)
 
-	if err := s.server.CreateTopic(ctx, topic); err != nil {
-		return fmt.Errorf("%s does not create a topic: %w", s.id, err)
-	}
-	return nil
-}
-
-func (s *side) createMirror(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(ctx, s.Timeout)
-	defer cancel()
-
-	if _, err := s.cluster.CreateMirror(ctx, linkName, &link.CreateMirrorRequest{SourceTopicName: topic}, nil); err != nil {
-		return fmt.Errorf("%s does not create a mirror topic: %w", s.id, err)
-	}
-	return nil
-}
-
-// produce appends records. It tries again, because a server may learn late that a topic is writable.
-func (s *side) produce(records ...string) step {
-	return func(ctx context.Context) error {
-		for _, record := range records {
-			err := s.eventually(ctx, func(ctx context.Context) error { return s.server.Produce(ctx, topic, record) })
-			if err != nil {
-				return fmt.Errorf("%s rejects a record for a writable topic: %w", s.id, err)
+	var running sync.WaitGroup
+	for _, do := range steps {
+		running.Go(func() {
+			if err := do(ctx); err != nil {
+				cancel(err)
 			}
-		}
-		return nil
-	}
-}
-
-// rejectsProducers fails with the message if the server accepts a record.
-func (s *side) rejectsProducers(message string) step {
-	return func(ctx context.Context) error {
-		ctx, cancel := context.WithTimeout(ctx, s.Timeout)
-		defer cancel()
-
-		if s.server.Produce(ctx, topic, "rejected") == nil {
-			return errors.New(message)
-		}
-		return nil
-	}
-}
-
-func (s *side) request(verb link.Verb) step {
-	return func(ctx context.Context) error {
-		ctx, cancel := context.WithTimeout(ctx, s.Timeout)
-		defer cancel()
-
-		if _, err := s.cluster.AlterMirror(ctx, linkName, topic, verb, nil); err != nil {
-			return fmt.Errorf("%s rejects %s: %w", s.id, verb, err)
-		}
-		return nil
-	}
-}
-
-func (s *side) becomes(want link.MirrorStatus) step {
-	return func(ctx context.Context) error {
-		return s.eventually(ctx, func(ctx context.Context) error {
-			m, err := s.cluster.FindMirror(ctx, topic)
-			if err == nil && m.Status != want {
-				err = fmt.Errorf("the topic of %s is %s %s, and does not become %s", s.id, m.Status, cmp.Or(string(m.State.Error), string(m.State.Transition), "without a reason"), want)
-			}
-			return err
 		})
 	}
+	running.Wait()
+	return context.Cause(ctx)
 }
 
-// has fails with the message unless the topic has exactly these records now.
-func (s *side) has(message string, want ...string) step {
+// named puts a name before the error of steps.
+func named(name string, steps ...step) step {
 	return func(ctx context.Context) error {
-		ctx, cancel := context.WithTimeout(ctx, s.Timeout)
-		defer cancel()
-
-		got, err := s.server.Records(ctx, topic)
-		switch {
-		case err != nil:
-			return fmt.Errorf("%s: the records of %s can't be read: %w", message, s.id, err)
-		case !slices.Equal(got, want):
-			return fmt.Errorf("%s: %s has %q instead of %q", message, s.id, got, want)
+		if err := inOrder(ctx, steps...); err != nil {
+			return fmt.Errorf("%s: %w", name, err)
 		}
 		return nil
 	}
 }
 
-// gets is has, with time for copying.
-func (s *side) gets(message string, want ...string) step {
-	return func(ctx context.Context) error { return s.eventually(ctx, s.has(message, want...)) }
-}
-
-// keeps is has, after the time in which a wrong record would arrive.
-func (s *side) keeps(message string, want ...string) step {
-	return func(ctx context.Context) error {
-		if err := sleep(ctx, s.Quiet); err != nil {
-			return err
-		}
-		return s.has(message, want...)(ctx)
-	}
-}
-
-// stoppedAt checks the offset that a method has returned.
-func (s *side) stoppedAt(method string, want int64) step {
-	return func(ctx context.Context) error {
-		m, err := s.cluster.FindMirror(ctx, topic)
-		if err == nil && !slices.Equal(m.State.StopOffsets, []int64{want}) {
-			err = fmt.Errorf("%s has returned the end offsets %v for a log with %d records", method, m.State.StopOffsets, want)
-		}
-		return err
-	}
-}
-
-// pause pauses the mirror topic, and waits until Fetch has returned.
-func (s *side) pause(ctx context.Context) error {
-	if err := s.request(link.Pause)(ctx); err != nil {
-		return err
-	}
-	return s.eventually(ctx, func(context.Context) error {
-		if s.monitor.Status().Mirrors > 0 || s.plane.fetching.Load() > 0 {
-			return errors.New("a call of Fetch does not return when its context is done")
-		}
-		return nil
-	})
-}
-
-// skipFetch lets further calls of Fetch do nothing, as if the host were too busy to make them.
-func (s *side) skipFetch(context.Context) error {
-	s.plane.skipsFetch.Store(true)
-	return nil
-}
+// quiet waits for the time in which something wrong would happen.
+func (s *side) quiet(ctx context.Context) error { return sleep(ctx, s.Quiet) }

@@ -2,125 +2,282 @@ package hosttest
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"slices"
+	"strings"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
+	"github.com/clusterlink-go/clusterlink/validate"
 )
 
-// recorder is the data plane that Run gets. It keeps the jobs for late calls, and has each duty that ends
-// done twice.
+// recorder is the data plane that Run gets. It keeps the jobs for late calls, and has each duty that ends done twice.
 type recorder struct {
-	plane      host.DataPlane
-	skipsFetch atomic.Bool
-	fetching   atomic.Int32
+	side *side
+	// abort ends the check with a fault.
+	abort  func(error)
+	topics sync.Map // of *calls
 
 	// fenceCalled is closed at the first call of Fence, and fenceReturned at its first success.
 	fenceCalled, fenceReturned chan struct{}
 	noteCall, noteReturn       func()
-
-	mu        sync.Mutex
-	jobs      map[fsm.DutyKind]*host.Job // the last of each kind
-	succeeded map[fsm.DutyKind]bool
 }
 
-func newRecorder(plane host.DataPlane) *recorder {
-	r := &recorder{
-		plane: plane, fenceCalled: make(chan struct{}), fenceReturned: make(chan struct{}),
-		jobs: map[fsm.DutyKind]*host.Job{}, succeeded: map[fsm.DutyKind]bool{},
-	}
+func newRecorder(s *side) *recorder {
+	r := &recorder{side: s, fenceCalled: make(chan struct{}), fenceReturned: make(chan struct{})}
 	r.noteCall = sync.OnceFunc(func() { close(r.fenceCalled) })
 	r.noteReturn = sync.OnceFunc(func() { close(r.fenceReturned) })
 	return r
 }
 
-func (r *recorder) Fetch(ctx context.Context, job *host.Job) error {
-	if r.skipsFetch.Load() {
-		job.Waker()
-		return nil
+// calls are the calls for one topic.
+type calls struct {
+	mu sync.Mutex
+	// jobs has the last job of each kind.
+	jobs map[fsm.DutyKind]*host.Job
+	// repeated is the last duty that has succeeded.
+	repeated *host.Job
+	observer observer
+
+	// cancelFetch is set while the server is in Fetch.
+	cancelFetch context.CancelFunc
+	skips       bool
+	// wake lets Run call a Fetch again that was skipped.
+	wake func()
+	// fetchErr is returned in place of a call of Fetch.
+	fetchErr error
+}
+
+// observer is told of a call that ends a duty, before it is made. It returns a function for the result, if the call
+// succeeds. An error of either is a fault of the server.
+type observer func(ctx context.Context, job *host.Job) (succeeded func(result) error, _ error)
+
+// result is what a method of the data plane returns.
+type result struct {
+	offsets []int64
+	id      string
+}
+
+func (r *recorder) callsOf(topic string) *calls {
+	c, ok := r.topics.Load(topic)
+	if !ok {
+		c, _ = r.topics.LoadOrStore(topic, &calls{jobs: map[fsm.DutyKind]*host.Job{}})
 	}
+	return c.(*calls)
+}
 
-	r.mu.Lock()
-	r.jobs[fsm.Fetch] = job
-	r.mu.Unlock()
+func (c *calls) locked(do func()) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	do()
+}
 
-	r.fetching.Add(1)
-	defer r.fetching.Add(-1)
-	return r.plane.Fetch(ctx, job)
+func (c *calls) jobOf(kind fsm.DutyKind) (job *host.Job) {
+	c.locked(func() { job = c.jobs[kind] })
+	return job
+}
+
+func (c *calls) fetching() (is bool) {
+	c.locked(func() { is = c.cancelFetch != nil })
+	return is
+}
+
+func (c *calls) endFetch() {
+	c.locked(func() {
+		if c.cancelFetch != nil {
+			c.cancelFetch()
+		}
+	})
+}
+
+func (c *calls) skip() {
+	c.locked(func() { c.skips = true })
+	c.endFetch()
+}
+
+func (c *calls) allow() {
+	c.locked(func() {
+		c.skips = false
+		if c.wake != nil {
+			c.wake()
+		}
+	})
+}
+
+// Fetch does not pass on a job that is overtaken, so no call begins after a pause.
+func (r *recorder) Fetch(ctx context.Context, job *host.Job) error {
+	c := r.callsOf(job.Mirror.Topic)
+	fetchCtx, err := c.beginFetch(ctx, job)
+	if fetchCtx == nil {
+		return err
+	}
+	defer c.locked(func() { c.cancelFetch = nil })
+
+	if err = job.Check(fetchCtx); err == nil {
+		err = r.inspect(r.side.server.Fetch(fetchCtx, job))
+	}
+	if fetchCtx.Err() != nil && ctx.Err() == nil {
+		return store.ErrNotYet
+	}
+	return err
+}
+
+// beginFetch returns no context if the server is not to be called. The context outlasts the call, as that of Run may.
+func (c *calls) beginFetch(ctx context.Context, job *host.Job) (context.Context, error) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+
+	c.jobs[fsm.Fetch] = job
+	switch {
+	case c.skips:
+		c.wake = job.Waker()
+		return nil, nil
+	case c.fetchErr != nil:
+		return nil, c.fetchErr
+	}
+	ctx, c.cancelFetch = context.WithCancel(ctx)
+	return ctx, nil
 }
 
 func (r *recorder) Drain(ctx context.Context, job *host.Job) ([]int64, error) {
-	offsets, err := r.plane.Drain(ctx, job)
-	return offsets, r.repeatOnce(job, err)
+	got, err := r.finish(ctx, job)
+	return got.offsets, err
 }
 
 func (r *recorder) Stop(ctx context.Context, job *host.Job) ([]int64, error) {
-	offsets, err := r.plane.Stop(ctx, job)
-	return offsets, r.repeatOnce(job, err)
+	got, err := r.finish(ctx, job)
+	return got.offsets, err
 }
 
 func (r *recorder) Fence(ctx context.Context, job *host.Job) error {
 	r.noteCall()
-	err := r.plane.Fence(ctx, job)
-	if err == nil {
-		r.noteReturn()
-	}
-	return r.repeatOnce(job, err)
+	_, err := r.finish(ctx, job)
+	return err
 }
 
 func (r *recorder) Truncate(ctx context.Context, job *host.Job) (string, error) {
-	id, err := r.plane.Truncate(ctx, job)
-	return id, r.repeatOnce(job, err)
+	got, err := r.finish(ctx, job)
+	return got.id, err
 }
 
-// repeatOnce hides the first success of a kind of duty from Run.
-func (r *recorder) repeatOnce(job *host.Job, err error) error {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-
-	r.jobs[job.Duty.Kind] = job
-	if err != nil || r.succeeded[job.Duty.Kind] {
-		return err
+// finish does a duty that ends, and repeats it after its first success.
+func (r *recorder) finish(ctx context.Context, job *host.Job) (result, error) {
+	c := r.callsOf(job.Mirror.Topic)
+	got, err := r.observe(ctx, c, job)
+	if err != nil {
+		return got, err
 	}
-	r.succeeded[job.Duty.Kind] = true
-	return store.ErrNotYet
+	if job.Duty.Kind == fsm.Fence {
+		r.noteReturn()
+	}
+
+	first := false
+	c.locked(func() {
+		first = c.repeated == nil || c.repeated.Duty.Kind != job.Duty.Kind || !c.repeated.Mirror.StateTime.Equal(job.Mirror.StateTime)
+		c.repeated = job
+	})
+	if first {
+		return r.observe(ctx, c, job)
+	}
+	return got, nil
 }
 
-// callLate repeats the last call for a kind of duty, as a process does that was suspended before it. The
-// call may fail: only its effect on the log counts.
-func (s *side) callLate(kind fsm.DutyKind) step {
+func (r *recorder) observe(ctx context.Context, c *calls, job *host.Job) (result, error) {
+	var observe observer
+	c.locked(func() {
+		c.jobs[job.Duty.Kind] = job
+		observe = c.observer
+	})
+	judge := func(fault error) {
+		if fault != nil && ctx.Err() == nil {
+			r.abort(fault)
+		}
+	}
+
+	var succeeded func(result) error
+	if observe != nil {
+		var fault error
+		succeeded, fault = observe(ctx, job)
+		judge(fault)
+	}
+
+	offsets := slices.Clone(job.Duty.Offsets)
+	got, err := r.side.call(ctx, job)
+	if !slices.Equal(offsets, job.Duty.Offsets) {
+		judge(fmt.Errorf("%s modifies the offsets of its job", methodOf(job.Duty.Kind)))
+	}
+	if err == nil && succeeded != nil {
+		judge(succeeded(got))
+	}
+	return got, r.inspect(err)
+}
+
+// inspect ends the check if an error of the server contains a secret of the link, and returns the error.
+func (r *recorder) inspect(err error) error {
+	if err == nil {
+		return nil
+	}
+
+	for _, config := range link.NewCreateRequest(r.side.other.server.LinkConfigs()...).Configs {
+		secret := config.Value.Reveal()
+		if _, login, malformed := validate.ParseJAAS(secret); malformed == nil && len(login["password"]) >= minSecret {
+			secret = login["password"]
+		}
+		if key, known := link.LookupKey(config.Name); known && key.Sensitive && len(secret) >= minSecret && strings.Contains(err.Error(), secret) {
+			r.abort(fmt.Errorf("an error of %s contains the secret in %s, and errors are logged", r.side.id, config.Name))
+		}
+	}
+	return err
+}
+
+// minSecret is the length of a secret that no message contains by chance, as it may "secret" or "password".
+const minSecret = 9
+
+func methodOf(kind fsm.DutyKind) string {
+	return map[fsm.DutyKind]string{
+		fsm.Fetch: "Fetch", fsm.Synchronize: "Drain", fsm.Drain: "Drain", fsm.StopLocally: "Stop", fsm.Fence: "Fence", fsm.Truncate: "Truncate",
+	}[kind]
+}
+
+// call calls the method of the server for a job.
+func (s *side) call(ctx context.Context, job *host.Job) (got result, err error) {
+	switch job.Duty.Kind {
+	case fsm.Fetch:
+		err = s.server.Fetch(ctx, job)
+	case fsm.Synchronize, fsm.Drain:
+		got.offsets, err = s.server.Drain(ctx, job)
+	case fsm.StopLocally:
+		got.offsets, err = s.server.Stop(ctx, job)
+	case fsm.Fence:
+		err = s.server.Fence(ctx, job)
+	case fsm.Truncate:
+		got.id, err = s.server.Truncate(ctx, job)
+	default:
+		err = errors.ErrUnsupported
+	}
+	return got, err
+}
+
+// callLate repeats the last call for a kind of duty, as a process does that was suspended before it. The call may
+// fail or wait until its context is done: only its effect on the log counts.
+func (t *topic) callLate(kind fsm.DutyKind) step {
 	return func(ctx context.Context) error {
-		s.plane.mu.Lock()
-		job := s.plane.jobs[kind]
-		s.plane.mu.Unlock()
+		job := t.calls().jobOf(kind)
 		if job == nil {
-			return fmt.Errorf("%s has had no duty %s", s.id, kind)
+			return fmt.Errorf("%s has had no duty %s", t.id, kind)
 		}
 
-		limit := s.Timeout
-		if kind == fsm.Fetch { // it need not return
-			limit = s.Quiet
-		}
-		limited, cancel := context.WithTimeout(ctx, limit)
+		limited, cancel := context.WithTimeout(ctx, t.Quiet)
 		defer cancel()
-
 		panicked := make(chan any, 1)
 		go func() {
 			defer func() { panicked <- recover() }()
-			switch kind {
-			case fsm.Fetch:
-				s.server.Fetch(limited, job)
-			case fsm.Drain:
-				s.server.Drain(limited, job)
-			case fsm.StopLocally:
-				s.server.Stop(limited, job)
-			case fsm.Truncate:
-				s.server.Truncate(limited, job)
-			}
+			t.call(limited, job)
 		}()
 
 		select {
@@ -129,7 +286,7 @@ func (s *side) callLate(kind fsm.DutyKind) step {
 				return fmt.Errorf("a late call for %s panics: %v", kind, value)
 			}
 			return nil
-		case <-time.After(limit + s.Timeout):
+		case <-time.After(t.Quiet + t.Timeout):
 			return fmt.Errorf("a late call for %s does not return when its context is done", kind)
 		}
 	}

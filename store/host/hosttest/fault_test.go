@@ -1,0 +1,140 @@
+package hosttest
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/clusterlink-go/clusterlink/internal/bubble"
+)
+
+func TestFullServerPasses(t *testing.T) {
+	t.Parallel()
+	Run(t, openFull(""), &Options{Quiet: 20 * time.Millisecond})
+}
+
+func TestOtherSeedsPass(t *testing.T) {
+	if testing.Short() {
+		t.Skip("it repeats TestFullServerPasses")
+	}
+	for seed := range uint64(3) {
+		bubble.Test(t, func(t *testing.T) {
+			if err := checkNamed("histories").runOn(t.Context(), openFull(""), &Options{Seed: seed + 1}); err != nil {
+				t.Errorf("seed %d: %v", seed+1, err)
+			}
+		})
+	}
+}
+
+// planted is a fault of a fullServer, with the check that finds it and a part of the message.
+type planted struct{ fault, check, message string }
+
+func (p planted) mustBeFound(t *testing.T, open func(string) Open, opts *Options) {
+	t.Helper()
+	err := checkNamed(p.check).runOn(t.Context(), open(p.fault), opts)
+	if err == nil || !strings.Contains(err.Error(), p.message) {
+		t.Errorf("the result is %v, want %q", err, p.message)
+	}
+	t.Log(err)
+}
+
+func findInVirtualTime(t *testing.T, open func(string) Open, faults []planted) {
+	for i, p := range faults {
+		if testing.Short() && i%8 != 0 {
+			continue
+		}
+		t.Run(p.fault, func(t *testing.T) {
+			bubble.Test(t, func(t *testing.T) {
+				p.mustBeFound(t, open, &Options{Timeout: 2 * time.Second, Quiet: 100 * time.Millisecond})
+			})
+		})
+	}
+}
+
+func TestFaultsOfBasicServers(t *testing.T) {
+	faults := []planted{
+		{"one batch of 5000", "histories", "Drain has returned before it had copied all records: west has 5001 records instead of"},
+		{"one MiB", "histories", "Drain has returned before it had copied all records"},
+		{"one batch, and a waker", "histories", "Fetch does not copy the source topic: west has 1000 records"},
+		{"equal records are merged", "histories", "instead of"},
+		{"empty records are dropped", "histories", "instead of"},
+		{"the prefix is ignored", "histories", "from-east."},
+		{"the position is remembered", "histories", "instead of"},
+		{"a fence is never lifted", "histories", "rejects a record for a writable topic"},
+		{"offset 0 is not set", "histories", "Truncate does not cut the log at the offsets [0]"},
+		{"one record too many is removed", "histories", "Truncate does not cut the log"},
+		{"all is removed", "histories", "Truncate does not cut the log"},
+		{"Truncate returns the source's id", "histories", "Truncate has returned the id"},
+		{"Stop drains", "histories", "must not use the other cluster"},
+		{"Topic returns the last offset", "histories", "Topic of"},
+		{"the last Drain of a reversal copies nothing", "histories", "Drain has returned before it had copied all records"},
+		{"a failing store admits producers", "histories", "while the store fails"},
+		{"a failing store admits duties", "drain", "although its check has failed"},
+	}
+	for _, status := range []string{
+		"PAUSED", "LINK_PAUSED", "SOURCE_UNAVAILABLE", "FAILED", "PENDING_STOPPED", "PENDING_SYNCHRONIZE", "PENDING_RESTORE",
+	} {
+		faults = append(faults, planted{"writable while " + status, "histories", "accepts a record of a producer for a topic that is " + status})
+	}
+	for _, status := range []string{"PENDING_MIRROR", "PENDING_SETUP_FOR_RESTORE"} {
+		faults = append(faults, planted{"writable while " + status, "histories", ""})
+	}
+	findInVirtualTime(t, openBasic, faults)
+}
+
+func TestFaultsOfOptionalInterfaces(t *testing.T) {
+	findInVirtualTime(t, openFull, []planted{
+		{"only partition 0 is guarded", "histories", "accepts a record"},
+		{"only partition 0 is truncated", "histories", "Truncate does not cut the log"},
+		{"no partition is added", "histories", "partitions"},
+		{"Drain adds no partition", "histories", "after Drain, the topic"},
+		{"Stop creates one partition", "histories", "after Stop, the topic"},
+
+		{"a deletion is not reported", "histories", "does not report the deletion"},
+		{"Fetch creates the topic first", "histories", "Fetch creates it again"},
+		{"CheckSource is not called", "histories", ""},
+		{"Drain does not call CheckSource", "histories", "Drain succeeds although"},
+		{"ids are not compared", "histories", ""},
+
+		{"an outage is the end of the log", "outage", "Drain succeeds although"},
+		{"an outage is a missing source", "outage", "for a missing source topic"},
+		{"an outage is final", "outage", ""},
+		{"an error has the login", "outage", "contains the secret in sasl.jaas.config"},
+		{"Stop asks the other cluster", "outage", "a failover needs the other cluster"},
+		{"ACLs hides errors", "outage", "ACLs returns [] and no error"},
+		{"GroupOffsets hides errors", "outage", "GroupOffsets returns [] and no error"},
+
+		{"SourceTopics ignores remote", "tasks", "SourceTopics does not list"},
+		{"TopicConfigs ignores remote", "tasks", "TopicConfigs does not read the cluster of remote"},
+		{"GroupOffsets ignores remote", "tasks", "of the cluster of remote"},
+		{"ACLs ignores remote", "tasks", "ACLs does not read the cluster of remote"},
+		{"a missing topic is an error", "tasks", "the read fails: no such topic"},
+		{"a missing topic ends the changes", "tasks", "does not go on after a missing topic"},
+		{"configs are replaced", "tasks", "exactly the named configs"},
+		{"no config is removed", "tasks", "exactly the named configs"},
+		{"all groups are read", "tasks", "only the selected groups"},
+		{"EndOffsets reads the source", "tasks", "EndOffsets does not return"},
+		{"an active group is overwritten", "tasks", "commits to a group with running consumers"},
+		{"an active group ends the commits", "tasks", "does not go on after a group"},
+		{"an active group is skipped silently", "tasks", "instead of Stalled"},
+		{"offsets only grow", "tasks", "does not lower an offset to 0"},
+		{"metadata is dropped", "tasks", "with their metadata"},
+		{"Stop keeps offsets", "tasks", "Stop does not lower"},
+		{"offsets are set to the end", "tasks", "Stop does not lower exactly"},
+		{"Truncate keeps offsets", "tasks", "Truncate does not lower"},
+		{"ACLs are removed by their resource", "tasks", "does not remove exactly"},
+	})
+}
+
+// These checks let goroutines wait for a lock, so they need real time.
+func TestFaultsAtLocks(t *testing.T) {
+	for p, opts := range map[planted]*Options{
+		{"the check is before the lock", "late", "between the check of a Fetch and its append"}: {Quiet: time.Second},
+		{"Stop asks the other cluster", "stop/alone", "a failover needs the other cluster"}:     {Timeout: 2 * time.Second},
+	} {
+		t.Run(p.fault, func(t *testing.T) {
+			t.Parallel()
+			p.mustBeFound(t, openBasic, opts)
+		})
+	}
+}

@@ -1,0 +1,429 @@
+package hosttest
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store/host"
+)
+
+// condition is the state in which a verb meets a mirror topic.
+type condition int
+
+const (
+	lagging condition = iota
+	paused
+	producing
+	unfetched
+)
+
+// round is a verb that ends the mirroring, and the way back.
+type round struct {
+	verb      link.Verb
+	condition condition
+	// fetched records are copied by Fetch, and backlog records follow when it has stopped. After a promotion or a
+	// failover the source gets givenUp records, which a restore removes.
+	fetched, backlog, givenUp int
+	// grows adds a partition to the source, and large lets the records have 64 KiB.
+	grows, large bool
+}
+
+// plan is a history before it is played.
+type plan struct {
+	route      route
+	partitions int
+	rounds     []round
+}
+
+var (
+	prefixRoute = route{link: "hosttest-prefix", prefix: "from-east.", oneWay: true}
+	oneWayRoute = route{link: "hosttest-one-way", oneWay: true}
+	endingVerbs = []link.Verb{link.Promote, link.Failover, link.ReverseAndStart, link.ReverseAndPause}
+)
+
+// drawPlans returns histories in which every verb meets every condition, and follows every verb.
+func drawPlans(r *rand.Rand) []plan {
+	few := func() int { return []int{0, 1, 2 + r.IntN(12), 2 + r.IntN(12)}[r.IntN(4)] }
+	draw := func(verb link.Verb, c condition) round {
+		return round{verb: verb, condition: c, fetched: few(), backlog: max(few(), r.IntN(2)), givenUp: few(), grows: r.IntN(5) == 0}
+	}
+
+	var plans []plan
+	for i, first := range endingVerbs {
+		shift := r.IntN(len(endingVerbs))
+		for c := lagging; c <= unfetched; c++ {
+			second := (int(c) + shift) % len(endingVerbs)
+			plans = append(plans, plan{mainRoute, []int{1, 2, 3, 4}[(i+second)%4], []round{
+				draw(first, c),
+				draw(endingVerbs[second], condition((i+second)%int(unfetched))),
+				draw(endingVerbs[r.IntN(len(endingVerbs))], condition(r.IntN(int(unfetched)))),
+			}})
+		}
+	}
+
+	for _, verb := range endingVerbs[:2] {
+		plans = append(plans,
+			plan{prefixRoute, 2, []round{{verb: verb, condition: lagging, fetched: 3, backlog: 2}}},
+			plan{prefixRoute, 1, []round{{verb: verb, condition: unfetched, backlog: 2}}},
+			plan{oneWayRoute, 3, []round{draw(verb, paused)}},
+		)
+	}
+
+	// The edges: offset 0, partitions that only Fetch or Drain can add, and more than any batch holds.
+	return append(plans,
+		plan{mainRoute, 1, []round{{verb: link.Failover, backlog: 2, givenUp: 1}, {verb: link.ReverseAndStart}}},
+		plan{mainRoute, 3, []round{{verb: link.Failover, fetched: 7, backlog: 9, givenUp: 9, grows: true}, {verb: link.Promote, backlog: 9, grows: true}}},
+		plan{mainRoute, 1, []round{{verb: link.Promote, fetched: 1, backlog: 5200}}},
+		plan{mainRoute, 1, []round{{verb: link.ReverseAndStart, fetched: 1100, backlog: 1100}}},
+		plan{mainRoute, 1, []round{{verb: link.Failover, fetched: 1, givenUp: 1100}}},
+		plan{mainRoute, 1, []round{{verb: link.Promote, fetched: 2, backlog: 20, large: true}}},
+	)
+}
+
+func checkHistories(ctx context.Context, p *pair) error {
+	for _, r := range []route{prefixRoute, oneWayRoute} {
+		if err := p.createLink(ctx, r); err != nil {
+			return err
+		}
+	}
+
+	stories := slices.Concat(p.statusStories(), p.deletionStories())
+	r := rand.New(rand.NewPCG(p.Seed, 0))
+	for i, plan := range drawPlans(r) {
+		source, _ := newTopics(p.east.side, plan.route, fmt.Sprint("hosttest-", i))
+		h := &history{plan: plan, rand: rand.New(rand.NewPCG(r.Uint64(), 0))}
+		h.source, h.mirror = newLedgers(source)
+		stories = append(stories, h.play)
+	}
+	return together(ctx, stories...)
+}
+
+// history plays a plan with one topic and its mirror topic.
+type history struct {
+	plan
+	rand *rand.Rand
+	// source and mirror change places with each reversal and restore.
+	source, mirror *ledger
+	produced       int
+
+	mu sync.Mutex
+	// story has what was done so far.
+	story []string
+}
+
+func (h *history) note(format string, args ...any) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	h.story = append(h.story, fmt.Sprintf(format, args...))
+}
+
+// explain adds the story to an error.
+func (h *history) explain(err error) error {
+	if err == nil {
+		return nil
+	}
+
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	return fmt.Errorf("%w; after: %s", err, strings.Join(h.story, ", "))
+}
+
+func (h *history) play(ctx context.Context) error {
+	for _, l := range []*ledger{h.source, h.mirror} {
+		c := l.calls()
+		c.locked(func() {
+			c.observer = func(ctx context.Context, job *host.Job) (func(result) error, error) {
+				succeeded, err := l.observe(ctx, job)
+				return func(got result) error { return h.explain(succeeded(got)) }, h.explain(err)
+			}
+		})
+	}
+
+	steps := []step{h.begin}
+	for _, r := range h.rounds {
+		steps = append(steps, func(ctx context.Context) error { return h.playRound(ctx, r) })
+	}
+	return h.explain(inOrder(ctx, append(steps, h.end)...))
+}
+
+// namesakes returns ordinary topics that have the name of the topic at the other end of a link with a prefix.
+func (h *history) namesakes() (list []*topic) {
+	if h.route.prefix != "" {
+		list = []*topic{{side: h.source.side, name: h.mirror.name}, {side: h.mirror.side, name: h.source.name}}
+	}
+	return list
+}
+
+func (h *history) begin(ctx context.Context) error {
+	h.note("%s creates %s", h.source.id, h.source.name)
+	if info, err := h.source.describe(ctx); err != nil || info.Exists {
+		return cmp.Or(err, fmt.Errorf("Topic of %s says that a topic exists before its creation", h.source.id))
+	}
+	if err := inOrder(ctx, h.source.createTopic, h.grow(h.partitions)); err != nil {
+		return err
+	}
+	for _, t := range h.namesakes() {
+		if err := inOrder(ctx, t.createTopic, t.produce("namesake")); err != nil {
+			return err
+		}
+	}
+
+	if h.rounds[0].condition == unfetched {
+		h.mirror.calls().skip()
+		h.mirror.set(make([][]string, len(h.source.records())))
+	}
+	h.note("%s mirrors it as %s over the link %s", h.mirror.id, h.mirror.name, h.route.link)
+	return h.mirror.createMirror(ctx)
+}
+
+func (h *history) end(ctx context.Context) error {
+	const message = "a log changes when all is over"
+	steps := []step{h.source.quiet, h.source.matches(message), h.mirror.matches(message)}
+	for _, t := range h.namesakes() {
+		steps = append(steps, t.produce("again"), t.has("the link changes a topic that only has the name of one of its own", "namesake", "again"))
+	}
+	return inOrder(ctx, steps...)
+}
+
+// grow gives the source topic so many partitions, if the server can.
+func (h *history) grow(partitions int) step {
+	return func(ctx context.Context) error {
+		server, ok := h.source.server.(Partitioned)
+		log := h.source.records()
+		if !ok || partitions <= len(log) {
+			return nil
+		}
+
+		h.note("it gets %d partitions", partitions)
+		ctx, cancel := context.WithTimeout(ctx, h.source.Timeout)
+		defer cancel()
+		if err := server.SetPartitions(ctx, h.source.name, partitions); err != nil {
+			return fmt.Errorf("%s does not add partitions: %w", h.source.id, err)
+		}
+		h.source.set(append(log, make([][]string, partitions-len(log))...))
+		return nil
+	}
+}
+
+// produce appends records to random partitions. A slow server gets fewer. Of the unusual ones, it may reject any.
+func (h *history) produce(l *ledger, count int, large bool) step {
+	return func(ctx context.Context) error {
+		partitions := len(l.records())
+		deadline := time.Now().Add(10 * l.Quiet)
+		n := 0
+		for ; n < count && (n < 20 || time.Now().Before(deadline)); n++ {
+			h.produced++
+			p, record := h.rand.IntN(partitions), fmt.Sprint(l.id, "-", h.produced)
+			if n == 0 {
+				p = partitions - 1
+			}
+
+			var unusual []string
+			switch {
+			case large:
+				unusual = []string{record + strings.Repeat(".", 64<<10)}
+			case n == 1:
+				unusual = []string{record, "", "ü " + record}
+			}
+
+			if err := l.produceTo(p, record)(ctx); err != nil {
+				return err
+			}
+			l.acknowledge(p, record)
+			for _, record := range unusual {
+				if l.append(ctx, p, record) == nil {
+					l.acknowledge(p, record)
+				}
+			}
+		}
+
+		if n > 0 {
+			h.note("%s gets records up to %v", l.id, endsOf(l.records()))
+		}
+		return nil
+	}
+}
+
+// startProducer appends records to the source topic until it is stopped. It goes on after a rejection.
+func (h *history) startProducer(ctx context.Context) (stop func()) {
+	h.note("a producer runs")
+	source, first := h.source, h.produced
+	partitions := len(source.records())
+	stopped, done := make(chan struct{}), make(chan struct{})
+	go func() {
+		defer close(done)
+		for n := 0; !happens(time.After(time.Millisecond), stopped); n++ {
+			if record := fmt.Sprint("running-", first, "-", n); source.append(ctx, n%partitions, record) == nil {
+				source.acknowledge(n%partitions, record)
+			}
+		}
+	}()
+
+	return sync.OnceFunc(func() {
+		close(stopped)
+		<-done
+	})
+}
+
+func (h *history) request(l *ledger, verb link.Verb) step {
+	return func(ctx context.Context) error {
+		h.note("%s on %s", verb, l.id)
+		return l.request(verb)(ctx)
+	}
+}
+
+func (h *history) playRound(ctx context.Context, r round) error {
+	if err := inOrder(ctx, h.fetch(r), h.fallBehind(r), h.endMirroring(r), h.mirror.allowFetch); err != nil {
+		return err
+	}
+
+	// The former mirror topic is the source from now on, unless the link has only one direction.
+	former, promoted := h.source, h.mirror
+	reversed := r.verb == link.ReverseAndStart || r.verb == link.ReverseAndPause
+	steps := []step{h.produce(promoted, 1+h.rand.IntN(3), false)}
+	if !reversed {
+		steps = append(steps, h.produce(former, r.givenUp, false))
+	}
+	steps = append(steps,
+		h.callLate(promoted, fsm.Fetch, fsm.Synchronize, fsm.Drain, fsm.StopLocally, fsm.Fence, fsm.Truncate),
+		h.produce(promoted, 1, false),
+		promoted.matches("a topic does not store the records of producers after its mirroring"),
+	)
+	if err := inOrder(ctx, steps...); err != nil || h.route.oneWay {
+		return err
+	}
+
+	h.source, h.mirror = promoted, former
+	switch r.verb {
+	case link.ReverseAndStart:
+		steps = nil
+	case link.ReverseAndPause:
+		steps = []step{former.isReadOnly, former.matches("a paused topic changes"), h.request(former, link.Resume)}
+	default:
+		steps = []step{former.matches("the end of the mirroring changes the source topic"), h.request(former, link.TruncateAndRestore)}
+	}
+	return inOrder(ctx, append(steps,
+		former.becomes(link.MirrorActive),
+		former.catchesUp("the former source does not become a copy of the other topic"),
+		former.isReadOnly,
+		h.callLate(former, fsm.StopLocally, fsm.Truncate),
+	)...)
+}
+
+// fetch lets the mirror topic catch up.
+func (h *history) fetch(r round) step {
+	return func(ctx context.Context) error {
+		if r.condition == unfetched {
+			h.note("Fetch is never called")
+			return nil
+		}
+
+		var steps []step
+		if r.grows && r.verb == link.Failover {
+			steps = append(steps, h.mirror.catchesUp("Fetch does not copy the source topic"), h.grow(min(len(h.source.records())+1, 5)))
+		}
+		if r.fetched > 100 { // they wait for a single call
+			steps = append(steps, h.mirror.skipFetch)
+		}
+		steps = append(steps, h.produce(h.source, r.fetched, r.large), h.mirror.allowFetch, h.mirror.catchesUp("Fetch does not copy the source topic"))
+		if !h.mirror.locked.Load() { // a server that watches the store may not know the new mirror topic yet
+			steps = append(steps, h.mirror.quiet)
+		}
+		if err := inOrder(ctx, append(steps, h.mirror.matches("Fetch copies a record twice"), h.mirror.isReadOnly)...); err != nil {
+			return err
+		}
+		h.mirror.locked.Store(true)
+		return nil
+	}
+}
+
+// fallBehind brings the mirror topic into the condition of the round.
+func (h *history) fallBehind(r round) step {
+	return func(ctx context.Context) error {
+		var steps []step
+		switch r.condition {
+		case lagging:
+			h.note("Fetch is not called any more")
+			steps = []step{h.mirror.skipFetch}
+		case paused:
+			steps = []step{h.request(h.mirror, link.Pause), h.mirror.stopsFetching, h.mirror.isReadOnly}
+		}
+		if r.grows && r.verb != link.Failover && r.condition != producing {
+			steps = append(steps, h.grow(min(len(h.source.records())+1, 5)))
+		}
+
+		steps = append(steps, h.produce(h.source, r.backlog, r.large))
+		if r.condition == paused && r.verb != link.Promote && r.verb != link.Failover { // only an ACTIVE topic can be reversed
+			steps = append(steps, h.mirror.skipFetch, h.request(h.mirror, link.Resume))
+		}
+		return inOrder(ctx, steps...)
+	}
+}
+
+// endMirroring does the verb of a round, and checks which records the mirror topic has afterwards.
+func (h *history) endMirroring(r round) step {
+	return func(ctx context.Context) error {
+		source, mirror := h.source, h.mirror
+		stopProducer := func() {}
+		if r.condition == producing {
+			stopProducer = h.startProducer(ctx)
+			defer stopProducer()
+			if err := sleep(ctx, time.Duration(h.rand.Int64N(int64(mirror.Quiet/2)+1))); err != nil {
+				return err
+			}
+		}
+
+		steps := []step{h.request(mirror, r.verb), mirror.becomes(link.MirrorStopped)}
+		switch r.verb {
+		case link.ReverseAndStart:
+			steps = append(steps, source.becomes(link.MirrorActive))
+		case link.ReverseAndPause:
+			steps = append(steps, source.becomes(link.MirrorPaused))
+		}
+		if err := inOrder(ctx, steps...); err != nil {
+			return err
+		}
+		stopProducer()
+
+		m, err := mirror.cluster.FindMirror(ctx, mirror.name)
+		if err != nil {
+			return err
+		}
+		log, message := source.records(), "the mirror topic does not end as a copy of its source"
+		switch {
+		case r.verb == link.ReverseAndStart, r.verb == link.ReverseAndPause:
+			message = "the reversal does not keep the acknowledged records"
+		case r.condition == producing: // the ledger has compared these offsets with the log
+			for p := range min(len(log), len(m.State.StopOffsets)) {
+				log[p] = slices.Clip(log[p][:min(int64(len(log[p])), m.State.StopOffsets[p])])
+			}
+		case r.verb == link.Failover:
+			log, message = mirror.records(), "Stop changes the log, although it must not use the other cluster"
+		}
+		mirror.set(log)
+		return mirror.matches(message)(ctx)
+	}
+}
+
+// callLate repeats the last calls of some kinds, if there were any. None may change the log.
+func (h *history) callLate(l *ledger, kinds ...fsm.DutyKind) step {
+	return func(ctx context.Context) error {
+		for _, kind := range kinds {
+			if l.calls().jobOf(kind) == nil {
+				continue
+			}
+			if err := inOrder(ctx, l.callLate(kind), l.hasLog("a late "+methodOf(kind)+" changes the log", l.records())); err != nil {
+				return err
+			}
+		}
+		return nil
+	}
+}

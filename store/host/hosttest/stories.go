@@ -1,0 +1,309 @@
+package hosttest
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/host"
+)
+
+// mirrored lets a topic with the records a and b be mirrored, until the server must know that.
+func (t *topic) mirrored(ctx context.Context) error {
+	return inOrder(ctx,
+		t.peer.createTopic,
+		t.peer.produce("a", "b"),
+		t.createMirror,
+		t.gets("Fetch does not copy the source topic", "a", "b"),
+		t.quiet,
+	)
+}
+
+// story returns steps for a topic and its mirror topic on west, which has the records a and b. They have a link of
+// their own, so the steps may change it.
+func (p *pair) story(name, title string, steps func(source, mirror *topic) []step) step {
+	r := route{link: "hosttest-" + name, oneWay: true}
+	source, mirror := newTopics(p.east.side, r, "hosttest-"+name)
+	createLink := func(ctx context.Context) error { return p.createLink(ctx, r) }
+	return named(title, append([]step{createLink, mirror.mirrored}, steps(source, mirror)...)...)
+}
+
+// statusStories lead to the read-only statuses that no verb causes.
+func (p *pair) statusStories() []step {
+	return []step{
+		p.story("paused-link", "the link is paused and resumed", func(source, mirror *topic) []step {
+			return []step{
+				whileStoreFails(mirror.rejectsProducers("a mirror topic accepts a record of a producer while the store fails")),
+				mirror.pauseLink("true"),
+				mirror.stopsFetching,
+				source.produce("c"),
+				mirror.keeps("a record is appended while the link is paused", "a", "b"),
+				mirror.isReadOnly,
+				mirror.pauseLink("false"),
+				mirror.gets("Fetch does not continue", "a", "b", "c"),
+			}
+		}),
+		p.story("unavailable", "the link is unavailable", func(_, mirror *topic) []step {
+			return []step{
+				mirror.loseLink,
+				mirror.quiet,
+				mirror.isReadOnly,
+				mirror.request(link.Failover),
+				mirror.becomes(link.MirrorStopped),
+				mirror.produce("c"),
+				mirror.has("a topic does not store a record after its failover", "a", "b", "c"),
+			}
+		}),
+		p.story("failed", "the mirror topic fails", func(_, mirror *topic) []step {
+			return []step{mirror.fail, mirror.becomes(link.MirrorFailed), mirror.quiet, mirror.isReadOnly}
+		}),
+	}
+}
+
+func (t *topic) pauseLink(value string) step {
+	return func(ctx context.Context) error {
+		_, err := t.cluster.AlterLinkConfigs(ctx, t.link, link.NewAlterConfigsRequest(link.SetConfig("cluster.link.paused", value)), nil)
+		return err
+	}
+}
+
+func (t *topic) deleteLink(ctx context.Context) error {
+	return t.cluster.DeleteLink(ctx, t.link, &store.DeleteLinkOptions{Force: true})
+}
+
+// loseLink lets probes fail until the link is unavailable.
+func (t *topic) loseLink(ctx context.Context) error {
+	t.cut.Store(t.link, true)
+	return t.eventually(ctx, func(ctx context.Context) error {
+		probed, err := t.cluster.Probe(ctx, t.link)
+		if state := probed.Link.Displayed(); err == nil && state != link.LinkUnavailable {
+			err = fmt.Errorf("the link is %s", state)
+		}
+		return err
+	})
+}
+
+// fail lets the next Fetch fail the mirror topic.
+func (t *topic) fail(ctx context.Context) error {
+	c := t.calls()
+	c.locked(func() { c.fetchErr = host.Failed(link.MirrorUnexpectedTruncation, nil) })
+	return inOrder(ctx, t.pause, t.request(link.Resume))
+}
+
+// deletionStories are for a Deleter. No Fetch runs during a deletion, since the two may race in a right server.
+func (p *pair) deletionStories() []step {
+	if _, ok := p.west.server.(Deleter); !ok {
+		return nil
+	}
+
+	const replaced = "the mirror topic does not keep its records"
+	return []step{
+		p.story("deleted-link", "the link is deleted", func(source, mirror *topic) []step {
+			return []step{
+				mirror.deleteLink,
+				mirror.stopsFetching,
+				mirror.produce("x"),
+				source.produce("c", "d"),
+				mirror.callLate(fsm.Fetch),
+				mirror.keeps("a record is copied without a link", "a", "b", "x"),
+			}
+		}),
+		p.story("mirrored-again", "the mirror topic is deleted and created again", func(source, mirror *topic) []step {
+			return []step{
+				mirror.pause, mirror.delete, mirror.isForgotten,
+				source.produce("c"),
+				mirror.createMirror,
+				mirror.gets("Fetch does not copy the source topic from its beginning", "a", "b", "c"),
+				mirror.quiet,
+				mirror.isReadOnly,
+			}
+		}),
+		p.story("made-ordinary", "the mirror topic is deleted, and an ordinary one is created", func(_, mirror *topic) []step {
+			return []step{
+				mirror.pause, mirror.delete, mirror.isForgotten,
+				mirror.createTopic,
+				mirror.produce("x"),
+				mirror.callLate(fsm.Fetch),
+				mirror.has("the new topic does not have the producer's record alone", "x"),
+			}
+		}),
+		p.story("promoted-again", "a promoted topic is deleted and mirrored again", func(_, mirror *topic) []step {
+			return []step{
+				mirror.request(link.Promote),
+				mirror.becomes(link.MirrorStopped),
+				mirror.produce("x"),
+				mirror.delete, mirror.isForgotten,
+				mirror.createMirror,
+				mirror.gets("Fetch does not copy the source topic from its beginning", "a", "b"),
+				mirror.quiet,
+				mirror.isReadOnly,
+			}
+		}),
+		p.story("unreported", "the report of a deletion is late", func(_, mirror *topic) []step {
+			return []step{mirror.staysDeleted}
+		}),
+		p.story("missing-source", "the source topic is deleted", func(source, mirror *topic) []step {
+			return []step{
+				mirror.pause, source.delete,
+				mirror.request(link.Resume),
+				mirror.missesSource,
+				mirror.has(replaced, "a", "b"),
+			}
+		}),
+		p.story("shorter-source", "the source topic is replaced by a shorter one", func(source, mirror *topic) []step {
+			return []step{
+				mirror.pause, source.delete, source.createTopic, source.produce("x"),
+				mirror.request(link.Resume),
+				mirror.becomes(link.MirrorFailed),
+				mirror.has(replaced, "a", "b"),
+			}
+		}),
+		p.story("drained-source", "the source topic is replaced before a promotion", func(source, mirror *topic) []step {
+			return []step{
+				mirror.skipFetch, source.delete, source.createTopic, source.produce("x"),
+				mirror.request(link.Promote),
+				mirror.neverStops,
+				mirror.has(replaced, "a", "b"),
+			}
+		}),
+		p.story("longer-source", "the source topic is replaced by a longer one", func(source, mirror *topic) []step {
+			return []step{source.ifItHasID(
+				mirror.pause, source.delete, source.createTopic, source.produce("x", "y", "z"),
+				mirror.request(link.Resume),
+				mirror.quiet,
+				mirror.has(replaced, "a", "b"),
+				mirror.becomes(link.MirrorFailed),
+			)}
+		}),
+	}
+}
+
+func (t *topic) delete(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, t.Timeout)
+	defer cancel()
+
+	if err := t.server.(Deleter).DeleteTopic(ctx, t.name); err != nil {
+		return fmt.Errorf("%s does not delete a topic: %w", t.id, err)
+	}
+	return nil
+}
+
+func (t *topic) isMissing(ctx context.Context) error {
+	info, err := t.describe(ctx)
+	if err == nil && info.Exists {
+		err = fmt.Errorf("%s has a topic that was deleted", t.id)
+	}
+	return err
+}
+
+func (t *topic) isForgotten(ctx context.Context) error {
+	return t.eventually(ctx, func(ctx context.Context) error {
+		if _, err := t.cluster.FindMirror(ctx, t.name); !errors.Is(err, store.ErrMirrorNotFound) {
+			return errors.Join(fmt.Errorf("%s does not report the deletion by TopicDeleted", t.id), err)
+		}
+		return t.isMissing(ctx)
+	})
+}
+
+// ifItHasID does steps that only the ids of topics let a server pass.
+func (t *topic) ifItHasID(steps ...step) step {
+	return func(ctx context.Context) error {
+		if info, err := t.describe(ctx); err != nil || info.ID == "" {
+			return err
+		}
+		return inOrder(ctx, steps...)
+	}
+}
+
+// staysDeleted deletes a mirror topic while the store still sees it, and so ignores the report.
+func (t *topic) staysDeleted(ctx context.Context) error {
+	deleteUnseen := func(ctx context.Context) error {
+		unpin, err := t.pin(ctx)
+		defer unpin()
+		if err != nil {
+			return err
+		}
+		return inOrder(ctx, t.delete, t.quiet)
+	}
+	return t.ifItHasID(t.pause, deleteUnseen, t.request(link.Resume), t.quiet, named("Fetch creates it again", t.isMissing))(ctx)
+}
+
+func (t *topic) missesSource(ctx context.Context) error {
+	return t.eventually(ctx, func(ctx context.Context) error {
+		m, err := t.cluster.FindMirror(ctx, t.name)
+		if err == nil && !m.SourceMissing && m.Status != link.MirrorFailed {
+			err = errors.New("Fetch does not tell CheckSource that the source topic is missing")
+		}
+		return err
+	})
+}
+
+// neverStops fails if a promotion ends that can't copy the source topic.
+func (t *topic) neverStops(ctx context.Context) error {
+	if err := t.quiet(ctx); err != nil {
+		return err
+	}
+
+	m, err := t.cluster.FindMirror(ctx, t.name)
+	if err == nil && m.Status == link.MirrorStopped {
+		err = errors.New("Drain succeeds although it can't have copied the source topic")
+	}
+	return err
+}
+
+func checkOutage(ctx context.Context, p *pair) error {
+	server, ok := p.west.server.(Outages)
+	if !ok {
+		return fmt.Errorf("%w Outages", errNotOffered)
+	}
+
+	var mirrors []*topic
+	var setup []step
+	for _, name := range []string{"fetched", "promoted", "failed-over", "overridden", "unfetched"} {
+		source, mirror := newTopics(p.east.side, mainRoute, "hosttest-"+name)
+		mirrors = append(mirrors, mirror)
+		if name == "unfetched" {
+			setup = append(setup, named(name, source.createTopic, source.produce("a"), mirror.skipFetch, mirror.createMirror))
+			continue
+		}
+		setup = append(setup, named(name, mirror.mirrored, mirror.pause, source.produce("c")))
+	}
+	if err := together(ctx, setup...); err != nil {
+		return err
+	}
+
+	fetched, promoted, failedOver, overridden, unfetched := mirrors[0], mirrors[1], mirrors[2], mirrors[3], mirrors[4]
+	stops := func(t *topic) step {
+		return named("a failover needs the other cluster", t.request(link.Failover), t.becomes(link.MirrorStopped), t.produce("x"))
+	}
+	server.SetCut(true)
+	defer server.SetCut(false)
+	err := together(ctx,
+		named("while the other cluster is cut off", fetched.request(link.Resume), fetched.quiet, fetched.pause, fetched.request(link.Resume)),
+		named("while the other cluster is cut off", promoted.request(link.Promote), promoted.neverStops, promoted.isReadOnly),
+		named("during a promotion", overridden.request(link.Promote), overridden.neverStops, stops(overridden)),
+		stops(failedOver),
+		stops(unfetched),
+		func(ctx context.Context) error { return checkReadsFail(ctx, fetched) },
+	)
+	if err != nil {
+		return err
+	}
+
+	if m, err := fetched.cluster.FindMirror(ctx, fetched.name); err != nil || m.SourceMissing {
+		return cmp.Or(err, errors.New("Fetch takes an error of the other cluster for a missing source topic"))
+	}
+	server.SetCut(false)
+	return named("after an outage",
+		fetched.gets("Fetch does not continue", "a", "b", "c"),
+		promoted.becomes(link.MirrorStopped),
+		promoted.has("the promotion has lost records", "a", "b", "c"),
+		failedOver.has("a record is appended after Stop has returned", "a", "b", "x"),
+		overridden.has("a record is appended after Stop has returned", "a", "b", "x"),
+		unfetched.has("a record is appended after Stop has returned", "x"),
+	)(ctx)
+}

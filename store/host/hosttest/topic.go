@@ -1,0 +1,289 @@
+package hosttest
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/host"
+)
+
+// topic is a topic of one server. Its methods are the steps of checks.
+type topic struct {
+	*side
+	name, link string
+	// peer is the topic at the other end of the link.
+	peer *topic
+}
+
+// newTopics returns a topic of a server, and its mirror topic on the other one. It creates neither.
+func newTopics(s *side, r route, name string) (source, mirror *topic) {
+	source = &topic{side: s, name: name, link: r.link}
+	mirror = &topic{side: s.other, name: r.prefix + name, link: r.link, peer: source}
+	source.peer = mirror
+	return source, mirror
+}
+
+func (t *topic) calls() *calls { return t.plane.callsOf(t.name) }
+
+func (t *topic) createTopic(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, t.Timeout)
+	defer cancel()
+
+	if err := t.server.CreateTopic(ctx, t.name); err != nil {
+		return fmt.Errorf("%s does not create a topic: %w", t.id, err)
+	}
+	return nil
+}
+
+func (t *topic) createMirror(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, t.Timeout)
+	defer cancel()
+
+	if _, err := t.cluster.CreateMirror(ctx, t.link, &link.CreateMirrorRequest{SourceTopicName: t.peer.name}, nil); err != nil {
+		return fmt.Errorf("%s does not create a mirror topic: %w", t.id, err)
+	}
+	return nil
+}
+
+func (t *topic) describe(ctx context.Context) (store.TopicInfo, error) {
+	ctx, cancel := context.WithTimeout(ctx, t.Timeout)
+	defer cancel()
+
+	info, err := t.server.Topic(ctx, t.name)
+	if err != nil {
+		return info, fmt.Errorf("%s does not describe its topic: %w", t.id, err)
+	}
+	return info, nil
+}
+
+// pin lets the store see the topic as it is now, without asking the server.
+func (t *topic) pin(ctx context.Context) (unpin func(), _ error) {
+	info, err := t.describe(ctx)
+	t.pinned.Store(t.name, info)
+	return func() { t.pinned.Delete(t.name) }, err
+}
+
+// append makes one attempt to produce a record.
+func (t *topic) append(ctx context.Context, partition int, record string) error {
+	if partition == 0 {
+		return t.server.Produce(ctx, t.name, record)
+	}
+	return t.server.(Partitioned).ProduceTo(ctx, t.name, partition, record)
+}
+
+func (t *topic) read(ctx context.Context, partition int) ([]string, error) {
+	ctx, cancel := context.WithTimeout(ctx, t.Timeout)
+	defer cancel()
+
+	if partition == 0 {
+		return t.server.Records(ctx, t.name)
+	}
+	return t.server.(Partitioned).RecordsOf(ctx, t.name, partition)
+}
+
+func (t *topic) produce(records ...string) step { return t.produceTo(0, records...) }
+
+// produceTo appends records. It tries again, because a server may learn late that a topic is writable.
+func (t *topic) produceTo(partition int, records ...string) step {
+	return func(ctx context.Context) error {
+		for _, record := range records {
+			err := t.eventually(ctx, func(ctx context.Context) error { return t.append(ctx, partition, record) })
+			if err != nil {
+				return fmt.Errorf("%s rejects a record for a writable topic: %w", t.id, err)
+			}
+		}
+		return nil
+	}
+}
+
+// rejectsProducers fails with the message if the server accepts a record, for its first or its last partition.
+func (t *topic) rejectsProducers(message string) step {
+	return func(ctx context.Context) error {
+		ctx, cancel := context.WithTimeout(ctx, t.Timeout)
+		defer cancel()
+
+		partitions := []int{0}
+		if _, ok := t.server.(Partitioned); ok {
+			if info, err := t.describe(ctx); err == nil && info.Partitions > 1 {
+				partitions = append(partitions, info.Partitions-1)
+			}
+		}
+		for _, p := range partitions {
+			if t.append(ctx, p, "rejected") == nil {
+				return errors.New(message)
+			}
+		}
+		return nil
+	}
+}
+
+// isReadOnly fails if a producer can write to the topic in its present status.
+func (t *topic) isReadOnly(ctx context.Context) error {
+	m, err := t.cluster.FindMirror(ctx, t.name)
+	if err != nil {
+		return err
+	}
+	return t.rejectsProducers(fmt.Sprintf("%s accepts a record of a producer for a topic that is %s", t.id, m.Status))(ctx)
+}
+
+func (t *topic) request(verb link.Verb) step {
+	return func(ctx context.Context) error {
+		ctx, cancel := context.WithTimeout(ctx, t.Timeout)
+		defer cancel()
+
+		if _, err := t.cluster.AlterMirror(ctx, t.link, t.name, verb, nil); err != nil {
+			return fmt.Errorf("%s rejects %s: %w", t.id, verb, err)
+		}
+		return nil
+	}
+}
+
+func (t *topic) becomes(want link.MirrorStatus) step {
+	return func(ctx context.Context) error {
+		return t.eventually(ctx, func(ctx context.Context) error {
+			m, err := t.cluster.FindMirror(ctx, t.name)
+			if err != nil || m.Status == want {
+				return err
+			}
+
+			err = fmt.Errorf("the topic of %s is %s %s, and does not become %s", t.id, m.Status, cmp.Or(string(m.State.Error), string(m.State.Transition), "without a reason"), want)
+			if m.Status == link.MirrorFailed {
+				return finalError{err}
+			}
+			return err
+		})
+	}
+}
+
+func (t *topic) has(message string, want ...string) step { return t.hasLog(message, [][]string{want}) }
+
+// hasLog fails with the message unless the partitions of the topic have exactly these records now. The error is final
+// unless records are missing only at the end.
+func (t *topic) hasLog(message string, want [][]string) step {
+	return func(ctx context.Context) error {
+		var incomplete error
+		for p := range want {
+			got, err := t.read(ctx, p)
+			switch {
+			case err != nil:
+				incomplete = fmt.Errorf("%s: the records of %s can't be read: %w", message, t.id, err)
+			case !isPrefix(got, want[p]):
+				return finalError{fmt.Errorf("%s: %s %s", message, t.partition(p, len(want)), difference(got, want[p]))}
+			case len(got) < len(want[p]):
+				incomplete = fmt.Errorf("%s: %s %s", message, t.partition(p, len(want)), difference(got, want[p]))
+			}
+		}
+		return incomplete
+	}
+}
+
+func (t *topic) partition(p, of int) string {
+	if of == 1 {
+		return t.id
+	}
+	return fmt.Sprintf("partition %d of %s", p, t.id)
+}
+
+func isPrefix(short, long []string) bool {
+	return len(short) <= len(long) && slices.Equal(short, long[:len(short)])
+}
+
+// difference describes two logs: whole if they are short, and otherwise where they part.
+func difference(got, want []string) string {
+	const shown = 6
+	if len(got) <= shown && len(want) <= shown {
+		return fmt.Sprintf("has %.30q instead of %.30q", got, want)
+	}
+
+	at := 0
+	for at < min(len(got), len(want)) && got[at] == want[at] {
+		at++
+	}
+	return fmt.Sprintf("has %d records instead of %d; from offset %d on %.30q instead of %.30q",
+		len(got), len(want), at, got[at:min(len(got), at+3)], want[at:min(len(want), at+3)])
+}
+
+func (t *topic) gets(message string, want ...string) step {
+	return t.getsLog(message, [][]string{want})
+}
+
+// getsLog is hasLog, with time for copying.
+func (t *topic) getsLog(message string, want [][]string) step {
+	return func(ctx context.Context) error {
+		return t.eventually(ctx, func(ctx context.Context) error {
+			if m, err := t.cluster.FindMirror(ctx, t.name); err == nil && m.Status == link.MirrorFailed {
+				return finalError{fmt.Errorf("%s: the topic of %s has failed with %s", message, t.id, m.State.Error)}
+			}
+			return t.hasLog(message, want)(ctx)
+		})
+	}
+}
+
+// keeps is has, after the time in which a wrong record would arrive.
+func (t *topic) keeps(message string, want ...string) step {
+	return func(ctx context.Context) error { return inOrder(ctx, t.quiet, t.has(message, want...)) }
+}
+
+// stoppedAt checks the offsets that a method has returned.
+func (t *topic) stoppedAt(method string, want ...int64) step {
+	return func(ctx context.Context) error {
+		m, err := t.cluster.FindMirror(ctx, t.name)
+		if err == nil && !slices.Equal(m.State.StopOffsets, want) {
+			err = fmt.Errorf("%s has returned the end offsets %v for a log with %s records", method, m.State.StopOffsets, strings.Trim(fmt.Sprint(want), "[]"))
+		}
+		return err
+	}
+}
+
+// pause pauses the mirror topic, and waits until Fetch has returned.
+func (t *topic) pause(ctx context.Context) error {
+	return inOrder(ctx, t.request(link.Pause), t.stopsFetching)
+}
+
+// stopsFetching ends the Fetch of a topic that is not to be fetched any more, which Run may not know yet.
+func (t *topic) stopsFetching(ctx context.Context) error {
+	t.calls().endFetch()
+	return t.awaitFetch(ctx)
+}
+
+// awaitFetch waits for a call of Fetch whose context is done. It allows two seconds where the contract has one, and
+// counts short sleeps, which last longer on a busy machine.
+func (t *topic) awaitFetch(ctx context.Context) error {
+	const tick = 5 * time.Millisecond
+	for range 2 * time.Second / tick {
+		if !t.calls().fetching() {
+			return nil
+		}
+		if err := sleep(ctx, tick); err != nil {
+			return err
+		}
+	}
+	return errors.New("a call of Fetch does not return when its context is done")
+}
+
+// skipFetch ends Fetch and lets further calls do nothing, as if the host were too busy to make them.
+func (t *topic) skipFetch(ctx context.Context) error {
+	t.calls().skip()
+	return t.awaitFetch(ctx)
+}
+
+// allowFetch undoes skipFetch.
+func (t *topic) allowFetch(context.Context) error {
+	t.calls().allow()
+	return nil
+}
+
+// awaitSkippedFetch waits until Run has tried to fetch the topic in its present state.
+func (t *topic) awaitSkippedFetch(ctx context.Context) error {
+	return t.eventually(ctx, func(ctx context.Context) error {
+		return cmp.Or(t.calls().jobOf(fsm.Fetch), &host.Job{}).Check(ctx)
+	})
+}
