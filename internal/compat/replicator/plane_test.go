@@ -1,7 +1,9 @@
 package replicator
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"strings"
 	"testing"
 
@@ -9,6 +11,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
 	"github.com/clusterlink-go/clusterlink/store/host/hosttest"
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 )
 
@@ -28,21 +31,81 @@ func (c checked) CreateTopic(_ context.Context, topic string) error {
 	return c.cluster.fake.CreateTopic(topic, 1, nil)
 }
 
+func (c checked) SetPartitions(ctx context.Context, topic string, partitions int) error {
+	updated, err := c.own.UpdatePartitions(ctx, partitions, topic)
+	c.cluster.client.cl.PurgeTopicsFromProducing(topic)
+	return cmp.Or(err, updated.Error())
+}
+
+func (c checked) DeleteTopic(ctx context.Context, topic string) error {
+	t, err := c.own.describe(ctx, topic)
+	if err != nil {
+		return err
+	}
+	if err := c.own.deleteTopic(ctx, t); err != nil {
+		return err
+	}
+	return c.Store.TopicDeleted(ctx, topic)
+}
+
 func (c checked) Produce(ctx context.Context, topic, record string) error {
+	return c.ProduceTo(ctx, topic, 0, record)
+}
+
+func (c checked) ProduceTo(ctx context.Context, topic string, partition int, record string) error {
 	client := c.cluster.client.cl
-	err := client.ProduceSync(ctx, &kgo.Record{Topic: topic, Value: []byte(record)}).FirstErr()
-	if err != nil { // the client may know the topic that was there before
+	err := client.ProduceSync(ctx, &kgo.Record{Topic: topic, Partition: int32(partition), Value: []byte(record)}).FirstErr()
+	if err != nil && !errors.Is(err, kerr.PolicyViolation) { // the client may know the topic that was there before
 		client.PurgeTopicsFromProducing(topic)
 	}
 	return err
 }
 
 func (c checked) Records(ctx context.Context, topic string) ([]string, error) {
-	if info, err := c.Topic(ctx, topic); err != nil || !info.Exists {
+	return c.RecordsOf(ctx, topic, 0)
+}
+
+func (c checked) RecordsOf(ctx context.Context, topic string, partition int) (records []string, _ error) {
+	info, err := c.Topic(ctx, topic)
+	if err != nil || partition >= len(info.EndOffsets) || info.EndOffsets[partition] == 0 {
 		return nil, err
 	}
-	return c.cluster.read(topic)[0], nil
+
+	begin := map[string]map[int32]kgo.Offset{topic: {int32(partition): kgo.NewOffset().At(0)}}
+	reader, err := connect(append(c.cluster.options(), kgo.ConsumePartitions(begin))...)
+	if err != nil {
+		return nil, err
+	}
+	defer reader.Close()
+	for int64(len(records)) < info.EndOffsets[partition] {
+		fetched := reader.cl.PollFetches(ctx)
+		if err := fetched.Err(); err != nil {
+			return nil, err
+		}
+		fetched.EachRecord(func(r *kgo.Record) { records = append(records, string(r.Value)) })
+	}
+	return records, nil
 }
+
+func (c checked) Tasks() *host.Tasks { return c.tasks() }
+
+func (c checked) StartConsumer(ctx context.Context, group, topic string) (stop func(), _ error) {
+	member, err := connect(append(c.cluster.options(), kgo.ConsumerGroup(group), kgo.ConsumeTopics(topic), kgo.DisableAutoCommit())...)
+	if err != nil {
+		return nil, err
+	}
+	if _, err := c.cluster.fake.WaitGroupStable(ctx, group, 1); err != nil {
+		member.Close()
+		return nil, err
+	}
+	return member.Close, nil
+}
+
+var (
+	_ hosttest.Partitioned = checked{}
+	_ hosttest.Deleter     = checked{}
+	_ hosttest.Consumers   = checked{}
+)
 
 func openChecked(t *testing.T, hasty bool) hosttest.Open {
 	return func(ctx context.Context, east, west *store.Cluster) (hosttest.Server, hosttest.Server, error) {

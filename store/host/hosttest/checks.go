@@ -3,7 +3,6 @@ package hosttest
 import (
 	"context"
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
@@ -111,24 +110,27 @@ func checkCreateByDrain(ctx context.Context, p *pair) error {
 
 func checkCreateByStop(ctx context.Context, p *pair) error {
 	east, west := p.east, p.west
-	exists := func(ctx context.Context) error {
-		info, err := west.server.Topic(ctx, west.name)
-		if err == nil && !info.Exists {
-			err = fmt.Errorf("after a failover, %s has no topic: Stop must create one that was never fetched", west.id)
-		}
-		return err
-	}
 	return inOrder(ctx,
 		east.createTopic,
 		west.skipFetch,
 		west.createMirror,
 		west.request(link.Failover),
 		west.becomes(link.MirrorStopped),
-		func(ctx context.Context) error { return west.eventually(ctx, exists) },
+		west.wasCreatedByStop,
 		west.stoppedAt("Stop", 0),
 		west.produce("a"),
 		west.has("a topic does not store a record after its failover", "a"),
 	)
+}
+
+func (t *topic) wasCreatedByStop(ctx context.Context) error {
+	return t.eventually(ctx, func(ctx context.Context) error {
+		info, err := t.describe(ctx)
+		if err == nil && !info.Exists {
+			err = fmt.Errorf("after a failover, %s has no topic: Stop must create one that was never fetched", t.id)
+		}
+		return err
+	})
 }
 
 func checkTruncate(ctx context.Context, p *pair) error {
@@ -176,17 +178,17 @@ func checkStopAlone(ctx context.Context, p *pair) error {
 	case <-ctx.Done():
 	}
 
-	return named("a failover needs the other cluster",
-		west.request(link.Failover),
-		west.becomes(link.MirrorStopped),
-	)(ctx)
+	return inOrder(ctx,
+		named("a failover needs the other cluster", west.request(link.Failover), west.becomes(link.MirrorStopped)),
+		west.wasCreatedByStop,
+	)
 }
 
 // checkLateAppend suspends a Fetch after the store has agreed to it. A right server keeps the failover waiting, or
 // rejects the append.
 func checkLateAppend(ctx context.Context, p *pair) error {
 	east, west := p.east, p.west
-	err := inOrder(ctx, p.mirror, west.pause, west.skipFetch, west.request(link.Resume), west.awaitSkippedFetch, east.produce("c"))
+	err := inOrder(ctx, p.mirror, west.pause, west.skipFetch, west.request(link.Resume), west.awaitSkippedFetch, east.produce("c", "d"))
 	if err != nil {
 		return err
 	}
@@ -229,9 +231,9 @@ func checkLateAppend(ctx context.Context, p *pair) error {
 	if err != nil {
 		return err
 	}
-	want := []string{"a", "b", "x"}
-	if slices.Equal(m.State.StopOffsets, []int64{3}) {
-		want = []string{"a", "b", "c", "x"}
+	want := []string{"a", "b", "c", "d"}
+	if offsets := m.State.StopOffsets; len(offsets) == 1 && offsets[0] >= 2 && offsets[0] <= 4 {
+		want = append(want[:offsets[0]], "x")
 	}
 	return west.has("a producer can write between the check of a Fetch and its append", want...)(ctx)
 }

@@ -35,7 +35,6 @@ func (p planted) mustBeFound(t *testing.T, open func(string) Open, opts *Options
 	if err == nil || !strings.Contains(err.Error(), p.message) {
 		t.Errorf("the result is %v, want %q", err, p.message)
 	}
-	t.Log(err)
 }
 
 func findInVirtualTime(t *testing.T, open func(string) Open, faults []planted) {
@@ -67,7 +66,7 @@ func TestFaultsOfBasicServers(t *testing.T) {
 		{"Truncate returns the source's id", "histories", "Truncate has returned the id"},
 		{"Stop drains", "histories", "must not use the other cluster"},
 		{"Topic returns the last offset", "histories", "Topic of"},
-		{"the last Drain of a reversal copies nothing", "histories", "Drain has returned before it had copied all records"},
+		{"the first Drain of a reversal copies nothing", "histories", "Drain has returned before it had copied all records"},
 		{"a failing store admits producers", "histories", "while the store fails"},
 		{"a failing store admits duties", "drain", "although its check has failed"},
 	}
@@ -98,7 +97,7 @@ func TestFaultsOfOptionalInterfaces(t *testing.T) {
 
 		{"an outage is the end of the log", "outage", "Drain succeeds although"},
 		{"an outage is a missing source", "outage", "for a missing source topic"},
-		{"an outage is final", "outage", ""},
+		{"an outage is final", "outage", "is FAILED"},
 		{"an error has the login", "outage", "contains the secret in sasl.jaas.config"},
 		{"Stop asks the other cluster", "outage", "a failover needs the other cluster"},
 		{"ACLs hides errors", "outage", "ACLs returns [] and no error"},
@@ -117,6 +116,7 @@ func TestFaultsOfOptionalInterfaces(t *testing.T) {
 		{"an active group is overwritten", "tasks", "commits to a group with running consumers"},
 		{"an active group ends the commits", "tasks", "does not go on after a group"},
 		{"an active group is skipped silently", "tasks", "instead of Stalled"},
+		{"no group is active", "tasks", "which groups are Active"},
 		{"offsets only grow", "tasks", "does not lower an offset to 0"},
 		{"metadata is dropped", "tasks", "with their metadata"},
 		{"Stop keeps offsets", "tasks", "Stop does not lower"},

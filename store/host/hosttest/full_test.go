@@ -278,7 +278,7 @@ func (s *fullServer) spoil(job *host.Job, news []string) []string {
 		return slices.Compact(slices.Clone(news))
 	case s.is("empty records are dropped"):
 		return slices.DeleteFunc(slices.Clone(news), func(r string) bool { return r == "" })
-	case s.is("the last Drain of a reversal copies nothing") && job.Duty.Kind == fsm.Drain && job.Mirror.State.Verb != fsm.Promoting:
+	case s.is("the first Drain of a reversal copies nothing") && job.Duty.Kind == fsm.Synchronize:
 		return nil
 	}
 	return news
@@ -428,6 +428,7 @@ func (s *fullServer) AlterTopicConfigs(_ context.Context, changes map[string]map
 func (s *fullServer) GroupOffsets(_ context.Context, remote *store.Link, selects func(string) bool) (list []host.GroupOffset, _ error) {
 	err := s.read("GroupOffsets", remote, func(from *fullServer) {
 		for _, o := range from.offsets {
+			o.Active = from.active[o.Group] && !s.is("no group is active")
 			if selects(o.Group) || s.is("all groups are read") {
 				list = append(list, o)
 			}

@@ -72,7 +72,7 @@ func drawPlans(r *rand.Rand) []plan {
 	for _, verb := range endingVerbs[:2] {
 		plans = append(plans,
 			plan{prefixRoute, 2, []round{{verb: verb, condition: lagging, fetched: 3, backlog: 2}}},
-			plan{prefixRoute, 1, []round{{verb: verb, condition: unfetched, backlog: 2}}},
+			plan{prefixRoute, 3, []round{{verb: verb, condition: unfetched, backlog: 2}}},
 			plan{oneWayRoute, 3, []round{draw(verb, paused)}},
 		)
 	}
@@ -239,9 +239,7 @@ func (h *history) produce(l *ledger, count int, large bool) step {
 			}
 			l.acknowledge(p, record)
 			for _, record := range unusual {
-				if l.append(ctx, p, record) == nil {
-					l.acknowledge(p, record)
-				}
+				l.offer(ctx, p, record)
 			}
 		}
 
@@ -261,9 +259,7 @@ func (h *history) startProducer(ctx context.Context) (stop func()) {
 	go func() {
 		defer close(done)
 		for n := 0; !happens(time.After(time.Millisecond), stopped); n++ {
-			if record := fmt.Sprint("running-", first, "-", n); source.append(ctx, n%partitions, record) == nil {
-				source.acknowledge(n%partitions, record)
-			}
+			source.offer(ctx, n%partitions, fmt.Sprint("running-", first, "-", n))
 		}
 	}()
 

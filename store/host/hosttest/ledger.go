@@ -52,6 +52,13 @@ func (l *ledger) acknowledge(partition int, record string) {
 	l.log[partition] = append(l.log[partition], record)
 }
 
+// offer makes one attempt to produce a record.
+func (l *ledger) offer(ctx context.Context, partition int, record string) {
+	if l.append(ctx, partition, record) == nil {
+		l.acknowledge(partition, record)
+	}
+}
+
 func endsOf(log [][]string) []int64 {
 	ends := make([]int64, len(log))
 	for p := range log {

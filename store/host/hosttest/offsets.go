@@ -28,7 +28,7 @@ func (s *side) commit(offsets ...host.GroupOffset) step {
 	return s.writes("CommitOffsets", func(ctx context.Context) error { return tasksOf(s).Offsets.CommitOffsets(ctx, slices.Clone(offsets)) })
 }
 
-// hasOffsets fails with the message unless the groups of want, and no others, are read with exactly these offsets.
+// hasOffsets fails with the message unless a read of the selected groups returns exactly these offsets.
 func (s *side) hasOffsets(message string, remote *store.Link, selects func(string) bool, want ...host.GroupOffset) step {
 	sorted := func(list []host.GroupOffset) (texts []string) {
 		for _, o := range list {
@@ -101,6 +101,21 @@ func (t taskTopics) checkActiveGroup(ctx context.Context) error {
 	stop = sync.OnceFunc(stop)
 	defer stop()
 
+	isActive := func(message string, reader *side, remote *store.Link, want bool) step {
+		return reads(reader, message, map[string]bool{active: want, idle[0]: false}, func(ctx context.Context) (map[string]bool, error) {
+			list, err := tasksOf(reader).Offsets.GroupOffsets(ctx, remote, groupsCalled(active, idle[0]))
+			got := map[string]bool{}
+			for _, o := range list {
+				got[o.Group] = got[o.Group] || o.Active
+			}
+			return got, err
+		})
+	}
+	areActive := isActive("GroupOffsets does not say which groups are Active", west, nil, true)
+	if east := west.other; tasksOf(east).Offsets != nil {
+		areActive = named("while a consumer runs", areActive, isActive("GroupOffsets does not say which groups of remote are Active", east, t.far.remote(), true))
+	}
+
 	var others []host.GroupOffset
 	for _, group := range idle {
 		others = append(others, t.own.offset(group, 2))
@@ -109,6 +124,7 @@ func (t taskTopics) checkActiveGroup(ctx context.Context) error {
 	return inOrder(ctx,
 		west.hasOffsets("CommitOffsets does not go on after a group with running consumers", nil, groupsCalled(idle...), others...),
 		west.hasOffsets("CommitOffsets commits to a group with running consumers", nil, groupsCalled(active), t.own.offset(active, 1)),
+		areActive,
 		func(context.Context) error {
 			if !isStalled(commitErr) || !strings.Contains(commitErr.Error(), string(link.TaskConsumerGroupInUse)) {
 				return fmt.Errorf("for a group with running consumers, CommitOffsets returns %v instead of Stalled with %s", commitErr, link.TaskConsumerGroupInUse)
@@ -118,6 +134,7 @@ func (t taskTopics) checkActiveGroup(ctx context.Context) error {
 		},
 		west.commit(t.own.offset(active, 2)),
 		west.hasOffsets("CommitOffsets skips a group whose consumers have stopped", nil, groupsCalled(active), t.own.offset(active, 2)),
+		isActive("GroupOffsets says that a group without consumers is Active", west, nil, false),
 	)
 }
 

@@ -145,8 +145,7 @@ func (s *side) Topic(ctx context.Context, name string) (store.TopicInfo, error) 
 // finalError is a difference that can't heal.
 type finalError struct{ error }
 
-// eventually repeats try until it succeeds or returns a finalError. After the timeout it returns the last error, with
-// the work that fails.
+// eventually repeats try until it succeeds or returns a finalError. After the timeout it returns the last error.
 func (s *side) eventually(ctx context.Context, try func(context.Context) error) error {
 	ctx, cancel := context.WithTimeout(ctx, s.Timeout)
 	defer cancel()
@@ -163,12 +162,6 @@ func (s *side) eventually(ctx context.Context, try func(context.Context) error) 
 
 		if sleep(ctx, pause) != nil {
 			break
-		}
-	}
-
-	for _, s := range []*side{s, s.other} {
-		if err := s.monitor.Status().Err(); err != nil {
-			last = fmt.Errorf("%w; on %s: %w", last, s.id, err)
 		}
 	}
 	return last

@@ -89,9 +89,13 @@ func (t *topic) loseLink(ctx context.Context) error {
 
 // fail lets the next Fetch fail the mirror topic.
 func (t *topic) fail(ctx context.Context) error {
+	if err := t.pause(ctx); err != nil {
+		return err
+	}
+
 	c := t.calls()
 	c.locked(func() { c.fetchErr = host.Failed(link.MirrorUnexpectedTruncation, nil) })
-	return inOrder(ctx, t.pause, t.request(link.Resume))
+	return t.request(link.Resume)(ctx)
 }
 
 // deletionStories are for a Deleter. No Fetch runs during a deletion, since the two may race in a right server.
@@ -283,7 +287,8 @@ func checkOutage(ctx context.Context, p *pair) error {
 	server.SetCut(true)
 	defer server.SetCut(false)
 	err := together(ctx,
-		named("while the other cluster is cut off", fetched.request(link.Resume), fetched.quiet, fetched.pause, fetched.request(link.Resume)),
+		named("while the other cluster is cut off",
+			fetched.request(link.Resume), fetched.quiet, fetched.becomes(link.MirrorActive), fetched.pause, fetched.request(link.Resume)),
 		named("while the other cluster is cut off", promoted.request(link.Promote), promoted.neverStops, promoted.isReadOnly),
 		named("during a promotion", overridden.request(link.Promote), overridden.neverStops, stops(overridden)),
 		stops(failedOver),

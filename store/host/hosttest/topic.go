@@ -33,6 +33,26 @@ func newTopics(s *side, r route, name string) (source, mirror *topic) {
 
 func (t *topic) calls() *calls { return t.plane.callsOf(t.name) }
 
+// eventually adds to the error of [side.eventually] the work for the topic that fails.
+func (t *topic) eventually(ctx context.Context, try func(context.Context) error) error {
+	err := t.side.eventually(ctx, try)
+	if err == nil {
+		return nil
+	}
+
+	for _, end := range []*topic{t, t.peer} {
+		if end == nil {
+			continue
+		}
+		for _, f := range end.monitor.Status().Failures {
+			if f.Topic == end.name || f.Topic == "" && (f.Link == "" || f.Link == end.link) {
+				err = fmt.Errorf("%w; on %s, %s fails: %w", err, end.id, f.What, f.Err)
+			}
+		}
+	}
+	return err
+}
+
 func (t *topic) createTopic(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, t.Timeout)
 	defer cancel()
