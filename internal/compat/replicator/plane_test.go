@@ -13,6 +13,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/store/host/hosttest"
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
 // checked is a host with the methods that package hosttest needs.
@@ -65,24 +66,27 @@ func (c checked) Records(ctx context.Context, topic string) ([]string, error) {
 	return c.RecordsOf(ctx, topic, 0)
 }
 
+// RecordsOf sends fetch requests itself, because a consumer for each call would take most of the test's time.
 func (c checked) RecordsOf(ctx context.Context, topic string, partition int) (records []string, _ error) {
-	info, err := c.Topic(ctx, topic)
-	if err != nil || partition >= len(info.EndOffsets) || info.EndOffsets[partition] == 0 {
-		return nil, err
-	}
-
-	begin := map[string]map[int32]kgo.Offset{topic: {int32(partition): kgo.NewOffset().At(0)}}
-	reader, err := connect(append(c.cluster.options(), kgo.ConsumePartitions(begin))...)
-	if err != nil {
-		return nil, err
-	}
-	defer reader.Close()
-	for int64(len(records)) < info.EndOffsets[partition] {
-		fetched := reader.cl.PollFetches(ctx)
-		if err := fetched.Err(); err != nil {
+	t, p := c.cluster.fake.TopicInfo(topic), c.cluster.fake.PartitionInfo(topic, int32(partition))
+	for t != nil && p != nil && int64(len(records)) < p.HighWatermark {
+		from := kmsg.NewFetchRequestTopicPartition()
+		from.Partition, from.FetchOffset, from.PartitionMaxBytes = p.Partition, int64(len(records)), 1<<20
+		request := kmsg.NewPtrFetchRequest()
+		request.Topics = []kmsg.FetchRequestTopic{{Topic: topic, TopicID: t.TopicID, Partitions: []kmsg.FetchRequestTopicPartition{from}}}
+		answer, err := request.RequestWith(ctx, c.own.cl.Broker(int(p.Leader)))
+		if err != nil {
 			return nil, err
 		}
-		fetched.EachRecord(func(r *kgo.Record) { records = append(records, string(r.Value)) })
+
+		opts := kgo.ProcessFetchPartitionOpts{Offset: from.FetchOffset, Topic: topic, Partition: p.Partition}
+		fetched, _ := kgo.ProcessFetchPartition(opts, &answer.Topics[0].Partitions[0], kgo.DefaultDecompressor(), nil)
+		if fetched.Err != nil {
+			return nil, fetched.Err
+		}
+		for _, r := range fetched.Records {
+			records = append(records, string(r.Value))
+		}
 	}
 	return records, nil
 }

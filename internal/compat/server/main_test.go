@@ -13,6 +13,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/host"
 	"github.com/clusterlink-go/clusterlink/store/host/hosttest"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 	"github.com/clusterlink-go/clusterlink/store/memstore"
@@ -278,6 +279,20 @@ func (b checked) Produce(ctx context.Context, topic, record string) error {
 func (b checked) Records(_ context.Context, topic string) ([]string, error) {
 	return b.records(topic, 0), nil
 }
+
+func (b checked) DeleteTopic(ctx context.Context, topic string) error { return b.delete(ctx, topic) }
+
+func (b checked) Tasks() *host.Tasks { return b.tasks() }
+
+func (b checked) StartConsumer(_ context.Context, group, _ string) (stop func(), _ error) {
+	b.consuming.Store(group, true)
+	return func() { b.consuming.Delete(group) }, nil
+}
+
+var (
+	_ hosttest.Deleter   = checked{}
+	_ hosttest.Consumers = checked{}
+)
 
 func TestDataPlane(t *testing.T) {
 	t.Parallel()

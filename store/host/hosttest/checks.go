@@ -184,11 +184,24 @@ func checkStopAlone(ctx context.Context, p *pair) error {
 	)
 }
 
+// fetchesAgain lets a mirror topic with a and b copy c. By then CheckSource has seen the topic, and stored its id.
+func (t *topic) fetchesAgain(ctx context.Context) error {
+	return inOrder(ctx, t.peer.produce("c"), t.gets("Fetch does not copy a record that is produced later", "a", "b", "c"))
+}
+
 // checkLateAppend suspends a Fetch after the store has agreed to it. A right server keeps the failover waiting, or
 // rejects the append.
 func checkLateAppend(ctx context.Context, p *pair) error {
 	east, west := p.east, p.west
-	err := inOrder(ctx, p.mirror, west.pause, west.skipFetch, west.request(link.Resume), west.awaitSkippedFetch, east.produce("c", "d"))
+	err := inOrder(ctx,
+		p.mirror,
+		west.fetchesAgain,
+		west.pause,
+		west.skipFetch,
+		west.request(link.Resume),
+		west.awaitSkippedFetch,
+		east.produce("d", "e"),
+	)
 	if err != nil {
 		return err
 	}
@@ -231,8 +244,8 @@ func checkLateAppend(ctx context.Context, p *pair) error {
 	if err != nil {
 		return err
 	}
-	want := []string{"a", "b", "c", "d"}
-	if offsets := m.State.StopOffsets; len(offsets) == 1 && offsets[0] >= 2 && offsets[0] <= 4 {
+	want := []string{"a", "b", "c", "d", "e"}
+	if offsets := m.State.StopOffsets; len(offsets) == 1 && offsets[0] >= 3 && offsets[0] <= 5 {
 		want = append(want[:offsets[0]], "x")
 	}
 	return west.has("a producer can write between the check of a Fetch and its append", want...)(ctx)

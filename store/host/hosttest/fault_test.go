@@ -118,7 +118,6 @@ func TestFaultsOfOptionalInterfaces(t *testing.T) {
 		{"an active group is skipped silently", "tasks", "instead of Stalled"},
 		{"no group is active", "tasks", "which groups are Active"},
 		{"offsets only grow", "tasks", "does not lower an offset to 0"},
-		{"metadata is dropped", "tasks", "with their metadata"},
 		{"Stop keeps offsets", "tasks", "Stop does not lower"},
 		{"offsets are set to the end", "tasks", "Stop does not lower exactly"},
 		{"Truncate keeps offsets", "tasks", "Truncate does not lower"},

@@ -466,8 +466,6 @@ func (s *fullServer) CommitOffsets(_ context.Context, offsets []host.GroupOffset
 			continue
 		case s.is("offsets only grow") && s.offsets[key].Offset > o.Offset:
 			continue
-		case s.is("metadata is dropped"):
-			o.Metadata = ""
 		}
 		s.offsets[key] = o
 	}

@@ -98,6 +98,9 @@ func checkHistories(ctx context.Context, p *pair) error {
 	stories := slices.Concat(p.statusStories(), p.deletionStories())
 	r := rand.New(rand.NewPCG(p.Seed, 0))
 	for i, plan := range drawPlans(r) {
+		if p.short && i%5 != 0 {
+			continue
+		}
 		source, _ := newTopics(p.east.side, plan.route, fmt.Sprint("hosttest-", i))
 		h := &history{plan: plan, rand: rand.New(rand.NewPCG(r.Uint64(), 0))}
 		h.source, h.mirror = newLedgers(source)

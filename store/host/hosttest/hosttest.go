@@ -25,7 +25,8 @@
 //
 //   - Without those interfaces, the faults that they describe: for example a missing call of [host.Job.CheckSource],
 //     or an error of the other cluster that is taken for the end of its log.
-//   - Wrong keys, headers and timestamps of records; gaps in offsets, retention and transactions.
+//   - Wrong keys, headers and timestamps of records, and metadata of offsets; gaps in offsets, retention and
+//     transactions.
 //   - A Truncate that empties a topic without ids, since it may have created it again.
 //   - Configs and offsets that the server copies without [host.Tasks], the configs and the replication factor of a new
 //     mirror topic, and the functions GroupActive, PrefixOfPeer and LinkTasks of [host.Options].
@@ -132,14 +133,19 @@ type Options struct {
 	Quiet time.Duration
 	// Seed chooses the histories. The same seed draws the same ones.
 	Seed uint64
+
+	// short plays a fifth of the histories.
+	short bool
 }
 
-// Run runs each check as a subtest.
+// Run runs each check as a subtest. With the flag -short it plays only a fifth of the histories.
 func Run(t *testing.T, open Open, opts *Options) {
 	t.Helper()
+	o := *cmp.Or(opts, &Options{})
+	o.short = testing.Short()
 	for _, c := range checks {
 		t.Run(c.name, func(t *testing.T) {
-			err := c.runOn(t.Context(), open, opts)
+			err := c.runOn(t.Context(), open, &o)
 			if errors.Is(err, errNotOffered) {
 				t.Skip(err)
 			}

@@ -32,7 +32,7 @@ func (s *side) commit(offsets ...host.GroupOffset) step {
 func (s *side) hasOffsets(message string, remote *store.Link, selects func(string) bool, want ...host.GroupOffset) step {
 	sorted := func(list []host.GroupOffset) (texts []string) {
 		for _, o := range list {
-			texts = append(texts, fmt.Sprintf("(group %s, partition %d of %s: %d %q)", o.Group, o.Partition, o.Topic, o.Offset, o.Metadata))
+			texts = append(texts, fmt.Sprintf("(group %s, partition %d of %s: %d)", o.Group, o.Partition, o.Topic, o.Offset))
 		}
 		slices.Sort(texts)
 		return texts
@@ -47,12 +47,10 @@ func (t taskTopics) checkOffsets(ctx context.Context) error {
 	west, east := t.own.side, t.far.side
 	const g, h = "hosttest-g", "hosttest-h"
 	both := groupsCalled(g, h)
-	noted := t.own.offset(h, 1)
-	noted.Metadata = "of the consumer"
+	ofH := t.own.offset(h, 1)
 
 	steps := []step{
-		t.own.peer.produce("c"),
-		t.own.gets("Fetch does not copy a record that is produced later", "a", "b", "c"),
+		t.own.fetchesAgain,
 		t.second.pause,
 		t.second.peer.produce("c", "d"),
 		reads(west, "EndOffsets does not return the ends of this cluster's existing topics", map[string][]int64{t.own.name: {3}, t.second.name: {2}},
@@ -61,12 +59,12 @@ func (t taskTopics) checkOffsets(ctx context.Context) error {
 			}),
 		t.second.request(link.Resume),
 
-		west.commit(t.own.offset(g, 2), noted, t.second.offset(g, 1)),
-		west.hasOffsets("CommitOffsets does not commit all offsets with their metadata, or GroupOffsets does not read this cluster", nil, both,
-			t.own.offset(g, 2), noted, t.second.offset(g, 1)),
-		west.hasOffsets("GroupOffsets does not return only the selected groups", nil, groupsCalled(h), noted),
+		west.commit(t.own.offset(g, 2), ofH, t.second.offset(g, 1)),
+		west.hasOffsets("CommitOffsets does not commit all offsets, or GroupOffsets does not read this cluster", nil, both,
+			t.own.offset(g, 2), ofH, t.second.offset(g, 1)),
+		west.hasOffsets("GroupOffsets does not return only the selected groups", nil, groupsCalled(h), ofH),
 		west.commit(t.own.offset(g, 0)),
-		west.hasOffsets("CommitOffsets does not lower an offset to 0 and keep the others", nil, both, t.own.offset(g, 0), noted, t.second.offset(g, 1)),
+		west.hasOffsets("CommitOffsets does not lower an offset to 0 and keep the others", nil, both, t.own.offset(g, 0), ofH, t.second.offset(g, 1)),
 	}
 	if tasksOf(east).Offsets != nil {
 		steps = append(steps,

@@ -233,7 +233,7 @@ func (t *topic) staysDeleted(ctx context.Context) error {
 		}
 		return inOrder(ctx, t.delete, t.quiet)
 	}
-	return t.ifItHasID(t.pause, deleteUnseen, t.request(link.Resume), t.quiet, named("Fetch creates it again", t.isMissing))(ctx)
+	return t.ifItHasID(t.fetchesAgain, t.pause, deleteUnseen, t.request(link.Resume), t.quiet, named("Fetch creates it again", t.isMissing))(ctx)
 }
 
 func (t *topic) missesSource(ctx context.Context) error {
