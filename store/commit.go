@@ -137,7 +137,7 @@ func (c *Cluster) commit(ctx context.Context, t kv.Txn, n *changeNote, key strin
 const outcomePatience = 3 * time.Second
 
 // awaitingOutcome returns the context for a commit that begins now. A commit that is canceled may be stored
-// all the same, and could not be announced. So it outlasts a cancellation of ctx, though not its deadline.
+// all the same, and could not be announced. So it outlasts a cancellation of ctx, and briefly its deadline.
 func (c *Cluster) awaitingOutcome(ctx context.Context) (_ context.Context, release func()) {
 	if ctx.Err() != nil {
 		return ctx, func() {}
@@ -165,7 +165,7 @@ func (c *Cluster) outlasting(ctx context.Context) (_ context.Context, release fu
 	if !limited {
 		return lasting, end
 	}
-	untilDeadline, endDeadline := context.WithDeadline(lasting, deadline)
+	untilDeadline, endDeadline := context.WithDeadline(lasting, deadline.Add(commitGrace))
 	return untilDeadline, func() {
 		endDeadline()
 		end()

@@ -276,3 +276,42 @@ func TestChangedGetsEveryReportOfRun(t *testing.T) {
 		})
 	}
 }
+
+func TestChangedGetsTheCommitOfACallThatEnds(t *testing.T) {
+	for _, c := range []struct {
+		name     string
+		deadline bool // otherwise the context is canceled
+		oneWay   time.Duration
+		answered bool
+	}{
+		{"canceled", false, time.Second, true},
+		{"canceled, and the store is silent", false, time.Minute, false},
+		{"a deadline", true, 10 * time.Millisecond, true},
+		{"a deadline, and the store is slow", true, time.Second, false},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			bubble.Test(t, func(t *testing.T) {
+				_, west := newSites(t)
+				west.createMirrors("dr", "t")
+				changes := 0
+				cluster := west.openOn(west.backend, store.Options{Host: "host-1", Changed: func(context.Context, store.WatchEvent) { changes++ }})
+
+				ctx, cancel := context.WithTimeout(t.Context(), time.Hour)
+				defer cancel()
+				west.backend.commit.Store(new(func(sending context.Context, txn kv.Txn) (kv.Revision, error) {
+					if c.deadline {
+						time.Sleep(time.Hour)
+					} else {
+						cancel()
+					}
+					return newRemoteBackend(west, 1, c.oneWay).Commit(sending, txn)
+				}))
+
+				_, err := cluster.AlterMirror(ctx, "dr", "t", link.Pause, nil)
+				if (err == nil) != c.answered || (changes == 1) != c.answered {
+					t.Errorf("the error is %v, and Changed was called %d times", err, changes)
+				}
+			})
+		})
+	}
+}

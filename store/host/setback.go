@@ -37,9 +37,9 @@ type setback struct {
 	// explained is set if the API shows what it should for the last attempt.
 	explained bool
 
-	// timeouts counts the endless attempts that failed after recoveredAfter. longest is the longest of them.
-	timeouts int
-	longest  time.Duration
+	// timeouts has the durations of the last two endless attempts that failed after recoveredAfter. Either may
+	// have worked for a long time first, so the shorter one is nearer to the timeout.
+	timeouts [2]time.Duration
 }
 
 // hasReason reports whether an error is one of [Stalled] or [Failed].
@@ -68,8 +68,7 @@ func (b *setback) add(err error, about description, lasted time.Duration, now ti
 	wait := backoff(b.attempts)
 	switch {
 	case about.endless && lasted >= recoveredAfter:
-		b.timeouts++
-		b.longest = max(b.longest, lasted)
+		b.timeouts = [2]time.Duration{b.timeouts[1], lasted}
 		wait = minBackoff
 	case b.failures == 0 && about.fallback:
 		wait = min(max(now.Sub(b.since)/4, minFallback), maxFallback)
@@ -89,10 +88,7 @@ func backoff(attempts int) time.Duration { return min(minBackoff<<min(attempts-1
 // hasRecovered reports whether a running attempt has ended the setback, as far as can be seen. After
 // repeated timeouts, it must last clearly longer than they did.
 func (a *attempt) hasRecovered(b *setback, now time.Time) bool {
-	needed := recoveredAfter
-	if b.timeouts > 1 {
-		needed = b.longest * 3 / 2
-	}
+	needed := max(recoveredAfter, 2*min(b.timeouts[0], b.timeouts[1]))
 	return a.works.Load() || a.task.action.describe().endless && now.Sub(a.began) >= needed
 }
 

@@ -144,6 +144,24 @@ func TestStatusShowsWorkThatWaitsForItsTurn(t *testing.T) {
 	}
 }
 
+func TestStatusShowsAStoreThatIsSilentFromTheStart(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		_, west := newSites(t)
+		backend := newRemoteBackend(west, 1, 0)
+		cluster := west.openOn(backend, store.Options{Host: "host-1"})
+		backend.connections <- struct{}{}
+		startRun(t, cluster, west, &host.Options{Monitor: &west.monitor})
+
+		time.Sleep(11 * time.Second)
+		if f := west.monitor.Status().Failures; len(f) != 1 || f[0].What != "work" {
+			t.Errorf("the failures are %+v", f)
+		}
+		<-backend.connections
+		settle()
+		west.must(west.monitor.Status().Err())
+	})
+}
+
 // wantSameAfterJSON requires that a status says the same after it was encoded and decoded.
 func wantSameAfterJSON(t *testing.T, status host.Status) {
 	t.Helper()

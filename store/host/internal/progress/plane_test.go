@@ -100,6 +100,14 @@ func (p *process) Fetch(ctx context.Context, job *host.Job) error {
 	p.mu.Unlock()
 	p.checkSingleFetcher(topic)
 
+	// As a real loop does, it reads the source again and again. Once is enough here.
+	again := time.AfterFunc(10*time.Second, func() {
+		if err := job.CheckSource(ctx, store.TopicInfo{Exists: true}, store.TopicInfo{Exists: true}); err != nil && ctx.Err() == nil {
+			p.fail("the source of %s is rejected: %w", topic, err)
+		}
+	})
+	defer again.Stop()
+
 	select {
 	case <-broken:
 	case <-ctx.Done():

@@ -74,11 +74,12 @@ func (p *process) observe(seen *observation, storeSilent time.Duration) error {
 		return fmt.Errorf("the process is said to be broken: %w", err)
 	}
 
-	// Without a fault, work can only wait: for its turn, or for a user.
+	// Without a fault, work can only wait: for its turn, or for a user. To join may last long on a slow store.
+	joined := time.Since(p.began) > 30*p.RoundTrip
 	fails := func(f host.Failure) bool {
 		return f.Attempts > 0 && !errors.Is(f.Err, store.ErrNotYet) && !errors.Is(f.Err, host.ErrOvertaken)
 	}
-	if i := slices.IndexFunc(status.Failures, fails); i >= 0 && !p.faulted.Load() && p.SlowHost == 0 {
+	if i := slices.IndexFunc(status.Failures, fails); i >= 0 && joined && !p.faulted.Load() && p.SlowHost == 0 {
 		return fmt.Errorf("there was no fault, but the status has %+v", status.Failures[i])
 	}
 	return nil
@@ -87,6 +88,7 @@ func (p *process) observe(seen *observation, storeSilent time.Duration) error {
 // compareWithTruth requires that the failures name each link and topic that has been in trouble for long enough,
 // and no link that works; and that a failover has waited for nothing.
 func (s *site) compareWithTruth(seen *observation) error {
+	onlyTimesOut := s.onlyTimesOut()
 	t := s.truth
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -111,7 +113,7 @@ func (s *site) compareWithTruth(seen *observation) error {
 
 	for topic, m := range t.mirrors {
 		l := t.links[m.Link]
-		if seen.fetched[topic] {
+		if seen.fetched[topic] || !onlyTimesOut {
 			m.fetched = now
 		}
 		duties, unchanged := fsm.MirrorDuties(m.State, l.State), calmFor(m.since, l.since)
@@ -123,7 +125,7 @@ func (s *site) compareWithTruth(seen *observation) error {
 			return fmt.Errorf("the failover of %s has lasted %v without any fault", topic, unchanged)
 		case slices.ContainsFunc(duties, mustEnd) && unchanged > callTimeout+lag:
 			trouble = dutyIsOverdue
-		case len(duties) == 1 && duties[0].Kind == fsm.Fetch && s.noFetchHangs() && calmFor(m.since, l.since, m.fetched) > 2*fetchTimeout+lag:
+		case len(duties) == 1 && duties[0].Kind == fsm.Fetch && calmFor(m.since, l.since, m.fetched) > 3*fetchTimeout+lag:
 			trouble = notFetched
 		}
 		if trouble == "" {
@@ -141,17 +143,12 @@ func (s *site) compareWithTruth(seen *observation) error {
 // mustEnd reports whether a duty ends with a change of its topic. A fence that was reported stays.
 func mustEnd(d fsm.Duty) bool { return d.Kind != fsm.Fetch && (d.Kind != fsm.Fence || d.Sequence != 0) }
 
-// noFetchHangs reports whether the other cluster has never been silent. A Fetch that hangs looks like one that works.
-func (s *site) noFetchHangs() bool {
-	for _, p := range s.all() {
-		p.mu.Lock()
-		hung := !p.until[silentPeer].IsZero()
-		p.mu.Unlock()
-		if hung {
-			return false
-		}
-	}
-	return true
+// onlyTimesOut reports whether the calls of Fetch fail in no other way than by their timeout. A call that hangs
+// looks like one that works, and so does the first one that times out.
+func (s *site) onlyTimesOut() bool {
+	return !slices.ContainsFunc(s.all(), func(p *process) bool {
+		return p.remaining(silentPeer)+p.remaining(peerDown)+p.remaining(loginRejected)+p.remaining(planeFails) > 0
+	})
 }
 
 // timeOfFailover is how long the failover of a topic may last, if all other topics fail over too.

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"strings"
 	"sync"
 	"time"
 
@@ -111,6 +112,10 @@ func (s *site) compareChanges() error {
 
 	// Within a batch, Watch gives the event of a mirror topic that has ended the revision before its own.
 	for c := range watched {
+		if s.RoundTrip > 250*time.Millisecond && strings.HasPrefix(c.name, "peer-") {
+			continue // the other cluster's PeerTimeout may have ended the call during its commit
+		}
+
 		later := c
 		later.revision++
 		if changed[c]+changed[later] == 0 && !s.store.isExcused(c.revision) && !s.store.isExcused(later.revision) {
