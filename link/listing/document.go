@@ -24,7 +24,7 @@ var (
 	// curlNote is a line of curl -v, or the status that curl -w prints.
 	curlNote = regexp.MustCompile(`^(?:[*<>](?: .*)?|[{}] \[[0-9]+ bytes data\]|(?i:(?:http|status)[a-z_ ]*[:=]? *)?[0-9]{3})$`)
 	// nothingFound is what tools print for an empty list.
-	nothingFound = regexp.MustCompile(`^(?:None found|No cluster links found|null)\.?$`)
+	nothingFound = regexp.MustCompile(`^(?:None found|No (?:cluster links|mirror topics) found|null)\.?$`)
 	// commandError is the output of a command that failed.
 	commandError = regexp.MustCompile(`^(?:Error(?: while executing [a-z -]+ command ?)?: |Exception in thread \S+ |(Cannot specify both )|(?:org\.apache\.kafka|java)\.[\w.]+Exception: )(.+)$`)
 	// toolDone is what Kafka's tools print when a request was accepted.

@@ -41,7 +41,7 @@ func (l *Listing) lines(text string) error {
 			continue
 		}
 		switch {
-		case trimmed == "":
+		case trimmed == "", nothingFound.MatchString(trimmed):
 		case strings.HasPrefix(trimmed, "Link name: '"):
 			r := fields(linkField, line)
 			if !l.add(r) {

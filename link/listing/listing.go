@@ -5,6 +5,7 @@
 package listing
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"net/url"
@@ -45,6 +46,8 @@ type Listing struct {
 
 	// fromTools is set if Kafka's own tools printed an item, fromOthers if something else did.
 	fromTools, fromOthers bool
+	// listedCluster is the id of the cluster in the documents. The caller may have set LocalCluster without one.
+	listedCluster string
 	// otherCluster is a second cluster id, found in a document that should be about one cluster.
 	otherCluster string
 }
@@ -96,6 +99,7 @@ func (l *Listing) Add(document []byte) error {
 	l.Errors = append(l.Errors, read.Errors...)
 	l.Skipped = append(l.Skipped, read.Skipped...)
 	l.LocalCluster = read.LocalCluster
+	l.listedCluster = cmp.Or(read.listedCluster, l.listedCluster)
 	l.fromTools, l.fromOthers = l.fromTools || read.fromTools, l.fromOthers || read.fromOthers
 	return nil
 }
@@ -103,6 +107,11 @@ func (l *Listing) Add(document []byte) error {
 // FromKafkaTools reports whether all items were printed by Kafka's own tools, such as kafka-mirrors. These are the tools
 // for mirror topics of Confluent Platform. It is false for an empty listing.
 func (l *Listing) FromKafkaTools() bool { return l.fromTools && !l.fromOthers }
+
+// NamesCluster reports whether a document has the id in LocalCluster. It is false if only the caller has set that field.
+func (l *Listing) NamesCluster() bool {
+	return l.LocalCluster != "" && l.LocalCluster == l.listedCluster
+}
 
 // errorPage is the error page of a proxy in front of the API.
 var errorPage = regexp.MustCompile(`HTTP ERROR (\d{3}) ([A-Za-z ]*)`)
@@ -134,9 +143,10 @@ func (l *Listing) setClusterFrom(self string) {
 
 func (l *Listing) setCluster(id string) {
 	switch {
-	case id == "" || id == l.LocalCluster:
-	case l.LocalCluster == "":
+	case id == "":
+	case l.LocalCluster == "" || id == l.LocalCluster:
 		l.LocalCluster = id
+		l.listedCluster = id
 	default:
 		l.otherCluster = id
 	}
