@@ -14,7 +14,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
-// This file turns steps into commands, and script.go commands into a script. No other file writes shell.
+// This file turns steps into commands, and script.go commands into a script.
 
 // quote returns a word quoted for a shell, in one line; an empty one stays empty.
 func quote(word string) string {
@@ -22,6 +22,14 @@ func quote(word string) string {
 		return ""
 	}
 	return shell.Literal(text.Printable(word))
+}
+
+// sentence returns a text quoted for a shell, in double quotes if that is safe: an apostrophe is hard to read in single ones.
+func sentence(s string) string {
+	if strings.ContainsAny(s, "\"$`\\!") {
+		return quote(s)
+	}
+	return `"` + text.Printable(s) + `"`
 }
 
 // required returns a word with the value of a variable, without which the shell runs no command.
@@ -157,9 +165,40 @@ func (s site) deleteTopics(topics names) string {
 // listMirrors returns the command that lists the mirror topics of a link.
 func (s site) listMirrors(linkName string) string {
 	if s.platform {
-		return "kafka-mirrors" + s.flags() + " --describe" + flag("--links", linkName)
+		return s.describeMirrors() + flag("--links", linkName)
 	}
 	return "confluent kafka mirror list" + flag("--link", linkName) + s.flags() + " -o json"
+}
+
+// listAllMirrors returns the commands for a person that list the mirror topics of a link, also the STOPPED ones. Kafka's
+// tool probably shows those only if they are named.
+func (s site) listAllMirrors(linkName string) string {
+	if s.platform {
+		return s.listMirrors(linkName) + "; for STOPPED ones: " + s.describeMirrors() + " --topics TOPIC,TOPIC"
+	}
+	return s.listMirrors(linkName)
+}
+
+// describeMirrors returns the command of Kafka's tool that describes mirror topics, without the flag that selects them.
+func (s site) describeMirrors() string { return "kafka-mirrors" + s.flags() + " --describe" }
+
+// listTopics returns the command of Kafka's tool that prints the names of all topics.
+func (s site) listTopics() string { return "kafka-topics" + s.flags() + " --list" }
+
+// listErrors returns the command that shows why the mirror topic in the first argument of a shell function stays pending.
+func (s site) listErrors(linkName string) string {
+	return "confluent kafka mirror state-transition-error list" + flag("--link", linkName) + s.flags() + ` -o json -- "$1"`
+}
+
+// name returns a word of the shell that names the site for a person.
+func (s site) name() string {
+	switch {
+	case s.platform:
+		return `"the cluster at $` + s.variableName("BOOTSTRAP_SERVER") + `"`
+	case s.cluster == "":
+		return `"cluster $` + s.variableName("CLUSTER") + `"`
+	}
+	return quote("cluster " + s.cluster)
 }
 
 // listLinks returns the command that lists links.

@@ -279,7 +279,7 @@ func (p *planner) planCreation(item *reader.Item) bool {
 
 	step := p.linkStepFor(item, "create the link")
 	step.kind = createLink
-	step.remote = remote{mode: item.Request.Mode(), id: remoteOf(item)}
+	step.remote = remote{mode: item.Request.Mode(), id: p.remoteOf(item)}
 	if isExpression(step.remote.id) {
 		step.remote.variable = p.newVariable("REMOTE_CLUSTER", item.Name, "the id of the other cluster of link "+item.Name, step.remote.id)
 	}

@@ -64,10 +64,10 @@ func (p *planner) readDefinitions(files []*reader.File) *definitions {
 			if item.Name == "" {
 				item.Name = p.nameFor(&item, named)
 			}
-			item.LocalCluster = cmp.Or(item.LocalCluster, item.Context().Named)
+			item.LocalCluster = p.localOf(item.LocalCluster, item.Context())
 			p.readLink(d, &item)
 		}
-		d.readOperations(f.Operations)
+		p.readOperations(d, f.Operations)
 	}
 	slices.SortStableFunc(d.links, func(a, b *reader.Item) int { return cmp.Compare(creationRank(a), creationRank(b)) })
 	return d
@@ -137,11 +137,11 @@ func creationRank(i *reader.Item) int {
 
 // readOperations reads the mirror topics that a module or a script defines. A module creates one and, if its status
 // is not ACTIVE, requests a verb for it next.
-func (d *definitions) readOperations(operations []reader.Operation) {
+func (p *planner) readOperations(d *definitions, operations []reader.Operation) {
 	var last *wantedMirror
 	for i := range operations {
 		o := &operations[i]
-		cluster := cmp.Or(o.LocalCluster, o.Context().Named)
+		cluster := p.localOf(o.LocalCluster, o.Context())
 		switch {
 		case o.ValidateOnly:
 		case o.CreateMirror != nil:
@@ -254,9 +254,6 @@ func (p *planner) planWantedMirror(w *wantedMirror, listed *link.MirrorData) {
 	m := &mirror{
 		link: w.link, topic: w.topic, source: w.request.SourceTopicName, assumed: p.assumedCluster(w.cluster),
 		status: fsm.Absent, goal: fsm.Goal(link.MirrorActive), failover: w.verb == link.Failover, request: w.request,
-	}
-	if isExpression(w.cluster) {
-		m.expression = hideInValue(w.cluster)
 	}
 	if listed != nil && listed.LinkName == w.link {
 		m.status, m.lag = listed.MirrorStatus, lagOf(listed)

@@ -76,6 +76,7 @@ const (
 	codeWhichOutage     link.Code = "plan-outage-unclear"
 	codeNoWay           link.Code = "plan-has-no-way"
 	codeLosesRecords    link.Code = "plan-loses-records"
+	codeCountsFirst     link.Code = "plan-counts-first"
 	codeDryRunRejected  link.Code = "plan-dry-run-rejected"
 	codeOtherCluster    link.Code = "wanted-on-other-cluster"
 	codeWhichCluster    link.Code = "wanted-cluster-unclear"
@@ -110,9 +111,10 @@ var findingCodes = []Code{
 	{string(codeWhichOutage), ofFinding, "it is unknown whether a link can reach the other cluster", "If it can't, add --unreachable=LINK.", ownRule},
 	{string(codeNoWay), ofFinding, "no allowed steps lead to the goal", "Remove the obstacle in the hint, or choose another goal.", ownRule},
 	{string(codeLosesRecords), ofFinding, "the way to the goal deletes records", "Count them with the dry run, save them, and add --accept-loss.", "OAS 12160"},
+	{string(codeCountsFirst), ofFinding, "a plan that counts records has no steps that change anything", "Plan again with the output of the count.", ownRule},
 	{string(codeDryRunRejected), ofFinding, "the dry run of a truncation was rejected", "Correct the cause that the message names.", "OAS 12160"},
 	{string(codeOtherCluster), ofFinding, "a definition is for another cluster than the listings", "Run a separate plan for that cluster.", ownRule},
-	{string(codeWhichCluster), ofFinding, "it is unknown whether a definition is for the listed cluster", "Add --cluster, or pass only the definitions of that cluster.", ownRule},
+	{string(codeWhichCluster), ofFinding, "it is unknown whether a definition is for the listed cluster", "Add --cluster, and --resolve for an expression or an address; or pass only the definitions of that cluster.", ownRule},
 	{string(codeWhichLink), ofFinding, "a definition does not name its link", "Name it with --link.", ownRule},
 	{string(codeNotDefined), ofFinding, "a link, config or status is in no definition, and stays as it is", "Add it to a definition, or change it yourself.", ownRule},
 	{string(codeNotCompared), ofFinding, "a wanted value can't be compared, because listings hide it", "Set it yourself if it has changed.", ownRule},

@@ -19,10 +19,23 @@ type guard struct {
 	// Both are patterns of a shell, separated by spaces. In any other state a person must decide.
 	from, done string
 	// then has the states to wait for after an action that the plan has no wait for; it is empty if there are none.
-	then string
+	then    string
+	absence absence
 	// outage is set if the step is due only while the list of links shows the outage.
 	outage bool
 }
+
+// absence is what a route expects of the list of mirror topics.
+type absence int
+
+const (
+	// alwaysListed topics that are not listed can't reach the goal. The script goes on with the others, and fails at its end.
+	alwaysListed absence = iota
+	// created topics may be listed late, so the script waits for them.
+	created
+	// deleted topics are done if they are not listed.
+	deleted
+)
 
 const (
 	noMirror = "NONE"
@@ -62,8 +75,7 @@ func (r *route) state(local, peer link.MirrorStatus) string {
 	return state
 }
 
-// reached returns the states that show that step i has had its effect, without those that pass by themselves. A topic
-// that is gone needs no more steps, unless the plan creates it.
+// reached returns the states that show that step i has had its effect, without those that pass by themselves.
 func (r *route) reached(i int) []string {
 	var states []string
 	for j := i + 1; j < len(r.states); j++ {
@@ -72,10 +84,21 @@ func (r *route) reached(i int) []string {
 			states = append(states, r.states[j])
 		}
 	}
-	if !strings.HasPrefix(r.states[0], noMirror) {
-		states = append(slices.DeleteFunc(states, func(s string) bool { return s == noMirror }), noMirror+"*")
-	}
 	return states
+}
+
+func (r *route) absence() absence {
+	switch {
+	case strings.HasPrefix(r.states[0], noMirror):
+		return created
+	case slices.Contains(r.states, noMirror):
+		return deleted
+	}
+	return alwaysListed
+}
+
+func (r *route) endsWithLinkStep() bool {
+	return len(r.steps) > 0 && r.steps[len(r.steps)-1].Machine == fsm.Link().Name()
 }
 
 // due returns the states in which the action of step i is still to be done.
@@ -101,20 +124,15 @@ func (r *route) due(i int) []string {
 // guard returns the states of the guard of step i.
 func (r *route) guard(i int) guard {
 	reached := r.reached(i)
-	g := guard{both: r.both, done: strings.Join(reached, " ")}
+	g := guard{both: r.both, done: strings.Join(reached, " "), absence: r.absence()}
 	if r.steps[i].Wait {
 		return g
 	}
 
 	g.from = strings.Join(r.due(i), " ")
-	last := i == len(r.steps)-1
-	switch event := r.steps[i].Event; {
-	case event == fsm.EventDeleteTopic: // the confluent command also exits with 0 if its question is answered with no
-		g.then = g.done
-	case last:
-	case r.steps[i+1].Wait:
+	if i+1 < len(r.steps) && r.steps[i+1].Wait {
 		g.done += " " + anyPending
-	default:
+	} else { // an exit code does not show the effect: the confluent command succeeds if its question is answered with no
 		g.then = g.done
 	}
 	if r.steps[i].Event == fsm.EventCreate {

@@ -14,7 +14,7 @@ import (
 )
 
 // Options are assumptions of a plan in addition to the listing. The zero Options add nothing.
-// The slices are not modified.
+// The slices and the map are not modified.
 type Options struct {
 	// Conditions add to those in the listing. If the other cluster can't be reached, this
 	// is so for the links that show it; if none does, for the only link of the plan.
@@ -33,6 +33,12 @@ type Options struct {
 	// AcceptLoss allows steps that delete records of a topic on the other cluster, if the
 	// listing has the output of the dry run that counted them. A script deletes no more than those.
 	AcceptLoss bool
+	// Count asks for a plan that changes nothing: it has only the dry runs that count the records which
+	// the way to the goal deletes. Without Count, a plan is such a one if a count is missing.
+	Count bool
+	// ClusterIDs has the ids of clusters that definitions name by an expression or an address, such as
+	// var.dr_cluster or broker:9092. Without its id, such a definition has no steps.
+	ClusterIDs map[string]string
 
 	_ struct{}
 }
@@ -49,14 +55,20 @@ func Plan(l *listing.Listing, wanted []*reader.File, goal fsm.Goal, o *Options) 
 	}
 	p.findUnreachable()
 	p.readPeers()
+	p.readDryRuns()
 
 	p.planDefinitions(defined)
 	if goal != "" {
 		p.reach(goal)
 	}
+	if p.onlyCounts {
+		p.keepOnlyCounts()
+	}
+	p.dropDoubtedLinks()
 
 	p.explainChoices()
 	p.nameVariables()
+	p.addLinkChecks()
 	for i := range p.steps {
 		p.steps[i].Command = p.steps[i].command()
 	}
@@ -74,13 +86,13 @@ type planner struct {
 
 	selection
 	outages
+	counting
 	variables
 
 	// peers has the statuses of mirror topics on the other cluster, by the half there.
 	peers map[identity.Half]map[string]link.MirrorStatus
-	// dryRuns has the last answer to a verb for each name. It does not say which cluster gave it, so a script counts
-	// again before it truncates.
-	dryRuns map[string]*link.AlterMirrorData
+	// clusterIDs is [Options.ClusterIDs], by bare expressions.
+	clusterIDs map[string]string
 	// facts are the conditions of each link, routes the steps from each status.
 	facts  map[string]fsm.Conditions
 	routes map[routeKey]routeResult
@@ -95,30 +107,13 @@ func newPlanner(l *listing.Listing, o *Options) *planner {
 	p := &planner{
 		l: l, options: o, cluster: identity.Cluster(l.LocalCluster), health: healths(l),
 		platform: isPlatform(l) && o.Environment == "", // only Confluent Cloud has environments
-		peers:    map[identity.Half]map[string]link.MirrorStatus{}, dryRuns: map[string]*link.AlterMirrorData{},
+		peers:    map[identity.Half]map[string]link.MirrorStatus{}, clusterIDs: map[string]string{},
 		facts: map[string]fsm.Conditions{}, routes: map[routeKey]routeResult{}, linkSteps: map[linkStep]bool{},
 	}
-	for i := range l.Altered {
-		switch a := &l.Altered[i]; {
-		case a.Failed() && !isAlreadyStopped(a), !a.Failed() && a.MessagesTruncated != nil:
-			p.dryRuns[a.MirrorTopicName] = a
-		}
+	for _, spelled := range slices.Sorted(maps.Keys(o.ClusterIDs)) {
+		p.clusterIDs[bare(spelled)] = o.ClusterIDs[spelled]
 	}
 	return p
-}
-
-// checkCluster reports whether the listing can be of the cluster that it is said to be of, and adds a finding if not.
-// The other end of a link often has a link and topics of the same names, which the commands would change.
-func (p *planner) checkCluster() bool {
-	for i := range p.l.Links {
-		d := &p.l.Links[i]
-		if identity.Cluster(d.RemoteClusterID).Match(p.cluster) == identity.Same && otherCluster(d, p.l.LocalCluster) == "" {
-			p.add(codeWhichCluster, validate.SeverityError, d.LinkName, "", "the link leads to cluster "+string(p.cluster)+", so the listing is not of that cluster",
-				"Give --cluster the id of the cluster that was listed. Listings of the other cluster belong after --other.")
-			return false
-		}
-	}
-	return true
 }
 
 // readPeers reads the statuses in the listing of the other cluster.

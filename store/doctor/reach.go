@@ -29,8 +29,6 @@ type mirror struct {
 	link, topic, source string
 	// assumed is the cluster in its definition, if no listing names a cluster.
 	assumed identity.Cluster
-	// expression is the cluster in its definition, if that is no id.
-	expression string
 	// status is the displayed one, and lag the largest possible one.
 	status link.MirrorStatus
 	lag    int64
@@ -56,6 +54,17 @@ func (p *planner) reach(goal fsm.Goal) {
 		p.add(codeNothingSelected, validate.SeverityError, "", "", "no listed mirror topic matches both --link and --topic", "Select the link that the topic belongs to.")
 	}
 	p.reportUnlistedMirrors()
+	if selected && p.platform && p.topics == nil && goal != fsm.GoalWritable && goal != fsm.Goal(link.MirrorStopped) {
+		p.reportUnlistedStopped()
+	}
+}
+
+// reportUnlistedStopped says that a listing of Kafka's tools without any STOPPED topic may have omitted them.
+func (p *planner) reportUnlistedStopped() {
+	if !slices.ContainsFunc(p.l.Mirrors, func(d link.MirrorData) bool { return d.MirrorStatus == link.MirrorStopped }) {
+		p.add(codeNotListed, validate.SeverityInfo, "", "", "no STOPPED topic is listed, and kafka-mirrors probably shows one only if it is named",
+			"If there are some, add the output of: "+p.site("").describeMirrors()+" --topics TOPIC,TOPIC")
+	}
 }
 
 // reportUnlistedMirrors reports the selected links without listed mirror topics: what they need is unknown.
@@ -83,7 +92,7 @@ func (p *planner) reportUnlistedMirrors() {
 			severity = validate.SeverityWarning
 		}
 		p.add(codeNotListed, severity, name, "", "no mirror topic is listed, so the plan has no steps for any",
-			"If there are some, add the output of: "+p.site("").listMirrors(cmp.Or(name, "LINK")))
+			"If there are some, add the output of: "+p.site("").listAllMirrors(cmp.Or(name, "LINK")))
 	}
 }
 
@@ -112,8 +121,7 @@ func (p *planner) planTopic(m *mirror) {
 	}
 	pair := p.pair(m)
 	failsBack := fsm.Writable(pair.Local.Status) && (m.goal == fsm.GoalSource || m.goal == fsm.GoalMirror)
-	if failsBack && !p.mayTruncate(m) && !p.isMirrored(m, pair) {
-		p.addDryRun(m)
+	if failsBack && !p.isMirrored(m, pair) && !p.checkLoss(m) {
 		return
 	}
 
@@ -131,6 +139,11 @@ func (p *planner) planTopic(m *mirror) {
 	if !p.mayFollow(m, r) {
 		return
 	}
+	if len(r.steps) == 0 && m.status.Overlay() { // only the stored status is ACTIVE
+		p.add(codeNoWay, validate.SeverityError, m.link, m.topic, fmt.Sprintf("the topic stays %s until its link works", m.status),
+			"Use the goal mirror, which also resumes the link or waits for it.")
+		return
+	}
 
 	first := len(p.steps)
 	if resumes {
@@ -138,6 +151,9 @@ func (p *planner) planTopic(m *mirror) {
 	}
 	for i := range r.steps {
 		p.addTopicStep(m, r, i)
+	}
+	if r.endsWithLinkStep() {
+		p.addFinalWait(m, r)
 	}
 	if len(r.steps) > 0 && r.steps[0].Event == fsm.EventFailover && !r.both && !resumes {
 		for i := first; i < len(p.steps) && (i == first || p.steps[i].Wait); i++ {
@@ -255,62 +271,6 @@ func (p *planner) wholeWay(m *mirror) string {
 	return command
 }
 
-// isMirrored reports whether the other cluster has a mirror topic of a writable one.
-func (p *planner) isMirrored(m *mirror, pair fsm.TopicPair) bool {
-	return p.isOtherListed(m.link) && !fsm.Writable(pair.Peer.Status)
-}
-
-// recordsAtRisk returns how many records a dry run found that a failback deletes on the other cluster. Counted is
-// false if no such output is listed, or if a script could not count again.
-func (p *planner) recordsAtRisk(m *mirror) (n int64, counted bool) {
-	a := p.dryRuns[cmp.Or(m.source, m.topic)]
-	if a == nil || a.Failed() || *a.MessagesTruncated < 0 || p.platform {
-		return 0, false
-	}
-	return *a.MessagesTruncated, true
-}
-
-// mayTruncate reports whether the topic of the other cluster may be truncated: a dry run showed that
-// this deletes no records, or the user accepts the loss.
-func (p *planner) mayTruncate(m *mirror) bool {
-	n, counted := p.recordsAtRisk(m)
-	return counted && (n == 0 || p.options.AcceptLoss)
-}
-
-// addDryRun adds the dry run that counts the records which the other cluster would lose if
-// its topic became a mirror of the local one, or says why that does not help.
-func (p *planner) addDryRun(m *mirror) {
-	name, there := cmp.Or(m.source, m.topic), p.otherSite(m.link)
-	if a := p.dryRuns[name]; a != nil && a.Failed() {
-		p.add(codeDryRunRejected, validate.SeverityError, m.link, m.topic, "the dry run of truncate-and-restore was rejected"+because(a.ErrorMessage),
-			"It needs a bidirectional link without a prefix. Correct the cause, and plan again without this output. If the other cluster mirrors the topic already, add a listing of it with --other.")
-		return
-	}
-	c := p.conditions(m.link, m.goal)
-	if _, err := p.route(m, p.pair(m)); err != nil {
-		p.reportNoWay(m, err)
-		return
-	}
-	if c.Never.Has(fsm.Bidirectional) || c.Never.Has(fsm.PeerReachable) || c.Always.Has(fsm.Prefixed) {
-		p.reportLoss(m, "Compare the topics on both clusters first; "+p.wholeWay(m)+" shows the way.")
-		return
-	}
-
-	const text = "the topic is writable on this cluster; before the other cluster can mirror it, its own topic must be truncated to the offsets where this one was stopped"
-	if lost, counted := p.recordsAtRisk(m); counted {
-		p.add(codeLosesRecords, validate.SeverityError, m.link, m.topic, fmt.Sprintf("%s, which deletes %d records there", text, lost),
-			"Save them first if they are needed: the dry run with --include-partitions shows their offsets. Then plan again with --accept-loss.")
-		return
-	}
-	p.add(codeLosesRecords, validate.SeverityError, m.link, m.topic, text+", unless it is already a mirror topic",
-		"Run the dry run in the plan, and plan again with the listing and its output. To find out whether the other cluster mirrors the topic already, add a listing of it with --other.")
-	p.steps = append(p.steps, Step{
-		Cluster: there.cluster, Peer: true, Link: m.link, Topic: name, Event: fsm.EventTruncateAndRestore,
-		Text: "count the records that a failback deletes on the other cluster; this changes nothing",
-		kind: countLoss, at: there, guard: guard{here: p.site(m.assumed)},
-	})
-}
-
 // addTopicStep adds step i of a route.
 func (p *planner) addTopicStep(m *mirror, r *route, i int) {
 	s := &r.steps[i]
@@ -347,15 +307,26 @@ func (p *planner) addTopicStep(m *mirror, r *route, i int) {
 		step.Lag, _ = p.recordsAtRisk(m)
 		step.Loses = notKept(step.Lag)
 	}
-	if s.Irreversible && m.expression != "" {
-		step.Needs = append(step.Needs, "the cluster "+m.expression+" of the definition is the listed one, which no file shows")
-	}
 	if s.Side == fsm.Peer {
 		step.Peer = true
 		step.at = step.guard.there
 		step.Text += " on the other cluster"
 	}
 	step.Cluster = step.at.cluster
+	p.steps = append(p.steps, step)
+}
+
+// addFinalWait adds a wait for a topic whose route ends with a step of its link. The state of the link hid the status
+// of the topic, which may be another one than the plan assumes.
+func (p *planner) addFinalWait(m *mirror, r *route) {
+	at, last := p.site(m.assumed), len(r.steps)-1
+	step := Step{
+		Cluster: at.cluster, Link: m.link, Topic: m.topic, Wait: true, Text: "wait until " + string(r.steps[last].Local), To: r.steps[last].Local,
+		kind: awaitTopic, at: at, guard: guard{here: at, both: r.both, done: r.states[last+1]},
+	}
+	if r.both {
+		step.guard.there = p.otherSite(m.link)
+	}
 	p.steps = append(p.steps, step)
 }
 

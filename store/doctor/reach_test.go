@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/link/reader"
 	"github.com/clusterlink-go/clusterlink/store/doctor"
 	"github.com/clusterlink-go/clusterlink/validate"
@@ -20,7 +21,7 @@ func TestReach(t *testing.T) {
 		steps, impossible string
 	}{
 		{fsm.GoalWritable, "a failover, a wait, b failover, b wait, d promote, d wait", "e"},
-		{fsm.GoalMirror, "link dr wait, c count", "c e"},
+		{fsm.GoalMirror, "c count", "c e"},
 		{fsm.GoalGone, "a delete, b delete, c delete, d delete", "e"},
 	} {
 		steps, findings := doctor.Reach(listed(t, outage, oneWay), tc.goal, fsm.Conditions{})
@@ -69,5 +70,16 @@ func TestReachOverLink(t *testing.T) {
 				t.Errorf("over %s under %+v: %+v, want %s", tc.link, tc.conditions, steps, tc.want)
 			}
 		}
+	}
+}
+
+func TestTopicOfALinkThatIsDownIsNotActive(t *testing.T) {
+	l := listed(t, `[{"link_name":"dr","mirror_topic_name":"t","mirror_status":"SOURCE_UNAVAILABLE"}]`)
+	if got := brief(doctor.Reach(l, fsm.Goal(link.MirrorActive), fsm.Conditions{})); got != "plan-has-no-way" {
+		t.Errorf("the goal ACTIVE: %q", got)
+	}
+	want := "1. link dr: wait until ACTIVE\n2. link dr, topic t: wait until ACTIVE\n"
+	if steps, _ := doctor.Reach(l, fsm.GoalMirror, fsm.Conditions{}); doctor.Outline(steps) != want {
+		t.Errorf("the goal mirror:\n%s", doctor.Outline(steps))
 	}
 }

@@ -1,68 +1,80 @@
 package doctor
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	shell "github.com/clusterlink-go/clusterlink/internal/quote"
 	"github.com/clusterlink-go/clusterlink/internal/text"
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
-// Script returns steps of [Plan] as a script for a POSIX shell, for the confluent command, or for Kafka's own tools
-// if only they printed the listing. It is empty if there are no steps.
+// Script is [ScriptWithFindings] without findings, so the script does not know what the plan left out. It is empty if
+// there are no steps.
+func Script(steps []Step) string { return ScriptWithFindings(steps, nil) }
+
+// ScriptWithFindings returns the results of [Plan] as a script for a POSIX shell, for the confluent command, or for
+// Kafka's own tools if only they printed the listing. It is empty if there are no steps and nothing was left out.
+//
+// Its first lines name the cluster, the links and topics, what can't be undone, what is lost, and what the plan left out.
+// Before its first step on a link, it compares the link's id and other cluster with those in the listing.
 //
 // The script has one command for many topics. Before each, it lists the topics again: it skips those that are done or
-// gone, and stops if one is in a state that the plan does not expect. So it can be run again. Before a truncation it
+// not listed, and stops if one is in a state that the plan does not expect. So it can be run again. Before a truncation it
 // counts the records again, and stops if a topic would lose more than the step's Lag.
 //
-// Failovers come first, and are all tried. Otherwise the script stops at the first error. Its exit code is 0 only if
-// all steps are done. Only dry runs write to standard output.
+// Failovers come first, and are all tried. Otherwise the script stops at the first error. Its exit code is 0 only if all
+// steps are done for all their topics, and no finding says that a link or topic was left out. It reports its progress on
+// standard error. A script with dry runs has no other steps, and only it writes to standard output.
 //
-// Steps that were read from JSON lack the expected states and the rank of failovers: they run in their order, and only
-// their waits and the numbers of records are checked.
-func Script(steps []Step) string {
-	all := groups(steps)
-	if len(all) == 0 {
+// Steps that were read from JSON lack the expected states, the ids of links and the rank of failovers: they run in their
+// order, and only their waits and the numbers of records are checked.
+func ScriptWithFindings(steps []Step, findings []Finding) string {
+	s := newSummary(groups(steps), findings)
+	if len(s.groups) == 0 && len(s.leftOut) == 0 {
 		return ""
 	}
-
-	w := &scriptWriter{used: map[string]bool{}, listers: map[listerKey]string{}}
-	others := slices.IndexFunc(all, func(g *group) bool { return !g.isUrgentFailover() })
-	if others < 0 {
-		others = len(all)
+	if len(s.groups) == 0 {
+		return s.header() + "(\nprintf '%s\\n' 'NOT DONE: the plan has no steps.' >&2\n" + s.closingCommands() + "exit 1\n)\n"
 	}
-	w.section(all[:others])
-	w.section(all[others:])
+
+	w := &scriptWriter{used: map[string]bool{"finish": true}, listers: map[listerKey]string{}, checked: map[linkCheck]bool{}}
+	others := slices.IndexFunc(s.groups, func(g *group) bool { return !g.isUrgentFailover() })
+	if others < 0 {
+		others = len(s.groups)
+	}
+	w.section(s.groups[:others])
+	w.section(s.groups[others:])
 
 	var b strings.Builder
-	b.WriteString(scriptTitle)
-	needed, optional := variablesOf(all)
-	for _, v := range slices.Concat(needed, optional) {
-		fmt.Fprintf(&b, "# Set %s to %s.\n", v.name, text.Printable(v.meaning))
-	}
-	b.WriteString("(set -euf\n")
-	b.WriteString(shellFunctions(w.used, all[0].at.platform))
-	b.WriteString(w.definitions.String())
+	b.WriteString(s.header())
+	b.WriteString("(set -euf\nsteps() {\n")
 	b.WriteString(w.body.String())
-	b.WriteString(")\n")
+	b.WriteString("}\n\n# The steps use these functions.\n")
+	b.WriteString(w.definitions.String())
+	fmt.Fprintf(&b, "total=%d left_out=%d result=%s\n", len(s.groups), len(s.leftOut), sentence(s.result()))
+	fmt.Fprintf(&b, "remarks() {\n%s}\n", cmp.Or(s.closingCommands(), ":\n"))
+	b.WriteString(shellFunctions(w.used, s.groups[0].at.platform))
+	b.WriteString("steps\nfinished=1\n)\n")
 	return b.String()
 }
 
-const scriptTitle = "# Save this, read it, and run it with sh. It checks the state before each step, stops at an error, and can be run again.\n"
-
 type scriptWriter struct {
 	body, definitions strings.Builder
+	// steps is the number of steps in the body.
+	steps int
 	// used has the shell functions that the body calls.
 	used map[string]bool
 	// listers has the names of the functions in definitions.
 	listers map[listerKey]string
+	// checked has the checks in the body.
+	checked map[linkCheck]bool
 	// orGoOn follows each statement. It is empty if a failure ends the script at once.
 	orGoOn string
-	// unfinished is set if the statements so far may have set the script's variable failed.
-	unfinished bool
 }
 
 // listerKey says what a function of the script lists.
@@ -71,6 +83,8 @@ type listerKey struct {
 	link        string
 	here, there site
 	both        bool
+	// deletes is set if the topics must be told from STOPPED ones that the list lacks.
+	deletes bool
 }
 
 func (w *scriptWriter) line(format string, args ...any) { fmt.Fprintf(&w.body, format+"\n", args...) }
@@ -84,12 +98,13 @@ func (w *scriptWriter) call(function string, arguments ...string) {
 	w.statement(strings.Join(append([]string{function}, arguments...), " "))
 }
 
-// section writes groups, after a check of their variables: a missing one must not stop the script half way.
+// section writes groups, after a check of their variables and links: a wrong one must not stop the script half way.
+// Failovers and counts are all tried, so their failure ends the script only after the last of them.
 func (w *scriptWriter) section(all []*group) {
-	needed, _ := variablesOf(all)
-	if len(needed) > 0 {
-		w.line("")
+	if len(all) == 0 {
+		return
 	}
+	needed, _ := variablesOf(all)
 	for _, v := range needed {
 		if v.fallback != "" {
 			w.line(`: "${%s:=${%s:-}}"`, v.name, v.fallback)
@@ -97,17 +112,52 @@ func (w *scriptWriter) section(all []*group) {
 		w.line(`: "${%s:?see the top of this script}"`, v.name)
 	}
 
+	w.orGoOn = ""
+	if all[0].isUrgentFailover() { // a wrong link does not stop the failover of the others
+		w.orGoOn = orGoOn
+	}
+	w.checkLinks(all)
+	if all[0].kind == countLoss {
+		w.orGoOn = orGoOn
+	}
 	for _, g := range all {
-		if g.isUrgentFailover() {
-			w.orGoOn, w.unfinished = " || failed=1", true
-		}
 		w.group(g)
 	}
-	if w.unfinished {
-		w.used["failed"] = true
+	if w.orGoOn != "" {
 		w.line("\n" + `[ -z "$failed" ] || exit 1`)
 	}
-	w.orGoOn, w.unfinished = "", false
+}
+
+const orGoOn = " || go_on"
+
+// checkLinks writes the checks of groups that the body does not have yet, with one list for each site.
+func (w *scriptWriter) checkLinks(all []*group) {
+	var sites []site
+	checks := map[site][]linkCheck{}
+	for _, g := range all {
+		for _, c := range []linkCheck{g.checkHere, g.checkThere} {
+			if c.link == "" || g.kind == byHand || w.checked[c] {
+				continue
+			}
+			w.checked[c] = true
+			if checks[c.at] == nil {
+				sites = append(sites, c.at)
+			}
+			checks[c.at] = append(checks[c.at], c)
+		}
+	}
+
+	for _, at := range sites {
+		w.line("# Is this the cluster that the plan means?")
+		w.call("look", w.lister(listerKey{here: at}))
+		for _, c := range checks[at] {
+			other := cmp.Or(quote(c.other), "''")
+			if c.otherInVariable {
+				other = `"$CLUSTER"`
+			}
+			w.call("same_link", quote(c.link), cmp.Or(quote(c.id), "''"), other, cmp.Or(quote(c.local), "''"))
+		}
+	}
 }
 
 // variablesOf returns the variables of groups, each once: those that must be set, and those that may be.
@@ -143,7 +193,8 @@ func variablesOf(all []*group) (needed, optional []*variable) {
 }
 
 func (w *scriptWriter) group(g *group) {
-	w.line("\n# %s", text.Printable(g.title()))
+	w.steps++
+	w.line("\nstep %d %s", w.steps, sentence(g.title()))
 	if loses := g.loses(); loses != "" {
 		w.line("# It loses %s.", text.Printable(loses))
 	}
@@ -153,7 +204,7 @@ func (w *scriptWriter) group(g *group) {
 
 	switch g.kind {
 	case byHand:
-		w.line("echo %s >&2", quote("do this yourself, and plan again: "+g.title()))
+		w.line("say 'Do this yourself, and plan again.'")
 		w.line("exit 1")
 	case verbatim:
 		w.statement(g.Command)
@@ -169,6 +220,7 @@ func (w *scriptWriter) group(g *group) {
 	case awaitLink:
 		w.awaitLink(g)
 	case awaitTopic:
+		w.setNames(topicsOf(g.members))
 		w.await(g, g.guard.done)
 	case countLoss:
 		w.dryRun(g)
@@ -185,24 +237,41 @@ func (w *scriptWriter) withConfigs(s *Step) {
 	}
 	w.statement(command + " >&2")
 	if writes != nil {
-		w.used["configs"] = true
 		w.statement(`rm "$configs"`)
 	}
 }
 
 func (w *scriptWriter) awaitLink(g *group) {
 	w.line("names=%s", quote(g.Link))
-	w.call("wait_for", string(link.LinkActive), w.lister(listerKey{here: g.at}))
+	w.call("wait_for", string(link.LinkActive), w.lister(listerKey{here: g.at}), "new")
 }
 
-// await writes a wait for all topics of a group.
-func (w *scriptWriter) await(g *group, states string) {
-	var lines []string
-	for _, batch := range batches(g.members, maxTopics) {
-		lines = append(lines, strings.Trim(text.Printable(strings.Join(topicsOf(batch), " ")), " "))
+// setNames writes the assignment of topics to the variable names, in short lines.
+func (w *scriptWriter) setNames(topics names) {
+	const width = 100
+	var list strings.Builder
+	column := 0
+	for i, topic := range topics {
+		switch {
+		case column+len(topic) > width && i > 0:
+			list.WriteString("\n  ")
+			column = 0
+		case i > 0:
+			list.WriteByte(' ')
+		}
+		list.WriteString(text.Printable(topic))
+		column += len(topic) + 1
 	}
-	w.line("names='%s'", strings.ReplaceAll(strings.Join(lines, "\n"), `'`, `'\''`))
-	w.call("wait_for", quote(states), w.topicLister(g))
+	w.line("names=%s", shell.Literal(list.String()))
+}
+
+// await writes a wait for the topics in the variable names.
+func (w *scriptWriter) await(g *group, states string) {
+	arguments := []string{quote(states), w.topicLister(g)}
+	if g.guard.absence == created {
+		arguments = append(arguments, "new")
+	}
+	w.call("wait_for", arguments...)
 }
 
 func (w *scriptWriter) dryRun(g *group) {
@@ -212,11 +281,13 @@ func (w *scriptWriter) dryRun(g *group) {
 			w.line("# In Confluent Platform 8.4: %s", command)
 			continue
 		}
-		w.statement(command)
+		w.statement(command + ` > "$answer"`)
+		w.statement(`cat "$answer"`)
+		w.call("accepted")
 	}
 	if g.at.platform {
-		w.line("echo %s >&2", quote("count the records yourself: see the comments in this script"))
-		w.line("exit 1")
+		w.line("say 'Count the records yourself: see the comments in this script.'")
+		w.line("go_on")
 	}
 }
 
@@ -228,12 +299,17 @@ func (w *scriptWriter) act(g *group) {
 	}
 	deletesRecords := g.kind == deleteTopic || g.Event == fsm.EventTruncateAndRestore
 
-	for i, batch := range batches(g.members, size) {
+	all := batches(g.members, size)
+	if len(all) > 1 && !deletesRecords {
+		w.setNames(topicsOf(g.members))
+		w.call("look", w.topicLister(g))
+	}
+	for _, batch := range all {
 		topics := topicsOf(batch)
-		if i == 0 || deletesRecords {
+		w.setNames(topics)
+		if len(all) == 1 || deletesRecords {
 			w.call("look", w.topicLister(g))
 		}
-		w.line("names=%s", quote(strings.Join(topics, " ")))
 		w.call("choose", quote(g.guard.from), quote(g.guard.done))
 		if g.guard.outage {
 			w.call("still_broken", quote(g.Link), g.at.listLinks())
@@ -250,9 +326,14 @@ func (w *scriptWriter) act(g *group) {
 		}
 		w.line("fi")
 	}
-	if g.guard.then != "" {
-		w.await(g, g.guard.then)
+
+	if g.guard.then == "" {
+		return
 	}
+	if len(all) > 1 {
+		w.setNames(topicsOf(g.members))
+	}
+	w.await(g, g.guard.then)
 }
 
 // action writes the command of a group for some of its topics, of which first is the step of the first.
@@ -290,7 +371,7 @@ func (w *scriptWriter) recount(g *group, batch []*Step) {
 }
 
 func (w *scriptWriter) topicLister(g *group) string {
-	return w.lister(listerKey{g.Link, g.guard.here, g.guard.there, g.guard.both})
+	return w.lister(listerKey{g.Link, g.guard.here, g.guard.there, g.guard.both, g.at.platform && g.guard.absence == deleted})
 }
 
 // lister returns the name of a function of the script that lists links or mirror topics.
@@ -301,15 +382,34 @@ func (w *scriptWriter) lister(key listerKey) string {
 	name := "list_" + strconv.Itoa(len(w.listers)+1)
 	w.listers[key] = name
 
-	fmt.Fprintf(&w.definitions, "%s() {\n", name)
+	define := func(format string, args ...any) { fmt.Fprintf(&w.definitions, format+"\n", args...) }
+	define("%s() {", name)
+	define("  link=%s here=%s", quote(key.link), key.here.name())
 	if key.both { // first, so that a reverse in between does not look like two writable topics
-		fmt.Fprintf(&w.definitions, "  %s > \"$work/there\" || return\n", key.there.listMirrors(key.link))
+		define("  there=%s", key.there.name())
+		define(`  %s > "$work/there" || return`, key.there.listMirrors(key.link))
 	}
-	list := key.here.listLinks()
-	if key.link != "" {
-		list = key.here.listMirrors(key.link)
+	if key.deletes {
+		define(`  %s > "$work/topics" || return`, key.here.listTopics())
 	}
-	fmt.Fprintf(&w.definitions, "  %s > \"$work/here\"\n}\n", list)
+	switch {
+	case key.link == "":
+		define(`  %s > "$work/here"`, key.here.listLinks())
+	case key.here.platform:
+		w.used["add_unlisted"] = true
+		define(`  %s > "$work/here" || return`, key.here.listMirrors(key.link))
+		define("  add_unlisted %s --topics", key.here.describeMirrors())
+	default:
+		define(`  %s > "$work/here"`, key.here.listMirrors(key.link))
+	}
+	define("}")
+
+	if key.link != "" && !key.here.platform {
+		define("%s_errors_here() { %s; }", name, key.here.listErrors(key.link))
+	}
+	if key.both && !key.here.platform {
+		define("%s_errors_there() { %s; }", name, key.there.listErrors(key.link))
+	}
 	return name
 }
 

@@ -36,13 +36,36 @@ func shellFunctions(used map[string]bool, platform bool) string {
 }
 
 var shellParts = []shellPart{
-	{name: "failed", text: "failed=\n"},
-	{name: "work", text: `work=$(mktemp -d) # only you can read it
-trap 'rm -rf "$work"' EXIT
+	{name: "finish", text: `say() { printf '%s\n' "$*" >&2; }
+step() { # NUMBER TEXT
+  step="step $1 of $total"
+  say "$step: $2"
+}
+go_on() { failed=${failed:-$step}; } # notes a failure that ends the script later
+finish() { # removes the files, and prints the summary
+  missing=$(sort -u "$work/missing") || finished=
+  rm -rf "$work"
+  if [ "${failed:-$step}" != "$step" ]; then
+    say "NOT DONE: it failed in $failed, and went on up to $step. It has not waited for the results."
+  elif [ -z "$finished" ]; then
+    say "NOT DONE: it failed in $step."
+  elif [ -n "$missing" ] || [ "$left_out" != 0 ]; then
+    say "NOT DONE: the steps have run, but not for all that was selected. List it again, and make a new plan."
+    finished=
+  else
+    say "Done: $result."
+  fi
+  [ -z "$missing" ] || say "$missing"
+  remarks
+  [ -n "$finished" ] || exit 1
+}
+step='the checks before the steps' failed= finished= wrong=
+work=$(mktemp -d) # only you can read it
+answer=$work/answer configs=$work/configs
+: > "$work/missing"
+trap finish EXIT
 trap 'exit 1' HUP INT PIPE TERM
 `},
-	{name: "configs", needs: []string{"work"}, text: "configs=$work/configs\n"},
-	{name: "answer", needs: []string{"work"}, text: "answer=$work/answer\n"},
 	{name: "objects", text: `objects='BEGIN { RS = "}" }
   function member(name, text) {
     if (!match($0, "\"" name "\": *\"?[^\",\n]*")) return ""
@@ -57,7 +80,8 @@ trap 'exit 1' HUP INT PIPE TERM
     END { if (!read) { print "the output of the command is no list" > "/dev/stderr"; exit 1 } }' "$1"
 }
 `, platform: `rows() { # FILE: prints the name and status of each mirror topic or link in a list
-  awk '{ gsub(/[\047,]/, "") }
+  awk -v link="$link" '{ gsub(/[\047,]/, "") }
+    /^Topic: / { for (i = 3; i < NF; i++) if ($i == "LinkName:" && $(i + 1) != link) next }
     /^(Link name|Topic): / {
       status = $1 == "Topic:" ? "UNKNOWN" : "ACTIVE"
       for (i = 3; i < NF; i++) if (tolower($i) == "state:" && $(i - 2) != "remote") status = toupper($(i + 1))
@@ -69,11 +93,32 @@ trap 'exit 1' HUP INT PIPE TERM
     /^(Error|Exception)/ { print > "/dev/stderr"; exit 1 }' "$1"
 }
 `},
-	{name: "look", needs: []string{"work", "rows"}, text: `look() { # FUNCTION: reads the lists that it makes
+	{name: "add_unlisted", needs: []string{"rows"}, text: `add_unlisted() { # COMMAND... --topics: adds those of $names that $work/here lacks; only this shows STOPPED ones
+  rows "$work/here" > "$work/rows" || return
+  if [ -f "$work/topics" ]; then cp "$work/topics" "$work/exist"; else printf '%s\n' $names > "$work/exist"; fi || return
+  printf '%s\n' $names | awk '
+    FILENAME == ARGV[1] { listed[$1] = 1; next }
+    FILENAME == ARGV[2] { exists[$1] = 1; next }
+    $1 in listed || !($1 in exists) { next }
+    length(batch $1) > 6000 { print batch; batch = "" }
+    { batch = batch (batch == "" ? "" : ",") $1 }
+    END { if (batch != "") print batch }' "$work/rows" "$work/exist" - > "$work/batches" || return
+  while read -r batch; do
+    if "$@=$batch" < /dev/null > "$work/more" && ! grep -q -e '^Error' -e '^Exception' "$work/more"; then
+      cat "$work/more" >> "$work/here" || return
+    else # they stay unlisted, which must not be taken for deleted
+      say "  not described: $batch: $(cat "$work/more")"
+      [ ! -f "$work/topics" ] || return
+    fi
+  done < "$work/batches"
+}
+`},
+	{name: "look", needs: []string{"rows"}, text: `look() { # FUNCTION: reads the lists that it makes
   kill -0 $$ 2> /dev/null || exit 1 # the shell that started this one was ended
-  seen=
-  rm -f "$work/here" "$work/there"
+  seen= there=
+  rm -f "$work/here" "$work/there" "$work/topics"
   "$1" || { grep -hs -e Error -e Exception "$work/here" "$work/there" >&2; return 1; }
+  case $wrong in *" $link "*) say "  not run, because link $link has failed its check"; return 1 ;; esac
   rows "$work/here" > "$work/rows" || return
   if [ -f "$work/there" ]; then
     echo there >> "$work/rows"
@@ -81,8 +126,46 @@ trap 'exit 1' HUP INT PIPE TERM
   fi
   seen=1
 }
-states() { # writes the state of each of $names: its status or NONE, then /STATUS if the other cluster mirrors it
+`},
+	{name: "ids", needs: []string{"objects"}, text: `ids() { # LINK: prints its id and its other clusters in the list of links, with a semicolon after each
+  awk -v link="$1" "$objects"'member("link_name") == link {
+    other = member("remote_cluster")
+    print member("link_id") ";" (other != "" ? other : member("source_cluster") " " member("destination_cluster")) ";;"
+  }' "$work/here"
+}
+`, platform: `ids() { # LINK: prints its id, its other cluster and its own in the list of links, with a semicolon after each
+  awk -v link="$1" -F "'" '/^Link name: / && $2 == link {
+    for (i = 1; i < NF; i += 2) field[tolower($i)] = $(i + 1)
+    print field[", link id: "] ";" field[", remote cluster id: "] field[", cluster id: "] ";" field[", local cluster id: "] ";"
+  }' "$work/here"
+}
+`},
+	{name: "same_link", needs: []string{"look", "ids"}, text: `same_link() { # LINK ID OTHER OWN: fails unless the list of links has it with these ids of link and clusters; then it gets no step
+  equal= differs=
+  if [ -n "$seen" ] && ids "$1" > "$work/ids" && IFS=';' read -r id other own rest < "$work/ids"; then
+    compare "its id" "$id" "$2"
+    compare "its other cluster" "$other" "$3"
+    compare "its own cluster" "$own" "$4"
+    [ -z "$equal" ] || [ -n "$differs" ] || return 0
+  elif [ -n "$seen" ]; then
+    differs="; there is no such link"
+  fi
+  say "link $1 of $here is not shown to be the one that the plan means$differs. Check the variables, or list it again and make a new plan."
+  wrong="${wrong:- }$1 "
+  return 1
+}
+compare() { # WHAT 'FOUND...' EXPECTED; an empty one is unknown
+  case $3 in '') return 0 ;; esac
+  case " $2 " in
+  *" $3 "*) equal=1 ;;
+  *[!\ ]*) differs="$differs; $1 is $2, not $3" ;;
+  esac
+}
+`},
+	{name: "states", needs: []string{"look"}, text: `states() { # writes the state of each of $names: its status or NONE, then /STATUS if the other cluster mirrors it
   [ -n "$seen" ] || return
+  set -- $names
+  names=$*
   printf '%s\n' $names | awk '
     FILENAME != ARGV[1] { print $1, ($1 in here ? here[$1] : "NONE") ($1 in there ? "/" there[$1] : ""); next }
     NF == 1 { other = 1; next }
@@ -95,37 +178,48 @@ is() { # STATE 'PATTERN...'
   done
   return 1
 }
+tell() { # NAME STATE: prints them in words
+  case $2 in
+  */*) printf '%s\n' "$1 is ${2%/*} on $here, and ${2#*/} on $there" ;;
+  *) printf '%s\n' "$1 is $2 on $here${there:+, and not mirrored on $there}" ;;
+  esac | sed 's/ is NONE on / is not listed on /'
+}
+not_listed() { # NAME: notes that a topic can't reach the goal
+  printf '%s\n' "  not listed: $1 is no mirror topic of link $link on $here" >> "$work/missing"
+}
 `},
-	{name: "choose", needs: []string{"look"}, text: `choose() { # 'DUE...' 'DONE...': puts those of $names into $left that are due; fails if one is not done either
-  left= unexpected=
+	{name: "choose", needs: []string{"states"}, text: `choose() { # 'DUE...' 'DONE...': puts those of $names into $left that are due; fails if one is in another state
+  left= unexpected= skipped=0
   states || return
   while read -r name state; do
     if is "$state" "$1"; then
       left=${left:+$left }$name
     elif is "$state" "$2"; then
-      if is "$state" 'NONE*'; then state="no mirror topic of the link"; fi
-      echo "skipped: $name is $state" >&2
+      skipped=$((skipped + 1)) example="$name $state"
+    elif is "$state" 'NONE*'; then
+      not_listed "$name"
     else
-      echo "$name is $state, but the plan expects $1. List it again, and make a new plan." >&2
+      say "$(tell "$name" "$state"), but the plan expects $1. List it again, and make a new plan."
       unexpected=1
     fi
   done < "$work/states"
+  [ "$skipped" = 0 ] || say "  skipped $skipped, which this step need not change: $(tell $example)"
   [ -z "$unexpected" ]
 }
 `},
-	{name: "still_broken", needs: []string{"answer", "rows"}, text: `still_broken() { # LINK COMMAND...: empties $left and fails, unless the command still lists the outage
+	{name: "still_broken", needs: []string{"rows"}, text: `still_broken() { # LINK COMMAND...: empties $left and fails, unless the command still lists the outage
   [ -n "$left" ] || return 0
   link=$1
   shift
   if "$@" > "$answer" && rows "$answer" > "$work/links"; then
     grep -qxF -e "$link ACTIVE" "$work/links" || return 0
-    echo "link $link works again, so a promote would lose no records. List it again, and make a new plan." >&2
+    say "link $link works again, so a promote would lose no records. List it again, and make a new plan."
   fi
   left=
   return 1
 }
 `},
-	{name: "accepted", needs: []string{"answer", "objects"}, text: `accepted() { # fails if $answer rejects a topic, which the exit code of the command does not show
+	{name: "accepted", needs: []string{"objects"}, text: `accepted() { # fails if $answer rejects a topic, which the exit code of the command does not show
   awk "$objects"'
     member("error_message") != "" && !/has already stopped its mirror/ { gsub(/[][{ \n]+/, " "); print "rejected:" $0 > "/dev/stderr"; bad = 1 }
     END { exit bad || !NR }' "$answer"
@@ -134,7 +228,7 @@ is() { # STATE 'PATTERN...'
   awk '{ print > "/dev/stderr" } /^(Error|Cannot|Exception)/ { bad = 1 } END { exit bad || !NR }' "$answer"
 }
 `},
-	{name: "loses_at_most", needs: []string{"answer", "objects"}, text: `loses_at_most() { # 'NUMBER...', one for each of $names: fails if the dry run in $answer counts more for one of $left
+	{name: "loses_at_most", needs: []string{"objects"}, text: `loses_at_most() { # 'NUMBER...', one for each of $names: fails if the dry run in $answer counts more for one of $left
   awk -v names="$names" -v limits="$1" -v left="$left" "$objects"'
     member("messages_truncated") ~ /^[0-9]/ { lost[member("mirror_topic_name")] += member("messages_truncated") }
     END {
@@ -151,24 +245,55 @@ is() { # STATE 'PATTERN...'
     }' "$answer"
 }
 `},
-	{name: "wait_for", needs: []string{"look"}, text: `wait_for() { # 'STATE...' FUNCTION: waits up to five minutes until each of $names has one of the states
-  tries=0
+	{name: "reason", needs: []string{"objects"}, text: `reason() { # FUNCTION TOPIC CLUSTER: prints the errors that keep a topic pending
+  if "$1" "$2" > "$answer"; then
+    awk -v at="$3" "$objects"'
+      member("error_code") != "" { sub(/^[^{]*[{]/, ""); gsub(/[ \n]+/, " "); print "  reason on " at ":" $0; found = 1 }
+      END { if (!found) print "  " at " lists no error for it: it may still be copying records, or wait for consumers" }' "$answer" >&2
+  fi
+}
+`, platform: `reason() { # FUNCTION TOPIC CLUSTER: kafka-mirrors does not show the errors that keep a topic pending
+  say "  the usual reasons on $3: records that are not copied yet, or consumers of $2 that are running"
+}
+`},
+	{name: "wait_for", needs: []string{"states", "reason"}, text: `wait_for() { # 'STATE...' FUNCTION [new]: waits up to five minutes until each of $names has one of the states
+  tries=0 said=
   while :; do
     look "$2" || return
     states || return
-    waiting=
+    waiting=0 all=0 first=
     while read -r name state; do
-      is "$state" "$1" || { waiting="$name is $state"; break; }
+      all=$((all + 1))
+      if is "$state" "$1"; then
+        continue
+      elif [ -z "${3:-}" ] && is "$state" 'NONE*'; then # only a new one may be listed later
+        not_listed "$name"
+        continue
+      fi
+      waiting=$((waiting + 1)) first=${first:-$name $state}
     done < "$work/states"
-    [ -n "$waiting" ] || break
-    tries=$((tries + 1))
-    if [ "$tries" -ge 60 ]; then
-      echo "$waiting, not $1. To find out why, list it again for linkctl doctor." >&2
+    [ "$waiting" != 0 ] || return 0
+
+    progress="$waiting of $all: $(tell $first)"
+    if [ "$tries" -ge 59 ]; then
+      give_up "$2" $first
       return 1
     fi
+    [ "$progress" = "$said" ] && [ $((tries % 6)) != 0 ] || say "  waiting for $progress (try $((tries + 1)) of 60)"
+    said=$progress tries=$((tries + 1))
     sleep 5 || return
   done
-  sed -n 's/ NONE.*/ is no mirror topic of the link any more/p' "$work/states" >&2
+}
+give_up() { # FUNCTION NAME STATE
+  say "gave up after five minutes, waiting for $progress"
+  at=$here
+  case $3 in PENDING*) reason "$1_errors_here" "$2" "$here" ;; esac
+  case $3 in
+  */PENDING*) at=$there; reason "$1_errors_there" "$2" "$there" ;;
+  */ACTIVE | */PAUSED) ;;
+  */*) at=$there ;;
+  esac
+  say "List $at for linkctl doctor, which says what to do. Then run this script again: it goes on from here."
 }
 `},
 }

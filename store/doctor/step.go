@@ -40,6 +40,8 @@ type Step struct {
 	// at is the cluster that gets the command.
 	at    site
 	guard guard
+	// checkHere and checkThere show that a script talks to the listed cluster, and to the other cluster of the link.
+	checkHere, checkThere linkCheck
 	// urgent is set for a failover that needs no other step, and for the wait after it.
 	urgent bool
 
@@ -133,7 +135,7 @@ func completed(steps []Step) []Step {
 		if s.Peer {
 			s.at.otherOf = names.suffixOf(s.Link)
 		}
-		s.guard = guard{here: s.at, from: "*", done: string(s.To)}
+		s.guard = guard{here: s.at, from: "*", done: string(s.To), absence: created}
 	}
 	return steps
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -21,14 +22,43 @@ func clusterOf(spelled string) identity.Cluster {
 	return identity.Cluster(spelled)
 }
 
-// remoteOf returns the other cluster of a definition, as it is spelled.
-func remoteOf(item *reader.Item) string {
+// bare returns an expression without the signs around it, so that $ID and ${ID} are equal.
+func bare(spelled string) string {
+	name := strings.TrimPrefix(spelled, "$")
+	if inner, ok := strings.CutPrefix(name, "{"); ok && strings.Count(inner, "}") == 1 && strings.HasSuffix(inner, "}") {
+		return strings.TrimSuffix(inner, "}")
+	}
+	return name
+}
+
+// perInstance matches an expression of Terraform that has another value for each instance of a resource.
+var perInstance = regexp.MustCompile(`(?:^|[^\w.])(?:each|count)\.`)
+
+// resolve returns the id that the options have for a cluster of a definition, and otherwise its spelling.
+func (p *planner) resolve(spelled string) string {
+	if spelled == "" || clusterOf(spelled) != "" || perInstance.MatchString(spelled) {
+		return spelled
+	}
+	return cmp.Or(p.clusterIDs[bare(spelled)], spelled)
+}
+
+// localOf returns the cluster that gets a request: its id if the file or the options have it, and otherwise its spelling.
+func (p *planner) localOf(spelled string, c reader.Context) string {
+	spelled = cmp.Or(spelled, c.Named)
+	if isExpression(spelled) && !strings.HasPrefix(c.Cluster, "$") {
+		spelled = cmp.Or(c.Cluster, spelled)
+	}
+	return p.resolve(spelled)
+}
+
+// remoteOf returns the other cluster of a definition: its id if the file or the options have it, and otherwise its spelling.
+func (p *planner) remoteOf(item *reader.Item) string {
 	r := item.Request
 	ids := []string{r.RemoteClusterID, r.SourceClusterID, r.DestinationClusterID}
 	if r.Mode() == link.ModeSource {
 		slices.Reverse(ids)
 	}
-	return cmp.Or(ids...)
+	return p.resolve(cmp.Or(ids...))
 }
 
 // assumedCluster returns the cluster of a definition if no listing names its own. The definition's commands go there.
@@ -68,14 +98,15 @@ func (p *planner) leadsElsewhere(c claim) bool {
 // locator decides which claims are about the listed cluster.
 type locator struct {
 	*planner
-	// home is the spelling of the listed cluster in the files; it is empty if that is unknown.
+	// home is the id in the files that a listing without an id is assumed to be of; it is empty if there is none.
 	home string
 	// elsewhere has the spellings that ids show to be other clusters.
 	elsewhere map[string]bool
 }
 
-// newLocator finds the spelling of the listed cluster. It is the only one under which listed links are defined or, if
-// none is defined, the only one at all.
+// newLocator finds the id of a listed cluster that has none. It is the only one under which listed links are defined or,
+// if none is defined, the only one at all. The commands name that id, so they reach no other cluster. An expression or an
+// address could be any cluster, and is never assumed to be the listed one.
 func (p *planner) newLocator(claims []claim) *locator {
 	l := &locator{planner: p, elsewhere: map[string]bool{}}
 	for _, c := range claims {
@@ -99,7 +130,7 @@ func (p *planner) newLocator(claims []claim) *locator {
 		candidates = all
 	}
 	if len(candidates) == 1 {
-		l.home = slices.Collect(maps.Keys(candidates))[0]
+		l.home = string(clusterOf(slices.Collect(maps.Keys(candidates))[0]))
 	}
 	return l
 }
@@ -112,7 +143,7 @@ func (l *locator) locate(c claim) identity.Match {
 		return match
 	case c.local == "" || c.local == l.home:
 		return identity.Same
-	case l.elsewhere[c.local] || l.home != "":
+	case l.elsewhere[c.local], l.home != "" && clusterOf(c.local) != "":
 		return identity.Different
 	}
 	return identity.Unknown
@@ -124,7 +155,7 @@ const cureOnlyOneCluster = "Pass only the definitions of the listed cluster, or 
 func (p *planner) tie(all *definitions) *definitions {
 	var claims []claim
 	for _, item := range all.links {
-		claims = append(claims, claim{item.LocalCluster, item.Name, clusterOf(remoteOf(item))})
+		claims = append(claims, claim{item.LocalCluster, item.Name, clusterOf(p.remoteOf(item))})
 	}
 	for _, m := range all.mirrors {
 		claims = append(claims, claim{local: m.cluster, link: m.link})
@@ -201,10 +232,16 @@ func (l *locator) reportUntied(c claim, topic string, match identity.Match) {
 
 func (l *locator) cureWhichCluster(c claim) string {
 	switch {
+	case perInstance.MatchString(c.local):
+		return cureUnresolved
+	case c.local != "" && clusterOf(c.local) == "":
+		resolve := flag("--resolve", hideInValue(bare(c.local))+"="+cmp.Or(string(l.cluster), "ID"))
+		if l.cluster == "" {
+			return "Add" + resolve + " with the id of that cluster, and --cluster with the id of the listed one."
+		}
+		return "If it is, add" + resolve + "; if not, add that flag with the id of its cluster."
 	case l.cluster == "" && clusterOf(cmp.Or(c.local, string(c.remote))) != "":
 		return "Add --cluster with the id of the listed cluster."
-	case isExpression(c.local):
-		return cureUnresolved + " Name the listed cluster with --cluster."
 	}
 	return cureOnlyOneCluster
 }

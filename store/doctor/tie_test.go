@@ -62,14 +62,76 @@ func counted(count, resource string) string {
 	return strings.Replace(resource, "{\n", "{\n  count = "+count+"\n", 1)
 }
 
-func TestIrreversibleStepNamesAnAssumedCluster(t *testing.T) {
-	l := listed(t, twoLinks)
-	l.LocalCluster = "west"
-	module := reader.ReadFile("main.tf", []byte(orders("${var.north}", "PROMOTED")), reader.Terraform)
+// The listing is of west, whose link dr leads to east.
+func TestClustersThatAreNoIDs(t *testing.T) {
+	const (
+		unclear = "wanted-cluster-unclear"
+		create  = "confluent kafka mirror create prices --link dr --cluster \"$DEST\"\n"
+		address = "kafka-mirrors --bootstrap-server a.example.com:9092 --create --mirror-topic prices --link dr\n"
+	)
+	dataSource := func(id string) string {
+		return `data "confluent_kafka_cluster" "c" { id = ` + id + " }\n" + orders("${data.confluent_kafka_cluster.c.id}", "PROMOTED")
+	}
+	for _, c := range []struct {
+		name, definition string
+		ids              map[string]string
+		want, hint       string
+	}{
+		{"a variable", orders("${var.a}", "PROMOTED"), nil, unclear, "--resolve var.a=west"},
+		{"a reversible step", orders("${var.a}", "PAUSED"), nil, unclear, "--resolve var.a=west"},
+		{"a config", half("${var.a}", "east", 2000), nil, unclear, "--resolve var.a=west"},
+		{"the listed id", orders("${var.a}", "PROMOTED"), map[string]string{"var.a": "west"}, "west orders promote", ""},
+		{"the listed id, with braces", orders("${var.a}", "PROMOTED"), map[string]string{"${var.a}": "west"}, "west orders promote", ""},
+		{"another id", orders("${var.a}", "PROMOTED"), map[string]string{"var.a": "north"}, "", ""},
+		{"the id of another variable", orders("${var.a}", "PROMOTED"), map[string]string{"var.b": "west"}, unclear, ""},
+		{"an id is not replaced", orders("north", "PROMOTED"), map[string]string{"north": "west"}, "", ""},
+		{"both halves", half("${var.a}", "${var.b}", 1000) + half("${var.b}", "${var.a}", 2000), map[string]string{"var.b": "west"}, "west set acl.sync.ms to 2000", ""},
+		{"many instances", orders("${each.value}", "PROMOTED"), map[string]string{"each.value": "west"}, unclear, "terraform show"},
+		{"a data source of the listed cluster", dataSource(`"west"`), nil, "west orders promote", ""},
+		{"a data source of another cluster", dataSource(`"north"`), nil, "", ""},
+		{"a data source with a variable", dataSource("var.a"), nil, unclear, "--resolve data.confluent_kafka_cluster.c.id=west"},
+		{"a variable of a script", create, nil, unclear, "--resolve DEST=west"},
+		{"the same with its id", create, map[string]string{"DEST": "west"}, "west prices create the mirror topic", ""},
+		{"the same with an assignment", "DEST=west\n" + create, nil, "west prices create the mirror topic", ""},
+		{"the same for another cluster", "DEST=north\n" + create, nil, "", ""},
+		{"an address", address, nil, unclear, "--resolve a.example.com:9092=west"},
+		{"an address with its id", address, map[string]string{"a.example.com:9092": "west"}, "west prices create the mirror topic", ""},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			l := listed(t, `[{"link_name":"dr","remote_cluster":"east","state":"ACTIVE"}]`, `[{"link_name":"dr","mirror_topic_name":"orders","mirror_status":"ACTIVE"}]`,
+				`[{"config_name":"link.mode","config_value":"BIDIRECTIONAL"},{"config_name":"bootstrap.servers","config_value":"a.example.com:9092"}]`)
+			l.LocalCluster = "west"
+			file := reader.ReadFile("wanted", []byte(c.definition), "")
 
-	steps, _ := doctor.Steps(l, []*reader.File{module}, fsm.Conditions{})
-	if len(steps) == 0 || !strings.Contains(strings.Join(steps[0].Needs, "\n"), "${var.north}") {
-		t.Errorf("no step says what it assumes: %+v", steps)
+			steps, findings := doctor.Plan(l, []*reader.File{file}, "", &doctor.Options{ClusterIDs: c.ids})
+			if got := brief(steps, findings); got != c.want || !strings.Contains(fmt.Sprint(findings), c.hint) {
+				t.Errorf("got %q, want %q and a hint with %q: %v", got, c.want, c.hint, findings)
+			}
+		})
+	}
+}
+
+// Link loop leads to the cluster west, of which the listing is said to be.
+func TestLinkToItself(t *testing.T) {
+	const (
+		topic = `[{"link_name":"dr","mirror_topic_name":"orders","mirror_status":"SOURCE_UNAVAILABLE"}]`
+		loop  = `[{"link_name":"loop","link_id":"a","remote_cluster":"west","state":"ACTIVE"}]`
+		tools = "Link name: 'loop', link ID: 'a', remote cluster ID: 'west', local cluster ID: 'west'\nLink name: 'dr', link ID: 'b', remote cluster ID: 'east', local cluster ID: 'west'\n"
+		dr    = `[{"link_name":"dr","link_id":"b","remote_cluster":"east","state":"ACTIVE"}]`
+	)
+	for _, c := range []struct{ name, listing, want string }{
+		{"the listing names its cluster", tools + topic, "west orders failover"},
+		{"a script can recognize the other link", loop + dr + topic, "west orders failover; wanted-cluster-unclear"},
+		{"the other link has no id", loop + topic, "wanted-cluster-unclear"},
+		{"the link itself has the topic", loop + dr + strings.Replace(topic, "dr", "loop", 1), "wanted-cluster-unclear"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			l := listed(t, c.listing)
+			l.LocalCluster = "west"
+			if got := brief(doctor.Reach(l, fsm.GoalWritable, fsm.Conditions{})); got != c.want {
+				t.Errorf("got %q, want %q", got, c.want)
+			}
+		})
 	}
 }
 
@@ -83,8 +145,8 @@ func TestDefinitionsOfSeveralClusters(t *testing.T) {
 		{"two destinations", "west", half("north", "east", 1000) + half("west", "east", 2000), "west set acl.sync.ms to 2000"},
 		{"two destinations, and no listed cluster", "", half("north", "east", 1000) + half("west", "east", 2000), unclear},
 		{"both halves with expressions", "west", half("${var.a}", "${var.b}", 1000) + half("${var.b}", "${var.a}", 2000), unclear},
-		{"an expression whose other cluster fits", "west", half("${var.a}", "west", 1000) + half("${var.b}", "east", 2000), "west set acl.sync.ms to 2000"},
-		{"one expression", "west", half("${var.a}", "${var.b}", 1000) + orders("${var.a}", "PAUSED"), "west set acl.sync.ms to 1000; west orders pause"},
+		{"an expression whose other cluster fits", "west", half("${var.a}", "west", 1000) + half("${var.b}", "east", 2000), unclear},
+		{"one expression", "west", half("${var.a}", "${var.b}", 1000) + orders("${var.a}", "PAUSED"), unclear},
 		{"a link to another cluster", "west", half("west", "north", 1000) + orders("west", "PROMOTED"), unclear},
 		{"one half twice", "west", half("west", "east", 1000) + half("west", "east", 2000), unclear},
 		{"the status of another cluster", "west", orders("west", "ACTIVE") + orders("north", "PROMOTED"), ""},

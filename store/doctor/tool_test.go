@@ -1,6 +1,7 @@
 package doctor_test
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
@@ -38,5 +39,25 @@ func TestTool(t *testing.T) {
 	steps, _ := doctor.Plan(listed(t, link), []*reader.File{f}, "", nil)
 	if script := doctor.Script(steps); !strings.Contains(script, `--create --link barge --cluster-id there --config-file "$configs"`) {
 		t.Errorf("a new link: %s", script)
+	}
+}
+
+func TestStoppedTopicsMayBeUnlisted(t *testing.T) {
+	const topic = "Topic: cargo\tLinkName: ferry\tState: ACTIVE\n"
+	for _, c := range []struct {
+		name, listing string
+		goal          fsm.Goal
+		want          bool
+	}{
+		{"a failback", topic, fsm.GoalMirror, true},
+		{"they would be at the goal", topic, fsm.GoalWritable, false},
+		{"one is listed", topic + "Topic: mail\tLinkName: ferry\tState: STOPPED\n", fsm.GoalMirror, false},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			_, findings := doctor.Reach(listed(t, c.listing), c.goal, fsm.Conditions{})
+			if got := strings.Contains(fmt.Sprint(findings), "--describe --topics"); got != c.want {
+				t.Errorf("got %v", findings)
+			}
+		})
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -45,6 +46,8 @@ type drill struct {
 	// selected has the topics of the plan, and wanted the status that each is to have on west.
 	selected map[string]bool
 	wanted   map[string]link.MirrorStatus
+	// listed has the statuses on west when it was listed.
+	listed map[string]link.MirrorStatus
 	// selectedLinks are the links whose configs the plan may change.
 	selectedLinks map[string]bool
 	// stoppedAt has the number of records of each topic at its failover, accepted the number that it may lose.
@@ -54,6 +57,8 @@ type drill struct {
 	cut         bool
 	// undisturbed is set while nothing but the failed command stands in the way of the plan.
 	undisturbed bool
+	// untied is set if the module names its clusters by expressions without values.
+	untied bool
 }
 
 // Any one command may fail, and the world may change between the listing and the run. Then nothing outside the selection
@@ -133,8 +138,15 @@ func (d *drill) plan() {
 		}
 	}
 	flags := d.prepare()
+	if d.task != "failback" && d.task != "drift" && d.IntN(3) == 0 { // a topic is listed as paused, or in the middle of a verb
+		topic, verb := d.pick(sorted(d.selected)...), d.pick("pause", "pause", "promote", "reverse-and-start-mirror")
+		d.verb(link.Verb(verb), topic)
+		d.undisturbed = d.undisturbed && verb == "pause" && d.task != "outage"
+		d.tell("first: %s %s", verb, topic)
+	}
 
 	d.must("(confluent kafka link list -o json --cluster lkc-west; confluent kafka mirror list -o json --cluster lkc-west) > now.json")
+	d.listed = d.statuses(west)
 	command := fmt.Sprintf("linkctl plan --cluster lkc-west --format commands --link '%s' --topic '%s' %s now.json", linkPattern, topicPattern, flags)
 	if d.task == "failback" {
 		d.must(command+" > count.sh; sh count.sh > lost.json", d.vars...)
@@ -142,7 +154,7 @@ func (d *drill) plan() {
 	}
 	script, findings, code := d.sh(command)
 	d.write("plan.sh", script)
-	d.tell("%s\n%s%s", command, findings, script[max(strings.Index(script, "\n\n"), 0):])
+	d.tell("%s\n%s%s", command, findings, stepsOf(script))
 	if code != 0 && d.undisturbed {
 		d.t.Fatalf("the plan has the exit code %d", code)
 	}
@@ -213,20 +225,21 @@ func (d *drill) prepareFailback() (flags string) {
 // prepareDrift writes a module with the halves and mirror topics of all clusters, and a new link with a secret.
 func (d *drill) prepareDrift() (flags string) {
 	var module strings.Builder
+	id, flags := d.spellClusters(&module)
 	for _, name := range sorted(drillLinks) {
 		other := drillLinks[name]
 		for i, half := range [][2]string{{other, west}, {west, other}, {bystanderOf[name], other}} {
 			fmt.Fprintf(&module, `resource "confluent_cluster_link" "%s%d" {
   link_name = "%[1]s"
   link_mode = "BIDIRECTIONAL"
-  local_kafka_cluster { id = "%[3]s" }
+  local_kafka_cluster { id = %[3]s }
   remote_kafka_cluster {
-    id = "%[4]s"
+    id = %[5]s
     bootstrap_endpoint = "%[4]s.example.com:9092"
   }
   config = { "consumer.offset.sync.ms" = "1000%[2]d" }
 }
-`, name, i, half[0], half[1])
+`, name, i, id[half[0]], half[1], id[half[1]])
 		}
 		d.must("confluent kafka link configuration list " + name + " -o json --cluster lkc-west > " + name + ".json")
 	}
@@ -239,10 +252,10 @@ func (d *drill) prepareDrift() (flags string) {
 			fmt.Fprintf(&module, `resource "confluent_kafka_mirror_topic" "%s%d" {
   source_kafka_topic { topic_name = "%s" }
   cluster_link { link_name = "%s" }
-  kafka_cluster { id = "%[1]s" }
+  kafka_cluster { id = %[6]s }
   status = "%[5]s"
 }
-`, cluster, i, topic, name, status)
+`, cluster, i, topic, name, status, id[cluster])
 			if cluster == west && d.selected[topic] {
 				d.wanted[topic], d.mayFailOver[topic] = statuses[status], status == "FAILED_OVER"
 			}
@@ -254,7 +267,34 @@ func (d *drill) prepareDrift() (flags string) {
 		{"name":"security.protocol","value":"SASL_SSL"},{"name":"sasl.mechanism","value":"PLAIN"},{"name":"sasl.jaas.config","value":"${LOGIN}"}]}}`)
 	d.vars = append(d.vars, `SASL_JAAS_CONFIG=org.apache.kafka.common.security.plain.PlainLoginModule required username="k" password="`+drillSecret+`";`)
 	d.selectedLinks["us"] = d.selectedLinks["up"]
-	return "--to main.tf --to new.json dr.json up.json"
+	if d.untied { // nothing of the module may be applied
+		d.selectedLinks = map[string]bool{"us": d.selectedLinks["us"]}
+	}
+	return flags + " --to main.tf --to new.json dr.json up.json"
+}
+
+// spellClusters returns the expression for the id of each cluster in a module, and the flags that resolve them.
+func (d *drill) spellClusters(module *strings.Builder) (id map[string]string, flags string) {
+	id = map[string]string{}
+	form := d.pick("literal", "data source", "flag", "untied")
+	for _, cluster := range []string{west, east, north} {
+		name := strings.TrimPrefix(cluster, "lkc-")
+		id[cluster] = "var." + name
+		switch form {
+		case "literal":
+			id[cluster] = strconv.Quote(cluster)
+		case "data source":
+			id[cluster] = "data.confluent_kafka_cluster." + name + ".id"
+			fmt.Fprintf(module, "data \"confluent_kafka_cluster\" %q {\n  id = %q\n}\n", name, cluster)
+		case "flag":
+			flags += " --resolve var." + name + "=" + cluster
+		}
+	}
+
+	d.untied = form == "untied"
+	d.undisturbed = d.undisturbed && !d.untied
+	d.tell("the ids of clusters: %s", form)
+	return id, flags
 }
 
 // disturb may change the world after the listing. In every second failback, producers go on writing after the count.
@@ -273,18 +313,17 @@ func (d *drill) disturb(seed uint64) {
 		d.setCut(!d.cut)
 	case "delete":
 		d.request("DELETE", west, "/topics/"+topic, "")
-		d.wanted[topic] = ""
 	case "failover", "pause", "reverse-and-start-mirror":
 		d.verb(link.Verb(what), topic) // it may be rejected
 	}
-	d.undisturbed = d.undisturbed && (what == "nothing" || what == "delete")
+	d.undisturbed = d.undisturbed && (what == "nothing" || what == "delete" && d.task == "delete")
 	d.control("step", "n", "7")
 	d.control("settle")
 	d.tell("then: %s %s", what, topic)
 }
 
 // decision matches the messages of a script that leave the next step to a person.
-var decision = regexp.MustCompile(`make a new plan|rejected: |linkctl doctor|nobody waits any longer|Error: (?:400|REST request failed)`)
+var decision = regexp.MustCompile(`make a new plan|left out: |rejected: |linkctl doctor|nobody waits any longer|Error: (?:400|REST request failed)`)
 
 func (d *drill) run() {
 	outside := d.outside()
@@ -294,6 +333,8 @@ func (d *drill) run() {
 	stderr, code, _ := d.runOnce()
 	d.control("settle")
 	switch {
+	case code == 0 && d.untied:
+		d.t.Errorf("the module is not applied, and the exit code is 0")
 	case code == 0:
 		d.checkFinished()
 	case d.undisturbed:
@@ -339,7 +380,7 @@ func (d *drill) checkFinished() {
 		if got.Overlay() {
 			got = link.MirrorActive
 		}
-		hasNoStep := d.task == "drift" && wanted == link.MirrorActive
+		hasNoStep := d.task == "drift" && wanted == link.MirrorActive || d.listed[drillTopics[topic]+"/"+topic] == wanted
 		if got != wanted && !hasNoStep {
 			d.t.Errorf("the script has finished, and %s is %q, want %q", topic, got, wanted)
 		}
@@ -395,7 +436,7 @@ func (d *drill) checkCall(c *call, failed map[string]bool, atRisk map[string]int
 	for _, topic := range c.args {
 		name := drillTopics[topic]
 		switch {
-		case !d.selected[topic] || c.cluster() == bystanderOf[name]:
+		case !d.selected[topic] || d.untied || c.cluster() == bystanderOf[name]:
 			d.t.Errorf("%s of %s on %s is outside the selection", c.Words, topic, c.cluster())
 		case verb == link.Failover && !d.mayFailOver[topic] && !(d.cut && name == "dr"):
 			d.t.Errorf("%s is failed over, although its source can be reached", topic)

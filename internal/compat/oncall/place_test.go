@@ -51,6 +51,7 @@ func TestMain(m *testing.M) {
 }
 
 // realVariable names a program that runs the real confluent command against the server, in place of the interpreter.
+// The server accepts the bearer token "oncall", which the program's stand-in for the login must hand out.
 const realVariable = "ONCALL_CONFLUENT"
 
 func runReal(program string, args []string, out io.Writer) error {
@@ -106,7 +107,7 @@ func start(t testing.TB, clusters ...string) *place {
 	t.Helper()
 	dir := t.TempDir()
 	ctx, stop := context.WithCancel(context.Background())
-	cmd := exec.CommandContext(ctx, server, "-empty", "-clusters", strings.Join(clusters, ","), "-every", "0", "-listen", "127.0.0.1:0")
+	cmd := exec.CommandContext(ctx, server, "-empty", "-clusters", strings.Join(clusters, ","), "-every", "0", "-listen", "127.0.0.1:0", "-login", "key:secret", "-token", "oncall")
 	out, err := cmd.StdoutPipe()
 	if err == nil {
 		err = cmd.Start()

@@ -1,11 +1,14 @@
 package oncall
 
 import (
+	"cmp"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"net/url"
 	"os"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -34,6 +37,10 @@ func platform(tool string, args []string, out io.Writer) error {
 		flags[name] = ""
 	}
 	var action contract.Command
+	if _, lists := flags["--list"]; lists && tool == "kafka-topics" { // the tables have only its commands about links
+		action, _ = contract.Find(tool, contract.DeleteTopic)
+		action.Words = "--list"
+	}
 	for _, c := range contract.Commands(tool) {
 		if _, ok := flags[c.Words]; ok {
 			action = c
@@ -99,6 +106,8 @@ func (c *call) platform(tool string, action contract.Command, flags map[string]s
 		}
 		_, err := c.request("PUT", c.link()+"/configs:alter", link.NewAlterConfigsRequest(changes...).AppendJSON(nil))
 		return err
+	case "kafka-topics --list":
+		return c.listTopics(out)
 	case "kafka-topics --delete":
 		_, err := c.request("DELETE", "/topics/"+url.PathEscape(strings.ReplaceAll(flags["--topic"], `\`, "")), nil)
 		return err
@@ -115,18 +124,52 @@ func (c *call) mirrors() ([]link.MirrorData, error) {
 	return list.Data, err
 }
 
+func (c *call) listTopics(out io.Writer) error {
+	answer, err := c.request("GET", "/topics", nil)
+	if err != nil {
+		return err
+	}
+	var list struct {
+		Data []struct {
+			Name string `json:"topic_name"`
+		}
+	}
+	if err := json.Unmarshal(answer, &list); err != nil {
+		return err
+	}
+	for _, topic := range list.Data {
+		fmt.Fprintln(out, topic.Name)
+	}
+	return nil
+}
+
+// describeMirrors shows STOPPED topics only if they are named. What the tool does with a name that is no mirror topic is
+// undocumented, so this fails.
 func (c *call) describeMirrors(out io.Writer) error {
 	all, err := c.mirrors()
-	for _, d := range all {
-		if len(c.args) > 0 && !strings.Contains(","+strings.Join(c.args, ",")+",", ","+d.MirrorTopicName+",") {
-			continue
+	if err != nil {
+		return err
+	}
+	all = slices.DeleteFunc(all, func(d link.MirrorData) bool {
+		if len(c.args) == 0 {
+			return d.MirrorStatus == link.MirrorStopped
 		}
+		return !slices.Contains(c.args, d.MirrorTopicName)
+	})
+	if len(all) < len(c.args) {
+		return errors.New("a topic is no mirror topic")
+	}
+
+	if len(all) == 0 {
+		fmt.Fprintln(out, "No mirror topics found.")
+	}
+	for _, d := range all {
 		fmt.Fprintf(out, "Topic: %s\tLinkName: %s\tSourceTopic: %s\tState: %s\tStateTime: %s\n", d.MirrorTopicName, d.LinkName, d.SourceTopicName, d.MirrorStatus, time.UnixMilli(d.StateTimeMS).UTC().Format(time.DateTime))
 		for _, lag := range d.MirrorLags {
 			fmt.Fprintf(out, "\tPartition: %d\tState: %s\tLastFetchSourceHighWatermark: %d\tLag: %d\tTimeSinceLastFetchMs: 7\n", lag.Partition, d.MirrorStatus, lag.LastSourceFetchOffset, lag.Lag)
 		}
 	}
-	return err
+	return nil
 }
 
 func (c *call) listLinks(name string, out io.Writer) error {
@@ -137,7 +180,7 @@ func (c *call) listLinks(name string, out io.Writer) error {
 	}
 	for _, d := range list.Data {
 		if name == "" || d.LinkName == name {
-			fmt.Fprintf(out, "Link name: '%s', link ID: '%s', remote cluster ID: '%s', remote cluster available: '%t', link state: '%s'\n", d.LinkName, d.ClusterLinkID, d.SourceClusterID+d.RemoteClusterID, d.LinkError.Healthy(), d.LinkState)
+			fmt.Fprintf(out, "Link name: '%s', link ID: '%s', remote cluster ID: '%s', local cluster ID: '%s', remote cluster available: '%t', link state: '%s'\n", d.LinkName, d.ClusterLinkID, cmp.Or(d.RemoteClusterID, d.SourceClusterID), c.cluster(), d.LinkError.Healthy(), d.LinkState)
 		}
 	}
 	return err
@@ -185,4 +228,26 @@ func TestPlatform(t *testing.T) {
 	if calls, _ := os.ReadFile(p.dir + "/calls"); !strings.Contains(string(calls), "--command-config my file --failover") {
 		t.Errorf("the credentials are not used:\n%s", calls)
 	}
+}
+
+// Scripts see the STOPPED topics that the list of a link lacks, and notice the address of another cluster.
+func TestPlatformStoppedTopics(t *testing.T) {
+	p := start(t, "west", "east")
+	p.link("dr", "west", "east")
+	p.topic("orders", "dr", "east", "west", 10)
+	p.control("settle")
+	const plan = `(kafka-cluster-links --bootstrap-server west --list; kafka-mirrors --bootstrap-server west --describe --topics orders) |
+		linkctl plan --format commands - > plan.sh --goal `
+
+	p.must(plan + "source")
+	if _, stderr, code := p.sh("sh plan.sh", "BOOTSTRAP_SERVER=west", "OTHER_BOOTSTRAP_SERVER_DR=west"); code == 0 || !strings.Contains(stderr, "its own cluster is west, not east") {
+		t.Errorf("with a wrong address: exit code %d, %s", code, stderr)
+	}
+	p.is("west", "dr", "orders", link.MirrorActive, 10)
+	p.must("sh plan.sh", "BOOTSTRAP_SERVER=west", "OTHER_BOOTSTRAP_SERVER_DR=east")
+	p.is("east", "dr", "orders", link.MirrorActive, 10)
+
+	p.must(plan + "gone")
+	p.must("sh plan.sh", "BOOTSTRAP_SERVER=west")
+	p.is("west", "dr", "orders", "", -1)
 }

@@ -72,6 +72,9 @@ func newWorld(t testing.TB, seed uint64) *randomWorld {
 		w.control("settle")
 		w.tell("everything can be reached")
 	}
+	for range w.IntN(3) { // these topics are paused or in the middle of a verb when they are listed
+		w.act("verb")
+	}
 	return w
 }
 
@@ -187,16 +190,19 @@ func announced(script string) (given, all map[string][]string) {
 	return given, all
 }
 
-// For random clusters, listings and goals: who follows the printed plan changes no topic of
-// another link or cluster, fails over no topic of a link that works, and loses no record
-// that was not announced.
+// For random clusters, listings and goals: who follows the printed plan changes no topic of another link or cluster,
+// fails over no topic of a link that works, and loses no record that was not announced. Exit code 0 means that the goal
+// is reached. A script changes nothing if it counts, or if a variable names a wrong cluster.
 func TestPlansDoNoHarm(t *testing.T) {
 	for seed := *first; seed < *first+uint64(*worlds); seed++ {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			w := newWorld(t, seed)
 			inPlan, command := w.listing()
 			goal := w.pick("writable", "writable", "writable", "STOPPED", "mirror", "source", "source", "PAUSED", "ACTIVE", "gone")
-			plan := "linkctl plan --cluster lkc-west --format commands --goal " + goal
+			plan := "linkctl plan --format commands --goal " + goal
+			if len(inPlan) == 1 && slices.Contains(slices.Collect(maps.Values(w.topics)), inPlan[0]) {
+				plan += " --link " + inPlan[0]
+			}
 			lost := slices.ContainsFunc(inPlan, func(l string) bool { return w.cut[sources[l]] })
 			if lost && w.IntN(2) == 0 { // who is on call knows that one is gone
 				plan += " --unreachable"
@@ -204,7 +210,15 @@ func TestPlansDoNoHarm(t *testing.T) {
 			if w.IntN(2) == 0 {
 				plan += " --accept-loss"
 			}
-			if w.follow(inPlan, goal, plan+" now.json") { // it was a dry run
+			if w.IntN(2) == 0 {
+				plan += " --cluster lkc-west"
+			}
+
+			firstPlan := plan
+			if (goal == "mirror" || goal == "source") && w.IntN(3) == 0 {
+				firstPlan += " --count"
+			}
+			if w.follow(inPlan, goal, firstPlan+" now.json") {
 				w.must(command)
 				w.follow(inPlan, goal, plan+" now.json lost.json")
 			}
@@ -215,22 +229,90 @@ func TestPlansDoNoHarm(t *testing.T) {
 	}
 }
 
-// follow makes a plan, runs it and checks what happened. It reports whether the plan has a dry
-// run, whose output is then in lost.json.
+// follow makes a plan, runs it and checks what happened. It reports whether the plan has counted; the output is then
+// in lost.json.
 func (w *randomWorld) follow(inPlan []string, goal, plan string) bool {
 	script, _, _ := w.sh(plan)
 	w.write("plan.sh", script)
+	w.tell("%s\n\n%s", plan, stepsOf(script))
+	w.runOnWrongCluster(script)
+
 	before := w.snapshot()
-	out, errs, code := w.sh("sh plan.sh", patienceVariable+"=8", "OTHER_CLUSTER_DR=lkc-east", "OTHER_CLUSTER_UP=lkc-north")
+	out, code, changes := w.run()
+	after := w.snapshot()
 	w.write("lost.json", out)
-	w.tell("%s\n\n%s\nexit code %d\n%s%s", plan, script, code, out, errs)
-	w.check(inPlan, goal, script, before, w.snapshot())
+	w.check(inPlan, goal, script, before, after)
+
+	counts := strings.Contains(plan, "--count") || strings.Contains(script, "count the records")
+	switch {
+	case counts && changes != nil:
+		w.t.Errorf("a script that counts has called %q", changes)
+	case !counts && code == 0:
+		w.checkGoal(inPlan, goal, before, after)
+	}
+	return counts && out != ""
+}
+
+// stepsOf returns a script without its functions.
+func stepsOf(script string) string {
+	steps, _, _ := strings.Cut(script, "\n}\n")
+	return steps
+}
+
+// run runs plan.sh with the right variables, unless it gets others. It returns the commands that change something.
+func (w *randomWorld) run(vars ...string) (out string, code int, changes []string) {
+	right := []string{patienceVariable + "=8", "CLUSTER=lkc-west", "OTHER_CLUSTER_DR=lkc-east", "OTHER_CLUSTER_UP=lkc-north"}
+	out, errs, code := w.sh("rm -f calls.minutes; : > calls; yes y | sh plan.sh", append(right, vars...)...)
+	w.tell("run with %v: exit code %d\n%s%s", vars, code, out, errs)
 	for _, wrong := range []string{"unknown ", "syntax", "not found", "parameter not set"} {
 		if strings.Contains(errs, wrong) {
 			w.t.Errorf("the shell says %s", errs)
 		}
 	}
-	return strings.Contains(script, "--dry-run") && code == 0
+
+	for line := range strings.Lines(w.file("calls")) {
+		if !strings.Contains(line, " list ") && !strings.Contains(line, " --dry-run") {
+			changes = append(changes, line)
+		}
+	}
+	return out, code, changes
+}
+
+// runOnWrongCluster runs a script whose variables name other clusters, if it has such variables and ids to compare.
+func (w *randomWorld) runOnWrongCluster(script string) {
+	var wrong []string
+	switch hasLinks := strings.Contains(w.file("now.json"), "link_id"); {
+	case strings.Contains(script, "${CLUSTER:?") && hasLinks:
+		wrong = []string{"CLUSTER=" + w.pick("lkc-calm", "lkc-east", "lkc-north")}
+	case strings.Contains(script, "${OTHER_CLUSTER_") && strings.Contains(script, "\nsame_link "):
+		wrong = []string{"OTHER_CLUSTER_DR=" + w.pick("lkc-calm", "lkc-north", "lkc-west"), "OTHER_CLUSTER_UP=lkc-east"}
+	default:
+		return
+	}
+	if _, code, changes := w.run(wrong...); code == 0 || changes != nil {
+		w.t.Errorf("with %v the script has the exit code %d, and has called %q", wrong, code, changes)
+	}
+}
+
+// checkGoal checks that all topics of a plan are at its goal.
+func (w *randomWorld) checkGoal(inPlan []string, goal string, before, after snapshot) {
+	wanted := map[string]link.MirrorStatus{
+		"writable": link.MirrorStopped, "STOPPED": link.MirrorStopped, "source": link.MirrorStopped,
+		"mirror": link.MirrorActive, "ACTIVE": link.MirrorActive, "PAUSED": link.MirrorPaused, "gone": "",
+	}[goal]
+	for topic, linkName := range w.topics {
+		here, there := "lkc-west/"+linkName+"/"+topic, sources[linkName]+"/"+linkName+"/"+topic
+		if !slices.Contains(inPlan, linkName) {
+			continue
+		}
+		hiddenSince := before.statuses[here] == wanted && after.statuses[here].Overlay() // an outage shows only after minutes
+		if after.statuses[here] != wanted && !hiddenSince {
+			w.t.Errorf("the exit code is 0, and %s is %q", here, after.statuses[here])
+		}
+		if goal == "source" && after.statuses[there] != link.MirrorActive {
+			w.t.Errorf("the exit code is 0, and %s is %q", there, after.statuses[there])
+		}
+	}
 }
 
 func (w *randomWorld) check(inPlan []string, goal, script string, before, after snapshot) {

@@ -140,7 +140,8 @@ func TestFailbackNeedsConsent(t *testing.T) {
 	p := afterOutage(t, failover)
 	p.must(count)
 	p.sh(strings.Replace(failback, " --accept-loss", "", 1))
-	if script := p.file("failback.sh"); strings.Contains(script, "orders") || !strings.Contains(script, "truncate-and-restore users ") {
+	p.is("lkc-east", "", "users", "", 10)
+	if script := p.file("failback.sh"); strings.Contains(script, "truncate-and-restore orders") || !strings.Contains(script, "truncate-and-restore users ") {
 		t.Errorf("only users loses nothing, and the plan is\n%s", script)
 	}
 
@@ -235,7 +236,7 @@ func TestSwitchOver(t *testing.T) {
 	p.produce("lkc-east", "orders", 5)
 	p.must(`(confluent kafka link list -o json; confluent kafka mirror list -o json) > now.json
 		linkctl plan --goal writable --cluster lkc-west --format commands now.json > plan.sh`)
-	if _, stderr, code := p.sh("sh plan.sh"); code == 0 || !strings.Contains(stderr, "linkctl doctor") {
+	if _, stderr, code := p.sh("sh plan.sh"); code == 0 || !strings.Contains(stderr, "linkctl doctor") || !strings.Contains(stderr, "reason on cluster lkc-west: ") {
 		t.Errorf("exit code %d, %s", code, stderr)
 	}
 	p.is("lkc-west", "dr", "orders", link.MirrorPendingStopped, 15)

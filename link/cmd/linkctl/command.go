@@ -33,7 +33,7 @@ func commands() []command {
 		{"graph", "FILE…", "check the effects of links between clusters on each other", graphHelp, runGraph},
 		{"convert", "FILE", "write link definitions in another format", convertHelp, runConvert},
 		{"doctor", "FILE…", "examine the links that a tool or the API lists", doctorHelp, runDoctor},
-		{"plan", "FROM GOAL", "list the steps that lead a topic from one status to a goal", planHelp, runPlan},
+		{"plan", "(--goal GOAL | --to FILE) [--format commands] LISTING… | FROM GOAL", "write a script for an outage or a failback, or list the steps to a goal", planHelp, runPlan},
 		{"simulate", "SCRIPT", "run a lifecycle script and print what happens", simulateText(), runSimulate},
 		{"states", "link|mirror|task|partition|topic", "print a state machine", statesHelp, runStates},
 		{"explain", "[CODE|WORD…]", "explain a rule and how to solve its problem", explainHelp, runExplain},
@@ -46,7 +46,7 @@ func commands() []command {
 }
 
 func help(w io.Writer) {
-	fmt.Fprint(w, "linkctl checks cluster link definitions and explains their rules, states and config keys.\n\nusage: linkctl COMMAND [flags] [arguments]\n\n")
+	fmt.Fprint(w, "linkctl checks cluster link definitions, writes scripts for outages, and explains rules, states and config keys.\n\nusage: linkctl COMMAND [flags] [arguments]\n\n")
 	for _, c := range commands() {
 		fmt.Fprintf(w, "  %-10s %s\n", c.name, c.brief)
 	}

@@ -2,9 +2,11 @@ package main
 
 import (
 	"cmp"
+	"errors"
 	"flag"
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -30,8 +32,8 @@ the cluster mirrors planned for Apache Kafka 4.5 (early access). All files toget
 It prints problems and unusual states, with hints and with codes that linkctl explain knows.
 With --wanted, which may be repeated, it also prints how the cluster differs from link
 definitions; linkctl plan --to turns that into steps. If the definitions are for several
-clusters, name the listed one with --cluster. With --goal it prints the steps that lead every
-mirror topic there.
+clusters, name the listed one with --cluster; if they name a cluster by an expression or an address,
+give it its id with --resolve. With --goal it prints the steps that lead every mirror topic there.
 The exit code is 1 if something is in error or differs, 2 for a usage error or a file that
 can't be read.
 `
@@ -41,11 +43,12 @@ func runDoctor(e *env, fs *flag.FlagSet) action {
 	wanted := wantedFlag(fs, "wanted")
 	goal := goalFlag(fs)
 	cluster := fs.String("cluster", "", "`ID` of the cluster in the listings, which decides which definitions are compared")
+	ids := resolveFlag(fs)
 	return func(files []string) int {
 		if len(files) == 0 {
 			return e.misuse("name a file with a listing, or - for standard input")
 		}
-		w, err := e.way(files, *wanted, *goal, *cluster, &doctor.Options{})
+		w, err := e.way(files, *wanted, *goal, *cluster, &doctor.Options{ClusterIDs: ids})
 		if err != nil {
 			return e.fail(err)
 		}
@@ -164,6 +167,26 @@ func wantedFlag(fs *flag.FlagSet, name string) *[]string {
 	})
 	return files
 }
+
+// resolveFlag declares the flag for the ids of clusters. The result has them after the flags were parsed.
+func resolveFlag(fs *flag.FlagSet) map[string]string {
+	ids := map[string]string{}
+	fs.Func("resolve", "`EXPRESSION=ID` of a cluster that the definitions name by an expression or an address; may be repeated", func(s string) error {
+		at := strings.LastIndexByte(s, '=')
+		if at <= 0 || !clusterID.MatchString(s[at+1:]) {
+			return errors.New("want an expression or an address, = and the id of its cluster, such as var.dr_cluster=lkc-abc123")
+		}
+		spelled, id := s[:at], s[at+1:]
+		if before, given := ids[spelled]; given && before != id {
+			return fmt.Errorf("%s already has the id %s", spelled, before)
+		}
+		ids[spelled] = id
+		return nil
+	})
+	return ids
+}
+
+var clusterID = regexp.MustCompile(`^[\w.-]+$`)
 
 func goalFlag(fs *flag.FlagSet) *fsm.Goal {
 	goal := new(fsm.Goal)

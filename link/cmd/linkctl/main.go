@@ -63,10 +63,15 @@ func (e *env) run(args []string) int {
 	}
 	var names []string
 	for _, c := range commands() {
-		if c.name == name {
-			return c.run(e, rest)
+		if c.name != name {
+			names = append(names, c.name)
+			continue
 		}
-		names = append(names, c.name)
+		code := c.run(e, rest)
+		if code == exitUsage && name == "plan" && asksForScript(rest) {
+			e.printFailingScript()
+		}
+		return code
 	}
 	meant := ""
 	if near := link.NearestName(name, names...); near != "" {

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"flag"
 	"fmt"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -13,42 +14,31 @@ import (
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/link/listing"
 	"github.com/clusterlink-go/clusterlink/store/doctor"
+	"github.com/clusterlink-go/clusterlink/validate"
 )
 
-const planHelp = `FROM is the status of the local topic, or LOCAL:PEER, where PEER is the status of the topic
-on the other cluster. A status is one of the API, REGULAR for an ordinary topic, or ABSENT if
-there is no topic. Without PEER, plan uses the status that the other topic usually has then,
-which is REGULAR in most cases. It assumes that a pending status comes from promote,
-reverse-and-start or truncate-and-restore. LINK_PAUSED, LINK_FAILED and SOURCE_UNAVAILABLE
-mean that the topic is ACTIVE, but its link is paused, failed or has lost its source.
+const planHelp = `With --goal or --to, the arguments are files with listings of a cluster, as for doctor. With
+--goal, the plan leads every listed mirror topic to GOAL; with --to, it changes the listed links
+and mirror topics to those that FILE defines. --link and --topic select topics.
+
+--format commands prints a shell script. This one makes the topics writable in an outage. It works
+from the first minute, when the listings still say ACTIVE:
+
+  confluent kafka link list --cluster lkc-west -o json > now.json
+  confluent kafka mirror list --link dr --cluster lkc-west -o json >> now.json
+  linkctl plan --goal writable --unreachable=dr --cluster lkc-west --format commands now.json > failover.sh
 
 GOAL is writable (producers may write to the local topic), mirror (the local topic is an
 ACTIVE mirror), source (the local topic is writable, and the peer is an ACTIVE mirror of
 it), gone, or a status for the local topic, such as STOPPED.
 
-Each step shows its cluster and its conditions, and whether it can't be undone. The service
-allows every step, but a step can still fail. If no plan leads to the goal, the reasons are
-printed and the exit code is 1.
-
-With --to or --goal, the arguments are files with listings of a cluster, as for doctor. With
---to, the plan changes the listed links and mirror topics to those that FILE defines; with
---goal, it leads every listed mirror topic to GOAL. --link and --topic select topics.
-
-A definition has no steps if it may be for another cluster: name the listed one with --cluster.
-Neither has a value that is invalid, or an expression.
-
---format commands prints a shell script. It names the cluster in each command, changes many
-topics with one command, and waits for the result. Before each command it lists the topics
-again: it skips those that are done or gone, and stops if one is in another state than the
-plan expects. So it can be run again. Failovers come first, and are all tried; otherwise it
-stops at the first error. Its first lines name the variables that it reads, such as secrets.
-It uses the confluent command, or the tools of Confluent Platform if kafka-cluster-links
-and kafka-mirrors printed the listings. This works from the first minute of an outage, when the
-listings still say ACTIVE:
-
-  confluent kafka link list --cluster lkc-west -o json > now.json
-  confluent kafka mirror list --link dr --cluster lkc-west -o json >> now.json
-  linkctl plan --goal writable --unreachable=dr --cluster lkc-west --format commands now.json > failover.sh
+The first lines of a script say what it changes, what can't be undone, what is lost, what the
+plan left out, and which variables it reads, such as secrets. It checks that it talks to the
+listed link. Before each command it lists the topics again: it skips those that are done, and
+stops if one is in another state than the plan expects. So it can be run again. Failovers come
+first, and are all tried; otherwise it stops at the first error. Its exit code is 0 only if all
+that was selected has reached the goal. It uses the confluent command, or the tools of Confluent
+Platform if kafka-cluster-links and kafka-mirrors printed the listings.
 
 --unreachable applies to the links that show an outage or, if none does, to the only link with
 mirror topics in the listing; --unreachable=LINK names links, also by a pattern. Mirror topics
@@ -56,9 +46,25 @@ of other links are promoted, which loses no records. Without --unreachable, plan
 a link works unless the listing shows an outage.
 
 A plan never deletes records without your consent. If a topic of the other cluster must be
-truncated, the plan is a dry run that counts the records that would be lost. Then run plan
-again with the listings and the output of the dry run, and with --accept-loss if it counted
-any. That script counts again, and stops if a topic would lose more.
+truncated, first make a plan with --count, which changes nothing and counts the records that would
+be lost. Then run plan again with the listings and the output of that script, and with --accept-loss
+if it counted any. That script counts again, and stops if a topic would lose more. A plan that lacks
+a count also only counts, and has the exit code 1.
+
+A definition has no steps if it may be for another cluster: name the listed one with --cluster, and
+give an expression or an address its id with --resolve. Neither has a value that is invalid, or an
+expression.
+
+With FROM and GOAL, plan lists the fewest steps for one topic, each with its cluster and its
+conditions, and whether it can't be undone. The service allows every step, but a step can still
+fail. If no plan leads to the goal, the reasons are printed and the exit code is 1.
+
+FROM is the status of the local topic, or LOCAL:PEER, where PEER is the status of the topic
+on the other cluster. A status is one of the API, REGULAR for an ordinary topic, or ABSENT if
+there is no topic. Without PEER, plan uses the status that the other topic usually has then,
+which is REGULAR in most cases. It assumes that a pending status comes from promote,
+reverse-and-start or truncate-and-restore. LINK_PAUSED, LINK_FAILED and SOURCE_UNAVAILABLE
+mean that the topic is ACTIVE, but its link is paused, failed or has lost its source.
 `
 
 func runPlan(e *env, fs *flag.FlagSet) action {
@@ -73,9 +79,13 @@ func runPlan(e *env, fs *flag.FlagSet) action {
 	fs.Func("topic", "plan only for the mirror topic `NAME`, which may be a pattern; may be repeated", appendTo(&o.Topics))
 	fs.StringVar(&other, "other", "", "read listings of the other cluster from `FILE`")
 	fs.BoolVar(&o.AcceptLoss, "accept-loss", false, "delete the records that a dry run counted on the other cluster")
+	fs.BoolVar(&o.Count, "count", false, "only count the records that the way to the goal deletes on the other cluster")
+	o.ClusterIDs = resolveFlag(fs)
 	return func(args []string) int {
 		listed := len(*to) > 0 || *all != ""
 		switch {
+		case o.Count && *all != fsm.GoalMirror && *all != fsm.GoalSource:
+			return e.misuse("--count needs --goal mirror or --goal source")
 		case listed && len(args) == 0:
 			return e.misuse("name a file with a listing of the cluster, or - for standard input")
 		case listed:
@@ -93,7 +103,7 @@ func runPlan(e *env, fs *flag.FlagSet) action {
 			}
 			// A rejected request is a listing without links.
 			w.findings = append(doctor.Examine(&listing.Listing{Errors: w.from.Errors}), w.findings...)
-			return e.reportWay(*format, w)
+			return e.reportWay(*format, w, o.Count)
 		case len(args) != 2:
 			return e.misuse("name a status and a goal, such as: linkctl plan STOPPED mirror")
 		case *format == formatCommands:
@@ -206,8 +216,8 @@ func (e *env) reportPlan(format string, plan *jsonPlan, steps []fsm.PlanStep, er
 }
 
 // reportWay prints the steps from listings to the wanted definitions, in words or as a
-// script.
-func (e *env) reportWay(format string, w *way) int {
+// script. Counts is set if only a count was asked for.
+func (e *env) reportWay(format string, w *way, counts bool) int {
 	if format == formatJSON {
 		e.printJSON(w.json())
 		return w.exitCode()
@@ -218,7 +228,7 @@ func (e *env) reportWay(format string, w *way) int {
 			fmt.Fprintf(e.errs, "  hint: %s\n", clean(f.Cure))
 		}
 	}
-	text := doctor.Script(w.steps)
+	text := doctor.ScriptWithFindings(w.steps, w.findings)
 	if format != formatCommands {
 		text = cleanLines(doctor.Outline(w.steps))
 		if text != "" {
@@ -230,6 +240,10 @@ func (e *env) reportWay(format string, w *way) int {
 	case text != "":
 		e.print(text)
 	case code != exitOK: // the reason is on stderr
+	case counts && format == formatCommands:
+		e.print("# nothing to count: no topic needs a truncation\necho '[]'")
+	case counts:
+		e.print("nothing to count: no topic needs a truncation")
 	case len(w.findings) > 0 && format == formatCommands:
 		e.print("# nothing to do, as far as the listings show")
 	case len(w.findings) > 0:
@@ -243,6 +257,20 @@ func (e *env) reportWay(format string, w *way) int {
 }
 
 const formatCommands = "commands"
+
+// asksForScript reports whether the arguments of plan ask for a script, even if they can't be parsed.
+func asksForScript(args []string) bool {
+	return scriptFormat.MatchString(strings.Join(args, " "))
+}
+
+var scriptFormat = regexp.MustCompile(`(?:^| )--?format[ =]` + formatCommands + `(?: |$)`)
+
+// printFailingScript prints the script of a plan that could not be made. An empty file would succeed when it is run.
+func (e *env) printFailingScript() {
+	e.print(doctor.ScriptWithFindings(nil, []doctor.Finding{{
+		Severity: validate.SeverityError, Text: "everything, because linkctl plan failed", Cure: "Run it again, and read its message.",
+	}}))
+}
 
 func readPair(text string) (fsm.TopicPair, error) {
 	given := strings.SplitN(text, ":", 2)

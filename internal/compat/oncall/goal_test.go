@@ -1,0 +1,120 @@
+package oncall
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/clusterlink-go/clusterlink/link"
+)
+
+// fails runs a script that must have the exit code 1, and whose last lines must contain some texts.
+func (p *place) fails(script string, texts ...string) {
+	p.t.Helper()
+	_, stderr, code := p.sh(script)
+	lines := strings.Split(strings.TrimSpace(stderr), "\n")
+	end := strings.Join(lines[max(len(lines)-5, 0):], "\n")
+	for _, text := range texts {
+		if code != 1 || !strings.Contains(end, text) {
+			p.t.Errorf("%s: exit code %d, want 1 and %q at the end of\n%s", script, code, text, stderr)
+		}
+	}
+}
+
+// The other end of the link has no mirror topics, and a third cluster has healthy ones of the same names.
+func TestVariableNamesAnotherCluster(t *testing.T) {
+	p := outage(t)
+	p.must(`(confluent kafka link list --cluster lkc-west -o json; confluent kafka mirror list --cluster lkc-west -o json) |
+		linkctl plan --goal writable --unreachable --format commands - > plan.sh`)
+
+	p.fails("CLUSTER=lkc-east sh plan.sh", "its other cluster is lkc-west, not lkc-east")
+	p.fails("CLUSTER=lkc-calm sh plan.sh", "its id is ", "its other cluster is lkc-quiet, not lkc-east")
+	p.calm()
+	p.must("CLUSTER=lkc-west sh plan.sh")
+	p.is("lkc-west", "dr", "orders", link.MirrorStopped, 10)
+}
+
+func TestUnlistedTopicIsNotDone(t *testing.T) {
+	p := outage(t)
+	p.must("confluent kafka mirror list --cluster lkc-west -o json | linkctl plan --goal writable --unreachable --format commands - > plan.sh")
+	p.fails("CLUSTER=lkc-east sh plan.sh", "NOT DONE", "orders is no mirror topic of link dr on cluster lkc-east")
+
+	p.request("DELETE", "lkc-west", "/topics/users", "")
+	p.fails("CLUSTER=lkc-west sh plan.sh", "NOT DONE", "users is no mirror topic of link dr on cluster lkc-west")
+	p.is("lkc-west", "dr", "orders", link.MirrorStopped, 10)
+}
+
+// A topic in the middle of a reverse can't be failed over.
+func TestScriptNamesWhatWasLeftOut(t *testing.T) {
+	failover, _, _ := documented(t)
+	p := outage(t)
+	p.control("heal", "from", "lkc-east", "to", "lkc-west")
+	p.must("confluent kafka mirror reverse-and-start users --link dr --cluster lkc-west")
+	p.control("cut", "from", "lkc-east", "to", "lkc-west")
+
+	p.fails(strings.TrimPrefix(failover, "set -e"), "NOT DONE", "left out: link dr, topic users: ")
+	p.is("lkc-west", "dr", "orders", link.MirrorStopped, 10)
+}
+
+func TestFailedPlanPrintsAFailingScript(t *testing.T) {
+	p := start(t, "lkc-west")
+	p.write("links.json", `[{"link_name":"dr","state":"ACTIVE"}]`)
+	for arguments, want := range map[string]string{
+		"links.json":            "no mirror topic is listed",
+		"--link dr2 links.json": "no link in the listings is named dr2",
+		"missing.json":          "linkctl plan failed",
+		"--lnik dr links.json":  "linkctl plan failed",
+	} {
+		p.fails("linkctl plan --goal writable "+arguments+" --format commands > plan.sh 2> /dev/null; sh plan.sh", want)
+	}
+}
+
+// A link that was created again is not the listed one. That does not stop the failover of another link.
+func TestOtherLinksAreFailedOver(t *testing.T) {
+	p := outage(t)
+	p.control("heal", "from", "lkc-east", "to", "lkc-west")
+	p.link("aux", "lkc-west", "lkc-east")
+	p.topic("prices", "aux", "lkc-east", "lkc-west", 0)
+	p.control("cut", "from", "lkc-east", "to", "lkc-west")
+	p.must(`(confluent kafka link list --cluster lkc-west -o json | awk '/"link_id"/ && !n++ { sub(/: "./, ": \"earlier") } 1'
+		confluent kafka mirror list --cluster lkc-west -o json) | linkctl plan --goal writable --unreachable --cluster lkc-west --format commands - > plan.sh`)
+
+	p.fails("sh plan.sh", "link aux has failed its check", "and went on up to step 2 of 4")
+	p.control("settle")
+	p.is("lkc-west", "aux", "prices", link.MirrorActive, 0)
+	p.is("lkc-west", "dr", "orders", link.MirrorStopped, 10)
+}
+
+// The manual's count is run unread, whatever the topics need.
+func TestCountChangesNothing(t *testing.T) {
+	_, count, _ := documented(t)
+	p := outage(t)
+	p.control("heal", "from", "lkc-east", "to", "lkc-west")
+	p.must("confluent kafka mirror pause orders --link dr --cluster lkc-west")
+	if lost := p.must(count); strings.TrimSpace(lost) != "[]" {
+		t.Errorf("no topic is STOPPED, and the count is %s", lost)
+	}
+
+	p.must("confluent kafka mirror failover users --link dr --cluster lkc-west")
+	p.control("settle")
+	p.must(strings.ReplaceAll(count, "--goal mirror", "--goal source"))
+	p.must("linkctl plan --goal source --cluster lkc-west --format commands now.json > count.sh; sh count.sh")
+	p.control("settle")
+	p.is("lkc-west", "dr", "orders", link.MirrorPaused, 10)
+	p.is("lkc-east", "dr", "users", "", 10)
+}
+
+// A failback that waits for a consumer group of the other cluster says so, and the manual's blocks finish it.
+func TestStuckFailback(t *testing.T) {
+	failover, count, failback := documented(t)
+	p := afterOutage(t, failover)
+	p.control("group", "cluster", "lkc-west", "group", "billing", "topic", "orders", "active", "false")
+	p.control("group", "cluster", "lkc-east", "group", "billing", "topic", "orders", "active", "true")
+	p.must(count)
+	p.fails(failback, "orders is STOPPED on cluster lkc-west, and PENDING_SETUP_FOR_RESTORE on cluster lkc-east", "reason on cluster lkc-east: ", "CONSUMER_GROUP_IN_USE_ERROR")
+
+	p.control("group", "cluster", "lkc-east", "group", "billing", "topic", "orders", "active", "false")
+	p.must(count)
+	p.must(failback)
+	p.is("lkc-west", "dr", "orders", link.MirrorActive, 10)
+	p.is("lkc-west", "dr", "users", link.MirrorActive, 13)
+}

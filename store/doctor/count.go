@@ -1,0 +1,130 @@
+package doctor
+
+import (
+	"cmp"
+	"fmt"
+
+	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/validate"
+)
+
+// counting is what a plan knows about the records that a failback deletes on the other cluster.
+type counting struct {
+	// dryRuns has the last answer to a verb for each name. It does not say which cluster gave it, so a script counts
+	// again before it truncates.
+	dryRuns map[string]*link.AlterMirrorData
+	// counts has a dry run for each topic of the failback, also for those that were counted: its output replaces the earlier one.
+	counts []Step
+	// onlyCounts is set if the plan consists of the counts.
+	onlyCounts bool
+}
+
+// readDryRuns reads the answers of dry runs in the listing, unless the caller wants new ones.
+func (p *planner) readDryRuns() {
+	p.dryRuns = map[string]*link.AlterMirrorData{}
+	p.onlyCounts = p.options.Count
+	if p.options.Count {
+		return
+	}
+
+	for i := range p.l.Altered {
+		switch a := &p.l.Altered[i]; {
+		case a.Failed() && !isAlreadyStopped(a), !a.Failed() && a.MessagesTruncated != nil:
+			p.dryRuns[a.MirrorTopicName] = a
+		}
+	}
+}
+
+// isMirrored reports whether the other cluster has a mirror topic of a writable one.
+func (p *planner) isMirrored(m *mirror, pair fsm.TopicPair) bool {
+	return p.isOtherListed(m.link) && !fsm.Writable(pair.Peer.Status)
+}
+
+// recordsAtRisk returns how many records a dry run found that a failback deletes on the other cluster. Counted is
+// false if no such output is listed, or if a script could not count again.
+func (p *planner) recordsAtRisk(m *mirror) (n int64, counted bool) {
+	a := p.dryRuns[cmp.Or(m.source, m.topic)]
+	if a == nil || a.Failed() || *a.MessagesTruncated < 0 || p.platform {
+		return 0, false
+	}
+	return *a.MessagesTruncated, true
+}
+
+// mayTruncate reports whether the topic of the other cluster may be truncated: a dry run showed that
+// this deletes no records, or the user accepts the loss.
+func (p *planner) mayTruncate(m *mirror) bool {
+	n, counted := p.recordsAtRisk(m)
+	return counted && (n == 0 || p.options.AcceptLoss)
+}
+
+// checkLoss reports whether the topic of the other cluster may become a mirror of the local one. If not, it adds
+// a finding, or makes the plan count the records that would be lost.
+func (p *planner) checkLoss(m *mirror) bool {
+	if p.mayTruncate(m) {
+		p.addCount(m)
+		return true
+	}
+	if !p.checkCountable(m) {
+		return false
+	}
+	p.addCount(m)
+
+	const text = "the topic is writable on this cluster; before the other cluster can mirror it, its own topic must be truncated to the offsets where this one was stopped"
+	switch lost, counted := p.recordsAtRisk(m); {
+	case counted:
+		p.add(codeLosesRecords, validate.SeverityError, m.link, m.topic, fmt.Sprintf("%s, which deletes %d records there", text, lost),
+			"Save them first if they are needed: the dry run with --include-partitions shows their offsets. Then plan again with --accept-loss.")
+	case !p.options.Count:
+		p.onlyCounts = true
+		p.add(codeLosesRecords, validate.SeverityError, m.link, m.topic, text+", unless it is already a mirror topic",
+			"Run the dry run in the plan, and plan again with the listing and its output. To find out whether the other cluster mirrors the topic already, add a listing of it with --other.")
+	}
+	return false
+}
+
+// checkCountable reports whether a dry run can count the records that a topic's failback deletes, and adds a finding if not.
+func (p *planner) checkCountable(m *mirror) bool {
+	if a := p.dryRuns[cmp.Or(m.source, m.topic)]; a != nil && a.Failed() {
+		p.add(codeDryRunRejected, validate.SeverityError, m.link, m.topic, "the dry run of truncate-and-restore was rejected"+because(a.ErrorMessage),
+			"It needs a bidirectional link without a prefix. Correct the cause, and plan again without this output. If the other cluster mirrors the topic already, add a listing of it with --other.")
+		return false
+	}
+	if _, err := p.route(m, p.pair(m)); err != nil {
+		p.reportNoWay(m, err)
+		return false
+	}
+	if c := p.conditions(m.link, m.goal); c.Never.Has(fsm.Bidirectional) || c.Never.Has(fsm.PeerReachable) || c.Always.Has(fsm.Prefixed) {
+		p.reportLoss(m, "Compare the topics on both clusters first; "+p.wholeWay(m)+" shows the way.")
+		return false
+	}
+	return true
+}
+
+func (p *planner) addCount(m *mirror) {
+	there := p.otherSite(m.link)
+	p.counts = append(p.counts, Step{
+		Cluster: there.cluster, Peer: true, Link: m.link, Topic: cmp.Or(m.source, m.topic), Event: fsm.EventTruncateAndRestore,
+		Text: "count the records that a failback deletes on the other cluster; this changes nothing",
+		kind: countLoss, at: there, guard: guard{here: p.site(m.assumed)},
+	})
+}
+
+// keepOnlyCounts replaces the steps by the counts: a script that is run to count must change nothing. It names
+// the other links and topics that had steps.
+func (p *planner) keepOnlyCounts() {
+	type subject struct{ link, topic string }
+	named := map[subject]bool{}
+	for i := range p.counts {
+		named[subject{p.counts[i].Link, p.counts[i].Topic}] = true
+	}
+
+	for i := range p.steps {
+		if s := (subject{p.steps[i].Link, p.steps[i].Topic}); !named[s] {
+			named[s] = true
+			p.add(codeCountsFirst, validate.SeverityInfo, s.link, s.topic, "its steps are in the next plan, because this one only counts",
+				"Plan again with the output of the count, or select other topics with --topic.")
+		}
+	}
+	p.steps = p.counts
+}

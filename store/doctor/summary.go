@@ -1,0 +1,311 @@
+package doctor
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/clusterlink-go/clusterlink/internal/text"
+	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/validate"
+)
+
+// summary is what a script tells a person, in its first lines and at the end of a run.
+type summary struct {
+	groups     []*group
+	onlyCounts bool
+	// leftOut is what was selected and has no steps to the goal. The remarks are about what the plan could not compare,
+	// leaves as it is, or leaves to the next plan.
+	leftOut, remarks []*note
+}
+
+// note is a finding about a link, or equal findings about several of its topics.
+type note struct {
+	Finding
+	topics names
+}
+
+func newSummary(all []*group, findings []Finding) *summary {
+	s := &summary{onlyCounts: slices.ContainsFunc(all, func(g *group) bool { return g.kind == countLoss })}
+	isCounted := map[[2]string]bool{}
+	var leftOut, remarks []Finding
+	for _, g := range all {
+		if s.onlyCounts && g.kind != countLoss { // only in steps that Plan did not return together
+			leftOut = append(leftOut, Finding{Text: g.title() + ": a script that counts changes nothing"})
+			continue
+		}
+		s.groups = append(s.groups, g)
+		for _, member := range g.members {
+			isCounted[[2]string{member.Link, member.Topic}] = s.onlyCounts
+		}
+	}
+
+	for _, f := range findings {
+		switch {
+		case f.Code == codeLosesRecords && isCounted[[2]string{f.Link, f.Topic}]: // the count is what it asks for
+		case f.Severity == validate.SeverityError, f.Severity == validate.SeverityWarning && slices.Contains(incomplete, f.Code):
+			leftOut = append(leftOut, f)
+		case slices.Contains(incomplete, f.Code), f.Topic != "" && (f.Code == codeNotDefined || f.Code == codeInvalid):
+			remarks = append(remarks, f)
+		}
+	}
+	s.leftOut = notesOf(leftOut)
+	s.remarks = notesOf(remarks)
+	return s
+}
+
+// incomplete has the codes which say that something was not planned. Only as infos do they leave the goal intact.
+var incomplete = []link.Code{codeNotListed, codeUnresolved, codeWhichLink, codeNotCompared, codeCountsFirst}
+
+// notesOf combines the findings that differ only in their topic.
+func notesOf(findings []Finding) (notes []*note) {
+	known := map[Finding]*note{}
+	for _, f := range findings {
+		topic := f.Topic
+		f.Topic = ""
+		if known[f] == nil {
+			known[f] = &note{Finding: f}
+			notes = append(notes, known[f])
+		}
+		if topic != "" {
+			known[f].topics = append(known[f].topics, topic)
+		}
+	}
+	return notes
+}
+
+// about returns the text of a note, with a list of some of its topics.
+func (n *note) about(topics string) string {
+	var subjects []string
+	if n.Link != "" {
+		subjects = append(subjects, "link "+n.Link)
+	}
+	if topics != "" {
+		subjects = append(subjects, topics)
+	}
+	if subjects == nil {
+		return n.Text
+	}
+	return strings.Join(subjects, ", ") + ": " + n.Text
+}
+
+// listOf returns a noun with the names that fit in a line, and with their number if not all do.
+func listOf(noun string, all []string) string {
+	const width = 70
+	if len(all) == 0 {
+		return ""
+	}
+	if len(all) == 1 {
+		return noun + " " + all[0]
+	}
+
+	shown, length := 1, len(all[0])
+	for shown < len(all) && length+len(all[shown]) < width {
+		length += len(all[shown]) + len(", ")
+		shown++
+	}
+	if shown == len(all) {
+		return noun + "s " + strings.Join(all, ", ")
+	}
+	return fmt.Sprintf("%d %ss: %s and %d more", len(all), noun, strings.Join(all[:shown], ", "), len(all)-shown)
+}
+
+// distinct returns the texts of the steps of groups, each once and without the empty one.
+func distinct(all []*group, textOf func(*Step) string) (texts []string) {
+	seen := map[string]bool{"": true}
+	for _, g := range all {
+		steps := g.members
+		if steps == nil {
+			steps = []*Step{&g.Step}
+		}
+		for _, s := range steps {
+			if text := textOf(s); !seen[text] {
+				seen[text] = true
+				texts = append(texts, text)
+			}
+		}
+	}
+	return texts
+}
+
+func topicOf(s *Step) string { return s.Topic }
+
+// header returns the comment that a script begins with. What matters most fits in 20 lines, however large the plan is.
+func (s *summary) header() string {
+	var lines []string
+	add := func(most int, label string, texts ...string) {
+		for i, text := range texts {
+			if i == most {
+				lines = append(lines, fmt.Sprintf("%s and %d more, see below", label, len(texts)-most))
+				break
+			}
+			lines = append(lines, label+" "+text)
+		}
+	}
+	abouts := func(notes []*note) (texts []string) {
+		for _, n := range notes {
+			texts = append(texts, n.about(listOf("topic", n.topics)))
+		}
+		return texts
+	}
+
+	if len(s.groups) == 0 {
+		lines = append(lines, "The plan has no steps, and does not reach its goal. This script only says so, and fails.")
+		add(3, "LEFT OUT:", abouts(s.leftOut)...)
+		return comment(lines)
+	}
+	lines = append(lines, "Save this, read it, and run it with sh. It checks the state before each step, stops at an error, and can be run again.", "")
+	lines = append(lines, s.subjects()...)
+	lines = append(lines, s.risks()...)
+	add(3, "LEFT OUT:", abouts(s.leftOut)...)
+	if len(s.leftOut) > 0 {
+		lines = append(lines, "So the script ends with exit code 1, even if all its steps succeed.")
+	}
+	if unchecked := distinct(s.groups, uncheckedLink); len(unchecked) > 0 {
+		add(1, "Note:", "without the list of links, the script can't check that it talks to the listed "+listOf("link", unchecked))
+	}
+	add(1, "Note:", abouts(s.remarks)...)
+
+	needed, optional := variablesOf(s.groups)
+	for _, v := range slices.Concat(needed, optional) {
+		lines = append(lines, "Set "+v.name+" to "+v.meaning+".")
+	}
+	var titles []string
+	for i, g := range s.groups {
+		titles = append(titles, fmt.Sprintf("%d. %s", i+1, g.title()))
+	}
+	lines = append(lines, "")
+	add(8, " ", titles...)
+	return comment(lines)
+}
+
+func comment(lines []string) string {
+	var b strings.Builder
+	for _, line := range lines {
+		b.WriteString(strings.TrimSpace("# "+text.Printable(line)) + "\n")
+	}
+	return b.String()
+}
+
+// uncheckedLink returns the link of a step on the listed cluster if the script can't recognize that cluster.
+func uncheckedLink(s *Step) string {
+	if s.checkHere.link != "" || s.kind == countLoss || s.kind == createLink {
+		return ""
+	}
+	return s.Link
+}
+
+// clusterText names a site in a comment.
+func clusterText(at site) string {
+	switch {
+	case at.platform && at.cluster != "":
+		return at.cluster + " at $" + at.variableName("BOOTSTRAP_SERVER")
+	case at.platform:
+		return "at $" + at.variableName("BOOTSTRAP_SERVER")
+	}
+	return cmp.Or(at.cluster, "$"+at.variableName("CLUSTER"))
+}
+
+// subjects returns the lines that name the clusters, links and topics of the steps.
+func (s *summary) subjects() []string {
+	clusters := distinct(s.groups, func(s *Step) string {
+		if s.Peer && !s.guard.both && s.kind != countLoss {
+			return ""
+		}
+		return clusterText(s.guard.here)
+	})
+	links := distinct(s.groups, func(s *Step) string {
+		switch {
+		case s.checkHere.link == s.Link && s.checkHere.other != "":
+			return s.Link + " (other cluster " + s.checkHere.other + ")"
+		case s.kind == countLoss:
+			return s.Link + " (other cluster " + clusterText(s.at) + ")"
+		}
+		return s.Link
+	})
+
+	var lines []string
+	for _, line := range []string{listOf("cluster", clusters), listOf("link", links), listOf("topic", distinct(s.groups, topicOf))} {
+		if line != "" {
+			lines = append(lines, strings.ToUpper(line[:1])+line[1:])
+		}
+	}
+	return lines
+}
+
+// risks returns the lines that say what can't be undone, and which records are lost.
+func (s *summary) risks() []string {
+	if s.onlyCounts {
+		return []string{"This script only counts records. It changes nothing."}
+	}
+
+	var kinds []*group // all irreversible steps of an event
+	for _, g := range s.groups {
+		if !g.Irreversible || g.kind == byHand {
+			continue
+		}
+		at := slices.IndexFunc(kinds, func(kind *group) bool { return kind.Event == g.Event && kind.Peer == g.Peer })
+		if at < 0 {
+			at = len(kinds)
+			kinds = append(kinds, &group{Step: g.Step})
+		}
+		kinds[at].members = append(kinds[at].members, g.members...)
+	}
+
+	var lines, losses []string
+	for _, kind := range kinds {
+		lines = append(lines, strings.TrimSuffix("CAN'T BE UNDONE: "+kind.Text+", "+listOf("topic", topicsOf(kind.members)), ", "))
+		switch {
+		case kind.kind == deleteTopic:
+			losses = append(losses, "LOST: all records of the deleted topics")
+		case kind.loses() != "":
+			losses = append(losses, "LOST: "+kind.loses())
+		}
+	}
+	if lines == nil {
+		lines = []string{"No step is irreversible."}
+	}
+	if losses == nil {
+		losses = []string{"No records are lost."}
+	}
+	return append(lines, losses...)
+}
+
+// result returns what a run has done if all its steps succeed.
+func (s *summary) result() string {
+	subjects := listOf("link", distinct(s.groups, func(s *Step) string { return s.Link }))
+	if topics := listOf("topic", distinct(s.groups, topicOf)); topics != "" {
+		subjects += ", " + topics
+	}
+	if s.onlyCounts {
+		return "counted for " + subjects + "; no topic was changed"
+	}
+	return "all steps for " + subjects
+}
+
+// closingCommands returns the commands that print the notes with all their topics.
+func (s *summary) closingCommands() string {
+	var b strings.Builder
+	say := func(line string) { fmt.Fprintf(&b, "printf '%%s\\n' %s >&2\n", sentence(line)) }
+	sayAll := func(label string, n *note) {
+		if len(n.topics) <= 1 {
+			say(label + n.about(listOf("topic", n.topics)))
+			return
+		}
+		for topics := range slices.Chunk(n.topics, 10) {
+			say(label + n.about("topics "+strings.Join(topics, ", ")))
+		}
+	}
+
+	for _, n := range s.remarks {
+		say("  note: " + n.about(listOf("topic", n.topics)))
+	}
+	for _, n := range s.leftOut {
+		sayAll("  left out: ", n)
+		if n.Cure != "" {
+			say("    hint: " + n.Cure)
+		}
+	}
+	return b.String()
+}
