@@ -35,7 +35,7 @@ func (p *planner) planConfigs(item *reader.Item) bool {
 	acceptHidden(item, d, existing)
 	isWanted := func(change link.ConfigChange) bool { return change.Operation == link.OperationSet }
 
-	changes := slices.DeleteFunc(d.Changes(), func(change link.ConfigChange) bool { return !isWanted(change) })
+	changes := slices.DeleteFunc(d.Changes(), func(change link.ConfigChange) bool { return !isWanted(change) || accompaniesReset(d, change) })
 	unresolved := unresolvedSecrets(item, d)
 	isLacking := func(secret link.ConfigChange) bool { return isListedAsDefault(existing, secret.Name) }
 	if slices.ContainsFunc(changes, changesConnection) || slices.ContainsFunc(unresolved, isLacking) { // the old login may not work with it
@@ -62,6 +62,15 @@ func (p *planner) planConfigs(item *reader.Item) bool {
 		}
 	}
 	return true
+}
+
+// accompaniesReset reports whether a change only sends unchanged filters again, because their sync is reset. A plan
+// resets nothing.
+func accompaniesReset(d *validate.Difference, change link.ConfigChange) bool {
+	isSet := func(name string) bool {
+		return slices.ContainsFunc(d.Set, func(c link.ConfigChange) bool { return c.Name == name })
+	}
+	return slices.ContainsFunc(filterOf, func(sync [2]string) bool { return sync[1] == change.Name && !isSet(sync[0]) && !isSet(sync[1]) })
 }
 
 func (p *planner) reportUnlistedConfigs(item *reader.Item, unnamed bool) {

@@ -80,7 +80,7 @@ func TestOtherLinksAreFailedOver(t *testing.T) {
 
 	p.fails("sh plan.sh", "link aux has failed its check", "and went on up to step 2 of 4")
 	p.control("settle")
-	p.is("lkc-west", "aux", "prices", link.MirrorActive, 0)
+	p.is("lkc-west", "aux", "prices", link.MirrorSourceUnavailable, 0)
 	p.is("lkc-west", "dr", "orders", link.MirrorStopped, 10)
 }
 
