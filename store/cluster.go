@@ -152,6 +152,22 @@ type decodedLink struct {
 	record []byte
 }
 
+func (d *decodedLink) assume() linkRecord {
+	l := d.link
+	l.assumed = d.record
+	return l
+}
+
+// confirmAssumed returns a conflict unless l is the link in a record. The next attempt then reads the link.
+func (c *Cluster) confirmAssumed(l *linkRecord, now kv.Record) error {
+	if now.Revision != l.Revision || !bytes.Equal(now.Value, l.assumed) {
+		c.recentLinks[shareOf(l.Name)].Store(nil)
+		return fmt.Errorf("%w: link %q was changed meanwhile", kv.ErrConflict, l.Name)
+	}
+	l.assumed = nil
+	return nil
+}
+
 // readSharedLink is readLink for the events of topics, which come in thousands for one link. It
 // decodes the same record only once, so the slices of the result must not be modified.
 func (c *Cluster) readSharedLink(ctx context.Context, name string) (linkRecord, error) {
@@ -163,13 +179,14 @@ func (c *Cluster) readSharedLink(ctx context.Context, name string) (linkRecord, 
 }
 
 func (c *Cluster) decodeSharedLink(rec kv.Record) (linkRecord, error) {
-	recent := &c.recentLinks[shareOf(last(rec.Key))]
+	name := rec.Key[len(c.keys)+len(keyLink+"/"):]
+	recent := &c.recentLinks[shareOf(name)]
 	if known := recent.Load(); known != nil && known.link.Revision == rec.Revision && bytes.Equal(known.record, rec.Value) {
 		return known.link, nil
 	}
 
 	l, err := c.decodeLink(rec)
-	if err == nil {
+	if err == nil && l.Name == name {
 		recent.Store(&decodedLink{link: l, record: rec.Value})
 	}
 	return l, err
