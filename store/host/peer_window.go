@@ -13,7 +13,8 @@ import (
 
 // window limits the topics that this process has fenced on other clusters. Such a topic is writable nowhere
 // until its reversal ends, so it must not wait for thousands of others. A topic needs a place before it asks
-// for the fence, and keeps it until it has stopped or is stuck. Without a place its source stays writable.
+// for the fence, and keeps it until its last report begins or it is stuck. Without a place its source stays
+// writable.
 type window struct {
 	opts *Options
 
@@ -36,11 +37,11 @@ type claim struct {
 	wake   func()
 }
 
-// limit returns the number of places of each link. Many links divide the store's capacity evenly, so that
-// none waits for the places of one that hangs.
+// limit returns the number of places of each link: enough to keep its drains busy. Many links divide the
+// store's capacity evenly, so that none waits for the places of one that hangs.
 func (w *window) limit() int {
 	n := w.opts.Concurrency
-	return min(2*n, max(8*n/len(w.links), n/32, 1))
+	return min(n+n/2, max(8*n/len(w.links), n/32, 1))
 }
 
 // enter reports whether a topic may ask for its fence. If not, wake is called when it may.
@@ -102,6 +103,16 @@ func (w *window) noteSetback(d *duty, err error) {
 	fencing := errors.Is(err, store.ErrNotYet) && d.mirror.State.Transition == ""
 	unfenced := d.Kind == fsm.AskPeerToReverse && !p.fenced && !fencing
 	if unfenced || time.Since(p.since) > w.opts.Timeout {
+		w.remove(d.Link, d.Topic)
+	}
+}
+
+// leave frees the place of a drained topic.
+func (w *window) leave(d *store.Duty) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+
+	if p := w.find(d.Link, d.Topic); p != nil && p.fenced {
 		w.remove(d.Link, d.Topic)
 	}
 }
