@@ -18,7 +18,7 @@ type prober struct {
 }
 
 // probeGap is the time between the first probes of two links, so that many links are not probed together.
-const probeGap = 20 * time.Millisecond
+const probeGap = 50 * time.Millisecond
 
 // otherHalfPeriod is the time between probes while the other half is missing. The link's tasks wait for it.
 const otherHalfPeriod = 10 * time.Second
