@@ -8,6 +8,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store/internal/hostcall"
 )
 
 // asksPeer reports whether the answer to a request can depend on the other cluster.
@@ -66,7 +67,7 @@ func (r *verbRequest) addPeerFacts(ctx context.Context, verbs []*topicVerb) {
 	})
 
 	for _, v := range open {
-		r.peerSilent = r.peerSilent || errors.Is(v.peerErr, errPeerSilent)
+		r.peerSilent = r.peerSilent || errors.Is(v.peerErr, hostcall.ErrPeerSilent)
 		if v.peer.LinkID != r.link.ID { // the other half may be gone
 			r.half = nil
 		}
@@ -76,7 +77,7 @@ func (r *verbRequest) addPeerFacts(ctx context.Context, verbs []*topicVerb) {
 // connect dials the peer, and asks for its half unless the request knows it.
 func (r *verbRequest) connect(ctx context.Context) (*peerOfLink, error) {
 	if r.peerSilent {
-		return nil, errPeerSilent
+		return nil, hostcall.ErrPeerSilent
 	}
 	peer, err := r.c.dial(ctx, &r.link)
 	if err != nil || r.half != nil {

@@ -14,6 +14,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store/internal/hostcall"
 	"github.com/clusterlink-go/clusterlink/validate"
 )
 
@@ -40,10 +41,7 @@ func (*peerFault) Error() string { return "the text of the error contains a secr
 
 func (f *peerFault) Unwrap() error { return f.err }
 
-var (
-	errNoPeer     = errors.New("the Dialer returned no Peer")
-	errPeerSilent = errors.New("no answer within Options.PeerTimeout")
-)
+var errNoPeer = errors.New("the Dialer returned no Peer")
 
 // peerOfLink is the Peer that a Dialer returned. It limits the time of calls, logs errors, and hides
 // texts with secrets.
@@ -75,7 +73,7 @@ func (c *Cluster) dial(ctx context.Context, r *linkRecord) (*peerOfLink, error) 
 	p.Peer, err = c.opts.Dialer.Dial(connection, l)
 	switch inTime := timeout.Stop(); {
 	case err != nil && !inTime:
-		err = errPeerSilent
+		err = hostcall.ErrPeerSilent
 	case err == nil && p.Peer == nil:
 		err = errNoPeer
 	}
@@ -94,7 +92,7 @@ func callPeer[T any](ctx context.Context, p *peerOfLink, call func(context.Conte
 
 	answer, err := call(limited)
 	if err != nil && limited.Err() != nil && ctx.Err() == nil && !isPeerAnswer(err) {
-		err = errPeerSilent
+		err = hostcall.ErrPeerSilent
 	}
 	return answer, p.fault(ctx, err)
 }

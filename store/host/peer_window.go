@@ -4,11 +4,14 @@ import (
 	"container/list"
 	"context"
 	"errors"
+	"slices"
 	"sync"
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/internal/hostcall"
 )
 
 // window limits the topics that this process has fenced on other clusters. Such a topic is writable nowhere
@@ -69,18 +72,16 @@ func (w *window) enter(ctx context.Context, d *store.Duty, wake func()) bool {
 
 // update follows the work of a mirror topic. The topic's earlier tasks must have been replaced.
 func (w *window) update(work *store.Work) {
-	var asks, drains bool
-	for _, d := range work.Duties {
-		asks = asks || d.Kind == fsm.AskPeerToReverse
-		drains = drains || d.Kind == fsm.Synchronize || d.Kind == fsm.Drain
-	}
 	name, topic, state := work.Link.Name, work.Mirror.Topic, &work.Mirror.State
+	asks := slices.ContainsFunc(work.Duties, func(d store.Duty) bool { return d.Kind == fsm.AskPeerToReverse })
+	reverses := state.Verb == fsm.ReversingToStart || state.Verb == fsm.ReversingToPause
+	fenced := reverses && (state.PeerFenced || state.Status == link.MirrorPendingStopped)
 
 	w.mu.Lock()
 	defer w.mu.Unlock()
 
 	switch p := w.find(name, topic); {
-	case drains && state.Verb != fsm.Promoting && state.Transition == "":
+	case fenced && state.Transition == "" && !work.Stop:
 		w.occupy(name, topic)
 	case p == nil:
 	case asks:
@@ -100,7 +101,7 @@ func (w *window) noteSetback(d *duty, err error) {
 		return
 	}
 
-	fencing := errors.Is(err, store.ErrNotYet) && d.mirror.State.Transition == ""
+	fencing := errors.Is(err, hostcall.ErrFencing) || errors.Is(err, hostcall.ErrPeerSilent)
 	unfenced := d.Kind == fsm.AskPeerToReverse && !p.fenced && !fencing
 	if unfenced || time.Since(p.since) > w.opts.Timeout {
 		w.remove(d.Link, d.Topic)

@@ -1,0 +1,11 @@
+package hostcall
+
+import "errors"
+
+// After these errors of Deliver, the topic of the other cluster may be read-only.
+var (
+	// ErrFencing is the answer that a fence has begun, but is not complete.
+	ErrFencing = errors.New("producers' records may still reach the topic of the other cluster")
+	// ErrPeerSilent means that a call of the other cluster has timed out.
+	ErrPeerSilent = errors.New("no answer within Options.PeerTimeout")
+)
