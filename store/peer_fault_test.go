@@ -9,8 +9,10 @@ import (
 	"log/slog"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/bubble"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/kv"
@@ -145,4 +147,26 @@ func TestPeerTopicOnlyReads(t *testing.T) {
 	if got, err := c.PeerTopic(t.Context(), l.ID, "T1"); err != nil || got.Status != fsm.Regular {
 		t.Errorf("%+v, %v", got, err)
 	}
+}
+
+func TestLinkHasOneWarningAMinute(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		var log bytes.Buffer
+		dead := dialFunc(func(store.Link) (store.Peer, error) { return nil, errNoRoute })
+		c, err := store.New("a", memstore.New(nil), &store.Options{Dialer: dead, Logger: slog.New(slog.NewTextHandler(&log, nil))})
+		matches(t, err, nil)
+		for _, name := range []string{"L", "M"} {
+			matches(t, second(c.CreateLink(t.Context(), name, fromB(), skipRemote())), nil)
+		}
+
+		for range 90 {
+			for _, name := range []string{"L", "M"} {
+				matches(t, second(c.CreateMirror(t.Context(), name, &link.CreateMirrorRequest{SourceTopicName: "T"}, nil)), store.ErrPeerUnreachable)
+			}
+			time.Sleep(time.Second)
+		}
+		if l, m := strings.Count(log.String(), "link=L"), strings.Count(log.String(), "link=M"); l != 2 || m != 2 {
+			t.Errorf("the links have %d and %d warnings after 90 seconds, want 2 each", l, m)
+		}
+	})
 }
