@@ -81,7 +81,7 @@ func once(b *testing.B, name string, value float64, unit string) {
 	})
 }
 
-func must(b *testing.B, err error) {
+func must(b testing.TB, err error) {
 	b.Helper()
 	if err != nil {
 		b.Fatal(err)

@@ -12,25 +12,37 @@ import (
 	"time"
 )
 
-var releasedCommit = flag.String("released", "", "an earlier commit that FailoverAll also measures, such as 0f34ed4; needs git and tar")
+var releasedCommit = flag.String("released", "", "an earlier commit that FailoverAll and ReverseAll also measure, such as 0f34ed4; needs git and tar")
 
 func init() { failoverWays = append(failoverWays, failoverWay{"released", loopOfRelease}) }
 
 // benchmarkLine matches the elapsed and the computed nanoseconds in the output of a benchmark.
 var benchmarkLine = regexp.MustCompile(`(\d+) ns/op\s+(\d+) ` + computed)
 
-// loopOfRelease copies failover_test.go into the files of an earlier commit, and measures its loop there.
-func loopOfRelease(b *testing.B, on failoverBackend, topics int) expense {
+var repository = filepath.Join("..", "..")
+
+// extractRelease returns a directory with the files of the commit that -released names.
+func extractRelease(b *testing.B) string {
 	if *releasedCommit == "" {
 		b.Skip("-released is not set")
 	}
 	dir := b.TempDir()
-	archive, module := filepath.Join(dir, "files.tar"), filepath.Join(dir, "internal", "bench")
-	output(b, filepath.Join("..", ".."), "git", "archive", "-o", archive, "--end-of-options", *releasedCommit)
+	archive := filepath.Join(dir, "files.tar")
+	output(b, repository, "git", "archive", "-o", archive, "--end-of-options", *releasedCommit)
 	output(b, dir, "tar", "-xf", archive)
-	source, err := os.ReadFile("failover_test.go")
+	return dir
+}
+
+func copyFile(b *testing.B, from, to string) {
+	source, err := os.ReadFile(from)
 	must(b, err)
-	must(b, os.WriteFile(filepath.Join(module, "failover_test.go"), source, 0o600))
+	must(b, os.WriteFile(to, source, 0o600))
+}
+
+// loopOfRelease copies failover_test.go into the files of an earlier commit, and measures its loop there.
+func loopOfRelease(b *testing.B, on failoverBackend, topics int) expense {
+	module := filepath.Join(extractRelease(b), "internal", "bench")
+	copyFile(b, "failover_test.go", filepath.Join(module, "failover_test.go"))
 
 	text := output(b, module, "go", "test", "-trimpath", "-run=^$", "-benchtime=1x", "-timeout=0",
 		fmt.Sprintf("-bench=^BenchmarkFailoverAll$/^%s$//^loop$", on.name),

@@ -9,17 +9,17 @@ import (
 
 func init() {
 	run := func(ctx context.Context, c *store.Cluster, fetching func()) error {
-		return host.Run(ctx, c, emptyPlane{fetching}, nil)
+		return host.Run(ctx, c, emptyPlane{func(string) { fetching() }}, nil)
 	}
 	failoverWays = append(failoverWays, failoverWay{"run", hostedBy(run)})
 }
 
 // emptyPlane is a data plane whose duties cost nothing.
-type emptyPlane struct{ fetching func() }
+type emptyPlane struct{ fetching func(topic string) }
 
 func (p emptyPlane) Fetch(_ context.Context, job *host.Job) error {
 	job.Waker() // never called: no records arrive
-	p.fetching()
+	p.fetching(job.Mirror.Topic)
 	return nil
 }
 

@@ -25,7 +25,7 @@ import (
 )
 
 var (
-	failoverTopics = flag.String("topics", "200", "numbers of mirror topics for FailoverAll, with commas between them")
+	failoverTopics = flag.String("topics", "200", "numbers of mirror topics for FailoverAll and ReverseAll, with commas between them")
 	loopWorkers    = flag.Int("workers", 64, "goroutines that report duties in FailoverAll's own loop over Work")
 )
 
