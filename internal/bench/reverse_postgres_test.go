@@ -2,6 +2,7 @@ package bench
 
 import (
 	"context"
+	"flag"
 	"fmt"
 	"log/slog"
 	"net"
@@ -20,9 +21,14 @@ import (
 	"github.com/clusterlink-go/clusterlink/store/pgstore"
 )
 
+var postgresReversal = flag.Bool("postgres-reversal", false, "run TestReversalOfTenLinksOnPostgres")
+
 // Each cluster has one process with pgxpool's smallest default, 4 connections, and is 5 ms from its store.
 func TestReversalOfTenLinksOnPostgres(t *testing.T) {
 	const links, topics = 10, 250
+	if !*postgresReversal {
+		t.Skip("needs -postgres-reversal; see -deep=scale")
+	}
 	postgres.SkipIfMissing(t)
 	server, err := postgres.New()
 	must(t, err)

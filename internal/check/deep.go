@@ -26,7 +26,7 @@ var crashes = []struct {
 var upgradedCommits = releasedCommits[slices.Index(releasedCommits, "0f34ed4"):]
 
 func deepNames() []string {
-	return []string{"fuzz", "soak", "mutate", "crash", "hosts", "progress", "upgrade", "scripts", "postgres", "released", "differential"}
+	return []string{"fuzz", "soak", "mutate", "crash", "hosts", "progress", "scale", "upgrade", "scripts", "postgres", "released", "differential"}
 }
 
 // deepSteps returns the steps of the chosen long job.
@@ -83,6 +83,14 @@ func (g *gate) deepSteps() []step {
 			env:  []string{"RAPID_CHECKS=2000"},
 			args: []string{"go", "test", "-count=1", "-v", "-timeout=" + deepTimeout.String(), "./store/host/internal/progress"},
 		})}}
+	case "scale":
+		return []step{
+			{"scale/regions", "the time and cost of verbs for 10 000 topics, in virtual time", g.long("./store/host/internal/scale", "-v", "-scale.topics=10000")},
+			{"scale/postgres", "10 links of 250 topics are reversed on PostgreSQL, with 4 connections and 5 ms of delay", g.commandStep(command{
+				dir: benchModule, env: []string{"CLUSTERLINK_REQUIRE_POSTGRES=1"},
+				args: []string{"go", "test", "-count=1", "-v", "-run=^TestReversalOfTenLinksOnPostgres$", ".", "-postgres-reversal"},
+			})},
+		}
 	case "upgrade":
 		var list []step
 		for _, commit := range upgradedCommits {

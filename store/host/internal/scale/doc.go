@@ -3,5 +3,5 @@
 // store, and no time for the data plane. With -v the tests print their figures.
 //
 //	go test -v ./store/host/internal/scale                       # 1000 topics
-//	go test -v ./store/host/internal/scale -scale.topics=10000   # part of -deep=progress
+//	go test -v ./store/host/internal/scale -scale.topics=10000   # part of -deep=scale
 package scale

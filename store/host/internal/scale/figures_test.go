@@ -12,7 +12,7 @@ var printFigures = flag.Bool("scale.figures", false, "run TestFigures, for the b
 
 func TestFigures(t *testing.T) {
 	if !*printFigures {
-		return
+		t.Skip("needs -scale.figures; the benchmark ReverseAll sets it")
 	}
 	inWorld(t, regions(1, *manyTopics), func(_ *testing.T, w *world) {
 		f := w.reverse(1)
