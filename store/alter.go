@@ -140,7 +140,7 @@ func (c *Cluster) mirrorsMatching(ctx context.Context, l *linkRecord, pattern *r
 
 // groupSize returns how many topics are in work together.
 func (r *verbRequest) groupSize() int {
-	if r.c.maxBatch() > 1 || r.asksPeer() && r.c.writes.batchesAllowed.Load() {
+	if r.c.maxBatch() > 1 || r.asksPeer() && r.c.worksInBulk() {
 		return 512
 	}
 	return 1 // each topic is finished before the next begins

@@ -6,7 +6,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
 
-// sharedReads joins the reads of concurrent calls, if the cluster commits batches and its backend is a
+// sharedReads joins the reads of concurrent calls, if the cluster works in bulk and its backend is a
 // [kv.BatchGetter], whose requests are slow. A read only joins a request that is not sent yet, so it
 // sees all that was committed before it began.
 type sharedReads struct {
@@ -30,7 +30,7 @@ func newSharedReads(b *budgeted) *sharedReads {
 	return r
 }
 
-func (r *sharedReads) joins() bool { return r.queue != nil && r.backend.c.maxBatch() > 1 }
+func (r *sharedReads) joins() bool { return r.queue != nil && r.backend.c.worksInBulk() }
 
 // get is [kv.Backend].Get.
 func (r *sharedReads) get(ctx context.Context, key string) (kv.Record, error) {

@@ -27,6 +27,10 @@ func (c *Cluster) maxBatch() int {
 	return 1
 }
 
+// worksInBulk reports whether calls may share reads and ask the peer concurrently, even if [Options].MaxBatch
+// gives each change a transaction of its own.
+func (c *Cluster) worksInBulk() bool { return c.opts.MaxBatch > 1 || c.writes.batchesAllowed.Load() }
+
 // writeQueues order the writes of concurrent calls, so that they don't compete for counters.
 type writeQueues struct {
 	batchesAllowed atomic.Bool
