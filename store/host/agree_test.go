@@ -24,7 +24,6 @@ import (
 // servers are two brokers on Run, as a [servertest.Admin]. They need virtual time.
 type servers struct {
 	t       *testing.T
-	settle  time.Duration
 	brokers map[string]*broker
 	stops   []func() error
 	changed bool
@@ -41,11 +40,27 @@ func (s *servers) Reset(context.Context) error {
 	return errors.Join(errs...)
 }
 
-func (s *servers) Settle(context.Context) error {
-	if s.changed {
-		time.Sleep(s.settle)
+// Settle sleeps until the slowest link has failed its probes, and has had two rounds of each task.
+func (s *servers) Settle(ctx context.Context) error {
+	if !s.changed {
+		return nil
 	}
 	s.changed = false
+
+	var longest time.Duration
+	for _, b := range s.brokers {
+		page, err := b.cluster.ListLinks(ctx, store.PageQuery{})
+		if err != nil {
+			return err
+		}
+		for _, l := range page.Links {
+			longest = max(longest, 6*l.Duration("availability.check.ms"), l.Duration("cluster.link.retry.timeout.ms"))
+			for _, period := range []string{"metadata.max.age.ms", "consumer.offset.sync.ms", "acl.sync.ms", "topic.config.sync.ms"} {
+				longest = max(longest, 2*l.Duration(period))
+			}
+		}
+	}
+	time.Sleep(longest + 15*time.Second) // for the pauses after failures, and the first last sync
 	return nil
 }
 
@@ -151,7 +166,7 @@ func (s *servers) ACLs(ctx context.Context, cluster string) ([]validate.ACL, err
 
 // shortPeriods let the servers settle in half a minute.
 var shortPeriods = []string{
-	"availability.check.ms", "2000", "cluster.link.retry.timeout.ms", "5000", "metadata.max.age.ms", "5000", "consumer.offset.sync.ms", "5000",
+	"availability.check.ms", "1500", "cluster.link.retry.timeout.ms", "5000", "metadata.max.age.ms", "5000", "consumer.offset.sync.ms", "5000",
 }
 
 func TestMain(m *testing.M) {
@@ -165,7 +180,7 @@ func TestMain(m *testing.M) {
 
 func TestRunAgreesWithTheSimulator(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-		system := &servers{t: t, settle: 30 * time.Second}
+		system := &servers{t: t}
 		servertest.Run(inBubble{t}, system, &servertest.Options{Configs: shortPeriods, LastKnownLags: true})
 	})
 }
@@ -180,7 +195,7 @@ func TestPausedHalfAgreesWithTheSimulator(t *testing.T) {
 {"method":"GET","path":"/clusters/east/links/L?include_tasks=true"}
 `
 	bubble.Test(t, func(t *testing.T) {
-		if err := servertest.Replay(t.Context(), &servers{t: t, settle: 20 * time.Minute}, strings.NewReader(calls), nil); err != nil {
+		if err := servertest.Replay(t.Context(), &servers{t: t}, strings.NewReader(calls), nil); err != nil {
 			t.Error(err)
 		}
 	})

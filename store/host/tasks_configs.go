@@ -2,6 +2,7 @@ package host
 
 import (
 	"context"
+	"slices"
 
 	"github.com/clusterlink-go/clusterlink/store"
 )
@@ -9,23 +10,31 @@ import (
 // configsByTopic is the result of [ConfigAdmin].TopicConfigs.
 type configsByTopic = map[string]map[string]string
 
-// copyConfigs gives topics the included configs of their sources. It stores errors in the items.
-func (s *topicSync) copyConfigs(ctx context.Context, items []*item) {
-	for len(items) > 0 {
-		batch := items[:min(len(items), maxTopics)]
-		items = items[len(batch):]
-
-		source, err := s.readConfigs(ctx, s.link, batch)
-		if err != nil && len(source) == 0 && !hasReason(err) { // each further batch could wait for the timeout
-			failAll(batch, err)
-			failAll(items, err)
-			return
+// syncConfigs is a round for the topics of some duties.
+func (s *topicSync) syncConfigs(ctx context.Context, duties []*duty) (failure error) {
+	var items []*item // of one batch: an idle round must not make much garbage
+	for batch := range slices.Chunk(duties, maxTopics) {
+		items = resetItems(items, batch)
+		if err := s.copyConfigs(ctx, items); err != nil {
+			return err
 		}
-		if err != nil {
-			batch, source = s.rereadConfigs(ctx, batch, source, err)
-		}
-		s.writeConfigs(ctx, batch, source)
+		failure = worse(failure, failureOf(items))
 	}
+	return failure
+}
+
+// copyConfigs gives at most maxTopics topics the included configs of their sources. It stores errors in the items,
+// and returns one only if nothing was read: then each further batch could wait for the timeout.
+func (s *topicSync) copyConfigs(ctx context.Context, items []*item) error {
+	source, err := s.readConfigs(ctx, s.link, items)
+	if err != nil && len(source) == 0 && !hasReason(err) {
+		return err
+	}
+	if err != nil {
+		items, source = s.rereadConfigs(ctx, items, source, err)
+	}
+	s.writeConfigs(ctx, items, source)
+	return nil
 }
 
 func (s *topicSync) readConfigs(ctx context.Context, remote *store.Link, items []*item) (configsByTopic, error) {

@@ -46,7 +46,7 @@ func (s *topicSync) copyOffsets(ctx context.Context, items []*item) {
 		return
 	}
 
-	source, err := s.readOffsets(ctx, s.link, func(group string) bool {
+	source, err := s.readOffsets(ctx, s.link, len(items), func(group string) bool {
 		_, selected := s.rules.Group(group)
 		return selected || len(reversals) > 0
 	})
@@ -68,12 +68,13 @@ func groupInUse(group string) error {
 	return Stalled(link.TaskConsumerGroupInUse, errors.New(linktask.GroupInUse(group)))
 }
 
-func (s *topicSync) readOffsets(ctx context.Context, remote *store.Link, selects func(string) bool) (committed, error) {
+// readOffsets reads the offsets of groups, of which the caller needs those for so many topics.
+func (s *topicSync) readOffsets(ctx context.Context, remote *store.Link, topics int, selects func(string) bool) (committed, error) {
 	list, err := limited(ctx, s.host, func(ctx context.Context) ([]GroupOffset, error) {
 		return s.opts.Tasks.Offsets.GroupOffsets(ctx, remote, selects)
 	})
 
-	c := committed{byTopic: make(map[string][]linktask.Commit), active: map[string]bool{}}
+	c := committed{byTopic: make(map[string][]linktask.Commit, min(topics, len(list))), active: map[string]bool{}}
 	for _, o := range list {
 		if o.Active {
 			c.active[o.Group] = true
@@ -106,7 +107,7 @@ func (s *topicSync) commitOffsets(ctx context.Context, items []*item, source com
 	}
 
 	readLocal := func() (committed, error) {
-		return s.readOffsets(ctx, nil, func(group string) bool { return groups[group] })
+		return s.readOffsets(ctx, nil, len(consumed), func(group string) bool { return groups[group] })
 	}
 	local, err := readLocal()
 	failAll(consumed, err) // an offset that was not read is written, and its commit finds an active group

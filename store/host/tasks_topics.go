@@ -86,13 +86,30 @@ func failUnlessExplained(items []*item, err error) {
 	}
 }
 
-func itemsOf(duties []*duty) []*item {
-	values, items := make([]item, len(duties)), make([]*item, len(duties))
-	for i, d := range duties {
-		values[i].duty = d
-		items[i] = &values[i]
+// resetItems returns new items for duties. It uses those of an earlier call again, if they are enough.
+func resetItems(items []*item, duties []*duty) []*item {
+	if len(items) < len(duties) {
+		values := make([]item, len(duties))
+		items = make([]*item, len(duties))
+		for i := range values {
+			items[i] = &values[i]
+		}
 	}
-	return items
+
+	for i, d := range duties {
+		*items[i] = item{duty: d}
+	}
+	return items[:len(duties)]
+}
+
+// failureOf returns the error that a task shows for its items.
+func failureOf(items []*item) (failure error) {
+	for _, it := range items {
+		if it.err != nil {
+			failure = worse(failure, ignoreOvertaken(it.err))
+		}
+	}
+	return failure
 }
 
 func (h *host) syncsTopics() bool {
@@ -246,20 +263,14 @@ func (s *topicSync) duties() []*duty {
 }
 
 // syncAll is one round.
-func (s *topicSync) syncAll(ctx context.Context, name link.TaskName) (failure error) {
-	items := itemsOf(s.duties())
-	if name == link.TaskConsumerOffsetSync {
-		s.copyOffsets(ctx, items)
-	} else {
-		s.copyConfigs(ctx, items)
+func (s *topicSync) syncAll(ctx context.Context, name link.TaskName) error {
+	if name == link.TaskTopicConfigsSync {
+		return s.syncConfigs(ctx, s.duties())
 	}
 
-	for _, it := range items {
-		if it.err != nil {
-			failure = worse(failure, ignoreOvertaken(it.err))
-		}
-	}
-	return failure
+	items := resetItems(nil, s.duties())
+	s.copyOffsets(ctx, items)
+	return failureOf(items)
 }
 
 // syncLast returns when the configs and offsets of a drained topic were read and copied after the call began.
@@ -315,12 +326,11 @@ func (s *topicSync) do(ctx context.Context, _ *attempt) (pause, error) {
 		return untilWoken, nil
 	}
 
-	// The next round repeats and shows what fails here.
 	if now, _, err := s.readTask(ctx, s.link, link.TaskTopicConfigsSync); err != nil || lacksOtherHalf(&now) {
 		return untilWoken, ignoreOvertaken(err)
 	}
 	fresh = slices.DeleteFunc(fresh, func(d *duty) bool { return !s.isOpen(&item{duty: d}) })
-	s.copyConfigs(ctx, itemsOf(fresh))
+	_ = s.syncConfigs(ctx, fresh) // the next round repeats what fails, and shows it
 	return untilWoken, nil
 }
 
@@ -328,7 +338,7 @@ var errNotSynced = errors.New("host: the last sync has not ended")
 
 // syncWaiting does the last sync of topics. Their duties show and repeat what fails.
 func (s *topicSync) syncWaiting(ctx context.Context, items []*item) {
-	unfinished := errNotSynced // after a panic
+	unfinished := errNotSynced // stays after a panic
 	defer func() {
 		for _, it := range items {
 			it.fail(unfinished)
@@ -336,8 +346,13 @@ func (s *topicSync) syncWaiting(ctx context.Context, items []*item) {
 		}
 	}()
 
-	if len(items) > 0 && s.copies(link.TaskTopicConfigsSync) {
-		s.copyConfigs(ctx, items)
+	if s.copies(link.TaskTopicConfigsSync) {
+		for batch := range slices.Chunk(items, maxTopics) {
+			if err := s.copyConfigs(ctx, batch); err != nil {
+				unfinished = err
+				return
+			}
+		}
 	}
 	if len(items) > 0 && s.opts.Tasks.Offsets != nil {
 		s.copyOffsets(ctx, items)
