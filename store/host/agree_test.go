@@ -54,14 +54,29 @@ func (s *servers) Settle(ctx context.Context) error {
 			return err
 		}
 		for _, l := range page.Links {
-			longest = max(longest, 6*l.Duration("availability.check.ms"), l.Duration("cluster.link.retry.timeout.ms"))
-			for _, period := range []string{"metadata.max.age.ms", "consumer.offset.sync.ms", "acl.sync.ms", "topic.config.sync.ms"} {
-				longest = max(longest, 2*l.Duration(period))
-			}
+			longest = max(longest, settleTime(&l))
 		}
 	}
 	time.Sleep(longest + 15*time.Second) // for the pauses after failures, and the first last sync
 	return nil
+}
+
+func settleTime(l *store.Link) time.Duration {
+	longest := 6 * l.Duration("availability.check.ms")
+	switch {
+	case l.Displayed() == link.LinkPaused:
+		return 0
+	case l.Mode == link.ModeSource:
+		return longest
+	}
+
+	longest = max(longest, l.Duration("cluster.link.retry.timeout.ms"))
+	for i, period := range []string{"consumer.offset.sync.ms", "metadata.max.age.ms", "acl.sync.ms", "topic.config.sync.ms"} {
+		if l.Tasks[i].State != link.TaskNotConfigured {
+			longest = max(longest, 2*l.Duration(period))
+		}
+	}
+	return longest
 }
 
 // change returns the broker of a call that may change something.
@@ -178,6 +193,7 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
+// A run ends after about 20 checks at most, because rapid stops after 24 virtual hours. Use -rapid.seed for more.
 func TestRunAgreesWithTheSimulator(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		system := &servers{t: t}
