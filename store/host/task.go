@@ -94,6 +94,9 @@ type attempt struct {
 	canceled time.Time
 	overdue  *time.Timer
 
+	// callDeadline is set during a call of the server that has a timeout of its own.
+	callDeadline atomic.Pointer[time.Time]
+
 	hasWaker  atomic.Bool
 	works     atomic.Bool // an endless attempt has shown that it succeeds, so earlier failures are over
 	explained bool        // the reason of its failure is stored, if there is one to store
@@ -188,6 +191,9 @@ func (a *attempt) log(ctx context.Context, level slog.Level, message string, att
 
 // deadline returns the time by which the context of the attempt is done, or zero if there is none.
 func (a *attempt) deadline() time.Time {
+	if call := a.callDeadline.Load(); call != nil && a.canceled.IsZero() {
+		return *call
+	}
 	if !a.canceled.IsZero() || a.task.action.describe().endless {
 		return a.canceled
 	}

@@ -96,7 +96,7 @@ func (a *autoCreate) createSome(ctx context.Context, names []string) (failure er
 	var running sync.WaitGroup
 	for i, name := range names {
 		running.Go(func() {
-			errs[i] = a.attempt.catchPanic(ctx, func() error { return a.create(ctx, &now, name) })
+			errs[i] = attemptOf(ctx).catchPanic(ctx, func() error { return a.create(ctx, &now, name) })
 		})
 	}
 	running.Wait()

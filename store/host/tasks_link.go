@@ -114,5 +114,6 @@ func (r *rounds) alterACLs(ctx context.Context, create, remove []validate.ACL) e
 	if _, _, err := r.readTask(ctx, r.link, r.name); err != nil {
 		return err
 	}
+	defer watchCall(ctx)()
 	return r.opts.Tasks.ACLs.AlterACLs(ctx, create, remove)
 }

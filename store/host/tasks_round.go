@@ -34,8 +34,7 @@ type rounds struct {
 	// topics is nil if this process does the whole task. Otherwise each process does it for its own topics.
 	topics *topicSync
 
-	attempt      *attempt // the present one
-	failures     int      // in a row
+	failures     int // in a row
 	failingSince time.Time
 	shown        string // the message that this process has stored
 	gains        int    // of topics, when it last stored or cleared an error
@@ -48,7 +47,7 @@ func (r *rounds) describe() description {
 }
 
 func (r *rounds) do(ctx context.Context, a *attempt) (pause, error) {
-	r.attempt = a
+	ctx = withAttempt(ctx, a)
 	if r.topics == nil {
 		return r.round(ctx, 0)
 	}
@@ -102,6 +101,8 @@ func (r *rounds) round(ctx context.Context, gains int) (pause, error) {
 			return r.period(), nil
 		}
 		return r.period(), r.clear(ctx, gains)
+	case !isStalled && errors.Is(err, ErrOvertaken): // the link has changed, and the round begins again
+		r.failures = 0
 	case isStalled && stalled.reason == link.TaskRemoteLinkNotFound:
 		r.failures = 0
 		return soon, r.show(ctx, stalled.reason, "", gains)
@@ -121,7 +122,7 @@ func (r *rounds) explain(ctx context.Context, _ *attempt, err error, _ int) erro
 
 	failing := time.Since(r.failingSince)
 	switch {
-	case r.failures == 0: // the store fails
+	case r.failures == 0: // the work has not failed
 	case errors.Is(err, store.ErrPeerRefused):
 		return r.show(ctx, link.TaskAuthenticationError, "The remote cluster rejects the login.", gains)
 	case errors.Is(err, store.ErrPeerUnreachable) && failing < 2*probePeriod(r.link): // the probe may find that too
@@ -256,5 +257,21 @@ func worse(a, b error) error {
 func limited[T any](ctx context.Context, h *host, read func(context.Context) (T, error)) (T, error) {
 	ctx, cancel := context.WithTimeout(ctx, h.opts.Timeout)
 	defer cancel()
+	defer watchCall(ctx)()
 	return read(ctx)
+}
+
+type attemptKey struct{}
+
+func withAttempt(ctx context.Context, a *attempt) context.Context {
+	return context.WithValue(ctx, attemptKey{}, a)
+}
+func attemptOf(ctx context.Context) *attempt { return ctx.Value(attemptKey{}).(*attempt) }
+
+// watchCall lets the status show a call of the server that outlasts the deadline of ctx.
+func watchCall(ctx context.Context) (returned func()) {
+	a := attemptOf(ctx)
+	deadline, _ := ctx.Deadline()
+	a.callDeadline.Store(&deadline)
+	return func() { a.callDeadline.Store(nil) }
 }

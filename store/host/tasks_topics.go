@@ -312,7 +312,8 @@ func (s *topicSync) describe() description {
 	return description{what: string(link.TaskTopicConfigsSync), link: s.link.Name, endless: true}
 }
 
-func (s *topicSync) do(ctx context.Context, _ *attempt) (pause, error) {
+func (s *topicSync) do(ctx context.Context, a *attempt) (pause, error) {
+	ctx = withAttempt(ctx, a)
 	if err := sleep(ctx, gatherTime); err != nil {
 		return 0, err
 	}

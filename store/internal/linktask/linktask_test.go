@@ -1,0 +1,62 @@
+package linktask
+
+import (
+	"maps"
+	"slices"
+	"testing"
+)
+
+type configs map[string]string
+
+func (c configs) Value(name string) string          { return c[name] }
+func (c configs) ValueOrDefault(name string) string { return c[name] }
+
+func TestOffsets(t *testing.T) {
+	const filters = `{"groupFilters":[{"name":"g","patternType":"PREFIXED","filterType":"INCLUDE"}]}`
+	unclamped := configs{"consumer.offset.sync.clamp.offsets": "FALSE"}
+	for _, c := range []struct {
+		name                string
+		configs             configs
+		source, local, want []Commit
+		last                bool
+		inUse               string
+	}{
+		{name: "not selected", source: []Commit{{"h", 0, 3, ""}}},
+		{name: "equal", source: []Commit{{"g", 0, 3, ""}}, local: []Commit{{"g", 0, 3, ""}}},
+		{name: "rewind", source: []Commit{{"g", 0, 1, ""}}, local: []Commit{{"g", 0, 3, ""}}, want: []Commit{{"g", 0, 1, ""}}},
+		{name: "metadata", source: []Commit{{"g", 0, 3, "m"}}, local: []Commit{{"g", 0, 3, ""}}, want: []Commit{{"g", 0, 3, "m"}}},
+		{name: "lowered", source: []Commit{{"g", 0, 9, ""}, {"g", 1, 9, ""}, {"g", 2, 9, ""}}, want: []Commit{{"g", 0, 5, ""}, {"g", 1, 7, ""}}},
+		{name: "not lowered", configs: unclamped, source: []Commit{{"g", 0, 9, ""}}, want: []Commit{{"g", 0, 9, ""}}},
+		{name: "last sync", configs: unclamped, last: true, source: []Commit{{"g", 0, 9, ""}}, want: []Commit{{"g", 0, 5, ""}}},
+		{name: "prefix", configs: configs{"consumer.group.prefix.enable": "True"}, source: []Commit{{"g", 0, 3, ""}}, want: []Commit{{"p.g", 0, 3, ""}}},
+		{name: "active", source: []Commit{{"g-busy2", 0, 3, ""}, {"g-busy1", 0, 3, ""}, {"g", 0, 3, ""}}, want: []Commit{{"g", 0, 3, ""}}, inUse: "g-busy1"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			all := configs{"consumer.offset.group.filters": filters}
+			maps.Copy(all, c.configs)
+			active := func(group string) bool { return group == "g-busy1" || group == "g-busy2" }
+			got, inUse := New(all, "p.").Offsets(c.source, c.local, []int64{5, 7}, c.last, active)
+			if !slices.Equal(got, c.want) || inUse != c.inUse {
+				t.Errorf("got %v and %q, want %v and %q", got, inUse, c.want, c.inUse)
+			}
+		})
+	}
+}
+
+func TestConfigs(t *testing.T) {
+	rules := New(configs{"topic.config.sync.include": "retention.ms, max.message.bytes,cleanup.policy,no.such.key"}, "")
+	changes := rules.Configs(
+		configs{"retention.ms": "1", "cleanup.policy": "compact", "no.such.key": "1", "segment.ms": "1"},
+		configs{"retention.ms": "2", "cleanup.policy": "compact", "max.message.bytes": "2", "flush.ms": "2"})
+
+	got := configs{}
+	for name, value := range changes {
+		got[name] = "removed"
+		if value != nil {
+			got[name] = *value
+		}
+	}
+	if want := (configs{"retention.ms": "1", "max.message.bytes": "removed"}); !maps.Equal(got, want) {
+		t.Errorf("got %v, want %v", got, want)
+	}
+}
