@@ -19,8 +19,8 @@ import (
 )
 
 // AnyCase draws a case, whose Want has the problems that package validate finds. There are valid and faulty requests,
-// damaged bodies, values at and beyond the bounds of each key, pairs, and operations on existing links, in every
-// edition. They reach every rule of severity error about these.
+// damaged bodies, mistakes in any object of a body or filter, values at and beyond the bounds of each key, pairs, and
+// operations on existing links, with every edition and option. They reach every rule of severity error about these.
 func AnyCase() *rapid.Generator[Case] {
 	return rapid.Custom(func(t *rapid.T) Case {
 		c := uniform.Pick(t, "kind", kinds...)(t)
@@ -39,7 +39,7 @@ func AnyCase() *rapid.Generator[Case] {
 // kinds draw cases without their problems. Those with many rules are listed several times.
 var kinds = []func(*rapid.T) Case{
 	validCase, faultyCase, faultyCase, faultyCase, faultyCase, faultyCase, edgeCase, edgeCase, damagedCase, pairCase, pairCase,
-	changeCase, changeCase, mirrorCase, verbCase, deletionCase,
+	changeCase, changeCase, mirrorCase, verbCase, deletionCase, filterCase, filterCase, spoiledCase,
 }
 
 var editions = []string{
@@ -49,17 +49,20 @@ var editions = []string{
 
 // define draws what is known about a request besides its body.
 func define(t *rapid.T, r *link.CreateRequest) Definition {
-	d := Definition{
-		Body:       r.AppendJSON(nil),
-		Edition:    uniform.Pick(t, "edition", editions...),
-		SkipRemote: uniform.Pick(t, "validate_link=false", false, false, false, true),
-		Literal:    rapid.Bool().Draw(t, "literal"),
-	}
+	d := Definition{Body: r.AppendJSON(nil)}
+	drawOptions(t, &d)
 	if rapid.Bool().Draw(t, "named") {
 		d.LinkName = new(anyName(t))
 		d.LocalCluster = uniform.Pick(t, "cluster", "", "cluster-a", "lkc-a1b2c3", r.SourceClusterID+r.DestinationClusterID+r.RemoteClusterID)
 	}
 	return d
+}
+
+// drawOptions draws the options that every kind of request has.
+func drawOptions(t *rapid.T, d *Definition) {
+	d.Edition = uniform.Pick(t, "edition", editions...)
+	d.SkipRemote = uniform.Pick(t, "validate_link=false", false, false, false, true)
+	d.Literal = rapid.Bool().Draw(t, "literal")
 }
 
 // anyName draws a name of a link or topic, which is often at a limit of the valid ones.
@@ -81,7 +84,43 @@ func faultyCase(t *rapid.T) Case {
 		key := uniform.Pick(t, "key", keys...)
 		set(n.Request, key.Name, edgeValue(t, &key))
 	}
+	if uniform.Pick(t, "local too", false, false, false, true) {
+		repeatLocally(n.Request)
+	}
 	return Case{Why: "A request with the fault " + string(n.Want.Code) + ".", Definition: define(t, n.Request)}
+}
+
+// repeatLocally gives the connection to the half's own cluster the configs of the other one, with their faults.
+func repeatLocally(r *link.CreateRequest) {
+	for _, entry := range slices.Clone(r.Configs) {
+		if key, ok := link.LookupKey("local." + entry.Name); ok {
+			set(r, key.Name, entry.Value.Reveal())
+		}
+	}
+}
+
+// withFilters draws the requests that have a filter.
+var withFilters = linktest.CreateRequest().Filter(func(r *link.CreateRequest) bool { return len(filtersOf(r)) > 0 })
+
+func filtersOf(r *link.CreateRequest) []link.Config {
+	return slices.DeleteFunc(slices.Clone(r.Configs), func(c link.Config) bool { return !strings.HasSuffix(c.Name, ".filters") })
+}
+
+func filterCase(t *rapid.T) Case {
+	r := withFilters.Draw(t, "request")
+	for _, filter := range filtersOf(r) {
+		set(r, filter.Name, string(spoil(t, []byte(filter.Value.Reveal()))))
+	}
+	return Case{Why: "A request with a mistake in each filter.", Definition: define(t, r)}
+}
+
+// spoiledCase draws a request of any operation whose body is JSON, but has a mistake in one object.
+func spoiledCase(t *rapid.T) Case {
+	c := uniform.Pick(t, "request", validCase, changeCase, mirrorCase, verbCase)(t)
+	if c.Body != nil { // a reset has none
+		c.Why, c.Body = "A body with a mistake in one object.", spoil(t, c.Body)
+	}
+	return c
 }
 
 var keys = link.Keys()
@@ -94,6 +133,11 @@ func edgeCase(t *rapid.T) Case {
 		if uniform.Pick(t, "null", false, false, false, false, false, false, false, true) {
 			entry.Value, entry.Null = link.Secret{}, true
 		}
+	}
+	if uniform.Pick(t, "provider", false, false, false, true) {
+		provider := uniform.Pick(t, "provider", "vault", "my-Vault_2", "a b")
+		set(r, "config.providers", provider)
+		set(r, "config.providers."+provider+uniform.Pick(t, "setting", ".class", ".param.secretKey", ".param.", ".type"), "com.example.Vault")
 	}
 	if uniform.Pick(t, "odd id", false, false, false, true) {
 		r.SetRemote(r.Mode(), uniform.Pick(t, "id", "env-1/lkc-12345", "${id}", "lkc-", "a b"))
@@ -158,7 +202,7 @@ func damagedCase(t *rapid.T) Case {
 	)
 
 	// These are large, so they are rare.
-	switch uniform.Pick(t, "size", slices.Concat(make([]int, 62), []int{1, 2})...) {
+	switch uniform.Pick(t, "size", slices.Concat(make([]int, 30), []int{1, 2})...) {
 	case 1:
 		c.Bytes = slices.Concat(body, bytes.Repeat([]byte(" "), link.MaxBytes+1-len(body)))
 	case 2:
@@ -185,6 +229,11 @@ func pairCase(t *rapid.T) Case {
 		}
 	}
 
+	for _, d := range []*Definition{a, b} {
+		if d != nil && rapid.Bool().Draw(t, "options") {
+			drawOptions(t, d)
+		}
+	}
 	if b != nil && rapid.Bool().Draw(t, "swapped") {
 		a, b = b, a
 	}
@@ -194,7 +243,7 @@ func pairCase(t *rapid.T) Case {
 // actCase draws a case about an existing half.
 func actCase(t *rapid.T, why string) Case {
 	c := Case{Why: why, Act: &Act{}}
-	c.Edition = uniform.Pick(t, "edition", "", "", "cloud", "cloud", "platform:7.4", "platform:8.3")
+	drawOptions(t, &c.Definition)
 	for _, entry := range cleanRequest(t).Configs {
 		c.Act.Current = append(c.Act.Current, Setting{Name: entry.Name, Value: new(entry.Value.Reveal())})
 	}
@@ -216,6 +265,9 @@ func changeCase(t *rapid.T) Case {
 		if len(c.Act.Current) > 0 && rapid.Bool().Draw(t, "existing config") {
 			existing := uniform.Pick(t, "config", c.Act.Current...)
 			name, value = existing.Name, existing.Value
+		}
+		if key, ok := link.LookupKey(name); ok && uniform.Pick(t, "edge", false, false, true) {
+			value = new(edgeValue(t, key))
 		}
 		setting := uniform.Pick(t, "setting", slices.Concat(slices.Repeat([]Setting{{name, value}}, 12), []Setting{{name, nil}, {name, nil}, {"", value}})...)
 		changes = append(changes, change{setting, uniform.Pick(t, "operation", "", "SET", "SET", "SET", "DELETE", "DELETE", "delete", "APPEND")})

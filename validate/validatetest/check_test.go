@@ -2,6 +2,7 @@ package validatetest_test
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -21,9 +22,12 @@ func TestCheckDrawsEveryError(t *testing.T) {
 	for range validatetest.Cases() {
 		corpus++
 	}
+	var cases []validatetest.Case
 	drawn := map[link.Code]bool{}
 	validatetest.Check(t, func(c *validatetest.Case) (validate.Problems, error) {
-		corpus--
+		if corpus--; corpus < 0 {
+			cases = append(cases, *c)
+		}
 		for _, w := range c.Want {
 			drawn[w.Code] = drawn[w.Code] || corpus < 0
 		}
@@ -36,6 +40,7 @@ func TestCheckDrawsEveryError(t *testing.T) {
 			t.Errorf("no drawn case has %s", r.Code)
 		}
 	}
+	t.Run("in every place", func(t *testing.T) { wantEveryPlace(t, cases) })
 }
 
 // rejecting returns a validator that also rejects the values for which bad is true.
@@ -70,6 +75,59 @@ func TestCorpusFindsStrictValidators(t *testing.T) {
 		})
 	}
 }
+
+// wantEveryPlace wants several cases that expose each of some validators which apply a rule in too few places.
+func wantEveryPlace(t *testing.T, cases []validatetest.Case) {
+	has := func(c *validatetest.Case, matches func(*validate.Problem) bool) bool {
+		problems, err := c.Problems()
+		if err != nil {
+			t.Fatal(err)
+		}
+		return slices.ContainsFunc(problems, func(p validate.Problem) bool { return matches(&p) })
+	}
+	dependsOn := func(c validatetest.Case, forget func(*validatetest.Case)) bool {
+		forget(&c)
+		problems, err := c.Problems()
+		if err != nil {
+			t.Fatal(err)
+		}
+		var r recorder
+		validatetest.Match(&r, problems, c.Want...)
+		return r.text != ""
+	}
+
+	for name, shows := range map[string]func(*validatetest.Case) bool{
+		"pointers are not escaped": func(c *validatetest.Case) bool {
+			return slices.ContainsFunc(c.Want, func(w validatetest.Want) bool { return strings.Contains(string(w.Pointer), "~") })
+		},
+		"changes are never literal": func(c *validatetest.Case) bool {
+			return c.Act != nil && dependsOn(*c, func(c *validatetest.Case) { c.Literal = false })
+		},
+		"pairs have no edition": func(c *validatetest.Case) bool {
+			return c.Other != nil && dependsOn(*c, func(c *validatetest.Case) { c.Edition = "" })
+		},
+		"the local login is not parsed": func(c *validatetest.Case) bool {
+			return has(c, func(p *validate.Problem) bool { return p.Code == "jaas-malformed" && p.Key == "local.sasl.jaas.config" })
+		},
+		"only the first entry of a filter is checked": func(c *validatetest.Case) bool {
+			return has(c, func(p *validate.Problem) bool {
+				return p.Code == "filter-incomplete" && laterEntry.MatchString(p.Message)
+			})
+		},
+	} {
+		n := 0
+		for _, c := range cases {
+			if shows(&c) {
+				n++
+			}
+		}
+		if t.Logf("%s: %d cases", name, n); n < 2 {
+			t.Errorf("%s: too few cases show it", name)
+		}
+	}
+}
+
+var laterEntry = regexp.MustCompile(`entry [2-9]`)
 
 func TestSeverityIsComparedByOption(t *testing.T) {
 	warningsAreErrors := func(c *validatetest.Case) (validate.Problems, error) {
