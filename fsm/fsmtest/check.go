@@ -15,6 +15,7 @@
 //     reason, offset, sequence number or count until that changes a status. This includes a type that wraps one of the
 //     three adapters, and an adapter that runs with another table than its own.
 //   - Faults that need one special value, such as a certain offset, or state that a step function keeps elsewhere.
+//   - A loss of precision below a millisecond: the times of events are whole milliseconds, like those of the API.
 //   - Wrong texts, sources and unmet facts of a verdict. Its code and its next status are compared unless they are empty.
 //   - Whether a server does the duties of a state, stores it, or is safe for concurrent use; see the kits hosttest and
 //     servertest.

@@ -4,7 +4,8 @@
 // Configs are drawn from the table of [link.Keys], by their types and bounds, with every kind of login and store. Many
 // values are valid but awkward: line breaks, quotes, backslashes, references such as ${file:/path:key}, text that looks
 // like a number, letters beyond ASCII, booleans in capitals, the empty text, and the least and greatest numbers. They
-// shrink to plain ones. A round trip through a converter needs about 1 000 draws to meet them all.
+// shrink to plain ones. A round trip through a converter needs about 1 000 draws to meet them all. Rapid makes 100
+// unless the test runs with -rapid.checks=1000.
 //
 // Requests and pairs are valid: package validate finds no error and no warning in them. About some halves of
 // [CreateRequest] it has a remark of severity info. That holds for an unknown edition; [CreateRequestFor] and [PairFor]
@@ -18,6 +19,8 @@
 //   - Faults with invalid or doubtful requests: unknown or repeated keys, null values, spaces around a value. Package
 //     validatetest draws those.
 //   - Faults with the keys that the service or its tools write by themselves, such as link.prefix.
+//   - Faults with names that are valid but not in the table, such as config.providers.my-vault.param.secretKey. Every
+//     name that is drawn has only small letters and dots, and [link.LookupKey] knows it.
 //   - Faults in other requests than the one that creates a link.
 //   - Whether a login works: the files, classes and secrets don't exist.
 package linktest
