@@ -12,7 +12,6 @@ import (
 
 // However many change one link at once, each comes through.
 func TestCrowd(t *testing.T) {
-	t.Parallel()
 	s, err := etcdstore.Open(newClient(t, startServer(t)), nil)
 	if err != nil {
 		t.Fatal(err)

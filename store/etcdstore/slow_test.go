@@ -14,7 +14,6 @@ import (
 // A consumer that does not read gets each change once it does, or ErrCompacted if etcd has
 // compacted them: they do not wait in this process.
 func TestWatchThatDoesNotRead(t *testing.T) {
-	t.Parallel()
 	client := newClient(t, startServer(t))
 	for _, compacted := range []bool{false, true} {
 		t.Run(fmt.Sprint("compacted ", compacted), func(t *testing.T) {

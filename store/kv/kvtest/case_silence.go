@@ -82,7 +82,7 @@ func (e *env) prepareRenewal(ctx context.Context) func() error {
 
 	renew := func() error {
 		if err := kv.Leases(e.Backend).Renew(ctx, lease); err != nil {
-			return fmt.Errorf("Renew returns error %w", err)
+			return fmt.Errorf("a Renew returns error %w", err)
 		}
 		return nil
 	}
