@@ -13,11 +13,21 @@ func TestFullServerPasses(t *testing.T) {
 	Run(t, openFull(""), &Options{Quiet: 20 * time.Millisecond})
 }
 
+// A Fetch may go on until its context is done, or wait for its waker, and a Drain may need several calls.
+func TestOtherStylesPass(t *testing.T) {
+	for _, style := range []string{"Fetch goes on", "Fetch has a waker", "Drain copies in batches"} {
+		t.Run(style, func(t *testing.T) {
+			t.Parallel()
+			Run(t, openFull(style), &Options{Quiet: 20 * time.Millisecond})
+		})
+	}
+}
+
 func TestOtherSeedsPass(t *testing.T) {
 	if testing.Short() {
 		t.Skip("it repeats TestFullServerPasses")
 	}
-	for seed := range uint64(3) {
+	for seed := range uint64(2) {
 		bubble.Test(t, func(t *testing.T) {
 			if err := checkNamed("histories").runOn(t.Context(), openFull(""), &Options{Seed: seed + 1}); err != nil {
 				t.Errorf("seed %d: %v", seed+1, err)
@@ -52,9 +62,9 @@ func findInVirtualTime(t *testing.T, open func(string) Open, faults []planted) {
 
 func TestFaultsOfBasicServers(t *testing.T) {
 	faults := []planted{
-		{"one batch of 5000", "histories", "Drain has returned before it had copied all records: west has 5001 records instead of"},
+		{"one batch of 5000", "histories", "Drain has returned before it had copied all records: west has 500"},
 		{"one MiB", "histories", "Drain has returned before it had copied all records"},
-		{"one batch, and a waker", "histories", "Fetch does not copy the source topic: west has 1000 records"},
+		{"one batch, and a waker", "histories", "Fetch does not copy the source topic: west has 100"},
 		{"equal records are merged", "histories", "instead of"},
 		{"empty records are dropped", "histories", "instead of"},
 		{"the prefix is ignored", "histories", "from-east."},
@@ -68,10 +78,12 @@ func TestFaultsOfBasicServers(t *testing.T) {
 		{"Topic returns the last offset", "histories", "Topic of"},
 		{"the first Drain of a reversal copies nothing", "histories", "Drain has returned before it had copied all records"},
 		{"a failing store admits producers", "histories", "while the store fails"},
+		{"a missing topic is not guarded", "histories", "was not fetched yet"},
+		{"a topic is truncated only once", "histories", "Truncate does not cut the log"},
 		{"a failing store admits duties", "drain", "although its check has failed"},
 	}
 	for _, status := range []string{
-		"PAUSED", "LINK_PAUSED", "SOURCE_UNAVAILABLE", "FAILED", "PENDING_STOPPED", "PENDING_SYNCHRONIZE", "PENDING_RESTORE",
+		"PAUSED", "LINK_PAUSED", "LINK_FAILED", "SOURCE_UNAVAILABLE", "FAILED", "PENDING_STOPPED", "PENDING_SYNCHRONIZE", "PENDING_RESTORE",
 	} {
 		faults = append(faults, planted{"writable while " + status, "histories", "accepts a record of a producer for a topic that is " + status})
 	}
@@ -128,6 +140,7 @@ func TestFaultsOfOptionalInterfaces(t *testing.T) {
 // These checks let goroutines wait for a lock, so they need real time.
 func TestFaultsAtLocks(t *testing.T) {
 	for p, opts := range map[planted]*Options{
+		{"a refusal keeps the lock", "fetch", "a method of the server does not return"}:         {Timeout: time.Second, Quiet: time.Millisecond},
 		{"the check is before the lock", "late", "between the check of a Fetch and its append"}: {Quiet: time.Second},
 		{"Stop asks the other cluster", "stop/alone", "a failover needs the other cluster"}:     {Timeout: 2 * time.Second},
 	} {

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
@@ -18,7 +19,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/validate"
 )
 
-// fullServer has all optional interfaces, and the fault that it is given by name.
+// fullServer has all optional interfaces, and the fault or style that it is given by name.
 type fullServer struct {
 	fault   string
 	id      string
@@ -34,6 +35,8 @@ type fullServer struct {
 	acls    []validate.ACL
 	// marks is state that some faults keep for too long, by topic.
 	marks map[string]int
+	// wakers has the wakers of the other server, by source topic.
+	wakers sync.Map
 }
 
 type fullTopic struct {
@@ -113,11 +116,18 @@ func (s *fullServer) ensure(name string, partitions int) *fullTopic {
 	return t
 }
 
+func (s *fullServer) wake(name string) {
+	if wake, ok := s.wakers.LoadAndDelete(name); ok {
+		wake.(func())()
+	}
+}
+
 func (s *fullServer) CreateTopic(ctx context.Context, name string) error {
 	return s.SetPartitions(ctx, name, 1)
 }
 
 func (s *fullServer) SetPartitions(_ context.Context, name string, partitions int) error {
+	defer s.wake(name)
 	defer s.lock()()
 	s.ensure(name, partitions)
 	return nil
@@ -138,9 +148,13 @@ func (s *fullServer) Produce(ctx context.Context, name, record string) error {
 }
 
 func (s *fullServer) ProduceTo(ctx context.Context, name string, partition int, record string) error {
+	defer s.wake(name)
 	defer s.lock()()
 	m, err := s.cluster.FindMirror(ctx, name)
 	switch {
+	case s.is("a missing topic is not guarded") && s.topics[name] == nil:
+	case s.is("a refusal keeps the lock") && err == nil && !m.Writable():
+		s.mu.Lock()
 	case s.is("a fence is never lifted") && s.marks[name] > 0:
 		return errors.New("fenced")
 	case errors.Is(err, store.ErrMirrorNotFound), err != nil && s.is("a failing store admits producers"):
@@ -245,7 +259,7 @@ func (s *fullServer) Drain(ctx context.Context, job *host.Job) ([]int64, error) 
 	if mirror.Exists && (s.is("no partition is added") || draining && s.is("Drain adds no partition")) {
 		logs = logs[:min(len(logs), mirror.Partitions)]
 	}
-	return s.change(ctx, job, len(logs), func(t *fullTopic) {
+	ends, err := s.change(ctx, job, len(logs), func(t *fullTopic) {
 		for p, log := range logs {
 			news := s.spoil(job, log[min(len(log), s.position(name, t, p)):])
 			t.logs[p] = append(t.logs[p], news...)
@@ -254,6 +268,10 @@ func (s *fullServer) Drain(ctx context.Context, job *host.Job) ([]int64, error) 
 			s.marks[name] = len(t.logs[0])
 		}
 	})
+	if err == nil && s.is("Drain copies in batches") && !slices.Equal(ends, source.EndOffsets) {
+		return nil, store.ErrNotYet
+	}
+	return ends, err
 }
 
 func (s *fullServer) position(name string, t *fullTopic, p int) int {
@@ -271,6 +289,8 @@ func (s *fullServer) spoil(job *host.Job, news []string) []string {
 	case s.is("one batch, and a waker") && job.Duty.Kind == fsm.Fetch && len(news) > 1000:
 		job.Waker()
 		return news[:1000]
+	case s.is("Drain copies in batches"):
+		return news[:min(len(news), 2000)]
 	case s.is("one MiB"):
 		size := 0
 		return slices.DeleteFunc(slices.Clone(news), func(r string) bool { size += len(r); return size > 1<<20 })
@@ -285,8 +305,17 @@ func (s *fullServer) spoil(job *host.Job, news []string) []string {
 }
 
 func (s *fullServer) Fetch(ctx context.Context, job *host.Job) error {
-	_, err := s.Drain(ctx, job)
-	return err
+	if s.is("Fetch has a waker") {
+		s.other.wakers.Store(job.Mirror.SourceTopic, job.Waker())
+	}
+	for {
+		if _, err := s.Drain(ctx, job); err != nil || !s.is("Fetch goes on") {
+			return err
+		}
+		if err := sleep(ctx, 20*time.Millisecond); err != nil {
+			return err
+		}
+	}
 }
 
 // lower lowers the offsets of a topic to its ends. The caller holds the lock.
@@ -338,6 +367,8 @@ func (s *fullServer) Truncate(ctx context.Context, job *host.Job) (id string, er
 			switch {
 			case s.is("offset 0 is not set") && offset == 0, s.is("only partition 0 is truncated") && p > 0:
 				continue
+			case s.is("a topic is truncated only once") && s.marks[job.Mirror.Topic] > 0:
+				continue
 			case s.is("one record too many is removed"):
 				offset = max(0, offset-1)
 			case s.is("all is removed"):
@@ -347,6 +378,9 @@ func (s *fullServer) Truncate(ctx context.Context, job *host.Job) (id string, er
 		}
 		if !s.is("Truncate keeps offsets") {
 			s.lower(job.Mirror.Topic, t)
+		}
+		if s.is("a topic is truncated only once") {
+			s.marks[job.Mirror.Topic]++
 		}
 		id = t.id
 	})

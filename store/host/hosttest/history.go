@@ -77,6 +77,11 @@ func drawPlans(r *rand.Rand) []plan {
 		)
 	}
 
+	// Each server does each duty twice for one topic.
+	for _, verb := range endingVerbs[:3] {
+		plans = append(plans, plan{mainRoute, 2, slices.Repeat([]round{{verb: verb, fetched: 1, backlog: 1, givenUp: 1}}, 4)})
+	}
+
 	// The edges: offset 0, partitions that only Fetch or Drain can add, and more than any batch holds.
 	return append(plans,
 		plan{mainRoute, 1, []round{{verb: link.Failover, backlog: 2, givenUp: 1}, {verb: link.ReverseAndStart}}},
@@ -179,6 +184,9 @@ func (h *history) begin(ctx context.Context) error {
 		}
 	}
 
+	if err := h.produce(h.source, min(h.rounds[0].fetched, 3), false)(ctx); err != nil {
+		return err
+	}
 	if h.rounds[0].condition == unfetched {
 		h.mirror.calls().skip()
 		h.mirror.set(make([][]string, len(h.source.records())))

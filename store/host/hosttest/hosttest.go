@@ -14,8 +14,8 @@
 //   - histories: many topics at once go through drawn sequences of all verbs, back and forth, over bidirectional and
 //     destination-initiated links, with and without a prefix. A verb meets a topic that was never fetched, is paused,
 //     lags by none to 5 000 records, or has a running producer. Records are equal, empty or large. A producer tries in
-//     every read-only status, also while the link is paused or unavailable, and while the store fails. The result
-//     of each method and of [store.Topics] is compared with the log.
+//     every read-only status, also while the link is paused, unavailable or failed, and while the store fails.
+//     The result of each method and of [store.Topics] is compared with the log.
 //   - outage: see [Outages]. tasks: see [TaskServer].
 //
 // A server gets more checks for each of these interfaces that it implements: [Partitioned], [Deleter], [Outages],
@@ -196,7 +196,8 @@ func (c check) runOn(ctx context.Context, open Open, opts *Options) error {
 
 	checked, abort := context.WithCancelCause(ctx)
 	stop := p.start(ctx, abort)
-	abort(cmp.Or(c.run(checked, p), errPassed))
+	err = p.runUnlessStuck(checked, func(ctx context.Context) error { return c.run(ctx, p) })
+	abort(cmp.Or(err, errPassed))
 
 	stopErr := stop()
 	if err := context.Cause(checked); err != errPassed {

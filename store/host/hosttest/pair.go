@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/link"
@@ -185,8 +186,31 @@ func inOrder(ctx context.Context, steps ...step) error {
 		if err := do(ctx); err != nil {
 			return err
 		}
+		if done, ok := ctx.Value(stepsKey{}).(*atomic.Int64); ok {
+			done.Add(1)
+		}
 	}
 	return nil
+}
+
+// stepsKey is the key of a context for the number of steps that were done.
+type stepsKey struct{}
+
+// runUnlessStuck does a step, and abandons it if none of its own steps ends for much longer than any waits.
+func (p *pair) runUnlessStuck(ctx context.Context, do step) error {
+	var steps atomic.Int64
+	result := make(chan error, 1)
+	go func() { result <- do(context.WithValue(ctx, stepsKey{}, &steps)) }()
+
+	for before := int64(-1); before != steps.Load(); {
+		before = steps.Load()
+		select {
+		case err := <-result:
+			return err
+		case <-time.After(2*p.Timeout + 20*p.Quiet):
+		}
+	}
+	return errors.New("a method of the server does not return, even when its context is done")
 }
 
 // together does steps at the same time. The first failure ends the others, and is the result.

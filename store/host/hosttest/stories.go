@@ -58,10 +58,32 @@ func (p *pair) statusStories() []step {
 				mirror.has("a topic does not store a record after its failover", "a", "b", "c"),
 			}
 		}),
+		p.story("failed-link", "the link fails", func(_, mirror *topic) []step {
+			return []step{mirror.failLink, mirror.quiet, mirror.isReadOnly}
+		}),
+		p.guardsMissingTopic,
 		p.story("failed", "the mirror topic fails", func(_, mirror *topic) []step {
 			return []step{mirror.fail, mirror.becomes(link.MirrorFailed), mirror.quiet, mirror.isReadOnly}
 		}),
 	}
+}
+
+// guardsMissingTopic lets a producer try before Fetch has created the mirror topic. Its client may wait for the topic.
+func (p *pair) guardsMissingTopic(ctx context.Context) error {
+	source, mirror := newTopics(p.east.side, mainRoute, "hosttest-not-created")
+	if err := inOrder(ctx, source.createTopic, mirror.skipFetch, mirror.createMirror, mirror.quiet); err != nil {
+		return err
+	}
+
+	ctx, cancel := context.WithTimeout(ctx, 3*p.Quiet)
+	defer cancel()
+	return mirror.rejectsProducers("a producer creates a mirror topic that was not fetched yet")(ctx)
+}
+
+func (t *topic) failLink(ctx context.Context) error {
+	t.cut.Store(t.link, true)
+	_, err := t.cluster.ReportLink(ctx, t.link, fsm.LinkEvent{Name: fsm.EventLinkFailed, Error: link.LinkAuthenticationError}, nil)
+	return err
 }
 
 func (t *topic) pauseLink(value string) step {
