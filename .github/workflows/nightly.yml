@@ -15,7 +15,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        job: [fuzz, soak, mutate, crash, hosts, progress, upgrade, scripts, postgres, released, differential]
+        job: [fuzz, soak, mutate, crash, hosts, progress, scale, upgrade, scripts, postgres, released, differential]
     env:
       CLUSTERLINK_REQUIRE_POSTGRES: "1"
       JOB: ${{ matrix.job }}

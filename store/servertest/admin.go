@@ -39,7 +39,7 @@ type Admin interface {
 // opAdmin is the operation of a call whose body is an adminCall. In a trace it has adminPath, which is no route.
 const (
 	opAdmin   link.Operation = "admin"
-	adminPath                = "/servertest/admin"
+	adminPath string         = "/servertest/admin"
 )
 
 // adminCall is a call of a method of Admin.
