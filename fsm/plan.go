@@ -99,7 +99,8 @@ func (e *PlanError) Is(target error) bool { return target == ErrNoPlan }
 // step follows [StepMirror] or [StepLink], under the most favourable facts that the
 // conditions allow. The shortest plan deletes the fewest topics with records of their
 // own, then has the fewest irreversible steps, then the fewest steps for operators, then the
-// fewest steps; among equals promote comes before failover.
+// fewest steps; among equals promote comes before failover. A link that is only paused is resumed
+// for a promotion, since a failover would lose records without need.
 //
 // If the goal is to end the mirroring ([GoalWritable], PENDING_STOPPED or STOPPED), a reverse counts
 // like an irreversible step, because it makes the source topic read-only. [GoalSource] asks for that.

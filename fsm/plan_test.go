@@ -121,6 +121,8 @@ func TestPlan(t *testing.T) {
 		{"a mirror whose source was deleted", pairOf(link.MirrorActive, fsm.Absent), fsm.GoalMirror, fsm.Conditions{}, byFailover + " peer.create " + peers(byReverse)},
 		{"paused", pairOf(link.MirrorPaused, fsm.Regular), fsm.GoalMirror, fsm.Conditions{}, "resume"},
 		{"the link is paused and down", pausedLink, fsm.GoalMirror, fsm.Conditions{}, "link-~probe-succeeded link-resume"},
+		{"a link that is only paused is resumed", fsm.LikelyPair(link.MirrorLinkPaused, ""), fsm.GoalWritable, fsm.Conditions{}, "link-resume " + byPromote},
+		{"but not if the other cluster is gone", fsm.LikelyPair(link.MirrorLinkPaused, ""), fsm.GoalWritable, cut, byFailover},
 		{"a paused link does not hinder a failover", pausedLink, fsm.GoalWritable, fsm.Conditions{}, byFailover},
 		{"the link has failed", failedLink, fsm.GoalMirror, fsm.Conditions{}, "link-~repaired"},
 		{"away with it", pairOf(link.MirrorActive, fsm.Regular), fsm.GoalGone, fsm.Conditions{}, "delete-topic!"},

@@ -36,8 +36,9 @@ type planNode struct {
 const (
 	costStep         = 1
 	costAction       = 1 << 8
-	costIrreversible = 1 << 16
-	costLoss         = 1 << 24 // a topic with records of its own is deleted
+	costLagLost      = 1 << 16 // a failover although only a pause keeps the link from copying the rest
+	costIrreversible = 1 << 20
+	costLoss         = 1 << 26 // a topic with records of its own is deleted
 )
 
 func (p *planner) search(from halves, goal Goal) ([]PlanStep, bool) {
@@ -213,6 +214,12 @@ func (p *planner) cost(step *PlanStep) int {
 	reverses := step.Event == EventReverseAndStart || step.Event == EventReverseAndPause
 	if step.Irreversible || reverses && p.goal.endsMirroring() {
 		cost += costIrreversible
+	}
+
+	// The state at the start counts, or a plan would resume the link only to fail over.
+	half := p.nodes[0].pair.link[slices.Index(sides[:], step.Side)]
+	if step.Event == EventFailover && half.Paused && half.Health == Healthy {
+		cost += costLagLost
 	}
 
 	asked := step.Side == Local && (p.goal == GoalGone || p.goal == Goal(Absent)) // the goal is to delete this topic
