@@ -28,7 +28,7 @@ func TestPlan(t *testing.T) {
 		"ACTIVE mirror":                     "",
 		"ACTIVE writable":                   "local promote!",
 		"ACTIVE:REGULAR source":             "local reverse-and-start-mirror",
-		"LINK_PAUSED writable":              "local failover!",
+		"LINK_PAUSED writable":              "local resume, local promote!",
 		"STOPPED mirror":                    "peer truncate-and-restore!, peer reverse-and-start-mirror",
 		"--one-way STOPPED mirror":          "local delete-topic!, local create",
 		"--one-way ACTIVE source":           "no",
