@@ -1,11 +1,13 @@
 package hosttest
 
 import (
+	"errors"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/internal/bubble"
+	"github.com/clusterlink-go/clusterlink/link"
 )
 
 func TestFullServerPasses(t *testing.T) {
@@ -149,4 +151,56 @@ func TestFaultsAtLocks(t *testing.T) {
 			p.mustBeFound(t, openBasic, opts)
 		})
 	}
+}
+
+// On a busy machine, Run may call Drain only after the quiet time.
+func TestWrongDrainIsFoundIfItIsCalledLate(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		ctx := t.Context()
+		p, err := openPair(ctx, openFull("an outage is the end of the log"), Options{Timeout: time.Minute, Quiet: time.Millisecond})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if err := inOrder(ctx, p.east.createTopic, p.west.createMirror, p.west.request(link.Promote)); err != nil {
+			t.Fatal(err)
+		}
+		p.west.server.(Outages).SetCut(true)
+
+		found := make(chan error)
+		go func() { found <- p.west.neverStops(ctx) }()
+		time.Sleep(time.Second)
+		stop := p.start(ctx, func(err error) { t.Error(err) })
+
+		if err := <-found; err == nil || !strings.Contains(err.Error(), "Drain succeeds although") {
+			t.Errorf("the result is %v, want that Drain succeeds", err)
+		}
+		if err := stop(); err != nil {
+			t.Error(err)
+		}
+	})
+}
+
+func TestResumeWaitsForALateFetch(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		ctx := t.Context()
+		p, err := openPair(ctx, openFull(""), Options{Timeout: time.Minute, Quiet: time.Millisecond})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if err := inOrder(ctx, p.east.createTopic, p.west.createMirror, p.west.pause); err != nil {
+			t.Fatal(err)
+		}
+
+		resumed := make(chan error, 1)
+		go func() { resumed <- p.west.resume(ctx) }()
+		time.Sleep(time.Second)
+		if len(resumed) > 0 {
+			t.Error("resume returns before Fetch is called")
+		}
+
+		stop := p.start(ctx, func(err error) { t.Error(err) })
+		if err := errors.Join(<-resumed, stop()); err != nil {
+			t.Error(err)
+		}
+	})
 }

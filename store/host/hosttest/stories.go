@@ -255,7 +255,7 @@ func (t *topic) staysDeleted(ctx context.Context) error {
 		}
 		return inOrder(ctx, t.delete, t.quiet)
 	}
-	return t.ifItHasID(t.fetchesAgain, t.pause, deleteUnseen, t.request(link.Resume), t.quiet, named("Fetch creates it again", t.isMissing))(ctx)
+	return t.ifItHasID(t.fetchesAgain, t.pause, deleteUnseen, t.resume, t.quiet, named("Fetch creates it again", t.isMissing))(ctx)
 }
 
 func (t *topic) missesSource(ctx context.Context) error {
@@ -268,17 +268,31 @@ func (t *topic) missesSource(ctx context.Context) error {
 	})
 }
 
-// neverStops fails if a promotion ends that can't copy the source topic.
+// neverStops fails if the Drain of a promotion succeeds that can't copy the source topic. The quiet time begins with
+// the call, which is late on a busy machine.
 func (t *topic) neverStops(ctx context.Context) error {
-	if err := t.quiet(ctx); err != nil {
+	if err := inOrder(ctx, t.awaitDrain, t.quiet); err != nil {
 		return err
 	}
 
-	m, err := t.cluster.FindMirror(ctx, t.name)
-	if err == nil && m.Status == link.MirrorStopped {
-		err = errors.New("Drain succeeds although it can't have copied the source topic")
+	c := t.calls()
+	drained := false
+	c.locked(func() { drained = c.repeated != nil && c.repeated.Duty.Kind == fsm.Drain })
+	if drained {
+		return errors.New("Drain succeeds although it can't have copied the source topic")
 	}
-	return err
+	return nil
+}
+
+// awaitDrain waits until Run has called Drain, or has no reason to because the topic has failed.
+func (t *topic) awaitDrain(ctx context.Context) error {
+	return t.eventually(ctx, func(ctx context.Context) error {
+		m, err := t.cluster.FindMirror(ctx, t.name)
+		if err == nil && m.Status != link.MirrorFailed && t.calls().jobOf(fsm.Drain) == nil {
+			err = fmt.Errorf("the topic of %s is %s, and Drain is not called", t.id, m.Status)
+		}
+		return err
+	})
 }
 
 func checkOutage(ctx context.Context, p *pair) error {
@@ -310,7 +324,7 @@ func checkOutage(ctx context.Context, p *pair) error {
 	defer server.SetCut(false)
 	err := together(ctx,
 		named("while the other cluster is cut off",
-			fetched.request(link.Resume), fetched.quiet, fetched.becomes(link.MirrorActive), fetched.pause, fetched.request(link.Resume)),
+			fetched.resume, fetched.quiet, fetched.becomes(link.MirrorActive), fetched.pause, fetched.request(link.Resume)),
 		named("while the other cluster is cut off", promoted.request(link.Promote), promoted.neverStops, promoted.isReadOnly),
 		named("during a promotion", overridden.request(link.Promote), overridden.neverStops, stops(overridden)),
 		stops(failedOver),

@@ -268,6 +268,24 @@ func (t *topic) pause(ctx context.Context) error {
 	return inOrder(ctx, t.request(link.Pause), t.stopsFetching)
 }
 
+// resume resumes the mirror topic, and waits until Run has called Fetch, which is late on a busy machine.
+func (t *topic) resume(ctx context.Context) error {
+	paused, err := t.cluster.FindMirror(ctx, t.name)
+	if err != nil {
+		return err
+	}
+	if err := t.request(link.Resume)(ctx); err != nil {
+		return err
+	}
+
+	return t.eventually(ctx, func(context.Context) error {
+		if job := t.calls().jobOf(fsm.Fetch); job == nil || job.Mirror.Revision <= paused.Revision {
+			return fmt.Errorf("the topic of %s is resumed, and Fetch is not called", t.id)
+		}
+		return nil
+	})
+}
+
 // stopsFetching ends the Fetch of a topic that is not to be fetched any more, which Run may not know yet.
 func (t *topic) stopsFetching(ctx context.Context) error {
 	t.calls().endFetch()
