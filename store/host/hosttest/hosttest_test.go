@@ -13,12 +13,29 @@ import (
 )
 
 func TestCorrectServersPass(t *testing.T) {
-	for name, watches := range map[string]bool{"it asks the store": false, "it watches the store": true} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			Run(t, openMemory(none, watches), &Options{Quiet: 20 * time.Millisecond})
-		})
-	}
+	opts := &Options{Quiet: 20 * time.Millisecond, short: testing.Short()}
+	t.Run("it asks the store", func(t *testing.T) {
+		t.Parallel()
+		Run(t, openMemory(none, false), opts)
+	})
+
+	t.Run("it watches the store", func(t *testing.T) {
+		t.Parallel()
+		for _, c := range checks {
+			passes := func(t *testing.T) {
+				if err := c.runOn(t.Context(), openMemory(none, true), opts); err != nil && !errors.Is(err, errNotOffered) {
+					t.Errorf("%s: %v", c.name, err)
+				}
+			}
+
+			// Histories need an event to arrive within the quiet time, which a busy machine does not promise.
+			if c.name == "histories" {
+				bubble.Test(t, passes)
+			} else {
+				passes(t)
+			}
+		}
+	})
 }
 
 func checkNamed(name string) check {
