@@ -170,7 +170,7 @@ func testPattern(tests ...string) string {
 }
 
 // copyWithoutTests copies the checkout to dir, without ignored files, tests and testdata. It
-// keeps export_test.go, by which a package shows more of itself to its external tests.
+// keeps the files by which a package shows more of itself to its external tests.
 func (g *gate) copyWithoutTests(ctx context.Context, dir string) error {
 	names, err := g.stdout(ctx, command{args: []string{"git", "ls-files", "-z", "--cached", "--others", "--exclude-standard"}})
 	if err != nil {
@@ -178,7 +178,7 @@ func (g *gate) copyWithoutTests(ctx context.Context, dir string) error {
 	}
 
 	for name := range strings.SplitSeq(strings.TrimSuffix(names, "\x00"), "\x00") {
-		isTest := strings.HasSuffix(name, "_test.go") && path.Base(name) != "export_test.go"
+		isTest := strings.HasSuffix(name, "_test.go") && !slices.Contains([]string{"export_test.go", "export_for_test.go"}, path.Base(name))
 		if isTest || hasElement(name, "testdata") {
 			continue
 		}
