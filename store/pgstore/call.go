@@ -132,8 +132,9 @@ func (s *Store) attempt(ctx context.Context, order poolOrder, patience time.Dura
 const readOnlyCode = "25006"
 
 // temporaryCodes begin the codes of errors that may pass: of the connection, a replica that is not promoted yet, a
-// deadlock, too many connections, a lock that is not free, and a server that stops or starts.
-var temporaryCodes = []string{"08", readOnlyCode, "25P03", "40", "53300", "55P03", "57"}
+// deadlock, too many connections, a lock that is not free, a server that stops or starts, and a head without its row,
+// which is what a read sees that has waited for a restore.
+var temporaryCodes = []string{"08", readOnlyCode, "25P03", "40", "53300", "55P03", "57", "P0002"}
 
 // failureOf returns whether the reason for an error may pass: by its code if the server sent one.
 func failureOf(err error, disconnected bool) failure {

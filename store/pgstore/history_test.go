@@ -1,6 +1,7 @@
 package pgstore_test
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"math/rand/v2"
@@ -146,5 +147,42 @@ func TestCallsReadFewRows(t *testing.T) {
 	must(t, s.Compact(t.Context()))
 	if n := rowsRead() - before; n > 100_000 {
 		t.Errorf("removing 20 000 changes reads %d rows", n)
+	}
+}
+
+// A read that waits for a restore sees the new tables empty, because its snapshot is older than their rows.
+func TestWatchThatWaitsForRestore(t *testing.T) {
+	pg := server(t)
+	t.Parallel()
+	pool := newPool(t, pg)
+	s := open(t, newPool(t, pg), newSchema(), &pgstore.Options{Timeout: patience})
+	head := s.Schema() + ".clusterlink_head"
+	execute(t, pool, fmt.Sprintf("create table %s.backup as table %s", s.Schema(), head))
+	lost := put(t, s, "key", "value")
+
+	restore, err := pool.Acquire(t.Context())
+	must(t, err)
+	defer restore.Release()
+	_, err = restore.Exec(t.Context(), fmt.Sprintf("begin; truncate %[2]s; insert into %[2]s table %[1]s.backup", s.Schema(), head))
+	must(t, err)
+
+	ctx, cancel := context.WithTimeout(t.Context(), patience)
+	defer cancel()
+	ended := make(chan error, 1)
+	go func() {
+		defer close(ended)
+		for _, err := range s.Watch(ctx, "", lost) {
+			ended <- err
+			return
+		}
+	}()
+	eventually(t, "the watch waits", func() bool {
+		return number(t, pool, fmt.Sprintf("select count(*) from pg_locks where relation = '%s'::regclass and mode = 'AccessShareLock' and not granted", head)) > 0
+	})
+	_, err = restore.Exec(t.Context(), "commit")
+	must(t, err)
+
+	if err := <-ended; !errors.Is(err, kv.ErrCompacted) {
+		t.Errorf("the watch ends with %v", err)
 	}
 }
