@@ -255,7 +255,9 @@ func TestRenamedSchemaKeepsItsOwnTables(t *testing.T) {
 			first, second := create(), newSchema()
 			must(t, earlierProcess{admin, first}.put(t.Context(), "old"))
 			running := open(t, admin, second, nil)
-			execute(t, admin, fmt.Sprintf("drop schema %[2]s cascade; alter schema %[1]s rename to %[2]s", first, second))
+			// The drop can deadlock with the first compaction of the running store, and write repeats it then.
+			rename := "do 'begin drop schema @schema cascade; alter schema " + first + " rename to @schema; end'"
+			must(t, earlierProcess{admin, second}.write(t.Context(), rename))
 			live := open(t, admin, first, nil)
 			rev := put(t, live, "live", "")
 
