@@ -73,6 +73,13 @@ func Conceal(value string) string {
 // HideAddresses returns a text without the logins of its addresses, and without the values in their parameters,
 // queries and fragments: no list knows all names under which servers accept secrets there.
 func HideAddresses(text string) string {
+	for start, end := range all(text) {
+		if strings.ContainsAny(text[start:end], "?#;") { // the @ may be within a query, which then goes on after it
+			text = text[:start] + Redacted
+			break
+		}
+	}
+
 	text = Hide(text)
 	if !strings.ContainsAny(text, "?#;") {
 		return text
