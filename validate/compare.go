@@ -41,7 +41,7 @@ type Difference struct {
 	Hidden []link.ConfigChange
 	// Unresolved names the configs that must not be sent: their wanted values have placeholders, they would start a
 	// sync whose wanted filters are unresolved or invalid, they can't be changed and the service may not list them, or
-	// they are set and may be wanted by a part of the request that was not read.
+	// they are set and may be wanted by a misspelt name, or by a part of the request that was not read.
 	Unresolved []string
 	// Invalid has the reasons why the service would reject changes, which are in no other list. Key names the
 	// config, and Pointer and Offset are its place in the wanted request, if it is there. It also has the syntax and
@@ -97,10 +97,11 @@ func Compare(existing []link.LinkConfigData, wanted *link.CreateRequest, opts *C
 		}
 	}
 	whole := len(wrong) == 0 && !mayLackConfigs(wanted)
+	misspelt := c.misspeltKeys()
 	for _, name := range slices.Sorted(maps.Keys(c.existing)) {
 		switch {
 		case misread[name] || !c.isUnwanted(name):
-		case whole:
+		case whole && !misspelt[name]:
 			c.addChange(&c.Reset, link.DeleteConfig(name))
 		default:
 			c.Unresolved = append(c.Unresolved, name)
@@ -173,6 +174,17 @@ func mayLackConfigs(req *link.CreateRequest) bool {
 	}
 	return isPartial(req) || slices.ContainsFunc(req.Findings(), namesKey) ||
 		len(req.Configs) == 0 && slices.ContainsFunc(req.Findings(), isUnknownMember)
+}
+
+// misspeltKeys returns the keys that the wanted configs lack, but probably mean by an unknown name.
+func (c *configComparison) misspeltKeys() map[string]bool {
+	keys := map[string]bool{}
+	for name := range c.wanted {
+		if key, found := link.SuggestKey(name); found && c.wanted[key] == nil {
+			keys[key] = true
+		}
+	}
+	return keys
 }
 
 // compareWanted adds a wanted config to its list, unless the link has it or the service ignores it.
@@ -389,15 +401,19 @@ func (c *configComparison) removeSyncsWithoutFilters() bool {
 }
 
 // keepFilters notes the wanted filters of the syncs that the changes switch off, if the link has them already.
+// In a partial comparison, filters that are left out are wanted as they are.
 func (c *configComparison) keepFilters() {
 	for _, change := range c.Changes() {
 		filters, isSync := filtersOfSync[change.Name]
-		if !isSync || text.EqualFold(change.Value.Reveal(), "true") || c.wanted[filters] == nil {
+		if !isSync || text.EqualFold(change.Value.Reveal(), "true") {
 			continue
 		}
 		value, readable := c.existingValue(filters)
-		wanted := text.Trim(c.wanted[filters].Value.Reveal())
-		if readable && value != "" && sameConfigValue(filters, value, wanted) {
+		stays := c.opts.Partial
+		if wanted := c.wanted[filters]; wanted != nil {
+			stays = sameConfigValue(filters, value, text.Trim(wanted.Value.Reveal()))
+		}
+		if readable && value != "" && stays {
 			c.kept = append(c.kept, link.SetConfig(filters, value))
 		}
 	}

@@ -101,6 +101,8 @@ func TestCompare(t *testing.T) {
 		{name: "a group in other letters", existing: pairs{groupFiltersKey, filterOfGroup("Billing")}, wanted: pairs{groupFiltersKey, filterOfGroup("billing")}, want: "set " + groupFiltersKey},
 		{name: "a list whose order matters", existing: pairs{"ssl.enabled.protocols", "TLSv1.2,TLSv1.3"}, wanted: pairs{"ssl.enabled.protocols", "TLSv1.3,TLSv1.2"}, want: "set ssl.enabled.protocols"},
 		{name: "a config that is not wanted", existing: pairs{"acl.sync.ms", "7000"}, want: "reset acl.sync.ms"},
+		{name: "a misspelt name", existing: pairs{"security.protocol", "SSL", "acl.sync.ms", "7000"}, wanted: pairs{"security.protocl", "SSL"}, want: "reset acl.sync.ms, hidden security.protocl, unresolved security.protocol"},
+		{name: "a name in capitals", existing: pairs{"sasl.jaas.config", ""}, wanted: pairs{"SASL_JAAS_CONFIG", plainLogin}, want: "hidden SASL_JAAS_CONFIG, unresolved sasl.jaas.config"},
 		{name: "a partial definition", existing: pairs{"acl.sync.ms", "7000"}, opts: validate.CompareOptions{Partial: true}},
 		{name: "null in a partial definition", existing: pairs{"acl.sync.ms", "7000"}, wanted: pairs{"acl.sync.ms"}, opts: validate.CompareOptions{Partial: true}, want: "reset acl.sync.ms"},
 		{name: "configs of the service", existing: pairs{"dest.cluster.id", "lkc-a", "link.prefix", "a.", "future.key", "1"}},
@@ -135,6 +137,16 @@ func TestCompare(t *testing.T) {
 				t.Errorf("got %q, want %q", got, c.want)
 			}
 		})
+	}
+}
+
+func TestPartialCompareKeepsFiltersOfStoppedSync(t *testing.T) {
+	existing := listedConfigs("consumer.offset.sync.enable", "true", groupFiltersKey, filterOfGroup("a"))
+	wanted := link.NewCreateRequest("consumer.offset.sync.enable", "false")
+
+	changes := validate.Compare(existing, wanted, &validate.CompareOptions{Partial: true}).Changes()
+	if len(changes) != 2 || changes[1].Name != groupFiltersKey || changes[1].Value.Reveal() != filterOfGroup("a") {
+		t.Errorf("got %v, want the filters to be set again", changes)
 	}
 }
 
