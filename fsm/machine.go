@@ -201,8 +201,9 @@ func (m *Machine) State() State { return State(m.under.Load().Current()) }
 //
 // A machine of [Mirror] or [Link] adds the facts that it remembers, such as the verb under way or
 // the pause of a failed link. The caller may pass them too. The event has no sequence number, so a
-// message of the peer needs [SameAttempt] or [FreshRequest]. [Machine.FireMirror], [Machine.FireLink]
-// and [Machine.FireTask] accept events with all their data.
+// message of the peer needs [SameAttempt] or [FreshRequest], whichever the guard in [Table.Cell] names:
+// for [EventPeerTold] that is FreshRequest. [Machine.FireMirror], [Machine.FireLink] and [Machine.FireTask]
+// accept events with all their data.
 func (m *Machine) Fire(ctx context.Context, e Event, f Facts) (Verdict, error) {
 	return m.fire(ctx, m.table, e, func(s wholeState) (wholeState, Verdict) { return m.stepByFacts(s, e, f) })
 }
