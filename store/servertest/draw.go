@@ -43,8 +43,8 @@ type drawer struct {
 	admin bool
 	// tried counts how often each verb has met each situation.
 	tried map[situation]int
-	// keysLeft are the keys of the table that have not had their turn yet.
-	keysLeft []link.Key
+	// keysLeft has the indexes of the tableKeys that have not had their turn yet.
+	keysLeft []int
 
 	// model and home belong to the current sequence. home is the cluster with the first mirror topics.
 	model *model
@@ -110,7 +110,7 @@ func (d *drawer) opening() (list []store.Call) {
 	switch n := d.rand.IntN(100); {
 	case n < 5:
 		return nil
-	case n < 20:
+	case n < 15:
 		return []store.Call{d.createDormantLink(d.home)}
 	}
 
@@ -123,9 +123,8 @@ func (d *drawer) opening() (list []store.Call) {
 	}
 
 	here, there := thing{cluster: d.home, link: mainLink}, thing{cluster: source, link: mainLink}
-	features := d.features(here)
 	halves := pick(d, shapes...)
-	first, second := d.half(here, halves[0], features), d.half(there, halves[1], d.features(there))
+	first, second := d.half(here, halves[0], d.features(here, halves[0])), d.half(there, halves[1], d.features(there, halves[1]))
 	switch {
 	case halves[1] == (role{}):
 		list = append(list, first.call())
@@ -135,6 +134,7 @@ func (d *drawer) opening() (list []store.Call) {
 		list = append(list, first.call(), second.call())
 	}
 
+	prefix, _ := first.request.Value(prefixKey)
 	for _, name := range names[:1+d.rand.IntN(len(names))] {
 		list = append(list, createMirror(here, object{"source_topic_name": name}))
 	}
@@ -147,11 +147,12 @@ func (d *drawer) opening() (list []store.Call) {
 		list = append(list, createMirror(there, object{"source_topic_name": "B"}))
 		list = slices.Insert(list, 0, createTopic(d.home, "B", 2))
 	}
-	return append(list, d.prelude(here, there, names[0])...)
+	return append(list, d.prelude(here, there, names[0], prefix)...)
 }
 
 // prelude returns calls that lead to a situation which random calls rarely reach.
-func (d *drawer) prelude(here, there thing, topic string) []store.Call {
+func (d *drawer) prelude(here, there thing, source, prefix string) []store.Call {
+	topic, anyVerb := prefix+source, pick(d, link.Verbs()...)
 	verb := func(at thing, verb link.Verb) store.Call {
 		call := verbCall(at, verb, object{"mirror_topic_names": []string{topic}})
 		if verb == link.TruncateAndRestore {
@@ -165,14 +166,28 @@ func (d *drawer) prelude(here, there thing, topic string) []store.Call {
 	removeOtherHalf := store.Call{Operation: link.OpDeleteLink, Cluster: there.cluster, Link: there.link}
 	reverse := pick(d, link.ReverseAndStart, link.ReverseAndPause)
 
-	return pick(d, nil, nil, nil,
+	second := thing{cluster: here.cluster, link: linkNames[1]}
+	var samePrefix []config
+	if prefix != "" && !d.given(prefixKey) {
+		samePrefix = []config{{prefixKey, prefix}}
+	}
+	createSecond := d.half(second, role{mode: link.ModeDestination}, samePrefix).call()
+	if samePrefix != nil && d.chance(30) {
+		change := store.Call{Operation: link.OpAlterConfig, Cluster: here.cluster, Link: second.link, Config: prefixKey, Body: body(object{"value": prefix})}
+		return []store.Call{createSecond, d.half(second, role{mode: link.ModeDestination}, nil).call(), change}
+	}
+
+	return pick(d, nil, nil,
+		[]store.Call{createSecond, verb(second, anyVerb), createMirror(second, object{"source_topic_name": source})},
+		[]store.Call{createMirror(there, object{"source_topic_name": topic})},
 		[]store.Call{verb(here, link.Failover)},
 		[]store.Call{verb(here, link.Failover), verb(there, link.TruncateAndRestore)},
 		[]store.Call{verb(here, pick(d, link.Failover, link.Promote)), verb(there, link.TruncateAndRestore)},
 		[]store.Call{verb(here, reverse)},
-		[]store.Call{pause(pick(d, here, there)), verb(here, pick(d, link.Promote, reverse))},
+		[]store.Call{pause(here), verb(here, link.Promote), verb(here, anyVerb)},
+		[]store.Call{pause(pick(d, here, there)), verb(here, reverse), verb(here, anyVerb)},
 		[]store.Call{removeOtherHalf, verb(here, link.Promote)},
-		[]store.Call{{Operation: trace.OpDeleteTopic, Cluster: there.cluster, Topic: topic}},
+		[]store.Call{{Operation: trace.OpDeleteTopic, Cluster: there.cluster, Topic: source}},
 	)
 }
 

@@ -112,11 +112,13 @@ func (d *drawer) tasksOf(at thing) []task {
 	return tasks
 }
 
-// features draws the prefix and the tasks of a new half.
-func (d *drawer) features(at thing) (configs []config) {
-	if d.chance(20) || d.admin && d.chance(25) {
+// features draws a prefix and tasks that a new half may have together.
+func (d *drawer) features(at thing, r role) (configs []config) {
+	oneWay := r.mode == link.ModeDestination
+	prefixed := d.chance(15) || oneWay && d.chance(35)
+	if prefixed {
 		configs = append(configs, config{prefixKey, pick(d, prefixes[0], prefixes[0], prefixes[1])})
-		if d.chance(60) {
+		if oneWay && d.chance(60) {
 			configs = append(configs, config{"consumer.group.prefix.enable", "true"})
 		}
 	}
@@ -126,7 +128,7 @@ func (d *drawer) features(at thing) (configs []config) {
 		if d.admin && t.enable != autoCreate.enable {
 			percent = 60
 		}
-		if d.chance(percent) && !d.given(t.enable) {
+		if d.chance(percent) && !d.given(t.enable) && (!prefixed || t.enable != aclSync.enable) {
 			configs = append(configs, config{t.enable, "true"}, config{t.filtersKey, pick(d, t.filters...)})
 		}
 	}
@@ -188,38 +190,59 @@ var tableKeys = slices.DeleteFunc(link.Keys(), func(k link.Key) bool {
 	return len(k.Values) == 0 && (k.Type == link.TypeString || k.Type == link.TypeList || k.Type == link.TypeClass)
 })
 
-// tableConfig draws a value for the next key of the table: one of its type and within its bounds, or one that is not.
-func (d *drawer) tableConfig(valid bool) config {
-	if len(d.keysLeft) == 0 {
-		d.keysLeft = slices.Clone(tableKeys)
-		d.rand.Shuffle(len(d.keysLeft), func(i, j int) { d.keysLeft[i], d.keysLeft[j] = d.keysLeft[j], d.keysLeft[i] })
-	}
-	k := d.keysLeft[0]
-	d.keysLeft = d.keysLeft[1:]
-
+// valuesOf returns values of a key's type and within its bounds, and others that are not.
+func valuesOf(k *link.Key) (right, wrong []string) {
 	number := func(n float64) string { return strconv.FormatFloat(n, 'f', -1, 64) }
-	right, wrong := []string{k.Default}, []string{"", "soon"}
+	right, wrong = []string{k.Default}, []string{"", "soon"}
 	switch {
 	case k.Sensitive:
-		return config{k.Name, drawnSecret}
+		return []string{drawnSecret}, []string{drawnSecret + ";"}
 	case len(k.Values) > 0:
-		right = k.Values
+		right = slices.Clone(k.Values[:min(len(k.Values), 3)])
 	case k.Type == link.TypeBoolean:
-		right = []string{"true", "false", "True"}
+		right = []string{"True", "false"}
 	case !k.HasDefault:
 		right = []string{number(max(k.Bounds.Min, 1))}
 	}
+
 	if k.Bounds.HasMin && !k.Bounds.Inferred {
-		right, wrong = append(slices.Clip(right), number(k.Bounds.Min)), append(wrong, number(k.Bounds.Min-1))
+		right, wrong = append(right, number(k.Bounds.Min)), append(wrong, number(k.Bounds.Min-1))
 	}
 	if k.Bounds.HasMax && !k.Bounds.Inferred {
-		right, wrong = append(slices.Clip(right), number(k.Bounds.Max)), append(wrong, number(k.Bounds.Max+1))
+		right, wrong = append(right, number(k.Bounds.Max)), append(wrong, number(k.Bounds.Max+1))
 	}
+	return right, wrong
+}
 
+func (d *drawer) tableConfig(valid bool) config {
+	k := &tableKeys[d.rand.IntN(len(tableKeys))]
+	right, wrong := valuesOf(k)
 	if valid {
 		return config{k.Name, pick(d, right...)}
 	}
 	return config{k.Name, pick(d, wrong...)}
+}
+
+// keyOpening tries all values of the next keys of the table, and removes them. So each key has its turn in a run.
+func (d *drawer) keyOpening() []store.Call {
+	list := []store.Call{d.dormantHalf(d.home, logins[0])}
+	for range 2 {
+		if len(d.keysLeft) == 0 {
+			d.keysLeft = d.rand.Perm(len(tableKeys))
+		}
+		k := &tableKeys[d.keysLeft[0]]
+		d.keysLeft = d.keysLeft[1:]
+
+		call := store.Call{Operation: link.OpAlterConfig, Cluster: d.home, Link: dormantLink, Config: k.Name}
+		right, wrong := valuesOf(k)
+		for _, value := range append(right, wrong...) {
+			call.Body = body(object{"value": value})
+			list = append(list, call)
+		}
+		call.Operation, call.Body = link.OpResetConfig, nil
+		list = append(list, call)
+	}
+	return list
 }
 
 // removable draws a key to remove, mostly one that is set.

@@ -89,7 +89,7 @@ func (d *drawer) createLink(thing) store.Call {
 	if d.chance(15) {
 		r = role{mode: link.ModeSource}
 	}
-	features := d.features(at)
+	features := d.features(at, r)
 	if d.chance(30) {
 		features = append(features, d.setting(at)...)
 	}
@@ -119,11 +119,15 @@ func (d *drawer) createLink(thing) store.Call {
 }
 
 func (d *drawer) createDormantLink(cluster string) store.Call {
-	configs := append([]config{{pausedKey, "true"}}, pick(d, logins...)...)
+	configs := slices.Clone(pick(d, logins...))
 	for range d.rand.IntN(3) {
 		configs = append(configs, d.tableConfig(true))
 	}
+	return d.dormantHalf(cluster, configs)
+}
 
+func (d *drawer) dormantHalf(cluster string, configs []config) store.Call {
+	configs = append([]config{{pausedKey, "true"}}, configs...)
 	call := d.half(thing{cluster: cluster, link: dormantLink}, role{mode: link.ModeDestination}, configs).call()
 	call.Query[link.ParamValidateLink] = []string{"false"}
 	return call

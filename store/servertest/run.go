@@ -48,7 +48,7 @@ const (
 // each call that may have changed something, the state of both once they have settled. The
 // first difference ends the test with a [*Difference], which has only the calls that are
 // needed to reproduce it. The flags of rapid set the number of checks and the seed; the
-// default of 100 checks makes about 8 000 calls that may change something.
+// default of 100 checks makes about 9 000 calls that may change something.
 func Run(tb rapid.TB, theirs System, opts *Options) {
 	tb.Helper()
 	o := opts.withDefaults()
@@ -61,13 +61,14 @@ func Run(tb rapid.TB, theirs System, opts *Options) {
 		if d == nil {
 			d = newDrawer(drawSeed(t), &o, admin)
 		}
-		for i := 0; i < sequences && found == nil; i++ {
-			found = play(t.Context(), theirs, &o, d.sequence(d.opening, length))
-		}
 
 		checks++
-		if checks == crowdedCheck && found == nil {
-			found = play(t.Context(), theirs, &o, d.sequence(d.crowdedOpening, 0))
+		scripts := append(slices.Repeat([]script{d.sequence(d.opening, length)}, sequences), d.sequence(d.keyOpening, 0))
+		if checks == crowdedCheck {
+			scripts = append(scripts, d.sequence(d.crowdedOpening, 0))
+		}
+		for i := 0; i < len(scripts) && found == nil; i++ {
+			found = play(t.Context(), theirs, &o, scripts[i])
 		}
 	})
 	if found != nil {

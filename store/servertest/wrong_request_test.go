@@ -175,6 +175,12 @@ var requestFaults = map[string]faultReason{
 			keep("errors", 0)(task.(object))
 		}
 	}, link.OpGetLink), `errors of task`},
+	"two links share a prefix": {status("prefix already exists", 204), "prefix already exists"},
+	"one secret is shown": {answer(func(o object) {
+		if o["name"] == "ssl.key.password" && o["is_default"] == false {
+			o["value"] = "***"
+		}
+	}, link.OpGetConfig), "ssl.key.password"},
 	"a dry run restores":               {without(link.ParamValidateOnly, link.Operation(link.TruncateAndRestore)), "validate_only=true"},
 	"a dry run reverses and pauses":    {without(link.ParamValidateOnly, link.Operation(link.ReverseAndPause)), "validate_only=true"},
 	"a stopped topic can't be deleted": {keepsMirror, ""},
