@@ -124,6 +124,9 @@ func (d *drawer) opening() (list []store.Call) {
 
 	here, there := thing{cluster: d.home, link: mainLink}, thing{cluster: source, link: mainLink}
 	halves := pick(d, shapes...)
+	if d.admin && d.chance(25) { // only such a link can give groups its prefix
+		halves = [2]role{{mode: link.ModeDestination}}
+	}
 	first, second := d.half(here, halves[0], d.features(here, halves[0])), d.half(there, halves[1], d.features(there, halves[1]))
 	switch {
 	case halves[1] == (role{}):
