@@ -127,6 +127,30 @@ func TestOffsetSync(t *testing.T) {
 	task(t, w, link.TaskConsumerOffsetSync, link.TaskActive, "")
 }
 
+// The rounds must not raise an offset again that each attempt of the last sync lowers.
+func TestWaitingPromotionSettlesWithoutClamping(t *testing.T) {
+	w := oneWay(t, "consumer.offset.sync.enable", "true", "consumer.offset.group.filters", allGroups, "consumer.offset.sync.clamp.offsets", "false")
+	w.CreateTopic("east", "orders", 1)
+	w.Produce("east", "orders", 10)
+	w.CommitOffsets("east", "ahead", "orders", 99)
+	w.CommitOffsets("east", "busy", "orders", 1)
+	w.Mirror("west", "dr", "orders")
+	want := func(offset int64) {
+		t.Helper()
+		if got := w.Offsets("west", "ahead", "orders"); !slices.Equal(got, []int64{offset}) {
+			t.Errorf("west has %v, want %d", got, offset)
+		}
+	}
+	w.Settle()
+	want(99)
+
+	w.SetGroupActive("west", "busy", true)
+	w.Alter("west", "dr", "orders", link.Promote)
+	w.Settle()
+	w.Eventually("west", "orders", link.MirrorPendingStopped)
+	want(10)
+}
+
 // On a bidirectional link groups can be chosen for one side's mirrors.
 func TestOffsetSyncOfOneSide(t *testing.T) {
 	w := clustertest.NewT(t, "east", "west")

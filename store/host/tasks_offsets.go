@@ -177,7 +177,7 @@ func (s *topicSync) readEnds(ctx context.Context, items []*item) {
 func (s *topicSync) compareOffsets(items []*item, source, local committed) map[string][]offsetChange {
 	changes := map[string][]offsetChange{}
 	for _, it := range items {
-		commits, inUse := s.rules.Offsets(source.byTopic[it.SourceTopic], local.byTopic[it.Topic], it.ends, it.isLast(), local.isActive)
+		commits, inUse := s.rules.Offsets(source.byTopic[it.SourceTopic], local.byTopic[it.Topic], it.ends, it.mirror.State.Status, local.isActive)
 		if inUse != "" {
 			it.fail(groupInUse(inUse))
 		}

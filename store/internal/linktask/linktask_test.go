@@ -4,6 +4,8 @@ import (
 	"maps"
 	"slices"
 	"testing"
+
+	"github.com/clusterlink-go/clusterlink/link"
 )
 
 type configs map[string]string
@@ -18,7 +20,7 @@ func TestOffsets(t *testing.T) {
 		name                string
 		configs             configs
 		source, local, want []Commit
-		last                bool
+		status              link.MirrorStatus
 		inUse               string
 	}{
 		{name: "not selected", source: []Commit{{"h", 0, 3, ""}}},
@@ -27,7 +29,7 @@ func TestOffsets(t *testing.T) {
 		{name: "metadata", source: []Commit{{"g", 0, 3, "m"}}, local: []Commit{{"g", 0, 3, ""}}, want: []Commit{{"g", 0, 3, "m"}}},
 		{name: "lowered", source: []Commit{{"g", 0, 9, ""}, {"g", 1, 9, ""}, {"g", 2, 9, ""}}, want: []Commit{{"g", 0, 5, ""}, {"g", 1, 7, ""}}},
 		{name: "not lowered", configs: unclamped, source: []Commit{{"g", 0, 9, ""}}, want: []Commit{{"g", 0, 9, ""}}},
-		{name: "last sync", configs: unclamped, last: true, source: []Commit{{"g", 0, 9, ""}}, want: []Commit{{"g", 0, 5, ""}}},
+		{name: "stopping", configs: unclamped, status: link.MirrorPendingStopped, source: []Commit{{"g", 0, 9, ""}}, want: []Commit{{"g", 0, 5, ""}}},
 		{name: "prefix", configs: configs{"consumer.group.prefix.enable": "True"}, source: []Commit{{"g", 0, 3, ""}}, want: []Commit{{"p.g", 0, 3, ""}}},
 		{name: "active", source: []Commit{{"g-busy2", 0, 3, ""}, {"g-busy1", 0, 3, ""}, {"g", 0, 3, ""}}, want: []Commit{{"g", 0, 3, ""}}, inUse: "g-busy1"},
 	} {
@@ -35,7 +37,7 @@ func TestOffsets(t *testing.T) {
 			all := configs{"consumer.offset.group.filters": filters}
 			maps.Copy(all, c.configs)
 			active := func(group string) bool { return group == "g-busy1" || group == "g-busy2" }
-			got, inUse := New(all, "p.").Offsets(c.source, c.local, []int64{5, 7}, c.last, active)
+			got, inUse := New(all, "p.").Offsets(c.source, c.local, []int64{5, 7}, c.status, active)
 			if !slices.Equal(got, c.want) || inUse != c.inUse {
 				t.Errorf("got %v and %q, want %v and %q", got, inUse, c.want, c.inUse)
 			}
