@@ -3,6 +3,7 @@ package host
 import (
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -109,6 +110,8 @@ func (r *rounds) round(ctx context.Context, gains int) (pause, error) {
 	case isStalled && stalled.reason != "": // a matter for users, and no failure of the host
 		r.failures = 0
 		return r.period(), r.show(ctx, stalled.reason, stalled.text(), gains)
+	case isExpected(err) && time.Since(r.failingSince) >= r.opts.Timeout: // it no longer counts as waiting
+		return 0, fmt.Errorf("host: no round has succeeded for %v: %s", r.opts.Timeout, err.Error())
 	}
 	return 0, err
 }
