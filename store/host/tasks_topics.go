@@ -244,11 +244,12 @@ func (s *topicSync) size() (topics, gains int) {
 	return len(s.topics), s.gains
 }
 
-// isOpen reports whether a sync may write for an item, as far as this process knows.
+// isOpen reports whether a sync may write for an item, as far as this process knows. While its source counts as
+// missing, what was read may be of a new topic with that name.
 func (s *topicSync) isOpen(it *item) bool {
 	s.syncs.mu.Lock()
 	defer s.syncs.mu.Unlock()
-	return s.topics[it.Topic] == it.duty && (it.isLast() || !it.closed.Load())
+	return s.topics[it.Topic] == it.duty && (it.isLast() || !it.closed.Load() && !it.mirror.SourceMissing)
 }
 
 // duties returns the duties of all topics, sorted by topic. The slice must not be modified.
