@@ -32,7 +32,7 @@ func (c *configs) has(name string) bool {
 func (c *configs) maybe(what string) bool { return rapid.Bool().Draw(c.t, what) }
 
 // rarely draws true in one of four cases.
-func (c *configs) rarely(what string) bool { return c.maybe(what) && c.maybe(what) }
+func (c *configs) rarely(what string) bool { return c.maybe(what) && c.maybe(what+", again") }
 
 // ConfigFor draws the configs of one half of a link in random order: a half that
 // connects has bootstrap servers and credentials, a half
