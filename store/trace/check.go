@@ -44,6 +44,7 @@ func Check(r io.Reader) error {
 
 const (
 	pausedKey  = "cluster.link.paused"
+	prefixKey  = "cluster.link.prefix"
 	autoCreate = "auto.create.mirror.topics.enable"
 )
 
@@ -122,7 +123,7 @@ func (c *checker) createLink(at place, body []byte, dry bool) {
 	}
 	l.seen, l.not = false, fsm.LinkIsPaused
 	req := link.DecodeCreateRequest(body)
-	l.prefix, _ = req.Value("cluster.link.prefix")
+	l.prefix, _ = req.Value(prefixKey)
 	l.born, l.manual = true, !isTrue(req.Value(autoCreate))
 	if isTrue(req.Value(pausedKey)) {
 		l.not = 0
@@ -149,7 +150,7 @@ func (c *checker) deleteLink(at place, force, dry bool) {
 	c.answered(l, fsm.EventDeleteLink, true, dry)
 }
 
-// configs follows changes of configs that pause or resume a link.
+// configs follows changes of the configs that pause a link, or that create and name its mirror topics.
 func (c *checker) configs(at place, call *store.Call) {
 	var changes []link.ConfigChange
 	switch call.Operation {
@@ -171,6 +172,10 @@ func (c *checker) configs(at place, call *store.Call) {
 		switch {
 		case ch.Name == autoCreate:
 			l.manual = !on
+		case ch.Name == prefixKey && ch.Operation == link.OperationDelete:
+			l.prefix = ""
+		case ch.Name == prefixKey:
+			l.prefix = strings.TrimSpace(ch.Value.Reveal())
 		case ch.Name == pausedKey && on:
 			event, l.not = fsm.EventPauseLink, 0
 		case ch.Name == pausedKey:

@@ -20,6 +20,7 @@ const (
 	deleted  = `{"method":"DELETE","path":"/clusters/east/links/L","status":200}`
 	silenced = `{"method":"PUT","path":"/clusters/east/links/L/configs/cluster.link.paused","body":{"value":"true"},"status":204}`
 	resumed  = `{"method":"DELETE","path":"/clusters/east/links/L/configs/cluster.link.paused","status":204}`
+	prefixed = `{"method":"PUT","path":"/clusters/east/links/L/configs/cluster.link.prefix","body":{"value":"p."},"status":204}`
 	missing  = `{"method":"GET","path":"/clusters/east/links/L","status":404,"answer":{}}`
 	west     = `{"method":"GET","path":"/clusters/west/links","status":200,"answer":{"data":[]}}`
 )
@@ -48,6 +49,8 @@ func TestCheck(t *testing.T) {
 		"paused":                          {[]string{linked, mirrored, silenced, shown("LINK_PAUSED"), resumed, shown("SOURCE_UNAVAILABLE")}, ""},
 		"STOPPED hidden by its link":      {[]string{linked, shown("STOPPED"), west, silenced, shown("LINK_PAUSED")}, "line 5"},
 		"gone":                            {[]string{shown("ACTIVE"), missing}, "the answer shows nothing, but before it was ACTIVE"},
+		"again under a new prefix":        {[]string{linked, mirrored, asked(link.Failover, 0), prefixed, mirrored}, ""},
+		"again under the same name":       {[]string{linked, mirrored, asked(link.Failover, 0), mirrored}, "line 4"},
 		"linked twice":                    {[]string{linked, linked}, "L7"},
 		"deleted in use":                  {[]string{linked, mirrored, shown("ACTIVE"), deleted}, "L22"},
 		"deleted":                         {[]string{linked, mirrored, asked(link.Failover, 0), deleted, linked}, ""},

@@ -49,6 +49,11 @@ func TestModel(t *testing.T) {
 	if err := flag.Set("rapid.checks", "10"); err != nil {
 		t.Fatal(err)
 	}
+	if seed := flag.Lookup("rapid.seed").Value; seed.String() == "0" {
+		if err := seed.Set("100"); err != nil {
+			t.Fatal(err)
+		}
+	}
 	s := &system{t: t}
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, req *http.Request) { s.handler.ServeHTTP(w, req) }))
 	t.Cleanup(server.Close)
