@@ -46,6 +46,7 @@ func freeURL(t testing.TB) url.URL {
 func startServer(t testing.TB) string {
 	t.Helper()
 	cfg := serverConfig(t)
+	cfg.BcryptCost = 4 // with the default, each login takes seconds under the race detector
 	runServer(t, cfg)
 	return cfg.ListenClientUrls[0].String()
 }
