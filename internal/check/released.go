@@ -142,8 +142,12 @@ func (g *gate) testReleasedPackage(ctx context.Context, root, pkg string, differ
 	}
 	// Each has a process of its own, since one that panics would hide the others.
 	for _, test := range listed {
-		if _, err := g.stdout(ctx, command{abs: dir, args: []string{program, "-test." + timeout, "-test.run=" + testPattern(test)}}); err == nil {
+		output, err := g.do(ctx, command{abs: dir, args: []string{program, "-test." + timeout, "-test.run=" + testPattern(test)}})
+		switch {
+		case err == nil:
 			errs = append(errs, fmt.Errorf("%s is listed, but it passes or does not exist", test))
+		case !strings.Contains(output, "--- FAIL: "):
+			errs = append(errs, fmt.Errorf("%s is listed, but it hangs or crashes:\n%s", test, output))
 		}
 	}
 	return errors.Join(append(errs, ctx.Err())...)

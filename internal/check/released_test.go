@@ -84,4 +84,7 @@ func TestAnswer(t *testing.T) {
 
 	write(t, g, map[string]string{"store/store.go": "package store\n\nconst Answer = \"old\"\n"})
 	wantResult(t, g.runReleased(t.Context(), released), failed, "TestAnswer is listed, but it passes")
+
+	write(t, g, map[string]string{"store/store.go": "package store\n\nconst Answer = \"new\"\n\nfunc init() { panic(Answer) }\n"})
+	wantResult(t, g.runReleased(t.Context(), released), failed, "TestAnswer is listed, but it hangs or crashes")
 }
