@@ -63,12 +63,27 @@ func (c *Cluster) dial(ctx context.Context, r *linkRecord) (*peerOfLink, error) 
 	if l.Configs, err = c.openConfigs(ctx, r); err != nil { // the host needs the secrets, too
 		return nil, err
 	}
+	return c.dialOpened(ctx, l)
+}
+
+func init() {
+	hostcall.Dial = func(ctx context.Context, cluster, l any) (any, func(), error) {
+		peer, err := cluster.(*Cluster).dialOpened(ctx, *l.(*Link))
+		if err != nil {
+			return nil, nil, err
+		}
+		return peer, peer.release, nil
+	}
+}
+
+// dialOpened is dial for a link whose secrets are not sealed.
+func (c *Cluster) dialOpened(ctx context.Context, l Link) (_ *peerOfLink, err error) {
 	if c.opts.Dialer == nil {
 		return nil, refuse(ErrPeerUnreachable, "Unable to validate cluster link due to error: this server has no Dialer (store.Options), so it can't connect to other clusters.")
 	}
 
 	connection, release := context.WithCancel(ctx)
-	p := &peerOfLink{c: c, name: r.Name, configs: slices.Clone(l.Configs), stored: r.Revision != 0, release: release}
+	p := &peerOfLink{c: c, name: l.Name, configs: slices.Clone(l.Configs), stored: l.Revision != 0, release: release}
 	timeout := callAfter(c.opts.PeerTimeout, release)
 	p.Peer, err = c.opts.Dialer.Dial(connection, l)
 	switch inTime := timeout.Stop(); {

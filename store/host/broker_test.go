@@ -31,6 +31,8 @@ type broker struct {
 	calls   atomic.Int64 // of the functions of Tasks
 	dials   atomic.Int64
 	hook    atomic.Pointer[func(ctx context.Context, call string) error]
+	// peer replaces the other cluster for Dial.
+	peer atomic.Pointer[store.Peer]
 	// hidesActive leaves it to the commit to find an active group, as if its consumers had just started.
 	hidesActive atomic.Bool
 
@@ -170,6 +172,9 @@ func (b *broker) Dial(ctx context.Context, l store.Link) (store.Peer, error) {
 	}
 	if !connected {
 		return nil, store.ErrPeerUnreachable
+	}
+	if peer := b.peer.Load(); peer != nil {
+		return *peer, nil
 	}
 	return b.other.cluster, nil
 }

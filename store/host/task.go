@@ -38,6 +38,9 @@ type description struct {
 	lane fsm.DutyKind
 	// endless is set if an attempt may last until its context is done.
 	endless bool
+	// limitsCalls is set if an attempt has no timeout, because each of its calls has one. Unlike an endless one,
+	// it has not succeeded before it returns.
+	limitsCalls bool
 	// fallback is set if the action asks for news that usually arrives by itself.
 	fallback bool
 	// linkActive is set if the link was ACTIVE when the action became due.
@@ -96,6 +99,8 @@ type attempt struct {
 
 	// callDeadline is set during a call of the server that has a timeout of its own.
 	callDeadline atomic.Pointer[time.Time]
+	// callFailure is the error of the last such call that has failed.
+	callFailure atomic.Pointer[error]
 
 	hasWaker  atomic.Bool
 	works     atomic.Bool // an endless attempt has shown that it succeeds, so earlier failures are over
@@ -194,7 +199,7 @@ func (a *attempt) deadline() time.Time {
 	if call := a.callDeadline.Load(); call != nil && a.canceled.IsZero() {
 		return *call
 	}
-	if !a.canceled.IsZero() || a.task.action.describe().endless {
+	if about := a.task.action.describe(); !a.canceled.IsZero() || about.endless || about.limitsCalls {
 		return a.canceled
 	}
 	// An attempt may call the data plane, wait for its turn to report, and call the store.

@@ -2,15 +2,9 @@ package host
 
 import (
 	"context"
-	"errors"
-	"fmt"
 	"slices"
-	"strings"
-	"sync"
 
-	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
-	"github.com/clusterlink-go/clusterlink/store/internal/hostcall"
 )
 
 // configsByTopic is the result of [ConfigAdmin].TopicConfigs.
@@ -48,7 +42,7 @@ func (s *topicSync) readConfigs(ctx context.Context, remote *store.Link, items [
 	for i, it := range items {
 		topics[i] = it.Topic
 		if remote != nil {
-			topics[i] = it.SourceTopic
+			topics[i], it.unconfirmed = it.SourceTopic, true
 		}
 	}
 	return limited(ctx, s.host, func(ctx context.Context) (configsByTopic, error) {
@@ -81,7 +75,7 @@ func (s *topicSync) rereadConfigs(ctx context.Context, items []*item, partial co
 
 func (s *topicSync) writeConfigs(ctx context.Context, items []*item, source configsByTopic) {
 	differing, changes := s.compareConfigs(ctx, items, source)
-	written, err := s.write(ctx, s.withSameSource(ctx, differing, changes), func(ctx context.Context, due []*item) error {
+	written, err := s.write(ctx, s.confirmSources(ctx, differing), func(ctx context.Context, due []*item) error {
 		dueChanges := make(map[string]map[string]*string, len(due))
 		for _, it := range due {
 			dueChanges[it.Topic] = changes[it.Topic]
@@ -92,49 +86,6 @@ func (s *topicSync) writeConfigs(ctx context.Context, items []*item, source conf
 		differing, _ = s.compareConfigs(ctx, written, source)
 		failAll(differing, err)
 	}
-}
-
-// withSameSource returns the items whose changes can't delete records, or come from the topic that they mirror. It
-// fails the others: the retention of a new topic with the source's name must not delete the only copy of the old one.
-func (s *topicSync) withSameSource(ctx context.Context, items []*item, changes map[string]map[string]*string) (same []*item) {
-	ctx, cancel := context.WithTimeout(hostcall.With(ctx, hostcall.SameSource), s.opts.storeTimeout())
-	defer cancel()
-
-	errs := make([]error, len(items))
-	places := make(chan struct{}, s.opts.Concurrency)
-	var checks sync.WaitGroup
-	for i, it := range items {
-		if it.mirror.SourceID == "" || !mayDeleteRecords(changes[it.Topic]) {
-			continue
-		}
-		places <- struct{}{}
-		checks.Go(func() {
-			defer func() { <-places }()
-			errs[i] = attemptOf(ctx).catchPanic(ctx, func() error { return checkDue(ctx, s.cluster, &it.Duty) })
-		})
-	}
-	checks.Wait()
-
-	for i, it := range items {
-		switch {
-		case errs[i] == nil:
-			same = append(same, it)
-		case errors.Is(errs[i], hostcall.ErrOtherSource):
-			it.fail(Stalled(link.TaskUnknownTopicOrPartition, fmt.Errorf("the source of topic %q was deleted or replaced", it.Topic)))
-		default:
-			it.fail(errs[i])
-		}
-	}
-	return same
-}
-
-func mayDeleteRecords(changes map[string]*string) bool {
-	for name := range changes {
-		if name == "cleanup.policy" || strings.Contains(name, "retention.") || strings.Contains(name, "compaction.") {
-			return true
-		}
-	}
-	return false
 }
 
 // compareConfigs reads the configs of mirror topics, and returns those that differ, with their changes by topic.

@@ -91,6 +91,9 @@ func (a *autoCreate) createSome(ctx context.Context, names []string) (failure er
 	if err != nil {
 		return err
 	}
+	if err := a.confirmCluster(ctx); err != nil {
+		return err
+	}
 
 	errs := make([]error, len(names))
 	var running sync.WaitGroup

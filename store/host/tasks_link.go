@@ -94,6 +94,13 @@ func (r *rounds) syncACLs(ctx context.Context) error {
 	}
 
 	create, remove := r.rules.ACLs(source, local)
+	if len(create) == 0 && len(remove) == 0 {
+		return nil
+	}
+	if err := r.confirmCluster(ctx); err != nil {
+		return err
+	}
+
 	for some := range slices.Chunk(create, maxTopics) {
 		if err := r.alterACLs(ctx, some, nil); err != nil {
 			return err
@@ -114,6 +121,5 @@ func (r *rounds) alterACLs(ctx context.Context, create, remove []validate.ACL) e
 	if _, _, err := r.readTask(ctx, r.link, r.name); err != nil {
 		return err
 	}
-	defer watchCall(ctx)()
-	return r.opts.Tasks.ACLs.AlterACLs(ctx, create, remove)
+	return watchCall(ctx, func() error { return r.opts.Tasks.ACLs.AlterACLs(ctx, create, remove) })
 }

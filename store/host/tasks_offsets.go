@@ -46,6 +46,9 @@ func (s *topicSync) copyOffsets(ctx context.Context, items []*item) {
 		return
 	}
 
+	for _, it := range items {
+		it.unconfirmed = true
+	}
 	source, err := s.readOffsets(ctx, s.link, len(items), func(group string) bool {
 		_, selected := s.rules.Group(group)
 		return selected || len(reversals) > 0
@@ -115,7 +118,7 @@ func (s *topicSync) commitOffsets(ctx context.Context, items []*item, source com
 	failed := map[offsetChange]error{}
 	for batch := range slices.Chunk(consumed, maxTopics) {
 		s.readEnds(ctx, batch)
-		changes := s.compareOffsets(batch, source, local)
+		changes := s.compareOffsets(ctx, batch, source, local)
 		for groups := range slices.Chunk(slices.Sorted(maps.Keys(changes)), maxGroups) {
 			var some []offsetChange
 			for _, group := range groups {
@@ -173,15 +176,23 @@ func (s *topicSync) readEnds(ctx context.Context, items []*item) {
 	failUnlessExplained(items, err)
 }
 
-// compareOffsets returns the offsets to commit, by group.
-func (s *topicSync) compareOffsets(items []*item, source, local committed) map[string][]offsetChange {
-	changes := map[string][]offsetChange{}
+// compareOffsets returns the offsets to commit, by group. It omits the topics whose sources can't be confirmed.
+func (s *topicSync) compareOffsets(ctx context.Context, items []*item, source, local committed) map[string][]offsetChange {
+	var differing []*item
+	byItem := map[*item][]linktask.Commit{}
 	for _, it := range items {
 		commits, inUse := s.rules.Offsets(source.byTopic[it.SourceTopic], local.byTopic[it.Topic], it.ends, it.mirror.State.Status, local.isActive)
 		if inUse != "" {
 			it.fail(groupInUse(inUse))
 		}
-		for _, c := range commits {
+		if len(commits) > 0 {
+			differing, byItem[it] = append(differing, it), commits
+		}
+	}
+
+	changes := map[string][]offsetChange{}
+	for _, it := range s.confirmSources(ctx, differing) {
+		for _, c := range byItem[it] {
 			changes[c.Group] = append(changes[c.Group], offsetChange{it, c})
 		}
 	}

@@ -1,11 +1,13 @@
 package host
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
@@ -44,7 +46,7 @@ type rounds struct {
 func (r *rounds) task() *task { return &task{action: r, delay: minPeriod} }
 
 func (r *rounds) describe() description {
-	return description{what: string(r.name), link: r.link.Name, endless: true} // each call has its own timeout
+	return description{what: string(r.name), link: r.link.Name, limitsCalls: true}
 }
 
 func (r *rounds) do(ctx context.Context, a *attempt) (pause, error) {
@@ -90,15 +92,15 @@ func (r *rounds) round(ctx context.Context, gains int) (pause, error) {
 	if unreadable := r.rules.Err(r.name); unreadable != nil {
 		err = Stalled(link.TaskMisconfigurationError, unreadable)
 	} else {
-		err = r.work(ctx)
+		err = r.workWatched(ctx)
 	}
 
 	stalled, isStalled := errors.AsType[*stalledError](err)
 	switch {
 	case err == nil:
 		r.failures = 0
-		if stored.Error == "" {
-			r.shown, r.gains = "", gains
+		if stored.Error == "" && r.shown == "" {
+			r.gains = gains
 			return r.period(), nil
 		}
 		return r.period(), r.clear(ctx, gains)
@@ -114,6 +116,25 @@ func (r *rounds) round(ctx context.Context, gains int) (pause, error) {
 		return 0, fmt.Errorf("host: no round has succeeded for %v: %s", r.opts.Timeout, err.Error())
 	}
 	return 0, err
+}
+
+// workWatched does the work of a round. If that lasts longer than [Options].Timeout and a call has failed or hangs,
+// it shows this meanwhile: the round may have many more calls to wait for.
+func (r *rounds) workWatched(ctx context.Context) error {
+	watching, stop := context.WithCancel(ctx)
+	var watcher sync.WaitGroup
+	defer watcher.Wait()
+	defer stop()
+
+	watcher.Go(func() {
+		a := attemptOf(ctx)
+		for sleep(watching, r.opts.Timeout+hangsAfter) == nil {
+			if err := a.failureOfCalls(); err != nil {
+				a.react(ctx, err)
+			}
+		}
+	})
+	return r.work(ctx)
 }
 
 // explain implements explainer: it shows that the task fails, with a text that contains nothing of the error.
@@ -236,6 +257,14 @@ func lacksOtherHalf(l *store.Link) bool {
 // worse returns the error that a task shows if it has both: a failure before a reason for users, and a group in use
 // last, because the task stays ACTIVE with that. Of two equal ones it returns the first.
 func worse(a, b error) error {
+	if b != nil && compareErrors(b, a) > 0 {
+		return b
+	}
+	return a
+}
+
+// compareErrors orders errors as worse does, the worst last.
+func compareErrors(a, b error) int {
 	rank := func(err error) int {
 		stalled, isStalled := errors.AsType[*stalledError](err)
 		switch {
@@ -250,18 +279,19 @@ func worse(a, b error) error {
 		}
 		return 4
 	}
-	if b != nil && rank(b) > rank(a) {
-		return b
-	}
-	return a
+	return cmp.Compare(rank(a), rank(b))
 }
 
 // limited calls a read of the server with [Options].Timeout.
-func limited[T any](ctx context.Context, h *host, read func(context.Context) (T, error)) (T, error) {
+func limited[T any](ctx context.Context, h *host, read func(context.Context) (T, error)) (result T, err error) {
 	ctx, cancel := context.WithTimeout(ctx, h.opts.Timeout)
 	defer cancel()
-	defer watchCall(ctx)()
-	return read(ctx)
+
+	err = watchCall(ctx, func() (err error) {
+		result, err = read(ctx)
+		return err
+	})
+	return result, err
 }
 
 type attemptKey struct{}
@@ -271,10 +301,27 @@ func withAttempt(ctx context.Context, a *attempt) context.Context {
 }
 func attemptOf(ctx context.Context) *attempt { return ctx.Value(attemptKey{}).(*attempt) }
 
-// watchCall lets the status show a call of the server that outlasts the deadline of ctx.
-func watchCall(ctx context.Context) (returned func()) {
+// watchCall makes a call of the server, and lets the attempt show that it fails or outlasts the deadline of ctx.
+func watchCall(ctx context.Context, call func() error) error {
 	a := attemptOf(ctx)
 	deadline, _ := ctx.Deadline()
 	a.callDeadline.Store(&deadline)
-	return func() { a.callDeadline.Store(nil) }
+	defer a.callDeadline.Store(nil)
+
+	err := call()
+	if err != nil && !hasReason(err) && !errors.Is(context.Cause(ctx), ErrOvertaken) {
+		a.callFailure.Store(new(err))
+	}
+	return err
+}
+
+// failureOfCalls returns an error if a call of watchCall hangs or has failed.
+func (a *attempt) failureOfCalls() error {
+	if deadline := a.callDeadline.Load(); deadline != nil && time.Since(*deadline) >= hangsAfter {
+		return errHangs
+	}
+	if err := a.callFailure.Load(); err != nil {
+		return *err
+	}
+	return nil
 }

@@ -8,6 +8,7 @@ import (
 	"maps"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/link"
@@ -39,6 +40,8 @@ type topicSync struct {
 	prompt *task
 	rounds []*task
 	places chan struct{} // has an element for each topic that waits for its last sync
+	// promptAttempt is nil unless prompt runs.
+	promptAttempt atomic.Pointer[attempt]
 
 	// topics has the duty that copies the records of each topic. sorted has the same, or is nil after a change.
 	topics map[string]*duty
@@ -60,6 +63,8 @@ type item struct {
 	ends []int64 // of the log, once they are known
 	err  error
 	done chan struct{} // nil unless it is a last sync
+	// unconfirmed is set from a read of the other cluster until the source is confirmed.
+	unconfirmed bool
 }
 
 func (it *item) isLast() bool   { return it.done != nil }
@@ -300,20 +305,36 @@ func (s *topicSync) syncLast(ctx context.Context, a *attempt, d *duty, ends []in
 	s.waiting = append(s.waiting, it)
 	s.syncs.mu.Unlock()
 	s.tasks.wake(s.prompt)
+	return s.awaitLast(ctx, a, it)
+}
 
-	select {
-	case <-it.done:
-		return it.err
-	case <-ctx.Done():
-		return ctx.Err()
+// awaitLast returns the result of a last sync. Like [rounds.workWatched], it shows meanwhile that calls fail or hang.
+func (s *topicSync) awaitLast(ctx context.Context, a *attempt, it *item) error {
+	for {
+		select {
+		case <-it.done:
+			return it.err
+		case <-ctx.Done():
+			return ctx.Err()
+		case <-time.After(s.opts.Timeout + hangsAfter):
+		}
+
+		if prompt := s.promptAttempt.Load(); prompt != nil {
+			if err := prompt.failureOfCalls(); err != nil {
+				a.react(ctx, Stalled(link.TaskInternalError, err))
+			}
+		}
 	}
 }
 
 func (s *topicSync) describe() description {
-	return description{what: string(link.TaskTopicConfigsSync), link: s.link.Name, endless: true}
+	return description{what: string(link.TaskTopicConfigsSync), link: s.link.Name, limitsCalls: true}
 }
 
 func (s *topicSync) do(ctx context.Context, a *attempt) (pause, error) {
+	s.promptAttempt.Store(a)
+	defer s.promptAttempt.Store(nil)
+
 	ctx = withAttempt(ctx, a)
 	if err := sleep(ctx, gatherTime); err != nil {
 		return 0, err
@@ -358,6 +379,12 @@ func (s *topicSync) syncWaiting(ctx context.Context, items []*item) {
 	}
 	if len(items) > 0 && s.opts.Tasks.Offsets != nil {
 		s.copyOffsets(ctx, items)
+	}
+
+	// That nothing had to be written must not be the answer of another source either.
+	unconfirmed := slices.DeleteFunc(slices.Clone(items), func(it *item) bool { return it.err != nil || !it.unconfirmed })
+	for batch := range slices.Chunk(unconfirmed, maxTopics) {
+		s.confirmSources(ctx, batch)
 	}
 	unfinished = nil
 }

@@ -52,8 +52,7 @@ func (s *topicSync) write(ctx context.Context, items []*item, do func(context.Co
 		err = context.DeadlineExceeded
 	}
 	if err == nil {
-		defer watchCall(ctx)()
-		err = do(ctx, due)
+		err = watchCall(ctx, func() error { return do(ctx, due) })
 	}
 	if err != nil && errors.Is(context.Cause(ctx), ErrOvertaken) {
 		err = ErrOvertaken

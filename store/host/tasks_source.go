@@ -1,0 +1,135 @@
+package host
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"sync"
+
+	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/internal/hostcall"
+)
+
+// Tasks read by address and by name, and both can lead to something else than the link mirrors. So they confirm the
+// source after a read, and before they write what they have read.
+
+var errOtherCluster = Stalled(link.TaskMisconfigurationError, errors.New("another cluster answers at the address of the link"))
+
+// askSourceCluster calls ask with the other cluster of l, if that has the id which l expects. l must be the version
+// of the link that the read has used: its address may have been corrected since.
+func (h *host) askSourceCluster(ctx context.Context, l *store.Link, ask func(context.Context, store.Peer) error) error {
+	ctx, cancel := context.WithTimeout(ctx, h.opts.storeTimeout())
+	defer cancel()
+
+	return watchCall(ctx, func() error {
+		dialed, release, err := hostcall.Dial(ctx, h.cluster, l)
+		if err != nil {
+			return err
+		}
+		defer release()
+
+		peer := dialed.(store.Peer)
+		id, err := peer.ClusterID(ctx)
+		switch {
+		case err != nil:
+			return transportError(err)
+		case l.RemoteClusterID != "" && id != l.RemoteClusterID:
+			return errOtherCluster
+		}
+		return ask(ctx, peer)
+	})
+}
+
+// confirmCluster returns nil if the link still leads to its other cluster. One that was built again with the same
+// id lacks the other half of a bidirectional link.
+func (r *rounds) confirmCluster(ctx context.Context) error {
+	return r.askSourceCluster(ctx, r.link, func(ctx context.Context, peer store.Peer) error {
+		if r.link.Mode != link.ModeBidirectional {
+			return nil
+		}
+
+		half, err := peer.Half(ctx, r.link.Name)
+		switch {
+		case errors.Is(err, store.ErrLinkNotFound), err == nil && half.ID != r.link.ID:
+			return Stalled(link.TaskRemoteLinkNotFound, nil)
+		case err != nil:
+			return transportError(err)
+		}
+		return nil
+	})
+}
+
+// confirmSources returns the items whose sources are still the topics that they mirror, and fails the others.
+func (s *topicSync) confirmSources(ctx context.Context, items []*item) (confirmed []*item) {
+	var open []*item
+	for _, it := range items {
+		if s.isOpen(it) {
+			open = append(open, it)
+		} else {
+			it.fail(ErrOvertaken)
+		}
+	}
+	if len(open) == 0 {
+		return nil
+	}
+
+	var errs []error
+	err := s.askSourceCluster(ctx, s.link, func(ctx context.Context, peer store.Peer) error {
+		errs = s.checkSources(ctx, peer, open)
+		return slices.MaxFunc(errs, compareErrors)
+	})
+	if errs == nil {
+		failAll(open, err)
+		return nil
+	}
+
+	for i, it := range open {
+		it.fail(errs[i])
+		if errs[i] == nil {
+			it.unconfirmed = false
+			confirmed = append(confirmed, it)
+		}
+	}
+	return confirmed
+}
+
+// checkSources returns the result of checkSource for each item.
+func (s *topicSync) checkSources(ctx context.Context, peer store.Peer, items []*item) []error {
+	errs := make([]error, len(items))
+	places := make(chan struct{}, s.opts.Concurrency)
+	var checks sync.WaitGroup
+	for i, it := range items {
+		places <- struct{}{}
+		checks.Go(func() {
+			defer func() { <-places }()
+			errs[i] = attemptOf(ctx).catchPanic(ctx, func() error { return s.checkSource(ctx, peer, &it.mirror) })
+		})
+	}
+	checks.Wait()
+	return errs
+}
+
+// checkSource compares a mirror topic with its source as [Job.CheckSource] does. It leaves it to that to fail the topic.
+func (s *topicSync) checkSource(ctx context.Context, peer store.Peer, m *store.Mirror) (err error) {
+	var mirror store.PeerTopic
+	if m.SourceID == "" { // only the logs can tell
+		if mirror, err = s.cluster.PeerTopic(ctx, m.LinkID, m.Topic); err != nil {
+			return err
+		}
+	}
+	source, err := peer.PeerTopic(ctx, m.LinkID, m.SourceTopic)
+	if err != nil {
+		return transportError(err)
+	}
+
+	if !source.Exists || checkSameLog(m.SourceID, infoOf(&source), infoOf(&mirror)) != nil {
+		return Stalled(link.TaskUnknownTopicOrPartition, fmt.Errorf("the source of topic %q was deleted or replaced", m.Topic))
+	}
+	return nil
+}
+
+func infoOf(t *store.PeerTopic) store.TopicInfo {
+	return store.TopicInfo{Exists: t.Exists, ID: t.ID, Partitions: t.Partitions, EndOffsets: t.EndOffsets}
+}
