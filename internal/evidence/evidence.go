@@ -36,6 +36,9 @@ const (
 	// State means that an earlier command may not have run, may have gone to another cluster, or may have been undone.
 	// Nothing that rests on it is reported.
 	State
+	// Mode means that the modes of a link were not read, so its direction and its other half are only probable. Its errors
+	// are warnings, except for what holds in every mode.
+	Mode
 )
 
 // StateUnless returns None if the state is certain, and otherwise State.
@@ -65,6 +68,9 @@ func Weigh(problems validate.Problems, doubt Doubt) (kept validate.Problems) {
 		case doubt == Cluster && p.Severity == validate.SeverityError:
 			p.Severity = validate.SeverityWarning
 			p.Message += ", if both names mean one cluster when this runs"
+		case doubt == Mode && p.Severity == validate.SeverityError && p.Code != "graph-name-taken":
+			p.Severity = validate.SeverityWarning
+			p.Message += ", if the configs that were not read have the usual modes"
 		case doubt == Half && p.Code == "verb-needs-bidirectional":
 		case (doubt == Half || doubt == Link) && p.Severity != validate.SeverityError:
 			continue

@@ -17,7 +17,8 @@ halves of one link if they have the same name and each has the id of the other's
 From these ids, graph also infers the cluster of each half. To set it yourself, use
 --local-cluster: ID for all definitions, FILE=ID for those of one file, FILE#N=ID for
 definition N of a file, counted from 0. The flag may be repeated; the most specific one
-applies. If a cluster of a link is unknown, fewer rules apply.
+applies. If a cluster of a link is unknown, fewer rules apply. If its modes were not read, graph
+assumes those that fit its ids, and an error that rests on them is a warning.
 
 The graph includes the cluster mirrors planned for Apache Kafka 4.5 (early access): those that
 kafka-cluster-mirrors.sh creates in a script, and the settings of a mirror in a file with a

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"unicode"
 
+	"github.com/clusterlink-go/clusterlink/internal/evidence"
 	"github.com/clusterlink-go/clusterlink/internal/lint"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/validate"
@@ -16,12 +17,15 @@ import (
 type graph struct {
 	list  []*lint.Definition
 	links []validate.GraphLink
+	// modesUnread says for each definition whether its modes are assumed.
+	modesUnread []bool
 	// partial is set if not all cluster mirrors were compared, because there are too many.
 	partial bool
 }
 
 // check finds the problems between links; each definition gets its own.
 func (g *graph) check(o *options, at locals) {
+	g.modesUnread = make([]bool, len(g.list))
 	var defs []validate.Definition
 	var places, mirrors []int // indexes in the list: of defs, and of the cluster mirrors of Apache Kafka
 	for i, d := range g.list {
@@ -32,10 +36,13 @@ func (g *graph) check(o *options, at locals) {
 		case d.Kind == lint.Mirror:
 			mirrors = append(mirrors, i)
 		default:
+			def := o.ForValidate(d, at.of(d))
+			g.modesUnread[i] = hasUnreadModes(def)
 			places = append(places, i)
-			defs = append(defs, withProbableMode(o.ForValidate(d, at.of(d))))
+			defs = append(defs, *def)
 		}
 	}
+	assumeModes(defs)
 	g.links = validate.GraphOf(defs)
 	for i := range g.links {
 		l := &g.links[i]
@@ -48,7 +55,7 @@ func (g *graph) check(o *options, at locals) {
 			l.Mirrors = append(l.Mirrors, cmp.Or(m.SourceName, strings.TrimPrefix(m.Name, l.Prefix)))
 		}
 	}
-	for _, p := range validate.Graph(g.withoutRepeats()) {
+	for _, p := range g.problems() {
 		d := g.list[number(p.Pointer)]
 		p.Offset = d.Start()
 		if c := d.Item.Request.Lookup(p.Key); c != nil {
@@ -62,21 +69,67 @@ func (g *graph) check(o *options, at locals) {
 	}
 }
 
-// withProbableMode returns a definition with the mode that its cluster id fits, if the real one was not read. Otherwise
-// the graph would lack a link that copies from that cluster in any mode.
-func withProbableMode(d *validate.Definition) validate.Definition {
-	r := d.Request
-	if d.Unknown != "*" || r.Lookup("link.mode") != nil || r.SourceClusterID+r.RemoteClusterID == "" {
-		return *d
+// problems returns the problems between the links. Those that need a link with unread modes are only probable.
+func (g *graph) problems() (weighed validate.Problems) {
+	links := g.withoutRepeats()
+	all := validate.Graph(links)
+	read := slices.DeleteFunc(slices.Clone(links), func(l validate.GraphLink) bool { return g.modesUnread[number(l.At)] })
+	if len(read) == len(links) {
+		return all
 	}
 
-	mode := link.ModeDestination
-	if r.RemoteClusterID != "" {
-		mode = link.ModeBidirectional
+	identity := func(p validate.Problem) [3]string { return [3]string{string(p.Code), string(p.Pointer), p.Message} }
+	certain := map[[3]string]bool{}
+	for _, p := range validate.Graph(read) {
+		certain[identity(p)] = true
 	}
-	d.Request = r.Clone()
-	d.Request.Configs = append(d.Request.Configs, link.Config{Name: "link.mode", Value: link.NewSecret(string(mode)), Index: len(r.Configs)})
-	return *d
+	for _, p := range all {
+		doubt := evidence.Mode
+		if certain[identity(p)] {
+			doubt = evidence.None
+		}
+		weighed = append(weighed, evidence.Weigh(validate.Problems{p}, doubt)...)
+	}
+	return weighed
+}
+
+// hasUnreadModes reports whether a part of a definition that was not read may set one of its modes.
+func hasUnreadModes(d *validate.Definition) bool {
+	return d.Unknown == "*" && (d.Request.Lookup("link.mode") == nil || d.Request.Lookup("connection.mode") == nil)
+}
+
+// assumeModes gives the definitions with unread modes those that fit their cluster ids, and the SOURCE halves of their
+// names. Otherwise the graph would lack a link that copies from that cluster in any mode, or have it twice.
+func assumeModes(defs []validate.Definition) {
+	hasSourceHalf := map[string]bool{}
+	for i := range defs {
+		if defs[i].Request.Mode() == link.ModeSource {
+			hasSourceHalf[defs[i].Name] = true
+		}
+	}
+
+	for i := range defs {
+		d := &defs[i]
+		if !hasUnreadModes(d) {
+			continue
+		}
+
+		r := d.Request.Clone()
+		assume := func(key, value string) {
+			if r.Lookup(key) == nil {
+				r.Configs = append(r.Configs, link.Config{Name: key, Value: link.NewSecret(value), Index: len(r.Configs)})
+			}
+		}
+		if r.RemoteClusterID != "" {
+			assume("link.mode", string(link.ModeBidirectional))
+		} else if r.SourceClusterID != "" {
+			assume("link.mode", string(link.ModeDestination))
+		}
+		if hasSourceHalf[d.Name] && r.Mode() == link.ModeDestination && r.Lookup("bootstrap.servers") == nil {
+			assume("connection.mode", string(link.ConnectionInbound))
+		}
+		d.Request = r
+	}
 }
 
 // withoutRepeats returns the links except those of guides that have the name and the cluster of another one. A guide
@@ -125,8 +178,10 @@ type jsonLink struct {
 	From  string         `json:"from,omitempty"`
 	To    string         `json:"to,omitempty"`
 	Shape validate.Shape `json:"shape"`
-	File  string         `json:"file"`
-	Item  int            `json:"item"`
+	// Assumed is set if the modes were not read, so that the shape and the direction are only probable.
+	Assumed bool   `json:"assumed,omitzero"`
+	File    string `json:"file"`
+	Item    int    `json:"item"`
 }
 
 // jsonGraphProblem is a problem and the definition that has it. The pointer begins with the
@@ -142,7 +197,7 @@ func (g *graph) json(o *options) jsonGraph {
 	for i := range g.links {
 		l := &g.links[i]
 		d := g.list[number(l.At)]
-		object.Links = append(object.Links, jsonLink{oneWord(l.Name), oneWord(l.From), oneWord(l.To), l.Shape, filename(d.Name), d.Item.Index})
+		object.Links = append(object.Links, jsonLink{oneWord(l.Name), oneWord(l.From), oneWord(l.To), l.Shape, g.modesUnread[number(l.At)], filename(d.Name), d.Item.Index})
 	}
 	for _, d := range g.list {
 		if d.Err != nil {
@@ -159,7 +214,11 @@ func (g *graph) json(o *options) jsonGraph {
 func (g *graph) summary(t *text) {
 	for i := range g.links {
 		l := &g.links[i]
-		t.printf("%s: %s → %s, %s\n", shown(l.Name), shown(l.From), shown(l.To), l.Shape)
+		shape := string(l.Shape)
+		if g.modesUnread[number(l.At)] {
+			shape = "modes not read"
+		}
+		t.printf("%s: %s → %s, %s\n", shown(l.Name), shown(l.From), shown(l.To), shape)
 	}
 	t.unknown(g.list)
 	t.printf("%s, %s: %s\n", plural(t.definitions, "definition"), plural(len(g.links), "link"), &t.counts)

@@ -10,6 +10,8 @@ func TestGraphOfDirectory(t *testing.T) {
 	const (
 		create = "confluent kafka link create tide --cluster lkc-new456 --source-cluster lkc-old123 --source-bootstrap-server old.example.com:9092"
 		remove = "confluent kafka link delete tide --cluster lkc-new456"
+		unread = "confluent kafka link create tide --cluster lkc-new456 --source-cluster lkc-old123 --config missing.config"
+		source = "confluent kafka link create tide --cluster lkc-old123 --destination-cluster lkc-new456 --config link.mode=SOURCE"
 		edge   = "tide: lkc-old123 → lkc-new456"
 	)
 	for name, tc := range map[string]struct {
@@ -23,7 +25,11 @@ func TestGraphOfDirectory(t *testing.T) {
 		"a runbook that is named":     {[]string{"b.sh", remove}, "b.sh", "malformed-no-link", exitInvalid},
 		"a guide repeats a script":    {[]string{"a.sh", create, "README.md", "```sh\n" + create + "\n```\n"}, "", edge, exitOK},
 		"two scripts with one link":   {[]string{"a.sh", create, "b.sh", create}, "", "graph-name-taken", exitInvalid},
-		"a mode that was not read":    {[]string{"a.sh", create + " --config missing.config"}, "", edge, exitOK},
+		"a mode that was not read":    {[]string{"a.sh", create + " --config missing.config"}, "", edge + ", modes not read", exitOK},
+		"an unread half of a link":    {[]string{"a.sh", unread, "b.sh", source}, "", "2 definitions, 1 link: 0 errors", exitOK},
+		"one name in any mode":        {[]string{"a.sh", unread, "b.sh", unread}, "", "graph-name-taken", exitInvalid},
+		"an error of a mode":          {[]string{"a.sh", strings.ReplaceAll(create, "old123", "new456")}, "", "1 error, 0 warnings", exitInvalid},
+		"an error of an unread mode":  {[]string{"a.sh", strings.ReplaceAll(create, "old123", "new456") + " --config link.mode=DESTINATION --config-file missing.config"}, "", "0 errors, 1 warning", exitOK},
 		"forwarded arguments":         {[]string{"a.sh", `confluent kafka link create "$@"`}, "", "configs unknown", exitOK},
 	} {
 		t.Run(name, func(t *testing.T) {
