@@ -13,7 +13,7 @@ import (
 
 // follow records what a command changes for the next ones: variables, files and the folder.
 func (s *script) follow(cmd *shellCommand) {
-	s.budget.dollars.addCommand(cmd, s.vars)
+	s.budget.dollars.addCommand(cmd, s.assigned)
 	if cmd.loopVariable != "" {
 		s.set(cmd.loopVariable, nil)
 	}

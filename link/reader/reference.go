@@ -42,6 +42,12 @@ type dollars struct {
 	found []dollar
 	// assigned has the references to variables that the script itself sets.
 	assigned map[string]bool
+	// firstUse has, for the name of a variable, the number of its assignments before its first use. reassigned has the
+	// references to variables that are used again after another assignment.
+	firstUse   map[string]int
+	reassigned map[string]bool
+	// hasFunctions is set if the script defines a function.
+	hasFunctions bool
 	// encoded maps a result of Terraform's jsonencode that contains references to the text of the call.
 	encoded map[string]string
 
@@ -57,6 +63,19 @@ type part struct {
 	origin origin
 	// ambiguous is set if the file has the text both as a reference and as plain text.
 	ambiguous bool
+	// owner is the ordinal of the item if the reference may have another value in other items, and otherwise 0.
+	owner int
+}
+
+// key returns the identity of a reference: those with equal keys have one value.
+func (p part) key() string { return strconv.Itoa(p.owner) + " " + p.text }
+
+// description says what the variable that replaces a reference must be set to.
+func (p part) description() string {
+	if p.owner > 0 {
+		return "The value of " + p.text + " in definition " + strconv.Itoa(p.owner-1)
+	}
+	return "The value of " + p.text
 }
 
 // referenceLike matches the plain texts that can be mistaken for a reference.
@@ -71,7 +90,7 @@ func plainDollars(t *document.Fragment) (list []dollar) {
 }
 
 func newDollars() *dollars {
-	return &dollars{assigned: map[string]bool{}, encoded: map[string]string{}}
+	return &dollars{assigned: map[string]bool{}, firstUse: map[string]int{}, reassigned: map[string]bool{}, encoded: map[string]string{}}
 }
 
 // addEncoded records a call of jsonencode. Its result is no template: a reference in it may be a list, or need escapes.
@@ -83,14 +102,44 @@ func (d *dollars) addEncoded(result string, call []byte) {
 
 func (d *dollars) add(list ...dollar) { d.found = append(d.found, list...) }
 
-// addCommand records the texts of a command, which runs with these variables.
-func (d *dollars) addCommand(cmd *shellCommand, variables map[string]*document.Fragment) {
+// usedVariable matches the beginning of a reference to a variable of a shell.
+var usedVariable = regexp.MustCompile(`\$\{?([A-Za-z_]\w*)`)
+
+// addCommand records the texts of a command, before which each variable was assigned so many times.
+func (d *dollars) addCommand(cmd *shellCommand, assignments map[string]int) {
 	d.add(cmd.dollars...)
+	d.hasFunctions = d.hasFunctions || cmd.isFunction
 	for _, f := range cmd.dollars {
-		if _, set := variables[strings.Trim(f.text, "${}")]; set && f.origin == fromShell {
+		if f.origin != fromShell {
+			continue
+		}
+		if assignments[strings.Trim(f.text, "${}")] > 0 {
 			d.assigned[f.text] = true
 		}
+
+		for _, m := range usedVariable.FindAllStringSubmatch(f.text, -1) {
+			name := m[1]
+			if first, used := d.firstUse[name]; !used {
+				d.firstUse[name] = assignments[name]
+			} else if first != assignments[name] {
+				d.reassigned[f.text] = true
+			}
+		}
 	}
+}
+
+// Patterns for references that have another value in each function or resource.
+var (
+	functionArgument = regexp.MustCompile(`^\$\{?[1-9]`)
+	perInstance      = regexp.MustCompile(`[^\w.](?:each|count)\.`)
+)
+
+// varies reports whether a reference may have several values in its file.
+func (d *dollars) varies(p part) bool {
+	if p.origin == fromTerraform {
+		return perInstance.MatchString(p.text)
+	}
+	return p.origin == fromShell && (d.reassigned[p.text] || d.hasFunctions && functionArgument.MatchString(p.text))
 }
 
 // notOfShell matches the references of workflows, other templates and make, which are replaced before a shell runs.
@@ -149,7 +198,7 @@ func (d *dollars) index() {
 	pairs := []string{mark, mark + mark}
 	longestFirst := func(a, b string) int { return cmp.Or(cmp.Compare(len(b), len(a)), strings.Compare(a, b)) }
 	for i, text := range slices.SortedFunc(maps.Keys(byText), longestFirst) {
-		d.distinct = append(d.distinct, part{text, byText[text], byText[text] != plainText && alsoPlain[text]})
+		d.distinct = append(d.distinct, part{text: text, origin: byText[text], ambiguous: byText[text] != plainText && alsoPlain[text]})
 		pairs = append(pairs, text, mark+strconv.Itoa(i)+mark)
 	}
 	d.marker = strings.NewReplacer(pairs...)
@@ -181,6 +230,9 @@ func (i *Item) split(value string) (parts []part) {
 			p := i.dollars.distinct[n]
 			if p.ambiguous && p.text != value { // within a longer text, it is more likely a part of a password
 				p.origin = plainText
+			}
+			if i.dollars.varies(p) {
+				p.owner = i.ordinal
 			}
 			parts = append(parts, p)
 		}

@@ -18,23 +18,39 @@ type scriptWriter struct {
 	// head has the commands that check and prepare the variables, and inHead has the same as a set.
 	head   []string
 	inHead map[string]bool
-	// oneCluster is set if all links are for one cluster, so that it can be the active one.
-	oneCluster bool
+	// usesActive is set if all links are for one cluster that the input does not select, so that it can be the active one.
+	usesActive bool
 	// byCluster has the variable for each cluster that the input has no id for.
 	byCluster map[string]string
 }
 
 func newScriptWriter(items []*Item) *scriptWriter {
 	w := &scriptWriter{names: uniqueNames{}, byReference: map[string]string{}, inHead: map[string]bool{}, byCluster: map[string]string{}}
-	w.oneCluster = len(items) < 2 || !slices.ContainsFunc(items, func(i *Item) bool {
-		cluster := i.Context().Cluster
-		return !strings.HasPrefix(cluster, currentCluster) || cluster != items[0].Context().Cluster
+	w.usesActive = !slices.ContainsFunc(items, func(i *Item) bool {
+		c := i.Context()
+		isActive := strings.HasPrefix(c.Cluster, currentCluster)
+		isApart := len(items) > 1 && (!isActive || c.Cluster != items[0].Context().Cluster)
+		return i.AskForCluster || isActive && c.Named != "" || isApart
 	})
 	return w
 }
 
-// clusterVariable declares the variable for the id of the cluster that gets a link, and returns the reference to it. The
-// script ends if it is empty, because the tool would then use the active cluster.
+// cluster returns the value of --cluster for a link, empty if it goes to the active cluster. The script ends if a variable
+// in it is empty, because the tool would then use the active cluster.
+func (w *scriptWriter) cluster(i *Item) string {
+	selected := i.Context().Intended
+	switch {
+	case i.LocalCluster != "":
+		return w.word(i.split(i.LocalCluster), notEmpty)
+	case i.context.selectedAt.IsValid() && selected != "" && !strings.HasPrefix(selected, "$"):
+		return quote.Literal(selected)
+	case w.usesActive:
+		return ""
+	}
+	return shellWord([]part{w.clusterVariable(i)})
+}
+
+// clusterVariable declares the variable for the id of the cluster that gets a link, and returns the reference to it.
 func (w *scriptWriter) clusterVariable(i *Item) part {
 	cluster := i.Context().Cluster
 	name := w.byCluster[cluster]
@@ -43,7 +59,7 @@ func (w *scriptWriter) clusterVariable(i *Item) part {
 		name = w.names.claim(variablePrefix+words, "_")
 		w.byCluster[cluster] = name
 		w.prepare("# " + quote.Comment(name+" is the id of the cluster that gets the link "+i.Name+"."))
-		w.prepare(`: "${` + name + `:?}"`)
+		w.declare(name, notEmpty)
 	}
 	return part{text: "${" + name + "}", origin: fromShell}
 }
@@ -63,12 +79,12 @@ func (w *scriptWriter) definition(_ int, report *lossReport) []byte {
 	i, r := report.item, report.item.Request
 	var b bytes.Buffer
 	b.WriteString("confluent kafka link create")
-	flag := func(name string, value []part) { b.WriteString(" \\\n  " + name + " " + w.word(value)) }
+	flag := func(name string, value []part) { b.WriteString(" \\\n  " + name + " " + w.word(value, isSet)) }
 
 	// A name that looks like a flag comes last, behind the end of the flags.
 	nameLast := strings.HasPrefix(i.Name, "-")
 	if i.NameGiven && !nameLast {
-		b.WriteString(" " + w.word(i.split(i.Name)))
+		b.WriteString(" " + w.word(i.split(i.Name), isSet))
 	}
 
 	side, known := sides[r.Mode()]
@@ -82,11 +98,9 @@ func (w *scriptWriter) definition(_ int, report *lossReport) []byte {
 		bootstrap = c.Value.Reveal()
 		flag("--"+side.remote+"-bootstrap-server", i.split(bootstrap))
 	}
-	if i.LocalCluster != "" {
-		flag("--cluster", i.split(i.LocalCluster))
-	} else if !w.oneCluster {
-		b.WriteString(" \\\n  --cluster " + shellWord([]part{w.clusterVariable(i)}))
-		report.explained[localCluster] = true // it is no part of the request
+	if cluster := w.cluster(i); cluster != "" {
+		b.WriteString(" \\\n  --cluster " + cluster)
+		report.explained[localCluster] = i.LocalCluster == "" // it is no part of the request
 	}
 
 	for k := range r.Configs {
@@ -115,7 +129,7 @@ func (w *scriptWriter) definition(_ int, report *lossReport) []byte {
 	report.placeholders()
 	report.references(func(p part) string {
 		switch {
-		case p.origin != fromShell:
+		case p.needsVariable():
 			return becameVariable
 		case i.dollars.assigned[p.text]:
 			return "the command that sets it is left out"
@@ -137,7 +151,7 @@ func changedByCLI(p part) bool {
 // asCSV returns the parts as one field of comma-separated values. The script doubles the quotation marks in the
 // variables that it introduces, since a login has some.
 func (w *scriptWriter) asCSV(parts []part) []part {
-	needsQuotes := func(p part) bool { return p.isForeignToShell() || p.origin == plainText && quote.CSV(p.text) != p.text }
+	needsQuotes := func(p part) bool { return p.needsVariable() || p.origin == plainText && quote.CSV(p.text) != p.text }
 	if !slices.ContainsFunc(parts, needsQuotes) {
 		return parts
 	}
@@ -147,9 +161,9 @@ func (w *scriptWriter) asCSV(parts []part) []part {
 		if p.origin == plainText {
 			p.text = strings.ReplaceAll(p.text, `"`, `""`)
 		}
-		if p.isForeignToShell() {
+		if p.needsVariable() {
 			name := w.variable(p)
-			w.declare(name)
+			w.declare(name, isSet)
 			w.prepare("csv_" + name + `=$(printf %s "$` + name + `" | sed 's/"/""/g')`)
 			p = part{text: "${csv_" + name + "}", origin: fromShell}
 		}
@@ -158,25 +172,27 @@ func (w *scriptWriter) asCSV(parts []part) []part {
 	return append(field, part{text: `"`})
 }
 
-func (p part) isForeignToShell() bool { return p.origin != plainText && p.origin != fromShell }
+// needsVariable reports whether a part is a reference that can't stay as it is in a script.
+func (p part) needsVariable() bool {
+	return p.origin != plainText && p.origin != fromShell || p.owner > 0
+}
 
 // namedVariable matches a reference to a variable without a default.
 var namedVariable = regexp.MustCompile(`^\$(?:([A-Za-z_]\w*)|\{([A-Za-z_]\w*)\})$`)
 
 // word returns the parts as one word of a shell, and declares its variables.
-func (w *scriptWriter) word(parts []part) string {
+func (w *scriptWriter) word(parts []part, r requirement) string {
 	parts = joinPlain(parts)
 	for k, p := range parts {
-		switch p.origin {
-		case plainText:
-		case fromShell:
-			if m := namedVariable.FindStringSubmatch(p.text); m != nil && !strings.HasPrefix(p.text, "${csv_"+variablePrefix) {
-				w.declare(m[1] + m[2])
-			}
-		default:
+		switch {
+		case p.needsVariable():
 			name := w.variable(p)
-			w.declare(name)
+			w.declare(name, r)
 			parts[k] = part{text: "${" + name + "}", origin: fromShell}
+		case p.origin == fromShell:
+			if m := namedVariable.FindStringSubmatch(p.text); m != nil && !strings.HasPrefix(p.text, "${csv_"+variablePrefix) {
+				w.declare(m[1]+m[2], r)
+			}
 		}
 	}
 	return shellWord(parts)
@@ -204,14 +220,27 @@ const variablePrefix = "LINK_"
 
 // variable returns the name of the variable for a reference of another tool.
 func (w *scriptWriter) variable(p part) string {
-	if w.byReference[p.text] == "" {
-		w.byReference[p.text] = w.names.claim(variablePrefix+strings.ToUpper(variableFor(p.text)), "_")
+	if w.byReference[p.key()] == "" {
+		w.byReference[p.key()] = w.names.claim(variablePrefix+strings.ToUpper(variableFor(p.text)), "_")
+		if p.owner > 0 {
+			w.prepare("# " + quote.Comment(w.byReference[p.key()]+": "+p.description()+"."))
+		}
 	}
-	return w.byReference[p.text]
+	return w.byReference[p.key()]
 }
 
-// declare makes the script end at once if a variable is not set.
-func (w *scriptWriter) declare(name string) { w.prepare(`: "${` + name + `?}"`) }
+// requirement is the operator by which a shell checks a variable.
+type requirement string
+
+const (
+	isSet    requirement = "?"
+	notEmpty requirement = ":?"
+)
+
+// declare makes the script end at once if a variable does not meet a requirement.
+func (w *scriptWriter) declare(name string, r requirement) {
+	w.prepare(`: "${` + name + string(r) + `}"`)
+}
 
 // prepare adds a command to the head of the script, once.
 func (w *scriptWriter) prepare(command string) {

@@ -118,15 +118,15 @@ func (w *moduleWriter) file(texts [][]byte) []byte {
 
 // variableFor returns the variable that stands for a reference of another tool.
 func (w *moduleWriter) variableFor(p part) *variable {
-	if w.byReference[p.text] == nil {
+	if w.byReference[p.key()] == nil {
 		name := variableFor(p.text)
 		if name == "" || unicode.IsDigit(rune(name[0])) {
 			name = "value_" + name
 		}
-		w.byReference[p.text] = &variable{name: w.names.claim(name, "_"), description: "The value of " + p.text}
-		w.variables = append(w.variables, w.byReference[p.text])
+		w.byReference[p.key()] = &variable{name: w.names.claim(name, "_"), description: p.description()}
+		w.variables = append(w.variables, w.byReference[p.key()])
 	}
-	return w.byReference[p.text]
+	return w.byReference[p.key()]
 }
 
 const needsModule = "it needs other blocks of its module"
@@ -208,7 +208,7 @@ func (w *moduleWriter) definition(index int, report *lossReport) []byte {
 			return ""
 		case text != "":
 			return needsModule
-		case w.byReference[p.text] != nil:
+		case w.byReference[p.key()] != nil:
 			return becameVariable
 		}
 		return "" // the value is not written, which is a Loss of its own

@@ -6,6 +6,7 @@ import (
 	"flag"
 	"fmt"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -30,7 +31,7 @@ selects less, not more.
 A value is a reference only if it was one in FILE; any other dollar sign is written as text,
 with a note if it looks like a variable. In Terraform and in a script, references become declared
 variables. So do the values that Terraform's provider needs and FILE lacks, such as the address
-of the REST API, and in a script with several links the ids of their clusters.
+of the REST API, and in a script the ids of the clusters, if FILE has links for several or selects one.
 
 With --from mirrormaker, FILE holds the properties of MirrorMaker 2, and each enabled
 flow becomes a link on its target.
@@ -70,6 +71,7 @@ func runConvert(e *env, fs *flag.FlagSet) action {
 		}
 
 		c.addOperations(all, list)
+		c.severalClusters = hasSeveralClusters(all)
 		if o.Named {
 			list[0].Item.Name, list[0].Item.NameGiven = o.Name, true
 		}
@@ -81,7 +83,9 @@ func runConvert(e *env, fs *flag.FlagSet) action {
 		if err != nil {
 			return e.fail(err)
 		}
-		c.remarkOnCluster(all, list, *other)
+		if *other == fromMirrorMaker && *to == reader.CLI && len(all) == 1 {
+			c.note(list[0], list[0].Item.Start, "cli: the command goes to the active cluster, so select the target of the flow before you run it")
+		}
 		_, _ = e.out.Write(out) // run reports an error
 		return invalidIf(c.notes > 0 && *strict)
 	}
@@ -100,6 +104,8 @@ type converter struct {
 	to reader.Format
 	// notes counts the differences between the input and the output, on which --strict fails.
 	notes int
+	// severalClusters is set if the file has links that may be for different clusters, even if only one is written.
+	severalClusters bool
 }
 
 // note reports a difference between the input and the output.
@@ -198,6 +204,7 @@ func (c *converter) write(list []*lint.Definition) ([]byte, error) {
 			d.Item, notes = migrate.MirrorToLink(&d.Item)
 		}
 		c.noteMigration(d, notes)
+		d.Item.AskForCluster = c.severalClusters
 		items = append(items, &d.Item)
 	}
 
@@ -250,15 +257,10 @@ func (c *converter) notePlaceholders(d *lint.Definition) {
 	}
 }
 
-// remarkOnCluster says that a script goes to the active cluster, if the file has more than one cluster to mistake it for.
-func (c *converter) remarkOnCluster(all, chosen []*lint.Definition, from string) {
-	d := chosen[0]
-	if c.to != reader.CLI || len(chosen) > 1 || d.Item.LocalCluster != "" {
-		return
-	}
-	if len(all) > 1 || from == fromMirrorMaker || d.Item.Context().Named != "" {
-		c.tell("%s: remark: the command has no --cluster, so select the cluster that gets this link before you run it", placeOf(d, d.Item.Start))
-	}
+// hasSeveralClusters reports whether the definitions of a file may be for different clusters.
+func hasSeveralClusters(all []*lint.Definition) bool {
+	first := all[0].Item.Context().Cluster
+	return slices.ContainsFunc(all[1:], func(d *lint.Definition) bool { return first == "" || d.Item.Context().Cluster != first })
 }
 
 // itemFlag declares the flag for the index of one definition in its file; a value below 0

@@ -2,6 +2,7 @@ package main
 
 import (
 	"encoding/json"
+	"fmt"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -205,7 +206,8 @@ func TestConvertStrict(t *testing.T) {
 			{"name": "security.protocol", "value": "SASL_SSL"}, {"name": "sasl.mechanism", "value": "PLAIN"}, {"name": "sasl.jaas.config",
 			"value": "org.apache.kafka.common.security.plain.PlainLoginModule  required username=\"k\" password=\"s\";"}]}`, exitOK, ""},
 		{"escapes for Java", "--to properties", `{"configs": [{"name": "ssl.truststore.location", "value": "C:\\t.jks"}]}`, exitOK, "remark: the output has escapes"},
-		{"one of several flows", "--from mirrormaker --to cli --item 1", flow + "b.bootstrap.servers=b:1\nb->a.enabled=true", exitOK, "remark: the command has no --cluster"},
+		{"one of several flows", "--from mirrormaker --to cli --item 1", flow + "b.bootstrap.servers=b:1\nb->a.enabled=true", exitOK, ""},
+		{"the only flow", "--from mirrormaker --to cli", flow, exitInvalid, "goes to the active cluster"},
 		{"later change", "--input cli --to cli", east + "confluent kafka link configuration update dr --config acl.sync.ms=9000", exitInvalid, "-:2:1: the operation"},
 		{"command that only reads", "--input cli --to cli", east + "confluent kafka mirror list --link dr", exitOK, ""},
 		{"mirror topic of either half", "--input cli --to cfk", east + west + "confluent kafka mirror create orders --link dr", exitInvalid, "the mirror topic orders is not written"},
@@ -226,20 +228,32 @@ func TestConvertKeepsClustersApart(t *testing.T) {
 		flows  = "clusters=a,b,c\na.bootstrap.servers=a:1\na->b.enabled=true\na->c.enabled=true\n"
 		halves = `[{"link_name": "dr", "request": {"configs": [{"name": "connection.mode", "value": "INBOUND"}]}},
 			{"link_name": "dr", "request": {"configs": [{"name": "link.mode", "value": "SOURCE"}]}}]`
-		one, two = "confluent kafka link create one\n", "confluent kafka link create two\n"
-		onServer = "kafka-cluster-links --create --config bootstrap.servers=a:1 --link "
+		one, two        = "confluent kafka link create one\n", "confluent kafka link create two\n"
+		onC, onArgument = "confluent kafka link create dr --cluster $C\n", "confluent kafka link create dr --cluster $1\n"
+		forEach         = "resource \"confluent_cluster_link\" %q {\nfor_each = var.ids\ndestination_kafka_cluster { id = each.key }\n}\n"
+		onServer        = "kafka-cluster-links --create --config bootstrap.servers=a:1 --link "
 	)
 	cluster := regexp.MustCompile(`(?:--cluster|--bootstrap-server) "?\$?\{?([\w-]+)`)
 	for name, tc := range map[string]struct{ args, input, want string }{
-		"flows to two targets":      {"--from mirrormaker --to cli", flows, "LINK_A_TO_B_DESTINATION_CLUSTER LINK_A_TO_C_DESTINATION_CLUSTER"},
-		"halves of one link":        {"--to cli", halves, "LINK_DR_DESTINATION_CLUSTER LINK_DR_SOURCE_CLUSTER"},
-		"one link":                  {"--input cli --to cli", one, ""},
-		"both on the active one":    {"--input cli --to cli", one + two, ""},
-		"another one is selected":   {"--input cli --to cli", one + "confluent kafka cluster use lkc-b\n" + two, "LINK_ONE_DESTINATION_CLUSTER LINK_TWO_DESTINATION_CLUSTER"},
-		"one id is known":           {"--input cli --to cli", one + "confluent kafka link create two --cluster lkc-b", "LINK_ONE_DESTINATION_CLUSTER lkc-b"},
-		"one address for both":      {"--input cli --to cli", onServer + "one --bootstrap-server b:1\n" + onServer + "two --bootstrap-server b:1", "LINK_ONE_DESTINATION_CLUSTER LINK_ONE_DESTINATION_CLUSTER"},
-		"cluster mirrors":           {"--input cli --to mirror", one + two, "DESTINATION DESTINATION_2"},
-		"the second cluster mirror": {"--input cli --to mirror --item 1", one + two, "DESTINATION"},
+		"flows to two targets":        {"--from mirrormaker --to cli", flows, "LINK_A_TO_B_DESTINATION_CLUSTER LINK_A_TO_C_DESTINATION_CLUSTER"},
+		"halves of one link":          {"--to cli", halves, "LINK_DR_DESTINATION_CLUSTER LINK_DR_SOURCE_CLUSTER"},
+		"one link":                    {"--input cli --to cli", one, ""},
+		"both on the active one":      {"--input cli --to cli", one + two, ""},
+		"another one is selected":     {"--input cli --to cli", one + "confluent kafka cluster use lkc-b\n" + two, "LINK_ONE_DESTINATION_CLUSTER lkc-b"},
+		"one of two flows":            {"--from mirrormaker --to cli --item 0", flows, "LINK_A_TO_B_DESTINATION_CLUSTER"},
+		"one of two on the active":    {"--input cli --to cli --item 1", one + two, ""},
+		"a selected id":               {"--input cli --to cli", "confluent kafka cluster use lkc-b\n" + one + two, "lkc-b lkc-b"},
+		"a selected variable":         {"--input cli --to cli", "confluent kafka cluster use $B\n" + one, "LINK_ONE_DESTINATION_CLUSTER"},
+		"selected in a branch":        {"--input cli --to cli", "if true; then confluent kafka cluster use lkc-b; fi\n" + one, "LINK_ONE_DESTINATION_CLUSTER"},
+		"a variable with one value":   {"--input cli --to cli", "C=$(a)\n" + onC + onC, "C C"},
+		"a variable with two values":  {"--input cli --to cli", "C=$(a)\n" + onC + "C=$(b)\n" + onC, "LINK_C LINK_C_2"},
+		"arguments of two functions":  {"--input cli --to cli", "a() { " + onArgument + "}\nb() { " + onArgument + "}", "LINK_1 LINK_1_2"},
+		"an argument of the script":   {"--input cli --to cli", onArgument + onArgument, "1 1"},
+		"two resources with for_each": {"--input terraform --to cli", fmt.Sprintf(forEach+forEach, "a", "b"), "LINK_EACH_KEY LINK_EACH_KEY_2"},
+		"one id is known":             {"--input cli --to cli", one + "confluent kafka link create two --cluster lkc-b", "LINK_ONE_DESTINATION_CLUSTER lkc-b"},
+		"one address for both":        {"--input cli --to cli", onServer + "one --bootstrap-server b:1\n" + onServer + "two --bootstrap-server b:1", "LINK_ONE_DESTINATION_CLUSTER LINK_ONE_DESTINATION_CLUSTER"},
+		"cluster mirrors":             {"--input cli --to mirror", one + two, "DESTINATION DESTINATION_2"},
+		"the second cluster mirror":   {"--input cli --to mirror --item 1", one + two, "DESTINATION"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			code, out, errs := callWith(tc.input, strings.Fields("convert "+tc.args+" -")...)
