@@ -101,7 +101,7 @@ func (t *Text) set(at, n int, v visibility) {
 
 // value shows the value of a key, or the parts of it that are not secret.
 func (t *Text) value(key string, at int, text string) {
-	if start, end, ok := userinfo.Find(text); ok && secrecyOf(key) >= plainKey {
+	if start, end, ok := userinfo.Find(text); ok && secrecyOf(key) >= plainKey && !hasSecretQuery(key, text) {
 		t.value(key, at, text[:start])
 		t.set(at+start, end-start, hiddenByte)
 		t.set(at+end, len("@"), shownByte)
@@ -111,6 +111,12 @@ func (t *Text) value(key string, at int, text string) {
 	} else {
 		t.set(at, len(text), hiddenByte)
 	}
+}
+
+// hasSecretQuery reports whether the value of a config has more to hide in its addresses than logins.
+func hasSecretQuery(key, text string) bool {
+	_, isConfig := link.LookupKey(key)
+	return isConfig && userinfo.HideAddresses(text) != userinfo.Replace(text, userinfo.Redacted+"@")
 }
 
 // Findings shows the words that the findings name anyway.

@@ -73,45 +73,39 @@ func Conceal(value string) string {
 // HideAddresses returns a text without the logins of its addresses, and without the values in their parameters,
 // queries and fragments: no list knows all names under which servers accept secrets there.
 func HideAddresses(text string) string {
-	for start, end := range all(text) {
-		if strings.ContainsAny(text[start:end], "?#;") { // the @ may be within a query, which then goes on after it
-			text = text[:start] + Redacted
-			break
-		}
-	}
-
-	text = Hide(text)
-	if !strings.ContainsAny(text, "?#;") {
+	if !strings.ContainsAny(text, "@?#;") {
 		return text
 	}
-
-	parts := strings.Split(text, `"`) // an address in JSON ends there
-	for i, part := range parts {
-		start := queryStart(part)
-		if end := len(strings.TrimRight(part, " \t\r\n'")); start >= 0 && start < end {
-			parts[i] = part[:start] + hideParameters(part[start:end]) + part[end:]
-		}
-	}
-	return strings.Join(parts, `"`)
+	return rewrite(text, hideAddress)
 }
 
-// queryStart returns where the parameters, the query or the fragment of the first address that has one begin,
-// or -1. An address without a scheme is recognised by "?name=".
-func queryStart(text string) int {
-	inAddress := false
-	for i := range len(text) {
+// hideAddress is [HideAddresses] for one of the [parts] of a text.
+func hideAddress(part string) string {
+	start, end, hasLogin := login(part)
+	if !hasLogin {
+		return hideQuery(part, false)
+	}
+	if strings.ContainsAny(part[:end], "?#;") { // the @ may be within a query, which then goes on after it
+		return hideQuery(part[:start]+Redacted, false)
+	}
+	return part[:start] + Redacted + hideQuery(part[end:], true)
+}
+
+// hideQuery hides the values from the parameters, the query or the fragment of the first address on. An address
+// without a scheme is recognised by "?name=". It does not end at a space, which a template can have.
+func hideQuery(text string, inAddress bool) string {
+	end := len(strings.TrimRight(text, " \t\r\n'\""))
+	for i := range end {
 		switch text[i] {
-		case ' ', '\t', '\r', '\n', '\'':
-			inAddress = false
 		case ':':
-			inAddress = inAddress || strings.HasPrefix(text[i:], "://")
+			inAddress = inAddress || strings.HasPrefix(text[i:], afterScheme)
 		case '?', '#', ';':
 			if inAddress || text[i] == '?' && parameterName(text[i+1:]) != "" {
-				return i + 1
+				return text[:i+1] + hideParameters(text[i+1:end]) + text[end:]
 			}
 		}
 	}
-	return -1
+	return text
 }
 
 // hideParameters keeps only the names of parameters, and the signs between them.

@@ -20,7 +20,11 @@ func TestConceal(t *testing.T) {
 		"https://idp:443/t?hint=a@b&sig=c":      "https://[redacted]",
 		"https://idp:443/t#hint=a@b":            "https://[redacted]",
 		"https://idp;hint=a@b&sig=c":            "https://[redacted]",
-		"a://l:w@b?c=d,e://f:1?g=h@i":           "a://[redacted]@b?c=[redacted]",
+		"a://l:w@b?c=d,e://f:1?g=h@i":           "a://[redacted]",
+		"a:1,b://l:w@c#d":                       "[redacted]@c#[redacted]",
+		"https://{{ h }}/t#a":                   "https://{{ h }}/t#[redacted]",
+		`https://idp/t?sig="a"&b`:               "https://idp/t?sig=[redacted]&[redacted]",
+		"idp/t?sig=a&to=https://b@c":            "idp/t?sig=[redacted]&to=[redacted]",
 		"idp/t?code=a":                          "idp/t?code=[redacted]",
 		`{"url":"https://idp/t?sig=a","n":"b"}`: `{"url":"https://idp/t?sig=[redacted]","n":"b"}`,
 		"https://idp/t?client_secret=a":         Redacted,
@@ -39,7 +43,7 @@ func TestConceal(t *testing.T) {
 
 // The pattern and the function know the same names, and no text around an address brings its secret to light.
 func FuzzConceal(f *testing.F) {
-	for _, seed := range []string{"", "ssl.keystore.key", "Api_Key", "user-info", "a.key", `"`, "a://b?c=", "x:y@"} {
+	for _, seed := range []string{"", "ssl.keystore.key", "Api_Key", "user-info", "a.key", `"`, "a://b?c=", "x:y@", "a@b/", "{{ s }}", "://", `{"a":"\\"}`} {
 		f.Add(seed)
 	}
 	secretName := regexp.MustCompile(`(?i)` + SecretNamePattern() + `$`)
@@ -51,6 +55,11 @@ func FuzzConceal(f *testing.F) {
 		const mark = "Zq7xW2mP"
 		if got := Conceal(text + " https://idp/t?sig=" + mark); strings.Contains(got, mark) && !strings.Contains(text, mark) {
 			t.Errorf("after %q: %q", text, got)
+		}
+		for _, value := range []string{text + "://u:" + mark + "@h", "https://u:" + text + mark + text + "@h", "u:" + text + mark + text + "@h"} {
+			if got := Conceal(value); strings.Contains(got, mark) && !strings.Contains(text, mark) {
+				t.Errorf("Conceal(%q) = %q", value, got)
+			}
 		}
 	})
 }

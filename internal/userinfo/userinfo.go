@@ -6,66 +6,107 @@
 package userinfo
 
 import (
+	"encoding/json"
 	"iter"
 	"strings"
 )
 
-// Find returns the first login in a text: end is the index of the @ after it. JSON has none, as filters
-// name principals there.
-//
-// Passwords often contain a character that would have to be escaped. Then everything before the last
-// @ of the address is its login.
+// afterScheme ends the scheme of an address.
+const afterScheme = "://"
+
+// Find returns the first login in a text: end is the index of the @ after it.
 func Find(text string) (start, end int, ok bool) {
-	for start, end := range all(text) {
-		return start, end, true
+	if !strings.Contains(text, "@") {
+		return 0, 0, false
+	}
+	for from, to := range parts(text) {
+		if start, end, ok := login(text[from:to]); ok {
+			return from + start, from + end, true
+		}
 	}
 	return 0, 0, false
 }
 
-// all yields all logins like [Find].
-func all(text string) iter.Seq2[int, int] {
-	return func(yield func(start, end int) bool) {
-		if strings.IndexByte(text, '@') < 0 || strings.HasPrefix(text, "{") || strings.HasPrefix(text, "[{") {
-			return
-		}
-		const scheme = "://"
-		for start, from := 0, text; ; {
-			address, rest, more := strings.Cut(from, scheme)
-			if n := login(address, start > 0); n > 0 && !yield(start, start+n) || !more {
-				return
-			}
-			start, from = start+len(address)+len(scheme), rest
-		}
-	}
-}
-
-// login returns the length of the login that an address begins with, 0 if there is none.
-func login(address string, afterScheme bool) int {
-	authority := address
-	if i := strings.IndexAny(address, "/?#"); i >= 0 {
-		authority = address[:i]
-	}
-	if end := strings.LastIndexByte(authority, '@'); end > 0 && afterScheme {
-		return end
-	}
-	end, colon := strings.LastIndexByte(address, '@'), strings.IndexByte(authority, ':')
-	if colon < 0 || colon > end {
-		return 0
-	}
-	return end
-}
-
-// Hide replaces each login in a text, so that the text can be printed.
-func Hide(text string) string { return Replace(text, Redacted+"@") }
-
 // Replace replaces each login in a text, with the @ after it.
 func Replace(text, by string) string {
-	var b strings.Builder
-	from := 0
-	for start, end := range all(text) {
-		b.WriteString(text[from:start])
-		b.WriteString(by)
-		from = end + 1
+	if !strings.Contains(text, "@") {
+		return text
 	}
-	return b.String() + text[from:]
+	return rewrite(text, func(part string) string {
+		if start, end, ok := login(part); ok {
+			return part[:start] + by + part[end+len("@"):]
+		}
+		return part
+	})
+}
+
+// login returns what may be a login in one of the [parts] of a text: all before the last @, if that has a colon.
+// Only a scheme at the beginning is left out.
+//
+// Passwords often contain characters that would have to be escaped, so nothing tells them from a host, a path or
+// the next address of a list. These count as a part of the login if an @ follows.
+func login(part string) (start, end int, ok bool) {
+	colon, end := strings.IndexByte(part, ':'), strings.LastIndexByte(part, '@')
+	if colon < 0 || colon > end {
+		return 0, 0, false
+	}
+	if strings.HasPrefix(part[colon:], afterScheme) {
+		start = colon + len(afterScheme)
+	}
+	return start, end, start < end
+}
+
+// parts yields the bounds of the parts of a text in which to look for addresses. In a JSON object or array these are
+// its strings, except the principals of filters, such as User:alice@example.com. Any other text is one part.
+func parts(text string) iter.Seq2[int, int] {
+	return func(yield func(from, to int) bool) {
+		if !isJSON(text) {
+			yield(0, len(text))
+			return
+		}
+
+		previous := ""
+		for from := 0; ; {
+			quote := strings.IndexByte(text[from:], '"')
+			if quote < 0 {
+				return
+			}
+			from += quote + 1
+			to := from + stringLength(text[from:])
+
+			part := text[from:to]
+			isPrincipal := previous == "principal" && strings.Count(part, ":") == 1 && !strings.Contains(part, afterScheme)
+			if !isPrincipal && !yield(from, to) {
+				return
+			}
+			previous, from = part, to+1
+		}
+	}
+}
+
+func isJSON(text string) bool {
+	text = strings.TrimSpace(text)
+	return (strings.HasPrefix(text, "{") || strings.HasPrefix(text, "[")) && json.Valid([]byte(text))
+}
+
+// stringLength returns the index of the quote that ends a string of valid JSON.
+func stringLength(rest string) (n int) {
+	for ; rest[n] != '"'; n++ {
+		if rest[n] == '\\' {
+			n++
+		}
+	}
+	return n
+}
+
+// rewrite returns a text in which each of its [parts] is replaced by the result of edit.
+func rewrite(text string, edit func(part string) string) string {
+	var b strings.Builder
+	written := 0
+	for from, to := range parts(text) {
+		b.WriteString(text[written:from])
+		b.WriteString(edit(text[from:to]))
+		written = to
+	}
+	return b.String() + text[written:]
 }

@@ -21,8 +21,27 @@ import (
 	"github.com/clusterlink-go/clusterlink/validate"
 )
 
+// drawLoginWith returns an address whose password has a secret between signs that would have to be escaped.
+func drawLoginWith(t *rapid.T, secret string) string {
+	signs := rapid.SliceOfN(rapid.SampledFrom([]string{"a@b/", "@", "/", ":", "://", "?", "#", ";", ",", "=", " ", `"`, "{", "a"}), 0, 3)
+	before := rapid.SampledFrom([]string{
+		"https://", "", "{{ s }}://", "{s}://", "[{{ s }}]://", "${SCHEME}://", "a.example.com:9092,SSL://", "https://l:w@a.example.com,https://",
+	}).Draw(t, "before")
+	user := rapid.SampledFrom([]string{"u", "", "{{ user }}", "domain/u", "u@example.com"}).Draw(t, "user")
+	password := strings.Join(signs.Draw(t, "head"), "") + secret + strings.Join(signs.Draw(t, "tail"), "")
+	address := before + user + ":" + password + "@" + rapid.SampledFrom([]string{"h", "b.example.com:9092", "idp.example.com/t?a=b"}).Draw(t, "host")
+	if rapid.IntRange(0, 5).Draw(t, "in JSON") == 5 {
+		return fmt.Sprintf(`{"url":%q}`, address)
+	}
+	return address
+}
+
 // drawValueWith returns a value that has a secret within it.
 func drawValueWith(t *rapid.T, secret string) string {
+	if rapid.Bool().Draw(t, "login") {
+		return drawLoginWith(t, secret)
+	}
+
 	name := rapid.SampledFrom([]string{
 		"password", "passwd", "pwd", "passphrase", "client_secret", "clientSecret", "access_token", "client_assertion", "credentials",
 		"api_key", "api-key", "APIKEY", "accessKey", "private.key", "basic.auth.user.info", "sasl.jaas.config",
@@ -32,7 +51,8 @@ func drawValueWith(t *rapid.T, secret string) string {
 		"https://idp.example.com/t?id=SECRET", "https://idp.example.com/t?SECRET", "https://idp.example.com/t#SECRET", "https://idp.example.com/t;a=SECRET",
 		"https://link:SECRET@idp.example.com/t", "link:SECRET@a.example.com:9092", "a.example.com:9092,SSL://link:SECRET@b.example.com:9092",
 		"idp.example.com/t?code=SECRET", "https://idp.example.com/t?a=b,SECRET", "shop NAME=SECRET", "shop\nNAME = SECRET", "shop NAME: SECRET",
-		`shop NAME="SECRET";`, "a,NAME=SECRET", "a, NAME: SECRET",
+		`shop NAME="SECRET";`, "a,NAME=SECRET", "a, NAME: SECRET", `https://idp.example.com/t?sig="SECRET"`, "https://{{ host }}/t#SECRET",
+		"https://u:a@b/SECRET@h", "{{ s }}://u:SECRET@h", "https://a/SECRET@h", "a.example.com:9092,SSL://l:w@b.example.com?SECRET",
 	}).Draw(t, "form")
 	return strings.NewReplacer("NAME", name, "SECRET", secret).Replace(form)
 }
