@@ -94,6 +94,9 @@ func drawWanted(t *rapid.T, created *link.CreateRequest) []byte {
 	if rapid.Bool().Draw(t, "all others") {
 		wanted.Configs = other
 	}
+	if rapid.IntRange(0, 3).Draw(t, "only some") == 3 {
+		wanted.Configs = slices.DeleteFunc(slices.Clone(wanted.Configs), func(link.Config) bool { return rapid.Bool().Draw(t, "left out") })
+	}
 
 	keys := link.Keys()
 	values := rapid.SampledFrom([]string{"false", "true", "", "7000", "x", "SSL", "PLAIN", "PEM", "${file:/etc/link:a}", "$X", "[redacted]", annsLogin, everyGroup})
@@ -115,7 +118,7 @@ func drawWanted(t *rapid.T, created *link.CreateRequest) []byte {
 	}
 
 	body := wanted.AppendJSON(nil)
-	switch at := rapid.IntRange(0, len(body)-1).Draw(t, "place"); rapid.IntRange(0, 11).Draw(t, "damage") {
+	switch at := rapid.IntRange(0, len(body)-1).Draw(t, "place"); rapid.IntRange(0, 12).Draw(t, "damage") {
 	case 8:
 		return body[:at]
 	case 9:
@@ -124,12 +127,14 @@ func drawWanted(t *rapid.T, created *link.CreateRequest) []byte {
 		body[at] = rapid.Byte().Draw(t, "byte")
 	case 11:
 		return bytes.Replace(body, []byte(`"value"`), []byte(`"vaule"`), 1)
+	case 12:
+		return []byte(rapid.SampledFrom([]string{`{}`, `[]`, `null`, `{"configs":null}`, `{"configs":[]}`, `{"configs":[null]}`, `{"data":[]}`}).Draw(t, "empty"))
 	}
 	return body
 }
 
 // For any link and any bytes as the wanted request, Compare reports something as invalid or fixed, or its changes are
-// accepted and a second pass has none. It resets nothing for a request that can't be read.
+// accepted and a second pass has none. It resets nothing for a request that can't be read, or that has no address.
 func TestCompareConvergesOnACluster(t *testing.T) {
 	editions := rapid.SampledFrom([]link.Edition{{}, {Product: link.Cloud}, {Product: link.Platform}})
 	outcomes := map[string]int{}
@@ -145,6 +150,9 @@ func TestCompareConvergesOnACluster(t *testing.T) {
 		if !validate.Findings(wanted.Findings()).Valid() && (d.Invalid.Valid() || len(d.Reset) > 0) {
 			t.Fatalf("findings %v, invalid %v, reset %v", wanted.Findings(), d.Invalid, namesOf(d.Reset))
 		}
+		if lacksAddress(wanted) && len(d.Reset) > 0 {
+			t.Fatalf("a request without an address resets %v", namesOf(d.Reset))
+		}
 		if len(d.Invalid)+len(d.Fixed) > 0 {
 			outcomes["invalid or fixed"]++
 			return
@@ -158,6 +166,10 @@ func TestCompareConvergesOnACluster(t *testing.T) {
 		outcomes["converged"]++
 	})
 	t.Log(outcomes)
+}
+
+func lacksAddress(req *link.CreateRequest) bool {
+	return slices.ContainsFunc(validate.Create(req, &validate.Options{Literal: true}), func(p validate.Problem) bool { return p.Code == "bootstrap-missing" })
 }
 
 func isOfConnection(c link.ConfigChange) bool {

@@ -41,11 +41,12 @@ type Difference struct {
 	Hidden []link.ConfigChange
 	// Unresolved names the configs that must not be sent: their wanted values have placeholders, they would start a
 	// sync whose wanted filters are unresolved or invalid, they can't be changed and the service may not list them, or
-	// they are set and may be wanted by a misspelt name, or by a part of the request that was not read.
+	// they are set and may be wanted by a misspelt name, or by a part of the request that was not read or is missing.
 	Unresolved []string
 	// Invalid has the reasons why the service would reject changes, which are in no other list. Key names the
 	// config, and Pointer and Offset are its place in the wanted request, if it is there. It also has the syntax and
-	// type errors among the request's [link.CreateRequest.Findings]; with one of those, nothing is reset.
+	// type errors among the request's [link.CreateRequest.Findings], and the lack of an address; with one of those,
+	// nothing is reset.
 	Invalid Problems
 
 	// kept has the filters that don't differ, but would be deleted with their sync.
@@ -61,7 +62,11 @@ func (d *Difference) Changes() []link.ConfigChange { return slices.Concat(d.Set,
 
 // Compare returns how the configs of an existing half of a link differ from the wanted ones. Existing is the API's
 // list of the half's configs; a config that it lacks has its default. Wanted is the request that would create the
-// half, whose cluster ids are not compared; nil is the empty request. If a name is repeated, its last entry counts.
+// half, whose cluster ids are not compared. If a name is repeated, its last entry counts.
+//
+// A request that would leave an OUTBOUND half without bootstrap.servers, such as {}, could not create it. Unless the
+// existing half is such a one too, the request is invalid and nothing is reset. Only a nil request asks for the
+// defaults of all configs, including the address and the login.
 //
 // Values are compared by the type of their [link.Key], as the service reads them: booleans in any letter case,
 // numbers by value, lists item by item, and filters as JSON, in which the case of names matters.
@@ -69,7 +74,8 @@ func (d *Difference) Changes() []link.ConfigChange { return slices.Concat(d.Set,
 // After the service has applied [Difference.Changes], another comparison has none. If the wanted document is
 // malformed, the result has only Invalid.
 func Compare(existing []link.LinkConfigData, wanted *link.CreateRequest, opts *CompareOptions) *Difference {
-	if wanted == nil {
+	wantsDefaults := wanted == nil
+	if wantsDefaults {
 		wanted = &link.CreateRequest{}
 	}
 	wanted = numbered(wanted)
@@ -90,17 +96,26 @@ func Compare(existing []link.LinkConfigData, wanted *link.CreateRequest, opts *C
 		c.wanted[wanted.Configs[i].Name] = &wanted.Configs[i]
 	}
 
-	misread := misreadConfigs(wanted, wrong)
+	invalid := misreadConfigs(wanted, wrong)
+	whole := len(wrong) == 0 && !mayLackConfigs(wanted)
+	if address := keyNames[kBootstrap]; !wantsDefaults && !invalid[address] && c.losesAddress(whole) {
+		c.reject(link.DeleteConfig(address), Problem{
+			Code: ruleNoBootstrap.Code, Severity: SeverityError, Confidence: ruleNoBootstrap.Confidence, Hint: ruleNoBootstrap.Cure,
+			Message: "the request has no bootstrap.servers: an OUTBOUND half needs the address of the other cluster",
+		})
+		invalid[address] = true
+		whole = false
+	}
+
 	for _, name := range slices.Sorted(maps.Keys(c.wanted)) {
-		if !c.wanted[name].Null && !misread[name] {
+		if !c.wanted[name].Null && !invalid[name] {
 			c.compareWanted(name, text.Trim(c.wanted[name].Value.Reveal()))
 		}
 	}
-	whole := len(wrong) == 0 && !mayLackConfigs(wanted)
 	misspelt := c.misspeltKeys()
 	for _, name := range slices.Sorted(maps.Keys(c.existing)) {
 		switch {
-		case misread[name] || !c.isUnwanted(name):
+		case invalid[name] || !c.isUnwanted(name):
 		case whole && !misspelt[name]:
 			c.addChange(&c.Reset, link.DeleteConfig(name))
 		default:
@@ -174,6 +189,33 @@ func mayLackConfigs(req *link.CreateRequest) bool {
 	}
 	return isPartial(req) || slices.ContainsFunc(req.Findings(), namesKey) ||
 		len(req.Configs) == 0 && slices.ContainsFunc(req.Findings(), isUnknownMember)
+}
+
+// losesAddress reports whether the wanted half opens the connection but has no address, unlike the existing one. Whole
+// means that all wanted configs were read.
+func (c *configComparison) losesAddress(whole bool) bool {
+	existing := func(id keyID) string {
+		if value, readable := c.existingValue(keyNames[id]); readable {
+			return value
+		}
+		return hidden
+	}
+	wanted := func(id keyID) string {
+		config := c.wanted[keyNames[id]]
+		switch {
+		case config == nil && (c.opts.Partial || !whole):
+			return existing(id)
+		case config == nil, config.Null:
+			return ""
+		case id == kConnectionMode && !link.ConnectionMode(text.Trim(config.Value.Reveal())).Known():
+			return existing(id) // it is not sent
+		}
+		return text.Trim(config.Value.Reveal())
+	}
+	lacksAddress := func(value func(keyID) string) bool {
+		return value(kBootstrap) == "" && value(kConnectionMode) != string(link.ConnectionInbound)
+	}
+	return lacksAddress(wanted) && !lacksAddress(existing)
 }
 
 // misspeltKeys returns the keys that the wanted configs lack, but probably mean by an unknown name.
@@ -291,8 +333,9 @@ func (c *configComparison) check(changes, unsent []link.ConfigChange) Problems {
 // were any.
 func (c *configComparison) removeRejected() bool {
 	changes := c.Changes()
-	problems := slices.DeleteFunc(c.check(changes, c.Hidden), func(p Problem) bool { return p.Severity != SeverityError && !needsNewLink(&p) })
-	isRejected := c.rejectBlamed(problems, changes)
+	isRejected := c.rejectBlamed(changes, func(sent []link.ConfigChange) Problems {
+		return slices.DeleteFunc(c.check(sent, c.Hidden), func(p Problem) bool { return p.Severity != SeverityError && !needsNewLink(&p) })
+	})
 	c.Set = slices.DeleteFunc(c.Set, isRejected)
 	c.Reset = slices.DeleteFunc(c.Reset, isRejected)
 	return len(c.Set)+len(c.Reset) < len(changes)
@@ -301,17 +344,29 @@ func (c *configComparison) removeRejected() bool {
 // removeRejectedHidden moves the hidden configs to Invalid that the service would reject together with the changes,
 // which it accepts by themselves.
 func (c *configComparison) removeRejectedHidden() {
-	if len(c.Hidden) > 0 {
-		problems := onlyErrors(c.check(slices.Concat(c.Hidden, c.Changes()), nil))
-		c.Hidden = slices.DeleteFunc(c.Hidden, c.rejectBlamed(problems, c.Hidden))
+	if len(c.Hidden) == 0 {
+		return
 	}
+
+	isRejected := c.rejectBlamed(c.Hidden, func(sent []link.ConfigChange) Problems {
+		isSent := map[string]bool{}
+		for _, change := range sent {
+			isSent[change.Name] = true
+		}
+		unsent := slices.DeleteFunc(slices.Clone(c.Hidden), func(change link.ConfigChange) bool { return isSent[change.Name] })
+		return onlyErrors(c.check(slices.Concat(sent, c.Changes()), unsent))
+	})
+	c.Hidden = slices.DeleteFunc(c.Hidden, isRejected)
 }
 
+// changesCheck returns the reasons why the service would reject a request that begins with some changes.
+type changesCheck func(sent []link.ConfigChange) Problems
+
 // rejectBlamed rejects each change for the first problem that it is blamed for.
-func (c *configComparison) rejectBlamed(problems Problems, changes []link.ConfigChange) (isRejected func(link.ConfigChange) bool) {
+func (c *configComparison) rejectBlamed(changes []link.ConfigChange, check changesCheck) (isRejected func(link.ConfigChange) bool) {
 	rejected := map[string]bool{}
-	for _, p := range problems {
-		for _, change := range blamedChanges(&p, changes) {
+	for _, p := range check(changes) {
+		for _, change := range blamedChanges(&p, changes, check) {
 			if !rejected[change.Name] {
 				rejected[change.Name] = true
 				c.reject(change, p)
@@ -321,13 +376,28 @@ func (c *configComparison) rejectBlamed(problems Problems, changes []link.Config
 	return func(change link.ConfigChange) bool { return rejected[change.Name] }
 }
 
-// blamedChanges returns the change that a problem points at, or all of them if it points at none.
-func blamedChanges(p *Problem, changes []link.ConfigChange) []link.ConfigChange {
-	i, found := entryOf(p.Pointer, link.ChangesPointer)
-	if !found || i >= len(changes) {
+// blamedChanges returns the change that a problem points at. A problem between keys may point at one that does not
+// change. Then it returns changes that cause the problem together, and without any of which it is gone.
+func blamedChanges(p *Problem, changes []link.ConfigChange, check changesCheck) []link.ConfigChange {
+	if i, found := entryOf(p.Pointer, link.ChangesPointer); found && i < len(changes) {
+		return changes[i : i+1]
+	}
+
+	causeProblem := func(sent []link.ConfigChange) bool {
+		return slices.ContainsFunc(check(sent), func(q Problem) bool { return q.Code == p.Code && q.Key == p.Key })
+	}
+	// Only known keys are tried one by one, as their number is limited.
+	causes := slices.DeleteFunc(slices.Clone(changes), func(change link.ConfigChange) bool { return specOf[change.Name] == nil })
+	if !causeProblem(causes) {
 		return changes
 	}
-	return changes[i : i+1]
+
+	for i := len(causes) - 1; i >= 0 && len(causes) > 1; i-- {
+		if others := slices.Concat(causes[:i], causes[i+1:]); causeProblem(others) {
+			causes = others
+		}
+	}
+	return causes
 }
 
 func needsNewLink(p *Problem) bool {

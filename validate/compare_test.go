@@ -281,3 +281,85 @@ func TestCompareTellsAbsentFromHidden(t *testing.T) {
 		})
 	}
 }
+
+// A problem between keys is blamed on the changes that cause it, and the others stay.
+func TestCompareBlamesOnlyTheCause(t *testing.T) {
+	type pairs = []string
+	file := pairs{"ssl.keystore.location", "/etc/kafka/a.jks"}
+	keystore := slices.Concat(file, pairs{"ssl.keystore.password", "h6Wq3j"})
+	tls, login := pairs{"security.protocol", "SSL"}, pairs{"security.protocol", "SASL_SSL", "sasl.mechanism", "PLAIN", "sasl.jaas.config", plainLogin}
+	for name, c := range map[string]struct {
+		existing, wanted pairs
+		want             string
+	}{
+		"a password is left out": {
+			slices.Concat(tls, keystore), slices.Concat(login, file),
+			"set sasl.mechanism, set security.protocol, hidden sasl.jaas.config, invalid ssl.keystore.password",
+		},
+		"a file is left out": {
+			slices.Concat(tls, keystore, pairs{"acl.sync.ms", "7000"}), slices.Concat(tls, keystore[2:], pairs{"client.id", "a"}),
+			"set client.id, reset acl.sync.ms, hidden ssl.keystore.password, invalid ssl.keystore.location",
+		},
+		"a protocol begins to use a file": {file, slices.Concat(tls, file, pairs{"client.id", "a"}), "set client.id, invalid security.protocol"},
+		"two changes cause it together": {
+			keystore, slices.Concat(tls, file, pairs{"client.id", "a"}), "set client.id, invalid security.protocol, invalid ssl.keystore.password",
+		},
+		"one of two secrets is empty": {
+			slices.Concat(login, keystore), slices.Concat(login, file, pairs{"ssl.keystore.password", "", "my.key", "a"}),
+			"hidden my.key, hidden sasl.jaas.config, invalid ssl.keystore.password",
+		},
+		"a new file gets an empty password": {
+			login, slices.Concat(login, file, pairs{"ssl.keystore.password", ""}),
+			"set ssl.keystore.location, hidden sasl.jaas.config, invalid ssl.keystore.password",
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			d := validate.Compare(listedConfigs(c.existing...), link.NewCreateRequest(c.wanted...), nil)
+			if got := strings.Join(listsOf(d), ", "); got != c.want {
+				t.Errorf("got %q, want %q", got, c.want)
+			}
+		})
+	}
+}
+
+// A request without an address could not create the link, so it is no reason to reset anything.
+func TestCompareResetsNothingWithoutAnAddress(t *testing.T) {
+	outbound := listedConfigs("bootstrap.servers", "a.example.com:9092", "sasl.jaas.config", "")
+	inbound := listedConfigs("connection.mode", "INBOUND", "acl.sync.ms", "7000")
+	only := func(name, value string) string { return `{"configs":[{"name":"` + name + `","value":` + value + `}]}` }
+	const refused = "unresolved sasl.jaas.config, invalid bootstrap.servers"
+	for name, c := range map[string]struct {
+		existing []link.LinkConfigData
+		body     string
+		partial  bool
+		want     string
+	}{
+		"an empty object":            {outbound, `{}`, false, refused},
+		"an empty array":             {outbound, `[]`, false, "invalid "},
+		"configs is null":            {outbound, `{"configs":null}`, false, refused},
+		"configs is empty":           {outbound, `{"source_cluster_id":"a","configs":[]}`, false, refused},
+		"only another config":        {outbound, only("client.id", `"a"`), false, "set client.id, " + refused},
+		"an empty address":           {outbound, only("bootstrap.servers", `" "`), false, refused},
+		"a null address":             {outbound, only("bootstrap.servers", `null`), false, refused},
+		"a misspelt address":         {outbound, only("bootstrap.server", `"a.example.com:9092"`), false, "hidden bootstrap.server, " + refused},
+		"only the address":           {outbound, only("bootstrap.servers", `"a.example.com:9092"`), false, "reset sasl.jaas.config"},
+		"partial and empty":          {outbound, `{}`, true, ""},
+		"partial, with null":         {outbound, only("bootstrap.servers", `null`), true, "invalid bootstrap.servers"},
+		"inbound and empty":          {inbound, `{}`, false, "unresolved acl.sync.ms, unresolved connection.mode, invalid bootstrap.servers"},
+		"inbound needs no address":   {inbound, only("connection.mode", `"INBOUND"`), false, "reset acl.sync.ms"},
+		"the link has no address":    {inbound[1:], `{}`, false, "reset acl.sync.ms"},
+		"the mode is an expression":  {outbound, only("connection.mode", `"${MODE}"`), false, "unresolved connection.mode, " + refused},
+		"inbound, and an expression": {inbound, only("connection.mode", `"${MODE}"`), false, "reset acl.sync.ms, unresolved connection.mode"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			d := validate.Compare(c.existing, link.DecodeCreateRequest([]byte(c.body)), &validate.CompareOptions{Partial: c.partial})
+			if got := strings.Join(listsOf(d), ", "); got != c.want {
+				t.Errorf("got %q, want %q", got, c.want)
+			}
+		})
+	}
+
+	if got := listsOf(validate.Compare(outbound, nil, nil)); !slices.Equal(got, []string{"reset bootstrap.servers", "reset sasl.jaas.config"}) {
+		t.Errorf("nil asks for all defaults, but got %q", got)
+	}
+}

@@ -42,7 +42,7 @@ func (p *planner) planConfigs(item *reader.Item) bool {
 		changes = slices.Concat(changes, slices.DeleteFunc(slices.Clone(d.Hidden), isUnknownKey), unresolved)
 	}
 	p.reportUncompared(item, d, changes)
-	p.reportUnwanted(item, existing, slices.DeleteFunc(slices.Concat(d.Reset, d.Fixed), isWanted))
+	p.reportUnwanted(item, existing, slices.DeleteFunc(slices.Concat(d.Reset, d.Fixed, withheldResets(item, d)), isWanted))
 	if !p.checkChanges(item, d, changes) {
 		return false
 	}
@@ -155,6 +155,19 @@ func (p *planner) reportUncompared(item *reader.Item, d *validate.Difference, ch
 	if item.Unknown() == "*" || slices.ContainsFunc(d.Invalid, isMisread) {
 		p.add(codeUnresolved, validate.SeverityInfo, item.Name, "", "a part of the definition was not read, so it is not compared", "Run linkctl check to see which part.")
 	}
+}
+
+// withheldResets returns the resets that a comparison leaves out because the definition has no address.
+func withheldResets(item *reader.Item, d *validate.Difference) (resets []link.ConfigChange) {
+	if !slices.ContainsFunc(d.Invalid, func(problem validate.Problem) bool { return problem.Code == "bootstrap-missing" }) {
+		return nil
+	}
+	for _, name := range slices.Sorted(slices.Values(append([]string{"bootstrap.servers"}, d.Unresolved...))) {
+		if _, wanted := item.Request.Value(name); !wanted {
+			resets = append(resets, link.DeleteConfig(name))
+		}
+	}
+	return resets
 }
 
 // reportUnwanted reports the configs that are set on a link, but not in its definition, which may have only some.

@@ -32,3 +32,19 @@ func TestSecretThatIsNotSetDiffers(t *testing.T) {
 		})
 	}
 }
+
+// A definition may have only some configs. A plan resets none, and names those that stay.
+func TestDefinitionWithoutAnAddressResetsNothing(t *testing.T) {
+	const (
+		live    = `[{"link_name":"old","mirror_topic_name":"orders","mirror_status":"ACTIVE"}]`
+		address = `{"link_name":"old","name":"bootstrap.servers","value":"a.example.com:9092","source":"DYNAMIC_CLUSTER_LINK_CONFIG"}`
+		login   = `{"link_name":"old","name":"sasl.jaas.config","value":null,"is_sensitive":true,"source":"DYNAMIC_CLUSTER_LINK_CONFIG"}`
+		want    = "info old: configs of the link that are not in its definition stay as they are: bootstrap.servers, sasl.jaas.config\n"
+	)
+	for _, request := range []string{`{}`, `{"configs":null}`, `{"configs":[]}`} {
+		findings, commands := findingsOf(t, `{"link_name":"old","request":`+request+`}`, live, address, login)
+		if findings != want || commands != "" {
+			t.Errorf("%s: %s%s", request, findings, commands)
+		}
+	}
+}
