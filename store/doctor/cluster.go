@@ -19,9 +19,37 @@ type linkCheck struct {
 	at   site
 	link string
 	// id is the id of the link, other that of its other cluster, and local that of the site. Only Kafka's tools list the last.
-	id, other, local string
-	// otherInVariable is set if the id of the other cluster is in the script's variable CLUSTER.
-	otherInVariable bool
+	id, other, local expectedID
+}
+
+// expectedID is an id from a listing, or the name of the script's variable that has it.
+type expectedID struct{ value, variable string }
+
+// word returns the id as a word of the shell.
+func (id expectedID) word() string {
+	if id.variable != "" {
+		return `"${` + id.variable + `:-}"`
+	}
+	return cmp.Or(quote(id.value), "''")
+}
+
+// orNone returns the zero value if the check has nothing to compare.
+func (c linkCheck) orNone() linkCheck {
+	if c == (linkCheck{at: c.at, link: c.link}) {
+		return linkCheck{}
+	}
+	return c
+}
+
+// asked returns the variables with the ids of the link that no listing has. Without them, it gets no step.
+func (c linkCheck) asked() (list []*variable) {
+	if c.id.variable != "" {
+		list = append(list, &variable{name: c.id.variable, meaning: "the id of link " + c.link + ", or to none if your tool lists no ids"})
+	}
+	if c.other.variable != "" && c.other.variable != "CLUSTER" {
+		list = append(list, &variable{name: c.other.variable, meaning: "the id of the cluster that link " + c.link + " leads to"})
+	}
+	return list
 }
 
 // leadsToItself reports whether a link leads to the cluster that only the caller says the listing is of. Then either the
@@ -87,48 +115,88 @@ func (p *planner) dropDoubtedLinks() {
 	}
 }
 
-// addLinkChecks gives each step the checks of its clusters. For a link that is not listed, another listed link shows
-// whether the cluster is the right one.
-func (p *planner) addLinkChecks() {
+// addLinkChecks gives each step the checks of its clusters.
+func (p *planner) addLinkChecks(steps []Step) {
 	listed := map[string]*link.LinkData{}
-	var witness *link.LinkData
+	var witness *link.LinkData // shows the cluster of a link that does not exist yet
 	for i := range p.l.Links {
 		d := &p.l.Links[i]
 		listed[d.LinkName] = d
-		if witness == nil && d.LinkName != "" && d.ClusterLinkID != "" {
+		if witness == nil && d.LinkName != "" && p.comparableID(d) != "" {
 			witness = d
 		}
 	}
 
-	for i := range p.steps {
-		s := &p.steps[i]
-		if d := cmp.Or(listed[s.Link], witness); d != nil && s.kind != countLoss {
-			s.checkHere = p.withListedIDs(linkCheck{
-				at: s.guard.here, link: d.LinkName, id: d.ClusterLinkID, other: string(otherCluster(d, p.l.LocalCluster)), local: string(p.cluster),
-			})
+	created := map[string]*Step{}
+	for i := range steps {
+		s := &steps[i]
+		if s.kind == createLink {
+			created[s.Link] = s
+		}
+		switch creation := created[s.Link]; {
+		case s.kind == countLoss:
+		case creation == nil:
+			s.checkHere = p.listedLinkCheck(s, cmp.Or(listed[s.Link], &link.LinkData{LinkName: s.Link}))
+		case witness != nil:
+			s.checkHere = p.listedLinkCheck(creation, witness)
+		case s != creation && (p.platform || creation.at.cluster == ""):
+			creation.checkExisting = p.askedCheck(creation.at, s.Link)
 		}
 		if s.guard.both || s.kind == countLoss {
-			there := p.otherSite(s.Link)
-			s.checkThere = p.withListedIDs(linkCheck{
-				at: there, link: s.Link, other: s.guard.here.cluster, local: there.cluster, otherInVariable: s.guard.both && !p.platform && s.guard.here.cluster == "",
-			})
+			s.checkThere = p.otherHalfCheck(s)
 		}
 	}
+}
+
+// listedLinkCheck returns the check that a step goes to the cluster with a listed link. Only the link's id shows that,
+// or a cluster id from the listing itself: links of several clusters may have one name and one other cluster.
+func (p *planner) listedLinkCheck(s *Step, d *link.LinkData) linkCheck {
+	asked := p.askedCheck(s.guard.here, d.LinkName)
+	c := linkCheck{at: s.guard.here, link: d.LinkName}
+	c.id.value = p.comparableID(d)
+	c.other.value = string(otherCluster(d, p.l.LocalCluster))
+	if p.platform {
+		c.local.value = string(p.cluster)
+	}
+
+	if c.id.value == "" && !p.l.NamesCluster() {
+		c.id = asked.id
+	}
+	if c.other.value == "" && (c.id == asked.id || s.guard.both && s.guard.there.cluster == "") {
+		c.other = asked.other
+	}
+	return c.orNone()
+}
+
+// otherHalfCheck returns the check that the link leads back from the other cluster of a step.
+func (p *planner) otherHalfCheck(s *Step) linkCheck {
+	c := linkCheck{at: p.otherSite(s.Link), link: s.Link}
+	c.other.value = s.guard.here.cluster
+	if p.platform {
+		c.local = cmp.Or(s.checkHere.other, expectedID{value: c.at.cluster})
+	} else if s.guard.both && c.other.value == "" {
+		c.other.variable = "CLUSTER"
+	}
+	return c.orNone()
+}
+
+// askedCheck returns the check of a link whose ids no listing has, so that a person must set them.
+func (v *variables) askedCheck(at site, linkName string) linkCheck {
+	id, other := "LINK_ID_", "OTHER_CLUSTER_"
+	if at.otherOf != "" {
+		id, other = "OTHER_LINK_ID_", "CLUSTER_"
+	}
+	suffix := v.suffixOf(linkName)
+	return linkCheck{at: at, link: linkName, id: expectedID{variable: id + suffix}, other: expectedID{variable: other + suffix}}
 }
 
 // hexadecimalID matches the older form of a link's id, which the confluent command does not print.
 var hexadecimalID = regexp.MustCompile(`^[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}$`)
 
-// withListedIDs returns a check without the ids that the script's tool does not list. It is the zero value if none is left.
-func (p *planner) withListedIDs(c linkCheck) linkCheck {
-	if !p.platform {
-		c.local = ""
+// comparableID returns the id of a link, if the script's tool lists it in that form.
+func (p *planner) comparableID(d *link.LinkData) string {
+	if !p.platform && hexadecimalID.MatchString(d.ClusterLinkID) {
+		return ""
 	}
-	if !p.platform && hexadecimalID.MatchString(c.id) {
-		c.id = ""
-	}
-	if c.id == "" && c.other == "" && c.local == "" && !c.otherInVariable {
-		return linkCheck{}
-	}
-	return c
+	return d.ClusterLinkID
 }

@@ -274,6 +274,9 @@ func (p *planner) planWantedMirror(w *wantedMirror, listed *link.MirrorData) {
 	case w.verb == "" && w.status != "" && w.status != string(link.MirrorActive):
 		p.add(codeUnresolved, validate.SeverityWarning, m.link, m.topic, "the mirror topic is not compared: its wanted status is unknown or an expression", cureUnresolved)
 	case fsm.Goal(stored) == m.goal:
+		if stored != link.MirrorActive { // which is also the goal of a definition without a status
+			p.checkLater(m)
+		}
 	case m.goal == fsm.Goal(link.MirrorActive) && stored != fsm.Absent && stored != link.MirrorPaused:
 		p.add(codeNotDefined, validate.SeverityInfo, m.link, m.topic, "the mirror topic stays "+cmp.Or(string(m.status), "in its unknown status")+": the definition sets no status", "")
 	case stored != fsm.Absent:

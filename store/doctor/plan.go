@@ -48,10 +48,15 @@ type Options struct {
 // and [Outline] move the failovers to the front. A nil o is the default. The findings name what
 // is unknown or can't be reached, and decisions that you must make first. See [Steps] and [Reach].
 func Plan(l *listing.Listing, wanted []*reader.File, goal fsm.Goal, o *Options) ([]Step, []Finding) {
-	p := newPlanner(newest(l), cmp.Or(o, &Options{}))
+	p := newPlanner(l, o)
+	p.plan(wanted, goal)
+	return p.steps, p.findings
+}
+
+func (p *planner) plan(wanted []*reader.File, goal fsm.Goal) {
 	defined := p.readDefinitions(wanted)
 	if !p.checkCluster() || !p.resolvePatterns(defined) {
-		return nil, p.findings
+		return
 	}
 	p.findUnreachable()
 	p.readPeers()
@@ -68,11 +73,10 @@ func Plan(l *listing.Listing, wanted []*reader.File, goal fsm.Goal, o *Options) 
 
 	p.explainChoices()
 	p.nameVariables()
-	p.addLinkChecks()
+	p.addLinkChecks(p.steps)
 	for i := range p.steps {
 		p.steps[i].Command = p.steps[i].command()
 	}
-	return p.steps, p.findings
 }
 
 // planner plans for the listed cluster. Where a map has the name of a link as its key, it is about that cluster's half.
@@ -87,10 +91,13 @@ type planner struct {
 	selection
 	outages
 	counting
+	goalChecks
 	variables
 
 	// peers has the statuses of mirror topics on the other cluster, by the half there.
 	peers map[identity.Half]map[string]link.MirrorStatus
+	// wrongOthers has the links whose other half is not the one in [Options.Other].
+	wrongOthers map[string]bool
 	// clusterIDs is [Options.ClusterIDs], by bare expressions.
 	clusterIDs map[string]string
 	// facts are the conditions of each link, routes the steps from each status.
@@ -104,11 +111,13 @@ type planner struct {
 }
 
 func newPlanner(l *listing.Listing, o *Options) *planner {
+	l, o = newest(l), cmp.Or(o, &Options{})
 	p := &planner{
 		l: l, options: o, cluster: identity.Cluster(l.LocalCluster), health: healths(l),
 		platform: isPlatform(l) && o.Environment == "", // only Confluent Cloud has environments
 		peers:    map[identity.Half]map[string]link.MirrorStatus{}, clusterIDs: map[string]string{},
 		facts: map[string]fsm.Conditions{}, routes: map[routeKey]routeResult{}, linkSteps: map[linkStep]bool{},
+		goalChecks: goalChecks{checkOf: map[goalKey]int{}}, wrongOthers: map[string]bool{},
 	}
 	for _, spelled := range slices.Sorted(maps.Keys(o.ClusterIDs)) {
 		p.clusterIDs[bare(spelled)] = o.ClusterIDs[spelled]
@@ -121,6 +130,8 @@ func (p *planner) readPeers() {
 	if p.options.Other == nil {
 		return
 	}
+	p.findWrongOthers()
+
 	for i := range p.options.Other.Mirrors {
 		d := &p.options.Other.Mirrors[i]
 		if !p.isOtherListed(d.LinkName) {
@@ -131,6 +142,22 @@ func (p *planner) readPeers() {
 			p.peers[half] = map[string]link.MirrorStatus{}
 		}
 		p.peers[half][d.MirrorTopicName] = d.MirrorStatus
+	}
+}
+
+// findWrongOthers reports the links that don't lead back in the listing of the other cluster.
+func (p *planner) findWrongOthers() {
+	for i := range p.options.Other.Links {
+		d := &p.options.Other.Links[i]
+		h, back := p.health[d.LinkName], otherCluster(d, p.options.Other.LocalCluster)
+		if h == nil || !p.selectsLink(d.LinkName) || !p.isOtherListed(d.LinkName) {
+			continue
+		}
+		if back.Match(p.cluster) == identity.Different || back.Match(h.other) == identity.Same {
+			p.wrongOthers[d.LinkName] = true
+			p.add(codeWhichCluster, validate.SeverityWarning, d.LinkName, "", "the listing of --other is not used: there the link leads to cluster "+string(back)+", not back to the listed one",
+				"Give --other the output of: "+p.otherSite(d.LinkName).listMirrors(d.LinkName))
+		}
 	}
 }
 
@@ -149,7 +176,7 @@ func (p *planner) otherHalf(linkName string) identity.Half {
 
 // isOtherListed reports whether the options have a listing that may be of the other cluster of a link.
 func (p *planner) isOtherListed(linkName string) bool {
-	if p.options.Other == nil {
+	if p.options.Other == nil || p.wrongOthers[linkName] {
 		return false
 	}
 	listed := identity.Cluster(p.options.Other.LocalCluster)

@@ -207,7 +207,7 @@ func TestNamelessConfigs(t *testing.T) {
 	}
 }
 
-// Many topics take a few commands, none of them longer than any shell accepts.
+// Many topics take a few commands, none of them longer than any shell accepts, in lines that a person can read.
 func TestManyTopics(t *testing.T) {
 	const topics = 20_000
 	l := &listing.Listing{LocalCluster: "lkc-west", Links: []link.LinkData{{LinkName: "dr", LinkState: link.LinkUnavailable}}}
@@ -216,17 +216,25 @@ func TestManyTopics(t *testing.T) {
 	}
 	steps, _ := doctor.Plan(l, nil, fsm.GoalWritable, nil)
 	script := doctor.Script(steps)
-	named := 0
 	for line := range strings.Lines(script) {
-		if strings.HasPrefix(line, "confluent kafka mirror failover ") {
-			named += strings.Count(line, "orders-")
+		if len(line) > 170 {
+			t.Fatalf("a line has %d bytes: %s", len(line), line)
 		}
-		if len(line) > 8000 {
-			t.Fatalf("a line has %d bytes", len(line))
+	}
+
+	named := 0
+	for _, part := range strings.Split(script, "\nnames='")[1:] {
+		list, commands, _ := strings.Cut(part, "'")
+		if !strings.Contains(commands, "\nconfluent kafka mirror failover ") {
+			continue
+		}
+		named += len(strings.Fields(list))
+		if len(list) > 8000 {
+			t.Fatalf("the topics of a command have %d bytes", len(list))
 		}
 	}
 	if named != topics {
-		t.Errorf("the commands name %d topics, want %d", named, topics)
+		t.Errorf("the commands are for %d topics, want %d", named, topics)
 	}
 }
 

@@ -46,7 +46,9 @@ func (p *planner) reach(goal fsm.Goal) {
 	for i := range p.l.Mirrors {
 		if d := &p.l.Mirrors[i]; p.selects(d.LinkName, d.MirrorTopicName) {
 			selected = true
-			p.planTopic(&mirror{link: d.LinkName, topic: d.MirrorTopicName, source: d.SourceTopicName, status: d.MirrorStatus, lag: lagOf(d), goal: goal})
+			m := &mirror{link: d.LinkName, topic: d.MirrorTopicName, source: d.SourceTopicName, status: d.MirrorStatus, lag: lagOf(d), goal: goal}
+			p.planTopic(m)
+			p.checkSelectionLater(m)
 		}
 	}
 
@@ -143,6 +145,10 @@ func (p *planner) planTopic(m *mirror) {
 		p.add(codeNoWay, validate.SeverityError, m.link, m.topic, fmt.Sprintf("the topic stays %s until its link works", m.status),
 			"Use the goal mirror, which also resumes the link or waits for it.")
 		return
+	}
+
+	if len(r.steps) == 0 {
+		p.checkLater(m)
 	}
 
 	first := len(p.steps)

@@ -21,7 +21,8 @@ func Script(steps []Step) string { return ScriptWithFindings(steps, nil) }
 // Kafka's own tools if only they printed the listing. It is empty if there are no steps and nothing was left out.
 //
 // Its first lines name the cluster, the links and topics, what can't be undone, what is lost, and what the plan left out.
-// Before its first step on a link, it compares the link's id and other cluster with those in the listing.
+// Before its first step on a link, it compares the link's id and other cluster with those in the listing. If
+// the listing has neither the link's id nor that of its own cluster, the link gets no step until variables have its ids.
 //
 // The script has one command for many topics. Before each, it lists the topics again: it skips those that are done or
 // not listed, and stops if one is in a state that the plan does not expect. So it can be run again. Before a truncation it
@@ -32,23 +33,29 @@ func Script(steps []Step) string { return ScriptWithFindings(steps, nil) }
 // standard error. A script with dry runs has no other steps, and only it writes to standard output.
 //
 // Steps that were read from JSON lack the expected states, the ids of links and the rank of failovers: they run in their
-// order, and only their waits and the numbers of records are checked.
+// order, and only their waits and the numbers of records are checked. If a variable names their cluster, others must
+// have the ids of the link.
 func ScriptWithFindings(steps []Step, findings []Finding) string {
-	s := newSummary(groups(steps), findings)
-	if len(s.groups) == 0 && len(s.leftOut) == 0 {
+	return newSummary(groups(steps), findings).script()
+}
+
+func (s *summary) script() string {
+	all := s.withChecks()
+	if len(all) == 0 && len(s.leftOut) == 0 {
 		return ""
 	}
-	if len(s.groups) == 0 {
+	if len(s.groups) == 0 && len(s.leftOut) > 0 {
 		return s.header() + "(\nprintf '%s\\n' 'NOT DONE: the plan has no steps.' >&2\n" + s.closingCommands() + "exit 1\n)\n"
 	}
 
-	w := &scriptWriter{used: map[string]bool{"finish": true}, listers: map[listerKey]string{}, checked: map[linkCheck]bool{}}
+	w := &scriptWriter{used: map[string]bool{"finish": true}, listers: map[listerKey]string{}, checked: map[linkCheck]bool{}, required: map[string]bool{}}
 	others := slices.IndexFunc(s.groups, func(g *group) bool { return !g.isUrgentFailover() })
 	if others < 0 {
 		others = len(s.groups)
 	}
 	w.section(s.groups[:others])
 	w.section(s.groups[others:])
+	w.section(all[len(s.groups):])
 
 	var b strings.Builder
 	b.WriteString(s.header())
@@ -58,7 +65,7 @@ func ScriptWithFindings(steps []Step, findings []Finding) string {
 	b.WriteString(w.definitions.String())
 	fmt.Fprintf(&b, "total=%d left_out=%d result=%s\n", len(s.groups), len(s.leftOut), sentence(s.result()))
 	fmt.Fprintf(&b, "remarks() {\n%s}\n", cmp.Or(s.closingCommands(), ":\n"))
-	b.WriteString(shellFunctions(w.used, s.groups[0].at.platform))
+	b.WriteString(shellFunctions(w.used, all[0].at.platform))
 	b.WriteString("steps\nfinished=1\n)\n")
 	return b.String()
 }
@@ -71,8 +78,9 @@ type scriptWriter struct {
 	used map[string]bool
 	// listers has the names of the functions in definitions.
 	listers map[listerKey]string
-	// checked has the checks in the body.
-	checked map[linkCheck]bool
+	// checked has the checks of links in the body, and required those of variables.
+	checked  map[linkCheck]bool
+	required map[string]bool
 	// orGoOn follows each statement. It is empty if a failure ends the script at once.
 	orGoOn string
 }
@@ -104,8 +112,15 @@ func (w *scriptWriter) section(all []*group) {
 	if len(all) == 0 {
 		return
 	}
+	if all[0].kind == checkGoal {
+		w.line("\nstep='the last check'")
+	}
 	needed, _ := variablesOf(all)
 	for _, v := range needed {
+		if w.required[v.name] {
+			continue
+		}
+		w.required[v.name] = true
 		if v.fallback != "" {
 			w.line(`: "${%s:=${%s:-}}"`, v.name, v.fallback)
 		}
@@ -148,19 +163,23 @@ func (w *scriptWriter) checkLinks(all []*group) {
 	}
 
 	for _, at := range sites {
-		w.line("# Is this the cluster that the plan means?")
-		w.call("look", w.lister(listerKey{here: at}))
-		for _, c := range checks[at] {
-			other := cmp.Or(quote(c.other), "''")
-			if c.otherInVariable {
-				other = `"$CLUSTER"`
-			}
-			w.call("same_link", quote(c.link), cmp.Or(quote(c.id), "''"), other, cmp.Or(quote(c.local), "''"))
-		}
+		w.checkSite(at, checks[at]...)
 	}
 }
 
-// variablesOf returns the variables of groups, each once: those that must be set, and those that may be.
+func (w *scriptWriter) checkSite(at site, checks ...linkCheck) {
+	w.line("# Is this the cluster that the plan means?")
+	w.call("look", w.lister(listerKey{here: at}))
+	for _, c := range checks {
+		for _, v := range c.asked() {
+			w.used["lacks_id"] = true
+			w.statement(fmt.Sprintf(`[ -n "${%[1]s:-}" ] || lacks_id %[2]s %[1]s`, v.name, quote(c.link)))
+		}
+		w.call("same_link", quote(c.link), c.id.word(), c.other.word(), c.local.word())
+	}
+}
+
+// variablesOf returns the variables of groups, each once: those without which a script stops at once, and the others.
 func variablesOf(all []*group) (needed, optional []*variable) {
 	seen := map[string]bool{}
 	add := func(list *[]*variable, more []*variable) {
@@ -189,10 +208,19 @@ func variablesOf(all []*group) (needed, optional []*variable) {
 			add(&needed, s.variables())
 		}
 	}
+	for _, g := range all {
+		if g.kind != byHand {
+			add(&optional, g.checkHere.asked())
+		}
+	}
 	return needed, optional
 }
 
 func (w *scriptWriter) group(g *group) {
+	if g.kind == checkGoal {
+		w.checkGoal(g)
+		return
+	}
 	w.steps++
 	w.line("\nstep %d %s", w.steps, sentence(g.title()))
 	if loses := g.loses(); loses != "" {
@@ -211,6 +239,10 @@ func (w *scriptWriter) group(g *group) {
 	case createLink:
 		w.line("if ! %s; then", g.at.linkExists(g.Link))
 		w.withConfigs(&g.Step)
+		if g.checkExisting.link != "" {
+			w.line("else")
+			w.checkSite(g.at, g.checkExisting)
+		}
 		w.line("fi")
 	case setConfigs:
 		w.withConfigs(&g.Step)
@@ -227,6 +259,13 @@ func (w *scriptWriter) group(g *group) {
 	default:
 		w.act(g)
 	}
+}
+
+func (w *scriptWriter) checkGoal(g *group) {
+	w.line("# The listing may be old or partial: are all selected topics at the goal?")
+	w.setNames(g.atGoal)
+	w.call("look", w.topicLister(g))
+	w.call("at_goal", quote(g.guard.done), inLines(g.patterns))
 }
 
 // withConfigs writes the commands of a step that may need a file with configs.
@@ -246,23 +285,33 @@ func (w *scriptWriter) awaitLink(g *group) {
 	w.call("wait_for", string(link.LinkActive), w.lister(listerKey{here: g.at}), "new")
 }
 
-// setNames writes the assignment of topics to the variable names, in short lines.
-func (w *scriptWriter) setNames(topics names) {
-	const width = 100
+// setNames writes the assignment of topics to the variable names.
+func (w *scriptWriter) setNames(topics names) { w.line("names=%s", inLines(topics)) }
+
+// listWidth is how many characters of a list a line of a script has.
+const listWidth = 100
+
+// inLines returns a list as one word of the shell, in short lines.
+func inLines(words []string) string {
 	var list strings.Builder
 	column := 0
-	for i, topic := range topics {
+	for i, word := range words {
 		switch {
-		case column+len(topic) > width && i > 0:
+		case column+len(word) > listWidth && i > 0:
 			list.WriteString("\n  ")
 			column = 0
 		case i > 0:
 			list.WriteByte(' ')
 		}
-		list.WriteString(text.Printable(topic))
-		column += len(topic) + 1
+		list.WriteString(text.Printable(word))
+		column += len(word) + 1
 	}
-	w.line("names=%s", shell.Literal(list.String()))
+	return shell.Literal(list.String())
+}
+
+// fitsInLine reports whether a command spells topics out. A longer list stands only once, in the variable names.
+func fitsInLine(topics names) bool {
+	return len(topics) == 1 || len(strings.Join(topics, " ")) <= listWidth
 }
 
 // await writes a wait for the topics in the variable names.
@@ -276,7 +325,12 @@ func (w *scriptWriter) await(g *group, states string) {
 
 func (w *scriptWriter) dryRun(g *group) {
 	for _, batch := range batches(g.members, maxTopics) {
-		command := g.at.verb(link.TruncateAndRestore, topicsOf(batch), g.Link, verbMode{dryRun: true, parsed: true})
+		topics := topicsOf(batch)
+		if !fitsInLine(topics) && !g.at.platform {
+			w.line("left=%s", inLines(topics))
+			topics = nil
+		}
+		command := g.at.verb(link.TruncateAndRestore, topics, g.Link, verbMode{dryRun: true, parsed: true})
 		if g.at.platform { // older versions have no dry run, and nothing may be truncated by mistake
 			w.line("# In Confluent Platform 8.4: %s", command)
 			continue
@@ -318,13 +372,7 @@ func (w *scriptWriter) act(g *group) {
 			w.recount(g, batch)
 		}
 
-		w.line(`if [ "$left" = "$names" ]; then`)
-		w.action(g, batch[0], topics)
-		if len(batch) > 1 {
-			w.line(`elif [ -n "$left" ]; then`)
-			w.action(g, batch[0], nil)
-		}
-		w.line("fi")
+		w.actOnLeft(g, batch)
 	}
 
 	if g.guard.then == "" {
@@ -334,6 +382,22 @@ func (w *scriptWriter) act(g *group) {
 		w.setNames(topicsOf(g.members))
 	}
 	w.await(g, g.guard.then)
+}
+
+// actOnLeft writes the command for the topics of a batch that are still due.
+func (w *scriptWriter) actOnLeft(g *group, batch []*Step) {
+	if topics := topicsOf(batch); fitsInLine(topics) {
+		w.line(`if [ "$left" = "$names" ]; then`)
+		w.action(g, batch[0], topics)
+		if len(batch) > 1 {
+			w.line(`elif [ -n "$left" ]; then`)
+			w.action(g, batch[0], nil)
+		}
+	} else {
+		w.line(`if [ -n "$left" ]; then # those of the names above that are still due`)
+		w.action(g, batch[0], nil)
+	}
+	w.line("fi")
 }
 
 // action writes the command of a group for some of its topics, of which first is the step of the first.
@@ -366,7 +430,7 @@ func (w *scriptWriter) recount(g *group, batch []*Step) {
 	}
 	w.line(`if [ -n "$left" ]; then`)
 	w.request(g, nil, verbMode{dryRun: true, parsed: true})
-	w.call("loses_at_most", quote(strings.Join(limits, " ")))
+	w.call("loses_at_most", inLines(limits))
 	w.line("fi")
 }
 

@@ -12,7 +12,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/validate"
 )
 
-// selection has the names that the patterns of the options match. No other code looks at a pattern.
+// selection has the names that the patterns of the options match. Only the last check of a script looks at a pattern again.
 type selection struct {
 	// links and topics are nil if all are selected.
 	links, topics map[string]bool

@@ -35,6 +35,18 @@ func shellFunctions(used map[string]bool, platform bool) string {
 	return strings.Join(texts, "")
 }
 
+func lacksID(listLinks string) string {
+	return `lacks_id() { # LINK VARIABLE: says what the check of a link lacks, and fails; then it gets no step
+  case $wrong in *" $1 "*) return 1 ;; esac
+  say "link $1 gets no step: no listing has its ids, and $2 is not set. Another cluster may have the same names."
+  say "  Run this for the cluster whose topics you listed: ` + listLinks + `"
+  say "  Add the output to the listings, and make a new plan. Or set the ids in it as the top of this script says."
+  wrong="${wrong:- }$1 "
+  return 1
+}
+`
+}
+
 var shellParts = []shellPart{
 	{name: "finish", text: `say() { printf '%s\n' "$*" >&2; }
 step() { # NUMBER TEXT
@@ -50,7 +62,7 @@ finish() { # removes the files, and prints the summary
   elif [ -z "$finished" ]; then
     say "NOT DONE: it failed in $step."
   elif [ -n "$missing" ] || [ "$left_out" != 0 ]; then
-    say "NOT DONE: the steps have run, but not for all that was selected. List it again, and make a new plan."
+    say "NOT DONE: no step has failed, but not all that was selected is done. List it again, and make a new plan."
     finished=
   else
     say "Done: $result."
@@ -140,10 +152,12 @@ trap 'exit 1' HUP INT PIPE TERM
   }' "$work/here"
 }
 `},
+	{name: "lacks_id", text: lacksID("confluent kafka link list --cluster ID -o json"), platform: lacksID("kafka-cluster-links --bootstrap-server ADDRESS --list")},
 	{name: "same_link", needs: []string{"look", "ids"}, text: `same_link() { # LINK ID OTHER OWN: fails unless the list of links has it with these ids of link and clusters; then it gets no step
+  case $wrong in *" $1 "*) return 1 ;; esac
   equal= differs=
   if [ -n "$seen" ] && ids "$1" > "$work/ids" && IFS=';' read -r id other own rest < "$work/ids"; then
-    compare "its id" "$id" "$2"
+    compare "its id" "${id:-none}" "$2"
     compare "its other cluster" "$other" "$3"
     compare "its own cluster" "$own" "$4"
     [ -z "$equal" ] || [ -n "$differs" ] || return 0
@@ -207,6 +221,17 @@ not_listed() { # NAME: notes that a topic can't reach the goal
   [ -z "$unexpected" ]
 }
 `},
+	{name: "at_goal", needs: []string{"states"}, text: `at_goal() { # STATE 'PATTERN...': notes those of $names, and the listed topics that match a pattern, with another state
+  while read -r name state && [ -n "$state" ]; do # up to the topics of the other cluster
+    if is "$name" "$2"; then printf '%s\n' "$name"; fi
+  done < "$work/rows" > "$work/selected" || return
+  names="$names $(cat "$work/selected")"
+  states || return
+  while read -r name state; do
+    [ -z "$names" ] || [ "$state" = "$1" ] || tell "  not at the goal: $name" "$state"
+  done < "$work/states" >> "$work/missing"
+}
+`},
 	{name: "still_broken", needs: []string{"rows"}, text: `still_broken() { # LINK COMMAND...: empties $left and fails, unless the command still lists the outage
   [ -n "$left" ] || return 0
   link=$1
@@ -229,7 +254,8 @@ not_listed() { # NAME: notes that a topic can't reach the goal
 }
 `},
 	{name: "loses_at_most", needs: []string{"objects"}, text: `loses_at_most() { # 'NUMBER...', one for each of $names: fails if the dry run in $answer counts more for one of $left
-  awk -v names="$names" -v limits="$1" -v left="$left" "$objects"'
+  set -- $1
+  awk -v names="$names" -v limits="$*" -v left="$left" "$objects"'
     member("messages_truncated") ~ /^[0-9]/ { lost[member("mirror_topic_name")] += member("messages_truncated") }
     END {
       split(limits, limit, " ")

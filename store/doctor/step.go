@@ -42,6 +42,8 @@ type Step struct {
 	guard guard
 	// checkHere and checkThere show that a script talks to the listed cluster, and to the other cluster of the link.
 	checkHere, checkThere linkCheck
+	// checkExisting shows that a link which is to be created, but exists, is the one of an earlier run.
+	checkExisting linkCheck
 	// urgent is set for a failover that needs no other step, and for the wait after it.
 	urgent bool
 
@@ -52,6 +54,8 @@ type Step struct {
 	// source and replicationFactor belong to a new mirror topic; 0 is the tool's default.
 	source            string
 	replicationFactor int
+	// atGoal are the topics that a check of the goal must find, and patterns select those that it looks at too.
+	atGoal, patterns []string
 }
 
 // kind says which command a step has. The zero kind is that of a step which [Plan] did not return.
@@ -70,6 +74,8 @@ const (
 	countLoss
 	deleteTopic
 	awaitTopic
+	// checkGoal ends a script. It is no step of a plan.
+	checkGoal
 )
 
 // site is a cluster as commands name it.
@@ -120,10 +126,12 @@ func (s *Step) variables() (list []*variable) {
 }
 
 // completed returns steps with the unexported fields that those lack which a program has built, or read from JSON.
-// The states in which these are due are unknown, so their guards accept any.
+// The states in which these are due are unknown, so their guards accept any. If a variable names their cluster, a person
+// must also set the ids of the link.
 func completed(steps []Step) []Step {
 	platform := slices.ContainsFunc(steps, func(s Step) bool { return s.at.platform || strings.HasPrefix(s.Command, "kafka-") })
 	var names variables
+	isNew := map[string]bool{}
 	steps = slices.Clone(steps)
 	for i := range steps {
 		s := &steps[i]
@@ -136,6 +144,11 @@ func completed(steps []Step) []Step {
 			s.at.otherOf = names.suffixOf(s.Link)
 		}
 		s.guard = guard{here: s.at, from: "*", done: string(s.To), absence: created}
+
+		isNew[s.Link] = isNew[s.Link] || strings.Contains(s.Command, "kafka link create ") || strings.Contains(s.Command, " --create --link")
+		if s.Link != "" && !isNew[s.Link] && s.kind != countLoss && (platform || s.Cluster == "") {
+			s.checkHere = names.askedCheck(s.at, s.Link)
+		}
 	}
 	return steps
 }

@@ -15,6 +15,8 @@ import (
 type summary struct {
 	groups     []*group
 	onlyCounts bool
+	// checks follow the steps, and compare the selected topics with their goal.
+	checks []Step
 	// leftOut is what was selected and has no steps to the goal. The remarks are about what the plan could not compare,
 	// leaves as it is, or leaves to the next plan.
 	leftOut, remarks []*note
@@ -53,6 +55,15 @@ func newSummary(all []*group, findings []Finding) *summary {
 	s.leftOut = notesOf(leftOut)
 	s.remarks = notesOf(remarks)
 	return s
+}
+
+// withChecks returns the groups, and then one for each check.
+func (s *summary) withChecks() []*group {
+	all := slices.Clone(s.groups)
+	for i := range s.checks {
+		all = append(all, &group{Step: s.checks[i]})
+	}
+	return all
 }
 
 // incomplete has the codes which say that something was not planned. Only as infos do they leave the goal intact.
@@ -150,24 +161,30 @@ func (s *summary) header() string {
 		return texts
 	}
 
-	if len(s.groups) == 0 {
+	all := s.withChecks()
+	switch {
+	case len(s.groups) > 0:
+		lines = append(lines, "Save this, read it, and run it with sh. It checks the state before each step, stops at an error, and can be run again.", "")
+		lines = append(lines, subjects(s.groups)...)
+		lines = append(lines, s.risks()...)
+	case len(s.leftOut) == 0:
+		lines = append(lines, "nothing to do, as far as the listings show. This script changes nothing, and fails if the topics are not at the goal.", "")
+		lines = append(lines, subjects(all)...)
+	default:
 		lines = append(lines, "The plan has no steps, and does not reach its goal. This script only says so, and fails.")
 		add(3, "LEFT OUT:", abouts(s.leftOut)...)
 		return comment(lines)
 	}
-	lines = append(lines, "Save this, read it, and run it with sh. It checks the state before each step, stops at an error, and can be run again.", "")
-	lines = append(lines, s.subjects()...)
-	lines = append(lines, s.risks()...)
 	add(3, "LEFT OUT:", abouts(s.leftOut)...)
 	if len(s.leftOut) > 0 {
 		lines = append(lines, "So the script ends with exit code 1, even if all its steps succeed.")
 	}
-	if unchecked := distinct(s.groups, uncheckedLink); len(unchecked) > 0 {
-		add(1, "Note:", "without the list of links, the script can't check that it talks to the listed "+listOf("link", unchecked))
+	if unchecked := distinct(all, linkWithoutIDs); len(unchecked) > 0 {
+		lines = append(lines, "NO STEP RUNS for "+listOf("link", unchecked)+" until you set the ids below. Or add the list of links to the listings, and plan again.")
 	}
 	add(1, "Note:", abouts(s.remarks)...)
 
-	needed, optional := variablesOf(s.groups)
+	needed, optional := variablesOf(all)
 	for _, v := range slices.Concat(needed, optional) {
 		lines = append(lines, "Set "+v.name+" to "+v.meaning+".")
 	}
@@ -175,7 +192,9 @@ func (s *summary) header() string {
 	for i, g := range s.groups {
 		titles = append(titles, fmt.Sprintf("%d. %s", i+1, g.title()))
 	}
-	lines = append(lines, "")
+	if titles != nil {
+		lines = append(lines, "")
+	}
 	add(8, " ", titles...)
 	return comment(lines)
 }
@@ -188,9 +207,9 @@ func comment(lines []string) string {
 	return b.String()
 }
 
-// uncheckedLink returns the link of a step on the listed cluster if the script can't recognize that cluster.
-func uncheckedLink(s *Step) string {
-	if s.checkHere.link != "" || s.kind == countLoss || s.kind == createLink {
+// linkWithoutIDs returns the link of a step if its check needs ids that no listing has.
+func linkWithoutIDs(s *Step) string {
+	if s.kind == byHand || s.checkHere.asked() == nil {
 		return ""
 	}
 	return s.Link
@@ -208,17 +227,17 @@ func clusterText(at site) string {
 }
 
 // subjects returns the lines that name the clusters, links and topics of the steps.
-func (s *summary) subjects() []string {
-	clusters := distinct(s.groups, func(s *Step) string {
+func subjects(all []*group) []string {
+	clusters := distinct(all, func(s *Step) string {
 		if s.Peer && !s.guard.both && s.kind != countLoss {
 			return ""
 		}
 		return clusterText(s.guard.here)
 	})
-	links := distinct(s.groups, func(s *Step) string {
+	links := distinct(all, func(s *Step) string {
 		switch {
-		case s.checkHere.link == s.Link && s.checkHere.other != "":
-			return s.Link + " (other cluster " + s.checkHere.other + ")"
+		case s.checkHere.link == s.Link && s.checkHere.other.value != "":
+			return s.Link + " (other cluster " + s.checkHere.other.value + ")"
 		case s.kind == countLoss:
 			return s.Link + " (other cluster " + clusterText(s.at) + ")"
 		}
@@ -226,7 +245,7 @@ func (s *summary) subjects() []string {
 	})
 
 	var lines []string
-	for _, line := range []string{listOf("cluster", clusters), listOf("link", links), listOf("topic", distinct(s.groups, topicOf))} {
+	for _, line := range []string{listOf("cluster", clusters), listOf("link", links), listOf("topic", distinct(all, topicOf))} {
 		if line != "" {
 			lines = append(lines, strings.ToUpper(line[:1])+line[1:])
 		}
@@ -274,6 +293,10 @@ func (s *summary) risks() []string {
 
 // result returns what a run has done if all its steps succeed.
 func (s *summary) result() string {
+	if len(s.groups) == 0 {
+		return "the selected topics of " + listOf("link", distinct(s.withChecks(), func(s *Step) string { return s.Link })) + " are at the goal; nothing was changed"
+	}
+
 	subjects := listOf("link", distinct(s.groups, func(s *Step) string { return s.Link }))
 	if topics := listOf("topic", distinct(s.groups, topicOf)); topics != "" {
 		subjects += ", " + topics

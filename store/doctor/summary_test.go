@@ -2,6 +2,8 @@ package doctor_test
 
 import (
 	"fmt"
+	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -42,6 +44,47 @@ func TestFirstLinesOfAScript(t *testing.T) {
 	}
 	if !strings.Contains(script, "left out: link dr9, topic reversing-dr9: ") {
 		t.Error("the script does not name all that was left out")
+	}
+}
+
+// Only the id of a link, or that of its cluster in the listing itself, tells a cluster from one with the same names.
+func TestIDsThatAScriptAsksFor(t *testing.T) {
+	const (
+		topics  = `[{"link_name":"dr","mirror_topic_name":"orders","mirror_status":"ACTIVE"}]`
+		ofAPI   = `{"kind":"KafkaMirrorData","metadata":{"self":"https://a.example.com/kafka/v3/clusters/lkc-west/links/dr/mirrors/orders"},"link_name":"dr","mirror_topic_name":"orders","mirror_status":"ACTIVE"}`
+		ofTools = "Topic: orders\tLinkName: dr\tSourceTopic: orders\tState: ACTIVE\n"
+		asked   = `same_link dr "${LINK_ID_DR:-}" "${OTHER_CLUSTER_DR:-}" ''`
+	)
+	for _, c := range []struct {
+		name, listing string
+		goal          fsm.Goal
+		want          []string
+	}{
+		{"the list of links", `[{"link_name":"dr","link_id":"q3V","remote_cluster":"lkc-east","state":"ACTIVE"}]` + topics, fsm.GoalWritable, []string{"same_link dr q3V lkc-east ''"}},
+		{"a link without its id", `[{"link_name":"dr","remote_cluster":"lkc-east","state":"ACTIVE"}]` + topics, fsm.GoalWritable, []string{`same_link dr "${LINK_ID_DR:-}" lkc-east ''`}},
+		{"only another link", `[{"link_name":"up","link_id":"q3V","state":"ACTIVE"}]` + topics, fsm.GoalWritable, []string{asked}},
+		{"only topics", topics, fsm.GoalWritable, []string{asked}},
+		{"an answer that names its cluster", ofAPI, fsm.GoalWritable, nil},
+		{"the same, for both clusters", ofAPI, fsm.GoalSource, []string{`same_link dr '' "${OTHER_CLUSTER_DR:-}" ''`, "same_link dr '' lkc-west ''"}},
+		{"only topics of Kafka's tools", ofTools, fsm.GoalSource, []string{asked, `same_link dr '' '' "${OTHER_CLUSTER_DR:-}"`}},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			script := doctor.PlanScript(listed(t, c.listing), nil, c.goal, nil)
+			if got := regexp.MustCompile(`(?m)^same_link .*`).FindAllString(script, -1); !slices.Equal(got, c.want) {
+				t.Errorf("got %q, want %q", got, c.want)
+			}
+			if warns, asks := strings.Contains(script, "# NO STEP RUNS for link dr "), strings.Contains(fmt.Sprint(c.want), "$"); warns != asks {
+				t.Errorf("the first lines don't fit the checks:\n%s", script)
+			}
+		})
+	}
+}
+
+func TestOtherListingOfTheSameCluster(t *testing.T) {
+	l := listed(t, `[{"link_name":"dr","remote_cluster":"lkc-east","state":"ACTIVE"}][{"link_name":"dr","mirror_topic_name":"a","mirror_status":"STOPPED"}]`)
+	steps, findings := doctor.Plan(l, nil, fsm.GoalMirror, &doctor.Options{Other: l, Count: true})
+	if len(steps) != 1 || len(findings) != 1 || !strings.Contains(findings[0].Text, "--other is not used") {
+		t.Errorf("want a count and a warning: %v, %v", steps, findings)
 	}
 }
 

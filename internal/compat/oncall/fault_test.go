@@ -46,8 +46,6 @@ type drill struct {
 	// selected has the topics of the plan, and wanted the status that each is to have on west.
 	selected map[string]bool
 	wanted   map[string]link.MirrorStatus
-	// listed has the statuses on west when it was listed.
-	listed map[string]link.MirrorStatus
 	// selectedLinks are the links whose configs the plan may change.
 	selectedLinks map[string]bool
 	// stoppedAt has the number of records of each topic at its failover, accepted the number that it may lose.
@@ -102,8 +100,7 @@ func newDrill(t *testing.T, seed uint64, task string) *drill {
 	for _, name := range sorted(drillLinks) {
 		source := drillLinks[name]
 		d.link(name, west, source)
-		d.request("POST", bystanderOf[name], "/links?link_name="+name,
-			`{"source_cluster_id":"`+source+`","configs":[{"name":"bootstrap.servers","value":"`+source+`.example.com:9092"}]}`)
+		d.oneWayLink(name, bystanderOf[name], source)
 	}
 	for _, topic := range sorted(drillTopics) {
 		name := drillTopics[topic]
@@ -146,7 +143,6 @@ func (d *drill) plan() {
 	}
 
 	d.must("(confluent kafka link list -o json --cluster lkc-west; confluent kafka mirror list -o json --cluster lkc-west) > now.json")
-	d.listed = d.statuses(west)
 	command := fmt.Sprintf("linkctl plan --cluster lkc-west --format commands --link '%s' --topic '%s' %s now.json", linkPattern, topicPattern, flags)
 	if d.task == "failback" {
 		d.must(command+" > count.sh; sh count.sh > lost.json", d.vars...)
@@ -380,7 +376,7 @@ func (d *drill) checkFinished() {
 		if got.Overlay() {
 			got = link.MirrorActive
 		}
-		hasNoStep := d.task == "drift" && wanted == link.MirrorActive || d.listed[drillTopics[topic]+"/"+topic] == wanted
+		hasNoStep := d.task == "drift" && wanted == link.MirrorActive
 		if got != wanted && !hasNoStep {
 			d.t.Errorf("the script has finished, and %s is %q, want %q", topic, got, wanted)
 		}

@@ -35,12 +35,82 @@ func TestVariableNamesAnotherCluster(t *testing.T) {
 
 func TestUnlistedTopicIsNotDone(t *testing.T) {
 	p := outage(t)
-	p.must("confluent kafka mirror list --cluster lkc-west -o json | linkctl plan --goal writable --unreachable --format commands - > plan.sh")
-	p.fails("CLUSTER=lkc-east sh plan.sh", "NOT DONE", "orders is no mirror topic of link dr on cluster lkc-east")
+	p.must(listWest + " | linkctl plan --goal writable --unreachable --format commands - > plan.sh")
 
 	p.request("DELETE", "lkc-west", "/topics/users", "")
 	p.fails("CLUSTER=lkc-west sh plan.sh", "NOT DONE", "users is no mirror topic of link dr on cluster lkc-west")
 	p.is("lkc-west", "dr", "orders", link.MirrorStopped, 10)
+}
+
+const listWest = "(confluent kafka link list --cluster lkc-west -o json; confluent kafka mirror list --cluster lkc-west -o json)"
+
+// A third cluster has a link of the same name to the same source, and a topic of the same name. Only the link's id differs.
+func TestListingWithoutTheLinkID(t *testing.T) {
+	const topics = "confluent kafka mirror list --cluster lkc-west -o json"
+	for name, c := range map[string]struct{ list, flags, variable string }{
+		"only topics":        {topics, "", "CLUSTER"},
+		"a description":      {topics + "; confluent kafka link describe dr --cluster lkc-west -o json", "", "CLUSTER"},
+		"the flag":           {topics, "--cluster $1", "UNUSED"},
+		"Confluent Platform": {"kafka-mirrors --bootstrap-server lkc-west --describe --links dr", "", "BOOTSTRAP_SERVER"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			p := start(t, north, west, east)
+			p.link("dr", west, east)
+			p.topic("orders", "dr", east, west, 10)
+			p.oneWayLink("dr", north, east)
+			p.request("POST", north, "/links/dr/mirrors", `{"source_topic_name":"orders"}`)
+			p.control("settle")
+			p.must("(" + c.list + ") > now.txt")
+			p.write("run.sh", "linkctl plan --goal writable --unreachable --format commands "+c.flags+" now.txt > plan.sh; "+c.variable+"=$1 sh plan.sh")
+			ids := "LINK_ID_DR=" + p.linkID(west, "dr") + " OTHER_CLUSTER_DR=lkc-east"
+
+			if _, stderr, code := p.sh("sh run.sh lkc-north"); code != 1 || !strings.Contains(stderr, "LINK_ID_DR is not set") {
+				t.Errorf("without the ids: exit code %d, %s", code, stderr)
+			}
+			p.fails(ids+" sh run.sh lkc-north", "its id is ")
+			p.control("settle")
+			p.is(north, "dr", "orders", link.MirrorActive, 10)
+
+			p.must(ids + " sh run.sh lkc-west")
+			p.is(west, "dr", "orders", link.MirrorStopped, 10)
+		})
+	}
+}
+
+// The listed cluster has no link to recognize it by, and another one has the link that the plan creates.
+func TestNewLinkExistsElsewhere(t *testing.T) {
+	p := start(t, north, west, east)
+	p.oneWayLink("dr", north, east)
+	p.request("POST", east, "/topics", `{"topic_name":"orders"}`)
+	p.write("wanted.sh", `confluent kafka link create dr --source-cluster lkc-east --config bootstrap.servers=lkc-east.example.com:9092
+		confluent kafka mirror create orders --link dr`)
+	p.must(listWest + " | linkctl plan --to wanted.sh --format commands - > plan.sh")
+
+	p.fails("CLUSTER=lkc-north sh plan.sh", "LINK_ID_DR is not set")
+	p.is(north, "dr", "orders", "", -1)
+	p.must("CLUSTER=lkc-west sh plan.sh")
+	p.must("CLUSTER=lkc-west OTHER_CLUSTER_DR=lkc-east sh plan.sh", "LINK_ID_DR="+p.linkID(west, "dr"))
+	p.is(west, "dr", "orders", link.MirrorActive, 0)
+}
+
+func TestOldListingIsNotTrusted(t *testing.T) {
+	const plan = "linkctl plan --goal writable --unreachable --cluster lkc-west --format commands now.json > plan.sh "
+	p := start(t, west, east)
+	p.link("dr", west, east)
+	p.topic("orders", "dr", east, west, 0)
+	p.must(listWest + " > now.json")
+
+	p.topic("late", "dr", east, west, 0)
+	p.control("settle")
+	p.fails(plan+"; sh plan.sh", "NOT DONE", "not at the goal: late is ACTIVE on cluster lkc-west")
+	p.is(west, "dr", "orders", link.MirrorStopped, 0)
+	p.is(west, "dr", "late", link.MirrorActive, 0)
+
+	p.must(listWest + " > now.json; " + plan + "--topic '[^l]*' && sh plan.sh") // it has no steps
+	p.request("DELETE", west, "/topics/orders", "")
+	p.fails("sh plan.sh", "not at the goal: orders is not listed on cluster lkc-west")
+	p.request("POST", west, "/links/dr/mirrors", `{"source_topic_name":"orders"}`)
+	p.fails("sh plan.sh", "not at the goal: orders is ACTIVE on cluster lkc-west")
 }
 
 // A topic in the middle of a reverse can't be failed over.

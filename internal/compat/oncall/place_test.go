@@ -82,7 +82,7 @@ func runTests(m *testing.M) int {
 	defer os.RemoveAll(dir)
 	linkctl, server = filepath.Join(dir, "linkctl"), filepath.Join(dir, "server")
 	for program, source := range map[string]string{linkctl: "github.com/clusterlink-go/clusterlink/link/cmd/linkctl", server: exampleServer} {
-		if out, err := exec.Command("go", "build", "-o", program, source).CombinedOutput(); err != nil {
+		if out, err := exec.Command("go", "build", "-ldflags=-s -w", "-o", program, source).CombinedOutput(); err != nil {
 			fmt.Fprintf(os.Stderr, "%s: %v\n%s", source, err, out)
 			return 1
 		}
@@ -234,6 +234,22 @@ func (p *place) link(name, a, b string) {
 			`{"name":"bootstrap.servers","value":"`+half[1]+`.example.com:9092"},{"name":"consumer.offset.sync.enable","value":"true"},`+
 			`{"name":"consumer.offset.group.filters","value":"{\"groupFilters\":[{\"name\":\"*\",\"patternType\":\"LITERAL\",\"filterType\":\"INCLUDE\"}]}"}]}`)
 	}
+}
+
+// oneWayLink creates a link that has only a half on the destination.
+func (p *place) oneWayLink(name, destination, source string) {
+	p.t.Helper()
+	p.request("POST", destination, "/links?link_name="+name,
+		`{"source_cluster_id":"`+source+`","configs":[{"name":"bootstrap.servers","value":"`+source+`.example.com:9092"}]}`)
+}
+
+func (p *place) linkID(cluster, name string) string {
+	p.t.Helper()
+	var d link.LinkData
+	if err := d.UnmarshalJSON(p.request("GET", cluster, "/links/"+name, "")); err != nil {
+		p.t.Fatal(err)
+	}
+	return d.ClusterLinkID
 }
 
 // topic creates a topic with records on one cluster, and its mirror topic on another.

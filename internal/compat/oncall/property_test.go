@@ -18,7 +18,7 @@ var (
 )
 
 // randomWorld is lkc-west with two links and their topics, in a random state, and lkc-calm
-// with a link and topics of the same names.
+// with links and topics of the same names. Its link up also has the same source.
 type randomWorld struct {
 	*place
 	*rand.Rand
@@ -40,12 +40,15 @@ func newWorld(t testing.TB, seed uint64) *randomWorld {
 	w.link("dr", "lkc-west", "lkc-east")
 	w.link("up", "lkc-west", "lkc-north")
 	w.link("dr", "lkc-calm", "lkc-north")
+	w.oneWayLink("up", "lkc-calm", "lkc-north")
 	for i := range 2 + w.IntN(4) {
 		name, linkName := fmt.Sprintf("t%d", i), w.pick("dr", "up")
 		w.topics[name] = linkName
 		w.topic(name, linkName, sources[linkName], "lkc-west", w.IntN(9))
 		if linkName == "dr" {
 			w.topic(name, "dr", "lkc-north", "lkc-calm", 5)
+		} else {
+			w.request("POST", "lkc-calm", "/links/up/mirrors", `{"source_topic_name":"`+name+`"}`)
 		}
 	}
 	w.control("settle")
@@ -141,8 +144,11 @@ func (w *randomWorld) listing() (inPlan []string, command string) {
 		inPlan = []string{w.pick("dr", "up")}
 		command += " --link " + inPlan[0]
 	}
-	if w.IntN(2) == 0 {
+	switch w.IntN(5) {
+	case 0, 1:
 		command += "; confluent kafka link list -o json --cluster lkc-west"
+	case 2: // it lacks the link's id
+		command += "; confluent kafka link describe -o json --cluster lkc-west " + inPlan[0]
 	}
 	command = "(" + command + ") > now.json"
 	w.must(command)
@@ -192,7 +198,7 @@ func announced(script string) (given, all map[string][]string) {
 
 // For random clusters, listings and goals: who follows the printed plan changes no topic of another link or cluster,
 // fails over no topic of a link that works, and loses no record that was not announced. Exit code 0 means that the goal
-// is reached. A script changes nothing if it counts, or if a variable names a wrong cluster.
+// is reached. A script changes nothing if it counts, if a variable names a wrong cluster, or if it has no ids to notice that.
 func TestPlansDoNoHarm(t *testing.T) {
 	for seed := *first; seed < *first+uint64(*worlds); seed++ {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
@@ -236,6 +242,7 @@ func (w *randomWorld) follow(inPlan []string, goal, plan string) bool {
 	w.write("plan.sh", script)
 	w.tell("%s\n\n%s", plan, stepsOf(script))
 	w.runOnWrongCluster(script)
+	w.runWithoutIDs(script)
 
 	before := w.snapshot()
 	out, code, changes := w.run()
@@ -262,6 +269,7 @@ func stepsOf(script string) string {
 // run runs plan.sh with the right variables, unless it gets others. It returns the commands that change something.
 func (w *randomWorld) run(vars ...string) (out string, code int, changes []string) {
 	right := []string{patienceVariable + "=8", "CLUSTER=lkc-west", "OTHER_CLUSTER_DR=lkc-east", "OTHER_CLUSTER_UP=lkc-north"}
+	right = append(right, "LINK_ID_DR="+w.linkID(west, "dr"), "LINK_ID_UP="+w.linkID(west, "up"))
 	out, errs, code := w.sh("rm -f calls.minutes; : > calls; yes y | sh plan.sh", append(right, vars...)...)
 	w.tell("run with %v: exit code %d\n%s%s", vars, code, out, errs)
 	for _, wrong := range []string{"unknown ", "syntax", "not found", "parameter not set"} {
@@ -278,17 +286,29 @@ func (w *randomWorld) run(vars ...string) (out string, code int, changes []strin
 	return out, code, changes
 }
 
-// runOnWrongCluster runs a script whose variables name other clusters, if it has such variables and ids to compare.
+// runOnWrongCluster runs a script whose variables name other clusters, if it has such variables.
 func (w *randomWorld) runOnWrongCluster(script string) {
 	var wrong []string
-	switch hasLinks := strings.Contains(w.file("now.json"), "link_id"); {
-	case strings.Contains(script, "${CLUSTER:?") && hasLinks:
-		wrong = []string{"CLUSTER=" + w.pick("lkc-calm", "lkc-east", "lkc-north")}
+	switch {
+	case strings.Contains(script, "${CLUSTER:?"):
+		wrong = []string{"CLUSTER=" + w.pick("lkc-calm", "lkc-calm", "lkc-east", "lkc-north")}
 	case strings.Contains(script, "${OTHER_CLUSTER_") && strings.Contains(script, "\nsame_link "):
 		wrong = []string{"OTHER_CLUSTER_DR=" + w.pick("lkc-calm", "lkc-north", "lkc-west"), "OTHER_CLUSTER_UP=lkc-east"}
 	default:
 		return
 	}
+	w.mustRefuse(wrong...)
+}
+
+// runWithoutIDs runs a script whose listing has no id of a link, without the variables for these ids.
+func (w *randomWorld) runWithoutIDs(script string) {
+	if !strings.Contains(w.file("now.json"), "link_id") && !strings.Contains(script, "to count") && !strings.Contains(script, "count the records") {
+		w.mustRefuse("LINK_ID_DR=", "LINK_ID_UP=", "CLUSTER="+w.pick("lkc-calm", "lkc-west"))
+	}
+}
+
+// mustRefuse runs plan.sh with variables that it must not act on.
+func (w *randomWorld) mustRefuse(wrong ...string) {
 	if _, code, changes := w.run(wrong...); code == 0 || changes != nil {
 		w.t.Errorf("with %v the script has the exit code %d, and has called %q", wrong, code, changes)
 	}

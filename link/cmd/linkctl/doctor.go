@@ -198,6 +198,7 @@ func goalFlag(fs *flag.FlagSet) *fsm.Goal {
 // definitions.
 type way struct {
 	from     *listing.Listing
+	wanted   []*reader.File
 	steps    []doctor.Step
 	findings []doctor.Finding
 }
@@ -217,7 +218,7 @@ func (e *env) way(listings, wanted []string, goal fsm.Goal, cluster string, o *d
 	if err != nil {
 		return nil, err
 	}
-	w := &way{from: from}
+	w := &way{from: from, wanted: definitions}
 	w.steps, w.findings = doctor.Plan(from, definitions, goal, o)
 	return w, nil
 }

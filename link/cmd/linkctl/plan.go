@@ -34,11 +34,12 @@ it), gone, or a status for the local topic, such as STOPPED.
 
 The first lines of a script say what it changes, what can't be undone, what is lost, what the
 plan left out, and which variables it reads, such as secrets. It checks that it talks to the
-listed link. Before each command it lists the topics again: it skips those that are done, and
-stops if one is in another state than the plan expects. So it can be run again. Failovers come
-first, and are all tried; otherwise it stops at the first error. Its exit code is 0 only if all
-that was selected has reached the goal. It uses the confluent command, or the tools of Confluent
-Platform if kafka-cluster-links and kafka-mirrors printed the listings.
+listed link, by the ids in the list of links; without that list, you must set them in variables.
+Before each command it lists the topics again: it skips those that are done, and stops if one is
+in another state than the plan expects. So it can be run again. Failovers come first, and are all
+tried; otherwise it stops at the first error. Its exit code is 0 only if all that was selected has
+reached the goal, also topics of the link that the listing lacks. It uses the confluent command,
+or the tools of Confluent Platform if kafka-cluster-links and kafka-mirrors printed the listings.
 
 --unreachable applies to the links that show an outage or, if none does, to the only link with
 mirror topics in the listing; --unreachable=LINK names links, also by a pattern. Mirror topics
@@ -103,7 +104,7 @@ func runPlan(e *env, fs *flag.FlagSet) action {
 			}
 			// A rejected request is a listing without links.
 			w.findings = append(doctor.Examine(&listing.Listing{Errors: w.from.Errors}), w.findings...)
-			return e.reportWay(*format, w, o.Count)
+			return e.reportWay(*format, w, *all, o)
 		case len(args) != 2:
 			return e.misuse("name a status and a goal, such as: linkctl plan STOPPED mirror")
 		case *format == formatCommands:
@@ -215,9 +216,8 @@ func (e *env) reportPlan(format string, plan *jsonPlan, steps []fsm.PlanStep, er
 	return e.print(cmp.Or(text, "nothing to do"))
 }
 
-// reportWay prints the steps from listings to the wanted definitions, in words or as a
-// script. Counts is set if only a count was asked for.
-func (e *env) reportWay(format string, w *way, counts bool) int {
+// reportWay prints the steps from listings to the wanted definitions and to a goal, in words or as a script.
+func (e *env) reportWay(format string, w *way, goal fsm.Goal, o *doctor.Options) int {
 	if format == formatJSON {
 		e.printJSON(w.json())
 		return w.exitCode()
@@ -228,8 +228,10 @@ func (e *env) reportWay(format string, w *way, counts bool) int {
 			fmt.Fprintf(e.errs, "  hint: %s\n", clean(f.Cure))
 		}
 	}
-	text := doctor.ScriptWithFindings(w.steps, w.findings)
-	if format != formatCommands {
+	var text string
+	if format == formatCommands {
+		text = doctor.PlanScript(w.from, w.wanted, goal, o)
+	} else {
 		text = cleanLines(doctor.Outline(w.steps))
 		if text != "" {
 			defer e.tell("for the commands, add --format commands")
@@ -240,9 +242,9 @@ func (e *env) reportWay(format string, w *way, counts bool) int {
 	case text != "":
 		e.print(text)
 	case code != exitOK: // the reason is on stderr
-	case counts && format == formatCommands:
+	case o.Count && format == formatCommands:
 		e.print("# nothing to count: no topic needs a truncation\necho '[]'")
-	case counts:
+	case o.Count:
 		e.print("nothing to count: no topic needs a truncation")
 	case len(w.findings) > 0 && format == formatCommands:
 		e.print("# nothing to do, as far as the listings show")

@@ -1,0 +1,105 @@
+package doctor
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/identity"
+	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/link/listing"
+	"github.com/clusterlink-go/clusterlink/link/reader"
+)
+
+// PlanScript is [ScriptWithFindings] for the results of [Plan], with a last check that does not trust the listing. It
+// fails if a selected topic that needed no step has left its goal, or if one that the listing lacks is not at the goal.
+// So a plan without steps has a script too, unless it has no topic to check. Rejected requests in the listing count
+// as left out.
+func PlanScript(l *listing.Listing, wanted []*reader.File, goal fsm.Goal, o *Options) string {
+	p := newPlanner(l, o)
+	p.plan(wanted, goal)
+
+	s := newSummary(groups(p.steps), append(Examine(&listing.Listing{Errors: l.Errors}), p.findings...))
+	if !p.onlyCounts {
+		doubted, _ := p.doubtedLinks()
+		s.checks = slices.DeleteFunc(p.checks, func(s Step) bool { return doubted[s.Link] })
+		p.addLinkChecks(s.checks)
+	}
+	return s.script()
+}
+
+// goalChecks has a step of the kind checkGoal for each link and goal.
+type goalChecks struct {
+	checks  []Step
+	checkOf map[goalKey]int
+}
+
+type goalKey struct {
+	link    string
+	assumed identity.Cluster
+	goal    fsm.Goal
+}
+
+// goalCheck returns the check for the link and goal of a topic. The pointer is valid until the next call.
+func (p *planner) goalCheck(m *mirror) *Step {
+	key := goalKey{m.link, m.assumed, m.goal}
+	if at, known := p.checkOf[key]; known {
+		return &p.checks[at]
+	}
+
+	at := p.site(m.assumed)
+	check := Step{Link: m.link, kind: checkGoal, at: at, guard: guard{here: at, done: goalState(m.goal), both: m.goal == fsm.GoalSource}}
+	if check.guard.both {
+		check.guard.there = p.otherSite(m.link)
+	}
+	p.checkOf[key] = len(p.checks)
+	p.checks = append(p.checks, check)
+	return &p.checks[len(p.checks)-1]
+}
+
+// goalState returns the state of a topic at a goal, as a [guard] spells it.
+func goalState(goal fsm.Goal) string {
+	switch goal {
+	case fsm.GoalWritable:
+		return string(link.MirrorStopped)
+	case fsm.GoalMirror:
+		return string(link.MirrorActive)
+	case fsm.GoalSource:
+		return string(link.MirrorStopped + "/" + link.MirrorActive)
+	case fsm.GoalGone, fsm.Goal(fsm.Absent), fsm.Goal(fsm.Regular):
+		return noMirror
+	}
+	return string(goal)
+}
+
+// checkLater makes a script check a topic that the listing shows at its goal.
+func (p *planner) checkLater(m *mirror) {
+	if !isPending(link.MirrorStatus(m.goal)) { // such a status passes by itself
+		check := p.goalCheck(m)
+		check.atGoal = append(check.atGoal, m.topic)
+	}
+}
+
+// checkSelectionLater makes a script check all selected topics of a topic's link, also those that the listing lacks.
+func (p *planner) checkSelectionLater(m *mirror) {
+	if m.link == "" || isPending(link.MirrorStatus(m.goal)) {
+		return
+	}
+	if check := p.goalCheck(m); check.patterns == nil {
+		check.patterns = shellPatterns(p.options.Topics)
+	}
+}
+
+// respelled translates a pattern of [path.Match] for a shell. No topic has a space, an exclamation mark or a comma.
+var respelled = strings.NewReplacer("[^", "[!", "!", ",", " ", ",")
+
+// shellPatterns returns the patterns of a shell that select the same topics as those of the options.
+func shellPatterns(patterns []string) (list []string) {
+	if len(patterns) == 0 {
+		return []string{"*"}
+	}
+	for _, pattern := range patterns {
+		list = append(list, respelled.Replace(pattern))
+	}
+	return list
+}
