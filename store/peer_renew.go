@@ -1,0 +1,44 @@
+package store
+
+import (
+	"context"
+
+	"github.com/clusterlink-go/clusterlink/fsm"
+)
+
+// renewAttempt gives a reverse the next number if the peer has released its fence, and reports whether it did.
+// The peer releases a fence when it misses one of the halves, and rejects that number from then on. No verb
+// ends such a reverse, so it would wait for ever. It updates m.
+func (c *Cluster) renewAttempt(ctx context.Context, l *linkRecord, m *mirrorRecord, d *Duty) (renewed bool, err error) {
+	t, err := c.sourceTopic(ctx, l, m)
+	if err != nil {
+		return false, err
+	}
+
+	// With a stop of that number, the reverse has ended, and this cluster has old data.
+	released := t.isOrdinarySourceOf(m) && t.HighSequence == m.State.Attempt && t.Sequence < m.State.Attempt
+	if !released || sequencesUsedUp(&m.State, &fsm.MirrorEvent{Name: fsm.EventReverseAndStart}) {
+		return false, nil
+	}
+
+	opts := &WriteOptions{IfRevision: m.Revision, tenure: d.tenure()}
+	err = c.onTopic(ctx, c.byLinkName(d.Link, d.Topic), stalled(""), opts, func(a *topicChange) error {
+		if _, err := c.applyEvent(ctx, a); err != nil {
+			return err
+		}
+		a.after.State.Attempt++
+
+		after, err := c.writeMirror(ctx, a)
+		if err == nil {
+			m.Mirror = after
+		}
+		return err
+	})
+	return err == nil, err
+}
+
+// isOrdinarySourceOf reports whether t is the topic that m mirrors, and belongs to no link.
+func (t *PeerTopic) isOrdinarySourceOf(m *mirrorRecord) bool {
+	replaced := t.ID != "" && m.SourceID != "" && t.ID != m.SourceID
+	return t.Status == fsm.Regular && !t.OtherLink && !replaced
+}
