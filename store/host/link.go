@@ -36,9 +36,9 @@ func probePeriod(l *store.Link) time.Duration { return l.Duration("availability.
 
 func (p prober) describe() description { return description{what: "probe", link: p.link.Name} }
 
-func (p prober) do(ctx context.Context, _ *attempt) (pause, error) {
-	ctx, cancel := context.WithTimeout(ctx, p.opts.storeTimeout())
-	defer cancel()
+func (p prober) do(ctx context.Context, a *attempt) (pause, error) {
+	ctx, returned := a.limitCall(ctx, p.opts.storeTimeout())
+	defer returned()
 
 	result, err := p.cluster.Probe(ctx, p.link.Name)
 	switch {

@@ -230,6 +230,46 @@ func TestLivenessFailsOnlyForABrokenProcess(t *testing.T) {
 	})
 }
 
+func TestLivenessFailsAMinuteAfterTheTimeoutOfACall(t *testing.T) {
+	for name, begin := range map[string]func(west *site, hang func()){
+		"Drain": func(west *site, hang func()) {
+			west.on(fsm.Drain, func(context.Context, *host.Job) error {
+				hang()
+				return nil
+			})
+			west.alter(link.Promote, "t")
+		},
+		"the Dial of a probe": func(west *site, hang func()) {
+			west.dial.Store(new(func(store.Link) (store.Peer, error) {
+				hang()
+				return west.other.cluster, nil
+			}))
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			bubble.Test(t, func(t *testing.T) {
+				_, west := newSites(t)
+				west.createMirrors("dr", "t")
+				begin(west, func() { <-t.Context().Done() })
+				west.run(host.Options{})
+
+				time.Sleep(119 * time.Second)
+				west.must(west.monitor.Status().Liveness())
+				time.Sleep(2 * time.Second)
+				if west.monitor.Status().Liveness() == nil {
+					t.Error("the process counts as live")
+				}
+
+				west.setConfig("availability.check.ms", "30000")
+				settle()
+				if west.monitor.Status().Liveness() == nil {
+					t.Error("the process counts as live again, because the work was replaced")
+				}
+			})
+		})
+	}
+}
+
 func TestShownReasonIsThePresentOne(t *testing.T) {
 	groupInUse := host.Stalled(link.TaskConsumerGroupInUse, nil)
 	for _, c := range []struct {

@@ -194,9 +194,21 @@ func (a *attempt) log(ctx context.Context, level slog.Level, message string, att
 	a.scheduler.opts.Logger.LogAttrs(ctx, level, message, attrs...)
 }
 
+// limitCall returns the context for a call with a timeout. The status shows the call if it outlasts that.
+func (a *attempt) limitCall(ctx context.Context, timeout time.Duration) (_ context.Context, returned func()) {
+	deadline := time.Now().Add(timeout)
+	ctx, cancel := context.WithDeadline(ctx, deadline)
+	a.callDeadline.Store(&deadline)
+
+	return ctx, func() {
+		a.callDeadline.Store(nil)
+		cancel()
+	}
+}
+
 // deadline returns the time by which the context of the attempt is done, or zero if there is none.
 func (a *attempt) deadline() time.Time {
-	if call := a.callDeadline.Load(); call != nil && a.canceled.IsZero() {
+	if call := a.callDeadline.Load(); call != nil && (a.canceled.IsZero() || call.Before(a.canceled)) {
 		return *call
 	}
 	if about := a.task.action.describe(); !a.canceled.IsZero() || about.endless || about.limitsCalls {

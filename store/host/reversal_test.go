@@ -1,0 +1,113 @@
+package host_test
+
+import (
+	"context"
+	"errors"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/bubble"
+	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/host"
+)
+
+func TestReversalWaitsForADeletedHalfAndFencesAgain(t *testing.T) {
+	for _, interrupted := range []fsm.DutyKind{fsm.Fence, fsm.Synchronize, fsm.Drain} {
+		t.Run(string(interrupted), func(t *testing.T) {
+			bubble.Test(t, func(t *testing.T) {
+				east, west := mirroring(t, host.Options{})
+				slow := func(ctx context.Context, _ *host.Job) error { return wait(ctx, 5*time.Second) }
+				east.on(interrupted, slow)
+				west.on(interrupted, slow)
+				west.alter(link.ReverseAndStart, "t")
+				settle()
+
+				east.must(east.cluster.DeleteLink(t.Context(), "dr", &store.DeleteLinkOptions{Force: true}))
+				time.Sleep(70 * time.Second)
+				west.wantStatus(link.MirrorPendingSynchronize, "t") // producers write to the source again
+				if err := west.monitor.Status().Err(); !errors.Is(err, store.ErrNotYet) || !strings.Contains(err.Error(), "REMOTE_LINK_NOT_FOUND_ERROR") {
+					t.Errorf("the status has the error %v", err)
+				}
+
+				east.takeCalls()
+				east.createLink("dr")
+				time.Sleep(10 * time.Second)
+				west.wantStatus(link.MirrorStopped, "t")
+				east.wantStatus(link.MirrorActive, "t")
+				east.wantCalls("fence t", "fetch t")
+				west.must(west.monitor.Status().Err())
+			})
+		})
+	}
+}
+
+// rejectingPeer is a cluster that fences nothing, and has a topic in a certain state.
+type rejectingPeer struct {
+	store.Peer
+	topic store.PeerTopic
+}
+
+func (rejectingPeer) Inbound(context.Context, store.PeerRequest) (store.PeerReply, error) {
+	return store.PeerReply{}, fsm.ErrRejected
+}
+
+func (a rejectingPeer) PeerTopic(_ context.Context, id link.ID, _ string) (store.PeerTopic, error) {
+	a.topic.LinkID = id
+	return a.topic, nil
+}
+
+func TestOnlyAReleasedFenceGetsANewNumber(t *testing.T) {
+	for _, c := range []struct {
+		name   string
+		source store.PeerTopic
+		want   uint32
+	}{
+		{"released", store.PeerTopic{Status: fsm.Regular, HighSequence: 1}, 2},
+		{"never fenced", store.PeerTopic{Status: fsm.Regular}, 1},
+		{"the reversal has ended there", store.PeerTopic{Status: fsm.Regular, HighSequence: 1, Sequence: 1}, 1},
+		{"later reversals", store.PeerTopic{Status: fsm.Regular, HighSequence: 3}, 1},
+		{"a mirror of another link", store.PeerTopic{Status: fsm.Regular, HighSequence: 1, OtherLink: true}, 1},
+		{"deleted", store.PeerTopic{Status: fsm.Absent, HighSequence: 1}, 1},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			bubble.Test(t, func(t *testing.T) {
+				east, west := newSites(t)
+				west.createMirrors("dr", "t")
+				west.alter(link.ReverseAndStart, "t")
+				west.dial.Store(new(func(store.Link) (store.Peer, error) { return rejectingPeer{east.cluster, c.source}, nil }))
+				west.run(host.Options{})
+				settle()
+
+				if state := west.mirror("t").State; state.Attempt != c.want || state.Transition != link.TaskInvalidRequest {
+					t.Errorf("the state is %+v, want attempt %d", state, c.want)
+				}
+			})
+		})
+	}
+}
+
+func TestNoSourceIsFencedWhileTheLinkIsUnavailable(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		east, west := newSites(t, "availability.check.consecutive.failure.threshold", "1")
+		west.createMirrors("dr", "t")
+		west.alter(link.ReverseAndStart, "t")
+		west.unreachable.Store(true)
+		east.run(host.Options{})
+		west.run(host.Options{})
+		settle()
+
+		west.unreachable.Store(false)
+		time.Sleep(50 * time.Second)
+		west.wantStatus(link.MirrorSourceUnavailable, "t")
+		if m, err := east.cluster.FindMirror(t.Context(), "t"); !errors.Is(err, store.ErrMirrorNotFound) {
+			t.Errorf("before the next probe, the source is %s, %v", m.Status, err)
+		}
+
+		time.Sleep(10 * time.Second)
+		west.wantStatus(link.MirrorStopped, "t")
+		east.wantStatus(link.MirrorActive, "t")
+	})
+}
