@@ -57,7 +57,7 @@ type runGauges struct {
 	live, links, mirrors, pending, failures metric.Int64ObservableGauge
 }
 
-// observe also gives the usual series that are 0, so that an alert on them ends.
+// observe also gives the series that are 0, so that an alert on them ends.
 func (g *runGauges) observe(_ context.Context, o metric.Observer) error {
 	status := g.monitor.Status()
 
@@ -73,7 +73,10 @@ func (g *runGauges) observe(_ context.Context, o metric.Observer) error {
 		o.ObserveInt64(g.links, int64(status.LinkStates[state]), metric.WithAttributes(attribute.String("state", string(state))))
 	}
 
-	failures := map[string]int64{"link": 0, "work": 0}
+	failures := map[string]int64{"link": 0, "probe": 0, "link-tasks": 0, "tick": 0, "work": 0}
+	for _, task := range link.TaskNames() {
+		failures[string(task)] = 0
+	}
 	for _, kind := range fsm.DutyKinds() {
 		failures[string(kind)] = 0
 	}
@@ -91,7 +94,8 @@ func (g *runGauges) observe(_ context.Context, o metric.Observer) error {
 // mirror topic is afterwards, such as STOPPED or FAILED. The names are kept.
 //
 // The process that ends a verb records it, and a reversal is recorded on both clusters. If the work has moved
-// to another process meanwhile, the time counts from the last change of the topic's status.
+// to another process meanwhile, the time counts from the last change of the topic's status. A verb that ends by
+// the deletion of its link is not recorded.
 //
 // The function is safe for concurrent use and may serve several clusters. The error is the meter's.
 func TimeVerbs(meter metric.Meter) (changed func(context.Context, store.WatchEvent), err error) {

@@ -119,6 +119,28 @@ func TestMetricsOfRun(t *testing.T) {
 	})
 }
 
+func TestEachKindOfFailureHasASeriesAtZero(t *testing.T) {
+	reader := metric.NewManualReader()
+	_, err := otel.ObserveRun(metric.NewMeterProvider(metric.WithReader(reader)).Meter("test"), &host.Monitor{})
+	var all metricdata.ResourceMetrics
+	if err := errors.Join(err, reader.Collect(t.Context(), &all)); err != nil {
+		t.Fatal(err)
+	}
+
+	series := map[string]bool{}
+	for _, m := range all.ScopeMetrics[0].Metrics {
+		for _, p := range m.Data.(metricdata.Gauge[int64]).DataPoints {
+			what, _ := p.Attributes.Value("what")
+			series[what.AsString()] = true
+		}
+	}
+	for _, what := range []string{"link", "probe", "link-tasks", "tick", "work", "drain", "AclSync"} {
+		if !series[what] {
+			t.Errorf("there is no series for %q", what)
+		}
+	}
+}
+
 // collectRun returns the gauges that are not 0, and the rounded sums of histograms, by name and attributes.
 func collectRun(t *testing.T, reader metric.Reader) map[string]float64 {
 	t.Helper()
