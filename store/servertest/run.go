@@ -54,26 +54,40 @@ func Run(tb rapid.TB, theirs System, opts *Options) {
 	o := opts.withDefaults()
 	_, admin := theirs.(Admin)
 
+	// The calls are made outside of rapid, which would stop after 24 hours. They pass soon in virtual time.
 	var d *drawer
-	var found error
 	checks := 0
-	rapid.Check(quiet{tb, &found}, func(t *rapid.T) {
+	rapid.Check(quiet{tb}, func(t *rapid.T) {
 		if d == nil {
 			d = newDrawer(drawSeed(t), &o, admin)
 		}
-
 		checks++
+	})
+
+	for check := 1; check <= checks; check++ {
 		scripts := append(slices.Repeat([]script{d.sequence(d.opening, length)}, sequences), d.sequence(d.keyOpening, 0))
-		if checks == crowdedCheck {
+		if check == crowdedCheck {
 			scripts = append(scripts, d.sequence(d.crowdedOpening, 0))
 		}
-		for i := 0; i < len(scripts) && found == nil; i++ {
-			found = play(t.Context(), theirs, &o, scripts[i])
+		if found := playAll(theirs, &o, scripts); found != nil {
+			tb.Fatalf("%v", shorten(theirs, &o, found))
+			return
 		}
-	})
-	if found != nil {
-		tb.Fatalf("%v", shorten(theirs, &o, found))
 	}
+	tb.Logf("servertest: OK, passed %d checks", checks)
+}
+
+// playAll plays the scripts of one check, with a context that ends with it.
+func playAll(theirs System, o *Options, scripts []script) error {
+	ctx, cancel := context.WithCancel(context.Background())
+	defer cancel()
+
+	for _, calls := range scripts {
+		if err := play(ctx, theirs, o, calls); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // drawSeed draws single bits, because rapid prefers small numbers.
@@ -86,18 +100,11 @@ func drawSeed(t *rapid.T) (seed uint64) {
 	return seed
 }
 
-// quiet is a test that ignores rapid's message about success if a difference was found.
-type quiet struct {
-	rapid.TB
-	found *error
-}
+// quiet is a test that ignores rapid's message about success. It also hides the method Deadline, which rapid
+// would call and package synctest forbids.
+type quiet struct{ rapid.TB }
 
-func (q quiet) Logf(format string, args ...any) {
-	q.Helper()
-	if *q.found == nil {
-		q.TB.Logf(format, args...)
-	}
-}
+func (quiet) Logf(string, ...any) {}
 
 // shorten removes the calls that are not needed to reproduce a difference.
 func shorten(theirs System, o *Options, found error) error {

@@ -14,6 +14,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/clusterlink-go/clusterlink/internal/bubble"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 )
@@ -219,4 +220,30 @@ func TestWorkingLinksKeepTheirConnection(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+}
+
+// slow is a correct system that needs a day to be reset.
+type slow struct {
+	*model
+	resets int
+}
+
+func (s *slow) Reset(ctx context.Context) error {
+	s.resets++
+	time.Sleep(24 * time.Hour)
+	return s.model.Reset(ctx)
+}
+
+func TestAllChecksRunInVirtualTime(t *testing.T) {
+	if testing.Short() {
+		t.Skip("rapid makes fewer checks")
+	}
+	settings(t, "checks", "2")
+	bubble.Test(t, func(t *testing.T) {
+		system := &slow{model: right(t)}
+		Run(t, system, nil)
+		if system.resets != 10 {
+			t.Errorf("two checks have played %d sequences, want 10", system.resets)
+		}
+	})
 }

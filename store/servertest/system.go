@@ -2,6 +2,28 @@
 // same random calls to a [System] and to a [store.Cluster], and reports the first difference: the fewest calls that
 // lead to it, and the rule that the answer breaks. [Replay] repeats recorded calls.
 //
+// # A server on host.Run
+//
+// Test it in virtual time, where it needs no way to tell that it is idle:
+//
+//	synctest.Test(t, func(t *testing.T) {
+//		servertest.Run(t, &system{t: t}, &servertest.Options{
+//			Store:         store.Options{Edition: edition}, // as the server has it
+//			LastKnownLags: true,
+//			Configs: []string{
+//				"availability.check.ms", "1500", "cluster.link.retry.timeout.ms", "5000", "metadata.max.age.ms", "5000",
+//				"consumer.offset.sync.ms", "5000", "topic.config.sync.ms", "5000", "acl.sync.ms", "5000",
+//			},
+//		})
+//	})
+//
+// Reset cancels the last two servers, and starts new ones with a context derived from t.Context(). With these periods,
+// Settle is time.Sleep(25 * time.Second). Do passes the operations of the API to [store.Cluster.Do]. The servers must
+// use no real network, and their Dialer must reach the addresses of [Options].Bootstrap, and no others. With the race
+// detector, pass -cpu 1: that of Go 1.26 can crash in virtual time. If Fetch polls, the default of 100 checks lasts
+// minutes; -rapid.checks sets fewer. internal/compat/server/servertest_test.go in the repository is a complete example,
+// for the server of store/SERVER.md.
+//
 // # What is drawn
 //
 // Every operation with each of its query parameters, on existing, deleted and unknown links and topics:
@@ -55,7 +77,9 @@ type System interface {
 	// and Body are compared. In addition to the operations of [link.Routes] there are
 	// operations on topics: [trace.OpCreateTopic], [trace.OpDeleteTopic] and
 	// [trace.OpProduce], which appends one record to any partition. [trace.Request] returns the
-	// method and the path of each.
+	// method and the path of each. The first has a body with topic_name and partitions_count, the
+	// others have Call.Topic. They fail, with any status from 400 on, if the name is invalid or taken,
+	// the topic is missing, or it rejects producers.
 	Do(ctx context.Context, call store.Call) store.Reply
 	// Settle returns when all work in progress has finished or is blocked. That includes a round of
 	// each task, and cluster.link.retry.timeout.ms after the deletion of a source topic; a system in
