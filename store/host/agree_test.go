@@ -18,7 +18,6 @@ import (
 	"github.com/clusterlink-go/clusterlink/store/servertest"
 	"github.com/clusterlink-go/clusterlink/store/trace"
 	"github.com/clusterlink-go/clusterlink/validate"
-	"pgregory.net/rapid"
 )
 
 // servers are two brokers on Run, as a [servertest.Admin]. They need virtual time.
@@ -193,16 +192,12 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-// A run ends after about 20 checks at most, because rapid stops after 24 virtual hours. Use -rapid.seed for more.
 func TestRunAgreesWithTheSimulator(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		system := &servers{t: t}
-		servertest.Run(inBubble{t}, system, &servertest.Options{Configs: shortPeriods, LastKnownLags: true})
+		servertest.Run(t, system, &servertest.Options{Configs: shortPeriods, LastKnownLags: true})
 	})
 }
-
-// inBubble hides the method Deadline, which rapid calls and package synctest forbids.
-type inBubble struct{ rapid.TB }
 
 // The tasks of a paused half do not learn that the other half is missing.
 func TestPausedHalfAgreesWithTheSimulator(t *testing.T) {

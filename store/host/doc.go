@@ -5,9 +5,9 @@
 //
 //	cluster, err := store.New("west", backend, &store.Options{Host: "broker-1", Dialer: b, Topics: b})
 //	…
-//	err = host.Run(ctx, cluster, b, &host.Options{Tasks: &host.Tasks{Configs: b, Offsets: b}})
+//	err = host.Run(ctx, cluster, b, &host.Options{Tasks: &host.Tasks{SourceTopics: b.list, Configs: b, Offsets: b, ACLs: b}})
 //
 // If the other cluster of a link is in another process, [NewPeer] and [ServePeer] carry the requests
-// between the two over any transport of bytes. Package store/host/hosttest checks a data plane, and
-// store/SERVER.md has a complete server.
+// between the two over any transport of bytes. Package store/host/hosttest checks a data plane and its
+// tasks, package store/servertest the API of a whole server, and store/SERVER.md has one that passes both.
 package host

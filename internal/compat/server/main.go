@@ -9,6 +9,7 @@ import (
 	"io"
 	"log"
 	"log/slog"
+	"maps"
 	"net/http"
 	"slices"
 	"strconv"
@@ -19,9 +20,10 @@ import (
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
 	"github.com/clusterlink-go/clusterlink/store/memstore"
+	"github.com/clusterlink-go/clusterlink/validate"
 )
 
-// broker is a cluster with a single broker. Its topics have one partition and no configs, and it has no ACLs.
+// broker is a cluster with a single broker.
 type broker struct {
 	id        string
 	links     *store.Cluster
@@ -29,97 +31,126 @@ type broker struct {
 	monitor   host.Monitor
 	topics    sync.Map // of *topic
 	consuming sync.Map // has the groups with running consumers
+	acls      sync.Map // has each validate.ACL as a key
 }
 
-// topic is a log. Its gate knows who writes to it, so an append needs no read of the store.
+// topic has a log for each partition. Its gate knows who writes to it, so an append needs no read of the store.
 type topic struct {
 	sync.Mutex
 	gate    host.Gate
-	exists  bool
-	id      string // shows Run whether a topic was deleted
-	records []string
-	offsets map[string]int64 // by group
+	id      string // empty if it does not exist; shows Run whether a topic was deleted or replaced
+	logs    [][]string
+	configs map[string]string
+	offsets map[position]int64
+}
+
+type position struct {
+	group     string
+	partition int
+}
+
+// grow creates the topic if it is missing, and adds the partitions that it lacks.
+func (t *topic) grow(partitions int) {
+	if t.id == "" {
+		t.id, t.configs, t.offsets = rand.Text(), map[string]string{}, map[position]int64{}
+	}
+	t.logs = append(t.logs, make([][]string, max(partitions-len(t.logs), 0))...)
+}
+
+func (t *topic) ends() (ends []int64) {
+	for _, log := range t.logs {
+		ends = append(ends, int64(len(log)))
+	}
+	return ends
 }
 
 // lock returns a topic, which need not exist, with its lock.
 func (b *broker) lock(name string) *topic {
-	entry, _ := b.topics.LoadOrStore(name, &topic{offsets: map[string]int64{}})
+	entry, _ := b.topics.LoadOrStore(name, &topic{})
 	t := entry.(*topic)
 	t.Lock()
 	return t
 }
 
-// produce asks whether producers may write, and appends the record under the same lock.
-func (b *broker) produce(ctx context.Context, name, record string) error {
+// produce asks whether producers may write, and appends records under the same lock. It creates what is missing.
+func (b *broker) produce(ctx context.Context, name string, partition int, records ...string) error {
 	t := b.lock(name)
 	defer t.Unlock()
 	if err := t.gate.AdmitProducer(ctx, b.links, name); err != nil {
 		return err
 	}
-	t.exists, t.records = true, append(t.records, record)
+	t.grow(partition + 1)
+	t.logs[partition] = append(t.logs[partition], records...)
 	return nil
 }
 
-func (b *broker) records(name string, from int64) []string {
+// read returns a topic's id, ends and logs of one moment.
+func (b *broker) read(name string) (store.TopicInfo, [][]string) {
 	t := b.lock(name)
 	defer t.Unlock()
-	return t.records[min(int(from), len(t.records)):]
+	return store.TopicInfo{Exists: t.id != "", ID: t.id, Partitions: len(t.logs), EndOffsets: t.ends()}, slices.Clone(t.logs)
 }
 
 // Topic implements [store.Topics].
 func (b *broker) Topic(_ context.Context, name string) (store.TopicInfo, error) {
-	t := b.lock(name)
-	defer t.Unlock()
-	if !t.exists {
-		return store.TopicInfo{}, nil
-	}
-	if t.id == "" {
-		t.id = rand.Text()
-	}
-	return store.TopicInfo{Exists: true, ID: t.id, Partitions: 1, EndOffsets: []int64{int64(len(t.records))}}, nil
+	info, _ := b.read(name)
+	return info, nil
 }
 
 // delete deletes a topic, and reports that after it has released the lock.
 func (b *broker) delete(ctx context.Context, name string) error {
 	t := b.lock(name)
-	t.gate, t.exists, t.id, t.records = host.Gate{}, false, "", nil
-	clear(t.offsets)
+	t.gate, t.id, t.logs, t.configs, t.offsets = host.Gate{}, "", nil, nil, nil
 	t.Unlock()
 	return b.links.TopicDeleted(ctx, name)
 }
 
-// change changes the log of a job if that is still due, and returns its end. No producer writes in between.
-func (b *broker) change(ctx context.Context, job *host.Job, edit func([]string) []string) ([]int64, error) {
+// change changes the logs of a job if that is still due, and returns their ends. No producer writes in between.
+func (b *broker) change(ctx context.Context, job *host.Job, edit func(*topic)) ([]int64, error) {
 	t := b.lock(job.Mirror.Topic)
 	defer t.Unlock()
 	if err := t.gate.AdmitDuty(ctx, b.links, job.Duty); err != nil {
 		return nil, err
 	}
-	if !t.exists && job.Mirror.TopicID != "" {
+	if t.id == "" && job.Mirror.TopicID != "" {
 		return nil, store.ErrNotYet // it was just deleted
 	}
-
-	t.exists, t.records = true, edit(t.records)
-	for group, offset := range t.offsets {
-		t.offsets[group] = min(offset, int64(len(t.records)))
+	if t.id == "" {
+		t.grow(job.Mirror.Partitions)
+		for _, c := range job.Mirror.Configs {
+			t.configs[c.Name] = c.Value.Reveal()
+		}
 	}
-	return []int64{int64(len(t.records))}, nil
+
+	edit(t)
+	return t.ends(), nil
+}
+
+// lowerOffsets keeps consumers from skipping the records that are appended next.
+func (t *topic) lowerOffsets() {
+	for at, offset := range t.offsets {
+		t.offsets[at] = min(offset, int64(len(t.logs[at.partition])))
+	}
 }
 
 // Drain, Fetch, Stop, Fence and Truncate implement [host.DataPlane].
 func (b *broker) Drain(ctx context.Context, job *host.Job) ([]int64, error) {
-	mirror, _ := b.Topic(ctx, job.Mirror.Topic)
-	source, _ := b.other.Topic(ctx, job.Mirror.SourceTopic)
+	mirror, _ := b.read(job.Mirror.Topic)
+	source, logs := b.other.read(job.Mirror.SourceTopic)
 	if err := job.CheckSource(ctx, source, mirror); err != nil {
 		return nil, err
 	}
-	all := b.other.records(job.Mirror.SourceTopic, 0)
 	if !slices.Equal(source.EndOffsets, mirror.EndOffsets) {
 		if _, err := b.Dial(ctx, job.Link); err != nil {
 			return nil, err
 		}
 	}
-	return b.change(ctx, job, func(log []string) []string { return append(log, all[min(len(log), len(all)):]...) })
+	return b.change(ctx, job, func(t *topic) {
+		t.grow(len(logs))
+		for p, log := range logs {
+			t.logs[p] = append(t.logs[p], log[min(len(t.logs[p]), len(log)):]...)
+		}
+	})
 }
 
 func (b *broker) Fetch(ctx context.Context, job *host.Job) error {
@@ -128,42 +159,58 @@ func (b *broker) Fetch(ctx context.Context, job *host.Job) error {
 }
 
 func (b *broker) Stop(ctx context.Context, job *host.Job) ([]int64, error) {
-	return b.change(ctx, job, slices.Clip)
+	return b.change(ctx, job, (*topic).lowerOffsets)
 }
 
 func (b *broker) Fence(ctx context.Context, job *host.Job) error {
-	_, err := b.change(ctx, job, slices.Clip) // a producer that gets the lock after this sees the fence
+	_, err := b.change(ctx, job, func(*topic) {}) // a producer that gets the lock after this sees the fence
 	return err
 }
 
-func (b *broker) Truncate(ctx context.Context, job *host.Job) (string, error) {
-	_, err := b.change(ctx, job, func(log []string) []string { return slices.Clone(log[:min(len(log), int(job.Duty.Offsets[0]))]) })
-	info, _ := b.Topic(ctx, job.Mirror.Topic)
-	return info.ID, err
-}
-
-// tasks lets Run create mirror topics and copy offsets. A link that syncs ACLs shows an error.
-func (b *broker) tasks() *host.Tasks {
-	return &host.Tasks{SourceTopics: b.sourceTopics, Offsets: b, Own: []link.TaskName{link.TaskTopicConfigsSync}}
-}
-
-// eachTopic reads the topics of the other cluster of remote, or for nil those of this one.
-func (b *broker) eachTopic(ctx context.Context, remote *store.Link, read func(of *broker, name string, t *topic)) error {
-	of := b
-	if remote != nil {
-		if _, err := b.Dial(ctx, *remote); err != nil {
-			return err
+func (b *broker) Truncate(ctx context.Context, job *host.Job) (id string, err error) {
+	_, err = b.change(ctx, job, func(t *topic) {
+		for p := range min(len(t.logs), len(job.Duty.Offsets)) {
+			t.logs[p] = slices.Clone(t.logs[p][:min(len(t.logs[p]), int(job.Duty.Offsets[p]))])
 		}
-		of = b.other
+		t.lowerOffsets()
+		id = t.id
+	})
+	return id, err
+}
+
+// tasks lets Run do all four tasks.
+func (b *broker) tasks() *host.Tasks {
+	return &host.Tasks{SourceTopics: b.sourceTopics, Offsets: b, Configs: b, ACLs: b}
+}
+
+// clusterOf returns the cluster that a read is for: the other cluster of remote, or for nil this one.
+func (b *broker) clusterOf(ctx context.Context, remote *store.Link) (*broker, error) {
+	if remote == nil {
+		return b, nil
+	}
+	_, err := b.Dial(ctx, *remote)
+	return b.other, err
+}
+
+// eachTopic reads the topics of the cluster of remote.
+func (b *broker) eachTopic(ctx context.Context, remote *store.Link, read func(of *broker, name string, t *topic)) error {
+	of, err := b.clusterOf(ctx, remote)
+	if err != nil {
+		return err
 	}
 	for name := range of.topics.Range {
-		t := of.lock(name.(string))
-		if t.exists {
-			read(of, name.(string), t)
-		}
-		t.Unlock()
+		of.withTopic(name.(string), func(t *topic) { read(of, name.(string), t) })
 	}
 	return nil
+}
+
+// withTopic calls do with the lock of a topic, if that exists.
+func (b *broker) withTopic(name string, do func(*topic)) {
+	t := b.lock(name)
+	defer t.Unlock()
+	if t.id != "" {
+		do(t)
+	}
 }
 
 func (b *broker) sourceTopics(ctx context.Context, remote *store.Link) (names []string, err error) {
@@ -174,51 +221,109 @@ func (b *broker) sourceTopics(ctx context.Context, remote *store.Link) (names []
 // GroupOffsets, EndOffsets and CommitOffsets implement [host.OffsetAdmin].
 func (b *broker) GroupOffsets(ctx context.Context, remote *store.Link, selects func(string) bool) (list []host.GroupOffset, err error) {
 	err = b.eachTopic(ctx, remote, func(of *broker, name string, t *topic) {
-		for group, offset := range t.offsets {
-			if _, active := of.consuming.Load(group); selects(group) {
-				list = append(list, host.GroupOffset{Group: group, Topic: name, Offset: offset, Active: active})
+		for at, offset := range t.offsets {
+			if _, active := of.consuming.Load(at.group); selects(at.group) {
+				list = append(list, host.GroupOffset{Group: at.group, Topic: name, Partition: at.partition, Offset: offset, Active: active})
 			}
 		}
 	})
 	return list, err
 }
 
-func (b *broker) EndOffsets(ctx context.Context, topics []string) (map[string][]int64, error) {
+func (b *broker) EndOffsets(_ context.Context, topics []string) (map[string][]int64, error) {
 	ends := map[string][]int64{}
 	for _, name := range topics {
-		if info, _ := b.Topic(ctx, name); info.Exists {
-			ends[name] = info.EndOffsets
-		}
+		b.withTopic(name, func(t *topic) { ends[name] = t.ends() })
 	}
 	return ends, nil
 }
 
 func (b *broker) CommitOffsets(ctx context.Context, offsets []host.GroupOffset) (errs error) {
 	for _, o := range offsets {
-		errs = errors.Join(errs, b.copyOffset(ctx, o))
+		errs = errors.Join(errs, b.copyTo(ctx, o.Topic, func(t *topic) error {
+			if _, active := b.consuming.Load(o.Group); active {
+				return host.Stalled(link.TaskConsumerGroupInUse, fmt.Errorf("group %q is in use", o.Group))
+			}
+			return t.commit(position{o.Group, o.Partition}, o.Offset)
+		}))
 	}
 	return errs
 }
 
-// copyOffset looks at the topic again under its lock, so that not even a suspended process writes too late.
-func (b *broker) copyOffset(ctx context.Context, o host.GroupOffset) error {
-	t := b.lock(o.Topic)
+// copyTo writes to a topic unless producers may. It asks under their lock, so not even a suspended process is too late.
+func (b *broker) copyTo(ctx context.Context, name string, write func(*topic) error) error {
+	t := b.lock(name)
 	defer t.Unlock()
-	if _, active := b.consuming.Load(o.Group); active {
-		return host.Stalled(link.TaskConsumerGroupInUse, fmt.Errorf("group %q is in use", o.Group))
+	m, err := b.links.FindMirror(ctx, name)
+	if err != nil || m.Writable() || t.id == "" {
+		return err
 	}
-	m, err := b.links.FindMirror(ctx, o.Topic)
-	if err == nil && !m.Writable() {
-		t.offsets[o.Group] = o.Offset
+	return write(t)
+}
+
+// TopicConfigs and AlterTopicConfigs implement [host.ConfigAdmin].
+func (b *broker) TopicConfigs(ctx context.Context, remote *store.Link, topics []string) (map[string]map[string]string, error) {
+	of, err := b.clusterOf(ctx, remote)
+	if err != nil {
+		return nil, err
 	}
-	return err
+	configs := map[string]map[string]string{}
+	for _, name := range topics {
+		of.withTopic(name, func(t *topic) { configs[name] = maps.Clone(t.configs) })
+	}
+	return configs, nil
+}
+
+func (b *broker) AlterTopicConfigs(ctx context.Context, changes map[string]map[string]*string) (errs error) {
+	for name, configs := range changes {
+		errs = errors.Join(errs, b.copyTo(ctx, name, func(t *topic) error {
+			for key, value := range configs {
+				delete(t.configs, key)
+				if value != nil {
+					t.configs[key] = *value
+				}
+			}
+			return nil
+		}))
+	}
+	return errs
+}
+
+// ACLs and AlterACLs implement [host.ACLAdmin].
+func (b *broker) ACLs(ctx context.Context, remote *store.Link) (list []validate.ACL, _ error) {
+	of, err := b.clusterOf(ctx, remote)
+	if err != nil {
+		return nil, err
+	}
+	for acl := range of.acls.Range {
+		list = append(list, acl.(validate.ACL))
+	}
+	return list, nil
+}
+
+func (b *broker) AlterACLs(_ context.Context, create, remove []validate.ACL) error {
+	for _, acl := range create {
+		b.acls.Store(acl, true)
+	}
+	for _, acl := range remove {
+		b.acls.Delete(acl)
+	}
+	return nil
 }
 
 // commit stores the offset of a consumer.
-func (b *broker) commit(group, name string, offset int64) {
+func (b *broker) commit(name string, at position, offset int64) error {
 	t := b.lock(name)
 	defer t.Unlock()
-	t.offsets[group] = offset
+	return t.commit(at, offset)
+}
+
+func (t *topic) commit(at position, offset int64) error {
+	if at.partition >= len(t.logs) {
+		return fmt.Errorf("there is no partition %d", at.partition)
+	}
+	t.offsets[at] = offset
+	return nil
 }
 
 func (b *broker) groupActive(ctx context.Context, job *host.Job) (bool, error) {
@@ -267,16 +372,16 @@ func (b *broker) serve(mux *http.ServeMux) {
 		})
 	}
 	handle("POST /produce/{cluster}/{topic}/{record}", func(r *http.Request) error {
-		return b.produce(r.Context(), r.PathValue("topic"), r.PathValue("record"))
+		return b.produce(r.Context(), r.PathValue("topic"), 0, r.PathValue("record"))
 	})
 	handle("DELETE /topics/{cluster}/{topic}", func(r *http.Request) error { return b.delete(r.Context(), r.PathValue("topic")) })
 	handle("POST /commit/{cluster}/{group}/{topic}/{offset}", func(r *http.Request) error { // its consumers run from now on
 		offset, err := strconv.ParseUint(r.PathValue("offset"), 10, 63)
-		if err == nil {
-			b.consuming.Store(r.PathValue("group"), true)
-			b.commit(r.PathValue("group"), r.PathValue("topic"), int64(offset))
+		if err != nil {
+			return err
 		}
-		return err
+		b.consuming.Store(r.PathValue("group"), true)
+		return b.commit(r.PathValue("topic"), position{group: r.PathValue("group")}, int64(offset))
 	})
 	handle("POST /leave/{cluster}/{group}", func(r *http.Request) error {
 		b.consuming.Delete(r.PathValue("group"))

@@ -13,8 +13,6 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
-	"github.com/clusterlink-go/clusterlink/store/host"
-	"github.com/clusterlink-go/clusterlink/store/host/hosttest"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 	"github.com/clusterlink-go/clusterlink/store/memstore"
 )
@@ -89,7 +87,10 @@ func (c *client) status(cluster string, want link.MirrorStatus) {
 
 func (c *client) has(cluster string, want ...string) {
 	c.Helper()
-	c.until(fmt.Sprintf("%s has %q", cluster, want), func() bool { return slices.Equal(c.clusters[cluster].records("orders", 0), want) })
+	c.until(fmt.Sprintf("%s has %q", cluster, want), func() bool {
+		_, logs := c.clusters[cluster].read("orders")
+		return len(logs) == 1 && slices.Equal(logs[0], want)
+	})
 }
 
 // shapes has the requests that create each shape of link, as a cluster and a body.
@@ -208,13 +209,13 @@ func TestCreateRace(t *testing.T) {
 
 	for i := range rounds {
 		topic := fmt.Sprint("t", i)
-		if err := east.produce(ctx, topic, "east"); err != nil {
+		if err := east.produce(ctx, topic, 0, "east"); err != nil {
 			t.Fatal(err)
 		}
 
 		var produced, created error
 		var both sync.WaitGroup
-		both.Go(func() { produced = west.produce(ctx, topic, "west") })
+		both.Go(func() { produced = west.produce(ctx, topic, 0, "west") })
 		both.Go(func() {
 			_, created = west.links.CreateMirror(ctx, "dr", &link.CreateMirrorRequest{SourceTopicName: topic}, nil)
 		})
@@ -251,55 +252,11 @@ func TestThousandAppendsReadTheStoreOnce(t *testing.T) {
 
 	east, before := &broker{id: "east", links: links}, backend.reads
 	for range 1000 {
-		if err := east.produce(t.Context(), "orders", "record"); err != nil {
+		if err := east.produce(t.Context(), "orders", 0, "record"); err != nil {
 			t.Fatal(err)
 		}
 	}
 	if reads := backend.reads - before; reads != 1 {
 		t.Errorf("the store was read %d times", reads)
 	}
-}
-
-// checked is a broker with the methods that package hosttest needs.
-type checked struct{ *broker }
-
-func (b checked) LinkConfigs() []string { return []string{"bootstrap.servers", b.id + ":9092"} }
-
-func (b checked) CreateTopic(_ context.Context, topic string) error {
-	t := b.lock(topic)
-	defer t.Unlock()
-	t.exists = true
-	return nil
-}
-
-func (b checked) Produce(ctx context.Context, topic, record string) error {
-	return b.produce(ctx, topic, record)
-}
-
-func (b checked) Records(_ context.Context, topic string) ([]string, error) {
-	return b.records(topic, 0), nil
-}
-
-func (b checked) DeleteTopic(ctx context.Context, topic string) error { return b.delete(ctx, topic) }
-
-func (b checked) Tasks() *host.Tasks { return b.tasks() }
-
-func (b checked) StartConsumer(_ context.Context, group, _ string) (stop func(), _ error) {
-	b.consuming.Store(group, true)
-	return func() { b.consuming.Delete(group) }, nil
-}
-
-var (
-	_ hosttest.Deleter   = checked{}
-	_ hosttest.Consumers = checked{}
-)
-
-func TestDataPlane(t *testing.T) {
-	t.Parallel()
-	hosttest.Run(t, func(_ context.Context, eastLinks, westLinks *store.Cluster) (hosttest.Server, hosttest.Server, error) {
-		east := &broker{id: "east", links: eastLinks}
-		west := &broker{id: "west", links: westLinks, other: east}
-		east.other = west
-		return checked{east}, checked{west}, nil
-	}, &hosttest.Options{Quiet: 150 * time.Millisecond})
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/internal/bubble"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/validate"
 )
 
 func TestTasks(t *testing.T) {
@@ -32,6 +33,10 @@ func TestTasks(t *testing.T) {
 		c.produce("east", "two")
 		post("/produce/east/bills/one")
 		post("/commit/east/shop/orders/1")
+		east, west := c.clusters["east"], c.clusters["west"]
+		acl := validate.ACL{ResourceType: "TOPIC", PatternType: "LITERAL", Name: "orders", Principal: "User:ann", Host: "*", Operation: "READ", Permission: "ALLOW"}
+		east.acls.Store(acl, true)
+		east.withTopic("orders", func(t *topic) { t.configs["retention.ms"] = "1" })
 		all := `[{"name":"*","patternType":"LITERAL","filterType":"INCLUDE"}]}`
 		c.call("POST", "west/links?link_name=dr", string(link.NewCreateRequest("bootstrap.servers", "east:9092",
 			"auto.create.mirror.topics.enable", "true", "auto.create.mirror.topics.filters", `{"topicFilters":`+all,
@@ -41,7 +46,12 @@ func TestTasks(t *testing.T) {
 		time.Sleep(40 * time.Second)
 		c.has("west", "one", "two")
 		wantIn("/mirrors/orders", `"lag":0,"last_source_fetch_offset":2`)
-		wantIn("?include_tasks=true", "This server does not do this task.")
+		if acls, err := west.ACLs(t.Context(), nil); err != nil || !slices.Equal(acls, []validate.ACL{acl}) {
+			t.Errorf("west has the ACLs %v, %v", acls, err)
+		}
+		if configs, err := west.TopicConfigs(t.Context(), nil, []string{"orders"}); err != nil || configs["orders"]["retention.ms"] != "1" {
+			t.Errorf("west has the configs %v, %v", configs, err)
+		}
 
 		post("/commit/west/shop/orders/1")
 		post("/commit/east/shop/orders/2")
@@ -50,7 +60,6 @@ func TestTasks(t *testing.T) {
 		wantIn("/mirrors/orders?include_state_transition_errors=true", string(link.TaskConsumerGroupInUse))
 		post("/leave/west/shop")
 		c.status("west", link.MirrorStopped)
-		west := c.clusters["west"]
 		offsets, err := west.GroupOffsets(t.Context(), nil, func(string) bool { return true })
 		if err != nil || len(offsets) != 1 || offsets[0].Offset != 2 {
 			t.Errorf("the offsets are %+v, %v", offsets, err)

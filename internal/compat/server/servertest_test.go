@@ -1,0 +1,156 @@
+package main
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"flag"
+	"maps"
+	"os"
+	"testing"
+	"time"
+
+	"github.com/clusterlink-go/clusterlink/internal/bubble"
+	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/servertest"
+	"github.com/clusterlink-go/clusterlink/store/trace"
+	"github.com/clusterlink-go/clusterlink/validate"
+)
+
+func TestMain(m *testing.M) {
+	if os.Getenv("RAPID_CHECKS") == "" {
+		if err := errors.Join(flag.Set("rapid.seed", "1"), flag.Set("rapid.checks", "1")); err != nil {
+			panic(err)
+		}
+	}
+	os.Exit(m.Run())
+}
+
+// The server answers as the simulator does, and its tasks copy the same.
+func TestAPI(t *testing.T) {
+	if testing.Short() {
+		t.Skip("a check needs 2 seconds")
+	}
+	bubble.Test(t, func(t *testing.T) { // in your module, synctest.Test
+		servertest.Run(t, &system{t: t, stop: func() {}}, &servertest.Options{
+			Bootstrap:     [2]string{"east:9092", "west:9092"},
+			Store:         store.Options{Edition: link.Edition{Product: link.Platform}},
+			LastKnownLags: true,
+			Configs: []string{
+				"availability.check.ms", "1500", "cluster.link.retry.timeout.ms", "5000", "metadata.max.age.ms", "5000",
+				"consumer.offset.sync.ms", "5000", "topic.config.sync.ms", "5000", "acl.sync.ms", "5000",
+			},
+		})
+	})
+}
+
+// system is the server as a servertest.System.
+type system struct {
+	t        *testing.T
+	clusters map[string]*broker
+	stop     func()
+}
+
+func (s *system) Reset(context.Context) (err error) {
+	s.stop()
+	ctx, stop := context.WithCancel(s.t.Context())
+	s.stop = stop
+	s.clusters, err = start(ctx)
+	return err
+}
+
+// Settle lets the periods of TestAPI pass, in virtual time.
+func (s *system) Settle(context.Context) error {
+	time.Sleep(25 * time.Second)
+	return nil
+}
+
+func (s *system) Do(ctx context.Context, call store.Call) store.Reply {
+	b := s.clusters[call.Cluster]
+	var err error
+	switch info, _ := b.read(call.Topic); {
+	case call.Operation == trace.OpCreateTopic:
+		err = createTopic(ctx, b, call.Body)
+	case call.Operation != trace.OpDeleteTopic && call.Operation != trace.OpProduce:
+		return b.links.Do(ctx, call)
+	case !info.Exists:
+		err = errors.New("no such topic")
+	case call.Operation == trace.OpDeleteTopic:
+		err = b.delete(ctx, call.Topic)
+	default:
+		err = b.produce(ctx, call.Topic, 0, "record")
+	}
+
+	if err != nil {
+		return store.Reply{Status: 400, Err: err}
+	}
+	return store.Reply{Status: 200}
+}
+
+func createTopic(ctx context.Context, b *broker, body []byte) error {
+	var topic struct {
+		Name       string `json:"topic_name"`
+		Partitions int    `json:"partitions_count"`
+	}
+	if err := errors.Join(json.Unmarshal(body, &topic), link.CheckTopic(topic.Name)); err != nil {
+		return err
+	}
+	if info, _ := b.read(topic.Name); info.Exists {
+		return store.ErrTopicExists
+	}
+	return b.produce(ctx, topic.Name, topic.Partitions-1)
+}
+
+// With the other methods it is a servertest.Admin, so that offsets, configs and ACLs are compared too.
+var _ servertest.Admin = (*system)(nil)
+
+func (s *system) CommitOffsets(_ context.Context, cluster, group, name string, offsets []int64) (errs error) {
+	for p, offset := range offsets {
+		errs = errors.Join(errs, s.clusters[cluster].commit(name, position{group, p}, offset))
+	}
+	return errs
+}
+
+func (s *system) SetGroupActive(_ context.Context, cluster, group string, active bool) error {
+	s.clusters[cluster].consuming.Delete(group)
+	if active {
+		s.clusters[cluster].consuming.Store(group, true)
+	}
+	return nil
+}
+
+func (s *system) SetTopicConfig(_ context.Context, cluster, name, key, value string) error {
+	s.clusters[cluster].withTopic(name, func(t *topic) {
+		delete(t.configs, key)
+		if value != "" {
+			t.configs[key] = value
+		}
+	})
+	return nil
+}
+
+func (s *system) SetACL(ctx context.Context, cluster string, acl validate.ACL, present bool) error {
+	if present {
+		return s.clusters[cluster].AlterACLs(ctx, []validate.ACL{acl}, nil)
+	}
+	return s.clusters[cluster].AlterACLs(ctx, nil, []validate.ACL{acl})
+}
+
+func (s *system) Offsets(_ context.Context, cluster, group, name string) (offsets []int64, _ error) {
+	s.clusters[cluster].withTopic(name, func(t *topic) {
+		for p := range t.logs {
+			offsets = append(offsets, t.offsets[position{group, p}])
+		}
+	})
+	return offsets, nil
+}
+
+func (s *system) TopicConfigs(_ context.Context, cluster, name string) (configs map[string]string, _ error) {
+	s.clusters[cluster].withTopic(name, func(t *topic) { configs = maps.Clone(t.configs) })
+	return configs, nil
+}
+
+func (s *system) ACLs(ctx context.Context, cluster string) ([]validate.ACL, error) {
+	return s.clusters[cluster].ACLs(ctx, nil)
+}
