@@ -132,11 +132,9 @@ func (b *broker) createTopic(ctx context.Context, body []byte) error {
 	return nil
 }
 
-func (s *servers) CommitOffsets(ctx context.Context, cluster, group, topic string, offsets []int64) error {
-	b := s.change(cluster)
-	info, err := b.Topic(ctx, topic)
-	b.commit(group, topic, slices.Concat(offsets, make([]int64, info.Partitions-len(offsets)))...)
-	return err
+func (s *servers) CommitOffsets(_ context.Context, cluster, group, topic string, offsets []int64) error {
+	s.change(cluster).commit(group, topic, offsets...)
+	return nil
 }
 
 func (s *servers) SetGroupActive(_ context.Context, cluster, group string, active bool) error {

@@ -61,6 +61,18 @@ func (d *duel) step(ctx context.Context, call store.Call) error {
 	return d.settle(ctx)
 }
 
+// withAllPartitions adds the offset 0 for each partition that a commit omits, as the model does. In Kafka such a
+// partition has no offset, so none would be copied.
+func (d *duel) withAllPartitions(call store.Call) store.Call {
+	a := decodeAdminCall(call.Body)
+	if a.Method != "CommitOffsets" {
+		return call
+	}
+	omitted := len(d.model.world.EndOffsets(a.Cluster, a.Topic)) - len(a.Offsets)
+	a.Offsets = append(a.Offsets, make([]int64, max(omitted, 0))...)
+	return a.call()
+}
+
 func (d *duel) settle(ctx context.Context) error {
 	return errors.Join(d.model.Settle(ctx), d.theirs.Settle(ctx))
 }
@@ -155,7 +167,7 @@ func (d *duel) do(ctx context.Context, call store.Call, cause string) (want stor
 		if want.Err != nil {
 			return want, nil
 		}
-		got = askAdmin(ctx, admin, &call)
+		got = askAdmin(ctx, admin, new(d.withAllPartitions(call)))
 	} else {
 		want, got = d.model.Do(ctx, call), d.theirs.Do(ctx, call)
 	}
