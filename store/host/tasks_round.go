@@ -25,6 +25,8 @@ const (
 	minPeriod = time.Second
 	// maxMessage is shorter than the message that the store keeps, so that a process knows its own again.
 	maxMessage = 900
+	// maxTaskConflicts allows two reports of each of a link's four tasks.
+	maxTaskConflicts = 8
 )
 
 // rounds is the action that does one task of a link once in each period, and stores its state.
@@ -218,7 +220,17 @@ func (h *host) readTask(ctx context.Context, l *store.Link, name link.TaskName) 
 
 // changeTask gives a task the error that want returns for its stored state, or none. It never replaces the error of
 // the probe, and does nothing if the task is no longer due.
-func (h *host) changeTask(ctx context.Context, l *store.Link, name link.TaskName, want func(fsm.TaskStatus) (link.TaskErrorCode, string)) error {
+func (h *host) changeTask(ctx context.Context, l *store.Link, name link.TaskName, want func(fsm.TaskStatus) (link.TaskErrorCode, string)) (err error) {
+	// The tasks of a link share its record and often fail together, and the next failure may be a timeout away.
+	for range maxTaskConflicts {
+		if err = h.changeTaskOnce(ctx, l, name, want); !errors.Is(err, ErrOvertaken) {
+			break
+		}
+	}
+	return err
+}
+
+func (h *host) changeTaskOnce(ctx context.Context, l *store.Link, name link.TaskName, want func(fsm.TaskStatus) (link.TaskErrorCode, string)) error {
 	now, stored, err := h.readTask(ctx, l, name)
 	if err != nil || stored.Error == link.TaskRemoteLinkNotFound {
 		return ignoreOvertaken(err)
