@@ -66,14 +66,14 @@ func (c *Cluster) dial(ctx context.Context, r *linkRecord) (*peerOfLink, error) 
 	return c.dialOpened(ctx, l)
 }
 
-func init() {
-	hostcall.Dial = func(ctx context.Context, cluster, l any) (any, func(), error) {
-		peer, err := cluster.(*Cluster).dialOpened(ctx, *l.(*Link))
-		if err != nil {
-			return nil, nil, err
-		}
-		return peer, peer.release, nil
+// askPeer is Probe for package store/host, which asks its own questions.
+func (c *Cluster) askPeer(ctx context.Context, q *hostcall.Question) error {
+	peer, err := c.dialOpened(ctx, *q.Link.(*Link))
+	if err != nil {
+		return err
 	}
+	defer peer.release()
+	return q.Ask(peer)
 }
 
 // dialOpened is dial for a link whose secrets are not sealed.

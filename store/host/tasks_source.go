@@ -23,13 +23,7 @@ func (h *host) askSourceCluster(ctx context.Context, l *store.Link, ask func(con
 	ctx, cancel := context.WithTimeout(ctx, h.opts.storeTimeout())
 	defer cancel()
 
-	return watchCall(ctx, func() error {
-		dialed, release, err := hostcall.Dial(ctx, h.cluster, l)
-		if err != nil {
-			return err
-		}
-		defer release()
-
+	question := &hostcall.Question{Link: l, Ask: func(dialed any) error {
 		peer := dialed.(store.Peer)
 		id, err := peer.ClusterID(ctx)
 		switch {
@@ -39,6 +33,10 @@ func (h *host) askSourceCluster(ctx context.Context, l *store.Link, ask func(con
 			return errOtherCluster
 		}
 		return ask(ctx, peer)
+	}}
+	return watchCall(ctx, func() error {
+		_, err := h.cluster.Probe(hostcall.WithQuestion(ctx, question), l.Name)
+		return err
 	})
 }
 
