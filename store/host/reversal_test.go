@@ -96,7 +96,7 @@ func TestNoSourceIsFencedWhileTheLinkIsUnavailable(t *testing.T) {
 		west.alter(link.ReverseAndStart, "t")
 		west.unreachable.Store(true)
 		east.run(host.Options{})
-		west.run(host.Options{})
+		west.run(host.Options{Timeout: 10 * time.Second})
 		settle()
 
 		west.unreachable.Store(false)
@@ -104,6 +104,9 @@ func TestNoSourceIsFencedWhileTheLinkIsUnavailable(t *testing.T) {
 		west.wantStatus(link.MirrorSourceUnavailable, "t")
 		if m, err := east.cluster.FindMirror(t.Context(), "t"); !errors.Is(err, store.ErrMirrorNotFound) {
 			t.Errorf("before the next probe, the source is %s, %v", m.Status, err)
+		}
+		if f := west.monitor.Status().Failures; len(f) != 2 {
+			t.Errorf("the failures are %+v, want the link and the overdue topic", f)
 		}
 
 		time.Sleep(10 * time.Second)
