@@ -151,7 +151,7 @@ func (r *rounds) explain(ctx context.Context, _ *attempt, err error, _ int) erro
 	case r.failures == 0: // the work has not failed
 	case errors.Is(err, store.ErrPeerRefused):
 		return r.show(ctx, link.TaskAuthenticationError, "The remote cluster rejects the login.", gains)
-	case errors.Is(err, store.ErrPeerUnreachable) && failing < 2*probePeriod(r.link): // the probe may find that too
+	case errors.Is(err, store.ErrPeerUnreachable) && failing < 2*min(probePeriod(r.link), time.Minute): // the probe may find that too
 	case errors.Is(err, store.ErrPeerUnreachable):
 		now, _, err := r.readTask(ctx, r.link, r.name)
 		if err != nil || now.State.Failures > 0 { // the state of the link will show it
