@@ -167,9 +167,7 @@ func (b *batch) commit(ctx context.Context) {
 		b.txn.Ops = append(b.txn.Ops, kv.Op{Key: b.c.key(keyNote), Value: b.writes[len(b.writes)-1].note})
 		rev, err = b.c.backend.Commit(ctx, b.txn)
 	}
-	for _, w := range b.writes {
-		w.revision, w.err = rev, err
-	}
+	b.setResult(rev, err)
 
 	several := len(b.writes) > 1
 	switch {
@@ -183,6 +181,12 @@ func (b *batch) commit(ctx context.Context) {
 	}
 }
 
+func (b *batch) setResult(rev kv.Revision, err error) {
+	for _, w := range b.writes {
+		w.revision, w.err = rev, err
+	}
+}
+
 // attributeConflict leaves the conflict of the batch to the writes whose own conditions have
 // failed. If it finds no failed condition, all keep it.
 func (b *batch) attributeConflict(ctx context.Context) {
@@ -192,9 +196,7 @@ func (b *batch) attributeConflict(ctx context.Context) {
 	}
 	records, err := kv.GetAll(ctx, b.c.backend, keys)
 	if err != nil {
-		for _, w := range b.writes {
-			w.err = err
-		}
+		b.setResult(0, err)
 		return
 	}
 

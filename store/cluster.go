@@ -39,6 +39,7 @@ type Cluster struct {
 	tenures   checkedTenures
 	creations creations
 	fences    fenceWaiters
+	newFences chan struct{} // has an element for each fence that a request of a peer is storing
 	working   atomic.Bool // an iteration of Work runs
 	warnings  peerWarnings
 	// recentLinks has the link that was last read in each share.
@@ -79,6 +80,7 @@ func New(clusterID string, b kv.Backend, opts *Options) (*Cluster, error) {
 	c.backend = &budgeted{observed: c.exempt}
 	c.reads = newSharedReads(c.backend)
 	c.writes = newWriteQueues(c)
+	c.newFences = make(chan struct{}, maxNewFences(c.opts.MaxBatch))
 	c.leases = kv.Leases(b)
 	if c.opts.Keyring != nil {
 		c.sealer = &sealer{keys: c.opts.Keyring}

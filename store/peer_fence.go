@@ -1,6 +1,7 @@
 package store
 
 import (
+	"cmp"
 	"context"
 	"sync"
 	"time"
@@ -12,6 +13,32 @@ import (
 // fencePatience is how long the request that begins a fence waits for its report. An answer that the
 // fence is not complete costs another round trip, during which the topic is writable nowhere.
 const fencePatience = 250 * time.Millisecond
+
+// turnPatience is how long the request for a fence waits for its turn. The peer does not know how fast this
+// cluster's store is, so it may ask for more fences than can be stored within its timeout. Those are answered
+// with "not yet" and leave their topics writable, and the topics that are fenced don't wait behind them.
+const turnPatience = 2 * time.Second
+
+// maxNewFences returns how many fences are being stored at a time: enough for the batches that can be under way.
+func maxNewFences(maxBatch int) int {
+	const fullBatch = 32
+	return 2 * maxFlights * min(cmp.Or(max(maxBatch, 0), fullBatch), fullBatch)
+}
+
+// takeTurnToFence reports whether a fence may be stored now. The caller must then take an element from newFences.
+func (c *Cluster) takeTurnToFence(ctx context.Context) bool {
+	ctx, cancel := withPatience(ctx, turnPatience)
+	defer cancel()
+	return takePlace(ctx, c.newFences)
+}
+
+// withPatience limits a wait of a peer's request. It leaves half of the time of ctx for the answer.
+func withPatience(ctx context.Context, patience time.Duration) (context.Context, context.CancelFunc) {
+	if deadline, limited := ctx.Deadline(); limited {
+		patience = min(patience, deadline.Sub(ticks())/2)
+	}
+	return context.WithTimeout(ctx, patience)
+}
 
 // fenceWaiters are the requests of peers that wait for the report of a fence. The view of [Cluster.Work]
 // wakes them, whichever host has reported. The zero value is ready.
@@ -48,13 +75,9 @@ func (f *fenceWaiters) notice(id workID, record []byte) {
 
 func isFencing(s *fsm.MirrorState) bool { return s.Status == link.MirrorPendingMirror && s.Unfenced }
 
-// wait reports whether the fence was reported in time. It leaves half of the time of ctx for the answer.
+// wait reports whether the fence was reported in time.
 func (w *fenceWaiter) wait(ctx context.Context) bool {
-	patience := fencePatience
-	if deadline, limited := ctx.Deadline(); limited {
-		patience = min(patience, deadline.Sub(ticks())/2)
-	}
-	ctx, cancel := context.WithTimeout(ctx, patience)
+	ctx, cancel := withPatience(ctx, fencePatience)
 	defer cancel()
 
 	select {
@@ -64,3 +87,6 @@ func (w *fenceWaiter) wait(ctx context.Context) bool {
 		return false
 	}
 }
+
+// underRun reports whether Run of package store/host does the work of this process.
+func (c *Cluster) underRun() bool { return c.working.Load() && c.writes.batchesAllowed.Load() }

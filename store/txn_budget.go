@@ -22,13 +22,17 @@ type budgeted struct {
 	running atomic.Pointer[chan struct{}]
 }
 
+// budgetOf returns how many calls a backend gets at a time.
+func budgetOf(b kv.Backend) int {
+	if _, slow := b.(kv.BatchGetter); slow {
+		return slowBudget
+	}
+	return quickBudget
+}
+
 // enforce limits the calls from now on.
 func (b *budgeted) enforce() {
-	budget := quickBudget
-	if _, slow := b.Backend.(kv.BatchGetter); slow {
-		budget = slowBudget
-	}
-	b.running.CompareAndSwap(nil, new(make(chan struct{}, budget)))
+	b.running.CompareAndSwap(nil, new(make(chan struct{}, budgetOf(b.Backend))))
 }
 
 // withinBudget makes a call when it is its turn.
@@ -38,13 +42,21 @@ func withinBudget[T any](ctx context.Context, b *budgeted, call func() (T, error
 		return call()
 	}
 
-	select {
-	case *running <- struct{}{}:
-	case <-ctx.Done():
+	if !takePlace(ctx, *running) {
 		return none, ctx.Err()
 	}
 	defer func() { <-*running }()
 	return call()
+}
+
+// takePlace adds an element to places when it is the caller's turn. It reports false if ctx is done before.
+func takePlace(ctx context.Context, places chan<- struct{}) bool {
+	select {
+	case places <- struct{}{}:
+		return true
+	case <-ctx.Done():
+		return false
+	}
 }
 
 // Get implements [kv.Backend].

@@ -37,10 +37,13 @@ type writeQueues struct {
 	batches        queue[*mirrorWrite]
 	// byCounter is used without batches, while there is competition for a counter with that number.
 	byCounter [counters]queue[*mirrorWrite]
+	// writers has an element for each caller that commits outside of the queue of batches; see awaitTurnToWrite.
+	writers chan struct{}
 }
 
 func newWriteQueues(c *Cluster) *writeQueues {
 	q := &writeQueues{batches: queue[*mirrorWrite]{plan: c.planBatch, limit: maxFlights, grace: commitGrace, outlasting: c.outlasting}}
+	q.writers = make(chan struct{}, budgetOf(c.backend.Backend)-maxFlights)
 	for i := range q.byCounter {
 		q.byCounter[i] = queue[*mirrorWrite]{plan: q.batches.plan, limit: 1, grace: commitGrace, outlasting: c.outlasting}
 	}
@@ -53,6 +56,14 @@ const commitGrace = 250 * time.Millisecond
 // commitWrite commits one write, under load in a batch with those of concurrent calls. After a
 // success, the caller must call w.committed.
 func (c *Cluster) commitWrite(ctx context.Context, w *mirrorWrite) error {
+	if c.maxBatch() == 1 {
+		release, err := c.awaitTurnToWrite(ctx)
+		if err != nil {
+			return err
+		}
+		defer release()
+	}
+
 	for repeated := false; ; repeated = true {
 		var err error
 		switch byCounter := &c.writes.byCounter[w.count.number]; {
@@ -71,6 +82,18 @@ func (c *Cluster) commitWrite(ctx context.Context, w *mirrorWrite) error {
 			return ctx.Err()
 		}
 	}
+}
+
+// awaitTurnToWrite limits the writers under Run, which begins thousands at a time. They leave room in the budget of
+// the backend, so that neither a read nor the next request of a write that has begun waits for all their commits.
+func (c *Cluster) awaitTurnToWrite(ctx context.Context) (release func(), _ error) {
+	if !c.underRun() {
+		return func() {}, nil
+	}
+	if !takePlace(ctx, c.writes.writers) {
+		return nil, ctx.Err()
+	}
+	return func() { <-c.writes.writers }, nil
 }
 
 func (c *Cluster) commitAlone(ctx context.Context, w *mirrorWrite) error {
@@ -157,7 +180,12 @@ func (s *writeStream) flush(ctx context.Context) {
 func (s *writeStream) commit(ctx context.Context) {
 	b := s.open
 	s.open = batch{c: b.c}
-	b.commitForCaller(ctx)
+	if release, err := b.c.awaitTurnToWrite(ctx); err != nil {
+		b.setResult(0, err)
+	} else {
+		b.commitForCaller(ctx)
+		release()
+	}
 
 	for _, w := range b.writes {
 		switch {

@@ -23,6 +23,9 @@ type window struct {
 
 	mu    sync.Mutex
 	links map[string]*linkWindow // only those with topics
+	taken int // the places of all links
+	// earned is the number of quick answers since there was no topic. Each adds a place for all links together.
+	earned int
 }
 
 type linkWindow struct {
@@ -40,11 +43,34 @@ type claim struct {
 	wake   func()
 }
 
-// limit returns the number of places of each link: enough to keep its drains busy. Many links divide the
-// store's capacity evenly, so that none waits for the places of one that hangs.
-func (w *window) limit() int {
+// hasRoom reports whether a link may have another place. One link gets enough to keep its drains busy. Many
+// divide the capacity of the stores evenly, and each has a place, so that none waits for one that hangs. That
+// capacity is unknown: together they begin with the places of one link, and get more while both stores keep up.
+func (w *window) hasRoom(l *linkWindow) bool {
 	n := w.opts.Concurrency
-	return min(n+n/2, max(8*n/len(w.links), n/32, 1))
+	ofOne := n + n/2
+	ofAll := min(ofOne+w.earned, 8*n)
+
+	taken := len(l.topics) - l.waiting.Len()
+	return taken == 0 || taken < min(ofOne, ofAll/len(w.links)) && w.taken < ofAll
+}
+
+// quickAnswer is the time within which a request for a fence ends, with the calls of both stores, if these keep up.
+const quickAnswer = time.Second
+
+// noteAnswer takes the result of a request for a fence, and how long that has lasted.
+func (w *window) noteAnswer(d *store.Duty, lasted time.Duration, err error) {
+	if lasted > quickAnswer || err != nil && !errors.Is(err, hostcall.ErrFencing) {
+		return
+	}
+
+	w.mu.Lock()
+	defer w.mu.Unlock()
+
+	if w.links[d.Link] != nil {
+		w.earned++
+		w.admit(d.Link)
+	}
 }
 
 // enter reports whether a topic may ask for its fence. If not, wake is called when it may.
@@ -122,6 +148,7 @@ func (w *window) clear() {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.links = nil
+	w.taken = 0
 }
 
 // The methods below need the lock.
@@ -129,6 +156,9 @@ func (w *window) clear() {
 func (w *window) open(name string) *linkWindow {
 	if w.links == nil {
 		w.links = map[string]*linkWindow{}
+	}
+	if len(w.links) == 0 {
+		w.earned = 0
 	}
 	if w.links[name] == nil {
 		w.links[name] = &linkWindow{topics: map[string]*claim{}}
@@ -146,17 +176,25 @@ func (w *window) find(name, topic string) *claim {
 // occupy counts a topic that is fenced, also beyond the limit: another process may have asked for that.
 func (w *window) occupy(name, topic string) {
 	l := w.open(name)
-	if p := l.topics[topic]; p != nil && p.queued != nil {
-		l.waiting.Remove(p.queued)
+	if p := l.topics[topic]; p != nil {
+		w.release(l, p)
 	}
 	l.topics[topic] = &claim{fenced: true, since: time.Now()}
+	w.taken++
+}
+
+// release ends the wait of a claim, or frees its place.
+func (w *window) release(l *linkWindow, p *claim) {
+	if p.queued != nil {
+		l.waiting.Remove(p.queued)
+	} else {
+		w.taken--
+	}
 }
 
 func (w *window) remove(name, topic string) {
 	l := w.links[name]
-	if p := l.topics[topic]; p.queued != nil {
-		l.waiting.Remove(p.queued)
-	}
+	w.release(l, l.topics[topic])
 	delete(l.topics, topic)
 
 	if len(l.topics) == 0 {
@@ -169,8 +207,9 @@ func (w *window) remove(name, topic string) {
 // admit gives the free places of a link to the topics that have waited longest.
 func (w *window) admit(name string) {
 	l := w.links[name]
-	for l.waiting.Len() > 0 && len(l.topics)-l.waiting.Len() < w.limit() {
+	for l.waiting.Len() > 0 && w.hasRoom(l) {
 		p := l.waiting.Remove(l.waiting.Front()).(*claim)
+		w.taken++
 		wake := p.wake
 		*p = claim{since: time.Now()}
 		if wake != nil {

@@ -98,6 +98,10 @@ func TestProgressAtSize(t *testing.T) {
 			Topics: topics / 5, Links: topics * 3 / 20, Hosts: one, RoundTrip: 20 * time.Millisecond, Connections: 2, PeerRoundTrip: 70 * time.Millisecond,
 			WorkTime: 2 * time.Second, Steps: []step{{After: 10 * time.Second, Kind: alterMirrors, Verb: link.ReverseAndStart, Count: 100}},
 		}},
+		{"a reversal of many links is more than the stores can take", scenario{
+			Topics: topics / 4, Links: 13, Hosts: one, RoundTrip: 20 * time.Millisecond, Connections: 2, MaxBatch: 1,
+			Steps: []step{{Kind: alterMirrors, Verb: link.ReverseAndStart, Count: 100}},
+		}},
 		{"topics that stop slowly are deleted", scenario{Topics: 40, Links: 2, Hosts: one, StopTime: 900 * time.Millisecond, Steps: failoverAfterDeletions()}},
 		{"a host stays slow", scenario{Topics: 40, Hosts: three, SlowHost: 1600 * time.Millisecond, Steps: []step{{After: time.Minute, Kind: changeData}, failOverAll}}},
 	} {
