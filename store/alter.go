@@ -246,7 +246,7 @@ func (r *verbRequest) attempt(ctx context.Context, verbs []*topicVerb) {
 		case len(verbs) == 1: // it may share a batch with concurrent calls
 			v.err = r.c.commitWrite(ctx, v.write)
 			if v.err == nil {
-				v.write.committed()
+				v.write.announce()
 			}
 		default:
 			stream.add(ctx, v.write)
@@ -266,8 +266,12 @@ func (r *verbRequest) attempt(ctx context.Context, verbs []*topicVerb) {
 		case len(verbs) > 1:
 			v.err = v.write.err
 		}
-		if v.err == nil {
-			v.result.Mirror = v.change.after.Mirror
+		if v.err != nil {
+			continue
+		}
+		v.result.Mirror = v.change.after.Mirror
+		if v.write != nil {
+			v.result.Revision = v.write.revision
 		}
 	}
 

@@ -27,8 +27,8 @@ type mirrorWrite struct {
 	count counterStep
 	// last makes the write end its batch, and alone also begin it.
 	last, alone bool
-	// committed is called after a successful commit, by the goroutine that made the write.
-	committed func()
+	// announce is called after a successful commit, by the goroutine that made the write unless that has given up.
+	announce func()
 
 	revision kv.Revision
 	err      error
@@ -159,13 +159,13 @@ func (b *batch) addCount(step counterStep) {
 	sum.live += step.live
 }
 
-// commit commits the batch once, and sets the result of each write.
-func (b *batch) commit(ctx context.Context) {
+// commit commits the batch once by send, and sets the result of each write.
+func (b *batch) commit(ctx context.Context, send func(context.Context, kv.Txn) (kv.Revision, error)) {
 	var rev kv.Revision
 	err := b.c.count(ctx, b.counts, &b.txn)
 	if err == nil {
 		b.txn.Ops = append(b.txn.Ops, kv.Op{Key: b.c.key(keyNote), Value: b.writes[len(b.writes)-1].note})
-		rev, err = b.c.backend.Commit(ctx, b.txn)
+		rev, err = send(ctx, b.txn)
 	}
 	b.setResult(rev, err)
 

@@ -30,6 +30,7 @@ type batchBackend struct {
 	kv.Backend
 	maxOps         int
 	latency        atomic.Int64
+	readLatency    atomic.Int64 // in addition
 	reads, commits atomic.Int64
 	onCommit       atomic.Pointer[commitFunc]
 }
@@ -51,7 +52,7 @@ func (b *batchBackend) Get(ctx context.Context, key string) (kv.Record, error) {
 func (b *batchBackend) GetAll(ctx context.Context, keys []string) ([]kv.Record, error) {
 	b.reads.Add(1)
 	records, err := kv.GetAll(ctx, b.Backend, keys)
-	time.Sleep(time.Duration(b.latency.Load()))
+	time.Sleep(time.Duration(b.latency.Load() + b.readLatency.Load()))
 	return records, err
 }
 

@@ -3,15 +3,20 @@ package store_test
 import (
 	"context"
 	"errors"
+	"slices"
+	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/go-cmp/cmp/cmpopts"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/bubble"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/clustertest"
+	"github.com/clusterlink-go/clusterlink/store/kv"
 )
 
 // What Changed is told is what a watch tells of the same changes, and Revision is
@@ -61,6 +66,49 @@ func TestChangedIsTheWatch(t *testing.T) {
 	watched := events(t, c, 0, rev)
 	if diff := cmp.Diff(watched, told, cmpopts.EquateEmpty(), cmpopts.IgnoreUnexported(link.Config{}), cmp.Comparer(link.Secret.Equal)); diff != "" {
 		t.Errorf("Watch and Changed differ (-Watch +Changed):\n%s", diff)
+	}
+}
+
+// Whenever the deadlines of calls pass, Changed gets exactly what is stored, if the backend answers a commit
+// within a quarter of a second. The calls wait much longer: for each other, and for the reads of counters.
+func TestChangedGetsWhatCallsWithDeadlinesHaveStored(t *testing.T) {
+	for name, maxBatch := range map[string]int{"in batches": 0, "one by one": 1} {
+		t.Run(name, func(t *testing.T) {
+			bubble.Test(t, func(t *testing.T) {
+				var drained atomic.Int64
+				s := newBatchScene(t, 200, store.Options{MaxBatch: maxBatch, Changed: func(_ context.Context, e store.WatchEvent) {
+					if e.Name == string(fsm.EventDrained) {
+						drained.Add(1)
+					}
+				}})
+				duties := s.failOver()
+				s.backend.readLatency.Store(int64(700 * time.Millisecond))
+				s.backend.replaceCommit(func(ctx context.Context, txn kv.Txn) (kv.Revision, error) {
+					rev, err := s.backend.Backend.Commit(ctx, txn)
+					if err != nil {
+						return 0, err
+					}
+					select {
+					case <-time.After(240 * time.Millisecond):
+						return rev, nil
+					case <-ctx.Done():
+						return 0, kv.ErrUnknownOutcome
+					}
+				})
+
+				failed := reportAll(s.Cluster, duties, func(topic string) context.Context {
+					ctx, cancel := context.WithTimeout(t.Context(), time.Second+time.Duration(slices.Index(s.topics, topic))*23*time.Millisecond)
+					t.Cleanup(cancel)
+					return ctx
+				})
+				time.Sleep(time.Minute)
+
+				stopped := len(s.withStatus(link.MirrorStopped))
+				if stopped == 0 || len(failed) == 0 || int(drained.Load()) != stopped {
+					t.Errorf("%d reports failed, %d topics have stopped, and Changed got %d", len(failed), stopped, drained.Load())
+				}
+			})
+		})
 	}
 }
 

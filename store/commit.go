@@ -121,31 +121,34 @@ func (c *Cluster) commitLink(ctx context.Context, t kv.Txn, event string, before
 func (c *Cluster) commit(ctx context.Context, t kv.Txn, n *changeNote, key string) (kv.Revision, error) {
 	note := c.noteOp(ctx, n)
 	t.Ops = append(t.Ops, note)
-	sending, release := c.awaitingOutcome(ctx)
-	rev, err := c.backend.Commit(sending, t)
-	release()
+	rev, err := c.commitForCaller(ctx, t)
 	if err != nil {
 		return 0, err
 	}
 
 	written := t.Ops[slices.IndexFunc(t.Ops, func(op kv.Op) bool { return op.Key == key })]
-	c.announce(ctx, n, note.Value, written, rev)
+	c.announce(ctx, n.link.Name, n, note.Value, written, rev)
 	return rev, nil
 }
 
 // outcomePatience is how long a commit goes on after its caller has canceled, if its outcome is to be announced.
 const outcomePatience = 3 * time.Second
 
-// awaitingOutcome returns the context for a commit that begins now. A commit that is canceled may be stored
-// all the same, and could not be announced. So it outlasts a cancellation of ctx, and briefly its deadline.
-func (c *Cluster) awaitingOutcome(ctx context.Context) (_ context.Context, release func()) {
-	if ctx.Err() != nil {
-		return ctx, func() {}
-	}
-	return c.outlasting(ctx)
+// commitForCaller commits t, and awaits the outcome: a commit that is canceled may be stored all the same, and could
+// not be announced. The wait for its turn ends with ctx, so that all of the patience is left for the backend.
+func (c *Cluster) commitForCaller(ctx context.Context, t kv.Txn) (kv.Revision, error) {
+	return withinBudget(ctx, c.backend, func() (kv.Revision, error) {
+		if ctx.Err() != nil {
+			return 0, ctx.Err()
+		}
+		ctx, release := c.outlasting(ctx)
+		defer release()
+		return c.exempt.Commit(ctx, t)
+	})
 }
 
-// outlasting is awaitingOutcome for a commit that has begun, so ctx may be done already.
+// outlasting returns the context for a commit that has begun. It outlasts a cancellation of ctx, and briefly
+// its deadline.
 func (c *Cluster) outlasting(ctx context.Context) (_ context.Context, release func()) {
 	if c.opts.Changed == nil && c.opts.Metrics == nil {
 		return ctx, func() {}
@@ -173,8 +176,8 @@ func (c *Cluster) outlasting(ctx context.Context) (_ context.Context, release fu
 }
 
 // announce reports a committed change to the log, Options.Metrics and Options.Changed. note is
-// the stored form of n.
-func (c *Cluster) announce(ctx context.Context, n *changeNote, note []byte, written kv.Op, rev kv.Revision) {
+// the stored form of n. It does not use n.link, whose memory may have been reused.
+func (c *Cluster) announce(ctx context.Context, linkName string, n *changeNote, note []byte, written kv.Op, rev kv.Revision) {
 	kind, what := KindLink, " changed"
 	if n.kind == noteMirror {
 		kind = KindMirror
@@ -189,7 +192,7 @@ func (c *Cluster) announce(ctx context.Context, n *changeNote, note []byte, writ
 	}
 	if c.opts.Logger.Enabled(ctx, slog.LevelDebug) {
 		c.opts.Logger.LogAttrs(ctx, slog.LevelDebug, string(kind)+what,
-			slog.String("cluster", c.id), slog.String("link", escapeInvisible(n.link.Name)), slog.String("topic", n.topic),
+			slog.String("cluster", c.id), slog.String("link", escapeInvisible(linkName)), slog.String("topic", n.topic),
 			slog.String("event", n.event), slog.Uint64("revision", uint64(rev)))
 	}
 	if c.opts.Changed != nil {

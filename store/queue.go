@@ -32,6 +32,8 @@ type queue[T comparable] struct {
 	grace time.Duration
 	// outlasting returns the context by which a call waits once it is sent. Nil means the call's own.
 	outlasting func(context.Context) (_ context.Context, release func())
+	// late is called with the item of an abandoned call when its request has ended. It may be nil.
+	late func(T)
 
 	mu sync.Mutex
 	// flights is the number of running requests, and joined that of the joined ones that are not slow.
@@ -137,8 +139,15 @@ func (q *queue[T]) wait(ctx context.Context, item T) outcome {
 	case <-t.done:
 		return answered
 	case <-grace.Done():
-		return abandoned
 	}
+
+	if q.late != nil {
+		go func() {
+			<-t.done
+			q.late(item)
+		}()
+	}
+	return abandoned
 }
 
 func (q *queue[T]) add(t *ticket[T]) {

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"slices"
 	"sync/atomic"
 	"time"
 
@@ -42,19 +43,29 @@ type writeQueues struct {
 }
 
 func newWriteQueues(c *Cluster) *writeQueues {
-	q := &writeQueues{batches: queue[*mirrorWrite]{plan: c.planBatch, limit: maxFlights, grace: commitGrace, outlasting: c.outlasting}}
-	q.writers = make(chan struct{}, budgetOf(c.backend.Backend)-maxFlights)
+	q := &writeQueues{writers: make(chan struct{}, budgetOf(c.backend.Backend)-maxFlights)}
+	q.batches = c.newWriteQueue(maxFlights)
 	for i := range q.byCounter {
-		q.byCounter[i] = queue[*mirrorWrite]{plan: q.batches.plan, limit: 1, grace: commitGrace, outlasting: c.outlasting}
+		q.byCounter[i] = c.newWriteQueue(1)
 	}
 	return q
+}
+
+func (c *Cluster) newWriteQueue(limit int) queue[*mirrorWrite] {
+	return queue[*mirrorWrite]{plan: c.planBatch, limit: limit, grace: commitGrace, outlasting: c.outlasting, late: (*mirrorWrite).announceIfCommitted}
+}
+
+func (w *mirrorWrite) announceIfCommitted() {
+	if w.err == nil {
+		w.announce()
+	}
 }
 
 // commitGrace is how long a call whose context is done waits for the outcome of its batch.
 const commitGrace = 250 * time.Millisecond
 
 // commitWrite commits one write, under load in a batch with those of concurrent calls. After a
-// success, the caller must call w.committed.
+// success, the caller must call w.announce.
 func (c *Cluster) commitWrite(ctx context.Context, w *mirrorWrite) error {
 	if c.maxBatch() == 1 {
 		release, err := c.awaitTurnToWrite(ctx)
@@ -99,15 +110,8 @@ func (c *Cluster) awaitTurnToWrite(ctx context.Context) (release func(), _ error
 func (c *Cluster) commitAlone(ctx context.Context, w *mirrorWrite) error {
 	b := batch{c: c}
 	b.add(w)
-	b.commitForCaller(ctx)
+	b.commit(ctx, c.commitForCaller)
 	return w.err
-}
-
-// commitForCaller commits a batch that has not waited in a queue.
-func (b *batch) commitForCaller(ctx context.Context) {
-	ctx, release := b.c.awaitingOutcome(ctx)
-	defer release()
-	b.commit(ctx)
 }
 
 func (c *Cluster) commitInTurn(ctx context.Context, q *queue[*mirrorWrite], w *mirrorWrite) error {
@@ -141,6 +145,10 @@ func (c *Cluster) planBatch(waiting []*ticket[*mirrorWrite], running []*mirrorWr
 	}
 
 	b := &batch{c: c}
+	send = func(ctx context.Context) {
+		b.commit(ctx, func(ctx context.Context, t kv.Txn) (kv.Revision, error) { return c.commitForWaiting(ctx, t, chosen) })
+	}
+
 	for i, first := range waiting {
 		key := first.item.count.key
 		if skip[key] {
@@ -153,12 +161,24 @@ func (c *Cluster) planBatch(waiting []*ticket[*mirrorWrite], running []*mirrorWr
 				continue
 			}
 			if !b.add(t.item) {
-				return chosen, b.commit
+				return chosen, send
 			}
 			chosen = append(chosen, t)
 		}
 	}
-	return chosen, b.commit
+	return chosen, send
+}
+
+// commitForWaiting commits t when it is its turn, unless the contexts of all its callers are done by then: their
+// patience might end before the answer arrives.
+func (c *Cluster) commitForWaiting(ctx context.Context, t kv.Txn, callers []*ticket[*mirrorWrite]) (kv.Revision, error) {
+	waits := func(caller *ticket[*mirrorWrite]) bool { return caller.ctx.Err() == nil }
+	return withinBudget(ctx, c.backend, func() (kv.Revision, error) {
+		if !slices.ContainsFunc(callers, waits) {
+			return 0, context.Canceled
+		}
+		return c.exempt.Commit(ctx, t)
+	})
 }
 
 // writeStream commits the writes of one request in their order, each batch when it is full.
@@ -183,14 +203,14 @@ func (s *writeStream) commit(ctx context.Context) {
 	if release, err := b.c.awaitTurnToWrite(ctx); err != nil {
 		b.setResult(0, err)
 	} else {
-		b.commitForCaller(ctx)
+		b.commit(ctx, b.c.commitForCaller)
 		release()
 	}
 
 	for _, w := range b.writes {
 		switch {
 		case w.err == nil:
-			w.committed()
+			w.announce()
 		case errors.Is(w.err, errAgain):
 			s.add(ctx, w)
 		}

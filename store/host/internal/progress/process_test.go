@@ -179,6 +179,7 @@ func (p *process) Scan(ctx context.Context, r kv.Range) (kv.Page, error) {
 }
 
 func (p *process) Commit(ctx context.Context, t kv.Txn) (kv.Revision, error) {
+	began := time.Now()
 	release, err := p.connect(ctx)
 	if err != nil {
 		return 0, err
@@ -204,7 +205,8 @@ func (p *process) Commit(ctx context.Context, t kv.Txn) (kv.Revision, error) {
 		rev, err = p.store.Commit(ctx, t)
 	}
 	lost := p.travel(ctx) != nil
-	if fate == 2 || p.mayLoseAnswers() {
+	tooLate := errors.Is(ctx.Err(), context.DeadlineExceeded) && time.Since(began) >= 250*time.Millisecond // see Options.Changed
+	if fate == 2 || tooLate || p.mayLoseAnswers() {
 		p.store.excuse(rev)
 	}
 	if lost || fate == 1 || fate == 2 {

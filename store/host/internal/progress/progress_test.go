@@ -1,6 +1,7 @@
 package progress
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"flag"
@@ -22,11 +23,12 @@ import (
 
 var logRuns = flag.Bool("progress.log", false, "print the steps and the warnings of the hosts")
 
+// TestMain sets defaults that the command line overrides. Every run draws the same scenarios, also a longer one.
 func TestMain(m *testing.M) {
-	if os.Getenv("RAPID_CHECKS") == "" {
-		if err := errors.Join(flag.Set("rapid.seed", "2"), flag.Set("rapid.checks", "60")); err != nil {
-			panic(err)
-		}
+	checks := cmp.Or(os.Getenv("RAPID_CHECKS"), "60")
+	seed := cmp.Or(os.Getenv("RAPID_SEED"), "2")
+	if err := errors.Join(flag.Set("rapid.seed", seed), flag.Set("rapid.checks", checks)); err != nil {
+		panic(err)
 	}
 	os.Exit(m.Run())
 }
