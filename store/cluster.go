@@ -40,7 +40,7 @@ type Cluster struct {
 	creations creations
 	fences    fenceWaiters
 	newFences chan struct{} // has an element for each fence that a request of a peer is storing
-	working   atomic.Bool // an iteration of Work runs
+	working   atomic.Bool   // an iteration of Work runs
 	warnings  peerWarnings
 	// recentLinks has the link that was last read in each share.
 	recentLinks [shares]atomic.Pointer[decodedLink]

@@ -23,7 +23,7 @@ type window struct {
 
 	mu    sync.Mutex
 	links map[string]*linkWindow // only those with topics
-	taken int // the places of all links
+	taken int                    // the places of all links
 	// earned is the number of quick answers since there was no topic. Each adds a place for all links together.
 	earned int
 }
