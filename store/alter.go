@@ -64,8 +64,8 @@ func (c *Cluster) alterMirrors(ctx context.Context, linkName string, verb link.V
 			return err
 		}
 		problems = validate.AlterMirrors(l.current(), verb, req)
-		names, err := c.namesOf(ctx, &l, req)
 		r := verbRequest{c: c, link: l, verb: verb, options: valueOrZero(opts)}
+		names, err := r.namesOf(ctx, req)
 		for group := range slices.Chunk(names, r.groupSize()) {
 			counted = true
 			verbs := r.alter(ctx, group)
@@ -85,7 +85,7 @@ func (c *Cluster) alterMirrors(ctx context.Context, linkName string, verb link.V
 }
 
 // namesOf returns the topics of a request, each once.
-func (c *Cluster) namesOf(ctx context.Context, l *linkRecord, req *link.AlterMirrorsRequest) ([]string, error) {
+func (r *verbRequest) namesOf(ctx context.Context, req *link.AlterMirrorsRequest) ([]string, error) {
 	if err := validate.Findings(req.Findings()).Err(); err != nil {
 		return nil, err
 	}
@@ -109,15 +109,16 @@ func (c *Cluster) namesOf(ctx context.Context, l *linkRecord, req *link.AlterMir
 	if err != nil {
 		return nil, badMember("/mirror_topic_name_pattern", "The pattern of mirror topics is not a regular expression.")
 	}
-	return c.mirrorsMatching(ctx, l, pattern)
+	return r.mirrorsMatching(ctx, pattern)
 }
 
 // mirrorsMatching returns the names of the mirror topics that a pattern matches. It reads them all before
 // the request changes one, so that a request that fails as a whole has changed nothing.
-func (c *Cluster) mirrorsMatching(ctx context.Context, l *linkRecord, pattern *regexp.Regexp) (names []string, _ error) {
-	prefix := c.key(keyMirror, l.ID.String(), "")
+func (r *verbRequest) mirrorsMatching(ctx context.Context, pattern *regexp.Regexp) (names []string, _ error) {
+	keeps := r.c.maxBatch() > 1 && !r.asksPeer() // other requests are so slow that the records would be old
+	prefix := r.c.key(keyMirror, r.link.ID.String(), "")
 	all := kv.Range{From: prefix, To: kv.PrefixEnd(prefix), Limit: viewPage}
-	for page, err := range c.pages(ctx, all, viewPage) {
+	for page, err := range r.c.pages(ctx, all, viewPage) {
 		if err != nil {
 			return nil, err
 		}
@@ -129,9 +130,12 @@ func (c *Cluster) mirrorsMatching(ctx context.Context, l *linkRecord, pattern *r
 
 			switch m, err := decodeMirror(topic, rec.Value); {
 			case err != nil:
-				c.logSkipped(ctx, rec.Key, err)
+				r.c.logSkipped(ctx, rec.Key, err)
 			case belongsToLink(m.State.Status):
 				names = append(names, topic)
+				if keeps {
+					r.scanned = append(r.scanned, rec)
+				}
 			}
 		}
 	}
@@ -154,6 +158,9 @@ type verbRequest struct {
 	options WriteOptions
 	// linkOutdated is set if the link must be read again.
 	linkOutdated bool
+	// scanned has the records that the pattern has matched, for the groups that have not begun. It is nil
+	// once a commit has found something outdated.
+	scanned []kv.Record
 	// half is nil until the peer has been asked for it.
 	half *peerHalf
 	// peerSilent is set if the peer has not answered in time. It is not asked about further topics.
@@ -201,6 +208,9 @@ func (r *verbRequest) alter(ctx context.Context, topics []string) []topicVerb {
 		verbs = append(verbs, topicVerb{ctx: ctx, end: end, topic: topic})
 
 		v := &verbs[i]
+		if r.scanned != nil {
+			v.record, r.scanned = r.scanned[0], r.scanned[1:]
+		}
 		v.err = cmp.Or(r.c.admit(ctx, a), checkTopic(topic))
 		if v.err == nil {
 			open = append(open, v)
@@ -284,14 +294,19 @@ func (r *verbRequest) attempt(ctx context.Context, verbs []*topicVerb) {
 	}
 }
 
-// read sets the records of the topics, and updates the link if necessary.
+// read sets the records of the topics unless they were scanned, and updates the link if necessary.
 func (r *verbRequest) read(ctx context.Context, verbs []*topicVerb) error {
 	if r.linkOutdated {
 		l, err := r.c.readLink(ctx, r.link.Name)
 		if err != nil {
 			return err
 		}
-		r.link, r.linkOutdated, r.half = l, false, nil
+		r.link, r.linkOutdated = l, false
+		r.half, r.scanned = nil, nil
+	}
+
+	if r.scanned != nil {
+		return nil
 	}
 
 	id := r.link.ID.String()

@@ -495,6 +495,36 @@ func TestRequestFillsItsTransactions(t *testing.T) {
 	}
 }
 
+func TestPatternReadsEachTopicOnce(t *testing.T) {
+	s := newBatchScene(t, 600, store.Options{})
+	s.backend.reads.Store(0)
+
+	_, err := alterMirrors(t.Context(), s.Cluster, "L", link.Failover, link.AlterMirrorsRequest{Pattern: ".*"})
+	s.must(err)
+	if reads := s.backend.reads.Load(); reads != 1 {
+		t.Errorf("%d reads besides the scan, want that of the link", reads)
+	}
+}
+
+func TestPatternSeesChangesAfterItsScan(t *testing.T) {
+	s := newBatchScene(t, 600, store.Options{})
+	other := s.open(s.backend.Backend, store.Options{})
+	interfere := sync.OnceFunc(func() {
+		_, err := other.AlterMirror(t.Context(), "L", "t0599", link.Failover, nil)
+		s.must(err)
+	})
+	s.backend.replaceCommit(func(ctx context.Context, txn kv.Txn) (kv.Revision, error) {
+		interfere()
+		return s.backend.Backend.Commit(ctx, txn)
+	})
+
+	results, err := alterMirrors(t.Context(), s.Cluster, "L", link.Pause, link.AlterMirrorsRequest{Pattern: ".*"})
+	s.must(err)
+	if paused := s.withStatus(link.MirrorPaused); !slices.Equal(paused, s.topics[:599]) || !results[599].Failed() {
+		t.Errorf("%d topics are paused, and the result of the last is %+v", len(paused), results[599])
+	}
+}
+
 func TestLargeRecordsMakeSmallBatches(t *testing.T) {
 	s := newBatchScene(t, 0, store.Options{})
 	long := []link.Config{{Name: "leader.replication.throttled.replicas", Value: link.NewSecret(strings.Repeat("0:1,", 25_000) + "0:2")}}

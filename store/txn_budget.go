@@ -52,6 +52,12 @@ func withinBudget[T any](ctx context.Context, b *budgeted, call func() (T, error
 // takePlace adds an element to places when it is the caller's turn. It reports false if ctx is done before.
 func takePlace(ctx context.Context, places chan<- struct{}) bool {
 	select {
+	case places <- struct{}{}: // this costs much less than the select below
+		return true
+	default:
+	}
+
+	select {
 	case places <- struct{}{}:
 		return true
 	case <-ctx.Done():

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"runtime"
 	"runtime/debug"
 	"sync/atomic"
 	"time"
@@ -139,6 +140,9 @@ func (a *attempt) run(ctx context.Context, standIn *attempt) {
 	next, err := pause(0), errGoexit
 	defer func() { a.scheduler.endAttempt(a, next, err) }()
 
+	if !a.task.action.describe().endless {
+		growStack()
+	}
 	if standIn != nil {
 		// A stand-in that hangs must not keep the other tasks of the lane waiting.
 		overdue := time.AfterFunc(stopTimeout, a.leaveLane)
@@ -153,6 +157,15 @@ func (a *attempt) run(ctx context.Context, standIn *attempt) {
 	if err != nil && ctx.Err() == nil {
 		a.react(ctx, err)
 	}
+}
+
+// growStack makes room for a call of the store. A stack is copied whenever it doubles, at a cost for each of its
+// frames, so one step at the beginning saves a tenth of the CPU time of a failover.
+//
+//go:noinline
+func growStack() {
+	var room [10 << 10]byte
+	runtime.KeepAlive(&room)
 }
 
 func (a *attempt) react(ctx context.Context, err error) {
