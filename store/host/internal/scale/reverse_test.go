@@ -194,7 +194,7 @@ func TestStuckLinkDelaysNoOtherReversal(t *testing.T) {
 }
 
 func TestRestoreOfAllTopics(t *testing.T) {
-	topics := many(*manyTopics)
+	topics := *manyTopics // also with -short: few topics don't fill the batches
 	inWorld(t, regions(1, topics), func(t *testing.T, w *world) {
 		w.stop(link.Failover, 1)
 		f := w.restore()
