@@ -108,7 +108,7 @@ func (s *script) request(name *document.Fragment, c *curl) {
 			s.turn(name.From) // an unknown address may be one of the API
 		}
 		if c.method == "POST" && slices.ContainsFunc(s.cmd.words, func(w *document.Fragment) bool { return nameParameter.Match(w.Text) }) {
-			s.notFollowed(name.From)
+			s.notFollowed(name.From, cureWrapped)
 		}
 		return
 	}

@@ -74,7 +74,7 @@ func (s *script) wrapped(cmd *shellCommand) bool {
 	case toCreate && c.method == "POST" && len(c.data) > 0:
 		s.request(name, c)
 	case toCreate, s.hidesCreate(cmd):
-		s.notFollowed(name.From)
+		s.notFollowed(name.From, cureWrapped)
 	default:
 		return false
 	}
@@ -87,14 +87,16 @@ func (s *script) hidesCreate(cmd *shellCommand) bool {
 	return mentionsCreate(words) && !bytes.Contains(words, []byte("--mirror-topic"))
 }
 
+const cureWrapped = "To have it checked, put its configs in a file of properties, or call the tool directly."
+
 // notFollowed adds a link of which nothing is known but its place.
-func (s *script) notFollowed(at link.Offset) {
+func (s *script) notFollowed(at link.Offset, cure string) {
 	d := newDraft()
 	d.Start, d.unread = at, "the command"
 	d.addFinding(link.Finding{
 		Code: codes.Elsewhere, Pointer: link.ConfigsPointer, Offset: at,
 		Detail: "this command seems to create a link, but it can't be followed, so the link was not read",
-		Cure:   "To have it checked, put its configs in a file of properties, or call the tool directly.",
+		Cure:   cure,
 	})
 	s.items = append(s.items, d.Item)
 }
@@ -117,7 +119,7 @@ func (s *script) nameLostCommands(src *document.Fragment, commands []*shellComma
 	for _, m := range createLine.FindAllSubmatchIndex(src.Text, most) {
 		at := src.Place(m[2])
 		if !read[at] && !slices.ContainsFunc(commands, func(cmd *shellCommand) bool { return cmd.quotes(at) }) {
-			s.notFollowed(at)
+			s.notFollowed(at, cureWrapped)
 		}
 	}
 }

@@ -23,6 +23,8 @@ type block struct {
 	adds bool
 	// inline is set for a command in running text.
 	inline bool
+	// unmarked is set if that command is not marked as code, so that its end is unknown.
+	unmarked bool
 	// written is set if it is no block, but the text of a file that a command writes.
 	written bool
 	// partial is set if a command that was not read may add to it.
@@ -40,8 +42,10 @@ var (
 	// has one with a here-document.
 	runsCommand = regexp.MustCompile(`^(?:\s*#.*\n)*\s*(?:` + usualCommand + `(?: +[^\s=:{]|<<|>)|(?:\w+=\S* +)*[\w./][\w./-]* +[^\s=:{].*<<)` +
 		`|\n` + usualCommand + `(?: .*)?<<`)
-	// codeSpan matches a text in back quotes on one line.
-	codeSpan = regexp.MustCompile("`([^`\n]+)`")
+	// codeSpan matches a text that is marked as code, within one paragraph.
+	codeSpan = regexp.MustCompile("`+((?:[^`\n]|\n[ \t>]*[^`\\s>])+)`+|<code>([^<&]+)</code>")
+	// lineBreak matches the end of a line in a paragraph, with the indentation of the next.
+	lineBreak = regexp.MustCompile(`\\?\r?\n[ \t>]*`)
 	// spelledOut matches a command that names its link and has configs or an address, unlike the mention of a command.
 	spelledOut = regexp.MustCompile(`(?:link create +[^\s-]|--link(?:-name)?[ =]+[^\s-]).*--(?:config(?:-file)?|\w+-bootstrap-server)[ =]+[^\s-]|--config(?:-file)?[ =]+[^\s-].*--link[ =]+[^\s-]`)
 	// fileTitle matches the name of a file in the line before a block, or after its language.
@@ -106,16 +110,48 @@ func codeBlocks(data []byte) (list []block) {
 	}
 }
 
-// inlineCommands returns the commands in back quotes that create links, in a part of a document without code blocks.
+// inlineCommands returns the commands that create links, in a part of a document without code blocks.
 func inlineCommands(data []byte, from, to int) (list []block) {
 	if !bytes.Contains(data[from:to], []byte("create")) {
 		return nil
 	}
 
+	end := from // of the last span
 	for _, m := range codeSpan.FindAllSubmatchIndex(data[from:to], -1) {
-		text := document.Whole(data).Sub(from+m[2], from+m[3])
-		if mentionsCreate(text.Text) && spelledOut.Match(text.Text) {
-			list = append(list, block{Fragment: text, format: CLI, inline: true, begin: from + m[0], end: from + m[1]})
+		list = append(list, unmarkedCommands(data, end, from+m[0])...)
+		end = from + m[1]
+
+		text := unwrapped(document.Whole(data).Sub(from+max(m[2], m[4]), from+max(m[3], m[5])))
+		if spellsOutCreate(text.Text) {
+			list = append(list, block{Fragment: text, format: CLI, inline: true, begin: from + m[0], end: end})
+		}
+	}
+	return append(list, unmarkedCommands(data, end, to)...)
+}
+
+func spellsOutCreate(text []byte) bool { return mentionsCreate(text) && spelledOut.Match(text) }
+
+// unwrapped returns a text with spaces for its line breaks.
+func unwrapped(text *document.Fragment) *document.Fragment {
+	line, at := &document.Fragment{From: text.From}, 0
+	for _, m := range lineBreak.FindAllIndex(text.Text, -1) {
+		line.Append(text.Sub(at, m[0]))
+		line.Add(' ', text.Place(m[0]))
+		at = m[1]
+	}
+	line.Append(text.Sub(at, len(text.Text)))
+	return line
+}
+
+// unmarkedCommand matches a text from the name of a tool to the end of its line, and the lines that continue it.
+var unmarkedCommand = regexp.MustCompile(`(?:confluent kafka link create|kafka-cluster-links)\b(?:\\\r?\n|.)*`)
+
+// unmarkedCommands returns the commands that create links in a part of a document that has no marks for code.
+func unmarkedCommands(data []byte, from, to int) (list []block) {
+	for _, m := range unmarkedCommand.FindAllIndex(data[from:to], -1) {
+		text := unwrapped(document.Whole(data).Sub(from+m[0], from+m[1]))
+		if spellsOutCreate(text.Text) {
+			list = append(list, block{Fragment: text, format: CLI, inline: true, unmarked: true, begin: from + m[0], end: from + m[1]})
 		}
 	}
 	return list
@@ -200,9 +236,16 @@ func (s *script) readGuide(data []byte, list []block) (written []block) {
 func (s *script) readInline(b block) {
 	first := len(s.items)
 	s.turn(link.At(b.begin), link.At(b.end-1))
+	if b.unmarked {
+		s.notFollowed(b.From, "To have it checked, put it in a block between lines with three back quotes.")
+		return
+	}
+
 	s.read(b.Fragment, 0, false)
 	for i := first; i < len(s.items); i++ {
-		s.items[i].context.Excerpt = true
+		item := &s.items[i]
+		item.context.Excerpt = true
+		item.Findings = slices.DeleteFunc(item.Findings, func(f link.Finding) bool { return f.Code == codes.StrayArgument }) // such as <key=value>
 	}
 }
 
