@@ -22,21 +22,119 @@ var createdCluster = regexp.MustCompile(`^\$\{` + clusterResource + `\.([\w-]+)(
 // clusterTypes are the blocks of which a cluster has one.
 var clusterTypes = []link.ClusterType{link.Basic, link.Standard, link.Enterprise, link.Dedicated, link.Freight}
 
+// describeClusters sets what the module shows about the clusters with the ids own and other, at the ends of a link.
+func (h *hclReader) describeClusters(c *Context, b *hclsyntax.Block, own, other *document.Node) {
+	c.Intended = h.intended(b, own)
+	if count := b.Body.Attributes["count"]; count != nil && h.expr(count.Expr).Text == "0" {
+		return // its clusters need not fit while it is switched off
+	}
+	c.Other, c.Types = h.intended(b, other), h.clusterTypes(own)
+
+	if !perInstance.MatchString(own.String() + other.String()) {
+		return
+	}
+	for _, each := range h.instances(b) { // one that is wrong stands for all
+		own, other := h.inInstance(own, each), h.inInstance(other, each)
+		if id := h.intended(b, own); id != "" && id == h.intended(b, other) {
+			c.Other = c.Intended
+		}
+		if types := h.clusterTypes(own); types != nil && !slices.ContainsFunc(types, hasLinks) {
+			c.Types = types
+		}
+	}
+}
+
+func hasLinks(t link.ClusterType) bool { return t != link.Basic && t != link.Standard }
+
+// instances returns the members of a resource's for_each, none if they are unknown.
+func (h *hclReader) instances(b *hclsyntax.Block) []document.Field {
+	each := b.Body.Attributes["for_each"]
+	if each == nil {
+		return nil
+	}
+	if n := h.expr(each.Expr); !n.Open {
+		return n.Fields
+	}
+	return nil
+}
+
+// inInstance returns the value that each.value, or a part of it, has for a member of for_each. It returns any other
+// value unchanged.
+func (h *hclReader) inInstance(n *document.Node, each document.Field) *document.Node {
+	t := h.traversal(n)
+	if len(t) < 2 || t.RootName() != "each" || stepName(t[1]) != "value" || h.unknown[n].scope != h.scope { // a caller has its own
+		return n
+	}
+	return h.part(each.Value, t[2:])
+}
+
+// traversal returns the steps of an unknown value that is a reference, nil for any other value.
+func (h *hclReader) traversal(n *document.Node) hcl.Traversal {
+	if e, ok := h.unknown[n].expr.(*hclsyntax.ScopeTraversalExpr); ok {
+		return e.Traversal
+	}
+	return nil
+}
+
+// part returns the part of a value that the steps select, nil if there is none. The id of an unknown object is a
+// reference to that id.
+func (h *hclReader) part(n *document.Node, steps hcl.Traversal) *document.Node {
+	for i, step := range steps {
+		object := h.traversal(n)
+		if object == nil || i < len(steps)-1 || stepName(step) != "id" {
+			n = n.Get(stepName(step))
+			continue
+		}
+
+		v := h.unknown[n]
+		v.expr = &hclsyntax.ScopeTraversalExpr{Traversal: append(slices.Clip(object), step)}
+		n = &document.Node{Kind: document.TextKind, Text: strings.TrimSuffix(n.Text, "}") + ".id}", Open: true}
+		h.unknown[n] = v
+	}
+	return n
+}
+
+// original returns the expression that the id of a cluster comes from, through data sources and objects in local values
+// and arguments.
+func (h *hclReader) original(id *document.Node) *document.Node {
+	for range maxLocals {
+		t := h.traversal(id)
+		if len(t) < 3 {
+			break
+		}
+
+		at := &hclReader{h.unknown[id].file, h.unknown[id].scope, h.reading}
+		var next *document.Node
+		if v, found := at.idOfDataSource(t); found {
+			next = at.evaluate(v)
+		} else if v, certain := at.lookUp(t.RootName(), stepName(t[1])); certain {
+			next = at.part(at.evaluate(v), t[2:])
+		}
+		if next.String() == "" {
+			break
+		}
+		id = next
+	}
+	return id
+}
+
 // intended returns the [Context.Intended] for the id of a cluster in a resource.
 func (h *hclReader) intended(b *hclsyntax.Block, id *document.Node) string {
-	text := id.String()
+	id = h.original(id)
+	text, number := id.String(), cmp.Or(h.unknown[id].scope, h.scope).number
 	switch {
 	case !strings.Contains(text, "${"):
 		return symbolOf(text)
 	case strings.Contains(text, "each."), strings.Contains(text, "count."): // another resource has other instances
-		return fmt.Sprintf("$%d %s %s", cmp.Or(h.scopes[id], h.scope).number, resourceOf(b), text)
+		return fmt.Sprintf("$%d %s %s", number, resourceOf(b), text)
 	}
-	return fmt.Sprintf("$%d %s", cmp.Or(h.scopes[id], h.scope).number, text)
+	return fmt.Sprintf("$%d %s", number, text)
 }
 
 // clusterTypes returns the [Context.Types] for the id of a cluster.
 func (h *hclReader) clusterTypes(id *document.Node) (possible []link.ClusterType) {
-	s, m := h.scopes[id], createdCluster.FindStringSubmatch(id.String())
+	id = h.original(id)
+	s, m := h.unknown[id].scope, createdCluster.FindStringSubmatch(id.String())
 	if s == nil || m == nil {
 		return nil
 	}

@@ -195,9 +195,7 @@ func (h *hclReader) link(b *hclsyntax.Block) half {
 
 	other, own := clusterBlocks(t.mode)
 	if t.mode.Known() && !t.context.Excerpt {
-		t.context.Intended = h.intended(b, t.n.Get(own).First().Get("id"))
-		t.context.Other = h.intended(b, t.n.Get(other).First().Get("id"))
-		t.context.Types = h.clusterTypes(t.n.Get(own).First().Get("id"))
+		h.describeClusters(&t.context.Context, b, t.n.Get(own).First().Get("id"), t.n.Get(other).First().Get("id"))
 	}
 	return half{t, h.hclFile, resourceOf(b)}
 }
