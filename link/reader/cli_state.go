@@ -19,9 +19,12 @@ func (s *script) follow(cmd *shellCommand) {
 	}
 	if len(cmd.words) > 0 {
 		s.assign(cmd)
-		if name := cmd.words[0].String(); name == "cd" || name == "pushd" || name == "popd" {
+		switch cmd.words[0].String() {
+		case "cd", "pushd", "popd":
 			folder, own := s.path(cmd.words[len(cmd.words)-1].String())
 			s.moved = !own || folder != "."
+		case "source", ".":
+			s.certain = map[string]string{}
 		}
 	}
 	s.writeFiles(cmd)
@@ -30,6 +33,32 @@ func (s *script) follow(cmd *shellCommand) {
 func (s *script) set(name string, value *document.Fragment) {
 	s.vars[name] = value
 	s.assigned[name]++
+	delete(s.certain, name)
+}
+
+// setCertain records the text of a variable's first assignment, unless it is long or a command computes it.
+func (s *script) setCertain(name, text string) {
+	if s.assigned[name] > 1 || len(text) > maxPath || strings.ContainsAny(variables.ReplaceAllString(text, ""), "$`") {
+		return
+	}
+	if symbol := s.symbol(text); len(symbol) <= maxPath {
+		s.certain[name] = symbol
+	}
+}
+
+// countAssignments adds the words of commands that seem to set a variable to s.assignments.
+func (s *script) countAssignments(commands []*shellCommand) {
+	for _, cmd := range commands {
+		s.assignments[cmd.loopVariable]++
+		reads := len(cmd.words) > 0 && cmd.words[0].String() == "read"
+		for _, w := range cmd.words {
+			if reads {
+				s.assignments[w.String()]++
+			} else if name := assignment.Find(w.Text); name != nil {
+				s.assignments[string(bytes.TrimRight(name, "+="))]++
+			}
+		}
+	}
 }
 
 var declarers = []string{"export", "local", "readonly", "declare", "typeset"}
@@ -40,6 +69,7 @@ func (s *script) assign(cmd *shellCommand) {
 		s.set(name, nil)
 		if !cmd.words[2].Plain {
 			s.vars[name] = cmd.words[2]
+			s.setCertain(name, cmd.words[2].String())
 		}
 		return
 	}
@@ -57,6 +87,7 @@ func (s *script) assign(cmd *shellCommand) {
 		}
 		if known := s.vars[name]; !adds {
 			s.set(name, s.addressed(value))
+			s.setCertain(name, value.String())
 		} else if n := len(known.String()) - 1; n > 0 && known.Text[0] == '(' && bytes.HasPrefix(value.Text, []byte("(")) { // arrays
 			if known = s.budget.take(known); known != nil {
 				known = document.Join(document.Join(known.Sub(0, n), &document.Fragment{Text: []byte(" "), From: value.From}), value.Sub(1, len(value.Text)))

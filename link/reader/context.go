@@ -25,8 +25,8 @@ type Context struct {
 	Intended string
 	// Other stands for the cluster at the other end of a link, like Intended. It is empty for an operation.
 	Other string
-	// Types are those that the cluster of a link can have, if the link's Terraform module creates that cluster. They
-	// must not be changed.
+	// Types are those that the cluster of a link can have, if the link's Terraform module creates that cluster. With
+	// for_each, they are those of an instance whose cluster can't have links, if any. They must not be changed.
 	Types []link.ClusterType
 	// Named is the cluster as a script spells it without --cluster: the value of --bootstrap-server, or the argument
 	// of the last "confluent kafka cluster use". It is empty if there is neither.
@@ -104,17 +104,21 @@ func symbolOf(id string) string {
 // loopback matches the host of an address that depends on where the command runs.
 var loopback = regexp.MustCompile(`\b(?:localhost|127\.0\.0\.1|0\.0\.0\.0):`)
 
-// cluster returns the [Context.Cluster] for the id or the addresses in the current command.
-func (s *script) cluster(name string) string {
-	name = variables.ReplaceAllStringFunc(name[:min(len(name), maxPath)], func(v string) string {
+// symbol returns a text with the certain values of its variables. The others get the number of their assignments.
+func (s *script) symbol(text string) string {
+	return variables.ReplaceAllStringFunc(text[:min(len(text), maxPath)], func(v string) string {
 		v = strings.Trim(v, "${}")
-		value := s.vars[v].String()
-		if s.assigned[v] == 1 && value != "" && len(value) <= maxPath && !strings.ContainsAny(value, "$`") {
-			return value
+		mayChange := s.cmd != nil && s.cmd.runsLater && s.assignments[v] > 1
+		if s.certain[v] != "" && !mayChange {
+			return s.certain[v]
 		}
 		return fmt.Sprintf("${%s#%d}", v, s.assigned[v])
 	})
+}
 
+// cluster returns the [Context.Cluster] for the id or the addresses in the current command.
+func (s *script) cluster(name string) string {
+	name = s.symbol(name)
 	switch {
 	case strings.Contains(name, "${{"), text.Templated(name) && !strings.Contains(name, "$"):
 		return "" // a person or a template may fill in each one differently
@@ -226,8 +230,8 @@ var (
 	byHandWords = regexp.MustCompile(`(?i)\b(?:promot|fail|stop|paus|delet|remov|console|ui\b)`)
 	// runsScript matches a substitution that runs another script.
 	runsScript = regexp.MustCompile(`\$\(\s*(?:(?:bash|sh|python3?)\s+)?(?:\./[\w./-]+|[\w./-]+\.(?:sh|py)\b)`)
-	// editsFiles matches the commands that may add lines to a file that they are given: editors and other scripts.
-	editsFiles = regexp.MustCompile(`^(?:vim?|nano|emacs|\$\{?EDITOR\b.*|\./.+)$`)
+	// onlyRead are the commands that add no lines to a file that they are given. Any other may.
+	onlyRead = slices.Concat(remoteRunners, copiers, strings.Fields("less more diff chown stat file helm source ."))
 	// selectsCluster matches the commands of the Confluent CLI after which another cluster may be the current one.
 	selectsCluster = regexp.MustCompile(`\b(?:login|logout|(?:cluster|context|environment) use)\b`)
 )
@@ -273,7 +277,10 @@ func (s *script) skip(cmd *shellCommand) {
 		}
 	}
 	s.turn(words[0].From)
-	if editsFiles.Match(words[0].Text) {
+	if words[0].String() == "sudo" && len(words) > 1 {
+		words = words[1:]
+	}
+	if name := words[0].String(); !slices.Contains(onlyRead, name) && !slices.Contains(bystanders, name) {
 		s.mayAddTo(words[1:])
 	}
 }
