@@ -7,7 +7,6 @@ import (
 	"strings"
 	"unicode"
 
-	"github.com/clusterlink-go/clusterlink/internal/evidence"
 	"github.com/clusterlink-go/clusterlink/internal/lint"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/validate"
@@ -55,7 +54,8 @@ func (g *graph) check(o *options, at locals) {
 			l.Mirrors = append(l.Mirrors, cmp.Or(m.SourceName, strings.TrimPrefix(m.Name, l.Prefix)))
 		}
 	}
-	for _, p := range g.problems() {
+	isAssumed := func(l validate.GraphLink) bool { return g.modesUnread[number(l.At)] }
+	for _, p := range lint.GraphProblems(g.withoutRepeats(), isAssumed) {
 		d := g.list[number(p.Pointer)]
 		p.Offset = d.Start()
 		if c := d.Item.Request.Lookup(p.Key); c != nil {
@@ -67,30 +67,6 @@ func (g *graph) check(o *options, at locals) {
 	for _, d := range g.list {
 		o.Suppress(d)
 	}
-}
-
-// problems returns the problems between the links. Those that need a link with unread modes are only probable.
-func (g *graph) problems() (weighed validate.Problems) {
-	links := g.withoutRepeats()
-	all := validate.Graph(links)
-	read := slices.DeleteFunc(slices.Clone(links), func(l validate.GraphLink) bool { return g.modesUnread[number(l.At)] })
-	if len(read) == len(links) {
-		return all
-	}
-
-	identity := func(p validate.Problem) [3]string { return [3]string{string(p.Code), string(p.Pointer), p.Message} }
-	certain := map[[3]string]bool{}
-	for _, p := range validate.Graph(read) {
-		certain[identity(p)] = true
-	}
-	for _, p := range all {
-		doubt := evidence.Mode
-		if certain[identity(p)] {
-			doubt = evidence.None
-		}
-		weighed = append(weighed, evidence.Weigh(validate.Problems{p}, doubt)...)
-	}
-	return weighed
 }
 
 // hasUnreadModes reports whether a part of a definition that was not read may set one of its modes.
