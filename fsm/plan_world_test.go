@@ -12,8 +12,8 @@ import (
 // waits for happens by itself, and the goal is reached.
 func TestPlansAreCarriedOut(t *testing.T) {
 	done := map[fsm.Goal]int{}
-	for range 5 {
-		rapid.Check(t, func(t *rapid.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		for range 5 {
 			w := newWorld(fsm.Policy{})
 			if err := w.story(drawMoves(t, rapid.Bool().Draw(t, "deletions"))); err != nil {
 				t.Fatal(err)
@@ -23,7 +23,7 @@ func TestPlansAreCarriedOut(t *testing.T) {
 			steps, err := fsm.Plan(pair, goal, fsm.Conditions{})
 			if err != nil {
 				if w.deleted { // with both topics gone there is no way
-					return
+					continue
 				}
 				t.Fatal(err)
 			}
@@ -46,8 +46,8 @@ func TestPlansAreCarriedOut(t *testing.T) {
 			if len(steps) > 0 {
 				done[goal]++
 			}
-		})
-	}
+		}
+	})
 	for _, goal := range fsm.Goals()[:4] {
 		if done[goal] == 0 {
 			t.Errorf("no plan to %s was carried out", goal)

@@ -51,26 +51,37 @@ func (seen visits) missing() []fsm.Row {
 // so every accepted edge and every reject cell, has its say.
 func TestStepMirrorAgreesWithTheNaiveModel(t *testing.T) {
 	seen, table := visits{}, fsm.Mirror()
-	for round := 0; round < 20 && (round == 0 || len(seen.missing()) > 0); round++ {
-		rapid.Check(t, func(t *rapid.T) {
-			s, p, f := drawState(t), drawPolicy(t), drawFacts(t)
-			q := rapid.Uint32Range(0, 4).Draw(t, "event sequence")
-			for _, status := range table.States() {
-				s.Status = link.MirrorStatus(status)
-				for _, on := range table.Events() {
-					if _, err := seen.judge(s, fsm.MirrorEvent{Name: on, Facts: f, Sequence: q}, p); err != nil {
-						t.Fatal(err)
-					}
-					verdict := table.Next(status, on, f)
-					if to, kind := table.Move(status, on, f); to != verdict.To || kind != verdict.Verdict {
-						t.Fatalf("%s %s: Move says %s %s, Next %s %s", status, on, kind, to, verdict.Verdict, verdict.To)
-					}
-					if (verdict.Verdict == fsm.Reject) != (verdict.Err(fsm.Mirror(), on) != nil) {
-						t.Fatalf("%s and error %v", verdict.Verdict, verdict.Err(fsm.Mirror(), on))
-					}
+	type situation struct {
+		state    fsm.MirrorState
+		policy   fsm.Policy
+		facts    fsm.Facts
+		sequence uint32
+	}
+	situations := rapid.Custom(func(t *rapid.T) situation {
+		return situation{drawState(t), drawPolicy(t), drawFacts(t), rapid.Uint32Range(0, 4).Draw(t, "event sequence")}
+	})
+	check := func(t rapid.TB, c situation) {
+		s := c.state
+		for _, status := range table.States() {
+			s.Status = link.MirrorStatus(status)
+			for _, on := range table.Events() {
+				if _, err := seen.judge(s, fsm.MirrorEvent{Name: on, Facts: c.facts, Sequence: c.sequence}, c.policy); err != nil {
+					t.Fatal(err)
+				}
+				verdict := table.Next(status, on, c.facts)
+				if to, kind := table.Move(status, on, c.facts); to != verdict.To || kind != verdict.Verdict {
+					t.Fatalf("%s %s: Move says %s %s, Next %s %s", status, on, kind, to, verdict.Verdict, verdict.To)
+				}
+				if (verdict.Verdict == fsm.Reject) != (verdict.Err(fsm.Mirror(), on) != nil) {
+					t.Fatalf("%s and error %v", verdict.Verdict, verdict.Err(fsm.Mirror(), on))
 				}
 			}
-		})
+		}
+	}
+
+	rapid.Check(t, func(t *rapid.T) { check(t, situations.Draw(t, "situation")) })
+	for seed := 0; seed < 2000 && len(seen.missing()) > 0; seed++ {
+		check(t, situations.Example(seed))
 	}
 	for _, r := range seen.missing() {
 		t.Errorf("not visited: %s, %s, [%s] %s", r.From, r.On, r.Guard, r.Verdict)

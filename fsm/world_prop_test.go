@@ -25,9 +25,11 @@ func TestTwoHalves(t *testing.T) {
 	for name, policy := range policies {
 		for _, deletes := range []bool{false, true} {
 			t.Run(map[bool]string{false: name, true: name + " with deletions"}[deletes], func(t *testing.T) {
-				for range 4 { // a run takes a fifth of a millisecond
-					rapid.Check(t, func(t *rapid.T) { twoHalves(t, policy, deletes) })
-				}
+				rapid.Check(t, func(t *rapid.T) {
+					for range 4 { // a run takes a fifth of a millisecond
+						twoHalves(t, policy, deletes)
+					}
+				})
 			})
 		}
 	}
