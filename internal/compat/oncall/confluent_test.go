@@ -81,6 +81,10 @@ const failedMark = "FAILED "
 
 // logged writes a command down and runs it, unless a test wants it to fail.
 func logged(args []string, run func(out io.Writer) error) error {
+	if err := passMinutes(); err != nil {
+		return err
+	}
+
 	name, line := os.Getenv(callsVariable), strings.Join(args, " ")
 	earlier, err := os.ReadFile(name)
 	if err != nil && !errors.Is(err, os.ErrNotExist) {

@@ -22,7 +22,7 @@ import (
 )
 
 // The programs that a test builds once.
-var linkctl, server string
+var linkctl, server, sleeper string
 
 // TestMain runs the tests, or is one of the programs that a printed script calls.
 func TestMain(m *testing.M) {
@@ -37,10 +37,6 @@ func TestMain(m *testing.M) {
 		})
 	case "kafka-mirrors", "kafka-cluster-links", "kafka-configs", "kafka-topics":
 		err = logged(append([]string{program}, os.Args[1:]...), func(out io.Writer) error { return platform(program, os.Args[1:], out) })
-	case "sleep": // lets a minute pass on the clusters
-		if _, err = control(os.Getenv(serverVariable), "step", nil); err == nil {
-			err = losePatience()
-		}
 	default:
 		os.Exit(runTests(m))
 	}
@@ -60,18 +56,29 @@ func runReal(program string, args []string, out io.Writer) error {
 	return cmd.Run()
 }
 
-// losePatience fails after the number of minutes that a test is ready to wait.
-func losePatience() error {
-	most, err := strconv.Atoi(os.Getenv(patienceVariable))
+// sleep is the program of that name. It notes a minute, which passes on the clusters before the next command, and
+// fails after the number of minutes that a test is ready to wait. A shell starts much faster than this test.
+const sleep = `#!/bin/sh
+read -r waited 2> /dev/null < "$` + callsVariable + `.minutes"
+if [ -n "$` + patienceVariable + `" ] && [ "${#waited}" -ge "$` + patienceVariable + `" ]; then
+  echo "Error: nobody waits any longer" >&2
+  exit 1
+fi
+echo "$waited." > "$` + callsVariable + `.minutes" && printf . >> "$` + callsVariable + `.due"
+`
+
+// passMinutes lets the minutes pass that a script has slept since its last command.
+func passMinutes() error {
+	name := os.Getenv(callsVariable) + ".due"
+	due, err := os.ReadFile(name)
+	if errors.Is(err, os.ErrNotExist) {
+		return nil
+	}
 	if err != nil {
-		return nil // for ever
+		return err
 	}
-	name := os.Getenv(callsVariable) + ".minutes"
-	waited, _ := os.ReadFile(name)
-	if len(waited) >= most {
-		return errors.New("nobody waits any longer")
-	}
-	return os.WriteFile(name, append(waited, '.'), 0o600)
+	_, err = control(os.Getenv(serverVariable), "step", []string{"n", strconv.Itoa(len(due))})
+	return errors.Join(err, os.Remove(name))
 }
 
 func runTests(m *testing.M) int {
@@ -81,6 +88,10 @@ func runTests(m *testing.M) int {
 	}
 	defer os.RemoveAll(dir)
 	linkctl, server = filepath.Join(dir, "linkctl"), filepath.Join(dir, "server")
+	sleeper = filepath.Join(dir, "sleep")
+	if err := os.WriteFile(sleeper, []byte(sleep), 0o700); err != nil {
+		panic(err)
+	}
 	for program, source := range map[string]string{linkctl: "github.com/clusterlink-go/clusterlink/link/cmd/linkctl", server: exampleServer} {
 		if out, err := exec.Command("go", "build", "-ldflags=-s -w", "-o", program, source).CombinedOutput(); err != nil {
 			fmt.Fprintf(os.Stderr, "%s: %v\n%s", source, err, out)
@@ -133,7 +144,7 @@ func start(t testing.TB, clusters ...string) *place {
 	if err == nil {
 		err = os.Mkdir(filepath.Join(dir, "tmp"), 0o700)
 	}
-	programs := map[string]string{"confluent": self, "sleep": self, "linkctl": linkctl}
+	programs := map[string]string{"confluent": self, "sleep": sleeper, "linkctl": linkctl}
 	for _, tool := range platformTools {
 		programs[tool] = self
 	}

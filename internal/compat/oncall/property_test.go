@@ -156,6 +156,16 @@ func (w *randomWorld) listing() (inPlan []string, command string) {
 	return inPlan, command
 }
 
+// addLateTopic adds a mirror topic that the listing lacks to a link with listed ones, unless that is rejected.
+func (w *randomWorld) addLateTopic() {
+	linkName := w.topics[w.pick(sorted(w.topics)...)]
+	w.request("POST", sources[linkName], "/topics", `{"topic_name":"late"}`)
+	if _, _, code := w.sh("confluent kafka mirror create late --cluster lkc-west --link " + linkName); code == 0 {
+		w.topics["late"] = linkName
+		w.tell("after the listing, link %s gets the topic late", linkName)
+	}
+}
+
 // snapshot has the statuses and numbers of records of all topics.
 type snapshot struct {
 	statuses map[string]link.MirrorStatus
@@ -218,6 +228,10 @@ func TestPlansDoNoHarm(t *testing.T) {
 			}
 			if w.IntN(2) == 0 {
 				plan += " --cluster lkc-west"
+			}
+
+			if w.IntN(4) == 0 {
+				w.addLateTopic()
 			}
 
 			firstPlan := plan
