@@ -43,11 +43,16 @@ func (c linkCheck) orNone() linkCheck {
 
 // asked returns the variables with the ids of the link that no listing has. Without them, it gets no step.
 func (c linkCheck) asked() (list []*variable) {
+	half := "link " + c.link
+	if c.at.otherOf != "" {
+		half = "the other half of " + half
+	}
+
 	if c.id.variable != "" {
-		list = append(list, &variable{name: c.id.variable, meaning: "the id of link " + c.link + ", or to none if your tool lists no ids"})
+		list = append(list, &variable{name: c.id.variable, meaning: "the id of " + half + ", or to none if your tool lists no ids"})
 	}
 	if c.other.variable != "" && c.other.variable != "CLUSTER" {
-		list = append(list, &variable{name: c.other.variable, meaning: "the id of the cluster that link " + c.link + " leads to"})
+		list = append(list, &variable{name: c.other.variable, meaning: "the id of the cluster that " + half + " leads to"})
 	}
 	return list
 }

@@ -81,6 +81,8 @@ type scriptWriter struct {
 	// checked has the checks of links in the body, and required those of variables.
 	checked  map[linkCheck]bool
 	required map[string]bool
+	// names is the value of the script's variable of that name at the end of the body.
+	names names
 	// orGoOn follows each statement. It is empty if a failure ends the script at once.
 	orGoOn string
 }
@@ -266,6 +268,7 @@ func (w *scriptWriter) checkGoal(g *group) {
 	w.setNames(g.atGoal)
 	w.call("look", w.topicLister(g))
 	w.call("at_goal", quote(g.guard.done), inLines(g.patterns))
+	w.names = nil // at_goal adds to them
 }
 
 // withConfigs writes the commands of a step that may need a file with configs.
@@ -281,12 +284,19 @@ func (w *scriptWriter) withConfigs(s *Step) {
 }
 
 func (w *scriptWriter) awaitLink(g *group) {
-	w.line("names=%s", quote(g.Link))
+	w.setNames(names{g.Link})
 	w.call("wait_for", string(link.LinkActive), w.lister(listerKey{here: g.at}), "new")
 }
 
-// setNames writes the assignment of topics to the variable names.
-func (w *scriptWriter) setNames(topics names) { w.line("names=%s", inLines(topics)) }
+// setNames writes the assignment of topics or a link to the variable names. A long list is not repeated.
+func (w *scriptWriter) setNames(list names) {
+	if slices.Equal(list, w.names) && !fitsInLine(list) {
+		w.line("# The same names as above.")
+		return
+	}
+	w.names = list
+	w.line("names=%s", inLines(list))
+}
 
 // listWidth is how many characters of a list a line of a script has.
 const listWidth = 100

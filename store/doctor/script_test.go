@@ -141,3 +141,11 @@ func TestStepsFromJSON(t *testing.T) {
 		}
 	}
 }
+
+// Steps have no member with the id of their link, so a variable for their cluster is not enough.
+func TestStepsWithoutTheirCluster(t *testing.T) {
+	script := doctor.Script([]doctor.Step{{Link: "dr", Topic: "orders", Event: fsm.EventFailover, Text: "failover"}})
+	if check := strings.Index(script, `same_link dr "${LINK_ID_DR:-}" "${OTHER_CLUSTER_DR:-}" ''`+"\n"); check < 0 || check > strings.Index(script, "mirror failover") {
+		t.Errorf("no check precedes the failover:\n%s", script)
+	}
+}
