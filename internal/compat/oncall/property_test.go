@@ -302,28 +302,32 @@ func (w *randomWorld) run(vars ...string) (out string, code int, changes []strin
 
 // runOnWrongCluster runs a script whose variables name other clusters, if it has such variables.
 func (w *randomWorld) runOnWrongCluster(script string) {
-	var wrong []string
-	switch {
-	case strings.Contains(script, "${CLUSTER:?"):
-		wrong = []string{"CLUSTER=" + w.pick("lkc-calm", "lkc-calm", "lkc-east", "lkc-north")}
-	case strings.Contains(script, "${OTHER_CLUSTER_") && strings.Contains(script, "\nsame_link "):
-		wrong = []string{"OTHER_CLUSTER_DR=" + w.pick("lkc-calm", "lkc-north", "lkc-west"), "OTHER_CLUSTER_UP=lkc-east"}
-	default:
+	if strings.Contains(script, "${CLUSTER:?") {
+		w.mustRefuse(sorted(sources), "CLUSTER="+w.pick("lkc-calm", "lkc-calm", "lkc-east", "lkc-north"))
 		return
 	}
-	w.mustRefuse(wrong...)
+
+	links := slices.DeleteFunc(sorted(sources), func(name string) bool { return !strings.Contains(script, "${OTHER_CLUSTER_"+strings.ToUpper(name)) })
+	if len(links) > 0 && strings.Contains(script, "\nsame_link ") {
+		w.mustRefuse(links, "OTHER_CLUSTER_DR="+w.pick("lkc-calm", "lkc-north", "lkc-west"), "OTHER_CLUSTER_UP=lkc-east")
+	}
 }
 
 // runWithoutIDs runs a script whose listing has no id of a link, without the variables for these ids.
 func (w *randomWorld) runWithoutIDs(script string) {
-	if !strings.Contains(w.file("now.json"), "link_id") && !strings.Contains(script, "to count") && !strings.Contains(script, "count the records") {
-		w.mustRefuse("LINK_ID_DR=", "LINK_ID_UP=", "CLUSTER="+w.pick("lkc-calm", "lkc-west"))
+	counts := strings.Contains(script, "nothing to count") || strings.Contains(script, "count the records")
+	if !counts && !strings.Contains(w.file("now.json"), "link_id") {
+		w.mustRefuse(sorted(sources), "LINK_ID_DR=", "LINK_ID_UP=", "CLUSTER="+w.pick("lkc-calm", "lkc-west"))
 	}
 }
 
-// mustRefuse runs plan.sh with variables that it must not act on.
-func (w *randomWorld) mustRefuse(wrong ...string) {
-	if _, code, changes := w.run(wrong...); code == 0 || changes != nil {
+// mustRefuse runs plan.sh with variables that are wrong for some links. It must fail, and change nothing of these.
+func (w *randomWorld) mustRefuse(links []string, wrong ...string) {
+	_, code, changes := w.run(wrong...)
+	changes = slices.DeleteFunc(changes, func(line string) bool {
+		return len(links) == 1 && !slices.Contains(strings.Fields(line), links[0])
+	})
+	if code == 0 || len(changes) > 0 {
 		w.t.Errorf("with %v the script has the exit code %d, and has called %q", wrong, code, changes)
 	}
 }
@@ -381,7 +385,10 @@ func (w *randomWorld) check(inPlan []string, goal, script string, before, after 
 	}
 	for key, status := range before.statuses {
 		cluster, rest, _ := strings.Cut(key, "/")
-		linkName, _, _ := strings.Cut(rest, "/")
+		linkName, topic, _ := strings.Cut(rest, "/")
+		if linkName == "up" && after.statuses[key] == link.MirrorFailed && slices.Contains(given["truncate-and-restore"], topic) {
+			continue // every mirror topic of a truncated source fails
+		}
 		concerned := cluster != "lkc-calm" && slices.Contains(inPlan, linkName)
 		healthy := status == link.MirrorActive || status == link.MirrorPaused || status == link.MirrorStopped
 		if now := after.statuses[key]; !concerned && healthy && now != status && !now.Overlay() {
