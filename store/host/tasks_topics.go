@@ -130,7 +130,7 @@ func (h *host) syncTopic(d *duty) {
 	defer h.syncs.mu.Unlock()
 
 	s := h.syncOf(d.link)
-	d.sync = s
+	d.sync, d.isNew = s, isNewTopic(s.topics[d.Topic], d)
 	s.topics[d.Topic], s.sorted = d, nil
 	if d.Term > s.term {
 		s.term = d.Term
@@ -141,6 +141,14 @@ func (h *host) syncTopic(d *duty) {
 		s.fresh = append(s.fresh, d)
 		h.tasks.wake(s.prompt)
 	}
+}
+
+// isNewTopic reports whether a duty may create its topic, or follows the report of its first id. before may be nil.
+func isNewTopic(before, d *duty) bool {
+	if before == nil {
+		return d.mirror.TopicID == ""
+	}
+	return before.mirror.TopicID == "" && d.mirror.TopicID != ""
 }
 
 // unsyncTopic ends the sync of a topic.
@@ -349,10 +357,12 @@ func (s *topicSync) do(ctx context.Context, a *attempt) (pause, error) {
 		return untilWoken, nil
 	}
 
-	if now, _, err := s.readTask(ctx, s.link, link.TaskTopicConfigsSync); err != nil || lacksOtherHalf(&now) {
+	now, _, err := s.readTask(ctx, s.link, link.TaskTopicConfigsSync)
+	if err != nil {
 		return untilWoken, ignoreOvertaken(err)
 	}
-	fresh = slices.DeleteFunc(fresh, func(d *duty) bool { return !s.isOpen(&item{duty: d}) })
+	onlyNew := lacksOtherHalf(&now) // the task rests, but the first configs belong to the creation of a topic
+	fresh = slices.DeleteFunc(fresh, func(d *duty) bool { return onlyNew && !d.isNew || !s.isOpen(&item{duty: d}) })
 	_ = s.syncConfigs(ctx, fresh) // the next round repeats what fails, and shows it
 	return untilWoken, nil
 }
