@@ -259,8 +259,8 @@ func (p *process) Watch(ctx context.Context, prefix string, from kv.Revision) it
 			deaf := p.killed || began.Before(p.deafAt)
 			p.mu.Unlock()
 			if deaf {
-				p.disturb(0) // the fault may have begun long ago, but shows only now
-				<-ctx.Done()
+				p.withhold(ctx, prefix, change.Revision)
+				return
 			}
 			if sleep(ctx, p.remaining(storeHangs)) != nil {
 				return
@@ -273,6 +273,22 @@ func (p *process) Watch(ctx context.Context, prefix string, from kv.Revision) it
 			}
 		}
 	}
+}
+
+// withhold is the rest of a deaf watch, from its first missed revision on. The fault may have begun long ago. It
+// shows now, or, if only a heartbeat was missed, with the first change of a link or a mirror topic.
+func (p *process) withhold(ctx context.Context, prefix string, missed kv.Revision) {
+	p.disturb(0)
+	for change, err := range p.store.copied.Watch(ctx, prefix, max(missed, 1)-1) {
+		if err != nil || strings.HasSuffix(change.Key, "/w") { // the note of a change
+			break
+		}
+	}
+
+	if ctx.Err() == nil {
+		p.disturb(0)
+	}
+	<-ctx.Done()
 }
 
 func (p *process) MaxOps() int  { return p.store.MaxOps() }
