@@ -209,3 +209,18 @@ func TestPausedHalfAgreesWithTheSimulator(t *testing.T) {
 		}
 	})
 }
+
+// Run creates the log of a mirror topic only when its link is resumed.
+func TestMirrorTopicOfAPausedLinkAgreesWithTheSimulator(t *testing.T) {
+	const calls = `{"method":"POST","path":"/clusters/east/topics","body":{"partitions_count":2,"topic_name":"T"}}
+{"method":"POST","path":"/clusters/west/links?link_name=L","body":{"source_cluster_id":"east","configs":[{"name":"bootstrap.servers","value":"east.example.com:9092"}]}}
+{"method":"PUT","path":"/clusters/west/links/L/configs/cluster.link.paused","body":{"value":"true"}}
+{"method":"POST","path":"/clusters/west/links/L/mirrors","body":{"configs":[{"name":"segment.ms","value":"3600000"}],"source_topic_name":"T"}}
+{"method":"PUT","path":"/clusters/west/links/L/configs/cluster.link.paused","body":{"value":"false"}}
+`
+	bubble.Test(t, func(t *testing.T) {
+		if err := servertest.Replay(t.Context(), &servers{t: t}, strings.NewReader(calls), &servertest.Options{LastKnownLags: true}); err != nil {
+			t.Error(err)
+		}
+	})
+}

@@ -23,6 +23,8 @@ type duel struct {
 	same   *comparison
 	// calls are the steps so far, without the calls that look at their effect.
 	calls []store.Call
+	// grownWhilePaused has the links that were asked for a mirror topic while they were paused.
+	grownWhilePaused []thing
 }
 
 // step sends a call to both sides and, if it may have changed something, compares the state once they have settled.
@@ -59,6 +61,15 @@ func (d *duel) step(ctx context.Context, call store.Call) error {
 		}
 	}
 	return d.settle(ctx)
+}
+
+// mayLackLog reports whether a call is about a mirror topic that a system on host.Run need not have created yet: it has
+// no duty while its link is paused.
+func (d *duel) mayLackLog(a adminCall) bool {
+	return d.same.lastKnownLags && slices.ContainsFunc(d.grownWhilePaused, func(at thing) bool {
+		m, isMirror := d.model.mirrors[thing{cluster: a.Cluster, link: at.link, topic: a.Topic}]
+		return isMirror && at.cluster == a.Cluster && d.model.links[at].State.Paused && m.State.Status != link.MirrorStopped
+	})
 }
 
 // withAllPartitions adds the offset 0 for each partition that a commit omits, as the model does. In Kafka such a
@@ -163,12 +174,18 @@ func (d *duel) do(ctx context.Context, call store.Call, cause string) (want stor
 		if !ok {
 			return want, fmt.Errorf("servertest: the system is no Admin, which %s needs", written(&call))
 		}
+		if d.mayLackLog(decodeAdminCall(call.Body)) {
+			return want, nil
+		}
 		want = askAdmin(ctx, modelAdmin{d.model}, &call)
 		if want.Err != nil {
 			return want, nil
 		}
 		got = askAdmin(ctx, admin, new(d.withAllPartitions(call)))
 	} else {
+		if at := (thing{cluster: call.Cluster, link: call.Link}); call.Operation == link.OpCreateMirror && d.model.links[at].State.Paused {
+			d.grownWhilePaused = append(d.grownWhilePaused, at)
+		}
 		want, got = d.model.Do(ctx, call), d.theirs.Do(ctx, call)
 	}
 	if got.Status == 0 {
