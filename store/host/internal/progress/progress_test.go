@@ -19,6 +19,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
+	"github.com/clusterlink-go/clusterlink/store/internal/hostcall"
 )
 
 var logRuns = flag.Bool("progress.log", false, "print the steps and the warnings of the hosts")
@@ -226,7 +227,9 @@ func (s *site) unfinished() error {
 func (p *process) countCalls(fetchers, linkHosts map[string]int) error {
 	status := p.monitor.Status()
 	status.Failures = slices.DeleteFunc(status.Failures, func(f host.Failure) bool {
-		return errors.Is(f.Err, store.ErrNotYet) && f.Topic != "" // checkMirror requires a reason for it
+		// A host that stays slow still gets requests of the other cluster, and may not answer them in time.
+		asksSlowHost := p.SlowHost > 0 && p.id == "east" && errors.Is(f.Err, hostcall.ErrPeerSilent)
+		return f.Topic != "" && (errors.Is(f.Err, store.ErrNotYet) || asksSlowHost) // checkMirror requires a reason for it
 	})
 	if err := status.Err(); err != nil && !p.isSlow() {
 		return fmt.Errorf("%s: %w", p.name, err)
