@@ -101,14 +101,24 @@ func (t *Text) set(at, n int, v visibility) {
 
 // value shows the value of a key, or the parts of it that are not secret.
 func (t *Text) value(key string, at int, text string) {
-	if start, end, ok := userinfo.Find(text); ok && secrecyOf(key) >= plainKey && !hasSecretQuery(key, text) {
+	start, end, hasLogin := userinfo.Find(text)
+	switch {
+	case hasLogin && text[start] == '/': // a path without a host
+		t.set(at, len(text), hiddenByte)
+	case hasLogin && secrecyOf(key) >= plainKey && !hasSecretQuery(key, text):
 		t.value(key, at, text[:start])
 		t.set(at+start, end-start, hiddenByte)
 		t.set(at+end, len("@"), shownByte)
-		t.value(key, at+end+len("@"), text[end+len("@"):])
-	} else if isHarmless(key, text) {
+
+		host := end + len("@")
+		if strings.Contains(text[start:end], "/") { // the @ may be in a path, so no host need follow
+			t.set(at+host, len(text)-host, hiddenByte)
+		} else {
+			t.value(key, at+host, text[host:])
+		}
+	case isHarmless(key, text):
 		t.set(at, len(text), shownByte)
-	} else {
+	default:
 		t.set(at, len(text), hiddenByte)
 	}
 }
