@@ -20,7 +20,7 @@ var contractCalls = []string{
 	"check good.json", "check bad.json", "check absent.json", "check --strict warned.json", "check --ignore unknown-member warned.json", "check --nonsense", "nonsense",
 	"check --format json bad.json commands.sh absent.json commented.sh", "check --format json --baseline known.json bad.json", "check --format sarif bad.json",
 	"pair east.json west.json", "pair east.json other.json", "pair --format json east.json other.json", "pair --format json east.json absent.json", "pair --format json east.json elsewhere.sh",
-	"graph --format json east.json west.json loop.sh elsewhere.sh absent.json",
+	"graph --format json east.json west.json loop.sh elsewhere.sh absent.json", "graph --format json unread.sh",
 	"convert --to json good.json", "convert --to json absent.json", "convert --to cfk --strict good.json", "convert --to terraform --strict bad.json",
 	"doctor healthy.json", "doctor --format json --wanted wanted.tf listed.txt", "doctor absent.json",
 	"plan ACTIVE writable", "plan STOPPED gone", "plan --format json --one-way --unreachable ACTIVE source", "plan --format json --unreachable ACTIVE writable", "plan --format json --to wanted.tf listed.txt", "plan ACTIVE nowhere",
