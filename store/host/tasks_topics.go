@@ -375,6 +375,9 @@ func (s *topicSync) syncWaiting(ctx context.Context, items []*item) {
 	defer func() {
 		for _, it := range items {
 			it.fail(unfinished)
+			if ctx.Err() != nil && errors.Is(it.err, context.Canceled) { // the link has changed, and nothing has failed
+				it.err = ErrOvertaken
+			}
 			close(it.done)
 		}
 	}()
