@@ -6,68 +6,131 @@ import (
 	"testing"
 )
 
-// What Apache's DefaultSslEngineFactory says to each set of keystore settings:
-// t type, k key, c chain, l location, p password, of which those in the name are
-// given.
+// What Apache's DefaultSslEngineFactory says to each set of keystore settings.
 func TestKeystoreSettings(t *testing.T) {
 	const pem = "-----BEGIN PRIVATE KEY----- MIIB -----END PRIVATE KEY-----"
-	settings := map[byte][2]string{
-		'k': {"ssl.keystore.key", pem},
-		'e': {"ssl.keystore.key", strings.ReplaceAll(pem, "PRIVATE", "ENCRYPTED PRIVATE")},
-		'c': {"ssl.keystore.certificate.chain", "-----BEGIN CERTIFICATE----- MIIB -----END CERTIFICATE-----"},
-		'l': {"ssl.keystore.location", "/etc/kafka/store.jks"},
-		'f': {"ssl.keystore.location", "/etc/kafka/store.PEM"},
-		'p': {"ssl.keystore.password", "secret"},
-		'-': {"ssl.keystore.password", ""},
-		'w': {"ssl.key.password", "secret"},
-		'P': {"ssl.keystore.type", "PEM"},
-		'J': {"ssl.keystore.type", "JKS"},
-		'2': {"ssl.keystore.type", "PKCS12"},
-		'T': {"ssl.keystore.type", "${type}"},
-		'E': {"ssl.engine.factory.class", "com.example.Factory"},
+	settings := map[string][2]string{
+		"key":            {"ssl.keystore.key", pem},
+		"encrypted-key":  {"ssl.keystore.key", strings.ReplaceAll(pem, "PRIVATE", "ENCRYPTED PRIVATE")},
+		"certificates":   {"ssl.keystore.certificate.chain", "-----BEGIN CERTIFICATE----- MIIB -----END CERTIFICATE-----"},
+		"location":       {"ssl.keystore.location", "/etc/kafka/store.jks"},
+		"pem-location":   {"ssl.keystore.location", "/etc/kafka/store.PEM"},
+		"password":       {"ssl.keystore.password", "secret"},
+		"empty-password": {"ssl.keystore.password", ""},
+		"key-password":   {"ssl.key.password", "secret"},
+		"PEM":            {"ssl.keystore.type", "PEM"},
+		"JKS":            {"ssl.keystore.type", "JKS"},
+		"PKCS12":         {"ssl.keystore.type", "PKCS12"},
+		"unknown-type":   {"ssl.keystore.type", "${type}"},
+		"engine":         {"ssl.engine.factory.class", "com.example.Factory"},
 	}
-	for given, want := range map[string]string{
-		"": "", "k": "keystore-incomplete", "c": "keystore-incomplete", "kc": "pem-type", "kcP": "", "kcJ": "pem-type", "kc2": "pem-type", "kcT": "",
-		"kP": "keystore-incomplete", "cP": "keystore-incomplete", "kcPl": "store-twice", "kcPp": "pem-store-password", "kcPlp": "store-twice", "kcPw": "pem-key-not-encrypted", "l-": "keystore-without-password",
-		"ecP": "pem-key-password", "ecPw": "", "ecT": "pem-key-password", "kclp": "pem-type", "kcTl": "store-twice", "kcTp": "pem-store-password",
-		"l": "keystore-without-password", "lp": "", "p": "store-password-alone", "lJ": "keystore-without-password", "l2": "keystore-without-password", "l2p": "",
-		"lP": "store-is-pem", "lPp": "pem-store-password", "lT": "", "lTp": "", "P": "pem-without-text", "Pp": "store-password-alone", "J": "", "2": "", "T": "",
-		"f": "store-is-pem keystore-without-password", "fP": "", "fp": "store-is-pem", "f2p": "store-is-pem", "fT": "", "kcE": "", "lE": "", "pE": "", "PE": "", "fE": "", "w": "", "lpw": "",
+	for _, c := range []struct{ given, want string }{
+		{"", ""},
+		{"key", "keystore-incomplete"},
+		{"certificates", "keystore-incomplete"},
+		{"key certificates", "pem-type"},
+		{"key certificates PEM", ""},
+		{"key certificates JKS", "pem-type"},
+		{"key certificates PKCS12", "pem-type"},
+		{"key certificates unknown-type", ""},
+		{"key PEM", "keystore-incomplete"},
+		{"certificates PEM", "keystore-incomplete"},
+		{"key certificates PEM location", "store-twice"},
+		{"key certificates PEM password", "pem-store-password"},
+		{"key certificates PEM location password", "store-twice"},
+		{"key certificates PEM key-password", "pem-key-not-encrypted"},
+		{"location empty-password", "keystore-without-password"},
+		{"encrypted-key certificates PEM", "pem-key-password"},
+		{"encrypted-key certificates PEM key-password", ""},
+		{"encrypted-key certificates unknown-type", "pem-key-password"},
+		{"key certificates location password", "pem-type"},
+		{"key certificates unknown-type location", "store-twice"},
+		{"key certificates unknown-type password", "pem-store-password"},
+		{"location", "keystore-without-password"},
+		{"location password", ""},
+		{"password", "store-password-alone"},
+		{"location JKS", "keystore-without-password"},
+		{"location PKCS12", "keystore-without-password"},
+		{"location PKCS12 password", ""},
+		{"location PEM", "store-is-pem"},
+		{"location PEM password", "pem-store-password"},
+		{"location unknown-type", ""},
+		{"location unknown-type password", ""},
+		{"PEM", "pem-without-text"},
+		{"PEM password", "store-password-alone"},
+		{"JKS", ""},
+		{"PKCS12", ""},
+		{"unknown-type", ""},
+		{"pem-location", "store-is-pem keystore-without-password"},
+		{"pem-location PEM", ""},
+		{"pem-location password", "store-is-pem"},
+		{"pem-location PKCS12 password", "store-is-pem"},
+		{"pem-location unknown-type", ""},
+		{"key certificates engine", ""},
+		{"location engine", ""},
+		{"password engine", ""},
+		{"PEM engine", ""},
+		{"pem-location engine", ""},
+		{"key-password", ""},
+		{"location password key-password", ""},
 	} {
 		configs := dest("security.protocol", "SSL")
-		for _, b := range []byte(given) {
-			configs = append(configs, settings[b][0], settings[b][1])
+		for name := range strings.FieldsSeq(c.given) {
+			configs = append(configs, settings[name][0], settings[name][1])
 		}
 		_, problems := checkBody(bodyWith(configs...), nil)
-		if got := unordered(codesOf(problems)); got != unordered(want) {
-			t.Errorf("%q: %s, want %s", given, got, want)
+		if got := unordered(codesOf(problems)); got != unordered(c.want) {
+			t.Errorf("%q: %s, want %s", c.given, got, c.want)
 		}
 	}
 }
 
 func TestTruststoreSettings(t *testing.T) {
-	settings := map[byte][2]string{
-		'c': {"ssl.truststore.certificates", "-----BEGIN CERTIFICATE----- MIIB -----END CERTIFICATE-----"},
-		'l': {"ssl.truststore.location", "/etc/kafka/store.jks"},
-		'f': {"ssl.truststore.location", "/etc/kafka/ca.crt"},
-		'p': {"ssl.truststore.password", "secret"},
-		'P': {"ssl.truststore.type", "PEM"},
-		'J': {"ssl.truststore.type", "JKS"},
-		'T': {"ssl.truststore.type", "${type}"},
-		'E': {"ssl.engine.factory.class", "com.example.Factory"},
+	settings := map[string][2]string{
+		"certificates": {"ssl.truststore.certificates", "-----BEGIN CERTIFICATE----- MIIB -----END CERTIFICATE-----"},
+		"location":     {"ssl.truststore.location", "/etc/kafka/store.jks"},
+		"pem-location": {"ssl.truststore.location", "/etc/kafka/ca.crt"},
+		"password":     {"ssl.truststore.password", "secret"},
+		"PEM":          {"ssl.truststore.type", "PEM"},
+		"JKS":          {"ssl.truststore.type", "JKS"},
+		"unknown-type": {"ssl.truststore.type", "${type}"},
+		"engine":       {"ssl.engine.factory.class", "com.example.Factory"},
 	}
-	for given, want := range map[string]string{
-		"": "", "c": "pem-type", "cP": "", "cJ": "pem-type", "cT": "", "cPl": "store-twice", "cPp": "pem-store-password", "cPlp": "store-twice", "cTl": "store-twice", "cTp": "pem-store-password",
-		"l": "", "lp": "", "p": "store-password-alone", "lP": "store-is-pem", "lPp": "pem-store-password", "lTp": "", "P": "pem-without-text", "Pp": "store-password-alone", "J": "", "T": "",
-		"f": "store-is-pem", "fP": "", "fT": "", "cE": "", "pE": "", "PE": "",
+	for _, c := range []struct{ given, want string }{
+		{"", ""},
+		{"certificates", "pem-type"},
+		{"certificates PEM", ""},
+		{"certificates JKS", "pem-type"},
+		{"certificates unknown-type", ""},
+		{"certificates PEM location", "store-twice"},
+		{"certificates PEM password", "pem-store-password"},
+		{"certificates PEM location password", "store-twice"},
+		{"certificates unknown-type location", "store-twice"},
+		{"certificates unknown-type password", "pem-store-password"},
+		{"location", ""},
+		{"location password", ""},
+		{"password", "store-password-alone"},
+		{"location PEM", "store-is-pem"},
+		{"location PEM password", "pem-store-password"},
+		{"location unknown-type password", ""},
+		{"PEM", "pem-without-text"},
+		{"PEM password", "store-password-alone"},
+		{"JKS", ""},
+		{"unknown-type", ""},
+		{"pem-location", "store-is-pem"},
+		{"pem-location PEM", ""},
+		{"pem-location unknown-type", ""},
+		{"certificates engine", ""},
+		{"password engine", ""},
+		{"PEM engine", ""},
 	} {
 		configs := dest("security.protocol", "SSL")
-		for _, b := range []byte(given) {
-			configs = append(configs, settings[b][0], settings[b][1])
+		for name := range strings.FieldsSeq(c.given) {
+			configs = append(configs, settings[name][0], settings[name][1])
 		}
 		_, problems := checkBody(bodyWith(configs...), nil)
-		if got := unordered(codesOf(problems)); got != unordered(want) {
-			t.Errorf("%q: %s, want %s", given, got, want)
+		if got := unordered(codesOf(problems)); got != unordered(c.want) {
+			t.Errorf("%q: %s, want %s", c.given, got, c.want)
 		}
 	}
 }
