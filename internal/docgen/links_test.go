@@ -3,6 +3,7 @@ package docgen
 import (
 	"io/fs"
 	"os"
+	"path"
 	"path/filepath"
 	"regexp"
 	"strings"
@@ -13,37 +14,44 @@ import (
 
 // TestLinks: what a page of this repository points to within it is there.
 func TestLinks(t *testing.T) {
+	link := regexp.MustCompile(`\]\(([^)#\s]+)[^)]*\)`)
+	root, pages := readPages(t)
+	for page, text := range pages {
+		for _, m := range link.FindAllStringSubmatch(text, -1) {
+			if strings.Contains(m[1], "://") {
+				continue
+			}
+			if _, err := os.Stat(filepath.Join(root, path.Dir(page), m[1])); err != nil {
+				t.Errorf("%s points to %s, which is not there", page, m[1])
+			}
+		}
+	}
+}
+
+// readPages returns the root of the repository, and the text of each page by its path from there.
+func readPages(t *testing.T) (root string, pages map[string]string) {
+	t.Helper()
 	root, err := tree.Root()
 	if err != nil {
 		t.Fatal(err)
 	}
-	link := regexp.MustCompile(`\]\(([^)#\s]+)[^)]*\)`)
-	pages := 0
-	err = filepath.WalkDir(root, func(file string, e fs.DirEntry, err error) error {
+
+	pages = map[string]string{}
+	err = fs.WalkDir(os.DirFS(root), ".", func(name string, e fs.DirEntry, err error) error {
 		switch {
 		case err != nil:
 			return err
 		case e.IsDir() && (e.Name() == ".git" || e.Name() == "testdata"):
 			return fs.SkipDir
-		case filepath.Ext(file) != ".md":
+		case path.Ext(name) != ".md":
 			return nil
 		}
-		pages++
-		text, err := os.ReadFile(file)
-		if err != nil {
-			return err
-		}
-		for _, m := range link.FindAllStringSubmatch(string(text), -1) {
-			if strings.Contains(m[1], "://") {
-				continue
-			}
-			if _, err := os.Stat(filepath.Join(filepath.Dir(file), m[1])); err != nil {
-				t.Errorf("%s points to %s, which is not there", file, m[1])
-			}
-		}
-		return nil
+		text, err := os.ReadFile(filepath.Join(root, name))
+		pages[name] = string(text)
+		return err
 	})
-	if err != nil || pages == 0 {
-		t.Fatal(pages, err)
+	if err != nil || len(pages) == 0 {
+		t.Fatal(len(pages), err)
 	}
+	return root, pages
 }

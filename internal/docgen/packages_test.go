@@ -3,6 +3,7 @@ package docgen
 import (
 	"cmp"
 	"fmt"
+	"go/ast"
 	"go/doc"
 	"io/fs"
 	"os"
@@ -136,16 +137,60 @@ func packages(t *testing.T, _ *tree.Tree) string {
 	return strings.Join(tables, "\n")
 }
 
-// internalPackages returns the table of the packages that users can't import.
+// The groups of internal packages, in order.
+const (
+	forLibrary     = "For the library"
+	forLinkctl     = "For linkctl and its readers"
+	forDevelopment = "For development"
+	withClients    = "Examples, and tests with real clients"
+)
+
+// internalGroup returns the group of an internal package, by the public packages that need it.
+func internalGroup(all []repoPackage, p *repoPackage) string {
+	switch {
+	case strings.HasPrefix(p.Path, "internal/compat") || p.Path == "internal/readme":
+		return withClients
+	case isNeededBy(all, p, core, backends, testKits):
+		return forLibrary
+	case isNeededBy(all, p, tools):
+		return forLinkctl
+	}
+	return forDevelopment
+}
+
+// isNeededBy reports whether a public package of these groups imports p, directly or through internal packages.
+func isNeededBy(all []repoPackage, p *repoPackage, groups ...string) bool {
+	importsIt := func(f *tree.File) bool {
+		return slices.ContainsFunc(f.AST.Imports, func(spec *ast.ImportSpec) bool {
+			return spec.Path.Value == strconv.Quote(tree.Module+"/"+p.Path)
+		})
+	}
+	return slices.ContainsFunc(all, func(user repoPackage) bool {
+		if !slices.ContainsFunc(user.Files, importsIt) {
+			return false
+		}
+		if user.Kind() == tree.Internal {
+			return isNeededBy(all, &user, groups...)
+		}
+		return slices.Contains(groups, user.group())
+	})
+}
+
+// internalPackages returns the tables of the packages that users can't import.
 func internalPackages(t *testing.T, _ *tree.Tree) string {
 	t.Helper()
-	table := "| package | what it does |\n|---|---|\n"
-	for _, p := range repository(t) {
-		if p.Kind() == tree.Internal {
-			table += fmt.Sprintf("| `%s` | %s |\n", p.Path, p.purpose(t))
+	all := repository(t)
+	var tables []string
+	for _, group := range []string{forLibrary, forLinkctl, forDevelopment, withClients} {
+		table := "| " + group + " | what it does |\n|---|---|\n"
+		for _, p := range all {
+			if p.Kind() == tree.Internal && internalGroup(all, &p) == group {
+				table += fmt.Sprintf("| `%s` | %s |\n", p.Path, p.purpose(t))
+			}
 		}
+		tables = append(tables, table)
 	}
-	return table
+	return strings.Join(tables, "\n")
 }
 
 // purposes says why the root module requires each of its direct dependencies.

@@ -17,7 +17,7 @@ var references = []struct {
 	file   string
 	render func(*testing.T) string
 }{
-	{"link/CONFIG.md", func(*testing.T) string { return link.KeysMarkdown() }},
+	{"link/CONFIG.md", func(*testing.T) string { return wrapProse(link.KeysMarkdown()) }},
 	{"link/create-request.schema.json", func(*testing.T) string { return string(link.CreateRequestSchema()) }},
 	{"link/mirror/CONFIG.md", mirrorKeys},
 	{"fsm/STATES.md", states},
@@ -49,7 +49,7 @@ func states(*testing.T) string {
 	for _, t := range []*fsm.Table{fsm.KafkaPartition(), fsm.KafkaTopic()} {
 		fmt.Fprintf(&b, "\n## %s\n\n%s\n%s", t.Name(), mermaid(t), t.Markdown())
 	}
-	return b.String()
+	return wrapProse(b.String())
 }
 
 // mirrorKeys is the reference of the settings of Apache Kafka's cluster mirrors.
@@ -64,7 +64,7 @@ func mirrorKeys(*testing.T) string {
 		}
 		fmt.Fprintf(&b, "| `%s` | %s | %s | %s | %s | %s | %s |\n", k.Name, k.Type, cell(k.DefaultText()), cell(k.Takes()), cell(k.Doc), k.Confidence, k.Source)
 	}
-	return b.String()
+	return wrapProse(b.String())
 }
 
 // rules is the reference of the rules: what each finds, why, and the cure.
@@ -85,7 +85,7 @@ func rules(t *testing.T) string {
 		fmt.Fprintf(&b, "\n## %s\n\n**%s.** %s\n\n%s\n\n%s\nCure: %s\n\nConfidence: %s. Source: %s.\n",
 			r.Code, r.Severity, r.Title, r.Why, exampleOf(t, &r), cure, r.Confidence, r.Source)
 	}
-	return b.String()
+	return wrapProse(b.String())
 }
 
 // cell makes a text fit for a cell of a Markdown table.

@@ -1,3 +1,3 @@
-// Package tools has no code. Its module pins the versions of the tools that the gate runs, and needs a
-// package so that go vet ./... works there as in every other module.
+// Package tools pins the versions of the tools that the gate runs. It is empty, and exists so that
+// go vet ./... works in its module as in every other.
 package tools
