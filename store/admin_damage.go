@@ -2,7 +2,6 @@ package store
 
 import (
 	"context"
-	"log/slog"
 	"slices"
 	"strings"
 
@@ -130,63 +129,4 @@ func (c *Cluster) dropLink(ctx context.Context, name string, t *kv.Txn) (id link
 	_, err = find(c.key(keyPrefix, ""), id.String())
 	c.unlink(&linkRecord{Link: Link{ID: id, Mode: link.ModeBidirectional}, hasCounters: true}, t)
 	return id, err
-}
-
-func (c *Cluster) ownerOf(ctx context.Context, topic string) (id link.ID, err error) {
-	owner, err := c.reads.get(ctx, c.key(keyOwner, topic))
-	if err != nil {
-		return id, err
-	}
-	return c.ownerIn(ctx, owner)
-}
-
-// ownerIn returns the id in the record of a topic's owner, zero if there is none. If the
-// record is damaged, it searches the links.
-func (c *Cluster) ownerIn(ctx context.Context, owner kv.Record) (id link.ID, err error) {
-	if owner.Revision == 0 {
-		return id, nil
-	}
-	if id, err = link.ParseID(string(owner.Value)); err == nil {
-		return id, nil
-	}
-	for l, err := range c.links(ctx, "") {
-		var m mirrorRecord
-		if err == nil {
-			m, err = c.readMirror(ctx, l, last(owner.Key))
-		}
-		if err != nil {
-			return link.ID{}, err
-		}
-		if belongsToLink(m.State.Status) {
-			return l.ID, nil
-		}
-	}
-	return link.ID{}, nil
-}
-
-// decodeLinkOrSkip returns the link in a record, nil if it skips a damaged one.
-func (c *Cluster) decodeLinkOrSkip(ctx context.Context, rec kv.Record) *linkRecord {
-	l, err := c.decodeLink(rec)
-	if err != nil {
-		c.logSkipped(ctx, rec.Key, err)
-		return nil
-	}
-	return &l
-}
-
-// decodeMirrorOrSkip returns the mirror of l in a record, nil also if the topic no longer is one.
-func (c *Cluster) decodeMirrorOrSkip(ctx context.Context, l *linkRecord, rec kv.Record) *mirrorRecord {
-	m, err := c.decodeMirrorOf(ctx, l, rec)
-	switch {
-	case err != nil:
-		c.logSkipped(ctx, rec.Key, err)
-	case belongsToLink(m.State.Status):
-		return &m
-	}
-	return nil
-}
-
-func (c *Cluster) logSkipped(ctx context.Context, key string, err error) {
-	c.opts.Logger.LogAttrs(ctx, slog.LevelWarn, "skipped a damaged record",
-		slog.String("cluster", c.id), slog.String("key", key), slog.String("error", err.Error()))
 }

@@ -5,9 +5,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"unicode"
+
+	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/validate"
 
 	"github.com/clusterlink-go/clusterlink/link"
 )
@@ -208,3 +212,19 @@ var (
 	// refuses bodies of more than [link.MaxBytes].
 	ErrBodyTooLarge = errors.New("store: request body too large")
 )
+
+// Is reports whether target is a cause of the refusal, besides the Kind. The errors that a
+// [Cluster] returns are not searched for: those in the Cause are the other cluster's.
+func (r *Refusal) Is(target error) bool {
+	own := slices.ContainsFunc(failures[:], func(f failure) bool { return f.kind == target })
+	return !own && errors.Is(r.Cause, target)
+}
+
+// As is [errors.As] for the Cause, except for the errors that a [Cluster] returns.
+func (r *Refusal) As(target any) bool {
+	switch target.(type) {
+	case **Refusal, **validate.Error, **fsm.TransitionError, **link.NameError:
+		return false
+	}
+	return errors.As(r.Cause, target)
+}

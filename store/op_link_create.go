@@ -308,9 +308,6 @@ func (c *Cluster) mirrorsBelowLimit(ctx context.Context, l *linkRecord, t *kv.Tx
 	return err
 }
 
-// touched is the value of keys that are only written to change their revision.
-var touched = []byte{recordVersion}
-
 const textInvalidValue = "Invalid value for configuration %s."
 
 // literal checks the values that become parts of records and keys.

@@ -2,7 +2,6 @@ package store
 
 import (
 	"context"
-	"encoding/binary"
 	"slices"
 	"strings"
 
@@ -132,31 +131,4 @@ const maxTaskMessage = 1000
 
 func cut(message string) string {
 	return strings.ToValidUTF8(message[:min(len(message), maxTaskMessage)], "")
-}
-
-// tasksField is a field of tasks: the strings of each, after their lengths. more has the tasks
-// that a newer program added.
-func tasksField(c *codec, tag uint64, p *Tasks, more *[]byte) {
-	if !c.writing {
-		l := lengths{tag, c.readField(tag)}
-		for i := 0; l.rest != nil && i < len(p); i++ {
-			state, _ := l.text(c, 0)
-			code, _ := l.text(c, 0)
-			message, _ := l.text(c, 0)
-			p[i] = fsm.TaskStatus{State: link.TaskState(state), Error: link.TaskErrorCode(code), Message: message}
-		}
-		*more = append(*more, l.rest...)
-		return
-	}
-	if *p == (Tasks{}) && len(*more) == 0 {
-		return
-	}
-	b := make([]byte, 0, 128)
-	for i := range p {
-		for _, text := range [...]string{string(p[i].State), string(p[i].Error), p[i].Message} {
-			b = binary.AppendUvarint(b, uint64(len(text)))
-			b = append(b, text...)
-		}
-	}
-	writeField(c, tag, append(b, *more...))
 }

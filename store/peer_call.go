@@ -15,24 +15,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store/internal/hostcall"
-	"github.com/clusterlink-go/clusterlink/validate"
 )
-
-// Is reports whether target is a cause of the refusal, besides the Kind. The errors that a
-// [Cluster] returns are not searched for: those in the Cause are the other cluster's.
-func (r *Refusal) Is(target error) bool {
-	own := slices.ContainsFunc(failures[:], func(f failure) bool { return f.kind == target })
-	return !own && errors.Is(r.Cause, target)
-}
-
-// As is [errors.As] for the Cause, except for the errors that a [Cluster] returns.
-func (r *Refusal) As(target any) bool {
-	switch target.(type) {
-	case **Refusal, **validate.Error, **fsm.TransitionError, **link.NameError:
-		return false
-	}
-	return errors.As(r.Cause, target)
-}
 
 // peerFault is an error of a Dialer or Peer whose text has a secret of the link in it.
 type peerFault struct{ err error }

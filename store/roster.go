@@ -1,9 +1,12 @@
 package store
 
 import (
+	"bytes"
 	"fmt"
+	"hash/fnv"
 	"maps"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/go-json-experiment/json"
@@ -154,4 +157,39 @@ func (t tenure) check(record kv.Record) (kv.Condition, error) {
 		return kv.Condition{}, fmt.Errorf("%w: topic %q is another host's", errStale, escapeInvisible(t.topic))
 	}
 	return kv.Condition{Key: record.Key, Revision: record.Revision}, nil
+}
+
+// shareOf returns the share of a link or a mirror topic. It depends only on the name, so the terms of a
+// topic increase even if its link is deleted.
+func shareOf(name string) int {
+	h := fnv.New32a()
+	h.Write([]byte(name))
+	return int(h.Sum32() % shares)
+}
+
+// checkedTenures has the terms that were found in the newest roster, so that it is not decoded
+// for each report. The zero value is ready.
+type checkedTenures struct {
+	mu     sync.Mutex
+	roster []byte
+	terms  [shares]kv.Revision
+}
+
+// check is [tenure.check].
+func (c *checkedTenures) check(t tenure, roster kv.Record) (kv.Condition, error) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+
+	if !bytes.Equal(c.roster, roster.Value) {
+		c.roster = roster.Value
+		clear(c.terms[:])
+	}
+	share := shareOf(t.topic)
+	if c.terms[share] != t.term {
+		if _, err := t.check(roster); err != nil {
+			return kv.Condition{}, err
+		}
+		c.terms[share] = t.term
+	}
+	return kv.Condition{Key: roster.Key, Revision: roster.Revision}, nil
 }

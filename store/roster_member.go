@@ -371,10 +371,3 @@ func (c *Cluster) warnOfHost(ctx context.Context, message string, err error) {
 	c.opts.Logger.LogAttrs(ctx, slog.LevelWarn, message,
 		slog.String("cluster", c.id), slog.String("host", c.opts.Host), slog.String("error", err.Error()))
 }
-
-// sleep waits for d, or until ctx is done.
-func sleep(ctx context.Context, d time.Duration) {
-	ctx, cancel := context.WithTimeout(ctx, d)
-	defer cancel()
-	<-ctx.Done()
-}

@@ -162,3 +162,14 @@ func findConfig(configs []link.Config, name string) *link.Config {
 	}
 	return nil
 }
+
+// belongsToLink reports whether a topic with this status belongs to a link.
+func belongsToLink(s link.MirrorStatus) bool { return s != "" && s != fsm.Absent && s != fsm.Regular }
+
+// isLive reports whether a mirror with that stored status keeps its link in use.
+func isLive(s link.MirrorStatus) bool { return belongsToLink(s) && s != link.MirrorStopped }
+
+// needsSource reports whether a mirror needs its source. One that is failing over does not.
+func needsSource(s fsm.MirrorState) bool {
+	return fsm.Fetching(s.Status) && s.Verb != fsm.FailingOver
+}

@@ -358,3 +358,31 @@ func (c *Cluster) tickMirror(ctx context.Context, l *linkRecord, e dueEntry, t *
 	}
 	return waits, ignoreLinkNotFound(err)
 }
+
+// clockStops reports whether the mirror topics of a link in that state don't advance.
+func clockStops(s fsm.HalfState) bool { return s.Exists() && fsm.DisplayLink(s) != link.LinkActive }
+
+// moveClock stops the clock of a link, and so the deadlines of its mirrors, while
+// clockStops is true for its state.
+func (r *linkRecord) moveClock(before fsm.HalfState, now time.Time) {
+	switch was, is := clockStops(before), clockStops(r.State); {
+	case is && !was:
+		r.stoppedSince = now.UnixMilli()
+	case was && !is:
+		r.stoppedTotal += r.stoppedFor(now)
+		r.stoppedSince = 0
+	}
+}
+
+// stoppedFor returns the milliseconds for which the link's clock has been stopped.
+func (r *linkRecord) stoppedFor(now time.Time) int64 {
+	if r.stoppedSince == 0 {
+		return 0
+	}
+	return max(now.UnixMilli()-r.stoppedSince, 0)
+}
+
+// clock returns the link's own time in milliseconds.
+func (r *linkRecord) clock(now time.Time) int64 {
+	return max(now.UnixMilli()-r.stoppedTotal-r.stoppedFor(now), 0)
+}

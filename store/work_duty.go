@@ -1,12 +1,10 @@
 package store
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
@@ -245,33 +243,6 @@ func contentionAsNotYet(err error, d *Duty) error {
 		return fmt.Errorf("%w, because others keep changing its records", d.remains())
 	}
 	return err
-}
-
-// checkedTenures has the terms that were found in the newest roster, so that it is not decoded
-// for each report. The zero value is ready.
-type checkedTenures struct {
-	mu     sync.Mutex
-	roster []byte
-	terms  [shares]kv.Revision
-}
-
-// check is [tenure.check].
-func (c *checkedTenures) check(t tenure, roster kv.Record) (kv.Condition, error) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-
-	if !bytes.Equal(c.roster, roster.Value) {
-		c.roster = roster.Value
-		clear(c.terms[:])
-	}
-	share := shareOf(t.topic)
-	if c.terms[share] != t.term {
-		if _, err := t.check(roster); err != nil {
-			return kv.Condition{}, err
-		}
-		c.terms[share] = t.term
-	}
-	return kv.Condition{Key: roster.Key, Revision: roster.Revision}, nil
 }
 
 // doAtPeer does the part of a duty that involves the other cluster. It returns the

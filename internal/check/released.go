@@ -182,7 +182,7 @@ func (g *gate) copyWithoutTests(ctx context.Context, dir string) error {
 	}
 
 	for name := range strings.SplitSeq(strings.TrimSuffix(names, "\x00"), "\x00") {
-		isTest := strings.HasSuffix(name, "_test.go") && !slices.Contains([]string{"export_test.go", "export_for_test.go"}, path.Base(name))
+		isTest := strings.HasSuffix(name, "_test.go") && path.Base(name) != "export_test.go"
 		if isTest || hasElement(name, "testdata") {
 			continue
 		}
