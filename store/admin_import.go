@@ -353,8 +353,8 @@ func (c *Cluster) undoStalledImport(ctx context.Context) error {
 
 	switch seen := c.importSeen.Load(); {
 	case seen == nil || seen.revision != sign.Revision:
-		c.importSeen.Store(&sighting{revision: sign.Revision, at: ticks()})
-	case ticks().Sub(seen.at) >= importPatience:
+		c.importSeen.Store(&sighting{revision: sign.Revision, at: realNow()})
+	case realNow().Sub(seen.at) >= importPatience:
 		return c.undoImport(ctx)
 	}
 	return nil

@@ -15,11 +15,11 @@ func storable(t time.Time) time.Time {
 	return time.UnixMilli(min(max(t.UnixMilli(), 1), lastTime)).UTC()
 }
 
-// ticks is the clock by which hosts wait for each other. It does not depend on
+// realNow is the clock by which hosts wait for each other. It does not depend on
 // [Options].Now.
-func ticks() time.Time { return time.Now() }
+func realNow() time.Time { return time.Now() }
 
-// callAfter calls f in its own goroutine after d by the clock of [ticks], unless the timer is stopped.
+// callAfter calls f in its own goroutine after d by the clock of [realNow], unless the timer is stopped.
 func callAfter(d time.Duration, f func()) *time.Timer { return time.AfterFunc(d, f) }
 
 // sleep waits for d, or until ctx is done.

@@ -135,11 +135,11 @@ func (c *Cluster) changeLink(ctx context.Context, name string, event fsm.Event, 
 			if err != nil {
 				return err
 			}
-			goesOn, err := o.tenure.check(roster)
+			tenureHolds, err := o.tenure.check(roster)
 			if err != nil {
 				return err
 			}
-			t.If = append(t.If, goesOn)
+			t.If = append(t.If, tenureHolds)
 		}
 		if after.Prefix != before.Prefix {
 			err = c.movePrefix(ctx, &before, &after, &t)

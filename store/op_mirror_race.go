@@ -221,7 +221,7 @@ func (cs *creations) commitOf(cr *creation) *creationPhase {
 // startWaiting sets the deadline of the phase, unless an earlier call has. The caller has the lock of creations.
 func (p *creationPhase) startWaiting() *creationPhase {
 	if p.waitUntil.IsZero() {
-		p.waitUntil = ticks().Add(p.patience)
+		p.waitUntil = realNow().Add(p.patience)
 	}
 	return p
 }

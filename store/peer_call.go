@@ -127,7 +127,7 @@ func (w *peerWarnings) allow(name string) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 
-	if now := ticks(); now.Sub(w.began) >= warningPeriod {
+	if now := realNow(); now.Sub(w.began) >= warningPeriod {
 		w.began = now
 		w.links = map[string]bool{}
 	}

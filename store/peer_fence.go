@@ -35,7 +35,7 @@ func (c *Cluster) takeTurnToFence(ctx context.Context) bool {
 // withPatience limits a wait of a peer's request. It leaves half of the time of ctx for the answer.
 func withPatience(ctx context.Context, patience time.Duration) (context.Context, context.CancelFunc) {
 	if deadline, limited := ctx.Deadline(); limited {
-		patience = min(patience, deadline.Sub(ticks())/2)
+		patience = min(patience, deadline.Sub(realNow())/2)
 	}
 	return context.WithTimeout(ctx, patience)
 }

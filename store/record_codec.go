@@ -186,7 +186,8 @@ func numbersField(c *codec, tag uint64, p *[]int64) {
 	for _, v := range *p {
 		content = binary.AppendVarint(content, v)
 	}
-	for textField(c, tag, &content); !c.writing && len(content) > 0; {
+	textField(c, tag, &content)
+	for !c.writing && len(content) > 0 {
 		v, n := binary.Varint(content)
 		if n <= 0 {
 			c.fail("has a bad list in field %d", tag)

@@ -78,7 +78,7 @@ type membership struct {
 
 // join adds a process to the roster. The membership lasts beyond ctx, until it is ended.
 func (c *Cluster) join(ctx context.Context, id *identity) (*membership, error) {
-	began := ticks()
+	began := realNow()
 	for {
 		m, err := c.tryJoin(ctx, id)
 		switch {
@@ -88,7 +88,7 @@ func (c *Cluster) join(ctx context.Context, id *identity) (*membership, error) {
 			return nil, ctx.Err()
 		case errors.Is(err, kv.ErrConflict):
 			continue // another host has changed the roster
-		case ticks().Sub(began) >= leaseTimeout:
+		case realNow().Sub(began) >= leaseTimeout:
 			return nil, fmt.Errorf("%w: %v", errSilent, err)
 		}
 		sleep(ctx, retryPause)
@@ -116,7 +116,7 @@ func (c *Cluster) tryJoin(ctx context.Context, id *identity) (*membership, error
 		return nil, err
 	}
 	record := hostRecord{process: id.process, lease: lease}
-	next := p.roster.join(host, id.process).deal(ticks())
+	next := p.roster.join(host, id.process).deal(realNow())
 	t := c.changeRoster(p, next)
 	t.Ops = append(t.Ops, kv.Op{Key: c.key(keyHosts, host), Value: record.encode()})
 
@@ -153,7 +153,7 @@ func (c *Cluster) tryJoin(ctx context.Context, id *identity) (*membership, error
 func (m *membership) silence() time.Duration {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	now := ticks()
+	now := realNow()
 	return max(now.Sub(m.confirmed), now.Round(0).Sub(m.confirmed.Round(0)))
 }
 
@@ -209,7 +209,7 @@ func (m *membership) alone() bool {
 // confirm tells the other hosts that this one is alive, and checks that it is still in the roster. Its
 // calls run concurrently, so that it lasts for one round trip. They are repeated until ctx is done.
 func (m *membership) confirm(ctx context.Context) error {
-	began := ticks()
+	began := realNow()
 	ctx, fail := context.WithCancelCause(ctx)
 	defer fail(nil)
 
@@ -283,7 +283,7 @@ func (m *membership) noteConfirmed(began time.Time, p *presence) {
 func (m *membership) needsHeartbeats() bool {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	return m.lease == "" || ticks().Before(m.heartbeatsEnd)
+	return m.lease == "" || realNow().Before(m.heartbeatsEnd)
 }
 
 // readOwnPresence reads the roster, and checks that this process is in it.
@@ -357,7 +357,7 @@ func (m *membership) leave() {
 		if err != nil || !m.isIn(p.roster) {
 			return err
 		}
-		t := m.c.changeRoster(p, p.roster.leave(host).deal(ticks()))
+		t := m.c.changeRoster(p, p.roster.leave(host).deal(realNow()))
 		t.Ops = append(t.Ops, kv.Op{Key: m.c.key(keyHosts, host), Delete: true})
 		_, err = m.c.exempt.Commit(ctx, t)
 		return err

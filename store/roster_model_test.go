@@ -11,7 +11,7 @@ import (
 
 // An explicit-state model of who has which share: two processes, two shares, and a store whose
 // requests and answers may be late or lost. A step takes no time, a tick is a second. What becomes of
-// the roster is decided by its own methods; the steps are those of membership.go and steward.go.
+// the roster is decided by its own methods; the steps are those of roster_member.go and roster_steward.go.
 
 var (
 	modelFaults = flag.Int("model.faults", 1, "late requests and answers in the model of the hosts")

@@ -42,7 +42,7 @@ func decodeHostRecord(rec kv.Record) hostRecord {
 }
 
 func (c *Cluster) readPresence(ctx context.Context) (*presence, error) {
-	p := &presence{roster: decodeRoster(nil), hosts: map[string]hostRecord{}, began: ticks()}
+	p := &presence{roster: decodeRoster(nil), hosts: map[string]hostRecord{}, began: realNow()}
 
 	rosterKey := c.key(keyHosts)
 	all := kv.Range{From: rosterKey, To: kv.PrefixEnd(rosterKey), Limit: scanPage}
@@ -60,7 +60,7 @@ func (c *Cluster) readPresence(ctx context.Context) (*presence, error) {
 		}
 	}
 
-	p.ended = ticks()
+	p.ended = realNow()
 	return p, nil
 }
 

@@ -26,7 +26,7 @@ func (id *identity) noteLoss(lasted time.Duration) {
 	if lasted >= shortStay {
 		id.nextAbsence = 0
 	}
-	id.absentUntil = ticks().Add(id.nextAbsence)
+	id.absentUntil = realNow().Add(id.nextAbsence)
 	id.nextAbsence = min(max(2*id.nextAbsence, 2*confirmInterval), maxAbsence)
 }
 

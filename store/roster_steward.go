@@ -109,7 +109,7 @@ func (s *steward) changeRoster(ctx context.Context, p *presence) (err error) {
 	s.mu.Lock()
 	next = s.released.freeIn(next, c.opts.Host)
 	s.mu.Unlock()
-	next = next.deal(ticks())
+	next = next.deal(realNow())
 	if next.equal(p.roster) {
 		return unchecked
 	}

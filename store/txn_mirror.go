@@ -27,8 +27,9 @@ type topicChange struct {
 	owner         kv.Record // without a key until it is needed
 	event         fsm.MirrorEvent
 	options       WriteOptions
-	goesOn        kv.Condition // that the tenure in options has not ended, if there is one
-	creation      *creation    // of the mirror, if producers can interrupt it
+	// tenureHolds fails the commit if another host has taken over the topic. It is empty without a tenure.
+	tenureHolds kv.Condition
+	creation    *creation // of the mirror, if producers can interrupt it
 	// committing is set when the backend is asked to write, which checks that the
 	// records are unchanged.
 	committing bool
@@ -165,7 +166,7 @@ func (c *Cluster) readTopic(ctx context.Context, a *topicChange, topic string) e
 		records = records[1:]
 	}
 	if a.options.tenure.term != 0 {
-		if a.goesOn, err = c.tenures.check(a.options.tenure, records[0]); err != nil {
+		if a.tenureHolds, err = c.tenures.check(a.options.tenure, records[0]); err != nil {
 			return err
 		}
 		records = records[1:]
@@ -293,8 +294,8 @@ func (c *Cluster) prepareWrite(ctx context.Context, a *topicChange) (*mirrorWrit
 	t := &w.txn
 	t.If = append(make([]kv.Condition, 0, 3), kv.Condition{Key: c.key(keyLink, l.Name), Revision: l.Revision}, kv.Condition{Key: key, Revision: a.before.Revision})
 	t.Ops = make([]kv.Op, 0, 3)
-	if a.goesOn.Key != "" {
-		t.If = append(t.If, a.goesOn)
+	if a.tenureHolds.Key != "" {
+		t.If = append(t.If, a.tenureHolds)
 	}
 
 	if err := c.sealTopicConfigs(ctx, m, t); err != nil {

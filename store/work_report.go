@@ -129,7 +129,7 @@ const minProbeTime = 500 * time.Millisecond
 // probePeer ends before the deadline of ctx, so that there is time to store that the peer is silent.
 func (c *Cluster) probePeer(ctx context.Context, l *linkRecord) (both bool, err error) {
 	deadline, limited := ctx.Deadline()
-	if left := deadline.Sub(ticks()); limited && left > minProbeTime {
+	if left := deadline.Sub(realNow()); limited && left > minProbeTime {
 		var cancel context.CancelFunc
 		ctx, cancel = context.WithTimeout(ctx, left*3/4)
 		defer cancel()

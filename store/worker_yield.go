@@ -74,14 +74,14 @@ func (w *worker) yieldDifferences(ctx context.Context) error {
 // markSurplus chooses the shares that this host gives to others.
 func (w *worker) markSurplus() {
 	host := w.c.opts.Host
-	plan := w.released.freeIn(w.view.roster, host).deal(ticks())
+	plan := w.released.freeIn(w.view.roster, host).deal(realNow())
 	for {
 		n, ok := plan.surplus(host)
 		if !ok {
 			return
 		}
 		w.released[n] = w.view.roster.Shares[n].Term
-		plan = plan.free(n).deal(ticks())
+		plan = plan.free(n).deal(realNow())
 	}
 }
 
@@ -314,7 +314,7 @@ func (w *worker) forget(id workID) (work Work, had bool) {
 
 // hand runs the body of the loop.
 func (w *worker) hand(work Work) error {
-	began := ticks()
+	began := realNow()
 	w.activity.yieldingSince.Store(&began)
 	more := w.yield(work, nil)
 	w.activity.steps.Add(1)
