@@ -1,7 +1,6 @@
 package store
 
 import (
-	"context"
 	"time"
 )
 
@@ -21,10 +20,3 @@ func realNow() time.Time { return time.Now() }
 
 // callAfter calls f in its own goroutine after d by the clock of [realNow], unless the timer is stopped.
 func callAfter(d time.Duration, f func()) *time.Timer { return time.AfterFunc(d, f) }
-
-// sleep waits for d, or until ctx is done.
-func sleep(ctx context.Context, d time.Duration) {
-	ctx, cancel := context.WithTimeout(ctx, d)
-	defer cancel()
-	<-ctx.Done()
-}

@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/clusterlink-go/clusterlink/internal/sleep"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
 
@@ -91,7 +92,7 @@ func (c *Cluster) join(ctx context.Context, id *identity) (*membership, error) {
 		case realNow().Sub(began) >= leaseTimeout:
 			return nil, fmt.Errorf("%w: %v", errSilent, err)
 		}
-		sleep(ctx, retryPause)
+		sleep.For(ctx, retryPause)
 	}
 }
 
@@ -182,9 +183,9 @@ func (m *membership) keepAlive(blocked func() bool) {
 		ctx, cancel := context.WithTimeout(m.life, leaseTimeout-m.silence())
 		cancelExpiry := context.AfterFunc(ctx, m.expire) // a call may return long after ctx is done
 
-		sleep(ctx, confirmInterval-m.silence())
+		sleep.For(ctx, confirmInterval-m.silence())
 		for ctx.Err() == nil && blocked() && !m.alone() {
-			sleep(ctx, retryPause)
+			sleep.For(ctx, retryPause)
 		}
 		if m.check() == nil {
 			if err := m.confirm(ctx); err != nil && ctx.Err() == nil {
@@ -259,7 +260,7 @@ func (m *membership) repeat(ctx context.Context, call func(context.Context) erro
 		m.lastFailure = err
 		m.mu.Unlock()
 		if !errors.Is(err, kv.ErrConflict) {
-			sleep(ctx, retryPause)
+			sleep.For(ctx, retryPause)
 		}
 	}
 	return ctx.Err()

@@ -5,6 +5,8 @@ import (
 	"errors"
 	"maps"
 	"time"
+
+	"github.com/clusterlink-go/clusterlink/internal/sleep"
 )
 
 // A host that joins gets shares from the others, and their work rests for some seconds when it loses its
@@ -42,7 +44,7 @@ func (w *worker) awaitFitness(ctx context.Context) error {
 			w.c.noteOutage(errStaysOut)
 			w.c.warnOfHost(ctx, "the host waits before it joins the others", errStaysOut)
 		}
-		sleep(ctx, confirmInterval)
+		sleep.For(ctx, confirmInterval)
 	}
 }
 

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/sleep"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
 
@@ -155,7 +156,7 @@ func (c *Cluster) outlasting(ctx context.Context) (_ context.Context, release fu
 
 	lasting, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	stop := context.AfterFunc(ctx, func() {
-		sleep(lasting, outcomePatience)
+		sleep.For(lasting, outcomePatience)
 		cancel()
 	})
 	end := func() {

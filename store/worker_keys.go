@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"sync"
 
+	"github.com/clusterlink-go/clusterlink/internal/sleep"
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
@@ -136,7 +137,7 @@ func (f *keyFetcher) askBriefly(ctx context.Context, id string) error {
 
 func (f *keyFetcher) awaitKey(id string) {
 	for f.life.Err() == nil {
-		sleep(f.life, confirmInterval)
+		sleep.For(f.life, confirmInterval)
 
 		ctx, cancel := context.WithTimeout(f.life, callTimeout)
 		_, err := f.c.sealer.key(ctx, id)

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/clusterlink-go/clusterlink/internal/sleep"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
@@ -91,7 +92,7 @@ func (w *worker) readPage(ctx context.Context, r kv.Range) (kv.Page, error) {
 		if err == nil || hopeless || r.At == 0 || attempt == pageAttempts {
 			return page, err
 		}
-		sleep(ctx, retryPause)
+		sleep.For(ctx, retryPause)
 	}
 }
 

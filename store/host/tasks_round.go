@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/sleep"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/internal/hostcall"
@@ -130,7 +131,7 @@ func (r *rounds) workWatched(ctx context.Context) error {
 
 	watcher.Go(func() {
 		a := attemptOf(ctx)
-		for sleep(watching, r.opts.Timeout+hangsAfter) == nil {
+		for sleep.For(watching, r.opts.Timeout+hangsAfter) == nil {
 			if err := a.failureOfCalls(); err != nil {
 				a.react(ctx, err)
 			}

@@ -11,6 +11,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/clusterlink-go/clusterlink/internal/sleep"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/internal/linktask"
@@ -304,7 +305,7 @@ func (s *topicSync) syncLast(ctx context.Context, a *attempt, d *duty, ends []in
 	if err := s.writes.await(ctx, d.Topic); err != nil {
 		return err
 	}
-	if err := sleep(ctx, time.Until(d.earlierWritesEnd)); err != nil {
+	if err := sleep.For(ctx, time.Until(d.earlierWritesEnd)); err != nil {
 		return err
 	}
 
@@ -344,7 +345,7 @@ func (s *topicSync) do(ctx context.Context, a *attempt) (pause, error) {
 	defer s.promptAttempt.Store(nil)
 
 	ctx = withAttempt(ctx, a)
-	if err := sleep(ctx, gatherTime); err != nil {
+	if err := sleep.For(ctx, gatherTime); err != nil {
 		return 0, err
 	}
 	s.syncs.mu.Lock()
@@ -400,13 +401,4 @@ func (s *topicSync) syncWaiting(ctx context.Context, items []*item) {
 		s.confirmSources(ctx, batch)
 	}
 	unfinished = nil
-}
-
-func sleep(ctx context.Context, d time.Duration) error {
-	select {
-	case <-time.After(d):
-		return nil
-	case <-ctx.Done():
-		return ctx.Err()
-	}
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 
+	"github.com/clusterlink-go/clusterlink/internal/sleep"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
 
@@ -73,7 +74,7 @@ func (s *Store) call(ctx context.Context, request func(context.Context, *pgx.Con
 		}
 
 		// The pause is random, so that not all clients return at once to a server that was restarted.
-		if !sleep(limited, pause/2+rand.N(pause/2)) {
+		if sleep.For(limited, pause/2+rand.N(pause/2)) != nil {
 			if err := s.usable(ctx); err != nil {
 				return err
 			}
@@ -149,17 +150,6 @@ func failureOf(err error, disconnected bool) failure {
 func hasCode(err error, codes ...string) bool {
 	answer, ok := errors.AsType[*pgconn.PgError](err)
 	return ok && slices.ContainsFunc(codes, func(code string) bool { return strings.HasPrefix(answer.Code, code) })
-}
-
-// sleep waits, and reports whether the context still lasts.
-func sleep(ctx context.Context, d time.Duration) bool {
-	timer := time.NewTimer(d)
-	defer timer.Stop()
-	select {
-	case <-ctx.Done():
-	case <-timer.C:
-	}
-	return ctx.Err() == nil
 }
 
 // With these statements, the defaults of the pool can't weaken the isolation level or the durability of a transaction.

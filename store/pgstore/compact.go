@@ -4,6 +4,8 @@ import (
 	"context"
 	"fmt"
 	"time"
+
+	"github.com/clusterlink-go/clusterlink/internal/sleep"
 )
 
 // keepCompacting removes old changes and expired leases until the store is closed. All processes do it; the clock of
@@ -13,7 +15,7 @@ func (s *Store) keepCompacting() {
 		if err := s.compact(s.life, s.opts.History); err != nil {
 			s.warn("old changes were not removed", err)
 		}
-		if !sleep(s.life, max(s.opts.History/4, firstPause)) {
+		if sleep.For(s.life, max(s.opts.History/4, firstPause)) != nil {
 			return
 		}
 		if err := s.upgradeSchema(s.life); err != nil {

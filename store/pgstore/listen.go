@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"github.com/jackc/pgx/v5"
+
+	"github.com/clusterlink-go/clusterlink/internal/sleep"
 )
 
 // listener has one connection that receives the notifications for all stores of a pool. It is safe for concurrent use.
@@ -100,7 +102,7 @@ func (l *listener) channels(ctx context.Context) ([]string, context.Context) {
 
 // keepListening listens for notifications until ctx is done. It warns once for each outage.
 func (l *listener) keepListening(ctx context.Context) {
-	for first := true; first || sleep(ctx, longestPause); first = false {
+	for first := true; first || sleep.For(ctx, longestPause) == nil; first = false {
 		listened, err := l.listen(ctx)
 		if ctx.Err() == nil && (listened || first) {
 			for _, s := range l.allStores() {

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/sleep"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
@@ -312,7 +313,7 @@ func (s *fullServer) Fetch(ctx context.Context, job *host.Job) error {
 		if _, err := s.Drain(ctx, job); err != nil || !s.is("Fetch goes on") {
 			return err
 		}
-		if err := sleep(ctx, 20*time.Millisecond); err != nil {
+		if err := sleep.For(ctx, 20*time.Millisecond); err != nil {
 			return err
 		}
 	}

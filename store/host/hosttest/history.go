@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/sleep"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store/host"
 )
@@ -383,7 +384,7 @@ func (h *history) endMirroring(r round) step {
 		if r.condition == producing {
 			stopProducer = h.startProducer(ctx)
 			defer stopProducer()
-			if err := sleep(ctx, time.Duration(h.rand.Int64N(int64(mirror.Quiet/2)+1))); err != nil {
+			if err := sleep.For(ctx, time.Duration(h.rand.Int64N(int64(mirror.Quiet/2)+1))); err != nil {
 				return err
 			}
 		}

@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/clusterlink-go/clusterlink/internal/sleep"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
@@ -161,20 +162,11 @@ func (s *side) eventually(ctx context.Context, try func(context.Context) error) 
 			last = err
 		}
 
-		if sleep(ctx, pause) != nil {
+		if sleep.For(ctx, pause) != nil {
 			break
 		}
 	}
 	return last
-}
-
-func sleep(ctx context.Context, d time.Duration) error {
-	select {
-	case <-ctx.Done():
-		return ctx.Err()
-	case <-time.After(d):
-		return nil
-	}
 }
 
 // step is a part of a check.
@@ -241,4 +233,4 @@ func named(name string, steps ...step) step {
 }
 
 // quiet waits for the time in which something wrong would happen.
-func (s *side) quiet(ctx context.Context) error { return sleep(ctx, s.Quiet) }
+func (s *side) quiet(ctx context.Context) error { return sleep.For(ctx, s.Quiet) }

@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/clusterlink-go/clusterlink/internal/sleep"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
 	"github.com/clusterlink-go/clusterlink/store/kv"
@@ -144,7 +145,7 @@ func (s *memoryServer) copy(ctx context.Context, job *host.Job, check bool) ([]i
 }
 
 func (s *memoryServer) copyForEver(job *host.Job) {
-	for sleep(s.lifetime, time.Millisecond) == nil {
+	for sleep.For(s.lifetime, time.Millisecond) == nil {
 		s.copy(s.lifetime, job, false)
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/sleep"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
@@ -300,7 +301,7 @@ func (t *topic) awaitFetch(ctx context.Context) error {
 		if !t.calls().fetching() {
 			return nil
 		}
-		if err := sleep(ctx, tick); err != nil {
+		if err := sleep.For(ctx, tick); err != nil {
 			return err
 		}
 	}

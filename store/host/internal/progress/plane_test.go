@@ -6,6 +6,7 @@ import (
 	"errors"
 	"time"
 
+	"github.com/clusterlink-go/clusterlink/internal/sleep"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
@@ -19,7 +20,7 @@ func (p *process) reachPeer(ctx context.Context) error {
 	case p.remaining(loginRejected) > 0:
 		return store.ErrPeerRefused
 	}
-	return sleep(ctx, p.remaining(silentPeer)+p.PeerRoundTrip/2)
+	return sleep.For(ctx, p.remaining(silentPeer)+p.PeerRoundTrip/2)
 }
 
 // Dial returns a process of the other cluster, which may have faults of its own.
@@ -73,7 +74,7 @@ func (p *process) callPlane(ctx context.Context, lasts time.Duration) error {
 		panic(errInjected)
 	}
 
-	err := sleep(ctx, lasts)
+	err := sleep.For(ctx, lasts)
 	if err != nil {
 		time.Sleep(p.StopTime)
 	}
@@ -90,7 +91,7 @@ func (p *process) Fetch(ctx context.Context, job *host.Job) error {
 		return err
 	}
 	if p.remaining(fetchTimesOut) > 0 {
-		return cmp.Or(sleep(ctx, fetchTimeout), errors.New("the fetch has timed out"))
+		return cmp.Or(sleep.For(ctx, fetchTimeout), errors.New("the fetch has timed out"))
 	}
 
 	topic := job.Mirror.Topic

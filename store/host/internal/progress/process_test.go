@@ -11,6 +11,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/clusterlink-go/clusterlink/internal/sleep"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
 	"github.com/clusterlink-go/clusterlink/store/kv"
@@ -88,19 +89,6 @@ func (p *process) awaken() {
 	}
 }
 
-func sleep(ctx context.Context, d time.Duration) error {
-	if d == 0 {
-		return ctx.Err()
-	}
-	timer := time.NewTimer(d)
-	defer timer.Stop()
-	select {
-	case <-timer.C:
-	case <-ctx.Done():
-	}
-	return ctx.Err()
-}
-
 // slowAfter is the time from which on scenario.SlowHost applies.
 const slowAfter = 5 * time.Second
 
@@ -136,7 +124,7 @@ func (p *process) travel(ctx context.Context) error {
 		roundTrip = p.SlowHost
 	}
 	delay := roundTrip/2 + time.Duration(p.draw(slowStore, 500))*time.Millisecond + p.remaining(storeHangs)
-	err := sleep(ctx, delay)
+	err := sleep.For(ctx, delay)
 	p.awaken()
 	if p.isKilled() {
 		return kv.ErrClosed
@@ -262,7 +250,7 @@ func (p *process) Watch(ctx context.Context, prefix string, from kv.Revision) it
 				p.withhold(ctx, prefix, change.Revision)
 				return
 			}
-			if sleep(ctx, p.remaining(storeHangs)) != nil {
+			if sleep.For(ctx, p.remaining(storeHangs)) != nil {
 				return
 			}
 			if err == nil && p.draw(storeErrors, 30) == 1 {

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/sleep"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
 )
@@ -22,7 +23,7 @@ const (
 // compareStatus compares the statuses of the cluster's processes with the truth, every second of the run.
 func (s *site) compareStatus() {
 	silent := map[*process]time.Duration{}
-	for sleep(s.ctx, time.Second) == nil {
+	for sleep.For(s.ctx, time.Second) == nil {
 		seen := observation{failures: map[subject]bool{}, fetched: map[string]bool{}}
 		for _, p := range s.all() {
 			silent[p] += time.Second
