@@ -64,7 +64,7 @@ func (b *broker) attend(ctx context.Context) error {
 			log.Printf("%s of %s: %v", duty.Kind, duty.Topic, err) // it stays due
 		}
 	}
-	_, err = b.Tick(ctx, time.Time{}) // deadlines pass
+	_, err = b.Tick(ctx, time.Time{}) // enforces deadlines
 	return err
 }
 

@@ -211,7 +211,7 @@ func (s *stepper) listDuties(h *half, m *mirror) {
 	}
 }
 
-// tick lets deadlines pass.
+// tick enforces deadlines.
 func (s *stepper) tick(ctx context.Context) error {
 	return s.noted(Action{What: Tick}, func() (string, error) {
 		result, err := s.n.store.Tick(ctx, s.w.Now())

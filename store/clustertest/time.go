@@ -120,7 +120,7 @@ func stepOf(ctx context.Context) *stepper {
 }
 
 // Step lets a minute pass: each link is probed, mirror topics that are missing are
-// created, each task and each duty is done once, and deadlines pass, cluster by cluster
+// created, each task and each duty is done once, and deadlines are enforced, cluster by cluster
 // in the order of their ids. It returns the actions that changed something. A failure because
 // of the network or a fault is not an error.
 func (w *World) Step(ctx context.Context) ([]Action, error) { return w.Advance(ctx, stepTime) }

@@ -1,6 +1,6 @@
 // Package host runs the cluster links of a server that supplies its log as a [DataPlane].
 // [Run] does the rest: it calls the data plane when a duty is due, reports the result to the
-// [store.Cluster], talks to the other cluster, probes links, lets deadlines pass, and repeats what fails.
+// [store.Cluster], talks to the other cluster, probes links, enforces deadlines, and repeats what fails.
 // With the reads and writes of [Tasks], it also creates mirror topics and copies offsets, configs and ACLs.
 //
 //	cluster, err := store.New("west", backend, &store.Options{Host: "broker-1", Dialer: b, Topics: b})

@@ -81,7 +81,7 @@ const (
 	tickTimeout = 30 * time.Second
 )
 
-// ticker is the action that lets deadlines pass. It is woken when one may have begun.
+// ticker is the action that enforces deadlines. It is woken when one may have begun.
 type ticker struct{ cluster *store.Cluster }
 
 func (ticker) describe() description { return description{what: "tick"} }

@@ -137,7 +137,7 @@ type refusalKind struct {
 	err  error
 }
 
-// refusalKinds are the errors that keep their identity. The first four are answers; see [store.Peer].
+// refusalKinds are the errors that errors.Is matches on both sides. The first four are answers; see [store.Peer].
 var refusalKinds = [...]refusalKind{
 	{"link-not-found", store.ErrLinkNotFound},
 	{"invalid-request", store.ErrInvalidRequest},

@@ -10,7 +10,7 @@ import (
 	"github.com/hashicorp/hcl/v2/hclsyntax"
 )
 
-// Limits for the operators in an expression, the words and signs in a file, and the digits of a number. The
+// Limits for the operators in an expression, the tokens in a file, and the digits of a number. The
 // parser recurses into operators and brackets; a bracket counts as Bracket operators. It needs about 1.5 kB
 // for each word.
 const (
@@ -43,7 +43,7 @@ type level struct {
 // Check returns a problem if the parser would need too much time or memory, otherwise nil.
 func Check(data []byte) *Problem {
 	if all := tokens.FindAllIndex(data, MaxTokens+1); len(all) > MaxTokens {
-		return &Problem{all[MaxTokens][0], fmt.Sprintf("the file has more than %d words and signs", MaxTokens), "Split it into several files."}
+		return &Problem{all[MaxTokens][0], fmt.Sprintf("the file has more than %d HCL tokens", MaxTokens), "Split it into several files."}
 	}
 	open, joined := []level{{kind: hclsyntax.TokenOBrace}}, 0
 	list, _ := hclsyntax.LexConfig(data, "", hcl.InitialPos) // the parser reports what the lexer can't read
