@@ -3,7 +3,7 @@ module github.com/clusterlink-go/clusterlink/store/boltstore
 go 1.26.0
 
 require (
-	github.com/clusterlink-go/clusterlink v0.0.0-20261226011149-7e52c1dfbb97
+	github.com/clusterlink-go/clusterlink v0.0.0-20261226025514-fb9c1a2a0636
 	go.etcd.io/bbolt v1.5.0
 )
 
