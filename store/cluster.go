@@ -64,9 +64,9 @@ const attempts = 64
 
 // New opens the cluster called clusterID on b, which remains the caller's to close, and
 // undoes an import that a crash interrupted. It begins to delete the remaining records
-// of deleted links (see [Cluster.Collect]). opts may be nil. The error is a
-// [*link.NameError], or matches [ErrSealed] if the keyring lacks a key that records are
-// sealed with.
+// of deleted links (see [Cluster.Collect]). opts may be nil, but b must not. The error
+// is a [*link.NameError], or matches [ErrSealed] if the keyring lacks a key that records
+// are sealed with.
 func New(clusterID string, b kv.Backend, opts *Options) (*Cluster, error) {
 	if err := link.CheckClusterID(clusterID); err != nil {
 		return nil, fmt.Errorf("store: %w", err)

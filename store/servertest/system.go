@@ -17,12 +17,26 @@
 //		})
 //	})
 //
-// Reset cancels the last two servers, and starts new ones with a context derived from t.Context(). With these periods,
-// Settle is time.Sleep(25 * time.Second). Do passes the operations of the API to [store.Cluster.Do]. The servers must
-// use no real network, and their Dialer must reach the addresses of [Options].Bootstrap, and no others. With the race
-// detector, pass -cpu 1: that of Go 1.26 can crash in virtual time. If Fetch polls, the default of 100 checks lasts
-// minutes; -rapid.checks sets fewer. internal/compat/server/servertest_test.go in the repository is a complete example,
-// for the server of store/SERVER.md.
+// Write the methods of system like this:
+//
+//   - Reset cancels the previous two servers, and starts new ones with a context derived from t.Context().
+//   - Settle calls time.Sleep(25 * time.Second), which is enough for these periods.
+//   - Do passes the operations of the API to [store.Cluster.Do], and does the three on topics itself.
+//   - Those of [Admin] are optional. Without them, the offsets, configs and ACLs that tasks copy are not compared.
+//
+// The servers must use no real network, and their Dialer must reach the addresses of [Options].Bootstrap, and no
+// others. With the race detector, pass -cpu 1: that of Go 1.26 can crash in virtual time. The default of 100 checks
+// can last minutes, also if Fetch uses a waker; -rapid.checks sets fewer. internal/compat/server/servertest_test.go
+// in the repository is a complete example, for the server of store/SERVER.md.
+//
+// # Reading a difference
+//
+// Its reason says why the model answers as it does. The ids of facts and documents in it are explained in
+// fsm/SOURCES.md. The cause may also be in the test:
+//
+//   - No link can be created: the Dialer does not reach [Options].Bootstrap.
+//   - The status of a call differs: [Options].Store has another Edition than the server.
+//   - A task has copied nothing: Settle is too short, or host.Run has no Tasks.
 //
 // # What is drawn
 //

@@ -19,7 +19,10 @@
 //   - outage: see [Outages]. tasks: see [TaskServer].
 //
 // A server gets more checks for each of these interfaces that it implements: [Partitioned], [Deleter], [Outages],
-// [TaskServer] and [Consumers]. [Run] skips a check for which the server has no methods.
+// [TaskServer] and [Consumers]. [Run] skips a check for which the server has no methods. A method with a wrong
+// signature counts as missing, and the test still passes, so let the compiler check each interface:
+//
+//	var _ hosttest.Partitioned = (*server)(nil)
 //
 // # What it can't find
 //
@@ -120,6 +123,9 @@ type Consumers interface {
 
 // Open starts two servers without topics, which end when ctx is done. They must learn from these clusters
 // whether producers may write, and must not call [host.Run]. The ids of the clusters are "east" and "west".
+//
+// The clusters have a [store.Dialer] of the kit, so the server's own is not checked. Open connects the two
+// servers for their records and tasks.
 type Open func(ctx context.Context, east, west *store.Cluster) (eastServer, westServer Server, err error)
 
 // Options are the settings of the checks. A nil *Options has the default of each field.
