@@ -71,6 +71,10 @@ func New(clusterID string, b kv.Backend, opts *Options) (*Cluster, error) {
 	if err := link.CheckClusterID(clusterID); err != nil {
 		return nil, fmt.Errorf("store: %w", err)
 	}
+	if b == nil {
+		return nil, errors.New("store: the backend is nil; memstore.New returns one in memory")
+	}
+
 	c := &Cluster{id: clusterID, keys: "c/" + clusterID + "/", opts: opts.withDefaults()}
 	c.url = strings.TrimRight(c.opts.BaseURL, "/") + "/clusters/" + url.PathEscape(clusterID)
 	c.exempt = observed{Backend: b, c: c}

@@ -121,6 +121,12 @@ func TestBackendFailures(t *testing.T) {
 }
 
 // A backend that is closed lets no cluster open.
+func TestOpeningNeedsABackend(t *testing.T) {
+	if _, err := store.New("a", nil, nil); err == nil {
+		t.Error("a cluster was opened without a backend")
+	}
+}
+
 func TestOpeningFails(t *testing.T) {
 	_, disk := some(t)
 	for n := 1; ; n++ {
