@@ -17,7 +17,7 @@ import (
 // tasks is compared too. Its Reset also removes these, and it appends produced records to partition 0. A change is
 // made only if the model accepts it, so every error ends the test.
 //
-// A method with a wrong signature switches these comparisons off without a message, so let the compiler check it:
+// A method with a wrong signature switches these comparisons off, which [Run] only logs. So let the compiler check it:
 //
 //	var _ servertest.Admin = (*system)(nil)
 type Admin interface {

@@ -75,6 +75,9 @@ func Run(tb rapid.TB, theirs System, opts *Options) {
 		}
 	}
 	tb.Logf("servertest: OK, passed %d checks", checks)
+	if !admin {
+		tb.Logf("servertest: the system does not implement Admin, so what its tasks copy was not compared")
+	}
 }
 
 // playAll plays the scripts of one check, with a context that ends with it.

@@ -69,6 +69,7 @@
 //   - Anything that shows only before the system has settled, such as a pending status on a working link.
 //   - Faults that need concurrent calls, a restart, a cluster that is down or rejects the login, an unknown cluster,
 //     permissions, more partitions of an existing topic, or more than a few links.
+//   - An ordinary topic that is created with an invalid name.
 //   - Lost or wrong records: package hosttest checks the data.
 package servertest
 

@@ -3,6 +3,7 @@ package hosttest
 import (
 	"context"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
@@ -22,6 +23,25 @@ var checks = []check{
 	{"histories", checkHistories},
 	{"outage", checkOutage},
 	{"tasks", checkTasks},
+}
+
+// checkAllOffered names the missing interfaces for which other checks leave out a part, and still pass.
+func checkAllOffered(_ context.Context, p *pair) error {
+	var missing []string
+	if _, ok := p.west.server.(Partitioned); !ok {
+		missing = append(missing, "Partitioned")
+	}
+	if _, ok := p.west.server.(Deleter); !ok {
+		missing = append(missing, "Deleter")
+	}
+	if _, ok := p.west.server.(Consumers); !ok {
+		missing = append(missing, "Consumers")
+	}
+
+	if len(missing) == 0 {
+		return nil
+	}
+	return fmt.Errorf("%w %s, so the other checks have left that out", errNotOffered, strings.Join(missing, ", "))
 }
 
 // mirror lets west mirror a topic of east with the records a and b.

@@ -44,6 +44,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"testing"
 	"time"
 
@@ -149,7 +150,7 @@ func Run(t *testing.T, open Open, opts *Options) {
 	t.Helper()
 	o := *cmp.Or(opts, &Options{})
 	o.short = testing.Short()
-	for _, c := range checks {
+	for _, c := range append(slices.Clip(checks), check{"all-interfaces", checkAllOffered}) {
 		t.Run(c.name, func(t *testing.T) {
 			err := c.runOn(t.Context(), open, &o)
 			if errors.Is(err, errNotOffered) {

@@ -115,3 +115,15 @@ func TestNoCheckPassesOnNothing(t *testing.T) {
 		})
 	}
 }
+
+func TestMissingInterfacesAreNamed(t *testing.T) {
+	offered := check{run: checkAllOffered}
+	if err := offered.runOn(t.Context(), openFull(""), nil); err != nil {
+		t.Errorf("a server with all interfaces: %v", err)
+	}
+
+	err := offered.runOn(t.Context(), openMemory(none, false), nil)
+	if !errors.Is(err, errNotOffered) || !strings.Contains(err.Error(), "Partitioned, Deleter, Consumers") {
+		t.Errorf("a server without them: %v", err)
+	}
+}

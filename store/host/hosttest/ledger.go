@@ -139,7 +139,7 @@ func (l *ledger) checkEnded(ctx context.Context, kind fsm.DutyKind, source [][]s
 	case err != nil:
 		return err
 	case !info.Exists:
-		return fmt.Errorf("%s has returned without creating the topic of %s", method, l.id)
+		return fmt.Errorf("%s has returned without creating the topic of %s, or store.Topics hides mirror topics", method, l.id)
 	case info.Partitions != 0 && info.Partitions != len(source):
 		return fmt.Errorf("after %s, the topic of %s has %d partitions instead of %d", method, l.id, info.Partitions, len(source))
 	}
