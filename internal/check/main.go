@@ -1,4 +1,4 @@
-// Command check is the gate: it runs every check that a change must pass, one after another,
+// Command check is the gate: it runs every check that a change must pass,
 // and lists the failed ones at the end. CI runs the same.
 //
 //	go run ./internal/check [flags]
@@ -184,17 +184,24 @@ func (g *gate) steps() []step {
 		{"vet/root", "go vet ./...", g.vet("")},
 		{"staticcheck/root", "staticcheck ./...", g.staticcheck("")},
 		{"race/root", "go test -race -short, for packages with goroutines or locks", g.race("")},
-		{"cross", "the core builds for macOS, Windows and WebAssembly", g.cross},
 	}
+
+	var nested []step
 	for _, m := range g.modules {
-		list = append(list, g.moduleSteps(m)...)
+		nested = append(nested, g.moduleSteps(m)...)
 	}
-	return append(
-		list,
-		step{"tidy", "go mod tidy -diff, in each module", g.tidy},
-		step{"install/checkout", "go get and go install from this repository as it is", g.installCheckout},
-		step{"install/release", "the same from a tagged release of its files", g.installRelease},
-		step{"archive", "a release's binaries for this platform, in an empty folder", g.runArchive},
-		step{"fuzz", "every fuzz target for a short time", g.fuzz},
-	)
+
+	builds := []step{
+		{"cross", "the core builds for macOS, Windows and WebAssembly", g.cross},
+		{"tidy", "go mod tidy -diff, in each module", g.tidy},
+		{"install/checkout", "go get and go install from this repository as it is", g.installCheckout},
+		{"install/release", "the same from a tagged release of its files", g.installRelease},
+		{"archive", "a release's binaries for this platform, in an empty folder", g.runArchive},
+		{"fuzz", "every fuzz target for a short time", g.fuzz},
+	}
+
+	if len(g.only) > 0 {
+		return slices.Concat(list, nested, builds)
+	}
+	return append(list, overlap(nested, builds)...) // the tests of nested modules mostly wait for servers
 }

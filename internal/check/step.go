@@ -76,6 +76,29 @@ func choose(steps []step, only []string) ([]step, error) {
 	return chosen, nil
 }
 
+// overlap returns the steps of both lists. When the first one begins, those of beside begin to run in the
+// background, one after another. In the result, each of them only waits for its outcome.
+func overlap(steps, beside []step) []step {
+	outcomes := make(chan result, len(beside))
+	runBeside := func(ctx context.Context) {
+		for _, s := range beside {
+			outcomes <- s.run(ctx)
+		}
+	}
+
+	all := slices.Concat(steps, beside)
+	for i := len(steps); i < len(all); i++ {
+		all[i].run = func(context.Context) result { return <-outcomes }
+	}
+
+	first := all[0].run
+	all[0].run = func(ctx context.Context) result {
+		go runBeside(ctx)
+		return first(ctx)
+	}
+	return all
+}
+
 // runSteps runs all steps, even if one fails, and prints a line for each, the results of
 // their tests and a summary. It reports whether all passed.
 func runSteps(ctx context.Context, out io.Writer, steps []step, tests *testResults) bool {

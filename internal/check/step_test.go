@@ -169,3 +169,19 @@ func TestRunOfCI(t *testing.T) {
 		t.Errorf("%q: %v", call, err)
 	}
 }
+
+func TestOverlappingStepsKeepTheirResults(t *testing.T) {
+	began := make(chan struct{})
+	waits := step{name: "waits", run: func(context.Context) result { <-began; return pass("") }}
+	fails := step{name: "fails", run: func(context.Context) result { close(began); return fail("why", "") }}
+
+	var out strings.Builder
+	if runSteps(t.Context(), &out, overlap([]step{waits}, []step{fails, fixed("last", pass(""))}), &testResults{}) {
+		t.Error("a step that has failed in the background is not counted")
+	}
+	for _, want := range []string{"waits: ok", "fails: FAILED: why", "last: ok"} {
+		if !strings.Contains(out.String(), want) {
+			t.Errorf("the output lacks %q:\n%s", want, &out)
+		}
+	}
+}
