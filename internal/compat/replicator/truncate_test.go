@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store/host"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
@@ -73,7 +74,7 @@ func restore(w *world, topics []string) {
 	begin := time.Now()
 	var stops []func()
 	for more := true; more; {
-		stops = append(stops, east.run(east.hostOn("host", sleepy{east.backend})))
+		stops = append(stops, east.run(withoutTasks{east.hostOn("host", sleepy{east.backend})}))
 		hosts++
 		select {
 		case <-finished:
@@ -96,6 +97,15 @@ func restore(w *world, topics []string) {
 		w.Errorf("%d topics were truncated %d times", len(topics), len(deleted))
 	}
 	w.Logf("%d truncations by %d hosts, one after the other", len(topics), hosts)
+}
+
+// withoutTasks is a host that promotes at once. A last sync would wait seconds for the writes of the hosts before it,
+// so no overtaken host would be late enough to truncate a promoted topic.
+type withoutTasks struct{ *Host }
+
+func (h withoutTasks) Run(ctx context.Context) error {
+	tasks := &host.Tasks{Own: link.TaskNames()}
+	return host.Run(ctx, h.Store, h.Host, &host.Options{Logger: h.Log, GroupActive: h.groupActive, Tasks: tasks})
 }
 
 // sleepy is a backend by which a process sleeps while it finds out whether it still has a duty.

@@ -147,7 +147,7 @@ func (c *cluster) hostOn(name string, backend kv.Backend) *Host {
 }
 
 // run runs a host until the test ends or stop is called.
-func (c *cluster) run(h *Host) (stop func()) {
+func (c *cluster) run(h interface{ Run(context.Context) error }) (stop func()) {
 	ctx, cancel := context.WithCancel(c.w.Context())
 	done := make(chan struct{})
 	go func() {
