@@ -85,8 +85,9 @@ func (k *kafka) committed(ctx context.Context, topic string, selects func(group 
 	}
 	all := map[string]kadm.Offsets{}
 	for group, r := range k.FetchManyOffsets(ctx, names...) {
-		if r.Err != nil {
-			return nil, r.Err
+		// An offset whose topic id the client could not resolve has an error and no topic, so it may be of this one.
+		if err := errors.Join(r.Err, r.Fetched.Error()); err != nil {
+			return nil, err
 		}
 		offsets := r.Fetched.Offsets()
 		offsets.KeepFunc(func(o kadm.Offset) bool { return o.Topic == topic && o.At >= 0 })

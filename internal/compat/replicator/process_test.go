@@ -258,7 +258,9 @@ func TestProcesses(t *testing.T) {
 	}
 	for topic, first := range readAtEast {
 		west.status(topic, link.MirrorStopped)
-		west.wantRest("of-"+topic, topic, first)
+		if *other == "" { // earlier replicators take an offset that they fail to read for none
+			west.wantRest("of-"+topic, topic, first)
+		}
 	}
 	t.Logf("%d records of %d topics are there, each once", n, topics)
 }

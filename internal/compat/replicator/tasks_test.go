@@ -46,8 +46,13 @@ func (c *cluster) wantRest(group, topic string, first []string) {
 	c.w.check((&ledger{}).produce(c, topic, 0, len(first))) // so that a group which skips records does not wait
 
 	all := slices.Concat(c.read(topic)...)
-	offsets, err := c.client.committed(c.w.Context(), topic, nil)
-	c.w.check(err)
+	var offsets map[string]kadm.Offsets
+	var err error
+	c.w.until(func() bool {
+		offsets, err = c.client.committed(c.w.Context(), topic, nil)
+		return err == nil
+	}, func() string { return err.Error() })
+
 	done := 0
 	offsets[group].Each(func(o kadm.Offset) { done += int(o.At) })
 	if done != len(first) {
