@@ -3,7 +3,7 @@ module github.com/clusterlink-go/clusterlink/store/boltstore
 go 1.26.0
 
 require (
-	github.com/clusterlink-go/clusterlink v0.0.0-20261226025514-fb9c1a2a0636
+	github.com/clusterlink-go/clusterlink v0.0.0-20261226035603-dcc0336d733e
 	go.etcd.io/bbolt v1.5.0
 )
 
