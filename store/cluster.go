@@ -39,6 +39,8 @@ type Cluster struct {
 	newFences chan struct{} // has an element for each fence that a request of a peer is storing
 	working   atomic.Bool   // an iteration of Work runs
 	warnings  peerWarnings
+	// rosterKey and lastNoteKey are made once, because each report needs them.
+	rosterKey, lastNoteKey string
 	// recentLinks has the link that was last read in each share.
 	recentLinks [shares]atomic.Pointer[decodedLink]
 	// collecting has a [collected] for each id of a deleted link.
@@ -76,6 +78,7 @@ func New(clusterID string, b kv.Backend, opts *Options) (*Cluster, error) {
 	}
 
 	c := &Cluster{id: clusterID, keys: "c/" + clusterID + "/", opts: opts.withDefaults()}
+	c.rosterKey, c.lastNoteKey = c.key(keyHosts), c.key(keyNote)
 	c.url = strings.TrimRight(c.opts.BaseURL, "/") + "/clusters/" + url.PathEscape(clusterID)
 	c.exempt = observed{Backend: b, c: c}
 	c.backend = &budgeted{observed: c.exempt}

@@ -131,7 +131,7 @@ func (c *Cluster) changeLink(ctx context.Context, name string, event fsm.Event, 
 		}
 		t := kv.Txn{If: []kv.Condition{{Key: c.key(keyLink, name), Revision: before.Revision}}}
 		if o.tenure.term != 0 {
-			roster, err := c.backend.Get(ctx, c.key(keyHosts))
+			roster, err := c.backend.Get(ctx, c.rosterKey)
 			if err != nil {
 				return err
 			}

@@ -44,15 +44,14 @@ func decodeHostRecord(rec kv.Record) hostRecord {
 func (c *Cluster) readPresence(ctx context.Context) (*presence, error) {
 	p := &presence{roster: decodeRoster(nil), hosts: map[string]hostRecord{}, began: realNow()}
 
-	rosterKey := c.key(keyHosts)
-	all := kv.Range{From: rosterKey, To: kv.PrefixEnd(rosterKey), Limit: scanPage}
+	all := kv.Range{From: c.rosterKey, To: kv.PrefixEnd(c.rosterKey), Limit: scanPage}
 	for page, err := range pagesOf(ctx, c.exempt, all, scanPage) {
 		if err != nil {
 			return nil, err
 		}
 		p.newest = page.At
 		for _, rec := range page.Records {
-			if name, ok := strings.CutPrefix(rec.Key, rosterKey+"/"); ok {
+			if name, ok := strings.CutPrefix(rec.Key, c.rosterKey+"/"); ok {
 				p.hosts[name] = decodeHostRecord(rec)
 			} else {
 				p.roster, p.revision = decodeRoster(rec.Value), rec.Revision
@@ -77,8 +76,8 @@ func (p *presence) allHaveLeases() bool {
 // changeRoster returns the transaction that replaces the roster, if it is still the one that was read.
 func (c *Cluster) changeRoster(read *presence, next roster) kv.Txn {
 	return kv.Txn{
-		If:  []kv.Condition{{Key: c.key(keyHosts), Revision: read.revision}},
-		Ops: []kv.Op{{Key: c.key(keyHosts), Value: next.encode()}},
+		If:  []kv.Condition{{Key: c.rosterKey, Revision: read.revision}},
+		Ops: []kv.Op{{Key: c.rosterKey, Value: next.encode()}},
 	}
 }
 

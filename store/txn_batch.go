@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"errors"
+	"hash/maphash"
 	"slices"
 	"strconv"
 
@@ -46,8 +47,30 @@ type batch struct {
 	writes []*mirrorWrite
 	txn    kv.Txn // without the counters and the last note
 	counts []counterStep
+	// written has the keys of the operations of the writes.
+	written keyFilter
 	// entries and size are the conditions and operations of the whole transaction, and their bytes.
 	entries, size int
+}
+
+// keyFilter is a set of keys that may seem to have others too. It spares a batch the search for most keys.
+type keyFilter [16]uint64
+
+var keyFilterSeed = maphash.MakeSeed()
+
+func (f *keyFilter) bitOf(key string) (word *uint64, bit uint64) {
+	hash := maphash.String(keyFilterSeed, key)
+	return &f[hash/64%uint64(len(f))], 1 << (hash % 64)
+}
+
+func (f *keyFilter) add(key string) {
+	word, bit := f.bitOf(key)
+	*word |= bit
+}
+
+func (f *keyFilter) mayHave(key string) bool {
+	word, bit := f.bitOf(key)
+	return *word&bit != 0
 }
 
 // add adds w unless it does not fit. An empty batch accepts any write.
@@ -75,6 +98,7 @@ func (b *batch) add(w *mirrorWrite) bool {
 	for _, op := range w.txn.Ops {
 		if b.opOn(op.Key) == nil {
 			b.txn.Ops = append(b.txn.Ops, op)
+			b.written.add(op.Key)
 		}
 	}
 	b.addCount(w.count)
@@ -128,7 +152,11 @@ func (b *batch) closed() bool {
 	return n > 0 && (b.writes[n-1].last || b.writes[n-1].alone || n >= b.c.maxBatch())
 }
 
+// opOn returns the operation of a write on a key, or nil.
 func (b *batch) opOn(key string) *kv.Op {
+	if !b.written.mayHave(key) {
+		return nil
+	}
 	for i := range b.txn.Ops {
 		if b.txn.Ops[i].Key == key {
 			return &b.txn.Ops[i]
@@ -164,7 +192,7 @@ func (b *batch) commit(ctx context.Context, send func(context.Context, kv.Txn) (
 	var rev kv.Revision
 	err := b.c.count(ctx, b.counts, &b.txn)
 	if err == nil {
-		b.txn.Ops = append(b.txn.Ops, kv.Op{Key: b.c.key(keyNote), Value: b.writes[len(b.writes)-1].note})
+		b.txn.Ops = append(b.txn.Ops, kv.Op{Key: b.c.lastNoteKey, Value: b.writes[len(b.writes)-1].note})
 		rev, err = send(ctx, b.txn)
 	}
 	b.setResult(rev, err)

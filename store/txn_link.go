@@ -60,14 +60,17 @@ func (n *changeNote) fields(c *codec) {
 	}
 }
 
+// noteRoom is enough for the short fields of most notes, with the name of the link.
+const noteRoom = 72
+
 // noteOp returns the operation that writes a note, the last one of its transaction.
 func (c *Cluster) noteOp(ctx context.Context, n *changeNote) kv.Op {
 	n.actor = actorOf(ctx)
 	n.at = c.now()
-	w := newWriter(128 + len(n.before))
+	w := newWriter(noteRoom + len(n.event) + len(n.topic) + len(n.actor) + len(n.before))
 	n.fields(&w)
 	record, _ := w.record(nil)
-	return kv.Op{Key: c.key(keyNote), Value: record}
+	return kv.Op{Key: c.lastNoteKey, Value: record}
 }
 
 // requireAbsent returns taken if there is a record, and otherwise adds the condition

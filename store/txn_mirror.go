@@ -24,6 +24,7 @@ type topicChange struct {
 	// before is the stored mirror, and after its new state. In after, an ordinary topic
 	// has the status REGULAR, and one that does not exist ABSENT.
 	before, after mirrorRecord
+	stored        []byte    // from which before was decoded
 	owner         kv.Record // without a key until it is needed
 	event         fsm.MirrorEvent
 	options       WriteOptions
@@ -148,7 +149,7 @@ func (c *Cluster) readTopic(ctx context.Context, a *topicChange, topic string) e
 		keys = append(keys, c.key(keyLink, a.link.Name))
 	}
 	if a.options.tenure.term != 0 {
-		keys = append(keys, c.key(keyHosts))
+		keys = append(keys, c.rosterKey)
 	}
 	keys = append(keys, c.key(keyMirror, a.link.ID.String(), topic))
 	if needsOwner(a.event.Name) {
@@ -195,7 +196,7 @@ func (c *Cluster) setTopic(ctx context.Context, a *topicChange, topic string, re
 	if a.before, err = c.decodeMirrorOf(ctx, &a.link, rec); err != nil {
 		return err
 	}
-	a.after = a.before
+	a.stored, a.after = rec.Value, a.before
 	a.after.Topic = topic // the key does not show it if the topic has a slash
 	if err := checkRevision(a.options.IfRevision, a.before.Revision); err != nil {
 		return err
@@ -328,8 +329,7 @@ func (c *Cluster) prepareWrite(ctx context.Context, a *topicChange) (*mirrorWrit
 
 	n := changeNote{kind: noteMirror, event: string(a.event.Name), link: l, topic: m.Topic, deleted: !belongsToLink(is)}
 	if belongsToLink(was) {
-		a.before.sealed = m.sealed // keep the configs from the create request
-		n.before = a.before.encode()
+		n.before = a.recordBefore()
 	}
 	w.note = c.noteOp(ctx, &n).Value
 	// Only the last note of a batch is overwritten by the next change, so no other may have a secret.
@@ -337,6 +337,15 @@ func (c *Cluster) prepareWrite(ctx context.Context, a *topicChange) (*mirrorWrit
 	linkName := l.Name
 	w.announce = func() { c.announce(ctx, linkName, &n, w.note, written, w.revision) }
 	return w, nil
+}
+
+// recordBefore returns a.before for the note of the change. Its configs are sealed like those of a.after.
+func (a *topicChange) recordBefore() []byte {
+	if len(a.before.Configs) == 0 && a.after.sealed == nil {
+		return a.stored
+	}
+	a.before.sealed = a.after.sealed // keep the configs from the create request
+	return a.before.encode()
 }
 
 // keepSequences returns the record that is kept of a former mirror topic: the sequence

@@ -70,7 +70,7 @@ func (c *Cluster) Watch(ctx context.Context, from kv.Revision) iter.Seq2[WatchEv
 				value = ch
 			case keyNote:
 				e, err := c.event(ctx, ch, value)
-				if err == nil && ch.Key != c.key(keyNote) { // not the last note of its batch
+				if err == nil && ch.Key != c.lastNoteKey { // not the last note of its batch
 					e.Revision--
 				}
 				if !yield(e, err) || err != nil {
@@ -133,7 +133,7 @@ func (c *Cluster) eventMirror(ctx context.Context, n *changeNote, record []byte,
 // Revision returns the revision of the newest change of a link or a mirror topic, 0 if
 // there was none. While it stays the same, so do [Cluster.Duties] and the lists.
 func (c *Cluster) Revision(ctx context.Context) (kv.Revision, error) {
-	rec, err := c.backend.Get(ctx, c.key(keyNote))
+	rec, err := c.backend.Get(ctx, c.lastNoteKey)
 	return rec.Revision, err
 }
 

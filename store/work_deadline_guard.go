@@ -58,7 +58,7 @@ func (c *Cluster) beginLooks(ctx context.Context) error {
 
 // newest returns the newest revision of the backend.
 func (c *Cluster) newest(ctx context.Context) (kv.Revision, error) {
-	page, err := c.backend.Scan(ctx, kv.Range{From: c.key(keyNote), To: c.key(keyNote) + "\x00", Limit: 1})
+	page, err := c.backend.Scan(ctx, kv.Range{From: c.lastNoteKey, To: c.lastNoteKey + "\x00", Limit: 1})
 	return page.At, err
 }
 

@@ -222,7 +222,7 @@ func (c *Cluster) checkDelivered(ctx context.Context, d *Duty) error {
 		return err
 	}
 
-	roster, err := c.reads.get(ctx, c.key(keyHosts))
+	roster, err := c.reads.get(ctx, c.rosterKey)
 	if err != nil {
 		return err
 	}

@@ -57,7 +57,7 @@ func (w *worker) loadView(ctx context.Context) error {
 	v := &view{roster: decodeRoster(nil), ids: map[string]link.ID{}, links: map[link.ID]*linkView{}, damaged: map[string]bool{}}
 
 	// The keys of the roster, the links and the mirrors are in this order.
-	r := kv.Range{From: w.c.key(keyHosts), To: kv.PrefixEnd(w.c.key(keyMirror, "")), Limit: viewPage}
+	r := kv.Range{From: w.c.rosterKey, To: kv.PrefixEnd(w.c.key(keyMirror, "")), Limit: viewPage}
 	for {
 		page, err := w.readPage(ctx, r)
 		if err != nil {

@@ -133,9 +133,9 @@ func (t Txn) Check(maxOps int) error {
 		}
 		size += len(t.If[i].Key)
 	}
-	keys := make([]string, len(t.Ops))
+	keys := make([]string, 0, 128) // on the stack, for a usual limit
 	for i := range t.Ops {
-		keys[i] = t.Ops[i].Key
+		keys = append(keys, t.Ops[i].Key)
 		if err := CheckKey(keys[i]); err != nil {
 			return err
 		}

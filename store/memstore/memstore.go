@@ -94,12 +94,12 @@ func (s *Store) Commit(ctx context.Context, t kv.Txn) (kv.Revision, error) {
 		return 0, err
 	}
 	// Copied before locking, because the caller may change its slices later.
-	ops := slices.Clone(t.Ops)
-	for i, op := range ops {
+	var values [maxOps][]byte
+	for i, op := range t.Ops {
 		if !op.Delete {
 			// The capacity is clipped so that a reader's append can't reach another
 			// reader's bytes.
-			ops[i].Value = slices.Clip(bytes.Clone(op.Value))
+			values[i] = slices.Clip(bytes.Clone(op.Value))
 		}
 	}
 	s.mu.Lock()
@@ -116,12 +116,12 @@ func (s *Store) Commit(ctx context.Context, t kv.Txn) (kv.Revision, error) {
 		}
 	}
 	next, changed := s.newest+1, false
-	for _, op := range ops {
+	for i, op := range t.Ops {
+		op.Value = values[i]
 		if op.Delete {
 			if _, was := s.records.Delete(op.Key); !was {
 				continue
 			}
-			op.Value = nil
 		} else {
 			s.records.Set(op.Key, record{value: op.Value, revision: next})
 		}

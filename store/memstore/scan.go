@@ -70,8 +70,8 @@ func page(tree *btree.Map[string, record], r kv.Range, at kv.Revision) kv.Page {
 			p.More = true
 			return false
 		}
-		if p.Records == nil {
-			p.Records = make([]kv.Record, 0, min(r.Limit, tree.Len(), 128))
+		if n := len(p.Records); n == cap(p.Records) { // append would copy a long page many times
+			p.Records = slices.Grow(p.Records, min(r.Limit-n, tree.Len()-n, max(3*n, 128)))
 		}
 		p.Records = append(p.Records, kv.Record{Key: key, Value: rec.value, Revision: rec.revision})
 		return true
