@@ -74,6 +74,9 @@ type task struct {
 
 	standIn *task // only while it is queued
 
+	undone *list.Element // in scheduler.undone
+	due    time.Time     // since when it is there
+
 	asleep  bool // it pauses after a success, so a wake ends the pause
 	woken   bool // during the attempt
 	setback *setback
@@ -91,12 +94,12 @@ type attempt struct {
 	subject   *subject
 	cancel    context.CancelFunc
 	began     time.Time
-	returned  chan struct{}
 	lane      *lane // nil once it has left the lane
 
 	// These are set once, when its task is replaced. The timer logs that the attempt does not return.
 	canceled time.Time
 	overdue  *time.Timer
+	returned chan struct{}
 
 	// callDeadline is set during a call of the server that has a timeout of its own.
 	callDeadline atomic.Pointer[time.Time]
@@ -141,7 +144,7 @@ func (a *attempt) run(ctx context.Context, standIn *attempt) {
 	defer func() { a.scheduler.endAttempt(a, next, err) }()
 
 	if !a.task.action.describe().endless {
-		growStack()
+		growStack(false)
 	}
 	if standIn != nil {
 		// A stand-in that hangs must not keep the other tasks of the lane waiting.
@@ -160,12 +163,15 @@ func (a *attempt) run(ctx context.Context, standIn *attempt) {
 }
 
 // growStack makes room for a call of the store. A stack is copied whenever it doubles, at a cost for each of its
-// frames, so one step at the beginning saves a tenth of the CPU time of a failover.
+// frames, so one step at the beginning saves a tenth of the CPU time of a failover. The frame has the room even if
+// it is not used, and only then is there no cost for clearing it.
 //
 //go:noinline
-func growStack() {
-	var room [10 << 10]byte
-	runtime.KeepAlive(&room)
+func growStack(use bool) {
+	if use {
+		var room [10 << 10]byte
+		runtime.KeepAlive(&room)
+	}
 }
 
 func (a *attempt) react(ctx context.Context, err error) {
