@@ -4,41 +4,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
-	"sync"
 
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
-	"github.com/clusterlink-go/clusterlink/store/internal/hostcall"
 )
 
 // Tasks read by address and by name, and both can lead to something else than the link mirrors. So they confirm the
 // source after a read, and before they write what they have read.
-
-var errOtherCluster = Stalled(link.TaskMisconfigurationError, errors.New("another cluster answers at the address of the link"))
-
-// askSourceCluster calls ask with the other cluster of l, if that has the id which l expects. l must be the version
-// of the link that the read has used: its address may have been corrected since.
-func (h *host) askSourceCluster(ctx context.Context, l *store.Link, ask func(context.Context, store.Peer) error) error {
-	ctx, cancel := context.WithTimeout(ctx, h.opts.storeTimeout())
-	defer cancel()
-
-	question := &hostcall.Question{Link: l, Ask: func(dialed any) error {
-		peer := dialed.(store.Peer)
-		id, err := peer.ClusterID(ctx)
-		switch {
-		case err != nil:
-			return transportError(err)
-		case l.RemoteClusterID != "" && id != l.RemoteClusterID:
-			return errOtherCluster
-		}
-		return ask(ctx, peer)
-	}}
-	return watchCall(ctx, func() error {
-		_, err := h.cluster.Probe(hostcall.WithQuestion(ctx, question), l.Name)
-		return err
-	})
-}
 
 // confirmCluster returns nil if the link still leads to its other cluster. One that was built again with the same
 // id lacks the other half of a bidirectional link.
@@ -75,8 +47,8 @@ func (s *topicSync) confirmSources(ctx context.Context, items []*item) (confirme
 
 	var errs []error
 	err := s.askSourceCluster(ctx, s.link, func(ctx context.Context, peer store.Peer) error {
-		errs = s.checkSources(ctx, peer, open)
-		return slices.MaxFunc(errs, compareErrors)
+		errs = forEach(ctx, len(open), s.opts.Concurrency, func(i int) error { return s.checkSource(ctx, peer, &open[i].mirror) })
+		return worst(errs)
 	})
 	if errs == nil {
 		failAll(open, err)
@@ -91,22 +63,6 @@ func (s *topicSync) confirmSources(ctx context.Context, items []*item) (confirme
 		}
 	}
 	return confirmed
-}
-
-// checkSources returns the result of checkSource for each item.
-func (s *topicSync) checkSources(ctx context.Context, peer store.Peer, items []*item) []error {
-	errs := make([]error, len(items))
-	places := make(chan struct{}, s.opts.Concurrency)
-	var checks sync.WaitGroup
-	for i, it := range items {
-		places <- struct{}{}
-		checks.Go(func() {
-			defer func() { <-places }()
-			errs[i] = attemptOf(ctx).catchPanic(ctx, func() error { return s.checkSource(ctx, peer, &it.mirror) })
-		})
-	}
-	checks.Wait()
-	return errs
 }
 
 // checkSource compares a mirror topic with its source as [Job.CheckSource] does. It leaves it to that to fail the topic.

@@ -73,7 +73,7 @@ func (g *runGauges) observe(_ context.Context, o metric.Observer) error {
 		o.ObserveInt64(g.links, int64(status.LinkStates[state]), metric.WithAttributes(attribute.String("state", string(state))))
 	}
 
-	failures := map[string]int64{"link": 0, "probe": 0, "link-tasks": 0, "tick": 0, "work": 0}
+	failures := map[string]int64{"link": 0, "audit": 0, "probe": 0, "link-tasks": 0, "tick": 0, "work": 0}
 	for _, task := range link.TaskNames() {
 		failures[string(task)] = 0
 	}

@@ -129,8 +129,16 @@ func newWorld(t *testing.T, s setting) *world {
 		running.Wait()
 	})
 	w.await(func() bool { return w.unmirrored || int(w.west.fetches.Load()) >= w.size() })
-	time.Sleep(1500 * time.Millisecond) // the first probes
+	w.awaitFirstQuestions()
 	return w
+}
+
+// awaitFirstQuestions waits for the end of the first probes and of the audits.
+func (w *world) awaitFirstQuestions() {
+	for before := int64(-1); before != w.west.peerCalls.Load(); {
+		before = w.west.peerCalls.Load()
+		time.Sleep(1500 * time.Millisecond)
+	}
 }
 
 func (w *world) size() int { return w.links * w.topics }

@@ -1,0 +1,235 @@
+package host
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"maps"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/internal/hostcall"
+)
+
+// No request makes two topics mirror each other. But a cluster that gets the records of an export or a backup from
+// before a switch-over has its mirror topics again, while their sources now mirror them. Such a topic is writable
+// nowhere, and both fetches succeed.
+
+const (
+	// whatAudit is the [Failure].What of an audit, and of the topics that it finds.
+	whatAudit = "audit"
+	// auditWidth is how many questions an audit asks at a time. It leaves most of the other cluster to the duties.
+	auditWidth = 32
+	// auditRounds is how many questions follow each other on one connection.
+	auditRounds = 4
+	// auditPeriod is the pause before an audit asks again about the topics that it has found, or after an outage.
+	auditPeriod = 10 * time.Second
+)
+
+// errProbeFails means that the other cluster does not answer at all, or has another id. The store logs that, and
+// the state of the link will show it, so the audit only waits.
+var errProbeFails = errors.New("host: the audit waits for the other cluster")
+
+// audit is the action that asks the other cluster once about each mirror topic of a link, to find those that their
+// own sources mirror. It changes nothing, because only an operator knows which of the two has all records.
+type audit struct {
+	*host
+	link *store.Link
+
+	// next is the page of mirror topics that follows, unless all were listed.
+	next   string
+	listed bool
+	warned bool
+
+	mu     sync.Mutex
+	cycles map[string]Failure // by topic
+}
+
+// startAudit replaces the audit of a link. Only the topics of a reversible link change their roles and keep their ids.
+func (f *follower) startAudit(l *store.Link) {
+	id := subjectID{subjectAudit, l.Name}
+	if l.Mode != link.ModeBidirectional || l.Prefix != "" || l.Displayed() != link.LinkActive {
+		f.links.setAudit(l.Name, nil)
+		f.tasks.replace(id)
+		return
+	}
+
+	a := &audit{host: f.host, link: l, cycles: map[string]Failure{}}
+	afterProbe := max(time.Until(f.nextProbe), 0) % probePeriod(l)
+	f.links.setAudit(l.Name, a)
+	f.tasks.replace(id, &task{action: a, delay: afterProbe + minPeriod})
+}
+
+func (u *audit) describe() description {
+	return description{what: whatAudit, link: u.link.Name, limitsCalls: true, fallback: true}
+}
+
+func (u *audit) do(ctx context.Context, a *attempt) (pause, error) {
+	ctx = withAttempt(ctx, a)
+	step := u.checkNextPage
+	if u.listed {
+		step = u.checkCyclesAgain
+	}
+	switch err := step(ctx); {
+	case err == errProbeFails:
+		return pause(auditPeriod), nil
+	case err != nil:
+		return 0, err
+	}
+
+	found := u.failures()
+	if len(found) > 0 && !u.warned {
+		u.warned = true
+		a.log(ctx, slog.LevelWarn, "mirror topics and their sources mirror each other", slog.String("example", found[0].Topic), slog.Any("error", found[0].Err))
+	}
+
+	switch {
+	case !u.listed:
+		return 0, nil
+	case len(found) > 0:
+		return pause(auditPeriod), nil
+	}
+	return finished, nil
+}
+
+func (u *audit) width() int { return min(auditWidth, u.opts.Concurrency) }
+
+func (u *audit) checkNextPage(ctx context.Context) error {
+	page, err := limited(ctx, u.host, func(ctx context.Context) (store.MirrorPage, error) {
+		query := store.MirrorQuery{Link: u.link.Name, After: u.next, Limit: auditRounds * u.width()}
+		return u.cluster.ListMirrors(hostcall.With(ctx, hostcall.Read), query)
+	})
+	if err != nil {
+		return markOvertaken(err)
+	}
+
+	if err := u.check(ctx, page.Mirrors); err != nil {
+		return err
+	}
+	u.next, u.listed = page.Next, page.Next == ""
+	return nil
+}
+
+func (u *audit) checkCyclesAgain(ctx context.Context) error {
+	for found := range slices.Chunk(u.failures(), auditRounds*u.width()) {
+		mirrors := make([]store.Mirror, len(found))
+		err := worst(forEach(ctx, len(found), u.width(), func(i int) (err error) {
+			mirrors[i], err = u.readMirror(ctx, found[i].Topic)
+			return err
+		}))
+		if err == nil {
+			err = u.check(ctx, mirrors)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// readMirror returns a mirror topic of the link, or one without a status if there is none.
+func (u *audit) readMirror(ctx context.Context, topic string) (store.Mirror, error) {
+	ctx, cancel := context.WithTimeout(ctx, u.opts.storeTimeout())
+	defer cancel()
+
+	m, err := u.cluster.GetMirror(hostcall.With(ctx, hostcall.Read), u.link.Name, topic)
+	if errors.Is(err, store.ErrMirrorNotFound) {
+		return store.Mirror{Topic: topic}, nil
+	}
+	return m, markOvertaken(err)
+}
+
+// check notes for each of the mirror topics whether its source mirrors it.
+func (u *audit) check(ctx context.Context, mirrors []store.Mirror) error {
+	var open []store.Mirror
+	for _, m := range mirrors {
+		if m.LinkID == u.link.ID && staysMirror(m.State.Status) {
+			open = append(open, m)
+		} else {
+			u.note(m.Topic, nil)
+		}
+	}
+	if len(open) == 0 {
+		return nil
+	}
+
+	sources := make([]store.PeerTopic, len(open))
+	errs, err := u.askAboutEach(ctx, u.link, len(open), u.width(), func(ctx context.Context, peer store.Peer, i int) (err error) {
+		sources[i], err = peer.PeerTopic(ctx, u.link.ID, open[i].SourceTopic)
+		return err
+	})
+	if err != nil {
+		return errProbeFails
+	}
+	if err := worst(errs); err != nil {
+		return fmt.Errorf("%w: the other cluster does not tell which topics it mirrors: %s", store.ErrNotYet, err.Error())
+	}
+
+	return worst(forEach(ctx, len(open), u.width(), func(i int) error { return u.compare(ctx, &open[i], &sources[i]) }))
+}
+
+// compare notes whether source, which was read after m, mirrors m.
+func (u *audit) compare(ctx context.Context, m *store.Mirror, source *store.PeerTopic) error {
+	if source.LinkID != m.LinkID || source.Source != m.Topic || !staysMirror(source.Status) {
+		u.note(m.Topic, nil)
+		return nil
+	}
+
+	now, err := u.readMirror(ctx, m.Topic)
+	switch {
+	case err != nil:
+		return err
+	case now.Revision == m.Revision:
+		u.note(m.Topic, errorOfCycle(m, source))
+	case staysMirror(now.State.Status): // it may have been reversed twice between the reads, or only paused
+		return ErrOvertaken
+	default:
+		u.note(m.Topic, nil)
+	}
+	return nil
+}
+
+// staysMirror reports whether a topic with that stored status is a mirror topic, and no verb is changing that.
+func staysMirror(s link.MirrorStatus) bool {
+	return s == link.MirrorActive || s == link.MirrorPaused || s == link.MirrorFailed
+}
+
+func errorOfCycle(m *store.Mirror, source *store.PeerTopic) error {
+	const cycle = "the topic and its source mirror each other, so neither is writable"
+	switch own := m.State.HighSequence(); {
+	case own < source.HighSequence:
+		return errors.New(cycle + ": this cluster's store is older than a switch-over")
+	case own > source.HighSequence:
+		return errors.New(cycle + ": the other cluster's store is older than a switch-over")
+	}
+	return errors.New(cycle)
+}
+
+// note sets the failure of a topic, or removes it if err is nil.
+func (u *audit) note(topic string, err error) {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+
+	if err == nil {
+		delete(u.cycles, topic)
+		return
+	}
+
+	f, known := u.cycles[topic]
+	if !known {
+		f = Failure{What: whatAudit, Link: u.link.Name, Topic: topic, Since: time.Now()}
+	}
+	f.Attempts++
+	f.Err = err
+	u.cycles[topic] = f
+}
+
+func (u *audit) failures() []Failure {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	return slices.Collect(maps.Values(u.cycles))
+}

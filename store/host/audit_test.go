@@ -1,0 +1,213 @@
+package host_test
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"log/slog"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/clusterlink-go/clusterlink/internal/bubble"
+	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/host"
+	"github.com/clusterlink-go/clusterlink/store/memstore"
+)
+
+// askedPeer calls a function before each answer about a topic.
+type askedPeer struct {
+	store.Peer
+	before func(ctx context.Context, topic string) error
+}
+
+func (p askedPeer) PeerTopic(ctx context.Context, id link.ID, topic string) (store.PeerTopic, error) {
+	if err := p.before(ctx, topic); err != nil {
+		return store.PeerTopic{}, err
+	}
+	return p.Peer.PeerTopic(ctx, id, topic)
+}
+
+func (s *site) onQuestion(before func(ctx context.Context, topic string) error) {
+	s.dial.Store(new(func(store.Link) (store.Peer, error) { return askedPeer{overBytes(s.other.cluster), before}, nil }))
+}
+
+// auditedTopics returns the topics for which the status has a failure of the audit, and fails if it has another.
+func (s *site) auditedTopics() (topics []string) {
+	s.t.Helper()
+	for _, f := range s.monitor.Status().Failures {
+		if f.What != "audit" || f.Link != "dr" || f.Topic == "" {
+			s.t.Fatalf("%s has the failure %+v", s.id, f)
+		}
+		topics = append(topics, f.Topic)
+	}
+	slices.Sort(topics)
+	return topics
+}
+
+func TestAnOldExportShowsInTheStatus(t *testing.T) {
+	reverse := func(_, west *site, topics []string) { west.alter(link.ReverseAndStart, topics...) }
+	for _, c := range []struct {
+		name                   string
+		paused, importsIntoRun bool
+		switchOver             func(east, west *site, topics []string)
+	}{
+		{name: "reversed", switchOver: reverse},
+		{name: "imported while Run runs", importsIntoRun: true, switchOver: reverse},
+		{name: "paused on both sides", paused: true, switchOver: func(_, west *site, topics []string) {
+			west.alter(link.Resume, topics...)
+			west.alter(link.ReverseAndPause, topics...)
+		}},
+		{name: "restored", switchOver: func(east, west *site, topics []string) {
+			west.alter(link.Failover, topics...)
+			settle()
+			east.alter(link.TruncateAndRestore, topics...)
+		}},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			bubble.Test(t, func(t *testing.T) {
+				east, west := newSites(t)
+				topics := numberedTopics("t", 300)
+				slices.Sort(topics)
+				switched := []string{topics[0], topics[150], topics[299]} // on different pages
+				west.createMirrors("dr", topics...)
+				if c.paused {
+					west.alter(link.Pause, switched...)
+				}
+				var export bytes.Buffer
+				west.must(west.cluster.Export(t.Context(), &export, nil))
+
+				east.run(host.Options{})
+				stop := west.run(host.Options{})
+				c.switchOver(east, west, switched)
+				settle()
+				west.wantStatus(link.MirrorStopped, switched...)
+				west.must(stop())
+
+				var log bytes.Buffer
+				opts := host.Options{Logger: slog.New(slog.NewTextHandler(&log, nil))}
+				west.backend = &faultyBackend{Backend: memstore.New(nil)}
+				west.cluster = west.open("host-2")
+				if c.importsIntoRun {
+					stop = west.run(opts)
+					settle()
+				}
+				west.must(west.cluster.Import(t.Context(), &export))
+				if !c.importsIntoRun {
+					stop = west.run(opts)
+				}
+				settle()
+
+				if got := west.auditedTopics(); !slices.Equal(got, switched) {
+					t.Fatalf("the status has the topics %q, want %q", got, switched)
+				}
+				status := west.monitor.Status()
+				if err := status.Err(); !strings.Contains(err.Error(), "this cluster's store is older") || status.Liveness() != nil {
+					t.Errorf("the status has the error %v, and the liveness %v", err, status.Liveness())
+				}
+
+				for i, topic := range switched {
+					west.alter(link.Failover, topic)
+					time.Sleep(11 * time.Second)
+					if got := west.auditedTopics(); !slices.Equal(got, switched[i+1:]) {
+						t.Fatalf("after the failover of %s, the status has the topics %q", topic, got)
+					}
+				}
+				west.must(stop())
+				if n := strings.Count(log.String(), "level=WARN"); n != 1 {
+					t.Errorf("%d warnings:\n%s", n, &log)
+				}
+			})
+		})
+	}
+}
+
+func TestTheAuditAsksOnceAboutEachTopic(t *testing.T) {
+	for _, c := range []struct {
+		name    string
+		configs []string
+		want    int64
+	}{
+		{"reversible", nil, 1000},
+		{"with a prefix", []string{"cluster.link.prefix", "p-"}, 0},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			bubble.Test(t, func(t *testing.T) {
+				_, west := newSites(t, c.configs...)
+				west.createMirrors("dr", numberedTopics("t", 1000)...)
+				var asked, asking atomic.Int64
+				west.onQuestion(func(ctx context.Context, _ string) error {
+					if n := asking.Add(1); n > 32 {
+						t.Errorf("%d questions at a time", n)
+					}
+					defer asking.Add(-1)
+					asked.Add(1)
+					return wait(ctx, 70*time.Millisecond)
+				})
+				west.run(host.Options{})
+
+				for _, after := range []time.Duration{4 * time.Second, 10 * time.Minute} {
+					time.Sleep(after)
+					if asked.Load() != c.want {
+						t.Errorf("%d questions after %v, want %d", asked.Load(), after, c.want)
+					}
+				}
+				west.must(west.monitor.Status().Err())
+			})
+		})
+	}
+}
+
+func TestTheAuditTakesNoReversalForACycle(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		east, west := newSites(t)
+		west.createMirrors("dr", "t")
+		var asked atomic.Bool
+		west.onQuestion(func(ctx context.Context, _ string) error {
+			if asked.Swap(true) {
+				return nil
+			}
+			return wait(ctx, 5*time.Second)
+		})
+		var log bytes.Buffer
+		east.run(host.Options{})
+		stop := west.run(host.Options{Logger: slog.New(slog.NewTextHandler(&log, nil))})
+		settle()
+		if !asked.Load() {
+			t.Fatal("the audit has not asked")
+		}
+
+		west.alter(link.ReverseAndStart, "t")
+		time.Sleep(time.Second)
+		east.wantStatus(link.MirrorActive, "t") // before the answer
+		time.Sleep(5 * time.Second)
+		west.must(west.monitor.Status().Err())
+		west.must(stop())
+		if log.Len() > 0 {
+			t.Errorf("the log has %s", &log)
+		}
+	})
+}
+
+func TestAnAuditWithoutAnswersShowsInTheStatus(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		_, west := newSites(t)
+		west.createMirrors("dr", "t")
+		west.onQuestion(func(context.Context, string) error { return errors.New("no metadata") })
+		west.run(host.Options{})
+
+		time.Sleep(50 * time.Second)
+		west.must(west.monitor.Status().Err())
+		time.Sleep(20 * time.Second)
+		if f := west.monitor.Status().Failures; len(f) != 1 || f[0].What != "audit" || !strings.Contains(f[0].Err.Error(), "no metadata") {
+			t.Errorf("the failures are %+v", f)
+		}
+
+		west.dial.Store(nil)
+		time.Sleep(16 * time.Second)
+		west.must(west.monitor.Status().Err())
+	})
+}

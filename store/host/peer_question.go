@@ -1,0 +1,90 @@
+package host
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"sync"
+
+	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/internal/hostcall"
+)
+
+var errOtherCluster = Stalled(link.TaskMisconfigurationError, errors.New("another cluster answers at the address of the link"))
+
+// withPeer connects to the address of l, and calls ask.
+func (h *host) withPeer(ctx context.Context, l *store.Link, ask func(store.Peer) error) error {
+	question := &hostcall.Question{Link: l, Ask: func(dialed any) error { return ask(dialed.(store.Peer)) }}
+	_, err := h.cluster.Probe(hostcall.WithQuestion(ctx, question), l.Name)
+	return err
+}
+
+// askSourceCluster calls ask with the other cluster of l, if that has the id which l expects. To confirm a read, l
+// must be the version of the link that the read has used: its address may have been corrected since.
+func (h *host) askSourceCluster(ctx context.Context, l *store.Link, ask func(context.Context, store.Peer) error) error {
+	ctx, cancel := context.WithTimeout(ctx, h.opts.storeTimeout())
+	defer cancel()
+
+	return watchCall(ctx, func() error {
+		return h.withPeer(ctx, l, func(peer store.Peer) error {
+			id, err := peer.ClusterID(ctx)
+			switch {
+			case err != nil:
+				return transportError(err)
+			case l.RemoteClusterID != "" && id != l.RemoteClusterID:
+				return errOtherCluster
+			}
+			return ask(ctx, peer)
+		})
+	})
+}
+
+// askAboutEach is askSourceCluster for n questions, at most width at a time. Without Tasks, a Peer need not be safe
+// for concurrent use, so there are as many connections. It returns the error of each question, or why it has asked none.
+func (h *host) askAboutEach(ctx context.Context, l *store.Link, n, width int, ask func(context.Context, store.Peer, int) error) (errs []error, _ error) {
+	width = min(width, n)
+	err := h.askSourceCluster(ctx, l, func(ctx context.Context, first store.Peer) error {
+		errs = make([]error, n)
+		ofConnections := forEach(ctx, width, width, func(connection int) error {
+			askInTurn := func(peer store.Peer) error {
+				for i := connection; i < n; i += width {
+					errs[i] = attemptOf(ctx).catchPanic(ctx, func() error { return ask(ctx, peer, i) })
+				}
+				return nil
+			}
+			if connection == 0 {
+				return askInTurn(first)
+			}
+			return h.withPeer(ctx, l, askInTurn)
+		})
+
+		for i := range errs {
+			errs[i] = worse(errs[i], ofConnections[i%width])
+		}
+		return worst(errs)
+	})
+	if errs == nil {
+		return nil, err
+	}
+	return errs, nil
+}
+
+// forEach calls do with each number below n, at most width at a time, and returns the errors.
+func forEach(ctx context.Context, n, width int, do func(i int) error) []error {
+	errs := make([]error, n)
+	places := make(chan struct{}, width)
+	var calls sync.WaitGroup
+	for i := range n {
+		places <- struct{}{}
+		calls.Go(func() {
+			defer func() { <-places }()
+			errs[i] = attemptOf(ctx).catchPanic(ctx, func() error { return do(i) })
+		})
+	}
+	calls.Wait()
+	return errs
+}
+
+// worst returns the worst of one or more errors; see [worse].
+func worst(errs []error) error { return slices.MaxFunc(errs, compareErrors) }
