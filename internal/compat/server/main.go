@@ -37,6 +37,11 @@ type broker struct {
 // topic has a log for each partition. Its gate knows who writes to it, so an append needs no read of the store.
 type topic struct {
 	sync.Mutex
+	content
+}
+
+// content is what the deletion of a topic removes.
+type content struct {
 	gate    host.Gate
 	id      string // empty if it does not exist; shows Run whether a topic was deleted or replaced
 	logs    [][]string
@@ -100,7 +105,7 @@ func (b *broker) Topic(_ context.Context, name string) (store.TopicInfo, error) 
 // delete deletes a topic, and reports that after it has released the lock.
 func (b *broker) delete(ctx context.Context, name string) error {
 	t := b.lock(name)
-	t.gate, t.id, t.logs, t.configs, t.offsets = host.Gate{}, "", nil, nil, nil
+	t.content = content{}
 	t.Unlock()
 	return b.links.TopicDeleted(ctx, name)
 }

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/internal/bubble"
+	"github.com/clusterlink-go/clusterlink/internal/rapidseed"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/servertest"
@@ -19,8 +20,9 @@ import (
 )
 
 func TestMain(m *testing.M) {
+	rapidseed.Fix()
 	if os.Getenv("RAPID_CHECKS") == "" {
-		if err := errors.Join(flag.Set("rapid.seed", "1"), flag.Set("rapid.checks", "1")); err != nil {
+		if err := flag.Set("rapid.checks", "1"); err != nil {
 			panic(err)
 		}
 	}

@@ -2,9 +2,7 @@ package main
 
 import (
 	"bytes"
-	"flag"
 	"fmt"
-	"os"
 	"strings"
 	"testing"
 
@@ -12,18 +10,6 @@ import (
 	"github.com/clusterlink-go/clusterlink/internal/lint"
 	"github.com/clusterlink-go/clusterlink/link"
 )
-
-// TestMain lets the properties of this package try the same values each time: there is no end
-// of ways to damage a file, and a rare one is for the long job to find, which tries others
-// each time, and not for somebody's commit.
-func TestMain(m *testing.M) {
-	if os.Getenv("RAPID_CHECKS") == "" {
-		if err := flag.Set("rapid.seed", "1"); err != nil {
-			panic(err)
-		}
-	}
-	os.Exit(m.Run())
-}
 
 // call runs the command with nothing on standard input.
 func call(args ...string) (code int, stdout, stderr string) { return callWith("", args...) }
