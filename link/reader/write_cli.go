@@ -100,7 +100,7 @@ func (w *scriptWriter) definition(_ int, report *lossReport) []byte {
 	}
 	if cluster := w.cluster(i); cluster != "" {
 		b.WriteString(" \\\n  --cluster " + cluster)
-		report.explained[localCluster] = i.LocalCluster == "" // it is no part of the request
+		report.explained[localCluster] = i.LocalCluster == "" // the request does not contain it
 	}
 
 	for k := range r.Configs {

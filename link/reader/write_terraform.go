@@ -284,7 +284,7 @@ func (l *linkWriter) localCluster(side string) {
 		l.attribute("id", l.value(l.LocalCluster, false))
 	} else {
 		l.attribute("id", l.ask(side+"_cluster_id", "ID of the "+side+" cluster, on which the link is created", false))
-		l.report.explained[localCluster] = true // it is no part of the request
+		l.report.explained[localCluster] = true // the request does not contain it
 	}
 
 	if endpoint := l.inputField(side, "rest_endpoint"); endpoint != "" {

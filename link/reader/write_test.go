@@ -167,7 +167,7 @@ func TestWriteReadIsTheIdentity(t *testing.T) {
 						t.Fatalf("%v in\n%s", found, data)
 					}
 				}
-				if f == Terraform && i.LocalCluster == "" { // a variable, which is no part of the request
+				if f == Terraform && i.LocalCluster == "" { // a variable, which the request does not contain
 					i.LocalCluster = items[0].LocalCluster
 				}
 				same := slices.Equal(says(i), says(&items[0]))

@@ -80,7 +80,8 @@ func (p *planner) checkLater(m *mirror) {
 	}
 }
 
-// checkSelectionLater makes a script check all selected topics of a topic's link, also those that the listing lacks.
+// checkSelectionLater extends the script's last check to all selected topics of the link of m, because the link may
+// have topics that the listing lacks.
 func (p *planner) checkSelectionLater(m *mirror) {
 	if m.link == "" || isPending(link.MirrorStatus(m.goal)) {
 		return

@@ -54,7 +54,8 @@ type Step struct {
 	// source and replicationFactor belong to a new mirror topic; 0 is the tool's default.
 	source            string
 	replicationFactor int
-	// atGoal are the topics that a check of the goal must find, and patterns select those that it looks at too.
+	// These are for checkGoal. The topics in atGoal must exist and have reached the goal. Any other topic that one
+	// of the patterns matches must have reached it too.
 	atGoal, patterns []string
 }
 
@@ -74,7 +75,7 @@ const (
 	countLoss
 	deleteTopic
 	awaitTopic
-	// checkGoal ends a script. It is no step of a plan.
+	// checkGoal is the last check of a script. A plan does not list it.
 	checkGoal
 )
 

@@ -319,7 +319,7 @@ func (d *drill) disturb(seed uint64) {
 }
 
 // decision matches the messages of a script that leave the next step to a person.
-var decision = regexp.MustCompile(`make a new plan|left out: |rejected: |linkctl doctor|nobody waits any longer|Error: (?:400|REST request failed)`)
+var decision = regexp.MustCompile(`make a new plan|left out: |rejected: |linkctl doctor|the drill has stopped waiting|Error: (?:400|REST request failed)`)
 
 func (d *drill) run() {
 	outside := d.outside()

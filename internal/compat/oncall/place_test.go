@@ -61,7 +61,7 @@ func runReal(program string, args []string, out io.Writer) error {
 const sleep = `#!/bin/sh
 read -r waited 2> /dev/null < "$` + callsVariable + `.minutes"
 if [ -n "$` + patienceVariable + `" ] && [ "${#waited}" -ge "$` + patienceVariable + `" ]; then
-  echo "Error: nobody waits any longer" >&2
+  echo "Error: the drill has stopped waiting" >&2
   exit 1
 fi
 echo "$waited." > "$` + callsVariable + `.minutes" && printf . >> "$` + callsVariable + `.due"

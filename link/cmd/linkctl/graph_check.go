@@ -74,8 +74,8 @@ func hasUnreadModes(d *validate.Definition) bool {
 	return d.Unknown == "*" && (d.Request.Lookup("link.mode") == nil || d.Request.Lookup("connection.mode") == nil)
 }
 
-// assumeModes gives the definitions with unread modes those that fit their cluster ids, and the SOURCE halves of their
-// names. Otherwise the graph would lack a link that copies from that cluster in any mode, or have it twice.
+// assumeModes sets the modes that could not be read from a definition. It infers them from the cluster ids, and from
+// whether a SOURCE half has the same name. Otherwise the graph would lack the link, or have it twice.
 func assumeModes(defs []validate.Definition) {
 	hasSourceHalf := map[string]bool{}
 	for i := range defs {
