@@ -15,6 +15,11 @@ var platforms = []struct{ os, arch string }{
 	{"darwin", "arm64"}, {"windows", "amd64"}, {"js", "wasm"},
 }
 
+// compileFlags are the same for all builds and in .ci/run, so that each package is compiled once. With -trimpath,
+// that includes copies of the checkout. The data for debuggers would need a sixth of the compiler's time; stack
+// traces don't use it.
+const compileFlags = "-trimpath -gcflags=all=-dwarf=false"
+
 // toolsDir has the module that pins staticcheck and gofumpt.
 const toolsDir = "internal/tools"
 

@@ -49,7 +49,7 @@ func (g *gate) withOrigin(ctx context.Context, use func(*origin) error) error {
 	o := &origin{dir: dir}
 	o.env = []string{
 		// Use a separate module cache, so that no version of the test stays in the user's.
-		"GOMODCACHE=" + filepath.Join(dir, "cache"), "GOFLAGS=-modcacherw -trimpath", "GOBIN=" + filepath.Join(dir, "bin"),
+		"GOMODCACHE=" + filepath.Join(dir, "cache"), "GOFLAGS=-modcacherw " + compileFlags, "GOBIN=" + filepath.Join(dir, "bin"),
 		"GOPROXY=" + fileURL(filepath.Join(goEnv[0], "cache", "download")) + "," + goEnv[1],
 		"GONOPROXY=" + tree.Module, "GONOSUMDB=*", "GOSUMDB=off",
 		"GIT_CONFIG_COUNT=1", "GIT_CONFIG_KEY_0=url." + fileURL(o.repo()) + ".insteadOf", "GIT_CONFIG_VALUE_0=https://" + tree.Module,

@@ -168,9 +168,11 @@ func newGate(ctx context.Context, opts options, out io.Writer) (*gate, error) {
 	if err != nil {
 		return nil, err
 	}
-	// No command may change go.mod, or use a workspace above the checkout. With -trimpath, copies
-	// of the checkout and the release's binaries share its compiled packages.
-	g.env = append(g.env, "GOFLAGS="+strings.TrimSpace(flags[0]+" -mod=readonly -trimpath"), "GOWORK=off")
+	if opts.releaseAs == "" { // a release is built as users build it
+		flags[0] += " " + compileFlags
+	}
+	// No command may change go.mod, or use a workspace above the checkout.
+	g.env = append(g.env, "GOFLAGS="+strings.TrimSpace(flags[0]+" -mod=readonly"), "GOWORK=off")
 	g.modules, err = nestedModules(root)
 	return g, err
 }

@@ -39,7 +39,7 @@ func repository(t *testing.T) (*gate, *bytes.Buffer) {
 	}
 	var out bytes.Buffer
 	return &gate{
-		root: root, out: &out, tests: &testResults{}, env: append(os.Environ(), "GOWORK=off", "GOFLAGS=-mod=readonly"),
+		root: root, out: &out, tests: &testResults{}, env: append(os.Environ(), "GOWORK=off", "GOFLAGS="+os.Getenv("GOFLAGS")+" -mod=readonly"),
 		modules: []string{"store/a", "internal/c", "store/b"},
 	}, &out
 }
