@@ -44,6 +44,8 @@ type rounds struct {
 	failingSince time.Time
 	shown        string // the message that this process has stored
 	gains        int    // of topics, when it last stored or cleared an error
+	// unsure is set from a failure to store an error, which may be stored all the same, until one is replaced.
+	unsure bool
 }
 
 func (r *rounds) task() *task { return &task{action: r, delay: minPeriod} }
@@ -62,7 +64,7 @@ func (r *rounds) do(ctx context.Context, a *attempt) (pause, error) {
 	if n > 0 {
 		return r.round(ctx, gains)
 	}
-	if r.shown != "" || gains != r.gains {
+	if r.shown != "" || r.unsure || gains != r.gains {
 		if err := r.clear(ctx, gains); err != nil {
 			return 0, err
 		}
@@ -168,9 +170,10 @@ func (r *rounds) explain(ctx context.Context, _ *attempt, err error, _ int) erro
 
 // owns reports whether this process may replace or remove a stored error. If processes share a task, each owns the
 // error that it has stored, or they would overwrite each other in every period. One that has gained topics owns any
-// error, because that may be of their last host. If it is not, its process stores it again in the next round.
+// error, because that may be of their last host, and so does one that is unsure of what it has stored. If the error
+// is of another process, that stores it again in the next round.
 func (r *rounds) owns(stored fsm.TaskStatus, gains int) bool {
-	return r.topics == nil || gains != r.gains || stored.Message == r.shown
+	return r.topics == nil || r.unsure || gains != r.gains || stored.Message == r.shown
 }
 
 func (r *rounds) show(ctx context.Context, code link.TaskErrorCode, message string, gains int) error {
@@ -185,18 +188,21 @@ func (r *rounds) show(ctx context.Context, code link.TaskErrorCode, message stri
 	if err == nil {
 		r.shown, r.gains = message, gains
 	}
+	r.unsure = err != nil
 	return err
 }
 
 func (r *rounds) clear(ctx context.Context, gains int) error {
+	removes := false
 	err := r.changeTask(ctx, r.link, r.name, func(stored fsm.TaskStatus) (link.TaskErrorCode, string) {
 		if r.owns(stored, gains) {
+			removes = stored.Error != ""
 			return "", ""
 		}
 		return stored.Error, stored.Message
 	})
 	if err == nil {
-		r.shown, r.gains = "", gains
+		r.shown, r.gains, r.unsure = "", gains, r.unsure && !removes
 	}
 	return err
 }
