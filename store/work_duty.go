@@ -317,6 +317,8 @@ func (c *Cluster) send(ctx context.Context, l *linkRecord, r PeerRequest) (fsm.M
 		return stalled(link.TaskInvalidRequest), nil
 	case reply.Status == "":
 		return fsm.MirrorEvent{}, fmt.Errorf("%w: topic %q: %w", ErrNotYet, escapeInvisible(r.Topic), hostcall.ErrFencing)
+	case isLive(reply.Status) && reply.Status != link.MirrorPendingMirror: // the reverse has ended, or this store is old
+		return stalled(link.TaskInvalidRequest), nil
 	case reply.Status != link.MirrorPendingMirror:
 		return fsm.MirrorEvent{}, nil
 	}

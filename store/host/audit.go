@@ -1,6 +1,7 @@
 package host
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -26,7 +27,7 @@ const (
 	auditWidth = 32
 	// auditRounds is how many questions follow each other on one connection.
 	auditRounds = 4
-	// auditPeriod is the pause before an audit asks again about the topics that it has found, or after an outage.
+	// auditPeriod is the pause before an audit asks again about a topic, or after an outage.
 	auditPeriod = 10 * time.Second
 )
 
@@ -45,8 +46,10 @@ type audit struct {
 	listed bool
 	warned bool
 
-	mu     sync.Mutex
-	cycles map[string]Failure // by topic
+	mu sync.Mutex
+	// watched has the topics about which it must ask again: those in a cycle, and without an Err those for which
+	// it can't tell yet.
+	watched map[string]Failure
 }
 
 // startAudit replaces the audit of a link. Only the topics of a reversible link change their roles and keep their ids.
@@ -58,7 +61,7 @@ func (f *follower) startAudit(l *store.Link) {
 		return
 	}
 
-	a := &audit{host: f.host, link: l, cycles: map[string]Failure{}}
+	a := &audit{host: f.host, link: l, watched: map[string]Failure{}}
 	afterProbe := max(time.Until(f.nextProbe), 0) % probePeriod(l)
 	f.links.setAudit(l.Name, a)
 	f.tasks.replace(id, &task{action: a, delay: afterProbe + minPeriod})
@@ -72,25 +75,21 @@ func (u *audit) do(ctx context.Context, a *attempt) (pause, error) {
 	ctx = withAttempt(ctx, a)
 	step := u.checkNextPage
 	if u.listed {
-		step = u.checkCyclesAgain
+		step = u.checkWatched
 	}
-	switch err := step(ctx); {
-	case err == errProbeFails:
-		return pause(auditPeriod), nil
-	case err != nil:
-		return 0, err
-	}
+	err := step(ctx)
 
-	found := u.failures()
-	if len(found) > 0 && !u.warned {
+	if found := u.failures(); len(found) > 0 && !u.warned {
 		u.warned = true
 		a.log(ctx, slog.LevelWarn, "mirror topics and their sources mirror each other", slog.String("example", found[0].Topic), slog.Any("error", found[0].Err))
 	}
 
 	switch {
-	case !u.listed:
-		return 0, nil
-	case len(found) > 0:
+	case err == errProbeFails:
+		return pause(auditPeriod), nil
+	case err != nil, !u.listed:
+		return 0, err
+	case len(u.watchedTopics()) > 0:
 		return pause(auditPeriod), nil
 	}
 	return finished, nil
@@ -107,18 +106,18 @@ func (u *audit) checkNextPage(ctx context.Context) error {
 		return markOvertaken(err)
 	}
 
-	if err := u.check(ctx, page.Mirrors); err != nil {
-		return err
+	err = u.check(ctx, page.Mirrors)
+	if err != errProbeFails { // a topic that has failed is watched, and must not hide the later ones
+		u.next, u.listed = page.Next, page.Next == ""
 	}
-	u.next, u.listed = page.Next, page.Next == ""
-	return nil
+	return err
 }
 
-func (u *audit) checkCyclesAgain(ctx context.Context) error {
-	for found := range slices.Chunk(u.failures(), auditRounds*u.width()) {
-		mirrors := make([]store.Mirror, len(found))
-		err := worst(forEach(ctx, len(found), u.width(), func(i int) (err error) {
-			mirrors[i], err = u.readMirror(ctx, found[i].Topic)
+func (u *audit) checkWatched(ctx context.Context) error {
+	for topics := range slices.Chunk(u.watchedTopics(), auditRounds*u.width()) {
+		mirrors := make([]store.Mirror, len(topics))
+		err := worst(forEach(ctx, len(topics), u.width(), func(i int) (err error) {
+			mirrors[i], err = u.readMirror(ctx, topics[i])
 			return err
 		}))
 		if err == nil {
@@ -143,14 +142,18 @@ func (u *audit) readMirror(ctx context.Context, topic string) (store.Mirror, err
 	return m, markOvertaken(err)
 }
 
-// check notes for each of the mirror topics whether its source mirrors it.
+// check finds out for each of the mirror topics whether its source mirrors it, or else watches it.
 func (u *audit) check(ctx context.Context, mirrors []store.Mirror) error {
 	var open []store.Mirror
 	for _, m := range mirrors {
-		if m.LinkID == u.link.ID && staysMirror(m.State.Status) {
+		switch status := m.State.Status; {
+		case m.LinkID == u.link.ID && isMirror(status):
+			u.watch(m.Topic, nil)
 			open = append(open, m)
-		} else {
-			u.note(m.Topic, nil)
+		case m.LinkID == u.link.ID && becomesMirror(status):
+			u.watch(m.Topic, nil)
+		default:
+			u.forget(m.Topic)
 		}
 	}
 	if len(open) == 0 {
@@ -165,37 +168,40 @@ func (u *audit) check(ctx context.Context, mirrors []store.Mirror) error {
 	if err != nil {
 		return errProbeFails
 	}
-	if err := worst(errs); err != nil {
-		return fmt.Errorf("%w: the other cluster does not tell which topics it mirrors: %s", store.ErrNotYet, err.Error())
-	}
 
-	return worst(forEach(ctx, len(open), u.width(), func(i int) error { return u.compare(ctx, &open[i], &sources[i]) }))
+	return worst(forEach(ctx, len(open), u.width(), func(i int) error {
+		if errs[i] != nil {
+			return fmt.Errorf("%w: the other cluster does not answer about topic %q: %s", store.ErrNotYet, open[i].Topic, errs[i].Error())
+		}
+		return u.compare(ctx, &open[i], &sources[i])
+	}))
 }
 
 // compare notes whether source, which was read after m, mirrors m.
 func (u *audit) compare(ctx context.Context, m *store.Mirror, source *store.PeerTopic) error {
-	if source.LinkID != m.LinkID || source.Source != m.Topic || !staysMirror(source.Status) {
-		u.note(m.Topic, nil)
+	switch {
+	case source.LinkID != m.LinkID, source.Source != m.Topic, !isMirror(source.Status) && !becomesMirror(source.Status):
+		u.forget(m.Topic)
+		return nil
+	case becomesMirror(source.Status):
 		return nil
 	}
 
 	now, err := u.readMirror(ctx, m.Topic)
-	switch {
-	case err != nil:
-		return err
-	case now.Revision == m.Revision:
-		u.note(m.Topic, errorOfCycle(m, source))
-	case staysMirror(now.State.Status): // it may have been reversed twice between the reads, or only paused
-		return ErrOvertaken
-	default:
-		u.note(m.Topic, nil)
+	if err == nil && now.Revision == m.Revision { // otherwise it may have been reversed between the two reads
+		u.watch(m.Topic, errorOfCycle(m, source))
 	}
-	return nil
+	return err
 }
 
-// staysMirror reports whether a topic with that stored status is a mirror topic, and no verb is changing that.
-func staysMirror(s link.MirrorStatus) bool {
-	return s == link.MirrorActive || s == link.MirrorPaused || s == link.MirrorFailed
+// isMirror reports whether a topic with that stored status is a mirror topic, and has not begun to stop.
+func isMirror(s link.MirrorStatus) bool {
+	return s == link.MirrorActive || s == link.MirrorPaused || s == link.MirrorFailed || s == link.MirrorPendingSynchronize
+}
+
+// becomesMirror reports whether a topic with that stored status was a source, and is being reversed or restored.
+func becomesMirror(s link.MirrorStatus) bool {
+	return s == link.MirrorPendingMirror || s == link.MirrorPendingSetupForRestore || s == link.MirrorPendingRestore
 }
 
 func errorOfCycle(m *store.Mirror, source *store.PeerTopic) error {
@@ -209,27 +215,39 @@ func errorOfCycle(m *store.Mirror, source *store.PeerTopic) error {
 	return errors.New(cycle)
 }
 
-// note sets the failure of a topic, or removes it if err is nil.
-func (u *audit) note(topic string, err error) {
+// watch adds a topic to the watched ones. cycle is nil unless the topic was just found in one.
+func (u *audit) watch(topic string, cycle error) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 
-	if err == nil {
-		delete(u.cycles, topic)
-		return
+	f := u.watched[topic]
+	if cycle != nil {
+		f = Failure{What: whatAudit, Link: u.link.Name, Topic: topic, Since: cmp.Or(f.Since, time.Now()), Attempts: f.Attempts + 1, Err: cycle}
 	}
-
-	f, known := u.cycles[topic]
-	if !known {
-		f = Failure{What: whatAudit, Link: u.link.Name, Topic: topic, Since: time.Now()}
-	}
-	f.Attempts++
-	f.Err = err
-	u.cycles[topic] = f
+	u.watched[topic] = f
 }
 
-func (u *audit) failures() []Failure {
+func (u *audit) forget(topic string) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
-	return slices.Collect(maps.Values(u.cycles))
+	delete(u.watched, topic)
+}
+
+// watchedTopics returns them in another order each time, so that none always follows one that fails.
+func (u *audit) watchedTopics() []string {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	return slices.Collect(maps.Keys(u.watched))
+}
+
+func (u *audit) failures() (found []Failure) {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+
+	for _, f := range u.watched {
+		if f.Err != nil {
+			found = append(found, f)
+		}
+	}
+	return found
 }

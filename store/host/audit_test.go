@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/internal/bubble"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
@@ -33,6 +34,22 @@ func (p askedPeer) PeerTopic(ctx context.Context, id link.ID, topic string) (sto
 
 func (s *site) onQuestion(before func(ctx context.Context, topic string) error) {
 	s.dial.Store(new(func(store.Link) (store.Peer, error) { return askedPeer{overBytes(s.other.cluster), before}, nil }))
+}
+
+// loseStore gives the site an empty store.
+func (s *site) loseStore() {
+	s.backend = &faultyBackend{Backend: memstore.New(nil)}
+	s.cluster = s.open("host-2")
+}
+
+// export returns a function that replaces the store by one with the present data.
+func (s *site) export() (goBack func()) {
+	var export bytes.Buffer
+	s.must(s.cluster.Export(s.t.Context(), &export, nil))
+	return func() {
+		s.loseStore()
+		s.must(s.cluster.Import(s.t.Context(), &export))
+	}
 }
 
 // auditedTopics returns the topics for which the status has a failure of the audit, and fails if it has another.
@@ -89,8 +106,7 @@ func TestAnOldExportShowsInTheStatus(t *testing.T) {
 
 				var log bytes.Buffer
 				opts := host.Options{Logger: slog.New(slog.NewTextHandler(&log, nil))}
-				west.backend = &faultyBackend{Backend: memstore.New(nil)}
-				west.cluster = west.open("host-2")
+				west.loseStore()
 				if c.importsIntoRun {
 					stop = west.run(opts)
 					settle()
@@ -209,5 +225,101 @@ func TestAnAuditWithoutAnswersShowsInTheStatus(t *testing.T) {
 		west.dial.Store(nil)
 		time.Sleep(16 * time.Second)
 		west.must(west.monitor.Status().Err())
+	})
+}
+
+func TestATopicWithoutAnswerHidesNoOther(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		east, west := newSites(t)
+		topics := numberedTopics("t", 200)
+		west.createMirrors("dr", topics...)
+		goBack := west.export()
+		east.run(host.Options{})
+		stop := west.run(host.Options{})
+		west.alter(link.ReverseAndStart, topics...)
+		settle()
+		west.must(stop())
+
+		goBack()
+		west.onQuestion(func(_ context.Context, topic string) error {
+			if topic == "t0" {
+				return errors.New("no metadata")
+			}
+			return nil
+		})
+		west.run(host.Options{})
+		time.Sleep(5 * time.Second)
+		if n := len(west.auditedTopics()); n != 199 {
+			t.Errorf("the status has %d topics", n)
+		}
+	})
+}
+
+func TestTheAuditWaitsForTheEndOfARestore(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		east, west := newSites(t)
+		west.createMirrors("dr", "t")
+		goBack := west.export()
+		east.on(fsm.Truncate, func(ctx context.Context, _ *host.Job) error { return wait(ctx, 30*time.Second) })
+		east.run(host.Options{})
+		stop := west.run(host.Options{})
+		west.alter(link.Failover, "t")
+		settle()
+		east.alter(link.TruncateAndRestore, "t")
+		settle()
+		west.must(stop())
+
+		goBack()
+		west.run(host.Options{})
+		settle()
+		east.wantStatus(link.MirrorPendingRestore, "t")
+		time.Sleep(40 * time.Second)
+		if got := west.auditedTopics(); !slices.Equal(got, []string{"t"}) {
+			t.Errorf("the status has the topics %q", got)
+		}
+	})
+}
+
+func TestAnExportFromWithinAReversalShowsItsReason(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		east, west := newSites(t)
+		west.createMirrors("dr", "t")
+		west.alter(link.ReverseAndStart, "t")
+		goBack := west.export()
+		east.run(host.Options{})
+		stop := west.run(host.Options{})
+		settle()
+		east.wantStatus(link.MirrorActive, "t")
+		west.must(stop())
+
+		goBack()
+		west.run(host.Options{})
+		settle()
+		if m := west.mirror("t"); m.Status != link.MirrorPendingSynchronize || m.State.Transition != link.TaskInvalidRequest {
+			t.Errorf("the topic is %+v", m.State)
+		}
+		if got := west.auditedTopics(); !slices.Equal(got, []string{"t"}) {
+			t.Errorf("the status has the topics %q", got)
+		}
+	})
+}
+
+func TestAFormerSourceWithAnOldStoreIsRestored(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		east, west := newSites(t)
+		west.createMirrors("dr", "t")
+		goBack := east.export()
+		stop := east.run(host.Options{})
+		west.run(host.Options{})
+		west.alter(link.ReverseAndStart, "t")
+		settle()
+		east.must(stop())
+
+		goBack()
+		east.run(host.Options{})
+		east.alter(link.TruncateAndRestore, "t")
+		settle()
+		east.wantStatus(link.MirrorActive, "t")
+		west.wantStatus(link.MirrorStopped, "t")
 	})
 }
