@@ -74,8 +74,10 @@ func TestNamesOfSchemas(t *testing.T) {
 	pool := newPool(t, server(t))
 	for _, name := range []string{"Upper", "upper", `a"; drop schema public; --`, "it's @schema", "back\\slash\nü", strings.Repeat("x", 63)} {
 		t.Run(name, func(t *testing.T) {
+			// Afterwards, the queries of the open store could deadlock with this.
+			execute(t, pool, "drop schema if exists "+pgx.Identifier{name}.Sanitize()+" cascade")
 			exercise(t, open(t, pool, name, nil))
-			execute(t, pool, "drop schema "+pgx.Identifier{name}.Sanitize()+" cascade")
+			execute(t, pool, "select from "+pgx.Identifier{name, "clusterlink_head"}.Sanitize())
 		})
 	}
 }
