@@ -8,6 +8,7 @@ import (
 	"path"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"time"
 
@@ -36,6 +37,7 @@ func (g *gate) fuzz(ctx context.Context) result {
 	if err != nil {
 		return fail("", err.Error())
 	}
+	slices.SortStableFunc(targets, func(a, b target) int { return strings.Compare(a.dir(), b.dir()) })
 	each := max(g.fuzzTime/time.Duration(max(len(targets), 1)), time.Second).Truncate(time.Second)
 	dir, err := os.MkdirTemp("", "clusterlink-fuzz-")
 	if err != nil {

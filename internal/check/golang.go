@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"path/filepath"
+	"slices"
 	"strings"
 )
 
@@ -19,6 +20,9 @@ var platforms = []struct{ os, arch string }{
 // that includes copies of the checkout. The data for debuggers would need a sixth of the compiler's time; stack
 // traces don't use it.
 const compileFlags = "-trimpath -gcflags=all=-dwarf=false"
+
+// fewerCollections saves the tools and the tests a fifth of their time. .ci/run sets the same.
+var fewerCollections = []string{"GOGC=400", "GOMEMLIMIT=3GiB"}
 
 // toolsDir has the module that pins staticcheck and gofumpt.
 const toolsDir = "internal/tools"
@@ -61,11 +65,13 @@ func (g *gate) format(ctx context.Context) result {
 
 // cross builds the core for other platforms.
 func (g *gate) cross(ctx context.Context) result {
+	build := []string{"go", "build", "-gcflags=all=-N -l -dwarf=false"} // nothing runs, so nothing is optimized
+
 	var commands []command
 	var names []string
 	for _, p := range platforms {
 		names = append(names, p.os+"/"+p.arch)
-		commands = append(commands, command{env: []string{"CGO_ENABLED=0", "GOOS=" + p.os, "GOARCH=" + p.arch}, args: append([]string{"go", "build"}, core...)})
+		commands = append(commands, command{env: []string{"CGO_ENABLED=0", "GOOS=" + p.os, "GOARCH=" + p.arch}, args: append(slices.Clone(build), core...)})
 	}
 	return g.all(ctx, strings.Join(names, " "), commands...)
 }

@@ -173,6 +173,9 @@ func newGate(ctx context.Context, opts options, out io.Writer) (*gate, error) {
 	}
 	// No command may change go.mod, or use a workspace above the checkout.
 	g.env = append(g.env, "GOFLAGS="+strings.TrimSpace(flags[0]+" -mod=readonly"), "GOWORK=off")
+	if os.Getenv("GOGC") == "" {
+		g.env = append(g.env, fewerCollections...)
+	}
 	g.modules, err = nestedModules(root)
 	return g, err
 }
@@ -190,7 +193,8 @@ func (g *gate) steps() []step {
 
 	var nested []step
 	for _, m := range g.modules {
-		nested = append(nested, g.moduleSteps(m)...)
+		list = append(list, g.moduleChecks(m)...)
+		nested = append(nested, g.moduleTests(m)...)
 	}
 
 	builds := []step{

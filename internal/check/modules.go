@@ -30,20 +30,23 @@ func nestedModules(root string) (list []string, err error) {
 	return list, err
 }
 
-// moduleSteps returns the checks of a nested module. They are those of the root module.
-func (g *gate) moduleSteps(dir string) []step {
+// asInRoot describes the steps of a nested module.
+const asInRoot = "the same in this nested module"
+
+// moduleChecks returns the steps that read the code of a nested module.
+func (g *gate) moduleChecks(dir string) []step {
+	return []step{{"vet/" + dir, asInRoot, g.vet(dir)}, {"staticcheck/" + dir, asInRoot, g.staticcheck(dir)}}
+}
+
+// moduleTests returns the steps that run its tests.
+func (g *gate) moduleTests(dir string) []step {
 	test := func(ctx context.Context) result {
 		return resultOf(g.goTest(ctx, command{dir: dir, args: []string{"-vet=off", "-timeout=" + moduleTimeout.String(), "./..."}}))
 	}
 
-	const what = "the same in this nested module"
-	list := []step{
-		{"vet/" + dir, what, g.vet(dir)},
-		{"staticcheck/" + dir, what, g.staticcheck(dir)},
-		{"test/" + dir, what, test},
-	}
+	list := []step{{"test/" + dir, asInRoot, test}}
 	if dir != benchModule {
-		list = append(list, step{"race/" + dir, what, g.race(dir)})
+		list = append(list, step{"race/" + dir, asInRoot, g.race(dir)})
 	}
 	return list
 }
