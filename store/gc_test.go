@@ -1,0 +1,5 @@
+package store_test
+
+import "github.com/clusterlink-go/clusterlink/internal/testgc"
+
+func init() { testgc.Relax() }
