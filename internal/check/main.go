@@ -173,7 +173,7 @@ func newGate(ctx context.Context, opts options, out io.Writer) (*gate, error) {
 	}
 	// No command may change go.mod, or use a workspace above the checkout.
 	g.env = append(g.env, "GOFLAGS="+strings.TrimSpace(flags[0]+" -mod=readonly"), "GOWORK=off")
-	if os.Getenv("GOGC") == "" {
+	if opts.deep == "" && os.Getenv("GOGC") == "" { // long jobs measure, and run old tests that do
 		g.env = append(g.env, fewerCollections...)
 	}
 	g.modules, err = nestedModules(root)

@@ -3,6 +3,7 @@ package cost
 
 import (
 	"runtime"
+	"runtime/debug"
 	"runtime/metrics"
 	"time"
 )
@@ -12,6 +13,8 @@ import (
 // measured every millisecond, and includes garbage and the memory of the rest of the program.
 // Nothing else may run at the same time.
 func Memory(do func()) (made, atOnce uint64) {
+	defer debug.SetGCPercent(debug.SetGCPercent(100)) // the default, which tests may have changed
+
 	use := []metrics.Sample{{Name: "/memory/classes/heap/objects:bytes"}}
 	var before, after runtime.MemStats
 	runtime.GC()
