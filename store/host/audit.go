@@ -35,7 +35,7 @@ const (
 // the state of the link will show it, so the audit only waits.
 var errProbeFails = errors.New("host: the audit waits for the other cluster")
 
-// audit is the action that asks the other cluster once about each mirror topic of a link, to find those that their
+// audit is the action that asks the other cluster about each mirror topic of a link, to find those that their
 // own sources mirror. It changes nothing, because only an operator knows which of the two has all records.
 type audit struct {
 	*host
@@ -44,7 +44,8 @@ type audit struct {
 	// next is the page of mirror topics that follows, unless all were listed.
 	next   string
 	listed bool
-	warned bool
+
+	warning sync.Once
 
 	mu sync.Mutex
 	// watched has the topics about which it must ask again: those in a cycle, and without an Err those for which
@@ -77,14 +78,8 @@ func (u *audit) do(ctx context.Context, a *attempt) (pause, error) {
 	if u.listed {
 		step = u.checkWatched
 	}
-	err := step(ctx)
 
-	if found := u.failures(); len(found) > 0 && !u.warned {
-		u.warned = true
-		a.log(ctx, slog.LevelWarn, "mirror topics and their sources mirror each other", slog.String("example", found[0].Topic), slog.Any("error", found[0].Err))
-	}
-
-	switch {
+	switch err := step(ctx); {
 	case err == errProbeFails:
 		return pause(auditPeriod), nil
 	case err != nil, !u.listed:
@@ -188,10 +183,16 @@ func (u *audit) compare(ctx context.Context, m *store.Mirror, source *store.Peer
 	}
 
 	now, err := u.readMirror(ctx, m.Topic)
-	if err == nil && now.Revision == m.Revision { // otherwise it may have been reversed between the two reads
-		u.watch(m.Topic, errorOfCycle(m, source))
+	if err != nil || now.Revision != m.Revision { // it may have been reversed between the two reads
+		return err
 	}
-	return err
+
+	cycle := errorOfCycle(m, source)
+	u.watch(m.Topic, cycle)
+	u.warning.Do(func() {
+		attemptOf(ctx).log(ctx, slog.LevelWarn, "mirror topics and their sources mirror each other", slog.String("example", m.Topic), slog.Any("error", cycle))
+	})
+	return nil
 }
 
 // isMirror reports whether a topic with that stored status is a mirror topic, and has not begun to stop.
