@@ -225,6 +225,7 @@ func (d *drawer) call() store.Call {
 	call := pick(d, kinds...)(d, at)
 	if call.Body != nil && call.Operation != trace.OpCreateTopic && d.chance(3) {
 		call.Body = []byte(pick(d, `{`, `{}`))
+		delete(call.Query, link.ParamValidateLink) // or {} could create a link that lacks Options.Configs
 	}
 	return call
 }
