@@ -223,11 +223,20 @@ func (d *drawer) call() store.Call {
 	}
 
 	call := pick(d, kinds...)(d, at)
+	if d.leavesNoLog(&call) {
+		return d.call()
+	}
 	if call.Body != nil && call.Operation != trace.OpCreateTopic && d.chance(3) {
 		call.Body = []byte(pick(d, `{`, `{}`))
 		delete(call.Query, link.ParamValidateLink) // or {} could create a link that lacks Options.Configs
 	}
 	return call
+}
+
+// leavesNoLog reports whether a call may create a mirror topic that has a log only in the model; see
+// [Options].LastKnownLags. To delete or to mirror that topic would then have other results in a right system.
+func (d *drawer) leavesNoLog(call *store.Call) bool {
+	return d.opts.LastKnownLags && call.Operation == link.OpCreateMirror && d.model.links[thing{cluster: call.Cluster, link: call.Link}].State.Paused
 }
 
 // callKind draws a call, about a half if it needs one.

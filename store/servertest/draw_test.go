@@ -33,3 +33,24 @@ func TestEachLinkGetsTheConfigsOfTheSystem(t *testing.T) {
 		t.Errorf("only %d links were created", created)
 	}
 }
+
+func TestOnlyASystemThatCreatesLogsGetsMirrorsWhilePaused(t *testing.T) {
+	for _, lastKnownLags := range []bool{false, true} {
+		o := (&Options{LastKnownLags: lastKnownLags}).withDefaults()
+		d := newDrawer(1, &o, false)
+		d.model, d.home = right(t), o.Clusters[0]
+		paused := d.half(thing{cluster: d.home, link: mainLink}, role{mode: link.ModeDestination}, []config{{pausedKey, "true"}})
+		if err := d.model.Do(t.Context(), paused.call()).Err; err != nil {
+			t.Fatal(err)
+		}
+
+		drawn := false
+		for range 1000 {
+			call := d.call()
+			drawn = drawn || call.Operation == link.OpCreateMirror && call.Cluster == d.home && call.Link == mainLink
+		}
+		if drawn == lastKnownLags {
+			t.Errorf("with LastKnownLags %t, a mirror topic is drawn: %t", lastKnownLags, drawn)
+		}
+	}
+}

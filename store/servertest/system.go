@@ -117,7 +117,8 @@ type Options struct {
 	Configs []string
 	// LastKnownLags is for a system that knows a lag only while it copies, as one on host.Run:
 	// lags are then compared only for ACTIVE mirror topics. Such a system also creates no log while
-	// a link is paused. If a link gets a mirror topic then, an Admin is not asked about its topics during a pause.
+	// a link is paused, so [Run] gives a link no mirror topic then. If the calls of [Replay] do, an Admin is not
+	// asked about the link's topics during a pause.
 	LastKnownLags bool
 	// Store are options of the model's clusters. Set Edition, Policy and Limits as your
 	// system behaves. The other fields work as in [clustertest.ClusterOptions].
