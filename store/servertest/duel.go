@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"net/url"
 	"slices"
 	"strings"
@@ -70,6 +71,17 @@ func (d *duel) mayLackLog(a adminCall) bool {
 		m, isMirror := d.model.mirrors[thing{cluster: a.Cluster, link: at.link, topic: a.Topic}]
 		return isMirror && at.cluster == a.Cluster && d.model.links[at].State.Paused && m.State.Status != link.MirrorStopped
 	})
+}
+
+// withoutOpenReasons does not ask why a topic is pending while its link is UNAVAILABLE. The model keeps the last
+// reason then, and a system on host.Run shows that its attempts fail.
+func (d *duel) withoutOpenReasons(call store.Call) store.Call {
+	l, exists := d.model.links[thing{cluster: call.Cluster, link: call.Link}]
+	if d.same.lastKnownLags && exists && l.Displayed() == link.LinkUnavailable {
+		call.Query = maps.Clone(call.Query)
+		delete(call.Query, link.ParamErrors)
+	}
+	return call
 }
 
 // withAllPartitions adds the offset 0 for each partition that a commit omits, as the model does. In Kafka such a
@@ -186,6 +198,7 @@ func (d *duel) do(ctx context.Context, call store.Call, cause string) (want stor
 		if at := (thing{cluster: call.Cluster, link: call.Link}); call.Operation == link.OpCreateMirror && d.model.links[at].State.Paused {
 			d.grownWhilePaused = append(d.grownWhilePaused, at)
 		}
+		call = d.withoutOpenReasons(call)
 		want, got = d.model.Do(ctx, call), d.theirs.Do(ctx, call)
 	}
 	if got.Status == 0 {

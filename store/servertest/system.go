@@ -118,7 +118,8 @@ type Options struct {
 	// LastKnownLags is for a system that knows a lag only while it copies, as one on host.Run:
 	// lags are then compared only for ACTIVE mirror topics. Such a system also creates no log while
 	// a link is paused, so [Run] gives a link no mirror topic then. If the calls of [Replay] do, an Admin is not
-	// asked about the link's topics during a pause.
+	// asked about the link's topics during a pause. Why a topic is pending is not compared while its link is
+	// UNAVAILABLE.
 	LastKnownLags bool
 	// Store are options of the model's clusters. Set Edition, Policy and Limits as your
 	// system behaves. The other fields work as in [clustertest.ClusterOptions].

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
@@ -29,21 +30,36 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
+var options = &servertest.Options{
+	Bootstrap:     [2]string{"east:9092", "west:9092"},
+	Store:         store.Options{Edition: link.Edition{Product: link.Platform}},
+	LastKnownLags: true,
+	Configs: []string{
+		"availability.check.ms", "1500", "cluster.link.retry.timeout.ms", "5000", "metadata.max.age.ms", "5000",
+		"consumer.offset.sync.ms", "5000", "topic.config.sync.ms", "5000", "acl.sync.ms", "5000",
+	},
+}
+
 // The server answers as the simulator does, and its tasks copy the same.
 func TestAPI(t *testing.T) {
 	if testing.Short() {
 		t.Skip("a check needs 2 seconds")
 	}
 	bubble.Test(t, func(t *testing.T) { // in your module, synctest.Test
-		servertest.Run(t, &system{t: t, stop: func() {}}, &servertest.Options{
-			Bootstrap:     [2]string{"east:9092", "west:9092"},
-			Store:         store.Options{Edition: link.Edition{Product: link.Platform}},
-			LastKnownLags: true,
-			Configs: []string{
-				"availability.check.ms", "1500", "cluster.link.retry.timeout.ms", "5000", "metadata.max.age.ms", "5000",
-				"consumer.offset.sync.ms", "5000", "topic.config.sync.ms", "5000", "acl.sync.ms", "5000",
-			},
-		})
+		servertest.Run(t, &system{t: t, stop: func() {}}, options)
+	})
+}
+
+// A reversal waits for a consumer group, and then its link loses the connection.
+func TestAPIWhenAStalledTopicIsCutOff(t *testing.T) {
+	calls, err := os.ReadFile("testdata/stalled-then-cut-off.jsonl")
+	if err != nil {
+		t.Fatal(err)
+	}
+	bubble.Test(t, func(t *testing.T) {
+		if err := servertest.Replay(t.Context(), &system{t: t, stop: func() {}}, bytes.NewReader(calls), options); err != nil {
+			t.Error(err)
+		}
 	})
 }
 
