@@ -31,12 +31,12 @@ const (
 	auditPeriod = 10 * time.Second
 )
 
-// errProbeFails means that the other cluster does not answer at all, or has another id. The store logs that, and
-// the state of the link will show it, so the audit only waits.
+// errProbeFails means that the other cluster does not answer at all, or has another id. The state of the link
+// will show that, so the audit only waits.
 var errProbeFails = errors.New("host: the audit waits for the other cluster")
 
-// audit is the action that asks the other cluster about each mirror topic of a link, to find those that their
-// own sources mirror. It changes nothing, because only an operator knows which of the two has all records.
+// audit finds the mirror topics of a link whose source topics mirror them in turn. It asks the other cluster about
+// each one. It changes nothing, because only an operator knows which of the two has all records.
 type audit struct {
 	*host
 	link *store.Link
