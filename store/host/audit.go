@@ -11,14 +11,15 @@ import (
 	"sync"
 	"time"
 
+	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/internal/hostcall"
 )
 
-// No request makes two topics mirror each other. But a cluster that gets the records of an export or a backup from
-// before a switch-over has its mirror topics again, while their sources now mirror them. Such a topic is writable
-// nowhere, and both fetches succeed.
+// After a reversal or a restore, a topic is writable on exactly one cluster. An export or a backup from before it
+// breaks that, although no duty fails. The former mirror has its mirror topics again, while their sources now mirror
+// them, so they are writable nowhere. The former source has its ordinary topics again, so they are writable on both.
 
 const (
 	// whatAudit is the [Failure].What of an audit, and of the topics that it finds.
@@ -29,14 +30,17 @@ const (
 	auditRounds = 4
 	// auditPeriod is the pause before an audit asks again about a topic, or after an outage.
 	auditPeriod = 10 * time.Second
+	// samplePeriod is the pause between two pages of STOPPED topics.
+	samplePeriod = time.Minute
 )
 
 // errProbeFails means that the other cluster does not answer at all, or has another id. The state of the link
 // will show that, so the audit only waits.
 var errProbeFails = errors.New("host: the audit waits for the other cluster")
 
-// audit finds the mirror topics of a link whose source topics mirror them in turn. It asks the other cluster about
-// each one. It changes nothing, because only an operator knows which of the two has all records.
+// audit finds the topics of a link about whose roles the two clusters disagree. It asks the other cluster about each
+// mirror topic once. Nothing shows when that cluster gets an old store, so it goes on with samples of the reversed
+// topics. It changes nothing, because only an operator knows which of the two has all records.
 type audit struct {
 	*host
 	link *store.Link
@@ -44,12 +48,15 @@ type audit struct {
 	// next is the page of mirror topics that follows, unless all were listed.
 	next   string
 	listed bool
+	// nextSample is the page of STOPPED topics that follows, at sampleDue.
+	nextSample string
+	sampleDue  time.Time
 
 	warning sync.Once
 
 	mu sync.Mutex
-	// watched has the topics about which it must ask again: those in a cycle, and without an Err those for which
-	// it can't tell yet.
+	// watched has the topics about which it must ask again: those that it has found, and without an Err those
+	// for which it can't tell yet.
 	watched map[string]Failure
 }
 
@@ -74,9 +81,12 @@ func (u *audit) describe() description {
 
 func (u *audit) do(ctx context.Context, a *attempt) (pause, error) {
 	ctx = withAttempt(ctx, a)
-	step := u.checkNextPage
-	if u.listed {
-		step = u.checkWatched
+	step := u.checkWatched
+	switch {
+	case !u.listed:
+		step = u.checkNextPage
+	case time.Until(u.sampleDue) <= 0:
+		step = u.checkNextSample
 	}
 
 	switch err := step(ctx); {
@@ -87,25 +97,46 @@ func (u *audit) do(ctx context.Context, a *attempt) (pause, error) {
 	case len(u.watchedTopics()) > 0:
 		return pause(auditPeriod), nil
 	}
-	return finished, nil
+	return pause(max(time.Until(u.sampleDue), 0)), nil
 }
 
 func (u *audit) width() int { return min(auditWidth, u.opts.Concurrency) }
 
 func (u *audit) checkNextPage(ctx context.Context) error {
-	page, err := limited(ctx, u.host, func(ctx context.Context) (store.MirrorPage, error) {
-		query := store.MirrorQuery{Link: u.link.Name, After: u.next, Limit: auditRounds * u.width()}
-		return u.cluster.ListMirrors(hostcall.With(ctx, hostcall.Read), query)
-	})
+	page, err := u.readPage(ctx, "", u.next)
 	if err != nil {
-		return markOvertaken(err)
+		return err
 	}
 
 	err = u.check(ctx, page.Mirrors)
 	if err != errProbeFails { // a topic that has failed is watched, and must not hide the later ones
 		u.next, u.listed = page.Next, page.Next == ""
+		u.sampleDue = time.Now().Add(samplePeriod)
 	}
 	return err
+}
+
+func (u *audit) checkNextSample(ctx context.Context) error {
+	page, err := u.readPage(ctx, link.MirrorStopped, u.nextSample)
+	if err != nil {
+		return err
+	}
+	u.nextSample, u.sampleDue = page.Next, time.Now().Add(samplePeriod)
+
+	known := len(u.failures())
+	err = u.check(ctx, page.Mirrors)
+	if len(u.failures()) > known { // an old store usually lacks more than one page
+		u.listed = false
+	}
+	return err
+}
+
+func (u *audit) readPage(ctx context.Context, status link.MirrorStatus, after string) (store.MirrorPage, error) {
+	page, err := limited(ctx, u.host, func(ctx context.Context) (store.MirrorPage, error) {
+		query := store.MirrorQuery{Link: u.link.Name, Status: status, After: after, Limit: auditRounds * u.width()}
+		return u.cluster.ListMirrors(hostcall.With(ctx, hostcall.Read), query)
+	})
+	return page, markOvertaken(err)
 }
 
 func (u *audit) checkWatched(ctx context.Context) error {
@@ -137,12 +168,12 @@ func (u *audit) readMirror(ctx context.Context, topic string) (store.Mirror, err
 	return m, markOvertaken(err)
 }
 
-// check finds out for each of the mirror topics whether its source mirrors it, or else watches it.
+// check compares each of the mirror topics with its source, or watches it until it can.
 func (u *audit) check(ctx context.Context, mirrors []store.Mirror) error {
 	var open []store.Mirror
 	for _, m := range mirrors {
 		switch status := m.State.Status; {
-		case m.LinkID == u.link.ID && isMirror(status):
+		case m.LinkID == u.link.ID && (isMirror(status) || m.State.Cause == fsm.Reversed):
 			u.watch(m.Topic, nil)
 			open = append(open, m)
 		case m.LinkID == u.link.ID && becomesMirror(status):
@@ -168,12 +199,30 @@ func (u *audit) check(ctx context.Context, mirrors []store.Mirror) error {
 		if errs[i] != nil {
 			return fmt.Errorf("%w: the other cluster does not answer about topic %q: %s", store.ErrNotYet, open[i].Topic, errs[i].Error())
 		}
-		return u.compare(ctx, &open[i], &sources[i])
+		if open[i].State.Cause == fsm.Reversed {
+			u.compareReversed(ctx, &open[i], &sources[i])
+			return nil
+		}
+		return u.compareMirror(ctx, &open[i], &sources[i])
 	}))
 }
 
-// compare notes whether source, which was read after m, mirrors m.
-func (u *audit) compare(ctx context.Context, m *store.Mirror, source *store.PeerTopic) error {
+var errReversalLost = errors.New("the topic was reversed, but is writable on both clusters: the other cluster's store is older than the reversal")
+
+// compareReversed notes whether the former source of m knows nothing of the reversal. It was fenced for that before m
+// stopped, and keeps the number even if its topic or its half is deleted.
+func (u *audit) compareReversed(ctx context.Context, m *store.Mirror, source *store.PeerTopic) {
+	replaced := source.ID != "" && m.SourceID != "" && source.ID != m.SourceID
+	writable := source.LinkID == m.LinkID && fsm.Writable(source.Status) && !source.OtherLink
+	if replaced || !writable || max(source.Sequence, source.HighSequence) >= m.State.Sequence {
+		u.forget(m.Topic)
+		return
+	}
+	u.report(ctx, m.Topic, errReversalLost)
+}
+
+// compareMirror notes whether source, which was read after m, mirrors m.
+func (u *audit) compareMirror(ctx context.Context, m *store.Mirror, source *store.PeerTopic) error {
 	switch {
 	case source.LinkID != m.LinkID, source.Source != m.Topic, !isMirror(source.Status) && !becomesMirror(source.Status):
 		u.forget(m.Topic)
@@ -187,12 +236,15 @@ func (u *audit) compare(ctx context.Context, m *store.Mirror, source *store.Peer
 		return err
 	}
 
-	cycle := errorOfCycle(m, source)
-	u.watch(m.Topic, cycle)
-	u.warning.Do(func() {
-		attemptOf(ctx).log(ctx, slog.LevelWarn, "mirror topics and their sources mirror each other", slog.String("example", m.Topic), slog.Any("error", cycle))
-	})
+	u.report(ctx, m.Topic, errorOfCycle(m, source))
 	return nil
+}
+
+func (u *audit) report(ctx context.Context, topic string, finding error) {
+	u.watch(topic, finding)
+	u.warning.Do(func() {
+		attemptOf(ctx).log(ctx, slog.LevelWarn, "the two clusters disagree about the roles of topics", slog.String("example", topic), slog.Any("error", finding))
+	})
 }
 
 // isMirror reports whether a topic with that stored status is a mirror topic, and has not begun to stop.
@@ -216,14 +268,14 @@ func errorOfCycle(m *store.Mirror, source *store.PeerTopic) error {
 	return errors.New(cycle)
 }
 
-// watch adds a topic to the watched ones. cycle is nil unless the topic was just found in one.
-func (u *audit) watch(topic string, cycle error) {
+// watch adds a topic to the watched ones. finding is nil unless the topic was just found to be wrong.
+func (u *audit) watch(topic string, finding error) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 
 	f := u.watched[topic]
-	if cycle != nil {
-		f = Failure{What: whatAudit, Link: u.link.Name, Topic: topic, Since: cmp.Or(f.Since, time.Now()), Attempts: f.Attempts + 1, Err: cycle}
+	if finding != nil {
+		f = Failure{What: whatAudit, Link: u.link.Name, Topic: topic, Since: cmp.Or(f.Since, time.Now()), Attempts: f.Attempts + 1, Err: finding}
 	}
 	u.watched[topic] = f
 }

@@ -304,22 +304,87 @@ func TestAnExportFromWithinAReversalShowsItsReason(t *testing.T) {
 	})
 }
 
-func TestAFormerSourceWithAnOldStoreIsRestored(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
-		east, west := newSites(t)
-		west.createMirrors("dr", "t")
-		goBack := east.export()
-		stop := east.run(host.Options{})
-		west.run(host.Options{})
-		west.alter(link.ReverseAndStart, "t")
-		settle()
-		east.must(stop())
+func TestAFormerSourceWithAnOldStoreShowsInTheStatus(t *testing.T) {
+	for _, c := range []struct {
+		name   string
+		lost   []int // of the 300 reversed topics
+		within time.Duration
+	}{
+		{"one on each page", []int{0, 150, 299}, 65 * time.Second},
+		{"one on the last page", []int{299}, 185 * time.Second},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			bubble.Test(t, func(t *testing.T) {
+				east, west := newSites(t)
+				topics := slices.Sorted(slices.Values(numberedTopics("t", 300)))
+				var lost []string
+				for _, i := range c.lost {
+					lost = append(lost, topics[i])
+				}
+				west.createMirrors("dr", topics...)
+				stop := east.run(host.Options{})
+				west.run(host.Options{})
+				west.alter(link.ReverseAndStart, slices.DeleteFunc(topics, func(topic string) bool { return slices.Contains(lost, topic) })...)
+				settle()
 
-		goBack()
-		east.run(host.Options{})
-		east.alter(link.TruncateAndRestore, "t")
-		settle()
-		east.wantStatus(link.MirrorActive, "t")
-		west.wantStatus(link.MirrorStopped, "t")
-	})
+				goBack := east.export()
+				west.alter(link.ReverseAndStart, lost...)
+				time.Sleep(10 * time.Minute)
+				west.must(west.monitor.Status().Err())
+				east.must(stop())
+
+				goBack()
+				east.run(host.Options{})
+				time.Sleep(c.within)
+				if got := west.auditedTopics(); !slices.Equal(got, lost) {
+					t.Fatalf("the status has the topics %q, want %q", got, lost)
+				}
+				if err := west.monitor.Status().Err(); !strings.Contains(err.Error(), "writable on both clusters") {
+					t.Errorf("the status has the error %v", err)
+				}
+
+				east.alter(link.TruncateAndRestore, lost...)
+				time.Sleep(21 * time.Second)
+				east.wantStatus(link.MirrorActive, lost...)
+				west.wantStatus(link.MirrorStopped, lost...)
+				west.must(west.monitor.Status().Err())
+			})
+		})
+	}
+}
+
+func TestTheAuditAcceptsTwoWritersThatAnOperatorHasMade(t *testing.T) {
+	for name, makeWritable := range map[string]func(east *site){
+		"by a failover": func(east *site) { east.alter(link.Failover, "t") },
+		"by deleting the half": func(east *site) {
+			east.must(east.cluster.DeleteLink(east.t.Context(), "dr", &store.DeleteLinkOptions{Force: true}))
+		},
+		"by deleting the half, and creating it again": func(east *site) {
+			east.must(east.cluster.DeleteLink(east.t.Context(), "dr", &store.DeleteLinkOptions{Force: true}))
+			east.createLink("dr")
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			bubble.Test(t, func(t *testing.T) {
+				east, west := newSites(t)
+				west.createMirrors("dr", "t")
+				var asked atomic.Int64
+				east.run(host.Options{})
+				west.run(host.Options{})
+				west.alter(link.ReverseAndStart, "t")
+				settle()
+
+				makeWritable(east)
+				west.onQuestion(func(context.Context, string) error {
+					asked.Add(1)
+					return nil
+				})
+				time.Sleep(10 * time.Minute)
+				west.must(west.monitor.Status().Err())
+				if n := asked.Load(); n != 10 {
+					t.Errorf("%d questions in 10 minutes", n)
+				}
+			})
+		})
+	}
 }
