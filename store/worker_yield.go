@@ -124,7 +124,7 @@ func (w *worker) offerMirrors(ctx context.Context, l *linkView) error {
 }
 
 // offerMirror yields the work of a mirror topic, if it is this host's and has changed. A topic without
-// duties is yielded only to a host that had some.
+// duties is yielded only to a host that had some, or if Run counts it.
 func (w *worker) offerMirror(ctx context.Context, l *linkView, topic string) error {
 	now := yieldedMirror{link: l.version, stored: l.mirrors[topic], term: w.termOf(topic)}
 	if now.term == 0 {
@@ -147,7 +147,8 @@ func (w *worker) offerMirror(ctx context.Context, l *linkView, topic string) err
 		return w.stop(workID{link: id, topic: topic})
 	}
 	duties := fsm.MirrorDuties(m.State, m.linkState)
-	if len(duties) == 0 && !had {
+	counted := m.State.Status == link.MirrorFailed && hostcall.Is(ctx, hostcall.WorkOfRun)
+	if len(duties) == 0 && !had && !counted {
 		return nil
 	}
 

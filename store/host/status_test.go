@@ -330,3 +330,31 @@ func TestReasonThatTheServerReportsStays(t *testing.T) {
 		}
 	})
 }
+
+func TestTheStatusCountsFailedTopics(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		_, west := newSites(t)
+		want := func(when string, want int) {
+			t.Helper()
+			settle()
+			if status := west.monitor.Status(); status.Failed != want || status.Mirrors != 0 {
+				t.Errorf("%s, %d topics are FAILED, want %d; %d have duties", when, status.Failed, want, status.Mirrors)
+			}
+		}
+
+		west.on(fsm.Fetch, returning(host.Failed(link.MirrorUnsupportedMessageFormat, nil)))
+		west.createMirrors("dr", "a", "b", "c")
+		stop := west.run(host.Options{})
+		want("at first", 3)
+
+		west.must(stop())
+		west.run(host.Options{})
+		want("after a restart", 3)
+
+		west.alter(link.Failover, "a")
+		want("after a failover", 2)
+
+		west.must(west.cluster.DeleteLink(t.Context(), "dr", &store.DeleteLinkOptions{Force: true}))
+		want("without the link", 0)
+	})
+}

@@ -22,6 +22,7 @@ import (
 //   - clusterlink.run.links counts links by their state.
 //   - clusterlink.run.mirrors counts the mirror topics that have duties.
 //   - clusterlink.run.pending counts those that have another duty than to fetch.
+//   - clusterlink.run.failed counts the mirror topics that are FAILED.
 //   - clusterlink.run.failures counts failures by what, which is their [host.Failure].What.
 //
 // The error is the meter's, or says that monitor is nil.
@@ -40,6 +41,7 @@ func ObserveRun(meter metric.Meter, monitor *host.Monitor) (metric.Registration,
 		{&g.links, "clusterlink.run.links", "Links that the process probes.", "{link}"},
 		{&g.mirrors, "clusterlink.run.mirrors", "Mirror topics for which the process has duties.", "{topic}"},
 		{&g.pending, "clusterlink.run.pending", "Mirror topics with another duty than to fetch.", "{topic}"},
+		{&g.failed, "clusterlink.run.failed", "Mirror topics that are FAILED.", "{topic}"},
 		{&g.failures, "clusterlink.run.failures", "Links that are down, and work that fails, hangs or is overdue.", "{failure}"},
 	} {
 		gauge, err := meter.Int64ObservableGauge(c.name, metric.WithDescription(c.text), metric.WithUnit(c.unit))
@@ -53,8 +55,8 @@ func ObserveRun(meter metric.Meter, monitor *host.Monitor) (metric.Registration,
 }
 
 type runGauges struct {
-	monitor                                 *host.Monitor
-	live, links, mirrors, pending, failures metric.Int64ObservableGauge
+	monitor                                         *host.Monitor
+	live, links, mirrors, pending, failed, failures metric.Int64ObservableGauge
 }
 
 // observe also gives the series that are 0, so that an alert on them ends.
@@ -68,6 +70,7 @@ func (g *runGauges) observe(_ context.Context, o metric.Observer) error {
 	o.ObserveInt64(g.live, live)
 	o.ObserveInt64(g.mirrors, int64(status.Mirrors))
 	o.ObserveInt64(g.pending, int64(status.Pending))
+	o.ObserveInt64(g.failed, int64(status.Failed))
 
 	for _, state := range []link.LinkState{link.LinkActive, link.LinkPaused, link.LinkUnavailable, link.LinkFailed} {
 		o.ObserveInt64(g.links, int64(status.LinkStates[state]), metric.WithAttributes(attribute.String("state", string(state))))

@@ -13,6 +13,7 @@ import (
 	"go.opentelemetry.io/otel/sdk/metric"
 	"go.opentelemetry.io/otel/sdk/metric/metricdata"
 
+	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/internal/bubble"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
@@ -116,6 +117,12 @@ func TestMetricsOfRun(t *testing.T) {
 		metrics["clusterlink.verb.duration status=PENDING_STOPPED,verb=promote"] = 20
 		metrics["clusterlink.verb.duration status=STOPPED,verb=failover"] = 1
 		want("after its failover", metrics)
+
+		must(west.cluster.Report(ctx, "dr", "kept", fsm.MirrorEvent{Name: fsm.EventSourceFailed}, nil))
+		time.Sleep(time.Second)
+		delete(metrics, "clusterlink.run.mirrors ")
+		metrics["clusterlink.run.failed "] = 1
+		want("after a topic has failed", metrics)
 	})
 }
 

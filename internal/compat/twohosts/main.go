@@ -99,8 +99,11 @@ func handler(clusterID string, b *broker, monitor *host.Monitor) http.Handler {
 		json.NewEncoder(w).Encode(b.read(r.PathValue("topic"), 0).Records)
 	})
 	mux.HandleFunc("GET /health", func(w http.ResponseWriter, _ *http.Request) {
-		if err := monitor.Status().Err(); err != nil {
-			http.Error(w, err.Error(), http.StatusServiceUnavailable)
+		switch status := monitor.Status(); {
+		case status.Err() != nil:
+			http.Error(w, status.Err().Error(), http.StatusServiceUnavailable)
+		case status.Failed > 0:
+			http.Error(w, fmt.Sprint("FAILED mirror topics: ", status.Failed), http.StatusServiceUnavailable)
 		}
 	})
 	return mux
