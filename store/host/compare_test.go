@@ -1,0 +1,196 @@
+package host_test
+
+import (
+	"context"
+	"errors"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/bubble"
+	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/host"
+)
+
+// comparedLogs are a mirror topic and a longer source topic, whose records a test can make differ.
+type comparedLogs struct {
+	differ, empty, cut atomic.Bool
+	comparisons        atomic.Int64
+	// copies counts the calls to which CheckSource has agreed.
+	copies atomic.Int64
+}
+
+// compareLogs lets Fetch and Drain of the site call CheckSource.
+func (s *site) compareLogs() (*comparedLogs, host.Options) {
+	logs := &comparedLogs{}
+	for _, kind := range []fsm.DutyKind{fsm.Fetch, fsm.Synchronize, fsm.Drain} {
+		s.on(kind, logs.copy)
+	}
+	return logs, host.Options{PrefixOfSource: func(context.Context, *host.Job) (bool, error) {
+		logs.comparisons.Add(1)
+		return !logs.differ.Load(), nil
+	}}
+}
+
+func (l *comparedLogs) copy(ctx context.Context, job *host.Job) error {
+	if l.cut.Load() {
+		return store.ErrPeerUnreachable
+	}
+
+	mirror := store.TopicInfo{Exists: true, EndOffsets: []int64{0, 5}}
+	if l.empty.Load() {
+		mirror.EndOffsets[1] = 0
+	}
+	err := job.CheckSource(ctx, store.TopicInfo{Exists: true, EndOffsets: []int64{7, 8}}, mirror)
+	if err == nil {
+		l.copies.Add(1)
+	}
+	return err
+}
+
+func (s *site) wantOtherRecords(topic string) {
+	s.t.Helper()
+	if got := s.mirror(topic).State; got.Status != link.MirrorFailed || got.Error != link.MirrorUnexpectedTruncation {
+		s.t.Fatalf("%s of %s is %+v", topic, s.id, got)
+	}
+}
+
+func TestOtherRecordsFailTheMirrorTopic(t *testing.T) {
+	failOver := func(west *site) { west.alter(link.Failover, "t") }
+	pause := func(west *site) { west.alter(link.Pause, "t") }
+	for _, c := range []struct {
+		name string
+		// The records change between these two.
+		interrupt func(west *site)
+		goOn      func(east, west *site, importOld func())
+	}{
+		{"a pause", pause, func(_, west *site, _ func()) { west.alter(link.Resume, "t") }},
+		{"a pause, and a promotion", pause, func(_, west *site, _ func()) { west.alter(link.Promote, "t") }},
+		{
+			"a pause of the link",
+			func(west *site) { west.setConfig("cluster.link.paused", "true") },
+			func(_, west *site, _ func()) { west.setConfig("cluster.link.paused", "false") },
+		},
+		{"a failover, and an import", failOver, func(_, west *site, importOld func()) { importOld() }},
+		{"a failover, and a reversal back", failOver, func(east, _ *site, _ func()) {
+			east.alter(link.TruncateAndRestore, "t")
+			settle()
+			east.alter(link.ReverseAndStart, "t")
+		}},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			bubble.Test(t, func(t *testing.T) {
+				east, west := newSites(t)
+				west.createMirrors("dr", "t")
+				goBack := west.export()
+				logs, opts := west.compareLogs()
+				east.run(host.Options{})
+				stop := west.run(opts)
+				importOld := func() {
+					west.must(stop())
+					goBack()
+					west.run(opts)
+				}
+				settle()
+				c.interrupt(west)
+				settle()
+
+				logs.differ.Store(true)
+				copies := logs.copies.Load()
+				c.goOn(east, west, importOld)
+				settle()
+
+				west.wantOtherRecords("t")
+				if n := logs.copies.Load() - copies; n != 0 {
+					t.Errorf("CheckSource has agreed to %d more calls", n)
+				}
+			})
+		})
+	}
+}
+
+func TestRecordsAreComparedAfterAnOutage(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		_, west := newSites(t)
+		west.createMirrors("dr", "t")
+		logs, opts := west.compareLogs()
+		west.run(opts)
+		settle()
+
+		logs.cut.Store(true)
+		settle()
+		logs.differ.Store(true)
+		logs.cut.Store(false)
+		time.Sleep(10 * time.Second)
+		west.wantOtherRecords("t")
+	})
+}
+
+func TestRecordsAreComparedOnce(t *testing.T) {
+	for _, c := range []struct {
+		name  string
+		empty bool
+		want  int64
+	}{{"with records", false, 1}, {"without records", true, 0}} {
+		t.Run(c.name, func(t *testing.T) {
+			bubble.Test(t, func(t *testing.T) {
+				east, west := newSites(t)
+				west.createMirrors("dr", "t")
+				logs, opts := west.compareLogs()
+				logs.empty.Store(c.empty)
+				east.run(host.Options{})
+				west.run(opts)
+				settle()
+
+				logs.empty.Store(false)
+				time.Sleep(time.Minute)
+				west.alter(link.ReverseAndStart, "t") // a comparison would prolong the fence
+				settle()
+
+				west.wantStatus(link.MirrorStopped, "t")
+				if n := logs.comparisons.Load(); n != c.want {
+					t.Errorf("%d comparisons, want %d", n, c.want)
+				}
+			})
+		})
+	}
+}
+
+func TestNothingIsCopiedWhileTheComparisonFails(t *testing.T) {
+	for name, c := range map[string]struct {
+		compare func(context.Context) error
+		want    error
+	}{
+		"with an error": {func(context.Context) error { return errDisk }, errDisk},
+		"by hanging":    {func(ctx context.Context) error { return untilDone(ctx, nil) }, context.DeadlineExceeded},
+	} {
+		t.Run(name, func(t *testing.T) {
+			bubble.Test(t, func(t *testing.T) {
+				_, west := newSites(t)
+				west.createMirrors("dr", "t")
+				logs, _ := west.compareLogs()
+				var mended atomic.Bool
+				west.run(host.Options{PrefixOfSource: func(ctx context.Context, _ *host.Job) (bool, error) {
+					if mended.Load() {
+						return true, nil
+					}
+					return false, c.compare(ctx)
+				}})
+
+				time.Sleep(150 * time.Second) // two timeouts
+				west.wantStatus(link.MirrorActive, "t")
+				if err := west.monitor.Status().Err(); !errors.Is(err, c.want) || logs.copies.Load() != 0 {
+					t.Errorf("after %d copies, the status has the error %v", logs.copies.Load(), err)
+				}
+
+				mended.Store(true)
+				time.Sleep(70 * time.Second)
+				if err := west.monitor.Status().Err(); err != nil || logs.copies.Load() == 0 {
+					t.Errorf("after %d copies, the status has the error %v", logs.copies.Load(), err)
+				}
+			})
+		})
+	}
+}
