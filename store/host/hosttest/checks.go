@@ -23,6 +23,7 @@ var checks = []check{
 	{"histories", checkHistories},
 	{"outage", checkOutage},
 	{"tasks", checkTasks},
+	{"compare", checkCompare},
 }
 
 // checkAllOffered names the missing interfaces for which other checks leave out a part, and still pass.

@@ -117,6 +117,11 @@ func TestFaultsOfOptionalInterfaces(t *testing.T) {
 		{"ACLs hides errors", "outage", "ACLs returns [] and no error"},
 		{"GroupOffsets hides errors", "outage", "GroupOffsets returns [] and no error"},
 
+		{"all records are equal", "compare", "the other record is not noticed"},
+		{"a log of the same length is equal", "compare", "the source is as long"},
+		{"only partition 0 is compared", "compare", "only the last partition differs"},
+		{"a shorter log differs", "fetch", "has failed with UNEXPECTED_TRUNCATION"},
+
 		{"SourceTopics ignores remote", "tasks", "SourceTopics does not list"},
 		{"TopicConfigs ignores remote", "tasks", "TopicConfigs does not read the cluster of remote"},
 		{"GroupOffsets ignores remote", "tasks", "of the cluster of remote"},

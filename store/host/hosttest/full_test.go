@@ -275,6 +275,32 @@ func (s *fullServer) Drain(ctx context.Context, job *host.Job) ([]int64, error) 
 	return ends, err
 }
 
+func (s *fullServer) PrefixOfSource(_ context.Context, job *host.Job) (bool, error) {
+	from, err := s.at(&job.Link)
+	if err != nil {
+		return false, err
+	}
+	mirror, own := s.snapshot(job.Mirror.Topic)
+	source, logs := from.snapshot(job.Mirror.SourceTopic)
+	switch {
+	case s.is("all records are equal"), s.is("a log of the same length is equal") && slices.Equal(mirror.EndOffsets, source.EndOffsets):
+		return true, nil
+	case s.is("a shorter log differs"):
+		return slices.Equal(mirror.EndOffsets, source.EndOffsets), nil
+	case s.is("only partition 0 is compared"):
+		own = own[:1]
+	case s.is("ids are not compared"), s.is("the prefix is ignored"):
+		return true, nil // so that the fault shows by itself
+	}
+
+	for p := range min(len(own), len(logs)) {
+		if !isPrefix(own[p], logs[p]) {
+			return false, nil
+		}
+	}
+	return true, nil
+}
+
 func (s *fullServer) position(name string, t *fullTopic, p int) int {
 	if at, ok := s.marks[name]; ok && s.is("the position is remembered") {
 		return at

@@ -16,11 +16,11 @@
 //     lags by none to 5 000 records, or has a running producer. Records are equal, empty or large. A producer tries in
 //     every read-only status, also while the link is paused, unavailable or failed, and while the store fails.
 //     The result of each method and of [store.Topics] is compared with the log.
-//   - outage: see [Outages]. tasks: see [TaskServer].
+//   - outage: see [Outages]. tasks: see [TaskServer]. compare: see [Comparer].
 //
 // A server gets more checks for each of these interfaces that it implements: [Partitioned], [Deleter], [Outages],
-// [TaskServer] and [Consumers]. [Run] skips a check for which the server has no methods. A method with a wrong
-// signature counts as missing, and the test still passes, so let the compiler check each interface:
+// [Comparer], [TaskServer] and [Consumers]. [Run] skips a check for which the server has no methods. A method with a
+// wrong signature counts as missing, and the test still passes, so let the compiler check each interface:
 //
 //	var _ hosttest.Partitioned = (*server)(nil)
 //
@@ -101,6 +101,15 @@ type Outages interface {
 	// SetCut cuts this server off from the other one, or connects it again. While it is cut, its requests to the
 	// other server fail or hang, and its own clients are served.
 	SetCut(cut bool)
+}
+
+// Comparer is a [Server] with the function PrefixOfSource of [host.Options]. A mirror topic whose last record differs
+// from its source's must fail and keep its records, and in the other checks none may fail by the comparison.
+type Comparer interface {
+	Server
+
+	// PrefixOfSource is what the server gives to [host.Run].
+	PrefixOfSource(ctx context.Context, job *host.Job) (bool, error)
 }
 
 // TaskServer is a [Server] with [host.Tasks]. The functions that it has are called directly, and checked against their

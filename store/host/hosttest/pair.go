@@ -110,7 +110,11 @@ func (p *pair) start(ctx context.Context, abort func(error)) (stop func() error)
 	results := make(chan error, 2)
 	for _, s := range []*side{p.east.side, p.west.side} {
 		s.plane.abort = abort
-		go func() { results <- host.Run(ctx, s.cluster, s.plane, &host.Options{Monitor: &s.monitor}) }()
+		opts := &host.Options{Monitor: &s.monitor}
+		if c, ok := s.server.(Comparer); ok {
+			opts.PrefixOfSource = c.PrefixOfSource
+		}
+		go func() { results <- host.Run(ctx, s.cluster, s.plane, opts) }()
 	}
 
 	return func() error {

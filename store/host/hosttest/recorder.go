@@ -51,6 +51,8 @@ type calls struct {
 	wake func()
 	// fetchErr is returned in place of a call of Fetch.
 	fetchErr error
+	// stopOffsets, unless nil, are returned in place of the result of Stop.
+	stopOffsets []int64
 }
 
 // observer is told of a call that ends a duty, before it is made. It returns a function for the result, if the call
@@ -151,6 +153,12 @@ func (r *recorder) Drain(ctx context.Context, job *host.Job) ([]int64, error) {
 
 func (r *recorder) Stop(ctx context.Context, job *host.Job) ([]int64, error) {
 	got, err := r.finish(ctx, job)
+	c := r.callsOf(job.Mirror.Topic)
+	c.locked(func() {
+		if c.stopOffsets != nil {
+			got.offsets = c.stopOffsets
+		}
+	})
 	return got.offsets, err
 }
 
