@@ -108,6 +108,7 @@ func (c checked) StartConsumer(ctx context.Context, group, topic string) (stop f
 var (
 	_ hosttest.Partitioned = checked{}
 	_ hosttest.Deleter     = checked{}
+	_ hosttest.Comparer    = checked{}
 	_ hosttest.Consumers   = checked{}
 )
 
@@ -180,7 +181,8 @@ func TestMirrorWithoutIDGoesOn(t *testing.T) {
 	west.createTopic("orders", 1)
 	own, err := h.own.describe(t.Context(), "orders")
 	w.check(err)
-	first := []*kgo.Record{{Value: []byte(east.read("orders")[0][0])}}
+	first, err := readSpans(t.Context(), east.options(), "orders", map[int32]span{0: {0, 1}})
+	w.check(err)
 	w.check((&mirror{h, &host.Job{Mirror: m}}).send(t.Context(), &own, 0, new(int64), first))
 
 	west.run(h)

@@ -54,6 +54,7 @@ func (b checked) StartConsumer(_ context.Context, group, _ string) (stop func(),
 var (
 	_ hosttest.Partitioned = checked{}
 	_ hosttest.Deleter     = checked{}
+	_ hosttest.Comparer    = checked{}
 	_ hosttest.Consumers   = checked{}
 )
 

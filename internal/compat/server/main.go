@@ -183,6 +183,18 @@ func (b *broker) Truncate(ctx context.Context, job *host.Job) (id string, err er
 	return id, err
 }
 
+// PrefixOfSource keeps Drain from appending to a log that has other records than its source.
+func (b *broker) PrefixOfSource(_ context.Context, job *host.Job) (bool, error) {
+	_, mirror := b.read(job.Mirror.Topic)
+	_, source := b.other.read(job.Mirror.SourceTopic)
+	if len(source) < len(mirror) {
+		return false, store.ErrNotYet // it was just deleted
+	}
+	return slices.EqualFunc(mirror, source[:len(mirror)], func(own, other []string) bool {
+		return slices.Equal(own, other[:min(len(own), len(other))])
+	}), nil
+}
+
 // tasks lets Run do all four tasks.
 func (b *broker) tasks() *host.Tasks {
 	return &host.Tasks{SourceTopics: b.sourceTopics, Offsets: b, Configs: b, ACLs: b}
@@ -405,7 +417,9 @@ func start(ctx context.Context) (_ map[string]*broker, err error) {
 		}
 	}
 	for _, b := range []*broker{east, west} {
-		opts := &host.Options{Logger: slog.Default(), Monitor: &b.monitor, Tasks: b.tasks(), GroupActive: b.groupActive}
+		opts := &host.Options{
+			Logger: slog.Default(), Monitor: &b.monitor, Tasks: b.tasks(), GroupActive: b.groupActive, PrefixOfSource: b.PrefixOfSource,
+		}
 		go func() { slog.Info("ended", "error", host.Run(ctx, b.links, b, opts)) }()
 	}
 	return map[string]*broker{"east": east, "west": west}, nil

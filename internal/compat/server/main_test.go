@@ -172,6 +172,29 @@ func TestServer(t *testing.T) {
 	c.has("east", "one", "two", "three")
 }
 
+// After the import of an export from before a failover, a mirror topic may have records of producers.
+func TestOtherRecordsFailTheMirrorTopic(t *testing.T) {
+	c := newClient(t)
+	c.mirror("bidirectional")
+	west := c.clusters["west"]
+	c.verb("west", link.Pause)
+	c.until("nothing is fetched", func() bool { return west.monitor.Status().Mirrors == 0 })
+
+	west.withTopic("orders", func(t *topic) { t.logs[0] = append(t.logs[0], "only-west") })
+	c.produce("east", "only-east")
+	c.produce("east", "more")
+	c.verb("west", link.Resume)
+	c.status("west", link.MirrorFailed)
+	c.has("west", "one", "only-west")
+	c.until("the status counts it", func() bool { return west.monitor.Status().Failed == 1 })
+
+	// The stop offsets of another failover are behind the place where the logs part.
+	c.verb("west", link.Failover)
+	c.status("west", link.MirrorStopped)
+	c.verb("east", link.TruncateAndRestore)
+	c.status("east", link.MirrorFailed)
+}
+
 func TestChangedAddress(t *testing.T) {
 	c := newClient(t)
 	c.mirror("destination-initiated")

@@ -92,6 +92,16 @@ func (b *broker) Drain(ctx context.Context, job *host.Job) ([]int64, error) {
 	return b.change(ctx, job, func(records []string) []string { return append(records, source.Records...) })
 }
 
+// PrefixOfSource compares the whole logs, because their records have neither timestamps nor epochs.
+func (b *broker) PrefixOfSource(ctx context.Context, job *host.Job) (bool, error) {
+	own := b.read(job.Mirror.Topic, 0).Records
+	source, err := b.network.fetch(ctx, &job.Link, job.Mirror.SourceTopic, 0)
+	if err != nil {
+		return false, err
+	}
+	return slices.Equal(own, source.Records[:min(len(own), len(source.Records))]), nil
+}
+
 func (b *broker) Stop(ctx context.Context, job *host.Job) ([]int64, error) {
 	return b.change(ctx, job, slices.Clip)
 }

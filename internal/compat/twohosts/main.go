@@ -66,7 +66,9 @@ func run(clusterID, password string) error {
 
 	// Its topics have no configs. A link that switches on another task shows an error.
 	tasks := &host.Tasks{Own: []link.TaskName{link.TaskTopicConfigsSync}}
-	return host.Run(ctx, b.links, b, &host.Options{Monitor: &monitor, Logger: slog.Default(), Tasks: tasks, LinkTasks: b.network.offerConnection})
+	return host.Run(ctx, b.links, b, &host.Options{
+		Monitor: &monitor, Logger: slog.Default(), Tasks: tasks, LinkTasks: b.network.offerConnection, PrefixOfSource: b.PrefixOfSource,
+	})
 }
 
 // handler answers the API of cluster links, producers, consumers and health checks.

@@ -20,7 +20,10 @@ type checked struct {
 	own, other *cutListener
 }
 
-var _ hosttest.Outages = checked{}
+var (
+	_ hosttest.Outages  = checked{}
+	_ hosttest.Comparer = checked{}
+)
 
 func (c checked) LinkConfigs() []string {
 	return []string{
