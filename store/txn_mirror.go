@@ -367,7 +367,7 @@ func sameState(a, b fsm.MirrorState) bool {
 }
 
 func checkTopic(name string) error {
-	if bad := (*link.NameError)(nil); errors.As(link.CheckTopic(name), &bad) {
+	if bad, ok := errors.AsType[*link.NameError](link.CheckTopic(name)); ok {
 		return badRequest(textTopicName+"'%s' %s.", clip(name), bad.Reason)
 	}
 	return nil

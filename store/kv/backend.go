@@ -3,6 +3,7 @@ package kv
 import (
 	"context"
 	"fmt"
+	"hash/maphash"
 	"iter"
 	"slices"
 )
@@ -133,24 +134,36 @@ func (t Txn) Check(maxOps int) error {
 		}
 		size += len(t.If[i].Key)
 	}
-	keys := make([]string, 0, 128) // on the stack, for a usual limit
 	for i := range t.Ops {
-		keys = append(keys, t.Ops[i].Key)
-		if err := CheckKey(keys[i]); err != nil {
+		if err := CheckKey(t.Ops[i].Key); err != nil {
 			return err
 		}
-		size += len(keys[i]) + len(t.Ops[i].Value)
+		size += len(t.Ops[i].Key) + len(t.Ops[i].Value)
 	}
 	if size > MaxTxnBytes {
 		return fmt.Errorf("%w: transaction: %d bytes, at most %d", ErrTooLarge, size, MaxTxnBytes)
 	}
-	slices.Sort(keys)
-	for i := 1; i < len(keys); i++ {
-		if keys[i] == keys[i-1] {
-			return fmt.Errorf("%w: transaction: key %q in two operations", ErrMisuse, keys[i])
-		}
+	if key := repeatedKey(t.Ops); key != "" {
+		return fmt.Errorf("%w: transaction: key %q in two operations", ErrMisuse, key)
 	}
 	return nil
+}
+
+var keySeed = maphash.MakeSeed()
+
+// repeatedKey returns a key that two operations have, or "". Its hash table is on the stack for a usual limit.
+func repeatedKey(ops []Op) string {
+	slots := slices.Grow(make([]int32, 0, 256), 2*len(ops))[:2*len(ops)] // the index of an operation, plus one
+	for i := range ops {
+		at := int(maphash.String(keySeed, ops[i].Key) % uint64(len(slots)))
+		for ; slots[at] != 0; at = (at + 1) % len(slots) {
+			if ops[slots[at]-1].Key == ops[i].Key {
+				return ops[i].Key
+			}
+		}
+		slots[at] = int32(i + 1)
+	}
+	return ""
 }
 
 // CheckKey returns an error that matches [ErrMisuse] if key is empty and one
