@@ -2,10 +2,13 @@ package hosttest
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 
+	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store/host"
 )
 
 func checkCompare(ctx context.Context, p *pair) error {
@@ -16,6 +19,7 @@ func checkCompare(ctx context.Context, p *pair) error {
 	cases := []step{
 		named("the source is longer", p.diverge("longer", 1, "y", "z")...),
 		named("the source is as long", p.diverge("as-long", 1, "y")...),
+		named("the link has a prefix", p.divergeWithPrefix()...),
 	}
 	if _, ok := p.east.server.(Partitioned); ok {
 		cases = append(cases, named("only the last partition differs", p.diverge("last", 3, "y", "z")...))
@@ -53,4 +57,37 @@ func (p *pair) diverge(name string, partitions int, others ...string) []step {
 		named("the other record is not noticed", east.becomes(link.MirrorFailed)),
 		east.hasLog("the mirror topic does not keep its records", kept),
 	)
+}
+
+// divergeWithPrefix calls PrefixOfSource itself, because a topic with a prefix can't be restored.
+func (p *pair) divergeWithPrefix() []step {
+	r := route{link: "hosttest-compare", prefix: "compared.", oneWay: true}
+	source, mirror := newTopics(p.east.side, r, "hosttest-prefixed")
+	compare := func(ctx context.Context) error {
+		ctx, cancel := context.WithTimeout(ctx, p.Timeout)
+		defer cancel()
+
+		server, ok := mirror.server.(Comparer)
+		if !ok {
+			return fmt.Errorf("%s has no method PrefixOfSource", mirror.id)
+		}
+		switch same, err := server.PrefixOfSource(ctx, mirror.calls().jobOf(fsm.Fetch)); {
+		case errors.Is(err, host.ErrOvertaken): // the server asks whether the job is due
+			return nil
+		case err == nil && same:
+			return errors.New("the other record is not noticed")
+		default:
+			return err
+		}
+	}
+
+	return []step{
+		func(ctx context.Context) error { return p.createLink(ctx, r) },
+		mirror.mirrored,
+		mirror.request(link.Failover),
+		mirror.becomes(link.MirrorStopped),
+		source.produce("y", "z"),
+		mirror.produce("x"),
+		compare,
+	}
 }

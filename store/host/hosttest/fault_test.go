@@ -120,6 +120,7 @@ func TestFaultsOfOptionalInterfaces(t *testing.T) {
 		{"all records are equal", "compare", "the other record is not noticed"},
 		{"a log of the same length is equal", "compare", "the source is as long"},
 		{"only partition 0 is compared", "compare", "only the last partition differs"},
+		{"the source is looked for under the mirror's name", "compare", "the link has a prefix"},
 		{"a shorter log differs", "fetch", "has failed with UNEXPECTED_TRUNCATION"},
 
 		{"SourceTopics ignores remote", "tasks", "SourceTopics does not list"},

@@ -287,6 +287,8 @@ func (s *fullServer) PrefixOfSource(_ context.Context, job *host.Job) (bool, err
 		return true, nil
 	case s.is("a shorter log differs"):
 		return slices.Equal(mirror.EndOffsets, source.EndOffsets), nil
+	case s.is("the source is looked for under the mirror's name"):
+		_, logs = from.snapshot(job.Mirror.Topic)
 	case s.is("only partition 0 is compared"):
 		own = own[:1]
 	case s.is("ids are not compared"), s.is("the prefix is ignored"):
