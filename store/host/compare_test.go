@@ -67,6 +67,7 @@ func TestOtherRecordsFailTheMirrorTopic(t *testing.T) {
 		goOn      func(east, west *site, importOld func())
 	}{
 		{"a pause", pause, func(_, west *site, _ func()) { west.alter(link.Resume, "t") }},
+		{"a promotion", func(*site) {}, func(_, west *site, _ func()) { west.alter(link.Promote, "t") }},
 		{"a pause, and a promotion", pause, func(_, west *site, _ func()) { west.alter(link.Promote, "t") }},
 		{
 			"a pause of the link",
@@ -95,7 +96,7 @@ func TestOtherRecordsFailTheMirrorTopic(t *testing.T) {
 				}
 				settle()
 				c.interrupt(west)
-				settle()
+				time.Sleep(3050 * time.Millisecond) // between two calls of Fetch
 
 				logs.differ.Store(true)
 				copies := logs.copies.Load()

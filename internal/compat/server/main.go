@@ -183,7 +183,7 @@ func (b *broker) Truncate(ctx context.Context, job *host.Job) (id string, err er
 	return id, err
 }
 
-// PrefixOfSource keeps Drain from appending to a log that has other records than its source.
+// PrefixOfSource compares whole logs, because their records have neither timestamps nor epochs.
 func (b *broker) PrefixOfSource(_ context.Context, job *host.Job) (bool, error) {
 	_, mirror := b.read(job.Mirror.Topic)
 	_, source := b.other.read(job.Mirror.SourceTopic)
