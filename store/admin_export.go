@@ -82,6 +82,8 @@ type exportMirror struct {
 	// Missing and Due are in the link's own time, plus one.
 	Missing int64 `json:"missing_ms,omitempty"`
 	Due     int64 `json:"due_ms,omitempty"`
+	// LogEnds are those of the log that a restore is to truncate.
+	LogEnds []int64 `json:"log_ends,omitempty"`
 	// Before was the status before a failure, in exports of f8e6865.
 	Before uint8 `json:"before,omitempty"`
 }
@@ -213,7 +215,7 @@ func toExportMirror(r *mirrorRecord, sealed bool) exportMirror {
 	return exportMirror{
 		Link: r.Link, Topic: r.Topic, Source: r.SourceTopic, exportState: exportState(r.State),
 		SourceID: r.SourceID, TopicID: r.TopicID, Partitions: r.Partitions, StateTime: millis(r.StateTime),
-		ReplicationFactor: r.ReplicationFactor, Missing: r.missing, Due: r.dueAt,
+		ReplicationFactor: r.ReplicationFactor, Missing: r.missing, Due: r.dueAt, LogEnds: r.restored.ends,
 		Configs: toExportConfigs(r.stored(), secretOfTopic, sealed),
 	}
 }
@@ -239,7 +241,7 @@ func (l *exportLink) record(clusterID string) (*linkRecord, error) {
 
 func (m *exportMirror) record() (*mirrorRecord, error) {
 	configs, err := exported(m.Configs)
-	return &mirrorRecord{missing: m.Missing, dueAt: m.Due, Mirror: Mirror{
+	return &mirrorRecord{missing: m.Missing, dueAt: m.Due, restored: newRestoredLog(m.LogEnds, fromImport), Mirror: Mirror{
 		Link: m.Link, Topic: m.Topic, SourceTopic: m.Source, SourceID: m.SourceID, TopicID: m.TopicID, Partitions: m.Partitions,
 		StateTime: timeOf(m.StateTime), ReplicationFactor: m.ReplicationFactor, State: fsm.MirrorState(m.exportState),
 		Configs: configs,

@@ -341,6 +341,7 @@ func (r *verbRequest) decide(v *topicVerb) error {
 		if _, err := v.peer.restoreOffsets(v.topic, &v.local); err != nil {
 			return err
 		}
+		v.change.after.restored = newRestoredLog(v.local.EndOffsets, atRequest)
 	}
 
 	if changed {

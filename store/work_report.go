@@ -50,6 +50,9 @@ func (c *Cluster) Report(ctx context.Context, linkName, topic string, e fsm.Mirr
 				a.after.TopicID = cmp.Or(info.ID, a.after.TopicID)
 			}
 		}
+		if e.Name == fsm.EventFenced {
+			err = c.noteFencedLog(ctx, &a.after)
+		}
 		if e.TopicID != "" || e.Name == fsm.EventTruncated { // the host may have created a new topic
 			a.after.TopicID = e.TopicID
 		}

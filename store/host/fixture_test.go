@@ -27,6 +27,7 @@ type site struct {
 	cluster *store.Cluster
 	monitor host.Monitor
 	other   *site
+	topics  store.Topics // for the clusters that are opened later; it may be nil
 
 	unreachable atomic.Bool  // the other cluster
 	dials       atomic.Int64 // of the other cluster
@@ -56,7 +57,7 @@ func newSite(t testing.TB, id string) *site {
 // open returns the cluster of a process with that name.
 func (s *site) open(name string) *store.Cluster {
 	s.t.Helper()
-	c, err := store.New(s.id, s.backend, &store.Options{Host: name, Dialer: s})
+	c, err := store.New(s.id, s.backend, &store.Options{Host: name, Dialer: s, Topics: s.topics})
 	s.must(err)
 	return c
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/link"
@@ -39,9 +40,11 @@ type observations struct {
 	byTopic map[string]*observation
 }
 
-// observation is what [Job.CheckSource] has learned about a mirror topic. All duties of the topic share it.
+// observation is what the duties of a mirror topic have learned, mostly by [Job.CheckSource]. They all share it.
 type observation struct {
 	link link.ID
+	// fenced is set from this process's fence for a restore until its truncation.
+	fenced atomic.Bool
 
 	mu   sync.Mutex
 	lags []link.MirrorLag

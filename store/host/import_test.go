@@ -1,0 +1,177 @@
+package host_test
+
+import (
+	"bytes"
+	"context"
+	"os"
+	"slices"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/bubble"
+	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/host"
+	"github.com/clusterlink-go/clusterlink/store/kv"
+)
+
+// logEnds gives all topics the same end offsets.
+type logEnds struct{ atomic.Pointer[[]int64] }
+
+func (l *logEnds) set(ends ...int64) { l.Store(&ends) }
+
+func (l *logEnds) Topic(context.Context, string) (store.TopicInfo, error) {
+	return store.TopicInfo{Exists: true, Partitions: 2, EndOffsets: *l.Load()}, nil
+}
+
+func (s *site) withLogEnds(ends ...int64) *logEnds {
+	l := &logEnds{}
+	l.set(ends...)
+	s.topics = l
+	s.cluster = s.open("host-1")
+	return l
+}
+
+func (s *site) wantTruncation(want bool) {
+	s.t.Helper()
+	if got := slices.Contains(s.takeCalls(), "truncate t"); got != want {
+		s.t.Errorf("the log is truncated: %v, want %v", got, want)
+	}
+	if want {
+		s.wantStatus(link.MirrorActive, "t")
+	} else if got := s.mirror("t").State; got.Status != link.MirrorFailed || got.Error != link.MirrorIllegalState {
+		s.t.Errorf("the topic is %+v", got)
+	}
+}
+
+// restoringSite returns a site that has been asked to truncate a log with the ends 9 and 6 to 3 and 4. A producer
+// appends a record before the fence. Its data plane hangs in a duty.
+func restoringSite(t *testing.T, hangs fsm.DutyKind) (_ *site, _ *logEnds, stop func() error) {
+	east, west := newSites(t)
+	log := east.withLogEnds(9, 6)
+	west.createMirrors("dr", "t")
+	west.alter(link.Failover, "t")
+	west.run(host.Options{})
+	settle()
+
+	east.alter(link.TruncateAndRestore, "t")
+	if hangs != fsm.Fence {
+		log.set(10, 6)
+	}
+	east.on(hangs, untilDone)
+	stop = east.run(host.Options{})
+	settle()
+	east.on(hangs, nil)
+	east.takeCalls()
+	return east, log, stop
+}
+
+func TestAResumedRestoreTruncatesOnlyTheLogThatWasFenced(t *testing.T) {
+	move := func(s *site) {
+		s.export()()
+		s.export()() // a second move forgets nothing
+	}
+	for name, interrupt := range map[string]func(*site){"restart": func(*site) {}, "import": move} {
+		for _, c := range []struct {
+			name      string
+			ends      []int64
+			truncates bool
+		}{
+			{"the same log", []int64{10, 6}, true},
+			{"it was truncated", []int64{3, 4}, true},
+			{"it was truncated in part", []int64{3, 6}, true},
+			{"a longer log", []int64{10, 7}, false},
+			{"a shorter log", []int64{5, 4}, false},
+		} {
+			t.Run(name+"/"+c.name, func(t *testing.T) {
+				bubble.Test(t, func(t *testing.T) {
+					east, log, stop := restoringSite(t, fsm.Truncate)
+					east.must(stop())
+					interrupt(east)
+					log.set(c.ends...)
+					east.run(host.Options{})
+					settle()
+					east.wantTruncation(c.truncates)
+
+					east.alter(link.Failover, "t")
+					settle()
+					east.wantStatus(link.MirrorStopped, "t")
+				})
+			})
+		}
+	}
+}
+
+func TestARestoreThatIsResumedBeforeItsFence(t *testing.T) {
+	for _, c := range []struct {
+		name                string
+		imported, truncates bool
+		end                 int64
+	}{
+		{"a late producer", false, true, 10},
+		{"an import, and the log of the request", true, true, 9},
+		{"an import, and another log", true, false, 10},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			bubble.Test(t, func(t *testing.T) {
+				east, log, stop := restoringSite(t, fsm.Fence)
+				east.must(stop())
+				if c.imported {
+					east.export()()
+				}
+				log.set(c.end, 6)
+				east.run(host.Options{})
+				settle()
+				east.wantTruncation(c.truncates)
+			})
+		})
+	}
+}
+
+func TestATruncateThatIsRepeatedGoesOn(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		east, log, _ := restoringSite(t, fsm.Truncate)
+		log.set(5, 6) // when its time is up
+		time.Sleep(time.Minute)
+		east.wantTruncation(true)
+	})
+}
+
+func TestABackupUnderARunningHostTruncatesNothingAgain(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		east, log, _ := restoringSite(t, fsm.Truncate)
+		backup, err := east.backend.Scan(t.Context(), kv.Range{From: "c/east/m/", To: kv.PrefixEnd("c/east/m/"), Limit: 1})
+		east.must(err)
+		time.Sleep(time.Minute)
+		east.wantTruncation(true)
+		east.alter(link.Failover, "t")
+		settle()
+
+		log.set(8, 4)
+		_, err = east.backend.Commit(t.Context(), kv.Txn{Ops: []kv.Op{{Key: backup.Records[0].Key, Value: backup.Records[0].Value}}})
+		east.must(err)
+		settle()
+		east.wantTruncation(false)
+	})
+}
+
+// The file is the first export with the ends of a log. It is never written anew.
+func TestTheFirstExportOfARestoreKeepsItsMeaning(t *testing.T) {
+	export, err := os.ReadFile("testdata/restore-export.json")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for end, truncates := range map[int64]bool{9: true, 10: false} {
+		bubble.Test(t, func(t *testing.T) {
+			east := newSite(t, "east")
+			east.other = newSite(t, "west")
+			east.withLogEnds(end, 4)
+			east.must(east.cluster.Import(t.Context(), bytes.NewReader(export)))
+			east.run(host.Options{})
+			settle()
+			east.wantTruncation(truncates)
+		})
+	}
+}

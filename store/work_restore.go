@@ -1,0 +1,99 @@
+package store
+
+import (
+	"context"
+	"slices"
+
+	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/link"
+)
+
+// An export or a backup from within a restore has the order to truncate. If the store gets it after that restore has
+// ended, the log may have records that producers wrote since, while both stores look as they did at first. Only the
+// log differs, so a restore remembers its ends.
+
+// restoredLog is the log that a restore is to truncate. The zero value means that it is unknown.
+type restoredLog struct {
+	ends  []int64
+	basis endsBasis
+}
+
+// endsBasis says where the ends of a restoredLog come from. The numbers are stored.
+type endsBasis int64
+
+const (
+	// atRequest: producers may still have appended records, until the fence.
+	atRequest endsBasis = iota
+	atFence
+	// fromImport: they are not read again at the fence, because the log may be a later one.
+	fromImport
+)
+
+// maxRestoredEnds leaves room in a record for the offsets of the truncation, and for configs.
+const maxRestoredEnds = 10_000
+
+func newRestoredLog(ends []int64, basis endsBasis) restoredLog {
+	if len(ends) == 0 || len(ends) > maxRestoredEnds {
+		return restoredLog{}
+	}
+	return restoredLog{ends: slices.Clone(ends), basis: basis}
+}
+
+// restoredLogField is the field of the log of the restore in s. It begins with the number of that restore, because an
+// older program keeps the field of one that has ended.
+func restoredLogField(c *codec, tag uint64, p *restoredLog, s *fsm.MirrorState) {
+	var numbers []int64
+	if p.ends != nil && s.Verb == fsm.Restoring {
+		numbers = append([]int64{int64(s.Attempt), int64(p.basis)}, p.ends...)
+	}
+
+	numbersField(c, tag, &numbers)
+	switch {
+	case numbers == nil, c.writing:
+	case len(numbers) < 3:
+		c.fail("has no end offsets in field %d", tag)
+	case s.Verb == fsm.Restoring && numbers[0] == int64(s.Attempt):
+		*p = restoredLog{ends: numbers[2:], basis: endsBasis(numbers[1])}
+	}
+}
+
+// noteFencedLog remembers the ends of a log that is being fenced for a restore.
+func (c *Cluster) noteFencedLog(ctx context.Context, m *mirrorRecord) error {
+	if m.State.Verb != fsm.Restoring || !m.State.Unfenced || m.restored.basis == fromImport {
+		return nil
+	}
+	local, err := c.localTopic(ctx, m.Topic)
+	m.restored = newRestoredLog(local.EndOffsets, atFence)
+	return err
+}
+
+// hasChanged reports whether a truncation to offsets would remove records of a partition that has another end now.
+func (r *restoredLog) hasChanged(now, offsets []int64) bool {
+	for p := range min(len(now), len(offsets)) {
+		if now[p] > offsets[p] && (p >= len(r.ends) || now[p] != r.ends[p]) {
+			return true
+		}
+	}
+	return false
+}
+
+// failIfOutdated makes a topic FAILED if the truncation d would remove records that were written after its fence, and
+// then reports true. ownFence means that the host has fenced the log itself, and has had the work ever since.
+func (c *Cluster) failIfOutdated(ctx context.Context, m *mirrorRecord, d *Duty, ownFence bool) (outdated bool, _ error) {
+	if basis := m.restored.basis; basis == atRequest || basis == atFence && ownFence {
+		return false, nil
+	}
+	local, err := c.localTopic(ctx, m.Topic)
+	if err != nil || !m.restored.hasChanged(local.EndOffsets, d.Offsets) {
+		return false, err
+	}
+
+	failure := fsm.MirrorEvent{Name: fsm.EventSourceFailed, Error: link.MirrorIllegalState}
+	opts := &WriteOptions{IfRevision: m.Revision, tenure: d.tenure()}
+	return true, c.onTopic(ctx, c.byLinkName(d.Link, d.Topic), failure, opts, func(a *topicChange) error {
+		// The restore has ended, although this store does not know it.
+		a.after.State, _ = fsm.StepMirror(a.after.State, fsm.MirrorEvent{Name: fsm.EventTruncated}, c.opts.Policy)
+		_, err := c.step(ctx, a)
+		return err
+	})
+}
