@@ -37,6 +37,21 @@ func (c *Cluster) renewAttempt(ctx context.Context, l *linkRecord, m *mirrorReco
 	return err == nil, err
 }
 
+// adoptSequence gives a mirror topic the sequence number of its source, which it lacks if its record is older than
+// some switch-overs. Its next stop would seem to be before the source's last one, so a restore would be accepted only
+// in the wrong direction.
+func (c *Cluster) adoptSequence(ctx context.Context, linkName, topic string, sequence uint32, opts *WriteOptions) (m Mirror, err error) {
+	err = c.onTopic(ctx, c.byLinkName(linkName, topic), fsm.MirrorEvent{Name: fsm.EventSourceBack}, opts, func(a *topicChange) (err error) {
+		if sequenceTooHigh(a.after.State, sequence) {
+			return remoteInvalid("the remote cluster reports sequence number %d for topic '%s', far above the last known one.", sequence, topic)
+		}
+		a.after.State.Sequence = max(a.after.State.Sequence, sequence)
+		m, err = c.writeMirror(ctx, a)
+		return err
+	})
+	return m, err
+}
+
 // isOrdinarySourceOf reports whether t is the topic that m mirrors, and belongs to no link.
 func (t *PeerTopic) isOrdinarySourceOf(m *mirrorRecord) bool {
 	replaced := t.ID != "" && m.SourceID != "" && t.ID != m.SourceID

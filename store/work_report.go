@@ -22,6 +22,10 @@ import (
 // The error matches ErrLinkNotFound, ErrMirrorNotFound if the topic is another link's,
 // ErrInvalidRequest or fsm.ErrRejected.
 func (c *Cluster) Report(ctx context.Context, linkName, topic string, e fsm.MirrorEvent, opts *WriteOptions) (Mirror, error) {
+	if hostcall.Is(ctx, hostcall.AdoptSequence) {
+		return c.adoptSequence(ctx, linkName, topic, e.Sequence, opts)
+	}
+
 	switch e.Name {
 	case fsm.EventFenced, fsm.EventSynchronized, fsm.EventDrained, fsm.EventOffsetsAgreed, fsm.EventTruncated, fsm.EventStalled,
 		fsm.EventSourceFailed, fsm.EventSourceBack, fsm.EventPartitionsAdded, fsm.EventDeleteTopic:

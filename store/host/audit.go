@@ -40,7 +40,7 @@ var errProbeFails = errors.New("host: the audit waits for the other cluster")
 
 // audit finds the topics of a link about whose roles the two clusters disagree. It asks the other cluster about each
 // mirror topic once. Nothing shows when that cluster gets an old store, so it goes on with samples of the reversed
-// topics. It changes nothing, because only an operator knows which of the two has all records.
+// topics. It changes no role, because only an operator knows which of the two has all records.
 type audit struct {
 	*host
 	link *store.Link
@@ -212,18 +212,24 @@ var errReversalLost = errors.New("the topic was reversed, but is writable on bot
 // compareReversed notes whether the former source of m knows nothing of the reversal. It was fenced for that before m
 // stopped, and keeps the number even if its topic or its half is deleted.
 func (u *audit) compareReversed(ctx context.Context, m *store.Mirror, source *store.PeerTopic) {
-	replaced := source.ID != "" && m.SourceID != "" && source.ID != m.SourceID
-	writable := source.LinkID == m.LinkID && fsm.Writable(source.Status) && !source.OtherLink
-	if replaced || !writable || max(source.Sequence, source.HighSequence) >= m.State.Sequence {
+	if !isWritableSource(m, source) || max(source.Sequence, source.HighSequence) >= m.State.Sequence {
 		u.forget(m.Topic)
 		return
 	}
 	u.report(ctx, m.Topic, errReversalLost)
 }
 
+// isWritableSource reports whether source is the topic that m mirrors or mirrored, and accepts records of producers.
+func isWritableSource(m *store.Mirror, source *store.PeerTopic) bool {
+	replaced := source.ID != "" && m.SourceID != "" && source.ID != m.SourceID
+	return source.LinkID == m.LinkID && fsm.Writable(source.Status) && !source.OtherLink && !replaced
+}
+
 // compareMirror notes whether source, which was read after m, mirrors m.
 func (u *audit) compareMirror(ctx context.Context, m *store.Mirror, source *store.PeerTopic) error {
 	switch {
+	case isWritableSource(m, source) && source.Sequence > m.State.HighSequence():
+		return u.adoptSequence(ctx, m, max(source.Sequence, source.HighSequence))
 	case source.LinkID != m.LinkID, source.Source != m.Topic, !isMirror(source.Status) && !becomesMirror(source.Status):
 		u.forget(m.Topic)
 		return nil
@@ -238,6 +244,18 @@ func (u *audit) compareMirror(ctx context.Context, m *store.Mirror, source *stor
 
 	u.report(ctx, m.Topic, errorOfCycle(m, source))
 	return nil
+}
+
+// adoptSequence corrects a mirror topic whose record is older than switch-overs after which it had the same role.
+func (u *audit) adoptSequence(ctx context.Context, m *store.Mirror, sequence uint32) error {
+	_, err := limited(ctx, u.host, func(ctx context.Context) (store.Mirror, error) {
+		ctx = hostcall.With(ctx, hostcall.AdoptSequence)
+		return u.cluster.Report(ctx, m.Link, m.Topic, fsm.MirrorEvent{Sequence: sequence}, &store.WriteOptions{IfRevision: m.Revision})
+	})
+	if err == nil {
+		u.forget(m.Topic)
+	}
+	return markOvertaken(err)
 }
 
 func (u *audit) report(ctx context.Context, topic string, finding error) {

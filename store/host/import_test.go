@@ -175,3 +175,41 @@ func TestTheFirstExportOfARestoreKeepsItsMeaning(t *testing.T) {
 		})
 	}
 }
+
+func TestAnImportedMirrorCatchesUpWithTheSequenceOfItsSource(t *testing.T) {
+	for name, paused := range map[string]bool{"active": false, "paused": true} {
+		t.Run(name, func(t *testing.T) {
+			bubble.Test(t, func(t *testing.T) {
+				east, west := newSites(t)
+				west.createMirrors("dr", "t")
+				if paused {
+					west.alter(link.Pause, "t")
+				}
+				goBack := west.export()
+				east.run(host.Options{})
+				stop := west.run(host.Options{})
+				west.alter(link.Resume, "t")
+				for _, mirror := range []*site{west, east} {
+					mirror.alter(link.ReverseAndStart, "t")
+					settle()
+				}
+				west.must(stop())
+
+				goBack()
+				west.run(host.Options{})
+				settle()
+				west.alter(link.Failover, "t")
+				time.Sleep(5 * time.Minute)
+				east.must(east.monitor.Status().Err())
+				west.must(west.monitor.Status().Err())
+
+				if _, err := west.cluster.AlterMirror(t.Context(), "dr", "t", link.TruncateAndRestore, nil); err == nil {
+					t.Fatal("the topic that stopped last can be truncated")
+				}
+				east.alter(link.TruncateAndRestore, "t")
+				settle()
+				east.wantStatus(link.MirrorActive, "t")
+			})
+		})
+	}
+}
