@@ -195,7 +195,7 @@ func (c *Cluster) writeImport(ctx context.Context, doc *importDoc) error {
 	}
 	rev, err := c.backend.Commit(ctx, begin)
 	if errors.Is(err, kv.ErrConflict) { // the cluster is not empty, or an interrupted import was not undone yet
-		return badRequest("An import into cluster %s is under way.", c.id)
+		return badRequest("An import into cluster %s is under way. If it was interrupted, call Collect, and import again.", c.id)
 	}
 	if err != nil {
 		return err
