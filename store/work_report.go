@@ -23,7 +23,7 @@ import (
 // ErrInvalidRequest or fsm.ErrRejected.
 func (c *Cluster) Report(ctx context.Context, linkName, topic string, e fsm.MirrorEvent, opts *WriteOptions) (Mirror, error) {
 	if hostcall.Is(ctx, hostcall.AdoptSequence) {
-		return c.adoptSequence(ctx, linkName, topic, e.Sequence, opts)
+		return c.adoptSequence(hostcall.Without(ctx), linkName, topic, e.Sequence, opts)
 	}
 
 	switch e.Name {
