@@ -3,7 +3,7 @@ module github.com/clusterlink-go/clusterlink/store/boltstore
 go 1.26.0
 
 require (
-	github.com/clusterlink-go/clusterlink v0.0.0-20261226091547-3a10f4cc19e6
+	github.com/clusterlink-go/clusterlink v0.0.0-20261226092305-a9bb3ec2daee
 	go.etcd.io/bbolt v1.5.0
 )
 

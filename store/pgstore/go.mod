@@ -3,7 +3,7 @@ module github.com/clusterlink-go/clusterlink/store/pgstore
 go 1.26.0
 
 require (
-	github.com/clusterlink-go/clusterlink v0.0.0-20261226091547-3a10f4cc19e6
+	github.com/clusterlink-go/clusterlink v0.0.0-20261226092305-a9bb3ec2daee
 	github.com/jackc/pgx/v5 v5.13.0
 )
 
