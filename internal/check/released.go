@@ -125,6 +125,9 @@ func (g *gate) runReleased(ctx context.Context, commit string) result {
 	return pass(fmt.Sprintf("%d packages, %d permitted differences", len(packages), len(differences)))
 }
 
+// seedOfListed makes each listed property fail in every run, also one that finds its difference only with few seeds.
+const seedOfListed = "RAPID_SEED=8731293162026234297"
+
 // testReleasedPackage checks that the listed tests of a package fail, and that all others pass.
 func (g *gate) testReleasedPackage(ctx context.Context, root, pkg string, differences []difference) error {
 	dir := filepath.Join(root, filepath.FromSlash(pkg))
@@ -142,7 +145,7 @@ func (g *gate) testReleasedPackage(ctx context.Context, root, pkg string, differ
 	}
 	// Each has a process of its own, since one that panics would hide the others.
 	for _, test := range listed {
-		output, err := g.do(ctx, command{abs: dir, args: []string{program, "-test." + timeout, "-test.run=" + testPattern(test)}})
+		output, err := g.do(ctx, command{abs: dir, args: []string{program, "-test." + timeout, "-test.run=" + testPattern(test)}, env: []string{seedOfListed}})
 		switch {
 		case err == nil:
 			errs = append(errs, fmt.Errorf("%s is listed, but it passes or does not exist", test))
