@@ -57,14 +57,7 @@ func TestTransactionsAreNoOtherRecords(t *testing.T) {
 	east.run(east.newHost("host"))
 	west.run(west.newHost("host"))
 	east.createTopic("tx", 1)
-	tx, err := connect(append(east.options(), kgo.TransactionalID("tx"))...)
-	w.check(err)
-	defer tx.Close()
-	for _, end := range []kgo.TransactionEndTry{kgo.TryCommit, kgo.TryAbort} {
-		w.check(tx.cl.BeginTransaction())
-		w.check(tx.cl.ProduceSync(t.Context(), &kgo.Record{Topic: "tx", Value: []byte("a")}).FirstErr())
-		w.check(tx.cl.EndTransaction(t.Context(), end))
-	}
+	east.transact("tx", kgo.TryCommit, kgo.TryAbort)
 
 	west.mirror("tx")
 	west.verb("tx", link.ReverseAndStart)

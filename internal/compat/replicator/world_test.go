@@ -169,6 +169,21 @@ func (c *cluster) createTopic(name string, partitions int32) {
 	c.w.check(c.fake.CreateTopic(name, partitions, nil))
 }
 
+// transact makes a transaction for each end, with the record "committed" or "aborted".
+func (c *cluster) transact(topic string, ends ...kgo.TransactionEndTry) {
+	c.w.Helper()
+	tx, err := connect(append(c.options(), kgo.TransactionalID("tx"))...)
+	c.w.check(err)
+	defer tx.Close()
+
+	for _, end := range ends {
+		c.w.check(tx.cl.BeginTransaction())
+		value := map[kgo.TransactionEndTry]string{kgo.TryCommit: "committed", kgo.TryAbort: "aborted"}[end]
+		c.w.check(tx.cl.ProduceSync(c.w.Context(), &kgo.Record{Topic: topic, Value: []byte(value)}).FirstErr())
+		c.w.check(tx.cl.EndTransaction(c.w.Context(), end))
+	}
+}
+
 func (c *cluster) mirror(topic string) {
 	c.w.Helper()
 	_, err := c.store.CreateMirror(c.w.Context(), "dr", &link.CreateMirrorRequest{SourceTopicName: topic}, nil)
