@@ -55,8 +55,7 @@ type audit struct {
 	warning sync.Once
 
 	mu sync.Mutex
-	// watched has the topics about which it must ask again: those that it has found, and without an Err those
-	// for which it can't tell yet.
+	// watched has the topics about which the audit must ask again. A finding has an Err, an undecided topic none.
 	watched map[string]Failure
 }
 

@@ -41,7 +41,7 @@ func (m *mirror) checkFirstRecords(ctx context.Context, own topic) error {
 // comparedOffsets is how many offsets at the end of a partition are compared. Some of them may have no record.
 const comparedOffsets = 100
 
-// PrefixOfSource compares the last records of a mirror topic with those that its source has at their offsets.
+// PrefixOfSource compares the last records of a mirror topic with the source's records at the same offsets.
 func (h *Host) PrefixOfSource(ctx context.Context, job *host.Job) (bool, error) {
 	m := &mirror{h, job}
 	spans, err := m.lastCommonOffsets(ctx)

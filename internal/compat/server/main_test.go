@@ -188,7 +188,7 @@ func TestOtherRecordsFailTheMirrorTopic(t *testing.T) {
 	c.has("west", "one", "only-west")
 	c.until("the status counts it", func() bool { return west.monitor.Status().Failed == 1 })
 
-	// The stop offsets of another failover are behind the place where the logs part.
+	// The stop offsets of another failover include the record that only west has.
 	c.verb("west", link.Failover)
 	c.status("west", link.MirrorStopped)
 	c.verb("east", link.TruncateAndRestore)
