@@ -19,12 +19,14 @@ func checkCompare(ctx context.Context, p *pair) error {
 	cases := []step{
 		named("the source is longer", p.diverge("longer", 1, "y", "z")...),
 		named("the source is as long", p.diverge("as-long", 1, "y")...),
-		named("the link has a prefix", p.divergeWithPrefix()...),
 	}
 	if _, ok := p.east.server.(Partitioned); ok {
 		cases = append(cases, named("only the last partition differs", p.diverge("last", 3, "y", "z")...))
 	}
-	return together(ctx, cases...)
+	if err := together(ctx, cases...); err != nil {
+		return err
+	}
+	return named("the link has a prefix", p.divergeWithPrefix()...)(ctx)
 }
 
 // diverge lets a topic of east that ends with x become the mirror of one of west that has other records in its place.
@@ -59,6 +61,8 @@ func (p *pair) diverge(name string, partitions int, others ...string) []step {
 	)
 }
 
+var errNeedsDueJob = errors.New("that is not checked, because PrefixOfSource compares only for a job that is due")
+
 // divergeWithPrefix calls PrefixOfSource itself, because a topic with a prefix can't be restored.
 func (p *pair) divergeWithPrefix() []step {
 	r := route{link: "hosttest-compare", prefix: "compared.", oneWay: true}
@@ -72,8 +76,8 @@ func (p *pair) divergeWithPrefix() []step {
 			return fmt.Errorf("%s has no method PrefixOfSource", mirror.id)
 		}
 		switch same, err := server.PrefixOfSource(ctx, mirror.calls().jobOf(fsm.Fetch)); {
-		case errors.Is(err, host.ErrOvertaken): // the server asks whether the job is due
-			return nil
+		case errors.Is(err, host.ErrOvertaken):
+			return errNeedsDueJob
 		case err == nil && same:
 			return errors.New("the other record is not noticed")
 		default:

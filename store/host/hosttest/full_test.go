@@ -275,8 +275,11 @@ func (s *fullServer) Drain(ctx context.Context, job *host.Job) ([]int64, error) 
 	return ends, err
 }
 
-func (s *fullServer) PrefixOfSource(_ context.Context, job *host.Job) (bool, error) {
+func (s *fullServer) PrefixOfSource(ctx context.Context, job *host.Job) (bool, error) {
 	from, err := s.at(&job.Link)
+	if err == nil && s.is("only due jobs are compared") {
+		err = job.Check(ctx)
+	}
 	if err != nil {
 		return false, err
 	}

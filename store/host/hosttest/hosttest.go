@@ -162,7 +162,7 @@ func Run(t *testing.T, open Open, opts *Options) {
 	for _, c := range append(slices.Clip(checks), check{"all-interfaces", checkAllOffered}) {
 		t.Run(c.name, func(t *testing.T) {
 			err := c.runOn(t.Context(), open, &o)
-			if errors.Is(err, errNotOffered) {
+			if isSkipped(err) {
 				t.Skip(err)
 			}
 			if err != nil {
@@ -175,12 +175,17 @@ func Run(t *testing.T, open Open, opts *Options) {
 // errNotOffered is the result of a check that needs an optional interface.
 var errNotOffered = errors.New("the server does not implement the interface")
 
+// isSkipped reports whether a check has left something out, and has found no fault in the rest.
+func isSkipped(err error) bool {
+	return errors.Is(err, errNotOffered) || errors.Is(err, errNeedsDueJob)
+}
+
 // Check runs all checks for which the server has the methods. The error has a line for each one that failed, which
 // begins with its name.
 func Check(ctx context.Context, open Open, opts *Options) error {
 	var failures []error
 	for _, c := range checks {
-		if err := c.runOn(ctx, open, opts); err != nil && !errors.Is(err, errNotOffered) {
+		if err := c.runOn(ctx, open, opts); err != nil && !isSkipped(err) {
 			failures = append(failures, fmt.Errorf("%s: %w", c.name, err))
 		}
 	}

@@ -127,3 +127,12 @@ func TestMissingInterfacesAreNamed(t *testing.T) {
 		t.Errorf("a server without them: %v", err)
 	}
 }
+
+func TestAComparisonThatIsNotCheckedIsNamed(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		err := checkNamed("compare").runOn(t.Context(), openFull("only due jobs are compared"), nil)
+		if !isSkipped(err) || !strings.Contains(err.Error(), "the link has a prefix: that is not checked") {
+			t.Errorf("the result is %v", err)
+		}
+	})
+}
