@@ -38,7 +38,7 @@ var ownWords = [...]struct {
 	{codes.PeerUnreachable, "The other cluster of '{link}' can't be reached."},
 	{codes.PeerNotWritable, "Topic '{topic}' on the other cluster is not a writable topic that could be fenced."},
 	{codes.PeerNotStopped, "Topic '{topic}' on the other cluster is not a stopped mirror of '{link}'."},
-	{codes.PeerNotAhead, "Topic '{topic}' stopped later here than on the other cluster."},
+	{codes.PeerNotAhead, "By the stored sequence numbers, topic '{topic}' did not stop later on the other cluster than here."},
 	{codes.PeerNotFenced, "The other cluster has not yet made topic '{topic}' read-only."},
 	{codes.NotFenced, "Producers' records may still reach topic '{topic}'."},
 	{codes.StaleRequest, "The request is out of date: topic '{topic}' has changed since."},
