@@ -1,8 +1,11 @@
 package host_test
 
 import (
+	"bytes"
 	"context"
 	"errors"
+	"log/slog"
+	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -153,6 +156,37 @@ func TestRecordsAreComparedOnce(t *testing.T) {
 				west.wantStatus(link.MirrorStopped, "t")
 				if n := logs.comparisons.Load(); n != c.want {
 					t.Errorf("%d comparisons, want %d", n, c.want)
+				}
+			})
+		})
+	}
+}
+
+func TestRecordsThatAreNotComparedCauseOneWarning(t *testing.T) {
+	for _, c := range []struct {
+		name            string
+		empty, compares bool
+		want            int
+	}{{"with records", false, false, 1}, {"without records", true, false, 0}, {"with a comparison", false, true, 0}} {
+		t.Run(c.name, func(t *testing.T) {
+			bubble.Test(t, func(t *testing.T) {
+				_, west := newSites(t)
+				west.createMirrors("dr", "t", "u")
+				logs, opts := west.compareLogs()
+				logs.empty.Store(c.empty)
+				var log bytes.Buffer
+				opts.Logger = slog.New(slog.NewTextHandler(&log, nil))
+				if !c.compares {
+					opts.PrefixOfSource = nil
+				}
+				stop := west.run(opts)
+				settle()
+				logs.empty.Store(false)
+				settle()
+				west.must(stop())
+
+				if n := strings.Count(log.String(), "set Options.PrefixOfSource"); n != c.want {
+					t.Errorf("%d warnings, want %d: %s", n, c.want, &log)
 				}
 			})
 		})
