@@ -55,7 +55,7 @@ type MirrorState struct {
 	// Error is the reason why the topic is FAILED; it is empty in other statuses.
 	Error link.MirrorError
 	// Transition is the reason why a pending status does not advance; it is empty if it
-	// does.
+	// does. Package store also sets it for a topic that is FAILED instead of being restored.
 	Transition link.TaskErrorCode
 	// StopOffsets are, one a partition, the log end offsets of the last stop while the
 	// status is STOPPED, and the offsets to truncate to while it is PENDING_RESTORE.

@@ -5,11 +5,13 @@ import (
 	"errors"
 	"io"
 	"log/slog"
+	"slices"
 	"time"
 
 	jsonv2 "github.com/go-json-experiment/json"
 	"github.com/go-json-experiment/json/jsontext"
 
+	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
@@ -206,6 +208,11 @@ func (c *Cluster) writeImport(ctx context.Context, doc *importDoc) error {
 		// because the next Collect tries again.
 		_ = c.undoImport(context.WithoutCancel(ctx))
 		return w.err
+	}
+
+	restoring := slices.IndexFunc(doc.mirrors, func(m *mirrorRecord) bool { return m.State.Verb == fsm.Restoring })
+	if restoring >= 0 && !c.opts.ConfirmRestores {
+		c.warnOfRestore(ctx, "the import has restores, which go on even if they have ended since; set Options.ConfirmRestores", doc.mirrors[restoring].Topic)
 	}
 	return c.beginLooks(ctx)
 }

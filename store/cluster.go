@@ -38,7 +38,8 @@ type Cluster struct {
 	fences    fenceWaiters
 	newFences chan struct{} // has an element for each fence that a request of a peer is storing
 	working   atomic.Bool   // an iteration of Work runs
-	warnings  peerWarnings
+	// peerWarnings are counted by link, restoreWarnings by message.
+	peerWarnings, restoreWarnings recentWarnings
 	// rosterKey and lastNoteKey are made once, because each report needs them.
 	rosterKey, lastNoteKey string
 	// recentLinks has the link that was last read in each share.

@@ -29,7 +29,8 @@ type MirrorResult struct {
 // to be restored. The status changes later, when the host reports events. For many
 // topics, by name or by a pattern, see [Cluster.Do].
 //
-// A restore is rejected if the topic has more partitions than that of the other cluster.
+// A restore is rejected if the topic has more partitions than that of the other cluster. It can be requested again
+// for a topic that [Cluster.MayResume] has made FAILED.
 //
 // The error matches ErrInvalidRequest, ErrLinkNotFound, ErrUnauthorized or
 // [fsm.ErrRejected], and for a mirror of another link ErrMirrorNotFound or ErrTopicExists.
@@ -328,6 +329,9 @@ func (r *verbRequest) read(ctx context.Context, verbs []*topicVerb) error {
 func (r *verbRequest) begin(v *topicVerb) {
 	v.verbAttempt = verbAttempt{change: topicChange{link: r.link, event: fsm.MirrorEvent{Name: fsm.Event(r.verb)}, options: r.options}}
 	v.err = r.c.setTopic(v.ctx, &v.change, v.topic, v.record)
+	if s := &v.change.after.State; r.verb == link.TruncateAndRestore && isInterruptedRestore(s) {
+		*s = keepSequences(*s, fsm.Regular)
+	}
 }
 
 // decide applies the verb to a topic, and prepares the write if there is a change.

@@ -105,7 +105,7 @@ func (p *peerOfLink) fault(ctx context.Context, err error) error {
 	if slices.ContainsFunc(secretTexts(p.configs), func(secret string) bool { return strings.Contains(text, secret) }) {
 		err = &peerFault{err}
 	}
-	if !isPeerAnswer(err) && (!p.stored || p.c.warnings.allow(p.name)) {
+	if !isPeerAnswer(err) && (!p.stored || p.c.peerWarnings.allow(p.name)) {
 		p.c.opts.Logger.LogAttrs(ctx, slog.LevelWarn, "the other cluster of a link can't be reached",
 			slog.String("cluster", p.c.id), slog.String("link", escapeInvisible(p.name)), slog.String("error", err.Error()))
 	}
@@ -115,24 +115,24 @@ func (p *peerOfLink) fault(ctx context.Context, err error) error {
 // warningPeriod is the time in which a link has one warning about its other cluster.
 const warningPeriod = time.Minute
 
-// peerWarnings has the links that had a warning in the present period. The zero value is ready.
-type peerWarnings struct {
-	mu    sync.Mutex
-	began time.Time
-	links map[string]bool
+// recentWarnings has the subjects that had a warning in the present period. The zero value is ready.
+type recentWarnings struct {
+	mu       sync.Mutex
+	began    time.Time
+	subjects map[string]bool
 }
 
-// allow reports whether a link may have a warning now, and counts it.
-func (w *peerWarnings) allow(name string) bool {
+// allow reports whether a subject may have a warning now, and counts it.
+func (w *recentWarnings) allow(name string) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 
 	if now := realNow(); now.Sub(w.began) >= warningPeriod {
 		w.began = now
-		w.links = map[string]bool{}
+		w.subjects = map[string]bool{}
 	}
-	warned := w.links[name]
-	w.links[name] = true
+	warned := w.subjects[name]
+	w.subjects[name] = true
 	return !warned
 }
 

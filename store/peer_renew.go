@@ -45,6 +45,10 @@ func (c *Cluster) adoptSequence(ctx context.Context, linkName, topic string, seq
 		if sequenceTooHigh(a.after.State, sequence) {
 			return remoteInvalid("the remote cluster reports sequence number %d for topic '%s', far above the last known one.", sequence, topic)
 		}
+		if isInterruptedRestore(&a.after.State) { // it mirrors nothing, and must stay behind its source
+			m = a.after.Mirror
+			return nil
+		}
 		a.after.State.Sequence = max(a.after.State.Sequence, sequence)
 		m, err = c.writeMirror(ctx, a)
 		return err

@@ -184,9 +184,11 @@ func (c *Cluster) showMirror(ctx context.Context, b *body, linkName, topic strin
 	if why {
 		d.TransitionErrors = []link.LinkTaskError{}
 		if code := m.State.Transition; code != "" && code != link.TaskNoError {
-			d.TransitionErrors = append(d.TransitionErrors, link.LinkTaskError{
-				ErrorCode: code, ErrorMessage: "The mirror topic stays " + string(m.State.Status) + ": " + string(code) + ".",
-			})
+			message := "The mirror topic stays " + string(m.State.Status) + ": " + string(code) + "."
+			if isInterruptedRestore(&m.State) {
+				message = textInterruptedRestore
+			}
+			d.TransitionErrors = append(d.TransitionErrors, link.LinkTaskError{ErrorCode: code, ErrorMessage: message})
 		}
 		if l, err := c.readLink(ctx, linkName); err == nil && needsPeer(&m.State) {
 			d.TransitionErrors = append(d.TransitionErrors, connectionErrors(l.State)...)

@@ -60,6 +60,13 @@ func (n *changeNote) fields(c *codec) {
 	}
 }
 
+func decodeNote(record []byte) (n changeNote, err error) {
+	r := newReader(record)
+	n.fields(&r)
+	_, err = r.unknown()
+	return n, err
+}
+
 // noteRoom is enough for the short fields of most notes, with the name of the link.
 const noteRoom = 72
 

@@ -119,6 +119,7 @@ func (c *Cluster) applyEvent(ctx context.Context, a *topicChange) (changed bool,
 		return false, (&Refusal{Kind: err, Message: verdict.Message(m.Topic, a.link.Name)}).complete()
 	}
 
+	withdrawRestore(&before, &next)
 	m.State = next
 	if !needsSource(next) || a.event.Name == fsm.EventSourceBack {
 		m.missing, m.dueAt = 0, 0

@@ -83,14 +83,11 @@ func (c *Cluster) Watch(ctx context.Context, from kv.Revision) iter.Seq2[WatchEv
 
 // event returns the event for a note and the record that was written with it.
 func (c *Cluster) event(ctx context.Context, ch, value kv.Change) (WatchEvent, error) {
-	var n changeNote
-	r := newReader(ch.Value)
-	n.fields(&r)
-	if _, err := r.unknown(); err != nil {
+	n, err := decodeNote(ch.Value)
+	if err != nil {
 		return WatchEvent{}, fmt.Errorf("%w (note of revision %d)", err, ch.Revision)
 	}
 	e := WatchEvent{Name: n.event, Revision: ch.Revision, At: n.at, Actor: n.actor, Link: n.link.Name, LinkID: n.link.ID, Topic: n.topic}
-	var err error
 	if n.kind != noteReset && !n.deleted && value.Revision != ch.Revision {
 		return WatchEvent{}, fmt.Errorf("%w: the note of revision %d has no record", ErrRecord, ch.Revision)
 	}

@@ -169,6 +169,9 @@ func (c *Cluster) deliver(ctx context.Context, l *linkRecord, m *mirrorRecord, d
 			return err
 		}
 	}
+	if e.Name == fsm.EventOffsetsAgreed && e.Sequence != m.State.Attempt && c.opts.ConfirmRestores {
+		return c.interruptRestore(ctx, m, d) // the request was for another stop, so the peer has got an old store
+	}
 
 	e.Facts |= d.Facts
 	err = c.onTopic(ctx, c.byLinkName(d.Link, d.Topic), e, &WriteOptions{IfRevision: m.Revision, tenure: d.tenure()}, func(a *topicChange) error {

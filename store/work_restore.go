@@ -5,12 +5,11 @@ import (
 	"slices"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
-	"github.com/clusterlink-go/clusterlink/link"
 )
 
 // An export or a backup from within a restore has the order to truncate. If the store gets it after that restore has
-// ended, the log may have records that producers wrote since, while both stores look as they did at first. Only the
-// log differs, so a restore remembers its ends.
+// ended, the log may have records that producers wrote since, while both stores look as they did at first. The log
+// usually differs, so a restore remembers its ends. work_resume.go decides about such restores.
 
 // restoredLog is the log that a restore is to truncate. The zero value means that it is unknown.
 type restoredLog struct {
@@ -75,25 +74,4 @@ func (r *restoredLog) hasChanged(now, offsets []int64) bool {
 		}
 	}
 	return false
-}
-
-// failIfOutdated makes a topic FAILED if the truncation d would remove records that were written after its fence, and
-// then reports true. ownFence means that the host has fenced the log itself, and has had the work ever since.
-func (c *Cluster) failIfOutdated(ctx context.Context, m *mirrorRecord, d *Duty, ownFence bool) (outdated bool, _ error) {
-	if basis := m.restored.basis; basis == atRequest || basis == atFence && ownFence {
-		return false, nil
-	}
-	local, err := c.localTopic(ctx, m.Topic)
-	if err != nil || !m.restored.hasChanged(local.EndOffsets, d.Offsets) {
-		return false, err
-	}
-
-	failure := fsm.MirrorEvent{Name: fsm.EventSourceFailed, Error: link.MirrorIllegalState}
-	opts := &WriteOptions{IfRevision: m.Revision, tenure: d.tenure()}
-	return true, c.onTopic(ctx, c.byLinkName(d.Link, d.Topic), failure, opts, func(a *topicChange) error {
-		// The restore has ended, although this store does not know it.
-		a.after.State, _ = fsm.StepMirror(a.after.State, fsm.MirrorEvent{Name: fsm.EventTruncated}, c.opts.Policy)
-		_, err := c.step(ctx, a)
-		return err
-	})
 }

@@ -35,6 +35,8 @@ type view struct {
 type linkView struct {
 	version *linkVersion
 	mirrors map[string]storedMirror // by topic
+	// requested has the topics that are being restored, if this view has got the request as a change.
+	requested map[string]bool
 }
 
 // linkVersion is a link at one revision. It does not change.
@@ -118,7 +120,7 @@ func (v *view) setLink(version *linkVersion) *linkView {
 	id := version.record.ID
 	l := v.links[id]
 	if l == nil {
-		l = &linkView{mirrors: map[string]storedMirror{}}
+		l = &linkView{mirrors: map[string]storedMirror{}, requested: map[string]bool{}}
 		v.links[id] = l
 		v.ids[version.record.Name] = id
 	}
@@ -158,6 +160,8 @@ func (w *worker) apply(ctx context.Context, change kv.Change) error {
 		return w.applyLink(ctx, rest, change)
 	case kind == keyMirror:
 		return w.applyMirror(ctx, rest, change)
+	case kind == keyNote:
+		w.view.noteRequest(change.Value)
 	case kind == keyImport && change.Deleted: // an import writes the mirrors before their links
 		return errOutdated
 	}
@@ -205,6 +209,7 @@ func (w *worker) applyMirror(ctx context.Context, parts string, change kv.Change
 		return nil
 	}
 
+	l.forgetEndedRequest(topic, change.Value)
 	if change.Deleted {
 		delete(l.mirrors, topic)
 		return w.stop(workID{link: l.version.record.ID, topic: topic})

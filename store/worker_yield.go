@@ -167,6 +167,7 @@ func (w *worker) offerMirror(ctx context.Context, l *linkView, topic string) err
 	}
 	yielded.mirrors[topic] = now
 	work := Work{Link: now.link.opened, Mirror: m.Mirror}
+	work.Resumed = m.State.Verb == fsm.Restoring && !m.State.Unfenced && !l.requested[topic]
 	for _, d := range duties {
 		work.Duties = append(work.Duties, Duty{
 			Duty: d, Link: m.Link, Topic: m.Topic, SourceTopic: m.SourceTopic,

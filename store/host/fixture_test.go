@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"iter"
+	"log/slog"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -27,7 +28,10 @@ type site struct {
 	cluster *store.Cluster
 	monitor host.Monitor
 	other   *site
-	topics  store.Topics // for the clusters that are opened later; it may be nil
+	// These are for the clusters that are opened later. topics and log may be nil.
+	topics           store.Topics
+	confirmsRestores bool
+	log              *slog.Logger
 
 	unreachable atomic.Bool  // the other cluster
 	dials       atomic.Int64 // of the other cluster
@@ -57,7 +61,7 @@ func newSite(t testing.TB, id string) *site {
 // open returns the cluster of a process with that name.
 func (s *site) open(name string) *store.Cluster {
 	s.t.Helper()
-	c, err := store.New(s.id, s.backend, &store.Options{Host: name, Dialer: s, Topics: s.topics})
+	c, err := store.New(s.id, s.backend, &store.Options{Host: name, Dialer: s, Topics: s.topics, ConfirmRestores: s.confirmsRestores, Logger: s.log})
 	s.must(err)
 	return c
 }

@@ -43,8 +43,8 @@ type observations struct {
 // observation is what the duties of a mirror topic have learned, mostly by [Job.CheckSource]. They all share it.
 type observation struct {
 	link link.ID
-	// fenced is set from this process's fence for a restore until its truncation.
-	fenced atomic.Bool
+	// truncating is set from this process's first attempt of a Truncate until one succeeds.
+	truncating atomic.Bool
 
 	mu   sync.Mutex
 	lags []link.MirrorLag

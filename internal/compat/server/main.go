@@ -411,7 +411,10 @@ func start(ctx context.Context) (_ map[string]*broker, err error) {
 	east, west := &broker{id: "east"}, &broker{id: "west"}
 	east.other, west.other = west, east
 	for _, b := range []*broker{east, west} {
-		opts := &store.Options{Edition: link.Edition{Product: link.Platform}, Host: "broker-1", Dialer: b, Topics: b, Lags: &b.monitor}
+		opts := &store.Options{
+			Edition: link.Edition{Product: link.Platform}, Host: "broker-1", Dialer: b, Topics: b, Lags: &b.monitor,
+			Logger: slog.Default(), ConfirmRestores: true,
+		}
 		if b.links, err = store.New(b.id, memstore.New(nil), opts); err != nil {
 			return nil, err
 		}

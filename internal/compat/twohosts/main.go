@@ -47,7 +47,9 @@ func run(clusterID, password string) error {
 	b.network = newNetwork(b, password)
 	var monitor host.Monitor
 	var err error
-	b.links, err = store.New(clusterID, memstore.New(nil), &store.Options{Host: "broker-1", Dialer: b.network, Topics: b, Lags: &monitor})
+	b.links, err = store.New(clusterID, memstore.New(nil), &store.Options{
+		Host: "broker-1", Dialer: b.network, Topics: b, Lags: &monitor, ConfirmRestores: true,
+	})
 	if err != nil {
 		return err
 	}

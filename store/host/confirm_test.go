@@ -1,0 +1,381 @@
+package host_test
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"log/slog"
+	"net/url"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/bubble"
+	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/host"
+	"github.com/clusterlink-go/clusterlink/store/kv"
+)
+
+// formerSource returns a site with ConfirmRestores whose topic t has the ends 9 and 6. Its mirror was failed over at 3
+// and 4. No host of the site runs.
+func formerSource(t *testing.T) (*site, *logEnds) {
+	east, west := newSites(t)
+	east.confirmsRestores = true
+	log := east.withLogEnds(9, 6)
+	west.createMirrors("dr", "t")
+	west.alter(link.Failover, "t")
+	west.run(host.Options{})
+	settle()
+	return east, log
+}
+
+// requestRestore starts a host, and requests a restore that then hangs in a duty.
+func (s *site) requestRestore(hangs fsm.DutyKind) (stop func() error) {
+	s.on(hangs, untilDone)
+	stop = s.run(host.Options{})
+	settle()
+	s.alter(link.TruncateAndRestore, "t")
+	settle()
+	s.on(hangs, nil)
+	s.takeCalls()
+	return stop
+}
+
+// backUp returns a function that writes the present records of the mirror topics again, and their index.
+func (s *site) backUp() (goBack func()) {
+	scan := func() (all []kv.Record) {
+		for _, kind := range []string{"i/", "l/", "m/", "o/", "q/", "s/"} {
+			prefix := "c/" + s.id + "/" + kind
+			page, err := s.backend.Scan(s.t.Context(), kv.Range{From: prefix, To: kv.PrefixEnd(prefix), Limit: 100})
+			s.must(err)
+			all = append(all, page.Records...)
+		}
+		return all
+	}
+
+	backup := scan()
+	return func() {
+		var txn kv.Txn
+		for _, rec := range scan() {
+			if !slices.ContainsFunc(backup, func(old kv.Record) bool { return old.Key == rec.Key }) {
+				txn.Ops = append(txn.Ops, kv.Op{Key: rec.Key, Delete: true})
+			}
+		}
+		for _, rec := range backup {
+			txn.Ops = append(txn.Ops, kv.Op{Key: rec.Key, Value: rec.Value})
+		}
+		_, err := s.backend.Commit(s.t.Context(), txn)
+		s.must(err)
+	}
+}
+
+// The log gets the same ends again, so only ConfirmRestores can prevent the loss.
+func TestConfirmRestoresKeepsOldDataFromTruncating(t *testing.T) {
+	for _, moment := range []fsm.DutyKind{fsm.Fence, fsm.Truncate} {
+		for _, c := range []struct {
+			name       string
+			save       func(*site) (goBack func())
+			hostGoesOn bool
+		}{
+			{"export", (*site).export, false},
+			{"backup", (*site).backUp, false},
+			{"backup under a running host", (*site).backUp, true},
+		} {
+			t.Run(fmt.Sprint(c.name, " before ", moment), func(t *testing.T) {
+				bubble.Test(t, func(t *testing.T) {
+					east, _ := formerSource(t)
+					stop := east.requestRestore(moment)
+					goBack := c.save(east)
+					time.Sleep(time.Minute)
+					east.wantTruncation(true)
+					east.alter(link.Failover, "t")
+					settle()
+
+					if !c.hostGoesOn {
+						east.must(stop())
+					}
+					goBack()
+					if !c.hostGoesOn {
+						east.run(host.Options{})
+					}
+					settle()
+					east.wantTruncation(false)
+					if n := east.monitor.Status().Failed; n != 1 {
+						t.Errorf("the status has %d FAILED topics", n)
+					}
+				})
+			})
+		}
+	}
+}
+
+func TestConfirmRestoresAfterARestart(t *testing.T) {
+	for _, c := range []struct {
+		name      string
+		ends      []int64
+		truncates bool
+	}{
+		{"the same log", []int64{9, 6}, false},
+		{"one record too many", []int64{3, 5}, false},
+		{"unknown ends", nil, false},
+		{"it was truncated", []int64{3, 4}, true},
+		{"a shorter log", []int64{0, 4}, true},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			bubble.Test(t, func(t *testing.T) {
+				east, log := formerSource(t)
+				east.must(east.requestRestore(fsm.Truncate)())
+				log.set(c.ends...)
+				east.run(host.Options{})
+				settle()
+				east.wantTruncation(c.truncates)
+			})
+		})
+	}
+}
+
+func TestAHostThatSawTheRequestTakesARestoreOver(t *testing.T) {
+	for leaves := range 2 { // one of them has the topic
+		bubble.Test(t, func(t *testing.T) {
+			east, _ := formerSource(t)
+			stops := []func() error{startRun(t, east.open("a"), east, nil), startRun(t, east.open("b"), east, nil)}
+			east.on(fsm.Truncate, untilDone)
+			time.Sleep(10 * time.Second)
+			east.alter(link.TruncateAndRestore, "t")
+			settle()
+
+			east.on(fsm.Truncate, nil)
+			east.must(stops[leaves]())
+			time.Sleep(time.Minute)
+			east.wantTruncation(true)
+		})
+	}
+}
+
+func TestAnInterruptedRestoreCanBeRequestedAgainOrFailedOver(t *testing.T) {
+	for verb, want := range map[link.Verb]link.MirrorStatus{link.TruncateAndRestore: link.MirrorActive, link.Failover: link.MirrorStopped} {
+		t.Run(string(verb), func(t *testing.T) {
+			bubble.Test(t, func(t *testing.T) {
+				east, _ := formerSource(t)
+				east.must(east.requestRestore(fsm.Truncate)())
+				stop := east.run(host.Options{})
+				settle()
+				east.must(stop())
+				east.export()()
+				east.run(host.Options{})
+				settle()
+				east.wantTruncation(false)
+
+				reply := east.cluster.Do(t.Context(), store.Call{
+					Operation: link.OpGetMirror, Link: "dr", Topic: "t", Query: url.Values{"include_state_transition_errors": {"true"}},
+				})
+				if !strings.Contains(string(reply.Body), "request truncate-and-restore again") {
+					t.Errorf("the API does not say what to do: %s", reply.Body)
+				}
+
+				east.alter(verb, "t")
+				settle()
+				east.wantStatus(want, "t")
+				if got := slices.Contains(east.takeCalls(), "truncate t"); got != (verb == link.TruncateAndRestore) {
+					t.Errorf("the log is truncated: %v", got)
+				}
+				if s := east.mirror("t").State; s.Error != "" || s.Transition != "" || east.monitor.Status().Failed != 0 {
+					t.Errorf("the topic is %+v, the status %+v", s, east.monitor.Status())
+				}
+			})
+		})
+	}
+}
+
+func TestARequestForManyTopicsIsSeenForEach(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		east, _ := formerSource(t)
+		topics := numberedTopics("t", 100)
+		east.other.createMirrors("dr", topics...)
+		east.other.alter(link.Failover, topics...)
+		settle()
+		request := func(r link.AlterMirrorsRequest) {
+			call := store.Call{Operation: link.Operation(link.TruncateAndRestore), Link: "dr", Body: r.AppendJSON(nil)}
+			east.must(east.cluster.Do(t.Context(), call).Err)
+		}
+
+		request(link.AlterMirrorsRequest{Names: topics})
+		east.run(host.Options{})
+		settle()
+		east.wantStatus(link.MirrorFailed, topics...)
+
+		request(link.AlterMirrorsRequest{Pattern: ".*"})
+		settle()
+		east.wantStatus(link.MirrorActive, topics...)
+	})
+}
+
+func TestTheFailoverOfAnInterruptedRestoreKeepsTheDirection(t *testing.T) {
+	for _, moment := range []fsm.DutyKind{fsm.Fence, fsm.Truncate} {
+		bubble.Test(t, func(t *testing.T) {
+			east, _ := formerSource(t)
+			east.must(east.requestRestore(moment)())
+			east.run(host.Options{})
+			settle()
+			east.alter(link.Failover, "t")
+			time.Sleep(5 * time.Minute)
+
+			if _, err := east.other.cluster.AlterMirror(t.Context(), "dr", "t", link.TruncateAndRestore, nil); err == nil {
+				t.Errorf("after %s, the topic that was failed over to can be truncated", moment)
+			}
+			east.alter(link.TruncateAndRestore, "t")
+			settle()
+			east.wantTruncation(true)
+		})
+	}
+}
+
+// waitForGroup starts a host, and requests a restore that waits until leave is called.
+func (s *site) waitForGroup() (opts host.Options, stop func() error, leave func()) {
+	var left atomic.Bool
+	opts.GroupActive = func(context.Context, *host.Job) (bool, error) { return !left.Load(), nil }
+	stop = s.run(opts)
+	settle()
+	s.alter(link.TruncateAndRestore, "t")
+	settle()
+	s.wantStatus(link.MirrorPendingSetupForRestore, "t")
+	return opts, stop, func() { left.Store(true) }
+}
+
+func TestAResumedRestoreDoesNotWaitForConsumers(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		east, _ := formerSource(t)
+		opts, stop, _ := east.waitForGroup()
+		east.must(stop())
+		east.run(opts)
+		settle()
+		east.wantTruncation(false)
+	})
+}
+
+func TestAWaitingRestoreAcceptsOnlyTheStopOfItsRequest(t *testing.T) {
+	for name, goesBack := range map[string]bool{"the same stop": false, "an earlier stop": true} {
+		t.Run(name, func(t *testing.T) {
+			bubble.Test(t, func(t *testing.T) {
+				east, _ := formerSource(t)
+				west := east.other
+				goBack := west.export()
+				stop := east.requestRestore(fsm.Drain)
+				east.alter(link.ReverseAndStart, "t")
+				settle()
+				west.alter(link.Failover, "t")
+				settle()
+				east.must(stop())
+
+				_, _, leave := east.waitForGroup()
+				if goesBack {
+					goBack()
+				}
+				leave()
+				time.Sleep(time.Minute)
+				east.wantTruncation(!goesBack)
+			})
+		})
+	}
+}
+
+func TestAnInterruptedRestoreCanBeRepeatedAfterLaterSwitchOvers(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		east, _ := formerSource(t)
+		stop := east.requestRestore(fsm.Truncate)
+		goBack := east.export()
+		time.Sleep(time.Minute)
+		east.alter(link.ReverseAndStart, "t")
+		settle()
+		east.other.alter(link.Failover, "t")
+		settle()
+		east.must(stop())
+
+		goBack()
+		east.takeCalls()
+		east.run(host.Options{})
+		time.Sleep(time.Minute) // for the audit
+		east.wantTruncation(false)
+		east.alter(link.TruncateAndRestore, "t")
+		settle()
+		east.wantTruncation(true)
+	})
+}
+
+func TestNoOtherFailedTopicCanBeRestored(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		east, _ := formerSource(t)
+		east.on(fsm.Fetch, returning(host.Failed(link.MirrorIllegalState, nil)))
+		east.requestRestore(fsm.Drain)
+		east.wantStatus(link.MirrorFailed, "t")
+
+		if _, err := east.cluster.AlterMirror(t.Context(), "dr", "t", link.TruncateAndRestore, nil); err == nil {
+			t.Error("the restore is accepted")
+		}
+	})
+}
+
+func TestAnInterruptedRestoreNeedsAStoppedSource(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		east, _ := formerSource(t)
+		east.must(east.requestRestore(fsm.Truncate)())
+		east.run(host.Options{})
+		settle()
+		_, err := east.other.cluster.Report(t.Context(), "dr", "t", fsm.MirrorEvent{Name: fsm.EventDeleteTopic}, nil)
+		east.must(err)
+
+		if _, err := east.cluster.AlterMirror(t.Context(), "dr", "t", link.TruncateAndRestore, nil); err == nil {
+			t.Error("the restore is accepted")
+		}
+		settle()
+		east.wantTruncation(false)
+	})
+}
+
+func TestARestoreThatGoesOnUnconfirmedCausesWarnings(t *testing.T) {
+	for confirms, want := range map[bool][]string{
+		false: {"the import has restores", "a restore is resumed"},
+		true:  {"restores were interrupted"},
+	} {
+		bubble.Test(t, func(t *testing.T) {
+			east, _ := formerSource(t)
+			east.must(east.requestRestore(fsm.Truncate)())
+			var log bytes.Buffer
+			east.confirmsRestores, east.log = confirms, slog.New(slog.NewTextHandler(&log, nil))
+			east.export()()
+			stop := east.run(host.Options{})
+			settle()
+			east.must(stop())
+
+			east.wantTruncation(!confirms)
+			lines := slices.DeleteFunc(slices.Collect(strings.Lines(log.String())), func(line string) bool { return !strings.Contains(line, "restore") })
+			if !slices.EqualFunc(lines, want, strings.Contains) {
+				t.Errorf("with ConfirmRestores %v, the log is\n%s", confirms, &log)
+			}
+		})
+	}
+}
+
+func TestALoopOverWorkLearnsThatARestoreIsResumed(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		east, _ := formerSource(t)
+		east.must(east.requestRestore(fsm.Truncate)())
+
+		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+		defer cancel()
+		for w, err := range east.cluster.Work(ctx) {
+			east.must(err)
+			if w.Resumed {
+				may, err := east.cluster.MayResume(ctx, w.Duties[0])
+				if may || err != nil {
+					t.Errorf("MayResume returns %v, %v", may, err)
+				}
+			}
+		}
+		east.wantTruncation(false)
+	})
+}

@@ -1,0 +1,141 @@
+package store
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"log/slog"
+
+	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/link"
+)
+
+// Only a host that has followed the store since a restore was requested knows that this order is not from an old export
+// or backup. For other hosts the restore is resumed, and they may interrupt it: the topic is then FAILED until an
+// operator repeats the request, or withdraws it by a failover.
+
+// MayResume is [Cluster.Due] for the duties of a restore that is [Work].Resumed. It may call [Topics], so don't hold a
+// lock of the topic.
+//
+// It can interrupt the restore, and then returns false: the topic becomes FAILED with ILLEGAL_STATE, and accepts
+// truncate-and-restore again. With [Options].ConfirmRestores, only a truncation that removes no record goes on. Without
+// it, only one is interrupted that removes records of a log with other ends than at its fence. A truncation changes
+// these ends, so ask Due before its further attempts.
+func (c *Cluster) MayResume(ctx context.Context, d Duty) (bool, error) {
+	m, due, err := c.dueMirror(ctx, &d)
+	switch {
+	case err != nil, !due:
+		return false, err
+	case d.Kind == fsm.FindTruncationOffsets && c.opts.ConfirmRestores: // it could wait for long, without a way out
+		return false, c.interruptRestore(ctx, &m, &d)
+	case d.Kind != fsm.Truncate:
+		return true, nil
+	}
+
+	local, err := c.localTopic(ctx, m.Topic)
+	switch {
+	case err != nil:
+		return false, err
+	case !c.removesRecords(&local, d.Offsets):
+		return true, nil
+	case c.opts.ConfirmRestores, m.restored.basis != atRequest && m.restored.hasChanged(local.EndOffsets, d.Offsets):
+		return false, c.interruptRestore(ctx, &m, &d)
+	}
+
+	c.warnOfRestore(ctx, "a restore is resumed, and may be from an old export or backup; set Options.ConfirmRestores", m.Topic)
+	return true, nil
+}
+
+// removesRecords reports whether a truncation to offsets may remove records of a topic.
+func (c *Cluster) removesRecords(local *TopicInfo, offsets []int64) bool {
+	ends := local.EndOffsets
+	if len(ends) == 0 {
+		return local.Exists || c.opts.Topics == nil
+	}
+	for p := range min(len(ends), len(offsets)) {
+		if ends[p] > offsets[p] {
+			return true
+		}
+	}
+	return false
+}
+
+// interruptRestore makes a topic FAILED, with a sequence number that allows the same restore again. It updates m, and
+// does nothing if that has changed.
+func (c *Cluster) interruptRestore(ctx context.Context, m *mirrorRecord, d *Duty) error {
+	failure := fsm.MirrorEvent{Name: fsm.EventSourceFailed, Error: link.MirrorIllegalState}
+	opts := &WriteOptions{IfRevision: m.Revision, tenure: d.tenure()}
+	err := c.onTopic(ctx, c.byLinkName(d.Link, d.Topic), failure, opts, func(a *topicChange) error {
+		s := &a.after.State
+		if s.Status == link.MirrorPendingRestore { // it has got the number of the peer's stop
+			s.Sequence = max(s.Sequence, 1) - 1
+		}
+		*s = keepSequences(*s, link.MirrorActive) // only a mirror topic can fail
+		if _, err := c.applyEvent(ctx, a); err != nil {
+			return err
+		}
+		s.Transition = link.TaskInvalidRequest
+
+		after, err := c.writeMirror(ctx, a)
+		if err == nil {
+			m.Mirror = after
+		}
+		return err
+	})
+
+	switch {
+	case err == nil:
+		c.warnOfRestore(ctx, "restores were interrupted, and their topics are FAILED; request them again, or fail over", d.Topic)
+	case errors.Is(err, errStale):
+		return nil
+	}
+	return ignoreLinkNotFound(contentionAsNotYet(err, d))
+}
+
+const textInterruptedRestore = "The restore was interrupted, and may be from an old export or backup. " +
+	"To remove the records that the other cluster lacks, request truncate-and-restore again. To keep them, request a failover."
+
+// isInterruptedRestore reports whether s is a result of interruptRestore. No other FAILED topic has a Transition.
+func isInterruptedRestore(s *fsm.MirrorState) bool {
+	return s.Status == link.MirrorFailed && s.Error == link.MirrorIllegalState && s.Transition == link.TaskInvalidRequest
+}
+
+// withdrawRestore corrects next if it is a step of the failover of an interrupted restore. That topic has mirrored
+// nothing, so its stop gets no new number: the peer's topic could be restored from it, and would lose its records.
+// Until the stop, the topic keeps its Error as the sign of that.
+func withdrawRestore(before, next *fsm.MirrorState) {
+	switch {
+	case next.Status == link.MirrorPendingStopped && isInterruptedRestore(before):
+		next.Error = before.Error
+	case next.Status == link.MirrorStopped && before.Status == link.MirrorPendingStopped && before.Error == link.MirrorIllegalState:
+		next.Sequence = before.Sequence
+	}
+}
+
+// warnOfRestore logs a message at most once a minute, because thousands of topics can be restored together.
+func (c *Cluster) warnOfRestore(ctx context.Context, message, topic string) {
+	if c.restoreWarnings.allow(message) {
+		c.opts.Logger.LogAttrs(ctx, slog.LevelWarn, message, slog.String("cluster", c.id), slog.String("example", topic))
+	}
+}
+
+// noteRequest remembers the request for a restore, if the note of a change shows one.
+func (v *view) noteRequest(note []byte) {
+	if !bytes.Contains(note, []byte(fsm.EventTruncateAndRestore)) { // spares the decoding of most notes
+		return
+	}
+	n, err := decodeNote(note)
+	if l := v.links[n.link.ID]; err == nil && l != nil && n.event == string(fsm.EventTruncateAndRestore) {
+		l.requested[n.topic] = true
+	}
+}
+
+// forgetEndedRequest forgets the request for a topic's restore unless its new record, which may be nil, continues it.
+func (l *linkView) forgetEndedRequest(topic string, record []byte) {
+	if !l.requested[topic] {
+		return
+	}
+	if m, err := decodeMirror(topic, record); err != nil || m.State.Verb != fsm.Restoring {
+		delete(l.requested, topic)
+	}
+}
