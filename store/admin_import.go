@@ -27,9 +27,9 @@ type importDoc struct {
 
 // Import fills an empty cluster with an export of a cluster with the same id, also one
 // that an older version of this package wrote: see [Cluster.Export]. Obsolete members
-// are named in the log. The cluster must have no links and no [Cluster.Remnants], and
-// nothing else may use or open it meanwhile, except [Cluster.Work], [Cluster.Tick] and Run of
-// package store/host. Secrets that the export lacks count as set, but are null
+// are named in the log. The cluster must have no links, no [Cluster.Remnants], and no sequence numbers that a
+// deleted bidirectional link has left. Nothing else may use or open it meanwhile, except [Cluster.Work],
+// [Cluster.Tick] and Run of package store/host. Secrets that the export lacks count as set, but are null
 // until they are sent again. An export lacks all later changes, so read "If a store is older than a
 // switch-over" in HOSTS.md before you import one that may be out of date.
 //
@@ -218,13 +218,17 @@ func (c *Cluster) writeImport(ctx context.Context, doc *importDoc) error {
 }
 
 func (c *Cluster) importFree(ctx context.Context) error {
-	for _, prefix := range []string{c.key(keyLink, ""), c.key(keyMirror, ""), c.key(keyDeleted, ""), c.key(keyRemnant, "")} {
+	for _, kind := range []string{keyLink, keyMirror, keyDeleted, keyRemnant} {
+		prefix := c.key(kind, "")
 		page, err := c.backend.Scan(ctx, kv.Range{From: prefix, To: kv.PrefixEnd(prefix), Limit: 1})
-		if err != nil {
+		switch {
+		case err != nil:
 			return err
-		}
-		if len(page.Records) > 0 {
+		case len(page.Records) == 0:
+		case kind == keyLink:
 			return refuse(ErrLinkExists, "Cluster %s has cluster links already.", c.id)
+		default:
+			return refuse(ErrLinkExists, "Cluster %s still has records of deleted links or of another import. Import into an empty store.", c.id)
 		}
 	}
 	return nil

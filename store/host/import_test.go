@@ -3,8 +3,10 @@ package host_test
 import (
 	"bytes"
 	"context"
+	"errors"
 	"os"
 	"slices"
+	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -212,4 +214,19 @@ func TestAnImportedMirrorCatchesUpWithTheSequenceOfItsSource(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestImportNamesTheRecordsOfADeletedLink(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		east, _ := formerSource(t)
+		west := east.other
+		var export bytes.Buffer
+		west.must(west.cluster.Export(t.Context(), &export, nil))
+		west.must(west.cluster.DeleteLink(t.Context(), "dr", nil))
+
+		err := west.cluster.Import(t.Context(), &export)
+		if !errors.Is(err, store.ErrLinkExists) || !strings.Contains(err.Error(), "records of deleted links") {
+			t.Errorf("Import returns %v", err)
+		}
+	})
 }
