@@ -41,11 +41,11 @@ func (c *Cluster) truncation(ctx context.Context, topic string, peer *PeerTopic)
 		return nil
 	}
 	offsets, err := peer.restoreOffsets(topic, &local)
-	if err != nil || len(local.EndOffsets) != len(offsets) {
+	if err != nil || len(local.EndOffsets) > len(offsets) || len(local.EndOffsets) == 0 && len(offsets) > 0 {
 		return nil
 	}
 
-	cuts := make([]link.PartitionTruncation, len(offsets))
+	cuts := make([]link.PartitionTruncation, len(local.EndOffsets))
 	for i, end := range local.EndOffsets {
 		to := min(end, offsets[i])
 		cuts[i] = link.PartitionTruncation{PartitionID: i, OffsetTruncatedTo: to, MessagesTruncated: end - to}

@@ -230,3 +230,22 @@ func TestImportNamesTheRecordsOfADeletedLink(t *testing.T) {
 		}
 	})
 }
+
+// oneTopic describes all topics alike.
+type oneTopic store.TopicInfo
+
+func (o oneTopic) Topic(context.Context, string) (store.TopicInfo, error) {
+	return store.TopicInfo(o), nil
+}
+
+func TestARestoreCountsRecordsIfTheStopHasMorePartitions(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		east, _ := formerSource(t)
+		east.topics = oneTopic{Exists: true, Partitions: 1, EndOffsets: []int64{9}}
+
+		got, err := east.open("api").AlterMirror(t.Context(), "dr", "t", link.TruncateAndRestore, &store.WriteOptions{ValidateOnly: true})
+		if want := []link.PartitionTruncation{{OffsetTruncatedTo: 3, MessagesTruncated: 6}}; err != nil || !slices.Equal(got.Truncated, want) {
+			t.Errorf("%+v, %v; want %+v", got.Truncated, err, want)
+		}
+	})
+}
