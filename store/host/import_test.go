@@ -249,3 +249,20 @@ func TestARestoreCountsRecordsIfTheStopHasMorePartitions(t *testing.T) {
 		}
 	})
 }
+
+func TestAReplacedTopicHasItsOwnNumberOfPartitions(t *testing.T) {
+	for id, want := range map[string]int{"truncated-id": 2, "other-id": 1} {
+		bubble.Test(t, func(t *testing.T) {
+			east, _ := formerSource(t)
+			east.requestRestore(fsm.Drain)
+			east.alter(link.Failover, "t")
+			settle()
+			east.topics = oneTopic{Exists: true, ID: id, Partitions: 1}
+
+			got, err := east.open("api").PeerTopic(t.Context(), east.mirror("t").LinkID, "t")
+			if err != nil || got.Partitions != want {
+				t.Errorf("with the id %s: %d partitions, %v; want %d", id, got.Partitions, err, want)
+			}
+		})
+	}
+}
