@@ -346,6 +346,9 @@ func (r *verbRequest) decide(v *topicVerb) error {
 			return err
 		}
 		v.change.after.restored = newRestoredLog(v.local.EndOffsets, atRequest)
+		if r.c.opts.ConfirmRestores { // from now on, no earlier stop of the peer is ahead
+			v.change.after.State.Sequence = v.peer.Sequence - 1
+		}
 	}
 
 	if changed {

@@ -186,7 +186,7 @@ func (c *Cluster) showMirror(ctx context.Context, b *body, linkName, topic strin
 		if code := m.State.Transition; code != "" && code != link.TaskNoError {
 			message := "The mirror topic stays " + string(m.State.Status) + ": " + string(code) + "."
 			if isInterruptedRestore(&m.State) {
-				message = textInterruptedRestore
+				message = c.textOfInterruptedRestore()
 			}
 			d.TransitionErrors = append(d.TransitionErrors, link.LinkTaskError{ErrorCode: code, ErrorMessage: message})
 		}

@@ -169,8 +169,8 @@ func (c *Cluster) deliver(ctx context.Context, l *linkRecord, m *mirrorRecord, d
 			return err
 		}
 	}
-	if e.Name == fsm.EventOffsetsAgreed && e.Sequence != m.State.Attempt && c.opts.ConfirmRestores {
-		return c.interruptRestore(ctx, m, d) // the request was for another stop, so the peer has got an old store
+	if e.Name == fsm.EventOffsetsAgreed && e.Sequence <= m.State.Sequence && c.opts.ConfirmRestores {
+		return c.interruptRestore(ctx, m, d) // the request was for a later stop, so the peer has got an old store
 	}
 
 	e.Facts |= d.Facts

@@ -60,17 +60,14 @@ func (c *Cluster) removesRecords(local *TopicInfo, offsets []int64) bool {
 	return false
 }
 
-// interruptRestore makes a topic FAILED, with a sequence number that allows the same restore again. It updates m, and
-// does nothing if that has changed.
+// interruptRestore makes a topic FAILED. Its sequence number is 0, so it can be restored from each stop of the peer, and
+// the peer never from it. It updates m, and does nothing if that has changed.
 func (c *Cluster) interruptRestore(ctx context.Context, m *mirrorRecord, d *Duty) error {
 	failure := fsm.MirrorEvent{Name: fsm.EventSourceFailed, Error: link.MirrorIllegalState}
 	opts := &WriteOptions{IfRevision: m.Revision, tenure: d.tenure()}
 	err := c.onTopic(ctx, c.byLinkName(d.Link, d.Topic), failure, opts, func(a *topicChange) error {
 		s := &a.after.State
-		if s.Status == link.MirrorPendingRestore { // it has got the number of the peer's stop
-			s.Sequence = max(s.Sequence, 1) - 1
-		}
-		*s = keepSequences(*s, link.MirrorActive) // only a mirror topic can fail
+		*s = fsm.MirrorState{Status: link.MirrorActive, Attempt: s.HighSequence()} // only a mirror topic can fail
 		if _, err := c.applyEvent(ctx, a); err != nil {
 			return err
 		}
@@ -85,15 +82,22 @@ func (c *Cluster) interruptRestore(ctx context.Context, m *mirrorRecord, d *Duty
 
 	switch {
 	case err == nil:
-		c.warnOfRestore(ctx, "restores were interrupted, and their topics are FAILED; request them again, or fail over", d.Topic)
+		c.warnOfRestore(ctx, "restores were interrupted, and their topics are FAILED until they are requested again", d.Topic)
 	case errors.Is(err, errStale):
 		return nil
 	}
 	return ignoreLinkNotFound(contentionAsNotYet(err, d))
 }
 
-const textInterruptedRestore = "The restore was interrupted, and may be from an old export or backup. " +
-	"To remove the records that the other cluster lacks, request truncate-and-restore again. To keep them, request a failover."
+// textOfInterruptedRestore tells an operator how to go on.
+func (c *Cluster) textOfInterruptedRestore() string {
+	const text = "The restore was interrupted, and may be from an old export or backup. " +
+		"To remove the records that the other cluster lacks, request truncate-and-restore again. To keep them, "
+	if c.opts.Policy.Strict { // it rejects the failover
+		return text + "delete the link with force, which ends all its mirror topics."
+	}
+	return text + "request a failover."
+}
 
 // isInterruptedRestore reports whether s is a result of interruptRestore. No other FAILED topic has a Transition.
 func isInterruptedRestore(s *fsm.MirrorState) bool {
@@ -101,14 +105,14 @@ func isInterruptedRestore(s *fsm.MirrorState) bool {
 }
 
 // withdrawRestore corrects next if it is a step of the failover of an interrupted restore. That topic has mirrored
-// nothing, so its stop gets no new number: the peer's topic could be restored from it, and would lose its records.
+// nothing, so its stop gets no number: the peer's topic could be restored from it, and would lose its records.
 // Until the stop, the topic keeps its Error as the sign of that.
 func withdrawRestore(before, next *fsm.MirrorState) {
 	switch {
 	case next.Status == link.MirrorPendingStopped && isInterruptedRestore(before):
 		next.Error = before.Error
 	case next.Status == link.MirrorStopped && before.Status == link.MirrorPendingStopped && before.Error == link.MirrorIllegalState:
-		next.Sequence = before.Sequence
+		next.Sequence = 0
 	}
 }
 

@@ -214,6 +214,35 @@ func TestARequestForManyTopicsIsSeenForEach(t *testing.T) {
 	})
 }
 
+// switchOverAndBack makes a site of formerSource that again, after stops of both topics.
+func (s *site) switchOverAndBack() {
+	stop := s.requestRestore(fsm.Drain)
+	s.alter(link.ReverseAndStart, "t")
+	settle()
+	s.other.alter(link.Failover, "t")
+	settle()
+	s.must(stop())
+	s.takeCalls()
+}
+
+func TestNoTopicIsRestoredFromOneWhoseRestoreWasWithdrawn(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		east, _ := formerSource(t)
+		goBack := east.other.export()
+		east.switchOverAndBack()
+		east.must(east.requestRestore(fsm.Truncate)())
+		east.run(host.Options{})
+		settle()
+		east.alter(link.Failover, "t")
+		settle()
+
+		goBack()
+		if _, err := east.other.cluster.AlterMirror(t.Context(), "dr", "t", link.TruncateAndRestore, nil); err == nil {
+			t.Error("the restore is accepted")
+		}
+	})
+}
+
 func TestTheFailoverOfAnInterruptedRestoreKeepsTheDirection(t *testing.T) {
 	for _, moment := range []fsm.DutyKind{fsm.Fence, fsm.Truncate} {
 		bubble.Test(t, func(t *testing.T) {
@@ -262,14 +291,8 @@ func TestAWaitingRestoreAcceptsOnlyTheStopOfItsRequest(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			bubble.Test(t, func(t *testing.T) {
 				east, _ := formerSource(t)
-				west := east.other
-				goBack := west.export()
-				stop := east.requestRestore(fsm.Drain)
-				east.alter(link.ReverseAndStart, "t")
-				settle()
-				west.alter(link.Failover, "t")
-				settle()
-				east.must(stop())
+				goBack := east.other.export()
+				east.switchOverAndBack()
 
 				_, _, leave := east.waitForGroup()
 				if goesBack {
@@ -278,6 +301,12 @@ func TestAWaitingRestoreAcceptsOnlyTheStopOfItsRequest(t *testing.T) {
 				leave()
 				time.Sleep(time.Minute)
 				east.wantTruncation(!goesBack)
+
+				if goesBack {
+					east.alter(link.TruncateAndRestore, "t")
+					settle()
+					east.wantTruncation(true)
+				}
 			})
 		})
 	}
