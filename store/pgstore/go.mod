@@ -3,7 +3,7 @@ module github.com/clusterlink-go/clusterlink/store/pgstore
 go 1.26.0
 
 require (
-	github.com/clusterlink-go/clusterlink v0.0.0-20261226121759-b1e075b5c118
+	github.com/clusterlink-go/clusterlink v0.0.0-20261226122657-5c2ce2128336
 	github.com/jackc/pgx/v5 v5.13.0
 )
 
