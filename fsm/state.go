@@ -52,7 +52,8 @@ func (u Underway) reversing() bool { return u == ReversingToStart || u == Revers
 type MirrorState struct {
 	// Status is a stored status of the API, [Absent] or [Regular].
 	Status link.MirrorStatus
-	// Error is the reason why the topic is FAILED; it is empty in other statuses.
+	// Error is the reason why the topic is FAILED; it is empty in other statuses. Package store keeps it during the
+	// failover of a topic that is FAILED instead of being restored.
 	Error link.MirrorError
 	// Transition is the reason why a pending status does not advance; it is empty if it
 	// does. Package store also sets it for a topic that is FAILED instead of being restored.

@@ -3,9 +3,11 @@ package host_test
 import (
 	"bytes"
 	"context"
+	"errors"
 	"fmt"
 	"log/slog"
 	"net/url"
+	"os"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -14,6 +16,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/internal/bubble"
+	"github.com/clusterlink-go/clusterlink/internal/codes"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
@@ -387,6 +390,31 @@ func TestARestoreThatGoesOnUnconfirmedCausesWarnings(t *testing.T) {
 			}
 		})
 	}
+}
+
+// The file has the first form of an interrupted restore and of its failover. It is never written anew.
+func TestTheFirstExportOfInterruptedRestoresKeepsItsMeaning(t *testing.T) {
+	export, err := os.ReadFile("testdata/interrupted-export.json")
+	if err != nil {
+		t.Fatal(err)
+	}
+	bubble.Test(t, func(t *testing.T) {
+		east, west := newSite(t, "east"), newSite(t, "west")
+		east.other, west.other = west, east
+		east.withLogEnds(9, 6)
+		east.must(east.cluster.Import(t.Context(), bytes.NewReader(export)))
+		west.createLink("dr")
+		east.run(host.Options{})
+		settle()
+
+		if s := east.mirror("u").State; s.Status != link.MirrorStopped || s.Sequence != 0 {
+			t.Errorf("after its failover, u is %+v", s)
+		}
+		_, err := east.cluster.AlterMirror(t.Context(), "dr", "t", link.TruncateAndRestore, nil)
+		if rejected, ok := errors.AsType[*fsm.TransitionError](err); !ok || rejected.Code != codes.PeerNotStopped {
+			t.Errorf("the restore of t is not left to the other cluster: %v", err)
+		}
+	})
 }
 
 func TestALoopOverWorkLearnsThatARestoreIsResumed(t *testing.T) {
