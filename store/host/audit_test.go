@@ -39,7 +39,11 @@ func (s *site) onQuestion(before func(ctx context.Context, topic string) error) 
 // loseStore gives the site an empty store.
 func (s *site) loseStore() {
 	s.backend = &faultyBackend{Backend: memstore.New(nil)}
-	s.cluster = s.open("host-2")
+	cluster := s.open("host-2")
+
+	s.mu.Lock() // the other cluster may be dialing
+	defer s.mu.Unlock()
+	s.cluster = cluster
 }
 
 // export returns a function that replaces the store by one with the present data.

@@ -208,6 +208,9 @@ func (s *site) Dial(_ context.Context, l store.Link) (store.Peer, error) {
 	if s.unreachable.Load() {
 		return nil, store.ErrPeerUnreachable
 	}
+
+	s.other.mu.Lock()
+	defer s.other.mu.Unlock()
 	return overBytes(s.other.cluster), nil
 }
 
