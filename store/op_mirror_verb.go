@@ -346,7 +346,7 @@ func (r *verbRequest) decide(v *topicVerb) error {
 			return err
 		}
 		v.change.after.restored = newRestoredLog(v.local.EndOffsets, atRequest)
-		if r.c.opts.ConfirmRestores { // from now on, no earlier stop of the peer is ahead
+		if r.c.opts.ConfirmRestores { // Deliver compares the number of the peer's stop with this one
 			v.change.after.State.Sequence = v.peer.Sequence - 1
 		}
 	}

@@ -45,7 +45,7 @@ func (c *Cluster) adoptSequence(ctx context.Context, linkName, topic string, seq
 		if sequenceTooHigh(a.after.State, sequence) {
 			return remoteInvalid("the remote cluster reports sequence number %d for topic '%s', far above the last known one.", sequence, topic)
 		}
-		if isInterruptedRestore(&a.after.State) { // it mirrors nothing, and must stay behind its source
+		if isInterruptedRestore(&a.after.State) { // with the source's number, a repeated restore would be rejected
 			m = a.after.Mirror
 			return nil
 		}

@@ -26,7 +26,7 @@ func (c *Cluster) MayResume(ctx context.Context, d Duty) (bool, error) {
 	switch {
 	case err != nil, !due:
 		return false, err
-	case d.Kind == fsm.FindTruncationOffsets && c.opts.ConfirmRestores: // it could wait for long, without a way out
+	case d.Kind == fsm.FindTruncationOffsets && c.opts.ConfirmRestores: // no verb ends a restore that waits for this duty
 		return false, c.interruptRestore(ctx, &m, &d)
 	case d.Kind != fsm.Truncate:
 		return true, nil
