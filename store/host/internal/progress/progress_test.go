@@ -74,6 +74,9 @@ func TestProgress(t *testing.T) {
 			t.Errorf("no status was checked while %s", trouble)
 		}
 	}
+	if events.byName[restoreIsRepeated] == 0 && !testing.Short() {
+		t.Error("no restore was interrupted")
+	}
 }
 
 // These scenarios have the sizes and delays at which contention and slow watches matter.
@@ -105,6 +108,10 @@ func TestProgressAtSize(t *testing.T) {
 			Topics: topics / 4, Links: 13, Hosts: one, RoundTrip: 20 * time.Millisecond, Connections: 2, MaxBatch: 1,
 			Steps: []step{{Kind: alterMirrors, Verb: link.ReverseAndStart, Count: 100}},
 		}},
+		{"interrupted restores are repeated together", scenario{
+			Topics: topics / 4, Hosts: one, RoundTrip: time.Millisecond, History: 400, WorkTime: 2 * time.Second, ConfirmRestores: true,
+			Steps: restartDuringRestores(100, time.Second),
+		}},
 		{"topics that stop slowly are deleted", scenario{Topics: 40, Links: 2, Hosts: one, StopTime: 900 * time.Millisecond, Steps: failoverAfterDeletions()}},
 		{"a host stays slow", scenario{Topics: 40, Hosts: three, SlowHost: 1600 * time.Millisecond, Steps: []step{{After: time.Minute, Kind: changeData}, failOverAll}}},
 	} {
@@ -116,6 +123,9 @@ func TestProgressAtSize(t *testing.T) {
 			failsOver := c.Steps[len(c.Steps)-1] == failOverAll
 			if n := events.byName[string(link.Failover)]; failsOver && n < c.Topics/4 {
 				t.Errorf("only %d of %d topics have failed over", n, c.Topics)
+			}
+			if n := events.byName[restoreIsRepeated]; c.ConfirmRestores && n < c.Topics {
+				t.Errorf("only %d of %d restores were interrupted", n, c.Topics)
 			}
 		})
 	}
@@ -143,6 +153,9 @@ func (s scenario) play(t *testing.T, events *eventCounts) (took time.Duration, e
 		r.users.Wait()
 
 		took, err = r.awaitEnd()
+		if err == nil {
+			err = r.repeatRestores()
+		}
 		if err == nil {
 			err = errors.Join(r.sites[0].compareChanges(), r.sites[1].compareChanges())
 		}

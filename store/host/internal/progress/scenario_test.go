@@ -28,6 +28,8 @@ type scenario struct {
 	MaxBatch int
 	History  int // the changes that the stores keep
 	Steps    []step
+	// ConfirmRestores is the option of the stores. An operator repeats the interrupted restores in the end.
+	ConfirmRestores bool
 }
 
 // step is an action of a user, or the begin of a fault.
@@ -154,6 +156,12 @@ func drawScenario(t *rapid.T, most size) scenario {
 	if size := rapid.IntRange(0, 99).Draw(t, "size"); size == 57 || size == 58 {
 		s.Topics = most.topics / rapid.IntRange(1, 8).Draw(t, "part of the most topics")
 		s.Links = rapid.IntRange(1, most.links).Draw(t, "many links")
+	}
+
+	s.ConfirmRestores = rapid.Bool().Draw(t, "confirm restores")
+	if rapid.IntRange(0, 3).Draw(t, "restart during restores") == 1 {
+		after := time.Duration(rapid.IntRange(0, 6).Draw(t, "restart after")) * (s.PeerRoundTrip + s.RoundTrip + s.WorkTime/2)
+		s.Steps = append(restartDuringRestores(count, after), s.Steps...)
 	}
 	return s
 }

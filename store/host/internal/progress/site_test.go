@@ -181,7 +181,9 @@ func (s *site) newProcess(name string, leases bool) (p *process, err error) {
 		until: map[stepKind]time.Time{}, fetches: map[string]*host.Job{}, linkTasks: map[string]int{},
 		fetchesBreak: make(chan struct{}), connections: make(chan struct{}, s.Connections),
 	}
-	p.cluster, err = store.New(s.id, p, &store.Options{Host: name, Dialer: p, Keyring: p, MaxBatch: s.MaxBatch, Logger: s.log, Changed: s.noteChange})
+	p.cluster, err = store.New(s.id, p, &store.Options{
+		Host: name, Dialer: p, Keyring: p, MaxBatch: s.MaxBatch, Logger: s.log, Changed: s.noteChange, ConfirmRestores: s.ConfirmRestores,
+	})
 	return p, err
 }
 
