@@ -338,7 +338,7 @@ func (r *verbRequest) begin(v *topicVerb) {
 func (r *verbRequest) decide(v *topicVerb) error {
 	changed, err := r.c.applyEvent(v.ctx, &v.change)
 	if err != nil {
-		return err
+		return v.explainReplacedTopic(err)
 	}
 
 	if r.verb == link.TruncateAndRestore {
@@ -346,6 +346,8 @@ func (r *verbRequest) decide(v *topicVerb) error {
 			return err
 		}
 		v.change.after.restored = newRestoredLog(v.local.EndOffsets, atRequest)
+		// The record may have the id of an earlier topic.
+		v.change.after.TopicID = cmp.Or(v.local.ID, v.change.after.TopicID)
 		if r.c.opts.ConfirmRestores { // Deliver compares the number of the peer's stop with this one
 			v.change.after.State.Sequence = v.peer.Sequence - 1
 		}

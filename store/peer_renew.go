@@ -58,6 +58,5 @@ func (c *Cluster) adoptSequence(ctx context.Context, linkName, topic string, seq
 
 // isOrdinarySourceOf reports whether t is the topic that m mirrors, and belongs to no link.
 func (t *PeerTopic) isOrdinarySourceOf(m *mirrorRecord) bool {
-	replaced := t.ID != "" && m.SourceID != "" && t.ID != m.SourceID
-	return t.Status == fsm.Regular && !t.OtherLink && !replaced
+	return t.Status == fsm.Regular && !t.OtherLink && !differentTopics(t.ID, m.SourceID)
 }

@@ -2,15 +2,29 @@ package store
 
 import (
 	"context"
+	"errors"
 	"slices"
 
+	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/codes"
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
+// differentTopics reports whether two ids are known, and belong to different topics.
+func differentTopics(id, other string) bool { return id != "" && other != "" && id != other }
+
 // mirrored reports whether the stopped topic of the peer was a mirror of the local
-// topic, not of a deleted one of the same name. Unknown ids match.
-func (t *PeerTopic) mirrored(local *TopicInfo) bool {
-	return t.SourceID == "" || local.ID == "" || local.ID == t.SourceID
+// topic, not of a deleted one of the same name.
+func (t *PeerTopic) mirrored(local *TopicInfo) bool { return !differentTopics(t.SourceID, local.ID) }
+
+// explainReplacedTopic corrects the message of a rejected restore if the peer's topic is stopped, but has mirrored an
+// earlier topic. That is so after an old backup, too, if a truncation gives a topic a new id.
+func (v *topicVerb) explainReplacedTopic(err error) error {
+	rejected, ok := errors.AsType[*fsm.TransitionError](err)
+	if !ok || rejected.Code != codes.PeerNotStopped || v.peer.mirrored(&v.local) {
+		return err
+	}
+	return refuse(rejected, "Topic '%s' on the other cluster has mirrored an earlier topic with another ID, so this one can't be restored from it.", v.topic)
 }
 
 // restoreOffsets returns the offsets to which a restore truncates the local topic, one for each of its

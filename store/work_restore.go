@@ -66,10 +66,19 @@ func (c *Cluster) noteFencedLog(ctx context.Context, m *mirrorRecord) error {
 	return err
 }
 
-// hasChanged reports whether a truncation to offsets would remove records of a partition that has another end now.
-func (r *restoredLog) hasChanged(now, offsets []int64) bool {
+// hasOtherLog reports whether a truncation to offsets is known to meet another log than the restore of m has fenced: a
+// topic with another id, or a partition that has records to remove and another end.
+func (m *mirrorRecord) hasOtherLog(local *TopicInfo, offsets []int64) bool {
+	if m.restored.basis == atRequest { // or the log is unknown
+		return false
+	}
+	if differentTopics(local.ID, m.TopicID) {
+		return true
+	}
+
+	now, fenced := local.EndOffsets, m.restored.ends
 	for p := range min(len(now), len(offsets)) {
-		if now[p] > offsets[p] && (p >= len(r.ends) || now[p] != r.ends[p]) {
+		if now[p] > offsets[p] && (p >= len(fenced) || now[p] != fenced[p]) {
 			return true
 		}
 	}

@@ -19,8 +19,8 @@ import (
 //
 // It can interrupt the restore, and then returns false: the topic becomes FAILED with ILLEGAL_STATE, and accepts
 // truncate-and-restore again. With [Options].ConfirmRestores, only a truncation that removes no record goes on. Without
-// it, only one is interrupted that removes records of a log with other ends than at its fence. A truncation changes
-// these ends, so ask Due before its further attempts.
+// it, only one is interrupted that removes records of a log with other ends than at its fence, or with another id. A
+// truncation changes these, so ask Due before its further attempts.
 func (c *Cluster) MayResume(ctx context.Context, d Duty) (bool, error) {
 	m, due, err := c.dueMirror(ctx, &d)
 	switch {
@@ -38,7 +38,7 @@ func (c *Cluster) MayResume(ctx context.Context, d Duty) (bool, error) {
 		return false, err
 	case !c.removesRecords(&local, d.Offsets):
 		return true, nil
-	case c.opts.ConfirmRestores, m.restored.basis != atRequest && m.restored.hasChanged(local.EndOffsets, d.Offsets):
+	case c.opts.ConfirmRestores, m.hasOtherLog(&local, d.Offsets):
 		return false, c.interruptRestore(ctx, &m, &d)
 	}
 

@@ -106,6 +106,39 @@ func TestAResumedRestoreTruncatesOnlyTheLogThatWasFenced(t *testing.T) {
 	}
 }
 
+// A Truncate may replace the topic. The record of the topic's last stop has the id "truncated-id".
+func TestAResumedRestoreRemovesNoRecordOfAnotherTopic(t *testing.T) {
+	for _, c := range []struct {
+		name, id  string
+		end       int64
+		truncates bool
+	}{
+		{"the topic of the request", "requested", 9, true},
+		{"an unknown id", "", 9, true},
+		{"a new topic without records", "new", 0, true},
+		{"a new topic with the same end", "new", 9, false},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			bubble.Test(t, func(t *testing.T) {
+				east, _ := formerSource(t)
+				east.switchOverAndBack()
+				east.confirmsRestores = false
+				has := func(id string, end int64) {
+					east.topics = oneTopic{Exists: true, ID: id, Partitions: 2, EndOffsets: []int64{end, 0}}
+					east.cluster = east.open("host-1")
+				}
+
+				has("requested", 9)
+				east.must(east.requestRestore(fsm.Truncate)())
+				has(c.id, c.end)
+				east.run(host.Options{})
+				settle()
+				east.wantTruncation(c.truncates)
+			})
+		})
+	}
+}
+
 func TestARestoreThatIsResumedBeforeItsFence(t *testing.T) {
 	for _, c := range []struct {
 		name                string
