@@ -102,6 +102,13 @@ func (b *brokers) follow(ctx context.Context, t testing.TB, s *store.Cluster, fr
 	}
 }
 
+// forget makes the brokers confirm no revision until they learn again.
+func (b *brokers) forget() {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.known = 0
+}
+
 func (b *brokers) learn(e *store.WatchEvent) {
 	b.mu.Lock()
 	defer b.mu.Unlock()

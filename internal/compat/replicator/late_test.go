@@ -58,16 +58,14 @@ func TestLateAppends(t *testing.T) {
 	west.status("orders", link.MirrorStopped)
 	wake("a failover")
 	w.check((&ledger{}).produce(east, "orders", 0, 1)) // it is given up
-	east.verb("orders", link.TruncateAndRestore)
-	east.status("orders", link.MirrorActive)
+	east.restore("orders")
 	w.same("orders")
 
 	wake = asleep(east)
 	east.verb("orders", link.Failover)
 	east.status("orders", link.MirrorStopped)
 	w.check((&ledger{}).produce(west, "orders", 0, 1))
-	west.verb("orders", link.TruncateAndRestore)
-	west.status("orders", link.MirrorActive)
+	west.restore("orders")
 	west.verb("orders", link.ReverseAndStart)
 	east.status("orders", link.MirrorActive)
 	wake("a failover and a reverse")

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
-	"net"
 	"net/http"
 	"net/http/httptest"
 	"net/url"
@@ -21,13 +20,9 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
-	"github.com/clusterlink-go/clusterlink/store/etcdstore"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/sasl/plain"
-	clientv3 "go.etcd.io/etcd/client/v3"
-	"go.etcd.io/etcd/server/v3/embed"
-	"go.uber.org/zap"
 )
 
 var (
@@ -103,43 +98,11 @@ func (c *child) Know(ctx context.Context, topic string, since kv.Revision) error
 	return nil
 }
 
-func openEtcd(endpoint string) (kv.Backend, error) {
-	client, err := clientv3.New(clientv3.Config{Endpoints: []string{endpoint}, Logger: zap.NewNop(), DialTimeout: 10 * time.Second})
-	if err != nil {
-		return nil, err
-	}
-	return etcdstore.Open(client, nil)
-}
-
-func startEtcd(t *testing.T) string {
-	free := func() url.URL {
-		l, err := net.Listen("tcp", "127.0.0.1:0")
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer l.Close()
-		return url.URL{Scheme: "http", Host: l.Addr().String()}
-	}
-	client, peer := free(), free()
-	cfg := embed.NewConfig()
-	cfg.Dir, cfg.UnsafeNoFsync, cfg.ZapLoggerBuilder = t.TempDir(), true, embed.NewZapLoggerBuilder(zap.NewNop())
-	cfg.ListenClientUrls, cfg.AdvertiseClientUrls = []url.URL{client}, []url.URL{client}
-	cfg.ListenPeerUrls, cfg.AdvertisePeerUrls = []url.URL{peer}, []url.URL{peer}
-	cfg.InitialCluster = cfg.Name + "=" + peer.String()
-	server, err := embed.StartEtcd(cfg)
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(server.Close)
-	<-server.Server.ReadyNotify()
-	return client.String()
-}
-
 // Two processes share the mirror topics of a cluster. One is killed, one is suspended and wakes up.
 // Nothing is lost or copied twice, and the other one goes on. One is killed during promotions and reversals, after
 // which consumer groups go on where they were.
 func TestProcesses(t *testing.T) {
-	etcd := startEtcd(t)
+	etcd := startEtcd(t).endpoint()
 	w := newWorld(t, func(string) kv.Backend {
 		b, err := openEtcd(etcd)
 		if err != nil {

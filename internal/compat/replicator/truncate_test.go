@@ -74,7 +74,7 @@ func restore(w *world, topics []string) {
 	begin := time.Now()
 	var stops []func()
 	for more := true; more; {
-		stops = append(stops, east.run(withoutTasks{east.hostOn("host", sleepy{east.backend})}))
+		stops = append(stops, east.run(withoutTasks{east.resumingHost("host", sleepy{east.backend})}))
 		hosts++
 		select {
 		case <-finished:

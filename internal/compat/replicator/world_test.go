@@ -43,6 +43,8 @@ type cluster struct {
 	store   *store.Cluster // serves requests
 	client  *kafka         // of producers and consumers
 	log     *slog.Logger
+
+	stopBrokers func()
 }
 
 // newWorld creates both halves of the link, with these configs.
@@ -65,11 +67,28 @@ func newWorldWithoutLink(t *testing.T, backend func(id string) kv.Backend) *worl
 	}
 	for _, c := range w.clusters {
 		c.store = c.newHost("api").Store
-		from, err := c.store.Revision(t.Context())
-		w.check(err)
-		go c.brokers.follow(t.Context(), t, c.store, from)
+		c.startBrokers()
 	}
 	return w
+}
+
+// startBrokers lets the brokers read the store, and follow it until stopBrokers is called or the test ends.
+func (c *cluster) startBrokers() {
+	snapshot, err := c.store.Snapshot(c.w.Context())
+	c.w.check(err)
+	for m, err := range snapshot.Mirrors(c.w.Context()) {
+		c.w.check(err)
+		c.brokers.learn(&store.WatchEvent{Kind: store.KindMirror, Link: m.Link, Topic: m.Topic, NewMirror: &m, Revision: snapshot.Revision})
+	}
+
+	ctx, cancel := context.WithCancel(c.w.Context())
+	var following sync.WaitGroup
+	following.Go(func() { c.brokers.follow(ctx, c.w, c.store, snapshot.Revision) })
+	c.stopBrokers = func() {
+		cancel()
+		following.Wait()
+		c.brokers.forget()
+	}
 }
 
 // newCluster starts the brokers of a cluster. A nil backend means one in memory.
@@ -111,8 +130,13 @@ func (c *cluster) up() {
 
 func (w *world) check(err error) {
 	w.Helper()
+	must(w.T, err)
+}
+
+func must(t *testing.T, err error) {
+	t.Helper()
 	if err != nil {
-		w.Fatal(err)
+		t.Fatal(err)
 	}
 }
 
@@ -133,14 +157,18 @@ func (c *cluster) configs() []string {
 
 // newHost returns a host that serves requests.
 func (c *cluster) newHost(name string) *Host {
-	return c.hostOn(name, c.backend)
+	return c.hostWith(Options{Name: name, Backend: c.backend})
 }
 
-func (c *cluster) hostOn(name string, backend kv.Backend) *Host {
-	h, err := New(Options{
-		ClusterID: c.id, Name: name, Backend: backend, Brokers: c.brokers, Client: c.options(), Log: c.log.With("host", name),
-		Peers: func(id string) store.Peer { return c.w.clusters[id].store },
-	})
+// resumingHost returns a host that goes on with a restore although it has not seen the request.
+func (c *cluster) resumingHost(name string, backend kv.Backend) *Host {
+	return c.hostWith(Options{Name: name, Backend: backend, resumesRestores: true})
+}
+
+func (c *cluster) hostWith(o Options) *Host {
+	o.ClusterID, o.Brokers, o.Client, o.Log = c.id, c.brokers, c.options(), c.log.With("host", o.Name)
+	o.Peers = func(id string) store.Peer { return c.w.clusters[id].store }
+	h, err := New(o)
 	c.w.check(err)
 	c.w.Cleanup(h.Close)
 	return h
@@ -197,7 +225,7 @@ func (c *cluster) verb(topic string, v link.Verb) {
 }
 
 // status waits until a mirror topic has one of these statuses, and the brokers know it.
-func (c *cluster) status(topic string, want ...link.MirrorStatus) {
+func (c *cluster) status(topic string, want ...link.MirrorStatus) store.Mirror {
 	c.w.Helper()
 	var m store.Mirror
 	c.w.until(func() bool {
@@ -206,6 +234,19 @@ func (c *cluster) status(topic string, want ...link.MirrorStatus) {
 		return err == nil && slices.Contains(want, m.Status)
 	}, func() string { return fmt.Sprintf("%s of %s is %s, not %v: %+v", topic, c.id, m.Status, want, m.State) })
 	c.w.check(c.brokers.Know(c.w.Context(), topic, m.Revision))
+	return m
+}
+
+// restore makes a topic ACTIVE. Like an operator, it repeats a restore that a gap in the work of the hosts interrupts.
+func (c *cluster) restore(topic string) {
+	c.w.Helper()
+	for {
+		c.verb(topic, link.TruncateAndRestore)
+		if c.status(topic, link.MirrorActive, link.MirrorFailed).State.Error != link.MirrorIllegalState {
+			break
+		}
+	}
+	c.status(topic, link.MirrorActive)
 }
 
 // until waits for something. It gives up after a time in which a busy machine does it, too.
