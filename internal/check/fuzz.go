@@ -48,7 +48,7 @@ func (g *gate) fuzz(ctx context.Context) result {
 	var findings []string
 	for i, t := range targets {
 		if i == 0 || t.dir() != targets[i-1].dir() { // go test -fuzz would link it for each target
-			build := []string{"go", "test", "-c", "-fuzz=.", "-vet=off", "-o", program, "./" + t.pkg}
+			build := []string{"go", "test", "-c", g.fuzzCoverage(), "-vet=off", "-o", program, "./" + t.pkg}
 			if out, err := g.do(ctx, command{dir: t.module, args: build}); err != nil {
 				return fail(t.dir(), out)
 			}
@@ -64,6 +64,15 @@ func (g *gate) fuzz(ctx context.Context) result {
 		return fail(fmt.Sprintf("%d of %s", len(findings), note), strings.Join(findings, "\n"))
 	}
 	return pass(note)
+}
+
+// fuzzCoverage returns the flag of go test that adds the counters by which the fuzzer is guided. Only the long job
+// has them in other modules and the standard library, whose second compilation would outlast the short one.
+func (g *gate) fuzzCoverage() string {
+	if g.deep != "" {
+		return "-fuzz=."
+	}
+	return "-gcflags=" + tree.Module + "/...=-dwarf=false -d=libfuzzer"
 }
 
 var (
@@ -91,7 +100,10 @@ func (g *gate) fuzzOne(ctx context.Context, t target, program string, spend time
 		"-test.fuzzcachedir="+filepath.Join(cache[0], "fuzz", filepath.FromSlash(modulePath(t.dir()))))
 	if err == nil {
 		lines := fuzzProgress.FindAllString(out, -1)
-		return strings.Join(lines[max(0, len(lines)-1):], ""), nil
+		if len(lines) == 0 {
+			return "the time was over before all seeds had run", nil
+		}
+		return lines[len(lines)-1], nil
 	}
 	if !noFinding.MatchString(out) {
 		return out, err

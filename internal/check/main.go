@@ -194,7 +194,7 @@ func (g *gate) steps() []step {
 	var nested []step
 	for _, m := range g.modules {
 		list = append(list, g.moduleChecks(m)...)
-		nested = append(nested, g.moduleTests(m)...)
+		nested = append(g.moduleTests(m), nested...) // those of the backends first, while the builds can use the CPU
 	}
 
 	builds := []step{
