@@ -346,8 +346,6 @@ func (r *verbRequest) decide(v *topicVerb) error {
 			return err
 		}
 		v.change.after.restored = newRestoredLog(v.local.EndOffsets, atRequest)
-		// The record may have the id of an earlier topic.
-		v.change.after.TopicID = cmp.Or(v.local.ID, v.change.after.TopicID)
 		if r.c.opts.ConfirmRestores { // Deliver compares the number of the peer's stop with this one
 			v.change.after.State.Sequence = v.peer.Sequence - 1
 		}

@@ -56,13 +56,16 @@ func restoredLogField(c *codec, tag uint64, p *restoredLog, s *fsm.MirrorState) 
 	}
 }
 
-// noteFencedLog remembers the ends of a log that is being fenced for a restore.
+// noteFencedLog remembers the ends and the id of a log that is being fenced for a restore.
 func (c *Cluster) noteFencedLog(ctx context.Context, m *mirrorRecord) error {
 	if m.State.Verb != fsm.Restoring || !m.State.Unfenced || m.restored.basis == fromImport {
 		return nil
 	}
 	local, err := c.localTopic(ctx, m.Topic)
 	m.restored = newRestoredLog(local.EndOffsets, atFence)
+	if differentTopics(local.ID, m.TopicID) { // the topic was created again since the record got its id
+		m.TopicID = local.ID
+	}
 	return err
 }
 
