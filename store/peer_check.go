@@ -64,8 +64,12 @@ func (c *Cluster) localTopic(ctx context.Context, topic string) (TopicInfo, erro
 		return TopicInfo{}, ctx.Err()
 	}
 	info, err := c.opts.Topics.Topic(context.WithValue(ctx, withinTopics{}, true), topic)
-	if err == nil && (!validCount(info.Partitions) || !validOffsets(info.EndOffsets) || !validTopicID(info.ID)) {
-		err = fmt.Errorf("%w: Topics reports for topic %q %d partitions, the id %q, or an offset below 0", kv.ErrMisuse, topic, info.Partitions, clip(info.ID))
+	switch {
+	case err != nil:
+	case !validTopicID(info.ID):
+		err = fmt.Errorf("%w: Topics reports the id %q for topic %q; an id has at most 64 of the characters [a-zA-Z0-9._-]", kv.ErrMisuse, clip(info.ID), topic)
+	case !validCount(info.Partitions), !validOffsets(info.EndOffsets):
+		err = fmt.Errorf("%w: Topics reports for topic %q %d partitions, or an offset below 0", kv.ErrMisuse, topic, info.Partitions)
 	}
 	return info, err
 }
