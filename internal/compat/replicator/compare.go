@@ -11,6 +11,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 )
 
@@ -44,11 +45,40 @@ const comparedOffsets = 100
 // PrefixOfSource compares the last records of a mirror topic with the source's records at the same offsets.
 func (h *Host) PrefixOfSource(ctx context.Context, job *host.Job) (bool, error) {
 	m := &mirror{h, job}
-	spans, err := m.lastCommonOffsets(ctx)
+	own, source, err := m.spans(ctx)
 	if err != nil {
 		return false, err
 	}
-	own, err := readSpans(ctx, h.Options.Client, m.Mirror.Topic, spans)
+	return m.sameRecords(ctx, lastCommonOffsets(own, source))
+}
+
+// checkCopyExists returns an error unless the source topic has the records that a truncation is to leave, as far as
+// they have not expired there.
+func (m *mirror) checkCopyExists(ctx context.Context) error {
+	kept, source, err := m.spans(ctx)
+	if errors.Is(err, kerr.UnknownTopicOrPartition) {
+		return host.Stalled(link.TaskUnknownTopicOrPartition, err)
+	}
+	if err != nil {
+		return err
+	}
+
+	errLastCopy := host.Stalled(link.TaskInvalidRequest, errors.New("the source topic lacks records that the restore must keep"))
+	for p := range min(len(kept), len(m.Duty.Offsets)) {
+		kept[p].end = min(kept[p].end, m.Duty.Offsets[p])
+		if kept[p].start < kept[p].end && (p >= len(source) || source[p].end < kept[p].end) {
+			return errLastCopy
+		}
+	}
+	if same, err := m.sameRecords(ctx, lastCommonOffsets(kept, source)); err != nil || same {
+		return err
+	}
+	return errLastCopy
+}
+
+// sameRecords reports whether the mirror topic and its source have the same records in these spans.
+func (m *mirror) sameRecords(ctx context.Context, spans map[int32]span) (bool, error) {
+	own, err := readSpans(ctx, m.Options.Client, m.Mirror.Topic, spans)
 	if err != nil {
 		return false, err
 	}
@@ -71,21 +101,21 @@ func (h *Host) PrefixOfSource(ctx context.Context, job *host.Job) (bool, error) 
 	}), nil
 }
 
-// lastCommonOffsets returns the last offsets that both topics have, for the partitions that have some.
-func (m *mirror) lastCommonOffsets(ctx context.Context) (map[int32]span, error) {
+// spans returns the offsets that the mirror topic and its source have.
+func (m *mirror) spans(ctx context.Context) (own, source []span, _ error) {
 	from, err := m.connectTo(&m.Link)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
-	own, err := m.own.spans(ctx, m.Mirror.Topic)
-	if err != nil {
-		return nil, err
+	if own, err = m.own.spans(ctx, m.Mirror.Topic); err != nil {
+		return nil, nil, err
 	}
-	source, err := from.spans(ctx, m.Mirror.SourceTopic)
-	if err != nil {
-		return nil, err
-	}
+	source, err = from.spans(ctx, m.Mirror.SourceTopic)
+	return own, source, err
+}
 
+// lastCommonOffsets returns the last offsets that both topics have, for the partitions that have some.
+func lastCommonOffsets(own, source []span) map[int32]span {
 	common := map[int32]span{}
 	for p := range min(len(own), len(source)) {
 		end := min(own[p].end, source[p].end)
@@ -93,7 +123,7 @@ func (m *mirror) lastCommonOffsets(ctx context.Context) (map[int32]span, error) 
 			common[int32(p)] = span{start, end}
 		}
 	}
-	return common, nil
+	return common
 }
 
 // differ reports whether neither record is a copy of the other. A filler may stand for any record.

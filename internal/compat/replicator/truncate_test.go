@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -30,6 +31,38 @@ func TestTruncations(t *testing.T) {
 			topics = append(topics, fmt.Sprint("t", i))
 		}
 		restore(w, topics)
+	}
+}
+
+// The new source is deleted or replaced after the offsets were agreed, so the topic has the last copy of its records.
+func TestTruncateKeepsTheLastCopy(t *testing.T) {
+	w := newWorld(t, nil)
+	east, west := w.clusters["east"], w.clusters["west"]
+	h := east.newHost("host")
+	configs := link.NewCreateRequest(west.configs()...).Configs
+
+	for topic, c := range map[string]struct {
+		records int // of the source, which are other ones
+		reason  link.TaskErrorCode
+	}{
+		"deleted": {0, link.TaskUnknownTopicOrPartition},
+		"shorter": {1, link.TaskInvalidRequest},
+		"other":   {3, link.TaskInvalidRequest},
+	} {
+		var l ledger
+		east.createTopic(topic, 1)
+		w.check(l.produce(east, topic, 0, 3))
+		if c.records > 0 {
+			west.createTopic(topic, 1)
+			w.check((&ledger{}).produce(west, topic, 0, c.records))
+		}
+
+		job := &host.Job{Link: store.Link{Configs: configs}, Mirror: store.Mirror{Topic: topic, SourceTopic: topic}}
+		job.Duty.Offsets = []int64{2}
+		if _, err := h.Truncate(t.Context(), job); err == nil || !strings.HasPrefix(err.Error(), string(c.reason)) {
+			t.Errorf("%s: Truncate returns %v, want %s", topic, err, c.reason)
+		}
+		l.check(east, topic)
 	}
 }
 
