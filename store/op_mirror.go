@@ -158,7 +158,8 @@ func (c *Cluster) FindMirror(ctx context.Context, topic string) (m Mirror, err e
 	return m, err
 }
 
-// TopicDeleted reports that a topic of this cluster was deleted, whether or not it is a mirror.
+// TopicDeleted reports that a topic of this cluster was deleted, whether or not it is a mirror. Don't report
+// a deletion by which a restore truncates the topic: that would end the restore, and make the topic writable.
 //
 // With [Options].Host, the report can come from a host whose work another one has taken over. So it
 // only has an effect if [Options].Topics confirms it. The host of a mirror topic reports

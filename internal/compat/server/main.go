@@ -2,6 +2,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"errors"
@@ -16,6 +17,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
@@ -117,8 +119,9 @@ func (b *broker) change(ctx context.Context, job *host.Job, edit func(*topic)) (
 	if err := t.gate.AdmitDuty(ctx, b.links, job.Duty); err != nil {
 		return nil, err
 	}
-	if t.id == "" && job.Mirror.TopicID != "" {
-		return nil, store.ErrNotYet // it was just deleted
+	if t.id == "" && job.Mirror.TopicID != "" { // it was deleted, and that report may be lost
+		_, err := b.links.Done(ctx, job.Duty, fsm.MirrorEvent{Name: fsm.EventDeleteTopic})
+		return nil, cmp.Or(err, host.ErrOvertaken)
 	}
 	if t.id == "" {
 		t.grow(job.Mirror.Partitions)

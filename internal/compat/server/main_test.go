@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
@@ -193,6 +194,37 @@ func TestOtherRecordsFailTheMirrorTopic(t *testing.T) {
 	c.status("west", link.MirrorStopped)
 	c.verb("east", link.TruncateAndRestore)
 	c.status("east", link.MirrorFailed)
+}
+
+func TestAVerbEndsIfTheReportOfADeletionIsLost(t *testing.T) {
+	t.Parallel()
+	for verb, before := range map[link.Verb]link.MirrorStatus{link.Failover: link.MirrorPaused, link.TruncateAndRestore: link.MirrorStopped} {
+		t.Run(string(verb), func(t *testing.T) {
+			c := newClient(t)
+			c.mirror("bidirectional")
+			west := c.clusters["west"]
+			c.until("the topic has an id", func() bool {
+				m, err := west.links.FindMirror(t.Context(), "orders")
+				return err == nil && m.TopicID != ""
+			})
+			if before == link.MirrorPaused {
+				c.verb("west", link.Pause)
+				c.until("nothing is fetched", func() bool { return west.monitor.Status().Mirrors == 0 })
+			} else {
+				c.verb("west", link.ReverseAndStart)
+				c.status("east", link.MirrorActive)
+				c.verb("east", link.Failover)
+				c.status("east", link.MirrorStopped)
+			}
+
+			west.withTopic("orders", func(t *topic) { t.content = content{} })
+			c.verb("west", verb)
+			c.until("the mirror topic is gone", func() bool {
+				_, err := west.links.FindMirror(t.Context(), "orders")
+				return errors.Is(err, store.ErrMirrorNotFound)
+			})
+		})
+	}
 }
 
 func TestChangedAddress(t *testing.T) {
