@@ -21,6 +21,8 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"go.etcd.io/etcd/server/v3/embed"
 	"go.uber.org/zap"
+
+	"github.com/clusterlink-go/clusterlink/internal/loopback"
 )
 
 // memberTask tells a child process, in JSON, which server it is.
@@ -50,7 +52,7 @@ func startCluster(t *testing.T, n int) *cluster {
 	c := &cluster{}
 	var initial []string
 	for i := range n {
-		m := &member{Name: string(rune('a' + i)), Dir: t.TempDir(), Client: freeURL(t), Peer: freeURL(t)}
+		m := &member{Name: string(rune('a' + i)), Dir: t.TempDir(), Client: loopback.FreeURL(t), Peer: loopback.FreeURL(t)}
 		m.link = newLink(t, m.Peer.Host)
 		m.Advertise = "http://" + m.link.addr()
 		m.status = newClient(t, m.Client.String())

@@ -3,11 +3,8 @@ package etcdstore_test
 import (
 	"errors"
 	"fmt"
-	"math/rand/v2"
-	"net"
 	"net/url"
 	"sync"
-	"sync/atomic"
 	"syscall"
 	"testing"
 	"time"
@@ -15,32 +12,9 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"go.etcd.io/etcd/server/v3/embed"
 	"go.uber.org/zap"
+
+	"github.com/clusterlink-go/clusterlink/internal/loopback"
 )
-
-// The ports of servers are below those that systems give to connections, and a process uses each once. So a port stays
-// free until its server starts, and while that restarts.
-const firstPort, ports = 12_000, 20_000
-
-var (
-	portOffset = rand.N(ports)
-	usedPorts  atomic.Int64
-)
-
-// freeURL returns a URL on loopback that nobody listens on.
-func freeURL(t testing.TB) url.URL {
-	t.Helper()
-	var err error
-	for range 100 {
-		address := fmt.Sprint("127.0.0.1:", firstPort+(portOffset+int(usedPorts.Add(1)))%ports)
-		var l net.Listener
-		if l, err = net.Listen("tcp", address); err == nil {
-			l.Close()
-			return url.URL{Scheme: "http", Host: address}
-		}
-	}
-	t.Fatal(err)
-	return url.URL{}
-}
 
 // startServer runs an etcd in this process and returns the URL for clients.
 func startServer(t testing.TB) string {
@@ -59,7 +33,7 @@ func serverConfig(t testing.TB) *embed.Config {
 	_, bench := t.(*testing.B)
 	cfg.UnsafeNoFsync = !bench // nothing here outlives the machine
 	cfg.ZapLoggerBuilder = embed.NewZapLoggerBuilder(zap.NewNop())
-	client, peer := freeURL(t), freeURL(t)
+	client, peer := loopback.FreeURL(t), loopback.FreeURL(t)
 	cfg.ListenClientUrls, cfg.AdvertiseClientUrls = []url.URL{client}, []url.URL{client}
 	cfg.ListenPeerUrls, cfg.AdvertisePeerUrls = []url.URL{peer}, []url.URL{peer}
 	cfg.InitialCluster = fmt.Sprintf("%s=%s", cfg.Name, peer.String())

@@ -1,13 +1,13 @@
 package replicator
 
 import (
-	"net"
 	"net/url"
 	"path/filepath"
 	"sync"
 	"testing"
 	"time"
 
+	"github.com/clusterlink-go/clusterlink/internal/loopback"
 	"github.com/clusterlink-go/clusterlink/store/etcdstore"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 	clientv3 "go.etcd.io/etcd/client/v3"
@@ -25,13 +25,7 @@ type etcdServer struct {
 }
 
 func startEtcd(t *testing.T) *etcdServer {
-	free := func() url.URL {
-		l, err := net.Listen("tcp", "127.0.0.1:0")
-		must(t, err)
-		defer l.Close()
-		return url.URL{Scheme: "http", Host: l.Addr().String()}
-	}
-	client, peer := free(), free()
+	client, peer := loopback.FreeURL(t), loopback.FreeURL(t)
 	cfg := embed.NewConfig()
 	cfg.Dir, cfg.UnsafeNoFsync, cfg.ZapLoggerBuilder = t.TempDir(), true, embed.NewZapLoggerBuilder(zap.NewNop())
 	cfg.ListenClientUrls, cfg.AdvertiseClientUrls = []url.URL{client}, []url.URL{client}

@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"io"
 	"maps"
-	"net"
 	"net/url"
 	"os"
 	"os/exec"
@@ -22,6 +21,7 @@ import (
 	"go.etcd.io/etcd/server/v3/embed"
 	"go.uber.org/zap"
 
+	"github.com/clusterlink-go/clusterlink/internal/loopback"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/etcdstore"
@@ -266,18 +266,11 @@ func (f *fleet) checkSingleHolders() {
 }
 
 func startEtcd(t *testing.T) string {
-	free := func() []url.URL {
-		l, err := net.Listen("tcp", "127.0.0.1:0")
-		check(t, err)
-		defer l.Close()
-		return []url.URL{{Scheme: "http", Host: l.Addr().String()}}
-	}
-
 	cfg := embed.NewConfig()
 	cfg.Dir = t.TempDir()
 	cfg.UnsafeNoFsync = true
 	cfg.ZapLoggerBuilder = embed.NewZapLoggerBuilder(zap.NewNop())
-	cfg.ListenClientUrls, cfg.ListenPeerUrls = free(), free()
+	cfg.ListenClientUrls, cfg.ListenPeerUrls = []url.URL{loopback.FreeURL(t)}, []url.URL{loopback.FreeURL(t)}
 	cfg.AdvertiseClientUrls, cfg.AdvertisePeerUrls = cfg.ListenClientUrls, cfg.ListenPeerUrls
 	cfg.InitialCluster = cfg.Name + "=" + cfg.ListenPeerUrls[0].String()
 

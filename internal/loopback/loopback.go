@@ -1,0 +1,41 @@
+// Package loopback finds addresses for servers in tests that can't choose their own port, or must keep it.
+package loopback
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"net"
+	"net/url"
+	"sync/atomic"
+)
+
+// The ports of servers are below those that systems give to connections, and a process uses each once. So a port stays
+// free until its server starts, and while that restarts.
+const firstPort, ports = 12_000, 20_000
+
+var (
+	portOffset = rand.N(ports)
+	usedPorts  atomic.Int64
+)
+
+// TB is the part of a test that [FreeURL] needs.
+type TB interface {
+	Helper()
+	Fatal(args ...any)
+}
+
+// FreeURL returns a URL on loopback that nobody listens on.
+func FreeURL(tb TB) url.URL {
+	tb.Helper()
+	var err error
+	for range 100 {
+		address := fmt.Sprint("127.0.0.1:", firstPort+(portOffset+int(usedPorts.Add(1)))%ports)
+		var l net.Listener
+		if l, err = net.Listen("tcp", address); err == nil {
+			l.Close()
+			return url.URL{Scheme: "http", Host: address}
+		}
+	}
+	tb.Fatal(err)
+	return url.URL{}
+}
