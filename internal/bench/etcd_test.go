@@ -2,7 +2,6 @@ package bench
 
 import (
 	"fmt"
-	"net"
 	"net/url"
 	"testing"
 	"time"
@@ -11,6 +10,7 @@ import (
 	"go.etcd.io/etcd/server/v3/embed"
 	"go.uber.org/zap"
 
+	"github.com/clusterlink-go/clusterlink/internal/loopback"
 	"github.com/clusterlink-go/clusterlink/store/etcdstore"
 )
 
@@ -64,7 +64,7 @@ func startEtcd(b *testing.B) *clientv3.Client {
 	cfg.Name, cfg.Dir = "one", b.TempDir()
 	cfg.QuotaBackendBytes = 8 << 30
 	cfg.ZapLoggerBuilder = embed.NewZapLoggerBuilder(zap.NewNop())
-	client, peer := freeURL(b), freeURL(b)
+	client, peer := loopback.FreeURL(b), loopback.FreeURL(b)
 	cfg.ListenClientUrls, cfg.AdvertiseClientUrls = []url.URL{client}, []url.URL{client}
 	cfg.ListenPeerUrls, cfg.AdvertisePeerUrls = []url.URL{peer}, []url.URL{peer}
 	cfg.InitialCluster = cfg.Name + "=" + peer.String()
@@ -80,13 +80,4 @@ func startEtcd(b *testing.B) *clientv3.Client {
 	must(b, err)
 	b.Cleanup(func() { _ = c.Close() })
 	return c
-}
-
-// freeURL returns a URL on loopback that nobody listens on.
-func freeURL(b *testing.B) url.URL {
-	b.Helper()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	must(b, err)
-	must(b, l.Close())
-	return url.URL{Scheme: "http", Host: l.Addr().String()}
 }

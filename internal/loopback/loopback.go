@@ -9,8 +9,8 @@ import (
 	"sync/atomic"
 )
 
-// The ports of servers are below those that systems give to connections, and a process uses each once. So a port stays
-// free until its server starts, and while that restarts.
+// These ports are below the ephemeral range, and a process uses each once. No outgoing connection can then take a port
+// before its server starts, or while the server restarts.
 const firstPort, ports = 12_000, 20_000
 
 var (
@@ -24,7 +24,7 @@ type TB interface {
 	Fatal(args ...any)
 }
 
-// FreeURL returns a URL on loopback that nobody listens on.
+// FreeURL returns a URL with an unused port of 127.0.0.1.
 func FreeURL(tb TB) url.URL {
 	tb.Helper()
 	var err error
