@@ -15,10 +15,7 @@ func init() { failoverBackends = append(failoverBackends, failoverBackend{"postg
 // openPostgres starts a server with the default settings, so it syncs its log. Unlike etcd, it is another process,
 // whose CPU time the benchmark does not report.
 func openPostgres(b *testing.B) kv.Backend {
-	postgres.SkipIfMissing(b)
-	server, err := postgres.New()
-	must(b, err)
-	b.Cleanup(func() { must(b, server.Close()) })
+	server := postgres.NewForTest(b)
 
 	pool, err := pgxpool.New(b.Context(), server.ConnString())
 	must(b, err)

@@ -29,10 +29,7 @@ func TestReversalOfTenLinksOnPostgres(t *testing.T) {
 	if !*postgresReversal {
 		t.Skip("needs -postgres-reversal; see -deep=scale")
 	}
-	postgres.SkipIfMissing(t)
-	server, err := postgres.New()
-	must(t, err)
-	t.Cleanup(func() { must(t, server.Close()) })
+	server := postgres.NewForTest(t)
 
 	east, west := &region{id: "east"}, &region{id: "west"}
 	east.other, west.other = west, east

@@ -18,8 +18,9 @@ const RequiredVariable = "CLUSTERLINK_REQUIRE_POSTGRES"
 // patience ends a start that would hang.
 const patience = 2 * time.Minute
 
-// TB is the part of a test that [SkipIfMissing] needs.
+// TB is the part of a test that [SkipIfMissing] and [NewForTest] need.
 type TB interface {
+	Cleanup(func())
 	Helper()
 	Fatal(args ...any)
 	Skip(args ...any)
@@ -79,6 +80,23 @@ func New(settings ...string) (*Server, error) {
 		return nil, errors.Join(err, s.Close())
 	}
 	return s, nil
+}
+
+// NewForTest is [SkipIfMissing] and [New]. It closes the server when the test ends.
+func NewForTest(tb TB, settings ...string) *Server {
+	tb.Helper()
+	SkipIfMissing(tb)
+	s, err := New(settings...)
+	if err != nil {
+		tb.Fatal(err)
+	}
+
+	tb.Cleanup(func() {
+		if err := s.Close(); err != nil {
+			tb.Fatal(err)
+		}
+	})
+	return s
 }
 
 func (s *Server) command(program string, args ...string) *exec.Cmd {

@@ -17,10 +17,7 @@ import (
 
 // durablePool returns a pool of a new server with PostgreSQL's defaults, so it syncs its log.
 func durablePool(b *testing.B, settings ...string) *pgxpool.Pool {
-	postgres.SkipIfMissing(b)
-	pg, err := postgres.New(settings...)
-	must(b, err)
-	b.Cleanup(func() { must(b, pg.Close()) })
+	pg := postgres.NewForTest(b, settings...)
 	return newPool(b, pg, func(c *pgxpool.Config) { c.MaxConns = 16 })
 }
 

@@ -146,12 +146,8 @@ type pair struct {
 }
 
 func newPair(t *testing.T) *pair {
-	postgres.SkipIfMissing(t)
-	p := &pair{}
+	p := &pair{primary: postgres.NewForTest(t, "fsync=off")}
 	var err error
-	p.primary, err = postgres.New("fsync=off")
-	must(t, err)
-	t.Cleanup(func() { must(t, p.primary.Close()) })
 	p.standby, err = p.primary.NewStandby()
 	must(t, err)
 	t.Cleanup(func() { must(t, p.standby.Close()) })

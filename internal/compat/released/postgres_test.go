@@ -28,10 +28,7 @@ func must(t *testing.T, err error) {
 
 // startPostgres returns a pool of a new server.
 func startPostgres(t *testing.T) *pgxpool.Pool {
-	postgres.SkipIfMissing(t)
-	server, err := postgres.New("fsync=off")
-	must(t, err)
-	t.Cleanup(func() { must(t, server.Close()) })
+	server := postgres.NewForTest(t, "fsync=off")
 
 	pool, err := pgxpool.New(t.Context(), server.ConnString())
 	must(t, err)

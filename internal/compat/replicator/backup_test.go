@@ -34,10 +34,7 @@ func etcdDatabase(t *testing.T) database {
 }
 
 func postgresDatabase(t *testing.T) database {
-	postgres.SkipIfMissing(t)
-	server, err := postgres.New("fsync=off")
-	must(t, err)
-	t.Cleanup(func() { must(t, server.Close()) })
+	server := postgres.NewForTest(t, "fsync=off")
 	pool, err := pgxpool.New(t.Context(), server.ConnString())
 	must(t, err)
 	t.Cleanup(pool.Close)
