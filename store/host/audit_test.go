@@ -39,7 +39,12 @@ func (s *site) onQuestion(before func(ctx context.Context, topic string) error) 
 // loseStore gives the site an empty store.
 func (s *site) loseStore() {
 	s.backend = &faultyBackend{Backend: memstore.New(nil)}
-	cluster := s.open("host-2")
+	s.reopen("host-2")
+}
+
+// reopen replaces the site's Cluster by one with the present settings.
+func (s *site) reopen(name string) {
+	cluster := s.open(name)
 
 	s.mu.Lock() // the other cluster may be dialing
 	defer s.mu.Unlock()

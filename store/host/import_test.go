@@ -32,7 +32,7 @@ func (s *site) withLogEnds(ends ...int64) *logEnds {
 	l := &logEnds{}
 	l.set(ends...)
 	s.topics = l
-	s.cluster = s.open("host-1")
+	s.reopen("host-1")
 	return l
 }
 
@@ -125,7 +125,7 @@ func TestAResumedRestoreRemovesNoRecordOfAnotherTopic(t *testing.T) {
 				east.confirmsRestores = false
 				has := func(id string, end int64) {
 					east.topics = oneTopic{Exists: true, ID: id, Partitions: 2, EndOffsets: []int64{end, 0}}
-					east.cluster = east.open("host-1")
+					east.reopen("host-1")
 				}
 
 				has("requested", 9)
