@@ -166,8 +166,12 @@ func (c *cluster) resumingHost(name string, backend kv.Backend) *Host {
 }
 
 func (c *cluster) hostWith(o Options) *Host {
-	o.ClusterID, o.Brokers, o.Client, o.Log = c.id, c.brokers, c.options(), c.log.With("host", o.Name)
+	o.ClusterID = c.id
+	o.Brokers = c.brokers
+	o.Client = c.options()
+	o.Log = c.log.With("host", o.Name)
 	o.Peers = func(id string) store.Peer { return c.w.clusters[id].store }
+
 	h, err := New(o)
 	c.w.check(err)
 	c.w.Cleanup(h.Close)

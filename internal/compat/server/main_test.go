@@ -198,7 +198,7 @@ func TestOtherRecordsFailTheMirrorTopic(t *testing.T) {
 
 func TestAVerbEndsIfTheReportOfADeletionIsLost(t *testing.T) {
 	t.Parallel()
-	for verb, before := range map[link.Verb]link.MirrorStatus{link.Failover: link.MirrorPaused, link.TruncateAndRestore: link.MirrorStopped} {
+	for _, verb := range []link.Verb{link.Failover, link.TruncateAndRestore} {
 		t.Run(string(verb), func(t *testing.T) {
 			c := newClient(t)
 			c.mirror("bidirectional")
@@ -207,7 +207,7 @@ func TestAVerbEndsIfTheReportOfADeletionIsLost(t *testing.T) {
 				m, err := west.links.FindMirror(t.Context(), "orders")
 				return err == nil && m.TopicID != ""
 			})
-			if before == link.MirrorPaused {
+			if verb == link.Failover {
 				c.verb("west", link.Pause)
 				c.until("nothing is fetched", func() bool { return west.monitor.Status().Mirrors == 0 })
 			} else {

@@ -1,6 +1,7 @@
 package progress
 
 import (
+	"errors"
 	"fmt"
 	"time"
 
@@ -70,7 +71,7 @@ func (s *site) requestRestores(together int) (accepted int, _ error) {
 
 	for i, m := range failed.Mirrors {
 		if i > 0 && i%together == 0 {
-			time.Sleep(10 * time.Second)
+			time.Sleep(10 * time.Second) // of virtual time, in which the hosts work on the last group
 		}
 		switch {
 		case m.State.Error != link.MirrorIllegalState:
@@ -83,7 +84,14 @@ func (s *site) requestRestores(together int) (accepted int, _ error) {
 		if err == nil {
 			accepted++
 			s.events.count(restoreIsRepeated)
-		} else if source, _ := s.other.admin.GetMirror(s.ctx, m.Link, m.Topic); isNumberedStop(&source.State) {
+			continue
+		}
+
+		source, readErr := s.other.admin.GetMirror(s.ctx, m.Link, m.Topic)
+		if readErr != nil && !errors.Is(readErr, store.ErrMirrorNotFound) {
+			return 0, readErr
+		}
+		if isNumberedStop(&source.State) {
 			return 0, fmt.Errorf("the source of %s is %+v, but the restore can't be repeated: %w", m.Topic, source.State, err)
 		}
 	}
