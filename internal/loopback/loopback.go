@@ -27,15 +27,22 @@ type TB interface {
 // FreeURL returns a URL with an unused port of 127.0.0.1.
 func FreeURL(tb TB) url.URL {
 	tb.Helper()
+	address, err := FreeAddress()
+	if err != nil {
+		tb.Fatal(err)
+	}
+	return url.URL{Scheme: "http", Host: address}
+}
+
+// FreeAddress returns 127.0.0.1 with an unused port.
+func FreeAddress() (string, error) {
 	var err error
 	for range 100 {
 		address := fmt.Sprint("127.0.0.1:", firstPort+(portOffset+int(usedPorts.Add(1)))%ports)
 		var l net.Listener
 		if l, err = net.Listen("tcp", address); err == nil {
-			l.Close()
-			return url.URL{Scheme: "http", Host: address}
+			return address, l.Close()
 		}
 	}
-	tb.Fatal(err)
-	return url.URL{}
+	return "", err
 }
