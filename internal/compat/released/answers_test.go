@@ -15,6 +15,8 @@ type expected struct {
 	Commit   string              `json:"commit"`
 	Now      time.Time           `json:"now"`
 	Clusters map[string]*answers `json:"clusters"`
+	// dir is the directory of the fixture.
+	dir string
 }
 
 // answers are what a cluster says about itself, and what becomes of it.

@@ -37,12 +37,13 @@ type host struct {
 }
 
 // open opens both clusters on one backend.
-func open(b kv.Backend, now time.Time, keys store.Keyring) (*hosts, error) {
+func open(b kv.Backend, now time.Time, opts store.Options) (*hosts, error) {
 	hs := &hosts{now: now, clusters: map[string]*store.Cluster{}, dialled: map[string]map[string]store.Link{}}
 	for id, other := range map[string]string{"east": "west", "west": "east"} {
 		h := host{hs, id, other}
 		hs.dialled[id] = map[string]store.Link{}
-		c, err := store.New(id, b, &store.Options{Dialer: h, Topics: h, Keyring: keys, Now: func() time.Time { return hs.now }})
+		opts.Dialer, opts.Topics, opts.Now = h, h, func() time.Time { return hs.now }
+		c, err := store.New(id, b, new(opts))
 		if err != nil {
 			return nil, err
 		}

@@ -37,7 +37,7 @@ func readExpected(t *testing.T, version string) *expected {
 	if err != nil {
 		t.Fatal(err)
 	}
-	want := &expected{}
+	want := &expected{dir: version}
 	dec := json.NewDecoder(bytes.NewReader(text))
 	dec.DisallowUnknownFields()
 	if err := dec.Decode(want); err != nil {
@@ -114,6 +114,7 @@ func check(t *testing.T, want *expected, keys store.Keyring, secrets bool, load 
 	ctx := t.Context()
 	b := load()
 	hs := opened(t, b, want, keys)
+	checkProgress(t, want, hs)
 	for id, c := range hs.clusters {
 		if damaged, err := c.Damaged(ctx); len(damaged) > 0 || err != nil {
 			t.Errorf("%s: damaged: %v, %v", id, damaged, err)
@@ -147,6 +148,7 @@ func check(t *testing.T, want *expected, keys store.Keyring, secrets bool, load 
 			t.Errorf("%s: at the end (-want +got):\n%s", id, diff)
 		}
 	}
+	repeatRestores(t, want, hs)
 	use(t, hs)
 
 	// The secrets are there, also after they were sealed anew, which then needs no old key.
@@ -160,6 +162,7 @@ func check(t *testing.T, want *expected, keys store.Keyring, secrets bool, load 
 		for id, c := range hs.clusters {
 			all := want.Clusters[id].Secrets
 			if !secrets {
+				checkNull(t, hs.dialled[id], all)
 				all = map[string]map[string]string{}
 			}
 			if diff := cmp.Diff(all, got[id]); diff != "" {
@@ -171,6 +174,18 @@ func check(t *testing.T, want *expected, keys store.Keyring, secrets bool, load 
 		}
 		if keys != nil {
 			keys = only{ring{"k2"}}
+		}
+	}
+}
+
+// checkNull checks that a Dialer got null in place of each secret.
+func checkNull(t *testing.T, dialled map[string]store.Link, secrets map[string]map[string]string) {
+	t.Helper()
+	for name, configs := range secrets {
+		for key := range configs {
+			if !slices.ContainsFunc(dialled[name].Configs, func(c link.Config) bool { return c.Name == key && c.Null }) {
+				t.Errorf("link %s: the Dialer got no null for %s", name, key)
+			}
 		}
 	}
 }
@@ -187,7 +202,7 @@ func (o only) Key(ctx context.Context, id string) ([]byte, error) {
 
 func opened(t *testing.T, b kv.Backend, want *expected, keys store.Keyring) *hosts {
 	t.Helper()
-	hs, err := open(b, want.Now, keys)
+	hs, err := open(b, want.Now, store.Options{Keyring: keys})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -1,0 +1,100 @@
+package released
+
+import (
+	"bytes"
+	"encoding/json"
+	"os"
+	"path/filepath"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store"
+)
+
+// progress is what a mirror topic stores about its switch-overs. Only an export shows all of it.
+type progress struct {
+	Link     string  `json:"link"`
+	Topic    string  `json:"topic"`
+	Sequence uint32  `json:"sequence"`
+	Attempt  uint32  `json:"attempt"`
+	LogEnds  []int64 `json:"log_ends"`
+}
+
+// progressIn returns the progress of each mirror topic in an export, by link and topic.
+func progressIn(t *testing.T, export []byte) map[string]progress {
+	t.Helper()
+	var doc struct {
+		Mirrors []progress `json:"mirrors"`
+	}
+	must(t, json.Unmarshal(export, &doc))
+
+	all := map[string]progress{}
+	for _, m := range doc.Mirrors {
+		all[m.Link+" "+m.Topic] = m
+	}
+	return all
+}
+
+// checkProgress compares the sequence numbers, and the ends of logs that are being restored, with the released exports.
+func checkProgress(t *testing.T, want *expected, hs *hosts) {
+	t.Helper()
+	for id, c := range hs.clusters {
+		released, err := os.ReadFile(filepath.Join(want.dir, id, "export.json"))
+		must(t, err)
+		stored := progressIn(t, released)
+		if len(stored) != len(want.Clusters[id].Mirrors) {
+			t.Fatalf("%s: the released export has %d mirror topics, want %d", id, len(stored), len(want.Clusters[id].Mirrors))
+		}
+
+		var export bytes.Buffer
+		must(t, c.Export(t.Context(), &export, nil))
+		if diff := cmp.Diff(stored, progressIn(t, export.Bytes())); diff != "" {
+			t.Errorf("%s: progress (-want +got):\n%s", id, diff)
+		}
+	}
+}
+
+// interrupted has the topics of west's link bidi whose restore was interrupted, by fixture.
+var interrupted = map[string][]string{
+	"850c33f-restores": {"bidi-confirmed-setup-interrupted", "bidi-confirmed-truncation-interrupted"},
+}
+
+// repeatRestores requests each interrupted restore again, and lets it end.
+func repeatRestores(t *testing.T, want *expected, hs *hosts) {
+	t.Helper()
+	topics := interrupted[want.dir]
+	if len(topics) == 0 {
+		return
+	}
+
+	for _, topic := range topics {
+		if _, err := hs.clusters["west"].AlterMirror(t.Context(), "bidi", topic, link.TruncateAndRestore, nil); err != nil {
+			t.Errorf("%s: %v", topic, err)
+		}
+	}
+	got, err := hs.finished(t.Context())
+	must(t, err)
+	for _, topic := range topics {
+		if status := got["west"]["bidi "+topic]; status != link.MirrorActive {
+			t.Errorf("%s is %s after its restore was requested again", topic, status)
+		}
+	}
+}
+
+// The fixture has what the checks above compare, and its restores go on with the option that they began with.
+func TestConfirmedRestores(t *testing.T) {
+	const version = "850c33f-restores"
+	want := readExpected(t, version)
+	export, err := os.ReadFile(filepath.Join(version, "west", "export.json"))
+	must(t, err)
+	agreed := progress{Link: "bidi", Topic: "bidi-confirmed-agreed", Sequence: 1, Attempt: 1, LogEnds: []int64{100, 200}}
+	if diff := cmp.Diff(agreed, progressIn(t, export)["bidi bidi-confirmed-agreed"]); diff != "" {
+		t.Errorf("(-want +got):\n%s", diff)
+	}
+
+	hs, err := open(openFile(t, filepath.Join(version, "clear.db")), want.Now, store.Options{ConfirmRestores: true})
+	must(t, err)
+	repeatRestores(t, want, hs)
+}
