@@ -15,21 +15,21 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        job: [fuzz, soak, mutate, crash, hosts, progress, scale, upgrade, scripts, postgres, released, differential]
+        job: [nightly, kafka, fuzz, soak, mutate, crash, hosts, progress, scale, upgrade, scripts, postgres, released, differential]
     env:
-      CLUSTERLINK_REQUIRE_POSTGRES: "1"
       JOB: ${{ matrix.job }}
     steps:
       - uses: actions/checkout@v4
         with:
-          fetch-depth: 0 # some jobs build released commits
+          fetch-depth: 0 # some jobs build released commits, or install those that nested modules require
           persist-credentials: false
       - uses: actions/setup-go@v5
         with:
-          go-version-file: go.mod
+          go-version: 1.26.x
+          check-latest: true
           cache-dependency-path: "**/go.sum"
-      - run: sudo apt-get update -qq && sudo apt-get install -y -qq --no-install-recommends postgresql pgbouncer
-      - run: go run ./internal/check -deep="$JOB"
+      - run: sudo apt-get update -qq && sudo apt-get install -y -qq --no-install-recommends pgbouncer
+      - run: bash .ci/run -deep="$JOB"
 
   vulnerabilities:
     runs-on: ubuntu-latest
@@ -40,7 +40,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-go@v5
         with:
-          go-version-file: go.mod
+          go-version: 1.26.x
           check-latest: true
           cache-dependency-path: "**/go.sum"
       - run: go install golang.org/x/vuln/cmd/govulncheck@latest

@@ -26,12 +26,16 @@ var crashes = []struct {
 var upgradedCommits = releasedCommits[slices.Index(releasedCommits, "0f34ed4"):]
 
 func deepNames() []string {
-	return []string{"fuzz", "soak", "mutate", "crash", "hosts", "progress", "scale", "upgrade", "scripts", "postgres", "released", "differential"}
+	return []string{"nightly", "kafka", "fuzz", "soak", "mutate", "crash", "hosts", "progress", "scale", "upgrade", "scripts", "postgres", "released", "differential"}
 }
 
 // deepSteps returns the steps of the chosen long job.
 func (g *gate) deepSteps() []step {
 	switch g.deep {
+	case "nightly":
+		return g.nightlySteps()
+	case "kafka":
+		return g.kafkaSteps()
 	case "fuzz":
 		long := *g
 		long.fuzzTime = deepTimeout
@@ -117,6 +121,18 @@ func (g *gate) deepSteps() []step {
 		return g.differentialSteps()
 	default:
 		return nil
+	}
+}
+
+// nightlySteps returns the checks that are too slow for the gate, but take only minutes.
+func (g *gate) nightlySteps() []step {
+	return []step{
+		{"cross", "the core builds for macOS, Windows and WebAssembly", g.cross},
+		{"install/checkout", "go get and go install from this repository as it is", g.installCheckout},
+		{"install/release", "the same from a tagged release of its files", g.installRelease},
+		{"archive", "a release's binaries for this platform, in an empty folder", g.runArchive},
+		{"test/" + benchModule, "the benchmarks work, and keep their budgets of allocations", g.testModule(benchModule)},
+		{"fuzz", "every fuzz target for a short time", g.fuzz},
 	}
 }
 

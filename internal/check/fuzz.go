@@ -69,7 +69,7 @@ func (g *gate) fuzz(ctx context.Context) result {
 // fuzzCoverage returns the flag of go test that adds the counters by which the fuzzer is guided. Only the long job
 // has them in other modules and the standard library, whose second compilation would outlast the short one.
 func (g *gate) fuzzCoverage() string {
-	if g.deep != "" {
+	if g.deep == "fuzz" {
 		return "-fuzz=."
 	}
 	return "-gcflags=" + tree.Module + "/...=-dwarf=false -d=libfuzzer"

@@ -34,6 +34,10 @@ type testResults struct {
 	passed, failed int
 	// skipped counts how often a test or its subtests were skipped.
 	skipped map[skippedTest]int
+	// outcomes has "pass", "fail" or "skip" for each test that has ended, without subtests.
+	outcomes map[testID]string
+	// verbose also prints the output of tests that pass, as it comes.
+	verbose bool
 }
 
 // read adds the output of go test -json to the results. It prints what go test prints without
@@ -65,7 +69,9 @@ func (r *testResults) read(in io.Reader, out io.Writer, mode string) error {
 		case "build-output":
 			fmt.Fprint(out, e.Output)
 		case "output":
-			if !framing.MatchString(e.Output) {
+			if r.verbose {
+				fmt.Fprint(out, e.Output)
+			} else if !framing.MatchString(e.Output) {
 				running[id] = append(running[id], e.Output)
 			}
 		case "pass", "fail", "skip":
@@ -102,6 +108,13 @@ var logPrefix = regexp.MustCompile(`^\S+\.go:\d+: ?`)
 // add records the end of a test or subtest.
 func (r *testResults) add(id testID, action string, output []string, out io.Writer, mode string) {
 	name, _, isSubtest := strings.Cut(id.name, "/")
+	if r.outcomes == nil {
+		r.outcomes = map[testID]string{}
+	}
+	if !isSubtest {
+		r.outcomes[id] = action
+	}
+
 	switch action {
 	case "pass":
 		if !isSubtest {

@@ -3,7 +3,7 @@
 //
 //	go run ./internal/check [flags]
 //
-// Long jobs are separate: -deep=fuzz, soak, mutate, released and others.
+// Long jobs are separate: -deep=nightly, kafka, released, fuzz and others.
 //
 // It needs Go and a module proxy. Without a C compiler, the race detector does not run; this is
 // an error only if the environment has CI=true.
@@ -173,7 +173,7 @@ func newGate(ctx context.Context, opts options, out io.Writer) (*gate, error) {
 	}
 	// No command may change go.mod, or use a workspace above the checkout.
 	g.env = append(g.env, "GOFLAGS="+strings.TrimSpace(flags[0]+" -mod=readonly"), "GOWORK=off")
-	if opts.deep == "" && os.Getenv("GOGC") == "" { // long jobs measure, and run old tests that do
+	if (opts.deep == "" || opts.deep == "nightly") && os.Getenv("GOGC") == "" { // other jobs measure, and run old tests that do
 		g.env = append(g.env, fewerCollections...)
 	}
 	g.modules, err = nestedModules(root)
@@ -182,32 +182,28 @@ func newGate(ctx context.Context, opts options, out io.Writer) (*gate, error) {
 
 // steps returns the steps of the gate, in order.
 func (g *gate) steps() []step {
-	list := []step{
+	root := []step{
 		// This step is first because with -tested, go test waits until its output is read.
 		{"test/root", "go test ./...", g.test},
+		{"race/root", "go test -race -short, for packages with goroutines or locks", g.race("")},
+	}
+	static := []step{
 		{"fmt", "gofumpt finds nothing to change, in any module", g.format},
+		{"tidy", "go mod tidy -diff, in each module", g.tidy},
 		{"vet/root", "go vet ./...", g.vet("")},
 		{"staticcheck/root", "staticcheck ./...", g.staticcheck("")},
-		{"race/root", "go test -race -short, for packages with goroutines or locks", g.race("")},
 	}
 
 	var nested []step
 	for _, m := range g.modules {
-		list = append(list, g.moduleChecks(m)...)
-		nested = append(g.moduleTests(m), nested...) // those of the backends first, while the builds can use the CPU
-	}
-
-	builds := []step{
-		{"cross", "the core builds for macOS, Windows and WebAssembly", g.cross},
-		{"tidy", "go mod tidy -diff, in each module", g.tidy},
-		{"install/checkout", "go get and go install from this repository as it is", g.installCheckout},
-		{"install/release", "the same from a tagged release of its files", g.installRelease},
-		{"archive", "a release's binaries for this platform, in an empty folder", g.runArchive},
-		{"fuzz", "every fuzz target for a short time", g.fuzz},
+		static = append(static, g.moduleChecks(m)...)
+		if m != benchModule {
+			nested = append(g.moduleTests(m), nested...) // those of the backends first, while the static checks use the CPU
+		}
 	}
 
 	if len(g.only) > 0 {
-		return slices.Concat(list, nested, builds)
+		return slices.Concat(root, nested, static)
 	}
-	return append(list, overlap(nested, builds)...) // the tests of nested modules mostly wait for servers
+	return append(root, overlap(nested, static)...) // the tests of nested modules mostly wait for servers
 }

@@ -40,13 +40,12 @@ func (g *gate) moduleChecks(dir string) []step {
 
 // moduleTests returns the steps that run its tests.
 func (g *gate) moduleTests(dir string) []step {
-	test := func(ctx context.Context) result {
+	return []step{{"test/" + dir, asInRoot, g.testModule(dir)}, {"race/" + dir, asInRoot, g.race(dir)}}
+}
+
+// testModule returns the step that runs all tests of a nested module.
+func (g *gate) testModule(dir string) func(context.Context) result {
+	return func(ctx context.Context) result {
 		return resultOf(g.goTest(ctx, command{dir: dir, args: []string{"-vet=off", "-timeout=" + moduleTimeout.String(), "./..."}}))
 	}
-
-	list := []step{{"test/" + dir, asInRoot, test}}
-	if dir != benchModule {
-		list = append(list, step{"race/" + dir, asInRoot, g.race(dir)})
-	}
-	return list
 }

@@ -49,6 +49,11 @@ func resultOf(err error) result {
 	return pass("")
 }
 
+// failingStep stands for steps that could not be listed.
+func failingStep(name string, err error) step {
+	return step{name, err.Error(), func(context.Context) result { return resultOf(err) }}
+}
+
 // choose returns the steps that are listed in only, in the order of steps; all if the list is
 // empty. The part of a name before its first slash selects all steps that begin with it, and the
 // part after it all that end with it.

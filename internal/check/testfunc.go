@@ -1,0 +1,42 @@
+package main
+
+import (
+	"go/ast"
+	"path"
+	"strings"
+
+	"github.com/clusterlink-go/clusterlink/internal/check/tree"
+)
+
+// packageTests are chosen tests of one package.
+type packageTests struct {
+	// dir is the directory of the package, from the root.
+	dir   string
+	names []string
+}
+
+// findTests returns the tests of all modules that chosen accepts, by package.
+func (g *gate) findTests(chosen func(test *ast.FuncDecl) bool) ([]packageTests, error) {
+	var list []packageTests
+	for _, module := range append([]string{""}, g.modules...) {
+		source, err := tree.Load(g.path(module))
+		if err != nil {
+			return nil, err
+		}
+
+		for _, p := range source.Packages {
+			found := packageTests{dir: path.Join(module, p.Path)}
+			for _, file := range p.Tests {
+				for _, decl := range file.AST.Decls {
+					if f, ok := decl.(*ast.FuncDecl); ok && f.Recv == nil && strings.HasPrefix(f.Name.Name, "Test") && chosen(f) {
+						found.names = append(found.names, f.Name.Name)
+					}
+				}
+			}
+			if len(found.names) > 0 {
+				list = append(list, found)
+			}
+		}
+	}
+	return list, nil
+}
