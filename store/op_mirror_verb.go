@@ -65,7 +65,7 @@ func (c *Cluster) alterMirrors(ctx context.Context, linkName string, verb link.V
 			return err
 		}
 		problems = validate.AlterMirrors(l.current(), verb, req)
-		r := verbRequest{c: c, link: l, verb: verb, options: valueOrZero(opts)}
+		r := verbRequest{c: c, link: l, verb: verb, options: valueOrZero(opts), waves: newWaves(c.opts.PeerTimeout)}
 		names, err := r.namesOf(ctx, req)
 		for group := range slices.Chunk(names, r.groupSize()) {
 			counted = true
@@ -146,10 +146,12 @@ func (r *verbRequest) mirrorsMatching(ctx context.Context, pattern *regexp.Regex
 // groupSize returns how many topics are in work together.
 func (r *verbRequest) groupSize() int {
 	if r.c.maxBatch() > 1 || r.asksPeer() && r.c.worksInBulk() {
-		return 512
+		return maxGroupSize
 	}
 	return 1 // each topic is finished before the next begins
 }
+
+const maxGroupSize = 512
 
 // verbRequest is a verb for topics of one link.
 type verbRequest struct {
@@ -164,8 +166,7 @@ type verbRequest struct {
 	scanned []kv.Record
 	// half is nil until the peer has been asked for it.
 	half *peerHalf
-	// peerSilent is set if the peer has not answered in time. It is not asked about further topics.
-	peerSilent bool
+	waves waves
 	// group has the topics in work. They are large, so the next group reuses the memory.
 	group []topicVerb
 }

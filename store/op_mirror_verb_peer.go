@@ -4,7 +4,9 @@ import (
 	"context"
 	"errors"
 	"math"
+	"slices"
 	"sync"
+	"sync/atomic"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
@@ -50,33 +52,59 @@ func (r *verbRequest) addPeerFacts(ctx context.Context, verbs []*topicVerb) {
 		return
 	}
 
-	first, err := r.connect(ctx)
-	if err == nil {
-		defer first.release()
-	}
-	concurrently(open, func(v *topicVerb) {
-		switch {
-		case err != nil:
-			v.peerErr = err
-		case v == open[0]:
-			v.peer, v.peerErr = r.c.topicOfPeer(v.ctx, first, &r.link, &v.change.after)
-		default: // a Peer need not be safe for concurrent use
-			v.peer, v.peerErr = r.c.sourceTopic(v.ctx, &r.link, &v.change.after)
-		}
-		v.err = r.addFacts(v)
-	})
+	r.askPeer(ctx, open)
+	concurrently(open, func(v *topicVerb) { v.err = r.addFacts(v) })
 
 	for _, v := range open {
-		r.peerSilent = r.peerSilent || errors.Is(v.peerErr, hostcall.ErrPeerSilent)
 		if v.peer.LinkID != r.link.ID { // the other half may be gone
 			r.half = nil
 		}
 	}
 }
 
+// askPeer sets the answer of the peer for each topic, or the reason why there is none.
+func (r *verbRequest) askPeer(ctx context.Context, verbs []*topicVerb) {
+	var first *peerOfLink
+	var err error
+	connect := func() { first, err = r.connect(ctx) }
+	ask := func(v *topicVerb) { v.peer, v.peerErr = r.c.sourceTopic(v.ctx, &r.link, &v.change.after) }
+
+	left := verbs
+	if len(verbs) > firstWave && r.half == nil && !r.waves.peerSilent {
+		// The first wave runs beside the question for the half, so it costs no round trip of its own.
+		var connecting sync.WaitGroup
+		connecting.Go(connect)
+		failed := r.waves.run(verbs[:firstWave], ask)
+		connecting.Wait()
+		if isUnanswered(err) && len(failed) < firstWave {
+			connect()
+		}
+		left = slices.Concat(failed, verbs[firstWave:])
+	} else {
+		connect()
+	}
+	if err != nil {
+		r.waves.peerSilent = errors.Is(err, hostcall.ErrPeerSilent)
+		for _, v := range verbs {
+			v.peer, v.peerErr = PeerTopic{}, err
+		}
+		return
+	}
+	defer first.release()
+
+	var isFirstUsed atomic.Bool // a Peer need not be safe for concurrent use
+	r.waves.runAll(ctx, left, func(v *topicVerb) {
+		if isFirstUsed.Swap(true) {
+			ask(v)
+			return
+		}
+		v.peer, v.peerErr = r.c.topicOfPeer(v.ctx, first, &r.link, &v.change.after)
+	})
+}
+
 // connect dials the peer, and asks for its half unless the request knows it.
 func (r *verbRequest) connect(ctx context.Context) (*peerOfLink, error) {
-	if r.peerSilent {
+	if r.waves.peerSilent {
 		return nil, hostcall.ErrPeerSilent
 	}
 	peer, err := r.c.dial(ctx, &r.link)

@@ -1,0 +1,129 @@
+package store_test
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/bubble"
+	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store"
+)
+
+// transport says how the calls of a peer travel.
+type transport struct {
+	connections int
+	trip        time.Duration
+	// rejectsIfBusy fails a call that finds no connection. With keepsAbandoned, a call is served even if its caller has left.
+	rejectsIfBusy, keepsAbandoned bool
+	// hangs is a topic that gets no answer. If answers is not 0, no call gets one after so many.
+	hangs   string
+	answers int64
+}
+
+// distantPeer is a Dialer and its Peer, which answers at once until it has connections.
+type distantPeer struct {
+	fake
+	transport
+	inUse chan struct{}
+	calls atomic.Int64
+}
+
+func (p *distantPeer) Dial(context.Context, store.Link) (store.Peer, error) { return p, nil }
+
+func (p *distantPeer) Half(ctx context.Context, _ string) (store.Half, error) {
+	return p.half, p.travel(ctx, "the half")
+}
+
+func (p *distantPeer) PeerTopic(ctx context.Context, _ link.ID, topic string) (store.PeerTopic, error) {
+	return p.topic, p.travel(ctx, topic)
+}
+
+func (p *distantPeer) travel(ctx context.Context, about string) error {
+	if p.inUse == nil {
+		return nil
+	}
+	if n := p.calls.Add(1); about == p.hangs || p.answers > 0 && n > p.answers {
+		<-ctx.Done()
+		return ctx.Err()
+	}
+
+	abandoned := ctx.Done()
+	if p.keepsAbandoned {
+		abandoned = nil
+	}
+	select {
+	case p.inUse <- struct{}{}:
+	default:
+		if p.rejectsIfBusy {
+			return errors.New("too many requests")
+		}
+		select {
+		case p.inUse <- struct{}{}:
+		case <-abandoned:
+			return ctx.Err()
+		}
+	}
+	defer func() { <-p.inUse }()
+
+	select {
+	case <-time.After(p.trip):
+	case <-abandoned:
+	}
+	return ctx.Err()
+}
+
+func TestRequestForManyTopicsFitsItsTransport(t *testing.T) {
+	const topics, trip = 600, 70 * time.Millisecond
+	for name, c := range map[string]struct {
+		transport
+		rejected  int
+		mostCalls int64
+	}{
+		"wide":                       {transport{connections: 1000, trip: trip}, 0, topics + 1},
+		"one connection":             {transport{connections: 1, trip: trip}, 0, topics + 1},
+		"a queue that drops nothing": {transport{connections: 1, trip: trip, keepsAbandoned: true}, 0, topics + 1},
+		"one slow connection":        {transport{connections: 1, trip: 3 * time.Second}, 0, topics + 20},
+		"a pool that does not wait":  {transport{connections: 4, trip: trip, rejectsIfBusy: true}, 0, 2 * topics},
+		"one topic hangs":            {transport{connections: 1000, trip: trip, hangs: "T3"}, 1, topics + 4},
+		"silent after the first":     {transport{connections: 1000, trip: trip, answers: 17}, topics - 16, 515},
+	} {
+		for _, verb := range []link.Verb{link.ReverseAndStart, link.TruncateAndRestore} {
+			t.Run(name+"/"+string(verb), func(t *testing.T) {
+				bubble.Test(t, func(t *testing.T) {
+					peer := &distantPeer{transport: c.transport}
+					peer.half = store.Half{ID: link.ID{1}, Mode: link.ModeBidirectional, RemoteClusterID: "a"}
+					peer.topic = store.PeerTopic{LinkID: link.ID{1}, Exists: true, Readable: true, Status: fsm.Regular}
+					if verb == link.TruncateAndRestore {
+						peer.topic.Status, peer.topic.Sequence, peer.topic.HighSequence = link.MirrorStopped, 1, 1
+					}
+					cluster, err := store.New("a", newBackend(), &store.Options{Dialer: peer, MaxBatch: 100})
+					matches(t, err, nil)
+					matches(t, second(cluster.CreateLink(t.Context(), "L", bidirectional("b"), nil)), nil)
+					var names []string
+					for i := range topics {
+						names = append(names, fmt.Sprint("T", i))
+						if verb == link.ReverseAndStart {
+							matches(t, second(cluster.CreateMirror(t.Context(), "L", &link.CreateMirrorRequest{SourceTopicName: names[i]}, nil)), nil)
+						}
+					}
+
+					peer.inUse = make(chan struct{}, c.connections)
+					results, err := alterMirrors(t.Context(), cluster, "L", verb, link.AlterMirrorsRequest{Names: names})
+					if err != nil || len(results) != topics {
+						t.Fatalf("%d results, %v", len(results), err)
+					}
+					rejected := slices.DeleteFunc(results, func(r link.AlterMirrorData) bool { return !r.Failed() })
+					if calls := peer.calls.Load(); len(rejected) != c.rejected || calls > c.mostCalls {
+						t.Errorf("%d topics are rejected after %d calls, want %d after at most %d", len(rejected), calls, c.rejected, c.mostCalls)
+					}
+				})
+			})
+		}
+	}
+}
