@@ -40,6 +40,8 @@ type Cluster struct {
 	working   atomic.Bool   // an iteration of Work runs
 	// peerWarnings are counted by link, restoreWarnings by message.
 	peerWarnings, restoreWarnings recentWarnings
+	// unreadFences has the restoreID of each fence that this process has reported without the ends of its log.
+	unreadFences sync.Map
 	// rosterKey and lastNoteKey are made once, because each report needs them.
 	rosterKey, lastNoteKey string
 	// recentLinks has the link that was last read in each share.

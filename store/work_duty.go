@@ -176,6 +176,9 @@ func (c *Cluster) deliver(ctx context.Context, l *linkRecord, m *mirrorRecord, d
 	e.Facts |= d.Facts
 	err = c.onTopic(ctx, c.byLinkName(d.Link, d.Topic), e, &WriteOptions{IfRevision: m.Revision, tenure: d.tenure()}, func(a *topicChange) error {
 		a.after.SourceID = source
+		if e.Name == fsm.EventOffsetsAgreed {
+			a.after.restored, a.after.TopicID = m.restored, m.TopicID
+		}
 		after, err := c.step(ctx, a)
 		if err == nil {
 			m.Mirror = after
@@ -187,6 +190,10 @@ func (c *Cluster) deliver(ctx context.Context, l *linkRecord, m *mirrorRecord, d
 	}
 	if err != nil {
 		return err
+	}
+
+	if e.Name == fsm.EventOffsetsAgreed {
+		c.unreadFences.Delete(m.restoreID())
 	}
 
 	// The answer also shows whether the other half exists.
@@ -357,7 +364,7 @@ func (c *Cluster) reverseProgress(ctx context.Context, l *linkRecord, m *mirrorR
 	return e, source, nil
 }
 
-// peerStopOffsets asks the peer for the stop offsets and the id of its topic.
+// peerStopOffsets asks the peer for the stop offsets and the id of its topic. It may note the fenced log in m.
 func (c *Cluster) peerStopOffsets(ctx context.Context, l *linkRecord, m *mirrorRecord) (fsm.MirrorEvent, string, error) {
 	if m.State.Unfenced && c.opts.Policy.AwaitFence {
 		return fsm.MirrorEvent{}, m.SourceID, nil // no offsets are accepted before the fence
@@ -383,6 +390,9 @@ func (c *Cluster) peerStopOffsets(ctx context.Context, l *linkRecord, m *mirrorR
 	offsets, err := t.restoreOffsets(m.Topic, &local)
 	if err != nil { // partitions were added after the verb
 		return stalled(link.TaskInvalidRequest), m.SourceID, nil
+	}
+	if _, unread := c.unreadFences.Load(m.restoreID()); unread {
+		m.setFencedLog(&local)
 	}
 	return fsm.MirrorEvent{Name: fsm.EventOffsetsAgreed, Offsets: offsets, Sequence: t.Sequence}, t.ID, nil
 }

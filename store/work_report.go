@@ -14,9 +14,10 @@ import (
 // Report reports an event of a mirror topic: fenced, synchronized, drained,
 // offsets-agreed, truncated, stalled, source-failed, source-back, partitions-added or
 // delete-topic, with the facts that belong to it (fsm.CaughtUp, fsm.Synced,
-// fsm.GroupActive and others). If a drained topic comes without offsets, [Topics] is
-// asked for them. Repeating a report changes nothing. A fence that is reported without
-// its sequence number is assumed to be the current one, so set IfRevision then.
+// fsm.GroupActive and others). [Topics] is asked about a drained topic that comes without
+// offsets, and about added partitions. Repeating a report changes nothing. A fence that is reported without
+// its sequence number is assumed to be the current one, so set IfRevision then. The fence of a
+// restore should come with the end offsets of the log, for [Cluster.MayResume].
 // [Cluster.Deliver] itself reports the events that involve the peer.
 //
 // The error matches ErrLinkNotFound, ErrMirrorNotFound if the topic is another link's,
@@ -55,7 +56,7 @@ func (c *Cluster) Report(ctx context.Context, linkName, topic string, e fsm.Mirr
 			}
 		}
 		if e.Name == fsm.EventFenced {
-			err = c.noteFencedLog(ctx, &a.after)
+			err = c.noteFence(ctx, a)
 		}
 		if e.TopicID != "" || e.Name == fsm.EventTruncated { // the host may have created a new topic
 			a.after.TopicID = e.TopicID

@@ -5,6 +5,8 @@ import (
 	"slices"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store/internal/hostcall"
 )
 
 // An export or a backup from within a restore has the order to truncate. If the store gets it after that restore has
@@ -56,17 +58,48 @@ func restoredLogField(c *codec, tag uint64, p *restoredLog, s *fsm.MirrorState) 
 	}
 }
 
-// noteFencedLog remembers the ends and the id of a log that is being fenced for a restore.
-func (c *Cluster) noteFencedLog(ctx context.Context, m *mirrorRecord) error {
-	if m.State.Verb != fsm.Restoring || !m.State.Unfenced || m.restored.basis == fromImport {
+// restoreID identifies one restore of a topic.
+type restoreID struct {
+	link    link.ID
+	topic   string
+	attempt uint32
+}
+
+func (m *mirrorRecord) restoreID() restoreID { return restoreID{m.LinkID, m.Topic, m.State.Attempt} }
+
+// noteFence remembers the log that is being fenced for a restore.
+//
+// Only for package host does it call [Topics]: another caller may hold a lock that Topics needs. Without offsets in
+// the event, the ends of the request then count as those of the fence, until this process reads the log for the next
+// duty. No other process replaces them, because it may have an old backup and a later log.
+func (c *Cluster) noteFence(ctx context.Context, a *topicChange) error {
+	m := &a.after
+	if m.State.Verb != fsm.Restoring || !m.State.Unfenced || m.restored.basis == fromImport || a.options.ValidateOnly {
 		return nil
 	}
-	local, err := c.localTopic(ctx, m.Topic)
+
+	switch {
+	case len(a.event.Offsets) > 0:
+		m.restored = newRestoredLog(a.event.Offsets, atFence)
+	case hostcall.IsHost(ctx):
+		local, err := c.localTopic(ctx, m.Topic)
+		if err != nil {
+			return err
+		}
+		m.setFencedLog(&local)
+	default:
+		m.restored = newRestoredLog(m.restored.ends, atFence)
+		c.unreadFences.Store(m.restoreID(), true)
+	}
+	return nil
+}
+
+// setFencedLog sets the ends and the id of the log that the restore has fenced.
+func (m *mirrorRecord) setFencedLog(local *TopicInfo) {
 	m.restored = newRestoredLog(local.EndOffsets, atFence)
 	if differentTopics(local.ID, m.TopicID) { // the topic was created again since the record got its id
 		m.TopicID = local.ID
 	}
-	return err
 }
 
 // hasOtherLog reports whether a truncation to offsets is known to meet another log than the restore of m has fenced: a
