@@ -35,8 +35,8 @@ func Write(i *Item, f Format) ([]byte, []Loss, error) {
 
 // WriteAll is like [Write] for several definitions in one file, and returns the losses of each. Resources, Secrets
 // and variables get names that differ, and Terraform creates the halves of a link in the right order. In a script,
-// links that may be for different clusters get a variable for each id that they lack. A reference that may have
-// another value in each definition becomes a variable for each. Properties can hold only one definition.
+// links get a variable for each id of a cluster that they lack, which must be set only if there are [SeveralClusters].
+// A reference that may have another value in each definition becomes a variable for each. Properties can hold only one definition.
 func WriteAll(items []*Item, f Format) ([]byte, [][]Loss, error) {
 	if slices.ContainsFunc(items, func(i *Item) bool { return i == nil || i.Request == nil }) {
 		return nil, nil, errors.New("reader: write: the item has no request")

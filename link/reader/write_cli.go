@@ -2,6 +2,7 @@ package reader
 
 import (
 	"bytes"
+	"cmp"
 	"regexp"
 	"slices"
 	"strings"
@@ -18,25 +19,56 @@ type scriptWriter struct {
 	// head has the commands that check and prepare the variables, and inHead has the same as a set.
 	head   []string
 	inHead map[string]bool
-	// usesActive is set if all links are for one cluster that the input does not select, so that it can be the active one.
-	usesActive bool
+	// requiresClusters is set if a link without the id of its cluster needs a variable. With allowsClusters, such a link
+	// has one too, but goes to the active cluster if that is empty.
+	requiresClusters, allowsClusters bool
 	// byCluster has the variable for each cluster that the input has no id for.
 	byCluster map[string]string
 }
 
 func newScriptWriter(items []*Item) *scriptWriter {
 	w := &scriptWriter{names: uniqueNames{}, byReference: map[string]string{}, inHead: map[string]bool{}, byCluster: map[string]string{}}
-	w.usesActive = !slices.ContainsFunc(items, func(i *Item) bool {
+	w.requiresClusters = SeveralClusters(items)
+	for _, i := range items {
 		c := i.Context()
 		isActive := strings.HasPrefix(c.Cluster, currentCluster)
-		isApart := len(items) > 1 && (!isActive || c.Cluster != items[0].Context().Cluster)
-		return i.AskForCluster || isActive && c.Named != "" || isApart
-	})
+		w.requiresClusters = w.requiresClusters || i.AskForCluster || isActive && c.Named != ""
+		w.allowsClusters = w.allowsClusters || i.AllowCluster || len(items) > 1 && !isActive
+	}
 	return w
 }
 
-// cluster returns the value of --cluster for a link, empty if it goes to the active cluster. The script ends if a variable
-// in it is empty, because the tool would then use the active cluster.
+// SeveralClusters reports whether the definitions of a file show that they are for more than one cluster: they spell
+// their clusters differently, one leads to the cluster of another, or two have the same name.
+func SeveralClusters(items []*Item) bool {
+	clusters, others := map[string]bool{}, map[string]bool{}
+	byName := map[string]string{}
+	for _, i := range items {
+		c := i.Context()
+		cluster := cmp.Or(c.Cluster, c.Intended)
+		if first, isTaken := byName[i.Name]; isTaken && i.Name != "" && (first == "" || first != cluster) {
+			return true
+		}
+		byName[i.Name] = cluster
+
+		if cluster != "" {
+			clusters[cluster] = true
+		}
+		if c.Other != cluster {
+			others[c.Other] = true
+		}
+	}
+
+	for cluster := range clusters {
+		if others[cluster] {
+			return true
+		}
+	}
+	return len(clusters) > 1
+}
+
+// cluster returns the value of --cluster for a link, empty if it goes to the active cluster. The script ends if a required
+// variable in it is empty, because the tool would then use the active cluster.
 func (w *scriptWriter) cluster(i *Item) string {
 	selected := i.Context().Intended
 	switch {
@@ -44,7 +76,7 @@ func (w *scriptWriter) cluster(i *Item) string {
 		return w.word(i.split(i.LocalCluster), notEmpty)
 	case i.context.selectedAt.IsValid() && selected != "" && !strings.HasPrefix(selected, "$"):
 		return quote.Literal(selected)
-	case w.usesActive:
+	case !w.requiresClusters && !w.allowsClusters:
 		return ""
 	}
 	return shellWord([]part{w.clusterVariable(i)})
@@ -58,8 +90,17 @@ func (w *scriptWriter) clusterVariable(i *Item) part {
 		words := strings.ToUpper(variableFor(i.Name + "_" + sides[i.Request.Mode()].local + "_cluster"))
 		name = w.names.claim(variablePrefix+words, "_")
 		w.byCluster[cluster] = name
-		w.prepare("# " + quote.Comment(name+" is the id of the cluster that gets the link "+i.Name+"."))
-		w.declare(name, notEmpty)
+		meaning := name + " is the id of the cluster that gets the link " + i.Name
+		if w.requiresClusters {
+			w.prepare("# " + quote.Comment(meaning+"."))
+			w.declare(name, notEmpty)
+		} else {
+			w.prepare("# " + quote.Comment(meaning+"; without it, that is the active cluster."))
+		}
+	}
+
+	if !w.requiresClusters {
+		name += ":-"
 	}
 	return part{text: "${" + name + "}", origin: fromShell}
 }

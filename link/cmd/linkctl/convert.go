@@ -32,6 +32,7 @@ A value is a reference only if it was one in FILE; any other dollar sign is writ
 with a note if it looks like a variable. In Terraform and in a script, references become declared
 variables. So do the values that Terraform's provider needs and FILE lacks, such as the address
 of the REST API, and in a script the ids of the clusters, if FILE has links for several or selects one.
+If FILE does not show that, these variables are optional, and the default is the active cluster.
 
 With --from mirrormaker, FILE holds the properties of MirrorMaker 2, and each enabled
 flow becomes a link on its target.
@@ -71,7 +72,7 @@ func runConvert(e *env, fs *flag.FlagSet) action {
 		}
 
 		c.addOperations(all, list)
-		c.severalClusters = hasSeveralClusters(all)
+		c.severalClusters, c.unknownClusters = showsSeveralClusters(all, *other), mayHaveSeveralClusters(all)
 		if o.Named {
 			list[0].Item.Name, list[0].Item.NameGiven = o.Name, true
 		}
@@ -104,8 +105,9 @@ type converter struct {
 	to reader.Format
 	// notes counts the differences between the input and the output, on which --strict fails.
 	notes int
-	// severalClusters is set if the file has links that may be for different clusters, even if only one is written.
-	severalClusters bool
+	// severalClusters is set if the file has links for different clusters, even if only one is written, and
+	// unknownClusters if it may have.
+	severalClusters, unknownClusters bool
 }
 
 // note reports a difference between the input and the output.
@@ -204,7 +206,7 @@ func (c *converter) write(list []*lint.Definition) ([]byte, error) {
 			d.Item, notes = migrate.MirrorToLink(&d.Item)
 		}
 		c.noteMigration(d, notes)
-		d.Item.AskForCluster = c.severalClusters
+		d.Item.AskForCluster, d.Item.AllowCluster = c.severalClusters, c.unknownClusters
 		items = append(items, &d.Item)
 	}
 
@@ -257,8 +259,22 @@ func (c *converter) notePlaceholders(d *lint.Definition) {
 	}
 }
 
-// hasSeveralClusters reports whether the definitions of a file may be for different clusters.
-func hasSeveralClusters(all []*lint.Definition) bool {
+// showsSeveralClusters reports whether a file shows that its definitions are for different clusters.
+func showsSeveralClusters(all []*lint.Definition, from string) bool {
+	var items []*reader.Item
+	targets := map[string]bool{}
+	for _, d := range all {
+		items = append(items, &d.Item)
+		if from == fromMirrorMaker { // the link of a flow is named SOURCE-to-TARGET
+			_, target, _ := strings.Cut(d.Item.Name, "-to-")
+			targets[target] = true
+		}
+	}
+	return len(targets) > 1 || reader.SeveralClusters(items)
+}
+
+// mayHaveSeveralClusters reports whether the definitions of a file may be for different clusters.
+func mayHaveSeveralClusters(all []*lint.Definition) bool {
 	first := all[0].Item.Context().Cluster
 	return slices.ContainsFunc(all[1:], func(d *lint.Definition) bool { return first == "" || d.Item.Context().Cluster != first })
 }
