@@ -2,6 +2,7 @@ package doctor
 
 import (
 	"cmp"
+	"fmt"
 	"maps"
 	"regexp"
 	"slices"
@@ -20,6 +21,70 @@ type linkCheck struct {
 	link string
 	// id is the id of the link, other that of its other cluster, and local that of the site. Only Kafka's tools list the last.
 	id, other, local expectedID
+	// topics is set if no listing has the id of the link. Unless its variable has it, these topics must be as listed.
+	topics *listedTopics
+}
+
+// listedTopics are the selected mirror topics of a link, by which a script recognizes it.
+type listedTopics struct {
+	// names must still be mirror topics of the link. It is empty if the plan deletes topics, so that it can be run again.
+	names names
+	// stamps has NAME/STATUS/TIME for a few of them, with the time when they got their status.
+	stamps []string
+}
+
+const maxStamps = 5
+
+// topicsOfLink returns the selected mirror topics of a link.
+func (p *planner) topicsOfLink(linkName string) *listedTopics {
+	if p.recognizable == nil {
+		p.recognizable = p.selectedTopics()
+	}
+	if p.recognizable[linkName] == nil {
+		p.recognizable[linkName] = &listedTopics{}
+	}
+	return p.recognizable[linkName]
+}
+
+func (p *planner) selectedTopics() map[string]*listedTopics {
+	byLink := map[string]*listedTopics{}
+	for i := range p.l.Mirrors {
+		d := &p.l.Mirrors[i]
+		if !p.selects(d.LinkName, d.MirrorTopicName) {
+			continue
+		}
+		t := cmp.Or(byLink[d.LinkName], &listedTopics{})
+		byLink[d.LinkName] = t
+		t.names = append(t.names, d.MirrorTopicName)
+		if d.StateTimeMS > 0 && len(t.stamps) < maxStamps && !p.platform {
+			t.stamps = append(t.stamps, fmt.Sprintf("%s/%s/%d", d.MirrorTopicName, d.MirrorStatus, d.StateTimeMS))
+		}
+	}
+
+	for i := range p.steps {
+		if s := &p.steps[i]; s.kind == deleteTopic && byLink[s.Link] != nil {
+			byLink[s.Link].names = nil
+		}
+	}
+	return byLink
+}
+
+// ScriptWarnings returns a warning for each link whose id the listing of these steps lacked. A script for them can't be
+// sure that it talks to the listed cluster.
+func ScriptWarnings(steps []Step) []Finding {
+	var all findings
+	seen := map[string]bool{}
+	for i := range steps {
+		s := &steps[i]
+		if s.kind == byHand || s.checkHere.topics == nil || seen[s.Link] {
+			continue
+		}
+		seen[s.Link] = true
+		all.add(codeLinkWithoutID, validate.SeverityWarning, s.Link, "",
+			"no listing has the id of the link, so a script acts on the cluster that you name if the topics there are as listed, even if it is another cluster",
+			"Add the output of: "+s.checkHere.at.listLinks())
+	}
+	return all
 }
 
 // expectedID is an id from a listing, or the name of the script's variable that has it.
@@ -41,7 +106,8 @@ func (c linkCheck) orNone() linkCheck {
 	return c
 }
 
-// asked returns the variables with the ids of the link that no listing has. Without them, it gets no step.
+// asked returns the variables with the ids of the link that no listing has. Unless the check has topics, the link gets no
+// step without them.
 func (c linkCheck) asked() (list []*variable) {
 	half := "link " + c.link
 	if c.at.otherOf != "" {
@@ -153,8 +219,8 @@ func (p *planner) addLinkChecks(steps []Step) {
 	}
 }
 
-// listedLinkCheck returns the check that a step goes to the cluster with a listed link. Only the link's id shows that,
-// or a cluster id from the listing itself: links of several clusters may have one name and one other cluster.
+// listedLinkCheck returns the check that a step goes to the cluster with a listed link. Only the link's id proves that,
+// or a cluster id from the listing itself: links of several clusters may have one name, one other cluster and the same topics.
 func (p *planner) listedLinkCheck(s *Step, d *link.LinkData) linkCheck {
 	asked := p.askedCheck(s.guard.here, d.LinkName)
 	c := linkCheck{at: s.guard.here, link: d.LinkName}
@@ -165,7 +231,7 @@ func (p *planner) listedLinkCheck(s *Step, d *link.LinkData) linkCheck {
 	}
 
 	if c.id.value == "" && !p.l.NamesCluster() {
-		c.id = asked.id
+		c.id, c.topics = asked.id, p.topicsOfLink(d.LinkName)
 	}
 	if c.other.value == "" && (c.id == asked.id || s.guard.both && s.guard.there.cluster == "") {
 		c.other = asked.other

@@ -222,6 +222,7 @@ func (p *planner) planMirrors(wanted []*wantedMirror, prefixes map[string]string
 		topic := p.cluster.Topic(w.topic)
 		if d := listed[topic]; w.link == "" && d != nil {
 			w.link = d.LinkName
+			p.onlyCompared[w.link] = p.onlyCompared[w.link] || p.onlyCompared[""]
 		}
 		if byTopic[topic] == nil {
 			order = append(order, topic)

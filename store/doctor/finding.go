@@ -69,11 +69,12 @@ const (
 	codeLinkExists      link.Code = "request-for-existing-link"
 )
 
-// The codes of [Plan].
+// The codes of [Plan] and [ScriptWarnings].
 const (
 	codeNothingSelected link.Code = "plan-name-not-found"
 	codeNotListed       link.Code = "plan-needs-listing"
 	codeWhichOutage     link.Code = "plan-outage-unclear"
+	codeLinkWithoutID   link.Code = "plan-lacks-link-id"
 	codeNoWay           link.Code = "plan-has-no-way"
 	codeLosesRecords    link.Code = "plan-loses-records"
 	codeCountsFirst     link.Code = "plan-counts-first"
@@ -109,6 +110,7 @@ var findingCodes = []Code{
 	{string(codeNothingSelected), ofFinding, "a name or pattern of an option matches nothing", "Use a name from the listings or definitions.", ownRule},
 	{string(codeNotListed), ofFinding, "the listings lack something that a plan needs", "Add the output of the command in the hint.", ownRule},
 	{string(codeWhichOutage), ofFinding, "it is unknown whether a link can reach the other cluster", "If it can't, add --unreachable=LINK.", ownRule},
+	{string(codeLinkWithoutID), ofFinding, "no listing has the id of a link, so a script recognizes the cluster only by its topics", "Add the list of links to the listings.", ownRule},
 	{string(codeNoWay), ofFinding, "no allowed steps lead to the goal", "Remove the obstacle in the hint, or choose another goal.", ownRule},
 	{string(codeLosesRecords), ofFinding, "the way to the goal deletes records", "Count them with the dry run, save them, and add --accept-loss.", "OAS 12160"},
 	{string(codeCountsFirst), ofFinding, "a plan that counts records has no steps that change anything", "Plan again with the output of the count.", ownRule},

@@ -13,6 +13,7 @@ import (
 
 // PlanScript is [ScriptWithFindings] for the results of [Plan], with a last check that does not trust the listing. It
 // fails if a selected topic that needed no step has left its goal, or if one that the listing lacks is not at the goal.
+// It only names the latter if no listed topic had its status, because the listing may have been filtered.
 // So a plan without steps has a script too, unless it has no topic to check. Rejected requests in the listing count
 // as left out.
 func PlanScript(l *listing.Listing, wanted []*reader.File, goal fsm.Goal, o *Options) string {
@@ -32,6 +33,8 @@ func PlanScript(l *listing.Listing, wanted []*reader.File, goal fsm.Goal, o *Opt
 type goalChecks struct {
 	checks  []Step
 	checkOf map[goalKey]int
+	// statuses is the result of listedStatuses, once it is known.
+	statuses []string
 }
 
 type goalKey struct {
@@ -88,7 +91,28 @@ func (p *planner) checkSelectionLater(m *mirror) {
 	}
 	if check := p.goalCheck(m); check.patterns == nil {
 		check.patterns = shellPatterns(p.options.Topics)
+		check.listedStatuses = p.listedStatuses()
 	}
+}
+
+// listedStatuses returns the statuses that no filter of the listing has excluded. An outage changes the status of a topic
+// but not the selection, so ACTIVE and the statuses that hide it count as one.
+func (p *planner) listedStatuses() []string {
+	if p.statuses != nil {
+		return p.statuses
+	}
+	for i := range p.l.Mirrors {
+		status := p.l.Mirrors[i].MirrorStatus
+		switch {
+		case status == "":
+			p.statuses = appendNew(p.statuses, "*")
+		case status != link.MirrorActive && !status.Overlay():
+			p.statuses = appendNew(p.statuses, string(status))
+		case !slices.Contains(p.statuses, string(link.MirrorActive)):
+			p.statuses = slices.Concat(p.statuses, []string{string(link.MirrorActive)}, overlays)
+		}
+	}
+	return p.statuses
 }
 
 // respelled translates a pattern of [path.Match] for a shell. No topic has a space, an exclamation mark or a comma.

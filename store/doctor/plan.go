@@ -39,6 +39,10 @@ type Options struct {
 	// ClusterIDs has the ids of clusters that definitions name by an expression or an address, such as
 	// var.dr_cluster or broker:9092. Without its id, such a definition has no steps.
 	ClusterIDs map[string]string
+	// OnlyCompare is for a check that changes nothing. If the listed links are defined under only one expression or
+	// address, that is assumed to be the listed cluster, with a warning. The steps of these links then show the
+	// differences, but have no commands.
+	OnlyCompare bool
 
 	_ struct{}
 }
@@ -75,7 +79,12 @@ func (p *planner) plan(wanted []*reader.File, goal fsm.Goal) {
 	p.nameVariables()
 	p.addLinkChecks(p.steps)
 	for i := range p.steps {
-		p.steps[i].Command = p.steps[i].command()
+		s := &p.steps[i]
+		if p.onlyCompared[s.Link] {
+			s.kind = byHand
+		} else {
+			s.Command = s.command()
+		}
 	}
 }
 
@@ -100,6 +109,10 @@ type planner struct {
 	wrongOthers map[string]bool
 	// clusterIDs is [Options.ClusterIDs], by bare expressions.
 	clusterIDs map[string]string
+	// onlyCompared has the links whose definitions are only assumed to be for the listed cluster.
+	onlyCompared map[string]bool
+	// recognizable has the selected topics of each link whose id no listing has. It is nil until it is needed.
+	recognizable map[string]*listedTopics
 	// facts are the conditions of each link, routes the steps from each status.
 	facts  map[string]fsm.Conditions
 	routes map[routeKey]routeResult
@@ -117,7 +130,7 @@ func newPlanner(l *listing.Listing, o *Options) *planner {
 		platform: isPlatform(l) && o.Environment == "", // only Confluent Cloud has environments
 		peers:    map[identity.Half]map[string]link.MirrorStatus{}, clusterIDs: map[string]string{},
 		facts: map[string]fsm.Conditions{}, routes: map[routeKey]routeResult{}, linkSteps: map[linkStep]bool{},
-		goalChecks: goalChecks{checkOf: map[goalKey]int{}}, wrongOthers: map[string]bool{},
+		goalChecks: goalChecks{checkOf: map[goalKey]int{}}, wrongOthers: map[string]bool{}, onlyCompared: map[string]bool{},
 	}
 	for _, spelled := range slices.Sorted(maps.Keys(o.ClusterIDs)) {
 		p.clusterIDs[bare(spelled)] = o.ClusterIDs[spelled]

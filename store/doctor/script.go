@@ -22,7 +22,8 @@ func Script(steps []Step) string { return ScriptWithFindings(steps, nil) }
 //
 // Its first lines name the cluster, the links and topics, what can't be undone, what is lost, and what the plan left out.
 // Before its first step on a link, it compares the link's id and other cluster with those in the listing. If
-// the listing has neither the link's id nor that of its own cluster, the link gets no step until variables have its ids.
+// the listing has neither the link's id nor that of its own cluster, the selected topics must be as listed instead,
+// unless a variable has the link's id; see [ScriptWarnings].
 //
 // The script has one command for many topics. Before each, it lists the topics again: it skips those that are done or
 // not listed, and stops if one is in a state that the plan does not expect. So it can be run again. Before a truncation it
@@ -157,6 +158,10 @@ func (w *scriptWriter) checkLinks(all []*group) {
 				continue
 			}
 			w.checked[c] = true
+			if c.topics != nil {
+				w.checkWithoutID(c)
+				continue
+			}
 			if checks[c.at] == nil {
 				sites = append(sites, c.at)
 			}
@@ -179,6 +184,34 @@ func (w *scriptWriter) checkSite(at site, checks ...linkCheck) {
 		}
 		w.call("same_link", quote(c.link), c.id.word(), c.other.word(), c.local.word())
 	}
+}
+
+// checkWithoutID writes the check of a link whose id no listing has. It lists the links only if there is an id to
+// compare, because an account may lack the right to do that.
+func (w *scriptWriter) checkWithoutID(c linkCheck) {
+	w.line("# Is this the cluster that the plan means?")
+	arguments := []string{quote(c.link), c.id.word(), c.other.word(), c.local.word()}
+	if c.local.value != "" {
+		arguments = append(arguments, "optional") // not all versions of the tool list that id
+	}
+	isKnown := c.other.value != "" || c.local.value != ""
+	if !isKnown {
+		w.line("if [ -n %s%s ]; then", c.id.word(), c.other.word())
+	}
+	w.call("look", w.lister(listerKey{here: c.at}))
+	w.call("same_link", arguments...)
+	if !isKnown {
+		w.line("fi")
+	}
+	if c.topics.names == nil && c.topics.stamps == nil {
+		return
+	}
+
+	w.setNames(c.topics.names)
+	w.line("if [ -z %s ]; then", c.id.word())
+	w.call("look", w.lister(listerKey{link: c.link, here: c.at}))
+	w.call("as_listed", quote(c.link), c.id.variable, inLines(c.topics.stamps))
+	w.line("fi")
 }
 
 // variablesOf returns the variables of groups, each once: those without which a script stops at once, and the others.
@@ -267,7 +300,7 @@ func (w *scriptWriter) checkGoal(g *group) {
 	w.line("# The listing may be old or partial: are all selected topics at the goal?")
 	w.setNames(g.atGoal)
 	w.call("look", w.topicLister(g))
-	w.call("at_goal", quote(g.guard.done), inLines(g.patterns))
+	w.call("at_goal", quote(g.guard.done), inLines(g.patterns), inLines(g.listedStatuses))
 	w.names = nil // at_goal adds to them
 }
 

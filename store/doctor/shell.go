@@ -153,9 +153,9 @@ trap 'exit 1' HUP INT PIPE TERM
 }
 `},
 	{name: "lacks_id", text: lacksID("confluent kafka link list --cluster ID -o json"), platform: lacksID("kafka-cluster-links --bootstrap-server ADDRESS --list")},
-	{name: "same_link", needs: []string{"look", "ids"}, text: `same_link() { # LINK ID OTHER OWN: fails unless the list of links has it with these ids of link and clusters; then it gets no step
+	{name: "same_link", needs: []string{"look", "ids"}, text: `same_link() { # LINK ID OTHER OWN [optional]: fails unless the list of links has it with these ids of link and clusters; then it gets no step
   case $wrong in *" $1 "*) return 1 ;; esac
-  equal= differs=
+  equal=${5:-} differs=
   if [ -n "$seen" ] && ids "$1" > "$work/ids" && IFS=';' read -r id other own rest < "$work/ids"; then
     compare "its id" "${id:-none}" "$2"
     compare "its other cluster" "$other" "$3"
@@ -180,6 +180,7 @@ compare() { # WHAT 'FOUND...' EXPECTED; an empty one is unknown
   [ -n "$seen" ] || return
   set -- $names
   names=$*
+  printf '%s\n' $names >> "$work/known" || return
   printf '%s\n' $names | awk '
     FILENAME != ARGV[1] { print $1, ($1 in here ? here[$1] : "NONE") ($1 in there ? "/" there[$1] : ""); next }
     NF == 1 { other = 1; next }
@@ -202,6 +203,24 @@ not_listed() { # NAME: notes that a topic can't reach the goal
   printf '%s\n' "  not listed: $1 is no mirror topic of link $link on $here" >> "$work/missing"
 }
 `},
+	{name: "as_listed", needs: []string{"states"}, text: `as_listed() { # LINK VARIABLE 'NAME/STATUS/TIME...': fails unless the topics are as listed; then the link gets no step
+  if states; then
+    differs=$(awk '$2 == "NONE" { print $1 " is no mirror topic of it"; exit }' "$work/states") || return
+    [ -n "$differs" ] || [ -z "$3" ] || differs=$(awk -v stamps="$(echo $3)" "$objects"'
+      member("status_time_ms") + 0 > 0 {
+        topic = " " member("mirror_topic_name") "/" member("mirror_status") "/"
+        if (index(" " stamps " ", topic member("status_time_ms") " ")) same = 1
+        else if (index(" " stamps, topic)) other = member("mirror_topic_name")
+      }
+      END { if (other != "" && !same) print other " has got its status at another time" }' "$work/here") || return
+    [ -n "$differs" ] || return 0
+    say "link $1 of $here gets no step: $differs, so the listing is old or of another cluster."
+    say "  List the links and the topics again, and make a new plan. Or set $2 to the id of the listed link."
+  fi
+  wrong="${wrong:- }$1 "
+  return 1
+}
+`},
 	{name: "choose", needs: []string{"states"}, text: `choose() { # 'DUE...' 'DONE...': puts those of $names into $left that are due; fails if one is in another state
   left= unexpected= skipped=0
   states || return
@@ -221,15 +240,23 @@ not_listed() { # NAME: notes that a topic can't reach the goal
   [ -z "$unexpected" ]
 }
 `},
-	{name: "at_goal", needs: []string{"states"}, text: `at_goal() { # STATE 'PATTERN...': notes those of $names, and the listed topics that match a pattern, with another state
+	{name: "at_goal", needs: []string{"states"}, text: `at_goal() { # STATE 'PATTERN...' 'LISTED STATUS...': notes those of $names, and the listed topics that match a pattern, with another state
+  printf '%s\n' $names >> "$work/known" && cp "$work/known" "$work/planned" || return
   while read -r name state && [ -n "$state" ]; do # up to the topics of the other cluster
     if is "$name" "$2"; then printf '%s\n' "$name"; fi
   done < "$work/rows" > "$work/selected" || return
   names="$names $(cat "$work/selected")"
   states || return
-  while read -r name state; do
-    [ -z "$names" ] || [ "$state" = "$1" ] || tell "  not at the goal: $name" "$state"
-  done < "$work/states" >> "$work/missing"
+  awk 'FILENAME == ARGV[1] { planned[$1] = 1; next } { print $0, ($1 in planned) }' "$work/planned" "$work/states" > "$work/last" || return
+  while read -r name state planned; do
+    if [ -z "$names" ] || [ "$state" = "$1" ]; then
+      continue
+    elif [ "$planned" = 1 ] || is "${state%/*}" "$3"; then
+      tell "  not at the goal: $name" "$state"
+    else
+      say "$(tell "  not selected, because the listing has no topic with its status: $name" "$state")"
+    fi
+  done < "$work/last" >> "$work/missing"
 }
 `},
 	{name: "still_broken", needs: []string{"rows"}, text: `still_broken() { # LINK COMMAND...: empties $left and fails, unless the command still lists the outage

@@ -55,8 +55,9 @@ type Step struct {
 	source            string
 	replicationFactor int
 	// These are for checkGoal. The topics in atGoal must exist and have reached the goal. Any other topic that one
-	// of the patterns matches must have reached it too.
-	atGoal, patterns []string
+	// of the patterns matches must have reached it too, unless the listing lacked it and its status is none of
+	// listedStatuses: then a filter of the listing may have left it out.
+	atGoal, patterns, listedStatuses []string
 }
 
 // kind says which command a step has. The zero kind is that of a step which [Plan] did not return.

@@ -182,6 +182,9 @@ func (s *summary) header() string {
 	if unchecked := distinct(all, linkWithoutIDs); len(unchecked) > 0 {
 		lines = append(lines, "NO STEP RUNS for "+listOf("link", unchecked)+" until you set the ids below. Or add the list of links to the listings, and plan again.")
 	}
+	if unproven := distinct(all, linkKnownByTopics); len(unproven) > 0 {
+		lines = append(lines, "NO STEP RUNS for "+listOf("link", unproven)+" unless the topics are as listed, or you set the ids below. Check the cluster.")
+	}
 	add(1, "Note:", abouts(s.remarks)...)
 
 	needed, optional := variablesOf(all)
@@ -209,7 +212,15 @@ func comment(lines []string) string {
 
 // linkWithoutIDs returns the link of a step if its check needs ids that no listing has.
 func linkWithoutIDs(s *Step) string {
-	if s.kind == byHand || s.checkHere.asked() == nil {
+	if s.kind == byHand || s.checkHere.asked() == nil || s.checkHere.topics != nil {
+		return ""
+	}
+	return s.Link
+}
+
+// linkKnownByTopics returns the link of a step if a script can recognize it only by its topics.
+func linkKnownByTopics(s *Step) string {
+	if s.kind == byHand || s.checkHere.topics == nil {
 		return ""
 	}
 	return s.Link

@@ -100,13 +100,15 @@ type locator struct {
 	*planner
 	// home is the id in the files that a listing without an id is assumed to be of; it is empty if there is none.
 	home string
+	// isGuess is set if home is an expression or an address instead, for [Options.OnlyCompare].
+	isGuess bool
 	// elsewhere has the spellings that ids show to be other clusters.
 	elsewhere map[string]bool
 }
 
 // newLocator finds the id of a listed cluster that has none. It is the only one under which listed links are defined or,
 // if none is defined, the only one at all. The commands name that id, so they reach no other cluster. An expression or an
-// address could be any cluster, and is never assumed to be the listed one.
+// address could be any cluster, and is assumed to be the listed one only for a comparison.
 func (p *planner) newLocator(claims []claim) *locator {
 	l := &locator{planner: p, elsewhere: map[string]bool{}}
 	for _, c := range claims {
@@ -129,8 +131,14 @@ func (p *planner) newLocator(claims []claim) *locator {
 	if len(candidates) == 0 {
 		candidates = all
 	}
-	if len(candidates) == 1 {
-		l.home = string(clusterOf(slices.Collect(maps.Keys(candidates))[0]))
+	if len(candidates) != 1 {
+		return l
+	}
+
+	only := slices.Collect(maps.Keys(candidates))[0]
+	l.isGuess = clusterOf(only) == "" && withListedLink[only] && p.options.OnlyCompare
+	if clusterOf(only) != "" || l.isGuess {
+		l.home = only
 	}
 	return l
 }
@@ -170,6 +178,8 @@ func (p *planner) tie(all *definitions) *definitions {
 		}
 	}
 
+	l.reportGuess(claims)
+
 	tied, isTied := &definitions{}, map[*reader.Item]bool{}
 	usable := map[string]bool{}
 	for i, item := range all.links {
@@ -195,6 +205,20 @@ func (p *planner) tie(all *definitions) *definitions {
 		}
 	}
 	return tied
+}
+
+// reportGuess warns that the claims for an expression or an address are compared, and keeps their steps from getting commands.
+func (l *locator) reportGuess(claims []claim) {
+	for _, c := range claims {
+		if !l.isGuess || c.local != l.home || !l.selectsLink(c.link) && c.link != "" {
+			continue
+		}
+		l.onlyCompared[c.link] = true
+		l.addOnce(Finding{
+			Code: codeWhichCluster, Severity: validate.SeverityWarning, Cure: l.cureWhichCluster(c),
+			Text: "the definitions for cluster " + hideInValue(c.local) + " are compared, although it is unknown whether that is the listed one",
+		})
+	}
 }
 
 // tieLink reports whether the definition of a link is the one of the listed half, and adds a finding if not. Here is
@@ -227,7 +251,12 @@ func (l *locator) reportUntied(c claim, topic string, match identity.Match) {
 		l.add(codeOtherCluster, validate.SeverityInfo, c.link, topic, "the definition is for "+cluster+", but the listing is of another cluster", "Run a separate plan for that cluster.")
 		return
 	}
-	l.add(codeWhichCluster, validate.SeverityError, c.link, topic, "the definition is for "+cluster+", and it is unknown whether that is the listed one", l.cureWhichCluster(c))
+
+	severity := validate.SeverityError
+	if l.isGuess { // only another cluster of the definitions fits the listed links
+		severity = validate.SeverityWarning
+	}
+	l.add(codeWhichCluster, severity, c.link, topic, "the definition is for "+cluster+", and it is unknown whether that is the listed one", l.cureWhichCluster(c))
 }
 
 func (l *locator) cureWhichCluster(c claim) string {

@@ -111,6 +111,39 @@ func TestClustersThatAreNoIDs(t *testing.T) {
 	}
 }
 
+// The listing is of west, whose link dr leads to east. Its acl.sync.ms is 1000.
+func TestOnlyCompare(t *testing.T) {
+	const unclear = "wanted-cluster-unclear"
+	for _, c := range []struct {
+		name, definition, want string
+		severity               validate.Severity
+	}{
+		{"nothing differs", half("${var.a}", "east", 1000), unclear, validate.SeverityWarning},
+		{"an address", half("a.example.com:9092", "east", 1000), unclear, validate.SeverityWarning},
+		{"a config differs", half("${var.a}", "east", 2000), "west set acl.sync.ms to 2000; " + unclear, validate.SeverityWarning},
+		{"a status differs", orders("${var.a}", "PROMOTED"), "west orders promote; " + unclear, validate.SeverityWarning},
+		{"both halves", half("${var.a}", "east", 1000) + half("${var.b}", "west", 2000), unclear, validate.SeverityWarning},
+		{"two clusters fit", half("${var.a}", "east", 1000) + half("${var.b}", "east", 2000), unclear, validate.SeverityError},
+		{"the link leads elsewhere", half("${var.a}", "north", 1000), unclear, validate.SeverityError},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			l := listed(t, `[{"link_name":"dr","remote_cluster":"east","state":"ACTIVE"}]`, `[{"link_name":"dr","mirror_topic_name":"orders","mirror_status":"ACTIVE"}]`,
+				`[{"config_name":"link.mode","config_value":"BIDIRECTIONAL"},{"config_name":"bootstrap.servers","config_value":"a.example.com:9092"},{"config_name":"acl.sync.ms","config_value":"1000"}]`)
+			l.LocalCluster = "west"
+			files := []*reader.File{reader.ReadFile("wanted", []byte(c.definition), "")}
+
+			steps, findings := doctor.Plan(l, files, "", &doctor.Options{OnlyCompare: true})
+			if got := brief(steps, findings); got != c.want || findings[0].Severity != c.severity {
+				t.Errorf("got %q, want %q as %s: %v", got, c.want, c.severity, findings)
+			}
+			script := doctor.PlanScript(l, files, "", &doctor.Options{OnlyCompare: true})
+			if slices.ContainsFunc(steps, func(s doctor.Step) bool { return s.Command != "" }) || strings.Contains(script, " update ") || strings.Contains(script, "mirror promote") {
+				t.Errorf("a guess has commands: %+v\n%s", steps, script)
+			}
+		})
+	}
+}
+
 // Link loop leads to the cluster west, of which the listing is said to be.
 func TestLinkToItself(t *testing.T) {
 	const (

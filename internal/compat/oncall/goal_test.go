@@ -64,9 +64,6 @@ func TestListingWithoutTheLinkID(t *testing.T) {
 			p.write("run.sh", "linkctl plan --goal writable --unreachable --format commands "+c.flags+" now.txt > plan.sh; "+c.variable+"=$1 sh plan.sh")
 			ids := "LINK_ID_DR=" + p.linkID(west, "dr") + " OTHER_CLUSTER_DR=lkc-east"
 
-			if _, stderr, code := p.sh("sh run.sh lkc-north"); code != 1 || !strings.Contains(stderr, "LINK_ID_DR is not set") {
-				t.Errorf("without the ids: exit code %d, %s", code, stderr)
-			}
 			p.fails(ids+" sh run.sh lkc-north", "its id is ")
 			p.control("settle")
 			p.is(north, "dr", "orders", link.MirrorActive, 10)
@@ -75,6 +72,70 @@ func TestListingWithoutTheLinkID(t *testing.T) {
 			p.is(west, "dr", "orders", link.MirrorStopped, 10)
 		})
 	}
+}
+
+// Without the id of the link, plan warns, and the script acts if the topics are as listed. The third cluster has a link
+// of the same name to the same source.
+func TestTopicsShowTheCluster(t *testing.T) {
+	const topics = "confluent kafka mirror list --cluster lkc-west -o json"
+	for name, c := range map[string]struct {
+		list, flags, variable string
+		inNorth               []string
+		differs               string
+	}{
+		"the flag":           {topics, "--cluster $1", "UNUSED", []string{"orders"}, "users is no mirror topic of it"},
+		"the same names":     {topics, "", "CLUSTER", []string{"orders", "users"}, "has got its status at another time"},
+		"Confluent Platform": {"kafka-mirrors --bootstrap-server lkc-west --describe --links dr", "", "BOOTSTRAP_SERVER", []string{"orders"}, "users is no mirror topic of it"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			p := start(t, north, west, east)
+			p.link("dr", west, east)
+			p.topic("orders", "dr", east, west, 10)
+			p.topic("users", "dr", east, west, 10)
+			p.control("step")
+			p.oneWayLink("dr", north, east)
+			for _, topic := range c.inNorth {
+				p.request("POST", north, "/links/dr/mirrors", `{"source_topic_name":"`+topic+`"}`)
+			}
+			p.control("settle")
+			p.must(c.list + " > now.txt")
+			p.write("run.sh", "linkctl plan --goal writable --unreachable --format commands "+c.flags+" now.txt > plan.sh 2> said && "+c.variable+"=$1 sh plan.sh")
+
+			if _, stderr, code := p.sh("sh run.sh lkc-north"); code != 1 || !strings.Contains(stderr, c.differs) {
+				t.Errorf("on another cluster: exit code %d, %s", code, stderr)
+			}
+			p.control("settle")
+			p.is(north, "dr", "orders", link.MirrorActive, 10)
+
+			p.must("rm calls; sh run.sh lkc-west && sh run.sh lkc-west")
+			p.is(west, "dr", "orders", link.MirrorStopped, 10)
+			if said, calls := p.file("said"), p.file("calls"); !strings.Contains(said, "[plan-lacks-link-id]") || strings.Contains(calls, "link list") {
+				t.Errorf("plan says %q, and the script calls\n%s", said, calls)
+			}
+		})
+	}
+}
+
+// A topic that a filter by status has left out is named. One that would have passed the filter is a failure.
+func TestFilteredListing(t *testing.T) {
+	p := start(t, west, east)
+	p.link("dr", west, east)
+	p.topic("orders", "dr", east, west, 0)
+	p.topic("archive", "dr", east, west, 0)
+	p.must(`confluent kafka mirror pause archive --link dr
+		(confluent kafka link list -o json; confluent kafka mirror list --link dr --mirror-status ACTIVE -o json) |
+		linkctl plan --goal writable --cluster lkc-west --format commands - > plan.sh`)
+
+	if _, stderr, code := p.sh("sh plan.sh"); code != 0 || !strings.Contains(stderr, "archive is PAUSED") {
+		t.Errorf("exit code %d, %s", code, stderr)
+	}
+	p.is(west, "dr", "orders", link.MirrorStopped, 0)
+	p.is(west, "dr", "archive", link.MirrorPaused, 0)
+
+	p.topic("late", "dr", east, west, 0)
+	p.control("cut", "from", east, "to", west)
+	p.control("step", "n", "7")
+	p.fails("sh plan.sh", "not at the goal: late is SOURCE_UNAVAILABLE")
 }
 
 // The listed cluster has no link to recognize it by, and another one has the link that the plan creates.

@@ -72,6 +72,9 @@ func (c *call) read(out io.Writer) error {
 			return err
 		}
 		for _, d := range list.Data {
+			if status := c.flag("--mirror-status"); status != "" && status != string(d.MirrorStatus) {
+				continue
+			}
 			most := int64(0)
 			for _, lag := range d.MirrorLags {
 				most = max(most, lag.Lag)

@@ -208,7 +208,7 @@ func announced(script string) (given, all map[string][]string) {
 
 // For random clusters, listings and goals: who follows the printed plan changes no topic of another link or cluster,
 // fails over no topic of a link that works, and loses no record that was not announced. Exit code 0 means that the goal
-// is reached. A script changes nothing if it counts, if a variable names a wrong cluster, or if it has no ids to notice that.
+// is reached. A script changes nothing if it counts, or if a variable names a wrong cluster.
 func TestPlansDoNoHarm(t *testing.T) {
 	for seed := *first; seed < *first+uint64(*worlds); seed++ {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
@@ -256,7 +256,6 @@ func (w *randomWorld) follow(inPlan []string, goal, plan string) bool {
 	w.write("plan.sh", script)
 	w.tell("%s\n\n%s", plan, stepsOf(script))
 	w.runOnWrongCluster(script)
-	w.runWithoutIDs(script)
 
 	before := w.snapshot()
 	out, code, changes := w.run()
@@ -283,7 +282,9 @@ func stepsOf(script string) string {
 // run runs plan.sh with the right variables, unless it gets others. It returns the commands that change something.
 func (w *randomWorld) run(vars ...string) (out string, code int, changes []string) {
 	right := []string{patienceVariable + "=8", "CLUSTER=lkc-west", "OTHER_CLUSTER_DR=lkc-east", "OTHER_CLUSTER_UP=lkc-north"}
-	right = append(right, "LINK_ID_DR="+w.linkID(west, "dr"), "LINK_ID_UP="+w.linkID(west, "up"))
+	if len(vars) > 0 { // the topics of a wrong cluster may look as listed
+		right = append(right, "LINK_ID_DR="+w.linkID(west, "dr"), "LINK_ID_UP="+w.linkID(west, "up"))
+	}
 	out, errs, code := w.sh("rm -f calls.minutes; : > calls; yes y | sh plan.sh", append(right, vars...)...)
 	w.tell("run with %v: exit code %d\n%s%s", vars, code, out, errs)
 	for _, wrong := range []string{"unknown ", "syntax", "not found", "parameter not set"} {
@@ -310,14 +311,6 @@ func (w *randomWorld) runOnWrongCluster(script string) {
 	links := slices.DeleteFunc(sorted(sources), func(name string) bool { return !strings.Contains(script, "${OTHER_CLUSTER_"+strings.ToUpper(name)) })
 	if len(links) > 0 && strings.Contains(script, "\nsame_link ") {
 		w.mustRefuse(links, "OTHER_CLUSTER_DR="+w.pick("lkc-calm", "lkc-north", "lkc-west"), "OTHER_CLUSTER_UP=lkc-east")
-	}
-}
-
-// runWithoutIDs runs a script whose listing has no id of a link, without the variables for these ids.
-func (w *randomWorld) runWithoutIDs(script string) {
-	counts := strings.Contains(script, "nothing to count") || strings.Contains(script, "count the records")
-	if !counts && !strings.Contains(w.file("now.json"), "link_id") {
-		w.mustRefuse(sorted(sources), "LINK_ID_DR=", "LINK_ID_UP=", "CLUSTER="+w.pick("lkc-calm", "lkc-west"))
 	}
 }
 

@@ -90,7 +90,7 @@ func TestOutageShows(t *testing.T) {
 // A script whose cluster nobody named does nothing.
 func TestUnnamedCluster(t *testing.T) {
 	p := outage(t)
-	p.write("plan.sh", p.must(listWest+" | linkctl plan --goal writable --unreachable --format commands -"))
+	p.write("plan.sh", p.must("confluent kafka mirror list --link dr --cluster lkc-west -o json | linkctl plan --goal writable --unreachable --format commands -"))
 	if _, stderr, code := p.sh("sh plan.sh"); code == 0 || !strings.Contains(stderr, "CLUSTER") {
 		t.Errorf("exit code %d, %s", code, stderr)
 	}
@@ -184,7 +184,7 @@ func TestOutageEnds(t *testing.T) {
 			p.must("(" + c.list + "confluent kafka mirror list --cluster lkc-west -o json) | linkctl plan --goal writable --cluster lkc-west --format commands - > plan.sh")
 			p.control("heal", "from", "lkc-east", "to", "lkc-west")
 			p.control("settle")
-			if _, stderr, code := p.sh("sh plan.sh", "LINK_ID_DR="+p.linkID(west, "dr"), "OTHER_CLUSTER_DR=lkc-east"); code == 0 || !strings.Contains(stderr, "List it again, and make a new plan") {
+			if _, stderr, code := p.sh("sh plan.sh"); code == 0 || !strings.Contains(stderr, "List it again, and make a new plan") {
 				t.Errorf("exit code %d, %s", code, stderr)
 			}
 			p.is("lkc-west", "dr", "orders", link.MirrorActive, 14)
@@ -314,7 +314,7 @@ func TestManyTopics(t *testing.T) {
 	}
 	p.control("settle")
 	p.control("cut", "from", "lkc-east", "to", "lkc-west")
-	p.must(listWest + " | linkctl plan --goal writable --unreachable --cluster lkc-west --format commands - > plan.sh; rm calls")
+	p.must("confluent kafka mirror list -o json | linkctl plan --goal writable --unreachable --cluster lkc-west --format commands - > plan.sh; rm calls")
 	if _, stderr, code := p.sh("sh plan.sh", breakVariable+"=day-299"); code == 0 {
 		t.Errorf("a broken connection is no error: %s", stderr)
 	}

@@ -231,9 +231,15 @@ func TestConvertKeepsClustersApart(t *testing.T) {
 		one, two        = "confluent kafka link create one\n", "confluent kafka link create two\n"
 		onC, onArgument = "confluent kafka link create dr --cluster $C\n", "confluent kafka link create dr --cluster $1\n"
 		forEach         = "resource \"confluent_cluster_link\" %q {\nfor_each = var.ids\ndestination_kafka_cluster { id = each.key }\n}\n"
+		requests        = `[{"link_name": "a", "request": {}}, {"link_name": "b", "request": {}}]`
+		optional        = "LINK_A_DESTINATION_CLUSTER:- LINK_B_DESTINATION_CLUSTER:-"
 		onServer        = "kafka-cluster-links --create --config bootstrap.servers=a:1 --link "
 	)
-	cluster := regexp.MustCompile(`(?:--cluster|--bootstrap-server) "?\$?\{?([\w-]+)`)
+	resource := func(name, class string) string {
+		return "---\napiVersion: platform.confluent.io/v1beta1\nkind: ClusterLink\nmetadata: {name: " + name + ", namespace: ns}\nspec:\n" +
+			"  destinationKafkaCluster: {kafkaRestClassRef: {name: " + class + "}}\n  sourceKafkaCluster: {clusterID: lkc-x, bootstrapEndpoint: 'x:1'}\n"
+	}
+	cluster := regexp.MustCompile(`(?:--cluster|--bootstrap-server) "?\$?\{?([\w-]+(?::-)?)`) // with :- it is optional
 	for name, tc := range map[string]struct{ args, input, want string }{
 		"flows to two targets":        {"--from mirrormaker --to cli", flows, "LINK_A_TO_B_DESTINATION_CLUSTER LINK_A_TO_C_DESTINATION_CLUSTER"},
 		"halves of one link":          {"--to cli", halves, "LINK_DR_DESTINATION_CLUSTER LINK_DR_SOURCE_CLUSTER"},
@@ -251,7 +257,12 @@ func TestConvertKeepsClustersApart(t *testing.T) {
 		"an argument of the script":   {"--input cli --to cli", onArgument + onArgument, "1 1"},
 		"two resources with for_each": {"--input terraform --to cli", fmt.Sprintf(forEach+forEach, "a", "b"), "LINK_EACH_KEY LINK_EACH_KEY_2"},
 		"one id is known":             {"--input cli --to cli", one + "confluent kafka link create two --cluster lkc-b", "LINK_ONE_DESTINATION_CLUSTER lkc-b"},
-		"one address for both":        {"--input cli --to cli", onServer + "one --bootstrap-server b:1\n" + onServer + "two --bootstrap-server b:1", "LINK_ONE_DESTINATION_CLUSTER LINK_ONE_DESTINATION_CLUSTER"},
+		"one address for both":        {"--input cli --to cli", onServer + "one --bootstrap-server b:1\n" + onServer + "two --bootstrap-server b:1", "LINK_ONE_DESTINATION_CLUSTER:- LINK_ONE_DESTINATION_CLUSTER:-"},
+		"requests without clusters":   {"--to cli", requests, optional},
+		"one of these requests":       {"--to cli --item 1", requests, "LINK_B_DESTINATION_CLUSTER:-"},
+		"resources with one class":    {"--input cfk --to cli", resource("a", "west") + resource("b", "west"), optional},
+		"resources with two classes":  {"--input cfk --to cli", resource("a", "west") + resource("b", "east"), "LINK_A_DESTINATION_CLUSTER LINK_B_DESTINATION_CLUSTER"},
+		"flows to one target":         {"--from mirrormaker --to cli", "clusters=a,b,c\na.bootstrap.servers=a:1\nb.bootstrap.servers=b:1\na->c.enabled=true\nb->c.enabled=true\n", "LINK_A_TO_C_DESTINATION_CLUSTER:- LINK_B_TO_C_DESTINATION_CLUSTER:-"},
 		"cluster mirrors":             {"--input cli --to mirror", one + two, "DESTINATION DESTINATION_2"},
 		"the second cluster mirror":   {"--input cli --to mirror --item 1", one + two, "DESTINATION"},
 	} {
@@ -260,13 +271,31 @@ func TestConvertKeepsClustersApart(t *testing.T) {
 			var got []string
 			for _, m := range cluster.FindAllStringSubmatch(out, -1) {
 				got = append(got, m[1])
-				if strings.HasPrefix(m[1], "LINK_") && !strings.Contains(out, `: "${`+m[1]+`:?}"`) {
-					t.Errorf("the script runs with an empty %s", m[1])
+				name, isOptional := strings.CutSuffix(m[1], ":-")
+				if strings.HasPrefix(name, "LINK_") && isOptional == strings.Contains(out, `: "${`+name+`:?}"`) {
+					t.Errorf("the script requires %s: %v", name, isOptional)
 				}
 			}
 			if code != exitOK || strings.Join(got, " ") != tc.want {
 				t.Errorf("exit %d, clusters %q, want %q:\n%s%s", code, got, tc.want, out, errs)
 			}
 		})
+	}
+}
+
+// The Terraform module has a variable for the cluster.
+func TestConvertedLinkHasNoDrift(t *testing.T) {
+	const request = `{"source_cluster_id": "east", "configs": [{"name": "bootstrap.servers", "value": "east.example.com:9092"}]}`
+	_, module, _ := callWith(request, "convert", "--to", "terraform", "--name", "dr", "-")
+	file := filepath.Join(t.TempDir(), "main.tf")
+	if err := os.WriteFile(file, []byte(module), 0o600); err != nil {
+		t.Fatal(err)
+	}
+
+	for command, want := range map[string]int{"doctor --wanted": exitOK, "plan --to": exitInvalid} {
+		code, out, errs := callWith(`[{"link_name":"dr","remote_cluster":"east","state":"ACTIVE"}]`, append(strings.Fields(command), file, "--cluster", "west", "-")...)
+		if code != want || !strings.Contains(out+errs, "[wanted-cluster-unclear]") {
+			t.Errorf("%s: exit %d, want %d:\n%s%s", command, code, want, out, errs)
+		}
 	}
 }

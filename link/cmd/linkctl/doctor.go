@@ -33,7 +33,8 @@ It prints problems and unusual states, with hints and with codes that linkctl ex
 With --wanted, which may be repeated, it also prints how the cluster differs from link
 definitions; linkctl plan --to turns that into steps. If the definitions are for several
 clusters, name the listed one with --cluster; if they name a cluster by an expression or an address,
-give it its id with --resolve. With --goal it prints the steps that lead every mirror topic there.
+give it its id with --resolve; without that, the only one that has the listed links is compared, with
+a warning. With --goal it prints the steps that lead every mirror topic there.
 The exit code is 1 if something is in error or differs, 2 for a usage error or a file that
 can't be read.
 `
@@ -48,7 +49,7 @@ func runDoctor(e *env, fs *flag.FlagSet) action {
 		if len(files) == 0 {
 			return e.misuse("name a file with a listing, or - for standard input")
 		}
-		w, err := e.way(files, *wanted, *goal, *cluster, &doctor.Options{ClusterIDs: ids})
+		w, err := e.way(files, *wanted, *goal, *cluster, &doctor.Options{ClusterIDs: ids, OnlyCompare: true})
 		if err != nil {
 			return e.fail(err)
 		}

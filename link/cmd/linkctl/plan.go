@@ -34,12 +34,13 @@ it), gone, or a status for the local topic, such as STOPPED.
 
 The first lines of a script say what it changes, what can't be undone, what is lost, what the
 plan left out, and which variables it reads, such as secrets. It checks that it talks to the
-listed link, by the ids in the list of links; without that list, you must set them in variables.
-Before each command it lists the topics again: it skips those that are done, and stops if one is
-in another state than the plan expects. So it can be run again. Failovers come first, and are all
-tried; otherwise it stops at the first error. Its exit code is 0 only if all that was selected has
-reached the goal, also topics of the link that the listing lacks. It uses the confluent command,
-or the tools of Confluent Platform if kafka-cluster-links and kafka-mirrors printed the listings.
+listed link, by the ids in the list of links; without that list, plan warns, and the script only
+checks that the topics are as listed. Before each command it lists the topics again: it skips those
+that are done, and stops if one is in another state than the plan expects. So it can be run again.
+Failovers come first, and are all tried; otherwise it stops at the first error. Its exit code is 0
+only if all that was selected has reached the goal, also topics of the link that the listing lacks,
+unless a filter by status explains that. It uses the confluent command, or the tools of Confluent
+Platform if kafka-cluster-links and kafka-mirrors printed the listings.
 
 --unreachable applies to the links that show an outage or, if none does, to the only link with
 mirror topics in the listing; --unreachable=LINK names links, also by a pattern. Mirror topics
@@ -218,16 +219,21 @@ func (e *env) reportPlan(format string, plan *jsonPlan, steps []fsm.PlanStep, er
 
 // reportWay prints the steps from listings to the wanted definitions and to a goal, in words or as a script.
 func (e *env) reportWay(format string, w *way, goal fsm.Goal, o *doctor.Options) int {
-	if format == formatJSON {
-		e.printJSON(w.json())
-		return w.exitCode()
+	told := doctor.ScriptWarnings(w.steps)
+	if format != formatJSON {
+		told = append(combine(w.findings), told...)
 	}
-	for _, f := range combine(w.findings) {
+	for _, f := range told {
 		e.tell("%s", about(f.Link, f.Topic)+f.Text+" ["+string(f.Code)+"]")
 		if f.Cure != "" {
 			fmt.Fprintf(e.errs, "  hint: %s\n", clean(f.Cure))
 		}
 	}
+	if format == formatJSON {
+		e.printJSON(w.json())
+		return w.exitCode()
+	}
+
 	var text string
 	if format == formatCommands {
 		text = doctor.PlanScript(w.from, w.wanted, goal, o)
