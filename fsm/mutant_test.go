@@ -8,6 +8,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/fsm/fsmtest"
+	"github.com/clusterlink-go/clusterlink/internal/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
@@ -33,6 +34,9 @@ func TestMutantsWithoutTheOracle(t *testing.T) {
 	all, table := 0, fsm.Mirror()
 	for name, mutant := range fsmtest.Mutants(table) {
 		all++
+		if !testsize.Includes(all, 11) {
+			continue
+		}
 		cells, dead := differing(table, mutant), false
 		for i, k := range killers {
 			if k.kills(cells, mutant) {

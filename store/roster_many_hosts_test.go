@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/internal/bubble"
+	"github.com/clusterlink-go/clusterlink/internal/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/kv"
@@ -65,6 +66,9 @@ func TestEveryHostHasWork(t *testing.T) {
 	}
 
 	for n := 2; n <= most; n++ {
+		if n > 4 && n < most && !testsize.Full() {
+			continue
+		}
 		t.Run(fmt.Sprint(n), func(t *testing.T) {
 			bubble.Test(t, func(t *testing.T) {
 				s := newSite(t, 400, memstore.New(nil))

@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/clusterlink-go/clusterlink/internal/testsize"
 )
 
 // An explicit-state model of who has which share: two processes, two shares, and a store whose
@@ -442,7 +444,10 @@ func TestModelOfHostsWithoutARule(t *testing.T) {
 		t.Skip("explores large models")
 	}
 
-	for _, weak := range []weakness{unread, fromAnswer, impatient, neverSilent, givesBeforeStop, frozenClock} {
+	for i, weak := range []weakness{unread, fromAnswer, impatient, neverSilent, givesBeforeStop, frozenClock} {
+		if !testsize.Includes(i, 3) {
+			continue
+		}
 		o := modelOptions{weak: weak, faults: 2}
 		trace, states := o.explore(t)
 		if trace == nil {

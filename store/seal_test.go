@@ -13,6 +13,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/kv"
@@ -116,6 +117,7 @@ func skipRemote() *store.CreateLinkOptions { return &store.CreateLinkOptions{Ski
 // Whatever is done, a secret is in no record, error, log or event, and the
 // dialer gets it.
 func TestSecretsAreSealed(t *testing.T) {
+	testsize.Checks(t, 20)
 	rapid.Check(t, func(rt *rapid.T) {
 		text := rapid.StringMatching(`Zq[a-z0-9]{14}`)
 		password, token := text.Draw(rt, "password"), text.Draw(rt, "token")

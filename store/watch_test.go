@@ -12,6 +12,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/kv"
@@ -191,6 +192,7 @@ func same[T any](a, b T) bool {
 // Who follows the events from any snapshot has at any time what a snapshot
 // returns.
 func TestWatchIsTheStore(t *testing.T) {
+	testsize.Checks(t, 20)
 	rapid.Check(t, func(rt *rapid.T) {
 		w := newWorld(t, nil)
 		for _, topic := range []string{"T", "U"} {

@@ -12,6 +12,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/fsm/fsmtest"
 	"github.com/clusterlink-go/clusterlink/fsm/script"
+	"github.com/clusterlink-go/clusterlink/internal/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
 	"pgregory.net/rapid"
 )
@@ -28,6 +29,7 @@ func (l *logged) Logf(format string, args ...any) {
 
 // The step functions of package fsm play every row of their tables.
 func TestAdapters(t *testing.T) {
+	testsize.Checks(t, 15)
 	for _, c := range []struct {
 		table  *fsm.Table
 		target fsmtest.Target

@@ -12,6 +12,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/fsm/fsmtest"
 	"github.com/clusterlink-go/clusterlink/fsm/script"
+	"github.com/clusterlink-go/clusterlink/internal/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
 	"pgregory.net/rapid"
 )
@@ -111,7 +112,12 @@ func TestRunFindsEveryMutant(t *testing.T) {
 	}
 
 	for _, table := range tables() {
+		i := 0
 		for name, mutant := range fsmtest.Mutants(table) {
+			i++
+			if !testsize.Includes(i, 11) {
+				continue
+			}
 			kind, _, _ := strings.Cut(name, ":")
 			tb := &complaints{}
 			fsmtest.Run(tb, table, newTarget(mutant))
@@ -177,7 +183,7 @@ func TestActionsFind(t *testing.T) {
 			names, mutants = append(names, name), append(mutants, mutant)
 		}
 	}
-	const runs = 30
+	runs := testsize.Of(6, 30)
 	for i := range runs {
 		at := i * len(mutants) / runs
 		test, done := &failing{TB: t}, make(chan bool)

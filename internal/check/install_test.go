@@ -3,6 +3,8 @@ package main
 import (
 	"strings"
 	"testing"
+
+	"github.com/clusterlink-go/clusterlink/internal/testsize"
 )
 
 // commit commits all files of a checkout, and returns the hash.
@@ -53,6 +55,10 @@ func TestInstallCheckout(t *testing.T) {
 		t.Fatal(err)
 	}
 	wantResult(t, g.installCheckout(ctx), ok, "2 modules @latest")
+
+	if !testsize.Full() {
+		return
+	}
 
 	// The nested module uses something that is newer than the commit it requires.
 	write(t, g, map[string]string{

@@ -22,6 +22,7 @@ import (
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/internal/check/tree"
+	"github.com/clusterlink-go/clusterlink/internal/testsize"
 )
 
 func main() { os.Exit(run(os.Args[1:], os.Stdin, os.Stdout, os.Stderr)) }
@@ -176,6 +177,9 @@ func newGate(ctx context.Context, opts options, out io.Writer) (*gate, error) {
 	if (opts.deep == "" || opts.deep == "nightly") && os.Getenv("GOGC") == "" { // other jobs measure, and run old tests that do
 		g.env = append(g.env, fewerCollections...)
 	}
+	if opts.deep != "" {
+		g.env = append(g.env, testsize.Variable+"=1")
+	}
 	g.modules, err = nestedModules(root)
 	return g, err
 }
@@ -185,7 +189,7 @@ func (g *gate) steps() []step {
 	root := []step{
 		// This step is first because with -tested, go test waits until its output is read.
 		{"test/root", "go test ./...", g.test},
-		{"race/root", "go test -race -short, for packages with goroutines or locks", g.race("")},
+		{"race/root", "go test -race -short, for packages with goroutines or locks", g.race("", isConcurrent)},
 	}
 	static := []step{
 		{"fmt", "gofumpt finds nothing to change, in any module", g.format},

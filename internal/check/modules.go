@@ -40,7 +40,7 @@ func (g *gate) moduleChecks(dir string) []step {
 
 // moduleTests returns the steps that run its tests.
 func (g *gate) moduleTests(dir string) []step {
-	return []step{{"test/" + dir, asInRoot, g.testModule(dir)}, {"race/" + dir, asInRoot, g.race(dir)}}
+	return []step{{"test/" + dir, asInRoot, g.testModule(dir)}, {"race/" + dir, asInRoot, g.race(dir, isConcurrent)}}
 }
 
 // testModule returns the step that runs all tests of a nested module.

@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"go/ast"
+	"os/exec"
 	"slices"
 	"strconv"
 	"strings"
@@ -13,15 +14,15 @@ import (
 // benchModule has only measurements, which the race detector would distort.
 const benchModule = "internal/bench"
 
-// race returns the step that runs the concurrent packages of a module under the race detector.
+// race returns the step that runs chosen packages of a module under the race detector.
 // The detector makes tests 10 to 25 times slower, so they run with -short.
-func (g *gate) race(module string) func(context.Context) result {
+func (g *gate) race(module string, chosen func(*tree.Package) bool) func(context.Context) result {
 	return func(ctx context.Context) result {
 		if why := g.noRace(ctx); why != "" {
 			return g.withoutRace(why)
 		}
 
-		packages, err := concurrentPackages(g.path(module))
+		packages, err := findPackages(g.path(module), chosen)
 		if err != nil {
 			return resultOf(err)
 		}
@@ -34,21 +35,9 @@ func (g *gate) race(module string) func(context.Context) result {
 	}
 }
 
-// concurrentPackages returns the tested packages of a module in whose code or tests the race
-// detector can find something, as arguments for the go command.
-func concurrentPackages(root string) ([]string, error) {
-	module, err := tree.Load(root)
-	if err != nil {
-		return nil, err
-	}
-
-	var packages []string
-	for _, p := range module.Packages {
-		if len(p.Tests) > 0 && slices.ContainsFunc(slices.Concat(p.Files, p.Tests), isConcurrent) {
-			packages = append(packages, "./"+p.Path)
-		}
-	}
-	return packages, nil
+// isConcurrent reports whether the race detector can find something in the code or the tests of a package.
+func isConcurrent(p *tree.Package) bool {
+	return slices.ContainsFunc(slices.Concat(p.Files, p.Tests), usesGoroutines)
 }
 
 // concurrentImports are the packages, besides sync, that start or synchronize goroutines.
@@ -56,8 +45,8 @@ var concurrentImports = []string{
 	"sync/atomic", "testing/synctest", "golang.org/x/sync/errgroup", tree.Module + "/internal/bubble",
 }
 
-// isConcurrent reports whether a file starts or synchronizes goroutines.
-func isConcurrent(f *tree.File) bool {
+// usesGoroutines reports whether a file starts or synchronizes goroutines.
+func usesGoroutines(f *tree.File) bool {
 	for node := range ast.Preorder(f.AST) {
 		switch node := node.(type) {
 		case *ast.GoStmt:
@@ -86,6 +75,15 @@ func (g *gate) withoutRace(why string) result {
 
 // noRace returns why the race detector can't run here; empty if it can. It needs a C compiler.
 func (g *gate) noRace(ctx context.Context) string {
+	compiler, err := g.goEnv(ctx, "CC")
+	if err == nil {
+		program, _, _ := strings.Cut(compiler[0], " ")
+		_, err = exec.LookPath(program) // the build would find that only after it has compiled the runtime
+	}
+	if err != nil {
+		return "no C compiler: " + err.Error()
+	}
+
 	build := command{env: []string{"CGO_ENABLED=1"}, args: []string{"go", "build", "-race", "runtime/cgo"}}
 	if out, err := g.do(ctx, build); err != nil {
 		return "no C compiler: " + strings.TrimSpace(out)

@@ -18,7 +18,7 @@ func TestConcurrentPackages(t *testing.T) {
 		"without_test/a.go": "package a\n\nimport \"sync/atomic\"\n",
 	})
 
-	got, err := concurrentPackages(g.root)
+	got, err := findPackages(g.root, isConcurrent)
 	if want := []string{"./counts", "./starts", "./tested"}; err != nil || !slices.Equal(got, want) {
 		t.Errorf("%q, %v, want %q", got, err, want)
 	}

@@ -11,11 +11,20 @@ import (
 	"github.com/clusterlink-go/clusterlink/link/linktest"
 )
 
-// tally counts what 1000 draws look like.
-func tally[T any](g *rapid.Generator[T], kind func(T) string) map[string]int {
+// examples returns 1000 draws.
+func examples[T any](g *rapid.Generator[T]) []T {
+	list := make([]T, 1000)
+	for seed := range list {
+		list[seed] = g.Example(seed)
+	}
+	return list
+}
+
+// tally counts what draws look like.
+func tally[T any](draws []T, kind func(T) string) map[string]int {
 	counts := map[string]int{}
-	for seed := range 1000 {
-		counts[kind(g.Example(seed))]++
+	for _, v := range draws {
+		counts[kind(v)]++
 	}
 	return counts
 }
@@ -37,24 +46,25 @@ func TestDistribution(t *testing.T) {
 	value := func(key string) func(*link.CreateRequest) string {
 		return func(r *link.CreateRequest) string { v, _ := r.Value(key); return v }
 	}
+	requests := examples(linktest.CreateRequest())
 	for _, tc := range []struct {
 		name string
 		got  map[string]int
 		want string
 	}{
-		{"mode", tally(linktest.Mode(), func(m link.Mode) string { return string(m) }), "DESTINATION SOURCE BIDIRECTIONAL"},
-		{"connection", tally(linktest.ConnectionMode(), func(m link.ConnectionMode) string { return string(m) }), "OUTBOUND INBOUND"},
-		{"shape", tally(linktest.Pair(), func(p linktest.Halves) string { return p.Shape }), strings.Join(linktest.Shapes(), " ")},
+		{"mode", tally(examples(linktest.Mode()), func(m link.Mode) string { return string(m) }), "DESTINATION SOURCE BIDIRECTIONAL"},
+		{"connection", tally(examples(linktest.ConnectionMode()), func(m link.ConnectionMode) string { return string(m) }), "OUTBOUND INBOUND"},
+		{"shape", tally(examples(linktest.Pair()), func(p linktest.Halves) string { return p.Shape }), strings.Join(linktest.Shapes(), " ")},
 		{
-			"half", tally(linktest.CreateRequest(), modes),
+			"half", tally(requests, modes),
 			"DESTINATION+OUTBOUND DESTINATION+INBOUND SOURCE+OUTBOUND BIDIRECTIONAL+OUTBOUND BIDIRECTIONAL+INBOUND",
 		},
-		{"link.mode given", tally(linktest.CreateRequest(), has("link.mode")), "with without"},
-		{"prefix", tally(linktest.CreateRequest(), has("cluster.link.prefix")), "with without"},
-		{"acl sync", tally(linktest.CreateRequest(), has("acl.sync.enable")), "with without"},
-		{"offset sync", tally(linktest.CreateRequest(), has("consumer.offset.sync.enable")), "with without"},
-		{"protocol", tally(linktest.CreateRequest(), value("security.protocol")), "SASL_SSL SASL_PLAINTEXT SSL PLAINTEXT"},
-		{"mechanism", tally(linktest.CreateRequest(), value("sasl.mechanism")), "PLAIN SCRAM-SHA-256 SCRAM-SHA-512"},
+		{"link.mode given", tally(requests, has("link.mode")), "with without"},
+		{"prefix", tally(requests, has("cluster.link.prefix")), "with without"},
+		{"acl sync", tally(requests, has("acl.sync.enable")), "with without"},
+		{"offset sync", tally(requests, has("consumer.offset.sync.enable")), "with without"},
+		{"protocol", tally(requests, value("security.protocol")), "SASL_SSL SASL_PLAINTEXT SSL PLAINTEXT"},
+		{"mechanism", tally(requests, value("sasl.mechanism")), "PLAIN SCRAM-SHA-256 SCRAM-SHA-512"},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			for want := range strings.FieldsSeq(tc.want) {

@@ -8,6 +8,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/clusterlink-go/clusterlink/internal/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/link/linktest"
 	"github.com/clusterlink-go/clusterlink/validate"
@@ -63,6 +64,7 @@ func TestAwkwardValuesAreDrawn(t *testing.T) {
 }
 
 func TestDrawsAreValidForTheirEdition(t *testing.T) {
+	testsize.Checks(t, 40)
 	for _, name := range []string{"", "cloud", "cloud:dedicated", "platform", "platform:7.0", "platform:7.1", "platform:7.4", "platform:7.5", "platform:8.0"} {
 		t.Run(name, func(t *testing.T) {
 			edition, err := link.ParseEdition(name)

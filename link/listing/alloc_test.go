@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/clusterlink-go/clusterlink/internal/cost"
+	"github.com/clusterlink-go/clusterlink/internal/testsize"
 	"github.com/clusterlink-go/clusterlink/link/listing"
 )
 
@@ -56,7 +57,7 @@ func TestGrowth(t *testing.T) {
 // Many small outputs cost in proportion to their number. If each were read together with all
 // others, four times as many would cost sixteen times as much.
 func TestManyOutputs(t *testing.T) {
-	few := 5000
+	few := testsize.Of(1000, 5000)
 	if testing.Short() {
 		few = 500
 	}

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/clusterlink-go/clusterlink/internal/codes"
+	"github.com/clusterlink-go/clusterlink/internal/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
@@ -68,7 +69,7 @@ func TestScriptBudgetOfOne(t *testing.T) {
 	for name, script := range map[string]string{
 		"settings": "cat > f <<E\n" + strings.Repeat("a=b\n", 2000) + "E\nconfluent kafka link create west " + strings.Repeat("--config f ", 300),
 		"body":     "cat > f <<E\n{\"configs\":[]" + strings.Repeat(" ", 500_000) + "}\nE\ncurl -X POST \"$R/clusters/c/links?link_name=west\" " + strings.Repeat("-d @f ", 200),
-		"input":    "curl -X POST \"$R/clusters/c/links?link_name=west\" " + strings.Repeat("-d @- ", 200) + "<<E\n{\"configs\":[]" + strings.Repeat(" ", 500_000) + "}\nE\n",
+		"input":    "curl -X POST \"$R/clusters/c/links?link_name=west\" " + strings.Repeat("-d @- ", testsize.Of(5, 200)) + "<<E\n{\"configs\":[]" + strings.Repeat(" ", 500_000) + "}\nE\n",
 	} {
 		items := Read("f.sh", []byte(script), CLI)
 		last := items[0].Findings[len(items[0].Findings)-1]

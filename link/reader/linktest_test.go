@@ -10,6 +10,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/clusterlink-go/clusterlink/internal/codes"
+	"github.com/clusterlink-go/clusterlink/internal/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/link/linktest"
 	"github.com/clusterlink-go/clusterlink/link/reader"
@@ -75,6 +76,7 @@ func refusedByProvider(config string) bool {
 // TestRoundTripOfValidRequests writes requests that are right and reads them
 // again: what is lost is known by hand for each format.
 func TestRoundTripOfValidRequests(t *testing.T) {
+	testsize.Checks(t, 40)
 	// Added: a mode that the tool always says.
 	added := map[reader.Format][]string{
 		reader.Terraform: {"link.mode", "connection.mode", "remote.link.connection.mode", "bootstrap.servers"},

@@ -8,6 +8,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/internal/bubble"
+	"github.com/clusterlink-go/clusterlink/internal/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/clustertest"
@@ -28,8 +29,9 @@ type ledger struct {
 // goes on for that long.
 func TestLedger(t *testing.T) {
 	reverses, restores, hits := 0, 0, 0
+	seeds := testsize.Of(10, 40)
 	end := time.Now().Add(*soak)
-	for seed := *soakSeed; seed < *soakSeed+40 || time.Now().Before(end); seed++ {
+	for seed := *soakSeed; seed < *soakSeed+uint64(seeds) || time.Now().Before(end); seed++ {
 		l := &ledger{T: clustertest.NewT(t), t: t, random: rand.New(rand.NewPCG(seed, 1))}
 		for _, id := range []string{"east", "west"} {
 			l.AddCluster(id, &clustertest.ClusterOptions{Store: store.Options{Host: "h"}})
@@ -76,7 +78,7 @@ func TestLedger(t *testing.T) {
 		}
 	}
 	t.Logf("%d reverses and %d restores met %d faults", reverses, restores, hits)
-	if reverses < 100 || restores < 50 || hits < 300 {
+	if reverses < seeds*5/2 || restores < seeds*5/4 || hits < seeds*15/2 {
 		t.Error("too little happened")
 	}
 }

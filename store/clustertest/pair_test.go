@@ -6,6 +6,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/clusterlink-go/clusterlink/internal/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/link/linktest"
 	"github.com/clusterlink-go/clusterlink/store/clustertest"
@@ -13,6 +14,7 @@ import (
 
 // Every link that package linktest draws can be made, and copies.
 func TestPairs(t *testing.T) {
+	testsize.Checks(t, 15)
 	rapid.Check(t, func(t *rapid.T) {
 		pair := linktest.Pair().Draw(t, "pair")
 		w := clustertest.NewT(t)

@@ -11,6 +11,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/clustertest"
@@ -302,6 +303,7 @@ func (m *model) rest(t *rapid.T) {
 }
 
 func TestTwoClustersAtRandom(t *testing.T) {
+	testsize.Checks(t, 30)
 	for name, opts := range map[string]store.Options{
 		"safe": {}, "checked": {Policy: fsm.Policy{MidReverseFailover: fsm.MidReverseChecked}}, "hosts": {Host: "h"},
 	} {

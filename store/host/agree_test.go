@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/internal/bubble"
+	"github.com/clusterlink-go/clusterlink/internal/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/servertest"
@@ -191,6 +192,7 @@ func TestMain(m *testing.M) {
 }
 
 func TestRunAgreesWithTheSimulator(t *testing.T) {
+	testsize.Checks(t, 2)
 	bubble.Test(t, func(t *testing.T) {
 		system := &servers{t: t}
 		servertest.Run(t, system, &servertest.Options{Configs: shortPeriods, LastKnownLags: true})

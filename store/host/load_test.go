@@ -9,6 +9,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/internal/bubble"
+	"github.com/clusterlink-go/clusterlink/internal/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
@@ -184,7 +185,7 @@ func TestReversalOfSeveralLinksEnds(t *testing.T) {
 		t.Skip("it needs thousands of topics")
 	}
 	bubble.Test(t, func(t *testing.T) {
-		const links, topics = 8, 250
+		links, topics := 8, testsize.Of(80, 250)
 		east, west := newSites(t)
 		west.dial.Store(new(func(store.Link) (store.Peer, error) { return east.cluster, nil }))
 		for _, name := range numberedTopics("team", links) {

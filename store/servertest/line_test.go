@@ -9,6 +9,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/clusterlink-go/clusterlink/internal/testsize"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/trace"
 )
@@ -44,6 +45,7 @@ func (r *recorded) Do(ctx context.Context, call store.Call) store.Reply { return
 
 // TestTraces: what right systems did can be, whatever was asked of them.
 func TestTraces(t *testing.T) {
+	testsize.Checks(t, 10)
 	o := (*Options)(nil).withDefaults()
 	m := right(t)
 	rapid.Check(t, func(t *rapid.T) {

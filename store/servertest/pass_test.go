@@ -3,7 +3,11 @@ package servertest_test
 import (
 	"testing"
 
+	"github.com/clusterlink-go/clusterlink/internal/testsize"
 	"github.com/clusterlink-go/clusterlink/store/servertest"
 )
 
-func TestExampleServerPasses(t *testing.T) { servertest.Run(t, &server{}, nil) }
+func TestExampleServerPasses(t *testing.T) {
+	testsize.Checks(t, 10)
+	servertest.Run(t, &server{}, nil)
+}

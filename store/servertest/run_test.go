@@ -15,6 +15,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/clusterlink-go/clusterlink/internal/bubble"
+	"github.com/clusterlink-go/clusterlink/internal/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 )
@@ -84,7 +85,10 @@ func TestFaults(t *testing.T) {
 	for name, f := range faults {
 		all[name] = faultReason{f, told[name]}
 	}
-	for _, name := range slices.Sorted(maps.Keys(all)) {
+	for i, name := range slices.Sorted(maps.Keys(all)) {
+		if !testsize.Includes(i, 8) {
+			continue
+		}
 		t.Run(name, func(t *testing.T) {
 			begun := time.Now()
 			system := &wrong{right(t), all[name].fault}

@@ -6,12 +6,14 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/clusterlink-go/clusterlink/internal/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/validate"
 )
 
 // Each fault fits some of the valid requests, and is found in all of them.
 func TestEachFaultIsFound(t *testing.T) {
+	testsize.Checks(t, 25)
 	list := allFaults
 	fits := func(f *fault, valid *link.CreateRequest) bool { return f.fits == nil || f.fits(valid) }
 	rapid.Check(t, func(t *rapid.T) {

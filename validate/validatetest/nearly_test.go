@@ -8,6 +8,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/clusterlink-go/clusterlink/internal/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/link/linktest"
 	"github.com/clusterlink-go/clusterlink/validate"
@@ -52,6 +53,7 @@ func TestNearlyValidDistribution(t *testing.T) {
 
 // Every fault of a pair is drawn and found.
 func TestNearlyValidPair(t *testing.T) {
+	testsize.Checks(t, 40)
 	rapid.Check(t, func(t *rapid.T) {
 		for range 10 {
 			n := validatetest.NearlyValidPair().Draw(t, "nearly")

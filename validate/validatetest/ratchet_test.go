@@ -5,6 +5,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/clusterlink-go/clusterlink/internal/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/validate"
 	"github.com/clusterlink-go/clusterlink/validate/validatetest"
@@ -13,6 +14,7 @@ import (
 // What is wrong with a link that exists does not stand in the way of a change of
 // something else, nor of writing once more what is there.
 func TestOldFaultsDoNotStandInTheWay(t *testing.T) {
+	testsize.Checks(t, 40)
 	const key, value = "reconnect.backoff.max.ms", "20000"
 	rapid.Check(t, func(t *rapid.T) {
 		n := validatetest.NearlyValid().Draw(t, "nearly valid")

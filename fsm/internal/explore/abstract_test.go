@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
@@ -178,6 +179,9 @@ func TestSameStatesAsTheModel(t *testing.T) {
 		{"C", fsm.MidReverseChecked, false, 14980},
 		{"D", fsm.MidReverseReject, true, 16244},
 	} {
+		if c.name != "B" && !testsize.Full() { // B is the default
+			continue
+		}
 		a := &abstract{p: NewPair(&PairOptions{Writes: 3, Policy: fsm.Policy{MidReverseFailover: c.policy}}), unguarded: c.unguarded}
 		r, err := Explore[coarse](a, nil)
 		if err != nil {

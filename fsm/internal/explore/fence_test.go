@@ -7,6 +7,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/fsm/internal/explore"
+	"github.com/clusterlink-go/clusterlink/internal/testsize"
 )
 
 var checked = fsm.Policy{MidReverseFailover: fsm.MidReverseChecked}
@@ -36,14 +37,18 @@ func TestFence(t *testing.T) {
 		t.Skip("explores large models")
 	}
 
-	for name, o := range map[string]explore.PairOptions{
+	worlds := map[string]explore.PairOptions{
 		"B":                {Writes: 2},
 		"C":                {Writes: 2, Policy: checked},
 		"B, late messages": {InFlight: 1, Repeat: true, LateVerbs: true},
-		"B, deletions":     {Deletes: true, Recreate: true},
-		"B, links":         {Links: true},
-		"B, backup":        {Fence: explore.Fence{Backup: true}},
-	} {
+	}
+	if testsize.Full() {
+		worlds["B, deletions"] = explore.PairOptions{Deletes: true, Recreate: true}
+		worlds["B, links"] = explore.PairOptions{Links: true}
+		worlds["B, backup"] = explore.PairOptions{Fence: explore.Fence{Backup: true}}
+	}
+
+	for name, o := range worlds {
 		t.Run(name, func(t *testing.T) {
 			for _, v := range exploreFence(t, o, false).Violations {
 				t.Errorf("%s: %s (%d states)\n%s", v.Name, v.Text, v.Count, v.Trace)

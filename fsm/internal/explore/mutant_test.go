@@ -9,6 +9,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/fsm/fsmtest"
 	"github.com/clusterlink-go/clusterlink/fsm/internal/explore"
+	"github.com/clusterlink-go/clusterlink/internal/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
@@ -140,7 +141,7 @@ func TestMutants(t *testing.T) {
 		t.Skip("explores large models")
 	}
 
-	list, every := mutantWorlds[:1], 8
+	list, every := mutantWorlds[:1], testsize.Of(24, 8)
 	if *allMutants {
 		list, every = mutantWorlds, 1
 	}

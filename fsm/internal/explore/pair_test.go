@@ -9,6 +9,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/fsm/internal/explore"
+	"github.com/clusterlink-go/clusterlink/internal/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
@@ -130,6 +131,9 @@ func TestPairs(t *testing.T) {
 					continue
 				}
 				if testing.Short() && (k > 0 || shape != explore.BothDial || world.name != "verbs") {
+					continue
+				}
+				if !testsize.Full() && (slices.Contains(anew, world.name) || k > 0 && world.name != "verbs" || shape != explore.BothDial && (k > 0 || world.name != "verbs")) {
 					continue
 				}
 				o := world.o

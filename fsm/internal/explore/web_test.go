@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/clusterlink-go/clusterlink/fsm/internal/explore"
+	"github.com/clusterlink-go/clusterlink/internal/testsize"
 )
 
 // webs are the drawings of three clusters, each with what it violates.
@@ -59,7 +60,10 @@ func TestWebs(t *testing.T) {
 	}
 
 	table := "| clusters | states | edges | depth | violated |\n|---|---|---|---|---|\n"
-	for _, c := range webs {
+	for i, c := range webs {
+		if c.want == "" && !testsize.Includes(i, 2) { // a violation ends the search early
+			continue
+		}
 		t.Run(c.name, func(t *testing.T) {
 			w := explore.NewWeb(&c.o)
 			r, err := explore.Explore(w, &explore.Options[explore.WebState]{

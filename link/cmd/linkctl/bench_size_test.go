@@ -14,6 +14,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/internal/cost"
 	"github.com/clusterlink-go/clusterlink/internal/lint"
+	"github.com/clusterlink-go/clusterlink/internal/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/link/reader"
 	"github.com/clusterlink-go/clusterlink/validate"
@@ -58,16 +59,16 @@ func (a adversary) run(input []byte) {
 	run(append(strings.Fields(a.args), lint.StdinName), bytes.NewReader(input), io.Discard, io.Discard)
 }
 
-// TestGrowth: a quarter of the longest file takes a good deal less memory than the
+// TestGrowth: a part of the longest file takes a good deal less memory than the
 // longest may. The time is [BenchmarkGrowth]'s.
 func TestGrowth(t *testing.T) {
 	if testing.Short() {
 		t.Skip("reads large inputs")
 	}
 
-	const most = 128 << 20
+	part, most := testsize.Of(32, 4), testsize.Of[uint64](48<<20, 128<<20)
 	for _, a := range adversaries {
-		input := a.input(link.MaxBytes / 4)
+		input := a.input(link.MaxBytes / part)
 		if _, atOnce := cost.Memory(func() { a.run(input) }); atOnce > most {
 			t.Errorf("%s: %d MiB at once for %d bytes", a.name, atOnce>>20, len(input))
 		}

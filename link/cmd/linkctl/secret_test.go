@@ -8,6 +8,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/clusterlink-go/clusterlink/internal/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/link/reader"
 )
@@ -28,6 +29,7 @@ func leaked(output, secret string) (string, bool) {
 // TestSecretsStayHidden draws definitions with secrets, whole and damaged, and
 // searches everything the command prints.
 func TestSecretsStayHidden(t *testing.T) {
+	testsize.Checks(t, 25)
 	var sensitive []string
 	for _, k := range link.Keys() {
 		if k.Sensitive && !strings.Contains(k.Name, "<") {

@@ -16,6 +16,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/internal/bubble"
+	"github.com/clusterlink-go/clusterlink/internal/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
@@ -50,6 +51,7 @@ func TestProgress(t *testing.T) {
 		most = size{topics: 100, links: 20} // TestProgressAtSize has the large ones
 	}
 
+	testsize.Checks(t, 20)
 	events := &eventCounts{byName: map[string]int{}}
 	var longest time.Duration
 	rapid.Check(t, func(rt *rapid.T) {
@@ -69,19 +71,22 @@ func TestProgress(t *testing.T) {
 			t.Errorf("no scenario had an accepted %s", verb)
 		}
 	}
+	if testing.Short() || !testsize.Full() { // too few scenarios for the rare events
+		return
+	}
 	for _, trouble := range []string{linkIsDown, dutyIsOverdue, notFetched, storeIsSilent} {
-		if events.byName[trouble] == 0 && !testing.Short() {
+		if events.byName[trouble] == 0 {
 			t.Errorf("no status was checked while %s", trouble)
 		}
 	}
-	if events.byName[restoreIsRepeated] == 0 && !testing.Short() {
+	if events.byName[restoreIsRepeated] == 0 {
 		t.Error("no restore was interrupted")
 	}
 }
 
 // These scenarios have the sizes and delays at which contention and slow watches matter.
 func TestProgressAtSize(t *testing.T) {
-	topics := 2000
+	topics := testsize.Of(200, 2000)
 	if testing.Short() {
 		topics = 100
 	}

@@ -7,14 +7,15 @@ import (
 	"testing"
 	"time"
 
+	"github.com/clusterlink-go/clusterlink/internal/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
 )
 
-// many returns a number of topics, which is smaller under the race detector.
+// many returns a number of topics, which is smaller in the quick size and under the race detector.
 func many(topics int) int {
-	if testing.Short() {
+	if testing.Short() || !testsize.Full() {
 		return topics * 3 / 10
 	}
 	return topics

@@ -8,6 +8,22 @@ import (
 	"github.com/clusterlink-go/clusterlink/internal/check/tree"
 )
 
+// findPackages returns the tested packages of a module that chosen accepts, as arguments for the go command.
+func findPackages(root string, chosen func(*tree.Package) bool) ([]string, error) {
+	module, err := tree.Load(root)
+	if err != nil {
+		return nil, err
+	}
+
+	var packages []string
+	for _, p := range module.Packages {
+		if len(p.Tests) > 0 && chosen(p) {
+			packages = append(packages, "./"+p.Path)
+		}
+	}
+	return packages, nil
+}
+
 // packageTests are chosen tests of one package.
 type packageTests struct {
 	// dir is the directory of the package, from the root.

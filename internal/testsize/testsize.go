@@ -1,0 +1,52 @@
+// Package testsize lets a slow test have two sizes: a quick one for go test, and the full one for the long jobs.
+// The job nightly runs each package whose tests import this one.
+package testsize
+
+import (
+	"flag"
+	"os"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+)
+
+// Variable is the environment variable that chooses the full size, if it is 1.
+const Variable = "CLUSTERLINK_FULL_SIZE"
+
+// Full reports whether tests have their full size.
+func Full() bool { return os.Getenv(Variable) == "1" }
+
+// Of returns the present one of two sizes.
+func Of[T any](quick, full T) T {
+	if Full() {
+		return full
+	}
+	return quick
+}
+
+// Includes reports whether case i of a list runs: every nth case does, and at full size all do.
+func Includes(i, n int) bool { return Full() || i%n == 0 }
+
+// Checks lets rapid draw at most n cases for each property, until the test ends. It does nothing at full size, or if
+// the command line or the environment sets the number. No other test may run at the same time.
+func Checks(tb testing.TB, n int) {
+	tb.Helper()
+	setsChecks := func(arg string) bool { return strings.HasPrefix(strings.TrimLeft(arg, "-"), "rapid.checks") }
+	if Full() || os.Getenv("RAPID_CHECKS") != "" || slices.ContainsFunc(os.Args, setsChecks) {
+		return
+	}
+
+	checks := flag.Lookup("rapid.checks").Value
+	set := func(n int) {
+		if err := checks.Set(strconv.Itoa(n)); err != nil {
+			tb.Fatal(err)
+		}
+	}
+	before := checks.(flag.Getter).Get().(int)
+	if testing.Short() { // rapid draws a fifth
+		n *= 5
+	}
+	set(min(n, before))
+	tb.Cleanup(func() { set(before) })
+}

@@ -1,0 +1,47 @@
+package testsize
+
+import (
+	"flag"
+	"os"
+	"testing"
+
+	"pgregory.net/rapid"
+)
+
+func TestSizes(t *testing.T) {
+	for name, tc := range map[string]struct {
+		variable     string
+		size         string
+		second       bool
+		drawn, short int
+	}{
+		"quick": {variable: "", size: "quick", drawn: 3, short: 3},
+		"full":  {variable: "1", size: "full", second: true, drawn: 100, short: 20},
+	} {
+		t.Run(name, func(t *testing.T) {
+			if os.Getenv("RAPID_CHECKS") != "" {
+				t.Skip("the environment sets the number of checks")
+			}
+			t.Setenv(Variable, tc.variable)
+			if got := Of("quick", "full"); got != tc.size {
+				t.Errorf("the size is %s", got)
+			}
+			if !Includes(0, 2) || Includes(1, 2) != tc.second {
+				t.Errorf("includes the first case: %t, the second: %t", Includes(0, 2), Includes(1, 2))
+			}
+
+			Checks(t, 3)
+			drawn, want := 0, tc.drawn
+			if testing.Short() {
+				want = tc.short
+			}
+			rapid.Check(t, func(*rapid.T) { drawn++ })
+			if drawn != want {
+				t.Errorf("%d cases, want %d", drawn, want)
+			}
+		})
+	}
+	if checks := flag.Lookup("rapid.checks"); checks.Value.String() != checks.DefValue {
+		t.Errorf("later tests draw %s cases", checks.Value)
+	}
+}
