@@ -4,6 +4,8 @@ import (
 	"maps"
 	"slices"
 	"strings"
+
+	"github.com/clusterlink-go/clusterlink/link"
 )
 
 // Setting is a setting of MirrorMaker 2 (APACHE connect/mirror, versions 2.4 to 4.0).
@@ -77,13 +79,60 @@ var settings = []Setting{
 	{"dedicated.mode.enable.internal.rest", "false", "", noCounterpart, ""},
 }
 
-// MirrorMaker returns the setting of that name, or false if the table lacks it.
+// workerSettings are those of the worker of Kafka Connect that runs each flow, by the note for them (APACHE 4.4
+// WorkerConfig, DistributedConfig, RestServerConfig). Their defaults don't matter for a link.
+var workerSettings = map[string][]string{
+	ownTopics: strings.Fields(`offset.storage.topic offset.storage.partitions offset.storage.replication.factor
+		config.storage.topic config.storage.replication.factor
+		status.storage.topic status.storage.partitions status.storage.replication.factor internal.topics.automatic.creation.enable`),
+	"a link copies records unchanged, so it needs no converter": strings.Fields(`key.converter value.converter header.converter
+		internal.key.converter internal.value.converter`),
+	"a link runs in the brokers, so it needs no worker of Kafka Connect": strings.Fields(`group.id session.timeout.ms rebalance.timeout.ms
+		heartbeat.interval.ms worker.sync.timeout.ms worker.unsync.backoff.ms connect.protocol scheduled.rebalance.max.delay.ms
+		exactly.once.source.support offset.flush.interval.ms offset.flush.timeout.ms task.shutdown.graceful.timeout.ms
+		plugin.path plugin.discovery connector.client.config.override.policy topic.creation.enable topic.tracking.enable topic.tracking.allow.reset
+		metrics.sample.window.ms metrics.num.samples metrics.recording.level metric.reporters
+		inter.worker.key.generation.algorithm inter.worker.key.size inter.worker.key.ttl.ms inter.worker.signature.algorithm inter.worker.verification.algorithms
+		listeners admin.listeners rest.advertised.host.name rest.advertised.port rest.advertised.listener rest.extension.classes
+		access.control.allow.origin access.control.allow.methods response.http.headers.config`),
+}
+
+// byName has the settings of the connectors and of the worker.
+var byName = func() map[string]Setting {
+	all := map[string]Setting{}
+	for _, s := range settings {
+		all[s.Name] = s
+	}
+	for note, names := range workerSettings {
+		for _, name := range names {
+			all[name] = Setting{Name: name, Note: note}
+		}
+	}
+	return all
+}()
+
+// MirrorMaker returns the setting of that name, or false if the tables lack it.
 func MirrorMaker(name string) (Setting, bool) {
-	if i := slices.IndexFunc(settings, func(s Setting) bool { return s.Name == name }); i >= 0 {
-		return settings[i], true
+	if s, known := byName[name]; known {
+		return s, true
+	}
+
+	// The worker passes these on, to its internal topics and to its converters. A misspelling of its own is not meant so.
+	for _, topic := range []string{"offset.storage.", "config.storage.", "status.storage."} {
+		if config, has := strings.CutPrefix(name, topic); has && link.NearestName(config, "topic", "partitions", "replication.factor") == "" {
+			return Setting{Name: name, Note: ownTopics}, true
+		}
+	}
+	if converter, _, has := strings.Cut(name, ".converter."); has {
+		if s, known := byName[converter+".converter"]; known {
+			return Setting{Name: name, Note: s.Note}, true
+		}
 	}
 	return Setting{}, false
 }
+
+// MirrorMakerNames returns the names of the settings, sorted.
+func MirrorMakerNames() []string { return slices.Sorted(maps.Keys(byName)) }
 
 // consumerConfigs are the configs of a link with the meaning of settings of MirrorMaker's consumer.
 var consumerConfigs = map[string]string{

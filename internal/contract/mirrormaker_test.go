@@ -20,6 +20,7 @@ func TestMirrorMaker(t *testing.T) {
 		{"emit.heartbeats.enabled", "true", ""},
 		{"replication.factor", "2", ""},
 		{"offset.lag.max", "100", ""},
+		{"status.storage.replication.factor", "", ""},
 	} {
 		if s, ok := contract.MirrorMaker(row[0]); !ok || s.Default != row[1] || s.Config != row[2] {
 			t.Errorf("%s: %+v", row[0], s)

@@ -20,8 +20,8 @@ var ErrNoFlow = errors.New("migrate: no flow between two clusters is enabled")
 // MirrorMaker reads the properties of MirrorMaker 2, as connect-mirror-maker.sh reads
 // them (Apache Kafka, Geo-Replication), and returns a definition for each flow that is
 // enabled: the link on the flow's target that mirrors from its source. The name of a
-// link is source-to-target. An error matches [ErrNoFlow], or says that the file has a
-// syntax error or too many flows.
+// link is source-to-target. An error matches [ErrNoFlow], also for MirrorMaker's other
+// forms, which are not read, or says that the file has a syntax error or too many flows.
 //
 // A link deletes ACLs, which MirrorMaker never does. So it syncs ACLs only if the file sets
 // sync.topic.acls.enabled=true, and then none that allow a change.
@@ -58,6 +58,10 @@ const (
 
 // fromMirrorMaker converts the flows to links, or to cluster mirrors of Apache Kafka.
 func fromMirrorMaker(file string, data []byte, mirrors bool) ([]reader.Item, []Note, error) {
+	if err := otherForm(data); err != nil {
+		return nil, nil, err
+	}
+
 	read := reader.Read(file, data, reader.Properties)[0]
 	for _, f := range read.Findings {
 		if f.Code.Malformed() && f.Code != codes.MalformedNoLink { // that is expected: the file names no link
@@ -70,7 +74,7 @@ func fromMirrorMaker(file string, data []byte, mirrors bool) ([]reader.Item, []N
 	routes := m.enabledRoutes(most + 1)
 	switch {
 	case len(routes) == 0:
-		return nil, nil, fmt.Errorf("%w: set SOURCE->TARGET.enabled = true", ErrNoFlow)
+		return nil, nil, fmt.Errorf("%w: %s", ErrNoFlow, m.whyNoFlow())
 	case len(routes) > most:
 		return nil, nil, fmt.Errorf("migrate: the file enables more than %d flows; split it", most)
 	}
@@ -196,6 +200,21 @@ func (m *mirrorMaker) enabledRoutes(limit int) (routes []route) {
 	return routes
 }
 
+// whyNoFlow returns what the user must change in a file without routes.
+func (m *mirrorMaker) whyNoFlow() string {
+	for _, name := range m.names {
+		value := m.settings[name].value
+		selects := name == "clusters" || name == "enabled" || strings.Contains(name, "->") && strings.HasSuffix(name, ".enabled")
+		if selects && strings.ContainsAny(value, `"'`) {
+			return "remove the quotes in the value of " + printable(name) + ": in properties they are a part of the value"
+		}
+	}
+	if len(m.notes) > 0 { // a flow that is ignored
+		return m.notes[0].Setting + ": " + m.notes[0].Detail
+	}
+	return "set SOURCE->TARGET.enabled = true"
+}
+
 func (m *mirrorMaker) noteFile(s setting, detail string) {
 	m.notes = append(m.notes, Note{Setting: printable(s.name), Detail: detail, Offset: s.at})
 }
@@ -259,12 +278,24 @@ func (m *mirrorMaker) reason(name string, roles clusterRoles) string {
 		text = "a link runs on its target, so it needs no client for this cluster"
 	default:
 		text = "unknown setting, not converted"
+		if near := m.nearestSetting(rest); near != "" {
+			text += "; did you mean " + near + "?"
+		}
 	}
 
 	if m.mirrors {
 		return asMirror.Replace(text)
 	}
 	return text
+}
+
+// nearestSetting returns the setting that is probably meant by an unknown one, empty if there is none.
+func (m *mirrorMaker) nearestSetting(name string) string {
+	const mostNotes = 1000 // each search compares all names
+	if len(m.notes) > mostNotes {
+		return ""
+	}
+	return link.NearestName(name, contract.MirrorMakerNames()...)
 }
 
 // splitName splits the name of a setting into the flow or cluster that it is for, if any, and the rest.

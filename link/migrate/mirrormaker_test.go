@@ -2,6 +2,7 @@ package migrate_test
 
 import (
 	"errors"
+	"slices"
 	"strings"
 	"testing"
 
@@ -179,5 +180,56 @@ func TestNotes(t *testing.T) {
 		if err != nil || !found {
 			t.Errorf("%s: %+v, %v", setting, notes, err)
 		}
+	}
+}
+
+func TestWhyNothingIsConverted(t *testing.T) {
+	const strimzi = "apiVersion: kafka.strimzi.io/v1beta2\nkind: "
+	for name, tc := range map[string]struct{ text, want string }{
+		"Strimzi":                  {strimzi + "KafkaMirrorMaker2\nspec:\n  mirrors: [{sourceCluster: oslo}]\n", "is a KafkaMirrorMaker2 resource"},
+		"Strimzi in JSON":          {`{"apiVersion":"kafka.strimzi.io/v1","kind":"KafkaMirrorMaker2"}`, "is a KafkaMirrorMaker2 resource"},
+		"Strimzi's first version":  {strimzi + "KafkaMirrorMaker\n", "for MirrorMaker 1"},
+		"Strimzi's connector":      {strimzi + "KafkaConnector\nspec:\n  class: org.apache.kafka.connect.mirror.MirrorSourceConnector\n", "of a connector"},
+		"a connector in JSON":      {`{"name":"copy","config":{"connector.class":"org.apache.kafka.connect.mirror.MirrorSourceConnector","topics":"a\u"}}`, "of a connector"},
+		"a connector's properties": {"name=copy\nconnector.class = MirrorCheckpointConnector\n", "of a connector"},
+		"a connector in a comment": {"# connector.class=MirrorSourceConnector\ntopics=bills\n", "set SOURCE->TARGET.enabled"},
+		"no flow":                  {"clusters=oslo,riga\nconnector.class=MirrorSourceConnector\n", "set SOURCE->TARGET.enabled"},
+		"quotes around true":       {"clusters=oslo,riga\noslo->riga.enabled=\"true\"\n", "remove the quotes in the value of oslo->riga.enabled"},
+		"quotes around clusters":   {"clusters='oslo,riga'\noslo->riga.enabled=true\n", "remove the quotes in the value of clusters"},
+		"an alias is not listed":   {"clusters=oslo\noslo->riga.enabled=true\n", "clusters does not name riga"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			_, _, err := migrate.MirrorMaker("copy", []byte(tc.text))
+			if !errors.Is(err, migrate.ErrNoFlow) || !strings.Contains(err.Error(), tc.want) {
+				t.Fatalf("got %v, want %q", err, tc.want)
+			}
+			if advice := "set SOURCE->TARGET.enabled"; tc.want != advice && strings.Contains(err.Error(), advice) {
+				t.Errorf("got %v", err)
+			}
+		})
+	}
+}
+
+func TestSettingsOfTheWorker(t *testing.T) {
+	const flow = "clusters=oslo,riga\noslo.bootstrap.servers=oslo:9092\noslo->riga.enabled=true\n"
+	for name, want := range map[string]string{
+		"offset.storage.replication.factor":      "a link needs no internal topics",
+		"status.storage.replication.factor":      "a link needs no internal topics",
+		"riga.config.storage.replication.factor": "a link needs no internal topics",
+		"offset.storage.min.insync.replicas":     "a link needs no internal topics",
+		"value.converter.schemas.enable":         "a link copies records unchanged, so it needs no converter",
+		"riga.exactly.once.source.support":       "a link runs in the brokers, so it needs no worker of Kafka Connect",
+		"offset.storage.replication.facter":      "unknown setting, not converted; did you mean offset.storage.replication.factor?",
+		"topic.exclude":                          "unknown setting, not converted; did you mean topics.exclude?",
+		"oslo->riga.topic.blacklist":             "unknown setting, not converted; did you mean topics.blacklist?",
+		"favourite.colour":                       "unknown setting, not converted",
+	} {
+		t.Run(name, func(t *testing.T) {
+			_, notes, err := migrate.MirrorMaker("mm2.properties", []byte(flow+name+"=3\n"))
+			i := slices.IndexFunc(notes, func(n migrate.Note) bool { return n.Setting == name })
+			if err != nil || i < 0 || notes[i].Detail != want {
+				t.Errorf("got %+v, %v", notes, err)
+			}
+		})
 	}
 }

@@ -35,7 +35,8 @@ of the REST API, and in a script the ids of the clusters, if FILE has links for 
 If FILE does not show that, these variables are optional, and the default is the active cluster.
 
 With --from mirrormaker, FILE holds the properties of MirrorMaker 2, and each enabled
-flow becomes a link on its target.
+flow becomes a link on its target. The configuration of a connector and Strimzi's
+resources are not read.
 
 With --to mirror, the output is a script that creates cluster mirrors, which are planned for
 Apache Kafka 4.5 as early access. The other formats convert mirrors to links. Add --from mirror
