@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"runtime"
 	"slices"
 	"strings"
 	"testing"
@@ -207,5 +208,38 @@ func TestSlippedPasswordIsNotShown(t *testing.T) {
 				t.Errorf("%q in %s: %s", lines, d.Name, shown)
 			}
 		}
+	}
+}
+
+// The bytes that are allocated stand for the work.
+func TestFolderOfResourcesTakesLinearWork(t *testing.T) {
+	const n = 200
+	files := map[string]string{}
+	for i := range n {
+		resource := fmt.Sprintf(`---
+apiVersion: platform.confluent.io/v1beta1
+kind: ClusterLink
+metadata: {name: site-%d, namespace: shops}
+spec:
+  destinationKafkaCluster: {kafkaRestClassRef: {name: hub}}
+  sourceKafkaCluster: {bootstrapEndpoint: "site.example.com:9092", clusterID: site, tls: {enabled: true, secretRef: ca}}
+`, i)
+		files[fmt.Sprintf("many/site-%d.yaml", i)] = resource
+		files["one/all.yaml"] += resource
+	}
+	inFolder(t, files)
+
+	work := func(dir string) uint64 {
+		var before, after runtime.MemStats
+		runtime.ReadMemStats(&before)
+		list := Links(check(&Linter{}, dir))
+		runtime.ReadMemStats(&after)
+		if len(list) != n || findings(list) != nil {
+			t.Fatalf("%d definitions with %q", len(list), findings(list))
+		}
+		return after.TotalAlloc - before.TotalAlloc
+	}
+	if one, many := work("one"), work("many"); many > 2*one {
+		t.Errorf("one file takes %d bytes, %d files take %d", one, n, many)
 	}
 }

@@ -3,6 +3,7 @@ package lint
 import (
 	"bytes"
 	"cmp"
+	"io/fs"
 	"path/filepath"
 	"slices"
 
@@ -17,11 +18,11 @@ func (d *Document) isInModule() bool {
 }
 
 // readModules parses the files of Terraform modules, all of one root together.
-func readModules(docs []*Document) {
+func readModules(current fs.FS, docs []*Document) {
 	byRoot := map[string][]*Document{}
 	for _, d := range docs {
 		if d.module != nil && d.Err == nil {
-			d.root = rootOf(d.Name, cmp.Or(d.Dir, filepath.Dir(d.Name)))
+			d.root = rootOf(current, d.Name, cmp.Or(d.Dir, filepath.Dir(d.Name)))
 			byRoot[d.root] = append(byRoot[d.root], d)
 		}
 	}

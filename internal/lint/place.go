@@ -2,6 +2,7 @@ package lint
 
 import (
 	"path/filepath"
+	"slices"
 
 	"github.com/clusterlink-go/clusterlink/internal/document"
 	"github.com/clusterlink-go/clusterlink/link"
@@ -27,7 +28,7 @@ type otherFile struct {
 	ignores ignores
 }
 
-// Place returns where a problem is reported: where its value stands, which for Terraform may be in another file.
+// Place returns where a problem is reported: where its value stands, which may be in another file.
 func (d *Definition) Place(p *validate.Problem) Place {
 	if place, elsewhere := d.PlaceElsewhere(p); elsewhere {
 		return place
@@ -54,6 +55,11 @@ func (d *Definition) origin(p *validate.Problem) origin {
 	pointer := OwnPointer(p)
 	if p.Parameter == link.ParamLinkName {
 		pointer = reader.LinkPointer
+	}
+	if d.Read != nil {
+		if file, at := d.Read.Origin(p.Offset, p.Code, p.Key); file != "" {
+			return origin{file, at}
+		}
 	}
 	if d.Kind == Operations {
 		return d.originsInOperations(pointer)[p.Offset]
@@ -98,7 +104,11 @@ func (d *Document) other(name string) *otherFile {
 
 	f := &otherFile{}
 	if data, err := readFile(path, link.MaxBytes); err == nil {
-		f.source, f.ignores = document.NewSource(data), newIgnores(reader.Suppressions(data, reader.Terraform))
+		format := reader.Properties
+		if reader.FormatOf(name, nil) == reader.Terraform {
+			format = reader.Terraform
+		}
+		f.source, f.ignores = document.NewSource(data), newIgnores(reader.Suppressions(data, format))
 	}
 	d.others[path] = f
 	return f
@@ -109,9 +119,24 @@ func (d *Definition) isIgnored(p *validate.Problem) bool {
 	if place, elsewhere := d.PlaceElsewhere(p); elsewhere && d.other(d.origin(p).file).ignores.covers(p.Code, place.Line) {
 		return true
 	}
+	if OwnPointer(p) == link.ConfigsPointer && d.isIgnoredInConfigFile(p.Code) {
+		return true
+	}
 	if len(d.ignores.list) == 0 {
 		return false
 	}
 	line, _ := d.Position(p)
 	return d.ignores.covers(p.Code, line)
+}
+
+// isIgnoredInConfigFile reports whether a file with configs of a command suppresses a code for the whole file. That
+// also applies to configs that are missing from it.
+func (d *Definition) isIgnoredInConfigFile(code link.Code) bool {
+	if d.Item.Request == nil || d.module != nil {
+		return false
+	}
+	return slices.ContainsFunc(d.Item.Request.Configs, func(c link.Config) bool {
+		file, _ := d.Item.Origin(c.NamePointer())
+		return file != "" && d.other(file).ignores.covers(code, 0)
+	})
 }

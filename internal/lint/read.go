@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/clusterlink-go/clusterlink/internal/codes"
+	"github.com/clusterlink-go/clusterlink/link/reader"
 )
 
 // Read reads the files and everything in them, in order, and reports the skipped
@@ -42,11 +43,28 @@ type surroundings struct {
 
 // parseAll parses the documents that are not skipped.
 func parseAll(docs []*Document) {
-	readModules(docs)
+	current, done := openFolder(".")
+	defer done()
+	readModules(current, docs)
+
+	byRoot := map[string][]*Document{}
 	for _, d := range docs {
-		if d.Err == nil && d.Passed == "" {
-			d.Err = Protect("reading", d.parse)
+		if d.Err != nil || d.Passed != "" {
+			continue
 		}
+		if d.Read == nil {
+			d.root = rootOf(current, d.Name, filepath.Dir(d.Name))
+		}
+		byRoot[d.root] = append(byRoot[d.root], d)
+	}
+
+	for root, group := range byRoot {
+		files, done := openFolder(root)
+		folder := reader.NewFolder(files)
+		for _, d := range group {
+			d.Err = Protect("reading", func() { d.parse(folder) })
+		}
+		done()
 	}
 }
 
@@ -97,7 +115,6 @@ func noLinkIn(dir string, passed []*Document) error {
 func (d *Document) define() (list []*Definition) {
 	if d.Err == nil {
 		d.Err = Protect("reading", func() {
-			d.parse()
 			items := d.Read.Items
 			if d.Dir != "" && len(items) == 1 && len(d.Read.Operations) == 0 && len(items[0].Findings) == 1 && items[0].Findings[0].Code == codes.MalformedNoLink {
 				d.Passed = items[0].Findings[0].Detail

@@ -37,6 +37,9 @@ func (l *Linter) removeRepeats(list []*Definition) {
 		d.Problems = slices.DeleteFunc(d.Problems, func(p validate.Problem) bool {
 			f, anywhere := d.fault(&p), fault{Place{File: filepath.Clean(d.Name)}, p.Code, p.Message}
 			before := first[f]
+			if from := d.origin(&p); before == nil && from.file != "" { // the file may have been checked by itself
+				before = first[fault{Place{File: d.pathOf(from.file)}, p.Code, p.Message}]
+			}
 			if command := inGuide[anywhere]; before == nil && command != nil && d.showsConfigsOf(command) {
 				before = command
 			}

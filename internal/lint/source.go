@@ -188,14 +188,10 @@ func (l *Linter) readAll(d *Document, r io.Reader) error {
 	return err
 }
 
-// parse reads the definitions and operations of a document, and the files in its folder that
-// it refers to.
-func (d *Document) parse() {
+// parse reads the definitions and operations of a document, and the files in its root that it refers to.
+func (d *Document) parse(root *reader.Folder) {
 	if d.Read == nil {
-		d.root = rootOf(d.Name, filepath.Dir(d.Name))
-		folder, done := openFolder(d.root)
-		defer done()
-		d.Read = reader.ReadFileIn(folder, d.Name, d.Data, d.Format)
+		d.Read = root.ReadFile(d.Name, d.Data, d.Format)
 		d.Data = d.Read.Kept()
 	}
 	if d.ignores.lines == nil {
@@ -212,18 +208,15 @@ func (d *Document) Public() []reader.Span {
 }
 
 // rootOf returns the folder in which a file may refer to other files: the current one if the file is below it, and
-// otherwise the given one. It is empty for standard input.
-func rootOf(file, otherwise string) string {
+// otherwise the given one. It is empty for standard input. Current is nil if that folder can't be opened.
+func rootOf(current fs.FS, file, otherwise string) string {
 	if file == StdinName {
 		return ""
 	}
-
-	root, err := os.OpenRoot(".")
-	if err != nil {
+	if current == nil {
 		return otherwise
 	}
-	defer func() { _ = root.Close() }()
-	if _, err := root.Stat(file); err != nil {
+	if _, err := fs.Stat(current, CleanName(file)); err != nil {
 		return otherwise
 	}
 	return "."

@@ -39,7 +39,7 @@ func (c *cfk) read() {
 	if c.mode == link.ModeSource {
 		remote, local = local, remote
 	}
-	if (remote.Value == nil || local.Value == nil) && c.budget.disk.kustomized() {
+	if (remote.Value == nil || local.Value == nil) && c.budget.disk.isKustomized() {
 		c.addFinding(unreadFinding("the resource names less than two clusters, so it is a Kustomize patch, and the resource that it changes was not read", c.doc.At))
 	} else if c.mode != link.ModeSource && remote.Value.Get("bootstrapEndpoint") != nil && local.Value == nil {
 		c.addFindingAt(codes.MissingField, c.doc.Field("spec").At, "spec has no destinationKafkaCluster, which the operator requires",

@@ -146,7 +146,10 @@ func (c *cli) filter(flag, config string) {
 	}
 	if a := c.flags[flag+"-file"]; a != nil {
 		if body := c.script.settingsFile(a.value); body != nil {
-			c.set(config, body.String(), a.at, body.From)
+			set := c.set(config, body.String(), a.at, body.From)
+			if body.File != "" {
+				c.setOrigin(set.ValuePointer(), otherPlace{path.Join(c.script.disk.dir, body.File), link.At(0)})
+			}
 			return
 		}
 		c.addFinding(c.script.unread(a.value, config))
@@ -227,17 +230,14 @@ func (c *cli) settings(flags ...string) {
 
 // readSettingsFile reads the text of the file that a flag names.
 func (c *cli) readSettingsFile(a *argument, body *document.Fragment, read func(*document.Fragment)) {
-	first := len(c.Request.Configs)
-	full, unknown := c.script.filled(body, inLines.FindAllSubmatchIndex(body.Text, -1))
-	read(full)
+	var unknown *document.Fragment
+	c.script.readWithOrigins(c.draft, body, func(text *document.Fragment) {
+		text, unknown = c.script.filled(text, inLines.FindAllSubmatchIndex(text.Text, -1))
+		read(text)
+	})
 
-	if body.File != "" {
-		from := otherPlace{file: path.Join(c.script.disk.dir, body.File)}
-		for i := range c.Request.Configs[first:] {
-			config := &c.Request.Configs[first+i]
-			c.setOrigin(config.NamePointer(), from)
-			c.setOrigin(config.ValuePointer(), from)
-		}
+	if unknown != nil && unknown.From >= firstStandIn {
+		unknown = &document.Fragment{Text: unknown.Text, From: body.From}
 	}
 	if name, _ := c.script.file(a.value); unknown == nil && c.script.open[name] {
 		unknown = a.value

@@ -123,7 +123,7 @@ func (s *script) request(name *document.Fragment, c *curl) {
 	whole := creates && (len(c.data) > 0 || !cut.IsValid()) // otherwise the & in the address also cut off the body
 	if whole {
 		if body := s.body(d, c); body != nil {
-			d.create(name, body)
+			s.readWithOrigins(d, body, func(text *document.Fragment) { d.create(name, text) })
 		}
 	}
 	d.Start = name.From
@@ -162,6 +162,7 @@ func (s *script) body(d *draft, c *curl) *document.Fragment {
 	if len(c.data) > 0 {
 		hidden = nil
 	}
+	file := "" // that has the whole body
 	for _, part := range c.data {
 		text := part.text
 		if !part.raw && bytes.HasPrefix(text.Text, []byte("@")) {
@@ -174,12 +175,17 @@ func (s *script) body(d *draft, c *curl) *document.Fragment {
 			break
 		}
 		if text.File != "" && len(c.data) == 1 {
-			d.setOrigin("", otherPlace{file: path.Join(s.disk.dir, text.File)})
+			file = text.File
+			d.setOrigin("", otherPlace{file: path.Join(s.disk.dir, file)})
 		}
 		body = document.Join(body, text)
 	}
 	if hidden == nil {
-		body, hidden = s.filled(body, inJSON(body.Text))
+		references := inJSON(body.Text)
+		if references == nil { // otherwise its offsets are not those of the file
+			body.File = file
+		}
+		body, hidden = s.filled(body, references)
 	}
 	if hidden != nil {
 		d.unread = sourceOf(hidden)

@@ -22,15 +22,15 @@ import (
 // local modules: a link of a module that the files call has one item for each call, with its arguments.
 func ReadModules(folder fs.FS, files map[string][]byte) map[string]*File {
 	w := &workspace{folder: folder, texts: map[string][]byte{}, found: map[string]*found{}, inDir: map[string][]string{}, dirs: map[string]*directory{}, results: map[*hclFile]*found{}}
-	all := map[string]*File{}
+	all, around := map[string]*File{}, NewFolder(folder)
 	for _, name := range slices.Sorted(maps.Keys(files)) {
 		text := textOf(files[name], Terraform)
 		if !isHCL(text) {
-			all[name] = readText(folder, name, text, Terraform)
+			all[name] = readText(around.disk(name), name, text, Terraform)
 			continue
 		}
 		w.texts[name] = text
-		w.found[name] = &found{budget: newBudget(newDisk(folder, name)), settings: map[string]bool{}, none: noResource}
+		w.found[name] = &found{budget: newBudget(around.disk(name)), settings: map[string]bool{}, none: noResource}
 		w.found[name].disk.text = text
 		w.inDir[path.Dir(name)] = append(w.inDir[path.Dir(name)], name)
 	}
@@ -52,9 +52,9 @@ func isHCL(text []byte) bool {
 }
 
 // readInModule reads one file in HCL. The folder is that of the file, or has the file at its path.
-func readInModule(folder fs.FS, file string, text []byte) *File {
-	name := path.Join(newDisk(folder, file).dir, path.Base(filepath.ToSlash(file)))
-	f := ReadModules(folder, map[string][]byte{name: text})[name]
+func readInModule(folder *Folder, file string, text []byte) *File {
+	name := path.Join(folder.disk(file).dir, path.Base(filepath.ToSlash(file)))
+	f := ReadModules(folder.files, map[string][]byte{name: text})[name]
 	f.name = file
 	for _, items := range [][]Item{f.Items, f.noLink} {
 		for i := range items {

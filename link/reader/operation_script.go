@@ -57,6 +57,7 @@ func (s *script) addOperation(c *cli, does *contract.Command, words ...*document
 	if op == link.OpAlterConfigs {
 		c.changes(o)
 	}
+	s.addConfigOrigins(c.draft)
 	o.Findings = c.Findings
 	o.ValidateOnly = c.has("--dry-run") || c.has("--validate-only")
 	o.Force = op == link.OpDeleteLink && !c.confluentCLI && c.has("--force")

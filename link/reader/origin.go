@@ -16,7 +16,7 @@ type otherPlace struct {
 // Origin returns the file in which a part of the definition stands, if that is not the definition's own: the config file
 // or the body of a command, or for Terraform the file with a local value, a variable's value or a module's argument. The file is a
 // path in the folder that was passed to [ReadFileIn] or [ReadModules], and empty for the definition's own. The offset in it is
-// known only for Terraform. p is a pointer into the request, or [LinkPointer].
+// zero if only the file is known. p is a pointer into the request, or [LinkPointer].
 func (i *Item) Origin(p link.Pointer) (file string, at link.Offset) {
 	from, known := i.origins[p]
 	if !known && p != LinkPointer {
