@@ -23,6 +23,13 @@ var outsideRules = []*Rule{
 		Example: `{"format":"terraform","text":"terraform {\n  required_providers {\n    confluent = {\n      source  = \"confluentinc/confluent\"\n      version = \"2.30.0\"\n    }\n  }\n}\nresource \"confluent_cluster_link\" \"west\" {\n  link_name = \"west\"\n  source_kafka_cluster {\n    id                 = \"lkc-a\"\n    bootstrap_endpoint = \"broker-a.example.com:9092\"\n    credentials {\n      key    = \"K\"\n      secret = \"S\"\n    }\n  }\n  destination_kafka_cluster {\n    id            = \"lkc-b\"\n    rest_endpoint = \"https://rest-b.example.com\"\n    credentials {\n      key    = \"K\"\n      secret = \"S\"\n    }\n  }\n  config = {\n    \"topic.config.sync.include\" = \"cleanup.policy\"\n  }\n}\n"}`,
 	},
 	{
+		Code: codes.ClustersMixed, Severity: SeverityWarning, Confidence: link.Inferred, Source: "TF resource_cluster_link.go; CRD",
+		Title:   "An endpoint, an API key or a KafkaRestClass is used for another cluster than its own.",
+		Why:     "The request goes to the wrong cluster, or the login fails.",
+		Cure:    "Use the id, the endpoint and the API key of one cluster together.",
+		Example: `{"format":"terraform","text":"resource \"confluent_cluster_link\" \"west\" {\n  link_name = \"west\"\n  source_kafka_cluster {\n    id                 = confluent_kafka_cluster.a.id\n    bootstrap_endpoint = confluent_kafka_cluster.b.bootstrap_endpoint\n    credentials {\n      key    = \"K\"\n      secret = \"S\"\n    }\n  }\n  destination_kafka_cluster {\n    id            = confluent_kafka_cluster.b.id\n    rest_endpoint = confluent_kafka_cluster.b.rest_endpoint\n    credentials {\n      key    = \"K\"\n      secret = \"S\"\n    }\n  }\n}\n"}`,
+	},
+	{
 		Code: codes.LinkDeleted, Severity: SeverityWarning, Confidence: link.Documented, Source: "TF resource_cluster_link.go",
 		Title:   "The plan deletes a link.",
 		Why:     "Its mirror topics stop, even if the plan creates the link again.",

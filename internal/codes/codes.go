@@ -43,6 +43,8 @@ const (
 	HalvesAtOnce = "halves-at-once"
 	// HalvesOrder: the OUTBOUND half is created before the INBOUND half that it connects to.
 	HalvesOrder = "halves-in-wrong-order"
+	// ClustersMixed: the id, the endpoint and the API key that stand for one cluster belong to two.
+	ClustersMixed = "clusters-mixed"
 	// OlderTool: newer versions of the tool lack the flag or command.
 	OlderTool = "older-tool"
 	// ToolTooOld: the required version of the tool lacks the field or config.

@@ -39,6 +39,9 @@ const (
 	// Mode means that the modes of a link were not read, so its direction and its other half are only probable. Its errors
 	// are warnings, except for what holds in every mode.
 	Mode
+	// Pair means that two definitions are probably, but not certainly, the halves of one link. Their errors are warnings,
+	// and their infos are removed.
+	Pair
 )
 
 // StateUnless returns None if the state is certain, and otherwise State.
@@ -71,6 +74,11 @@ func Weigh(problems validate.Problems, doubt Doubt) (kept validate.Problems) {
 		case doubt == Mode && p.Severity == validate.SeverityError && p.Code != "graph-name-taken":
 			p.Severity = validate.SeverityWarning
 			p.Message += ", if the configs that were not read have the usual modes"
+		case doubt == Pair && p.Severity == validate.SeverityInfo:
+			continue
+		case doubt == Pair && p.Severity == validate.SeverityError:
+			p.Severity = validate.SeverityWarning
+			p.Message += ", if the two are meant as one link"
 		case doubt == Half && p.Code == "verb-needs-bidirectional":
 		case (doubt == Half || doubt == Link) && p.Severity != validate.SeverityError:
 			continue

@@ -43,9 +43,13 @@ func (d *Definition) selfLinkProblems() validate.Problems {
 	if d.Item.LocalCluster == "" || c.Guide {
 		doubt = evidence.Cluster
 	}
-	at := cmp.Or(d.Item.Offset("/source_cluster_id"), d.Item.Offset("/destination_cluster_id"), d.Item.Offset("/remote_cluster_id"))
-	p := newProblem(selfLink, at, "the other cluster is the one that the link is created on", "Name the other cluster at one of the two ends.")
+	p := newProblem(selfLink, d.otherClusterOffset(), "the other cluster is the one that the link is created on", "Name the other cluster at one of the two ends.")
 	return evidence.Weigh(validate.Problems{p}, doubt)
+}
+
+// otherClusterOffset returns the offset of the id of the other cluster, zero if there is none.
+func (d *Definition) otherClusterOffset() link.Offset {
+	return cmp.Or(d.Item.Offset("/source_cluster_id"), d.Item.Offset("/destination_cluster_id"), d.Item.Offset("/remote_cluster_id"))
 }
 
 // typeProblems reports a link on a cluster of its Terraform module that can't have links.

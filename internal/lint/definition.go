@@ -3,6 +3,7 @@ package lint
 import (
 	"cmp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/clusterlink-go/clusterlink/internal/codes"
@@ -112,12 +113,11 @@ func (d *Definition) Offset(p *validate.Problem) link.Offset {
 }
 
 // OwnPointer returns the pointer of a problem within its definition, without the side of a
-// pair.
+// pair or the index in a graph.
 func OwnPointer(p *validate.Problem) link.Pointer {
-	for _, side := range Sides {
-		if rest, ok := strings.CutPrefix(string(p.Pointer), string(side)+"/"); ok {
-			return link.Pointer("/" + rest)
-		}
+	first, rest, nested := strings.Cut(strings.TrimPrefix(string(p.Pointer), "/"), "/")
+	if _, err := strconv.Atoi(first); nested && (err == nil || slices.Contains(Sides[:], link.Pointer("/"+first))) {
+		return link.Pointer("/" + rest)
 	}
 	return p.Pointer
 }

@@ -44,14 +44,20 @@ type Linter struct {
 	Identify Identifier
 }
 
-// Check sets the problems of definitions. Each fault is reported once. An internal error makes a definition unreadable.
+// Check sets the problems of definitions, also those between the halves of a link. Each fault is reported once. An
+// internal error makes a definition unreadable.
 func (l *Linter) Check(list []*Definition) {
+	var between map[*Definition]validate.Problems
+	if l.LocalCluster == "" && !l.Named { // otherwise all have one cluster or one name
+		between = l.PairProblems(list, func(*Definition) string { return "" }, false)
+	}
+
 	for _, d := range list {
 		if d.Kind == Unreadable {
 			continue
 		}
 		err := Protect(fmt.Sprintf("definition %d", d.Item.Index), func() {
-			d.Problems = l.problems(d)
+			d.Problems = l.problems(d, between[d])
 			l.applySettings(d)
 		})
 		if err != nil {
@@ -71,12 +77,12 @@ var Sides = [2]link.Pointer{"/a", "/b"}
 // CheckHalf sets the problems of one half of a pair. Their pointers begin with its side.
 func (l *Linter) CheckHalf(d *Definition, side link.Pointer) {
 	l.recognizeMirror(d)
-	d.Problems = l.problems(d).Prefixed(side)
+	d.Problems = l.problems(d, nil).Prefixed(side)
 	l.Suppress(d)
 }
 
-// problems returns all problems of a definition by itself, in the order of the file.
-func (l *Linter) problems(d *Definition) validate.Problems {
+// problems returns all problems of a definition by itself, and those with its other half, in the order of the file.
+func (l *Linter) problems(d *Definition, withOther validate.Problems) validate.Problems {
 	if d.Kind == Operations {
 		return append(dryrun.Check(d.Read, l.editionOf(d)), d.unfollowedProblems()...)
 	}
@@ -90,6 +96,9 @@ func (l *Linter) problems(d *Definition) validate.Problems {
 	} else {
 		problems = append(l.ForValidate(d, l.LocalCluster).Check(), d.brokerProblems()...)
 		problems = append(problems, l.clusterProblems(d, problems)...)
+		problems = append(problems, slices.DeleteFunc(withOther, func(p validate.Problem) bool {
+			return slices.ContainsFunc(problems, func(q validate.Problem) bool { return q.Code == p.Code && q.Pointer == p.Pointer })
+		})...)
 	}
 	if d.hasDirectives() {
 		problems = withoutDirectives(problems)

@@ -47,7 +47,7 @@ func (c *cfk) read() {
 	}
 	c.remote(remote)
 	c.LocalCluster = local.Value.Get("clusterID").String()
-	c.context.Intended, c.context.Other = c.restClassOf(local.Value), c.restClassOf(remote.Value)
+	c.describeClusters(local, remote)
 	if c.conn == link.ConnectionOutbound {
 		c.security("", remote.Value)
 		if c.mode != link.ModeDestination {
@@ -65,11 +65,32 @@ func (c *cfk) read() {
 	c.mirrors()
 }
 
-// restClassOf returns a symbol for a cluster whose id the operator asks of a KafkaRestClass, empty for any other.
+// describeClusters sets the symbols of the clusters, and reports a KafkaRestClass that stands for two of them. A cluster
+// without an id has the symbol of its class, of which the operator asks the id.
+func (c *cfk) describeClusters(local, remote document.Field) {
+	own, other := c.restClassOf(local.Value), c.restClassOf(remote.Value)
+	ownID, otherID := local.Value.Get("clusterID").String(), remote.Value.Get("clusterID").String()
+	c.context.Resource = c.doc.Get("metadata", "namespace").String() + "/" + c.doc.Get("metadata", "name").String()
+	c.context.Endpoint, c.context.Address = own, symbolOf(exact(c.Request, "bootstrap.servers"))
+	if ownID == "" {
+		c.context.Intended = own
+	}
+	if otherID == "" {
+		c.context.Other = other
+	}
+
+	if own != "" && own == other && ownID != otherID {
+		c.addFindingAt(codes.ClustersMixed, remote.Value.Field("kafkaRestClassRef").At,
+			remote.Name+" has the same KafkaRestClass as "+local.Name+", but a class belongs to one cluster",
+			"Use the KafkaRestClass of each cluster.")
+	}
+}
+
+// restClassOf returns a symbol for the KafkaRestClass of a cluster, empty if it names none.
 func (c *cfk) restClassOf(cluster *document.Node) string {
 	class := cluster.Get("kafkaRestClassRef")
 	name := class.Get("name").String()
-	if cluster.Get("clusterID").String() != "" || symbolOf(name) == "" {
+	if symbolOf(name) == "" {
 		return ""
 	}
 	return "$" + cmp.Or(class.Get("namespace"), c.doc.Get("metadata", "namespace")).String() + "/" + name

@@ -292,6 +292,9 @@ func (c *cli) apiKey(prefix, side string) {
 	}
 	if prefix == "local." {
 		c.set("local.listener", "SASL_SSL", key.at, key.at)
+		c.context.LocalKey = c.script.keySymbol(key.value)
+	} else {
+		c.context.Key = c.script.keySymbol(key.value)
 	}
 	c.set(prefix+"security.protocol", "SASL_SSL", key.at, key.at)
 	c.set(prefix+"sasl.mechanism", "PLAIN", key.at, key.at)

@@ -130,6 +130,7 @@ func (s *script) request(name *document.Fragment, c *curl) {
 	d.address(c.address)
 	d.context.place(s.cluster(d.LocalCluster))
 	d.context.Other = s.otherCluster(d.otherCluster(), false)
+	s.describeLink(&d.Item, false)
 	switch {
 	case !cut.IsValid():
 	case whole:

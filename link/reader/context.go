@@ -25,6 +25,20 @@ type Context struct {
 	Intended string
 	// Other stands for the cluster at the other end of a link, like Intended. It is empty for an operation.
 	Other string
+	// Name stands for the name of a link, and is empty if that is [Item.Name]. Like the next fields, it is empty for an
+	// operation.
+	Name string
+	// Endpoint stands for the rest_endpoint or the KafkaRestClass through which a link is created, and Address for its
+	// bootstrap.servers. Each is a value or a symbol, and is empty if it is unknown.
+	Endpoint, Address string
+	// Key and LocalKey are symbols for the API keys of the other cluster and of the link's own. They are empty unless the
+	// key is an expression.
+	Key, LocalKey string
+	// Module is equal for the links that one root module of Terraform creates, itself or by its calls, and empty unless
+	// the file was read with its folder. Their symbols can be compared.
+	Module string
+	// Resource is the namespace and the name of a resource of Kubernetes, with a slash between them.
+	Resource string
 	// Types are those that the cluster of a link can have, if the link's Terraform module creates that cluster. With
 	// for_each, they are those of an instance whose cluster can't have links, if any. They must not be changed.
 	Types []link.ClusterType
@@ -136,6 +150,28 @@ func (s *script) otherCluster(name string, isArgument bool) string {
 		return ""
 	}
 	return cmp.Or(s.cluster(name), symbolOf(name))
+}
+
+// describeLink sets the symbols of the name and the address of the link that the current command creates.
+func (s *script) describeLink(i *Item, addressIsArgument bool) {
+	if strings.Contains(i.Name, "$") {
+		i.context.Name = s.symbol(i.Name)
+	}
+	if address := exact(i.Request, "bootstrap.servers"); !changingValue.MatchString(address) {
+		i.context.Address = s.otherCluster(address, addressIsArgument)
+	}
+}
+
+// changingValue matches a substitution or a parameter, which may have another value at each use.
+var changingValue = regexp.MustCompile("`|\\$(?:\\{?[(0-9@*!]|\\{\\w+[^\\w}])")
+
+// keySymbol returns the [Context.Key] for the value of a flag.
+func (s *script) keySymbol(key *document.Fragment) string {
+	name := variableOf(key)
+	if name == "" || changingValue.Match(key.Text) {
+		return ""
+	}
+	return fmt.Sprintf("${%s#%d}", name, s.assigned[name])
 }
 
 // isLocalService reports whether an address has a host without a domain and is used in a pod, where it names a service of

@@ -19,14 +19,17 @@ const clusterResource = "confluent_kafka_cluster"
 // createdCluster matches the id of a cluster that the module creates.
 var createdCluster = regexp.MustCompile(`^\$\{` + clusterResource + `\.([\w-]+)(?:\[[^\]]*\])?\.id\}$`)
 
+// attributes are those of clusters and API keys that a link refers to.
+var attributes = []string{"id", "secret", "rest_endpoint", "bootstrap_endpoint"}
+
 // clusterTypes are the blocks of which a cluster has one.
 var clusterTypes = []link.ClusterType{link.Basic, link.Standard, link.Enterprise, link.Dedicated, link.Freight}
 
 // describeClusters sets what the module shows about the clusters with the ids own and other, at the ends of a link.
 func (h *hclReader) describeClusters(c *Context, b *hclsyntax.Block, own, other *document.Node) {
 	c.Intended = h.intended(b, own)
-	if count := b.Body.Attributes["count"]; count != nil && h.expr(count.Expr).Text == "0" {
-		return // its clusters need not fit while it is switched off
+	if h.isSwitchedOff(b) {
+		return
 	}
 	c.Other, c.Types = h.intended(b, other), h.clusterTypes(own)
 
@@ -42,6 +45,12 @@ func (h *hclReader) describeClusters(c *Context, b *hclsyntax.Block, own, other 
 			c.Types = types
 		}
 	}
+}
+
+// isSwitchedOff reports whether the count of a resource is 0. Its clusters need not fit then.
+func (h *hclReader) isSwitchedOff(b *hclsyntax.Block) bool {
+	count := b.Body.Attributes["count"]
+	return count != nil && h.expr(count.Expr).Text == "0"
 }
 
 func hasLinks(t link.ClusterType) bool { return t != link.Basic && t != link.Standard }
@@ -76,19 +85,19 @@ func (h *hclReader) traversal(n *document.Node) hcl.Traversal {
 	return nil
 }
 
-// part returns the part of a value that the steps select, nil if there is none. The id of an unknown object is a
-// reference to that id.
+// part returns the part of a value that the steps select, nil if there is none. The id, an endpoint or the secret of
+// an unknown object is a reference to that attribute.
 func (h *hclReader) part(n *document.Node, steps hcl.Traversal) *document.Node {
 	for i, step := range steps {
 		object := h.traversal(n)
-		if object == nil || i < len(steps)-1 || stepName(step) != "id" {
+		if object == nil || i < len(steps)-1 || !slices.Contains(attributes, stepName(step)) {
 			n = n.Get(stepName(step))
 			continue
 		}
 
 		v := h.unknown[n]
 		v.expr = &hclsyntax.ScopeTraversalExpr{Traversal: append(slices.Clip(object), step)}
-		n = &document.Node{Kind: document.TextKind, Text: strings.TrimSuffix(n.Text, "}") + ".id}", Open: true}
+		n = &document.Node{Kind: document.TextKind, Text: strings.TrimSuffix(n.Text, "}") + "." + stepName(step) + "}", Open: true}
 		h.unknown[n] = v
 	}
 	return n
@@ -96,7 +105,10 @@ func (h *hclReader) part(n *document.Node, steps hcl.Traversal) *document.Node {
 
 // original returns the expression that the id of a cluster comes from, through data sources and objects in local values
 // and arguments.
-func (h *hclReader) original(id *document.Node) *document.Node {
+func (h *hclReader) original(id *document.Node) *document.Node { return h.follow(id, true) }
+
+// follow is like original for any value. It stops at a data source unless throughSources is set.
+func (h *hclReader) follow(id *document.Node, throughSources bool) *document.Node {
 	for range maxLocals {
 		t := h.traversal(id)
 		if len(t) < 3 {
@@ -105,7 +117,7 @@ func (h *hclReader) original(id *document.Node) *document.Node {
 
 		at := &hclReader{h.unknown[id].file, h.unknown[id].scope, h.reading}
 		var next *document.Node
-		if v, found := at.idOfDataSource(t); found {
+		if v, found := at.idOfDataSource(t); found && throughSources {
 			next = at.evaluate(v)
 		} else if v, certain := at.lookUp(t.RootName(), stepName(t[1])); certain {
 			next = at.part(at.evaluate(v), t[2:])
@@ -121,14 +133,18 @@ func (h *hclReader) original(id *document.Node) *document.Node {
 // intended returns the [Context.Intended] for the id of a cluster in a resource.
 func (h *hclReader) intended(b *hclsyntax.Block, id *document.Node) string {
 	id = h.original(id)
-	text, number := id.String(), cmp.Or(h.unknown[id].scope, h.scope).number
+	return cmp.Or(h.unknown[id].scope, h.scope).symbol(b, id.String())
+}
+
+// symbol returns the [Context.Intended] for a text of this scope in a resource.
+func (s *scope) symbol(b *hclsyntax.Block, text string) string {
 	switch {
 	case !strings.Contains(text, "${"):
 		return symbolOf(text)
 	case strings.Contains(text, "each."), strings.Contains(text, "count."): // another resource has other instances
-		return fmt.Sprintf("$%d %s %s", number, resourceOf(b), text)
+		return fmt.Sprintf("$%d %s %s", s.number, resourceOf(b), text)
 	}
-	return fmt.Sprintf("$%d %s", number, text)
+	return fmt.Sprintf("$%d %s", s.number, text)
 }
 
 // clusterTypes returns the [Context.Types] for the id of a cluster.

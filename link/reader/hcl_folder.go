@@ -115,7 +115,7 @@ func (w *workspace) read() {
 	}
 	for _, dir := range roots {
 		if m := w.directory(dir).modules[0]; !called[dir] {
-			w.followCalls(&scope{module: m, values: m.inputs}, 0)
+			w.followCalls(&scope{module: m, values: m.inputs, root: dir}, 0)
 		}
 	}
 
@@ -123,8 +123,10 @@ func (w *workspace) read() {
 		d := w.directory(dir)
 		for i, m := range d.modules {
 			scopes := d.scopes
-			if i > 0 || scopes == nil {
-				scopes = []*scope{{module: m, values: m.inputs}}
+			if i > 0 {
+				scopes = []*scope{{module: m, values: m.inputs, root: m.files[0].name}}
+			} else if scopes == nil {
+				scopes = []*scope{{module: m, values: m.inputs, root: dir}}
 			}
 			for _, s := range scopes {
 				s.read(w.resultsOf(m, i > 0), newBudget(disk{}))
@@ -194,7 +196,7 @@ func (w *workspace) followCalls(caller *scope, depth int) {
 
 		w.calls++
 		created := (&hclReader{c.file, caller, &reading{budget: newBudget(disk{})}}).isCreated(c.Block)
-		s := &scope{module: d.modules[0], optional: caller.optional || !created, number: w.calls}
+		s := &scope{module: d.modules[0], optional: caller.optional || !created, number: w.calls, root: caller.root}
 		if created {
 			s.called, s.values = true, map[string]value{}
 			for name, a := range c.Body.Attributes {

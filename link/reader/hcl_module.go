@@ -29,6 +29,8 @@ type module struct {
 	overridden map[string]bool
 	// clusters are the resources of Kafka clusters and clusterSources their data sources, by their names.
 	clusters, clusterSources map[string]fileBlock
+	// keys are the resources of API keys by their names.
+	keys map[string]fileBlock
 	// uses maps a block to those that it refers to, and providers are the blocks about the provider. Both are nil
 	// before their first use.
 	uses      map[string][]string
@@ -38,7 +40,7 @@ type module struct {
 func newModule(files []*hclFile, inputs map[string]value) *module {
 	m := &module{
 		files: files, inputs: inputs, locals: map[string]*hclFile{}, variables: map[string]declaration{}, overridden: map[string]bool{},
-		clusters: map[string]fileBlock{}, clusterSources: map[string]fileBlock{},
+		clusters: map[string]fileBlock{}, clusterSources: map[string]fileBlock{}, keys: map[string]fileBlock{},
 	}
 	for _, f := range slices.Backward(files) {
 		for name := range f.locals {
@@ -51,6 +53,9 @@ func newModule(files []*hclFile, inputs map[string]value) *module {
 		}
 		for _, b := range f.resources(clusterResource) {
 			m.clusters[b.Labels[1]] = fileBlock{b, f}
+		}
+		for _, b := range f.resources(keyResource) {
+			m.keys[b.Labels[1]] = fileBlock{b, f}
 		}
 		for _, b := range f.blocks("data") {
 			m.addClusterSource(fileBlock{b, f})
@@ -112,6 +117,9 @@ func (s *scope) read(results map[*hclFile]*found, spare *budget) {
 
 	links := newModuleLinks(halves)
 	for _, h := range halves {
+		if name := links.nameOf(h.Name); name != h.Name {
+			h.context.Name = name
+		}
 		if result := results[h.file]; result != nil {
 			result.items = append(result.items, h.Item)
 		}
@@ -188,8 +196,13 @@ func (h *hclReader) link(b *hclsyntax.Block) half {
 		t.addFindingAt(codes.MalformedTerraform, at, "a key with dots needs quotes: Terraform reads it as a reference, and rejects it", "Put it in quotes, as in \"link.mode\".")
 	}
 
-	h.borrowed.settleItem(&t.Item)
 	t.context.Excerpt = h.scope.overridden[resourceOf(b)]
+	if t.mode.Known() && !t.context.Excerpt && !h.isSwitchedOff(b) {
+		h.describeEnds(t, b)
+	}
+
+	h.borrowed.settleItem(&t.Item)
+	t.context.Module = h.scope.root
 	t.context.Optional = optional
 	t.context.place(h.cluster(b, t.LocalCluster))
 
@@ -261,6 +274,9 @@ func (h *hclReader) mirrorTopic(b *hclsyntax.Block, links *moduleLinks) []Operat
 	optional := h.scope.optional || !h.isCreated(b)
 	d, n := newDraft(), h.body(b.Body, b.TypeRange)
 	d.members(n, contract.TerraformMirror(), "the resource")
+	if !h.scope.overridden[resourceOf(b)] && !h.isSwitchedOff(b) {
+		h.checkMirrorOwners(d, b, n, links)
+	}
 	list := mirrorOperations(nil, n)
 	list[0].Findings = append(list[0].Findings, d.Findings...)
 

@@ -21,11 +21,13 @@ type scope struct {
 	optional bool
 	// number tells the calls of one module apart.
 	number int
+	// root is the [Context.Module].
+	root string
 }
 
 // unbound returns the scope without the values of its variables.
 func (s *scope) unbound() *scope {
-	return &scope{module: s.module, optional: s.optional, number: s.number}
+	return &scope{module: s.module, optional: s.optional, number: s.number, root: s.root}
 }
 
 // declaration is the block that declares a variable.

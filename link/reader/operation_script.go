@@ -123,6 +123,7 @@ func (s *script) confluentArguments(c *cli, does *contract.Command) {
 	case does.Operation == link.OpCreateLink:
 		c.confluent()
 		c.context.Other = s.otherCluster(c.otherCluster(), true)
+		s.describeLink(&c.Item, c.value("--source-bootstrap-server", "--destination-bootstrap-server", "--remote-bootstrap-server") != nil)
 		s.items = append(s.items, c.Item)
 	case does.Operation == DeleteTopic:
 		s.deleteTopics(c, c.words...)
@@ -161,6 +162,7 @@ func (s *script) platformCommand(tool string, name *document.Fragment, args []*d
 	case does.Operation == link.OpCreateLink:
 		c.clusterLinks()
 		c.context.Other = s.otherCluster(exact(c.Request, "bootstrap.servers"), false)
+		s.describeLink(&c.Item, false)
 		s.items = append(s.items, c.Item)
 	case does.Operation == DeleteTopic:
 		s.deleteTopics(c, c.value("--topic"))

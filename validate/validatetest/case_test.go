@@ -40,6 +40,7 @@ var noCase = map[link.Code]string{
 	codes.BackslashLost:              "it is about properties files",
 	codes.LetterMisread:              "it is about properties files",
 	codes.HalvesAtOnce:               "it is about Terraform files",
+	codes.ClustersMixed:              "it is about Terraform and Kubernetes",
 	codes.MirrorState:                "it is about Terraform and Kubernetes",
 	"provider-refuses-transition":    "it is about what scripts do: store/dryrun",
 	"mirror-of-two-links":            "it is about what scripts do: store/dryrun",

@@ -19,6 +19,9 @@ is HCL with confluent_cluster_link and confluent_kafka_mirror_topic, or a plan i
 JSON; cli is a script with the commands that create links, also within YAML, as in
 workflows and playbooks; markdown has all of these in code blocks.
 
+The two halves of a link in one script, Terraform module or directory of resources are
+compared, as by pair. If they only probably belong together, an error is a warning.
+
 The operations of scripts, plans and modules on existing links and mirror topics are
 checked in the order in which they run: a verb in a state that does not allow it, a mirror
 topic with another prefix than its link's, a failover without a check of the lag.

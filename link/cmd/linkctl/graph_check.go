@@ -63,9 +63,42 @@ func (g *graph) check(o *options, at locals) {
 		}
 		d.Problems = append(d.Problems, p)
 	}
+	g.addPairs(o, at)
 	g.addMirrors(mirrors, at)
 	for _, d := range g.list {
 		o.Suppress(d)
+	}
+}
+
+// inGraph maps the codes of rules about pairs to those of the rules that find the same among all links.
+var inGraph = map[link.Code]link.Code{
+	"pair-echo": "graph-echo", "pair-offsets-both-ways": "graph-offsets-both-ways",
+	"pair-names-apart": "graph-names-apart", "pair-one-cluster": "graph-name-taken",
+}
+
+// addPairs adds the problems between the halves of each link, unless the graph has them.
+func (g *graph) addPairs(o *options, at locals) {
+	type inLink struct {
+		name string
+		code link.Code
+	}
+	known := map[inLink]bool{}
+	for _, d := range g.list {
+		for _, p := range d.Problems {
+			known[inLink{d.Item.Name, p.Code}] = true
+		}
+	}
+
+	between := o.PairProblems(g.list, at.of, true)
+	for i, d := range g.list {
+		for _, p := range between[d] {
+			if known[inLink{d.Item.Name, inGraph[p.Code]}] {
+				continue
+			}
+			p.Offset = d.Offset(&p)
+			p.Pointer = link.Pointer("").Index(i) + p.Pointer
+			d.Problems = append(d.Problems, p)
+		}
 	}
 }
 

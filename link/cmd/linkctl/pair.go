@@ -16,7 +16,8 @@ with two definitions is a pair too. FILE may also define a single half: a
 destination-initiated link has only one, and the first half of a bidirectional link works
 before the second one exists. It reports the problems that check finds, with pointers that
 begin with /a or /b, and then those between the halves. Their order only matters for rules
-about the order of creation: A is created before B.
+about the order of creation: A is created before B. Unlike check, pair takes your word that
+the two belong together.
 
 ` + leaveOutHelp
 
@@ -84,7 +85,7 @@ func (o *options) pair(halves []*lint.Definition, locals [2]string) (shape valid
 		pair[i] = half.ForValidate(d, locals[i])
 	}
 	explainSwapped(halves, locals)
-	shape, problems := validate.Pair(pair[0], pair[1])
+	shape, problems := lint.Pair(halves, pair)
 	for _, d := range halves {
 		joint = append(joint, &lint.Definition{Document: d.Document, Kind: d.Kind, Item: d.Item})
 	}
