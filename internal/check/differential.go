@@ -3,13 +3,12 @@ package main
 import (
 	"bytes"
 	"context"
+	"errors"
 	"fmt"
-	"io"
 	"os"
-	"path"
-	"path/filepath"
 	"slices"
 	"strconv"
+	"sync"
 )
 
 const (
@@ -23,16 +22,24 @@ const (
 
 // differentialSteps returns a step for each released commit with which the observer compiles.
 func (g *gate) differentialSteps() (list []step) {
+	var today []byte // its output is the same for all steps
+	observeToday := func(ctx context.Context) (_ []byte, err error) {
+		if today == nil {
+			today, err = g.observe(ctx, g.root, "")
+		}
+		return today, err
+	}
+
 	for _, commit := range releasedCommits[slices.Index(releasedCommits, oldestObserved):] {
 		list = append(list, step{
 			"differential/" + commit, "one program gets the same random operations, built with this commit and with today's",
-			func(ctx context.Context) result { return g.runDifferential(ctx, commit) },
+			func(ctx context.Context) result { return g.runDifferential(ctx, commit, observeToday) },
 		})
 	}
 	return list
 }
 
-func (g *gate) runDifferential(ctx context.Context, commit string) result {
+func (g *gate) runDifferential(ctx context.Context, commit string, observeToday func(context.Context) ([]byte, error)) result {
 	changes, err := readChanges(g.path(changesFile), commit)
 	if err != nil {
 		return resultOf(err)
@@ -43,18 +50,22 @@ func (g *gate) runDifferential(ctx context.Context, commit string) result {
 		return resultOf(err)
 	}
 	defer os.RemoveAll(dir)
-	if err := g.extractWithObserver(ctx, commit, dir); err != nil {
+	if err := g.extractWith(ctx, commit, dir, observer); err != nil {
 		return resultOf(err)
 	}
 
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
-	before, today := g.observe(ctx, dir, "at"+commit), g.observe(ctx, g.root, "")
-	defer before.Close()
-	defer today.Close()
+	var before []byte
+	var oldErr error
+	var old sync.WaitGroup
+	old.Go(func() { before, oldErr = g.observe(ctx, dir, "at"+commit) })
+	today, err := observeToday(ctx)
+	old.Wait()
+	if err := errors.Join(oldErr, err); err != nil {
+		return resultOf(err)
+	}
 
 	c := comparison{changes: changes}
-	if err := c.run(before, today); err != nil {
+	if err := c.run(bytes.NewReader(before), bytes.NewReader(today)); err != nil {
 		return resultOf(err)
 	}
 	if err := c.err(); err != nil {
@@ -63,31 +74,12 @@ func (g *gate) runDifferential(ctx context.Context, commit string) result {
 	return pass(c.summary())
 }
 
-// observe starts the observer of a module, and returns its output. Reading fails if the observer does.
-func (g *gate) observe(ctx context.Context, module, buildTag string) io.ReadCloser {
-	steps, output := io.Pipe()
-	go func() {
-		var messages bytes.Buffer
-		err := g.start(ctx, command{abs: module, args: []string{"go", "run", "-tags=" + buildTag, "./" + observer, strconv.Itoa(observedSeeds)}}, output, &messages)
-		if err != nil {
-			err = fmt.Errorf("%s in %s: %w\n%s", observer, module, err, &messages)
-		}
-		output.CloseWithError(err)
-	}()
-	return steps
-}
-
-// extractWithObserver writes the files of a commit to dir, with today's observer.
-func (g *gate) extractWithObserver(ctx context.Context, commit, dir string) error {
-	err := g.eachFileOf(ctx, commit, func(name string, content []byte) error {
-		if path.Dir(name) == observer {
-			return nil
-		}
-		return writeFile(dir, name, content)
-	})
-	if err != nil {
-		return err
+// observe runs the observer of a module, and returns its output.
+func (g *gate) observe(ctx context.Context, module, buildTag string) ([]byte, error) {
+	var steps, messages bytes.Buffer
+	run := command{abs: module, env: fewerCollections, args: []string{"go", "run", "-tags=" + buildTag, "./" + observer, strconv.Itoa(observedSeeds)}}
+	if err := g.start(ctx, run, &steps, &messages); err != nil {
+		return nil, fmt.Errorf("%s in %s: %w\n%s", observer, module, err, &messages)
 	}
-
-	return os.CopyFS(filepath.Join(dir, filepath.FromSlash(observer)), os.DirFS(g.path(observer)))
+	return steps.Bytes(), nil
 }

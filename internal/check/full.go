@@ -35,6 +35,8 @@ func (g *gate) fullSteps() (list []step) {
 
 // hasTwoSizes reports whether the tests of a package import testsize.
 func hasTwoSizes(p *tree.Package) bool {
-	isTestsize := func(spec *ast.ImportSpec) bool { return spec.Path.Value == strconv.Quote(modulePath("internal/testsize")) }
+	isTestsize := func(spec *ast.ImportSpec) bool {
+		return spec.Path.Value == strconv.Quote(modulePath("internal/testsize"))
+	}
 	return slices.ContainsFunc(p.Tests, func(f *tree.File) bool { return slices.ContainsFunc(f.AST.Imports, isTestsize) })
 }

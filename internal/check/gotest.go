@@ -140,6 +140,18 @@ func (r *testResults) add(id testID, action string, output []string, out io.Writ
 	}
 }
 
+// merge adds the counts of other results.
+func (r *testResults) merge(other *testResults) {
+	r.passed += other.passed
+	r.failed += other.failed
+	if r.skipped == nil {
+		r.skipped = map[skippedTest]int{}
+	}
+	for test, n := range other.skipped {
+		r.skipped[test] += n
+	}
+}
+
 // printUnfinished prints the output of the tests that ran when a package crashed or timed out.
 func printUnfinished(out io.Writer, running map[testID][]string, pkg string) {
 	for id, output := range running {
@@ -176,13 +188,17 @@ func (g *gate) goTest(ctx context.Context, c command) error {
 		mode = " with -race -short"
 	}
 	c.args = slices.Concat([]string{"go", "test", "-json"}, c.args)
-
-	events, output := io.Pipe()
-	go func() { output.CloseWithError(g.start(ctx, c, output, output)) }()
-	if err := g.tests.read(events, g.out, mode); err != nil {
+	if err := g.readTests(ctx, c, mode); err != nil {
 		return fmt.Errorf("$ %s: %w", c, err)
 	}
 	return nil
+}
+
+// readTests runs a command that prints the events of tests, and adds them to the gate's results.
+func (g *gate) readTests(ctx context.Context, c command, mode string) error {
+	events, output := io.Pipe()
+	go func() { output.CloseWithError(g.start(ctx, c, output, output)) }()
+	return g.tests.read(events, g.out, mode)
 }
 
 // test is the step for the tests of the root module.

@@ -35,6 +35,7 @@ type options struct {
 	releaseAs string
 	pinTo     string
 	tested    bool
+	changed   bool
 	mutants   int
 	files     []string
 	seed      uint64
@@ -51,6 +52,7 @@ func parseOptions(args []string, stderr io.Writer) (options, error) {
 	fs.StringVar(&o.releaseAs, "release", "", "instead of the gate, prepare the release of this `version`: set the requirements of the nested modules, build the binaries, and print the tags to push")
 	fs.StringVar(&o.pinTo, "pin", "", "instead of the gate, let the nested modules require this `commit` of the root module, so that go get works without a tag")
 	fs.BoolVar(&o.tested, "tested", false, "read the output of go test -json ./... from standard input, instead of running these tests")
+	fs.BoolVar(&o.changed, "changed", false, "-deep=released omits the tests that the checkout still has unchanged, which the gate runs")
 	fs.IntVar(&o.mutants, "mutants", 100, "`number` of edits that -deep=mutate tries in the logic of each package; 0 means all")
 	fs.StringVar(&files, "files", "", "-deep=mutate edits only files whose path contains one of these `names`, separated by commas; -deep=released tests only these packages")
 	fs.Uint64Var(&o.seed, "seed", 1, "`seed` for the choice of edits, if -deep=mutate does not try all")

@@ -67,24 +67,28 @@ func TestAnswer(t *testing.T) {
 `,
 	})
 	released := commit(t, g)
-	wantResult(t, g.runReleased(t.Context(), released), ok, "1 packages, 0 permitted")
+	done := &doneTests{}
+	wantResult(t, g.runReleased(t.Context(), released, done), ok, "1 packages, 0 permitted differences; 0 tests are the same")
+	wantResult(t, g.runReleased(t.Context(), released, done), ok, "1 tests are the same")
+	g.changed = true
+	wantResult(t, g.runReleased(t.Context(), released, &doneTests{}), ok, "1 tests are the same")
 
 	write(t, g, map[string]string{
 		"store/store.go":      "package store\n\nconst Answer = \"new\"\n",
 		"store/testdata/want": "new",
 		"store/store_test.go": "package store_test\n",
 	})
-	wantResult(t, g.runReleased(t.Context(), released), failed, differencesFile)
+	wantResult(t, g.runReleased(t.Context(), released, &doneTests{}), failed, differencesFile)
 	if !strings.Contains(out.String(), "got new, want old") {
 		t.Errorf("the failure is not shown:\n%s", out)
 	}
 
 	write(t, g, map[string]string{differencesFile: "store TestAnswer corrected: the old answer was wrong\n"})
-	wantResult(t, g.runReleased(t.Context(), released), ok, "1 permitted")
+	wantResult(t, g.runReleased(t.Context(), released, &doneTests{}), ok, "1 permitted")
 
 	write(t, g, map[string]string{"store/store.go": "package store\n\nconst Answer = \"old\"\n"})
-	wantResult(t, g.runReleased(t.Context(), released), failed, "TestAnswer is listed, but it passes")
+	wantResult(t, g.runReleased(t.Context(), released, &doneTests{}), failed, "TestAnswer is listed, but it passes")
 
 	write(t, g, map[string]string{"store/store.go": "package store\n\nconst Answer = \"new\"\n\nfunc init() { panic(Answer) }\n"})
-	wantResult(t, g.runReleased(t.Context(), released), failed, "TestAnswer is listed, but it hangs or crashes")
+	wantResult(t, g.runReleased(t.Context(), released, &doneTests{}), failed, "TestAnswer is listed, but it hangs or crashes")
 }

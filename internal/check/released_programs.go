@@ -1,0 +1,105 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+)
+
+const (
+	// oldPrograms has servers with a slow transport, and with a lock around their callbacks.
+	oldPrograms = "internal/check/oldprograms"
+	// commitOfOldPrograms is the released commit that they were written for.
+	commitOfOldPrograms = "1dc6ab9"
+
+	// oncall has scenarios in which a shell runs linkctl, its scripts and the commands of its manual.
+	oncall        = "internal/compat/oncall"
+	linkctlManual = "link/cmd/linkctl/README.md"
+	// oldestOncall is the first released commit with these scenarios.
+	oldestOncall = "0f34ed4"
+)
+
+// oldProgramSteps returns the steps that run the old programs: with today's packages, and with those of their commit,
+// which shows that they demand nothing new.
+func (g *gate) oldProgramSteps() []step {
+	args := []string{"-count=1", "-vet=off", "./" + oldPrograms}
+	today := func(ctx context.Context) result { return resultOf(g.goTest(ctx, command{args: args})) }
+	then := func(ctx context.Context) result {
+		dir, err := os.MkdirTemp("", "clusterlink-programs-")
+		if err != nil {
+			return resultOf(err)
+		}
+		defer os.RemoveAll(dir)
+
+		if err := g.extractWith(ctx, commitOfOldPrograms, dir, oldPrograms, "internal/bubble"); err != nil {
+			return resultOf(err)
+		}
+		return resultOf(g.goTest(ctx, command{abs: dir, args: args}))
+	}
+	return []step{
+		{"programs/today", "servers with one slow connection and a lock around their callbacks", today},
+		{"programs/" + commitOfOldPrograms, "the same with the commit that they were written for", then},
+	}
+}
+
+// oncallSteps returns a step for each released commit with scenarios, the newest first.
+func (g *gate) oncallSteps() (list []step) {
+	for _, commit := range slices.Backward(releasedCommits[slices.Index(releasedCommits, oldestOncall):]) {
+		list = append(list, step{
+			"oncall/" + commit, "the scenarios and the manual of this commit, with today's linkctl and linksim",
+			func(ctx context.Context) result { return g.runOncall(ctx, commit) },
+		})
+	}
+	return list
+}
+
+// runOncall compiles the scenarios in their own commit, because they use internal packages. They run in a copy of the
+// checkout, where they build the commands.
+func (g *gate) runOncall(ctx context.Context, commit string) result {
+	differences, err := readDifferences(g.path(differencesFile), commit)
+	if err != nil {
+		return resultOf(err)
+	}
+
+	dir, err := os.MkdirTemp("", "clusterlink-oncall-")
+	if err != nil {
+		return resultOf(err)
+	}
+	defer os.RemoveAll(dir)
+
+	p := oldPackage{pkg: oncall, source: filepath.Join(dir, "old"), root: filepath.Join(dir, "today")}
+	if err := g.copyWithoutTests(ctx, p.root); err != nil {
+		return resultOf(err)
+	}
+	scenarios := map[string][]byte{}
+	err = g.eachFileOf(ctx, commit, func(name string, content []byte) error {
+		if path.Dir(name) == oncall && strings.HasSuffix(name, "_test.go") {
+			scenarios[name] = content
+		}
+		if name == linkctlManual {
+			return writeFile(p.root, name, content)
+		}
+		return writeFile(p.source, name, content)
+	})
+	if err != nil {
+		return resultOf(err)
+	}
+
+	listed := listedTests(differences, oncall)
+	old := suite{files: map[string]map[string][]byte{oncall: scenarios}}
+	p.tests, err = old.tests(oncall, listed)
+	if err != nil {
+		return resultOf(err)
+	}
+	if len(p.tests) == 0 {
+		return fail("it has no scenarios", "")
+	}
+	if err := g.testOldPackage(ctx, p, &doneTests{}); err != nil {
+		return fail(restoreOrList, err.Error())
+	}
+	return pass(fmt.Sprintf("%d scenarios, %d permitted differences", len(p.tests)-len(listed), len(listed)))
+}

@@ -1,0 +1,154 @@
+package main
+
+import (
+	"context"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"go/parser"
+	"go/token"
+	"maps"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+)
+
+// suite is the external tests of the importable packages of a commit.
+type suite struct {
+	// files has their sources, by package and name.
+	files map[string]map[string][]byte
+	// testdata has a line for each file of test data.
+	testdata []string
+}
+
+func newSuite() *suite {
+	return &suite{files: map[string]map[string][]byte{}}
+}
+
+// add adds a file if it belongs to the suite, and reports whether it does.
+func (s *suite) add(name string, content []byte) bool {
+	if hasElement(name, "testdata") {
+		s.testdata = append(s.testdata, fmt.Sprintf("%s %x", name, sha256.Sum256(content)))
+		return true
+	}
+
+	pkg, base := path.Dir(name), path.Base(name)
+	if hasElement(pkg, "internal") || !isExternalTest(base, content) {
+		return false
+	}
+	if s.files[pkg] == nil {
+		s.files[pkg] = map[string][]byte{}
+	}
+	s.files[pkg][base] = content
+	return true
+}
+
+// isExternalTest reports whether a file belongs to a package whose name ends in _test.
+func isExternalTest(name string, content []byte) bool {
+	if !strings.HasSuffix(name, "_test.go") {
+		return false
+	}
+	f, err := parser.ParseFile(token.NewFileSet(), name, content, parser.PackageClauseOnly)
+	return err != nil || strings.HasSuffix(f.Name.Name, "_test") // the compiler reports the error
+}
+
+// oldTest is a test that must pass, or a test or subtest that is listed and must fail.
+type oldTest struct {
+	pkg, name string
+	listed    bool
+	// skipped is the pattern of its listed subtests.
+	skipped string
+	digest  digest
+}
+
+// tests returns the tests of a package. Those that read test data are assumed to read that of any package.
+func (s *suite) tests(pkg string, listed []string) ([]oldTest, error) {
+	testdata := slices.Sorted(slices.Values(s.testdata))
+	digests, err := digestTests(s.files[pkg], sha256.Sum256([]byte(strings.Join(testdata, "\n"))))
+	if err != nil {
+		return nil, err
+	}
+
+	var tests []oldTest
+	for _, name := range slices.Sorted(maps.Keys(digests)) {
+		subtests := slices.DeleteFunc(slices.Clone(listed), func(l string) bool { return !strings.HasPrefix(l, name+"/") })
+		if !slices.Contains(listed, name) {
+			tests = append(tests, oldTest{pkg: pkg, name: name, skipped: testPattern(subtests...), digest: digests[name]})
+		}
+	}
+	for _, name := range listed {
+		parent, _, _ := strings.Cut(name, "/")
+		tests = append(tests, oldTest{pkg: pkg, name: name, listed: true, digest: digests[parent]})
+	}
+	return tests, nil
+}
+
+// doneTests are the tests that had the wanted result, so that the same test of another commit need not run.
+type doneTests struct{ tests sync.Map }
+
+func (d *doneTests) add(test oldTest) { d.tests.Store(test, true) }
+
+func (d *doneTests) has(test oldTest) bool {
+	_, ok := d.tests.Load(test)
+	return ok
+}
+
+// oldPackage is tests of one package of a released commit.
+type oldPackage struct {
+	pkg string
+	// source is the tree in which they are compiled, and root the one in which they run.
+	source, root string
+	tests        []oldTest
+}
+
+// envOfListed makes each listed property fail in every run, also one that finds its difference only with few seeds.
+// Nobody reads its failure, so it is not shrunk.
+var envOfListed = []string{"RAPID_SEED=8731293162026234297", "RAPID_SHRINKTIME=0s", "RAPID_NOFAILFILE=true"}
+
+// testOldPackage checks that the listed tests of a package fail, and that all others pass.
+func (g *gate) testOldPackage(ctx context.Context, p oldPackage, done *doneTests) error {
+	dir := filepath.Join(p.root, filepath.FromSlash(p.pkg))
+	program := filepath.Join(dir, "released.test")
+	build := command{abs: filepath.Join(p.source, filepath.FromSlash(p.pkg)), args: []string{"go", "test", "-c", "-vet=off", "-ldflags=-s -w", "-o", program, "."}}
+	if _, err := g.stdout(ctx, build); err != nil {
+		return err
+	}
+	run := []string{program, "-test.paniconexit0", "-test.timeout=" + moduleTimeout.String()}
+
+	var errs []error
+	var names, skipped []string
+	for _, test := range p.tests {
+		if !test.listed {
+			names = append(names, test.name)
+			skipped = append(skipped, test.skipped)
+			continue
+		}
+
+		// Each has a process of its own, since one that panics would hide the others.
+		output, err := g.do(ctx, command{abs: dir, args: append(slices.Clip(run), "-test.run="+testPattern(test.name)), env: envOfListed})
+		switch {
+		case err == nil:
+			errs = append(errs, fmt.Errorf("%s is listed, but it passes or does not exist", test.name))
+		case !strings.Contains(output, "--- FAIL: "):
+			errs = append(errs, fmt.Errorf("%s is listed, but it hangs or crashes:\n%s", test.name, output))
+		default:
+			done.add(test)
+		}
+	}
+	if len(names) == 0 {
+		return errors.Join(append(errs, ctx.Err())...)
+	}
+
+	skipped = slices.DeleteFunc(skipped, func(pattern string) bool { return pattern == "" })
+	args := slices.Concat([]string{"go", "tool", "test2json", "-p", modulePath(p.pkg)}, run,
+		[]string{"-test.v=test2json", "-test.run=" + testPattern(names...), "-test.skip=" + strings.Join(skipped, "|")})
+	err := g.readTests(ctx, command{abs: dir, args: args}, "")
+	for _, test := range p.tests {
+		if !test.listed && (err == nil || g.tests.outcomes[testID{p.pkg, test.name}] == "pass") {
+			done.add(test)
+		}
+	}
+	return errors.Join(append(errs, err, ctx.Err())...)
+}
