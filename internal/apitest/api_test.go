@@ -116,6 +116,30 @@ func TestLinesOfChanges(t *testing.T) {
 	}
 }
 
+func TestNewEncoders(t *testing.T) {
+	const released = source + `
+type Box[T any] struct{ V T }
+
+func (S) MarshalText() ([]byte, error) { return nil, nil }
+`
+	for name, tc := range map[string]struct{ added, rejected string }{
+		"nothing":          {},
+		"a marshaler":      {"func (S) MarshalJSON() {}", "method (S) MarshalJSON()"},
+		"an unmarshaler":   {"func (*S) UnmarshalYAML() {}", "method (*S) UnmarshalYAML()"},
+		"a generic struct": {"func (Box[T]) MarshalJSON() {}", "method (Box) MarshalJSON()"},
+		"a promoted one":   {"func (base) MarshalJSON() {}", "method (S) MarshalJSON()"},
+		"another method":   {added: `func (S) String() string { return "" }`},
+		"no struct":        {added: "func (Mode) MarshalJSON() {}"},
+		"a new struct":     {added: "type N struct{}\n\nfunc (N) MarshalJSON() {}"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			if got := strings.Join(newEncoders(lines(t, released), lines(t, released+tc.added)), "; "); got != tc.rejected {
+				t.Errorf("rejected %q, want %q", got, tc.rejected)
+			}
+		})
+	}
+}
+
 func TestLeaks(t *testing.T) {
 	lines := []string{"func G() *rapid.Generator[int]", "func H(jsontext.Value)", "func I(int)"}
 	if got := leaks(lines, false); !slices.Equal(got, lines[:2]) {

@@ -1,6 +1,7 @@
 // Package apitest checks that programs written against the exported API keep working. The files
 // in testdata have a line for each thing that a program can use, and such a line must stay true
-// for ever. The flag -update adds new lines, but never removes one.
+// for ever. The flag -update adds new lines, but never removes one. Nor does it add a Marshal or
+// Unmarshal method to a recorded struct.
 package apitest
 
 import (
@@ -15,10 +16,12 @@ import (
 	"go/token"
 	"go/types"
 	"io"
+	"io/fs"
 	"os"
 	"os/exec"
 	"path"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -48,7 +51,15 @@ func Check(t *testing.T, dir string) {
 		_, name, _ := strings.Cut(p.Path(), "clusterlink/")
 		name = strings.ReplaceAll(name, "/", "_") + ".txt"
 		recorded[name] = true
-		golden.Promise(t, path.Join(dir, name), lines)
+		record, err := os.ReadFile(filepath.Join(root, filepath.FromSlash(dir), name))
+		if err != nil && !errors.Is(err, fs.ErrNotExist) {
+			t.Fatal(err)
+		}
+		rejected := newEncoders(strings.Split(strings.ReplaceAll(string(record), "\r", ""), "\n"), lines)
+		for _, line := range rejected {
+			t.Errorf("%s: this breaks programs of users: %s\nA struct that embeds the type gets this method, and loses its other members. Use a function instead", p.Path(), line)
+		}
+		golden.Promise(t, path.Join(dir, name), slices.DeleteFunc(lines, func(line string) bool { return slices.Contains(rejected, line) }))
 	}
 	files, err := filepath.Glob(filepath.Join(root, filepath.FromSlash(dir), "*.txt"))
 	if err != nil {
@@ -104,6 +115,22 @@ func load(root string) (list []*types.Package, err error) {
 func leaks(lines []string, kit bool) (found []string) {
 	for _, line := range lines {
 		if strings.Contains(line, "jsontext.") || strings.Contains(line, "multierror.") || strings.Contains(line, "rapid.") && !kit {
+			found = append(found, line)
+		}
+	}
+	return found
+}
+
+var encoderLine = regexp.MustCompile(`^method \(\*?(\w+)\) (Marshal|Unmarshal)`)
+
+// newEncoders returns the lines that give a recorded struct a new Marshal or Unmarshal method.
+func newEncoders(recorded, lines []string) (found []string) {
+	for _, line := range lines {
+		m := encoderLine.FindStringSubmatch(line)
+		if m == nil || slices.Contains(recorded, line) {
+			continue
+		}
+		if isStruct := regexp.MustCompile(`^type ` + m[1] + `(\[.*\])? struct$`); slices.ContainsFunc(recorded, isStruct.MatchString) {
 			found = append(found, line)
 		}
 	}
