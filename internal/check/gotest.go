@@ -11,6 +11,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/clusterlink-go/clusterlink/internal/check/tree"
 )
@@ -31,6 +32,8 @@ type skippedTest struct{ mode, pkg, name, reason string }
 
 // testResults counts the tests of all steps.
 type testResults struct {
+	mu sync.Mutex // for steps that overlap
+
 	passed, failed int
 	// skipped counts how often a test or its subtests were skipped.
 	skipped map[skippedTest]int
@@ -107,6 +110,9 @@ var logPrefix = regexp.MustCompile(`^\S+\.go:\d+: ?`)
 
 // add records the end of a test or subtest.
 func (r *testResults) add(id testID, action string, output []string, out io.Writer, mode string) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+
 	name, _, isSubtest := strings.Cut(id.name, "/")
 	if r.outcomes == nil {
 		r.outcomes = map[testID]string{}

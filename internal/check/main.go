@@ -188,28 +188,27 @@ func newGate(ctx context.Context, opts options, out io.Writer) (*gate, error) {
 
 // steps returns the steps of the gate, in order.
 func (g *gate) steps() []step {
-	root := []step{
-		// This step is first because with -tested, go test waits until its output is read.
-		{"test/root", "go test ./...", g.test},
-		{"race/root", "go test -race -short, for packages with goroutines or locks", g.race("", isConcurrent)},
-	}
-	static := []step{
+	// This step is first because with -tested, go test waits until its output is read.
+	first := []step{{"test/root", "go test ./...", g.test}}
+
+	// The tests of nested modules mostly wait for servers, so the other steps use the CPU meanwhile.
+	var waiting []step
+	busy := []step{
 		{"fmt", "gofumpt finds nothing to change, in any module", g.format},
-		{"tidy", "go mod tidy -diff, in each module", g.tidy},
 		{"vet/root", "go vet ./...", g.vet("")},
 		{"staticcheck/root", "staticcheck ./...", g.staticcheck("")},
+		{"race/root", "go test -race -short, for packages with goroutines or locks", g.race("", isConcurrent)},
+		{"tidy", "go mod tidy -diff, in each module", g.tidy},
 	}
-
-	var nested []step
 	for _, m := range g.modules {
-		static = append(static, g.moduleChecks(m)...)
+		busy = append(busy, g.moduleChecks(m)...)
 		if m != benchModule {
-			nested = append(g.moduleTests(m), nested...) // those of the backends first, while the static checks use the CPU
+			waiting = append(g.moduleTests(m), waiting...) // the backends wait most
 		}
 	}
 
 	if len(g.only) > 0 {
-		return slices.Concat(root, nested, static)
+		return slices.Concat(first, waiting, busy)
 	}
-	return append(root, overlap(nested, static)...) // the tests of nested modules mostly wait for servers
+	return append(first, overlap(waiting, busy)...)
 }

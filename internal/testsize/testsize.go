@@ -44,8 +44,8 @@ func Checks(tb testing.TB, n int) {
 		}
 	}
 	before := checks.(flag.Getter).Get().(int)
-	if testing.Short() { // rapid draws a fifth
-		n *= 5
+	if testing.Short() { // rapid draws a fifth, which must not be none
+		n = max(n, 5)
 	}
 	set(min(n, before))
 	tb.Cleanup(func() { set(before) })

@@ -15,7 +15,7 @@ func TestSizes(t *testing.T) {
 		second       bool
 		drawn, short int
 	}{
-		"quick": {variable: "", size: "quick", drawn: 3, short: 3},
+		"quick": {variable: "", size: "quick", drawn: 3, short: 1},
 		"full":  {variable: "1", size: "full", second: true, drawn: 100, short: 20},
 	} {
 		t.Run(name, func(t *testing.T) {

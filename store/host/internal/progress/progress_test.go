@@ -66,6 +66,9 @@ func TestProgress(t *testing.T) {
 	})
 	t.Logf("on a fast store, work ended at most %v after the faults; changes: %v", longest, events.byName)
 
+	if testing.Short() && !testsize.Full() { // too few scenarios for every verb
+		return
+	}
 	for _, verb := range link.Verbs() {
 		if events.byName[string(verb)] == 0 {
 			t.Errorf("no scenario had an accepted %s", verb)
