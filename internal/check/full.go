@@ -3,9 +3,8 @@ package main
 import (
 	"cmp"
 	"context"
-	"go/ast"
 	"slices"
-	"strconv"
+	"strings"
 
 	"github.com/clusterlink-go/clusterlink/internal/check/tree"
 )
@@ -14,29 +13,57 @@ import (
 func (g *gate) fullSteps() (list []step) {
 	for _, module := range append([]string{""}, g.modules...) {
 		name := cmp.Or(module, "root")
-		packages, err := findPackages(g.path(module), hasTwoSizes)
+		packages, tests, err := testsWithTwoSizes(g.path(module))
 		if err != nil {
 			return []step{failingStep("full/"+name, err)}
 		}
-		if len(packages) == 0 {
+		if len(tests) == 0 {
 			continue
 		}
 
+		run := "-run=" + testPattern(tests...)
 		test := func(ctx context.Context) result {
-			return resultOf(g.goTest(ctx, command{dir: module, args: append([]string{"-vet=off", "-timeout=" + moduleTimeout.String()}, packages...)}))
+			args := slices.Concat([]string{"-vet=off", "-timeout=" + moduleTimeout.String(), run}, packages)
+			return resultOf(g.goTest(ctx, command{dir: module, args: args}))
 		}
-		race := g.race(module, func(p *tree.Package) bool { return hasTwoSizes(p) && isConcurrent(p) })
+		race := g.race(module, func(p *tree.Package) bool { return isConcurrent(p) && slices.Contains(packages, "./"+p.Path) }, run)
 		list = append(list,
-			step{"full/" + name, "the packages that import testsize, at full size", test},
+			step{"full/" + name, "the tests that use testsize, at full size", test},
 			step{"full-race/" + name, "the same with -race -short", race})
 	}
 	return list
 }
 
-// hasTwoSizes reports whether the tests of a package import testsize.
-func hasTwoSizes(p *tree.Package) bool {
-	isTestsize := func(spec *ast.ImportSpec) bool {
-		return spec.Path.Value == strconv.Quote(modulePath("internal/testsize"))
+// testsWithTwoSizes returns the tests of a module that can reach package testsize, and their packages.
+func testsWithTwoSizes(root string) (packages, tests []string, err error) {
+	module, err := tree.Load(root)
+	if err != nil {
+		return nil, nil, err
 	}
-	return slices.ContainsFunc(p.Tests, func(f *tree.File) bool { return slices.ContainsFunc(f.AST.Imports, isTestsize) })
+
+	for _, p := range module.Packages {
+		files, imports := map[string][]byte{}, false
+		for _, f := range p.Tests {
+			files[f.Name] = f.Src
+			imports = imports || strings.Contains(string(f.Src), testsizeImport)
+		}
+		if !imports {
+			continue
+		}
+
+		texts, err := textsOfTests(files)
+		if err != nil {
+			return nil, nil, err
+		}
+		for test, text := range texts {
+			if strings.Contains(text, testsizeImport) {
+				tests = append(tests, test)
+			}
+		}
+		packages = append(packages, "./"+p.Path)
+	}
+	slices.Sort(tests)
+	return packages, slices.Compact(tests), nil
 }
+
+const testsizeImport = `"` + tree.Module + `/internal/testsize"`

@@ -20,13 +20,15 @@ func TestNightlyJob(t *testing.T) {
 	}
 }
 
-func TestPackagesWithTwoSizes(t *testing.T) {
+func TestTestsWithTwoSizes(t *testing.T) {
 	g := &gate{root: t.TempDir()}
 	write(t, g, map[string]string{
-		"one/a_test.go": "package one\n\nimport _ \"testing\"\n",
-		"two/a_test.go": "package two_test\n\nimport _ \"" + modulePath("internal/testsize") + "\"\n",
+		"one/a_test.go": "package one\n\nfunc TestOne() {}\n",
+		"two/a_test.go": "package two_test\n\nimport " + testsizeImport + "\n\nfunc many() int { return testsize.Of(1, 2) }\n\nfunc TestDirect() { testsize.Full() }\n",
+		"two/b_test.go": "package two_test\n\nfunc TestByHelper() { many() }\n\nfunc TestOneSize() {}\n",
 	})
-	if got, err := findPackages(g.root, hasTwoSizes); err != nil || !slices.Equal(got, []string{"./two"}) {
-		t.Errorf("%q, %v", got, err)
+	packages, tests, err := testsWithTwoSizes(g.root)
+	if err != nil || !slices.Equal(packages, []string{"./two"}) || !slices.Equal(tests, []string{"TestByHelper", "TestDirect"}) {
+		t.Errorf("%q, %q, %v", packages, tests, err)
 	}
 }

@@ -16,7 +16,7 @@ const benchModule = "internal/bench"
 
 // race returns the step that runs chosen packages of a module under the race detector.
 // The detector makes tests 10 to 25 times slower, so they run with -short.
-func (g *gate) race(module string, chosen func(*tree.Package) bool) func(context.Context) result {
+func (g *gate) race(module string, chosen func(*tree.Package) bool, flags ...string) func(context.Context) result {
 	return func(ctx context.Context) result {
 		if why := g.noRace(ctx); why != "" {
 			return g.withoutRace(why)
@@ -31,7 +31,7 @@ func (g *gate) race(module string, chosen func(*tree.Package) bool) func(context
 		}
 
 		args := []string{"-race", "-short", "-vet=off", "-timeout=" + moduleTimeout.String()}
-		return resultOf(g.goTest(ctx, command{dir: module, env: []string{"CGO_ENABLED=1"}, args: append(args, packages...)}))
+		return resultOf(g.goTest(ctx, command{dir: module, env: []string{"CGO_ENABLED=1"}, args: slices.Concat(args, flags, packages)}))
 	}
 }
 

@@ -127,7 +127,7 @@ func (g *gate) testOldPackage(ctx context.Context, p oldPackage, done *doneTests
 		}
 
 		// Each has a process of its own, since one that panics would hide the others.
-		output, err := g.do(ctx, command{abs: dir, args: append(slices.Clip(run), "-test.run="+testPattern(test.name)), env: envOfListed})
+		output, err := g.do(ctx, command{abs: dir, args: append(slices.Clip(run), "-test.failfast", "-test.run="+testPattern(test.name)), env: envOfListed})
 		switch {
 		case err == nil:
 			errs = append(errs, fmt.Errorf("%s is listed, but it passes or does not exist", test.name))

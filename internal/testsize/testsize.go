@@ -1,5 +1,5 @@
 // Package testsize lets a slow test have two sizes: a quick one for go test, and the full one for the long jobs.
-// The job nightly runs each package whose tests import this one.
+// The job nightly finds the tests that use this package, and runs them.
 package testsize
 
 import (

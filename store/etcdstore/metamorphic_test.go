@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"testing"
 
+	"github.com/clusterlink-go/clusterlink/internal/testsize"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 	"github.com/clusterlink-go/clusterlink/store/kv/kvtest"
 	"github.com/clusterlink-go/clusterlink/store/storetest"
@@ -12,7 +13,7 @@ import (
 // TestMetamorphic: a cluster on etcd answers as one in memory does, and ends in
 // the same world.
 func TestMetamorphic(t *testing.T) {
-	t.Parallel()
+	testsize.Checks(t, 20)
 	c := newClient(t, startServer(t))
 	n := 0
 	storetest.Metamorphic(t, map[string]func(tb kvtest.TB) kv.Backend{

@@ -12,6 +12,7 @@ import (
 
 	"google.golang.org/grpc"
 
+	"github.com/clusterlink-go/clusterlink/internal/testsize"
 	"github.com/clusterlink-go/clusterlink/store/etcdstore"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
@@ -58,7 +59,8 @@ func TestPages(t *testing.T) {
 	s := open(t, newClient(t, startServer(t)), "pages/")
 	r := rand.New(rand.NewPCG(1, 2))
 	all := map[string]bool{}
-	for i := range 700 {
+	each := testsize.Of(200, 700)
+	for i := range each {
 		all[fmt.Sprintf("number/%04d", i)] = true
 		all[fmt.Sprintf("random/%016x", r.Uint64())] = true
 		all[fmt.Sprintf("long/%s%d", strings.Repeat("x", i), i%2)] = true
@@ -89,7 +91,7 @@ func TestPages(t *testing.T) {
 	}
 	// What was learnt is of no use for what there is now.
 	fill(t, s, []string{"number", "number/", "number//", "number/0", "number/1/2/3/4", "number/zzz"})
-	want := 706 - 1 // "number" is not under the prefix
+	want := each + 6 - 1 // "number" is not under the prefix
 	for range 2 {
 		if got := pages(t, s, kv.Range{From: "number/", To: "number0", Limit: 40}); len(got) != want || !slices.IsSorted(got) {
 			t.Errorf("then there are %d keys, want %d", len(got), want)

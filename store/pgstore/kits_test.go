@@ -8,6 +8,7 @@ import (
 
 	"github.com/jackc/pgx/v5/pgxpool"
 
+	"github.com/clusterlink-go/clusterlink/internal/testsize"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 	"github.com/clusterlink-go/clusterlink/store/kv/kvtest"
 	"github.com/clusterlink-go/clusterlink/store/pgstore"
@@ -75,6 +76,7 @@ func TestMetamorphic(t *testing.T) {
 	if testing.Short() {
 		t.Skip("it is long, and not concurrent")
 	}
+	testsize.Checks(t, 20)
 	storetest.Metamorphic(t, map[string]func(kvtest.TB) kv.Backend{"pgstore": opener(t)})
 }
 

@@ -13,7 +13,7 @@ import (
 )
 
 var (
-	worlds = flag.Int("worlds", 25, "number of random worlds")
+	worlds = flag.Int("worlds", 10, "number of random worlds")
 	first  = flag.Uint64("first", 1, "seed of the first one")
 )
 

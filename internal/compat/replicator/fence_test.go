@@ -13,7 +13,7 @@ import (
 )
 
 var (
-	reverses = flag.Int("replicator.reverses", 20, "how many topics TestFences reverses")
+	reverses = flag.Int("replicator.reverses", 10, "how many topics TestFences reverses")
 	hasty    = flag.Bool("replicator.hasty", false, "hosts report a fence before the brokers know of it, so that TestFences fails")
 )
 

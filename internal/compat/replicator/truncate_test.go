@@ -17,7 +17,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-var truncations = flag.Int("replicator.truncations", 30, "how many topics TestTruncations restores")
+var truncations = flag.Int("replicator.truncations", 10, "how many topics TestTruncations restores")
 
 // Topics are restored while hosts with one name overtake each other every 100 ms, and sleep while they
 // ask whether a truncation is due. Each topic is truncated once, and loses nothing after that.

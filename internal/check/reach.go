@@ -34,9 +34,22 @@ var (
 	alwaysUsed = []string{"init", "TestMain", "_", "."}
 )
 
-// digestTests returns a digest for each test in the files of a package, by name. It covers the test and all
-// declarations that this can reach. If one of them may read files, it also covers testdata.
+// digestTests returns a digest for each test in the files of a package, by name. If the test may read files, its digest
+// also covers testdata.
 func digestTests(files map[string][]byte, testdata digest) (map[string]digest, error) {
+	texts, err := textsOfTests(files)
+	digests := map[string]digest{}
+	for test, text := range texts {
+		if strings.HasPrefix(test, "Fuzz") || strings.Contains(text, "testdata") {
+			text += fmt.Sprint(testdata)
+		}
+		digests[test] = sha256.Sum256([]byte(text))
+	}
+	return digests, err
+}
+
+// textsOfTests returns the source of each test in the files of a package, with all declarations that it can reach there.
+func textsOfTests(files map[string][]byte) (map[string]string, error) {
 	declared := map[string][]*declaration{}
 	var tests []string
 	for name, source := range files {
@@ -78,15 +91,11 @@ func digestTests(files map[string][]byte, testdata digest) (map[string]digest, e
 		}
 	}
 
-	digests := map[string]digest{}
+	texts := map[string]string{}
 	for _, test := range tests {
-		text := reachableText(declared, append([]string{test}, alwaysUsed...))
-		if strings.HasPrefix(test, "Fuzz") || strings.Contains(text, "testdata") {
-			text += fmt.Sprint(testdata)
-		}
-		digests[test] = sha256.Sum256([]byte(text))
+		texts[test] = reachableText(declared, append([]string{test}, alwaysUsed...))
 	}
-	return digests, nil
+	return texts, nil
 }
 
 // reachableText returns the sorted texts of the declarations with these names, and of all that they use.
