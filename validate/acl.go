@@ -39,6 +39,9 @@ func (f ACLFilter) Selects(a ACL) bool {
 
 // ParseACLFilters returns the entries of a value of acl.filters; the ACLs that any of them
 // selects are copied. The empty value has none. The error matches [ErrFilter].
+//
+// The sync also removes the ACLs that a filter selects, so a doubtful value is an error too: one with a blank name,
+// principal or host, with an unknown or repeated member, or with clusterLinkIds.
 func ParseACLFilters(value string) ([]ACLFilter, error) {
 	v := text.Trim(value)
 	if v == "" {
@@ -48,6 +51,10 @@ func ParseACLFilters(value string) ([]ACLFilter, error) {
 	if f.read(v) != nil || f.broken || !f.listed {
 		return nil, fmt.Errorf("%w: acl.filters can't be read", ErrFilter)
 	}
+	if f.doubt != "" {
+		return nil, fmt.Errorf("%w: acl.filters: %s", ErrFilter, f.doubt)
+	}
+
 	object, _ := readObject(v)
 	var filters []ACLFilter
 	for _, entry := range object.member(aclFilterKind.member).inner {

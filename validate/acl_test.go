@@ -2,8 +2,10 @@ package validate
 
 import (
 	"errors"
+	"strings"
 	"testing"
 
+	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/google/go-cmp/cmp"
 )
 
@@ -29,6 +31,70 @@ func TestParseACLFilters(t *testing.T) {
 		if got, err := ParseACLFilters(value); got != nil || !errors.Is(err, ErrFilter) {
 			t.Errorf("%s: %v, %v", value, got, err)
 		}
+	}
+}
+
+func TestDoubtfulACLFilters(t *testing.T) {
+	value := func(resource, access, entry, top string) string {
+		return `{"aclFilters":[{"resourceFilter":{"resourceType":"any","patternType":"any"` + resource +
+			`},"accessFilter":{"operation":"any","permissionType":"any"` + access + `}` + entry + `}]` + top + `}`
+	}
+	for _, c := range []struct {
+		name, value, want string
+		code              link.Code
+	}{
+		{"empty name", value(`,"name":""`, "", "", ""), "resourceFilter.name is blank", "filter-blank-name"},
+		{"empty principal", value("", `,"principal":""`, "", ""), "accessFilter.principal is blank", "filter-blank-name"},
+		{"blank host", value("", `,"host":" "`, "", ""), "accessFilter.host is blank", "filter-blank-name"},
+		{"misspelt principal", value("", `,"principle":"User:ann"`, "", ""), "principle", "filter-unknown-member"},
+		{"misspelt name", value(`,"resourceName":"orders"`, "", "", ""), "resourceName", "filter-unknown-member"},
+		{"in the other object", value(`,"principal":"User:ann"`, "", "", ""), "principal", "filter-unknown-member"},
+		{"beside the objects", value("", "", `,"filterType":"EXCLUDE"`, ""), "filterType", "filter-unknown-member"},
+		{"beside the entries", value("", "", "", `,"except":[]`), "except", "filter-unknown-member"},
+		{"twice", value(`,"name":"orders","name":null`, "", "", ""), "more than once", "filter-member-twice"},
+		{"of some links", value("", "", `,"clusterLinkIds":["x"]`, ""), "clusterLinkIds", ""},
+		{"one link without an array", value("", "", `,"clusterLinkIds":"x"`, ""), "can't be read", "filter-wrong-type"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			got, err := ParseACLFilters(c.value)
+			if got != nil || !errors.Is(err, ErrFilter) || !strings.Contains(err.Error(), c.want) {
+				t.Errorf("got %v, %v; want an error with %q", got, err, c.want)
+			}
+
+			var code link.Code
+			for _, p := range Create(link.NewCreateRequest("bootstrap.servers", "a.internal:9092", "acl.sync.enable", "true", "acl.filters", c.value), nil) {
+				if strings.HasPrefix(string(p.Code), "filter-") {
+					code = p.Code
+				}
+			}
+			if code != c.code {
+				t.Errorf("the rules report %q, want %q", code, c.code)
+			}
+		})
+	}
+}
+
+// The list is that of AclOperation in Apache Kafka 4.4.0.
+func TestACLFiltersKnowAllOperations(t *testing.T) {
+	for operation := range strings.FieldsSeq(`ANY ALL READ WRITE CREATE DELETE ALTER DESCRIBE CLUSTER_ACTION DESCRIBE_CONFIGS
+		ALTER_CONFIGS IDEMPOTENT_WRITE CREATE_TOKENS DESCRIBE_TOKENS TWO_PHASE_COMMIT`) {
+		got, err := ParseACLFilters(`{"aclFilters":[{"resourceFilter":{"resourceType":"any","patternType":"any"},"accessFilter":{"operation":"` + operation + `","permissionType":"any"}}]}`)
+		if err != nil || got[0].Operation != operation {
+			t.Errorf("%s: %v, %v", operation, got, err)
+		}
+	}
+}
+
+func TestFilterSetNames(t *testing.T) {
+	entry := func(name, pattern, filter string) string {
+		return `{"name":"` + name + `","patternType":"` + pattern + `","filterType":"` + filter + `"}`
+	}
+	set, err := ParseFilterSet("consumer.offset.group.filters", `{"groupFilters":[`+strings.Join([]string{
+		entry("b", "LITERAL", "INCLUDE"), entry("a", "LITERAL", "INCLUDE"), entry("b", "LITERAL", "INCLUDE"), entry("*", "LITERAL", "INCLUDE"),
+		entry("p", "PREFIXED", "INCLUDE"), entry("old1", "LITERAL", "INCLUDE"), entry("old", "PREFIXED", "EXCLUDE"),
+	}, ",")+`]}`)
+	if diff := cmp.Diff([]string{"a", "b"}, set.Names()); err != nil || diff != "" {
+		t.Errorf("%v, (-want +got):\n%s", err, diff)
 	}
 }
 

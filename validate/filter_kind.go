@@ -52,7 +52,7 @@ var (
 		{name: "accessFilter", required: true, inner: []field{
 			{name: "operation", required: true, fold: true, values: []string{
 				"ANY", "ALL", "READ", "WRITE", "CREATE", "DELETE", "ALTER", "DESCRIBE", "CLUSTER_ACTION", "DESCRIBE_CONFIGS",
-				"ALTER_CONFIGS", "IDEMPOTENT_WRITE", "CREATE_TOKENS", "DESCRIBE_TOKENS",
+				"ALTER_CONFIGS", "IDEMPOTENT_WRITE", "CREATE_TOKENS", "DESCRIBE_TOKENS", "TWO_PHASE_COMMIT",
 			}},
 			{name: "permissionType", required: true, fold: true, values: []string{"ANY", "ALLOW", "DENY"}},
 			{name: "principal"},

@@ -1,6 +1,7 @@
 package validate
 
 import (
+	"cmp"
 	"errors"
 	"io"
 	"slices"
@@ -79,6 +80,8 @@ type filterReader struct {
 	listed bool
 	// broken means that an entry is malformed, so that the selection is unknown.
 	broken bool
+	// doubt says why the entries may select more than their author meant, or is empty.
+	doubt string
 	// directional means that an entry has topicTypes.
 	directional bool
 	// These mean that a mistake was reported already: flat, that an entry lacks its inner objects;
@@ -94,6 +97,8 @@ func (f *filterReader) addProblem(rule *Rule, message string, hint ...string) {
 		f.add(rule, f.at, message, hint...)
 	}
 }
+
+func (f *filterReader) addDoubt(reason string) { f.doubt = cmp.Or(f.doubt, reason) }
 
 // full reports whether further problems would not be listed.
 func (f *filterReader) full() bool { return len(f.problems) >= maxFilterProblems }
@@ -158,6 +163,7 @@ func (f *filterReader) otherMember(name string) {
 		f.broken = true
 		f.addProblem(ruleFilterMember, "the member "+showName(name)+" is unknown; did you mean "+member+"?", "Rename it to "+member+".")
 	default:
+		f.addDoubt("the member " + showName(name) + " is unknown")
 		f.addProblem(ruleFilterUnknown, "the member "+showName(name)+" is unknown", "Remove it.")
 	}
 }
@@ -206,13 +212,16 @@ func (f *filterReader) members(object *node, known []field, path string, rule *f
 		m := &object.inner[i]
 		n, ok := find(known, func(k *field) bool { return k.name == m.name })
 		if !ok {
+			f.addDoubt(f.ordinal() + " has the unknown member " + showName(path+m.name))
 			if n = f.unknownField(known, path, m.name); n >= 0 {
 				meant |= 1 << n
 			}
 			continue
 		}
 		if seen&(1<<n) != 0 {
-			f.addProblem(ruleFilterTwice, f.ordinal()+" has "+path+m.name+" more than once")
+			twice := f.ordinal() + " has " + path + m.name + " more than once"
+			f.addDoubt(twice)
+			f.addProblem(ruleFilterTwice, twice)
 		}
 		seen |= 1 << n
 		f.field(m, &known[n], path, rule)
@@ -274,6 +283,9 @@ func (f *filterReader) field(n *node, k *field, path string, rule *filterRule) {
 		f.members(n, k.inner, path+k.name+".", rule)
 	case k.array && n.kind == '[':
 		f.directional = true
+		if !f.kind.rules && len(n.inner) > 0 {
+			f.addDoubt(f.spot(path, k) + " is set, but an ACL does not show its link")
+		}
 		rule.Remote = len(n.inner) > 0 && !slices.ContainsFunc(n.inner, func(m node) bool { return m.text == "LOCAL_MIRROR" })
 		for i := range n.inner {
 			f.value(&n.inner[i], k, path, rule)
@@ -283,6 +295,8 @@ func (f *filterReader) field(n *node, k *field, path string, rule *filterRule) {
 	case n.kind == 'n' && !k.required:
 	case k.inner != nil:
 		f.addWrongType(f.spot(path, k)+" must be an object", "Use an object: \""+k.name+"\": { … }.")
+	case k.array && k.values == nil:
+		f.addWrongType(f.spot(path, k)+" must be an array of strings", "Use an array: \""+k.name+"\": [ … ].")
 	case k.array:
 		f.addWrongType(f.spot(path, k)+" must be an array of strings", "Use an array: \""+k.name+"\": [\""+k.values[0]+"\"].")
 	default:
@@ -308,7 +322,7 @@ func (f *filterReader) value(n *node, k *field, path string, rule *filterRule) {
 	fold := containsFold(k.values, v)
 	switch {
 	case k.values == nil:
-		if !f.kind.rules && v != "" && v != "*" && !text.Templated(v) {
+		if !f.kind.rules && v != "*" && !text.Templated(v) {
 			f.checkCriterion(k, path, v)
 		}
 	case slices.Contains(k.values, v):
@@ -328,6 +342,10 @@ func (f *filterReader) checkCriterion(k *field, path, v string) {
 	what := ""
 	kind, user, ok := strings.Cut(v, ":")
 	switch {
+	case text.Trim(v) == "" && !k.array:
+		blank := f.spot(path, k) + " is blank"
+		f.addDoubt(blank)
+		f.addProblem(ruleFilterBlankName, blank+", which matches no ACL in Kafka", "Set it, or remove the member to select all.")
 	case k.name == "host" && strings.ContainsFunc(v, unicode.IsSpace):
 		f.addProblem(ruleACLHost, f.spot(path, k)+" is "+show(v)+", and no address has whitespace in it")
 	case k.name == "name" && strings.IndexByte(v, '*') >= 0:

@@ -45,6 +45,20 @@ func (r filterRule) item(place int) item {
 // Selects reports whether the set selects a name. It does not check whether the name is valid.
 func (f *FilterSet) Selects(name string) bool { return f != nil && name != "" && f.holds(name) }
 
+// Names returns the selected names that an INCLUDE spells out, sorted: not those of a prefix or of *.
+func (f *FilterSet) Names() (names []string) {
+	if f == nil {
+		return nil
+	}
+	for _, r := range f.rules {
+		if !r.Exclude && !r.Prefixed && r.Name != "*" && f.Selects(r.Name) {
+			names = append(names, r.Name)
+		}
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
+}
+
 // Overlap returns a name that both sets select, and false if there is none. Given the
 // same set twice, it returns a name in it.
 func Overlap(a, b *FilterSet) (string, bool) {
