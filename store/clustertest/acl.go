@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 
+	"github.com/clusterlink-go/clusterlink/store/internal/linktask"
 	"github.com/clusterlink-go/clusterlink/validate"
 )
 
@@ -13,22 +13,22 @@ import (
 // a comparable value.
 type ACL = validate.ACL
 
-func compareACLs(a, b ACL) int { return strings.Compare(aclOrder(a), aclOrder(b)) }
-
-func aclOrder(a ACL) string {
-	return strings.Join([]string{a.ResourceType, a.Name, a.PatternType, a.Principal, a.Operation, a.Permission, a.Host}, "\x00")
-}
+func compareACLs(a, b ACL) int { return linktask.CompareACLs(a, b) }
 
 // SetACL adds an ACL to a cluster, or removes it.
 func (w *World) SetACL(cluster string, a ACL, present bool) error {
 	return w.change(fmt.Sprintf("ACL of %s present: %t", a.Principal, present), cluster, "", func(n *node) error {
-		if present {
-			n.acls[a] = true
-		} else {
-			delete(n.acls, a)
-		}
+		n.setACL(a, present)
 		return nil
 	})
+}
+
+func (n *node) setACL(a ACL, present bool) {
+	if present {
+		n.acls[a] = true
+	} else {
+		delete(n.acls, a)
+	}
 }
 
 // ACLs lists the ACLs of a cluster in order.

@@ -44,7 +44,7 @@ var codes = []Code{
 	{string(link.TaskMisconfigurationError), ofTask, "a sync is enabled without the filters that it needs", "Set the filters that the task needs, or disable its sync.", "ISS confluentinc/cli#3072"},
 	{string(link.TaskRemoteLinkNotFound), ofTask, "the other cluster has no half of the link with this name", "Create the other half of the link, with the same name.", "LAB1; OAS 20628"},
 	{string(link.TaskLinkNotFound), ofTask, "this cluster has no link with this name", "List the links again: the link may be deleted.", taskEnum},
-	{string(link.TaskConsumerGroupInUse), ofTask, "a consumer group whose offsets are synced has consumers on this cluster", "Stop the consumers of that group on this cluster.", "LAB10; OAS 20628"},
+	{string(link.TaskConsumerGroupInUse), ofTask, "a consumer group whose offsets are synced has consumers on this cluster; once they stop, it is set back to the source's offsets, unless consumer.offset.group.filters excludes it", "Stop the consumers of that group on this cluster.", "LAB10; OAS 20628"},
 	{string(link.TaskAuthorizationError), ofTask, "the link's principal lacks a permission on the other cluster", "Grant the link's principal that right on the other cluster.", taskEnum},
 	{string(link.TaskBrokerAuthorizationError), ofTask, "the brokers' principal lacks a permission on this cluster", "Grant the brokers' principal that right on this cluster.", taskEnum},
 	{string(link.TaskSecurityDisabled), ofTask, "ACLs can't be synced, because a cluster has no authorizer", "Set acl.sync.enable=false.", taskEnum},

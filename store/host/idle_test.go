@@ -67,8 +67,13 @@ func (s *idleTasks) ACLs(context.Context, *store.Link) ([]validate.ACL, error) {
 func (*idleTasks) AlterTopicConfigs(context.Context, map[string]map[string]*string) error {
 	return errNotIdle
 }
-func (*idleTasks) CommitOffsets(context.Context, []host.GroupOffset) error { return errNotIdle }
-func (*idleTasks) AlterACLs(_ context.Context, _, _ []validate.ACL) error  { return errNotIdle }
+func (*idleTasks) AlterACLs(_ context.Context, _, _ []validate.ACL) error { return errNotIdle }
+
+// CommitOffsets is called to renew offsets.
+func (s *idleTasks) CommitOffsets(context.Context, []host.GroupOffset) error {
+	s.calls.Add(1)
+	return nil
+}
 
 var errNotIdle = errors.New("an idle task writes")
 

@@ -45,6 +45,7 @@ type observation struct {
 	link link.ID
 	// truncating is set from this process's first attempt of a Truncate until one succeeds.
 	truncating atomic.Bool
+	tasks      taskMemory
 
 	mu   sync.Mutex
 	lags []link.MirrorLag

@@ -5,10 +5,24 @@ import (
 	"slices"
 
 	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/internal/linktask"
 )
 
-// configsByTopic is the result of [ConfigAdmin].TopicConfigs.
-type configsByTopic = map[string]map[string]string
+// configsByTopic is the result of a read of configs.
+type configsByTopic struct {
+	plain        map[string]map[string]string
+	withDefaults map[string]TopicConfigs
+}
+
+func (c configsByTopic) isEmpty() bool { return len(c.plain) == 0 && len(c.withDefaults) == 0 }
+
+func (c configsByTopic) of(topic string) (linktask.TopicConfigs, bool) {
+	if t, ok := c.withDefaults[topic]; ok {
+		return linktask.TopicConfigs{Set: t.Set, Defaults: t.Defaults}, true
+	}
+	set, ok := c.plain[topic]
+	return linktask.TopicConfigs{Set: set}, ok
+}
 
 // syncConfigs is a round for the topics of some duties.
 func (s *topicSync) syncConfigs(ctx context.Context, duties []*duty) (failure error) {
@@ -23,11 +37,21 @@ func (s *topicSync) syncConfigs(ctx context.Context, duties []*duty) (failure er
 	return failure
 }
 
+// copyAllConfigs is copyConfigs for any number of topics.
+func (s *topicSync) copyAllConfigs(ctx context.Context, items []*item) error {
+	for batch := range slices.Chunk(items, maxTopics) {
+		if err := s.copyConfigs(ctx, batch); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 // copyConfigs gives at most maxTopics topics the included configs of their sources. It stores errors in the items,
 // and returns one only if nothing was read: then each further batch could wait for the timeout.
 func (s *topicSync) copyConfigs(ctx context.Context, items []*item) error {
 	source, err := s.readConfigs(ctx, s.link, items)
-	if err != nil && len(source) == 0 && !hasReason(err) {
+	if err != nil && source.isEmpty() && !hasReason(err) {
 		return err
 	}
 	if err != nil {
@@ -45,8 +69,13 @@ func (s *topicSync) readConfigs(ctx context.Context, remote *store.Link, items [
 			topics[i], it.unconfirmed = it.SourceTopic, true
 		}
 	}
-	return limited(ctx, s.host, func(ctx context.Context) (configsByTopic, error) {
-		return s.opts.Tasks.Configs.TopicConfigs(ctx, remote, topics)
+	return limited(ctx, s.host, func(ctx context.Context) (c configsByTopic, err error) {
+		if read := s.opts.Tasks.ConfigsWithDefaults; read != nil {
+			c.withDefaults, err = read(ctx, remote, topics)
+		} else {
+			c.plain, err = s.opts.Tasks.Configs.TopicConfigs(ctx, remote, topics)
+		}
+		return c, err
 	})
 }
 
@@ -55,20 +84,20 @@ func (s *topicSync) readConfigs(ctx context.Context, remote *store.Link, items [
 func (s *topicSync) rereadConfigs(ctx context.Context, items []*item, partial configsByTopic, failure error) ([]*item, configsByTopic) {
 	var returned []*item
 	for _, it := range items {
-		if _, ok := partial[it.SourceTopic]; ok {
+		if _, ok := partial.of(it.SourceTopic); ok {
 			returned = append(returned, it)
 		} else {
 			it.fail(failure)
 		}
 	}
 	if len(returned) == 0 {
-		return nil, nil
+		return nil, configsByTopic{}
 	}
 
 	source, err := s.readConfigs(ctx, s.link, returned)
 	if err != nil {
 		failAll(returned, err)
-		return nil, nil
+		return nil, configsByTopic{}
 	}
 	return returned, source
 }
@@ -97,15 +126,26 @@ func (s *topicSync) compareConfigs(ctx context.Context, items []*item, source co
 	local, err := s.readConfigs(ctx, nil, items)
 	changes = map[string]map[string]*string{}
 	for _, it := range items {
-		want, hasSource := source[it.SourceTopic]
-		have, hasLocal := local[it.Topic]
-		if !hasSource {
+		want, hasSource := source.of(it.SourceTopic)
+		have, hasLocal := local.of(it.Topic)
+		isFirst := it.done != nil && !it.last
+		if hasSource && !hasLocal && err == nil {
+			it.observed.tasks.noteSource(want)
+		}
+		switch {
+		case isFirst && !hasSource:
+			it.fail(errNoSourceConfigs)
+		case isFirst && !hasLocal && err == nil:
+			it.fail(errNoMirrorConfigs)
+		case !hasSource:
 			it.failUnread(nil)
-		} else if !hasLocal {
+		case !hasLocal:
 			it.failUnread(err)
-		} else if c := s.rules.Configs(want, have); c != nil {
-			differing = append(differing, it)
-			changes[it.Topic] = c
+		default:
+			if c := s.rules.Configs(want, have); c != nil {
+				differing = append(differing, it)
+				changes[it.Topic] = c
+			}
 		}
 	}
 

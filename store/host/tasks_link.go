@@ -9,7 +9,6 @@ import (
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/internal/linktask"
-	"github.com/clusterlink-go/clusterlink/validate"
 )
 
 // tasksOfLink returns the tasks for the process that has the work of a link itself.
@@ -33,7 +32,7 @@ func (f *follower) tasksOfLink(l *store.Link) (tasks []*task) {
 			r.work = (&autoCreate{rounds: r}).createMirrors
 			tasks = append(tasks, r.task())
 		case name == link.TaskACLSync:
-			r.work = r.syncACLs
+			r.work = (&aclSync{rounds: r}).syncACLs
 			tasks = append(tasks, r.task())
 		}
 	}
@@ -76,50 +75,4 @@ func (n notDone) do(ctx context.Context, _ *attempt) (pause, error) {
 	return pause(maxBackoff), n.changeTask(ctx, n.link, n.name, func(fsm.TaskStatus) (link.TaskErrorCode, string) {
 		return link.TaskMisconfigurationError, notDoneMessage
 	})
-}
-
-// syncACLs makes the selected ACLs equal to those of the other cluster.
-func (r *rounds) syncACLs(ctx context.Context) error {
-	admin := r.opts.Tasks.ACLs
-	read := func(remote *store.Link) ([]validate.ACL, error) {
-		return limited(ctx, r.host, func(ctx context.Context) ([]validate.ACL, error) { return admin.ACLs(ctx, remote) })
-	}
-	local, err := read(nil) // first, so that an ACL which is added to both meanwhile is not removed
-	if err != nil {
-		return err
-	}
-	source, err := read(r.link)
-	if err != nil {
-		return err
-	}
-
-	create, remove := r.rules.ACLs(source, local)
-	if len(create) == 0 && len(remove) == 0 {
-		return nil
-	}
-	if err := r.confirmCluster(ctx); err != nil {
-		return err
-	}
-
-	for some := range slices.Chunk(create, maxTopics) {
-		if err := r.alterACLs(ctx, some, nil); err != nil {
-			return err
-		}
-	}
-	for some := range slices.Chunk(remove, maxTopics) {
-		if err := r.alterACLs(ctx, nil, some); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-func (r *rounds) alterACLs(ctx context.Context, create, remove []validate.ACL) error {
-	ctx, cancel := context.WithTimeout(ctx, writeTimeout)
-	defer cancel()
-
-	if _, _, err := r.readTask(ctx, r.link, r.name); err != nil {
-		return err
-	}
-	return watchCall(ctx, func() error { return r.opts.Tasks.ACLs.AlterACLs(ctx, create, remove) })
 }

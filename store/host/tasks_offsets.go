@@ -1,26 +1,21 @@
 package host
 
 import (
+	"cmp"
 	"context"
 	"errors"
+	"fmt"
+	"iter"
 	"maps"
 	"slices"
+	"time"
 
 	"github.com/clusterlink-go/clusterlink/link"
-	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/internal/linktask"
 )
 
 // maxGroups is the greatest number of groups in one commit. Kafka needs a request for each.
 const maxGroups = 100
-
-// committed has the offsets of a cluster's groups.
-type committed struct {
-	byTopic map[string][]linktask.Commit
-	active  map[string]bool // by group
-}
-
-func (c committed) isActive(group string) bool { return c.active[group] }
 
 // offsetChange is an offset to commit for the topic of an item.
 type offsetChange struct {
@@ -28,69 +23,86 @@ type offsetChange struct {
 	linktask.Commit
 }
 
+func appendChanges(changes []offsetChange, it *item, commits []linktask.Commit) []offsetChange {
+	for _, c := range commits {
+		changes = append(changes, offsetChange{it, c})
+	}
+	return changes
+}
+
+// byGroups sorts changes, and yields them for maxGroups groups at a time.
+func byGroups(changes []offsetChange) iter.Seq[[]offsetChange] {
+	return chunkBy(changes, maxGroups, func(c offsetChange) string { return c.Group })
+}
+
+// byTopics sorts changes, and yields them for maxTopics topics at a time.
+func byTopics(changes []offsetChange) iter.Seq[[]offsetChange] {
+	return chunkBy(changes, maxTopics, func(c offsetChange) string { return c.Topic })
+}
+
+func chunkBy(changes []offsetChange, limit int, key func(offsetChange) string) iter.Seq[[]offsetChange] {
+	slices.SortFunc(changes, func(a, b offsetChange) int { return cmp.Compare(key(a), key(b)) })
+	return func(yield func([]offsetChange) bool) {
+		from, keys := 0, 0
+		for i, c := range changes {
+			if i+1 < len(changes) && key(changes[i+1]) == key(c) {
+				continue
+			}
+			keys++
+			if keys%limit != 0 && i+1 < len(changes) {
+				continue
+			}
+			if !yield(changes[from : i+1]) {
+				return
+			}
+			from = i + 1
+		}
+	}
+}
+
 // copyOffsets gives groups the offsets that they have committed for the sources of topics. It stores errors in the
-// items.
-func (s *topicSync) copyOffsets(ctx context.Context, items []*item) {
+// items, and returns what it has read.
+func (s *topicSync) copyOffsets(ctx context.Context, items []*item) (source, local committed) {
 	copies := s.copies(link.TaskConsumerOffsetSync)
 	if err := s.rules.Err(link.TaskConsumerOffsetSync); copies && err != nil {
 		failAll(items, Stalled(link.TaskMisconfigurationError, err))
-		return
+		return source, local
 	}
 	reversals := slices.DeleteFunc(slices.Clone(items), func(it *item) bool {
-		return !it.isLast() || !linktask.WaitsForSourceGroups(it.mirror.State.Verb)
+		return !it.last || !linktask.WaitsForSourceGroups(it.mirror.State.Verb)
 	})
 	if !copies {
 		items = reversals
 	}
 	if len(items) == 0 {
-		return
+		return source, local
 	}
 
 	for _, it := range items {
 		it.unconfirmed = true
 	}
-	source, err := s.readOffsets(ctx, s.link, len(items), func(group string) bool {
-		_, selected := s.rules.Group(group)
-		return selected || len(reversals) > 0
-	})
+	source, err := s.readSourceOffsets(ctx, items, len(reversals) > 0)
 	failAll(items, err) // any topic may lack the offsets of a group that was not read
-	if copies {
-		s.commitOffsets(ctx, items, source)
-	}
-
 	for _, it := range reversals {
-		for _, c := range source.byTopic[it.SourceTopic] {
-			if source.isActive(c.Group) {
-				it.fail(groupInUse(c.Group))
-			}
-		}
+		checkSourceIsIdle(it, source)
 	}
-}
-
-func groupInUse(group string) error {
-	return Stalled(link.TaskConsumerGroupInUse, errors.New(linktask.GroupInUse(group)))
-}
-
-// readOffsets reads the offsets of groups, of which the caller needs those for so many topics.
-func (s *topicSync) readOffsets(ctx context.Context, remote *store.Link, topics int, selects func(string) bool) (committed, error) {
-	list, err := limited(ctx, s.host, func(ctx context.Context) ([]GroupOffset, error) {
-		return s.opts.Tasks.Offsets.GroupOffsets(ctx, remote, selects)
-	})
-
-	c := committed{byTopic: make(map[string][]linktask.Commit, min(topics, len(list))), active: map[string]bool{}}
-	for _, o := range list {
-		if o.Active {
-			c.active[o.Group] = true
-		}
-		if o.Offset >= 0 && o.Partition >= 0 { // Kafka answers -1 for a partition without an offset
-			c.byTopic[o.Topic] = append(c.byTopic[o.Topic], linktask.Commit{Group: o.Group, Partition: o.Partition, Offset: o.Offset, Metadata: o.Metadata})
-		}
+	if !copies {
+		return source, local
 	}
-	return c, err
+
+	for _, it := range items {
+		s.checkGroups(ctx, it, source, err == nil)
+	}
+	return source, s.commitOffsets(ctx, items, source)
 }
 
-// commitOffsets commits the offsets of the source that this cluster lacks.
-func (s *topicSync) commitOffsets(ctx context.Context, items []*item, source committed) {
+func isInUse(err error) bool {
+	stalled, ok := errors.AsType[*stalledError](err)
+	return ok && stalled.reason == link.TaskConsumerGroupInUse
+}
+
+// commitOffsets commits the offsets of the source that this cluster lacks, and returns those that it had before.
+func (s *topicSync) commitOffsets(ctx context.Context, items []*item, source committed) committed {
 	var consumed []*item
 	groups := map[string]bool{} // by their names here
 	for _, it := range items {
@@ -106,31 +118,24 @@ func (s *topicSync) commitOffsets(ctx context.Context, items []*item, source com
 		}
 	}
 	if len(consumed) == 0 {
-		return
+		return committed{}
 	}
 
-	readLocal := func() (committed, error) {
-		return s.readOffsets(ctx, nil, len(consumed), func(group string) bool { return groups[group] })
-	}
-	local, err := readLocal()
+	local, err := s.readLocalOffsets(ctx, len(consumed), groups)
 	failAll(consumed, err) // an offset that was not read is written, and its commit finds an active group
 
 	failed := map[offsetChange]error{}
 	for batch := range slices.Chunk(consumed, maxTopics) {
 		s.readEnds(ctx, batch)
-		changes := s.compareOffsets(ctx, batch, source, local)
-		for groups := range slices.Chunk(slices.Sorted(maps.Keys(changes)), maxGroups) {
-			var some []offsetChange
-			for _, group := range groups {
-				some = append(some, changes[group]...)
-			}
-			s.writeOffsets(ctx, some, failed)
+		for some := range byGroups(s.compareOffsets(ctx, batch, source, local)) {
+			_ = s.writeOffsets(ctx, some, failed) // failed has the error
 		}
 	}
 	if len(failed) > 0 {
-		local, err := readLocal()
-		failMissing(failed, local, err)
+		now, err := s.readLocalOffsets(ctx, len(consumed), groups)
+		failMissing(failed, now, err)
 	}
+	return local
 }
 
 // failMissing fails the topics of failed commits, unless they have their offsets all the same.
@@ -176,52 +181,74 @@ func (s *topicSync) readEnds(ctx context.Context, items []*item) {
 	failUnlessExplained(items, err)
 }
 
-// compareOffsets returns the offsets to commit, by group. It omits the topics whose sources can't be confirmed.
-func (s *topicSync) compareOffsets(ctx context.Context, items []*item, source, local committed) map[string][]offsetChange {
-	var differing []*item
+// compareOffsets returns the offsets to commit, and remembers them for a failover. It omits the topics whose sources
+// can't be confirmed. A last sync also commits the unchanged offsets, so that their retention begins again.
+func (s *topicSync) compareOffsets(ctx context.Context, items []*item, source, local committed) (changes []offsetChange) {
+	var equal, differing []*item
 	byItem := map[*item][]linktask.Commit{}
 	for _, it := range items {
 		commits, inUse := s.rules.Offsets(source.byTopic[it.SourceTopic], local.byTopic[it.Topic], it.ends, it.mirror.State.Status, local.isActive)
 		if inUse != "" {
-			it.fail(groupInUse(inUse))
+			it.fail(Stalled(link.TaskConsumerGroupInUse, errors.New(linktask.GroupInUse(inUse))))
 		}
+		if it.last && it.err == nil {
+			commits = append(commits, s.unchanged(it, source, local)...)
+		}
+
 		if len(commits) > 0 {
 			differing, byItem[it] = append(differing, it), commits
+		} else if s.isOpen(it) {
+			equal = append(equal, it)
 		}
 	}
 
-	changes := map[string][]offsetChange{}
-	for _, it := range s.confirmSources(ctx, differing) {
-		for _, c := range byItem[it] {
-			changes[c.Group] = append(changes[c.Group], offsetChange{it, c})
-		}
+	for _, it := range append(equal, s.confirmSources(ctx, differing)...) {
+		changes = appendChanges(changes, it, byItem[it])
+		it.observed.tasks.use(func(r *remembered) {
+			s.rules.Keep(&r.history, source.byTopic[it.SourceTopic], local.byTopic[it.Topic], it.ends, it.mirror.State.Status, local.isActive, time.Now())
+		})
 	}
 	return changes
 }
 
+// unchanged returns the copies that a topic has already and that can expire, sorted by group.
+func (s *topicSync) unchanged(it *item, source, local committed) []linktask.Commit {
+	return s.rules.Unchanged(source.byTopic[it.SourceTopic], local.byTopic[it.Topic], it.ends, it.mirror.State.Status, local.isActive)
+}
+
 // writeOffsets commits the changes of the topics that are still due. If that fails, it adds them to failed.
-func (s *topicSync) writeOffsets(ctx context.Context, changes []offsetChange, failed map[offsetChange]error) {
+func (h *host) writeOffsets(ctx context.Context, changes []offsetChange, failed map[offsetChange]error) error {
 	byItem := map[*item][]offsetChange{}
 	for _, c := range changes {
 		byItem[c.item] = append(byItem[c.item], c)
 	}
 
-	written, err := s.write(ctx, slices.Collect(maps.Keys(byItem)), func(ctx context.Context, due []*item) error {
+	written, err := h.write(ctx, slices.Collect(maps.Keys(byItem)), func(ctx context.Context, due []*item) error {
 		var offsets []GroupOffset
 		for _, it := range due {
 			for _, c := range byItem[it] {
-				offsets = append(offsets, GroupOffset{Group: c.Group, Topic: it.Topic, Partition: c.Partition, Offset: c.Offset, Metadata: c.Metadata})
+				offsets = append(offsets, GroupOffset{
+					Group: c.Group, Topic: it.Topic, Partition: c.Partition, Offset: c.Offset, Metadata: c.Metadata, Kind: GroupKind(c.Commit.Kind),
+				})
 			}
 		}
-		return s.opts.Tasks.Offsets.CommitOffsets(ctx, offsets)
+		return h.opts.Tasks.Offsets.CommitOffsets(ctx, offsets)
 	})
 	if err == nil {
-		return
+		return nil
 	}
 
+	if stalled, _ := errors.AsType[*stalledError](err); isInUse(err) {
+		err = Stalled(stalled.reason, fmt.Errorf("%s. %s", stalled.text(), linktask.IfMoved))
+	}
 	for _, it := range written {
-		for _, c := range byItem[it] {
-			failed[c] = err
-		}
+		markFailed(failed, byItem[it], err)
+	}
+	return err
+}
+
+func markFailed(failed map[offsetChange]error, changes []offsetChange, err error) {
+	for _, c := range changes {
+		failed[c] = err
 	}
 }

@@ -30,6 +30,9 @@ const (
 	maxTaskConflicts = 8
 )
 
+// errTooEarly is the result of a round that has done nothing, and so leaves the state of its task as it is.
+var errTooEarly = errors.New("host: no topic is ready for the task")
+
 // rounds is the action that does one task of a link once in each period, and stores its state.
 type rounds struct {
 	*host
@@ -102,6 +105,9 @@ func (r *rounds) round(ctx context.Context, gains int) (pause, error) {
 
 	stalled, isStalled := errors.AsType[*stalledError](err)
 	switch {
+	case errors.Is(err, errTooEarly):
+		r.failures--
+		return soon, nil
 	case err == nil:
 		r.failures = 0
 		if stored.Error == "" && r.shown == "" {
@@ -163,7 +169,11 @@ func (r *rounds) explain(ctx context.Context, _ *attempt, err error, _ int) erro
 		return r.show(ctx, link.TaskInternalError, "The task can't reach the remote cluster.", gains)
 	case isExpected(err) && failing < r.opts.Timeout:
 	case r.failures >= failuresBeforeReason, failing >= r.opts.Timeout:
-		return r.show(ctx, link.TaskInternalError, "The task fails. The server's log has the reason.", gains)
+		what := "The task fails."
+		if failed, ok := errors.AsType[*aclError](err); ok {
+			what = failed.message + "."
+		}
+		return r.show(ctx, link.TaskInternalError, what+" The server's log has the reason.", gains)
 	}
 	return nil
 }

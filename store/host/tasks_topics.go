@@ -11,6 +11,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/internal/sleep"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
@@ -29,6 +30,9 @@ const (
 type topicSyncs struct {
 	mu     sync.Mutex // also guards the fields of each topicSync
 	byLink map[string]*topicSync
+	// failovers is nil until a failover needs it.
+	failovers        *failovers
+	warnedOfDefaults sync.Once
 }
 
 // topicSync copies configs and consumer offsets for the mirror topics of one link whose work this process has.
@@ -43,6 +47,7 @@ type topicSync struct {
 	places chan struct{} // has an element for each topic that waits for its last sync
 	// promptAttempt is nil unless prompt runs.
 	promptAttempt atomic.Pointer[attempt]
+	renewal       renewal // belongs to the rounds of offsets
 
 	// topics has the duty that copies the records of each topic. sorted has the same, or is nil after a change.
 	topics map[string]*duty
@@ -55,6 +60,7 @@ type topicSync struct {
 	// busy has the tasks that may still have to remove an error.
 	busy    map[link.TaskName]bool
 	waiting []*item // for their last sync
+	first   []*item // for their first configs
 	fresh   []*duty // new or changed, so that they get their configs at once
 }
 
@@ -63,17 +69,17 @@ type item struct {
 	*duty
 	ends []int64 // of the log, once they are known
 	err  error
-	done chan struct{} // nil unless it is a last sync
+	done chan struct{} // nil unless a duty waits for the result
+	last bool          // it is a last sync
 	// unconfirmed is set from a read of the other cluster until the source is confirmed.
 	unconfirmed bool
 }
 
-func (it *item) isLast() bool   { return it.done != nil }
 func (it *item) fail(err error) { it.err = worse(it.err, err) }
 
 // failUnread fails a topic that a read has omitted. If it only does not exist yet, the next period will do.
 func (it *item) failUnread(err error) {
-	if err == nil && it.isLast() {
+	if err == nil && it.last {
 		err = Stalled(link.TaskUnknownTopicOrPartition, fmt.Errorf("topic %q or its source is missing", it.Topic))
 	}
 	it.fail(err)
@@ -186,7 +192,7 @@ func (h *host) syncLink(l *store.Link, has bool) {
 func (h *host) forgetSyncs() {
 	h.syncs.mu.Lock()
 	defer h.syncs.mu.Unlock()
-	h.syncs.byLink = nil
+	h.syncs.byLink, h.syncs.failovers = nil, nil
 }
 
 // syncOf returns the sync for this version of a link. A new one has no topics, because Work yields them all again
@@ -260,10 +266,13 @@ func (s *topicSync) size() (topics, gains int) {
 
 // isOpen reports whether a sync may write for an item, as far as this process knows. While its source counts as
 // missing, what was read may be of a new topic with that name.
-func (s *topicSync) isOpen(it *item) bool {
-	s.syncs.mu.Lock()
-	defer s.syncs.mu.Unlock()
-	return s.topics[it.Topic] == it.duty && (it.isLast() || !it.closed.Load() && !it.mirror.SourceMissing)
+func (h *host) isOpen(it *item) bool {
+	if it.Kind == fsm.StopLocally {
+		return true
+	}
+	h.syncs.mu.Lock()
+	defer h.syncs.mu.Unlock()
+	return it.sync.topics[it.Topic] == it.duty && (it.last || !it.closed.Load() && !it.mirror.SourceMissing)
 }
 
 // duties returns the duties of all topics, sorted by topic. The slice must not be modified.
@@ -283,9 +292,14 @@ func (s *topicSync) syncAll(ctx context.Context, name link.TaskName) error {
 		return s.syncConfigs(ctx, s.duties())
 	}
 
-	items := resetItems(nil, s.duties())
-	s.copyOffsets(ctx, items)
-	return failureOf(items)
+	duties := s.duties()
+	items := slices.DeleteFunc(resetItems(nil, duties), func(it *item) bool { return it.observed.tasks.preparing.Load() })
+	if len(items) == 0 && len(duties) > 0 {
+		return errTooEarly
+	}
+	source, local := s.copyOffsets(ctx, items)
+	renewalErr := s.renewOffsets(ctx, items, source, local)
+	return worse(failureOf(items), renewalErr)
 }
 
 // syncLast returns when the configs and offsets of a drained topic were read and copied after the call began.
@@ -309,16 +323,16 @@ func (s *topicSync) syncLast(ctx context.Context, a *attempt, d *duty, ends []in
 		return err
 	}
 
-	it := &item{duty: d, ends: ends, done: make(chan struct{})}
+	it := &item{duty: d, ends: ends, last: true, done: make(chan struct{})}
 	s.syncs.mu.Lock()
 	s.waiting = append(s.waiting, it)
 	s.syncs.mu.Unlock()
 	s.tasks.wake(s.prompt)
-	return s.awaitLast(ctx, a, it)
+	return s.await(ctx, a, it)
 }
 
-// awaitLast returns the result of a last sync. Like [rounds.workWatched], it shows meanwhile that calls fail or hang.
-func (s *topicSync) awaitLast(ctx context.Context, a *attempt, it *item) error {
+// await returns the result of a prompt sync. Like [rounds.workWatched], it shows meanwhile that calls fail or hang.
+func (s *topicSync) await(ctx context.Context, a *attempt, it *item) error {
 	for {
 		select {
 		case <-it.done:
@@ -349,11 +363,22 @@ func (s *topicSync) do(ctx context.Context, a *attempt) (pause, error) {
 		return 0, err
 	}
 	s.syncs.mu.Lock()
-	waiting, fresh := s.waiting, s.fresh
-	s.waiting, s.fresh = nil, nil
+	waiting := s.waiting
+	s.waiting = nil
 	s.syncs.mu.Unlock()
+	answer(ctx, waiting, func() error { return s.syncWaiting(ctx, waiting) })
 
-	s.syncWaiting(ctx, waiting)
+	s.syncs.mu.Lock()
+	first, fresh := s.first, s.fresh
+	s.first, s.fresh = nil, nil
+	s.syncs.mu.Unlock()
+	answer(ctx, first, func() error { return s.copyAllConfigs(ctx, first) })
+
+	synced := map[*duty]bool{}
+	for _, it := range first {
+		synced[it.duty] = true
+	}
+	fresh = slices.DeleteFunc(fresh, func(d *duty) bool { return synced[d] })
 	if len(fresh) == 0 {
 		return untilWoken, nil
 	}
@@ -368,27 +393,29 @@ func (s *topicSync) do(ctx context.Context, a *attempt) (pause, error) {
 	return untilWoken, nil
 }
 
-var errNotSynced = errors.New("host: the last sync has not ended")
+var errNotSynced = errors.New("host: the sync has not ended")
 
-// syncWaiting does the last sync of topics. Their duties show and repeat what fails.
-func (s *topicSync) syncWaiting(ctx context.Context, items []*item) {
-	unfinished := errNotSynced // stays after a panic
+// answer does a sync for which duties wait, and then wakes them. They show and repeat what fails. The error of do is for
+// all items.
+func answer(ctx context.Context, items []*item, do func() error) {
+	err := errNotSynced // stays after a panic
 	defer func() {
 		for _, it := range items {
-			it.fail(unfinished)
+			it.fail(err)
 			if ctx.Err() != nil && errors.Is(it.err, context.Canceled) { // the link has changed, and nothing has failed
 				it.err = ErrOvertaken
 			}
 			close(it.done)
 		}
 	}()
+	err = do()
+}
 
+// syncWaiting does the last sync of topics.
+func (s *topicSync) syncWaiting(ctx context.Context, items []*item) error {
 	if s.copies(link.TaskTopicConfigsSync) {
-		for batch := range slices.Chunk(items, maxTopics) {
-			if err := s.copyConfigs(ctx, batch); err != nil {
-				unfinished = err
-				return
-			}
+		if err := s.copyAllConfigs(ctx, items); err != nil {
+			return err
 		}
 	}
 	if len(items) > 0 && s.opts.Tasks.Offsets != nil {
@@ -400,5 +427,5 @@ func (s *topicSync) syncWaiting(ctx context.Context, items []*item) {
 	for batch := range slices.Chunk(unconfirmed, maxTopics) {
 		s.confirmSources(ctx, batch)
 	}
-	unfinished = nil
+	return nil
 }

@@ -29,7 +29,7 @@ type write struct {
 //
 // It registers the topics before it checks them. So either the check sees a failover or a last sync, or that
 // finds the write and waits for it.
-func (s *topicSync) write(ctx context.Context, items []*item, do func(context.Context, []*item) error) ([]*item, error) {
+func (h *host) write(ctx context.Context, items []*item, do func(context.Context, []*item) error) ([]*item, error) {
 	if len(items) == 0 {
 		return nil, nil
 	}
@@ -39,10 +39,10 @@ func (s *topicSync) write(ctx context.Context, items []*item, do func(context.Co
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 
-	w := s.writes.begin(items, cancel)
-	defer s.writes.end(w)
+	w := h.writes.begin(items, cancel)
+	defer h.writes.end(w)
 
-	due := s.stillDue(ctx, items)
+	due := h.stillDue(ctx, items)
 	if len(due) == 0 {
 		return nil, nil
 	}
@@ -62,15 +62,15 @@ func (s *topicSync) write(ctx context.Context, items []*item, do func(context.Co
 
 // stillDue returns the items whose duties are due, sorted by topic, and fails the others. The store joins
 // concurrent reads. If it is slow all the same, the topics that it has answered for are written.
-func (s *topicSync) stillDue(ctx context.Context, items []*item) (due []*item) {
+func (h *host) stillDue(ctx context.Context, items []*item) (due []*item) {
 	ctx, cancel := context.WithTimeout(ctx, writeTimeout/2)
 	defer cancel()
 
 	errs := make([]error, len(items))
 	var checks sync.WaitGroup
 	for i, it := range items {
-		if s.isOpen(it) {
-			checks.Go(func() { errs[i] = checkDue(ctx, s.cluster, &it.Duty) })
+		if h.isOpen(it) {
+			checks.Go(func() { errs[i] = checkDue(ctx, h.cluster, &it.Duty) })
 		} else {
 			errs[i] = ErrOvertaken
 		}

@@ -86,7 +86,19 @@ func errorText(name string) string {
 	for _, c := range slices.Concat(doctor.Codes(), doctor.FindingCodes()) {
 		if letters(c.Name) == letters(name) || letters(c.Name) == letters(name)+"error" {
 			fmt.Fprintf(&b, "%s (of a %s)\n%s", c.Name, c.Of, rows("", c.Meaning, "cure", c.Cure, "source", string(c.Source)))
+			if c.Name == string(link.TaskAuthorizationError) {
+				b.WriteString(rightsText())
+			}
 		}
 	}
 	return b.String()
+}
+
+// rightsText lists the rights that a link needs.
+func rightsText() string {
+	text := "\nrights on a source cluster of Apache Kafka\n"
+	for _, r := range doctor.Rights() {
+		text += r.Operation + " on " + r.ResourceType + "\n" + rows("for", r.For, "hidden", r.Without)
+	}
+	return text
 }

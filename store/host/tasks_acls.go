@@ -1,0 +1,174 @@
+package host
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/internal/linktask"
+	"github.com/clusterlink-go/clusterlink/validate"
+)
+
+// maxSplits limits the search for failing ACLs in one step. It is enough to find one among maxTopics.
+const maxSplits = 16
+
+// aclSync makes the selected ACLs equal to those of the other cluster.
+type aclSync struct {
+	*rounds
+	// rejections counts how often each ACL has failed by itself. Those with the fewest are tried first, so that the
+	// others get their turn however many fail.
+	rejections map[validate.ACL]int
+}
+
+// aclError is the failure of a change, with a message for users that names the ACL.
+type aclError struct {
+	message string
+	cause   error
+}
+
+func (e *aclError) Error() string { return e.message + ": " + e.cause.Error() }
+func (e *aclError) Unwrap() error { return e.cause }
+
+// aclFailure is a call of AlterACLs that has failed.
+type aclFailure struct {
+	linktask.ACLStep
+	err error
+}
+
+func (s *aclSync) syncACLs(ctx context.Context) error {
+	read := func(remote *store.Link) ([]validate.ACL, error) {
+		return limited(ctx, s.host, func(ctx context.Context) ([]validate.ACL, error) { return s.opts.Tasks.ACLs.ACLs(ctx, remote) })
+	}
+	local, err := read(nil) // first, so that an ACL which is added to both meanwhile is not removed
+	if err != nil {
+		return err
+	}
+	source, err := read(s.link)
+	if err != nil {
+		return err
+	}
+
+	round := aclRound{aclSync: s}
+	s.rules.SyncACLs(source, local, func(step linktask.ACLStep) []validate.ACL { return round.do(ctx, step) })
+	if round.ended != nil {
+		return round.ended
+	}
+	s.countRejections(round.failures)
+	return errorOfACLs(round.failures)
+}
+
+func (s *aclSync) countRejections(failures []aclFailure) {
+	counts := map[validate.ACL]int{}
+	for _, f := range failures {
+		for _, a := range f.ACLs {
+			counts[a] = s.rejections[a]
+			if len(f.ACLs) == 1 {
+				counts[a]++
+			}
+		}
+	}
+	s.rejections = counts
+}
+
+// aclRound makes the changes of one round.
+type aclRound struct {
+	*aclSync
+	confirmed bool
+	failures  []aclFailure
+	// ended is the reason why no further change may be made.
+	ended error
+
+	// These limit the search of the current step, which must not delay the revocations for long.
+	splits     int
+	searchEnds time.Time
+}
+
+// do makes a step, and returns the ACLs for which it may have failed.
+func (r *aclRound) do(ctx context.Context, step linktask.ACLStep) (failed []validate.ACL) {
+	if !r.confirmed {
+		r.confirmed, r.ended = true, r.confirmCluster(ctx)
+	}
+	slices.SortStableFunc(step.ACLs, func(a, b validate.ACL) int { return cmp.Compare(r.rejections[a], r.rejections[b]) })
+
+	before := len(r.failures)
+	r.splits, r.searchEnds = 0, time.Time{}
+	for some := range slices.Chunk(step.ACLs, maxTopics) {
+		r.alter(ctx, linktask.ACLStep{ACLs: some, Remove: step.Remove})
+	}
+	for _, f := range r.failures[before:] {
+		failed = append(failed, f.ACLs...)
+	}
+	return failed
+}
+
+// alter makes a change, or else its two halves: an error does not say for which ACL it is, and a server may reject
+// the whole call.
+func (r *aclRound) alter(ctx context.Context, step linktask.ACLStep) {
+	err := r.call(ctx, step)
+	if err == nil {
+		return
+	}
+	if r.searchEnds.IsZero() {
+		r.searchEnds = time.Now().Add(2 * writeTimeout)
+	}
+	if len(step.ACLs) == 1 || r.splits == maxSplits || time.Now().After(r.searchEnds) {
+		r.failures = append(r.failures, aclFailure{step, err})
+		return
+	}
+
+	r.splits++
+	for half := range slices.Chunk(step.ACLs, (len(step.ACLs)+1)/2) {
+		r.alter(ctx, linktask.ACLStep{ACLs: half, Remove: step.Remove})
+	}
+}
+
+// call calls the server, unless the round has ended.
+func (r *aclRound) call(ctx context.Context, step linktask.ACLStep) error {
+	ctx, cancel := context.WithTimeout(ctx, writeTimeout)
+	defer cancel()
+
+	if r.ended == nil {
+		_, _, r.ended = r.readTask(ctx, r.link, r.name)
+	}
+	if r.ended != nil {
+		return nil
+	}
+
+	create, remove := slices.Clone(step.ACLs), []validate.ACL(nil)
+	if step.Remove {
+		create, remove = remove, create
+	}
+	return watchCall(ctx, func() error { return r.opts.Tasks.ACLs.AlterACLs(ctx, create, remove) })
+}
+
+// errorOfACLs returns the worst error, and names its ACL. Of equal ones it prefers a single ACL, and then the lowest.
+func errorOfACLs(failures []aclFailure) error {
+	if len(failures) == 0 {
+		return nil
+	}
+	first := slices.MinFunc(failures, func(a, b aclFailure) int {
+		return cmp.Or(compareErrors(b.err, a.err), cmp.Compare(len(a.ACLs), len(b.ACLs)), linktask.CompareACLs(a.ACLs[0], b.ACLs[0]))
+	})
+
+	a, verb := first.ACLs[0], "created"
+	if first.Remove {
+		verb = "removed"
+	}
+	name := fmt.Sprintf("%s %s %s on %s %s '%s' from host %s", a.Permission, a.Principal, a.Operation, a.PatternType, a.ResourceType, a.Name, a.Host)
+	message := fmt.Sprintf("The ACL %s can't be %s", name, verb)
+	switch {
+	case len(first.ACLs) > 1:
+		message = fmt.Sprintf("%d ACLs, beginning with %s, can't all be %s", len(first.ACLs), name, verb)
+	case len(failures) > 1:
+		message += ", and others fail too"
+	}
+
+	if stalled, ok := errors.AsType[*stalledError](first.err); ok && stalled.reason != "" {
+		return Stalled(stalled.reason, fmt.Errorf("%s: %s", message, stalled.text()))
+	}
+	return &aclError{message: message, cause: first.err}
+}

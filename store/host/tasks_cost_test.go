@@ -1,0 +1,53 @@
+package host_test
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/clusterlink-go/clusterlink/internal/bubble"
+)
+
+// The bounds are the calls of commit 850c33f, which neither renewed offsets nor asked for groups by name, plus a fifth.
+func TestTasksCostOfRounds(t *testing.T) {
+	if testing.Short() {
+		t.Skip("it is slow")
+	}
+	bubble.Test(t, func(t *testing.T) {
+		east, west := newBrokers(t)
+		topics := numberedTopics("t", 10_000)
+		commitAll := func(offset int64) {
+			for i, topic := range topics {
+				east.commit(fmt.Sprint("g", i%5000), topic, offset)
+			}
+		}
+		west.link(slices.Concat(syncACLsOfAnn, []string{"consumer.offset.sync.enable", "true", "consumer.offset.group.filters", `{"groupFilters":[
+			{"name":"g","patternType":"PREFIXED","filterType":"INCLUDE"},{"name":"absent","patternType":"LITERAL","filterType":"INCLUDE"}]}`})...)
+		west.mirror(topics...)
+		commitAll(1)
+		kafka := west.runLikeKafka()
+		time.Sleep(45 * time.Second) // renewals have begun
+
+		for _, c := range []struct {
+			name            string
+			change          func()
+			all, forOffsets int64
+		}{
+			{"idle", func() {}, 144, 12},
+			{"all offsets change", func() { commitAll(2) }, 244, 112},
+		} {
+			west.calls.Store(0)
+			kafka.offsetCalls.Store(0)
+			c.change()
+			time.Sleep(30 * time.Second)
+
+			all, forOffsets := west.calls.Load(), kafka.offsetCalls.Load()
+			t.Logf("%s: %d calls in 30 seconds, %d of them for offsets", c.name, all, forOffsets)
+			if all*5 > c.all*6 || forOffsets*5 > c.forOffsets*6 {
+				t.Errorf("%s: that is over a fifth more than %d and %d", c.name, c.all, c.forOffsets)
+			}
+		}
+		west.wantOffset("g4999", "t9999", 2)
+	})
+}

@@ -1,0 +1,195 @@
+package host_test
+
+import (
+	"bytes"
+	"context"
+	"log/slog"
+	"maps"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/clusterlink-go/clusterlink/internal/bubble"
+	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/host"
+)
+
+// firstRecords is a broker that notes the configs which the topic a has when it gets its first records.
+type firstRecords struct {
+	*broker
+	// createsFirst creates the topic without configs, before CheckSource. hidesIDs gives CheckSource no ids.
+	createsFirst, hidesIDs bool
+	configs                map[string]string
+}
+
+func (b *firstRecords) Fetch(ctx context.Context, job *host.Job) error {
+	_, err := b.Drain(ctx, job)
+	return err
+}
+
+func (b *firstRecords) Drain(ctx context.Context, job *host.Job) ([]int64, error) {
+	mirror, _ := b.Topic(ctx, "a")
+	if b.createsFirst && !mirror.Exists {
+		b.produce("a", 0)
+		mirror, _ = b.Topic(ctx, "a")
+	}
+	if b.hidesIDs {
+		mirror.ID = ""
+	}
+	source, _ := b.other.Topic(ctx, "a")
+	if err := job.CheckSource(ctx, source, mirror); err != nil {
+		return nil, err
+	}
+
+	b.putMirror(job, source.EndOffsets)
+	b.with(func() {
+		if b.configs == nil && source.EndOffsets[0] > 0 {
+			b.configs = maps.Clone(b.topics["a"].configs)
+		}
+	})
+	return source.EndOffsets, nil
+}
+
+func (b *firstRecords) wantFirst(want map[string]string) {
+	b.t.Helper()
+	b.with(func() {
+		if !maps.Equal(b.configs, want) || (b.configs == nil) != (want == nil) {
+			b.t.Errorf("the first records have met the configs %#v, want %#v", b.configs, want)
+		}
+	})
+}
+
+// omitsConfigs is a broker whose source has no configs for any topic, as long as a hook is set.
+type omitsConfigs struct{ *broker }
+
+func (b omitsConfigs) TopicConfigs(ctx context.Context, remote *store.Link, topics []string) (map[string]map[string]string, error) {
+	if remote != nil && b.hook.Load() != nil {
+		return nil, nil
+	}
+	return b.broker.TopicConfigs(ctx, remote, topics)
+}
+
+func TestConfigsComeBeforeRecords(t *testing.T) {
+	denied := failing("remote configs", errNotAuthorized)
+	for _, c := range []struct {
+		name            string
+		plane           firstRecords
+		fault           func(context.Context, string) error
+		omits, promotes bool
+	}{
+		{name: "the source denies them", fault: denied},
+		{name: "the source omits them", fault: failing("", nil), omits: true},
+		{name: "the read hangs", fault: func(ctx context.Context, _ string) error { return untilDone(ctx, nil) }},
+		{name: "in a promotion", fault: denied, promotes: true},
+		{name: "without ids", plane: firstRecords{hidesIDs: true}, fault: denied},
+		{name: "the topic is created without them", plane: firstRecords{createsFirst: true}, fault: failing("write", errBackendDown)},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			bubble.Test(t, func(t *testing.T) {
+				east, west := newBrokers(t)
+				west.link()
+				west.mirror("a")
+				east.setConfig("a", "cleanup.policy", "compact")
+				if c.promotes {
+					west.alter(link.Promote, "a")
+				}
+				plane, opts := c.plane, west.options()
+				plane.broker = west
+				if c.omits {
+					opts.Tasks.Configs = omitsConfigs{west}
+				}
+				west.on(c.fault)
+
+				for range 2 { // the second process knows nothing of the first
+					stop := startRun(t, west.cluster, &plane, opts)
+					time.Sleep(3 * time.Minute)
+					plane.wantFirst(nil)
+					if west.monitor.Status().Err() == nil {
+						t.Error("the status is healthy")
+					}
+					stop()
+				}
+
+				startRun(t, west.cluster, &plane, opts)
+				settle()
+				west.hook.Store(nil)
+				time.Sleep(2 * time.Minute)
+				plane.wantFirst(map[string]string{"cleanup.policy": "compact"})
+			})
+		})
+	}
+}
+
+func TestTopicWithRecordsIsCopiedWithoutItsConfigs(t *testing.T) {
+	for name, hidesIDs := range map[string]bool{"with ids": false, "without": true} {
+		t.Run(name, func(t *testing.T) {
+			bubble.Test(t, func(t *testing.T) {
+				east, west := newBrokers(t)
+				west.link()
+				west.mirror("a")
+				plane := &firstRecords{broker: west, hidesIDs: hidesIDs}
+				stop := startRun(t, west.cluster, plane, west.options())
+				settle()
+				stop()
+
+				west.on(failing("remote configs", errNotAuthorized))
+				east.produce("a", 12)
+				startRun(t, west.cluster, plane, west.options())
+				settle()
+				if info, _ := west.Topic(t.Context(), "a"); info.EndOffsets[0] != 12 {
+					t.Errorf("the log ends at %v", info.EndOffsets)
+				}
+			})
+		})
+	}
+}
+
+func TestNewTopicHasTheConfigsOfItsRequestAndItsSource(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		east, west := newBrokers(t)
+		west.link()
+		east.produce("a", 10)
+		east.setConfig("a", "retention.ms", "-1")
+		_, err := west.cluster.CreateMirror(t.Context(), "dr", &link.CreateMirrorRequest{SourceTopicName: "a", Configs: []link.Config{
+			link.NewConfig("retention.ms", "1"), link.NewConfig("retention.bytes", "1"), link.NewConfig("min.insync.replicas", "2"),
+		}}, nil)
+		west.must(err)
+
+		var log bytes.Buffer
+		plane := &firstRecords{broker: west}
+		stop := startRun(t, west.cluster, plane, &host.Options{Tasks: west.tasks(), Logger: slog.New(slog.NewTextHandler(&log, nil))})
+		settle()
+		stop()
+		plane.wantFirst(map[string]string{"retention.ms": "-1", "min.insync.replicas": "2"})
+		if n := strings.Count(log.String(), "ConfigsWithDefaults"); n != 1 {
+			t.Errorf("%d warnings: %s", n, &log)
+		}
+	})
+}
+
+func TestDefaultsOfTheSourceAreNotShortened(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		east, west := newBrokers(t)
+		west.link()
+		west.mirror("a")
+		k := west.likeKafka()
+		k.sourceDefaults = map[string]string{"retention.ms": "-1", "retention.bytes": "1000"}
+		k.ownDefaults = map[string]string{"retention.ms": "604800000", "retention.bytes": "-1"}
+		plane, opts := &firstRecords{broker: west}, west.options()
+		opts.Tasks.ConfigsWithDefaults = k.configsWithDefaults
+		startRun(t, west.cluster, plane, opts)
+		settle()
+		plane.wantFirst(k.sourceDefaults)
+		west.wantConfigs("a", map[string]string{"retention.ms": "-1"})
+
+		east.setConfig("a", "retention.ms", "5")
+		time.Sleep(10 * time.Second)
+		west.wantConfigs("a", map[string]string{"retention.ms": "5"})
+
+		east.setConfig("a", "retention.ms", "")
+		west.alter(link.Promote, "a")
+		settle()
+		west.wantConfigs("a", map[string]string{"retention.ms": "-1"})
+	})
+}

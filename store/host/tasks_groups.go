@@ -1,0 +1,188 @@
+package host
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"log/slog"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/internal/linktask"
+)
+
+// committed has the offsets of a cluster's groups.
+type committed struct {
+	// byTopic has the offsets that can be copied, sorted by group. others has those that are pending, or of a kind that
+	// the server does not accept.
+	byTopic map[string][]linktask.Commit
+	others  map[string][]GroupOffset
+	// active has an entry for each group. unlisted has those that were found only by name, so they may be active too.
+	active, unlisted map[string]bool
+}
+
+func (c committed) isActive(group string) bool { return c.active[group] }
+
+// groups returns the groups that have offsets for a topic, sorted.
+func (c committed) groups(topic string) (names []string) {
+	for _, o := range c.byTopic[topic] {
+		names = append(names, o.Group)
+	}
+	for _, o := range c.others[topic] {
+		names = append(names, o.Group)
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
+}
+
+// newCommitted sorts the result of a read, of which the caller needs the offsets for so many topics.
+func (h *host) newCommitted(list []GroupOffset, topics int) committed {
+	c := committed{
+		byTopic: make(map[string][]linktask.Commit, min(topics, len(list))), others: map[string][]GroupOffset{}, active: map[string]bool{},
+	}
+	for _, o := range list {
+		c.active[o.Group] = c.active[o.Group] || o.Active
+		switch {
+		case o.Partition < 0, o.Offset < 0 && !o.Pending: // Kafka answers -1 for a partition without an offset
+		case o.Pending, o.Kind != ConsumerGroup && !slices.Contains(h.opts.Tasks.GroupKinds, o.Kind):
+			c.others[o.Topic] = append(c.others[o.Topic], o)
+		default:
+			c.byTopic[o.Topic] = append(c.byTopic[o.Topic], linktask.Commit{Group: o.Group, Partition: o.Partition, Offset: o.Offset, Metadata: o.Metadata, Kind: string(o.Kind)})
+		}
+	}
+
+	for _, commits := range c.byTopic {
+		slices.SortFunc(commits, func(a, b linktask.Commit) int { return cmp.Compare(a.Group, b.Group) })
+	}
+	for _, others := range c.others {
+		slices.SortFunc(others, func(a, b GroupOffset) int { return cmp.Compare(a.Group, b.Group) })
+	}
+	return c
+}
+
+// readLocalOffsets reads the offsets that groups have on this cluster. One in an open transaction counts as active.
+func (h *host) readLocalOffsets(ctx context.Context, topics int, groups map[string]bool) (committed, error) {
+	list, err := limited(ctx, h, func(ctx context.Context) ([]GroupOffset, error) {
+		return h.opts.Tasks.Offsets.GroupOffsets(ctx, nil, func(group string) bool { return groups[group] })
+	})
+	c := h.newCommitted(list, topics)
+	for _, others := range c.others {
+		for _, o := range others {
+			c.active[o.Group] = c.active[o.Group] || o.Pending
+		}
+	}
+	return c, err
+}
+
+// readSourceOffsets reads the offsets of the selected groups of the other cluster, or of all. It asks by name for the
+// expected groups that the answer lacks.
+func (s *topicSync) readSourceOffsets(ctx context.Context, items []*item, all bool) (committed, error) {
+	list, err := limited(ctx, s.host, func(ctx context.Context) ([]GroupOffset, error) {
+		return s.opts.Tasks.Offsets.GroupOffsets(ctx, s.link, func(group string) bool { return all || s.selects(group) })
+	})
+	listed := s.newCommitted(list, len(items))
+	if err != nil || s.opts.Tasks.NamedOffsets == nil || !s.copies(link.TaskConsumerOffsetSync) {
+		return listed, err
+	}
+
+	lacking := s.lackingGroups(items, listed)
+	var named []GroupOffset
+	for names := range slices.Chunk(slices.Sorted(maps.Keys(lacking)), maxTopics) {
+		some, readErr := limited(ctx, s.host, func(ctx context.Context) ([]GroupOffset, error) {
+			return s.opts.Tasks.NamedOffsets(ctx, s.link, names)
+		})
+		named, err = append(named, some...), worse(err, readErr)
+	}
+	if len(named) == 0 {
+		return listed, err
+	}
+
+	c := s.newCommitted(slices.Concat(list, named), len(items))
+	c.unlisted = lacking
+	return c, err
+}
+
+func (s *topicSync) selects(group string) bool {
+	_, selected := s.rules.Group(group)
+	return selected
+}
+
+// lackingGroups returns the groups that the filters name or earlier reads have found, and that an answer lacks.
+func (s *topicSync) lackingGroups(items []*item, listed committed) map[string]bool {
+	lacking := map[string]bool{}
+	add := func(group string) {
+		if _, found := listed.active[group]; !found && s.selects(group) {
+			lacking[group] = true
+		}
+	}
+
+	for _, group := range s.rules.NamedGroups() {
+		add(group)
+	}
+	for _, it := range items {
+		it.observed.tasks.use(func(r *remembered) {
+			for group := range r.history.Groups() {
+				add(group)
+			}
+		})
+	}
+	return lacking
+}
+
+// checkGroups notes the groups of a topic's source, and fails the item for a selected one whose offsets it can't copy.
+func (s *topicSync) checkGroups(ctx context.Context, it *item, source committed, complete bool) {
+	for _, o := range source.others[it.SourceTopic] {
+		switch {
+		case !s.selects(o.Group):
+		case !o.Pending:
+			it.fail(Stalled(link.TaskInvalidRequest, fmt.Errorf(
+				"this server can't copy the offsets of %s group '%s'; set them yourself, and exclude it in consumer.offset.group.filters", o.Kind, o.Group)))
+		case it.mirror.State.Status == link.MirrorPendingStopped: // otherwise the next round will do
+			it.fail(inTransaction(o.Group))
+		}
+	}
+	if !s.isOpen(it) {
+		return
+	}
+
+	var missing string
+	var wait bool
+	it.observed.tasks.use(func(r *remembered) {
+		s.rules.Note(&r.history, source.groups(it.SourceTopic), complete, time.Now())
+		if it.last && complete {
+			missing, wait = r.history.Missing(time.Now())
+		}
+	})
+	switch {
+	case missing == "", it.err != nil:
+	case wait:
+		it.fail(fmt.Errorf("%w: the other cluster no longer returns the offsets of group %q", store.ErrNotYet, missing))
+	default:
+		s.opts.Logger.WarnContext(ctx, "a group has disappeared from the other cluster, and keeps the offsets that were copied last",
+			slog.String("link", it.Link), slog.String("topic", it.Topic), slog.String("group", missing))
+	}
+}
+
+func inTransaction(group string) error {
+	return Stalled(link.TaskConsumerGroupInUse, fmt.Errorf("consumer group '%s' has offsets in an open transaction on the other cluster; commit or abort it", group))
+}
+
+// checkSourceIsIdle fails the item of a reversal while any group may read its source.
+func checkSourceIsIdle(it *item, source committed) {
+	for _, o := range source.others[it.SourceTopic] {
+		if o.Pending {
+			it.fail(inTransaction(o.Group))
+		}
+	}
+	for _, group := range source.groups(it.SourceTopic) {
+		switch {
+		case source.isActive(group):
+			it.fail(Stalled(link.TaskConsumerGroupInUse, fmt.Errorf("consumer group '%s' is in use on the other cluster; stop its consumers", group)))
+		case source.unlisted[group]:
+			it.fail(fmt.Errorf("%w: the other cluster does not list group %q", store.ErrNotYet, group))
+		}
+	}
+}

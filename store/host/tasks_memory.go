@@ -1,0 +1,89 @@
+package host
+
+import (
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/internal/linktask"
+)
+
+// taskMemory is what the tasks remember of a mirror topic. It outlasts pauses and outages, but not the process.
+type taskMemory struct {
+	// preparing is set while a topic that may not exist yet waits for its configs. Rounds of offsets skip it.
+	preparing atomic.Bool
+
+	mu sync.Mutex
+	remembered
+}
+
+type remembered struct {
+	hasID bool
+	// configured is set once the topic has got the configs of its source, or has records.
+	configured bool
+	// source has the configs of the source while the mirror topic does not exist; it may be nil.
+	source  *sourceConfigs
+	history linktask.History
+	// failover is nil unless the commit of a failover has failed.
+	failover *failedCommits
+}
+
+type sourceConfigs struct {
+	linktask.TopicConfigs
+	read time.Time
+}
+
+type failedCommits struct {
+	attempts int
+	since    time.Time
+}
+
+func (m *taskMemory) use(f func(*remembered)) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	f(&m.remembered)
+}
+
+// follow forgets everything when the mirroring has ended, or begins again with a new topic.
+func (m *taskMemory) follow(mirror *store.Mirror) {
+	status := mirror.State.Status
+	mirrors := fsm.Fetching(status) || status == link.MirrorPaused || status == link.MirrorFailed
+	m.use(func(r *remembered) {
+		if !mirrors || r.hasID && mirror.TopicID == "" {
+			*r = remembered{}
+		}
+		r.hasID = mirror.TopicID != ""
+		if r.hasID {
+			r.source = nil
+		}
+	})
+}
+
+func (m *taskMemory) isConfigured() (configured bool) {
+	m.use(func(r *remembered) { configured = r.configured })
+	return configured
+}
+
+func (m *taskMemory) noteSource(configs linktask.TopicConfigs) {
+	m.use(func(r *remembered) {
+		if !r.hasID {
+			r.source = &sourceConfigs{configs, time.Now()}
+		}
+	})
+}
+
+// recentSource returns the configs of the source if a sync has just found that the mirror topic is missing, or nil.
+func (m *taskMemory) recentSource() (source *sourceConfigs) {
+	m.use(func(r *remembered) { source = r.source })
+	if source == nil || time.Since(source.read) > 5*time.Second {
+		return nil
+	}
+	return source
+}
+
+func (m *taskMemory) noteConfigured() {
+	m.use(func(r *remembered) { r.configured, r.source = true, nil })
+}

@@ -1,0 +1,169 @@
+package linktask
+
+import (
+	"cmp"
+	"iter"
+	"slices"
+	"time"
+
+	"github.com/clusterlink-go/clusterlink/link"
+)
+
+const (
+	// missingWait is how long a last sync waits for a group that an answer lacks. Kafka omits groups while their
+	// coordinator moves, which takes seconds.
+	missingWait = 30 * time.Second
+	// forgetAfter is how long all answers must lack a group before it counts as deleted.
+	forgetAfter = 5 * time.Minute
+	// MinRenewal is the shortest time from one commit of an offset to its renewal: a quarter of Kafka's shortest retention.
+	MinRenewal = 15 * time.Second
+	// noOffset stands for a partition without a commit.
+	noOffset = -1
+)
+
+// History has what the syncs have read of the selected groups of one source topic. The zero value is empty.
+type History struct {
+	groups []pastGroup // sorted by name
+}
+
+type pastGroup struct {
+	name    string
+	commits []pastCommit // sorted by partition
+	kept    time.Time    // when they were read
+	// missingSince is nil if the last complete answer had the group.
+	missingSince *time.Time
+	// awaited is set once a last sync has missed the group.
+	awaited bool
+}
+
+// pastCommit is a commit of the source, with the offsets that the mirror topic had before its copy and after it.
+type pastCommit struct {
+	Commit
+	before, after int64
+}
+
+func (h *History) find(group string) (int, bool) {
+	return slices.BinarySearchFunc(h.groups, group, func(g pastGroup, name string) int { return cmp.Compare(g.name, name) })
+}
+
+// Groups returns the names that the groups have on the other cluster.
+func (h *History) Groups() iter.Seq[string] {
+	return func(yield func(string) bool) {
+		for i := range h.groups {
+			if !yield(h.groups[i].name) {
+				return
+			}
+		}
+	}
+}
+
+// IsEmpty reports whether no group is known.
+func (h *History) IsEmpty() bool { return len(h.groups) == 0 }
+
+// Note adds the groups of an answer, which are sorted. If the answer had no error, it notes which ones are missing.
+func (r *Rules) Note(h *History, found []string, complete bool, now time.Time) {
+	var added []pastGroup
+	for _, name := range found {
+		if i, known := h.find(name); known {
+			h.groups[i].missingSince, h.groups[i].awaited = nil, false
+		} else {
+			added = append(added, pastGroup{name: name})
+		}
+	}
+	if len(added) > 0 {
+		h.groups = append(h.groups, added...)
+		slices.SortFunc(h.groups, func(a, b pastGroup) int { return cmp.Compare(a.name, b.name) })
+	}
+
+	for i := range h.groups {
+		g := &h.groups[i]
+		if _, isFound := slices.BinarySearch(found, g.name); complete && !isFound && g.missingSince == nil {
+			g.missingSince = new(now)
+		}
+	}
+	h.groups = slices.DeleteFunc(h.groups, func(g pastGroup) bool {
+		return !r.groups.Selects(g.name) || complete && g.missingSince != nil && now.Sub(*g.missingSince) >= forgetAfter
+	})
+}
+
+// Missing returns a group that has disappeared just before a last sync or during it, or "". wait is set until that
+// sync has missed it for missingWait.
+func (h *History) Missing(now time.Time) (group string, wait bool) {
+	for i := range h.groups {
+		g := &h.groups[i]
+		if g.missingSince == nil {
+			continue
+		}
+		if !g.awaited && now.Sub(*g.missingSince) < missingWait {
+			g.missingSince, g.awaited = new(now), true
+		}
+		if g.awaited && !wait {
+			group, wait = g.name, now.Sub(*g.missingSince) < missingWait
+		}
+	}
+	return group, wait
+}
+
+// position is a partition of a group.
+type position struct {
+	group     string
+	partition int
+}
+
+func byPosition(commits []Commit) map[position]Commit {
+	m := make(map[position]Commit, len(commits))
+	for _, c := range commits {
+		m[position{c.Group, c.Partition}] = c
+	}
+	return m
+}
+
+// Keep remembers the commits of the source for [Rules.AtFailover]. The arguments are those of [Rules.Offsets], and
+// [Rules.Note] must have seen their groups. It forgets the commits of a group that is active here: that has moved.
+func (r *Rules) Keep(h *History, source, local []Commit, ends []int64, status link.MirrorStatus, active func(group string) bool, now time.Time) {
+	here := byPosition(local)
+	for _, c := range source {
+		copied, selected := r.Copy(c, ends, status)
+		i, known := h.find(c.Group)
+		if !selected || !known {
+			continue
+		}
+		g := &h.groups[i]
+		if active(copied.Group) {
+			g.commits = nil
+			continue
+		}
+
+		g.kept = now
+		past := pastCommit{Commit: c, before: noOffset, after: copied.Offset}
+		if before, ok := here[position{copied.Group, c.Partition}]; ok {
+			past.before = before.Offset
+		}
+		if k, has := slices.BinarySearchFunc(g.commits, c.Partition, func(p pastCommit, partition int) int { return p.Partition - partition }); has {
+			g.commits[k] = past
+		} else {
+			g.commits = slices.Insert(g.commits, k, past)
+		}
+	}
+}
+
+// AtFailover returns what to commit for a mirror topic that is failed over: the offsets that were read last, because
+// their copies may have failed, or expired while the source was down. It skips the groups that are active here, and
+// the offsets that somebody else has changed since.
+func (r *Rules) AtFailover(h *History, local []Commit, ends []int64, active func(group string) bool, now time.Time) (commits []Commit) {
+	here := byPosition(local)
+	for _, g := range h.groups {
+		for _, past := range g.commits {
+			c, selected := r.Copy(past.Commit, ends, link.MirrorPendingStopped)
+			current, has := here[position{c.Group, c.Partition}]
+			justCopied := past.before != past.after && now.Sub(g.kept) < MinRenewal
+			switch {
+			case !selected, active(c.Group):
+			case has && current.Offset != past.before && current.Offset != past.after:
+			case current != c, c.Expires() && !justCopied:
+				commits = append(commits, c)
+			}
+		}
+	}
+	return commits
+}

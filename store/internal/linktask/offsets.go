@@ -1,0 +1,90 @@
+package linktask
+
+import (
+	"fmt"
+
+	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/link"
+)
+
+// Group returns the name that a group of the other cluster has here, and whether its offsets are copied.
+func (r *Rules) Group(source string) (local string, selected bool) {
+	return r.groupPrefix + source, r.groups.Selects(source)
+}
+
+// NamedGroups returns the selected groups of the other cluster that the filters spell out.
+func (r *Rules) NamedGroups() []string { return r.groups.Names() }
+
+// Commit is an offset that a group has committed for a partition of a topic.
+type Commit struct {
+	Group     string
+	Partition int
+	Offset    int64
+	Metadata  string
+	// Kind is empty for a group of ordinary consumers.
+	Kind string
+}
+
+// Expires reports whether a cluster deletes the commit some time after it was made.
+func (c Commit) Expires() bool { return c.Kind == "" }
+
+// Offsets returns what to commit for a mirror topic, from the commits for its source and for itself, and the ends of
+// its log. It skips the groups that are active here (K8), and returns the lowest of their names. A group that has
+// committed here and is no longer active gets the offsets of the source again (K9).
+//
+// An offset is lowered to the end of the log (LAB11), always if the topic is stopping: otherwise the group would skip
+// the first records of producers. That includes the rounds while a promotion waits, which would undo its last sync.
+func (r *Rules) Offsets(source, local []Commit, ends []int64, status link.MirrorStatus, active func(group string) bool) (commits []Commit, inUse string) {
+	has := setOf(local)
+	for _, c := range source {
+		c, selected := r.Copy(c, ends, status)
+		switch {
+		case !selected:
+		case active(c.Group):
+			if inUse == "" || c.Group < inUse {
+				inUse = c.Group
+			}
+		case !has[c]:
+			commits = append(commits, c)
+		}
+	}
+	return commits, inUse
+}
+
+// Unchanged returns the commits that [Rules.Offsets] skips because the mirror topic has them, if they can expire.
+func (r *Rules) Unchanged(source, local []Commit, ends []int64, status link.MirrorStatus, active func(group string) bool) (commits []Commit) {
+	has := setOf(local)
+	for _, c := range source {
+		if c, selected := r.Copy(c, ends, status); selected && has[c] && c.Expires() && !active(c.Group) {
+			commits = append(commits, c)
+		}
+	}
+	return commits
+}
+
+// Copy returns the commit that a mirror topic gets for one of its source, or false if it gets none.
+func (r *Rules) Copy(source Commit, ends []int64, status link.MirrorStatus) (c Commit, ok bool) {
+	c = source
+	c.Group, ok = r.Group(source.Group)
+	if !ok || c.Partition >= len(ends) {
+		return Commit{}, false
+	}
+	if r.clamps || status == link.MirrorPendingStopped {
+		c.Offset = min(c.Offset, ends[c.Partition])
+	}
+	return c, true
+}
+
+// IfMoved tells users what to do about a group that is active here (K9).
+const IfMoved = "If it has moved to this cluster, exclude it in consumer.offset.group.filters: otherwise it is set back to the source's offsets when its consumers stop."
+
+// GroupInUse returns the message of a task that skips an active group.
+func GroupInUse(group string) string {
+	return fmt.Sprintf("Consumer group '%s' is in use. %s", group, IfMoved)
+}
+
+// WaitsForSourceGroups reports whether a drained topic stays pending while any group reads its source: in a
+// reversal (LAB3).
+func WaitsForSourceGroups(verb fsm.Underway) bool {
+	return verb == fsm.ReversingToStart || verb == fsm.ReversingToPause
+}
