@@ -84,8 +84,23 @@ type exportMirror struct {
 	Due     int64 `json:"due_ms,omitempty"`
 	// LogEnds are those of the log that a restore is to truncate.
 	LogEnds []int64 `json:"log_ends,omitempty"`
+	// Reason and Copy are those of [Mirror].
+	Reason exportReason `json:"reason,omitzero"`
+	Copy   exportCopy   `json:"copy,omitzero"`
 	// Before was the status before a failure, in exports of f8e6865.
 	Before uint8 `json:"before,omitempty"`
+}
+
+type exportReason struct {
+	Error   link.TaskErrorCode `json:"error"`
+	Message string             `json:"message,omitempty"`
+}
+
+type exportCopy struct {
+	FirstOffsets []int64 `json:"first_offsets,omitempty"`
+	HadRecords   bool    `json:"had_records,omitempty"`
+	CaughtUp     int64   `json:"caught_up_ms,omitempty"`
+	Loss         string  `json:"loss,omitempty"`
 }
 
 // exportState is a [fsm.MirrorState] with the names of its members.
@@ -217,6 +232,8 @@ func toExportMirror(r *mirrorRecord, sealed bool) exportMirror {
 		SourceID: r.SourceID, TopicID: r.TopicID, Partitions: r.Partitions, StateTime: millis(r.StateTime),
 		ReplicationFactor: r.ReplicationFactor, Missing: r.missing, Due: r.dueAt, LogEnds: r.restored.ends,
 		Configs: toExportConfigs(r.stored(), secretOfTopic, sealed),
+		Reason:  exportReason{Error: r.Reason.ErrorCode, Message: r.Reason.ErrorMessage},
+		Copy:    exportCopy{FirstOffsets: r.Copy.FirstOffsets, HadRecords: r.Copy.HadRecords, CaughtUp: millis(r.Copy.CaughtUp), Loss: r.Copy.Loss},
 	}
 }
 
@@ -245,5 +262,7 @@ func (m *exportMirror) record() (*mirrorRecord, error) {
 		Link: m.Link, Topic: m.Topic, SourceTopic: m.Source, SourceID: m.SourceID, TopicID: m.TopicID, Partitions: m.Partitions,
 		StateTime: timeOf(m.StateTime), ReplicationFactor: m.ReplicationFactor, State: fsm.MirrorState(m.exportState),
 		Configs: configs,
+		Reason:  link.LinkTaskError{ErrorCode: m.Reason.Error, ErrorMessage: reportedText(m.Reason.Message)},
+		Copy:    CopyState{FirstOffsets: m.Copy.FirstOffsets, HadRecords: m.Copy.HadRecords, CaughtUp: timeOf(m.Copy.CaughtUp), Loss: reportedText(m.Copy.Loss)},
 	}}, err
 }

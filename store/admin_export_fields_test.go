@@ -10,7 +10,7 @@ import (
 // setFields gives each exported field of a struct a value that is not zero.
 func setFields(v reflect.Value) {
 	switch {
-	case !v.CanSet():
+	case !v.CanSet(), v.Kind() == reflect.Map: // only answers have maps, for unknown members
 	case v.Type() == reflect.TypeFor[time.Time]():
 		v.Set(reflect.ValueOf(timeOf(1000)))
 	case v.Kind() == reflect.Struct:

@@ -165,7 +165,7 @@ type verbRequest struct {
 	// once a commit has found something outdated.
 	scanned []kv.Record
 	// half is nil until the peer has been asked for it.
-	half *peerHalf
+	half  *peerHalf
 	waves waves
 	// group has the topics in work. They are large, so the next group reuses the memory.
 	group []topicVerb

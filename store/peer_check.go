@@ -17,6 +17,23 @@ func validOffsets(offsets []int64) bool {
 	return len(offsets) <= maxOffsets && !slices.ContainsFunc(offsets, func(o int64) bool { return o < 0 })
 }
 
+func validOrUnknownOffsets(offsets []int64) bool {
+	return len(offsets) <= maxOffsets && !slices.ContainsFunc(offsets, func(o int64) bool { return o < UnknownOffset })
+}
+
+// knownEnds checks the offsets of a log, and returns its ends, or nil if one is unknown.
+func knownEnds(starts, ends []int64) (_ []int64, valid bool) {
+	switch {
+	case starts == nil:
+		return ends, validOffsets(ends)
+	case !validOrUnknownOffsets(starts), !validOrUnknownOffsets(ends):
+		return ends, false
+	case slices.Contains(ends, UnknownOffset):
+		return nil, true
+	}
+	return ends, true
+}
+
 // validTopicID reports whether id can be the id of a topic. An empty id is unknown.
 func validTopicID(id string) bool { return len(id) <= 64 && link.PlainName(id) }
 
@@ -32,7 +49,9 @@ func (c *Cluster) topicOfPeer(ctx context.Context, peer Peer, l *linkRecord, m *
 	if err != nil {
 		return PeerTopic{}, peerError(ctx, err)
 	}
-	if !validCount(t.Partitions) || !validOffsets(t.StopOffsets) || !validOffsets(t.EndOffsets) {
+	var valid bool
+	t.EndOffsets, valid = knownEnds(t.StartOffsets, t.EndOffsets)
+	if !valid || !validCount(t.Partitions) || !validOffsets(t.StopOffsets) {
 		return PeerTopic{}, remoteInvalid("the remote cluster reports invalid data for topic '%s': %d partitions, or a negative offset.", topic, t.Partitions)
 	}
 	if !validTopicID(t.ID) || !validTopicID(t.SourceID) {
@@ -58,17 +77,19 @@ func sequenceTooHigh(known fsm.MirrorState, sequence uint32) bool {
 	return uint64(sequence) > uint64(known.HighSequence())+maxSequenceLead
 }
 
-// localTopic asks the host for an ordinary topic and checks the answer.
+// localTopic asks the host for an ordinary topic and checks the answer. That has no ends if one is unknown.
 func (c *Cluster) localTopic(ctx context.Context, topic string) (TopicInfo, error) {
 	if c.opts.Topics == nil {
 		return TopicInfo{}, ctx.Err()
 	}
 	info, err := c.opts.Topics.Topic(context.WithValue(ctx, withinTopics{}, true), topic)
+	var valid bool
+	info.EndOffsets, valid = knownEnds(info.StartOffsets, info.EndOffsets)
 	switch {
 	case err != nil:
 	case !validTopicID(info.ID):
 		err = fmt.Errorf("%w: Topics reports the id %q for topic %q; an id has at most 64 of the characters [a-zA-Z0-9._-]", kv.ErrMisuse, clip(info.ID), topic)
-	case !validCount(info.Partitions), !validOffsets(info.EndOffsets):
+	case !validCount(info.Partitions), !valid:
 		err = fmt.Errorf("%w: Topics reports for topic %q %d partitions, or an offset below 0", kv.ErrMisuse, topic, info.Partitions)
 	}
 	return info, err

@@ -48,6 +48,38 @@ func (t *PeerTopic) restoreOffsets(topic string, local *TopicInfo) ([]int64, err
 	return slices.Concat(t.StopOffsets, make([]int64, here-known)), nil
 }
 
+// lowerUnsafeCuts returns the offsets of a restore, lowered to the start of the peer's log for each partition that must
+// be copied again. It reports false if an offset that it needs is unknown.
+//
+// Compaction may have removed a record before the cut in favour of one after it, and the peer may have forgotten
+// tombstones since its stop. Retention may have removed all records before the cut.
+func (t *PeerTopic) lowerUnsafeCuts(offsets []int64, local *TopicInfo) (_ []int64, known bool) {
+	cuts := slices.Clone(offsets)
+	for p, cut := range offsets {
+		start := offsetAt(local.StartOffsets, p)
+		if cut == 0 || !local.Compacted && !t.Compacted && start != UnknownOffset && start < cut {
+			continue
+		}
+
+		peerStart := offsetAt(t.StartOffsets, p)
+		if start == UnknownOffset || peerStart == UnknownOffset || t.StartOffsets != nil && t.EndOffsets == nil {
+			return nil, false
+		}
+		if p >= len(t.EndOffsets) || t.EndOffsets[p] >= cut { // otherwise the peer has lost records, and this log has the last copy
+			cuts[p] = min(cut, peerStart)
+		}
+	}
+	return cuts, true
+}
+
+// offsetAt returns the offset of a partition, or 0 if the list has none.
+func offsetAt(offsets []int64, partition int) int64 {
+	if partition < len(offsets) {
+		return offsets[partition]
+	}
+	return 0
+}
+
 // truncation returns the part of a log that a restore removes, nil if the log ends are unknown.
 func (c *Cluster) truncation(ctx context.Context, topic string, peer *PeerTopic) []link.PartitionTruncation {
 	local, err := c.localTopic(ctx, topic)
@@ -59,10 +91,15 @@ func (c *Cluster) truncation(ctx context.Context, topic string, peer *PeerTopic)
 		return nil
 	}
 
+	offsets, known := peer.lowerUnsafeCuts(offsets, &local)
+	if !known {
+		return nil
+	}
+
 	cuts := make([]link.PartitionTruncation, len(local.EndOffsets))
 	for i, end := range local.EndOffsets {
 		to := min(end, offsets[i])
-		cuts[i] = link.PartitionTruncation{PartitionID: i, OffsetTruncatedTo: to, MessagesTruncated: end - to}
+		cuts[i] = link.PartitionTruncation{PartitionID: i, OffsetTruncatedTo: to, MessagesTruncated: end - max(to, min(end, offsetAt(local.StartOffsets, i)))}
 	}
 	return cuts
 }

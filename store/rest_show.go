@@ -6,6 +6,7 @@ import (
 	"errors"
 	"net/url"
 	"slices"
+	"strings"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
@@ -182,20 +183,34 @@ func (c *Cluster) showMirror(ctx context.Context, b *body, linkName, topic strin
 	}
 	d, err := c.mirrorData(ctx, &m)
 	if why {
-		d.TransitionErrors = []link.LinkTaskError{}
-		if code := m.State.Transition; code != "" && code != link.TaskNoError {
-			message := "The mirror topic stays " + string(m.State.Status) + ": " + string(code) + "."
-			if isInterruptedRestore(&m.State) {
-				message = c.textOfInterruptedRestore()
-			}
-			d.TransitionErrors = append(d.TransitionErrors, link.LinkTaskError{ErrorCode: code, ErrorMessage: message})
-		}
+		d.TransitionErrors = c.storedReasons(&m)
 		if l, err := c.readLink(ctx, linkName); err == nil && needsPeer(&m.State) {
 			d.TransitionErrors = append(d.TransitionErrors, connectionErrors(l.State)...)
 		}
 	}
 	b.buf = d.AppendJSON(b.buf)
 	return err
+}
+
+// storedReasons returns why a mirror topic does not advance, and which records it lacks. It is not nil.
+func (c *Cluster) storedReasons(m *Mirror) []link.LinkTaskError {
+	reasons := []link.LinkTaskError{}
+	if code := cmp.Or(m.State.Transition, m.Reason.ErrorCode); code != "" && code != link.TaskNoError {
+		message := "The mirror topic stays " + string(m.State.Status) + ": "
+		if m.State.Status == link.MirrorActive && m.Reason.ErrorCode != "" {
+			message = "The mirror topic is not up to date: "
+		}
+		message += cmp.Or(m.Reason.ErrorMessage, string(code)) + "."
+		if isInterruptedRestore(&m.State) {
+			message = c.textOfInterruptedRestore()
+		}
+		reasons = append(reasons, link.LinkTaskError{ErrorCode: code, ErrorMessage: message})
+	}
+
+	if loss := m.Copy.Loss; loss != "" && !strings.Contains(m.Reason.ErrorMessage, loss) {
+		reasons = append(reasons, link.LinkTaskError{ErrorCode: link.TaskErrorUnknown, ErrorMessage: "The mirror topic is incomplete: " + loss + "."})
+	}
+	return reasons
 }
 
 // needsPeer reports whether a mirror topic can't leave its status without the other cluster.

@@ -119,6 +119,10 @@ func (c *Cluster) applyEvent(ctx context.Context, a *topicChange) (changed bool,
 		return false, (&Refusal{Kind: err, Message: verdict.Message(m.Topic, a.link.Name)}).complete()
 	}
 
+	if next.Status == link.MirrorPendingSynchronize && before.Status == link.MirrorActive && m.Copy.Loss != "" {
+		return false, badRequest("Topic '%s' can't be reversed, because it is incomplete: %s. Request a failover to accept that, or delete the mirror topic and create it again.", m.Topic, m.Copy.Loss)
+	}
+
 	withdrawRestore(&before, &next)
 	m.State = next
 	if !needsSource(next) || a.event.Name == fsm.EventSourceBack {
@@ -128,6 +132,12 @@ func (c *Cluster) applyEvent(ctx context.Context, a *topicChange) (changed bool,
 		m.StateTime = c.now()
 	}
 	m.setFromLink(&a.link)
+	m.dropOutdatedReports(&before)
+	if a.event.Name == fsm.EventPeerStopped && before.Status != next.Status {
+		if err := c.noteEqualLogs(ctx, m); err != nil {
+			return false, err
+		}
+	}
 
 	if a.options.ValidateOnly {
 		m.Revision = 0

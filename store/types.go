@@ -138,6 +138,11 @@ type Mirror struct {
 	TopicID string
 	// SourceMissing is true if a deadline runs since [Cluster.SourceMissing].
 	SourceMissing bool
+	// Copy is the last report of [Cluster.ReportCopy].
+	Copy CopyState
+	// Reason is the last report of [Cluster.ReportReason] in the present status. It is zero for a verb whose reason
+	// has no text: State.Transition has the code.
+	Reason link.LinkTaskError
 	// Partitions is the number of partitions, 0 if unknown.
 	Partitions int
 	// ReplicationFactor and Configs are copied from the create request, for the host.

@@ -16,8 +16,8 @@ import (
 type WatchEvent struct {
 	// Kind determines which of the fields below are set.
 	Kind RecordKind
-	// Name is the event of package fsm or the report that was applied. Configs that
-	// pause or resume a link appear as fsm.EventPauseLink and fsm.EventResumeLink.
+	// Name is the event of package fsm or the report that was applied, such as "source-missing", "copy-reported" or
+	// "reason-reported". Configs that pause or resume a link appear as fsm.EventPauseLink and fsm.EventResumeLink.
 	Name string
 	// Revision is the revision of the change. A watch from the Revision of the last event that was
 	// handled misses nothing. No two events have the same one, unless a process of the cluster commits

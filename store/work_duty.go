@@ -394,5 +394,9 @@ func (c *Cluster) peerStopOffsets(ctx context.Context, l *linkRecord, m *mirrorR
 	if _, unread := c.unreadFences.Load(m.restoreID()); unread {
 		m.setFencedLog(&local)
 	}
+	offsets, known := t.lowerUnsafeCuts(offsets, &local)
+	if !known {
+		return stalled(link.TaskUnknownTopicOrPartition), m.SourceID, nil
+	}
 	return fsm.MirrorEvent{Name: fsm.EventOffsetsAgreed, Offsets: offsets, Sequence: t.Sequence}, t.ID, nil
 }

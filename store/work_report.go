@@ -15,7 +15,8 @@ import (
 // offsets-agreed, truncated, stalled, source-failed, source-back, partitions-added or
 // delete-topic, with the facts that belong to it (fsm.CaughtUp, fsm.Synced,
 // fsm.GroupActive and others). [Topics] is asked about a drained topic that comes without
-// offsets, and about added partitions. Repeating a report changes nothing. A fence that is reported without
+// offsets, and about added partitions. The end of a reversal is rejected while the source topic is longer.
+// Repeating a report changes nothing. A fence that is reported without
 // its sequence number is assumed to be the current one, so set IfRevision then. The fence of a
 // restore should come with the end offsets of the log, for [Cluster.MayResume].
 // [Cluster.Deliver] itself reports the events that involve the peer.
@@ -41,7 +42,11 @@ func (c *Cluster) Report(ctx context.Context, linkName, topic string, e fsm.Mirr
 		if e.Name == fsm.EventFenced && e.Sequence == 0 {
 			a.event.Sequence = a.after.State.Attempt
 		}
-		if e.Name == fsm.EventDrained && c.opts.Policy.AwaitFence && c.sourceReleased(ctx, a) {
+		var source PeerTopic
+		if e.Name == fsm.EventDrained && c.opts.Policy.AwaitFence {
+			source = c.sourceOfReversal(ctx, a)
+		}
+		if source.isReleased(a) {
 			a.event = fsm.MirrorEvent{Name: fsm.EventPeerAbort, Sequence: a.after.State.Attempt}
 		}
 		// The facts that the local cluster adds to the report.
@@ -54,6 +59,9 @@ func (c *Cluster) Report(ctx context.Context, linkName, topic string, e fsm.Mirr
 				a.after.Partitions = max(a.after.Partitions, info.Partitions)
 				a.after.TopicID = cmp.Or(info.ID, a.after.TopicID)
 			}
+		}
+		if a.event.Name == fsm.EventDrained && source.mayHaveMoreThan(a.event.Offsets) {
+			a.event.Facts &^= fsm.CaughtUp
 		}
 		if e.Name == fsm.EventFenced {
 			err = c.noteFence(ctx, a)
@@ -69,16 +77,38 @@ func (c *Cluster) Report(ctx context.Context, linkName, topic string, e fsm.Mirr
 	return m, err
 }
 
-// sourceReleased reports whether the source topic of a reverse accepts records again
-// although it was fenced, because the other cluster was restored from a backup or has lost its half. A
+// sourceOfReversal returns the source topic of a reversal that is about to end, and otherwise zero. A
 // cluster that can't be reached does not prevent the reverse: all records were copied.
-func (c *Cluster) sourceReleased(ctx context.Context, a *topicChange) bool {
+func (c *Cluster) sourceOfReversal(ctx context.Context, a *topicChange) PeerTopic {
 	s := &a.after.State
 	if s.Status != link.MirrorPendingStopped || s.Verb != fsm.ReversingToStart && s.Verb != fsm.ReversingToPause {
-		return false
+		return PeerTopic{}
 	}
 	t, err := c.sourceTopic(ctx, &a.link, &a.after)
-	return err == nil && (t.LinkID == a.link.ID && fsm.Writable(t.Status) || t.isOrdinarySourceOf(&a.after))
+	if err != nil {
+		return PeerTopic{}
+	}
+	return t
+}
+
+// isReleased reports whether the source topic of a reverse accepts records again
+// although it was fenced, because the other cluster was restored from a backup or has lost its half.
+func (t *PeerTopic) isReleased(a *topicChange) bool {
+	return t.LinkID == a.link.ID && fsm.Writable(t.Status) || t.isOrdinarySourceOf(&a.after)
+}
+
+// mayHaveMoreThan reports whether a fenced source topic is longer than its drained mirror topic, or has a partition
+// whose end is unknown. A broker can append a request that it has accepted before the fence.
+func (t *PeerTopic) mayHaveMoreThan(ends []int64) bool {
+	if t.Status != link.MirrorPendingMirror || ends == nil {
+		return false
+	}
+	for p, end := range t.EndOffsets {
+		if end > offsetAt(ends, p) {
+			return true
+		}
+	}
+	return t.StartOffsets != nil && t.EndOffsets == nil
 }
 
 // ProbeResult is the result of [Cluster.Probe].

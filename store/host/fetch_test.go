@@ -176,7 +176,7 @@ func TestCheckSource(t *testing.T) {
 					return err
 				})
 				west.run(host.Options{})
-				settle()
+				time.Sleep(7 * time.Second) // a mismatch must last
 
 				m := west.mirror("t")
 				if m.State.Error != c.failed || m.Partitions != c.partitions || m.TopicID != c.topicID || copies.Load() != (c.failed == "") {

@@ -33,6 +33,8 @@ type site struct {
 	confirmsRestores bool
 	log              *slog.Logger
 
+	cuts sync.Map // the offsets of each topic whose last duty was a Truncate
+
 	unreachable atomic.Bool  // the other cluster
 	dials       atomic.Int64 // of the other cluster
 	// dial replaces the connection to the other cluster.
@@ -61,7 +63,11 @@ func newSite(t testing.TB, id string) *site {
 // open returns the cluster of a process with that name.
 func (s *site) open(name string) *store.Cluster {
 	s.t.Helper()
-	c, err := store.New(s.id, s.backend, &store.Options{Host: name, Dialer: s, Topics: s.topics, ConfirmRestores: s.confirmsRestores, Logger: s.log})
+	var topics store.Topics
+	if s.topics != nil {
+		topics = cutTopics{s.topics, &s.cuts}
+	}
+	c, err := store.New(s.id, s.backend, &store.Options{Host: name, Dialer: s, Topics: topics, ConfirmRestores: s.confirmsRestores, Logger: s.log})
 	s.must(err)
 	return c
 }
@@ -173,6 +179,7 @@ func (s *site) wantCalls(want ...string) {
 }
 
 func (s *site) call(ctx context.Context, job *host.Job) error {
+	s.cuts.Delete(job.Duty.Topic)
 	s.mu.Lock()
 	s.calls = append(s.calls, string(job.Duty.Kind)+" "+job.Duty.Topic)
 	do := s.behavior[job.Duty.Kind]
@@ -197,7 +204,28 @@ func (s *site) Stop(ctx context.Context, job *host.Job) ([]int64, error) {
 }
 
 func (s *site) Truncate(ctx context.Context, job *host.Job) (string, error) {
-	return "truncated-id", s.call(ctx, job)
+	err := s.call(ctx, job)
+	if err == nil {
+		s.cuts.Store(job.Duty.Topic, job.Duty.Offsets)
+	}
+	return "truncated-id", err
+}
+
+// cutTopics are the topics of a site. A log that was truncated has its old ends again after the next duty.
+type cutTopics struct {
+	store.Topics
+	cuts *sync.Map
+}
+
+func (c cutTopics) Topic(ctx context.Context, name string) (store.TopicInfo, error) {
+	info, err := c.Topics.Topic(ctx, name)
+	if offsets, ok := c.cuts.Load(name); ok {
+		info.EndOffsets = slices.Clone(info.EndOffsets)
+		for p, offset := range offsets.([]int64)[:min(len(info.EndOffsets), len(offsets.([]int64)))] {
+			info.EndOffsets[p] = min(info.EndOffsets[p], offset)
+		}
+	}
+	return info, err
 }
 
 func (s *site) Dial(_ context.Context, l store.Link) (store.Peer, error) {

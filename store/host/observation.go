@@ -1,43 +1,25 @@
 package host
 
 import (
-	"context"
+	"cmp"
+	"errors"
 	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
 
+	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/internal/logcheck"
 )
-
-// Lags implements [store.Lags] with the end offsets that [Job.CheckSource] got last. A Fetch or Drain that returns
-// nil has copied up to them. Lags reads nothing, and returns none for a topic that this call of [Run] has not
-// fetched: a server with several processes asks each.
-func (m *Monitor) Lags(_ context.Context, mirror store.Mirror) ([]link.MirrorLag, error) {
-	m.mu.Lock()
-	h := m.running
-	m.mu.Unlock()
-	if h == nil {
-		return nil, nil
-	}
-
-	h.observations.mu.Lock()
-	o := h.observations.byTopic[mirror.Topic]
-	h.observations.mu.Unlock()
-	if o == nil || o.link != mirror.LinkID {
-		return nil, nil
-	}
-
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	return slices.Clone(o.lags), nil
-}
 
 // observations has an observation for each mirror topic whose work this process has.
 type observations struct {
 	mu      sync.Mutex
 	byTopic map[string]*observation
+	// lacking has the mirror topics that are stored as lacking records, by topic.
+	lacking map[string]Failure
 }
 
 // observation is what the duties of a mirror topic have learned, mostly by [Job.CheckSource]. They all share it.
@@ -47,8 +29,15 @@ type observation struct {
 	truncating atomic.Bool
 	tasks      taskMemory
 
-	mu   sync.Mutex
-	lags []link.MirrorLag
+	mu       sync.Mutex
+	lags     lagReading
+	progress logcheck.Progress
+	// mismatch is nil unless the last calls have found another log at the source.
+	mismatch *mismatch
+	// unknown has the partitions whose offsets the last call did not know.
+	unknown []int
+	// obstacle is nil unless the last call has found that the topic lacks records which its Fetch does not copy.
+	obstacle *obstacle
 	// seenID is the stored id of the topic, if the log has had it.
 	seenID string
 	// missingSince is nil unless the last call has not found that topic.
@@ -56,6 +45,16 @@ type observation struct {
 	// period counts the interruptions of the copying. compared is set if the records were found equal in this one.
 	period   uint32
 	compared bool
+}
+
+type mismatch struct {
+	since    time.Time
+	readings int
+}
+
+type obstacle struct {
+	since  time.Time
+	reason *logcheck.Reason
 }
 
 func (all *observations) of(m *store.Mirror) *observation {
@@ -79,37 +78,130 @@ func (all *observations) forget(m *store.Mirror) {
 	if o := all.byTopic[m.Topic]; o != nil && o.link == m.LinkID {
 		delete(all.byTopic, m.Topic)
 	}
+	if all.lacking[m.Topic].Link == m.Link {
+		delete(all.lacking, m.Topic)
+	}
+}
+
+// whatRecords is the [Failure].What of a topic that lacks records.
+const whatRecords = "records"
+
+// noteWork notes a new state of a mirror topic, and whether a duty copies its records.
+func (all *observations) noteWork(m *store.Mirror, copies bool) {
+	all.mu.Lock()
+	defer all.mu.Unlock()
+
+	if o := all.byTopic[m.Topic]; o != nil && !copies {
+		o.noteIdle(m)
+	}
+
+	text := m.Copy.Loss
+	if m.Status == link.MirrorActive {
+		text = cmp.Or(text, m.Reason.ErrorMessage, string(m.Reason.ErrorCode))
+	}
+	if text == "" || m.Status == link.MirrorFailed {
+		delete(all.lacking, m.Topic)
+		return
+	}
+
+	if all.lacking == nil {
+		all.lacking = map[string]Failure{}
+	}
+	since := cmp.Or(all.lacking[m.Topic].Since, time.Now())
+	all.lacking[m.Topic] = Failure{What: whatRecords, Link: m.Link, Topic: m.Topic, Since: since, Attempts: 1, Err: errors.New(text)}
+}
+
+// addTo adds the topics that lack records to a status, unless it has a failure of their duties.
+func (all *observations) addTo(status *Status) {
+	failing := map[string]bool{}
+	for _, f := range status.Failures {
+		failing[f.Topic] = true
+	}
+
+	all.mu.Lock()
+	defer all.mu.Unlock()
+	for topic, f := range all.lacking {
+		if !failing[topic] {
+			status.Failures = append(status.Failures, f)
+		}
+	}
 }
 
 func (all *observations) clear() {
 	all.mu.Lock()
 	defer all.mu.Unlock()
-	all.byTopic = nil
+	all.byTopic, all.lacking = nil, nil
 }
 
-// setLags takes the end offsets of the two logs.
-func (o *observation) setLags(source, mirror []int64) {
+// noteIdle notes that no duty copies the records of a topic, so what was seen of its source gets old. The lags of a
+// topic that stops stay: they tell what it had at the end.
+func (o *observation) noteIdle(m *store.Mirror) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 
-	o.lags = o.lags[:0]
-	for p, end := range source {
-		lag := link.MirrorLag{Partition: p, Lag: end, LastSourceFetchOffset: -1}
-		if p < len(mirror) {
-			lag.Lag, lag.LastSourceFetchOffset = end-mirror[p], mirror[p]
-		}
-		o.lags = append(o.lags, lag)
+	o.mismatch, o.obstacle = nil, nil
+	if stops := m.Writable() || m.State.Verb == fsm.FailingOver; !stops || o.lags.hasExpired() {
+		o.lags = lagReading{}
+	}
+	o.lags.lasts = 0
+	if m.Copy.FirstOffsets == nil {
+		o.progress = logcheck.Progress{}
 	}
 }
 
-// caughtUp notes that Fetch or Drain has copied all records. With a waker, no further call would show that.
-func (o *observation) caughtUp() {
+// noteMismatch notes that the source looks like another log, and returns how often in a row and for how long it has.
+func (o *observation) noteMismatch() (readings int, lasted time.Duration) {
+	o.noteInterruption()
 	o.mu.Lock()
 	defer o.mu.Unlock()
 
-	for p, lag := range o.lags {
-		o.lags[p].Lag, o.lags[p].LastSourceFetchOffset = 0, max(lag.LastSourceFetchOffset, 0)+lag.Lag
+	if o.mismatch == nil {
+		o.mismatch = &mismatch{since: time.Now()}
 	}
+	o.mismatch.readings++
+	return o.mismatch.readings, time.Since(o.mismatch.since)
+}
+
+// noteMatch notes that the source looks like the log that was copied, but for the unknown partitions. One that is
+// known again has another leader, so the records must be compared.
+func (o *observation) noteMatch(unknown []int) {
+	o.mu.Lock()
+	isBack := slices.ContainsFunc(o.unknown, func(p int) bool {
+		_, still := slices.BinarySearch(unknown, p)
+		return !still
+	})
+	o.mismatch, o.unknown = nil, unknown
+	o.mu.Unlock()
+
+	if isBack {
+		o.noteInterruption()
+	}
+}
+
+// noteObstacle takes the reason of an obstacle, or nil if there is none.
+func (o *observation) noteObstacle(reason *logcheck.Reason) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+
+	switch {
+	case reason == nil:
+		o.obstacle = nil
+	case o.obstacle == nil:
+		o.obstacle = &obstacle{since: time.Now(), reason: reason}
+	default:
+		o.obstacle.reason = reason
+	}
+}
+
+// obstacleFor returns the reason of the obstacle, or nil, and how long there has been one.
+func (o *observation) obstacleFor() (*logcheck.Reason, time.Duration) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+
+	if o.obstacle == nil {
+		return nil, 0
+	}
+	return o.obstacle.reason, time.Since(o.obstacle.since)
 }
 
 // notePresent notes that the topic is not deleted. id is empty unless its log has the stored id.

@@ -76,6 +76,8 @@ type (
 		StopOffsets   []int64           `json:"stop_offsets,omitzero"`
 		HighSequence  uint32            `json:"high_sequence,omitzero"`
 		EndOffsets    []int64           `json:"end_offsets,omitzero"`
+		StartOffsets  []int64           `json:"start_offsets,omitzero"`
+		Compacted     bool              `json:"compacted,omitzero"`
 	}
 	wireInbound struct {
 		LinkID      link.ID   `json:"link_id,omitzero"`

@@ -1,6 +1,7 @@
 package host
 
 import (
+	"cmp"
 	"errors"
 	"hash/fnv"
 	"math/bits"
@@ -95,4 +96,22 @@ func (a *attempt) hasRecovered(b *setback, now time.Time) bool {
 // hasWorked reports whether an attempt that has just failed did its work until then.
 func (a *attempt) hasWorked(now time.Time) bool {
 	return a.works.Load() || a.task.action.describe().endless && now.Sub(a.began) > longestTimeout
+}
+
+// failingFor returns for how long the task of a running attempt has not succeeded.
+func (a *attempt) failingFor() time.Duration {
+	a.scheduler.mu.Lock()
+	defer a.scheduler.mu.Unlock()
+
+	if b := a.task.setback; b != nil {
+		return time.Since(b.since)
+	}
+	return 0
+}
+
+// succeeds reports whether a running endless attempt counts as a success by now.
+func (a *attempt) succeeds() bool {
+	a.scheduler.mu.Lock()
+	defer a.scheduler.mu.Unlock()
+	return a.hasRecovered(cmp.Or(a.task.setback, &setback{}), time.Now())
 }

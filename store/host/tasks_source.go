@@ -7,6 +7,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/internal/logcheck"
 )
 
 // Tasks read by address and by name, and both can lead to something else than the link mirrors. So they confirm the
@@ -78,7 +79,8 @@ func (s *topicSync) checkSource(ctx context.Context, peer store.Peer, m *store.M
 		return transportError(err)
 	}
 
-	if !source.Exists || checkSameLog(m.SourceID, infoOf(&source), infoOf(&mirror)) != nil {
+	logs := logcheck.New(infoOf(&source), infoOf(&mirror))
+	if _, mismatch := logs.Mismatch(m.SourceID); !source.Exists || mismatch != nil {
 		return Stalled(link.TaskUnknownTopicOrPartition, fmt.Errorf("the source of topic %q was deleted or replaced", m.Topic))
 	}
 	return nil

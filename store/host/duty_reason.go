@@ -1,0 +1,134 @@
+package host
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"sync"
+	"time"
+
+	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/sleep"
+	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store"
+)
+
+const (
+	// failuresBeforeReason is the number of failures in a row after which the API shows a reason.
+	failuresBeforeReason = 3
+	// fetchReasonAfter is how long the copying of an ACTIVE topic must fail as well. Elections take seconds, and each
+	// reason costs two writes of the store.
+	fetchReasonAfter = 10 * time.Second
+	// newTextAfter is the least time between two reports that only change the text of a reason.
+	newTextAfter = 10 * time.Second
+)
+
+// explain implements explainer: it stores the reason of a failure, for users of the API.
+func (d *duty) explain(ctx context.Context, a *attempt, err error, failures int) error {
+	if failed, ok := errors.AsType[*failedError](err); ok && d.copies() {
+		return ignoreOvertaken(d.report(ctx, a, fsm.MirrorEvent{Name: fsm.EventSourceFailed, Error: failed.reason}))
+	}
+	if !d.hasReasonToShow(a, failures) {
+		return nil
+	}
+
+	reason := link.LinkTaskError{ErrorCode: d.reasonOf(err, failures)}
+	stalled, isStalled := errors.AsType[*stalledError](err)
+	switch {
+	case isStalled && stalled.cause != nil: // other errors may have details of the server
+		reason.ErrorMessage = stalled.cause.Error()
+	case !isStalled && failures < failuresBeforeReason && reason.ErrorCode != "":
+		return nil // the stored reason stays
+	}
+	if d.shows(reason) {
+		return nil
+	}
+
+	write := func(ctx context.Context) (store.Mirror, error) {
+		return d.host.cluster.ReportReason(ctx, d.Duty, reason)
+	}
+	return ignoreOvertaken(d.reportBy(ctx, a, fsm.EventStalled, write))
+}
+
+// hasReasonToShow reports whether the failure of this duty is the reason of its topic.
+func (d *duty) hasReasonToShow(a *attempt, failures int) bool {
+	switch state := &d.mirror.State; {
+	case d.Kind == fsm.Fetch:
+		return state.Status == link.MirrorActive && failures >= failuresBeforeReason && a.failingFor() >= fetchReasonAfter
+	case state.Verb == fsm.Idle: // no verb waits for this duty
+		return false
+	case state.Unfenced && d.Kind != fsm.Fence: // the verb waits for the fence first
+		return false
+	}
+	return d.unreported.Load() == nil // otherwise the store fails, and another report would make the waiting one outdated
+}
+
+// shows reports whether a reason need not be stored.
+func (d *duty) shows(reason link.LinkTaskError) bool {
+	stored := d.mirror.Reason
+	if d.mirror.State.Status != link.MirrorActive {
+		stored.ErrorCode = d.mirror.State.Transition
+	}
+	return stored.ErrorCode == reason.ErrorCode && (stored.ErrorMessage == reason.ErrorMessage || time.Since(d.since) < newTextAfter)
+}
+
+// showObstacle stores the reason of an ACTIVE topic whose Fetch succeeds: an obstacle that [Job.CheckSource] has seen
+// for a while, or none.
+func (d *duty) showObstacle(ctx context.Context) error {
+	if d.mirror.State.Status != link.MirrorActive {
+		return nil
+	}
+
+	var reason link.LinkTaskError
+	if obstacle, lasted := d.observed.obstacleFor(); obstacle != nil && (lasted >= fetchReasonAfter || d.mirror.Reason.ErrorCode != "") {
+		reason = link.LinkTaskError{ErrorCode: obstacle.Code, ErrorMessage: obstacle.Text}
+	}
+	if d.shows(reason) {
+		return nil
+	}
+	return d.afterReport(d.host.cluster.ReportReason(ctx, d.Duty, reason))
+}
+
+// showRecovery keeps the stored reason true while a Fetch does not return. It ends when stop is called.
+func (d *duty) showRecovery(ctx context.Context, a *attempt) (stop func()) {
+	ctx, cancel := context.WithCancel(ctx)
+	var watching sync.WaitGroup
+	watching.Go(func() {
+		for sleep.For(ctx, time.Second) == nil {
+			if !a.succeeds() {
+				continue
+			}
+			if err := ignoreOvertaken(d.showObstacle(ctx)); err != nil && ctx.Err() == nil {
+				a.log(ctx, slog.LevelWarn, "the reason of a failure was not removed", slog.Any("error", err))
+			}
+		}
+	})
+
+	return func() {
+		cancel()
+		watching.Wait()
+	}
+}
+
+// reasonOf returns the reason that the API must show after an error.
+func (d *duty) reasonOf(err error, failures int) link.TaskErrorCode {
+	shown := d.mirror.State.Transition
+	stalled, isStalled := errors.AsType[*stalledError](err)
+	switch {
+	case isStalled && stalled.reason != "":
+		return stalled.reason
+	case failures >= failuresBeforeReason && errors.Is(err, store.ErrPeerRefused):
+		return link.TaskAuthenticationError
+	case failures >= failuresBeforeReason:
+		return link.TaskInternalError
+	case failures > 0, errors.Is(err, ErrOvertaken):
+		return shown
+	}
+
+	// The duty only waits now. But Deliver stores reasons of its own, and then returns ErrNotYet.
+	delivers := d.Kind == fsm.AskPeerToReverse || d.Kind == fsm.FindTruncationOffsets
+	if delivers && shown != link.TaskInternalError && shown != link.TaskAuthenticationError {
+		return shown
+	}
+	return ""
+}

@@ -1,0 +1,78 @@
+package host
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/internal/logcheck"
+)
+
+// The reports of Drain and Truncate can't be undone, so their results are checked first.
+
+// drain calls Drain, and returns an error unless the log has all records that the source had for [Job.CheckSource].
+func (d *duty) drain(ctx context.Context, job *Job) ([]int64, error) {
+	returned, err := d.host.plane.Drain(ctx, job)
+	if err != nil {
+		return nil, err
+	}
+
+	ends := returned
+	if ends == nil {
+		if ends, err = d.localEnds(ctx); err != nil {
+			return nil, err
+		}
+	}
+
+	c := job.checks
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if reason := logcheck.Undrained(ends, c.targets, c.stable); reason != nil && ends != nil {
+		return nil, stalledBy(reason)
+	}
+
+	// The store rejects the reversal of an incomplete topic. One that has begun goes on: no verb could release its fence.
+	switch loss := d.mirror.Copy.Loss; {
+	case d.mirror.State.Verb != fsm.Promoting:
+	case loss != "":
+		return nil, stalledBy(logcheck.Incomplete(loss))
+	case c.trimmed != nil:
+		return nil, stalledBy(logcheck.Incomplete(c.trimmed.Text))
+	}
+	return returned, nil
+}
+
+// truncate calls Truncate, and returns an error if the log is still too long.
+func (d *duty) truncate(ctx context.Context, job *Job) (topicID string, err error) {
+	if topicID, err = d.host.plane.Truncate(ctx, job); err != nil {
+		return "", err
+	}
+
+	ends, err := d.localEnds(ctx)
+	if err != nil {
+		return "", err
+	}
+	for p := range min(len(ends), len(d.Offsets)) {
+		switch {
+		case ends[p] == store.UnknownOffset:
+			return "", stalledBy(logcheck.Unreadable(p))
+		case ends[p] > d.Offsets[p]:
+			return "", Stalled(link.TaskInternalError, fmt.Errorf("partition %d ends at %d after its truncation to %d", p, ends[p], d.Offsets[p]))
+		}
+	}
+
+	d.observed.truncating.Store(false)
+	return topicID, nil
+}
+
+// localEnds returns the ends of the duty's log, or nil if the server does not tell them.
+func (d *duty) localEnds(ctx context.Context) ([]int64, error) {
+	topics := d.host.cluster.Topics()
+	if topics == nil {
+		return nil, nil
+	}
+	info, err := topics.Topic(ctx, d.Topic)
+	return info.EndOffsets, err
+}

@@ -1,0 +1,241 @@
+package host
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/internal/logcheck"
+)
+
+// Position says where one partition of a mirror topic begins, and where its copying goes on. Both offsets are
+// [store.UnknownOffset] for a partition that must be left as it is for now.
+type Position struct {
+	// Start is the log start offset that the partition must have: remove the records below it. It follows
+	// mirror.start.offset.spec, and then the start of the source topic, unless the mirror topic has a retention of its own.
+	Start int64
+	// Next is the offset from which to copy. If the log ends below it, move the end there without a record.
+	Next int64
+}
+
+// Positions returns the position of each partition of the source topic, as the last successful call of
+// [Job.CheckSource] has decided it. It is nil if the source had no StartOffsets. The caller owns the slice.
+//
+// Apply them before you copy, and skip no other records. If the source has removed the next one meanwhile, call
+// CheckSource again, which stores the loss.
+func (j *Job) Positions() []Position {
+	if j.checks == nil {
+		return nil
+	}
+	j.checks.mu.Lock()
+	defer j.checks.mu.Unlock()
+	return slices.Clone(j.checks.positions)
+}
+
+// CheckGap is for a server that has set [Options].ChecksGaps. Fetch and Drain call it before they advance over an offset
+// at which the source has no record, and return its error. Markers and aborted records are no gaps.
+//
+// Kafka removes a tombstone after delete.retention.ms. So if the mirror topic of a compacted source has been behind for
+// longer, a gap may have been a deletion that it never gets. CheckGap stores that in [store.CopyState].Loss.
+// Without ChecksGaps, [Job.CheckSource] assumes a gap whenever records are missing after that time, but allows at least
+// 10 seconds.
+func (j *Job) CheckGap(ctx context.Context) error {
+	if j.checks == nil {
+		return ErrOvertaken
+	}
+	j.checks.mu.Lock()
+	source := store.TopicInfo{Compacted: j.checks.compacted, TombstoneRetention: j.checks.tombstones}
+	j.checks.mu.Unlock()
+
+	state := j.Mirror.Copy
+	caughtUp := j.duty.observed.caughtUpAt(state.CaughtUp)
+	if !source.Compacted || state.Loss != "" || time.Since(caughtUp) <= source.TombstoneRetention {
+		return nil
+	}
+	state.Loss = (&logcheck.Logs{Source: source}).MissedDeletions(caughtUp)
+	return j.reportCopy(ctx, state)
+}
+
+// checks has what the calls of [Job.CheckSource] have found during one call of the data plane.
+type checks struct {
+	mu         sync.Mutex
+	positions  []Position
+	compacted  bool
+	tombstones time.Duration
+	// trimmed is nil unless the mirror topic has removed records that its source still has.
+	trimmed *logcheck.Reason
+	blocked bool // an obstacle lasts
+	// targets are the first known ends of the source, and stable are its last stable offsets. A Fetch has neither.
+	targets, stable []int64
+}
+
+// minTombstoneRetention keeps the pauses between calls of CheckSource from counting as outages.
+const minTombstoneRetention = 10 * time.Second
+
+// recheckAfter returns when a Fetch must be called again although the source has not changed, or 0 for never.
+func (c *checks) recheckAfter() time.Duration {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+
+	switch {
+	case c.blocked:
+		return maxBackoff
+	case c.compacted:
+		return max(c.tombstones, minTombstoneRetention) / 4
+	}
+	return 0
+}
+
+// noteChecked remembers logs from which records can be copied.
+func (j *Job) noteChecked(logs *logcheck.Logs) {
+	c, state, source := j.checks, &j.Mirror.Copy, &logs.Source
+	c.mu.Lock()
+	defer c.mu.Unlock()
+
+	c.compacted, c.tombstones = source.Compacted && source.StartOffsets != nil, source.TombstoneRetention
+	if source.StartOffsets != nil {
+		follows := logcheck.FollowsStart(&j.Link, &j.duty.mirror)
+		c.trimmed = logs.Trimmed(state, follows)
+		c.positions = make([]Position, len(source.EndOffsets))
+		for p := range c.positions {
+			c.positions[p].Start, c.positions[p].Next = logs.Position(p, state, follows)
+		}
+	}
+
+	obstacle := c.trimmed
+	if unknown := logs.Unknown(); len(unknown) > 0 {
+		obstacle = logcheck.Unreadable(unknown[0])
+	}
+	c.blocked = obstacle != nil
+	j.duty.observed.noteObstacle(obstacle)
+	if source.EndOffsets != nil && (logs.Mirror.EndOffsets != nil || !logs.Mirror.Exists) {
+		j.duty.observed.setLags(logs, state)
+	}
+
+	if j.Duty.Kind == fsm.Fetch {
+		return
+	}
+	c.stable = slices.Clone(source.StableOffsets)
+	for p, end := range source.EndOffsets {
+		if p == len(c.targets) {
+			c.targets = append(c.targets, end)
+		} else if c.targets[p] == store.UnknownOffset {
+			c.targets[p] = end
+		}
+	}
+}
+
+// checkCopy stores where the copying begins, and what it has missed. It does so before the log changes, which would
+// remove the evidence.
+func (j *Job) checkCopy(ctx context.Context, logs *logcheck.Logs) error {
+	h, stored, source := j.duty.host, &j.Mirror.Copy, &logs.Source
+	switch {
+	case source.StartOffsets == nil:
+		h.warnedOfStarts.Do(func() {
+			h.opts.Logger.Warn("retention, compaction and mirror.start.offset.spec are not checked; set TopicInfo.StartOffsets", slog.String("topic", j.Mirror.Topic))
+		})
+		return nil
+	case len(source.StartOffsets) != len(source.EndOffsets), len(logs.Mirror.StartOffsets) != len(logs.Mirror.EndOffsets),
+		logs.Mirror.Exists && logs.Mirror.EndOffsets == nil:
+		return fmt.Errorf("%w: both topics need a start and an end for each partition", store.ErrInvalidRequest)
+	}
+
+	state := *stored
+	if !logcheck.HasBegun(stored) {
+		wanted, err := j.wantedOffsets(ctx, logs)
+		if err != nil {
+			return err
+		}
+		state = logs.Begin(state, wanted)
+	}
+
+	caughtUp, isBehind := j.duty.observed.noteProgress(logs, stored.CaughtUp)
+	retention := max(source.TombstoneRetention, minTombstoneRetention)
+	state.Loss = cmp.Or(state.Loss, logs.Missed(&state))
+	if source.Compacted && isBehind && !h.opts.ChecksGaps && time.Since(caughtUp) > retention {
+		state.Loss = cmp.Or(state.Loss, logs.MissedDeletions(caughtUp))
+	}
+
+	// After a restart, the stored time is all that is known. It is seldom renewed, because each report ends the Fetch.
+	isTimeOld := caughtUp.Sub(stored.CaughtUp) >= max(retention/4, time.Minute)
+	if state.Loss == stored.Loss && slices.Equal(state.FirstOffsets, stored.FirstOffsets) && !(source.Compacted && isTimeOld) {
+		return nil
+	}
+	if source.Compacted {
+		state.CaughtUp = caughtUp
+	}
+	return j.reportCopy(ctx, state)
+}
+
+func (j *Job) reportCopy(ctx context.Context, state store.CopyState) error {
+	m, err := j.cluster.ReportCopy(ctx, j.Duty, state)
+	if err == nil && state.Loss != j.Mirror.Copy.Loss {
+		j.attempt.log(ctx, slog.LevelWarn, "a mirror topic is incomplete, and can't be promoted", slog.String("reason", state.Loss))
+	}
+	return j.duty.afterReport(m, err)
+}
+
+// wantedOffsets returns the offsets that mirror.start.offset.spec demands, or nil for the start of the source. The
+// spec is only for a new topic: an empty one that a restore has left needs all records.
+func (j *Job) wantedOffsets(ctx context.Context, logs *logcheck.Logs) ([]int64, error) {
+	m, mirror := &j.Mirror, &logs.Mirror
+	isNew := !mirror.Exists || m.TopicID == "" && mirror.ID != "" && !logs.HasRecords()
+	if !isNew || m.Copy.FirstOffsets != nil {
+		return nil, nil
+	}
+
+	spec, invalid := logcheck.SpecOf(&j.Link)
+	offsetsAt := j.duty.host.opts.OffsetsAt
+	switch {
+	case invalid != nil:
+		return nil, stalledBy(invalid)
+	case spec == logcheck.Spec{}:
+		return nil, nil
+	case !spec.Latest && offsetsAt == nil:
+		return nil, Stalled(link.TaskMisconfigurationError, errors.New("this server can't begin a mirror topic at a timestamp; set mirror.start.offset.spec to earliest or latest"))
+	}
+	if unknown := logs.Unknown(); len(unknown) > 0 {
+		return nil, stalledBy(logcheck.Unreadable(unknown[0]))
+	}
+
+	wanted := logs.Readable()
+	if !spec.Latest {
+		ctx, cancel := context.WithTimeout(ctx, j.duty.host.opts.Timeout)
+		defer cancel()
+
+		var err error
+		if wanted, err = offsetsAt(ctx, j, spec.Since); err != nil {
+			return nil, fmt.Errorf("offsets of mirror.start.offset.spec: %w", err)
+		}
+	}
+	for p := range logs.Source.EndOffsets {
+		if p >= len(wanted) || wanted[p] < 0 {
+			return nil, stalledBy(logcheck.Unreadable(p))
+		}
+	}
+	return wanted, nil
+}
+
+func stalledBy(r *logcheck.Reason) error { return Stalled(r.Code, r) }
+
+// noteProgress returns when the mirror topic was last caught up, and whether it lacks records now. stored may be zero.
+func (o *observation) noteProgress(logs *logcheck.Logs, stored time.Time) (caughtUp time.Time, isBehind bool) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	return o.progress.Note(logs, stored, time.Now())
+}
+
+// caughtUpAt returns when the mirror topic was last caught up. stored may be zero.
+func (o *observation) caughtUpAt(stored time.Time) time.Time {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	return o.progress.CaughtUpAt(stored)
+}

@@ -1,0 +1,182 @@
+package host
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"time"
+
+	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/internal/logcheck"
+)
+
+// CheckSource compares the mirror topic with its source, and returns nil if records can be copied. Fetch
+// and Drain call it before they copy, and return its error. Read mirror first and source second, so that
+// the mirror topic can't seem to be ahead. Fields that are not known may be zero.
+//
+//   - If the source is missing, the mirror topic fails after cluster.link.retry.timeout.ms, unless a later
+//     call finds the source again.
+//   - If the source has another id, fewer partitions, a shorter log or a shorter epoch, the error matches
+//     [store.ErrNotYet], because a broker may have given an old answer. When that has lasted 5 seconds, the error is one
+//     of [Failed]. So it is at once if [Options].PrefixOfSource finds other records. Without that function and without
+//     epochs, a log that has grown again would look right, so a shorter log fails at the second call.
+//   - If the mirror topic had an id and is missing, the error matches [store.ErrNotYet], so that it is not
+//     created again. After 5 seconds it counts as deleted, if [store.Topics] agrees. Without [Options].Tasks,
+//     that needs an earlier call of this [Run] that found it: otherwise the log may have been lost in a restart.
+//   - If the source has StartOffsets, it decides the [Job.Positions], and stores in [store.CopyState] that records or
+//     deletions were never copied. The copying goes on then, but a promotion does not end.
+//   - The differences of the end offsets are the result of [Monitor.Lags].
+//   - If the mirror topic has new partitions or its first id, the store records them.
+//   - With [Tasks].Configs, the error says so if a topic without records can't get the configs of its source.
+//
+// It uses the store only if one of these has changed, and then returns [ErrOvertaken]: a new job follows at once. Don't
+// hold a lock of the topics: it may read them.
+func (j *Job) CheckSource(ctx context.Context, source, mirror store.TopicInfo) error {
+	m := &j.Mirror
+	if j.cluster == nil {
+		return ErrOvertaken
+	}
+	if h := j.duty.host; j.cluster.Topics() == nil {
+		h.warnedOfTopics.Do(func() {
+			h.opts.Logger.Warn("an existing topic can become a mirror topic, and no truncation is checked; set store.Options.Topics")
+		})
+	}
+
+	if err := j.checkExists(ctx, mirror); err != nil {
+		return err
+	}
+	if !source.Exists {
+		return j.reportSourceMissing(ctx)
+	}
+
+	logs := logcheck.New(source, mirror)
+	if err := j.checkSameLog(&logs); err != nil {
+		return err
+	}
+	if err := j.checkSameRecords(ctx, &logs); err != nil {
+		return err
+	}
+	if err := j.checkCopy(ctx, &logs); err != nil {
+		return err
+	}
+
+	j.noteChecked(&logs)
+	j.attempt.noteSourceRead()
+
+	switch {
+	case m.SourceMissing:
+		return j.reportChange(ctx, fsm.MirrorEvent{Name: fsm.EventSourceBack})
+	case mirror.Exists && (mirror.Partitions > m.Partitions || mirror.ID != "" && m.TopicID == ""):
+		return j.reportChange(ctx, fsm.MirrorEvent{Name: fsm.EventPartitionsAdded, TopicID: mirror.ID})
+	}
+	if err := j.checkConfigs(ctx, mirror); err != nil || m.Reason.ErrorCode != "" {
+		return err
+	}
+	return j.duty.showObstacle(ctx)
+}
+
+// mismatchLasts is how long a source must look like another log before the mirror topic fails for good.
+const mismatchLasts = 5 * time.Second
+
+// checkSameLog returns an error if the source can't be the topic that was copied.
+func (j *Job) checkSameLog(logs *logcheck.Logs) error {
+	observed := j.duty.observed
+	reason, cause := logs.Mismatch(j.Mirror.SourceID)
+	if cause == nil {
+		observed.noteMatch(logs.Unknown())
+		return nil
+	}
+
+	readings, lasted := observed.noteMismatch()
+	comparesRecords := j.duty.host.opts.PrefixOfSource != nil || logs.Source.Epochs != nil
+	if lasted >= mismatchLasts || readings > 1 && reason == link.MirrorUnexpectedTruncation && !comparesRecords {
+		return Failed(reason, cause)
+	}
+	return fmt.Errorf("%w: %v", store.ErrNotYet, cause)
+}
+
+// checkSameRecords returns an error of [Failed] if the mirror topic has records that its source does not have.
+func (j *Job) checkSameRecords(ctx context.Context, logs *logcheck.Logs) error {
+	h, observed := j.duty.host, j.duty.observed
+	period, compared := observed.comparison()
+	if compared {
+		return nil
+	}
+
+	switch {
+	case !logs.Mirror.Exists || !logs.HasRecords():
+	case h.opts.PrefixOfSource == nil:
+		h.warnedOfComparison.Do(func() {
+			h.opts.Logger.Warn("a mirror topic has records that are not compared with its source; set Options.PrefixOfSource", slog.String("topic", j.Mirror.Topic))
+		})
+	default:
+		ctx, cancel := context.WithTimeout(ctx, h.opts.Timeout)
+		defer cancel()
+
+		switch same, err := h.opts.PrefixOfSource(ctx, j); {
+		case err != nil:
+			return fmt.Errorf("comparison with the source topic: %w", err)
+		case !same:
+			return Failed(link.MirrorUnexpectedTruncation, errors.New("the mirror topic has other records than its source"))
+		}
+	}
+
+	if err := ctx.Err(); err != nil { // the period may be one that has begun after this job
+		return err
+	}
+	observed.noteCompared(period)
+	return nil
+}
+
+// deletedAfter is how long a mirror topic must be missing: a broker may not know a new topic yet.
+const deletedAfter = 5 * time.Second
+
+// checkExists returns an error if the mirror topic may have been deleted, so that the data plane does not create
+// it again. Only an id shows that it has existed.
+func (j *Job) checkExists(ctx context.Context, mirror store.TopicInfo) error {
+	id, observed := j.Mirror.TopicID, j.duty.observed
+	hasTasks := j.duty.host.opts.Tasks != nil
+	isReplacedBy := func(other string) bool { // another id alone proves nothing: earlier versions created topics again
+		return hasTasks && other != "" && other != id && observed.hasSeen(id)
+	}
+	switch {
+	case id != "" && mirror.ID == id:
+		observed.notePresent(id)
+		return nil
+	case id == "", mirror.Exists && !isReplacedBy(mirror.ID):
+		observed.notePresent("")
+		return nil
+	}
+
+	own, err := j.cluster.PeerTopic(ctx, j.Mirror.LinkID, j.Mirror.Topic)
+	hasLog := own.ID != "" || own.EndOffsets != nil // Exists is set for each mirror topic
+	switch {
+	case err != nil:
+		return err
+	case hasLog && !isReplacedBy(own.ID): // the caller has not told all that it knows
+		observed.notePresent("")
+		return nil
+	case observed.noteMissing() < deletedAfter:
+		return fmt.Errorf("%w: the mirror topic is missing", store.ErrNotYet)
+	case !hasTasks && !observed.hasSeen(id):
+		return nil
+	}
+
+	if err := j.cluster.TopicDeleted(ctx, j.Mirror.Topic); err != nil {
+		return err
+	}
+	return j.Check(ctx)
+}
+
+func (j *Job) reportSourceMissing(ctx context.Context) error {
+	if !j.Mirror.SourceMissing {
+		_, err := j.cluster.SourceMissing(ctx, j.Duty.Link, j.Duty.Topic, &store.WriteOptions{IfRevision: j.Duty.Revision})
+		if err != nil {
+			return markOvertaken(err)
+		}
+	}
+	return Stalled(link.TaskUnknownTopicOrPartition, fmt.Errorf("the source topic %q is missing", j.Mirror.SourceTopic))
+}

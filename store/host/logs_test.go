@@ -1,0 +1,572 @@
+package host_test
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/bubble"
+	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/host"
+	"github.com/clusterlink-go/clusterlink/store/memstore"
+)
+
+// mirroredLogs returns servers of which west has copied three records of partition 0.
+func mirroredLogs(t *testing.T, prepare func(east, west *logServer)) (east, west *logServer) {
+	east, west = newLogServers(t, prepare)
+	east.produce(0, "a=1", "b=1", "c=1")
+	west.createMirror()
+	west.wantLog(0, 0, 3, "a=1", "b=1", "c=1")
+	return east, west
+}
+
+func withoutStarts(east, west *logServer) { east.noStarts, west.noStarts = true, true }
+
+func compactedFor(d time.Duration) func(east, west *logServer) {
+	return func(east, west *logServer) { east.tombstones, west.tombstones = d, d }
+}
+
+// bubbleRun runs a subtest in virtual time.
+func bubbleRun(t *testing.T, name string, test func(*testing.T)) {
+	t.Run(name, func(t *testing.T) { bubble.Test(t, test) })
+}
+
+func TestAMirrorTopicBeginsWhereItsSpecSays(t *testing.T) {
+	const late = 5_000_000
+	for spec, want := range map[string][]string{
+		"earliest":                  {"a=1", "b=1", "c=1"},
+		"latest":                    {"c=1"},
+		"2025-01-31T09:00:00+01:00": {"b=1", "c=1"},
+		"2025-01-31 08:00":          {"b=1", "c=1"},
+	} {
+		bubbleRun(t, spec, func(t *testing.T) {
+			east, west := newLogServers(t, func(east, west *logServer) {
+				east.logs[0].trim(late)
+				west.opts.OffsetsAt = func(_ context.Context, _ *host.Job, at time.Time) ([]int64, error) {
+					if !at.Equal(time.Date(2025, 1, 31, 8, 0, 0, 0, time.UTC)) {
+						t.Errorf("the time is %v", at)
+					}
+					return []int64{late + 1, 0}, nil
+				}
+			}, "mirror.start.offset.spec", spec)
+			east.produce(0, "a=1", "b=1")
+			west.createMirror()
+
+			west.must(west.stop()) // the empty partition must not begin at the end a second time
+			east.produce(0, "c=1")
+			east.produce(1, "d=1")
+			west.run()
+			west.alter(link.Promote)
+			west.wantShown(link.MirrorStopped, "")
+			west.wantLog(0, late+3-int64(len(want)), late+3, want...)
+			west.wantLog(1, 0, 1, "d=1")
+		})
+	}
+
+	bubbleRun(t, "a timestamp without OffsetsAt", func(t *testing.T) {
+		_, west := newLogServers(t, nil, "mirror.start.offset.spec", "2025-01-31")
+		west.createMirror()
+		time.Sleep(time.Minute)
+		west.wantShown(link.MirrorActive, "MISCONFIGURATION_ERROR")
+		west.wantLags(nil)
+	})
+}
+
+func TestAMirrorTopicFollowsTheStartOfItsSource(t *testing.T) {
+	own := link.Config{Name: "retention.ms", Value: link.NewSecret("-1")}
+	for _, c := range []struct {
+		name        string
+		linkConfigs []string
+		configs     []link.Config
+		start       int64
+	}{
+		{name: "the same retention", start: 2},
+		{name: "a retention of its own", configs: []link.Config{own}},
+		{name: "retention is not copied", linkConfigs: []string{"topic.config.sync.include", "delete.retention.ms,retention.bytes"}},
+	} {
+		bubbleRun(t, c.name, func(t *testing.T) {
+			east, west := newLogServers(t, nil, c.linkConfigs...)
+			records := []string{"a=1", "b=1", "c=1"}
+			east.produce(0, records...)
+			west.createMirror(c.configs...)
+			east.with(func() { east.logs[0].trim(2) })
+			west.alter(link.Promote)
+			west.wantShown(link.MirrorStopped, "")
+			west.wantLog(0, c.start, 3, records[c.start:]...)
+		})
+	}
+}
+
+func TestAFormerSourceKeepsRecordsThatItsMirrorNeverWanted(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		east, west := newLogServers(t, nil, "mirror.start.offset.spec", "latest")
+		east.produce(0, "a=1", "b=1")
+		west.createMirror()
+		west.alter(link.ReverseAndStart)
+		west.produce(0, "c=1", "d=1")
+		settle()
+		east.wantShown(link.MirrorActive, "")
+		east.wantLog(0, 0, 4, "a=1", "b=1", "c=1", "d=1")
+
+		west.with(func() { west.logs[0].trim(3) })
+		settle()
+		east.wantLog(0, 3, 4, "d=1")
+	})
+}
+
+// loseRecords lets the source remove two records while the mirror topic is paused.
+func loseRecords(east, west *logServer) {
+	west.alter(link.Pause)
+	east.produce(0, "d=1", "e=1", "f=1")
+	east.with(func() { east.logs[0].trim(5) })
+	west.alter(link.Resume)
+}
+
+func TestRecordsThatWereNeverCopiedHoldUpAPromotion(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		const loss = "removed the offsets 3 to 4 of partition 0 before they were copied"
+		east, west := mirroredLogs(t, nil)
+		loseRecords(east, west)
+		west.wantShown(link.MirrorActive, loss)
+		west.wantLog(0, 5, 6, "f=1")
+
+		west.must(west.stop())
+		west.run()
+		west.alter(link.Promote)
+		west.wantShown(link.MirrorPendingStopped, loss+"; request a failover")
+		west.alter(link.Failover)
+		west.wantShown(link.MirrorStopped, "")
+	})
+}
+
+func TestRecordsThatWereNeverCopiedPreventAReversal(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		east, west := mirroredLogs(t, nil)
+		loseRecords(east, west)
+		_, err := west.cluster.AlterMirror(t.Context(), "dr", "t", link.ReverseAndStart, nil)
+		if !errors.Is(err, store.ErrInvalidRequest) || !strings.Contains(err.Error(), "offsets 3 to 4") {
+			t.Errorf("the reversal returns %v", err)
+		}
+
+		west.alter(link.Failover)
+		east.alter(link.TruncateAndRestore)
+		east.wantShown(link.MirrorActive, "")
+	})
+}
+
+func TestAMirrorTopicThatHasRemovedRecordsIsNotPromoted(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		const lack = "partition 0 lacks the offsets 0 to 1, which the source topic still has"
+		east, west := mirroredLogs(t, nil)
+		west.with(func() { west.logs[0].trim(2) })
+		time.Sleep(time.Minute)
+		west.wantShown(link.MirrorActive, lack)
+		west.alter(link.Promote)
+		west.wantShown(link.MirrorPendingStopped, lack)
+
+		east.with(func() { east.logs[0].trim(2) })
+		time.Sleep(time.Minute)
+		west.wantShown(link.MirrorStopped, "")
+	})
+}
+
+func TestMissedTombstonesHoldUpAPromotion(t *testing.T) {
+	pause := func(west *logServer) (resume func()) {
+		west.alter(link.Pause)
+		return func() { west.alter(link.Resume) }
+	}
+	restart := func(west *logServer) (resume func()) {
+		west.must(west.stop())
+		return west.run
+	}
+	for _, c := range []struct {
+		name                string
+		interrupt           func(*logServer) func()
+		lasts               time.Duration
+		deletes, checksGaps bool
+		missed              bool
+	}{
+		{name: "a long pause", interrupt: pause, lasts: 11 * time.Minute, deletes: true, missed: true},
+		{name: "a long time without a host", interrupt: restart, lasts: 11 * time.Minute, deletes: true, missed: true},
+		{name: "a short pause", interrupt: pause, lasts: 5 * time.Minute},
+		{name: "a short time without a host", interrupt: restart, lasts: 5 * time.Minute},
+		{name: "a long pause and a gap", interrupt: pause, lasts: 11 * time.Minute, deletes: true, checksGaps: true, missed: true},
+		{name: "a long pause and no gap", interrupt: pause, lasts: 11 * time.Minute, checksGaps: true},
+	} {
+		bubbleRun(t, c.name, func(t *testing.T) {
+			east, west := mirroredLogs(t, func(east, west *logServer) {
+				compactedFor(10*time.Minute)(east, west)
+				west.opts.ChecksGaps = c.checksGaps
+				west.hook = func(_ context.Context, job *host.Job) error { // an idle topic is caught up without a wake
+					job.Waker()
+					return nil
+				}
+			})
+			time.Sleep(15 * time.Minute)
+
+			resume := c.interrupt(west)
+			if c.deletes {
+				east.produce(0, "a=")
+			}
+			east.produce(0, "d=1")
+			east.with(east.logs[0].compact)
+			time.Sleep(c.lasts)
+			resume()
+			west.alter(link.Promote)
+
+			if c.missed {
+				west.wantShown(link.MirrorPendingStopped, "may have keys that the compacted source topic has deleted")
+			} else {
+				west.wantShown(link.MirrorStopped, "")
+			}
+		})
+	}
+}
+
+func TestAFormerSourceThatBeginsPausedNoticesMissedTombstones(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		east, west := mirroredLogs(t, compactedFor(time.Minute))
+		west.alter(link.ReverseAndPause)
+		west.produce(0, "a=", "d=1")
+		west.with(west.logs[0].compact)
+		time.Sleep(time.Minute)
+		east.alter(link.Resume)
+		east.wantShown(link.MirrorActive, "may have keys")
+	})
+}
+
+func TestARestoreCopiesAgainWhatIsUnsafeToCut(t *testing.T) {
+	for _, c := range []struct {
+		name      string
+		prepare   func(east, west *logServer)
+		change    func(*partitionLog)
+		truncated link.PartitionTruncation
+	}{
+		{"a plain log", nil, func(*partitionLog) {}, link.PartitionTruncation{OffsetTruncatedTo: 3, MessagesTruncated: 2}},
+		{"compaction", compactedFor(time.Hour), (*partitionLog).compact, link.PartitionTruncation{MessagesTruncated: 5}},
+		{"compaction of the new source", func(_, west *logServer) { west.tombstones = time.Hour }, func(*partitionLog) {}, link.PartitionTruncation{MessagesTruncated: 5}},
+		{"retention beyond the stop", nil, func(l *partitionLog) { l.trim(4) }, link.PartitionTruncation{MessagesTruncated: 1}},
+	} {
+		bubbleRun(t, c.name, func(t *testing.T) {
+			east, west := mirroredLogs(t, c.prepare)
+			west.alter(link.Failover)
+			west.produce(0, "d=1")
+			east.produce(0, "a=given up", "b=given up")
+			east.with(func() { c.change(east.logs[0]) })
+
+			announced, err := east.cluster.AlterMirror(t.Context(), "dr", "t", link.TruncateAndRestore, &store.WriteOptions{ValidateOnly: true})
+			east.must(err)
+			if got := announced.Truncated[0]; got.OffsetTruncatedTo != c.truncated.OffsetTruncatedTo || got.MessagesTruncated != c.truncated.MessagesTruncated {
+				t.Errorf("validate_only announces %+v, want %+v", got, c.truncated)
+			}
+			east.alter(link.TruncateAndRestore)
+			east.wantShown(link.MirrorActive, "")
+			east.wantLog(0, 0, 4, "a=1", "b=1", "c=1", "d=1")
+		})
+	}
+}
+
+func TestARestoreWaitsForOffsetsThatAreUnknown(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		east, west := mirroredLogs(t, compactedFor(time.Hour))
+		west.alter(link.Failover)
+		west.with(func() { west.logs[0].leaderless = true })
+		east.alter(link.TruncateAndRestore)
+		time.Sleep(time.Minute)
+		east.wantShown(link.MirrorPendingSetupForRestore, "UNKNOWN_TOPIC_OR_PARTITION_ERROR")
+
+		west.with(func() { west.logs[0].leaderless = false })
+		time.Sleep(time.Minute)
+		east.wantShown(link.MirrorActive, "")
+	})
+}
+
+func TestATruncateThatLeavesRecordsIsRepeated(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		east, west := mirroredLogs(t, func(east, west *logServer) { east.keepsAll = true })
+		west.alter(link.Failover)
+		east.produce(0, "d=given up")
+		east.alter(link.TruncateAndRestore)
+		east.wantShown(link.MirrorPendingRestore, "partition 0 ends at 4 after its truncation to 3")
+
+		east.with(func() { east.keepsAll = false })
+		time.Sleep(time.Minute)
+		east.wantShown(link.MirrorActive, "")
+	})
+}
+
+func TestAVerbWaitsUntilTheLogIsDrained(t *testing.T) {
+	for _, c := range []struct {
+		name, reason string
+		prepare      func(east, west *logServer)
+		block        func(source *partitionLog, west *logServer, blocked bool)
+	}{
+		{"a short Drain", "INTERNAL_ERROR The mirror topic stays", withoutStarts, func(_ *partitionLog, west *logServer, blocked bool) {
+			west.with(func() { west.batch = map[bool]int{true: -1}[blocked] })
+		}},
+		{"an open transaction", "a transaction is open in partition 0 of the source topic, from offset 3", nil, func(l *partitionLog, _ *logServer, blocked bool) {
+			l.openFrom = map[bool]int64{true: 3}[blocked]
+		}},
+		{"no leader", "the offsets of partition 0 are unknown", nil, func(l *partitionLog, _ *logServer, blocked bool) { l.leaderless = blocked }},
+	} {
+		for verb, waits := range map[link.Verb]link.MirrorStatus{link.Promote: link.MirrorPendingStopped, link.ReverseAndStart: link.MirrorPendingSynchronize} {
+			bubbleRun(t, c.name+"/"+string(verb), func(t *testing.T) {
+				east, west := mirroredLogs(t, c.prepare)
+				source := east.logs[0]
+				east.with(func() { c.block(source, west, true) })
+				east.produce(0, "d=1")
+				west.alter(verb)
+				west.wantShown(waits, c.reason)
+
+				east.with(func() { c.block(source, west, false) })
+				time.Sleep(time.Minute)
+				west.wantShown(link.MirrorStopped, "")
+				west.wantLog(0, 0, 4, "a=1", "b=1", "c=1", "d=1")
+			})
+		}
+	}
+}
+
+// Kafka appends a request that it has authorized before a fence.
+func TestAReversalNoticesThatTheSourceHasGrown(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		late := []string{"d=late"}
+		east, west := mirroredLogs(t, func(east, west *logServer) {
+			withoutStarts(east, west)
+			west.hook = func(_ context.Context, job *host.Job) error {
+				if job.Duty.Kind == fsm.Drain {
+					east.produce(0, late...)
+					late = nil
+				}
+				return nil
+			}
+		})
+		west.alter(link.ReverseAndStart)
+		west.wantShown(link.MirrorStopped, "")
+		west.wantLog(0, 0, 4, "a=1", "b=1", "c=1", "d=late")
+		east.wantShown(link.MirrorActive, "")
+	})
+}
+
+func TestOnlyAMismatchThatLastsFailsATopic(t *testing.T) {
+	for want, distort := range map[link.MirrorError]func(*store.TopicInfo){
+		link.MirrorSourcePartitionsDecreased: func(s *store.TopicInfo) { s.Partitions, s.EndOffsets = 1, s.EndOffsets[:1] },
+		link.MirrorUnexpectedTruncation:      func(s *store.TopicInfo) { s.EndOffsets[0]-- },
+		link.MirrorSourceTopicIDChanged:      func(s *store.TopicInfo) { s.ID = "earlier" },
+	} {
+		bubbleRun(t, string(want), func(t *testing.T) {
+			east, west := mirroredLogs(t, withoutStarts)
+			answerWrongly := func(d time.Duration) {
+				east.with(func() {
+					east.distort = func(s *store.TopicInfo) error {
+						distort(s)
+						return nil
+					}
+				})
+				time.Sleep(d)
+				west.wantLags(nil)
+				east.with(func() { east.distort = nil })
+				settle()
+			}
+
+			for range 3 {
+				answerWrongly(4 * time.Second)
+				west.wantShown(link.MirrorActive, "")
+			}
+			answerWrongly(7 * time.Second)
+			if d := west.shown(); d.MirrorStatus != link.MirrorFailed || d.MirrorTopicError != want {
+				t.Errorf("the topic is %s with %s", d.MirrorStatus, d.MirrorTopicError)
+			}
+		})
+	}
+}
+
+func TestALogThatWasShorterIsComparedAgain(t *testing.T) {
+	for name, compares := range map[string]bool{"by its records": true, "or fails soon": false} {
+		bubbleRun(t, name, func(t *testing.T) {
+			east, west := mirroredLogs(t, func(east, west *logServer) {
+				withoutStarts(east, west)
+				if !compares {
+					west.opts.PrefixOfSource = nil
+				}
+			})
+			east.with(func() { east.logs[0].truncate(1) })
+			time.Sleep(time.Second)
+			east.produce(0, "x=1", "y=1", "z=1")
+			settle()
+			west.wantShown(link.MirrorFailed, "")
+		})
+	}
+}
+
+// The last records are equal again, so only the epochs show the difference.
+func TestAnUncleanElectionFailsATopic(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		east, west := mirroredLogs(t, nil)
+		east.with(func() {
+			l := east.logs[0]
+			l.truncate(1)
+			l.epoch++
+			l.append("other=1", "c=1", "d=1")
+		})
+		west.alter(link.Promote)
+		west.wantShown(link.MirrorFailed, "")
+		west.wantLog(0, 0, 3, "a=1", "b=1", "c=1")
+	})
+}
+
+func TestAWatermarkThatLagsFailsNoTopic(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		east, west := mirroredLogs(t, nil)
+		east.with(func() {
+			east.distort = func(s *store.TopicInfo) error {
+				s.EndOffsets[0]--
+				return nil
+			}
+		})
+		time.Sleep(time.Minute)
+		west.wantShown(link.MirrorActive, "the offsets of partition 0 are unknown")
+	})
+}
+
+func TestAPartitionWithoutALeaderStopsNoOther(t *testing.T) {
+	for name, fromTheStart := range map[string]bool{"from the start": true, "later": false} {
+		bubbleRun(t, name, func(t *testing.T) {
+			east, west := newLogServers(t, func(east, _ *logServer) { east.logs[1].trim(100) })
+			east.with(func() { east.logs[1].leaderless = fromTheStart })
+			west.createMirror()
+			east.with(func() { east.logs[1].leaderless = true })
+			east.produce(0, "a=1")
+			east.produce(1, "b=1")
+			time.Sleep(time.Minute)
+			west.wantShown(link.MirrorActive, "UNKNOWN_TOPIC_OR_PARTITION_ERROR The mirror topic is not up to date: the offsets of partition 1")
+			west.wantLog(0, 0, 1, "a=1")
+			west.wantLags(map[int]int64{0: 0})
+
+			east.with(func() { east.logs[1].leaderless = false })
+			settle()
+			west.wantShown(link.MirrorActive, "")
+			west.wantLog(1, 100, 101, "b=1")
+		})
+	}
+}
+
+func TestAFetchThatFailsShowsItsReasonAndNoLags(t *testing.T) {
+	for reason, err := range map[string]error{
+		"AUTHORIZATION_ERROR The mirror topic is not up to date: no right to read.": host.Stalled(link.TaskAuthorizationError, errors.New("no right to read")),
+		"INTERNAL_ERROR The mirror topic is not up to date: INTERNAL_ERROR.":        errors.New("a detail of the server"),
+		"AUTHENTICATION_ERROR": store.ErrPeerRefused,
+	} {
+		for name, endless := range map[string]bool{"returns": false, "endless": true} {
+			bubbleRun(t, reason[:14]+"/"+name, func(t *testing.T) {
+				east, west := mirroredLogs(t, withoutStarts)
+				east.with(func() { east.distort = func(*store.TopicInfo) error { return err } })
+				east.produce(0, "d=1")
+				settle()
+				west.wantLags(nil)
+				time.Sleep(time.Minute)
+				west.wantShown(link.MirrorActive, reason)
+
+				if endless {
+					west.with(func() { west.hook = untilDone })
+				}
+				east.with(func() { east.distort = nil })
+				time.Sleep(time.Minute)
+				west.wantShown(link.MirrorActive, "")
+			})
+		}
+	}
+}
+
+func TestALagIsTrueOrAbsent(t *testing.T) {
+	bubbleRun(t, "paused", func(t *testing.T) {
+		_, west := mirroredLogs(t, nil)
+		west.wantLags(map[int]int64{0: 0, 1: 0})
+		west.alter(link.Pause)
+		west.wantLags(nil)
+	})
+	bubbleRun(t, "a Fetch that hangs", func(t *testing.T) {
+		_, west := mirroredLogs(t, nil)
+		west.with(func() { west.hook = untilDone })
+		time.Sleep(2 * time.Minute)
+		west.wantLags(nil)
+	})
+	bubbleRun(t, "a Fetch that copies nothing", func(t *testing.T) {
+		east, west := mirroredLogs(t, withoutStarts)
+		west.with(func() { west.batch = -1 })
+		east.produce(0, "d=1", "e=1")
+		settle()
+		west.wantLags(map[int]int64{0: 2, 1: 0})
+	})
+	bubbleRun(t, "an open transaction", func(t *testing.T) {
+		east, west := mirroredLogs(t, nil)
+		east.with(func() { east.logs[0].openFrom = 4 })
+		east.produce(0, "d=1", "e=1")
+		settle()
+		west.wantLags(map[int]int64{0: 1, 1: 0})
+	})
+	bubbleRun(t, "expired records", func(t *testing.T) {
+		east, west := newLogServers(t, func(east, west *logServer) { east.logs[0].trim(1000); west.batch = -1 })
+		east.produce(0, "a=1")
+		west.createMirror()
+		west.wantLags(map[int]int64{0: 1, 1: 0})
+	})
+}
+
+func TestAServerIsWarnedOnceOfWhatItLeavesOut(t *testing.T) {
+	for want, prepare := range map[string]func(east, west *logServer){
+		"":                           nil,
+		"set TopicInfo.StartOffsets": withoutStarts,
+		"set store.Options.Topics": func(_, west *logServer) {
+			var err error
+			west.cluster, err = store.New("west", west.backend, &store.Options{Host: "h", Dialer: west})
+			west.must(err)
+		},
+	} {
+		bubbleRun(t, want, func(t *testing.T) {
+			_, west := mirroredLogs(t, prepare)
+			west.alter(link.Promote)
+			lines := slices.Collect(strings.Lines(west.warnings()))
+			lines = slices.DeleteFunc(lines, func(line string) bool { return strings.Contains(line, "Options.Tasks") })
+			if want == "" && len(lines) > 0 || want != "" && (len(lines) != 1 || !strings.Contains(lines[0], want)) {
+				t.Errorf("the log has %q", lines)
+			}
+		})
+	}
+}
+
+// The file is the first export with the state of a copy and a reason. It is never written anew.
+func TestTheFirstExportOfAnIncompleteTopicKeepsItsMeaning(t *testing.T) {
+	export, err := os.ReadFile("testdata/incomplete-export.json")
+	if err != nil {
+		t.Fatal(err)
+	}
+	cluster, err := store.New("west", memstore.New(nil), nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	west := &logServer{t: t, cluster: cluster}
+	west.must(cluster.Import(t.Context(), bytes.NewReader(export)))
+
+	m, err := cluster.FindMirror(t.Context(), "t")
+	west.must(err)
+	if c := m.Copy; !slices.Equal(c.FirstOffsets, []int64{7, -1}) || !c.HadRecords || c.CaughtUp.UnixMilli() != 946684800000 || c.Loss != "records are missing" {
+		t.Errorf("the state of the copy is %+v", c)
+	}
+	if got := west.shown().TransitionErrors; len(got) != 2 || got[0].ErrorCode != link.TaskAuthorizationError || !strings.Contains(got[0].ErrorMessage, "no right") {
+		t.Errorf("the API shows %+v", got)
+	}
+
+	var again bytes.Buffer
+	west.must(cluster.Export(t.Context(), &again, nil))
+	if !bytes.Equal(again.Bytes(), export) {
+		t.Errorf("the next export is\n%s", &again)
+	}
+}

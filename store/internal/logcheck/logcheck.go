@@ -1,0 +1,171 @@
+// Package logcheck has the decisions about a mirror topic's log and its source's, for the simulator and for package
+// store/host. The logs are Kafka's: they have a start and gaps, they can shrink, and an end can be unknown.
+package logcheck
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store"
+)
+
+const unknown = store.UnknownOffset
+
+// Logs are a mirror topic and its source topic, which was read after it.
+type Logs struct{ Source, Mirror store.TopicInfo }
+
+// New returns the logs. The end of a source partition becomes unknown if the epochs don't confirm it: if the source
+// does not answer for the epoch, or if it has the copied records but its new leader's high watermark still lags.
+func New(source, mirror store.TopicInfo) Logs {
+	for p := range min(len(source.Epochs), len(mirror.Epochs), len(source.EndOffsets)) {
+		theirs, ours := source.Epochs[p], mirror.Epochs[p]
+		end := at(mirror.EndOffsets, p)
+		lags := theirs.Epoch == ours.Epoch && theirs.End >= end && source.EndOffsets[p] < end
+		if ours.Epoch >= 0 && (!isKnown(theirs) || lags) {
+			source.EndOffsets = slices.Clone(source.EndOffsets)
+			source.EndOffsets[p] = unknown
+		}
+	}
+	return Logs{Source: source, Mirror: mirror}
+}
+
+func isKnown(e store.EpochEnd) bool { return e.Epoch >= 0 && e.End > unknown }
+
+// at returns the offset of a partition, or 0 if the list has none.
+func at(offsets []int64, partition int) int64 {
+	if partition < len(offsets) {
+		return offsets[partition]
+	}
+	return 0
+}
+
+// partition has the offsets of one partition of both logs.
+type partition struct{ sourceStart, sourceEnd, start, end int64 }
+
+func (l *Logs) partition(p int) (_ partition, known bool) {
+	o := partition{at(l.Source.StartOffsets, p), at(l.Source.EndOffsets, p), at(l.Mirror.StartOffsets, p), at(l.Mirror.EndOffsets, p)}
+	return o, min(o.sourceStart, o.sourceEnd, o.start, o.end) > unknown
+}
+
+// Mismatch returns a reason and a description if the source can't be the topic that was copied. sourceID is the id
+// that the source had, or empty. One mismatch is no proof: a broker may have given an old answer.
+func (l *Logs) Mismatch(sourceID string) (link.MirrorError, error) {
+	source, mirror := &l.Source, &l.Mirror
+	switch {
+	case sourceID != "" && source.ID != "" && source.ID != sourceID:
+		return link.MirrorSourceTopicIDChanged, fmt.Errorf("the source topic has the id %q instead of %q", source.ID, sourceID)
+	case source.Partitions > 0 && source.Partitions < mirror.Partitions:
+		return link.MirrorSourcePartitionsDecreased, fmt.Errorf("the source topic has %d partitions, the mirror topic %d", source.Partitions, mirror.Partitions)
+	}
+
+	for p := range min(len(source.EndOffsets), len(mirror.EndOffsets)) {
+		if end := source.EndOffsets[p]; end > unknown && end < mirror.EndOffsets[p] {
+			return link.MirrorUnexpectedTruncation, fmt.Errorf("partition %d of the source topic ends at %d, of the mirror topic at %d", p, end, mirror.EndOffsets[p])
+		}
+	}
+	for p := range min(len(source.Epochs), len(mirror.Epochs)) {
+		theirs, ours := source.Epochs[p], mirror.Epochs[p]
+		if isKnown(theirs) && ours.Epoch >= 0 && (theirs.Epoch < ours.Epoch || theirs.End < ours.End) {
+			return link.MirrorUnexpectedTruncation, fmt.Errorf("partition %d was copied up to offset %d of leader epoch %d, but in the source topic epoch %d ends at %d",
+				p, ours.End, ours.Epoch, theirs.Epoch, theirs.End)
+		}
+	}
+	return "", nil
+}
+
+// Unknown returns the partitions of which an offset is unknown.
+func (l *Logs) Unknown() (partitions []int) {
+	for p := range l.Source.EndOffsets {
+		if _, known := l.partition(p); !known {
+			partitions = append(partitions, p)
+		}
+	}
+	return partitions
+}
+
+// HasRecords reports whether the mirror topic may have a record.
+func (l *Logs) HasRecords() bool {
+	if l.Mirror.EndOffsets == nil {
+		return l.Mirror.Exists
+	}
+	for p, end := range l.Mirror.EndOffsets {
+		if end == unknown || end > at(l.Mirror.StartOffsets, p) {
+			return true
+		}
+	}
+	return false
+}
+
+// Lags appends the lags that are known. Records that the source has removed, or that are not wanted, are no lag.
+func (l *Logs) Lags(lags []link.MirrorLag, s *store.CopyState) []link.MirrorLag {
+	if l.Mirror.Exists && l.Mirror.EndOffsets == nil {
+		return lags
+	}
+
+	for p := range l.Source.EndOffsets {
+		o, known := l.partition(p)
+		if !known {
+			continue
+		}
+		lag := link.MirrorLag{Partition: p, Lag: max(o.sourceEnd-max(o.end, o.sourceStart, at(s.FirstOffsets, p)), 0), LastSourceFetchOffset: o.end}
+		if p >= len(l.Mirror.EndOffsets) {
+			lag.LastSourceFetchOffset = -1
+		}
+		lags = append(lags, lag)
+	}
+	return lags
+}
+
+// Readable returns the offsets up to which a reader of committed records can copy.
+func (l *Logs) Readable() []int64 {
+	ends := slices.Clone(l.Source.EndOffsets)
+	for p := range min(len(ends), len(l.Source.StableOffsets)) {
+		ends[p] = min(ends[p], l.Source.StableOffsets[p])
+	}
+	return ends
+}
+
+// Reaches reports whether a log with these ends has all offsets below the targets, and these are known.
+func Reaches(ends, targets []int64) bool {
+	for p, target := range targets {
+		if target == unknown || at(ends, p) < target {
+			return false
+		}
+	}
+	return true
+}
+
+// Reason is an error with the code that the API shows. The API has no code for a transaction or for missing records,
+// so these have UNKNOWN.
+type Reason struct {
+	Code link.TaskErrorCode
+	Text string
+}
+
+func (r *Reason) Error() string { return r.Text }
+
+func reason(code link.TaskErrorCode, format string, args ...any) *Reason {
+	return &Reason{Code: code, Text: fmt.Sprintf(format, args...)}
+}
+
+// Unreadable returns the reason for a partition whose offsets are unknown.
+func Unreadable(partition int) *Reason {
+	return reason(link.TaskUnknownTopicOrPartition, "the offsets of partition %d are unknown; it may have no leader", partition)
+}
+
+// Undrained returns why a log with these ends is not drained, or nil. targets are the ends that the source had when
+// the draining began, and stable are its newest stable offsets, or nil.
+func Undrained(ends, targets, stable []int64) *Reason {
+	for p, target := range targets {
+		switch {
+		case target == unknown, at(ends, p) == unknown, at(stable, p) == unknown:
+			return Unreadable(p)
+		case p < len(stable) && stable[p] < target:
+			return reason(link.TaskErrorUnknown, "a transaction is open in partition %d of the source topic, from offset %d; stop its producer, or wait for its timeout", p, stable[p])
+		case at(ends, p) < target:
+			return reason(link.TaskInternalError, "partition %d of the source topic ends at %d, but only the records before %d were copied", p, target, at(ends, p))
+		}
+	}
+	return nil
+}

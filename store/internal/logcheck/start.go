@@ -1,0 +1,137 @@
+package logcheck
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+	"unicode"
+
+	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store"
+)
+
+// Spec is a value of mirror.start.offset.spec. The zero value is earliest.
+type Spec struct {
+	Latest bool
+	// Since is zero unless the value is a timestamp.
+	Since time.Time
+}
+
+// SpecOf returns the spec of a link. The service's forms of timestamps are undocumented; one without a zone is in UTC.
+func SpecOf(l *store.Link) (Spec, *Reason) {
+	value := l.ValueOrDefault("mirror.start.offset.spec")
+	switch strings.ToLower(value) {
+	case "earliest":
+		return Spec{}, nil
+	case "latest":
+		return Spec{Latest: true}, nil
+	}
+
+	for _, clock := range []string{"", "T15", "T15:04", "T15:04:05"} {
+		for _, zone := range []string{"", "Z07:00", "Z0700", "Z07"} {
+			if since, err := time.Parse(time.DateOnly+clock+zone, strings.Replace(value, " ", "T", 1)); err == nil {
+				return Spec{Since: since}, nil
+			}
+		}
+	}
+	return Spec{}, reason(link.TaskMisconfigurationError, "mirror.start.offset.spec is neither earliest, latest nor a timestamp such as 2025-01-31T08:00:00Z")
+}
+
+// HasBegun reports whether each partition of s has its first offset.
+func HasBegun(s *store.CopyState) bool {
+	return s.FirstOffsets != nil && !slices.Contains(s.FirstOffsets, unknown)
+}
+
+// Begin returns s with the first offset of each partition that lacks one and is known. wanted are the offsets that the
+// spec demands for a new topic, or nil. A log that has records goes on at its end.
+func (l *Logs) Begin(s store.CopyState, wanted []int64) store.CopyState {
+	if s.FirstOffsets == nil {
+		s.FirstOffsets = slices.Repeat([]int64{unknown}, len(l.Source.EndOffsets))
+		s.HadRecords = l.HasRecords()
+	} else {
+		s.FirstOffsets = slices.Clone(s.FirstOffsets)
+	}
+
+	for p, first := range s.FirstOffsets {
+		o, known := l.partition(p)
+		switch {
+		case first != unknown || !known:
+		case o.end > o.start:
+			s.FirstOffsets[p] = max(o.start, min(o.sourceStart, o.end))
+		default:
+			s.FirstOffsets[p] = max(o.start, o.sourceStart, min(at(wanted, p), o.sourceEnd))
+		}
+	}
+	return s
+}
+
+// Missed describes records that the source has removed before they were copied. It is empty if there are none.
+func (l *Logs) Missed(s *store.CopyState) string {
+	for p := range l.Source.EndOffsets {
+		o, known := l.partition(p)
+		first := at(s.FirstOffsets, p)
+		if next := max(o.end, first); known && first != unknown && next < o.sourceStart {
+			return fmt.Sprintf("the source topic has removed the offsets %d to %d of partition %d before they were copied", next, o.sourceStart-1, p)
+		}
+	}
+	return ""
+}
+
+// MissedDeletions describes a topic that has lacked records of its compacted source for longer than tombstones last.
+func (l *Logs) MissedDeletions(caughtUp time.Time) string {
+	return fmt.Sprintf("it may have keys that the compacted source topic has deleted: it has been behind since %s, and delete.retention.ms is %d",
+		caughtUp.UTC().Format(time.RFC3339), l.Source.TombstoneRetention.Milliseconds())
+}
+
+// FollowsStart reports whether a mirror topic has the retention of its source, so that it removes the same records.
+func FollowsStart(l *store.Link, m *store.Mirror) bool {
+	var byTime, bySize bool
+	for name := range strings.FieldsFuncSeq(l.ValueOrDefault("topic.config.sync.include"), func(c rune) bool { return c == ',' || unicode.IsSpace(c) }) {
+		byTime = byTime || name == "retention.ms"
+		bySize = bySize || name == "retention.bytes"
+	}
+	isRetention := func(c link.Config) bool { return c.Name == "retention.ms" || c.Name == "retention.bytes" }
+	return byTime && bySize && !slices.ContainsFunc(m.Configs, isRetention)
+}
+
+// Position returns the offset at which a partition of the mirror topic must begin, and the next one to copy. Both are
+// unknown if the partition must be left as it is.
+//
+// A former source topic can have older records than the new source, which may have begun at latest. It keeps them
+// until the start of the new source moves.
+func (l *Logs) Position(p int, s *store.CopyState, followsStart bool) (start, next int64) {
+	o, known := l.partition(p)
+	first := at(s.FirstOffsets, p)
+	if !known || first == unknown {
+		return unknown, unknown
+	}
+
+	next = max(o.end, o.sourceStart, first)
+	switch {
+	case o.start == o.end:
+		return next, next
+	case followsStart && o.sourceStart > first:
+		return max(o.start, o.sourceStart), next
+	case !s.HadRecords:
+		return max(o.start, first), next
+	}
+	return o.start, next
+}
+
+// Trimmed returns a reason if the mirror topic has removed records that it must have, and that its source still has.
+func (l *Logs) Trimmed(s *store.CopyState, followsStart bool) *Reason {
+	for p := range l.Source.EndOffsets {
+		o, known := l.partition(p)
+		first := at(s.FirstOffsets, p)
+		if from := max(o.sourceStart, first); followsStart && known && first != unknown && o.start > from {
+			return reason(link.TaskErrorUnknown, "partition %d lacks the offsets %d to %d, which the source topic still has", p, from, o.start-1)
+		}
+	}
+	return nil
+}
+
+// Incomplete returns the reason that holds up the promotion of a topic that lacks records.
+func Incomplete(loss string) *Reason {
+	return reason(link.TaskErrorUnknown, "%s; request a failover to accept that, or delete the mirror topic and create it again", loss)
+}

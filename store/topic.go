@@ -1,0 +1,52 @@
+package store
+
+import (
+	"context"
+	"time"
+)
+
+// Topics returns data of the topics of the local cluster, including its mirror topics once their logs exist.
+type Topics interface {
+	// Topic returns the data of a topic, the zero TopicInfo if it does not exist.
+	Topic(ctx context.Context, name string) (TopicInfo, error)
+}
+
+// Topics returns [Options].Topics, which may be nil.
+func (c *Cluster) Topics() Topics { return c.opts.Topics }
+
+// UnknownOffset is the offset of a partition that can't be read now, for example because it has no leader.
+const UnknownOffset = -1
+
+// TopicInfo describes the log of a topic. The zero value means that it does not exist. Each list has one element
+// for each partition.
+type TopicInfo struct {
+	Exists bool
+	// ID is Kafka's id of the topic, empty if unknown. It prevents that a topic is
+	// restored from a mirror of a deleted topic with the same name. It has at most 64 of the
+	// characters [a-zA-Z0-9._-].
+	ID         string
+	Partitions int
+	// EndOffsets are the high watermarks, nil if all are unknown. With StartOffsets, an element may be
+	// [UnknownOffset]. An end is not a number of records: a log can begin late and have gaps.
+	EndOffsets []int64
+	// StartOffsets are the log start offsets, which retention and DeleteRecords raise, and compaction does not. An
+	// element may be [UnknownOffset]. If they are nil, each log is assumed to have all records from offset 0.
+	StartOffsets []int64
+	// StableOffsets are the last stable offsets of a source topic: the first offset of the oldest open transaction, or
+	// else the end. Nil means that there are no transactions.
+	StableOffsets []int64
+	// Epochs show whether a source topic has lost records that were copied; nil skips that check. For the mirror
+	// topic, each has the source's leader epoch of the last copied batch, and the offset after that batch. For the
+	// source topic, each is the answer to OffsetForLeaderEpoch for that epoch.
+	Epochs []EpochEnd
+	// Compacted is set if cleanup.policy includes compact. TombstoneRetention is then delete.retention.ms.
+	Compacted          bool
+	TombstoneRetention time.Duration
+}
+
+// EpochEnd is a leader epoch, and the offset after its last record.
+type EpochEnd struct {
+	// Epoch is -1 if it is unknown, and for a log whose last batch was not copied from the source topic.
+	Epoch int32
+	End   int64
+}

@@ -1,0 +1,165 @@
+package store
+
+import (
+	"context"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/text"
+	"github.com/clusterlink-go/clusterlink/link"
+)
+
+// CopyState is the knowledge about a mirror topic's records that its log does not show, and that must survive a
+// restart. Run of package store/host keeps it for a server that gives [TopicInfo].StartOffsets. It is zero again when
+// the topic stops being a mirror topic.
+type CopyState struct {
+	// FirstOffsets are the offsets from which the topic must have its source's records. They are nil until the copying
+	// has begun, and an element is [UnknownOffset] until that of its partition has. Later partitions begin at 0.
+	FirstOffsets []int64
+	// HadRecords is set if the log had records by then, as that of a former source topic has.
+	HadRecords bool
+	// CaughtUp is a time at which the topic had all records of its compacted source, or zero.
+	CaughtUp time.Time
+	// Loss describes records or deletions that were never copied. It is empty if none are known.
+	Loss string
+}
+
+// These names of [WatchEvent] are not events of the machine: the state stays as it is.
+const (
+	eventCopyReported   = "copy-reported"
+	eventReasonReported = "reason-reported"
+)
+
+// maxReportedText is the number of bytes to which the text of a report is cut.
+const maxReportedText = 1000
+
+// ReportCopy stores [Mirror].Copy for the topic of a duty that copies records. Its errors are those of [Cluster.Done].
+func (c *Cluster) ReportCopy(ctx context.Context, d Duty, s CopyState) (Mirror, error) {
+	if !validOrUnknownOffsets(s.FirstOffsets) {
+		return Mirror{}, badRequest("Topic '%s' has an offset that no topic can have.", d.Topic)
+	}
+	s.FirstOffsets, s.CaughtUp, s.Loss = slices.Clone(s.FirstOffsets), timeOf(millis(s.CaughtUp)), reportedText(s.Loss)
+
+	return c.reportAbout(ctx, &d, fsm.MirrorEvent{Name: eventCopyReported}, func(a *topicChange) (changed bool, _ error) {
+		if !hasCopy(&a.after.State) {
+			return false, badRequest("Topic '%s' is %s, so it copies no records.", d.Topic, a.after.Status)
+		}
+		old := a.after.Copy
+		a.after.Copy = s
+		same := slices.Equal(old.FirstOffsets, s.FirstOffsets) && old.HadRecords == s.HadRecords && old.CaughtUp.Equal(s.CaughtUp) && old.Loss == s.Loss
+		return !same, nil
+	})
+}
+
+// ReportReason stores why the topic of a duty does not advance, for users of the API: why an ACTIVE topic copies
+// nothing, or why a verb waits. For a verb it is a report of fsm.EventStalled with a text. A reason without a code removes
+// the stored one, and so does the next change of the status. The errors are those of [Cluster.Done].
+func (c *Cluster) ReportReason(ctx context.Context, d Duty, reason link.LinkTaskError) (Mirror, error) {
+	code, message := reason.ErrorCode, reportedText(reason.ErrorMessage)
+	if code == "" {
+		message = ""
+	}
+
+	return c.reportAbout(ctx, &d, stalled(code), func(a *topicChange) (changed bool, err error) {
+		old, next := a.after.Reason, link.LinkTaskError{ErrorCode: code, ErrorMessage: message}
+		if a.after.State.Status == link.MirrorActive {
+			a.event.Name = eventReasonReported
+		} else if changed, err = c.applyEvent(ctx, a); message == "" {
+			next = link.LinkTaskError{} // State.Transition has the code
+		}
+
+		a.after.Reason = next
+		return changed || old.ErrorCode != next.ErrorCode || old.ErrorMessage != next.ErrorMessage, err
+	})
+}
+
+// reportAbout lets edit change the record of a duty's topic, and writes the record if it has.
+func (c *Cluster) reportAbout(ctx context.Context, d *Duty, e fsm.MirrorEvent, edit func(*topicChange) (changed bool, _ error)) (m Mirror, err error) {
+	opts := &WriteOptions{IfRevision: d.Revision, tenure: d.tenure()}
+	err = c.onTopic(ctx, c.byLinkName(d.Link, d.Topic), e, opts, func(a *topicChange) error {
+		if !belongsToLink(a.after.State.Status) {
+			return noMirror(d.Topic)
+		}
+
+		changed, err := edit(a)
+		switch {
+		case err != nil:
+		case changed:
+			m, err = c.writeMirror(ctx, a)
+		default:
+			m = a.after.Mirror
+		}
+		return err
+	})
+	return m, contentionAsNotYet(err, d)
+}
+
+func reportedText(s string) string {
+	return text.Printable(strings.ToValidUTF8(text.Clip(s, maxReportedText), ""))
+}
+
+// hasCopy reports whether the log of a topic is a copy of its source.
+func hasCopy(s *fsm.MirrorState) bool {
+	return fsm.Fetching(s.Status) || s.Status == link.MirrorPaused || s.Status == link.MirrorFailed
+}
+
+// dropOutdatedReports removes the reports that a step from the state before has made untrue.
+func (m *mirrorRecord) dropOutdatedReports(before *fsm.MirrorState) {
+	if now := &m.State; now.Status != before.Status || now.Transition != before.Transition {
+		m.Reason = link.LinkTaskError{}
+	}
+	if !hasCopy(&m.State) {
+		m.Copy = CopyState{}
+	}
+}
+
+// noteEqualLogs notes that a former source topic has all records of the new one, if it does not begin to fetch now.
+// Otherwise its first fetch could not tell for how long it has missed deletions.
+func (c *Cluster) noteEqualLogs(ctx context.Context, m *mirrorRecord) error {
+	if !hasCopy(&m.State) || m.Status == link.MirrorActive {
+		return nil
+	}
+
+	local, err := c.localTopic(ctx, m.Topic)
+	if local.Compacted {
+		m.Copy.CaughtUp = c.now()
+	}
+	return err
+}
+
+// reasonFields are the fields of [Mirror].Reason, from a tag on. An older program keeps them when it changes the
+// state, so they have the status to which they belong.
+func reasonFields(c *codec, tag uint64, m *Mirror, status link.MirrorStatus) {
+	var of link.MirrorStatus
+	if m.Reason.ErrorCode != "" {
+		of = status
+	}
+	textField(c, tag, &of)
+	textField(c, tag+1, &m.Reason.ErrorCode)
+	textField(c, tag+2, &m.Reason.ErrorMessage)
+
+	if !c.writing && (of != status || status != link.MirrorActive && m.Reason.ErrorCode != m.State.Transition) {
+		m.Reason = link.LinkTaskError{}
+	}
+}
+
+// copyFields are the fields of [Mirror].Copy, from a tag on. An older program keeps them when it stops the topic, so
+// they have the sequence number to which they belong, plus one.
+func copyFields(c *codec, tag uint64, m *Mirror) {
+	s, sequence := &m.Copy, uint64(m.State.Sequence)+1
+	var of uint64
+	if len(s.FirstOffsets) > 0 || s.HadRecords || !s.CaughtUp.IsZero() || s.Loss != "" {
+		of = sequence
+	}
+	countField(c, tag, &of, 1<<32)
+	numbersField(c, tag+1, &s.FirstOffsets)
+	flagField(c, tag+2, &s.HadRecords)
+	timeField(c, tag+3, &s.CaughtUp)
+	textField(c, tag+4, &s.Loss)
+
+	if !c.writing && of != sequence {
+		*s = CopyState{}
+	}
+}
