@@ -19,7 +19,8 @@
 //   - outage: see [Outages]. tasks: see [TaskServer]. compare: see [Comparer].
 //
 // A server gets more checks for each of these interfaces that it implements: [Partitioned], [Deleter], [Outages],
-// [Comparer], [TaskServer] and [Consumers]. [Run] skips a check for which the server has no methods. A method with a
+// [Comparer], [TaskServer], [Consumers], [Timestamped] and [Transactional].
+// [Run] skips a check for which the server has no methods. A method with a
 // wrong signature counts as missing, and the test still passes, so let the compiler check each interface:
 //
 //	var _ hosttest.Partitioned = (*server)(nil)
@@ -28,11 +29,12 @@
 //
 //   - Without those interfaces, the faults that they describe: for example a missing call of [host.Job.CheckSource],
 //     or an error of the other cluster that is taken for the end of its log.
-//   - Wrong keys, headers and timestamps of records, and metadata of offsets; gaps in offsets, retention and
-//     transactions.
+//   - Wrong keys and headers of records, and metadata of offsets; gaps in offsets, retention and transactions of
+//     records.
 //   - A Truncate that empties a topic without ids, since it may have created it again.
-//   - Configs and offsets that the server copies without [host.Tasks], the configs and the replication factor of a new
-//     mirror topic, and the functions GroupActive, PrefixOfPeer and LinkTasks of [host.Options].
+//   - Configs and offsets that the server copies without [host.Tasks], the replication factor of a new mirror topic,
+//     its configs unless Tasks has ConfigsWithDefaults, and the
+//     functions GroupActive, PrefixOfPeer and LinkTasks of [host.Options].
 //   - Faults that need a restart, several brokers or hosts of one cluster, an INBOUND half, or a race that no read of
 //     the store is part of, such as a lost call of a waker.
 //
@@ -114,7 +116,8 @@ type Comparer interface {
 
 // TaskServer is a [Server] with [host.Tasks]. The functions that it has are called directly, and checked against their
 // documentation: which cluster they read, that they change what is named and nothing else, and that a missing topic
-// does not keep them from the others. With Offsets, Stop and Truncate must lower offsets.
+// does not keep them from the others. With Offsets, Stop and Truncate must lower offsets. With ConfigsWithDefaults,
+// Fetch must create a topic with the configs of its job.
 type TaskServer interface {
 	Server
 

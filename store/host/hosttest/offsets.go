@@ -30,17 +30,22 @@ func (s *side) commit(offsets ...host.GroupOffset) step {
 
 // hasOffsets fails with the message unless a read of the selected groups returns exactly these offsets.
 func (s *side) hasOffsets(message string, remote *store.Link, selects func(string) bool, want ...host.GroupOffset) step {
-	sorted := func(list []host.GroupOffset) (texts []string) {
-		for _, o := range list {
-			texts = append(texts, fmt.Sprintf("(group %s, partition %d of %s: %d)", o.Group, o.Partition, o.Topic, o.Offset))
-		}
-		slices.Sort(texts)
-		return texts
-	}
-	return reads(s, message, sorted(want), func(ctx context.Context) ([]string, error) {
+	return reads(s, message, offsetTexts(want), func(ctx context.Context) ([]string, error) {
 		list, err := tasksOf(s).Offsets.GroupOffsets(ctx, remote, selects)
-		return sorted(list), err
+		return offsetTexts(list), err
 	})
+}
+
+func offsetTexts(list []host.GroupOffset) (texts []string) {
+	for _, o := range list {
+		var offset any = o.Offset
+		if o.Pending {
+			offset = "pending"
+		}
+		texts = append(texts, fmt.Sprintf("(%s %s, partition %d of %s: %v)", strings.TrimSpace(string(o.Kind)+" group"), o.Group, o.Partition, o.Topic, offset))
+	}
+	slices.Sort(texts)
+	return texts
 }
 
 func (t taskTopics) checkOffsets(ctx context.Context) error {
@@ -65,6 +70,9 @@ func (t taskTopics) checkOffsets(ctx context.Context) error {
 		west.hasOffsets("GroupOffsets does not return only the selected groups", nil, groupsCalled(h), ofH),
 		west.commit(t.own.offset(g, 0)),
 		west.hasOffsets("CommitOffsets does not lower an offset to 0 and keep the others", nil, both, t.own.offset(g, 0), ofH, t.second.offset(g, 1)),
+		west.writes("CommitOffsets for an unchanged offset", func(ctx context.Context) error {
+			return tasksOf(west).Offsets.CommitOffsets(ctx, []host.GroupOffset{ofH})
+		}),
 	}
 	if tasksOf(east).Offsets != nil {
 		steps = append(steps,
@@ -75,7 +83,72 @@ func (t taskTopics) checkOffsets(ctx context.Context) error {
 	if err := inOrder(ctx, steps...); err != nil {
 		return err
 	}
-	return together(ctx, t.checkActiveGroup, t.checkPartitions, t.checkLowering)
+	return together(ctx, t.checkActiveGroup, t.checkPartitions, t.checkLowering, t.checkNamedOffsets, t.checkKinds, t.checkPending)
+}
+
+func (t taskTopics) checkNamedOffsets(ctx context.Context) error {
+	west, east := t.own.side, t.far.side
+	if tasksOf(west).NamedOffsets == nil || tasksOf(east).Offsets == nil {
+		return nil
+	}
+
+	want := []host.GroupOffset{t.far.offset("hosttest-named", 1)}
+	for _, kind := range tasksOf(east).GroupKinds {
+		want = append(want, t.far.offsetOfKind("hosttest-named-", kind))
+	}
+	var names []string
+	for _, o := range want {
+		names = append(names, o.Group)
+	}
+	return inOrder(ctx,
+		east.commit(append(slices.Clone(want), t.far.offset("hosttest-unnamed", 2))...),
+		reads(west, "NamedOffsets does not return exactly the named groups of the cluster of remote", offsetTexts(want), func(ctx context.Context) ([]string, error) {
+			list, err := tasksOf(west).NamedOffsets(ctx, t.own.remote(), slices.Concat([]string{"hosttest-missing-1"}, names, []string{"hosttest-missing-2"}))
+			return offsetTexts(list), err
+		}),
+	)
+}
+
+func (t *topic) offsetOfKind(prefix string, kind host.GroupKind) host.GroupOffset {
+	return host.GroupOffset{Group: prefix + string(kind), Topic: t.name, Offset: 1, Kind: kind}
+}
+
+func (t taskTopics) checkKinds(ctx context.Context) error {
+	west := t.own.side
+	var steps []step
+	for _, kind := range tasksOf(west).GroupKinds {
+		o := t.own.offsetOfKind("hosttest-kind-", kind)
+		steps = append(steps, west.commit(o), west.hasOffsets("CommitOffsets and GroupOffsets don't keep the kind of a group", nil, groupsCalled(o.Group), o))
+	}
+	return inOrder(ctx, steps...)
+}
+
+func (t taskTopics) checkPending(ctx context.Context) error {
+	west, east := t.own.side, t.far.side
+	server, ok := east.server.(Transactional)
+	if !ok || tasksOf(east).Offsets == nil {
+		return nil
+	}
+
+	const group = "hosttest-transactional"
+	if err := east.commit(t.far.offset(group, 1))(ctx); err != nil {
+		return err
+	}
+	limited, cancel := context.WithTimeout(ctx, east.Timeout)
+	defer cancel()
+	sent := t.far.offset(group, 2)
+	commit, err := server.SendOffset(limited, sent)
+	if err != nil {
+		return fmt.Errorf("east does not begin a transaction: %w", err)
+	}
+
+	pending := sent
+	pending.Pending = true
+	return inOrder(ctx,
+		west.hasOffsets("GroupOffsets does not say that an offset in an open transaction is Pending", t.own.remote(), groupsCalled(group), pending),
+		commit,
+		west.hasOffsets("GroupOffsets does not return the offset of a committed transaction", t.own.remote(), groupsCalled(group), sent),
+	)
 }
 
 func (t taskTopics) checkActiveGroup(ctx context.Context) error {

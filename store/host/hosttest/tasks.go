@@ -3,6 +3,7 @@ package hosttest
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -10,10 +11,30 @@ import (
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/sleep"
+	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
 	"github.com/clusterlink-go/clusterlink/validate"
 )
+
+// Timestamped is a [TaskServer] whose records have timestamps. Copied records must keep them, also in a topic with
+// message.timestamp.type=LogAppendTime.
+type Timestamped interface {
+	TaskServer
+
+	// Timestamps returns the timestamp of each record that Records returns.
+	Timestamps(ctx context.Context, topic string) ([]time.Time, error)
+}
+
+// Transactional is a [TaskServer] whose clients can commit offsets in transactions. The other server must read such an
+// offset as pending until its transaction ends.
+type Transactional interface {
+	TaskServer
+
+	// SendOffset begins a transaction with an offset, and leaves it open. commit commits it.
+	SendOffset(ctx context.Context, offset host.GroupOffset) (commit func(context.Context) error, err error)
+}
 
 // tasksOf returns the tasks of a server, which are empty if it has none.
 func tasksOf(s *side) *host.Tasks {
@@ -51,7 +72,10 @@ func checkTasks(ctx context.Context, p *pair) error {
 		steps = append(steps, t.checkSourceTopics)
 	}
 	if west.Configs != nil {
-		steps = append(steps, t.checkConfigs)
+		steps = append(steps, func(ctx context.Context) error { return inOrder(ctx, t.checkConfigs, t.checkTimestamps) })
+	}
+	if west.Configs != nil && west.ConfigsWithDefaults != nil {
+		steps = append(steps, t.checkFirstConfigs)
 	}
 	if west.ACLs != nil {
 		steps = append(steps, t.checkACLs)
@@ -133,15 +157,35 @@ func (t taskTopics) checkConfigs(ctx context.Context) error {
 		return s.writes("AlterTopicConfigs", func(ctx context.Context) error { return tasksOf(s).Configs.AlterTopicConfigs(ctx, c) })
 	}
 	has := func(message string, remote *store.Link, want configs) step {
-		return reads(west, message, want, func(ctx context.Context) (configs, error) {
+		ours := func(set map[string]string) map[string]string {
+			set = maps.Clone(set)
+			maps.DeleteFunc(set, func(key, _ string) bool { return key != retention && key != size })
+			return set
+		}
+		plain := reads(west, message, want, func(ctx context.Context) (configs, error) {
 			all, err := tasksOf(west).Configs.TopicConfigs(ctx, remote, amongMissing(own, second, far))
 			got := configs{}
 			for name, set := range all {
-				got[name] = maps.Clone(set)
-				maps.DeleteFunc(got[name], func(key, _ string) bool { return key != retention && key != size })
+				got[name] = ours(set)
 			}
 			return got, err
 		})
+		if tasksOf(west).ConfigsWithDefaults == nil {
+			return plain
+		}
+
+		withDefaults := reads(west, "ConfigsWithDefaults does not return as Set what TopicConfigs does", want, func(ctx context.Context) (configs, error) {
+			all, err := tasksOf(west).ConfigsWithDefaults(ctx, remote, amongMissing(own, second, far))
+			got := configs{}
+			for name, c := range all {
+				got[name] = ours(c.Set)
+				if value, set := c.Set[retention]; set && c.Defaults[retention] == value { // no broker has these odd values
+					err = fmt.Errorf("ConfigsWithDefaults returns %s=%s, which is set on %s, as a default", retention, value, name)
+				}
+			}
+			return got, err
+		})
+		return func(ctx context.Context) error { return inOrder(ctx, plain, withDefaults) }
 	}
 	alterSome := func(ctx context.Context) error {
 		c := changes{second: {size: new("3000000")}}
@@ -176,6 +220,62 @@ func (t taskTopics) checkConfigs(ctx context.Context) error {
 			return all[second][size], err
 		}),
 	)...)
+}
+
+// checkFirstConfigs passes a config in the request. Run passes those of the source in the same way.
+func (t taskTopics) checkFirstConfigs(ctx context.Context) error {
+	west := t.own.side
+	source, mirror := newTopics(west.other, mainRoute, "hosttest-first-configs")
+	create := func(ctx context.Context) error {
+		request := &link.CreateMirrorRequest{SourceTopicName: source.name, Configs: []link.Config{link.NewConfig("retention.ms", "86400005")}}
+		if _, err := west.cluster.CreateMirror(ctx, mirror.link, request, nil); err != nil {
+			return fmt.Errorf("west does not create a mirror topic: %w", err)
+		}
+		return nil
+	}
+	return inOrder(ctx,
+		source.createTopic,
+		source.produce("a"),
+		create,
+		mirror.gets("Fetch does not copy the source topic", "a"),
+		reads(west, "Fetch does not create the topic with job.Mirror.Configs", "86400005", func(ctx context.Context) (string, error) {
+			all, err := tasksOf(west).Configs.TopicConfigs(ctx, nil, []string{mirror.name})
+			return all[mirror.name]["retention.ms"], err
+		}),
+	)
+}
+
+func (t taskTopics) checkTimestamps(ctx context.Context) error {
+	west := t.own.side
+	here, ok := west.server.(Timestamped)
+	there, both := west.other.server.(Timestamped)
+	if !ok || !both {
+		return nil
+	}
+
+	source, mirror := newTopics(west.other, mainRoute, "hosttest-timestamps")
+	return inOrder(ctx,
+		mirror.mirrored,
+		west.writes("AlterTopicConfigs", func(ctx context.Context) error {
+			return tasksOf(west).Configs.AlterTopicConfigs(ctx, map[string]map[string]*string{mirror.name: {"message.timestamp.type": new("LogAppendTime")}})
+		}),
+		mirror.pause,
+		source.produce("c"),
+		func(ctx context.Context) error { return sleep.For(ctx, max(west.Quiet, 2*time.Millisecond)) },
+		mirror.request(link.Resume),
+		mirror.gets("Fetch does not copy the source topic", "a", "b", "c"),
+		func(ctx context.Context) error {
+			want, sourceErr := there.Timestamps(ctx, source.name)
+			got, err := here.Timestamps(ctx, mirror.name)
+			if err := errors.Join(sourceErr, err); err != nil {
+				return fmt.Errorf("the timestamps can't be read: %w", err)
+			}
+			if len(want) != 3 || !slices.EqualFunc(got, want, time.Time.Equal) {
+				return fmt.Errorf("three copied records don't keep their timestamps: they have %v instead of %v", got, want)
+			}
+			return nil
+		},
+	)
 }
 
 // similarACLs returns an ACL, and others that differ from it in one field each. As a filter it would select some.
@@ -232,6 +332,19 @@ func (t taskTopics) checkACLs(ctx context.Context) error {
 		has("AlterACLs does not remove exactly the named ACL", nil, all[1:]),
 		alter(west, all[:1], all[7:]),
 		has("AlterACLs does not create and remove exactly the named ACLs", nil, all[:7]),
+		west.writes("AlterACLs for an ACL that it has already created or removed", func(ctx context.Context) error {
+			return tasksOf(west).ACLs.AlterACLs(ctx, slices.Clone(all[:1]), slices.Clone(all[7:]))
+		}),
+		func(ctx context.Context) error {
+			newest := all[0]
+			newest.ResourceType, newest.Operation = "TRANSACTIONAL_ID", "TWO_PHASE_COMMIT"
+			limited, cancel := context.WithTimeout(ctx, west.Timeout)
+			defer cancel()
+			if west.plane.inspect(tasksOf(west).ACLs.AlterACLs(limited, []validate.ACL{newest}, nil)) != nil {
+				return nil // a server may reject an operation that it does not have
+			}
+			return has("AlterACLs accepts the operation TWO_PHASE_COMMIT, but ACLs does not return it", nil, append(all[:7:7], newest))(ctx)
+		},
 	)...)
 }
 
@@ -260,6 +373,14 @@ func checkReadsFail(ctx context.Context, t *topic) error {
 	}
 	if tasks.Offsets != nil {
 		fails("GroupOffsets", func(ctx context.Context) (any, error) { return tasks.Offsets.GroupOffsets(ctx, remote, anyGroup) })
+	}
+	if tasks.ConfigsWithDefaults != nil {
+		fails("ConfigsWithDefaults", func(ctx context.Context) (any, error) {
+			return tasks.ConfigsWithDefaults(ctx, remote, []string{t.peer.name})
+		})
+	}
+	if tasks.NamedOffsets != nil {
+		fails("NamedOffsets", func(ctx context.Context) (any, error) { return tasks.NamedOffsets(ctx, remote, []string{"hosttest-g"}) })
 	}
 	if tasks.ACLs != nil {
 		fails("ACLs", func(ctx context.Context) (any, error) { return tasks.ACLs.ACLs(ctx, remote) })

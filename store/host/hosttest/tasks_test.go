@@ -1,0 +1,173 @@
+package hosttest
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/clusterlink-go/clusterlink/internal/bubble"
+	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/host"
+	"github.com/clusterlink-go/clusterlink/validate"
+)
+
+// cutOverServer is a fullServer with what a cut-over from Kafka needs.
+type cutOverServer struct {
+	*fullServer
+	peer   *cutOverServer
+	stamps map[string][]time.Time // by topic
+}
+
+var (
+	_ Timestamped   = (*cutOverServer)(nil)
+	_ Transactional = (*cutOverServer)(nil)
+)
+
+func openCutOver(fault string) Open {
+	return func(ctx context.Context, eastCluster, westCluster *store.Cluster) (Server, Server, error) {
+		fullEast, fullWest, err := openFull(fault)(ctx, eastCluster, westCluster)
+		east := &cutOverServer{fullServer: fullEast.(*fullServer), stamps: map[string][]time.Time{}}
+		west := &cutOverServer{fullServer: fullWest.(*fullServer), stamps: map[string][]time.Time{}, peer: east}
+		east.peer = west
+		return east, west, err
+	}
+}
+
+func (s *cutOverServer) Tasks() *host.Tasks {
+	tasks := s.fullServer.Tasks()
+	tasks.Offsets, tasks.ACLs = s, s
+	tasks.ConfigsWithDefaults, tasks.NamedOffsets, tasks.GroupKinds = s.configsWithDefaults, s.namedOffsets, []host.GroupKind{host.ShareGroup}
+	return tasks
+}
+
+func (s *cutOverServer) Produce(ctx context.Context, name, record string) error {
+	if err := s.fullServer.Produce(ctx, name, record); err != nil {
+		return err
+	}
+	defer s.lock()()
+	s.stamps[name] = append(s.stamps[name], time.Now())
+	return nil
+}
+
+func (s *cutOverServer) Timestamps(_ context.Context, name string) ([]time.Time, error) {
+	defer s.lock()()
+	return slices.Clone(s.stamps[name]), nil
+}
+
+func (s *cutOverServer) Fetch(ctx context.Context, job *host.Job) error {
+	name := job.Mirror.Topic
+	if job.Mirror.TopicID == "" && len(job.Mirror.Configs) > 0 && !s.is("a topic is created without configs") {
+		_, err := s.change(ctx, job, 1, func(t *fullTopic) {
+			for _, c := range job.Mirror.Configs {
+				t.configs[c.Name] = c.Value.Reveal()
+			}
+		})
+		if err != nil {
+			return err
+		}
+	}
+
+	stamps, _ := s.peer.Timestamps(ctx, job.Mirror.SourceTopic)
+	s.mu.Lock()
+	for _, stamp := range stamps[min(len(stamps), len(s.stamps[name])):] {
+		if t := s.topics[name]; t != nil && t.configs["message.timestamp.type"] == "LogAppendTime" && s.is("copies get the time of their append") {
+			stamp = time.Now()
+		}
+		s.stamps[name] = append(s.stamps[name], stamp)
+	}
+	s.mu.Unlock()
+	return s.fullServer.Fetch(ctx, job)
+}
+
+func (s *cutOverServer) configsWithDefaults(_ context.Context, remote *store.Link, names []string) (map[string]host.TopicConfigs, error) {
+	all := map[string]host.TopicConfigs{}
+	return all, s.read("ConfigsWithDefaults", remote, func(from *fullServer) {
+		for _, name := range names {
+			t := from.topics[name]
+			if t == nil {
+				continue
+			}
+			c := host.TopicConfigs{Set: maps.Clone(t.configs), Defaults: map[string]string{"retention.ms": "604800000"}}
+			if s.is("defaults count as set") {
+				maps.Copy(c.Set, c.Defaults)
+			}
+			if s.is("effective values count as defaults") {
+				maps.Copy(c.Defaults, c.Set)
+			}
+			all[name] = c
+		}
+	})
+}
+
+func (s *cutOverServer) namedOffsets(_ context.Context, remote *store.Link, groups []string) (list []host.GroupOffset, _ error) {
+	err := s.read("NamedOffsets", remote, func(from *fullServer) {
+		for _, o := range from.offsets {
+			if slices.Contains(groups, o.Group) && (o.Kind == host.ConsumerGroup || !s.is("no share group is found by name")) {
+				list = append(list, o)
+			}
+		}
+	})
+	return list, err
+}
+
+func (s *cutOverServer) CommitOffsets(ctx context.Context, offsets []host.GroupOffset) error {
+	for i := range offsets {
+		if s.is("the kind is lost") && offsets[i].Group == "hosttest-kind-share" {
+			offsets[i].Kind = host.ConsumerGroup
+		}
+	}
+	return s.fullServer.CommitOffsets(ctx, offsets)
+}
+
+func (s *cutOverServer) SendOffset(_ context.Context, o host.GroupOffset) (func(context.Context) error, error) {
+	defer s.lock()()
+	key := offsetKey{o.Group, o.Topic, o.Partition}
+	old := s.offsets[key]
+	old.Pending = !s.is("offsets are not stable")
+	s.offsets[key] = old
+	return func(ctx context.Context) error { return s.CommitOffsets(ctx, []host.GroupOffset{o}) }, nil
+}
+
+func (s *cutOverServer) AlterACLs(ctx context.Context, create, remove []validate.ACL) error {
+	has, _ := s.ACLs(ctx, nil)
+	for i, a := range create {
+		if slices.Contains(has, a) && s.is("an existing ACL is an error") {
+			return host.Stalled(link.TaskInvalidRequest, nil)
+		}
+		if a.Operation == "TWO_PHASE_COMMIT" && s.is("a new operation is unknown") {
+			create[i].Operation = "UNKNOWN"
+		}
+	}
+	return s.fullServer.AlterACLs(ctx, create, remove)
+}
+
+func TestCutOverServerPasses(t *testing.T) {
+	for _, name := range []string{"tasks", "outage"} {
+		bubble.Test(t, func(t *testing.T) {
+			if err := checkNamed(name).runOn(t.Context(), openCutOver(""), nil); err != nil {
+				t.Errorf("%s: %v", name, err)
+			}
+		})
+	}
+}
+
+func TestFaultsOfACutOver(t *testing.T) {
+	findInVirtualTime(t, openCutOver, []planted{
+		{"a topic is created without configs", "tasks", "with job.Mirror.Configs"},
+		{"copies get the time of their append", "tasks", "don't keep their timestamps"},
+		{"defaults count as set", "tasks", "does not return as Set"},
+		{"effective values count as defaults", "tasks", "as a default"},
+		{"ConfigsWithDefaults ignores remote", "tasks", "does not return as Set"},
+		{"ConfigsWithDefaults hides errors", "outage", "ConfigsWithDefaults returns map[] and no error"},
+		{"NamedOffsets ignores remote", "tasks", "NamedOffsets does not return"},
+		{"NamedOffsets hides errors", "outage", "NamedOffsets returns [] and no error"},
+		{"no share group is found by name", "tasks", "NamedOffsets does not return"},
+		{"the kind is lost", "tasks", "don't keep the kind"},
+		{"offsets are not stable", "tasks", "is Pending"},
+		{"an existing ACL is an error", "tasks", "already created or removed"},
+		{"a new operation is unknown", "tasks", "TWO_PHASE_COMMIT"},
+	})
+}
