@@ -66,8 +66,15 @@ type Conditions struct {
 	// Always are facts that can't become false: [Prefixed], [GroupActive],
 	// [SourceHalf].
 	Always Facts
+	// NoFailover excludes the failover: a plan waits until the link works again, and promotes.
+	// NoDeletion excludes the deletion of a topic, also for [GoalGone].
+	NoFailover, NoDeletion bool
 
 	_ struct{}
+}
+
+func (c *Conditions) excludes(e Event) bool {
+	return c.NoFailover && e == EventFailover || c.NoDeletion && e == EventDeleteTopic
 }
 
 // ErrNoPlan matches every [*PlanError].
@@ -97,10 +104,18 @@ func (e *PlanError) Is(target error) bool { return target == ErrNoPlan }
 // Plan returns the shortest legal sequence of steps from a pair to a goal, on both
 // halves. It is empty if the goal is already reached; the error is a [*PlanError]. Each
 // step follows [StepMirror] or [StepLink], under the most favourable facts that the
-// conditions allow. The shortest plan deletes the fewest topics with records of their
-// own, then has the fewest irreversible steps, then the fewest steps for operators, then the
-// fewest steps; among equals promote comes before failover. A link that is only paused is resumed
-// for a promotion, since a failover would lose records without need.
+// conditions allow. The shortest plan loses the fewest records, then has the fewest irreversible steps,
+// then the fewest steps for operators, then the fewest steps; among equals promote comes before failover.
+// A link that is only paused is resumed for a promotion.
+//
+// Records are lost if a topic is deleted or truncated while the other one may lack them; [PlanStep.LosesRecords]
+// marks such a step. A topic may have records of its own if the other one is absent, if it is writable or was and has
+// not been truncated yet, and if it is FAILED for a reason that may mean a loss at its source. If the records of one
+// topic must go, the plan keeps those of the topic that has stopped later, or else those of the topic that the
+// goal makes the source. No plan saves the records first that [GoalGone] or a restore under way is to remove.
+//
+// A failover deletes nothing, but leaves the records that were not copied on the source. A plan prefers it to a wait for
+// a link that is unavailable or failed, unless the conditions have NoFailover.
 //
 // If the goal is to end the mirroring ([GoalWritable], PENDING_STOPPED or STOPPED), a reverse counts
 // like an irreversible step, because it makes the source topic read-only. [GoalSource] asks for that.
@@ -181,6 +196,12 @@ func obstacles(from halves, goal Goal, c Conditions) []string {
 	}
 	if c.Policy.Strict {
 		try(strictProfile.row().yes, func(c *Conditions) { c.Policy.Strict = false })
+	}
+	if c.NoFailover {
+		try("failover is excluded", func(c *Conditions) { c.NoFailover = false })
+	}
+	if c.NoDeletion {
+		try("the deletion of a topic is excluded", func(c *Conditions) { c.NoDeletion = false })
 	}
 	conditions := len(all)
 	if c.Policy.MidReverseFailover == MidReverseReject { // the default, so it does not count as a condition

@@ -19,6 +19,9 @@ type PlanStep struct {
 	// Irreversible is set for promote, failover, truncate-and-restore and
 	// delete-topic.
 	Irreversible bool `json:"irreversible"`
+	// LosesRecords is set if the step deletes or truncates records that the other cluster may lack. It is set for
+	// truncate-and-restore, and for the wait for a truncation that was requested before the plan.
+	LosesRecords bool `json:"loses_records,omitempty"`
 	// Needs is the condition under which the step is possible.
 	Needs Guard `json:"-"`
 	// From and To are the states of that machine before and after the step. For a link
@@ -35,7 +38,7 @@ type PlanStep struct {
 }
 
 // String returns the step in one line: the actor, the action or the event to wait for,
-// the requirements, and whether it is irreversible.
+// the requirements, and whether it is irreversible or loses records.
 func (s PlanStep) String() string {
 	text := string(s.Side) + ": "
 	if s.Wait {
@@ -52,6 +55,9 @@ func (s PlanStep) String() string {
 	text += ")"
 	if s.Irreversible {
 		text += ", can't be undone"
+	}
+	if s.LosesRecords {
+		text += ", loses the records that only this topic has"
 	}
 	if needs := s.Requirements(); len(needs) > 0 {
 		text += "; needs: " + strings.Join(needs, "; ")

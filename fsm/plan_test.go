@@ -71,6 +71,8 @@ func TestPlan(t *testing.T) {
 	fences := fsm.Conditions{Policy: fsm.Policy{AwaitFence: true}}
 	oneWay := fsm.Conditions{Never: fsm.Bidirectional}
 	failed := pairOf(link.MirrorFailed, fsm.Regular)
+	replaced := failed
+	replaced.Local.Error = link.MirrorSourceTopicIDChanged
 	midReverse := fsm.TopicPair{
 		Local: fsm.MirrorState{Status: link.MirrorPendingSynchronize, Verb: fsm.ReversingToStart, Attempt: 1, PeerWaits: true},
 		Peer:  fsm.MirrorState{Status: link.MirrorPendingMirror, Verb: fsm.ReversingToStart, Attempt: 1},
@@ -101,6 +103,12 @@ func TestPlan(t *testing.T) {
 		{"a promote under way", promoting, fsm.GoalWritable, fsm.Conditions{}, "~drained"},
 		{"a failed mirror", failed, fsm.GoalWritable, fsm.Conditions{}, byFailover},
 		{"a failed mirror again", failed, fsm.GoalMirror, fsm.Conditions{}, recreated},
+		{"a failed mirror may have the only copy", failed, fsm.GoalSource, fsm.Conditions{}, byFailover + " " + peers(byRestore)},
+		{"a new source topic can't be restored from it", replaced, fsm.GoalSource, fsm.Conditions{}, byFailover + " " + peers(recreated)},
+		{"no restore only to delete", pairOf(link.MirrorActive, fsm.Regular), fsm.GoalSource, fsm.Conditions{Always: fsm.GroupActive}, byFailover + " " + peers(recreated)},
+		{"an outage", fsm.LikelyPair(link.MirrorSourceUnavailable, ""), "STOPPED", fsm.Conditions{}, byFailover},
+		{"an outage without a failover", fsm.LikelyPair(link.MirrorSourceUnavailable, ""), "STOPPED", fsm.Conditions{NoFailover: true}, "link-~probe-succeeded " + byPromote},
+		{"a failed link without a failover", failedLink, fsm.GoalWritable, fsm.Conditions{NoFailover: true}, "link-~repaired " + byPromote},
 		{"roles swapped", pairOf(link.MirrorActive, fsm.Regular), fsm.GoalSource, fsm.Conditions{}, byReverse},
 		{"roles swapped, from a pause", pairOf(link.MirrorPaused, fsm.Regular), fsm.GoalSource, fsm.Conditions{}, "resume " + byReverse},
 		{"a restore under way", fsm.LikelyPair(link.MirrorPendingSetupForRestore, ""), fsm.GoalMirror, fsm.Conditions{}, "~offsets-agreed ~truncated"},
@@ -249,6 +257,8 @@ func TestNoPlan(t *testing.T) {
 			fsm.Conditions{Never: fsm.Bidirectional},
 			`fsm: plan: no way from ACTIVE:REGULAR to "source": the link is not bidirectional on both sides`,
 		},
+		{pairOf(link.MirrorFailed, fsm.Regular), fsm.GoalWritable, fsm.Conditions{NoFailover: true, NoDeletion: true}, ": failover is excluded"},
+		{pairOf(fsm.Regular, fsm.Regular), fsm.GoalMirror, fsm.Conditions{NoDeletion: true}, ": the deletion of a topic is excluded"},
 		{pairOf(fsm.Absent, fsm.Absent), fsm.GoalMirror, fsm.Conditions{}, "local rejects create (source-unreadable)"},
 		{pairOf(link.MirrorActive, fsm.Regular), "FAILED", fsm.Conditions{}, "FAILED can't be requested"},
 		{pairOf("BRAND_NEW", fsm.Regular), fsm.GoalWritable, fsm.Conditions{}, "(unknown-state)"},

@@ -16,20 +16,29 @@ type halves struct {
 var sides = [2]Side{Local, Peer}
 
 type planner struct {
-	c     Conditions
-	goal  Goal
-	nodes []planNode
-	open  []int // indexes of nodes, sorted by cost: the next one to expand is last
-	best  map[planKey]int
+	c    Conditions
+	goal Goal
+	// prevailing is the result of [prevailingSide].
+	prevailing int
+	nodes      []planNode
+	open       []int // indexes of nodes, sorted by cost: the next one to expand is last
+	best       map[planKey]int
 }
 
 // planNode is a pair that was reached, with its previous node, the step from there and
 // the total cost.
 type planNode struct {
 	pair halves
+	logs logs
 	from int
-	cost int
+	cost int64
 	step PlanStep
+}
+
+func (n *planNode) key() planKey {
+	key := keyOf(&n.pair)
+	key.logs = n.logs
+	return key
 }
 
 // The costs of a step. Each is greater than any sum of those before it.
@@ -38,16 +47,17 @@ const (
 	costAction       = 1 << 8
 	costLagLost      = 1 << 16 // a failover although only a pause keeps the link from copying the rest
 	costIrreversible = 1 << 20
-	costLoss         = 1 << 26 // a topic with records of its own is deleted
+	costDeletion     = 1 << 26 // records are lost by a deletion, not by a truncation
+	costLoss         = 1 << 32 // for each unit of the weight of lost records
 )
 
 func (p *planner) search(from halves, goal Goal) ([]PlanStep, bool) {
-	p.best, p.goal = map[planKey]int{}, goal
-	p.push(planNode{pair: from, from: -1})
+	p.best, p.goal, p.prevailing = map[planKey]int{}, goal, prevailingSide(&from, goal)
+	p.push(planNode{pair: from, logs: logsAtStart(&from), from: -1})
 	for len(p.open) > 0 {
 		at := p.open[len(p.open)-1]
 		p.open = p.open[:len(p.open)-1]
-		if n := &p.nodes[at]; p.best[keyOf(&n.pair)] == at {
+		if n := &p.nodes[at]; p.best[n.key()] == at {
 			if goal.reached(&n.pair) {
 				return p.way(at), true
 			}
@@ -59,14 +69,14 @@ func (p *planner) search(from halves, goal Goal) ([]PlanStep, bool) {
 
 // push adds a node unless its pair was already reached at the same cost or less.
 func (p *planner) push(n planNode) {
-	key := keyOf(&n.pair)
+	key := n.key()
 	if i, ok := p.best[key]; ok && p.nodes[i].cost <= n.cost {
 		return
 	}
 	at := len(p.nodes)
 	p.best[key] = at
 	p.nodes = append(p.nodes, n)
-	before, _ := slices.BinarySearchFunc(p.open, n.cost, func(i, cost int) int {
+	before, _ := slices.BinarySearchFunc(p.open, n.cost, func(i int, cost int64) int {
 		return cmp.Or(cmp.Compare(cost, p.nodes[i].cost), 1)
 	})
 	p.open = slices.Insert(p.open, before, at)
@@ -78,6 +88,17 @@ func (p *planner) way(i int) []PlanStep {
 		steps = append(steps, p.nodes[i].step)
 	}
 	slices.Reverse(steps)
+
+	// The loss of a truncation belongs to its request, if that is a part of the plan.
+	requests := map[Side]*PlanStep{}
+	for i := range steps {
+		switch s := &steps[i]; {
+		case s.Event == EventTruncateAndRestore:
+			requests[s.Side] = s
+		case s.Event == EventTruncated && requests[s.Side] != nil:
+			requests[s.Side].LosesRecords, s.LosesRecords = s.LosesRecords, false
+		}
+	}
 	return steps
 }
 
@@ -168,17 +189,25 @@ func (p *planner) duty(at, side int, d Duty) {
 
 // mirror adds the pair that follows from an event of a topic.
 func (p *planner) mirror(at, side int, wait bool, e MirrorEvent) {
-	pair := p.nodes[at].pair
+	pair, logs := p.nodes[at].pair, p.nodes[at].logs
+	restores := e.Name == EventTruncateAndRestore || e.Name == EventOffsetsAgreed
+	if p.c.excludes(e.Name) || restores && logs.unrelated {
+		return
+	}
 	before := pair.topic[side]
 	after, v := StepMirror(before, e, p.c.Policy)
 	if v.Verdict != Accept {
 		return
 	}
+
 	pair.topic[side] = after
-	p.add(at, pair, PlanStep{
+	logs, lost := logs.after(side, &before, &e, &pair)
+	p.add(at, pair, logs, lost, PlanStep{
 		Side: sides[side], Machine: mirrorTable.name, Event: e.Name, Wait: wait,
 		Irreversible: slices.Contains(irreversible, e.Name), Needs: p.needs(before, e, v),
-		From: State(before.Status), To: v.To, Row: v.Row, Confidence: v.Confidence, Source: v.Source,
+		// A plan may end before the truncation that it requests.
+		LosesRecords: lost != 0 || e.Name == EventTruncateAndRestore && logs.only(side) != 0,
+		From:         State(before.Status), To: v.To, Row: v.Row, Confidence: v.Confidence, Source: v.Source,
 	})
 }
 
@@ -193,19 +222,19 @@ func (p *planner) link(at, side int, wait bool, e LinkEvent) {
 		return
 	}
 	pair.link[side] = after
-	p.add(at, pair, PlanStep{
+	p.add(at, pair, p.nodes[at].logs, 0, PlanStep{
 		Side: sides[side], Machine: linkTable.name, Event: e.Name, Wait: wait,
 		From: before, To: v.To, Row: v.Row, Confidence: v.Confidence, Source: v.Source,
 	})
 }
 
-func (p *planner) add(at int, pair halves, step PlanStep) {
+func (p *planner) add(at int, pair halves, logs logs, lost records, step PlanStep) {
 	step.Local, step.Peer = pair.topic[0].Status, pair.topic[1].Status
-	p.push(planNode{pair: pair, from: at, cost: p.nodes[at].cost + p.cost(&step), step: step})
+	p.push(planNode{pair: pair, logs: logs, from: at, cost: p.nodes[at].cost + p.cost(&step, lost), step: step})
 }
 
-func (p *planner) cost(step *PlanStep) int {
-	cost := costStep
+func (p *planner) cost(step *PlanStep, lost records) int64 {
+	cost := int64(costStep)
 	if !step.Wait {
 		cost += costAction
 	}
@@ -222,11 +251,15 @@ func (p *planner) cost(step *PlanStep) int {
 		cost += costLagLost
 	}
 
-	asked := step.Side == Local && (p.goal == GoalGone || p.goal == Goal(Absent)) // the goal is to delete this topic
-	if step.Event == EventDeleteTopic && Writable(link.MirrorStatus(step.From)) && !asked {
-		cost += costLoss
+	deletes := step.Event == EventDeleteTopic
+	isAsked := deletes && step.Side == Local && (p.goal == GoalGone || p.goal == Goal(Absent))
+	if lost == 0 || isAsked {
+		return cost
 	}
-	return cost
+	if deletes {
+		cost += costDeletion
+	}
+	return cost + costLoss*lost.weight(p.prevailing)
 }
 
 // event returns an event for one side with the most favourable facts that the pair and
@@ -290,6 +323,7 @@ func (p *planner) needs(s MirrorState, e MirrorEvent, v Verdict) Guard {
 type planKey struct {
 	half [2]halfKey
 	link [2]linkKey
+	logs logs
 }
 
 type halfKey struct {

@@ -208,7 +208,7 @@ func (p *planner) otherSite(linkName string) site {
 
 // conditions returns the conditions of a plan for the mirror topics of a link. A topic
 // that is to be writable does not wait for another cluster that can't be reached now;
-// other goals do, unless the caller excludes that.
+// other goals do, unless the caller excludes that, and so does a plan without failovers.
 func (p *planner) conditions(linkName string, goal fsm.Goal) fsm.Conditions {
 	c, known := p.facts[linkName]
 	if !known {
@@ -217,7 +217,7 @@ func (p *planner) conditions(linkName string, goal fsm.Goal) fsm.Conditions {
 	}
 	c.Never &^= fsm.PeerReachable
 	stops := goal == fsm.GoalWritable || goal == fsm.Goal(link.MirrorStopped)
-	if p.declared[linkName] || (p.unreachable[linkName] && stops) {
+	if p.declared[linkName] || (p.unreachable[linkName] && stops && !c.NoFailover) {
 		c.Never |= fsm.PeerReachable
 	}
 	return c

@@ -57,9 +57,10 @@ A definition has no steps if it may be for another cluster: name the listed one 
 give an expression or an address its id with --resolve. Neither has a value that is invalid, or an
 expression.
 
-With FROM and GOAL, plan lists the fewest steps for one topic, each with its cluster and its
-conditions, and whether it can't be undone. The service allows every step, but a step can still
-fail. If no plan leads to the goal, the reasons are printed and the exit code is 1.
+With FROM and GOAL, plan lists the steps for one topic that lose the fewest records, and of those
+the fewest. Each has its cluster and its conditions, and says whether it can't be undone or deletes
+records that only one cluster has. The service allows every step, but a step can still fail. If no
+plan leads to the goal, the reasons are printed and the exit code is 1.
 
 FROM is the status of the local topic, or LOCAL:PEER, where PEER is the status of the topic
 on the other cluster. A status is one of the API, REGULAR for an ordinary topic, or ABSENT if
@@ -137,6 +138,8 @@ func appendTo(list *[]string) func(string) error {
 func conditionFlags(fs *flag.FlagSet, unreachable *[]string) func() fsm.Conditions {
 	oneWay := fs.Bool("one-way", false, "the link is not bidirectional")
 	prefixed := fs.Bool("prefixed", false, "the link has a prefix for mirror topics")
+	noFailover := fs.Bool("no-failover", false, "never fail over: wait until the link works, and promote")
+	noDeletion := fs.Bool("no-deletion", false, "never delete a topic")
 	cut := false
 	fs.BoolFunc("unreachable", "the other cluster can't be reached; --unreachable=LINK names a single link", func(s string) (err error) {
 		if cut, err = strconv.ParseBool(s); err != nil {
@@ -146,7 +149,7 @@ func conditionFlags(fs *flag.FlagSet, unreachable *[]string) func() fsm.Conditio
 	})
 	policy := policyFlags(fs)
 	return func() fsm.Conditions {
-		c := fsm.Conditions{Policy: policy()}
+		c := fsm.Conditions{Policy: policy(), NoFailover: *noFailover, NoDeletion: *noDeletion}
 		if *oneWay {
 			c.Never |= fsm.Bidirectional
 		}

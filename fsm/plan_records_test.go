@@ -1,0 +1,256 @@
+package fsm
+
+import (
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/clusterlink-go/clusterlink/link"
+)
+
+// The model in this file says who has which records. It gets only the legal steps from the planner.
+
+// modelTopic is a state, and whether a topic in it has a record that the other one lacks.
+type modelTopic struct {
+	MirrorState
+	isAhead bool
+}
+
+var modelTopics = []modelTopic{
+	{MirrorState{Status: Absent}, false},
+	{MirrorState{Status: Regular}, true},
+	{MirrorState{Status: link.MirrorActive}, false},
+	{MirrorState{Status: link.MirrorPaused}, false},
+	{MirrorState{Status: link.MirrorPendingStopped, Verb: Promoting}, false},
+	{MirrorState{Status: link.MirrorPendingStopped, Verb: FailingOver}, true},
+	{MirrorState{Status: link.MirrorPendingStopped, Verb: ReversingToStart, Attempt: 1, PeerFenced: true}, false},
+	{MirrorState{Status: link.MirrorStopped, Sequence: 1}, true},
+	{MirrorState{Status: link.MirrorStopped, Sequence: 2}, true},
+	{MirrorState{Status: link.MirrorFailed}, true},
+	{MirrorState{Status: link.MirrorFailed, Error: link.MirrorSourceTopicIDChanged}, true},
+	{MirrorState{Status: link.MirrorFailed, Error: link.MirrorUnsupportedMessageFormat}, false},
+	{MirrorState{Status: link.MirrorPendingSynchronize, Verb: ReversingToStart, Attempt: 1}, false},
+	{MirrorState{Status: link.MirrorPendingMirror, Verb: ReversingToStart, Attempt: 1}, true},
+	{MirrorState{Status: link.MirrorPendingSetupForRestore, Verb: Restoring}, true},
+	{MirrorState{Status: link.MirrorPendingRestore, Verb: Restoring}, true},
+}
+
+// modelRecords is a set of records: one that both topics have, one that only each has, and one that each gets later.
+type modelRecords uint8
+
+const (
+	common modelRecords = 1 << iota
+	localOnly
+	peerOnly
+	localLater
+	peerLater
+	original = common | localOnly | peerOnly
+)
+
+// modelLogs has the records of both topics.
+type modelLogs struct {
+	local, peer modelRecords
+	// isForeign is set if one topic has mirrored an earlier topic than the other.
+	isForeign bool
+}
+
+func newModelLogs(local, peer modelTopic) modelLogs {
+	bothExist := local.Status != Absent && peer.Status != Absent
+	isForeign := bothExist && (local.Error == link.MirrorSourceTopicIDChanged || peer.Error == link.MirrorSourceTopicIDChanged)
+	of := func(mine, other modelTopic, own modelRecords) modelRecords {
+		wasCopied := mine.Status == link.MirrorPendingMirror && (other.PeerFenced || other.Sequence == mine.Attempt)
+		switch {
+		case mine.Status == Absent:
+			return 0
+		case !bothExist, isForeign:
+			return own
+		case mine.isAhead && !wasCopied:
+			return common | own
+		}
+		return common
+	}
+	return modelLogs{of(local, peer, localOnly), of(peer, local, peerOnly), isForeign}
+}
+
+// kept returns the original records that still exist.
+func (m modelLogs) kept() modelRecords { return (m.local | m.peer) & original }
+
+// follow returns the logs after a step, and whether it has destroyed the last copy of a record.
+func (m modelLogs) follow(s *PlanStep) (_ modelLogs, destroys bool) {
+	mine, theirs, theirStatus := &m.local, m.peer, s.Peer
+	if s.Side == Peer {
+		mine, theirs, theirStatus = &m.peer, m.local, s.Local
+	}
+	existed := m.local | m.peer
+	switch {
+	case s.Event == EventDeleteTopic:
+		*mine, m.isForeign = 0, false
+	case s.Event == EventTruncated:
+		*mine &= theirs
+	case s.Needs.Need.Has(CaughtUp) && !strings.HasSuffix(string(theirStatus), "RESTORE"):
+		*mine |= theirs
+	}
+	destroys = existed != m.local|m.peer
+
+	if Writable(s.Local) {
+		m.local, m.peer = m.local|localLater, m.peer&^localLater
+	}
+	if Writable(s.Peer) {
+		m.peer, m.local = m.peer|peerLater, m.local&^peerLater
+	}
+	return m, destroys
+}
+
+func (m modelLogs) forbids(s *PlanStep) bool {
+	return m.isForeign && (s.Event == EventTruncateAndRestore || s.Event == EventOffsetsAgreed)
+}
+
+// allWays tries every legal step under some conditions, whatever it costs.
+type allWays struct {
+	c      Conditions
+	steps  map[planKey][]planNode
+	places map[placeKey]*place
+}
+
+type placeKey struct {
+	planKey
+	modelLogs
+}
+
+// place is a pair with its records.
+type place struct {
+	before []*place
+	// keeps has for each goal the sets of records with which it can be reached, a bit for each set.
+	keeps [16]uint8
+}
+
+// visit returns the place of a pair, after it has followed all steps from there.
+func (w *allWays) visit(pair halves, logs modelLogs) *place {
+	logs.local, logs.peer = logs.local&original, logs.peer&original
+	key := placeKey{keyOf(&pair), logs}
+	if known := w.places[key]; known != nil {
+		return known
+	}
+	here := &place{}
+	w.places[key] = here
+	for i, goal := range Goals() {
+		if goal.reached(&pair) {
+			here.keeps[i] = 1 << logs.kept()
+		}
+	}
+
+	if w.steps[key.planKey] == nil {
+		p := planner{c: w.c, nodes: []planNode{{pair: pair}}, best: map[planKey]int{}}
+		p.expand(0)
+		w.steps[key.planKey] = p.nodes[1:]
+	}
+	for _, n := range w.steps[key.planKey] {
+		if !logs.forbids(&n.step) {
+			after, _ := logs.follow(&n.step)
+			next := w.visit(n.pair, after)
+			next.before = append(next.before, here)
+			here.inherit(next)
+		}
+	}
+	return here
+}
+
+// inherit adds the ways of a place that follows p.
+func (p *place) inherit(next *place) {
+	old := p.keeps
+	for i := range p.keeps {
+		p.keeps[i] |= next.keeps[i]
+	}
+	if p.keeps != old {
+		for _, earlier := range p.before {
+			earlier.inherit(p)
+		}
+	}
+}
+
+// checkLosses returns what is wrong with a plan, given what the ways to its goal keep.
+func checkLosses(steps []PlanStep, logs modelLogs, goal Goal, c Conditions, keeps uint8) error {
+	existed := logs.kept()
+	for i := range steps {
+		s := &steps[i]
+		if logs.forbids(s) || c.NoFailover && s.Event == EventFailover || c.NoDeletion && s.Event == EventDeleteTopic {
+			return fmt.Errorf("step %d is not allowed", i+1)
+		}
+
+		truncation := *s
+		truncation.Event = EventTruncated
+		_, wouldDestroy := logs.follow(&truncation)
+		wasRequested := slices.ContainsFunc(steps[:i], func(r PlanStep) bool { return r.Side == s.Side && r.Event == EventTruncateAndRestore })
+		var destroys bool
+		logs, destroys = logs.follow(s)
+		if want := destroys && (s.Event != EventTruncated || !wasRequested) || s.Event == EventTruncateAndRestore && wouldDestroy; s.LosesRecords != want {
+			return fmt.Errorf("step %d loses records: %v", i+1, want)
+		}
+	}
+
+	kept := logs.kept()
+	if goal == GoalGone || goal == Goal(Absent) { // the records of the local topic are meant to go
+		kept |= existed & localOnly
+	}
+	for other := range original + 1 {
+		if keeps&(1<<other) != 0 && other != kept && other&kept == kept {
+			return fmt.Errorf("it keeps the records %03b, and another way %03b", kept, other)
+		}
+	}
+	return nil
+}
+
+// From every pair of states to every goal, no way keeps more records than the plan, and its steps say what they lose.
+func TestPlansKeepTheRecordsThatCanBeKept(t *testing.T) {
+	goals := Goals()
+	if os.Getenv("FSM_SOAK_STEPS") == "" { // the soak job adds the goals that are statuses
+		goals = goals[:4]
+	}
+	works, down := HalfState{Health: Healthy}, HalfState{Health: Unavailable}
+	for name, world := range map[string]struct {
+		c    Conditions
+		half HalfState
+	}{
+		"favourable":          {Conditions{}, works},
+		"an active group":     {Conditions{Always: GroupActive}, works},
+		"never caught up":     {Conditions{Never: CaughtUp}, works},
+		"unreachable":         {Conditions{Never: PeerReachable}, down},
+		"one way":             {Conditions{Never: Bidirectional}, works},
+		"the source half":     {Conditions{Never: Bidirectional, Always: SourceHalf}, works},
+		"a prefix":            {Conditions{Always: Prefixed}, works},
+		"strict":              {Conditions{Policy: Policy{Strict: true}}, works},
+		"failover in reverse": {Conditions{Policy: Policy{MidReverseFailover: MidReverseChecked, AwaitFence: true}}, works},
+		"a paused link":       {Conditions{}, HalfState{Health: Healthy, Paused: true}},
+		"an outage":           {Conditions{}, down},
+		"no failover":         {Conditions{NoFailover: true}, down},
+		"no deletion":         {Conditions{NoDeletion: true}, works},
+	} {
+		t.Run(name, func(t *testing.T) {
+			if testing.Short() && name != "favourable" {
+				t.Skip("slow")
+			}
+			ways := allWays{world.c, map[planKey][]planNode{}, map[placeKey]*place{}}
+			for _, local := range modelTopics {
+				for _, peer := range modelTopics {
+					logs := newModelLogs(local, peer)
+					from := TopicPair{Local: local.MirrorState, Peer: peer.MirrorState, LocalLink: world.half, PeerLink: works}
+					start := ways.visit(halves{[2]MirrorState{from.Local, from.Peer}, [2]HalfState{world.half, works}}, logs)
+					for i, goal := range goals {
+						if start.keeps[i] == 0 {
+							continue
+						}
+						steps, err := Plan(from, goal, world.c)
+						if err == nil {
+							err = checkLosses(steps, logs, goal, world.c, start.keeps[i])
+						}
+						if err != nil {
+							t.Fatalf("%+v\n%+v\nto %s: %v\n%v", from.Local, from.Peer, goal, err, steps)
+						}
+					}
+				}
+			}
+		})
+	}
+}
