@@ -42,7 +42,8 @@ type HookError struct {
 	Hook  string
 	Event Event
 	State State
-	// Moved reports that the state had already changed.
+	// Moved reports that the state had already changed. That is the whole state, such as [Machine.MirrorState],
+	// so its name may be the same.
 	Moved bool
 	// Err is the error of the hook, or nil if it panicked.
 	Err error

@@ -135,7 +135,12 @@ const linkAbsent State = "ABSENT"
 // the next state, which is s unless the event is accepted. It is pure and does not
 // allocate.
 func StepLink(s HalfState, e LinkEvent) (HalfState, Verdict) {
-	v := linkTable.Next(linkState(s), e.Name, linkFacts(&s, &e))
+	return stepLinkBy(linkTable, linkState(s), s, e)
+}
+
+// stepLinkBy is [StepLink] in a state of t, which s can't express if it is a new one.
+func stepLinkBy(t *Table, state State, s HalfState, e LinkEvent) (HalfState, Verdict) {
+	v := t.Next(state, e.Name, linkFacts(&s, &e))
 	if v.Verdict == Accept {
 		moveLink(&s, &e)
 	}

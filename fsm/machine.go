@@ -3,6 +3,7 @@ package fsm
 import (
 	"context"
 	"fmt"
+	"reflect"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -73,12 +74,17 @@ func (c *cell) looplabName(to State) string {
 //
 // A Machine of [Mirror], [Link] or [Task] keeps the whole state, as [StepMirror], [StepLink] and
 // [StepTask] return it. [NewMirrorMachine], [NewLinkMachine] and [NewTaskMachine] create one from a
-// stored state, and [NewMachine] one of any table from the name of a state.
+// stored state, and [NewMachine] one of any table from the name of a state. A table that has all states and
+// events of one of the three counts as that one: see [Table.Extend] and [NewMirrorMachineBy].
 type Machine struct {
-	table  *Table
-	policy Policy
-	hooks  Hooks
-	under  atomic.Pointer[looplab.FSM]
+	table *Table
+	// base is [Table.base].
+	base *Table
+	// callerCounts is set if Fire leaves sequence numbers and failed probes to the facts of the caller.
+	callerCounts bool
+	policy       Policy
+	hooks        Hooks
+	under        atomic.Pointer[looplab.FSM]
 	// running is the hook that has been called and has not returned, if any.
 	running atomic.Pointer[hookCall]
 
@@ -89,14 +95,14 @@ type Machine struct {
 	turn    chan struct{}
 	current firing
 	// nameOnly is set until the machine leaves a first state of which it got only the name, and
-	// callerRemembers if the caller has passed a fact about that state.
+	// callerRemembers once an event with a fact about that state has been carried out.
 	nameOnly, callerRemembers bool
 }
 
 // firing is the event that a machine with hooks carries out.
 type firing struct {
 	Transition
-	next wholeState
+	before, next wholeState
 	// values is the caller's context without its cancellation.
 	values context.Context
 	// failed is the first hook that failed.
@@ -108,17 +114,21 @@ type firing struct {
 // that state.
 //
 // The name of a state does not tell everything, such as the verb that led to PENDING_STOPPED. Pass
-// that as a fact, such as [FailoverUnderWay]. If you pass such a fact in the first state, the
-// machine relies on your facts alone until it leaves that state.
+// that as a fact, such as [FailoverUnderWay]. If an event with such a fact is carried out in the first
+// state, the machine relies on your facts alone until it leaves that state.
+//
+// For a table of [NewTable], [Machine.Fire] counts no probes and assumes no sequence numbers: pass [Threshold],
+// [SameAttempt] and [FreshRequest] whenever they are true.
 func NewMachine(t *Table, initial State, hooks Hooks) (*Machine, error) {
 	if initial == "" {
 		initial = t.Initial()
 	}
-	m, err := newMachine(t, initial, namedState(t, initial), hooks)
+	m, err := newMachine(t, initial, wholeState{}, hooks)
 	if err != nil {
 		return nil, err
 	}
-	m.nameOnly = true
+	m.whole = namedState(m.base, initial)
+	m.nameOnly, m.callerCounts = true, t != m.base && !t.isExtension
 	return m, nil
 }
 
@@ -127,7 +137,7 @@ func newMachine(t *Table, state State, whole wholeState, hooks Hooks) (*Machine,
 		return nil, t.unknown(state).Err(t, "")
 	}
 
-	m := &Machine{table: t, hooks: hooks, whole: whole, turn: make(chan struct{}, 1)}
+	m := &Machine{table: t, base: t.base(), hooks: hooks, whole: whole, turn: make(chan struct{}, 1)}
 	m.build(state)
 	return m, nil
 }
@@ -161,7 +171,8 @@ func (m *Machine) callback(name string, hook func(context.Context, Transition) e
 			m.running.Store(nil)
 			if caught := recover(); (err != nil || caught != nil) && f.failed == nil {
 				state := m.State()
-				f.failed = &HookError{Hook: name, Event: f.Event, State: state, Moved: state != f.From, Err: err, Panic: caught}
+				moved := state != f.From || !reflect.DeepEqual(m.load(), f.before)
+				f.failed = &HookError{Hook: name, Event: f.Event, State: state, Moved: moved, Err: err, Panic: caught}
 				e.Cancel(f.failed)
 			}
 		}()
@@ -201,15 +212,16 @@ func (m *Machine) State() State { return State(m.under.Load().Current()) }
 //
 // A machine of [Mirror] or [Link] adds the facts that it remembers, such as the verb under way or
 // the pause of a failed link. The caller may pass them too. The event has no sequence number, so a
-// message of the peer needs [SameAttempt] or [FreshRequest], whichever the guard in [Table.Cell] names:
-// for [EventPeerTold] that is FreshRequest. [Machine.FireMirror], [Machine.FireLink] and [Machine.FireTask]
-// accept events with all their data.
+// message of the peer needs each of [SameAttempt] and [FreshRequest] that is true: the stop that ends the reverse
+// under way has both, and [EventPeerTold] needs FreshRequest. [Machine.FireMirror], [Machine.FireLink] and
+// [Machine.FireTask] accept events with all their data.
 func (m *Machine) Fire(ctx context.Context, e Event, f Facts) (Verdict, error) {
-	return m.fire(ctx, m.table, e, func(s wholeState) (wholeState, Verdict) { return m.stepByFacts(s, e, f) })
+	return m.fire(ctx, m.base, e, describesState(e, f), func(s wholeState) (wholeState, Verdict) { return m.stepByFacts(s, e, f) })
 }
 
-// fire carries out an event of table t, about which step decides.
-func (m *Machine) fire(ctx context.Context, t *Table, e Event, step func(wholeState) (wholeState, Verdict)) (Verdict, error) {
+// fire carries out an event of a table with that base, about which step decides. Described is set if the caller has
+// passed facts about the state.
+func (m *Machine) fire(ctx context.Context, base *Table, e Event, described bool, step func(wholeState) (wholeState, Verdict)) (_ Verdict, err error) {
 	if err := ctx.Err(); err != nil {
 		return Verdict{}, err
 	}
@@ -225,10 +237,10 @@ func (m *Machine) fire(ctx context.Context, t *Table, e Event, step func(wholeSt
 	}
 	defer func() { <-m.turn }()
 
-	from := m.State()
-	if t != m.table {
-		v := m.table.unknown(from)
-		return v, v.Err(m.table, e)
+	t, from := m.table, m.State()
+	if base != m.base {
+		v := t.unknown(from)
+		return v, v.Err(t, e)
 	}
 	next, v := step(m.load())
 	if v.Verdict != Accept {
@@ -237,7 +249,10 @@ func (m *Machine) fire(ctx context.Context, t *Table, e Event, step func(wholeSt
 
 	name := t.cell(from, e).looplabName(v.To)
 	if m.nameOnly {
-		defer func() { m.nameOnly = m.State() == from }()
+		defer func() {
+			m.nameOnly = m.State() == from
+			m.callerRemembers = m.callerRemembers || described && err == nil
+		}()
 	}
 	if h := &m.hooks; h.Before != nil || h.Leave != nil || h.Enter != nil || h.After != nil {
 		return v, m.moveWithHooks(ctx, name, Transition{Event: e, From: from, To: v.To}, next)
@@ -281,7 +296,7 @@ func (m *Machine) move(name string) error {
 
 // moveWithHooks is like move, and returns the error of the first hook that failed.
 func (m *Machine) moveWithHooks(ctx context.Context, name string, t Transition, next wholeState) error {
-	m.current = firing{Transition: t, next: next, values: context.WithoutCancel(ctx)}
+	m.current = firing{Transition: t, before: m.load(), next: next, values: context.WithoutCancel(ctx)}
 	returned := false
 	defer func() {
 		m.current = firing{}

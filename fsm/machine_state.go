@@ -1,7 +1,11 @@
 package fsm
 
 import (
+	"cmp"
 	"context"
+	"errors"
+	"fmt"
+	"math"
 
 	"github.com/clusterlink-go/clusterlink/link"
 )
@@ -16,12 +20,36 @@ type wholeState struct {
 // NewMirrorMachine returns a machine of [Mirror] in a stored state. The error is a [*TransitionError]
 // if the table does not have the status.
 func NewMirrorMachine(s MirrorState, p Policy, hooks Hooks) (*Machine, error) {
-	m, err := newMachine(mirrorTable, State(s.Status), wholeState{mirror: s}, hooks)
+	return NewMirrorMachineBy(mirrorTable, s, p, hooks)
+}
+
+// NewMirrorMachineBy is [NewMirrorMachine] for a table that has all states and events of [Mirror], such as a result
+// of [Table.Extend]. The status of s may be a new state. For another table the error matches [errors.ErrUnsupported].
+func NewMirrorMachineBy(t *Table, s MirrorState, p Policy, hooks Hooks) (*Machine, error) {
+	m, err := restoreMachine(t, mirrorTable, State(s.Status), wholeState{mirror: s}, hooks)
 	if err != nil {
 		return nil, err
 	}
 	m.policy = p
 	return m, nil
+}
+
+// NewLinkMachineBy is like [NewMirrorMachineBy], for [Link]. A [HalfState] has no name for a new state, so store
+// [Machine.State] beside it.
+func NewLinkMachineBy(t *Table, state State, s HalfState, hooks Hooks) (*Machine, error) {
+	return restoreMachine(t, linkTable, state, wholeState{half: s}, hooks)
+}
+
+// NewTaskMachineBy is like [NewMirrorMachineBy], for [Task].
+func NewTaskMachineBy(t *Table, s TaskStatus, hooks Hooks) (*Machine, error) {
+	return restoreMachine(t, taskTable, State(s.State), wholeState{task: s}, hooks)
+}
+
+func restoreMachine(t, base *Table, state State, whole wholeState, hooks Hooks) (*Machine, error) {
+	if t.base() != base {
+		return nil, fmt.Errorf("fsm: table %q lacks states or events of table %q: %w", t.name, base.name, errors.ErrUnsupported)
+	}
+	return newMachine(t, state, whole, hooks)
 }
 
 // NewLinkMachine returns a machine of [Link] in a stored state. The error is a [*TransitionError] if
@@ -49,38 +77,40 @@ func (m *Machine) TaskStatus() TaskStatus { return m.load().task }
 // FireMirror is like [Machine.Fire], and decides exactly like [StepMirror]. A machine of another table than
 // [Mirror] rejects the event as unknown.
 func (m *Machine) FireMirror(ctx context.Context, e MirrorEvent) (Verdict, error) {
-	return m.fire(ctx, mirrorTable, e.Name, func(s wholeState) (next wholeState, v Verdict) {
-		next.mirror, v = StepMirror(s.mirror, e, m.policy)
+	return m.fire(ctx, mirrorTable, e.Name, false, func(s wholeState) (next wholeState, v Verdict) {
+		next.mirror, v = StepMirrorBy(m.table, s.mirror, e, m.policy)
 		return next, v
 	})
 }
 
 // FireLink is like [Machine.FireMirror], for [StepLink] and [Link].
 func (m *Machine) FireLink(ctx context.Context, e LinkEvent) (Verdict, error) {
-	return m.fire(ctx, linkTable, e.Name, func(s wholeState) (next wholeState, v Verdict) {
-		next.half, v = StepLink(s.half, e)
+	return m.fire(ctx, linkTable, e.Name, false, func(s wholeState) (next wholeState, v Verdict) {
+		next.half, v = m.stepLink(s.half, e)
 		return next, v
 	})
 }
 
 // FireTask is like [Machine.FireMirror], for [StepTask] and [Task].
 func (m *Machine) FireTask(ctx context.Context, e Event, f Facts, code link.TaskErrorCode, message string) (Verdict, error) {
-	return m.fire(ctx, taskTable, e, func(s wholeState) (next wholeState, v Verdict) {
-		next.task, v = StepTask(s.task, e, f, code, message)
+	return m.fire(ctx, taskTable, e, false, func(s wholeState) (next wholeState, v Verdict) {
+		next.task, v = stepTaskBy(m.table, s.task, e, f, code, message)
 		return next, v
 	})
 }
 
-// namedState returns the whole state as far as it follows from the name of a state of t.
-func namedState(t *Table, name State) (s wholeState) {
-	switch t {
+// namedState returns the whole state as far as it follows from the name of a state of a table with that base.
+func namedState(base *Table, name State) (s wholeState) {
+	switch base {
 	case mirrorTable:
 		s.mirror.Status = link.MirrorStatus(name)
 		if name != pendingStopped && name != stopped { // several verbs lead to these
 			s.mirror = LikelyState(s.mirror.Status)
 		}
 	case linkTable:
-		s.half = namedHalves[name]
+		if name != linkAbsent {
+			s.half = cmp.Or(namedHalves[name], HalfState{Health: Healthy})
+		}
 	case taskTable:
 		s.task.State = link.TaskState(name)
 	}
@@ -98,29 +128,65 @@ var namedHalves = map[State]HalfState{
 const (
 	verbFacts     = PromoteUnderWay | FailoverUnderWay | ReverseUnderWay
 	sequenceFacts = SameAttempt | FreshRequest
-	derivedFacts  = verbFacts | sequenceFacts | PauseVariant | PeerFenced | Unfenced | LinkIsPaused | RemoteDown
+	stateFacts    = verbFacts | PauseVariant | PeerFenced | Unfenced | LinkIsPaused | RemoteDown
 )
+
+// describesState reports whether the facts of an event say something about the state, and not only about the event.
+func describesState(e Event, f Facts) bool {
+	if e == EventPeerReverse { // it is the request that asks for the pause
+		f &^= PauseVariant
+	}
+	return f&stateFacts != 0
+}
 
 // stepByFacts is the step function of [Machine.Fire].
 func (m *Machine) stepByFacts(s wholeState, e Event, f Facts) (next wholeState, v Verdict) {
-	if m.nameOnly && f&derivedFacts != 0 {
-		m.callerRemembers = true
-	}
-	if m.nameOnly && m.callerRemembers {
-		s = namedState(m.table, m.State())
+	if m.nameOnly && (m.callerRemembers || describesState(e, f)) {
+		s = namedState(m.base, m.State())
 	}
 
-	switch m.table {
+	switch m.base {
 	case mirrorTable:
 		next.mirror, v = m.stepMirrorByFacts(s.mirror, e, f)
 	case linkTable:
-		next.half, v = StepLink(halfWith(s.half, f), LinkEvent{Name: e, Facts: f})
+		next.half, v = m.stepLinkByFacts(s.half, e, f)
 	case taskTable:
-		next.task, v = StepTask(s.task, e, f, "", "")
+		next.task, v = stepTaskBy(m.table, s.task, e, f, "", "")
 	default:
 		v = m.table.Next(m.State(), e, f)
 	}
 	return next, v
+}
+
+// stepLink is [StepLink] for the table of the machine.
+func (m *Machine) stepLink(s HalfState, e LinkEvent) (HalfState, Verdict) {
+	s, v := stepLinkBy(m.table, m.State(), s, e)
+	if v.Verdict != Accept || linkState(s) == v.To {
+		return s, v
+	}
+
+	// A row of an extension leads elsewhere than its event does.
+	named, isShown := namedHalves[v.To]
+	switch {
+	case v.To == linkAbsent:
+		s = HalfState{}
+	case v.To == linkPaused && s.Health != Failed:
+		s.Health, s.Paused = cmp.Or(s.Health, Healthy), true
+	case v.To == linkFailed:
+		s.Health = Failed
+	case isShown:
+		s.Health, s.Paused = named.Health, named.Paused
+	}
+	return s, v
+}
+
+// stepLinkByFacts is stepLink for an event without data.
+func (m *Machine) stepLinkByFacts(s HalfState, name Event, f Facts) (HalfState, Verdict) {
+	e := LinkEvent{Name: name, Facts: f}
+	if m.callerCounts {
+		e.Threshold = math.MaxInt
+	}
+	return m.stepLink(halfWith(s, f), e)
 }
 
 // stepMirrorByFacts is [StepMirror] for an event whose facts also stand for its data.
@@ -136,10 +202,10 @@ func (m *Machine) stepMirrorByFacts(s MirrorState, name Event, f Facts) (MirrorS
 	}
 
 	remembered := mirrorFacts(&s, &e)
-	if m.nameOnly || f&sequenceFacts != 0 {
+	if m.nameOnly || m.callerCounts || f&sequenceFacts != 0 {
 		remembered &^= sequenceFacts
 	}
-	v := mirrorTable.Next(State(s.Status), name, f|remembered|m.policy.facts())
+	v := m.table.Next(State(s.Status), name, f|remembered|m.policy.facts())
 	if v.Verdict == Accept {
 		moveMirror(&s, &e, link.MirrorStatus(v.To), m.policy.AwaitFence)
 	}

@@ -2,7 +2,9 @@ package fsm_test
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
+	"fmt"
 	"reflect"
 	"testing"
 	"time"
@@ -37,6 +39,12 @@ func TestMachineRemembers(t *testing.T) {
 			{fsm.EventReverseAndStart, reversible}, {fsm.EventPeerFenced, fsm.SameAttempt}, {fsm.EventSynchronized, copied}, {fsm.EventDrained, copied},
 		}},
 		"a reverse that pauses": {fsm.Mirror(), "REGULAR", "PAUSED", []fired{
+			{fsm.EventPeerReverse, fsm.FreshRequest | fsm.PauseVariant}, {fsm.EventPeerStopped, fsm.FreshRequest | fsm.SameAttempt},
+		}},
+		"a fence that it has learnt of": {fsm.Mirror(), "PENDING_SYNCHRONIZE", "PENDING_STOPPED", []fired{{fsm.EventPeerFenced, fsm.SameAttempt}, {fsm.EventSynchronized, fsm.CaughtUp}}},
+		"facts of a rejected event":     {fsm.Mirror(), "PENDING_STOPPED", "STOPPED", []fired{{fsm.EventFailover, 0}, {fsm.EventPause, fsm.FailoverUnderWay}, {fsm.EventDrained, 0}}},
+		"facts of a no-op":              {fsm.Mirror(), "PENDING_STOPPED", "STOPPED", []fired{{fsm.EventFailover, 0}, {fsm.EventFailover, fsm.FailoverUnderWay}, {fsm.EventDrained, 0}}},
+		"a second request that pauses": {fsm.Mirror(), "PENDING_MIRROR", "PAUSED", []fired{
 			{fsm.EventPeerReverse, fsm.FreshRequest | fsm.PauseVariant}, {fsm.EventPeerStopped, fsm.FreshRequest | fsm.SameAttempt},
 		}},
 		"a late abort":         {fsm.Mirror(), "REGULAR", "PENDING_MIRROR", []fired{{fsm.EventPeerReverse, fsm.FreshRequest}, {fsm.EventPeerAbort, 0}}},
@@ -80,6 +88,40 @@ func TestHooksSeeTheWholeState(t *testing.T) {
 	verbs = append(verbs, m.MirrorState().Verb)
 	if !errors.Is(err, fsm.ErrHook) || !reflect.DeepEqual(verbs, []fsm.Underway{fsm.Idle, fsm.FailingOver, fsm.FailingOver}) {
 		t.Errorf("%v, verbs %v", err, verbs)
+	}
+}
+
+// The failover of a topic that is being promoted changes its state, but not its status.
+func TestMovedIsAboutTheWholeState(t *testing.T) {
+	for name, c := range map[string]struct {
+		hooks fsm.Hooks
+		event fsm.Event
+		moved bool
+	}{
+		"before a failover":   {fsm.Hooks{Before: func(context.Context, fsm.Transition) error { panic("refused") }}, fsm.EventFailover, false},
+		"after a failover":    {fsm.Hooks{After: func(context.Context, fsm.Transition) { panic("not stored") }}, fsm.EventFailover, true},
+		"after a mere report": {fsm.Hooks{After: func(context.Context, fsm.Transition) { panic("not stored") }}, fsm.EventPartitionsAdded, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			m, err := fsm.NewMirrorMachine(fsm.MirrorState{Status: link.MirrorPendingStopped, Verb: fsm.Promoting}, fsm.Policy{}, c.hooks)
+			if err != nil {
+				t.Fatal(err)
+			}
+			_, err = m.FireMirror(t.Context(), fsm.MirrorEvent{Name: c.event})
+			if failed, ok := errors.AsType[*fsm.HookError](err); !ok || failed.Moved != c.moved {
+				t.Errorf("got %#v, want Moved to be %v", err, c.moved)
+			}
+		})
+	}
+}
+
+func TestVerbAndCauseAreWordsExceptInJSON(t *testing.T) {
+	values := []any{fsm.Idle, fsm.FailingOver, fsm.Restoring, fsm.Underway(9), fsm.NotStopped, fsm.FailedOver, fsm.LinkDeleted}
+	if got, want := fmt.Sprint(values), "[idle failing-over restoring 9 not-stopped failed-over link-deleted]"; got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+	if got, err := json.Marshal(values); err != nil || string(got) != "[0,2,5,9,0,2,4]" {
+		t.Errorf("got %s, %v", got, err)
 	}
 }
 

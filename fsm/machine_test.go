@@ -64,7 +64,7 @@ func TestTableMachineAndLooplabAgree(t *testing.T) {
 					if want.Verdict == fsm.Accept && raw != want.To || want.Verdict != fsm.Accept && raw != "" {
 						t.Fatalf("%s, %s, %s: looplab goes to %q, table %s to %s", s, e, f, raw, want.Verdict, want.To)
 					}
-					if m.State() != s {
+					if want.Verdict == fsm.Accept { // it remembers the event
 						m = newMachine(t, table, s, fsm.Hooks{})
 					}
 				}

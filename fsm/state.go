@@ -1,6 +1,7 @@
 package fsm
 
 import (
+	"strconv"
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/link"
@@ -29,6 +30,19 @@ const (
 	LinkDeleted
 )
 
+// String returns the cause in words, such as "failed-over". In JSON it is a number.
+func (c StopCause) String() string {
+	return nameOf(c, "not-stopped", "promoted", "failed-over", "reversed", "link-deleted")
+}
+
+// nameOf returns the name of a constant, or its number if it has none.
+func nameOf[T ~uint8](n T, names ...string) string {
+	if int(n) < len(names) {
+		return names[n]
+	}
+	return strconv.Itoa(int(n))
+}
+
 // Underway is the verb that put a topic into its pending status. During a reverse
 // both halves have it. The zero value means that no verb is under way.
 type Underway uint8
@@ -42,6 +56,11 @@ const (
 	ReversingToPause
 	Restoring
 )
+
+// String returns the verb in words, such as "failing-over". In JSON it is a number.
+func (u Underway) String() string {
+	return nameOf(u, "idle", "promoting", "failing-over", "reversing-to-start", "reversing-to-pause", "restoring")
+}
 
 func (u Underway) reversing() bool { return u == ReversingToStart || u == ReversingToPause }
 

@@ -84,12 +84,14 @@ type Table struct {
 	cells   []cell // see [Table.cell]
 	// looplab is [Table.LooplabEvents], which all machines of the table share.
 	looplab looplabEvents
+	// isExtension is set for a result of [Table.Extend].
+	isExtension bool
 }
 
 // NewTable returns a table with these rows. The first state is the initial one. Rows of
 // the same state and event are tried in their order. The arguments are copied.
 //
-// It does not check anything: fsmtest.CheckTable does. Rows with an undeclared state or
+// To add to a table, use [Table.Extend]. NewTable does not check anything: fsmtest.CheckTable does. Rows with an undeclared state or
 // event are kept in [Table.Rows] but have no effect.
 func NewTable(name string, states []State, events []Event, rows []Row) *Table {
 	t := &Table{

@@ -78,8 +78,16 @@ func taskInErrorRows() []Row {
 // status, which is s unless the event is accepted. Code and message are for
 // [EventTaskError]. It is pure and does not allocate.
 func StepTask(s TaskStatus, name Event, f Facts, code link.TaskErrorCode, message string) (TaskStatus, Verdict) {
-	v := taskTable.Next(State(s.State), name, f&toldByHost)
+	return stepTaskBy(taskTable, s, name, f, code, message)
+}
+
+func stepTaskBy(t *Table, s TaskStatus, name Event, f Facts, code link.TaskErrorCode, message string) (TaskStatus, Verdict) {
+	v := t.Next(State(s.State), name, f&toldByHost)
 	if v.Verdict != Accept {
+		return s, v
+	}
+	if !slices.Contains(taskTable.events, name) { // an event of an extension
+		s.State = link.TaskState(v.To)
 		return s, v
 	}
 	s = TaskStatus{State: link.TaskState(v.To)}
