@@ -21,6 +21,8 @@ type reconciler struct {
 	t       rapid.TB
 	cluster *store.Cluster
 	edition link.Edition
+	// isTemplate is set if the wanted values may have placeholders.
+	isTemplate bool
 }
 
 func newReconciler(t rapid.TB, edition link.Edition, created *link.CreateRequest) (reconciler, error) {
@@ -29,7 +31,7 @@ func newReconciler(t rapid.TB, edition link.Edition, created *link.CreateRequest
 		t.Fatal(err)
 	}
 	_, err = c.CreateLink(context.Background(), "L", created, &store.CreateLinkOptions{SkipRemote: true})
-	return reconciler{t, c, edition}, err
+	return reconciler{t: t, cluster: c, edition: edition}, err
 }
 
 func (r reconciler) compare(wanted *link.CreateRequest) *validate.Difference {
@@ -38,7 +40,7 @@ func (r reconciler) compare(wanted *link.CreateRequest) *validate.Difference {
 	if err := json.Unmarshal(reply.Body, &list); err != nil {
 		r.t.Fatal(err)
 	}
-	return validate.Compare(list.Data, wanted, &validate.CompareOptions{Edition: r.edition, Literal: true})
+	return validate.Compare(list.Data, wanted, &validate.CompareOptions{Edition: r.edition, Literal: !r.isTemplate})
 }
 
 // converge sends changes, and checks that they are accepted and that no more are needed.
@@ -133,8 +135,8 @@ func drawWanted(t *rapid.T, created *link.CreateRequest) []byte {
 	return body
 }
 
-// For any link and any bytes as the wanted request, Compare reports something as invalid or fixed, or its changes are
-// accepted and a second pass has none. It resets nothing for a request that can't be read, or that has no address.
+// For any link and any bytes as the wanted request, the changes of Compare are accepted. Unless it reports something as
+// invalid or fixed, a second pass has none. It resets nothing for a request that can't be read, or that has no address.
 func TestCompareConvergesOnACluster(t *testing.T) {
 	editions := rapid.SampledFrom([]link.Edition{{}, {Product: link.Cloud}, {Product: link.Platform}})
 	outcomes := map[string]int{}
@@ -155,6 +157,9 @@ func TestCompareConvergesOnACluster(t *testing.T) {
 		}
 		if len(d.Invalid)+len(d.Fixed) > 0 {
 			outcomes["invalid or fixed"]++
+			if _, err := r.cluster.AlterLinkConfigs(context.Background(), "L", link.NewAlterConfigsRequest(d.Changes()...), nil); err != nil {
+				t.Fatalf("the other changes, of %v, are rejected: %v", namesOf(d.Changes()), err)
+			}
 			return
 		}
 

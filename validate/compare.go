@@ -23,6 +23,9 @@ type CompareOptions struct {
 	// Literal means that the wanted values are final, so text that looks like a placeholder is a value. See
 	// [Options.Literal].
 	Literal bool
+	// FillsInSecrets means that the caller sends its own values for the wanted secrets with each change of the
+	// connection. Then no change waits for a secret that is unresolved or invalid.
+	FillsInSecrets bool
 
 	_ struct{}
 }
@@ -36,29 +39,33 @@ type Difference struct {
 	// Fixed has the changes that an existing link does not accept, or probably not: only a new link can have them.
 	Fixed []link.ConfigChange
 	// Hidden has the wanted configs whose existing values can't be read: secrets, unless the listing shows that they
-	// are not set, and unknown keys. They may differ or not. Send them whenever their wanted values change, and with a
-	// change of the connection: of bootstrap.servers, or of a key whose [link.Category] is about security.
+	// are not set, and unknown keys. They may differ or not, so send them whenever their wanted values change.
 	Hidden []link.ConfigChange
-	// Unresolved names the configs that must not be sent: their wanted values have placeholders, they would start a
-	// sync whose wanted filters are unresolved or invalid, they can't be changed and the service may not list them, or
-	// they are set and may be wanted by a misspelt name, or by a part of the request that was not read or is missing.
+	// Unresolved names the configs that must not be sent: their wanted values have placeholders, they wait for another
+	// config, they can't be changed and the service may not list them, or they are set and may be wanted by a misspelt
+	// name, or by a part of the request that was not read or is missing.
 	Unresolved []string
+	// WaitsFor has, for each unresolved config that only waits, a config that it depends on and that is misspelt,
+	// Invalid, Unresolved or Fixed. It is nil if there is none. [Compare] says which configs are coupled.
+	WaitsFor map[string]string
 	// Invalid has the reasons why the service would reject changes, which are in no other list. Key names the
 	// config, and Pointer and Offset are its place in the wanted request, if it is there. It also has the syntax and
 	// type errors among the request's [link.CreateRequest.Findings], and the lack of an address; with one of those,
 	// nothing is reset.
 	Invalid Problems
 
-	// kept has the filters that don't differ, but would be deleted with their sync.
-	kept []link.ConfigChange
+	// companions are the hidden secrets of a connection that changes, and the filters that would be deleted with their sync.
+	companions []link.ConfigChange
 
 	_ struct{}
 }
 
-// Changes returns Set and Reset in a new slice, for [link.NewAlterConfigsRequest]. If they switch a sync off, it
-// also sets its wanted filters again, which the service would delete. It is empty if no config is known to differ and
-// can be changed.
-func (d *Difference) Changes() []link.ConfigChange { return slices.Concat(d.Set, d.kept, d.Reset) }
+// Changes returns Set and Reset in a new slice, for [link.NewAlterConfigsRequest]. If they change a connection, it also
+// has the hidden secrets of that connection. If they switch a sync off, it sets the filters again that are to stay,
+// because the service would delete them. It is empty if no config is known to differ and can be changed.
+func (d *Difference) Changes() []link.ConfigChange {
+	return slices.Concat(d.Set, d.companions, d.Reset)
+}
 
 // Compare returns how the configs of an existing half of a link differ from the wanted ones. Existing is the API's
 // list of the half's configs; a config that it lacks has its default. Wanted is the request that would create the
@@ -70,6 +77,15 @@ func (d *Difference) Changes() []link.ConfigChange { return slices.Concat(d.Set,
 //
 // Values are compared by the type of their [link.Key], as the service reads them: booleans in any letter case,
 // numbers by value, lists item by item, and filters as JSON, in which the case of names matters.
+//
+// Coupled configs change together or not at all:
+//
+//   - The address, the protocol, the login and the TLS configs of a connection wait for each other. So do those with the
+//     prefix "local.". A reset that is rejected holds back only its own login or store.
+//   - Both connections wait for link.mode and connection.mode, and so does each config that has an effect with only one
+//     of the existing and the wanted modes.
+//   - A sync and its filters wait for each other, and for the prefix of the names that it creates. It can always be
+//     switched off.
 //
 // After the service has applied [Difference.Changes], another comparison has none. If the wanted document is
 // malformed, the result has only Invalid.
@@ -84,7 +100,10 @@ func Compare(existing []link.LinkConfigData, wanted *link.CreateRequest, opts *C
 		return &Difference{Invalid: wrong}
 	}
 
-	c := configComparison{existing: map[string]*link.LinkConfigData{}, wanted: map[string]*link.Config{}}
+	c := configComparison{
+		existing: map[string]*link.LinkConfigData{}, wanted: map[string]*link.Config{},
+		withheldResets: map[string]bool{}, unlisted: map[string]bool{},
+	}
 	c.Invalid = wrong
 	if opts != nil {
 		c.opts = *opts
@@ -112,22 +131,21 @@ func Compare(existing []link.LinkConfigData, wanted *link.CreateRequest, opts *C
 			c.compareWanted(name, text.Trim(c.wanted[name].Value.Reveal()))
 		}
 	}
-	misspelt := c.misspeltKeys()
+	c.misspelt = c.misspeltKeys()
 	for _, name := range slices.Sorted(maps.Keys(c.existing)) {
 		switch {
 		case invalid[name] || !c.isUnwanted(name):
-		case whole && !misspelt[name]:
+		case whole && !c.misspelt[name]:
 			c.addChange(&c.Reset, link.DeleteConfig(name))
 		default:
 			c.Unresolved = append(c.Unresolved, name)
 		}
 	}
 
-	for c.removeRejected() || c.removeSyncsWithoutFilters() {
+	for c.withholdDependents() || c.removeRejected() || c.removeRejectedHidden() {
 		// Each removal changes the configs that the other changes are checked against.
 	}
-	c.removeRejectedHidden()
-	c.keepFilters()
+	c.addCompanions()
 
 	slices.SortFunc(c.Fixed, func(a, b link.ConfigChange) int { return strings.Compare(a.Name, b.Name) })
 	slices.SortStableFunc(c.Invalid, func(a, b Problem) int { return strings.Compare(a.Key, b.Key) })
@@ -140,6 +158,11 @@ type configComparison struct {
 	opts     CompareOptions
 	existing map[string]*link.LinkConfigData
 	wanted   map[string]*link.Config
+	// misspelt is the result of misspeltKeys.
+	misspelt map[string]bool
+	// withheldResets has the configs that are certainly unwanted, but stay. unlisted has those that can't be changed, and
+	// may have their wanted values already.
+	withheldResets, unlisted map[string]bool
 }
 
 // misreadCodes are the codes of errors after which a request may differ from what its author meant.
@@ -316,7 +339,8 @@ func namesOf(changes []link.ConfigChange) (names []string) {
 	return names
 }
 
-// check returns the problems of changes to the existing half. The unsent configs may have any value.
+// check returns the problems of changes to the existing half. The unsent configs are hidden ones that may have any
+// value. Other configs that are withheld keep theirs.
 func (c *configComparison) check(changes, unsent []link.ConfigChange) Problems {
 	current := &Current{}
 	for _, name := range slices.Sorted(maps.Keys(c.existing)) {
@@ -325,7 +349,13 @@ func (c *configComparison) check(changes, unsent []link.ConfigChange) Problems {
 			current.Configs = append(current.Configs, link.Config{Name: name, Value: link.NewSecret(value), Null: !readable})
 		}
 	}
-	current.Unknown = strings.Join(slices.Concat(c.Unresolved, namesOf(unsent)), ",")
+	unknown := namesOf(unsent)
+	for _, name := range c.Unresolved {
+		if c.unlisted[name] || c.isFilledIn(name) {
+			unknown = append(unknown, name)
+		}
+	}
+	current.Unknown = strings.Join(unknown, ",")
 	return alter(current, changes, &Options{Edition: c.opts.Edition, Literal: c.opts.Literal})
 }
 
@@ -342,12 +372,27 @@ func (c *configComparison) removeRejected() bool {
 }
 
 // removeRejectedHidden moves the hidden configs to Invalid that the service would reject together with the changes,
-// which it accepts by themselves.
-func (c *configComparison) removeRejectedHidden() {
+// which it accepts by themselves, and reports whether there were any. If they only need a config that is reset, it
+// moves that reset instead.
+func (c *configComparison) removeRejectedHidden() bool {
 	if len(c.Hidden) == 0 {
-		return
+		return false
 	}
 
+	withResets := func(resets []link.ConfigChange) Problems {
+		problems := onlyErrors(c.check(slices.Concat(c.Hidden, c.Set, resets), nil))
+		for i := range problems {
+			problems[i].Pointer = "" // so that the cause is searched among the resets
+		}
+		return problems
+	}
+	if len(c.Reset) > 0 && len(withResets(nil)) == 0 {
+		before := len(c.Reset)
+		c.Reset = slices.DeleteFunc(c.Reset, c.rejectBlamed(c.Reset, withResets))
+		return len(c.Reset) < before
+	}
+
+	before := len(c.Hidden)
 	isRejected := c.rejectBlamed(c.Hidden, func(sent []link.ConfigChange) Problems {
 		isSent := map[string]bool{}
 		for _, change := range sent {
@@ -357,6 +402,7 @@ func (c *configComparison) removeRejectedHidden() {
 		return onlyErrors(c.check(slices.Concat(sent, c.Changes()), unsent))
 	})
 	c.Hidden = slices.DeleteFunc(c.Hidden, isRejected)
+	return len(c.Hidden) < before
 }
 
 // changesCheck returns the reasons why the service would reject a request that begins with some changes.
@@ -409,6 +455,7 @@ func needsNewLink(p *Problem) bool {
 }
 
 func (c *configComparison) reject(change link.ConfigChange, p Problem) {
+	c.withheldResets[change.Name] = change.Operation == link.OperationDelete
 	if needsNewLink(&p) {
 		if invalid, found := c.invalidValue(change); found { // a new link could not have it either
 			c.reject(change, invalid)
@@ -416,6 +463,7 @@ func (c *configComparison) reject(change link.ConfigChange, p Problem) {
 		}
 		if key, _ := keyOrZero(change.Name); c.existing[change.Name] == nil && !key.ListedCloud && !key.ListedPlatform {
 			c.Unresolved = append(c.Unresolved, change.Name) // the link may have it, so it is no reason for a new one
+			c.unlisted[change.Name] = true
 			return
 		}
 		c.Fixed = append(c.Fixed, change)
@@ -442,51 +490,6 @@ func (c *configComparison) invalidValue(change link.ConfigChange) (p Problem, fo
 		}
 	}
 	return Problem{}, false
-}
-
-// filtersOfSync has the configs that start a sync, each with the config that selects what it copies.
-var filtersOfSync = map[string]string{
-	"acl.sync.enable":                  "acl.filters",
-	"consumer.offset.sync.enable":      "consumer.offset.group.filters",
-	"auto.create.mirror.topics.enable": "auto.create.mirror.topics.filters",
-}
-
-// removeSyncsWithoutFilters moves the changes to Unresolved that would start a sync with its old filters, and reports
-// whether there were any.
-func (c *configComparison) removeSyncsWithoutFilters() bool {
-	before := len(c.Set)
-	c.Set = slices.DeleteFunc(c.Set, func(change link.ConfigChange) bool {
-		filters, isSync := filtersOfSync[change.Name]
-		if !isSync || !text.EqualFold(change.Value.Reveal(), "true") {
-			return false
-		}
-		invalid := slices.ContainsFunc(c.Invalid, func(p Problem) bool { return p.Key == filters })
-		if !invalid && !slices.Contains(c.Unresolved, filters) {
-			return false
-		}
-		c.Unresolved = append(c.Unresolved, change.Name)
-		return true
-	})
-	return len(c.Set) < before
-}
-
-// keepFilters notes the wanted filters of the syncs that the changes switch off, if the link has them already.
-// In a partial comparison, filters that are left out are wanted as they are.
-func (c *configComparison) keepFilters() {
-	for _, change := range c.Changes() {
-		filters, isSync := filtersOfSync[change.Name]
-		if !isSync || text.EqualFold(change.Value.Reveal(), "true") {
-			continue
-		}
-		value, readable := c.existingValue(filters)
-		stays := c.opts.Partial
-		if wanted := c.wanted[filters]; wanted != nil {
-			stays = sameConfigValue(filters, value, text.Trim(wanted.Value.Reveal()))
-		}
-		if readable && value != "" && stays {
-			c.kept = append(c.kept, link.SetConfig(filters, value))
-		}
-	}
 }
 
 // unorderedLists are the lists whose order has no effect.

@@ -310,7 +310,7 @@ func TestCompareBlamesOnlyTheCause(t *testing.T) {
 		},
 		"a new file gets an empty password": {
 			login, slices.Concat(login, file, pairs{"ssl.keystore.password", ""}),
-			"set ssl.keystore.location, hidden sasl.jaas.config, invalid ssl.keystore.password",
+			"hidden sasl.jaas.config, unresolved ssl.keystore.location, invalid ssl.keystore.password",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

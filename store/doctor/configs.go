@@ -3,6 +3,7 @@ package doctor
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"regexp"
 	"slices"
 	"strings"
@@ -31,18 +32,24 @@ func (p *planner) planConfigs(item *reader.Item) bool {
 		p.reportUnlistedConfigs(item, unnamed)
 		return true
 	}
-	d := validate.Compare(existing, item.Request, nil)
+	d := compareForPlan(existing, item.Request)
 	acceptHidden(item, d, existing)
 	isWanted := func(change link.ConfigChange) bool { return change.Operation == link.OperationSet }
 
-	changes := slices.DeleteFunc(d.Changes(), func(change link.ConfigChange) bool { return !isWanted(change) || accompaniesReset(d, change) })
+	changes := slices.DeleteFunc(d.Changes(), func(change link.ConfigChange) bool {
+		isHidden := slices.ContainsFunc(d.Hidden, func(c link.ConfigChange) bool { return c.Name == change.Name })
+		return !isWanted(change) || isHidden || item.Request.Lookup(change.Name) == nil || accompaniesReset(d, change)
+	})
 	unresolved := unresolvedSecrets(item, d)
 	isLacking := func(secret link.ConfigChange) bool { return isListedAsDefault(existing, secret.Name) }
-	if slices.ContainsFunc(changes, changesConnection) || slices.ContainsFunc(unresolved, isLacking) { // the old login may not work with it
+	connectionWaits := slices.ContainsFunc(d.Unresolved, func(name string) bool { return d.WaitsFor[name] != "" && isOfConnection(name) })
+	if slices.ContainsFunc(changes, changesConnection) || slices.ContainsFunc(unresolved, isLacking) && !connectionWaits { // the old login may not work with it
 		changes = slices.Concat(changes, slices.DeleteFunc(slices.Clone(d.Hidden), isUnknownKey), unresolved)
 	}
 	p.reportUncompared(item, d, changes)
-	p.reportUnwanted(item, existing, slices.DeleteFunc(slices.Concat(d.Reset, d.Fixed, withheldResets(item, d)), isWanted))
+
+	whole := validate.Compare(existing, item.Request, nil)
+	p.reportUnwanted(item, existing, slices.DeleteFunc(slices.Concat(whole.Reset, whole.Fixed, withheldResets(item, whole)), isWanted))
 	if !p.checkChanges(item, d, changes) {
 		return false
 	}
@@ -64,6 +71,24 @@ func (p *planner) planConfigs(item *reader.Item) bool {
 	return true
 }
 
+// compareForPlan compares configs as a script changes them: it resets nothing, and reads secrets from variables. An address
+// that is an expression is not compared, and holds no other change back.
+func compareForPlan(existing []link.LinkConfigData, wanted *link.CreateRequest) *validate.Difference {
+	const address = "bootstrap.servers"
+	value, _ := wanted.Value(address)
+	isUnknown := text.Unresolved(value)
+	if isUnknown {
+		wanted = wanted.Clone()
+		wanted.Configs = slices.DeleteFunc(wanted.Configs, func(c link.Config) bool { return c.Name == address })
+	}
+
+	d := validate.Compare(existing, wanted, &validate.CompareOptions{Partial: true, FillsInSecrets: true})
+	if isUnknown {
+		d.Unresolved = slices.Insert(d.Unresolved, 0, address)
+	}
+	return d
+}
+
 // accompaniesReset reports whether a change only sends unchanged filters again, because their sync is reset. A plan
 // resets nothing.
 func accompaniesReset(d *validate.Difference, change link.ConfigChange) bool {
@@ -83,8 +108,10 @@ func (p *planner) reportUnlistedConfigs(item *reader.Item, unnamed bool) {
 	p.add(codeNotListed, validate.SeverityInfo, item.Name, "", "no listing has the link's configs, so they are not compared", "Add the output of: "+command)
 }
 
-func changesConnection(change link.ConfigChange) bool {
-	key, known := link.LookupKey(change.Name)
+func changesConnection(change link.ConfigChange) bool { return isOfConnection(change.Name) }
+
+func isOfConnection(name string) bool {
+	key, known := link.LookupKey(name)
 	return known && (key.Name == "bootstrap.servers" || key.Category == link.CategorySecurity || key.Category == link.CategoryLocalSecurity)
 }
 
@@ -96,7 +123,7 @@ func isUnknownKey(change link.ConfigChange) bool {
 // unresolvedSecrets returns the secrets that a definition has expressions for. A script reads them from variables.
 func unresolvedSecrets(item *reader.Item, d *validate.Difference) (changes []link.ConfigChange) {
 	for _, name := range d.Unresolved {
-		if value, wanted := item.Request.Value(name); wanted && isSecret(name) {
+		if value, wanted := item.Request.Value(name); wanted && isSecret(name) && d.WaitsFor[name] == "" {
 			changes = append(changes, link.SetConfig(name, value))
 		}
 	}
@@ -145,8 +172,10 @@ func (p *planner) reportUncompared(item *reader.Item, d *validate.Difference, ch
 		case isSent(name), !wanted:
 		case text.Unresolved(value):
 			p.add(codeUnresolved, validate.SeverityInfo, item.Name, "", shownName(name)+" is not compared: the definition has an expression instead of a value", cureUnresolved)
-		case slices.ContainsFunc(filterOf, func(sync [2]string) bool { return sync[0] == name }):
+		case slices.Contains(filterOf[:], [2]string{name, d.WaitsFor[name]}):
 			p.add(codeUnresolved, validate.SeverityWarning, item.Name, "", name+" is not set: the sync would start without its wanted filters", cureUnresolved)
+		case d.WaitsFor[name] != "":
+			p.reportWaiting(item, d, name)
 		default:
 			p.add(codeNotCompared, validate.SeverityInfo, item.Name, "", name+" is not compared: the listing does not show it", "")
 		}
@@ -157,12 +186,25 @@ func (p *planner) reportUncompared(item *reader.Item, d *validate.Difference, ch
 	}
 }
 
-// withheldResets returns the resets that a comparison leaves out because the definition has no address.
-func withheldResets(item *reader.Item, d *validate.Difference) (resets []link.ConfigChange) {
-	if !slices.ContainsFunc(d.Invalid, func(problem validate.Problem) bool { return problem.Code == "bootstrap-missing" }) {
-		return nil
+// reportWaiting reports a config that is not set because one that it depends on is not. That is an error if the config is
+// known to differ, unless the other one has an error or a step of its own.
+func (p *planner) reportWaiting(item *reader.Item, d *validate.Difference, name string) {
+	cause := d.WaitsFor[name]
+	severity := validate.SeverityError
+	if isSecret(name) || d.WaitsFor[cause] != "" || len(d.Invalid)+len(d.Fixed) > 0 {
+		severity = validate.SeverityInfo
 	}
-	for _, name := range slices.Sorted(slices.Values(append([]string{"bootstrap.servers"}, d.Unresolved...))) {
+	p.add(codeUnresolved, severity, item.Name, "", name+" is not set: it depends on "+cause+", which does not get its wanted value", cureUnresolved)
+}
+
+// withheldResets returns the resets that a comparison leaves out because they wait for another config, or because the
+// definition has no address.
+func withheldResets(item *reader.Item, d *validate.Difference) (resets []link.ConfigChange) {
+	names := slices.Collect(maps.Keys(d.WaitsFor))
+	if slices.ContainsFunc(d.Invalid, func(problem validate.Problem) bool { return problem.Code == "bootstrap-missing" }) {
+		names = append([]string{"bootstrap.servers"}, d.Unresolved...)
+	}
+	for _, name := range slices.Sorted(slices.Values(names)) {
 		if _, wanted := item.Request.Value(name); !wanted {
 			resets = append(resets, link.DeleteConfig(name))
 		}

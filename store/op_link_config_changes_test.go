@@ -1,0 +1,206 @@
+package store_test
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"slices"
+	"strings"
+	"testing"
+
+	"pgregory.net/rapid"
+
+	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/validate"
+)
+
+// configSet has the values of configs by their names.
+type configSet map[string]string
+
+const (
+	oauthLogin = `org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule required clientId="ann" clientSecret="Kq3xT9";`
+	allTopics  = `{"topicFilters":[{"name":"*","patternType":"LITERAL","filterType":"INCLUDE"}]}`
+)
+
+var (
+	plainConnection = configSet{"bootstrap.servers": "b.example.com:9092", "security.protocol": "SASL_SSL", "sasl.mechanism": "PLAIN", "sasl.jaas.config": annsLogin}
+	scramConnection = configSet{"bootstrap.servers": "b.example.com:9093", "security.protocol": "SASL_SSL", "sasl.mechanism": "SCRAM-SHA-512", "sasl.jaas.config": scramLogin}
+	oauthConnection = configSet{
+		"bootstrap.servers": "b.example.com:9094", "security.protocol": "SASL_SSL", "sasl.mechanism": "OAUTHBEARER", "sasl.jaas.config": oauthLogin,
+		"sasl.oauthbearer.token.endpoint.url": "https://idp.example.com/token",
+		"sasl.login.callback.handler.class":   "org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginCallbackHandler",
+	}
+	autoCreation = configSet{"auto.create.mirror.topics.enable": "true", "auto.create.mirror.topics.filters": allTopics}
+	offsetSync   = configSet{"consumer.offset.sync.enable": "true", "consumer.offset.group.filters": everyGroup}
+)
+
+// linkParts has the ways in which each part of a link works. A mixture of two ways does not, or does what nobody wants.
+var linkParts = [][]configSet{
+	{
+		plainConnection, scramConnection, oauthConnection,
+		{"bootstrap.servers": "b.example.com:9095"},
+		{"bootstrap.servers": "b.example.com:9096", "security.protocol": "SSL", "ssl.keystore.location": "/etc/a.jks", "ssl.keystore.password": "h6Wq3j"},
+		{"connection.mode": "INBOUND"},
+		with(plainConnection, configSet{"link.mode": "BIDIRECTIONAL", "local.security.protocol": "SSL", "local.listener.name": "INTERNAL"}),
+	},
+	{{}, autoCreation, {"cluster.link.prefix": "b."}, with(autoCreation, configSet{"cluster.link.prefix": "b."})},
+	{{}, offsetSync, {"consumer.offset.group.filters": everyGroup}, with(offsetSync, configSet{"consumer.offset.group.filters": strings.Replace(everyGroup, "*", "billing", 1)})},
+	{{}, {"acl.sync.ms": "7000"}, {"acl.sync.ms": "8000"}},
+}
+
+func with(sets ...configSet) configSet {
+	all := configSet{}
+	for _, set := range sets {
+		maps.Copy(all, set)
+	}
+	return all
+}
+
+func (s configSet) request() *link.CreateRequest {
+	r := link.NewCreateRequest()
+	for _, name := range slices.Sorted(maps.Keys(s)) {
+		r.Configs = append(r.Configs, link.NewConfig(name, s[name]))
+	}
+	r.SetRemote(r.Mode(), "b")
+	return r
+}
+
+// part returns the configs of s that some of the ways have.
+func (s configSet) part(ways ...configSet) configSet {
+	part, names := maps.Clone(s), with(ways...)
+	maps.DeleteFunc(part, func(name, _ string) bool { return names[name] == "" })
+	return part
+}
+
+// reconcile creates a link, sends nothing but the changes of a comparison, and returns its configs afterwards.
+func reconcile(t rapid.TB, has, wanted configSet) (configSet, *validate.Difference) {
+	r, err := newReconciler(t, link.Edition{}, has.request())
+	if err != nil {
+		t.Fatal(err)
+	}
+	r.isTemplate = true
+	d := r.compare(wanted.request())
+	if _, err := r.cluster.AlterLinkConfigs(context.Background(), "L", link.NewAlterConfigsRequest(d.Changes()...), nil); err != nil {
+		t.Fatalf("the changes of %v are rejected: %v", namesOf(d.Changes()), err)
+	}
+	if again := r.compare(wanted.request()).Changes(); len(again) > 0 {
+		t.Fatalf("after %v there are %v", namesOf(d.Changes()), namesOf(again))
+	}
+
+	l, err := r.cluster.GetLink(context.Background(), "L")
+	if err != nil {
+		t.Fatal(err)
+	}
+	sent, after := configSet{}, configSet{}
+	for _, change := range d.Changes() {
+		sent[change.Name] = change.Value.Reveal()
+	}
+	for _, c := range l.Configs {
+		after[c.Name] = cmp.Or(c.Value.Reveal(), sent[c.Name], has[c.Name]) // a secret can't be read back
+	}
+	return after, d
+}
+
+// withFault returns a copy of a part in which one config is a placeholder, invalid or misspelt.
+func withFault(t *rapid.T, part configSet) configSet {
+	faulty := maps.Clone(part)
+	name := rapid.SampledFrom(slices.Sorted(maps.Keys(part))).Draw(t, "faulty config")
+	switch rapid.SampledFrom([]string{"placeholder", "invalid", "misspelt"}).Draw(t, "fault") {
+	case "placeholder":
+		faulty[name] = "${VALUE}"
+	case "invalid":
+		faulty[name] = "[redacted]"
+		if name == "sasl.jaas.config" {
+			faulty[name] = strings.TrimSuffix(part[name], ";")
+		}
+	case "misspelt":
+		faulty[name[:len(name)-1]] = part[name]
+		delete(faulty, name)
+	}
+	return faulty
+}
+
+// Whatever is faulty, unresolved or fixed in the wanted request, each part of the link afterwards works in its old way or
+// in the wanted one. It is the wanted one if nothing hinders that, and nothing that is withheld has changed.
+func TestChangesLeaveALinkThatWorks(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		has, meant, wanted := configSet{}, configSet{}, configSet{}
+		isFaulty := make([]bool, len(linkParts))
+		for i, ways := range linkParts {
+			part := rapid.SampledFrom(ways).Draw(t, "wanted")
+			has, meant = with(has, rapid.SampledFrom(ways).Draw(t, "has")), with(meant, part)
+			isFaulty[i] = len(part) > 0 && rapid.Bool().Draw(t, "faulty")
+			if isFaulty[i] {
+				part = withFault(t, part)
+			}
+			wanted = with(wanted, part)
+		}
+
+		after, d := reconcile(t, has, wanted)
+		if err := validate.Create(after.request(), nil).Err(); err != nil {
+			t.Fatalf("the link has new errors: %v", err)
+		}
+		withheld := slices.Concat(d.Unresolved, namesOf(d.Fixed))
+		for _, p := range d.Invalid {
+			withheld = append(withheld, p.Key)
+		}
+		for _, name := range withheld {
+			if after[name] != has[name] {
+				t.Fatalf("%s is withheld, but has changed", name)
+			}
+		}
+
+		for i, ways := range linkParts {
+			now, old, target := after.part(ways...), has.part(ways...), meant.part(ways...)
+			names := with(ways...)
+			isHindered := isFaulty[i] || isFaulty[0] || len(d.Fixed) > 0
+			onlyStopsSyncs := !slices.ContainsFunc(slices.Collect(maps.Keys(names)), func(name string) bool {
+				return now[name] == "true" || now[name] != old[name] && now[name] != "" && now[name] != target[name]
+			})
+			switch {
+			case maps.Equal(now, target):
+			case !isHindered:
+				t.Fatalf("nothing hinders %v, but the link has %v", target, now)
+			case !maps.Equal(now, old) && (i == 0 || !onlyStopsSyncs):
+				t.Fatalf("the link has %v, a mixture of %v and %v", now, old, target)
+			}
+		}
+	})
+}
+
+func TestChangesThatWait(t *testing.T) {
+	withoutURL := maps.Clone(oauthConnection)
+	delete(withoutURL, "sasl.oauthbearer.token.endpoint.url")
+	for name, c := range map[string]struct {
+		has, wanted configSet
+		// changed has the configs that get another value.
+		changed          configSet
+		waiting, invalid string
+	}{
+		"another mode":            {plainConnection, configSet{"connection.mode": "INBOUND"}, nil, "bootstrap.servers:connection.mode", ""},
+		"a new login":             {plainConnection, scramConnection, scramConnection, "", ""},
+		"a login without its end": {plainConnection, with(scramConnection, configSet{"sasl.jaas.config": strings.TrimSuffix(scramLogin, ";")}), nil, "sasl.mechanism:sasl.jaas.config", "sasl.jaas.config"},
+		"a login needs its URL":   {oauthConnection, withoutURL, nil, "", "sasl.oauthbearer.token.endpoint.url"},
+		"an unknown prefix": {
+			plainConnection, with(plainConnection, autoCreation, configSet{"cluster.link.prefix": "${PREFIX}"}), nil, "auto.create.mirror.topics.enable:cluster.link.prefix", "",
+		},
+		"misspelt filters of a sync that stops": {
+			with(plainConnection, offsetSync), with(plainConnection, configSet{"consumer.offset.sync.enable": "false", "consumer.offset.group.filter": everyGroup}),
+			configSet{"consumer.offset.sync.enable": "false"},
+			"", "",
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			after, d := reconcile(t, c.has, c.wanted)
+			if want := with(c.has, c.changed); !maps.Equal(after, want) {
+				t.Errorf("the link has %v, want %v", after, want)
+			}
+			if waiting, cause, _ := strings.Cut(c.waiting, ":"); d.WaitsFor[waiting] != cause {
+				t.Errorf("these wait: %v, want %s", d.WaitsFor, c.waiting)
+			}
+			if len(d.Invalid) > 1 || len(d.Invalid) == 1 && d.Invalid[0].Key != c.invalid || len(d.Invalid) == 0 && c.invalid != "" {
+				t.Errorf("these are invalid: %v, want %q", d.Invalid, c.invalid)
+			}
+		})
+	}
+}

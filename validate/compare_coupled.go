@@ -1,0 +1,191 @@
+package validate
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/clusterlink-go/clusterlink/internal/text"
+	"github.com/clusterlink-go/clusterlink/link"
+)
+
+// This file keeps the changes of a comparison together that work only together.
+
+// filtersOfSync has the configs that start a sync, each with the config that selects what it copies.
+var filtersOfSync = map[string]string{
+	"acl.sync.enable":                  "acl.filters",
+	"consumer.offset.sync.enable":      "consumer.offset.group.filters",
+	"auto.create.mirror.topics.enable": "auto.create.mirror.topics.filters",
+}
+
+// syncNeeds has, for the configs of a sync, those that decide what it copies and under which names.
+var syncNeeds = map[string][]string{
+	"acl.sync.enable":                   {"acl.filters"},
+	"acl.filters":                       {"acl.sync.enable"},
+	"consumer.offset.sync.enable":       {"consumer.offset.group.filters", "consumer.group.prefix.enable"},
+	"consumer.offset.group.filters":     {"consumer.offset.sync.enable", "consumer.group.prefix.enable"},
+	"consumer.group.prefix.enable":      {"cluster.link.prefix"},
+	"auto.create.mirror.topics.enable":  {"auto.create.mirror.topics.filters", "cluster.link.prefix"},
+	"auto.create.mirror.topics.filters": {"auto.create.mirror.topics.enable", "cluster.link.prefix"},
+}
+
+// connectionPart is the place of a config in the connection to the other cluster, or to the local one. The zero value
+// means that it belongs to neither.
+type connectionPart struct {
+	isLocal bool
+	name    string
+}
+
+// endpointPart has the address and the protocol, on which the other parts depend.
+const endpointPart = "endpoint"
+
+func connectionPartOf(name string) connectionPart {
+	key, known := link.LookupKey(name)
+	name, isLocal := strings.CutPrefix(name, "local.")
+	switch {
+	case !known:
+		return connectionPart{}
+	case name == "bootstrap.servers", name == "security.protocol", isLocal && strings.HasPrefix(name, "listener"), key.Category == link.CategoryProvider:
+		return connectionPart{isLocal, endpointPart}
+	}
+	for _, prefix := range []string{"sasl.", "ssl.key", "ssl.trust", "ssl."} {
+		if strings.HasPrefix(name, prefix) {
+			return connectionPart{isLocal, prefix}
+		}
+	}
+	return connectionPart{}
+}
+
+func (p connectionPart) sharesConnection(other connectionPart) bool {
+	return p.name != "" && other.name != "" && p.isLocal == other.isLocal
+}
+
+// withholdDependents moves the changes to Unresolved that depend on a config which does not get its wanted value, and
+// reports whether there were any.
+func (c *configComparison) withholdDependents() bool {
+	withheld := c.withheldKeys()
+	before := len(c.Unresolved)
+	waits := func(dependsOn func(link.ConfigChange, string) bool) func(link.ConfigChange) bool {
+		return func(change link.ConfigChange) bool {
+			i := slices.IndexFunc(withheld, func(cause string) bool { return dependsOn(change, cause) })
+			if i < 0 {
+				return false
+			}
+			if c.WaitsFor == nil {
+				c.WaitsFor = map[string]string{}
+			}
+			c.WaitsFor[change.Name] = withheld[i]
+			c.Unresolved = append(c.Unresolved, change.Name)
+			c.withheldResets[change.Name] = change.Operation == link.OperationDelete
+			return true
+		}
+	}
+
+	c.Set = slices.DeleteFunc(c.Set, waits(c.dependsOn))
+	c.Reset = slices.DeleteFunc(c.Reset, waits(c.dependsOn))
+	c.Hidden = slices.DeleteFunc(c.Hidden, waits(c.secretDependsOn))
+	return len(c.Unresolved) > before
+}
+
+// withheldKeys returns the known keys that may keep another value than the wanted one, sorted by name.
+func (c *configComparison) withheldKeys() []string {
+	names := maps.Clone(c.misspelt)
+	for _, name := range slices.Concat(c.Unresolved, namesOf(c.Fixed)) {
+		names[name] = true
+	}
+	for i := range c.Invalid {
+		names[c.Invalid[i].Key] = true
+	}
+
+	maps.DeleteFunc(names, func(name string, _ bool) bool {
+		key, known := keyOrZero(name)
+		return !known || key.Category == link.CategoryInternal || c.isFilledIn(name) || c.unlisted[name]
+	})
+	return slices.Sorted(maps.Keys(names))
+}
+
+// isFilledIn reports whether a config is a secret that the caller sends with a value of its own.
+func (c *configComparison) isFilledIn(name string) bool {
+	key, _ := keyOrZero(name)
+	return c.opts.FillsInSecrets && key.Sensitive && c.wanted[name] != nil
+}
+
+// dependsOn reports whether a change must not be made while another config keeps its value.
+func (c *configComparison) dependsOn(change link.ConfigChange, cause string) bool {
+	part, other := connectionPartOf(change.Name), connectionPartOf(cause)
+	switch {
+	case cause == keyNames[kLinkMode], cause == keyNames[kConnectionMode]:
+		return part.name != "" || c.effectDependsOnMode(change.Name)
+	case cause == "remote.link.connection.mode":
+		return part.isLocal
+	case part.sharesConnection(other):
+		// An unwanted login or store that stays does not hinder the other parts.
+		return !c.withheldResets[cause] || other.name == part.name || other.name == endpointPart
+	}
+	return !stopsSync(change) && slices.Contains(syncNeeds[change.Name], cause)
+}
+
+// secretDependsOn is dependsOn for a hidden config. A new secret for an otherwise unchanged login or store may be sent.
+func (c *configComparison) secretDependsOn(change link.ConfigChange, cause string) bool {
+	part := connectionPartOf(change.Name)
+	return part.name != "" && part == connectionPartOf(cause) && !c.withheldResets[cause]
+}
+
+// effectDependsOnMode reports whether a key has an effect with only one of the existing and the wanted modes.
+func (c *configComparison) effectDependsOnMode(name string) bool {
+	key, _ := keyOrZero(name)
+	hasEffect := func(value func(keyID) string) bool {
+		return slices.Contains(key.Modes, link.Mode(value(kLinkMode))) && slices.Contains(key.Connections, link.ConnectionMode(value(kConnectionMode)))
+	}
+	return hasEffect(c.existingMode) != hasEffect(c.wantedMode)
+}
+
+func (c *configComparison) existingMode(id keyID) string {
+	value, _ := c.existingValue(keyNames[id])
+	return value
+}
+
+// wantedMode returns the wanted value of link.mode or connection.mode, or the existing one if that is unknown.
+func (c *configComparison) wantedMode(id keyID) string {
+	key, _ := keyOrZero(keyNames[id])
+	i := slices.IndexFunc(c.Fixed, func(change link.ConfigChange) bool { return change.Name == key.Name })
+	switch {
+	case i < 0:
+		return c.existingMode(id)
+	case c.Fixed[i].Operation == link.OperationDelete:
+		return key.Default
+	}
+	return c.Fixed[i].Value.Reveal()
+}
+
+func stopsSync(change link.ConfigChange) bool {
+	_, isSync := filtersOfSync[change.Name]
+	return isSync && !text.EqualFold(change.Value.Reveal(), "true")
+}
+
+// addCompanions notes what must be sent with the changes, although it may not differ.
+func (c *configComparison) addCompanions() {
+	changes := c.Changes()
+	changesConnection := map[bool]bool{} // by isLocal
+	for _, change := range changes {
+		if part := connectionPartOf(change.Name); part.name != "" {
+			changesConnection[part.isLocal] = true
+		}
+	}
+	for _, secret := range c.Hidden {
+		if part := connectionPartOf(secret.Name); part.name != "" && changesConnection[part.isLocal] {
+			c.companions = append(c.companions, secret)
+		}
+	}
+
+	for _, change := range changes {
+		if !stopsSync(change) {
+			continue
+		}
+		filters := filtersOfSync[change.Name]
+		value, readable := c.existingValue(filters)
+		if readable && value != "" && !slices.Contains(namesOf(changes), filters) {
+			c.companions = append(c.companions, link.SetConfig(filters, value))
+		}
+	}
+}
