@@ -91,7 +91,7 @@ type Problem struct {
 	Offset link.Offset
 }
 
-// Error returns place, message and code in one line.
+// Error returns place, message and code in one line, in which control characters are escaped.
 func (p *Problem) Error() string {
 	var b strings.Builder
 	b.WriteString("validate: ")
@@ -105,6 +105,19 @@ func (p *Problem) Error() string {
 		fmt.Fprintf(&b, "%s: ", p.Key)
 	}
 	fmt.Fprintf(&b, "%s (%s)", p.Message, p.Code)
+	return escapeUnprintable(b.String())
+}
+
+// escapeUnprintable writes the characters that could end a line or control a terminal as in a literal of Go.
+func escapeUnprintable(s string) string {
+	var b strings.Builder
+	for _, r := range s {
+		if strconv.IsPrint(r) {
+			b.WriteRune(r)
+		} else {
+			b.WriteString(strings.Trim(strconv.QuoteRune(r), "'"))
+		}
+	}
 	return b.String()
 }
 

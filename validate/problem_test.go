@@ -87,3 +87,10 @@ func TestSortProblems(t *testing.T) {
 		t.Error("the offset does not decide")
 	}
 }
+
+func TestProblemIsOneLine(t *testing.T) {
+	p := Problem{Code: "a", Pointer: "/a\nb", Key: "c\r\x1b[0m", Message: "it's \"d\" \\ é\u2028"}
+	if got, want := p.Error(), `validate: /a\nb: c\r\x1b[0m: it's "d" \ é\u2028 (a)`; got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+}
