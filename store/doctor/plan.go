@@ -287,6 +287,10 @@ func (p *planner) explainChoices() {
 
 // explainPromote returns what a promote needs, and adds a warning if no listing shows the state of its link.
 func (p *planner) explainPromote(s *Step) string {
+	if p.options.Conditions.NoFailover && p.unreachable[s.Link] {
+		return "the source cluster can be reached again"
+	}
+
 	again := "plan again with --unreachable=" + quote(s.Link) + ", which uses failover"
 	if h := p.health[s.Link]; h == nil || h.state != link.LinkActive {
 		check := s.at.describeLink(s.Link)

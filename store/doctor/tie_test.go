@@ -144,6 +144,40 @@ func TestOnlyCompare(t *testing.T) {
 	}
 }
 
+func TestCoupledConfigsGetStepsTogether(t *testing.T) {
+	const (
+		address = "bootstrap.servers=a.example.com:9092\n"
+		scram   = "security.protocol=SASL_SSL\nsasl.mechanism=SCRAM-SHA-512\nsasl.jaas.config=${LOGIN}\n"
+		create  = "auto.create.mirror.topics.enable=true\n" + `auto.create.mirror.topics.filters={"topicFilters":[{"name":"*","patternType":"LITERAL","filterType":"INCLUDE"}]}`
+	)
+	for _, c := range []struct {
+		name, definition string
+		steps, errors    int
+	}{
+		{"a login from a variable", address + scram, 3, 0},
+		{"an address from a variable", "bootstrap.servers=${ADDRESS}\n" + scram, 3, 0},
+		{"a mechanism from a variable", address + strings.Replace(scram, "SCRAM-SHA-512", "${MECHANISM}", 1), 0, 1},
+		{"a prefix from a variable", address + "cluster.link.prefix=${PREFIX}\n" + create, 0, 2},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			l := listed(t, `[{"link_name":"dr","remote_cluster":"east","state":"ACTIVE"}]`, `[{"config_name":"bootstrap.servers","config_value":"a.example.com:9092"}]`)
+			steps, findings := doctor.Plan(l, []*reader.File{reader.ReadFile("dr.properties", []byte(c.definition), "")}, "", nil)
+			errors := slices.DeleteFunc(slices.Clone(findings), func(f doctor.Finding) bool { return f.Severity != validate.SeverityError })
+			if len(steps) != c.steps || len(errors) != c.errors {
+				t.Errorf("want %d steps and %d errors: %s\n%v", c.steps, c.errors, brief(steps, nil), findings)
+			}
+		})
+	}
+}
+
+func TestOutageWithoutAFailover(t *testing.T) {
+	l := listed(t, `[{"link_name":"dr","state":"UNAVAILABLE"}]`, `[{"link_name":"dr","mirror_topic_name":"orders","mirror_status":"SOURCE_UNAVAILABLE"}]`)
+	steps, findings := doctor.Reach(l, fsm.GoalWritable, fsm.Conditions{NoFailover: true})
+	if got := brief(steps, findings); got != "orders promote" || !steps[0].Wait {
+		t.Errorf("got %q: %+v", got, steps)
+	}
+}
+
 // Link loop leads to the cluster west, of which the listing is said to be.
 func TestLinkToItself(t *testing.T) {
 	const (
