@@ -58,7 +58,7 @@ func TestFlawsAreFound(t *testing.T) {
 		{"Drain returns wrong offsets", drainReturnsWrongOffsets, "drain", "end offsets [3] for a log with 4 records"},
 		{"Fetch appends without Check", appendsWithoutCheck, "drain", "a late Fetch appends to a promoted topic"},
 		{"Truncate without Check", truncatesWithoutCheck, "truncate", "a repeated Truncate removes records"},
-		{"Truncate removes nothing", truncatesNothing, "truncate", "does not become a copy"},
+		{"Truncate removes nothing", truncatesNothing, "truncate", "after its truncation to"},
 		{"the waker is never called", neverWakes, "fetch", "Fetch does not copy a record that is produced later"},
 		{"Fetch ignores its context", fetchIgnoresContext, "fetch", "does not return when its context is done"},
 		{"Stop creates no topic", stopCreatesNoTopic, "create/stop", "Stop must create one"},
