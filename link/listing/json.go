@@ -22,7 +22,13 @@ func (l *Listing) json(document []byte) error {
 		return fmt.Errorf("%w: %w", ErrUnknown, err)
 	}
 	l.setClusterFrom(self)
-	for _, item := range items {
+	firstMirror := len(l.Mirrors)
+	for i, item := range items {
+		items[i] = nil                              // so that the text of a long list is freed as it is read
+		if i == 1 && len(l.Mirrors) > firstMirror { // each growth would copy them all
+			l.Mirrors = slices.Grow(l.Mirrors, min(len(items), len(document)/shortestMirror))
+		}
+
 		k := kind
 		if k == "" {
 			k = kindByMembers(item)
@@ -53,6 +59,9 @@ func (l *Listing) json(document []byte) error {
 	}
 	return nil
 }
+
+// shortestMirror is less than the length of any mirror topic in JSON.
+const shortestMirror = len(`{"mirror_topic_name":"","mirror_status":""}`)
 
 // kindError is the kind that this package uses for an error body, which has none.
 const kindError = "error"

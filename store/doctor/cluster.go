@@ -76,7 +76,7 @@ func ScriptWarnings(steps []Step) []Finding {
 	seen := map[string]bool{}
 	for i := range steps {
 		s := &steps[i]
-		if s.kind == byHand || s.checkHere.topics == nil || seen[s.Link] {
+		if s.kind == foreign || s.kind == byHand || s.checkHere.topics == nil || seen[s.Link] {
 			continue
 		}
 		seen[s.Link] = true
@@ -198,24 +198,29 @@ func (p *planner) addLinkChecks(steps []Step) {
 		}
 	}
 
-	created := map[string]*Step{}
+	created, all := map[string]*Step{}, shared[linkChecks]{}
 	for i := range steps {
 		s := &steps[i]
 		if s.kind == createLink {
 			created[s.Link] = s
 		}
+
+		var checks linkChecks
 		switch creation := created[s.Link]; {
 		case s.kind == countLoss:
 		case creation == nil:
-			s.checkHere = p.listedLinkCheck(s, cmp.Or(listed[s.Link], &link.LinkData{LinkName: s.Link}))
+			checks.checkHere = p.listedLinkCheck(s, cmp.Or(listed[s.Link], &link.LinkData{LinkName: s.Link}))
 		case witness != nil:
-			s.checkHere = p.listedLinkCheck(creation, witness)
+			checks.checkHere = p.listedLinkCheck(creation, witness)
 		case s != creation && (p.platform || creation.at.cluster == ""):
-			creation.checkExisting = p.askedCheck(creation.at, s.Link)
+			ofCreation := *creation.linkChecks
+			ofCreation.checkExisting = p.askedCheck(creation.at, s.Link)
+			creation.linkChecks = all.of(ofCreation)
 		}
 		if s.guard.both || s.kind == countLoss {
-			s.checkThere = p.otherHalfCheck(s)
+			checks.checkThere = p.otherHalfCheck(s, checks.checkHere)
 		}
+		s.linkChecks = all.of(checks)
 	}
 }
 
@@ -240,11 +245,11 @@ func (p *planner) listedLinkCheck(s *Step, d *link.LinkData) linkCheck {
 }
 
 // otherHalfCheck returns the check that the link leads back from the other cluster of a step.
-func (p *planner) otherHalfCheck(s *Step) linkCheck {
+func (p *planner) otherHalfCheck(s *Step, here linkCheck) linkCheck {
 	c := linkCheck{at: p.otherSite(s.Link), link: s.Link}
 	c.other.value = s.guard.here.cluster
 	if p.platform {
-		c.local = cmp.Or(s.checkHere.other, expectedID{value: c.at.cluster})
+		c.local = cmp.Or(here.other, expectedID{value: c.at.cluster})
 	} else if s.guard.both && c.other.value == "" {
 		c.other.variable = "CLUSTER"
 	}

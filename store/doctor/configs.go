@@ -17,7 +17,7 @@ import (
 // linkStepFor returns a step of a defined link, without its kind.
 func (p *planner) linkStepFor(item *reader.Item, text string) Step {
 	at := p.site(p.assumedCluster(item.LocalCluster))
-	return Step{Cluster: at.cluster, Link: item.Name, Text: text, at: at, guard: guard{here: at}}
+	return Step{Cluster: at.cluster, Link: item.Name, Text: text, at: at, guard: &guard{here: at}, settings: &settings{}}
 }
 
 // planConfigs adds the steps that give a link the configs of its definition. It returns false if the definition

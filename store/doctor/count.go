@@ -106,7 +106,7 @@ func (p *planner) addCount(m *mirror) {
 	p.counts = append(p.counts, Step{
 		Cluster: there.cluster, Peer: true, Link: m.link, Topic: cmp.Or(m.source, m.topic), Event: fsm.EventTruncateAndRestore,
 		Text: "count the records that a failback deletes on the other cluster; this changes nothing",
-		kind: countLoss, at: there, guard: guard{here: p.site(m.assumed)},
+		kind: countLoss, at: there, guard: p.guards.of(guard{here: p.site(m.assumed)}),
 	})
 }
 

@@ -51,7 +51,8 @@ func (p *planner) goalCheck(m *mirror) *Step {
 	}
 
 	at := p.site(m.assumed)
-	check := Step{Link: m.link, kind: checkGoal, at: at, guard: guard{here: at, done: goalState(m.goal), both: m.goal == fsm.GoalSource}}
+	check := Step{Link: m.link, kind: checkGoal, at: at, goalTopics: &goalTopics{}}
+	check.guard = &guard{here: at, done: goalState(m.goal), both: m.goal == fsm.GoalSource}
 	if check.guard.both {
 		check.guard.there = p.otherSite(m.link)
 	}

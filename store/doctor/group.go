@@ -51,28 +51,28 @@ func groups(steps []Step) []*group {
 	var list []*group
 	// The first group that the next step of a topic, or of any topic of a half, may be in.
 	nextOfTopic, nextOfHalf := map[identity.Topic]int{}, map[identity.Half]int{}
-	alike, settings := map[groupKey][]int{}, map[identity.Half]*group{}
+	alike, configGroups := map[groupKey][]int{}, map[identity.Half]*group{}
 	for i := range steps {
 		s := &steps[i]
 		half, topic := listed.Half(s.Link), listed.Topic(s.Topic)
-		switch g := settings[half]; {
+		switch g := configGroups[half]; {
 		case s.kind == awaitTopic && i+1 < len(steps) && continuesWait(&steps[i+1], s):
 			continue
 		case s.kind == setConfigs && s.Event == "" && g != nil:
 			g.Text += ", " + s.Text
-			g.configs = slices.Concat(g.configs, s.configs)
+			g.settings = &settings{configs: slices.Concat(g.configs, s.configs)}
 			g.Needs = appendNew(slices.Clone(g.Needs), s.Needs...)
 			continue
 		case s.Topic == "" || s.kind == byHand || s.kind == verbatim:
 			list = append(list, &group{Step: *s})
 			nextOfHalf[half] = len(list)
 			if s.kind == setConfigs && s.Event == "" {
-				settings[half] = list[len(list)-1]
+				configGroups[half] = list[len(list)-1]
 			}
 			continue
 		}
 
-		key := groupKey{s.Link, s.kind, s.at, s.guard, s.Event, s.To, s.urgent}
+		key := groupKey{s.Link, s.kind, s.at, *s.guard, s.Event, s.To, s.urgent}
 		from, _ := slices.BinarySearch(alike[key], max(nextOfTopic[topic], nextOfHalf[half]))
 		if from == len(alike[key]) {
 			alike[key] = append(alike[key], len(list))

@@ -52,6 +52,8 @@ func isPending(status link.MirrorStatus) bool { return fsm.Category(status) == l
 type route struct {
 	steps  []fsm.PlanStep
 	states []string
+	// guards has the guard of each step, without its clusters.
+	guards []guard
 	both   bool
 }
 
@@ -60,6 +62,9 @@ func newRoute(start fsm.TopicPair, steps []fsm.PlanStep) *route {
 	r.states = []string{r.state(start.Local.Status, start.Peer.Status)}
 	for i := range steps {
 		r.states = append(r.states, r.state(steps[i].Local, steps[i].Peer))
+	}
+	for i := range steps {
+		r.guards = append(r.guards, r.guard(i))
 	}
 	return r
 }

@@ -2,6 +2,7 @@ package doctor
 
 import (
 	"cmp"
+	"slices"
 
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/link/listing"
@@ -36,7 +37,8 @@ func newest(l *listing.Listing) *listing.Listing {
 		*before = d
 	}
 	type topic struct{ link, name string }
-	mirrors := map[topic]int{}
+	mirrors := make(map[topic]int, len(l.Mirrors))
+	only.Mirrors = slices.Grow(only.Mirrors, len(l.Mirrors))
 	for i := range l.Mirrors {
 		d := l.Mirrors[i]
 		at, known := mirrors[topic{d.LinkName, d.MirrorTopicName}]
@@ -57,6 +59,9 @@ func newest(l *listing.Listing) *listing.Listing {
 			d.TransitionErrors = before.TransitionErrors
 		}
 		*before = d
+	}
+	if len(only.Mirrors) == len(l.Mirrors) { // so that the copy is freed
+		only.Mirrors = l.Mirrors
 	}
 	return &only
 }

@@ -54,6 +54,9 @@ type Options struct {
 func Plan(l *listing.Listing, wanted []*reader.File, goal fsm.Goal, o *Options) ([]Step, []Finding) {
 	p := newPlanner(l, o)
 	p.plan(wanted, goal)
+	for i := range p.steps {
+		p.steps[i].Command = p.steps[i].command()
+	}
 	return p.steps, p.findings
 }
 
@@ -79,11 +82,8 @@ func (p *planner) plan(wanted []*reader.File, goal fsm.Goal) {
 	p.nameVariables()
 	p.addLinkChecks(p.steps)
 	for i := range p.steps {
-		s := &p.steps[i]
-		if p.onlyCompared[s.Link] {
+		if s := &p.steps[i]; p.onlyCompared[s.Link] {
 			s.kind = byHand
-		} else {
-			s.Command = s.command()
 		}
 	}
 }
@@ -117,7 +117,8 @@ type planner struct {
 	facts  map[string]fsm.Conditions
 	routes map[routeKey]routeResult
 
-	steps []Step
+	steps  []Step
+	guards shared[guard]
 	// linkSteps has the steps of links that were added already.
 	linkSteps map[linkStep]bool
 	findings
@@ -129,7 +130,7 @@ func newPlanner(l *listing.Listing, o *Options) *planner {
 		l: l, options: o, cluster: identity.Cluster(l.LocalCluster), health: healths(l),
 		platform: isPlatform(l) && o.Environment == "", // only Confluent Cloud has environments
 		peers:    map[identity.Half]map[string]link.MirrorStatus{}, clusterIDs: map[string]string{},
-		facts: map[string]fsm.Conditions{}, routes: map[routeKey]routeResult{}, linkSteps: map[linkStep]bool{},
+		facts: map[string]fsm.Conditions{}, routes: map[routeKey]routeResult{}, linkSteps: map[linkStep]bool{}, guards: shared[guard]{},
 		goalChecks: goalChecks{checkOf: map[goalKey]int{}}, wrongOthers: map[string]bool{}, onlyCompared: map[string]bool{},
 	}
 	for _, spelled := range slices.Sorted(maps.Keys(o.ClusterIDs)) {

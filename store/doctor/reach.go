@@ -43,7 +43,12 @@ type mirror struct {
 // reach adds the steps that lead every selected mirror topic to a goal.
 func (p *planner) reach(goal fsm.Goal) {
 	selected := false
+	const parts = 32
+	first := len(p.steps)
 	for i := range p.l.Mirrors {
+		if i == len(p.l.Mirrors)/parts+1 { // the other topics probably need as many steps, and each growth copies them all
+			p.steps = slices.Grow(p.steps, (len(p.steps)-first)*parts)
+		}
 		if d := &p.l.Mirrors[i]; p.selects(d.LinkName, d.MirrorTopicName) {
 			selected = true
 			m := &mirror{link: d.LinkName, topic: d.MirrorTopicName, source: d.SourceTopicName, status: d.MirrorStatus, lag: lagOf(d), goal: goal}
@@ -288,17 +293,19 @@ func (p *planner) addTopicStep(m *mirror, r *route, i int) {
 	step := Step{
 		Link: m.link, Topic: m.topic, Wait: s.Wait, Irreversible: s.Irreversible, Text: string(s.Event),
 		Needs: s.Requirements(), Event: s.Event, To: link.MirrorStatus(s.To),
-		kind: requestVerb, at: p.site(m.assumed), guard: r.guard(i),
+		kind: requestVerb, at: p.site(m.assumed),
 	}
-	step.guard.here = step.at
+	g := r.guards[i]
+	g.here = step.at
 	if r.both {
-		step.guard.there = p.otherSite(m.link)
+		g.there = p.otherSite(m.link)
 	}
 	switch {
 	case s.Wait:
 		step.kind, step.Text = awaitTopic, "wait until "+string(s.To)
 	case s.Event == fsm.EventCreate:
 		step.kind, step.Text = createMirror, "create the mirror topic"
+		step.settings = &settings{}
 		p.addMirrorSettings(&step, m)
 	case s.Event == fsm.EventDeleteTopic:
 		step.kind, step.Text = deleteTopic, "delete the topic"
@@ -308,17 +315,18 @@ func (p *planner) addTopicStep(m *mirror, r *route, i int) {
 	case s.Event == fsm.EventFailover:
 		step.Lag = m.lag
 		step.Loses = notCopied(m.lag)
-		p.tieToOutage(&step.guard, m)
+		p.tieToOutage(&g, m)
 	case s.Event == fsm.EventTruncateAndRestore:
 		step.Lag, _ = p.recordsAtRisk(m)
 		step.Loses = notKept(step.Lag)
 	}
 	if s.Side == fsm.Peer {
 		step.Peer = true
-		step.at = step.guard.there
+		step.at = g.there
 		step.Text += " on the other cluster"
 	}
 	step.Cluster = step.at.cluster
+	step.guard = p.guards.of(g)
 	p.steps = append(p.steps, step)
 }
 
@@ -328,11 +336,13 @@ func (p *planner) addFinalWait(m *mirror, r *route) {
 	at, last := p.site(m.assumed), len(r.steps)-1
 	step := Step{
 		Cluster: at.cluster, Link: m.link, Topic: m.topic, Wait: true, Text: "wait until " + string(r.steps[last].Local), To: r.steps[last].Local,
-		kind: awaitTopic, at: at, guard: guard{here: at, both: r.both, done: r.states[last+1]},
+		kind: awaitTopic, at: at,
 	}
+	g := guard{here: at, both: r.both, done: r.states[last+1]}
 	if r.both {
-		step.guard.there = p.otherSite(m.link)
+		g.there = p.otherSite(m.link)
 	}
+	step.guard = p.guards.of(g)
 	p.steps = append(p.steps, step)
 }
 
@@ -368,10 +378,10 @@ type linkStep struct{ link, text string }
 // addLinkStep adds a step of the link half, once for all its mirror topics.
 func (p *planner) addLinkStep(m *mirror, event fsm.Event) {
 	at := p.site(m.assumed)
-	step := Step{Cluster: at.cluster, Link: m.link, Event: event, at: at, guard: guard{here: at}}
+	step := Step{Cluster: at.cluster, Link: m.link, Event: event, at: at, guard: &guard{here: at}}
 	if event == fsm.EventResumeLink {
 		step.kind, step.Text = setConfigs, "resume the link"
-		step.configs = []config{{name: "cluster.link.paused", value: "false"}}
+		step.settings = &settings{configs: []config{{name: "cluster.link.paused", value: "false"}}}
 	} else {
 		step.kind, step.Text = awaitLink, "wait until ACTIVE"
 		step.Wait = true

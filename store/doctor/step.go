@@ -36,17 +36,30 @@ type Step struct {
 	Loses string `json:"loses,omitempty"`
 	Lag   int64  `json:"lag,omitempty"`
 
+	// A plan has several steps for each topic, so they share what is equal, and lack what their kind does not need.
 	kind kind
 	// at is the cluster that gets the command.
-	at    site
-	guard guard
+	at site
+	// guard and linkChecks must not be changed. They are nil only for the kind foreign.
+	guard *guard
+	*linkChecks
+	// urgent is set for a failover that needs no other step, and for the wait after it.
+	urgent bool
+	// settings are those of createLink, setConfigs and createMirror, and goalTopics those of checkGoal.
+	*settings
+	*goalTopics
+}
+
+// linkChecks are the checks before a step.
+type linkChecks struct {
 	// checkHere and checkThere show that a script talks to the listed cluster, and to the other cluster of the link.
 	checkHere, checkThere linkCheck
 	// checkExisting shows that a link which is to be created, but exists, is the one of an earlier run.
 	checkExisting linkCheck
-	// urgent is set for a failover that needs no other step, and for the wait after it.
-	urgent bool
+}
 
+// settings are what a step sends.
+type settings struct {
 	// configs are those to set, or those of a new link or mirror topic.
 	configs []config
 	// remote is the other cluster of a new link.
@@ -54,10 +67,21 @@ type Step struct {
 	// source and replicationFactor belong to a new mirror topic; 0 is the tool's default.
 	source            string
 	replicationFactor int
-	// These are for checkGoal. The topics in atGoal must exist and have reached the goal. Any other topic that one
-	// of the patterns matches must have reached it too, unless the listing lacked it and its status is none of
-	// listedStatuses: then a filter of the listing may have left it out.
-	atGoal, patterns, listedStatuses []string
+}
+
+// goalTopics are the topics of a script's last check. Those in atGoal must exist and have reached the goal. Any other
+// topic that one of the patterns matches must have reached it too, unless the listing lacked it and its status is none of
+// listedStatuses: then a filter of the listing may have left it out.
+type goalTopics struct{ atGoal, patterns, listedStatuses []string }
+
+// shared has one copy of each value.
+type shared[T comparable] map[T]*T
+
+func (s shared[T]) of(value T) *T {
+	if s[value] == nil {
+		s[value] = new(value)
+	}
+	return s[value]
 }
 
 // kind says which command a step has. The zero kind is that of a step which [Plan] did not return.
@@ -116,6 +140,9 @@ type variable struct {
 
 // variables lists the variables of a step's configs and of a new link's other cluster.
 func (s *Step) variables() (list []*variable) {
+	if s.settings == nil {
+		return nil
+	}
 	if s.remote.variable != nil {
 		list = append(list, s.remote.variable)
 	}
@@ -131,6 +158,10 @@ func (s *Step) variables() (list []*variable) {
 // The states in which these are due are unknown, so their guards accept any. If a variable names their cluster, a person
 // must also set the ids of the link.
 func completed(steps []Step) []Step {
+	if !slices.ContainsFunc(steps, func(s Step) bool { return s.kind == foreign }) {
+		return steps
+	}
+
 	platform := slices.ContainsFunc(steps, func(s Step) bool { return s.at.platform || strings.HasPrefix(s.Command, "kafka-") })
 	var names variables
 	isNew := map[string]bool{}
@@ -145,7 +176,8 @@ func completed(steps []Step) []Step {
 		if s.Peer {
 			s.at.otherOf = names.suffixOf(s.Link)
 		}
-		s.guard = guard{here: s.at, from: "*", done: string(s.To), absence: created}
+		s.guard = &guard{here: s.at, from: "*", done: string(s.To), absence: created}
+		s.linkChecks = &linkChecks{}
 
 		isNew[s.Link] = isNew[s.Link] || strings.Contains(s.Command, "kafka link create ") || strings.Contains(s.Command, " --create --link")
 		if s.Link != "" && !isNew[s.Link] && s.kind != countLoss && (platform || s.Cluster == "") {

@@ -239,6 +239,7 @@ func (e *env) reportWay(format string, w *way, goal fsm.Goal, o *doctor.Options)
 
 	var text string
 	if format == formatCommands {
+		w.steps = nil // the script has its own, and both may be many
 		text = doctor.PlanScript(w.from, w.wanted, goal, o)
 	} else {
 		text = cleanLines(doctor.Outline(w.steps))
