@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"runtime/debug"
 	"strings"
 
 	"github.com/clusterlink-go/clusterlink/internal/lint"
@@ -30,7 +31,17 @@ func invalidIf(found bool) int {
 	return exitOK
 }
 
-func main() { os.Exit(run(os.Args[1:], os.Stdin, os.Stdout, os.Stderr)) }
+func main() {
+	args := os.Args[1:]
+	if len(args) > 0 && (args[0] == "plan" || args[0] == "doctor") && os.Getenv("GOGC") == "" {
+		debug.SetGCPercent(listingGarbage)
+	}
+	os.Exit(run(args, os.Stdin, os.Stdout, os.Stderr))
+}
+
+// listingGarbage is how much garbage the commands for listings keep, in percent of their data. By default, a long listing
+// would take twice its memory.
+const listingGarbage = 40
 
 // run is the whole command, and returns its exit code. It uses only its arguments and the
 // files that they name.
@@ -126,11 +137,16 @@ func (e *env) print(text string) int {
 
 // printJSON writes a value for programs.
 func (e *env) printJSON(v any) int {
-	enc := json.NewEncoder(e.out)
-	enc.SetEscapeHTML(false)
-	enc.SetIndent("", "  ")
-	_ = enc.Encode(v) // run reports an error
+	_ = newEncoder(e.out, "").Encode(v) // run reports an error
 	return exitOK
+}
+
+// newEncoder returns an encoder for the output. Each line of a value but the first begins with the prefix.
+func newEncoder(w io.Writer, prefix string) *json.Encoder {
+	enc := json.NewEncoder(w)
+	enc.SetEscapeHTML(false)
+	enc.SetIndent(prefix, "  ")
+	return enc
 }
 
 // isTerminal reports whether w is a terminal that should get colours.

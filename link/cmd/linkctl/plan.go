@@ -233,7 +233,7 @@ func (e *env) reportWay(format string, w *way, goal fsm.Goal, o *doctor.Options)
 		}
 	}
 	if format == formatJSON {
-		e.printJSON(w.json())
+		e.printWay(w)
 		return w.exitCode()
 	}
 
