@@ -21,4 +21,8 @@ jobs:
           go-version: 1.26.x
           check-latest: true
           cache-dependency-path: "**/go.sum"
+      - uses: actions/cache@v4
+        with:
+          path: ~/.cache/kafka-jars
+          key: kafka-${{ hashFiles('internal/kafka/pom.xml') }}
       - run: bash .ci/run

@@ -28,6 +28,11 @@ jobs:
           go-version: 1.26.x
           check-latest: true
           cache-dependency-path: "**/go.sum"
+      - uses: actions/cache@v4
+        if: matrix.job == 'kafka'
+        with:
+          path: ~/.cache/kafka-jars
+          key: kafka-${{ hashFiles('internal/kafka/pom.xml') }}
       - run: sudo apt-get update -qq && sudo apt-get install -y -qq --no-install-recommends pgbouncer
       - run: bash .ci/run -deep="$JOB"
 
