@@ -2,11 +2,11 @@ package fsm
 
 import (
 	"fmt"
-	"os"
 	"slices"
 	"strings"
 	"testing"
 
+	"github.com/clusterlink-go/clusterlink/internal/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
@@ -202,12 +202,11 @@ func checkLosses(steps []PlanStep, logs modelLogs, goal Goal, c Conditions, keep
 	return nil
 }
 
+var quickWorlds = []string{"favourable", "an active group", "unreachable", "one way", "no failover", "no deletion"}
+
 // From every pair of states to every goal, no way keeps more records than the plan, and its steps say what they lose.
 func TestPlansKeepTheRecordsThatCanBeKept(t *testing.T) {
-	goals := Goals()
-	if os.Getenv("FSM_SOAK_STEPS") == "" { // the soak job adds the goals that are statuses
-		goals = goals[:4]
-	}
+	goals := testsize.Of(Goals()[:4], Goals())
 	works, down := HalfState{Health: Healthy}, HalfState{Health: Unavailable}
 	for name, world := range map[string]struct {
 		c    Conditions
@@ -227,10 +226,10 @@ func TestPlansKeepTheRecordsThatCanBeKept(t *testing.T) {
 		"no failover":         {Conditions{NoFailover: true}, down},
 		"no deletion":         {Conditions{NoDeletion: true}, works},
 	} {
+		if !testsize.Full() && !slices.Contains(quickWorlds, name) {
+			continue
+		}
 		t.Run(name, func(t *testing.T) {
-			if testing.Short() && name != "favourable" {
-				t.Skip("slow")
-			}
 			ways := allWays{world.c, map[planKey][]planNode{}, map[placeKey]*place{}}
 			for _, local := range modelTopics {
 				for _, peer := range modelTopics {

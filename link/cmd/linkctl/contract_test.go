@@ -23,7 +23,7 @@ var contractCalls = []string{
 	"graph --format json east.json west.json loop.sh elsewhere.sh absent.json", "graph --format json unread.sh",
 	"convert --to json good.json", "convert --to json absent.json", "convert --to cfk --strict good.json", "convert --to terraform --strict bad.json",
 	"doctor healthy.json", "doctor --format json --wanted wanted.tf listed.txt", "doctor absent.json",
-	"plan ACTIVE writable", "plan STOPPED gone", "plan --format json --one-way --unreachable ACTIVE source", "plan --format json --unreachable ACTIVE writable", "plan --format json --to wanted.tf listed.txt", "plan ACTIVE nowhere",
+	"plan ACTIVE writable", "plan --format json STOPPED mirror", "plan STOPPED gone", "plan --format json --one-way --unreachable ACTIVE source", "plan --format json --unreachable ACTIVE writable", "plan --format json --to wanted.tf listed.txt", "plan ACTIVE nowhere",
 	"simulate story.txt", "simulate false.txt", "simulate --format json false.txt",
 	"states mirror", "states --format json mirror", "states nothing", "keys link.mode", "keys --format json", "keys no.such.key",
 	"explain unknown-key", "explain no-such-code", "schema", "completion bash", "completion nothing", "version", "help",
