@@ -2,6 +2,7 @@ package host
 
 import (
 	"context"
+	"errors"
 	"fmt"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
@@ -33,12 +34,12 @@ func (d *duty) drain(ctx context.Context, job *Job) ([]int64, error) {
 		return nil, stalledBy(reason)
 	}
 
-	// The store rejects the reversal of an incomplete topic. One that has begun goes on: no verb could release its fence.
-	switch loss := d.mirror.Copy.Loss; {
-	case d.mirror.State.Verb != fsm.Promoting:
-	case loss != "":
+	switch loss, promotes := d.mirror.Copy.Loss, d.mirror.State.Verb == fsm.Promoting; {
+	case loss != "" && promotes:
 		return nil, stalledBy(logcheck.Incomplete(loss))
-	case c.trimmed != nil:
+	case loss != "": // a reversal can't wait, because only its failure releases the fence
+		return nil, Failed(link.MirrorErrorUnknown, errors.New(loss))
+	case c.trimmed != nil && promotes: // after a reversal, the former source keeps those records
 		return nil, stalledBy(logcheck.Incomplete(c.trimmed.Text))
 	}
 	return returned, nil

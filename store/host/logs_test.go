@@ -161,6 +161,23 @@ func TestRecordsThatWereNeverCopiedPreventAReversal(t *testing.T) {
 	})
 }
 
+func TestAReversalThatFindsALossReleasesItsFence(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		east, west := mirroredLogs(t, nil)
+		west.must(west.stop())
+		east.produce(0, "d=1", "e=1")
+		east.with(func() { east.logs[0].trim(4) })
+		west.alter(link.ReverseAndStart)
+		west.run()
+		time.Sleep(time.Minute)
+
+		if d := west.shown(); d.MirrorStatus != link.MirrorFailed || len(d.TransitionErrors) != 1 || !strings.Contains(d.TransitionErrors[0].ErrorMessage, "offsets 3 to 3") {
+			t.Errorf("the mirror topic is %s with %+v", d.MirrorStatus, d.TransitionErrors)
+		}
+		west.must(new(host.Gate).AdmitProducer(t.Context(), east.cluster, "t"))
+	})
+}
+
 func TestAMirrorTopicThatHasRemovedRecordsIsNotPromoted(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		const lack = "partition 0 lacks the offsets 0 to 1, which the source topic still has"
