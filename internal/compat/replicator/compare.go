@@ -5,34 +5,29 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
 
+	"github.com/clusterlink-go/clusterlink/internal/compat/kafkasource"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
-	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 )
 
 // checkFirstRecords fails a new mirror topic if a producer has created it at the same time. Its log then
 // begins with that producer's records. Other records are no fault: earlier hosts did not store topic ids.
-func (m *mirror) checkFirstRecords(ctx context.Context, own topic) error {
-	if !slices.ContainsFunc(own.EndOffsets, func(end int64) bool { return end > 0 }) {
-		return nil
-	}
-	starts, err := offsetsOf(m.own.ListStartOffsets(ctx, m.Mirror.Topic))
-	if err != nil {
-		return err
-	}
-
-	first := map[int32]span{}
-	for p, start := range starts {
+func (m *mirror) checkFirstRecords(ctx context.Context, own *kafkasource.Topic) error {
+	var first []kafkasource.Span
+	for p, start := range own.StartOffsets {
+		if start == store.UnknownOffset {
+			return fmt.Errorf("%w: partition %d of the new topic has no leader", store.ErrNotYet, p)
+		}
 		if start < own.EndOffsets[p] {
-			first[int32(p)] = span{start, start + 1}
+			first = append(first, kafkasource.Span{Partition: p, From: start, Until: start + 1})
 		}
 	}
-	records, err := readSpans(ctx, m.Options.Client, m.Mirror.Topic, first)
+
+	records, err := m.own.readSpans(ctx, own, first)
 	if slices.ContainsFunc(records, func(r *kgo.Record) bool { return r.ProducerID < MirrorIDs }) {
 		return host.Failed(link.MirrorIllegalState, errors.New("a producer wrote to the topic while it became a mirror topic"))
 	}
@@ -45,44 +40,90 @@ const comparedOffsets = 100
 // PrefixOfSource compares the last records of a mirror topic with the source's records at the same offsets.
 func (h *Host) PrefixOfSource(ctx context.Context, job *host.Job) (bool, error) {
 	m := &mirror{h, job}
-	own, source, err := m.spans(ctx)
-	if err != nil {
+	own, source, err := m.describeBoth(ctx)
+	switch {
+	case err != nil:
 		return false, err
+	case !own.Exists || !source.Exists:
+		return false, fmt.Errorf("%w: a topic was just deleted", store.ErrNotYet)
 	}
-	return m.sameRecords(ctx, lastCommonOffsets(own, source))
+	return m.sameRecords(ctx, &own, &source)
+}
+
+// compareWithNewLeaders fails the mirror topic if the source has a new leader with other records. The reader accepts
+// no other leaders than those of source, so nothing is appended before this comparison.
+func (m *mirror) compareWithNewLeaders(ctx context.Context, own, source *kafkasource.Topic) error {
+	leaders := slices.Clone(source.Leaders)
+	for p := range leaders {
+		if source.EndOffsets[p] == store.UnknownOffset || own.EndOffsets[p] == store.UnknownOffset {
+			leaders[p] = kafkasource.Leader{Broker: -1} // it is not compared now
+		}
+	}
+	if compared, ok := m.compared.Load(m.Mirror.Topic); ok && slices.Equal(compared.([]kafkasource.Leader), leaders) {
+		return nil
+	}
+
+	switch same, err := m.sameRecords(ctx, own, source); {
+	case err != nil:
+		return err
+	case !same:
+		return host.Failed(link.MirrorUnexpectedTruncation, errors.New("a new leader of the source topic has other records"))
+	}
+	m.compared.Store(m.Mirror.Topic, leaders)
+	return nil
 }
 
 // checkCopyExists returns an error unless the source topic has the records that a truncation is to leave, as far as
 // they have not expired there.
 func (m *mirror) checkCopyExists(ctx context.Context) error {
-	kept, source, err := m.spans(ctx)
-	if errors.Is(err, kerr.UnknownTopicOrPartition) {
-		return host.Stalled(link.TaskUnknownTopicOrPartition, err)
-	}
-	if err != nil {
+	kept, source, err := m.describeBoth(ctx)
+	switch {
+	case err != nil:
 		return err
+	case !source.Exists:
+		return host.Stalled(link.TaskUnknownTopicOrPartition, errors.New("the source topic is missing"))
+	case slices.Contains(kept.EndOffsets, store.UnknownOffset), slices.Contains(source.EndOffsets, store.UnknownOffset):
+		return host.Stalled(link.TaskUnknownTopicOrPartition, errors.New("a partition has no leader"))
 	}
 
 	errLastCopy := host.Stalled(link.TaskInvalidRequest, errors.New("the source topic lacks records that the restore must keep"))
-	for p := range min(len(kept), len(m.Duty.Offsets)) {
-		kept[p].end = min(kept[p].end, m.Duty.Offsets[p])
-		if kept[p].start < kept[p].end && (p >= len(source) || source[p].end < kept[p].end) {
+	for p := range min(kept.Partitions, len(m.Duty.Offsets)) {
+		end := min(kept.EndOffsets[p], m.Duty.Offsets[p])
+		if kept.StartOffsets[p] < end && (p >= source.Partitions || source.EndOffsets[p] < end) {
 			return errLastCopy
 		}
+		kept.EndOffsets[p] = end
 	}
-	if same, err := m.sameRecords(ctx, lastCommonOffsets(kept, source)); err != nil || same {
+	if same, err := m.sameRecords(ctx, &kept, &source); err != nil || same {
 		return err
 	}
 	return errLastCopy
 }
 
-// sameRecords reports whether the mirror topic and its source have the same records in these spans.
-func (m *mirror) sameRecords(ctx context.Context, spans map[int32]span) (bool, error) {
-	own, err := readSpans(ctx, m.Options.Client, m.Mirror.Topic, spans)
+func (m *mirror) describeBoth(ctx context.Context) (own, source kafkasource.Topic, _ error) {
+	from, err := m.connectTo(&m.Link)
+	if err != nil {
+		return own, source, err
+	}
+	if own, err = m.own.describe(ctx, m.Mirror.Topic); err != nil {
+		return own, source, err
+	}
+	source, err = from.describe(ctx, m.Mirror.SourceTopic)
+	return own, source, err
+}
+
+// sameRecords reports whether the mirror topic and its source have the same records at their last common offsets.
+func (m *mirror) sameRecords(ctx context.Context, own, source *kafkasource.Topic) (bool, error) {
+	from, err := m.connectTo(&m.Link)
 	if err != nil {
 		return false, err
 	}
-	source, err := readSpans(ctx, clientOptions(&m.Link), m.Mirror.SourceTopic, spans)
+	spans := lastCommonOffsets(own, source)
+	ours, err := m.own.readSpans(ctx, own, spans)
+	if err != nil {
+		return false, err
+	}
+	theirs, err := from.readSpans(ctx, source, spans)
 	if err != nil {
 		return false, err
 	}
@@ -92,35 +133,21 @@ func (m *mirror) sameRecords(ctx context.Context, spans map[int32]span) (bool, e
 		offset    int64
 	}
 	ownAt := map[position]*kgo.Record{}
-	for _, r := range own {
+	for _, r := range ours {
 		ownAt[position{r.Partition, r.Offset}] = r
 	}
-	return !slices.ContainsFunc(source, func(r *kgo.Record) bool {
+	return !slices.ContainsFunc(theirs, func(r *kgo.Record) bool {
 		counterpart := ownAt[position{r.Partition, r.Offset}]
 		return counterpart != nil && differ(r, counterpart)
 	}), nil
 }
 
-// spans returns the offsets that the mirror topic and its source have.
-func (m *mirror) spans(ctx context.Context) (own, source []span, _ error) {
-	from, err := m.connectTo(&m.Link)
-	if err != nil {
-		return nil, nil, err
-	}
-	if own, err = m.own.spans(ctx, m.Mirror.Topic); err != nil {
-		return nil, nil, err
-	}
-	source, err = from.spans(ctx, m.Mirror.SourceTopic)
-	return own, source, err
-}
-
-// lastCommonOffsets returns the last offsets that both topics have, for the partitions that have some.
-func lastCommonOffsets(own, source []span) map[int32]span {
-	common := map[int32]span{}
-	for p := range min(len(own), len(source)) {
-		end := min(own[p].end, source[p].end)
-		if start := max(own[p].start, source[p].start, end-comparedOffsets); start < end {
-			common[int32(p)] = span{start, end}
+// lastCommonOffsets returns the last offsets that both topics have, for the partitions that are known to have some.
+func lastCommonOffsets(own, source *kafkasource.Topic) (common []kafkasource.Span) {
+	for p := range min(own.Partitions, source.Partitions) {
+		end := min(own.EndOffsets[p], source.EndOffsets[p])
+		if start := max(own.StartOffsets[p], source.StartOffsets[p], end-comparedOffsets); start < end {
+			common = append(common, kafkasource.Span{Partition: p, From: start, Until: end})
 		}
 	}
 	return common
@@ -137,60 +164,22 @@ func differ(a, b *kgo.Record) bool {
 	return !bytes.Equal(a.Key, b.Key) || !bytes.Equal(a.Value, b.Value) || timesCopied && !a.Timestamp.Equal(b.Timestamp)
 }
 
-// span has the offsets of a partition from start on, and before end.
-type span struct{ start, end int64 }
-
-// spans returns the offsets that the partitions of a topic have.
-func (k *kafka) spans(ctx context.Context, topic string) ([]span, error) {
-	starts, err := offsetsOf(k.ListStartOffsets(ctx, topic))
-	if err != nil {
-		return nil, err
-	}
-	ends, err := k.ends(ctx, topic)
-	if err != nil {
-		return nil, err
-	}
-	if len(starts) != len(ends) {
-		return nil, fmt.Errorf("%w: the partitions of %q are changing", store.ErrNotYet, topic)
-	}
-
-	spans := make([]span, len(ends))
-	for p := range spans {
-		spans[p] = span{starts[p], ends[p]}
-	}
-	return spans, nil
-}
-
-// readSpans returns the records in these spans of a topic, also those of transactions and their markers. If the
-// last one of a span was compacted, it has the next one instead.
-func readSpans(ctx context.Context, client []kgo.Opt, topic string, spans map[int32]span) (records []*kgo.Record, _ error) {
+// readSpans returns the records in spans of a topic, also those of aborted and open transactions.
+func (k *kafka) readSpans(ctx context.Context, t *kafkasource.Topic, spans []kafkasource.Span) (records []*kgo.Record, _ error) {
 	if len(spans) == 0 {
 		return nil, nil
 	}
-	begin := map[int32]kgo.Offset{}
-	for p, s := range spans {
-		begin[p] = kgo.NewOffset().At(s.start)
-	}
-	reader, err := connect(append(slices.Clone(client), kgo.KeepControlRecords(), kgo.ConsumePartitions(map[string]map[int32]kgo.Offset{topic: begin}))...)
+	reader, err := k.cluster.NewReader(kafkasource.Everything)
 	if err != nil {
 		return nil, err
 	}
 	defer reader.Close()
 
-	for unread := maps.Clone(spans); len(unread) > 0; {
-		fetched := reader.cl.PollFetches(ctx)
-		if err := fetched.Err(); err != nil {
-			return nil, err
-		}
-		for r := range fetched.RecordsAll() {
-			s, wanted := unread[r.Partition]
-			if wanted {
-				records = append(records, r)
-			}
-			if r.Offset >= s.end-1 {
-				delete(unread, r.Partition)
-			}
-		}
-	}
-	return records, nil
+	_, err = reader.Read(ctx, t, spans, 0, func(f *kafkasource.Fetched) error {
+		i := slices.IndexFunc(spans, func(s kafkasource.Span) bool { return s.Partition == f.Partition })
+		fetched, err := f.Records()
+		records = append(records, slices.DeleteFunc(fetched, func(r *kgo.Record) bool { return r.Offset >= spans[i].Until })...)
+		return err
+	})
+	return records, err
 }

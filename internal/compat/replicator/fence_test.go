@@ -38,9 +38,13 @@ func reverse(t *testing.T, n int, hasty bool) (lost, doubled int) {
 	w := newWorld(t, nil)
 	east, west := w.clusters["east"], w.clusters["west"]
 	east.brokers.hasty = hasty
+	var writtenLate sync.Map // has the topics
 	east.brokers.setLate(func(topic string) time.Duration {
-		if topic != "" && hasty { // on a busy machine a reverse takes longer than 200 ms
-			west.status(topic, link.MirrorStopped)
+		if topic != "" && hasty {
+			w.until(func() bool {
+				_, written := writtenLate.Load(topic)
+				return written
+			}, func() string { return "no record is late" })
 		}
 		return rand.N(200 * time.Millisecond)
 	})
@@ -60,7 +64,11 @@ func reverse(t *testing.T, n int, hasty bool) (lost, doubled int) {
 				var producers sync.WaitGroup
 				for range 2 {
 					producers.Go(func() {
+						if hasty { // the store would notice an earlier record, and drain again
+							west.status(topic, link.MirrorStopped)
+						}
 						for l.produce(east, topic, 0, 1) == nil {
+							writtenLate.Store(topic, true)
 							time.Sleep(time.Millisecond)
 						}
 					})

@@ -110,7 +110,7 @@ func (k *kafka) commit(ctx context.Context, topic string, groups map[string]kadm
 			}
 			at := min(o.At, ends[o.Partition])
 			if old, ok := now[group].Lookup(topic, o.Partition); !ok || old.At != at {
-				change.AddOffset(topic, o.Partition, at, -1)
+				change.Add(kadm.Offset{Topic: topic, Partition: o.Partition, At: at, LeaderEpoch: -1, Metadata: o.Metadata})
 			}
 		})
 		if err != nil || len(change) == 0 {

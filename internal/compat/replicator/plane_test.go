@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/clusterlink-go/clusterlink/internal/compat/kafkasource"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
@@ -25,7 +26,7 @@ type checked struct {
 func (c checked) LinkConfigs() []string { return c.cluster.configs() }
 
 func (c checked) Topic(ctx context.Context, name string) (store.TopicInfo, error) {
-	return c.own.Topic(ctx, name)
+	return c.own.cluster.Topic(ctx, name)
 }
 
 func (c checked) CreateTopic(_ context.Context, topic string) error {
@@ -181,7 +182,9 @@ func TestMirrorWithoutIDGoesOn(t *testing.T) {
 	west.createTopic("orders", 1)
 	own, err := h.own.describe(t.Context(), "orders")
 	w.check(err)
-	first, err := readSpans(t.Context(), east.options(), "orders", map[int32]span{0: {0, 1}})
+	source, err := east.client.describe(t.Context(), "orders")
+	w.check(err)
+	first, err := east.client.readSpans(t.Context(), &source, []kafkasource.Span{{Until: 1}})
 	w.check(err)
 	w.check((&mirror{h, &host.Job{Mirror: m}}).send(t.Context(), &own, 0, new(int64), first))
 

@@ -138,7 +138,7 @@ type withoutTasks struct{ *Host }
 
 func (h withoutTasks) Run(ctx context.Context) error {
 	tasks := &host.Tasks{Own: link.TaskNames()}
-	return host.Run(ctx, h.Store, h.Host, &host.Options{Logger: h.Log, GroupActive: h.groupActive, Tasks: tasks})
+	return host.Run(ctx, h.Store, h.Host, &host.Options{Logger: h.Log, GroupActive: h.groupActive, Tasks: tasks, ChecksGaps: true})
 }
 
 // sleepy is a backend by which a process sleeps while it finds out whether it still has a duty.
