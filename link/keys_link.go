@@ -155,7 +155,7 @@ var linkKeys = keyRows(Key{
 			"message.timestamp.before.max.ms", "message.timestamp.after.max.ms", "message.timestamp.difference.max.ms",
 		},
 		OpenValues: true,
-		Since:      "listed by CP 7.4.1; Terraform provider 2.32.0",
+		Since:      "listed by CP 7.4.1; Terraform provider 2.32.0; CP 8 has no message.timestamp.difference.max.ms",
 		Doc:        "Names of the topic configs that the link copies onto mirror topics, separated by commas.",
 		Source:     "CPCAP 781; TF resource_cluster_link.go:39-53, CHANGELOG.md:457; DOC-MT; APACHE upgrade notes of 4.0",
 	},

@@ -118,8 +118,8 @@ var saslKeys = keyRows(Key{
 	{
 		Name: "sasl.oauthbearer.token.endpoint.url", Type: TypeString,
 		Availability: Availability{Products: everywhere, ListedPlatform: true},
-		RequiredWhen: "sasl.mechanism=OAUTHBEARER with the built-in login callback handler",
-		Doc:          "Address, with http, https or file as its scheme, at which OAuth tokens are obtained.",
+		RequiredWhen: "sasl.mechanism=OAUTHBEARER with the built-in login callback handler, and no retriever of one's own",
+		Doc:          "URL (http, https, file) of OAuth tokens; Kafka 4 needs it in the JVM property org.apache.kafka.sasl.oauthbearer.allowed.urls.",
 		Source:       "CPCAP 656; APACHE SaslConfigs.java:200-228; TF resource_cluster_link.go:556-690", local: "CPCAP 307; TF 556-690",
 	},
 	{
@@ -176,7 +176,7 @@ var sslKeys = keyRows(Key{
 }, []Key{
 	{
 		Name: "ssl.protocol", Type: TypeString, Availability: bothListed, Default: "TLSv1.3",
-		Values: []string{"TLSv1.3", "TLSv1.2", "TLSv1.1", "TLSv1", "TLS", "SSL", "SSLv3", "DTLS", "DTLSv1.2", "DTLSv1.0"}, OpenValues: true, FoldCase: true, NonEmpty: true,
+		Values: []string{"TLSv1.3", "TLSv1.2", "TLS", "SSL"}, OpenValues: true, FoldCase: true, NonEmpty: true,
 		Doc:    "TLS version with which the SSL context is built.",
 		Source: "TFDATA 794; CPCAP 738; APACHE SslConfigs.java:127-145", local: "TFDATA 404; CPCAP 377",
 	},

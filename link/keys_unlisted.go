@@ -77,7 +77,7 @@ var unlistedKeys = keyRows(Key{
 		Source: "APACHE CommonClientConfigs.java",
 	},
 	{
-		Name: "metadata.cluster.check.enable", Type: TypeBoolean,
+		Name: "metadata.cluster.check.enable", Type: TypeBoolean, Default: "true",
 		Since: "Apache Kafka 4.4", DependsOn: "metadata.recovery.strategy=rebootstrap",
 		Doc:    "Whether brokers check that a connection reached the cluster and broker that the client means.",
 		Source: "APACHE CommonClientConfigs.java, KIP-1242",
@@ -200,12 +200,12 @@ var oauthKeys = keyRows(Key{
 	},
 	{
 		Name: "sasl.oauthbearer.assertion.file", Type: TypeString,
-		Doc:    "File with a client assertion that is already made.",
+		Doc:    "File with a signed client assertion; Kafka needs it in the JVM property org.apache.kafka.sasl.oauthbearer.allowed.files.",
 		Source: "APACHE 4.1 JwtBearerJwtRetriever",
 	},
 	{
 		Name: "sasl.oauthbearer.assertion.private.key.file", Type: TypeString,
-		Doc:    "File with the private key that signs client assertions.",
+		Doc:    "File with the key that signs assertions; Kafka needs it in the JVM property org.apache.kafka.sasl.oauthbearer.allowed.files.",
 		Source: "APACHE 4.1 JwtBearerJwtRetriever",
 	},
 	{
@@ -217,5 +217,17 @@ var oauthKeys = keyRows(Key{
 		Name: "sasl.oauthbearer.assertion.template.file", Type: TypeString,
 		Doc:    "JSON file with more header and payload members for a client assertion.",
 		Source: "APACHE 4.1 JwtBearerJwtRetriever",
+	},
+	{
+		Name: "sasl.oauthbearer.allow.unverified.audience", Type: TypeBoolean, Default: "false",
+		Since:  "Apache Kafka 4.4",
+		Doc:    "Whether a validator with signing keys accepts tokens although sasl.oauthbearer.expected.audience is not set.",
+		Source: "KBROKER",
+	},
+	{
+		Name: "sasl.oauthbearer.allow.unverified.issuer", Type: TypeBoolean, Default: "false",
+		Since:  "Apache Kafka 4.4",
+		Doc:    "Whether a validator with signing keys accepts tokens although sasl.oauthbearer.expected.issuer is not set.",
+		Source: "KBROKER",
 	},
 })

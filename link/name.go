@@ -50,6 +50,10 @@ func CheckTopic(name string) error {
 	return nil
 }
 
+// CollisionKey returns the name of a topic with an underscore for each dot. Kafka can't have two topics with the same
+// key, such as orders.eu and orders_eu, because their metrics would have the same names.
+func CollisionKey(topic string) string { return strings.ReplaceAll(topic, ".", "_") }
+
 // CheckClusterID returns a [*NameError] if id can't be a cluster id. An id must not be
 // empty and not have a slash, a control character, or whitespace at its ends. The form
 // of ids is undocumented.

@@ -22,6 +22,8 @@ import (
 // use this Cluster as [Cluster.FindMirror] describes. A producer at another process can't be seen,
 // so the host must not copy records into a topic that it has not created for this mirror.
 //
+// A name that differs from that of another topic only in dots and underscores is taken, as in Kafka; see [CollisionFinder].
+//
 // The error is a [*validate.Error], with the problems also in the result, or matches
 // ErrInvalidRequest, ErrLinkNotFound, ErrTopicExists, ErrLimit, ErrPeerUnreachable,
 // ErrPeerRefused, ErrUnauthorized or [fsm.ErrRejected], or [kv.ErrTooLarge] if the
@@ -74,6 +76,10 @@ func (c *Cluster) createMirror(ctx context.Context, linkName string, req *link.C
 		}
 		if taken {
 			return topicExists(a.after.Topic)
+		}
+
+		if err := c.checkNoCollidingTopic(ctx, a); err != nil {
+			return err
 		}
 
 		a.creation = attempt

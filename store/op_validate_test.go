@@ -79,7 +79,7 @@ func twoSteps(t rapid.TB, a, b map[string]string) (first, change, once []string,
 func TestAlterSeesWhatIsStored(t *testing.T) {
 	type configs = map[string]string
 	for name, c := range map[string]struct{ a, b configs }{
-		"other mechanism": {configs{"security.protocol": "SASL_SSL", "sasl.jaas.config": annsLogin}, configs{"sasl.mechanism": "SCRAM-SHA-512"}},
+		"other mechanism": {configs{"security.protocol": "SASL_SSL", "sasl.mechanism": "PLAIN", "sasl.jaas.config": annsLogin}, configs{"sasl.mechanism": "SCRAM-SHA-512"}},
 		"empty login":     {configs{"sasl.mechanism": "PLAIN", "sasl.jaas.config": ""}, configs{"security.protocol": "SASL_SSL"}},
 		"null login":      {configs{"sasl.mechanism": "PLAIN", "sasl.jaas.config": null}, configs{"security.protocol": "SASL_SSL"}},
 		"null prefix":     {configs{"acl.filters": everyACL, "cluster.link.prefix": null}, configs{"acl.sync.enable": "true"}},

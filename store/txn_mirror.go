@@ -31,6 +31,8 @@ type topicChange struct {
 	// tenureHolds fails the commit if another host has taken over the topic. It is empty without a tenure.
 	tenureHolds kv.Condition
 	creation    *creation // of the mirror, if producers can interrupt it
+	// noCollision fails the commit if another spelling of the topic has become a mirror.
+	noCollision []kv.Condition
 	// committing is set when the backend is asked to write, which checks that the
 	// records are unchanged.
 	committing bool
@@ -309,6 +311,7 @@ func (c *Cluster) prepareWrite(ctx context.Context, a *topicChange) (*mirrorWrit
 	if a.tenureHolds.Key != "" {
 		t.If = append(t.If, a.tenureHolds)
 	}
+	t.If = append(t.If, a.noCollision...)
 
 	if err := c.sealTopicConfigs(ctx, m, t); err != nil {
 		return nil, err

@@ -356,6 +356,9 @@ func checkHost(r *report, h *half) {
 			r.add(ruleNotConfluent, h.valueOf(kBootstrap), "link.mode="+string(h.mode)+" needs a half of the link on both clusters, but "+service+" has no cluster links")
 		}
 	}
+	if addr.IsMSK(h.host) {
+		checkMSK(r, connectionSide{h, remoteSide})
+	}
 }
 
 // cloudRemote begins a sentence that says why the other cluster is in Confluent Cloud: because of

@@ -305,12 +305,12 @@ func TestCompareBlamesOnlyTheCause(t *testing.T) {
 			keystore, slices.Concat(tls, file, pairs{"client.id", "a"}), "set client.id, invalid security.protocol, invalid ssl.keystore.password",
 		},
 		"one of two secrets is empty": {
-			slices.Concat(login, keystore), slices.Concat(login, file, pairs{"ssl.keystore.password", "", "my.key", "a"}),
-			"hidden my.key, hidden sasl.jaas.config, invalid ssl.keystore.password",
+			slices.Concat(login, keystore), slices.Concat(login, file, pairs{"ssl.keystore.password", "h6Wq3j", "ssl.truststore.password", "", "my.key", "a"}),
+			"hidden my.key, hidden sasl.jaas.config, hidden ssl.keystore.password, invalid ssl.truststore.password",
 		},
 		"a new file gets an empty password": {
-			login, slices.Concat(login, file, pairs{"ssl.keystore.password", ""}),
-			"hidden sasl.jaas.config, unresolved ssl.keystore.location, invalid ssl.keystore.password",
+			login, slices.Concat(login, pairs{"ssl.keystore.type", "PEM", "ssl.keystore.location", "/etc/kafka/a.pem", "ssl.keystore.password", ""}),
+			"hidden sasl.jaas.config, unresolved ssl.keystore.location, unresolved ssl.keystore.type, invalid ssl.keystore.password",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

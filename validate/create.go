@@ -42,6 +42,10 @@ func Create(req *link.CreateRequest, opts *Options) Problems {
 	if h.logins[0].OK && h.logins[1].OK {
 		checkOneLogin(&r, &h)
 	}
+	if h.hasProviders {
+		checkProviders(&r, &h)
+	}
+	checkClient(&r, &h)
 	checkSyncs(&r, &h)
 	if opts.Edition != (link.Edition{}) {
 		checkEdition(&r, &h)
@@ -74,11 +78,18 @@ func (h *half) markUnknown(names string) {
 	}
 }
 
-// readProtocols reads the security protocols, on which the checks of other entries depend.
+// readProtocols reads the security protocols and notes keys of OAuth, on which the checks of other entries depend.
 func (h *half) readProtocols() {
-	for i, name := range [...]string{"security.protocol", "local.security.protocol"} {
-		if e := h.req.Lookup(name); e != nil {
-			h.spelled[i] = strings.ToUpper(text.Trim(e.Value.Reveal()))
+	for i := range h.req.Configs {
+		e := &h.req.Configs[i]
+		name, isLocal := strings.CutPrefix(e.Name, localPrefix)
+		switch {
+		case name == "security.protocol" && isLocal:
+			h.spelled[localSide] = strings.ToUpper(text.Trim(e.Value.Reveal()))
+		case name == "security.protocol":
+			h.spelled[remoteSide] = strings.ToUpper(text.Trim(e.Value.Reveal()))
+		case strings.HasPrefix(name, oauthPrefix) && name != keyNames[kTokenURL]:
+			h.tunesOAuth = true
 		}
 	}
 }
@@ -99,6 +110,7 @@ func (h *half) readEntries(r *report) {
 		faulty = nil
 		if s == nil {
 			h.addLikelyKeys(names.check(r, h, i), i)
+			h.readUnlisted(r, i, redacted)
 			continue
 		}
 
@@ -116,6 +128,20 @@ func (h *half) readEntries(r *report) {
 	}
 }
 
+// readUnlisted reads entry i, whose key is not in the table, if Kafka's client knows the key.
+func (h *half) readUnlisted(r *report, i int, redacted bool) {
+	e := &h.req.Configs[i]
+	if e.Null {
+		return
+	}
+
+	_, setting, isProvider := providerOf(e.Name)
+	h.hasProviders = h.hasProviders || isProvider && setting == "class"
+	if s := specOf[strings.TrimPrefix(e.Name, localPrefix)]; s != nil && s.key.Category == link.CategoryOAuthKafka4 && !redacted {
+		h.readValue(r, i, s, text.Trim(e.Value.Reveal()))
+	}
+}
+
 // storeValue stores and checks the value of entry i, which is not null, and reports whether that found no problem.
 func (h *half) storeValue(r *report, i int, s *spec, redacted bool) bool {
 	k, v := &h.keys[s.slot], text.Trim(h.req.Configs[i].Value.Reveal())
@@ -123,6 +149,7 @@ func (h *half) storeValue(r *report, i int, s *spec, redacted bool) bool {
 	k.isTrue = !k.conflicting && text.EqualFold(v, "true")
 	k.isFalse = !k.conflicting && text.EqualFold(v, "false")
 	h.connects[s.side] = h.connects[s.side] || s.id >= kProtocol
+	h.hasProviders = h.hasProviders || s.id == kProviders || s.grammar == providerClass
 
 	listed := len(r.problems)
 	target := r
@@ -229,14 +256,16 @@ func (h *half) readValue(r *report, i int, s *spec, v string) outcome {
 		h.directional = h.directional || directional
 		return 0
 	case className:
-		return checkClass(r, e, s, v)
+		return checkClass(r, h.opts.Edition, e, s, v)
+	case providerClass:
+		return 0 // checkProviders knows whether Kafka loads it
 	case tokenURL:
-		return checkTokenURL(r, e, s, v, h.idle(s.side, true) || !h.mayUseOAuth(s.side))
+		return checkTokenURL(r, h, e, s, v)
 	case jaasText:
 		checkJAAS(r, h, i, s, v)
 		return 0
 	case pemCertificate, pemKey:
-		checkPEM(r, e, s, v, h.idle(s.side, false))
+		h.storeIdentity(s, checkPEM(r, e, s, v, h.idle(s.side, false)))
 		return 0
 	case bootstrapList:
 		return h.readAddresses(r, e, v)
@@ -260,8 +289,11 @@ func (h *half) readValue(r *report, i int, s *spec, v string) outcome {
 		checkCiphers(r, e, v)
 	case storePath:
 		checkStorePath(r, e, v)
+	case classList:
+		checkClassList(r, e, v)
+		checkPlain(r, h.opts.Edition, e, s, v)
 	case plainText:
-		checkPlain(r, e, s, v)
+		checkPlain(r, h.opts.Edition, e, s, v)
 	}
 	return is
 }

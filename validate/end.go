@@ -1,6 +1,7 @@
 package validate
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/clusterlink-go/clusterlink/internal/text"
@@ -89,5 +90,16 @@ func (e connectionSide) mechanism() (string, keyID) {
 	return "", kNone
 }
 
-// kerberos is the mechanism for Kerberos, the default.
-const kerberos = "GSSAPI"
+// hasProblem reports whether the value of one of these keys has a problem already.
+func (e connectionSide) hasProblem(r *report, ids ...keyID) bool {
+	return slices.ContainsFunc(r.problems, func(p Problem) bool {
+		return p.Severity != SeverityInfo && slices.ContainsFunc(ids, func(id keyID) bool { return e.key(id).given && p.Key == e.valueOf(id).key })
+	})
+}
+
+// Mechanisms of SASL. Kerberos is the default.
+const (
+	kerberos = "GSSAPI"
+	oauth    = "OAUTHBEARER"
+	iam      = "AWS_MSK_IAM"
+)

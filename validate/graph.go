@@ -20,7 +20,7 @@ func Graph(links []GraphLink) Problems {
 	g.load(links)
 	g.identities()
 	g.partners()
-	for _, compare := range []func(){g.owners, g.chains, g.cycles, g.offsets} {
+	for _, compare := range []func(){g.owners, g.collisions, g.chains, g.cycles, g.offsets} {
 		g.effort = 0
 		compare()
 	}

@@ -41,6 +41,8 @@ type flow struct {
 	// auto has the topics that auto-create mirrors, asked those that are mirrored on
 	// request. Each may be nil.
 	auto, asked *region
+	// clashes means that it has a mirror topic of an earlier link.
+	clashes bool
 }
 
 func (f *flow) sets() []*region {

@@ -160,6 +160,7 @@ func (g *graphCheck) owners() {
 				continue
 			}
 			if g.clash(other, f) {
+				f.clashes = true
 				break
 			}
 		}

@@ -38,6 +38,13 @@ var (
 		Cure:    "Replace it with the login module of the mechanism.",
 		Example: exampleWith("security.protocol=SASL_SSL", "sasl.mechanism=PLAIN", "sasl.jaas.config=com.sun.security.auth.module.JndiLoginModule required;"),
 	}
+	ruleJAASLdap = &Rule{
+		Code: "jaas-ldap", Severity: SeverityWarning, Confidence: link.Observed, Source: "APACHE JaasUtils.java; KBROKER",
+		Title:   "The JAAS value names LdapLoginModule.",
+		Why:     "Newer releases of Kafka reject it by default.",
+		Cure:    "Replace it with the login module of the mechanism.",
+		Example: exampleWith("security.protocol=SASL_SSL", "sasl.mechanism=PLAIN", "sasl.jaas.config=com.sun.security.auth.module.LdapLoginModule required;"),
+	}
 	ruleJAASUnquoted = &Rule{
 		Code: "jaas-unquoted", Severity: SeverityWarning, Confidence: link.Documented, Source: "APACHE JaasConfig.java",
 		Title:   "A credential in the JAAS value has no quotes.",
@@ -82,8 +89,11 @@ var (
 	}
 )
 
-// jndiModule is the only login module that Apache Kafka rejects by default.
-const jndiModule = "com.sun.security.auth.module.JndiLoginModule"
+// The login modules that Apache Kafka rejects by default.
+const (
+	jndiModule = "com.sun.security.auth.module.JndiLoginModule"
+	ldapModule = "com.sun.security.auth.module.LdapLoginModule"
+)
 
 // checkJAAS checks the JAAS value of entry i and reads it into the logins of h.
 func checkJAAS(r *report, h *half, i int, s *spec, v string) {
@@ -121,7 +131,9 @@ func checkJAAS(r *report, h *half, i int, s *spec, v string) {
 			return
 		}
 		if filled, changed := fillIn(v); changed && !whole {
-			if fault, key = jaas.Parse(filled, l); fault != jaas.Fine && bareFiller(filled) {
+			fault, key = jaas.Parse(filled, l)
+			inQuotes := text.Quoted(v) && strings.HasSuffix(v[:len(v)-1], ";") // which turns the quotes of the options inside out
+			if fault != jaas.Fine && bareFiller(filled) && !inQuotes {
 				return
 			}
 		}
@@ -129,6 +141,8 @@ func checkJAAS(r *report, h *half, i int, s *spec, v string) {
 	switch {
 	case fault == jaas.Fine && l.Module == jndiModule && !idle:
 		r.add(ruleJAASJndi, valueOf(e), e.Name+" names JndiLoginModule, which Kafka rejects")
+	case fault == jaas.Fine && l.Module == ldapModule && !idle:
+		r.add(ruleJAASLdap, valueOf(e), e.Name+" names LdapLoginModule, which newer releases of Kafka reject")
 	case fault == jaas.Fine && failed:
 		oddCharacters(r, e, v)
 	case fault == jaas.Fine:

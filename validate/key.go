@@ -104,7 +104,7 @@ func (n *unknownNames) check(r *report, h *half, i int) (means string) {
 	if _, family := link.LookupKey(e.Name); family {
 		return ""
 	}
-	if providerSetting(e.Name) {
+	if _, _, ok := providerOf(e.Name); ok {
 		r.add(ruleUnlistedKey, nameOf(e), namedText(e.Name)+" belongs to a config provider, and no public listing of a link shows it")
 		return ""
 	}
@@ -175,15 +175,6 @@ func foreignKeyHint(reason, key string) (shown, hint string) {
 		return what, "Rename it to " + key + ", or remove it if " + key + " is already set."
 	}
 	return reason, "Remove it."
-}
-
-// providerSetting reports whether a name sets the class of a config provider, or a parameter of
-// that class, as Apache Kafka reads them for each name in config.providers.
-func providerSetting(name string) bool {
-	rest, ok := strings.CutPrefix(name, keyNames[kProviders]+".")
-	provider, setting, _ := strings.Cut(rest, ".")
-	param, isParam := strings.CutPrefix(setting, "param.")
-	return ok && link.PlainName(provider) && (setting == "class" || isParam && param != "")
 }
 
 // suggest returns the key that was probably meant, empty if there is none.

@@ -46,6 +46,13 @@ var (
 		Cure:    "Copy the whole text again from its file.",
 		Example: exampleWith("security.protocol=SSL", "ssl.truststore.type=PEM", "ssl.truststore.certificates=-----BEGIN CERTIFICATE----- MII_ -----END CERTIFICATE-----"),
 	}
+	rulePEMLostLine = &Rule{
+		Code: "pem-too-short", Severity: SeverityWarning, Confidence: link.Observed, Source: "APACHE DefaultSslEngineFactory.java; KBROKER",
+		Title:   "The text between the PEM markers has lost a line, or is only an example.",
+		Why:     "Kafka can't decode it and rejects it.",
+		Cure:    "Copy the whole text again from its file.",
+		Example: exampleWith("security.protocol=SSL", "ssl.truststore.type=PEM", "ssl.truststore.certificates=-----BEGIN CERTIFICATE----- MIIB"+strings.Repeat("A", 60)+" AAAA -----END CERTIFICATE-----"),
+	}
 	rulePEMKeyFormat = &Rule{
 		Code: "pem-key-format", Severity: SeverityError, Confidence: link.Documented, Source: "APACHE SslConfigs.java",
 		Title:   "The private key is not in PKCS#8 form, or neither an RSA, a DSA nor an EC key.",
@@ -93,11 +100,12 @@ var (
 // notText removes the mark of omitted text, and a remark of openssl that looks like a placeholder.
 var notText = strings.NewReplacer("...", "", "<No Attributes>", "")
 
-// checkPEM checks PEM text, which Kafka reads only if the connection uses TLS.
-func checkPEM(r *report, e *link.Config, s *spec, v string, idle bool) {
+// checkPEM checks PEM text, which Kafka reads only if the connection uses TLS. It returns the data of the
+// first block, nil if that is unknown.
+func checkPEM(r *report, e *link.Config, s *spec, v string, idle bool) []byte {
 	v = withoutKey(r, e, v)
 	if v == "" || idle || text.IsStandIn(v) && !text.IsNullWord(v) {
-		return
+		return nil
 	}
 	what, kind := "certificate", pem.Certificate
 	if s.grammar == pemKey {
@@ -107,12 +115,13 @@ func checkPEM(r *report, e *link.Config, s *spec, v string, idle bool) {
 		if _, fault := pem.Read(v, kind); fault != pem.Sound { // other whitespace after BEGIN is valid
 			checkNoPEM(r, e, v, what)
 		}
-		return
+		return nil
 	}
+	abridged := strings.Contains(v, "...")
 	v = notText.Replace(v)
 	blocks, fault := pem.Read(v, kind)
 	if fault != pem.Sound && text.Templated(v) {
-		return
+		return nil
 	}
 	add := func(rule *Rule, message, hint string) { r.add(rule, valueOf(e), e.Name+" "+message, hint) }
 	markers := "Use -----BEGIN " + kind + "----- and -----END " + kind + "-----, each on a line of its own."
@@ -125,6 +134,8 @@ func checkPEM(r *report, e *link.Config, s *spec, v string, idle bool) {
 		add(rulePEMKeyFormat, "contains a private key that is neither an RSA, a DSA nor an EC key", "Use an RSA or EC key, and a certificate for it.")
 	case fault == pem.Sound && s.grammar == pemKey && pem.UsesPBES2(blocks[0]):
 		add(rulePEMEncryption, "contains a key that is encrypted with PBES2, which Java 17 and older can't read", rulePEMEncryption.Cure)
+	case fault == pem.Sound && !abridged && slices.ContainsFunc(blocks, pem.Incomplete):
+		add(rulePEMLostLine, "contains a "+what+" that is too short", rulePEMLostLine.Cure)
 	case fault == pem.Sound && s.id == kKeystoreChain && !pem.Linked(blocks):
 		add(rulePEMOrder, "contains a certificate that is not followed by that of its issuer", rulePEMOrder.Cure)
 	case fault == pem.Sound && pem.JoinedMarker(v):
@@ -153,6 +164,10 @@ func checkPEM(r *report, e *link.Config, s *spec, v string, idle bool) {
 	default:
 		add(rulePEMNoMarkers, "has markers that Kafka doesn't recognize", markers)
 	}
+	if len(blocks) == 0 {
+		return nil
+	}
+	return blocks[0]
 }
 
 // checkNoPEM reports a value that can't be PEM text: a path, or base64 without markers. Other short

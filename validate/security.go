@@ -1,6 +1,7 @@
 package validate
 
 import (
+	"cmp"
 	"strings"
 
 	"github.com/clusterlink-go/clusterlink/internal/text"
@@ -21,6 +22,13 @@ var (
 		Title:   "sasl.mechanism is missing, but security.protocol needs one.",
 		Why:     "The default is GSSAPI (Kerberos), which is rarely right.",
 		Cure:    "Add sasl.mechanism, for example PLAIN.",
+		Example: exampleWith("security.protocol=SASL_SSL"),
+	}
+	ruleKerberosByDefault = &Rule{
+		Code: "sasl-mechanism-missing-for-login", Severity: SeverityError, Confidence: link.Observed, Source: "APACHE KerberosLogin.java; KBROKER",
+		Title:   "sasl.jaas.config is set, but neither sasl.mechanism nor a service name for Kerberos.",
+		Why:     "The default is GSSAPI, and Kafka rejects the login: No serviceName defined.",
+		Cure:    "Add sasl.mechanism, for example PLAIN.",
 		Example: exampleWith("security.protocol=SASL_SSL", `sasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule required username="alice" password="wonder";`),
 	}
 	ruleNoJAAS = &Rule{
@@ -40,7 +48,7 @@ var (
 	ruleWrongModule = &Rule{
 		Code: "sasl-wrong-module", Severity: SeverityWarning, Confidence: link.Inferred, Source: "APACHE PlainLoginModule.java, ScramLoginModule.java",
 		Title:   "The login module doesn't match sasl.mechanism.",
-		Why:     "The login fails, or sends the wrong credentials.",
+		Why:     "The login usually fails. PLAIN works with ScramLoginModule, and the reverse only once the broker has loaded that module.",
 		Cure:    "Use the login module of this mechanism.",
 		Example: exampleWith("security.protocol=SASL_SSL", "sasl.mechanism=PLAIN", `sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule required username="alice" password="wonder";`),
 	}
@@ -135,7 +143,7 @@ func checkSecurity(r *report, e connectionSide) {
 		checkSASL(r, e)
 	}
 	if tls {
-		checkStores(r, e)
+		checkTLS(r, e)
 	}
 	listener := e.side == localSide && e.key(kLocalListenerName).set
 	if protocol != "" && !(sasl && tls) && !listener && e.key(kProtocol).likelyEntry == 0 {
@@ -174,38 +182,61 @@ func checkSASL(r *report, e connectionSide) {
 		r.add(ruleNoMechanism, e.valueOf(kMechanism), e.name(kMechanism)+" is empty, but "+e.name(kProtocol)+" is a SASL protocol")
 		return
 	case mechanism == "" && e.key(kMechanism).likelyEntry == 0:
-		r.add(ruleDefaultMechanism, e.missing(kMechanism, kProtocol), e.name(kMechanism)+" is missing, and its default is GSSAPI (Kerberos)", "Add "+e.name(kMechanism)+", for example PLAIN.")
+		rule, message := ruleDefaultMechanism, e.name(kMechanism)+" is missing, and its default is GSSAPI (Kerberos)"
+		if login.OK && lacksServiceName(e, login) && e.key(kServiceName).likelyEntry == 0 && !e.key(kLoginClass).set {
+			rule, message = ruleKerberosByDefault, message+", which has no service name here"
+		}
+		r.add(rule, e.missing(kMechanism, kProtocol), message, "Add "+e.name(kMechanism)+", for example "+cmp.Or(mechanismOf(login), "PLAIN")+".")
 		return
 	case !e.key(kJAAS).given:
 		checkNoJAAS(r, e, mechanism)
 		return
 	}
-	if !login.OK { // checkJAAS reports why
+	if !login.OK { // it is a placeholder, or checkJAAS reports why
+		checkHandlers(r, e, mechanism)
+		if mechanism == oauth && text.Templated(e.key(kJAAS).value) {
+			checkOAuth(r, e, nil)
+		}
 		return
 	}
 	if !checkModule(r, e, mechanism, login) {
 		return // one of the two is wrong, so it is unknown what else is needed
 	}
+	checkHandlers(r, e, mechanism)
 	switch mechanism {
-	case "OAUTHBEARER":
+	case oauth:
 		checkOAuth(r, e, login)
-	case "AWS_MSK_IAM":
+	case iam:
 		if !e.key(kClientHandler).set && e.key(kClientHandler).likelyEntry == 0 {
 			r.add(ruleNoIAMHandler, e.missing(kClientHandler, kMechanism), e.name(kClientHandler)+" is missing: AWS_MSK_IAM needs it to sign requests",
 				"Add "+e.name(kClientHandler)+"="+iamHandler+".")
 		}
 	case kerberos:
-		if !e.key(kServiceName).set && login.Value("serviceName") == "" {
+		if lacksServiceName(e, login) {
 			e.addMissing(r, ruleNoServiceName, kServiceName, e.valueOf(said), e.name(kMechanism)+" is GSSAPI, but neither "+e.name(kServiceName)+" nor serviceName in "+e.name(kJAAS)+" names the service",
 				"Add "+e.name(kServiceName)+"=kafka, or the name that your brokers use.")
 		}
 	}
 }
 
+// mechanismOf returns the usual mechanism for the module of a login, empty if it is unknown.
+func mechanismOf(login *jaas.Login) string {
+	for _, mechanism := range [...]string{"PLAIN", "SCRAM-SHA-512", oauth, iam} {
+		if login.OK && strings.HasSuffix(login.Module, jaas.ModuleOf[mechanism]) {
+			return mechanism
+		}
+	}
+	return ""
+}
+
+func lacksServiceName(e connectionSide, login *jaas.Login) bool {
+	return !e.key(kServiceName).set && login.Value("serviceName") == ""
+}
+
 // checkNoJAAS reports that the credentials are missing. This is an error if the mechanism needs a JAAS
 // value. Kerberos and the local side can have credentials from elsewhere.
 func checkNoJAAS(r *report, e connectionSide, mechanism string) {
-	if e.key(kProviders).set || text.Templated(mechanism) {
+	if text.Templated(mechanism) {
 		return
 	}
 	at := e.missing(kJAAS, kProtocol)
@@ -274,7 +305,11 @@ func checkUnused(r *report, e connectionSide, protocol string, sasl, tls bool) {
 		r.add(rule, e.valueOf(id), e.name(id)+" is not used: "+why, hint...)
 	}
 	if !sasl && e.key(kJAAS).set {
-		unused(ruleUnusedCredentials, kJAAS, "Set "+e.name(kProtocol)+"=SASL_SSL, or remove the sasl.* configs.")
+		hint := "Set " + e.name(kProtocol) + "=SASL_SSL"
+		if mechanism := mechanismOf(&e.logins[e.side]); mechanism != "" && !e.key(kMechanism).given {
+			hint += " and " + e.name(kMechanism) + "=" + mechanism
+		}
+		unused(ruleUnusedCredentials, kJAAS, hint+", or remove the sasl.* configs.")
 		return // the stores have the same problem
 	}
 	if !sasl && e.key(kMechanism).set {

@@ -35,6 +35,9 @@ const (
 	kProviders
 	kLinkID
 	kPaused
+	kControllers
+	kRequestTimeout
+	kAPITimeout
 
 	kProtocol
 	kMechanism
@@ -56,6 +59,9 @@ const (
 	kTruststoreCertificates
 	kEngine
 	kEndpointCheck
+	kTLSProtocol
+	kTLSEnabled
+	kCiphers
 
 	keyCount
 )
@@ -83,6 +89,9 @@ var keyNames = [keyCount]string{
 	kProviders:         "config.providers",
 	kLinkID:            "cluster.link.id",
 	kPaused:            "cluster.link.paused",
+	kControllers:       "bootstrap.controllers",
+	kRequestTimeout:    "request.timeout.ms",
+	kAPITimeout:        "default.api.timeout.ms",
 
 	kProtocol:               "security.protocol",
 	kMechanism:              "sasl.mechanism",
@@ -104,6 +113,9 @@ var keyNames = [keyCount]string{
 	kTruststoreCertificates: "ssl.truststore.certificates",
 	kEngine:                 "ssl.engine.factory.class",
 	kEndpointCheck:          "ssl.endpoint.identification.algorithm",
+	kTLSProtocol:            "ssl.protocol",
+	kTLSEnabled:             "ssl.enabled.protocols",
+	kCiphers:                "ssl.cipher.suites",
 }
 
 // side is a side of the connection between the clusters.
@@ -129,11 +141,14 @@ func (s side) slot(id keyID) int {
 }
 
 // name returns the name of a connection key on that side.
-func (s side) name(id keyID) string {
+func (s side) name(id keyID) string { return s.prefixed(keyNames[id]) }
+
+// prefixed returns the name that a connection key of the remote side has on that side.
+func (s side) prefixed(key string) string {
 	if s == localSide {
-		return localPrefix + keyNames[id]
+		return localPrefix + key
 	}
-	return keyNames[id]
+	return key
 }
 
 // grammar says how the value of a key is checked beyond its type.
@@ -159,6 +174,8 @@ const (
 	topicConfigList
 	cipherList
 	storePath
+	classList
+	providerClass
 	opaque
 )
 
@@ -263,6 +280,8 @@ func grammarOf(s *spec) grammar {
 		return bootstrapList
 	case kTokenURL:
 		return tokenURL
+	case kCiphers:
+		return cipherList
 	case kPrefix:
 		return linkPrefix
 	case kStartOffset:
@@ -274,6 +293,12 @@ func grammarOf(s *spec) grammar {
 	case kRemoteMode, kKeystoreType, kTruststoreType:
 		// Other values can be valid: Apache Kafka accepts any type of a security provider.
 		return hintedEnum
+	}
+	switch s.key.Name {
+	case "config.providers.file.class":
+		return providerClass
+	case "metric.reporters", "security.providers":
+		return classList
 	}
 	switch s.key.Type {
 	case link.TypeBoolean:
@@ -294,11 +319,8 @@ func grammarOf(s *spec) grammar {
 		}
 		return enumeration
 	}
-	switch {
-	case s.key.Sensitive:
+	if s.key.Sensitive {
 		return opaque
-	case strings.HasSuffix(s.key.Name, "ssl.cipher.suites"):
-		return cipherList
 	}
 	return plainText
 }

@@ -52,6 +52,20 @@ var (
 		Cure:    "Add the password of the store.",
 		Example: exampleWith("security.protocol=SSL", "ssl.keystore.location=/etc/kafka/key.jks"),
 	}
+	ruleEmptyStore = &Rule{
+		Code: "store-value-empty", Severity: SeverityError, Confidence: link.Observed, Source: "APACHE DefaultSslEngineFactory.java:278-326; KBROKER",
+		Title:   "A config of a store is empty.",
+		Why:     "For Kafka an empty value is not a missing one, so it can't create the client.",
+		Cure:    "Remove the config, or set its value.",
+		Example: exampleWith("security.protocol=SSL", "ssl.keystore.location="),
+	}
+	ruleOtherKey = &Rule{
+		Code: "pem-key-of-other-certificate", Severity: SeverityWarning, Confidence: link.Observed, Source: "APACHE DefaultSslEngineFactory.java; KBROKER",
+		Title:   "The private key doesn't belong to the first certificate of the chain.",
+		Why:     "Kafka creates the client, but every handshake that needs its certificate fails.",
+		Cure:    "Use the key for which the certificate was issued, and begin the chain with that certificate.",
+		Example: exampleWith("security.protocol=SSL", "ssl.keystore.type=PEM", "ssl.keystore.key=-----BEGIN PRIVATE KEY----- MBsCAQAwDQYJKoZIhvcNAQEBBQAEBzAFAgEAAgA= -----END PRIVATE KEY-----", "ssl.keystore.certificate.chain=-----BEGIN CERTIFICATE----- MCAwHgIBATAAMAAwADAAMBEwCQYHKoZIzj0CAQMEAAQBAg== -----END CERTIFICATE-----"),
+	}
 	rulePEMNothing = &Rule{
 		Code: "pem-without-text", Severity: SeverityWarning, Confidence: link.Inferred, Source: "APACHE DefaultSslEngineFactory.java:278-326",
 		Title:   "The store type is PEM, but neither text nor file is set.",
@@ -110,17 +124,72 @@ var stores = [...]struct{ kind, location, password, text keyID }{
 	{kTruststoreType, kTruststoreLocation, kTruststorePassword, kTruststoreCertificates},
 }
 
-// checkStores checks the combinations of store settings that Apache Kafka's
-// DefaultSslEngineFactory rejects (X29), and reports the first of each
-// store.
-func checkStores(r *report, e connectionSide) {
-	if e.key(kEngine).set {
+// checkTLS checks what Apache Kafka's DefaultSslEngineFactory needs, unless another class takes its place.
+func checkTLS(r *report, e connectionSide) {
+	if e.key(kEngine).set && lookupClass(e.key(kEngine).value) == nil {
 		return
 	}
+
+	checkStores(r, e)
+	checkEmptyStores(r, e)
+	checkVersions(r, e)
+	if own := &e.identities[e.side]; own.key != nil && pem.Mismatch(own.key, own.certificate) && !e.hasProblem(r, kKeystoreKey, kKeystoreChain) {
+		r.add(ruleOtherKey, e.valueOf(kKeystoreKey), e.name(kKeystoreKey)+" is not the key of the first certificate in "+e.name(kKeystoreChain))
+	}
+}
+
+// storeIdentity stores the first block of a PEM text, if that is the client's key or certificate.
+func (h *half) storeIdentity(s *spec, block []byte) {
+	switch s.id {
+	case kKeystoreKey:
+		h.identities[s.side].key = block
+	case kKeystoreChain:
+		h.identities[s.side].certificate = block
+	}
+}
+
+// checkEmptyStores reports each empty config of a store that Kafka rejects: unlike a missing one, it counts as set.
+func checkEmptyStores(r *report, e connectionSide) {
+	isEmpty := func(id keyID) bool { return e.key(id).given && !e.key(id).set }
+	add := func(rule *Rule, id keyID) {
+		r.add(rule, e.valueOf(id), e.name(id)+" is empty, and Kafka reads that as a value", "Remove "+e.name(id)+", or set its value.")
+	}
+
+	for _, id := range [...]keyID{kKeystoreLocation, kKeystoreKey, kKeystoreChain, kTruststoreLocation, kTruststoreCertificates} {
+		if isEmpty(id) {
+			add(ruleEmptyStore, id)
+		}
+	}
+	for _, st := range stores {
+		file := e.key(st.location)
+		if isEmpty(st.kind) && file.set {
+			add(ruleEmptyStore, st.kind)
+		}
+		switch {
+		case !isEmpty(st.password):
+		case e.key(st.kind).value == "PEM", e.key(st.text).set, !file.set && file.likelyEntry != embedded:
+			add(ruleEmptyStore, st.password)
+		default:
+			add(ruleEmptyValue, st.password) // few files have the empty password
+		}
+	}
+
+	switch key, password := e.key(kKeystoreKey), e.key(kKeystorePassword); {
+	case !isEmpty(kKeyPassword):
+	case pem.PlainKey(key.value):
+		add(ruleEmptyStore, kKeyPassword)
+	case key.set, e.key(kKeystoreLocation).set && (password.set || !password.given):
+		add(ruleEmptyValue, kKeyPassword) // few keys are encrypted with it
+	}
+}
+
+// checkStores checks the combinations of store settings that are not empty (X29), and reports the first
+// problem of each store.
+func checkStores(r *report, e connectionSide) {
 	for i, st := range stores {
 		private := i == 0
 		kind := e.key(st.kind).value
-		if kind == "" {
+		if kind == "" && (!e.key(st.kind).given || e.key(st.text).set) {
 			kind = "JKS"
 		} else if text.Templated(kind) {
 			kind = ""
@@ -132,15 +201,15 @@ func checkStores(r *report, e connectionSide) {
 			checkFileName(r, e, st.location, st.kind, st.password, kind)
 		}
 		switch {
-		case private && inText && !chain:
+		case private && inText && !e.key(kKeystoreChain).given:
 			e.addMissing(r, ruleKeyWithoutChain, kKeystoreChain, e.valueOf(kKeystoreKey), e.name(kKeystoreKey)+" is set, but "+e.name(kKeystoreChain)+" is missing")
-		case private && !inText && chain:
+		case private && !e.key(kKeystoreKey).given && chain:
 			e.addMissing(r, ruleKeyWithoutChain, kKeystoreKey, e.valueOf(kKeystoreChain), e.name(kKeystoreChain)+" is set, but "+e.name(kKeystoreKey)+" is missing")
 		case inText && kind != "PEM" && kind != "":
 			r.add(rulePEMType, e.valueOf(st.text), e.name(st.text)+" needs "+e.name(st.kind)+"=PEM, which is "+show(kind))
 		case inText && file:
 			r.add(ruleStoreTwice, e.valueOf(st.location), e.name(st.location)+" and "+e.name(st.text)+" can't be combined")
-		case private && inText && strings.Contains(e.key(kKeystoreKey).value, "ENCRYPTED PRIVATE KEY") && !keyPassword && !e.key(kProviders).set:
+		case private && inText && strings.Contains(e.key(kKeystoreKey).value, "ENCRYPTED PRIVATE KEY") && !e.key(kKeyPassword).given:
 			e.addMissing(r, rulePEMKeyPassword, kKeyPassword, e.valueOf(kKeystoreKey), e.name(kKeystoreKey)+" is an encrypted key, but "+e.name(kKeyPassword)+" is missing")
 		case private && inText && keyPassword && pem.PlainKey(e.key(kKeystoreKey).value):
 			r.add(rulePEMKeyPlain, e.valueOf(kKeyPassword), e.name(kKeyPassword)+" is set, but the key in "+e.name(kKeystoreKey)+" is not encrypted")
@@ -153,9 +222,10 @@ func checkStores(r *report, e connectionSide) {
 			}
 			r.add(rulePEMPassword, e.valueOf(st.password), e.name(st.password)+" can't be set for PEM", hint)
 		case inText:
+		case !file && (e.key(st.text).given || e.key(st.location).given): // checkEmptyStores reports it
 		case password && !file:
 			e.addMissing(r, rulePasswordAlone, st.location, e.valueOf(st.password), e.name(st.password)+" is set, but "+e.name(st.location)+" is missing")
-		case private && file && kind != "PEM" && kind != "" && !e.key(st.password).set:
+		case private && file && kind != "PEM" && kind != "" && !e.key(st.password).given:
 			e.addMissing(r, ruleStoreNoPassword, st.password, e.valueOf(st.location), e.name(st.location)+" is set, but "+e.name(st.password)+" is missing")
 		case kind == "PEM" && !file && e.key(st.text).likelyEntry == 0:
 			r.add(rulePEMNothing, e.valueOf(st.kind), e.name(st.kind)+" is PEM, but neither "+e.name(st.text)+" nor a file is set")

@@ -39,7 +39,7 @@ func TestKeystoreSettings(t *testing.T) {
 		{"key certificates PEM password", "pem-store-password"},
 		{"key certificates PEM location password", "store-twice"},
 		{"key certificates PEM key-password", "pem-key-not-encrypted"},
-		{"location empty-password", "keystore-without-password"},
+		{"location empty-password", "value-empty"},
 		{"encrypted-key certificates PEM", "pem-key-password"},
 		{"encrypted-key certificates PEM key-password", ""},
 		{"encrypted-key certificates unknown-type", "pem-key-password"},

@@ -8,6 +8,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/internal/keyvalue"
 	"github.com/clusterlink-go/clusterlink/internal/text"
+	"github.com/clusterlink-go/clusterlink/internal/topicconfig"
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
@@ -130,6 +131,8 @@ func checkBoolean(r *report, e *link.Config, s *spec, v string) outcome {
 func checkInteger(r *report, e *link.Config, s *spec, v string) outcome {
 	bits := keyvalue.Bits(s.key.Type)
 	switch n, ok := keyvalue.Number(s.key.Type, v); {
+	case ok && n == 0 && slices.Contains(nonZeroKeys, e.Name):
+		r.add(ruleClientSettings, valueOf(e), e.Name+" is 0, with which no request succeeds", "Remove it; the default is "+s.key.Default+".")
 	case ok:
 		checkBounds(r, e, s, v, n)
 	case !r.replacedLater(v):
@@ -179,7 +182,7 @@ func checkEnum(r *report, e *link.Config, s *spec, v string) outcome {
 		rule = s.refusal(ruleValueNotAllowed)
 	}
 	// checkSASL reports an empty mechanism. Other empty values mean that there is none.
-	if r.replacedLater(v) || v == "" && rule == ruleValueUnknown || otherStore(s, v) {
+	if r.replacedLater(v) || v == "" && s.grammar == hintedEnum || otherStore(s, v) {
 		return 0
 	}
 	return refuse(r, e, s, v, rule, "is not one of its known values", oneOf(v, s.key.Values))
@@ -193,7 +196,7 @@ func otherStore(s *spec, v string) bool {
 }
 
 // checkPlain checks strings and lists without a grammar of their own.
-func checkPlain(r *report, e *link.Config, s *spec, v string) {
+func checkPlain(r *report, edition link.Edition, e *link.Config, s *spec, v string) {
 	k := &s.key
 	switch {
 	case s.id == kEndpointCheck:
@@ -204,6 +207,12 @@ func checkPlain(r *report, e *link.Config, s *spec, v string) {
 	case v == "" && k.NonEmpty:
 		r.add(ruleEmptyValue, valueOf(e), e.Name+" is empty")
 	case v == "":
+	case s.id == kTLSProtocol && containsFold(unusableProtocols, v):
+		r.add(ruleNoTLSVersion, valueOf(e), e.Name+" is "+show(v)+", which Java disables by default or can't use for Kafka's connections", "Use TLSv1.3 or TLSv1.2.")
+	case k.Type == link.TypeList && k.Values == nil:
+		if slices.Contains(slices.Collect(text.Items(v, true)), "") {
+			checkEmptyItem(r, edition, e)
+		}
 	case k.Values != nil && k.OpenValues:
 		for item := range text.Items(v, k.Type == link.TypeList) {
 			if item == "" {
@@ -263,6 +272,10 @@ func checkTopicConfigs(r *report, edition link.Edition, e *link.Config, s *spec,
 	}
 	var odd, shown []string
 	for item := range text.Items(v, true) {
+		if topic, known := topicconfig.Lookup(item); known && topic.Removed && edition.Major >= 8 {
+			r.add(ruleTopicConfig, valueOf(e), e.Name+" names "+item+", which topics don't have since Confluent Platform 8", "Remove it.")
+			return
+		}
 		if item != "" && !slices.Contains(s.key.Values, item) && len(odd) < 3 {
 			odd, shown = append(odd, item), append(shown, showItem(v, item))
 		}

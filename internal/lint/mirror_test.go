@@ -59,7 +59,8 @@ func reportedFor(t *rapid.T, key, text string) (found []link.Code) {
 		t.Fatal(err)
 	}
 	for _, p := range check(&Linter{}, "a.properties")[0].Problems {
-		if p.Key == key && p.Severity != validate.SeverityInfo {
+		// Only links have rules about values that Kafka's parser accepts, and with which its client fails later.
+		if p.Key == key && p.Severity != validate.SeverityInfo && p.Code != "client-cannot-start" {
 			found = append(found, p.Code)
 		}
 	}

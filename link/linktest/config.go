@@ -1,6 +1,7 @@
 package linktest
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -24,8 +25,14 @@ func (c *configs) set(name, value string) {
 	c.list = append(c.list, link.NewConfig(name, value))
 }
 
-func (c *configs) has(name string) bool {
-	return slices.ContainsFunc(c.list, func(entry link.Config) bool { return entry.Name == name })
+func (c *configs) has(name string) bool { return c.lookup(name) != nil }
+
+// lookup returns the entry with this name, nil if there is none.
+func (c *configs) lookup(name string) *link.Config {
+	if i := slices.IndexFunc(c.list, func(entry link.Config) bool { return entry.Name == name }); i >= 0 {
+		return &c.list[i]
+	}
+	return nil
 }
 
 // maybe draws true or false.
@@ -81,8 +88,9 @@ func (h half) configs() *rapid.Generator[[]link.Config] {
 			c.set("connection.mode", string(h.conn))
 		}
 		if h.conn == link.ConnectionOutbound {
-			c.set("bootstrap.servers", bootstrap(h.site+".example.com").Draw(t, "bootstrap.servers"))
+			c.set("bootstrap.servers", "") // the addresses can name the protocol, which is drawn next
 			c.remote = c.security("", h.toCloud)
+			c.lookup("bootstrap.servers").Value = link.NewSecret(c.bootstrap(h.site, c.remote))
 			if h.waiting && c.offered("remote.link.connection.mode") {
 				c.set("remote.link.connection.mode", string(link.ConnectionInbound))
 			}
@@ -94,6 +102,8 @@ func (h half) configs() *rapid.Generator[[]link.Config] {
 			c.mirrors()
 		}
 		c.addFreeKeys()
+		c.addProvider()
+		c.addLabel()
 
 		c.list = rapid.Permutation(c.list).Draw(t, "order")
 		for i := range c.list {
@@ -103,13 +113,23 @@ func (h half) configs() *rapid.Generator[[]link.Config] {
 	})
 }
 
-// bootstrap draws a value of bootstrap.servers: 1 to 3 hosts under a domain with their ports.
-func bootstrap(domain string) *rapid.Generator[string] {
-	return rapid.Custom(func(t *rapid.T) string {
-		hosts := rapid.SliceOfNDistinct(rapid.StringMatching(`[a-z][a-z0-9]{0,5}`), 1, 3, rapid.ID).Draw(t, "hosts")
-		for i := range hosts {
-			hosts[i] += fmt.Sprintf(".%s:%d", domain, rapid.SampledFrom([]int{9092, 9093, 29092, 65535}).Draw(t, "port"))
-		}
-		return strings.Join(hosts, uniform.Pick(t, "separator", ",", ",", ",", ", "))
-	})
+// siteNumbers distinguish the IP addresses of the sites.
+var siteNumbers = map[string]int{"east": 10, "west": 20, "local": 30}
+
+// bootstrap draws a value of bootstrap.servers: 1 to 3 hosts of a site with their ports, sometimes after the protocol.
+func (c *configs) bootstrap(site string, l login) string {
+	scheme := ""
+	if c.rarely("protocol before the addresses") {
+		scheme = cmp.Or(l.protocol, "PLAINTEXT") + "://"
+	}
+
+	hosts := rapid.SliceOfNDistinct(hostName, 1, 3, rapid.ID).Draw(c.t, "hosts")
+	for i, name := range hosts {
+		name, number := name+"."+site+".example.com", siteNumbers[site]+i
+		host := uniform.Pick(c.t, "host", name, name, name, name, "B-1_"+name, name+".", fmt.Sprint("192.0.2.", number), fmt.Sprintf("[2001:db8::%d]", number))
+		hosts[i] = fmt.Sprintf("%s%s:%d", scheme, host, uniform.Pick(c.t, "port", 9092, 9093, 29092, 65535))
+	}
+	return strings.Join(hosts, uniform.Pick(c.t, "separator", ",", ",", ", "))
 }
+
+var hostName = rapid.StringMatching(`[a-z][a-z0-9]{0,5}`)

@@ -4,14 +4,14 @@
 // Configs are drawn from the table of [link.Keys], by their types and bounds, with every kind of login and store. Many
 // values are valid but awkward: line breaks, quotes, backslashes, references such as ${file:/path:key}, text that looks
 // like a number, letters beyond ASCII, booleans in capitals, the empty text, and the least and greatest numbers. They
-// shrink to plain ones. A round trip through a converter needs about 1 000 draws to meet them all. Rapid makes 100
-// unless the test runs with -rapid.checks=1000.
+// shrink to plain ones. Each such form is in at least 3 of 100 requests of [CreateRequest], so rapid's default of 100
+// checks finds a fault with it in 19 of 20 runs. A fault with only one key or login needs -rapid.checks=1000.
 //
 // Requests and pairs are valid: package validate finds no error and no warning in them. About some halves of
 // [CreateRequest] it has a remark of severity info. That holds for an unknown edition; [CreateRequestFor] and [PairFor]
 // draw for a chosen one.
 //
-// All hosts are under example.com, and all secrets are invented. The functions are safe for concurrent
+// All hosts are under example.com or have an IP address for documentation, and all secrets are invented. The functions are safe for concurrent
 // use; the results belong to the caller.
 //
 // # What it can't find

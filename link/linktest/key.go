@@ -14,7 +14,7 @@ var dependentKeys = []string{
 	"acl.sync.enable", "acl.filters", "consumer.offset.sync.enable", "consumer.offset.group.filters",
 	"auto.create.mirror.topics.enable", "auto.create.mirror.topics.filters",
 	"security.protocol", "sasl.mechanism", "sasl.jaas.config", "sasl.kerberos.service.name", "sasl.oauthbearer.token.endpoint.url",
-	"ssl.key.password",
+	"ssl.key.password", "config.providers", "config.providers.file.class",
 }
 
 // omittedKeys are written by the service or by its tools, and the last excludes bootstrap.servers.
@@ -44,6 +44,39 @@ func (c *configs) addFreeKeys() {
 		if key := uniform.Pick(c.t, "key", fitting...); !c.has(key.Name) {
 			c.set(key.Name, c.value(key))
 		}
+	}
+	c.completeFreeKeys()
+}
+
+// completeFreeKeys sets what some of the free keys need.
+func (c *configs) completeFreeKeys() {
+	const assertion = "sasl.oauthbearer.assertion."
+	if c.has(assertion+"claim.iss") && !c.has(assertion+"private.key.file") {
+		c.set(assertion+"private.key.file", c.path("signing key", ""))
+	}
+
+	// A call must have the time for a request.
+	if total := c.lookup("default.api.timeout.ms"); total != nil {
+		least := "30000"
+		if request := c.lookup("request.timeout.ms"); request != nil {
+			least = request.Value.Reveal()
+		}
+		total.Value = link.NewSecret(uniform.Pick(c.t, total.Name, least, "2147483647"))
+	}
+}
+
+// addProvider sometimes sets a config provider. References are also valid without one: brokers can have their own.
+func (c *configs) addProvider() {
+	if c.offered("config.providers") && c.rarely("provider") {
+		c.set("config.providers", "file")
+		c.set("config.providers.file.class", uniform.Pick(c.t, "provider", "org.apache.kafka.common.config.provider.FileConfigProvider", "com.example.Outer$Provider"))
+	}
+}
+
+// addLabel often sets the one key that every half may have with any text.
+func (c *configs) addLabel() {
+	if c.alone && c.offered("client.id") && !c.has("client.id") && (c.maybe("client.id") || c.maybe("client.id, again")) {
+		c.set("client.id", uniform.Pick(c.t, "client.id", typedTexts...))
 	}
 }
 

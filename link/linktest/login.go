@@ -61,7 +61,7 @@ func (c *configs) sasl(prefix, mechanism string) {
 	switch mechanism {
 	case oauth:
 		c.set(prefix+"login.callback.handler.class", "org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginCallbackHandler")
-		c.set(prefix+"oauthbearer.token.endpoint.url", uniform.Pick(c.t, "endpoint", "https://login.example.com/token", "https://login.example.com:8443/token?tenant=a&v=2"))
+		c.set(prefix+"oauthbearer.token.endpoint.url", uniform.Pick(c.t, "endpoint", "https://login.example.com/token", "https://login.example.com:8443/token?tenant=a&v=2", "file:///etc/kafka/token"))
 	case kerberos:
 		c.set(prefix+"kerberos.service.name", "kafka")
 	case iam:
@@ -75,8 +75,9 @@ func (c *configs) sasl(prefix, mechanism string) {
 func JAAS(mechanism string) *rapid.Generator[string] {
 	return rapid.Custom(func(t *rapid.T) string {
 		c := &configs{t: t}
+		equals := uniform.Pick(t, "equals", "=", "=", "=", " = ")
 		credentials := func(user, password string) []string {
-			return []string{user + "=" + c.quote(plainText.Draw(t, user)), password + "=" + c.quote(c.password())}
+			return []string{user + equals + c.quote(plainText.Draw(t, user)), password + equals + c.quote(c.password())}
 		}
 
 		const kafka = "org.apache.kafka.common.security."
@@ -97,7 +98,9 @@ func JAAS(mechanism string) *rapid.Generator[string] {
 		}
 
 		separator := uniform.Pick(t, "separator", " ", " ", " ", " ", "\n  ", "\r\n\t", "   ")
-		return strings.Join(append([]string{module + " required"}, options...), separator) + ";"
+		flag := uniform.Pick(t, "flag", "required", "required", "required", "required", "REQUIRED", "sufficient")
+		end := uniform.Pick(t, "end", ";", ";", ";", ";", " ;", " /* a; b */;")
+		return strings.Join(append([]string{module + " " + flag}, options...), separator) + end
 	})
 }
 
@@ -148,13 +151,14 @@ func (c *configs) storeFile(prefix string) bool {
 		return false
 	}
 
-	extension := ".jks"
-	if c.maybe(prefix + "type") {
-		c.set(prefix+"type", "PKCS12")
-		extension = ".p12"
+	kind := uniform.Pick(c.t, prefix+"type", "", "PKCS12", "pkcs12", "PEM")
+	if kind != "" {
+		c.set(prefix+"type", kind)
 	}
-	c.set(prefix+"location", c.path(prefix+"location", extension))
-	c.set(prefix+"password", c.secret(prefix+"password"))
+	c.set(prefix+"location", c.path(prefix+"location", map[string]string{"": ".jks", "PKCS12": ".p12", "pkcs12": ".pfx", "PEM": ".pem"}[kind]))
+	if kind != "PEM" {
+		c.set(prefix+"password", c.secret(prefix+"password"))
+	}
 	return true
 }
 
@@ -162,7 +166,8 @@ func (c *configs) storeFile(prefix string) bool {
 func (c *configs) pem(kind string, lines []string, blocks int) string {
 	end := uniform.Pick(c.t, "line end", "\n", "\n", "\r\n", " ")
 	block := "-----BEGIN " + kind + "-----" + end + strings.Join(lines, end) + end + "-----END " + kind + "-----"
-	return strings.Join(slices.Repeat([]string{block}, blocks), end) + uniform.Pick(c.t, "last line end", "", strings.Trim(end, " "))
+	before := uniform.Pick(c.t, "text before the blocks", "", "", "subject=CN = link.example.com\n") // as openssl writes it
+	return before + strings.Join(slices.Repeat([]string{block}, blocks), end) + uniform.Pick(c.t, "last line end", "", strings.Trim(end, " "))
 }
 
 // A self-signed certificate for link.example.com and its key, which protect nothing.

@@ -11,17 +11,26 @@ import (
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
-// awkwardTexts are valid where any text is, and break programs that quote, escape, split or convert carelessly.
-var awkwardTexts = []string{
-	"a b  c", "a=b:c", "a#b!c", "a: b", "a,b;c", "it's", `say"so`, `a'b"c`, `a\b`, `a\nb`, `a\u0041`, "a$b", "a$(b)c", "a`b`c", "a%sb%",
-	"a&b<c>d", "a|b*c?", "-a", "@a", "*a", "[a]b", "a{b}", "grüße", "世界", "a😀b", "007", "1e3", "0x1F", "true", "off", "12:30", "2001-02-03",
-	strings.Repeat("long", 1200),
-}
+// The awkward texts are valid where any text is, and break programs that quote, escape, split or convert carelessly.
+var (
+	// typedTexts are awkward as a whole, or by their first character: they look like another type or like syntax.
+	typedTexts = []string{"-a", "@a", "*a", "[a]b", "007", "1e3", "0x1F", "true", "off", "12:30", "2001-02-03", strings.Repeat("long", 1200)}
+	// awkwardParts are so anywhere in a value.
+	awkwardParts = []string{
+		"a b  c", "a=b:c", "a#b!c", "a: b", "a,b;c", "it's", `say"so`, `a'b"c`, `a\b`, `a\nb`, `a\u0041`, "a$b", "a$(b)c", "a`b`c", "a%sb%",
+		"a&b<c>d", "a|b*c?", "a{b}", "grüße", "世界", "a😀b",
+	}
+)
 
 // text draws a value for a config that accepts any text.
 func (c *configs) text(what string) string {
-	if c.maybe("awkward " + what) {
-		return uniform.Pick(c.t, what, awkwardTexts...)
+	switch uniform.Pick(c.t, "kind of "+what, "plain", "plain", "typed", "one part", "all parts", "all parts") {
+	case "typed":
+		return uniform.Pick(c.t, what, typedTexts...)
+	case "one part":
+		return uniform.Pick(c.t, what, awkwardParts...)
+	case "all parts":
+		return strings.Join(awkwardParts, "-")
 	}
 	return plainText.Draw(c.t, what)
 }
@@ -44,9 +53,11 @@ func (c *configs) value(key *link.Key) string {
 		return uniform.Pick(c.t, key.Name, values...)
 	}
 
-	switch {
+	switch isNumber := key.Type == link.TypeDouble || integerBits[key.Type] > 0; {
+	case isNumber && uniform.Pick(c.t, "reference", false, false, false, false, false, false, false, false, false, false, false, true):
+		return "${file:/etc/kafka/link.properties:" + name + "}"
 	case name == "bootstrap.servers":
-		return bootstrap("local.example.com").Draw(c.t, key.Name)
+		return c.bootstrap("local", c.local)
 	case key.Type == link.TypeBoolean:
 		return c.boolean(key.Name, c.maybe(key.Name))
 	case key.Type == link.TypeDouble:
@@ -74,10 +85,9 @@ var specialValues = map[string][]string{
 	"listener":                           {"SSL", "SASL_SSL"},
 	"mirror.start.offset.spec":           {"earliest", "latest", "2026-01-31T23:59:59.999"},
 	"topic.config.sync.include":          {"retention.ms", "cleanup.policy,retention.bytes,max.message.bytes", "retention.ms, cleanup.policy"},
-	"config.providers":                   {"file", "file,env"},
 	"metric.reporters":                   {"com.example.Reporter", "com.example.Reporter,com.example.Outer$Reporter"},
 	"security.providers":                 {"com.example.ProviderCreator"},
-	"ssl.cipher.suites":                  {"TLS_AES_256_GCM_SHA384", "TLS_AES_256_GCM_SHA384,TLS_AES_128_GCM_SHA256", ""},
+	"ssl.cipher.suites":                  {"TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384", "TLS_AES_256_GCM_SHA384,TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256", ""},
 	"sasl.kerberos.kinit.cmd":            {"/usr/bin/kinit", "/opt/Kerberos 5/bin/kinit"},
 	"sasl.oauthbearer.expected.audience": {"kafka", "kafka,https://api.example.com/v1"},
 	"sasl.oauthbearer.jwks.endpoint.url": {"https://login.example.com/keys", "https://login.example.com:8443/keys?tenant=a&v=2"},
@@ -93,6 +103,9 @@ func (c *configs) integer(key *link.Key) string {
 	}
 	if key.Bounds.HasMax {
 		greatest = int64(key.Bounds.Max)
+	}
+	if key.Name == "request.timeout.ms" {
+		least = 1 // with 0, no request succeeds
 	}
 
 	usual := min(max(least, 1000)+rapid.Int64Range(0, 600_000).Draw(c.t, key.Name), greatest)
@@ -112,7 +125,7 @@ func (c *configs) fraction(key *link.Key) string {
 
 	number := uniform.Pick(c.t, key.Name, (least+greatest)/2, least, greatest)
 	text := strconv.FormatFloat(number, 'f', -1, 64)
-	return uniform.Pick(c.t, "spelling", text, text, strconv.FormatFloat(number, 'f', 4, 64), strconv.FormatFloat(number, 'e', -1, 64))
+	return uniform.Pick(c.t, "spelling", text, text, strconv.FormatFloat(number, 'f', 4, 64), strconv.FormatFloat(number, 'e', -1, 64), text+"d")
 }
 
 // boolean draws a spelling of a truth value.

@@ -90,6 +90,9 @@ func (w *World) CreateTopic(cluster, name string, partitions int) error {
 		if n.topics[name] != nil || n.owner(name) != nil {
 			return fmt.Errorf("clustertest: topic %q exists on cluster %q", name, cluster)
 		}
+		if other := n.colliding(name); other != "" {
+			return fmt.Errorf("clustertest: topic %q collides with topic %q on cluster %q", name, other, cluster)
+		}
 		w.addTopic(n, name, partitions)
 		w.note(&Action{At: w.now, Cluster: cluster, Topic: name, What: Becomes, Status: string(fsm.Regular)})
 		return nil

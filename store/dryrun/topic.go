@@ -148,6 +148,16 @@ func (w *world) addMirror(r request, linkName, name string, at link.Offset) {
 		linkName = ""
 	}
 
+	key := link.CollisionKey(name)
+	if other := w.spellings[key]; other != name {
+		if t := w.known(r, other); t != nil && t.status != "" {
+			w.add("mirror-of-two-links", at, "", fmt.Sprintf("topic %s collides with the mirror topic %s: their names differ only in dots and underscores", quote(name), quote(other)),
+				"Set a cluster.link.prefix on one of the links that differs in more than dots and underscores.")
+			return
+		}
+	}
+	w.spellings[key] = name
+
 	switch t := w.known(r, name); {
 	case t == nil:
 	case t.verb == link.Promote || t.verb == link.Failover:

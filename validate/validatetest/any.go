@@ -170,11 +170,18 @@ func edges(key *link.Key) (accepted, rejected []string) {
 		}
 		beyond := func(limit, step int64) string { return new(big.Int).Add(big.NewInt(limit), big.NewInt(step)).String() }
 		return []string{fmt.Sprint(least), fmt.Sprint(greatest), fmt.Sprint("+", greatest), fmt.Sprint("0", greatest)},
-			[]string{beyond(least, -1), beyond(greatest, 1), fmt.Sprint(greatest, ".0"), "0x10"}
+			[]string{beyond(least, -1), beyond(greatest, 1), fmt.Sprint(greatest, ".0"), "0x10", "1e3", "1_000", "1L", "NaN", "--1"}
 	case key.Type == link.TypeDouble && key.Bounds.HasMin && key.Bounds.HasMax:
 		format := func(f float64, form byte) string { return strconv.FormatFloat(f, form, -1, 64) }
-		return []string{format(key.Bounds.Min, 'f'), format(key.Bounds.Max, 'f'), format(key.Bounds.Max, 'e')},
-			[]string{format(key.Bounds.Min-1.0/64, 'f'), format(key.Bounds.Max+1.0/64, 'f'), "0,5"}
+		return []string{format(key.Bounds.Min, 'f'), format(key.Bounds.Max, 'f'), format(key.Bounds.Max, 'e'), format(key.Bounds.Max, 'f') + "d"},
+			[]string{format(key.Bounds.Min-1.0/64, 'f'), format(key.Bounds.Max+1.0/64, 'f'), "0,5", "NaN", "Infinity", "-Infinity"}
+	case key.Type == link.TypeDouble:
+		return []string{"0", ".5", "1e-9", "0.5f", "NaN", "Infinity"}, []string{"0,5", "nan", "inf", "1_0"}
+	case key.Type == link.TypeClass:
+		return []string{"a.B", "com.example.Outer$Inner"}, []string{"Plugin", "com.example.", "com/example/Plugin", "com.example.1st"}
+	case key.Type == link.TypeList && len(key.Values) > 1:
+		first, second := key.Values[0], key.Values[1]
+		return append([]string{first + "," + second, first + " , " + second}, key.Values...), []string{first + "x", first + ",", first + ";" + second}
 	case key.MaxLength > 0:
 		return []string{"a", strings.Repeat("a", key.MaxLength)}, []string{strings.Repeat("a", key.MaxLength+1)}
 	case len(key.Values) > 0:
@@ -302,7 +309,9 @@ func mirrorCase(t *rapid.T) Case {
 		Configs []Setting `json:"configs,omitempty"`
 	}{
 		source, uniform.Pick(t, "name", "", prefix+source, prefix+source, source, "other."+source), uniform.Pick(t, "factor", 0, 0, 3, 1, -1, -3, 40000),
-		uniform.Pick(t, "configs", nil, []Setting{{"retention.ms", new("60000")}}, []Setting{{"segment.ms", new("7d")}}, []Setting{{"link.mode", new("SOURCE")}}),
+		uniform.Pick(t, "configs", nil, []Setting{{"retention.ms", new("60000")}}, []Setting{{"segment.ms", new("7d")}}, []Setting{{"link.mode", new("SOURCE")}},
+			[]Setting{{"segment.bytes", new(uniform.Pick(t, "bytes", "13", "14", "1048575", "1048576"))}}, []Setting{{"min.insync.replica", new("2")}},
+			[]Setting{{"min.compaction.lag.ms", new(uniform.Pick(t, "lag", "1000", "1001"))}, {"max.compaction.lag.ms", new("1000")}}),
 	})
 	return c
 }

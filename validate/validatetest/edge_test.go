@@ -12,7 +12,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/validate"
 )
 
-// The cases edge-* have the values at and beyond the limits of all numbers and booleans, and the longest prefix. They
+// The cases edge-* have the values at and beyond the limits of all numbers, booleans and classes, and the longest prefix. They
 // follow from the table of keys, which also decides whether each value is accepted.
 func TestEdgeCases(t *testing.T) {
 	for i := range 4 {
@@ -24,7 +24,8 @@ func TestEdgeCases(t *testing.T) {
 					values = rejected
 				}
 				excludesPrefix := key.Name == "acl.sync.enable"
-				if i < len(values) && len(key.Values) == 0 && !strings.HasPrefix(key.Name, "local.") && !excludesPrefix {
+				needsList := key.Name == "config.providers.file.class"
+				if i < len(values) && len(key.Values) == 0 && !strings.HasPrefix(key.Name, "local.") && !excludesPrefix && !needsList {
 					add(r, key.Name, values[i])
 				}
 			}
@@ -50,7 +51,7 @@ func TestEdgeCases(t *testing.T) {
 
 func checkVerdict(t *testing.T, entry *link.Config, problems validate.Problems, rejected bool) {
 	t.Helper()
-	byType := []link.Code{"value-not-boolean", "value-not-number", "value-out-of-bounds", "value-beyond-known-bounds", "value-below-zero", "value-unknown", "prefix-length"}
+	byType := []link.Code{"value-not-boolean", "value-not-number", "value-out-of-bounds", "value-beyond-known-bounds", "value-below-zero", "value-unknown", "value-no-class", "prefix-length"}
 	found := slices.ContainsFunc(problems, func(p validate.Problem) bool { return p.Key == entry.Name && slices.Contains(byType, p.Code) })
 	if found != rejected {
 		t.Errorf("%s=%s: rejected is %t, want %t", entry.Name, entry.Value.Reveal(), found, rejected)

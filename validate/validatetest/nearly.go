@@ -47,7 +47,6 @@ func cleanRequest(t *rapid.T) *link.CreateRequest {
 	if pair.B != nil && rapid.Bool().Draw(t, "second half") {
 		r = pair.B
 	}
-	remove(r, "config.providers") // with these, no rule reports a config as missing
 	return r
 }
 
@@ -142,6 +141,23 @@ var faults = []fault{
 	{code: "sasl-jaas-missing", fits: hasPassword, make: func(_ *rapid.T, r *link.CreateRequest) link.Pointer {
 		remove(r, "sasl.jaas.config")
 		return r.Lookup("sasl.mechanism").ValuePointer()
+	}},
+	{code: "sasl-mechanism-missing-for-login", fits: hasPassword, make: func(_ *rapid.T, r *link.CreateRequest) link.Pointer {
+		set(r, "sasl.jaas.config", plainLogin(r))
+		remove(r, "sasl.mechanism")
+		remove(r, "sasl.login.class")
+		return r.Lookup("security.protocol").ValuePointer()
+	}},
+	{code: "store-value-empty", fits: isOutbound, make: func(t *rapid.T, r *link.CreateRequest) link.Pointer {
+		remove(r, "ssl.")
+		set(r, "security.protocol", "SSL")
+		set(r, "bootstrap.servers", "a.example.com:9093")
+		keys := []string{"keystore.location", "keystore.password", "keystore.key", "truststore.location", "truststore.password", "truststore.certificates"}
+		return set(r, "ssl."+rapid.SampledFrom(keys).Draw(t, "key"), "").ValuePointer()
+	}},
+	{code: "provider-without-class", make: func(_ *rapid.T, r *link.CreateRequest) link.Pointer {
+		remove(r, "config.providers")
+		return set(r, "config.providers", "file").ValuePointer()
 	}},
 	{code: "filter-not-json", fits: has("consumer.offset.group.filters"), make: func(t *rapid.T, r *link.CreateRequest) link.Pointer {
 		value, _ := r.Value("consumer.offset.group.filters")

@@ -148,10 +148,8 @@ func Last(item string) string {
 // with it, but has no cluster links.
 func NotConfluent(host string) string {
 	switch {
-	case under(host, ".amazonaws.com") || under(host, ".amazonaws.com.cn"):
-		if host = strings.ToLower(host); strings.Contains(host, ".kafka.") || strings.Contains(host, ".kafka-serverless.") {
-			return "Amazon MSK"
-		}
+	case IsMSK(host):
+		return "Amazon MSK"
 	case under(host, ".aivencloud.com"):
 		return "Aiven for Apache Kafka"
 	case under(host, ".servicebus.windows.net"):
@@ -163,6 +161,15 @@ func NotConfluent(host string) string {
 		return "Apache Kafka under Strimzi"
 	}
 	return ""
+}
+
+// IsMSK reports whether a host is a broker of Amazon MSK.
+func IsMSK(host string) bool {
+	if !under(host, ".amazonaws.com") && !under(host, ".amazonaws.com.cn") {
+		return false
+	}
+	host = strings.ToLower(host)
+	return strings.Contains(host, ".kafka.") || strings.Contains(host, ".kafka-serverless.")
 }
 
 // under reports whether a host is inside a domain, which begins with a point, in any letter case.

@@ -110,12 +110,37 @@ func check(der []byte, kind string) Fault {
 // complete reports whether data consists of whole ASN.1 elements, on all levels.
 func complete(data []byte) bool {
 	for len(data) > 0 {
-		var element asn1.RawValue
-		rest, err := asn1.Unmarshal(data, &element)
-		if err != nil || element.IsCompound && !complete(element.Bytes) {
+		const compound = 0x20
+		tag, content, rest, ok := next(data)
+		if !ok || tag&compound != 0 && !complete(content) {
 			return false
 		}
 		data = rest
 	}
 	return true
+}
+
+// next splits the first ASN.1 element from data: the first byte of its tag, and its content.
+func next(data []byte) (tag byte, content, rest []byte, ok bool) {
+	const longTag, longLength = 0x1f, 0x80
+	if len(data) < 2 {
+		return 0, nil, nil, false
+	}
+	if data[0]&longTag != longTag && data[1] < longLength && int(data[1]) <= len(data)-2 { // most are, and need no allocation
+		return data[0], data[2:][:data[1]], data[2:][data[1]:], true
+	}
+
+	var element asn1.RawValue
+	rest, err := asn1.Unmarshal(data, &element)
+	return data[0], element.Bytes, rest, err == nil
+}
+
+// Incomplete reports whether a block that [Read] accepts as an example has a line or more, and is no whole element.
+func Incomplete(der []byte) bool {
+	const line = 42 // the bytes of 56 letters
+	if len(der) <= line || len(der) >= shortest {
+		return false
+	}
+	_, content, _, ok := next(der)
+	return !ok || der[0] != sequence || !complete(content)
 }

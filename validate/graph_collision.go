@@ -1,0 +1,116 @@
+package validate
+
+import (
+	"strings"
+
+	"github.com/clusterlink-go/clusterlink/link"
+)
+
+var ruleGraphCollision = &Rule{
+	Code: "graph-topics-collide", Severity: SeverityError, Confidence: link.Observed, Source: "APACHE Topic.java; KBROKER",
+	Title:   "Two links create mirror topics whose names differ only in dots and underscores.",
+	Why:     `Kafka rejects the second one: "collides with existing topic".`,
+	Cure:    "Set a cluster.link.prefix on one of the links that differs in more than dots and underscores.",
+	Example: `{"act":{"graph":[{"name":"east","from":"cluster-a","to":"cluster-c","mirrors":["orders.eu"]},{"name":"west","from":"cluster-b","to":"cluster-c","mirrors":["orders_eu"]}]}}`,
+}
+
+// mirrored is a set of topics that a link copies, by the collision keys of their names on the destination.
+type mirrored struct {
+	*flow
+	set   *region
+	byKey map[string][]item
+}
+
+// collisions finds mirror topics of two links that one cluster can't both have. It reports the first one of each link.
+func (g *graphCheck) collisions() {
+	sets := make([][]mirrored, len(g.flows))
+	for i := range g.flows {
+		f := &g.flows[i]
+		if f.From == f.To || len(g.hosted[f.To]) < 2 {
+			continue
+		}
+		sets[i] = mirroredBy(f)
+
+		for _, j := range g.hosted[f.To] {
+			if j >= i || f.clashes || !g.spends(1) {
+				break
+			}
+			a, b := link.CollisionKey(g.flows[j].Prefix), link.CollisionKey(f.Prefix)
+			sharesPrefix := f.Prefix != "" && f.Prefix == g.flows[j].Prefix // which identities reports
+			if !sharesPrefix && (strings.HasPrefix(a, b) || strings.HasPrefix(b, a)) && g.collide(sets[j], sets[i]) {
+				break
+			}
+		}
+	}
+}
+
+func mirroredBy(f *flow) (sets []mirrored) {
+	for _, set := range f.sets() {
+		m := mirrored{f, set, map[string][]item{}}
+		for _, x := range set.in {
+			if strings.ContainsAny(f.Prefix+x.text, "._") { // only these can be spelled in another way
+				key := link.CollisionKey(f.Prefix + x.text)
+				m.byKey[key] = append(m.byKey[key], x)
+			}
+		}
+		if len(m.byKey) > 0 {
+			sets = append(sets, m)
+		}
+	}
+	return sets
+}
+
+// collide reports a collision of two links at the later one, and returns whether there is one.
+func (g *graphCheck) collide(earlier, later []mirrored) bool {
+	for _, a := range earlier {
+		for _, b := range later {
+			if !g.compares(a.set, b.set) {
+				return false
+			}
+			ofA, ofB, found := g.collision(a, b)
+			if !found {
+				ofB, ofA, found = g.collision(b, a)
+			}
+			if !found {
+				continue
+			}
+
+			paths := pathText(ofA, a.flow) + "; " + pathText(ofB, b.flow)
+			if a.set == a.asked && b.set == b.asked {
+				g.addProblem(ruleGraphCollision, b.flow, kNone, "the names of two mirror topics differ only in dots and underscores: "+paths)
+			} else {
+				g.addProblem(ruleGraphContested, b.flow, kTopicFilters, "two links may create mirror topics whose names differ only in dots and underscores, and the second one fails: "+paths)
+			}
+			return true
+		}
+	}
+	return false
+}
+
+// collision returns two source topics whose mirror topics collide. It looks for an item of short that covers one of long.
+func (g *graphCheck) collision(short, long mirrored) (ofShort, ofLong string, found bool) {
+	for _, y := range long.set.in {
+		ofLong, found = y.text, long.set.holds(y.text)
+		if y.begins {
+			ofLong, found = long.set.free(y.text)
+		}
+		if !found {
+			continue
+		}
+
+		name := long.Prefix + ofLong
+		key := link.CollisionKey(name)
+		for n := len(short.Prefix); n <= len(key); n++ {
+			for _, x := range short.byKey[key[:n]] {
+				ofShort = x.text + name[n:]
+				if !g.spends(1) {
+					return "", "", false
+				}
+				if (x.begins || n == len(key)) && ofShort != "" && short.Prefix+ofShort != name && short.set.holds(ofShort) {
+					return ofShort, ofLong, true
+				}
+			}
+		}
+	}
+	return "", "", false
+}

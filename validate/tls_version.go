@@ -1,0 +1,86 @@
+package validate
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/clusterlink-go/clusterlink/internal/text"
+	"github.com/clusterlink-go/clusterlink/link"
+)
+
+var ruleNoTLSVersion = &Rule{
+	Code: "tls-no-version", Severity: SeverityWarning, Confidence: link.Observed, Source: "APACHE DefaultSslEngineFactory.java; KBROKER",
+	Title:   "No version of TLS fits the protocols and cipher suites.",
+	Why:     "Every handshake fails. By default, Java disables all versions before TLS 1.2, and weak cipher suites.",
+	Cure:    "Remove ssl.protocol, ssl.enabled.protocols and ssl.cipher.suites, or set them for the same version: TLSv1.2 or TLSv1.3.",
+	Example: exampleWith("security.protocol=SSL", "ssl.enabled.protocols=TLSv1.2", "ssl.cipher.suites=TLS_AES_256_GCM_SHA384"),
+}
+
+// The versions that Java enables by default.
+const (
+	tls12 = "TLSv1.2"
+	tls13 = "TLSv1.3"
+)
+
+// unusableProtocols are values of ssl.protocol that Java knows: disabled ones, and those for datagrams.
+var unusableProtocols = []string{"TLSv1.1", "TLSv1", "SSLv3", "DTLS", "DTLSv1.2", "DTLSv1.0"}
+
+// cipherSuite matches the names of cipher suites that versions of Java have.
+var cipherSuite = regexp.MustCompile(`^(?:TLS_(?:AES_(?:128_GCM_SHA256|256_GCM_SHA384|128_CCM_SHA256|128_CCM_8_SHA256)|CHACHA20_POLY1305_SHA256|EMPTY_RENEGOTIATION_INFO_SCSV)` +
+	`|(?:TLS|SSL)_(?:RSA|RSA_EXPORT|DHE?_(?:RSA|DSS|anon)(?:_EXPORT)?|ECDHE?_(?:RSA|ECDSA|anon)|KRB5)_WITH_` +
+	`(?:NULL|RC4_(?:40|128)|DES40_CBC|DES_CBC|3DES_EDE_CBC|(?:AES|CAMELLIA|ARIA)_(?:128|256)_(?:CBC|GCM)|CHACHA20_POLY1305)_(?:MD5|SHA|SHA256|SHA384))$`)
+
+// checkCiphers checks the items of ssl.cipher.suites.
+func checkCiphers(r *report, e *link.Config, v string) {
+	for item := range text.Items(v, v != "") {
+		switch {
+		case item == "" && v != "":
+			checkEmptyItem(r, link.Edition{}, e)
+			return
+		case item != "" && !cipherSuite.MatchString(item) && !text.Templated(item):
+			hint := "Use Java's names with commas between them, such as TLS_AES_256_GCM_SHA384,TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384."
+			r.add(ruleValueUnknown, valueOf(e), e.Name+" contains "+showItem(v, item)+", which is not a cipher suite of Java", hint)
+			return
+		}
+	}
+}
+
+// versionOfSuite returns the version of TLS that a cipher suite works with, empty if Java disables or lacks the suite.
+func versionOfSuite(suite string) string {
+	disabled := func(part string) bool { return strings.Contains(suite, part) }
+	switch {
+	case slices.ContainsFunc([]string{"NULL", "RC4", "DES", "anon", "EXPORT", "KRB5", "SCSV", "CCM", "CAMELLIA", "ARIA"}, disabled):
+		return ""
+	case strings.Contains(suite, "_WITH_"):
+		return tls12
+	}
+	return tls13
+}
+
+// checkVersions reports protocols and cipher suites that leave no version of TLS.
+func checkVersions(r *report, e connectionSide) {
+	protocol, enabled, ciphers := e.key(kTLSProtocol), e.key(kTLSEnabled), e.key(kCiphers)
+	if !enabled.set && !ciphers.set || e.hasProblem(r, kTLSEnabled, kCiphers) || text.Templated(enabled.value) || text.Templated(ciphers.value) {
+		return
+	}
+
+	offers12, offers13 := !enabled.set, !enabled.set
+	for version := range text.Items(enabled.value, true) {
+		offers12, offers13 = offers12 || version == tls12, offers13 || version == tls13
+	}
+	switch {
+	case !offers12 && !offers13:
+		r.add(ruleNoTLSVersion, e.valueOf(kTLSEnabled), e.name(kTLSEnabled)+" has only versions that Java disables by default", "Use TLSv1.2,TLSv1.3.")
+	case ciphers.set:
+		for suite := range text.Items(ciphers.value, true) {
+			if version := versionOfSuite(suite); version == tls12 && offers12 || version == tls13 && offers13 {
+				return
+			}
+		}
+		r.add(ruleNoTLSVersion, e.valueOf(kCiphers), e.name(kCiphers)+" has no suite that Java enables for the versions in "+e.name(kTLSEnabled),
+			"Add TLS_AES_256_GCM_SHA384 for TLSv1.3, and TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384 for TLSv1.2.")
+	case !offers12 && text.EqualFold(protocol.value, tls12) && ciphers.likelyEntry == 0:
+		r.add(ruleNoTLSVersion, e.valueOf(kTLSProtocol), e.name(kTLSProtocol)+" is TLSv1.2, but "+e.name(kTLSEnabled)+" lacks that version", "Set "+e.name(kTLSProtocol)+"=TLSv1.3.")
+	}
+}
