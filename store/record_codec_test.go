@@ -189,6 +189,28 @@ func TestGoldenRecords(t *testing.T) {
 	if want := (restoredLog{ends: []int64{9, 4}, basis: fromImport}); err != nil || !reflect.DeepEqual(m.restored, want) {
 		t.Errorf("imported restore: got %+v, %v; want %+v", m, err, want)
 	}
+	m, err = decodeMirror("t", read("incomplete.hex"))
+	if want := incompleteMirror(); err != nil || !reflect.DeepEqual(m, want) {
+		t.Errorf("incomplete mirror: got %+v, %v; want %+v", m, err, want)
+	}
+}
+
+func incompleteMirror() mirrorRecord {
+	return mirrorRecord{Mirror: Mirror{
+		Topic: "t", SourceTopic: "t", State: fsm.MirrorState{Status: link.MirrorActive},
+		Reason: link.LinkTaskError{ErrorCode: link.TaskErrorUnknown, ErrorMessage: "why"},
+		Copy:   CopyState{FirstOffsets: []int64{7, UnknownOffset}, HadRecords: true, CaughtUp: timeOf(1), Loss: "lost"},
+	}}
+}
+
+// An older program keeps the fields of the reports when it changes the state.
+func TestTheReportsOfAnEarlierStateAreIgnored(t *testing.T) {
+	reported := incompleteMirror()
+	later := mirrorRecord{Mirror: Mirror{Topic: "t", SourceTopic: "t", State: fsm.MirrorState{Status: link.MirrorPaused, Sequence: 2}}}
+	m, err := decodeMirror("t", append(later.encode(), reported.encode()[1:]...))
+	if err != nil || !reflect.DeepEqual(m, later) {
+		t.Errorf("got %+v, %v; want %+v", m, err, later)
+	}
 }
 
 // An older program keeps the field of a restore, also when it begins the next one.
