@@ -44,6 +44,7 @@ type Cluster struct {
 	unreadFences sync.Map
 	// rosterKey and lastNoteKey are made once, because each report needs them.
 	rosterKey, lastNoteKey string
+	lastRoster             atomic.Pointer[decodedRoster]
 	// recentLinks has the link that was last read in each share.
 	recentLinks [shares]atomic.Pointer[decodedLink]
 	// collecting has a [collected] for each id of a deleted link.

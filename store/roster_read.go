@@ -42,7 +42,7 @@ func decodeHostRecord(rec kv.Record) hostRecord {
 }
 
 func (c *Cluster) readPresence(ctx context.Context) (*presence, error) {
-	p := &presence{roster: decodeRoster(nil), hosts: map[string]hostRecord{}, began: realNow()}
+	p := &presence{hosts: map[string]hostRecord{}, began: realNow()}
 
 	all := kv.Range{From: c.rosterKey, To: kv.PrefixEnd(c.rosterKey), Limit: scanPage}
 	for page, err := range pagesOf(ctx, c.exempt, all, scanPage) {
@@ -54,13 +54,32 @@ func (c *Cluster) readPresence(ctx context.Context) (*presence, error) {
 			if name, ok := strings.CutPrefix(rec.Key, c.rosterKey+"/"); ok {
 				p.hosts[name] = decodeHostRecord(rec)
 			} else {
-				p.roster, p.revision = decodeRoster(rec.Value), rec.Revision
+				p.roster, p.revision = c.rosterOf(rec.Value), rec.Revision
 			}
 		}
 	}
 
+	if p.revision == 0 {
+		p.roster = decodeRoster(nil)
+	}
 	p.ended = realNow()
 	return p, nil
+}
+
+// decodedRoster is a roster with its record.
+type decodedRoster struct {
+	record string
+	roster roster
+}
+
+// rosterOf is decodeRoster for a record that is read every second, and seldom changes.
+func (c *Cluster) rosterOf(record []byte) roster {
+	last := c.lastRoster.Load()
+	if last == nil || last.record != string(record) {
+		last = &decodedRoster{record: string(record), roster: decodeRoster(record)}
+		c.lastRoster.Store(last)
+	}
+	return last.roster
 }
 
 // allHaveLeases reports whether no host of the roster depends on the heartbeats of the others.
