@@ -47,6 +47,8 @@ const (
 	Tick = "tick"
 	// MakeTopic creates the topic of a mirror that has lost it. No fault affects it.
 	MakeTopic = "make-topic"
+	// CleanLog is the retention or the compaction of a topic; see [World.UseKafkaLogs]. No fault affects it.
+	CleanLog = "clean-log"
 )
 
 // Whats lists the valid values of [Match.What]. The result is a fresh slice.

@@ -11,73 +11,119 @@ import (
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/internal/linktask"
+	"github.com/clusterlink-go/clusterlink/store/internal/logcheck"
 )
 
-// fetch copies the records that a mirror topic lacks.
+// fetch copies the records that a mirror topic lacks. Like a Fetch under host.Run, it begins again after it has stored
+// the state of the copying or, with Kafka's logs, new partitions.
 func (s *stepper) fetch(ctx context.Context, h *half, m *mirror, d store.Duty) error {
+	for range 3 {
+		again, err := s.fetchOnce(ctx, h, m, &d)
+		if err != nil || !again {
+			return err
+		}
+	}
+	return nil
+}
+
+func (s *stepper) fetchOnce(ctx context.Context, h *half, m *mirror, d *store.Duty) (again bool, _ error) {
 	w := s.w
 	w.mu.Lock()
 	from, err := w.connected(s.n.id, &h.Link)
 	if err != nil {
 		w.mu.Unlock()
-		return err
+		return false, err
 	}
-	n, e := s.copyRecords(from, h, m)
+	got := s.copyRecords(from, h, m)
+	e, kafkaLogs := got.event, w.kafkaLogs
 	back := e.Name != sourceGone && m.SourceMissing
+	explains := m.State.Status == link.MirrorActive && (got.obstacle != nil || m.Reason.ErrorCode != "")
 	w.mu.Unlock()
-	if n == 0 && e.Name == "" && !back {
-		return nil
+	if got.changes == 0 && got.state == nil && e.Name == "" && !back && !explains {
+		return false, nil
 	}
-	return s.noted(Action{From: from.id, Link: d.Link, Topic: d.Topic, What: string(d.Kind)}, func() (string, error) {
-		s.changes += n
-		if e.Name == sourceGone {
-			_, err := s.n.store.SourceMissing(ctx, d.Link, d.Topic, nil)
-			return string(sourceGone), err
-		}
+
+	before := s.changes
+	err = s.noted(Action{From: from.id, Link: d.Link, Topic: d.Topic, What: string(d.Kind)}, func() (string, error) {
+		s.changes += got.changes
 		if back {
-			if err := s.report(ctx, d, fsm.MirrorEvent{Name: fsm.EventSourceBack}); err != nil {
+			if err := s.report(ctx, *d, fsm.MirrorEvent{Name: fsm.EventSourceBack}); err != nil {
 				return "", err
 			}
 		}
-		if e.Name == "" {
-			return recordCount(n), nil
+
+		switch {
+		case e.Name == sourceGone:
+			_, err := s.n.store.SourceMissing(ctx, d.Link, d.Topic, nil)
+			if err == nil && explains {
+				_, err = s.reportReason(ctx, m, *d, got.obstacle)
+			}
+			return string(sourceGone), err
+		case e.Name != "":
+			again = kafkaLogs && e.Name == fsm.EventPartitionsAdded
+			return cmp.Or(string(e.Error), string(e.Name)), s.report(ctx, *d, e)
+		case got.state != nil:
+			again = true
+			_, err := s.n.store.ReportCopy(ctx, *d, *got.state)
+			return cmp.Or(got.state.Loss, "begins"), ignoreOutdated(err)
+		case explains:
+			reason, err := s.reportReason(ctx, m, *d, got.obstacle)
+			return cmp.Or(reason, recordCount(got.records)), err
 		}
-		return cmp.Or(string(e.Error), string(e.Name)), s.report(ctx, d, e)
+		return recordCount(got.records), nil
 	})
+	if !again || s.changes == before {
+		return false, err
+	}
+
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if d.Term != 0 {
+		d.Revision = m.Revision
+	}
+	return fsm.Fetching(m.State.Status) && m.State.Verb != fsm.FailingOver, err
 }
 
 // sourceGone is the event that copyRecords returns if there is no source topic. It is not an event
 // of a state machine, but starts a deadline.
 const sourceGone fsm.Event = "source-missing"
 
-// copyRecords does the work of fetch. It returns the number of copied records, or the
-// event to report. The caller must hold the lock.
-func (s *stepper) copyRecords(from *node, h *half, m *mirror) (int64, fsm.MirrorEvent) {
+// copyRecords does the work of fetch. The caller must hold the lock.
+func (s *stepper) copyRecords(from *node, h *half, m *mirror) (got fetched) {
 	source, local := from.topics[m.SourceTopic], s.n.topics[m.Topic]
-	if source == nil {
-		return 0, fsm.MirrorEvent{Name: sourceGone}
-	}
-	if source.Unreadable || local == nil { // the topic was just deleted
-		return 0, fsm.MirrorEvent{}
-	}
 	switch {
+	case source == nil:
+		got.event.Name = sourceGone
+		if s.w.kafkaLogs {
+			got.obstacle = &logcheck.Reason{Code: link.TaskUnknownTopicOrPartition, Text: fmt.Sprintf("the source topic %q is missing", m.SourceTopic)}
+		}
+	case local == nil: // the topic was just deleted
+	case source.Unreadable:
+		got.obstacle = m.sourceUnreadable()
 	case !m.hasSource(source):
-		return 0, failure(link.MirrorSourceTopicIDChanged)
+		got.event = failure(link.MirrorSourceTopicIDChanged)
+	case s.w.kafkaLogs:
+		return s.w.copyLog(h, m, source, local)
 	case len(source.Partitions) < len(local.Partitions):
-		return 0, failure(link.MirrorSourcePartitionsDecreased)
+		got.event = failure(link.MirrorSourcePartitionsDecreased)
 	case !isPrefix(local, source):
-		return 0, failure(link.MirrorUnexpectedTruncation)
+		got.event = failure(link.MirrorUnexpectedTruncation)
 	case len(source.Partitions) > len(local.Partitions):
 		more := len(source.Partitions) - len(local.Partitions)
 		local.Partitions = append(local.Partitions, make([]partition, more)...)
-		return 0, fsm.MirrorEvent{Name: fsm.EventPartitionsAdded}
+		got.event.Name = fsm.EventPartitionsAdded
+	default:
+		m.fetchedFrom = source.ID
+		for i := range local.Partitions {
+			got.records += local.Partitions[i].copyFrom(&source.Partitions[i], s.w.fetchMax)
+		}
+		got.changes = got.records
 	}
-	m.fetchedFrom = source.ID
-	var copied int64
-	for i := range local.Partitions {
-		copied += local.Partitions[i].copyFrom(&source.Partitions[i], s.w.fetchMax)
-	}
-	return copied, fsm.MirrorEvent{}
+	return got
+}
+
+func (m *mirror) sourceUnreadable() *logcheck.Reason {
+	return &logcheck.Reason{Code: link.TaskAuthorizationError, Text: fmt.Sprintf("the link may not read the source topic %q", m.SourceTopic)}
 }
 
 // makeTopic creates the topic of a mirror that has lost it.
@@ -106,6 +152,14 @@ func (n *node) createMirror(h *half, m *mirror) *topic {
 			t.Configs[m.Configs[i].Name] = m.Configs[i].Value.Reveal()
 		}
 	}
+	if n.w.kafkaLogs {
+		t.Copied, t.AwaitsSpec = true, true
+		if source := n.visibleSource(h, m); source != nil && h.Displayed() == link.LinkActive {
+			n.w.applySpec(h, source, t) // otherwise the first fetch shows the reason
+		}
+		return t
+	}
+
 	spec := h.Value("mirror.start.offset.spec")
 	since, bad := time.Parse(time.RFC3339, spec)
 	for i := range t.Partitions {
@@ -131,8 +185,20 @@ type shortfall struct {
 	records bool
 	// groups is set if consumers of the source are active.
 	groups bool
-	// why is the error code of any other reason.
-	why link.TaskErrorCode
+	// reason is nil unless something keeps the records from being copied.
+	reason *logcheck.Reason
+	// lost is set if a reversal must fail, because the topic lacks records for good.
+	lost bool
+}
+
+// holdsUp reports whether the log keeps a verb from ending.
+func (b shortfall) holdsUp() bool { return b.records || b.reason != nil || b.lost }
+
+func (s *stepper) reportShortfall(ctx context.Context, m *mirror, d store.Duty, b shortfall) (string, error) {
+	if b.lost {
+		return string(link.MirrorErrorUnknown), s.report(ctx, d, failure(link.MirrorErrorUnknown))
+	}
+	return s.reportReason(ctx, m, d, b.reason)
 }
 
 // behind compares a mirror topic with its source, if the source can be reached.
@@ -149,17 +215,27 @@ func (s *stepper) behind(h *half, m *mirror) shortfall {
 		return shortfall{records: true}
 	}
 	if source.Unreadable {
-		return shortfall{why: link.TaskAuthorizationError}
+		return shortfall{reason: m.sourceUnreadable()}
 	}
-	return shortfall{records: !isPrefix(source, local) || !isPrefix(local, source), groups: from.groupActive(m.SourceTopic)}
+	b := w.shortfall(h, m, source, local)
+	b.groups = from.groupActive(m.SourceTopic)
+	return b
+}
+
+// shortfall compares the logs of a mirror topic and its source. The caller must hold the lock.
+func (w *World) shortfall(h *half, m *mirror, source, local *topic) shortfall {
+	if w.kafkaLogs {
+		return w.logShortfall(h, m, source, local)
+	}
+	return shortfall{records: !isPrefix(source, local) || !isPrefix(local, source)}
 }
 
 // synchronize reports that a reverse has caught up with its fenced source.
-func (s *stepper) synchronize(ctx context.Context, h *half, m *mirror, d store.Duty) error {
-	if b := s.behind(h, m); b.records || b.why != "" {
-		return nil
+func (s *stepper) synchronize(ctx context.Context, h *half, m *mirror, d store.Duty) (string, error) {
+	if b := s.behind(h, m); b.holdsUp() {
+		return s.reportShortfall(ctx, m, d, b)
 	}
-	return s.report(ctx, d, fsm.MirrorEvent{Name: fsm.EventSynchronized, Facts: fsm.CaughtUp})
+	return "", s.report(ctx, d, fsm.MirrorEvent{Name: fsm.EventSynchronized, Facts: fsm.CaughtUp})
 }
 
 // drain reports that a pending stop can complete, because records, configs and the offsets
@@ -167,20 +243,18 @@ func (s *stepper) synchronize(ctx context.Context, h *half, m *mirror, d store.D
 // the group is active here or, in a reverse, at the source (LAB3).
 func (s *stepper) drain(ctx context.Context, h *half, m *mirror, d store.Duty) (string, error) {
 	b := s.behind(h, m)
-	if b.records {
-		return "", nil
+	if b.holdsUp() {
+		return s.reportShortfall(ctx, m, d, b)
 	}
 	s.w.mu.Lock()
 	reverse := linktask.WaitsForSourceGroups(m.State.Verb)
 	s.w.mu.Unlock()
-	if b.why == "" {
-		b.why = s.syncLast(h, m)
+	why := s.syncLast(h, m)
+	if b.groups && reverse && why == "" {
+		why = link.TaskConsumerGroupInUse
 	}
-	if b.groups && reverse && b.why == "" {
-		b.why = link.TaskConsumerGroupInUse
-	}
-	if b.why != "" {
-		return string(b.why), s.report(ctx, d, fsm.MirrorEvent{Name: fsm.EventStalled, Transition: b.why})
+	if why != "" {
+		return string(why), s.report(ctx, d, fsm.MirrorEvent{Name: fsm.EventStalled, Transition: why})
 	}
 	return "", s.report(ctx, d, fsm.MirrorEvent{Name: fsm.EventDrained, Facts: fsm.CaughtUp | fsm.Synced})
 }
@@ -203,11 +277,16 @@ func (s *stepper) truncate(ctx context.Context, d store.Duty) (string, error) {
 // records. The caller must hold the lock.
 func (n *node) cut(t *topic, d store.Duty) (lost int64) {
 	for i := range t.Partitions {
-		if i < len(d.Offsets) {
-			lost += t.Partitions[i].cut(d.Offsets[i])
+		if i >= len(d.Offsets) {
+			break
+		}
+		p := &t.Partitions[i]
+		lost += p.cut(d.Offsets[i])
+		if n.w.kafkaLogs && p.Start > d.Offsets[i] {
+			p.restartAt(d.Offsets[i])
 		}
 	}
-	t.Writer = 0
+	t.Writer, t.Copied = 0, n.w.kafkaLogs
 	t.lives++
 	n.clamp(d.Topic)
 	return lost
@@ -230,5 +309,5 @@ func (s *stepper) prefixOfPeer(h *half, d store.Duty) bool {
 		return false
 	}
 	x, y := s.n.topics[d.Topic], from.topics[d.SourceTopic]
-	return x != nil && y != nil && isPrefix(x, y)
+	return x != nil && y != nil && w.isPrefix(x, y)
 }

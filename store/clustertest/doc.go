@@ -9,6 +9,9 @@
 // [Pace] decides when time passes. A [Trace] records all actions. [World.Snapshot]
 // saves the whole state, for a restart or a reset.
 //
+// Records are only counted, and a log only grows. [World.UseKafkaLogs] adds retention, compaction,
+// transactions and elections.
+//
 // A cluster whose [store.Options] have a Host gets its work by [store.Cluster.Work], as
 // a real host does. Then brokers accept records until the host has fenced a topic, and
 // a Fault can let another host take over during a duty. The other clusters do their duties

@@ -10,28 +10,28 @@ import (
 	"github.com/clusterlink-go/clusterlink/store/clustertest"
 )
 
-// host is what somebody brings to a cluster of a world.
-type host struct{ began, ended, dialled int }
+// embedder is what somebody brings to a cluster of a world.
+type embedder struct{ began, ended, dialled int }
 
-func (h *host) Start(ctx context.Context, _ store.Action) (context.Context, func(error)) {
+func (h *embedder) Start(ctx context.Context, _ store.Action) (context.Context, func(error)) {
 	h.began++
 	return ctx, func(error) { h.ended++ }
 }
 
-func (h *host) Authorize(_ context.Context, a store.Action) error {
+func (h *embedder) Authorize(_ context.Context, a store.Action) error {
 	if a.Operation == link.OpDeleteLink {
 		return errors.New("nobody may")
 	}
 	return nil
 }
 
-func (h *host) Dial(context.Context, store.Link) (store.Peer, error) {
+func (h *embedder) Dial(context.Context, store.Link) (store.Peer, error) {
 	h.dialled++
 	return nil, store.ErrPeerRefused
 }
 
 // Read returns sevens.
-func (h *host) Read(p []byte) (int, error) {
+func (h *embedder) Read(p []byte) (int, error) {
 	for i := range p {
 		p[i] = 7
 	}
@@ -41,7 +41,7 @@ func (h *host) Read(p []byte) (int, error) {
 // What the host brings is asked as in a cluster without a world, and faults go before it.
 func TestOptionsOfTheHost(t *testing.T) {
 	w := clustertest.NewT(t, "east")
-	h := &host{}
+	h := &embedder{}
 	west := w.AddCluster("west", &clustertest.ClusterOptions{Store: store.Options{Tracer: h, Authorizer: h, Dialer: h, Rand: h}})
 	w.Link("dr", "east", "west", "link.mode", "DESTINATION")
 	if h.began != 1 || h.ended != 1 || h.dialled != 0 {

@@ -13,7 +13,8 @@ import (
 // not have yet. If the source can't be reached, or if the mirror topic no longer copies from it, the
 // last known lags are returned. The offset of the last fetch is the mirror's
 // log end, or -1 if there was none (recorded answers have both; their meaning is
-// inferred).
+// inferred). There are none for a topic that has found its source unreadable; with Kafka's logs, none that is
+// not known now.
 func (n *node) Lags(ctx context.Context, m store.Mirror) ([]link.MirrorLag, error) {
 	if err := n.refresh(ctx); err != nil {
 		return nil, ignoreExpected(err)
@@ -36,12 +37,20 @@ func (n *node) Lags(ctx context.Context, m store.Mirror) ([]link.MirrorLag, erro
 		known = &tried
 	}
 	n.seeLag(h, known)
+	if n.hidesLags(h, known) {
+		return nil, nil
+	}
 	return slices.Clone(known.lags), nil
 }
 
 // seeLag updates the known lags of a mirror topic, if its source can be read. The caller must hold
 // the lock.
 func (n *node) seeLag(h *half, m *mirror) {
+	if n.w.kafkaLogs {
+		m.lags = n.logLags(h, m)
+		return
+	}
+
 	follows := m.State.Status != link.MirrorStopped && m.State.Status != link.MirrorFailed
 	source := n.visibleSource(h, m)
 	// In these statuses, SourceID is still from an earlier time as a mirror topic.

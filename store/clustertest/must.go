@@ -54,6 +54,42 @@ func (t *T) Produce(cluster, topic string, records int) {
 	t.must(t.World.Produce(t.tb.Context(), cluster, topic, records))
 }
 
+// Append is [World.Append].
+func (t *T) Append(cluster, topic string, b Batch) {
+	t.tb.Helper()
+	t.must(t.World.Append(t.tb.Context(), cluster, topic, b))
+}
+
+// CommitTransaction is [World.CommitTransaction].
+func (t *T) CommitTransaction(cluster, transaction string) {
+	t.tb.Helper()
+	t.must(t.World.CommitTransaction(t.tb.Context(), cluster, transaction))
+}
+
+// AbortTransaction is [World.AbortTransaction].
+func (t *T) AbortTransaction(cluster, transaction string) {
+	t.tb.Helper()
+	t.must(t.World.AbortTransaction(t.tb.Context(), cluster, transaction))
+}
+
+// DeleteRecords is [World.DeleteRecords].
+func (t *T) DeleteRecords(cluster, topic string, partition int, before int64) {
+	t.tb.Helper()
+	t.must(t.World.DeleteRecords(t.tb.Context(), cluster, topic, partition, before))
+}
+
+// ElectUnclean is [World.ElectUnclean].
+func (t *T) ElectUnclean(cluster, topic string, partition int, end int64) {
+	t.tb.Helper()
+	t.must(t.World.ElectUnclean(cluster, topic, partition, end))
+}
+
+// SetLeader is [World.SetLeader].
+func (t *T) SetLeader(cluster, topic string, partition int, present bool) {
+	t.tb.Helper()
+	t.must(t.World.SetLeader(cluster, topic, partition, present))
+}
+
 // CommitOffsets is [World.CommitOffsets].
 func (t *T) CommitOffsets(cluster, group, topic string, offsets ...int64) {
 	t.tb.Helper()

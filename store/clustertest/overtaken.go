@@ -2,6 +2,7 @@ package clustertest
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
@@ -43,12 +44,12 @@ func (n *node) beginDuty(h *half, m *mirror, d store.Duty) func(context.Context,
 	switch d.Kind {
 	case fsm.Fetch:
 		source := n.visibleSource(h, m)
-		if source == nil || !isPrefix(t, source) {
+		if source == nil || !n.w.isPrefix(t, source) || t.AwaitsSpec {
 			break
 		}
 		batches := make([]partition, len(t.Partitions))
 		for p := range batches {
-			if p < len(source.Partitions) {
+			if p < len(source.Partitions) && source.Partitions[p].needsNoCheckFrom(t.Partitions[p].end()) {
 				batches[p].Start = t.Partitions[p].end()
 				batches[p].copyFrom(&source.Partitions[p], 0)
 			}
@@ -57,7 +58,7 @@ func (n *node) beginDuty(h *half, m *mirror, d store.Duty) func(context.Context,
 			s.w.mu.Lock()
 			defer s.w.mu.Unlock()
 			for p := range batches { // a broker accepts a batch only at the end of the last one
-				if same() && t.Partitions[p].end() == batches[p].Start {
+				if same() && !t.Partitions[p].Leaderless && t.Partitions[p].end() == batches[p].Start {
 					s.changes += t.Partitions[p].copyFrom(&batches[p], 0)
 				}
 			}
@@ -66,6 +67,10 @@ func (n *node) beginDuty(h *half, m *mirror, d store.Duty) func(context.Context,
 	case fsm.Truncate:
 		return func(ctx context.Context, s *stepper) error {
 			s.w.mu.Lock()
+			if same() && slices.ContainsFunc(t.Partitions, partition.lacksLeader) {
+				s.w.mu.Unlock()
+				return nil
+			}
 			if same() {
 				s.changes += s.n.cut(t, d)
 			}
@@ -74,7 +79,7 @@ func (n *node) beginDuty(h *half, m *mirror, d store.Duty) func(context.Context,
 		}
 	case fsm.Drain, fsm.Synchronize:
 		from := n.visibleSource(h, m)
-		if from == nil || !isPrefix(from, t) || !isPrefix(t, from) {
+		if from == nil || n.w.shortfall(h, m, from, t).holdsUp() {
 			break
 		}
 		if d.Kind == fsm.Synchronize {
@@ -89,6 +94,11 @@ func (n *node) beginDuty(h *half, m *mirror, d store.Duty) func(context.Context,
 		return func(ctx context.Context, s *stepper) error { return s.n.store.Deliver(ctx, d) }
 	}
 	return func(context.Context, *stepper) error { return nil }
+}
+
+// needsNoCheckFrom reports whether a host can copy a source's records from an offset on without a report.
+func (p *partition) needsNoCheckFrom(offset int64) bool {
+	return !p.Leaderless && !p.hasGapFrom(offset)
 }
 
 // wakeHosts lets hosts that were overtaken finish their duties.

@@ -19,13 +19,23 @@ type partition struct {
 	// Times has the offsets at which the time of the records changes.
 	Times []mark
 	// Records is only set while an older snapshot is read, which has a number for each record.
-	Records []uint64 `json:",omitempty"`
+	Records    []uint64 `json:",omitempty"`
+	Leaderless bool     `json:",omitempty"`
 }
 
-// run stands for the records of one writer, from the end of the run before it.
+// run stands for offsets with the same content, from the end of the run before it.
 type run struct {
-	End    int64
-	Writer uint64
+	End int64
+	content
+}
+
+// content is what an offset has. Without Kafka's logs, only Writer is set.
+type content struct {
+	// Writer is also the leader epoch. It stays when compaction makes a gap, and is 0 for offsets that were skipped.
+	Writer      uint64
+	Kind        Kind   `json:",omitempty"`
+	Key         string `json:",omitempty"`
+	Transaction string `json:",omitempty"`
 }
 
 // mark says that the records from Offset on have the time At. It also stands for Repeats further marks, each
@@ -94,18 +104,18 @@ func (p *partition) writerAt(offset int64) uint64 {
 }
 
 // append adds at least one record.
-func (p *partition) append(records int64, writer uint64, at time.Time) {
+func (p *partition) append(records int64, c content, at time.Time) {
 	p.markTime(p.end(), at)
-	p.extend(p.end()+records, writer)
+	p.extend(p.end()+records, c)
 }
 
-// extend adds records of a writer up to a new end.
-func (p *partition) extend(end int64, writer uint64) {
-	if n := len(p.Runs); n > 0 && p.Runs[n-1].Writer == writer {
+// extend adds offsets up to a new end.
+func (p *partition) extend(end int64, c content) {
+	if n := len(p.Runs); n > 0 && p.Runs[n-1].content == c {
 		p.Runs[n-1].End = end
 		return
 	}
-	p.Runs = append(p.Runs, run{end, writer})
+	p.Runs = append(p.Runs, run{end, c})
 }
 
 // markTime sets the time of the records from an offset on.
@@ -142,7 +152,7 @@ func (p *partition) copyFrom(source *partition, limit int) int64 {
 		}
 	}
 	for i := source.runAt(from); p.end() < to; i++ {
-		p.extend(min(source.Runs[i].End, to), source.Runs[i].Writer)
+		p.extend(min(source.Runs[i].End, to), source.Runs[i].content)
 	}
 	return to - from
 }
@@ -163,6 +173,39 @@ func (p *partition) cut(offset int64) int64 {
 		p.Times[n-1].Repeats = p.Times[n-1].repetitionAt(offset - 1)
 	}
 	return before - p.end()
+}
+
+// trim drops the records below an offset, and returns by how much the start has moved. If the log ends below the
+// offset, it is empty afterwards and ends there.
+func (p *partition) trim(offset int64) int64 {
+	moved := offset - p.Start
+	if moved <= 0 {
+		return 0
+	}
+	if offset >= p.end() {
+		p.restartAt(offset)
+		return moved
+	}
+
+	p.Start, p.Runs = offset, p.Runs[p.runAt(offset):]
+	later := sort.Search(len(p.Times), func(i int) bool { return p.Times[i].Offset > offset })
+	if later == 0 {
+		return moved
+	}
+
+	m := p.Times[later-1]
+	i := m.repetitionAt(offset)
+	first := []mark{{Offset: offset, At: m.time(i)}}
+	if i < m.Repeats {
+		first = append(first, mark{Offset: m.offset(i + 1), At: m.time(i + 1), Repeats: m.Repeats - i - 1, Records: m.Records, Every: m.Every})
+	}
+	p.Times = append(first, p.Times[later:]...)
+	return moved
+}
+
+// restartAt makes the log empty, with its start and its end at an offset.
+func (p *partition) restartAt(offset int64) {
+	p.Start, p.Runs, p.Times = offset, nil, nil
 }
 
 // since returns the first offset whose record is not older than a time.
@@ -201,12 +244,17 @@ func (n *node) partitions(name string, t *topic) []Partition {
 		return list
 	}
 	var lags []link.MirrorLag
-	if source := n.visibleSource(h, m); source != nil {
+	if n.w.kafkaLogs {
+		lags = n.logLags(h, m)
+	} else if source := n.visibleSource(h, m); source != nil {
 		lags = n.appendLags(nil, m, source)
 	}
 	for i := range list {
-		if list[i].Status = m.State.Status; i < len(lags) {
-			list[i].Lag = lags[i].Lag
+		list[i].Status = m.State.Status
+	}
+	for _, lag := range lags {
+		if lag.Partition < len(list) {
+			list[lag.Partition].Lag = lag.Lag
 		}
 	}
 	return list

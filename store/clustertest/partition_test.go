@@ -63,7 +63,7 @@ func TestRunsAreLikeLists(t *testing.T) {
 			case "cut":
 				d := store.Duty{}
 				d.Offsets = []int64{int64(n)}
-				if lost := new(node).cut(topics[a], d); lost != int64(max(0, len(lists[a])-n)) {
+				if lost := (&node{w: w}).cut(topics[a], d); lost != int64(max(0, len(lists[a])-n)) {
 					t.Fatalf("%d of %d were cut", lost, len(lists[a]))
 				}
 				lists[a] = slices.Clone(lists[a][:min(n, len(lists[a]))])
@@ -142,7 +142,7 @@ func TestLongRepetitions(t *testing.T) {
 			var source, copied partition
 			times := []time.Time{time.Unix(0, 0)}
 			for i := range tt.batches {
-				source.append(3, 1, times[i])
+				source.append(3, content{Writer: 1}, times[i])
 				times = append(times, tt.next(times[i]))
 			}
 			copied.copyFrom(&source, 0)
@@ -243,6 +243,27 @@ func TestMalformedRuns(t *testing.T) {
 		var p partition
 		if err := json.Unmarshal([]byte(text), &p); err != nil || p.runsInOrder() {
 			t.Errorf("%s is accepted: %v", text, err)
+		}
+	}
+}
+
+// After a trim at any offset, each remaining record has its time.
+func TestTrimKeepsTimes(t *testing.T) {
+	at := func(offset int64) time.Time { return time.Unix(offset/3*60, 0) }
+	for start := range int64(17) {
+		var p partition
+		for offset := int64(0); offset < 15; offset += 3 {
+			p.append(3, content{Writer: 1}, at(offset))
+		}
+		p.trim(start)
+
+		if p.Start != start || p.end() != max(start, 15) || !p.runsInOrder() || !p.timesInOrder() {
+			t.Fatalf("after a trim at %d: %+v", start, p)
+		}
+		for offset := start; offset < 15; offset++ {
+			if got, want := p.since(at(offset)), max(start, offset/3*3); got != want {
+				t.Errorf("after a trim at %d, the first offset since %v is %d, want %d", start, at(offset), got, want)
+			}
 		}
 	}
 }

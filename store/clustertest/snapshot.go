@@ -18,9 +18,13 @@ import (
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
 
-// snapshotFormat is the version of the format that [World.Snapshot] writes. It changes only if older
-// programs would misread the snapshot. They ignore new members, and reject partitions with runs as malformed.
-const snapshotFormat = 1
+// The versions of the format that [World.Snapshot] writes. There is a new one only if older programs would misread the
+// snapshot. They ignore new members, and reject partitions with runs as malformed.
+const (
+	plainFormat = 1
+	// kafkaLogsFormat is for a world with Kafka's logs: older programs would take gaps and markers for records.
+	kafkaLogsFormat = 2
+)
 
 // snapshot is a world in JSON.
 type snapshot struct {
@@ -56,9 +60,9 @@ type halfSnapshot struct {
 }
 
 // Snapshot returns the state of the world as JSON: links, mirror topics, topics with their
-// records, consumer groups, ACLs, the network and the time. It does not contain faults, running
-// requests, the [Pace] and the [Trace]. IT CONTAINS THE SECRETS of links, as they are stored in the
-// backend.
+// records, consumer groups, ACLs, the network, the time, and whether it has Kafka's logs. It does not
+// contain faults, running requests, the [Pace] and the [Trace]. IT CONTAINS THE SECRETS of links, as they are
+// stored in the backend.
 func (w *World) Snapshot(ctx context.Context) ([]byte, error) {
 	if err := w.stopTime(ctx); err != nil {
 		return nil, err
@@ -69,8 +73,11 @@ func (w *World) Snapshot(ctx context.Context) ([]byte, error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	s := snapshot{
-		Format: snapshotFormat, Now: w.now, Numbers: w.numbers, FetchMax: w.fetchMax, Lag: w.lag,
+		Format: plainFormat, Now: w.now, Numbers: w.numbers, FetchMax: w.fetchMax, Lag: w.lag,
 		Cut: pairs(w.cut), Refused: pairs(w.refused), Addresses: w.addresses, Clusters: map[string]*nodeSnapshot{},
+	}
+	if w.kafkaLogs {
+		s.Format = kafkaLogsFormat
 	}
 	var err error
 	if s.Random, err = w.source.MarshalBinary(); err != nil {
@@ -213,8 +220,8 @@ func pairs(set map[pair]bool) [][2]string {
 
 // check returns an error if the snapshot is invalid.
 func (s *snapshot) check() error {
-	if s.Format != snapshotFormat {
-		return fmt.Errorf("its format is %d, and this program reads %d", s.Format, snapshotFormat)
+	if s.Format != plainFormat && s.Format != kafkaLogsFormat {
+		return fmt.Errorf("its format is %d, and this program reads %d and %d", s.Format, plainFormat, kafkaLogsFormat)
 	}
 	if err := new(rand.PCG).UnmarshalBinary(s.Random); err != nil {
 		return err
@@ -234,7 +241,7 @@ func (s *snapshot) check() error {
 				t.Configs = map[string]string{}
 			}
 			for i := range t.Partitions {
-				if p := &t.Partitions[i]; !p.runsInOrder() || !p.timesInOrder() {
+				if p := &t.Partitions[i]; !p.runsInOrder() || !p.timesInOrder() || s.Format == plainFormat && !p.isPlain() {
 					return fmt.Errorf("partition %d of topic %q of cluster %q is malformed", i, name, id)
 				}
 			}
@@ -279,7 +286,7 @@ func (p *partition) numbersToRuns(writers map[uint64]uint64) {
 			own = cmp.Or(own, number)
 			writers[number] = own
 		}
-		p.extend(p.end()+1, writers[number])
+		p.extend(p.end()+1, content{Writer: writers[number]})
 	}
 	p.Records = nil
 }
@@ -287,12 +294,17 @@ func (p *partition) numbersToRuns(writers map[uint64]uint64) {
 func (p *partition) runsInOrder() bool {
 	end := p.Start
 	for _, r := range p.Runs {
-		if r.End <= end {
+		if r.End <= end || !r.Kind.known() {
 			return false
 		}
 		end = r.End
 	}
 	return p.Start >= 0 && end <= MaxRecords
+}
+
+// isPlain reports whether the partition can exist without Kafka's logs.
+func (p *partition) isPlain() bool {
+	return !p.Leaderless && !slices.ContainsFunc(p.Runs, func(r run) bool { return r.content != content{Writer: r.Writer} })
 }
 
 func (p *partition) timesInOrder() bool {
@@ -344,7 +356,7 @@ func (w *World) load(ctx context.Context, s *snapshot) ([]*node, error) {
 		n.wrote, n.history, n.asleep = nil, nil, nil
 	}
 	w.now, w.numbers, w.fetchMax, w.lag = s.Now, s.Numbers, s.FetchMax, s.Lag
-	w.reads = 0
+	w.kafkaLogs, w.reads = s.Format == kafkaLogsFormat, 0
 	clear(w.cut)
 	clear(w.refused)
 	for _, p := range s.Cut {

@@ -95,11 +95,13 @@ func TestFirstSnapshot(t *testing.T) {
 }
 
 func FuzzRestore(f *testing.F) {
-	good, err := os.ReadFile("testdata/snapshot-1.json")
-	if err != nil {
-		f.Fatal(err)
+	for _, file := range []string{"testdata/snapshot-1.json", "testdata/snapshot-2.json"} {
+		good, err := os.ReadFile(file)
+		if err != nil {
+			f.Fatal(err)
+		}
+		f.Add(string(good))
 	}
-	f.Add(string(good))
 	f.Fuzz(func(t *testing.T, text string) {
 		w := clustertest.New()
 		for _, id := range []string{"east", "west"} {

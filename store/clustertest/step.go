@@ -9,7 +9,6 @@ import (
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
-	"github.com/clusterlink-go/clusterlink/store/kv"
 )
 
 // stepper does one step.
@@ -259,9 +258,13 @@ func (s *stepper) reportFaultCode(ctx context.Context, d store.Duty, err error) 
 }
 
 func (s *stepper) perform(ctx context.Context, h *half, m *mirror, d store.Duty) (string, error) {
+	if why := s.localObstacle(m, d); why != nil {
+		return s.reportReason(ctx, m, d, why)
+	}
+
 	switch d.Kind {
 	case fsm.Synchronize:
-		return "", s.synchronize(ctx, h, m, d)
+		return s.synchronize(ctx, h, m, d)
 	case fsm.Drain:
 		return s.drain(ctx, h, m, d)
 	case fsm.StopLocally:
@@ -293,8 +296,5 @@ func (s *stepper) report(ctx context.Context, d store.Duty, e fsm.MirrorEvent) e
 		return err
 	}
 	_, err := s.n.store.Done(ctx, d, e)
-	if errors.Is(err, kv.ErrConflict) {
-		return nil // the work has changed meanwhile
-	}
-	return err
+	return ignoreOutdated(err)
 }

@@ -181,6 +181,7 @@ func (w *World) round(ctx context.Context, d time.Duration, byClock bool) ([]Act
 			return s.done, fmt.Errorf("clustertest: cluster %q: %w", n.id, err)
 		}
 	}
+	s.cleanLogs()
 	return s.done, nil
 }
 

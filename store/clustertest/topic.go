@@ -13,6 +13,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/internal/logcheck"
 )
 
 // The limits of simulated topics.
@@ -35,6 +36,11 @@ type topic struct {
 	// Writer marks the records that producers append. It is 0 before the first one, and after records were
 	// removed.
 	Writer uint64 `json:",omitempty"`
+	// These are for Kafka's logs. Copied is set from the beginning of the copying until producers may write: open
+	// transactions are those of the source. AwaitsSpec is set until a new mirror topic knows where it begins.
+	Copied     bool              `json:",omitempty"`
+	AwaitsSpec bool              `json:",omitempty"`
+	Progress   logcheck.Progress `json:",omitzero"`
 
 	// Fenced is the number of the last fence because of which brokers reject producers. lives counts
 	// how often the log was truncated or opened for producers.
@@ -53,8 +59,16 @@ func (n *node) Topic(ctx context.Context, name string) (store.TopicInfo, error) 
 	if found == nil {
 		return store.TopicInfo{}, nil
 	}
-	id := strconv.FormatUint(found.ID, 10)
-	return store.TopicInfo{Exists: true, ID: id, Partitions: len(found.Partitions), EndOffsets: ends(found)}, nil
+	return n.w.describe(found), nil
+}
+
+// describe returns what a host knows of a topic. The caller must hold the lock.
+func (w *World) describe(t *topic) store.TopicInfo {
+	info := store.TopicInfo{Exists: true, ID: strconv.FormatUint(t.ID, 10), Partitions: len(t.Partitions), EndOffsets: ends(t)}
+	if w.kafkaLogs {
+		t.describeLog(&info)
+	}
+	return info
 }
 
 func ends(t *topic) []int64 {
@@ -329,6 +343,24 @@ func (w *World) Produce(ctx context.Context, cluster, name string, records int) 
 
 // appendRecords deals records to the partitions of a topic, from the first one. The caller must hold the lock.
 func (w *World) appendRecords(t *topic, records int64) error {
+	partitions := int64(len(t.Partitions))
+	if err := t.checkRoom(records); err != nil {
+		return err
+	}
+	for i := range min(records, partitions) {
+		if err := t.checkLeader(int(i)); err != nil {
+			return err
+		}
+	}
+
+	c := content{Writer: w.writer(t)}
+	for i := range min(records, partitions) {
+		t.Partitions[i].append((records-i+partitions-1)/partitions, c, w.now)
+	}
+	return nil
+}
+
+func (t *topic) checkRoom(records int64) error {
 	room := MaxRecords
 	for i := range t.Partitions {
 		room -= t.Partitions[i].end()
@@ -336,15 +368,15 @@ func (w *World) appendRecords(t *topic, records int64) error {
 	if records > room {
 		return fmt.Errorf("clustertest: %d more records don't fit: a simulated topic has at most %d", records, MaxRecords)
 	}
+	return nil
+}
 
+// writer returns the number that marks the next records of a topic. The caller must hold the lock.
+func (w *World) writer(t *topic) uint64 {
 	if t.Writer == 0 {
 		t.Writer = w.number()
 	}
-	partitions := int64(len(t.Partitions))
-	for i := range min(records, partitions) {
-		t.Partitions[i].append((records-i+partitions-1)/partitions, t.Writer, w.now)
-	}
-	return nil
+	return t.Writer
 }
 
 // current returns a running cluster, after an update of its view of the store.
@@ -378,7 +410,8 @@ func (w *World) EndOffsets(cluster, name string) []int64 {
 }
 
 // Prefix reports whether each partition of topic a on one cluster is a prefix of the
-// same partition of topic b on another, from the first offset of a.
+// same partition of topic b on another, from the first offset of a. With [World.UseKafkaLogs], it compares
+// only the offsets that both still have, and a gap equals the record that it has replaced.
 func (w *World) Prefix(clusterA, a, clusterB, b string) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -387,10 +420,27 @@ func (w *World) Prefix(clusterA, a, clusterB, b string) bool {
 		return false
 	}
 	_, y, err := w.topic(clusterB, b)
-	return err == nil && isPrefix(x, y)
+	return err == nil && w.isPrefix(x, y)
 }
 
-// isPrefix compares the logs of two topics. Partitions that a lacks are empty.
+// isPrefix is [World.Prefix]. The caller must hold the lock.
+func (w *World) isPrefix(a, b *topic) bool {
+	if !w.kafkaLogs || len(a.Partitions) > len(b.Partitions) {
+		return isPrefix(a, b)
+	}
+	for i := range a.Partitions {
+		x, y := &a.Partitions[i], &b.Partitions[i]
+		if x.end() > y.end() {
+			return false
+		}
+		if ours, theirs := x.writerAt(x.end()-1), y.writerAt(x.end()-1); ours != 0 && theirs != 0 && ours != theirs {
+			return false
+		}
+	}
+	return true
+}
+
+// isPrefix compares the plain logs of two topics. Partitions that a lacks are empty.
 func isPrefix(a, b *topic) bool {
 	if len(a.Partitions) > len(b.Partitions) {
 		return false

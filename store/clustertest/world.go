@@ -37,6 +37,7 @@ type World struct {
 	refused   map[pair]bool
 	numbers   uint64 // the last number of a topic or writer
 	fetchMax  int
+	kafkaLogs bool
 	restores  int // how often a snapshot was restored
 	source    *rand.PCG
 	random    *rand.Rand

@@ -71,6 +71,7 @@ func (s *server) control() http.Handler {
 	c := &controls{mux: http.NewServeMux(), wrap: s.untilReset}
 	c.mux.HandleFunc("GET /control", func(w http.ResponseWriter, _ *http.Request) { sendJSON(w, http.StatusOK, object{"controls": c.list}) })
 	s.changes(c)
+	s.logs(c)
 	s.network(c)
 	s.injections(c)
 	s.views(c)

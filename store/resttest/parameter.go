@@ -18,7 +18,7 @@ import (
 )
 
 // optional are the parameters of controls that have a default.
-var optional = []string{"n", "active", "refused"}
+var optional = []string{"n", "active", "refused", "partition", "key", "tombstone", "transaction", "commit"}
 
 // readParameters fills the form of a request to a control with the parameters in its query and body.
 // A control without parameters reads the body itself.
@@ -93,6 +93,15 @@ func number(req *http.Request, name string, otherwise int) (int, error) {
 	n, err := strconv.Atoi(text)
 	if err != nil || n <= 0 || n > maxNumber {
 		return 0, fmt.Errorf("%s is %q, not a number from 1 to %d", name, text, maxNumber)
+	}
+	return n, nil
+}
+
+// offset reads an offset from a parameter.
+func offset(req *http.Request, name string) (int64, error) {
+	n, err := strconv.ParseInt(req.FormValue(name), 10, 64)
+	if err != nil {
+		return 0, fmt.Errorf("%s is %q, not an offset", name, req.FormValue(name))
 	}
 	return n, nil
 }

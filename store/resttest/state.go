@@ -173,13 +173,14 @@ func (s *server) taskErrors(ctx context.Context, id, name string) (list []string
 }
 
 type mirrorData struct {
-	Link   string           `json:"link_name"`
-	Name   string           `json:"mirror_topic_name"`
-	Source string           `json:"source_topic_name"`
-	Status string           `json:"mirror_status"`
-	Error  string           `json:"mirror_topic_error"`
-	Lags   []link.MirrorLag `json:"mirror_lags"`
-	Errors []struct {
+	Link       string           `json:"link_name"`
+	Name       string           `json:"mirror_topic_name"`
+	Source     string           `json:"source_topic_name"`
+	Status     string           `json:"mirror_status"`
+	Error      string           `json:"mirror_topic_error"`
+	Lags       []link.MirrorLag `json:"mirror_lags"`
+	Partitions int              `json:"num_partitions"`
+	Errors     []struct {
 		Code    link.TaskErrorCode `json:"error_code"`
 		Message string             `json:"error_message"`
 	} `json:"mirror_state_transition_errors"`
@@ -193,12 +194,16 @@ func (s *server) addTopics(ctx context.Context, c *clusterState) error {
 	}
 	for _, name := range s.world.Topics(c.ID) {
 		t := topicState{Name: name}
-		for _, p := range s.world.Partitions(c.ID, name) {
-			t.Records += p.End - p.Start
+		for _, l := range s.world.Logs(c.ID, name) {
+			for _, span := range l.Spans {
+				if span.Kind == clustertest.Data || span.Kind == clustertest.Tombstone {
+					t.Records += span.To - span.From
+				}
+			}
 		}
 		if m := mirrors[name]; m != nil {
 			t.mirror(m)
-			if t.Status != "ACTIVE" && t.Status != "STOPPED" {
+			if t.Status != "ACTIVE" && t.Status != "STOPPED" || s.hasReason(ctx, c.ID, name) {
 				s.explain(ctx, c.ID, &t)
 			}
 		}
@@ -213,6 +218,10 @@ func (t *topicState) mirror(m *mirrorData) {
 	if m.Error != "" && m.Error != string(link.MirrorNoError) {
 		t.Error = m.Error
 	}
+	if len(m.Lags) < m.Partitions {
+		t.Lag = -1
+		return
+	}
 	for _, l := range m.Lags {
 		if l.Lag < 0 {
 			t.Lag = -1
@@ -220,6 +229,12 @@ func (t *topicState) mirror(m *mirrorData) {
 		}
 		t.Lag += l.Lag
 	}
+}
+
+// hasReason reports whether a mirror topic does not advance, or has lost records, whatever its status.
+func (s *server) hasReason(ctx context.Context, id, topic string) bool {
+	m, err := s.world.Cluster(id).FindMirror(ctx, topic)
+	return err == nil && !m.Writable() && (m.Reason.ErrorCode != "" || m.Copy.Loss != "")
 }
 
 // explain adds the reason why a mirror topic waits.

@@ -58,7 +58,7 @@ type settings struct {
 	control                                       *resttest.Login // nil if the controls are open
 	created                                       bool
 	every                                         time.Duration
-	empty                                         bool
+	empty, kafkaLogs                              bool
 }
 
 func parse(args []string, out io.Writer) (*settings, error) {
@@ -73,6 +73,7 @@ func parse(args []string, out io.Writer) (*settings, error) {
 	flags.StringVar(&s.tls, "tls", "", "serve HTTPS, and write the certificates for clients to this `directory`")
 	flags.DurationVar(&s.every, "every", time.Second, "real time for one minute of simulated time; with 0, time passes only by requests to /control/")
 	flags.BoolVar(&s.empty, "empty", false, "start without a link; by default, the first two clusters have one")
+	flags.BoolVar(&s.kafkaLogs, "kafka-logs", false, "give topics logs like Kafka's, with retention, compaction and transactions")
 	flags.Func("login", "accept `[CLUSTER=]USER:PASSWORD`; may be repeated; default: key:secret", func(text string) error {
 		user, password, ok := strings.Cut(text, ":")
 		cluster, name, limited := strings.Cut(user, "=") // a password can contain =
@@ -175,6 +176,9 @@ func (s *settings) serve(ctx context.Context, out io.Writer, writeState fileWrit
 	}
 	world := clustertest.New()
 	defer world.Close()
+	if s.kafkaLogs {
+		world.UseKafkaLogs()
+	}
 	places, err := addClusters(world, s, base)
 	if err != nil {
 		return err
@@ -206,6 +210,9 @@ func (s *settings) serve(ctx context.Context, out io.Writer, writeState fileWrit
 	kept, err := open(ctx, world, s.state, writeState)
 	if err != nil {
 		return err
+	}
+	if s.kafkaLogs { // the stored state may be one without them
+		world.UseKafkaLogs()
 	}
 	if err := kept.save(ctx); err != nil { // find out now whether the file can be written
 		return err

@@ -35,23 +35,27 @@ func TestReadmePrograms(t *testing.T) {
 	}
 
 	page := readme(t)
-	want := blocks(page, "text")[1]
 	_, api, stop := start(t)
 	defer stop()
-	for _, tt := range []struct{ language, program, needs, file string }{
-		{"sh", "sh", "curl", "story.sh"},
-		{"python", "python3", "python3", "story.py"},
-		{"javascript", "node", "node", "story.mjs"},
+	for _, tt := range []struct {
+		language, program, needs, file string
+		// block counts from the last one of the language, and output from the first text.
+		block, output int
+	}{
+		{"sh", "sh", "curl", "story.sh", 1, 1},
+		{"python", "python3", "python3", "story.py", 0, 1},
+		{"javascript", "node", "node", "story.mjs", 0, 1},
+		{"sh", "sh", "curl", "logs.sh", 0, 2},
 	} {
-		t.Run(tt.language, func(t *testing.T) {
+		t.Run(tt.file, func(t *testing.T) {
 			for _, name := range []string{tt.program, tt.needs} {
 				if _, err := exec.LookPath(name); err != nil {
 					t.Skip(err)
 				}
 			}
 			file := filepath.Join(t.TempDir(), tt.file)
-			all := blocks(page, tt.language)
-			code := strings.ReplaceAll(all[len(all)-1], "http://127.0.0.1:8090", strings.TrimSuffix(api, "/kafka/v3"))
+			all, want := blocks(page, tt.language), blocks(page, "text")[tt.output]
+			code := strings.ReplaceAll(all[len(all)-1-tt.block], "http://127.0.0.1:8090", strings.TrimSuffix(api, "/kafka/v3"))
 			if err := os.WriteFile(file, []byte(code), 0o600); err != nil {
 				t.Fatal(err)
 			}

@@ -234,3 +234,29 @@ func TestControlLoginAndCreateStatus(t *testing.T) {
 		t.Errorf("%d %s", status, text)
 	}
 }
+
+// The flag applies to a stored state without Kafka's logs, the state keeps them without the flag, and so does a reset
+// with it.
+func TestKafkaLogs(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "links.json")
+	for _, tt := range []struct {
+		name        string
+		args        []string
+		first, want int // the status of an append before and after a reset
+	}{
+		{"by default", nil, 400, 400},
+		{"with the flag", []string{"-kafka-logs"}, 200, 200},
+		{"from the state", nil, 200, 400},
+	} {
+		_, api, stop := start(t, append(tt.args, "-state", file)...)
+		control := strings.TrimSuffix(api, "/kafka/v3") + "/control/"
+		for _, want := range []int{tt.first, tt.want} {
+			get(t, "POST", api+"/clusters/lkc-west/topics", `{"topic_name":"orders"}`)
+			if status, text := get(t, "POST", control+"append?cluster=lkc-west&topic=orders&key=a", ""); status != want {
+				t.Errorf("%s: %d %s, want %d", tt.name, status, text, want)
+			}
+			get(t, "POST", control+"reset", "")
+		}
+		stop()
+	}
+}

@@ -1,0 +1,274 @@
+package clustertest
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"math"
+	"slices"
+
+	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/internal/logcheck"
+	"github.com/clusterlink-go/clusterlink/store/kv"
+)
+
+// This file is the data plane for Kafka's logs. It copies up to the high watermark, open transactions included, and
+// decides like host.Run with the option ChecksGaps.
+
+// describeLog adds the members for Kafka's logs to the description of a topic.
+func (t *topic) describeLog(info *store.TopicInfo) {
+	info.StartOffsets, info.StableOffsets = make([]int64, len(t.Partitions)), make([]int64, len(t.Partitions))
+	info.Compacted, info.TombstoneRetention = t.hasPolicy("compact"), t.duration("delete.retention.ms")
+	for i := range t.Partitions {
+		p := &t.Partitions[i]
+		info.StartOffsets[i], info.StableOffsets[i] = p.Start, p.stable()
+		if p.Leaderless {
+			info.StartOffsets[i], info.StableOffsets[i], info.EndOffsets[i] = store.UnknownOffset, store.UnknownOffset, store.UnknownOffset
+		}
+	}
+}
+
+// compare returns both logs as a host reads them. The caller must hold the lock.
+func (w *World) compare(source, local *topic) logcheck.Logs {
+	theirs, ours := w.describe(source), w.describe(local)
+	for i := range min(len(source.Partitions), len(local.Partitions)) {
+		asked, answer := store.EpochEnd{Epoch: -1}, store.EpochEnd{Epoch: -1}
+		from, p := &source.Partitions[i], &local.Partitions[i]
+		if writer := p.writerAt(p.end() - 1); writer != 0 && !p.Leaderless && !from.Leaderless {
+			asked, answer = store.EpochEnd{Epoch: epoch(writer), End: p.end()}, from.endOfEpoch(writer)
+		}
+		ours.Epochs, theirs.Epochs = append(ours.Epochs, asked), append(theirs.Epochs, answer)
+	}
+	return logcheck.New(theirs, ours)
+}
+
+func epoch(writer uint64) int32 { return int32(writer & math.MaxInt32) }
+
+// endOfEpoch is Kafka's OffsetForLeaderEpoch. For an epoch that the log does not have, it returns the start.
+func (p *partition) endOfEpoch(writer uint64) store.EpochEnd {
+	for _, r := range slices.Backward(p.Runs) {
+		if r.Writer == writer {
+			return store.EpochEnd{Epoch: epoch(writer), End: r.End}
+		}
+	}
+	return store.EpochEnd{Epoch: epoch(writer), End: p.Start}
+}
+
+// followsStart reports whether a topic is a mirror topic without a retention of its own. The caller must hold the lock.
+func (n *node) followsStart(name string) bool {
+	h, m := n.mirrorOf(name)
+	if m == nil || fsm.Writable(m.State.Status) || m.State.Status == link.MirrorPendingMirror || m.State.Status == link.MirrorPendingSetupForRestore {
+		return false
+	}
+	return logcheck.FollowsStart(&h.Link, &m.Mirror)
+}
+
+// applySpec lets a new mirror topic begin at mirror.start.offset.spec, or returns why it can't yet.
+func (w *World) applySpec(h *half, source, local *topic) *logcheck.Reason {
+	spec, invalid := logcheck.SpecOf(&h.Link)
+	if invalid != nil {
+		return invalid
+	}
+
+	if spec != (logcheck.Spec{}) {
+		if i := slices.IndexFunc(source.Partitions, partition.lacksLeader); i >= 0 {
+			return logcheck.Unreadable(i)
+		}
+		for i := range min(len(source.Partitions), len(local.Partitions)) {
+			from := &source.Partitions[i]
+			if spec.Latest {
+				local.Partitions[i].restartAt(from.stable())
+			} else {
+				local.Partitions[i].restartAt(from.since(spec.Since))
+			}
+		}
+	}
+	local.AwaitsSpec = false
+	return nil
+}
+
+// fetched is the result of one attempt to copy.
+type fetched struct {
+	// changes counts the offsets that were copied, skipped or removed, and records only the first.
+	changes, records int64
+	// event or state must be stored before anything more is copied.
+	event fsm.MirrorEvent
+	state *store.CopyState
+	// obstacle keeps the topic from being up to date.
+	obstacle *logcheck.Reason
+}
+
+// copyLog is copyRecords for Kafka's logs. The caller must hold the lock.
+func (w *World) copyLog(h *half, m *mirror, source, local *topic) fetched {
+	local.Copied, local.Writer = true, 0
+	logs := w.compare(source, local)
+	if why, _ := logs.Mismatch(""); why != "" {
+		return fetched{event: failure(why)}
+	}
+	if more := len(source.Partitions) - len(local.Partitions); more > 0 {
+		local.Partitions = append(local.Partitions, make([]partition, more)...)
+		return fetched{event: fsm.MirrorEvent{Name: fsm.EventPartitionsAdded}}
+	}
+	if local.AwaitsSpec {
+		if why := w.applySpec(h, source, local); why != nil {
+			return fetched{obstacle: why}
+		}
+		logs = w.compare(source, local)
+	}
+
+	m.fetchedFrom = source.ID
+	state := w.copyState(&logs, m, source, local)
+	if state.Loss != m.Copy.Loss || !slices.Equal(state.FirstOffsets, m.Copy.FirstOffsets) {
+		return fetched{state: &state}
+	}
+
+	follows := logcheck.FollowsStart(&h.Link, &m.Mirror)
+	got := fetched{obstacle: logs.Trimmed(&state, follows)}
+	if unknown := logs.Unknown(); len(unknown) > 0 {
+		got.obstacle = logcheck.Unreadable(unknown[0])
+	}
+	for i := range local.Partitions {
+		start, next := logs.Position(i, &state, follows)
+		if next == store.UnknownOffset {
+			continue
+		}
+
+		p := &local.Partitions[i]
+		got.changes += p.trim(start)
+		if skipped := next - p.end(); skipped > 0 {
+			got.changes += skipped
+			p.extend(next, content{Kind: Gap})
+		}
+		got.records += p.copyFrom(&source.Partitions[i], w.fetchMax)
+	}
+	got.changes += got.records
+	return got
+}
+
+// copyState returns where the copying begins, and what it has missed or is about to.
+func (w *World) copyState(logs *logcheck.Logs, m *mirror, source, local *topic) store.CopyState {
+	state := m.Copy
+	if state.FirstOffsets == nil {
+		local.Progress = logcheck.Progress{}
+	}
+	if !logcheck.HasBegun(&state) {
+		state = logs.Begin(state, nil) // applySpec has moved the starts
+	}
+	state.Loss = cmp.Or(state.Loss, logs.Missed(&state))
+
+	caughtUp, _ := local.Progress.Note(logs, state.CaughtUp, w.now)
+	if state.Loss != "" || !logs.Source.Compacted || w.now.Sub(caughtUp) <= logs.Source.TombstoneRetention {
+		return state
+	}
+	for i := range local.Partitions {
+		_, next := logs.Position(i, &state, false)
+		if next != store.UnknownOffset && source.Partitions[i].hasGapFrom(next) {
+			state.Loss = logs.MissedDeletions(caughtUp)
+		}
+	}
+	return state
+}
+
+func (p *partition) hasGapFrom(offset int64) bool {
+	return slices.ContainsFunc(p.Runs[p.runAt(offset):], func(r run) bool { return r.Kind == Gap })
+}
+
+// logShortfall is the result of [stepper.behind] for Kafka's logs. The caller must hold the lock.
+func (w *World) logShortfall(h *half, m *mirror, source, local *topic) shortfall {
+	logs := w.compare(source, local)
+	if why, _ := logs.Mismatch(""); why != "" || !m.hasSource(source) || len(local.Partitions) < len(source.Partitions) {
+		return shortfall{records: true} // the next fetch reports it
+	}
+	if local.AwaitsSpec {
+		why := w.applySpec(h, source, local)
+		return shortfall{records: why == nil, reason: why}
+	}
+
+	why := logcheck.Undrained(logs.Mirror.EndOffsets, logs.Source.EndOffsets, logs.Source.StableOffsets)
+	trimmed := logs.Trimmed(&m.Copy, logcheck.FollowsStart(&h.Link, &m.Mirror))
+	switch {
+	case why != nil && why.Code == link.TaskInternalError: // unlike a Drain, a step may copy only a part
+		return shortfall{records: true}
+	case why != nil:
+	case m.State.Verb != fsm.Promoting:
+		return shortfall{lost: m.Copy.Loss != ""}
+	case m.Copy.Loss != "":
+		why = logcheck.Incomplete(m.Copy.Loss)
+	case trimmed != nil:
+		why = logcheck.Incomplete(trimmed.Text)
+	}
+	return shortfall{reason: why}
+}
+
+// localObstacle returns why a duty can't change or fence the log of this cluster now, or nil.
+func (s *stepper) localObstacle(m *mirror, d store.Duty) *logcheck.Reason {
+	s.w.mu.Lock()
+	defer s.w.mu.Unlock()
+
+	t := s.n.topics[d.Topic]
+	fences := d.Kind == fsm.Fence && m.State.Unfenced && s.n.hasHost()
+	if !s.w.kafkaLogs || t == nil || !fences && d.Kind != fsm.StopLocally && d.Kind != fsm.Truncate {
+		return nil
+	}
+	for i := range t.Partitions {
+		switch p := &t.Partitions[i]; {
+		case p.Leaderless:
+			return logcheck.Unreadable(i)
+		case fences && p.stable() < p.end():
+			return &logcheck.Reason{Code: link.TaskErrorUnknown, Text: fmt.Sprintf("a transaction is open in partition %d, from offset %d", i, p.stable())}
+		}
+	}
+	return nil
+}
+
+// reportReason stores why a topic does not advance, or that there is no reason any more, unless the store has that.
+func (s *stepper) reportReason(ctx context.Context, m *mirror, d store.Duty, why *logcheck.Reason) (detail string, _ error) {
+	var reason link.LinkTaskError
+	if why != nil {
+		reason = link.LinkTaskError{ErrorCode: why.Code, ErrorMessage: why.Text}
+	}
+	s.w.mu.Lock()
+	stored := m.Reason
+	s.w.mu.Unlock()
+	if stored.ErrorCode == reason.ErrorCode && stored.ErrorMessage == reason.ErrorMessage {
+		return "", nil
+	}
+
+	_, err := s.n.store.ReportReason(ctx, d, reason)
+	return string(reason.ErrorCode), ignoreOutdated(err)
+}
+
+// ignoreOutdated drops the error of a report whose work has changed meanwhile.
+func ignoreOutdated(err error) error {
+	if errors.Is(err, kv.ErrConflict) {
+		return nil
+	}
+	return err
+}
+
+// logLags returns the lags that are known with Kafka's logs. A topic that stops keeps its last ones. The caller must
+// hold the lock.
+func (n *node) logLags(h *half, m *mirror) []link.MirrorLag {
+	if fsm.Writable(m.State.Status) || m.State.Verb == fsm.FailingOver {
+		return m.lags
+	}
+
+	source, local := n.visibleSource(h, m), n.topics[m.Topic]
+	if source == nil || local == nil || local.AwaitsSpec || !m.hasSource(source) || !fsm.Fetching(m.State.Status) || h.Displayed() != link.LinkActive {
+		return nil
+	}
+	logs := n.w.compare(source, local)
+	if why, _ := logs.Mismatch(""); why != "" {
+		return nil
+	}
+	return logs.Lags(nil, &m.Copy)
+}
+
+// hidesLags reports whether a mirror topic has found that it may not read its source, which is still so. Its last known
+// lags would look like those of a healthy topic. The caller must hold the lock.
+func (n *node) hidesLags(h *half, m *mirror) bool {
+	return cmp.Or(m.Reason.ErrorCode, m.State.Transition) == link.TaskAuthorizationError && fsm.Fetching(m.State.Status) && n.visibleSource(h, m) == nil
+}
