@@ -42,6 +42,9 @@ const (
 	// Pair means that two definitions are probably, but not certainly, the halves of one link. Their errors are warnings,
 	// and their infos are removed.
 	Pair
+	// Remark means that a guide shows a value with words after it, which may be meant for its readers. Its errors are
+	// warnings.
+	Remark
 )
 
 // StateUnless returns None if the state is certain, and otherwise State.
@@ -79,6 +82,9 @@ func Weigh(problems validate.Problems, doubt Doubt) (kept validate.Problems) {
 		case doubt == Pair && p.Severity == validate.SeverityError:
 			p.Severity = validate.SeverityWarning
 			p.Message += ", if the two are meant as one link"
+		case doubt == Remark && p.Severity == validate.SeverityError:
+			p.Severity = validate.SeverityWarning
+			p.Message += ", if the remark is copied with it"
 		case doubt == Half && p.Code == "verb-needs-bidirectional":
 		case (doubt == Half || doubt == Link) && p.Severity != validate.SeverityError:
 			continue

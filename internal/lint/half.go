@@ -31,6 +31,8 @@ type set struct {
 	dir, module string
 }
 
+func (s set) isOfResources() bool { return s.dir != "" && s.module == "" }
+
 func newHalf(d *Definition, request *validate.Definition) *half {
 	c := d.Item.Context()
 	h := &half{Definition: d, context: c, request: request, name: cmp.Or(c.Name, d.Item.Name), own: c.Intended, other: c.Other}
@@ -172,6 +174,29 @@ func couplesOf(halves []*half) (found []couple, rest []*half) {
 	return found, halves
 }
 
+// couplesInSiblings finds the resources with one name and crossed clusters in two directories side by side, as where each
+// cluster has its own. They may also be for two environments, so they are guessed. It returns the other halves too.
+func couplesInSiblings(halves []*half) (found []couple, rest []*half) {
+	var resources []*half
+	for _, h := range halves {
+		if h.set.isOfResources() && h.needsOther() {
+			moved := *h
+			moved.set.dir = filepath.Join(h.set.dir, "..")
+			resources = append(resources, &moved)
+		}
+	}
+
+	couples, _ := couplesOf(resources)
+	matched := map[*Definition]bool{}
+	for _, c := range couples {
+		if c.a.name == c.b.name && areCrossed(c.a, c.b) {
+			found = append(found, couple{c.a, c.b, true})
+			matched[c.a.Definition], matched[c.b.Definition] = true, true
+		}
+	}
+	return found, slices.DeleteFunc(halves, func(h *half) bool { return matched[h.Definition] })
+}
+
 // areCrossed reports whether each of two halves with one name names the cluster of the other. Unless both are created, a
 // one-way link may replace the other one, as after a failover.
 func areCrossed(a, b *half) bool {
@@ -192,7 +217,7 @@ func areCertain(a, b *half) bool {
 	if a.context.Guide || a.excerpt || b.excerpt || a.isOnSelected() || b.isOnSelected() {
 		return false
 	}
-	ofResources := a.set.dir != "" && a.set.module == "" && a.needsOther() && b.needsOther()
+	ofResources := a.set.isOfResources() && a.needsOther() && b.needsOther()
 	return together(a, b) || ofResources
 }
 

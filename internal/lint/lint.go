@@ -103,6 +103,7 @@ func (l *Linter) problems(d *Definition, withOther validate.Problems) validate.P
 	if d.hasDirectives() {
 		problems = withoutDirectives(problems)
 	}
+	problems = d.weighRemarks(problems)
 	if d.excerpt {
 		problems = evidence.Weigh(problems, evidence.Excerpt)
 	}

@@ -122,6 +122,8 @@ func (h *half) problemAt(key string, code link.Code, message, hint string) valid
 // unrelated files are compared too, as a guess.
 func (l *Linter) PairProblems(list []*Definition, local func(*Definition) string, across bool) map[*Definition]validate.Problems {
 	couples, rest := couplesOf(l.halvesOf(list, local))
+	inSiblings, rest := couplesInSiblings(rest)
+	couples = append(couples, inSiblings...)
 	if across {
 		more, _ := couplesOf(withoutSets(rest))
 		couples = append(couples, more...)

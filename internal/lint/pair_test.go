@@ -282,12 +282,16 @@ spec:
 		files map[string]string
 		want  string
 	}{
-		"they fit":           {map[string]string{"a.yaml": east, "b.yaml": west}, ""},
-		"both wait":          {map[string]string{"a.yaml": inbound(east + west)}, "a.yaml error pair-nobody-dials ×2"},
-		"in two files":       {map[string]string{"a.yaml": inbound(east), "b.yaml": inbound(west)}, "a.yaml error pair-nobody-dials; b.yaml error pair-nobody-dials"},
-		"in two directories": {map[string]string{"a/a.yaml": inbound(east), "b/b.yaml": inbound(west)}, ""},
-		"through one class":  {map[string]string{"a.yaml": east + manifest("west", "Outbound", "oslo", "bern")}, "a.yaml warning pair-one-cluster ×2"},
-		"two variants":       {map[string]string{"a.yaml": east, "b.yaml": strings.Replace(east, "name: east", "name: east-tls", 1)}, ""},
+		"they fit":     {map[string]string{"a.yaml": east, "b.yaml": west}, ""},
+		"both wait":    {map[string]string{"a.yaml": inbound(east + west)}, "a.yaml error pair-nobody-dials ×2"},
+		"in two files": {map[string]string{"a.yaml": inbound(east), "b.yaml": inbound(west)}, "a.yaml error pair-nobody-dials; b.yaml error pair-nobody-dials"},
+		"in directories side by side": {
+			map[string]string{"a/a.yaml": inbound(east), "b/b.yaml": inbound(west)}, "a/a.yaml warning pair-nobody-dials; b/b.yaml warning pair-nobody-dials",
+		},
+		"in unrelated directories": {map[string]string{"a/a/a.yaml": inbound(east), "b/b/b.yaml": inbound(west)}, ""},
+		"for two environments":     {map[string]string{"dev/a.yaml": inbound(east), "prod/a.yaml": manifest("east", "Inbound", "oslo", "bern")}, ""},
+		"through one class":        {map[string]string{"a.yaml": east + manifest("west", "Outbound", "oslo", "bern")}, "a.yaml warning pair-one-cluster ×2"},
+		"two variants":             {map[string]string{"a.yaml": east, "b.yaml": strings.Replace(east, "name: east", "name: east-tls", 1)}, ""},
 		"each cluster of Kubernetes has its own classes": {
 			map[string]string{"a.yaml": east, "b.yaml": strings.Replace(manifest("east", "Outbound", "oslo", "bern"), "far-from", "near", 1)}, "",
 		},
