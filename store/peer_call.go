@@ -34,6 +34,8 @@ type peerOfLink struct {
 	name    string
 	configs []link.Config // with the secrets
 	stored  bool          // the link exists
+	// expected is the id that the other cluster must have, until it is confirmed. It is empty if the link does not know it.
+	expected string
 	// release ends the context that the Dialer got.
 	release context.CancelFunc
 }
@@ -66,7 +68,7 @@ func (c *Cluster) dialOpened(ctx context.Context, l Link) (_ *peerOfLink, err er
 	}
 
 	connection, release := context.WithCancel(ctx)
-	p := &peerOfLink{c: c, name: l.Name, configs: slices.Clone(l.Configs), stored: l.Revision != 0, release: release}
+	p := &peerOfLink{c: c, name: l.Name, configs: slices.Clone(l.Configs), stored: l.Revision != 0, expected: l.RemoteClusterID, release: release}
 	timeout := callAfter(c.opts.PeerTimeout, release)
 	p.Peer, err = c.opts.Dialer.Dial(connection, l)
 	switch inTime := timeout.Stop(); {
@@ -81,6 +83,36 @@ func (c *Cluster) dialOpened(ctx context.Context, l Link) (_ *peerOfLink, err er
 		return nil, peerError(ctx, p.fault(ctx, err))
 	}
 	return p, nil
+}
+
+var errOtherCluster = errors.New("store: another cluster answers at the address of the link")
+
+// confirmCluster returns nil if the peer is the cluster that its link expects. Until then, an answer proves nothing: any
+// cluster at that address says that it has no such link or topic.
+func (p *peerOfLink) confirmCluster(ctx context.Context) error {
+	if p.expected == "" {
+		return nil
+	}
+
+	id, err := p.ClusterID(ctx)
+	switch {
+	case err != nil:
+		return err
+	case id != p.expected:
+		return errOtherCluster
+	}
+	p.expected = ""
+	return nil
+}
+
+// confirmOrigin is confirmCluster for an answer about the source of m, which has this status under the link's id, or
+// none. Only the two halves have that id, and this one would have answered with the status of m. So most answers need no
+// second round trip, during which a reversed topic would be writable nowhere.
+func (p *peerOfLink) confirmOrigin(ctx context.Context, m *mirrorRecord, status link.MirrorStatus) error {
+	if status != "" && status != m.State.Status && m.Topic == m.SourceTopic {
+		return nil
+	}
+	return peerError(ctx, p.confirmCluster(ctx))
 }
 
 // callPeer makes one call of the peer.

@@ -43,12 +43,20 @@ func clip(s string) string { return text.Clip(s, 100) }
 // topicOfPeer asks the peer for the source topic of m and checks the answer, because a
 // peer is another program. If its half has another id, it has no half of this link, and the
 // topic is an ordinary one or another link's.
-func (c *Cluster) topicOfPeer(ctx context.Context, peer Peer, l *linkRecord, m *mirrorRecord) (PeerTopic, error) {
+func (c *Cluster) topicOfPeer(ctx context.Context, peer *peerOfLink, l *linkRecord, m *mirrorRecord) (PeerTopic, error) {
 	topic, known := m.SourceTopic, m.State
 	t, err := peer.PeerTopic(ctx, l.ID, topic)
 	if err != nil {
 		return PeerTopic{}, peerError(ctx, err)
 	}
+	var status link.MirrorStatus
+	if t.LinkID == l.ID {
+		status = t.Status
+	}
+	if err := peer.confirmOrigin(ctx, m, status); err != nil {
+		return PeerTopic{}, err
+	}
+
 	var valid bool
 	t.EndOffsets, valid = knownEnds(t.StartOffsets, t.EndOffsets)
 	if !valid || !validCount(t.Partitions) || !validOffsets(t.StopOffsets) {

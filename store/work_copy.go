@@ -30,6 +30,7 @@ type CopyState struct {
 const (
 	eventCopyReported   = "copy-reported"
 	eventReasonReported = "reason-reported"
+	eventSourceReported = "source-reported"
 )
 
 // maxReportedText is the number of bytes to which the text of a report is cut.
@@ -72,6 +73,22 @@ func (c *Cluster) ReportReason(ctx context.Context, d Duty, reason link.LinkTask
 
 		a.after.Reason = next
 		return changed || old.ErrorCode != next.ErrorCode || old.ErrorMessage != next.ErrorMessage, err
+	})
+}
+
+// ReportSourceID stores the id of the source topic for a duty that copies records, if none is stored: the source may have
+// had no log yet when the mirror topic was created. The errors are those of [Cluster.Done].
+func (c *Cluster) ReportSourceID(ctx context.Context, d Duty, id string) (Mirror, error) {
+	if !validTopicID(id) {
+		return Mirror{}, badRequest("The source of topic '%s' has an ID that no topic can have.", d.Topic)
+	}
+
+	return c.reportAbout(ctx, &d, fsm.MirrorEvent{Name: eventSourceReported}, func(a *topicChange) (changed bool, _ error) {
+		if a.after.SourceID != "" || !hasCopy(&a.after.State) {
+			return false, nil
+		}
+		a.after.SourceID = id
+		return id != "", nil
 	})
 }
 

@@ -263,16 +263,16 @@ func (c *Cluster) doAtPeer(ctx context.Context, l *linkRecord, m *mirrorRecord, 
 	switch d.Kind {
 	case fsm.AskPeerToReverse:
 		request.Event, request.Pause = fsm.EventPeerReverse, d.Pause
-		e, err = c.send(ctx, l, request)
+		e, err = c.send(ctx, l, m, request)
 	case fsm.TellPeerStopped:
 		var info TopicInfo
 		if info, err = c.localTopic(ctx, d.Topic); err == nil {
 			request.Event, request.StopOffsets, request.TopicID = fsm.EventPeerStopped, d.Offsets, info.ID
-			e, err = c.send(ctx, l, request)
+			e, err = c.send(ctx, l, m, request)
 		}
 	case fsm.TellPeerAborted:
 		request.Event = fsm.EventPeerAbort
-		e, err = c.send(ctx, l, request)
+		e, err = c.send(ctx, l, m, request)
 	case fsm.WaitForPeer:
 		e, source, err = c.reverseProgress(ctx, l, m)
 	case fsm.FindTruncationOffsets:
@@ -307,7 +307,7 @@ func stalled(why link.TaskErrorCode) fsm.MirrorEvent {
 
 // send asks the peer to fence its topic, or tells it how a reverse ended, and returns
 // the resulting event. A peer that rejects the message does not wait for it.
-func (c *Cluster) send(ctx context.Context, l *linkRecord, r PeerRequest) (fsm.MirrorEvent, error) {
+func (c *Cluster) send(ctx context.Context, l *linkRecord, m *mirrorRecord, r PeerRequest) (fsm.MirrorEvent, error) {
 	peer, err := c.dial(ctx, l)
 	if err != nil {
 		return fsm.MirrorEvent{}, err
@@ -316,16 +316,26 @@ func (c *Cluster) send(ctx context.Context, l *linkRecord, r PeerRequest) (fsm.M
 
 	reply, err := peer.Inbound(ctx, r)
 	refused := isPeerAnswer(err)
-	switch {
-	case err != nil && !refused:
+	if err != nil && !refused {
 		return fsm.MirrorEvent{}, peerError(ctx, err)
+	}
+	isFencing := !refused && r.Event == fsm.EventPeerReverse && reply.Status == ""
+	if !isFencing {
+		if err := peer.confirmOrigin(ctx, m, reply.Status); err != nil {
+			return fsm.MirrorEvent{}, err
+		}
+	}
+
+	switch {
 	case r.Event != fsm.EventPeerReverse:
 		return fsm.MirrorEvent{Name: fsm.EventPeerTold, Sequence: r.Sequence}, nil
 	case errors.Is(err, ErrLinkNotFound):
 		return stalled(link.TaskRemoteLinkNotFound), nil
 	case refused:
 		return stalled(link.TaskInvalidRequest), nil
-	case reply.Status == "":
+	case isFencing && reply.Reason != "" && len(reply.Reason) <= maxStatus && link.PlainName(string(reply.Reason)):
+		return stalled(reply.Reason), nil
+	case isFencing:
 		return fsm.MirrorEvent{}, fmt.Errorf("%w: topic %q: %w", ErrNotYet, escapeInvisible(r.Topic), hostcall.ErrFencing)
 	case isLive(reply.Status) && reply.Status != link.MirrorPendingMirror: // the reverse has ended, or this store is old
 		return stalled(link.TaskInvalidRequest), nil

@@ -22,7 +22,8 @@ import (
 // [Cluster.Deliver] itself reports the events that involve the peer.
 //
 // The error matches ErrLinkNotFound, ErrMirrorNotFound if the topic is another link's,
-// ErrInvalidRequest or fsm.ErrRejected.
+// ErrInvalidRequest or fsm.ErrRejected. With fences, the end of a reversal needs an answer of the other cluster, and
+// otherwise fails like [Cluster.Deliver].
 func (c *Cluster) Report(ctx context.Context, linkName, topic string, e fsm.MirrorEvent, opts *WriteOptions) (Mirror, error) {
 	if hostcall.Is(ctx, hostcall.AdoptSequence) {
 		return c.adoptSequence(hostcall.Without(ctx), linkName, topic, e.Sequence, opts)
@@ -44,7 +45,9 @@ func (c *Cluster) Report(ctx context.Context, linkName, topic string, e fsm.Mirr
 		}
 		var source PeerTopic
 		if e.Name == fsm.EventDrained && c.opts.Policy.AwaitFence {
-			source = c.sourceOfReversal(ctx, a)
+			if source, err = c.sourceOfReversal(ctx, a); err != nil {
+				return err
+			}
 		}
 		if source.isReleased(a) {
 			a.event = fsm.MirrorEvent{Name: fsm.EventPeerAbort, Sequence: a.after.State.Attempt}
@@ -77,18 +80,14 @@ func (c *Cluster) Report(ctx context.Context, linkName, topic string, e fsm.Mirr
 	return m, err
 }
 
-// sourceOfReversal returns the source topic of a reversal that is about to end, and otherwise zero. A
-// cluster that can't be reached does not prevent the reverse: all records were copied.
-func (c *Cluster) sourceOfReversal(ctx context.Context, a *topicChange) PeerTopic {
+// sourceOfReversal returns the source topic of a reversal that is about to end, and otherwise zero. Without an answer
+// the reversal must wait, because that topic may be writable again.
+func (c *Cluster) sourceOfReversal(ctx context.Context, a *topicChange) (PeerTopic, error) {
 	s := &a.after.State
 	if s.Status != link.MirrorPendingStopped || s.Verb != fsm.ReversingToStart && s.Verb != fsm.ReversingToPause {
-		return PeerTopic{}
+		return PeerTopic{}, nil
 	}
-	t, err := c.sourceTopic(ctx, &a.link, &a.after)
-	if err != nil {
-		return PeerTopic{}
-	}
-	return t
+	return c.sourceTopic(ctx, &a.link, &a.after)
 }
 
 // isReleased reports whether the source topic of a reverse accepts records again
@@ -159,8 +158,6 @@ func (c *Cluster) Probe(ctx context.Context, name string) (ProbeResult, error) {
 	return result, err
 }
 
-var errOtherCluster = errors.New("store: another cluster answers at the address of the link")
-
 // minProbeTime is the time that a context must leave for a probe whose silence counts as a failure.
 const minProbeTime = 500 * time.Millisecond
 
@@ -179,12 +176,13 @@ func (c *Cluster) probePeer(ctx context.Context, l *linkRecord) (both bool, err 
 	}
 	defer peer.release()
 
-	id, err := peer.ClusterID(ctx)
+	if l.RemoteClusterID == "" {
+		_, err = peer.ClusterID(ctx) // for the round trip
+	} else {
+		err = peer.confirmCluster(ctx)
+	}
 	if err != nil {
 		return false, err
-	}
-	if l.RemoteClusterID != "" && id != l.RemoteClusterID {
-		return false, errOtherCluster
 	}
 	_, both, err = otherHalf(ctx, l, peer)
 	return both, err

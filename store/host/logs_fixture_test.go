@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -29,6 +30,7 @@ type logServer struct {
 	monitor host.Monitor
 	opts    host.Options
 	stop    func() error
+	peer    atomic.Pointer[store.Peer] // replaces the other cluster for Dial
 
 	mu   sync.Mutex
 	logs []*partitionLog // nil if there is no topic
@@ -40,7 +42,7 @@ type logServer struct {
 	distort func(*store.TopicInfo) error
 	// batch is the greatest number of records that a call copies to a partition, if it is not 0.
 	batch int
-	// hook is called before each method of the data plane, and may replace its error.
+	// hook is called at the end of each method of the data plane but Truncate. Its error is that of the method.
 	hook     func(context.Context, *host.Job) error
 	keepsAll bool // Truncate removes nothing
 
@@ -154,6 +156,9 @@ func (l *partitionLog) endOf(epoch int32) store.EpochEnd {
 }
 
 func (s *logServer) Dial(context.Context, store.Link) (store.Peer, error) {
+	if peer := s.peer.Load(); peer != nil {
+		return *peer, nil
+	}
 	return s.other.cluster, nil
 }
 
@@ -266,7 +271,10 @@ func (s *logServer) Stop(ctx context.Context, job *host.Job) ([]int64, error) {
 	return info.EndOffsets, nil
 }
 
-func (s *logServer) Fence(context.Context, *host.Job) error { return nil }
+func (s *logServer) Fence(ctx context.Context, job *host.Job) error {
+	_, err := s.Stop(ctx, job)
+	return err
+}
 
 func (s *logServer) Truncate(_ context.Context, job *host.Job) (string, error) {
 	s.with(func() {

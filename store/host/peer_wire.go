@@ -89,8 +89,9 @@ type (
 		TopicID     string    `json:"topic_id,omitzero"`
 	}
 	wireReply struct {
-		Status   link.MirrorStatus `json:"status,omitzero"`
-		Sequence uint32            `json:"sequence,omitzero"`
+		Status   link.MirrorStatus  `json:"status,omitzero"`
+		Sequence uint32             `json:"sequence,omitzero"`
+		Reason   link.TaskErrorCode `json:"reason,omitzero"`
 	}
 )
 

@@ -78,6 +78,11 @@ func (s *topicSync) checkSource(ctx context.Context, peer store.Peer, m *store.M
 	if err != nil {
 		return transportError(err)
 	}
+	if m.SourceID != "" && source.Exists && source.ID == "" { // an empty id confirms nothing
+		withoutID := *m
+		withoutID.SourceID = ""
+		return s.checkSource(ctx, peer, &withoutID)
+	}
 
 	logs := logcheck.New(infoOf(&source), infoOf(&mirror))
 	if _, mismatch := logs.Mismatch(m.SourceID); !source.Exists || mismatch != nil {

@@ -139,7 +139,10 @@ func TestWindowHoldsThroughAnOutageOfThePeer(t *testing.T) {
 				t.Log(f)
 				atMost(t, "until all topics are reversed", f.total, c.lasts+2*time.Minute)
 				atMost(t, "topics that are writable nowhere", f.mostFenced, mostFencedIfNarrow)
-				atMost(t, "reads for each topic", f.reads, 60)
+
+				// No reversal ends without an answer, so the fenced topics ask for news every 15 seconds, with four reads.
+				asking := float64(f.mostFenced) * c.lasts.Seconds() / 15 * 4 / float64(s.topics)
+				atMost(t, "reads for each topic, besides those", f.reads-asking, 60)
 			})
 		})
 	}
