@@ -145,6 +145,7 @@ func (g *gate) testOldPackage(ctx context.Context, p oldPackage, done *doneTests
 	args := slices.Concat([]string{"go", "tool", "test2json", "-p", modulePath(p.pkg)}, run,
 		[]string{"-test.v=test2json", "-test.run=" + testPattern(names...), "-test.skip=" + strings.Join(skipped, "|")})
 	err := g.readTests(ctx, command{abs: dir, args: args}, "")
+	fmt.Fprintf(g.out, "ran %d tests of %s\n", len(names), p.pkg)
 	for _, test := range p.tests {
 		if !test.listed && (err == nil || g.tests.outcomes[testID{p.pkg, test.name}] == "pass") {
 			done.add(test)
