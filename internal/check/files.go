@@ -2,6 +2,7 @@ package main
 
 import (
 	"archive/tar"
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -18,7 +19,8 @@ import (
 // keeps the files by which a package shows more of itself to its external tests.
 func (g *gate) copyWithoutTests(ctx context.Context, dir string) error {
 	return g.eachFile(ctx, func(name string, content []byte) error {
-		isTest := strings.HasSuffix(name, "_test.go") && path.Base(name) != "export_test.go"
+		onlyExports := strings.HasSuffix(name, "export_test.go") && !bytes.Contains(content, []byte("\nfunc Test"))
+		isTest := strings.HasSuffix(name, "_test.go") && !onlyExports
 		if isTest || hasElement(name, "testdata") {
 			return nil
 		}

@@ -46,10 +46,11 @@ func TestReleasedFindsEditedTest(t *testing.T) {
 
 	g, out := repository(t)
 	write(t, g, map[string]string{
-		differencesFile:        "",
-		"store/store.go":       "package store\n\nconst Answer = \"old\"\n",
-		"store/testdata/want":  "old",
-		"store/inside_test.go": "package store\n\nvar _ = removedSince\n",
+		differencesFile:          "",
+		"store/store.go":         "package store\n\nconst Answer = \"old\"\n",
+		"store/testdata/want":    "old",
+		"store/a_export_test.go": "package store\n\nconst Shown = Answer\n",
+		"store/inside_test.go":   "package store\n\nvar _ = removedSince\n",
 		"store/store_test.go": `package store_test
 
 import (
@@ -60,7 +61,7 @@ import (
 )
 
 func TestAnswer(t *testing.T) {
-	if want, _ := os.ReadFile("testdata/want"); string(want) != store.Answer {
+	if want, _ := os.ReadFile("testdata/want"); string(want) != store.Shown {
 		t.Errorf("got %s, want %s", store.Answer, want)
 	}
 }
