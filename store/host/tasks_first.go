@@ -74,7 +74,12 @@ func (j *Job) checkConfigs(ctx context.Context, mirror store.TopicInfo) error {
 
 // hasRecords reports whether a log is known to have records.
 func hasRecords(log *store.TopicInfo) bool {
-	return slices.ContainsFunc(log.EndOffsets, func(end int64) bool { return end > 0 })
+	for p, end := range log.EndOffsets {
+		if end > 0 && (p >= len(log.StartOffsets) || end > log.StartOffsets[p]) {
+			return true
+		}
+	}
+	return false
 }
 
 func (d *duty) needsConfigs() bool {

@@ -77,32 +77,88 @@ func (h *host) readLocalOffsets(ctx context.Context, topics int, groups map[stri
 	return c, err
 }
 
-// readSourceOffsets reads the offsets of the selected groups of the other cluster, or of all. It asks by name for the
-// expected groups that the answer lacks.
+// readSourceOffsets reads the offsets of the selected groups of the other cluster, or of all. It asks again for what that
+// answer may lack.
 func (s *topicSync) readSourceOffsets(ctx context.Context, items []*item, all bool) (committed, error) {
 	list, err := limited(ctx, s.host, func(ctx context.Context) ([]GroupOffset, error) {
 		return s.opts.Tasks.Offsets.GroupOffsets(ctx, s.link, func(group string) bool { return all || s.selects(group) })
 	})
 	listed := s.newCommitted(list, len(items))
-	if err != nil || s.opts.Tasks.NamedOffsets == nil || !s.copies(link.TaskConsumerOffsetSync) {
+	if err != nil || !s.copies(link.TaskConsumerOffsetSync) {
 		return listed, err
 	}
 
-	lacking := s.lackingGroups(items, listed)
-	var named []GroupOffset
+	var lacking map[string]bool
+	if s.opts.Tasks.NamedOffsets != nil {
+		lacking = s.lackingGroups(items, listed)
+	}
+	var more []GroupOffset
 	for names := range slices.Chunk(slices.Sorted(maps.Keys(lacking)), maxTopics) {
 		some, readErr := limited(ctx, s.host, func(ctx context.Context) ([]GroupOffset, error) {
 			return s.opts.Tasks.NamedOffsets(ctx, s.link, names)
 		})
-		named, err = append(named, some...), worse(err, readErr)
+		more, err = append(more, some...), worse(err, readErr)
 	}
-	if len(named) == 0 {
+	if s.opts.Tasks.PartitionOffsets != nil && items[0].last {
+		for batch := range slices.Chunk(items, maxTopics) {
+			some, readErr := s.readPartitions(ctx, batch, listed)
+			more, err = append(more, some...), worse(err, readErr)
+		}
+	}
+	if len(more) == 0 {
 		return listed, err
 	}
 
-	c := s.newCommitted(slices.Concat(list, named), len(items))
+	c := s.newCommitted(withNewer(list, more), len(items))
 	c.unlisted = lacking
 	return c, err
+}
+
+// maxPairs is the greatest number of pairs of a group and a topic for which a last sync asks about every one.
+const maxPairs = 100_000
+
+// readPartitions asks for each partition of some topics, because a transaction may have sent the first offset of one.
+// If that is too much, it asks a group that has offsets only about the topics that they are for.
+func (s *topicSync) readPartitions(ctx context.Context, items []*item, listed committed) ([]GroupOffset, error) {
+	var topics []string
+	consumed := map[string][]string{} // by group
+	for _, it := range items {
+		topics = append(topics, it.SourceTopic)
+		for _, group := range listed.groups(it.SourceTopic) {
+			consumed[group] = append(consumed[group], it.SourceTopic)
+		}
+	}
+
+	topicsOf := func(group string) []string {
+		switch _, hasOffsets := listed.active[group]; {
+		case !s.selects(group):
+			return nil
+		case hasOffsets && len(listed.active)*len(topics) > maxPairs:
+			return consumed[group]
+		}
+		return topics
+	}
+	return limited(ctx, s.host, func(ctx context.Context) ([]GroupOffset, error) {
+		return s.opts.Tasks.PartitionOffsets(ctx, s.link, topicsOf)
+	})
+}
+
+// withNewer returns the offsets of two reads, with one for each partition of a group. Only the first read knows Active.
+func withNewer(first, second []GroupOffset) (merged []GroupOffset) {
+	index := map[GroupOffset]int{}
+	for _, o := range slices.Concat(first, second) {
+		at := GroupOffset{Group: o.Group, Topic: o.Topic, Partition: o.Partition}
+		i, known := index[at]
+		switch {
+		case !known:
+			index[at] = len(merged)
+			merged = append(merged, o)
+		case o.Offset >= 0 || o.Pending:
+			o.Active = o.Active || merged[i].Active
+			merged[i] = o
+		}
+	}
+	return merged
 }
 
 func (s *topicSync) selects(group string) bool {

@@ -180,6 +180,26 @@ func TestLastSyncWaitsForAnOpenTransaction(t *testing.T) {
 	})
 }
 
+func TestLastSyncWaitsForTheFirstTransactionOfAGroup(t *testing.T) {
+	for name, group := range map[string]string{"a new group": "new", "a group of another topic": "g"} {
+		t.Run(name, func(t *testing.T) {
+			withGroup(t, func(t *testing.T, east *broker, west *likeKafka) {
+				west.with(func() { west.first = []host.GroupOffset{{Group: group, Topic: "b", Offset: -1, Pending: true}} })
+				west.alter(link.Promote, "a", "b")
+				time.Sleep(time.Minute)
+				west.wantStatus("a", link.MirrorStopped, "")
+				west.wantStatus("b", link.MirrorPendingStopped, link.TaskConsumerGroupInUse)
+
+				east.commit(group, "b", 9)
+				west.with(func() { west.first = nil })
+				time.Sleep(10 * time.Second)
+				west.wantStatus("b", link.MirrorStopped, "")
+				west.wantOffset(group, "b", 9)
+			})
+		})
+	}
+}
+
 func TestKindOfGroupThatTheServerDoesNotAccept(t *testing.T) {
 	withGroup(t, func(t *testing.T, east *broker, west *likeKafka) {
 		west.set(west.share, "workers", true)

@@ -20,6 +20,8 @@ type likeKafka struct {
 	ownDefaults, sourceDefaults map[string]string
 	// These have groups of the other cluster. share also applies to this one.
 	unlisted, denied, pending, share map[string]bool
+	// first has the offsets of open transactions for partitions without a commit.
+	first []host.GroupOffset
 	// retention is how long this cluster keeps an offset; 0 means for ever.
 	retention time.Duration
 	commits   map[position]time.Time
@@ -42,6 +44,7 @@ func (b *broker) runLikeKafka(edit ...func(*host.Tasks)) *likeKafka {
 func (k *likeKafka) run(edit ...func(*host.Tasks)) (stop func() error) {
 	opts := k.options()
 	opts.Tasks.Offsets, opts.Tasks.ConfigsWithDefaults, opts.Tasks.NamedOffsets = k, k.configsWithDefaults, k.namedOffsets
+	opts.Tasks.PartitionOffsets = k.partitionOffsets
 	for _, f := range edit {
 		f(opts.Tasks)
 	}
@@ -112,6 +115,15 @@ func (k *likeKafka) namedOffsets(ctx context.Context, remote *store.Link, groups
 		}
 	})
 	return list, err
+}
+
+func (k *likeKafka) partitionOffsets(_ context.Context, _ *store.Link, topicsOf func(string) []string) (list []host.GroupOffset, _ error) {
+	k.calls.Add(1)
+	k.offsetCalls.Add(1)
+	k.with(func() {
+		list = slices.DeleteFunc(slices.Clone(k.first), func(o host.GroupOffset) bool { return !slices.Contains(topicsOf(o.Group), o.Topic) })
+	})
+	return list, nil
 }
 
 func (k *likeKafka) EndOffsets(ctx context.Context, topics []string) (map[string][]int64, error) {

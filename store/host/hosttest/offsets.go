@@ -145,6 +145,7 @@ func (t taskTopics) checkPending(ctx context.Context) error {
 	pending := sent
 	pending.Pending = true
 	return inOrder(ctx,
+		t.checkFirstPending,
 		west.hasOffsets("GroupOffsets does not say that an offset in an open transaction is Pending", t.own.remote(), groupsCalled(group), pending),
 		commit,
 		west.hasOffsets("GroupOffsets does not return the offset of a committed transaction", t.own.remote(), groupsCalled(group), sent),
@@ -278,5 +279,34 @@ func (t taskTopics) checkLowering(ctx context.Context) error {
 		truncated.becomes(link.MirrorActive),
 		west.hasOffsets("Truncate does not lower exactly the offsets beyond its own", nil, both,
 			stopped.offset(ahead, 2), stopped.offset(behind, 1), elsewhere, truncated.offset(ahead, 2), truncated.offset(behind, 1)),
+	)
+}
+
+// checkFirstPending sends an offset for a partition without a committed one.
+func (t taskTopics) checkFirstPending(ctx context.Context) error {
+	west, east := t.own.side, t.far.side
+	sent := t.far.offset("hosttest-first-transaction", 1)
+	limited, cancel := context.WithTimeout(ctx, east.Timeout)
+	defer cancel()
+	commit, err := east.server.(Transactional).SendOffset(limited, sent)
+	if err != nil {
+		return fmt.Errorf("east does not begin a transaction: %w", err)
+	}
+
+	pending := sent
+	pending.Pending = true
+	read := func(ctx context.Context) ([]string, error) {
+		tasks := tasksOf(west)
+		if tasks.PartitionOffsets == nil {
+			list, err := tasks.Offsets.GroupOffsets(ctx, t.own.remote(), groupsCalled(sent.Group))
+			return offsetTexts(list), err
+		}
+		topics := map[string][]string{sent.Group: {"hosttest-missing-1", t.far.name}}
+		list, err := tasks.PartitionOffsets(ctx, t.own.remote(), func(group string) []string { return topics[group] })
+		return offsetTexts(list), err
+	}
+	return inOrder(ctx,
+		reads(west, "PartitionOffsets, or GroupOffsets without it, does not return the first offset of a group as Pending", offsetTexts([]host.GroupOffset{pending}), read),
+		commit,
 	)
 }

@@ -382,6 +382,11 @@ func checkReadsFail(ctx context.Context, t *topic) error {
 	if tasks.NamedOffsets != nil {
 		fails("NamedOffsets", func(ctx context.Context) (any, error) { return tasks.NamedOffsets(ctx, remote, []string{"hosttest-g"}) })
 	}
+	if tasks.PartitionOffsets != nil {
+		fails("PartitionOffsets", func(ctx context.Context) (any, error) {
+			return tasks.PartitionOffsets(ctx, remote, func(string) []string { return []string{t.peer.name} })
+		})
+	}
 	if tasks.ACLs != nil {
 		fails("ACLs", func(ctx context.Context) (any, error) { return tasks.ACLs.ACLs(ctx, remote) })
 	}

@@ -125,9 +125,12 @@ func (s *cutOverServer) CommitOffsets(ctx context.Context, offsets []host.GroupO
 func (s *cutOverServer) SendOffset(_ context.Context, o host.GroupOffset) (func(context.Context) error, error) {
 	defer s.lock()()
 	key := offsetKey{o.Group, o.Topic, o.Partition}
-	old := s.offsets[key]
-	old.Pending = !s.is("offsets are not stable")
-	s.offsets[key] = old
+	_, hasCommit := s.offsets[key]
+	pending := o
+	pending.Pending = !s.is("offsets are not stable") || !hasCommit
+	if hasCommit || !s.is("a first offset is not shown") {
+		s.offsets[key] = pending
+	}
 	return func(ctx context.Context) error { return s.CommitOffsets(ctx, []host.GroupOffset{o}) }, nil
 }
 
@@ -167,6 +170,7 @@ func TestFaultsOfACutOver(t *testing.T) {
 		{"no share group is found by name", "tasks", "NamedOffsets does not return"},
 		{"the kind is lost", "tasks", "don't keep the kind"},
 		{"offsets are not stable", "tasks", "is Pending"},
+		{"a first offset is not shown", "tasks", "the first offset of a group"},
 		{"an existing ACL is an error", "tasks", "already created or removed"},
 		{"a new operation is unknown", "tasks", "TWO_PHASE_COMMIT"},
 	})

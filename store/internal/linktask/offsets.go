@@ -66,7 +66,7 @@ func (r *Rules) Unchanged(source, local []Commit, ends []int64, status link.Mirr
 func (r *Rules) Copy(source Commit, ends []int64, status link.MirrorStatus) (c Commit, ok bool) {
 	c = source
 	c.Group, ok = r.Group(source.Group)
-	if !ok || c.Partition >= len(ends) {
+	if !ok || c.Partition >= len(ends) || ends[c.Partition] < 0 {
 		return Commit{}, false
 	}
 	if r.clamps || status == link.MirrorPendingStopped {
