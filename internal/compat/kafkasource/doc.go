@@ -2,8 +2,9 @@
 // the client.
 //
 // A [Pool] is the [store.Dialer] of a server, and does the Fetch and Drain of its [host.DataPlane] for any [Log].
-// Below that, a [Cluster] describes topics and a [Reader] reads their batches.
+// Below that, a [Cluster] describes topics and a [Reader] reads their batches. A Cluster also has the reads of
+// [host.Tasks]: configs, groups and ACLs.
 //
 // The brokers must have version 2.1 or later, which checks leader epochs, and records in the format of 0.11 or later.
-// The link's user needs READ and DESCRIBE_CONFIGS on the topics.
+// "linkctl explain AUTHORIZATION_ERROR" lists the rights that the link's user needs.
 package kafkasource

@@ -249,7 +249,9 @@ func (r *reading) handle(s Span, all *answers) (next int64, _ error) {
 	if p == nil {
 		return s.From, nil
 	}
-	where := func(err error) error { return fmt.Errorf("partition %d of topic %q: %w", s.Partition, r.topic.Name, err) }
+	where := func(err error) error {
+		return fmt.Errorf("partition %d of topic %q: %w", s.Partition, r.topic.Name, err)
+	}
 	switch err := kerr.ErrorForCode(p.ErrorCode); {
 	case errors.Is(err, kerr.CorruptMessage):
 		return 0, host.Stalled(link.TaskInternalError, where(err))

@@ -29,9 +29,9 @@ import (
 
 // identity is a key with a certificate that it has signed itself.
 type identity struct {
-	key                *ecdsa.PrivateKey
-	certificate        *x509.Certificate
-	keyDER             []byte
+	key              *ecdsa.PrivateKey
+	certificate      *x509.Certificate
+	keyDER           []byte
 	keyPEM, chainPEM string
 }
 

@@ -81,7 +81,9 @@ func (m *migration) createLink(ctx context.Context) error {
 }
 
 // mirrorName returns the name of the mirror topic of a source topic.
-func (m *migration) mirrorName(source string) string { return m.link.Value("cluster.link.prefix") + source }
+func (m *migration) mirrorName(source string) string {
+	return m.link.Value("cluster.link.prefix") + source
+}
 
 func (m *migration) createMirrors(ctx context.Context) error {
 	m.topics = slices.Compact(slices.Sorted(slices.Values(m.topics)))

@@ -24,6 +24,9 @@ type server struct {
 	logger  *slog.Logger
 	sources kafkasource.Pool
 	topics  sync.Map // of *topic
+
+	consuming sync.Map // has the groups with running consumers
+	acls      sync.Map // has each validate.ACL as a key
 }
 
 // newServer returns a server that accepts requests. Its links work while run does.

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/clusterlink-go/clusterlink/internal/compat/kafkasource"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
@@ -16,26 +17,16 @@ import (
 )
 
 // GroupOffsets, EndOffsets and CommitOffsets implement [host.OffsetAdmin].
-func (h *Host) GroupOffsets(ctx context.Context, remote *store.Link, selects func(string) bool) (list []host.GroupOffset, _ error) {
-	k, err := h.admin(remote)
-	if err != nil {
-		return nil, err
-	}
-	groups, err := k.ListGroups(ctx)
-	names := slices.DeleteFunc(groups.Groups(), func(group string) bool { return !selects(group) })
+func (h *Host) GroupOffsets(ctx context.Context, remote *store.Link, selects func(string) bool) ([]host.GroupOffset, error) {
+	return read(h, remote, func(c *kafkasource.Cluster) ([]host.GroupOffset, error) { return c.GroupOffsets(ctx, selects) })
+}
 
-	for group, r := range k.FetchManyOffsets(ctx, names...) {
-		err = errors.Join(err, r.Err, r.Fetched.Error())
-		active := !slices.Contains([]string{"Empty", "Dead", ""}, groups[group].State) // before Kafka 2.6, the commit finds out
-		r.Fetched.Each(func(o kadm.OffsetResponse) {
-			if o.Err == nil {
-				list = append(list, host.GroupOffset{
-					Group: group, Topic: o.Topic, Partition: int(o.Partition), Offset: o.At, Metadata: o.Metadata, Active: active,
-				})
-			}
-		})
-	}
-	return list, explain(remote, err)
+func (h *Host) namedOffsets(ctx context.Context, remote *store.Link, groups []string) ([]host.GroupOffset, error) {
+	return read(h, remote, func(c *kafkasource.Cluster) ([]host.GroupOffset, error) { return c.NamedOffsets(ctx, groups) })
+}
+
+func (h *Host) partitionOffsets(ctx context.Context, remote *store.Link, topicsOf func(string) []string) ([]host.GroupOffset, error) {
+	return read(h, remote, func(c *kafkasource.Cluster) ([]host.GroupOffset, error) { return c.PartitionOffsets(ctx, topicsOf) })
 }
 
 func (h *Host) EndOffsets(ctx context.Context, topics []string) (map[string][]int64, error) {
@@ -46,7 +37,9 @@ func (h *Host) EndOffsets(ctx context.Context, topics []string) (map[string][]in
 		if err == nil {
 			all[topic] = ends
 		}
-		errs = errors.Join(errs, unlessMissing(err))
+		if !errors.Is(err, kerr.UnknownTopicOrPartition) {
+			errs = errors.Join(errs, err)
+		}
 	}
 	return all, errs
 }
@@ -71,7 +64,7 @@ func (h *Host) CommitOffsets(ctx context.Context, offsets []host.GroupOffset) er
 // inUse explains the errors by which Kafka rejects offsets for a group with running consumers.
 func inUse(group string, err error) error {
 	if errors.Is(err, kerr.UnknownMemberID) || errors.Is(err, kerr.RebalanceInProgress) || errors.Is(err, kerr.IllegalGeneration) {
-		return host.Stalled(link.TaskConsumerGroupInUse, fmt.Errorf("consumer group %s is in use", group))
+		return host.Stalled(link.TaskConsumerGroupInUse, fmt.Errorf("consumer group '%s' is in use", group))
 	}
 	return err
 }
@@ -121,13 +114,9 @@ func (k *kafka) commit(ctx context.Context, topic string, groups map[string]kadm
 	return err
 }
 
-// groupActive reports whether consumers are reading the topic of a job.
+// groupActive reports whether a group of any kind is reading the topic of a job. It uses the states in the list of groups,
+// because DescribeGroups shows only members of the classic protocol.
 func (h *Host) groupActive(ctx context.Context, job *host.Job) (bool, error) {
-	offsets, err := h.own.committed(ctx, job.Mirror.Topic, nil)
-	if err != nil || len(offsets) == 0 {
-		return false, err
-	}
-
-	groups, err := h.own.DescribeGroups(ctx, slices.Collect(maps.Keys(offsets))...)
-	return slices.ContainsFunc(groups.Sorted(), func(g kadm.DescribedGroup) bool { return len(g.Members) > 0 }), err
+	offsets, err := h.GroupOffsets(ctx, nil, func(string) bool { return true })
+	return slices.ContainsFunc(offsets, func(o host.GroupOffset) bool { return o.Topic == job.Mirror.Topic && (o.Active || o.Pending) }), err
 }

@@ -1,0 +1,88 @@
+package kafkasource
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/clusterlink-go/clusterlink/store/host"
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
+)
+
+// TopicConfigs is for [host.Tasks].ConfigsWithDefaults. It needs no right to describe brokers: Kafka returns their
+// defaults with the configs of a topic. It returns the topics that it can read, and the error of the first other one.
+func (c *Cluster) TopicConfigs(ctx context.Context, topics []string) (map[string]host.TopicConfigs, error) {
+	request := kmsg.NewPtrDescribeConfigsRequest()
+	request.IncludeSynonyms = true
+	for _, topic := range topics {
+		request.Resources = append(request.Resources, kmsg.DescribeConfigsRequestResource{ResourceType: kmsg.ConfigResourceTypeTopic, ResourceName: topic})
+	}
+	all := map[string]host.TopicConfigs{}
+	if len(topics) == 0 {
+		return all, nil
+	}
+	answer, err := askAnyBroker(ctx, c, request.RequestWith)
+	if err != nil {
+		return nil, err
+	}
+
+	slices.SortFunc(answer.Resources, func(a, b kmsg.DescribeConfigsResponseResource) int {
+		return cmp.Compare(a.ResourceName, b.ResourceName)
+	})
+	var first error
+	for _, r := range answer.Resources {
+		switch err := kerr.ErrorForCode(r.ErrorCode); {
+		case err == nil:
+			all[r.ResourceName] = decodeConfigs(r.Configs)
+		case first == nil && !errors.Is(err, kerr.UnknownTopicOrPartition):
+			first = fmt.Errorf("describing the configs of topic '%s': %w", r.ResourceName, err)
+		}
+	}
+	return all, Explain(first)
+}
+
+func decodeConfigs(list []kmsg.DescribeConfigsResponseResourceConfig) host.TopicConfigs {
+	configs := host.TopicConfigs{Set: map[string]string{}, Defaults: map[string]string{}}
+	for _, c := range list {
+		switch {
+		case c.Value == nil:
+		case c.Source != kmsg.ConfigSourceDynamicTopicConfig:
+			configs.Defaults[c.Name] = *c.Value
+		default:
+			configs.Set[c.Name] = *c.Value
+			if value := hiddenDefault(&c); value != nil {
+				configs.Defaults[c.Name] = *value
+			}
+		}
+	}
+	return configs
+}
+
+// hiddenDefault returns the default of a config that is set, or nil. The broker's config may have another unit, as
+// log.retention.hours has for retention.ms.
+func hiddenDefault(c *kmsg.DescribeConfigsResponseResourceConfig) *string {
+	unit := c.Name[strings.LastIndexByte(c.Name, '.')+1:]
+	for _, synonym := range c.ConfigSynonyms {
+		switch {
+		case synonym.Source == kmsg.ConfigSourceDynamicTopicConfig:
+		case strings.HasSuffix(synonym.Name, unit):
+			return synonym.Value
+		default:
+			return nil
+		}
+	}
+	return nil
+}
+
+// SetConfigs returns the result of [Cluster.TopicConfigs] without the defaults, for [host.ConfigAdmin].
+func SetConfigs(all map[string]host.TopicConfigs, err error) (map[string]map[string]string, error) {
+	set := make(map[string]map[string]string, len(all))
+	for topic, configs := range all {
+		set[topic] = configs.Set
+	}
+	return set, err
+}
