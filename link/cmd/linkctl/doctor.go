@@ -307,7 +307,9 @@ func (e *env) printWay(w *way) {
 	var text bytes.Buffer
 	_ = newEncoder(&text, "").Encode(jsonDoctor{ // can't fail for these types and this writer
 		l.LocalCluster, len(l.Links), w.countMirrors(states), len(l.Configs),
-		append([]doctor.State{}, states...), append([]doctor.Finding{}, w.findings...), []doctor.Step{}, l.Skipped,
+		append([]doctor.State{}, states...), append([]doctor.Finding{}, w.findings...),
+		[]doctor.Step{},
+		l.Skipped,
 	})
 
 	const member, indent = "\n  \"steps\": [", "    "
