@@ -79,7 +79,9 @@ func (p *partition) ownEpoch() int32 {
 	return p.nextEpoch - 1
 }
 
+// produce first aborts what a promotion has left open, which it can if the source's start has cut through a transaction.
 func (p *partition) produce(records []*kgo.Record) error {
+	p.abortTransactions()
 	b, err := kafkasource.NewBatch(p.end, p.ownEpoch(), records...)
 	if err == nil {
 		p.add(b, kafkasource.NoMarker)

@@ -57,6 +57,25 @@ func TestFailoverAbortsTransaction(t *testing.T) {
 	d.expect("orders", 0, kafkasource.Committed, "1=plain 3=own")
 }
 
+func TestProducerAbortsTransactionThatTheStartHasCut(t *testing.T) {
+	t.Parallel()
+	f := newFakeSource(t, 1, nil)
+	f.begin("open")
+	d := f.mirrored()
+	d.awaitOffsets("orders", "[0] [1]")
+	f.ControlKey(kmsg.ListOffsets.Int16(), func(request kmsg.Request) (kmsg.Response, error, bool) { // as Kafka after DeleteRecords
+		f.KeepControl()
+		answer := request.ResponseKind().(*kmsg.ListOffsetsResponse)
+		answer.Topics = []kmsg.ListOffsetsResponseTopic{{Topic: "orders", Partitions: []kmsg.ListOffsetsResponseTopicPartition{{Offset: 1}}}}
+		return answer, nil, true
+	})
+
+	d.request(link.Promote, "orders")
+	d.awaitStatus("orders", link.MirrorStopped)
+	must(t, d.produce(t.Context(), "orders", 0, &kgo.Record{Value: []byte("own")}))
+	d.expect("orders", 0, kafkasource.Committed, "2=own")
+}
+
 func TestStartFollowsTheSource(t *testing.T) {
 	t.Parallel()
 	f := newFakeSource(t, 2, nil)
