@@ -1,6 +1,7 @@
 package kafkasource
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"time"
@@ -132,8 +133,11 @@ func (c *copier) prepare(ctx context.Context) (source Topic, spans []Span, _ err
 	if err := c.log.Prepare(ctx, &source, positions); err != nil {
 		return source, nil, err
 	}
-	if mirror.Partitions < source.Partitions {
-		return source, nil, fmt.Errorf("%w: the next check records the new partitions", store.ErrNotYet)
+	if mirror.Partitions < source.Partitions { // the next check records the new ones
+		if grown, err := c.log.Describe(ctx); err != nil || grown.Partitions < source.Partitions {
+			return source, nil, cmp.Or(err, fmt.Errorf("%w: the mirror topic lacks partitions", store.ErrNotYet))
+		}
+		return c.prepare(ctx)
 	}
 
 	ends := source.EndOffsets
