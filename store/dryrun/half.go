@@ -127,7 +127,8 @@ func (w *world) checkInboundIsFirst(h *half, at link.Offset) {
 			later = other
 		}
 	}
-	if later != nil && h.item.Unknown() != "*" {
+	isBetween := func(at link.Offset) bool { return h.at < at && at < later.at } // then these are halves of two links
+	if later != nil && h.item.Unknown() != "*" && !slices.ContainsFunc(w.deletions[h.item.Name], isBetween) {
 		w.addWeighed(evidence.StateUnless(later.follows(h.request)), codes.HalvesOrder, at, reader.LinkPointer,
 			fmt.Sprintf("this half of link %s opens the connection, but is created before its INBOUND half on the other cluster", quote(h.item.Name)),
 			"Create the INBOUND half first.")
