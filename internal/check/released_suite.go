@@ -131,7 +131,7 @@ func (g *gate) testOldPackage(ctx context.Context, p oldPackage, done *doneTests
 		switch {
 		case err == nil:
 			errs = append(errs, fmt.Errorf("%s is listed, but it passes or does not exist", test.name))
-		case !strings.Contains(output, "--- FAIL: "):
+		case !strings.Contains(output, "--- FAIL: ") && !panicsInTest(output, test.name):
 			errs = append(errs, fmt.Errorf("%s is listed, but it hangs or crashes:\n%s", test.name, output))
 		default:
 			done.add(test)
@@ -152,4 +152,10 @@ func (g *gate) testOldPackage(ctx context.Context, p oldPackage, done *doneTests
 		}
 	}
 	return errors.Join(append(errs, err, ctx.Err())...)
+}
+
+// panicsInTest reports whether a test has failed by a panic of its own. In virtual time, that prints no verdict.
+func panicsInTest(output, name string) bool {
+	function, _, _ := strings.Cut(name, "/")
+	return strings.Contains(output, "[recovered") && strings.Contains(output, "_test."+function+".")
 }
