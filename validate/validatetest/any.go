@@ -86,6 +86,9 @@ func faultyCase(t *rapid.T) Case {
 	}
 	if uniform.Pick(t, "local too", false, false, false, true) {
 		repeatLocally(n.Request)
+		if login, ok := n.Request.Value("local.sasl.jaas.config"); ok && uniform.Pick(t, "local login", false, false, false, true) {
+			set(n.Request, "local.sasl.jaas.config", strings.TrimSuffix(login, ";")) // few of the faults are in a login
+		}
 	}
 	return Case{Why: "A request with the fault " + string(n.Want.Code) + ".", Definition: define(t, n.Request)}
 }

@@ -7,7 +7,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/clusterlink-go/clusterlink/internal/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/validate"
 	"github.com/clusterlink-go/clusterlink/validate/validatetest"
@@ -33,10 +32,7 @@ func TestCheckDrawsEveryError(t *testing.T) {
 			drawn[w.Code] = drawn[w.Code] || corpus < 0
 		}
 		return c.Problems()
-	}, &validatetest.Options{Severity: true, Draws: testsize.Of(300, 0)})
-	if !testsize.Full() { // only the default number of draws has everything
-		return
-	}
+	}, &validatetest.Options{Severity: true})
 
 	for _, r := range validate.Rules() {
 		isAboutRequests := (noCase[r.Code] == "" || r.Code == "malformed-too-many") && !strings.HasPrefix(string(r.Code), "graph-")
