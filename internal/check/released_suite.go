@@ -10,7 +10,6 @@ import (
 	"maps"
 	"path"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -107,9 +106,6 @@ type oldPackage struct {
 // envOfListed makes each listed property fail in every run, also one that finds its difference only with few seeds.
 // Nobody reads its failure, so it is not shrunk.
 var envOfListed = []string{"RAPID_SEED=8731293162026234297", "RAPID_SHRINKTIME=0s", "RAPID_NOFAILFILE=true"}
-
-// testFailure matches the output of a test that has failed. One that panics in virtual time prints only the panic.
-var testFailure = regexp.MustCompile(`--- FAIL: |(?m)^panic: .* \[recovered`)
 
 // testOldPackage checks that the listed tests of a package fail, and that all others pass.
 func (g *gate) testOldPackage(ctx context.Context, p oldPackage, done *doneTests) error {
