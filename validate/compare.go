@@ -163,6 +163,8 @@ type configComparison struct {
 	// withheldResets has the configs that are certainly unwanted, but stay. unlisted has those that can't be changed, and
 	// may have their wanted values already.
 	withheldResets, unlisted map[string]bool
+	// keepsRunning says for the filters of each sync whether that runs both before and after the changes.
+	keepsRunning map[string]bool
 }
 
 // misreadCodes are the codes of errors after which a request may differ from what its author meant.

@@ -64,13 +64,24 @@ func (p connectionPart) sharesConnection(other connectionPart) bool {
 // reports whether there were any.
 func (c *configComparison) withholdDependents() bool {
 	withheld := c.withheldKeys()
-	before := len(c.Unresolved)
+	before := len(c.Unresolved) + len(c.Invalid)
+	c.keepsRunning = map[string]bool{}
+	for sync, filters := range filtersOfSync {
+		value, _ := c.existingValue(sync)
+		stops := slices.ContainsFunc(c.Changes(), func(change link.ConfigChange) bool { return change.Name == sync && stopsSync(change) })
+		c.keepsRunning[filters] = text.EqualFold(value, "true") && !stops
+	}
 	waits := func(dependsOn func(link.ConfigChange, string) bool) func(link.ConfigChange) bool {
 		return func(change link.ConfigChange) bool {
 			i := slices.IndexFunc(withheld, func(cause string) bool { return dependsOn(change, cause) })
 			if i < 0 {
 				return false
 			}
+			if invalid, found := c.invalidValue(change); found { // it would not be sent later either
+				c.reject(change, invalid)
+				return true
+			}
+
 			if c.WaitsFor == nil {
 				c.WaitsFor = map[string]string{}
 			}
@@ -84,7 +95,7 @@ func (c *configComparison) withholdDependents() bool {
 	c.Set = slices.DeleteFunc(c.Set, waits(c.dependsOn))
 	c.Reset = slices.DeleteFunc(c.Reset, waits(c.dependsOn))
 	c.Hidden = slices.DeleteFunc(c.Hidden, waits(c.secretDependsOn))
-	return len(c.Unresolved) > before
+	return len(c.Unresolved)+len(c.Invalid) > before
 }
 
 // withheldKeys returns the known keys that may keep another value than the wanted one, sorted by name.
@@ -121,6 +132,9 @@ func (c *configComparison) dependsOn(change link.ConfigChange, cause string) boo
 	case part.sharesConnection(other):
 		// An unwanted login or store that stays does not hinder the other parts.
 		return !c.withheldResets[cause] || other.name == part.name || other.name == endpointPart
+	}
+	if runs, isFilters := c.keepsRunning[change.Name]; isFilters && !runs { // they select nothing, whatever the prefix is
+		return filtersOfSync[cause] == change.Name
 	}
 	return !stopsSync(change) && slices.Contains(syncNeeds[change.Name], cause)
 }

@@ -119,6 +119,12 @@ func TestCompare(t *testing.T) {
 		{name: "a secret from a variable", wanted: pairs{"sasl.jaas.config", "${LOGIN}"}, want: "unresolved sasl.jaas.config"},
 		{name: "a literal dollar sign", wanted: pairs{"client.id", "a$HOME"}, opts: validate.CompareOptions{Literal: true}, want: "set client.id"},
 		{name: "a literal placeholder for a number", wanted: pairs{"acl.sync.ms", "${MS}"}, opts: validate.CompareOptions{Literal: true}, want: "invalid acl.sync.ms"},
+		{name: "an invalid value that would wait", wanted: pairs{"security.protocol", "TLS", "sasl.jaas.config", "${LOGIN}"}, want: "unresolved sasl.jaas.config, invalid security.protocol"},
+		{
+			name: "a sync that stops needs no prefix", existing: pairs{"consumer.offset.sync.enable", "true", groupFiltersKey, filterOfGroup("*")},
+			wanted: pairs{"consumer.group.prefix.enable", "${ON}"},
+			want:   "reset " + groupFiltersKey + ", reset consumer.offset.sync.enable, unresolved consumer.group.prefix.enable",
+		},
 		{name: "one of two values is invalid", wanted: pairs{"acl.sync.ms", "soon", "client.id", "a"}, want: "set client.id, invalid acl.sync.ms"},
 		{
 			name: "a sync with an expression in its filters", existing: pairs{groupFiltersKey, filterOfGroup("*")},

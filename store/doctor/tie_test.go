@@ -157,7 +157,7 @@ func TestCoupledConfigsGetStepsTogether(t *testing.T) {
 		{"a login from a variable", address + scram, 3, 0},
 		{"an address from a variable", "bootstrap.servers=${ADDRESS}\n" + scram, 3, 0},
 		{"a mechanism from a variable", address + strings.Replace(scram, "SCRAM-SHA-512", "${MECHANISM}", 1), 0, 1},
-		{"a prefix from a variable", address + "cluster.link.prefix=${PREFIX}\n" + create, 0, 2},
+		{"a prefix from a variable", address + "cluster.link.prefix=${PREFIX}\n" + create, 0, 1},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			l := listed(t, `[{"link_name":"dr","remote_cluster":"east","state":"ACTIVE"}]`, `[{"config_name":"bootstrap.servers","config_value":"a.example.com:9092"}]`)
