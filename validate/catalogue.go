@@ -31,7 +31,7 @@ var rules = slices.Concat(decoderRules, []*Rule{
 	ruleJAASEmpty, ruleJAASMalformed, ruleJAASTwo, ruleJAASJndi, ruleJAASLdap, ruleJAASUnquoted, ruleJAASBackslash, ruleJAASBlanks, ruleJAASTwice,
 	ruleJAASSwapped, ruleJAASJoined,
 	ruleKeyWithoutChain, rulePEMType, ruleStoreTwice, rulePEMPassword, rulePasswordAlone, ruleStoreNoPassword, rulePEMNothing,
-	ruleEmptyStore, ruleOtherKey, rulePEMLostLine, ruleNoTLSVersion,
+	ruleEmptyStore, ruleTrustNoPassword, ruleOtherKey, rulePEMLostLine, ruleNoTLSVersion,
 	rulePEMMarker, rulePEMWrongBlock, rulePEMEscaped, rulePEMCut, rulePEMDamaged, rulePEMKeyFormat, rulePEMKeyPassword, rulePEMKeyPlain, rulePEMEncryption, rulePEMOrder,
 	ruleStoreIsPEM, rulePEMPath, rulePEMNoMarkers, rulePEMJoined, rulePEMAsPath, ruleTmpStore, ruleRelativeStore,
 	ruleSyncNoFilter, ruleFilterNoSync, ruleFilterOff, ruleBehaviourOnSource, ruleACLWithPrefix, ruleACLBidirectional,

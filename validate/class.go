@@ -55,6 +55,7 @@ const (
 	credentialsRetriever = kafkaSecurity + "oauthbearer.ClientCredentialsJwtRetriever"
 	bearerRetriever      = kafkaSecurity + "oauthbearer.JwtBearerJwtRetriever"
 	fileRetriever        = kafkaSecurity + "oauthbearer.FileJwtRetriever"
+	clientValidator      = kafkaSecurity + "oauthbearer.ClientJwtValidator"
 	brokerValidator      = kafkaSecurity + "oauthbearer.BrokerJwtValidator"
 )
 
@@ -85,7 +86,7 @@ var knownClasses = []knownClass{
 	{bearerRetriever, retrieverKey, nil},
 	{fileRetriever, retrieverKey, nil},
 	{kafkaSecurity + "oauthbearer.DefaultJwtValidator", validatorKey, nil},
-	{kafkaSecurity + "oauthbearer.ClientJwtValidator", validatorKey, nil},
+	{clientValidator, validatorKey, nil},
 	{brokerValidator, validatorKey, nil},
 	{"org.apache.kafka.common.metrics.JmxReporter", "metric.reporters", nil},
 	{"org.apache.kafka.common.telemetry.internals.ClientTelemetryReporter", "metric.reporters", nil},

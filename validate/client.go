@@ -13,8 +13,16 @@ var ruleClientSettings = &Rule{
 	Example: exampleWith("request.timeout.ms=0"),
 }
 
-// nonZeroKeys accept 0, with which the client never gets an answer.
-var nonZeroKeys = []string{"send.buffer.bytes", "receive.buffer.bytes", "request.timeout.ms"}
+// stopsClient reports whether the client never gets an answer with a number that Kafka's parser accepts.
+func stopsClient(key string, n float64) bool {
+	switch key {
+	case "send.buffer.bytes", "receive.buffer.bytes", "request.timeout.ms":
+		return n == 0
+	case "socket.connection.setup.timeout.ms", "socket.connection.setup.timeout.max.ms":
+		return n <= 0
+	}
+	return false
+}
 
 // checkClient checks the combinations that Kafka's admin client rejects.
 func checkClient(r *report, h *half) {

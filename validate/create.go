@@ -88,7 +88,7 @@ func (h *half) readProtocols() {
 			h.spelled[localSide] = strings.ToUpper(text.Trim(e.Value.Reveal()))
 		case name == "security.protocol":
 			h.spelled[remoteSide] = strings.ToUpper(text.Trim(e.Value.Reveal()))
-		case strings.HasPrefix(name, oauthPrefix) && name != keyNames[kTokenURL]:
+		case strings.HasPrefix(name, oauthPrefix) && name != keyNames[kTokenURL], strings.HasPrefix(name, loginPrefix) && strings.HasSuffix(name, ".ms"):
 			h.tunesOAuth = true
 		}
 	}

@@ -1,9 +1,11 @@
 package validate
 
 import (
+	"cmp"
 	"strconv"
 	"strings"
 
+	"github.com/clusterlink-go/clusterlink/internal/keyvalue"
 	"github.com/clusterlink-go/clusterlink/internal/text"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/validate/internal/addr"
@@ -58,6 +60,7 @@ var (
 // The keys of OAuth that are read by name, because the table of keys has some of them for the remote side only.
 const (
 	oauthPrefix      = "sasl.oauthbearer."
+	loginPrefix      = "sasl.login."
 	retrieverKey     = oauthPrefix + "jwt.retriever.class"
 	validatorKey     = oauthPrefix + "jwt.validator.class"
 	clientIDKey      = oauthPrefix + "client.credentials.client.id"
@@ -162,6 +165,10 @@ func checkApacheHandler(r *report, e connectionSide, login *jaas.Login) {
 			"Add "+e.name(kTokenURL)+", such as https://login.example.com/token.")
 	}
 
+	if e.tunesOAuth && hasScheme(url.value, "http", "https") {
+		checkTokenRequest(r, e)
+	}
+
 	isFile := hasScheme(url.value, "file")
 	assertionFile, _ := e.oauthValue(assertionFileKey)
 	_, hasIssuer := e.oauthValue(issuerClaimKey)
@@ -215,6 +222,30 @@ func checkAssertion(r *report, e connectionSide) {
 	checkNotEmpty(r, e, privateKeyKey, assertionPrefix+"private.key.passphrase", assertionPrefix+"template.file", issuerClaimKey, assertionPrefix+"claim.aud", assertionPrefix+"claim.sub")
 }
 
+// checkTokenRequest checks the timeouts and pauses of the request for a token.
+func checkTokenRequest(r *report, e connectionSide) {
+	const pause, longest = loginPrefix + "retry.backoff.ms", loginPrefix + "retry.backoff.max.ms"
+	milliseconds := func(key string) (float64, bool) {
+		v, given := e.oauthValue(key)
+		if !given {
+			v = specOf[key].key.Default
+		}
+		return keyvalue.Number(link.TypeLong, v)
+	}
+
+	for _, key := range [...]string{loginPrefix + "connect.timeout.ms", loginPrefix + "read.timeout.ms", pause, longest} {
+		if n, ok := milliseconds(key); ok && n < 0 {
+			r.add(ruleOAuthOption, valueOf(e.req.Lookup(e.prefixed(key))), e.prefixed(key)+" is below 0, which Kafka's OAuth handler rejects", "Remove "+e.prefixed(key)+".")
+			return
+		}
+	}
+	least, leastKnown := milliseconds(pause)
+	if most, ok := milliseconds(longest); ok && leastKnown && most < least {
+		entry := cmp.Or(e.req.Lookup(e.prefixed(longest)), e.req.Lookup(e.prefixed(pause)))
+		r.add(ruleOAuthOption, valueOf(entry), e.prefixed(longest)+" is less than "+e.prefixed(pause), "Raise the first, or lower the second.")
+	}
+}
+
 // checkValidator checks the configs with which Kafka's client checks its own token.
 func checkValidator(r *report, e connectionSide) {
 	class, given := e.oauthValue(validatorKey)
@@ -222,9 +253,28 @@ func checkValidator(r *report, e connectionSide) {
 		return
 	}
 
-	checkNotEmpty(r, e, oauthPrefix+"sub.claim.name", oauthPrefix+"scope.claim.name", signingKeysKey)
-	if _, hasKeys := e.oauthValue(signingKeysKey); class == brokerValidator && !hasKeys {
+	checkNotEmpty(r, e, oauthPrefix+"sub.claim.name", oauthPrefix+"scope.claim.name")
+	if class == clientValidator || e.opts.Edition.Before(8, 1) {
+		return
+	}
+
+	// With signing keys, the client checks its token as a broker does.
+	checkNotEmpty(r, e, signingKeysKey)
+	keys, hasKeys := e.oauthValue(signingKeysKey)
+	if class == brokerValidator && !hasKeys {
 		r.add(ruleOAuthOption, valueOf(e.req.Lookup(e.prefixed(validatorKey))), e.prefixed(validatorKey)+" names the validator of brokers, but "+e.prefixed(signingKeysKey)+" is missing", "Remove "+e.prefixed(validatorKey)+".")
+	}
+	if keys == "" || keys == hidden {
+		return
+	}
+	for _, claim := range [...]string{"audience", "issuer"} {
+		expected, _ := e.oauthValue(oauthPrefix + "expected." + claim)
+		unverified, _ := e.oauthValue(oauthPrefix + "allow.unverified." + claim)
+		if expected == "" && !text.EqualFold(unverified, "true") && !text.Templated(unverified) {
+			key := e.prefixed(signingKeysKey)
+			r.add(ruleOAuthOption, valueOf(e.req.Lookup(key)), "with "+key+", Apache Kafka 4.4 needs "+e.prefixed(oauthPrefix+"expected."+claim), "Remove "+key+": only brokers need it.")
+			return
+		}
 	}
 }
 

@@ -52,6 +52,13 @@ var (
 		Cure:    "Add the password of the store.",
 		Example: exampleWith("security.protocol=SSL", "ssl.keystore.location=/etc/kafka/key.jks"),
 	}
+	ruleTrustNoPassword = &Rule{
+		Code: "truststore-without-password", Severity: SeverityWarning, Confidence: link.Observed, Source: "APACHE DefaultSslEngineFactory.java; KBROKER",
+		Title:   "A truststore of type PKCS12 has no password.",
+		Why:     "Its certificates are usually encrypted. Java then skips them, and trusts no broker.",
+		Cure:    "Add the password of the store, unless it was created without one.",
+		Example: exampleWith("security.protocol=SSL", "ssl.truststore.type=PKCS12", "ssl.truststore.location=/etc/kafka/trust.p12"),
+	}
 	ruleEmptyStore = &Rule{
 		Code: "store-value-empty", Severity: SeverityError, Confidence: link.Observed, Source: "APACHE DefaultSslEngineFactory.java:278-326; KBROKER",
 		Title:   "A config of a store is empty.",
@@ -227,6 +234,8 @@ func checkStores(r *report, e connectionSide) {
 			e.addMissing(r, rulePasswordAlone, st.location, e.valueOf(st.password), e.name(st.password)+" is set, but "+e.name(st.location)+" is missing")
 		case private && file && kind != "PEM" && kind != "" && !e.key(st.password).given:
 			e.addMissing(r, ruleStoreNoPassword, st.password, e.valueOf(st.location), e.name(st.location)+" is set, but "+e.name(st.password)+" is missing")
+		case file && kind != "PEM" && kind != "" && (is == "PKCS12" || is == "" && text.EqualFold(kind, "PKCS12")) && !e.key(st.password).given:
+			e.addMissing(r, ruleTrustNoPassword, st.password, e.valueOf(st.location), e.name(st.location)+" is a PKCS12 file, but "+e.name(st.password)+" is missing")
 		case kind == "PEM" && !file && e.key(st.text).likelyEntry == 0:
 			r.add(rulePEMNothing, e.valueOf(st.kind), e.name(st.kind)+" is PEM, but neither "+e.name(st.text)+" nor a file is set")
 		}

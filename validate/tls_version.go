@@ -46,16 +46,21 @@ func checkCiphers(r *report, e *link.Config, v string) {
 	}
 }
 
-// versionOfSuite returns the version of TLS that a cipher suite works with, empty if Java disables or lacks the suite.
+// versionOfSuite returns the version of TLS that a cipher suite works with, empty if Java disables the suite.
 func versionOfSuite(suite string) string {
 	disabled := func(part string) bool { return strings.Contains(suite, part) }
 	switch {
-	case slices.ContainsFunc([]string{"NULL", "RC4", "DES", "anon", "EXPORT", "KRB5", "SCSV", "CCM", "CAMELLIA", "ARIA"}, disabled):
+	case slices.ContainsFunc([]string{"NULL", "RC4", "DES", "anon", "EXPORT", "SCSV"}, disabled):
 		return ""
 	case strings.Contains(suite, "_WITH_"):
 		return tls12
 	}
 	return tls13
+}
+
+// hasForeignSuite reports whether a list has a suite that only other security providers than Java's own have.
+func hasForeignSuite(list string) bool {
+	return slices.ContainsFunc([]string{"KRB5", "CCM", "CAMELLIA", "ARIA"}, func(part string) bool { return strings.Contains(list, part) })
 }
 
 // checkVersions reports protocols and cipher suites that leave no version of TLS.
@@ -72,6 +77,8 @@ func checkVersions(r *report, e connectionSide) {
 	switch {
 	case !offers12 && !offers13:
 		r.add(ruleNoTLSVersion, e.valueOf(kTLSEnabled), e.name(kTLSEnabled)+" has only versions that Java disables by default", "Use TLSv1.2,TLSv1.3.")
+	case hasForeignSuite(ciphers.value) && e.req.Lookup(e.prefixed("ssl.provider")) == nil:
+		r.add(ruleNoTLSVersion, e.valueOf(kCiphers), e.name(kCiphers)+" has a suite that OpenJDK lacks, so it rejects the whole list", "Remove the suites with CCM, CAMELLIA, ARIA or KRB5.")
 	case ciphers.set:
 		for suite := range text.Items(ciphers.value, true) {
 			if version := versionOfSuite(suite); version == tls12 && offers12 || version == tls13 && offers13 {

@@ -1,6 +1,7 @@
 package validate
 
 import (
+	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -131,8 +132,8 @@ func checkBoolean(r *report, e *link.Config, s *spec, v string) outcome {
 func checkInteger(r *report, e *link.Config, s *spec, v string) outcome {
 	bits := keyvalue.Bits(s.key.Type)
 	switch n, ok := keyvalue.Number(s.key.Type, v); {
-	case ok && n == 0 && slices.Contains(nonZeroKeys, e.Name):
-		r.add(ruleClientSettings, valueOf(e), e.Name+" is 0, with which no request succeeds", "Remove it; the default is "+s.key.Default+".")
+	case ok && n <= 0 && keyvalue.InBounds(&s.key, n) && stopsClient(e.Name, n):
+		r.add(ruleClientSettings, valueOf(e), e.Name+" is "+number(n)+", with which no request succeeds", "Remove it; the default is "+s.key.Default+".")
 	case ok:
 		checkBounds(r, e, s, v, n)
 	case !r.replacedLater(v):
@@ -164,6 +165,8 @@ func checkBounds(r *report, e *link.Config, s *spec, v string, n float64) {
 	}
 	rule := ruleOutOfBounds
 	switch {
+	case math.IsNaN(n):
+		rule = ruleValueUnknown // Kafka finds it neither too low nor too high
 	case b.Inferred && s.key.Confidence != link.Inferred && n < 0 && b.Min >= 0 && strings.HasSuffix(e.Name, ".ms"):
 		rule = ruleBelowZero
 	case b.Inferred, s.key.Confidence == link.Inferred:

@@ -74,7 +74,7 @@ func TestValues(t *testing.T) {
 		{"sasl.login.refresh.window.factor", "1.0f", ""},
 		{"sasl.login.refresh.window.factor", "1.01", "value-out-of-bounds"},
 		{"sasl.login.refresh.window.factor", "0.49", "value-out-of-bounds"},
-		{"sasl.login.refresh.window.factor", "NaN", "value-out-of-bounds"},
+		{"sasl.login.refresh.window.factor", "NaN", "value-unknown"},
 		{"sasl.login.refresh.window.factor", "0.8D", ""},
 		{"sasl.login.refresh.window.factor", "0_8", "value-not-number"},
 		{"sasl.login.refresh.window.factor", "x", "value-not-number"},

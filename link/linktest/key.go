@@ -2,6 +2,7 @@ package linktest
 
 import (
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/clusterlink-go/clusterlink/internal/uniform"
@@ -55,13 +56,39 @@ func (c *configs) completeFreeKeys() {
 		c.set(assertion+"private.key.file", c.path("signing key", ""))
 	}
 
-	// A call must have the time for a request.
-	if total := c.lookup("default.api.timeout.ms"); total != nil {
-		least := "30000"
-		if request := c.lookup("request.timeout.ms"); request != nil {
-			least = request.Value.Reveal()
+	for _, prefix := range []string{"sasl.", "local.sasl."} {
+		if c.has(prefix + "oauthbearer.jwks.endpoint.url") {
+			for _, name := range []string{prefix + "oauthbearer.expected.audience", prefix + "oauthbearer.expected.issuer"} {
+				if !c.has(name) {
+					c.set(name, "kafka")
+				}
+			}
 		}
-		total.Value = link.NewSecret(uniform.Pick(c.t, total.Name, least, "2147483647"))
+		c.order(prefix+"login.retry.backoff.ms", prefix+"login.retry.backoff.max.ms")
+	}
+	if c.has("default.api.timeout.ms") { // else Kafka raises it by itself
+		c.order("request.timeout.ms", "default.api.timeout.ms")
+	}
+}
+
+// order changes one of two times if the first is longer. A missing one has its default.
+func (c *configs) order(shorter, longer string) {
+	value := func(name string) string {
+		if entry := c.lookup(name); entry != nil {
+			return entry.Value.Reveal()
+		}
+		key, _ := link.LookupKey(name)
+		return key.Default
+	}
+
+	least, err1 := strconv.ParseInt(value(shorter), 10, 64)
+	most, err2 := strconv.ParseInt(value(longer), 10, 64)
+	switch {
+	case err1 != nil || err2 != nil || least <= most: // a reference is no number
+	case c.has(longer):
+		c.lookup(longer).Value = link.NewSecret(value(shorter))
+	default:
+		c.lookup(shorter).Value = link.NewSecret(value(longer))
 	}
 }
 

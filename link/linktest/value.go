@@ -104,7 +104,7 @@ func (c *configs) integer(key *link.Key) string {
 	if key.Bounds.HasMax {
 		greatest = int64(key.Bounds.Max)
 	}
-	if key.Name == "request.timeout.ms" {
+	if key.Name == "request.timeout.ms" || strings.HasPrefix(key.Name, "socket.connection.setup.") {
 		least = 1 // with 0, no request succeeds
 	}
 

@@ -14,10 +14,18 @@ import (
 	"github.com/clusterlink-go/clusterlink/validate"
 )
 
-// drawnConfigs returns the configs of 1000 requests.
-var drawnConfigs = sync.OnceValue(func() (list []link.Config) {
+// drawnRequests returns 1000 requests.
+var drawnRequests = sync.OnceValue(func() (list []*link.CreateRequest) {
 	for seed := range 1000 {
-		list = append(list, linktest.CreateRequest().Example(seed).Configs...)
+		list = append(list, linktest.CreateRequest().Example(seed))
+	}
+	return list
+})
+
+// drawnConfigs returns their configs.
+var drawnConfigs = sync.OnceValue(func() (list []link.Config) {
+	for _, r := range drawnRequests() {
+		list = append(list, r.Configs...)
 	}
 	return list
 })

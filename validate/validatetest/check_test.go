@@ -76,6 +76,18 @@ func TestCorpusFindsStrictValidators(t *testing.T) {
 	}
 }
 
+// NaN is neither below nor above any bound.
+func TestCorpusFindsValidatorThatAcceptsNaN(t *testing.T) {
+	var r recorder
+	validatetest.Check(&r, func(c *validatetest.Case) (validate.Problems, error) {
+		problems, err := c.Problems()
+		return slices.DeleteFunc(problems, func(p validate.Problem) bool { return strings.Contains(p.Message, `is "NaN", but must be`) }), err
+	}, &validatetest.Options{Draws: -1})
+	if !strings.Contains(r.text, "missing") {
+		t.Errorf("Check says %q", r.text)
+	}
+}
+
 // wantEveryPlace wants several cases that expose each of some validators which apply a rule in too few places.
 func wantEveryPlace(t *testing.T, cases []validatetest.Case) {
 	has := func(c *validatetest.Case, matches func(*validate.Problem) bool) bool {
