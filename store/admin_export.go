@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"io"
 	"slices"
+	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
@@ -97,10 +98,26 @@ type exportReason struct {
 }
 
 type exportCopy struct {
-	FirstOffsets []int64 `json:"first_offsets,omitempty"`
-	HadRecords   bool    `json:"had_records,omitempty"`
-	CaughtUp     int64   `json:"caught_up_ms,omitempty"`
-	Loss         string  `json:"loss,omitempty"`
+	FirstOffsets       []int64       `json:"first_offsets,omitempty"`
+	HadRecords         bool          `json:"had_records,omitempty"`
+	CaughtUp           int64         `json:"caught_up_ms,omitempty"`
+	Loss               string        `json:"loss,omitempty"`
+	Compacted          bool          `json:"compacted,omitempty"`
+	TombstoneRetention time.Duration `json:"tombstone_retention_ns,omitempty"`
+}
+
+func toExportCopy(s *CopyState) exportCopy {
+	return exportCopy{
+		FirstOffsets: s.FirstOffsets, HadRecords: s.HadRecords, Loss: s.Loss,
+		CaughtUp: millis(s.CaughtUp), Compacted: s.Compacted, TombstoneRetention: s.TombstoneRetention,
+	}
+}
+
+func (e *exportCopy) state() CopyState {
+	return CopyState{
+		FirstOffsets: e.FirstOffsets, HadRecords: e.HadRecords, Loss: reportedText(e.Loss),
+		CaughtUp: timeOf(e.CaughtUp), Compacted: e.Compacted, TombstoneRetention: e.TombstoneRetention,
+	}
 }
 
 // exportState is a [fsm.MirrorState] with the names of its members.
@@ -233,7 +250,7 @@ func toExportMirror(r *mirrorRecord, sealed bool) exportMirror {
 		ReplicationFactor: r.ReplicationFactor, Missing: r.missing, Due: r.dueAt, LogEnds: r.restored.ends,
 		Configs: toExportConfigs(r.stored(), secretOfTopic, sealed),
 		Reason:  exportReason{Error: r.Reason.ErrorCode, Message: r.Reason.ErrorMessage},
-		Copy:    exportCopy{FirstOffsets: r.Copy.FirstOffsets, HadRecords: r.Copy.HadRecords, CaughtUp: millis(r.Copy.CaughtUp), Loss: r.Copy.Loss},
+		Copy:    toExportCopy(&r.Copy),
 	}
 }
 
@@ -263,6 +280,6 @@ func (m *exportMirror) record() (*mirrorRecord, error) {
 		StateTime: timeOf(m.StateTime), ReplicationFactor: m.ReplicationFactor, State: fsm.MirrorState(m.exportState),
 		Configs: configs,
 		Reason:  link.LinkTaskError{ErrorCode: m.Reason.Error, ErrorMessage: reportedText(m.Reason.Message)},
-		Copy:    CopyState{FirstOffsets: m.Copy.FirstOffsets, HadRecords: m.Copy.HadRecords, CaughtUp: timeOf(m.Copy.CaughtUp), Loss: reportedText(m.Copy.Loss)},
+		Copy:    m.Copy.state(),
 	}}, err
 }

@@ -28,6 +28,8 @@ type topicChange struct {
 	owner         kv.Record // without a key until it is needed
 	event         fsm.MirrorEvent
 	options       WriteOptions
+	// sourceStarts are the start offsets of the peer's topic, for the event that it has stopped. They may be nil.
+	sourceStarts []int64
 	// tenureHolds fails the commit if another host has taken over the topic. It is empty without a tenure.
 	tenureHolds kv.Condition
 	creation    *creation // of the mirror, if producers can interrupt it
@@ -136,7 +138,7 @@ func (c *Cluster) applyEvent(ctx context.Context, a *topicChange) (changed bool,
 	m.setFromLink(&a.link)
 	m.dropOutdatedReports(&before)
 	if a.event.Name == fsm.EventPeerStopped && before.Status != next.Status {
-		if err := c.noteEqualLogs(ctx, m); err != nil {
+		if err := c.noteEqualLogs(ctx, m, a.sourceStarts); err != nil {
 			return false, err
 		}
 	}

@@ -1,6 +1,7 @@
 package store
 
 import (
+	"bytes"
 	"context"
 	"slices"
 	"strings"
@@ -20,8 +21,11 @@ type CopyState struct {
 	FirstOffsets []int64
 	// HadRecords is set if the log had records by then, as that of a former source topic has.
 	HadRecords bool
-	// CaughtUp is a time at which the topic had all records of its compacted source, or zero.
-	CaughtUp time.Time
+	// CaughtUp is a time at which the topic had all records of its source. It is kept only while Compacted is set.
+	// Compacted and TombstoneRetention are the strictest values of the source's [TopicInfo] since then.
+	CaughtUp           time.Time
+	Compacted          bool
+	TombstoneRetention time.Duration
 	// Loss describes records or deletions that were never copied. It is empty if none are known.
 	Loss string
 }
@@ -41,16 +45,17 @@ func (c *Cluster) ReportCopy(ctx context.Context, d Duty, s CopyState) (Mirror, 
 	if !validOrUnknownOffsets(s.FirstOffsets) {
 		return Mirror{}, badRequest("Topic '%s' has an offset that no topic can have.", d.Topic)
 	}
-	s.FirstOffsets, s.CaughtUp, s.Loss = slices.Clone(s.FirstOffsets), timeOf(millis(s.CaughtUp)), reportedText(s.Loss)
+	s.FirstOffsets = slices.Clone(s.FirstOffsets)
+	s.CaughtUp = timeOf(millis(s.CaughtUp))
+	s.Loss = reportedText(s.Loss)
 
 	return c.reportAbout(ctx, &d, fsm.MirrorEvent{Name: eventCopyReported}, func(a *topicChange) (changed bool, _ error) {
 		if !hasCopy(&a.after.State) {
 			return false, badRequest("Topic '%s' is %s, so it copies no records.", d.Topic, a.after.Status)
 		}
-		old := a.after.Copy
+		old := a.after.encode()
 		a.after.Copy = s
-		same := slices.Equal(old.FirstOffsets, s.FirstOffsets) && old.HadRecords == s.HadRecords && old.CaughtUp.Equal(s.CaughtUp) && old.Loss == s.Loss
-		return !same, nil
+		return !bytes.Equal(old, a.after.encode()), nil
 	})
 }
 
@@ -132,18 +137,27 @@ func (m *mirrorRecord) dropOutdatedReports(before *fsm.MirrorState) {
 	}
 }
 
-// noteEqualLogs notes that a former source topic has all records of the new one, if it does not begin to fetch now.
-// Otherwise its first fetch could not tell for how long it has missed deletions.
-func (c *Cluster) noteEqualLogs(ctx context.Context, m *mirrorRecord) error {
-	if !hasCopy(&m.State) || m.Status == link.MirrorActive {
+// noteEqualLogs begins the copy of a former source topic at the end of a reversal, when the new source has these
+// starts. Its first fetch may come much later, and could not tell what that source has removed meanwhile.
+func (c *Cluster) noteEqualLogs(ctx context.Context, m *mirrorRecord, sourceStarts []int64) error {
+	if !hasCopy(&m.State) || sourceStarts == nil {
 		return nil
 	}
-
 	local, err := c.localTopic(ctx, m.Topic)
-	if local.Compacted {
-		m.Copy.CaughtUp = c.now()
+	if err != nil || len(local.StartOffsets) != len(sourceStarts) {
+		return err
 	}
-	return err
+
+	m.Copy = CopyState{FirstOffsets: slices.Clone(sourceStarts), HadRecords: true}
+	for p, start := range local.StartOffsets {
+		if start == UnknownOffset || sourceStarts[p] != UnknownOffset && start > sourceStarts[p] {
+			m.Copy.FirstOffsets[p] = start
+		}
+	}
+	if local.Compacted {
+		m.Copy.CaughtUp, m.Copy.Compacted, m.Copy.TombstoneRetention = c.now(), true, local.TombstoneRetention
+	}
+	return nil
 }
 
 // reasonFields are the fields of [Mirror].Reason, from a tag on. An older program keeps them when it changes the
@@ -167,7 +181,7 @@ func reasonFields(c *codec, tag uint64, m *Mirror, status link.MirrorStatus) {
 func copyFields(c *codec, tag uint64, m *Mirror) {
 	s, sequence := &m.Copy, uint64(m.State.Sequence)+1
 	var of uint64
-	if len(s.FirstOffsets) > 0 || s.HadRecords || !s.CaughtUp.IsZero() || s.Loss != "" {
+	if len(s.FirstOffsets) > 0 || s.HadRecords || !s.CaughtUp.IsZero() || s.Compacted || s.TombstoneRetention != 0 || s.Loss != "" {
 		of = sequence
 	}
 	countField(c, tag, &of, 1<<32)
@@ -175,6 +189,8 @@ func copyFields(c *codec, tag uint64, m *Mirror) {
 	flagField(c, tag+2, &s.HadRecords)
 	timeField(c, tag+3, &s.CaughtUp)
 	textField(c, tag+4, &s.Loss)
+	flagField(c, tag+5, &s.Compacted)
+	numberField(c, tag+6, &s.TombstoneRetention)
 
 	if !c.writing && of != sequence {
 		*s = CopyState{}

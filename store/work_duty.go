@@ -175,7 +175,7 @@ func (c *Cluster) deliver(ctx context.Context, l *linkRecord, m *mirrorRecord, d
 
 	e.Facts |= d.Facts
 	err = c.onTopic(ctx, c.byLinkName(d.Link, d.Topic), e, &WriteOptions{IfRevision: m.Revision, tenure: d.tenure()}, func(a *topicChange) error {
-		a.after.SourceID = source
+		a.after.SourceID, a.sourceStarts = source.id, source.starts
 		if e.Name == fsm.EventOffsetsAgreed {
 			a.after.restored, a.after.TopicID = m.restored, m.TopicID
 		}
@@ -255,10 +255,16 @@ func contentionAsNotYet(err error, d *Duty) error {
 	return err
 }
 
+// nextSource is the topic that is mirrored after an event. starts are nil unless a reversal has made it the source.
+type nextSource struct {
+	id     string
+	starts []int64
+}
+
 // doAtPeer does the part of a duty that involves the other cluster. It returns the
-// resulting event for the topic, if any, and the id of the source topic from then on.
-func (c *Cluster) doAtPeer(ctx context.Context, l *linkRecord, m *mirrorRecord, d *Duty) (e fsm.MirrorEvent, source string, err error) {
-	source = m.SourceID
+// resulting event for the topic, if any, and its source from then on.
+func (c *Cluster) doAtPeer(ctx context.Context, l *linkRecord, m *mirrorRecord, d *Duty) (e fsm.MirrorEvent, source nextSource, err error) {
+	source.id = m.SourceID
 	request := PeerRequest{LinkID: l.ID, Topic: m.SourceTopic, Sequence: d.Sequence}
 	switch d.Kind {
 	case fsm.AskPeerToReverse:
@@ -268,6 +274,7 @@ func (c *Cluster) doAtPeer(ctx context.Context, l *linkRecord, m *mirrorRecord, 
 		var info TopicInfo
 		if info, err = c.localTopic(ctx, d.Topic); err == nil {
 			request.Event, request.StopOffsets, request.TopicID = fsm.EventPeerStopped, d.Offsets, info.ID
+			request.StartOffsets = info.StartOffsets
 			e, err = c.send(ctx, l, m, request)
 		}
 	case fsm.TellPeerAborted:
@@ -276,7 +283,7 @@ func (c *Cluster) doAtPeer(ctx context.Context, l *linkRecord, m *mirrorRecord, 
 	case fsm.WaitForPeer:
 		e, source, err = c.reverseProgress(ctx, l, m)
 	case fsm.FindTruncationOffsets:
-		e, source, err = c.peerStopOffsets(ctx, l, m)
+		e, source.id, err = c.peerStopOffsets(ctx, l, m)
 	}
 	return e, source, err
 }
@@ -355,21 +362,22 @@ func (c *Cluster) sourceTopic(ctx context.Context, l *linkRecord, m *mirrorRecor
 }
 
 // reverseProgress asks the peer how far a reverse is, and which topic is mirrored from then on.
-func (c *Cluster) reverseProgress(ctx context.Context, l *linkRecord, m *mirrorRecord) (e fsm.MirrorEvent, source string, err error) {
+func (c *Cluster) reverseProgress(ctx context.Context, l *linkRecord, m *mirrorRecord) (e fsm.MirrorEvent, source nextSource, err error) {
+	source.id = m.SourceID
 	t, err := c.sourceTopic(ctx, l, m)
 	if err != nil {
-		return e, "", err
+		return e, source, err
 	}
 	// A number below the one of the reverse that fenced this topic is from before that
 	// reverse began, from a peer with old data; or the peer never began it, or has lost
 	// its data, and the fence must not last for ever.
 	old := m.State.Status == link.MirrorPendingMirror && t.LinkID == l.ID && t.HighSequence < m.State.Attempt
 	if old && c.now().Sub(m.StateTime) < time.Duration(retryTimeout(l))*time.Millisecond {
-		return e, m.SourceID, nil
+		return e, source, nil
 	}
 	e, _ = fsm.PeerNews(m.State, t.Status, t.Sequence, t.StopOffsets)
-	if source = m.SourceID; e.Name == fsm.EventPeerStopped {
-		source = t.ID
+	if e.Name == fsm.EventPeerStopped {
+		source = nextSource{id: t.ID, starts: t.StartOffsets}
 	}
 	return e, source, nil
 }

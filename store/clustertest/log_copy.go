@@ -103,6 +103,9 @@ type fetched struct {
 
 // copyLog is copyRecords for Kafka's logs. The caller must hold the lock.
 func (w *World) copyLog(h *half, m *mirror, source, local *topic) fetched {
+	if !local.Copied {
+		local.Progress = logcheck.Progress{}
+	}
 	local.Copied, local.Writer = true, 0
 	logs := w.compare(source, local)
 	if why, _ := logs.Mismatch(""); why != "" {
@@ -159,14 +162,15 @@ func (w *World) copyState(logs *logcheck.Logs, m *mirror, source, local *topic) 
 	}
 	state.Loss = cmp.Or(state.Loss, logs.Missed(&state))
 
-	caughtUp, _ := local.Progress.Note(logs, state.CaughtUp, w.now)
-	if state.Loss != "" || !logs.Source.Compacted || w.now.Sub(caughtUp) <= logs.Source.TombstoneRetention {
+	local.Progress.Note(logs, &state, w.now)
+	missed := local.Progress.MissedDeletions(local.Progress.CaughtUp(), w.now, 0)
+	if state.Loss != "" || missed == "" {
 		return state
 	}
 	for i := range local.Partitions {
 		_, next := logs.Position(i, &state, false)
 		if next != store.UnknownOffset && source.Partitions[i].hasGapFrom(next) {
-			state.Loss = logs.MissedDeletions(caughtUp)
+			state.Loss = missed
 		}
 	}
 	return state

@@ -468,6 +468,9 @@ func (d *duel) show(c *store.Cluster, logs []clustertest.Log) outcome {
 	must(d.t, err)
 
 	s := outcome{Status: m.Status, Error: m.State.Error, First: m.Copy.FirstOffsets, Stops: m.State.StopOffsets, Logs: logs}
+	if m.Copy.HadRecords { // retention can move a start in the step in which a reversal ends, before or after that
+		s.First = nil
+	}
 	for _, e := range data.TransitionErrors {
 		s.Reasons += fmt.Sprintln(e.ErrorCode, withoutTimes(e.ErrorMessage))
 	}

@@ -51,25 +51,20 @@ func (j *Job) CheckGap(ctx context.Context) error {
 	if j.checks == nil {
 		return ErrOvertaken
 	}
-	j.checks.mu.Lock()
-	source := store.TopicInfo{Compacted: j.checks.compacted, TombstoneRetention: j.checks.tombstones}
-	j.checks.mu.Unlock()
-
 	state := j.Mirror.Copy
-	caughtUp := j.duty.observed.caughtUpAt(state.CaughtUp)
-	if !source.Compacted || state.Loss != "" || time.Since(caughtUp) <= source.TombstoneRetention {
+	if state.Loss != "" {
 		return nil
 	}
-	state.Loss = (&logcheck.Logs{Source: source}).MissedDeletions(caughtUp)
+	if state.Loss = j.duty.observed.missedDeletions(); state.Loss == "" {
+		return nil
+	}
 	return j.reportCopy(ctx, state)
 }
 
 // checks has what the calls of [Job.CheckSource] have found during one call of the data plane.
 type checks struct {
-	mu         sync.Mutex
-	positions  []Position
-	compacted  bool
-	tombstones time.Duration
+	mu        sync.Mutex
+	positions []Position
 	// trimmed is nil unless the mirror topic has removed records that its source still has.
 	trimmed *logcheck.Reason
 	blocked bool // an obstacle lasts
@@ -81,15 +76,15 @@ type checks struct {
 const minTombstoneRetention = 10 * time.Second
 
 // recheckAfter returns when a Fetch must be called again although the source has not changed, or 0 for never.
-func (c *checks) recheckAfter() time.Duration {
-	c.mu.Lock()
-	defer c.mu.Unlock()
+func (j *Job) recheckAfter() time.Duration {
+	j.checks.mu.Lock()
+	defer j.checks.mu.Unlock()
 
-	switch {
-	case c.blocked:
+	switch state := &j.Mirror.Copy; {
+	case j.checks.blocked:
 		return maxBackoff
-	case c.compacted:
-		return max(c.tombstones, minTombstoneRetention) / 4
+	case state.Compacted:
+		return max(state.TombstoneRetention, minTombstoneRetention) / 4
 	}
 	return 0
 }
@@ -100,7 +95,6 @@ func (j *Job) noteChecked(logs *logcheck.Logs) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 
-	c.compacted, c.tombstones = source.Compacted && source.StartOffsets != nil, source.TombstoneRetention
 	if source.StartOffsets != nil {
 		follows := logcheck.FollowsStart(&j.Link, &j.duty.mirror)
 		c.trimmed = logs.Trimmed(state, follows)
@@ -157,20 +151,17 @@ func (j *Job) checkCopy(ctx context.Context, logs *logcheck.Logs) error {
 		state = logs.Begin(state, wanted)
 	}
 
-	caughtUp, isBehind := j.duty.observed.noteProgress(logs, stored.CaughtUp)
-	retention := max(source.TombstoneRetention, minTombstoneRetention)
+	missedDeletions := j.duty.observed.noteProgress(logs, &state)
 	state.Loss = cmp.Or(state.Loss, logs.Missed(&state))
-	if source.Compacted && isBehind && !h.opts.ChecksGaps && time.Since(caughtUp) > retention {
-		state.Loss = cmp.Or(state.Loss, logs.MissedDeletions(caughtUp))
+	if !h.opts.ChecksGaps {
+		state.Loss = cmp.Or(state.Loss, missedDeletions)
 	}
 
 	// After a restart, the stored time is all that is known. It is seldom renewed, because each report ends the Fetch.
-	isTimeOld := caughtUp.Sub(stored.CaughtUp) >= max(retention/4, time.Minute)
-	if state.Loss == stored.Loss && slices.Equal(state.FirstOffsets, stored.FirstOffsets) && !(source.Compacted && isTimeOld) {
+	isTimeOld := state.CaughtUp.Sub(stored.CaughtUp) >= max(state.TombstoneRetention/4, time.Minute)
+	sameCompaction := state.Compacted == stored.Compacted && state.TombstoneRetention == stored.TombstoneRetention
+	if sameCompaction && !isTimeOld && state.Loss == stored.Loss && slices.Equal(state.FirstOffsets, stored.FirstOffsets) {
 		return nil
-	}
-	if source.Compacted {
-		state.CaughtUp = caughtUp
 	}
 	return j.reportCopy(ctx, state)
 }
@@ -226,16 +217,41 @@ func (j *Job) wantedOffsets(ctx context.Context, logs *logcheck.Logs) ([]int64, 
 
 func stalledBy(r *logcheck.Reason) error { return Stalled(r.Code, r) }
 
-// noteProgress returns when the mirror topic was last caught up, and whether it lacks records now. stored may be zero.
-func (o *observation) noteProgress(logs *logcheck.Logs, stored time.Time) (caughtUp time.Time, isBehind bool) {
+// noteProgress takes logs that were just read, and updates the fields about compaction in s. It describes the deletions
+// that were missed if the source has a gap wherever the mirror topic is behind.
+func (o *observation) noteProgress(logs *logcheck.Logs, s *store.CopyState) (missedDeletions string) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	return o.progress.Note(logs, stored, time.Now())
+
+	now, c := time.Now(), &o.progress
+	o.endSleep()
+	c.Note(logs, s, now)
+
+	s.CaughtUp, s.Compacted, s.TombstoneRetention = time.Time{}, c.Compacted, c.Retention
+	if c.Compacted {
+		s.CaughtUp = c.CaughtUp()
+	}
+	return c.MissedDeletions(c.BehindSince(logs), now, minTombstoneRetention)
 }
 
-// caughtUpAt returns when the mirror topic was last caught up. stored may be zero.
-func (o *observation) caughtUpAt(stored time.Time) time.Time {
+// missedDeletions describes the deletions that were missed if the source has a gap.
+func (o *observation) missedDeletions() string {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	return o.progress.CaughtUpAt(stored)
+	return o.progress.MissedDeletions(o.progress.CaughtUp(), time.Now(), 0)
+}
+
+// noteSleep notes that a Fetch has copied all records, and is not called again until the source changes.
+func (o *observation) noteSleep() {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	o.sleeps = true
+}
+
+// endSleep needs the lock.
+func (o *observation) endSleep() {
+	if o.sleeps {
+		o.progress.NoteUnchanged(time.Now())
+	}
+	o.sleeps = false
 }

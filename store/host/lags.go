@@ -103,6 +103,7 @@ func (o *observation) expireLags(began time.Time) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 
+	o.endSleep()
 	if o.lags.at.Before(began) {
 		o.lags = lagReading{}
 	}

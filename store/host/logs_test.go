@@ -247,6 +247,79 @@ func TestMissedTombstonesHoldUpAPromotion(t *testing.T) {
 	}
 }
 
+func TestALaterConfigExcusesNoMissedTombstone(t *testing.T) {
+	for name, tombstones := range map[string]time.Duration{"a longer retention": time.Hour, "no compaction": 0} {
+		bubbleRun(t, name, func(t *testing.T) {
+			east, west := mirroredLogs(t, compactedFor(time.Minute))
+			west.must(west.stop())
+			east.produce(0, "a=", "d=1")
+			time.Sleep(2 * time.Minute)
+			east.with(func() {
+				east.logs[0].compact()
+				east.tombstones = tombstones
+			})
+			west.run()
+			settle()
+			west.wantShown(link.MirrorActive, "delete.retention.ms was 60000")
+		})
+	}
+}
+
+func TestATopicThatLacksNoRecordMissesNoTombstone(t *testing.T) {
+	bubbleRun(t, "another partition has no leader", func(t *testing.T) {
+		east, west := mirroredLogs(t, compactedFor(time.Minute))
+		east.produce(1, "a=1")
+		settle()
+		east.with(func() { east.logs[1].leaderless = true })
+		time.Sleep(2 * time.Minute)
+		east.produce(0, "d=1")
+		settle()
+		east.with(func() { east.logs[1].leaderless = false })
+		west.alter(link.Promote)
+		west.wantShown(link.MirrorStopped, "")
+	})
+	bubbleRun(t, "an idle topic becomes compacted", func(t *testing.T) {
+		east, west := mirroredLogs(t, func(_, west *logServer) {
+			west.hook = func(_ context.Context, job *host.Job) error {
+				job.Waker()
+				return nil
+			}
+		})
+		time.Sleep(2 * time.Minute)
+		east.with(func() { east.tombstones = time.Minute })
+		east.produce(0, "d=1")
+		west.alter(link.Promote)
+		west.wantShown(link.MirrorStopped, "")
+	})
+}
+
+func TestAFormerSourceThatBeginsPausedFollowsTheStart(t *testing.T) {
+	for start, reason := range map[int64]string{2: "", 4: "removed the offsets 3 to 3"} {
+		bubble.Test(t, func(t *testing.T) {
+			east, west := mirroredLogs(t, nil)
+			west.alter(link.ReverseAndPause)
+			west.produce(0, "d=1", "e=1")
+			west.with(func() { west.logs[0].trim(start) })
+			east.alter(link.Resume)
+			east.wantShown(link.MirrorActive, reason)
+			east.wantLog(0, start, 5, []string{"a=1", "b=1", "c=1", "d=1", "e=1"}[start:]...)
+		})
+	}
+}
+
+func TestARestoreAfterALongOutageIsNoLoss(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		east, west := mirroredLogs(t, nil)
+		west.alter(link.Failover)
+		west.produce(0, "d=1", "e=1")
+		west.with(func() { west.logs[0].trim(4) })
+		east.alter(link.TruncateAndRestore)
+		east.alter(link.ReverseAndStart)
+		east.wantShown(link.MirrorStopped, "")
+		east.wantLog(0, 4, 5, "e=1")
+	})
+}
+
 func TestAFormerSourceThatBeginsPausedNoticesMissedTombstones(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		east, west := mirroredLogs(t, compactedFor(time.Minute))

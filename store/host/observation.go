@@ -32,6 +32,8 @@ type observation struct {
 	mu       sync.Mutex
 	lags     lagReading
 	progress logcheck.Progress
+	// sleeps is set while a Fetch that has copied all records waits for its waker.
+	sleeps bool
 	// mismatch is nil unless the last calls have found another log at the source.
 	mismatch *mismatch
 	// unknown has the partitions whose offsets the last call did not know.
@@ -140,6 +142,7 @@ func (o *observation) noteIdle(m *store.Mirror) {
 	defer o.mu.Unlock()
 
 	o.mismatch, o.obstacle = nil, nil
+	o.endSleep()
 	if stops := m.Writable() || m.State.Verb == fsm.FailingOver; !stops || o.lags.hasExpired() {
 		o.lags = lagReading{}
 	}

@@ -80,13 +80,14 @@ type (
 		Compacted     bool              `json:"compacted,omitzero"`
 	}
 	wireInbound struct {
-		LinkID      link.ID   `json:"link_id,omitzero"`
-		Topic       string    `json:"topic,omitzero"`
-		Event       fsm.Event `json:"event,omitzero"`
-		Sequence    uint32    `json:"sequence,omitzero"`
-		Pause       bool      `json:"pause,omitzero"`
-		StopOffsets []int64   `json:"stop_offsets,omitzero"`
-		TopicID     string    `json:"topic_id,omitzero"`
+		LinkID       link.ID   `json:"link_id,omitzero"`
+		Topic        string    `json:"topic,omitzero"`
+		Event        fsm.Event `json:"event,omitzero"`
+		Sequence     uint32    `json:"sequence,omitzero"`
+		Pause        bool      `json:"pause,omitzero"`
+		StopOffsets  []int64   `json:"stop_offsets,omitzero"`
+		TopicID      string    `json:"topic_id,omitzero"`
+		StartOffsets []int64   `json:"start_offsets,omitzero"`
 	}
 	wireReply struct {
 		Status   link.MirrorStatus  `json:"status,omitzero"`

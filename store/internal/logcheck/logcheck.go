@@ -126,16 +126,6 @@ func (l *Logs) Readable() []int64 {
 	return ends
 }
 
-// Reaches reports whether a log with these ends has all offsets below the targets, and these are known.
-func Reaches(ends, targets []int64) bool {
-	for p, target := range targets {
-		if target == unknown || at(ends, p) < target {
-			return false
-		}
-	}
-	return true
-}
-
 // Reason is an error with the code that the API shows. The API has no code for a transaction or for missing records,
 // so these have UNKNOWN.
 type Reason struct {

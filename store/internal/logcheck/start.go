@@ -44,7 +44,8 @@ func HasBegun(s *store.CopyState) bool {
 }
 
 // Begin returns s with the first offset of each partition that lacks one and is known. wanted are the offsets that the
-// spec demands for a new topic, or nil. A log that has records goes on at its end.
+// spec demands for a new topic, or nil. Records that the source has removed by now are no loss: a restore after a
+// long outage can't get them.
 func (l *Logs) Begin(s store.CopyState, wanted []int64) store.CopyState {
 	if s.FirstOffsets == nil {
 		s.FirstOffsets = slices.Repeat([]int64{unknown}, len(l.Source.EndOffsets))
@@ -58,7 +59,7 @@ func (l *Logs) Begin(s store.CopyState, wanted []int64) store.CopyState {
 		switch {
 		case first != unknown || !known:
 		case o.end > o.start:
-			s.FirstOffsets[p] = max(o.start, min(o.sourceStart, o.end))
+			s.FirstOffsets[p] = max(o.start, o.sourceStart)
 		default:
 			s.FirstOffsets[p] = max(o.start, o.sourceStart, min(at(wanted, p), o.sourceEnd))
 		}
@@ -76,12 +77,6 @@ func (l *Logs) Missed(s *store.CopyState) string {
 		}
 	}
 	return ""
-}
-
-// MissedDeletions describes a topic that has lacked records of its compacted source for longer than tombstones last.
-func (l *Logs) MissedDeletions(caughtUp time.Time) string {
-	return fmt.Sprintf("it may have keys that the compacted source topic has deleted: it has been behind since %s, and delete.retention.ms is %d",
-		caughtUp.UTC().Format(time.RFC3339), l.Source.TombstoneRetention.Milliseconds())
 }
 
 // FollowsStart reports whether a mirror topic has the retention of its source, so that it removes the same records.
@@ -111,7 +106,7 @@ func (l *Logs) Position(p int, s *store.CopyState, followsStart bool) (start, ne
 	switch {
 	case o.start == o.end:
 		return next, next
-	case followsStart && o.sourceStart > first:
+	case followsStart && o.sourceStart > min(first, o.end):
 		return max(o.start, o.sourceStart), next
 	case !s.HadRecords:
 		return max(o.start, first), next
