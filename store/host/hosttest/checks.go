@@ -24,6 +24,12 @@ var checks = []check{
 	{"outage", checkOutage},
 	{"tasks", checkTasks},
 	{"compare", checkCompare},
+	{"logs/start", checkStart},
+	{"logs/guards", checkGuards},
+	{"logs/compaction", checkCompaction},
+	{"logs/epochs", checkEpochs},
+	{"logs/timestamp", checkTimestamp},
+	{"logs/transactions", checkTransactions},
 }
 
 // checkAllOffered names the missing interfaces for which other checks leave out a part, and still pass.

@@ -55,9 +55,22 @@ func findInVirtualTime(t *testing.T, open func(string) Open, faults []planted) {
 			continue
 		}
 		t.Run(p.fault, func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
-				p.mustBeFound(t, open, &Options{Timeout: 2 * time.Second, Quiet: 100 * time.Millisecond})
-			})
+			bubble.Test(t, func(t *testing.T) { p.mustBeFound(t, open, &impatient) })
+		})
+	}
+}
+
+var impatient = Options{Timeout: 2 * time.Second, Quiet: 100 * time.Millisecond}
+
+// Otherwise each planted fault would seem to be found. The Timeout is shorter than the time that Run needs to fail a topic.
+func TestRightServersPassWithTheOptionsOfFaults(t *testing.T) {
+	for name, open := range map[string]Open{"histories": openFull(""), "logs/epochs": openLogs("")} {
+		bubble.Test(t, func(t *testing.T) {
+			opts := impatient
+			opts.short = true
+			if err := checkNamed(name).runOn(t.Context(), open, &opts); err != nil {
+				t.Errorf("%s: %v", name, err)
+			}
 		})
 	}
 }

@@ -83,8 +83,10 @@ func drawPlans(r *rand.Rand) []plan {
 		plans = append(plans, plan{mainRoute, 2, slices.Repeat([]round{{verb: verb, fetched: 1, backlog: 1, givenUp: 1}}, 4)})
 	}
 
-	// The edges: offset 0, partitions that only Fetch or Drain can add, and more than any batch holds.
+	// The edges: offset 0, partitions that only Fetch or Drain can add or whose numbers have two digits, and more than
+	// any batch holds.
 	return append(plans,
+		plan{mainRoute, 12, []round{{verb: link.Failover, fetched: 20, givenUp: 20}}},
 		plan{mainRoute, 1, []round{{verb: link.Failover, backlog: 2, givenUp: 1}, {verb: link.ReverseAndStart}}},
 		plan{mainRoute, 3, []round{{verb: link.Failover, fetched: 7, backlog: 9, givenUp: 9, grows: true}, {verb: link.Promote, backlog: 9, grows: true}}},
 		plan{mainRoute, 1, []round{{verb: link.Promote, fetched: 1, backlog: 5200}}},
@@ -107,7 +109,7 @@ func checkHistories(ctx context.Context, p *pair) error {
 		if p.short && i%5 != 0 {
 			continue
 		}
-		source, _ := newTopics(p.east.side, plan.route, fmt.Sprint("hosttest-", i))
+		source, _ := newTopics(p.east.side, plan.route, drawName(r, i, link.MaxTopicLength-len(plan.route.prefix)))
 		h := &history{plan: plan, rand: rand.New(rand.NewPCG(r.Uint64(), 0))}
 		h.source, h.mirror = newLedgers(source)
 		stories = append(stories, h.play)
@@ -142,7 +144,12 @@ func (h *history) explain(err error) error {
 
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	return fmt.Errorf("%w; after: %s", err, strings.Join(h.story, ", "))
+	const first, last = 1, 8 // the name of the topic, and about one round
+	story := h.story
+	if len(story) > first+last {
+		story = slices.Concat(story[:first], []string{"…"}, story[len(story)-last:])
+	}
+	return fmt.Errorf("%w; after: %s", err, strings.Join(story, ", "))
 }
 
 func (h *history) play(ctx context.Context) error {
@@ -243,7 +250,7 @@ func (h *history) produce(l *ledger, count int, large bool) step {
 			case large:
 				unusual = []string{record + strings.Repeat(".", 64<<10)}
 			case n == 1:
-				unusual = []string{record, "", "ü " + record}
+				unusual = append([]string{record, ""}, drawRecords(h.rand)...)
 			}
 
 			if err := l.produceTo(p, record)(ctx); err != nil {

@@ -13,13 +13,16 @@
 //   - truncate: a restore removes exactly the records after the failover, and a late Truncate none.
 //   - histories: many topics at once go through drawn sequences of all verbs, back and forth, over bidirectional and
 //     destination-initiated links, with and without a prefix. A verb meets a topic that was never fetched, is paused,
-//     lags by none to 5 000 records, or has a running producer. Records are equal, empty or large. A producer tries in
-//     every read-only status, also while the link is paused, unavailable or failed, and while the store fails.
+//     lags by none to 5 000 records, or has a running producer. Records are equal, empty, large or any bytes. Names
+//     are up to 249 characters long, and differ only by case or by their end. A producer tries in every read-only status,
+//     also while the link is paused, unavailable or failed, and while the store fails.
 //     The result of each method and of [store.Topics] is compared with the log.
 //   - outage: see [Outages]. tasks: see [TaskServer]. compare: see [Comparer].
+//   - logs: logs that begin late, shrink and have gaps, and mirror.start.offset.spec; see [Trimmer], [Compactor],
+//     [Elector], [Seeker] and [Transactor].
 //
-// A server gets more checks for each of these interfaces that it implements: [Partitioned], [Deleter], [Outages],
-// [Comparer], [TaskServer], [Consumers], [Timestamped] and [Transactional].
+// A server gets more checks for each of these interfaces that it implements, and for [Partitioned], [Deleter],
+// [Consumers], [Timestamped] and [Transactional]. No interface removes a check.
 // [Run] skips a check for which the server has no methods. A method with a
 // wrong signature counts as missing, and the test still passes, so let the compiler check each interface:
 //
@@ -28,13 +31,13 @@
 // # What it can't find
 //
 //   - Without those interfaces, the faults that they describe: for example a missing call of [host.Job.CheckSource],
-//     or an error of the other cluster that is taken for the end of its log.
-//   - Wrong keys and headers of records, and metadata of offsets; gaps in offsets, retention and transactions of
-//     records.
+//     an error of the other cluster that is taken for the end of its log, or an offset that is taken for a position.
+//   - Wrong headers of records, and metadata of offsets; a partition without a leader, and a retention that the server
+//     applies to a mirror topic by itself.
 //   - A Truncate that empties a topic without ids, since it may have created it again.
 //   - Configs and offsets that the server copies without [host.Tasks], the replication factor of a new mirror topic,
-//     its configs unless Tasks has ConfigsWithDefaults, and the
-//     functions GroupActive, PrefixOfPeer and LinkTasks of [host.Options].
+//     its configs unless Tasks has ConfigsWithDefaults, and the functions GroupActive, PrefixOfPeer and LinkTasks of
+//     [host.Options].
 //   - Faults that need a restart, several brokers or hosts of one cluster, an INBOUND half, or a race that no read of
 //     the store is part of, such as a lost call of a waker.
 //
@@ -86,7 +89,8 @@ type Partitioned interface {
 
 // Deleter is a [Server] whose topics can be deleted. A deleted mirror topic must not come back, its name must be free
 // for an ordinary topic or a new mirror topic, and a mirror topic must keep its records and fail if its source is
-// deleted and created again. The mirror topics of a deleted link must become writable.
+// deleted and created again; with ids, also right after [host.Job.CheckSource]. The mirror topics of a deleted link
+// must become writable.
 type Deleter interface {
 	Server
 

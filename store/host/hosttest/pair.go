@@ -27,6 +27,8 @@ type route struct {
 	link, prefix string
 	// oneWay is set for a destination-initiated link.
 	oneWay bool
+	// spec is its mirror.start.offset.spec, or empty.
+	spec string
 }
 
 var mainRoute = route{link: "hosttest"}
@@ -82,6 +84,10 @@ func (p *pair) createLink(ctx context.Context, r route) error {
 		configs = append(configs, "cluster.link.prefix", r.prefix)
 	}
 
+	if r.spec != "" {
+		configs = append(configs, "mirror.start.offset.spec", r.spec)
+	}
+
 	for _, s := range halves {
 		request := link.NewCreateRequest(slices.Concat(s.other.server.LinkConfigs(), configs)...)
 		if r.oneWay {
@@ -110,9 +116,12 @@ func (p *pair) start(ctx context.Context, abort func(error)) (stop func() error)
 	results := make(chan error, 2)
 	for _, s := range []*side{p.east.side, p.west.side} {
 		s.plane.abort = abort
-		opts := &host.Options{Monitor: &s.monitor}
-		if c, ok := s.server.(Comparer); ok {
-			opts.PrefixOfSource = c.PrefixOfSource
+		opts := &host.Options{Monitor: &s.monitor, PrefixOfSource: s.plane.prefixOfSource}
+		if server, ok := s.server.(Compactor); ok {
+			opts.ChecksGaps = server.ChecksGaps()
+		}
+		if server, ok := s.server.(Seeker); ok {
+			opts.OffsetsAt = server.OffsetsAt
 		}
 		go func() { results <- host.Run(ctx, s.cluster, s.plane, opts) }()
 	}

@@ -53,6 +53,11 @@ type calls struct {
 	fetchErr error
 	// stopOffsets, unless nil, are returned in place of the result of Stop.
 	stopOffsets []int64
+	// blind lets each comparison with the source succeed, so that it hides no other fault.
+	blind bool
+	// meanwhile, unless nil, is done in place of the next comparison: within CheckSource, so after the server has
+	// described the source, and before it reads records.
+	meanwhile step
 }
 
 // observer is told of a call that ends a duty, before it is made. It returns a function for the result, if the call
@@ -144,6 +149,23 @@ func (c *calls) beginFetch(ctx context.Context, job *host.Job) (context.Context,
 	}
 	ctx, c.cancelFetch = context.WithCancel(ctx)
 	return ctx, nil
+}
+
+// prefixOfSource is the function that Run gets, also if the server is no Comparer.
+func (r *recorder) prefixOfSource(ctx context.Context, job *host.Job) (bool, error) {
+	c := r.callsOf(job.Mirror.Topic)
+	var blind bool
+	var after step
+	c.locked(func() { blind, after, c.meanwhile = c.blind, c.meanwhile, nil })
+
+	server, compares := r.side.server.(Comparer)
+	switch {
+	case after != nil:
+		return true, after(ctx)
+	case blind || !compares:
+		return true, nil
+	}
+	return server.PrefixOfSource(ctx, job)
 }
 
 func (r *recorder) Drain(ctx context.Context, job *host.Job) ([]int64, error) {

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
@@ -68,16 +69,17 @@ func (p *pair) statusStories() []step {
 	}
 }
 
-// guardsMissingTopic lets a producer try before Fetch has created the mirror topic. Its client may wait for the topic.
+// guardsMissingTopic lets a producer try before Fetch has created the mirror topic.
 func (p *pair) guardsMissingTopic(ctx context.Context) error {
 	source, mirror := newTopics(p.east.side, mainRoute, "hosttest-not-created")
-	if err := inOrder(ctx, source.createTopic, mirror.skipFetch, mirror.createMirror, mirror.quiet); err != nil {
-		return err
-	}
+	return inOrder(ctx, source.createTopic, mirror.skipFetch, mirror.createMirror, mirror.quiet, mirror.isGuardedWhileMissing)
+}
 
-	ctx, cancel := context.WithTimeout(ctx, 3*p.Quiet)
+// isGuardedWhileMissing limits the time of the producer, because its client may wait for the topic.
+func (t *topic) isGuardedWhileMissing(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, 3*t.Quiet)
 	defer cancel()
-	return mirror.rejectsProducers("a producer creates a mirror topic that was not fetched yet")(ctx)
+	return t.rejectsProducers("a producer creates a mirror topic that was not fetched yet")(ctx)
 }
 
 func (t *topic) failLink(ctx context.Context) error {
@@ -184,7 +186,7 @@ func (p *pair) deletionStories() []step {
 			return []step{
 				mirror.pause, source.delete, source.createTopic, source.produce("x"),
 				mirror.request(link.Resume),
-				mirror.becomes(link.MirrorFailed),
+				mirror.awaitVerdict, mirror.becomes(link.MirrorFailed),
 				mirror.has(replaced, "a", "b"),
 			}
 		}),
@@ -198,13 +200,87 @@ func (p *pair) deletionStories() []step {
 		}),
 		p.story("longer-source", "the source topic is replaced by a longer one", func(source, mirror *topic) []step {
 			return []step{source.ifItHasID(
-				mirror.pause, source.delete, source.createTopic, source.produce("x", "y", "z"),
+				mirror.skipComparison, mirror.pause, source.replace("x", "y", "z"),
 				mirror.request(link.Resume),
-				mirror.quiet,
-				mirror.has(replaced, "a", "b"),
-				mirror.becomes(link.MirrorFailed),
+				mirror.keeps(replaced, "a", "b"),
+				mirror.awaitVerdict, mirror.becomes(link.MirrorFailed),
 			)}
 		}),
+		p.story("swapped-source", "the source topic is replaced between two calls of Fetch", func(source, mirror *topic) []step {
+			return []step{source.ifItHasID(
+				mirror.skipComparison, mirror.skipFetch, source.replace("x", "y", "z"), mirror.allowFetch,
+				mirror.keeps(replaced, "a", "b"),
+				mirror.awaitVerdict, mirror.becomes(link.MirrorFailed),
+			)}
+		}),
+		p.story("unchecked-source", "the source topic is replaced between CheckSource and the read", func(source, mirror *topic) []step {
+			return []step{source.ifItHasID(
+				mirror.skipComparison, mirror.pause, source.produce("c"),
+				mirror.resumeAndMeanwhile(source.replace("x", "y", "z")),
+				mirror.quiet,
+				mirror.hasOnly("Fetch reads records without the id of the source topic", "a", "b", "c"),
+			)}
+		}),
+		named("an ordinary topic is deleted, and its name gets a mirror topic", p.guardsFormerTopic),
+	}
+}
+
+// guardsFormerTopic is guardsMissingTopic for a name to which producers could write before.
+func (p *pair) guardsFormerTopic(ctx context.Context) error {
+	source, mirror := newTopics(p.east.side, mainRoute, "hosttest-former")
+	return inOrder(ctx,
+		mirror.createTopic, mirror.produce("x"), mirror.delete,
+		source.createTopic, mirror.skipFetch, mirror.createMirror, mirror.quiet,
+		mirror.isGuardedWhileMissing,
+	)
+}
+
+// replace deletes a topic, and creates it again with other records.
+func (t *topic) replace(records ...string) step {
+	return func(ctx context.Context) error { return inOrder(ctx, t.delete, t.createTopic, t.produce(records...)) }
+}
+
+// skipComparison keeps PrefixOfSource from noticing what the server must notice without it.
+func (t *topic) skipComparison(context.Context) error {
+	c := t.calls()
+	c.locked(func() { c.blind = true })
+	return nil
+}
+
+// resumeAndMeanwhile resumes a mirror topic that has records, and does a step while Fetch is in CheckSource.
+func (t *topic) resumeAndMeanwhile(do step) step {
+	return func(ctx context.Context) error {
+		done := make(chan error, 1)
+		c := t.calls()
+		c.locked(func() {
+			c.meanwhile = func(context.Context) error {
+				done <- do(ctx)
+				return nil
+			}
+		})
+		if err := t.request(link.Resume)(ctx); err != nil {
+			return err
+		}
+
+		select {
+		case err := <-done:
+			return err
+		case <-time.After(t.Timeout):
+			return errors.New("Fetch does not call CheckSource")
+		case <-ctx.Done():
+			return ctx.Err()
+		}
+	}
+}
+
+// hasOnly fails with the message unless the topic has the first of these records, and no others.
+func (t *topic) hasOnly(message string, allowed ...string) step {
+	return func(ctx context.Context) error {
+		got, err := t.read(ctx, 0)
+		if err == nil && !isPrefix(got, allowed) {
+			err = fmt.Errorf("%s: %s %s", message, t.id, difference(got, allowed))
+		}
+		return err
 	}
 }
 
@@ -229,7 +305,7 @@ func (t *topic) isMissing(ctx context.Context) error {
 func (t *topic) isForgotten(ctx context.Context) error {
 	return t.eventually(ctx, func(ctx context.Context) error {
 		if _, err := t.cluster.FindMirror(ctx, t.name); !errors.Is(err, store.ErrMirrorNotFound) {
-			return errors.Join(fmt.Errorf("%s does not report the deletion by TopicDeleted", t.id), err)
+			return errors.Join(fmt.Errorf("%s does not report the deletion to the store", t.id), err)
 		}
 		return t.isMissing(ctx)
 	})
@@ -245,17 +321,18 @@ func (t *topic) ifItHasID(steps ...step) step {
 	}
 }
 
-// staysDeleted deletes a mirror topic while the store still sees it, and so ignores the report.
 func (t *topic) staysDeleted(ctx context.Context) error {
-	deleteUnseen := func(ctx context.Context) error {
-		unpin, err := t.pin(ctx)
-		defer unpin()
-		if err != nil {
-			return err
-		}
-		return inOrder(ctx, t.delete, t.quiet)
+	return t.ifItHasID(t.fetchesAgain, t.pause, t.deleteUnseen, t.resume, t.quiet, named("Fetch creates it again", t.isMissing))(ctx)
+}
+
+// deleteUnseen deletes a mirror topic while the store still sees it, and so ignores the report.
+func (t *topic) deleteUnseen(ctx context.Context) error {
+	unpin, err := t.pin(ctx)
+	defer unpin()
+	if err != nil {
+		return err
 	}
-	return t.ifItHasID(t.fetchesAgain, t.pause, deleteUnseen, t.resume, t.quiet, named("Fetch creates it again", t.isMissing))(ctx)
+	return inOrder(ctx, t.delete, t.quiet)
 }
 
 func (t *topic) missesSource(ctx context.Context) error {

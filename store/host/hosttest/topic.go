@@ -65,10 +65,14 @@ func (t *topic) createTopic(ctx context.Context) error {
 }
 
 func (t *topic) createMirror(ctx context.Context) error {
+	return t.createMirrorBy(ctx, &link.CreateMirrorRequest{SourceTopicName: t.peer.name})
+}
+
+func (t *topic) createMirrorBy(ctx context.Context, request *link.CreateMirrorRequest) error {
 	ctx, cancel := context.WithTimeout(ctx, t.Timeout)
 	defer cancel()
 
-	if _, err := t.cluster.CreateMirror(ctx, t.link, &link.CreateMirrorRequest{SourceTopicName: t.peer.name}, nil); err != nil {
+	if _, err := t.cluster.CreateMirror(ctx, t.link, request, nil); err != nil {
 		return fmt.Errorf("%s does not create a mirror topic: %w", t.id, err)
 	}
 	return nil
@@ -184,6 +188,20 @@ func (t *topic) becomes(want link.MirrorStatus) step {
 	}
 }
 
+// awaitVerdict waits while Run gives a source that has diverged time to answer otherwise. That does not count for the Timeout.
+func (t *topic) awaitVerdict(ctx context.Context) error {
+	const patience, tick = 5 * time.Second, 50 * time.Millisecond
+	for range patience / tick {
+		if m, err := t.cluster.FindMirror(ctx, t.name); err != nil || m.Status == link.MirrorFailed || m.Writable() {
+			return err
+		}
+		if err := inOrder(ctx, func(ctx context.Context) error { return sleep.For(ctx, tick) }); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 func (t *topic) has(message string, want ...string) step { return t.hasLog(message, [][]string{want}) }
 
 // hasLog fails with the message unless the partitions of the topic have exactly these records now. The error is final
@@ -217,35 +235,23 @@ func isPrefix(short, long []string) bool {
 	return len(short) <= len(long) && slices.Equal(short, long[:len(short)])
 }
 
-// difference describes two logs: whole if they are short, and otherwise where they part.
-func difference(got, want []string) string {
-	const shown = 6
-	if len(got) <= shown && len(want) <= shown {
-		return fmt.Sprintf("has %.30q instead of %.30q", got, want)
-	}
-
-	at := 0
-	for at < min(len(got), len(want)) && got[at] == want[at] {
-		at++
-	}
-	return fmt.Sprintf("has %d records instead of %d; from offset %d on %.30q instead of %.30q",
-		len(got), len(want), at, got[at:min(len(got), at+3)], want[at:min(len(want), at+3)])
-}
-
 func (t *topic) gets(message string, want ...string) step {
 	return t.getsLog(message, [][]string{want})
 }
 
 // getsLog is hasLog, with time for copying.
 func (t *topic) getsLog(message string, want [][]string) step {
-	return func(ctx context.Context) error {
-		return t.eventually(ctx, func(ctx context.Context) error {
-			if m, err := t.cluster.FindMirror(ctx, t.name); err == nil && m.Status == link.MirrorFailed {
-				return finalError{fmt.Errorf("%s: the topic of %s has failed with %s", message, t.id, m.State.Error)}
-			}
-			return t.hasLog(message, want)(ctx)
-		})
-	}
+	return func(ctx context.Context) error { return t.unlessFailed(ctx, message, t.hasLog(message, want)) }
+}
+
+// unlessFailed is eventually, but fails with the message as soon as the mirror topic is FAILED.
+func (t *topic) unlessFailed(ctx context.Context, message string, try step) error {
+	return t.eventually(ctx, func(ctx context.Context) error {
+		if m, err := t.cluster.FindMirror(ctx, t.name); err == nil && m.Status == link.MirrorFailed {
+			return finalError{fmt.Errorf("%s: the topic of %s has failed with %s", message, t.id, m.State.Error)}
+		}
+		return try(ctx)
+	})
 }
 
 // keeps is has, after the time in which a wrong record would arrive.

@@ -1,0 +1,106 @@
+package hosttest
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/clusterlink-go/clusterlink/internal/sleep"
+	"github.com/clusterlink-go/clusterlink/link"
+)
+
+func checkCompaction(ctx context.Context, p *pair) error {
+	if err := offers[Compactor](p, "Compactor"); err != nil {
+		return err
+	}
+
+	const day, j, k = 24 * time.Hour, "j\x00", "k\xff"
+	entry := func(offset int64, key, record string) Entry { return Entry{Offset: offset, Key: key, Record: record} }
+	tombstone := func(offset int64, key string) Entry { return Entry{Offset: offset, Key: key, Tombstone: true} }
+	const textEnd = "Fetch does not advance over a gap at the end"
+
+	return together(ctx,
+		p.logStory("keys", "records have keys", func(source, mirror log) []step {
+			all := []Entry{entry(0, j, "a"), entry(1, k, ""), tombstone(2, j)}
+			return []step{source.createCompacted(day, all...), mirror.mirrors(all)}
+		}),
+		p.logStory("gaps", "the source has gaps", func(source, mirror log) []step {
+			kept := []Entry{entry(1, j, "b"), entry(3, k, "d")}
+			return []step{
+				source.createCompacted(day, entry(0, k, "a"), kept[0], entry(2, k, "c"), kept[1]), source.compact,
+				source.has("Compact does not keep the last record of each key", kept),
+				mirror.mirrors(kept),
+				mirror.pause, source.produceEntries(entry(4, j, "e")), source.compact, mirror.request(link.Resume),
+				mirror.gets("Fetch does not continue after a compaction", append(kept, entry(4, j, "e"))),
+				mirror.stops(link.Promote, 5),
+			}
+		}),
+		p.logStory("fetched-gap", "the source ends with a gap", func(source, mirror log) []step {
+			return []step{
+				source.createCompacted(day, entry(0, j, "a"), entry(1, k, "b"), tombstone(2, k)), source.compact,
+				mirror.mirrors([]Entry{entry(0, j, "a")}), mirror.spans(textEnd, 0, 3),
+				mirror.stops(link.Failover, 3),
+			}
+		}),
+		p.logStory("drained-gap", "the source is only a gap", func(source, mirror log) []step {
+			return []step{
+				source.createCompacted(day, entry(0, k, "a"), tombstone(1, k)), source.compact,
+				mirror.skipFetch, mirror.createMirror, mirror.stops(link.Promote, 2),
+				mirror.produceEntries(entry(2, j, "x")),
+				mirror.has("a promoted topic does not go on at its end", []Entry{entry(2, j, "x")}),
+			}
+		}),
+		p.logStory("compacted", "a topic is compacted after the failover, and restored", func(source, mirror log) []step {
+			all := []Entry{entry(0, j, "a"), entry(1, k, "b")}
+			return []step{
+				source.createCompacted(day, all...), mirror.mirrors(all), mirror.stops(link.Failover, 2),
+				source.produceEntries(entry(2, j, "given up")), source.compact,
+				source.isRestored(all),
+			}
+		}),
+		p.logStory("tombstone", "a tombstone comes and goes during a pause", func(source, mirror log) []step {
+			retention, pause := p.Quiet.Truncate(time.Millisecond)+time.Millisecond, 11*time.Second
+			if mirror.server.(Compactor).ChecksGaps() {
+				pause = 2 * retention
+			}
+			return []step{
+				source.createCompacted(retention, entry(0, k, "a")), mirror.mirrors([]Entry{entry(0, k, "a")}),
+				mirror.pause, source.produceEntries(tombstone(1, k), entry(2, j, "b")), source.compact,
+				func(ctx context.Context) error { return sleep.For(ctx, pause) },
+				mirror.request(link.Resume), mirror.spans("Fetch does not continue", 0, 3),
+				mirror.showsLoss("no loss is shown: Fetch does not call CheckGap, or CheckSource does not get Compacted and TombstoneRetention"),
+			}
+		}),
+	)
+}
+
+// createCompacted creates the topic with entries, and checks its description.
+func (l log) createCompacted(tombstones time.Duration, entries ...Entry) step {
+	create := func(ctx context.Context) error { return l.server.(Compactor).CreateCompacted(ctx, l.name, tombstones) }
+	isDescribed := func(ctx context.Context) error {
+		info, err := l.describe(ctx)
+		if err == nil && (!info.Compacted || info.TombstoneRetention != tombstones) {
+			err = fmt.Errorf("Topic of %s returns Compacted %t and the TombstoneRetention %v for a compacted topic with %v", l.id, info.Compacted, info.TombstoneRetention, tombstones)
+		}
+		return err
+	}
+	return func(ctx context.Context) error {
+		return inOrder(ctx, l.does("CreateCompacted", create), l.grow, isDescribed, l.produceEntries(entries...))
+	}
+}
+
+func (l log) produceEntries(entries ...Entry) step {
+	return func(ctx context.Context) error {
+		for _, e := range entries {
+			produce := func(ctx context.Context) error { return l.server.(Compactor).ProduceEntry(ctx, l.name, l.index, e) }
+			if err := l.writes("ProduceEntry", produce)(ctx); err != nil {
+				return err
+			}
+		}
+		return nil
+	}
+}
+
+func (l log) compact(ctx context.Context) error {
+	return l.does("Compact", func(ctx context.Context) error { return l.server.(Compactor).Compact(ctx, l.name) })(ctx)
+}

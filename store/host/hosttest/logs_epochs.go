@@ -1,0 +1,81 @@
+package hosttest
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/clusterlink-go/clusterlink/link"
+)
+
+func checkEpochs(ctx context.Context, p *pair) error {
+	if err := offers[Elector](p, "Elector"); err != nil {
+		return err
+	}
+
+	// story begins with a mirror topic that has a and b, and a source that also has c.
+	story := func(name, title string, steps func(source, mirror log) []step) step {
+		return p.logStory(name, title, func(source, mirror log) []step {
+			return append([]step{
+				source.create("a"), mirror.skipComparison, mirror.mirrors(from(0, "a")), mirror.copiesB, mirror.pause, source.produce("c"),
+			}, steps(source, mirror)...)
+		})
+	}
+	const unnoticed = "CheckSource does not get the Epochs of both logs"
+	return together(ctx,
+		story("replaced", "an election replaces a record that was copied", func(source, mirror log) []step {
+			return []step{source.elect(1, "x", "y", "z"), mirror.request(link.Resume), mirror.failsWith(unnoticed, from(0, "a", "b"))}
+		}),
+		story("promoted", "an election replaces the last record before a promotion", func(source, mirror log) []step {
+			return []step{source.elect(1, "x"), mirror.request(link.Promote), mirror.failsWith(unnoticed, from(0, "a", "b"))}
+		}),
+		story("unchecked", "an election comes between CheckSource and the read", func(source, mirror log) []step {
+			return []step{
+				mirror.resumeAndMeanwhile(source.elect(1, "x", "y", "z")),
+				mirror.failsWith("Fetch appends a record of another epoch without a check", from(0, "a", "b", "c")),
+			}
+		}),
+		story("harmless", "elections replace only records that were not copied", func(source, mirror log) []step {
+			return []step{
+				source.elect(2, "x"), mirror.request(link.Resume), mirror.gets("Fetch does not continue", from(0, "a", "b", "x")),
+				source.elect(3), source.elect(3, "y"), mirror.gets("Fetch does not continue", from(0, "a", "b", "x", "y")),
+				mirror.stops(link.Promote, 4),
+			}
+		}),
+	)
+}
+
+// elect cuts the log by an unclean election, and appends other records.
+func (l log) elect(end int64, records ...string) step {
+	elect := func(ctx context.Context) error { return l.server.(Elector).ElectUnclean(ctx, l.name, l.index, end) }
+	return func(ctx context.Context) error {
+		return inOrder(ctx, l.does("ElectUnclean", elect), l.produce(records...))
+	}
+}
+
+// failsWith waits until the mirror topic is FAILED. It may have only the first of these entries meanwhile.
+func (l log) failsWith(message string, allowed []Entry) step {
+	return func(ctx context.Context) error {
+		if err := l.awaitVerdict(ctx); err != nil {
+			return err
+		}
+		return l.eventually(ctx, func(ctx context.Context) error {
+			m, err := l.cluster.FindMirror(ctx, l.name)
+			if err != nil {
+				return err
+			}
+			got, err := l.entries(ctx)
+			switch {
+			case err != nil:
+				return err
+			case !slices.Equal(got, allowed[:min(len(got), len(allowed))]):
+				return finalError{fmt.Errorf("%s: %s %s", message, l.id, differenceOfEntries(got, allowed))}
+			case m.Status == link.MirrorStopped:
+				return finalError{fmt.Errorf("%s: the topic of %s is promoted", message, l.id)}
+			case m.Status != link.MirrorFailed:
+				return fmt.Errorf("%s: the topic of %s stays %s", message, l.id, m.Status)
+			}
+			return nil
+		})
+	}
+}

@@ -1,0 +1,110 @@
+package hosttest
+
+import (
+	"context"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/clusterlink-go/clusterlink/internal/bubble"
+	"github.com/clusterlink-go/clusterlink/internal/testsize"
+	"github.com/clusterlink-go/clusterlink/store"
+)
+
+// Only the checks that let goroutines wait for a lock need real time.
+func TestLogServerPasses(t *testing.T) {
+	for _, c := range checks {
+		t.Run(c.name, func(t *testing.T) {
+			passes := func(t *testing.T) {
+				if err := c.runOn(t.Context(), openLogs(""), &Options{Quiet: 20 * time.Millisecond, short: !testsize.Full()}); err != nil {
+					t.Error(err)
+				}
+			}
+			if c.name == "fence" || c.name == "late" || c.name == "stop/alone" {
+				passes(t)
+			} else {
+				bubble.Test(t, passes)
+			}
+		})
+	}
+}
+
+// onePartition hides all optional interfaces but Compactor.
+type onePartition struct{ Compactor }
+
+func TestOtherLogServersPass(t *testing.T) {
+	open := func(ctx context.Context, eastCluster, westCluster *store.Cluster) (Server, Server, error) {
+		east, west, err := openLogs("no gap is checked, and Run knows that")(ctx, eastCluster, westCluster)
+		return onePartition{east.(Compactor)}, onePartition{west.(Compactor)}, err
+	}
+	for name, offered := range map[string]bool{
+		"logs/start": true, "logs/guards": true, "logs/compaction": true, "logs/epochs": false, "logs/timestamp": false, "logs/transactions": false,
+	} {
+		bubble.Test(t, func(t *testing.T) {
+			if err := checkNamed(name).runOn(t.Context(), open, nil); offered && err != nil || !offered && !isSkipped(err) {
+				t.Errorf("%s: %v", name, err)
+			}
+		})
+	}
+}
+
+func TestFaultsOfLogs(t *testing.T) {
+	findInVirtualTime(t, openLogs, []planted{
+		{"logs have no StartOffsets", "logs/start", "returns the StartOffsets []"},
+		{"the start is not followed", "logs/start", "at offset 0 instead of"},
+		{"the start is followed whatever the Positions", "logs/start", "removes records although its Positions keep them"},
+		{"the spec is ignored", "logs/start", "is from 0 to 2 instead of from 2 to 2"},
+		{"removed records are skipped", "logs/start", "Fetch skips records by itself"},
+		{"logs are cut by position", "logs/start", "after its truncation"},
+		{"no log is cut below its start", "logs/start", "ends at 3 after its truncation to 0"},
+		{"records are compared by position", "logs/start", "has failed with UNEXPECTED_TRUNCATION"},
+
+		{"records get new offsets", "logs/compaction", "at offset 0 instead of"},
+		{"the copying stops before a gap at the end", "logs/compaction", "gap"},
+		{"a tombstone becomes an empty record", "logs/compaction", "instead of a tombstone"},
+		{"no topic is Compacted", "logs/compaction", "returns Compacted false"},
+		{"CheckGap is not called", "logs/compaction", "no loss is shown"},
+
+		{"logs have no Epochs", "logs/epochs", "an election"},
+		{"records are read without the epoch", "logs/epochs", "a record of another epoch without a check"},
+		{"a time after all records gives the start", "logs/timestamp", "must return the end of a partition"},
+
+		{"logs have no StableOffsets", "logs/transactions", "does not get the StableOffsets"},
+		{"markers are dropped", "logs/transactions", `"b"`},
+		{"Fence ignores transactions", "logs/transactions", "returns before the transaction has ended"},
+		{"Stop aborts no transaction", "logs/transactions", "Stop must abort it"},
+		{"a repeated Stop counts its markers", "logs/transactions", "return the end from before the markers"},
+
+		{"topics have no ids", "logs/guards", "returns no ID"},
+		{"topics are created without the gate", "logs/guards", "CreateTopic of west succeeds"},
+		{"partitions are added without the gate", "logs/guards", "SetPartitions of west succeeds"},
+		{"records are deleted without the gate", "logs/guards", "DeleteRecords of west succeeds"},
+		{"a deleted topic is created again", "logs/guards", "Stop must report the deletion"},
+		{"a deleted topic is not reported by Done", "logs/guards", "Stop must report the deletion"},
+		{"configs are written late", "logs/guards", "AlterTopicConfigs has changed"},
+		{"offsets are written late", "logs/guards", "CommitOffsets has committed"},
+		{"network errors are not marked", "logs/guards", "does not match store.ErrPeerUnreachable"},
+
+		{"the gate is kept after a deletion", "histories", "an ordinary topic is deleted"},
+		{"records are read without the id of the source", "histories", "without the id of the source topic"},
+		{"the id of the source is cached", "histories", "the source topic is replaced"},
+		{"records are copied as text", "histories", "instead of"},
+	})
+}
+
+func TestDifferenceBeginsWhereLogsPart(t *testing.T) {
+	long := strings.Repeat("x", 100)
+	for _, tt := range []struct {
+		got, want []string
+		text      string
+	}{
+		{[]string{"a"}, []string{"a", "b", "c"}, `has 1 records instead of 3; the first that it lacks is "b"`},
+		{[]string{"a", "a"}, []string{"a"}, `has 2 records instead of 1; the first too many is "a"`},
+		{[]string{"a", "c"}, []string{"a", "b", "c"}, `has 2 records instead of 3, and "c" instead of "b" as record 1`},
+		{[]string{long + "?"}, []string{long + "\xff"}, `has …"xxxxxxxxxxxxxxxxxxxx?" instead of …"xxxxxxxxxxxxxxxxxxxx\xff" as record 0`},
+	} {
+		if got := difference(tt.got, tt.want); got != tt.text {
+			t.Errorf("the difference is %s, want %s", got, tt.text)
+		}
+	}
+}
