@@ -23,6 +23,7 @@ var checks = []check{
 	{"histories", checkHistories},
 	{"outage", checkOutage},
 	{"tasks", checkTasks},
+	{"tasks/many", checkMany},
 	{"compare", checkCompare},
 	{"logs/start", checkStart},
 	{"logs/guards", checkGuards},

@@ -1,6 +1,9 @@
 package hosttest
 
-import "fmt"
+import (
+	"fmt"
+	"strings"
+)
 
 // difference describes where two logs part.
 func difference(got, want []string) string {
@@ -68,4 +71,37 @@ func describeEntry(e Entry) string {
 		text += " with the key " + excerpt(e.Key, 0)
 	}
 	return fmt.Sprintf("%s at offset %d", text, e.Offset)
+}
+
+// differenceOfResults describes a wrong result of a read. Of sorted texts, it names the first that is missing or too many.
+func differenceOfResults[T any](got, want T) string {
+	gotTexts, _ := any(got).([]string)
+	wantTexts, _ := any(want).([]string)
+	var parts []string
+	if missing := without(wantTexts, gotTexts); len(missing) > 0 {
+		parts = append(parts, fmt.Sprintf("lacks %d of %d, first %q", len(missing), len(wantTexts), missing[0]))
+	}
+	if extra := without(gotTexts, wantTexts); len(extra) > 0 {
+		parts = append(parts, fmt.Sprintf("has %d too many, first %q", len(extra), extra[0]))
+	}
+
+	if parts == nil {
+		return fmt.Sprintf("is %v instead of %v", got, want)
+	}
+	return strings.Join(parts, "; and ")
+}
+
+// without returns the texts of a list that remain if each of the others removes one.
+func without(list, others []string) (rest []string) {
+	counts := map[string]int{}
+	for _, text := range others {
+		counts[text]++
+	}
+	for _, text := range list {
+		counts[text]--
+		if counts[text] < 0 {
+			rest = append(rest, text)
+		}
+	}
+	return rest
 }

@@ -179,7 +179,7 @@ func (h *history) namesakes() (list []*topic) {
 }
 
 func (h *history) begin(ctx context.Context) error {
-	h.note("%s creates %s", h.source.id, h.source.name)
+	h.note("%s creates %.40s", h.source.id, h.source.name)
 	if info, err := h.source.describe(ctx); err != nil || info.Exists {
 		return cmp.Or(err, fmt.Errorf("Topic of %s says that a topic exists before its creation", h.source.id))
 	}
@@ -199,7 +199,7 @@ func (h *history) begin(ctx context.Context) error {
 		h.mirror.calls().skip()
 		h.mirror.set(make([][]string, len(h.source.records())))
 	}
-	h.note("%s mirrors it as %s over the link %s", h.mirror.id, h.mirror.name, h.route.link)
+	h.note("%s mirrors it as %.40s over the link %s", h.mirror.id, h.mirror.name, h.route.link)
 	return h.mirror.createMirror(ctx)
 }
 

@@ -120,7 +120,8 @@ type Comparer interface {
 
 // TaskServer is a [Server] with [host.Tasks]. The functions that it has are called directly, and checked against their
 // documentation: which cluster they read, that they change what is named and nothing else, and that a missing topic
-// does not keep them from the others. With Offsets, Stop and Truncate must lower offsets. With ConfigsWithDefaults,
+// does not keep them from the others; also with 1 100 topics, groups and ACLs that have awkward names.
+// With Offsets, Stop and Truncate must lower offsets. With ConfigsWithDefaults,
 // Fetch must create a topic with the configs of its job.
 type TaskServer interface {
 	Server

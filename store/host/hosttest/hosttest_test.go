@@ -104,7 +104,7 @@ func TestNoCheckPassesOnNothing(t *testing.T) {
 			bubble.Test(t, func(t *testing.T) {
 				err := Check(t.Context(), open, &Options{Timeout: time.Second})
 				for _, c := range checks {
-					if optional := c.name == "outage" || c.name == "tasks" || c.name == "compare" || strings.HasPrefix(c.name, "logs/"); optional {
+					if optional := c.name == "outage" || strings.HasPrefix(c.name, "tasks") || c.name == "compare" || strings.HasPrefix(c.name, "logs/"); optional {
 						continue
 					}
 					if err == nil || !strings.Contains("\n"+err.Error(), "\n"+c.name+": ") {

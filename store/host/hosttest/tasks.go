@@ -97,7 +97,7 @@ func reads[T any](s *side, message string, want T, read func(context.Context) (T
 			case err != nil:
 				err = fmt.Errorf("%s: the read fails: %w", message, s.plane.inspect(err))
 			case fmt.Sprint(got) != fmt.Sprint(want):
-				err = fmt.Errorf("%s: the result is %v instead of %v", message, got, want)
+				err = fmt.Errorf("%s: the result %s", message, differenceOfResults(got, want))
 			}
 			if err != nil && late {
 				return finalError{err}
