@@ -48,10 +48,19 @@ type Leader struct{ Broker, Epoch int32 }
 // The timestamps by which ListOffsets asks for the two ends of a log.
 const latest, earliest = -1, -2
 
-// Topic implements [store.Topics].
+// Topic implements [store.Topics]. A topic whose configs the user may not read counts as compacted, which only makes a
+// restore copy it again.
 func (c *Cluster) Topic(ctx context.Context, name string) (store.TopicInfo, error) {
-	t, err := c.Describe(ctx, name, nil)
-	return t.TopicInfo, err
+	t, err := c.describeLog(ctx, name, nil)
+	if err == nil && t.Exists {
+		if err = c.describeCompaction(ctx, &t); isDenied(err) {
+			t.Compacted, err = true, nil
+		}
+	}
+	if err != nil {
+		return store.TopicInfo{}, err
+	}
+	return t.TopicInfo, nil
 }
 
 // Describe returns a topic, which need not exist. For each partition with an epoch in epochs, which are those of a

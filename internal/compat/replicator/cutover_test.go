@@ -92,8 +92,8 @@ func TestConfigsBeforeRecords(t *testing.T) {
 	east, west := w.clusters["east"], w.clusters["west"]
 	w.check(east.fake.CreateTopic("orders", 1, map[string]string{"retention.ms": "-1"}))
 	w.check((&ledger{}).produce(east, "orders", 0, 3))
-	west.mirror("orders")
 	denial := east.fake.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.DescribeConfigs}, Err: kerr.TopicAuthorizationFailed, Count: -1})
+	west.mirror("orders")
 	west.run(west.newHost("host"))
 
 	west.hasTask(link.TaskTopicConfigsSync, link.TaskAuthorizationError)
