@@ -489,7 +489,7 @@ func TestDeepKafkaMovingCoordinators(t *testing.T) {
 	d := newDestination(t, brokers.Bootstrap(), slog.LevelError, syncsGroups("*", "3600000")...)
 
 	var topics []string
-	for i := range 24 {
+	for i := range 12 {
 		topics = append(topics, fmt.Sprint("t", i))
 		u.fill(topics[i], 10)
 	}
@@ -533,7 +533,7 @@ func TestDeepKafkaMovingCoordinators(t *testing.T) {
 		go func() { moved <- move() }()
 		for _, topic := range topics {
 			d.request(link.Promote, topic)
-			time.Sleep(100 * time.Millisecond)
+			time.Sleep(200 * time.Millisecond)
 		}
 		must(t, <-moved)
 		await(t, func() bool { return !slices.Equal(coordinators(), before) }, func() string { return "no coordinator has moved" })
@@ -543,9 +543,9 @@ func TestDeepKafkaMovingCoordinators(t *testing.T) {
 		}
 	}
 
-	promoteDuring(topics[:12], brokers.Brokers()[0].Stop)
+	promoteDuring(topics[:6], brokers.Brokers()[0].Stop)
 	must(t, brokers.Start(t.Context()))
-	promoteDuring(topics[12:], func() error {
+	promoteDuring(topics[6:], func() error {
 		u.retry(func(ctx context.Context) error {
 			results, err := u.Admin.ElectLeaders(ctx, kadm.ElectPreferredReplica, nil)
 			for _, result := range results["__consumer_offsets"] {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/internal/compat/kafkasource"
 	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/host"
 	"github.com/clusterlink-go/clusterlink/store/host/hosttest"
 	"github.com/twmb/franz-go/pkg/kgo"
 )
@@ -54,7 +55,22 @@ func (c checked) RecordsOf(ctx context.Context, topic string, partition int) (va
 
 func (c checked) DeleteTopic(ctx context.Context, topic string) error { return c.delete(ctx, topic) }
 
+// Tasks has only the configs, because the front answers no requests for groups and ACLs.
+func (c checked) Tasks() *host.Tasks {
+	all := c.tasks()
+	return &host.Tasks{Configs: all.Configs, ConfigsWithDefaults: all.ConfigsWithDefaults}
+}
+
+func (c checked) Timestamps(_ context.Context, topic string) (stamps []time.Time, _ error) {
+	records, err := c.records(topic, 0, kafkasource.Committed)
+	for _, r := range records {
+		stamps = append(stamps, r.Timestamp)
+	}
+	return stamps, err
+}
+
 var (
+	_ hosttest.Timestamped = checked{}
 	_ hosttest.Partitioned = checked{}
 	_ hosttest.Deleter     = checked{}
 	_ hosttest.Comparer    = checked{}

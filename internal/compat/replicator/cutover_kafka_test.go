@@ -38,7 +38,9 @@ func TestDeepKafkaOffsetsExpire(t *testing.T) {
 	})
 	must(t, err)
 	t.Cleanup(h.Close)
-	w.until(func() bool { return h.own.FindGroupCoordinators(ctx, "stays", "dies").Ok() }, func() string { return "no coordinator" })
+	w.until(func() bool { // the first request creates the topic of offsets, which the broker must then load
+		return h.own.FetchManyOffsets(ctx, "stays", "dies").Error() == nil
+	}, func() string { return "the groups have no coordinator" })
 	var running sync.WaitGroup
 	running.Go(func() { h.Run(ctx) })
 	t.Cleanup(running.Wait)

@@ -22,9 +22,9 @@
 //     [Elector], [Seeker] and [Transactor].
 //
 // A server gets more checks for each of these interfaces that it implements, and for [Partitioned], [Deleter],
-// [Consumers], [Timestamped] and [Transactional]. No interface removes a check.
-// [Run] skips a check for which the server has no methods. A method with a
-// wrong signature counts as missing, and the test still passes, so let the compiler check each interface:
+// [Consumers], [Timestamped] and [Transactional]. No interface removes a check. [Run] skips a check for which the server
+// has no methods. A method with a wrong signature counts as missing, and the test still passes, so let the compiler
+// check each interface:
 //
 //	var _ hosttest.Partitioned = (*server)(nil)
 //
