@@ -151,8 +151,11 @@ func (w *world) addMirror(r request, linkName, name string, at link.Offset) {
 	key := link.CollisionKey(name)
 	if other := w.spellings[key]; other != name {
 		if t := w.known(r, other); t != nil && t.status != "" {
-			w.add("mirror-of-two-links", at, "", fmt.Sprintf("topic %s collides with the mirror topic %s: their names differ only in dots and underscores", quote(name), quote(other)),
-				"Set a cluster.link.prefix on one of the links that differs in more than dots and underscores.")
+			hint := "Mirror only one of the two topics to this cluster, or mirror the other over a second link with a cluster.link.prefix."
+			if t.link != linkName && t.link != "" && linkName != "" {
+				hint = "Set a cluster.link.prefix on one of the links that differs in more than dots and underscores."
+			}
+			w.add("mirror-of-two-links", at, "", fmt.Sprintf("topic %s collides with the mirror topic %s: their names differ only in dots and underscores", quote(name), quote(other)), hint)
 			return
 		}
 	}
