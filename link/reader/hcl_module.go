@@ -91,6 +91,8 @@ type half struct {
 	file *hclFile
 	// resource is the reference that other blocks use.
 	resource string
+	// count is the text of its count or for_each, and condition that of the condition in it. Either may be empty.
+	count, condition string
 }
 
 // read adds the links and mirror topics of the module, and the commands of its provisioners, to the results of their
@@ -210,7 +212,14 @@ func (h *hclReader) link(b *hclsyntax.Block) half {
 	if t.mode.Known() && !t.context.Excerpt {
 		h.describeClusters(&t.context.Context, b, t.n.Get(own).First().Get("id"), t.n.Get(other).First().Get("id"))
 	}
-	return half{t, h.hclFile, resourceOf(b)}
+	found := half{terraform: t, file: h.hclFile, resource: resourceOf(b)}
+	if count := cmp.Or(b.Body.Attributes["count"], b.Body.Attributes["for_each"]); count != nil && optional {
+		found.count = strings.Join(strings.Fields(h.source(count.Expr)), "")
+		if choice, ok := count.Expr.(*hclsyntax.ConditionalExpr); ok {
+			found.condition = strings.TrimPrefix(strings.Join(strings.Fields(h.source(choice.Condition)), ""), "!")
+		}
+	}
+	return found
 }
 
 // cluster returns the [Context.Cluster] of a resource that names its cluster by this id.
@@ -295,13 +304,25 @@ func (h *hclReader) mirrorTopic(b *hclsyntax.Block, links *moduleLinks) []Operat
 // checkCreationOrder reports two halves of a link that Terraform creates at once or in the wrong order:
 // the INBOUND half must be created first (P30, P31). If both halves open a connection, they can be
 // created in any order, but not at once: the second one gets the id of the first (P32). It does not see
-// halves in other modules.
+// halves in other modules. Halves with the same count belong together, and those with different counts for one
+// condition may be alternatives.
 func (m *module) checkCreationOrder(halves []half) {
-	previous := map[string]half{} // by name
+	type group struct{ name, count string }
+	sizes := map[group]int{}
+	for _, h := range halves {
+		sizes[group{h.Name, h.count}]++
+	}
+
+	previous := map[group]half{}
 	for _, b := range halves {
-		a, again := previous[b.Name]
-		previous[b.Name] = b
-		if b.Name == "" || !again || !opposite(a, b) || a.resource == b.resource {
+		g := group{b.Name, b.count}
+		if sizes[g] == 1 {
+			g.count = ""
+		}
+		a, again := previous[g]
+		previous[g] = b
+		alternatives := a.condition != "" && a.condition == b.condition && a.count != b.count
+		if b.Name == "" || !again || alternatives || !opposite(a, b) || a.resource == b.resource {
 			continue
 		}
 

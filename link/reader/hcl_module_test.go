@@ -65,6 +65,7 @@ func codesIn(files map[string]string) string {
 // Halves of a link are found wherever they stand in a module, and so is what makes one
 // wait for the other.
 func TestHalvesOfAModule(t *testing.T) {
+	const on, off = "count = var.flip ? 1 : 0\n", "count = var.flip ? 0 : 1\n"
 	const sleep = "resource \"time_sleep\" \"w\" {\n  depends_on = [confluent_cluster_link.in]\n}\n"
 	for name, tc := range map[string]struct {
 		files map[string]string
@@ -85,6 +86,9 @@ func TestHalvesOfAModule(t *testing.T) {
 		"waits for nothing":    {map[string]string{"a.tf": resource("in", "INBOUND", ""), "b.tf": resource("out", "SOURCE", "depends_on = [module.w, data.http.w]"), "c.tf": "moved \"w\" {\n  id = confluent_cluster_link.in.id\n}\n"}, "b.tf halves-at-once"},
 		"waits the wrong way":  {map[string]string{"a.tf": resource("in", "INBOUND", "depends_on = [confluent_cluster_link.out]"), "b.tf": resource("out", "SOURCE", "")}, "a.tf halves-in-wrong-order"},
 		"another example":      {map[string]string{"a.tf": resource("in", "INBOUND", "") + resource("out", "SOURCE", ""), "b.tf": resource("in", "INBOUND", "") + resource("out", "SOURCE", "depends_on = [confluent_cluster_link.in]")}, "a.tf halves-at-once"},
+		"opposite counts":      {map[string]string{"a.tf": resource("in", "INBOUND", on) + resource("out", "SOURCE", off)}, ""},
+		"unrelated counts":     {map[string]string{"a.tf": resource("in", "INBOUND", on) + resource("out", "SOURCE", "count = var.n")}, "a.tf halves-at-once"},
+		"two pairs by count":   {map[string]string{"a.tf": resource("in", "INBOUND", on) + resource("in2", "INBOUND", off) + resource("out", "SOURCE", on+"depends_on = [confluent_cluster_link.in]"), "b.tf": resource("out2", "SOURCE", off)}, "b.tf halves-at-once"},
 		"both dial, one waits": {map[string]string{"a.tf": resource("east", "BIDIRECTIONAL", "depends_on = [confluent_cluster_link.west]"), "b.tf": resource("west", "BIDIRECTIONAL", "")}, ""},
 	} {
 		if got := codesIn(tc.files); got != tc.want {
