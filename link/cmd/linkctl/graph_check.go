@@ -41,6 +41,7 @@ func (g *graph) check(o *options, at locals) {
 			defs = append(defs, *def)
 		}
 	}
+	defs, places = g.withoutRehearsals(defs, places)
 	assumeModes(defs)
 	g.links = validate.GraphOf(defs)
 	for i := range g.links {
@@ -55,7 +56,12 @@ func (g *graph) check(o *options, at locals) {
 		}
 	}
 	isAssumed := func(l validate.GraphLink) bool { return g.modesUnread[number(l.At)] }
-	for _, p := range lint.GraphProblems(g.withoutRepeats(), isAssumed) {
+	links := g.withoutRepeats()
+	replaces := g.replacements(links)
+	for _, p := range lint.GraphProblems(links, isAssumed) {
+		if replaces[number(p.Pointer)] && slices.Contains(ofRivals, p.Code) {
+			continue
+		}
 		d := g.list[number(p.Pointer)]
 		p.Offset = d.Start()
 		if c := d.Item.Request.Lookup(p.Key); c != nil {
