@@ -214,7 +214,7 @@ func fitInKind(a, b *half, lenient bool) bool {
 
 // areCertain reports whether nothing is left to guess about two crossed halves with one name.
 func areCertain(a, b *half) bool {
-	if a.context.Guide || a.excerpt || b.excerpt || a.isOnSelected() || b.isOnSelected() {
+	if a.context.Guide || a.excerpt || b.excerpt || a.isOnSelected() || b.isOnSelected() || a.context.FileGuessed || b.context.FileGuessed {
 		return false
 	}
 	ofResources := a.set.isOfResources() && a.needsOther() && b.needsOther()

@@ -120,6 +120,48 @@ func TestHalvesInScripts(t *testing.T) {
 	}
 }
 
+// One path may lead to two files, and a file that is only guessed gives no error.
+func TestHalvesAfterChangeOfFolder(t *testing.T) {
+	const (
+		oslo    = "confluent kafka link create dr --cluster lkc-oslo01 --remote-cluster lkc-riga01 --config link.config\n"
+		riga    = "confluent kafka link create dr --cluster lkc-riga01 --remote-cluster lkc-oslo01 --config link.config\n"
+		inbound = "link.mode=BIDIRECTIONAL\nconnection.mode=INBOUND\n"
+		write   = "cat > link.config <<EOF\n" + inbound + "EOF\n"
+		certain = "error pair-nobody-dials"
+		guessed = "warning pair-nobody-dials"
+	)
+	only := func(script string) string { return strings.ReplaceAll(script, "link.config", "only.config") }
+	for name, tc := range map[string]struct{ script, want string }{
+		"no change":                 {oslo + riga, certain},
+		"to its own folder":         {oslo + "cd \"$(dirname \"$0\")\"\n" + riga, certain},
+		"written after the change":  {"cd riga\n" + write + oslo + riga, certain},
+		"a path from its folder":    {"cd riga\n" + strings.ReplaceAll(oslo+riga, "link.config", `"$(dirname "$0")/link.config"`), certain},
+		"cd":                        {oslo + "cd riga\n" + riga, ""},
+		"pushd":                     {oslo + "pushd riga\n" + riga, ""},
+		"a variable":                {oslo + "cd \"$DIR\"\n" + riga, ""},
+		"a subshell":                {write + oslo + "(cd riga && " + riga + ")\n", ""},
+		"after a subshell":          {"(cd riga\n" + write + oslo + ")\n" + riga, ""},
+		"moved here":                {oslo + "mv riga/link.config .\n" + riga, ""},
+		"copied here":               {oslo + "cp riga/link.config .\n" + riga, ""},
+		"moved by a pattern":        {oslo + "mv riga/* .\n" + riga, guessed},
+		"the only file of its name": {only(oslo + "cd \"$DIR\"\n" + riga), guessed},
+		"a copy of a guessed file":  {"cd \"$DIR\"\ncp only.config link.config\n" + oslo + riga, guessed},
+	} {
+		t.Run(name, func(t *testing.T) {
+			inFolder(t, map[string]string{
+				"up.sh": tc.script, "link.config": inbound, "only.config": inbound,
+				"riga/link.config": "link.mode=BIDIRECTIONAL\nbootstrap.servers=oslo.example.com:9092\n",
+			})
+			got := summary(check(&Linter{}, "up.sh"))
+			for _, problem := range []string{certain, guessed} {
+				if strings.Contains(got, problem) != (problem == tc.want) {
+					t.Errorf("got %q, want %q", got, tc.want)
+				}
+			}
+		})
+	}
+}
+
 func TestHalvesInUnrelatedFiles(t *testing.T) {
 	east, west := waits("lkc-oslo01", "lkc-riga01"), waits("lkc-riga01", "lkc-oslo01")
 	inFolder(t, map[string]string{"east.sh": east, "west.sh": west, "README.md": "```sh\n" + east + west + "```\n"})

@@ -225,6 +225,8 @@ func (s *script) unread(w *document.Fragment, what string) link.Finding {
 	switch {
 	case name == otherSource:
 		detail = " is not in the script, so it is not read"
+	case !strings.HasPrefix(name, "$") && s.visitOf(s.path(name)) != 0:
+		cure = `A change of the folder is not followed. To have the file checked, give its path from the script's folder, as in "$(dirname "$0")/PATH", or put its text in the script as a here-document.`
 	case !strings.HasPrefix(name, "$"):
 		cure = "To have the file checked, put it in the script's folder or below, or put its text in the script as a here-document."
 	}

@@ -267,3 +267,12 @@ func TestReadPatch(t *testing.T) {
 		}
 	}
 }
+
+// After a change of the folder, the hint does not ask to put a file where it is.
+func TestUnreadAfterChangeOfFolder(t *testing.T) {
+	folder := fstest.MapFS{"east/f.config": {Data: []byte("a=b\n")}, "west/f.config": {Data: []byte("a=c\n")}}
+	f := ReadFileIn(folder, "f.sh", []byte("cd east\nconfluent kafka link create a --config-file f.config"), CLI).Links()[0].Findings
+	if len(f) != 1 || !strings.Contains(f[0].Cure, `"$(dirname "$0")/PATH"`) {
+		t.Errorf("findings %v", f)
+	}
+}

@@ -19,14 +19,11 @@ func (s *script) follow(cmd *shellCommand) {
 	}
 	if len(cmd.words) > 0 {
 		s.assign(cmd)
-		switch cmd.words[0].String() {
-		case "cd", "pushd", "popd":
-			folder, own := s.path(cmd.words[len(cmd.words)-1].String())
-			s.moved = !own || folder != "."
-		case "source", ".":
+		if name := cmd.words[0].String(); name == "source" || name == "." {
 			s.certain = map[string]string{}
 		}
 	}
+	s.followFolder(cmd)
 	s.writeFiles(cmd)
 }
 

@@ -58,6 +58,9 @@ type Context struct {
 	Guide bool
 	// Excerpt is set if the definition is only a part of the real one.
 	Excerpt bool
+	// FileGuessed is set if the command that creates a link may get another file than the one that was read, because the
+	// script has changed its folder or moved files.
+	FileGuessed bool
 	// Links are, for a mirror topic of a Terraform module, the links in all files of the module that have the name
 	// of its link. They must not be changed.
 	Links []*Item
