@@ -118,15 +118,15 @@ func (f *front) metadata(r *kmsg.MetadataRequest, a *kmsg.MetadataResponse) erro
 	for _, asked := range r.Topics {
 		t := f.lock(*asked.Topic)
 		info := t.describe()
-		t.Unlock()
 		d := kmsg.MetadataResponseTopic{Topic: asked.Topic}
+		for i, p := range t.partitions {
+			d.Partitions = append(d.Partitions, kmsg.MetadataResponseTopicPartition{Partition: int32(i), LeaderEpoch: p.nextEpoch})
+		}
+		t.Unlock()
 		if _, err := base64.RawURLEncoding.Decode(d.TopicID[:], []byte(info.ID)); err != nil {
 			return err
 		}
 		f.names.Store(d.TopicID, *asked.Topic)
-		for p := range int32(info.Partitions) {
-			d.Partitions = append(d.Partitions, kmsg.MetadataResponseTopicPartition{Partition: p, LeaderEpoch: -1})
-		}
 		if !info.Exists {
 			d.ErrorCode = kerr.UnknownTopicOrPartition.Code
 		}
@@ -209,6 +209,8 @@ func (f *front) fetch(r kmsg.FetchRequestTopic, a *kmsg.FetchResponse) (ready bo
 			switch {
 			case t.id != base64.RawURLEncoding.EncodeToString(r.TopicID[:]):
 				return kerr.UnknownTopicID
+			case asked.CurrentLeaderEpoch >= 0 && asked.CurrentLeaderEpoch < p.nextEpoch:
+				return kerr.FencedLeaderEpoch
 			case asked.FetchOffset < p.start || asked.FetchOffset > p.end:
 				return kerr.OffsetOutOfRange
 			}
