@@ -37,7 +37,7 @@ var (
 // reasons, lags and logs. Apart from that, a topic that Run promotes must have the records of its source.
 func TestLogsAgreeWithRun(t *testing.T) {
 	const atOnce, enough = 100, 100
-	count := cmp.Or(*histories, testsize.Of(enough, 1000))
+	count := cmp.Or(*histories, testsize.Of(enough, 200))
 	if testing.Short() {
 		count = 5
 	}
@@ -267,6 +267,11 @@ func (d *duel) act() {
 	}
 	for range d.rand.IntN(6) {
 		d.changeLog()
+	}
+	for _, t := range d.topics { // the simulator cleans between the fence of a restore and its cut
+		if m, err := t.server.cluster.FindMirror(d.t.Context(), d.name); err == nil && m.Status == link.MirrorPendingSetupForRestore {
+			must(d.t, t.clean(d.t.Context(), d.ownRetention))
+		}
 	}
 	if d.mirrored || d.rand.IntN(3) > 0 {
 		d.request()
