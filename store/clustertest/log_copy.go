@@ -47,14 +47,16 @@ func (w *World) compare(source, local *topic) logcheck.Logs {
 
 func epoch(writer uint64) int32 { return int32(writer & math.MaxInt32) }
 
-// endOfEpoch is Kafka's OffsetForLeaderEpoch. For an epoch that the log does not have, it returns the start.
+// endOfEpoch is Kafka's OffsetForLeaderEpoch. For an epoch that the log does not have, it returns the one before it,
+// or else the start.
 func (p *partition) endOfEpoch(writer uint64) store.EpochEnd {
-	for _, r := range slices.Backward(p.Runs) {
-		if r.Writer == writer {
-			return store.EpochEnd{Epoch: epoch(writer), End: r.End}
+	found, end := uint64(0), p.Start
+	for _, r := range p.Runs {
+		if r.Writer != 0 && r.Writer >= found && r.Writer <= writer {
+			found, end = r.Writer, r.End
 		}
 	}
-	return store.EpochEnd{Epoch: epoch(writer), End: p.Start}
+	return store.EpochEnd{Epoch: epoch(cmp.Or(found, writer)), End: end}
 }
 
 // followsStart reports whether a topic is a mirror topic without a retention of its own. The caller must hold the lock.
