@@ -71,6 +71,8 @@ public class Clients {
                 "compression.type", name.equals("loose") ? "none" : name.replace("tx-", ""),
                 "max.block.ms", 300_000, "delivery.timeout.ms", 300_000, "metadata.max.idle.ms", 10_000,
                 "retry.backoff.max.ms", 300, "reconnect.backoff.max.ms", 300, "enable.metrics.push", false));
+            // Otherwise a new partition can reject the first batch, accept the second, and then reject the first for ever.
+            configs.put("max.in.flight.requests.per.connection", 1);
             if (name.startsWith("tx-")) {
                 configs.putAll(Map.of("transactional.id", name, "transaction.timeout.ms", 900_000));
             }
