@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"net"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -39,7 +40,7 @@ func newFront(ctx context.Context, s *server, clusterID string) (*front, error) 
 		for conn, err := listener.Accept(); err == nil; conn, err = listener.Accept() {
 			go func() {
 				defer conn.Close()
-				for ctx.Err() == nil && f.serve(conn) == nil { // the client sees an error as a closed connection
+				for ctx.Err() == nil && f.serve(ctx, conn) == nil { // the client sees an error as a closed connection
 				}
 			}()
 		}
@@ -48,7 +49,7 @@ func newFront(ctx context.Context, s *server, clusterID string) (*front, error) 
 }
 
 // serve answers one request.
-func (f *front) serve(conn net.Conn) error {
+func (f *front) serve(ctx context.Context, conn net.Conn) error {
 	var size uint32
 	if err := binary.Read(conn, binary.BigEndian, &size); err != nil {
 		return err
@@ -72,7 +73,7 @@ func (f *front) serve(conn net.Conn) error {
 	}
 
 	response := request.ResponseKind()
-	if err := f.answer(request, response); err != nil || f.cut.Load() {
+	if err := f.answer(ctx, request, response); err != nil || f.cut.Load() {
 		return net.ErrClosed
 	}
 	out := response.AppendTo(header)
@@ -81,10 +82,14 @@ func (f *front) serve(conn net.Conn) error {
 	return err
 }
 
-func (f *front) answer(request kmsg.Request, response kmsg.Response) error {
+func (f *front) answer(ctx context.Context, request kmsg.Request, response kmsg.Response) error {
 	switch a := response.(type) {
 	case *kmsg.ApiVersionsResponse:
-		for key, version := range map[kmsg.Key]int16{kmsg.ApiVersions: 3, kmsg.Metadata: 12, kmsg.ListOffsets: 7, kmsg.OffsetForLeaderEpoch: 4, kmsg.Fetch: 13, kmsg.DescribeConfigs: 4} {
+		for key, version := range map[kmsg.Key]int16{
+			kmsg.ApiVersions: 3, kmsg.Metadata: 12, kmsg.ListOffsets: 7, kmsg.OffsetForLeaderEpoch: 4, kmsg.Fetch: 13,
+			kmsg.DescribeConfigs: 4, kmsg.FindCoordinator: 4, kmsg.ListGroups: 5, kmsg.OffsetFetch: 8, kmsg.DescribeACLs: 3,
+			kmsg.DescribeShareGroupOffsets: 0,
+		} {
 			a.ApiKeys = append(a.ApiKeys, kmsg.ApiVersionsResponseApiKey{ApiKey: key.Int16(), MaxVersion: version})
 		}
 	case *kmsg.MetadataResponse:
@@ -95,6 +100,16 @@ func (f *front) answer(request kmsg.Request, response kmsg.Response) error {
 		f.epochEnds(request.(*kmsg.OffsetForLeaderEpochRequest).Topics[0], a)
 	case *kmsg.DescribeConfigsResponse:
 		f.describeConfigs(request.(*kmsg.DescribeConfigsRequest), a)
+	case *kmsg.FindCoordinatorResponse:
+		f.findCoordinator(request.(*kmsg.FindCoordinatorRequest), a)
+	case *kmsg.ListGroupsResponse:
+		return f.listGroups(ctx, a)
+	case *kmsg.OffsetFetchResponse:
+		return f.fetchOffsets(ctx, request.(*kmsg.OffsetFetchRequest), a)
+	case *kmsg.DescribeShareGroupOffsetsResponse:
+		return f.shareOffsets(ctx, request.(*kmsg.DescribeShareGroupOffsetsRequest), a)
+	case *kmsg.DescribeACLsResponse:
+		return f.describeACLs(ctx, a)
 	case *kmsg.FetchResponse:
 		r := request.(*kmsg.FetchRequest)
 		for end := time.Now().Add(time.Duration(r.MaxWaitMillis) * time.Millisecond); !f.fetch(r.Topics[0], a) && time.Now().Before(end); {
@@ -155,7 +170,20 @@ func (f *front) listOffsets(r kmsg.ListOffsetsRequestTopic, a *kmsg.ListOffsetsR
 	for _, asked := range r.Partitions {
 		d := kmsg.ListOffsetsResponseTopicPartition{Partition: asked.Partition}
 		d.ErrorCode = f.withPartition(r.Topic, asked.Partition, func(_ *topic, p *partition) *kerr.Error {
-			d.Offset = map[int64]int64{-1: p.end, -2: p.start}[asked.Timestamp]
+			if asked.Timestamp < 0 {
+				d.Offset = map[int64]int64{-1: p.end, -2: p.start}[asked.Timestamp]
+				return nil
+			}
+			d.Offset = -1
+			for _, e := range slices.Backward(p.entries) { // they have one record each
+				records, err := e.Records()
+				if err != nil {
+					return kerr.CorruptMessage
+				}
+				if len(records) > 0 && records[0].Timestamp.UnixMilli() >= asked.Timestamp {
+					d.Offset = e.First()
+				}
+			}
 			return nil
 		})
 		a.Topics[0].Partitions = append(a.Topics[0].Partitions, d)
@@ -190,8 +218,10 @@ func (f *front) describeConfigs(r *kmsg.DescribeConfigsRequest, a *kmsg.Describe
 			for name, value := range t.configs {
 				d.Configs = append(d.Configs, kmsg.DescribeConfigsResponseResourceConfig{Name: name, Value: &value, Source: kmsg.ConfigSourceDynamicTopicConfig})
 			}
-			if t.configs["cleanup.policy"] == "" {
-				d.Configs = append(d.Configs, kmsg.DescribeConfigsResponseResourceConfig{Name: "cleanup.policy", Value: new("delete"), Source: kmsg.ConfigSourceDefaultConfig})
+			for name, value := range defaultConfigs {
+				if _, set := t.configs[name]; !set {
+					d.Configs = append(d.Configs, kmsg.DescribeConfigsResponseResourceConfig{Name: name, Value: &value, Source: kmsg.ConfigSourceDefaultConfig})
+				}
 			}
 			return nil
 		})

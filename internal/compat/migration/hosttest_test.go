@@ -55,12 +55,6 @@ func (c checked) RecordsOf(ctx context.Context, topic string, partition int) (va
 
 func (c checked) DeleteTopic(ctx context.Context, topic string) error { return c.delete(ctx, topic) }
 
-// Tasks has only the configs, because the front answers no requests for groups and ACLs.
-func (c checked) Tasks() *host.Tasks {
-	all := c.tasks()
-	return &host.Tasks{Configs: all.Configs, ConfigsWithDefaults: all.ConfigsWithDefaults}
-}
-
 func (c checked) Timestamps(_ context.Context, topic string) (stamps []time.Time, _ error) {
 	records, err := c.records(topic, 0, kafkasource.Committed)
 	for _, r := range records {
@@ -69,7 +63,14 @@ func (c checked) Timestamps(_ context.Context, topic string) (stamps []time.Time
 	return stamps, err
 }
 
+func (c checked) Tasks() *host.Tasks { return c.tasks() }
+
+func (c checked) StartConsumer(_ context.Context, group, _ string) (stop func(), _ error) {
+	return c.join(group), nil
+}
+
 var (
+	_ hosttest.Consumers   = checked{}
 	_ hosttest.Timestamped = checked{}
 	_ hosttest.Partitioned = checked{}
 	_ hosttest.Deleter     = checked{}
