@@ -125,6 +125,21 @@ func SplitBatches(data []byte) (batches []Batch, _ error) {
 	return batches, nil
 }
 
+// wholeBytes returns the size of data without the part of a batch with which it may end. A damaged batch counts.
+func wholeBytes(data []byte) (whole int) {
+	for len(data)-whole > magicAt {
+		size := int64(Batch(data[whole:]).int32At(lengthAt)) + epochAt
+		switch {
+		case size < recordsAt:
+			return len(data)
+		case size > int64(len(data)-whole):
+			return whole
+		}
+		whole += int(size)
+	}
+	return whole
+}
+
 // NewBatch returns an uncompressed batch of records without a producer id. It ignores the offsets of the records.
 func NewBatch(offset int64, epoch int32, records ...*kgo.Record) (Batch, error) {
 	if len(records) == 0 {

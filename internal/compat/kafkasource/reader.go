@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"slices"
 	"sync"
 	"time"
 
@@ -28,8 +29,9 @@ const (
 )
 
 const (
-	// The greatest sizes of the answer to a fetch, unless its first batch is larger. A reader holds one for each leader.
-	maxFetchBytes, maxPartitionBytes = 16 << 20, 4 << 20
+	// maxFetchBytes is the greatest size of the answer to a fetch, unless its first batch is larger. A reader holds one
+	// for each leader. A partition may fill it, so that only the last batch is cut off and sent again.
+	maxFetchBytes = 16 << 20
 	// maxWait is how long a leader waits for new records.
 	maxWait = 500 * time.Millisecond
 	// afterError is how long the other partitions go on when one has failed.
@@ -47,7 +49,7 @@ type Span struct {
 }
 
 // Fetched has batches of one partition. They follow each other in the log, and the first one may begin before From.
-// They share the memory of a whole answer, so copy those that you keep.
+// A log may keep them without a copy: they share the memory of an answer only if whole batches fill 15/16 of it.
 type Fetched struct {
 	Partition int
 	// From is the offset that was asked for, and Next the one after the last batch.
@@ -208,13 +210,15 @@ type answers struct {
 	byPartition map[int]*kmsg.FetchResponseTopicPartition
 	// exhausted is set if the broker would have sent a batch if it had one.
 	exhausted bool
+	// sparse is set if much of its memory has no whole batch.
+	sparse bool
 }
 
 func (r *reading) fetch(ctx context.Context, broker int32, spans []Span) (*answers, error) {
 	topic := kmsg.FetchRequestTopic{Topic: r.topic.Name, TopicID: r.topic.UUID}
 	for _, s := range spans {
 		p := kmsg.NewFetchRequestTopicPartition()
-		p.Partition, p.FetchOffset, p.PartitionMaxBytes = int32(s.Partition), s.From, maxPartitionBytes
+		p.Partition, p.FetchOffset, p.PartitionMaxBytes = int32(s.Partition), s.From, maxFetchBytes
 		p.CurrentLeaderEpoch = r.topic.Leaders[s.Partition].Epoch
 		topic.Partitions = append(topic.Partitions, p)
 	}
@@ -234,12 +238,16 @@ func (r *reading) fetch(ctx context.Context, broker int32, spans []Span) (*answe
 	}
 
 	all := &answers{byPartition: map[int]*kmsg.FetchResponseTopicPartition{}, exhausted: answer.ThrottleMillis == 0}
+	const headerBytes = 100 // about those of a partition
+	size, useful := 0, 0
 	for _, t := range answer.Topics {
 		for i, p := range t.Partitions {
+			size, useful = size+headerBytes+len(p.RecordBatches), useful+wholeBytes(p.RecordBatches)
 			all.byPartition[int(p.Partition)] = &t.Partitions[i]
 			all.exhausted = all.exhausted && len(p.RecordBatches) == 0 && p.ErrorCode == 0
 		}
 	}
+	all.sparse = useful < size-size/16
 	return all, nil
 }
 
@@ -261,6 +269,9 @@ func (r *reading) handle(s Span, all *answers) (next int64, _ error) {
 		return 0, Explain(where(err))
 	}
 
+	if all.sparse {
+		p.RecordBatches = slices.Clone(p.RecordBatches[:wholeBytes(p.RecordBatches)])
+	}
 	batches, err := SplitBatches(p.RecordBatches)
 	if err != nil {
 		return 0, host.Stalled(link.TaskInternalError, where(err))

@@ -22,13 +22,15 @@ const (
 // BenchmarkBacklog mirrors a backlog from Apache Kafka, and reads it with a plain consumer in turn. It reports the
 // median speeds and their ratio. The time of a mirror topic includes its creation.
 //
-// A further pass reports the most memory that is in use beside the log, and fails if that is over a fixed limit.
+// A further pass reports the most memory that is in use beside the bytes of the batches. It fails if that is more than
+// one answer, and the 1/16 of the log that the answers which it keeps may waste.
 func BenchmarkBacklog(b *testing.B) {
 	source := kafka.NewForTest(b, nil)
 	for _, megabytes := range []int{50, 200} {
-		topic, records := fmt.Sprint("backlog-", megabytes), megabytes*1e6/recordBytes
-		fillBacklog(b, source.Bootstrap(), topic, records)
+		records := megabytes * 1e6 / recordBytes
 		b.Run(fmt.Sprint(megabytes, "MB"), func(b *testing.B) {
+			topic := fmt.Sprint("backlog-", rand.Int())
+			fillBacklog(b, source.Bootstrap(), topic, records)
 			consumeBacklog(b, source.Bootstrap(), topic, records) // warms the broker up
 			var plain, mirrored []time.Duration
 			for b.Loop() {
@@ -43,7 +45,7 @@ func BenchmarkBacklog(b *testing.B) {
 			before, most := liveBytes(), 0
 			mirrorBacklog(b, source.Bootstrap(), topic, records, func(d *destination) { most = max(most, bytesBesideLog(d, topic)-before) })
 			b.ReportMetric(float64(most)/1e6, "MB-beside-log")
-			if most > 40e6 {
+			if most > 20e6+megabytes*1e6/16 {
 				b.Errorf("%d bytes are in use beside the log", most)
 			}
 		})
@@ -89,7 +91,7 @@ func consumeBacklog(b *testing.B, bootstrap, topic string, records int) time.Dur
 // mirrorBacklog calls observe again and again, until the log has all records.
 func mirrorBacklog(b *testing.B, bootstrap, topic string, records int, observe func(*destination)) time.Duration {
 	runtime.GC()
-	d := newDestination(b, bootstrap, slog.LevelWarn)
+	d := newDestination(b, bootstrap, slog.LevelError)
 	defer d.topics.Clear() // the cleanups of b keep the server
 	defer d.stop()
 

@@ -65,7 +65,7 @@ func (p *partition) copy(batches []kafkasource.Batch) error {
 		if err != nil {
 			return err
 		}
-		p.add(slices.Clone(b), marker) // or one small batch could keep a large answer in memory
+		p.add(b, marker)
 	}
 	return nil
 }
