@@ -316,6 +316,7 @@ func (r *deepRun) promote() {
 }
 
 func (r *deepRun) failOver() {
+	r.setConfig(r.compacted, "min.compaction.lag.ms", "3600000") // or records after the stop replace all that the judge could compare
 	r.server.request(link.Promote, r.lost)
 	r.server.request(link.Promote, r.resurrected)
 	r.expectReasons()
