@@ -14,12 +14,17 @@ import (
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
-// An ACTIVE mirror topic is failed over only after an approval. Apart from that, an approved one is like an ACTIVE one.
+// A mirror topic is failed over only after an approval, which it gets while ACTIVE. Apart from that, an approved one is
+// like an ACTIVE one.
 func ExampleTable_Extend() {
+	notApproved := fsm.Outcome{Verdict: fsm.Reject, Code: "not-approved"}
 	table := fsm.Mirror().Extend(fsm.Extension{
 		Like: map[fsm.State]fsm.State{"APPROVED": "ACTIVE"},
 		Rows: []fsm.Row{
-			{From: "ACTIVE", On: fsm.EventFailover, Outcome: fsm.Outcome{Verdict: fsm.Reject, Code: "not-approved"}},
+			{From: "ACTIVE", On: fsm.EventFailover, Outcome: notApproved},
+			{From: "PAUSED", On: fsm.EventFailover, Outcome: notApproved},
+			{From: "FAILED", On: fsm.EventFailover, Outcome: notApproved},
+			{From: "PENDING_STOPPED", On: fsm.EventFailover, Outcome: notApproved},
 			{From: "ACTIVE", On: "approve", Outcome: fsm.Outcome{To: "APPROVED"}},
 			{From: "APPROVED", On: "withdraw", Outcome: fsm.Outcome{To: "ACTIVE"}},
 		},
@@ -34,12 +39,18 @@ func ExampleTable_Extend() {
 		verdict, _ := topic.FireMirror(context.Background(), fsm.MirrorEvent{Name: e})
 		fmt.Println(e, verdict.Verdict, topic.State(), topic.MirrorState().Verb)
 	}
+	for _, s := range table.States() {
+		if table.Next(s, fsm.EventFailover, 0).Verdict == fsm.Accept {
+			fmt.Println("a failover begins in", s)
+		}
+	}
 	fmt.Println(len(fsmtest.Problems(table)), "problems")
 	// Output:
 	// failover reject ACTIVE idle
 	// approve accept APPROVED idle
 	// failover accept PENDING_STOPPED failing-over
 	// drained accept STOPPED idle
+	// a failover begins in APPROVED
 	// 0 problems
 }
 

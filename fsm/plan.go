@@ -110,9 +110,10 @@ func (e *PlanError) Is(target error) bool { return target == ErrNoPlan }
 //
 // Records are lost if a topic is deleted or truncated while the other one may lack them; [PlanStep.LosesRecords]
 // marks such a step. A topic may have records of its own if the other one is absent, if it is writable or was and has
-// not been truncated yet, and if it is FAILED for a reason that may mean a loss at its source. If the records of one
-// topic must go, the plan keeps those of the topic that has stopped later, or else those of the topic that the
-// goal makes the source. No plan saves the records first that [GoalGone] or a restore under way is to remove.
+// not been truncated yet, and if it is FAILED for a reason that may mean a loss at its source. Any topic may have
+// old records that the other one has removed by retention, so deleting it is a loss too. If the records of one
+// topic must go, the plan keeps those of the topic that has stopped later, unless the other one is a mirror topic, or
+// else those of the topic that the goal makes the source. No plan saves the records first that [GoalGone] or a restore under way is to remove.
 //
 // A failover deletes nothing, but leaves the records that were not copied on the source. A plan prefers it to a wait for
 // a link that is unavailable or failed, unless the conditions have NoFailover.

@@ -18,16 +18,23 @@ const (
 	// newAtLocal and newAtPeer are those that producers write during the plan.
 	newAtLocal
 	newAtPeer
+	// oldAtLocal and oldAtPeer are those that only one has because the other has removed them by retention, or began
+	// after them. They precede the shared ones, so no truncation removes them and no mirror topic catches up on them.
+	oldAtLocal
+	oldAtPeer
 )
 
 var (
 	ownAtStart = [2]records{ofLocal, ofPeer}
 	written    = [2]records{newAtLocal, newAtPeer}
+	oldAtStart = [2]records{oldAtLocal, oldAtPeer}
 )
 
 // logs says which records the two topics have, the local one first.
 type logs struct {
 	has [2]records
+	// old has the kinds of oldAtStart that still exist. They are not in has.
+	old records
 	// unrelated is set while one topic has mirrored an earlier topic than the other. Neither can be restored then.
 	unrelated bool
 }
@@ -48,6 +55,9 @@ func logsAtStart(p *halves) logs {
 		default:
 			l.has[side] = shared
 		}
+		if mine.Status != Absent {
+			l.old |= oldAtStart[side]
+		}
 	}
 	return l
 }
@@ -61,7 +71,7 @@ func mayBeAhead(mine, other *MirrorState) bool {
 	case link.MirrorActive, link.MirrorPaused, link.MirrorPendingSynchronize:
 		return false
 	case link.MirrorPendingStopped:
-		return mine.Verb == FailingOver // it may have been FAILED
+		return mine.Verb != Promoting && !mine.Verb.reversing() // before a failover, it may have been FAILED
 	case link.MirrorFailed:
 		return !slices.Contains(harmlessFailures, mine.Error)
 	case link.MirrorPendingMirror:
@@ -79,7 +89,8 @@ func (l logs) only(side int) records { return l.has[side] &^ l.has[1-side] }
 func (l logs) after(side int, before *MirrorState, e *MirrorEvent, pair *halves) (_ logs, lost records) {
 	switch e.Name {
 	case EventDeleteTopic:
-		lost = l.only(side)
+		lost = l.only(side) | l.old&oldAtStart[side]
+		l.old &^= lost
 		l.has[side], l.unrelated = 0, false
 	case EventTruncated:
 		lost = l.only(side)
@@ -100,11 +111,17 @@ func (l logs) after(side int, before *MirrorState, e *MirrorEvent, pair *halves)
 	return l, lost
 }
 
+// mirrorStatuses are those of a topic that has become a mirror topic, and has not stopped since.
+var mirrorStatuses = []link.MirrorStatus{
+	link.MirrorActive, link.MirrorPaused, link.MirrorFailed, link.MirrorPendingSynchronize, link.MirrorPendingStopped,
+}
+
 // prevailingSide returns the side whose records a plan keeps if it can't keep those of both.
 func prevailingSide(from *halves, goal Goal) int {
 	for side := range sides {
 		mine, other := &from.topic[side], &from.topic[1-side]
-		if mine.Status == link.MirrorStopped && mine.Sequence > other.Sequence { // the later stop has the valid data (PAT1)
+		// The later stop has the valid data (PAT1). But beside a mirror topic, a stopped one is an ordinary source.
+		if mine.Status == link.MirrorStopped && mine.Sequence > other.Sequence && !slices.Contains(mirrorStatuses, other.Status) {
 			return side
 		}
 	}
@@ -116,7 +133,10 @@ func prevailingSide(from *halves, goal Goal) int {
 
 // weight returns what the loss of records costs. Each kind weighs more than all lesser ones together.
 func (r records) weight(prevailing int) (sum int64) {
-	for i, kind := range []records{written[1-prevailing], written[prevailing], ownAtStart[1-prevailing], ownAtStart[prevailing], shared} {
+	other := 1 - prevailing
+	for i, kind := range []records{
+		written[other], written[prevailing], oldAtStart[other], ownAtStart[other], oldAtStart[prevailing], ownAtStart[prevailing], shared,
+	} {
 		if r&kind != 0 {
 			sum += 1 << i
 		}

@@ -25,6 +25,7 @@ var modelTopics = []modelTopic{
 	{MirrorState{Status: link.MirrorPaused}, false},
 	{MirrorState{Status: link.MirrorPendingStopped, Verb: Promoting}, false},
 	{MirrorState{Status: link.MirrorPendingStopped, Verb: FailingOver}, true},
+	{MirrorState{Status: link.MirrorPendingStopped}, true},
 	{MirrorState{Status: link.MirrorPendingStopped, Verb: ReversingToStart, Attempt: 1, PeerFenced: true}, false},
 	{MirrorState{Status: link.MirrorStopped, Sequence: 1}, true},
 	{MirrorState{Status: link.MirrorStopped, Sequence: 2}, true},
@@ -37,16 +38,20 @@ var modelTopics = []modelTopic{
 	{MirrorState{Status: link.MirrorPendingRestore, Verb: Restoring}, true},
 }
 
-// modelRecords is a set of records: one that both topics have, one that only each has, and one that each gets later.
+// modelRecords is a set of records: one that both topics have, one that only each has, one that only each has
+// retained, and one that each gets later.
 type modelRecords uint8
 
 const (
 	common modelRecords = 1 << iota
 	localOnly
 	peerOnly
+	localRetained
+	peerRetained
 	localLater
 	peerLater
-	original = common | localOnly | peerOnly
+	retained = localRetained | peerRetained
+	original = common | localOnly | peerOnly | retained
 )
 
 // modelLogs has the records of both topics.
@@ -59,19 +64,19 @@ type modelLogs struct {
 func newModelLogs(local, peer modelTopic) modelLogs {
 	bothExist := local.Status != Absent && peer.Status != Absent
 	isForeign := bothExist && (local.Error == link.MirrorSourceTopicIDChanged || peer.Error == link.MirrorSourceTopicIDChanged)
-	of := func(mine, other modelTopic, own modelRecords) modelRecords {
+	of := func(mine, other modelTopic, own, old modelRecords) modelRecords {
 		wasCopied := mine.Status == link.MirrorPendingMirror && (other.PeerFenced || other.Sequence == mine.Attempt)
 		switch {
 		case mine.Status == Absent:
 			return 0
 		case !bothExist, isForeign:
-			return own
+			return own | old
 		case mine.isAhead && !wasCopied:
-			return common | own
+			return common | own | old
 		}
-		return common
+		return common | old
 	}
-	return modelLogs{of(local, peer, localOnly), of(peer, local, peerOnly), isForeign}
+	return modelLogs{of(local, peer, localOnly, localRetained), of(peer, local, peerOnly, peerRetained), isForeign}
 }
 
 // kept returns the original records that still exist.
@@ -88,9 +93,9 @@ func (m modelLogs) follow(s *PlanStep) (_ modelLogs, destroys bool) {
 	case s.Event == EventDeleteTopic:
 		*mine, m.isForeign = 0, false
 	case s.Event == EventTruncated:
-		*mine &= theirs
+		*mine &= theirs | retained
 	case s.Needs.Need.Has(CaughtUp) && !strings.HasSuffix(string(theirStatus), "RESTORE"):
-		*mine |= theirs
+		*mine |= theirs &^ retained
 	}
 	destroys = existed != m.local|m.peer
 
@@ -123,7 +128,7 @@ type placeKey struct {
 type place struct {
 	before []*place
 	// keeps has for each goal the sets of records with which it can be reached, a bit for each set.
-	keeps [16]uint8
+	keeps [16]uint32
 }
 
 // visit returns the place of a pair, after it has followed all steps from there.
@@ -171,7 +176,7 @@ func (p *place) inherit(next *place) {
 }
 
 // checkLosses returns what is wrong with a plan, given what the ways to its goal keep.
-func checkLosses(steps []PlanStep, logs modelLogs, goal Goal, c Conditions, keeps uint8) error {
+func checkLosses(steps []PlanStep, logs modelLogs, goal Goal, c Conditions, keeps uint32) error {
 	existed := logs.kept()
 	for i := range steps {
 		s := &steps[i]
@@ -192,14 +197,32 @@ func checkLosses(steps []PlanStep, logs modelLogs, goal Goal, c Conditions, keep
 
 	kept := logs.kept()
 	if goal == GoalGone || goal == Goal(Absent) { // the records of the local topic are meant to go
-		kept |= existed & localOnly
+		kept |= existed & (localOnly | localRetained)
 	}
 	for other := range original + 1 {
 		if keeps&(1<<other) != 0 && other != kept && other&kept == kept {
-			return fmt.Errorf("it keeps the records %03b, and another way %03b", kept, other)
+			return fmt.Errorf("it keeps the records %05b, and another way %05b", kept, other)
 		}
 	}
 	return nil
+}
+
+// checkNewSource returns an error if a plan that makes a mirror topic the source loses records of it, but another way does not.
+func checkNewSource(steps []PlanStep, logs modelLogs, keeps uint32) error {
+	wanted := logs.local
+	for i := range steps {
+		logs, _ = logs.follow(&steps[i])
+	}
+	for other := range original + 1 {
+		if keeps&(1<<other) != 0 && other&wanted == wanted && logs.kept()&wanted != wanted {
+			return fmt.Errorf("it keeps the records %05b, and another way all of the new source: %05b", logs.kept(), other)
+		}
+	}
+	return nil
+}
+
+func (m modelTopic) isMirror() bool {
+	return m.Status != Absent && !Writable(m.Status) && m.Verb != Restoring && m.Status != link.MirrorPendingMirror
 }
 
 var quickWorlds = []string{"favourable", "an active group", "unreachable", "one way", "no failover", "no deletion"}
@@ -243,6 +266,9 @@ func TestPlansKeepTheRecordsThatCanBeKept(t *testing.T) {
 						steps, err := Plan(from, goal, world.c)
 						if err == nil {
 							err = checkLosses(steps, logs, goal, world.c, start.keeps[i])
+						}
+						if err == nil && goal == GoalSource && local.isMirror() {
+							err = checkNewSource(steps, logs, start.keeps[i])
 						}
 						if err != nil {
 							t.Fatalf("%+v\n%+v\nto %s: %v\n%v", from.Local, from.Peer, goal, err, steps)
