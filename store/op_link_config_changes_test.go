@@ -34,10 +34,33 @@ var (
 	offsetSync   = configSet{"consumer.offset.sync.enable": "true", "consumer.offset.group.filters": everyGroup}
 )
 
+// provided returns a connection whose login, with the prefix "" or "local.", has its password from a config provider.
+func provided(connection configSet, prefix, provider, class, reference string) configSet {
+	return with(connection, configSet{
+		"config.providers": provider, "config.providers." + provider + ".class": class,
+		prefix + "sasl.jaas.config": `org.apache.kafka.common.security.plain.PlainLoginModule required username="ann" password="${` + provider + ":" + reference + `}";`,
+	})
+}
+
+var (
+	localLogin = with(plainConnection, configSet{
+		"link.mode": "BIDIRECTIONAL", "local.security.protocol": "SASL_SSL", "local.sasl.mechanism": "PLAIN", "local.sasl.jaas.config": annsLogin,
+	})
+	fromFile  = provided(plainConnection, "", "file", "org.apache.kafka.common.config.provider.FileConfigProvider", "/etc/l:pw")
+	fromEnv   = provided(plainConnection, "", "env", "org.apache.kafka.common.config.provider.EnvVarConfigProvider", "PW")
+	fromVault = with(provided(plainConnection, "", "vault", "com.example.Vault", "/l:pw"), configSet{"config.providers.vault.param.role": "link"})
+
+	// providerWays are the ways to get a password, for each mode.
+	providerWays = [][]configSet{
+		{plainConnection, fromFile, fromEnv, fromVault},
+		{localLogin, provided(localLogin, "local.", "vault", "com.example.Vault", "/l:pw"), provided(localLogin, "local.", "safe", "com.example.Safe", "/l:pw")},
+	}
+)
+
 // linkParts has the ways in which each part of a link works. A mixture of two ways does not, or does what nobody wants.
 var linkParts = [][]configSet{
 	{
-		plainConnection, scramConnection, oauthConnection,
+		plainConnection, scramConnection, oauthConnection, fromEnv, fromVault,
 		{"bootstrap.servers": "b.example.com:9095"},
 		{"bootstrap.servers": "b.example.com:9096", "security.protocol": "SSL", "ssl.keystore.location": "/etc/a.jks", "ssl.keystore.password": "h6Wq3j"},
 		{"connection.mode": "INBOUND"},
@@ -73,12 +96,12 @@ func (s configSet) part(ways ...configSet) configSet {
 }
 
 // reconcile creates a link, sends nothing but the changes of a comparison, and returns its configs afterwards.
-func reconcile(t rapid.TB, has, wanted configSet) (configSet, *validate.Difference) {
+func reconcile(t rapid.TB, has, wanted configSet, isTemplate bool) (configSet, *validate.Difference) {
 	r, err := newReconciler(t, link.Edition{}, has.request())
 	if err != nil {
 		t.Fatal(err)
 	}
-	r.isTemplate = true
+	r.isTemplate = isTemplate
 	d := r.compare(wanted.request())
 	if _, err := r.cluster.AlterLinkConfigs(context.Background(), "L", link.NewAlterConfigsRequest(d.Changes()...), nil); err != nil {
 		t.Fatalf("the changes of %v are rejected: %v", namesOf(d.Changes()), err)
@@ -136,7 +159,7 @@ func TestChangesLeaveALinkThatWorks(t *testing.T) {
 			wanted = with(wanted, part)
 		}
 
-		after, d := reconcile(t, has, wanted)
+		after, d := reconcile(t, has, wanted, true)
 		if err := validate.Create(after.request(), nil).Err(); err != nil {
 			t.Fatalf("the link has new errors: %v", err)
 		}
@@ -153,7 +176,7 @@ func TestChangesLeaveALinkThatWorks(t *testing.T) {
 		for i, ways := range linkParts {
 			now, old, target := after.part(ways...), has.part(ways...), meant.part(ways...)
 			names := with(ways...)
-			isHindered := isFaulty[i] || isFaulty[0] || len(d.Fixed) > 0
+			isHindered := isFaulty[i] || isFaulty[0] || len(d.Fixed) > 0 || i == 0 && meant["config.providers"] != "" // a reference is a placeholder
 			onlyStopsSyncs := !slices.ContainsFunc(slices.Collect(maps.Keys(names)), func(name string) bool {
 				return now[name] == "true" || now[name] != old[name] && now[name] != "" && now[name] != target[name]
 			})
@@ -166,6 +189,41 @@ func TestChangesLeaveALinkThatWorks(t *testing.T) {
 			}
 		}
 	})
+}
+
+// From each way to get a password to each other, with each fault, the link has all of the old way or all of the wanted one.
+func TestProvidersChangeWithTheirReferences(t *testing.T) {
+	for _, ways := range providerWays {
+		for i, has := range ways {
+			for j, meant := range ways {
+				if i == j {
+					continue
+				}
+				if after, _ := reconcile(t, has, meant, false); !maps.Equal(after, meant) {
+					t.Errorf("from %v the link has %v, want %v", has, after, meant)
+				}
+
+				check := func(wanted configSet, isTemplate bool) {
+					if after, _ := reconcile(t, has, wanted, isTemplate); !maps.Equal(after, has) && !maps.Equal(after, meant) {
+						t.Errorf("for %v the link has %v, a mixture with %v", wanted, after, has)
+					}
+				}
+				check(meant, true)
+				for name, value := range meant {
+					if !strings.HasPrefix(name, "config.providers") && !strings.HasSuffix(name, "jaas.config") {
+						continue
+					}
+					check(with(meant, configSet{name: "${VALUE}"}), true)
+					check(with(meant, configSet{name: "[redacted]"}), false)
+					if !strings.Contains(name, ".param.") { // a parameter may have any name
+						misspelt := with(meant, configSet{name[:len(name)-1]: value})
+						delete(misspelt, name)
+						check(misspelt, false)
+					}
+				}
+			}
+		}
+	}
 }
 
 func TestChangesThatWait(t *testing.T) {
@@ -191,7 +249,7 @@ func TestChangesThatWait(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			after, d := reconcile(t, c.has, c.wanted)
+			after, d := reconcile(t, c.has, c.wanted, true)
 			if want := with(c.has, c.changed); !maps.Equal(after, want) {
 				t.Errorf("the link has %v, want %v", after, want)
 			}

@@ -21,7 +21,7 @@ type CompareOptions struct {
 	// Partial means that configs which are not wanted stay as they are, so nothing is reset.
 	Partial bool
 	// Literal means that the wanted values are final, so text that looks like a placeholder is a value. See
-	// [Options.Literal].
+	// [Options.Literal]. Without it, a reference to a config provider, such as ${file:/etc/l:pw}, is a placeholder too.
 	Literal bool
 	// FillsInSecrets means that the caller sends its own values for the wanted secrets with each change of the
 	// connection. Then no change waits for a secret that is unresolved or invalid.
@@ -54,15 +54,17 @@ type Difference struct {
 	// nothing is reset.
 	Invalid Problems
 
-	// companions are the hidden secrets of a connection that changes, and the filters that would be deleted with their sync.
+	// companions are the hidden configs of a connection or of providers that change, and the filters that would be deleted with their sync.
 	companions []link.ConfigChange
 
 	_ struct{}
 }
 
 // Changes returns Set and Reset in a new slice, for [link.NewAlterConfigsRequest]. If they change a connection, it also
-// has the hidden secrets of that connection. If they switch a sync off, it sets the filters again that are to stay,
-// because the service would delete them. It is empty if no config is known to differ and can be changed.
+// has the hidden secrets of that connection. If they change a config provider or refer to one, it has the hidden configs
+// of all providers, and the hidden values that may refer to them. If they switch a sync off, it sets the filters again
+// that are to stay, because the service would delete them. It is empty if no config is known to differ and can be
+// changed, so also if only the value of a secret is new: that is in Hidden.
 func (d *Difference) Changes() []link.ConfigChange {
 	return slices.Concat(d.Set, d.companions, d.Reset)
 }
@@ -78,10 +80,16 @@ func (d *Difference) Changes() []link.ConfigChange {
 // Values are compared by the type of their [link.Key], as the service reads them: booleans in any letter case,
 // numbers by value, lists item by item, and filters as JSON, in which the case of names matters.
 //
+// Unless [CompareOptions.Literal] is set, a reference to a config provider, such as ${file:/etc/l:pw}, counts as a
+// placeholder: its config stays Unresolved, and what is coupled with it waits.
+//
 // Coupled configs change together or not at all:
 //
 //   - The address, the protocol, the login and the TLS configs of a connection wait for each other. So do those with the
 //     prefix "local.". A reset that is rejected holds back only its own login or store.
+//   - config.providers, the classes and parameters of the providers, and the values that refer to them wait for each
+//     other. Any secret of a connection may be such a value. The providers also count as a part of the
+//     connection to the other cluster.
 //   - Both connections wait for link.mode and connection.mode, and so does each config that has an effect with only one
 //     of the existing and the wanted modes.
 //   - A sync and its filters wait for each other, and for the prefix of the names that it creates. It can always be
@@ -246,8 +254,13 @@ func (c *configComparison) losesAddress(whole bool) bool {
 // misspeltKeys returns the keys that the wanted configs lack, but probably mean by an unknown name.
 func (c *configComparison) misspeltKeys() map[string]bool {
 	keys := map[string]bool{}
+	providers := c.wantedProviders()
 	for name := range c.wanted {
-		if key, found := link.SuggestKey(name); found && c.wanted[key] == nil {
+		key, found := link.SuggestKey(name)
+		if provider, _, isSetting := providerOf(name); isProviderConfig(name) && providers[provider] {
+			key, found = "config.providers."+provider+".class", !isSetting
+		}
+		if found && c.wanted[key] == nil {
 			keys[key] = true
 		}
 	}
@@ -313,10 +326,10 @@ func isIgnored(name string) bool {
 }
 
 // isUnwanted reports whether an existing config is to be reset. Those that the service sets by itself are not, nor are
-// those that it may set: configs with unknown names.
+// those that it may set: configs with unknown names, except the settings of providers.
 func (c *configComparison) isUnwanted(name string) bool {
 	key, known := keyOrZero(name)
-	ofService := !known || key.Category == link.CategoryInternal || isIgnored(name)
+	ofService := !known && !isProviderConfig(name) || key.Category == link.CategoryInternal || isIgnored(name)
 	wanted := c.wanted[name]
 	switch {
 	case ofService, !isSet(c.existing[name]), wanted != nil && !wanted.Null, wanted == nil && c.opts.Partial:

@@ -40,12 +40,15 @@ type connectionPart struct {
 const endpointPart = "endpoint"
 
 func connectionPartOf(name string) connectionPart {
-	key, known := link.LookupKey(name)
+	if isProviderConfig(name) {
+		return connectionPart{name: endpointPart}
+	}
+	_, known := link.LookupKey(name)
 	name, isLocal := strings.CutPrefix(name, "local.")
 	switch {
 	case !known:
 		return connectionPart{}
-	case name == "bootstrap.servers", name == "security.protocol", isLocal && strings.HasPrefix(name, "listener"), key.Category == link.CategoryProvider:
+	case name == "bootstrap.servers", name == "security.protocol", isLocal && strings.HasPrefix(name, "listener"):
 		return connectionPart{isLocal, endpointPart}
 	}
 	for _, prefix := range []string{"sasl.", "ssl.key", "ssl.trust", "ssl."} {
@@ -98,7 +101,8 @@ func (c *configComparison) withholdDependents() bool {
 	return len(c.Unresolved)+len(c.Invalid) > before
 }
 
-// withheldKeys returns the known keys that may keep another value than the wanted one, sorted by name.
+// withheldKeys returns the known keys that may keep another value than the wanted one, sorted by name. The first such
+// config of the providers stands for all of them, as their number has no limit.
 func (c *configComparison) withheldKeys() []string {
 	names := maps.Clone(c.misspelt)
 	for _, name := range slices.Concat(c.Unresolved, namesOf(c.Fixed)) {
@@ -110,21 +114,23 @@ func (c *configComparison) withheldKeys() []string {
 
 	maps.DeleteFunc(names, func(name string, _ bool) bool {
 		key, known := keyOrZero(name)
-		return !known || key.Category == link.CategoryInternal || c.isFilledIn(name) || c.unlisted[name]
+		return !known && !isProviderConfig(name) || key.Category == link.CategoryInternal || c.isFilledIn(name) || c.unlisted[name]
 	})
-	return slices.Sorted(maps.Keys(names))
+	return slices.CompactFunc(slices.Sorted(maps.Keys(names)), func(a, b string) bool { return isProviderConfig(a) && isProviderConfig(b) })
 }
 
 // isFilledIn reports whether a config is a secret that the caller sends with a value of its own.
 func (c *configComparison) isFilledIn(name string) bool {
 	key, _ := keyOrZero(name)
-	return c.opts.FillsInSecrets && key.Sensitive && c.wanted[name] != nil
+	return c.opts.FillsInSecrets && (key.Sensitive || isProviderConfig(name)) && c.wanted[name] != nil
 }
 
 // dependsOn reports whether a change must not be made while another config keeps its value.
 func (c *configComparison) dependsOn(change link.ConfigChange, cause string) bool {
 	part, other := connectionPartOf(change.Name), connectionPartOf(cause)
 	switch {
+	case c.needsProvider(change.Name, cause), isProviderConfig(change.Name) && c.holdsProvidersBack(cause):
+		return true
 	case cause == keyNames[kLinkMode], cause == keyNames[kConnectionMode]:
 		return part.name != "" || c.effectDependsOnMode(change.Name)
 	case cause == "remote.link.connection.mode":
@@ -142,7 +148,7 @@ func (c *configComparison) dependsOn(change link.ConfigChange, cause string) boo
 // secretDependsOn is dependsOn for a hidden config. A new secret for an otherwise unchanged login or store may be sent.
 func (c *configComparison) secretDependsOn(change link.ConfigChange, cause string) bool {
 	part := connectionPartOf(change.Name)
-	return part.name != "" && part == connectionPartOf(cause) && !c.withheldResets[cause]
+	return c.needsProvider(change.Name, cause) || part.name != "" && part == connectionPartOf(cause) && !c.withheldResets[cause]
 }
 
 // effectDependsOnMode reports whether a key has an effect with only one of the existing and the wanted modes.
@@ -186,8 +192,15 @@ func (c *configComparison) addCompanions() {
 			changesConnection[part.isLocal] = true
 		}
 	}
+	sendsProviders := c.sendsProviders(changes, changesConnection)
+	goesWithProviders := func(name string) bool { return sendsProviders && (isProviderConfig(name) || c.mayUseProviders(name)) }
 	for _, secret := range c.Hidden {
-		if part := connectionPartOf(secret.Name); part.name != "" && changesConnection[part.isLocal] {
+		if part := connectionPartOf(secret.Name); part.name != "" && goesWithProviders(secret.Name) {
+			changesConnection[part.isLocal] = true
+		}
+	}
+	for _, secret := range c.Hidden {
+		if part := connectionPartOf(secret.Name); part.name != "" && changesConnection[part.isLocal] || goesWithProviders(secret.Name) {
 			c.companions = append(c.companions, secret)
 		}
 	}

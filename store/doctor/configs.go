@@ -110,14 +110,20 @@ func (p *planner) reportUnlistedConfigs(item *reader.Item, unnamed bool) {
 
 func changesConnection(change link.ConfigChange) bool { return isOfConnection(change.Name) }
 
+// isOfProvider reports whether a config is the list of config providers or a setting of one, which listings hide. The
+// settings of the provider "clusterlink" are the service's own.
+func isOfProvider(name string) bool {
+	return name == "config.providers" || strings.HasPrefix(name, "config.providers.") && !strings.HasPrefix(name, "config.providers.clusterlink.")
+}
+
 func isOfConnection(name string) bool {
 	key, known := link.LookupKey(name)
-	return known && (key.Name == "bootstrap.servers" || key.Category == link.CategorySecurity || key.Category == link.CategoryLocalSecurity)
+	return isOfProvider(name) || known && (key.Name == "bootstrap.servers" || key.Category == link.CategorySecurity || key.Category == link.CategoryLocalSecurity)
 }
 
 func isUnknownKey(change link.ConfigChange) bool {
 	_, known := link.LookupKey(change.Name)
-	return !known
+	return !known && !isOfProvider(change.Name)
 }
 
 // unresolvedSecrets returns the secrets that a definition has expressions for. A script reads them from variables.
@@ -132,7 +138,7 @@ func unresolvedSecrets(item *reader.Item, d *validate.Difference) (changes []lin
 
 func isSecret(name string) bool {
 	key, known := link.LookupKey(name)
-	return known && key.Sensitive
+	return known && key.Sensitive || isOfProvider(name)
 }
 
 // isListedAsDefault reports whether a listing shows that a config is not set, which it also does for a secret.

@@ -48,3 +48,15 @@ func TestDefinitionWithoutAnAddressResetsNothing(t *testing.T) {
 		}
 	}
 }
+
+func TestProviderIsSetWithItsClass(t *testing.T) {
+	const (
+		live   = `[{"link_name":"old","mirror_topic_name":"orders","mirror_status":"ACTIVE"}]`
+		absent = `{"link_name":"old","name":"config.providers","value":null,"is_sensitive":true,"is_default":true,"source":"DEFAULT_CONFIG"}`
+		wanted = `{"link_name":"old","request":{"configs":[{"name":"config.providers","value":"vault"},{"name":"config.providers.vault.class","value":"com.example.Vault"}]}}`
+	)
+	findings, commands := findingsOf(t, wanted, live, absent)
+	if !strings.Contains(commands, "config.providers.vault.class") || strings.Contains(findings, "error") {
+		t.Errorf("%s%s", findings, commands)
+	}
+}

@@ -1,0 +1,69 @@
+package validate
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/clusterlink-go/clusterlink/internal/text"
+	"github.com/clusterlink-go/clusterlink/link"
+)
+
+// This file keeps the config providers of a comparison together with the values that refer to them.
+
+// isProviderConfig reports whether a config is the list of providers, or a setting of one. The settings of the provider
+// "clusterlink" are the service's own.
+func isProviderConfig(name string) bool {
+	return name == "config.providers" || strings.HasPrefix(name, "config.providers.") && !strings.HasPrefix(name, "config.providers.clusterlink.")
+}
+
+// wantsReference reports whether the wanted value of a config refers to a provider.
+func (c *configComparison) wantsReference(name string) bool {
+	wanted := c.wanted[name]
+	return wanted != nil && providerReference.MatchString(wanted.Value.Reveal())
+}
+
+// mayUseProviders reports whether the wanted or the existing value of a config may refer to a provider. Any secret of a
+// link with providers may.
+func (c *configComparison) mayUseProviders(name string) bool {
+	has := func(name string) bool { return c.existing[name] != nil && isSet(c.existing[name]) }
+	value, readable := c.existingValue(name)
+	isHiddenSecret := !readable && connectionPartOf(name).name != "" && has(name)
+	return c.wantsReference(name) || providerReference.MatchString(value) || isHiddenSecret && has(keyNames[kProviders])
+}
+
+// holdsProvidersBack reports whether the providers must stay while a config keeps its value. The wanted value of a secret
+// may be meant to refer to one, even if it is misspelt or a placeholder.
+func (c *configComparison) holdsProvidersBack(cause string) bool {
+	key, _ := keyOrZero(cause)
+	return c.mayUseProviders(cause) || key.Sensitive && connectionPartOf(cause).name != "" && !c.withheldResets[cause]
+}
+
+// needsProvider reports whether a config can't get its wanted value while cause, a config of the providers, keeps its own.
+func (c *configComparison) needsProvider(name, cause string) bool {
+	return isProviderConfig(cause) && (isProviderConfig(name) || c.wantsReference(name))
+}
+
+// wantedProviders returns the names in the wanted list of providers.
+func (c *configComparison) wantedProviders() map[string]bool {
+	names := map[string]bool{}
+	if list := c.wanted[keyNames[kProviders]]; list != nil {
+		for name := range text.Items(list.Value.Reveal(), true) {
+			names[name] = true
+		}
+	}
+	return names
+}
+
+// sendsProviders reports whether the changes, with the secrets of the connections that they change, have a config of
+// the providers, or a reference that may need a hidden one.
+func (c *configComparison) sendsProviders(changes []link.ConfigChange, changesConnection map[bool]bool) bool {
+	sent := namesOf(changes)
+	for name := range c.wanted {
+		if part := connectionPartOf(name); part.name != "" && changesConnection[part.isLocal] {
+			sent = append(sent, name)
+		}
+	}
+	hasHidden := slices.ContainsFunc(namesOf(c.Hidden), isProviderConfig)
+	return slices.ContainsFunc(namesOf(changes), isProviderConfig) ||
+		hasHidden && (changesConnection[false] || slices.ContainsFunc(sent, c.wantsReference))
+}
