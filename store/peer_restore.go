@@ -52,16 +52,16 @@ func (t *PeerTopic) restoreOffsets(topic string, local *TopicInfo) ([]int64, err
 // be copied again. It reports false if an offset that it needs is unknown.
 //
 // Compaction may have removed a record before the cut in favour of one after it, and the peer may have forgotten
-// tombstones since its stop. Retention may have removed all records before the cut.
+// tombstones since its stop. Retention may have removed records before the cut that the peer still has.
 func (t *PeerTopic) lowerUnsafeCuts(offsets []int64, local *TopicInfo) (_ []int64, known bool) {
 	cuts := slices.Clone(offsets)
 	for p, cut := range offsets {
-		start := offsetAt(local.StartOffsets, p)
-		if cut == 0 || !local.Compacted && !t.Compacted && start != UnknownOffset && start < cut {
+		start, peerStart := offsetAt(local.StartOffsets, p), offsetAt(t.StartOffsets, p)
+		hasAllBefore := start == 0 || start != UnknownOffset && start <= peerStart
+		if cut == 0 || hasAllBefore && start < cut && !local.Compacted && !t.Compacted {
 			continue
 		}
 
-		peerStart := offsetAt(t.StartOffsets, p)
 		if start == UnknownOffset || peerStart == UnknownOffset || t.StartOffsets != nil && t.EndOffsets == nil {
 			return nil, false
 		}

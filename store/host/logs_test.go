@@ -342,6 +342,7 @@ func TestARestoreCopiesAgainWhatIsUnsafeToCut(t *testing.T) {
 		{"a plain log", nil, func(*partitionLog) {}, link.PartitionTruncation{OffsetTruncatedTo: 3, MessagesTruncated: 2}},
 		{"compaction", compactedFor(time.Hour), (*partitionLog).compact, link.PartitionTruncation{MessagesTruncated: 5}},
 		{"compaction of the new source", func(_, west *logServer) { west.tombstones = time.Hour }, func(*partitionLog) {}, link.PartitionTruncation{MessagesTruncated: 5}},
+		{"retention before the stop", nil, func(l *partitionLog) { l.trim(1) }, link.PartitionTruncation{MessagesTruncated: 4}},
 		{"retention beyond the stop", nil, func(l *partitionLog) { l.trim(4) }, link.PartitionTruncation{MessagesTruncated: 1}},
 	} {
 		bubbleRun(t, c.name, func(t *testing.T) {
