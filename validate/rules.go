@@ -280,9 +280,9 @@ var operationRules = []*Rule{
 	},
 	{
 		Code: "mirror-of-two-links", Severity: SeverityWarning, Confidence: link.Documented, Source: "KCP mirrortopics/reconciler.go:133-183",
-		Title:   "Two links have the same mirror topic.",
-		Why:     "A topic belongs to one link, so the service rejects the second request.",
-		Cure:    "Set cluster.link.prefix on one of the links, or use only one of them for this topic.",
+		Title:   "Two links have the same mirror topic, or the names of two mirror topics collide.",
+		Why:     "A topic belongs to one link, and Kafka takes a dot and an underscore in its name for the same. So the second request fails.",
+		Cure:    "Create only one of the two mirror topics, or use two links and set cluster.link.prefix on one of them.",
 		Example: `{"format":"cli","text":"confluent kafka link create south --cluster lkc-b --source-cluster lkc-a --source-bootstrap-server broker-a.example.com:9092 --source-api-key K --source-api-secret S\nconfluent kafka link create west --cluster lkc-b --source-cluster lkc-a --source-bootstrap-server broker-a.example.com:9092 --source-api-key K --source-api-secret S\nconfluent kafka mirror create orders --cluster lkc-b --link west\nconfluent kafka mirror create orders --cluster lkc-b --link south\n"}`,
 	},
 	{

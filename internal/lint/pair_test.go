@@ -225,6 +225,8 @@ func TestBlockMixesClusters(t *testing.T) {
 		"a variable may be any cluster":    {"var.source", "C.oslo.bootstrap_endpoint", "K.oslo", ""},
 		"but not the one at the other end": {"var.source", "C.riga.bootstrap_endpoint", "K.oslo", mixed},
 		"an id may be that of a resource":  {`"lkc-oslo01"`, "C.oslo.bootstrap_endpoint", "K.oslo", ""},
+		"the REST endpoint":                {"C.oslo.id", "C.oslo.rest_endpoint", "K.oslo", "link.tf warning bootstrap-web-address"},
+		"that of a data source":            {"D.oslo.id", "D.oslo.rest_endpoint", "K.found_oslo", "link.tf warning bootstrap-web-address"},
 		"unknown endpoint and key":         {"C.oslo.id", "var.brokers", "var.key", ""},
 	} {
 		t.Run(name, func(t *testing.T) {

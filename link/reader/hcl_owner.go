@@ -167,6 +167,19 @@ func (h *hclReader) checkOwners(d *draft, b *hclsyntax.Block, block document.Fie
 	}
 }
 
+// webAddress is the code of the rule that package validate applies to a value of bootstrap.servers.
+const webAddress = "bootstrap-web-address"
+
+// checkBootstrap reports the block of a cluster whose bootstrap_endpoint refers to the rest_endpoint of a cluster.
+func (h *hclReader) checkBootstrap(d *draft, block document.Field) {
+	f := block.Value.First().Field("bootstrap_endpoint")
+	object, attribute, _ := h.reference(f.Value)
+	if m := blockReference.FindStringSubmatch(object); attribute == "rest_endpoint" && m != nil && m[2] == clusterResource {
+		d.addFindingAt(webAddress, f.At, block.Name+".bootstrap_endpoint is the rest_endpoint of a cluster, not the address of its brokers",
+			"Use the bootstrap_endpoint of that cluster.")
+	}
+}
+
 // clusterName returns the name of a cluster for a message, unless it is an expression that may contain a secret.
 func clusterName(o owner) string {
 	if !plainReference.MatchString(o.name) {
@@ -186,6 +199,7 @@ func (h *hclReader) describeEnds(t *terraform, b *hclsyntax.Block) {
 	h.checkOwners(t.draft, b, own, local, ends)
 	if t.conn != link.ConnectionInbound { // otherwise only its id is used
 		h.checkOwners(t.draft, b, other, remote, ends)
+		h.checkBootstrap(t.draft, other)
 	}
 
 	key := func(block document.Field) string {
