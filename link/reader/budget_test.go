@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/clusterlink-go/clusterlink/internal/codes"
+	"github.com/clusterlink-go/clusterlink/internal/document"
 	"github.com/clusterlink-go/clusterlink/internal/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
 )
@@ -75,6 +76,17 @@ func TestScriptBudgetOfOne(t *testing.T) {
 		last := items[0].Findings[len(items[0].Findings)-1]
 		if len(items) != 1 || last.Code != codes.MalformedTooLong || len(items[0].Request.Configs) > maxUsed/4 {
 			t.Errorf("%s: %d configs, %v", name, len(items[0].Request.Configs), last)
+		}
+	}
+}
+
+// Each use of a here-document counts, also if the uses are not joined into one text.
+func TestBudgetOfInput(t *testing.T) {
+	s := newScript(&found{budget: newBudget(disk{})})
+	s.cmd = &shellCommand{input: &document.Fragment{Text: make([]byte, maxUsed/2)}}
+	for i, want := range []bool{true, true, false} {
+		if read := s.content(&document.Fragment{Text: []byte("-")}) != nil; read != want {
+			t.Errorf("use %d: read %t, want %t", i, read, want)
 		}
 	}
 }
