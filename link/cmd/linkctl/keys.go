@@ -142,12 +142,12 @@ var companions = map[string][]string{
 	"sasl.jaas.config":                   {"security.protocol=SASL_SSL", "sasl.mechanism=PLAIN"},
 	"sasl.mechanism":                     {"security.protocol=SASL_SSL", "sasl.jaas.config"},
 	"ssl.keystore.location":              {"security.protocol=SSL", "ssl.keystore.password=SECRET"},
-	"ssl.truststore.location":            {"security.protocol=SSL"},
+	"ssl.truststore.location":            {"security.protocol=SSL", "ssl.truststore.password=SECRET"},
 	"local.sasl.jaas.config":             {"link.mode=SOURCE", "local.security.protocol=SASL_SSL", "local.sasl.mechanism=PLAIN"},
 	"local.sasl.mechanism":               {"link.mode=SOURCE", "local.security.protocol=SASL_SSL", "local.sasl.jaas.config"},
 	"local.security.protocol":            {"link.mode=SOURCE"},
 	"local.ssl.keystore.location":        {"link.mode=SOURCE", "local.security.protocol=SSL", "local.ssl.keystore.password=SECRET"},
-	"local.ssl.truststore.location":      {"link.mode=SOURCE", "local.security.protocol=SSL"},
+	"local.ssl.truststore.location":      {"link.mode=SOURCE", "local.security.protocol=SSL", "local.ssl.truststore.password=SECRET"},
 }
 
 // configExample returns an example to paste: entries of configs or, for a mirror, a line of its settings. It is
