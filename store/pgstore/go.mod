@@ -3,7 +3,7 @@ module github.com/clusterlink-go/clusterlink/store/pgstore
 go 1.26.0
 
 require (
-	github.com/clusterlink-go/clusterlink v0.0.0-20261226165459-70c4b7354a3e
+	github.com/clusterlink-go/clusterlink v0.0.0-20261226213849-bfc9b957d9e3
 	github.com/jackc/pgx/v5 v5.13.0
 )
 
