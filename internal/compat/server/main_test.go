@@ -14,6 +14,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/host"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 	"github.com/clusterlink-go/clusterlink/store/memstore"
 )
@@ -234,9 +235,18 @@ func TestChangedAddress(t *testing.T) {
 	c.produce("east", "two")
 	c.has("west", "one", "two")
 
-	c.call("PUT", "west/links/dr/configs/availability.check.ms", `{"value":"10"}`)
+	// Run learns of a change a moment after its answer, so a Fetch with the old address must have ended first.
+	monitor := &c.clusters["west"].monitor
+	c.verb("west", link.Pause)
+	c.until("the topic is not fetched", func() bool { return monitor.Status().Mirrors == 0 })
 	c.call("PUT", "west/links/dr/configs/bootstrap.servers", `{"value":"north:9092"}`)
 	c.produce("east", "three")
+	c.verb("west", link.Resume)
+	c.until("Fetch fails", func() bool {
+		return slices.ContainsFunc(monitor.Status().Failures, func(f host.Failure) bool { return f.Topic == "orders" })
+	})
+
+	c.call("PUT", "west/links/dr/configs/availability.check.ms", `{"value":"10"}`)
 	c.status("west", link.MirrorSourceUnavailable)
 	c.verb("west", link.Failover)
 	c.status("west", link.MirrorStopped)
