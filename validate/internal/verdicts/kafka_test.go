@@ -106,7 +106,7 @@ var (
 	hiddenReason = regexp.MustCompile(`Tiered Storage functionality is disabled|UnrecoverableKey|BadPadding|NoSuchFile`)
 	// inventedReason matches the failures of invented credentials, claims and keys, and of security providers that may be installed.
 	inventedReason = regexp.MustCompile(`(?i)SaslAuthentication|SunCertPathBuilder|CertPathValidator|Signature does not match|bad_certificate|certificate_unknown|NoSuchProvider|Ibm|Windows-PRNG|` +
-		`No name matching|value must be non-null|invalid claims|generating the OAuth assertion private key`)
+		`No trusted certificate found|No name matching|value must be non-null|invalid claims|generating the OAuth assertion private key`)
 )
 
 // verdictOf returns works, fails, or unknowable if the configs don't show why they fail.
