@@ -120,3 +120,31 @@ func TestPrefixMovesUnderACreate(t *testing.T) {
 		t.Errorf("got %q, error %v", result.Mirror.Topic, err)
 	}
 }
+
+// The other cluster asks about a topic while that changes most often, and must get its answer before its timeout.
+func TestPeerTopicAnswersWhileTheTopicKeepsChanging(t *testing.T) {
+	ctx := context.Background()
+	s := newScene(t, store.Options{})
+	s.must(s.createLink(s.somebody, "L", fromB()))
+	s.must(s.createMirror(s.somebody, "L", "T0"))
+	l, err := s.somebody.GetLink(ctx, "L")
+	s.must(err)
+
+	r := &reader{Backend: s.disk, before: "c/a/m/"}
+	changes := 0
+	var change func()
+	change = func() {
+		_, err := s.somebody.AlterMirror(ctx, "L", "T0", []link.Verb{link.Pause, link.Resume}[changes%2], nil)
+		s.must(err)
+		changes++
+		r.do = change
+	}
+	r.do = change
+	asked, err := store.New("a", r, nil)
+	s.must(err)
+
+	topic, err := asked.PeerTopic(ctx, l.ID, "T0")
+	if err != nil || topic.Status != link.MirrorPaused {
+		t.Errorf("after %d changes: got %s, error %v; want PAUSED", changes, topic.Status, err)
+	}
+}
