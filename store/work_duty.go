@@ -274,7 +274,7 @@ type nextSource struct {
 // resulting event for the topic, if any, and its source from then on.
 func (c *Cluster) doAtPeer(ctx context.Context, l *linkRecord, m *mirrorRecord, d *Duty) (e fsm.MirrorEvent, source nextSource, err error) {
 	source.id = m.SourceID
-	request := PeerRequest{LinkID: l.ID, Topic: m.SourceTopic, Sequence: d.Sequence}
+	request := PeerRequest{LinkID: l.ID, Topic: m.SourceTopic, Sequence: d.Sequence, ClusterID: l.RemoteClusterID}
 	switch d.Kind {
 	case fsm.AskPeerToReverse:
 		request.Event, request.Pause = fsm.EventPeerReverse, d.Pause

@@ -88,6 +88,7 @@ type (
 		StopOffsets  []int64   `json:"stop_offsets,omitzero"`
 		TopicID      string    `json:"topic_id,omitzero"`
 		StartOffsets []int64   `json:"start_offsets,omitzero"`
+		ClusterID    string    `json:"cluster_id,omitzero"`
 	}
 	wireReply struct {
 		Status   link.MirrorStatus  `json:"status,omitzero"`

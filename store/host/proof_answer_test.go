@@ -3,6 +3,7 @@ package host_test
 import (
 	"context"
 	"errors"
+	"strings"
 	"testing"
 	"time"
 
@@ -10,6 +11,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/internal/bubble"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/memstore"
 )
 
 // renamedPeer is a cluster with a copy of another one's store, and so with the id of its link.
@@ -115,6 +117,30 @@ func TestAReversalNamesAnotherClusterAtTheAddress(t *testing.T) {
 		west.peer.Store(new(store.Peer(renamedPeer{east.cluster, "north"})))
 		time.Sleep(2 * time.Minute)
 		west.wantReasonText("a cluster with another ID")
+	})
+}
+
+// If the copy were fenced in place of the source, the reversal would end with two writable topics.
+func TestACopyOfTheOtherClusterIsNotFenced(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		east, west := mirroredLogs(t, nil)
+		var export strings.Builder
+		east.must(east.cluster.Export(t.Context(), &export, nil))
+		north, err := store.New("north", memstore.New(nil), &store.Options{Topics: east})
+		east.must(err)
+		east.must(north.Import(t.Context(), strings.NewReader(strings.ReplaceAll(export.String(), `"east"`, `"north"`))))
+
+		west.peer.Store(new(store.Peer(north)))
+		west.alter(link.ReverseAndStart)
+		time.Sleep(30 * time.Second)
+		if m, err := north.GetMirror(t.Context(), "dr", "t"); !errors.Is(err, store.ErrMirrorNotFound) {
+			t.Errorf("the topic of the copy is %s, %v", m.Status, err)
+		}
+
+		west.peer.Store(nil)
+		time.Sleep(time.Minute)
+		west.wantShown(link.MirrorStopped, "")
+		east.wantShown(link.MirrorActive, "")
 	})
 }
 
