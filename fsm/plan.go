@@ -153,18 +153,18 @@ func Plan(from TopicPair, goal Goal, c Conditions) ([]PlanStep, error) {
 	return steps, nil
 }
 
-// forbids reports whether steps destroy what the goal is no reason to destroy. They are judged after the search, which
-// would otherwise find a way that loses more.
+// forbids reports whether the steps destroy more than the goal justifies. It is applied to the result of the search: a
+// search that avoided such steps would find a plan that loses even more.
 func (g Goal) forbids(steps []PlanStep) bool {
-	return slices.ContainsFunc(steps, func(s PlanStep) bool {
-		switch g {
-		case GoalMirror, GoalSource, Goal(link.MirrorActive), Goal(link.MirrorPaused):
-			return false
-		case Goal(Regular):
+	switch g {
+	case GoalMirror, GoalSource, Goal(link.MirrorActive), Goal(link.MirrorPaused):
+		return false
+	case Goal(Regular):
+		return slices.ContainsFunc(steps, func(s PlanStep) bool {
 			return s.LosesRecords || s.Event == EventDeleteTopic || s.Event == EventTruncateAndRestore
-		}
-		return s.LosesRecords && s.Side == Peer && !s.Wait
-	})
+		})
+	}
+	return slices.ContainsFunc(steps, func(s PlanStep) bool { return s.LosesRecords && s.Side == Peer && !s.Wait })
 }
 
 // wayToRegular returns how a topic becomes REGULAR by steps that no plan has.

@@ -68,10 +68,12 @@ func shortest(edges []Edge, from fsm.State) map[fsm.State][]Edge {
 // The targets of [MirrorTarget], [LinkTarget] and [TaskTarget] show their whole state. If one passes the tour, Run
 // goes on with events that have data, in every kind of state, and compares each next state with the library's.
 //
-// Waiting for fences is optional ([fsm.Policy].AwaitFence). The rows about it, and the event
-// [fsm.EventFenced], are demanded only of a target that waits in at least one of these rows. Likewise, the rows that
-// need [fsm.Unconfirmed], [fsm.Interrupted], [fsm.PeerReleased] or [fsm.SourceAhead] are demanded only of a target
-// that interrupts a restore, and those that need [fsm.Stalled] or [fsm.GivenUp] only of one that gives up a reverse.
+// Three features are optional. Run checks their rows only if the target shows the feature:
+//
+//   - Waiting for fences: the rows about [fsm.Policy].AwaitFence, and the event [fsm.EventFenced].
+//   - Interrupting a restore: the rows that need [fsm.Unconfirmed], [fsm.Interrupted], [fsm.PeerReleased] or
+//     [fsm.SourceAhead].
+//   - Giving up a reversal: the rows that need [fsm.Stalled] or [fsm.GivenUp].
 func Run(tb TB, t *fsm.Table, target Target) {
 	tb.Helper()
 	edges, unknown, lacking := demanded(t, target)

@@ -7,11 +7,11 @@ import (
 
 func TestHalvesOfFunctionsAndLoops(t *testing.T) {
 	const (
-		a, b, c = "lkc-oslo01", "lkc-riga01", "lkc-bern01"
-		calls   = "half " + a + " " + b + "\nhalf " + b + " " + a + "\n"
-		inbound = "printf 'link.mode=BIDIRECTIONAL\\nconnection.mode=INBOUND\\n' > link.config\n"
-		byFile  = "confluent kafka link create dr --cluster $1 --remote-cluster $2 --config link.config\n"
-		nobody  = "up.sh warning pair-nobody-dials"
+		a, b, c     = "lkc-oslo01", "lkc-riga01", "lkc-bern01"
+		calls       = "half " + a + " " + b + "\nhalf " + b + " " + a + "\n"
+		inbound     = "printf 'link.mode=BIDIRECTIONAL\\nconnection.mode=INBOUND\\n' > link.config\n"
+		byFile      = "confluent kafka link create dr --cluster $1 --remote-cluster $2 --config link.config\n"
+		nobodyDials = "up.sh warning pair-nobody-dials"
 	)
 	function := func(body string) string { return "half() {\n" + body + "}\n" }
 	waiting := function(waits(`"$1"`, `"$2"`))
@@ -20,13 +20,13 @@ func TestHalvesOfFunctionsAndLoops(t *testing.T) {
 	}
 
 	for name, tc := range map[string]struct{ script, want string }{
-		"a function":              {waiting + calls, nobody},
-		"local variables":         {function("local own=$1 other=$2\n"+waits("$own", "${other}")) + calls, nobody},
-		"variables as arguments":  {waiting + "half $A $B\nhalf $B $A\n", nobody},
-		"a config file":           {inbound + function(byFile) + calls, nobody},
-		"a file that it writes":   {function(inbound+byFile) + calls, nobody},
-		"a call and a command":    {waiting + "half " + a + " " + b + "\n" + waits(b, a), nobody + " ×2"},
-		"a loop":                  {"for p in '" + a + " " + b + "' '" + b + " " + a + "'; do\nset -- $p\n" + waits("$1", "$2") + "done\n", nobody},
+		"a function":              {waiting + calls, nobodyDials},
+		"local variables":         {function("local own=$1 other=$2\n"+waits("$own", "${other}")) + calls, nobodyDials},
+		"variables as arguments":  {waiting + "half $A $B\nhalf $B $A\n", nobodyDials},
+		"a config file":           {inbound + function(byFile) + calls, nobodyDials},
+		"a file that it writes":   {function(inbound+byFile) + calls, nobodyDials},
+		"a call and a command":    {waiting + "half " + a + " " + b + "\n" + waits(b, a), nobodyDials + " ×2"},
+		"a loop":                  {"for p in '" + a + " " + b + "' '" + b + " " + a + "'; do\nset -- $p\n" + waits("$1", "$2") + "done\n", nobodyDials},
 		"one address for both":    {function(connects("$1", "$2", "oslo.example.com:9092", "$3")) + "half " + a + " " + b + " $X\nhalf " + b + " " + a + " $Y\n", "up.sh warning pair-one-bootstrap"},
 		"they fit":                {function(connects("$1", "$2", "$2.example.com:9092", "$KEY")) + calls, ""},
 		"values that it computes": {function("at=$(address $2)\nread -r key < $2.key\n"+connects("$1", "$2", "$at", "$key")) + calls, ""},
@@ -59,8 +59,8 @@ halves = { oslo = { own = "lkc-oslo01", other = "lkc-riga01" }, riga = { own = "
 on = var.on ? toset(["x"]) : toset([])
 }
 `
-		login  = "credentials {\nkey = lookup(var.keys, each.key)\nsecret = lookup(var.secrets, each.key)\n}\n"
-		nobody = "a.tf error pair-nobody-dials"
+		login       = "credentials {\nkey = lookup(var.keys, each.key)\nsecret = lookup(var.secrets, each.key)\n}\n"
+		nobodyDials = "a.tf error pair-nobody-dials"
 	)
 	waiting := func(each, own, other string) string {
 		return "resource \"confluent_cluster_link\" \"half\" {\nfor_each = " + each + "\nlink_name = \"dr\"\nlink_mode = \"BIDIRECTIONAL\"\nconnection_mode = \"INBOUND\"\n" +
@@ -76,10 +76,10 @@ on = var.on ? toset(["x"]) : toset([])
 	}
 
 	for name, tc := range map[string]struct{ text, want string }{
-		"a map of objects":     {both, nobody},
-		"a set and indexes":    {waiting(`toset(["oslo", "riga"])`, "local.ids[each.key]", "local.ids[local.peer[each.value]]"), nobody},
-		"resources by a local": {waiting("local.peer", "local.clusters[each.key].id", "local.clusters[each.value].id"), nobody},
-		"resources by index":   {waiting("local.peer", "confluent_kafka_cluster.all[each.key].id", "confluent_kafka_cluster.all[each.value].id"), nobody},
+		"a map of objects":     {both, nobodyDials},
+		"a set and indexes":    {waiting(`toset(["oslo", "riga"])`, "local.ids[each.key]", "local.ids[local.peer[each.value]]"), nobodyDials},
+		"resources by a local": {waiting("local.peer", "local.clusters[each.key].id", "local.clusters[each.value].id"), nobodyDials},
+		"resources by index":   {waiting("local.peer", "confluent_kafka_cluster.all[each.key].id", "confluent_kafka_cluster.all[each.value].id"), nobodyDials},
 		"both connect":         {connecting, ""},
 		"a computed prefix":    {strings.Replace(connecting, "link_name", "config = { \"cluster.link.prefix\" = upper(each.key) }\nlink_name", 1), ""},
 		"computed names of one-way links": {

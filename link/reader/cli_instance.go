@@ -108,11 +108,19 @@ func (s *script) asInstance(item Item, number int) Item {
 // fork returns a copy of the script's state that has its own results, and lacks what functions and loops may have changed.
 func (s *script) fork(b *budget) *script {
 	run := newScript(&found{budget: b, settings: map[string]bool{}})
-	run.files, run.open, run.writtenAt = maps.Clone(s.files), maps.Clone(s.open), maps.Clone(s.writtenAt)
-	run.vars, run.assigned, run.certain = maps.Clone(s.vars), maps.Clone(s.assigned), maps.Clone(s.certain)
-	run.assignments, run.runner, run.logins, run.switches = maps.Clone(s.assignments), s.runner, s.logins, s.switches
+	run.files = maps.Clone(s.files)
+	run.open = maps.Clone(s.open)
+	run.writtenAt = maps.Clone(s.writtenAt)
+	run.vars = maps.Clone(s.vars)
+	run.assigned = maps.Clone(s.assigned)
+	run.certain = maps.Clone(s.certain)
+	run.assignments = maps.Clone(s.assignments)
+	run.runner = s.runner
+	run.logins = s.logins
+	run.switches = s.switches
 	run.whereabouts = s.whereabouts
-	run.writes, run.copies = maps.Clone(s.writes), maps.Clone(s.copies)
+	run.writes = maps.Clone(s.writes)
+	run.copies = maps.Clone(s.copies)
 	for name, paths := range s.written {
 		run.written[name] = slices.Clip(paths)
 	}

@@ -29,7 +29,11 @@ func (i *Item) settleInstances(b *budget) {
 
 	for k := range i.instances {
 		each := &i.instances[k]
-		each.File, each.Index, each.source, each.format, each.dollars = i.File, i.Index, i.source, i.format, i.dollars
+		each.File = i.File
+		each.Index = i.Index
+		each.source = i.source
+		each.format = i.format
+		each.dollars = i.dollars
 		sortFindings(each.Findings)
 		each.Request.SetFindings(each.Findings)
 	}

@@ -14,7 +14,7 @@ const policySyncLasts = 5 * time.Second
 // checkCompaction copies the configs of a source that is no longer compacted, before its mirror topic gets a record.
 func (j *Job) checkCompaction(ctx context.Context, logs *logcheck.Logs) error {
 	d := j.duty
-	if !logs.CompactsTooMuch(d.link) || !d.host.opts.Tasks.does(link.TaskTopicConfigsSync) || !isOn(d.link, link.TaskTopicConfigsSync) {
+	if !logs.CompactsTooMuch(d.link) || !d.hasTask(link.TaskTopicConfigsSync) {
 		return nil
 	}
 	if last := d.observed.policySynced.Load(); last != nil && time.Since(*last) < policySyncLasts {

@@ -164,7 +164,7 @@ func (a *attempt) run(ctx context.Context, standIn *attempt) {
 
 // growStack makes room for a call of the store. A stack is copied whenever it doubles, at a cost for each of its
 // frames, so one step at the beginning saves a tenth of the CPU time of a failover. The frame has the room even if
-// it is not used, and only then is there no cost for clearing it.
+// it is not used, and only then is there no cost for clearing it. If calls outgrow the room, only that saving is lost.
 //
 //go:noinline
 func growStack(use bool) {

@@ -83,7 +83,7 @@ func hasRecords(log *store.TopicInfo) bool {
 }
 
 func (d *duty) needsConfigs() bool {
-	return d.host.opts.Tasks.does(link.TaskTopicConfigsSync) && !d.observed.tasks.isConfigured() && isOn(d.link, link.TaskTopicConfigsSync)
+	return !d.observed.tasks.isConfigured() && d.hasTask(link.TaskTopicConfigsSync)
 }
 
 // syncFirst gives the mirror topic the configs of its source. If that topic does not exist, the error is

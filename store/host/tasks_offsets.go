@@ -230,20 +230,19 @@ func (s *topicSync) compareOffsets(ctx context.Context, items []*item, source, l
 
 // commitsFor returns what to commit for some commits of a topic's source. It fails the item for a group in use.
 func (s *topicSync) commitsFor(it *item, source []linktask.Commit, local committed) []linktask.Commit {
-	here, status := local.byTopic[it.Topic], it.mirror.State.Status
-	commits, inUse := s.rules.Offsets(source, here, it.ends, status, local.isActive)
+	commits, inUse := s.rules.Offsets(source, local.byTopic[it.Topic], it.ends, it.mirror.State.Status, local.isActive)
 	if inUse != "" {
 		it.fail(Stalled(link.TaskConsumerGroupInUse, errors.New(linktask.GroupInUse(inUse))))
 	}
 	if it.last && it.err == nil {
-		commits = append(commits, s.rules.Unchanged(source, here, it.ends, status, local.isActive)...)
+		commits = append(commits, s.unchanged(it, source, local)...)
 	}
 	return commits
 }
 
 // unchanged returns the copies that a topic has already and that can expire, sorted by group.
-func (s *topicSync) unchanged(it *item, source, local committed) []linktask.Commit {
-	return s.rules.Unchanged(source.byTopic[it.SourceTopic], local.byTopic[it.Topic], it.ends, it.mirror.State.Status, local.isActive)
+func (s *topicSync) unchanged(it *item, source []linktask.Commit, local committed) []linktask.Commit {
+	return s.rules.Unchanged(source, local.byTopic[it.Topic], it.ends, it.mirror.State.Status, local.isActive)
 }
 
 // writeOffsets commits the changes of the topics that are still due. If that fails, it adds them to failed.

@@ -84,7 +84,7 @@ func (s *topicSync) nextRenewals(items []*item, source, local committed, atLeast
 		if it.err != nil && it.mirror.State.Status == link.MirrorPendingStopped { // its last sync renews them
 			continue
 		}
-		for _, c := range s.unchanged(it, source, local) {
+		for _, c := range s.unchanged(it, source.byTopic[it.SourceTopic], local) {
 			if it.Topic == after.topic && c.Group <= after.group {
 				continue
 			}

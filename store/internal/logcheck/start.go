@@ -82,13 +82,14 @@ func (l *Logs) Missed(s *store.CopyState) string {
 // FollowsStart reports whether a mirror topic has the retention of its source, so that it removes the same records.
 func FollowsStart(l *store.Link, m *store.Mirror) bool {
 	isRetention := func(c link.Config) bool { return c.Name == "retention.ms" || c.Name == "retention.bytes" }
-	return syncs(l, "retention.ms") && syncs(l, "retention.bytes") && !slices.ContainsFunc(m.Configs, isRetention)
+	return syncs(l, "retention.ms", "retention.bytes") && !slices.ContainsFunc(m.Configs, isRetention)
 }
 
-// syncs reports whether a link copies a config of topics.
-func syncs(l *store.Link, config string) bool {
+// syncs reports whether a link copies all these configs of topics. It overwrites the slice.
+func syncs(l *store.Link, configs ...string) bool {
 	for name := range strings.FieldsFuncSeq(l.ValueOrDefault("topic.config.sync.include"), func(c rune) bool { return c == ',' || unicode.IsSpace(c) }) {
-		if name == config {
+		configs = slices.DeleteFunc(configs, func(config string) bool { return config == name })
+		if len(configs) == 0 {
 			return true
 		}
 	}
