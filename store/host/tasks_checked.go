@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
 	"slices"
 	"time"
 
@@ -31,6 +32,9 @@ const (
 type moment uint64
 
 func (h *host) now() moment { return moment(h.syncs.moments.Add(1)) }
+
+// demandsChecks reports whether no offset counts unchecked. Other servers may never make the check.
+func (h *host) demandsChecks() bool { return h.isStrict() || h.syncs.hasEpochs.Load() }
 
 // sourceChecks is what the calls of [Job.CheckSource] have shown about the source of one topic.
 type sourceChecks struct {
@@ -76,8 +80,8 @@ func (m *taskMemory) awaitsCheck() (awaits bool) {
 // checkSameSource returns an error unless the source has the records of the mirror topic, and notes the result.
 func (j *Job) checkSameSource(ctx context.Context, logs *logcheck.Logs) error {
 	d, h, hasEpochs := j.duty, j.duty.host, logs.Source.Epochs != nil
-	if hasEpochs || h.isStrict() {
-		h.syncs.demandsChecks.Store(true)
+	if hasEpochs {
+		h.syncs.hasEpochs.Store(true)
 	}
 
 	_, before := d.observed.lastComparison()
@@ -120,7 +124,7 @@ func (s *topicSync) syncOffsetsSoon() {
 // awaitChecks lets the sources of topics be checked after the read of their offsets. It returns when that has
 // happened, or is not to be expected soon.
 func (s *topicSync) awaitChecks(ctx context.Context, items []*item, source committed) {
-	demands := s.syncs.demandsChecks.Load()
+	demands := s.demandsChecks()
 	if len(items) == 0 || !demands && (s.opts.PrefixOfSource == nil || items[0].last) {
 		return
 	}
@@ -165,6 +169,14 @@ func (s *topicSync) awaitChecks(ctx context.Context, items []*item, source commi
 // checkedOffsets returns the commits that count, in place of the new ones that a sync has read for a topic. If those
 // are not checked yet, a later round can return them, so that a group which commits all the time gets offsets too.
 func (s *topicSync) checkedOffsets(it *item, news []linktask.Commit, read moment) (checked []linktask.Commit) {
+	demands := s.demandsChecks()
+	if !demands {
+		s.syncs.warnedOfChecks.Do(func() {
+			s.opts.Logger.Warn("consumer offsets may be copied from a source that has diverged; use host.New, or call Job.CheckSource with TopicInfo.Epochs",
+				slog.String("topic", it.Topic))
+		})
+	}
+
 	switch {
 	case it.unchecked:
 		return nil
@@ -173,11 +185,10 @@ func (s *topicSync) checkedOffsets(it *item, news []linktask.Commit, read moment
 		return news
 	}
 
-	demands := s.syncs.demandsChecks.Load()
 	it.observed.tasks.use(func(r *remembered) {
 		c := &r.checks
-		// A server that is no Host and has no epochs need not check again, and any server may never check.
-		cannotTell := s.opts.PrefixOfSource == nil || c.called < read && !(c.failing && s.isStrict())
+		// A server that is no Host and has no epochs need not check again, or at all.
+		cannotTell := s.opts.PrefixOfSource == nil || c.called < read
 		switch {
 		case c.rejected:
 			c.held = nil

@@ -3,6 +3,7 @@ package host_test
 import (
 	"context"
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -40,7 +41,7 @@ func newGroupServers(t *testing.T, period string, prepare func(east, west *group
 	}
 	for _, s := range []*groupServer{east, west} {
 		s.opts.Tasks = &host.Tasks{Offsets: s, Own: []link.TaskName{link.TaskTopicConfigsSync}}
-		startRun(t, s.cluster, s, &s.opts)
+		s.stop = startRun(t, s.cluster, s, &s.opts)
 	}
 
 	west.createMirror()
@@ -243,6 +244,7 @@ func TestTasksOffsetsOfAFetchThatDoesNotCheck(t *testing.T) {
 				east.offset.Store(8)
 				time.Sleep(6 * time.Second)
 				west.wantOffset(8)
+				west.wantWarnings("use host.New", 1)
 			})
 		})
 	}
@@ -264,6 +266,49 @@ func TestTasksOffsetsOfAFetchThatDoesNotCheck(t *testing.T) {
 			time.Sleep(2 * time.Minute)
 			west.wantOffset(3)
 			(&broker{t: t, id: west.id, cluster: west.cluster}).wantTask(link.TaskConsumerOffsetSync, link.TaskInError, link.TaskInternalError)
+		})
+	})
+}
+
+func (s *groupServer) wantWarnings(text string, want int) {
+	s.t.Helper()
+	if got := strings.Count(s.warnings(), text); got != want {
+		s.t.Errorf("%d warnings with %q, want %d: %s", got, text, want, s.warnings())
+	}
+}
+
+func TestTasksWarnOfOffsetsWithoutEpochs(t *testing.T) {
+	for name, want := range map[string]int{"polls": 0, "has only epochs": 0, "polls without epochs": 1} {
+		t.Run(name, func(t *testing.T) {
+			bubble.Test(t, func(t *testing.T) {
+				east, west := newGroupServers(t, "1000", waysToFetch[name])
+				east.offset.Store(8)
+				west.alter(link.Promote)
+				west.wantOffset(8)
+				west.wantWarnings("use host.New", want)
+			})
+		})
+	}
+}
+
+func TestFailoverWarnsOfUnreadOffsets(t *testing.T) {
+	const warning = "this process has not read"
+	t.Run("read", func(t *testing.T) {
+		bubble.Test(t, func(t *testing.T) {
+			_, west := newGroupServers(t, "1000", nil)
+			west.alter(link.Failover)
+			west.wantWarnings(warning, 0)
+		})
+	})
+	t.Run("after a restart", func(t *testing.T) {
+		bubble.Test(t, func(t *testing.T) {
+			_, west := newGroupServers(t, "1000", nil)
+			west.must(west.stop())
+			west.alter(link.Failover)
+			startRun(t, west.cluster, west, &west.opts)
+			time.Sleep(2 * time.Minute)
+			west.wantShown(link.MirrorStopped, "")
+			west.wantWarnings(warning, 1)
 		})
 	})
 }
@@ -308,5 +353,32 @@ func TestFailoverNamesAnUnknownEnd(t *testing.T) {
 		west.with(func() { west.logs[1].leaderless = false })
 		time.Sleep(time.Minute)
 		west.wantShown(link.MirrorStopped, "")
+	})
+}
+
+func TestHostCopiesNoOffsetBeforeItsFirstCheck(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		var source, mirror *groupServer
+		_, west := newHosted(t, func(east, west *hosted) {
+			source = &groupServer{logServer: east.logServer}
+			mirror = &groupServer{logServer: west.logServer, source: source}
+			west.tasks = &host.Tasks{Offsets: mirror, Own: []link.TaskName{link.TaskTopicConfigsSync}}
+		}, slices.Concat(syncAllGroups, []string{"consumer.offset.sync.ms", "1000"})...)
+		source.produce(0, slices.Repeat([]string{"k=old"}, 9)...)
+		source.offset.Store(3)
+		west.createMirror()
+		time.Sleep(90 * time.Second)
+		mirror.wantOffset(3)
+
+		west.must(west.stop())
+		source.diverge(15)
+		west.drain = func(ctx context.Context, _ *host.Job) ([]int64, error) {
+			<-ctx.Done()
+			return nil, ctx.Err()
+		}
+		west.run()
+		time.Sleep(3 * time.Minute)
+		mirror.wantOffset(3)
+		mirror.wantWarnings("use host.New", 0)
 	})
 }

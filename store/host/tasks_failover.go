@@ -28,9 +28,16 @@ type failovers struct {
 // commitLastRead commits the offsets that were read last for the source of a topic whose Stop has returned. Meanwhile
 // the next topic may call the data plane. A failover must end, so it finally logs an error and returns nil.
 func (d *duty) commitLastRead(ctx context.Context, a *attempt, ends []int64) error {
-	isEmpty := true
-	d.observed.tasks.use(func(r *remembered) { isEmpty = r.history.IsEmpty() })
-	if isEmpty || !isOn(d.link, link.TaskConsumerOffsetSync) {
+	if !d.hasTask(link.TaskConsumerOffsetSync) {
+		return nil
+	}
+
+	var isEmpty, wereRead bool
+	d.observed.tasks.use(func(r *remembered) { isEmpty, wereRead = r.history.IsEmpty(), r.offsetsRead })
+	if !wereRead {
+		d.host.warnOfUnreadOffsets(ctx, a)
+	}
+	if isEmpty {
 		return nil
 	}
 
@@ -52,6 +59,17 @@ func (d *duty) commitLastRead(ctx context.Context, a *attempt, ends []int64) err
 	}
 	a.log(ctx, slog.LevelError, "a failover ends without the last offsets of its groups", slog.Any("error", err))
 	return nil
+}
+
+// warnOfUnreadOffsets logs at most one warning a minute, because all topics of a link are usually failed over together.
+func (h *host) warnOfUnreadOffsets(ctx context.Context, a *attempt) {
+	last := h.syncs.warnedOfUnread.Load()
+	if last != nil && time.Since(*last) < time.Minute {
+		return
+	}
+	if h.syncs.warnedOfUnread.CompareAndSwap(last, new(time.Now())) {
+		a.log(ctx, slog.LevelWarn, "topics are failed over whose consumer offsets this process has not read, so the copies may be old or expired; check them before consumers start")
+	}
 }
 
 func (h *host) failovers() *failovers {

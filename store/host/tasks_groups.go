@@ -211,6 +211,7 @@ func (s *topicSync) checkGroups(ctx context.Context, it *item, source committed,
 	var wait bool
 	it.observed.tasks.use(func(r *remembered) {
 		s.rules.Note(&r.history, source.groups(it.SourceTopic), complete, time.Now())
+		r.offsetsRead = r.offsetsRead || complete
 		if it.last && complete {
 			missing, wait = r.history.Missing(time.Now())
 		}

@@ -26,6 +26,8 @@ type remembered struct {
 	hasID bool
 	// configured is set once the topic has got the configs of its source, or has records.
 	configured bool
+	// offsetsRead is set once the offsets of the source were read without an error.
+	offsetsRead bool
 	// source has the configs of the source while the mirror topic does not exist; it may be nil.
 	source  *sourceConfigs
 	history linktask.History

@@ -31,11 +31,14 @@ type topicSyncs struct {
 	mu     sync.Mutex // also guards the fields of each topicSync
 	byLink map[string]*topicSync
 	// failovers is nil until a failover needs it.
-	failovers        *failovers
-	warnedOfDefaults sync.Once
-	moments          atomic.Uint64
-	// demandsChecks is set once CheckSource has got epochs, or was called for a [Host]. No offset counts unchecked then.
-	demandsChecks atomic.Bool
+	failovers                        *failovers
+	warnedOfChecks, warnedOfDefaults sync.Once
+	// warnedOfUnread is when a failover has last warned of offsets that were not read; it may be nil.
+	warnedOfUnread atomic.Pointer[time.Time]
+
+	moments atomic.Uint64
+	// hasEpochs is set once CheckSource has got epochs.
+	hasEpochs atomic.Bool
 }
 
 // topicSync copies configs and consumer offsets for the mirror topics of one link whose work this process has.
