@@ -94,6 +94,7 @@ func (s *topicSync) readSourceOffsets(ctx context.Context, items []*item, all bo
 	var lacking map[string]bool
 	if s.opts.Tasks.NamedOffsets != nil {
 		lacking = s.lackingGroups(items, listed)
+		err = s.addForgottenGroups(ctx, lacking, items, listed)
 	}
 	var more []GroupOffset
 	for names := range slices.Chunk(slices.Sorted(maps.Keys(lacking)), maxTopics) {
@@ -189,6 +190,37 @@ func (s *topicSync) lackingGroups(items []*item, listed committed) map[string]bo
 		})
 	}
 	return lacking
+}
+
+// addForgottenGroups adds the groups that an answer lacks, and that an earlier process may have copied. It does so for
+// the last sync of topics that are new to this process, which finds these groups only by their offsets on this cluster.
+func (s *topicSync) addForgottenGroups(ctx context.Context, lacking map[string]bool, items []*item, listed committed) error {
+	topics := map[string]bool{}
+	for _, it := range items {
+		it.observed.tasks.use(func(r *remembered) {
+			if it.last && r.history.IsRecent(time.Now()) {
+				topics[it.Topic] = true
+			}
+		})
+	}
+	if len(topics) == 0 {
+		return nil
+	}
+
+	isLacking := func(local string) bool {
+		group, selected := s.rules.SourceGroup(local)
+		_, found := listed.active[group]
+		return selected && !found
+	}
+	copies, err := limited(ctx, s.host, func(ctx context.Context) ([]GroupOffset, error) {
+		return s.opts.Tasks.Offsets.GroupOffsets(ctx, nil, isLacking)
+	})
+	for _, o := range copies {
+		if group, _ := s.rules.SourceGroup(o.Group); topics[o.Topic] && isLacking(o.Group) {
+			lacking[group] = true
+		}
+	}
+	return err
 }
 
 // checkGroups notes the groups of a topic's source, and fails the item for a selected one whose offsets it can't copy.

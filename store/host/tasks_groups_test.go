@@ -108,6 +108,28 @@ func TestLastSyncAsksForAGroupThatAListLacks(t *testing.T) {
 	})
 }
 
+func TestLastSyncAsksForAGroupThatIsHiddenSinceARestart(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		east, b := newBrokers(t)
+		west := b.likeKafka()
+		west.link(syncAllGroups...)
+		west.mirror("a")
+		east.commit("g", "a", 3)
+		stop := west.run()
+		time.Sleep(45 * time.Second)
+		west.wantOffset("g", "a", 3)
+
+		west.must(stop())
+		west.set(west.unlisted, "g", true)
+		east.commit("g", "a", 8)
+		west.run()
+		west.alter(link.Promote, "a")
+		time.Sleep(20 * time.Second)
+		west.wantStatus("a", link.MirrorStopped, "")
+		west.wantOffset("g", "a", 8)
+	})
+}
+
 func TestReversalWaitsForAGroupThatAListLacks(t *testing.T) {
 	withGroup(t, func(t *testing.T, east *broker, west *likeKafka) {
 		west.set(west.unlisted, "g", true)

@@ -24,6 +24,12 @@ const (
 // History has what the syncs have read of the selected groups of one source topic. The zero value is empty.
 type History struct {
 	groups []pastGroup // sorted by name
+	began  time.Time   // when the first answer was noted
+}
+
+// IsRecent reports whether the move of a coordinator can have hidden a group from all answers so far, as after a restart.
+func (h *History) IsRecent(now time.Time) bool {
+	return h.began.IsZero() || now.Sub(h.began) < missingWait
 }
 
 type pastGroup struct {
@@ -64,6 +70,10 @@ func (h *History) IsEmpty() bool { return len(h.groups) == 0 }
 
 // Note adds the groups of an answer, which are sorted. If the answer had no error, it notes which ones are missing.
 func (r *Rules) Note(h *History, found []string, complete bool, now time.Time) {
+	if h.began.IsZero() {
+		h.began = now
+	}
+
 	var added []pastGroup
 	for _, name := range found {
 		if i, known := h.find(name); known {

@@ -2,6 +2,7 @@ package linktask
 
 import (
 	"fmt"
+	"strings"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
@@ -10,6 +11,12 @@ import (
 // Group returns the name that a group of the other cluster has here, and whether its offsets are copied.
 func (r *Rules) Group(source string) (local string, selected bool) {
 	return r.groupPrefix + source, r.groups.Selects(source)
+}
+
+// SourceGroup is the inverse of [Rules.Group].
+func (r *Rules) SourceGroup(local string) (source string, selected bool) {
+	source, hasPrefix := strings.CutPrefix(local, r.groupPrefix)
+	return source, hasPrefix && r.groups.Selects(source)
 }
 
 // NamedGroups returns the selected groups of the other cluster that the filters spell out.
