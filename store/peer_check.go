@@ -95,7 +95,7 @@ func (c *Cluster) localTopic(ctx context.Context, topic string) (TopicInfo, erro
 		err = fmt.Errorf("%w: Topics reports the id %q for topic %q; an id has at most 64 of the characters [a-zA-Z0-9._-]", kv.ErrMisuse, clip(info.ID), topic)
 	case !validCount(info.Partitions), !valid:
 		err = fmt.Errorf("%w: Topics reports for topic %q %d partitions, or an offset below 0", kv.ErrMisuse, topic, info.Partitions)
-	case info.ID != "":
+	case info.ID != "" && !c.hasTopicIDs.Load():
 		c.hasTopicIDs.Store(true)
 	}
 	return info, err

@@ -73,10 +73,11 @@ func (t *PeerTopic) restoreOffsets(topic string, local *TopicInfo) ([]int64, err
 // tombstones since its stop. Retention may have removed records before the cut that the peer still has.
 func (t *PeerTopic) lowerUnsafeCuts(offsets []int64, local *TopicInfo) (_ []int64, known bool) {
 	cuts := slices.Clone(offsets)
+	compacted := local.Compacted || local.WasCompacted || t.Compacted
 	for p, cut := range offsets {
 		start, peerStart := offsetAt(local.StartOffsets, p), offsetAt(t.StartOffsets, p)
 		hasAllBefore := start == 0 || start != UnknownOffset && start <= peerStart
-		if cut == 0 || hasAllBefore && start < cut && !local.Compacted && !t.Compacted {
+		if cut == 0 || hasAllBefore && start < cut && !compacted {
 			continue
 		}
 

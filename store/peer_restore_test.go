@@ -91,6 +91,26 @@ func TestRestoreWaitsIfPartitionsAreAddedAfterTheVerb(t *testing.T) {
 	findOffsets(`PENDING_RESTORE "" [5 0]`)
 }
 
+func TestRestoreCopiesALogAgainThatWasCompacted(t *testing.T) {
+	topics := &forgetful{sameInfo: sameInfo{Exists: true, Partitions: 1, WasCompacted: true}}
+	peer := &fake{
+		half:  store.Half{ID: link.ID{1}, Mode: link.ModeBidirectional, RemoteClusterID: "a"},
+		topic: store.PeerTopic{Exists: true, Partitions: 1, Status: link.MirrorStopped, Sequence: 1, HighSequence: 1, StopOffsets: []int64{5}},
+	}
+	c, _ := standalone(t, store.Options{Topics: topics}, peer)
+	matches(t, second(c.CreateLink(t.Context(), "L", bidirectional("b"), nil)), nil)
+	matches(t, second(c.AlterMirror(t.Context(), "L", "T", link.TruncateAndRestore, nil)), nil)
+	matches(t, c.Deliver(t.Context(), store.Duty{Duty: fsm.Duty{Kind: fsm.FindTruncationOffsets}, Link: "L", Topic: "T"}), nil)
+
+	m, err := c.GetMirror(t.Context(), "L", "T")
+	if err != nil || !slices.Equal(m.State.StopOffsets, []int64{0}) {
+		t.Errorf("the log is cut at %v, want 0; %v", m.State.StopOffsets, err)
+	}
+	if told, err := c.PeerTopic(t.Context(), m.LinkID, "T"); err != nil || !told.Compacted {
+		t.Errorf("the other cluster is not told of the compaction; %v", err)
+	}
+}
+
 func TestRestoreFromASourceWithMorePartitions(t *testing.T) {
 	w := failedOver(t)
 	w.SetPartitions("b", "T", 3)

@@ -42,6 +42,9 @@ type TopicInfo struct {
 	// Compacted is set if cleanup.policy includes compact. TombstoneRetention is then delete.retention.ms.
 	Compacted          bool
 	TombstoneRetention time.Duration
+	// WasCompacted is set if compaction has removed a record of the log, whatever cleanup.policy is now. A restore then
+	// copies the log again. A server that lets users switch compaction off must set it, or a restore can lose keys.
+	WasCompacted bool
 }
 
 // EpochEnd is a leader epoch, and the offset after its last record.

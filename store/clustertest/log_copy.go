@@ -25,6 +25,7 @@ func (t *topic) describeLog(info *store.TopicInfo) {
 	for i := range t.Partitions {
 		p := &t.Partitions[i]
 		info.StartOffsets[i], info.StableOffsets[i] = p.Start, p.stable()
+		info.WasCompacted = info.WasCompacted || p.hasGapFrom(p.Start)
 		if p.Leaderless {
 			info.StartOffsets[i], info.StableOffsets[i], info.EndOffsets[i] = store.UnknownOffset, store.UnknownOffset, store.UnknownOffset
 		}
