@@ -10,6 +10,7 @@ import (
 	"sync/atomic"
 
 	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store/internal/hostcall"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
 
@@ -23,6 +24,8 @@ import (
 // matches exactly one of the errors of this package, [validate.ErrInvalid],
 // [fsm.ErrRejected], the errors of package store/kv, or the context's error.
 type Cluster struct {
+	seamCarrier
+
 	id        string
 	keys      string // the prefix of the keys of the cluster's records
 	backend   *budgeted
@@ -86,6 +89,7 @@ func New(clusterID string, b kv.Backend, opts *Options) (*Cluster, error) {
 	}
 
 	c := &Cluster{id: clusterID, keys: "c/" + clusterID + "/", opts: opts.withDefaults()}
+	c.seamCarrier = hostcall.Carry(hostSeam{c})
 	c.rosterKey, c.lastNoteKey = c.key(keyHosts), c.key(keyNote)
 	c.url = strings.TrimRight(c.opts.BaseURL, "/") + "/clusters/" + url.PathEscape(clusterID)
 	c.exempt = observed{Backend: b, c: c}

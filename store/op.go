@@ -5,7 +5,6 @@ import (
 	"errors"
 
 	"github.com/clusterlink-go/clusterlink/link"
-	"github.com/clusterlink-go/clusterlink/store/internal/hostcall"
 )
 
 // Action is something that a caller asks for.
@@ -77,10 +76,6 @@ const (
 // operation runs do if the Authorizer allows it, and reports it to the Tracer and the
 // Metrics.
 func (c *Cluster) operation(ctx context.Context, op link.Operation, linkName, topic string, do func(context.Context) error) (err error) {
-	if hostcall.Is(ctx, hostcall.Read) {
-		return do(ctx)
-	}
-
 	a := Action{Operation: op, Link: linkName, Topic: topic}
 	ctx, end := c.trace(ctx, a)
 	defer func() { end(err) }()

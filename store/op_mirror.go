@@ -33,13 +33,19 @@ func (c *Cluster) CreateMirror(ctx context.Context, linkName string, req *link.C
 		req = &link.CreateMirrorRequest{}
 	}
 	err = c.operation(ctx, link.OpCreateMirror, linkName, req.SourceTopicName, func(ctx context.Context) (err error) {
-		result, err = c.createMirror(ctx, linkName, req, valueOrZero(opts))
+		result, err = c.createMirror(ctx, linkName, req, createMirrorOptions{WriteOptions: valueOrZero(opts)})
 		return err
 	})
 	return result, err
 }
 
-func (c *Cluster) createMirror(ctx context.Context, linkName string, req *link.CreateMirrorRequest, o WriteOptions) (result MirrorResult, err error) {
+type createMirrorOptions struct {
+	WriteOptions
+	// rejectsEchoes is for auto-create, which must not mirror a mirror topic back to its source.
+	rejectsEchoes bool
+}
+
+func (c *Cluster) createMirror(ctx context.Context, linkName string, req *link.CreateMirrorRequest, o createMirrorOptions) (result MirrorResult, err error) {
 	var attempt *creation // nil if producers don't matter
 	defer func() { c.creations.end(attempt) }()
 
@@ -65,13 +71,13 @@ func (c *Cluster) createMirror(ctx context.Context, linkName string, req *link.C
 	err = c.onTopic(ctx, find, create, &WriteOptions{ValidateOnly: o.ValidateOnly}, func(a *topicChange) (err error) {
 		// If the name is taken, only auto-create asks the peer: the topic there may be a mirror of this one.
 		taken := a.after.State.Status != fsm.Absent
-		if taken && !hostcall.Is(ctx, hostcall.AutoCreate) {
+		if taken && !o.rejectsEchoes {
 			return topicExists(a.after.Topic)
 		}
 		a.after.SourceTopic = req.SourceTopicName
 		a.after.ReplicationFactor = max(req.ReplicationFactor, 0) // -1 is Kafka's value for the default
 		a.after.Configs, a.after.sealed = slices.Clone(req.Configs), nil
-		if err := c.sourceFacts(ctx, a); err != nil {
+		if err := c.sourceFacts(ctx, a, o.rejectsEchoes); err != nil {
 			return err
 		}
 		if taken {
@@ -89,7 +95,7 @@ func (c *Cluster) createMirror(ctx context.Context, linkName string, req *link.C
 	return result, err
 }
 
-func (c *Cluster) sourceFacts(ctx context.Context, a *topicChange) error {
+func (c *Cluster) sourceFacts(ctx context.Context, a *topicChange, rejectsEchoes bool) error {
 	l, m := &a.link, &a.after
 	if m.Topic == l.Prefix+m.SourceTopic {
 		a.event.Facts |= fsm.NameMatches
@@ -99,7 +105,7 @@ func (c *Cluster) sourceFacts(ctx context.Context, a *topicChange) error {
 		return err
 	}
 	switch {
-	case !hostcall.Is(ctx, hostcall.AutoCreate):
+	case !rejectsEchoes:
 	case l.Mode == link.ModeBidirectional && t.LinkID != l.ID:
 		return hostcall.ErrNoOtherHalf
 	case (t.OtherLink || belongsToLink(t.Status)) && linktask.Echo(l.Prefix, !t.OtherLink):
@@ -121,14 +127,20 @@ func (c *Cluster) sourceFacts(ctx context.Context, a *topicChange) error {
 // GetMirror returns a mirror topic of a link. The error matches ErrLinkNotFound,
 // ErrMirrorNotFound or ErrUnauthorized.
 func (c *Cluster) GetMirror(ctx context.Context, linkName, topic string) (m Mirror, err error) {
-	err = c.operation(ctx, link.OpGetMirror, linkName, topic, func(ctx context.Context) error {
-		return retry(ctx, func() error {
-			l, err := c.readLink(ctx, linkName)
-			if err == nil {
-				m, err = c.readMirrorChecked(ctx, &l, topic)
-			}
-			return err
-		})
+	err = c.operation(ctx, link.OpGetMirror, linkName, topic, func(ctx context.Context) (err error) {
+		m, err = c.getMirror(ctx, linkName, topic)
+		return err
+	})
+	return m, err
+}
+
+func (c *Cluster) getMirror(ctx context.Context, linkName, topic string) (m Mirror, err error) {
+	err = retry(ctx, func() error {
+		l, err := c.readLink(ctx, linkName)
+		if err == nil {
+			m, err = c.readMirrorChecked(ctx, &l, topic)
+		}
+		return err
 	})
 	return m, err
 }
@@ -251,30 +263,38 @@ type MirrorPage struct {
 // one link is consistent with that link. The error matches ErrLinkNotFound,
 // ErrInvalidRequest or ErrUnauthorized.
 func (c *Cluster) ListMirrors(ctx context.Context, q MirrorQuery) (page MirrorPage, err error) {
+	err = c.operation(ctx, link.OpListMirrors, oneLink(q.Link), "", func(ctx context.Context) (err error) {
+		page, err = c.listMirrors(ctx, q)
+		return err
+	})
+	return page, err
+}
+
+func (c *Cluster) listMirrors(ctx context.Context, q MirrorQuery) (page MirrorPage, err error) {
 	q.Link = oneLink(q.Link)
 	limit := PageQuery{Limit: q.Limit}.limit()
 	q.Limit = limit + 1 // one more shows that there is a next page
-	err = c.operation(ctx, link.OpListMirrors, q.Link, "", func(ctx context.Context) error {
-		list := func(l *linkRecord) error {
-			page = MirrorPage{}
-			for m, err := range c.mirrors(ctx, l, q) {
-				if err != nil {
-					return err
-				}
-				if len(page.Mirrors) == limit {
-					last := &page.Mirrors[limit-1]
-					page.Next = cursor(last.Link, last.Topic)
-					break
-				}
-				page.Mirrors = append(page.Mirrors, m.Mirror)
+	list := func(l *linkRecord) error {
+		page = MirrorPage{}
+		for m, err := range c.mirrors(ctx, l, q) {
+			if err != nil {
+				return err
 			}
-			return nil
+			if len(page.Mirrors) == limit {
+				last := &page.Mirrors[limit-1]
+				page.Next = cursor(last.Link, last.Topic)
+				break
+			}
+			page.Mirrors = append(page.Mirrors, m.Mirror)
 		}
-		if q.Link == "" {
-			return list(nil)
-		}
-		return c.onLink(ctx, q.Link, list)
-	})
+		return nil
+	}
+
+	if q.Link == "" {
+		err = list(nil)
+	} else {
+		err = c.onLink(ctx, q.Link, list)
+	}
 	return page, err
 }
 

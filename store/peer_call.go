@@ -53,16 +53,6 @@ func (c *Cluster) dial(ctx context.Context, r *linkRecord) (*peerOfLink, error) 
 	return c.dialOpened(ctx, l)
 }
 
-// askPeer is Probe for package store/host, which asks its own questions.
-func (c *Cluster) askPeer(ctx context.Context, q *hostcall.Question) error {
-	peer, err := c.dialOpened(ctx, *q.Link.(*Link))
-	if err != nil {
-		return err
-	}
-	defer peer.release()
-	return q.Ask(peer)
-}
-
 // dialOpened is dial for a link whose secrets are not sealed.
 func (c *Cluster) dialOpened(ctx context.Context, l Link) (_ *peerOfLink, err error) {
 	if c.opts.Dialer == nil {

@@ -87,6 +87,3 @@ func (w *fenceWaiter) wait(ctx context.Context) bool {
 		return false
 	}
 }
-
-// underRun reports whether Run of package store/host does the work of this process.
-func (c *Cluster) underRun() bool { return c.working.Load() && c.writes.batchesAllowed.Load() }

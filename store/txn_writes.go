@@ -32,6 +32,10 @@ func (c *Cluster) maxBatch() int {
 // gives each change a transaction of its own.
 func (c *Cluster) worksInBulk() bool { return c.opts.MaxBatch > 1 || c.writes.batchesAllowed.Load() }
 
+// pacesWrites reports whether writers and fences take turns, and [Cluster.Inbound] waits for a fence. Any host asks for
+// that by [Cluster.AllowBatches]. It needs a running [Cluster.Work], which enforces the budget and notices the fence.
+func (c *Cluster) pacesWrites() bool { return c.writes.batchesAllowed.Load() && c.working.Load() }
+
 // writeQueues order the writes of concurrent calls, so that they don't compete for counters.
 type writeQueues struct {
 	batchesAllowed atomic.Bool
@@ -95,10 +99,10 @@ func (c *Cluster) commitWrite(ctx context.Context, w *mirrorWrite) error {
 	}
 }
 
-// awaitTurnToWrite limits the writers under Run, which begins thousands at a time. They leave room in the budget of
+// awaitTurnToWrite limits the writers of a host that begins thousands at a time. They leave room in the budget of
 // the backend, so that neither a read nor the next request of a write that has begun waits for all their commits.
 func (c *Cluster) awaitTurnToWrite(ctx context.Context) (release func(), _ error) {
-	if !c.underRun() {
+	if !c.pacesWrites() {
 		return func() {}, nil
 	}
 	if !takePlace(ctx, c.writes.writers) {

@@ -8,7 +8,6 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
-	"github.com/clusterlink-go/clusterlink/store/internal/hostcall"
 )
 
 // Report reports an event of a mirror topic: fenced, synchronized, drained,
@@ -25,10 +24,19 @@ import (
 // ErrInvalidRequest or fsm.ErrRejected. With fences, the end of a reversal needs an answer of the other cluster, and
 // otherwise fails like [Cluster.Deliver].
 func (c *Cluster) Report(ctx context.Context, linkName, topic string, e fsm.MirrorEvent, opts *WriteOptions) (Mirror, error) {
-	if hostcall.Is(ctx, hostcall.AdoptSequence) {
-		return c.adoptSequence(hostcall.Without(ctx), linkName, topic, e.Sequence, opts)
-	}
+	return c.report(ctx, linkName, topic, e, opts, topicsMayBeLocked)
+}
 
+// topicsAccess says whether the caller of a report may hold a lock that [Topics] needs. If so, the report asks Topics only
+// what [Cluster.Report] documents.
+type topicsAccess uint8
+
+const (
+	topicsMayBeLocked topicsAccess = iota
+	topicsAreFree
+)
+
+func (c *Cluster) report(ctx context.Context, linkName, topic string, e fsm.MirrorEvent, opts *WriteOptions, topics topicsAccess) (Mirror, error) {
 	switch e.Name {
 	case fsm.EventFenced, fsm.EventSynchronized, fsm.EventDrained, fsm.EventOffsetsAgreed, fsm.EventTruncated, fsm.EventStalled,
 		fsm.EventSourceFailed, fsm.EventSourceBack, fsm.EventPartitionsAdded, fsm.EventDeleteTopic:
@@ -45,9 +53,9 @@ func (c *Cluster) Report(ctx context.Context, linkName, topic string, e fsm.Mirr
 		}
 		switch e.Name {
 		case fsm.EventDrained:
-			err = c.completeDrained(ctx, a)
+			err = c.completeDrained(ctx, a, topics)
 		case fsm.EventFenced:
-			err = c.noteFence(ctx, a)
+			err = c.noteFence(ctx, a, topics)
 		case fsm.EventPartitionsAdded:
 			var info TopicInfo
 			info, err = c.localTopic(ctx, topic)
@@ -67,7 +75,7 @@ func (c *Cluster) Report(ctx context.Context, linkName, topic string, e fsm.Mirr
 
 // completeDrained adds what the two clusters know to the report of a drained topic. Without an answer of the other
 // one, a reversal must wait, because its source may be writable again.
-func (c *Cluster) completeDrained(ctx context.Context, a *topicChange) (err error) {
+func (c *Cluster) completeDrained(ctx context.Context, a *topicChange, topics topicsAccess) (err error) {
 	m, e := &a.after, &a.event
 	if m.State.Status != link.MirrorPendingStopped {
 		return nil
@@ -91,8 +99,8 @@ func (c *Cluster) completeDrained(ctx context.Context, a *topicChange) (err erro
 			return err
 		}
 		e.Offsets = local.EndOffsets
-	case m.TopicID == "" && m.SourceID != "" && a.link.Mode == link.ModeBidirectional && hostcall.IsHost(ctx):
-		local.ID = c.idOrEmpty(ctx, m.Topic) // another caller may hold a lock that Topics needs
+	case m.TopicID == "" && m.SourceID != "" && a.link.Mode == link.ModeBidirectional && topics == topicsAreFree:
+		local.ID = c.idOrEmpty(ctx, m.Topic)
 	}
 	m.TopicID = cmp.Or(local.ID, m.TopicID)
 
@@ -163,10 +171,6 @@ type ProbeResult struct {
 // while data still flows. It is not an error if the other cluster
 // does not answer, within [Options].PeerTimeout or three quarters of the time that ctx leaves.
 func (c *Cluster) Probe(ctx context.Context, name string) (ProbeResult, error) {
-	if q := hostcall.QuestionOf(ctx); q != nil {
-		return ProbeResult{}, c.askPeer(ctx, q)
-	}
-
 	l, err := c.readLink(ctx, name)
 	if err != nil {
 		return ProbeResult{}, err

@@ -6,7 +6,6 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
-	"github.com/clusterlink-go/clusterlink/store/internal/hostcall"
 )
 
 // An export or a backup from within a restore has the order to truncate. If the store gets it after that restore has
@@ -69,10 +68,10 @@ func (m *mirrorRecord) restoreID() restoreID { return restoreID{m.LinkID, m.Topi
 
 // noteFence remembers the log that is being fenced for a restore.
 //
-// Only for package host does it call [Topics]: another caller may hold a lock that Topics needs. Without offsets in
-// the event, the ends of the request then count as those of the fence, until this process reads the log for the next
-// duty. No other process replaces them, because it may have an old backup and a later log.
-func (c *Cluster) noteFence(ctx context.Context, a *topicChange) error {
+// If the event has no offsets and [Topics] may be locked, the ends of the request count as those of the fence, until
+// this process reads the log for the next duty. No other process replaces them, because it may have an old backup and
+// a later log.
+func (c *Cluster) noteFence(ctx context.Context, a *topicChange, topics topicsAccess) error {
 	m := &a.after
 	if m.State.Verb != fsm.Restoring || !m.State.Unfenced || m.restored.basis == fromImport || a.options.ValidateOnly {
 		return nil
@@ -81,7 +80,7 @@ func (c *Cluster) noteFence(ctx context.Context, a *topicChange) error {
 	switch {
 	case len(a.event.Offsets) > 0:
 		m.restored = newRestoredLog(a.event.Offsets, atFence)
-	case hostcall.IsHost(ctx):
+	case topics == topicsAreFree:
 		local, err := c.localTopic(ctx, m.Topic)
 		if err != nil {
 			return err

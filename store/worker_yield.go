@@ -10,7 +10,6 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
-	"github.com/clusterlink-go/clusterlink/store/internal/hostcall"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
 
@@ -55,7 +54,7 @@ func (w *worker) yieldDifferences(ctx context.Context) error {
 		return err
 	}
 	if w.released != earlier {
-		hostcall.AwaitStopped(ctx)
+		w.opts.awaitStopped()
 	}
 	w.member.steward.release(w.released)
 
@@ -147,7 +146,7 @@ func (w *worker) offerMirror(ctx context.Context, l *linkView, topic string) err
 		return w.stop(workID{link: id, topic: topic})
 	}
 	duties := fsm.MirrorDuties(m.State, m.linkState)
-	counted := m.State.Status == link.MirrorFailed && hostcall.Is(ctx, hostcall.WorkOfRun)
+	counted := m.State.Status == link.MirrorFailed && w.opts.yieldsFailed
 	if len(duties) == 0 && !had && !counted {
 		return nil
 	}

@@ -14,7 +14,6 @@ import (
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
-	"github.com/clusterlink-go/clusterlink/store/internal/hostcall"
 )
 
 // After a reversal or a restore, a topic is writable on exactly one cluster. An export or a backup from before it
@@ -133,7 +132,7 @@ func (u *audit) checkNextSample(ctx context.Context) error {
 func (u *audit) readPage(ctx context.Context, status link.MirrorStatus, after string) (store.MirrorPage, error) {
 	page, err := limited(ctx, u.host, func(ctx context.Context) (store.MirrorPage, error) {
 		query := store.MirrorQuery{Link: u.link.Name, Status: status, After: after, Limit: auditRounds * u.width()}
-		return u.cluster.ListMirrors(hostcall.With(ctx, hostcall.Read), query)
+		return u.seam.ListMirrors(ctx, query)
 	})
 	return page, markOvertaken(err)
 }
@@ -160,7 +159,7 @@ func (u *audit) readMirror(ctx context.Context, topic string) (store.Mirror, err
 	ctx, cancel := context.WithTimeout(ctx, u.opts.storeTimeout())
 	defer cancel()
 
-	m, err := u.cluster.GetMirror(hostcall.With(ctx, hostcall.Read), u.link.Name, topic)
+	m, err := u.seam.GetMirror(ctx, u.link.Name, topic)
 	if errors.Is(err, store.ErrMirrorNotFound) {
 		return store.Mirror{Topic: topic}, nil
 	}
@@ -254,8 +253,7 @@ func (u *audit) compareMirror(ctx context.Context, m *store.Mirror, source *stor
 // adoptSequence corrects a mirror topic whose record is older than switch-overs after which it had the same role.
 func (u *audit) adoptSequence(ctx context.Context, m *store.Mirror, sequence uint32) error {
 	_, err := limited(ctx, u.host, func(ctx context.Context) (store.Mirror, error) {
-		ctx = hostcall.With(ctx, hostcall.AdoptSequence)
-		return u.cluster.Report(ctx, m.Link, m.Topic, fsm.MirrorEvent{Sequence: sequence}, &store.WriteOptions{IfRevision: m.Revision})
+		return u.seam.AdoptSequence(ctx, m, sequence)
 	})
 	if err == nil {
 		u.forget(m.Topic)

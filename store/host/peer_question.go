@@ -8,17 +8,9 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
-	"github.com/clusterlink-go/clusterlink/store/internal/hostcall"
 )
 
 var errOtherCluster = Stalled(link.TaskMisconfigurationError, errors.New("another cluster answers at the address of the link"))
-
-// withPeer connects to the address of l, and calls ask.
-func (h *host) withPeer(ctx context.Context, l *store.Link, ask func(store.Peer) error) error {
-	question := &hostcall.Question{Link: l, Ask: func(dialed any) error { return ask(dialed.(store.Peer)) }}
-	_, err := h.cluster.Probe(hostcall.WithQuestion(ctx, question), l.Name)
-	return err
-}
 
 // askSourceCluster calls ask with the other cluster of l, if that has the id which l expects. To confirm a read, l
 // must be the version of the link that the read has used: its address may have been corrected since.
@@ -27,7 +19,7 @@ func (h *host) askSourceCluster(ctx context.Context, l *store.Link, ask func(con
 	defer cancel()
 
 	return watchCall(ctx, func() error {
-		return h.withPeer(ctx, l, func(peer store.Peer) error {
+		return h.seam.WithPeer(ctx, l, func(peer store.Peer) error {
 			id, err := peer.ClusterID(ctx)
 			switch {
 			case err != nil:
@@ -56,7 +48,7 @@ func (h *host) askAboutEach(ctx context.Context, l *store.Link, n, width int, as
 			if connection == 0 {
 				return askInTurn(first)
 			}
-			return h.withPeer(ctx, l, askInTurn)
+			return h.seam.WithPeer(ctx, l, askInTurn)
 		})
 
 		for i := range errs {

@@ -68,7 +68,7 @@ func (a *autoCreate) removeMirrored(ctx context.Context, wanted map[string]bool)
 	q := store.MirrorQuery{Link: a.link.Name, Limit: maxTopics}
 	for len(wanted) > 0 {
 		page, err := limited(ctx, a.host, func(ctx context.Context) (store.MirrorPage, error) {
-			return a.cluster.ListMirrors(hostcall.With(ctx, hostcall.Read), q)
+			return a.seam.ListMirrors(ctx, q)
 		})
 		if err != nil {
 			return markOvertaken(err)
@@ -120,10 +120,10 @@ func (a *autoCreate) createSome(ctx context.Context, names []string) (failure er
 }
 
 func (a *autoCreate) create(ctx context.Context, l *store.Link, name string) error {
-	ctx, cancel := context.WithTimeout(hostcall.With(ctx, hostcall.AutoCreate), a.opts.storeTimeout())
+	ctx, cancel := context.WithTimeout(ctx, a.opts.storeTimeout())
 	defer cancel()
 
-	_, err := a.cluster.CreateMirror(ctx, l.Name, &link.CreateMirrorRequest{SourceTopicName: name}, &store.WriteOptions{IfRevision: l.Revision})
+	err := a.seam.AutoCreateMirror(ctx, l, name)
 	err = markOvertaken(err)
 	switch {
 	case err == nil, isExpected(err), isPeerError(err), errors.Is(err, hostcall.ErrEcho), errors.Is(err, hostcall.ErrNoOtherHalf):

@@ -223,7 +223,7 @@ func (h *host) readTask(ctx context.Context, l *store.Link, name link.TaskName) 
 	ctx, cancel := context.WithTimeout(ctx, h.opts.storeTimeout())
 	defer cancel()
 
-	now, err := h.cluster.GetLink(hostcall.With(ctx, hostcall.Read), l.Name)
+	now, err := h.seam.GetLink(ctx, l.Name)
 	if err != nil {
 		return now, fsm.TaskStatus{}, markOvertaken(err)
 	}

@@ -9,3 +9,11 @@ var (
 	// ErrPeerSilent means that a call of the other cluster has timed out.
 	ErrPeerSilent = errors.New("no answer within Options.PeerTimeout")
 )
+
+// The errors of AutoCreateMirror.
+var (
+	// ErrEcho is for a source topic that is itself a mirror topic.
+	ErrEcho = errors.New("the source topic is a mirror topic")
+	// ErrNoOtherHalf is for a bidirectional link. Without its other half, echoes look like ordinary topics.
+	ErrNoOtherHalf = errors.New("the other half is missing")
+)

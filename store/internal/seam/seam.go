@@ -1,0 +1,39 @@
+// Package seam is what package store/host may ask of a cluster beyond its exported methods.
+package seam
+
+import (
+	"context"
+	"iter"
+
+	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/internal/hostcall"
+)
+
+// Store is the side of a [store.Cluster] that only package store/host uses. It is safe for concurrent use.
+type Store interface {
+	// Work is [store.Cluster.Work], and also yields each FAILED mirror topic that has no duties. Its loop need not wait
+	// for the work to end at a Stop: Work calls awaitStopped before other hosts can get that work.
+	Work(ctx context.Context, awaitStopped func()) iter.Seq2[store.Work, error]
+	// Done is [store.Cluster.Done] for a caller that holds no lock of [store.Topics]. So it can ask Topics for the log
+	// that a restore has fenced, and for the id of a drained topic.
+	Done(ctx context.Context, d store.Duty, e fsm.MirrorEvent) (store.Mirror, error)
+
+	// GetLink, GetMirror and ListMirrors read like the operations of users, but are not authorized, counted or traced.
+	GetLink(ctx context.Context, name string) (store.Link, error)
+	GetMirror(ctx context.Context, linkName, topic string) (store.Mirror, error)
+	ListMirrors(ctx context.Context, q store.MirrorQuery) (store.MirrorPage, error)
+
+	// AutoCreateMirror is the operation [store.Cluster.CreateMirror] at the revision of l. It fails with
+	// [hostcall.ErrEcho] or [hostcall.ErrNoOtherHalf] for a source topic that the task must skip.
+	AutoCreateMirror(ctx context.Context, l *store.Link, sourceTopic string) error
+	// AdoptSequence raises the sequence number of a mirror topic to that of its source, at the revision of m.
+	AdoptSequence(ctx context.Context, m *store.Mirror, sequence uint32) (store.Mirror, error)
+
+	// WithPeer connects to the other cluster and calls ask, whose peer is valid until it returns. It uses the address
+	// and the login of l, as Work has yielded it, and reads and stores nothing.
+	WithPeer(ctx context.Context, l *store.Link, ask func(store.Peer) error) error
+}
+
+// Of returns the seam of a cluster.
+func Of(c *store.Cluster) Store { return hostcall.CarriedBy(c) }

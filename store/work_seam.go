@@ -1,0 +1,58 @@
+package store
+
+import (
+	"context"
+	"iter"
+
+	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store/internal/hostcall"
+)
+
+// hostSeam implements Store of package store/internal/seam, which describes the methods.
+type hostSeam struct{ c *Cluster }
+
+// seamCarrier gives the embedded field of [Cluster] an unexported name.
+type seamCarrier = hostcall.Carrier[hostSeam]
+
+func (s hostSeam) Work(ctx context.Context, awaitStopped func()) iter.Seq2[Work, error] {
+	return s.c.work(ctx, workOptions{yieldsFailed: true, awaitStopped: awaitStopped})
+}
+
+func (s hostSeam) Done(ctx context.Context, d Duty, e fsm.MirrorEvent) (Mirror, error) {
+	return s.c.done(ctx, &d, e, topicsAreFree)
+}
+
+func (s hostSeam) GetLink(ctx context.Context, name string) (Link, error) {
+	r, err := s.c.readLink(ctx, name)
+	return r.public(), err
+}
+
+func (s hostSeam) GetMirror(ctx context.Context, linkName, topic string) (Mirror, error) {
+	return s.c.getMirror(ctx, linkName, topic)
+}
+
+func (s hostSeam) ListMirrors(ctx context.Context, q MirrorQuery) (MirrorPage, error) {
+	return s.c.listMirrors(ctx, q)
+}
+
+func (s hostSeam) AutoCreateMirror(ctx context.Context, l *Link, sourceTopic string) error {
+	return s.c.operation(ctx, link.OpCreateMirror, l.Name, sourceTopic, func(ctx context.Context) error {
+		opts := createMirrorOptions{WriteOptions: WriteOptions{IfRevision: l.Revision}, rejectsEchoes: true}
+		_, err := s.c.createMirror(ctx, l.Name, &link.CreateMirrorRequest{SourceTopicName: sourceTopic}, opts)
+		return err
+	})
+}
+
+func (s hostSeam) AdoptSequence(ctx context.Context, m *Mirror, sequence uint32) (Mirror, error) {
+	return s.c.adoptSequence(ctx, m.Link, m.Topic, sequence, &WriteOptions{IfRevision: m.Revision})
+}
+
+func (s hostSeam) WithPeer(ctx context.Context, l *Link, ask func(Peer) error) error {
+	peer, err := s.c.dialOpened(ctx, *l)
+	if err != nil {
+		return err
+	}
+	defer peer.release()
+	return ask(peer)
+}
