@@ -296,17 +296,23 @@ func TestUnreadableSourceShowsItsReason(t *testing.T) {
 }
 
 func TestRestoreCopiesACompactedTopicAgain(t *testing.T) {
-	w := withKafkaLogs(t, "cleanup.policy", "compact")
-	w.Append("east", "orders", clustertest.Batch{Key: "a"})
-	w.Settle()
-	w.Alter("west", "dr", "orders", link.Failover)
-	w.Append("east", "orders", clustertest.Batch{Key: "a"})
-	w.Settle()
-	wantLog(t, w, "east", "0-1 gap, 1-2 a")
+	for name, policy := range map[string]string{"still compacted": "compact", "no longer compacted": "delete"} {
+		t.Run(name, func(t *testing.T) {
+			w := withKafkaLogs(t, "cleanup.policy", "compact")
+			w.Append("east", "orders", clustertest.Batch{Key: "a"})
+			w.Settle()
+			w.Alter("west", "dr", "orders", link.Failover)
+			w.Append("east", "orders", clustertest.Batch{Key: "a"})
+			w.Settle()
+			wantLog(t, w, "east", "0-1 gap, 1-2 a")
 
-	w.Alter("east", "dr", "orders", link.TruncateAndRestore)
-	w.Settle()
-	wantLog(t, w, "east", "0-1 a")
+			w.SetTopicConfig("east", "orders", "cleanup.policy", policy)
+			w.SetTopicConfig("west", "orders", "cleanup.policy", policy)
+			w.Alter("east", "dr", "orders", link.TruncateAndRestore)
+			w.Settle()
+			wantLog(t, w, "east", "0-1 a")
+		})
+	}
 }
 
 // The fixture has a paused mirror topic that is about to miss a tombstone, an open transaction, and a partition
