@@ -11,6 +11,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store/internal/hostcall"
+	"github.com/clusterlink-go/clusterlink/store/internal/kvloop"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
 
@@ -72,9 +73,6 @@ type Cluster struct {
 
 var _ Peer = (*Cluster)(nil)
 
-// attempts is how often an operation is tried at most.
-const attempts = 64
-
 // New opens the cluster called clusterID on b, which remains the caller's to close, and
 // undoes an import that a crash interrupted. It begins to delete the remaining records
 // of deleted links (see [Cluster.Collect]). opts may be nil, but b must not. The error
@@ -125,15 +123,7 @@ func (c *Cluster) ClusterID(ctx context.Context) (string, error) { return c.id, 
 
 // retry calls try, which reads everything again, while it returns ErrConflict.
 func retry(ctx context.Context, try func() error) error {
-	for i := 1; ; i++ {
-		err := try()
-		if !lostRace(err) || i == attempts {
-			return err
-		}
-		if err := ctx.Err(); err != nil {
-			return err
-		}
-	}
+	return kvloop.Retry(ctx, lostRace, try)
 }
 
 // lostRace reports whether err is a conflict that another attempt may not meet.

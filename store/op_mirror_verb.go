@@ -10,6 +10,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store/internal/kvloop"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 	"github.com/clusterlink-go/clusterlink/validate"
 )
@@ -221,7 +222,7 @@ func (r *verbRequest) alter(ctx context.Context, topics []string) []topicVerb {
 		}
 	}
 
-	for n := 0; n < attempts && len(open) > 0; n++ {
+	for n := 0; n < kvloop.Attempts && len(open) > 0; n++ {
 		r.attempt(ctx, open)
 		open = slices.DeleteFunc(open, func(v *topicVerb) bool { return !lostRace(v.err) })
 		r.linkOutdated = r.linkOutdated || len(open) > 0

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store/internal/kvloop"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
 
@@ -42,20 +43,7 @@ func (c *Cluster) scanFrom(ctx context.Context, prefix, from string, some int) i
 // pages yields the pages of a range, the first with the given length, later ones with
 // up to most records.
 func (c *Cluster) pages(ctx context.Context, r kv.Range, most int) iter.Seq2[kv.Page, error] {
-	return pagesOf(ctx, c.backend, r, most)
-}
-
-func pagesOf(ctx context.Context, b kv.Backend, r kv.Range, most int) iter.Seq2[kv.Page, error] {
-	return func(yield func(kv.Page, error) bool) {
-		for {
-			page, err := b.Scan(ctx, r)
-			if !yield(page, err) || err != nil || !page.More {
-				return
-			}
-			r.From = page.Records[len(page.Records)-1].Key + "\x00"
-			r.Limit = min(2*r.Limit, most)
-		}
-	}
+	return kvloop.Pages(ctx, c.backend, r, most)
 }
 
 // pageSize returns how many records to read at once if the caller probably needs some records.

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/clusterlink-go/clusterlink/store/internal/kvloop"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
 
@@ -45,7 +46,7 @@ func (c *Cluster) readPresence(ctx context.Context) (*presence, error) {
 	p := &presence{hosts: map[string]hostRecord{}, began: realNow()}
 
 	all := kv.Range{From: c.rosterKey, To: kv.PrefixEnd(c.rosterKey), Limit: scanPage}
-	for page, err := range pagesOf(ctx, c.exempt, all, scanPage) {
+	for page, err := range kvloop.Pages(ctx, c.exempt, all, scanPage) {
 		if err != nil {
 			return nil, err
 		}
