@@ -356,6 +356,12 @@ func (w *chunks) writeAll(ctx context.Context, doc *importDoc) {
 // importPatience is how long an import may write nothing before a Tick takes it for interrupted.
 const importPatience = 30 * time.Second
 
+// importSighting is the revision of the sign of an import, and the time when this process first read it.
+type importSighting struct {
+	revision kv.Revision
+	at       time.Time
+}
+
 // undoStalledImport deletes the records of an import that has not advanced since an earlier call.
 func (c *Cluster) undoStalledImport(ctx context.Context) error {
 	sign, err := c.backend.Get(ctx, c.key(keyImport))
@@ -365,7 +371,7 @@ func (c *Cluster) undoStalledImport(ctx context.Context) error {
 
 	switch seen := c.importSeen.Load(); {
 	case seen == nil || seen.revision != sign.Revision:
-		c.importSeen.Store(&sighting{revision: sign.Revision, at: realNow()})
+		c.importSeen.Store(&importSighting{revision: sign.Revision, at: realNow()})
 	case realNow().Sub(seen.at) >= importPatience:
 		return c.undoImport(ctx)
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store/internal/hostcall"
 	"github.com/clusterlink-go/clusterlink/store/internal/kvloop"
+	"github.com/clusterlink-go/clusterlink/store/internal/roster"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
 
@@ -52,23 +53,18 @@ type Cluster struct {
 	polled       polledRestores
 	// rosterKey and lastNoteKey are made once, because each report needs them.
 	rosterKey, lastNoteKey string
-	lastRoster             atomic.Pointer[decodedRoster]
 	// recentLinks has the link that was last read in each share.
-	recentLinks [shares]atomic.Pointer[decodedLink]
+	recentLinks [roster.Shares]atomic.Pointer[decodedLink]
 	// collecting has a [collected] for each id of a deleted link.
 	collecting sync.Map
 
-	others struct { // the newest record of a host
-		sync.Mutex
-		sighting
-	}
-	leases kv.Leaser
+	roster *roster.Roster
 	// interrupted is the identity of an iteration of Work that failed; the next one continues it.
-	interrupted atomic.Pointer[identity]
+	interrupted atomic.Pointer[roster.Identity]
 	// outage is set while an iteration of Work has stopped all work and tries to start again.
 	outage atomic.Pointer[outage]
 	// importSeen is the newest sign of an import that a Tick has read.
-	importSeen atomic.Pointer[sighting]
+	importSeen atomic.Pointer[importSighting]
 }
 
 var _ Peer = (*Cluster)(nil)
@@ -95,7 +91,7 @@ func New(clusterID string, b kv.Backend, opts *Options) (*Cluster, error) {
 	c.reads = newSharedReads(c.backend)
 	c.writes = newWriteQueues(c)
 	c.newFences = make(chan struct{}, maxNewFences(c.opts.MaxBatch))
-	c.leases = kv.Leases(b)
+	c.roster = roster.New(roster.Config{Backend: c.exempt, Leases: kv.Leases(b), Key: c.rosterKey, Host: c.opts.Host, Warn: c.warnOfHost})
 	if c.opts.Keyring != nil {
 		c.sealer = &sealer{keys: c.opts.Keyring}
 	}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store/internal/roster"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
 
@@ -43,7 +44,7 @@ func (d *decodedLink) assume() linkRecord {
 // confirmAssumed returns a conflict unless l is the link in a record. The next attempt then reads the link.
 func (c *Cluster) confirmAssumed(l *linkRecord, now kv.Record) error {
 	if now.Revision != l.Revision || !bytes.Equal(now.Value, l.assumed) {
-		c.recentLinks[shareOf(l.Name)].Store(nil)
+		c.recentLinks[roster.ShareOf(l.Name)].Store(nil)
 		return fmt.Errorf("%w: link %q was changed meanwhile", kv.ErrConflict, l.Name)
 	}
 	l.assumed = nil
@@ -62,7 +63,7 @@ func (c *Cluster) readSharedLink(ctx context.Context, name string) (linkRecord, 
 
 func (c *Cluster) decodeSharedLink(rec kv.Record) (linkRecord, error) {
 	name := rec.Key[len(c.keys)+len(keyLink+"/"):]
-	recent := &c.recentLinks[shareOf(name)]
+	recent := &c.recentLinks[roster.ShareOf(name)]
 	if known := recent.Load(); known != nil && known.link.Revision == rec.Revision && bytes.Equal(known.record, rec.Value) {
 		return known.link, nil
 	}

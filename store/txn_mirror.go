@@ -9,6 +9,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store/internal/roster"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
 
@@ -49,7 +50,7 @@ type linkFinder func(context.Context) (l linkRecord, topic string, err error)
 // reads the topic, which saves a round trip for each event.
 func (c *Cluster) byLinkName(name, topic string) linkFinder {
 	return func(ctx context.Context) (linkRecord, string, error) {
-		if known := c.recentLinks[shareOf(name)].Load(); known != nil && known.link.Name == name {
+		if known := c.recentLinks[roster.ShareOf(name)].Load(); known != nil && known.link.Name == name {
 			return known.assume(), topic, nil
 		}
 		l, err := c.readSharedLink(ctx, name)

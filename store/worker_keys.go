@@ -7,6 +7,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/internal/sleep"
 	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store/internal/roster"
 )
 
 // keyFetcher opens secrets for a worker, which must not wait long for the [Keyring]. A key that does not
@@ -113,13 +114,13 @@ func (f *keyFetcher) fetchKey(ctx context.Context, id string) error {
 	return err
 }
 
-// askBriefly waits for a key for confirmInterval at most, even if the keyring ignores its context.
+// askBriefly waits for a key for roster.ConfirmInterval at most, even if the keyring ignores its context.
 func (f *keyFetcher) askBriefly(ctx context.Context, id string) error {
 	if _, err := f.c.sealer.key(f.cacheOnly, id); err == nil {
 		return nil
 	}
 
-	ctx, cancel := context.WithTimeout(ctx, confirmInterval)
+	ctx, cancel := context.WithTimeout(ctx, roster.ConfirmInterval)
 	defer cancel()
 	answer := make(chan error, 1)
 	f.background.Go(func() {
@@ -137,9 +138,9 @@ func (f *keyFetcher) askBriefly(ctx context.Context, id string) error {
 
 func (f *keyFetcher) awaitKey(id string) {
 	for f.life.Err() == nil {
-		sleep.For(f.life, confirmInterval)
+		sleep.For(f.life, roster.ConfirmInterval)
 
-		ctx, cancel := context.WithTimeout(f.life, callTimeout)
+		ctx, cancel := context.WithTimeout(f.life, roster.CallTimeout)
 		_, err := f.c.sealer.key(ctx, id)
 		cancel()
 		if err != nil {

@@ -10,6 +10,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/internal/sleep"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store/internal/kvuse"
+	"github.com/clusterlink-go/clusterlink/store/internal/roster"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
 
@@ -24,7 +25,7 @@ type view struct {
 	// complete is the revision up to which all changes were applied.
 	complete kv.Revision
 
-	roster         roster
+	roster         roster.Table
 	rosterRevision kv.Revision
 
 	ids   map[string]link.ID // by name
@@ -57,7 +58,7 @@ type storedMirror struct {
 // loadView replaces the view by one snapshot of the store. It yields nothing.
 func (w *worker) loadView(ctx context.Context) error {
 	w.keys.rearm()
-	v := &view{roster: decodeRoster(nil), ids: map[string]link.ID{}, links: map[link.ID]*linkView{}, damaged: map[string]bool{}}
+	v := &view{roster: roster.Decode(nil), ids: map[string]link.ID{}, links: map[link.ID]*linkView{}, damaged: map[string]bool{}}
 
 	// The keys of the roster, the links and the mirrors are in this order.
 	r := kv.Range{From: w.c.rosterKey, To: kv.PrefixEnd(w.c.key(keyMirror, "")), Limit: viewPage}
@@ -86,7 +87,7 @@ func (w *worker) loadView(ctx context.Context) error {
 // readPage tries a later page of a snapshot a few times, because its failure loses all earlier ones.
 func (w *worker) readPage(ctx context.Context, r kv.Range) (kv.Page, error) {
 	const pageAttempts = 10
-	ctx, cancel := context.WithTimeout(ctx, 6*callTimeout)
+	ctx, cancel := context.WithTimeout(ctx, 6*roster.CallTimeout)
 	defer cancel()
 
 	for attempt := 1; ; attempt++ {
@@ -95,7 +96,7 @@ func (w *worker) readPage(ctx context.Context, r kv.Range) (kv.Page, error) {
 		if err == nil || hopeless || r.At == 0 || attempt == pageAttempts {
 			return page, err
 		}
-		sleep.For(ctx, retryPause)
+		sleep.For(ctx, roster.RetryPause)
 	}
 }
 
@@ -103,7 +104,7 @@ func (w *worker) loadRecord(ctx context.Context, v *view, rec kv.Record) {
 	kind, rest, _ := strings.Cut(rec.Key[len(w.c.keys):], "/")
 	switch {
 	case kind == keyHosts && rest == "":
-		v.roster, v.rosterRevision = decodeRoster(rec.Value), rec.Revision
+		v.roster, v.rosterRevision = roster.Decode(rec.Value), rec.Revision
 	case kind == keyLink:
 		if l := w.c.decodeLinkOrSkip(ctx, rec); l != nil {
 			v.setLink(w.openLink(ctx, l))
@@ -155,7 +156,7 @@ func (w *worker) apply(ctx context.Context, change kv.Change) error {
 
 	switch {
 	case kind == keyHosts && rest == "" && change.Revision != w.view.rosterRevision:
-		w.view.roster, w.view.rosterRevision = decodeRoster(change.Value), change.Revision
+		w.view.roster, w.view.rosterRevision = roster.Decode(change.Value), change.Revision
 		return w.yieldDifferences(ctx)
 	case kind == keyLink:
 		return w.applyLink(ctx, rest, change)

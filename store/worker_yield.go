@@ -10,6 +10,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store/internal/roster"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
 
@@ -29,34 +30,31 @@ type yieldedMirror struct {
 
 // termOf returns the term in which this host has the share of a link or mirror topic, 0 if it does not.
 func (w *worker) termOf(name string) kv.Revision {
-	n := shareOf(name)
-	s := w.view.roster.Shares[n]
-	if w.view.rosterRevision < w.member.joined || s.Host != w.c.opts.Host || s.Term == w.released[n] {
+	if w.view.rosterRevision < w.member.Joined() {
 		return 0
 	}
-	return s.Term
+	return w.member.TermOf(w.view.roster, name)
 }
 
 // yieldDifferences stops all work that is no longer this host's, releases the shares that exceed its
 // part, and yields all work that is new or has changed.
 func (w *worker) yieldDifferences(ctx context.Context) error {
-	if w.view.rosterRevision < w.member.joined {
+	if w.view.rosterRevision < w.member.Joined() {
 		return nil // the view has not reached this membership yet
 	}
-	if !w.member.isIn(w.view.roster) {
-		return errEvicted
+	if !w.member.IsIn(w.view.roster) {
+		return roster.ErrEvicted
 	}
 	w.c.outage.Store(nil)
 
-	earlier := w.released
-	w.markSurplus()
+	marked := w.member.MarkSurplus(w.view.roster)
 	if err := w.stopLost(w.yieldedIDs()...); err != nil {
 		return err
 	}
-	if w.released != earlier {
+	if marked {
 		w.opts.awaitStopped()
 	}
-	w.member.steward.release(w.released)
+	w.member.ReleaseSurplus()
 
 	for _, name := range slices.Sorted(maps.Keys(w.view.ids)) {
 		l := w.view.links[w.view.ids[name]]
@@ -68,20 +66,6 @@ func (w *worker) yieldDifferences(ctx context.Context) error {
 		}
 	}
 	return nil
-}
-
-// markSurplus chooses the shares that this host gives to others.
-func (w *worker) markSurplus() {
-	host := w.c.opts.Host
-	plan := w.released.freeIn(w.view.roster, host).deal(realNow())
-	for {
-		n, ok := plan.surplus(host)
-		if !ok {
-			return
-		}
-		w.released[n] = w.view.roster.Shares[n].Term
-		plan = plan.free(n).deal(realNow())
-	}
 }
 
 func (w *worker) yieldedIDs() []link.ID {
@@ -206,7 +190,7 @@ func sameWorkIn(m fsm.MirrorState, earlier, later *linkVersion) bool {
 
 // checkMayStart returns an error if no more work may be started in this membership.
 func (w *worker) checkMayStart(ctx context.Context) error {
-	if err := w.member.check(); err != nil {
+	if err := w.member.Check(); err != nil {
 		return err
 	}
 	return ctx.Err()
@@ -214,7 +198,7 @@ func (w *worker) checkMayStart(ctx context.Context) error {
 
 // stopAll stops all work of the host.
 func (w *worker) stopAll() error {
-	w.view.roster = decodeRoster(nil)
+	w.view.roster = roster.Decode(nil)
 	return w.stopLost(w.yieldedIDs()...)
 }
 
@@ -277,7 +261,7 @@ func (w *worker) stop(ids ...workID) error {
 		if !had {
 			continue
 		}
-		if w.member.silence() >= leaseTimeout+backendPatience {
+		if w.member.TooLateToStop() {
 			return errStoppedLate
 		}
 

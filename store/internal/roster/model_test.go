@@ -1,4 +1,4 @@
-package store
+package roster
 
 import (
 	"flag"
@@ -13,7 +13,7 @@ import (
 
 // An explicit-state model of who has which share: two processes, two shares, and a store whose
 // requests and answers may be late or lost. A step takes no time, a tick is a second. What becomes of
-// the roster is decided by its own methods; the steps are those of roster_member.go and roster_steward.go.
+// the roster is decided by its own methods; the steps are those of member.go and steward.go.
 
 var (
 	modelFaults = flag.Int("model.faults", 1, "late requests and answers in the model of the hosts")
@@ -97,8 +97,8 @@ func (o *modelOptions) inRoster(w *model, i int) bool { return int(w.roster.host
 
 func (p *modelProcess) has(n int) bool { return !p.asleep && p.works[n] }
 
-func (m modelRoster) real() roster {
-	r := roster{Hosts: map[string]string{}, Shares: make([]share, modelled)}
+func (m modelRoster) real() Table {
+	r := Table{Hosts: map[string]string{}, Shares: make([]share, modelled)}
 	for name, process := range m.hosts {
 		if process > 0 {
 			r.Hosts[fmt.Sprint(name+1)] = fmt.Sprint(process)
@@ -113,7 +113,7 @@ func (m modelRoster) real() roster {
 }
 
 // changeTo returns the request that deals the free shares of a roster, and stores it.
-func changeTo(next roster) request {
+func changeTo(next Table) request {
 	r := request{state: sent, holds: true, changes: true}
 	next = next.deal(time.UnixMilli(0))
 	for name, process := range next.Hosts {

@@ -1,4 +1,4 @@
-package store
+package roster
 
 import (
 	"context"
@@ -6,7 +6,9 @@ import (
 	"maps"
 	"slices"
 	"sync"
+	"time"
 
+	"github.com/clusterlink-go/clusterlink/store/internal/kvloop"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
 
@@ -16,7 +18,7 @@ const maxEvictions = 16
 // steward changes the roster for one member: it evicts dead hosts, frees the shares whose work the
 // member has stopped, and assigns free shares. It runs beside the confirmations, which it can't delay.
 type steward struct {
-	m *membership
+	m *Membership
 	// readings has the next presence to act on; nil means that it must be read.
 	readings chan *presence
 
@@ -26,11 +28,11 @@ type steward struct {
 }
 
 // releasedTerms has, for each share, the last term whose work this host has given up.
-type releasedTerms [shares]kv.Revision
+type releasedTerms [Shares]kv.Revision
 
 // freeIn returns the roster without these terms of a host. A share with another term is not freed, even
 // if the host never learnt that it was released.
-func (released *releasedTerms) freeIn(r roster, host string) roster {
+func (released *releasedTerms) freeIn(r Table, host string) Table {
 	for n, term := range released {
 		if r.Shares[n] == (share{Host: host, Term: term}) {
 			r = r.free(n)
@@ -39,7 +41,7 @@ func (released *releasedTerms) freeIn(r roster, host string) roster {
 	return r
 }
 
-func newSteward(m *membership) *steward {
+func newSteward(m *Membership) *steward {
 	return &steward{m: m, readings: make(chan *presence, 1), sightings: map[string]sighting{}}
 }
 
@@ -77,50 +79,50 @@ func (s *steward) run() {
 // tend makes the changes that are due. A failure is only logged, because the next confirmation leads to
 // another attempt.
 func (s *steward) tend(ctx context.Context, p *presence) {
-	limited, cancel := context.WithTimeout(ctx, callTimeout)
+	limited, cancel := context.WithTimeout(ctx, CallTimeout)
 	defer cancel()
 
-	err := retry(limited, func() error {
+	err := kvloop.Retry(limited, isConflict, func() error {
 		read := p
 		p = nil // a conflict means that it is outdated
 		return s.changeRoster(limited, read)
 	})
 	if err != nil && ctx.Err() == nil {
-		s.m.c.warnOfHost(ctx, "the host could not bring the shares of the hosts up to date, and tries again", err)
+		s.m.roster.cfg.Warn(ctx, "the host could not bring the shares of the hosts up to date, and tries again", err)
 	}
 }
 
 func (s *steward) changeRoster(ctx context.Context, p *presence) (err error) {
-	c := s.m.c
+	r := s.m.roster
 	if p == nil {
-		if p, err = c.readPresence(ctx); err != nil {
+		if p, err = r.readPresence(ctx); err != nil {
 			return err
 		}
 	}
-	if !s.m.isIn(p.roster) {
+	if !s.m.IsIn(p.table) {
 		return nil // the next confirmation ends the membership
 	}
 
 	dead, unchecked := s.findDead(ctx, p)
-	next := p.roster
+	next := p.table
 	for _, name := range dead {
 		next = next.leave(name)
 	}
 	s.mu.Lock()
-	next = s.released.freeIn(next, c.opts.Host)
+	next = s.released.freeIn(next, r.cfg.Host)
 	s.mu.Unlock()
-	next = next.deal(realNow())
-	if next.equal(p.roster) {
+	next = next.deal(time.Now())
+	if next.equal(p.table) {
 		return unchecked
 	}
 
-	t := c.changeRoster(p, next)
+	t := r.changeRoster(p, next)
 	for _, name := range dead {
-		key := c.key(keyHosts, name)
+		key := r.hostKey(name)
 		t.If = append(t.If, kv.Condition{Key: key, Revision: p.hosts[name].revision})
 		t.Ops = append(t.Ops, kv.Op{Key: key, Delete: true})
 	}
-	_, err = c.exempt.Commit(ctx, t)
+	_, err = r.cfg.Backend.Commit(ctx, t)
 	return errors.Join(err, unchecked)
 }
 
@@ -128,18 +130,18 @@ func (s *steward) changeRoster(ctx context.Context, p *presence) (err error) {
 // leases at once, so that it lasts for one round trip however many hosts there are.
 func (s *steward) findDead(ctx context.Context, p *presence) (dead []string, err error) {
 	silent := s.silentHosts(p)
-	names := slices.Sorted(maps.Keys(p.roster.Hosts))
+	names := slices.Sorted(maps.Keys(p.table.Hosts))
 	alive, failures := make([]bool, len(names)), make([]error, len(names))
 
 	var calls sync.WaitGroup
 	for i, name := range names {
 		switch lease := p.hosts[name].lease; {
-		case name == s.m.c.opts.Host:
+		case name == s.m.roster.cfg.Host:
 			alive[i] = true
 		case lease == "" || s.m.lease == "":
 			alive[i] = !silent[name]
 		default:
-			calls.Go(func() { alive[i], failures[i] = s.m.c.leases.Alive(ctx, lease) })
+			calls.Go(func() { alive[i], failures[i] = s.m.roster.cfg.Leases.Alive(ctx, lease) })
 		}
 	}
 	calls.Wait()
@@ -159,7 +161,7 @@ func (s *steward) silentHosts(p *presence) map[string]bool {
 
 	silent := map[string]bool{}
 	sightings := map[string]sighting{}
-	for name := range p.roster.Hosts {
+	for name := range p.table.Hosts {
 		seen, known := s.sightings[name]
 		if revision := p.hosts[name].revision; !known || seen.revision != revision {
 			seen = sighting{revision: revision, at: p.ended}

@@ -1,38 +1,38 @@
-package store
+package roster
 
 import (
 	"context"
 	"crypto/rand"
 	"errors"
 	"fmt"
-	"log/slog"
 	"sync"
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/internal/sleep"
+	"github.com/clusterlink-go/clusterlink/store/internal/kvloop"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
 
 // Reasons why a host can't join the roster, or why its membership has ended.
 var (
-	errReplaced = fmt.Errorf("%w: another process has begun the work under the name of this host", kv.ErrConflict)
+	ErrReplaced = fmt.Errorf("%w: another process has begun the work under the name of this host", kv.ErrConflict)
 	errSilent   = fmt.Errorf("%w: this host could not tell the others in time that it is alive", kv.ErrUnknownOutcome)
-	errEvicted  = errors.New("store: this process is no longer one of the hosts")
+	ErrEvicted  = errors.New("store: this process is no longer one of the hosts")
 	errRestored = errors.New("store: the backend has gone back to an earlier revision")
 )
 
 const (
-	// retryPause is the wait after a call to the backend has failed.
-	retryPause = confirmInterval / 10
-	// callTimeout ends a step of a few calls to the backend that has no other deadline.
-	callTimeout = 10 * time.Second
+	// RetryPause is the wait after a call to the backend has failed.
+	RetryPause = ConfirmInterval / 10
+	// CallTimeout ends a step of a few calls to the backend that has no other deadline.
+	CallTimeout = 10 * time.Second
 	// heartbeatGrace is how long heartbeats go on after the last host without a lease has left. That
 	// host may return, and evict a host whose record is the one that it saw last.
 	heartbeatGrace = 10 * time.Minute
 )
 
-// identity is a process as the other hosts know it. It outlasts its memberships.
-type identity struct {
+// Identity is a process as the other hosts know it. It outlasts its memberships.
+type Identity struct {
 	process string
 
 	// claimed is set once the process may have been in the roster. From then on it replaces only its
@@ -47,18 +47,19 @@ type identity struct {
 	nextAbsence time.Duration
 }
 
-func newIdentity() *identity { return &identity{process: rand.Text()} }
+func NewIdentity() *Identity { return &Identity{process: rand.Text()} }
 
 // replacedBy reports whether holder, which has the name and wrote its record at a revision, is a later
 // process. The revision of the roster would not tell: a backup has earlier processes, and any host changes it.
-func (id *identity) replacedBy(holder string, revision kv.Revision) bool {
+func (id *Identity) replacedBy(holder string, revision kv.Revision) bool {
 	known := holder == "" || holder == id.process || holder == id.predecessor
 	return id.claimed && !known && revision > id.since
 }
 
-// membership is one stay of a process in the roster. Its methods are safe for concurrent use.
-type membership struct {
-	c       *Cluster
+// Membership is one stay of a process in the roster. Its methods are safe for concurrent use, except that
+// TermOf, MarkSurplus and ReleaseSurplus belong to one goroutine.
+type Membership struct {
+	roster  *Roster
 	process string
 	lease   kv.Lease    // empty if the backend has no leases
 	joined  kv.Revision // the revision of the roster that it began with
@@ -68,6 +69,7 @@ type membership struct {
 	end  context.CancelCauseFunc
 
 	steward *steward
+	surplus releasedTerms // their work may still be stopping
 
 	mu             sync.Mutex
 	confirmed      time.Time   // the begin of the last successful confirmation
@@ -77,51 +79,51 @@ type membership struct {
 	lastFailure    error
 }
 
-// join adds a process to the roster. The membership lasts beyond ctx, until it is ended.
-func (c *Cluster) join(ctx context.Context, id *identity) (*membership, error) {
-	began := realNow()
+// Join adds a process to the roster. The membership lasts beyond ctx, until it is ended.
+func (r *Roster) Join(ctx context.Context, id *Identity) (*Membership, error) {
+	began := time.Now()
 	for {
-		m, err := c.tryJoin(ctx, id)
+		m, err := r.tryJoin(ctx, id)
 		switch {
-		case err == nil, errors.Is(err, errReplaced), errors.Is(err, kv.ErrClosed):
+		case err == nil, errors.Is(err, ErrReplaced), errors.Is(err, kv.ErrClosed):
 			return m, err
 		case ctx.Err() != nil:
 			return nil, ctx.Err()
 		case errors.Is(err, kv.ErrConflict):
 			continue // another host has changed the roster
-		case realNow().Sub(began) >= leaseTimeout:
+		case time.Since(began) >= leaseTimeout:
 			return nil, fmt.Errorf("%w: %v", errSilent, err)
 		}
-		sleep.For(ctx, retryPause)
+		sleep.For(ctx, RetryPause)
 	}
 }
 
-func (c *Cluster) tryJoin(ctx context.Context, id *identity) (*membership, error) {
-	ctx, cancel := context.WithTimeout(ctx, callTimeout)
+func (r *Roster) tryJoin(ctx context.Context, id *Identity) (*Membership, error) {
+	ctx, cancel := context.WithTimeout(ctx, CallTimeout)
 	defer cancel()
 
-	p, err := c.readPresence(ctx)
+	p, err := r.readPresence(ctx)
 	if err != nil {
 		return nil, err
 	}
-	host := c.opts.Host
-	if id.replacedBy(p.roster.Hosts[host], p.hosts[host].revision) {
-		return nil, errReplaced
+	host := r.cfg.Host
+	if id.replacedBy(p.table.Hosts[host], p.hosts[host].revision) {
+		return nil, ErrReplaced
 	}
 	if !id.claimed {
-		id.predecessor = p.roster.Hosts[host]
+		id.predecessor = p.table.Hosts[host]
 	}
 
-	lease, err := c.leases.Grant(ctx, evictAfter)
+	lease, err := r.cfg.Leases.Grant(ctx, evictAfter)
 	if err != nil && !errors.Is(err, errors.ErrUnsupported) {
 		return nil, err
 	}
 	record := hostRecord{process: id.process, lease: lease}
-	next := p.roster.join(host, id.process).deal(realNow())
-	t := c.changeRoster(p, next)
-	t.Ops = append(t.Ops, kv.Op{Key: c.key(keyHosts, host), Value: record.encode()})
+	next := p.table.join(host, id.process).deal(time.Now())
+	t := r.changeRoster(p, next)
+	t.Ops = append(t.Ops, kv.Op{Key: r.hostKey(host), Value: record.encode()})
 
-	rev, err := c.exempt.Commit(ctx, t)
+	rev, err := r.cfg.Backend.Commit(ctx, t)
 	if !errors.Is(err, kv.ErrConflict) {
 		id.claimed = true
 		id.since = p.newest
@@ -132,15 +134,15 @@ func (c *Cluster) tryJoin(ctx context.Context, id *identity) (*membership, error
 
 	record.revision = rev
 	p.hosts[host] = record
-	p.roster, p.revision = next, rev
+	p.table, p.revision = next, rev
 
-	m := &membership{c: c, process: id.process, lease: lease, joined: rev, recordRevision: rev}
+	m := &Membership{roster: r, process: id.process, lease: lease, joined: rev, recordRevision: rev}
 	m.life, m.end = context.WithCancelCause(context.WithoutCancel(ctx))
 	m.steward = newSteward(m)
 	m.noteConfirmed(p.began, p)
 
 	// On a slow store, joining has used up much of leaseTimeout.
-	if m.silence() >= confirmInterval {
+	if m.silence() >= ConfirmInterval {
 		if err := m.confirm(ctx); err != nil {
 			m.end(err)
 			return nil, err
@@ -149,24 +151,55 @@ func (c *Cluster) tryJoin(ctx context.Context, id *identity) (*membership, error
 	return m, nil
 }
 
+// Joined returns the revision of the roster that the membership began with.
+func (m *Membership) Joined() kv.Revision { return m.joined }
+
+// End ends the membership, and releases no shares: the other hosts get them when they evict this one.
+func (m *Membership) End() { m.end(nil) }
+
+// Wait waits until the membership has ended, and returns why.
+func (m *Membership) Wait() error {
+	<-m.life.Done()
+	return context.Cause(m.life)
+}
+
+// RunSteward evicts dead hosts and assigns released shares, until the membership ends.
+func (m *Membership) RunSteward() { m.steward.run() }
+
+// Step does one round of KeepAlive and of RunSteward at once, for a simulation that controls time. An error ends the
+// membership, unless ctx is done.
+func (m *Membership) Step(ctx context.Context) error {
+	if err := m.confirm(ctx); err != nil {
+		if ctx.Err() == nil {
+			m.end(err)
+		}
+		return err
+	}
+	m.steward.tend(ctx, nil)
+	return nil
+}
+
+// TooLateToStop reports whether the time has passed within which a silent host must have stopped its work.
+func (m *Membership) TooLateToStop() bool { return m.silence() >= leaseTimeout+backendPatience }
+
 // silence returns the time since the last confirmation. It uses both clocks, because the monotonic
 // clock stops while the machine is suspended, and the other one can be set.
-func (m *membership) silence() time.Duration {
+func (m *Membership) silence() time.Duration {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	now := realNow()
+	now := time.Now()
 	return max(now.Sub(m.confirmed), now.Round(0).Sub(m.confirmed.Round(0)))
 }
 
-// check returns why the membership has ended, or nil while the host may work.
-func (m *membership) check() error {
+// Check returns why the membership has ended, or nil while the host may work.
+func (m *Membership) Check() error {
 	if m.silence() >= leaseTimeout {
 		m.expire()
 	}
 	return context.Cause(m.life)
 }
 
-func (m *membership) expire() {
+func (m *Membership) expire() {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if m.lastFailure == nil {
@@ -176,18 +209,18 @@ func (m *membership) expire() {
 	}
 }
 
-// keepAlive confirms the membership until it ends, and ends it when a confirmation is too late. It
+// KeepAlive confirms the membership until it ends, and ends it when a confirmation is too late. It
 // sends none while blocked reports true and another host can do the work.
-func (m *membership) keepAlive(blocked func() bool) {
-	for m.check() == nil {
+func (m *Membership) KeepAlive(blocked func() bool) {
+	for m.Check() == nil {
 		ctx, cancel := context.WithTimeout(m.life, leaseTimeout-m.silence())
 		cancelExpiry := context.AfterFunc(ctx, m.expire) // a call may return long after ctx is done
 
-		sleep.For(ctx, confirmInterval-m.silence())
+		sleep.For(ctx, ConfirmInterval-m.silence())
 		for ctx.Err() == nil && blocked() && !m.alone() {
-			sleep.For(ctx, retryPause)
+			sleep.For(ctx, RetryPause)
 		}
-		if m.check() == nil {
+		if m.Check() == nil {
 			if err := m.confirm(ctx); err != nil && ctx.Err() == nil {
 				m.end(err)
 			}
@@ -201,16 +234,16 @@ func (m *membership) keepAlive(blocked func() bool) {
 	}
 }
 
-func (m *membership) alone() bool {
+func (m *Membership) alone() bool {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	return len(m.latest.roster.Hosts) == 1
+	return len(m.latest.table.Hosts) == 1
 }
 
 // confirm tells the other hosts that this one is alive, and checks that it is still in the roster. Its
 // calls run concurrently, so that it lasts for one round trip. They are repeated until ctx is done.
-func (m *membership) confirm(ctx context.Context) error {
-	began := realNow()
+func (m *Membership) confirm(ctx context.Context) error {
+	began := time.Now()
 	ctx, fail := context.WithCancelCause(ctx)
 	defer fail(nil)
 
@@ -249,10 +282,10 @@ func (m *membership) confirm(ctx context.Context) error {
 }
 
 // repeat makes a call until it succeeds, ctx is done, or its error ends the membership.
-func (m *membership) repeat(ctx context.Context, call func(context.Context) error) error {
+func (m *Membership) repeat(ctx context.Context, call func(context.Context) error) error {
 	for ctx.Err() == nil {
 		err := call(ctx)
-		if err == nil || errors.Is(err, errEvicted) || errors.Is(err, errRestored) || errors.Is(err, kv.ErrClosed) {
+		if err == nil || errors.Is(err, ErrEvicted) || errors.Is(err, errRestored) || errors.Is(err, kv.ErrClosed) {
 			return err
 		}
 
@@ -260,13 +293,13 @@ func (m *membership) repeat(ctx context.Context, call func(context.Context) erro
 		m.lastFailure = err
 		m.mu.Unlock()
 		if !errors.Is(err, kv.ErrConflict) {
-			sleep.For(ctx, retryPause)
+			sleep.For(ctx, RetryPause)
 		}
 	}
 	return ctx.Err()
 }
 
-func (m *membership) noteConfirmed(began time.Time, p *presence) {
+func (m *Membership) noteConfirmed(began time.Time, p *presence) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 
@@ -281,58 +314,58 @@ func (m *membership) noteConfirmed(began time.Time, p *presence) {
 	m.lastFailure = nil
 }
 
-func (m *membership) needsHeartbeats() bool {
+func (m *Membership) needsHeartbeats() bool {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	return m.lease == "" || realNow().Before(m.heartbeatsEnd)
+	return m.lease == "" || time.Now().Before(m.heartbeatsEnd)
 }
 
 // readOwnPresence reads the roster, and checks that this process is in it.
-func (m *membership) readOwnPresence(ctx context.Context) (*presence, error) {
+func (m *Membership) readOwnPresence(ctx context.Context) (*presence, error) {
 	m.mu.Lock()
 	known := m.latest
 	m.mu.Unlock()
 
-	p, err := m.c.readPresence(ctx)
+	p, err := m.roster.readPresence(ctx)
 	switch {
 	case err != nil:
 		return nil, err
 	case p.newest < known.newest, p.revision < known.revision:
 		return nil, errRestored
-	case !m.isIn(p.roster):
-		return nil, errEvicted
+	case !m.IsIn(p.table):
+		return nil, ErrEvicted
 	}
 	return p, nil
 }
 
-func (m *membership) isIn(r roster) bool { return r.Hosts[m.c.opts.Host] == m.process }
+func (m *Membership) IsIn(r Table) bool { return r.Hosts[m.roster.cfg.Host] == m.process }
 
-func (m *membership) renew(ctx context.Context) error {
-	err := m.c.leases.Renew(ctx, m.lease)
+func (m *Membership) renew(ctx context.Context) error {
+	err := m.roster.cfg.Leases.Renew(ctx, m.lease)
 	if errors.Is(err, kv.ErrExpired) {
-		return fmt.Errorf("%w: %v", errEvicted, err)
+		return fmt.Errorf("%w: %v", ErrEvicted, err)
 	}
 	return err
 }
 
 // heartbeat writes this host's record again, unless another process has deleted or replaced it.
-func (m *membership) heartbeat(ctx context.Context) error {
+func (m *Membership) heartbeat(ctx context.Context) error {
 	m.mu.Lock()
 	own := hostRecord{process: m.process, lease: m.lease, revision: m.recordRevision}
 	m.mu.Unlock()
 
-	key := m.c.key(keyHosts, m.c.opts.Host)
-	rev, err := m.c.exempt.Commit(ctx, kv.Txn{
+	key := m.roster.hostKey(m.roster.cfg.Host)
+	rev, err := m.roster.cfg.Backend.Commit(ctx, kv.Txn{
 		If:  []kv.Condition{{Key: key, Revision: own.revision}},
 		Ops: []kv.Op{{Key: key, Value: own.encode()}},
 	})
 	if errors.Is(err, kv.ErrConflict) { // perhaps with an earlier heartbeat whose answer was lost
-		rec, readErr := m.c.exempt.Get(ctx, key)
+		rec, readErr := m.roster.cfg.Backend.Get(ctx, key)
 		switch {
 		case readErr != nil:
 			return readErr
 		case decodeHostRecord(rec).process != m.process:
-			return errEvicted
+			return ErrEvicted
 		case rec.Revision < own.revision:
 			return errRestored
 		}
@@ -345,30 +378,25 @@ func (m *membership) heartbeat(ctx context.Context) error {
 	return err
 }
 
-// leave ends the membership and releases all shares, so that others can take them at once. The work
+// Leave ends the membership and releases all shares, so that others can take them at once. The work
 // must have stopped.
-func (m *membership) leave() {
+func (m *Membership) Leave() {
 	m.end(nil)
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(m.life), leaseTimeout)
 	defer cancel()
 
-	host := m.c.opts.Host
-	err := retry(ctx, func() error {
-		p, err := m.c.readPresence(ctx)
-		if err != nil || !m.isIn(p.roster) {
+	host := m.roster.cfg.Host
+	err := kvloop.Retry(ctx, isConflict, func() error {
+		p, err := m.roster.readPresence(ctx)
+		if err != nil || !m.IsIn(p.table) {
 			return err
 		}
-		t := m.c.changeRoster(p, p.roster.leave(host).deal(realNow()))
-		t.Ops = append(t.Ops, kv.Op{Key: m.c.key(keyHosts, host), Delete: true})
-		_, err = m.c.exempt.Commit(ctx, t)
+		t := m.roster.changeRoster(p, p.table.leave(host).deal(time.Now()))
+		t.Ops = append(t.Ops, kv.Op{Key: m.roster.hostKey(host), Delete: true})
+		_, err = m.roster.cfg.Backend.Commit(ctx, t)
 		return err
 	})
 	if err != nil {
-		m.c.warnOfHost(ctx, "the host could not release its shares: the other hosts get them in a few seconds", err)
+		m.roster.cfg.Warn(ctx, "the host could not release its shares: the other hosts get them in a few seconds", err)
 	}
-}
-
-func (c *Cluster) warnOfHost(ctx context.Context, message string, err error) {
-	c.opts.Logger.LogAttrs(ctx, slog.LevelWarn, message,
-		slog.String("cluster", c.id), slog.String("host", c.opts.Host), slog.String("error", err.Error()))
 }

@@ -1,12 +1,9 @@
-package store
+package roster
 
 import (
-	"bytes"
-	"fmt"
 	"hash/fnv"
 	"maps"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/go-json-experiment/json"
@@ -17,7 +14,7 @@ import (
 // The work of a cluster is divided into shares. The name of a link or mirror topic determines its
 // share. One record, the roster, assigns the shares to hosts. Each host also has a record of its own.
 //
-//   - In each confirmInterval, a host confirms its membership: it reads the roster, and renews its
+//   - In each ConfirmInterval, a host confirms its membership: it reads the roster, and renews its
 //     lease or writes its record again (a heartbeat). It stops its work if it could not do that for
 //     leaseTimeout.
 //   - Another host evicts it when its lease of evictAfter has expired, or when its record has not
@@ -29,16 +26,15 @@ import (
 // before it is evicted. The clocks may show different times, but their speeds must not differ by more
 // than a tenth. Processes of different versions work together, so these numbers can't change.
 const (
-	shares          = 64
-	confirmInterval = time.Second
+	Shares          = 64
+	ConfirmInterval = time.Second
 	leaseTimeout    = 3 * time.Second
 	backendPatience = 2 * time.Second
 	evictAfter      = 6 * time.Second
 )
 
-// roster maps each share to its host. It is a value of the protocol: methods that
-// change it are pure.
-type roster struct {
+// Table is the content of the roster: it maps each share to its host. Methods that change it are pure.
+type Table struct {
 	// Hosts has the process that works under each name.
 	Hosts  map[string]string `json:"hosts"`
 	Shares []share           `json:"shares"`
@@ -50,36 +46,36 @@ type share struct {
 	Term kv.Revision `json:"term"`
 }
 
-// decodeRoster reads a roster. If the record is absent or can't be read, it returns an empty roster, which
+// Decode reads a roster. If the record is absent or can't be read, it returns an empty roster, which
 // the hosts join again.
-func decodeRoster(record []byte) roster {
-	var r roster
-	if json.Unmarshal(record, &r) != nil || len(r.Shares) != shares {
-		return roster{Shares: make([]share, shares)}
+func Decode(record []byte) Table {
+	var r Table
+	if json.Unmarshal(record, &r) != nil || len(r.Shares) != Shares {
+		return Table{Shares: make([]share, Shares)}
 	}
 	return r
 }
 
-func (r roster) encode() []byte {
-	record, _ := json.Marshal(r, json.Deterministic(true)) // can't fail: Work checks the name of its host
+func (r Table) encode() []byte {
+	record, _ := json.Marshal(r, json.Deterministic(true)) // can't fail: the name of a host is valid UTF-8
 	return record
 }
 
-func (r roster) equal(other roster) bool {
+func (r Table) equal(other Table) bool {
 	return maps.Equal(r.Hosts, other.Hosts) && slices.Equal(r.Shares, other.Shares)
 }
 
 // join returns the roster with a process as the host of this name. If another process had the name, its
 // shares become free.
-func (r roster) join(host, process string) roster {
+func (r Table) join(host, process string) Table {
 	r = r.leave(host)
 	r.Hosts[host] = process
 	return r
 }
 
 // leave returns the roster without a host.
-func (r roster) leave(host string) roster {
-	r = roster{Hosts: maps.Clone(r.Hosts), Shares: slices.Clone(r.Shares)}
+func (r Table) leave(host string) Table {
+	r = Table{Hosts: maps.Clone(r.Hosts), Shares: slices.Clone(r.Shares)}
 	if r.Hosts == nil {
 		r.Hosts = map[string]string{}
 	}
@@ -93,7 +89,7 @@ func (r roster) leave(host string) roster {
 }
 
 // free returns the roster without a host for a share.
-func (r roster) free(n int) roster {
+func (r Table) free(n int) Table {
 	r.Shares = slices.Clone(r.Shares)
 	r.Shares[n].Host = ""
 	return r
@@ -101,7 +97,7 @@ func (r roster) free(n int) roster {
 
 // deal returns the roster after assigning each free share to the host with the fewest. A new term is at least
 // the current time, so that terms increase even if the store was restored from a backup.
-func (r roster) deal(now time.Time) roster {
+func (r Table) deal(now time.Time) Table {
 	r.Shares = slices.Clone(r.Shares)
 	term := kv.Revision(max(now.UnixMilli(), 1))
 	for _, s := range r.Shares {
@@ -117,8 +113,8 @@ func (r roster) deal(now time.Time) roster {
 }
 
 // fewest returns the host that has the fewest shares, and how many.
-func (r roster) fewest() (host string, n int) {
-	n = shares + 1
+func (r Table) fewest() (host string, n int) {
+	n = Shares + 1
 	for _, name := range slices.Sorted(maps.Keys(r.Hosts)) {
 		if has := r.count(name); has < n {
 			host, n = name, has
@@ -127,7 +123,7 @@ func (r roster) fewest() (host string, n int) {
 	return host, n
 }
 
-func (r roster) count(host string) (n int) {
+func (r Table) count(host string) (n int) {
 	for _, s := range r.Shares {
 		if s.Host == host {
 			n++
@@ -138,58 +134,17 @@ func (r roster) count(host string) (n int) {
 
 // surplus returns a share that a host should release, because another one has at least
 // two fewer.
-func (r roster) surplus(host string) (n int, ok bool) {
+func (r Table) surplus(host string) (n int, ok bool) {
 	if _, fewest := r.fewest(); r.count(host) < fewest+2 {
 		return 0, false
 	}
 	return slices.IndexFunc(r.Shares, func(s share) bool { return s.Host == host }), true
 }
 
-// tenure is the time during which a host has the work of a topic. The zero tenure is not checked.
-type tenure struct {
-	topic string
-	term  kv.Revision
-}
-
-// check returns the condition for a transaction that the tenure has not ended. record is the roster.
-func (t tenure) check(record kv.Record) (kv.Condition, error) {
-	if decodeRoster(record.Value).Shares[shareOf(t.topic)].Term != t.term {
-		return kv.Condition{}, fmt.Errorf("%w: topic %q is another host's", errStale, escapeInvisible(t.topic))
-	}
-	return kv.Condition{Key: record.Key, Revision: record.Revision}, nil
-}
-
-// shareOf returns the share of a link or a mirror topic. It depends only on the name, so the terms of a
+// ShareOf returns the share of a link or a mirror topic. It depends only on the name, so the terms of a
 // topic increase even if its link is deleted.
-func shareOf(name string) int {
+func ShareOf(name string) int {
 	h := fnv.New32a()
 	h.Write([]byte(name))
-	return int(h.Sum32() % shares)
-}
-
-// checkedTenures has the terms that were found in the newest roster, so that it is not decoded
-// for each report. The zero value is ready.
-type checkedTenures struct {
-	mu     sync.Mutex
-	roster []byte
-	terms  [shares]kv.Revision
-}
-
-// check is [tenure.check].
-func (c *checkedTenures) check(t tenure, roster kv.Record) (kv.Condition, error) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-
-	if !bytes.Equal(c.roster, roster.Value) {
-		c.roster = roster.Value
-		clear(c.terms[:])
-	}
-	share := shareOf(t.topic)
-	if c.terms[share] != t.term {
-		if _, err := t.check(roster); err != nil {
-			return kv.Condition{}, err
-		}
-		c.terms[share] = t.term
-	}
-	return kv.Condition{Key: roster.Key, Revision: roster.Revision}, nil
+	return int(h.Sum32() % Shares)
 }

@@ -1,9 +1,8 @@
-package store
+package roster
 
 import (
 	"context"
 	"errors"
-	"log/slog"
 	"strings"
 	"time"
 
@@ -11,9 +10,12 @@ import (
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
 
+// scanPage is the number of records to read at a time.
+const scanPage = 256
+
 // presence is one reading of the roster and of the records of its hosts.
 type presence struct {
-	roster   roster
+	table    Table
 	revision kv.Revision // of the roster
 	hosts    map[string]hostRecord
 	newest   kv.Revision // of the store
@@ -42,50 +44,50 @@ func decodeHostRecord(rec kv.Record) hostRecord {
 	return hostRecord{process: process, lease: kv.Lease(lease), revision: rec.Revision}
 }
 
-func (c *Cluster) readPresence(ctx context.Context) (*presence, error) {
-	p := &presence{hosts: map[string]hostRecord{}, began: realNow()}
+func (r *Roster) readPresence(ctx context.Context) (*presence, error) {
+	p := &presence{hosts: map[string]hostRecord{}, began: time.Now()}
 
-	all := kv.Range{From: c.rosterKey, To: kv.PrefixEnd(c.rosterKey), Limit: scanPage}
-	for page, err := range kvloop.Pages(ctx, c.exempt, all, scanPage) {
+	all := kv.Range{From: r.cfg.Key, To: kv.PrefixEnd(r.cfg.Key), Limit: scanPage}
+	for page, err := range kvloop.Pages(ctx, r.cfg.Backend, all, scanPage) {
 		if err != nil {
 			return nil, err
 		}
 		p.newest = page.At
 		for _, rec := range page.Records {
-			if name, ok := strings.CutPrefix(rec.Key, c.rosterKey+"/"); ok {
+			if name, ok := strings.CutPrefix(rec.Key, r.cfg.Key+"/"); ok {
 				p.hosts[name] = decodeHostRecord(rec)
 			} else {
-				p.roster, p.revision = c.rosterOf(rec.Value), rec.Revision
+				p.table, p.revision = r.tableOf(rec.Value), rec.Revision
 			}
 		}
 	}
 
 	if p.revision == 0 {
-		p.roster = decodeRoster(nil)
+		p.table = Decode(nil)
 	}
-	p.ended = realNow()
+	p.ended = time.Now()
 	return p, nil
 }
 
-// decodedRoster is a roster with its record.
-type decodedRoster struct {
+// decodedTable is a roster with its record.
+type decodedTable struct {
 	record string
-	roster roster
+	table  Table
 }
 
-// rosterOf is decodeRoster for a record that is read every second, and seldom changes.
-func (c *Cluster) rosterOf(record []byte) roster {
-	last := c.lastRoster.Load()
+// tableOf is Decode for a record that is read every second, and seldom changes.
+func (r *Roster) tableOf(record []byte) Table {
+	last := r.lastTable.Load()
 	if last == nil || last.record != string(record) {
-		last = &decodedRoster{record: string(record), roster: decodeRoster(record)}
-		c.lastRoster.Store(last)
+		last = &decodedTable{record: string(record), table: Decode(record)}
+		r.lastTable.Store(last)
 	}
-	return last.roster
+	return last.table
 }
 
 // allHaveLeases reports whether no host of the roster depends on the heartbeats of the others.
 func (p *presence) allHaveLeases() bool {
-	for name := range p.roster.Hosts {
+	for name := range p.table.Hosts {
 		if p.hosts[name].lease == "" {
 			return false
 		}
@@ -94,10 +96,10 @@ func (p *presence) allHaveLeases() bool {
 }
 
 // changeRoster returns the transaction that replaces the roster, if it is still the one that was read.
-func (c *Cluster) changeRoster(read *presence, next roster) kv.Txn {
+func (r *Roster) changeRoster(read *presence, next Table) kv.Txn {
 	return kv.Txn{
-		If:  []kv.Condition{{Key: c.rosterKey, Revision: read.revision}},
-		Ops: []kv.Op{{Key: c.rosterKey, Value: next.encode()}},
+		If:  []kv.Condition{{Key: r.cfg.Key, Revision: read.revision}},
+		Ops: []kv.Op{{Key: r.cfg.Key, Value: next.encode()}},
 	}
 }
 
@@ -107,37 +109,30 @@ type sighting struct {
 	at       time.Time
 }
 
-// otherHosts reports whether processes with a host name are working. It is for processes without one.
-func (c *Cluster) otherHosts(ctx context.Context) (bool, error) {
-	p, err := c.readPresence(ctx)
+// AnyHostAlive reports whether a process is working as a host. The caller need not be one.
+func (r *Roster) AnyHostAlive(ctx context.Context) (bool, error) {
+	p, err := r.readPresence(ctx)
 	if err != nil {
 		return false, err
 	}
-
-	if alive, err := c.anyHostAlive(ctx, p); err != nil || !alive {
-		return false, err
-	}
-
-	c.opts.Logger.LogAttrs(ctx, slog.LevelWarn, "Options.Host is empty, and other processes of this cluster have set it: set it here, too",
-		slog.String("cluster", c.id))
-	return true, nil
+	return r.anyAliveIn(ctx, p)
 }
 
-func (c *Cluster) anyHostAlive(ctx context.Context, p *presence) (bool, error) {
-	alive, err := c.anyLeaseAlive(ctx, p)
+func (r *Roster) anyAliveIn(ctx context.Context, p *presence) (bool, error) {
+	alive, err := r.anyLeaseAlive(ctx, p)
 	if err != nil {
 		return false, err
 	}
-	return alive || c.heartbeatsGoOn(p), nil
+	return alive || r.heartbeatsGoOn(p), nil
 }
 
 // anyLeaseAlive reports whether a host has a lease that has not expired, or that this process can't check.
-func (c *Cluster) anyLeaseAlive(ctx context.Context, p *presence) (bool, error) {
+func (r *Roster) anyLeaseAlive(ctx context.Context, p *presence) (bool, error) {
 	for _, host := range p.hosts {
 		if host.lease == "" {
 			continue
 		}
-		alive, err := c.leases.Alive(ctx, host.lease)
+		alive, err := r.cfg.Leases.Alive(ctx, host.lease)
 		if errors.Is(err, errors.ErrUnsupported) {
 			return true, nil
 		}
@@ -149,7 +144,7 @@ func (c *Cluster) anyLeaseAlive(ctx context.Context, p *presence) (bool, error) 
 }
 
 // heartbeatsGoOn reports whether this process has seen a new record of a host without a lease recently.
-func (c *Cluster) heartbeatsGoOn(p *presence) bool {
+func (r *Roster) heartbeatsGoOn(p *presence) bool {
 	var newest kv.Revision
 	for _, host := range p.hosts {
 		if host.lease == "" {
@@ -157,10 +152,10 @@ func (c *Cluster) heartbeatsGoOn(p *presence) bool {
 		}
 	}
 
-	c.others.Lock()
-	defer c.others.Unlock()
-	if c.others.revision != newest {
-		c.others.sighting = sighting{revision: newest, at: p.ended}
+	r.others.Lock()
+	defer r.others.Unlock()
+	if r.others.revision != newest {
+		r.others.sighting = sighting{revision: newest, at: p.ended}
 	}
-	return newest != 0 && p.began.Sub(c.others.at) < evictAfter
+	return newest != 0 && p.began.Sub(r.others.at) < evictAfter
 }

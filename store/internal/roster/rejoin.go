@@ -1,0 +1,66 @@
+package roster
+
+import (
+	"context"
+	"errors"
+	"maps"
+	"time"
+
+	"github.com/clusterlink-go/clusterlink/internal/sleep"
+)
+
+// A host that joins gets shares from the others, and their work rests for some seconds when it loses its
+// Membership. So a host that is likely to lose it stays out, for as long as another one does the work.
+const (
+	// slowRead is the round trip from which on a membership can't be kept: a confirmation counts from its
+	// begin, so two of them must fit into leaseTimeout.
+	slowRead = leaseTimeout / 2
+	// shortStay is the age below which a lost membership counts as one that the host could not keep.
+	shortStay = time.Minute
+	// maxAbsence limits the pause after such memberships, which doubles with each.
+	maxAbsence = 32 * time.Second
+)
+
+var errStaysOut = errors.New("store: this host leaves the work to the others, because its calls to the backend are too slow or keep failing")
+
+// NoteLoss records that a membership has been lost after it lasted for a time.
+func (id *Identity) NoteLoss(lasted time.Duration) {
+	if lasted >= shortStay {
+		id.nextAbsence = 0
+	}
+	id.absentUntil = time.Now().Add(id.nextAbsence)
+	id.nextAbsence = min(max(2*id.nextAbsence, 2*ConfirmInterval), maxAbsence)
+}
+
+// AwaitFitness returns when the host is likely to keep a membership, or when no other host is alive. If it has
+// to wait, it first calls waits.
+func (r *Roster) AwaitFitness(ctx context.Context, id *Identity, waits func(why error)) error {
+	for waited := false; ; waited = true {
+		out, err := r.mustStayOut(ctx, id)
+		if err != nil || !out {
+			return err
+		}
+
+		if !waited {
+			waits(errStaysOut)
+			r.cfg.Warn(ctx, "the host waits before it joins the others", errStaysOut)
+		}
+		sleep.For(ctx, ConfirmInterval)
+	}
+}
+
+func (r *Roster) mustStayOut(ctx context.Context, id *Identity) (bool, error) {
+	ctx, cancel := context.WithTimeout(ctx, 6*CallTimeout)
+	defer cancel()
+
+	p, err := r.readPresence(ctx)
+	if err != nil {
+		return false, err
+	}
+	if p.ended.Sub(p.began) < slowRead && !p.ended.Before(id.absentUntil) {
+		return false, nil
+	}
+
+	maps.DeleteFunc(p.hosts, func(name string, _ hostRecord) bool { return name == r.cfg.Host })
+	return r.anyAliveIn(ctx, p)
+}
