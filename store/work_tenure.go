@@ -17,7 +17,7 @@ type tenure struct {
 
 // check returns the condition for a transaction that the tenure has not ended. record is the roster.
 func (t tenure) check(record kv.Record) (kv.Condition, error) {
-	if roster.Decode(record.Value).Shares[roster.ShareOf(t.topic)].Term != t.term {
+	if roster.Decode(record.Value).Term(t.topic) != t.term {
 		return kv.Condition{}, fmt.Errorf("%w: topic %q is another host's", errStale, escapeInvisible(t.topic))
 	}
 	return kv.Condition{Key: record.Key, Revision: record.Revision}, nil

@@ -62,7 +62,7 @@ var mutatedPackages = []mutated{
 	{"store/etcdstore", []string{"store/etcdstore"}, false},
 	{"store/pgstore", []string{"store/pgstore"}, false}, // needs PostgreSQL
 	{"store/internal/kvloop", []string{"store/clustertest", "store"}, false},
-	{"store/internal/roster", []string{"store/clustertest", "store", "store/internal/roster"}, false},
+	{"store/internal/roster", []string{"store/internal/roster", "store/clustertest", "store"}, false},
 	{"store/internal/leases", []string{"store/memstore"}, false},
 	{"internal/lint", []string{"internal/lint", "link/cmd/linkctl"}, false},
 	{"internal/keyvalue", []string{"link/mirror", "validate/validatetest", "validate"}, false},

@@ -21,17 +21,7 @@ var (
 	errRestored = errors.New("store: the backend has gone back to an earlier revision")
 )
 
-const (
-	// RetryPause is the wait after a call to the backend has failed.
-	RetryPause = ConfirmInterval / 10
-	// CallTimeout ends a step of a few calls to the backend that has no other deadline.
-	CallTimeout = 10 * time.Second
-	// heartbeatGrace is how long heartbeats go on after the last host without a lease has left. That
-	// host may return, and evict a host whose record is the one that it saw last.
-	heartbeatGrace = 10 * time.Minute
-)
-
-// Identity is a process as the other hosts know it. It outlasts its memberships.
+// Identity is a process as the other hosts know it. It outlasts its memberships, and is not safe for concurrent use.
 type Identity struct {
 	process string
 
@@ -47,6 +37,7 @@ type Identity struct {
 	nextAbsence time.Duration
 }
 
+// NewIdentity returns the identity of a process that has never joined.
 func NewIdentity() *Identity { return &Identity{process: rand.Text()} }
 
 // replacedBy reports whether holder, which has the name and wrote its record at a revision, is a later
@@ -79,7 +70,8 @@ type Membership struct {
 	lastFailure    error
 }
 
-// Join adds a process to the roster. The membership lasts beyond ctx, until it is ended.
+// Join adds a process to the roster. The membership lasts beyond ctx, until it is ended. The error is
+// [ErrReplaced] if a later process has the name, and matches [kv.ErrUnknownOutcome] if the backend keeps failing.
 func (r *Roster) Join(ctx context.Context, id *Identity) (*Membership, error) {
 	began := time.Now()
 	for {
@@ -338,7 +330,8 @@ func (m *Membership) readOwnPresence(ctx context.Context) (*presence, error) {
 	return p, nil
 }
 
-func (m *Membership) IsIn(r Table) bool { return r.Hosts[m.roster.cfg.Host] == m.process }
+// IsIn reports whether this process has the name of its host in a table.
+func (m *Membership) IsIn(t Table) bool { return t.Hosts[m.roster.cfg.Host] == m.process }
 
 func (m *Membership) renew(ctx context.Context) error {
 	err := m.roster.cfg.Leases.Renew(ctx, m.lease)

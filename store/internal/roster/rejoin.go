@@ -10,7 +10,7 @@ import (
 )
 
 // A host that joins gets shares from the others, and their work rests for some seconds when it loses its
-// Membership. So a host that is likely to lose it stays out, for as long as another one does the work.
+// membership. So a host that is likely to lose it stays out, for as long as another one does the work.
 const (
 	// slowRead is the round trip from which on a membership can't be kept: a confirmation counts from its
 	// begin, so two of them must fit into leaseTimeout.

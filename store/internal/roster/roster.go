@@ -1,4 +1,3 @@
-// Package roster knows which hosts of a cluster are alive, and which share of the work each has.
 package roster
 
 import (
@@ -6,8 +5,27 @@ import (
 	"errors"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/clusterlink-go/clusterlink/store/kv"
+)
+
+// The times of the protocol. Processes of different versions work together, so these numbers can't change.
+const (
+	ConfirmInterval = time.Second
+	leaseTimeout    = 3 * time.Second
+	backendPatience = 2 * time.Second
+	evictAfter      = 6 * time.Second
+)
+
+const (
+	// RetryPause is the wait after a call to the backend has failed.
+	RetryPause = ConfirmInterval / 10
+	// CallTimeout ends a step of a few calls to the backend that has no other deadline.
+	CallTimeout = 10 * time.Second
+	// heartbeatGrace is how long heartbeats go on after the last host without a lease has left. That
+	// host may return, and evict a host whose record is the one that it saw last.
+	heartbeatGrace = 10 * time.Minute
 )
 
 // Config says where a roster is stored, and who uses it.

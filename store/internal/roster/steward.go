@@ -32,13 +32,13 @@ type releasedTerms [Shares]kv.Revision
 
 // freeIn returns the roster without these terms of a host. A share with another term is not freed, even
 // if the host never learnt that it was released.
-func (released *releasedTerms) freeIn(r Table, host string) Table {
+func (released *releasedTerms) freeIn(t Table, host string) Table {
 	for n, term := range released {
-		if r.Shares[n] == (share{Host: host, Term: term}) {
-			r = r.free(n)
+		if t.Shares[n] == (share{Host: host, Term: term}) {
+			t = t.free(n)
 		}
 	}
-	return r
+	return t
 }
 
 func newSteward(m *Membership) *steward {
