@@ -14,6 +14,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/scheduler"
 )
 
 // After a reversal or a restore, a topic is writable on exactly one cluster. An export or a backup from before it
@@ -60,24 +61,24 @@ type audit struct {
 
 // startAudit replaces the audit of a link. Only the topics of a reversible link change their roles and keep their ids.
 func (f *follower) startAudit(l *store.Link) {
-	id := subjectID{subjectAudit, l.Name}
+	id := scheduler.Subject{Kind: subjectAudit, Name: l.Name}
 	if l.Mode != link.ModeBidirectional || l.Prefix != "" || l.Displayed() != link.LinkActive {
 		f.links.setAudit(l.Name, nil)
-		f.tasks.replace(id)
+		f.tasks.Replace(id)
 		return
 	}
 
 	a := &audit{host: f.host, link: l, watched: map[string]Failure{}}
 	afterProbe := max(time.Until(f.nextProbe), 0) % probePeriod(l)
 	f.links.setAudit(l.Name, a)
-	f.tasks.replace(id, &task{action: a, delay: afterProbe + minPeriod})
+	f.tasks.Replace(id, &scheduler.Task{Action: a, Delay: afterProbe + minPeriod})
 }
 
-func (u *audit) describe() description {
-	return description{what: whatAudit, link: u.link.Name, limitsCalls: true, fallback: true}
+func (u *audit) Describe() scheduler.Description {
+	return scheduler.Description{What: whatAudit, Link: u.link.Name, LimitsCalls: true, Fallback: true}
 }
 
-func (u *audit) do(ctx context.Context, a *attempt) (pause, error) {
+func (u *audit) Do(ctx context.Context, a *scheduler.Attempt) (scheduler.Pause, error) {
 	ctx = withAttempt(ctx, a)
 	step := u.checkWatched
 	switch {
@@ -89,13 +90,13 @@ func (u *audit) do(ctx context.Context, a *attempt) (pause, error) {
 
 	switch err := step(ctx); {
 	case err == errProbeFails:
-		return pause(auditPeriod), nil
+		return scheduler.Pause(auditPeriod), nil
 	case err != nil, !u.listed:
 		return 0, err
 	case len(u.watchedTopics()) > 0:
-		return pause(auditPeriod), nil
+		return scheduler.Pause(auditPeriod), nil
 	}
-	return pause(max(time.Until(u.sampleDue), 0)), nil
+	return scheduler.Pause(max(time.Until(u.sampleDue), 0)), nil
 }
 
 func (u *audit) width() int { return min(auditWidth, u.opts.Concurrency) }
@@ -264,7 +265,7 @@ func (u *audit) adoptSequence(ctx context.Context, m *store.Mirror, sequence uin
 func (u *audit) report(ctx context.Context, topic string, finding error) {
 	u.watch(topic, finding)
 	u.warning.Do(func() {
-		attemptOf(ctx).log(ctx, slog.LevelWarn, "the two clusters disagree about the roles of topics", slog.String("example", topic), slog.Any("error", finding))
+		attemptOf(ctx).Log(ctx, slog.LevelWarn, "the two clusters disagree about the roles of topics", slog.String("example", topic), slog.Any("error", finding))
 	})
 }
 

@@ -11,11 +11,10 @@ import (
 	"github.com/clusterlink-go/clusterlink/internal/sleep"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/scheduler"
 )
 
 const (
-	// failuresBeforeReason is the number of failures in a row after which the API shows a reason.
-	failuresBeforeReason = 3
 	// fetchReasonAfter is how long the copying of an ACTIVE topic must fail as well. Elections take seconds, and each
 	// reason costs two writes of the store.
 	fetchReasonAfter = 10 * time.Second
@@ -23,8 +22,8 @@ const (
 	newTextAfter = 10 * time.Second
 )
 
-// explain implements explainer: it stores the reason of a failure, for users of the API.
-func (d *duty) explain(ctx context.Context, a *attempt, err error, failures int) error {
+// Explain implements [scheduler.Explainer]: it stores the reason of a failure, for users of the API.
+func (d *duty) Explain(ctx context.Context, a *scheduler.Attempt, err error, failures int) error {
 	if failed, ok := errors.AsType[*failedError](err); ok && d.copies() {
 		return ignoreOvertaken(d.report(ctx, a, fsm.MirrorEvent{Name: fsm.EventSourceFailed, Error: failed.reason}))
 	}
@@ -37,7 +36,7 @@ func (d *duty) explain(ctx context.Context, a *attempt, err error, failures int)
 	switch {
 	case isStalled && stalled.cause != nil: // other errors may have details of the server
 		reason.ErrorMessage = stalled.cause.Error()
-	case !isStalled && failures < failuresBeforeReason && reason.ErrorCode != "":
+	case !isStalled && failures < scheduler.FailuresBeforeReason && reason.ErrorCode != "":
 		return nil // the stored reason stays
 	}
 	if d.shows(reason) {
@@ -51,10 +50,10 @@ func (d *duty) explain(ctx context.Context, a *attempt, err error, failures int)
 }
 
 // hasReasonToShow reports whether the failure of this duty is the reason of its topic.
-func (d *duty) hasReasonToShow(a *attempt, failures int) bool {
+func (d *duty) hasReasonToShow(a *scheduler.Attempt, failures int) bool {
 	switch state := &d.mirror.State; {
 	case d.Kind == fsm.Fetch:
-		return state.Status == link.MirrorActive && failures >= failuresBeforeReason && a.failingFor() >= fetchReasonAfter
+		return state.Status == link.MirrorActive && failures >= scheduler.FailuresBeforeReason && a.FailingFor() >= fetchReasonAfter
 	case state.Verb == fsm.Idle: // no verb waits for this duty
 		return false
 	case state.Unfenced && d.Kind != fsm.Fence: // the verb waits for the fence first
@@ -90,16 +89,16 @@ func (d *duty) showObstacle(ctx context.Context) error {
 }
 
 // showRecovery keeps the stored reason true while a Fetch does not return. It ends when stop is called.
-func (d *duty) showRecovery(ctx context.Context, a *attempt) (stop func()) {
+func (d *duty) showRecovery(ctx context.Context, a *scheduler.Attempt) (stop func()) {
 	ctx, cancel := context.WithCancel(ctx)
 	var watching sync.WaitGroup
 	watching.Go(func() {
 		for sleep.For(ctx, time.Second) == nil {
-			if !a.succeeds() {
+			if !a.Succeeds() {
 				continue
 			}
 			if err := ignoreOvertaken(d.showObstacle(ctx)); err != nil && ctx.Err() == nil {
-				a.log(ctx, slog.LevelWarn, "the reason of a failure was not removed", slog.Any("error", err))
+				a.Log(ctx, slog.LevelWarn, "the reason of a failure was not removed", slog.Any("error", err))
 			}
 		}
 	})
@@ -117,9 +116,9 @@ func (d *duty) reasonOf(err error, failures int) link.TaskErrorCode {
 	switch {
 	case isStalled && stalled.reason != "":
 		return stalled.reason
-	case failures >= failuresBeforeReason && errors.Is(err, store.ErrPeerRefused):
+	case failures >= scheduler.FailuresBeforeReason && errors.Is(err, store.ErrPeerRefused):
 		return link.TaskAuthenticationError
-	case failures >= failuresBeforeReason:
+	case failures >= scheduler.FailuresBeforeReason:
 		return link.TaskInternalError
 	case failures > 0, errors.Is(err, ErrOvertaken):
 		return shown

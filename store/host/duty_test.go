@@ -6,6 +6,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/scheduler"
 )
 
 func TestEachKindOfDutyHasAMethod(t *testing.T) {
@@ -18,7 +19,7 @@ func TestEachKindOfDutyHasAMethod(t *testing.T) {
 
 func TestUnknownKindOfDutyIsAnError(t *testing.T) {
 	d := &duty{Duty: store.Duty{Duty: fsm.Duty{Kind: "compact"}}, host: &host{}, link: &store.Link{}}
-	if _, err := d.doKind(t.Context(), &attempt{}); !errors.Is(err, errUnknownDuty) {
+	if _, err := d.doKind(t.Context(), &scheduler.Attempt{}); !errors.Is(err, errUnknownDuty) {
 		t.Errorf("the error is %v", err)
 	}
 }

@@ -83,7 +83,7 @@ func (j *Job) isOutdated(c *comparison, logs *logcheck.Logs) bool {
 	if j.duty.observed.tasks.awaitsCheck() {
 		return true
 	}
-	return c.isOwed || !slices.Equal(c.sourceEnds, logs.Source.EndOffsets) || j.attempt.hasWaker.Load() || time.Since(c.at) >= compareEvery
+	return c.isOwed || !slices.Equal(c.sourceEnds, logs.Source.EndOffsets) || j.attempt.HasWaker() || time.Since(c.at) >= compareEvery
 }
 
 // mayPutOffComparison reports whether records may be copied before an outdated comparison is repeated. A server that

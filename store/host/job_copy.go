@@ -13,6 +13,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/scheduler"
 	"github.com/clusterlink-go/clusterlink/store/internal/logcheck"
 )
 
@@ -83,7 +84,7 @@ func (j *Job) recheckAfter() time.Duration {
 
 	switch state := &j.Mirror.Copy; {
 	case j.checks.blocked:
-		return maxBackoff
+		return scheduler.MaxBackoff
 	case compared != nil && compared.isOwed:
 		return min(max(time.Until(compared.next), fetchInterval), minTombstoneRetention/4)
 	case state.Compacted:
@@ -172,7 +173,7 @@ func (j *Job) checkCopy(ctx context.Context, logs *logcheck.Logs) error {
 func (j *Job) reportCopy(ctx context.Context, state store.CopyState) error {
 	m, err := j.cluster.ReportCopy(ctx, j.Duty, state)
 	if err == nil && state.Loss != j.Mirror.Copy.Loss {
-		j.attempt.log(ctx, slog.LevelWarn, "a mirror topic is incomplete, and can't be promoted", slog.String("reason", state.Loss))
+		j.attempt.Log(ctx, slog.LevelWarn, "a mirror topic is incomplete, and can't be promoted", slog.String("reason", state.Loss))
 	}
 	return j.duty.afterReport(m, err)
 }

@@ -65,7 +65,7 @@ func (j *Job) CheckSource(ctx context.Context, source, mirror store.TopicInfo) e
 	}
 
 	j.noteChecked(&logs)
-	j.attempt.noteSourceRead()
+	j.attempt.NoteProgress()
 
 	switch {
 	case m.SourceMissing:

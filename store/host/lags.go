@@ -7,6 +7,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/scheduler"
 	"github.com/clusterlink-go/clusterlink/store/internal/logcheck"
 )
 
@@ -44,7 +45,7 @@ const (
 	// lagsLast is how long lags count while the call that has read them still runs.
 	lagsLast = time.Minute
 	// lagsLastAfterFailure is how long they count once that call has failed. It outlasts the pause before the next one.
-	lagsLastAfterFailure = 2 * maxBackoff
+	lagsLastAfterFailure = 2 * scheduler.MaxBackoff
 )
 
 // lagReading has the lags of one call of [Job.CheckSource].

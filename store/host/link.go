@@ -7,6 +7,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/scheduler"
 )
 
 // prober is the action that probes a link.
@@ -23,21 +24,23 @@ const probeGap = 50 * time.Millisecond
 // otherHalfPeriod is the time between probes while the other half is missing. The link's tasks wait for it.
 const otherHalfPeriod = 10 * time.Second
 
-func (f *follower) newProbes(l *store.Link) *task {
+func (f *follower) newProbes(l *store.Link) *scheduler.Task {
 	now := time.Now()
 	wait := max(f.nextProbe.Sub(now), 0)
 	f.nextProbe = now.Add(wait + probeGap)
 
 	delay := wait % probePeriod(l)
-	return &task{action: prober{host: f.host, link: l, first: now.Add(delay)}, delay: delay}
+	return &scheduler.Task{Action: prober{host: f.host, link: l, first: now.Add(delay)}, Delay: delay}
 }
 
 func probePeriod(l *store.Link) time.Duration { return l.Duration("availability.check.ms") }
 
-func (p prober) describe() description { return description{what: "probe", link: p.link.Name} }
+func (p prober) Describe() scheduler.Description {
+	return scheduler.Description{What: "probe", Link: p.link.Name}
+}
 
-func (p prober) do(ctx context.Context, a *attempt) (pause, error) {
-	ctx, returned := a.limitCall(ctx, p.opts.storeTimeout())
+func (p prober) Do(ctx context.Context, a *scheduler.Attempt) (scheduler.Pause, error) {
+	ctx, returned := a.LimitCall(ctx, p.opts.storeTimeout())
 	defer returned()
 
 	result, err := p.cluster.Probe(ctx, p.link.Name)
@@ -55,7 +58,7 @@ func (p prober) do(ctx context.Context, a *attempt) (pause, error) {
 	if result.Event == fsm.EventProbeOK && lacksOtherHalf(&result.Link) {
 		next = min(next, otherHalfPeriod)
 	}
-	return pause(next), nil
+	return scheduler.Pause(next), nil
 }
 
 // linkTasks is the action that calls [Options].LinkTasks.
@@ -64,12 +67,12 @@ type linkTasks struct {
 	link *store.Link
 }
 
-func (l linkTasks) describe() description {
-	return description{what: "link-tasks", link: l.link.Name, endless: true}
+func (l linkTasks) Describe() scheduler.Description {
+	return scheduler.Description{What: "link-tasks", Link: l.link.Name, Endless: true}
 }
 
-func (l linkTasks) do(ctx context.Context, _ *attempt) (pause, error) {
-	return finished, l.opts.LinkTasks(ctx, *l.link)
+func (l linkTasks) Do(ctx context.Context, _ *scheduler.Attempt) (scheduler.Pause, error) {
+	return scheduler.Finished, l.opts.LinkTasks(ctx, *l.link)
 }
 
 const (
@@ -84,9 +87,9 @@ const (
 // ticker is the action that enforces deadlines. It is woken when one may have begun.
 type ticker struct{ cluster *store.Cluster }
 
-func (ticker) describe() description { return description{what: "tick"} }
+func (ticker) Describe() scheduler.Description { return scheduler.Description{What: "tick"} }
 
-func (t ticker) do(ctx context.Context, _ *attempt) (pause, error) {
+func (t ticker) Do(ctx context.Context, _ *scheduler.Attempt) (scheduler.Pause, error) {
 	ctx, cancel := context.WithTimeout(ctx, tickTimeout)
 	defer cancel()
 
@@ -100,7 +103,7 @@ func (t ticker) do(ctx context.Context, _ *attempt) (pause, error) {
 	case <-time.After(busyTick):
 	}
 	if result.Next.IsZero() {
-		return pause(idleTick), nil
+		return scheduler.Pause(idleTick), nil
 	}
 	return 0, nil
 }

@@ -18,7 +18,7 @@ func (h *host) askSourceCluster(ctx context.Context, l *store.Link, ask func(con
 	ctx, cancel := context.WithTimeout(ctx, h.opts.storeTimeout())
 	defer cancel()
 
-	return watchCall(ctx, func() error {
+	return attemptOf(ctx).WatchCall(ctx, func() error {
 		return h.seam.WithPeer(ctx, l, func(peer store.Peer) error {
 			id, err := peer.ClusterID(ctx)
 			switch {
@@ -41,7 +41,7 @@ func (h *host) askAboutEach(ctx context.Context, l *store.Link, n, width int, as
 		ofConnections := forEach(ctx, width, width, func(connection int) error {
 			askInTurn := func(peer store.Peer) error {
 				for i := connection; i < n; i += width {
-					errs[i] = attemptOf(ctx).catchPanic(ctx, func() error { return ask(ctx, peer, i) })
+					errs[i] = attemptOf(ctx).CatchPanic(ctx, func() error { return ask(ctx, peer, i) })
 				}
 				return nil
 			}
@@ -71,7 +71,7 @@ func forEach(ctx context.Context, n, width int, do func(i int) error) []error {
 		places <- struct{}{}
 		calls.Go(func() {
 			defer func() { <-places }()
-			errs[i] = attemptOf(ctx).catchPanic(ctx, func() error { return do(i) })
+			errs[i] = attemptOf(ctx).CatchPanic(ctx, func() error { return do(i) })
 		})
 	}
 	calls.Wait()

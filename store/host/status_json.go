@@ -3,6 +3,8 @@ package host
 import (
 	"encoding/json"
 	"errors"
+
+	"github.com/clusterlink-go/clusterlink/store/host/internal/scheduler"
 )
 
 // Status has no MarshalJSON, because a struct that embeds it would lose its other members. Instead its one
@@ -25,8 +27,8 @@ func decodeError(text *string) error {
 	switch {
 	case text == nil:
 		return nil
-	case *text == errStuck.Error():
-		return errStuck
+	case *text == scheduler.ErrStuck.Error():
+		return scheduler.ErrStuck
 	}
 	return encodable(errors.New(*text))
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/internal/linktask"
+	"github.com/clusterlink-go/clusterlink/store/internal/timing"
 	"github.com/clusterlink-go/clusterlink/validate"
 )
 
@@ -113,7 +114,7 @@ func (r *aclRound) alter(ctx context.Context, step linktask.ACLStep) {
 		return
 	}
 	if r.searchEnds.IsZero() {
-		r.searchEnds = time.Now().Add(2 * writeTimeout)
+		r.searchEnds = time.Now().Add(2 * timing.TaskWrite)
 	}
 	if len(step.ACLs) == 1 || r.splits == maxSplits || time.Now().After(r.searchEnds) {
 		r.failures = append(r.failures, aclFailure{step, err})
@@ -128,7 +129,7 @@ func (r *aclRound) alter(ctx context.Context, step linktask.ACLStep) {
 
 // call calls the server, unless the round has ended.
 func (r *aclRound) call(ctx context.Context, step linktask.ACLStep) error {
-	ctx, cancel := context.WithTimeout(ctx, writeTimeout)
+	ctx, cancel := context.WithTimeout(ctx, timing.TaskWrite)
 	defer cancel()
 
 	if r.ended == nil {
@@ -142,7 +143,7 @@ func (r *aclRound) call(ctx context.Context, step linktask.ACLStep) error {
 	if step.Remove {
 		create, remove = remove, create
 	}
-	return watchCall(ctx, func() error { return r.opts.Tasks.ACLs.AlterACLs(ctx, create, remove) })
+	return attemptOf(ctx).WatchCall(ctx, func() error { return r.opts.Tasks.ACLs.AlterACLs(ctx, create, remove) })
 }
 
 // errorOfACLs returns the worst error, and names its ACL. Of equal ones it prefers a single ACL, and then the lowest.

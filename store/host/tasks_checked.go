@@ -11,8 +11,10 @@ import (
 	"github.com/clusterlink-go/clusterlink/internal/sleep"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/scheduler"
 	"github.com/clusterlink-go/clusterlink/store/internal/linktask"
 	"github.com/clusterlink-go/clusterlink/store/internal/logcheck"
+	"github.com/clusterlink-go/clusterlink/store/internal/timing"
 )
 
 // An offset of a source that was cut and has grown again points at other records than the mirror topic has. Only
@@ -39,7 +41,7 @@ func (h *host) demandsChecks() bool { return h.isStrict() || h.syncs.hasEpochs.L
 // sourceChecks is what the calls of [Job.CheckSource] have shown about the source of one topic.
 type sourceChecks struct {
 	// caller is the task that has last called Fetch or Drain. Its next description of the source is read after since.
-	caller *task
+	caller *scheduler.Task
 	since  moment
 	// called is when CheckSource has last compared the logs, and rejected is set if that has failed.
 	called   moment
@@ -62,8 +64,8 @@ type heldOffsets struct {
 }
 
 // noteCall notes that Fetch or Drain is about to be called.
-func (d *duty) noteCall(a *attempt) {
-	d.observed.tasks.use(func(r *remembered) { r.checks.caller, r.checks.since = a.task, d.host.now() })
+func (d *duty) noteCall(a *scheduler.Attempt) {
+	d.observed.tasks.use(func(r *remembered) { r.checks.caller, r.checks.since = a.Task(), d.host.now() })
 }
 
 func (d *duty) noteResult(err error) {
@@ -111,13 +113,13 @@ func (j *Job) checkSameSource(ctx context.Context, logs *logcheck.Logs) error {
 
 // syncOffsetsSoon shortens the pause before the next round of offsets. The topics that ask meanwhile share that round.
 func (s *topicSync) syncOffsetsSoon() {
-	i := slices.IndexFunc(s.rounds, func(t *task) bool { return t.action.(*rounds).name == link.TaskConsumerOffsetSync })
+	i := slices.IndexFunc(s.rounds, func(t *scheduler.Task) bool { return t.Action.(*rounds).name == link.TaskConsumerOffsetSync })
 	if i < 0 || s.roundIsSoon.Swap(true) {
 		return
 	}
 	time.AfterFunc(minPeriod, func() {
 		s.roundIsSoon.Store(false)
-		s.tasks.wake(s.rounds[i])
+		s.tasks.Wake(s.rounds[i])
 	})
 }
 
@@ -140,7 +142,7 @@ func (s *topicSync) awaitChecks(ctx context.Context, items []*item, source commi
 			continue
 		}
 		if c.caller != nil {
-			s.tasks.wake(c.caller)
+			s.tasks.Wake(c.caller)
 		}
 		if c.held == nil || c.accepted > c.held.read { // a topic that had no check for a period must not delay the others
 			waiting = append(waiting, it)
@@ -229,7 +231,7 @@ func (s *topicSync) drainAgain(ctx context.Context, items []*item) {
 				it.ends = ends
 			}
 			return nil
-		case <-time.After(s.opts.Timeout + hangsAfter):
+		case <-time.After(s.opts.Timeout + timing.HangsAfter):
 			return fmt.Errorf("%w: Drain has not returned", store.ErrNotYet)
 		case <-ctx.Done():
 			return ctx.Err()

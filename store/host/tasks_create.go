@@ -99,7 +99,7 @@ func (a *autoCreate) createSome(ctx context.Context, names []string) (failure er
 	var running sync.WaitGroup
 	for i, name := range names {
 		running.Go(func() {
-			errs[i] = attemptOf(ctx).catchPanic(ctx, func() error { return a.create(ctx, &now, name) })
+			errs[i] = attemptOf(ctx).CatchPanic(ctx, func() error { return a.create(ctx, &now, name) })
 		})
 	}
 	running.Wait()

@@ -10,6 +10,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/internal/sleep"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/scheduler"
 	"github.com/clusterlink-go/clusterlink/store/internal/linktask"
 )
 
@@ -20,14 +21,14 @@ const failoverPatience = 10 * time.Second
 // links, because those may be waiting for the other cluster.
 type failovers struct {
 	*host
-	task    *task
+	task    *scheduler.Task
 	places  chan struct{} // has an element for each topic that waits
 	waiting []*item       // guarded by topicSyncs.mu
 }
 
 // commitLastRead commits the offsets that were read last for the source of a topic whose Stop has returned. Meanwhile
 // the next topic may call the data plane. A failover must end, so it finally logs an error and returns nil.
-func (d *duty) commitLastRead(ctx context.Context, a *attempt, ends []int64) error {
+func (d *duty) commitLastRead(ctx context.Context, a *scheduler.Attempt, ends []int64) error {
 	if !d.hasTask(link.TaskConsumerOffsetSync) {
 		return nil
 	}
@@ -54,21 +55,21 @@ func (d *duty) commitLastRead(ctx context.Context, a *attempt, ends []int64) err
 		r.failover.attempts++
 		failed = *r.failover
 	})
-	if failed.attempts < failuresBeforeReason || time.Since(failed.since) < failoverPatience {
+	if failed.attempts < scheduler.FailuresBeforeReason || time.Since(failed.since) < failoverPatience {
 		return err
 	}
-	a.log(ctx, slog.LevelError, "a failover ends without the last offsets of its groups", slog.Any("error", err))
+	a.Log(ctx, slog.LevelError, "a failover ends without the last offsets of its groups", slog.Any("error", err))
 	return nil
 }
 
 // warnOfUnreadOffsets logs at most one warning a minute, because all topics of a link are usually failed over together.
-func (h *host) warnOfUnreadOffsets(ctx context.Context, a *attempt) {
+func (h *host) warnOfUnreadOffsets(ctx context.Context, a *scheduler.Attempt) {
 	last := h.syncs.warnedOfUnread.Load()
 	if last != nil && time.Since(*last) < time.Minute {
 		return
 	}
 	if h.syncs.warnedOfUnread.CompareAndSwap(last, new(time.Now())) {
-		a.log(ctx, slog.LevelWarn, "topics are failed over whose consumer offsets this process has not read, so the copies may be old or expired; check them before consumers start")
+		a.Log(ctx, slog.LevelWarn, "topics are failed over whose consumer offsets this process has not read, so the copies may be old or expired; check them before consumers start")
 	}
 }
 
@@ -78,26 +79,26 @@ func (h *host) failovers() *failovers {
 
 	if h.syncs.failovers == nil {
 		f := &failovers{host: h, places: make(chan struct{}, maxLastSyncs)}
-		f.task = &task{action: f}
+		f.task = &scheduler.Task{Action: f}
 		h.syncs.failovers = f
-		h.tasks.replace(subjectID{kind: subjectTopicSync}, f.task) // no link has the empty name
+		h.tasks.Replace(scheduler.Subject{Kind: subjectTopicSync}, f.task) // no link has the empty name
 	}
 	return h.syncs.failovers
 }
 
-func (f *failovers) commit(ctx context.Context, a *attempt, it *item) error {
+func (f *failovers) commit(ctx context.Context, a *scheduler.Attempt, it *item) error {
 	select {
 	case f.places <- struct{}{}:
 		defer func() { <-f.places }()
 	case <-ctx.Done():
 		return ctx.Err()
 	}
-	a.leaveLane()
+	a.LeaveLane()
 
 	f.syncs.mu.Lock()
 	f.waiting = append(f.waiting, it)
 	f.syncs.mu.Unlock()
-	f.tasks.wake(f.task)
+	f.tasks.Wake(f.task)
 
 	select {
 	case <-it.done:
@@ -107,11 +108,11 @@ func (f *failovers) commit(ctx context.Context, a *attempt, it *item) error {
 	}
 }
 
-func (*failovers) describe() description {
-	return description{what: string(link.TaskConsumerOffsetSync), limitsCalls: true}
+func (*failovers) Describe() scheduler.Description {
+	return scheduler.Description{What: string(link.TaskConsumerOffsetSync), LimitsCalls: true}
 }
 
-func (f *failovers) do(ctx context.Context, a *attempt) (pause, error) {
+func (f *failovers) Do(ctx context.Context, a *scheduler.Attempt) (scheduler.Pause, error) {
 	ctx = withAttempt(ctx, a)
 	if err := sleep.For(ctx, gatherTime); err != nil {
 		return 0, err
@@ -124,7 +125,7 @@ func (f *failovers) do(ctx context.Context, a *attempt) (pause, error) {
 	if len(items) > 0 {
 		answer(ctx, items, func() error { return f.commitAll(ctx, items) })
 	}
-	return untilWoken, nil
+	return scheduler.UntilWoken, nil
 }
 
 // commitAll stores errors in the items, and returns those that concern all.

@@ -10,6 +10,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/scheduler"
 	"github.com/clusterlink-go/clusterlink/store/internal/linktask"
 )
 
@@ -88,7 +89,7 @@ func (d *duty) needsConfigs() bool {
 
 // syncFirst gives the mirror topic the configs of its source. If that topic does not exist, the error is
 // errNoMirrorConfigs.
-func (d *duty) syncFirst(ctx context.Context, a *attempt) error {
+func (d *duty) syncFirst(ctx context.Context, a *scheduler.Attempt) error {
 	syncs := &d.host.syncs
 	syncs.mu.Lock()
 	s := syncs.byLink[d.Link] // a stand-in has no sync of its own
@@ -100,7 +101,7 @@ func (d *duty) syncFirst(ctx context.Context, a *attempt) error {
 	s.first = append(s.first, it)
 	syncs.mu.Unlock()
 
-	s.tasks.wake(s.prompt)
+	s.tasks.Wake(s.prompt)
 	err := s.await(ctx, a, it)
 	if err == nil {
 		d.observed.tasks.noteConfigured()

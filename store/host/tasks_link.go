@@ -8,11 +8,12 @@ import (
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/scheduler"
 	"github.com/clusterlink-go/clusterlink/store/internal/linktask"
 )
 
 // tasksOfLink returns the tasks for the process that has the work of a link itself.
-func (f *follower) tasksOfLink(l *store.Link) (tasks []*task) {
+func (f *follower) tasksOfLink(l *store.Link) (tasks []*scheduler.Task) {
 	if l.Displayed() != link.LinkActive {
 		return nil
 	}
@@ -27,7 +28,7 @@ func (f *follower) tasksOfLink(l *store.Link) (tasks []*task) {
 		switch {
 		case !isOn(l, name):
 		case !f.opts.Tasks.does(name):
-			tasks = append(tasks, &task{action: notDone{f.host, l, name}})
+			tasks = append(tasks, &scheduler.Task{Action: notDone{f.host, l, name}})
 		case name == link.TaskAutoCreateMirror:
 			r.work = (&autoCreate{rounds: r}).createMirrors
 			tasks = append(tasks, r.task())
@@ -59,11 +60,13 @@ type notDone struct {
 
 const notDoneMessage = "This server does not do this task."
 
-func (n notDone) describe() description { return description{what: string(n.name), link: n.link.Name} }
+func (n notDone) Describe() scheduler.Description {
+	return scheduler.Description{What: string(n.name), Link: n.link.Name}
+}
 
-func (n notDone) do(ctx context.Context, _ *attempt) (pause, error) {
+func (n notDone) Do(ctx context.Context, _ *scheduler.Attempt) (scheduler.Pause, error) {
 	if slices.Contains(n.opts.Tasks.Own, n.name) { // perhaps only since this start
-		return finished, n.changeTask(ctx, n.link, n.name, func(stored fsm.TaskStatus) (link.TaskErrorCode, string) {
+		return scheduler.Finished, n.changeTask(ctx, n.link, n.name, func(stored fsm.TaskStatus) (link.TaskErrorCode, string) {
 			if stored.Message == notDoneMessage {
 				return "", ""
 			}
@@ -72,7 +75,7 @@ func (n notDone) do(ctx context.Context, _ *attempt) (pause, error) {
 	}
 
 	// It is repeated, because the probe sets the task ACTIVE when the other half appears.
-	return pause(maxBackoff), n.changeTask(ctx, n.link, n.name, func(fsm.TaskStatus) (link.TaskErrorCode, string) {
+	return scheduler.Pause(scheduler.MaxBackoff), n.changeTask(ctx, n.link, n.name, func(fsm.TaskStatus) (link.TaskErrorCode, string) {
 		return link.TaskMisconfigurationError, notDoneMessage
 	})
 }

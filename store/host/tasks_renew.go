@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/scheduler"
 	"github.com/clusterlink-go/clusterlink/store/internal/linktask"
 )
 
@@ -68,7 +69,7 @@ func (s *topicSync) renewOffsets(ctx context.Context, items []*item, source, loc
 	}
 
 	r.failures++
-	if r.failures%(2*failuresBeforeReason) != 0 { // a group that always fails must not end the pass
+	if r.failures%(2*scheduler.FailuresBeforeReason) != 0 { // a group that always fails must not end the pass
 		r.topic, r.group = topic, group
 	}
 	return failure

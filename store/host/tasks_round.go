@@ -14,8 +14,10 @@ import (
 	"github.com/clusterlink-go/clusterlink/internal/sleep"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/scheduler"
 	"github.com/clusterlink-go/clusterlink/store/internal/hostcall"
 	"github.com/clusterlink-go/clusterlink/store/internal/linktask"
+	"github.com/clusterlink-go/clusterlink/store/internal/timing"
 )
 
 const (
@@ -51,13 +53,15 @@ type rounds struct {
 	unsure bool
 }
 
-func (r *rounds) task() *task { return &task{action: r, delay: minPeriod} }
+var _ scheduler.Explainer = (*rounds)(nil)
 
-func (r *rounds) describe() description {
-	return description{what: string(r.name), link: r.link.Name, limitsCalls: true}
+func (r *rounds) task() *scheduler.Task { return &scheduler.Task{Action: r, Delay: minPeriod} }
+
+func (r *rounds) Describe() scheduler.Description {
+	return scheduler.Description{What: string(r.name), Link: r.link.Name, LimitsCalls: true}
 }
 
-func (r *rounds) do(ctx context.Context, a *attempt) (pause, error) {
+func (r *rounds) Do(ctx context.Context, a *scheduler.Attempt) (scheduler.Pause, error) {
 	ctx = withAttempt(ctx, a)
 	if r.topics == nil {
 		return r.round(ctx, 0)
@@ -76,13 +80,13 @@ func (r *rounds) do(ctx context.Context, a *attempt) (pause, error) {
 	return r.period(), nil
 }
 
-func (r *rounds) period() pause {
+func (r *rounds) period() scheduler.Pause {
 	_, key := linktask.Keys(r.name)
-	return pause(max(r.link.Duration(key), minPeriod))
+	return scheduler.Pause(max(r.link.Duration(key), minPeriod))
 }
 
-func (r *rounds) round(ctx context.Context, gains int) (pause, error) {
-	soon := min(r.period(), pause(maxBackoff))
+func (r *rounds) round(ctx context.Context, gains int) (scheduler.Pause, error) {
+	soon := min(r.period(), scheduler.Pause(scheduler.MaxBackoff))
 	now, stored, err := r.readTask(ctx, r.link, r.name)
 	switch {
 	case err != nil:
@@ -139,17 +143,17 @@ func (r *rounds) workWatched(ctx context.Context) error {
 
 	watcher.Go(func() {
 		a := attemptOf(ctx)
-		for sleep.For(watching, r.opts.Timeout+hangsAfter) == nil {
-			if err := a.failureOfCalls(); err != nil {
-				a.react(ctx, err)
+		for sleep.For(watching, r.opts.Timeout+timing.HangsAfter) == nil {
+			if err := a.FailureOfCalls(); err != nil {
+				a.ShowFailure(ctx, err)
 			}
 		}
 	})
 	return r.work(ctx)
 }
 
-// explain implements explainer: it shows that the task fails, with a text that contains nothing of the error.
-func (r *rounds) explain(ctx context.Context, _ *attempt, err error, _ int) error {
+// Explain implements [scheduler.Explainer]: it shows that the task fails, with a text that contains nothing of the error.
+func (r *rounds) Explain(ctx context.Context, _ *scheduler.Attempt, err error, _ int) error {
 	gains := 0
 	if r.topics != nil {
 		_, gains = r.topics.size()
@@ -168,7 +172,7 @@ func (r *rounds) explain(ctx context.Context, _ *attempt, err error, _ int) erro
 		}
 		return r.show(ctx, link.TaskInternalError, "The task can't reach the remote cluster.", gains)
 	case isExpected(err) && failing < r.opts.Timeout:
-	case r.failures >= failuresBeforeReason, failing >= r.opts.Timeout:
+	case r.failures >= scheduler.FailuresBeforeReason, failing >= r.opts.Timeout:
 		what := "The task fails."
 		if failed, ok := errors.AsType[*aclError](err); ok {
 			what = failed.message + "."
@@ -316,7 +320,7 @@ func limited[T any](ctx context.Context, h *host, read func(context.Context) (T,
 	ctx, cancel := context.WithTimeout(ctx, h.opts.Timeout)
 	defer cancel()
 
-	err = watchCall(ctx, func() (err error) {
+	err = attemptOf(ctx).WatchCall(ctx, func() (err error) {
 		result, err = read(ctx)
 		return err
 	})
@@ -325,32 +329,10 @@ func limited[T any](ctx context.Context, h *host, read func(context.Context) (T,
 
 type attemptKey struct{}
 
-func withAttempt(ctx context.Context, a *attempt) context.Context {
+func withAttempt(ctx context.Context, a *scheduler.Attempt) context.Context {
 	return context.WithValue(ctx, attemptKey{}, a)
 }
-func attemptOf(ctx context.Context) *attempt { return ctx.Value(attemptKey{}).(*attempt) }
 
-// watchCall makes a call of the server, and lets the attempt show that it fails or outlasts the deadline of ctx.
-func watchCall(ctx context.Context, call func() error) error {
-	a := attemptOf(ctx)
-	deadline, _ := ctx.Deadline()
-	a.callDeadline.Store(&deadline)
-	defer a.callDeadline.Store(nil)
-
-	err := call()
-	if err != nil && !hasReason(err) && !errors.Is(context.Cause(ctx), ErrOvertaken) {
-		a.callFailure.Store(new(err))
-	}
-	return err
-}
-
-// failureOfCalls returns an error if a call of watchCall hangs or has failed.
-func (a *attempt) failureOfCalls() error {
-	if deadline := a.callDeadline.Load(); deadline != nil && time.Since(*deadline) >= hangsAfter {
-		return errHangs
-	}
-	if err := a.callFailure.Load(); err != nil {
-		return *err
-	}
-	return nil
+func attemptOf(ctx context.Context) *scheduler.Attempt {
+	return ctx.Value(attemptKey{}).(*scheduler.Attempt)
 }

@@ -15,7 +15,9 @@ import (
 	"github.com/clusterlink-go/clusterlink/internal/sleep"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/scheduler"
 	"github.com/clusterlink-go/clusterlink/store/internal/linktask"
+	"github.com/clusterlink-go/clusterlink/store/internal/timing"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
 
@@ -48,11 +50,11 @@ type topicSync struct {
 	*host
 	link   *store.Link
 	rules  *linktask.Rules
-	prompt *task
-	rounds []*task
+	prompt *scheduler.Task
+	rounds []*scheduler.Task
 	places chan struct{} // has an element for each topic that waits for its last sync
 	// promptAttempt is nil unless prompt runs.
-	promptAttempt atomic.Pointer[attempt]
+	promptAttempt atomic.Pointer[scheduler.Attempt]
 	roundIsSoon   atomic.Bool
 	renewal       renewal // belongs to the rounds of offsets
 
@@ -156,7 +158,7 @@ func (h *host) syncTopic(d *duty) {
 
 	if h.opts.Tasks.Configs != nil {
 		s.fresh = append(s.fresh, d)
-		h.tasks.wake(s.prompt)
+		h.tasks.Wake(s.prompt)
 	}
 }
 
@@ -216,7 +218,7 @@ func (h *host) syncOf(l *store.Link) *topicSync {
 		host: h, link: l, rules: linktask.New(l, l.Prefix), places: make(chan struct{}, maxLastSyncs),
 		topics: map[string]*duty{}, busy: map[link.TaskName]bool{},
 	}
-	s.prompt = &task{action: s}
+	s.prompt = &scheduler.Task{Action: s}
 	for _, name := range [...]link.TaskName{link.TaskTopicConfigsSync, link.TaskConsumerOffsetSync} {
 		if s.copies(name) {
 			work := func(ctx context.Context) error { return s.syncAll(ctx, name) }
@@ -229,7 +231,7 @@ func (h *host) syncOf(l *store.Link) *topicSync {
 		h.syncs.byLink = map[string]*topicSync{}
 	}
 	h.syncs.byLink[l.Name] = s
-	h.tasks.replace(subjectID{subjectTopicSync, l.Name}, append([]*task{s.prompt}, s.rounds...)...)
+	h.tasks.Replace(scheduler.Subject{Kind: subjectTopicSync, Name: l.Name}, append([]*scheduler.Task{s.prompt}, s.rounds...)...)
 	return s
 }
 
@@ -244,8 +246,8 @@ func (s *topicSync) endIfUnused() {
 		return
 	}
 	for _, t := range s.rounds {
-		s.busy[t.action.(*rounds).name] = true
-		s.tasks.wake(t)
+		s.busy[t.Action.(*rounds).name] = true
+		s.tasks.Wake(t)
 	}
 	s.endIfDone()
 }
@@ -264,7 +266,7 @@ func (s *topicSync) noteUnused(name link.TaskName, gains int) {
 func (s *topicSync) endIfDone() {
 	if len(s.topics) == 0 && len(s.busy) == 0 && !s.hasLink && s.syncs.byLink[s.link.Name] == s {
 		delete(s.syncs.byLink, s.link.Name)
-		s.tasks.replace(subjectID{subjectTopicSync, s.link.Name})
+		s.tasks.Replace(scheduler.Subject{Kind: subjectTopicSync, Name: s.link.Name})
 	}
 }
 
@@ -314,14 +316,14 @@ func (s *topicSync) syncAll(ctx context.Context, name link.TaskName) error {
 
 // syncLast returns when the configs and offsets of a drained topic were read and copied after the call began.
 // Meanwhile the next topic may call the data plane. It calls drain if it has read new offsets that need a check.
-func (s *topicSync) syncLast(ctx context.Context, a *attempt, d *duty, ends []int64, drain func() ([]int64, error)) (err error) {
+func (s *topicSync) syncLast(ctx context.Context, a *scheduler.Attempt, d *duty, ends []int64, drain func() ([]int64, error)) (err error) {
 	select {
 	case s.places <- struct{}{}:
 		defer func() { <-s.places }()
 	case <-ctx.Done():
 		return ctx.Err()
 	}
-	a.leaveLane()
+	a.LeaveLane()
 
 	// The last sync must win over the writes of rounds, and over those of the topic's last host.
 	d.closed.Store(true)
@@ -339,12 +341,12 @@ func (s *topicSync) syncLast(ctx context.Context, a *attempt, d *duty, ends []in
 	s.syncs.mu.Lock()
 	s.waiting = append(s.waiting, it)
 	s.syncs.mu.Unlock()
-	s.tasks.wake(s.prompt)
+	s.tasks.Wake(s.prompt)
 	return s.await(ctx, a, it)
 }
 
 // await returns the result of a prompt sync. Like [rounds.workWatched], it shows meanwhile that calls fail or hang.
-func (s *topicSync) await(ctx context.Context, a *attempt, it *item) error {
+func (s *topicSync) await(ctx context.Context, a *scheduler.Attempt, it *item) error {
 	var asked chan struct{}
 	if it.again != nil {
 		asked = it.again.asked
@@ -363,22 +365,22 @@ func (s *topicSync) await(ctx context.Context, a *attempt, it *item) error {
 			return it.err
 		case <-ctx.Done():
 			return ctx.Err()
-		case <-time.After(s.opts.Timeout + hangsAfter):
+		case <-time.After(s.opts.Timeout + timing.HangsAfter):
 		}
 
 		if prompt := s.promptAttempt.Load(); prompt != nil {
-			if err := prompt.failureOfCalls(); err != nil {
-				a.react(ctx, Stalled(link.TaskInternalError, err))
+			if err := prompt.FailureOfCalls(); err != nil {
+				a.ShowFailure(ctx, Stalled(link.TaskInternalError, err))
 			}
 		}
 	}
 }
 
-func (s *topicSync) describe() description {
-	return description{what: string(link.TaskTopicConfigsSync), link: s.link.Name, limitsCalls: true}
+func (s *topicSync) Describe() scheduler.Description {
+	return scheduler.Description{What: string(link.TaskTopicConfigsSync), Link: s.link.Name, LimitsCalls: true}
 }
 
-func (s *topicSync) do(ctx context.Context, a *attempt) (pause, error) {
+func (s *topicSync) Do(ctx context.Context, a *scheduler.Attempt) (scheduler.Pause, error) {
 	s.promptAttempt.Store(a)
 	defer s.promptAttempt.Store(nil)
 
@@ -404,17 +406,17 @@ func (s *topicSync) do(ctx context.Context, a *attempt) (pause, error) {
 	}
 	fresh = slices.DeleteFunc(fresh, func(d *duty) bool { return synced[d] })
 	if len(fresh) == 0 {
-		return untilWoken, nil
+		return scheduler.UntilWoken, nil
 	}
 
 	now, _, err := s.readTask(ctx, s.link, link.TaskTopicConfigsSync)
 	if err != nil {
-		return untilWoken, ignoreOvertaken(err)
+		return scheduler.UntilWoken, ignoreOvertaken(err)
 	}
 	onlyNew := lacksOtherHalf(&now) // the task rests, but the first configs belong to the creation of a topic
 	fresh = slices.DeleteFunc(fresh, func(d *duty) bool { return onlyNew && !d.isNew || !s.isOpen(&item{duty: d}) })
 	_ = s.syncConfigs(ctx, fresh) // the next round repeats what fails, and shows it
-	return untilWoken, nil
+	return scheduler.UntilWoken, nil
 }
 
 var errNotSynced = errors.New("host: the sync has not ended")

@@ -7,10 +7,9 @@ import (
 	"slices"
 	"sync"
 	"time"
-)
 
-// writeTimeout limits a write of a task, from before the check that it is due. The check may take half of it.
-const writeTimeout = 5 * time.Second
+	"github.com/clusterlink-go/clusterlink/store/internal/timing"
+)
 
 // writes are the writes of configs and offsets that are in flight.
 type writes struct {
@@ -33,7 +32,7 @@ func (h *host) write(ctx context.Context, items []*item, do func(context.Context
 	if len(items) == 0 {
 		return nil, nil
 	}
-	deadline := time.Now().Add(writeTimeout)
+	deadline := time.Now().Add(timing.TaskWrite)
 	ctx, end := context.WithDeadline(ctx, deadline)
 	defer end()
 	ctx, cancel := context.WithCancelCause(ctx)
@@ -52,7 +51,7 @@ func (h *host) write(ctx context.Context, items []*item, do func(context.Context
 		err = context.DeadlineExceeded
 	}
 	if err == nil {
-		err = watchCall(ctx, func() error { return do(ctx, due) })
+		err = attemptOf(ctx).WatchCall(ctx, func() error { return do(ctx, due) })
 	}
 	if err != nil && errors.Is(context.Cause(ctx), ErrOvertaken) {
 		err = ErrOvertaken
@@ -63,7 +62,7 @@ func (h *host) write(ctx context.Context, items []*item, do func(context.Context
 // stillDue returns the items whose duties are due, sorted by topic, and fails the others. The store joins
 // concurrent reads. If it is slow all the same, the topics that it has answered for are written.
 func (h *host) stillDue(ctx context.Context, items []*item) (due []*item) {
-	ctx, cancel := context.WithTimeout(ctx, writeTimeout/2)
+	ctx, cancel := context.WithTimeout(ctx, timing.TaskWrite/2)
 	defer cancel()
 
 	errs := make([]error, len(items))
@@ -150,12 +149,12 @@ func (ws *writes) cancel(topic string) {
 	}
 }
 
-// awaitCanceled waits for the canceled writes as [scheduler.awaitStopped] does for attempts.
+// awaitCanceled waits for the canceled writes as [scheduler.Scheduler.AwaitStopped] does for attempts.
 func (ws *writes) awaitCanceled() {
 	for _, w := range ws.where(func(w *write) bool { return !w.canceled.IsZero() }) {
 		select {
 		case <-w.returned:
-		case <-time.After(time.Until(w.canceled.Add(stopTimeout))):
+		case <-time.After(time.Until(w.canceled.Add(timing.Stop))):
 		}
 	}
 }

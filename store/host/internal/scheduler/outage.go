@@ -1,11 +1,8 @@
-package host
+package scheduler
 
 import (
 	"container/list"
-	"errors"
 	"time"
-
-	"github.com/clusterlink-go/clusterlink/store"
 )
 
 // outage is the one back-off of a link whose other cluster does not answer. The tasks of its topics are
@@ -14,7 +11,7 @@ import (
 type outage struct {
 	link  string
 	tasks int       // that wait for the other cluster, held or not
-	held  list.List // of *task
+	held  list.List // of *Task
 
 	refused  bool      // the last error was a rejected login
 	answered time.Time // when the held tasks were last released
@@ -34,21 +31,17 @@ const (
 	warningInterval = time.Minute
 )
 
-func isPeerError(err error) bool {
-	return !hasReason(err) && (errors.Is(err, store.ErrPeerUnreachable) || errors.Is(err, store.ErrPeerRefused))
-}
-
 // awaitsPeer reports whether a task is for a topic, and has last failed because of the other cluster.
-func (t *task) awaitsPeer() bool {
-	return t.setback != nil && t.setback.failures > 0 && isPeerError(t.setback.err) && t.action.describe().topic != ""
+func (t *Task) awaitsPeer() bool {
+	return t.setback != nil && t.setback.class.isOfPeer() && t.Action.Describe().Topic != ""
 }
 
-func (s *scheduler) joinOutage(t *task) {
+func (s *Scheduler) joinOutage(t *Task) {
 	if t.outage != nil {
 		return
 	}
 
-	name := t.action.describe().link
+	name := t.Action.Describe().Link
 	if s.outages[name] == nil {
 		s.outages[name] = &outage{link: name}
 	}
@@ -56,7 +49,7 @@ func (s *scheduler) joinOutage(t *task) {
 	t.outage.tasks++
 }
 
-func (s *scheduler) leaveOutage(t *task) {
+func (s *Scheduler) leaveOutage(t *Task) {
 	o := t.outage
 	if o == nil {
 		return
@@ -76,11 +69,11 @@ func (s *scheduler) leaveOutage(t *task) {
 
 // noteNoAnswer notes that a task has just failed because of the other cluster, and reports whether that
 // is worth a warning.
-func (s *scheduler) noteNoAnswer(t *task) (warns bool) {
+func (s *Scheduler) noteNoAnswer(t *Task) (warns bool) {
 	s.joinOutage(t)
 	o, now := t.outage, time.Now()
 
-	if refused := errors.Is(t.setback.err, store.ErrPeerRefused); refused != o.refused {
+	if refused := t.setback.class == PeerRefused; refused != o.refused {
 		o.refused = refused
 		s.release(o) // the held topics show the wrong reason
 	}
@@ -99,7 +92,7 @@ func (s *scheduler) noteNoAnswer(t *task) (warns bool) {
 }
 
 // noteAnswer notes that a task has got further than to the error of the other cluster, if it had one.
-func (s *scheduler) noteAnswer(t *task) {
+func (s *Scheduler) noteAnswer(t *Task) {
 	if o := t.outage; o != nil {
 		s.leaveOutage(t)
 		s.release(o)
@@ -107,14 +100,14 @@ func (s *scheduler) noteAnswer(t *task) {
 }
 
 // hold reports whether a task whose own pause has ended must wait for a scout.
-func (s *scheduler) hold(t *task) bool {
+func (s *Scheduler) hold(t *Task) bool {
 	o, b := t.outage, t.setback
-	if o == nil || b.failures < failuresBeforeReason || !b.explained || b.last.Before(o.answered) {
+	if o == nil || b.failures < FailuresBeforeReason || !b.explained || b.last.Before(o.answered) {
 		return false
 	}
 
 	t.held = o.held.PushBack(t)
-	if t.action.describe().linkActive {
+	if t.Action.Describe().LinkActive {
 		s.setTimer(&t.timer, maxHold, func() { s.letGo(t) })
 	}
 	if o.timer == nil {
@@ -123,15 +116,15 @@ func (s *scheduler) hold(t *task) bool {
 	return true
 }
 
-func (s *scheduler) planScout(o *outage) {
+func (s *Scheduler) planScout(o *outage) {
 	s.setTimer(&o.timer, time.Until(o.nextAt), func() {
 		first := o.held.Front()
 		if first == nil {
 			return
 		}
 
-		// A Fetch need not return, so a scout has also succeeded if it lasts much longer than its failure did.
-		scout := first.Value.(*task)
+		// An endless attempt need not return, so a scout has also succeeded if it lasts much longer than its failure did.
+		scout := first.Value.(*Task)
 		o.scouting = true
 		s.setTimer(&o.timer, time.Second+2*scout.setback.lasted, func() { s.release(o) })
 		s.letGo(scout)
@@ -139,17 +132,17 @@ func (s *scheduler) planScout(o *outage) {
 }
 
 // release lets all held tasks try again.
-func (s *scheduler) release(o *outage) {
+func (s *Scheduler) release(o *outage) {
 	stopTimer(&o.timer)
 	o.scouting, o.scouts, o.answered = false, 0, time.Now()
 	o.nextAt = o.answered
 
 	for o.held.Len() > 0 {
-		s.letGo(o.held.Front().Value.(*task))
+		s.letGo(o.held.Front().Value.(*Task))
 	}
 }
 
-func (s *scheduler) letGo(t *task) {
+func (s *Scheduler) letGo(t *Task) {
 	t.outage.held.Remove(t.held)
 	t.held = nil
 	t.endPause()

@@ -1,4 +1,14 @@
-package host
+// Package scheduler runs the work of a host, and knows nothing of what that work does.
+//
+// An [Action] is the work, a [Task] is an action with its state in the scheduler, and an [Attempt] is one call of an
+// action. The scheduler
+//
+//   - lets the old tasks of a [Subject] return before the new ones begin (scheduler.go),
+//   - limits the attempts that run at a time in each lane of a link (scheduler.go),
+//   - repeats a task after an error or a panic, with growing pauses (setback.go),
+//   - lets one topic try for all while the other cluster of a link does not answer (outage.go), and
+//   - tells which tasks fail, hang or are overdue (status.go).
+package scheduler
 
 import (
 	"container/list"
@@ -8,75 +18,73 @@ import (
 	"sync"
 	"time"
 
-	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/store/internal/timing"
 )
 
-// scheduler runs tasks: it limits their concurrency, repeats them, and lets the old tasks of a subject
-// return before the new ones begin.
-type scheduler struct {
-	ctx        context.Context // of Run, for attempts that timers and wakes begin
-	opts       *Options
+// Options are the settings of a [Scheduler]. All are required. The functions must not call the scheduler.
+type Options struct {
+	Logger *slog.Logger
+	// LaneWidth returns how many attempts of one link may run in a lane.
+	LaneWidth func(lane string) int
+	// Classify returns what an error means. It does not get nil.
+	Classify func(error) Class
+	// OverdueAfter is how long a task may wait without a failure before the [Status] shows it.
+	OverdueAfter time.Duration
+	// LongestAttempt is how long an attempt can need, unless its [Description] says that it has no limit. The scheduler
+	// does not cancel a longer one, but shows that it hangs.
+	LongestAttempt time.Duration
+}
+
+// Scheduler runs tasks. It is safe for concurrent use.
+type Scheduler struct {
+	ctx        context.Context // for attempts that timers and wakes begin
+	opts       Options
 	goroutines sync.WaitGroup
 
 	mu       sync.Mutex
-	subjects map[subjectID]*subject
+	subjects map[Subject]*subject
 	lanes    map[laneID]*lane
 	outages  map[string]*outage // by link
-	running  map[*attempt]struct{}
-	setBack  map[*task]struct{} // the tasks that have a setback
-	undone   list.List          // of *task: those of topics that have not succeeded yet, the oldest first
+	running  map[*Attempt]struct{}
+	setBack  map[*Task]struct{} // the tasks that have a setback
+	undone   list.List          // of *Task: those of topics that have not succeeded yet, the oldest first
 	counts   counts
 }
 
-type subjectKind uint8
-
-const (
-	subjectWork subjectKind = iota
-	subjectTicks
-	subjectProbe
-	subjectAudit
-	subjectLinkTasks
-	subjectTopic
-	subjectRounds    // the tasks of a link that one process does
-	subjectTopicSync // those that each process does for its topics
-)
-
-// subjectID names what a group of tasks is about. A topic is named without its link: it has one log, also
-// if it moves to another link.
-type subjectID struct {
-	kind subjectKind
-	name string
-}
+// Subject names what a group of tasks is about, such as a topic. The tasks of a subject are replaced together, and
+// belong to one link and topic.
+type Subject struct{ Kind, Name string }
 
 type subject struct {
-	id    subjectID
-	tasks []*task
+	id    Subject
+	tasks []*Task
 	// stopping has the attempts of earlier tasks that have not returned. The tasks begin after them.
-	stopping []*attempt
+	stopping []*Attempt
 }
 
 type laneID struct {
 	link string
-	kind fsm.DutyKind
+	name string
 }
 
 // lane has the tasks that share one limit of concurrency.
 type lane struct {
 	id      laneID
 	running int
-	queue   list.List // of *task
+	queue   list.List // of *Task
 }
 
-func newScheduler(ctx context.Context, opts *Options) *scheduler {
-	return &scheduler{
+// New returns a scheduler without tasks. When ctx is done, it cancels all attempts and begins no more.
+func New(ctx context.Context, opts Options) *Scheduler {
+	return &Scheduler{
 		ctx: ctx, opts: opts,
-		subjects: map[subjectID]*subject{}, lanes: map[laneID]*lane{}, outages: map[string]*outage{},
-		running: map[*attempt]struct{}{}, setBack: map[*task]struct{}{},
+		subjects: map[Subject]*subject{}, lanes: map[laneID]*lane{}, outages: map[string]*outage{},
+		running: map[*Attempt]struct{}{}, setBack: map[*Task]struct{}{},
 	}
 }
 
-// replace gives a subject new tasks, or none. It does not wait for the old ones.
-func (s *scheduler) replace(id subjectID, tasks ...*task) {
+// Replace gives a subject new tasks, or none. It does not wait for the old ones.
+func (s *Scheduler) Replace(id Subject, tasks ...*Task) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 
@@ -88,41 +96,37 @@ func (s *scheduler) replace(id subjectID, tasks ...*task) {
 	s.setTasks(sub, tasks)
 }
 
-// remove ends the tasks that a subject has for a link.
-func (s *scheduler) remove(id subjectID, link string) {
+// Remove ends the tasks that a subject has for a link.
+func (s *Scheduler) Remove(id Subject, link string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 
 	sub := s.subjects[id]
-	if sub != nil && (len(sub.tasks) == 0 || sub.tasks[0].action.describe().link == link) {
+	if sub != nil && (len(sub.tasks) == 0 || sub.tasks[0].Action.Describe().Link == link) {
 		s.setTasks(sub, nil)
 	}
 }
 
-// removeLinksAndTopics ends all tasks that the store has given to this process, and waits for them.
-func (s *scheduler) removeLinksAndTopics() {
+// RemoveAllBut ends the tasks of all other subjects, and waits for them like [Scheduler.AwaitStopped].
+func (s *Scheduler) RemoveAllBut(kept ...Subject) {
 	s.mu.Lock()
 	for id, sub := range s.subjects {
-		if id.kind != subjectWork && id.kind != subjectTicks {
+		if !slices.Contains(kept, id) {
 			s.setTasks(sub, nil)
 		}
 	}
 	s.mu.Unlock()
 
-	s.awaitStopped()
+	s.AwaitStopped()
 }
 
-// stopTimeout is how long an attempt may need to return after its task was replaced. It is less than the
-// time that Work allows for the body of its loop.
-const stopTimeout = 1500 * time.Millisecond
-
-// awaitStopped waits for the attempts of all replaced tasks, because another process may get their work
-// next. An attempt that hangs must not stop all other work, so after stopTimeout it counts as a late call.
-func (s *scheduler) awaitStopped() {
-	var stopping []*attempt
+// AwaitStopped waits for the attempts of all replaced tasks, because another process may get their work
+// next. An attempt that hangs must not stop all other work, so after timing.Stop it counts as a late call.
+func (s *Scheduler) AwaitStopped() {
+	var stopping []*Attempt
 	s.mu.Lock()
 	for a := range s.running {
-		if a.overdue != nil && a.subject.id.kind != subjectWork { // that is the caller
+		if a.overdue != nil && !a.task.Action.Describe().Supervises { // that is the caller
 			stopping = append(stopping, a)
 		}
 	}
@@ -131,13 +135,13 @@ func (s *scheduler) awaitStopped() {
 	for _, a := range stopping {
 		select {
 		case <-a.returned:
-		case <-time.After(time.Until(a.canceled.Add(stopTimeout))):
+		case <-time.After(time.Until(a.canceled.Add(timing.Stop))):
 		}
 	}
 }
 
-// close waits for all attempts. The context of the scheduler must be done, so that no other one begins.
-func (s *scheduler) close() {
+// Close waits for all attempts. The context of the scheduler must be done, so that no other one begins.
+func (s *Scheduler) Close() {
 	s.mu.Lock()
 	for _, sub := range s.subjects {
 		s.setTasks(sub, nil)
@@ -147,8 +151,8 @@ func (s *scheduler) close() {
 	s.goroutines.Wait()
 }
 
-// wake ends the pause of a task after a success, or the next one if the task runs.
-func (s *scheduler) wake(t *task) {
+// Wake ends the pause of a task after a success, or the next one if the task runs.
+func (s *Scheduler) Wake(t *Task) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 
@@ -163,7 +167,7 @@ func (s *scheduler) wake(t *task) {
 }
 
 // recordSetback notes the error of an attempt, and says what else is to be done about it.
-func (s *scheduler) recordSetback(a *attempt, err error) reaction {
+func (s *Scheduler) recordSetback(a *Attempt, err error) reaction {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 
@@ -174,7 +178,7 @@ func (s *scheduler) recordSetback(a *attempt, err error) reaction {
 }
 
 // endAttempt schedules whatever follows an attempt.
-func (s *scheduler) endAttempt(a *attempt, next pause, err error) {
+func (s *Scheduler) endAttempt(a *Attempt, next Pause, err error) {
 	a.cancel()
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -194,9 +198,9 @@ func (s *scheduler) endAttempt(a *attempt, next pause, err error) {
 		}
 		t.setback.explained = a.explained
 		s.schedule(t, time.Until(t.setback.retryAt))
-	case next == nextLane, next == untilAdmitted && t.woken:
+	case next == NextLane, next == UntilAdmitted && t.woken:
 		s.enqueue(t)
-	case next == untilAdmitted:
+	case next == UntilAdmitted:
 		t.asleep = true
 	default:
 		s.noteAnswer(t)
@@ -209,12 +213,13 @@ func (s *scheduler) endAttempt(a *attempt, next pause, err error) {
 
 // The methods below need the lock.
 
-func (s *scheduler) setTasks(sub *subject, tasks []*task) {
+func (s *Scheduler) setTasks(sub *subject, tasks []*Task) {
 	for _, t := range tasks {
 		t.subject = sub
-		s.setSetback(t, sub.failureOf(t.action.describe().what))
+		about := t.Action.Describe()
+		s.setSetback(t, sub.failureOf(about.What))
 		t.mayShowOldReason = t.setback != nil || len(sub.tasks) == 0
-		if sub.id.kind == subjectTopic {
+		if about.Topic != "" {
 			t.undone, t.due = s.undone.PushBack(t), time.Now()
 		}
 	}
@@ -228,7 +233,7 @@ func (s *scheduler) setTasks(sub *subject, tasks []*task) {
 	s.beginSubject(sub)
 }
 
-func (s *scheduler) leaveUndone(t *task) {
+func (s *Scheduler) leaveUndone(t *Task) {
 	if t.undone != nil {
 		s.undone.Remove(t.undone)
 		t.undone = nil
@@ -239,7 +244,7 @@ func (s *scheduler) leaveUndone(t *task) {
 // failure replaces the task, which must not end the back-off.
 func (sub *subject) failureOf(what string) *setback {
 	for _, t := range sub.tasks {
-		if t.setback != nil && t.setback.failures > 0 && t.action.describe().what == what {
+		if t.setback != nil && t.setback.failures > 0 && t.Action.Describe().What == what {
 			if t.attempt == nil || !t.attempt.hasRecovered(t.setback, time.Now()) {
 				return t.setback
 			}
@@ -248,9 +253,9 @@ func (sub *subject) failureOf(what string) *setback {
 	return nil
 }
 
-func (s *scheduler) retire(t *task) {
+func (s *Scheduler) retire(t *Task) {
 	sub := t.subject
-	for _, a := range [...]*attempt{s.endStandIn(t), s.end(t)} {
+	for _, a := range [...]*Attempt{s.endStandIn(t), s.end(t)} {
 		if a != nil {
 			sub.stopping = append(sub.stopping, a)
 		}
@@ -258,15 +263,15 @@ func (s *scheduler) retire(t *task) {
 }
 
 // end ends a task for good, and returns its attempt if that still runs.
-func (s *scheduler) end(t *task) *attempt {
+func (s *Scheduler) end(t *Task) *Attempt {
 	a := t.attempt
 	switch {
 	case a != nil:
 		a.cancel()
 		a.canceled, a.returned = time.Now(), make(chan struct{})
-		a.overdue = time.AfterFunc(hangsAfter, func() {
-			if a.subject.id.kind != subjectWork { // it waits for the others, and then for the store
-				a.log(s.ctx, slog.LevelWarn, "work of the host does not stop", slog.Any("error", errHangs))
+		a.overdue = time.AfterFunc(timing.HangsAfter, func() {
+			if !a.task.Action.Describe().Supervises { // it waits for the others, and then for the store
+				a.Log(s.ctx, slog.LevelWarn, "work of the host does not stop", slog.Any("error", errHangs))
 			}
 		})
 	case t.queued != nil:
@@ -281,7 +286,7 @@ func (s *scheduler) end(t *task) *attempt {
 	return a
 }
 
-func (s *scheduler) endStopping(a *attempt) {
+func (s *Scheduler) endStopping(a *Attempt) {
 	a.overdue.Stop()
 	close(a.returned)
 
@@ -293,7 +298,7 @@ func (s *scheduler) endStopping(a *attempt) {
 }
 
 // beginSubject begins the tasks of a subject unless earlier ones are still stopping.
-func (s *scheduler) beginSubject(sub *subject) {
+func (s *Scheduler) beginSubject(sub *subject) {
 	if len(sub.stopping) > 0 {
 		return
 	}
@@ -306,23 +311,23 @@ func (s *scheduler) beginSubject(sub *subject) {
 		switch {
 		case t.setback != nil:
 			s.schedule(t, time.Until(t.setback.retryAt))
-		case t.delay > 0:
-			s.schedule(t, t.delay)
+		case t.Delay > 0:
+			s.schedule(t, t.Delay)
 		default:
 			s.enqueue(t)
 		}
 	}
 }
 
-func (s *scheduler) addSetback(a *attempt, err error) reaction {
+func (s *Scheduler) addSetback(a *Attempt, err error) reaction {
 	t, now := a.task, time.Now()
 	if t.setback == nil || a.hasWorked(now) {
 		s.setSetback(t, &setback{since: now})
 	}
 	b := t.setback
-	b.add(err, t.action.describe(), now.Sub(a.began), now)
+	b.add(err, s.opts.Classify(err), t.Action.Describe(), now.Sub(a.began), now)
 
-	r := reaction{failures: b.failures, warns: isPowerOfTwo(b.failures), explains: b.failures > 0 || t.mayShowOldReason}
+	r := reaction{class: b.class, failures: b.failures, warns: isPowerOfTwo(b.failures), explains: b.failures > 0 || t.mayShowOldReason}
 	t.mayShowOldReason = t.mayShowOldReason || b.failures > 0
 	if t.awaitsPeer() {
 		r.warns = s.noteNoAnswer(t)
@@ -332,7 +337,7 @@ func (s *scheduler) addSetback(a *attempt, err error) reaction {
 	return r
 }
 
-func (s *scheduler) setSetback(t *task, b *setback) {
+func (s *Scheduler) setSetback(t *Task, b *setback) {
 	t.setback = b
 	if b == nil {
 		delete(s.setBack, t)
@@ -347,12 +352,12 @@ func (s *scheduler) setSetback(t *task, b *setback) {
 	}
 }
 
-func (s *scheduler) scheduleAfterSuccess(t *task, next pause) {
+func (s *Scheduler) scheduleAfterSuccess(t *Task, next Pause) {
 	switch {
-	case next == finished:
+	case next == Finished:
 	case t.woken, next == 0:
 		s.enqueue(t)
-	case next == untilWoken:
+	case next == UntilWoken:
 		t.asleep = true
 	default:
 		t.asleep = true
@@ -361,7 +366,7 @@ func (s *scheduler) scheduleAfterSuccess(t *task, next pause) {
 }
 
 // schedule begins an attempt after a pause, unless the task must then wait for the other cluster.
-func (s *scheduler) schedule(t *task, after time.Duration) {
+func (s *Scheduler) schedule(t *Task, after time.Duration) {
 	s.setTimer(&t.timer, after, func() {
 		t.asleep = false
 		if !s.hold(t) {
@@ -371,7 +376,7 @@ func (s *scheduler) schedule(t *task, after time.Duration) {
 }
 
 // setTimer replaces a timer by one that calls f with the lock.
-func (s *scheduler) setTimer(field **time.Timer, after time.Duration, f func()) {
+func (s *Scheduler) setTimer(field **time.Timer, after time.Duration, f func()) {
 	stopTimer(field)
 
 	var timer *time.Timer
@@ -393,19 +398,19 @@ func stopTimer(field **time.Timer) {
 	}
 }
 
-func (t *task) endPause() {
+func (t *Task) endPause() {
 	stopTimer(&t.timer)
 	t.asleep = false
 }
 
 // enqueue begins an attempt now, or when the lane of the task has room.
-func (s *scheduler) enqueue(t *task) {
+func (s *Scheduler) enqueue(t *Task) {
 	if s.ctx.Err() != nil {
 		return
 	}
 
 	l := s.laneOf(t)
-	if l != nil && l.running == s.opts.laneWidth(l.id.kind) {
+	if l != nil && l.running == s.opts.LaneWidth(l.id.name) {
 		t.queued = l.queue.PushBack(t)
 		s.beginStandIn(t)
 		return
@@ -416,19 +421,19 @@ func (s *scheduler) enqueue(t *task) {
 // standInDelay spares a task that waits only briefly for its lane the start and the stop of its stand-in.
 const standInDelay = 500 * time.Millisecond
 
-func (s *scheduler) beginStandIn(t *task) {
-	r, ok := t.action.(represented)
+func (s *Scheduler) beginStandIn(t *Task) {
+	r, ok := t.Action.(Represented)
 	if !ok {
 		return
 	}
-	if standIn := r.standIn(); standIn != nil {
-		t.standIn = &task{action: standIn, subject: t.subject}
+	if standIn := r.StandIn(); standIn != nil {
+		t.standIn = &Task{Action: standIn, subject: t.subject}
 		s.schedule(t.standIn, standInDelay)
 	}
 }
 
 // endStandIn ends the stand-in of a task, and returns its attempt if that still runs.
-func (s *scheduler) endStandIn(t *task) *attempt {
+func (s *Scheduler) endStandIn(t *Task) *Attempt {
 	standIn := t.standIn
 	if standIn == nil {
 		return nil
@@ -437,13 +442,13 @@ func (s *scheduler) endStandIn(t *task) *attempt {
 	return s.end(standIn)
 }
 
-func (s *scheduler) beginAttempt(t *task, l *lane) {
+func (s *Scheduler) beginAttempt(t *Task, l *lane) {
 	ctx, cancel := context.WithCancel(s.ctx)
-	a := &attempt{scheduler: s, task: t, subject: t.subject, cancel: cancel, began: time.Now(), lane: l}
+	a := &Attempt{scheduler: s, task: t, subject: t.subject, cancel: cancel, began: time.Now(), lane: l}
 	standIn := s.endStandIn(t)
 	t.attempt, t.woken = a, false
 	s.running[a] = struct{}{}
-	if t.action.describe().endless {
+	if t.Action.Describe().Endless {
 		s.leaveUndone(t)
 	}
 	if l != nil {
@@ -453,20 +458,20 @@ func (s *scheduler) beginAttempt(t *task, l *lane) {
 }
 
 // laneOf returns the lane of a task, or nil if its concurrency is not limited.
-func (s *scheduler) laneOf(t *task) *lane {
-	about := t.action.describe()
-	if about.lane == "" {
+func (s *Scheduler) laneOf(t *Task) *lane {
+	about := t.Action.Describe()
+	if about.Lane == "" {
 		return nil
 	}
 
-	id := laneID{about.link, about.lane}
+	id := laneID{about.Link, about.Lane}
 	if s.lanes[id] == nil {
 		s.lanes[id] = &lane{id: id}
 	}
 	return s.lanes[id]
 }
 
-func (s *scheduler) releaseLane(a *attempt) {
+func (s *Scheduler) releaseLane(a *Attempt) {
 	l := a.lane
 	if l == nil {
 		return
@@ -478,7 +483,7 @@ func (s *scheduler) releaseLane(a *attempt) {
 	case first == nil && l.running == 0:
 		delete(s.lanes, l.id)
 	case first != nil && s.ctx.Err() == nil:
-		t := l.queue.Remove(first).(*task)
+		t := l.queue.Remove(first).(*Task)
 		t.queued = nil
 		s.beginAttempt(t, l)
 	}

@@ -1,0 +1,144 @@
+package scheduler
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"runtime"
+	"sync/atomic"
+	"time"
+
+	"github.com/clusterlink-go/clusterlink/store/internal/timing"
+)
+
+// Attempt is one call of an [Action]. Its methods are safe for concurrent use.
+type Attempt struct {
+	scheduler *Scheduler
+	task      *Task
+	subject   *subject
+	cancel    context.CancelFunc
+	began     time.Time
+	lane      *lane // nil once it has left the lane
+
+	// These are set once, when its task is replaced. The timer logs that the attempt does not return.
+	canceled time.Time
+	overdue  *time.Timer
+	returned chan struct{}
+
+	// callDeadline is set during a call of the server that has a timeout of its own.
+	callDeadline atomic.Pointer[time.Time]
+	// callFailure is the error of the last such call that has failed.
+	callFailure atomic.Pointer[error]
+
+	hasWaker  atomic.Bool
+	works     atomic.Bool // an endless attempt has shown that it succeeds, so earlier failures are over
+	explained bool        // the reason of its failure is stored, if there is one to store
+}
+
+// Task returns the task of the attempt.
+func (a *Attempt) Task() *Task { return a.task }
+
+// Began returns the time when the attempt began.
+func (a *Attempt) Began() time.Time { return a.began }
+
+// Waker returns a function that calls [Scheduler.Wake] for the task.
+func (a *Attempt) Waker() func() {
+	a.hasWaker.Store(true)
+	s, t := a.scheduler, a.task
+	return func() { s.Wake(t) }
+}
+
+// HasWaker reports whether Waker was called.
+func (a *Attempt) HasWaker() bool { return a.hasWaker.Load() }
+
+// SetWorks notes whether an endless attempt succeeds at present. If it does, its earlier failures are over.
+func (a *Attempt) SetWorks(works bool) { a.works.Store(works) }
+
+// NoteProgress notes that a step has succeeded. Long after the begin of an endless attempt, that shows that it works.
+func (a *Attempt) NoteProgress() {
+	if a.task.Action.Describe().Endless && time.Since(a.began) >= recoveredAfter {
+		a.works.Store(true)
+	}
+}
+
+// LeaveLane lets the next task of the lane begin.
+func (a *Attempt) LeaveLane() {
+	a.scheduler.mu.Lock()
+	defer a.scheduler.mu.Unlock()
+	a.scheduler.releaseLane(a)
+}
+
+// reaction is what an attempt does about its error.
+type reaction struct {
+	class           Class
+	failures        int // in a row
+	warns, explains bool
+}
+
+// run is the goroutine of an attempt. It first waits for the attempt of the stand-in, which may be nil.
+func (a *Attempt) run(ctx context.Context, standIn *Attempt) {
+	next, err := Pause(0), errGoexit
+	defer func() { a.scheduler.endAttempt(a, next, err) }()
+
+	if !a.task.Action.Describe().Endless {
+		growStack(false)
+	}
+	if standIn != nil {
+		// A stand-in that hangs must not keep the other tasks of the lane waiting.
+		overdue := time.AfterFunc(timing.Stop, a.LeaveLane)
+		<-standIn.returned
+		overdue.Stop()
+	}
+
+	err = a.CatchPanic(ctx, func() (err error) {
+		next, err = a.task.Action.Do(ctx, a)
+		return err
+	})
+	if err != nil && ctx.Err() == nil {
+		a.ShowFailure(ctx, err)
+	}
+}
+
+// growStack makes room for a call of the store. A stack is copied whenever it doubles, at a cost for each of its
+// frames, so one step at the beginning saves a tenth of the CPU time of a failover. The frame has the room even if
+// it is not used, and only then is there no cost for clearing it. If calls outgrow the room, only that saving is lost.
+//
+//go:noinline
+func growStack(use bool) {
+	if use {
+		var room [20 << 10]byte
+		runtime.KeepAlive(&room)
+	}
+}
+
+// ShowFailure counts, logs and explains an error as if the attempt had returned it. An attempt that goes on for long
+// after a failure calls it meanwhile.
+func (a *Attempt) ShowFailure(ctx context.Context, err error) {
+	r := a.scheduler.recordSetback(a, err)
+	switch {
+	case !r.warns:
+	case r.class.isOfPeer():
+		a.Log(ctx, slog.LevelWarn, "work of a link waits for the other cluster", slog.Any("error", err))
+	default:
+		a.Log(ctx, slog.LevelWarn, "work of the host has failed and is repeated", slog.Any("error", err), slog.Int("failures", r.failures))
+	}
+
+	e, ok := a.task.Action.(Explainer)
+	if !ok || !r.explains {
+		return
+	}
+	unexplained := a.CatchPanic(ctx, func() error { return e.Explain(ctx, a, err, r.failures) })
+	if unexplained != nil && ctx.Err() == nil {
+		a.Log(ctx, slog.LevelWarn, "the reason of a failure was not stored", slog.Any("error", unexplained))
+	}
+	a.explained = unexplained == nil
+}
+
+var errGoexit = errors.New("host: the call has ended its goroutine")
+
+// Log logs a message with the description of the action.
+func (a *Attempt) Log(ctx context.Context, level slog.Level, message string, attrs ...slog.Attr) {
+	about := a.task.Action.Describe()
+	attrs = append(attrs, slog.String("what", about.What), slog.String("link", about.Link), slog.String("topic", about.Topic))
+	a.scheduler.opts.Logger.LogAttrs(ctx, level, message, attrs...)
+}

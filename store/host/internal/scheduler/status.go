@@ -1,0 +1,100 @@
+package scheduler
+
+import (
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/clusterlink-go/clusterlink/store/internal/timing"
+)
+
+// Status is the state of all tasks at one moment.
+type Status struct {
+	// Topics is the number of topics that have tasks, and Pending the number of those with one that is not endless.
+	Topics, Pending int
+	// Failures has the tasks that fail, hang or are overdue, in no order.
+	Failures []Failure
+}
+
+// Failure is a task that does not succeed.
+type Failure struct {
+	// These are from its [Description].
+	What, Link, Topic string
+	// Since is the time of the first error in a row, and Attempts their number. For a task that is overdue, Since is
+	// the time when it became due, and for one that hangs the time when its context was done.
+	Since    time.Time
+	Attempts int
+	Err      error
+}
+
+var (
+	errHangs = errors.New("host: the call has not returned although its context is done")
+	// ErrStuck is the error of a [Failure] that has hung for [timing.StuckAfter].
+	ErrStuck   = errors.New("host: the call has not returned a minute after its context was done")
+	errOverdue = errors.New("host: the work has been due for longer than Options.Timeout")
+)
+
+// counts are the numbers of topics in [Status].
+type counts struct{ topics, pending int }
+
+func (c *counts) add(sub *subject, n int) {
+	if len(sub.tasks) == 0 || sub.tasks[0].Action.Describe().Topic == "" {
+		return
+	}
+
+	c.topics += n
+	if slices.ContainsFunc(sub.tasks, func(t *Task) bool { return !t.Action.Describe().Endless }) {
+		c.pending += n
+	}
+}
+
+// Status returns the present status.
+func (s *Scheduler) Status() Status {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+
+	now := time.Now()
+	status := Status{Topics: s.counts.topics, Pending: s.counts.pending}
+	add := func(t *Task, since time.Time, attempts int, err error) {
+		about := t.Action.Describe()
+		status.Failures = append(status.Failures, Failure{What: about.What, Link: about.Link, Topic: about.Topic, Since: since, Attempts: attempts, Err: err})
+	}
+
+	fails := func(t *Task) bool {
+		b := t.setback
+		if b == nil || t.attempt != nil && t.attempt.hasRecovered(b, now) {
+			return false
+		}
+		return b.failures > 0 || now.Sub(b.since) > s.opts.OverdueAfter
+	}
+
+	for t := range s.setBack {
+		if fails(t) {
+			add(t, t.setback.since, t.setback.attempts, t.setback.err)
+		}
+	}
+	for e := s.undone.Front(); e != nil; e = e.Next() {
+		t := e.Value.(*Task)
+		if now.Sub(t.due) <= s.opts.OverdueAfter {
+			break
+		}
+		switch {
+		case fails(t):
+		case len(t.subject.stopping) > 0: // the call that hangs is the failure
+		case t.setback != nil:
+			add(t, t.due, t.setback.attempts, t.setback.err)
+		default:
+			add(t, t.due, 0, errOverdue)
+		}
+	}
+	for a := range s.running {
+		switch deadline := a.deadline(); {
+		case deadline.IsZero():
+		case now.Sub(deadline) >= timing.StuckAfter:
+			add(a.task, deadline, 1, ErrStuck)
+		case now.Sub(deadline) >= timing.HangsAfter:
+			add(a.task, deadline, 1, errHangs)
+		}
+	}
+	return status
+}
