@@ -79,7 +79,6 @@ func (u *audit) Describe() scheduler.Description {
 }
 
 func (u *audit) Do(ctx context.Context, a *scheduler.Attempt) (scheduler.Pause, error) {
-	ctx = withAttempt(ctx, a)
 	step := u.checkWatched
 	switch {
 	case !u.listed:
@@ -88,7 +87,7 @@ func (u *audit) Do(ctx context.Context, a *scheduler.Attempt) (scheduler.Pause, 
 		step = u.checkNextSample
 	}
 
-	switch err := step(ctx); {
+	switch err := step(ctx, a); {
 	case err == errProbeFails:
 		return scheduler.Pause(auditPeriod), nil
 	case err != nil, !u.listed:
@@ -101,13 +100,13 @@ func (u *audit) Do(ctx context.Context, a *scheduler.Attempt) (scheduler.Pause, 
 
 func (u *audit) width() int { return min(auditWidth, u.opts.Concurrency) }
 
-func (u *audit) checkNextPage(ctx context.Context) error {
-	page, err := u.readPage(ctx, "", u.next)
+func (u *audit) checkNextPage(ctx context.Context, a *scheduler.Attempt) error {
+	page, err := u.readPage(ctx, a, "", u.next)
 	if err != nil {
 		return err
 	}
 
-	err = u.check(ctx, page.Mirrors)
+	err = u.check(ctx, a, page.Mirrors)
 	if err != errProbeFails { // a topic that has failed is watched, and must not hide the later ones
 		u.next, u.listed = page.Next, page.Next == ""
 		u.sampleDue = time.Now().Add(samplePeriod)
@@ -115,38 +114,38 @@ func (u *audit) checkNextPage(ctx context.Context) error {
 	return err
 }
 
-func (u *audit) checkNextSample(ctx context.Context) error {
-	page, err := u.readPage(ctx, link.MirrorStopped, u.nextSample)
+func (u *audit) checkNextSample(ctx context.Context, a *scheduler.Attempt) error {
+	page, err := u.readPage(ctx, a, link.MirrorStopped, u.nextSample)
 	if err != nil {
 		return err
 	}
 	u.nextSample, u.sampleDue = page.Next, time.Now().Add(samplePeriod)
 
 	known := len(u.failures())
-	err = u.check(ctx, page.Mirrors)
+	err = u.check(ctx, a, page.Mirrors)
 	if len(u.failures()) > known { // an old store usually lacks more than one page
 		u.listed = false
 	}
 	return err
 }
 
-func (u *audit) readPage(ctx context.Context, status link.MirrorStatus, after string) (store.MirrorPage, error) {
-	page, err := limited(ctx, u.host, func(ctx context.Context) (store.MirrorPage, error) {
+func (u *audit) readPage(ctx context.Context, a *scheduler.Attempt, status link.MirrorStatus, after string) (store.MirrorPage, error) {
+	page, err := scheduler.Result(ctx, a, u.opts.Timeout, func(ctx context.Context) (store.MirrorPage, error) {
 		query := store.MirrorQuery{Link: u.link.Name, Status: status, After: after, Limit: auditRounds * u.width()}
 		return u.seam.ListMirrors(ctx, query)
 	})
 	return page, markOvertaken(err)
 }
 
-func (u *audit) checkWatched(ctx context.Context) error {
+func (u *audit) checkWatched(ctx context.Context, a *scheduler.Attempt) error {
 	for topics := range slices.Chunk(u.watchedTopics(), auditRounds*u.width()) {
 		mirrors := make([]store.Mirror, len(topics))
-		err := worst(forEach(ctx, len(topics), u.width(), func(i int) (err error) {
+		err := worst(a.ForEach(ctx, len(topics), u.width(), func(i int) (err error) {
 			mirrors[i], err = u.readMirror(ctx, topics[i])
 			return err
 		}))
 		if err == nil {
-			err = u.check(ctx, mirrors)
+			err = u.check(ctx, a, mirrors)
 		}
 		if err != nil {
 			return err
@@ -168,7 +167,7 @@ func (u *audit) readMirror(ctx context.Context, topic string) (store.Mirror, err
 }
 
 // check compares each of the mirror topics with its source, or watches it until it can.
-func (u *audit) check(ctx context.Context, mirrors []store.Mirror) error {
+func (u *audit) check(ctx context.Context, a *scheduler.Attempt, mirrors []store.Mirror) error {
 	var open []store.Mirror
 	for _, m := range mirrors {
 		switch status := m.State.Status; {
@@ -186,7 +185,7 @@ func (u *audit) check(ctx context.Context, mirrors []store.Mirror) error {
 	}
 
 	sources := make([]store.PeerTopic, len(open))
-	errs, err := u.askAboutEach(ctx, u.link, len(open), u.width(), func(ctx context.Context, peer store.Peer, i int) (err error) {
+	errs, err := u.askAboutEach(ctx, a, u.link, len(open), u.width(), func(ctx context.Context, peer store.Peer, i int) (err error) {
 		sources[i], err = peer.PeerTopic(ctx, u.link.ID, open[i].SourceTopic)
 		return err
 	})
@@ -194,15 +193,15 @@ func (u *audit) check(ctx context.Context, mirrors []store.Mirror) error {
 		return errProbeFails
 	}
 
-	return worst(forEach(ctx, len(open), u.width(), func(i int) error {
+	return worst(a.ForEach(ctx, len(open), u.width(), func(i int) error {
 		if errs[i] != nil {
 			return fmt.Errorf("%w: the other cluster does not answer about topic %q: %s", store.ErrNotYet, open[i].Topic, errs[i].Error())
 		}
 		if open[i].State.Cause == fsm.Reversed {
-			u.compareReversed(ctx, &open[i], &sources[i])
+			u.compareReversed(ctx, a, &open[i], &sources[i])
 			return nil
 		}
-		return u.compareMirror(ctx, &open[i], &sources[i])
+		return u.compareMirror(ctx, a, &open[i], &sources[i])
 	}))
 }
 
@@ -213,14 +212,14 @@ var (
 
 // compareReversed notes whether the former source of m is writable without having been its mirror topic. A mirror topic
 // gets the sequence number of its source, and keeps it even if the topic or its half is deleted.
-func (u *audit) compareReversed(ctx context.Context, m *store.Mirror, source *store.PeerTopic) {
+func (u *audit) compareReversed(ctx context.Context, a *scheduler.Attempt, m *store.Mirror, source *store.PeerTopic) {
 	switch {
 	case !isWritableSource(m, source) || source.Sequence >= m.State.Sequence:
 		u.forget(m.Topic)
 	case source.HighSequence >= m.State.Sequence:
-		u.report(ctx, m.Topic, errFenceReleased)
+		u.report(ctx, a, m.Topic, errFenceReleased)
 	default:
-		u.report(ctx, m.Topic, errReversalLost)
+		u.report(ctx, a, m.Topic, errReversalLost)
 	}
 }
 
@@ -231,10 +230,10 @@ func isWritableSource(m *store.Mirror, source *store.PeerTopic) bool {
 }
 
 // compareMirror notes whether source, which was read after m, mirrors m.
-func (u *audit) compareMirror(ctx context.Context, m *store.Mirror, source *store.PeerTopic) error {
+func (u *audit) compareMirror(ctx context.Context, a *scheduler.Attempt, m *store.Mirror, source *store.PeerTopic) error {
 	switch {
 	case isWritableSource(m, source) && source.Sequence > m.State.HighSequence():
-		return u.adoptSequence(ctx, m, max(source.Sequence, source.HighSequence))
+		return u.adoptSequence(ctx, a, m, max(source.Sequence, source.HighSequence))
 	case source.LinkID != m.LinkID, source.Source != m.Topic, !isMirror(source.Status) && !becomesMirror(source.Status):
 		u.forget(m.Topic)
 		return nil
@@ -247,13 +246,13 @@ func (u *audit) compareMirror(ctx context.Context, m *store.Mirror, source *stor
 		return err
 	}
 
-	u.report(ctx, m.Topic, errorOfCycle(m, source))
+	u.report(ctx, a, m.Topic, errorOfCycle(m, source))
 	return nil
 }
 
 // adoptSequence corrects a mirror topic whose record is older than switch-overs after which it had the same role.
-func (u *audit) adoptSequence(ctx context.Context, m *store.Mirror, sequence uint32) error {
-	_, err := limited(ctx, u.host, func(ctx context.Context) (store.Mirror, error) {
+func (u *audit) adoptSequence(ctx context.Context, a *scheduler.Attempt, m *store.Mirror, sequence uint32) error {
+	_, err := scheduler.Result(ctx, a, u.opts.Timeout, func(ctx context.Context) (store.Mirror, error) {
 		return u.seam.AdoptSequence(ctx, m, sequence)
 	})
 	if err == nil {
@@ -262,10 +261,10 @@ func (u *audit) adoptSequence(ctx context.Context, m *store.Mirror, sequence uin
 	return markOvertaken(err)
 }
 
-func (u *audit) report(ctx context.Context, topic string, finding error) {
+func (u *audit) report(ctx context.Context, a *scheduler.Attempt, topic string, finding error) {
 	u.watch(topic, finding)
 	u.warning.Do(func() {
-		attemptOf(ctx).Log(ctx, slog.LevelWarn, "the two clusters disagree about the roles of topics", slog.String("example", topic), slog.Any("error", finding))
+		a.Log(ctx, slog.LevelWarn, "the two clusters disagree about the roles of topics", slog.String("example", topic), slog.Any("error", finding))
 	})
 }
 

@@ -9,6 +9,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/scheduler"
 	"github.com/clusterlink-go/clusterlink/store/internal/logcheck"
 )
 
@@ -120,12 +121,12 @@ func blamesSource(err error) bool {
 // there says nothing about the source. It asks after the method of the data plane, which may hold a lock of the Dialer.
 //
 // Only a [Host] waits for an answer. Other servers may copy from a cluster that their Dialer does not reach.
-func (d *duty) confirmBlame(ctx context.Context, blame error) error {
+func (d *duty) confirmBlame(ctx context.Context, a *scheduler.Attempt, blame error) error {
 	if d.link.RemoteClusterID == "" {
 		return blame
 	}
 
-	err := d.host.askSourceCluster(ctx, d.link, func(context.Context, store.Peer) error { return nil })
+	err := d.host.askSourceCluster(ctx, a, d.link, func(context.Context, store.Peer) error { return nil })
 	if err == nil || !errors.Is(err, errOtherCluster) && !d.host.isStrict() {
 		return blame
 	}

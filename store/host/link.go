@@ -40,10 +40,9 @@ func (p prober) Describe() scheduler.Description {
 }
 
 func (p prober) Do(ctx context.Context, a *scheduler.Attempt) (scheduler.Pause, error) {
-	ctx, returned := a.LimitCall(ctx, p.opts.storeTimeout())
-	defer returned()
-
-	result, err := p.cluster.Probe(ctx, p.link.Name)
+	result, err := scheduler.Result(ctx, a, p.opts.storeTimeout(), func(ctx context.Context) (store.ProbeResult, error) {
+		return p.cluster.Probe(ctx, p.link.Name)
+	})
 	switch {
 	case errors.Is(err, store.ErrLinkNotFound):
 		return 0, ErrOvertaken

@@ -4,21 +4,18 @@ import (
 	"context"
 	"errors"
 	"slices"
-	"sync"
 
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/scheduler"
 )
 
 var errOtherCluster = Stalled(link.TaskMisconfigurationError, errors.New("another cluster answers at the address of the link"))
 
 // askSourceCluster calls ask with the other cluster of l, if that has the id which l expects. To confirm a read, l
 // must be the version of the link that the read has used: its address may have been corrected since.
-func (h *host) askSourceCluster(ctx context.Context, l *store.Link, ask func(context.Context, store.Peer) error) error {
-	ctx, cancel := context.WithTimeout(ctx, h.opts.storeTimeout())
-	defer cancel()
-
-	return attemptOf(ctx).WatchCall(ctx, func() error {
+func (h *host) askSourceCluster(ctx context.Context, a *scheduler.Attempt, l *store.Link, ask func(context.Context, store.Peer) error) error {
+	return a.Call(ctx, h.opts.storeTimeout(), func(ctx context.Context) error {
 		return h.seam.WithPeer(ctx, l, func(peer store.Peer) error {
 			id, err := peer.ClusterID(ctx)
 			switch {
@@ -34,14 +31,14 @@ func (h *host) askSourceCluster(ctx context.Context, l *store.Link, ask func(con
 
 // askAboutEach is askSourceCluster for n questions, at most width at a time. Without Tasks, a Peer need not be safe
 // for concurrent use, so there are as many connections. It returns the error of each question, or why it has asked none.
-func (h *host) askAboutEach(ctx context.Context, l *store.Link, n, width int, ask func(context.Context, store.Peer, int) error) (errs []error, _ error) {
+func (h *host) askAboutEach(ctx context.Context, a *scheduler.Attempt, l *store.Link, n, width int, ask func(context.Context, store.Peer, int) error) (errs []error, _ error) {
 	width = min(width, n)
-	err := h.askSourceCluster(ctx, l, func(ctx context.Context, first store.Peer) error {
+	err := h.askSourceCluster(ctx, a, l, func(ctx context.Context, first store.Peer) error {
 		errs = make([]error, n)
-		ofConnections := forEach(ctx, width, width, func(connection int) error {
+		ofConnections := a.ForEach(ctx, width, width, func(connection int) error {
 			askInTurn := func(peer store.Peer) error {
 				for i := connection; i < n; i += width {
-					errs[i] = attemptOf(ctx).CatchPanic(ctx, func() error { return ask(ctx, peer, i) })
+					errs[i] = a.CatchPanic(ctx, func() error { return ask(ctx, peer, i) })
 				}
 				return nil
 			}
@@ -60,22 +57,6 @@ func (h *host) askAboutEach(ctx context.Context, l *store.Link, n, width int, as
 		return nil, err
 	}
 	return errs, nil
-}
-
-// forEach calls do with each number below n, at most width at a time, and returns the errors.
-func forEach(ctx context.Context, n, width int, do func(i int) error) []error {
-	errs := make([]error, n)
-	places := make(chan struct{}, width)
-	var calls sync.WaitGroup
-	for i := range n {
-		places <- struct{}{}
-		calls.Go(func() {
-			defer func() { <-places }()
-			errs[i] = attemptOf(ctx).CatchPanic(ctx, func() error { return do(i) })
-		})
-	}
-	calls.Wait()
-	return errs
 }
 
 // worst returns the worst of one or more errors; see [worse].

@@ -143,7 +143,7 @@ func (r *aclRound) call(ctx context.Context, step linktask.ACLStep) error {
 	if step.Remove {
 		create, remove = remove, create
 	}
-	return attemptOf(ctx).WatchCall(ctx, func() error { return r.opts.Tasks.ACLs.AlterACLs(ctx, create, remove) })
+	return attemptOf(ctx).Call(ctx, timing.TaskWrite, func(ctx context.Context) error { return r.opts.Tasks.ACLs.AlterACLs(ctx, create, remove) })
 }
 
 // errorOfACLs returns the worst error, and names its ACL. Of equal ones it prefers a single ACL, and then the lowest.

@@ -219,7 +219,7 @@ type secondDrain struct {
 
 // drainAgain checks the sources of drained topics, and fails the items for which that does not succeed.
 func (s *topicSync) drainAgain(ctx context.Context, items []*item) {
-	errs := forEach(ctx, len(items), s.opts.Concurrency, func(i int) error {
+	errs := attemptOf(ctx).ForEach(ctx, len(items), s.opts.Concurrency, func(i int) error {
 		it := items[i]
 		close(it.again.asked)
 		select {

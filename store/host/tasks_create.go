@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"sync"
 
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
@@ -95,15 +94,7 @@ func (a *autoCreate) createSome(ctx context.Context, names []string) (failure er
 		return err
 	}
 
-	errs := make([]error, len(names))
-	var running sync.WaitGroup
-	for i, name := range names {
-		running.Go(func() {
-			errs[i] = attemptOf(ctx).CatchPanic(ctx, func() error { return a.create(ctx, &now, name) })
-		})
-	}
-	running.Wait()
-
+	errs := attemptOf(ctx).ForEach(ctx, len(names), len(names), func(i int) error { return a.create(ctx, &now, names[i]) })
 	for i, err := range errs {
 		switch {
 		case errors.Is(err, hostcall.ErrEcho):

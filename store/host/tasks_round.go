@@ -316,15 +316,8 @@ func compareErrors(a, b error) int {
 }
 
 // limited calls a read of the server with [Options].Timeout.
-func limited[T any](ctx context.Context, h *host, read func(context.Context) (T, error)) (result T, err error) {
-	ctx, cancel := context.WithTimeout(ctx, h.opts.Timeout)
-	defer cancel()
-
-	err = attemptOf(ctx).WatchCall(ctx, func() (err error) {
-		result, err = read(ctx)
-		return err
-	})
-	return result, err
+func limited[T any](ctx context.Context, h *host, read func(context.Context) (T, error)) (T, error) {
+	return scheduler.Result(ctx, attemptOf(ctx), h.opts.Timeout, read)
 }
 
 type attemptKey struct{}

@@ -16,7 +16,7 @@ import (
 // confirmCluster returns nil if the link still leads to its other cluster. One that was built again with the same
 // id lacks the other half of a bidirectional link.
 func (r *rounds) confirmCluster(ctx context.Context) error {
-	return r.askSourceCluster(ctx, r.link, func(ctx context.Context, peer store.Peer) error {
+	return r.askSourceCluster(ctx, attemptOf(ctx), r.link, func(ctx context.Context, peer store.Peer) error {
 		if r.link.Mode != link.ModeBidirectional {
 			return nil
 		}
@@ -47,8 +47,8 @@ func (s *topicSync) confirmSources(ctx context.Context, items []*item) (confirme
 	}
 
 	var errs []error
-	err := s.askSourceCluster(ctx, s.link, func(ctx context.Context, peer store.Peer) error {
-		errs = forEach(ctx, len(open), s.opts.Concurrency, func(i int) error { return s.checkSource(ctx, peer, &open[i].mirror) })
+	err := s.askSourceCluster(ctx, attemptOf(ctx), s.link, func(ctx context.Context, peer store.Peer) error {
+		errs = attemptOf(ctx).ForEach(ctx, len(open), s.opts.Concurrency, func(i int) error { return s.checkSource(ctx, peer, &open[i].mirror) })
 		return worst(errs)
 	})
 	if errs == nil {

@@ -51,7 +51,7 @@ func (h *host) write(ctx context.Context, items []*item, do func(context.Context
 		err = context.DeadlineExceeded
 	}
 	if err == nil {
-		err = attemptOf(ctx).WatchCall(ctx, func() error { return do(ctx, due) })
+		err = attemptOf(ctx).Call(ctx, timing.TaskWrite, func(ctx context.Context) error { return do(ctx, due) })
 	}
 	if err != nil && errors.Is(context.Cause(ctx), ErrOvertaken) {
 		err = ErrOvertaken

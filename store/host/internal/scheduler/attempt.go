@@ -25,9 +25,9 @@ type Attempt struct {
 	overdue  *time.Timer
 	returned chan struct{}
 
-	// callDeadline is set during a call of the server that has a timeout of its own.
+	// callDeadline is set during a Call.
 	callDeadline atomic.Pointer[time.Time]
-	// callFailure is the error of the last such call that has failed.
+	// callFailure is the error of the last Call that has failed.
 	callFailure atomic.Pointer[error]
 
 	hasWaker  atomic.Bool

@@ -7,8 +7,46 @@ import (
 	"runtime/debug"
 	"time"
 
+	"github.com/clusterlink-go/clusterlink/store/internal/limit"
 	"github.com/clusterlink-go/clusterlink/store/internal/timing"
 )
+
+// Call makes a call with a timeout; an earlier deadline of ctx stays. The [Status] shows a call that outlasts its
+// context, and [Attempt.FailureOfCalls] also one that fails. An attempt makes one such call at a time.
+//
+// A panic passes through Call and ends the attempt, like any other panic of an action.
+func (a *Attempt) Call(ctx context.Context, timeout time.Duration, call func(context.Context) error) error {
+	ctx, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+
+	deadline, _ := ctx.Deadline()
+	a.callDeadline.Store(&deadline)
+	defer a.callDeadline.Store(nil)
+
+	err := call(ctx)
+	if err != nil && a.isFailureOfCall(ctx, err) {
+		a.callFailure.Store(new(err))
+	}
+	return err
+}
+
+// Result is [Attempt.Call] for a call with a result.
+func Result[T any](ctx context.Context, a *Attempt, timeout time.Duration, call func(context.Context) (T, error)) (result T, err error) {
+	err = a.Call(ctx, timeout, func(ctx context.Context) (err error) {
+		result, err = call(ctx)
+		return err
+	})
+	return result, err
+}
+
+// ForEach calls do with each number below n, at most width at a time. It returns the error or panic of each call.
+func (a *Attempt) ForEach(ctx context.Context, n, width int, do func(i int) error) []error {
+	errs := make([]error, n)
+	limit.ForEach(n, width, func(i int) {
+		errs[i] = a.CatchPanic(ctx, func() error { return do(i) })
+	})
+	return errs
+}
 
 // CatchPanic makes a call, and returns its panic as an error after logging the stack.
 func (a *Attempt) CatchPanic(ctx context.Context, call func() error) (err error) {
@@ -21,49 +59,13 @@ func (a *Attempt) CatchPanic(ctx context.Context, call func() error) (err error)
 	return call()
 }
 
-// LimitCall returns the context for a call with a timeout. The status shows the call if it outlasts that.
-func (a *Attempt) LimitCall(ctx context.Context, timeout time.Duration) (_ context.Context, returned func()) {
-	deadline := time.Now().Add(timeout)
-	ctx, cancel := context.WithDeadline(ctx, deadline)
-	a.callDeadline.Store(&deadline)
-
-	return ctx, func() {
-		a.callDeadline.Store(nil)
-		cancel()
-	}
-}
-
-// deadline returns the time by which the context of the attempt is done, or zero if there is none.
-func (a *Attempt) deadline() time.Time {
-	if call := a.callDeadline.Load(); call != nil && (a.canceled.IsZero() || call.Before(a.canceled)) {
-		return *call
-	}
-	if about := a.task.Action.Describe(); !a.canceled.IsZero() || about.Endless || about.LimitsCalls {
-		return a.canceled
-	}
-	return a.began.Add(a.scheduler.opts.LongestAttempt)
-}
-
-// WatchCall makes a call of the server, and lets the attempt show that it fails or outlasts the deadline of ctx.
-func (a *Attempt) WatchCall(ctx context.Context, call func() error) error {
-	deadline, _ := ctx.Deadline()
-	a.callDeadline.Store(&deadline)
-	defer a.callDeadline.Store(nil)
-
-	err := call()
-	if err != nil && a.isFailureOfCall(ctx, err) {
-		a.callFailure.Store(new(err))
-	}
-	return err
-}
-
 // isFailureOfCall reports whether an error is neither an answer nor the result of canceling a call that is no longer due.
 func (a *Attempt) isFailureOfCall(ctx context.Context, err error) bool {
 	classify, cause := a.scheduler.opts.Classify, context.Cause(ctx)
 	return classify(err) != HasReason && (cause == nil || classify(cause) != Waits)
 }
 
-// FailureOfCalls returns an error if a call of WatchCall hangs or has failed.
+// FailureOfCalls returns an error if an [Attempt.Call] hangs or has failed.
 func (a *Attempt) FailureOfCalls() error {
 	if deadline := a.callDeadline.Load(); deadline != nil && time.Since(*deadline) >= timing.HangsAfter {
 		return errHangs

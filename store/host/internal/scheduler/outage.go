@@ -3,6 +3,8 @@ package scheduler
 import (
 	"container/list"
 	"time"
+
+	"github.com/clusterlink-go/clusterlink/store/internal/limit"
 )
 
 // outage is the one back-off of a link whose other cluster does not answer. The tasks of its topics are
@@ -23,13 +25,9 @@ type outage struct {
 	timer    *time.Timer // sends the next scout, or ends the wait for the present one
 }
 
-const (
-	// maxHold is how long a task of an ACTIVE link is held. The scouts may fail for reasons of their own
-	// topics, such as a dead broker.
-	maxHold = 2 * time.Minute
-	// warningInterval is the least time between the warnings of an outage that comes and goes.
-	warningInterval = time.Minute
-)
+// maxHold is how long a task of an ACTIVE link is held. The scouts may fail for reasons of their own
+// topics, such as a dead broker.
+const maxHold = 2 * time.Minute
 
 // awaitsPeer reports whether a task is for a topic, and has last failed because of the other cluster.
 func (t *Task) awaitsPeer() bool {
@@ -68,7 +66,7 @@ func (s *Scheduler) leaveOutage(t *Task) {
 }
 
 // noteNoAnswer notes that a task has just failed because of the other cluster, and reports whether that
-// is worth a warning.
+// is worth a warning. An outage has one, however long it lasts, and more only if it comes and goes.
 func (s *Scheduler) noteNoAnswer(t *Task) (warns bool) {
 	s.joinOutage(t)
 	o, now := t.outage, time.Now()
@@ -80,11 +78,11 @@ func (s *Scheduler) noteNoAnswer(t *Task) (warns bool) {
 	if o.scouting {
 		o.scouting = false
 		o.scouts++
-		o.nextAt = now.Add(backoff(o.scouts))
+		o.nextAt = now.Add(pauses.After(o.scouts))
 		s.planScout(o)
 	}
 
-	warns = o.warned.IsZero() || o.answered.After(o.warned) && now.Sub(o.warned) >= warningInterval
+	warns = o.warned.IsZero() || o.answered.After(o.warned) && now.Sub(o.warned) >= limit.WarningPeriod
 	if warns {
 		o.warned = now
 	}

@@ -5,6 +5,8 @@ import (
 	"hash/fnv"
 	"math/bits"
 	"time"
+
+	"github.com/clusterlink-go/clusterlink/store/internal/backoff"
 )
 
 // Class is what an error means for its task.
@@ -45,6 +47,9 @@ const (
 	longestTimeout = 5 * time.Minute
 )
 
+// pauses are those between failed attempts.
+var pauses = backoff.Doubling{First: minBackoff, Longest: MaxBackoff}
+
 // setback describes the attempts of a task since its last success.
 type setback struct {
 	err      error // of the last attempt
@@ -75,7 +80,7 @@ func (b *setback) add(err error, class Class, about Description, lasted time.Dur
 		b.failures = 0
 	}
 
-	wait := backoff(b.attempts)
+	wait := pauses.After(b.attempts)
 	switch {
 	case about.Endless && lasted >= recoveredAfter:
 		b.timeouts = [2]time.Duration{b.timeouts[1], lasted}
@@ -91,9 +96,6 @@ func (b *setback) add(err error, class Class, about Description, lasted time.Dur
 	hash.Write([]byte(about.Link + about.Topic))
 	b.retryAt = now.Add(wait - wait/1024*time.Duration(hash.Sum32()%256))
 }
-
-// backoff returns the pause after a number of failed attempts.
-func backoff(attempts int) time.Duration { return min(minBackoff<<min(attempts-1, 16), MaxBackoff) }
 
 // hasRecovered reports whether a running attempt has ended the setback, as far as can be seen. After
 // repeated timeouts, it must last clearly longer than they did.

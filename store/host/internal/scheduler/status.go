@@ -98,3 +98,14 @@ func (s *Scheduler) Status() Status {
 	}
 	return status
 }
+
+// deadline returns the time by which the context of the attempt is done, or zero if there is none.
+func (a *Attempt) deadline() time.Time {
+	if call := a.callDeadline.Load(); call != nil && (a.canceled.IsZero() || call.Before(a.canceled)) {
+		return *call
+	}
+	if about := a.task.Action.Describe(); !a.canceled.IsZero() || about.Endless || about.LimitsCalls {
+		return a.canceled
+	}
+	return a.began.Add(a.scheduler.opts.LongestAttempt)
+}
