@@ -15,6 +15,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/scheduler"
+	"github.com/clusterlink-go/clusterlink/store/internal/topicid"
 )
 
 // After a reversal or a restore, a topic is writable on exactly one cluster. An export or a backup from before it
@@ -225,8 +226,7 @@ func (u *audit) compareReversed(ctx context.Context, a *scheduler.Attempt, m *st
 
 // isWritableSource reports whether source is the topic that m mirrors or mirrored, and accepts records of producers.
 func isWritableSource(m *store.Mirror, source *store.PeerTopic) bool {
-	replaced := source.ID != "" && m.SourceID != "" && source.ID != m.SourceID
-	return source.LinkID == m.LinkID && fsm.Writable(source.Status) && !source.OtherLink && !replaced
+	return source.LinkID == m.LinkID && fsm.Writable(source.Status) && !source.OtherLink && !topicid.Differ(source.ID, m.SourceID)
 }
 
 // compareMirror notes whether source, which was read after m, mirrors m.

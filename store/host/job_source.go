@@ -11,6 +11,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/scheduler"
 	"github.com/clusterlink-go/clusterlink/store/internal/logcheck"
+	"github.com/clusterlink-go/clusterlink/store/internal/topicid"
 )
 
 // CheckSource compares the mirror topic with its source, and returns nil if records can be copied. Fetch
@@ -143,7 +144,7 @@ func (j *Job) checkExists(ctx context.Context, mirror store.TopicInfo) error {
 	id, observed := j.Mirror.TopicID, j.duty.observed
 	hasTasks := j.duty.host.opts.Tasks != nil
 	isReplacedBy := func(other string) bool { // another id alone proves nothing: earlier versions created topics again
-		return hasTasks && other != "" && other != id && observed.hasSeen(id)
+		return hasTasks && topicid.Differ(other, id) && observed.hasSeen(id)
 	}
 	switch {
 	case id != "" && mirror.ID == id:

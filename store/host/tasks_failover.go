@@ -11,6 +11,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/scheduler"
+	"github.com/clusterlink-go/clusterlink/store/internal/limit"
 	"github.com/clusterlink-go/clusterlink/store/internal/linktask"
 )
 
@@ -22,8 +23,8 @@ const failoverPatience = 10 * time.Second
 type failovers struct {
 	*host
 	task    *scheduler.Task
-	places  chan struct{} // has an element for each topic that waits
-	waiting []*item       // guarded by topicSyncs.mu
+	places  limit.Semaphore // has a place for each topic that waits
+	waiting []*item         // guarded by topicSyncs.mu
 }
 
 // commitLastRead commits the offsets that were read last for the source of a topic whose Stop has returned. Meanwhile
@@ -78,7 +79,7 @@ func (h *host) failovers() *failovers {
 	defer h.syncs.mu.Unlock()
 
 	if h.syncs.failovers == nil {
-		f := &failovers{host: h, places: make(chan struct{}, maxLastSyncs)}
+		f := &failovers{host: h, places: limit.NewSemaphore(maxLastSyncs)}
 		f.task = &scheduler.Task{Action: f}
 		h.syncs.failovers = f
 		h.tasks.Replace(scheduler.Subject{Kind: subjectTopicSync}, f.task) // no link has the empty name
@@ -87,12 +88,10 @@ func (h *host) failovers() *failovers {
 }
 
 func (f *failovers) commit(ctx context.Context, a *scheduler.Attempt, it *item) error {
-	select {
-	case f.places <- struct{}{}:
-		defer func() { <-f.places }()
-	case <-ctx.Done():
-		return ctx.Err()
+	if err := f.places.Acquire(ctx); err != nil {
+		return err
 	}
+	defer f.places.Release()
 	a.LeaveLane()
 
 	f.syncs.mu.Lock()

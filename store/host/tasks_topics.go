@@ -16,6 +16,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/scheduler"
+	"github.com/clusterlink-go/clusterlink/store/internal/limit"
 	"github.com/clusterlink-go/clusterlink/store/internal/linktask"
 	"github.com/clusterlink-go/clusterlink/store/internal/timing"
 	"github.com/clusterlink-go/clusterlink/store/kv"
@@ -52,7 +53,7 @@ type topicSync struct {
 	rules  *linktask.Rules
 	prompt *scheduler.Task
 	rounds []*scheduler.Task
-	places chan struct{} // has an element for each topic that waits for its last sync
+	places limit.Semaphore // has a place for each topic that waits for its last sync
 	// promptAttempt is nil unless prompt runs.
 	promptAttempt atomic.Pointer[scheduler.Attempt]
 	roundIsSoon   atomic.Bool
@@ -215,7 +216,7 @@ func (h *host) syncOf(l *store.Link) *topicSync {
 	}
 
 	s := &topicSync{
-		host: h, link: l, rules: linktask.New(l, l.Prefix), places: make(chan struct{}, maxLastSyncs),
+		host: h, link: l, rules: linktask.New(l, l.Prefix), places: limit.NewSemaphore(maxLastSyncs),
 		topics: map[string]*duty{}, busy: map[link.TaskName]bool{},
 	}
 	s.prompt = &scheduler.Task{Action: s}
@@ -317,12 +318,10 @@ func (s *topicSync) syncAll(ctx context.Context, name link.TaskName) error {
 // syncLast returns when the configs and offsets of a drained topic were read and copied after the call began.
 // Meanwhile the next topic may call the data plane. It calls drain if it has read new offsets that need a check.
 func (s *topicSync) syncLast(ctx context.Context, a *scheduler.Attempt, d *duty, ends []int64, drain func() ([]int64, error)) (err error) {
-	select {
-	case s.places <- struct{}{}:
-		defer func() { <-s.places }()
-	case <-ctx.Done():
-		return ctx.Err()
+	if err := s.places.Acquire(ctx); err != nil {
+		return err
 	}
+	defer s.places.Release()
 	a.LeaveLane()
 
 	// The last sync must win over the writes of rounds, and over those of the topic's last host.
