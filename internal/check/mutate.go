@@ -50,6 +50,7 @@ var mutatedPackages = []mutated{
 	{"fsm/fsmtest", []string{"fsm/fsmtest"}, false},
 	{"store", []string{"store/clustertest", "store"}, false},
 	{"store/host", []string{"store/host"}, false},
+	{"store/host/internal/scheduler", []string{"store/host"}, false},
 	{"store/host/hosttest", []string{"store/host/hosttest"}, false},
 	{"store/dryrun", []string{"store/dryrun"}, false},
 	{"store/doctor", []string{"store/doctor"}, false},
