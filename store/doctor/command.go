@@ -335,16 +335,6 @@ func (r remote) flag(at site) string {
 	return ""
 }
 
-// Programs of awk that turn a config with any value into one line of the tool's file, or fail. The confluent command
-// replaces \n, \r and \t, and has no way to keep these pairs; it joins a line that ends in a backslash with the next.
-// Kafka's tools read a properties file of Java, in ISO 8859-1.
-const (
-	confluentLine = `awk '/\\[nrt]/ { print "the confluent command would change a backslash in a value" > "/dev/stderr"; exit 1 } ` +
-		`{ gsub(/\r/, "\\r"); printf "%s%s", (NR > 1 ? "\\n" : ""), $0 } END { print " "; if (!NR) exit 1 }'`
-	platformLine = `LC_ALL=C awk '/[^\t\r -~]/ { print "the tool would change a letter of a value that is not ASCII" > "/dev/stderr"; exit 1 } ` +
-		`{ gsub(/\\/, "&&"); gsub(/\r/, "\\r"); printf "%s%s", (NR > 1 ? "\\n" : ""), $0 } END { print ""; if (!NR) exit 1 }'`
-)
-
 // writeConfigs returns the commands that write configs to the file $configs. The value of a variable is never the
 // argument of a program, where other users could see it.
 func (s site) writeConfigs(configs []config) []string {
@@ -356,10 +346,7 @@ func (s site) writeConfigs(configs []config) []string {
 			lines += " " + shell.Literal(line)
 			continue
 		}
-		escape := confluentLine
-		if s.platform {
-			escape = platformLine
-		}
+		escape := shellText("config_line.sh", s.platform)
 		appends = append(appends, `printf '%s\n' "`+c.name+"=${"+c.variable.name+`:?}" | `+escape+` >> "$configs"`)
 	}
 	return append([]string{`printf '%s\n'` + lines + ` > "$configs"`}, appends...)

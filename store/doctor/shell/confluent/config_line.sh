@@ -1,0 +1,1 @@
+awk '{{config_line.awk}}'

@@ -1,0 +1,3 @@
+accepted() { # prints $answer, and fails if it has an error
+  awk '{{accepted.awk}}' "$answer"
+}

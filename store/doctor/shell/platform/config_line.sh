@@ -1,0 +1,1 @@
+LC_ALL=C awk '{{config_line.awk}}'

@@ -1,0 +1,3 @@
+rows() { # FILE: prints the name and status of each mirror topic or link in a list
+  awk -v link="$link" '{{rows.awk}}' "$1"
+}
