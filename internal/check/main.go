@@ -5,8 +5,8 @@
 //
 // Long jobs are separate: -deep=nightly, kafka, released, fuzz and others.
 //
-// It needs Go and a module proxy. Without a C compiler, the race detector does not run; this is
-// an error only if the environment has CI=true.
+// It needs Go and a module proxy. Without a C compiler, shellcheck or awk, the steps that need them
+// do not run; this is an error only if the environment has CI=true.
 package main
 
 import (
@@ -152,8 +152,8 @@ type gate struct {
 	tests *testResults
 	// modules are the directories of the nested ones, from the root.
 	modules []string
-	// requireRace makes it an error if the race detector can't run.
-	requireRace bool
+	// requireTools makes it an error if a step lacks a program.
+	requireTools bool
 	// fuzzTime is for all fuzz targets together.
 	fuzzTime time.Duration
 }
@@ -165,7 +165,7 @@ func newGate(ctx context.Context, opts options, out io.Writer) (*gate, error) {
 	}
 	g := &gate{
 		options: opts, root: root, out: out, env: os.Environ(), tests: &testResults{},
-		requireRace: os.Getenv("CI") == "true", fuzzTime: 90 * time.Second,
+		requireTools: os.Getenv("CI") == "true", fuzzTime: 90 * time.Second,
 	}
 	flags, err := g.goEnv(ctx, "GOFLAGS")
 	if err != nil {
@@ -200,6 +200,8 @@ func (g *gate) steps() []step {
 		{"staticcheck/root", "staticcheck ./...", g.staticcheck("")},
 		{"race/root", "go test -race -short, for packages with goroutines or locks", g.race("", isConcurrent)},
 		{"tidy", "go mod tidy -diff, in each module", g.tidy},
+		{"shellcheck", "shellcheck finds nothing in " + shellDir, g.shellcheck},
+		{"awk", "awk accepts the syntax of the programs in " + shellDir, g.awkSyntax},
 	}
 	for _, m := range g.modules {
 		busy = append(busy, g.moduleChecks(m)...)

@@ -19,7 +19,7 @@ const benchModule = "internal/bench"
 func (g *gate) race(module string, chosen func(*tree.Package) bool, flags ...string) func(context.Context) result {
 	return func(ctx context.Context) result {
 		if why := g.noRace(ctx); why != "" {
-			return g.withoutRace(why)
+			return g.withoutTool(why)
 		}
 
 		packages, err := findPackages(g.path(module), chosen)
@@ -63,14 +63,6 @@ func usesGoroutines(f *tree.File) bool {
 		}
 	}
 	return false
-}
-
-// withoutRace returns the result if the race detector can't run.
-func (g *gate) withoutRace(why string) result {
-	if g.requireRace {
-		return fail("NOT RUN, and it is required: "+why, "")
-	}
-	return skip(why)
 }
 
 // noRace returns why the race detector can't run here; empty if it can. It needs a C compiler.

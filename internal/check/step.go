@@ -49,6 +49,14 @@ func resultOf(err error) result {
 	return pass("")
 }
 
+// withoutTool returns the result of a step that can't run, because a program is missing.
+func (g *gate) withoutTool(why string) result {
+	if g.requireTools {
+		return fail("NOT RUN, and it is required: "+why, "")
+	}
+	return skip(why)
+}
+
 // failingStep stands for steps that could not be listed.
 func failingStep(name string, err error) step {
 	return step{name, err.Error(), func(context.Context) result { return resultOf(err) }}

@@ -125,7 +125,7 @@ func TestParseOptions(t *testing.T) {
 	}
 	for ci, required := range map[string]bool{"": false, "true": true} {
 		t.Setenv("CI", ci)
-		if g, err := newGate(t.Context(), options{}, io.Discard); err != nil || g.requireRace != required {
+		if g, err := newGate(t.Context(), options{}, io.Discard); err != nil || g.requireTools != required {
 			t.Errorf("CI=%s: %+v, %v", ci, g, err)
 		}
 	}
@@ -147,13 +147,13 @@ func TestNoCompiler(t *testing.T) {
 	}
 }
 
-func TestWithoutRace(t *testing.T) {
+func TestWithoutTool(t *testing.T) {
 	g := &gate{}
-	if r := g.withoutRace("no cc"); r.status != notRun || r.note != "no cc" {
+	if r := g.withoutTool("no cc"); r.status != notRun || r.note != "no cc" {
 		t.Errorf("%+v", r)
 	}
-	g.requireRace = true
-	if r := g.withoutRace("no cc"); r.status != failed || !strings.Contains(r.note, "no cc") {
+	g.requireTools = true
+	if r := g.withoutTool("no cc"); r.status != failed || !strings.Contains(r.note, "no cc") {
 		t.Errorf("required: %+v", r)
 	}
 }
