@@ -12,6 +12,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/internal/testsize"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/fakeplane"
 	"github.com/clusterlink-go/clusterlink/validate"
 )
 
@@ -42,9 +43,13 @@ func (s spoiledServer) Dial(context.Context, store.Link) (store.Peer, error) {
 
 func (s spoiledServer) DeleteTopic(ctx context.Context, name string) error {
 	if s.is("a deletion takes the directories of other topics") {
-		s.mu.Lock()
-		maps.DeleteFunc(s.topics, func(other string, _ *fullTopic) bool { return strings.HasPrefix(other, name+"-") })
-		s.mu.Unlock()
+		s.Lock()
+		for t := range s.All() {
+			if strings.HasPrefix(t.Name, name+"-") {
+				*t = fakeplane.Topic{Name: t.Name, Offsets: t.Offsets}
+			}
+		}
+		s.Unlock()
 	}
 	return s.fullServer.DeleteTopic(ctx, name)
 }
@@ -60,10 +65,10 @@ func (s spoiledServer) Drain(ctx context.Context, job *host.Job) ([]int64, error
 func (s spoiledServer) Stop(ctx context.Context, job *host.Job) ([]int64, error) {
 	ends, err := s.fullServer.Stop(ctx, job)
 	defer s.lock()()
-	for key, o := range s.offsets {
-		if err == nil && s.is("Stop lowers the offsets of longer names") && strings.HasPrefix(key.topic, job.Mirror.Topic) {
+	for _, o := range s.OffsetsOf(anyGroup) {
+		if err == nil && s.is("Stop lowers the offsets of longer names") && strings.HasPrefix(o.Topic, job.Mirror.Topic) {
 			o.Offset = min(o.Offset, ends[0])
-			s.offsets[key] = o
+			s.Named(o.Topic).Commit(o)
 		}
 	}
 	return ends, err

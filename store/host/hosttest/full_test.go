@@ -6,6 +6,8 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"math"
+	"math/rand/v2"
 	"slices"
 	"strings"
 	"sync"
@@ -17,38 +19,26 @@ import (
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/fakeplane"
 	"github.com/clusterlink-go/clusterlink/validate"
 )
 
 // fullServer has all optional interfaces, and the fault or style that it is given by name.
 type fullServer struct {
+	fakeplane.Plane
 	fault   string
 	id      string
 	cluster *store.Cluster
 	other   *fullServer
 	cut     atomic.Bool
 
-	mu      sync.Mutex
-	created int
-	topics  map[string]*fullTopic
-	offsets map[offsetKey]host.GroupOffset
-	active  map[string]bool
-	acls    map[validate.ACL]bool
+	// The lock of the logs guards the maps.
+	active map[string]bool
+	acls   map[validate.ACL]bool
 	// marks is state that some faults keep for too long, by topic.
 	marks map[string]int
 	// wakers has the wakers of the other server, by source topic.
 	wakers sync.Map
-}
-
-type fullTopic struct {
-	id      string
-	logs    [][]string
-	configs map[string]string
-}
-
-type offsetKey struct {
-	group, topic string
-	partition    int
 }
 
 const fullPassword = "correct-horse"
@@ -58,8 +48,11 @@ func openFull(fault string) Open {
 		east, west := &fullServer{id: "east", cluster: eastCluster}, &fullServer{id: "west", cluster: westCluster}
 		east.other, west.other = west, east
 		for _, s := range []*fullServer{east, west} {
-			s.fault, s.topics, s.marks = fault, map[string]*fullTopic{}, map[string]int{}
-			s.offsets, s.active, s.acls = map[offsetKey]host.GroupOffset{}, map[string]bool{}, map[validate.ACL]bool{}
+			s.fault, s.marks, s.active, s.acls = fault, map[string]int{}, map[string]bool{}, map[validate.ACL]bool{}
+			s.Plane = fakeplane.Plane{
+				Logs: &fakeplane.Logs{Cluster: s.id, EndsOnly: true}, OmitsConfigs: true,
+				Connect: s.connect, Check: s.check, Send: s.send, Guard: s.guard,
+			}
 		}
 		return east, west, nil
 	}
@@ -78,8 +71,8 @@ func openBasic(fault string) Open {
 func (s *fullServer) is(fault string) bool { return s.fault == fault }
 
 func (s *fullServer) lock() (unlock func()) {
-	s.mu.Lock()
-	return s.mu.Unlock
+	s.Lock()
+	return s.Unlock
 }
 
 func (s *fullServer) LinkConfigs() []string {
@@ -104,19 +97,6 @@ func (s *fullServer) at(remote *store.Link) (*fullServer, error) {
 	return s.other, nil
 }
 
-// ensure creates a topic or adds partitions. The caller holds the lock.
-func (s *fullServer) ensure(name string, partitions int) *fullTopic {
-	if s.topics[name] == nil {
-		s.created++
-		s.topics[name] = &fullTopic{id: fmt.Sprint(s.id, s.created), configs: map[string]string{}}
-	}
-	t := s.topics[name]
-	for len(t.logs) < partitions {
-		t.logs = append(t.logs, nil)
-	}
-	return t
-}
-
 func (s *fullServer) wake(name string) {
 	if wake, ok := s.wakers.LoadAndDelete(name); ok {
 		wake.(func())()
@@ -130,14 +110,15 @@ func (s *fullServer) CreateTopic(ctx context.Context, name string) error {
 func (s *fullServer) SetPartitions(_ context.Context, name string, partitions int) error {
 	defer s.wake(name)
 	defer s.lock()()
-	s.ensure(name, partitions)
+	s.Create(name, partitions)
 	return nil
 }
 
 func (s *fullServer) DeleteTopic(ctx context.Context, name string) error {
-	s.mu.Lock()
-	delete(s.topics, name)
-	s.mu.Unlock()
+	s.Lock()
+	t := s.Named(name)
+	*t = fakeplane.Topic{Name: name, Offsets: t.Offsets}
+	s.Unlock()
 	if s.is("a deletion is not reported") {
 		return nil
 	}
@@ -153,9 +134,9 @@ func (s *fullServer) ProduceTo(ctx context.Context, name string, partition int, 
 	defer s.lock()()
 	m, err := s.cluster.FindMirror(ctx, name)
 	switch {
-	case s.is("a missing topic is not guarded") && s.topics[name] == nil:
+	case s.is("a missing topic is not guarded") && !s.Named(name).Exists():
 	case s.is("a refusal keeps the lock") && err == nil && !m.Writable():
-		s.mu.Lock()
+		s.Lock()
 	case s.is("a fence is never lifted") && s.marks[name] > 0:
 		return errors.New("fenced")
 	case errors.Is(err, store.ErrMirrorNotFound), err != nil && s.is("a failing store admits producers"):
@@ -166,29 +147,16 @@ func (s *fullServer) ProduceTo(ctx context.Context, name string, partition int, 
 		return errors.New("read-only")
 	}
 
-	t := s.ensure(name, partition+1)
-	t.logs[partition] = append(t.logs[partition], record)
+	s.Create(name, partition+1).Partitions[partition].Append(fakeplane.Record{Value: record})
 	return nil
 }
 
-func (s *fullServer) snapshot(name string) (info store.TopicInfo, logs [][]string) {
-	defer s.lock()()
-	t := s.topics[name]
-	if t == nil {
-		return info, nil
-	}
-	for _, log := range t.logs {
-		logs = append(logs, slices.Clip(log))
-	}
-	return store.TopicInfo{Exists: true, ID: t.id, Partitions: len(logs), EndOffsets: endsOf(logs)}, logs
-}
-
-func (s *fullServer) Topic(_ context.Context, name string) (store.TopicInfo, error) {
-	info, _ := s.snapshot(name)
+func (s *fullServer) Topic(ctx context.Context, name string) (store.TopicInfo, error) {
+	info, err := s.Plane.Topic(ctx, name)
 	if s.is("Topic returns the last offset") && info.Exists {
 		info.EndOffsets[0] = max(0, info.EndOffsets[0]-1)
 	}
-	return info, nil
+	return info, err
 }
 
 func (s *fullServer) Records(ctx context.Context, name string) ([]string, error) {
@@ -196,84 +164,123 @@ func (s *fullServer) Records(ctx context.Context, name string) ([]string, error)
 }
 
 func (s *fullServer) RecordsOf(_ context.Context, name string, partition int) ([]string, error) {
-	defer s.lock()()
-	if t := s.topics[name]; t != nil && partition < len(t.logs) {
-		return slices.Clip(t.logs[partition]), nil
-	}
-	return nil, nil
+	return s.Values(name, partition), nil
 }
 
-// change edits the topic of a job that is due, and returns its ends.
-func (s *fullServer) change(ctx context.Context, job *host.Job, partitions int, edit func(*fullTopic)) ([]int64, error) {
-	var err error
+func (s *fullServer) connect(ctx context.Context, job *host.Job) (*fakeplane.Logs, error) {
+	_, err := s.at(&job.Link)
+	switch {
+	case err != nil && s.is("an outage is a missing source"):
+		err = job.CheckSource(ctx, store.TopicInfo{}, s.Snapshot(job.Mirror.Topic).Info)
+	case err != nil && s.is("an outage is final"):
+		err = host.Failed(link.MirrorIllegalState, err)
+	}
+	return s.other.Logs, err
+}
+
+func (s *fullServer) check(ctx context.Context, r *fakeplane.Round) error {
+	exists, draining := r.Mirror.Info.Exists, r.Job.Duty.Kind != fsm.Fetch
+	switch {
+	case s.is("Fetch creates the topic first") && !exists:
+		if _, err := s.Edit(ctx, r.Job, func(*fakeplane.Topic) {}); err != nil {
+			return err
+		}
+	case s.is("the prefix is ignored"):
+		r.Source = s.other.Snapshot(r.Job.Mirror.Topic)
+	case s.is("ids are not compared"):
+		r.Source.Info.ID = ""
+	case s.is("CheckSource is not called"), s.is("Drain does not call CheckSource") && draining:
+		return nil
+	case s.is("no partition is added") && exists, s.is("Drain adds no partition") && exists && draining:
+		r.Source.Partitions = r.Source.Partitions[:min(len(r.Source.Partitions), len(r.Mirror.Partitions))]
+	}
+	return r.CheckSource(ctx)
+}
+
+func (s *fullServer) send(ctx context.Context, job *host.Job, deliver func() error) error {
 	if s.is("the check is before the lock") {
-		err = job.Check(ctx)
+		if err := job.Check(ctx); err != nil {
+			return err
+		}
 	}
-	defer s.lock()()
+	return deliver()
+}
+
+func (s *fullServer) guard(ctx context.Context, c *fakeplane.Change) error {
 	if !s.is("the check is before the lock") {
-		err = job.Check(ctx)
+		if err := c.Job.Check(ctx); err != nil && (errors.Is(err, host.ErrOvertaken) || !s.is("a failing store admits duties")) {
+			return err
+		}
 	}
-	if err != nil && (errors.Is(err, host.ErrOvertaken) || !s.is("a failing store admits duties")) {
-		return nil, err
+	if c.Round != nil {
+		return s.applyCopy(c)
 	}
 
-	t := s.ensure(job.Mirror.Topic, partitions)
-	edit(t)
-	return endsOf(t.logs), nil
+	s.spoilCuts(c)
+	t, kind := c.Topic, c.Job.Duty.Kind
+	offsets := maps.Clone(t.Offsets)
+	err := c.Apply()
+	switch {
+	case s.is("Stop keeps offsets") && kind == fsm.StopLocally, s.is("Truncate keeps offsets") && kind == fsm.Truncate:
+		t.Offsets = offsets
+	case s.is("a fence is never lifted") && kind == fsm.Fence, s.is("a topic is truncated only once") && kind == fsm.Truncate:
+		s.marks[t.Name]++
+	case s.is("offsets are set to the end") && kind != fsm.Fence:
+		for _, o := range offsets {
+			o.Offset = t.Partitions[o.Partition].End
+			t.Commit(o)
+		}
+	}
+	return err
+}
+
+func (s *fullServer) spoilCuts(c *fakeplane.Change) {
+	for p, offset := range c.Cuts {
+		switch {
+		case s.is("offset 0 is not set") && offset == 0, s.is("only partition 0 is truncated") && p > 0,
+			s.is("a topic is truncated only once") && s.marks[c.Topic.Name] > 0:
+			c.Cuts[p] = math.MaxInt64
+		case s.is("one record too many is removed"):
+			c.Cuts[p] = max(0, offset-1)
+		case s.is("all is removed"):
+			c.Cuts[p] = 0
+		}
+	}
+}
+
+// applyCopy appends the records that a fault leaves, without gaps.
+func (s *fullServer) applyCopy(c *fakeplane.Change) error {
+	t, source := c.Topic, &c.Round.Source
+	t.Grow(len(source.Partitions))
+	for p := range source.Partitions {
+		from, end := &source.Partitions[p], t.Partitions[p].End
+		next := end
+		if at, ok := s.marks[t.Name]; ok && s.is("the position is remembered") {
+			next = int64(at)
+		}
+		if news := s.spoil(c.Job, from.Between(next, from.End)); end+int64(len(news)) != from.End {
+			*from = fakeplane.Partition{End: end}
+			for _, r := range news {
+				from.Append(r)
+			}
+		}
+	}
+
+	err := c.Apply()
+	switch {
+	case s.is("the position is remembered"):
+		s.marks[t.Name] = len(t.Partitions[0].Records)
+	case s.is("Drain copies in batches") && !slices.Equal(t.Ends(), source.Info.EndOffsets):
+		return cmp.Or(err, store.ErrNotYet)
+	}
+	return err
 }
 
 func (s *fullServer) Drain(ctx context.Context, job *host.Job) ([]int64, error) {
-	name, draining := job.Mirror.Topic, job.Duty.Kind != fsm.Fetch
-	mirror, _ := s.snapshot(name)
-	if s.is("Fetch creates the topic first") && !mirror.Exists {
-		if _, err := s.change(ctx, job, 1, func(*fullTopic) {}); err != nil {
-			return nil, err
-		}
+	if s.is("an outage is the end of the log") && s.cut.Load() {
+		return s.Snapshot(job.Mirror.Topic).Info.EndOffsets, nil
 	}
-
-	from, err := s.at(&job.Link)
-	switch {
-	case err == nil:
-	case s.is("an outage is the end of the log"):
-		return mirror.EndOffsets, nil
-	case s.is("an outage is a missing source"):
-		return nil, job.CheckSource(ctx, store.TopicInfo{}, mirror)
-	case s.is("an outage is final"):
-		return nil, host.Failed(link.MirrorIllegalState, err)
-	default:
-		return nil, err
-	}
-
-	sourceName := job.Mirror.SourceTopic
-	if s.is("the prefix is ignored") {
-		sourceName = name
-	}
-	source, logs := from.snapshot(sourceName)
-	if s.is("ids are not compared") {
-		source.ID = ""
-	}
-	if !s.is("CheckSource is not called") && !(draining && s.is("Drain does not call CheckSource")) {
-		if err := job.CheckSource(ctx, source, mirror); err != nil {
-			return nil, err
-		}
-	}
-
-	if mirror.Exists && (s.is("no partition is added") || draining && s.is("Drain adds no partition")) {
-		logs = logs[:min(len(logs), mirror.Partitions)]
-	}
-	ends, err := s.change(ctx, job, len(logs), func(t *fullTopic) {
-		for p, log := range logs {
-			news := s.spoil(job, log[min(len(log), s.position(name, t, p)):])
-			t.logs[p] = append(t.logs[p], news...)
-		}
-		if s.is("the position is remembered") {
-			s.marks[name] = len(t.logs[0])
-		}
-	})
-	if err == nil && s.is("Drain copies in batches") && !slices.Equal(ends, source.EndOffsets) {
-		return nil, store.ErrNotYet
-	}
-	return ends, err
+	return s.Plane.Drain(ctx, job)
 }
 
 func (s *fullServer) PrefixOfSource(ctx context.Context, job *host.Job) (bool, error) {
@@ -284,38 +291,31 @@ func (s *fullServer) PrefixOfSource(ctx context.Context, job *host.Job) (bool, e
 	if err != nil {
 		return false, err
 	}
-	mirror, own := s.snapshot(job.Mirror.Topic)
-	source, logs := from.snapshot(job.Mirror.SourceTopic)
+	r := s.Read(job, from.Logs)
+	mirror, source := r.Mirror.Info, r.Source.Info
 	switch {
 	case s.is("all records are equal"), s.is("a log of the same length is equal") && slices.Equal(mirror.EndOffsets, source.EndOffsets):
 		return true, nil
 	case s.is("a shorter log differs"):
 		return slices.Equal(mirror.EndOffsets, source.EndOffsets), nil
 	case s.is("the source is looked for under the mirror's name"):
-		_, logs = from.snapshot(job.Mirror.Topic)
+		r.Source = from.Snapshot(job.Mirror.Topic)
 	case s.is("only partition 0 is compared"):
-		own = own[:1]
+		r.Mirror.Partitions = r.Mirror.Partitions[:1]
 	case s.is("ids are not compared"), s.is("the prefix is ignored"):
 		return true, nil // so that the fault shows by itself
 	}
 
-	for p := range min(len(own), len(logs)) {
-		if !isPrefix(own[p], logs[p]) {
+	for p := range min(len(r.Mirror.Partitions), len(r.Source.Partitions)) {
+		if r.Mirror.Partitions[p].End > r.Source.Partitions[p].End {
 			return false, nil
 		}
 	}
-	return true, nil
-}
-
-func (s *fullServer) position(name string, t *fullTopic, p int) int {
-	if at, ok := s.marks[name]; ok && s.is("the position is remembered") {
-		return at
-	}
-	return len(t.logs[p])
+	return r.Agrees(math.MaxInt), nil
 }
 
 // spoil returns the records that a fault lets a call copy.
-func (s *fullServer) spoil(job *host.Job, news []string) []string {
+func (s *fullServer) spoil(job *host.Job, news []fakeplane.Record) []fakeplane.Record {
 	switch {
 	case s.is("one batch of 5000"):
 		return news[:min(len(news), 5000)]
@@ -326,11 +326,11 @@ func (s *fullServer) spoil(job *host.Job, news []string) []string {
 		return news[:min(len(news), 2000)]
 	case s.is("one MiB"):
 		size := 0
-		return slices.DeleteFunc(slices.Clone(news), func(r string) bool { size += len(r); return size > 1<<20 })
+		return slices.DeleteFunc(slices.Clone(news), func(r fakeplane.Record) bool { size += len(r.Value); return size > 1<<20 })
 	case s.is("equal records are merged"):
-		return slices.Compact(slices.Clone(news))
+		return slices.CompactFunc(slices.Clone(news), func(a, b fakeplane.Record) bool { return a.Value == b.Value })
 	case s.is("empty records are dropped"):
-		return slices.DeleteFunc(slices.Clone(news), func(r string) bool { return r == "" })
+		return slices.DeleteFunc(slices.Clone(news), func(r fakeplane.Record) bool { return r.Value == "" })
 	case s.is("the first Drain of a reversal copies nothing") && job.Duty.Kind == fsm.Synchronize:
 		return nil
 	}
@@ -351,75 +351,26 @@ func (s *fullServer) Fetch(ctx context.Context, job *host.Job) error {
 	}
 }
 
-// lower lowers the offsets of a topic to its ends. The caller holds the lock.
-func (s *fullServer) lower(name string, t *fullTopic) {
-	for key, o := range s.offsets {
-		if key.topic == name {
-			end := int64(len(t.logs[o.Partition]))
-			if o.Offset > end || s.is("offsets are set to the end") {
-				o.Offset = end
-			}
-			s.offsets[key] = o
-		}
-	}
-}
-
 func (s *fullServer) Stop(ctx context.Context, job *host.Job) ([]int64, error) {
-	partitions := max(job.Mirror.Partitions, 1)
 	switch {
 	case s.is("Stop drains"):
 		return s.Drain(ctx, job)
 	case s.is("Stop creates one partition"):
-		partitions = 1
+		return s.Edit(ctx, job, (*fakeplane.Topic).LowerOffsets)
 	case s.is("Stop asks the other cluster"):
 		from, err := s.at(&job.Link)
 		if err != nil {
 			return nil, err
 		}
-		from.snapshot(job.Mirror.SourceTopic)
+		from.Snapshot(job.Mirror.SourceTopic)
 	}
-	return s.change(ctx, job, partitions, func(t *fullTopic) {
-		if !s.is("Stop keeps offsets") {
-			s.lower(job.Mirror.Topic, t)
-		}
-	})
+	return s.Plane.Stop(ctx, job)
 }
 
-func (s *fullServer) Fence(ctx context.Context, job *host.Job) error {
-	_, err := s.change(ctx, job, 1, func(*fullTopic) {
-		if s.is("a fence is never lifted") {
-			s.marks[job.Mirror.Topic]++
-		}
-	})
-	return err
-}
-
-func (s *fullServer) Truncate(ctx context.Context, job *host.Job) (id string, err error) {
-	_, err = s.change(ctx, job, 1, func(t *fullTopic) {
-		for p, offset := range job.Duty.Offsets {
-			switch {
-			case s.is("offset 0 is not set") && offset == 0, s.is("only partition 0 is truncated") && p > 0:
-				continue
-			case s.is("a topic is truncated only once") && s.marks[job.Mirror.Topic] > 0:
-				continue
-			case s.is("one record too many is removed"):
-				offset = max(0, offset-1)
-			case s.is("all is removed"):
-				offset = 0
-			}
-			t.logs[p] = slices.Clone(t.logs[p][:min(int(offset), len(t.logs[p]))])
-		}
-		if !s.is("Truncate keeps offsets") {
-			s.lower(job.Mirror.Topic, t)
-		}
-		if s.is("a topic is truncated only once") {
-			s.marks[job.Mirror.Topic]++
-		}
-		id = t.id
-	})
+func (s *fullServer) Truncate(ctx context.Context, job *host.Job) (string, error) {
+	id, err := s.Plane.Truncate(ctx, job)
 	if s.is("Truncate returns the source's id") {
-		source, _ := s.other.snapshot(job.Mirror.SourceTopic)
-		id = source.ID
+		id = s.other.Snapshot(job.Mirror.SourceTopic).ID
 	}
 	return id, err
 }
@@ -447,30 +398,23 @@ func (s *fullServer) read(method string, remote *store.Link, do func(*fullServer
 }
 
 func (s *fullServer) sourceTopics(_ context.Context, remote *store.Link) (names []string, _ error) {
-	err := s.read("SourceTopics", remote, func(from *fullServer) { names = slices.Collect(maps.Keys(from.topics)) })
+	err := s.read("SourceTopics", remote, func(from *fullServer) { names = from.Names() })
 	return names, err
 }
 
-func (s *fullServer) TopicConfigs(_ context.Context, remote *store.Link, names []string) (map[string]map[string]string, error) {
-	all := map[string]map[string]string{}
-	var missing error
-	err := s.read("TopicConfigs", remote, func(from *fullServer) {
-		for _, name := range names {
-			if t := from.topics[name]; t != nil {
-				all[name] = maps.Clone(t.configs)
-			} else if s.is("a missing topic is an error") {
-				missing = errors.New("no such topic")
-			}
-		}
-	})
-	return all, cmp.Or(err, missing)
+func (s *fullServer) TopicConfigs(_ context.Context, remote *store.Link, names []string) (all map[string]map[string]string, err error) {
+	err = s.read("TopicConfigs", remote, func(from *fullServer) { all = from.ConfigsOf(names) })
+	if err == nil && s.is("a missing topic is an error") && len(all) < len(names) {
+		err = errors.New("no such topic")
+	}
+	return all, err
 }
 
 func (s *fullServer) AlterTopicConfigs(_ context.Context, changes map[string]map[string]*string) (err error) {
 	defer s.lock()()
 	for _, name := range slices.Sorted(maps.Keys(changes)) {
-		t := s.topics[name]
-		if t == nil {
+		t := s.Named(name)
+		if !t.Exists() {
 			err = errors.New("no such topic")
 			if s.is("a missing topic ends the changes") {
 				return err
@@ -479,13 +423,13 @@ func (s *fullServer) AlterTopicConfigs(_ context.Context, changes map[string]map
 		}
 
 		if s.is("configs are replaced") {
-			clear(t.configs)
+			clear(t.Configs)
 		}
 		for key, value := range changes[name] {
 			if value != nil {
-				t.configs[key] = *value
+				t.Configs[key] = *value
 			} else if !s.is("no config is removed") {
-				delete(t.configs, key)
+				delete(t.Configs, key)
 			}
 		}
 	}
@@ -493,12 +437,14 @@ func (s *fullServer) AlterTopicConfigs(_ context.Context, changes map[string]map
 }
 
 func (s *fullServer) GroupOffsets(_ context.Context, remote *store.Link, selects func(string) bool) (list []host.GroupOffset, _ error) {
+	if s.is("all groups are read") {
+		selects = anyGroup
+	}
 	err := s.read("GroupOffsets", remote, func(from *fullServer) {
-		for _, o := range from.offsets {
-			o.Active = from.active[o.Group] && !s.is("no group is active")
-			if selects(o.Group) || s.is("all groups are read") {
-				list = append(list, o)
-			}
+		list = from.OffsetsOf(selects)
+		rand.Shuffle(len(list), func(i, j int) { list[i], list[j] = list[j], list[i] }) // a server need not group them
+		for i := range list {
+			list[i].Active = from.active[list[i].Group] && !s.is("no group is active")
 		}
 	})
 	return list, err
@@ -510,19 +456,14 @@ func (s *fullServer) EndOffsets(_ context.Context, names []string) (map[string][
 		from = s.other
 	}
 
-	all := map[string][]int64{}
-	for _, name := range names {
-		if info, _ := from.snapshot(name); info.Exists {
-			all[name] = info.EndOffsets
-		}
-	}
-	return all, nil
+	defer from.lock()()
+	return from.EndsOf(names), nil
 }
 
 func (s *fullServer) CommitOffsets(_ context.Context, offsets []host.GroupOffset) (err error) {
 	defer s.lock()()
 	for _, o := range offsets {
-		key := offsetKey{o.Group, o.Topic, o.Partition}
+		t := s.Named(o.Topic)
 		switch {
 		case s.active[o.Group] && s.is("an active group ends the commits"):
 			return host.Stalled(link.TaskConsumerGroupInUse, nil)
@@ -531,10 +472,10 @@ func (s *fullServer) CommitOffsets(_ context.Context, offsets []host.GroupOffset
 		case s.active[o.Group] && !s.is("an active group is overwritten"):
 			err = host.Stalled(link.TaskConsumerGroupInUse, nil)
 			continue
-		case s.is("offsets only grow") && s.offsets[key].Offset > o.Offset:
+		case s.is("offsets only grow") && t.Committed(o.Group, o.Partition) > o.Offset:
 			continue
 		}
-		s.offsets[key] = o
+		t.Commit(o)
 	}
 	return err
 }

@@ -3,13 +3,13 @@ package hosttest
 import (
 	"context"
 	"errors"
-	"slices"
-	"sync"
 	"time"
 
+	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/internal/sleep"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/fakeplane"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
 
@@ -33,16 +33,16 @@ const (
 	doesNothing
 )
 
-// memoryServer has its logs in memory. It asks the store for each record, or watches it.
+// memoryServer has one partition for each topic and no ids, and never checks a source.
+// It asks the store for each record, or watches it.
 type memoryServer struct {
+	fakeplane.Plane
 	lifetime context.Context
 	flaw     flaw
 	watches  bool
 	cluster  *store.Cluster
 	other    *memoryServer
 
-	mu       sync.Mutex
-	logs     map[string][]string
 	readOnly map[string]bool // if it watches
 	known    kv.Revision     // if it watches
 }
@@ -51,7 +51,13 @@ func openMemory(f flaw, watches bool) Open {
 	return func(ctx context.Context, east, west *store.Cluster) (Server, Server, error) {
 		var servers []*memoryServer
 		for _, cluster := range []*store.Cluster{east, west} {
-			s := &memoryServer{lifetime: ctx, flaw: f, watches: watches, cluster: cluster, logs: map[string][]string{}, readOnly: map[string]bool{}}
+			s := &memoryServer{lifetime: ctx, flaw: f, watches: watches, cluster: cluster, readOnly: map[string]bool{}}
+			s.Plane = fakeplane.Plane{
+				Logs:    &fakeplane.Logs{EndsOnly: true, Describe: func(_ *fakeplane.Topic, info *store.TopicInfo) { info.ID = "" }},
+				Connect: func(context.Context, *host.Job) (*fakeplane.Logs, error) { return s.other.Logs, nil },
+				Check:   fakeplane.SkipCheck,
+				Guard:   s.guard,
+			}
 			from, err := cluster.Revision(ctx)
 			if err != nil {
 				return nil, nil, err
@@ -68,27 +74,27 @@ func openMemory(f flaw, watches bool) Open {
 
 func (s *memoryServer) watch(ctx context.Context, from kv.Revision) {
 	for e := range s.cluster.Watch(ctx, from) {
-		s.mu.Lock()
+		s.Lock()
 		if e.Kind == store.KindMirror {
 			s.readOnly[e.Topic] = e.NewMirror != nil && !e.NewMirror.Writable()
 		}
 		s.known = e.Revision
-		s.mu.Unlock()
+		s.Unlock()
 	}
 }
 
 func (s *memoryServer) LinkConfigs() []string { return []string{"bootstrap.servers", "memory:9092"} }
 
 func (s *memoryServer) CreateTopic(_ context.Context, topic string) error {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.logs[topic] = nil
+	s.Lock()
+	defer s.Unlock()
+	s.Create(topic, 1)
 	return nil
 }
 
 func (s *memoryServer) Produce(ctx context.Context, topic, record string) error {
-	s.mu.Lock()
-	defer s.mu.Unlock()
+	s.Lock()
+	defer s.Unlock()
 
 	readOnly := s.readOnly[topic]
 	if !s.watches {
@@ -98,55 +104,46 @@ func (s *memoryServer) Produce(ctx context.Context, topic, record string) error 
 	if readOnly && s.flaw != acceptsProducers {
 		return errors.New("the topic is read-only")
 	}
-	s.logs[topic] = append(s.logs[topic], record)
+	s.Create(topic, 1).Partitions[0].Append(fakeplane.Record{Value: record})
 	return nil
 }
 
 func (s *memoryServer) Records(_ context.Context, topic string) ([]string, error) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return slices.Clone(s.logs[topic]), nil
+	return s.Values(topic, 0), nil
 }
 
-func (s *memoryServer) Topic(_ context.Context, topic string) (store.TopicInfo, error) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	log, exists := s.logs[topic]
-	return store.TopicInfo{Exists: exists, Partitions: 1, EndOffsets: []int64{int64(len(log))}}, nil
+// Topic describes a partition even for a missing topic.
+func (s *memoryServer) Topic(ctx context.Context, topic string) (store.TopicInfo, error) {
+	info, err := s.Plane.Topic(ctx, topic)
+	if !info.Exists {
+		info.Partitions, info.EndOffsets = 1, []int64{0}
+	}
+	return info, err
 }
 
-// change edits a log, and returns its end.
-func (s *memoryServer) change(ctx context.Context, job *host.Job, check bool, edit func([]string) []string) ([]int64, error) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
+func (s *memoryServer) guard(ctx context.Context, c *fakeplane.Change) error {
+	switch kind := c.Job.Duty.Kind; {
+	case s.flaw == doesNothing, s.flaw == stopCreatesNoTopic && kind == fsm.StopLocally:
+		return nil
+	case s.watches && s.known < c.Job.Mirror.Revision:
+		return store.ErrNotYet
+	case s.flaw == appendsWithoutCheck && kind == fsm.Fetch, s.flaw == truncatesWithoutCheck && kind == fsm.Truncate:
+		return c.Apply()
+	case s.flaw == truncatesNothing:
+		c.Cuts = nil
+	}
 
-	if s.watches && s.known < job.Mirror.Revision {
-		return nil, store.ErrNotYet
+	if err := c.Job.Check(ctx); err != nil {
+		return err
 	}
-	if check {
-		if err := job.Check(ctx); err != nil {
-			return nil, err
-		}
-	}
-	topic := job.Mirror.Topic
-	s.logs[topic] = edit(s.logs[topic])
-	return []int64{int64(len(s.logs[topic]))}, nil
-}
-
-func (s *memoryServer) copy(ctx context.Context, job *host.Job, check bool) ([]int64, error) {
-	if s.flaw == doesNothing {
-		return nil, nil
-	}
-	source, err := s.other.Records(ctx, job.Mirror.SourceTopic)
-	if err != nil {
-		return nil, err
-	}
-	return s.change(ctx, job, check, func(log []string) []string { return append(log, source[min(len(log), len(source)):]...) })
+	return c.Apply()
 }
 
 func (s *memoryServer) copyForEver(job *host.Job) {
+	unguarded := s.Plane
+	unguarded.Guard = nil
 	for sleep.For(s.lifetime, time.Millisecond) == nil {
-		s.copy(s.lifetime, job, false)
+		unguarded.Fetch(s.lifetime, job)
 	}
 }
 
@@ -160,8 +157,7 @@ func (s *memoryServer) Fetch(ctx context.Context, job *host.Job) error {
 	case neverWakes:
 		job.Waker()
 	}
-	_, err := s.copy(ctx, job, s.flaw != appendsWithoutCheck)
-	return err
+	return s.Plane.Fetch(ctx, job)
 }
 
 func (s *memoryServer) Drain(ctx context.Context, job *host.Job) ([]int64, error) {
@@ -171,33 +167,15 @@ func (s *memoryServer) Drain(ctx context.Context, job *host.Job) ([]int64, error
 	case drainCopiesNothing:
 		return s.Stop(ctx, job)
 	case drainReturnsWrongOffsets:
-		_, err := s.copy(ctx, job, true)
+		_, err := s.Plane.Drain(ctx, job)
 		return []int64{3}, err
 	}
-	return s.copy(ctx, job, true)
-}
-
-func (s *memoryServer) Stop(ctx context.Context, job *host.Job) ([]int64, error) {
-	if s.flaw == stopCreatesNoTopic || s.flaw == doesNothing {
-		return nil, nil
-	}
-	return s.change(ctx, job, true, slices.Clip)
+	return s.Plane.Drain(ctx, job)
 }
 
 func (s *memoryServer) Fence(ctx context.Context, job *host.Job) error {
 	if s.flaw == fenceReturnsAtOnce {
 		return nil
 	}
-	_, err := s.Stop(ctx, job)
-	return err
-}
-
-func (s *memoryServer) Truncate(ctx context.Context, job *host.Job) (string, error) {
-	_, err := s.change(ctx, job, s.flaw != truncatesWithoutCheck, func(log []string) []string {
-		if s.flaw == truncatesNothing {
-			return log
-		}
-		return log[:job.Duty.Offsets[0]]
-	})
-	return "", err
+	return s.Plane.Fence(ctx, job)
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/fakeplane"
 	"github.com/clusterlink-go/clusterlink/validate"
 )
 
@@ -67,9 +68,9 @@ func (s *cutOverServer) Drain(ctx context.Context, job *host.Job) ([]int64, erro
 	draining := job.Duty.Kind != fsm.Fetch
 	name := job.Mirror.Topic
 	if job.Mirror.TopicID == "" && len(job.Mirror.Configs) > 0 && !s.is("a topic is created without configs") && !(draining && s.is("Drain creates a topic without configs")) {
-		_, err := s.change(ctx, job, 1, func(t *fullTopic) {
+		_, err := s.Edit(ctx, job, func(t *fakeplane.Topic) {
 			for _, c := range job.Mirror.Configs {
-				t.configs[c.Name] = c.Value.Reveal()
+				t.Configs[c.Name] = c.Value.Reveal()
 			}
 		})
 		if err != nil {
@@ -78,9 +79,9 @@ func (s *cutOverServer) Drain(ctx context.Context, job *host.Job) ([]int64, erro
 	}
 
 	stamps, _ := s.peer.Timestamps(ctx, job.Mirror.SourceTopic)
-	s.mu.Lock()
+	s.Lock()
 	for _, stamp := range stamps[min(len(stamps), len(s.stamps[name])):] {
-		if t := s.topics[name]; t != nil && t.configs["message.timestamp.type"] == "LogAppendTime" && s.is("copies get the time of their append") {
+		if s.Named(name).Configs["message.timestamp.type"] == "LogAppendTime" && s.is("copies get the time of their append") {
 			stamp = time.Now()
 		}
 		if draining && s.is("Drain gives copies the present time") {
@@ -88,19 +89,15 @@ func (s *cutOverServer) Drain(ctx context.Context, job *host.Job) ([]int64, erro
 		}
 		s.stamps[name] = append(s.stamps[name], stamp)
 	}
-	s.mu.Unlock()
+	s.Unlock()
 	return s.fullServer.Drain(ctx, job)
 }
 
 func (s *cutOverServer) configsWithDefaults(_ context.Context, remote *store.Link, names []string) (map[string]host.TopicConfigs, error) {
 	all := map[string]host.TopicConfigs{}
 	return all, s.read("ConfigsWithDefaults", remote, func(from *fullServer) {
-		for _, name := range names {
-			t := from.topics[name]
-			if t == nil {
-				continue
-			}
-			c := host.TopicConfigs{Set: maps.Clone(t.configs), Defaults: map[string]string{"retention.ms": "604800000"}}
+		for name, set := range from.ConfigsOf(names) {
+			c := host.TopicConfigs{Set: set, Defaults: map[string]string{"retention.ms": "604800000"}}
 			if s.is("defaults count as set") {
 				maps.Copy(c.Set, c.Defaults)
 			}
@@ -114,7 +111,7 @@ func (s *cutOverServer) configsWithDefaults(_ context.Context, remote *store.Lin
 
 func (s *cutOverServer) namedOffsets(_ context.Context, remote *store.Link, groups []string) (list []host.GroupOffset, _ error) {
 	err := s.read("NamedOffsets", remote, func(from *fullServer) {
-		for _, o := range from.offsets {
+		for _, o := range from.OffsetsOf(anyGroup) {
 			if slices.Contains(groups, o.Group) && (o.Kind == host.ConsumerGroup || !s.is("no share group is found by name")) {
 				list = append(list, o)
 			}
@@ -134,12 +131,12 @@ func (s *cutOverServer) CommitOffsets(ctx context.Context, offsets []host.GroupO
 
 func (s *cutOverServer) SendOffset(_ context.Context, o host.GroupOffset) (func(context.Context) error, error) {
 	defer s.lock()()
-	key := offsetKey{o.Group, o.Topic, o.Partition}
-	_, hasCommit := s.offsets[key]
+	t := s.Named(o.Topic)
+	_, hasCommit := t.Offsets[fakeplane.GroupPartition{Group: o.Group, Partition: o.Partition}]
 	pending := o
 	pending.Pending = !s.is("offsets are not stable") || !hasCommit
 	if hasCommit || !s.is("a first offset is not shown") {
-		s.offsets[key] = pending
+		t.Commit(pending)
 	}
 	return func(ctx context.Context) error { return s.CommitOffsets(ctx, []host.GroupOffset{o}) }, nil
 }
