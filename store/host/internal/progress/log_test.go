@@ -3,140 +3,86 @@ package progress
 import (
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
-	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/fakeplane"
 )
 
-// record is what a producer has sent. All its copies share it.
-type record struct {
-	cluster string
-	offset  int64
-	key     int
-	// expendable is set once retention, compaction or a restore has removed a copy.
-	expendable atomic.Bool
-}
-
-// entry is one offset of a log. A gap keeps its record for comparisons, as Kafka keeps the leader epoch of an offset.
-type entry struct {
-	*record
-	gap bool
-}
-
-// partition is a log. Its entries are only appended to, so a copy of the struct is a snapshot.
-type partition struct {
-	start   int64
-	entries []entry
-}
-
-func (p *partition) end() int64 { return p.start + int64(len(p.entries)) }
-
-func (p *partition) at(offset int64) entry { return p.entries[offset-p.start] }
-
-// between returns the entries that the log has from one offset up to another.
-func (p *partition) between(from, to int64) []entry {
-	from, to = max(from, p.start), min(to, p.end())
-	if from >= to {
-		return nil
-	}
-	return p.entries[from-p.start : to-p.start]
-}
-
-// trim raises the start, and with it an end that is lower.
-func (p *partition) trim(start int64) {
-	if start > p.start {
-		p.start, p.entries = start, p.between(start, p.end())
-	}
-}
-
-func (p *partition) truncate(end int64) {
-	giveUp(p.between(end, p.end()))
-	p.start, p.entries = min(p.start, end), slices.Clone(p.between(0, end))
+// recordAt returns the record of an offset. Each offset has one, also a gap. Its value names the cluster that has
+// accepted it, and is unique.
+func recordAt(p *fakeplane.Partition, offset int64) *fakeplane.Record {
+	return &p.Records[offset-p.Start]
 }
 
 // compact keeps the last record of each key.
-func (p *partition) compact() {
-	p.entries = slices.Clone(p.entries)
-	hasLater := map[int]bool{}
-	for i, e := range slices.Backward(p.entries) {
-		if !e.gap && hasLater[e.key] {
-			e.expendable.Store(true)
-			p.entries[i].gap = true
+func (r *run) compact(p *fakeplane.Partition) {
+	p.Records = slices.Clone(p.Records)
+	hasLater := map[string]bool{}
+	for i, e := range slices.Backward(p.Records) {
+		if !e.Gap && hasLater[e.Key] {
+			r.markExpendable(e)
+			p.Records[i].Gap = true
 		}
-		hasLater[e.key] = hasLater[e.key] || !e.gap
+		hasLater[e.Key] = hasLater[e.Key] || !e.Gap
 	}
 }
 
-func giveUp(entries []entry) {
-	for _, e := range entries {
-		e.expendable.Store(true)
+func (r *run) markExpendable(records ...fakeplane.Record) {
+	for _, e := range records {
+		r.expendable.Store(e.Value, true)
 	}
 }
 
-// content is the records of a topic. Its id is empty if there is no topic.
+func (r *run) isExpendable(e fakeplane.Record) bool {
+	_, is := r.expendable.Load(e.Value)
+	return is
+}
+
+// content is a snapshot of the records of a topic. Its id is empty if there is no topic.
 type content struct {
 	id         string
-	partitions [2]partition
+	partitions [2]fakeplane.Partition
+}
+
+func contentOf(id string, partitions []fakeplane.Partition) *content {
+	c := &content{id: id}
+	copy(c.partitions[:], partitions)
+	return c
 }
 
 func (c *content) exists() bool { return c.id != "" }
 
-func (c *content) ends() []int64 { return []int64{c.partitions[0].end(), c.partitions[1].end()} }
+func (c *content) ends() []int64 { return []int64{c.partitions[0].End, c.partitions[1].End} }
 
-func (c *content) records() (all []*record) {
-	for _, p := range c.partitions {
-		for _, e := range p.entries {
-			if !e.gap {
-				all = append(all, e.record)
-			}
-		}
-	}
-	return all
+func (c *content) records() []fakeplane.Record {
+	return slices.DeleteFunc(slices.Concat(c.partitions[0].Records, c.partitions[1].Records), func(e fakeplane.Record) bool { return e.Gap })
 }
 
 // checkPrefixOf returns an error if c is longer than source, or has other records where both have some.
 func (c *content) checkPrefixOf(source *content) error {
-	for n, own := range c.partitions {
-		other := &source.partitions[n]
-		if own.end() > other.end() {
-			return fmt.Errorf("partition %d ends at %d, but at %d in the source", n, own.end(), other.end())
+	for n := range c.partitions {
+		own, other := &c.partitions[n], &source.partitions[n]
+		if own.End > other.End {
+			return fmt.Errorf("partition %d ends at %d, but at %d in the source", n, own.End, other.End)
 		}
-		for offset := max(own.start, other.start); offset < own.end(); offset++ {
-			if a, b := own.at(offset), other.at(offset); a.record != b.record {
-				return fmt.Errorf("offset %d of partition %d was written on %s, but in the source on %s", offset, n, a.cluster, b.cluster)
+		for offset := max(own.Start, other.Start); offset < own.End; offset++ {
+			if a, b := recordAt(own, offset).Value, recordAt(other, offset).Value; a != b {
+				return fmt.Errorf("offset %d of partition %d has the record %s, but in the source %s", offset, n, a, b)
 			}
 		}
 	}
 	return nil
 }
 
-// agreesWith compares the last offsets that both logs have, up to depth of them in each partition.
-func (c *content) agreesWith(source *content, depth int64) bool {
-	for n, own := range c.partitions {
-		other := &source.partitions[n]
-		end := min(own.end(), other.end())
-		from := max(own.start, other.start, end-depth)
-		if !slices.EqualFunc(own.between(from, end), other.between(from, end), func(a, b entry) bool { return a.record == b.record }) {
-			return false
-		}
-	}
-	return true
-}
-
-// topicLog is all that a cluster has of a topic, and loses with its deletion.
-type topicLog struct {
-	content
-	gate      host.Gate
-	offset    int64  // of the group, in partition 0
-	retention string // the config retention.ms
-
+// logNotes are what the checks know about a log. They end with its deletion.
+type logNotes struct {
 	// ledger has the records that the log must keep: those that it has acknowledged, and those that a reversal or a
 	// promotion has brought.
-	ledger []*record
+	ledger []fakeplane.Record
 	// copiedFrom is the id of the source whose records it has got since its last fence.
 	copiedFrom string
 	// wasReversed is set from a fence until a truncation. Such a log lacks what its own retention has removed.
@@ -150,10 +96,18 @@ type evidence struct{ missing, otherID, otherRecords, overrun, ownDeletion bool 
 
 // slot is the place of a topic, whether or not that exists.
 type slot struct {
-	topicLog
+	*fakeplane.Topic
+	logNotes
 	seen evidence
 	// changed is closed and replaced with each change of the content.
 	changed chan struct{}
+}
+
+func (s *slot) content() *content { return contentOf(s.ID, s.Partitions) }
+
+// setOffset commits an offset of the group, which reads partition 0.
+func (s *slot) setOffset(offset int64) {
+	s.Commit(host.GroupOffset{Group: group, Topic: s.Name, Offset: offset})
 }
 
 func (s *slot) notify() {
@@ -163,52 +117,74 @@ func (s *slot) notify() {
 
 // logs are the topics of a cluster. No virtual time passes while they are locked.
 type logs struct {
-	cluster string
-
-	mu      sync.Mutex
+	fakeplane.Logs
 	slots   map[string]*slot
-	created int
+	written int // counts the records of producers
+}
+
+func (s *scenario) newLogs(cluster string) *logs {
+	return &logs{Logs: fakeplane.Logs{Cluster: cluster, EndsOnly: true, Describe: s.describe}, slots: map[string]*slot{}}
+}
+
+// slot needs the lock.
+func (ls *logs) slot(topic string) *slot {
+	s := ls.slots[topic]
+	if s == nil {
+		s = &slot{Topic: ls.Named(topic), changed: make(chan struct{})}
+		s.Grow(2)
+		ls.slots[topic] = s
+	}
+	return s
+}
+
+// nextValue needs the lock.
+func (ls *logs) nextValue() string {
+	ls.written++
+	return ls.Cluster + "/" + strconv.Itoa(ls.written)
 }
 
 func (ls *logs) with(topic string, use func(*slot)) {
-	ls.mu.Lock()
-	defer ls.mu.Unlock()
+	ls.Lock()
+	defer ls.Unlock()
+	use(ls.slot(topic))
+}
 
-	s := ls.slots[topic]
-	if s == nil {
-		s = &slot{changed: make(chan struct{})}
-		ls.slots[topic] = s
-	}
-	use(s)
+// view is a snapshot of a slot.
+type view struct {
+	content
+	logNotes
+	seen      evidence
+	offset    int64  // of the group
+	retention string // the config retention.ms
 }
 
 // each calls use for the topics that exist.
 func (ls *logs) each(use func(topic string, s *slot)) {
-	ls.mu.Lock()
-	defer ls.mu.Unlock()
+	ls.Lock()
+	defer ls.Unlock()
 	for topic, s := range ls.slots {
-		if s.exists() {
+		if s.Exists() {
 			use(topic, s)
 		}
 	}
 }
 
 // read returns a snapshot.
-func (ls *logs) read(topic string) (snapshot slot) {
-	ls.with(topic, func(s *slot) { snapshot = *s })
-	return snapshot
-}
-
-// create needs the lock.
-func (ls *logs) create(s *slot) {
-	ls.created++
-	s.id = fmt.Sprint(ls.cluster, ".", ls.created)
-	s.notify()
+func (ls *logs) read(topic string) (v view) {
+	ls.with(topic, func(s *slot) {
+		v = view{
+			content: *s.content(), logNotes: s.logNotes, seen: s.seen,
+			offset: s.Committed(group, 0), retention: s.Configs["retention.ms"],
+		}
+	})
+	return v
 }
 
 func (ls *logs) remove(topic string) {
 	ls.with(topic, func(s *slot) {
-		s.topicLog, s.seen.ownDeletion = topicLog{}, true
+		s.Delete()
+		s.Grow(2)
+		s.logNotes, s.seen.ownDeletion = logNotes{}, true
 		s.notify()
 	})
 }
@@ -218,19 +194,14 @@ func isCompacted(topic string) bool {
 	return strings.HasSuffix(topic, "2") || strings.HasSuffix(topic, "7")
 }
 
-// describe returns what the scenario's kind of server tells about a topic.
-func (s *scenario) describe(topic string, c *content) store.TopicInfo {
-	if !c.exists() {
-		return store.TopicInfo{}
-	}
-
-	info := store.TopicInfo{Exists: true, Partitions: len(c.partitions), EndOffsets: c.ends()}
+// describe sets what the scenario's kind of server tells about a topic.
+func (s *scenario) describe(t *fakeplane.Topic, info *store.TopicInfo) {
 	if s.Server == bareServer {
-		return info
+		info.ID = ""
+		return
 	}
-	info.ID, info.StartOffsets = c.id, []int64{c.partitions[0].start, c.partitions[1].start}
-	if isCompacted(topic) {
+	info.StartOffsets = []int64{t.Partitions[0].Start, t.Partitions[1].Start}
+	if isCompacted(t.Name) {
 		info.Compacted, info.TombstoneRetention = true, 24*time.Hour
 	}
-	return info
 }

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"math"
-	"slices"
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
@@ -13,13 +12,8 @@ import (
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/fakeplane"
 )
-
-// Topic implements store.Topics.
-func (s *site) Topic(_ context.Context, name string) (store.TopicInfo, error) {
-	l := s.logs.read(name)
-	return s.describe(name, &l.content), nil
-}
 
 // callPlane has the faults of the data plane, and then works for a time.
 func (p *process) callPlane(ctx context.Context, lasts time.Duration) error {
@@ -38,42 +32,47 @@ func (p *process) callPlane(ctx context.Context, lasts time.Duration) error {
 	return err
 }
 
-// change edits the log of a job if its gate agrees, and returns the ends. It creates a log that has never existed.
-func (p *process) change(ctx context.Context, job *host.Job, edit func(*slot) error) (ends []int64, err error) {
-	p.awaken()
-	deleted := false
-	p.logs.with(job.Mirror.Topic, func(l *slot) {
-		if err = l.gate.AdmitDuty(ctx, p.leader, job.Duty); err != nil {
-			return
-		}
-		deleted = !l.exists() && job.Mirror.TopicID != ""
-		if deleted {
-			return
-		}
-
-		if !l.exists() {
-			p.logs.create(l)
-			if i := slices.IndexFunc(job.Mirror.Configs, func(c link.Config) bool { return c.Name == "retention.ms" }); i >= 0 {
-				l.retention = job.Mirror.Configs[i].Value.Reveal()
+// plane returns the data plane of the process. apply gets each change that passes the gate, for a topic that exists.
+func (p *process) plane(apply func(*slot, *fakeplane.Change) error) *fakeplane.Plane {
+	return &fakeplane.Plane{
+		Logs: &p.logs.Logs, Check: p.checkRound, Send: p.sendChange,
+		Connect: func(_ context.Context, job *host.Job) (*fakeplane.Logs, error) {
+			return &p.peer(job.Link.Name).logs.Logs, nil
+		},
+		Guard: func(ctx context.Context, c *fakeplane.Change) error {
+			l := p.logs.slot(c.Topic.Name)
+			if err := l.Gate.AdmitDuty(ctx, p.leader, c.Job.Duty); err != nil {
+				return err
 			}
-		}
-		l.hadDuty = true
-		err = edit(l)
-		ends = l.ends()
-	})
-
-	if deleted {
-		_, err := p.cluster.Done(ctx, job.Duty, fsm.MirrorEvent{Name: fsm.EventDeleteTopic})
-		return nil, cmp.Or(err, host.ErrOvertaken)
+			if !l.Exists() {
+				if c.Job.Mirror.TopicID != "" {
+					return errLogDeleted
+				}
+				c.Create()
+				l.notify()
+			}
+			l.hadDuty = true
+			return apply(l, c)
+		},
 	}
-	return ends, err
 }
 
-// readSource returns the log of a job and its source, and notes what is wrong with that source.
-func (p *process) readSource(job *host.Job) (mirror, source slot) {
-	mirror = p.logs.read(job.Mirror.Topic)
-	source = p.peer(job.Link.Name).logs.read(job.Mirror.SourceTopic)
+var errLogDeleted = errors.New("the log was deleted")
 
+// sendChange reports the deletion of a log that a duty finds missing.
+func (p *process) sendChange(ctx context.Context, job *host.Job, deliver func() error) error {
+	p.awaken()
+	if err := deliver(); !errors.Is(err, errLogDeleted) {
+		return err
+	}
+	_, err := p.cluster.Done(ctx, job.Duty, fsm.MirrorEvent{Name: fsm.EventDeleteTopic})
+	return cmp.Or(err, host.ErrOvertaken)
+}
+
+// noteEvidence notes what is wrong with the source of a round.
+func (p *process) noteEvidence(r *fakeplane.Round) {
+	job := r.Job
+	mirror, source := contentOf(r.Mirror.ID, r.Mirror.Partitions), contentOf(r.Source.ID, r.Source.Partitions)
 	p.logs.with(job.Mirror.Topic, func(l *slot) {
 		seen := &l.seen
 		if !source.exists() {
@@ -81,60 +80,53 @@ func (p *process) readSource(job *host.Job) (mirror, source slot) {
 			return
 		}
 		seen.otherID = seen.otherID || job.Mirror.SourceID != "" && job.Mirror.SourceID != source.id
-		seen.otherRecords = seen.otherRecords || mirror.checkPrefixOf(&source.content) != nil
+		seen.otherRecords = seen.otherRecords || mirror.checkPrefixOf(source) != nil
 		for n := range source.partitions {
-			seen.overrun = seen.overrun || source.partitions[n].start > mirror.partitions[n].end()
+			seen.overrun = seen.overrun || source.partitions[n].Start > mirror.partitions[n].End
 		}
 	})
-	return mirror, source
+}
+
+func (p *process) checkRound(ctx context.Context, r *fakeplane.Round) error {
+	p.noteEvidence(r)
+	if err := r.CheckSource(ctx); err != nil || p.Server == bareServer {
+		return err
+	}
+	return r.CheckGaps(ctx)
 }
 
 // copyRecords is one round of store/LOGS.md. The channel is closed when the source has changed since.
 func (p *process) copyRecords(ctx context.Context, job *host.Job) (ends []int64, changed <-chan struct{}, err error) {
-	topic := job.Mirror.Topic
-	mirror, source := p.readSource(job)
-	if err := job.CheckSource(ctx, p.describe(topic, &source.content), p.describe(topic, &mirror.content)); err != nil {
-		return nil, nil, err
+	p.peer(job.Link.Name).logs.with(job.Mirror.SourceTopic, func(l *slot) { changed = l.changed })
+	ends, err = p.copier.Drain(ctx, job)
+	return ends, changed, err
+}
+
+func (p *process) applyCopy(l *slot, c *fakeplane.Change) error {
+	r, before := c.Round, l.content()
+	if l.ID != r.Mirror.ID && (r.Mirror.Info.Exists || len(before.records()) > 0) {
+		return store.ErrNotYet // this is not the log that was checked
 	}
 
-	for n, from := range source.partitions {
-		hasGap := slices.ContainsFunc(from.between(mirror.partitions[n].end(), from.end()), func(e entry) bool { return e.gap })
-		if !hasGap || p.Server == bareServer {
-			continue
+	l.copiedFrom = r.Source.ID
+	for n, from := range r.Source.Partitions {
+		to := &l.Partitions[n]
+		if next := r.Next(n); r.Positions != nil && next > to.End {
+			to.Trim(next) // so that each offset has a record
 		}
-		if err := job.CheckGap(ctx); err != nil {
-			return nil, nil, err
+		if to.End < from.Start {
+			p.fail("the position of %s on %s is %d, but its source begins at %d", l.Name, p.id, to.End, from.Start)
+			to.Trim(from.Start)
 		}
 	}
 
-	positions := job.Positions()
-	ends, err = p.change(ctx, job, func(l *slot) error {
-		if l.id != mirror.id && (mirror.exists() || len(l.records()) > 0) {
-			return store.ErrNotYet // this is not the log that was checked
+	err := c.Apply()
+	for n, old := range before.partitions {
+		if to := &l.Partitions[n]; to.Start != old.Start || to.End != old.End {
+			l.notify()
 		}
-
-		l.copiedFrom = source.id
-		for n, from := range source.partitions {
-			to := &l.partitions[n]
-			start, end := to.start, to.end()
-			if positions != nil {
-				to.trim(positions[n].Start)
-				if positions[n].Next > to.end() {
-					to.trim(positions[n].Next)
-				}
-			}
-			if to.end() < from.start {
-				p.fail("the position of %s on %s is %d, but its source begins at %d", topic, p.id, to.end(), from.start)
-			}
-
-			to.entries = append(to.entries, from.between(to.end(), from.end())...)
-			if to.start != start || to.end() != end {
-				l.notify()
-			}
-		}
-		return nil
-	})
-	return ends, source.changed, err
+	}
+	return err
 }
 
 const (
@@ -218,10 +210,7 @@ func (p *process) Stop(ctx context.Context, job *host.Job) ([]int64, error) {
 	if err := p.callPlane(ctx, p.WorkTime); err != nil {
 		return nil, err
 	}
-	return p.change(ctx, job, func(l *slot) error {
-		l.offset = min(l.offset, l.partitions[0].end())
-		return nil
-	})
+	return p.plane(func(_ *slot, c *fakeplane.Change) error { return c.Apply() }).Stop(ctx, job)
 }
 
 func (p *process) Fence(ctx context.Context, job *host.Job) error {
@@ -230,34 +219,31 @@ func (p *process) Fence(ctx context.Context, job *host.Job) error {
 	}
 
 	p.produce(job.Mirror.Topic) // the last record that gets through
-	_, err := p.change(ctx, job, func(l *slot) error {
+	return p.plane(func(l *slot, c *fakeplane.Change) error {
 		l.copiedFrom, l.wasReversed = "", true
-		return nil
-	})
-	return err
+		return c.Apply()
+	}).Fence(ctx, job)
 }
 
-func (p *process) Truncate(ctx context.Context, job *host.Job) (id string, _ error) {
+func (p *process) Truncate(ctx context.Context, job *host.Job) (string, error) {
 	if err := p.callPlane(ctx, p.WorkTime); err != nil {
 		return "", err
 	}
 
 	topic := job.Mirror.Topic
 	mirrored := p.peer(job.Link.Name).sourceOfStop(&job.Mirror)
-	_, err := p.change(ctx, job, func(l *slot) error {
-		if mirrored != "" && mirrored != l.id && len(l.records()) > 0 && p.Server != bareServer {
-			p.fail("%s on %s has the id %s, but is truncated to the stop of a mirror of %s", topic, p.id, l.id, mirrored)
+	return p.plane(func(l *slot, c *fakeplane.Change) error {
+		if mirrored != "" && mirrored != l.ID && len(l.content().records()) > 0 && p.Server != bareServer {
+			p.fail("%s on %s has the id %s, but is truncated to the stop of a mirror of %s", topic, p.id, l.ID, mirrored)
 		}
 
 		for n, end := range job.Duty.Offsets {
-			l.partitions[n].truncate(end)
+			p.markExpendable(l.Partitions[n].Between(end, math.MaxInt64)...)
 		}
-		l.offset, l.wasReversed = min(l.offset, l.partitions[0].end()), false
+		l.wasReversed = false
 		l.notify()
-		id = p.describe(topic, &l.content).ID
-		return nil
-	})
-	return id, err
+		return c.Apply()
+	}).Truncate(ctx, job)
 }
 
 // sourceOfStop returns the id of the log that was copied here until the stop from which a topic is restored, if known.
@@ -274,14 +260,15 @@ func (p *process) PrefixOfSource(ctx context.Context, job *host.Job) (bool, erro
 	if err := p.reachSource(ctx); err != nil {
 		return false, err
 	}
-	mirror, source := p.readSource(job)
-	if !source.exists() {
+	r := p.logs.Read(job, &p.peer(job.Link.Name).logs.Logs)
+	p.noteEvidence(r)
+	if !r.Source.Info.Exists {
 		return false, store.ErrNotYet
 	}
 	if p.Server == entryServer {
-		return mirror.agreesWith(&source.content, 1), nil
+		return r.Agrees(1), nil
 	}
-	return mirror.agreesWith(&source.content, math.MaxInt32), nil
+	return r.Agrees(math.MaxInt32), nil
 }
 
 func (p *process) GroupActive(context.Context, *host.Job) (bool, error) { return p.isConsuming(), nil }

@@ -14,6 +14,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/internal/sleep"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/fakeplane"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
 
@@ -27,6 +28,7 @@ type process struct {
 	leases  bool
 	cluster *store.Cluster
 	monitor *host.Monitor
+	copier  *fakeplane.Plane // for Fetch and Drain
 	runHost func(context.Context, *host.Options) error
 	stop    context.CancelFunc
 	// connections has an element for each call to the store, if their number is limited.

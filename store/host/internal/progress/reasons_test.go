@@ -61,7 +61,7 @@ func (s *site) explains(f *host.Failure) bool {
 }
 
 func beginsLater(own, source *content) bool {
-	return own.partitions[0].start > source.partitions[0].start || own.partitions[1].start > source.partitions[1].start
+	return own.partitions[0].Start > source.partitions[0].Start || own.partitions[1].Start > source.partitions[1].Start
 }
 
 // checkDamage requires that a topic is FAILED, or said to lack records, only for something that was true.

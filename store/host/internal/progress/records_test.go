@@ -5,12 +5,14 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"slices"
+	"strconv"
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/fakeplane"
 )
 
 // produceUntil writes to a few topics of all clusters each second, whatever their roles are.
@@ -29,7 +31,7 @@ func (r *run) produceUntil(end <-chan struct{}) {
 // produce appends a record to a topic that exists, if its gate agrees. The group reads it at once.
 func (s *site) produce(topic string) {
 	s.logs.with(topic, func(l *slot) {
-		if l.exists() {
+		if l.Exists() {
 			s.appendRecord(topic, l)
 		}
 	})
@@ -49,18 +51,16 @@ func (s *site) appendRecord(topic string, l *slot) {
 	if !s.admits(topic, l) {
 		return
 	}
-	if !l.exists() {
-		s.logs.create(l)
-	}
+	s.logs.Create(topic, 2)
 
-	total := l.partitions[0].end() + l.partitions[1].end()
-	p := &l.partitions[total%2]
+	total := l.Partitions[0].End + l.Partitions[1].End
+	p := &l.Partitions[total%2]
 	if total%5 == 4 {
-		p.entries = append(p.entries, entry{record: &record{cluster: s.id}, gap: true})
+		p.Append(fakeplane.Record{Value: s.logs.nextValue(), Gap: true})
 	}
-	r := &record{cluster: s.id, offset: p.end(), key: int(total % 3)}
-	p.entries = append(p.entries, entry{record: r})
-	l.offset = l.partitions[0].end()
+	r := fakeplane.Record{Offset: p.End, Key: strconv.FormatInt(total%3, 10), Value: s.logs.nextValue()}
+	p.Append(r)
+	l.setOffset(l.Partitions[0].End)
 	l.notify()
 
 	if s.checkAdmission(topic, l) {
@@ -70,7 +70,7 @@ func (s *site) appendRecord(topic string, l *slot) {
 
 // admits reports whether the gate lets a producer pass. It needs the lock.
 func (s *site) admits(topic string, l *slot) bool {
-	err := l.gate.AdmitProducer(s.ctx, s.leader, topic)
+	err := l.Gate.AdmitProducer(s.ctx, s.leader, topic)
 	if err != nil && !errors.Is(err, host.ErrReadOnly) && s.ctx.Err() == nil {
 		s.fail("the gate of %s on %s fails: %w", topic, s.id, err)
 	}
@@ -111,19 +111,19 @@ func (s *site) checkGates() (err error) {
 // cleanLog is retention or compaction. A mirror topic has none of its own.
 func (s *site) cleanLog(topic string) {
 	s.logs.with(topic, func(l *slot) {
-		if !l.exists() || s.Server == bareServer || !s.admits(topic, l) {
+		if !l.Exists() || s.Server == bareServer || !s.admits(topic, l) {
 			return
 		}
 
-		for n := range l.partitions {
-			p := &l.partitions[n]
+		for n := range l.Partitions {
+			p := &l.Partitions[n]
 			if isCompacted(topic) {
-				p.compact()
+				s.compact(p)
 				continue
 			}
-			start := p.end() - int64(n) // partition 0 becomes empty
-			giveUp(p.between(0, start))
-			p.trim(start)
+			start := p.End - int64(n) // partition 0 becomes empty
+			s.markExpendable(p.Between(0, start)...)
+			p.Trim(start)
 		}
 		l.notify()
 	})
@@ -136,16 +136,16 @@ func (r *run) promisesRecords(topic string) bool {
 
 // checkLedger requires that a topic has the records of its ledger. It needs the lock.
 func (s *site) checkLedger(topic string, l *slot) error {
-	has := map[*record]bool{}
-	for _, r := range l.records() {
-		has[r] = true
+	has := map[string]bool{}
+	for _, r := range l.content().records() {
+		has[r.Value] = true
 	}
 
-	i := slices.IndexFunc(l.ledger, func(r *record) bool { return !has[r] && !r.expendable.Load() })
+	i := slices.IndexFunc(l.ledger, func(r fakeplane.Record) bool { return !has[r.Value] && !s.isExpendable(r) })
 	if i < 0 {
 		return nil
 	}
-	return fmt.Errorf("%s on %s lacks the record that %s has acknowledged at offset %d", topic, s.id, l.ledger[i].cluster, l.ledger[i].offset)
+	return fmt.Errorf("%s on %s lacks the record %s, which was acknowledged at offset %d", topic, s.id, l.ledger[i].Value, l.ledger[i].Offset)
 }
 
 func (s *site) checkLedgers() (err error) {
@@ -154,12 +154,12 @@ func (s *site) checkLedgers() (err error) {
 }
 
 // inherit adds the records that a promotion or a reversal has promised to the ledger of a topic.
-func (s *site) inherit(topic string, records []*record) {
+func (s *site) inherit(topic string, records []fakeplane.Record) {
 	if !s.promisesRecords(topic) {
 		return
 	}
 	s.logs.with(topic, func(l *slot) {
-		if !l.exists() {
+		if !l.Exists() {
 			return
 		}
 		l.ledger = append(l.ledger, records...)
@@ -208,17 +208,17 @@ func (s *site) checkCaughtUp(m *store.Mirror) error {
 	}
 
 	for n, from := range source.partitions {
-		hasLater := map[int]bool{} // compaction may have removed the earlier records of a key
-		for i, e := range slices.Backward(from.entries) {
-			offset, to := from.start+int64(i), &own.partitions[n]
-			if e.gap || hasLater[e.key] {
+		hasLater := map[string]bool{} // compaction may have removed the earlier records of a key
+		for _, e := range slices.Backward(from.Records) {
+			offset, to := e.Offset, &own.partitions[n]
+			if e.Gap || hasLater[e.Key] {
 				continue
 			}
-			mayBeginLater := m.Reason.ErrorCode != "" || own.wasReversed && e.expendable.Load()
-			if offset < to.start && !mayBeginLater || offset >= to.start && to.at(offset).gap {
+			mayBeginLater := m.Reason.ErrorCode != "" || own.wasReversed && s.isExpendable(e)
+			if offset < to.Start && !mayBeginLater || offset >= to.Start && recordAt(to, offset).Gap {
 				return fmt.Errorf("lacks offset %d of partition %d, which its source has", offset, n)
 			}
-			hasLater[e.key] = isCompacted(m.Topic)
+			hasLater[e.Key] = isCompacted(m.Topic)
 		}
 	}
 	return nil

@@ -13,6 +13,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/fakeplane"
 	"github.com/clusterlink-go/clusterlink/store/internal/rowcheck"
 )
 
@@ -32,8 +33,8 @@ type roles struct {
 
 	// Only follow uses these.
 	mirrors  map[place]*store.Mirror
-	bonds    map[string]map[string]*bond // by topic and link
-	promised map[place][]*record         // what the source had at the request of a promotion
+	bonds    map[string]map[string]*bond  // by topic and link
+	promised map[place][]fakeplane.Record // what the source had at the request of a promotion
 	// deleted has the STOPPED topics whose logs are gone, and baseless the restores that were requested from one.
 	deleted, baseless map[place]bool
 }
@@ -61,7 +62,7 @@ type bond struct {
 func newRoles(r *run) *roles {
 	return &roles{
 		run: r, split: map[string]bool{}, queued: make(chan struct{}, 1),
-		mirrors: map[place]*store.Mirror{}, bonds: map[string]map[string]*bond{}, promised: map[place][]*record{},
+		mirrors: map[place]*store.Mirror{}, bonds: map[string]map[string]*bond{}, promised: map[place][]fakeplane.Record{},
 		deleted: map[place]bool{}, baseless: map[place]bool{},
 	}
 }

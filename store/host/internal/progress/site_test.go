@@ -30,6 +30,8 @@ type run struct {
 	strangers []store.Peer
 	roles     *roles
 	moves     atomic.Int64 // counts the commits and deletions of all clusters
+	// expendable has the values of the records of which retention, compaction or a restore has removed a copy.
+	expendable sync.Map
 
 	users   sync.WaitGroup // actions and faults that are in progress
 	servers sync.WaitGroup
@@ -99,11 +101,11 @@ func (s *site) topics() store.Topics {
 	if s.Server == bareServer {
 		return nil
 	}
-	return s
+	return s.logs
 }
 
 func (r *run) newSite(id string) (s *site, err error) {
-	s = &site{run: r, id: id, store: newRecordedStore(r.History, &r.moves), data: &data{acls: map[validate.ACL]bool{}}, logs: &logs{cluster: id, slots: map[string]*slot{}}}
+	s = &site{run: r, id: id, store: newRecordedStore(r.History, &r.moves), data: &data{acls: map[validate.ACL]bool{}}, logs: r.newLogs(id)}
 	if s.admin, err = store.New(id, s.store, &store.Options{Host: "admin", Dialer: s, Keyring: s, Topics: s.topics(), Changed: s.noteChange}); err != nil {
 		return nil, err
 	}
@@ -126,7 +128,7 @@ func (r *run) createClusters() error {
 		r.sites = append(r.sites, s)
 	}
 
-	for _, topics := range []store.Topics{nil, &site{run: r, logs: &logs{slots: map[string]*slot{}}}} {
+	for _, topics := range []store.Topics{nil, r.newLogs("stranger")} {
 		stranger, err := store.New("stranger", memstore.New(nil), &store.Options{Topics: topics})
 		if err != nil {
 			return err
@@ -296,6 +298,7 @@ func (s *site) newProcess(name string, leases bool) (*process, error) {
 		until: map[stepKind]time.Time{}, fetches: map[string]*host.Job{}, linkTasks: map[string]int{},
 		fetchesBreak: make(chan struct{}), connections: make(chan struct{}, s.Connections),
 	}
+	p.copier = p.plane(p.applyCopy)
 	opts := &store.Options{Keyring: p, MaxBatch: s.MaxBatch, Logger: s.log, Changed: s.noteChange}
 	if s.Server == entryServer {
 		return p, p.openByEntry(opts)
@@ -304,7 +307,10 @@ func (s *site) newProcess(name string, leases bool) (*process, error) {
 }
 
 // processServer is a process as a host.Server.
-type processServer struct{ *process }
+type processServer struct {
+	*process
+	store.Topics
+}
 
 func (p processServer) Tasks() *host.Tasks {
 	tasks := p.tasks()
@@ -316,7 +322,7 @@ func (p processServer) Tasks() *host.Tasks {
 }
 
 func (p *process) openByEntry(opts *store.Options) error {
-	h, err := host.New(p.id, p.name, p, processServer{p}, opts)
+	h, err := host.New(p.id, p.name, p, processServer{p, p.logs}, opts)
 	if err != nil {
 		return err
 	}

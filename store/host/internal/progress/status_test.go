@@ -97,8 +97,8 @@ func (s *site) hadWrongSource(topic string) (found bool) {
 		return found
 	}
 
-	s.logs.mu.Lock()
-	defer s.logs.mu.Unlock()
+	s.logs.Lock()
+	defer s.logs.Unlock()
 	for _, l := range s.logs.slots {
 		look(l)
 	}

@@ -76,8 +76,8 @@ func (s *site) changeData(byLink map[string][]string) {
 		for _, topic := range topics {
 			s.produce(topic)
 			s.logs.with(topic, func(l *slot) {
-				if l.exists() && s.admits(topic, l) {
-					l.retention = fmt.Sprint(version * 1000)
+				if l.Exists() && s.admits(topic, l) {
+					l.Configs["retention.ms"] = fmt.Sprint(version * 1000)
 				}
 			})
 		}
@@ -119,7 +119,7 @@ func (p *process) reach(ctx context.Context, remote *store.Link) (*site, error) 
 // copyTo changes a topic unless producers may write to it.
 func (s *site) copyTo(topic string, write func(*slot)) {
 	s.logs.with(topic, func(l *slot) {
-		if m, err := s.leader.FindMirror(s.ctx, topic); err == nil && !m.Writable() && l.exists() {
+		if m, err := s.leader.FindMirror(s.ctx, topic); err == nil && !m.Writable() && l.Exists() {
 			write(l)
 		}
 	})
@@ -140,16 +140,9 @@ func (p *process) TopicConfigs(ctx context.Context, remote *store.Link, topics [
 		return nil, err
 	}
 
-	configs := map[string]map[string]string{}
-	for _, topic := range topics {
-		switch l := s.logs.read(topic); {
-		case l.retention != "":
-			configs[topic] = map[string]string{"retention.ms": l.retention}
-		case l.exists():
-			configs[topic] = map[string]string{}
-		}
-	}
-	return configs, nil
+	s.logs.Lock()
+	defer s.logs.Unlock()
+	return s.logs.ConfigsOf(topics), nil
 }
 
 func (p *process) configsWithDefaults(ctx context.Context, remote *store.Link, topics []string) (map[string]host.TopicConfigs, error) {
@@ -166,12 +159,7 @@ func (p *process) AlterTopicConfigs(ctx context.Context, changes map[string]map[
 		return err
 	}
 	for topic, configs := range changes {
-		p.copyTo(topic, func(l *slot) {
-			l.retention = ""
-			if value := configs["retention.ms"]; value != nil {
-				l.retention = *value
-			}
-		})
+		p.copyTo(topic, func(l *slot) { l.AlterConfigs(configs) })
 	}
 	return nil
 }
@@ -184,8 +172,8 @@ func (p *process) GroupOffsets(ctx context.Context, remote *store.Link, selects 
 
 	active := s.isConsuming()
 	s.logs.each(func(topic string, l *slot) {
-		if l.offset > 0 {
-			offsets = append(offsets, host.GroupOffset{Group: group, Topic: topic, Offset: l.offset, Active: active})
+		if offset := l.Committed(group, 0); offset > 0 {
+			offsets = append(offsets, host.GroupOffset{Group: group, Topic: topic, Offset: offset, Active: active})
 		}
 	})
 	return offsets, nil
@@ -196,13 +184,9 @@ func (p *process) EndOffsets(ctx context.Context, topics []string) (map[string][
 		return nil, err
 	}
 
-	ends := map[string][]int64{}
-	for _, topic := range topics {
-		if l := p.logs.read(topic); l.exists() {
-			ends[topic] = l.ends()
-		}
-	}
-	return ends, nil
+	p.logs.Lock()
+	defer p.logs.Unlock()
+	return p.logs.EndsOf(topics), nil
 }
 
 func (p *process) CommitOffsets(ctx context.Context, offsets []host.GroupOffset) error {
@@ -214,7 +198,7 @@ func (p *process) CommitOffsets(ctx context.Context, offsets []host.GroupOffset)
 	}
 
 	for _, o := range offsets {
-		p.copyTo(o.Topic, func(l *slot) { l.offset = o.Offset })
+		p.copyTo(o.Topic, func(l *slot) { l.setOffset(o.Offset) })
 	}
 	return nil
 }
