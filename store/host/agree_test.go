@@ -165,11 +165,7 @@ func (s *servers) Offsets(_ context.Context, cluster, group, topic string) ([]in
 
 func (s *servers) TopicConfigs(_ context.Context, cluster, topic string) (configs map[string]string, _ error) {
 	b := s.brokers[cluster]
-	b.with(func() {
-		if t := b.topics[topic]; t != nil {
-			configs = maps.Clone(t.configs)
-		}
-	})
+	b.with(func() { configs = maps.Clone(b.Named(topic).Configs) })
 	return configs, nil
 }
 

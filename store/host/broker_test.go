@@ -4,24 +4,25 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
-	"maps"
+	"math/rand/v2"
 	"slices"
 	"strings"
-	"sync"
 	"sync/atomic"
 	"testing"
 
+	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/fakeplane"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 	"github.com/clusterlink-go/clusterlink/store/memstore"
 	"github.com/clusterlink-go/clusterlink/validate"
 )
 
-// broker is a server with all four tasks. Of its logs it keeps only the ends.
+// broker is a server with all four tasks. Its logs have ends but no records, and accept late duties.
 type broker struct {
+	fakeplane.Plane
 	t       testing.TB
 	id      string
 	other   *broker
@@ -36,24 +37,10 @@ type broker struct {
 	// hidesActive leaves it to the commit to find an active group, as if its consumers had just started.
 	hidesActive atomic.Bool
 
-	mu      sync.Mutex
-	made    int
-	topics  map[string]*brokerTopic
-	offsets map[position]int64
-	active  map[string]bool
-	acls    []validate.ACL
-	wakers  map[string]map[string]func() // by topic, and by its mirror topic in the other cluster
-}
-
-type brokerTopic struct {
-	id      string
-	ends    []int64 // never modified
-	configs map[string]string
-}
-
-type position struct {
-	group, topic string
-	partition    int
+	// The lock of the logs guards these.
+	active map[string]bool
+	acls   []validate.ACL
+	wakers map[string]map[string]func() // by topic, and by its mirror topic in the other cluster
 }
 
 func newBrokers(t testing.TB) (east, west *broker) {
@@ -61,7 +48,8 @@ func newBrokers(t testing.TB) (east, west *broker) {
 	east.other, west.other = west, east
 	for _, b := range []*broker{east, west} {
 		b.t, b.backend = t, &faultyBackend{Backend: memstore.New(nil)}
-		b.topics, b.offsets, b.active = map[string]*brokerTopic{}, map[position]int64{}, map[string]bool{}
+		b.Plane = fakeplane.Plane{Logs: &fakeplane.Logs{Cluster: b.id, EndsOnly: true}, Connect: b.connect, Guard: b.guard, Rechecks: true}
+		b.active = map[string]bool{}
 		b.wakers = map[string]map[string]func(){}
 		b.cluster = b.open("host-1", b.backend)
 	}
@@ -92,24 +80,9 @@ func (b *broker) options() *host.Options {
 func (b *broker) run() (stop func() error) { return startRun(b.t, b.cluster, b, b.options()) }
 
 func (b *broker) with(f func()) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
+	b.Lock()
+	defer b.Unlock()
 	f()
-}
-
-// put sets the ends of a topic, which it creates if necessary. The caller must hold the lock.
-func (b *broker) put(name string, ends []int64) *brokerTopic {
-	t := b.topics[name]
-	if t == nil {
-		b.made++
-		t = &brokerTopic{id: fmt.Sprint(b.id, "-", b.made), configs: map[string]string{}}
-		b.topics[name] = t
-	}
-	if !slices.Equal(t.ends, ends) {
-		t.ends = ends
-		b.wake(name)
-	}
-	return t
 }
 
 func (b *broker) wake(topic string) {
@@ -118,13 +91,36 @@ func (b *broker) wake(topic string) {
 	}
 }
 
-func (b *broker) produce(topic string, ends ...int64) { b.with(func() { b.put(topic, ends) }) }
+// produce sets the ends of a topic, which it creates if necessary.
+func (b *broker) produce(topic string, ends ...int64) {
+	b.with(func() {
+		t := b.Create(topic, 0)
+		defer b.wakeIfChanged(t, t.Ends())
+		t.Partitions = make([]fakeplane.Partition, len(ends))
+		for p, end := range ends {
+			t.Partitions[p].End = end
+		}
+	})
+}
+
+func (b *broker) wakeIfChanged(t *fakeplane.Topic, before []int64) {
+	if !slices.Equal(t.Ends(), before) {
+		b.wake(t.Name)
+	}
+}
+
+func (b *broker) removeOffsets() {
+	b.with(func() {
+		for t := range b.All() {
+			clear(t.Offsets)
+		}
+	})
+}
 
 // remove deletes a topic without a report.
 func (b *broker) remove(topic string) {
 	b.with(func() {
-		delete(b.topics, topic)
-		maps.DeleteFunc(b.offsets, func(at position, _ int64) bool { return at.topic == topic })
+		b.Named(topic).Delete()
 		b.wake(topic)
 	})
 }
@@ -132,7 +128,7 @@ func (b *broker) remove(topic string) {
 func (b *broker) commit(group, topic string, offsets ...int64) {
 	b.with(func() {
 		for p, offset := range offsets {
-			b.offsets[position{group, topic, p}] = offset
+			b.Named(topic).Commit(host.GroupOffset{Group: group, Topic: topic, Partition: p, Offset: offset})
 		}
 	})
 }
@@ -141,19 +137,17 @@ func (b *broker) setActive(group string, active bool) { b.with(func() { b.active
 
 // setConfig removes the config if value is empty.
 func (b *broker) setConfig(topic, name, value string) {
-	b.with(func() {
-		if t := b.topics[topic]; t != nil && value != "" {
-			t.configs[name] = value
-		} else if t != nil {
-			delete(t.configs, name)
-		}
-	})
+	change := map[string]*string{name: &value}
+	if value == "" {
+		change[name] = nil
+	}
+	b.with(func() { b.Named(topic).AlterConfigs(change) })
 }
 
 func (b *broker) committed(group, topic string) (offsets []int64) {
 	b.with(func() {
-		for p := 0; b.topics[topic] != nil && p < len(b.topics[topic].ends); p++ {
-			offsets = append(offsets, b.offsets[position{group, topic, p}])
+		for p := range b.Named(topic).Partitions {
+			offsets = append(offsets, b.Named(topic).Committed(group, p))
 		}
 	})
 	return offsets
@@ -179,40 +173,17 @@ func (b *broker) Dial(ctx context.Context, l store.Link) (store.Peer, error) {
 	return b.other.cluster, nil
 }
 
-func (b *broker) Topic(_ context.Context, name string) (info store.TopicInfo, _ error) {
-	b.with(func() {
-		if t := b.topics[name]; t != nil {
-			info = store.TopicInfo{Exists: true, ID: t.id, Partitions: len(t.ends), EndOffsets: t.ends}
-		}
-	})
-	return info, nil
+func (b *broker) connect(ctx context.Context, job *host.Job) (*fakeplane.Logs, error) {
+	_, err := b.Dial(ctx, job.Link)
+	return b.other.Logs, err
 }
 
-// putMirror is put for the topic of a job.
-func (b *broker) putMirror(job *host.Job, ends []int64) {
-	b.with(func() {
-		isNew := b.topics[job.Mirror.Topic] == nil
-		t := b.put(job.Mirror.Topic, ends)
-		for _, c := range job.Mirror.Configs {
-			if isNew {
-				t.configs[c.Name] = c.Value.Reveal()
-			}
-		}
-	})
-}
-
-func (b *broker) Drain(ctx context.Context, job *host.Job) ([]int64, error) {
-	if _, err := b.Dial(ctx, job.Link); err != nil {
-		return nil, err
+func (b *broker) guard(_ context.Context, c *fakeplane.Change) error {
+	if c.Job.Duty.Kind == fsm.Fence { // it creates no topic
+		return nil
 	}
-	for {
-		mirror, _ := b.Topic(ctx, job.Mirror.Topic)
-		source, _ := b.other.Topic(ctx, job.Mirror.SourceTopic)
-		if err := job.CheckSource(ctx, source, mirror); err != nil || slices.Equal(source.EndOffsets, mirror.EndOffsets) {
-			return mirror.EndOffsets, err
-		}
-		b.putMirror(job, source.EndOffsets)
-	}
+	defer b.wakeIfChanged(c.Topic, c.Topic.Ends())
+	return c.Apply()
 }
 
 // Fetch polls for a topic with the name "polled".
@@ -226,47 +197,13 @@ func (b *broker) Fetch(ctx context.Context, job *host.Job) error {
 			wakers[m.SourceTopic][m.Topic] = wake
 		})
 	}
-	_, err := b.Drain(ctx, job)
-	return err
-}
-
-func (b *broker) Stop(ctx context.Context, job *host.Job) ([]int64, error) {
-	info, _ := b.Topic(ctx, job.Mirror.Topic)
-	if !info.Exists {
-		info.EndOffsets = make([]int64, max(job.Mirror.Partitions, 1))
-	}
-	b.cut(job, info.EndOffsets)
-	return info.EndOffsets, nil
-}
-
-func (b *broker) Fence(context.Context, *host.Job) error { return nil }
-
-func (b *broker) Truncate(ctx context.Context, job *host.Job) (string, error) {
-	info, _ := b.Topic(ctx, job.Mirror.Topic)
-	ends := slices.Clone(info.EndOffsets)
-	for p := range min(len(ends), len(job.Duty.Offsets)) {
-		ends[p] = min(ends[p], job.Duty.Offsets[p])
-	}
-	b.cut(job, ends)
-	return info.ID, nil
-}
-
-// cut sets the ends of a log, and lowers the offsets of groups to them.
-func (b *broker) cut(job *host.Job, ends []int64) {
-	b.putMirror(job, ends)
-	b.with(func() {
-		for at, offset := range b.offsets {
-			if at.topic == job.Mirror.Topic {
-				b.offsets[at] = min(offset, ends[at.partition])
-			}
-		}
-	})
+	return b.Plane.Fetch(ctx, job)
 }
 
 func (b *broker) groupActive(_ context.Context, job *host.Job) (active bool, _ error) {
 	b.with(func() {
-		for at := range b.offsets {
-			active = active || at.topic == job.Mirror.Topic && b.active[at.group]
+		for at := range b.Named(job.Mirror.Topic).Offsets {
+			active = active || b.active[at.Group]
 		}
 	})
 	return active, nil
@@ -302,56 +239,37 @@ func (b *broker) write(ctx context.Context, do func()) error {
 }
 
 func (b *broker) sourceTopics(ctx context.Context, remote *store.Link) (names []string, err error) {
-	err = b.read(ctx, "topics", remote, func(b *broker) { names = slices.Collect(maps.Keys(b.topics)) })
+	err = b.read(ctx, "topics", remote, func(b *broker) { names = b.Names() })
 	return names, err
 }
 
-func (b *broker) TopicConfigs(ctx context.Context, remote *store.Link, topics []string) (map[string]map[string]string, error) {
-	all := map[string]map[string]string{}
-	return all, b.read(ctx, "configs", remote, func(b *broker) {
-		for _, name := range topics {
-			if t := b.topics[name]; t != nil {
-				all[name] = maps.Clone(t.configs)
-			}
-		}
-	})
+func (b *broker) TopicConfigs(ctx context.Context, remote *store.Link, topics []string) (all map[string]map[string]string, err error) {
+	err = b.read(ctx, "configs", remote, func(b *broker) { all = b.ConfigsOf(topics) })
+	return all, err
 }
 
 func (b *broker) AlterTopicConfigs(ctx context.Context, changes map[string]map[string]*string) error {
 	return b.write(ctx, func() {
 		for topic, configs := range changes {
-			for name, value := range configs {
-				if t := b.topics[topic]; t != nil && value != nil {
-					t.configs[name] = *value
-				} else if t != nil {
-					delete(t.configs, name)
-				}
-			}
+			b.Named(topic).AlterConfigs(configs)
 		}
 	})
 }
 
 func (b *broker) GroupOffsets(ctx context.Context, remote *store.Link, selects func(string) bool) (list []host.GroupOffset, err error) {
 	err = b.read(ctx, "offsets", remote, func(b *broker) {
-		for at, offset := range b.offsets {
-			if selects(at.group) {
-				active := b.active[at.group] && !b.hidesActive.Load()
-				list = append(list, host.GroupOffset{Group: at.group, Topic: at.topic, Partition: at.partition, Offset: offset, Active: active})
-			}
+		list = b.OffsetsOf(selects)
+		rand.Shuffle(len(list), func(i, j int) { list[i], list[j] = list[j], list[i] }) // a server need not group them
+		for i := range list {
+			list[i].Active = b.active[list[i].Group] && !b.hidesActive.Load()
 		}
 	})
 	return list, err
 }
 
-func (b *broker) EndOffsets(ctx context.Context, topics []string) (map[string][]int64, error) {
-	all := map[string][]int64{}
-	return all, b.read(ctx, "ends", nil, func(b *broker) {
-		for _, name := range topics {
-			if t := b.topics[name]; t != nil {
-				all[name] = t.ends
-			}
-		}
-	})
+func (b *broker) EndOffsets(ctx context.Context, topics []string) (all map[string][]int64, err error) {
+	err = b.read(ctx, "ends", nil, func(b *broker) { all = b.EndsOf(topics) })
+	return all, err
 }
 
 func (b *broker) CommitOffsets(ctx context.Context, offsets []host.GroupOffset) (inUse error) {
@@ -360,7 +278,7 @@ func (b *broker) CommitOffsets(ctx context.Context, offsets []host.GroupOffset) 
 			if b.active[o.Group] {
 				inUse = host.Stalled(link.TaskConsumerGroupInUse, errors.New(o.Group))
 			} else {
-				b.offsets[position{o.Group, o.Topic, o.Partition}] = o.Offset
+				b.Named(o.Topic).Commit(host.GroupOffset{Group: o.Group, Topic: o.Topic, Partition: o.Partition, Offset: o.Offset})
 			}
 		}
 	})

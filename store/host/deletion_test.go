@@ -15,7 +15,7 @@ import (
 
 // unreportedDeletions change the topic of a server without telling its store.
 var unreportedDeletions = map[string]func(*logServer){
-	"missing":  func(s *logServer) { s.logs = nil },
+	"missing":  func(s *logServer) { s.data.Delete() },
 	"replaced": func(s *logServer) { s.id = "replaced" },
 }
 
@@ -57,7 +57,7 @@ func TestNoRestoreFromADeletedTopic(t *testing.T) {
 			west.must(west.stop())
 			west.createMirror()
 			west.alter(link.Failover)
-			west.with(func() { west.logs = []*partitionLog{{}, {}} })
+			west.with(func() { west.Create("t", 2) })
 			west.run()
 			time.Sleep(time.Minute)
 
@@ -75,7 +75,7 @@ func TestAMissingLogReleasesNoFence(t *testing.T) {
 		m, err := west.cluster.FindMirror(t.Context(), "t")
 		west.must(err)
 
-		west.with(func() { west.logs = nil })
+		west.with(func() { west.data.Delete() })
 		if got, err := west.cluster.PeerTopic(t.Context(), m.LinkID, "t"); err != nil || got.Status != link.MirrorStopped {
 			t.Errorf("the other cluster sees the status %s, %v", got.Status, err)
 		}
@@ -86,7 +86,10 @@ func TestARestoreFromALogThatWasCopiedAgain(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		east, west := mirroredLogs(t, nil)
 		west.must(west.stop())
-		west.with(func() { west.logs, west.id = nil, "after-the-restart" })
+		west.with(func() {
+			west.data.Delete()
+			west.id = "after-the-restart"
+		})
 		west.run()
 		time.Sleep(time.Minute)
 
@@ -111,7 +114,7 @@ func TestNoRestoreOfATopicWhoseIDIsUnknown(t *testing.T) {
 
 func TestDeleteTopic(t *testing.T) {
 	errBroker := errors.New("the broker is down")
-	remove := func(s *logServer) { s.with(func() { s.logs = nil }) }
+	remove := func(s *logServer) { s.with(func() { s.data.Delete() }) }
 	for _, c := range []struct {
 		name      string
 		ordinary  bool

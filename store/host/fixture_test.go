@@ -16,12 +16,14 @@ import (
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/fakeplane"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 	"github.com/clusterlink-go/clusterlink/store/memstore"
 )
 
 // site is a cluster whose data plane has no records, and does what a test tells it.
 type site struct {
+	fakeplane.Script
 	t       testing.TB
 	id      string
 	backend *faultyBackend
@@ -56,6 +58,7 @@ func newSites(t testing.TB, configs ...string) (east, west *site) {
 
 func newSite(t testing.TB, id string) *site {
 	s := &site{t: t, id: id, backend: &faultyBackend{Backend: memstore.New(nil)}, behavior: map[fsm.DutyKind]func(context.Context, *host.Job) error{}}
+	s.Script = fakeplane.Script{Do: s.call, Drained: []int64{7, 8}, Stopped: []int64{3, 4}, TruncatedID: "truncated-id"}
 	s.cluster = s.open("host-1")
 	return s
 }
@@ -187,28 +190,13 @@ func (s *site) call(ctx context.Context, job *host.Job) error {
 
 	if do == nil {
 		job.Waker()
-		return nil
+	} else if err := do(ctx, job); err != nil {
+		return err
 	}
-	return do(ctx, job)
-}
-
-func (s *site) Fetch(ctx context.Context, job *host.Job) error { return s.call(ctx, job) }
-func (s *site) Fence(ctx context.Context, job *host.Job) error { return s.call(ctx, job) }
-
-func (s *site) Drain(ctx context.Context, job *host.Job) ([]int64, error) {
-	return []int64{7, 8}, s.call(ctx, job)
-}
-
-func (s *site) Stop(ctx context.Context, job *host.Job) ([]int64, error) {
-	return []int64{3, 4}, s.call(ctx, job)
-}
-
-func (s *site) Truncate(ctx context.Context, job *host.Job) (string, error) {
-	err := s.call(ctx, job)
-	if err == nil {
+	if job.Duty.Kind == fsm.Truncate {
 		s.cuts.Store(job.Duty.Topic, job.Duty.Offsets)
 	}
-	return "truncated-id", err
+	return nil
 }
 
 // cutTopics are the topics of a site. A log that was truncated has its old ends again after the next duty.

@@ -15,6 +15,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/fakeplane"
 )
 
 // fetchDuty returns the duty to fetch a topic, as a host without a term has it.
@@ -85,17 +86,17 @@ func TestGateChecksEachNewWriter(t *testing.T) {
 	want("a late Fetch", gate.AdmitDuty(ctx, west.cluster, fetch), host.ErrOvertaken)
 }
 
-// gatedLog is a log at its leader. Its lock is a channel, because virtual time stands still for a mutex.
+// gatedLog is the gate of a log at its leader. Its lock is a channel, because virtual time stands still for a mutex.
 type gatedLog struct {
-	lock    chan struct{}
-	leader  *store.Cluster
-	gate    host.Gate
-	records []string
+	lock   chan struct{}
+	leader *store.Cluster
+	gate   host.Gate
 }
 
 // gatedServer is a cluster of several processes. Each sends its duties to the leader of the log.
 type gatedServer struct {
 	*site
+	plane  fakeplane.Plane
 	source *gatedServer
 	logs   map[string]*gatedLog
 }
@@ -103,13 +104,19 @@ type gatedServer struct {
 // newGatedServer starts three processes, and lets them lead the logs in turn.
 func newGatedServer(s *site, topics []string) (_ *gatedServer, start func()) {
 	g := &gatedServer{site: s, logs: map[string]*gatedLog{}}
+	g.plane = fakeplane.Plane{
+		Logs:    &fakeplane.Logs{Describe: func(_ *fakeplane.Topic, info *store.TopicInfo) { info.ID = "" }},
+		Connect: func(context.Context, *host.Job) (*fakeplane.Logs, error) { return g.source.plane.Logs, nil },
+		Check:   fakeplane.SkipCheck,
+		Send:    g.send,
+	}
 	processes := []*store.Cluster{s.cluster, s.open("host-2"), s.open("host-3")}
 	for i, topic := range topics {
 		g.logs[topic] = &gatedLog{lock: make(chan struct{}, 1), leader: processes[i%len(processes)]}
 	}
 	return g, func() {
 		for _, p := range processes {
-			startRun(s.t, p, g, nil)
+			startRun(s.t, p, &g.plane, nil)
 		}
 	}
 }
@@ -125,54 +132,29 @@ func (g *gatedServer) produce(topic, record string) error {
 	return g.locked(topic, func(l *gatedLog) error {
 		err := l.gate.AdmitProducer(g.t.Context(), l.leader, topic)
 		if err == nil {
-			l.records = append(l.records, record)
+			g.write(topic, record)
 		}
 		return err
 	})
 }
 
-func (g *gatedServer) records(topic string) (records []string) {
-	g.must(g.locked(topic, func(l *gatedLog) error {
-		records = slices.Clone(l.records)
-		return nil
-	}))
-	return records
+func (g *gatedServer) records(topic string) []string { return g.plane.Values(topic, 0) }
+
+func (g *gatedServer) write(topic string, records ...string) {
+	g.plane.Lock()
+	defer g.plane.Unlock()
+	for _, record := range records {
+		g.plane.Create(topic, 1).Partitions[0].Append(fakeplane.Record{Value: record})
+	}
 }
 
-func (g *gatedServer) change(ctx context.Context, job *host.Job, edit func([]string) []string) (ends []int64, _ error) {
-	err := g.locked(job.Duty.Topic, func(l *gatedLog) error {
+func (g *gatedServer) send(ctx context.Context, job *host.Job, deliver func() error) error {
+	return g.locked(job.Duty.Topic, func(l *gatedLog) error {
 		if err := l.gate.AdmitDuty(ctx, l.leader, job.Duty); err != nil {
 			return err
 		}
-		l.records = edit(l.records)
-		ends = []int64{int64(len(l.records))}
-		return nil
+		return deliver()
 	})
-	return ends, err
-}
-
-func (g *gatedServer) Drain(ctx context.Context, job *host.Job) ([]int64, error) {
-	all := g.source.records(job.Duty.Topic)
-	return g.change(ctx, job, func(log []string) []string { return append(log, all[min(len(log), len(all)):]...) })
-}
-
-func (g *gatedServer) Fetch(ctx context.Context, job *host.Job) error {
-	_, err := g.Drain(ctx, job)
-	return err
-}
-
-func (g *gatedServer) Stop(ctx context.Context, job *host.Job) ([]int64, error) {
-	return g.change(ctx, job, slices.Clip)
-}
-
-func (g *gatedServer) Fence(ctx context.Context, job *host.Job) error {
-	_, err := g.Stop(ctx, job)
-	return err
-}
-
-func (g *gatedServer) Truncate(ctx context.Context, job *host.Job) (string, error) {
-	_, err := g.change(ctx, job, func(log []string) []string { return log[:job.Duty.Offsets[0]] })
-	return "", err
 }
 
 func gatedServers(t *testing.T, topics ...string) (east, west *gatedServer) {
@@ -246,7 +228,11 @@ func TestGateRejectsProducersAfterARestore(t *testing.T) {
 // reset is what a server does with a log whose topic is deleted, or after an import.
 func (g *gatedServer) reset(topic string, records []string) {
 	g.must(g.locked(topic, func(l *gatedLog) error {
-		l.gate, l.records = host.Gate{}, records
+		l.gate = host.Gate{}
+		g.plane.Lock()
+		g.plane.Named(topic).Delete()
+		g.plane.Unlock()
+		g.write(topic, records...)
 		return nil
 	}))
 }

@@ -14,7 +14,6 @@ import (
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
-	"github.com/clusterlink-go/clusterlink/store/memstore"
 )
 
 var errGroupInUse = host.Stalled(link.TaskConsumerGroupInUse, nil)
@@ -179,7 +178,7 @@ func TestGivingUpWhileTheOtherClusterIsDown(t *testing.T) {
 // mirrorOverSecondLink returns a third server, not yet running, that mirrors the topic of source over the link "second".
 func mirrorOverSecondLink(source *logServer) *logServer {
 	ctx := source.t.Context()
-	north := &logServer{t: source.t, id: "north", backend: memstore.New(nil), other: source}
+	north := newLogServer(source.t, "north", source)
 	north.opts = host.Options{Monitor: &north.monitor, Logger: source.opts.Logger, PrefixOfSource: north.prefixOfSource}
 	var err error
 	north.cluster, err = store.New("north", north.backend, &store.Options{Host: "h", Dialer: north, Topics: north})
@@ -264,7 +263,7 @@ func TestTheAdviceForAFailedFormerSource(t *testing.T) {
 		}
 
 		east.must(east.cluster.DeleteTopic(t.Context(), "t", func(context.Context) error {
-			east.with(func() { east.logs = nil })
+			east.with(func() { east.data.Delete() })
 			return nil
 		}))
 		east.createMirror()

@@ -14,8 +14,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/fakeplane"
 	"github.com/clusterlink-go/clusterlink/validate"
 )
 
@@ -77,18 +79,6 @@ func (s *idleTasks) CommitOffsets(context.Context, []host.GroupOffset) error {
 
 var errNotIdle = errors.New("an idle task writes")
 
-// idlePlane has no memory of its own.
-type idlePlane struct {
-	host.DataPlane
-	fetches atomic.Int64
-}
-
-func (p *idlePlane) Fetch(_ context.Context, job *host.Job) error {
-	job.Waker()
-	p.fetches.Add(1)
-	return nil
-}
-
 // BenchmarkIdle measures a host with 100 000 mirror topics that get no records, without and with all four
 // tasks, beside a loop that only receives the results of Work. The memory is what they add to the store. An iteration
 // is one second, so -benchtime 310x includes probes, ticks, garbage collections and a round of each task.
@@ -99,17 +89,27 @@ func BenchmarkIdle(b *testing.B) {
 	west.createMirrors("dr", server.topics...)
 	tasks := &host.Tasks{SourceTopics: server.sourceTopics, Configs: server, Offsets: server, ACLs: server}
 
+	var fetches atomic.Int64
+	plane := &fakeplane.Script{Do: func(_ context.Context, job *host.Job) error {
+		if job.Duty.Kind != fsm.Fetch {
+			b.Errorf("an idle topic has the duty %s", job.Duty.Kind)
+		}
+		job.Waker()
+		fetches.Add(1)
+		return nil
+	}}
+
 	for _, c := range []struct {
 		name string
-		run  func(context.Context, *idlePlane)
+		run  func(context.Context)
 	}{
-		{"Run", func(ctx context.Context, plane *idlePlane) { host.Run(ctx, west.cluster, plane, nil) }},
-		{"Tasks", func(ctx context.Context, plane *idlePlane) {
+		{"Run", func(ctx context.Context) { host.Run(ctx, west.cluster, plane, nil) }},
+		{"Tasks", func(ctx context.Context) {
 			host.Run(ctx, west.cluster, plane, &host.Options{Monitor: &west.monitor, Tasks: tasks})
 		}},
-		{"Work", func(ctx context.Context, plane *idlePlane) {
+		{"Work", func(ctx context.Context) {
 			for w := range west.cluster.Work(ctx) {
-				plane.fetches.Add(int64(len(w.Duties)))
+				fetches.Add(int64(len(w.Duties)))
 			}
 		}},
 	} {
@@ -120,9 +120,9 @@ func BenchmarkIdle(b *testing.B) {
 			defer running.Wait()
 			defer cancel()
 
-			plane := &idlePlane{}
-			running.Go(func() { c.run(ctx, plane) })
-			for plane.fetches.Load() < topics {
+			fetches.Store(0)
+			running.Go(func() { c.run(ctx) })
+			for fetches.Load() < topics {
 				time.Sleep(100 * time.Millisecond)
 			}
 			time.Sleep(5 * time.Second) // the first rounds

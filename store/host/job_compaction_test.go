@@ -18,22 +18,23 @@ type compacting struct {
 
 func (b *broker) describeWithPolicy(ctx context.Context) store.TopicInfo {
 	info, _ := b.Topic(ctx, "a")
-	b.with(func() { info.Compacted = info.Exists && b.topics["a"].configs["cleanup.policy"] == "compact" })
+	b.with(func() { info.Compacted = info.Exists && b.Named("a").Configs["cleanup.policy"] == "compact" })
 	return info
 }
 
 func (b *compacting) Fetch(ctx context.Context, job *host.Job) error {
-	mirror := b.describeWithPolicy(ctx)
-	source := b.other.describeWithPolicy(ctx)
-	if err := job.CheckSource(ctx, source, mirror); err != nil {
+	r := b.Read(job, b.other.Logs)
+	r.Mirror.Info.Compacted = b.describeWithPolicy(ctx).Compacted
+	r.Source.Info.Compacted = b.other.describeWithPolicy(ctx).Compacted
+	if err := r.CheckSource(ctx); err != nil {
 		return err
 	}
 
-	b.putMirror(job, source.EndOffsets)
-	if b.describeWithPolicy(ctx).Compacted {
-		b.with(func() { b.compactedTo = source.EndOffsets[0] })
+	ends, err := b.Copy(ctx, r)
+	if err == nil && b.describeWithPolicy(ctx).Compacted {
+		b.with(func() { b.compactedTo = ends[0] })
 	}
-	return nil
+	return err
 }
 
 func TestNoRecordIsCompactedThatTheSourceKeeps(t *testing.T) {

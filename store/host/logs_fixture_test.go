@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
+	"errors"
 	"log/slog"
 	"net/url"
 	"slices"
@@ -13,15 +14,18 @@ import (
 	"testing"
 	"time"
 
+	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/fakeplane"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 	"github.com/clusterlink-go/clusterlink/store/memstore"
 )
 
 // logServer is a server with the topic t, whose partitions are logs as Kafka has them.
 type logServer struct {
+	fakeplane.Plane
 	t       *testing.T
 	id      string
 	other   *logServer
@@ -32,8 +36,8 @@ type logServer struct {
 	stop    func() error
 	peer    atomic.Pointer[store.Peer] // replaces the other cluster for Dial
 
-	mu   sync.Mutex
-	logs []*partitionLog // nil if there is no topic
+	// The lock of the logs guards these.
+	data *fakeplane.Topic
 	// tombstones is delete.retention.ms, or 0 if the topic is not compacted.
 	tombstones time.Duration
 	// noStarts makes it a server that fills only the oldest fields of TopicInfo.
@@ -50,25 +54,28 @@ type logServer struct {
 	said   bytes.Buffer
 }
 
-type partitionLog struct {
-	start, end int64
-	records    []logRecord
-	epoch      int32 // of the leader
-	openFrom   int64 // the first offset of an open transaction, if it is not 0
-	leaderless bool
+func newLogServer(t *testing.T, id string, other *logServer) *logServer {
+	s := &logServer{t: t, id: id, other: other, backend: memstore.New(nil)}
+	s.Plane = fakeplane.Plane{
+		Logs:    &fakeplane.Logs{Describe: s.describe},
+		Connect: func(context.Context, *host.Job) (*fakeplane.Logs, error) { return s.other.Logs, nil },
+		Check:   s.check, Send: s.send, Guard: s.guard,
+	}
+	s.data = s.Named("t")
+	return s
 }
 
-type logRecord struct {
-	offset     int64
-	epoch      int32
-	key, value string // an empty value is a tombstone
+// newLogPair returns two servers without clusters. East has a topic with two partitions.
+func newLogPair(t *testing.T) (east, west *logServer) {
+	east = newLogServer(t, "east", nil)
+	east.other = newLogServer(t, "west", east)
+	east.Create("t", 2)
+	return east, east.other
 }
 
 // newLogServers returns two running servers with a bidirectional link. East has a topic with two partitions.
 func newLogServers(t *testing.T, prepare func(east, west *logServer), configs ...string) (east, west *logServer) {
-	east = &logServer{t: t, id: "east", backend: memstore.New(nil), logs: []*partitionLog{{}, {}}}
-	west = &logServer{t: t, id: "west", backend: memstore.New(nil), other: east}
-	east.other = west
+	east, west = newLogPair(t)
 	for _, s := range []*logServer{east, west} {
 		s.opts = host.Options{Monitor: &s.monitor, Logger: slog.New(slog.NewTextHandler(s, nil)), PrefixOfSource: s.prefixOfSource}
 		var err error
@@ -98,8 +105,8 @@ func (s *logServer) must(err error) {
 }
 
 func (s *logServer) with(change func()) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
+	s.Lock()
+	defer s.Unlock()
 	change()
 }
 
@@ -117,42 +124,17 @@ func (s *logServer) warnings() string {
 
 // produce appends records such as "key=value" to a partition.
 func (s *logServer) produce(partition int, records ...string) {
-	s.with(func() { s.logs[partition].append(records...) })
+	s.with(func() { appendTo(s.log(partition), records...) })
 }
 
-func (l *partitionLog) append(records ...string) {
+func (s *logServer) log(partition int) *fakeplane.Partition { return &s.data.Partitions[partition] }
+
+// appendTo appends records such as "key=value". An empty value is a tombstone.
+func appendTo(p *fakeplane.Partition, records ...string) {
 	for _, r := range records {
 		key, value, _ := strings.Cut(r, "=")
-		l.records = append(l.records, logRecord{offset: l.end, epoch: l.epoch, key: key, value: value})
-		l.end++
+		p.Append(fakeplane.Record{Key: key, Value: value, Tombstone: value == ""})
 	}
-}
-
-func (l *partitionLog) trim(start int64) {
-	l.records = slices.DeleteFunc(l.records, func(r logRecord) bool { return r.offset < start })
-	l.start, l.end = max(l.start, start), max(l.end, start)
-}
-
-func (l *partitionLog) truncate(end int64) {
-	l.records = slices.DeleteFunc(l.records, func(r logRecord) bool { return r.offset >= end })
-	l.start, l.end = min(l.start, end), min(l.end, end)
-}
-
-// compact keeps the last record of each key, unless that is a tombstone.
-func (l *partitionLog) compact() {
-	last := map[string]int64{}
-	for _, r := range l.records {
-		last[r.key] = r.offset
-	}
-	l.records = slices.DeleteFunc(l.records, func(r logRecord) bool { return last[r.key] != r.offset || r.value == "" })
-}
-
-// endOf answers OffsetForLeaderEpoch.
-func (l *partitionLog) endOf(epoch int32) store.EpochEnd {
-	if i := slices.IndexFunc(l.records, func(r logRecord) bool { return r.epoch > epoch }); i >= 0 {
-		return store.EpochEnd{Epoch: epoch, End: l.records[i].offset}
-	}
-	return store.EpochEnd{Epoch: epoch, End: l.end}
 }
 
 func (s *logServer) Dial(context.Context, store.Link) (store.Peer, error) {
@@ -162,146 +144,93 @@ func (s *logServer) Dial(context.Context, store.Link) (store.Peer, error) {
 	return s.other.cluster, nil
 }
 
-func (s *logServer) Topic(context.Context, string) (store.TopicInfo, error) {
-	info, _ := s.read()
-	return info, nil
-}
+// Topic describes t, whatever the name is.
+func (s *logServer) Topic(context.Context, string) (store.TopicInfo, error) { return s.info(), nil }
 
-// read returns the topic with the epochs of its last records, and a copy of its logs.
-func (s *logServer) read() (info store.TopicInfo, logs []partitionLog) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if s.logs == nil {
-		return info, nil
-	}
+func (s *logServer) info() store.TopicInfo { return s.Snapshot("t").Info }
 
-	info = store.TopicInfo{Exists: true, ID: s.id, Partitions: len(s.logs), Compacted: s.tombstones > 0, TombstoneRetention: s.tombstones}
-	for _, l := range s.logs {
-		copied, last := *l, store.EpochEnd{Epoch: -1}
-		copied.records = slices.Clone(l.records)
-		if n := len(l.records); n > 0 {
-			last = store.EpochEnd{Epoch: l.records[n-1].epoch, End: l.records[n-1].offset + 1}
-		}
-		if l.leaderless {
-			copied.start, copied.end = store.UnknownOffset, store.UnknownOffset
-		}
-		if l.openFrom == 0 {
-			copied.openFrom = copied.end
-		}
-
-		logs = append(logs, copied)
-		info.StartOffsets, info.EndOffsets = append(info.StartOffsets, copied.start), append(info.EndOffsets, copied.end)
-		info.StableOffsets, info.Epochs = append(info.StableOffsets, copied.openFrom), append(info.Epochs, last)
-	}
+// describe adds the epochs of the last records.
+func (s *logServer) describe(t *fakeplane.Topic, info *store.TopicInfo) {
+	info.ID = s.id
 	if s.noStarts {
-		info = store.TopicInfo{Exists: true, ID: s.id, Partitions: len(s.logs), EndOffsets: info.EndOffsets}
+		info.StartOffsets, info.StableOffsets = nil, nil
+		return
 	}
-	return info, logs
+
+	info.Compacted, info.TombstoneRetention = s.tombstones > 0, s.tombstones
+	for _, p := range t.Partitions {
+		last := store.EpochEnd{Epoch: -1}
+		if n := len(p.Records); n > 0 {
+			last = store.EpochEnd{Epoch: p.LastEpoch().Epoch, End: p.Records[n-1].Offset + 1}
+		}
+		info.Epochs = append(info.Epochs, last)
+	}
 }
 
-func (s *logServer) Fetch(ctx context.Context, job *host.Job) error {
-	_, err := s.Drain(ctx, job)
-	return err
-}
-
-func (s *logServer) Drain(ctx context.Context, job *host.Job) (_ []int64, err error) {
-	mirror, _ := s.read()
-	source, logs := s.other.read()
-	for p := range min(len(source.Epochs), len(mirror.Epochs)) {
-		source.Epochs[p] = logs[p].endOf(mirror.Epochs[p].Epoch)
+// check lets a round copy one batch of stable records.
+func (s *logServer) check(ctx context.Context, r *fakeplane.Round) (err error) {
+	source, mirror := &r.Source.Info, &r.Mirror.Info
+	for n := range min(len(source.Epochs), len(mirror.Epochs)) {
+		from := &r.Source.Partitions[n]
+		source.Epochs[n] = from.EndOfEpoch(mirror.Epochs[n].Epoch)
+		if mirror.Epochs[n].Epoch >= from.LastEpoch().Epoch {
+			source.Epochs[n].End = source.EndOffsets[n] // unknown without a leader
+		}
 	}
 	s.other.with(func() {
 		if s.other.distort != nil {
-			err = s.other.distort(&source)
+			err = s.other.distort(source)
 		}
 	})
 	if err != nil {
-		return nil, err
+		return err
 	}
-	if err := job.CheckSource(ctx, source, mirror); err != nil {
-		return nil, err
-	}
-
-	positions := job.Positions()
-	for p := range logs {
-		if err := s.copyPartition(ctx, job, p, &logs[p], positions); err != nil {
-			return nil, err
-		}
-	}
-	return s.Stop(ctx, job)
-}
-
-func (s *logServer) copyPartition(ctx context.Context, job *host.Job, p int, source *partitionLog, positions []host.Position) error {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if p == len(s.logs) {
-		s.logs = append(s.logs, &partitionLog{})
+	if err := r.CheckSource(ctx); err != nil {
+		return err
 	}
 
-	l := s.logs[p]
-	if positions != nil {
-		if positions[p].Next == store.UnknownOffset {
-			return nil
-		}
-		l.trim(positions[p].Start)
-		l.end = max(l.end, positions[p].Next)
-	}
-
-	end := source.openFrom
-	if s.batch != 0 {
-		end = min(end, l.end+int64(s.batch))
-	}
-	records := slices.DeleteFunc(source.records, func(r logRecord) bool { return r.offset < l.end || r.offset >= end })
-	if s.opts.ChecksGaps && int64(len(records)) < end-l.end {
-		if err := job.CheckGap(ctx); err != nil {
-			return err
-		}
-	}
-	l.records, l.end = append(l.records, records...), max(l.end, end)
-	return nil
-}
-
-func (s *logServer) Stop(ctx context.Context, job *host.Job) ([]int64, error) {
-	info, _ := s.read()
-	var hook func(context.Context, *host.Job) error
-	s.with(func() { hook = s.hook })
-	if hook != nil {
-		return info.EndOffsets, hook(ctx, job)
-	}
-	return info.EndOffsets, nil
-}
-
-func (s *logServer) Fence(ctx context.Context, job *host.Job) error {
-	_, err := s.Stop(ctx, job)
-	return err
-}
-
-func (s *logServer) Truncate(_ context.Context, job *host.Job) (string, error) {
 	s.with(func() {
-		for p, offset := range job.Duty.Offsets {
-			if !s.keepsAll {
-				s.logs[p].truncate(offset)
+		for n := range r.Source.Partitions {
+			from := &r.Source.Partitions[n]
+			from.End = from.Stable()
+			if s.batch != 0 {
+				from.End = min(from.End, r.Next(n)+int64(s.batch))
 			}
 		}
 	})
-	return s.id, nil
+	if s.opts.ChecksGaps {
+		return r.CheckGaps(ctx)
+	}
+	return nil
+}
+
+func (s *logServer) send(ctx context.Context, job *host.Job, deliver func() error) error {
+	err := deliver()
+	var hook func(context.Context, *host.Job) error
+	s.with(func() { hook = s.hook })
+	if err != nil || hook == nil || job.Duty.Kind == fsm.Truncate {
+		return err
+	}
+	return hook(ctx, job)
+}
+
+// guard accepts late duties. Only a copy creates the topic.
+func (s *logServer) guard(_ context.Context, c *fakeplane.Change) error {
+	if !c.Topic.Exists() && c.Round == nil {
+		if c.Cuts != nil {
+			return errors.New("the topic to truncate is missing")
+		}
+		return nil
+	}
+	if s.keepsAll {
+		c.Cuts = nil
+	}
+	return c.Apply()
 }
 
 // prefixOfSource compares only the last record that both logs have, as the contract allows.
-func (s *logServer) prefixOfSource(context.Context, *host.Job) (bool, error) {
-	_, own := s.read()
-	_, source := s.other.read()
-	for p := range own {
-		for _, r := range slices.Backward(own[p].records) {
-			if i := slices.IndexFunc(source[p].records, func(o logRecord) bool { return o.offset == r.offset }); i >= 0 {
-				if other := source[p].records[i]; other.key != r.key || other.value != r.value {
-					return false, nil
-				}
-				break
-			}
-		}
-	}
-	return true, nil
+func (s *logServer) prefixOfSource(_ context.Context, job *host.Job) (bool, error) {
+	return s.Read(job, s.other.Logs).Agrees(1), nil
 }
 
 func (s *logServer) createMirror(configs ...link.Config) {
@@ -362,13 +291,12 @@ func (s *logServer) wantLags(want map[int]int64) {
 // wantLog checks the start, the end and the records of a partition.
 func (s *logServer) wantLog(partition int, start, end int64, records ...string) {
 	s.t.Helper()
-	_, logs := s.read()
-	l := logs[partition]
+	l := s.Snapshot("t").Partitions[partition]
 	var got []string
-	for _, r := range l.records {
-		got = append(got, r.key+"="+r.value)
+	for _, r := range l.Records {
+		got = append(got, r.Key+"="+r.Value)
 	}
-	if l.start != start || l.end != end || !slices.Equal(got, records) {
-		s.t.Fatalf("partition %d of %s has %q from %d to %d, want %q from %d to %d", partition, s.id, got, l.start, l.end, records, start, end)
+	if l.Start != start || l.End != end || !slices.Equal(got, records) {
+		s.t.Fatalf("partition %d of %s has %q from %d to %d, want %q from %d to %d", partition, s.id, got, l.Start, l.End, records, start, end)
 	}
 }

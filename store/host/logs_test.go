@@ -15,6 +15,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/fakeplane"
 	"github.com/clusterlink-go/clusterlink/store/memstore"
 )
 
@@ -48,7 +49,7 @@ func TestAMirrorTopicBeginsWhereItsSpecSays(t *testing.T) {
 	} {
 		bubbleRun(t, spec, func(t *testing.T) {
 			east, west := newLogServers(t, func(east, west *logServer) {
-				east.logs[0].trim(late)
+				east.log(0).Trim(late)
 				west.opts.OffsetsAt = func(_ context.Context, _ *host.Job, at time.Time) ([]int64, error) {
 					if !at.Equal(time.Date(2025, 1, 31, 8, 0, 0, 0, time.UTC)) {
 						t.Errorf("the time is %v", at)
@@ -96,7 +97,7 @@ func TestAMirrorTopicFollowsTheStartOfItsSource(t *testing.T) {
 			records := []string{"a=1", "b=1", "c=1"}
 			east.produce(0, records...)
 			west.createMirror(c.configs...)
-			east.with(func() { east.logs[0].trim(2) })
+			east.with(func() { east.log(0).Trim(2) })
 			west.alter(link.Promote)
 			west.wantShown(link.MirrorStopped, "")
 			west.wantLog(0, c.start, 3, records[c.start:]...)
@@ -115,7 +116,7 @@ func TestAFormerSourceKeepsRecordsThatItsMirrorNeverWanted(t *testing.T) {
 		east.wantShown(link.MirrorActive, "")
 		east.wantLog(0, 0, 4, "a=1", "b=1", "c=1", "d=1")
 
-		west.with(func() { west.logs[0].trim(3) })
+		west.with(func() { west.log(0).Trim(3) })
 		settle()
 		east.wantLog(0, 3, 4, "d=1")
 	})
@@ -125,7 +126,7 @@ func TestAFormerSourceKeepsRecordsThatItsMirrorNeverWanted(t *testing.T) {
 func loseRecords(east, west *logServer) {
 	west.alter(link.Pause)
 	east.produce(0, "d=1", "e=1", "f=1")
-	east.with(func() { east.logs[0].trim(5) })
+	east.with(func() { east.log(0).Trim(5) })
 	west.alter(link.Resume)
 }
 
@@ -166,7 +167,7 @@ func TestAReversalThatFindsALossReleasesItsFence(t *testing.T) {
 		east, west := mirroredLogs(t, nil)
 		west.must(west.stop())
 		east.produce(0, "d=1", "e=1")
-		east.with(func() { east.logs[0].trim(4) })
+		east.with(func() { east.log(0).Trim(4) })
 		west.alter(link.ReverseAndStart)
 		west.run()
 		time.Sleep(time.Minute)
@@ -182,13 +183,13 @@ func TestAMirrorTopicThatHasRemovedRecordsIsNotPromoted(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		const lack = "partition 0 lacks the offsets 0 to 1, which the source topic still has"
 		east, west := mirroredLogs(t, nil)
-		west.with(func() { west.logs[0].trim(2) })
+		west.with(func() { west.log(0).Trim(2) })
 		time.Sleep(time.Minute)
 		west.wantShown(link.MirrorActive, lack)
 		west.alter(link.Promote)
 		west.wantShown(link.MirrorPendingStopped, lack)
 
-		east.with(func() { east.logs[0].trim(2) })
+		east.with(func() { east.log(0).Trim(2) })
 		time.Sleep(time.Minute)
 		west.wantShown(link.MirrorStopped, "")
 	})
@@ -233,7 +234,7 @@ func TestMissedTombstonesHoldUpAPromotion(t *testing.T) {
 				east.produce(0, "a=")
 			}
 			east.produce(0, "d=1")
-			east.with(east.logs[0].compact)
+			east.with(east.log(0).Compact)
 			time.Sleep(c.lasts)
 			resume()
 			west.alter(link.Promote)
@@ -255,7 +256,7 @@ func TestALaterConfigExcusesNoMissedTombstone(t *testing.T) {
 			east.produce(0, "a=", "d=1")
 			time.Sleep(2 * time.Minute)
 			east.with(func() {
-				east.logs[0].compact()
+				east.log(0).Compact()
 				east.tombstones = tombstones
 			})
 			west.run()
@@ -270,11 +271,11 @@ func TestATopicThatLacksNoRecordMissesNoTombstone(t *testing.T) {
 		east, west := mirroredLogs(t, compactedFor(time.Minute))
 		east.produce(1, "a=1")
 		settle()
-		east.with(func() { east.logs[1].leaderless = true })
+		east.with(func() { east.log(1).Leaderless = true })
 		time.Sleep(2 * time.Minute)
 		east.produce(0, "d=1")
 		settle()
-		east.with(func() { east.logs[1].leaderless = false })
+		east.with(func() { east.log(1).Leaderless = false })
 		west.alter(link.Promote)
 		west.wantShown(link.MirrorStopped, "")
 	})
@@ -299,7 +300,7 @@ func TestAFormerSourceThatBeginsPausedFollowsTheStart(t *testing.T) {
 			east, west := mirroredLogs(t, nil)
 			west.alter(link.ReverseAndPause)
 			west.produce(0, "d=1", "e=1")
-			west.with(func() { west.logs[0].trim(start) })
+			west.with(func() { west.log(0).Trim(start) })
 			east.alter(link.Resume)
 			east.wantShown(link.MirrorActive, reason)
 			east.wantLog(0, start, 5, []string{"a=1", "b=1", "c=1", "d=1", "e=1"}[start:]...)
@@ -312,7 +313,7 @@ func TestARestoreAfterALongOutageIsNoLoss(t *testing.T) {
 		east, west := mirroredLogs(t, nil)
 		west.alter(link.Failover)
 		west.produce(0, "d=1", "e=1")
-		west.with(func() { west.logs[0].trim(4) })
+		west.with(func() { west.log(0).Trim(4) })
 		east.alter(link.TruncateAndRestore)
 		east.alter(link.ReverseAndStart)
 		east.wantShown(link.MirrorStopped, "")
@@ -325,7 +326,7 @@ func TestAFormerSourceThatBeginsPausedNoticesMissedTombstones(t *testing.T) {
 		east, west := mirroredLogs(t, compactedFor(time.Minute))
 		west.alter(link.ReverseAndPause)
 		west.produce(0, "a=", "d=1")
-		west.with(west.logs[0].compact)
+		west.with(west.log(0).Compact)
 		time.Sleep(time.Minute)
 		east.alter(link.Resume)
 		east.wantShown(link.MirrorActive, "may have keys")
@@ -336,21 +337,21 @@ func TestARestoreCopiesAgainWhatIsUnsafeToCut(t *testing.T) {
 	for _, c := range []struct {
 		name      string
 		prepare   func(east, west *logServer)
-		change    func(*partitionLog)
+		change    func(*fakeplane.Partition)
 		truncated link.PartitionTruncation
 	}{
-		{"a plain log", nil, func(*partitionLog) {}, link.PartitionTruncation{OffsetTruncatedTo: 3, MessagesTruncated: 2}},
-		{"compaction", compactedFor(time.Hour), (*partitionLog).compact, link.PartitionTruncation{MessagesTruncated: 5}},
-		{"compaction of the new source", func(_, west *logServer) { west.tombstones = time.Hour }, func(*partitionLog) {}, link.PartitionTruncation{MessagesTruncated: 5}},
-		{"retention before the stop", nil, func(l *partitionLog) { l.trim(1) }, link.PartitionTruncation{MessagesTruncated: 4}},
-		{"retention beyond the stop", nil, func(l *partitionLog) { l.trim(4) }, link.PartitionTruncation{MessagesTruncated: 1}},
+		{"a plain log", nil, func(*fakeplane.Partition) {}, link.PartitionTruncation{OffsetTruncatedTo: 3, MessagesTruncated: 2}},
+		{"compaction", compactedFor(time.Hour), (*fakeplane.Partition).Compact, link.PartitionTruncation{MessagesTruncated: 5}},
+		{"compaction of the new source", func(_, west *logServer) { west.tombstones = time.Hour }, func(*fakeplane.Partition) {}, link.PartitionTruncation{MessagesTruncated: 5}},
+		{"retention before the stop", nil, func(l *fakeplane.Partition) { l.Trim(1) }, link.PartitionTruncation{MessagesTruncated: 4}},
+		{"retention beyond the stop", nil, func(l *fakeplane.Partition) { l.Trim(4) }, link.PartitionTruncation{MessagesTruncated: 1}},
 	} {
 		bubbleRun(t, c.name, func(t *testing.T) {
 			east, west := mirroredLogs(t, c.prepare)
 			west.alter(link.Failover)
 			west.produce(0, "d=1")
 			east.produce(0, "a=given up", "b=given up")
-			east.with(func() { c.change(east.logs[0]) })
+			east.with(func() { c.change(east.log(0)) })
 
 			announced, err := east.cluster.AlterMirror(t.Context(), "dr", "t", link.TruncateAndRestore, &store.WriteOptions{ValidateOnly: true})
 			east.must(err)
@@ -368,12 +369,12 @@ func TestARestoreWaitsForOffsetsThatAreUnknown(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		east, west := mirroredLogs(t, compactedFor(time.Hour))
 		west.alter(link.Failover)
-		west.with(func() { west.logs[0].leaderless = true })
+		west.with(func() { west.log(0).Leaderless = true })
 		east.alter(link.TruncateAndRestore)
 		time.Sleep(time.Minute)
 		east.wantShown(link.MirrorPendingSetupForRestore, "UNKNOWN_TOPIC_OR_PARTITION_ERROR")
 
-		west.with(func() { west.logs[0].leaderless = false })
+		west.with(func() { west.log(0).Leaderless = false })
 		time.Sleep(time.Minute)
 		east.wantShown(link.MirrorActive, "")
 	})
@@ -397,20 +398,20 @@ func TestAVerbWaitsUntilTheLogIsDrained(t *testing.T) {
 	for _, c := range []struct {
 		name, reason string
 		prepare      func(east, west *logServer)
-		block        func(source *partitionLog, west *logServer, blocked bool)
+		block        func(source *fakeplane.Partition, west *logServer, blocked bool)
 	}{
-		{"a short Drain", "INTERNAL_ERROR The mirror topic stays", withoutStarts, func(_ *partitionLog, west *logServer, blocked bool) {
+		{"a short Drain", "INTERNAL_ERROR The mirror topic stays", withoutStarts, func(_ *fakeplane.Partition, west *logServer, blocked bool) {
 			west.with(func() { west.batch = map[bool]int{true: -1}[blocked] })
 		}},
-		{"an open transaction", "a transaction is open in partition 0 of the source topic, from offset 3", nil, func(l *partitionLog, _ *logServer, blocked bool) {
-			l.openFrom = map[bool]int64{true: 3}[blocked]
+		{"an open transaction", "a transaction is open in partition 0 of the source topic, from offset 3", nil, func(l *fakeplane.Partition, _ *logServer, blocked bool) {
+			l.OpenFrom = map[bool]int64{true: 3}[blocked]
 		}},
-		{"no leader", "the offsets of partition 0 are unknown", nil, func(l *partitionLog, _ *logServer, blocked bool) { l.leaderless = blocked }},
+		{"no leader", "the offsets of partition 0 are unknown", nil, func(l *fakeplane.Partition, _ *logServer, blocked bool) { l.Leaderless = blocked }},
 	} {
 		for verb, waits := range map[link.Verb]link.MirrorStatus{link.Promote: link.MirrorPendingStopped, link.ReverseAndStart: link.MirrorPendingSynchronize} {
 			bubbleRun(t, c.name+"/"+string(verb), func(t *testing.T) {
 				east, west := mirroredLogs(t, c.prepare)
-				source := east.logs[0]
+				source := east.log(0)
 				east.with(func() { c.block(source, west, true) })
 				east.produce(0, "d=1")
 				west.alter(verb)
@@ -488,7 +489,7 @@ func TestALogThatWasShorterIsComparedAgain(t *testing.T) {
 					west.opts.PrefixOfSource = nil
 				}
 			})
-			east.with(func() { east.logs[0].truncate(1) })
+			east.with(func() { east.log(0).Cut(1) })
 			time.Sleep(time.Second)
 			east.produce(0, "x=1", "y=1", "z=1")
 			settle()
@@ -502,10 +503,10 @@ func TestAnUncleanElectionFailsATopic(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		east, west := mirroredLogs(t, nil)
 		east.with(func() {
-			l := east.logs[0]
-			l.truncate(1)
-			l.epoch++
-			l.append("other=1", "c=1", "d=1")
+			l := east.log(0)
+			l.Cut(1)
+			l.Epoch++
+			appendTo(l, "other=1", "c=1", "d=1")
 		})
 		west.alter(link.Promote)
 		west.wantShown(link.MirrorFailed, "")
@@ -530,10 +531,10 @@ func TestAWatermarkThatLagsFailsNoTopic(t *testing.T) {
 func TestAPartitionWithoutALeaderStopsNoOther(t *testing.T) {
 	for name, fromTheStart := range map[string]bool{"from the start": true, "later": false} {
 		bubbleRun(t, name, func(t *testing.T) {
-			east, west := newLogServers(t, func(east, _ *logServer) { east.logs[1].trim(100) })
-			east.with(func() { east.logs[1].leaderless = fromTheStart })
+			east, west := newLogServers(t, func(east, _ *logServer) { east.log(1).Trim(100) })
+			east.with(func() { east.log(1).Leaderless = fromTheStart })
 			west.createMirror()
-			east.with(func() { east.logs[1].leaderless = true })
+			east.with(func() { east.log(1).Leaderless = true })
 			east.produce(0, "a=1")
 			east.produce(1, "b=1")
 			time.Sleep(time.Minute)
@@ -541,7 +542,7 @@ func TestAPartitionWithoutALeaderStopsNoOther(t *testing.T) {
 			west.wantLog(0, 0, 1, "a=1")
 			west.wantLags(map[int]int64{0: 0})
 
-			east.with(func() { east.logs[1].leaderless = false })
+			east.with(func() { east.log(1).Leaderless = false })
 			settle()
 			west.wantShown(link.MirrorActive, "")
 			west.wantLog(1, 100, 101, "b=1")
@@ -598,13 +599,13 @@ func TestALagIsTrueOrAbsent(t *testing.T) {
 	})
 	bubbleRun(t, "an open transaction", func(t *testing.T) {
 		east, west := mirroredLogs(t, nil)
-		east.with(func() { east.logs[0].openFrom = 4 })
+		east.with(func() { east.log(0).OpenFrom = 4 })
 		east.produce(0, "d=1", "e=1")
 		settle()
 		west.wantLags(map[int]int64{0: 1, 1: 0})
 	})
 	bubbleRun(t, "expired records", func(t *testing.T) {
-		east, west := newLogServers(t, func(east, west *logServer) { east.logs[0].trim(1000); west.batch = -1 })
+		east, west := newLogServers(t, func(east, west *logServer) { east.log(0).Trim(1000); west.batch = -1 })
 		east.produce(0, "a=1")
 		west.createMirror()
 		west.wantLags(map[int]int64{0: 1, 1: 0})

@@ -207,7 +207,7 @@ func TestOnlyAPositiveAnswerEndsAReversal(t *testing.T) {
 func TestNoReversalEndsAtAnUnknownOffset(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		_, west := drainingLogs(t)
-		west.with(func() { west.logs[0].leaderless = true })
+		west.with(func() { west.log(0).Leaderless = true })
 		if _, err := west.cluster.Report(t.Context(), "dr", "t", allDrained, nil); !errors.Is(err, &fsm.TransitionError{Code: "not-caught-up"}) {
 			t.Errorf("the report has the error %v", err)
 		}

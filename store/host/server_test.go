@@ -71,9 +71,8 @@ func (s *hosted) Truncate(ctx context.Context, job *host.Job) (string, error) {
 
 // newHosted returns two servers on a Host each, with a bidirectional link. East's topic has one record.
 func newHosted(t *testing.T, prepare func(east, west *hosted), configs ...string) (east, west *hosted) {
-	east = &hosted{logServer: &logServer{t: t, id: "east", logs: []*partitionLog{{}, {}}}}
-	west = &hosted{logServer: &logServer{t: t, id: "west", other: east.logServer}}
-	east.other = west.logServer
+	e, w := newLogPair(t)
+	east, west = &hosted{logServer: e}, &hosted{logServer: w}
 	east.produce(0, "a=1")
 	if prepare != nil {
 		prepare(east, west)
@@ -180,7 +179,7 @@ func TestAHostRejectsAnIncompleteDescription(t *testing.T) {
 			west.createMirror()
 			time.Sleep(time.Minute)
 			west.wantMisuse(link.MirrorActive, `the source topic "t" `+c.reason)
-			if info, _ := west.read(); info.Exists {
+			if info := west.info(); info.Exists {
 				t.Error("the topic was copied")
 			}
 			if said := west.warnings(); !strings.Contains(said, c.reason) {
@@ -196,7 +195,7 @@ func TestAHostRejectsAnIncompleteDescription(t *testing.T) {
 		bubbleRun(t, c.name+" of the mirror topic", func(t *testing.T) {
 			_, west := newHosted(t, func(east, west *hosted) {
 				west.drain = func(ctx context.Context, job *host.Job) ([]int64, error) {
-					source, _ := east.read()
+					source := east.info()
 					mirror := source
 					c.omit(&mirror)
 					return source.EndOffsets, job.CheckSource(ctx, source, mirror)
@@ -305,8 +304,8 @@ func TestAHostPutsNoComparisonOff(t *testing.T) {
 		west.wantLog(0, 0, 2, "a=1", "b=2")
 
 		east.with(func() {
-			east.logs[0].truncate(1)
-			east.logs[0].append("other=2", "c=3")
+			east.log(0).Cut(1)
+			appendTo(east.log(0), "other=2", "c=3")
 		})
 		time.Sleep(time.Minute)
 		if d := west.shown(); d.MirrorStatus != link.MirrorFailed {
@@ -393,7 +392,7 @@ func (*extended) Lags(context.Context, store.Mirror) ([]link.MirrorLag, error) {
 func TestAHostKeepsTheLagsAndTheCollisionFinderOfItsServer(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		east, _ := newHosted(t, nil)
-		west := &extended{hosted{logServer: &logServer{t: t, id: "west", other: east.logServer}}}
+		west := &extended{hosted{logServer: newLogServer(t, "west", east.logServer)}}
 		h, err := host.New("north", "h", memstore.New(nil), west, &store.Options{Lags: west, Logger: slog.New(slog.DiscardHandler)})
 		west.must(err)
 		west.cluster = h.Cluster()

@@ -74,7 +74,7 @@ func (s *groupServer) GroupOffsets(_ context.Context, remote *store.Link, _ func
 }
 
 func (s *groupServer) EndOffsets(context.Context, []string) (map[string][]int64, error) {
-	info, _ := s.read()
+	info := s.info()
 	return map[string][]int64{"t": info.EndOffsets}, nil
 }
 
@@ -93,9 +93,9 @@ func (s *groupServer) wantOffset(want int64) {
 // diverge cuts the log to 3, and lets the group read new records up to end.
 func (s *groupServer) diverge(end int) {
 	s.with(func() {
-		s.logs[0].truncate(3)
-		s.logs[0].epoch++
-		s.logs[0].append(slices.Repeat([]string{"k=new"}, end-3)...)
+		s.log(0).Cut(3)
+		s.log(0).Epoch++
+		appendTo(s.log(0), slices.Repeat([]string{"k=new"}, end-3)...)
 	})
 	s.offset.Store(int64(end))
 }
@@ -107,8 +107,8 @@ func fetchEvery(pause time.Duration) func(*logServer, context.Context, *host.Job
 			if err = s.Fetch(ctx, job); err != nil {
 				return err
 			}
-			mirror, _ := s.read()
-			source, _ := s.other.read()
+			mirror := s.info()
+			source := s.other.info()
 			if err = sleep.For(ctx, time.Second); err == nil {
 				err = job.CheckSource(ctx, source, mirror)
 			}
@@ -229,8 +229,8 @@ func TestTasksOffsetsOfAFetchThatDoesNotCheck(t *testing.T) {
 		return nil
 	}
 	never := func(s *logServer, ctx context.Context, job *host.Job) error {
-		_, logs := s.other.read()
-		s.with(func() { s.logs = []*partitionLog{&logs[0], &logs[1]} })
+		source := s.other.Snapshot("t")
+		s.with(func() { s.Create("t", 0).Partitions = source.Partitions })
 		return nil
 	}
 
@@ -316,12 +316,12 @@ func TestFailoverWarnsOfUnreadOffsets(t *testing.T) {
 func TestTasksOffsetsOfAPartitionWithoutALeader(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		east, west := newGroupServers(t, "1000", nil)
-		east.with(func() { east.logs[0].leaderless = true })
+		east.with(func() { east.log(0).Leaderless = true })
 		east.offset.Store(8)
 		time.Sleep(10 * time.Second)
 		west.wantOffset(3)
 
-		east.with(func() { east.logs[0].leaderless, east.logs[1].leaderless = false, true })
+		east.with(func() { east.log(0).Leaderless, east.log(1).Leaderless = false, true })
 		time.Sleep(10 * time.Second)
 		west.wantOffset(8)
 	})
@@ -346,11 +346,11 @@ func TestTasksOffsetsComeBackAfterARestore(t *testing.T) {
 func TestFailoverNamesAnUnknownEnd(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		_, west := newGroupServers(t, "60000", nil)
-		west.with(func() { west.logs[1].leaderless = true })
+		west.with(func() { west.log(1).Leaderless = true })
 		west.alter(link.Failover)
 		west.wantShown(link.MirrorPendingStopped, "UNKNOWN_TOPIC_OR_PARTITION_ERROR The mirror topic stays PENDING_STOPPED: the offsets of partition 1 are unknown")
 
-		west.with(func() { west.logs[1].leaderless = false })
+		west.with(func() { west.log(1).Leaderless = false })
 		time.Sleep(time.Minute)
 		west.wantShown(link.MirrorStopped, "")
 	})

@@ -29,26 +29,24 @@ func (b *firstRecords) Fetch(ctx context.Context, job *host.Job) error {
 }
 
 func (b *firstRecords) Drain(ctx context.Context, job *host.Job) ([]int64, error) {
-	mirror, _ := b.Topic(ctx, "a")
-	if b.createsFirst && !mirror.Exists {
-		b.produce("a", 0)
-		mirror, _ = b.Topic(ctx, "a")
+	if b.createsFirst {
+		b.with(func() { b.Create("a", 1) })
 	}
+	r := b.Read(job, b.other.Logs)
 	if b.hidesIDs {
-		mirror.ID = ""
+		r.Mirror.Info.ID = ""
 	}
-	source, _ := b.other.Topic(ctx, "a")
-	if err := job.CheckSource(ctx, source, mirror); err != nil {
+	if err := r.CheckSource(ctx); err != nil {
 		return nil, err
 	}
 
-	b.putMirror(job, source.EndOffsets)
+	ends, err := b.Copy(ctx, r)
 	b.with(func() {
-		if b.configs == nil && source.EndOffsets[0] > 0 {
-			b.configs = maps.Clone(b.topics["a"].configs)
+		if err == nil && b.configs == nil && ends[0] > 0 {
+			b.configs = maps.Clone(b.Named("a").Configs)
 		}
 	})
-	return source.EndOffsets, nil
+	return ends, err
 }
 
 func (b *firstRecords) wantFirst(want map[string]string) {

@@ -3,7 +3,6 @@ package host_test
 import (
 	"context"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 	"testing"
@@ -149,7 +148,7 @@ func TestPromotionEndsAfterAGroupIsDeleted(t *testing.T) {
 	}{{"just before", 0, 35 * time.Second}, {"two rounds before", time.Minute, 3 * time.Second}} {
 		t.Run(c.name, func(t *testing.T) {
 			withGroup(t, func(t *testing.T, east *broker, west *likeKafka) {
-				east.with(func() { clear(east.offsets) })
+				east.removeOffsets()
 				time.Sleep(c.before)
 				west.alter(link.Promote, "a")
 				time.Sleep(c.after)
@@ -311,8 +310,8 @@ func TestUnchangedOffsetsDoNotExpire(t *testing.T) {
 					time.Sleep(10 * time.Second)
 					k.expire()
 					k.with(func() {
-						if len(k.offsets) != c.topics*c.groups {
-							t.Fatalf("%d offsets are left", len(k.offsets))
+						if left := len(k.OffsetsOf(func(string) bool { return true })); left != c.topics*c.groups {
+							t.Fatalf("%d offsets are left", left)
 						}
 					})
 				}
@@ -346,7 +345,7 @@ func TestPromotionRenewsOffsets(t *testing.T) {
 
 func TestFailoverCommitsTheLastOffsetsRead(t *testing.T) {
 	expire := func(west *likeKafka) {
-		west.with(func() { maps.DeleteFunc(west.offsets, func(position, int64) bool { return true }) })
+		west.removeOffsets()
 	}
 	for _, c := range []struct {
 		name           string
@@ -399,7 +398,7 @@ func TestFailoverRepeatsACommitButEnds(t *testing.T) {
 	}{"for a moment": {3 * time.Second, 3}, "for good": {time.Minute, 0}} {
 		t.Run(name, func(t *testing.T) {
 			withGroup(t, func(t *testing.T, _ *broker, west *likeKafka) {
-				west.with(func() { clear(west.offsets) })
+				west.removeOffsets()
 				west.on(failing("write", errBackendDown))
 				west.alter(link.Failover, "a")
 				defer time.AfterFunc(c.fails, func() { west.hook.Store(nil) }).Stop()

@@ -2,13 +2,13 @@ package host_test
 
 import (
 	"context"
-	"maps"
 	"slices"
 	"sync/atomic"
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/fakeplane"
 )
 
 // likeKafka has the tasks of a broker, with what makes them hard on Apache Kafka: defaults of brokers, lists that lack
@@ -25,6 +25,11 @@ type likeKafka struct {
 	// retention is how long this cluster keeps an offset; 0 means for ever.
 	retention time.Duration
 	commits   map[position]time.Time
+}
+
+type position struct {
+	group, topic string
+	partition    int
 }
 
 func (b *broker) likeKafka() *likeKafka {
@@ -71,10 +76,11 @@ func (k *likeKafka) configsWithDefaults(ctx context.Context, remote *store.Link,
 // expire removes the offsets whose retention has ended.
 func (k *likeKafka) expire() {
 	k.with(func() {
-		maps.DeleteFunc(k.offsets, func(at position, _ int64) bool {
-			last, known := k.commits[at]
-			return k.retention > 0 && known && time.Since(last) >= k.retention
-		})
+		for at, last := range k.commits {
+			if k.retention > 0 && time.Since(last) >= k.retention {
+				delete(k.Named(at.topic).Offsets, fakeplane.GroupPartition{Group: at.group, Partition: at.partition})
+			}
+		}
 	})
 }
 
