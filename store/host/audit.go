@@ -14,6 +14,8 @@ import (
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/hosterr"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/linkinfo"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/scheduler"
 	"github.com/clusterlink-go/clusterlink/store/internal/topicid"
 )
@@ -70,7 +72,7 @@ func (f *follower) startAudit(l *store.Link) {
 	}
 
 	a := &audit{host: f.host, link: l, watched: map[string]Failure{}}
-	afterProbe := max(time.Until(f.nextProbe), 0) % probePeriod(l)
+	afterProbe := max(time.Until(f.nextProbe), 0) % linkinfo.ProbePeriod(l)
 	f.links.setAudit(l.Name, a)
 	f.tasks.Replace(id, &scheduler.Task{Action: a, Delay: afterProbe + minPeriod})
 }
@@ -135,13 +137,13 @@ func (u *audit) readPage(ctx context.Context, a *scheduler.Attempt, status link.
 		query := store.MirrorQuery{Link: u.link.Name, Status: status, After: after, Limit: auditRounds * u.width()}
 		return u.seam.ListMirrors(ctx, query)
 	})
-	return page, markOvertaken(err)
+	return page, hosterr.MarkOvertaken(err)
 }
 
 func (u *audit) checkWatched(ctx context.Context, a *scheduler.Attempt) error {
 	for topics := range slices.Chunk(u.watchedTopics(), auditRounds*u.width()) {
 		mirrors := make([]store.Mirror, len(topics))
-		err := worst(a.ForEach(ctx, len(topics), u.width(), func(i int) (err error) {
+		err := hosterr.Worst(a.ForEach(ctx, len(topics), u.width(), func(i int) (err error) {
 			mirrors[i], err = u.readMirror(ctx, topics[i])
 			return err
 		}))
@@ -164,7 +166,7 @@ func (u *audit) readMirror(ctx context.Context, topic string) (store.Mirror, err
 	if errors.Is(err, store.ErrMirrorNotFound) {
 		return store.Mirror{Topic: topic}, nil
 	}
-	return m, markOvertaken(err)
+	return m, hosterr.MarkOvertaken(err)
 }
 
 // check compares each of the mirror topics with its source, or watches it until it can.
@@ -194,7 +196,7 @@ func (u *audit) check(ctx context.Context, a *scheduler.Attempt, mirrors []store
 		return errProbeFails
 	}
 
-	return worst(a.ForEach(ctx, len(open), u.width(), func(i int) error {
+	return hosterr.Worst(a.ForEach(ctx, len(open), u.width(), func(i int) error {
 		if errs[i] != nil {
 			return fmt.Errorf("%w: the other cluster does not answer about topic %q: %s", store.ErrNotYet, open[i].Topic, errs[i].Error())
 		}
@@ -258,7 +260,7 @@ func (u *audit) adoptSequence(ctx context.Context, a *scheduler.Attempt, m *stor
 	if err == nil {
 		u.forget(m.Topic)
 	}
-	return markOvertaken(err)
+	return hosterr.MarkOvertaken(err)
 }
 
 func (u *audit) report(ctx context.Context, a *scheduler.Attempt, topic string, finding error) {

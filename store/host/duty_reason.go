@@ -11,6 +11,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/internal/sleep"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/hosterr"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/scheduler"
 )
 
@@ -24,18 +25,18 @@ const (
 
 // Explain implements [scheduler.Explainer]: it stores the reason of a failure, for users of the API.
 func (d *duty) Explain(ctx context.Context, a *scheduler.Attempt, err error, failures int) error {
-	if failed, ok := errors.AsType[*failedError](err); ok && d.copies() {
-		return ignoreOvertaken(d.report(ctx, a, fsm.MirrorEvent{Name: fsm.EventSourceFailed, Error: failed.reason}))
+	if failed, ok := errors.AsType[*hosterr.FailedError](err); ok && d.copies() {
+		return hosterr.IgnoreOvertaken(d.report(ctx, a, fsm.MirrorEvent{Name: fsm.EventSourceFailed, Error: failed.Reason}))
 	}
 	if !d.hasReasonToShow(a, failures) {
 		return nil
 	}
 
 	reason := link.LinkTaskError{ErrorCode: d.reasonOf(err, failures)}
-	stalled, isStalled := errors.AsType[*stalledError](err)
+	stalled, isStalled := errors.AsType[*hosterr.StalledError](err)
 	switch {
-	case isStalled && stalled.cause != nil: // other errors may have details of the server
-		reason.ErrorMessage = stalled.cause.Error()
+	case isStalled && stalled.Cause != nil: // other errors may have details of the server
+		reason.ErrorMessage = stalled.Cause.Error()
 	case !isStalled && failures < scheduler.FailuresBeforeReason && reason.ErrorCode != "":
 		return nil // the stored reason stays
 	}
@@ -46,7 +47,7 @@ func (d *duty) Explain(ctx context.Context, a *scheduler.Attempt, err error, fai
 	write := func(ctx context.Context) (store.Mirror, error) {
 		return d.host.cluster.ReportReason(ctx, d.Duty, reason)
 	}
-	return ignoreOvertaken(d.reportBy(ctx, a, fsm.EventStalled, write))
+	return hosterr.IgnoreOvertaken(d.reportBy(ctx, a, fsm.EventStalled, write))
 }
 
 // hasReasonToShow reports whether the failure of this duty is the reason of its topic.
@@ -97,7 +98,7 @@ func (d *duty) showRecovery(ctx context.Context, a *scheduler.Attempt) (stop fun
 			if !a.Succeeds() {
 				continue
 			}
-			if err := ignoreOvertaken(d.showObstacle(ctx)); err != nil && ctx.Err() == nil {
+			if err := hosterr.IgnoreOvertaken(d.showObstacle(ctx)); err != nil && ctx.Err() == nil {
 				a.Log(ctx, slog.LevelWarn, "the reason of a failure was not removed", slog.Any("error", err))
 			}
 		}
@@ -112,10 +113,10 @@ func (d *duty) showRecovery(ctx context.Context, a *scheduler.Attempt) (stop fun
 // reasonOf returns the reason that the API must show after an error.
 func (d *duty) reasonOf(err error, failures int) link.TaskErrorCode {
 	shown := d.mirror.State.Transition
-	stalled, isStalled := errors.AsType[*stalledError](err)
+	stalled, isStalled := errors.AsType[*hosterr.StalledError](err)
 	switch {
-	case isStalled && stalled.reason != "":
-		return stalled.reason
+	case isStalled && stalled.Reason != "":
+		return stalled.Reason
 	case failures >= scheduler.FailuresBeforeReason && errors.Is(err, store.ErrPeerRefused):
 		return link.TaskAuthenticationError
 	case failures >= scheduler.FailuresBeforeReason:

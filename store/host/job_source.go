@@ -9,6 +9,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/hosterr"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/scheduler"
 	"github.com/clusterlink-go/clusterlink/store/internal/logcheck"
 	"github.com/clusterlink-go/clusterlink/store/internal/topicid"
@@ -113,7 +114,7 @@ func (e mismatchError) Unwrap() error { return e.error }
 
 // blamesSource reports whether an error of the data plane fails its topic for good, or will if it lasts.
 func blamesSource(err error) bool {
-	_, fails := errors.AsType[*failedError](err)
+	_, fails := errors.AsType[*hosterr.FailedError](err)
 	_, mayFail := errors.AsType[mismatchError](err)
 	return fails || mayFail
 }
@@ -179,7 +180,7 @@ func (j *Job) reportSourceMissing(ctx context.Context) error {
 	if !j.Mirror.SourceMissing {
 		_, err := j.cluster.SourceMissing(ctx, j.Duty.Link, j.Duty.Topic, &store.WriteOptions{IfRevision: j.Duty.Revision})
 		if err != nil {
-			return markOvertaken(err)
+			return hosterr.MarkOvertaken(err)
 		}
 	}
 	return Stalled(link.TaskUnknownTopicOrPartition, fmt.Errorf("the source topic %q is missing", j.Mirror.SourceTopic))

@@ -7,6 +7,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/linkinfo"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/scheduler"
 )
 
@@ -29,11 +30,9 @@ func (f *follower) newProbes(l *store.Link) *scheduler.Task {
 	wait := max(f.nextProbe.Sub(now), 0)
 	f.nextProbe = now.Add(wait + probeGap)
 
-	delay := wait % probePeriod(l)
+	delay := wait % linkinfo.ProbePeriod(l)
 	return &scheduler.Task{Action: prober{host: f.host, link: l, first: now.Add(delay)}, Delay: delay}
 }
-
-func probePeriod(l *store.Link) time.Duration { return l.Duration("availability.check.ms") }
 
 func (p prober) Describe() scheduler.Description {
 	return scheduler.Description{What: "probe", Link: p.link.Name}
@@ -52,9 +51,9 @@ func (p prober) Do(ctx context.Context, a *scheduler.Attempt) (scheduler.Pause, 
 		p.noteProgress()
 	}
 
-	period := probePeriod(p.link)
+	period := linkinfo.ProbePeriod(p.link)
 	next := period - time.Since(p.first)%period
-	if result.Event == fsm.EventProbeOK && lacksOtherHalf(&result.Link) {
+	if result.Event == fsm.EventProbeOK && linkinfo.LacksOtherHalf(&result.Link) {
 		next = min(next, otherHalfPeriod)
 	}
 	return scheduler.Pause(next), nil

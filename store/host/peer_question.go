@@ -3,10 +3,10 @@ package host
 import (
 	"context"
 	"errors"
-	"slices"
 
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/hosterr"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/scheduler"
 )
 
@@ -49,15 +49,12 @@ func (h *host) askAboutEach(ctx context.Context, a *scheduler.Attempt, l *store.
 		})
 
 		for i := range errs {
-			errs[i] = worse(errs[i], ofConnections[i%width])
+			errs[i] = hosterr.Worse(errs[i], ofConnections[i%width])
 		}
-		return worst(errs)
+		return hosterr.Worst(errs)
 	})
 	if errs == nil {
 		return nil, err
 	}
 	return errs, nil
 }
-
-// worst returns the worst of one or more errors; see [worse].
-func worst(errs []error) error { return slices.MaxFunc(errs, compareErrors) }

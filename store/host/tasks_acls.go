@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/hosterr"
 	"github.com/clusterlink-go/clusterlink/store/internal/linktask"
 	"github.com/clusterlink-go/clusterlink/store/internal/timing"
 	"github.com/clusterlink-go/clusterlink/validate"
@@ -152,7 +153,7 @@ func errorOfACLs(failures []aclFailure) error {
 		return nil
 	}
 	first := slices.MinFunc(failures, func(a, b aclFailure) int {
-		return cmp.Or(compareErrors(b.err, a.err), cmp.Compare(len(a.ACLs), len(b.ACLs)), linktask.CompareACLs(a.ACLs[0], b.ACLs[0]))
+		return cmp.Or(hosterr.Compare(b.err, a.err), cmp.Compare(len(a.ACLs), len(b.ACLs)), linktask.CompareACLs(a.ACLs[0], b.ACLs[0]))
 	})
 
 	a, verb := first.ACLs[0], "created"
@@ -168,8 +169,8 @@ func errorOfACLs(failures []aclFailure) error {
 		message += ", and others fail too"
 	}
 
-	if stalled, ok := errors.AsType[*stalledError](first.err); ok && stalled.reason != "" {
-		return Stalled(stalled.reason, fmt.Errorf("%s: %s", message, stalled.text()))
+	if stalled, ok := errors.AsType[*hosterr.StalledError](first.err); ok && stalled.Reason != "" {
+		return Stalled(stalled.Reason, fmt.Errorf("%s: %s", message, stalled.Text()))
 	}
 	return &aclError{message: message, cause: first.err}
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/hosterr"
 	"github.com/clusterlink-go/clusterlink/store/internal/linktask"
 )
 
@@ -32,7 +33,7 @@ func (s *topicSync) syncConfigs(ctx context.Context, duties []*duty) (failure er
 		if err := s.copyConfigs(ctx, items); err != nil {
 			return err
 		}
-		failure = worse(failure, failureOf(items))
+		failure = hosterr.Worse(failure, failureOf(items))
 	}
 	return failure
 }
@@ -51,7 +52,7 @@ func (s *topicSync) copyAllConfigs(ctx context.Context, items []*item) error {
 // and returns one only if nothing was read: then each further batch could wait for the timeout.
 func (s *topicSync) copyConfigs(ctx context.Context, items []*item) error {
 	source, err := s.readConfigs(ctx, s.link, items)
-	if err != nil && source.isEmpty() && !hasReason(err) {
+	if err != nil && source.isEmpty() && !hosterr.HasReason(err) {
 		return err
 	}
 	if err != nil {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/hosterr"
 	"github.com/clusterlink-go/clusterlink/store/internal/hostcall"
 )
 
@@ -48,7 +49,7 @@ func (a *autoCreate) createMirrors(ctx context.Context) error {
 			return err
 		}
 	}
-	return worse(failure, a.firstReason())
+	return hosterr.Worse(failure, a.firstReason())
 }
 
 // firstReason returns the reason of the topic with the lowest name, so that the message stays the same.
@@ -70,7 +71,7 @@ func (a *autoCreate) removeMirrored(ctx context.Context, wanted map[string]bool)
 			return a.seam.ListMirrors(ctx, q)
 		})
 		if err != nil {
-			return markOvertaken(err)
+			return hosterr.MarkOvertaken(err)
 		}
 
 		for i := range page.Mirrors {
@@ -100,11 +101,11 @@ func (a *autoCreate) createSome(ctx context.Context, names []string) (failure er
 		case errors.Is(err, hostcall.ErrEcho):
 			a.skipped = append(a.skipped, skippedTopic{name: names[i]})
 		case errors.Is(err, hostcall.ErrNoOtherHalf):
-			failure = worse(failure, Stalled(link.TaskRemoteLinkNotFound, nil))
-		case hasReason(err):
+			failure = hosterr.Worse(failure, Stalled(link.TaskRemoteLinkNotFound, nil))
+		case hosterr.HasReason(err):
 			a.skipped = append(a.skipped, skippedTopic{name: names[i], reason: err})
 		default:
-			failure = worse(failure, err)
+			failure = hosterr.Worse(failure, err)
 		}
 	}
 	return failure
@@ -115,9 +116,9 @@ func (a *autoCreate) create(ctx context.Context, l *store.Link, name string) err
 	defer cancel()
 
 	err := a.seam.AutoCreateMirror(ctx, l, name)
-	err = markOvertaken(err)
+	err = hosterr.MarkOvertaken(err)
 	switch {
-	case err == nil, isExpected(err), isPeerError(err), errors.Is(err, hostcall.ErrEcho), errors.Is(err, hostcall.ErrNoOtherHalf):
+	case err == nil, hosterr.IsExpected(err), hosterr.IsPeerError(err), errors.Is(err, hostcall.ErrEcho), errors.Is(err, hostcall.ErrNoOtherHalf):
 		return err
 	case errors.Is(err, store.ErrTopicExists):
 		return Stalled(link.TaskTopicExists, fmt.Errorf("topic %q already exists", l.Prefix+name))

@@ -11,6 +11,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/hosterr"
 	"github.com/clusterlink-go/clusterlink/store/internal/linktask"
 )
 
@@ -101,12 +102,12 @@ func (s *topicSync) readSourceOffsets(ctx context.Context, items []*item, all bo
 		some, readErr := limited(ctx, s.host, func(ctx context.Context) ([]GroupOffset, error) {
 			return s.opts.Tasks.NamedOffsets(ctx, s.link, names)
 		})
-		more, err = append(more, some...), worse(err, readErr)
+		more, err = append(more, some...), hosterr.Worse(err, readErr)
 	}
 	if s.opts.Tasks.PartitionOffsets != nil && items[0].last {
 		for batch := range slices.Chunk(items, maxTopics) {
 			some, readErr := s.readPartitions(ctx, batch, listed)
-			more, err = append(more, some...), worse(err, readErr)
+			more, err = append(more, some...), hosterr.Worse(err, readErr)
 		}
 	}
 	if len(more) == 0 {

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/hosterr"
 	"github.com/clusterlink-go/clusterlink/store/internal/hostcall"
 	"github.com/clusterlink-go/clusterlink/store/internal/linktask"
 )
@@ -99,8 +100,8 @@ func (s *topicSync) copyOffsets(ctx context.Context, items []*item) (source, loc
 }
 
 func isInUse(err error) bool {
-	stalled, ok := errors.AsType[*stalledError](err)
-	return ok && stalled.reason == link.TaskConsumerGroupInUse
+	stalled, ok := errors.AsType[*hosterr.StalledError](err)
+	return ok && stalled.Reason == link.TaskConsumerGroupInUse
 }
 
 // commitOffsets commits the offsets of the source that this cluster lacks, and returns those that it had before.
@@ -153,7 +154,7 @@ func failMissing(failed map[offsetChange]error, local committed, readErr error) 
 	}
 
 	for change, err := range failed {
-		change.fail(worse(err, readErr))
+		change.fail(hosterr.Worse(err, readErr))
 	}
 }
 
@@ -267,8 +268,8 @@ func (h *host) writeOffsets(ctx context.Context, changes []offsetChange, failed 
 		return nil
 	}
 
-	if stalled, _ := errors.AsType[*stalledError](err); isInUse(err) {
-		err = Stalled(stalled.reason, fmt.Errorf("%s. %s", stalled.text(), linktask.IfMoved))
+	if stalled, _ := errors.AsType[*hosterr.StalledError](err); isInUse(err) {
+		err = Stalled(stalled.Reason, fmt.Errorf("%s. %s", stalled.Text(), linktask.IfMoved))
 	}
 	for _, it := range written {
 		markFailed(failed, byItem[it], err)

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/hosterr"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/scheduler"
 	"github.com/clusterlink-go/clusterlink/store/internal/linktask"
 )
@@ -59,7 +60,7 @@ func (s *topicSync) renewOffsets(ctx context.Context, items []*item, source, loc
 	for batch := range byTopics(changes) {
 		for some := range byGroups(batch) {
 			if err := s.writeOffsets(ctx, some, map[offsetChange]error{}); err != nil && !isInUse(err) && !errors.Is(err, ErrOvertaken) {
-				failure = worse(failure, fmt.Errorf("renewal of offsets: %w", err))
+				failure = hosterr.Worse(failure, fmt.Errorf("renewal of offsets: %w", err))
 			}
 		}
 	}

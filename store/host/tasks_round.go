@@ -1,7 +1,6 @@
 package host
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -14,6 +13,8 @@ import (
 	"github.com/clusterlink-go/clusterlink/internal/sleep"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/hosterr"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/linkinfo"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/scheduler"
 	"github.com/clusterlink-go/clusterlink/store/internal/hostcall"
 	"github.com/clusterlink-go/clusterlink/store/internal/linktask"
@@ -90,10 +91,10 @@ func (r *rounds) round(ctx context.Context, gains int) (scheduler.Pause, error) 
 	now, stored, err := r.readTask(ctx, r.link, r.name)
 	switch {
 	case err != nil:
-		return soon, ignoreOvertaken(err)
+		return soon, hosterr.IgnoreOvertaken(err)
 	case stored.Error == link.TaskRemoteLinkNotFound: // the probe clears that error (K5)
 		return soon, nil
-	case lacksOtherHalf(&now): // the probe has skipped this task, because it had another error
+	case linkinfo.LacksOtherHalf(&now): // the probe has skipped this task, because it had another error
 		return soon, r.show(ctx, link.TaskRemoteLinkNotFound, "", gains)
 	}
 
@@ -107,7 +108,7 @@ func (r *rounds) round(ctx context.Context, gains int) (scheduler.Pause, error) 
 		err = r.workWatched(ctx)
 	}
 
-	stalled, isStalled := errors.AsType[*stalledError](err)
+	stalled, isStalled := errors.AsType[*hosterr.StalledError](err)
 	switch {
 	case errors.Is(err, errTooEarly):
 		r.failures--
@@ -121,13 +122,13 @@ func (r *rounds) round(ctx context.Context, gains int) (scheduler.Pause, error) 
 		return r.period(), r.clear(ctx, gains)
 	case !isStalled && errors.Is(err, ErrOvertaken): // the link has changed, and the round begins again
 		r.failures = 0
-	case isStalled && stalled.reason == link.TaskRemoteLinkNotFound:
+	case isStalled && stalled.Reason == link.TaskRemoteLinkNotFound:
 		r.failures = 0
-		return soon, r.show(ctx, stalled.reason, "", gains)
-	case isStalled && stalled.reason != "": // a matter for users, and no failure of the host
+		return soon, r.show(ctx, stalled.Reason, "", gains)
+	case isStalled && stalled.Reason != "": // a matter for users, and no failure of the host
 		r.failures = 0
-		return r.period(), r.show(ctx, stalled.reason, stalled.text(), gains)
-	case isExpected(err) && time.Since(r.failingSince) >= r.opts.Timeout: // it no longer counts as waiting
+		return r.period(), r.show(ctx, stalled.Reason, stalled.Text(), gains)
+	case hosterr.IsExpected(err) && time.Since(r.failingSince) >= r.opts.Timeout: // it no longer counts as waiting
 		return 0, fmt.Errorf("host: no round has succeeded for %v: %s", r.opts.Timeout, err.Error())
 	}
 	return 0, err
@@ -164,14 +165,14 @@ func (r *rounds) Explain(ctx context.Context, _ *scheduler.Attempt, err error, _
 	case r.failures == 0: // the work has not failed
 	case errors.Is(err, store.ErrPeerRefused):
 		return r.show(ctx, link.TaskAuthenticationError, "The remote cluster rejects the login.", gains)
-	case errors.Is(err, store.ErrPeerUnreachable) && failing < 2*min(probePeriod(r.link), time.Minute): // the probe may find that too
+	case errors.Is(err, store.ErrPeerUnreachable) && failing < 2*min(linkinfo.ProbePeriod(r.link), time.Minute): // the probe may find that too
 	case errors.Is(err, store.ErrPeerUnreachable):
 		now, _, err := r.readTask(ctx, r.link, r.name)
 		if err != nil || now.State.Failures > 0 { // the state of the link will show it
-			return ignoreOvertaken(err)
+			return hosterr.IgnoreOvertaken(err)
 		}
 		return r.show(ctx, link.TaskInternalError, "The task can't reach the remote cluster.", gains)
-	case isExpected(err) && failing < r.opts.Timeout:
+	case hosterr.IsExpected(err) && failing < r.opts.Timeout:
 	case r.failures >= scheduler.FailuresBeforeReason, failing >= r.opts.Timeout:
 		what := "The task fails."
 		if failed, ok := errors.AsType[*aclError](err); ok {
@@ -229,7 +230,7 @@ func (h *host) readTask(ctx context.Context, l *store.Link, name link.TaskName) 
 
 	now, err := h.seam.GetLink(ctx, l.Name)
 	if err != nil {
-		return now, fsm.TaskStatus{}, markOvertaken(err)
+		return now, fsm.TaskStatus{}, hosterr.MarkOvertaken(err)
 	}
 
 	filters, _ := linktask.Keys(name)
@@ -254,7 +255,7 @@ func (h *host) changeTask(ctx context.Context, l *store.Link, name link.TaskName
 func (h *host) changeTaskOnce(ctx context.Context, l *store.Link, name link.TaskName, want func(fsm.TaskStatus) (link.TaskErrorCode, string)) error {
 	now, stored, err := h.readTask(ctx, l, name)
 	if err != nil || stored.Error == link.TaskRemoteLinkNotFound {
-		return ignoreOvertaken(err)
+		return hosterr.IgnoreOvertaken(err)
 	}
 
 	ctx, cancel := context.WithTimeout(ctx, h.opts.storeTimeout())
@@ -264,17 +265,10 @@ func (h *host) changeTaskOnce(ctx context.Context, l *store.Link, name link.Task
 		report := store.TaskReport{Task: name, Event: e, Error: code, Message: message}
 		now, err = h.cluster.ReportTask(ctx, l.Name, report, &store.WriteOptions{IfRevision: now.Revision})
 		if err != nil {
-			return markOvertaken(err)
+			return hosterr.MarkOvertaken(err)
 		}
 	}
 	return nil
-}
-
-func ignoreOvertaken(err error) error {
-	if errors.Is(err, ErrOvertaken) {
-		return nil
-	}
-	return err
 }
 
 func taskOf(l *store.Link, name link.TaskName) fsm.TaskStatus {
@@ -282,38 +276,6 @@ func taskOf(l *store.Link, name link.TaskName) fsm.TaskStatus {
 }
 
 func isOn(l *store.Link, name link.TaskName) bool { return linktask.IsOn(l, name, taskOf(l, name)) }
-
-func lacksOtherHalf(l *store.Link) bool {
-	return slices.ContainsFunc(l.Tasks[:], func(t fsm.TaskStatus) bool { return t.Error == link.TaskRemoteLinkNotFound })
-}
-
-// worse returns the error that a task shows if it has both: a failure before a reason for users, and a group in use
-// last, because the task stays ACTIVE with that. Of two equal ones it returns the first.
-func worse(a, b error) error {
-	if b != nil && compareErrors(b, a) > 0 {
-		return b
-	}
-	return a
-}
-
-// compareErrors orders errors as worse does, the worst last.
-func compareErrors(a, b error) int {
-	rank := func(err error) int {
-		stalled, isStalled := errors.AsType[*stalledError](err)
-		switch {
-		case err == nil:
-			return 0
-		case isStalled && stalled.reason == link.TaskConsumerGroupInUse:
-			return 1
-		case isStalled:
-			return 2
-		case errors.Is(err, ErrOvertaken):
-			return 3
-		}
-		return 4
-	}
-	return cmp.Compare(rank(a), rank(b))
-}
 
 // limited calls a read of the server with [Options].Timeout.
 func limited[T any](ctx context.Context, h *host, read func(context.Context) (T, error)) (T, error) {

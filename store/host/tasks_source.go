@@ -7,6 +7,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/hosterr"
 	"github.com/clusterlink-go/clusterlink/store/internal/logcheck"
 )
 
@@ -49,7 +50,7 @@ func (s *topicSync) confirmSources(ctx context.Context, items []*item) (confirme
 	var errs []error
 	err := s.askSourceCluster(ctx, attemptOf(ctx), s.link, func(ctx context.Context, peer store.Peer) error {
 		errs = attemptOf(ctx).ForEach(ctx, len(open), s.opts.Concurrency, func(i int) error { return s.checkSource(ctx, peer, &open[i].mirror) })
-		return worst(errs)
+		return hosterr.Worst(errs)
 	})
 	if errs == nil {
 		failAll(open, err)

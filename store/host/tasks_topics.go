@@ -15,6 +15,8 @@ import (
 	"github.com/clusterlink-go/clusterlink/internal/sleep"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/hosterr"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/linkinfo"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/scheduler"
 	"github.com/clusterlink-go/clusterlink/store/internal/limit"
 	"github.com/clusterlink-go/clusterlink/store/internal/linktask"
@@ -88,7 +90,7 @@ type item struct {
 	unchecked bool
 }
 
-func (it *item) fail(err error) { it.err = worse(it.err, err) }
+func (it *item) fail(err error) { it.err = hosterr.Worse(it.err, err) }
 
 // failUnread fails a topic that a read has omitted. If it only does not exist yet, the next period will do.
 func (it *item) failUnread(err error) {
@@ -131,7 +133,7 @@ func resetItems(items []*item, duties []*duty) []*item {
 func failureOf(items []*item) (failure error) {
 	for _, it := range items {
 		if it.err != nil {
-			failure = worse(failure, ignoreOvertaken(it.err))
+			failure = hosterr.Worse(failure, hosterr.IgnoreOvertaken(it.err))
 		}
 	}
 	return failure
@@ -211,7 +213,7 @@ func (h *host) forgetSyncs() {
 // syncOf returns the sync for this version of a link. A new one has no topics, because Work yields them all again
 // after a change of configs. The caller must hold the lock.
 func (h *host) syncOf(l *store.Link) *topicSync {
-	if s := h.syncs.byLink[l.Name]; s != nil && (s.link == l || s.link.ID == l.ID && sameConfigs(s.link, l)) {
+	if s := h.syncs.byLink[l.Name]; s != nil && (s.link == l || s.link.ID == l.ID && linkinfo.SameConfigs(s.link, l)) {
 		return s
 	}
 
@@ -312,7 +314,7 @@ func (s *topicSync) syncAll(ctx context.Context, name link.TaskName) error {
 	}
 	source, local := s.copyOffsets(ctx, items)
 	renewalErr := s.renewOffsets(ctx, items, source, local)
-	return worse(failureOf(items), renewalErr)
+	return hosterr.Worse(failureOf(items), renewalErr)
 }
 
 // syncLast returns when the configs and offsets of a drained topic were read and copied after the call began.
@@ -410,9 +412,9 @@ func (s *topicSync) Do(ctx context.Context, a *scheduler.Attempt) (scheduler.Pau
 
 	now, _, err := s.readTask(ctx, s.link, link.TaskTopicConfigsSync)
 	if err != nil {
-		return scheduler.UntilWoken, ignoreOvertaken(err)
+		return scheduler.UntilWoken, hosterr.IgnoreOvertaken(err)
 	}
-	onlyNew := lacksOtherHalf(&now) // the task rests, but the first configs belong to the creation of a topic
+	onlyNew := linkinfo.LacksOtherHalf(&now) // the task rests, but the first configs belong to the creation of a topic
 	fresh = slices.DeleteFunc(fresh, func(d *duty) bool { return onlyNew && !d.isNew || !s.isOpen(&item{duty: d}) })
 	_ = s.syncConfigs(ctx, fresh) // the next round repeats what fails, and shows it
 	return scheduler.UntilWoken, nil

@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/clusterlink-go/clusterlink/store/host/internal/hosterr"
 	"github.com/clusterlink-go/clusterlink/store/internal/timing"
 )
 
@@ -69,7 +70,7 @@ func (h *host) stillDue(ctx context.Context, items []*item) (due []*item) {
 	var checks sync.WaitGroup
 	for i, it := range items {
 		if h.isOpen(it) {
-			checks.Go(func() { errs[i] = checkDue(ctx, h.cluster, &it.Duty) })
+			checks.Go(func() { errs[i] = hosterr.UnlessDue(h.cluster.Due(ctx, it.Duty)) })
 		} else {
 			errs[i] = ErrOvertaken
 		}
