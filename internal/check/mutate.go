@@ -51,6 +51,7 @@ var mutatedPackages = []mutated{
 	{"store", []string{"store/clustertest", "store"}, false},
 	{"store/host", []string{"store/host"}, false},
 	{"store/host/internal/scheduler", []string{"store/host"}, false},
+	{"store/host/internal/tasksync", []string{"store/host"}, false},
 	{"store/host/internal/hosterr", []string{"store/host"}, false},
 	{"store/host/internal/linkinfo", []string{"store/host"}, false},
 	{"store/host/hosttest", []string{"store/host/hosttest"}, false},

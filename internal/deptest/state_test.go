@@ -26,7 +26,7 @@ var mayMakeStates = []string{"store/record.go", "store/record_ordinary.go", "sto
 func TestOnlyTheTableChangesAMirrorState(t *testing.T) {
 	tr := load(t)
 	var making []string
-	for _, pkg := range []string{"store", "store/host"} {
+	for _, pkg := range []string{"store", "store/host", "store/host/internal/tasksync"} {
 		var files []*ast.File
 		for _, f := range tr.Lookup(pkg).Files {
 			files = append(files, f.AST)

@@ -62,6 +62,9 @@ type audit struct {
 	watched map[string]Failure
 }
 
+// auditDelay is how long an audit waits for the result of its link's first probe.
+const auditDelay = time.Second
+
 // startAudit replaces the audit of a link. Only the topics of a reversible link change their roles and keep their ids.
 func (f *follower) startAudit(l *store.Link) {
 	id := scheduler.Subject{Kind: subjectAudit, Name: l.Name}
@@ -74,7 +77,7 @@ func (f *follower) startAudit(l *store.Link) {
 	a := &audit{host: f.host, link: l, watched: map[string]Failure{}}
 	afterProbe := max(time.Until(f.nextProbe), 0) % linkinfo.ProbePeriod(l)
 	f.links.setAudit(l.Name, a)
-	f.tasks.Replace(id, &scheduler.Task{Action: a, Delay: afterProbe + minPeriod})
+	f.tasks.Replace(id, &scheduler.Task{Action: a, Delay: afterProbe + auditDelay})
 }
 
 func (u *audit) Describe() scheduler.Description {

@@ -75,7 +75,7 @@ func (d *duty) truncate(ctx context.Context, job *Job) (topicID string, err erro
 	}
 
 	d.observed.truncating.Store(false)
-	d.observed.tasks.truncated.Store(true)
+	d.sync.NoteTruncation()
 	return topicID, nil
 }
 

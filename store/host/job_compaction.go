@@ -14,14 +14,14 @@ const policySyncLasts = 5 * time.Second
 // checkCompaction copies the configs of a source that is no longer compacted, before its mirror topic gets a record.
 func (j *Job) checkCompaction(ctx context.Context, logs *logcheck.Logs) error {
 	d := j.duty
-	if !logs.CompactsTooMuch(d.link) || !d.hasTask(link.TaskTopicConfigsSync) {
+	if !logs.CompactsTooMuch(d.link) || !d.sync.HasTask(link.TaskTopicConfigsSync) {
 		return nil
 	}
 	if last := d.observed.policySynced.Load(); last != nil && time.Since(*last) < policySyncLasts {
 		return nil
 	}
 
-	if err := d.syncFirst(ctx, j.attempt); err != nil {
+	if err := d.sync.SyncConfigs(ctx, j.attempt); err != nil {
 		return err
 	}
 	d.observed.policySynced.Store(new(time.Now()))

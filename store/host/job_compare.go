@@ -80,7 +80,7 @@ func (j *Job) isOutdated(c *comparison, logs *logcheck.Logs) bool {
 	if logs.Source.Epochs != nil || j.duty.host.opts.PrefixOfSource == nil {
 		return false
 	}
-	if j.duty.observed.tasks.awaitsCheck() {
+	if j.duty.sync.AwaitsCheck() {
 		return true
 	}
 	return c.isOwed || !slices.Equal(c.sourceEnds, logs.Source.EndOffsets) || j.attempt.HasWaker() || time.Since(c.at) >= compareEvery

@@ -81,10 +81,30 @@ func (j *Job) CheckSource(ctx context.Context, source, mirror store.TopicInfo) e
 	if err := j.checkCompaction(ctx, &logs); err != nil {
 		return err
 	}
-	if err := j.checkConfigs(ctx, mirror); err != nil || m.Reason.ErrorCode != "" {
+	if err := j.duty.sync.CheckConfigs(ctx, j.attempt, mirror, j.lacksConfigs); err != nil || m.Reason.ErrorCode != "" {
 		return err
 	}
 	return j.duty.showObstacle(ctx)
+}
+
+// checkSameSource returns an error unless the source has the records of the mirror topic, and notes the result.
+func (j *Job) checkSameSource(ctx context.Context, logs *logcheck.Logs) error {
+	d, h, hasEpochs := j.duty, j.duty.host, logs.Source.Epochs != nil
+	if hasEpochs {
+		h.syncs.NoteEpochs()
+	}
+
+	_, before := d.observed.lastComparison()
+	err := j.checkSameLog(logs)
+	if err == nil {
+		err = j.checkSameRecords(ctx, logs)
+	}
+	_, after := d.observed.lastComparison()
+	isCompared := hasEpochs || h.opts.PrefixOfSource == nil || after != nil && after != before && !after.isOwed
+	if ctx.Err() == nil { // otherwise the next call may have begun
+		d.sync.NoteCheck(logs, isCompared, err)
+	}
+	return err
 }
 
 // mismatchLasts is how long a source must look like another log before the mirror topic fails for good.

@@ -11,6 +11,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/tasksync"
 	"github.com/clusterlink-go/clusterlink/store/internal/logcheck"
 )
 
@@ -29,7 +30,7 @@ type observation struct {
 	truncating atomic.Bool
 	// policySynced is nil, or when the configs were copied for a source that is no longer compacted.
 	policySynced atomic.Pointer[time.Time]
-	tasks        taskMemory
+	tasks        tasksync.Memory
 
 	mu       sync.Mutex
 	lags     lagReading

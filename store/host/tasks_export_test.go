@@ -6,9 +6,7 @@ func Remembered(m *Monitor) int {
 	h := m.running
 	m.mu.Unlock()
 
-	h.syncs.mu.Lock()
-	defer h.syncs.mu.Unlock()
 	h.observations.mu.Lock()
 	defer h.observations.mu.Unlock()
-	return len(h.syncs.byLink) + len(h.observations.byTopic)
+	return h.syncs.Len() + len(h.observations.byTopic)
 }

@@ -1,4 +1,4 @@
-package host
+package tasksync
 
 import (
 	"sync"
@@ -11,8 +11,9 @@ import (
 	"github.com/clusterlink-go/clusterlink/store/internal/linktask"
 )
 
-// taskMemory is what the tasks remember of a mirror topic. It outlasts pauses and outages, but not the process.
-type taskMemory struct {
+// Memory is what the tasks remember of a mirror topic. It outlasts pauses and outages, but not the process.
+// All duties of the topic share it. The zero value is ready.
+type Memory struct {
 	// preparing is set while a topic that may not exist yet waits for its configs. Rounds of offsets skip it.
 	preparing atomic.Bool
 	// truncated is set from a Truncate, which lowers offsets, until a round is asked for that brings them back.
@@ -46,14 +47,14 @@ type failedCommits struct {
 	since    time.Time
 }
 
-func (m *taskMemory) use(f func(*remembered)) {
+func (m *Memory) use(f func(*remembered)) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	f(&m.remembered)
 }
 
 // follow forgets everything when the mirroring has ended, or begins again with a new topic.
-func (m *taskMemory) follow(mirror *store.Mirror) {
+func (m *Memory) follow(mirror *store.Mirror) {
 	status := mirror.State.Status
 	mirrors := fsm.Fetching(status) || status == link.MirrorPaused || status == link.MirrorFailed
 	m.use(func(r *remembered) {
@@ -67,12 +68,12 @@ func (m *taskMemory) follow(mirror *store.Mirror) {
 	})
 }
 
-func (m *taskMemory) isConfigured() (configured bool) {
+func (m *Memory) isConfigured() (configured bool) {
 	m.use(func(r *remembered) { configured = r.configured })
 	return configured
 }
 
-func (m *taskMemory) noteSource(configs linktask.TopicConfigs) {
+func (m *Memory) noteSource(configs linktask.TopicConfigs) {
 	m.use(func(r *remembered) {
 		if !r.hasID {
 			r.source = &sourceConfigs{configs, time.Now()}
@@ -81,7 +82,7 @@ func (m *taskMemory) noteSource(configs linktask.TopicConfigs) {
 }
 
 // recentSource returns the configs of the source if a sync has just found that the mirror topic is missing, or nil.
-func (m *taskMemory) recentSource() (source *sourceConfigs) {
+func (m *Memory) recentSource() (source *sourceConfigs) {
 	m.use(func(r *remembered) { source = r.source })
 	if source == nil || time.Since(source.read) > 5*time.Second {
 		return nil
@@ -89,6 +90,6 @@ func (m *taskMemory) recentSource() (source *sourceConfigs) {
 	return source
 }
 
-func (m *taskMemory) noteConfigured() {
+func (m *Memory) noteConfigured() {
 	m.use(func(r *remembered) { r.configured, r.source = true, nil })
 }

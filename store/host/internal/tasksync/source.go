@@ -1,4 +1,4 @@
-package host
+package tasksync
 
 import (
 	"context"
@@ -17,7 +17,7 @@ import (
 // confirmCluster returns nil if the link still leads to its other cluster. One that was built again with the same
 // id lacks the other half of a bidirectional link.
 func (r *rounds) confirmCluster(ctx context.Context) error {
-	return r.askSourceCluster(ctx, attemptOf(ctx), r.link, func(ctx context.Context, peer store.Peer) error {
+	return r.cfg.AskSourceCluster(ctx, attemptOf(ctx), r.link, func(ctx context.Context, peer store.Peer) error {
 		if r.link.Mode != link.ModeBidirectional {
 			return nil
 		}
@@ -25,9 +25,9 @@ func (r *rounds) confirmCluster(ctx context.Context) error {
 		half, err := peer.Half(ctx, r.link.Name)
 		switch {
 		case errors.Is(err, store.ErrLinkNotFound), err == nil && half.ID != r.link.ID:
-			return Stalled(link.TaskRemoteLinkNotFound, nil)
+			return hosterr.Stalled(link.TaskRemoteLinkNotFound, nil)
 		case err != nil:
-			return transportError(err)
+			return r.cfg.TransportError(err)
 		}
 		return nil
 	})
@@ -40,7 +40,7 @@ func (s *topicSync) confirmSources(ctx context.Context, items []*item) (confirme
 		if s.isOpen(it) {
 			open = append(open, it)
 		} else {
-			it.fail(ErrOvertaken)
+			it.fail(hosterr.ErrOvertaken)
 		}
 	}
 	if len(open) == 0 {
@@ -48,8 +48,8 @@ func (s *topicSync) confirmSources(ctx context.Context, items []*item) (confirme
 	}
 
 	var errs []error
-	err := s.askSourceCluster(ctx, attemptOf(ctx), s.link, func(ctx context.Context, peer store.Peer) error {
-		errs = attemptOf(ctx).ForEach(ctx, len(open), s.opts.Concurrency, func(i int) error { return s.checkSource(ctx, peer, &open[i].mirror) })
+	err := s.cfg.AskSourceCluster(ctx, attemptOf(ctx), s.link, func(ctx context.Context, peer store.Peer) error {
+		errs = attemptOf(ctx).ForEach(ctx, len(open), s.cfg.Concurrency, func(i int) error { return s.checkSource(ctx, peer, open[i].mirror) })
 		return hosterr.Worst(errs)
 	})
 	if errs == nil {
@@ -67,17 +67,17 @@ func (s *topicSync) confirmSources(ctx context.Context, items []*item) (confirme
 	return confirmed
 }
 
-// checkSource compares a mirror topic with its source as [Job.CheckSource] does. It leaves it to that to fail the topic.
+// checkSource compares a mirror topic with its source as Job.CheckSource does. It leaves it to that to fail the topic.
 func (s *topicSync) checkSource(ctx context.Context, peer store.Peer, m *store.Mirror) (err error) {
 	var mirror store.PeerTopic
 	if m.SourceID == "" { // only the logs can tell
-		if mirror, err = s.cluster.PeerTopic(ctx, m.LinkID, m.Topic); err != nil {
+		if mirror, err = s.cfg.Cluster.PeerTopic(ctx, m.LinkID, m.Topic); err != nil {
 			return err
 		}
 	}
 	source, err := peer.PeerTopic(ctx, m.LinkID, m.SourceTopic)
 	if err != nil {
-		return transportError(err)
+		return s.cfg.TransportError(err)
 	}
 	if m.SourceID != "" && source.Exists && source.ID == "" { // an empty id confirms nothing
 		withoutID := *m
@@ -87,7 +87,7 @@ func (s *topicSync) checkSource(ctx context.Context, peer store.Peer, m *store.M
 
 	logs := logcheck.New(infoOf(&source), infoOf(&mirror))
 	if _, mismatch := logs.Mismatch(m.SourceID); !source.Exists || mismatch != nil {
-		return Stalled(link.TaskUnknownTopicOrPartition, fmt.Errorf("the source of topic %q was deleted or replaced", m.Topic))
+		return hosterr.Stalled(link.TaskUnknownTopicOrPartition, fmt.Errorf("the source of topic %q was deleted or replaced", m.Topic))
 	}
 	return nil
 }

@@ -1,4 +1,4 @@
-package host
+package tasksync
 
 import (
 	"context"
@@ -6,27 +6,10 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/hosterr"
-	"github.com/clusterlink-go/clusterlink/store/internal/linktask"
 )
 
-// configsByTopic is the result of a read of configs.
-type configsByTopic struct {
-	plain        map[string]map[string]string
-	withDefaults map[string]TopicConfigs
-}
-
-func (c configsByTopic) isEmpty() bool { return len(c.plain) == 0 && len(c.withDefaults) == 0 }
-
-func (c configsByTopic) of(topic string) (linktask.TopicConfigs, bool) {
-	if t, ok := c.withDefaults[topic]; ok {
-		return linktask.TopicConfigs{Set: t.Set, Defaults: t.Defaults}, true
-	}
-	set, ok := c.plain[topic]
-	return linktask.TopicConfigs{Set: set}, ok
-}
-
 // syncConfigs is a round for the topics of some duties.
-func (s *topicSync) syncConfigs(ctx context.Context, duties []*duty) (failure error) {
+func (s *topicSync) syncConfigs(ctx context.Context, duties []*Duty) (failure error) {
 	var items []*item // of one batch: an idle round must not make much garbage
 	for batch := range slices.Chunk(duties, maxTopics) {
 		items = resetItems(items, batch)
@@ -52,17 +35,19 @@ func (s *topicSync) copyAllConfigs(ctx context.Context, items []*item) error {
 // and returns one only if nothing was read: then each further batch could wait for the timeout.
 func (s *topicSync) copyConfigs(ctx context.Context, items []*item) error {
 	source, err := s.readConfigs(ctx, s.link, items)
-	if err != nil && source.isEmpty() && !hosterr.HasReason(err) {
+	if err != nil && source.Len() == 0 && !hosterr.HasReason(err) {
 		return err
 	}
 	if err != nil {
 		items, source = s.rereadConfigs(ctx, items, source, err)
 	}
-	s.writeConfigs(ctx, items, source)
+	if len(items) > 0 {
+		s.writeConfigs(ctx, items, source)
+	}
 	return nil
 }
 
-func (s *topicSync) readConfigs(ctx context.Context, remote *store.Link, items []*item) (configsByTopic, error) {
+func (s *topicSync) readConfigs(ctx context.Context, remote *store.Link, items []*item) (ConfigsByTopic, error) {
 	topics := make([]string, len(items))
 	for i, it := range items {
 		topics[i] = it.Topic
@@ -70,47 +55,42 @@ func (s *topicSync) readConfigs(ctx context.Context, remote *store.Link, items [
 			topics[i], it.unconfirmed = it.SourceTopic, true
 		}
 	}
-	return limited(ctx, s.host, func(ctx context.Context) (c configsByTopic, err error) {
-		if read := s.opts.Tasks.ConfigsWithDefaults; read != nil {
-			c.withDefaults, err = read(ctx, remote, topics)
-		} else {
-			c.plain, err = s.opts.Tasks.Configs.TopicConfigs(ctx, remote, topics)
-		}
-		return c, err
+	return limited(ctx, s.Engine, func(ctx context.Context) (ConfigsByTopic, error) {
+		return s.cfg.Server.TopicConfigs(ctx, remote, topics)
 	})
 }
 
 // rereadConfigs reads the sources again that a failed read has returned, because a config that it lacks would be
 // removed. It fails the other items, and returns those that are read.
-func (s *topicSync) rereadConfigs(ctx context.Context, items []*item, partial configsByTopic, failure error) ([]*item, configsByTopic) {
+func (s *topicSync) rereadConfigs(ctx context.Context, items []*item, partial ConfigsByTopic, failure error) ([]*item, ConfigsByTopic) {
 	var returned []*item
 	for _, it := range items {
-		if _, ok := partial.of(it.SourceTopic); ok {
+		if _, ok := partial.Of(it.SourceTopic); ok {
 			returned = append(returned, it)
 		} else {
 			it.fail(failure)
 		}
 	}
 	if len(returned) == 0 {
-		return nil, configsByTopic{}
+		return nil, nil
 	}
 
 	source, err := s.readConfigs(ctx, s.link, returned)
 	if err != nil {
 		failAll(returned, err)
-		return nil, configsByTopic{}
+		return nil, nil
 	}
 	return returned, source
 }
 
-func (s *topicSync) writeConfigs(ctx context.Context, items []*item, source configsByTopic) {
+func (s *topicSync) writeConfigs(ctx context.Context, items []*item, source ConfigsByTopic) {
 	differing, changes := s.compareConfigs(ctx, items, source)
 	written, err := s.write(ctx, s.confirmSources(ctx, differing), func(ctx context.Context, due []*item) error {
 		dueChanges := make(map[string]map[string]*string, len(due))
 		for _, it := range due {
 			dueChanges[it.Topic] = changes[it.Topic]
 		}
-		return s.opts.Tasks.Configs.AlterTopicConfigs(ctx, dueChanges)
+		return s.cfg.Server.AlterTopicConfigs(ctx, dueChanges)
 	})
 	if err != nil { // it concerns only the topics that still differ
 		differing, _ = s.compareConfigs(ctx, written, source)
@@ -119,7 +99,7 @@ func (s *topicSync) writeConfigs(ctx context.Context, items []*item, source conf
 }
 
 // compareConfigs reads the configs of mirror topics, and returns those that differ, with their changes by topic.
-func (s *topicSync) compareConfigs(ctx context.Context, items []*item, source configsByTopic) (differing []*item, changes map[string]map[string]*string) {
+func (s *topicSync) compareConfigs(ctx context.Context, items []*item, source ConfigsByTopic) (differing []*item, changes map[string]map[string]*string) {
 	if len(items) == 0 {
 		return nil, nil
 	}
@@ -127,11 +107,11 @@ func (s *topicSync) compareConfigs(ctx context.Context, items []*item, source co
 	local, err := s.readConfigs(ctx, nil, items)
 	changes = map[string]map[string]*string{}
 	for _, it := range items {
-		want, hasSource := source.of(it.SourceTopic)
-		have, hasLocal := local.of(it.Topic)
+		want, hasSource := source.Of(it.SourceTopic)
+		have, hasLocal := local.Of(it.Topic)
 		isFirst := it.done != nil && !it.last
 		if hasSource && !hasLocal && err == nil {
-			it.observed.tasks.noteSource(want)
+			it.memory.noteSource(want)
 		}
 		switch {
 		case isFirst && !hasSource:

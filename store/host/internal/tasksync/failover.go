@@ -1,4 +1,4 @@
-package host
+package tasksync
 
 import (
 	"context"
@@ -10,6 +10,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/internal/sleep"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/hosterr"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/scheduler"
 	"github.com/clusterlink-go/clusterlink/store/internal/limit"
 	"github.com/clusterlink-go/clusterlink/store/internal/linktask"
@@ -21,35 +22,35 @@ const failoverPatience = 10 * time.Second
 // failovers is the action that commits the offsets of topics that are failed over. It is apart from the syncs of their
 // links, because those may be waiting for the other cluster.
 type failovers struct {
-	*host
+	*Engine
 	task    *scheduler.Task
 	places  limit.Semaphore // has a place for each topic that waits
-	waiting []*item         // guarded by topicSyncs.mu
+	waiting []*item         // guarded by Engine.mu
 }
 
-// commitLastRead commits the offsets that were read last for the source of a topic whose Stop has returned. Meanwhile
+// CommitLastRead commits the offsets that were read last for the source of a topic whose Stop has returned. Meanwhile
 // the next topic may call the data plane. A failover must end, so it finally logs an error and returns nil.
-func (d *duty) commitLastRead(ctx context.Context, a *scheduler.Attempt, ends []int64) error {
-	if !d.hasTask(link.TaskConsumerOffsetSync) {
+func (d *Duty) CommitLastRead(ctx context.Context, a *scheduler.Attempt, ends []int64) error {
+	if !d.HasTask(link.TaskConsumerOffsetSync) {
 		return nil
 	}
 
 	var isEmpty, wereRead bool
-	d.observed.tasks.use(func(r *remembered) { isEmpty, wereRead = r.history.IsEmpty(), r.offsetsRead })
+	d.memory.use(func(r *remembered) { isEmpty, wereRead = r.history.IsEmpty(), r.offsetsRead })
 	if !wereRead {
-		d.host.warnOfUnreadOffsets(ctx, a)
+		d.engine.warnOfUnreadOffsets(ctx, a)
 	}
 	if isEmpty {
 		return nil
 	}
 
-	err := d.host.failovers().commit(ctx, a, &item{duty: d, ends: ends, done: make(chan struct{})})
-	if err == nil || ctx.Err() != nil || errors.Is(err, ErrOvertaken) {
+	err := d.engine.startFailovers().commit(ctx, a, &item{Duty: d, ends: ends, done: make(chan struct{})})
+	if err == nil || ctx.Err() != nil || errors.Is(err, hosterr.ErrOvertaken) {
 		return err
 	}
 
 	var failed failedCommits
-	d.observed.tasks.use(func(r *remembered) {
+	d.memory.use(func(r *remembered) {
 		if r.failover == nil {
 			r.failover = &failedCommits{since: time.Now()}
 		}
@@ -64,27 +65,27 @@ func (d *duty) commitLastRead(ctx context.Context, a *scheduler.Attempt, ends []
 }
 
 // warnOfUnreadOffsets logs at most one warning a minute, because all topics of a link are usually failed over together.
-func (h *host) warnOfUnreadOffsets(ctx context.Context, a *scheduler.Attempt) {
-	last := h.syncs.warnedOfUnread.Load()
+func (e *Engine) warnOfUnreadOffsets(ctx context.Context, a *scheduler.Attempt) {
+	last := e.warnedOfUnread.Load()
 	if last != nil && time.Since(*last) < time.Minute {
 		return
 	}
-	if h.syncs.warnedOfUnread.CompareAndSwap(last, new(time.Now())) {
+	if e.warnedOfUnread.CompareAndSwap(last, new(time.Now())) {
 		a.Log(ctx, slog.LevelWarn, "topics are failed over whose consumer offsets this process has not read, so the copies may be old or expired; check them before consumers start")
 	}
 }
 
-func (h *host) failovers() *failovers {
-	h.syncs.mu.Lock()
-	defer h.syncs.mu.Unlock()
+func (e *Engine) startFailovers() *failovers {
+	e.mu.Lock()
+	defer e.mu.Unlock()
 
-	if h.syncs.failovers == nil {
-		f := &failovers{host: h, places: limit.NewSemaphore(maxLastSyncs)}
+	if e.failovers == nil {
+		f := &failovers{Engine: e, places: limit.NewSemaphore(maxLastSyncs)}
 		f.task = &scheduler.Task{Action: f}
-		h.syncs.failovers = f
-		h.tasks.Replace(scheduler.Subject{Kind: subjectTopicSync}, f.task) // no link has the empty name
+		e.failovers = f
+		e.cfg.Scheduler.Replace(scheduler.Subject{Kind: subjectTopicSync}, f.task) // no link has the empty name
 	}
-	return h.syncs.failovers
+	return e.failovers
 }
 
 func (f *failovers) commit(ctx context.Context, a *scheduler.Attempt, it *item) error {
@@ -94,10 +95,10 @@ func (f *failovers) commit(ctx context.Context, a *scheduler.Attempt, it *item) 
 	defer f.places.Release()
 	a.LeaveLane()
 
-	f.syncs.mu.Lock()
+	f.mu.Lock()
 	f.waiting = append(f.waiting, it)
-	f.syncs.mu.Unlock()
-	f.tasks.Wake(f.task)
+	f.mu.Unlock()
+	f.cfg.Scheduler.Wake(f.task)
 
 	select {
 	case <-it.done:
@@ -116,10 +117,10 @@ func (f *failovers) Do(ctx context.Context, a *scheduler.Attempt) (scheduler.Pau
 	if err := sleep.For(ctx, gatherTime); err != nil {
 		return 0, err
 	}
-	f.syncs.mu.Lock()
+	f.mu.Lock()
 	items := f.waiting
 	f.waiting = nil
-	f.syncs.mu.Unlock()
+	f.mu.Unlock()
 
 	if len(items) > 0 {
 		answer(ctx, items, func() error { return f.commitAll(ctx, items) })
@@ -135,7 +136,7 @@ func (f *failovers) commitAll(ctx context.Context, items []*item) error {
 		if rules[it.link] == nil {
 			rules[it.link] = linktask.New(it.link, it.link.Prefix)
 		}
-		it.observed.tasks.use(func(r *remembered) {
+		it.memory.use(func(r *remembered) {
 			for name := range r.history.Groups() {
 				group, selected := rules[it.link].Group(name)
 				groups[group] = groups[group] || selected
@@ -157,7 +158,7 @@ func (f *failovers) commitAll(ctx context.Context, items []*item) error {
 	for batch := range slices.Chunk(items, maxTopics) {
 		var changes []offsetChange
 		for _, it := range batch {
-			it.observed.tasks.use(func(r *remembered) {
+			it.memory.use(func(r *remembered) {
 				changes = appendChanges(changes, it, rules[it.link].AtFailover(&r.history, local.byTopic[it.Topic], it.ends, local.isActive, time.Now()))
 			})
 		}

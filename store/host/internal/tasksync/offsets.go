@@ -1,4 +1,4 @@
-package host
+package tasksync
 
 import (
 	"cmp"
@@ -67,7 +67,7 @@ func chunkBy(changes []offsetChange, limit int, key func(offsetChange) string) i
 func (s *topicSync) copyOffsets(ctx context.Context, items []*item) (source, local committed) {
 	copies := s.copies(link.TaskConsumerOffsetSync)
 	if err := s.rules.Err(link.TaskConsumerOffsetSync); copies && err != nil {
-		failAll(items, Stalled(link.TaskMisconfigurationError, err))
+		failAll(items, hosterr.Stalled(link.TaskMisconfigurationError, err))
 		return source, local
 	}
 	reversals := slices.DeleteFunc(slices.Clone(items), func(it *item) bool {
@@ -170,8 +170,8 @@ func (s *topicSync) readEnds(ctx context.Context, items []*item) {
 		return
 	}
 
-	ends, err := limited(ctx, s.host, func(ctx context.Context) (map[string][]int64, error) {
-		return s.opts.Tasks.Offsets.EndOffsets(ctx, topics)
+	ends, err := limited(ctx, s.Engine, func(ctx context.Context) (map[string][]int64, error) {
+		return s.cfg.Server.EndOffsets(ctx, topics)
 	})
 	for _, it := range items {
 		if it.ends == nil {
@@ -202,7 +202,7 @@ func (s *topicSync) compareOffsets(ctx context.Context, items []*item, source, l
 	var withNews []*item
 	known, news := map[*item][]linktask.Commit{}, map[*item][]linktask.Commit{}
 	for _, it := range items {
-		it.observed.tasks.use(func(r *remembered) {
+		it.memory.use(func(r *remembered) {
 			old, fresh := s.rules.SplitNew(&r.history, source.byTopic[it.SourceTopic], local.byTopic[it.Topic], it.ends, local.isActive)
 			if len(fresh) == 0 {
 				r.checks.held = nil
@@ -222,7 +222,7 @@ func (s *topicSync) compareOffsets(ctx context.Context, items []*item, source, l
 			}
 		}
 		changes = appendChanges(changes, it, byItem[it])
-		it.observed.tasks.use(func(r *remembered) {
+		it.memory.use(func(r *remembered) {
 			s.rules.Keep(&r.history, counted, local.byTopic[it.Topic], it.ends, it.mirror.State.Status, local.isActive, time.Now())
 		})
 	}
@@ -233,7 +233,7 @@ func (s *topicSync) compareOffsets(ctx context.Context, items []*item, source, l
 func (s *topicSync) commitsFor(it *item, source []linktask.Commit, local committed) []linktask.Commit {
 	commits, inUse := s.rules.Offsets(source, local.byTopic[it.Topic], it.ends, it.mirror.State.Status, local.isActive)
 	if inUse != "" {
-		it.fail(Stalled(link.TaskConsumerGroupInUse, errors.New(linktask.GroupInUse(inUse))))
+		it.fail(hosterr.Stalled(link.TaskConsumerGroupInUse, errors.New(linktask.GroupInUse(inUse))))
 	}
 	if it.last && it.err == nil {
 		commits = append(commits, s.unchanged(it, source, local)...)
@@ -247,29 +247,29 @@ func (s *topicSync) unchanged(it *item, source []linktask.Commit, local committe
 }
 
 // writeOffsets commits the changes of the topics that are still due. If that fails, it adds them to failed.
-func (h *host) writeOffsets(ctx context.Context, changes []offsetChange, failed map[offsetChange]error) error {
+func (e *Engine) writeOffsets(ctx context.Context, changes []offsetChange, failed map[offsetChange]error) error {
 	byItem := map[*item][]offsetChange{}
 	for _, c := range changes {
 		byItem[c.item] = append(byItem[c.item], c)
 	}
 
-	written, err := h.write(ctx, slices.Collect(maps.Keys(byItem)), func(ctx context.Context, due []*item) error {
+	written, err := e.write(ctx, slices.Collect(maps.Keys(byItem)), func(ctx context.Context, due []*item) error {
 		var offsets []GroupOffset
 		for _, it := range due {
 			for _, c := range byItem[it] {
 				offsets = append(offsets, GroupOffset{
-					Group: c.Group, Topic: it.Topic, Partition: c.Partition, Offset: c.Offset, Metadata: c.Metadata, Kind: GroupKind(c.Commit.Kind),
+					Group: c.Group, Topic: it.Topic, Partition: c.Partition, Offset: c.Offset, Metadata: c.Metadata, Kind: c.Commit.Kind,
 				})
 			}
 		}
-		return h.opts.Tasks.Offsets.CommitOffsets(ctx, offsets)
+		return e.cfg.Server.CommitOffsets(ctx, offsets)
 	})
 	if err == nil {
 		return nil
 	}
 
 	if stalled, _ := errors.AsType[*hosterr.StalledError](err); isInUse(err) {
-		err = Stalled(stalled.Reason, fmt.Errorf("%s. %s", stalled.Text(), linktask.IfMoved))
+		err = hosterr.Stalled(stalled.Reason, fmt.Errorf("%s. %s", stalled.Text(), linktask.IfMoved))
 	}
 	for _, it := range written {
 		markFailed(failed, byItem[it], err)

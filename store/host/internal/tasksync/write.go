@@ -1,4 +1,4 @@
-package host
+package tasksync
 
 import (
 	"cmp"
@@ -29,7 +29,7 @@ type write struct {
 //
 // It registers the topics before it checks them. So either the check sees a failover or a last sync, or that
 // finds the write and waits for it.
-func (h *host) write(ctx context.Context, items []*item, do func(context.Context, []*item) error) ([]*item, error) {
+func (e *Engine) write(ctx context.Context, items []*item, do func(context.Context, []*item) error) ([]*item, error) {
 	if len(items) == 0 {
 		return nil, nil
 	}
@@ -39,10 +39,10 @@ func (h *host) write(ctx context.Context, items []*item, do func(context.Context
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 
-	w := h.writes.begin(items, cancel)
-	defer h.writes.end(w)
+	w := e.writes.begin(items, cancel)
+	defer e.writes.end(w)
 
-	due := h.stillDue(ctx, items)
+	due := e.stillDue(ctx, items)
 	if len(due) == 0 {
 		return nil, nil
 	}
@@ -54,25 +54,25 @@ func (h *host) write(ctx context.Context, items []*item, do func(context.Context
 	if err == nil {
 		err = attemptOf(ctx).Call(ctx, timing.TaskWrite, func(ctx context.Context) error { return do(ctx, due) })
 	}
-	if err != nil && errors.Is(context.Cause(ctx), ErrOvertaken) {
-		err = ErrOvertaken
+	if err != nil && errors.Is(context.Cause(ctx), hosterr.ErrOvertaken) {
+		err = hosterr.ErrOvertaken
 	}
 	return due, err
 }
 
 // stillDue returns the items whose duties are due, sorted by topic, and fails the others. The store joins
 // concurrent reads. If it is slow all the same, the topics that it has answered for are written.
-func (h *host) stillDue(ctx context.Context, items []*item) (due []*item) {
+func (e *Engine) stillDue(ctx context.Context, items []*item) (due []*item) {
 	ctx, cancel := context.WithTimeout(ctx, timing.TaskWrite/2)
 	defer cancel()
 
 	errs := make([]error, len(items))
 	var checks sync.WaitGroup
 	for i, it := range items {
-		if h.isOpen(it) {
-			checks.Go(func() { errs[i] = hosterr.UnlessDue(h.cluster.Due(ctx, it.Duty)) })
+		if e.isOpen(it) {
+			checks.Go(func() { errs[i] = it.checkDue(ctx) })
 		} else {
-			errs[i] = ErrOvertaken
+			errs[i] = hosterr.ErrOvertaken
 		}
 	}
 	checks.Wait()
@@ -81,8 +81,8 @@ func (h *host) stillDue(ctx context.Context, items []*item) (due []*item) {
 		switch {
 		case errs[i] == nil:
 			due = append(due, it)
-		case errors.Is(context.Cause(ctx), ErrOvertaken):
-			it.fail(ErrOvertaken)
+		case errors.Is(context.Cause(ctx), hosterr.ErrOvertaken):
+			it.fail(hosterr.ErrOvertaken)
 		default:
 			it.fail(errs[i])
 		}
@@ -144,13 +144,12 @@ func (ws *writes) cancel(topic string) {
 	defer ws.mu.Unlock()
 	for w := range ws.inFlight {
 		if w.topics[topic] && w.canceled.IsZero() {
-			w.cancel(ErrOvertaken)
+			w.cancel(hosterr.ErrOvertaken)
 			w.canceled = time.Now()
 		}
 	}
 }
 
-// awaitCanceled waits for the canceled writes as [scheduler.Scheduler.AwaitStopped] does for attempts.
 func (ws *writes) awaitCanceled() {
 	for _, w := range ws.where(func(w *write) bool { return !w.canceled.IsZero() }) {
 		select {

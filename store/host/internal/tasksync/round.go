@@ -1,4 +1,4 @@
-package host
+package tasksync
 
 import (
 	"context"
@@ -38,7 +38,7 @@ var errTooEarly = errors.New("host: no topic is ready for the task")
 
 // rounds is the action that does one task of a link once in each period, and stores its state.
 type rounds struct {
-	*host
+	*Engine
 	link  *store.Link
 	rules *linktask.Rules
 	name  link.TaskName
@@ -103,7 +103,7 @@ func (r *rounds) round(ctx context.Context, gains int) (scheduler.Pause, error) 
 	}
 	r.failures++ // also if the work panics
 	if unreadable := r.rules.Err(r.name); unreadable != nil {
-		err = Stalled(link.TaskMisconfigurationError, unreadable)
+		err = hosterr.Stalled(link.TaskMisconfigurationError, unreadable)
 	} else {
 		err = r.workWatched(ctx)
 	}
@@ -120,7 +120,7 @@ func (r *rounds) round(ctx context.Context, gains int) (scheduler.Pause, error) 
 			return r.period(), nil
 		}
 		return r.period(), r.clear(ctx, gains)
-	case !isStalled && errors.Is(err, ErrOvertaken): // the link has changed, and the round begins again
+	case !isStalled && errors.Is(err, hosterr.ErrOvertaken): // the link has changed, and the round begins again
 		r.failures = 0
 	case isStalled && stalled.Reason == link.TaskRemoteLinkNotFound:
 		r.failures = 0
@@ -128,13 +128,13 @@ func (r *rounds) round(ctx context.Context, gains int) (scheduler.Pause, error) 
 	case isStalled && stalled.Reason != "": // a matter for users, and no failure of the host
 		r.failures = 0
 		return r.period(), r.show(ctx, stalled.Reason, stalled.Text(), gains)
-	case hosterr.IsExpected(err) && time.Since(r.failingSince) >= r.opts.Timeout: // it no longer counts as waiting
-		return 0, fmt.Errorf("host: no round has succeeded for %v: %s", r.opts.Timeout, err.Error())
+	case hosterr.IsExpected(err) && time.Since(r.failingSince) >= r.cfg.Timeout: // it no longer counts as waiting
+		return 0, fmt.Errorf("host: no round has succeeded for %v: %s", r.cfg.Timeout, err.Error())
 	}
 	return 0, err
 }
 
-// workWatched does the work of a round. If that lasts longer than [Options].Timeout and a call has failed or hangs,
+// workWatched does the work of a round. If that lasts longer than [Config].Timeout and a call has failed or hangs,
 // it shows this meanwhile: the round may have many more calls to wait for.
 func (r *rounds) workWatched(ctx context.Context) error {
 	watching, stop := context.WithCancel(ctx)
@@ -144,7 +144,7 @@ func (r *rounds) workWatched(ctx context.Context) error {
 
 	watcher.Go(func() {
 		a := attemptOf(ctx)
-		for sleep.For(watching, r.opts.Timeout+timing.HangsAfter) == nil {
+		for sleep.For(watching, r.cfg.Timeout+timing.HangsAfter) == nil {
 			if err := a.FailureOfCalls(); err != nil {
 				a.ShowFailure(ctx, err)
 			}
@@ -172,8 +172,8 @@ func (r *rounds) Explain(ctx context.Context, _ *scheduler.Attempt, err error, _
 			return hosterr.IgnoreOvertaken(err)
 		}
 		return r.show(ctx, link.TaskInternalError, "The task can't reach the remote cluster.", gains)
-	case hosterr.IsExpected(err) && failing < r.opts.Timeout:
-	case r.failures >= scheduler.FailuresBeforeReason, failing >= r.opts.Timeout:
+	case hosterr.IsExpected(err) && failing < r.cfg.Timeout:
+	case r.failures >= scheduler.FailuresBeforeReason, failing >= r.cfg.Timeout:
 		what := "The task fails."
 		if failed, ok := errors.AsType[*aclError](err); ok {
 			what = failed.message + "."
@@ -224,46 +224,46 @@ func (r *rounds) clear(ctx context.Context, gains int) error {
 
 // readTask returns a link and the stored state of its task. The error matches ErrOvertaken unless l is still ACTIVE
 // with the same filters.
-func (h *host) readTask(ctx context.Context, l *store.Link, name link.TaskName) (store.Link, fsm.TaskStatus, error) {
-	ctx, cancel := context.WithTimeout(ctx, h.opts.storeTimeout())
+func (e *Engine) readTask(ctx context.Context, l *store.Link, name link.TaskName) (store.Link, fsm.TaskStatus, error) {
+	ctx, cancel := context.WithTimeout(ctx, e.cfg.StoreTimeout)
 	defer cancel()
 
-	now, err := h.seam.GetLink(ctx, l.Name)
+	now, err := e.cfg.Seam.GetLink(ctx, l.Name)
 	if err != nil {
 		return now, fsm.TaskStatus{}, hosterr.MarkOvertaken(err)
 	}
 
 	filters, _ := linktask.Keys(name)
 	if now.ID != l.ID || now.Displayed() != link.LinkActive || now.Value(filters) != l.Value(filters) || !isOn(&now, name) {
-		return now, fsm.TaskStatus{}, ErrOvertaken
+		return now, fsm.TaskStatus{}, hosterr.ErrOvertaken
 	}
 	return now, taskOf(&now, name), nil
 }
 
 // changeTask gives a task the error that want returns for its stored state, or none. It never replaces the error of
 // the probe, and does nothing if the task is no longer due.
-func (h *host) changeTask(ctx context.Context, l *store.Link, name link.TaskName, want func(fsm.TaskStatus) (link.TaskErrorCode, string)) (err error) {
+func (e *Engine) changeTask(ctx context.Context, l *store.Link, name link.TaskName, want func(fsm.TaskStatus) (link.TaskErrorCode, string)) (err error) {
 	// The tasks of a link share its record and often fail together, and the next failure may be a timeout away.
 	for range maxTaskConflicts {
-		if err = h.changeTaskOnce(ctx, l, name, want); !errors.Is(err, ErrOvertaken) {
+		if err = e.changeTaskOnce(ctx, l, name, want); !errors.Is(err, hosterr.ErrOvertaken) {
 			break
 		}
 	}
 	return err
 }
 
-func (h *host) changeTaskOnce(ctx context.Context, l *store.Link, name link.TaskName, want func(fsm.TaskStatus) (link.TaskErrorCode, string)) error {
-	now, stored, err := h.readTask(ctx, l, name)
+func (e *Engine) changeTaskOnce(ctx context.Context, l *store.Link, name link.TaskName, want func(fsm.TaskStatus) (link.TaskErrorCode, string)) error {
+	now, stored, err := e.readTask(ctx, l, name)
 	if err != nil || stored.Error == link.TaskRemoteLinkNotFound {
 		return hosterr.IgnoreOvertaken(err)
 	}
 
-	ctx, cancel := context.WithTimeout(ctx, h.opts.storeTimeout())
+	ctx, cancel := context.WithTimeout(ctx, e.cfg.StoreTimeout)
 	defer cancel()
 	code, message := want(stored)
-	for _, e := range linktask.Events(stored, code, message) {
-		report := store.TaskReport{Task: name, Event: e, Error: code, Message: message}
-		now, err = h.cluster.ReportTask(ctx, l.Name, report, &store.WriteOptions{IfRevision: now.Revision})
+	for _, event := range linktask.Events(stored, code, message) {
+		report := store.TaskReport{Task: name, Event: event, Error: code, Message: message}
+		now, err = e.cfg.Cluster.ReportTask(ctx, l.Name, report, &store.WriteOptions{IfRevision: now.Revision})
 		if err != nil {
 			return hosterr.MarkOvertaken(err)
 		}
@@ -277,9 +277,9 @@ func taskOf(l *store.Link, name link.TaskName) fsm.TaskStatus {
 
 func isOn(l *store.Link, name link.TaskName) bool { return linktask.IsOn(l, name, taskOf(l, name)) }
 
-// limited calls a read of the server with [Options].Timeout.
-func limited[T any](ctx context.Context, h *host, read func(context.Context) (T, error)) (T, error) {
-	return scheduler.Result(ctx, attemptOf(ctx), h.opts.Timeout, read)
+// limited calls a read of the server with [Config].Timeout.
+func limited[T any](ctx context.Context, e *Engine, read func(context.Context) (T, error)) (T, error) {
+	return scheduler.Result(ctx, attemptOf(ctx), e.cfg.Timeout, read)
 }
 
 type attemptKey struct{}

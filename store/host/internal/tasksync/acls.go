@@ -1,4 +1,4 @@
-package host
+package tasksync
 
 import (
 	"cmp"
@@ -43,7 +43,7 @@ type aclFailure struct {
 
 func (s *aclSync) syncACLs(ctx context.Context) error {
 	read := func(remote *store.Link) ([]validate.ACL, error) {
-		return limited(ctx, s.host, func(ctx context.Context) ([]validate.ACL, error) { return s.opts.Tasks.ACLs.ACLs(ctx, remote) })
+		return limited(ctx, s.Engine, func(ctx context.Context) ([]validate.ACL, error) { return s.cfg.Server.ACLs(ctx, remote) })
 	}
 	local, err := read(nil) // first, so that an ACL which is added to both meanwhile is not removed
 	if err != nil {
@@ -144,7 +144,7 @@ func (r *aclRound) call(ctx context.Context, step linktask.ACLStep) error {
 	if step.Remove {
 		create, remove = remove, create
 	}
-	return attemptOf(ctx).Call(ctx, timing.TaskWrite, func(ctx context.Context) error { return r.opts.Tasks.ACLs.AlterACLs(ctx, create, remove) })
+	return attemptOf(ctx).Call(ctx, timing.TaskWrite, func(ctx context.Context) error { return r.cfg.Server.AlterACLs(ctx, create, remove) })
 }
 
 // errorOfACLs returns the worst error, and names its ACL. Of equal ones it prefers a single ACL, and then the lowest.
@@ -170,7 +170,7 @@ func errorOfACLs(failures []aclFailure) error {
 	}
 
 	if stalled, ok := errors.AsType[*hosterr.StalledError](first.err); ok && stalled.Reason != "" {
-		return Stalled(stalled.Reason, fmt.Errorf("%s: %s", message, stalled.Text()))
+		return hosterr.Stalled(stalled.Reason, fmt.Errorf("%s: %s", message, stalled.Text()))
 	}
 	return &aclError{message: message, cause: first.err}
 }

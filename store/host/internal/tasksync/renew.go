@@ -1,4 +1,4 @@
-package host
+package tasksync
 
 import (
 	"cmp"
@@ -52,14 +52,14 @@ func (s *topicSync) renewOffsets(ctx context.Context, items []*item, source, loc
 		r.began = now
 	}
 
-	pass := cmp.Or(s.opts.Tasks.OffsetRetention, defaultOffsetRetention) / 4
+	pass := cmp.Or(s.cfg.Server.OffsetRetention, defaultOffsetRetention) / 4
 	rounds := max(math.Floor(float64(pass)/float64(sinceRound)), 1)
 	topic, group := r.topic, r.group
 	changes := s.nextRenewals(items, source, local, int(math.Ceil(float64(total)/rounds)))
 
 	for batch := range byTopics(changes) {
 		for some := range byGroups(batch) {
-			if err := s.writeOffsets(ctx, some, map[offsetChange]error{}); err != nil && !isInUse(err) && !errors.Is(err, ErrOvertaken) {
+			if err := s.writeOffsets(ctx, some, map[offsetChange]error{}); err != nil && !isInUse(err) && !errors.Is(err, hosterr.ErrOvertaken) {
 				failure = hosterr.Worse(failure, fmt.Errorf("renewal of offsets: %w", err))
 			}
 		}

@@ -1,4 +1,4 @@
-package host
+package tasksync
 
 import (
 	"context"
@@ -27,7 +27,7 @@ type skippedTopic struct {
 }
 
 func (a *autoCreate) createMirrors(ctx context.Context) error {
-	names, failure := limited(ctx, a.host, func(ctx context.Context) ([]string, error) { return a.opts.Tasks.SourceTopics(ctx, a.link) })
+	names, failure := limited(ctx, a.Engine, func(ctx context.Context) ([]string, error) { return a.cfg.Server.SourceTopics(ctx, a.link) })
 	wanted := map[string]bool{}
 	for _, name := range names {
 		if a.rules.SelectsTopic(name) {
@@ -44,7 +44,7 @@ func (a *autoCreate) createMirrors(ctx context.Context) error {
 		delete(wanted, t.name)
 	}
 
-	for names := range slices.Chunk(slices.Sorted(maps.Keys(wanted)), a.opts.Concurrency) {
+	for names := range slices.Chunk(slices.Sorted(maps.Keys(wanted)), a.cfg.Concurrency) {
 		if err := a.createSome(ctx, names); err != nil {
 			return err
 		}
@@ -67,8 +67,8 @@ func (a *autoCreate) firstReason() error {
 func (a *autoCreate) removeMirrored(ctx context.Context, wanted map[string]bool) error {
 	q := store.MirrorQuery{Link: a.link.Name, Limit: maxTopics}
 	for len(wanted) > 0 {
-		page, err := limited(ctx, a.host, func(ctx context.Context) (store.MirrorPage, error) {
-			return a.seam.ListMirrors(ctx, q)
+		page, err := limited(ctx, a.Engine, func(ctx context.Context) (store.MirrorPage, error) {
+			return a.cfg.Seam.ListMirrors(ctx, q)
 		})
 		if err != nil {
 			return hosterr.MarkOvertaken(err)
@@ -101,7 +101,7 @@ func (a *autoCreate) createSome(ctx context.Context, names []string) (failure er
 		case errors.Is(err, hostcall.ErrEcho):
 			a.skipped = append(a.skipped, skippedTopic{name: names[i]})
 		case errors.Is(err, hostcall.ErrNoOtherHalf):
-			failure = hosterr.Worse(failure, Stalled(link.TaskRemoteLinkNotFound, nil))
+			failure = hosterr.Worse(failure, hosterr.Stalled(link.TaskRemoteLinkNotFound, nil))
 		case hosterr.HasReason(err):
 			a.skipped = append(a.skipped, skippedTopic{name: names[i], reason: err})
 		default:
@@ -112,22 +112,22 @@ func (a *autoCreate) createSome(ctx context.Context, names []string) (failure er
 }
 
 func (a *autoCreate) create(ctx context.Context, l *store.Link, name string) error {
-	ctx, cancel := context.WithTimeout(ctx, a.opts.storeTimeout())
+	ctx, cancel := context.WithTimeout(ctx, a.cfg.StoreTimeout)
 	defer cancel()
 
-	err := a.seam.AutoCreateMirror(ctx, l, name)
+	err := a.cfg.Seam.AutoCreateMirror(ctx, l, name)
 	err = hosterr.MarkOvertaken(err)
 	switch {
 	case err == nil, hosterr.IsExpected(err), hosterr.IsPeerError(err), errors.Is(err, hostcall.ErrEcho), errors.Is(err, hostcall.ErrNoOtherHalf):
 		return err
 	case errors.Is(err, store.ErrTopicExists):
-		return Stalled(link.TaskTopicExists, fmt.Errorf("topic %q already exists", l.Prefix+name))
+		return hosterr.Stalled(link.TaskTopicExists, fmt.Errorf("topic %q already exists", l.Prefix+name))
 	case errors.Is(err, store.ErrUnauthorized):
-		return Stalled(link.TaskBrokerAuthorizationError, fmt.Errorf("the server may not create topic %q", l.Prefix+name))
+		return hosterr.Stalled(link.TaskBrokerAuthorizationError, fmt.Errorf("the server may not create topic %q", l.Prefix+name))
 	}
 
 	if answer := store.APIError(err, link.Edition{}); answer.Status < 500 {
-		return Stalled(link.TaskInvalidRequest, errors.New(answer.Body.Message))
+		return hosterr.Stalled(link.TaskInvalidRequest, errors.New(answer.Body.Message))
 	}
 	return err
 }

@@ -1,4 +1,4 @@
-package host
+package tasksync
 
 import (
 	"context"
@@ -11,6 +11,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/internal/sleep"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/hosterr"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/scheduler"
 	"github.com/clusterlink-go/clusterlink/store/internal/linktask"
 	"github.com/clusterlink-go/clusterlink/store/internal/logcheck"
@@ -18,7 +19,7 @@ import (
 )
 
 // An offset of a source that was cut and has grown again points at other records than the mirror topic has. Only
-// [Job.CheckSource] can tell. So a new offset counts once that has accepted a description which is newer than the offset.
+// Job.CheckSource can tell. So a new offset counts once that has accepted a description which is newer than the offset.
 
 const (
 	// checkWait is how long a round waits for that. A Fetch that goes on needs two calls of CheckSource.
@@ -33,12 +34,12 @@ const (
 // moment orders the reads of offsets and of sources in one process. A clock could give two of them the same time.
 type moment uint64
 
-func (h *host) now() moment { return moment(h.syncs.moments.Add(1)) }
+func (e *Engine) now() moment { return moment(e.moments.Add(1)) }
 
 // demandsChecks reports whether no offset counts unchecked. Other servers may never make the check.
-func (h *host) demandsChecks() bool { return h.isStrict() || h.syncs.hasEpochs.Load() }
+func (e *Engine) demandsChecks() bool { return e.cfg.Strict || e.hasEpochs.Load() }
 
-// sourceChecks is what the calls of [Job.CheckSource] have shown about the source of one topic.
+// sourceChecks is what the calls of Job.CheckSource have shown about the source of one topic.
 type sourceChecks struct {
 	// caller is the task that has last called Fetch or Drain. Its next description of the source is read after since.
 	caller *scheduler.Task
@@ -63,52 +64,40 @@ type heldOffsets struct {
 	since   time.Time
 }
 
-// noteCall notes that Fetch or Drain is about to be called.
-func (d *duty) noteCall(a *scheduler.Attempt) {
-	d.observed.tasks.use(func(r *remembered) { r.checks.caller, r.checks.since = a.Task(), d.host.now() })
+// NoteCall notes that Fetch or Drain is about to be called.
+func (d *Duty) NoteCall(a *scheduler.Attempt) {
+	d.memory.use(func(r *remembered) { r.checks.caller, r.checks.since = a.Task(), d.engine.now() })
 }
 
-func (d *duty) noteResult(err error) {
-	fails := err != nil && !errors.Is(err, ErrOvertaken) && !errors.Is(err, store.ErrNotYet)
-	d.observed.tasks.use(func(r *remembered) { r.checks.failing = fails })
+// NoteResult notes the result of Fetch or Drain.
+func (d *Duty) NoteResult(err error) {
+	fails := err != nil && !errors.Is(err, hosterr.ErrOvertaken) && !errors.Is(err, store.ErrNotYet)
+	d.memory.use(func(r *remembered) { r.checks.failing = fails })
 }
 
-// awaitsCheck reports whether offsets wait for a comparison of the logs.
-func (m *taskMemory) awaitsCheck() (awaits bool) {
-	m.use(func(r *remembered) { awaits = r.checks.wanted > r.checks.accepted })
+// AwaitsCheck reports whether offsets wait for a comparison of the logs.
+func (d *Duty) AwaitsCheck() (awaits bool) {
+	d.memory.use(func(r *remembered) { awaits = r.checks.wanted > r.checks.accepted })
 	return awaits
 }
 
-// checkSameSource returns an error unless the source has the records of the mirror topic, and notes the result.
-func (j *Job) checkSameSource(ctx context.Context, logs *logcheck.Logs) error {
-	d, h, hasEpochs := j.duty, j.duty.host, logs.Source.Epochs != nil
-	if hasEpochs {
-		h.syncs.hasEpochs.Store(true)
-	}
+// NoteEpochs notes that the server describes sources with their epochs. No offset counts unchecked from now on.
+func (e *Engine) NoteEpochs() { e.hasEpochs.Store(true) }
 
-	_, before := d.observed.lastComparison()
-	err := j.checkSameLog(logs)
-	if err == nil {
-		err = j.checkSameRecords(ctx, logs)
-	}
-	_, after := d.observed.lastComparison()
-	isCompared := hasEpochs || h.opts.PrefixOfSource == nil || after != nil && after != before && !after.isOwed
-	if ctx.Err() != nil { // the next call may have begun
-		return err
-	}
-
-	d.observed.tasks.use(func(r *remembered) {
+// NoteCheck notes the result of a check of the source: err is nil if it was accepted. isCompared is false if that
+// rests on an earlier comparison of the records.
+func (d *Duty) NoteCheck(logs *logcheck.Logs, isCompared bool, err error) {
+	d.memory.use(func(r *remembered) {
 		c := &r.checks
 		if err == nil && isCompared {
 			c.accepted, c.unknown = c.since, logs.Unknown()
 		}
-		c.called, c.rejected, c.failing = h.now(), err != nil, false
+		c.called, c.rejected, c.failing = d.engine.now(), err != nil, false
 		c.since = c.called
 	})
-	if err == nil && d.sync != nil && d.observed.tasks.truncated.Swap(false) {
+	if err == nil && d.sync != nil && d.memory.truncated.Swap(false) {
 		d.sync.syncOffsetsSoon()
 	}
-	return err
 }
 
 // syncOffsetsSoon shortens the pause before the next round of offsets. The topics that ask meanwhile share that round.
@@ -119,7 +108,7 @@ func (s *topicSync) syncOffsetsSoon() {
 	}
 	time.AfterFunc(minPeriod, func() {
 		s.roundIsSoon.Store(false)
-		s.tasks.Wake(s.rounds[i])
+		s.cfg.Scheduler.Wake(s.rounds[i])
 	})
 }
 
@@ -127,14 +116,14 @@ func (s *topicSync) syncOffsetsSoon() {
 // happened, or is not to be expected soon.
 func (s *topicSync) awaitChecks(ctx context.Context, items []*item, source committed) {
 	demands := s.demandsChecks()
-	if len(items) == 0 || !demands && (s.opts.PrefixOfSource == nil || items[0].last) {
+	if len(items) == 0 || !demands && (!s.cfg.ComparesRecords || items[0].last) {
 		return
 	}
 
 	var waiting []*item
 	for _, it := range items {
 		var c sourceChecks
-		it.observed.tasks.use(func(r *remembered) {
+		it.memory.use(func(r *remembered) {
 			r.checks.wanted = max(r.checks.wanted, source.read)
 			c = r.checks
 		})
@@ -142,7 +131,7 @@ func (s *topicSync) awaitChecks(ctx context.Context, items []*item, source commi
 			continue
 		}
 		if c.caller != nil {
-			s.tasks.Wake(c.caller)
+			s.cfg.Scheduler.Wake(c.caller)
 		}
 		if c.held == nil || c.accepted > c.held.read { // a topic that had no check for a period must not delay the others
 			waiting = append(waiting, it)
@@ -159,7 +148,7 @@ func (s *topicSync) awaitChecks(ctx context.Context, items []*item, source commi
 	}
 	for began := time.Now(); time.Since(began) < limit; {
 		waiting = slices.DeleteFunc(waiting, func(it *item) (ended bool) {
-			it.observed.tasks.use(func(r *remembered) { ended = r.checks.accepted > source.read || r.checks.rejected || r.checks.failing })
+			it.memory.use(func(r *remembered) { ended = r.checks.accepted > source.read || r.checks.rejected || r.checks.failing })
 			return ended || !s.isOpen(it)
 		})
 		if len(waiting) == 0 || sleep.For(ctx, checkPoll) != nil {
@@ -173,8 +162,8 @@ func (s *topicSync) awaitChecks(ctx context.Context, items []*item, source commi
 func (s *topicSync) checkedOffsets(it *item, news []linktask.Commit, read moment) (checked []linktask.Commit) {
 	demands := s.demandsChecks()
 	if !demands {
-		s.syncs.warnedOfChecks.Do(func() {
-			s.opts.Logger.Warn("consumer offsets may be copied from a source that has diverged; use host.New, or call Job.CheckSource with TopicInfo.Epochs",
+		s.warnedOfChecks.Do(func() {
+			s.cfg.Logger.Warn("consumer offsets may be copied from a source that has diverged; use host.New, or call Job.CheckSource with TopicInfo.Epochs",
 				slog.String("topic", it.Topic))
 		})
 	}
@@ -183,14 +172,14 @@ func (s *topicSync) checkedOffsets(it *item, news []linktask.Commit, read moment
 	case it.unchecked:
 		return nil
 	case it.last:
-		it.observed.tasks.use(func(r *remembered) { r.checks.held = nil })
+		it.memory.use(func(r *remembered) { r.checks.held = nil })
 		return news
 	}
 
-	it.observed.tasks.use(func(r *remembered) {
+	it.memory.use(func(r *remembered) {
 		c := &r.checks
 		// A server that is no Host and has no epochs need not check again, or at all.
-		cannotTell := s.opts.PrefixOfSource == nil || c.called < read
+		cannotTell := !s.cfg.ComparesRecords || c.called < read
 		switch {
 		case c.rejected:
 			c.held = nil
@@ -201,7 +190,7 @@ func (s *topicSync) checkedOffsets(it *item, news []linktask.Commit, read moment
 		case c.accepted > c.held.read:
 			checked, c.held = c.held.commits, &heldOffsets{commits: news, read: read, since: time.Now()}
 		case !c.failing && time.Since(c.held.since) >= uncheckedAfter:
-			it.fail(Stalled(link.TaskInternalError, fmt.Errorf("the offsets for topic %q wait until the server compares it with its source", it.Topic)))
+			it.fail(hosterr.Stalled(link.TaskInternalError, fmt.Errorf("the offsets for topic %q wait until the server compares it with its source", it.Topic)))
 		}
 		checked = slices.DeleteFunc(slices.Clone(checked), func(o linktask.Commit) bool { return slices.Contains(c.unknown, o.Partition) })
 	})
@@ -219,19 +208,19 @@ type secondDrain struct {
 
 // drainAgain checks the sources of drained topics, and fails the items for which that does not succeed.
 func (s *topicSync) drainAgain(ctx context.Context, items []*item) {
-	errs := attemptOf(ctx).ForEach(ctx, len(items), s.opts.Concurrency, func(i int) error {
+	errs := attemptOf(ctx).ForEach(ctx, len(items), s.cfg.Concurrency, func(i int) error {
 		it := items[i]
 		close(it.again.asked)
 		select {
 		case ends, ok := <-it.again.ends:
 			if !ok {
-				return ErrOvertaken
+				return hosterr.ErrOvertaken
 			}
 			if ends != nil {
 				it.ends = ends
 			}
 			return nil
-		case <-time.After(s.opts.Timeout + timing.HangsAfter):
+		case <-time.After(s.cfg.Timeout + timing.HangsAfter):
 			return fmt.Errorf("%w: Drain has not returned", store.ErrNotYet)
 		case <-ctx.Done():
 			return ctx.Err()

@@ -1,4 +1,4 @@
-package host
+package tasksync
 
 import (
 	"context"
@@ -13,22 +13,22 @@ import (
 )
 
 // tasksOfLink returns the tasks for the process that has the work of a link itself.
-func (f *follower) tasksOfLink(l *store.Link) (tasks []*scheduler.Task) {
+func (e *Engine) tasksOfLink(l *store.Link) (tasks []*scheduler.Task) {
 	if l.Displayed() != link.LinkActive {
 		return nil
 	}
-	if f.opts.Tasks == nil {
-		f.warnOfTasks(l)
+	if e.cfg.Server == nil {
+		e.warnOfTasks(l)
 		return nil
 	}
 
 	rules := linktask.New(l, l.Prefix)
 	for _, name := range link.TaskNames() {
-		r := &rounds{host: f.host, link: l, rules: rules, name: name}
+		r := &rounds{Engine: e, link: l, rules: rules, name: name}
 		switch {
 		case !isOn(l, name):
-		case !f.opts.Tasks.does(name):
-			tasks = append(tasks, &scheduler.Task{Action: notDone{f.host, l, name}})
+		case !e.cfg.Server.Does(name):
+			tasks = append(tasks, &scheduler.Task{Action: notDone{e, l, name}})
 		case name == link.TaskAutoCreateMirror:
 			r.work = (&autoCreate{rounds: r}).createMirrors
 			tasks = append(tasks, r.task())
@@ -41,19 +41,20 @@ func (f *follower) tasksOfLink(l *store.Link) (tasks []*scheduler.Task) {
 }
 
 // warnOfTasks logs once that a link has switched a task on. The sync of configs is on without being asked for.
-func (f *follower) warnOfTasks(l *store.Link) {
+func (e *Engine) warnOfTasks(l *store.Link) {
 	on := slices.DeleteFunc(link.TaskNames(), func(name link.TaskName) bool {
 		return name == link.TaskTopicConfigsSync || !isOn(l, name)
 	})
-	if len(on) > 0 && !f.warnedOfTasks {
-		f.warnedOfTasks = true
-		f.opts.Logger.Warn("a link has switched tasks on that Run does not do; set Options.Tasks", slog.String("link", l.Name), slog.Any("tasks", on))
+	if len(on) > 0 {
+		e.warnedOfTasks.Do(func() {
+			e.cfg.Logger.Warn("a link has switched tasks on that Run does not do; set Options.Tasks", slog.String("link", l.Name), slog.Any("tasks", on))
+		})
 	}
 }
 
 // notDone is the action for a task that Run does not do: it shows whether the server does.
 type notDone struct {
-	*host
+	*Engine
 	link *store.Link
 	name link.TaskName
 }
@@ -65,7 +66,7 @@ func (n notDone) Describe() scheduler.Description {
 }
 
 func (n notDone) Do(ctx context.Context, _ *scheduler.Attempt) (scheduler.Pause, error) {
-	if slices.Contains(n.opts.Tasks.Own, n.name) { // perhaps only since this start
+	if slices.Contains(n.cfg.Server.Own, n.name) { // perhaps only since this start
 		return scheduler.Finished, n.changeTask(ctx, n.link, n.name, func(stored fsm.TaskStatus) (link.TaskErrorCode, string) {
 			if stored.Message == notDoneMessage {
 				return "", ""

@@ -1,4 +1,4 @@
-package host
+package tasksync
 
 import (
 	"context"
@@ -10,6 +10,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/hosterr"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/scheduler"
 	"github.com/clusterlink-go/clusterlink/store/internal/linktask"
 )
@@ -22,54 +23,64 @@ var (
 	errNoMirrorConfigs = fmt.Errorf("%w: this cluster has returned no configs for the mirror topic", store.ErrNotYet)
 )
 
-// prepareConfigs is called before a Fetch or Drain. If that may have to create the topic, it gives the job the configs
-// of the source. If those can't be read, it returns the error, or leaves that to [Job.CheckSource].
-func (d *duty) prepareConfigs(ctx context.Context, job *Job) error {
+// FirstConfigs is the result of [Duty.PrepareConfigs] for one call of Fetch or Drain.
+type FirstConfigs struct {
+	// ToCreate has the configs with which that call creates the mirror topic, if it must.
+	ToCreate []link.Config
+	// Missing is the reason why the topic may not get its first record, or nil.
+	Missing error
+}
+
+// PrepareConfigs is called before a Fetch or Drain. If that may have to create the topic, it returns the configs
+// of the source. If those can't be read, it returns the error, or leaves that to [Duty.CheckConfigs].
+func (d *Duty) PrepareConfigs(ctx context.Context, a *scheduler.Attempt) (FirstConfigs, error) {
+	first := FirstConfigs{ToCreate: d.mirror.Configs}
 	if d.mirror.TopicID != "" || !d.needsConfigs() {
-		return nil
+		return first, nil
 	}
 
-	memory := &d.observed.tasks
+	memory := d.memory
 	err := errNoMirrorConfigs
 	source := memory.recentSource()
 	if source == nil {
 		memory.preparing.Store(true)
-		err = d.syncFirst(ctx, job.attempt)
+		err = d.SyncConfigs(ctx, a)
 		memory.preparing.Store(false)
 		source = memory.recentSource()
 	}
 	switch {
 	case err == nil, ctx.Err() != nil:
-		return err
+		return first, err
 	case errors.Is(err, errNoMirrorConfigs) && source != nil:
-		job.Mirror.Configs = d.configsToCreate(source.TopicConfigs)
-		return nil
+		first.ToCreate = d.configsToCreate(source.TopicConfigs)
+		return first, nil
 	}
 
 	// Only CheckSource can find that the source is missing or back, or that a topic without an id has records.
-	job.lacksConfigs = err
+	first.Missing = err
 	if errors.Is(err, errNoSourceConfigs) || d.mirror.SourceMissing {
-		return nil
+		return first, nil
 	}
-	own, readErr := d.host.cluster.PeerTopic(ctx, d.mirror.LinkID, d.Topic)
+	own, readErr := d.engine.cfg.Cluster.PeerTopic(ctx, d.mirror.LinkID, d.Topic)
 	if readErr != nil || own.ID == "" && own.EndOffsets == nil {
-		return errors.Join(err, readErr)
+		return first, errors.Join(err, readErr)
 	}
-	return nil
+	return first, nil
 }
 
-// checkConfigs is the part of [Job.CheckSource] that lets no topic get its first record without its configs.
-func (j *Job) checkConfigs(ctx context.Context, mirror store.TopicInfo) error {
-	switch d := j.duty; {
+// CheckConfigs is the part of Job.CheckSource that lets no topic get its first record without its configs.
+// missing is that of the call's [FirstConfigs].
+func (d *Duty) CheckConfigs(ctx context.Context, a *scheduler.Attempt, mirror store.TopicInfo, missing error) error {
+	switch {
 	case !d.needsConfigs():
 		return nil
 	case mirror.Exists && hasRecords(&mirror):
-		d.observed.tasks.noteConfigured()
+		d.memory.noteConfigured()
 		return nil
-	case j.lacksConfigs != nil, !mirror.Exists:
-		return j.lacksConfigs
+	case missing != nil, !mirror.Exists:
+		return missing
 	default:
-		return d.syncFirst(ctx, j.attempt)
+		return d.SyncConfigs(ctx, a)
 	}
 }
 
@@ -83,37 +94,37 @@ func hasRecords(log *store.TopicInfo) bool {
 	return false
 }
 
-func (d *duty) needsConfigs() bool {
-	return !d.observed.tasks.isConfigured() && d.hasTask(link.TaskTopicConfigsSync)
+func (d *Duty) needsConfigs() bool {
+	return !d.memory.isConfigured() && d.HasTask(link.TaskTopicConfigsSync)
 }
 
-// syncFirst gives the mirror topic the configs of its source. If that topic does not exist, the error is
-// errNoMirrorConfigs.
-func (d *duty) syncFirst(ctx context.Context, a *scheduler.Attempt) error {
-	syncs := &d.host.syncs
-	syncs.mu.Lock()
-	s := syncs.byLink[d.Link] // a stand-in has no sync of its own
+// SyncConfigs gives the mirror topic the configs of its source. If that topic does not exist, the error is
+// errNoMirrorConfigs, which matches [store.ErrNotYet].
+func (d *Duty) SyncConfigs(ctx context.Context, a *scheduler.Attempt) error {
+	e := d.engine
+	e.mu.Lock()
+	s := e.byLink[d.Link] // a stand-in has no sync of its own
 	if s == nil || s.topics[d.Topic] == nil {
-		syncs.mu.Unlock()
-		return ErrOvertaken
+		e.mu.Unlock()
+		return hosterr.ErrOvertaken
 	}
-	it := &item{duty: s.topics[d.Topic], done: make(chan struct{})}
+	it := &item{Duty: s.topics[d.Topic], done: make(chan struct{})}
 	s.first = append(s.first, it)
-	syncs.mu.Unlock()
+	e.mu.Unlock()
 
-	s.tasks.Wake(s.prompt)
+	s.cfg.Scheduler.Wake(s.prompt)
 	err := s.await(ctx, a, it)
 	if err == nil {
-		d.observed.tasks.noteConfigured()
+		d.memory.noteConfigured()
 	}
 	return err
 }
 
 // configsToCreate returns the configs of the request for the mirror topic as they would be after a sync.
-func (d *duty) configsToCreate(source linktask.TopicConfigs) []link.Config {
-	if d.host.opts.Tasks.ConfigsWithDefaults == nil {
-		d.host.syncs.warnedOfDefaults.Do(func() {
-			d.host.opts.Logger.Warn("a mirror topic does not get a retention that its source has from a broker's default; set Tasks.ConfigsWithDefaults", slog.String("topic", d.Topic))
+func (d *Duty) configsToCreate(source linktask.TopicConfigs) []link.Config {
+	if !d.engine.cfg.Server.HasDefaults {
+		d.engine.warnedOfDefaults.Do(func() {
+			d.engine.cfg.Logger.Warn("a mirror topic does not get a retention that its source has from a broker's default; set Tasks.ConfigsWithDefaults", slog.String("topic", d.Topic))
 		})
 	}
 
@@ -136,7 +147,7 @@ func (d *duty) configsToCreate(source linktask.TopicConfigs) []link.Config {
 	return configs
 }
 
-func (d *duty) rules() *linktask.Rules {
+func (d *Duty) rules() *linktask.Rules {
 	if d.sync != nil {
 		return d.sync.rules
 	}

@@ -1,4 +1,4 @@
-package host
+package tasksync
 
 import (
 	"cmp"
@@ -43,7 +43,7 @@ func (c committed) groups(topic string) (names []string) {
 }
 
 // newCommitted sorts the result of a read, of which the caller needs the offsets for so many topics.
-func (h *host) newCommitted(list []GroupOffset, topics int) committed {
+func (e *Engine) newCommitted(list []GroupOffset, topics int) committed {
 	c := committed{
 		byTopic: make(map[string][]linktask.Commit, min(topics, len(list))), others: map[string][]GroupOffset{}, active: map[string]bool{},
 	}
@@ -51,10 +51,10 @@ func (h *host) newCommitted(list []GroupOffset, topics int) committed {
 		c.active[o.Group] = c.active[o.Group] || o.Active
 		switch {
 		case o.Partition < 0, o.Offset < 0 && !o.Pending: // Kafka answers -1 for a partition without an offset
-		case o.Pending, o.Kind != ConsumerGroup && !slices.Contains(h.opts.Tasks.GroupKinds, o.Kind):
+		case o.Pending, !e.cfg.Server.AcceptsKind(o.Kind):
 			c.others[o.Topic] = append(c.others[o.Topic], o)
 		default:
-			c.byTopic[o.Topic] = append(c.byTopic[o.Topic], linktask.Commit{Group: o.Group, Partition: o.Partition, Offset: o.Offset, Metadata: o.Metadata, Kind: string(o.Kind)})
+			c.byTopic[o.Topic] = append(c.byTopic[o.Topic], linktask.Commit{Group: o.Group, Partition: o.Partition, Offset: o.Offset, Metadata: o.Metadata, Kind: o.Kind})
 		}
 	}
 
@@ -68,11 +68,11 @@ func (h *host) newCommitted(list []GroupOffset, topics int) committed {
 }
 
 // readLocalOffsets reads the offsets that groups have on this cluster. One in an open transaction counts as active.
-func (h *host) readLocalOffsets(ctx context.Context, topics int, groups map[string]bool) (committed, error) {
-	list, err := limited(ctx, h, func(ctx context.Context) ([]GroupOffset, error) {
-		return h.opts.Tasks.Offsets.GroupOffsets(ctx, nil, func(group string) bool { return groups[group] })
+func (e *Engine) readLocalOffsets(ctx context.Context, topics int, groups map[string]bool) (committed, error) {
+	list, err := limited(ctx, e, func(ctx context.Context) ([]GroupOffset, error) {
+		return e.cfg.Server.GroupOffsets(ctx, nil, func(group string) bool { return groups[group] })
 	})
-	c := h.newCommitted(list, topics)
+	c := e.newCommitted(list, topics)
 	for _, others := range c.others {
 		for _, o := range others {
 			c.active[o.Group] = c.active[o.Group] || o.Pending
@@ -84,8 +84,8 @@ func (h *host) readLocalOffsets(ctx context.Context, topics int, groups map[stri
 // readSourceOffsets reads the offsets of the selected groups of the other cluster, or of all. It asks again for what that
 // answer may lack.
 func (s *topicSync) readSourceOffsets(ctx context.Context, items []*item, all bool) (committed, error) {
-	list, err := limited(ctx, s.host, func(ctx context.Context) ([]GroupOffset, error) {
-		return s.opts.Tasks.Offsets.GroupOffsets(ctx, s.link, func(group string) bool { return all || s.selects(group) })
+	list, err := limited(ctx, s.Engine, func(ctx context.Context) ([]GroupOffset, error) {
+		return s.cfg.Server.GroupOffsets(ctx, s.link, func(group string) bool { return all || s.selects(group) })
 	})
 	listed := s.newCommitted(list, len(items))
 	if err != nil || !s.copies(link.TaskConsumerOffsetSync) {
@@ -93,18 +93,18 @@ func (s *topicSync) readSourceOffsets(ctx context.Context, items []*item, all bo
 	}
 
 	var lacking map[string]bool
-	if s.opts.Tasks.NamedOffsets != nil {
+	if s.cfg.Server.NamedOffsets != nil {
 		lacking = s.lackingGroups(items, listed)
 		err = s.addForgottenGroups(ctx, lacking, items, listed)
 	}
 	var more []GroupOffset
 	for names := range slices.Chunk(slices.Sorted(maps.Keys(lacking)), maxTopics) {
-		some, readErr := limited(ctx, s.host, func(ctx context.Context) ([]GroupOffset, error) {
-			return s.opts.Tasks.NamedOffsets(ctx, s.link, names)
+		some, readErr := limited(ctx, s.Engine, func(ctx context.Context) ([]GroupOffset, error) {
+			return s.cfg.Server.NamedOffsets(ctx, s.link, names)
 		})
 		more, err = append(more, some...), hosterr.Worse(err, readErr)
 	}
-	if s.opts.Tasks.PartitionOffsets != nil && items[0].last {
+	if s.cfg.Server.PartitionOffsets != nil && items[0].last {
 		for batch := range slices.Chunk(items, maxTopics) {
 			some, readErr := s.readPartitions(ctx, batch, listed)
 			more, err = append(more, some...), hosterr.Worse(err, readErr)
@@ -143,8 +143,8 @@ func (s *topicSync) readPartitions(ctx context.Context, items []*item, listed co
 		}
 		return topics
 	}
-	return limited(ctx, s.host, func(ctx context.Context) ([]GroupOffset, error) {
-		return s.opts.Tasks.PartitionOffsets(ctx, s.link, topicsOf)
+	return limited(ctx, s.Engine, func(ctx context.Context) ([]GroupOffset, error) {
+		return s.cfg.Server.PartitionOffsets(ctx, s.link, topicsOf)
 	})
 }
 
@@ -184,7 +184,7 @@ func (s *topicSync) lackingGroups(items []*item, listed committed) map[string]bo
 		add(group)
 	}
 	for _, it := range items {
-		it.observed.tasks.use(func(r *remembered) {
+		it.memory.use(func(r *remembered) {
 			for group := range r.history.Groups() {
 				add(group)
 			}
@@ -198,7 +198,7 @@ func (s *topicSync) lackingGroups(items []*item, listed committed) map[string]bo
 func (s *topicSync) addForgottenGroups(ctx context.Context, lacking map[string]bool, items []*item, listed committed) error {
 	topics := map[string]bool{}
 	for _, it := range items {
-		it.observed.tasks.use(func(r *remembered) {
+		it.memory.use(func(r *remembered) {
 			if it.last && r.history.IsRecent(time.Now()) {
 				topics[it.Topic] = true
 			}
@@ -213,8 +213,8 @@ func (s *topicSync) addForgottenGroups(ctx context.Context, lacking map[string]b
 		_, found := listed.active[group]
 		return selected && !found
 	}
-	copies, err := limited(ctx, s.host, func(ctx context.Context) ([]GroupOffset, error) {
-		return s.opts.Tasks.Offsets.GroupOffsets(ctx, nil, isLacking)
+	copies, err := limited(ctx, s.Engine, func(ctx context.Context) ([]GroupOffset, error) {
+		return s.cfg.Server.GroupOffsets(ctx, nil, isLacking)
 	})
 	for _, o := range copies {
 		if group, _ := s.rules.SourceGroup(o.Group); topics[o.Topic] && isLacking(o.Group) {
@@ -230,7 +230,7 @@ func (s *topicSync) checkGroups(ctx context.Context, it *item, source committed,
 		switch {
 		case !s.selects(o.Group):
 		case !o.Pending:
-			it.fail(Stalled(link.TaskInvalidRequest, fmt.Errorf(
+			it.fail(hosterr.Stalled(link.TaskInvalidRequest, fmt.Errorf(
 				"this server can't copy the offsets of %s group '%s'; set them yourself, and exclude it in consumer.offset.group.filters", o.Kind, o.Group)))
 		case it.mirror.State.Status == link.MirrorPendingStopped: // otherwise the next round will do
 			it.fail(inTransaction(o.Group))
@@ -242,7 +242,7 @@ func (s *topicSync) checkGroups(ctx context.Context, it *item, source committed,
 
 	var missing string
 	var wait bool
-	it.observed.tasks.use(func(r *remembered) {
+	it.memory.use(func(r *remembered) {
 		s.rules.Note(&r.history, source.groups(it.SourceTopic), complete, time.Now())
 		r.offsetsRead = r.offsetsRead || complete
 		if it.last && complete {
@@ -254,13 +254,13 @@ func (s *topicSync) checkGroups(ctx context.Context, it *item, source committed,
 	case wait:
 		it.fail(fmt.Errorf("%w: the other cluster no longer returns the offsets of group %q", store.ErrNotYet, missing))
 	default:
-		s.opts.Logger.WarnContext(ctx, "a group has disappeared from the other cluster, and keeps the offsets that were copied last",
+		s.cfg.Logger.WarnContext(ctx, "a group has disappeared from the other cluster, and keeps the offsets that were copied last",
 			slog.String("link", it.Link), slog.String("topic", it.Topic), slog.String("group", missing))
 	}
 }
 
 func inTransaction(group string) error {
-	return Stalled(link.TaskConsumerGroupInUse, fmt.Errorf("consumer group '%s' has offsets in an open transaction on the other cluster; commit or abort it", group))
+	return hosterr.Stalled(link.TaskConsumerGroupInUse, fmt.Errorf("consumer group '%s' has offsets in an open transaction on the other cluster; commit or abort it", group))
 }
 
 // checkSourceIsIdle fails the item of a reversal while any group may read its source.
@@ -273,7 +273,7 @@ func checkSourceIsIdle(it *item, source committed) {
 	for _, group := range source.groups(it.SourceTopic) {
 		switch {
 		case source.isActive(group):
-			it.fail(Stalled(link.TaskConsumerGroupInUse, fmt.Errorf("consumer group '%s' is in use on the other cluster; stop its consumers", group)))
+			it.fail(hosterr.Stalled(link.TaskConsumerGroupInUse, fmt.Errorf("consumer group '%s' is in use on the other cluster; stop its consumers", group)))
 		case source.unlisted[group]:
 			it.fail(fmt.Errorf("%w: the other cluster does not list group %q", store.ErrNotYet, group))
 		}

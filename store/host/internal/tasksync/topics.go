@@ -1,4 +1,4 @@
-package host
+package tasksync
 
 import (
 	"cmp"
@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"sync"
 	"sync/atomic"
 	"time"
 
@@ -31,26 +30,11 @@ const (
 	gatherTime = 50 * time.Millisecond
 )
 
-// topicSyncs has a topicSync for each link that has work in this process.
-type topicSyncs struct {
-	mu     sync.Mutex // also guards the fields of each topicSync
-	byLink map[string]*topicSync
-	// failovers is nil until a failover needs it.
-	failovers                        *failovers
-	warnedOfChecks, warnedOfDefaults sync.Once
-	// warnedOfUnread is when a failover has last warned of offsets that were not read; it may be nil.
-	warnedOfUnread atomic.Pointer[time.Time]
-
-	moments atomic.Uint64
-	// hasEpochs is set once CheckSource has got epochs.
-	hasEpochs atomic.Bool
-}
-
 // topicSync copies configs and consumer offsets for the mirror topics of one link whose work this process has.
 // The same process drains and stops them, so it can order its writes before that. It is also the action for
 // the syncs that can't wait for the next round.
 type topicSync struct {
-	*host
+	*Engine
 	link   *store.Link
 	rules  *linktask.Rules
 	prompt *scheduler.Task
@@ -62,8 +46,8 @@ type topicSync struct {
 	renewal       renewal // belongs to the rounds of offsets
 
 	// topics has the duty that copies the records of each topic. sorted has the same, or is nil after a change.
-	topics map[string]*duty
-	sorted []*duty
+	topics map[string]*Duty
+	sorted []*Duty
 	// hasLink is set in the process that has the link itself. It removes old errors even if nobody has topics.
 	hasLink bool
 	// term is the newest term of the topics. gains counts the times that work of another process may have come.
@@ -73,12 +57,12 @@ type topicSync struct {
 	busy    map[link.TaskName]bool
 	waiting []*item // for their last sync
 	first   []*item // for their first configs
-	fresh   []*duty // new or changed, so that they get their configs at once
+	fresh   []*Duty // new or changed, so that they get their configs at once
 }
 
 // item is one topic in one sync.
 type item struct {
-	*duty
+	*Duty
 	ends []int64 // of the log, once they are known
 	err  error
 	done chan struct{} // nil unless a duty waits for the result
@@ -95,7 +79,7 @@ func (it *item) fail(err error) { it.err = hosterr.Worse(it.err, err) }
 // failUnread fails a topic that a read has omitted. If it only does not exist yet, the next period will do.
 func (it *item) failUnread(err error) {
 	if err == nil && it.last {
-		err = Stalled(link.TaskUnknownTopicOrPartition, fmt.Errorf("topic %q or its source is missing", it.Topic))
+		err = hosterr.Stalled(link.TaskUnknownTopicOrPartition, fmt.Errorf("topic %q or its source is missing", it.Topic))
 	}
 	it.fail(err)
 }
@@ -114,7 +98,7 @@ func failUnlessExplained(items []*item, err error) {
 }
 
 // resetItems returns new items for duties. It uses those of an earlier call again, if they are enough.
-func resetItems(items []*item, duties []*duty) []*item {
+func resetItems(items []*item, duties []*Duty) []*item {
 	if len(items) < len(duties) {
 		values := make([]item, len(duties))
 		items = make([]*item, len(duties))
@@ -124,7 +108,7 @@ func resetItems(items []*item, duties []*duty) []*item {
 	}
 
 	for i, d := range duties {
-		*items[i] = item{duty: d}
+		*items[i] = item{Duty: d}
 	}
 	return items[:len(duties)]
 }
@@ -139,19 +123,12 @@ func failureOf(items []*item) (failure error) {
 	return failure
 }
 
-func (h *host) syncsTopics() bool {
-	return h.opts.Tasks.does(link.TaskTopicConfigsSync) || h.opts.Tasks.does(link.TaskConsumerOffsetSync)
-}
-
 // syncTopic lets the sync of a link include the topic of a duty that copies records.
-func (h *host) syncTopic(d *duty) {
-	if !h.syncsTopics() {
-		return
-	}
-	h.syncs.mu.Lock()
-	defer h.syncs.mu.Unlock()
+func (e *Engine) syncTopic(d *Duty) {
+	e.mu.Lock()
+	defer e.mu.Unlock()
 
-	s := h.syncOf(d.link)
+	s := e.syncOf(d.link)
 	d.sync, d.isNew = s, isNewTopic(s.topics[d.Topic], d)
 	s.topics[d.Topic], s.sorted = d, nil
 	if d.Term > s.term {
@@ -159,14 +136,14 @@ func (h *host) syncTopic(d *duty) {
 		s.gains++
 	}
 
-	if h.opts.Tasks.Configs != nil {
+	if e.cfg.Server.Does(link.TaskTopicConfigsSync) {
 		s.fresh = append(s.fresh, d)
-		h.tasks.Wake(s.prompt)
+		e.cfg.Scheduler.Wake(s.prompt)
 	}
 }
 
 // isNewTopic reports whether a duty may create its topic, or follows the report of its first id. before may be nil.
-func isNewTopic(before, d *duty) bool {
+func isNewTopic(before, d *Duty) bool {
 	if before == nil {
 		return d.mirror.TopicID == ""
 	}
@@ -174,11 +151,11 @@ func isNewTopic(before, d *duty) bool {
 }
 
 // unsyncTopic ends the sync of a topic.
-func (h *host) unsyncTopic(linkName, topic string) {
-	h.syncs.mu.Lock()
-	defer h.syncs.mu.Unlock()
+func (e *Engine) unsyncTopic(linkName, topic string) {
+	e.mu.Lock()
+	defer e.mu.Unlock()
 
-	if s := h.syncs.byLink[linkName]; s != nil && s.topics[topic] != nil {
+	if s := e.byLink[linkName]; s != nil && s.topics[topic] != nil {
 		delete(s.topics, topic)
 		s.sorted = nil
 		s.endIfUnused()
@@ -186,60 +163,53 @@ func (h *host) unsyncTopic(linkName, topic string) {
 }
 
 // syncLink notes whether this process has the work of an ACTIVE link itself.
-func (h *host) syncLink(l *store.Link, has bool) {
-	if !h.syncsTopics() {
+func (e *Engine) syncLink(l *store.Link, has bool) {
+	if !e.SyncsTopics() {
 		return
 	}
-	h.syncs.mu.Lock()
-	defer h.syncs.mu.Unlock()
+	e.mu.Lock()
+	defer e.mu.Unlock()
 
 	if has {
-		s := h.syncOf(l)
+		s := e.syncOf(l)
 		s.hasLink = true
 		s.gains++
-	} else if s := h.syncs.byLink[l.Name]; s != nil {
+	} else if s := e.byLink[l.Name]; s != nil {
 		s.hasLink = false
 		s.endIfUnused()
 	}
 }
 
-// forgetSyncs is for the end of all work, which also ends their tasks.
-func (h *host) forgetSyncs() {
-	h.syncs.mu.Lock()
-	defer h.syncs.mu.Unlock()
-	h.syncs.byLink, h.syncs.failovers = nil, nil
-}
-
 // syncOf returns the sync for this version of a link. A new one has no topics, because Work yields them all again
 // after a change of configs. The caller must hold the lock.
-func (h *host) syncOf(l *store.Link) *topicSync {
-	if s := h.syncs.byLink[l.Name]; s != nil && (s.link == l || s.link.ID == l.ID && linkinfo.SameConfigs(s.link, l)) {
+func (e *Engine) syncOf(l *store.Link) *topicSync {
+	if s := e.byLink[l.Name]; s != nil && (s.link == l || s.link.ID == l.ID && linkinfo.SameConfigs(s.link, l)) {
 		return s
 	}
 
 	s := &topicSync{
-		host: h, link: l, rules: linktask.New(l, l.Prefix), places: limit.NewSemaphore(maxLastSyncs),
-		topics: map[string]*duty{}, busy: map[link.TaskName]bool{},
+		Engine: e, link: l, rules: linktask.New(l, l.Prefix), places: limit.NewSemaphore(maxLastSyncs),
+		topics: map[string]*Duty{}, busy: map[link.TaskName]bool{},
 	}
 	s.prompt = &scheduler.Task{Action: s}
 	for _, name := range [...]link.TaskName{link.TaskTopicConfigsSync, link.TaskConsumerOffsetSync} {
 		if s.copies(name) {
 			work := func(ctx context.Context) error { return s.syncAll(ctx, name) }
-			r := &rounds{host: h, link: l, rules: s.rules, name: name, topics: s, work: work}
+			r := &rounds{Engine: e, link: l, rules: s.rules, name: name, topics: s, work: work}
 			s.rounds = append(s.rounds, r.task())
 		}
 	}
 
-	if h.syncs.byLink == nil {
-		h.syncs.byLink = map[string]*topicSync{}
+	if e.byLink == nil {
+		e.byLink = map[string]*topicSync{}
 	}
-	h.syncs.byLink[l.Name] = s
-	h.tasks.Replace(scheduler.Subject{Kind: subjectTopicSync, Name: l.Name}, append([]*scheduler.Task{s.prompt}, s.rounds...)...)
+	e.byLink[l.Name] = s
+	e.cfg.Scheduler.Replace(scheduler.Subject{Kind: subjectTopicSync, Name: l.Name}, append([]*scheduler.Task{s.prompt}, s.rounds...)...)
 	return s
 }
 
 func (s *topicSync) copies(name link.TaskName) bool {
-	return s.opts.Tasks.does(name) && isOn(s.link, name)
+	return s.cfg.Server.Does(name) && isOn(s.link, name)
 }
 
 // endIfUnused lets the rounds of a sync without topics remove their errors, and end it. The caller must hold the
@@ -250,15 +220,15 @@ func (s *topicSync) endIfUnused() {
 	}
 	for _, t := range s.rounds {
 		s.busy[t.Action.(*rounds).name] = true
-		s.tasks.Wake(t)
+		s.cfg.Scheduler.Wake(t)
 	}
 	s.endIfDone()
 }
 
 // noteUnused is called by rounds that have found no topics, and show no error.
 func (s *topicSync) noteUnused(name link.TaskName, gains int) {
-	s.syncs.mu.Lock()
-	defer s.syncs.mu.Unlock()
+	s.mu.Lock()
+	defer s.mu.Unlock()
 
 	if gains == s.gains {
 		delete(s.busy, name)
@@ -267,36 +237,36 @@ func (s *topicSync) noteUnused(name link.TaskName, gains int) {
 }
 
 func (s *topicSync) endIfDone() {
-	if len(s.topics) == 0 && len(s.busy) == 0 && !s.hasLink && s.syncs.byLink[s.link.Name] == s {
-		delete(s.syncs.byLink, s.link.Name)
-		s.tasks.Replace(scheduler.Subject{Kind: subjectTopicSync, Name: s.link.Name})
+	if len(s.topics) == 0 && len(s.busy) == 0 && !s.hasLink && s.byLink[s.link.Name] == s {
+		delete(s.byLink, s.link.Name)
+		s.cfg.Scheduler.Replace(scheduler.Subject{Kind: subjectTopicSync, Name: s.link.Name})
 	}
 }
 
 func (s *topicSync) size() (topics, gains int) {
-	s.syncs.mu.Lock()
-	defer s.syncs.mu.Unlock()
+	s.mu.Lock()
+	defer s.mu.Unlock()
 	return len(s.topics), s.gains
 }
 
 // isOpen reports whether a sync may write for an item, as far as this process knows. While its source counts as
 // missing, what was read may be of a new topic with that name.
-func (h *host) isOpen(it *item) bool {
+func (e *Engine) isOpen(it *item) bool {
 	if it.Kind == fsm.StopLocally {
 		return true
 	}
-	h.syncs.mu.Lock()
-	defer h.syncs.mu.Unlock()
-	return it.sync.topics[it.Topic] == it.duty && (it.last || !it.closed.Load() && !it.mirror.SourceMissing)
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	return it.sync.topics[it.Topic] == it.Duty && (it.last || !it.closed.Load() && !it.mirror.SourceMissing)
 }
 
 // duties returns the duties of all topics, sorted by topic. The slice must not be modified.
-func (s *topicSync) duties() []*duty {
-	s.syncs.mu.Lock()
-	defer s.syncs.mu.Unlock()
+func (s *topicSync) duties() []*Duty {
+	s.mu.Lock()
+	defer s.mu.Unlock()
 
 	if s.sorted == nil {
-		s.sorted = slices.SortedFunc(maps.Values(s.topics), func(a, b *duty) int { return cmp.Compare(a.Topic, b.Topic) })
+		s.sorted = slices.SortedFunc(maps.Values(s.topics), func(a, b *Duty) int { return cmp.Compare(a.Topic, b.Topic) })
 	}
 	return s.sorted
 }
@@ -308,7 +278,7 @@ func (s *topicSync) syncAll(ctx context.Context, name link.TaskName) error {
 	}
 
 	duties := s.duties()
-	items := slices.DeleteFunc(resetItems(nil, duties), func(it *item) bool { return it.observed.tasks.preparing.Load() })
+	items := slices.DeleteFunc(resetItems(nil, duties), func(it *item) bool { return it.memory.preparing.Load() })
 	if len(items) == 0 && len(duties) > 0 {
 		return errTooEarly
 	}
@@ -317,9 +287,14 @@ func (s *topicSync) syncAll(ctx context.Context, name link.TaskName) error {
 	return hosterr.Worse(failureOf(items), renewalErr)
 }
 
-// syncLast returns when the configs and offsets of a drained topic were read and copied after the call began.
+// SyncLast returns when the configs and offsets of a drained topic were read and copied after the call began.
 // Meanwhile the next topic may call the data plane. It calls drain if it has read new offsets that need a check.
-func (s *topicSync) syncLast(ctx context.Context, a *scheduler.Attempt, d *duty, ends []int64, drain func() ([]int64, error)) (err error) {
+func (d *Duty) SyncLast(ctx context.Context, a *scheduler.Attempt, ends []int64, drain func() ([]int64, error)) (err error) {
+	s := d.sync
+	if s == nil {
+		return nil
+	}
+
 	if err := s.places.Acquire(ctx); err != nil {
 		return err
 	}
@@ -336,13 +311,13 @@ func (s *topicSync) syncLast(ctx context.Context, a *scheduler.Attempt, d *duty,
 		return err
 	}
 
-	it := &item{duty: d, ends: ends, last: true, done: make(chan struct{})}
+	it := &item{Duty: d, ends: ends, last: true, done: make(chan struct{})}
 	it.again = &secondDrain{call: drain, asked: make(chan struct{}), ends: make(chan []int64, 1)}
 	defer close(it.again.ends)
-	s.syncs.mu.Lock()
+	s.mu.Lock()
 	s.waiting = append(s.waiting, it)
-	s.syncs.mu.Unlock()
-	s.tasks.Wake(s.prompt)
+	s.mu.Unlock()
+	s.cfg.Scheduler.Wake(s.prompt)
 	return s.await(ctx, a, it)
 }
 
@@ -366,12 +341,12 @@ func (s *topicSync) await(ctx context.Context, a *scheduler.Attempt, it *item) e
 			return it.err
 		case <-ctx.Done():
 			return ctx.Err()
-		case <-time.After(s.opts.Timeout + timing.HangsAfter):
+		case <-time.After(s.cfg.Timeout + timing.HangsAfter):
 		}
 
 		if prompt := s.promptAttempt.Load(); prompt != nil {
 			if err := prompt.FailureOfCalls(); err != nil {
-				a.ShowFailure(ctx, Stalled(link.TaskInternalError, err))
+				a.ShowFailure(ctx, hosterr.Stalled(link.TaskInternalError, err))
 			}
 		}
 	}
@@ -389,23 +364,23 @@ func (s *topicSync) Do(ctx context.Context, a *scheduler.Attempt) (scheduler.Pau
 	if err := sleep.For(ctx, gatherTime); err != nil {
 		return 0, err
 	}
-	s.syncs.mu.Lock()
+	s.mu.Lock()
 	waiting := s.waiting
 	s.waiting = nil
-	s.syncs.mu.Unlock()
+	s.mu.Unlock()
 	answer(ctx, waiting, func() error { return s.syncWaiting(ctx, waiting) })
 
-	s.syncs.mu.Lock()
+	s.mu.Lock()
 	first, fresh := s.first, s.fresh
 	s.first, s.fresh = nil, nil
-	s.syncs.mu.Unlock()
+	s.mu.Unlock()
 	answer(ctx, first, func() error { return s.copyAllConfigs(ctx, first) })
 
-	synced := map[*duty]bool{}
+	synced := map[*Duty]bool{}
 	for _, it := range first {
-		synced[it.duty] = true
+		synced[it.Duty] = true
 	}
-	fresh = slices.DeleteFunc(fresh, func(d *duty) bool { return synced[d] })
+	fresh = slices.DeleteFunc(fresh, func(d *Duty) bool { return synced[d] })
 	if len(fresh) == 0 {
 		return scheduler.UntilWoken, nil
 	}
@@ -415,7 +390,7 @@ func (s *topicSync) Do(ctx context.Context, a *scheduler.Attempt) (scheduler.Pau
 		return scheduler.UntilWoken, hosterr.IgnoreOvertaken(err)
 	}
 	onlyNew := linkinfo.LacksOtherHalf(&now) // the task rests, but the first configs belong to the creation of a topic
-	fresh = slices.DeleteFunc(fresh, func(d *duty) bool { return onlyNew && !d.isNew || !s.isOpen(&item{duty: d}) })
+	fresh = slices.DeleteFunc(fresh, func(d *Duty) bool { return onlyNew && !d.isNew || !s.isOpen(&item{Duty: d}) })
 	_ = s.syncConfigs(ctx, fresh) // the next round repeats what fails, and shows it
 	return scheduler.UntilWoken, nil
 }
@@ -430,7 +405,7 @@ func answer(ctx context.Context, items []*item, do func() error) {
 		for _, it := range items {
 			it.fail(err)
 			if ctx.Err() != nil && errors.Is(it.err, context.Canceled) { // the link has changed, and nothing has failed
-				it.err = ErrOvertaken
+				it.err = hosterr.ErrOvertaken
 			}
 			close(it.done)
 		}
@@ -445,7 +420,7 @@ func (s *topicSync) syncWaiting(ctx context.Context, items []*item) error {
 			return err
 		}
 	}
-	if len(items) > 0 && s.opts.Tasks.Offsets != nil {
+	if len(items) > 0 && s.cfg.Server.Does(link.TaskConsumerOffsetSync) {
 		s.copyOffsets(ctx, items)
 	}
 

@@ -1,0 +1,117 @@
+package host
+
+import (
+	"context"
+	"slices"
+
+	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/tasksync"
+	"github.com/clusterlink-go/clusterlink/store/internal/linktask"
+)
+
+// This file connects the contract of [Tasks] to the engine that does them.
+
+func (h *host) newEngine() *tasksync.Engine {
+	return tasksync.New(tasksync.Config{
+		Server:           h.opts.Tasks.forEngine(),
+		Cluster:          h.cluster,
+		Seam:             h.seam,
+		Scheduler:        h.tasks,
+		Logger:           h.opts.Logger,
+		AskSourceCluster: h.askSourceCluster,
+		TransportError:   transportError,
+		Concurrency:      h.opts.Concurrency,
+		Timeout:          h.opts.Timeout,
+		StoreTimeout:     h.opts.storeTimeout(),
+		ComparesRecords:  h.opts.PrefixOfSource != nil,
+		Strict:           h.isStrict(),
+	})
+}
+
+// forEngine returns t in the types of the engine, or nil if t is nil.
+func (t *Tasks) forEngine() *tasksync.Server {
+	if t == nil {
+		return nil
+	}
+
+	s := &tasksync.Server{SourceTopics: t.SourceTopics, Own: t.Own}
+	if t.Configs != nil {
+		s.TopicConfigs = t.readConfigs
+		s.HasDefaults = t.ConfigsWithDefaults != nil
+		s.AlterTopicConfigs = t.Configs.AlterTopicConfigs
+	}
+	if t.Offsets != nil {
+		s.GroupOffsets = convertOffsetsOf(t.Offsets.GroupOffsets)
+		s.NamedOffsets = convertOffsetsOf(t.NamedOffsets)
+		s.PartitionOffsets = convertOffsetsOf(t.PartitionOffsets)
+		s.EndOffsets = t.Offsets.EndOffsets
+		s.CommitOffsets = t.commitOffsets
+		s.AcceptsKind = t.acceptsKind
+		s.OffsetRetention = t.OffsetRetention
+	}
+	if t.ACLs != nil {
+		s.ACLs = t.ACLs.ACLs
+		s.AlterACLs = t.ACLs.AlterACLs
+	}
+	return s
+}
+
+func (t *Tasks) readConfigs(ctx context.Context, remote *store.Link, topics []string) (tasksync.ConfigsByTopic, error) {
+	if t.ConfigsWithDefaults != nil {
+		configs, err := t.ConfigsWithDefaults(ctx, remote, topics)
+		return configsWithDefaults(configs), err
+	}
+	configs, err := t.Configs.TopicConfigs(ctx, remote, topics)
+	return plainConfigs(configs), err
+}
+
+type configsWithDefaults map[string]TopicConfigs
+
+func (c configsWithDefaults) Len() int { return len(c) }
+
+func (c configsWithDefaults) Of(topic string) (linktask.TopicConfigs, bool) {
+	t, ok := c[topic]
+	return linktask.TopicConfigs{Set: t.Set, Defaults: t.Defaults}, ok
+}
+
+type plainConfigs map[string]map[string]string
+
+func (c plainConfigs) Len() int { return len(c) }
+
+func (c plainConfigs) Of(topic string) (linktask.TopicConfigs, bool) {
+	set, ok := c[topic]
+	return linktask.TopicConfigs{Set: set}, ok
+}
+
+// convertOffsetsOf returns a read of offsets with the engine's type of result, or nil if read is nil.
+func convertOffsetsOf[Query any](
+	read func(context.Context, *store.Link, Query) ([]GroupOffset, error),
+) func(context.Context, *store.Link, Query) ([]tasksync.GroupOffset, error) {
+	if read == nil {
+		return nil
+	}
+
+	return func(ctx context.Context, remote *store.Link, q Query) ([]tasksync.GroupOffset, error) {
+		offsets, err := read(ctx, remote, q)
+		converted := make([]tasksync.GroupOffset, len(offsets))
+		for i, o := range offsets {
+			converted[i] = tasksync.GroupOffset{
+				Group: o.Group, Topic: o.Topic, Partition: o.Partition, Offset: o.Offset, Metadata: o.Metadata, Kind: string(o.Kind),
+				Active: o.Active, Pending: o.Pending,
+			}
+		}
+		return converted, err
+	}
+}
+
+func (t *Tasks) commitOffsets(ctx context.Context, offsets []tasksync.GroupOffset) error {
+	converted := make([]GroupOffset, len(offsets))
+	for i, o := range offsets {
+		converted[i] = GroupOffset{Group: o.Group, Topic: o.Topic, Partition: o.Partition, Offset: o.Offset, Metadata: o.Metadata, Kind: GroupKind(o.Kind)}
+	}
+	return t.Offsets.CommitOffsets(ctx, converted)
+}
+
+func (t *Tasks) acceptsKind(kind string) bool {
+	return GroupKind(kind) == ConsumerGroup || slices.Contains(t.GroupKinds, GroupKind(kind))
+}
