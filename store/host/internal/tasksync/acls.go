@@ -10,6 +10,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/hosterr"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/scheduler"
 	"github.com/clusterlink-go/clusterlink/store/internal/linktask"
 	"github.com/clusterlink-go/clusterlink/store/internal/timing"
 	"github.com/clusterlink-go/clusterlink/validate"
@@ -41,9 +42,11 @@ type aclFailure struct {
 	err error
 }
 
-func (s *aclSync) syncACLs(ctx context.Context) error {
+func (s *aclSync) syncACLs(ctx context.Context, a *scheduler.Attempt) error {
 	read := func(remote *store.Link) ([]validate.ACL, error) {
-		return limited(ctx, s.Engine, func(ctx context.Context) ([]validate.ACL, error) { return s.cfg.Server.ACLs(ctx, remote) })
+		return scheduler.Result(ctx, a, s.cfg.Timeout, func(ctx context.Context) ([]validate.ACL, error) {
+			return s.cfg.Server.ACLs(ctx, remote)
+		})
 	}
 	local, err := read(nil) // first, so that an ACL which is added to both meanwhile is not removed
 	if err != nil {
@@ -55,7 +58,7 @@ func (s *aclSync) syncACLs(ctx context.Context) error {
 	}
 
 	round := aclRound{aclSync: s}
-	s.rules.SyncACLs(source, local, func(step linktask.ACLStep) []validate.ACL { return round.do(ctx, step) })
+	s.rules.SyncACLs(source, local, func(step linktask.ACLStep) []validate.ACL { return round.do(ctx, a, step) })
 	if round.ended != nil {
 		return round.ended
 	}
@@ -90,16 +93,16 @@ type aclRound struct {
 }
 
 // do makes a step, and returns the ACLs for which it may have failed.
-func (r *aclRound) do(ctx context.Context, step linktask.ACLStep) (failed []validate.ACL) {
+func (r *aclRound) do(ctx context.Context, a *scheduler.Attempt, step linktask.ACLStep) (failed []validate.ACL) {
 	if !r.confirmed {
-		r.confirmed, r.ended = true, r.confirmCluster(ctx)
+		r.confirmed, r.ended = true, r.confirmCluster(ctx, a)
 	}
-	slices.SortStableFunc(step.ACLs, func(a, b validate.ACL) int { return cmp.Compare(r.rejections[a], r.rejections[b]) })
+	slices.SortStableFunc(step.ACLs, func(x, y validate.ACL) int { return cmp.Compare(r.rejections[x], r.rejections[y]) })
 
 	before := len(r.failures)
 	r.splits, r.searchEnds = 0, time.Time{}
 	for some := range slices.Chunk(step.ACLs, maxTopics) {
-		r.alter(ctx, linktask.ACLStep{ACLs: some, Remove: step.Remove})
+		r.alter(ctx, a, linktask.ACLStep{ACLs: some, Remove: step.Remove})
 	}
 	for _, f := range r.failures[before:] {
 		failed = append(failed, f.ACLs...)
@@ -109,8 +112,8 @@ func (r *aclRound) do(ctx context.Context, step linktask.ACLStep) (failed []vali
 
 // alter makes a change, or else its two halves: an error does not say for which ACL it is, and a server may reject
 // the whole call.
-func (r *aclRound) alter(ctx context.Context, step linktask.ACLStep) {
-	err := r.call(ctx, step)
+func (r *aclRound) alter(ctx context.Context, a *scheduler.Attempt, step linktask.ACLStep) {
+	err := r.call(ctx, a, step)
 	if err == nil {
 		return
 	}
@@ -124,12 +127,12 @@ func (r *aclRound) alter(ctx context.Context, step linktask.ACLStep) {
 
 	r.splits++
 	for half := range slices.Chunk(step.ACLs, (len(step.ACLs)+1)/2) {
-		r.alter(ctx, linktask.ACLStep{ACLs: half, Remove: step.Remove})
+		r.alter(ctx, a, linktask.ACLStep{ACLs: half, Remove: step.Remove})
 	}
 }
 
 // call calls the server, unless the round has ended.
-func (r *aclRound) call(ctx context.Context, step linktask.ACLStep) error {
+func (r *aclRound) call(ctx context.Context, a *scheduler.Attempt, step linktask.ACLStep) error {
 	ctx, cancel := context.WithTimeout(ctx, timing.TaskWrite)
 	defer cancel()
 
@@ -144,7 +147,7 @@ func (r *aclRound) call(ctx context.Context, step linktask.ACLStep) error {
 	if step.Remove {
 		create, remove = remove, create
 	}
-	return attemptOf(ctx).Call(ctx, timing.TaskWrite, func(ctx context.Context) error { return r.cfg.Server.AlterACLs(ctx, create, remove) })
+	return a.Call(ctx, timing.TaskWrite, func(ctx context.Context) error { return r.cfg.Server.AlterACLs(ctx, create, remove) })
 }
 
 // errorOfACLs returns the worst error, and names its ACL. Of equal ones it prefers a single ACL, and then the lowest.

@@ -114,7 +114,7 @@ func (s *topicSync) syncOffsetsSoon() {
 
 // awaitChecks lets the sources of topics be checked after the read of their offsets. It returns when that has
 // happened, or is not to be expected soon.
-func (s *topicSync) awaitChecks(ctx context.Context, items []*item, source committed) {
+func (s *topicSync) awaitChecks(ctx context.Context, a *scheduler.Attempt, items []*item, source committed) {
 	demands := s.demandsChecks()
 	if len(items) == 0 || !demands && (!s.cfg.ComparesRecords || items[0].last) {
 		return
@@ -138,7 +138,7 @@ func (s *topicSync) awaitChecks(ctx context.Context, items []*item, source commi
 		}
 	}
 	if items[0].last {
-		s.drainAgain(ctx, items)
+		s.drainAgain(ctx, a, items)
 		return
 	}
 
@@ -207,8 +207,8 @@ type secondDrain struct {
 }
 
 // drainAgain checks the sources of drained topics, and fails the items for which that does not succeed.
-func (s *topicSync) drainAgain(ctx context.Context, items []*item) {
-	errs := attemptOf(ctx).ForEach(ctx, len(items), s.cfg.Concurrency, func(i int) error {
+func (s *topicSync) drainAgain(ctx context.Context, a *scheduler.Attempt, items []*item) {
+	errs := a.ForEach(ctx, len(items), s.cfg.Concurrency, func(i int) error {
 		it := items[i]
 		close(it.again.asked)
 		select {

@@ -6,14 +6,15 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/hosterr"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/scheduler"
 )
 
 // syncConfigs is a round for the topics of some duties.
-func (s *topicSync) syncConfigs(ctx context.Context, duties []*Duty) (failure error) {
+func (s *topicSync) syncConfigs(ctx context.Context, a *scheduler.Attempt, duties []*Duty) (failure error) {
 	var items []*item // of one batch: an idle round must not make much garbage
 	for batch := range slices.Chunk(duties, maxTopics) {
 		items = resetItems(items, batch)
-		if err := s.copyConfigs(ctx, items); err != nil {
+		if err := s.copyConfigs(ctx, a, items); err != nil {
 			return err
 		}
 		failure = hosterr.Worse(failure, failureOf(items))
@@ -22,9 +23,9 @@ func (s *topicSync) syncConfigs(ctx context.Context, duties []*Duty) (failure er
 }
 
 // copyAllConfigs is copyConfigs for any number of topics.
-func (s *topicSync) copyAllConfigs(ctx context.Context, items []*item) error {
+func (s *topicSync) copyAllConfigs(ctx context.Context, a *scheduler.Attempt, items []*item) error {
 	for batch := range slices.Chunk(items, maxTopics) {
-		if err := s.copyConfigs(ctx, batch); err != nil {
+		if err := s.copyConfigs(ctx, a, batch); err != nil {
 			return err
 		}
 	}
@@ -33,21 +34,21 @@ func (s *topicSync) copyAllConfigs(ctx context.Context, items []*item) error {
 
 // copyConfigs gives at most maxTopics topics the included configs of their sources. It stores errors in the items,
 // and returns one only if nothing was read: then each further batch could wait for the timeout.
-func (s *topicSync) copyConfigs(ctx context.Context, items []*item) error {
-	source, err := s.readConfigs(ctx, s.link, items)
+func (s *topicSync) copyConfigs(ctx context.Context, a *scheduler.Attempt, items []*item) error {
+	source, err := s.readConfigs(ctx, a, s.link, items)
 	if err != nil && source.Len() == 0 && !hosterr.HasReason(err) {
 		return err
 	}
 	if err != nil {
-		items, source = s.rereadConfigs(ctx, items, source, err)
+		items, source = s.rereadConfigs(ctx, a, items, source, err)
 	}
 	if len(items) > 0 {
-		s.writeConfigs(ctx, items, source)
+		s.writeConfigs(ctx, a, items, source)
 	}
 	return nil
 }
 
-func (s *topicSync) readConfigs(ctx context.Context, remote *store.Link, items []*item) (ConfigsByTopic, error) {
+func (s *topicSync) readConfigs(ctx context.Context, a *scheduler.Attempt, remote *store.Link, items []*item) (ConfigsByTopic, error) {
 	topics := make([]string, len(items))
 	for i, it := range items {
 		topics[i] = it.Topic
@@ -55,14 +56,14 @@ func (s *topicSync) readConfigs(ctx context.Context, remote *store.Link, items [
 			topics[i], it.unconfirmed = it.SourceTopic, true
 		}
 	}
-	return limited(ctx, s.Engine, func(ctx context.Context) (ConfigsByTopic, error) {
+	return scheduler.Result(ctx, a, s.cfg.Timeout, func(ctx context.Context) (ConfigsByTopic, error) {
 		return s.cfg.Server.TopicConfigs(ctx, remote, topics)
 	})
 }
 
 // rereadConfigs reads the sources again that a failed read has returned, because a config that it lacks would be
 // removed. It fails the other items, and returns those that are read.
-func (s *topicSync) rereadConfigs(ctx context.Context, items []*item, partial ConfigsByTopic, failure error) ([]*item, ConfigsByTopic) {
+func (s *topicSync) rereadConfigs(ctx context.Context, a *scheduler.Attempt, items []*item, partial ConfigsByTopic, failure error) ([]*item, ConfigsByTopic) {
 	var returned []*item
 	for _, it := range items {
 		if _, ok := partial.Of(it.SourceTopic); ok {
@@ -75,7 +76,7 @@ func (s *topicSync) rereadConfigs(ctx context.Context, items []*item, partial Co
 		return nil, nil
 	}
 
-	source, err := s.readConfigs(ctx, s.link, returned)
+	source, err := s.readConfigs(ctx, a, s.link, returned)
 	if err != nil {
 		failAll(returned, err)
 		return nil, nil
@@ -83,9 +84,9 @@ func (s *topicSync) rereadConfigs(ctx context.Context, items []*item, partial Co
 	return returned, source
 }
 
-func (s *topicSync) writeConfigs(ctx context.Context, items []*item, source ConfigsByTopic) {
-	differing, changes := s.compareConfigs(ctx, items, source)
-	written, err := s.write(ctx, s.confirmSources(ctx, differing), func(ctx context.Context, due []*item) error {
+func (s *topicSync) writeConfigs(ctx context.Context, a *scheduler.Attempt, items []*item, source ConfigsByTopic) {
+	differing, changes := s.compareConfigs(ctx, a, items, source)
+	written, err := s.write(ctx, a, s.confirmSources(ctx, a, differing), func(ctx context.Context, due []*item) error {
 		dueChanges := make(map[string]map[string]*string, len(due))
 		for _, it := range due {
 			dueChanges[it.Topic] = changes[it.Topic]
@@ -93,18 +94,18 @@ func (s *topicSync) writeConfigs(ctx context.Context, items []*item, source Conf
 		return s.cfg.Server.AlterTopicConfigs(ctx, dueChanges)
 	})
 	if err != nil { // it concerns only the topics that still differ
-		differing, _ = s.compareConfigs(ctx, written, source)
+		differing, _ = s.compareConfigs(ctx, a, written, source)
 		failAll(differing, err)
 	}
 }
 
 // compareConfigs reads the configs of mirror topics, and returns those that differ, with their changes by topic.
-func (s *topicSync) compareConfigs(ctx context.Context, items []*item, source ConfigsByTopic) (differing []*item, changes map[string]map[string]*string) {
+func (s *topicSync) compareConfigs(ctx context.Context, a *scheduler.Attempt, items []*item, source ConfigsByTopic) (differing []*item, changes map[string]map[string]*string) {
 	if len(items) == 0 {
 		return nil, nil
 	}
 
-	local, err := s.readConfigs(ctx, nil, items)
+	local, err := s.readConfigs(ctx, a, nil, items)
 	changes = map[string]map[string]*string{}
 	for _, it := range items {
 		want, hasSource := source.Of(it.SourceTopic)

@@ -10,6 +10,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/hosterr"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/scheduler"
 	"github.com/clusterlink-go/clusterlink/store/internal/hostcall"
 )
 
@@ -26,36 +27,38 @@ type skippedTopic struct {
 	reason error // nil for an echo
 }
 
-func (a *autoCreate) createMirrors(ctx context.Context) error {
-	names, failure := limited(ctx, a.Engine, func(ctx context.Context) ([]string, error) { return a.cfg.Server.SourceTopics(ctx, a.link) })
+func (c *autoCreate) createMirrors(ctx context.Context, a *scheduler.Attempt) error {
+	names, failure := scheduler.Result(ctx, a, c.cfg.Timeout, func(ctx context.Context) ([]string, error) {
+		return c.cfg.Server.SourceTopics(ctx, c.link)
+	})
 	wanted := map[string]bool{}
 	for _, name := range names {
-		if a.rules.SelectsTopic(name) {
+		if c.rules.SelectsTopic(name) {
 			wanted[name] = true
 		}
 	}
-	if err := a.removeMirrored(ctx, wanted); err != nil {
+	if err := c.removeMirrored(ctx, a, wanted); err != nil {
 		return err
 	}
 
-	a.skipped = slices.DeleteFunc(a.skipped, func(t skippedTopic) bool { return !wanted[t.name] })
-	a.skipped = a.skipped[min(len(a.skipped), maxTopics):]
-	for _, t := range a.skipped {
+	c.skipped = slices.DeleteFunc(c.skipped, func(t skippedTopic) bool { return !wanted[t.name] })
+	c.skipped = c.skipped[min(len(c.skipped), maxTopics):]
+	for _, t := range c.skipped {
 		delete(wanted, t.name)
 	}
 
-	for names := range slices.Chunk(slices.Sorted(maps.Keys(wanted)), a.cfg.Concurrency) {
-		if err := a.createSome(ctx, names); err != nil {
+	for names := range slices.Chunk(slices.Sorted(maps.Keys(wanted)), c.cfg.Concurrency) {
+		if err := c.createSome(ctx, a, names); err != nil {
 			return err
 		}
 	}
-	return hosterr.Worse(failure, a.firstReason())
+	return hosterr.Worse(failure, c.firstReason())
 }
 
 // firstReason returns the reason of the topic with the lowest name, so that the message stays the same.
-func (a *autoCreate) firstReason() error {
+func (c *autoCreate) firstReason() error {
 	var first skippedTopic
-	for _, t := range a.skipped {
+	for _, t := range c.skipped {
 		if t.reason != nil && (first.reason == nil || t.name < first.name) {
 			first = t
 		}
@@ -64,11 +67,11 @@ func (a *autoCreate) firstReason() error {
 }
 
 // removeMirrored removes the source topics that have a mirror topic, also a stopped one.
-func (a *autoCreate) removeMirrored(ctx context.Context, wanted map[string]bool) error {
-	q := store.MirrorQuery{Link: a.link.Name, Limit: maxTopics}
+func (c *autoCreate) removeMirrored(ctx context.Context, a *scheduler.Attempt, wanted map[string]bool) error {
+	q := store.MirrorQuery{Link: c.link.Name, Limit: maxTopics}
 	for len(wanted) > 0 {
-		page, err := limited(ctx, a.Engine, func(ctx context.Context) (store.MirrorPage, error) {
-			return a.cfg.Seam.ListMirrors(ctx, q)
+		page, err := scheduler.Result(ctx, a, c.cfg.Timeout, func(ctx context.Context) (store.MirrorPage, error) {
+			return c.cfg.Seam.ListMirrors(ctx, q)
 		})
 		if err != nil {
 			return hosterr.MarkOvertaken(err)
@@ -86,24 +89,24 @@ func (a *autoCreate) removeMirrored(ctx context.Context, wanted map[string]bool)
 }
 
 // createSome creates mirror topics at the same time. It returns the errors that concern more than one topic.
-func (a *autoCreate) createSome(ctx context.Context, names []string) (failure error) {
-	now, _, err := a.readTask(ctx, a.link, a.name)
+func (c *autoCreate) createSome(ctx context.Context, a *scheduler.Attempt, names []string) (failure error) {
+	now, _, err := c.readTask(ctx, c.link, c.name)
 	if err != nil {
 		return err
 	}
-	if err := a.confirmCluster(ctx); err != nil {
+	if err := c.confirmCluster(ctx, a); err != nil {
 		return err
 	}
 
-	errs := attemptOf(ctx).ForEach(ctx, len(names), len(names), func(i int) error { return a.create(ctx, &now, names[i]) })
+	errs := a.ForEach(ctx, len(names), len(names), func(i int) error { return c.create(ctx, &now, names[i]) })
 	for i, err := range errs {
 		switch {
 		case errors.Is(err, hostcall.ErrEcho):
-			a.skipped = append(a.skipped, skippedTopic{name: names[i]})
+			c.skipped = append(c.skipped, skippedTopic{name: names[i]})
 		case errors.Is(err, hostcall.ErrNoOtherHalf):
 			failure = hosterr.Worse(failure, hosterr.Stalled(link.TaskRemoteLinkNotFound, nil))
 		case hosterr.HasReason(err):
-			a.skipped = append(a.skipped, skippedTopic{name: names[i], reason: err})
+			c.skipped = append(c.skipped, skippedTopic{name: names[i], reason: err})
 		default:
 			failure = hosterr.Worse(failure, err)
 		}
@@ -111,11 +114,11 @@ func (a *autoCreate) createSome(ctx context.Context, names []string) (failure er
 	return failure
 }
 
-func (a *autoCreate) create(ctx context.Context, l *store.Link, name string) error {
-	ctx, cancel := context.WithTimeout(ctx, a.cfg.StoreTimeout)
+func (c *autoCreate) create(ctx context.Context, l *store.Link, name string) error {
+	ctx, cancel := context.WithTimeout(ctx, c.cfg.StoreTimeout)
 	defer cancel()
 
-	err := a.cfg.Seam.AutoCreateMirror(ctx, l, name)
+	err := c.cfg.Seam.AutoCreateMirror(ctx, l, name)
 	err = hosterr.MarkOvertaken(err)
 	switch {
 	case err == nil, hosterr.IsExpected(err), hosterr.IsPeerError(err), errors.Is(err, hostcall.ErrEcho), errors.Is(err, hostcall.ErrNoOtherHalf):

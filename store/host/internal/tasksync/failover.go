@@ -113,7 +113,6 @@ func (*failovers) Describe() scheduler.Description {
 }
 
 func (f *failovers) Do(ctx context.Context, a *scheduler.Attempt) (scheduler.Pause, error) {
-	ctx = withAttempt(ctx, a)
 	if err := sleep.For(ctx, gatherTime); err != nil {
 		return 0, err
 	}
@@ -123,13 +122,13 @@ func (f *failovers) Do(ctx context.Context, a *scheduler.Attempt) (scheduler.Pau
 	f.mu.Unlock()
 
 	if len(items) > 0 {
-		answer(ctx, items, func() error { return f.commitAll(ctx, items) })
+		answer(ctx, items, func() error { return f.commitAll(ctx, a, items) })
 	}
 	return scheduler.UntilWoken, nil
 }
 
 // commitAll stores errors in the items, and returns those that concern all.
-func (f *failovers) commitAll(ctx context.Context, items []*item) error {
+func (f *failovers) commitAll(ctx context.Context, a *scheduler.Attempt, items []*item) error {
 	rules := map[*store.Link]*linktask.Rules{}
 	groups := map[string]bool{} // by their names here
 	for _, it := range items {
@@ -146,7 +145,7 @@ func (f *failovers) commitAll(ctx context.Context, items []*item) error {
 	readLocal := func() (committed, error) {
 		ctx, cancel := context.WithTimeout(ctx, failoverPatience)
 		defer cancel()
-		return f.readLocalOffsets(ctx, len(items), groups)
+		return f.readLocalOffsets(ctx, a, len(items), groups)
 	}
 	local, err := readLocal()
 	if err != nil {
@@ -165,7 +164,7 @@ func (f *failovers) commitAll(ctx context.Context, items []*item) error {
 		for some := range byGroups(changes) {
 			if timeout != nil {
 				markFailed(failed, some, timeout)
-			} else if err := f.writeOffsets(ctx, some, failed); errors.Is(err, context.DeadlineExceeded) {
+			} else if err := f.writeOffsets(ctx, a, some, failed); errors.Is(err, context.DeadlineExceeded) {
 				timeout = err
 			}
 		}

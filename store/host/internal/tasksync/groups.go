@@ -12,6 +12,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/hosterr"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/scheduler"
 	"github.com/clusterlink-go/clusterlink/store/internal/linktask"
 )
 
@@ -68,8 +69,8 @@ func (e *Engine) newCommitted(list []GroupOffset, topics int) committed {
 }
 
 // readLocalOffsets reads the offsets that groups have on this cluster. One in an open transaction counts as active.
-func (e *Engine) readLocalOffsets(ctx context.Context, topics int, groups map[string]bool) (committed, error) {
-	list, err := limited(ctx, e, func(ctx context.Context) ([]GroupOffset, error) {
+func (e *Engine) readLocalOffsets(ctx context.Context, a *scheduler.Attempt, topics int, groups map[string]bool) (committed, error) {
+	list, err := scheduler.Result(ctx, a, e.cfg.Timeout, func(ctx context.Context) ([]GroupOffset, error) {
 		return e.cfg.Server.GroupOffsets(ctx, nil, func(group string) bool { return groups[group] })
 	})
 	c := e.newCommitted(list, topics)
@@ -83,8 +84,8 @@ func (e *Engine) readLocalOffsets(ctx context.Context, topics int, groups map[st
 
 // readSourceOffsets reads the offsets of the selected groups of the other cluster, or of all. It asks again for what that
 // answer may lack.
-func (s *topicSync) readSourceOffsets(ctx context.Context, items []*item, all bool) (committed, error) {
-	list, err := limited(ctx, s.Engine, func(ctx context.Context) ([]GroupOffset, error) {
+func (s *topicSync) readSourceOffsets(ctx context.Context, a *scheduler.Attempt, items []*item, all bool) (committed, error) {
+	list, err := scheduler.Result(ctx, a, s.cfg.Timeout, func(ctx context.Context) ([]GroupOffset, error) {
 		return s.cfg.Server.GroupOffsets(ctx, s.link, func(group string) bool { return all || s.selects(group) })
 	})
 	listed := s.newCommitted(list, len(items))
@@ -95,18 +96,18 @@ func (s *topicSync) readSourceOffsets(ctx context.Context, items []*item, all bo
 	var lacking map[string]bool
 	if s.cfg.Server.NamedOffsets != nil {
 		lacking = s.lackingGroups(items, listed)
-		err = s.addForgottenGroups(ctx, lacking, items, listed)
+		err = s.addForgottenGroups(ctx, a, lacking, items, listed)
 	}
 	var more []GroupOffset
 	for names := range slices.Chunk(slices.Sorted(maps.Keys(lacking)), maxTopics) {
-		some, readErr := limited(ctx, s.Engine, func(ctx context.Context) ([]GroupOffset, error) {
+		some, readErr := scheduler.Result(ctx, a, s.cfg.Timeout, func(ctx context.Context) ([]GroupOffset, error) {
 			return s.cfg.Server.NamedOffsets(ctx, s.link, names)
 		})
 		more, err = append(more, some...), hosterr.Worse(err, readErr)
 	}
 	if s.cfg.Server.PartitionOffsets != nil && items[0].last {
 		for batch := range slices.Chunk(items, maxTopics) {
-			some, readErr := s.readPartitions(ctx, batch, listed)
+			some, readErr := s.readPartitions(ctx, a, batch, listed)
 			more, err = append(more, some...), hosterr.Worse(err, readErr)
 		}
 	}
@@ -124,7 +125,7 @@ const maxPairs = 100_000
 
 // readPartitions asks for each partition of some topics, because a transaction may have sent the first offset of one.
 // If that is too much, it asks a group that has offsets only about the topics that they are for.
-func (s *topicSync) readPartitions(ctx context.Context, items []*item, listed committed) ([]GroupOffset, error) {
+func (s *topicSync) readPartitions(ctx context.Context, a *scheduler.Attempt, items []*item, listed committed) ([]GroupOffset, error) {
 	var topics []string
 	consumed := map[string][]string{} // by group
 	for _, it := range items {
@@ -143,7 +144,7 @@ func (s *topicSync) readPartitions(ctx context.Context, items []*item, listed co
 		}
 		return topics
 	}
-	return limited(ctx, s.Engine, func(ctx context.Context) ([]GroupOffset, error) {
+	return scheduler.Result(ctx, a, s.cfg.Timeout, func(ctx context.Context) ([]GroupOffset, error) {
 		return s.cfg.Server.PartitionOffsets(ctx, s.link, topicsOf)
 	})
 }
@@ -195,7 +196,7 @@ func (s *topicSync) lackingGroups(items []*item, listed committed) map[string]bo
 
 // addForgottenGroups adds the groups that an answer lacks, and that an earlier process may have copied. It does so for
 // the last sync of topics that are new to this process, which finds these groups only by their offsets on this cluster.
-func (s *topicSync) addForgottenGroups(ctx context.Context, lacking map[string]bool, items []*item, listed committed) error {
+func (s *topicSync) addForgottenGroups(ctx context.Context, a *scheduler.Attempt, lacking map[string]bool, items []*item, listed committed) error {
 	topics := map[string]bool{}
 	for _, it := range items {
 		it.memory.use(func(r *remembered) {
@@ -213,7 +214,7 @@ func (s *topicSync) addForgottenGroups(ctx context.Context, lacking map[string]b
 		_, found := listed.active[group]
 		return selected && !found
 	}
-	copies, err := limited(ctx, s.Engine, func(ctx context.Context) ([]GroupOffset, error) {
+	copies, err := scheduler.Result(ctx, a, s.cfg.Timeout, func(ctx context.Context) ([]GroupOffset, error) {
 		return s.cfg.Server.GroupOffsets(ctx, nil, isLacking)
 	})
 	for _, o := range copies {

@@ -12,6 +12,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/hosterr"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/scheduler"
 	"github.com/clusterlink-go/clusterlink/store/internal/hostcall"
 	"github.com/clusterlink-go/clusterlink/store/internal/linktask"
 )
@@ -64,7 +65,7 @@ func chunkBy(changes []offsetChange, limit int, key func(offsetChange) string) i
 
 // copyOffsets gives groups the offsets that they have committed for the sources of topics. It stores errors in the
 // items, and returns what it has read.
-func (s *topicSync) copyOffsets(ctx context.Context, items []*item) (source, local committed) {
+func (s *topicSync) copyOffsets(ctx context.Context, a *scheduler.Attempt, items []*item) (source, local committed) {
 	copies := s.copies(link.TaskConsumerOffsetSync)
 	if err := s.rules.Err(link.TaskConsumerOffsetSync); copies && err != nil {
 		failAll(items, hosterr.Stalled(link.TaskMisconfigurationError, err))
@@ -83,7 +84,7 @@ func (s *topicSync) copyOffsets(ctx context.Context, items []*item) (source, loc
 	for _, it := range items {
 		it.unconfirmed = true
 	}
-	source, err := s.readSourceOffsets(ctx, items, len(reversals) > 0)
+	source, err := s.readSourceOffsets(ctx, a, items, len(reversals) > 0)
 	source.read, source.readAt = s.now(), time.Now()
 	failAll(items, err) // any topic may lack the offsets of a group that was not read
 	for _, it := range reversals {
@@ -96,7 +97,7 @@ func (s *topicSync) copyOffsets(ctx context.Context, items []*item) (source, loc
 	for _, it := range items {
 		s.checkGroups(ctx, it, source, err == nil)
 	}
-	return source, s.commitOffsets(ctx, items, source)
+	return source, s.commitOffsets(ctx, a, items, source)
 }
 
 func isInUse(err error) bool {
@@ -105,7 +106,7 @@ func isInUse(err error) bool {
 }
 
 // commitOffsets commits the offsets of the source that this cluster lacks, and returns those that it had before.
-func (s *topicSync) commitOffsets(ctx context.Context, items []*item, source committed) committed {
+func (s *topicSync) commitOffsets(ctx context.Context, a *scheduler.Attempt, items []*item, source committed) committed {
 	var consumed []*item
 	groups := map[string]bool{} // by their names here
 	for _, it := range items {
@@ -124,18 +125,18 @@ func (s *topicSync) commitOffsets(ctx context.Context, items []*item, source com
 		return committed{}
 	}
 
-	local, err := s.readLocalOffsets(ctx, len(consumed), groups)
+	local, err := s.readLocalOffsets(ctx, a, len(consumed), groups)
 	failAll(consumed, err) // an offset that was not read is written, and its commit finds an active group
 
 	failed := map[offsetChange]error{}
 	for batch := range slices.Chunk(consumed, maxTopics) {
-		s.readEnds(ctx, batch)
-		for some := range byGroups(s.compareOffsets(ctx, batch, source, local)) {
-			_ = s.writeOffsets(ctx, some, failed) // failed has the error
+		s.readEnds(ctx, a, batch)
+		for some := range byGroups(s.compareOffsets(ctx, a, batch, source, local)) {
+			_ = s.writeOffsets(ctx, a, some, failed) // failed has the error
 		}
 	}
 	if len(failed) > 0 {
-		now, err := s.readLocalOffsets(ctx, len(consumed), groups)
+		now, err := s.readLocalOffsets(ctx, a, len(consumed), groups)
 		failMissing(failed, now, err)
 	}
 	return local
@@ -159,7 +160,7 @@ func failMissing(failed map[offsetChange]error, local committed, readErr error) 
 }
 
 // readEnds finds the ends of the logs that Drain has not returned.
-func (s *topicSync) readEnds(ctx context.Context, items []*item) {
+func (s *topicSync) readEnds(ctx context.Context, a *scheduler.Attempt, items []*item) {
 	var topics []string
 	for _, it := range items {
 		if it.ends == nil {
@@ -170,7 +171,7 @@ func (s *topicSync) readEnds(ctx context.Context, items []*item) {
 		return
 	}
 
-	ends, err := limited(ctx, s.Engine, func(ctx context.Context) (map[string][]int64, error) {
+	ends, err := scheduler.Result(ctx, a, s.cfg.Timeout, func(ctx context.Context) (map[string][]int64, error) {
 		return s.cfg.Server.EndOffsets(ctx, topics)
 	})
 	for _, it := range items {
@@ -187,7 +188,7 @@ func (s *topicSync) readEnds(ctx context.Context, items []*item) {
 // compareOffsets returns the offsets to commit, and remembers them for a failover. It omits the topics whose sources
 // can't be confirmed, and new offsets that are not checked. A last sync also commits the unchanged offsets, so that
 // their retention begins again.
-func (s *topicSync) compareOffsets(ctx context.Context, items []*item, source, local committed) (changes []offsetChange) {
+func (s *topicSync) compareOffsets(ctx context.Context, a *scheduler.Attempt, items []*item, source, local committed) (changes []offsetChange) {
 	var equal, differing []*item
 	byItem := map[*item][]linktask.Commit{}
 	for _, it := range items {
@@ -197,7 +198,7 @@ func (s *topicSync) compareOffsets(ctx context.Context, items []*item, source, l
 			equal = append(equal, it)
 		}
 	}
-	items = append(equal, s.confirmSources(ctx, differing)...)
+	items = append(equal, s.confirmSources(ctx, a, differing)...)
 
 	var withNews []*item
 	known, news := map[*item][]linktask.Commit{}, map[*item][]linktask.Commit{}
@@ -211,7 +212,7 @@ func (s *topicSync) compareOffsets(ctx context.Context, items []*item, source, l
 			withNews, known[it], news[it] = append(withNews, it), old, fresh
 		})
 	}
-	s.awaitChecks(ctx, withNews, source)
+	s.awaitChecks(ctx, a, withNews, source)
 
 	for _, it := range items {
 		counted := source.byTopic[it.SourceTopic]
@@ -247,13 +248,13 @@ func (s *topicSync) unchanged(it *item, source []linktask.Commit, local committe
 }
 
 // writeOffsets commits the changes of the topics that are still due. If that fails, it adds them to failed.
-func (e *Engine) writeOffsets(ctx context.Context, changes []offsetChange, failed map[offsetChange]error) error {
+func (e *Engine) writeOffsets(ctx context.Context, a *scheduler.Attempt, changes []offsetChange, failed map[offsetChange]error) error {
 	byItem := map[*item][]offsetChange{}
 	for _, c := range changes {
 		byItem[c.item] = append(byItem[c.item], c)
 	}
 
-	written, err := e.write(ctx, slices.Collect(maps.Keys(byItem)), func(ctx context.Context, due []*item) error {
+	written, err := e.write(ctx, a, slices.Collect(maps.Keys(byItem)), func(ctx context.Context, due []*item) error {
 		var offsets []GroupOffset
 		for _, it := range due {
 			for _, c := range byItem[it] {

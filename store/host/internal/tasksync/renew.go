@@ -29,7 +29,7 @@ type renewal struct {
 }
 
 // renewOffsets renews the next offsets. The items are sorted by topic.
-func (s *topicSync) renewOffsets(ctx context.Context, items []*item, source, local committed) (failure error) {
+func (s *topicSync) renewOffsets(ctx context.Context, a *scheduler.Attempt, items []*item, source, local committed) (failure error) {
 	total := 0
 	for _, it := range items {
 		total += len(local.byTopic[it.Topic])
@@ -59,7 +59,7 @@ func (s *topicSync) renewOffsets(ctx context.Context, items []*item, source, loc
 
 	for batch := range byTopics(changes) {
 		for some := range byGroups(batch) {
-			if err := s.writeOffsets(ctx, some, map[offsetChange]error{}); err != nil && !isInUse(err) && !errors.Is(err, hosterr.ErrOvertaken) {
+			if err := s.writeOffsets(ctx, a, some, map[offsetChange]error{}); err != nil && !isInUse(err) && !errors.Is(err, hosterr.ErrOvertaken) {
 				failure = hosterr.Worse(failure, fmt.Errorf("renewal of offsets: %w", err))
 			}
 		}

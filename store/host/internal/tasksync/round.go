@@ -42,7 +42,7 @@ type rounds struct {
 	link  *store.Link
 	rules *linktask.Rules
 	name  link.TaskName
-	work  func(context.Context) error
+	work  func(context.Context, *scheduler.Attempt) error
 	// topics is nil if this process does the whole task. Otherwise each process does it for its own topics.
 	topics *topicSync
 
@@ -63,14 +63,13 @@ func (r *rounds) Describe() scheduler.Description {
 }
 
 func (r *rounds) Do(ctx context.Context, a *scheduler.Attempt) (scheduler.Pause, error) {
-	ctx = withAttempt(ctx, a)
 	if r.topics == nil {
-		return r.round(ctx, 0)
+		return r.round(ctx, a, 0)
 	}
 
 	n, gains := r.topics.size()
 	if n > 0 {
-		return r.round(ctx, gains)
+		return r.round(ctx, a, gains)
 	}
 	if r.shown != "" || r.unsure || gains != r.gains {
 		if err := r.clear(ctx, gains); err != nil {
@@ -86,7 +85,7 @@ func (r *rounds) period() scheduler.Pause {
 	return scheduler.Pause(max(r.link.Duration(key), minPeriod))
 }
 
-func (r *rounds) round(ctx context.Context, gains int) (scheduler.Pause, error) {
+func (r *rounds) round(ctx context.Context, a *scheduler.Attempt, gains int) (scheduler.Pause, error) {
 	soon := min(r.period(), scheduler.Pause(scheduler.MaxBackoff))
 	now, stored, err := r.readTask(ctx, r.link, r.name)
 	switch {
@@ -105,7 +104,7 @@ func (r *rounds) round(ctx context.Context, gains int) (scheduler.Pause, error) 
 	if unreadable := r.rules.Err(r.name); unreadable != nil {
 		err = hosterr.Stalled(link.TaskMisconfigurationError, unreadable)
 	} else {
-		err = r.workWatched(ctx)
+		err = r.workWatched(ctx, a)
 	}
 
 	stalled, isStalled := errors.AsType[*hosterr.StalledError](err)
@@ -136,21 +135,20 @@ func (r *rounds) round(ctx context.Context, gains int) (scheduler.Pause, error) 
 
 // workWatched does the work of a round. If that lasts longer than [Config].Timeout and a call has failed or hangs,
 // it shows this meanwhile: the round may have many more calls to wait for.
-func (r *rounds) workWatched(ctx context.Context) error {
+func (r *rounds) workWatched(ctx context.Context, a *scheduler.Attempt) error {
 	watching, stop := context.WithCancel(ctx)
 	var watcher sync.WaitGroup
 	defer watcher.Wait()
 	defer stop()
 
 	watcher.Go(func() {
-		a := attemptOf(ctx)
 		for sleep.For(watching, r.cfg.Timeout+timing.HangsAfter) == nil {
 			if err := a.FailureOfCalls(); err != nil {
 				a.ShowFailure(ctx, err)
 			}
 		}
 	})
-	return r.work(ctx)
+	return r.work(ctx, a)
 }
 
 // Explain implements [scheduler.Explainer]: it shows that the task fails, with a text that contains nothing of the error.
@@ -276,18 +274,3 @@ func taskOf(l *store.Link, name link.TaskName) fsm.TaskStatus {
 }
 
 func isOn(l *store.Link, name link.TaskName) bool { return linktask.IsOn(l, name, taskOf(l, name)) }
-
-// limited calls a read of the server with [Config].Timeout.
-func limited[T any](ctx context.Context, e *Engine, read func(context.Context) (T, error)) (T, error) {
-	return scheduler.Result(ctx, attemptOf(ctx), e.cfg.Timeout, read)
-}
-
-type attemptKey struct{}
-
-func withAttempt(ctx context.Context, a *scheduler.Attempt) context.Context {
-	return context.WithValue(ctx, attemptKey{}, a)
-}
-
-func attemptOf(ctx context.Context) *scheduler.Attempt {
-	return ctx.Value(attemptKey{}).(*scheduler.Attempt)
-}

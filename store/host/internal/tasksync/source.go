@@ -8,6 +8,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/hosterr"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/scheduler"
 	"github.com/clusterlink-go/clusterlink/store/internal/logcheck"
 )
 
@@ -16,8 +17,8 @@ import (
 
 // confirmCluster returns nil if the link still leads to its other cluster. One that was built again with the same
 // id lacks the other half of a bidirectional link.
-func (r *rounds) confirmCluster(ctx context.Context) error {
-	return r.cfg.AskSourceCluster(ctx, attemptOf(ctx), r.link, func(ctx context.Context, peer store.Peer) error {
+func (r *rounds) confirmCluster(ctx context.Context, a *scheduler.Attempt) error {
+	return r.cfg.AskSourceCluster(ctx, a, r.link, func(ctx context.Context, peer store.Peer) error {
 		if r.link.Mode != link.ModeBidirectional {
 			return nil
 		}
@@ -34,7 +35,7 @@ func (r *rounds) confirmCluster(ctx context.Context) error {
 }
 
 // confirmSources returns the items whose sources are still the topics that they mirror, and fails the others.
-func (s *topicSync) confirmSources(ctx context.Context, items []*item) (confirmed []*item) {
+func (s *topicSync) confirmSources(ctx context.Context, a *scheduler.Attempt, items []*item) (confirmed []*item) {
 	var open []*item
 	for _, it := range items {
 		if s.isOpen(it) {
@@ -48,8 +49,8 @@ func (s *topicSync) confirmSources(ctx context.Context, items []*item) (confirme
 	}
 
 	var errs []error
-	err := s.cfg.AskSourceCluster(ctx, attemptOf(ctx), s.link, func(ctx context.Context, peer store.Peer) error {
-		errs = attemptOf(ctx).ForEach(ctx, len(open), s.cfg.Concurrency, func(i int) error { return s.checkSource(ctx, peer, open[i].mirror) })
+	err := s.cfg.AskSourceCluster(ctx, a, s.link, func(ctx context.Context, peer store.Peer) error {
+		errs = a.ForEach(ctx, len(open), s.cfg.Concurrency, func(i int) error { return s.checkSource(ctx, peer, open[i].mirror) })
 		return hosterr.Worst(errs)
 	})
 	if errs == nil {

@@ -194,7 +194,7 @@ func (e *Engine) syncOf(l *store.Link) *topicSync {
 	s.prompt = &scheduler.Task{Action: s}
 	for _, name := range [...]link.TaskName{link.TaskTopicConfigsSync, link.TaskConsumerOffsetSync} {
 		if s.copies(name) {
-			work := func(ctx context.Context) error { return s.syncAll(ctx, name) }
+			work := func(ctx context.Context, a *scheduler.Attempt) error { return s.syncAll(ctx, a, name) }
 			r := &rounds{Engine: e, link: l, rules: s.rules, name: name, topics: s, work: work}
 			s.rounds = append(s.rounds, r.task())
 		}
@@ -272,9 +272,9 @@ func (s *topicSync) duties() []*Duty {
 }
 
 // syncAll is one round.
-func (s *topicSync) syncAll(ctx context.Context, name link.TaskName) error {
+func (s *topicSync) syncAll(ctx context.Context, a *scheduler.Attempt, name link.TaskName) error {
 	if name == link.TaskTopicConfigsSync {
-		return s.syncConfigs(ctx, s.duties())
+		return s.syncConfigs(ctx, a, s.duties())
 	}
 
 	duties := s.duties()
@@ -282,8 +282,8 @@ func (s *topicSync) syncAll(ctx context.Context, name link.TaskName) error {
 	if len(items) == 0 && len(duties) > 0 {
 		return errTooEarly
 	}
-	source, local := s.copyOffsets(ctx, items)
-	renewalErr := s.renewOffsets(ctx, items, source, local)
+	source, local := s.copyOffsets(ctx, a, items)
+	renewalErr := s.renewOffsets(ctx, a, items, source, local)
 	return hosterr.Worse(failureOf(items), renewalErr)
 }
 
@@ -360,7 +360,6 @@ func (s *topicSync) Do(ctx context.Context, a *scheduler.Attempt) (scheduler.Pau
 	s.promptAttempt.Store(a)
 	defer s.promptAttempt.Store(nil)
 
-	ctx = withAttempt(ctx, a)
 	if err := sleep.For(ctx, gatherTime); err != nil {
 		return 0, err
 	}
@@ -368,13 +367,13 @@ func (s *topicSync) Do(ctx context.Context, a *scheduler.Attempt) (scheduler.Pau
 	waiting := s.waiting
 	s.waiting = nil
 	s.mu.Unlock()
-	answer(ctx, waiting, func() error { return s.syncWaiting(ctx, waiting) })
+	answer(ctx, waiting, func() error { return s.syncWaiting(ctx, a, waiting) })
 
 	s.mu.Lock()
 	first, fresh := s.first, s.fresh
 	s.first, s.fresh = nil, nil
 	s.mu.Unlock()
-	answer(ctx, first, func() error { return s.copyAllConfigs(ctx, first) })
+	answer(ctx, first, func() error { return s.copyAllConfigs(ctx, a, first) })
 
 	synced := map[*Duty]bool{}
 	for _, it := range first {
@@ -391,7 +390,7 @@ func (s *topicSync) Do(ctx context.Context, a *scheduler.Attempt) (scheduler.Pau
 	}
 	onlyNew := linkinfo.LacksOtherHalf(&now) // the task rests, but the first configs belong to the creation of a topic
 	fresh = slices.DeleteFunc(fresh, func(d *Duty) bool { return onlyNew && !d.isNew || !s.isOpen(&item{Duty: d}) })
-	_ = s.syncConfigs(ctx, fresh) // the next round repeats what fails, and shows it
+	_ = s.syncConfigs(ctx, a, fresh) // the next round repeats what fails, and shows it
 	return scheduler.UntilWoken, nil
 }
 
@@ -414,20 +413,20 @@ func answer(ctx context.Context, items []*item, do func() error) {
 }
 
 // syncWaiting does the last sync of topics.
-func (s *topicSync) syncWaiting(ctx context.Context, items []*item) error {
+func (s *topicSync) syncWaiting(ctx context.Context, a *scheduler.Attempt, items []*item) error {
 	if s.copies(link.TaskTopicConfigsSync) {
-		if err := s.copyAllConfigs(ctx, items); err != nil {
+		if err := s.copyAllConfigs(ctx, a, items); err != nil {
 			return err
 		}
 	}
 	if len(items) > 0 && s.cfg.Server.Does(link.TaskConsumerOffsetSync) {
-		s.copyOffsets(ctx, items)
+		s.copyOffsets(ctx, a, items)
 	}
 
 	// That nothing had to be written must not be the answer of another source either.
 	unconfirmed := slices.DeleteFunc(slices.Clone(items), func(it *item) bool { return it.err != nil || !it.unconfirmed })
 	for batch := range slices.Chunk(unconfirmed, maxTopics) {
-		s.confirmSources(ctx, batch)
+		s.confirmSources(ctx, a, batch)
 	}
 	return nil
 }

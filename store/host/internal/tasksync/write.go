@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/store/host/internal/hosterr"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/scheduler"
 	"github.com/clusterlink-go/clusterlink/store/internal/timing"
 )
 
@@ -29,7 +30,7 @@ type write struct {
 //
 // It registers the topics before it checks them. So either the check sees a failover or a last sync, or that
 // finds the write and waits for it.
-func (e *Engine) write(ctx context.Context, items []*item, do func(context.Context, []*item) error) ([]*item, error) {
+func (e *Engine) write(ctx context.Context, a *scheduler.Attempt, items []*item, do func(context.Context, []*item) error) ([]*item, error) {
 	if len(items) == 0 {
 		return nil, nil
 	}
@@ -52,7 +53,7 @@ func (e *Engine) write(ctx context.Context, items []*item, do func(context.Conte
 		err = context.DeadlineExceeded
 	}
 	if err == nil {
-		err = attemptOf(ctx).Call(ctx, timing.TaskWrite, func(ctx context.Context) error { return do(ctx, due) })
+		err = a.Call(ctx, timing.TaskWrite, func(ctx context.Context) error { return do(ctx, due) })
 	}
 	if err != nil && errors.Is(context.Cause(ctx), hosterr.ErrOvertaken) {
 		err = hosterr.ErrOvertaken
