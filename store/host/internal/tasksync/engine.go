@@ -10,6 +10,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/scheduler"
+	"github.com/clusterlink-go/clusterlink/store/internal/limit"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
 
@@ -73,8 +74,8 @@ type Engine struct {
 	hasEpochs atomic.Bool
 
 	warnedOfTasks, warnedOfChecks, warnedOfDefaults sync.Once
-	// warnedOfUnread is when a failover has last warned of offsets that were not read; it may be nil.
-	warnedOfUnread atomic.Pointer[time.Time]
+	// warnedOfUnread limits the warnings of failovers about offsets that were not read. All links share one subject.
+	warnedOfUnread limit.Warnings
 
 	mu sync.Mutex // also guards the fields of each topicSync
 	// byLink has a topicSync for each link that has work in this process.

@@ -66,11 +66,7 @@ func (d *Duty) CommitLastRead(ctx context.Context, a *scheduler.Attempt, ends []
 
 // warnOfUnreadOffsets logs at most one warning a minute, because all topics of a link are usually failed over together.
 func (e *Engine) warnOfUnreadOffsets(ctx context.Context, a *scheduler.Attempt) {
-	last := e.warnedOfUnread.Load()
-	if last != nil && time.Since(*last) < time.Minute {
-		return
-	}
-	if e.warnedOfUnread.CompareAndSwap(last, new(time.Now())) {
+	if e.warnedOfUnread.Allow("", time.Now()) {
 		a.Log(ctx, slog.LevelWarn, "topics are failed over whose consumer offsets this process has not read, so the copies may be old or expired; check them before consumers start")
 	}
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/store/host/internal/hosterr"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/scheduler"
+	"github.com/clusterlink-go/clusterlink/store/internal/limit"
 	"github.com/clusterlink-go/clusterlink/store/internal/timing"
 )
 
@@ -68,15 +69,13 @@ func (e *Engine) stillDue(ctx context.Context, items []*item) (due []*item) {
 	defer cancel()
 
 	errs := make([]error, len(items))
-	var checks sync.WaitGroup
-	for i, it := range items {
-		if e.isOpen(it) {
-			checks.Go(func() { errs[i] = it.checkDue(ctx) })
+	limit.ForEach(len(items), len(items), func(i int) {
+		if e.isOpen(items[i]) {
+			errs[i] = items[i].checkDue(ctx)
 		} else {
 			errs[i] = hosterr.ErrOvertaken
 		}
-	}
-	checks.Wait()
+	})
 
 	for i, it := range items {
 		switch {
