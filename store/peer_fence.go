@@ -8,16 +8,8 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store/internal/timing"
 )
-
-// fencePatience is how long the request that begins a fence waits for its report. An answer that the
-// fence is not complete costs another round trip, during which the topic is writable nowhere.
-const fencePatience = 250 * time.Millisecond
-
-// turnPatience is how long the request for a fence waits for its turn. The peer does not know how fast this
-// cluster's store is, so it may ask for more fences than can be stored within its timeout. Those are answered
-// with "not yet" and leave their topics writable, and the topics that are fenced don't wait behind them.
-const turnPatience = 2 * time.Second
 
 // maxNewFences returns how many fences are being stored at a time: enough for the batches that can be under way.
 func maxNewFences(maxBatch int) int {
@@ -27,7 +19,7 @@ func maxNewFences(maxBatch int) int {
 
 // takeTurnToFence reports whether a fence may be stored now. The caller must then take an element from newFences.
 func (c *Cluster) takeTurnToFence(ctx context.Context) bool {
-	ctx, cancel := withPatience(ctx, turnPatience)
+	ctx, cancel := withPatience(ctx, timing.TurnPatience)
 	defer cancel()
 	return takePlace(ctx, c.newFences)
 }
@@ -77,7 +69,7 @@ func isFencing(s *fsm.MirrorState) bool { return s.Status == link.MirrorPendingM
 
 // wait reports whether the fence was reported in time.
 func (w *fenceWaiter) wait(ctx context.Context) bool {
-	ctx, cancel := withPatience(ctx, fencePatience)
+	ctx, cancel := withPatience(ctx, timing.FencePatience)
 	defer cancel()
 
 	select {

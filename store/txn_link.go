@@ -10,6 +10,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/internal/sleep"
+	"github.com/clusterlink-go/clusterlink/store/internal/timing"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
 
@@ -141,9 +142,6 @@ func (c *Cluster) commit(ctx context.Context, t kv.Txn, n *changeNote, key strin
 	return rev, nil
 }
 
-// outcomePatience is how long a commit goes on after its caller has canceled, if its outcome is to be announced.
-const outcomePatience = 3 * time.Second
-
 // commitForCaller commits t, and awaits the outcome: a commit that is canceled may be stored all the same, and could
 // not be announced. The wait for its turn ends with ctx, so that all of the patience is left for the backend.
 func (c *Cluster) commitForCaller(ctx context.Context, t kv.Txn) (kv.Revision, error) {
@@ -166,7 +164,7 @@ func (c *Cluster) outlasting(ctx context.Context) (_ context.Context, release fu
 
 	lasting, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	stop := context.AfterFunc(ctx, func() {
-		sleep.For(lasting, outcomePatience)
+		sleep.For(lasting, timing.OutcomePatience)
 		cancel()
 	})
 	end := func() {
@@ -178,7 +176,7 @@ func (c *Cluster) outlasting(ctx context.Context) (_ context.Context, release fu
 	if !limited {
 		return lasting, end
 	}
-	untilDeadline, endDeadline := context.WithDeadline(lasting, deadline.Add(commitGrace))
+	untilDeadline, endDeadline := context.WithDeadline(lasting, deadline.Add(timing.CommitGrace))
 	return untilDeadline, func() {
 		endDeadline()
 		end()

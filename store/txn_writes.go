@@ -7,8 +7,8 @@ import (
 	"math"
 	"slices"
 	"sync/atomic"
-	"time"
 
+	"github.com/clusterlink-go/clusterlink/store/internal/timing"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
 
@@ -56,7 +56,7 @@ func newWriteQueues(c *Cluster) *writeQueues {
 }
 
 func (c *Cluster) newWriteQueue(limit int) queue[*mirrorWrite] {
-	return queue[*mirrorWrite]{plan: c.planBatch, limit: limit, grace: commitGrace, outlasting: c.outlasting, late: (*mirrorWrite).announceIfCommitted}
+	return queue[*mirrorWrite]{plan: c.planBatch, limit: limit, grace: timing.CommitGrace, outlasting: c.outlasting, late: (*mirrorWrite).announceIfCommitted}
 }
 
 func (w *mirrorWrite) announceIfCommitted() {
@@ -64,9 +64,6 @@ func (w *mirrorWrite) announceIfCommitted() {
 		w.announce()
 	}
 }
-
-// commitGrace is how long a call whose context is done waits for the outcome of its batch.
-const commitGrace = 250 * time.Millisecond
 
 // commitWrite commits one write, under load in a batch with those of concurrent calls. After a
 // success, the caller must call w.announce.

@@ -9,6 +9,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/linkinfo"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/scheduler"
+	"github.com/clusterlink-go/clusterlink/store/internal/timing"
 )
 
 // prober is the action that probes a link.
@@ -74,10 +75,7 @@ func (l linkTasks) Do(ctx context.Context, _ *scheduler.Attempt) (scheduler.Paus
 }
 
 const (
-	// busyTick is the time between ticks while a deadline runs. It is less than the second after which
-	// the store distrusts a late tick, and does not depend on the store's clock.
-	busyTick = 500 * time.Millisecond
-	// idleTick is the time between other ticks, which remove the records of deleted links.
+	// idleTick is the time between ticks while no deadline runs. They remove the records of deleted links.
 	idleTick    = time.Minute
 	tickTimeout = 30 * time.Second
 )
@@ -98,7 +96,7 @@ func (t ticker) Do(ctx context.Context, _ *scheduler.Attempt) (scheduler.Pause, 
 
 	select { // a burst of wakes causes one more tick
 	case <-ctx.Done():
-	case <-time.After(busyTick):
+	case <-time.After(timing.BusyTick):
 	}
 	if result.Next.IsZero() {
 		return scheduler.Pause(idleTick), nil

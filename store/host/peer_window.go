@@ -12,6 +12,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/internal/hostcall"
+	"github.com/clusterlink-go/clusterlink/store/internal/timing"
 )
 
 // window limits the topics that this process has fenced on other clusters. Such a topic is writable nowhere
@@ -55,12 +56,9 @@ func (w *window) hasRoom(l *linkWindow) bool {
 	return taken == 0 || taken < min(ofOne, ofAll/len(w.links)) && w.taken < ofAll
 }
 
-// quickAnswer is the time within which a request for a fence ends, with the calls of both stores, if these keep up.
-const quickAnswer = time.Second
-
 // noteAnswer takes the result of a request for a fence, and how long that has lasted.
 func (w *window) noteAnswer(d *store.Duty, lasted time.Duration, err error) {
-	if lasted > quickAnswer || err != nil && !errors.Is(err, hostcall.ErrFencing) {
+	if lasted > timing.QuickAnswer || err != nil && !errors.Is(err, hostcall.ErrFencing) {
 		return
 	}
 

@@ -10,6 +10,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/internal/sleep"
 	"github.com/clusterlink-go/clusterlink/store/internal/kvloop"
+	"github.com/clusterlink-go/clusterlink/store/internal/timing"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
 
@@ -83,7 +84,7 @@ func (r *Roster) Join(ctx context.Context, id *Identity) (*Membership, error) {
 			return nil, ctx.Err()
 		case errors.Is(err, kv.ErrConflict):
 			continue // another host has changed the roster
-		case time.Since(began) >= leaseTimeout:
+		case time.Since(began) >= timing.LeaseTimeout:
 			return nil, fmt.Errorf("%w: %v", errSilent, err)
 		}
 		sleep.For(ctx, RetryPause)
@@ -106,7 +107,7 @@ func (r *Roster) tryJoin(ctx context.Context, id *Identity) (*Membership, error)
 		id.predecessor = p.table.Hosts[host]
 	}
 
-	lease, err := r.cfg.Leases.Grant(ctx, evictAfter)
+	lease, err := r.cfg.Leases.Grant(ctx, timing.EvictAfter)
 	if err != nil && !errors.Is(err, errors.ErrUnsupported) {
 		return nil, err
 	}
@@ -133,8 +134,8 @@ func (r *Roster) tryJoin(ctx context.Context, id *Identity) (*Membership, error)
 	m.steward = newSteward(m)
 	m.noteConfirmed(p.began, p)
 
-	// On a slow store, joining has used up much of leaseTimeout.
-	if m.silence() >= ConfirmInterval {
+	// On a slow store, joining has used up much of timing.LeaseTimeout.
+	if m.silence() >= timing.ConfirmInterval {
 		if err := m.confirm(ctx); err != nil {
 			m.end(err)
 			return nil, err
@@ -172,7 +173,9 @@ func (m *Membership) Step(ctx context.Context) error {
 }
 
 // TooLateToStop reports whether the time has passed within which a silent host must have stopped its work.
-func (m *Membership) TooLateToStop() bool { return m.silence() >= leaseTimeout+backendPatience }
+func (m *Membership) TooLateToStop() bool {
+	return m.silence() >= timing.LeaseTimeout+timing.BackendPatience
+}
 
 // silence returns the time since the last confirmation. It uses both clocks, because the monotonic
 // clock stops while the machine is suspended, and the other one can be set.
@@ -185,7 +188,7 @@ func (m *Membership) silence() time.Duration {
 
 // Check returns why the membership has ended, or nil while the host may work.
 func (m *Membership) Check() error {
-	if m.silence() >= leaseTimeout {
+	if m.silence() >= timing.LeaseTimeout {
 		m.expire()
 	}
 	return context.Cause(m.life)
@@ -205,10 +208,10 @@ func (m *Membership) expire() {
 // sends none while blocked reports true and another host can do the work.
 func (m *Membership) KeepAlive(blocked func() bool) {
 	for m.Check() == nil {
-		ctx, cancel := context.WithTimeout(m.life, leaseTimeout-m.silence())
+		ctx, cancel := context.WithTimeout(m.life, timing.LeaseTimeout-m.silence())
 		cancelExpiry := context.AfterFunc(ctx, m.expire) // a call may return long after ctx is done
 
-		sleep.For(ctx, ConfirmInterval-m.silence())
+		sleep.For(ctx, timing.ConfirmInterval-m.silence())
 		for ctx.Err() == nil && blocked() && !m.alone() {
 			sleep.For(ctx, RetryPause)
 		}
@@ -375,7 +378,7 @@ func (m *Membership) heartbeat(ctx context.Context) error {
 // must have stopped.
 func (m *Membership) Leave() {
 	m.end(nil)
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(m.life), leaseTimeout)
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(m.life), timing.LeaseTimeout)
 	defer cancel()
 
 	host := m.roster.cfg.Host

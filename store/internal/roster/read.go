@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/store/internal/kvloop"
+	"github.com/clusterlink-go/clusterlink/store/internal/timing"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
 
@@ -157,5 +158,5 @@ func (r *Roster) heartbeatsGoOn(p *presence) bool {
 	if r.others.revision != newest {
 		r.others.sighting = sighting{revision: newest, at: p.ended}
 	}
-	return newest != 0 && p.began.Sub(r.others.at) < evictAfter
+	return newest != 0 && p.began.Sub(r.others.at) < timing.EvictAfter
 }

@@ -7,14 +7,15 @@ import (
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/internal/sleep"
+	"github.com/clusterlink-go/clusterlink/store/internal/timing"
 )
 
 // A host that joins gets shares from the others, and their work rests for some seconds when it loses its
 // membership. So a host that is likely to lose it stays out, for as long as another one does the work.
 const (
 	// slowRead is the round trip from which on a membership can't be kept: a confirmation counts from its
-	// begin, so two of them must fit into leaseTimeout.
-	slowRead = leaseTimeout / 2
+	// begin, so two of them must fit into timing.LeaseTimeout.
+	slowRead = timing.LeaseTimeout / 2
 	// shortStay is the age below which a lost membership counts as one that the host could not keep.
 	shortStay = time.Minute
 	// maxAbsence limits the pause after such memberships, which doubles with each.
@@ -29,7 +30,7 @@ func (id *Identity) NoteLoss(lasted time.Duration) {
 		id.nextAbsence = 0
 	}
 	id.absentUntil = time.Now().Add(id.nextAbsence)
-	id.nextAbsence = min(max(2*id.nextAbsence, 2*ConfirmInterval), maxAbsence)
+	id.nextAbsence = min(max(2*id.nextAbsence, 2*timing.ConfirmInterval), maxAbsence)
 }
 
 // AwaitFitness returns when the host is likely to keep a membership, or when no other host is alive. If it has
@@ -45,7 +46,7 @@ func (r *Roster) AwaitFitness(ctx context.Context, id *Identity, waits func(why 
 			waits(errStaysOut)
 			r.cfg.Warn(ctx, "the host waits before it joins the others", errStaysOut)
 		}
-		sleep.For(ctx, ConfirmInterval)
+		sleep.For(ctx, timing.ConfirmInterval)
 	}
 }
 

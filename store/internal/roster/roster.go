@@ -7,20 +7,13 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/clusterlink-go/clusterlink/store/internal/timing"
 	"github.com/clusterlink-go/clusterlink/store/kv"
-)
-
-// The times of the protocol. Processes of different versions work together, so these numbers can't change.
-const (
-	ConfirmInterval = time.Second
-	leaseTimeout    = 3 * time.Second
-	backendPatience = 2 * time.Second
-	evictAfter      = 6 * time.Second
 )
 
 const (
 	// RetryPause is the wait after a call to the backend has failed.
-	RetryPause = ConfirmInterval / 10
+	RetryPause = timing.ConfirmInterval / 10
 	// CallTimeout ends a step of a few calls to the backend that has no other deadline.
 	CallTimeout = 10 * time.Second
 	// heartbeatGrace is how long heartbeats go on after the last host without a lease has left. That

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/store/internal/kvloop"
+	"github.com/clusterlink-go/clusterlink/store/internal/timing"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
 
@@ -154,7 +155,7 @@ func (s *steward) findDead(ctx context.Context, p *presence) (dead []string, err
 	return dead, errors.Join(failures...)
 }
 
-// silentHosts notes the records of p, and returns the hosts whose record has not changed for evictAfter.
+// silentHosts notes the records of p, and returns the hosts whose record has not changed for timing.EvictAfter.
 func (s *steward) silentHosts(p *presence) map[string]bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -167,7 +168,7 @@ func (s *steward) silentHosts(p *presence) map[string]bool {
 			seen = sighting{revision: revision, at: p.ended}
 		}
 		sightings[name] = seen
-		silent[name] = p.began.Sub(seen.at) >= evictAfter
+		silent[name] = p.began.Sub(seen.at) >= timing.EvictAfter
 	}
 	s.sightings = sightings
 	return silent
