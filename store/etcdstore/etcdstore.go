@@ -23,6 +23,7 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
+	"github.com/clusterlink-go/clusterlink/store/internal/backoff"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
 
@@ -182,7 +183,7 @@ var errNoAnswer = errors.New("no answer in time")
 // pause waits after the nth attempt: longer each time, and for a random time, so that not all
 // clients return at once to a server that was restarted.
 func (s *Store) pause(ctx context.Context, n int) error {
-	longest := min(retryDelay<<min(n-1, 10), maxRetryDelay)
+	longest := backoff.Doubling{First: retryDelay, Longest: maxRetryDelay}.After(n)
 	return s.sleep(ctx, longest/2+rand.N(longest/2))
 }
 

@@ -13,6 +13,7 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"github.com/clusterlink-go/clusterlink/internal/sleep"
+	"github.com/clusterlink-go/clusterlink/store/internal/backoff"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
 
@@ -51,7 +52,7 @@ func (s *Store) call(ctx context.Context, request func(context.Context, *pgx.Con
 	defer context.AfterFunc(s.life, cancel)()
 
 	var reason error
-	pause, patience := firstPause, min(firstPatience, s.opts.Timeout/4)
+	pauses, patience := 0, min(firstPatience, s.opts.Timeout/4)
 	order := s.pool.mainFirst()
 	for attempts := 1; ; attempts++ {
 		failure, err := s.attempt(limited, order, patience, request)
@@ -73,6 +74,8 @@ func (s *Store) call(ctx context.Context, request func(context.Context, *pgx.Con
 			reason = err
 		}
 
+		pauses++
+		pause := backoff.Doubling{First: firstPause, Longest: longestPause}.After(pauses)
 		// The pause is random, so that not all clients return at once to a server that was restarted.
 		if sleep.For(limited, pause/2+rand.N(pause/2)) != nil {
 			if err := s.usable(ctx); err != nil {
@@ -81,7 +84,6 @@ func (s *Store) call(ctx context.Context, request func(context.Context, *pgx.Con
 			// The reason is not wrapped: it may be a deadline, but not the caller's.
 			return fmt.Errorf("pgstore: %w in %v: %v", errTimeout, s.opts.Timeout, reason)
 		}
-		pause = min(2*pause, longestPause)
 	}
 }
 

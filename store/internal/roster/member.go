@@ -32,10 +32,10 @@ type Identity struct {
 	predecessor string
 	since       kv.Revision
 
-	// Beside other hosts, the process does not join before absentUntil. nextAbsence is its pause after
-	// another short membership.
+	// Beside other hosts, the process does not join before absentUntil.
 	absentUntil time.Time
-	nextAbsence time.Duration
+	// losses counts the memberships that it has lost in a row.
+	losses int
 }
 
 // NewIdentity returns the identity of a process that has never joined.

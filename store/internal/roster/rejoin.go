@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/internal/sleep"
+	"github.com/clusterlink-go/clusterlink/store/internal/backoff"
 	"github.com/clusterlink-go/clusterlink/store/internal/timing"
 )
 
@@ -18,19 +19,20 @@ const (
 	slowRead = timing.LeaseTimeout / 2
 	// shortStay is the age below which a lost membership counts as one that the host could not keep.
 	shortStay = time.Minute
-	// maxAbsence limits the pause after such memberships, which doubles with each.
-	maxAbsence = 32 * time.Second
 )
+
+// absences are the pauses after such memberships. The first loss in a row has none.
+var absences = backoff.Doubling{First: 2 * timing.ConfirmInterval, Longest: 32 * time.Second}
 
 var errStaysOut = errors.New("store: this host leaves the work to the others, because its calls to the backend are too slow or keep failing")
 
 // NoteLoss records that a membership has been lost after it lasted for a time.
 func (id *Identity) NoteLoss(lasted time.Duration) {
 	if lasted >= shortStay {
-		id.nextAbsence = 0
+		id.losses = 0
 	}
-	id.absentUntil = time.Now().Add(id.nextAbsence)
-	id.nextAbsence = min(max(2*id.nextAbsence, 2*timing.ConfirmInterval), maxAbsence)
+	id.absentUntil = time.Now().Add(absences.After(id.losses))
+	id.losses++
 }
 
 // AwaitFitness returns when the host is likely to keep a membership, or when no other host is alive. If it has
