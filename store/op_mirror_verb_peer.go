@@ -176,7 +176,8 @@ func (v *topicVerb) explainOtherLink(err error) error {
 	return refuse(rejected, "Topic '%s' on the other cluster is a mirror topic of another link. If it has stopped, delete that link to reverse it over this one.", v.topic)
 }
 
-// concurrently calls do for each topic, and waits for all calls. The first runs in the caller's goroutine.
+// concurrently calls do for each topic, and waits for all calls. Unlike with [limit.ForEach], the first runs in the
+// caller's goroutine. So a request for one topic starts none, and a panic of the server's code reaches its caller.
 func concurrently(verbs []*topicVerb, do func(*topicVerb)) {
 	var calls sync.WaitGroup
 	defer calls.Wait()

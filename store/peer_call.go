@@ -9,8 +9,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"sync"
-	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
@@ -99,35 +97,11 @@ func (p *peerOfLink) fault(ctx context.Context, err error) error {
 	if slices.ContainsFunc(secretTexts(p.configs), func(secret string) bool { return strings.Contains(text, secret) }) {
 		err = &peerFault{err}
 	}
-	if !isPeerAnswer(err) && (!p.stored || p.c.peerWarnings.allow(p.name)) {
+	if !isPeerAnswer(err) && (!p.stored || p.c.peerWarnings.Allow(p.name, realNow())) {
 		p.c.opts.Logger.LogAttrs(ctx, slog.LevelWarn, "the other cluster of a link can't be reached",
 			slog.String("cluster", p.c.id), slog.String("link", escapeInvisible(p.name)), slog.String("error", err.Error()))
 	}
 	return err
-}
-
-// warningPeriod is the time in which a link has one warning about its other cluster.
-const warningPeriod = time.Minute
-
-// recentWarnings has the subjects that had a warning in the present period. The zero value is ready.
-type recentWarnings struct {
-	mu       sync.Mutex
-	began    time.Time
-	subjects map[string]bool
-}
-
-// allow reports whether a subject may have a warning now, and counts it.
-func (w *recentWarnings) allow(name string) bool {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-
-	if now := realNow(); now.Sub(w.began) >= warningPeriod {
-		w.began = now
-		w.subjects = map[string]bool{}
-	}
-	warned := w.subjects[name]
-	w.subjects[name] = true
-	return !warned
 }
 
 // isPeerAnswer reports whether an error of a Peer is its answer; see [Peer].

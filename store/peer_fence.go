@@ -17,11 +17,11 @@ func maxNewFences(maxBatch int) int {
 	return 2 * maxFlights * min(cmp.Or(max(maxBatch, 0), fullBatch), fullBatch)
 }
 
-// takeTurnToFence reports whether a fence may be stored now. The caller must then take an element from newFences.
+// takeTurnToFence reports whether a fence may be stored now. The caller must then release its place in newFences.
 func (c *Cluster) takeTurnToFence(ctx context.Context) bool {
 	ctx, cancel := withPatience(ctx, timing.TurnPatience)
 	defer cancel()
-	return takePlace(ctx, c.newFences)
+	return c.newFences.Acquire(ctx) == nil
 }
 
 // withPatience limits a wait of a peer's request. It leaves half of the time of ctx for the answer.

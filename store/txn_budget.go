@@ -5,6 +5,7 @@ import (
 	"sync/atomic"
 
 	"github.com/clusterlink-go/clusterlink/store/internal/kvuse"
+	"github.com/clusterlink-go/clusterlink/store/internal/limit"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
 
@@ -19,8 +20,8 @@ const (
 // many calls. Further calls wait here. There is no limit in a process that has never begun [Cluster.Work].
 type budgeted struct {
 	observed
-	// running has an element for each call.
-	running atomic.Pointer[chan struct{}]
+	// running has a place for each call.
+	running atomic.Pointer[limit.Semaphore]
 }
 
 // budgetOf returns how many calls a backend gets at a time.
@@ -33,7 +34,7 @@ func budgetOf(b kv.Backend) int {
 
 // enforce limits the calls from now on.
 func (b *budgeted) enforce() {
-	b.running.CompareAndSwap(nil, new(make(chan struct{}, budgetOf(b.Backend))))
+	b.running.CompareAndSwap(nil, new(limit.NewSemaphore(budgetOf(b.Backend))))
 }
 
 // withinBudget makes a call when it is its turn.
@@ -43,27 +44,11 @@ func withinBudget[T any](ctx context.Context, b *budgeted, call func() (T, error
 		return call()
 	}
 
-	if !takePlace(ctx, *running) {
-		return none, ctx.Err()
+	if err := running.Acquire(ctx); err != nil {
+		return none, err
 	}
-	defer func() { <-*running }()
+	defer running.Release()
 	return call()
-}
-
-// takePlace adds an element to places when it is the caller's turn. It reports false if ctx is done before.
-func takePlace(ctx context.Context, places chan<- struct{}) bool {
-	select {
-	case places <- struct{}{}: // this costs much less than the select below
-		return true
-	default:
-	}
-
-	select {
-	case places <- struct{}{}:
-		return true
-	case <-ctx.Done():
-		return false
-	}
 }
 
 // Get implements [kv.Backend].

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"sync/atomic"
 
+	"github.com/clusterlink-go/clusterlink/store/internal/limit"
 	"github.com/clusterlink-go/clusterlink/store/internal/timing"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
@@ -42,12 +43,12 @@ type writeQueues struct {
 	batches        queue[*mirrorWrite]
 	// byCounter is used without batches, while there is competition for a counter with that number.
 	byCounter [counters]queue[*mirrorWrite]
-	// writers has an element for each caller that commits outside of the queue of batches; see awaitTurnToWrite.
-	writers chan struct{}
+	// writers has a place for each caller that commits outside of the queue of batches; see awaitTurnToWrite.
+	writers limit.Semaphore
 }
 
 func newWriteQueues(c *Cluster) *writeQueues {
-	q := &writeQueues{writers: make(chan struct{}, budgetOf(c.backend.Backend)-maxFlights)}
+	q := &writeQueues{writers: limit.NewSemaphore(budgetOf(c.backend.Backend) - maxFlights)}
 	q.batches = c.newWriteQueue(maxFlights)
 	for i := range q.byCounter {
 		q.byCounter[i] = c.newWriteQueue(1)
@@ -102,10 +103,10 @@ func (c *Cluster) awaitTurnToWrite(ctx context.Context) (release func(), _ error
 	if !c.pacesWrites() {
 		return func() {}, nil
 	}
-	if !takePlace(ctx, c.writes.writers) {
-		return nil, ctx.Err()
+	if err := c.writes.writers.Acquire(ctx); err != nil {
+		return nil, err
 	}
-	return func() { <-c.writes.writers }, nil
+	return c.writes.writers.Release, nil
 }
 
 func (c *Cluster) commitAlone(ctx context.Context, w *mirrorWrite) error {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store/internal/limit"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
 
@@ -17,8 +18,8 @@ import (
 
 // polledRestores knows which restores a host that polls may go on with.
 type polledRestores struct {
-	// turn has an element while a call uses the other fields.
-	turn chan struct{}
+	// turn has one place, for the call that uses the other fields.
+	turn limit.Semaphore
 	// followed is the revision up to which the changes were read.
 	followed kv.Revision
 	// confirmed has the keys of the records of these restores. The revision is 0 if the request was among the changes.
@@ -32,7 +33,7 @@ func (c *Cluster) beginFollowing(ctx context.Context) error {
 		return nil
 	}
 	_, now, err := c.newestChange(ctx)
-	c.polled = polledRestores{turn: make(chan struct{}, 1), followed: now, confirmed: map[string]kv.Revision{}}
+	c.polled = polledRestores{turn: limit.NewSemaphore(1), followed: now, confirmed: map[string]kv.Revision{}}
 	return err
 }
 
@@ -48,12 +49,10 @@ func (c *Cluster) newestChange(ctx context.Context) (last, now kv.Revision, _ er
 // withPolledRestores reads the new changes, and then calls use unless that has failed.
 func (c *Cluster) withPolledRestores(ctx context.Context, use func(*polledRestores)) error {
 	p := &c.polled
-	select {
-	case p.turn <- struct{}{}:
-		defer func() { <-p.turn }()
-	case <-ctx.Done():
-		return ctx.Err()
+	if err := p.turn.Acquire(ctx); err != nil {
+		return err
 	}
+	defer p.turn.Release()
 
 	last, now, err := c.newestChange(ctx)
 	if err == nil && last > p.followed {

@@ -100,7 +100,7 @@ func (c *Cluster) textOfInterruptedRestore() string {
 
 // warnOfRestore logs a message at most once a minute, because thousands of topics can be restored together.
 func (c *Cluster) warnOfRestore(ctx context.Context, message, topic string) {
-	if c.restoreWarnings.allow(message) {
+	if c.restoreWarnings.Allow(message, realNow()) {
 		c.opts.Logger.LogAttrs(ctx, slog.LevelWarn, message, slog.String("cluster", c.id), slog.String("example", topic))
 	}
 }

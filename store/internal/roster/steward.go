@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/store/internal/kvloop"
+	"github.com/clusterlink-go/clusterlink/store/internal/limit"
 	"github.com/clusterlink-go/clusterlink/store/internal/timing"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
@@ -134,18 +135,17 @@ func (s *steward) findDead(ctx context.Context, p *presence) (dead []string, err
 	names := slices.Sorted(maps.Keys(p.table.Hosts))
 	alive, failures := make([]bool, len(names)), make([]error, len(names))
 
-	var calls sync.WaitGroup
-	for i, name := range names {
+	limit.ForEach(len(names), len(names), func(i int) {
+		name := names[i]
 		switch lease := p.hosts[name].lease; {
 		case name == s.m.roster.cfg.Host:
 			alive[i] = true
 		case lease == "" || s.m.lease == "":
 			alive[i] = !silent[name]
 		default:
-			calls.Go(func() { alive[i], failures[i] = s.m.roster.cfg.Leases.Alive(ctx, lease) })
+			alive[i], failures[i] = s.m.roster.cfg.Leases.Alive(ctx, lease)
 		}
-	}
-	calls.Wait()
+	})
 
 	for i, name := range names {
 		if !alive[i] && failures[i] == nil && len(dead) < maxEvictions {

@@ -1,0 +1,55 @@
+package limit_test
+
+import (
+	"context"
+	"errors"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/clusterlink-go/clusterlink/store/internal/limit"
+)
+
+func TestSemaphore(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		done, cancel := context.WithCancel(t.Context())
+		cancel()
+
+		const places = 20
+		s := limit.NewSemaphore(places)
+		for range places {
+			if err := s.Acquire(done); err != nil {
+				t.Fatalf("with a free place: %v", err)
+			}
+		}
+		if err := s.Acquire(done); !errors.Is(err, context.Canceled) {
+			t.Fatalf("without a free place: %v", err)
+		}
+
+		time.AfterFunc(time.Second, s.Release)
+		if err := s.Acquire(t.Context()); err != nil {
+			t.Fatalf("after a release: %v", err)
+		}
+		if s.Acquire(done) == nil {
+			t.Error("one release has freed two places")
+		}
+	})
+}
+
+func TestForEachRunsWidthCallsAtATime(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		began := time.Now()
+		var turns [5]int
+		limit.ForEach(len(turns), 2, func(i int) {
+			time.Sleep(time.Second)
+			turns[i] = int(time.Since(began) / time.Second)
+		})
+		if want := [...]int{1, 1, 2, 2, 3}; turns != want {
+			t.Errorf("the calls have the turns %v, want %v", turns, want)
+		}
+	})
+}
+
+func TestForEachOfNothing(t *testing.T) {
+	limit.ForEach(0, 0, func(i int) { t.Errorf("call %d", i) })
+}
