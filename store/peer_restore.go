@@ -10,9 +10,6 @@ import (
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
-// differentTopics reports whether two ids are known, and belong to different topics.
-func differentTopics(id, other string) bool { return id != "" && other != "" && id != other }
-
 // sourceOfDeleted is the [PeerTopic].SourceID of a STOPPED topic whose log is missing or another one. It keeps older
 // versions from a restore, too. Another status would also release a fence, although a broker may only be late.
 const sourceOfDeleted = "stopped-topic-was-deleted"

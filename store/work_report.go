@@ -8,6 +8,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store/internal/topicid"
 )
 
 // Report reports an event of a mirror topic: fenced, synchronized, drained,
@@ -132,7 +133,7 @@ func isReversing(s *fsm.MirrorState) bool {
 // another link may have reversed it, too.
 func (t *PeerTopic) allowsEndOfReversal(a *topicChange) bool {
 	if t.LinkID != a.link.ID {
-		return differentTopics(t.ID, a.after.SourceID)
+		return topicid.Differ(t.ID, a.after.SourceID)
 	}
 	isReadOnly := t.Status.Stored() && !fsm.Writable(t.Status)
 	return t.Status == fsm.Absent || isReadOnly && t.HighSequence >= a.after.State.Attempt

@@ -6,6 +6,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store/internal/topicid"
 )
 
 // An export or a backup from within a restore has the order to truncate. If the store gets it after that restore has
@@ -96,7 +97,7 @@ func (c *Cluster) noteFence(ctx context.Context, a *topicChange, topics topicsAc
 // setFencedLog sets the ends and the id of the log that the restore has fenced.
 func (m *mirrorRecord) setFencedLog(local *TopicInfo) {
 	m.restored = newRestoredLog(local.EndOffsets, atFence)
-	if differentTopics(local.ID, m.TopicID) { // the topic was created again since the record got its id
+	if topicid.Differ(local.ID, m.TopicID) { // the topic was created again since the record got its id
 		m.TopicID = local.ID
 	}
 }
@@ -107,7 +108,7 @@ func (m *mirrorRecord) hasOtherLog(local *TopicInfo, offsets []int64) bool {
 	if m.restored.basis == atRequest { // or the log is unknown
 		return false
 	}
-	if differentTopics(local.ID, m.TopicID) {
+	if topicid.Differ(local.ID, m.TopicID) {
 		return true
 	}
 

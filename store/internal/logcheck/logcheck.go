@@ -8,6 +8,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/internal/topicid"
 )
 
 const unknown = store.UnknownOffset
@@ -53,7 +54,7 @@ func (l *Logs) partition(p int) (_ partition, known bool) {
 func (l *Logs) Mismatch(sourceID string) (link.MirrorError, error) {
 	source, mirror := &l.Source, &l.Mirror
 	switch {
-	case sourceID != "" && source.ID != "" && source.ID != sourceID:
+	case topicid.Differ(source.ID, sourceID):
 		return link.MirrorSourceTopicIDChanged, fmt.Errorf("the source topic has the id %q instead of %q", source.ID, sourceID)
 	case source.Partitions > 0 && source.Partitions < mirror.Partitions:
 		return link.MirrorSourcePartitionsDecreased, fmt.Errorf("the source topic has %d partitions, the mirror topic %d", source.Partitions, mirror.Partitions)
