@@ -50,7 +50,7 @@ var mutatedPackages = []mutated{
 	{"fsm/fsmtest", []string{"fsm/fsmtest"}, false},
 	{"store", []string{"store/clustertest", "store"}, false},
 	{"store/host", []string{"store/host"}, false},
-	{"store/host/internal/scheduler", []string{"store/host"}, false},
+	{"store/host/internal/scheduler", []string{"store/host/internal/scheduler", "store/host"}, false},
 	{"store/host/internal/tasksync", []string{"store/host"}, false},
 	{"store/host/internal/hosterr", []string{"store/host"}, false},
 	{"store/host/internal/linkinfo", []string{"store/host"}, false},
@@ -67,6 +67,9 @@ var mutatedPackages = []mutated{
 	{"store/pgstore", []string{"store/pgstore"}, false}, // needs PostgreSQL
 	{"store/internal/kvloop", []string{"store/clustertest", "store"}, false},
 	{"store/internal/roster", []string{"store/internal/roster", "store/clustertest", "store"}, false},
+	{"store/internal/backoff", []string{"store/internal/backoff", "store/host"}, false},
+	{"store/internal/limit", []string{"store/internal/limit", "store/host"}, false},
+	{"store/internal/topicid", []string{"store/internal/topicid", "store/host"}, false},
 	{"store/internal/leases", []string{"store/memstore"}, false},
 	{"internal/lint", []string{"internal/lint", "link/cmd/linkctl"}, false},
 	{"internal/keyvalue", []string{"link/mirror", "validate/validatetest", "validate"}, false},
