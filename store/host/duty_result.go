@@ -3,7 +3,6 @@ package host
 import (
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
@@ -65,13 +64,8 @@ func (d *duty) truncate(ctx context.Context, job *Job) (topicID string, err erro
 	if err != nil {
 		return "", err
 	}
-	for p := range min(len(ends), len(d.Offsets)) {
-		switch {
-		case ends[p] == store.UnknownOffset:
-			return "", stalledBy(logcheck.Unreadable(p))
-		case ends[p] > d.Offsets[p]:
-			return "", Stalled(link.TaskInternalError, fmt.Errorf("partition %d ends at %d after its truncation to %d", p, ends[p], d.Offsets[p]))
-		}
+	if reason := logcheck.Untruncated(ends, d.Offsets); reason != nil {
+		return "", stalledBy(reason)
 	}
 
 	d.observed.truncating.Store(false)

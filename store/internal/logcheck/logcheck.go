@@ -160,3 +160,16 @@ func Undrained(ends, targets, stable []int64) *Reason {
 	}
 	return nil
 }
+
+// Untruncated returns why a log with these ends is not known to be truncated to offsets, or nil.
+func Untruncated(ends, offsets []int64) *Reason {
+	for p := range min(len(ends), len(offsets)) {
+		switch {
+		case ends[p] == unknown:
+			return Unreadable(p)
+		case ends[p] > offsets[p]:
+			return reason(link.TaskInternalError, "partition %d ends at %d after its truncation to %d", p, ends[p], offsets[p])
+		}
+	}
+	return nil
+}
