@@ -38,7 +38,7 @@ func TestRulesBite(t *testing.T) {
 		var wrong []string
 		for _, rule := range []func(*tree.Tree) []string{
 			func(tr *tree.Tree) []string { return arrows(tr, table) },
-			looplabFile, clockFile, initFuncs, panics, assignedVars, leaks, undocumented,
+			faultsOutsideTests, looplabFile, clockFile, initFuncs, panics, assignedVars, leaks, undocumented,
 			func(tr *tree.Tree) []string { return machinePaths(t, tr.Root) },
 		} {
 			wrong = append(wrong, rule(tr)...)
@@ -55,6 +55,7 @@ func TestRulesBite(t *testing.T) {
 		{"sibling of a kit", "store/b.go", "package store\n\nimport _ \"" + ourPath + "fsm/fsmtest\"\n", "not an arrow"},
 		{"kit in a command", "cmd/b.go", "package main\n\nimport _ \"" + ourPath + "fsm/fsmtest\"\n", "not an arrow"},
 		{"internal in production", "link/b.go", imp(ourPath + "internal/x"), "not an arrow"},
+		{"faults outside a test", "internal/x/b.go", "package x\n\nimport _ \"" + ourPath + "internal/faultkv\"\n", "only for tests"},
 		{"foreign module", "link/b.go", imp(multierror), "not a dependency"},
 		{"rapid in production", "link/b.go", imp(rapid), "not a dependency"},
 		{"testing", "link/b.go", imp("testing"), "banned"},
