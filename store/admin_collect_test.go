@@ -1,31 +1,16 @@
 package store_test
 
 import (
-	"context"
-	"errors"
 	"fmt"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/clusterlink-go/clusterlink/internal/faultkv"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
-	"github.com/clusterlink-go/clusterlink/store/kv"
 	"github.com/clusterlink-go/clusterlink/store/memstore"
 )
-
-// commits counts the transactions of a backend, and fails from the one with the number last on.
-type commits struct {
-	kv.Backend
-	n, last int
-}
-
-func (b *commits) Commit(ctx context.Context, t kv.Txn) (kv.Revision, error) {
-	if b.n++; b.last > 0 && b.n >= b.last {
-		return 0, errors.New("no power")
-	}
-	return b.Backend.Commit(ctx, t)
-}
 
 // Opening takes few transactions, however many mirror topics an interrupted deletion has left.
 // They have no effect, and ticks delete them bit by bit.
@@ -33,7 +18,7 @@ func TestOpeningAfterInterruptedDeletion(t *testing.T) {
 	for name, req := range map[string]*link.CreateRequest{"destination": fromB(), "bidirectional": bidirectional("b")} {
 		t.Run(name, func(t *testing.T) {
 			const topics = 3000
-			b := &commits{Backend: memstore.New(nil)}
+			b := faultkv.New(memstore.New(nil))
 			opts := &store.Options{Dialer: dialer{agreeable{}}}
 			c, err := store.New("a", b, opts)
 			if err != nil {
@@ -47,13 +32,14 @@ func TestOpeningAfterInterruptedDeletion(t *testing.T) {
 					t.Fatal(err)
 				}
 			}
-			b.last = b.n + 2 // the link is deleted, and none of its mirrors
+			b.Once(faultkv.Commit, "", func() { b.Fail(faultkv.Commit, errDown) }) // the link is deleted, and none of its mirrors
 			if err := c.DeleteLink(t.Context(), "L", &store.DeleteLinkOptions{Force: true}); err != nil {
 				t.Fatal(err)
 			}
-			b.n, b.last = 0, 0
-			if c, err = store.New("a", b, opts); err != nil || b.n > 50 {
-				t.Fatalf("opening takes %d transactions, %v", b.n, err)
+			b.Fail(faultkv.Commit, nil)
+			b.ResetCounts()
+			if c, err = store.New("a", b, opts); err != nil || b.Count(faultkv.Commit) > 50 {
+				t.Fatalf("opening takes %d transactions, %v", b.Count(faultkv.Commit), err)
 			}
 			if _, err := c.CreateLink(t.Context(), "M", fromB(), skipRemote()); err != nil {
 				t.Fatal(err)

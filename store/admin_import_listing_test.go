@@ -2,7 +2,6 @@ package store_test
 
 import (
 	"bytes"
-	"context"
 	"errors"
 	"fmt"
 	"os"
@@ -11,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/faultkv"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/link/listing"
 	"github.com/clusterlink-go/clusterlink/store"
@@ -312,33 +312,19 @@ func TestListingsOfTools(t *testing.T) {
 // costs the same however many there are.
 func TestImportCounts(t *testing.T) {
 	doc := export(t, full(t, nil), nil)
-	b := memstore.New(nil)
-	var scanned int
-	counting := countScans{b, &scanned}
-	c, err := store.New("a", counting, nil)
+	b := faultkv.New(memstore.New(nil))
+	c, err := store.New("a", b, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
 	if err := c.Import(t.Context(), strings.NewReader(doc)); err != nil {
 		t.Fatal(err)
 	}
-	scanned = 0
+	b.ResetCounts()
 	if err := c.DeleteLink(t.Context(), "L", &store.DeleteLinkOptions{ValidateOnly: true}); !errors.Is(err, store.ErrLinkInUse) {
 		t.Fatal(err)
 	}
-	if scanned > 16 {
+	if scanned := b.Scanned(); scanned > 16 {
 		t.Errorf("%d records were read to see that the link is in use", scanned)
 	}
-}
-
-// countScans counts the records that scans give.
-type countScans struct {
-	kv.Backend
-	n *int
-}
-
-func (s countScans) Scan(ctx context.Context, r kv.Range) (kv.Page, error) {
-	page, err := s.Backend.Scan(ctx, r)
-	*s.n += len(page.Records)
-	return page, err
 }

@@ -8,25 +8,11 @@ import (
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/internal/bubble"
+	"github.com/clusterlink-go/clusterlink/internal/faultkv"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 	"github.com/clusterlink-go/clusterlink/store/memstore"
 )
-
-// pacedBackend lets a test delay or fail each commit, by its number.
-type pacedBackend struct {
-	kv.Backend
-	commits int
-	before  func(commit int) error
-}
-
-func (b *pacedBackend) Commit(ctx context.Context, t kv.Txn) (kv.Revision, error) {
-	b.commits++
-	if err := b.before(b.commits); err != nil {
-		return 0, err
-	}
-	return b.Backend.Commit(ctx, t)
-}
 
 // exportOfTopics returns an export whose import needs several transactions.
 func (r *workRig) exportOfTopics() string {
@@ -39,12 +25,7 @@ func TestTickUndoesAnImportThatHasStalled(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		r := &workRig{t: t, store: memstore.New(nil)}
 		ticking := r.open(r.store, store.Options{})
-		crashing := r.open(&pacedBackend{Backend: r.store, before: func(commit int) error {
-			if commit > 2 {
-				return errNoRoute
-			}
-			return nil
-		}}, store.Options{})
+		crashing := r.open(failingAfter(r.store, 2, errNoRoute), store.Options{})
 		if err := crashing.Import(t.Context(), strings.NewReader(r.exportOfTopics())); !errors.Is(err, errNoRoute) {
 			t.Fatalf("the error is %v", err)
 		}
@@ -64,20 +45,17 @@ func TestTickUndoesAnImportThatHasStalled(t *testing.T) {
 // Another process deletes a part of the records. The import must not succeed without them.
 func TestImportFailsIfItIsPartlyUndone(t *testing.T) {
 	r := &workRig{t: t, store: memstore.New(nil)}
-	other := r.open(&pacedBackend{Backend: r.store, before: func(commit int) error {
-		if commit > 1 {
-			return errNoRoute
-		}
-		return nil
-	}}, store.Options{})
-	importing := r.open(&pacedBackend{Backend: r.store, before: func(commit int) error {
-		if commit == 4 {
+	other := r.open(failingAfter(r.store, 1, errNoRoute), store.Options{})
+	b := faultkv.New(r.store)
+	b.Before(faultkv.Commit, func(_ context.Context, c faultkv.Call) error {
+		if c.N == 4 {
 			if err := other.Collect(t.Context()); !errors.Is(err, errNoRoute) {
 				t.Errorf("Collect returns %v", err)
 			}
 		}
 		return nil
-	}}, store.Options{})
+	})
+	importing := r.open(b, store.Options{})
 
 	err := importing.Import(t.Context(), strings.NewReader(r.exportOfTopics()))
 	if left := dump(t, r.store); !errors.Is(err, kv.ErrConflict) || len(left) > 0 {

@@ -2,7 +2,6 @@ package store_test
 
 import (
 	"bytes"
-	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -12,6 +11,7 @@ import (
 	"testing/iotest"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/faultkv"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/kv"
@@ -74,7 +74,7 @@ func TestImportLong(t *testing.T) {
 		}
 	}
 	doc := export(t, c, nil)
-	b := &frugal{Backend: memstore.New(nil)}
+	b := faultkv.NewBatchGetter(memstore.New(nil))
 	again, err := store.New("a", b, nil)
 	if err != nil {
 		t.Fatal(err)
@@ -85,8 +85,8 @@ func TestImportLong(t *testing.T) {
 	if export(t, again, nil) != doc {
 		t.Error("another world comes back")
 	}
-	if b.commits != 1+3 { // the sign that it is under way, and two links at a time
-		t.Errorf("it takes %d transactions", b.commits)
+	if b.Count(faultkv.Commit) != 1+3 { // the sign that it is under way, and two links at a time
+		t.Errorf("it takes %d transactions", b.Count(faultkv.Commit))
 	}
 }
 
@@ -212,16 +212,16 @@ func TestImportReaderFails(t *testing.T) {
 // Of two imports at once one is refused.
 func TestImportTwiceAtOnce(t *testing.T) {
 	doc := export(t, full(t, nil), nil)
-	b := &scanner{Backend: memstore.New(nil), before: "c/a/u/"}
+	b := faultkv.New(memstore.New(nil))
 	c, err := store.New("a", b, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
-	b.do = func() {
+	b.Once(faultkv.Scan, "c/a/u/", func() {
 		if _, err := b.Commit(t.Context(), kv.Txn{Ops: []kv.Op{{Key: "c/a/g"}}}); err != nil { // it has begun
 			t.Error(err)
 		}
-	}
+	})
 	if err := c.Import(t.Context(), strings.NewReader(doc)); !errors.Is(err, store.ErrInvalidRequest) || !strings.Contains(err.Error(), "under way") {
 		t.Errorf("the second gives %v", err)
 	}
@@ -312,7 +312,7 @@ func TestExportRemnantOfALink(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			r := &scanner{Backend: disk, before: "c/a/u/"}
+			r := faultkv.New(disk)
 			c, err := store.New("a", r, nil)
 			if err != nil {
 				t.Fatal(err)
@@ -337,7 +337,7 @@ func TestExportRemnantOfALink(t *testing.T) {
 					t.Errorf("the remnants are %v, %v", ids, err)
 				}
 			} else {
-				r.do = remove
+				r.Once(faultkv.Scan, "c/a/u/", remove)
 			}
 			doc := export(t, c, nil)
 			into, _ := standalone(t, store.Options{})
@@ -349,20 +349,4 @@ func TestExportRemnantOfALink(t *testing.T) {
 			}
 		})
 	}
-}
-
-// scanner is a backend on which somebody does something just before the first scan
-// of one kind of records.
-type scanner struct {
-	kv.Backend
-	before string // the prefix of its range
-	do     func()
-}
-
-func (b *scanner) Scan(ctx context.Context, r kv.Range) (kv.Page, error) {
-	if do := b.do; do != nil && strings.HasPrefix(r.From, b.before) {
-		b.do = nil
-		do()
-	}
-	return b.Backend.Scan(ctx, r)
 }

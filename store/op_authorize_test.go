@@ -7,10 +7,10 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/clusterlink-go/clusterlink/internal/faultkv"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/clustertest"
-	"github.com/clusterlink-go/clusterlink/store/kv"
 	"github.com/clusterlink-go/clusterlink/store/memstore"
 )
 
@@ -33,7 +33,7 @@ func (g *guard) Authorize(_ context.Context, a store.Action) error {
 func TestEveryOperationIsAuthorized(t *testing.T) {
 	ctx := store.WithActor(t.Context(), "eve")
 	g, b := &guard{}, memstore.New(nil)
-	reads := &touches{Backend: b}
+	reads := faultkv.New(b)
 	c, err := store.New("a", reads, &store.Options{Authorizer: g, Dialer: dialer{agreeable{}}})
 	if err != nil {
 		t.Fatal(err)
@@ -107,7 +107,7 @@ func TestEveryOperationIsAuthorized(t *testing.T) {
 	}
 	for _, tt := range calls {
 		g.asked = nil
-		reads.count = 0
+		reads.ResetCounts()
 		err := tt.do("L")
 		matches(t, err, store.ErrUnauthorized)
 		want := store.Action{Operation: tt.op, Link: tt.link, Topic: tt.topic, Actor: "eve"}
@@ -118,34 +118,13 @@ func TestEveryOperationIsAuthorized(t *testing.T) {
 		if other := tt.do("none"); other == nil || other.Error() != err.Error() {
 			t.Errorf("%+v: %v of a link that exists, %v of none", tt.op, err, other)
 		}
-		if reads.count != 0 {
-			t.Errorf("%+v read %d times before it was refused", tt.op, reads.count)
+		if n := reads.Count(faultkv.Requests); n != 0 {
+			t.Errorf("%+v read %d times before it was refused", tt.op, n)
 		}
 	}
 	if after := dump(t, b); !maps.Equal(before, after) {
 		t.Errorf("what was refused changed %v to %v", before, after)
 	}
-}
-
-// touches counts what is asked of a backend.
-type touches struct {
-	kv.Backend
-	count int
-}
-
-func (b *touches) Get(ctx context.Context, key string) (kv.Record, error) {
-	b.count++
-	return b.Backend.Get(ctx, key)
-}
-
-func (b *touches) Scan(ctx context.Context, r kv.Range) (kv.Page, error) {
-	b.count++
-	return b.Backend.Scan(ctx, r)
-}
-
-func (b *touches) Commit(ctx context.Context, t kv.Txn) (kv.Revision, error) {
-	b.count++
-	return b.Backend.Commit(ctx, t)
 }
 
 // A pattern finds what the caller may change, and does not tell of the rest.

@@ -3,30 +3,13 @@ package store_test
 import (
 	"context"
 	"errors"
-	"strings"
 	"testing"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/faultkv"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
-	"github.com/clusterlink-go/clusterlink/store/kv"
 )
-
-// reader is a backend on which somebody does something just before the first look
-// at a record of one kind.
-type reader struct {
-	kv.Backend
-	before string // the prefix of its key
-	do     func()
-}
-
-func (b *reader) Get(ctx context.Context, key string) (kv.Record, error) {
-	if do := b.do; do != nil && strings.HasPrefix(key, b.before) {
-		b.do = nil
-		do()
-	}
-	return b.Backend.Get(ctx, key)
-}
 
 // An operation that writes nothing must not answer from two times: what it says
 // of a mirror was so while the link was as it says.
@@ -82,14 +65,14 @@ func TestReadsAreOfOneTime(t *testing.T) {
 			s := newScene(t, store.Options{})
 			s.must(s.createLink(s.somebody, "L", fromB()))
 			s.must(s.createMirror(s.somebody, "L", "T0"))
-			r := &reader{Backend: s.disk, before: "c/a/m/"} // the link was read
+			r := faultkv.New(s.disk)
 			var err error
 			if s.victim, err = store.New("a", r, &store.Options{Dialer: dialer{s.b}}); err != nil {
 				t.Fatal(err)
 			}
-			r.do = func() { s.must(row.just(s)) }
+			intruded := r.Once(faultkv.Get, "c/a/m/", func() { s.must(row.just(s)) }) // the link was read
 			m, err := row.do(s)
-			if r.do != nil {
+			if !intruded() {
 				t.Fatal("nobody intruded")
 			}
 			if row.err != nil {
@@ -106,17 +89,17 @@ func TestPrefixMovesUnderACreate(t *testing.T) {
 	ctx := context.Background()
 	s := newScene(t, store.Options{})
 	s.must(s.createLink(s.somebody, "L", fromB("cluster.link.prefix", "old.")))
-	r := &reader{Backend: s.disk, before: "c/a/m/"}
+	r := faultkv.New(s.disk)
 	var err error
 	if s.victim, err = store.New("a", r, &store.Options{Dialer: dialer{s.b}}); err != nil {
 		t.Fatal(err)
 	}
-	r.do = func() {
+	intruded := r.Once(faultkv.Get, "c/a/m/", func() {
 		s.must(s.somebody.DeleteLink(ctx, "L", nil))
 		s.must(s.createLink(s.somebody, "L", fromB("cluster.link.prefix", "new.")))
-	}
+	})
 	result, err := s.victim.CreateMirror(ctx, "L", &link.CreateMirrorRequest{SourceTopicName: "T0"}, nil)
-	if err != nil || result.Mirror.Topic != "new.T0" || r.do != nil {
+	if err != nil || result.Mirror.Topic != "new.T0" || !intruded() {
 		t.Errorf("got %q, error %v", result.Mirror.Topic, err)
 	}
 }
@@ -130,16 +113,16 @@ func TestPeerTopicAnswersWhileTheTopicKeepsChanging(t *testing.T) {
 	l, err := s.somebody.GetLink(ctx, "L")
 	s.must(err)
 
-	r := &reader{Backend: s.disk, before: "c/a/m/"}
+	r := faultkv.New(s.disk)
 	changes := 0
 	var change func()
 	change = func() {
 		_, err := s.somebody.AlterMirror(ctx, "L", "T0", []link.Verb{link.Pause, link.Resume}[changes%2], nil)
 		s.must(err)
 		changes++
-		r.do = change
+		r.Once(faultkv.Get, "c/a/m/", change)
 	}
-	r.do = change
+	r.Once(faultkv.Get, "c/a/m/", change)
 	asked, err := store.New("a", r, nil)
 	s.must(err)
 

@@ -9,27 +9,26 @@ import (
 	"testing"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/faultkv"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 	"github.com/clusterlink-go/clusterlink/store/memstore"
 )
 
-// failing is a backend that fails each Commit from some number on.
-type failing struct {
-	kv.Backend
-	left int
+// failingAfter returns a backend whose commits fail with err, except for the first n.
+func failingAfter(inner kv.Backend, n int, err error) kv.Backend {
+	b := faultkv.New(inner)
+	b.Before(faultkv.Commit, func(_ context.Context, c faultkv.Call) error {
+		if c.N > n {
+			return err
+		}
+		return nil
+	})
+	return b
 }
 
 var errDown = errors.New("the backend is down")
-
-func (f *failing) Commit(ctx context.Context, t kv.Txn) (kv.Revision, error) {
-	if f.left == 0 {
-		return 0, errDown
-	}
-	f.left--
-	return f.Backend.Commit(ctx, t)
-}
 
 // Of a link that is deleted with its mirrors nothing is left but what tells late
 // messages about topics that could be reversed, and that of a SOURCE half.
@@ -164,7 +163,7 @@ func TestForcedDeleteSurvivesCrashes(t *testing.T) {
 			if _, err := c.AlterMirror(t.Context(), "L", "a.T7", link.Pause, nil); err != nil {
 				t.Fatal(err)
 			}
-			err := open(&failing{disk, left}).DeleteLink(t.Context(), "L", &store.DeleteLinkOptions{Force: true})
+			err := open(failingAfter(disk, left, errDown)).DeleteLink(t.Context(), "L", &store.DeleteLinkOptions{Force: true})
 			if (left == 0) != errors.Is(err, errDown) {
 				t.Fatalf("delete: %v", err)
 			}
@@ -217,7 +216,7 @@ func TestOpeningCollects(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	for name, crashing := range map[string]*store.Cluster{"L": open(&failing{disk, 1}), "M": open(&failing{disk, 1})} {
+	for name, crashing := range map[string]*store.Cluster{"L": open(failingAfter(disk, 1, errDown)), "M": open(failingAfter(disk, 1, errDown))} {
 		if err := crashing.DeleteLink(t.Context(), name, &store.DeleteLinkOptions{Force: true}); err != nil {
 			t.Fatal(err)
 		}

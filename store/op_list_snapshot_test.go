@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/clusterlink-go/clusterlink/internal/faultkv"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 )
@@ -52,10 +53,10 @@ func TestListsAreOfOneTime(t *testing.T) {
 					_, err := s.somebody.AlterMirror(ctx, "L", "T1", link.Pause, nil)
 					s.must(err)
 					right := ask(s.somebody)
-					r := &scanner{Backend: s.disk, before: before}
+					r := faultkv.New(s.disk)
 					c, err := store.New("a", r, &store.Options{Dialer: dialer{s.b}})
 					s.must(err)
-					r.do = func() { s.must(change(s)) }
+					r.Once(faultkv.Scan, before, func() { s.must(change(s)) })
 					got := ask(c)
 					if now := ask(s.somebody); got != right && got != now {
 						t.Errorf("got %s, and it never was but %s or %s", got, right, now)

@@ -7,6 +7,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/clusterlink-go/clusterlink/internal/faultkv"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/memstore"
@@ -40,7 +41,7 @@ func TestMetrics(t *testing.T) {
 	w.must(w.CreateTopic("b", "T", 1))
 	m := &counts{}
 	disk := memstore.New(nil)
-	b := &intruder{Backend: disk}
+	b := faultkv.New(disk)
 	other, err := store.New("a", disk, nil)
 	w.must(err)
 	c, err := store.New("a", b, &store.Options{Dialer: dialer{w.b}, Metrics: m})
@@ -50,10 +51,10 @@ func TestMetrics(t *testing.T) {
 	matches(t, err, store.ErrLinkExists)
 	_, err = c.CreateMirror(t.Context(), "L", &link.CreateMirrorRequest{SourceTopicName: "T"}, nil)
 	w.must(err)
-	b.do = func() {
+	b.Once(faultkv.Commit, "", func() {
 		_, err := other.AlterLinkConfigs(t.Context(), "L", pausing(true), nil)
 		w.must(err)
-	}
+	})
 	_, err = alterMirrors(t.Context(), c, "L", link.Promote, link.AlterMirrorsRequest{Names: []string{"T", "U"}})
 	w.must(err)
 	none, err := alterMirrors(t.Context(), c, "L", link.Pause, link.AlterMirrorsRequest{Pattern: "none"})

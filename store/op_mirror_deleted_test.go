@@ -3,6 +3,7 @@ package store_test
 import (
 	"testing"
 
+	"github.com/clusterlink-go/clusterlink/internal/faultkv"
 	"github.com/clusterlink-go/clusterlink/store"
 )
 
@@ -27,7 +28,8 @@ func TestTopicDeletedMeanwhile(t *testing.T) {
 				s.must(s.createLink(s.somebody, "L", fromB()))
 				s.must(s.createLink(s.somebody, "M", fromB()))
 				s.must(s.createMirror(s.somebody, "L", "T0"))
-				r := &reader{Backend: s.disk, before: before, do: func() { meanwhile(s) }}
+				r := faultkv.New(s.disk)
+				r.Once(faultkv.Get, before, func() { meanwhile(s) })
 				c, err := store.New("a", r, &store.Options{Dialer: dialer{s.b}})
 				s.must(err)
 				s.must(c.TopicDeleted(ctx, "T0"))

@@ -50,7 +50,7 @@ func TestCreateRace(t *testing.T) {
 		topics := newLockedTopics(2 * time.Millisecond)
 		changed := func(ctx context.Context, e store.WatchEvent) { _, _ = topics.Topic(ctx, e.Topic) }
 		s := newBatchScene(t, 0, store.Options{Topics: topics, Changed: changed})
-		s.backend.latency.Store(int64(2 * time.Millisecond))
+		s.backend.setLatency(2 * time.Millisecond)
 
 		producerWins := 0
 		const rounds = 60
@@ -103,7 +103,7 @@ func TestPollingDoesNotPreventACreation(t *testing.T) {
 func TestProducerIsRefusedWhileACreationHangs(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		s := newBatchScene(t, 0, store.Options{Topics: newLockedTopics(0)})
-		s.backend.replaceCommit(hangingCommit)
+		s.backend.replaceTopicCommits(hangingCommit)
 		ctx, cancel := context.WithCancel(t.Context())
 		var creator sync.WaitGroup
 		creator.Go(func() { _, _ = s.CreateMirror(ctx, "L", &link.CreateMirrorRequest{SourceTopicName: "T"}, nil) })

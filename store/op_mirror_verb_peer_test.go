@@ -8,6 +8,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/internal/codes"
+	"github.com/clusterlink-go/clusterlink/internal/faultkv"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 )
@@ -78,13 +79,13 @@ func TestVerbsLookAtThePeer(t *testing.T) {
 }
 
 // restoring is a scene with T0 waiting for the offsets of the fake peer.
-func restoring(t *testing.T) (*store.Cluster, *intruder, *fake) {
+func restoring(t *testing.T) (*store.Cluster, *faultkv.Backend, *fake) {
 	t.Helper()
 	f := &fake{
 		half:  store.Half{ID: link.ID{1}, Mode: link.ModeBidirectional, RemoteClusterID: "a"},
 		topic: store.PeerTopic{LinkID: link.ID{1}, Exists: true, Status: link.MirrorStopped, Sequence: 1, HighSequence: 1, StopOffsets: []int64{5}},
 	}
-	disk := &intruder{Backend: newBackend()}
+	disk := faultkv.New(newBackend())
 	c, err := store.New("a", disk, &store.Options{Dialer: dialer{f}})
 	if err != nil {
 		t.Fatal(err)
@@ -120,7 +121,7 @@ func TestOffsetsAreAskedAnew(t *testing.T) {
 	find.Facts = 0
 	// While the answer is on its way the topic is restored, fails over, and is
 	// to be restored again: the answer is of the past.
-	disk.do = func() {
+	disk.Once(faultkv.Commit, "", func() {
 		for _, e := range []fsm.MirrorEvent{
 			{Name: fsm.EventOffsetsAgreed, Offsets: []int64{5}, Sequence: 1}, {Name: fsm.EventTruncated},
 		} {
@@ -138,7 +139,7 @@ func TestOffsetsAreAskedAnew(t *testing.T) {
 		if _, err := c.AlterMirror(t.Context(), "L", "T0", link.TruncateAndRestore, nil); err != nil {
 			t.Error(err)
 		}
-	}
+	})
 	for i, want := range []link.MirrorStatus{link.MirrorPendingSetupForRestore, link.MirrorPendingRestore} {
 		if err := c.Deliver(t.Context(), find); err != nil {
 			t.Fatal(err)

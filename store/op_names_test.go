@@ -6,26 +6,20 @@ import (
 	"testing"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/faultkv"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 	"github.com/clusterlink-go/clusterlink/store/memstore"
 )
 
-// strict is a backend that takes no key longer than promised, not even to read it.
-type strict struct{ kv.Backend }
-
-func (b strict) Get(ctx context.Context, key string) (kv.Record, error) {
-	if err := kv.CheckKey(key); err != nil {
-		return kv.Record{}, err
-	}
-	return b.Backend.Get(ctx, key)
-}
-
 // A name that is too long for a key is that of nothing, whoever asks.
 func TestLongNamesNameNothing(t *testing.T) {
 	ctx, long := t.Context(), strings.Repeat("x", 2*kv.MaxKeyBytes)
-	c, err := store.New("a", strict{memstore.New(nil)}, &store.Options{Dialer: dialer{agreeable{}}})
+	// This backend rejects a key that is too long even in a read.
+	strict := faultkv.New(memstore.New(nil))
+	strict.Before(faultkv.Get, func(_ context.Context, c faultkv.Call) error { return kv.CheckKey(c.Key) })
+	c, err := store.New("a", strict, &store.Options{Dialer: dialer{agreeable{}}})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -60,11 +54,6 @@ func TestNameWithSlash(t *testing.T) {
 	}
 }
 
-// contested is a backend on which somebody else is always faster.
-type contested struct{ kv.Backend }
-
-func (contested) Commit(context.Context, kv.Txn) (kv.Revision, error) { return 0, kv.ErrConflict }
-
 // An operation that always loses against others ends, and so does one whose caller
 // has left.
 func TestConflictsEnd(t *testing.T) {
@@ -76,7 +65,9 @@ func TestConflictsEnd(t *testing.T) {
 	if _, err := c.CreateLink(t.Context(), "L", fromB(), skipRemote()); err != nil {
 		t.Fatal(err)
 	}
-	if c, err = store.New("a", contested{b}, nil); err != nil {
+	contested := faultkv.New(b)
+	contested.Fail(faultkv.Commit, kv.ErrConflict)
+	if c, err = store.New("a", contested, nil); err != nil {
 		t.Fatal(err)
 	}
 	_, err = c.AlterLinkConfigs(t.Context(), "L", pausing(true), nil)

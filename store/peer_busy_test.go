@@ -10,13 +10,12 @@ import (
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/internal/bubble"
 	"github.com/clusterlink-go/clusterlink/store"
-	"github.com/clusterlink-go/clusterlink/store/memstore"
 )
 
 // To store all fences would last 12 seconds or more.
 func TestFloodOfFencesIsAnsweredInTime(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-		s := &batchScene{t: t, backend: &batchBackend{Backend: memstore.New(nil), maxOps: 128}}
+		s := &batchScene{t: t, backend: newBatchBackend()}
 		s.Cluster = s.open(s.backend, store.Options{Host: "host-1", MaxBatch: 1})
 		l, err := s.CreateLink(t.Context(), "L", fromB("link.mode", "BIDIRECTIONAL"), nil)
 		s.must(err)
@@ -33,7 +32,7 @@ func TestFloodOfFencesIsAnsweredInTime(t *testing.T) {
 			}
 		})
 		time.Sleep(time.Second)
-		s.backend.latency.Store(int64(200 * time.Millisecond))
+		s.backend.setLatency(200 * time.Millisecond)
 
 		for i := range 500 {
 			asking.Go(func() {

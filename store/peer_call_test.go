@@ -13,6 +13,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/internal/bubble"
+	"github.com/clusterlink-go/clusterlink/internal/faultkv"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/kv"
@@ -125,13 +126,6 @@ func TestMissingDialer(t *testing.T) {
 	}
 }
 
-// readOnly is a backend whose disk is full.
-type readOnly struct{ kv.Backend }
-
-func (readOnly) Commit(context.Context, kv.Txn) (kv.Revision, error) {
-	return 0, errors.New("no space left on device")
-}
-
 // A peer can ask for topics although nothing can be written.
 func TestPeerTopicOnlyReads(t *testing.T) {
 	s := newScene(t, store.Options{})
@@ -139,7 +133,9 @@ func TestPeerTopicOnlyReads(t *testing.T) {
 	s.must(s.createMirror(s.somebody, "L", "T0"))
 	l, err := s.somebody.GetLink(t.Context(), "L")
 	s.must(err)
-	c, err := store.New("a", readOnly{s.disk}, nil)
+	readOnly := faultkv.New(s.disk)
+	readOnly.Fail(faultkv.Commit, errors.New("no space left on device"))
+	c, err := store.New("a", readOnly, nil)
 	s.must(err)
 	if got, err := c.PeerTopic(t.Context(), l.ID, "T0"); err != nil || got.Status != link.MirrorActive {
 		t.Errorf("%+v, %v", got, err)

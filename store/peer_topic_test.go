@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/faultkv"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 )
@@ -88,7 +89,7 @@ func TestPeerTopicIsOfOneTime(t *testing.T) {
 				for _, do := range append(steps{createLink("L"), createLink("M")}, row.before...) {
 					s.must(do(s))
 				}
-				r := &reader{Backend: s.disk, before: before}
+				r := faultkv.New(s.disk)
 				c, err := store.New("a", r, nil)
 				s.must(err)
 				l, err := s.somebody.GetLink(ctx, "L")
@@ -101,12 +102,12 @@ func TestPeerTopicIsOfOneTime(t *testing.T) {
 					return got
 				}
 				right := []store.PeerTopic{ask(s.somebody)}
-				r.do = func() {
+				r.Once(faultkv.Get, before, func() {
 					for _, do := range row.meanwhile {
 						s.must(do(s))
 						right = append(right, ask(s.somebody))
 					}
-				}
+				})
 				got := ask(c)
 				for _, one := range right {
 					if reflect.DeepEqual(got, one) {

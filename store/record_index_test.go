@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/faultkv"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/kv"
@@ -122,7 +123,7 @@ func TestIndexFollows(t *testing.T) {
 // hold nothing.
 func TestListByStatusReadsTheIndex(t *testing.T) {
 	w := newWorld(t, nil)
-	b := &frugal{Backend: memstore.New(nil)}
+	b := faultkv.NewBatchGetter(memstore.New(nil))
 	c, err := store.New("x", b, &store.Options{Dialer: dialer{w.b}})
 	w.must(err)
 	w.link(c, "L", fromB())
@@ -140,13 +141,13 @@ func TestListByStatusReadsTheIndex(t *testing.T) {
 		page, err = c.ListMirrors(t.Context(), store.MirrorQuery{Link: "L", Status: link.MirrorPaused})
 		w.must(err)
 	}
-	asked := b.asked(read)
+	asked := requestsOf(b, read)
 	if want := "2 gets, 0 batches, 1 scans, 0 commits"; asked != want || len(page.Mirrors) != 100 {
 		t.Errorf("%d mirrors take %s, want %s", len(page.Mirrors), asked, want)
 	}
 	rewrite(t, b, "c/x/s/"+page.Mirrors[0].LinkID.String()+"/PAUSED/T1", func(string) string { return "\x01" })
 	before := page
-	asked = b.asked(read)
+	asked = requestsOf(b, read)
 	if want := "2 gets, 1 batches, 1 scans, 0 commits"; asked != want || !reflect.DeepEqual(page, before) {
 		t.Errorf("with ten entries that hold nothing it takes %s and is\n%+v, want %s and\n%+v", asked, page, want, before)
 	}

@@ -45,15 +45,15 @@ func TestManyStops(t *testing.T) {
 			}
 		}
 		ctx, cancel := context.WithCancel(t.Context())
-		net := &line{inner: s.b}
+		net := newLine(s.b)
 		s.host(ctx, "a", "a", net)
 		s.host(ctx, "b", "b", s.b)
 		time.Sleep(20500 * time.Millisecond)
-		net.set(func() { net.down = true })
+		net.down.Store(true)
 		if long, most := s.doubles(15 * time.Second); most > 0 {
 			t.Errorf("%d topics had two hosts, for %v", most, long)
 		}
-		net.set(func() { net.down = false })
+		net.down.Store(false)
 		cancel()
 		s.all.Wait()
 	})
@@ -146,8 +146,11 @@ func TestTwoHostsWithOneName(t *testing.T) {
 				defer mu.Unlock()
 				return time.Duration(r.IntN(3000)) * time.Microsecond
 			}
-			s.host(ctx, "same", "first", &line{inner: s.b, latency: latency})
-			s.host(ctx, "same", "second", &line{inner: s.b, latency: latency})
+			for _, process := range []string{"first", "second"} {
+				net := newLine(s.b)
+				net.latency = latency
+				s.host(ctx, "same", process, net)
+			}
 			time.Sleep(20 * time.Second)
 			s.mu.Lock()
 			if errors.Is(s.errs["first"], kv.ErrConflict) && errors.Is(s.errs["second"], kv.ErrConflict) {

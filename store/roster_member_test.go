@@ -3,14 +3,15 @@ package store_test
 import (
 	"context"
 	"fmt"
-	"iter"
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/internal/bubble"
+	"github.com/clusterlink-go/clusterlink/internal/faultkv"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/kv"
@@ -19,63 +20,51 @@ import (
 
 // line is the way of one host to its backend.
 type line struct {
-	mu      sync.Mutex
-	inner   kv.Backend
-	down    bool                                           // requests hang until their context is done, watches are silent
-	giveUp  time.Duration                                  // for so long after that
-	commit  func(kv.Txn) (answer bool, wait time.Duration) // what happens to the answer of the next commits
+	*faultkv.Backend
+	down    atomic.Bool   // requests hang until their context is done, watches are silent
+	giveUp  time.Duration // for so long after that
 	latency func() time.Duration
 }
 
-func (b *line) set(f func()) { b.mu.Lock(); f(); b.mu.Unlock() }
-
-func (b *line) state() (kv.Backend, bool, func(kv.Txn) (bool, time.Duration)) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	return b.inner, b.down, b.commit
+func newLine(inner kv.Backend) *line {
+	b := &line{Backend: faultkv.New(inner)}
+	b.SetMaxOps(64)
+	b.Before(faultkv.Requests, func(ctx context.Context, c faultkv.Call) error {
+		if b.latency != nil {
+			time.Sleep(b.latency())
+		}
+		if !b.waitUntilUp(ctx) {
+			time.Sleep(b.giveUp)
+		}
+		err := ctx.Err()
+		if err != nil && c.Method == faultkv.Commit {
+			return kv.ErrUnknownOutcome
+		}
+		return err
+	})
+	b.AroundChange(func(ctx context.Context, _ kv.Change, deliver func() bool) bool {
+		return b.waitUntilUp(ctx) && deliver()
+	})
+	return b
 }
 
-func (b *line) pass(ctx context.Context) error {
-	if b.latency != nil {
-		time.Sleep(b.latency())
-	}
-	for {
-		if _, down, _ := b.state(); !down {
-			return ctx.Err()
-		}
+// waitUntilUp returns false if ctx is done first.
+func (b *line) waitUntilUp(ctx context.Context) bool {
+	for b.down.Load() {
 		select {
 		case <-ctx.Done():
-			time.Sleep(b.giveUp)
-			return ctx.Err()
+			return false
 		case <-time.After(10 * time.Millisecond):
 		}
 	}
+	return true
 }
 
-func (b *line) Get(ctx context.Context, key string) (kv.Record, error) {
-	if err := b.pass(ctx); err != nil {
-		return kv.Record{}, err
-	}
-	in, _, _ := b.state()
-	return in.Get(ctx, key)
-}
-
-func (b *line) Scan(ctx context.Context, r kv.Range) (kv.Page, error) {
-	if err := b.pass(ctx); err != nil {
-		return kv.Page{}, err
-	}
-	in, _, _ := b.state()
-	return in.Scan(ctx, r)
-}
-
-func (b *line) Commit(ctx context.Context, t kv.Txn) (kv.Revision, error) {
-	if err := b.pass(ctx); err != nil {
-		return 0, kv.ErrUnknownOutcome
-	}
-	in, _, commit := b.state()
-	rev, err := in.Commit(ctx, t)
-	if commit != nil {
-		answer, wait := commit(t)
+// answerCommits lets decide lose or delay the answer to each commit.
+func (b *line) answerCommits(decide func(kv.Txn) (answer bool, wait time.Duration)) {
+	b.ReplaceCommit(func(ctx context.Context, t kv.Txn) (kv.Revision, error) {
+		rev, err := b.Inner().Commit(ctx, t)
+		answer, wait := decide(t)
 		select {
 		case <-ctx.Done():
 			time.Sleep(2 * time.Second)
@@ -85,33 +74,9 @@ func (b *line) Commit(ctx context.Context, t kv.Txn) (kv.Revision, error) {
 		if !answer {
 			return 0, kv.ErrUnknownOutcome
 		}
-	}
-	return rev, err
+		return rev, err
+	})
 }
-
-func (b *line) Watch(ctx context.Context, prefix string, from kv.Revision) iter.Seq2[kv.Change, error] {
-	return func(yield func(kv.Change, error) bool) {
-		in, _, _ := b.state()
-		for c, err := range in.Watch(ctx, prefix, from) {
-			for {
-				if _, down, _ := b.state(); !down {
-					break
-				}
-				select {
-				case <-ctx.Done():
-					return
-				case <-time.After(10 * time.Millisecond):
-				}
-			}
-			if !yield(c, err) {
-				return
-			}
-		}
-	}
-}
-
-func (b *line) MaxOps() int  { return 64 }
-func (b *line) Close() error { return nil }
 
 // site has one link and n mirrors, and notes which hosts have which topic.
 type site struct {
@@ -203,29 +168,27 @@ func TestHostWithALostAnswer(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		s := newSite(t, 32, memstore.New(nil))
 		ctx, cancel := context.WithCancel(t.Context())
-		net := &line{inner: s.b}
+		net := newLine(s.b)
 		s.host(ctx, "a", "a", net)
 		s.host(ctx, "b", "b", s.b)
 		time.Sleep(10500 * time.Millisecond)
 		lost := false
-		net.set(func() {
-			net.commit = func(t kv.Txn) (bool, time.Duration) {
-				if len(t.Ops) == 1 && strings.HasSuffix(t.Ops[0].Key, "/h/a") && !lost {
-					lost = true
-					net.set(func() { net.down = true })
-					return false, 0
-				}
-				return true, 0
+		net.answerCommits(func(t kv.Txn) (bool, time.Duration) {
+			if len(t.Ops) == 1 && strings.HasSuffix(t.Ops[0].Key, "/h/a") && !lost {
+				lost = true
+				net.down.Store(true)
+				return false, 0
 			}
+			return true, 0
 		})
 		time.Sleep(4300 * time.Millisecond)
-		net.set(func() { net.down = false }) // for less than a heartbeat
+		net.down.Store(false) // for less than a heartbeat
 		time.Sleep(300 * time.Millisecond)
-		net.set(func() { net.down = true })
+		net.down.Store(true)
 		if long, most := s.doubles(12 * time.Second); most > 0 {
 			t.Errorf("%d topics had two hosts, for %v", most, long)
 		}
-		net.set(func() { net.down = false })
+		net.down.Store(false)
 		cancel()
 		s.all.Wait()
 	})
@@ -238,12 +201,13 @@ func TestBackendThatGivesUpLate(t *testing.T) {
 			bubble.Test(t, func(t *testing.T) {
 				s := newSite(t, 32, memstore.New(nil))
 				ctx, cancel := context.WithCancel(t.Context())
-				net := &line{inner: s.b, giveUp: giveUp}
+				net := newLine(s.b)
+				net.giveUp = giveUp
 				s.host(ctx, "a", "a", net)
 				s.host(ctx, "b", "b", s.b)
 				time.Sleep(10500 * time.Millisecond)
 				begin := time.Now()
-				net.set(func() { net.down = true })
+				net.down.Store(true)
 				var stopped time.Duration
 				s.all.Go(func() {
 					for s.has()["a"] > 0 {
@@ -255,7 +219,7 @@ func TestBackendThatGivesUpLate(t *testing.T) {
 				if most > 0 {
 					t.Errorf("%d topics had two hosts, for %v", most, long)
 				}
-				net.set(func() { net.down = false })
+				net.down.Store(false)
 				cancel()
 				s.all.Wait()
 				t.Logf("stopped %v after the cut", stopped)
@@ -269,26 +233,25 @@ func TestRosterWriteHangs(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		s := newSite(t, 32, memstore.New(nil))
 		ctx, cancel := context.WithCancel(t.Context())
-		net := &line{inner: s.b}
+		net := newLine(s.b)
 		s.host(ctx, "a", "a", net)
 		s.host(ctx, "b", "b", s.b)
 		third, leave := context.WithCancel(t.Context())
 		s.host(third, "c", "c", s.b)
 		time.Sleep(10500 * time.Millisecond)
-		net.set(func() {
-			net.commit = func(t kv.Txn) (bool, time.Duration) {
-				if slices.ContainsFunc(t.Ops, func(op kv.Op) bool { return strings.HasSuffix(op.Key, "/h") }) { // the answer to this takes long
-					net.set(func() { net.down = true })
-					return true, 30 * time.Second
-				}
-				return true, 0
+		net.answerCommits(func(t kv.Txn) (bool, time.Duration) {
+			if slices.ContainsFunc(t.Ops, func(op kv.Op) bool { return strings.HasSuffix(op.Key, "/h") }) { // the answer to this takes long
+				net.down.Store(true)
+				return true, 30 * time.Second
 			}
+			return true, 0
 		})
 		leave() // its shares are free
 		if long, most := s.doubles(28 * time.Second); most > 0 {
 			t.Errorf("%d topics had two hosts, for %v", most, long)
 		}
-		net.set(func() { net.down, net.commit = false, nil })
+		net.ReplaceCommit(nil)
+		net.down.Store(false)
 		cancel()
 		s.all.Wait()
 	})
@@ -299,10 +262,10 @@ func TestHostMissesChanges(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		s := newSite(t, 32, memstore.New(&memstore.Options{MaxHistory: 60}))
 		ctx, cancel := context.WithCancel(t.Context())
-		net := &line{inner: s.b}
+		net := newLine(s.b)
 		s.host(ctx, "a", "a", net)
 		time.Sleep(3 * time.Second)
-		net.set(func() { net.down = true }) // or a suspended machine
+		net.down.Store(true) // or a suspended machine
 		second, leave := context.WithCancel(t.Context())
 		s.host(second, "b", "b", s.b)
 		time.Sleep(30 * time.Second)
@@ -313,7 +276,7 @@ func TestHostMissesChanges(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		net.set(func() { net.down = false })
+		net.down.Store(false)
 		time.Sleep(10 * time.Minute)
 		if has := s.has(); has["a"] != 32 {
 			t.Errorf("ten minutes after everything is well the hosts have %v of 32 topics; errors %v", has, s.errs)
@@ -328,7 +291,7 @@ func TestStoreIsRestored(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		s := newSite(t, 8, memstore.New(nil))
 		ctx, cancel := context.WithCancel(t.Context())
-		net := &line{inner: s.b}
+		net := newLine(s.b)
 		var mu sync.Mutex
 		duties := map[string]store.Duty{}
 		s.body = func(_ string, w *store.Work) {
@@ -352,7 +315,7 @@ func TestStoreIsRestored(t *testing.T) {
 			}
 		}
 		time.Sleep(10 * time.Minute)
-		net.set(func() { net.inner = backup })
+		net.SetInner(backup)
 		time.Sleep(2 * time.Minute)
 		c, err := store.New("west", backup, nil)
 		if err != nil {

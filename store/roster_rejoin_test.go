@@ -32,7 +32,7 @@ func TestSlowHostStaysOutWhileAnotherIsAlive(t *testing.T) {
 				other := r.run(slow, nil)
 				time.Sleep(10 * time.Second)
 
-				path.roundTrip.Store(int64(roundTrip))
+				r.setRoundTrip(path, roundTrip)
 				time.Sleep(30 * time.Second)
 				if gaps := secondsWithAGap(healthy, 21, 120); gaps > 0 {
 					t.Errorf("the healthy host lacked work in %d of 120 seconds", gaps)
@@ -41,7 +41,7 @@ func TestSlowHostStaysOutWhileAnotherIsAlive(t *testing.T) {
 					t.Error("the slow host shows no outage")
 				}
 
-				path.roundTrip.Store(0)
+				r.setRoundTrip(path, 0)
 				s := other.after(10 * time.Second)
 				if _, err := slow.WorkOutage(); err != nil || len(s.has) == 0 {
 					t.Errorf("after the repair, the host has %d works and the outage %v", len(s.has), err)
@@ -51,21 +51,23 @@ func TestSlowHostStaysOutWhileAnotherIsAlive(t *testing.T) {
 	}
 }
 
-// fadingWatch is a backend whose reads are quick, but whose watches fall silent after the first change of the roster.
-type fadingWatch struct{ *remoteBackend }
-
-func (b fadingWatch) Watch(ctx context.Context, prefix string, from kv.Revision) iter.Seq2[kv.Change, error] {
-	return func(yield func(kv.Change, error) bool) {
-		for change, err := range b.remoteBackend.Watch(ctx, prefix, from) {
-			if !yield(change, err) {
-				return
+// fadingWatch returns a backend whose reads are quick, but whose watches fall silent after the first change of the roster.
+func (r *workRig) fadingWatch() kv.Backend {
+	b := r.connect()
+	b.ReplaceWatch(func(ctx context.Context, prefix string, from kv.Revision) iter.Seq2[kv.Change, error] {
+		return func(yield func(kv.Change, error) bool) {
+			for change, err := range r.store.Watch(ctx, prefix, from) {
+				if !yield(change, err) {
+					return
+				}
+				if change.Key == prefix+"h" {
+					break
+				}
 			}
-			if change.Key == prefix+"h" {
-				break
-			}
+			<-ctx.Done()
 		}
-		<-ctx.Done()
-	}
+	})
+	return b
 }
 
 func TestHostThatKeepsFailingPausesUnlessItIsAlone(t *testing.T) {
@@ -74,7 +76,7 @@ func TestHostThatKeepsFailingPausesUnlessItIsAlone(t *testing.T) {
 		r.fill(c, 20)
 		healthy := r.run(c, nil)
 		time.Sleep(time.Second)
-		failing := r.run(r.open(fadingWatch{r.connect()}, store.Options{Host: "failing"}), nil)
+		failing := r.run(r.open(r.fadingWatch(), store.Options{Host: "failing"}), nil)
 
 		time.Sleep(2 * time.Minute)
 		if gaps := secondsWithAGap(healthy, 21, 200); gaps == 0 || gaps > 40 {

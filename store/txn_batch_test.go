@@ -18,58 +18,49 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/internal/bubble"
+	"github.com/clusterlink-go/clusterlink/internal/faultkv"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 	"github.com/clusterlink-go/clusterlink/store/memstore"
 )
 
-// batchBackend is a backend behind a network. It counts requests, and a test can replace the
-// commits that change mirror topics.
+// batchBackend is a backend behind a network. A test can count and replace the commits that change mirror topics.
 type batchBackend struct {
-	kv.Backend
-	maxOps         int
-	latency        atomic.Int64
-	readLatency    atomic.Int64 // in addition
-	reads, commits atomic.Int64
-	onCommit       atomic.Pointer[commitFunc]
+	faultkv.BatchGetter
+	commits atomic.Int64
 }
 
-type commitFunc func(context.Context, kv.Txn) (kv.Revision, error)
-
-func (b *batchBackend) replaceCommit(f commitFunc) { b.onCommit.Store(&f) }
-
-func (b *batchBackend) MaxOps() int { return b.maxOps }
-
-func (b *batchBackend) Get(ctx context.Context, key string) (kv.Record, error) {
-	records, err := b.GetAll(ctx, []string{key})
-	if err != nil {
-		return kv.Record{}, err
-	}
-	return records[0], nil
+func newBatchBackend() *batchBackend {
+	b := &batchBackend{BatchGetter: faultkv.NewBatchGetter(memstore.New(nil))}
+	b.SetMaxOps(128)
+	b.replaceTopicCommits(b.Inner().Commit)
+	return b
 }
 
-func (b *batchBackend) GetAll(ctx context.Context, keys []string) ([]kv.Record, error) {
-	b.reads.Add(1)
-	records, err := kv.GetAll(ctx, b.Backend, keys)
-	time.Sleep(time.Duration(b.latency.Load() + b.readLatency.Load()))
-	return records, err
+func (b *batchBackend) replaceTopicCommits(commit func(context.Context, kv.Txn) (kv.Revision, error)) {
+	b.ReplaceCommit(func(ctx context.Context, t kv.Txn) (kv.Revision, error) {
+		if len(topicsIn(t)) == 0 {
+			return b.Inner().Commit(ctx, t)
+		}
+		b.commits.Add(1)
+		return commit(ctx, t)
+	})
 }
 
-func (b *batchBackend) Commit(ctx context.Context, t kv.Txn) (kv.Revision, error) {
-	if err := t.Check(b.maxOps); err != nil {
-		return 0, err
-	}
-	time.Sleep(time.Duration(b.latency.Load()))
-	if len(topicsIn(t)) == 0 {
-		return b.Backend.Commit(ctx, t)
-	}
+const keyReads = faultkv.Get | faultkv.GetAll
 
-	b.commits.Add(1)
-	if f := b.onCommit.Load(); f != nil {
-		return (*f)(ctx, t)
-	}
-	return b.Backend.Commit(ctx, t)
+func (b *batchBackend) setLatency(d time.Duration) {
+	b.Delay(faultkv.Commit, d)
+	b.setReadLatency(d)
+}
+
+// setReadLatency delays the answers, so that a record may be out of date when it arrives.
+func (b *batchBackend) setReadLatency(d time.Duration) {
+	b.Around(keyReads, func(_ context.Context, _ faultkv.Call, send func() error) error {
+		defer time.Sleep(d)
+		return send()
+	})
 }
 
 // topicsIn returns the mirror topics that a transaction changes.
@@ -92,7 +83,7 @@ type batchScene struct {
 
 func newBatchScene(t testing.TB, n int, opts store.Options) *batchScene {
 	t.Helper()
-	s := &batchScene{t: t, backend: &batchBackend{Backend: memstore.New(nil), maxOps: 128}}
+	s := &batchScene{t: t, backend: newBatchBackend()}
 	s.Cluster = s.open(s.backend, opts)
 	_, err := s.CreateLink(context.Background(), "L", fromB(), nil)
 	s.must(err)
@@ -152,7 +143,7 @@ func (s *batchScene) failOver() []store.Duty {
 	page, err := s.Duties(context.Background(), store.MirrorQuery{Limit: len(s.topics)})
 	s.must(err)
 	s.backend.commits.Store(0)
-	s.backend.reads.Store(0)
+	s.backend.ResetCounts()
 	return page.Duties
 }
 
@@ -222,7 +213,7 @@ func TestFailoverOfAll(t *testing.T) {
 			bubble.Test(t, func(t *testing.T) {
 				s := newBatchScene(t, n, store.Options{Host: "a", MaxBatch: maxBatch})
 				s.failOver()
-				s.backend.latency.Store(int64(time.Millisecond))
+				s.backend.setLatency(time.Millisecond)
 
 				ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
 				defer cancel()
@@ -271,13 +262,13 @@ func TestConcurrentReportsShareRequests(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		s := newBatchScene(t, 500, store.Options{})
 		duties := s.failOver()
-		s.backend.latency.Store(int64(time.Millisecond))
+		s.backend.setLatency(time.Millisecond)
 
 		if failed := reportAll(s.Cluster, duties, neverDone); len(failed) > 0 {
 			t.Error(failed)
 		}
 		// On its own, each report needs three reads and a commit.
-		if reads, commits := s.backend.reads.Load(), s.backend.commits.Load(); reads > 150 || commits > 60 {
+		if reads, commits := s.backend.Count(keyReads), s.backend.commits.Load(); reads > 150 || commits > 60 {
 			t.Errorf("%d reads and %d commits for 500 reports", reads, commits)
 		}
 		s.checkAllStopped()
@@ -288,7 +279,7 @@ func TestProcessesCompeteForCounters(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		s := newBatchScene(t, 600, store.Options{MaxBatch: 2})
 		duties := s.failOver()
-		s.backend.latency.Store(int64(time.Millisecond))
+		s.backend.setLatency(time.Millisecond)
 
 		var processes sync.WaitGroup
 		for part := range slices.Chunk(duties, 200) {
@@ -307,14 +298,14 @@ func TestProcessesCompeteForCounters(t *testing.T) {
 func TestDoneOutlastsAnyNumberOfLostCounters(t *testing.T) {
 	s := newBatchScene(t, 1, store.Options{})
 	duty := s.failOver()[0]
-	s.backend.replaceCommit(func(ctx context.Context, txn kv.Txn) (kv.Revision, error) {
+	s.backend.replaceTopicCommits(func(ctx context.Context, txn kv.Txn) (kv.Revision, error) {
 		if s.backend.commits.Load() <= 200 {
 			counter, err := s.backend.Get(ctx, txn.If[len(txn.If)-1].Key)
 			s.must(err)
-			_, err = s.backend.Backend.Commit(ctx, kv.Txn{Ops: []kv.Op{{Key: counter.Key, Value: counter.Value}}})
+			_, err = s.backend.Inner().Commit(ctx, kv.Txn{Ops: []kv.Op{{Key: counter.Key, Value: counter.Value}}})
 			s.must(err)
 		}
-		return s.backend.Backend.Commit(ctx, txn)
+		return s.backend.Inner().Commit(ctx, txn)
 	})
 
 	_, err := s.Done(t.Context(), duty, drained)
@@ -325,7 +316,7 @@ func TestDoneOutlastsAnyNumberOfLostCounters(t *testing.T) {
 func TestEndlessConflictsAreNotOvertaking(t *testing.T) {
 	s := newBatchScene(t, 1, store.Options{})
 	duty := s.failOver()[0]
-	s.backend.replaceCommit(func(context.Context, kv.Txn) (kv.Revision, error) { return 0, kv.ErrConflict })
+	s.backend.replaceTopicCommits(func(context.Context, kv.Txn) (kv.Revision, error) { return 0, kv.ErrConflict })
 
 	if _, err := s.Done(t.Context(), duty, drained); !errors.Is(err, store.ErrNotYet) || errors.Is(err, kv.ErrConflict) {
 		t.Errorf("got %v, want only ErrNotYet", err)
@@ -336,7 +327,7 @@ func TestOnlyOneOfTwoReportsCounts(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		s := newBatchScene(t, 100, store.Options{})
 		duties := s.failOver()
-		s.backend.latency.Store(int64(time.Millisecond))
+		s.backend.setLatency(time.Millisecond)
 
 		failed := reportAll(s.Cluster, slices.Concat(duties, duties), neverDone)
 		for _, topic := range s.topics {
@@ -359,7 +350,7 @@ func TestCancelledReportsAreTruthful(t *testing.T) {
 			bubble.Test(t, func(t *testing.T) {
 				s := newBatchScene(t, 400, store.Options{MaxBatch: row.maxBatch})
 				duties := s.failOver()
-				s.backend.latency.Store(int64(latency))
+				s.backend.setLatency(latency)
 
 				failed := reportAll(s.Cluster, duties, func(topic string) context.Context {
 					i := slices.Index(s.topics, topic)
@@ -399,7 +390,7 @@ func TestBatchEndsWithItsLastCaller(t *testing.T) {
 		s := newBatchScene(t, 200, store.Options{})
 		duties := s.failOver()
 		var hanging atomic.Int64
-		s.backend.replaceCommit(func(ctx context.Context, txn kv.Txn) (kv.Revision, error) {
+		s.backend.replaceTopicCommits(func(ctx context.Context, txn kv.Txn) (kv.Revision, error) {
 			hanging.Add(1)
 			defer hanging.Add(-1)
 			return hangingCommit(ctx, txn)
@@ -426,10 +417,10 @@ func TestAmbiguousBatchIsUnknownToAllItsReports(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		s := newBatchScene(t, 200, store.Options{})
 		duties := s.failOver()
-		s.backend.latency.Store(int64(time.Millisecond))
+		s.backend.setLatency(time.Millisecond)
 		var lost atomic.Pointer[[]string]
-		s.backend.replaceCommit(func(ctx context.Context, txn kv.Txn) (kv.Revision, error) {
-			rev, err := s.backend.Backend.Commit(ctx, txn)
+		s.backend.replaceTopicCommits(func(ctx context.Context, txn kv.Txn) (kv.Revision, error) {
+			rev, err := s.backend.Inner().Commit(ctx, txn)
 			if topics := topicsIn(txn); err == nil && len(topics) > 1 && lost.CompareAndSwap(nil, &topics) {
 				return 0, kv.ErrUnknownOutcome
 			}
@@ -453,8 +444,8 @@ func TestAmbiguousBatchIsUnknownToAllItsReports(t *testing.T) {
 func TestSharedReadsSeeEarlierCommits(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		s := newBatchScene(t, 0, store.Options{})
-		direct := s.open(s.backend.Backend, store.Options{})
-		s.backend.latency.Store(int64(10 * time.Millisecond))
+		direct := s.open(s.backend.Inner(), store.Options{})
+		s.backend.setLatency(10 * time.Millisecond)
 
 		var readers sync.WaitGroup
 		for i := range 100 {
@@ -480,7 +471,7 @@ func TestRequestFillsItsTransactions(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := newBatchScene(t, 100, store.Options{MaxBatch: row.maxBatch})
-			s.backend.maxOps = row.maxOps
+			s.backend.SetMaxOps(row.maxOps)
 
 			if failed := s.alter(t.Context(), link.Failover, s.topics...); len(failed) > 0 {
 				t.Error(failed)
@@ -497,25 +488,25 @@ func TestRequestFillsItsTransactions(t *testing.T) {
 
 func TestPatternReadsEachTopicOnce(t *testing.T) {
 	s := newBatchScene(t, 600, store.Options{})
-	s.backend.reads.Store(0)
+	s.backend.ResetCounts()
 
 	_, err := alterMirrors(t.Context(), s.Cluster, "L", link.Failover, link.AlterMirrorsRequest{Pattern: ".*"})
 	s.must(err)
-	if reads := s.backend.reads.Load(); reads != 1 {
+	if reads := s.backend.Count(keyReads); reads != 1 {
 		t.Errorf("%d reads besides the scan, want that of the link", reads)
 	}
 }
 
 func TestPatternSeesChangesAfterItsScan(t *testing.T) {
 	s := newBatchScene(t, 600, store.Options{})
-	other := s.open(s.backend.Backend, store.Options{})
+	other := s.open(s.backend.Inner(), store.Options{})
 	interfere := sync.OnceFunc(func() {
 		_, err := other.AlterMirror(t.Context(), "L", "t0599", link.Failover, nil)
 		s.must(err)
 	})
-	s.backend.replaceCommit(func(ctx context.Context, txn kv.Txn) (kv.Revision, error) {
+	s.backend.replaceTopicCommits(func(ctx context.Context, txn kv.Txn) (kv.Revision, error) {
 		interfere()
-		return s.backend.Backend.Commit(ctx, txn)
+		return s.backend.Inner().Commit(ctx, txn)
 	})
 
 	results, err := alterMirrors(t.Context(), s.Cluster, "L", link.Pause, link.AlterMirrorsRequest{Pattern: ".*"})
@@ -560,15 +551,15 @@ func TestFaultOfABatchStaysWithItsTopics(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := newBatchScene(t, 100, store.Options{})
-			other := s.open(s.backend.Backend, store.Options{})
-			s.backend.replaceCommit(func(ctx context.Context, txn kv.Txn) (kv.Revision, error) {
+			other := s.open(s.backend.Inner(), store.Options{})
+			s.backend.replaceTopicCommits(func(ctx context.Context, txn kv.Txn) (kv.Revision, error) {
 				if slices.Contains(topicsIn(txn), "t0040") {
-					s.backend.onCommit.Store(nil)
+					s.backend.replaceTopicCommits(s.backend.Inner().Commit)
 					if err := row.fault(s, other); err != nil {
 						return 0, err
 					}
 				}
-				return s.backend.Backend.Commit(ctx, txn)
+				return s.backend.Inner().Commit(ctx, txn)
 			})
 
 			want := map[string]int{}
@@ -588,9 +579,9 @@ func TestFaultOfABatchStaysWithItsTopics(t *testing.T) {
 func TestCancelledRequestReportsWhatWasCommitted(t *testing.T) {
 	s := newBatchScene(t, 100, store.Options{})
 	ctx, cancel := context.WithCancel(t.Context())
-	s.backend.replaceCommit(func(ctx context.Context, txn kv.Txn) (kv.Revision, error) {
+	s.backend.replaceTopicCommits(func(ctx context.Context, txn kv.Txn) (kv.Revision, error) {
 		defer cancel()
-		return s.backend.Backend.Commit(ctx, txn)
+		return s.backend.Inner().Commit(ctx, txn)
 	})
 
 	failed := s.alter(ctx, link.Failover, s.topics...)
@@ -603,7 +594,7 @@ func TestCancelledRequestReportsWhatWasCommitted(t *testing.T) {
 func TestLimitHoldsForConcurrentCreations(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		s := newBatchScene(t, 0, store.Options{Limits: store.Limits{Mirrors: 10}})
-		s.backend.latency.Store(int64(time.Millisecond))
+		s.backend.setLatency(time.Millisecond)
 
 		var all sync.WaitGroup
 		for i := range 40 {
@@ -708,7 +699,7 @@ func TestBatchesEqualSingleCommits(t *testing.T) {
 	rapid.Check(t, func(rt *rapid.T) {
 		n := rapid.IntRange(2, 40).Draw(rt, "topics")
 		batched := newBatchScene(t, n, store.Options{Now: now})
-		batched.backend.maxOps = 64
+		batched.backend.SetMaxOps(64)
 		single := newBatchScene(t, n, store.Options{Now: now, MaxBatch: 1})
 
 		for range 3 {

@@ -2,43 +2,24 @@ package store_test
 
 import (
 	"bytes"
-	"context"
 	"errors"
 	"fmt"
 	"testing"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/faultkv"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 	"github.com/clusterlink-go/clusterlink/store/memstore"
 )
 
-// intruder is a backend on which somebody else does something just before a
-// transaction: before the commit that has skip others before it.
-type intruder struct {
-	kv.Backend
-	skip int
-	do   func()
-}
-
-func (b *intruder) Commit(ctx context.Context, t kv.Txn) (kv.Revision, error) {
-	if do := b.do; do != nil {
-		if b.skip == 0 {
-			b.do = nil
-			do()
-		}
-		b.skip--
-	}
-	return b.Backend.Commit(ctx, t)
-}
-
 // scene is a cluster a whose next transaction somebody intrudes on, and the
 // same cluster as that somebody sees it.
 type scene struct {
 	*world
 	disk     *memstore.Store
-	intruder *intruder
+	intruder *faultkv.Backend
 	victim   *store.Cluster
 	somebody *store.Cluster
 }
@@ -46,7 +27,7 @@ type scene struct {
 func newScene(t *testing.T, opts store.Options) *scene {
 	t.Helper()
 	s := &scene{world: newWorld(t, nil), disk: memstore.New(nil)}
-	s.intruder = &intruder{Backend: s.disk}
+	s.intruder = faultkv.New(s.disk)
 	opts.Dialer = dialer{s.b}
 	var err error
 	if s.somebody, err = store.New("a", s.disk, &opts); err != nil {
@@ -63,7 +44,12 @@ func newScene(t *testing.T, opts store.Options) *scene {
 
 // just before the next transaction of the victim, somebody does this.
 func (s *scene) just(do func() error) {
-	s.intruder.do = func() { s.must(do()) }
+	s.intruder.Once(faultkv.Commit, "", func() { s.must(do()) })
+}
+
+// beforeSecondCommit is like just, but lets one transaction of the victim pass first.
+func (s *scene) beforeSecondCommit(do func() error) {
+	s.intruder.Once(faultkv.Commit, "", func() { s.just(do) })
 }
 
 func (s *scene) createLink(c *store.Cluster, name string, req *link.CreateRequest) error {
@@ -189,8 +175,7 @@ func intrudeIntoCollect(t *testing.T, id string) {
 	}
 	s.must(s.createLink(s.victim, "L", request()))
 	s.must(s.createMirror(s.victim, "L", "T0"))
-	s.intruder.skip = 1 // between the delete and its collecting
-	s.just(func() error {
+	s.beforeSecondCommit(func() error { // between the delete and its collecting
 		if id != "" { // else the creation has to
 			s.must(s.somebody.Collect(t.Context()))
 		}
@@ -210,7 +195,7 @@ func intrudeIntoCollect(t *testing.T, id string) {
 // The peer's answer is overtaken by a change here, and is dropped.
 func TestIntrusionIntoDeliver(t *testing.T) {
 	w := newWorld(t, nil)
-	disk := &intruder{Backend: newBackend()}
+	disk := faultkv.New(newBackend())
 	policy := fsm.Policy{MidReverseFailover: fsm.MidReverseChecked}
 	c, err := store.New("x", disk, &store.Options{Policy: policy, Dialer: dialFunc(func(store.Link) (store.Peer, error) { return w.b, nil })})
 	w.must(err)
@@ -230,10 +215,10 @@ func TestIntrusionIntoDeliver(t *testing.T) {
 	_, err = c.AlterMirror(t.Context(), "L", "T", link.ReverseAndStart, nil)
 	w.must(err)
 	d := w.duty(c, fsm.AskPeerToReverse)
-	disk.do = func() {
+	disk.Once(faultkv.Commit, "", func() {
 		_, err := c.AlterMirror(t.Context(), "L", "T", link.Failover, nil)
 		w.must(err)
-	}
+	})
 	w.must(c.Deliver(t.Context(), d))
 	m, err := c.GetMirror(t.Context(), "L", "T")
 	w.must(err)
@@ -262,10 +247,9 @@ func TestIntrusionIntoTheEndOfCollect(t *testing.T) {
 		return req
 	}
 	s.must(s.createLink(s.victim, "L", request()))
-	crashing, err := store.New("a", &failing{s.disk, 1}, &store.Options{Dialer: dialer{s.b}})
+	crashing, err := store.New("a", failingAfter(s.disk, 1, errDown), &store.Options{Dialer: dialer{s.b}})
 	s.must(err)
-	s.intruder.skip = 1
-	s.just(func() error {
+	s.beforeSecondCommit(func() error {
 		return errors.Join(s.somebody.Collect(t.Context()), s.createLink(s.somebody, "L", request()),
 			s.createMirror(s.somebody, "L", "T0"), crashing.DeleteLink(t.Context(), "L", &store.DeleteLinkOptions{Force: true}))
 	})

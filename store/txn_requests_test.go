@@ -1,53 +1,23 @@
 package store_test
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"testing"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/faultkv"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
-	"github.com/clusterlink-go/clusterlink/store/kv"
 	"github.com/clusterlink-go/clusterlink/store/memstore"
 )
 
-// frugal counts what is asked of a backend.
-type frugal struct {
-	kv.Backend
-	gets, batches, scans, commits int
-	// records are those that the scans gave.
-	records int
-}
-
-func (b *frugal) Get(ctx context.Context, key string) (kv.Record, error) {
-	b.gets++
-	return b.Backend.Get(ctx, key)
-}
-
-func (b *frugal) GetAll(ctx context.Context, keys []string) ([]kv.Record, error) {
-	b.batches++
-	return kv.GetAll(ctx, b.Backend, keys)
-}
-
-func (b *frugal) Scan(ctx context.Context, r kv.Range) (kv.Page, error) {
-	b.scans++
-	page, err := b.Backend.Scan(ctx, r)
-	b.records += len(page.Records)
-	return page, err
-}
-
-func (b *frugal) Commit(ctx context.Context, t kv.Txn) (kv.Revision, error) {
-	b.commits++
-	return b.Backend.Commit(ctx, t)
-}
-
-// asked returns what do asks for.
-func (b *frugal) asked(do func()) string {
-	b.gets, b.batches, b.scans, b.commits, b.records = 0, 0, 0, 0, 0
+// requestsOf returns the requests that do sends to b.
+func requestsOf(b faultkv.BatchGetter, do func()) string {
+	b.ResetCounts()
 	do()
-	return fmt.Sprintf("%d gets, %d batches, %d scans, %d commits", b.gets, b.batches, b.scans, b.commits)
+	return fmt.Sprintf("%d gets, %d batches, %d scans, %d commits",
+		b.Count(faultkv.Get), b.Count(faultkv.GetAll), b.Count(faultkv.Scan), b.Count(faultkv.Commit))
 }
 
 // Where each request goes to another machine and back, their number is what an
@@ -55,7 +25,7 @@ func (b *frugal) asked(do func()) string {
 func TestRequestsOfAnOperation(t *testing.T) {
 	ctx := t.Context()
 	w := newWorld(t, nil)
-	b := &frugal{Backend: memstore.New(nil)}
+	b := faultkv.NewBatchGetter(memstore.New(nil))
 	c, err := store.New("x", b, &store.Options{Dialer: dialer{w.b}})
 	w.must(err)
 	half := w.link(c, "L", fromB())
@@ -99,7 +69,7 @@ func TestRequestsOfAnOperation(t *testing.T) {
 		// That nothing is written holds only if the link has not changed.
 		{"verb without effect", alter(link.Promote, "T0"), "2 gets, 1 batches, 0 scans, 0 commits"},
 	} {
-		if got := b.asked(func() { w.must(row.do()) }); got != row.want {
+		if got := requestsOf(b, func() { w.must(row.do()) }); got != row.want {
 			t.Errorf("%s takes %s, want %s", row.name, got, row.want)
 		}
 	}
@@ -109,7 +79,7 @@ func TestRequestsOfAnOperation(t *testing.T) {
 // for is rare, it reads more and more of them at a time.
 func TestRecordsOfAPage(t *testing.T) {
 	w := newWorld(t, nil)
-	b := &frugal{Backend: memstore.New(nil)}
+	b := faultkv.NewBatchGetter(memstore.New(nil))
 	c, err := store.New("x", b, &store.Options{Dialer: dialer{w.b}})
 	w.must(err)
 	w.link(c, "L", fromB())
@@ -139,12 +109,12 @@ func TestRecordsOfAPage(t *testing.T) {
 		{link.MirrorActive, "L/T199", 50, 50, 63, 1},
 	} {
 		var page store.MirrorPage
-		b.asked(func() {
+		requestsOf(b, func() {
 			page, err = c.ListMirrors(t.Context(), store.MirrorQuery{Link: "L", Status: row.status, After: row.after, Limit: row.limit})
 		})
-		if err != nil || len(page.Mirrors) != row.give || b.records > row.mostReads || b.scans > row.mostScan {
+		if err != nil || len(page.Mirrors) != row.give || b.Scanned() > row.mostReads || b.Count(faultkv.Scan) > row.mostScan {
 			t.Errorf("%d of %q: %d mirrors take %d records in %d scans, error %v; want %d, of at most %d in %d",
-				row.limit, row.status, len(page.Mirrors), b.records, b.scans, err, row.give, row.mostReads, row.mostScan)
+				row.limit, row.status, len(page.Mirrors), b.Scanned(), b.Count(faultkv.Scan), err, row.give, row.mostReads, row.mostScan)
 		}
 	}
 }

@@ -82,9 +82,9 @@ func TestChangedGetsWhatCallsWithDeadlinesHaveStored(t *testing.T) {
 					}
 				}})
 				duties := s.failOver()
-				s.backend.readLatency.Store(int64(700 * time.Millisecond))
-				s.backend.replaceCommit(func(ctx context.Context, txn kv.Txn) (kv.Revision, error) {
-					rev, err := s.backend.Backend.Commit(ctx, txn)
+				s.backend.setReadLatency(700 * time.Millisecond)
+				s.backend.replaceTopicCommits(func(ctx context.Context, txn kv.Txn) (kv.Revision, error) {
+					rev, err := s.backend.Inner().Commit(ctx, txn)
 					if err != nil {
 						return 0, err
 					}

@@ -7,9 +7,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/clusterlink-go/clusterlink/internal/faultkv"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
-	"github.com/clusterlink-go/clusterlink/store/kv"
 )
 
 // A tick reads what is due and little more.
@@ -28,19 +28,15 @@ func TestTickReadsWhatIsDue(t *testing.T) {
 // d2030 is after every deadline.
 var d2030 = time.Date(2030, 1, 1, 0, 0, 0, 0, time.UTC)
 
-// glancing is a backend on which somebody does something while a tick looks: after it has
-// read the link, before it reads that link's deadlines.
-type glancing struct {
-	kv.Backend
-	do func()
-}
-
-func (b *glancing) Scan(ctx context.Context, r kv.Range) (kv.Page, error) {
-	if do := b.do; do != nil && r.Limit > 1 && strings.HasPrefix(r.From, "c/a/t/") {
-		b.do = nil
-		do()
-	}
-	return b.Backend.Scan(ctx, r)
+// duringTick calls do once: after a tick of the victim has read the link, before it reads that link's deadlines.
+func (s *scene) duringTick(do func()) {
+	s.intruder.Before(faultkv.Scan, func(_ context.Context, c faultkv.Call) error {
+		if c.Limit > 1 && strings.HasPrefix(c.Key, "c/a/t/") {
+			s.intruder.Before(faultkv.Scan, nil)
+			do()
+		}
+		return nil
+	})
 }
 
 // A deadline is neither lost nor forgotten if its link changes, or is deleted and made anew
@@ -75,7 +71,7 @@ func TestTickOfChangingLink(t *testing.T) {
 				s.must(s.somebody.DeleteLink(ctx, "L", &store.DeleteLinkOptions{Force: true}))
 			}
 			now = start.Add(6 * time.Minute)
-			s.intruder.Backend = &glancing{s.disk, func() { row.just(s) }}
+			s.duringTick(func() { row.just(s) })
 			if next := tick(t, s.victim, now, 0).Next; !next.Equal(start.Add(row.next)) {
 				t.Errorf("the next deadline is at %s", next)
 			}
@@ -114,7 +110,7 @@ func TestTickOfLinkThatDecided(t *testing.T) {
 			if row.paused {
 				alter(pausing(true))
 			}
-			s.intruder.Backend = &glancing{s.disk, func() { alter(row.change) }}
+			s.duringTick(func() { alter(row.change) })
 			if next := tick(t, s.victim, now, row.want.Failed).Next; !next.Equal(row.want.Next) {
 				t.Errorf("the next deadline is at %s", next)
 			}

@@ -17,87 +17,14 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/internal/bubble"
+	"github.com/clusterlink-go/clusterlink/internal/faultkv"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 	"github.com/clusterlink-go/clusterlink/store/memstore"
 )
 
-// remoteBackend is a backend as one process sees it over a network.
-type remoteBackend struct {
-	kv.Backend
-	leases bool
-
-	roundTrip   atomic.Int64 // of every call
-	commitDelay atomic.Int64
-	scansFail   atomic.Bool
-	watchIsDeaf atomic.Bool // running watches never yield again
-	loseAnswer  atomic.Bool // to the next change of the roster
-	commits     atomic.Int64
-}
-
 var errNoRoute = errors.New("no route")
-
-func (b *remoteBackend) travel() { time.Sleep(time.Duration(b.roundTrip.Load())) }
-
-func (b *remoteBackend) Get(ctx context.Context, key string) (kv.Record, error) {
-	b.travel()
-	return b.Backend.Get(ctx, key)
-}
-
-func (b *remoteBackend) Scan(ctx context.Context, r kv.Range) (kv.Page, error) {
-	b.travel()
-	if b.scansFail.Load() {
-		return kv.Page{}, errNoRoute
-	}
-	return b.Backend.Scan(ctx, r)
-}
-
-func (b *remoteBackend) Commit(ctx context.Context, t kv.Txn) (kv.Revision, error) {
-	b.travel()
-	time.Sleep(time.Duration(b.commitDelay.Load()))
-	b.commits.Add(1)
-	rev, err := b.Backend.Commit(ctx, t)
-	if err == nil && len(t.Ops) > 0 && strings.HasSuffix(t.Ops[0].Key, "/h") && b.loseAnswer.Swap(false) {
-		time.Sleep(500 * time.Millisecond)
-		return 0, kv.ErrUnknownOutcome
-	}
-	return rev, err
-}
-
-func (b *remoteBackend) Watch(ctx context.Context, prefix string, from kv.Revision) iter.Seq2[kv.Change, error] {
-	return func(yield func(kv.Change, error) bool) {
-		b.travel()
-		b.travel()
-		for change, err := range b.Backend.Watch(ctx, prefix, from) {
-			if b.watchIsDeaf.Load() {
-				<-ctx.Done()
-				return
-			}
-			if !yield(change, err) {
-				return
-			}
-		}
-	}
-}
-
-func (b *remoteBackend) leaser() kv.Leaser {
-	if !b.leases {
-		return kv.Leases(struct{ kv.Backend }{b.Backend})
-	}
-	b.travel()
-	return kv.Leases(b.Backend)
-}
-
-func (b *remoteBackend) Grant(ctx context.Context, ttl time.Duration) (kv.Lease, error) {
-	return b.leaser().Grant(ctx, ttl)
-}
-
-func (b *remoteBackend) Renew(ctx context.Context, l kv.Lease) error { return b.leaser().Renew(ctx, l) }
-
-func (b *remoteBackend) Alive(ctx context.Context, l kv.Lease) (bool, error) {
-	return b.leaser().Alive(ctx, l)
-}
 
 // withAndWithoutLeases runs a test in virtual time, for both ways in which hosts show that they are alive.
 func withAndWithoutLeases(t *testing.T, test func(t *testing.T, r *workRig)) {
@@ -142,7 +69,27 @@ func (r *workRig) check(_ any, err error) {
 	}
 }
 
-func (r *workRig) connect() *remoteBackend { return &remoteBackend{Backend: r.store, leases: r.leases} }
+// connect returns the store as one process sees it over a network.
+func (r *workRig) connect() faultkv.Leaser {
+	if !r.leases {
+		return r.connectWithoutLeases()
+	}
+	return faultkv.NewLeaser(r.store)
+}
+
+// connectWithoutLeases returns a [kv.Leaser] that answers that leases are unsupported.
+func (r *workRig) connectWithoutLeases() faultkv.Leaser {
+	return faultkv.NewLeaser(faultkv.New(r.store))
+}
+
+// setRoundTrip delays each call that reaches the store. A watch needs two round trips to begin.
+func (r *workRig) setRoundTrip(b faultkv.Leaser, d time.Duration) {
+	b.Delay(faultkv.Reads|faultkv.Commit, d)
+	b.Delay(faultkv.Watch, 2*d)
+	if r.leases {
+		b.Delay(faultkv.Leases, d)
+	}
+}
 
 func (r *workRig) open(b kv.Backend, o store.Options) *store.Cluster {
 	r.t.Helper()
@@ -256,8 +203,8 @@ func TestWorkOnSlowStore(t *testing.T) {
 				for _, name := range []string{"a", "b", "c"} {
 					b := r.connect()
 					host := r.open(b, store.Options{Host: name})
-					b.roundTrip.Store(int64(c.roundTrip))
-					b.commitDelay.Store(int64(c.commit))
+					r.setRoundTrip(b, c.roundTrip)
+					b.Delay(faultkv.Commit, c.roundTrip+c.commit)
 					loops = append(loops, r.run(host, nil))
 				}
 				time.Sleep(time.Minute)
@@ -289,11 +236,11 @@ func TestEarlierProcessOfANameLoses(t *testing.T) {
 		earlier := r.run(c, nil)
 		time.Sleep(2500 * time.Millisecond)
 
-		b.scansFail.Store(true)
+		b.Fail(faultkv.Scan, errNoRoute)
 		time.Sleep(time.Second)
 		later := r.run(r.open(r.connect(), store.Options{Host: "a"}), nil)
 		time.Sleep(3 * time.Second)
-		b.scansFail.Store(false)
+		b.Fail(faultkv.Scan, nil)
 
 		if s := earlier.after(time.Minute); !errors.Is(s.err, kv.ErrConflict) {
 			t.Errorf("the earlier process has %d works and error %v", len(s.has), s.err)
@@ -317,13 +264,13 @@ func TestEarlierProcessLosesAfterAnError(t *testing.T) {
 		})
 		time.Sleep(time.Second)
 
-		b.scansFail.Store(true)
+		b.Fail(faultkv.Scan, errNoRoute)
 		if s := earlier.after(10 * time.Second); !errors.Is(s.err, kv.ErrUnknownOutcome) {
 			t.Fatalf("a host that stops too slowly gets error %v", s.err)
 		}
 		later := r.run(r.open(r.connect(), store.Options{Host: "a"}), nil)
 		time.Sleep(time.Second)
-		b.scansFail.Store(false)
+		b.Fail(faultkv.Scan, nil)
 
 		if s := r.run(c, nil).after(10 * time.Second); !errors.Is(s.err, kv.ErrConflict) {
 			t.Errorf("the earlier process has %d works and error %v", len(s.has), s.err)
@@ -494,7 +441,15 @@ func TestSharesAreReleasedOnce(t *testing.T) {
 		loops := []*workLoop{r.run(first, nil)}
 		time.Sleep(2100 * time.Millisecond)
 
-		b.loseAnswer.Store(true)
+		var lost atomic.Bool // the answer to the next change of the roster
+		b.Around(faultkv.Commit, func(_ context.Context, c faultkv.Call, send func() error) error {
+			err := send()
+			if err == nil && len(c.Txn.Ops) > 0 && strings.HasSuffix(c.Txn.Ops[0].Key, "/h") && !lost.Swap(true) {
+				time.Sleep(500 * time.Millisecond)
+				return kv.ErrUnknownOutcome
+			}
+			return err
+		})
 		loops = append(loops, r.run(r.open(r.connect(), store.Options{Host: "b"}), func(w store.Work) {
 			if w.Stop {
 				time.Sleep(10 * time.Millisecond)
@@ -515,8 +470,8 @@ func TestSharesAreReleasedOnce(t *testing.T) {
 				}
 			}
 		}
-		if len(hosts) != 201 || b.loseAnswer.Load() {
-			t.Errorf("%d of 201 works have a host; an answer was lost: %t", len(hosts), !b.loseAnswer.Load())
+		if len(hosts) != 201 || !lost.Load() {
+			t.Errorf("%d of 201 works have a host; an answer was lost: %t", len(hosts), lost.Load())
 		}
 	})
 }
@@ -529,7 +484,10 @@ func TestDeafWatchIsNoticed(t *testing.T) {
 		loop := r.run(c, nil)
 		time.Sleep(2500 * time.Millisecond)
 
-		b.watchIsDeaf.Store(true)
+		b.AroundChange(func(ctx context.Context, _ kv.Change, _ func() bool) bool {
+			<-ctx.Done()
+			return false
+		})
 		r.check(c.AlterMirror(t.Context(), "dr", "t0", link.Failover, nil))
 		if s := loop.after(7 * time.Second); len(s.has) != 0 || !r.log.has("does not receive the changes") {
 			t.Errorf("the host still has %d works; the log:\n%s", len(s.has), r.log.String())
@@ -539,7 +497,7 @@ func TestDeafWatchIsNoticed(t *testing.T) {
 			t.Error("Work goes on, although a new watch is deaf, too")
 		}
 
-		b.watchIsDeaf.Store(false)
+		b.AroundChange(nil)
 		if s := r.run(c, nil).after(time.Second); s.has["t0"].Mirror.Status != link.MirrorPendingStopped {
 			t.Errorf("the topic is %q", s.has["t0"].Mirror.Status)
 		}
@@ -593,10 +551,10 @@ func TestIdleHostsWriteNothing(t *testing.T) {
 		b := r.connect()
 		r.fill(r.open(b, store.Options{Host: "api"}), 20)
 		loops := []*workLoop{r.run(r.open(b, store.Options{Host: "a"}), nil), r.run(r.open(b, store.Options{Host: "b"}), nil)}
-		commitsIn := func(d time.Duration) int64 {
-			before := b.commits.Load()
+		commitsIn := func(d time.Duration) int {
+			before := b.Count(faultkv.Commit)
 			time.Sleep(d)
-			return b.commits.Load() - before
+			return b.Count(faultkv.Commit) - before
 		}
 
 		time.Sleep(5 * time.Second)
@@ -605,7 +563,7 @@ func TestIdleHostsWriteNothing(t *testing.T) {
 		}
 
 		// A host without leases, like a process of an earlier version, needs the heartbeats of the others.
-		withoutLeases := r.run(r.open(&remoteBackend{Backend: r.store}, store.Options{Host: "c"}), nil)
+		withoutLeases := r.run(r.open(r.connectWithoutLeases(), store.Options{Host: "c"}), nil)
 		if n := commitsIn(time.Minute); n < 2*59 {
 			t.Errorf("%d commits of two hosts in a minute beside a host without leases", n)
 		}
@@ -656,18 +614,23 @@ func TestNamelessProcessKnowsOfIdleHosts(t *testing.T) {
 func TestWorkWithSimulatedWatch(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		r := &workRig{t: t, store: memstore.New(nil)}
-		b := &returningWatch{remoteBackend: r.connect()}
+		b := r.connect()
 		c := r.open(b, store.Options{Host: "a"})
 		r.fill(c, 2)
 
 		ctx, cancel := context.WithCancel(t.Context())
 		defer cancel()
-		var commits []int64
-		b.beforeWatch = func() {
-			if commits = append(commits, b.commits.Load()); len(commits) == 3 {
+		var commits []int
+		b.ReplaceWatch(func(ctx context.Context, prefix string, from kv.Revision) iter.Seq2[kv.Change, error] {
+			if commits = append(commits, b.Count(faultkv.Commit)); len(commits) == 3 {
 				cancel()
 			}
-		}
+			return func(yield func(kv.Change, error) bool) { // as in a simulation, it returns when there are no changes
+				ctx, cancel := context.WithTimeout(ctx, time.Millisecond)
+				defer cancel()
+				r.store.Watch(ctx, prefix, from)(yield)
+			}
+		})
 		yields := 0
 		for w, err := range c.Work(ctx) {
 			r.check(w, err)
@@ -679,21 +642,6 @@ func TestWorkWithSimulatedWatch(t *testing.T) {
 			t.Errorf("%d yields; before each Watch there were %v commits, want a heartbeat between them", yields, commits)
 		}
 	})
-}
-
-// returningWatch is the backend of a simulation: its Watch returns when there are no changes.
-type returningWatch struct {
-	*remoteBackend
-	beforeWatch func()
-}
-
-func (b *returningWatch) Watch(ctx context.Context, prefix string, from kv.Revision) iter.Seq2[kv.Change, error] {
-	b.beforeWatch()
-	return func(yield func(kv.Change, error) bool) {
-		ctx, cancel := context.WithTimeout(ctx, time.Millisecond)
-		defer cancel()
-		b.Backend.Watch(ctx, prefix, from)(yield)
-	}
 }
 
 func TestStopsSayWhetherMoreFollow(t *testing.T) {
@@ -747,36 +695,24 @@ func TestMissedPauseYieldsDutiesAgain(t *testing.T) {
 	})
 }
 
-// stopsInTransaction is a backend whose watch hangs after the next change once it is armed.
-type stopsInTransaction struct {
-	kv.Backend
-	armed atomic.Bool
-}
-
-func (b *stopsInTransaction) Watch(ctx context.Context, prefix string, from kv.Revision) iter.Seq2[kv.Change, error] {
-	return func(yield func(kv.Change, error) bool) {
-		for change, err := range b.Backend.Watch(ctx, prefix, from) {
-			if !yield(change, err) {
-				return
-			}
-			if b.armed.Swap(false) {
-				<-ctx.Done()
-				return
-			}
-		}
-	}
-}
-
 func TestWatchThatStopsInATransactionIsNoticed(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		r := &workRig{t: t, store: memstore.New(nil)}
-		b := &stopsInTransaction{Backend: r.store}
+		b := faultkv.New(r.store)
 		c := r.open(b, store.Options{Host: "a", MaxBatch: 2})
 		r.fill(c, 2)
 		loop := r.run(c, nil)
 		time.Sleep(2500 * time.Millisecond)
 
-		b.armed.Store(true)
+		var hung atomic.Bool // one watch, after its next change
+		b.AroundChange(func(ctx context.Context, _ kv.Change, deliver func() bool) bool {
+			more := deliver()
+			if more && !hung.Swap(true) {
+				<-ctx.Done()
+				return false
+			}
+			return more
+		})
 		if _, err := alterMirrors(t.Context(), c, "dr", link.Failover, link.AlterMirrorsRequest{Names: []string{"t0", "t1"}}); err != nil {
 			t.Fatal(err)
 		}

@@ -4,10 +4,10 @@ import (
 	"bytes"
 	"context"
 	"errors"
-	"iter"
 	"testing"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/faultkv"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/internal/rowcheck"
@@ -162,55 +162,41 @@ func TestAResumedTruncationIsNotDue(t *testing.T) {
 	p.endsIn(link.MirrorActive, 5)
 }
 
-// changeless is a backend whose Watch yields err instead of changes, while that is set.
-type changeless struct {
-	kv.Backend
-	err error
-}
-
-func (b *changeless) Watch(ctx context.Context, prefix string, from kv.Revision) iter.Seq2[kv.Change, error] {
-	if b.err == nil {
-		return b.Backend.Watch(ctx, prefix, from)
-	}
-	return func(yield func(kv.Change, error) bool) { yield(kv.Change{}, b.err) }
-}
-
 func TestAPollerThatCannotReadTheChanges(t *testing.T) {
 	t.Run("for now", func(t *testing.T) {
-		backend := &changeless{Backend: newBackend(), err: kv.ErrClosed}
+		backend := faultkv.New(newBackend())
+		backend.Fail(faultkv.Watch, kv.ErrClosed)
 		p := linkedPoller(t, backend, 9)
 		p.request(link.TruncateAndRestore)
 		matches(t, p.poll(2), kv.ErrClosed)
 
-		backend.err = nil
+		backend.Fail(faultkv.Watch, nil)
 		p.endsIn(link.MirrorActive, 5)
 	})
 	t.Run("any more", func(t *testing.T) {
-		backend := &changeless{Backend: newBackend(), err: kv.ErrCompacted}
+		backend := faultkv.New(newBackend())
+		backend.Fail(faultkv.Watch, kv.ErrCompacted)
 		p := linkedPoller(t, backend, 9)
 		p.request(link.TruncateAndRestore)
 		p.endsIn(link.MirrorFailed, 9)
 
-		backend.err = nil
+		backend.Fail(faultkv.Watch, nil)
 		p.request(link.TruncateAndRestore)
 		p.endsIn(link.MirrorActive, 5)
 	})
 }
-
-// replaceable is a backend whose contents can be replaced under a running process.
-type replaceable struct{ kv.Backend }
 
 func TestAPollerNoticesThatItsStoreHasGoneBack(t *testing.T) {
 	backup := linkedPoller(t, newBackend(), 9)
 	backup.request(link.TruncateAndRestore)
 
-	backend := &replaceable{newBackend()}
+	backend := faultkv.New(newBackend())
 	p := linkedPoller(t, backend, 9)
 	p.request(link.TruncateAndRestore)
 	matches(t, p.poll(1), nil)
 	matches(t, second(p.Duties(t.Context(), store.MirrorQuery{})), nil)
 
-	backend.Backend = backup.backend
+	backend.SetInner(backup.backend)
 	p.endsIn(link.MirrorFailed, 9)
 }
 

@@ -3,40 +3,18 @@ package store_test
 import (
 	"bytes"
 	"context"
-	"iter"
 	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/internal/bubble"
+	"github.com/clusterlink-go/clusterlink/internal/faultkv"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 	"github.com/clusterlink-go/clusterlink/store/memstore"
 )
-
-// restorableBackend is a store whose records can be replaced by those of a backup.
-type restorableBackend struct {
-	kv.Backend
-	now *atomic.Pointer[memstore.Store]
-}
-
-func (b restorableBackend) Get(ctx context.Context, key string) (kv.Record, error) {
-	return b.now.Load().Get(ctx, key)
-}
-
-func (b restorableBackend) Scan(ctx context.Context, r kv.Range) (kv.Page, error) {
-	return b.now.Load().Scan(ctx, r)
-}
-
-func (b restorableBackend) Commit(ctx context.Context, t kv.Txn) (kv.Revision, error) {
-	return b.now.Load().Commit(ctx, t)
-}
-
-func (b restorableBackend) Watch(ctx context.Context, prefix string, from kv.Revision) iter.Seq2[kv.Change, error] {
-	return b.now.Load().Watch(ctx, prefix, from)
-}
 
 // The roster of a backup names processes that have ended long ago. They must not pass for later ones.
 func TestHostsOutlastABackupWithEarlierProcesses(t *testing.T) {
@@ -58,15 +36,14 @@ func TestHostsOutlastABackupWithEarlierProcesses(t *testing.T) {
 
 		r.fill(r.open(r.store, store.Options{}), 20)
 		write(r.store, 100)
-		b := restorableBackend{Backend: r.store, now: &atomic.Pointer[memstore.Store]{}}
-		b.now.Store(r.store)
+		b := faultkv.New(r.store)
 		first := r.run(r.open(b, store.Options{Host: "a"}), nil)
 		time.Sleep(500 * time.Millisecond)
 		second := r.run(r.open(b, store.Options{Host: "b"}), nil)
 		time.Sleep(2200 * time.Millisecond)
 
 		write(backup, 1000) // as etcd's --bump-revision does
-		b.now.Store(backup)
+		b.SetInner(backup)
 		one, other := first.after(20*time.Second), second.after(0)
 		if one.err != nil || other.err != nil || len(one.has)+len(other.has) != 21 {
 			t.Errorf("the hosts have %d and %d works, and the errors %v and %v", len(one.has), len(other.has), one.err, other.err)
@@ -131,35 +108,22 @@ func TestFailoverBesideAKeyringThatIgnoresItsContext(t *testing.T) {
 	})
 }
 
-// wedgedWatch is a backend whose watches can hang, whatever happens to their context.
-type wedgedWatch struct {
-	*remoteBackend
-	hangs atomic.Bool
-}
-
-func (b *wedgedWatch) Watch(ctx context.Context, prefix string, from kv.Revision) iter.Seq2[kv.Change, error] {
-	return func(yield func(kv.Change, error) bool) {
-		for change, err := range b.Backend.Watch(ctx, prefix, from) {
-			if b.hangs.Swap(false) {
-				time.Sleep(time.Minute)
-			}
-			if !yield(change, err) {
-				return
-			}
-		}
-	}
-}
-
 func TestHostThatHangsInAWatchLosesItsWork(t *testing.T) {
 	withAndWithoutLeases(t, func(t *testing.T, r *workRig) {
-		b := &wedgedWatch{remoteBackend: r.connect()}
+		b := r.connect()
 		c := r.open(b, store.Options{Host: "a"})
 		r.fill(c, 20)
 		r.run(c, nil)
 		other := r.run(r.open(r.connect(), store.Options{Host: "b"}), nil)
 		time.Sleep(2500 * time.Millisecond)
 
-		b.hangs.Store(true)
+		var hung atomic.Bool
+		b.AroundChange(func(_ context.Context, _ kv.Change, deliver func() bool) bool {
+			if !hung.Swap(true) {
+				time.Sleep(time.Minute) // whatever happens to the context
+			}
+			return deliver()
+		})
 		r.check(c.AlterMirror(t.Context(), "dr", "t0", link.Failover, nil))
 		if s := other.after(15 * time.Second); len(s.has) != 21 || !r.log.has("does not receive the changes") {
 			t.Errorf("the other host has %d of 21 works; the log:\n%s", len(s.has), r.log.String())
@@ -179,8 +143,8 @@ func TestManyHostsOnASlowStoreEvictADeadOne(t *testing.T) {
 		}
 		time.Sleep(5 * time.Second)
 
-		b.roundTrip.Store(int64(time.Second))
-		cutOff.scansFail.Store(true)
+		r.setRoundTrip(b, time.Second)
+		cutOff.Fail(faultkv.Scan, errNoRoute)
 		time.Sleep(20 * time.Second)
 		works := 0
 		for _, loop := range loops {

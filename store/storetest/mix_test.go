@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/clusterlink-go/clusterlink/internal/faultkv"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 	"github.com/clusterlink-go/clusterlink/store/kv/kvtest"
 	"github.com/clusterlink-go/clusterlink/store/memstore"
@@ -40,17 +41,19 @@ func answers(calls []storetest.LinkCall) map[string]int {
 	return count
 }
 
-// slow is a backend on which calls take their time, so that they overlap.
-type slow struct{ kv.Backend }
-
-func (s slow) Get(ctx context.Context, key string) (kv.Record, error) {
-	defer time.Sleep(time.Microsecond)
-	return s.Backend.Get(ctx, key)
+// slow returns a backend on which calls take their time, so that they overlap.
+func slow(inner kv.Backend) kv.Backend {
+	b := faultkv.New(inner)
+	b.Around(faultkv.Get, func(_ context.Context, _ faultkv.Call, send func() error) error {
+		defer time.Sleep(time.Microsecond)
+		return send()
+	})
+	return b
 }
 
 func TestMix(t *testing.T) {
 	b := memstore.New(nil)
-	calls, err := play(t, storetest.Mix{Links: 3, Clients: 8, Calls: 400}, slow{b}, b)
+	calls, err := play(t, storetest.Mix{Links: 3, Clients: 8, Calls: 400}, slow(b), b)
 	if err := errors.Join(err, storetest.Sound(t.Context(), b, 0)); err != nil {
 		t.Error(err)
 	}
@@ -78,38 +81,13 @@ func TestMixOfLostAnswers(t *testing.T) {
 		}
 		return kvtest.Fault{}
 	})
-	calls, err := play(t, storetest.Mix{Links: 6, Clients: 4, Calls: 200}, slow{b}, kept)
+	calls, err := play(t, storetest.Mix{Links: 6, Clients: 4, Calls: 200}, slow(b), kept)
 	if err := errors.Join(err, storetest.Sound(t.Context(), kept, 0)); err != nil {
 		t.Error(err)
 	}
 	if count := answers(calls); count["unknown"] == 0 {
 		t.Errorf("the answers are %v", count)
 	}
-}
-
-// edited is a right backend with a wrong Get or Commit.
-type edited struct {
-	*memstore.Store
-	get    func(s *memstore.Store, ctx context.Context, key string) (kv.Record, error)
-	commit func(s *memstore.Store, ctx context.Context, t kv.Txn) (kv.Revision, error)
-}
-
-func (b *edited) Get(ctx context.Context, key string) (kv.Record, error) {
-	if b.get != nil {
-		return b.get(b.Store, ctx, key)
-	}
-	return b.Store.Get(ctx, key)
-}
-
-func (b *edited) GetAll(ctx context.Context, keys []string) ([]kv.Record, error) {
-	return kv.GetAll(ctx, struct{ kv.Backend }{b}, keys) // one by one
-}
-
-func (b *edited) Commit(ctx context.Context, t kv.Txn) (kv.Revision, error) {
-	if b.commit != nil {
-		return b.commit(b.Store, ctx, t)
-	}
-	return b.Store.Commit(ctx, t)
 }
 
 // TestMixCatches what backends do wrong.
@@ -121,12 +99,16 @@ func TestMixCatches(t *testing.T) {
 	}
 	staleNow, lostNow, lateNow := now(), now(), now()
 	var old sync.Map
-	for name, b := range map[string]*edited{
-		"lost update": {commit: func(s *memstore.Store, ctx context.Context, t kv.Txn) (kv.Revision, error) {
+	var s *memstore.Store // a new one for each case
+	for name, wrong := range map[string]struct {
+		get    func(context.Context, string) (kv.Record, error)
+		commit func(context.Context, kv.Txn) (kv.Revision, error)
+	}{
+		"lost update": {commit: func(ctx context.Context, t kv.Txn) (kv.Revision, error) {
 			t.If = nil // whoever comes last wins
 			return s.Commit(ctx, t)
 		}},
-		"stale read": {get: func(s *memstore.Store, ctx context.Context, key string) (kv.Record, error) {
+		"stale read": {get: func(ctx context.Context, key string) (kv.Record, error) {
 			r, err := s.Get(ctx, key)
 			if r.Revision == 0 {
 				return r, err
@@ -136,13 +118,13 @@ func TestMixCatches(t *testing.T) {
 			}
 			return r, err
 		}},
-		"acknowledged and lost": {commit: func(s *memstore.Store, ctx context.Context, t kv.Txn) (kv.Revision, error) {
+		"acknowledged and lost": {commit: func(ctx context.Context, t kv.Txn) (kv.Revision, error) {
 			if len(t.If) > 0 && lostNow(t.If[0].Key) {
 				return s.Commit(ctx, kv.Txn{If: t.If, Ops: []kv.Op{{Key: "elsewhere"}}})
 			}
 			return s.Commit(ctx, t)
 		}},
-		"failed and applied": {commit: func(s *memstore.Store, ctx context.Context, t kv.Txn) (kv.Revision, error) {
+		"failed and applied": {commit: func(ctx context.Context, t kv.Txn) (kv.Revision, error) {
 			rev, err := s.Commit(ctx, t)
 			if err == nil && len(t.If) > 0 && lateNow(t.If[0].Key) {
 				return 0, kvtest.ErrInjected
@@ -151,8 +133,13 @@ func TestMixCatches(t *testing.T) {
 		}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			b.Store = memstore.New(nil)
-			_, err := play(t, storetest.Mix{Links: 2, Clients: 4, Calls: 300}, slow{b}, b)
+			s = memstore.New(nil)
+			edited := faultkv.NewLeaser(s)
+			edited.ReplaceGet(wrong.get)
+			edited.ReplaceCommit(wrong.commit)
+			b := faultkv.NewFull(edited) // its GetAll uses the wrong Get
+
+			_, err := play(t, storetest.Mix{Links: 2, Clients: 4, Calls: 300}, slow(b), b)
 			if err == nil || !strings.Contains(err.Error(), "is not linearizable") {
 				t.Errorf("got %v", err)
 			}
