@@ -13,11 +13,11 @@ import (
 
 	"github.com/jackc/pgx/v5/pgxpool"
 
+	"github.com/clusterlink-go/clusterlink/internal/faultkv"
 	"github.com/clusterlink-go/clusterlink/internal/postgres"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
-	"github.com/clusterlink-go/clusterlink/store/kv"
 	"github.com/clusterlink-go/clusterlink/store/pgstore"
 )
 
@@ -107,7 +107,12 @@ func (r *region) open(t *testing.T, server *postgres.Server) {
 	must(t, err)
 	t.Cleanup(func() { must(t, backend.Close()) })
 
-	r.cluster, err = store.New(r.id, countedLeases{backend, &r.memberships}, &store.Options{
+	counted := faultkv.NewFull(backend)
+	counted.Before(faultkv.Grant, func(context.Context, faultkv.Call) error {
+		r.memberships.Add(1) // each has one lease
+		return nil
+	})
+	r.cluster, err = store.New(r.id, counted, &store.Options{
 		Host: "host-1", Dialer: r, MaxBatch: 100, Logger: slog.New(slog.NewTextHandler(t.Output(), nil)),
 	})
 	must(t, err)
@@ -158,15 +163,4 @@ type distantConn struct{ net.Conn }
 func (c distantConn) Write(data []byte) (int, error) {
 	time.Sleep(5 * time.Millisecond)
 	return c.Conn.Write(data)
-}
-
-// countedLeases counts leases, of which each membership has one.
-type countedLeases struct {
-	*pgstore.Store
-	granted *atomic.Int64
-}
-
-func (b countedLeases) Grant(ctx context.Context, ttl time.Duration) (kv.Lease, error) {
-	b.granted.Add(1)
-	return b.Store.Grant(ctx, ttl)
 }

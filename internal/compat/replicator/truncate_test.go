@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/clusterlink-go/clusterlink/internal/faultkv"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
@@ -107,7 +108,7 @@ func restore(w *world, topics []string) {
 	begin := time.Now()
 	var stops []func()
 	for more := true; more; {
-		stops = append(stops, east.run(withoutTasks{east.resumingHost("host", sleepy{east.backend})}))
+		stops = append(stops, east.run(withoutTasks{east.resumingHost("host", sleepy(east.backend))}))
 		hosts++
 		select {
 		case <-finished:
@@ -141,17 +142,15 @@ func (h withoutTasks) Run(ctx context.Context) error {
 	return host.Run(ctx, h.Store, h.Host, &host.Options{Logger: h.Log, GroupActive: h.GroupActive, Tasks: tasks, ChecksGaps: true})
 }
 
-// sleepy is a backend by which a process sleeps while it finds out whether it still has a duty.
-type sleepy struct{ kv.Backend }
-
-func (b sleepy) Get(ctx context.Context, key string) (kv.Record, error) {
-	share := strings.Contains(key+"/", "/h/") // who has the work
-	if share {
-		time.Sleep(rand.N(50 * time.Millisecond))
-	}
-	r, err := b.Backend.Get(ctx, key)
-	if share {
-		time.Sleep(rand.N(50 * time.Millisecond))
-	}
-	return r, err
+// sleepy returns a backend by which a process sleeps while it finds out whether it still has a duty.
+func sleepy(inner kv.Backend) kv.Backend {
+	b := faultkv.New(inner)
+	b.Around(faultkv.Get, func(_ context.Context, c faultkv.Call, send func() error) error {
+		if strings.Contains(c.Key+"/", "/h/") { // who has the work
+			time.Sleep(rand.N(50 * time.Millisecond))
+			defer time.Sleep(rand.N(50 * time.Millisecond))
+		}
+		return send()
+	})
+	return b
 }

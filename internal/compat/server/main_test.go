@@ -1,7 +1,6 @@
 package main
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"net/http"
@@ -12,10 +11,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/clusterlink-go/clusterlink/internal/faultkv"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
-	"github.com/clusterlink-go/clusterlink/store/kv"
 	"github.com/clusterlink-go/clusterlink/store/memstore"
 )
 
@@ -297,31 +296,20 @@ func TestCreateRace(t *testing.T) {
 	}
 }
 
-// countingBackend counts the reads of single records.
-type countingBackend struct {
-	kv.Backend
-	reads int
-}
-
-func (b *countingBackend) Get(ctx context.Context, key string) (kv.Record, error) {
-	b.reads++
-	return b.Backend.Get(ctx, key)
-}
-
 func TestThousandAppendsReadTheStoreOnce(t *testing.T) {
-	backend := &countingBackend{Backend: memstore.New(nil)}
+	backend := faultkv.New(memstore.New(nil))
 	links, err := store.New("east", backend, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
 
-	east, before := &broker{id: "east", links: links}, backend.reads
+	east, before := &broker{id: "east", links: links}, backend.Count(faultkv.Get)
 	for range 1000 {
 		if err := east.produce(t.Context(), "orders", 0, "record"); err != nil {
 			t.Fatal(err)
 		}
 	}
-	if reads := backend.reads - before; reads != 1 {
+	if reads := backend.Count(faultkv.Get) - before; reads != 1 {
 		t.Errorf("the store was read %d times", reads)
 	}
 }
