@@ -1,0 +1,42 @@
+package deptest
+
+import (
+	"go/ast"
+	"go/types"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/clusterlink-go/clusterlink/internal/check/tree"
+)
+
+// A value in a context changes what a call does, and its reader can't see that. Add a parameter instead, or a method to
+// store/internal/seam.
+func TestValuesInContexts(t *testing.T) {
+	want := []string{
+		"store/internal/hostcall: hostKey{}", // only for tracing
+		"store: actorKey{}",
+		// FindMirror promises that Topics may call it. Only the context passes through the server's code between them.
+		"store: withinTopics{}",
+	}
+
+	var got []string
+	for _, p := range load(t).Packages {
+		isLibrary := p.Path == "store" || strings.HasPrefix(p.Path, "store/host") || strings.HasPrefix(p.Path, "store/internal/")
+		if !isLibrary || p.Kind() == tree.Kit {
+			continue
+		}
+		for _, f := range p.Files {
+			for node := range ast.Preorder(f.AST) {
+				if call, ok := node.(*ast.CallExpr); ok && types.ExprString(call.Fun) == "context.WithValue" {
+					got = append(got, p.Path+": "+types.ExprString(call.Args[1]))
+				}
+			}
+		}
+	}
+
+	slices.Sort(got)
+	if got = slices.Compact(got); !slices.Equal(got, want) {
+		t.Errorf("contexts carry %q, want %q", got, want)
+	}
+}
