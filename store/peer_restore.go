@@ -8,6 +8,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/internal/codes"
 	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store/internal/offsets"
 )
 
 // sourceOfDeleted is the [PeerTopic].SourceID of a STOPPED topic whose log is missing or another one. It keeps older
@@ -68,11 +69,11 @@ func (t *PeerTopic) restoreOffsets(topic string, local *TopicInfo) ([]int64, err
 //
 // Compaction may have removed a record before the cut in favour of one after it, and the peer may have forgotten
 // tombstones since its stop. Retention may have removed records before the cut that the peer still has.
-func (t *PeerTopic) lowerUnsafeCuts(offsets []int64, local *TopicInfo) (_ []int64, known bool) {
-	cuts := slices.Clone(offsets)
+func (t *PeerTopic) lowerUnsafeCuts(stops []int64, local *TopicInfo) (_ []int64, known bool) {
+	cuts := slices.Clone(stops)
 	compacted := local.Compacted || local.WasCompacted || t.Compacted
-	for p, cut := range offsets {
-		start, peerStart := offsetAt(local.StartOffsets, p), offsetAt(t.StartOffsets, p)
+	for p, cut := range stops {
+		start, peerStart := offsets.At(local.StartOffsets, p), offsets.At(t.StartOffsets, p)
 		hasAllBefore := start == 0 || start != UnknownOffset && start <= peerStart
 		if cut == 0 || hasAllBefore && start < cut && !compacted {
 			continue
@@ -88,34 +89,26 @@ func (t *PeerTopic) lowerUnsafeCuts(offsets []int64, local *TopicInfo) (_ []int6
 	return cuts, true
 }
 
-// offsetAt returns the offset of a partition, or 0 if the list has none.
-func offsetAt(offsets []int64, partition int) int64 {
-	if partition < len(offsets) {
-		return offsets[partition]
-	}
-	return 0
-}
-
 // truncation returns the part of a log that a restore removes, nil if the log ends are unknown.
 func (c *Cluster) truncation(ctx context.Context, topic string, peer *PeerTopic) []link.PartitionTruncation {
 	local, err := c.localTopic(ctx, topic)
 	if err != nil {
 		return nil
 	}
-	offsets, err := peer.restoreOffsets(topic, &local)
-	if err != nil || len(local.EndOffsets) > len(offsets) || len(local.EndOffsets) == 0 && len(offsets) > 0 {
+	limits, err := peer.restoreOffsets(topic, &local)
+	if err != nil || len(local.EndOffsets) > len(limits) || len(local.EndOffsets) == 0 && len(limits) > 0 {
 		return nil
 	}
 
-	offsets, known := peer.lowerUnsafeCuts(offsets, &local)
+	limits, known := peer.lowerUnsafeCuts(limits, &local)
 	if !known {
 		return nil
 	}
 
 	cuts := make([]link.PartitionTruncation, len(local.EndOffsets))
 	for i, end := range local.EndOffsets {
-		to := min(end, offsets[i])
-		cuts[i] = link.PartitionTruncation{PartitionID: i, OffsetTruncatedTo: to, MessagesTruncated: end - max(to, min(end, offsetAt(local.StartOffsets, i)))}
+		to := min(end, limits[i])
+		cuts[i] = link.PartitionTruncation{PartitionID: i, OffsetTruncatedTo: to, MessagesTruncated: end - max(to, min(end, offsets.At(local.StartOffsets, i)))}
 	}
 	return cuts
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store/internal/offsets"
 	"github.com/clusterlink-go/clusterlink/store/internal/topicid"
 )
 
@@ -148,12 +149,8 @@ func (t *PeerTopic) mayHaveMoreThan(ends []int64) bool {
 	if ends == nil {
 		return false
 	}
-	for p, end := range t.EndOffsets {
-		if end > offsetAt(ends, p) {
-			return true
-		}
-	}
-	return hasUnknownEnd(t.StartOffsets, t.EndOffsets)
+	isLonger := offsets.FirstBeyond(t.EndOffsets, offsets.Padded(ends, len(t.EndOffsets))) >= 0
+	return isLonger || hasUnknownEnd(t.StartOffsets, t.EndOffsets)
 }
 
 // ProbeResult is the result of [Cluster.Probe].

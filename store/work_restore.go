@@ -6,6 +6,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store/internal/offsets"
 	"github.com/clusterlink-go/clusterlink/store/internal/topicid"
 )
 
@@ -102,9 +103,9 @@ func (m *mirrorRecord) setFencedLog(local *TopicInfo) {
 	}
 }
 
-// hasOtherLog reports whether a truncation to offsets is known to meet another log than the restore of m has fenced: a
+// hasOtherLog reports whether a truncation to cuts is known to meet another log than the restore of m has fenced: a
 // topic with another id, or a partition that has records to remove and another end.
-func (m *mirrorRecord) hasOtherLog(local *TopicInfo, offsets []int64) bool {
+func (m *mirrorRecord) hasOtherLog(local *TopicInfo, cuts []int64) bool {
 	if m.restored.basis == atRequest { // or the log is unknown
 		return false
 	}
@@ -113,8 +114,8 @@ func (m *mirrorRecord) hasOtherLog(local *TopicInfo, offsets []int64) bool {
 	}
 
 	now, fenced := local.EndOffsets, m.restored.ends
-	for p := range min(len(now), len(offsets)) {
-		if now[p] > offsets[p] && (p >= len(fenced) || now[p] != fenced[p]) {
+	for p := range offsets.Beyond(now, cuts) {
+		if p >= len(fenced) || now[p] != fenced[p] {
 			return true
 		}
 	}

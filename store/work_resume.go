@@ -8,6 +8,7 @@ import (
 	"log/slog"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/store/internal/offsets"
 )
 
 // Only a host that has followed the store since a restore was requested knows that this order is not from an old export
@@ -52,18 +53,13 @@ func (c *Cluster) MayResume(ctx context.Context, d Duty) (bool, error) {
 	return true, nil
 }
 
-// removesRecords reports whether a truncation to offsets may remove records of a topic.
-func (c *Cluster) removesRecords(local *TopicInfo, offsets []int64) bool {
+// removesRecords reports whether a truncation to cuts may remove records of a topic.
+func (c *Cluster) removesRecords(local *TopicInfo, cuts []int64) bool {
 	ends := local.EndOffsets
 	if len(ends) == 0 {
 		return local.Exists || c.opts.Topics == nil
 	}
-	for p := range min(len(ends), len(offsets)) {
-		if ends[p] > offsets[p] {
-			return true
-		}
-	}
-	return false
+	return offsets.FirstBeyond(ends, cuts) >= 0
 }
 
 // interruptRestore makes a topic FAILED. It updates m, and does nothing if that has changed.

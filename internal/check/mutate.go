@@ -69,6 +69,8 @@ var mutatedPackages = []mutated{
 	{"store/internal/roster", []string{"store/internal/roster", "store/clustertest", "store"}, false},
 	{"store/internal/backoff", []string{"store/internal/backoff", "store/host"}, false},
 	{"store/internal/limit", []string{"store/internal/limit", "store/host"}, false},
+	{"store/internal/offsets", []string{"store/internal/offsets"}, false},
+	{"store/internal/logcheck", []string{"store/clustertest", "store/host"}, false},
 	{"store/internal/topicid", []string{"store/internal/topicid", "store/host"}, false},
 	{"store/internal/leases", []string{"store/memstore"}, false},
 	{"internal/lint", []string{"internal/lint", "link/cmd/linkctl"}, false},

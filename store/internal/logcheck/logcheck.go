@@ -8,6 +8,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/internal/offsets"
 	"github.com/clusterlink-go/clusterlink/store/internal/topicid"
 )
 
@@ -21,7 +22,7 @@ type Logs struct{ Source, Mirror store.TopicInfo }
 func New(source, mirror store.TopicInfo) Logs {
 	for p := range min(len(source.Epochs), len(mirror.Epochs), len(source.EndOffsets)) {
 		theirs, ours := source.Epochs[p], mirror.Epochs[p]
-		end := at(mirror.EndOffsets, p)
+		end := offsets.At(mirror.EndOffsets, p)
 		lags := theirs.Epoch == ours.Epoch && theirs.End >= end && source.EndOffsets[p] < end
 		if ours.Epoch >= 0 && (!isKnown(theirs) || lags) {
 			source.EndOffsets = slices.Clone(source.EndOffsets)
@@ -33,19 +34,11 @@ func New(source, mirror store.TopicInfo) Logs {
 
 func isKnown(e store.EpochEnd) bool { return e.Epoch >= 0 && e.End > unknown }
 
-// at returns the offset of a partition, or 0 if the list has none.
-func at(offsets []int64, partition int) int64 {
-	if partition < len(offsets) {
-		return offsets[partition]
-	}
-	return 0
-}
-
 // partition has the offsets of one partition of both logs.
 type partition struct{ sourceStart, sourceEnd, start, end int64 }
 
 func (l *Logs) partition(p int) (_ partition, known bool) {
-	o := partition{at(l.Source.StartOffsets, p), at(l.Source.EndOffsets, p), at(l.Mirror.StartOffsets, p), at(l.Mirror.EndOffsets, p)}
+	o := partition{offsets.At(l.Source.StartOffsets, p), offsets.At(l.Source.EndOffsets, p), offsets.At(l.Mirror.StartOffsets, p), offsets.At(l.Mirror.EndOffsets, p)}
 	return o, min(o.sourceStart, o.sourceEnd, o.start, o.end) > unknown
 }
 
@@ -60,10 +53,8 @@ func (l *Logs) Mismatch(sourceID string) (link.MirrorError, error) {
 		return link.MirrorSourcePartitionsDecreased, fmt.Errorf("the source topic has %d partitions, the mirror topic %d", source.Partitions, mirror.Partitions)
 	}
 
-	for p := range min(len(source.EndOffsets), len(mirror.EndOffsets)) {
-		if end := source.EndOffsets[p]; end > unknown && end < mirror.EndOffsets[p] {
-			return link.MirrorUnexpectedTruncation, fmt.Errorf("partition %d of the source topic ends at %d, of the mirror topic at %d", p, end, mirror.EndOffsets[p])
-		}
+	if p := offsets.FirstBeyond(mirror.EndOffsets, source.EndOffsets); p >= 0 {
+		return link.MirrorUnexpectedTruncation, fmt.Errorf("partition %d of the source topic ends at %d, of the mirror topic at %d", p, source.EndOffsets[p], mirror.EndOffsets[p])
 	}
 	for p := range min(len(source.Epochs), len(mirror.Epochs)) {
 		theirs, ours := source.Epochs[p], mirror.Epochs[p]
@@ -91,7 +82,7 @@ func (l *Logs) HasRecords() bool {
 		return l.Mirror.Exists
 	}
 	for p, end := range l.Mirror.EndOffsets {
-		if end == unknown || end > at(l.Mirror.StartOffsets, p) {
+		if end == unknown || end > offsets.At(l.Mirror.StartOffsets, p) {
 			return true
 		}
 	}
@@ -109,7 +100,7 @@ func (l *Logs) Lags(lags []link.MirrorLag, s *store.CopyState) []link.MirrorLag 
 		if !known {
 			continue
 		}
-		lag := link.MirrorLag{Partition: p, Lag: max(o.sourceEnd-max(o.end, o.sourceStart, at(s.FirstOffsets, p)), 0), LastSourceFetchOffset: o.end}
+		lag := link.MirrorLag{Partition: p, Lag: max(o.sourceEnd-max(o.end, o.sourceStart, offsets.At(s.FirstOffsets, p)), 0), LastSourceFetchOffset: o.end}
 		if p >= len(l.Mirror.EndOffsets) {
 			lag.LastSourceFetchOffset = -1
 		}
@@ -150,25 +141,25 @@ func Unreadable(partition int) *Reason {
 func Undrained(ends, targets, stable []int64) *Reason {
 	for p, target := range targets {
 		switch {
-		case target == unknown, at(ends, p) == unknown, at(stable, p) == unknown:
+		case target == unknown, offsets.At(ends, p) == unknown, offsets.At(stable, p) == unknown:
 			return Unreadable(p)
 		case p < len(stable) && stable[p] < target:
 			return reason(link.TaskErrorUnknown, "a transaction is open in partition %d of the source topic, from offset %d; stop its producer, or wait for its timeout", p, stable[p])
-		case at(ends, p) < target:
-			return reason(link.TaskInternalError, "partition %d of the source topic ends at %d, but only the records before %d were copied", p, target, at(ends, p))
+		case offsets.At(ends, p) < target:
+			return reason(link.TaskInternalError, "partition %d of the source topic ends at %d, but only the records before %d were copied", p, target, offsets.At(ends, p))
 		}
 	}
 	return nil
 }
 
-// Untruncated returns why a log with these ends is not known to be truncated to offsets, or nil.
-func Untruncated(ends, offsets []int64) *Reason {
-	for p := range min(len(ends), len(offsets)) {
+// Untruncated returns why a log with these ends is not known to be truncated to cuts, or nil.
+func Untruncated(ends, cuts []int64) *Reason {
+	for p := range min(len(ends), len(cuts)) {
 		switch {
 		case ends[p] == unknown:
 			return Unreadable(p)
-		case ends[p] > offsets[p]:
-			return reason(link.TaskInternalError, "partition %d ends at %d after its truncation to %d", p, ends[p], offsets[p])
+		case ends[p] > cuts[p]:
+			return reason(link.TaskInternalError, "partition %d ends at %d after its truncation to %d", p, ends[p], cuts[p])
 		}
 	}
 	return nil

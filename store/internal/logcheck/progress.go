@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/internal/offsets"
 )
 
 // Progress tells since when a mirror topic may have lacked records, and for how long its source has kept tombstones
@@ -87,8 +88,8 @@ func (c *Progress) CaughtUp() time.Time {
 func (c *Progress) BehindSince(l *Logs) time.Time {
 	readable := l.Readable()
 	return c.oldest(func(p int) bool {
-		end := at(l.Mirror.EndOffsets, p)
-		return end != unknown && end < at(readable, p)
+		end := offsets.At(l.Mirror.EndOffsets, p)
+		return end != unknown && end < offsets.At(readable, p)
 	})
 }
 

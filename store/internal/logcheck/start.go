@@ -9,6 +9,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/internal/offsets"
 )
 
 // Spec is a value of mirror.start.offset.spec. The zero value is earliest.
@@ -61,7 +62,7 @@ func (l *Logs) Begin(s store.CopyState, wanted []int64) store.CopyState {
 		case o.end > o.start:
 			s.FirstOffsets[p] = max(o.start, o.sourceStart)
 		default:
-			s.FirstOffsets[p] = max(o.start, o.sourceStart, min(at(wanted, p), o.sourceEnd))
+			s.FirstOffsets[p] = max(o.start, o.sourceStart, min(offsets.At(wanted, p), o.sourceEnd))
 		}
 	}
 	return s
@@ -71,7 +72,7 @@ func (l *Logs) Begin(s store.CopyState, wanted []int64) store.CopyState {
 func (l *Logs) Missed(s *store.CopyState) string {
 	for p := range l.Source.EndOffsets {
 		o, known := l.partition(p)
-		first := at(s.FirstOffsets, p)
+		first := offsets.At(s.FirstOffsets, p)
 		if next := max(o.end, first); known && first != unknown && next < o.sourceStart {
 			return fmt.Sprintf("the source topic has removed the offsets %d to %d of partition %d before they were copied", next, o.sourceStart-1, p)
 		}
@@ -109,7 +110,7 @@ func (l *Logs) CompactsTooMuch(over *store.Link) bool {
 // until the start of the new source moves.
 func (l *Logs) Position(p int, s *store.CopyState, followsStart bool) (start, next int64) {
 	o, known := l.partition(p)
-	first := at(s.FirstOffsets, p)
+	first := offsets.At(s.FirstOffsets, p)
 	if !known || first == unknown {
 		return unknown, unknown
 	}
@@ -130,7 +131,7 @@ func (l *Logs) Position(p int, s *store.CopyState, followsStart bool) (start, ne
 func (l *Logs) Trimmed(s *store.CopyState, followsStart bool) *Reason {
 	for p := range l.Source.EndOffsets {
 		o, known := l.partition(p)
-		first := at(s.FirstOffsets, p)
+		first := offsets.At(s.FirstOffsets, p)
 		if from := max(o.sourceStart, first); followsStart && known && first != unknown && o.start > from {
 			return reason(link.TaskErrorUnknown, "partition %d lacks the offsets %d to %d, which the source topic still has", p, from, o.start-1)
 		}
