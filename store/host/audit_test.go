@@ -13,6 +13,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/internal/bubble"
+	"github.com/clusterlink-go/clusterlink/internal/faultkv"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
@@ -38,7 +39,7 @@ func (s *site) onQuestion(before func(ctx context.Context, topic string) error) 
 
 // loseStore gives the site an empty store.
 func (s *site) loseStore() {
-	s.backend = &faultyBackend{Backend: memstore.New(nil)}
+	s.backend = faultkv.New(memstore.New(nil))
 	s.reopen("host-2")
 }
 

@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/faultkv"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
@@ -26,7 +27,7 @@ type broker struct {
 	t       testing.TB
 	id      string
 	other   *broker
-	backend *faultyBackend
+	backend *faultkv.Backend
 	cluster *store.Cluster
 	monitor host.Monitor
 	calls   atomic.Int64 // of the functions of Tasks
@@ -47,7 +48,7 @@ func newBrokers(t testing.TB) (east, west *broker) {
 	east, west = &broker{id: "east"}, &broker{id: "west"}
 	east.other, west.other = west, east
 	for _, b := range []*broker{east, west} {
-		b.t, b.backend = t, &faultyBackend{Backend: memstore.New(nil)}
+		b.t, b.backend = t, faultkv.New(memstore.New(nil))
 		b.Plane = fakeplane.Plane{Logs: &fakeplane.Logs{Cluster: b.id, EndsOnly: true}, Connect: b.connect, Guard: b.guard, Rechecks: true}
 		b.active = map[string]bool{}
 		b.wakers = map[string]map[string]func(){}

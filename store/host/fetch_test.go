@@ -10,6 +10,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/internal/bubble"
+	"github.com/clusterlink-go/clusterlink/internal/faultkv"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
@@ -71,7 +72,7 @@ func TestIdleTopicsCauseNoReads(t *testing.T) {
 		"Fetch is repeated":         func(ctx context.Context, job *host.Job) error { return job.CheckSource(ctx, source, source) },
 	} {
 		t.Run(name, func(t *testing.T) {
-			readsWith := func(topics int) (reads int64) {
+			readsWith := func(topics int) (reads int) {
 				bubble.Test(t, func(t *testing.T) {
 					_, west := newSites(t)
 					west.on(fsm.Fetch, fetch)
@@ -79,9 +80,9 @@ func TestIdleTopicsCauseNoReads(t *testing.T) {
 					west.run(host.Options{})
 					time.Sleep(3250 * time.Millisecond)
 
-					before := west.backend.reads.Load()
+					before := west.backend.Count(faultkv.Reads)
 					time.Sleep(20 * time.Second)
-					reads = west.backend.reads.Load() - before
+					reads = west.backend.Count(faultkv.Reads) - before
 					if status := west.monitor.Status(); status.Mirrors != topics || status.Links != 1 || status.Pending != 0 {
 						t.Errorf("the status is %+v", status)
 					}

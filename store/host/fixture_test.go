@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"iter"
 	"log/slog"
 	"slices"
 	"sync"
@@ -13,6 +12,7 @@ import (
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/faultkv"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
@@ -26,7 +26,7 @@ type site struct {
 	fakeplane.Script
 	t       testing.TB
 	id      string
-	backend *faultyBackend
+	backend *faultkv.Backend
 	cluster *store.Cluster
 	monitor host.Monitor
 	other   *site
@@ -57,7 +57,7 @@ func newSites(t testing.TB, configs ...string) (east, west *site) {
 }
 
 func newSite(t testing.TB, id string) *site {
-	s := &site{t: t, id: id, backend: &faultyBackend{Backend: memstore.New(nil)}, behavior: map[fsm.DutyKind]func(context.Context, *host.Job) error{}}
+	s := &site{t: t, id: id, backend: faultkv.New(memstore.New(nil)), behavior: map[fsm.DutyKind]func(context.Context, *host.Job) error{}}
 	s.Script = fakeplane.Script{Do: s.call, Drained: []int64{7, 8}, Stopped: []int64{3, 4}, TruncatedID: "truncated-id"}
 	s.cluster = s.open("host-1")
 	return s
@@ -276,52 +276,19 @@ func returning(err error) func(context.Context, *host.Job) error {
 // settle lets all work happen that does not fail.
 func settle() { time.Sleep(3 * time.Second) }
 
-// faultyBackend counts reads, and lets a test intercept them and commits.
-type faultyBackend struct {
-	kv.Backend
-	reads       atomic.Int64
-	down        atomic.Bool
-	watchesLate atomic.Bool // by 4 seconds
-	commit      atomic.Pointer[func(context.Context, kv.Txn) (kv.Revision, error)]
-}
-
 var errBackendDown = errors.New("the backend is down")
 
-func (b *faultyBackend) Get(ctx context.Context, key string) (kv.Record, error) {
-	b.reads.Add(1)
-	if b.down.Load() {
-		return kv.Record{}, errBackendDown
+// setDown lets all reads and commits fail, or succeed again. Watches go on.
+func setDown(b *faultkv.Backend, down bool) {
+	var err error
+	if down {
+		err = errBackendDown
 	}
-	return b.Backend.Get(ctx, key)
+	b.Fail(faultkv.Requests, err)
 }
 
-func (b *faultyBackend) Scan(ctx context.Context, r kv.Range) (kv.Page, error) {
-	b.reads.Add(1)
-	if b.down.Load() {
-		return kv.Page{}, errBackendDown
-	}
-	return b.Backend.Scan(ctx, r)
-}
-
-func (b *faultyBackend) Watch(ctx context.Context, prefix string, from kv.Revision) iter.Seq2[kv.Change, error] {
-	return func(yield func(kv.Change, error) bool) {
-		for change, err := range b.Backend.Watch(ctx, prefix, from) {
-			if b.watchesLate.Load() {
-				time.Sleep(4 * time.Second)
-			}
-			if !yield(change, err) {
-				return
-			}
-		}
-	}
-}
-
-func (b *faultyBackend) Commit(ctx context.Context, t kv.Txn) (kv.Revision, error) {
-	if b.down.Load() {
-		return 0, errBackendDown
-	}
-	if commit := b.commit.Load(); commit != nil {
-		return (*commit)(ctx, t)
-	}
-	return b.Backend.Commit(ctx, t)
+// deliverLate delays each change of a watch by 4 seconds.
+func deliverLate(_ context.Context, _ kv.Change, deliver func() bool) bool {
+	time.Sleep(4 * time.Second)
+	return deliver()
 }

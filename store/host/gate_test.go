@@ -12,6 +12,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/internal/bubble"
+	"github.com/clusterlink-go/clusterlink/internal/faultkv"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
@@ -39,20 +40,20 @@ func TestThousandAppendsReadTheStoreAsOneDoes(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			var gate host.Gate
-			west.backend.down.Store(true)
+			setDown(west.backend, true)
 			if err := admit(&gate); !errors.Is(err, errBackendDown) {
 				t.Errorf("the first append without a store: %v", err)
 			}
-			west.backend.down.Store(false)
+			setDown(west.backend, false)
 			west.must(admit(&gate))
 
-			before := west.backend.reads.Load()
-			west.backend.down.Store(true)
-			defer west.backend.down.Store(false)
+			before := west.backend.Count(faultkv.Reads)
+			setDown(west.backend, true)
+			defer setDown(west.backend, false)
 			for range 999 {
 				west.must(admit(&gate))
 			}
-			if reads := west.backend.reads.Load() - before; reads != 0 {
+			if reads := west.backend.Count(faultkv.Reads) - before; reads != 0 {
 				t.Errorf("the other appends have read the store %d times", reads)
 			}
 		})
@@ -259,12 +260,12 @@ func TestGateFollowsDeletions(t *testing.T) {
 			west.wantReadOnly(topic, "east")
 
 			// Run learns late that the mirror topic is deleted, so its Fetch goes on beside the producers.
-			west.backend.watchesLate.Store(true)
+			west.backend.AroundChange(deliverLate)
 			_, err := west.cluster.Report(t.Context(), "dr", topic, fsm.MirrorEvent{Name: fsm.EventDeleteTopic}, nil)
 			west.reset(topic, nil)
 			west.must(errors.Join(err, east.produce(topic, "not copied"), west.produce(topic, "new")))
 			time.Sleep(time.Second)
-			west.backend.watchesLate.Store(false)
+			west.backend.AroundChange(nil)
 			time.Sleep(10 * time.Second)
 			if got := west.records(topic); !slices.Equal(got, []string{"new"}) {
 				t.Errorf("the new topic has the records %q", got)
@@ -328,13 +329,13 @@ func TestGateOfABusyTopicSeldomReadsAndOutlastsAnOutage(t *testing.T) {
 		var gate host.Gate
 		west.must(gate.AdmitProducer(t.Context(), west.cluster, "t"))
 
-		before := west.backend.reads.Load()
-		west.backend.down.Store(true)
+		before := west.backend.Count(faultkv.Reads)
+		setDown(west.backend, true)
 		for range 3600 {
 			time.Sleep(time.Second)
 			west.must(gate.AdmitProducer(t.Context(), west.cluster, "t"))
 		}
-		if reads := west.backend.reads.Load() - before; reads != 12 {
+		if reads := west.backend.Count(faultkv.Reads) - before; reads != 12 {
 			t.Errorf("the appends of an hour have read the store %d times, want 12", reads)
 		}
 	})

@@ -9,6 +9,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/internal/bubble"
+	"github.com/clusterlink-go/clusterlink/internal/faultkv"
 	"github.com/clusterlink-go/clusterlink/internal/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
@@ -125,49 +126,34 @@ func TestTopicsThatWaitForDrainAreStillCopied(t *testing.T) {
 // remoteBackend is a store whose requests and answers each travel for a time. As in pgstore, a call may have
 // to wait for a connection, and the outcome of a commit is unknown if its context ends after it was sent.
 type remoteBackend struct {
-	kv.Backend
+	faultkv.BatchGetter
 	oneWay      atomic.Int64
 	connections chan struct{}
 }
 
 func newRemoteBackend(s *site, connections int, oneWay time.Duration) *remoteBackend {
-	b := &remoteBackend{Backend: s.backend.Backend, connections: make(chan struct{}, connections)}
+	b := &remoteBackend{BatchGetter: faultkv.NewBatchGetter(s.backend.Inner()), connections: make(chan struct{}, connections)}
 	b.oneWay.Store(int64(oneWay))
+	b.Around(faultkv.Requests, b.travel)
 	return b
 }
 
-func travel[T any](ctx context.Context, b *remoteBackend, call func() (T, error)) (none T, _ error) {
+func (b *remoteBackend) travel(ctx context.Context, _ faultkv.Call, send func() error) error {
 	select {
 	case b.connections <- struct{}{}:
 		defer func() { <-b.connections }()
 	case <-ctx.Done():
-		return none, ctx.Err()
+		return ctx.Err()
 	}
 
 	if err := wait(ctx, time.Duration(b.oneWay.Load())); err != nil {
-		return none, err
+		return err
 	}
-	result, err := call()
+	err := send()
 	if lost := wait(ctx, time.Duration(b.oneWay.Load())); lost != nil {
-		return none, fmt.Errorf("%w: %w", kv.ErrUnknownOutcome, lost)
+		return fmt.Errorf("%w: %w", kv.ErrUnknownOutcome, lost)
 	}
-	return result, err
-}
-
-func (b *remoteBackend) Get(ctx context.Context, key string) (kv.Record, error) {
-	return travel(ctx, b, func() (kv.Record, error) { return b.Backend.Get(ctx, key) })
-}
-
-func (b *remoteBackend) GetAll(ctx context.Context, keys []string) ([]kv.Record, error) {
-	return travel(ctx, b, func() ([]kv.Record, error) { return kv.GetAll(ctx, b.Backend, keys) })
-}
-
-func (b *remoteBackend) Scan(ctx context.Context, r kv.Range) (kv.Page, error) {
-	return travel(ctx, b, func() (kv.Page, error) { return b.Backend.Scan(ctx, r) })
-}
-
-func (b *remoteBackend) Commit(ctx context.Context, t kv.Txn) (kv.Revision, error) {
-	return travel(ctx, b, func() (kv.Revision, error) { return b.Backend.Commit(ctx, t) })
+	return err
 }
 
 // openOn returns the cluster of a process with another way to the store.
@@ -299,14 +285,14 @@ func TestChangedGetsTheCommitOfACallThatEnds(t *testing.T) {
 
 				ctx, cancel := context.WithTimeout(t.Context(), time.Hour)
 				defer cancel()
-				west.backend.commit.Store(new(func(sending context.Context, txn kv.Txn) (kv.Revision, error) {
+				west.backend.ReplaceCommit(func(sending context.Context, txn kv.Txn) (kv.Revision, error) {
 					if c.deadline {
 						time.Sleep(time.Hour)
 					} else {
 						cancel()
 					}
 					return newRemoteBackend(west, 1, c.oneWay).Commit(sending, txn)
-				}))
+				})
 
 				_, err := cluster.AlterMirror(ctx, "dr", "t", link.Pause, nil)
 				if (err == nil) != c.answered || (changes == 1) != c.answered {

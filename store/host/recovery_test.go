@@ -10,6 +10,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/internal/bubble"
+	"github.com/clusterlink-go/clusterlink/internal/faultkv"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
@@ -32,9 +33,9 @@ func TestImportBesideRun(t *testing.T) {
 			if len(txn.Ops) > 10 && !txn.Ops[0].Delete {
 				time.Sleep(20 * time.Second)
 			}
-			return west.backend.Backend.Commit(ctx, txn)
+			return west.backend.Inner().Commit(ctx, txn)
 		}
-		west.backend.commit.Store(&slowly)
+		west.backend.ReplaceCommit(slowly)
 
 		west.must(west.cluster.Import(t.Context(), &export))
 		settle()
@@ -44,10 +45,8 @@ func TestImportBesideRun(t *testing.T) {
 	})
 }
 
-// deafBackend answers all calls, but its watches yield nothing.
-type deafBackend struct{ kv.Backend }
-
-func (deafBackend) Watch(ctx context.Context, _ string, _ kv.Revision) iter.Seq2[kv.Change, error] {
+// deafWatch yields nothing.
+func deafWatch(ctx context.Context, _ string, _ kv.Revision) iter.Seq2[kv.Change, error] {
 	return func(func(kv.Change, error) bool) { <-ctx.Done() }
 }
 
@@ -58,7 +57,9 @@ func TestProcessWithoutWatchesShowsItAndMakesRoom(t *testing.T) {
 		west.createMirrors("dr", topics...)
 		west.run(host.Options{})
 
-		deaf, err := store.New("west", deafBackend{west.backend}, &store.Options{Host: "host-2", Dialer: west})
+		backend := faultkv.New(west.backend)
+		backend.ReplaceWatch(deafWatch)
+		deaf, err := store.New("west", backend, &store.Options{Host: "host-2", Dialer: west})
 		west.must(err)
 		var monitor host.Monitor
 		startRun(t, deaf, west, &host.Options{Monitor: &monitor})
@@ -89,7 +90,7 @@ func TestStatusShowsThatTheStoreRejectsWrites(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		_, west := mirroring(t, host.Options{})
 		reject := func(context.Context, kv.Txn) (kv.Revision, error) { return 0, errDisk }
-		west.backend.commit.Store(&reject)
+		west.backend.ReplaceCommit(reject)
 		time.Sleep(time.Minute)
 
 		status := west.monitor.Status()
@@ -97,7 +98,7 @@ func TestStatusShowsThatTheStoreRejectsWrites(t *testing.T) {
 			t.Errorf("the status is %+v", status)
 		}
 
-		west.backend.commit.Store(nil)
+		west.backend.ReplaceCommit(nil)
 		settle()
 		if status := west.monitor.Status(); status.Mirrors != 1 || status.Err() != nil {
 			t.Errorf("afterwards, the status is %+v", status)

@@ -154,15 +154,15 @@ func TestOnlyTheReportIsRepeated(t *testing.T) {
 				commit := func(ctx context.Context, txn kv.Txn) (kv.Revision, error) {
 					isReport := slices.ContainsFunc(txn.Ops, func(op kv.Op) bool { return strings.HasSuffix(op.Key, "/t") })
 					if !isReport || commits.Add(1) > 4 {
-						return west.backend.Backend.Commit(ctx, txn)
+						return west.backend.Inner().Commit(ctx, txn)
 					}
 					if stored {
-						west.backend.Backend.Commit(ctx, txn)
+						west.backend.Inner().Commit(ctx, txn)
 					}
 					return 0, kv.ErrUnknownOutcome
 				}
 				west.on(fsm.Drain, func(context.Context, *host.Job) error {
-					west.backend.commit.Store(&commit)
+					west.backend.ReplaceCommit(commit)
 					return nil
 				})
 				west.alter(link.Promote, "t")
@@ -185,7 +185,7 @@ func TestDrainIsNotRepeatedForAWritableTopic(t *testing.T) {
 		west.alter(link.Promote, "t")
 		settle()
 
-		west.backend.watchesLate.Store(true)
+		west.backend.AroundChange(deliverLate)
 		_, err := west.cluster.Report(t.Context(), "dr", "t", fsm.MirrorEvent{Name: fsm.EventDrained, Facts: fsm.CaughtUp | fsm.Synced}, nil)
 		west.must(err)
 		west.takeCalls()
@@ -224,16 +224,16 @@ func TestRunOutlastsAnOutageOfTheStore(t *testing.T) {
 			bubble.Test(t, func(t *testing.T) {
 				_, west := newSites(t)
 				west.createMirrors("dr", "t")
-				west.backend.down.Store(fromTheStart)
+				setDown(west.backend, fromTheStart)
 				west.run(host.Options{})
 				settle()
-				west.backend.down.Store(true)
+				setDown(west.backend, true)
 				time.Sleep(2 * time.Minute)
 				if status := west.monitor.Status(); !status.Running || !errors.Is(status.Err(), errBackendDown) {
 					t.Errorf("the status is %+v", status)
 				}
 
-				west.backend.down.Store(false)
+				setDown(west.backend, false)
 				west.alter(link.Failover, "t")
 				time.Sleep(7 * time.Second)
 				west.wantStatus(link.MirrorStopped, "t")

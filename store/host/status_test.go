@@ -200,10 +200,10 @@ func TestLivenessFailsOnlyForABrokenProcess(t *testing.T) {
 		}
 		want("at first", true, true)
 
-		west.backend.down.Store(true)
+		setDown(west.backend, true)
 		time.Sleep(5 * time.Minute)
 		want("while the store is down", false, true)
-		west.backend.down.Store(false)
+		setDown(west.backend, false)
 
 		release := make(chan struct{})
 		west.on(fsm.Drain, func(context.Context, *host.Job) error {

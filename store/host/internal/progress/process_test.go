@@ -11,6 +11,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/clusterlink-go/clusterlink/internal/faultkv"
 	"github.com/clusterlink-go/clusterlink/internal/sleep"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
@@ -20,8 +21,8 @@ import (
 
 var errInjected = errors.New("injected fault")
 
-// process is one run of a server. It is the backend, the keyring, the dialer and the data plane of its
-// store.Cluster, and has the faults of all four.
+// process is one run of a server. It has the faults of the backend, the keyring, the dialer and the data plane of its
+// store.Cluster.
 type process struct {
 	*site
 	name    string
@@ -139,41 +140,40 @@ func (p *process) travel(ctx context.Context) error {
 	return err
 }
 
+// newBackend returns the way of the process to its store.
+func (p *process) newBackend() kv.Backend {
+	b := faultkv.NewFull(p.store.memory)
+	b.Around(faultkv.Reads|faultkv.Leases, func(ctx context.Context, _ faultkv.Call, send func() error) error { return p.request(ctx, send) })
+	b.ReplaceCommit(p.commit)
+	b.ReplaceWatch(p.watch)
+	if !p.leases {
+		b.Fail(faultkv.Grant|faultkv.Alive, errors.ErrUnsupported)
+	}
+	return b
+}
+
 // request sends a request that changes no record.
-func request[T any](ctx context.Context, p *process, call func() (T, error)) (T, error) {
-	var none T
+func (p *process) request(ctx context.Context, send func() error) error {
 	release, err := p.connect(ctx)
 	if err != nil {
-		return none, err
+		return err
 	}
 	defer release()
 
 	if err := p.travel(ctx); err != nil {
-		return none, err
+		return err
 	}
 	if p.draw(storeErrors, 3) == 1 {
-		return none, errInjected
+		return errInjected
 	}
-	result, err := call()
+	err = send()
 	if lost := p.travel(ctx); lost != nil {
-		return none, lost
+		return lost
 	}
-	return result, err
+	return err
 }
 
-func (p *process) Get(ctx context.Context, key string) (kv.Record, error) {
-	return request(ctx, p, func() (kv.Record, error) { return p.store.Get(ctx, key) })
-}
-
-func (p *process) GetAll(ctx context.Context, keys []string) ([]kv.Record, error) {
-	return request(ctx, p, func() ([]kv.Record, error) { return kv.GetAll(ctx, p.store, keys) })
-}
-
-func (p *process) Scan(ctx context.Context, r kv.Range) (kv.Page, error) {
-	return request(ctx, p, func() (kv.Page, error) { return p.store.Scan(ctx, r) })
-}
-
-func (p *process) Commit(ctx context.Context, t kv.Txn) (kv.Revision, error) {
+func (p *process) commit(ctx context.Context, t kv.Txn) (kv.Revision, error) {
 	began := time.Now()
 	release, err := p.connect(ctx)
 	if err != nil {
@@ -252,12 +252,12 @@ func (p *process) overtake(ctx context.Context, t kv.Txn) error {
 	return err
 }
 
-// Watch needs two round trips to begin, like that of etcdstore.
-func (p *process) Watch(ctx context.Context, prefix string, from kv.Revision) iter.Seq2[kv.Change, error] {
+// watch needs two round trips to begin, like that of etcdstore.
+func (p *process) watch(ctx context.Context, prefix string, from kv.Revision) iter.Seq2[kv.Change, error] {
 	return func(yield func(kv.Change, error) bool) {
 		began := time.Now()
 		for range 2 {
-			if _, err := request(ctx, p, func() (bool, error) { return true, nil }); err != nil {
+			if err := p.request(ctx, func() error { return nil }); err != nil {
 				if ctx.Err() == nil {
 					yield(kv.Change{}, err)
 				}
@@ -265,7 +265,7 @@ func (p *process) Watch(ctx context.Context, prefix string, from kv.Revision) it
 			}
 		}
 
-		for change, err := range p.store.Watch(ctx, prefix, from) {
+		for change, err := range p.store.memory.Watch(ctx, prefix, from) {
 			p.awaken()
 			p.mu.Lock()
 			deaf := p.killed || began.Before(p.deafAt)
@@ -301,28 +301,6 @@ func (p *process) withhold(ctx context.Context, prefix string, missed kv.Revisio
 		p.disturb(0)
 	}
 	<-ctx.Done()
-}
-
-func (p *process) MaxOps() int  { return p.store.MaxOps() }
-func (p *process) Close() error { return nil }
-
-func (p *process) Grant(ctx context.Context, ttl time.Duration) (kv.Lease, error) {
-	if !p.leases {
-		return "", errors.ErrUnsupported
-	}
-	return request(ctx, p, func() (kv.Lease, error) { return p.store.Grant(ctx, ttl) })
-}
-
-func (p *process) Renew(ctx context.Context, l kv.Lease) error {
-	_, err := request(ctx, p, func() (bool, error) { return true, p.store.Renew(ctx, l) })
-	return err
-}
-
-func (p *process) Alive(ctx context.Context, l kv.Lease) (bool, error) {
-	if !p.leases {
-		return false, errors.ErrUnsupported
-	}
-	return request(ctx, p, func() (bool, error) { return p.store.Alive(ctx, l) })
 }
 
 // Key implements store.Keyring.

@@ -322,7 +322,7 @@ func (p processServer) Tasks() *host.Tasks {
 }
 
 func (p *process) openByEntry(opts *store.Options) error {
-	h, err := host.New(p.id, p.name, p, processServer{p, p.logs}, opts)
+	h, err := host.New(p.id, p.name, p.newBackend(), processServer{p, p.logs}, opts)
 	if err != nil {
 		return err
 	}
@@ -341,7 +341,7 @@ func (p *process) openForRun(opts *store.Options) (err error) {
 	}
 
 	opts.Host, opts.Dialer, opts.Topics, opts.ConfirmRestores = p.name, p, p.topics(), p.ConfirmRestores
-	p.cluster, err = store.New(p.id, p, opts)
+	p.cluster, err = store.New(p.id, p.newBackend(), opts)
 	return err
 }
 

@@ -169,7 +169,7 @@ func (s *site) beginFault(p *process, st step) {
 
 	switch st.Kind {
 	case compaction:
-		s.store.Compact()
+		s.store.memory.Compact()
 		return
 	case kill, restart:
 		s.disturb(lasts)

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/faultkv"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/kv"
@@ -19,8 +20,8 @@ import (
 
 // recordedStore is a store with a copy that is never compacted, so that a watch of the copy yields every change.
 type recordedStore struct {
-	*memstore.Store
-	copied *memstore.Store
+	faultkv.Leaser
+	memory, copied *memstore.Store
 
 	mu sync.Mutex
 	// excused has the commits whose answers a fault may have kept from their processes.
@@ -31,18 +32,21 @@ type recordedStore struct {
 }
 
 func newRecordedStore(history int, moves *atomic.Int64) *recordedStore {
-	return &recordedStore{
-		Store: memstore.New(&memstore.Options{MaxHistory: history}), copied: memstore.New(&memstore.Options{MaxHistory: 1 << 20}),
+	r := &recordedStore{
+		memory: memstore.New(&memstore.Options{MaxHistory: history}), copied: memstore.New(&memstore.Options{MaxHistory: 1 << 20}),
 		excused: map[kv.Revision]bool{}, order: map[kv.Revision]int64{}, moves: moves,
 	}
+	r.Leaser = faultkv.NewLeaser(r.memory)
+	r.ReplaceCommit(r.commit)
+	return r
 }
 
-func (r *recordedStore) Commit(ctx context.Context, t kv.Txn) (kv.Revision, error) {
+func (r *recordedStore) commit(ctx context.Context, t kv.Txn) (kv.Revision, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 
 	order := r.moves.Add(1) // before anyone can see the commit
-	rev, err := r.Store.Commit(ctx, t)
+	rev, err := r.memory.Commit(ctx, t)
 	if err != nil {
 		return 0, err
 	}
