@@ -30,6 +30,9 @@ type comparison struct {
 	secrets []string
 	// ids maps the model's link ids to the system's.
 	ids map[string]string
+	// racedFailures is the map of the model, and cluster the cluster of the call whose answers are compared.
+	racedFailures map[thing]bool
+	cluster       string
 }
 
 func newComparison(o *Options) *comparison {
@@ -113,6 +116,7 @@ func (c *comparison) replies(call *store.Call, want, got *store.Reply) *mismatch
 		return place{}.differs("the answer is not valid JSON: %v", err).because("the API answers in JSON")
 	}
 
+	c.cluster = call.Cluster
 	at := place{subject: "the answer"}
 	if item, ok := w.(object); ok && isItem(item) {
 		at = place{subject: name(item, nil), item: item}
@@ -211,6 +215,11 @@ func (c *comparison) member(owner place, key string, wanted, gotten object) *mis
 		if id, ok := want.(string); ok {
 			return c.linkID(at, id, got)
 		}
+	case "mirror_topic_error":
+		mirror := thing{cluster: c.cluster, link: at.text("link_name"), topic: at.text("mirror_topic_name")}
+		if c.racedFailures[mirror] && meansDeletedSource(want) && meansDeletedSource(got) {
+			return nil
+		}
 	case "mirror_lags":
 		if c.lastKnownLags && wanted["mirror_status"] != string(link.MirrorActive) {
 			return nil
@@ -225,6 +234,10 @@ func (c *comparison) member(owner place, key string, wanted, gotten object) *mis
 		return at.differs("%s add up to %.0f, want %.0f", at.subject, got, want)
 	}
 	return c.values(at, want, got)
+}
+
+func meansDeletedSource(mirrorError any) bool {
+	return mirrorError == string(link.MirrorSourceTopicMayBeDeleted) || mirrorError == string(link.MirrorSourceTopicIDChanged)
 }
 
 func isText(v any) bool { return v != nil && v != "" }

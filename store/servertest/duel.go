@@ -42,6 +42,7 @@ func (d *duel) play(ctx context.Context, o *Options, calls script) (err error) {
 	if d.model, err = newModel(o); err != nil {
 		return err
 	}
+	d.same.racedFailures = d.model.racedFailures
 	if err := d.theirs.Reset(ctx); err != nil {
 		return err
 	}

@@ -27,6 +27,9 @@ type model struct {
 	mirrors map[thing]store.Mirror
 	// changes counts the changes of the stores and of the topics.
 	changes int
+	// racedFailures has the mirror topics whose deleted source a task has created again. Each failed for the source's
+	// absence or for its new id, whichever was noticed first.
+	racedFailures map[thing]bool
 }
 
 // thing is a link, or a mirror topic of a link.
@@ -42,6 +45,7 @@ func (m *model) Reset(context.Context) error {
 	*m = model{
 		opts: m.opts, world: clustertest.New(),
 		past: map[thing][]string{}, links: map[thing]store.Link{}, mirrors: map[thing]store.Mirror{},
+		racedFailures: map[thing]bool{},
 	}
 	for i, id := range m.opts.Clusters {
 		opts := clustertest.ClusterOptions{Address: m.opts.Bootstrap[i], Store: m.opts.Store}
@@ -64,6 +68,7 @@ func (m *model) changed(cluster string, e *store.WatchEvent) {
 	from, to := m.state(at), fsm.State(fsm.Absent)
 	if e.Name == string(fsm.EventCreate) { // the simulator has made the topic already
 		from = fsm.State(fsm.Absent)
+		delete(m.racedFailures, at)
 	}
 	switch {
 	case e.Topic != "" && e.NewMirror != nil:
@@ -120,8 +125,26 @@ func (m *model) state(at thing) fsm.State {
 
 // Settle implements [System].
 func (m *model) Settle(ctx context.Context) error {
+	var orphans []thing
+	for at, mirror := range m.mirrors {
+		if mirror.State.Status != link.MirrorFailed && !m.hasSource(at) {
+			orphans = append(orphans, at)
+		}
+	}
+
 	_, err := m.world.Settle(ctx)
+	for _, at := range orphans {
+		if m.mirrors[at].State.Status == link.MirrorFailed && m.hasSource(at) {
+			m.racedFailures[at] = true
+		}
+	}
 	return err
+}
+
+// hasSource reports whether the other cluster has a topic with the name of a mirror topic's source.
+func (m *model) hasSource(at thing) bool {
+	other := m.opts.Clusters[1-slices.Index(m.opts.Clusters[:], at.cluster)]
+	return m.world.EndOffsets(other, m.mirrors[at].SourceTopic) != nil
 }
 
 // Do implements [System].
