@@ -17,8 +17,9 @@ const (
 	commitOfOldPrograms = "1dc6ab9"
 
 	// oncall has scenarios in which a shell runs linkctl, its scripts and the commands of its manual.
-	oncall        = "internal/compat/oncall"
-	linkctlManual = "link/cmd/linkctl/README.md"
+	oncall = "internal/compat/oncall"
+	// linkctlDir has the pages of that manual.
+	linkctlDir = "link/cmd/linkctl"
 	// oldestOncall is the first released commit with these scenarios.
 	oldestOncall = "0f34ed4"
 )
@@ -80,7 +81,7 @@ func (g *gate) runOncall(ctx context.Context, commit string) result {
 		if path.Dir(name) == oncall && strings.HasSuffix(name, "_test.go") {
 			scenarios[name] = content
 		}
-		if name == linkctlManual {
+		if path.Dir(name) == linkctlDir && path.Ext(name) == ".md" {
 			return writeFile(p.root, name, content)
 		}
 		return writeFile(p.source, name, content)

@@ -15,13 +15,11 @@ import (
 // failback loses, and to fail back. Each stops at its first error.
 func documented(t *testing.T) (failover, count, failback string) {
 	t.Helper()
-	manual, err := os.ReadFile("../../../link/cmd/linkctl/README.md")
+	manual, err := os.ReadFile("../../../link/cmd/linkctl/OUTAGE.md")
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, section, _ := strings.Cut(string(manual), "\n## An outage\n")
-	section, _, _ = strings.Cut(section, "\n## ")
-	blocks := strings.Split(section, "```")
+	blocks := strings.Split(string(manual), "```")
 	if len(blocks) != 7 {
 		t.Fatalf("the manual has %d blocks of commands about outages, want 3", len(blocks)/2)
 	}

@@ -12,15 +12,10 @@ const checkHelp = `FILE is a path, a directory or - for standard input, which is
 extension of a format and are about links. It skips hidden files except those of
 pipelines, such as .github, then node_modules, vendor, what .gitignore or --exclude
 names, and config files of commands in the scripts that it reads; -v lists the
-skipped files. JSON is the body of a create request, or {"link_name", "query",
-"request"} around it, or several of them; properties are the configs, as for the
-command-line tools of the service; cfk is YAML with ClusterLink resources; terraform
-is HCL with confluent_cluster_link and confluent_kafka_mirror_topic, or a plan in
-JSON; cli is a script with the commands that create links, also within YAML, as in
-workflows and playbooks; markdown has all of these in code blocks.
+skipped files.
 
 The two halves of a link in one script, Terraform module or directory of resources are
-compared, as by pair. If they only probably belong together, an error is a warning.
+compared; linkctl help pair says when.
 
 The operations of scripts, plans and modules on existing links and mirror topics are
 checked in the order in which they run: a verb in a state that does not allow it, a mirror
@@ -31,11 +26,10 @@ a setting that only mirrors have, such as topics.include, or by --edition kafka:
 their commands, kafka-cluster-mirrors.sh, in every script.
 
 An error is something that the service rejects. A warning is something that it accepts,
-but that will probably cause trouble. A problem that rests on something missing, on an order
-or on a cluster is an error only if the file shows all of that. An info is a remark. The exit code is 0 if all
+but that will probably cause trouble. An info is a remark. The exit code is 0 if all
 definitions are valid, 1 if one is not, and 2 if a file can't be read.
 
-` + leaveOutHelp
+` + leaveOutHelp + inputReference + severityReference + limitsReference
 
 const leaveOutHelp = `Known problems: save the output of --format json, and pass that file as --baseline
 from then on. A problem is known if its file, definition, code and key (or

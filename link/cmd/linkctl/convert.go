@@ -30,9 +30,7 @@ selects less, not more.
 
 A value is a reference only if it was one in FILE; any other dollar sign is written as text,
 with a note if it looks like a variable. In Terraform and in a script, references become declared
-variables. So do the values that Terraform's provider needs and FILE lacks, such as the address
-of the REST API, and in a script the ids of the clusters, if FILE has links for several or selects one.
-If FILE does not show that, these variables are optional, and the default is the active cluster.
+variables.
 
 With --from mirrormaker, FILE holds the properties of MirrorMaker 2, and each enabled
 flow becomes a link on its target. The configuration of a connector and Strimzi's
@@ -45,7 +43,7 @@ if FILE has the settings of a mirror, but none that only mirrors have.
 The exit code is 0 if the definitions were written, 1 if one could not be read completely or
 uses a file that was not read (then nothing is written) or, with --strict, if there is a note,
 and 2 for a usage error or a file that can't be read. A line with "remark:" is no note.
-`
+` + convertReference
 
 func runConvert(e *env, fs *flag.FlagSet) action {
 	to := new(reader.Format)

@@ -33,13 +33,12 @@ the cluster mirrors planned for Apache Kafka 4.5 (early access). All files toget
 
 It prints problems and unusual states, with hints and with codes that linkctl explain knows.
 With --wanted, which may be repeated, it also prints how the cluster differs from link
-definitions; linkctl plan --to turns that into steps. If the definitions are for several
-clusters, name the listed one with --cluster; if they name a cluster by an expression or an address,
-give it its id with --resolve; without that, the only one that has the listed links is compared, with
-a warning. With --goal it prints the steps that lead every mirror topic there.
+definitions; linkctl plan --to turns that into steps. With --goal it prints the steps that lead
+every mirror topic there.
+
 The exit code is 1 if something is in error or differs, 2 for a usage error or a file that
-can't be read.
-`
+can't be read. A file can have at most 512 MiB, and a listing in YAML at most 4 MiB.
+` + comparisonReference
 
 func runDoctor(e *env, fs *flag.FlagSet) action {
 	format := oneOf(fs, "format", "print as", formatText, formatJSON)

@@ -25,15 +25,13 @@ kafka-cluster-mirrors.sh creates in a script, and the settings of a mirror in a 
 --local-cluster, which may also be an address. It reports mirrors that copy a topic in a
 cycle, and two mirrors that copy the same topic to one cluster.
 
-A cluster that is only named by a variable or an expression is unknown, and shown as "?".
-
 It reports problems between links, each with a topic or group as an example and its path
 from cluster to cluster, and those between the two halves of a link, as check does. For halves
 in unrelated files, these are at most warnings. To find the problems of each definition, use
 check. A definition that can't be read completely is an error. FILE has the same meaning as
 for check; in a directory, files that only operate on links are skipped.
 
-` + leaveOutHelp
+` + leaveOutHelp + graphReference
 
 func runGraph(e *env, fs *flag.FlagSet) action {
 	o := reportOptions(e, fs, formatMermaid, formatDOT)

@@ -19,7 +19,7 @@ begin with /a or /b, and then those between the halves. Their order only matters
 about the order of creation: A is created before B. Unlike check, pair takes your word that
 the two belong together.
 
-` + leaveOutHelp
+` + leaveOutHelp + halvesReference
 
 func runPair(e *env, fs *flag.FlagSet) action {
 	o := checkOptions(e, fs, true, ", or one for each half with a comma between", "the ids `A,B` of the clusters that the halves go to; default: the ones in the definitions")

@@ -32,15 +32,8 @@ GOAL is writable (producers may write to the local topic), mirror (the local top
 ACTIVE mirror), source (the local topic is writable, and the peer is an ACTIVE mirror of
 it), gone, or a status for the local topic, such as STOPPED.
 
-The first lines of a script say what it changes, what can't be undone, what is lost, what the
-plan left out, and which variables it reads, such as secrets. It checks that it talks to the
-listed link, by the ids in the list of links; without that list, plan warns, and the script only
-checks that the topics are as listed. Before each command it lists the topics again: it skips those
-that are done, and stops if one is in another state than the plan expects. So it can be run again.
-Failovers come first, and are all tried; otherwise it stops at the first error. Its exit code is 0
-only if all that was selected has reached the goal, also topics of the link that the listing lacks,
-unless a filter by status explains that. It uses the confluent command, or the tools of Confluent
-Platform if kafka-cluster-links and kafka-mirrors printed the listings.
+A script uses the confluent command, or the tools of Confluent Platform if kafka-cluster-links
+and kafka-mirrors printed the listings.
 
 --unreachable applies to the links that show an outage or, if none does, to the only link with
 mirror topics in the listing; --unreachable=LINK names links, also by a pattern. Mirror topics
@@ -52,10 +45,6 @@ truncated, first make a plan with --count, which changes nothing and counts the 
 be lost. Then run plan again with the listings and the output of that script, and with --accept-loss
 if it counted any. That script counts again, and stops if a topic would lose more. A plan that lacks
 a count also only counts, and has the exit code 1.
-
-A definition has no steps if it may be for another cluster: name the listed one with --cluster, and
-give an expression or an address its id with --resolve. Neither has a value that is invalid, or an
-expression.
 
 With FROM and GOAL, plan lists the steps for one topic that lose the fewest records, and of those
 the fewest. Each has its cluster and its conditions, and says whether it can't be undone or deletes
@@ -70,7 +59,7 @@ there is no topic. Without PEER, plan uses the status that the other topic usual
 which is REGULAR in most cases. It assumes that a pending status comes from promote,
 reverse-and-start or truncate-and-restore. LINK_PAUSED, LINK_FAILED and SOURCE_UNAVAILABLE
 mean that the topic is ACTIVE, but its link is paused, failed or has lost its source.
-`
+` + scriptReference + comparisonReference
 
 func runPlan(e *env, fs *flag.FlagSet) action {
 	format := oneOf(fs, "format", "print as", formatText, formatJSON, formatCommands)

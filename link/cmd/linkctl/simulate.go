@@ -27,7 +27,8 @@ lists events and the states that must follow. At first, L has the source topic, 
 %s
 For each command it prints the events, including those that one side sends to the other,
 the displayed states, and the duties of both sides. The exit code is 0 if all commands
-succeed, 1 if one does not, and 2 for a usage error or a script that can't be read.
+succeed, 1 if one does not, and 2 for a usage error or a script that can't be read or is
+longer than 512 MiB.
 `
 
 func simulateText() string {
