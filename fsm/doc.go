@@ -25,7 +25,7 @@
 //
 // # Two halves
 //
-// Reversing a mirror changes both halves of its link. In this table L has the mirror
+// A reversal changes both halves of a link. In this table L has the mirror
 // topic at the beginning and R its source topic; the columns are half, status, event
 // and result:
 //
@@ -38,10 +38,10 @@
 //	R PENDING_MIRROR       peer-stopped   ACTIVE, or PAUSED: a mirror of L
 //	L STOPPED              peer-told      the same, and no longer tells the peer
 //
-// Each reverse has a number, [MirrorState.Attempt], that is new to both halves and
+// Each reversal has a number, [MirrorState.Attempt], that is new to both halves and
 // becomes the sequence number of the stop. Requests carry it, so that a lost request
 // can be repeated, a repeated one has no effect, and a late one is recognised. A late
-// request can still fence a topic after its reverse has ended. A fenced topic therefore
+// request can still fence a topic after its reversal has ended. A fenced topic therefore
 // asks for the state of its peer, and [PeerNews] returns the event that follows from
 // the answer.
 package fsm

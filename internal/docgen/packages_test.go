@@ -68,7 +68,7 @@ func repository(t *testing.T) []repoPackage {
 	return all
 }
 
-// The groups of packages in the README, in order.
+// The groups of public packages, in order.
 const (
 	core     = "Core"
 	backends = "Backends"
@@ -130,7 +130,7 @@ func packages(t *testing.T, _ *tree.Tree) string {
 			if p.nested {
 				mark = " (separate module)"
 			}
-			table += fmt.Sprintf("| [`%s`](%s)%s | %s |\n", p.Path, p.Path, mark, p.purpose(t))
+			table += fmt.Sprintf("| [`%s`](../%s)%s | %s |\n", p.Path, p.Path, mark, p.purpose(t))
 		}
 		tables = append(tables, table)
 	}
