@@ -30,8 +30,8 @@ type importDoc struct {
 // are named in the log. The cluster must have no links, no [Cluster.Remnants], and no sequence numbers that a
 // deleted bidirectional link has left. Nothing else may use or open it meanwhile, except [Cluster.Work],
 // [Cluster.Tick] and Run of package store/host. Secrets that the export lacks count as set, but are null
-// until they are sent again. An export lacks all later changes, so read "If a store is older than a
-// switch-over" in HOSTS.md before you import one that may be out of date.
+// until they are sent again. An export lacks all later changes, so follow "Load a backup" in
+// store/RECOVERY.md.
 //
 // The whole document is read into memory and checked first. If the import fails later,
 // or is interrupted, its records are deleted, at the latest by the next New or Collect.

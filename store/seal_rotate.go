@@ -7,7 +7,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
 
-// ResealOptions are options of [Cluster.Reseal]. A nil *ResealOptions is the safe default.
+// ResealOptions are options of [Cluster.Reseal]. With nil, Reseal rejects the unencrypted secrets of links.
 type ResealOptions struct {
 	_ struct{}
 
@@ -20,8 +20,8 @@ type ResealOptions struct {
 // Reseal seals all secrets with the current key of the keyring if they are sealed with another one, or if
 // they have version 1 of the sealed format. It also seals unencrypted configs of mirror topics that are unknown, see [Keyring].
 // It works link by link, and returns the number of links with changes. After that, the other keys are no
-// longer needed, unless a process still uses one as its current key. The error matches [ErrSealed] if a
-// secret of a link is stored unencrypted and TakeClear is not set.
+// longer needed, unless a process still uses one as its current key, or a backup was sealed with one.
+// The error matches [ErrSealed] if a secret of a link is stored unencrypted and TakeClear is not set.
 //
 // It can run at any time, also in several processes, and can be interrupted and repeated.
 // Watches do not show it. The backend may keep older revisions for its watches, or in

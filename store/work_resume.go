@@ -15,14 +15,25 @@ import (
 // or backup. For other hosts the restore is resumed, and they may interrupt it: the topic is then FAILED until an
 // operator repeats the request, or withdraws it by a failover.
 
-// MayResume is [Cluster.Due] for the duties of a restore that is [Work].Resumed. It may call [Topics], so don't hold a
-// lock of the topic.
+// MayResume is [Cluster.Due] for a restore that may come from an old backup. A loop over [Cluster.Work] must call
+// MayResume if [Work].Resumed is set; package store/host does so. MayResume may call [Topics], so don't hold a lock of
+// the topic. While the end of a partition is [UnknownOffset], the error matches [ErrNotYet].
 //
-// It can interrupt the restore, and then returns false: the topic becomes FAILED with ILLEGAL_STATE, and accepts
-// truncate-and-restore again. With [Options].ConfirmRestores, only a truncation that removes no record goes on. Without
-// it, only one is interrupted that removes records of a log with other ends than at its fence, or with another id. A
-// truncation changes these, so ask Due before its further attempts. While the end of a partition is [UnknownOffset], the
-// error matches [ErrNotYet].
+// MayResume can interrupt the restore, and then returns false: the topic becomes FAILED with ILLEGAL_STATE, and accepts
+// truncate-and-restore again. A truncation changes the log that MayResume judges, so ask Due before further attempts.
+//
+// With [Options].ConfirmRestores, only a truncation that removes no record goes on. The option also protects a host
+// that polls: [Cluster.Duties] withholds the truncation, Due denies it, and [Cluster.Deliver] interrupts the restore.
+// To avoid that, the Cluster must be open before the request, and must poll before the backend discards that change.
+//
+// Without the option, a host that polls continues every restore unless it calls MayResume. And MayResume interrupts
+// only a truncation that removes records of a log with another id, or with other ends than at the fence:
+//
+//   - The comparison needs [TopicInfo].EndOffsets, and at most 10 000 partitions.
+//   - The comparison misses a backup from between the request and the fence, and ends that are equal by chance. The
+//     truncation can then remove acknowledged records.
+//   - Report the fence with the ends of the log in Offsets, or the next Deliver reads the ends. After a restart or an
+//     export before that, the ends at the request count, so the topic fails if producers have written since.
 func (c *Cluster) MayResume(ctx context.Context, d Duty) (bool, error) {
 	m, due, err := c.dueMirror(ctx, &d)
 	if err == nil && c.standsForTruncation(&d, &m) {
