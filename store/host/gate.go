@@ -32,7 +32,7 @@ var ErrReadOnly = errors.New("host: the topic is a mirror topic, and read-only")
 //  3. Drain, Stop, Fence and Truncate call [Gate.AdmitDuty] even if they have nothing to change.
 //  4. Fetch and Drain append a record only at its offset, because a late Fetch may have appended it meanwhile.
 //  5. The server replaces the Gate by a zero one when the topic is deleted or could not be created, when the
-//     log gets another leader, and after an import or a restore of the store.
+//     log gets another leader, and after an import or a loaded backup of the store.
 //
 // The zero Gate has admitted no writer.
 type Gate struct {

@@ -43,6 +43,8 @@
 //     Fetch that stops before a gap at the end, and each breach of the rules that Trimmer lists.
 //   - Wrong headers of records, an empty key that becomes none, offsets of records beyond 32 bits, and metadata of offsets
 //     that no read returns; a partition without a leader, and a retention that the server applies to a mirror topic by itself.
+//   - A missing [store.TopicInfo].WasCompacted, even with [Compactor]. Test yourself that the field stays set after
+//     compaction is switched off, or a restore can lose keys.
 //   - A Truncate that empties a topic without ids, since it may have created it again.
 //   - Configs and offsets that the server copies without [host.Tasks], the replication factor of a new mirror topic,
 //     its configs unless Tasks has ConfigsWithDefaults, and the functions PrefixOfPeer and LinkTasks of
