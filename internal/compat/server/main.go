@@ -152,7 +152,7 @@ func (b *broker) Drain(ctx context.Context, job *host.Job) ([]int64, error) {
 	if err := job.CheckSource(ctx, source, mirror); err != nil {
 		return nil, err
 	}
-	if !slices.Equal(source.EndOffsets, mirror.EndOffsets) {
+	if !slices.Equal(source.EndOffsets, mirror.EndOffsets) { // as over a network, records need a connection
 		if _, err := b.Dial(ctx, job.Link); err != nil {
 			return nil, err
 		}
@@ -363,8 +363,8 @@ func (b *broker) Dial(ctx context.Context, l store.Link) (store.Peer, error) {
 	return b.other.links, nil
 }
 
-// serve answers the API of cluster links, producers and consumers.
-func (b *broker) serve(mux *http.ServeMux) {
+// serveAPI answers the API of cluster links.
+func (b *broker) serveAPI(mux *http.ServeMux) {
 	for _, route := range link.Routes() {
 		path := strings.Replace(route.Path, "{cluster_id}", b.id, 1)
 		mux.HandleFunc(route.Method+" /kafka/v3"+path, func(w http.ResponseWriter, r *http.Request) {
@@ -382,6 +382,11 @@ func (b *broker) serve(mux *http.ServeMux) {
 			w.Write(reply.Body)
 		})
 	}
+}
+
+// serve answers the API, producers and consumers.
+func (b *broker) serve(mux *http.ServeMux) {
+	b.serveAPI(mux)
 
 	handle := func(pattern string, do func(*http.Request) error) {
 		mux.HandleFunc(strings.Replace(pattern, "{cluster}", b.id, 1), func(w http.ResponseWriter, r *http.Request) {
