@@ -1,30 +1,90 @@
 package docgen
 
 import (
+	"cmp"
 	"io/fs"
 	"os"
 	"path"
 	"path/filepath"
 	"regexp"
+	"slices"
+	"strconv"
 	"strings"
 	"testing"
 
 	"github.com/clusterlink-go/clusterlink/internal/check/tree"
 )
 
-// TestLinks: what a page of this repository points to within it is there.
+var (
+	// fencedBlock matches a fenced block, with its language and its lines.
+	fencedBlock = regexp.MustCompile("(?ms)^ *```(\\w*)\n(.*?)^ *```$")
+	// pageLink matches a link, with its file and its anchor. Either may be empty.
+	pageLink    = regexp.MustCompile(`\]\(([^)#\s]*)(?:#([^)\s]*))?[^)]*\)`)
+	pageHeading = regexp.MustCompile(`(?m)^#+ (.*)$`)
+	htmlAnchor  = regexp.MustCompile(`<a (?:id|name)="([^"]+)"`)
+	// notInAnchor matches what GitHub removes from a heading: the targets of links, and punctuation.
+	notInAnchor = regexp.MustCompile(`\]\([^)]*\)|[^\pL\pN_ -]`)
+)
+
+// Each link within the repository leads to a file, and to an anchor that the page has.
 func TestLinks(t *testing.T) {
-	link := regexp.MustCompile(`\]\(([^)#\s]+)[^)]*\)`)
 	root, pages := readPages(t)
+	anchorsOf := map[string][]string{}
 	for page, text := range pages {
-		for _, m := range link.FindAllStringSubmatch(text, -1) {
-			if strings.Contains(m[1], "://") {
+		anchorsOf[page] = anchors(text)
+		if path.Base(page) == "README.md" {
+			anchorsOf[path.Dir(page)] = anchorsOf[page]
+		}
+	}
+
+	for page, text := range pages {
+		for _, m := range pageLink.FindAllStringSubmatch(text, -1) {
+			file, anchor := cmp.Or(m[1], path.Base(page)), m[2]
+			if strings.Contains(file, "://") {
 				continue
 			}
-			if _, err := os.Stat(filepath.Join(root, path.Dir(page), m[1])); err != nil {
-				t.Errorf("%s points to %s, which is not there", page, m[1])
+
+			target := path.Join(path.Dir(page), file)
+			if _, err := os.Stat(filepath.Join(root, target)); err != nil {
+				t.Errorf("%s points to %s, which is not there", page, file)
+			} else if anchor != "" && !slices.Contains(anchorsOf[target], anchor) {
+				t.Errorf("%s points to %s, which has no anchor #%s", page, file, anchor)
 			}
 		}
+	}
+}
+
+// anchors returns the anchors that a page has on GitHub.
+func anchors(text string) (all []string) {
+	text = fencedBlock.ReplaceAllString(text, "")
+	for _, m := range pageHeading.FindAllStringSubmatch(text, -1) {
+		name := strings.ReplaceAll(notInAnchor.ReplaceAllString(strings.ToLower(m[1]), ""), " ", "-")
+		unique := name
+		for n := 1; slices.Contains(all, unique); n++ {
+			unique = name + "-" + strconv.Itoa(n)
+		}
+		all = append(all, unique)
+	}
+
+	for _, m := range htmlAnchor.FindAllStringSubmatch(text, -1) {
+		all = append(all, m[1])
+	}
+	return all
+}
+
+func TestAnchors(t *testing.T) {
+	for name, c := range map[string]struct{ text, want string }{
+		"punctuation": {"## 1. A host's `Run`, PENDING_STOPPED\n", "1-a-hosts-run-pending_stopped"},
+		"link":        {"# See [this](page.md)\n", "see-this"},
+		"repeated":    {"# A\n## A\n## A\n", "a a-1 a-2"},
+		"code":        {"```sh\n# comment\n```\n# A\n", "a"},
+		"html":        {`<a id="a"></a><a name="b"></a>`, "a b"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			if got := strings.Join(anchors(c.text), " "); got != c.want {
+				t.Errorf("got %q, want %q", got, c.want)
+			}
+		})
 	}
 }
 
