@@ -13,6 +13,9 @@ const scalePackage = "store/host/internal/scale"
 // reversalFigures matches the nanoseconds that TestFigures of that package prints.
 var reversalFigures = regexp.MustCompile(`figures: (\d+) (\d+) (\d+)`)
 
+// scriptedPlane is the file with the data plane of scalePackage.
+const scriptedPlane = "store/host/internal/fakeplane/script.go"
+
 // BenchmarkReverseAll reports the virtual time from one request to reverse all mirror topics of a link until
 // all are reversed, and how long a topic is writable nowhere. Only a test can have virtual time, so it runs one.
 func BenchmarkReverseAll(b *testing.B) {
@@ -26,6 +29,8 @@ func BenchmarkReverseAll(b *testing.B) {
 			for _, name := range []string{"world_test.go", "metered_test.go", "figures_test.go"} {
 				copyFile(b, filepath.Join(repository, scalePackage, name), filepath.Join(to, name))
 			}
+			must(b, os.MkdirAll(filepath.Join(dir, filepath.Dir(scriptedPlane)), 0o700))
+			copyFile(b, filepath.Join(repository, scriptedPlane), filepath.Join(dir, scriptedPlane))
 			reverseAllIn(b, dir, topics)
 		})
 	}

@@ -11,6 +11,7 @@ import (
 	sdktrace "go.opentelemetry.io/otel/sdk/trace"
 	"go.opentelemetry.io/otel/sdk/trace/tracetest"
 
+	"github.com/clusterlink-go/clusterlink/internal/faultkv"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/kv"
@@ -133,17 +134,6 @@ func TestNoSecretsInSpans(t *testing.T) {
 	}
 }
 
-// failing is a backend that returns one error to all requests.
-type failing struct {
-	kv.Backend
-	err error
-}
-
-func (f failing) Get(context.Context, string) (kv.Record, error) { return kv.Record{}, f.err }
-
-func (f failing) Scan(context.Context, kv.Range) (kv.Page, error)     { return kv.Page{}, f.err }
-func (f failing) Commit(context.Context, kv.Txn) (kv.Revision, error) { return 0, f.err }
-
 func TestBackendErrors(t *testing.T) {
 	for _, row := range []struct {
 		err  error
@@ -160,7 +150,9 @@ func TestBackendErrors(t *testing.T) {
 		{fmt.Errorf("disk: %s", secret), " error.type=_OTHER Error"},
 	} {
 		exporter := tracetest.NewInMemoryExporter()
-		b := otel.NewBackend(failing{err: row.err}, sdktrace.NewTracerProvider(sdktrace.WithSyncer(exporter)).Tracer("test"))
+		failing := faultkv.New(memstore.New(nil))
+		failing.Fail(faultkv.Requests, row.err)
+		b := otel.NewBackend(failing, sdktrace.NewTracerProvider(sdktrace.WithSyncer(exporter)).Tracer("test"))
 		_, _ = b.Get(t.Context(), "key")
 		_, _ = b.GetAll(t.Context(), []string{"key", "other"})
 		_, _ = b.Scan(t.Context(), kv.Range{Limit: 1})

@@ -1,5 +1,7 @@
 package fakeplane
 
+// The benchmark ReverseAll copies this file into released commits, so it uses only their API.
+
 import (
 	"context"
 	"slices"

@@ -14,10 +14,12 @@ import (
 	"testing"
 	"time"
 
+	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/internal/bubble"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/fakeplane"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 	"github.com/clusterlink-go/clusterlink/store/memstore"
 )
@@ -119,7 +121,8 @@ func newWorld(t *testing.T, s setting) *world {
 	var running sync.WaitGroup
 	for _, s := range sites {
 		running.Go(func() {
-			if err := host.Run(ctx, s.cluster, s, &host.Options{Concurrency: w.concurrency, Monitor: &s.monitor}); err != nil {
+			plane := &fakeplane.Script{Do: s.doDuty, Drained: []int64{0}, Stopped: []int64{0}}
+			if err := host.Run(ctx, s.cluster, plane, &host.Options{Concurrency: w.concurrency, Monitor: &s.monitor}); err != nil {
 				t.Error(err)
 			}
 		})
@@ -327,21 +330,17 @@ func (s *site) Topic(context.Context, string) (store.TopicInfo, error) {
 	return store.TopicInfo{Exists: true, Partitions: 1, EndOffsets: []int64{0}}, nil
 }
 
-func (s *site) Fetch(_ context.Context, job *host.Job) error {
-	job.Waker()
-	if s.fetches.Add(1) <= 1000 {
-		s.jobs.Store(job.Mirror.Topic, job)
+func (s *site) doDuty(_ context.Context, job *host.Job) error {
+	switch job.Duty.Kind {
+	case fsm.Fetch:
+		job.Waker()
+		if s.fetches.Add(1) <= 1000 {
+			s.jobs.Store(job.Mirror.Topic, job)
+		}
+	case fsm.Synchronize, fsm.Drain:
+		if s.w.drain != nil {
+			return s.w.drain(job)
+		}
 	}
 	return nil
 }
-
-func (s *site) Drain(_ context.Context, job *host.Job) ([]int64, error) {
-	if s.w.drain == nil {
-		return []int64{0}, nil
-	}
-	return []int64{0}, s.w.drain(job)
-}
-
-func (*site) Stop(context.Context, *host.Job) ([]int64, error)    { return []int64{0}, nil }
-func (*site) Fence(context.Context, *host.Job) error              { return nil }
-func (*site) Truncate(context.Context, *host.Job) (string, error) { return "", nil }
