@@ -3,7 +3,7 @@ module github.com/clusterlink-go/clusterlink/store/boltstore
 go 1.26.0
 
 require (
-	github.com/clusterlink-go/clusterlink v0.0.0-20261227064544-da44b57dde52
+	github.com/clusterlink-go/clusterlink v0.0.0-20261227085304-d95d9aec4005
 	go.etcd.io/bbolt v1.5.0
 )
 
