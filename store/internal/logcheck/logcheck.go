@@ -53,8 +53,10 @@ func (l *Logs) Mismatch(sourceID string) (link.MirrorError, error) {
 		return link.MirrorSourcePartitionsDecreased, fmt.Errorf("the source topic has %d partitions, the mirror topic %d", source.Partitions, mirror.Partitions)
 	}
 
-	if p := offsets.FirstBeyond(mirror.EndOffsets, source.EndOffsets); p >= 0 {
-		return link.MirrorUnexpectedTruncation, fmt.Errorf("partition %d of the source topic ends at %d, of the mirror topic at %d", p, source.EndOffsets[p], mirror.EndOffsets[p])
+	for p := range offsets.Beyond(mirror.EndOffsets, source.EndOffsets) {
+		if end := source.EndOffsets[p]; end > unknown {
+			return link.MirrorUnexpectedTruncation, fmt.Errorf("partition %d of the source topic ends at %d, of the mirror topic at %d", p, end, mirror.EndOffsets[p])
+		}
 	}
 	for p := range min(len(source.Epochs), len(mirror.Epochs)) {
 		theirs, ours := source.Epochs[p], mirror.Epochs[p]

@@ -1,5 +1,5 @@
 // Package offsets compares the offsets of logs, for package store and for package logcheck. A list has an offset for
-// each partition, and a negative offset is unknown.
+// each partition.
 package offsets
 
 import (
@@ -15,11 +15,12 @@ func At(list []int64, partition int) int64 {
 	return 0
 }
 
-// Beyond yields the partitions that are known to end after their limits. It skips a partition that a list lacks.
+// Beyond yields the partitions that end after their limits. It skips a partition that a list lacks. Every known end
+// is beyond a negative limit, so that a damaged offset of a truncation does not look harmless.
 func Beyond(ends, limits []int64) iter.Seq[int] {
 	return func(yield func(int) bool) {
 		for p := range min(len(ends), len(limits)) {
-			if limits[p] >= 0 && ends[p] > limits[p] && !yield(p) {
+			if ends[p] > limits[p] && !yield(p) {
 				return
 			}
 		}

@@ -16,7 +16,8 @@ func TestBeyond(t *testing.T) {
 	}{
 		{"equal or shorter", []int64{5, 4}, []int64{5, 5}, nil, -1},
 		{"longer", []int64{5, 6, 1}, []int64{5, 5, 0}, []int{1, 2}, 1},
-		{"unknown", []int64{-1, 5}, []int64{0, -1}, nil, -1},
+		{"unknown end", []int64{-1}, []int64{0}, nil, -1},
+		{"negative limit", []int64{5}, []int64{-1}, []int{0}, 0},
 		{"more ends", []int64{6, 6}, []int64{5}, []int{0}, 0},
 		{"more limits", nil, []int64{5}, nil, -1},
 		{"padded limits", []int64{5, 0, 1}, offsets.Padded([]int64{5}, 3), []int{2}, 2},
