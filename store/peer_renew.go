@@ -35,7 +35,7 @@ func (c *Cluster) renewAttempt(ctx context.Context, l *linkRecord, m *mirrorReco
 }
 
 // adoptSequence gives a mirror topic the sequence number of its source, which it lacks if its record is older than
-// some switch-overs. Its next stop would seem to be before the source's last one, so a restore would be accepted only
+// some role changes. Its next stop would seem to be before the source's last one, so a restore would be accepted only
 // in the wrong direction.
 func (c *Cluster) adoptSequence(ctx context.Context, linkName, topic string, sequence uint32, opts *WriteOptions) (m Mirror, err error) {
 	e := fsm.MirrorEvent{Name: fsm.EventSourceBack, Sequence: sequence}

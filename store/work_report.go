@@ -130,7 +130,7 @@ func isReversing(s *fsm.MirrorState) bool {
 }
 
 // allowsEndOfReversal reports whether the source topic of a reversal is known to be read-only since its fence, or to be
-// deleted. It is writable again if the other cluster was restored from a backup, or has lost its half. Then
+// deleted. It is writable again if the other cluster was loaded from a backup, or has lost its half. Then
 // another link may have reversed it, too.
 func (t *PeerTopic) allowsEndOfReversal(a *topicChange) bool {
 	if t.LinkID != a.link.ID {

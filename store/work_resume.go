@@ -34,6 +34,7 @@ import (
 //     truncation can then remove acknowledged records.
 //   - Report the fence with the ends of the log in Offsets, or the next Deliver reads the ends. After a restart or an
 //     export before that, the ends at the request count, so the topic fails if producers have written since.
+//   - A truncation that goes on, and may remove records, causes a warning in the log.
 func (c *Cluster) MayResume(ctx context.Context, d Duty) (bool, error) {
 	m, due, err := c.dueMirror(ctx, &d)
 	if err == nil && c.standsForTruncation(&d, &m) {

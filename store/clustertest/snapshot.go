@@ -115,10 +115,10 @@ func (w *World) Snapshot(ctx context.Context) ([]byte, error) {
 
 // Restore replaces the state of the world by that of a snapshot. The snapshot can be from another
 // world with the same cluster ids, such as one before a restart of the program. Restore removes all
-// faults and clears the [Trace]. To reset a world, restore a snapshot of its initial state.
+// faults and clears the [Trace]. To reset a world, load a snapshot of its initial state.
 //
 // Running requests of clients, such as those that a fault blocks, fail with status 409 and have no effect on
-// the restored state. A malformed snapshot changes nothing, and neither does a call that returns the
+// the loaded state. A malformed snapshot changes nothing, and neither does a call that returns the
 // context's error.
 func (w *World) Restore(ctx context.Context, text []byte) error {
 	var s snapshot

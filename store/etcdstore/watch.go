@@ -17,7 +17,7 @@ import (
 
 // Watch implements [kv.Backend]. It continues after the loss of a server. If the consumer is
 // slow, a few changes wait in memory, and the others in etcd until it compacts them. If etcd is
-// restored from a snapshot that lacks a change which was yielded, the error matches
+// loaded from a snapshot that lacks a change which was yielded, the error matches
 // [kv.ErrCompacted]. To notice that, a watch without changes reads one or two keys each second.
 func (s *Store) Watch(ctx context.Context, prefix string, from kv.Revision) iter.Seq2[kv.Change, error] {
 	return func(yield func(kv.Change, error) bool) {

@@ -255,7 +255,7 @@ func (u *audit) compareMirror(ctx context.Context, a *scheduler.Attempt, m *stor
 	return nil
 }
 
-// adoptSequence corrects a mirror topic whose record is older than switch-overs after which it had the same role.
+// adoptSequence corrects a mirror topic whose record is older than changes of its role there and back.
 func (u *audit) adoptSequence(ctx context.Context, a *scheduler.Attempt, m *store.Mirror, sequence uint32) error {
 	_, err := scheduler.Result(ctx, a, u.opts.Timeout, func(ctx context.Context) (store.Mirror, error) {
 		return u.seam.AdoptSequence(ctx, m, sequence)

@@ -9,7 +9,7 @@ import (
 )
 
 // keepCompacting removes old changes and expired leases until the store is closed. All processes do it; the clock of
-// the server decides what is old. It also upgrades the schema if Open could not, or if an old dump was restored.
+// the server decides what is old. It also upgrades the schema if Open could not, or if an old dump was loaded.
 func (s *Store) keepCompacting() {
 	for {
 		if err := s.compact(s.life, s.opts.History); err != nil {

@@ -12,7 +12,7 @@ import (
 // until the next [Options].Poll. While the server can't be reached, it logs warnings and keeps asking.
 //
 // The error matches [kv.ErrCompacted] if the database loses a revision that the watch has passed, by the promotion of a
-// replica or the restore of a backup. That includes from, if a recent scan or watch of this store returned it.
+// replica or the loading of a backup. That includes from, if a recent scan or watch of this store returned it.
 func (s *Store) Watch(ctx context.Context, prefix string, from kv.Revision) iter.Seq2[kv.Change, error] {
 	return func(yield func(kv.Change, error) bool) {
 		s.startWaking()

@@ -81,7 +81,7 @@ func (t Table) free(n int) Table {
 }
 
 // deal returns the roster after assigning each free share to the host with the fewest. A new term is at least
-// the current time, so that terms increase even if the store was restored from a backup.
+// the current time, so that terms increase even if the store was loaded from a backup.
 func (t Table) deal(now time.Time) Table {
 	t.Shares = slices.Clone(t.Shares)
 	term := kv.Revision(max(now.UnixMilli(), 1))
