@@ -287,9 +287,9 @@ func errorOfCycle(m *store.Mirror, source *store.PeerTopic) error {
 	const cycle = "the topic and its source mirror each other, so neither is writable"
 	switch own := m.State.HighSequence(); {
 	case own < source.HighSequence:
-		return errors.New(cycle + ": this cluster's store is older than a switch-over")
+		return errors.New(cycle + ": this cluster's store is older than a reversal or a restore")
 	case own > source.HighSequence:
-		return errors.New(cycle + ": the other cluster's store is older than a switch-over")
+		return errors.New(cycle + ": the other cluster's store is older than a reversal or a restore")
 	}
 	return errors.New(cycle)
 }
