@@ -37,7 +37,7 @@ definitions; linkctl plan --to turns that into steps. With --goal it prints the 
 every mirror topic there.
 
 The exit code is 1 if something is in error or differs, 2 for a usage error or a file that
-can't be read. A file can have at most 512 MiB, and a listing in YAML at most 4 MiB.
+can't be read. A listing can have at most 64 MiB, or 4 MiB in YAML.
 ` + comparisonReference
 
 func runDoctor(e *env, fs *flag.FlagSet) action {

@@ -13,6 +13,9 @@ import (
 	"github.com/clusterlink-go/clusterlink/link/listing"
 )
 
+// smallestListingLimit is the limit for YAML. A larger file that is skipped may be a listing, so a message names it.
+const smallestListingLimit = 4 << 20
+
 // listings reads files that describe one cluster. In a directory, it skips files that are no listings.
 func (e *env) listings(names []string) (*listing.Listing, error) {
 	all, remote := &listing.Listing{}, map[string]string{}
@@ -38,6 +41,8 @@ func (e *env) listings(names []string) (*listing.Listing, error) {
 				}
 			} else if f.Dir == "" || errors.Is(err, errOtherCluster) {
 				return nil, fmt.Errorf("%s: %w", f.Name, err)
+			} else if len(data) > smallestListingLimit {
+				fmt.Fprintf(e.errs, "linkctl: %q is skipped: %v\n", f.Name, err)
 			}
 		}
 		if read == 0 {
