@@ -112,13 +112,23 @@ func (e *PlanError) Is(target error) bool { return target == ErrNoPlan }
 // marks such a step. A topic may have records of its own if the other one is absent, if it is writable or was and has
 // not been truncated yet, and if it is FAILED for a reason that may mean a loss at its source. Any topic may have
 // old records that the other one has removed by retention, so deleting it is a loss too. If the records of one
-// topic must go, the plan keeps those of the topic that has stopped later, unless the other one is a mirror topic, or
-// else those of the topic that the goal makes the source. No plan saves the records first that [GoalGone] or a restore under way is to remove.
+// topic must go, the plan keeps those of the topic that has stopped later, unless the other one is a mirror topic or
+// was failed over from an interrupted restore, or else those of the topic that the goal makes the source.
+// No plan saves the records first that [GoalGone] or a restore under way is to remove.
+//
+// A topic that is FAILED for such a reason, or for an unknown one, may have diverged from its source. Its stop offsets
+// would be too high for a restore, so the plan deletes one of the topics and mirrors it anew. A failover clears
+// [MirrorState.Error]: to plan again afterwards, copy the error into the new state, or the plan may have that restore.
+// If a backup from before the end of a failover was loaded, the offsets can be too high without any error: set
+// [link.MirrorUnexpectedTruncation] then.
+//
+// A plan may give a reverse up by a pause only if [MirrorState.Transition] has the reason why the reverse waits.
 //
 // Only a goal that makes one topic a mirror of the other ([GoalMirror], [GoalSource], ACTIVE or PAUSED) may cost records
 // of the peer. For another one, the error says that the way would. No plan deletes a link, as that concerns all its topics.
 // But that makes a STOPPED topic REGULAR without a loss, so no plan to REGULAR deletes or truncates a topic: the error
-// names that way.
+// names that way. [Policy.Strict] rejects the failover of a FAILED topic, so a plan makes it writable by deleting or
+// truncating it, although deleting the link by force would keep its records.
 //
 // A failover deletes nothing, but leaves the records that were not copied on the source. A plan prefers it to a wait for
 // a link that is unavailable or failed, unless the conditions have NoFailover.
@@ -127,8 +137,9 @@ func (e *PlanError) Is(target error) bool { return target == ErrNoPlan }
 // like an irreversible step, because it makes the source topic read-only. [GoalSource] asks for that.
 //
 // A plan is legal, but may not succeed: a step that waits may wait for ever. Make a new
-// plan after any event that the plan does not have. The goal is about the present: a topic
-// that is writable has reached [GoalWritable], even if its peer has begun a reverse.
+// plan after any event that the plan does not have, and only then: later states may not show which records were
+// copied, so a new plan can lose more. The goal is about the present: a topic that
+// is writable has reached [GoalWritable], even if its peer has begun a reverse.
 func Plan(from TopicPair, goal Goal, c Conditions) ([]PlanStep, error) {
 	none := func(reasons ...string) error {
 		return &PlanError{Goal: goal, Local: from.Local.Status, Peer: from.Peer.Status, Reasons: reasons}

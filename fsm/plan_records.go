@@ -35,20 +35,25 @@ type logs struct {
 	has [2]records
 	// old has the kinds of oldAtStart that still exist. They are not in has.
 	old records
-	// unrelated is set while one topic has mirrored an earlier topic than the other. Neither can be restored then.
-	unrelated bool
+	// diverged is set while the topics may have different records before the offsets of a stop. A restore would
+	// truncate too little then, and end FAILED.
+	diverged bool
 }
 
 func logsAtStart(p *halves) logs {
 	var l logs
+	unrelated := false // one topic has mirrored an earlier topic than the other
 	for side := range sides {
-		l.unrelated = l.unrelated || p.topic[side].Error == link.MirrorSourceTopicIDChanged && p.topic[1-side].Status != Absent
+		if p.topic[1-side].Status != Absent {
+			unrelated = unrelated || p.topic[side].Error == link.MirrorSourceTopicIDChanged
+			l.diverged = l.diverged || mayHaveDiverged(&p.topic[side])
+		}
 	}
 	for side := range sides {
 		mine, other := &p.topic[side], &p.topic[1-side]
 		switch {
 		case mine.Status == Absent:
-		case other.Status == Absent, l.unrelated:
+		case other.Status == Absent, unrelated:
 			l.has[side] = ownAtStart[side]
 		case mayBeAhead(mine, other):
 			l.has[side] = shared | ownAtStart[side]
@@ -64,6 +69,14 @@ func logsAtStart(p *halves) logs {
 
 // harmlessFailures are the errors of a mirror topic whose source still has all its records.
 var harmlessFailures = []link.MirrorError{link.MirrorUnsupportedMessageFormat, link.MirrorUnsupportedMirrorState}
+
+// mayHaveDiverged reports whether a topic has failed in a way that may have left it with other records than its source.
+func mayHaveDiverged(s *MirrorState) bool {
+	if s.Error == "" || s.Error == link.MirrorNoError || s.Error == link.MirrorErrorNotSet {
+		return s.Status == link.MirrorFailed
+	}
+	return !s.Interrupted() && !slices.Contains(harmlessFailures, s.Error)
+}
 
 // mayBeAhead reports whether a topic may have records that the other one lacks, if both exist.
 func mayBeAhead(mine, other *MirrorState) bool {
@@ -91,7 +104,7 @@ func (l logs) after(side int, before *MirrorState, e *MirrorEvent, pair *halves)
 	case EventDeleteTopic:
 		lost = l.only(side) | l.old&oldAtStart[side]
 		l.old &^= lost
-		l.has[side], l.unrelated = 0, false
+		l.has[side], l.diverged = 0, false
 	case EventTruncated:
 		lost = l.only(side)
 		l.has[side] &^= lost
@@ -116,12 +129,17 @@ var mirrorStatuses = []link.MirrorStatus{
 	link.MirrorActive, link.MirrorPaused, link.MirrorFailed, link.MirrorPendingSynchronize, link.MirrorPendingStopped,
 }
 
+// hasWithdrawnRestore reports whether a topic was failed over from an interrupted restore. Only such a stop has the
+// number 0, although it is the later one.
+func hasWithdrawnRestore(s *MirrorState) bool { return s.Cause == FailedOver && s.Sequence == 0 }
+
 // prevailingSide returns the side whose records a plan keeps if it can't keep those of both.
 func prevailingSide(from *halves, goal Goal) int {
 	for side := range sides {
 		mine, other := &from.topic[side], &from.topic[1-side]
 		// The later stop has the valid data (PAT1). But beside a mirror topic, a stopped one is an ordinary source.
-		if mine.Status == link.MirrorStopped && mine.Sequence > other.Sequence && !slices.Contains(mirrorStatuses, other.Status) {
+		stoppedLater := mine.Status == link.MirrorStopped && mine.Sequence > other.Sequence && !hasWithdrawnRestore(other)
+		if stoppedLater && !slices.Contains(mirrorStatuses, other.Status) {
 			return side
 		}
 	}

@@ -29,10 +29,14 @@ var modelTopics = []modelTopic{
 	{MirrorState{Status: link.MirrorPendingStopped, Verb: ReversingToStart, Attempt: 1, PeerFenced: true}, false},
 	{MirrorState{Status: link.MirrorStopped, Sequence: 1}, true},
 	{MirrorState{Status: link.MirrorStopped, Sequence: 2}, true},
+	{MirrorState{Status: link.MirrorStopped, Attempt: 1, Cause: FailedOver}, true},
 	{MirrorState{Status: link.MirrorFailed}, true},
+	{MirrorState{Status: link.MirrorFailed, Error: link.MirrorUnexpectedTruncation}, true},
+	{MirrorState{Status: link.MirrorFailed, Error: link.MirrorIllegalState, Transition: link.TaskInvalidRequest, Attempt: 1}, true},
 	{MirrorState{Status: link.MirrorFailed, Error: link.MirrorSourceTopicIDChanged}, true},
 	{MirrorState{Status: link.MirrorFailed, Error: link.MirrorUnsupportedMessageFormat}, false},
 	{MirrorState{Status: link.MirrorPendingSynchronize, Verb: ReversingToStart, Attempt: 1}, false},
+	{MirrorState{Status: link.MirrorPendingSynchronize, Verb: ReversingToStart, Attempt: 1, Transition: link.TaskInvalidRequest}, false},
 	{MirrorState{Status: link.MirrorPendingMirror, Verb: ReversingToStart, Attempt: 1}, true},
 	{MirrorState{Status: link.MirrorPendingSetupForRestore, Verb: Restoring}, true},
 	{MirrorState{Status: link.MirrorPendingRestore, Verb: Restoring}, true},
@@ -57,8 +61,12 @@ const (
 // modelLogs has the records of both topics.
 type modelLogs struct {
 	local, peer modelRecords
-	// isForeign is set if one topic has mirrored an earlier topic than the other.
-	isForeign bool
+	// stopsTooHigh is set if a mirror topic has a record of its own, which its stop offsets count as copied.
+	stopsTooHigh bool
+}
+
+func (m modelTopic) stopsTooHigh() bool {
+	return m.Status == link.MirrorFailed && m.isAhead && !m.Interrupted()
 }
 
 func newModelLogs(local, peer modelTopic) modelLogs {
@@ -76,7 +84,7 @@ func newModelLogs(local, peer modelTopic) modelLogs {
 		}
 		return common | old
 	}
-	return modelLogs{of(local, peer, localOnly, localRetained), of(peer, local, peerOnly, peerRetained), isForeign}
+	return modelLogs{of(local, peer, localOnly, localRetained), of(peer, local, peerOnly, peerRetained), bothExist && (local.stopsTooHigh() || peer.stopsTooHigh())}
 }
 
 // kept returns the original records that still exist.
@@ -91,7 +99,7 @@ func (m modelLogs) follow(s *PlanStep) (_ modelLogs, destroys bool) {
 	existed := m.local | m.peer
 	switch {
 	case s.Event == EventDeleteTopic:
-		*mine, m.isForeign = 0, false
+		*mine, m.stopsTooHigh = 0, false
 	case s.Event == EventTruncated:
 		*mine &= theirs | retained
 	case s.Needs.Need.Has(CaughtUp) && !strings.HasSuffix(string(theirStatus), "RESTORE"):
@@ -109,7 +117,7 @@ func (m modelLogs) follow(s *PlanStep) (_ modelLogs, destroys bool) {
 }
 
 func (m modelLogs) forbids(s *PlanStep) bool {
-	return m.isForeign && (s.Event == EventTruncateAndRestore || s.Event == EventOffsetsAgreed)
+	return m.stopsTooHigh && (s.Event == EventTruncateAndRestore || s.Event == EventOffsetsAgreed)
 }
 
 // allWays tries every legal step under some conditions, whatever it costs.
@@ -258,6 +266,57 @@ func checkNewSource(steps []PlanStep, logs modelLogs, keeps uint32) error {
 
 func (m modelTopic) isMirror() bool {
 	return m.Status != Absent && !Writable(m.Status) && m.Verb != Restoring && m.Status != link.MirrorPendingMirror
+}
+
+// survivors returns which of the records that only one topic had exist after the steps.
+func (m modelLogs) survivors(steps []PlanStep) modelRecords {
+	for i := range steps {
+		m, _ = m.follow(&steps[i])
+	}
+	return m.kept() & (localOnly | peerOnly)
+}
+
+// pairAfter returns the pair that a step of a plan leads to.
+func pairAfter(pair halves, s *PlanStep) halves {
+	p := planner{nodes: []planNode{{pair: pair}}, best: map[planKey]int{}}
+	p.expand(0)
+	return p.nodes[slices.IndexFunc(p.nodes, func(n planNode) bool { return n.step.Side == s.Side && n.step.Event == s.Event })].pair
+}
+
+// If a plan must choose whose records survive, a new plan after any of its steps keeps those too.
+func TestPlanningAgainKeepsTheSameRecords(t *testing.T) {
+	if testing.Short() {
+		t.Skip("plans from every pair, in one goroutine")
+	}
+	works := HalfState{Health: Healthy}
+	for _, local := range modelTopics {
+		for _, peer := range modelTopics {
+			for _, goal := range []Goal{GoalMirror, GoalSource} {
+				pair := halves{[2]MirrorState{local.MirrorState, peer.MirrorState}, [2]HalfState{works, works}}
+				plan := func() ([]PlanStep, error) {
+					return Plan(TopicPair{Local: pair.topic[0], Peer: pair.topic[1]}, goal, Conditions{})
+				}
+				first, err := plan()
+				if err != nil {
+					continue // TestPlansKeepTheRecordsThatCanBeKept judges that
+				}
+
+				logs := newModelLogs(local, peer)
+				want := logs.survivors(first)
+				if want == logs.survivors(nil) {
+					continue
+				}
+				for i := range first {
+					pair = pairAfter(pair, &first[i])
+					logs, _ = logs.follow(&first[i])
+					if rest, err := plan(); err != nil || logs.survivors(rest)&want != want {
+						t.Errorf("%v and %v to %s, after step %d: %v\nfirst %v\nthen %v", local, peer, goal, i+1, err, first, rest)
+						break
+					}
+				}
+			}
+		}
+	}
 }
 
 var quickWorlds = []string{"favourable", "an active group", "unreachable", "one way", "no failover", "no deletion"}

@@ -78,5 +78,8 @@ func (s PlanStep) Requirements() []string {
 	for _, f := range s.Needs.Forbid.each() {
 		list = append(list, f.row().no)
 	}
+	if s.Event == EventTruncateAndRestore { // no state shows this after the failover
+		list = append(list, "the stopped mirror had not diverged from its source (if it was FAILED, mirror the source anew instead)")
+	}
 	return list
 }

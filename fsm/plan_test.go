@@ -21,6 +21,11 @@ func pairOf(local, peer link.MirrorStatus) fsm.TopicPair {
 	return p
 }
 
+func withError(p fsm.TopicPair, why link.MirrorError) fsm.TopicPair {
+	p.Local.Error = why
+	return p
+}
+
 // brief writes a plan in a word a step: "peer" before what the peer does,
 // "~" before what is waited for, "!" after what can't be undone.
 func brief(steps []fsm.PlanStep) string {
@@ -71,8 +76,11 @@ func TestPlan(t *testing.T) {
 	fences := fsm.Conditions{Policy: fsm.Policy{AwaitFence: true}}
 	oneWay := fsm.Conditions{Never: fsm.Bidirectional}
 	failed := pairOf(link.MirrorFailed, fsm.Regular)
-	replaced := failed
-	replaced.Local.Error = link.MirrorSourceTopicIDChanged
+	replaced := withError(failed, link.MirrorSourceTopicIDChanged)
+	withdrawn := pairOf(link.MirrorStopped, link.MirrorStopped)
+	withdrawn.Local.Cause = fsm.FailedOver
+	refused := fsm.LikelyPair(link.MirrorPendingSynchronize, link.MirrorStopped)
+	refused.Local.Transition, refused.Peer.Sequence = link.TaskInvalidRequest, 2
 	midReverse := fsm.TopicPair{
 		Local: fsm.MirrorState{Status: link.MirrorPendingSynchronize, Verb: fsm.ReversingToStart, Attempt: 1, PeerWaits: true},
 		Peer:  fsm.MirrorState{Status: link.MirrorPendingMirror, Verb: fsm.ReversingToStart, Attempt: 1},
@@ -103,8 +111,15 @@ func TestPlan(t *testing.T) {
 		{"a promote under way", promoting, fsm.GoalWritable, fsm.Conditions{}, "~drained"},
 		{"a failed mirror", failed, fsm.GoalWritable, fsm.Conditions{}, byFailover},
 		{"a failed mirror again", failed, fsm.GoalMirror, fsm.Conditions{}, recreated},
-		{"a failed mirror may have the only copy", failed, fsm.GoalSource, fsm.Conditions{}, byFailover + " " + peers(byRestore)},
-		{"a stopped peer is its ordinary source", fsm.LikelyPair(link.MirrorFailed, link.MirrorStopped), fsm.GoalSource, fsm.Conditions{}, byFailover + " " + peers(byRestore)},
+		{"a failed mirror may have the only copy", failed, fsm.GoalSource, fsm.Conditions{}, byFailover + " " + peers(recreated)},
+		{"a stopped peer is its ordinary source", fsm.LikelyPair(link.MirrorFailed, link.MirrorStopped), fsm.GoalSource, fsm.Conditions{}, byFailover + " " + peers(recreated)},
+		{"no restore from a diverged topic", withError(failed, link.MirrorUnexpectedTruncation), fsm.GoalSource, fsm.Conditions{}, byFailover + " " + peers(recreated)},
+		{"nor after its failover", withError(stoppedHere, link.MirrorUnexpectedTruncation), fsm.GoalSource, fsm.Conditions{}, peers(recreated)},
+		{"NO_ERROR is no divergence", withError(stoppedHere, link.MirrorNoError), fsm.GoalSource, fsm.Conditions{}, peers(byRestore)},
+		{"a withdrawn restore keeps its records", withdrawn, fsm.GoalSource, fsm.Conditions{}, peers(recreated)},
+		{"unless it is to be a mirror topic", withdrawn, fsm.GoalMirror, fsm.Conditions{}, byRestore},
+		{"a refused reverse is given up", refused, fsm.GoalMirror, fsm.Conditions{}, "pause resume"},
+		{"and requested again", refused, fsm.GoalSource, fsm.Conditions{}, "pause resume " + byReverse},
 		{"a topic that stops is not copied again", fsm.LikelyPair(link.MirrorPendingStopped, ""), fsm.GoalSource, fsm.Conditions{}, "~drained " + peers(byRestore)},
 		{"nor if its verb is unknown", pairOf(link.MirrorPendingStopped, fsm.Regular), fsm.GoalSource, fsm.Conditions{}, "~drained " + peers(byRestore)},
 		{"a new source topic can't be restored from it", replaced, fsm.GoalSource, fsm.Conditions{}, byFailover + " " + peers(recreated)},

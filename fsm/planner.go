@@ -191,7 +191,7 @@ func (p *planner) duty(at, side int, d Duty) {
 func (p *planner) mirror(at, side int, wait bool, e MirrorEvent) {
 	pair, logs := p.nodes[at].pair, p.nodes[at].logs
 	restores := e.Name == EventTruncateAndRestore || e.Name == EventOffsetsAgreed
-	if p.c.excludes(e.Name) || restores && logs.unrelated {
+	if p.c.excludes(e.Name) || restores && logs.diverged {
 		return
 	}
 	before := pair.topic[side]
@@ -277,6 +277,9 @@ func (p *planner) event(pair *halves, side int, name Event) MirrorEvent {
 	default:
 		f |= SourceReadable | PeerMirrors
 	}
+	if name == EventPause && showsReason(&pair.topic[side]) {
+		f |= Stalled
+	}
 	e := MirrorEvent{Name: name, Sequence: other.HighSequence()}
 	if name == EventTruncateAndRestore {
 		e.Sequence = other.Sequence
@@ -297,6 +300,8 @@ func (p *planner) event(pair *halves, side int, name Event) MirrorEvent {
 	e.Facts = f
 	return e
 }
+
+func showsReason(s *MirrorState) bool { return s.Transition != "" && s.Transition != link.TaskNoError }
 
 // needs returns the facts on which the outcome of an accepted event depends.
 func (p *planner) needs(s MirrorState, e MirrorEvent, v Verdict) Guard {
@@ -331,6 +336,7 @@ type halfKey struct {
 	verb                  Underway
 	unfenced, interrupted bool
 	peerFenced, peerWaits bool
+	showsReason           bool
 	sequence, attempt     uint8
 }
 
@@ -354,7 +360,7 @@ func keyOf(p *halves) planKey {
 	var k planKey
 	for i := range sides {
 		h, l := &p.topic[i], &p.link[i]
-		k.half[i] = halfKey{h.Status, h.Verb, h.Unfenced, h.Interrupted(), h.PeerFenced, h.PeerWaits, rank(h.Sequence), rank(h.Attempt)}
+		k.half[i] = halfKey{h.Status, h.Verb, h.Unfenced, h.Interrupted(), h.PeerFenced, h.PeerWaits, showsReason(h), rank(h.Sequence), rank(h.Attempt)}
 		k.link[i] = linkKey{l.Health, l.Paused}
 	}
 	return k

@@ -53,6 +53,10 @@ plan leads to the goal, the reasons are printed and the exit code is 1. Only the
 ACTIVE and PAUSED may cost records of the other cluster. A topic becomes REGULAR when it is STOPPED
 and its link is deleted, which no plan does.
 
+A FAILED topic may have other records than its source, so its plan restores neither topic. After
+a failover, no status shows that any more: keep to the first plan, and don't restore the source.
+With --strict, a FAILED topic loses records that deleting the link by force would keep.
+
 FROM is the status of the local topic, or LOCAL:PEER, where PEER is the status of the topic
 on the other cluster. A status is one of the API, REGULAR for an ordinary topic, or ABSENT if
 there is no topic. Without PEER, plan uses the status that the other topic usually has then,
