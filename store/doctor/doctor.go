@@ -231,7 +231,7 @@ func (x *examiner) mirror(d *link.MirrorData) {
 		if mayBeInterrupted(d, x.health[d.LinkName]) {
 			cure = cureIfInterrupted + " Otherwise: " + cure
 		}
-		add(codeMirrorFailed, validate.SeverityError, text, strings.TrimSpace(cure+" It does not continue by itself: a failover makes it writable, but loses the records that were not copied. To mirror the source topic again, delete the topic and create the mirror topic again."))
+		add(codeMirrorFailed, validate.SeverityError, text, strings.TrimSpace(cure+" "+cureFailed))
 	case isPending(s):
 		text, errors := "the mirror topic is changing state: "+string(s), x.waitsFor(d)
 		for _, e := range errors {

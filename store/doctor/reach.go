@@ -146,7 +146,7 @@ func (p *planner) planTopic(m *mirror) {
 		p.reportNoWay(m, err)
 		return
 	}
-	if !p.mayFollow(m, r) {
+	if !p.mayFollow(m, pair.Peer.Status, r) {
 		return
 	}
 	if len(r.steps) == 0 && m.status.Overlay() { // only the stored status is ACTIVE
@@ -229,7 +229,7 @@ func (p *planner) search(m *mirror, pair fsm.TopicPair) ([]fsm.PlanStep, error) 
 }
 
 // mayFollow reports whether the steps of a route are allowed, and adds a finding if not.
-func (p *planner) mayFollow(m *mirror, r *route) bool {
+func (p *planner) mayFollow(m *mirror, peer link.MirrorStatus, r *route) bool {
 	loses := slices.ContainsFunc(r.steps, func(s fsm.PlanStep) bool {
 		if s.Event == fsm.EventTruncateAndRestore && !s.Wait {
 			return s.Side != fsm.Peer || !p.mayTruncate(m) || m.status != link.MirrorStopped
@@ -246,6 +246,12 @@ func (p *planner) mayFollow(m *mirror, r *route) bool {
 		p.reportLoss(m, cureInterrupted)
 	case loses:
 		cure := "Make it writable first: the plan from there counts the records that are lost. " + p.wholeWay(m) + " shows the whole way."
+		switch {
+		case m.status == link.MirrorFailed:
+			cure = warnDiverged + " " + p.wholeWay(m) + " shows the whole way."
+		case peer == link.MirrorFailed:
+			cure = "Examine the FAILED topic on the other cluster first. " + warnDiverged
+		}
 		if m.restoreCure != "" {
 			cure = m.restoreCure + " Otherwise: " + cure
 		}

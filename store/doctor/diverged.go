@@ -1,0 +1,11 @@
+package doctor
+
+// A FAILED mirror topic may have other records than its source. Its stop offsets count them as copied, so a restore of
+// the source would truncate too little, and the source would fail too.
+
+const (
+	warnDiverged = "Save the records of a topic before you delete it: it may have the only copy. " +
+		"After a failover of the FAILED topic, don't restore the source: the logs may differ, so delete the source and mirror it anew."
+	cureFailed = "It does not continue by itself: a failover makes it writable, but loses the records that were not copied. " +
+		"To mirror the source topic again, delete the topic and create the mirror topic again. " + warnDiverged
+)
