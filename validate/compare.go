@@ -75,6 +75,9 @@ func (d *Difference) Changes() []link.ConfigChange {
 // list of the half's configs; a config that it lacks has its default. Wanted is the request that would create the
 // half, whose cluster ids are not compared. If a name is repeated, its last entry counts.
 //
+// A config that is set but not wanted is reset. That includes cluster.link.paused, so the changes for an unrelated config
+// also resume a paused link. To prevent that, add the config to the request, or set [CompareOptions.Partial].
+//
 // A request that would leave an OUTBOUND half without bootstrap.servers, such as {}, could not create it. Unless the
 // existing half is such a one too, the request is invalid and nothing is reset. Only a nil request asks for the
 // defaults of all configs, including the address and the login.
