@@ -36,8 +36,12 @@ import (
 //   - With [Tasks].Configs, the error says so if a topic without records can't get the configs of its source, or a
 //     compacted one whose source no longer is.
 //
-// It uses the store only if one of these has changed, and then returns [ErrOvertaken]: a new job follows at once. Don't
-// hold a lock of the topics: it may read them.
+// Read the source's ends before its cleanup.policy. If the source is compacted, copy only up to those ends, and then
+// call CheckSource again. Later records may have been written after compaction was switched off, and the mirror topic's
+// cleaner would remove some of them.
+//
+// CheckSource uses the store only if a stored value has changed, and then returns [ErrOvertaken]: a new job follows
+// at once. Don't hold a lock of the topics: it may read them.
 func (j *Job) CheckSource(ctx context.Context, source, mirror store.TopicInfo) error {
 	m := &j.Mirror
 	if j.cluster == nil {

@@ -18,16 +18,23 @@ const (
 )
 
 // Log is the mirror topic of one job. Its methods are never called concurrently.
+//
+// Prepare and Append must call [host.Gate.AdmitDuty] under the topic's lock. The [Pool] calls [host.Job.CheckSource] and
+// [host.Job.CheckGap].
 type Log interface {
 	// Describe returns the mirror topic, with its Epochs. It need not exist.
 	Describe(ctx context.Context) (store.TopicInfo, error)
 	// Prepare creates the mirror topic if it is missing, adds the partitions that it lacks, and applies the positions.
 	Prepare(ctx context.Context, source *Topic, positions []host.Position) error
-	// Append appends batches if the partition ends at f.From. Afterwards it ends at f.Next.
+	// Append appends batches if the partition ends at f.From, and then the partition ends at f.Next. Otherwise Append
+	// returns [store.ErrNotYet].
 	Append(ctx context.Context, f *Fetched) error
 }
 
 // Fetch does the Fetch of a [host.DataPlane]. It returns only with an error. Set ChecksGaps in [host.Options].
+//
+// A compacted topic is copied only up to the ends that [host.Job.CheckSource] has seen, so its new records arrive up to
+// half a second later.
 func (p *Pool) Fetch(ctx context.Context, job *host.Job, log Log, view View) error {
 	c, err := p.newCopier(job, log, view)
 	if err != nil {
@@ -36,22 +43,26 @@ func (p *Pool) Fetch(ctx context.Context, job *host.Job, log Log, view View) err
 	defer c.reader.Close()
 
 	for {
+		began := time.Now()
 		source, spans, err := c.prepare(ctx)
 		if err != nil {
 			return err
 		}
-		for i := range spans {
-			spans[i].Until = NoEnd
+		if !source.Compacted {
+			for i := range spans {
+				spans[i].Until = NoEnd
+			}
 		}
-		if _, err := c.copy(ctx, &source, spans, checkEvery); err != nil {
+		done, err := c.copy(ctx, &source, spans, checkEvery)
+		if err != nil {
 			return err
 		}
 
-		if len(spans) == 0 { // no partition has a leader
+		if done { // the ends are reached, or no partition has a leader
 			select {
 			case <-ctx.Done():
 				return ctx.Err()
-			case <-time.After(maxWait):
+			case <-time.After(maxWait - time.Since(began)):
 			}
 		}
 	}

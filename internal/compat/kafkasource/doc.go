@@ -6,5 +6,6 @@
 // [host.Tasks]: configs, groups and ACLs.
 //
 // The brokers must have version 2.1 or later, which checks leader epochs, and records in the format of 0.11 or later.
+// A server of [host.New] needs version 2.8 or later, which has topic ids.
 // "linkctl explain AUTHORIZATION_ERROR" lists the rights that the link's user needs.
 package kafkasource

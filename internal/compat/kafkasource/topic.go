@@ -64,7 +64,8 @@ func (c *Cluster) Topic(ctx context.Context, name string) (store.TopicInfo, erro
 }
 
 // Describe returns a topic, which need not exist. For each partition with an epoch in epochs, which are those of a
-// mirror topic, it asks where that epoch ends in this log.
+// mirror topic, it asks where that epoch ends in this log. It reads the configs after the offsets, as
+// [host.Job.CheckSource] demands.
 func (c *Cluster) Describe(ctx context.Context, name string, epochs []store.EpochEnd) (Topic, error) {
 	t, err := c.describeLog(ctx, name, epochs)
 	if err == nil && t.Exists {

@@ -11,6 +11,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
+	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -133,7 +134,11 @@ func TestLossHoldsUpPromotion(t *testing.T) {
 			f.produce(0, "a")
 			d := f.mirrored()
 			d.awaitOffsets("orders", "[0] [1]")
-			blocked := f.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.Fetch}, Err: kerr.NotLeaderForPartition, Count: -1})
+			requests := []kmsg.Key{kmsg.Fetch}
+			if d.log("orders").Compacted { // it is not fetched while it is idle
+				requests = append(requests, kmsg.ListOffsets)
+			}
+			blocked := f.Fault(kfake.Fault{Keys: requests, Err: kerr.NotLeaderForPartition, Count: -1})
 			must(t, blocked.Wait(t.Context(), 1))
 			f.produce(0, "b1", "b2", "c")
 			c.remove(f)
@@ -279,5 +284,22 @@ func TestMarkersOfAFailover(t *testing.T) {
 	p.truncate(1)
 	if p.end != 1 || p.stable() != 0 {
 		t.Errorf("without its marker, the first transaction is not open: the log ends at %d, its stable part at %d", p.end, p.stable())
+	}
+}
+
+func TestPolicyArrivesBeforeLaterRecords(t *testing.T) {
+	t.Parallel()
+	f := newFakeSource(t, 1, map[string]string{"cleanup.policy": "compact"})
+	f.produce(0, "a")
+	d := f.mirrored("topic.config.sync.ms", "600000")
+	d.awaitOffsets("orders", "[0] [1]")
+
+	altered, err := kadm.NewClient(f.client).AlterTopicConfigs(t.Context(), []kadm.AlterConfig{{Name: "cleanup.policy", Value: new("delete")}}, "orders")
+	must(t, err)
+	must(t, altered[0].Err)
+	f.produce(0, "k1", "k2", "k3")
+	d.awaitOffsets("orders", "[0] [4]")
+	if d.log("orders").Compacted {
+		t.Error("the mirror topic is still compacted, and has records that its source keeps")
 	}
 }
