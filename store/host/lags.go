@@ -18,6 +18,8 @@ import (
 //   - for a topic that is paused, FAILED or cut off from its source, or whose Fetch fails before the logs are compared;
 //   - for a partition whose end is unknown;
 //   - if the source has StartOffsets, and a Fetch that still runs has not called CheckSource for a minute.
+//
+// Records that the source has removed are no lag, so a lag can be less than the source's end minus LastSourceFetchOffset.
 func (m *Monitor) Lags(_ context.Context, mirror store.Mirror) ([]link.MirrorLag, error) {
 	m.mu.Lock()
 	h := m.running
