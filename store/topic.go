@@ -39,7 +39,8 @@ type TopicInfo struct {
 	// topic, each has the source's leader epoch of the last copied batch, and the offset after that batch. For the
 	// source topic, each is the answer to OffsetForLeaderEpoch for that epoch.
 	Epochs []EpochEnd
-	// Compacted is set if cleanup.policy includes compact. TombstoneRetention is then delete.retention.ms.
+	// Compacted is set if cleanup.policy includes compact. TombstoneRetention is delete.retention.ms. Without Compacted,
+	// 0 means unknown, and tombstones that a passing compaction has removed are not noticed.
 	Compacted          bool
 	TombstoneRetention time.Duration
 	// WasCompacted is set if compaction has removed a record of the log, whatever cleanup.policy is now. A restore then

@@ -169,7 +169,7 @@ func (w *World) copyState(logs *logcheck.Logs, m *mirror, source, local *topic) 
 	state.Loss = cmp.Or(state.Loss, logs.Missed(&state))
 
 	local.Progress.Note(logs, &state, w.now)
-	missed := local.Progress.MissedDeletions(local.Progress.CaughtUp(), w.now, 0)
+	missed := local.Progress.MissedAtGap(w.now)
 	if state.Loss != "" || missed == "" {
 		return state
 	}

@@ -349,3 +349,19 @@ func TestWalkWithKafkaLogs(t *testing.T) {
 		must(t, w.Check(t.Context()))
 	}
 }
+
+func TestCompactionDuringAPauseIsNoticed(t *testing.T) {
+	w := withKafkaLogs(t, "delete.retention.ms", "600000")
+	w.Append("east", "orders", clustertest.Batch{Key: "a"})
+	w.Step()
+	w.Alter("west", "dr", "orders", link.Pause)
+	w.SetTopicConfig("east", "orders", "cleanup.policy", "compact")
+	w.Append("east", "orders", clustertest.Batch{Key: "a", Tombstone: true})
+	w.Advance(time.Hour)
+	w.SetTopicConfig("east", "orders", "cleanup.policy", "delete")
+
+	w.Restore(w.Snapshot())
+	w.Alter("west", "dr", "orders", link.Resume)
+	w.Settle()
+	wantShown(t, w, link.MirrorActive, "it may have keys", "0:0")
+}

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/internal/bubble"
+	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
 )
@@ -64,5 +65,63 @@ func TestNoRecordIsCompactedThatTheSourceKeeps(t *testing.T) {
 				t.Errorf("the log ends at %d and was compacted up to %d, want 20 and 12", end, plane.compactedTo)
 			}
 		})
+	})
+}
+
+// uncompactedWith describes the source as not compacted, with this delete.retention.ms.
+func uncompactedWith(retention time.Duration) func(east, west *logServer) {
+	return func(east, west *logServer) {
+		west.opts.ChecksGaps = true
+		east.distort = func(source *store.TopicInfo) error {
+			source.TombstoneRetention = retention
+			return nil
+		}
+	}
+}
+
+func TestAGapShowsACompactionDuringAPause(t *testing.T) {
+	for _, c := range []struct {
+		name      string
+		retention time.Duration
+		cleans    bool
+		status    link.MirrorStatus
+		reason    string
+	}{
+		{"a long pause", 2 * time.Second, true, link.MirrorPendingStopped, "delete.retention.ms was 2000"},
+		{"a short pause", time.Hour, true, link.MirrorStopped, ""},
+		{"no gap", 2 * time.Second, false, link.MirrorStopped, ""},
+		{"an unknown retention", 0, true, link.MirrorStopped, ""},
+	} {
+		bubbleRun(t, c.name, func(t *testing.T) {
+			east, west := mirroredLogs(t, uncompactedWith(c.retention))
+			west.alter(link.Pause)
+			east.produce(0, "a=", "d=1")
+			if c.cleans {
+				east.with(east.log(0).Compact)
+			}
+			west.alter(link.Resume)
+			west.alter(link.Promote)
+			west.wantShown(c.status, c.reason)
+		})
+	}
+}
+
+func TestOldGapsOfAnUncompactedSourceAreNoLoss(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		east, west := newLogServers(t, uncompactedWith(2*time.Second))
+		east.produce(0, "a=1", "b=1", "c=1", "c=2", "c=3")
+		east.with(east.log(0).Compact)
+		west.with(func() {
+			west.batch = 1
+			west.hook = func(context.Context, *host.Job) error {
+				time.Sleep(5 * time.Second)
+				return nil
+			}
+		})
+		west.createMirror()
+		time.Sleep(time.Minute)
+		west.alter(link.Promote)
+		west.wantShown(link.MirrorStopped, "")
+		west.wantLog(0, 0, 5, "a=1", "b=1", "c=3")
 	})
 }

@@ -48,6 +48,10 @@ func (j *Job) Positions() []Position {
 // longer, a gap may have been a deletion that it never gets. CheckGap stores that in [store.CopyState].Loss.
 // Without ChecksGaps, [Job.CheckSource] assumes a gap whenever records are missing after that time, but allows at least
 // 10 seconds.
+//
+// Call it whatever the source's cleanup.policy is: compaction may have been switched on and off during a pause. A gap
+// shows that if the source has a TombstoneRetention, and the copy has passed the ends at which this call of [Run] first
+// saw the source without compaction.
 func (j *Job) CheckGap(ctx context.Context) error {
 	if j.checks == nil {
 		return ErrOvertaken
@@ -242,7 +246,7 @@ func (o *observation) noteProgress(logs *logcheck.Logs, s *store.CopyState) (mis
 func (o *observation) missedDeletions() string {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	return o.progress.MissedDeletions(o.progress.CaughtUp(), time.Now(), 0)
+	return o.progress.MissedAtGap(time.Now())
 }
 
 // noteSleep notes that a Fetch has copied all records, and is not called again until the source changes.

@@ -17,6 +17,12 @@ type Progress struct {
 	Compacted bool          `json:",omitzero"`
 	Retention time.Duration `json:",omitzero"`
 	RelaxedAt time.Time     `json:",omitzero"`
+	// UncompactedFrom are the first known ends of the source since it was last seen compacted. Gaps before them are old.
+	// A later gap shows that compaction was switched on between two readings.
+	UncompactedFrom []int64 `json:",omitzero"`
+
+	// gapRetention is the source's delete.retention.ms if the last reading had passed UncompactedFrom. Otherwise it is 0.
+	gapRetention time.Duration
 }
 
 // Mark is the progress of one partition.
@@ -54,6 +60,28 @@ func (c *Progress) Note(l *Logs, stored *store.CopyState, now time.Time) {
 		c.Compacted, c.Retention, c.RelaxedAt = source.Compacted, 0, time.Time{}
 		if source.Compacted {
 			c.Retention = source.TombstoneRetention
+		}
+	}
+	c.noteUncompacted(l)
+}
+
+func (c *Progress) noteUncompacted(l *Logs) {
+	if l.Source.Compacted {
+		c.UncompactedFrom, c.gapRetention = nil, 0
+		return
+	}
+	if c.UncompactedFrom == nil {
+		c.UncompactedFrom = l.Readable()
+	}
+
+	c.gapRetention = l.Source.TombstoneRetention
+	for p := range c.UncompactedFrom {
+		o, _ := l.partition(p)
+		if c.UncompactedFrom[p] == unknown {
+			c.UncompactedFrom[p] = o.sourceEnd
+		}
+		if from := c.UncompactedFrom[p]; from == unknown || max(o.end, o.sourceStart) < from {
+			c.gapRetention = 0
 		}
 	}
 }
@@ -108,6 +136,19 @@ func (c *Progress) MissedDeletions(since, now time.Time, atLeast time.Duration) 
 	if !c.Compacted || since.IsZero() || now.Sub(since) <= max(c.Retention, atLeast) {
 		return ""
 	}
+	return describeMissed(since, c.Retention)
+}
+
+// MissedAtGap is MissedDeletions for a copy that is about to advance over a gap.
+func (c *Progress) MissedAtGap(now time.Time) string {
+	since := c.CaughtUp()
+	if c.gapRetention > 0 && !c.Compacted && !since.IsZero() && now.Sub(since) > c.gapRetention {
+		return describeMissed(since, c.gapRetention)
+	}
+	return c.MissedDeletions(since, now, 0)
+}
+
+func describeMissed(since time.Time, retention time.Duration) string {
 	return fmt.Sprintf("it may have keys that the compacted source topic has deleted: it has been behind since %s, and delete.retention.ms was %d",
-		since.UTC().Format(time.RFC3339), c.Retention.Milliseconds())
+		since.UTC().Format(time.RFC3339), retention.Milliseconds())
 }
