@@ -125,3 +125,41 @@ func TestOldGapsOfAnUncompactedSourceAreNoLoss(t *testing.T) {
 		west.wantLog(0, 0, 5, "a=1", "b=1", "c=3")
 	})
 }
+
+// The host can't know whether delete.retention.ms was shorter while it did not read the source.
+func TestAGapFromAnUnwatchedTimeGetsAWarning(t *testing.T) {
+	for _, c := range []struct {
+		name             string
+		pause            time.Duration
+		restarts, cleans bool
+		warnings         int
+	}{
+		{"a pause", time.Minute, false, true, 1},
+		{"a restart", 0, true, true, 1},
+		{"no gap", time.Minute, false, false, 0},
+	} {
+		bubbleRun(t, c.name, func(t *testing.T) {
+			east, west := mirroredLogs(t, uncompactedWith(time.Hour))
+			west.alter(link.Pause)
+			time.Sleep(c.pause)
+			east.produce(0, "a=", "d=1")
+			if c.cleans {
+				east.with(east.log(0).Compact)
+			}
+			if c.restarts {
+				west.must(west.stop())
+				west.run()
+			}
+			west.alter(link.Resume)
+
+			time.Sleep(2 * time.Minute)
+			east.with(func() { // a gap that comes while the source is watched
+				east.log(0).End++
+			})
+			east.produce(0, "e=1")
+			west.alter(link.Promote)
+			west.wantShown(link.MirrorStopped, "")
+			west.wantWarnings("were not watched", c.warnings)
+		})
+	}
+}

@@ -61,9 +61,19 @@ func (j *Job) CheckGap(ctx context.Context) error {
 		return nil
 	}
 	if state.Loss = j.duty.observed.missedDeletions(); state.Loss == "" {
+		j.warnOfUnseenConfigs(ctx)
 		return nil
 	}
 	return j.reportCopy(ctx, state)
+}
+
+// warnOfUnseenConfigs is for a gap that the known configs of the source make harmless. It may have been a tombstone if
+// they were changed and put back while the source was not read. That looks like any compaction, so it is no loss.
+func (j *Job) warnOfUnseenConfigs(ctx context.Context) {
+	if j.duty.observed.lacksUnwatchedRecords() && j.duty.host.gapWarnings.Allow(j.Link.Name, time.Now()) {
+		j.attempt.Log(ctx, slog.LevelWarn, "compacted sources of a link were not watched for a while; if their cleanup.policy or "+
+			"delete.retention.ms was changed and put back meanwhile, create the mirror topics again, because they may have deleted keys")
+	}
 }
 
 // checks has what the calls of [Job.CheckSource] have found during one call of the data plane.
@@ -163,6 +173,9 @@ func (j *Job) checkCopy(ctx context.Context, logs *logcheck.Logs) error {
 	state.Loss = cmp.Or(state.Loss, logs.Missed(&state))
 	if !h.opts.ChecksGaps {
 		state.Loss = cmp.Or(state.Loss, missedDeletions)
+		if state.Loss == "" && source.Compacted {
+			j.warnOfUnseenConfigs(ctx)
+		}
 	}
 
 	// After a restart, the stored time is all that is known. It is seldom renewed, because each report ends the Fetch.
@@ -234,12 +247,17 @@ func (o *observation) noteProgress(logs *logcheck.Logs, s *store.CopyState) (mis
 	now, c := time.Now(), &o.progress
 	o.endSleep()
 	c.Note(logs, s, now)
+	behindSince := c.BehindSince(logs)
+	if now.Sub(o.watched) > minTombstoneRetention && !behindSince.IsZero() && logs.HasRecords() {
+		o.unwatchedUntil = now
+	}
+	o.watched = now
 
 	s.CaughtUp, s.Compacted, s.TombstoneRetention = time.Time{}, c.Compacted, c.Retention
 	if c.Compacted {
 		s.CaughtUp = c.CaughtUp()
 	}
-	return c.MissedDeletions(c.BehindSince(logs), now, minTombstoneRetention)
+	return c.MissedDeletions(behindSince, now, minTombstoneRetention)
 }
 
 // missedDeletions describes the deletions that were missed if the source has a gap.
@@ -247,6 +265,13 @@ func (o *observation) missedDeletions() string {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	return o.progress.MissedAtGap(time.Now())
+}
+
+// lacksUnwatchedRecords reports whether the topic has yet to copy records that came while the source was not read.
+func (o *observation) lacksUnwatchedRecords() bool {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	return !o.unwatchedUntil.IsZero() && !o.progress.CaughtUp().After(o.unwatchedUntil)
 }
 
 // noteSleep notes that a Fetch has copied all records, and is not called again until the source changes.
@@ -259,7 +284,8 @@ func (o *observation) noteSleep() {
 // endSleep needs the lock.
 func (o *observation) endSleep() {
 	if o.sleeps {
-		o.progress.NoteUnchanged(time.Now())
+		o.watched = time.Now()
+		o.progress.NoteUnchanged(o.watched)
 	}
 	o.sleeps = false
 }

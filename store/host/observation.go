@@ -35,6 +35,9 @@ type observation struct {
 	mu       sync.Mutex
 	lags     lagReading
 	progress logcheck.Progress
+	// watched is when the source was last read. unwatchedUntil is the last reading that found new records after a pause,
+	// an outage or a restart.
+	watched, unwatchedUntil time.Time
 	// sleeps is set while a Fetch that has copied all records waits for its waker.
 	sleeps bool
 	// mismatch is nil unless the last calls have found another log at the source.

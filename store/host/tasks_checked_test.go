@@ -270,7 +270,7 @@ func TestTasksOffsetsOfAFetchThatDoesNotCheck(t *testing.T) {
 	})
 }
 
-func (s *groupServer) wantWarnings(text string, want int) {
+func (s *logServer) wantWarnings(text string, want int) {
 	s.t.Helper()
 	if got := strings.Count(s.warnings(), text); got != want {
 		s.t.Errorf("%d warnings with %q, want %d: %s", got, text, want, s.warnings())
