@@ -350,3 +350,12 @@ func TestExportRemnantOfALink(t *testing.T) {
 		})
 	}
 }
+
+func TestImportSaysThatTheClusterHasLinks(t *testing.T) {
+	w := pair(t)
+	err := w.a.Import(t.Context(), strings.NewReader(export(t, w.a, nil)))
+	const want = "Cluster a has cluster links already."
+	if !errors.Is(err, store.ErrLinkExists) || !strings.Contains(err.Error(), want) {
+		t.Errorf("got %v, want %q", err, want)
+	}
+}

@@ -4,7 +4,10 @@ import (
 	"bytes"
 	"context"
 	"errors"
+	"iter"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/internal/faultkv"
@@ -20,6 +23,7 @@ type poller struct {
 	t       *testing.T
 	backend kv.Backend
 	log     *lockedLog
+	peer    *fake
 }
 
 func newPoller(t *testing.T, backend kv.Backend, log *lockedLog) *poller {
@@ -30,7 +34,7 @@ func newPoller(t *testing.T, backend kv.Backend, log *lockedLog) *poller {
 	isRow := func(_ context.Context, e store.WatchEvent) { matches(t, rowcheck.Change(&e), nil) }
 	cluster, err := store.New("a", backend, &store.Options{Dialer: dialer{peer}, Topics: log, ConfirmRestores: true, Changed: isRow})
 	matches(t, err, nil)
-	return &poller{cluster, t, backend, log}
+	return &poller{cluster, t, backend, log, peer}
 }
 
 // linkedPoller returns a poller with the link L, whose log has this end.
@@ -230,5 +234,102 @@ func TestAResumedTruncationWaitsForTheEndsOfTheLog(t *testing.T) {
 		restarted, err := store.New("a", p.backend, &store.Options{Topics: endlessLog{}, ConfirmRestores: confirms})
 		matches(t, err, nil)
 		matches(t, second(restarted.MayResume(t.Context(), page.Duties[0])), store.ErrNotYet)
+	}
+}
+
+func (p *poller) onlyDuty() store.Duty {
+	p.t.Helper()
+	page, err := p.Duties(p.t.Context(), store.MirrorQuery{})
+	if err != nil || len(page.Duties) != 1 {
+		p.t.Fatalf("the duties are %+v, %v", page.Duties, err)
+	}
+	return page.Duties[0]
+}
+
+func TestATruncationIsNotResumedIfTheLogIsUnreadable(t *testing.T) {
+	p := linkedPoller(t, newBackend(), 9)
+	p.request(link.TruncateAndRestore)
+	matches(t, p.poll(1), nil)
+
+	unreadable := topicsFunc(func(context.Context, string) (store.TopicInfo, error) {
+		return store.TopicInfo{}, errors.New("the broker is down")
+	})
+	restarted, err := store.New("a", p.backend, &store.Options{Topics: unreadable})
+	matches(t, err, nil)
+	if may, err := restarted.MayResume(t.Context(), p.onlyDuty()); may || err == nil {
+		t.Errorf("MayResume returns %v, %v; want false and an error", may, err)
+	}
+	p.endsIn(link.MirrorActive, 5)
+}
+
+// The local topic has the sequence number 4 from its failover, and the peer has 5 at the request.
+func TestARestoreIsInterruptedIfThePeerIsNoLongerAhead(t *testing.T) {
+	for name, c := range map[string]struct {
+		sequence uint32
+		status   link.MirrorStatus
+		end      int64
+	}{
+		"behind": {3, link.MirrorFailed, 9},
+		"equal":  {4, link.MirrorFailed, 9},
+		"ahead":  {5, link.MirrorActive, 5},
+	} {
+		t.Run(name, func(t *testing.T) {
+			p := linkedPoller(t, newBackend(), 5)
+			p.request(link.TruncateAndRestore)
+			p.endsIn(link.MirrorActive, 5)
+			p.request(link.Failover)
+			p.endsIn(link.MirrorStopped, 5)
+
+			p.log.end = 9
+			p.peer.topic.Sequence, p.peer.topic.HighSequence = 5, 5
+			p.request(link.TruncateAndRestore)
+			p.peer.topic.Sequence, p.peer.topic.HighSequence = c.sequence, c.sequence
+			p.endsIn(c.status, c.end)
+		})
+	}
+}
+
+func TestALateDutyOfAnEndedRestoreNeedsNoChanges(t *testing.T) {
+	backend := faultkv.New(newBackend())
+	p := linkedPoller(t, backend, 9)
+	idle := p.another()
+	p.request(link.TruncateAndRestore)
+	late := p.onlyDuty()
+	p.endsIn(link.MirrorActive, 5)
+
+	backend.Fail(faultkv.Watch, kv.ErrClosed)
+	matches(t, idle.Deliver(t.Context(), late), nil)
+}
+
+// changelessBackend has watches that yield no change.
+type changelessBackend struct{ kv.Backend }
+
+func (changelessBackend) Watch(ctx context.Context, _ string, _ kv.Revision) iter.Seq2[kv.Change, error] {
+	return func(yield func(kv.Change, error) bool) {
+		<-ctx.Done()
+		yield(kv.Change{}, ctx.Err())
+	}
+}
+
+func TestAPollerDecidesNothingWhileChangesAreWithheld(t *testing.T) {
+	for name, c := range map[string]struct {
+		timeout time.Duration
+		want    error
+	}{
+		"the caller waits":    {time.Hour, store.ErrNotYet},
+		"the caller gives up": {time.Second, context.DeadlineExceeded},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				p := linkedPoller(t, newBackend(), 9)
+				uninformed := newPoller(t, changelessBackend{p.backend}, p.log)
+				p.request(link.TruncateAndRestore)
+
+				ctx, cancel := context.WithTimeout(t.Context(), c.timeout)
+				defer cancel()
+				matches(t, uninformed.Deliver(ctx, p.onlyDuty()), c.want)
+				p.endsIn(link.MirrorActive, 5)
+			})
+		})
 	}
 }
