@@ -28,6 +28,8 @@ const (
 	maxLastSyncs = 10_000
 	// gatherTime is how long a sync outside the period waits for more topics, which then share its calls.
 	gatherTime = 50 * time.Millisecond
+	// firstGatherTime is gatherTime unless a last sync waits. A new topic needs two syncs before its first record.
+	firstGatherTime = 10 * time.Millisecond
 )
 
 // topicSync copies configs and consumer offsets for the mirror topics of one link whose work this process has.
@@ -356,11 +358,21 @@ func (s *topicSync) Describe() scheduler.Description {
 	return scheduler.Description{What: string(link.TaskTopicConfigsSync), Link: s.link.Name, LimitsCalls: true}
 }
 
+func (s *topicSync) timeToGather() time.Duration {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+
+	if len(s.waiting) == 0 {
+		return firstGatherTime
+	}
+	return gatherTime
+}
+
 func (s *topicSync) Do(ctx context.Context, a *scheduler.Attempt) (scheduler.Pause, error) {
 	s.promptAttempt.Store(a)
 	defer s.promptAttempt.Store(nil)
 
-	if err := sleep.For(ctx, gatherTime); err != nil {
+	if err := sleep.For(ctx, s.timeToGather()); err != nil {
 		return 0, err
 	}
 	s.mu.Lock()
