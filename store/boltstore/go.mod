@@ -3,7 +3,7 @@ module github.com/clusterlink-go/clusterlink/store/boltstore
 go 1.26.0
 
 require (
-	github.com/clusterlink-go/clusterlink v0.0.0-20261227091413-a6605390aaca
+	github.com/clusterlink-go/clusterlink v0.0.0-20261227101450-c66710917bdb
 	go.etcd.io/bbolt v1.5.0
 )
 

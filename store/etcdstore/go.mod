@@ -3,7 +3,7 @@ module github.com/clusterlink-go/clusterlink/store/etcdstore
 go 1.26.0
 
 require (
-	github.com/clusterlink-go/clusterlink v0.0.0-20261227091413-a6605390aaca
+	github.com/clusterlink-go/clusterlink v0.0.0-20261227101450-c66710917bdb
 	go.etcd.io/etcd/api/v3 v3.7.3
 	go.etcd.io/etcd/client/v3 v3.7.3
 	go.etcd.io/etcd/server/v3 v3.7.3
