@@ -191,9 +191,8 @@ func (g *gate) steps() []step {
 	// This step is first because with -tested, go test waits until its output is read.
 	first := []step{{"test/root", "go test ./...", g.test}}
 
-	// The tests of nested modules mostly wait for servers, so the other steps use the CPU meanwhile. One after
-	// another, the tests of the backends and of the examples would outlast those steps by minutes.
-	var backends, examples []step
+	// The tests of nested modules mostly wait for servers, so the other steps use the CPU meanwhile.
+	var waiting []step
 	busy := []step{
 		{"fmt", "gofumpt finds nothing to change, in any module", g.format},
 		{"vet/root", "go vet ./...", g.vet("")},
@@ -205,17 +204,13 @@ func (g *gate) steps() []step {
 	}
 	for _, m := range g.modules {
 		busy = append(busy, g.moduleChecks(m)...)
-		switch m {
-		case benchModule:
-		case "internal/compat":
-			examples = g.moduleTests(m)
-		default:
-			backends = append(g.moduleTests(m), backends...) // the last ones wait most
+		if m != benchModule {
+			waiting = append(g.moduleTests(m), waiting...) // the backends wait most
 		}
 	}
 
 	if len(g.only) > 0 {
-		return slices.Concat(first, backends, examples, busy)
+		return slices.Concat(first, waiting, busy)
 	}
-	return append(first, overlap(overlap(backends, examples), busy)...)
+	return append(first, overlap(waiting, busy)...)
 }
