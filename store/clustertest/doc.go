@@ -16,4 +16,14 @@
 // a real host does. Then brokers accept records until the host has fenced a topic, and
 // a Fault can let another host take over during a duty. The other clusters do their duties
 // like a host that calls [store.Cluster.Duties].
+//
+// # Differences from package store/host
+//
+//   - Auto-create runs every topic.config.sync.ms, and skips a selected topic that can't be mirrored. A host uses
+//     metadata.max.age.ms, and shows INVALID_REQUEST_ERROR.
+//   - The log of a new mirror topic exists at once, with its configs. Under a host, the first duty creates the log.
+//   - Lags are current, but without UseKafkaLogs they freeze in an outage. A host shows the last known lags, or none.
+//   - An ACTIVE topic shows a reason in the next step. A host waits 10 seconds.
+//   - A topic with a diverged source fails in the next step. A host can wait 5 seconds.
+//   - Defaults of brokers, share groups, hidden groups, and pending or expiring offsets are not simulated.
 package clustertest
