@@ -4,6 +4,7 @@ package limit
 import (
 	"context"
 	"sync"
+	"sync/atomic"
 )
 
 // Semaphore has a place for each call that may run. Callers get the places in the order of their arrival. Copies of a
@@ -33,17 +34,28 @@ func (s Semaphore) Acquire(ctx context.Context) error {
 // Release frees a place that Acquire has taken.
 func (s Semaphore) Release() { <-s.taken }
 
-// ForEach calls do with each number below n, and waits for the calls. Each has a goroutine, and at most width run at a
-// time. width must be positive unless n is 0.
+// ForEach calls do with each number below n, at most width at a time, and waits for the calls. width must be positive
+// unless n is 0.
+//
+// The first call runs in the caller's goroutine. So a single call starts no goroutine, and its panic reaches the caller.
 func ForEach(n, width int, do func(i int)) {
-	running := NewSemaphore(width)
-	var calls sync.WaitGroup
-	for i := range n {
-		running.taken <- struct{}{}
-		calls.Go(func() {
-			defer running.Release()
+	var last atomic.Int64 // the highest number that a goroutine has claimed
+	last.Store(int64(min(n, width) - 1))
+	callFrom := func(first int) {
+		for i := first; i < n; i = int(last.Add(1)) {
 			do(i)
-		})
+		}
 	}
-	calls.Wait()
+
+	var others sync.WaitGroup
+	defer others.Wait()
+	for first := 1; first < min(n, width); first++ {
+		others.Go(func() { callFrom(first) })
+	}
+	callFrom(0)
+}
+
+// Concurrently is [ForEach] for all items at the same time.
+func Concurrently[T any](items []T, do func(T)) {
+	ForEach(len(items), len(items), func(i int) { do(items[i]) })
 }

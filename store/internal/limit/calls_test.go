@@ -53,3 +53,22 @@ func TestForEachRunsWidthCallsAtATime(t *testing.T) {
 func TestForEachOfNothing(t *testing.T) {
 	limit.ForEach(0, 0, func(i int) { t.Errorf("call %d", i) })
 }
+
+func TestAPanicOfTheFirstCallReachesTheCallerAfterTheOtherCalls(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		hasReturned := false
+		defer func() {
+			if got := recover(); got != "first" || !hasReturned {
+				t.Errorf("the panic is %v; the other call has returned: %v", got, hasReturned)
+			}
+		}()
+
+		limit.Concurrently([]string{"first", "second"}, func(item string) {
+			if item == "first" {
+				panic(item)
+			}
+			time.Sleep(time.Second)
+			hasReturned = true
+		})
+	})
+}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/internal/sleep"
 	"github.com/clusterlink-go/clusterlink/store/internal/kvloop"
+	"github.com/clusterlink-go/clusterlink/store/internal/limit"
 	"github.com/clusterlink-go/clusterlink/store/internal/timing"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
@@ -242,31 +243,29 @@ func (m *Membership) confirm(ctx context.Context) error {
 	ctx, fail := context.WithCancelCause(ctx)
 	defer fail(nil)
 
-	var calls sync.WaitGroup
-	start := func(call func(context.Context) error) {
-		calls.Go(func() {
-			if err := m.repeat(ctx, call); err != nil {
-				fail(err)
-			}
-		})
+	run := func(call func(context.Context) error) {
+		if err := m.repeat(ctx, call); err != nil {
+			fail(err)
+		}
 	}
 
+	var calls []func(context.Context) error
 	beating := m.needsHeartbeats()
 	if beating {
-		start(m.heartbeat)
+		calls = append(calls, m.heartbeat)
 	}
 	if m.lease != "" {
-		start(m.renew)
+		calls = append(calls, m.renew)
 	}
 	var p *presence
-	start(func(ctx context.Context) (err error) {
+	calls = append(calls, func(ctx context.Context) (err error) {
 		p, err = m.readOwnPresence(ctx)
 		if err == nil && !beating && !p.allHaveLeases() {
-			start(m.heartbeat) // a host without leases has just joined
+			run(m.heartbeat) // a host without leases has just joined
 		}
 		return err
 	})
-	calls.Wait()
+	limit.Concurrently(calls, run)
 
 	if err := context.Cause(ctx); err != nil {
 		return err

@@ -135,16 +135,19 @@ func (s *steward) findDead(ctx context.Context, p *presence) (dead []string, err
 	names := slices.Sorted(maps.Keys(p.table.Hosts))
 	alive, failures := make([]bool, len(names)), make([]error, len(names))
 
-	limit.ForEach(len(names), len(names), func(i int) {
-		name := names[i]
-		switch lease := p.hosts[name].lease; {
+	var leased []int // indexes of names
+	for i, name := range names {
+		switch {
 		case name == s.m.roster.cfg.Host:
 			alive[i] = true
-		case lease == "" || s.m.lease == "":
+		case p.hosts[name].lease == "" || s.m.lease == "":
 			alive[i] = !silent[name]
 		default:
-			alive[i], failures[i] = s.m.roster.cfg.Leases.Alive(ctx, lease)
+			leased = append(leased, i)
 		}
+	}
+	limit.Concurrently(leased, func(i int) {
+		alive[i], failures[i] = s.m.roster.cfg.Leases.Alive(ctx, p.hosts[names[i]].lease)
 	})
 
 	for i, name := range names {

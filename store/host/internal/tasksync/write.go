@@ -69,13 +69,15 @@ func (e *Engine) stillDue(ctx context.Context, items []*item) (due []*item) {
 	defer cancel()
 
 	errs := make([]error, len(items))
-	limit.ForEach(len(items), len(items), func(i int) {
-		if e.isOpen(items[i]) {
-			errs[i] = items[i].checkDue(ctx)
+	var open []int // indexes of items
+	for i, it := range items {
+		if e.isOpen(it) {
+			open = append(open, i)
 		} else {
 			errs[i] = hosterr.ErrOvertaken
 		}
-	})
+	}
+	limit.Concurrently(open, func(i int) { errs[i] = items[i].checkDue(ctx) })
 
 	for i, it := range items {
 		switch {
