@@ -17,6 +17,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/store/host/internal/hosterr"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/linkinfo"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/scheduler"
+	"github.com/clusterlink-go/clusterlink/store/internal/limit"
 	"github.com/clusterlink-go/clusterlink/store/internal/topicid"
 )
 
@@ -55,7 +56,7 @@ type audit struct {
 	nextSample string
 	sampleDue  time.Time
 
-	warning sync.Once
+	warnings limit.Warnings
 
 	mu sync.Mutex
 	// watched has the topics about which the audit must ask again. A finding has an Err, an undecided topic none.
@@ -268,9 +269,9 @@ func (u *audit) adoptSequence(ctx context.Context, a *scheduler.Attempt, m *stor
 
 func (u *audit) report(ctx context.Context, a *scheduler.Attempt, topic string, finding error) {
 	u.watch(topic, finding)
-	u.warning.Do(func() {
+	if u.warnings.AllowOnce("") {
 		a.Log(ctx, slog.LevelWarn, "the two clusters disagree about the roles of topics", slog.String("example", topic), slog.Any("error", finding))
-	})
+	}
 }
 
 // isMirror reports whether a topic with that stored status is a mirror topic, and has not begun to stop.

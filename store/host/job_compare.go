@@ -51,9 +51,7 @@ func (j *Job) checkSameRecords(ctx context.Context, logs *logcheck.Logs) error {
 	switch {
 	case !logs.Mirror.Exists || !logs.HasRecords():
 	case h.opts.PrefixOfSource == nil:
-		h.warnedOfComparison.Do(func() {
-			h.opts.Logger.Warn("a mirror topic has records that are not compared with its source; set Options.PrefixOfSource", slog.String("topic", j.Mirror.Topic))
-		})
+		h.warnOnce("a mirror topic has records that are not compared with its source; set Options.PrefixOfSource", slog.String("topic", j.Mirror.Topic))
 	default:
 		ctx, cancel := context.WithTimeout(ctx, h.opts.Timeout)
 		defer cancel()

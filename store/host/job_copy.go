@@ -151,9 +151,7 @@ func (j *Job) checkCopy(ctx context.Context, logs *logcheck.Logs) error {
 	h, stored, source := j.duty.host, &j.Mirror.Copy, &logs.Source
 	switch {
 	case source.StartOffsets == nil:
-		h.warnedOfStarts.Do(func() {
-			h.opts.Logger.Warn("retention, compaction and mirror.start.offset.spec are not checked; set TopicInfo.StartOffsets", slog.String("topic", j.Mirror.Topic))
-		})
+		h.warnOnce("retention, compaction and mirror.start.offset.spec are not checked; set TopicInfo.StartOffsets", slog.String("topic", j.Mirror.Topic))
 		return nil
 	case len(source.StartOffsets) != len(source.EndOffsets), len(logs.Mirror.StartOffsets) != len(logs.Mirror.EndOffsets),
 		logs.Mirror.Exists && logs.Mirror.EndOffsets == nil:

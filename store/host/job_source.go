@@ -50,10 +50,8 @@ func (j *Job) CheckSource(ctx context.Context, source, mirror store.TopicInfo) e
 	if err := j.checkDescriptions(source, mirror); err != nil {
 		return err
 	}
-	if h := j.duty.host; j.cluster.Topics() == nil {
-		h.warnedOfTopics.Do(func() {
-			h.opts.Logger.Warn("an existing topic can become a mirror topic, and no truncation is checked; set store.Options.Topics")
-		})
+	if j.cluster.Topics() == nil {
+		j.duty.host.warnOnce("an existing topic can become a mirror topic, and no truncation is checked; set store.Options.Topics")
 	}
 
 	if err := j.checkExists(ctx, mirror); err != nil {

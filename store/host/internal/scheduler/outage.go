@@ -17,7 +17,7 @@ type outage struct {
 
 	refused  bool      // the last error was a rejected login
 	answered time.Time // when the held tasks were last released
-	warned   time.Time
+	warnings limit.Warnings
 
 	scouting bool
 	scouts   int // that have failed in a row
@@ -82,11 +82,7 @@ func (s *Scheduler) noteNoAnswer(t *Task) (warns bool) {
 		s.planScout(o)
 	}
 
-	warns = o.warned.IsZero() || o.answered.After(o.warned) && now.Sub(o.warned) >= limit.WarningPeriod
-	if warns {
-		o.warned = now
-	}
-	return warns
+	return o.warnings.AllowAfterRecovery(o.link, o.answered, now)
 }
 
 // noteAnswer notes that a task has got further than to the error of the other cluster, if it had one.

@@ -73,7 +73,7 @@ type Engine struct {
 	// hasEpochs is set by [Engine.NoteEpochs].
 	hasEpochs atomic.Bool
 
-	warnedOfTasks, warnedOfChecks, warnedOfDefaults sync.Once
+	setupWarnings limit.Warnings // by message
 	// warnedOfUnread limits the warnings of failovers about offsets that were not read. All links share one subject.
 	warnedOfUnread limit.Warnings
 
@@ -137,4 +137,11 @@ func (e *Engine) Len() int {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	return len(e.byLink)
+}
+
+// warnOnce logs a warning about the server's setup, unless it has logged that message before.
+func (e *Engine) warnOnce(message string, attrs ...slog.Attr) {
+	if e.setupWarnings.AllowOnce(message) {
+		e.cfg.Logger.LogAttrs(context.Background(), slog.LevelWarn, message, attrs...)
+	}
 }
