@@ -86,21 +86,26 @@ func (c plainConfigs) Of(topic string) (linktask.TopicConfigs, bool) {
 // convertOffsetsOf returns a read of offsets with the engine's type of result, or nil if read is nil.
 func convertOffsetsOf[Query any](
 	read func(context.Context, *store.Link, Query) ([]GroupOffset, error),
-) func(context.Context, *store.Link, Query) ([]tasksync.GroupOffset, error) {
+) func(context.Context, *store.Link, Query) (tasksync.Offsets, error) {
 	if read == nil {
 		return nil
 	}
 
-	return func(ctx context.Context, remote *store.Link, q Query) ([]tasksync.GroupOffset, error) {
+	return func(ctx context.Context, remote *store.Link, q Query) (tasksync.Offsets, error) {
 		offsets, err := read(ctx, remote, q)
-		converted := make([]tasksync.GroupOffset, len(offsets))
-		for i, o := range offsets {
-			converted[i] = tasksync.GroupOffset{
-				Group: o.Group, Topic: o.Topic, Partition: o.Partition, Offset: o.Offset, Metadata: o.Metadata, Kind: string(o.Kind),
-				Active: o.Active, Pending: o.Pending,
-			}
-		}
-		return converted, err
+		return groupOffsets(offsets), err
+	}
+}
+
+type groupOffsets []GroupOffset
+
+func (g groupOffsets) Len() int { return len(g) }
+
+func (g groupOffsets) At(i int) tasksync.GroupOffset {
+	o := &g[i]
+	return tasksync.GroupOffset{
+		Group: o.Group, Topic: o.Topic, Partition: o.Partition, Offset: o.Offset, Metadata: o.Metadata, Kind: string(o.Kind),
+		Active: o.Active, Pending: o.Pending,
 	}
 }
 

@@ -44,11 +44,11 @@ func (c committed) groups(topic string) (names []string) {
 }
 
 // newCommitted sorts the result of a read, of which the caller needs the offsets for so many topics.
-func (e *Engine) newCommitted(list []GroupOffset, topics int) committed {
+func (e *Engine) newCommitted(list Offsets, topics int) committed {
 	c := committed{
-		byTopic: make(map[string][]linktask.Commit, min(topics, len(list))), others: map[string][]GroupOffset{}, active: map[string]bool{},
+		byTopic: make(map[string][]linktask.Commit, min(topics, list.Len())), others: map[string][]GroupOffset{}, active: map[string]bool{},
 	}
-	for _, o := range list {
+	for o := range allOffsets(list) {
 		c.active[o.Group] = c.active[o.Group] || o.Active
 		switch {
 		case o.Partition < 0, o.Offset < 0 && !o.Pending: // Kafka answers -1 for a partition without an offset
@@ -70,7 +70,7 @@ func (e *Engine) newCommitted(list []GroupOffset, topics int) committed {
 
 // readLocalOffsets reads the offsets that groups have on this cluster. One in an open transaction counts as active.
 func (e *Engine) readLocalOffsets(ctx context.Context, a *scheduler.Attempt, topics int, groups map[string]bool) (committed, error) {
-	list, err := scheduler.Result(ctx, a, e.cfg.Timeout, func(ctx context.Context) ([]GroupOffset, error) {
+	list, err := scheduler.Result(ctx, a, e.cfg.Timeout, func(ctx context.Context) (Offsets, error) {
 		return e.cfg.Server.GroupOffsets(ctx, nil, func(group string) bool { return groups[group] })
 	})
 	c := e.newCommitted(list, topics)
@@ -85,7 +85,7 @@ func (e *Engine) readLocalOffsets(ctx context.Context, a *scheduler.Attempt, top
 // readSourceOffsets reads the offsets of the selected groups of the other cluster, or of all. It asks again for what that
 // answer may lack.
 func (s *topicSync) readSourceOffsets(ctx context.Context, a *scheduler.Attempt, items []*item, all bool) (committed, error) {
-	list, err := scheduler.Result(ctx, a, s.cfg.Timeout, func(ctx context.Context) ([]GroupOffset, error) {
+	list, err := scheduler.Result(ctx, a, s.cfg.Timeout, func(ctx context.Context) (Offsets, error) {
 		return s.cfg.Server.GroupOffsets(ctx, s.link, func(group string) bool { return all || s.selects(group) })
 	})
 	listed := s.newCommitted(list, len(items))
@@ -98,17 +98,17 @@ func (s *topicSync) readSourceOffsets(ctx context.Context, a *scheduler.Attempt,
 		lacking = s.lackingGroups(items, listed)
 		err = s.addForgottenGroups(ctx, a, lacking, items, listed)
 	}
-	var more []GroupOffset
+	var more offsetList
 	for names := range slices.Chunk(slices.Sorted(maps.Keys(lacking)), maxTopics) {
-		some, readErr := scheduler.Result(ctx, a, s.cfg.Timeout, func(ctx context.Context) ([]GroupOffset, error) {
+		some, readErr := scheduler.Result(ctx, a, s.cfg.Timeout, func(ctx context.Context) (Offsets, error) {
 			return s.cfg.Server.NamedOffsets(ctx, s.link, names)
 		})
-		more, err = append(more, some...), hosterr.Worse(err, readErr)
+		more, err = slices.AppendSeq(more, allOffsets(some)), hosterr.Worse(err, readErr)
 	}
 	if s.cfg.Server.PartitionOffsets != nil && items[0].last {
 		for batch := range slices.Chunk(items, maxTopics) {
 			some, readErr := s.readPartitions(ctx, a, batch, listed)
-			more, err = append(more, some...), hosterr.Worse(err, readErr)
+			more, err = slices.AppendSeq(more, allOffsets(some)), hosterr.Worse(err, readErr)
 		}
 	}
 	if len(more) == 0 {
@@ -125,7 +125,7 @@ const maxPairs = 100_000
 
 // readPartitions asks for each partition of some topics, because a transaction may have sent the first offset of one.
 // If that is too much, it asks a group that has offsets only about the topics that they are for.
-func (s *topicSync) readPartitions(ctx context.Context, a *scheduler.Attempt, items []*item, listed committed) ([]GroupOffset, error) {
+func (s *topicSync) readPartitions(ctx context.Context, a *scheduler.Attempt, items []*item, listed committed) (Offsets, error) {
 	var topics []string
 	consumed := map[string][]string{} // by group
 	for _, it := range items {
@@ -144,15 +144,15 @@ func (s *topicSync) readPartitions(ctx context.Context, a *scheduler.Attempt, it
 		}
 		return topics
 	}
-	return scheduler.Result(ctx, a, s.cfg.Timeout, func(ctx context.Context) ([]GroupOffset, error) {
+	return scheduler.Result(ctx, a, s.cfg.Timeout, func(ctx context.Context) (Offsets, error) {
 		return s.cfg.Server.PartitionOffsets(ctx, s.link, topicsOf)
 	})
 }
 
 // withNewer returns the offsets of two reads, with one for each partition of a group. Only the first read knows Active.
-func withNewer(first, second []GroupOffset) (merged []GroupOffset) {
+func withNewer(first, second Offsets) (merged offsetList) {
 	index := map[GroupOffset]int{}
-	for _, o := range slices.Concat(first, second) {
+	for o := range allOffsets(first, second) {
 		at := GroupOffset{Group: o.Group, Topic: o.Topic, Partition: o.Partition}
 		i, known := index[at]
 		switch {
@@ -214,10 +214,10 @@ func (s *topicSync) addForgottenGroups(ctx context.Context, a *scheduler.Attempt
 		_, found := listed.active[group]
 		return selected && !found
 	}
-	copies, err := scheduler.Result(ctx, a, s.cfg.Timeout, func(ctx context.Context) ([]GroupOffset, error) {
+	copies, err := scheduler.Result(ctx, a, s.cfg.Timeout, func(ctx context.Context) (Offsets, error) {
 		return s.cfg.Server.GroupOffsets(ctx, nil, isLacking)
 	})
-	for _, o := range copies {
+	for o := range allOffsets(copies) {
 		if group, _ := s.rules.SourceGroup(o.Group); topics[o.Topic] && isLacking(o.Group) {
 			lacking[group] = true
 		}

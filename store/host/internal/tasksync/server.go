@@ -2,6 +2,7 @@ package tasksync
 
 import (
 	"context"
+	"iter"
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/link"
@@ -20,14 +21,14 @@ type Server struct {
 	HasDefaults       bool
 	AlterTopicConfigs func(ctx context.Context, changes map[string]map[string]*string) error
 
-	GroupOffsets  func(ctx context.Context, remote *store.Link, selects func(group string) bool) ([]GroupOffset, error)
+	GroupOffsets  func(ctx context.Context, remote *store.Link, selects func(group string) bool) (Offsets, error)
 	EndOffsets    func(ctx context.Context, topics []string) (map[string][]int64, error)
 	CommitOffsets func(ctx context.Context, offsets []GroupOffset) error
 	// AcceptsKind reports whether CommitOffsets accepts a kind of group.
 	AcceptsKind func(kind string) bool
 	// NamedOffsets, PartitionOffsets and OffsetRetention are optional.
-	NamedOffsets     func(ctx context.Context, remote *store.Link, groups []string) ([]GroupOffset, error)
-	PartitionOffsets func(ctx context.Context, remote *store.Link, topicsOf func(group string) []string) ([]GroupOffset, error)
+	NamedOffsets     func(ctx context.Context, remote *store.Link, groups []string) (Offsets, error)
+	PartitionOffsets func(ctx context.Context, remote *store.Link, topicsOf func(group string) []string) (Offsets, error)
 	OffsetRetention  time.Duration
 
 	ACLs      func(ctx context.Context, remote *store.Link) ([]validate.ACL, error)
@@ -58,6 +59,34 @@ type ConfigsByTopic interface {
 	Len() int
 	// Of returns the configs of a topic, and whether it was read.
 	Of(topic string) (linktask.TopicConfigs, bool)
+}
+
+// Offsets is the result of a read of offsets, also of one that has failed. It is an interface so that no round copies
+// the server's slice.
+type Offsets interface {
+	// Len returns the number of offsets that were read.
+	Len() int
+	// At returns the offset with an index below Len.
+	At(i int) GroupOffset
+}
+
+// offsetList implements [Offsets] for the offsets of several reads.
+type offsetList []GroupOffset
+
+func (l offsetList) Len() int             { return len(l) }
+func (l offsetList) At(i int) GroupOffset { return l[i] }
+
+// allOffsets yields the offsets of some reads in their order.
+func allOffsets(reads ...Offsets) iter.Seq[GroupOffset] {
+	return func(yield func(GroupOffset) bool) {
+		for _, read := range reads {
+			for i := range read.Len() {
+				if !yield(read.At(i)) {
+					return
+				}
+			}
+		}
+	}
 }
 
 // GroupOffset is a host.GroupOffset: the offset that a group has committed for one partition.
