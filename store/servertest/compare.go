@@ -30,9 +30,8 @@ type comparison struct {
 	secrets []string
 	// ids maps the model's link ids to the system's.
 	ids map[string]string
-	// racedFailures is the map of the model, and cluster the cluster of the call whose answers are compared.
+	// racedFailures is the map of the model.
 	racedFailures map[thing]bool
-	cluster       string
 }
 
 func newComparison(o *Options) *comparison {
@@ -54,6 +53,8 @@ func (c *comparison) addSecret(value string) {
 
 // place is a part of an answer.
 type place struct {
+	// cluster is the cluster that has answered.
+	cluster string
 	// subject describes it: `link_state of link "L"`.
 	subject string
 	// item is the link, mirror topic or config that it belongs to, and member the member of that item.
@@ -116,10 +117,9 @@ func (c *comparison) replies(call *store.Call, want, got *store.Reply) *mismatch
 		return place{}.differs("the answer is not valid JSON: %v", err).because("the API answers in JSON")
 	}
 
-	c.cluster = call.Cluster
-	at := place{subject: "the answer"}
+	at := place{cluster: call.Cluster, subject: "the answer"}
 	if item, ok := w.(object); ok && isItem(item) {
-		at = place{subject: name(item, nil), item: item}
+		at.subject, at.item = name(item, nil), item
 	}
 	return c.values(at, w, g)
 }
@@ -201,7 +201,7 @@ func (c *comparison) member(owner place, key string, wanted, gotten object) *mis
 		return nil
 	}
 
-	at := place{subject: key + " of " + owner.subject, item: owner.item, member: cmp.Or(owner.member, key)}
+	at := place{cluster: owner.cluster, subject: key + " of " + owner.subject, item: owner.item, member: cmp.Or(owner.member, key)}
 	switch key {
 	case "message", "error_message":
 		if owner.member != "" || isText(want) == isText(got) {
@@ -216,7 +216,7 @@ func (c *comparison) member(owner place, key string, wanted, gotten object) *mis
 			return c.linkID(at, id, got)
 		}
 	case "mirror_topic_error":
-		mirror := thing{cluster: c.cluster, link: at.text("link_name"), topic: at.text("mirror_topic_name")}
+		mirror := thing{cluster: at.cluster, link: at.text("link_name"), topic: at.text("mirror_topic_name")}
 		if c.racedFailures[mirror] && meansDeletedSource(want) && meansDeletedSource(got) {
 			return nil
 		}
