@@ -43,17 +43,22 @@ type fullServer struct {
 
 const fullPassword = "correct-horse"
 
+func newFullServer(id string, cluster *store.Cluster, fault string) *fullServer {
+	s := &fullServer{
+		id: id, cluster: cluster, fault: fault,
+		active: map[string]bool{}, acls: map[validate.ACL]bool{}, marks: map[string]int{},
+	}
+	s.Plane = fakeplane.Plane{
+		Logs: &fakeplane.Logs{Cluster: id, EndsOnly: true}, OmitsConfigs: true,
+		Connect: s.connect, Check: s.check, Send: s.send, Guard: s.guard,
+	}
+	return s
+}
+
 func openFull(fault string) Open {
 	return func(_ context.Context, eastCluster, westCluster *store.Cluster) (Server, Server, error) {
-		east, west := &fullServer{id: "east", cluster: eastCluster}, &fullServer{id: "west", cluster: westCluster}
+		east, west := newFullServer("east", eastCluster, fault), newFullServer("west", westCluster, fault)
 		east.other, west.other = west, east
-		for _, s := range []*fullServer{east, west} {
-			s.fault, s.marks, s.active, s.acls = fault, map[string]int{}, map[string]bool{}, map[validate.ACL]bool{}
-			s.Plane = fakeplane.Plane{
-				Logs: &fakeplane.Logs{Cluster: s.id, EndsOnly: true}, OmitsConfigs: true,
-				Connect: s.connect, Check: s.check, Send: s.send, Guard: s.guard,
-			}
-		}
 		return east, west, nil
 	}
 }
