@@ -2,6 +2,7 @@ package fakeplane
 
 import (
 	"context"
+	"fmt"
 	"slices"
 
 	"github.com/clusterlink-go/clusterlink/store"
@@ -48,7 +49,7 @@ func (c *Change) Create() {
 	if c.Topic.Exists() {
 		return
 	}
-	c.plane.Create(c.Topic.Name, 1)
+	c.plane.Create(c.Topic.Name, max(len(c.Cuts), 1))
 	if c.plane.OmitsConfigs {
 		return
 	}
@@ -178,12 +179,16 @@ func (p *Plane) Fence(ctx context.Context, job *host.Job) error {
 	return err
 }
 
-// Truncate cuts the logs, and lowers the committed offsets.
+// Truncate cuts the logs, and lowers the committed offsets. It rejects a cut of a partition that the topic lacks.
 func (p *Plane) Truncate(ctx context.Context, job *host.Job) (id string, err error) {
 	c := &Change{Job: job, Cuts: slices.Clone(job.Duty.Offsets)}
 	_, err = p.change(ctx, c, func(t *Topic) error {
-		for n := range min(len(c.Cuts), len(t.Partitions)) {
-			t.Partitions[n].Cut(c.Cuts[n])
+		if len(c.Cuts) > len(t.Partitions) {
+			return fmt.Errorf("fakeplane: %d cuts for the %d partitions of topic %q", len(c.Cuts), len(t.Partitions), t.Name)
+		}
+
+		for n, cut := range c.Cuts {
+			t.Partitions[n].Cut(cut)
 		}
 		t.LowerOffsets()
 		id = p.describe(t).ID
