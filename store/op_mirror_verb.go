@@ -11,6 +11,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store/internal/kvloop"
+	"github.com/clusterlink-go/clusterlink/store/internal/limit"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 	"github.com/clusterlink-go/clusterlink/validate"
 )
@@ -243,7 +244,7 @@ func (r *verbRequest) attempt(ctx context.Context, verbs []*topicVerb) {
 	}
 
 	if r.asksPeer() {
-		concurrently(verbs, r.begin) // for an ordinary topic, it asks the store and the host
+		limit.Concurrently(verbs, r.begin) // for an ordinary topic, it asks the store and the host
 		r.addPeerFacts(ctx, verbs)
 	} else {
 		for _, v := range verbs {
@@ -291,7 +292,7 @@ func (r *verbRequest) attempt(ctx context.Context, verbs []*topicVerb) {
 	}
 
 	if r.verb == link.TruncateAndRestore && r.asksPeer() {
-		concurrently(verbs, func(v *topicVerb) {
+		limit.Concurrently(verbs, func(v *topicVerb) {
 			if v.err == nil {
 				v.result.Truncated = r.c.truncation(v.ctx, v.topic, &v.peer)
 			}

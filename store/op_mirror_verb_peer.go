@@ -12,6 +12,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/internal/codes"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store/internal/hostcall"
+	"github.com/clusterlink-go/clusterlink/store/internal/limit"
 )
 
 // asksPeer reports whether the answer to a request can depend on the other cluster.
@@ -54,7 +55,7 @@ func (r *verbRequest) addPeerFacts(ctx context.Context, verbs []*topicVerb) {
 	}
 
 	r.askPeer(ctx, open)
-	concurrently(open, func(v *topicVerb) { v.err = r.addFacts(v) })
+	limit.Concurrently(open, func(v *topicVerb) { v.err = r.addFacts(v) })
 
 	for _, v := range open {
 		if v.peer.LinkID != r.link.ID { // the other half may be gone
@@ -174,16 +175,4 @@ func (v *topicVerb) explainOtherLink(err error) error {
 		return err
 	}
 	return refuse(rejected, "Topic '%s' on the other cluster is a mirror topic of another link. If it has stopped, delete that link to reverse it over this one.", v.topic)
-}
-
-// concurrently calls do for each topic, and waits for all calls. Unlike with [limit.ForEach], the first runs in the
-// caller's goroutine. So a request for one topic starts none, and a panic of the server's code reaches its caller.
-func concurrently(verbs []*topicVerb, do func(*topicVerb)) {
-	var calls sync.WaitGroup
-	defer calls.Wait()
-
-	for _, v := range verbs[1:] {
-		calls.Go(func() { do(v) })
-	}
-	do(verbs[0])
 }
