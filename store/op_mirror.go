@@ -12,6 +12,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store/internal/hostcall"
 	"github.com/clusterlink-go/clusterlink/store/internal/linktask"
+	"github.com/clusterlink-go/clusterlink/store/internal/topicid"
 	"github.com/clusterlink-go/clusterlink/validate"
 )
 
@@ -220,12 +221,12 @@ func (c *Cluster) reportDeletion(ctx context.Context, id link.ID, topic, topicID
 	}
 
 	err := c.onTopic(ctx, c.byLinkID(id, topic), fsm.MirrorEvent{Name: fsm.EventDeleteTopic}, nil, func(a *topicChange) error {
-		if topicID != "" && topicID != a.before.TopicID {
+		if !topicid.Matches(a.before.TopicID, topicID) {
 			return nil
 		}
 		if c.opts.Host != "" {
 			info, err := c.localTopic(ctx, topic)
-			if err != nil || info.Exists && (a.before.TopicID == "" || a.before.TopicID == info.ID) {
+			if err != nil || info.Exists && topicid.Matches(info.ID, a.before.TopicID) {
 				return err
 			}
 		}

@@ -9,6 +9,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/internal/codes"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store/internal/offsets"
+	"github.com/clusterlink-go/clusterlink/store/internal/topicid"
 )
 
 // sourceOfDeleted is the [PeerTopic].SourceID of a STOPPED topic whose log is missing or another one. It keeps older
@@ -19,10 +20,10 @@ const sourceOfDeleted = "stopped-topic-was-deleted"
 // the same name. If the peer knows an id, the local topic must show it, unless this server has shown none at all: the
 // export of a cluster with ids can be loaded into one without.
 func (c *Cluster) wasMirrored(local *TopicInfo, stopped *PeerTopic) bool {
-	switch stopped.SourceID {
-	case "", local.ID:
+	switch {
+	case topicid.Matches(local.ID, stopped.SourceID):
 		return true
-	case sourceOfDeleted:
+	case stopped.SourceID == sourceOfDeleted:
 		return false
 	}
 	return c.opts.Topics == nil || local.Exists && !c.hasTopicIDs.Load()

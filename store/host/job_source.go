@@ -75,7 +75,7 @@ func (j *Job) CheckSource(ctx context.Context, source, mirror store.TopicInfo) e
 	switch {
 	case m.SourceMissing:
 		return j.reportChange(ctx, fsm.MirrorEvent{Name: fsm.EventSourceBack})
-	case mirror.Exists && (mirror.Partitions > m.Partitions || mirror.ID != "" && mirror.ID != m.TopicID):
+	case mirror.Exists && (mirror.Partitions > m.Partitions || !topicid.Matches(m.TopicID, mirror.ID)):
 		return j.reportChange(ctx, fsm.MirrorEvent{Name: fsm.EventPartitionsAdded, TopicID: mirror.ID})
 	case m.SourceID == "" && source.ID != "" && len(source.ID) <= 64 && link.PlainName(source.ID): // see [store.TopicInfo]
 		return j.duty.afterReport(j.cluster.ReportSourceID(ctx, j.Duty, source.ID))

@@ -13,3 +13,11 @@ func TestOnlyKnownIDsDiffer(t *testing.T) {
 		}
 	}
 }
+
+func TestAnUnknownIDMatchesNoWantedID(t *testing.T) {
+	for ids, want := range map[[2]string]bool{{"a", "b"}: false, {"a", "a"}: true, {"a", ""}: true, {"", "b"}: false, {"", ""}: true} {
+		if got := topicid.Matches(ids[0], ids[1]); got != want {
+			t.Errorf("%q: %v", ids, got)
+		}
+	}
+}
