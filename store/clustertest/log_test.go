@@ -365,3 +365,22 @@ func TestCompactionDuringAPauseIsNoticed(t *testing.T) {
 	w.Settle()
 	wantShown(t, w, link.MirrorActive, "it may have keys", "0:0")
 }
+
+// The fixture is the snapshot of TestCompactionDuringAPauseIsNoticed. Only UncompactedFrom shows that its gap is new.
+func TestSnapshotWithUncompactedFrom(t *testing.T) {
+	saved, err := os.ReadFile("testdata/snapshot-2-uncompacted.json")
+	must(t, err)
+
+	for name, c := range map[string]struct{ snapshot, reason string }{
+		"with the member":    {string(saved), "it may have keys"},
+		"without the member": {strings.ReplaceAll(string(saved), `"UncompactedFrom"`, `"Unknown"`), ""},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := clustertest.NewT(t, "east", "west")
+			w.Restore([]byte(c.snapshot))
+			w.Alter("west", "dr", "orders", link.Resume)
+			w.Settle()
+			wantShown(t, w, link.MirrorActive, c.reason, "0:0")
+		})
+	}
+}
