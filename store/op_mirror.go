@@ -21,7 +21,8 @@ import (
 //
 // If a producer creates the topic at the same time, one of the two is refused, provided that both
 // use this Cluster as [Cluster.FindMirror] describes. A producer at another process can't be seen,
-// so the host must not copy records into a topic that it has not created for this mirror.
+// so the host must not copy records into a topic that it has not created for this mirror. The Gate of
+// package store/host rejects such a copy.
 //
 // A name that differs from that of another topic only in dots and underscores is taken, as in Kafka; see [CollisionFinder].
 //

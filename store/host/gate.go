@@ -21,7 +21,8 @@ var ErrReadOnly = errors.New("host: the topic is a mirror topic, and read-only")
 // That is safe because a topic that exists becomes read-only only after Fence, and writable only after Drain or
 // Stop, or the deletion of its link. The exception is a topic that a producer creates while another process creates a
 // mirror topic of that name. So the Gate of an ordinary topic reads again after a second, and whenever the time since its
-// first read has doubled. If such a read fails or needs more than a second, producers go on.
+// first read has doubled. If such a read fails or needs more than a second, producers go on. The Gate lets no duty copy into
+// such a topic, so the mirror topic becomes FAILED and keeps the producers' records.
 //
 // A server keeps these rules:
 //
@@ -37,15 +38,17 @@ var ErrReadOnly = errors.New("host: the topic is a mirror topic, and read-only")
 // The zero Gate has admitted no writer.
 type Gate struct {
 	producers bool
-	// The producers of an ordinary topic were first admitted at admitted. The store is read again recheck later.
+	// admitted is when the producers of an ordinary topic were first admitted. It outlasts a refusal, as their records do.
 	admitted time.Time
-	recheck  time.Duration // 0 for never
+	recheck  time.Duration // when the store is read again, from admitted on; 0 for never
 	fetch    fetchID       // zero unless a Fetch was admitted last
 }
 
 const (
 	firstRecheck   = time.Second
 	recheckTimeout = time.Second
+	// creationLasts is the longest time from the StateTime of a new mirror topic to its commit, with the skew of clocks.
+	creationLasts = time.Minute
 )
 
 type fetchID struct {
@@ -83,7 +86,7 @@ func (g *Gate) admitAgain(ctx context.Context, cluster *store.Cluster, topic str
 
 	switch _, err := checkWritable(limited, cluster, topic); {
 	case errors.Is(err, ErrReadOnly):
-		*g = Gate{}
+		g.producers = false
 		return err
 	case ctx.Err() == nil: // another error is an outage of the store, which Run reports
 		g.recheck = 2 * time.Since(g.admitted)
@@ -108,6 +111,8 @@ func checkWritable(ctx context.Context, cluster *store.Cluster, topic string) (o
 //
 // A Fetch is admitted without a read until another writer has come. Every other duty is checked like
 // [Job.Check], and makes the Gate check the next writer too.
+//
+// If producers have created the topic while it became a mirror topic, Fetch and Drain get an error of [Failed].
 func (g *Gate) AdmitDuty(ctx context.Context, cluster *store.Cluster, duty store.Duty) error {
 	if err := ctx.Err(); err != nil {
 		return err
@@ -115,8 +120,10 @@ func (g *Gate) AdmitDuty(ctx context.Context, cluster *store.Cluster, duty store
 
 	id := fetchID{link: duty.LinkID, revision: duty.Revision, term: duty.Term}
 	switch {
-	case duty.Kind != fsm.Fetch:
+	case !copiesRecords(duty.Kind):
 		*g = Gate{}
+	case duty.Kind != fsm.Fetch:
+		*g = Gate{admitted: g.admitted}
 	case id == g.fetch && id != fetchID{}:
 		return nil
 	}
@@ -127,8 +134,46 @@ func (g *Gate) AdmitDuty(ctx context.Context, cluster *store.Cluster, duty store
 		return err
 	case !due:
 		return ErrOvertaken
-	case duty.Kind == fsm.Fetch:
-		*g = Gate{fetch: id}
+	}
+
+	g.producers = false
+	if err := g.checkNotCreatedByProducers(ctx, cluster, duty.Topic); err != nil {
+		return err
+	}
+
+	*g = Gate{}
+	if duty.Kind == fsm.Fetch {
+		g.fetch = id
 	}
 	return nil
+}
+
+func copiesRecords(kind fsm.DutyKind) bool {
+	return kind == fsm.Fetch || kind == fsm.Synchronize || kind == fsm.Drain
+}
+
+// checkNotCreatedByProducers returns an error of [Failed] if a new mirror topic has the log of an ordinary topic. A
+// comparison can miss that: the source may have no records at those offsets, and producers may have appended since.
+func (g *Gate) checkNotCreatedByProducers(ctx context.Context, cluster *store.Cluster, topic string) error {
+	if g.admitted.IsZero() {
+		return nil
+	}
+	m, err := cluster.FindMirror(ctx, topic)
+	switch {
+	case errors.Is(err, store.ErrMirrorNotFound):
+		return ErrOvertaken
+	case err != nil:
+		return err
+	}
+
+	// FAILED can't be undone, so it is not for a Gate that has only missed a replacement or a Fence.
+	hadLog := m.TopicID != "" || m.Copy.HadRecords // CheckSource stores both before the first copy
+	isImported := g.admitted.Sub(m.StateTime) > creationLasts
+	beganEmpty := m.Copy.FirstOffsets != nil && !m.Copy.HadRecords
+	mayBeFormerSource := m.State.Attempt > 0 && !beganEmpty
+	if !hadLog || isImported || mayBeFormerSource {
+		return nil
+	}
+	return Failed(link.MirrorUnexpectedTruncation, fmt.Errorf("a client has created topic %q while it became a mirror topic; "+
+		"request a failover to keep its records, or delete it and create the mirror topic again", topic))
 }

@@ -164,6 +164,7 @@ func (j *Job) checkCopy(ctx context.Context, logs *logcheck.Logs) error {
 		if err != nil {
 			return err
 		}
+		j.warnOfEarlierLog(ctx, &logs.Mirror)
 		state = logs.Begin(state, wanted)
 	}
 
@@ -183,6 +184,17 @@ func (j *Job) checkCopy(ctx context.Context, logs *logcheck.Logs) error {
 		return nil
 	}
 	return j.reportCopy(ctx, state)
+}
+
+// warnOfEarlierLog is for a new mirror topic that has a log before its copying begins. Only a [Gate] that has admitted
+// the producers can tell their log from a copy whose id an earlier version, or a backup, lacks.
+func (j *Job) warnOfEarlierLog(ctx context.Context, log *store.TopicInfo) {
+	m := &j.Mirror
+	mayBeFormerSource := log.ID == "" && m.State.Attempt > 0
+	if log.Exists && m.TopicID == "" && m.Copy.FirstOffsets == nil && !mayBeFormerSource {
+		j.attempt.Log(ctx, slog.LevelWarn, "a mirror topic has a log before its first copy; if a client has created it, "+
+			"its records may be removed or taken for copies, so create the mirror topic again", slog.Any("ends", log.EndOffsets))
+	}
 }
 
 func (j *Job) reportCopy(ctx context.Context, state store.CopyState) error {

@@ -1,0 +1,214 @@
+package host_test
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/faultkv"
+	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/host"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/fakeplane"
+)
+
+const earlierLogWarning = "has a log before its first copy"
+
+// racedServer is the process that has the log of t and its gate. Another process creates the mirror topic.
+type racedServer struct {
+	*logServer
+	start func()
+}
+
+// onBothEntries runs a test for a west on Run and on a Host, which has not started. East has four records.
+func onBothEntries(t *testing.T, name string, test func(t *testing.T, east *logServer, west *racedServer)) {
+	for _, entry := range []string{"Run", "Host"} {
+		bubbleRun(t, name+"/"+entry, func(t *testing.T) {
+			east, w := newLogServers(t, nil)
+			east.produce(0, "a=1", "a=2", "a=3", "b=4")
+			settle()
+			w.stop()
+
+			west := &racedServer{logServer: w, start: w.run}
+			west.Guard = func(ctx context.Context, c *fakeplane.Change) error {
+				if err := c.Topic.Gate.AdmitDuty(ctx, w.cluster, c.Job.Duty); err != nil {
+					return err
+				}
+				return c.Apply()
+			}
+			if entry == "Host" {
+				server := &hosted{logServer: w}
+				var err error
+				server.host, err = host.New(w.id, "h", w.backend, server, &store.Options{Logger: slog.New(slog.NewTextHandler(w, nil))})
+				w.must(err)
+				west.start = server.run
+			}
+			test(t, east, west)
+		})
+	}
+}
+
+// offer is a producer. It creates the topic, also without records.
+func (s *racedServer) offer(records ...string) error {
+	return s.With("t", func(t *fakeplane.Topic) error {
+		err := t.Gate.AdmitProducer(s.t.Context(), s.cluster, "t")
+		if err == nil {
+			appendTo(&s.Create("t", 1).Partitions[0], records...)
+		}
+		return err
+	})
+}
+
+// race lets a producer create the topic right before another process commits the mirror topic.
+func (s *racedServer) race(records ...string) {
+	backend := faultkv.New(s.backend)
+	creator, err := store.New(s.id, backend, &store.Options{Host: "creator", Dialer: s, Topics: s})
+	s.must(err)
+
+	produce := sync.OnceValue(func() error { return s.offer(records...) })
+	backend.Before(faultkv.Commit, func(context.Context, faultkv.Call) error { return produce() })
+	_, err = creator.CreateMirror(s.t.Context(), "dr", &link.CreateMirrorRequest{SourceTopicName: "t"}, nil)
+	s.must(err)
+}
+
+// wantFailedWith checks that the mirror topic fails, and that it and a failover keep the producers' only record.
+func (s *racedServer) wantFailedWith(record string) {
+	s.t.Helper()
+	time.Sleep(time.Minute)
+	if d := s.shown(); d.MirrorStatus != link.MirrorFailed || d.MirrorTopicError != link.MirrorUnexpectedTruncation {
+		s.t.Errorf("the topic is %s with %s", d.MirrorStatus, d.MirrorTopicError)
+	}
+	if err := s.offer("late=1"); !errors.Is(err, host.ErrReadOnly) {
+		s.t.Errorf("a producer gets %v", err)
+	}
+	s.wantLog(0, 0, 1, record)
+
+	s.alter(link.Failover)
+	s.must(s.offer("next=1"))
+	s.wantLog(0, 0, 2, record, "next=1")
+}
+
+func trimSource(east *logServer) { east.with(func() { east.log(0).Trim(3) }) }
+
+func TestATopicThatAProducerHasCreatedGetsNoCopies(t *testing.T) {
+	for source, prepare := range map[string]func(east *logServer){
+		"whole":     func(*logServer) {},
+		"trimmed":   trimSource,
+		"compacted": func(east *logServer) { east.with(east.log(0).Compact) },
+	} {
+		onBothEntries(t, source+"/a record before the commit", func(_ *testing.T, east *logServer, west *racedServer) {
+			prepare(east)
+			west.race("own=1")
+			west.start()
+			west.wantFailedWith("own=1")
+			if source != "whole" && !strings.Contains(west.warnings(), "a client has created topic") {
+				west.t.Errorf("the log is %q", west.warnings())
+			}
+		})
+
+		onBothEntries(t, source+"/a record after the comparison", func(_ *testing.T, east *logServer, west *racedServer) {
+			prepare(east)
+			produce := sync.OnceValue(func() error { return west.offer("own=1") })
+			west.Send = func(_ context.Context, _ *host.Job, deliver func() error) error {
+				return errors.Join(produce(), deliver())
+			}
+			west.start()
+			settle()
+			west.race()
+			west.wantFailedWith("own=1")
+		})
+	}
+
+	onBothEntries(t, "the gate has closed before the first Fetch", func(t *testing.T, east *logServer, west *racedServer) {
+		trimSource(east)
+		west.race("own=1")
+		time.Sleep(time.Hour)
+		if err := west.offer("late=1"); !errors.Is(err, host.ErrReadOnly) {
+			t.Errorf("a producer gets %v", err)
+		}
+		west.start()
+		west.wantFailedWith("own=1")
+	})
+
+	onBothEntries(t, "a promotion comes first", func(_ *testing.T, east *logServer, west *racedServer) {
+		trimSource(east)
+		west.race("own=1")
+		west.alter(link.Promote)
+		west.start()
+		west.wantFailedWith("own=1")
+	})
+
+	onBothEntries(t, "the options have no comparison", func(_ *testing.T, _ *logServer, west *racedServer) {
+		west.opts.PrefixOfSource = nil
+		west.race("own=1")
+		west.start()
+		west.wantFailedWith("own=1")
+	})
+}
+
+func TestALogThatNoGateKnowsIsComparedOrCausesAWarning(t *testing.T) {
+	raceAndRestart := func(west *racedServer) {
+		west.race("own=1")
+		west.with(func() { west.data.Gate = host.Gate{} })
+		west.start()
+	}
+
+	onBothEntries(t, "whole", func(_ *testing.T, _ *logServer, west *racedServer) {
+		raceAndRestart(west)
+		west.wantFailedWith("own=1")
+	})
+	onBothEntries(t, "trimmed", func(t *testing.T, east *logServer, west *racedServer) {
+		trimSource(east)
+		raceAndRestart(west)
+		time.Sleep(time.Minute)
+		west.wantLog(0, 3, 4, "b=4")
+		if strings.Count(west.warnings(), earlierLogWarning) != 1 {
+			t.Errorf("the log is %q", west.warnings())
+		}
+	})
+}
+
+func TestAGateThatIsOutOfDateFailsNoTopic(t *testing.T) {
+	// openGate returns a gate that has admitted the producers of an ordinary topic.
+	openGate := func(s *logServer) (gate host.Gate) {
+		s.must(gate.AdmitProducer(s.t.Context(), s.cluster, "ordinary"))
+		return gate
+	}
+
+	onBothEntries(t, "the producer has created nothing", func(t *testing.T, _ *logServer, west *racedServer) {
+		west.with(func() { west.data.Gate = openGate(west.logServer) })
+		west.start()
+		west.createMirror()
+		west.wantLog(0, 0, 4, "a=1", "a=2", "a=3", "b=4")
+		if strings.Contains(west.warnings(), earlierLogWarning) {
+			t.Errorf("the log is %q", west.warnings())
+		}
+	})
+
+	onBothEntries(t, "the mirror topic is older, as after an import", func(_ *testing.T, east *logServer, west *racedServer) {
+		west.start()
+		west.createMirror()
+		time.Sleep(2 * time.Minute)
+		west.with(func() { west.data.Gate = openGate(west.logServer) })
+		east.produce(1, "c=5")
+		settle()
+		west.wantLog(1, 0, 1, "c=5")
+	})
+
+	onBothEntries(t, "a former source had no Fence", func(t *testing.T, east *logServer, west *racedServer) {
+		gate := openGate(east)
+		west.start()
+		west.createMirror()
+		west.alter(link.ReverseAndStart)
+
+		m, err := east.cluster.FindMirror(t.Context(), "t")
+		east.must(err)
+		fetch := store.Duty{Duty: fsm.Duty{Kind: fsm.Fetch}, Link: m.Link, LinkID: m.LinkID, Topic: "t", Revision: m.Revision}
+		east.must(gate.AdmitDuty(t.Context(), east.cluster, fetch))
+	})
+}
