@@ -17,6 +17,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
+	"github.com/twmb/franz-go/pkg/kversion"
 )
 
 // requestTimeout is how long one broker may need for a small request. Then another one is asked, or the offsets of its
@@ -34,12 +35,25 @@ type Cluster struct {
 
 // Connect returns a client. It sends nothing. The caller must call Close.
 func Connect(opts ...kgo.Opt) (*Cluster, error) {
-	defaults := []kgo.Opt{kgo.RetryTimeout(5 * time.Second), kgo.MetadataMinAge(50 * time.Millisecond), kgo.DisableFetchSessions(), kgo.DisableClientMetrics()}
+	defaults := []kgo.Opt{
+		kgo.RetryTimeout(5 * time.Second), kgo.MetadataMinAge(50 * time.Millisecond), kgo.DisableFetchSessions(), kgo.DisableClientMetrics(),
+		kgo.MaxVersions(versionsWithNamedOffsets()),
+	}
 	client, err := kgo.NewClient(append(defaults, opts...)...)
 	if err != nil {
 		return nil, err
 	}
 	return &Cluster{Client: client, Admin: kadm.NewClient(client), opts: slices.Clone(opts)}, nil
+}
+
+// versionsWithNamedOffsets returns the newest versions in which the offsets of groups have the names of their topics.
+// Later ones have only ids, which the client translates by a cache. It reports UNKNOWN_TOPIC_ID for an existing topic if
+// that has a new id, or if a concurrent request for metadata has removed it from the cache.
+func versionsWithNamedOffsets() *kversion.Versions {
+	versions := kversion.Stable()
+	versions.SetMaxKeyVersion(kmsg.OffsetFetch.Int16(), 9)
+	versions.SetMaxKeyVersion(kmsg.OffsetCommit.Int16(), 9)
+	return versions
 }
 
 // Close closes the connections.

@@ -78,7 +78,6 @@ func (k *kafka) committed(ctx context.Context, topic string, selects func(group 
 	}
 	all := map[string]kadm.Offsets{}
 	for group, r := range k.FetchManyOffsets(ctx, names...) {
-		// An offset whose topic id the client could not resolve has an error and no topic, so it may be of this one.
 		if err := errors.Join(r.Err, r.Fetched.Error()); err != nil {
 			return nil, err
 		}
