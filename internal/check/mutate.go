@@ -51,7 +51,7 @@ var mutatedPackages = []mutated{
 	{"store", []string{"store/clustertest", "store"}, false},
 	{"store/host", []string{"store/host"}, false},
 	{"store/host/internal/scheduler", []string{"store/host/internal/scheduler", "store/host"}, false},
-	{"store/host/internal/tasksync", []string{"store/host"}, false},
+	{"store/host/internal/tasksync", []string{"store/host/internal/tasksync", "store/host"}, false},
 	{"store/host/internal/hosterr", []string{"store/host"}, false},
 	{"store/host/internal/linkinfo", []string{"store/host"}, false},
 	{"store/host/hosttest", []string{"store/host/hosttest"}, false},

@@ -1,0 +1,183 @@
+package tasksync_test
+
+import (
+	"testing"
+	"time"
+
+	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/hosterr"
+	"github.com/clusterlink-go/clusterlink/store/kv"
+)
+
+var errorOfAnother = fsm.TaskStatus{State: link.TaskInError, Error: link.TaskPolicyViolation, Message: "of another process"}
+
+func TestWhenATaskShowsAFailure(t *testing.T) {
+	for name, c := range map[string]struct {
+		err           error
+		hidden, shown time.Duration // since the first failure
+		text          string
+	}{
+		"at the third failure":               {errBroken, 15 * time.Millisecond, 35 * time.Millisecond, "The task fails."},
+		"a reason without a code is one too": {hosterr.Stalled("", errBroken), 15 * time.Millisecond, 35 * time.Millisecond, "The task fails."},
+		"a wait, after the timeout":          {store.ErrNotYet, 59 * time.Second, 62 * time.Second, "The task fails."},
+		"an outage that two probes miss":     {store.ErrPeerUnreachable, 119 * time.Second, 126 * time.Second, "can't reach"},
+	} {
+		run(t, aclTask, name, func(_ *testing.T, p *process) {
+			p.fail("remote acls", c.err)
+			p.start()
+			p.pass(c.hidden)
+			p.wantTask(aclTask, "", "")
+			p.pass(c.shown - c.hidden)
+			p.wantTask(aclTask, link.TaskInternalError, c.text)
+			p.wantFailing(aclTask)
+		})
+	}
+
+	run(t, aclTask, "a rejected login, at once", func(_ *testing.T, p *process) {
+		p.fail("remote acls", store.ErrPeerRefused)
+		p.start()
+		p.wantTask(aclTask, link.TaskAuthenticationError, "rejects the login")
+	})
+	run(t, aclTask, "a timeout, at once", func(_ *testing.T, p *process) {
+		p.delays["remote acls"] = time.Hour
+		p.start()
+		p.pass(time.Minute)
+		p.wantTask(aclTask, link.TaskInternalError, "The task fails.")
+	})
+	run(t, aclTask, "no outage that a probe has found", func(_ *testing.T, p *process) {
+		p.fail("remote acls", store.ErrPeerUnreachable)
+		p.link.State.Failures = 1
+		p.start()
+		p.pass(3 * time.Minute)
+		p.wantTask(aclTask, "", "")
+	})
+	run(t, aclTask, "no round that is overtaken", func(_ *testing.T, p *process) {
+		p.fail("remote acls", hosterr.ErrOvertaken)
+		p.start()
+		p.pass(2 * time.Minute)
+		p.wantTask(aclTask, "", "")
+	})
+	run(t, aclTask, "no slow round", func(_ *testing.T, p *process) {
+		p.delays["acls"], p.delays["remote acls"] = 50*time.Second, 50*time.Second
+		p.start()
+		p.pass(99 * time.Second)
+		p.wantTask(aclTask, "", "")
+		p.wantFailing()
+	})
+	run(t, offsetTask, "during a long round", func(_ *testing.T, p *process) {
+		p.fetch("a")
+		p.remote.commit("g", "a", 3)
+		p.fail("remote offsets", errBroken)
+		p.delays["offsets"], p.delays["ends"] = 50*time.Second, 50*time.Second
+		p.start()
+		p.pass(65 * time.Second)
+		p.wantTask(offsetTask, link.TaskInternalError, "The task fails.")
+	})
+}
+
+func TestTasksRestWithoutTheOtherHalf(t *testing.T) {
+	missing := fsm.TaskStatus{State: link.TaskInError, Error: link.TaskRemoteLinkNotFound}
+	for name, task := range map[string]link.TaskName{"the task shows it": aclTask, "another task shows it": configTask} {
+		run(t, aclTask, name, func(_ *testing.T, p *process) {
+			*p.task(task) = missing
+			p.start()
+			p.wantCalls("acls")
+			p.wantTask(aclTask, link.TaskRemoteLinkNotFound, "")
+		})
+	}
+	run(t, aclTask, "a probe finds it during the round", func(_ *testing.T, p *process) {
+		p.delays["acls"] = time.Second
+		p.fail("acls", errDenied)
+		p.start()
+		*p.task(aclTask) = missing
+		p.pass(time.Second)
+		p.wantTask(aclTask, link.TaskRemoteLinkNotFound, "")
+	})
+}
+
+func TestReportsOfATask(t *testing.T) {
+	run(t, aclTask, "a conflict is repeated at once", func(_ *testing.T, p *process) {
+		p.fail("acls", errDenied)
+		p.fail("ReportTask", kv.ErrConflict)
+		p.start()
+		p.wantCount("ReportTask", 8)
+	})
+	run(t, aclTask, "the only process of a task removes any error", func(_ *testing.T, p *process) {
+		*p.task(aclTask) = errorOfAnother
+		p.start()
+		p.wantTask(aclTask, "", "")
+	})
+	run(t, aclTask, "a success without news reads the link once", func(_ *testing.T, p *process) {
+		p.start()
+		p.wantCount("GetLink", 1)
+	})
+}
+
+func TestWhoReplacesTheErrorOfASharedTask(t *testing.T) {
+	inUse := fsm.TaskStatus{State: link.TaskActive, Error: link.TaskConsumerGroupInUse, Message: "of another process"}
+	failWith := func(err error) func(*process) { return func(p *process) { p.fail("remote offsets", err) } }
+	for name, c := range map[string]struct {
+		stored fsm.TaskStatus
+		change func(*process)
+		want   string
+	}{
+		"not a success":                  {errorOfAnother, failWith(nil), "of another process"},
+		"not another reason":             {errorOfAnother, failWith(errDenied), "of another process"},
+		"not a failure":                  {errorOfAnother, failWith(errBroken), "of another process"},
+		"not another group in use":       {inUse, failWith(hosterr.Stalled(link.TaskConsumerGroupInUse, nil)), "of another process"},
+		"a worse error":                  {inUse, failWith(errDenied), "denied"},
+		"not a process with a new topic": {errorOfAnother, func(p *process) { p.fetch("b") }, "of another process"},
+		"not one that loses its topics":  {errorOfAnother, func(p *process) { p.RemoveTopic("dr", "a") }, "of another process"},
+		"one that gets the link":         {errorOfAnother, (*process).start, ""},
+		"one that takes a topic over":    {errorOfAnother, func(p *process) { p.term++; p.fetch("b") }, ""},
+		"one that gets both":             {errorOfAnother, func(p *process) { p.term++; p.fetch("b"); p.start() }, ""},
+	} {
+		run(t, offsetTask, name, func(t *testing.T, p *process) {
+			p.fetch("a")
+			p.pass(time.Second)
+			*p.task(offsetTask) = c.stored
+			c.change(p)
+			p.pass(2 * period)
+			if got := p.task(offsetTask).Message; got != c.want {
+				t.Errorf("the message is %q, want %q", got, c.want)
+			}
+		})
+	}
+}
+
+func TestAProcessRemovesOnlyItsOwnError(t *testing.T) {
+	for name, repair := range map[string]func(*process){
+		"after a success":    func(p *process) { p.fail("remote offsets", nil) },
+		"without its topics": func(p *process) { p.RemoveTopic("dr", "a") },
+	} {
+		for report, answer := range map[string]error{"an answered report": nil, "an unanswered report": errBroken} {
+			run(t, offsetTask, name+", "+report, func(_ *testing.T, p *process) {
+				p.fetch("a")
+				p.start()
+				p.fail("remote offsets", errDenied)
+				p.fail("ReportTask", answer)
+				p.pass(period)
+				*p.task(offsetTask) = fsm.TaskStatus{State: link.TaskInError, Error: link.TaskAuthorizationError, Message: "denied"}
+
+				p.fail("ReportTask", nil)
+				repair(p)
+				p.pass(period)
+				p.wantTask(offsetTask, "", "")
+
+				*p.task(offsetTask) = errorOfAnother
+				p.pass(period)
+				p.wantTask(offsetTask, link.TaskPolicyViolation, "")
+			})
+		}
+	}
+}
+
+func TestAProcessThatGetsALinkWithoutTopics(t *testing.T) {
+	run(t, offsetTask, "removes the error of their last host", func(_ *testing.T, p *process) {
+		*p.task(offsetTask) = errorOfAnother
+		p.start()
+		p.wantTask(offsetTask, "", "")
+	})
+}
