@@ -1,0 +1,164 @@
+package host_test
+
+import (
+	"context"
+	"errors"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/clusterlink-go/clusterlink/internal/bubble"
+	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/host"
+)
+
+func sameRecords(context.Context, *host.Job) (bool, error) { return true, nil }
+
+func TestWhenASecondMismatchIsFinal(t *testing.T) {
+	withEpochs := logTo(4)
+	withEpochs.Epochs = []store.EpochEnd{{End: 4}}
+	for name, test := range map[string]struct {
+		source store.TopicInfo
+		opts   host.Options
+		after  time.Duration
+		final  bool
+	}{
+		"another id, not yet":                 {source: logWithID("other"), after: 4 * time.Second},
+		"another id, after 5 seconds":         {source: logWithID("other"), after: 5 * time.Second, final: true},
+		"a shorter log, at once":              {source: logTo(4), final: true},
+		"not if epochs would show a cut":      {source: withEpochs},
+		"not if the records would show a cut": {source: logTo(4), opts: host.Options{PrefixOfSource: sameRecords}},
+	} {
+		bubbleRun(t, name, func(t *testing.T) {
+			c := newCopier(t, test.opts)
+			c.accept(logWithID("source"), logTo(5))
+			if err := c.check(test.source, logTo(5)); !errors.Is(err, store.ErrNotYet) {
+				t.Errorf("the first error is %v", err)
+			}
+			elapse(test.after)
+			c.end(c.check(test.source, logTo(5)))
+			if got := c.mirror("t").Status; (got == link.MirrorFailed) != test.final {
+				t.Errorf("the topic is %s", got)
+			}
+		})
+	}
+}
+
+func TestRunFailsATopicWhoseClusterItCannotDial(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		c := newCopier(t, host.Options{})
+		c.unreachable.Store(true)
+		c.end(host.Failed(link.MirrorUnexpectedTruncation, nil))
+		c.wantStatus(link.MirrorFailed, "t")
+	})
+}
+
+func TestWhichIDOfASourceIsStored(t *testing.T) {
+	longest := strings.Repeat("x", 64)
+	for name, test := range map[string]struct{ id, want string }{
+		"64 characters": {longest, longest}, "65 characters": {longest + "x", ""}, "a space": {"a b", ""},
+	} {
+		bubbleRun(t, name, func(t *testing.T) {
+			c := newCopier(t, host.Options{})
+			c.accept(logWithID(test.id), logTo(5))
+			if got := c.mirror("t").SourceID; got != test.want {
+				t.Errorf("the id is %q, want %q", got, test.want)
+			}
+		})
+	}
+}
+
+func TestWhenAMirrorTopicCountsAsDeleted(t *testing.T) {
+	var missing store.TopicInfo
+	for name, test := range map[string]struct {
+		told, actual store.TopicInfo
+		tasks        *host.Tasks
+		after        time.Duration
+		deleted      bool
+	}{
+		"missing for 4 seconds":        {missing, missing, nil, 4 * time.Second, false},
+		"missing for 5 seconds":        {missing, missing, nil, 5 * time.Second, true},
+		"Topics knows its id":          {missing, store.TopicInfo{Exists: true, ID: "first"}, nil, 5 * time.Second, false},
+		"Topics knows its ends":        {missing, logTo(5), &host.Tasks{}, 5 * time.Second, false},
+		"only the caller has found it": {logTo(5), missing, nil, 5 * time.Second, false},
+		"another id, with Tasks":       {logWithID("second"), logWithID("second"), &host.Tasks{}, 5 * time.Second, true},
+		"another id, without Tasks":    {logWithID("second"), logWithID("second"), nil, 5 * time.Second, false},
+	} {
+		bubbleRun(t, name, func(t *testing.T) {
+			c := newCopier(t, host.Options{Tasks: test.tasks})
+			c.accept(logTo(5), logWithID("first"))
+			c.local.Store(&test.actual)
+			first := c.job.Load().CheckSource(t.Context(), logTo(5), test.told)
+			elapse(test.after)
+			second := c.job.Load().CheckSource(t.Context(), logTo(5), test.told)
+
+			_, err := c.cluster.FindMirror(t.Context(), "t")
+			if errors.Is(err, store.ErrMirrorNotFound) != test.deleted || errors.Is(second, host.ErrOvertaken) != test.deleted {
+				t.Errorf("the checks have the errors %v and %v, and FindMirror %v", first, second, err)
+			}
+		})
+	}
+}
+
+func TestAFailoverDoesNotCreateAMissingTopicAgain(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		c := newCopier(t, host.Options{})
+		c.accept(logTo(5), logWithID("first"))
+		wantErrorText(t, c.check(logTo(5), store.TopicInfo{}), "the mirror topic is missing")
+		c.takeCalls()
+		c.request(link.Failover)
+		elapse(10 * time.Second)
+		c.wantCalls()
+	})
+}
+
+func TestTheFirstCheckOfAMissingSourceIsAnError(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		wantErrorText(t, newCopier(t, host.Options{}).check(store.TopicInfo{}, logTo(5)), `the source topic "t" is missing`)
+	})
+}
+
+func TestWhatCausesAnotherComparison(t *testing.T) {
+	for name, test := range map[string]struct {
+		then func(*copier)
+		want int
+	}{
+		"no success":        {func(c *copier) { c.end(nil) }, 1},
+		"no wait":           {func(c *copier) { c.end(store.ErrNotYet) }, 1},
+		"no overtaken call": {func(c *copier) { c.end(host.ErrOvertaken) }, 1},
+		"a failure":         {func(c *copier) { c.end(errBackendDown) }, 2},
+		"two minutes":       {func(*copier) { elapse(2 * time.Minute) }, 2},
+		"a waker":           {func(c *copier) { c.job.Load().Waker() }, 2},
+		"a pause":           {func(c *copier) { c.request(link.Pause); c.request(link.Resume) }, 2},
+		"a promotion":       {func(c *copier) { c.request(link.Promote) }, 2},
+		"a leader that is back": {func(c *copier) {
+			c.accept(logTo(5), logTo(store.UnknownOffset))
+			c.accept(logTo(5), logTo(store.UnknownOffset))
+		}, 2},
+	} {
+		bubbleRun(t, name, func(t *testing.T) {
+			got := 0
+			c := newCopier(t, host.Options{PrefixOfSource: func(context.Context, *host.Job) (bool, error) { got++; return true, nil }})
+			c.accept(logTo(5), logTo(5))
+			test.then(c)
+			c.accept(logTo(5), logTo(5))
+			if got != test.want {
+				t.Errorf("there were %d comparisons, want %d", got, test.want)
+			}
+		})
+	}
+}
+
+func TestAComparisonThatIsPutOffEndsTheSleepOfAFetch(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		c := newCopier(t, host.Options{PrefixOfSource: func(ctx context.Context, _ *host.Job) (bool, error) { return true, wait(ctx, time.Second) }})
+		c.accept(logTo(5), logTo(5))
+		c.job.Load().Waker()
+		c.accept(logTo(6), logTo(5))
+		c.takeCalls()
+		c.end(nil)
+		settle()
+		c.wantCalls("fetch t")
+	})
+}

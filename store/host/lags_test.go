@@ -1,0 +1,73 @@
+package host_test
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/clusterlink-go/clusterlink/internal/bubble"
+	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/host"
+)
+
+func (c *copier) wantLags(want ...int64) {
+	c.t.Helper()
+	lags, err := c.monitor.Lags(c.t.Context(), c.mirror("t"))
+	if err != nil || !slices.EqualFunc(lags, want, func(l link.MirrorLag, n int64) bool { return l.Lag == n }) {
+		c.t.Errorf("the lags are %+v, %v; want %v", lags, err, want)
+	}
+}
+
+func TestWhatBecomesOfALagOfThree(t *testing.T) {
+	open, startless := logTo(9), store.TopicInfo{Exists: true, EndOffsets: []int64{9}}
+	open.StableOffsets = []int64{8}
+	copyAgain := func(mirrorEnd int64) func(*copier) {
+		return func(c *copier) {
+			c.end(nil)
+			c.accept(logTo(9), logTo(mirrorEnd))
+			c.end(nil)
+		}
+	}
+	for name, test := range map[string]struct {
+		then func(*copier)
+		want []int64
+	}{
+		"it lasts a minute":                     {func(*copier) { elapse(time.Minute) }, []int64{3}},
+		"and no longer":                         {func(*copier) { elapse(61 * time.Second) }, nil},
+		"without starts, a lag stays":           {func(c *copier) { c.accept(startless, logTo(2)); elapse(61 * time.Second) }, []int64{7}},
+		"a source without ends tells nothing":   {func(c *copier) { c.accept(store.TopicInfo{Exists: true}, logTo(2)) }, []int64{3}},
+		"nor does such a mirror topic":          {func(c *copier) { c.accept(startless, store.TopicInfo{Exists: true}) }, []int64{3}},
+		"a missing log lacks all records":       {func(c *copier) { c.accept(logTo(5), store.TopicInfo{}) }, []int64{5}},
+		"a success ends it":                     {func(c *copier) { c.end(nil); elapse(61 * time.Second) }, []int64{0}},
+		"but for an open transaction":           {func(c *copier) { c.accept(open, logTo(2)); c.end(nil) }, []int64{1}},
+		"after a true success, the next counts": {copyAgain(5), []int64{0}},
+		"after a false one, it does not":        {copyAgain(4), []int64{5}},
+		"it outlasts a failure":                 {func(c *copier) { c.end(errBackendDown) }, []int64{3}},
+		"for 10 seconds":                        {func(c *copier) { c.end(errBackendDown); elapse(10 * time.Second) }, nil},
+		"but no failure without a check":        {func(c *copier) { c.end(errBackendDown); c.end(errBackendDown) }, nil},
+		"an overtaken call is no failure":       {func(c *copier) { c.end(host.ErrOvertaken); c.end(host.ErrOvertaken) }, []int64{3}},
+		"a pause removes it":                    {func(c *copier) { c.request(link.Pause) }, nil},
+		"a failover keeps it":                   {func(c *copier) { c.request(link.Failover); elapse(61 * time.Second) }, []int64{3}},
+		"unless it has expired":                 {func(c *copier) { elapse(61 * time.Second); c.request(link.Failover) }, nil},
+	} {
+		bubbleRun(t, name, func(t *testing.T) {
+			c := newCopier(t, host.Options{})
+			c.accept(logTo(5), logTo(2))
+			test.then(c)
+			c.wantLags(test.want...)
+		})
+	}
+}
+
+func TestATopicOfAnotherLinkHasNoLags(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		c := newCopier(t, host.Options{})
+		c.accept(logTo(5), logTo(2))
+		for _, topic := range []string{"t", "unknown"} {
+			if lags, err := c.monitor.Lags(t.Context(), store.Mirror{Topic: topic, LinkID: link.ID{1}}); lags != nil || err != nil {
+				t.Errorf("%s has the lags %v, %v", topic, lags, err)
+			}
+		}
+	})
+}
