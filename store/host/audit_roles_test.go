@@ -104,3 +104,27 @@ func TestAFindingOfASampleRestartsTheAudit(t *testing.T) {
 		})
 	}
 }
+
+func TestDialsOfAnIdleLinkWithThreeTopics(t *testing.T) {
+	for name, c := range map[string]struct {
+		configs []string
+		want    int64
+	}{
+		"a probe, and one for each question of the audit": {nil, 4},
+		"a link with a prefix has no audit":               {[]string{"cluster.link.prefix", "p-"}, 1},
+	} {
+		bubbleRun(t, name, func(t *testing.T) {
+			_, west := newSites(t, c.configs...)
+			west.createMirrors("dr", "a", "b", "c")
+			west.dials.Store(0)
+			west.run(host.Options{})
+			for _, want := range []int64{1, c.want} { // the audit waits for the probe
+				elapse(500 * time.Millisecond)
+				if got := west.dials.Load(); got != want {
+					t.Errorf("there were %d dials, want %d", got, want)
+				}
+				elapse(20 * time.Second)
+			}
+		})
+	}
+}

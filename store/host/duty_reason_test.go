@@ -2,11 +2,14 @@ package host_test
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
+	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/internal/bubble"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
@@ -126,5 +129,49 @@ func TestAFailoverWaitsForTheEndOfItsFirstPartition(t *testing.T) {
 		c.Stopped = []int64{store.UnknownOffset}
 		c.request(link.Failover)
 		c.wantReason(link.TaskUnknownTopicOrPartition, "partition 0")
+	})
+}
+
+func TestAFenceThatStallsIsTheReasonOfItsTopic(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		east, west := newSites(t)
+		west.createMirrors("dr", "t")
+		east.on(fsm.Fence, returning(host.Stalled(link.TaskPolicyViolation, nil)))
+		east.run(host.Options{PrefixOfPeer: func(context.Context, *host.Job) (bool, error) { return false, errBackendDown }})
+		west.run(host.Options{})
+		west.alter(link.ReverseAndStart, "t")
+		elapse(time.Second)
+
+		before := east.mirror("t")
+		elapse(10 * time.Second) // the other duty fails meanwhile
+		if after := east.mirror("t"); after.State.Transition != link.TaskPolicyViolation || after.Revision != before.Revision {
+			t.Errorf("the topic was %+v, and is %+v", before, after)
+		}
+	})
+}
+
+func TestARestoreThatWaitsForAGroupKeepsThatReason(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		east, west := newSites(t)
+		west.createMirrors("dr", "t")
+		west.alter(link.Failover, "t")
+		west.run(host.Options{})
+		var calls atomic.Int64
+		east.run(host.Options{Timeout: 5 * time.Second, GroupActive: func(context.Context, *host.Job) (bool, error) {
+			if calls.Add(1) == 20 {
+				return false, errBackendDown
+			}
+			return true, nil
+		}})
+		settle()
+		east.alter(link.TruncateAndRestore, "t")
+		elapse(time.Second)
+
+		before := east.mirror("t")
+		elapse(30 * time.Second)
+		if after := east.mirror("t"); after.Revision != before.Revision {
+			t.Errorf("the topic was %+v, and is %+v", before, after)
+		}
+		wantErrorText(t, east.monitor.Status().Err(), "CONSUMER_GROUP_IN_USE")
 	})
 }

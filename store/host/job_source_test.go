@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -132,10 +133,6 @@ func TestWhatCausesAnotherComparison(t *testing.T) {
 		"a waker":           {func(c *copier) { c.job.Load().Waker() }, 2},
 		"a pause":           {func(c *copier) { c.request(link.Pause); c.request(link.Resume) }, 2},
 		"a promotion":       {func(c *copier) { c.request(link.Promote) }, 2},
-		"a leader that is back": {func(c *copier) {
-			c.accept(logTo(5), logTo(store.UnknownOffset))
-			c.accept(logTo(5), logTo(store.UnknownOffset))
-		}, 2},
 	} {
 		bubbleRun(t, name, func(t *testing.T) {
 			got := 0
@@ -160,5 +157,55 @@ func TestAComparisonThatIsPutOffEndsTheSleepOfAFetch(t *testing.T) {
 		c.end(nil)
 		settle()
 		c.wantCalls("fetch t")
+	})
+}
+
+func TestACheckReturnsTheErrorOfItsReport(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		c := newCopier(t, host.Options{})
+		setDown(c.backend, true)
+		wantErrorText(t, c.check(logTo(5), logTo(5)), "the backend is down")
+	})
+}
+
+func TestALeaderThatIsBackCausesAComparison(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		same := true
+		c := newCopier(t, host.Options{PrefixOfSource: func(context.Context, *host.Job) (bool, error) { return same, nil }})
+		c.accept(logTo(5), logTo(5))
+		c.accept(logTo(5), logTo(store.UnknownOffset))
+		same = false
+		wantErrorText(t, c.check(logTo(5), logTo(5)), "other records than its source")
+	})
+}
+
+func TestAServerWithTopicsIsNotToldToSetThem(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		c := newCopier(t, host.Options{})
+		c.accept(logTo(5), logTo(5))
+		c.wantLogged("set store.Options.Topics", 0)
+	})
+}
+
+func TestATopicThatStaysCompactedGetsItsConfigsEveryFiveSeconds(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		var reads atomic.Int64
+		var tasks host.Tasks
+		tasks.SetConfigs(func(_ context.Context, remote *store.Link, _ []string) (map[string]host.TopicConfigs, error) {
+			if remote != nil {
+				reads.Add(1)
+			}
+			return map[string]host.TopicConfigs{"t": {}}, nil
+		}, func(context.Context, map[string]map[string]*string) error { return nil })
+		c := newCopier(t, host.Options{Tasks: &tasks}, "topic.config.sync.ms", "60000")
+
+		for i, want := range []int64{1, 0, 1} {
+			reads.Store(0)
+			c.accept(logTo(5), compactedLogTo(5, time.Hour))
+			if got := reads.Load(); got != want {
+				t.Errorf("check %d has read the configs %d times, want %d", i, got, want)
+			}
+			elapse(2500 * time.Millisecond)
+		}
 	})
 }

@@ -1,0 +1,19 @@
+package host_test
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/clusterlink-go/clusterlink/internal/bubble"
+	"github.com/clusterlink-go/clusterlink/store"
+)
+
+func TestAHostAcceptsOnePartitionAndTheLongestID(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		east, _ := newHosted(t, func(east, _ *hosted) {
+			east.topic = func(store.TopicInfo) store.TopicInfo { return logWithID(strings.Repeat("x", 64)) }
+		})
+		_, err := east.cluster.Topics().Topic(t.Context(), "t")
+		east.must(err)
+	})
+}
