@@ -51,11 +51,11 @@ func (c *Cluster) createMirror(ctx context.Context, linkName string, req *link.C
 	var attempt *creation // nil if producers don't matter
 	defer func() { c.creations.end(attempt) }()
 
-	find := func(ctx context.Context) (linkRecord, string, error) {
+	find := func(ctx context.Context, l *linkRecord) (_ string, err error) {
 		c.creations.end(attempt)
-		l, err := c.readLink(ctx, linkName)
+		*l, err = c.readLink(ctx, linkName)
 		if err != nil {
-			return l, "", err
+			return "", err
 		}
 
 		topic := cmp.Or(req.MirrorTopicName, l.Prefix+req.SourceTopicName)
@@ -66,7 +66,7 @@ func (c *Cluster) createMirror(ctx context.Context, linkName string, req *link.C
 		if err == nil && c.opts.Topics != nil && !o.ValidateOnly {
 			attempt = c.creations.begin(topic)
 		}
-		return l, topic, err
+		return topic, err
 	}
 
 	create := fsm.MirrorEvent{Name: fsm.EventCreate}

@@ -333,7 +333,10 @@ func (r *verbRequest) read(ctx context.Context, verbs []*topicVerb) error {
 // begin sets the state of a topic before the verb, from its record.
 func (r *verbRequest) begin(v *topicVerb) {
 	e := fsm.MirrorEvent{Name: fsm.Event(r.verb), ThisStopOnly: r.c.opts.ConfirmRestores}
-	v.verbAttempt = verbAttempt{change: topicChange{link: r.link, event: e, options: r.options}}
+	v.verbAttempt = verbAttempt{}
+	v.change.reset(e, &r.options)
+	v.change.link = r.link
+
 	v.err = r.c.setTopic(v.ctx, &v.change, v.topic, v.record)
 	if isStalledReversal(&v.change.after.State, r.link.State) {
 		v.change.event.Facts |= fsm.Stalled

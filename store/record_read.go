@@ -35,10 +35,10 @@ type decodedLink struct {
 	record []byte
 }
 
-func (d *decodedLink) assume() linkRecord {
-	l := d.link
-	l.assumed = d.record
-	return l
+// assume sets r to a link from memory, which a read must confirm.
+func (r *linkRecord) assume(known *decodedLink) {
+	*r = known.link
+	r.assumed = known.record
 }
 
 // confirmAssumed returns a conflict unless l is the link in a record. The next attempt then reads the link.

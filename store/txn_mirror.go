@@ -41,32 +41,42 @@ type topicChange struct {
 	committing bool
 }
 
+// reset begins the change for another event. A literal with fields would be built on the stack first.
+func (a *topicChange) reset(e fsm.MirrorEvent, opts *WriteOptions) {
+	*a = topicChange{}
+	a.event = e
+	a.options = valueOrZero(opts)
+}
+
 // topicChanges are reused, because each report needs one and they are large.
 var topicChanges = sync.Pool{New: func() any { return new(topicChange) }}
 
-type linkFinder func(context.Context) (l linkRecord, topic string, err error)
+// linkFinder sets l to the link of an event, and returns its topic.
+type linkFinder func(ctx context.Context, l *linkRecord) (topic string, err error)
 
 // byLinkName and byLinkID assume that a recent link is unchanged. readTopic checks that in the request that
 // reads the topic, which saves a round trip for each event.
 func (c *Cluster) byLinkName(name, topic string) linkFinder {
-	return func(ctx context.Context) (linkRecord, string, error) {
+	return func(ctx context.Context, l *linkRecord) (_ string, err error) {
 		if known := c.recentLinks[roster.ShareOf(name)].Load(); known != nil && known.link.Name == name {
-			return known.assume(), topic, nil
+			l.assume(known)
+			return topic, nil
 		}
-		l, err := c.readSharedLink(ctx, name)
-		return l, topic, err
+		*l, err = c.readSharedLink(ctx, name)
+		return topic, err
 	}
 }
 
 func (c *Cluster) byLinkID(id link.ID, topic string) linkFinder {
-	return func(ctx context.Context) (linkRecord, string, error) {
+	return func(ctx context.Context, l *linkRecord) (_ string, err error) {
 		for i := range c.recentLinks {
 			if known := c.recentLinks[i].Load(); known != nil && known.link.ID == id {
-				return known.assume(), topic, nil
+				l.assume(known)
+				return topic, nil
 			}
 		}
-		l, err := c.readLinkByID(ctx, id)
-		return l, topic, err
+		*l, err = c.readLinkByID(ctx, id)
+		return topic, err
 	}
 }
 
@@ -78,15 +88,15 @@ const foundByStore = fsm.Unconfirmed | fsm.PeerReleased | fsm.SourceAhead
 // must not keep its argument.
 func (c *Cluster) onTopic(ctx context.Context, find linkFinder, e fsm.MirrorEvent, opts *WriteOptions, decide func(*topicChange) error) error {
 	return retry(ctx, func() error {
-		l, topic, err := find(ctx)
+		a := topicChanges.Get().(*topicChange)
+		defer topicChanges.Put(a)
+		a.reset(e, opts)
+		a.event.Facts &^= foundByStore
+
+		topic, err := find(ctx, &a.link)
 		if err != nil {
 			return err
 		}
-
-		a := topicChanges.Get().(*topicChange)
-		defer topicChanges.Put(a)
-		*a = topicChange{link: l, event: e, options: valueOrZero(opts)}
-		a.event.Facts &^= foundByStore
 		if err = c.readTopic(ctx, a, topic); err == nil {
 			err = decide(a)
 		}
@@ -217,7 +227,8 @@ func (c *Cluster) setTopic(ctx context.Context, a *topicChange, topic string, re
 	if a.before, err = c.decodeMirrorOf(ctx, &a.link, rec); err != nil {
 		return err
 	}
-	a.stored, a.after = rec.Value, a.before
+	a.stored = rec.Value
+	a.after = a.before
 	a.after.Topic = topic // the key does not show it if the topic has a slash
 	if err := checkRevision(a.options.IfRevision, a.before.Revision); err != nil {
 		return err

@@ -19,8 +19,9 @@ func (s hostSeam) Work(ctx context.Context, awaitStopped func()) iter.Seq2[Work,
 	return s.c.work(ctx, workOptions{yieldsFailed: true, awaitStopped: awaitStopped})
 }
 
-func (s hostSeam) Done(ctx context.Context, d Duty, e fsm.MirrorEvent) (Mirror, error) {
-	return s.c.done(ctx, &d, e, topicsAreFree)
+func (s hostSeam) Done(ctx context.Context, d *Duty, e fsm.MirrorEvent) error {
+	_, err := s.c.done(ctx, d, e, topicsAreFree)
+	return err
 }
 
 func (s hostSeam) GetLink(ctx context.Context, name string) (Link, error) {

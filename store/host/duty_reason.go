@@ -44,8 +44,9 @@ func (d *duty) Explain(ctx context.Context, a *scheduler.Attempt, err error, fai
 		return nil
 	}
 
-	write := func(ctx context.Context) (store.Mirror, error) {
-		return d.host.cluster.ReportReason(ctx, d.Duty, reason)
+	write := func(ctx context.Context) error {
+		_, err := d.host.cluster.ReportReason(ctx, d.Duty, reason)
+		return err
 	}
 	return hosterr.IgnoreOvertaken(d.reportBy(ctx, a, fsm.EventStalled, write))
 }

@@ -17,7 +17,7 @@ type Store interface {
 	Work(ctx context.Context, awaitStopped func()) iter.Seq2[store.Work, error]
 	// Done is [store.Cluster.Done] for a caller that holds no lock of [store.Topics]. So it can ask Topics for the log
 	// that a restore has fenced, and for the id of a drained topic.
-	Done(ctx context.Context, d store.Duty, e fsm.MirrorEvent) (store.Mirror, error)
+	Done(ctx context.Context, d *store.Duty, e fsm.MirrorEvent) error
 
 	// GetLink, GetMirror and ListMirrors read like the operations of users, but are not authorized, counted or traced.
 	GetLink(ctx context.Context, name string) (store.Link, error)

@@ -106,7 +106,7 @@ func (a *Attempt) run(ctx context.Context, standIn *Attempt) {
 //go:noinline
 func growStack(use bool) {
 	if use {
-		var room [20 << 10]byte
+		var room [10 << 10]byte
 		runtime.KeepAlive(&room)
 	}
 }
