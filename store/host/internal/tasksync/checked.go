@@ -64,20 +64,27 @@ type heldOffsets struct {
 	since   time.Time
 }
 
+// useChecks calls f, unless the server has no task that depends on the checks.
+func (d *Duty) useChecks(f func(*sourceChecks)) {
+	if d.engine.SyncsTopics() {
+		d.memory.use(func(r *remembered) { f(&r.checks) })
+	}
+}
+
 // NoteCall notes that Fetch or Drain is about to be called.
 func (d *Duty) NoteCall(a *scheduler.Attempt) {
-	d.memory.use(func(r *remembered) { r.checks.caller, r.checks.since = a.Task(), d.engine.now() })
+	d.useChecks(func(c *sourceChecks) { c.caller, c.since = a.Task(), d.engine.now() })
 }
 
 // NoteResult notes the result of Fetch or Drain.
 func (d *Duty) NoteResult(err error) {
 	fails := err != nil && !errors.Is(err, hosterr.ErrOvertaken) && !errors.Is(err, store.ErrNotYet)
-	d.memory.use(func(r *remembered) { r.checks.failing = fails })
+	d.useChecks(func(c *sourceChecks) { c.failing = fails })
 }
 
 // AwaitsCheck reports whether offsets wait for a comparison of the logs.
 func (d *Duty) AwaitsCheck() (awaits bool) {
-	d.memory.use(func(r *remembered) { awaits = r.checks.wanted > r.checks.accepted })
+	d.useChecks(func(c *sourceChecks) { awaits = c.wanted > c.accepted })
 	return awaits
 }
 
@@ -87,8 +94,7 @@ func (e *Engine) NoteEpochs() { e.hasEpochs.Store(true) }
 // NoteCheck notes the result of a check of the source: err is nil if it was accepted. isCompared is false if that
 // rests on an earlier comparison of the records.
 func (d *Duty) NoteCheck(logs *logcheck.Logs, isCompared bool, err error) {
-	d.memory.use(func(r *remembered) {
-		c := &r.checks
+	d.useChecks(func(c *sourceChecks) {
 		if err == nil && isCompared {
 			c.accepted, c.unknown = c.since, logs.Unknown()
 		}

@@ -95,7 +95,7 @@ func hasRecords(log *store.TopicInfo) bool {
 }
 
 func (d *Duty) needsConfigs() bool {
-	return !d.memory.isConfigured() && d.HasTask(link.TaskTopicConfigsSync)
+	return d.engine.SyncsTopics() && !d.memory.isConfigured() && d.HasTask(link.TaskTopicConfigsSync)
 }
 
 // SyncConfigs gives the mirror topic the configs of its source. If that topic does not exist, the error is

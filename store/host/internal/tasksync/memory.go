@@ -19,8 +19,8 @@ type Memory struct {
 	// truncated is set from a Truncate, which lowers offsets, until a round is asked for that brings them back.
 	truncated atomic.Bool
 
-	mu sync.Mutex
-	remembered
+	mu         sync.Mutex
+	remembered *remembered // nil until it is used, which it never is without the tasks
 }
 
 type remembered struct {
@@ -50,7 +50,11 @@ type failedCommits struct {
 func (m *Memory) use(f func(*remembered)) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	f(&m.remembered)
+
+	if m.remembered == nil {
+		m.remembered = &remembered{}
+	}
+	f(m.remembered)
 }
 
 // follow forgets everything when the mirroring has ended, or begins again with a new topic.
