@@ -182,12 +182,16 @@ func timeField(c *codec, tag uint64, p *time.Time) {
 
 // numbersField is a field of a list of numbers.
 func numbersField(c *codec, tag uint64, p *[]int64) {
-	var content []byte
-	for _, v := range *p {
-		content = binary.AppendVarint(content, v)
+	if c.writing {
+		content := make([]byte, 0, 64)
+		for _, v := range *p {
+			content = binary.AppendVarint(content, v)
+		}
+		writeField(c, tag, content)
+		return
 	}
-	textField(c, tag, &content)
-	for !c.writing && len(content) > 0 {
+
+	for content := c.readField(tag); len(content) > 0; {
 		v, n := binary.Varint(content)
 		if n <= 0 {
 			c.fail("has a bad list in field %d", tag)

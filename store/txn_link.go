@@ -138,7 +138,7 @@ func (c *Cluster) commit(ctx context.Context, t kv.Txn, n *changeNote, key strin
 	}
 
 	written := t.Ops[slices.IndexFunc(t.Ops, func(op kv.Op) bool { return op.Key == key })]
-	c.announce(ctx, n.link.Name, n, note.Value, written, rev)
+	c.announce(ctx, n.announcement(), note.Value, written, rev)
 	return rev, nil
 }
 
@@ -183,25 +183,35 @@ func (c *Cluster) outlasting(ctx context.Context) (_ context.Context, release fu
 	}
 }
 
-// announce reports a committed change to the log, Options.Metrics and Options.Changed. note is
-// the stored form of n. It does not use n.link, whose memory may have been reused.
-func (c *Cluster) announce(ctx context.Context, linkName string, n *changeNote, note []byte, written kv.Op, rev kv.Revision) {
+// announcement is what a change keeps of its note until it is committed.
+type announcement struct {
+	link, topic, event string
+	kind               noteKind
+	created, deleted   bool
+}
+
+func (n *changeNote) announcement() announcement {
+	return announcement{link: n.link.Name, topic: n.topic, event: n.event, kind: n.kind, created: len(n.before) == 0, deleted: n.deleted}
+}
+
+// announce reports a committed change to the log, Options.Metrics and Options.Changed. note is the stored note.
+func (c *Cluster) announce(ctx context.Context, a announcement, note []byte, written kv.Op, rev kv.Revision) {
 	kind, what := KindLink, " changed"
-	if n.kind == noteMirror {
+	if a.kind == noteMirror {
 		kind = KindMirror
 	}
-	if n.deleted {
+	if a.deleted {
 		what = " deleted"
-	} else if len(n.before) == 0 {
+	} else if a.created {
 		what = " created"
 	}
 	if c.opts.Metrics != nil {
-		c.opts.Metrics.Applied(ctx, kind, n.event)
+		c.opts.Metrics.Applied(ctx, kind, a.event)
 	}
 	if c.opts.Logger.Enabled(ctx, slog.LevelDebug) {
 		c.opts.Logger.LogAttrs(ctx, slog.LevelDebug, string(kind)+what,
-			slog.String("cluster", c.id), slog.String("link", escapeInvisible(linkName)), slog.String("topic", n.topic),
-			slog.String("event", n.event), slog.Uint64("revision", uint64(rev)))
+			slog.String("cluster", c.id), slog.String("link", escapeInvisible(a.link)), slog.String("topic", a.topic),
+			slog.String("event", a.event), slog.Uint64("revision", uint64(rev)))
 	}
 	if c.opts.Changed != nil {
 		e, err := c.event(ctx, kv.Change{Revision: rev, Value: note}, kv.Change{Key: written.Key, Revision: rev, Value: written.Value})

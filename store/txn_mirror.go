@@ -346,6 +346,7 @@ func (c *Cluster) prepareWrite(ctx context.Context, a *topicChange) (*mirrorWrit
 	default:
 		written.Value = sequenceRecord(m.Topic, m.State, is)
 	}
+	writtenAt := len(t.Ops)
 	t.Ops = append(t.Ops, written)
 
 	if err := c.updateIndexes(ctx, a, record, t); err != nil {
@@ -365,8 +366,8 @@ func (c *Cluster) prepareWrite(ctx context.Context, a *topicChange) (*mirrorWrit
 	w.note = c.noteOp(ctx, &n).Value
 	// Only the last note of a batch is overwritten by the next change, so no other may have a secret.
 	w.last = w.last || slices.ContainsFunc(m.stored(), func(config link.Config) bool { return secretOfTopic(config.Name) })
-	linkName := l.Name
-	w.announce = func() { c.announce(ctx, linkName, &n, w.note, written, w.revision) }
+	news := n.announcement()
+	w.announce = func() { c.announce(ctx, news, w.note, t.Ops[writtenAt], w.revision) }
 	return w, nil
 }
 
