@@ -7,12 +7,14 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strconv"
+	"strings"
 	"testing"
 	"time"
 )
 
-var releasedCommit = flag.String("released", "", "an earlier commit that FailoverAll and ReverseAll also measure, such as 0f34ed4; needs git and tar")
+var releasedCommit = flag.String("released", "", "an earlier commit that FailoverAll, FailoverRatio and ReverseAll also measure, such as 0f34ed4; needs git and tar")
 
 func init() { failoverWays = append(failoverWays, failoverWay{"released", loopOfRelease}) }
 
@@ -47,9 +49,49 @@ func loopOfRelease(b *testing.B, on failoverBackend, topics int) expense {
 	text := output(b, module, "go", "test", "-trimpath", "-run=^$", "-benchtime=1x", "-timeout=0",
 		fmt.Sprintf("-bench=^BenchmarkFailoverAll$/^%s$//^loop$", on.name),
 		fmt.Sprint("-topics=", topics), fmt.Sprint("-workers=", *loopWorkers))
+	return parseExpense(b, text)
+}
+
+// BenchmarkFailoverRatio divides the times of FailoverAll's run by those of the commit that -released names. The speed
+// of a machine drifts, so an iteration runs both programs, each first in turn, and the figures are medians of the ratios.
+func BenchmarkFailoverRatio(b *testing.B) {
+	programs := [2]string{buildBenchmarks(b, extractRelease(b)), buildBenchmarks(b, repository)}
+	for _, on := range failoverBackends {
+		for size := range strings.SplitSeq(*failoverTopics, ",") {
+			b.Run(on.name+"/"+size, func(b *testing.B) {
+				var elapsed, cpu []float64
+				for first := 0; b.Loop(); first = 1 - first {
+					var spent [2]expense
+					for _, i := range []int{first, 1 - first} {
+						spent[i] = parseExpense(b, output(b, ".", programs[i], "-test.run=^$", "-test.benchtime=1x",
+							fmt.Sprintf("-test.bench=^BenchmarkFailoverAll$/^%s$//^run$", on.name), "-topics="+size))
+					}
+					elapsed = append(elapsed, spent[1].elapsed.Seconds()/spent[0].elapsed.Seconds())
+					cpu = append(cpu, spent[1].computed.Seconds()/spent[0].computed.Seconds())
+				}
+
+				slices.Sort(elapsed)
+				slices.Sort(cpu)
+				b.ReportMetric(0, "ns/op")
+				b.ReportMetric(elapsed[len(elapsed)/2], "time-ratio")
+				b.ReportMetric(cpu[len(cpu)/2], "cpu-ratio")
+			})
+		}
+	}
+}
+
+// buildBenchmarks returns the test program of this module in a checkout.
+func buildBenchmarks(b *testing.B, checkout string) string {
+	program := filepath.Join(b.TempDir(), "bench.exe")
+	output(b, filepath.Join(checkout, "internal", "bench"), "go", "test", "-trimpath", "-c", "-o", program)
+	return program
+}
+
+// parseExpense returns the figures in the output of FailoverAll, and skips b if there are none.
+func parseExpense(b *testing.B, text string) expense {
 	figures := benchmarkLine.FindStringSubmatch(text)
 	if figures == nil {
-		b.Skipf("%s has no figure for %s:\n%s", *releasedCommit, on.name, text)
+		b.Skipf("the benchmark has printed no figure:\n%s", text)
 	}
 	return expense{nanoseconds(b, figures[1]), nanoseconds(b, figures[2])}
 }
