@@ -3,7 +3,11 @@ package main
 import (
 	"slices"
 	"testing"
+
+	"github.com/clusterlink-go/clusterlink/internal/testgc"
 )
+
+func init() { testgc.Relax() }
 
 // What the gate leaves out runs each night.
 func TestNightlyJob(t *testing.T) {

@@ -60,13 +60,14 @@ func textsOfTests(files map[string][]byte) (map[string]string, error) {
 			return nil, err
 		}
 
+		constraint := string(buildConstraint.Find(source))
 		add := func(node ast.Node, doc *ast.CommentGroup, names ...string) {
 			start := node.Pos()
 			if doc != nil && strings.Contains(doc.List[len(doc.List)-1].Text, "//go:") {
 				start = doc.Pos()
 			}
 			text := source[fset.Position(start).Offset:fset.Position(node.End()).Offset]
-			d := &declaration{text: string(buildConstraint.Find(source)) + string(text), uses: identifiers(node)}
+			d := &declaration{text: constraint + string(text), uses: identifiers(node)}
 			for _, name := range names {
 				declared[name] = append(declared[name], d)
 			}
