@@ -5,8 +5,6 @@
 package apitest
 
 import (
-	"bytes"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"go/ast"
@@ -74,31 +72,23 @@ func Check(t *testing.T, dir string) {
 
 // load returns the types of the module's packages that other modules can import.
 func load(root string) (list []*types.Package, err error) {
-	cmd := exec.Command("go", "list", "-export", "-deps", "-json=ImportPath,Name,Export,DepOnly", "./...")
-	cmd.Dir = root
-	var errs strings.Builder
-	cmd.Stderr = &errs
-	out, err := cmd.Output()
+	libraries, err := goList(root, "-find", `-f={{if ne .Name "main"}}{{.ImportPath}}{{end}}`, "./...")
 	if err != nil {
-		return nil, fmt.Errorf("go list: %w\n%s", err, errs.String())
+		return nil, err
+	}
+	public := slices.DeleteFunc(strings.Fields(libraries), func(pkg string) bool { return slices.Contains(strings.Split(pkg, "/"), "internal") })
+
+	// With ./..., this would compile the commands too, which go test does not leave in the build cache.
+	compiled, err := goList(root, append([]string{"-export", "-deps", "-f={{.ImportPath}} {{.Export}}"}, public...)...)
+	if err != nil {
+		return nil, err
 	}
 	exports := map[string]string{}
-	var public []string
-	for dec := json.NewDecoder(bytes.NewReader(out)); ; {
-		var p struct {
-			ImportPath, Name, Export string
-			DepOnly                  bool
-		}
-		if err := dec.Decode(&p); errors.Is(err, io.EOF) {
-			break
-		} else if err != nil {
-			return nil, err
-		}
-		exports[p.ImportPath] = p.Export
-		if !p.DepOnly && p.Name != "main" && !slices.Contains(strings.Split(p.ImportPath, "/"), "internal") {
-			public = append(public, p.ImportPath)
-		}
+	for line := range strings.Lines(compiled) {
+		pkg, file, _ := strings.Cut(strings.TrimSpace(line), " ")
+		exports[pkg] = file
 	}
+
 	imp := importer.ForCompiler(token.NewFileSet(), "gc", func(path string) (io.ReadCloser, error) { return os.Open(exports[path]) })
 	for _, name := range public {
 		p, err := imp.Import(name)
@@ -108,6 +98,19 @@ func load(root string) (list []*types.Package, err error) {
 		list = append(list, p)
 	}
 	return list, nil
+}
+
+// goList returns the output of go list in a directory.
+func goList(dir string, args ...string) (string, error) {
+	cmd := exec.Command("go", append([]string{"list"}, args...)...)
+	cmd.Dir = dir
+	var errs strings.Builder
+	cmd.Stderr = &errs
+	out, err := cmd.Output()
+	if err != nil {
+		return "", fmt.Errorf("go list: %w\n%s", err, errs.String())
+	}
+	return string(out), nil
 }
 
 // leaks returns the lines that mention a type of another module, because that module could then
