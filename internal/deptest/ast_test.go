@@ -13,7 +13,10 @@ import (
 	"testing"
 
 	"github.com/clusterlink-go/clusterlink/internal/check/tree"
+	"github.com/clusterlink-go/clusterlink/internal/testgc"
 )
+
+func init() { testgc.Relax() }
 
 // parsed returns the module's source, which the tests only read.
 var parsed = sync.OnceValues(func() (*tree.Tree, error) {

@@ -125,7 +125,10 @@ func undocumented(tr *tree.Tree) (wrong []string) {
 }
 
 // machinePath is an absolute path of somebody's machine, not a part of a URL.
-var machinePath = regexp.MustCompile(`(^|[^A-Za-z0-9_.~/*-])/(work|home|Users)/`)
+var machinePath = regexp.MustCompile(`(^|[^A-Za-z0-9_.~/*-])` + machineFolder.String())
+
+// machineFolder begins with a literal, so it is quick to search for.
+var machineFolder = regexp.MustCompile(`/(work|home|Users)/`)
 
 // machinePaths reads every text file but tests, nested modules included.
 func machinePaths(t *testing.T, root string) (wrong []string) {
@@ -145,7 +148,7 @@ func machinePaths(t *testing.T, root string) (wrong []string) {
 			return nil
 		}
 		raw, err := os.ReadFile(file)
-		if err != nil || bytes.IndexByte(raw, 0) >= 0 {
+		if err != nil || bytes.IndexByte(raw, 0) >= 0 || !machineFolder.Match(raw) {
 			return err
 		}
 		rel, err := filepath.Rel(root, file)

@@ -26,6 +26,17 @@ type repoPackage struct {
 	nested bool
 }
 
+// modules has the results of [loadModule], by directory.
+var modules = map[string]*tree.Tree{}
+
+// loadModule parses a module once for all tests. They must not change it, or run in parallel.
+func loadModule(dir string) (_ *tree.Tree, err error) {
+	if modules[dir] == nil {
+		modules[dir], err = tree.Load(dir)
+	}
+	return modules[dir], err
+}
+
 // loadRepository returns the packages of all modules, sorted by path.
 var loadRepository = sync.OnceValues(func() (all []repoPackage, err error) {
 	root, err := tree.Root()
@@ -44,7 +55,7 @@ var loadRepository = sync.OnceValues(func() (all []repoPackage, err error) {
 		}
 
 		dir := path.Dir(name)
-		module, err := tree.Load(filepath.Join(root, dir))
+		module, err := loadModule(filepath.Join(root, dir))
 		if err != nil {
 			return err
 		}
@@ -160,10 +171,9 @@ func internalGroup(all []repoPackage, p *repoPackage) string {
 
 // isNeededBy reports whether a public package of these groups imports p, directly or through internal packages.
 func isNeededBy(all []repoPackage, p *repoPackage, groups ...string) bool {
+	literal := strconv.Quote(tree.Module + "/" + p.Path)
 	importsIt := func(f *tree.File) bool {
-		return slices.ContainsFunc(f.AST.Imports, func(spec *ast.ImportSpec) bool {
-			return spec.Path.Value == strconv.Quote(tree.Module+"/"+p.Path)
-		})
+		return slices.ContainsFunc(f.AST.Imports, func(spec *ast.ImportSpec) bool { return spec.Path.Value == literal })
 	}
 	return slices.ContainsFunc(all, func(user repoPackage) bool {
 		if !slices.ContainsFunc(user.Files, importsIt) {

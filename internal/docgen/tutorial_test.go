@@ -68,7 +68,7 @@ func declarationsByName(t *testing.T, file string) map[string][]string {
 // hosttestCall is the call of hosttest.Run for the tutorial's server.
 func hosttestCall(t *testing.T, tr *tree.Tree) string {
 	t.Helper()
-	users, err := tree.Load(filepath.Join(tr.Root, "internal", "compat"))
+	users, err := loadModule(filepath.Join(tr.Root, "internal", "compat"))
 	if err != nil {
 		t.Fatal(err)
 	}
