@@ -15,8 +15,9 @@ type Edge struct {
 // order of states, events and guards.
 func Edges(t *fsm.Table) []Edge {
 	var edges []Edge
+	events := t.Events()
 	for _, s := range t.States() {
-		for _, e := range t.Events() {
+		for _, e := range events {
 			cell := t.Cell(s, e)
 			for i, o := range cell {
 				if f, ok := witness(cell, i, o.Guard.Need); ok {

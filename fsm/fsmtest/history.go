@@ -147,8 +147,14 @@ func compareFields[S any](got, want S) error {
 		return nil
 	}
 
+	gotFields := reflect.ValueOf(got)
 	for field, wanted := range reflect.ValueOf(want).Fields() {
-		is, should := fmt.Sprint(reflect.ValueOf(got).FieldByIndex(field.Index)), fmt.Sprint(wanted)
+		found := gotFields.FieldByIndex(field.Index)
+		if wanted.Comparable() && wanted.Equal(found) {
+			continue
+		}
+
+		is, should := fmt.Sprint(found), fmt.Sprint(wanted)
 		if is != should {
 			at := commonPrefix(is, should)
 			return fmt.Errorf("the next state has %s %q, want %q", field.Name, shorten(is, at), shorten(should, at))

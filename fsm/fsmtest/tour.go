@@ -46,13 +46,20 @@ func tourOf(t *fsm.Table, edges []Edge) [][]Edge {
 // shortest returns a shortest way from a state to every state that can be reached. If it can, a way avoids the rows for
 // stores that have lost data, which few targets can arrange.
 func shortest(edges []Edge, from fsm.State) map[fsm.State][]Edge {
+	leaving := map[fsm.State][]*Edge{}
+	for i := range edges {
+		if e := &edges[i]; e.moves() {
+			leaving[e.From] = append(leaving[e.From], e)
+		}
+	}
+
 	ways := map[fsm.State][]Edge{from: nil}
 	reached := []fsm.State{from}
 	for _, avoided := range []fsm.Facts{recoveryFacts, 0} {
 		for i := 0; i < len(reached); i++ { // the loop adds to the list
-			for _, e := range edges {
-				if _, known := ways[e.To]; !known && e.From == reached[i] && e.moves() && e.Guard.Need&avoided == 0 {
-					ways[e.To] = append(slices.Clone(ways[e.From]), e)
+			for _, e := range leaving[reached[i]] {
+				if _, known := ways[e.To]; !known && e.Guard.Need&avoided == 0 {
+					ways[e.To] = append(slices.Clone(ways[e.From]), *e)
 					reached = append(reached, e.To)
 				}
 			}

@@ -117,7 +117,8 @@ var apiSecret = rapid.StringMatching(`[ABDGHJ-OQSUVWZabdghj-oqsuvwz0-9+/=]{8,32}
 // quote returns a text as a string of JAAS.
 func (c *configs) quote(text string) string {
 	quote := uniform.Pick(c.t, "quote", `"`, `'`)
-	return quote + strings.NewReplacer(`\`, `\\`, quote, `\`+quote).Replace(text) + quote
+	text = strings.ReplaceAll(text, `\`, `\\`)
+	return quote + strings.ReplaceAll(text, quote, `\`+quote) + quote
 }
 
 // trustStore sometimes sets the certificates that the connection trusts.

@@ -127,14 +127,15 @@ func wantEveryPlace(t *testing.T, cases []validatetest.Case) {
 			})
 		},
 	} {
+		const enough = 2
 		n := 0
 		for _, c := range cases {
-			if shows(&c) {
+			if n < enough && shows(&c) {
 				n++
 			}
 		}
-		if t.Logf("%s: %d cases", name, n); n < 2 {
-			t.Errorf("%s: too few cases show it", name)
+		if n < enough {
+			t.Errorf("%s: only %d cases show it", name, n)
 		}
 	}
 }

@@ -118,7 +118,11 @@ func quoted(text string) string {
 // there is none.
 func differenceOfResults[T comparable](got, want []T) string {
 	var parts []string
-	if missing := without(want, got); len(missing) > 0 {
+	missing := without(want, got)
+	if len(missing) == 0 && len(got) == len(want) {
+		return ""
+	}
+	if len(missing) > 0 {
 		parts = append(parts, fmt.Sprintf("lacks %d of %d, first %s", len(missing), len(want), firstOf(missing)))
 	}
 	if extra := without(got, want); len(extra) > 0 {
@@ -161,7 +165,7 @@ func describeItem(item any) string {
 
 // without returns the items of a list that remain if each of the others removes one.
 func without[T comparable](list, others []T) (rest []T) {
-	counts := map[T]int{}
+	counts := make(map[T]int, len(others))
 	for _, item := range others {
 		counts[item]++
 	}
