@@ -56,8 +56,9 @@ func (a *abstract) Name(_ *coarse, e Event) string {
 func (a *abstract) Describe(w *coarse) string { return a.p.Describe(&w.PairState) }
 
 func (a *abstract) Next(w *coarse, yield func(Event, *coarse)) {
+	var n coarse
 	for e := Event(0); e < Event(2+2*len(acts)); e++ {
-		n := *w
+		n = *w
 		switch {
 		case e == 0:
 			n.Net = !n.Net
