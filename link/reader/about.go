@@ -287,9 +287,19 @@ func head(data []byte) []byte {
 // listedConfigs matches a line above or among the configs that a tool lists.
 var listedConfigs = regexp.MustCompile(`(?m)^(?:Dynamic |All )?[Cc]onfigs for cluster-links? |^\s*\|?\s*Config Name +\||^ *[a-z][\w.]*=.* sensitive=(?:true|false) synonyms=\{`)
 
+// listsConfigs reports whether a text has such a line. It is called for each file of JSON or properties.
+func listsConfigs(text []byte) bool {
+	return containsOneOf(text, " for cluster-link", "Config Name", " synonyms={") && listedConfigs.Match(text)
+}
+
+// containsOneOf reports whether a text contains one of the parts. That is much faster than a pattern that needs one.
+func containsOneOf(text []byte, parts ...string) bool {
+	return slices.ContainsFunc(parts, func(part string) bool { return bytes.Contains(text, []byte(part)) })
+}
+
 // doubt reports a file without configs of a link if it is the output of a tool or an answer of the API.
 func (f *found) doubt(data []byte) {
-	if len(data) > link.MaxBytes || !listedConfigs.Match(data) && slices.ContainsFunc(f.items, func(i Item) bool {
+	if len(data) > link.MaxBytes || !listsConfigs(data) && slices.ContainsFunc(f.items, func(i Item) bool {
 		return slices.ContainsFunc(i.Request.Configs, func(c link.Config) bool { _, known := link.LookupKey(c.Name); return known })
 	}) {
 		return

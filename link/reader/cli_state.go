@@ -153,7 +153,8 @@ func (s *script) assign(cmd *shellCommand) {
 		if known := s.vars[name]; !adds {
 			s.set(name, s.addressed(value))
 			s.setCertain(name, value.String())
-		} else if n := len(known.String()) - 1; n > 0 && known.Text[0] == '(' && bytes.HasPrefix(value.Text, []byte("(")) { // arrays
+		} else if known != nil && len(known.Text) > 1 && known.Text[0] == '(' && bytes.HasPrefix(value.Text, []byte("(")) { // arrays
+			n := len(known.Text) - 1
 			if known = s.budget.take(known); known != nil {
 				known = document.Join(document.Join(known.Sub(0, n), &document.Fragment{Text: []byte(" "), From: value.From}), value.Sub(1, len(value.Text)))
 			}

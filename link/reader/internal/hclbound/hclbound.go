@@ -42,9 +42,12 @@ type level struct {
 
 // Check returns a problem if the parser would need too much time or memory, otherwise nil.
 func Check(data []byte) *Problem {
-	if all := tokens.FindAllIndex(data, MaxTokens+1); len(all) > MaxTokens {
-		return &Problem{all[MaxTokens][0], fmt.Sprintf("the file has more than %d HCL tokens", MaxTokens), "Split it into several files."}
+	if len(data) > MaxTokens { // a token has at least one byte
+		if all := tokens.FindAllIndex(data, MaxTokens+1); len(all) > MaxTokens {
+			return &Problem{all[MaxTokens][0], fmt.Sprintf("the file has more than %d HCL tokens", MaxTokens), "Split it into several files."}
+		}
 	}
+
 	open, joined := []level{{kind: hclsyntax.TokenOBrace}}, 0
 	list, _ := hclsyntax.LexConfig(data, "", hcl.InitialPos) // the parser reports what the lexer can't read
 	for i, t := range list {
