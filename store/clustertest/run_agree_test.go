@@ -100,7 +100,7 @@ func (l duelLink) configs() []string {
 	return configs
 }
 
-// playDuels plays histories at the same time, each with a topic of its own: an idle Run is not free.
+// playDuels plays histories at the same time, each with a topic of its own: idle hosts are not free, in either system.
 func playDuels(t *testing.T, first, count int, seen *sync.Map) {
 	east, west := newRealServer(t, "east"), newRealServer(t, "west")
 	east.other, west.other = west, east
@@ -112,9 +112,10 @@ func playDuels(t *testing.T, first, count int, seen *sync.Map) {
 		}
 	}
 
+	w := newDuelWorld(t)
 	var duels []*duel
 	for i := range count {
-		duels = append(duels, newDuel(t, first+i, east, west, seen))
+		duels = append(duels, newDuel(t, first+i, w, east, west, seen))
 	}
 
 	var running sync.WaitGroup
@@ -137,12 +138,19 @@ func playDuels(t *testing.T, first, count int, seen *sync.Map) {
 	}
 	for range duelRounds {
 		each((*duel).act)
+		busy := true // the simulator may have work left
 		for range duelRound / duelStep {
-			each((*duel).step)
+			for busy {
+				busy = len(w.Advance(0)) > 0
+			}
+			busy = len(w.Advance(duelStep)) > 0
+
+			each((*duel).wakeRun)
 			time.Sleep(duelStep)
 			each((*duel).clean)
 		}
 		each((*duel).compare)
+		w.Check()
 	}
 }
 
@@ -176,8 +184,8 @@ type duel struct {
 	compacted bool
 
 	mirrored bool
-	// busy is set if the simulator may have work left. The others say what this round has had.
-	busy, elected, endedTransaction bool
+	// These say what this round has had.
+	elected, endedTransaction bool
 	// cleanedByLost is set if a cleaner may have removed records in favour of some that an election has lost. The lock of
 	// the topics guards it.
 	cleanedByLost bool
@@ -188,29 +196,34 @@ type duel struct {
 
 func pick[T any](r *rand.Rand, list ...T) T { return list[r.IntN(len(list))] }
 
-func newDuel(t *testing.T, seed int, east, west *realServer, seen *sync.Map) *duel {
+func newDuel(t *testing.T, seed int, w *clustertest.T, east, west *realServer, seen *sync.Map) *duel {
 	r := rand.New(rand.NewPCG(uint64(seed), 0))
-	d := &duel{t: t, seed: seed, name: fmt.Sprint("history-", seed), rand: r, seen: seen, compacted: r.IntN(2) == 0}
+	d := &duel{t: t, seed: seed, name: fmt.Sprint("history-", seed), rand: r, w: w, seen: seen, compacted: r.IntN(2) == 0}
 	d.duelLink = duelLinks[pick(r, 0, 0, 0, 1, 2, 3)]
 	retention, partitions := pick(r, duelRetention, kafkaDefault), 1+r.IntN(2)
 	d.note("compacted: %t, retention: %v, own retention: %t, spec: %s, partitions: %d", d.compacted, retention, d.ownRetention, d.spec, partitions)
 
-	d.startSimulator(retention, partitions)
+	d.addSimulatedTopic(retention, partitions)
 	d.addTopics(east, west, retention, partitions)
 	return d
 }
 
-func (d *duel) startSimulator(retention time.Duration, partitions int) {
-	d.w = clustertest.NewT(silent{d.t})
-	d.w.Record(0)
-	d.w.UseKafkaLogs()
-	d.w.SetPace(clustertest.Pace{Clock: time.Now}) // sets its time
-	d.w.SetPace(clustertest.Pace{})
+func newDuelWorld(t *testing.T) *clustertest.T {
+	w := clustertest.NewT(silent{t})
+	w.Record(0)
+	w.UseKafkaLogs()
+	w.SetPace(clustertest.Pace{Clock: time.Now}) // sets its time
+	w.SetPace(clustertest.Pace{})
 	for _, id := range []string{"east", "west"} {
-		d.w.AddCluster(id, &clustertest.ClusterOptions{Store: store.Options{Host: "h"}})
+		w.AddCluster(id, &clustertest.ClusterOptions{Store: store.Options{Host: "h"}})
 	}
-	d.w.Link(d.link, "east", "west", d.configs()...)
+	for _, l := range duelLinks {
+		w.Link(l.link, "east", "west", l.configs()...)
+	}
+	return w
+}
 
+func (d *duel) addSimulatedTopic(retention time.Duration, partitions int) {
 	d.w.CreateTopic("east", d.name, partitions)
 	for key, value := range map[string]time.Duration{"retention.ms": retention, "delete.retention.ms": duelTombstones, "min.compaction.lag.ms": duelCompaction} {
 		d.w.SetTopicConfig("east", d.name, key, fmt.Sprint(value.Milliseconds()))
@@ -220,7 +233,7 @@ func (d *duel) startSimulator(retention time.Duration, partitions int) {
 	}
 }
 
-// silent keeps each world from logging its actions if one history has failed.
+// silent keeps the world from logging its actions if one history has failed.
 type silent struct{ *testing.T }
 
 func (silent) Failed() bool { return false }
@@ -261,7 +274,7 @@ func (d *duel) errorf(format string, args ...any) {
 // act lets the clients begin a round.
 func (d *duel) act() {
 	d.note("-")
-	d.busy, d.elected, d.endedTransaction = true, false, false
+	d.elected, d.endedTransaction = false, false
 	if d.rand.IntN(5) == 0 {
 		return
 	}
@@ -295,7 +308,7 @@ func (d *duel) changeLog() {
 
 	switch n := r.IntN(100); {
 	case n < 55:
-		b := clustertest.Batch{Partition: p, Records: 1 + r.IntN(3), Key: pick(r, "", "a", "a", "b"), Transaction: pick(r, "", "", "", "", "", "x", "y")}
+		b := clustertest.Batch{Partition: p, Records: 1 + r.IntN(3), Key: pick(r, "", "a", "a", "b"), Transaction: pick(r, "", "", "", "", "", d.name+"x", d.name+"y")}
 		b.Tombstone = b.Key != "" && r.IntN(3) == 0
 		if w.Append(ctx, s.id, d.name, b) == nil {
 			d.note("%s appends %d to partition %d: key %q, tombstone %t, transaction %q", s.id, b.Records, p, b.Key, b.Tombstone, b.Transaction)
@@ -342,7 +355,7 @@ func (t *realTopic) appendBatch(b clustertest.Batch) {
 
 // endTransactions commits or aborts each transaction. The caller holds the lock of the server.
 func (d *duel) endTransactions(s *realTopic) {
-	for _, id := range []string{"x", "y"} {
+	for _, id := range []string{d.name + "x", d.name + "y"} {
 		end, marker := d.w.World.CommitTransaction, clustertest.CommitMarker
 		if d.rand.IntN(2) == 0 {
 			end, marker = d.w.World.AbortTransaction, clustertest.AbortMarker
@@ -424,12 +437,8 @@ func (d *duel) request() {
 	}
 }
 
-// step lets time pass in the simulator, and tells Run to look for records.
-func (d *duel) step() {
-	for busy := d.busy; busy; {
-		busy = len(d.w.Advance(0)) > 0
-	}
-	d.busy = len(d.w.Advance(duelStep)) > 0
+// wakeRun tells Run to look for records.
+func (d *duel) wakeRun() {
 	for _, t := range d.topics {
 		t.Lock()
 		wake := t.wake
@@ -504,7 +513,6 @@ func (d *duel) compare() {
 			}
 		}
 	}
-	d.w.Check()
 	if len(differences) > 0 {
 		d.errorf("%s", strings.Join(differences, "\n"))
 	}
