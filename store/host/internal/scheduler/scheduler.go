@@ -217,6 +217,7 @@ func (s *Scheduler) setTasks(sub *subject, tasks []*Task) {
 	for _, t := range tasks {
 		t.subject = sub
 		about := t.Action.Describe()
+		t.hasTopic, t.isEndless = about.Topic != "", about.Endless
 		s.setSetback(t, sub.failureOf(about.What))
 		t.mayShowOldReason = t.setback != nil || len(sub.tasks) == 0
 		if about.Topic != "" {

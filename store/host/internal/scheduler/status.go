@@ -38,12 +38,12 @@ var (
 type counts struct{ topics, pending int }
 
 func (c *counts) add(sub *subject, n int) {
-	if len(sub.tasks) == 0 || sub.tasks[0].Action.Describe().Topic == "" {
+	if len(sub.tasks) == 0 || !sub.tasks[0].hasTopic {
 		return
 	}
 
 	c.topics += n
-	if slices.ContainsFunc(sub.tasks, func(t *Task) bool { return !t.Action.Describe().Endless }) {
+	if slices.ContainsFunc(sub.tasks, func(t *Task) bool { return !t.isEndless }) {
 		c.pending += n
 	}
 }

@@ -79,6 +79,9 @@ type Task struct {
 	undone *list.Element // in Scheduler.undone
 	due    time.Time     // since when it is there
 
+	// These are from the description. They spare the replacement of an idle task a read of its action.
+	hasTopic, isEndless bool
+
 	asleep  bool // it pauses after a success, so a wake ends the pause
 	woken   bool // during the attempt
 	setback *setback
