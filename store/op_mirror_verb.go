@@ -127,6 +127,11 @@ func (r *verbRequest) mirrorsMatching(ctx context.Context, pattern *regexp.Regex
 		if err != nil {
 			return nil, err
 		}
+		if keeps {
+			r.scanned = withRoom(r.scanned, len(page.Records))
+		}
+		names = withRoom(names, len(page.Records))
+
 		for _, rec := range page.Records {
 			topic := rec.Key[len(prefix):]
 			if !pattern.MatchString(topic) {
@@ -145,6 +150,14 @@ func (r *verbRequest) mirrorsMatching(ctx context.Context, pattern *regexp.Regex
 		}
 	}
 	return names, nil
+}
+
+// withRoom returns s with room for n more elements. It at least doubles s, where append grows a long slice in small steps.
+func withRoom[T any](s []T, n int) []T {
+	if cap(s)-len(s) >= n {
+		return s
+	}
+	return append(make([]T, 0, len(s)+max(len(s), n)), s...)
 }
 
 // groupSize returns how many topics are in work together.
@@ -211,9 +224,10 @@ func (r *verbRequest) alter(ctx context.Context, topics []string) []topicVerb {
 	for i, topic := range topics {
 		a := Action{Operation: link.Operation(r.verb), Link: r.link.Name, Topic: topic}
 		ctx, end := r.c.trace(ctx, a)
-		verbs = append(verbs, topicVerb{ctx: ctx, end: end, topic: topic})
+		verbs = append(verbs, topicVerb{})
 
 		v := &verbs[i]
+		v.ctx, v.end, v.topic = ctx, end, topic
 		if r.scanned != nil {
 			v.record, r.scanned = r.scanned[0], r.scanned[1:]
 		}

@@ -227,3 +227,6 @@ func timeOf(ms int64) time.Time {
 	}
 	return time.UnixMilli(ms).UTC()
 }
+
+// isReadToEnd reports whether c reads a record that has no further field.
+func (c *codec) isReadToEnd() bool { return !c.writing && c.next.tag == 0 }

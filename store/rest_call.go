@@ -205,10 +205,7 @@ func (b *body) next() (err error) {
 // nextKept is next for a list that is written at its end, so that a slow client delays no topic of a verb.
 func (b *body) nextKept() {
 	if b.more {
-		if cap(b.buf)-len(b.buf) < itemRoom { // append grows a long slice in small steps
-			b.buf = slices.Grow(b.buf, len(b.buf))
-		}
-		b.buf = append(b.buf, ',')
+		b.buf = append(withRoom(b.buf, itemRoom), ',')
 	}
 	b.more = true
 }

@@ -25,7 +25,7 @@ type topicChange struct {
 	// before is the stored mirror, and after its new state. In after, an ordinary topic
 	// has the status REGULAR, and one that does not exist ABSENT.
 	before, after mirrorRecord
-	stored        []byte    // from which before was decoded
+	stored        kv.Record // from which before was decoded
 	owner         kv.Record // without a key until it is needed
 	event         fsm.MirrorEvent
 	options       WriteOptions
@@ -227,7 +227,7 @@ func (c *Cluster) setTopic(ctx context.Context, a *topicChange, topic string, re
 	if a.before, err = c.decodeMirrorOf(ctx, &a.link, rec); err != nil {
 		return err
 	}
-	a.stored = rec.Value
+	a.stored = rec
 	a.after = a.before
 	a.after.Topic = topic // the key does not show it if the topic has a slash
 	if err := checkRevision(a.options.IfRevision, a.before.Revision); err != nil {
@@ -320,7 +320,7 @@ func (c *Cluster) prepareWrite(ctx context.Context, a *topicChange) (*mirrorWrit
 	was, is := a.before.State.Status, m.State.Status
 	m.SourceMissing = m.missing != 0
 
-	key := c.key(keyMirror, l.ID.String(), m.Topic)
+	key := a.stored.Key
 	w := &mirrorWrite{count: c.counterStep(l, m.Topic, was, is)}
 	t := &w.txn
 	t.If = append(make([]kv.Condition, 0, 3), kv.Condition{Key: c.key(keyLink, l.Name), Revision: l.Revision}, kv.Condition{Key: key, Revision: a.before.Revision})
@@ -374,7 +374,7 @@ func (c *Cluster) prepareWrite(ctx context.Context, a *topicChange) (*mirrorWrit
 // recordBefore returns a.before for the note of the change. Its configs are sealed like those of a.after.
 func (a *topicChange) recordBefore() []byte {
 	if len(a.before.Configs) == 0 && a.after.sealed == nil {
-		return a.stored
+		return a.stored.Value
 	}
 	a.before.sealed = a.after.sealed // keep the configs from the create request
 	return a.before.encode()

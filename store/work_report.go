@@ -26,7 +26,9 @@ import (
 // ErrInvalidRequest or fsm.ErrRejected. With fences, the end of a reversal needs an answer of the other cluster, and
 // otherwise fails like [Cluster.Deliver].
 func (c *Cluster) Report(ctx context.Context, linkName, topic string, e fsm.MirrorEvent, opts *WriteOptions) (Mirror, error) {
-	return c.report(ctx, linkName, topic, e, opts, topicsMayBeLocked)
+	var m Mirror
+	err := c.report(ctx, linkName, topic, e, opts, topicsMayBeLocked, &m)
+	return m, err
 }
 
 // topicsAccess says whether the caller of a report may hold a lock that [Topics] needs. If so, the report asks Topics only
@@ -38,18 +40,19 @@ const (
 	topicsAreFree
 )
 
-func (c *Cluster) report(ctx context.Context, linkName, topic string, e fsm.MirrorEvent, opts *WriteOptions, topics topicsAccess) (Mirror, error) {
+// report sets result instead of returning it, which would put a copy into each frame of hundreds of waiting reports.
+func (c *Cluster) report(ctx context.Context, linkName, topic string, e fsm.MirrorEvent, opts *WriteOptions, topics topicsAccess, result *Mirror) error {
 	switch e.Name {
 	case fsm.EventFenced, fsm.EventSynchronized, fsm.EventDrained, fsm.EventOffsetsAgreed, fsm.EventTruncated, fsm.EventStalled,
 		fsm.EventSourceFailed, fsm.EventSourceBack, fsm.EventPartitionsAdded, fsm.EventDeleteTopic:
 	default:
-		return Mirror{}, badRequest("%q is not something to report.", string(e.Name))
+		return badRequest("%q is not something to report.", string(e.Name))
 	}
 	if !validOffsets(e.Offsets) || !validTopicID(e.TopicID) {
-		return Mirror{}, badRequest("Topic '%s' has an offset or an ID that no topic can have.", topic)
+		return badRequest("Topic '%s' has an offset or an ID that no topic can have.", topic)
 	}
-	var m Mirror
-	err := c.onTopic(ctx, c.byLinkName(linkName, topic), e, opts, func(a *topicChange) (err error) {
+
+	return c.onTopic(ctx, c.byLinkName(linkName, topic), e, opts, func(a *topicChange) (err error) {
 		if e.Name == fsm.EventFenced && e.Sequence == 0 {
 			a.event.Sequence = a.after.State.Attempt
 		}
@@ -68,11 +71,10 @@ func (c *Cluster) report(ctx context.Context, linkName, topic string, e fsm.Mirr
 			a.after.TopicID = e.TopicID
 		}
 		if err == nil {
-			m, err = c.step(ctx, a)
+			*result, err = c.step(ctx, a)
 		}
 		return err
 	})
-	return m, err
 }
 
 // completeDrained adds what the two clusters know to the report of a drained topic. Without an answer of the other

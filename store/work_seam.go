@@ -20,8 +20,7 @@ func (s hostSeam) Work(ctx context.Context, awaitStopped func()) iter.Seq2[Work,
 }
 
 func (s hostSeam) Done(ctx context.Context, d *Duty, e fsm.MirrorEvent) error {
-	_, err := s.c.done(ctx, d, e, topicsAreFree)
-	return err
+	return s.c.done(ctx, d, e, topicsAreFree, &Mirror{})
 }
 
 func (s hostSeam) GetLink(ctx context.Context, name string) (Link, error) {
