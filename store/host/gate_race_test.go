@@ -15,6 +15,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/fakeplane"
+	"github.com/clusterlink-go/clusterlink/store/kv"
 )
 
 const earlierLogWarning = "has a log before its first copy"
@@ -148,6 +149,44 @@ func TestATopicThatAProducerHasCreatedGetsNoCopies(t *testing.T) {
 		west.race("own=1")
 		west.start()
 		west.wantFailedWith("own=1")
+	})
+}
+
+func TestAnEmptyRacedTopicFailsAlthoughItsNameWasReversed(t *testing.T) {
+	onBothEntries(t, "there and back", func(t *testing.T, east *logServer, west *racedServer) {
+		west.start()
+		west.createMirror()
+		west.alter(link.ReverseAndStart)
+		east.alter(link.ReverseAndStart)
+		west.alter(link.Failover)
+		west.must(west.cluster.DeleteTopic(t.Context(), "t", func(context.Context) error {
+			west.with(west.data.Delete)
+			return nil
+		}))
+		settle()
+
+		produce := sync.OnceValue(func() error { return west.offer("own=1") })
+		west.Send = func(_ context.Context, _ *host.Job, deliver func() error) error {
+			return errors.Join(produce(), deliver())
+		}
+		west.race()
+		west.wantFailedWith("own=1")
+	})
+}
+
+func TestAGateThatHasClosedStaysClosedWhileTheStoreIsDown(t *testing.T) {
+	onBothEntries(t, "after a race", func(t *testing.T, _ *logServer, west *racedServer) {
+		west.race("own=1")
+		time.Sleep(time.Second)
+		if err := west.offer("late=1"); !errors.Is(err, host.ErrReadOnly) {
+			t.Fatalf("a producer gets %v", err)
+		}
+
+		west.must(west.backend.Close())
+		if err := west.offer("late=2"); !errors.Is(err, kv.ErrClosed) {
+			t.Errorf("without the store, a producer gets %v", err)
+		}
+		west.wantLog(0, 0, 1, "own=1")
 	})
 }
 

@@ -15,6 +15,4 @@
 //	after the last Drain          SyncLast
 //	after Stop                    CommitLastRead
 //	after Truncate                NoteTruncation
-//
-// The tests are those of package store/host.
 package tasksync
