@@ -1,0 +1,54 @@
+package roster
+
+import (
+	"testing"
+	"time"
+
+	"github.com/clusterlink-go/clusterlink/internal/faultkv"
+)
+
+func TestAnyHostAlive(t *testing.T) {
+	wantAlive := func(observer *testHost, want bool, wantErr error) {
+		t := observer.t
+		t.Helper()
+		alive, err := observer.roster.AnyHostAlive(t.Context())
+		wantError(t, err, wantErr)
+		wantEqual(t, "alive", alive, want)
+	}
+
+	runCase(t, "no hosts", func(_ *testing.T, c *cluster) { wantAlive(c.host(""), false, nil) })
+	runCase(t, "an expired lease", func(_ *testing.T, c *cluster) {
+		c.host("a").join()
+		time.Sleep(7 * time.Second)
+		wantAlive(c.host(""), false, nil)
+	})
+	runCase(t, "a live lease beside an expired one", func(_ *testing.T, c *cluster) {
+		c.host("a").join()
+		time.Sleep(7 * time.Second)
+		c.host("b").join()
+		wantAlive(c.host(""), true, nil)
+	})
+	runCase(t, "a lease that the observer can't check", func(_ *testing.T, c *cluster) {
+		c.host("a").join()
+		time.Sleep(7 * time.Second)
+		wantAlive(c.hostWithoutLeases(""), true, nil)
+	})
+	runCase(t, "a heartbeat counts for six seconds", func(_ *testing.T, c *cluster) {
+		a, observer := c.hostWithoutLeases("a").join(), c.host("")
+		wantAlive(observer, true, nil)
+		time.Sleep(5999 * time.Millisecond)
+		wantAlive(observer, true, nil)
+		time.Sleep(time.Millisecond)
+		wantAlive(observer, false, nil)
+		a.join()
+		wantAlive(observer, true, nil)
+	})
+	for name, method := range map[string]faultkv.Methods{"a failed read": faultkv.Scan, "a failed check": faultkv.Alive} {
+		runCase(t, name, func(_ *testing.T, c *cluster) {
+			c.host("a").join()
+			observer := c.host("")
+			observer.backend.Fail(method, errDown)
+			wantAlive(observer, false, errDown)
+		})
+	}
+}
