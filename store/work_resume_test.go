@@ -1,0 +1,49 @@
+package store_test
+
+import (
+	"testing"
+
+	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/kv"
+)
+
+func TestWorkSaysWhetherARestoreIsResumed(t *testing.T) {
+	runScripted(t, "not if it has seen the request", func(t *testing.T, s *scripted) {
+		loop := s.startWork(s.Work(t.Context()))
+		s.makeRestoring()
+		s.fenceAndFindOffsets()
+		work := loop.after(0).has["T"]
+		wantValue(t, "status", work.Mirror.Status, link.MirrorPendingRestore)
+		wantValue(t, "Resumed", work.Resumed, false)
+	})
+	runScripted(t, "otherwise from the fence until the truncation", func(t *testing.T, s *scripted) {
+		s.makeRestoring()
+		loop := s.startWork(s.Work(t.Context()))
+		wantValue(t, "Resumed before the fence", loop.after(0).has["T"].Resumed, false)
+		s.fenceAndFindOffsets()
+		wantValue(t, "Resumed after the fence", loop.after(0).has["T"].Resumed, true)
+		s.must(s.report(fsm.MirrorEvent{Name: fsm.EventTruncated}))
+		wantValue(t, "Resumed after the truncation", loop.after(0).has["T"].Resumed, false)
+	})
+	runScripted(t, "the name of an actor is no request", func(t *testing.T, s *scripted) {
+		s.makeRestoring()
+		loop := s.startWork(s.Work(t.Context()))
+		ctx := store.WithActor(t.Context(), string(fsm.EventTruncateAndRestore))
+		s.must(s.Done(ctx, s.duty(fsm.Fence), fsm.MirrorEvent{Name: fsm.EventFenced}))
+		wantErrorIs(t, s.deliver(fsm.FindTruncationOffsets), nil)
+		wantValue(t, "Resumed", loop.after(0).has["T"].Resumed, true)
+	})
+	runScripted(t, "if the record of an ended restore returns", func(t *testing.T, s *scripted) {
+		loop := s.startWork(s.Work(t.Context()))
+		s.makeRestoring()
+		s.fenceAndFindOffsets()
+		old, err := s.backend.Get(t.Context(), "c/a/m/"+scriptedLinkID.String()+"/T")
+		wantErrorIs(t, err, nil)
+		s.must(s.report(fsm.MirrorEvent{Name: fsm.EventTruncated}))
+
+		s.must(s.backend.Commit(t.Context(), kv.Txn{Ops: []kv.Op{{Key: old.Key, Value: old.Value}}}))
+		wantValue(t, "Resumed", loop.after(0).has["T"].Resumed, true)
+	})
+}

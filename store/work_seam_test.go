@@ -1,0 +1,60 @@
+package store_test
+
+import (
+	"testing"
+
+	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/internal/hostcall"
+)
+
+func TestAutoCreateSkipsEchoes(t *testing.T) {
+	for name, c := range map[string]struct {
+		edit func(*scripted)
+		want error
+	}{
+		"an ordinary source":               {func(*scripted) {}, nil},
+		"a name that is in use":            {(*scripted).makeOrdinary, store.ErrTopicExists},
+		"no other half":                    {func(s *scripted) { s.peer.topic.LinkID = link.ID{} }, hostcall.ErrNoOtherHalf},
+		"a mirror of this cluster's topic": {(*scripted).makeRestorable, hostcall.ErrEcho},
+		"a mirror topic of another link":   {func(s *scripted) { s.peer.topic.OtherLink = true }, nil},
+	} {
+		runScripted(t, name, func(t *testing.T, s *scripted) {
+			c.edit(s)
+			wantErrorIs(t, s.seam().AutoCreateMirror(t.Context(), s.link(), "T"), c.want)
+			wantValue(t, "created", s.mirror().Status == link.MirrorActive, c.want == nil)
+		})
+	}
+}
+
+func TestWithPeer(t *testing.T) {
+	ask := func(store.Peer) error { return errNoRoute }
+	runScripted(t, "it returns the error of the question", func(t *testing.T, s *scripted) {
+		wantErrorIs(t, s.seam().WithPeer(t.Context(), s.link(), ask), errNoRoute)
+	})
+	runScripted(t, "it needs a connection", func(t *testing.T, s *scripted) {
+		s.restart(func(o *store.Options) { o.Dialer = nil })
+		wantErrorIs(t, s.seam().WithPeer(t.Context(), s.link(), ask), store.ErrPeerUnreachable)
+	})
+}
+
+func TestOnlyTheSeamYieldsFailedTopics(t *testing.T) {
+	for name, c := range map[string]struct {
+		prepare func(*scripted)
+		bySeam  bool
+		want    link.MirrorStatus
+	}{
+		"failed, by the seam": {(*scripted).makeFailed, true, link.MirrorFailed},
+		"paused, by the seam": {(*scripted).makePaused, true, ""},
+		"failed, by Work":     {(*scripted).makeFailed, false, ""},
+	} {
+		runScripted(t, name, func(t *testing.T, s *scripted) {
+			c.prepare(s)
+			work := s.Work(t.Context())
+			if c.bySeam {
+				work = s.seam().Work(t.Context(), func() {})
+			}
+			wantValue(t, "yielded status", s.startWork(work).after(0).has["T"].Mirror.Status, c.want)
+		})
+	}
+}
