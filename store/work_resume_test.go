@@ -1,6 +1,8 @@
 package store_test
 
 import (
+	"fmt"
+	"strings"
 	"testing"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
@@ -45,5 +47,67 @@ func TestWorkSaysWhetherARestoreIsResumed(t *testing.T) {
 
 		s.must(s.backend.Commit(t.Context(), kv.Txn{Ops: []kv.Op{{Key: old.Key, Value: old.Value}}}))
 		wantValue(t, "Resumed", loop.after(0).has["T"].Resumed, true)
+	})
+}
+
+func TestMayResumeBeforeTheOffsetsAreKnown(t *testing.T) {
+	for confirms, want := range map[bool]link.MirrorStatus{false: link.MirrorPendingSetupForRestore, true: link.MirrorFailed} {
+		runScripted(t, fmt.Sprint("ConfirmRestores=", confirms), func(t *testing.T, s *scripted) {
+			s.makeRestoring()
+			s.must(s.report(fsm.MirrorEvent{Name: fsm.EventFenced}))
+			s.restart(func(o *store.Options) { o.ConfirmRestores = confirms })
+
+			may, err := s.MayResume(t.Context(), s.duty(fsm.FindTruncationOffsets))
+			wantErrorIs(t, err, nil)
+			wantValue(t, "MayResume", may, !confirms)
+			wantValue(t, "status", s.mirror().Status, want)
+		})
+	}
+}
+
+func TestMayResumeNeedsTheEndOfEachPartition(t *testing.T) {
+	for end, want := range map[int64]error{9: nil, store.UnknownOffset: store.ErrNotYet} {
+		runScripted(t, fmt.Sprint("end=", end), func(t *testing.T, s *scripted) {
+			s.makeRestoring()
+			s.fenceAndFindOffsets()
+			s.local.StartOffsets, s.local.EndOffsets = []int64{0}, []int64{end}
+
+			may, err := s.MayResume(t.Context(), s.duty(fsm.Truncate))
+			wantErrorIs(t, err, want)
+			wantValue(t, "MayResume", may, want == nil)
+		})
+	}
+}
+
+// The log has grown from 9 to 12 when the fence is reported.
+func TestALaterFenceDoesNotVouchForALaterLog(t *testing.T) {
+	for name, prepare := range map[string]func(*scripted){
+		"after an import": func(s *scripted) {
+			document := s.exportAndEmpty()
+			wantErrorIs(s.t, s.Import(s.t.Context(), strings.NewReader(document)), nil)
+		},
+		"a repeated report": func(s *scripted) { s.must(s.report(fsm.MirrorEvent{Name: fsm.EventFenced, Offsets: []int64{9}})) },
+	} {
+		runScripted(t, name, func(t *testing.T, s *scripted) {
+			s.makeRestoring()
+			prepare(s)
+			s.local.EndOffsets = []int64{12}
+			s.must(s.report(fsm.MirrorEvent{Name: fsm.EventFenced}))
+			wantErrorIs(t, s.deliver(fsm.FindTruncationOffsets), nil)
+
+			s.must(s.MayResume(t.Context(), s.duty(fsm.Truncate)))
+			wantValue(t, "status", s.mirror().Status, link.MirrorFailed)
+		})
+	}
+}
+
+func TestAnOutdatedDutyDoesNotStandForATruncation(t *testing.T) {
+	runScripted(t, "find-truncation-offsets", func(t *testing.T, s *scripted) {
+		s.restart(func(o *store.Options) { o.ConfirmRestores = true })
+		s.makeRestoring()
+		outdated := s.duty(fsm.FindTruncationOffsets)
+		s.fenceAndFindOffsets()
+		s.must(s.MayResume(t.Context(), outdated))
+		wantValue(t, "status", s.mirror().Status, link.MirrorPendingRestore)
 	})
 }

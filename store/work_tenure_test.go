@@ -1,0 +1,63 @@
+package store_test
+
+import (
+	"context"
+	"testing"
+
+	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/faultkv"
+	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/kv"
+)
+
+func TestOnlyThePresentHostStoresThatTheOtherHalfIsMissing(t *testing.T) {
+	for name, c := range map[string]struct {
+		termsAgo kv.Revision
+		err      error
+		want     link.TaskErrorCode
+	}{
+		"the present term": {0, store.ErrNotYet, link.TaskRemoteLinkNotFound},
+		"an earlier term":  {1, nil, ""},
+	} {
+		runScripted(t, name, func(t *testing.T, s *scripted) {
+			s.makeReversing()
+			duty := s.startWork(s.Work(t.Context())).after(0).has["T"].Duties[1]
+			duty.Term -= c.termsAgo
+			s.peer.replyErr = store.ErrLinkNotFound
+
+			wantErrorIs(t, s.Deliver(t.Context(), duty), c.err)
+			wantValue(t, "reason of the topic", s.mirror().State.Transition, c.want)
+			wantValue(t, "error of the task", s.link().Tasks[3].Error, c.want)
+		})
+	}
+}
+
+func TestADutyIsNotDueInDoubt(t *testing.T) {
+	for name, c := range map[string]struct {
+		edit func(*store.Duty)
+		err  error
+		want bool
+	}{
+		"unchanged":           {func(*store.Duty) {}, nil, true},
+		"an unreadable store": {func(*store.Duty) {}, errNoRoute, false},
+		"an earlier term":     {func(d *store.Duty) { d.Term-- }, nil, false},
+		"an earlier revision": {func(d *store.Duty) { d.Revision-- }, nil, false},
+		"another kind":        {func(d *store.Duty) { d.Kind = fsm.Truncate }, nil, false},
+		"a missing link":      {func(d *store.Duty) { d.Link = "M" }, nil, false},
+		"an earlier link":     {func(d *store.Duty) { d.LinkID = link.ID{2} }, nil, false},
+	} {
+		runScripted(t, name, func(t *testing.T, s *scripted) {
+			s.makeActive()
+			duty := s.startWork(s.Work(t.Context())).after(0).has["T"].Duties[0]
+			c.edit(&duty)
+			s.backend.Fail(faultkv.Get, c.err)
+
+			for method, ask := range map[string]func(context.Context, store.Duty) (bool, error){"Due": s.Due, "MayResume": s.MayResume} {
+				got, err := ask(t.Context(), duty)
+				wantErrorIs(t, err, c.err)
+				wantValue(t, method, got, c.want)
+			}
+		})
+	}
+}
