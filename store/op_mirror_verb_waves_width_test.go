@@ -1,10 +1,13 @@
 package store
 
 import (
+	"errors"
+	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/internal/bubble"
+	"github.com/clusterlink-go/clusterlink/store/internal/hostcall"
 )
 
 // The peer's timeout is 10 seconds, so a wave should last for 5.
@@ -42,6 +45,34 @@ func TestWidthOfTheNextWave(t *testing.T) {
 					t.Errorf("the width is %d, want %d", w.width, c.want)
 				}
 			})
+		})
+	}
+}
+
+func TestOnlyAWaveWithoutAnswersShowsASilentPeer(t *testing.T) {
+	type result struct {
+		calls  int64
+		silent bool
+	}
+	timeout := errors.Join(ErrPeerUnreachable, hostcall.ErrPeerSilent)
+	for name, c := range map[string]struct {
+		answers []error
+		want    result
+	}{
+		"a single call is not repeated":    {[]error{timeout}, result{1, true}},
+		"one of several is repeated alone": {[]error{timeout, timeout}, result{3, true}},
+		"another topic has an answer":      {[]error{timeout, nil}, result{3, false}},
+		"a quick failure":                  {[]error{ErrPeerUnreachable}, result{1, false}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			var verbs []*topicVerb
+			for _, err := range c.answers {
+				verbs = append(verbs, &topicVerb{verbAttempt: verbAttempt{peerErr: err}})
+			}
+			var calls atomic.Int64
+			w := newWaves(time.Hour)
+			w.runAll(t.Context(), verbs, func(*topicVerb) { calls.Add(1) })
+			wantSame(t, "result", result{calls.Load(), w.peerSilent}, c.want)
 		})
 	}
 }

@@ -112,3 +112,24 @@ func TestAResumedRestoreTruncatesOnlyTheFencedLog(t *testing.T) {
 		})
 	}
 }
+
+func TestAStoppedTopicCountsAsReplacedOnlyWithEvidence(t *testing.T) {
+	for name, prepare := range map[string]func(*scripted){
+		"not without a stored id": func(s *scripted) {
+			s.makeFailingOver()
+			s.must(s.report(fsm.MirrorEvent{Name: fsm.EventDrained, Offsets: []int64{9}}))
+		},
+		"not before its stop": func(s *scripted) {
+			s.makeActive()
+			s.must(s.report(fsm.MirrorEvent{Name: fsm.EventPartitionsAdded}))
+		},
+	} {
+		runScripted(t, name, func(t *testing.T, s *scripted) {
+			prepare(s)
+			s.local = store.TopicInfo{}
+			got, err := s.PeerTopic(t.Context(), scriptedLinkID, "T")
+			wantErrorIs(t, err, nil)
+			wantValue(t, "SourceID", got.SourceID, "there")
+		})
+	}
+}

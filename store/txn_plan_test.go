@@ -55,27 +55,28 @@ func TestWritesThatShareABatch(t *testing.T) {
 	put := func(key string, size int, counter string) *mirrorWrite {
 		return &mirrorWrite{txn: kv.Txn{Ops: []kv.Op{{Key: key, Value: make([]byte, size)}}}, note: []byte("note"), count: counterStep{key: counter}}
 	}
-	a, b, ax, bx, cy := put("a", 0, ""), put("b", 0, ""), put("a", 0, "x"), put("b", 0, "x"), put("c", 0, "y")
+	a, b, ax, bx, cy := put("a", 0, ""), put("b", 0, ""), put("a", 0, "xx"), put("b", 0, "xx"), put("c", 0, "y")
 	deleteA := &mirrorWrite{txn: kv.Txn{Ops: []kv.Op{{Key: "a", Delete: true}}}}
-	const room = kv.MaxTxnBytes - 94 // 14 bytes for each write, and 66 for the counter
+	const room = kv.MaxTxnBytes - 96 // 14 bytes for each write, and 68 for the counter
 
 	for name, c := range map[string]struct {
 		maxOps           int
 		running, waiting writes
 		want             []int
 	}{
-		"up to MaxBatch":             {99, nil, writes{a, b, put("c", 0, ""), put("d", 0, "")}, []int{0, 1, 2}},
-		"the last entry":             {6, nil, writes{ax, bx}, []int{0, 1}},
-		"one entry too many":         {5, nil, writes{ax, bx}, []int{0}},
-		"the last byte":              {99, nil, writes{ax, put("b", room, "x")}, []int{0, 1}},
-		"one byte too many":          {99, nil, writes{ax, put("b", room+1, "x")}, []int{0}},
-		"the same value of a key":    {99, nil, writes{a, put("a", 0, "")}, []int{0, 1}},
-		"another value of a key":     {99, nil, writes{a, put("a", 1, "")}, []int{0}},
-		"the deletion of a key":      {99, nil, writes{a, deleteA}, []int{0}},
-		"a write that must be alone": {99, nil, writes{a, {alone: true}}, []int{0}},
-		"counter by counter":         {99, nil, writes{ax, cy, bx}, []int{0, 2, 1}},
-		"a counter that is in use":   {99, writes{ax}, writes{bx, cy}, []int{1}},
-		"no counter is never in use": {99, writes{a}, writes{b}, []int{0}},
+		"up to MaxBatch":               {99, nil, writes{a, b, put("c", 0, ""), put("d", 0, "")}, []int{0, 1, 2}},
+		"the last entry":               {6, nil, writes{ax, bx}, []int{0, 1}},
+		"one entry too many":           {5, nil, writes{ax, bx}, []int{0}},
+		"no room for a second counter": {7, nil, writes{ax, cy}, []int{0}},
+		"the last byte":                {99, nil, writes{ax, put("b", room, "xx")}, []int{0, 1}},
+		"one byte too many":            {99, nil, writes{ax, put("b", room+1, "xx")}, []int{0}},
+		"the same value of a key":      {99, nil, writes{a, put("a", 0, "")}, []int{0, 1}},
+		"another value of a key":       {99, nil, writes{a, put("a", 1, "")}, []int{0}},
+		"the deletion of a key":        {99, nil, writes{a, deleteA}, []int{0}},
+		"a write that must be alone":   {99, nil, writes{a, {alone: true}}, []int{0}},
+		"counter by counter":           {99, nil, writes{ax, cy, bx}, []int{0, 2, 1}},
+		"a counter that is in use":     {99, writes{ax}, writes{bx, cy}, []int{1}},
+		"no counter is never in use":   {99, writes{a}, writes{b}, []int{0}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			var waiting []*ticket[*mirrorWrite]

@@ -107,3 +107,14 @@ func TestAFormerSourceBeginsItsCopyAtTheLaterStart(t *testing.T) {
 		})
 	}
 }
+
+func TestAReasonLastsUntilTheStateChanges(t *testing.T) {
+	for event, want := range map[fsm.Event]string{fsm.EventPartitionsAdded: "a slow disk", fsm.EventSourceFailed: ""} {
+		runScripted(t, string(event), func(t *testing.T, s *scripted) {
+			s.makeActive()
+			s.must(s.ReportReason(t.Context(), s.anyDuty(), link.LinkTaskError{ErrorCode: link.TaskInternalError, ErrorMessage: "a slow disk"}))
+			s.must(s.report(fsm.MirrorEvent{Name: event}))
+			wantValue(t, "reason", s.mirror().Reason.ErrorMessage, want)
+		})
+	}
+}

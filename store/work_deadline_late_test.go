@@ -56,3 +56,21 @@ func TestTheFirstTickMovesOldDeadlines(t *testing.T) {
 	c.at = 5 * time.Minute
 	tick(t, restarted, time.Time{}, 2)
 }
+
+func TestOnlyATopicThatNeedsItsSourceGetsADeadline(t *testing.T) {
+	for name, c := range map[string]struct {
+		prepare func(*scripted)
+		want    bool
+	}{
+		"active":       {(*scripted).makeActive, true},
+		"paused":       {(*scripted).makePaused, false},
+		"failing over": {(*scripted).makeFailingOver, false},
+	} {
+		runScripted(t, name, func(t *testing.T, s *scripted) {
+			c.prepare(s)
+			m, err := s.SourceMissing(t.Context(), "L", "T", nil)
+			wantErrorIs(t, err, nil)
+			wantValue(t, "SourceMissing", m.SourceMissing, c.want)
+		})
+	}
+}

@@ -61,3 +61,25 @@ func TestADutyIsNotDueInDoubt(t *testing.T) {
 		})
 	}
 }
+
+func TestAProcessNoticesTheChangesOfAnother(t *testing.T) {
+	runScripted(t, "a term that was checked before has ended", func(t *testing.T, s *scripted) {
+		s.makeActive()
+		earlier, duty := s.Cluster, s.startWork(s.Work(t.Context())).after(0).has["T"].Duties[0]
+		s.must(earlier.Due(t.Context(), duty))
+		s.restart(func(*store.Options) {})
+		s.startWork(s.Work(t.Context()))
+		wantErrorIs(t, second(earlier.Done(t.Context(), duty, fsm.MirrorEvent{Name: fsm.EventSourceFailed})), kv.ErrConflict)
+	})
+}
+
+func TestWorkYieldsAChangeWithTheSameStatus(t *testing.T) {
+	runScripted(t, "a record that is written again has a new revision", func(t *testing.T, s *scripted) {
+		s.makeActive()
+		loop := s.startWork(s.Work(t.Context()))
+		rec, err := s.backend.Get(t.Context(), "c/a/m/"+scriptedLinkID.String()+"/T")
+		wantErrorIs(t, err, nil)
+		s.must(s.backend.Commit(t.Context(), kv.Txn{Ops: []kv.Op{{Key: rec.Key, Value: rec.Value}}}))
+		wantValue(t, "revision", loop.after(0).has["T"].Duties[0].Revision, s.mirror().Revision)
+	})
+}
