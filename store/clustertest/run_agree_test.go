@@ -35,9 +35,12 @@ var (
 
 // The simulator and two servers on host.Run get the same histories. After each round they must have the same statuses,
 // reasons, lags and logs. Apart from that, a topic that Run promotes must have the records of its source.
+//
+// Run ends a reversal that has waited some seconds later than the simulator. So in a rare history, such as 2294, a pause
+// that follows outlasts the tombstones only in the simulator.
 func TestLogsAgreeWithRun(t *testing.T) {
 	const atOnce, enough = 100, 100
-	count := cmp.Or(*histories, testsize.Of(enough, 200))
+	count := cmp.Or(*histories, testsize.Of(enough, 500))
 	if testing.Short() {
 		count = 5
 	}
@@ -274,7 +277,8 @@ func (d *duel) errorf(format string, args ...any) {
 // act lets the clients begin a round.
 func (d *duel) act() {
 	d.note("-")
-	d.elected, d.endedTransaction = false, false
+	d.endedTransaction = false
+	d.elected = d.elected && (d.topics["east"].unreadable || d.topics["west"].unreadable) // no Fetch has noticed it yet
 	if d.rand.IntN(5) == 0 {
 		return
 	}

@@ -25,6 +25,8 @@ type realRecord struct {
 	at                      time.Time
 }
 
+func (r realRecord) isGap() bool { return r.kind == clustertest.Gap }
+
 func (r *realRecord) isMarker() bool {
 	return r.kind == clustertest.CommitMarker || r.kind == clustertest.AbortMarker
 }

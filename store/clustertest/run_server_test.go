@@ -121,6 +121,7 @@ func (t *realTopic) describe() store.TopicInfo {
 	for _, l := range t.logs {
 		_, stable := l.open()
 		start, end := l.start, l.end()
+		info.WasCompacted = info.WasCompacted || slices.ContainsFunc(l.records, realRecord.isGap) // the simulator's guess
 		if l.leaderless {
 			start, stable, end = store.UnknownOffset, store.UnknownOffset, store.UnknownOffset
 		}
@@ -140,8 +141,16 @@ func (t *realTopic) append(partition int, r realRecord) {
 		t.epoch = t.epochs
 	}
 	t.values++
-	r.value, r.epoch, r.at = fmt.Sprint("value ", t.values), t.epoch, time.Now()
+	r.value, r.epoch, r.at = fmt.Sprint("value ", t.values), t.epoch, timeOfRecord()
 	t.logs[partition].records = append(t.logs[partition].records, r)
+}
+
+// timeOfRecord returns the time, but at most that of the round's step in which records expire. A reversal that has waited
+// for that step writes its abort markers at once in the simulator, and after a random pause under Run.
+func timeOfRecord() time.Time {
+	const expiry = (duelCompaction/duelStep + 1) * duelStep
+	round := time.Now().Truncate(duelRound)
+	return round.Add(min(time.Since(round), expiry))
 }
 
 // read returns both topics and the records of the source, at one moment.
@@ -190,7 +199,7 @@ func (t *realTopic) drain(ctx context.Context, job *host.Job) ([]int64, error) {
 
 	positions := job.Positions()
 	for p, at := range positions {
-		if at.Next != store.UnknownOffset && slices.ContainsFunc(logs[p].from(at.Next), func(r realRecord) bool { return r.kind == clustertest.Gap }) {
+		if at.Next != store.UnknownOffset && slices.ContainsFunc(logs[p].from(at.Next), realRecord.isGap) {
 			if err := job.CheckGap(ctx); err != nil {
 				return nil, err
 			}
@@ -210,7 +219,11 @@ func (t *realTopic) drain(ctx context.Context, job *host.Job) ([]int64, error) {
 
 		l.trim(at.Start)
 		for l.end() < at.Next {
-			l.records = append(l.records, realRecord{kind: clustertest.Gap, epoch: -1})
+			gap := realRecord{kind: clustertest.Gap, epoch: -1}
+			if n := len(l.records); n > 0 { // it expires with the record before it
+				gap.at = l.records[n-1].at
+			}
+			l.records = append(l.records, gap)
 		}
 		l.records = append(l.records, logs[p].from(at.Next)...)
 	}
@@ -236,6 +249,7 @@ func (t *realTopic) stop(job *host.Job) ([]int64, error) {
 	}
 
 	t.stopEnds = t.describe().EndOffsets
+	t.epoch = 0
 	t.abortTransactions()
 	return t.stopEnds, nil
 }
