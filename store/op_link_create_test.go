@@ -21,9 +21,12 @@ var sentinels = []error{
 	store.ErrUnauthorized, store.ErrInvalidRequest, store.ErrRecord, validate.ErrInvalid, fsm.ErrRejected,
 }
 
-// matches checks that err matches want and nothing else.
+// matches checks that err matches want and nothing else, or that both are nil.
 func matches(t *testing.T, err, want error) {
 	t.Helper()
+	if want == nil && err != nil {
+		t.Errorf("unexpected error: %v", err)
+	}
 	for _, sentinel := range sentinels {
 		if got := errors.Is(err, sentinel); got != (sentinel == want) {
 			t.Errorf("%v: matches %v: %t", err, sentinel, got)
