@@ -30,10 +30,13 @@ func (e *env) parallel(n int, f func(i int) error) {
 // concurrentCounter increments a counter with compare-and-set loops; the sum shows whether
 // updates were lost.
 func concurrentCounter(e *env) {
-	const writers, each = 8, 40
+	// A quick backend gets more rounds, because a gap between its check and its write can last only nanoseconds.
+	const writers, fewest = 8, 40
+	most, end := sized(10_000, 500), time.Now().Add(500*time.Millisecond)
+	var added atomic.Int64
 	e.parallel(writers, func(int) error {
 		var least kv.Revision // the counter is known to have this revision or a later one
-		for done := 0; done < each; {
+		for done := 0; done < fewest || done < most && time.Now().Before(end); {
 			r, err := e.Get(e.ctx, "counter")
 			if err != nil {
 				return fmt.Errorf("Get: error %w", err)
@@ -56,12 +59,13 @@ func concurrentCounter(e *env) {
 				return fmt.Errorf("the revision after %d is %d", r.Revision, rev)
 			default:
 				done++
+				added.Add(1)
 			}
 		}
 		return nil
 	})
-	if got := string(e.get("counter").Value); got != strconv.Itoa(writers*each) {
-		e.fail("%d goroutines added %d each, but the sum is %s", writers, each, got)
+	if got := string(e.get("counter").Value); got != fmt.Sprint(added.Load()) {
+		e.fail("%d goroutines added %d in all, each by a Commit with a condition, but the sum is %s", writers, added.Load(), got)
 	}
 }
 

@@ -11,6 +11,8 @@
 // a crash, a pause or a lease of more than about a second, or more than about 10 000 records or 5 MB. It takes a lease
 // for too long only after 30 seconds.
 //
+// A race is found by chance, so run the suite on several cores, and now and then with -count=20.
+//
 // A minor release may make the suite stricter, or add a clause with a new number.
 package kvtest
 
