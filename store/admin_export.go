@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/json"
 	"io"
+	"log/slog"
 	"slices"
 	"time"
 
@@ -146,6 +147,10 @@ func (c *Cluster) Export(ctx context.Context, w io.Writer, opts *ExportOptions) 
 	if err != nil {
 		return err
 	}
+	if valueOrZero(opts).Sealed && c.opts.Keyring == nil {
+		c.opts.Logger.LogAttrs(ctx, slog.LevelWarn, "a sealed export omits unencrypted secrets; set Options.Keyring", slog.String("cluster", c.id))
+	}
+
 	out := bufio.NewWriter(w) // keeps its first error, which Flush returns
 	item := func(before string, v any) error {
 		b, _ := json.Marshal(v) // can't fail for strings and numbers

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"log/slog"
 	"regexp"
 	"slices"
 	"sync"
@@ -113,6 +114,11 @@ func (r *verbRequest) namesOf(ctx context.Context, req *link.AlterMirrorsRequest
 	}
 	if err != nil {
 		return nil, badMember("/mirror_topic_name_pattern", "The pattern of mirror topics is not a regular expression.")
+	}
+
+	if r.verb == link.TruncateAndRestore {
+		r.c.opts.Logger.LogAttrs(ctx, slog.LevelWarn, "a restore by a pattern skips ordinary topics; list the names to restore a former source",
+			slog.String("cluster", r.c.id), slog.String("link", escapeInvisible(r.link.Name)))
 	}
 	return r.mirrorsMatching(ctx, pattern)
 }
