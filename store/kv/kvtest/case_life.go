@@ -29,10 +29,14 @@ func (e *env) parallel(n int, f func(i int) error) {
 
 // concurrentCounter increments a counter with compare-and-set loops; the sum shows whether
 // updates were lost.
-func concurrentCounter(e *env) {
-	// A quick backend gets more rounds, because a gap between its check and its write can last only nanoseconds.
+func concurrentCounter(e *env) { incrementFor(e, 0) }
+
+// longCounter gives a quick backend more rounds, because a gap between its check and its write can last only nanoseconds.
+func longCounter(e *env) { incrementFor(e, 300*time.Millisecond) }
+
+func incrementFor(e *env, d time.Duration) {
 	const writers, fewest = 8, 40
-	most, end := sized(10_000, 500), time.Now().Add(500*time.Millisecond)
+	most, end := sized(10_000, 500), time.Now().Add(d) // virtual time does not pass meanwhile
 	var added atomic.Int64
 	e.parallel(writers, func(int) error {
 		var least kv.Revision // the counter is known to have this revision or a later one

@@ -215,7 +215,7 @@ var contract = []struct {
 			"true result or ErrUnknownOutcome. A connection that has become silent is given up, and calls and watches " +
 			"continue on another."},
 		[]check{
-			{name: "concurrent-counter", run: concurrentCounter},
+			{name: "concurrent-counter", run: longCounter},
 			{name: "concurrent-create", run: concurrentCreate},
 			{name: "concurrent-atomic", run: concurrentAtomic},
 			{name: "concurrent-get-all", run: concurrentGetAll},
