@@ -121,20 +121,29 @@ func checkCompaction(ctx context.Context, p *pair) error {
 				mirror.showsNoLoss("CheckGap is called without a gap; markers and aborted records are none"),
 			}
 		}),
-		p.logStory("tombstone", "a tombstone comes and goes during a pause", func(source, mirror log) []step {
-			retention, pause := p.Quiet.Truncate(time.Millisecond)+time.Millisecond, 11*time.Second
-			if mirror.server.(Compactor).ChecksGaps() {
-				pause = 2 * retention
-			}
-			return []step{
-				source.createCompacted(retention, entry(0, k, "a")), mirror.mirrors([]Entry{entry(0, k, "a")}),
-				mirror.pause, source.produceEntries(tombstone(1, k), entry(2, j, "b")), source.compact,
-				func(ctx context.Context) error { return sleep.For(ctx, pause) },
-				mirror.request(link.Resume), mirror.spans("Fetch does not continue", 0, 3),
-				mirror.showsLoss("no loss is shown: Fetch does not call CheckGap, or CheckSource does not get Compacted and TombstoneRetention"),
-			}
-		}),
+		p.missedTombstone("tombstone", "before", entry(0, k, "a"), tombstone(1, k), entry(2, j, "b")),
+		p.missedTombstone("inner-tombstone", "between", entry(0, k, "a"), entry(1, j, "b"), tombstone(2, k), entry(3, "l", "c")),
+		p.missedTombstone("last-tombstone", "after", entry(0, k, "a"), entry(1, j, "b"), tombstone(2, k)),
+		p.missedTombstone("only-tombstone", "without", entry(0, k, "a"), tombstone(1, k)),
 	)
+}
+
+// missedTombstone is a story in which the source gets entries during a pause, and removes their tombstone. where is the
+// place of the gap among the other new records.
+func (p *pair) missedTombstone(name, where string, copied Entry, missed ...Entry) step {
+	return p.logStory(name, "a tombstone comes and goes during a pause, "+where+" new records", func(source, mirror log) []step {
+		retention, pause := p.Quiet.Truncate(time.Millisecond)+time.Millisecond, 11*time.Second
+		if mirror.server.(Compactor).ChecksGaps() {
+			pause = 2 * retention
+		}
+		return []step{
+			source.createCompacted(retention, copied), mirror.mirrors([]Entry{copied}),
+			mirror.pause, source.produceEntries(missed...), source.compact,
+			func(ctx context.Context) error { return sleep.For(ctx, pause) },
+			mirror.request(link.Resume), mirror.spans("Fetch does not advance over a gap", 0, int64(1+len(missed))),
+			mirror.showsLoss("no loss is shown: Fetch does not call CheckGap, or CheckSource does not get Compacted and TombstoneRetention"),
+		}
+	})
 }
 
 // createCompacted creates the topic with entries, and checks its description.

@@ -223,10 +223,25 @@ func (s *logServer) checkRead(ctx context.Context, r *fakeplane.Round, described
 		}
 	}
 
-	if !s.ChecksGaps() || s.is("CheckGap is not called") {
+	if !s.ChecksGaps() || s.is("CheckGap is not called") || s.is("a gap is overlooked "+placeOfGap(r)) {
 		return nil
 	}
 	return r.CheckGaps(ctx)
+}
+
+// placeOfGap returns where the last partition has its first gap among the records to copy, if it has one.
+func placeOfGap(r *fakeplane.Round) string {
+	n := len(r.Source.Partitions) - 1
+	records := slices.DeleteFunc(slices.Clone(r.Uncopied(n)), func(r fakeplane.Record) bool { return r.Gap })
+	switch {
+	case len(records) == 0:
+		return "without records"
+	case records[0].Offset > r.Next(n):
+		return "before records"
+	case records[len(records)-1].Offset-r.Next(n) >= int64(len(records)):
+		return "between records"
+	}
+	return "after records"
 }
 
 // check checks the description of the source, and then reads its records, up to the described ends.

@@ -62,6 +62,10 @@ func TestFaultsOfLogs(t *testing.T) {
 		{"a tombstone becomes an empty record", "logs/compaction", "instead of a tombstone"},
 		{"no topic is Compacted", "logs/compaction", "returns Compacted false"},
 		{"CheckGap is not called", "logs/compaction", "no loss is shown"},
+		{"a gap is overlooked before records", "logs/compaction", "before new records"},
+		{"a gap is overlooked between records", "logs/compaction", "between new records"},
+		{"a gap is overlooked after records", "logs/compaction", "after new records"},
+		{"a gap is overlooked without records", "logs/compaction", "without new records"},
 
 		{"only epochs are compared", "compare", "the other record is not noticed"},
 		{"logs have no Epochs", "logs/epochs", "an election"},

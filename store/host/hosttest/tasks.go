@@ -55,7 +55,7 @@ type taskTopics struct {
 func (p *pair) taskTopics(ctx context.Context, hasTask bool) (taskTopics, error) {
 	t := taskTopics{pair: p}
 	if !hasTask {
-		return t, fmt.Errorf("%w TaskServer, or lacks the task", errNotOffered)
+		return t, fmt.Errorf("%w TaskServer, or its host.Tasks lack the functions of this task", errNotOffered)
 	}
 
 	_, t.own = p.newTopics(p.east.side, mainRoute, "own")
