@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
@@ -192,6 +193,7 @@ func (j *Job) checkExists(ctx context.Context, mirror store.TopicInfo) error {
 		return nil
 	}
 
+	j.attempt.Log(ctx, slog.LevelWarn, "the log of a mirror topic is missing or replaced; that counts as a deletion, and ends the mirroring")
 	if err := j.cluster.TopicDeleted(ctx, j.Mirror.Topic); err != nil {
 		return err
 	}

@@ -98,6 +98,9 @@ func TestWhenAMirrorTopicCountsAsDeleted(t *testing.T) {
 			if errors.Is(err, store.ErrMirrorNotFound) != test.deleted || errors.Is(second, host.ErrOvertaken) != test.deleted {
 				t.Errorf("the checks have the errors %v and %v, and FindMirror %v", first, second, err)
 			}
+			if test.deleted {
+				c.wantLogged("counts as a deletion", 1)
+			}
 		})
 	}
 }

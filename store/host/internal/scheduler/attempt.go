@@ -120,7 +120,7 @@ func (a *Attempt) ShowFailure(ctx context.Context, err error) {
 	case r.class.isOfPeer():
 		a.Log(ctx, slog.LevelWarn, "work of a link waits for the other cluster", slog.Any("error", err))
 	default:
-		a.Log(ctx, slog.LevelWarn, "work of the host has failed and is repeated", slog.Any("error", err), slog.Int("failures", r.failures))
+		a.Log(ctx, slog.LevelWarn, "work of the host has failed and is repeated while it is due", slog.Any("error", err), slog.Int("failures", r.failures))
 	}
 
 	e, ok := a.task.Action.(Explainer)
