@@ -99,25 +99,25 @@ type exportReason struct {
 }
 
 type exportCopy struct {
-	FirstOffsets       []int64       `json:"first_offsets,omitempty"`
-	HadRecords         bool          `json:"had_records,omitempty"`
-	CaughtUp           int64         `json:"caught_up_ms,omitempty"`
-	Loss               string        `json:"loss,omitempty"`
-	Compacted          bool          `json:"compacted,omitempty"`
-	TombstoneRetention time.Duration `json:"tombstone_retention_ns,omitempty"`
+	FirstOffsets       []int64 `json:"first_offsets,omitempty"`
+	HadRecords         bool    `json:"had_records,omitempty"`
+	CaughtUp           int64   `json:"caught_up_ms,omitempty"`
+	Loss               string  `json:"loss,omitempty"`
+	Compacted          bool    `json:"compacted,omitempty"`
+	TombstoneRetention int64   `json:"tombstone_retention_ns,omitempty"` // the decoder of Import rejects a time.Duration
 }
 
 func toExportCopy(s *CopyState) exportCopy {
 	return exportCopy{
 		FirstOffsets: s.FirstOffsets, HadRecords: s.HadRecords, Loss: s.Loss,
-		CaughtUp: millis(s.CaughtUp), Compacted: s.Compacted, TombstoneRetention: s.TombstoneRetention,
+		CaughtUp: millis(s.CaughtUp), Compacted: s.Compacted, TombstoneRetention: s.TombstoneRetention.Nanoseconds(),
 	}
 }
 
 func (e *exportCopy) state() CopyState {
 	return CopyState{
 		FirstOffsets: e.FirstOffsets, HadRecords: e.HadRecords, Loss: reportedText(e.Loss),
-		CaughtUp: timeOf(e.CaughtUp), Compacted: e.Compacted, TombstoneRetention: e.TombstoneRetention,
+		CaughtUp: timeOf(e.CaughtUp), Compacted: e.Compacted, TombstoneRetention: time.Duration(e.TombstoneRetention),
 	}
 }
 

@@ -1,10 +1,13 @@
 package store
 
 import (
+	"encoding/json"
 	"reflect"
 	"slices"
 	"testing"
 	"time"
+
+	jsonv2 "github.com/go-json-experiment/json"
 )
 
 // setFields gives each exported field of a struct a value that is not zero.
@@ -47,12 +50,25 @@ func checkFieldsKept[T any](t *testing.T, got, want T, except ...string) {
 	}
 }
 
+// throughJSON writes v as Export does, and reads it as Import does. Their two packages don't accept the same types.
+func throughJSON[T exportLink | exportMirror](t *testing.T, v T) (read T) {
+	t.Helper()
+	written, err := json.Marshal(v)
+	if err == nil {
+		err = jsonv2.Unmarshal(written, &read, jsonv2.RejectUnknownMembers(true))
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	return read
+}
+
 // A field that is added to links or mirror topics must be exported, or be named here. Configs have tests of their own.
 func TestExportHasAllFields(t *testing.T) {
 	t.Run("link", func(t *testing.T) {
 		var want linkRecord
 		setFields(reflect.ValueOf(&want.Link).Elem())
-		exported := toExportLink(&want, false)
+		exported := throughJSON(t, toExportLink(&want, false))
 		got, err := exported.record(want.ClusterID)
 		if err != nil {
 			t.Fatal(err)
@@ -63,11 +79,20 @@ func TestExportHasAllFields(t *testing.T) {
 	t.Run("mirror topic", func(t *testing.T) {
 		var want mirrorRecord
 		setFields(reflect.ValueOf(&want.Mirror).Elem())
-		exported := toExportMirror(&want, false)
+		exported := throughJSON(t, toExportMirror(&want, false))
 		got, err := exported.record()
 		if err != nil {
 			t.Fatal(err)
 		}
 		checkFieldsKept(t, got.Mirror, want.Mirror, "Configs", "Revision", "LinkID", "Status", "SourceMissing") // the last three are derived
 	})
+}
+
+// Backups have these bytes.
+func TestAnExportedTombstoneRetentionKeepsItsMeaning(t *testing.T) {
+	var read exportCopy
+	err := jsonv2.Unmarshal([]byte(`{"compacted":true,"tombstone_retention_ns":86400000000000}`), &read)
+	if got := read.state(); err != nil || !got.Compacted || got.TombstoneRetention != 24*time.Hour {
+		t.Errorf("got %+v, %v", got, err)
+	}
 }

@@ -207,7 +207,11 @@ func (s scenario) play(t *testing.T, events *eventCounts) (err error) {
 		r.servers.Go(func() { r.produceUntil(end) })
 		for _, st := range s.Steps {
 			time.Sleep(st.After)
-			r.sites[st.Cluster%len(r.sites)].apply(st)
+			site := r.sites[st.Cluster%len(r.sites)]
+			if s.Topics <= mostTopicsOfEarlyBackup {
+				site.checkBackup()
+			}
+			site.apply(st)
 		}
 		r.users.Wait()
 		close(end)
@@ -221,6 +225,7 @@ func (s scenario) play(t *testing.T, events *eventCounts) (err error) {
 		}
 		for _, site := range r.sites {
 			err = cmp.Or(err, site.checkLedgers())
+			site.checkBackup()
 		}
 		if violation := r.violation.Load(); violation != nil {
 			err = *violation
