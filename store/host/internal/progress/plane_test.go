@@ -41,6 +41,9 @@ func (p *process) plane(apply func(*slot, *fakeplane.Change) error) *fakeplane.P
 		},
 		Guard: func(ctx context.Context, c *fakeplane.Change) error {
 			l := p.logs.slot(c.Topic.Name)
+			if c.Round != nil && !l.hadDuty && len(l.content().records()) > 0 {
+				l.seen.otherRecords = true // producers wrote these, even if the source has none at their offsets
+			}
 			if err := l.Gate.AdmitDuty(ctx, p.leader, c.Job.Duty); err != nil {
 				return err
 			}
