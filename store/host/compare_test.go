@@ -230,7 +230,7 @@ func TestNothingIsCopiedWhileTheComparisonFails(t *testing.T) {
 	}
 }
 
-// refilledSource is a source topic without epochs, whose records a test can replace between two calls of Fetch.
+// refilledSource is a source topic whose records a test can replace between two calls of Fetch.
 type refilledSource struct {
 	end, comparisons atomic.Int64
 	differs          atomic.Bool
@@ -239,7 +239,9 @@ type refilledSource struct {
 	wrongCopies atomic.Int64
 
 	hasWaker, hasEpochs bool
-	comparisonTakes     time.Duration
+	// copiedEpochs are those of the mirror topic.
+	copiedEpochs    []store.EpochEnd
+	comparisonTakes time.Duration
 }
 
 func (r *refilledSource) mirrorOn(west *site) {
@@ -253,7 +255,7 @@ func (r *refilledSource) mirrorOn(west *site) {
 		if r.hasEpochs {
 			source.Epochs = []store.EpochEnd{{End: source.EndOffsets[0]}}
 		}
-		err := job.CheckSource(ctx, source, store.TopicInfo{Exists: true, EndOffsets: []int64{4}})
+		err := job.CheckSource(ctx, source, store.TopicInfo{Exists: true, EndOffsets: []int64{4}, Epochs: r.copiedEpochs})
 		if err == nil && differs && source.EndOffsets[0] > 4 {
 			r.wrongCopies.Add(1)
 		}
@@ -285,6 +287,8 @@ func TestASourceThatWasCutAndFilledAgainFailsTheMirrorTopic(t *testing.T) {
 	}{
 		{"it is longer", &refilledSource{}, 5, time.Second, false},
 		{"it is longer, with a waker", &refilledSource{hasWaker: true}, 5, time.Second, false},
+		{"only the source has epochs", &refilledSource{hasEpochs: true}, 5, time.Second, false},
+		{"a former source has no epoch yet", &refilledSource{hasEpochs: true, copiedEpochs: []store.EpochEnd{{Epoch: -1, End: 4}}}, 5, time.Second, false},
 		{"it is as long", &refilledSource{}, 4, 2 * time.Minute, false},
 		{"it is as long, with a waker", &refilledSource{hasWaker: true}, 4, time.Second, false},
 		{"a slow comparison is put off", &refilledSource{comparisonTakes: time.Second}, 5, 10 * time.Second, true},
@@ -311,7 +315,7 @@ func TestComparisonsOfABusySourceAreBounded(t *testing.T) {
 		source *refilledSource
 		want   int64
 	}{
-		{"by epochs", &refilledSource{hasEpochs: true}, 1},
+		{"by epochs", &refilledSource{hasEpochs: true, copiedEpochs: []store.EpochEnd{{End: 4}}}, 1},
 		{"by their duration", &refilledSource{comparisonTakes: 2 * time.Second}, 4},
 	} {
 		bubbleRun(t, c.name, func(t *testing.T) {

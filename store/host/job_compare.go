@@ -40,7 +40,7 @@ func (j *Job) checkSameRecords(ctx context.Context, logs *logcheck.Logs) error {
 	if last != nil && !j.isOutdated(last, logs) {
 		return nil
 	}
-	if last != nil && time.Until(last.next) > 0 && j.mayPutOffComparison() {
+	if last != nil && time.Until(last.next) > 0 && j.mayPutOffComparison(logs) {
 		owed := *last
 		owed.isOwed = true
 		observed.noteCompared(period, &owed)
@@ -75,7 +75,7 @@ func (j *Job) checkSameRecords(ctx context.Context, logs *logcheck.Logs) error {
 
 // isOutdated reports whether the source may have been cut since a comparison. A server with a waker calls it for a cut.
 func (j *Job) isOutdated(c *comparison, logs *logcheck.Logs) bool {
-	if logs.Source.Epochs != nil || j.duty.host.opts.PrefixOfSource == nil {
+	if logs.EpochsShowCuts() || j.duty.host.opts.PrefixOfSource == nil {
 		return false
 	}
 	if j.duty.sync.AwaitsCheck() {
@@ -86,9 +86,10 @@ func (j *Job) isOutdated(c *comparison, logs *logcheck.Logs) bool {
 
 // mayPutOffComparison reports whether records may be copied before an outdated comparison is repeated. A server that
 // compares whole logs would hardly copy otherwise. A reversal compares before the fence, where producers don't wait.
-// A [Host] never puts one off.
-func (j *Job) mayPutOffComparison() bool {
-	return j.Duty.Kind != fsm.Synchronize && !j.duty.host.isStrict()
+// A [Host] never puts one off. With a source that has epochs, consumer offsets would have to wait for it.
+func (j *Job) mayPutOffComparison(logs *logcheck.Logs) bool {
+	holdsUpOffsets := logs.Source.Epochs != nil && j.duty.sync.AwaitsCheck()
+	return j.Duty.Kind != fsm.Synchronize && !j.duty.host.isStrict() && !holdsUpOffsets
 }
 
 // lastComparison returns nil unless the records were compared in the present period.

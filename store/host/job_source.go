@@ -92,8 +92,8 @@ func (j *Job) CheckSource(ctx context.Context, source, mirror store.TopicInfo) e
 
 // checkSameSource returns an error unless the source has the records of the mirror topic, and notes the result.
 func (j *Job) checkSameSource(ctx context.Context, logs *logcheck.Logs) error {
-	d, h, hasEpochs := j.duty, j.duty.host, logs.Source.Epochs != nil
-	if hasEpochs {
+	d, h := j.duty, j.duty.host
+	if logs.Source.Epochs != nil {
 		h.syncs.NoteEpochs()
 	}
 
@@ -103,7 +103,7 @@ func (j *Job) checkSameSource(ctx context.Context, logs *logcheck.Logs) error {
 		err = j.checkSameRecords(ctx, logs)
 	}
 	_, after := d.observed.lastComparison()
-	isCompared := hasEpochs || h.opts.PrefixOfSource == nil || after != nil && after != before && !after.isOwed
+	isCompared := logs.EpochsShowCuts() || h.opts.PrefixOfSource == nil || after != nil && after != before && !after.isOwed
 	if ctx.Err() == nil { // otherwise the next call may have begun
 		d.sync.NoteCheck(logs, isCompared, err)
 	}

@@ -134,9 +134,20 @@ func dropEpochs(east, _ *groupServer) {
 	})
 }
 
+// askForNoEpoch describes a source as if it had been asked for no epoch.
+func askForNoEpoch(east, _ *groupServer) {
+	east.with(func() {
+		east.distort = func(source *store.TopicInfo) error {
+			source.Epochs = []store.EpochEnd{}
+			return nil
+		}
+	})
+}
+
 var waysToFetch = map[string]func(east, west *groupServer){
 	"polls":                 nil,
 	"polls without epochs":  dropEpochs,
+	"asks for no epoch":     askForNoEpoch,
 	"has only epochs":       func(_, west *groupServer) { west.opts.PrefixOfSource = nil },
 	"sleeps":                func(_, west *groupServer) { west.fetch = fetchAndSleep },
 	"sleeps without epochs": func(east, west *groupServer) { dropEpochs(east, west); west.fetch = fetchAndSleep },

@@ -22,7 +22,7 @@ const (
 // Prepare and Append must call [host.Gate.AdmitDuty] under the topic's lock. The [Pool] calls [host.Job.CheckSource] and
 // [host.Job.CheckGap].
 type Log interface {
-	// Describe returns the mirror topic, with its Epochs. It need not exist.
+	// Describe returns the mirror topic, which need not exist. Without Epochs, the host compares records before each copy.
 	Describe(ctx context.Context) (store.TopicInfo, error)
 	// Prepare creates the mirror topic if it is missing, adds the partitions that it lacks, and applies the positions.
 	Prepare(ctx context.Context, source *Topic, positions []host.Position) error

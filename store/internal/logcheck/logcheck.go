@@ -68,6 +68,18 @@ func (l *Logs) Mismatch(sourceID string) (link.MirrorError, error) {
 	return "", nil
 }
 
+// EpochsShowCuts reports whether [Logs.Mismatch] would find a cut of the source by the epochs. That needs an epoch of both
+// logs for each partition with records. A former source has none until it has copied a batch.
+func (l *Logs) EpochsShowCuts() bool {
+	for p, end := range l.Mirror.EndOffsets {
+		hasEpochs := p < min(len(l.Source.Epochs), len(l.Mirror.Epochs)) && l.Mirror.Epochs[p].Epoch >= 0
+		if !hasEpochs && end > offsets.At(l.Mirror.StartOffsets, p) {
+			return false
+		}
+	}
+	return l.Source.Epochs != nil
+}
+
 // Unknown returns the partitions of which an offset is unknown.
 func (l *Logs) Unknown() (partitions []int) {
 	for p := range l.Source.EndOffsets {
