@@ -70,7 +70,7 @@ var mutatedPackages = []mutated{
 	{"store/internal/backoff", []string{"store/internal/backoff", "store/host"}, false},
 	{"store/internal/limit", []string{"store/internal/limit", "store/host"}, false},
 	{"store/internal/offsets", []string{"store/internal/offsets"}, false},
-	{"store/internal/logcheck", []string{"store/clustertest", "store/host"}, false},
+	{"store/internal/logcheck", []string{"store/internal/logcheck", "store/clustertest", "store/host"}, false},
 	{"store/internal/topicid", []string{"store/internal/topicid", "store/host"}, false},
 	{"store/internal/leases", []string{"store/memstore"}, false},
 	{"internal/lint", []string{"internal/lint", "link/cmd/linkctl"}, false},

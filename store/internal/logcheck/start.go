@@ -69,15 +69,24 @@ func (l *Logs) Begin(s store.CopyState, wanted []int64) store.CopyState {
 }
 
 // Missed describes records that the source has removed before they were copied. It is empty if there are none.
-func (l *Logs) Missed(s *store.CopyState) string {
+func (l *Logs) Missed(s *store.CopyState) (loss string) {
+	partitions := 0
 	for p := range l.Source.EndOffsets {
 		o, known := l.partition(p)
 		first := offsets.At(s.FirstOffsets, p)
-		if next := max(o.end, first); known && first != unknown && next < o.sourceStart {
-			return fmt.Sprintf("the source topic has removed the offsets %d to %d of partition %d before they were copied", next, o.sourceStart-1, p)
+		next := max(o.end, first)
+		if !known || first == unknown || next >= o.sourceStart {
+			continue
+		}
+		if partitions++; partitions == 1 {
+			loss = fmt.Sprintf("the source topic has removed the offsets %d to %d of partition %d before they were copied", next, o.sourceStart-1, p)
 		}
 	}
-	return ""
+
+	if partitions > 1 {
+		loss += fmt.Sprintf(" (%d partitions lack records)", partitions)
+	}
+	return loss
 }
 
 // FollowsStart reports whether a mirror topic has the retention of its source, so that it removes the same records.
