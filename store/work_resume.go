@@ -99,6 +99,7 @@ func (c *Cluster) interruptRestore(ctx context.Context, m *mirrorRecord, d *Duty
 // textOfInterruptedRestore tells an operator how to go on.
 func (c *Cluster) textOfInterruptedRestore() string {
 	const text = "The restore was interrupted, and may be from an old export or backup. " +
+		"It may have cut or emptied partitions already, so compare both topics before you delete either. " +
 		"To remove the records that the other cluster lacks, request truncate-and-restore again. To keep them, "
 	if c.opts.Policy.Strict { // it rejects the failover
 		return text + "delete the link with force, which ends all its mirror topics."

@@ -11,7 +11,8 @@ import (
 // usual hint for a FAILED topic, to delete it, is wrong.
 
 const (
-	cureInterrupted = "Compare the records of both topics. To remove those that the other cluster lacks, request truncate-and-restore again; " +
+	cureInterrupted = "Compare the records of both topics: the restore may have cut or emptied partitions already. " +
+		"To remove the records that the other cluster lacks, request truncate-and-restore again; " +
 		"its dry run counts them. To keep them, request a failover. Don't delete the topic before that: it may have the only copy."
 	cureIfInterrupted = "If the topic was being restored, that was interrupted; describe it with include_state_transition_errors=true to find out. " +
 		"In that case: " + cureInterrupted
