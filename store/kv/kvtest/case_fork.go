@@ -41,22 +41,25 @@ func otherHistory(otherCommits int, lost func(key string) kv.Op) func(*env) {
 			for c, err := range e.Watch(ctx, "", start) {
 				switch {
 				case err != nil:
-					return err
+					return fmt.Errorf("it ends with error: %w", err)
 				case seenLast:
-					return fmt.Errorf("none, but it yields %s", changeText(c))
+					return fmt.Errorf("it yields %s", changeText(c))
 				case c.Revision == last:
 					seenLast = true
 					begun()
 				}
 			}
-			return errPatience
+			if ctx.Err() == nil {
+				return errEnded
+			}
+			return fmt.Errorf("it is still running when kvtest stops waiting after %v", 3*patience)
 		})
 		time.Sleep(settleTime)
 
 		promote()
 		defer time.AfterFunc(3*patience, cancel).Stop() // the backend may have to connect again
 		if err := <-ended; !errors.Is(err, kv.ErrCompacted) {
-			e.fail("after %d commits were replaced by %d others, a Watch ends with error: %v", lostCommits, otherCommits, err)
+			e.fail("after %d commits were replaced by %d others, a Watch must end with ErrCompacted, but %v", lostCommits, otherCommits, err)
 		}
 		e.wantAbsent(lostWrite(common[0].Key).Key)
 		e.wantRecord(common[len(common)-1].Key, "common", start)

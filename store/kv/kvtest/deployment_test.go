@@ -85,6 +85,17 @@ func TestOtherHistoryIsDemanded(t *testing.T) {
 	}
 }
 
+func TestTimeoutOfTheSuiteIsNamed(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		err := kvtest.FirstFailure("other-history-level", func(tb kvtest.TB) kv.Backend {
+			r := &replaceable{Backend: open(tb), notices: func(_, _ kv.Revision) bool { return false }}
+			r.replaced, r.replace = context.WithCancel(tb.Context())
+			return r
+		}, kvtest.Caps{Fork: forkInMemory})
+		wantFailure(t, err, "must end with ErrCompacted, but it is still running when kvtest stops waiting after 30s")
+	})
+}
+
 // remote is a handle whose calls first exchange a byte on a connection that it keeps.
 type remote struct {
 	kv.Backend

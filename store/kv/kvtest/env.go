@@ -238,7 +238,8 @@ func (e *env) follow(prefix string, from kv.Revision, last string) []kv.Change {
 	return got
 }
 
-var errPatience = errors.New("no further change in time")
+// errPatience is the timeout of the suite, not an error of the backend.
+var errPatience = errors.New("kvtest stopped waiting: no further change in time")
 
 // watch calls f with each change until f returns false; then it returns nil. Otherwise it returns
 // the error of the watch, or errPatience if no change comes in time. The time that f needs does not
