@@ -135,6 +135,19 @@ func handlesWatch(e *env) {
 	}
 }
 
+// handlesNoChange commits nothing through a handle whose last call was before the newest revision.
+func handlesNoChange(e *env) {
+	other := e.another(&network{})
+	met := []kv.Condition{{Key: "own", Revision: other.must(set("own", ""))}}
+	absent := []kv.Op{del("absent")}
+	for i, t := range []kv.Txn{{}, {Ops: absent}, {If: met}, {If: met, Ops: absent}} {
+		newest := e.must(set("key", fmt.Sprint(i)))
+		if rev := other.mustTxn(t); !e.isRevision(rev, newest) {
+			e.fail("Commit of %s changes nothing and returns revision %d, but the newest, from another handle, is %d", txnText(t), rev, newest)
+		}
+	}
+}
+
 func handlesClose(e *env) {
 	other := e.another(&network{})
 	rev := other.must(set("a", "1"))

@@ -228,6 +228,7 @@ var contract = []struct {
 			{name: "model", run: modelRun},
 			{name: "handles-newest", handles: true, run: onThreeHandles(getNewest)},
 			{name: "handles-conditions", handles: true, run: onThreeHandles(conditionRevision)},
+			{name: "handles-no-change", handles: true, run: handlesNoChange},
 			{name: "handles-snapshot", handles: true, need: snapshots, run: onThreeHandles(snapshotTwo)},
 			{name: "handles-counter", handles: true, run: onThreeHandles(concurrentCounter)},
 			{name: "handles-create", handles: true, run: onThreeHandles(concurrentCreate)},

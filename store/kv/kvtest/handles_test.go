@@ -133,3 +133,31 @@ func TestFlawsAcrossHandles(t *testing.T) {
 		})
 	}
 }
+
+// staleHandle answers a commit without operations with the revision of its own last commit.
+type staleHandle struct {
+	kv.Backend
+	last kv.Revision
+}
+
+func (h *staleHandle) Commit(ctx context.Context, t kv.Txn) (kv.Revision, error) {
+	rev, err := h.Backend.Commit(ctx, t)
+	if len(t.Ops) > 0 {
+		h.last = rev
+	}
+	return h.last, err
+}
+
+func TestStaleRevisionOfHandleIsFound(t *testing.T) {
+	for name, shared := range map[string]bool{"own revisions": false, "shared revisions": true} {
+		t.Run(name, func(t *testing.T) {
+			err := kvtest.FirstFailure("handles-no-change", open, kvtest.Caps{
+				SharedRevisions: shared,
+				OpenAgain: func(_ kvtest.TB, b kv.Backend, _ func(net.Conn) net.Conn) kv.Backend {
+					return &staleHandle{Backend: b}
+				},
+			})
+			wantFailure(t, err, "returns revision 1, but the newest, from another handle, is 2")
+		})
+	}
+}
