@@ -158,7 +158,7 @@ func handlesClose(e *env) {
 	e.wantNext(e.must(set("a", "2")), rev)
 }
 
-// handlesLease uses a lease through another handle, and closes that one.
+// handlesLease uses a lease through another handle, and closes that one. The leases of both must outlive it.
 func handlesLease(e *env) {
 	l, ok := e.grant(longTTL)
 	if !ok {
@@ -169,8 +169,14 @@ func handlesLease(e *env) {
 		e.fail("a new lease of an hour is not alive for another handle")
 	}
 	other.wantNotGrantedAgain(l)
+	granted, _ := other.grant(longTTL)
+
 	other.mustClose()
+	time.Sleep(settleTime) // a server may need time to notice the end of a session
 	if !e.alive(l) {
 		e.fail("a lease of an hour ends when another handle is closed")
+	}
+	if !e.alive(granted) {
+		e.fail("a lease of an hour ends when the handle that granted it is closed")
 	}
 }
