@@ -3,6 +3,7 @@ package kvtest_test
 import (
 	"context"
 	"net"
+	"strconv"
 	"testing"
 	"time"
 
@@ -51,6 +52,58 @@ func TestLeaseThatEndsWithItsHandleIsFound(t *testing.T) {
 					OpenAgain: func(kvtest.TB, kv.Backend, func(net.Conn) net.Conn) kv.Backend { return &second },
 				})
 				wantFailure(t, err, "ends when the handle that granted it is closed")
+			})
+		})
+	}
+}
+
+// countedLeases is a store whose leases are numbered from 1.
+type countedLeases struct {
+	*memstore.Store
+	count int
+	inner map[kv.Lease]kv.Lease
+}
+
+func (b *countedLeases) Grant(ctx context.Context, ttl time.Duration) (l kv.Lease, err error) {
+	b.count++
+	l = kv.Lease(strconv.Itoa(b.count))
+	b.inner[l], err = b.Store.Grant(ctx, ttl)
+	return l, err
+}
+
+func (b *countedLeases) Renew(ctx context.Context, l kv.Lease) error {
+	return b.Store.Renew(ctx, b.inner[l])
+}
+
+func (b *countedLeases) Alive(ctx context.Context, l kv.Lease) (bool, error) {
+	return b.Store.Alive(ctx, b.inner[l])
+}
+
+func TestLeasesAfterReopen(t *testing.T) {
+	for _, c := range []struct {
+		name, says string
+		restart    func(b *countedLeases)
+	}{
+		{"all is kept", "", func(*countedLeases) {}},
+		{"only the count is kept", "", func(b *countedLeases) { clear(b.inner) }},
+		{"ids begin again", `after Reopen: Grant returns lease "1" twice`, func(b *countedLeases) { b.count = 0 }},
+		{"ids follow the live lease", `after Reopen: Grant returns lease "2" twice`, func(b *countedLeases) { b.count = 1 }},
+		{"an expired lease is back", "after Reopen: Renew of an expired lease", func(b *countedLeases) { b.inner["2"] = b.inner["1"] }},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			bubble.Test(t, func(t *testing.T) {
+				b := &countedLeases{Store: open(t).(*memstore.Store), inner: map[kv.Lease]kv.Lease{}}
+				err := kvtest.FirstFailure("leases-expire-reopen", func(kvtest.TB) kv.Backend { return b }, kvtest.Caps{
+					Reopen: func(kvtest.TB, kv.Backend) kv.Backend {
+						c.restart(b)
+						return b
+					},
+				})
+				if c.says != "" {
+					wantFailure(t, err, c.says)
+				} else if err != nil {
+					t.Error(err)
+				}
 			})
 		})
 	}

@@ -160,6 +160,27 @@ func leasesExpire(e *env) {
 	}
 }
 
+// leasesExpireReopen requires that a lease stays expired after a restart, and that no id is granted again. The expired
+// lease is the last one, so its id can't be derived from those that are left. The case accepts a restart that ends the
+// other lease, as in a backend for one process.
+func leasesExpireReopen(e *env) {
+	lasting, ok := e.grant(longTTL)
+	if !ok {
+		return
+	}
+	last := &timedLease{ttl: 40 * time.Millisecond, since: time.Now()}
+	last.id, _ = e.grant(last.ttl)
+	for !last.expired {
+		time.Sleep(last.ttl)
+		e.checkLife(last)
+	}
+
+	e.reopen()
+	e.wantExpired(last.id, "an expired lease")
+	e.wantNotGrantedAgain(lasting, last.id)
+	e.wantExpired(last.id, "an expired lease")
+}
+
 func (e *env) renew(l *timedLease) {
 	e.Helper()
 	begin := time.Now()

@@ -262,6 +262,7 @@ var contract = []struct {
 		[]check{
 			{name: "leases-alive", run: leasesAlive},
 			{name: "leases-expire", run: leasesExpire},
+			{name: "leases-expire-reopen", need: reopening, run: leasesExpireReopen},
 		},
 	},
 }
