@@ -20,6 +20,8 @@ type network struct {
 	// gets that write, and its answer is lost.
 	writesLeft int
 	arrives    bool
+	// restored is closed at the end of the last outage; nil if there was none.
+	restored chan struct{}
 }
 
 func (n *network) wrap(c net.Conn) net.Conn {
@@ -57,6 +59,27 @@ func (n *network) cutAll() {
 	}
 }
 
+// cutDuring cuts all connections, and delays the writes of new ones until f has ended.
+func (n *network) cutDuring(f func()) {
+	restored := make(chan struct{})
+	defer close(restored)
+	n.mu.Lock()
+	n.restored = restored
+	n.mu.Unlock()
+
+	n.cutAll()
+	f()
+}
+
+func (n *network) waitUntilRestored() {
+	n.mu.Lock()
+	restored := n.restored
+	n.mu.Unlock()
+	if restored != nil {
+		<-restored
+	}
+}
+
 // silenceAll makes the present connections lose everything in both directions, without an error.
 func (n *network) silenceAll() {
 	n.mu.Lock()
@@ -86,6 +109,7 @@ func (c *connection) Write(p []byte) (int, error) {
 		return len(p), nil
 	}
 
+	c.network.waitUntilRestored()
 	cut, arrives := c.network.countWrite()
 	if cut {
 		c.deaf.Store(true)
@@ -236,5 +260,28 @@ func cutWatch(e *env) {
 	other, n := e.behindNetwork()
 	if err := e.wakes(other, n.cutAll); err != nil {
 		e.Logf("the watch ends with error %v", err)
+	}
+}
+
+// cutWatchBeforeChange cuts the connections of watches that have yielded nothing, and commits before they can connect
+// again. Each must continue from its own revision, or end with an error. One is from the revision of the new store,
+// because an engine may take 0 for the newest.
+func cutWatchBeforeChange(e *env) {
+	start := e.all().At
+	other, n := e.behindNetwork()
+	l := newLedger(other)
+	followers := []*follower{l.startWatch("key", start, quickConsumer), l.startWatch("key", l.start, quickConsumer)}
+	time.Sleep(settleTime)
+
+	t := kv.Txn{Ops: []kv.Op{set("key", "while cut")}}
+	n.cutDuring(func() { l.note(t, e.mustTxn(t)) })
+
+	for _, f := range followers {
+		switch err := f.compare(""); {
+		case errors.Is(err, errPatience) || errors.Is(err, errEnded):
+			e.fail("after its connection was cut before its first change, %v", err)
+		case err != nil:
+			e.Logf("the watch ends with an error: %v", err)
+		}
 	}
 }

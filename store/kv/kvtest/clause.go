@@ -244,6 +244,7 @@ var contract = []struct {
 			{name: "cut-commit", handles: true, need: watch, run: cutCommit},
 			{name: "cut-read", handles: true, run: cutRead},
 			{name: "cut-watch", handles: true, need: watch, run: cutWatch},
+			{name: "cut-watch-before-change", handles: true, need: watch, run: cutWatchBeforeChange},
 			{name: "silent-connections", need: silence, run: silentConnections},
 		},
 	},

@@ -1,6 +1,7 @@
 package kvtest_test
 
 import (
+	"cmp"
 	"context"
 	"io"
 	"iter"
@@ -158,6 +159,60 @@ func TestStaleRevisionOfHandleIsFound(t *testing.T) {
 				},
 			})
 			wantFailure(t, err, "returns revision 1, but the newest, from another handle, is 2")
+		})
+	}
+}
+
+// resuming is a handle whose watches connect again as soon as their connection is cut.
+type resuming struct {
+	*handle
+	// resume returns the revision from which a watch continues if it has yielded nothing.
+	resume func(from, newest kv.Revision) (kv.Revision, error)
+}
+
+func (h resuming) Watch(ctx context.Context, prefix string, from kv.Revision) iter.Seq2[kv.Change, error] {
+	return func(yield func(kv.Change, error) bool) {
+		client, _ := net.Pipe()
+		defer context.AfterFunc(ctx, func() { client.Close() })()
+		_, _ = h.wrap(client).Read(make([]byte, 1)) // it returns at the cut
+
+		newest, _, err := h.send(ctx, kv.Txn{})
+		if err == nil {
+			from, err = h.resume(from, newest)
+		}
+		if err != nil {
+			yield(kv.Change{}, err)
+			return
+		}
+		h.Backend.Watch(ctx, prefix, from)(yield)
+	}
+}
+
+func TestWatchThatIsCutBeforeItsFirstChange(t *testing.T) {
+	for _, c := range []struct {
+		name, says string
+		resume     func(from, newest kv.Revision) (kv.Revision, error)
+	}{
+		{"continues", "", func(from, _ kv.Revision) (kv.Revision, error) { return from, nil }},
+		{"ends with an error", "", func(_, _ kv.Revision) (kv.Revision, error) { return 0, io.ErrUnexpectedEOF }},
+		{"skips to the newest", `does not yield "key"="while cut"@2`, func(_, newest kv.Revision) (kv.Revision, error) { return newest, nil }},
+		{"takes 0 for the newest", `Watch("key", 0) does not yield`, func(from, newest kv.Revision) (kv.Revision, error) {
+			return cmp.Or(from, newest), nil
+		}},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			bubble.Test(t, func(t *testing.T) {
+				err := kvtest.FirstFailure("cut-watch-before-change", open, kvtest.Caps{
+					OpenAgain: func(_ kvtest.TB, b kv.Backend, wrap func(net.Conn) net.Conn) kv.Backend {
+						return resuming{&handle{Backend: b, wrap: wrap}, c.resume}
+					},
+				})
+				if c.says != "" {
+					wantFailure(t, err, c.says)
+				} else if err != nil {
+					t.Error(err)
+				}
+			})
 		})
 	}
 }
