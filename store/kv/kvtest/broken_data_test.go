@@ -53,6 +53,44 @@ func wantFailure(t *testing.T, err error, says string) {
 	t.Log(line)
 }
 
+// readInChunks returns a store whose GetAll reorders the indexes of its keys, and reads each chunk of them at one
+// revision. It needs virtual time.
+func readInChunks(size int, reorder func(order []int, keys []string)) func() *broken {
+	return func() *broken {
+		return &broken{getAll: func(s *memstore.Store, ctx context.Context, keys []string) (_ []kv.Record, err error) {
+			order := make([]int, len(keys))
+			for i := range order {
+				order[i] = i
+			}
+			reorder(order, keys)
+
+			records := make([]kv.Record, len(keys))
+			for chunk := range slices.Chunk(order, size) {
+				for _, i := range chunk {
+					if records[i], err = s.Get(ctx, keys[i]); err != nil {
+						return nil, err
+					}
+				}
+				time.Sleep(time.Millisecond)
+			}
+			return records, nil
+		}, commit: func(s *memstore.Store, ctx context.Context, t kv.Txn) (kv.Revision, error) {
+			time.Sleep(time.Millisecond - 1) // between two chunks
+			return s.Commit(ctx, t)
+		}}
+	}
+}
+
+// A batch need not be of one revision.
+func TestChunksInOrderPass(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		inOrder := readInChunks(100, func([]int, []string) {})
+		if err := kvtest.FirstFailure("concurrent-get-all-many", opener(inOrder), kvtest.Caps{}); err != nil {
+			t.Error(err)
+		}
+	})
+}
+
 // editPages returns a store that edits each page.
 func editPages(edit func(r kv.Range, p *kv.Page)) func() *broken {
 	return func() *broken {
@@ -142,6 +180,15 @@ func rareReads() []rareFault {
 				return records, err
 			}}
 		}},
+		{"the chunks of a batch are read backwards", "concurrent-get-all-many", "and the older", readInChunks(100, func(order []int, _ []string) {
+			slices.Reverse(order)
+		})},
+		{"a large batch is read in two chunks, backwards", "concurrent-get-all-many", "and the older", readInChunks(2000, func(order []int, _ []string) {
+			slices.Reverse(order)
+		})},
+		{"a batch is sorted and read in chunks", "concurrent-get-all-many", "and the older", readInChunks(100, func(order []int, keys []string) {
+			slices.SortFunc(order, func(a, b int) int { return strings.Compare(keys[a], keys[b]) })
+		})},
 		{"a cache is filled after a commit has cleared it", "concurrent-counter", "its revision is at least", func() *broken {
 			var cache sync.Map
 			var reads atomic.Int64

@@ -167,6 +167,52 @@ func concurrentLarge(e *env) {
 	}
 }
 
+// concurrentGetAllMany gets more keys at once than the store does, in a drawn order. Each transaction of a writer sets
+// the same keys from all parts of that list, so their revisions show a part that was read before an earlier one.
+func concurrentGetAllMany(e *env) {
+	if _, ok := e.Backend.(kv.BatchGetter); !ok {
+		return
+	}
+	var keys []string
+	for _, i := range e.rand.Perm(beyondPage) {
+		keys = append(keys, fmt.Sprint("key ", i))
+	}
+	var written []int
+	var t kv.Txn
+	for i, n := 0, min(e.MaxOps(), len(keys)); i < n; i++ {
+		at := i * (len(keys) - 1) / (n - 1)
+		written = append(written, at)
+		t.Ops = append(t.Ops, set(keys[at], ""))
+	}
+	e.mustTxn(t)
+
+	write := func(int) error {
+		if _, err := e.Commit(e.ctx, t); err != nil {
+			return fmt.Errorf("Commit: error %w", err)
+		}
+		return nil
+	}
+	read := func() error {
+		got, err := kv.GetAll(e.ctx, e.Backend, keys)
+		if err != nil {
+			return fmt.Errorf("GetAll of %d keys returns error %w", len(keys), err)
+		}
+		for i, at := range written[1:] {
+			if before := written[i]; got[at].Revision < got[before].Revision {
+				return fmt.Errorf("GetAll of %d keys returns %s as record %d and the older %s as record %d, though each transaction writes both",
+					len(keys), recordText(got[before]), before+1, recordText(got[at]), at+1)
+			}
+		}
+		return nil
+	}
+
+	// A quick backend gets more rounds, because fewer commits fall between the parts of its reads.
+	end := time.Now().Add(200 * time.Millisecond)
+	for i := 0; i < sized(20, 5) && time.Now().Before(end); i++ {
+		e.readWhileWriting(sized(20, 6), write, read)
+	}
+}
+
 // readWhileWriting calls write for each round, and meanwhile each of reads again and again.
 func (e *env) readWhileWriting(rounds int, write func(round int) error, reads ...func() error) {
 	e.Helper()

@@ -219,6 +219,7 @@ var contract = []struct {
 			{name: "concurrent-create", run: concurrentCreate},
 			{name: "concurrent-atomic", run: concurrentAtomic},
 			{name: "concurrent-get-all", run: concurrentGetAll},
+			{name: "concurrent-get-all-many", run: concurrentGetAllMany},
 			{name: "concurrent-history", run: concurrentHistory},
 			{name: "concurrent-skew", run: concurrentSkew},
 			{name: "concurrent-delete", run: concurrentDelete},
