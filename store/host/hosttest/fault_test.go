@@ -132,6 +132,9 @@ func TestFaultsOfOptionalInterfaces(t *testing.T) {
 		{"an outage is final", "outage", "is FAILED"},
 		{"an error has the login", "outage", "contains the secret in sasl.jaas.config"},
 		{"Stop asks the other cluster", "outage", "a failover needs the other cluster"},
+		{"ACLs hangs", "outage", "a call of ACLs does not return"},
+		{"GroupOffsets hangs", "outage", "a call of GroupOffsets does not return"},
+		{"PrefixOfSource hangs", "outage", "a call of PrefixOfSource does not return"},
 		{"ACLs hides errors", "outage", "ACLs returns [] and no error"},
 		{"GroupOffsets hides errors", "outage", "GroupOffsets returns [] and no error"},
 
@@ -227,4 +230,8 @@ func TestResumeWaitsForALateFetch(t *testing.T) {
 			t.Error(err)
 		}
 	})
+}
+
+func TestLateReturnInAnOutagePasses(t *testing.T) {
+	mustPass(t, openFull("ACLs returns late"), Options{}, "outage")
 }

@@ -31,6 +31,7 @@ type fullServer struct {
 	cluster *store.Cluster
 	other   *fullServer
 	cut     atomic.Bool
+	ended   <-chan struct{}
 
 	// The lock of the logs guards the maps.
 	active map[string]bool
@@ -56,9 +57,10 @@ func newFullServer(id string, cluster *store.Cluster, fault string) *fullServer 
 }
 
 func openFull(fault string) Open {
-	return func(_ context.Context, eastCluster, westCluster *store.Cluster) (Server, Server, error) {
+	return func(ctx context.Context, eastCluster, westCluster *store.Cluster) (Server, Server, error) {
 		east, west := newFullServer("east", eastCluster, fault), newFullServer("west", westCluster, fault)
 		east.other, west.other = west, east
+		east.ended, west.ended = ctx.Done(), ctx.Done()
 		return east, west, nil
 	}
 }
@@ -88,6 +90,17 @@ func (s *fullServer) LinkConfigs() []string {
 }
 
 func (s *fullServer) SetCut(cut bool) { s.cut.Store(cut) }
+
+// delayWhileCut lets a method ignore its context during an outage.
+func (s *fullServer) delayWhileCut(method string) {
+	switch {
+	case !s.cut.Load():
+	case s.is(method + " hangs"):
+		<-s.ended
+	case s.is(method + " returns late"):
+		time.Sleep(2 * time.Second)
+	}
+}
 
 // at returns the server that a read is for.
 func (s *fullServer) at(remote *store.Link) (*fullServer, error) {
@@ -289,6 +302,7 @@ func (s *fullServer) Drain(ctx context.Context, job *host.Job) ([]int64, error) 
 }
 
 func (s *fullServer) PrefixOfSource(ctx context.Context, job *host.Job) (bool, error) {
+	s.delayWhileCut("PrefixOfSource")
 	from, err := s.at(&job.Link)
 	if err == nil && s.is("only due jobs are compared") {
 		err = job.Check(ctx)
@@ -386,6 +400,7 @@ func (s *fullServer) Tasks() *host.Tasks {
 
 // read calls do with the locked server that a method reads.
 func (s *fullServer) read(method string, remote *store.Link, do func(*fullServer)) error {
+	s.delayWhileCut(method)
 	if s.is(method + " ignores remote") {
 		remote = nil
 	}

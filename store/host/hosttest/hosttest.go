@@ -111,8 +111,8 @@ type Deleter interface {
 }
 
 // Outages is a [Server] that can lose its connection to the other one. A failover must end meanwhile, a promotion must
-// wait, no mirror topic may fail, and reads of [host.Tasks] must return errors. No error may contain the password in
-// LinkConfigs.
+// wait, no mirror topic may fail, and reads of [host.Tasks] must return errors. Such a read may outlast its context by
+// two seconds, or by six times [Options].Quiet if that is longer. No error may contain the password in LinkConfigs.
 type Outages interface {
 	Server
 

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
@@ -49,7 +50,7 @@ func checkOutage(ctx context.Context, p *pair) error {
 			fetched.resume, fetched.quiet, fetched.becomes(link.MirrorActive), fetched.pause, fetched.request(link.Resume)),
 		named("while the other cluster is cut off", promoted.request(link.Promote), promoted.neverStops, promoted.isReadOnly),
 		named("during a promotion", overridden.request(link.Promote), overridden.neverStops, stops(overridden)),
-		all(unreachable.cannotCompare(true), unreachable.marksOutage),
+		all(unreachable.cannotCompare(true), unreachable.callWhileCut("Fetch", 10*p.Quiet, p.Timeout, unreachable.marksOutage)),
 		all(stops(failedOver), failedOver.cannotCompare(false)),
 		stops(unfetched),
 		func(ctx context.Context) error { return checkReadsFail(ctx, fetched) },
@@ -72,14 +73,34 @@ func checkOutage(ctx context.Context, p *pair) error {
 	)(ctx)
 }
 
+// callWhileCut does a step with one call of the server, whose context is done after timeout. It abandons a call that
+// outlasts its context by grace, because that may hang until the outage ends.
+func (s *side) callWhileCut(method string, timeout, grace time.Duration, call step) step {
+	return func(ctx context.Context) error {
+		limited, cancel := context.WithTimeout(ctx, timeout)
+		defer cancel()
+		result := make(chan error, 1)
+		go func() { result <- call(limited) }()
+
+		select {
+		case err := <-result:
+			return err
+		case <-limited.Done():
+		}
+
+		if err := awaitReturn(ctx, method, max(grace, returnsWithin), func() bool { return len(result) == 0 }); err != nil {
+			return fmt.Errorf("while %s is cut off: %w", s.id, err)
+		}
+		return <-result
+	}
+}
+
 // marksOutage calls Fetch of a [Trimmer] while that is cut off. A call that hangs shows nothing.
 func (t *topic) marksOutage(ctx context.Context) error {
 	if _, ok := t.server.(Trimmer); !ok {
 		return nil
 	}
 
-	ctx, cancel := context.WithTimeout(ctx, 10*t.Quiet)
-	defer cancel()
 	err := t.server.Fetch(ctx, t.calls().jobOf(fsm.Fetch))
 	if err == nil || ctx.Err() != nil || errors.Is(err, store.ErrPeerUnreachable) || errors.Is(err, host.ErrOvertaken) {
 		return nil
@@ -89,19 +110,17 @@ func (t *topic) marksOutage(ctx context.Context) error {
 
 // cannotCompare calls PrefixOfSource while the server is cut off. It must return an error, or else the truth.
 func (t *topic) cannotCompare(truth bool) step {
-	return func(ctx context.Context) error {
+	return t.callWhileCut("PrefixOfSource", t.Quiet, t.Timeout, func(ctx context.Context) error {
 		server, ok := t.server.(Comparer)
 		if !ok {
 			return nil
 		}
 
-		ctx, cancel := context.WithTimeout(ctx, t.Quiet)
-		defer cancel()
 		if same, err := server.PrefixOfSource(ctx, t.calls().jobOf(fsm.Fetch)); t.plane.inspect(err) == nil && same != truth {
 			return fmt.Errorf("PrefixOfSource returns %t and no error, although it can't read the source topic", same)
 		}
 		return nil
-	}
+	})
 }
 
 // checkReadsFail calls the reads of the other cluster while that is cut off. An empty result would remove the copies.
@@ -109,14 +128,12 @@ func checkReadsFail(ctx context.Context, t *topic) error {
 	tasks, remote := tasksOf(t.side), t.remote()
 	var steps []step
 	fails := func(method string, read func(context.Context) (any, error)) {
-		steps = append(steps, func(ctx context.Context) error {
-			ctx, cancel := context.WithTimeout(ctx, t.Quiet)
-			defer cancel()
+		steps = append(steps, t.callWhileCut(method, t.Quiet, 6*t.Quiet, func(ctx context.Context) error {
 			if got, err := read(ctx); t.plane.inspect(err) == nil {
 				return fmt.Errorf("%s returns %v and no error while the other cluster is cut off", method, got)
 			}
 			return nil
-		})
+		}))
 	}
 
 	if tasks.SourceTopics != nil {

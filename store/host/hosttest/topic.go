@@ -331,19 +331,26 @@ func (t *topic) stopsFetching(ctx context.Context) error {
 	return t.awaitFetch(ctx)
 }
 
-// awaitFetch waits for a call of Fetch whose context is done. It allows two seconds where the contract has one, and
-// counts short sleeps, which last longer on a busy machine.
+// awaitFetch waits for a call of Fetch whose context is done.
 func (t *topic) awaitFetch(ctx context.Context) error {
+	return awaitReturn(ctx, "Fetch", returnsWithin, t.calls().fetching)
+}
+
+// returnsWithin is how long a call may outlast its context. The contract of the data plane has one second.
+const returnsWithin = 2 * time.Second
+
+// awaitReturn waits for a call whose context is done. It counts short sleeps, which last longer on a busy machine.
+func awaitReturn(ctx context.Context, method string, limit time.Duration, isRunning func() bool) error {
 	const tick = 5 * time.Millisecond
-	for range 2 * time.Second / tick {
-		if !t.calls().fetching() {
+	for range limit / tick {
+		if !isRunning() {
 			return nil
 		}
 		if err := sleep.For(ctx, tick); err != nil {
 			return err
 		}
 	}
-	return errors.New("a call of Fetch does not return when its context is done")
+	return fmt.Errorf("a call of %s does not return when its context is done", method)
 }
 
 // skipFetch ends Fetch and lets further calls do nothing, as if the host were too busy to make them.
