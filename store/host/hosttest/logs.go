@@ -29,7 +29,8 @@ type Entry struct {
 //     a mirror topic in every read-only status.
 //   - Copied records bypass the limits for producers in the configs of a mirror topic, such as max.message.bytes.
 //   - As a [Deleter], it reports a mirror topic that a duty finds deleted, and does not create it again.
-//   - As a [TaskServer], it writes no config and no offset for a topic that has stopped.
+//   - As a [TaskServer], it writes no config and no offset for a topic that has stopped. Its EndOffsets agrees with
+//     Topic, also for a log that has no records left, or ends with a gap or a marker.
 //   - With [Outages], the errors of Fetch match [store.ErrPeerUnreachable] while it is cut off.
 type Trimmer interface {
 	Server
@@ -255,4 +256,27 @@ func (l log) showsNoLoss(message string) step {
 		}
 		return err
 	}
+}
+
+// tellsEndsToTasks compares EndOffsets with Topic, for a log at rest whose end does not follow from its last record.
+func (l log) tellsEndsToTasks(ctx context.Context) error {
+	admin := tasksOf(l.side).Offsets
+	if admin == nil {
+		return nil
+	}
+
+	return l.soon(func(ctx context.Context) error {
+		info, err := l.describe(ctx)
+		if err != nil {
+			return err
+		}
+		ends, err := admin.EndOffsets(ctx, []string{l.name})
+		if err != nil {
+			return fmt.Errorf("EndOffsets of %s fails: %w", l.id, l.plane.inspect(err))
+		}
+		if got := ends[l.name]; !slices.Equal(got, info.EndOffsets) {
+			return fmt.Errorf("EndOffsets of %s returns %s", l.id, differenceOfEnds(got, info.EndOffsets))
+		}
+		return nil
+	})(ctx)
 }

@@ -77,7 +77,7 @@ func checkCompaction(ctx context.Context, p *pair) error {
 		p.logStory("fetched-gap", "the source ends with a gap", func(source, mirror log) []step {
 			return []step{
 				source.createCompacted(day, entry(0, j, "a"), entry(1, k, "b"), tombstone(2, k)), source.compact,
-				mirror.mirrors([]Entry{entry(0, j, "a")}), mirror.spans(textEnd, 0, 3),
+				mirror.mirrors([]Entry{entry(0, j, "a")}), mirror.spans(textEnd, 0, 3), mirror.tellsEndsToTasks,
 				mirror.stops(link.Failover, 3),
 			}
 		}),

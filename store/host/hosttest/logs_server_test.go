@@ -502,8 +502,20 @@ func (s *logServer) GroupOffsets(_ context.Context, remote *store.Link, selects 
 	return list, err
 }
 
-func (s *logServer) EndOffsets(_ context.Context, names []string) (all map[string][]int64, err error) {
+func (s *logServer) EndOffsets(ctx context.Context, names []string) (all map[string][]int64, err error) {
 	err = s.read(nil, func(l *fakeplane.Logs) { all = l.EndsOf(names) })
+	if !s.is("EndOffsets follows the last record") {
+		return all, err
+	}
+
+	for name, ends := range all {
+		for n := range ends {
+			ends[n] = 0
+			if entries, _ := s.Entries(ctx, name, n); len(entries) > 0 {
+				ends[n] = entries[len(entries)-1].Offset + 1
+			}
+		}
+	}
 	return all, err
 }
 

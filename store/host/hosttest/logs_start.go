@@ -27,7 +27,7 @@ func checkStart(ctx context.Context, p *pair) error {
 		p.logStory("late", "the source begins at offset 2", func(source, mirror log) []step {
 			return []step{
 				source.create("a", "b", "c", "d"), source.deleteBefore(2),
-				mirror.mirrors(from(2, "c", "d")), mirror.spans(textStart, 2, 4),
+				mirror.mirrors(from(2, "c", "d")), mirror.spans(textStart, 2, 4), mirror.tellsEndsToTasks,
 				mirror.stops(link.Promote, 4),
 				mirror.produce("e"),
 				mirror.has("a promoted topic does not go on at its end", from(2, "c", "d", "e")),
@@ -133,7 +133,7 @@ func (p *pair) beginsAtLatest(ctx context.Context) error {
 	source, mirror := p.logsOf(r, "latest")
 	return inOrder(ctx,
 		p.creates(r),
-		source.create("a", "b"), mirror.createMirror, mirror.spans(textStart, 2, 2),
+		source.create("a", "b"), mirror.createMirror, mirror.spans(textStart, 2, 2), mirror.tellsEndsToTasks,
 		source.produce("c"),
 		mirror.gets("Fetch does not copy a record that is produced later", from(2, "c")),
 		mirror.stops(link.Promote, 3),

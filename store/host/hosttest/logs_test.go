@@ -88,6 +88,10 @@ func TestFaultsOfLogs(t *testing.T) {
 		{"records are deleted without the gate while PAUSED", "histories", "succeeds for a topic that is PAUSED"},
 		{"partitions are added without the gate while FAILED", "statuses", "SetPartitions of west succeeds for a topic that is FAILED"},
 
+		{"EndOffsets follows the last record", "logs/start", "EndOffsets of west returns the end offset 0"},
+		{"EndOffsets follows the last record", "logs/compaction", "EndOffsets of west returns the end offset 1"},
+		{"EndOffsets follows the last record", "logs/transactions", "EndOffsets of west returns the end offset 2"},
+
 		{"topics have no ids", "logs/guards", "returns no ID"},
 		{"topics are created without the gate", "logs/guards", "CreateTopic of west succeeds"},
 		{"partitions are added without the gate", "logs/guards", "SetPartitions of west succeeds"},

@@ -33,7 +33,7 @@ func checkTransactions(ctx context.Context, p *pair) error {
 			return []step{
 				mirror.request(link.Promote), mirror.awaitDrain, mirror.quiet,
 				mirror.stillWaits("CheckSource does not get the StableOffsets"),
-				end(true), mirror.becomes(link.MirrorStopped), mirror.isCopyOf(source, "a", "b"),
+				end(true), mirror.becomes(link.MirrorStopped), mirror.isCopyOf(source, "a", "b"), mirror.tellsEndsToTasks,
 			}
 		}),
 		story("aborted", "a transaction is aborted", func(source, mirror log, end func(bool) step) []step {
