@@ -43,7 +43,8 @@ type Trimmer interface {
 
 // Compactor is a [Trimmer] with compacted topics. Records must keep their keys and their offsets around gaps, a restore
 // must bring back the records that compaction has removed, and a missed tombstone must hold up a promotion.
-// With ChecksGaps, a long pause without a gap must not.
+// With ChecksGaps, a long pause without a gap must not. Fetch and Drain must copy a compacted source only up to the
+// ends that they have given [host.Job.CheckSource].
 //
 // The checks can't switch compaction off, so they don't check [store.TopicInfo].WasCompacted.
 type Compactor interface {

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/sleep"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/fakeplane"
@@ -272,10 +273,24 @@ func (s *logServer) check(ctx context.Context, r *fakeplane.Round) error {
 		}
 	}
 
+	if s.is(methodOf(r.Job.Duty.Kind) + " copies to the present end") {
+		return nil
+	}
 	for n := range described {
 		r.Source.Partitions[n].End = min(described[n].End, read.Partitions[n].End)
 	}
 	return nil
+}
+
+func (s *logServer) Fetch(ctx context.Context, job *host.Job) error {
+	for {
+		if err := s.Plane.Fetch(ctx, job); err != nil || !s.is("Fetch goes on") {
+			return err
+		}
+		if err := sleep.For(ctx, 3*time.Second); err != nil {
+			return err
+		}
+	}
 }
 
 func (s *logServer) addEpochs(r *fakeplane.Round) {

@@ -46,6 +46,10 @@ func TestOtherLogServersPass(t *testing.T) {
 	}
 }
 
+func TestFetchMayCheckAgainInTheSameCall(t *testing.T) {
+	mustPass(t, openLogs("Fetch goes on"), Options{}, "logs/compaction")
+}
+
 func TestFaultsOfLogs(t *testing.T) {
 	findInVirtualTime(t, openLogs, []planted{
 		{"logs have no StartOffsets", "logs/start", "returns the StartOffsets []"},
@@ -60,6 +64,8 @@ func TestFaultsOfLogs(t *testing.T) {
 		{"records get new offsets", "logs/compaction", "at offset 0 instead of"},
 		{"the copying stops before a gap at the end", "logs/compaction", "gap"},
 		{"a tombstone becomes an empty record", "logs/compaction", "instead of a tombstone"},
+		{"Fetch copies to the present end", "logs/compaction", "Fetch copies beyond the ends"},
+		{"Drain copies to the present end", "logs/compaction", "Drain copies beyond the ends"},
 		{"no topic is Compacted", "logs/compaction", "returns Compacted false"},
 		{"CheckGap is not called", "logs/compaction", "no loss is shown"},
 		{"a gap is overlooked before records", "logs/compaction", "before new records"},

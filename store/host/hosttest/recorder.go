@@ -1,6 +1,7 @@
 package hosttest
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -67,6 +68,20 @@ type calls struct {
 // observer is told of a call that ends a duty, before it is made. It returns a function for the result, if the call
 // succeeds. An error of either is a fault of the server.
 type observer func(ctx context.Context, job *host.Job) (succeeded func(result) error, _ error)
+
+// observing does steps with an observer of the topic. A fault that it finds ends them, and is the result.
+func (t *topic) observing(observe observer, steps ...step) step {
+	return func(ctx context.Context) error {
+		ctx, abort := context.WithCancelCause(ctx)
+		defer abort(nil)
+		c := t.calls()
+		c.locked(func() { c.observer, c.abort = observe, abort })
+		defer c.locked(func() { c.observer = nil })
+
+		err := inOrder(ctx, steps...)
+		return cmp.Or(context.Cause(ctx), err)
+	}
+}
 
 // result is what a method of the data plane returns.
 type result struct {

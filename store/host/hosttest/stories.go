@@ -275,6 +275,11 @@ func (t *topic) skipComparison(context.Context) error {
 
 // resumeAndMeanwhile resumes a mirror topic that has records, and does a step while Fetch is in CheckSource.
 func (t *topic) resumeAndMeanwhile(do step) step {
+	return t.requestAndMeanwhile(link.Resume, "Fetch", do)
+}
+
+// requestAndMeanwhile is resumeAndMeanwhile for any verb that ends a pause, and the method that it leads to.
+func (t *topic) requestAndMeanwhile(verb link.Verb, method string, do step) step {
 	return func(ctx context.Context) error {
 		done := make(chan error, 1)
 		c := t.calls()
@@ -284,7 +289,7 @@ func (t *topic) resumeAndMeanwhile(do step) step {
 				return nil
 			}
 		})
-		if err := t.request(link.Resume)(ctx); err != nil {
+		if err := t.request(verb)(ctx); err != nil {
 			return err
 		}
 
@@ -292,7 +297,7 @@ func (t *topic) resumeAndMeanwhile(do step) step {
 		case err := <-done:
 			return err
 		case <-time.After(t.Timeout):
-			return errors.New("Fetch does not call CheckSource")
+			return fmt.Errorf("%s does not call CheckSource", method)
 		case <-ctx.Done():
 			return ctx.Err()
 		}
