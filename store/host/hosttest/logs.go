@@ -168,15 +168,28 @@ func (l log) has(message string, want []Entry) step {
 	return l.hasExactly(message, l.spellEntries(want))
 }
 
-// hasExactly is has for entries that are spelled.
+// hasExactly is has for entries that are spelled. The error is final unless copying can remove the difference.
 func (l log) hasExactly(message string, want []Entry) step {
 	return func(ctx context.Context) error {
 		got, err := l.entries(ctx)
-		if err == nil && !slices.Equal(got, want) {
-			err = fmt.Errorf("%s: %s %s", message, l.id, differenceOfEntries(got, want))
+		if err != nil || slices.Equal(got, want) {
+			return err
+		}
+
+		err = fmt.Errorf("%s: %s %s", message, l.id, differenceOfEntries(got, want))
+		if !canBecome(got, want) {
+			return finalError{err}
 		}
 		return err
 	}
+}
+
+// canBecome reports whether a log can get the wanted entries by moving its start and by appending.
+func canBecome(got, want []Entry) bool {
+	for len(got) > 0 && (len(want) == 0 || got[0].Offset < want[0].Offset) {
+		got = got[1:]
+	}
+	return commonLength(got, want) == len(got)
 }
 
 // gets is has, with time for copying.
