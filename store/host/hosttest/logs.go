@@ -7,7 +7,9 @@ import (
 	"slices"
 	"time"
 
+	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
 )
 
@@ -246,8 +248,37 @@ func (l log) stops(verb link.Verb, end int64) step {
 // isRestored restores the topic, and waits for its entries.
 func (l log) isRestored(want []Entry) step {
 	return func(ctx context.Context) error {
-		return inOrder(ctx, l.request(link.TruncateAndRestore), l.becomes(link.MirrorActive), l.gets("after Truncate, the topic does not become a copy of the other one", want))
+		return inOrder(ctx,
+			l.observing(l.observeCut, l.request(link.TruncateAndRestore), l.becomes(link.MirrorActive)),
+			l.gets("after Truncate, the topic does not become a copy of the other one", want),
+		)
 	}
+}
+
+// observeCut is an observer that finds a Truncate which lowers the end, but not to its offset. An end that is not lowered
+// may be an old answer, so that is left to Run, which calls Truncate again.
+func (l log) observeCut(ctx context.Context, job *host.Job) (func(result) error, error) {
+	if job.Duty.Kind != fsm.Truncate || l.index >= len(job.Duty.Offsets) {
+		return nil, nil
+	}
+
+	cut, before := job.Duty.Offsets[l.index], l.endOrUnknown(ctx)
+	isCut := l.soon(func(ctx context.Context) error {
+		if end := l.endOrUnknown(ctx); cut < end && end < before {
+			return fmt.Errorf("Truncate of %s succeeds, but partition %d ends at %d after its truncation to %d", l.id, l.index, end, cut)
+		}
+		return nil
+	})
+	return func(result) error { return isCut(ctx) }, nil
+}
+
+// endOrUnknown returns the end of the log, or [store.UnknownOffset] if Topic does not tell it now.
+func (l log) endOrUnknown(ctx context.Context) int64 {
+	info, err := l.describe(ctx)
+	if err != nil || l.index >= len(info.EndOffsets) {
+		return store.UnknownOffset
+	}
+	return info.EndOffsets[l.index]
 }
 
 // showsLoss fails with the message unless the store has a loss for the topic. Run stores it before the log changes.
