@@ -35,6 +35,8 @@ func TestFinalDifferencesDoNotWaitForTheTimeout(t *testing.T) {
 		{"a tombstone becomes an empty record", "logs/compaction", "instead of a tombstone"},
 		{"Truncate keeps the index of aborted records", "logs/roles", "a topic with transactions"},
 		{"no log is cut below its start", "logs/start", "ends at 3 after its truncation to 0"},
+		{"Stop aborts one transaction", "logs/transactions", "is still open"},
+		{"Stop aborts no transaction", "logs/transactions", "is still open"},
 	} {
 		t.Run(p.fault, func(t *testing.T) {
 			bubble.Test(t, func(t *testing.T) {

@@ -50,7 +50,8 @@ func checkTransactions(ctx context.Context, p *pair) error {
 			return []step{
 				source.leavesOpen("c"), source.leavesOpen("d"), mirror.quiet,
 				mirror.request(link.Failover), mirror.becomes(link.MirrorStopped), mirror.stoppedWithin(source),
-				mirror.produce("x"), named("Stop must abort each", mirror.isCopyOf(mirror, "a", "x")),
+				mirror.produce("w", "x", "y", "z"),
+				named("Stop must abort each", mirror.hasAborted(3), mirror.isCopyOf(mirror, "a", "w", "x", "y", "z")),
 			}
 		}),
 		story("failed-over", "a transaction is open during a failover", func(source, mirror log, end func(bool) step) []step {
@@ -136,5 +137,31 @@ func (l log) stoppedWithin(source log) step {
 			}
 		}
 		return err
+	}
+}
+
+// hasAborted fails if a copied transaction is open although the log shows more offsets after its stop than the markers
+// of so many transactions need. Before that, the markers may be on their way to the replicas, and it passes.
+func (l log) hasAborted(transactions int64) step {
+	return func(ctx context.Context) error {
+		m, err := l.cluster.FindMirror(ctx, l.name)
+		if err != nil || l.index >= len(m.State.StopOffsets) {
+			return err
+		}
+		stop := m.State.StopOffsets[l.index]
+		if l.endOrUnknown(ctx) <= stop+transactions {
+			return nil
+		}
+
+		return l.soon(func(ctx context.Context) error {
+			info, err := l.describe(ctx)
+			if err != nil || l.index >= len(info.StableOffsets) {
+				return nil // the records show it later
+			}
+			if stable := info.StableOffsets[l.index]; stable >= 0 && stable < stop {
+				return fmt.Errorf("the transaction at offset %d of %s is still open, and hides the records of producers", stable, l.id)
+			}
+			return nil
+		})(ctx)
 	}
 }
