@@ -161,6 +161,7 @@ func TestFaultsOfOptionalInterfaces(t *testing.T) {
 		{"offsets only grow", "tasks", "does not lower an offset to 0"},
 		{"Stop keeps offsets", "tasks", "Stop does not lower"},
 		{"offsets are set to the end", "tasks", "Stop does not lower"},
+		{"Truncate lowers offsets to the first cut", "tasks", ": 0) is below"},
 		{"Truncate keeps offsets", "tasks", "Truncate does not lower"},
 		{"ACLs are removed by their resource", "tasks", "does not remove exactly"},
 	})

@@ -243,6 +243,11 @@ func (s *fullServer) guard(ctx context.Context, c *fakeplane.Change) error {
 		t.Offsets = offsets
 	case s.is("a fence is never lifted") && kind == fsm.Fence, s.is("a topic is truncated only once") && kind == fsm.Truncate:
 		s.marks[t.Name]++
+	case s.is("Truncate lowers offsets to the first cut") && kind == fsm.Truncate:
+		for _, o := range offsets {
+			o.Offset = min(o.Offset, c.Cuts[0])
+			t.Commit(o)
+		}
 	case s.is("offsets are set to the end") && kind != fsm.Fence:
 		for _, o := range offsets {
 			o.Offset = t.Partitions[o.Partition].End

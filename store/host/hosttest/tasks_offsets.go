@@ -384,10 +384,11 @@ func (t taskTopics) checkLowering(name string, groups []string) step {
 	has := func(message string, want *[]host.GroupOffset, of log) step {
 		return lazily(func() step {
 			selects := oneOf(groups...)
-			return west.readsOffsets(message, append(slices.Clip(*want), elsewhere), func(ctx context.Context) ([]host.GroupOffset, error) {
+			read := func(ctx context.Context) ([]host.GroupOffset, error) {
 				list, err := tasksOf(west).Offsets.GroupOffsets(ctx, nil, selects)
 				return slices.DeleteFunc(slices.Clone(list), func(o host.GroupOffset) bool { return o.Topic != of.name && o.Topic != elsewhere.Topic }), err
-			})
+			}
+			return all(named(message, of.hasNoOffsetBelow(*want, read)), west.readsOffsets(message, append(slices.Clip(*want), elsewhere), read))
 		})
 	}
 	mirrors := func(l log) step {
@@ -413,6 +414,32 @@ func (t taskTopics) checkLowering(name string, groups []string) step {
 		truncated.becomes(link.MirrorActive),
 		has("Truncate does not lower exactly the offsets beyond its own", &cut, truncated),
 	)
+}
+
+// hasNoOffsetBelow fails if an offset is lowered too far, which no waiting heals. It ignores offsets that the log has not
+// reached: a Truncate may have emptied it, and a read may be limited by its end.
+func (l log) hasNoOffsetBelow(want []host.GroupOffset, read func(context.Context) ([]host.GroupOffset, error)) step {
+	return func(ctx context.Context) error {
+		end, least := l.endOrUnknown(ctx), map[string]int64{}
+		for _, o := range want {
+			if o.Partition == l.index && o.Offset <= end {
+				least[o.Group] = o.Offset
+			}
+		}
+
+		ctx, cancel := context.WithTimeout(ctx, l.Timeout)
+		defer cancel()
+		got, err := read(ctx)
+		if l.plane.inspect(err) != nil {
+			return nil // the next step repeats the read
+		}
+		for _, o := range got {
+			if o.Topic == l.name && o.Partition == l.index && !o.Pending && o.Offset >= 0 && o.Offset < least[o.Group] {
+				return fmt.Errorf("%s is below %d", describeItem(o), least[o.Group])
+			}
+		}
+		return nil
+	}
 }
 
 // checkFirstPending sends an offset for a partition without a committed one.
