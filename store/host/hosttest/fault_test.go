@@ -162,6 +162,8 @@ func TestFaultsOfOptionalInterfaces(t *testing.T) {
 		{"Stop keeps offsets", "tasks", "Stop does not lower"},
 		{"offsets are set to the end", "tasks", "Stop does not lower"},
 		{"Truncate lowers offsets to the first cut", "tasks", ": 0) is below"},
+		{"Stop spares active groups", "tasks", "Stop does not lower the offset of a group with running"},
+		{"Truncate spares active groups", "tasks", "Truncate does not lower the offset of a group with running"},
 		{"Truncate keeps offsets", "tasks", "Truncate does not lower"},
 		{"ACLs are removed by their resource", "tasks", "does not remove exactly"},
 	})
@@ -235,4 +237,8 @@ func TestResumeWaitsForALateFetch(t *testing.T) {
 
 func TestLateReturnInAnOutagePasses(t *testing.T) {
 	mustPass(t, openFull("ACLs returns late"), Options{}, "outage")
+}
+
+func TestLoweringMayWaitForConsumers(t *testing.T) {
+	mustPass(t, openFull("duties wait for active groups"), Options{}, "tasks")
 }

@@ -237,6 +237,12 @@ func (s *fullServer) guard(ctx context.Context, c *fakeplane.Change) error {
 	s.spoilCuts(c)
 	t, kind := c.Topic, c.Job.Duty.Kind
 	offsets := maps.Clone(t.Offsets)
+	for _, o := range offsets {
+		if s.is("duties wait for active groups") && s.active[o.Group] {
+			return host.Stalled(link.TaskConsumerGroupInUse, nil)
+		}
+	}
+
 	err := c.Apply()
 	switch {
 	case s.is("Stop keeps offsets") && kind == fsm.StopLocally, s.is("Truncate keeps offsets") && kind == fsm.Truncate:
@@ -247,6 +253,12 @@ func (s *fullServer) guard(ctx context.Context, c *fakeplane.Change) error {
 		for _, o := range offsets {
 			o.Offset = min(o.Offset, c.Cuts[0])
 			t.Commit(o)
+		}
+	case s.is(methodOf(kind) + " spares active groups"):
+		for _, o := range offsets {
+			if s.active[o.Group] {
+				t.Commit(o)
+			}
 		}
 	case s.is("offsets are set to the end") && kind != fsm.Fence:
 		for _, o := range offsets {

@@ -83,6 +83,53 @@ func (t taskTopics) checkActiveGroup(ctx context.Context) error {
 	)
 }
 
+// checkActiveLowering lets Stop and Truncate meet an offset beyond the end whose group has a running consumer. For
+// Truncate that reads another topic, because a restore waits for the consumers of its own.
+func (t taskTopics) checkActiveLowering(ctx context.Context) error {
+	west := t.own.side
+	if _, ok := west.server.(Consumers); !ok {
+		return nil
+	}
+
+	const message = " does not lower the offset of a group with running consumers"
+	_, stopped := t.newTopics(west.other, mainRoute, "busy-stopped")
+	first, truncated := t.newTopics(west.other, mainRoute, "busy-truncated")
+	g, h := t.groupName("busy-stopped"), t.groupName("busy-truncated")
+	return together(ctx,
+		all(
+			stopped.mirrored, stopped.quiet, west.commit(stopped.offset(g, 9)),
+			stopped.whileConsumed(g, stopped.request(link.Failover), stopped.becomes(link.MirrorStopped)),
+			west.hasOffsets("Stop"+message, nil, oneOf(g), stopped.offset(g, 2)),
+		),
+		all(
+			truncated.mirrored, truncated.quiet, west.commit(truncated.offset(h, 9)),
+			truncated.request(link.ReverseAndStart), truncated.becomes(link.MirrorStopped), first.becomes(link.MirrorActive),
+			first.request(link.Failover), first.becomes(link.MirrorStopped), truncated.produce("c"),
+			t.second.whileConsumed(h, truncated.request(link.TruncateAndRestore), truncated.becomes(link.MirrorActive)),
+			west.hasOffsets("Truncate"+message, nil, oneOf(h), truncated.offset(h, 2)),
+		),
+	)
+}
+
+// whileConsumed does steps while a group has a running consumer of the topic. The consumer stops after the quiet time,
+// because a server may wait for that.
+func (t *topic) whileConsumed(group string, steps ...step) step {
+	return func(ctx context.Context) error {
+		limited, cancel := context.WithTimeout(ctx, t.Timeout)
+		defer cancel()
+		stop, err := t.server.(Consumers).StartConsumer(limited, group, t.name)
+		if err != nil {
+			return fmt.Errorf("%s does not start a consumer: %w", t.id, err)
+		}
+
+		stopLater := func(ctx context.Context) error {
+			defer stop()
+			return t.quiet(ctx)
+		}
+		return together(ctx, all(steps...), stopLater)
+	}
+}
+
 // swapCase returns a name that differs from another only by case.
 func swapCase(name string) string {
 	if upper := strings.ToUpper(name); upper != name {

@@ -152,7 +152,8 @@ func (t taskTopics) checkOffsets(ctx context.Context) error {
 	}
 	return together(ctx,
 		t.checkActiveGroup, t.checkPartitions, t.checkNamedOffsets, t.checkKinds, t.checkPending, t.checkMetadata, t.checkLargeOffsets,
-		t.checkMissingTopic, t.checkLowering("lowered", []string{t.groupName("lowered-a"), t.groupName("lowered-b"), t.groupName("lowered-c")}),
+		t.checkActiveLowering, t.checkMissingTopic,
+		t.checkLowering("lowered", []string{t.groupName("lowered-a"), t.groupName("lowered-b"), t.groupName("lowered-c")}),
 	)
 }
 
