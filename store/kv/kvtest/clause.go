@@ -260,7 +260,7 @@ var contract = []struct {
 	{
 		Clause{"C21", "leases", "If the backend is a Leaser, a lease is alive for at least its ttl after the begin of its Grant or " +
 			"of its last successful Renew, and expires soon after. Then Alive returns false and Renew returns ErrExpired, " +
-			"for good. Leases create no revisions."},
+			"for good. Leases create no revisions. A backend for one process may end its leases at a restart."},
 		[]check{
 			{name: "leases-alive", run: leasesAlive},
 			{name: "leases-expire", run: leasesExpire},
