@@ -119,7 +119,8 @@ func (c *Cluster) reportAbout(ctx context.Context, d *Duty, e fsm.MirrorEvent, e
 }
 
 func reportedText(s string) string {
-	return text.Printable(strings.ToValidUTF8(text.Clip(s, maxReportedText), ""))
+	printable := text.Printable(strings.ToValidUTF8(text.Clip(s, maxReportedText), ""))
+	return text.Clip(printable, maxReportedText) // replacements are longer, and an import must not cut the text again
 }
 
 // hasCopy reports whether the log of a topic is a copy of its source.
