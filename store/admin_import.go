@@ -214,6 +214,10 @@ func (c *Cluster) writeImport(ctx context.Context, doc *importDoc) error {
 	if restoring >= 0 && !c.opts.ConfirmRestores {
 		c.warnOfRestore(ctx, "the import has restores, which go on even if they have ended since; set Options.ConfirmRestores", doc.mirrors[restoring].Topic)
 	}
+	if i := slices.IndexFunc(doc.mirrors, func(m *mirrorRecord) bool { return m.Copy.FirstOffsets != nil }); i >= 0 {
+		c.opts.Logger.LogAttrs(ctx, slog.LevelWarn, "imported mirror topics show no loss that was found after the export; see store/RECOVERY.md",
+			slog.String("cluster", c.id), slog.String("example", doc.mirrors[i].Topic))
+	}
 	return c.beginLooks(ctx)
 }
 

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"errors"
+	"log/slog"
 	"os"
 	"slices"
 	"strings"
@@ -640,12 +641,16 @@ func TestTheFirstExportOfAnIncompleteTopicKeepsItsMeaning(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	cluster, err := store.New("west", memstore.New(nil), nil)
+	var log bytes.Buffer
+	cluster, err := store.New("west", memstore.New(nil), &store.Options{Logger: slog.New(slog.NewTextHandler(&log, nil))})
 	if err != nil {
 		t.Fatal(err)
 	}
 	west := &logServer{t: t, cluster: cluster}
 	west.must(cluster.Import(t.Context(), bytes.NewReader(export)))
+	if !strings.Contains(log.String(), "show no loss that was found after the export") {
+		t.Errorf("the import logs %q", &log)
+	}
 
 	m, err := cluster.FindMirror(t.Context(), "t")
 	west.must(err)
