@@ -37,10 +37,12 @@ type TopicInfo struct {
 	StableOffsets []int64
 	// Epochs show whether a source topic has lost records that were copied; nil skips that check. For the mirror
 	// topic, each has the source's leader epoch of the last copied batch, and the offset after that batch. For the
-	// source topic, each is the answer to OffsetForLeaderEpoch for that epoch.
+	// source topic, each is the answer to OffsetForLeaderEpoch for that epoch. While that answer is unknown, the partition
+	// is not copied.
 	Epochs []EpochEnd
 	// Compacted is set if cleanup.policy includes compact. TombstoneRetention is delete.retention.ms. Without Compacted,
-	// 0 means unknown, and tombstones that a passing compaction has removed are not noticed.
+	// 0 means unknown, and tombstones that a passing compaction has removed are not noticed. Kafka accepts values
+	// that overflow a Duration; give the largest Duration for those.
 	Compacted          bool
 	TombstoneRetention time.Duration
 	// WasCompacted is set if compaction has removed a record of the log, whatever cleanup.policy is now. A restore then

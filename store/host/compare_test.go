@@ -309,6 +309,50 @@ func TestASourceThatWasCutAndFilledAgainFailsTheMirrorTopic(t *testing.T) {
 	}
 }
 
+// The reversal ends the Fetch before a call of its waker has any effect.
+func TestAReversalComparesAfterAFetchWithAWaker(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		east, west := newSites(t)
+		west.createMirrors("dr", "t")
+		logs, opts := west.compareLogs()
+		west.on(fsm.Fetch, func(ctx context.Context, job *host.Job) error {
+			job.Waker()
+			return logs.copy(ctx, job)
+		})
+		east.run(host.Options{})
+		west.run(opts)
+		time.Sleep(10050 * time.Millisecond) // between two calls of Fetch
+
+		logs.differ.Store(true)
+		west.alter(link.ReverseAndStart, "t")
+		settle()
+		west.wantOtherRecords("t")
+	})
+}
+
+func TestACompactedSourceWithoutEpochsCausesOneWarning(t *testing.T) {
+	for name, want := range map[string]int{"with epochs": 0, "without": 1} {
+		bubbleRun(t, name, func(t *testing.T) {
+			east, west := mirroredLogs(t, nil)
+			east.with(func() {
+				east.distort = func(info *store.TopicInfo) error {
+					info.Compacted, info.TombstoneRetention = true, time.Hour
+					if want > 0 {
+						info.Epochs = nil
+					}
+					return nil
+				}
+			})
+			west.alter(link.Pause)
+			west.alter(link.Resume)
+			west.alter(link.Promote)
+			if log := west.warnings(); strings.Count(log, "lacks TopicInfo.Epochs") != want {
+				t.Errorf("want %d warnings of epochs in %s", want, log)
+			}
+		})
+	}
+}
+
 func TestComparisonsOfABusySourceAreBounded(t *testing.T) {
 	for _, c := range []struct {
 		name   string

@@ -31,6 +31,9 @@ type comparison struct {
 	// next is the earliest time for a comparison that can be put off. isOwed is set if one was.
 	next   time.Time
 	isOwed bool
+	// kind is that of the duty that has compared. If that had a waker, a call of it is lost when the next duty begins.
+	kind     fsm.DutyKind
+	hadWaker bool
 }
 
 // checkSameRecords returns an error of [Failed] if the mirror topic has records that its source does not have.
@@ -53,6 +56,10 @@ func (j *Job) checkSameRecords(ctx context.Context, logs *logcheck.Logs) error {
 	case h.opts.PrefixOfSource == nil:
 		h.warnOnce("a mirror topic has records that are not compared with its source; set Options.PrefixOfSource", slog.String("topic", j.Mirror.Topic))
 	default:
+		if logs.Source.Compacted && !logs.EpochsShowCuts() {
+			h.warnOnce("a mirror topic of a compacted source lacks TopicInfo.Epochs, so compaction can hide records that the source has lost",
+				slog.String("topic", j.Mirror.Topic))
+		}
 		ctx, cancel := context.WithTimeout(ctx, h.opts.Timeout)
 		defer cancel()
 
@@ -69,16 +76,19 @@ func (j *Job) checkSameRecords(ctx context.Context, logs *logcheck.Logs) error {
 	}
 	observed.noteCompared(period, &comparison{
 		sourceEnds: slices.Clone(logs.Source.EndOffsets), at: began, next: began.Add(comparisonShare * time.Since(began)),
+		kind: j.Duty.Kind, hadWaker: j.attempt.HasWaker(),
 	})
 	return nil
 }
 
 // isOutdated reports whether the source may have been cut since a comparison. A server with a waker calls it for a cut.
+// A [Host] also compares at each step of a reversal, because the source may have the same ends again.
 func (j *Job) isOutdated(c *comparison, logs *logcheck.Logs) bool {
 	if logs.EpochsShowCuts() || j.duty.host.opts.PrefixOfSource == nil {
 		return false
 	}
-	if j.duty.sync.AwaitsCheck() {
+	isNextDuty := c.kind != j.Duty.Kind
+	if isNextDuty && (c.hadWaker || j.duty.host.isStrict()) || j.duty.sync.AwaitsCheck() {
 		return true
 	}
 	return c.isOwed || !slices.Equal(c.sourceEnds, logs.Source.EndOffsets) || j.attempt.HasWaker() || time.Since(c.at) >= compareEvery

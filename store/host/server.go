@@ -29,7 +29,7 @@ type Server interface {
 
 	// PrefixOfSource reports whether a job's mirror topic has only records of its source; see [Options].PrefixOfSource.
 	// A Host puts no call off. So without [store.TopicInfo].Epochs it is called before each copy from a source that has
-	// changed: give epochs, or compare only the last records.
+	// changed, and before and behind the fence of a reversal: give epochs, or compare only the last records.
 	PrefixOfSource(ctx context.Context, job *Job) (bool, error)
 	// GroupActive reports whether a consumer group reads the topic of a job; a restore waits until none does.
 	GroupActive(ctx context.Context, job *Job) (bool, error)

@@ -44,6 +44,10 @@ func (j *Job) checkDescriptions(source, mirror store.TopicInfo) error {
 	if err := checkDescription("the mirror topic", j.Mirror.Topic, &mirror); err != nil {
 		return err
 	}
+	if n := len(source.StableOffsets); n > 0 && n < source.Partitions {
+		return misuse("the source topic %q has %d partitions and %d stable offsets; set TopicInfo.StableOffsets for each partition",
+			j.Mirror.SourceTopic, source.Partitions, n)
+	}
 	return checkDescription("the source topic", j.Mirror.SourceTopic, &source)
 }
 

@@ -292,10 +292,7 @@ func TestAHostPutsNoComparisonOff(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		east, west := newHosted(t, func(east, west *hosted) {
 			west.comparisonTakes = time.Second
-			east.distort = func(info *store.TopicInfo) error {
-				info.Epochs = nil
-				return nil
-			}
+			east.distort = withoutEpochs
 		})
 		west.createMirror()
 		time.Sleep(time.Minute)
@@ -312,6 +309,43 @@ func TestAHostPutsNoComparisonOff(t *testing.T) {
 			t.Errorf("the mirror topic is %s", d.MirrorStatus)
 		}
 		west.wantLog(0, 0, 2, "a=1", "b=2")
+	})
+}
+
+func withoutEpochs(info *store.TopicInfo) error {
+	info.Epochs = nil
+	return nil
+}
+
+func TestAHostDoesNotReverseASourceThatWasJustRefilled(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		east, west := newHosted(t, func(east, _ *hosted) { east.distort = withoutEpochs })
+		west.createMirror()
+		time.Sleep(time.Minute)
+
+		east.with(func() {
+			east.log(0).Cut(0)
+			appendTo(east.log(0), "other=1")
+		})
+		west.alter(link.ReverseAndStart)
+		if d := west.shown(); d.MirrorStatus != link.MirrorFailed {
+			t.Errorf("the mirror topic is %s", d.MirrorStatus)
+		}
+	})
+}
+
+func TestAHostRejectsTooFewStableOffsets(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		_, west := newHosted(t, func(east, _ *hosted) {
+			east.distort = func(info *store.TopicInfo) error {
+				info.Partitions++
+				info.StartOffsets, info.EndOffsets = append(info.StartOffsets, 0), append(info.EndOffsets, 0)
+				return nil
+			}
+		})
+		west.createMirror()
+		time.Sleep(time.Minute)
+		west.wantStatus(link.MirrorActive, "set TopicInfo.StableOffsets")
 	})
 }
 
