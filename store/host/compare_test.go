@@ -316,12 +316,15 @@ func TestAReversalComparesAfterAFetchWithAWaker(t *testing.T) {
 		west.createMirrors("dr", "t")
 		logs, opts := west.compareLogs()
 		west.on(fsm.Fetch, func(ctx context.Context, job *host.Job) error {
+			if logs.differ.Load() {
+				return untilDone(ctx, job)
+			}
 			job.Waker()
 			return logs.copy(ctx, job)
 		})
 		east.run(host.Options{})
 		west.run(opts)
-		time.Sleep(10050 * time.Millisecond) // between two calls of Fetch
+		settle()
 
 		logs.differ.Store(true)
 		west.alter(link.ReverseAndStart, "t")
