@@ -37,10 +37,10 @@ type exportHead struct {
 }
 
 type exportConfig struct {
-	Name string `json:"name"`
+	Name exportText `json:"name"`
 	// Value is null if the config is null, and for a secret.
-	Value  *string `json:"value"`
-	Sealed []byte  `json:"sealed,omitempty"`
+	Value  *exportText `json:"value"`
+	Sealed []byte      `json:"sealed,omitempty"`
 	// LeftOut reports that the config has a value, which is a secret.
 	LeftOut bool `json:"left_out,omitempty"`
 }
@@ -203,11 +203,11 @@ func (c *Cluster) Export(ctx context.Context, w io.Writer, opts *ExportOptions) 
 // toExportConfigs omits hidden values, or includes them in their sealed form.
 func toExportConfigs(configs []link.Config, hidden func(name string) bool, sealed bool) (list []exportConfig) {
 	for i := range configs {
-		config := exportConfig{Name: shownName(configs[i].Name)}
+		config := exportConfig{Name: exportText(shownName(configs[i].Name))}
 		switch value := configs[i].Value.Reveal(); {
 		case configs[i].Null:
 		case !hidden(configs[i].Name) && !isSealed(value):
-			config.Value = &value
+			config.Value = new(exportText(value))
 		case sealed && isSealed(value):
 			config.Sealed = []byte(value)
 		default:
@@ -224,11 +224,11 @@ func exported(list []exportConfig) (configs []link.Config, err error) {
 		value := string(config.Sealed)
 		switch {
 		case config.Sealed != nil && !isSealed(value):
-			return nil, badRequest("Config '%s' of the document is not sealed, although it is marked so.", config.Name)
+			return nil, badRequest("Config '%s' of the document is not sealed, although it is marked so.", string(config.Name))
 		case config.Sealed == nil && config.Value != nil:
-			value = *config.Value
+			value = string(*config.Value)
 		}
-		configs = append(configs, newConfig(config.Name, link.NewSecret(value), config.Value == nil && config.Sealed == nil, i))
+		configs = append(configs, newConfig(string(config.Name), link.NewSecret(value), config.Value == nil && config.Sealed == nil, i))
 	}
 	return configs, nil
 }

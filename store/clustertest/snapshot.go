@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"maps"
@@ -24,6 +23,12 @@ const (
 	plainFormat = 1
 	// kafkaLogsFormat is for a world with Kafka's logs: older programs would take gaps and markers for records.
 	kafkaLogsFormat = 2
+
+	// The escaped formats are for a world with a text that is not UTF-8, which JSON can't contain. All values and
+	// map keys of type string are percent-encoded.
+	escapedPlainFormat     = plainFormat + escapedFormatOffset
+	escapedKafkaLogsFormat = kafkaLogsFormat + escapedFormatOffset
+	escapedFormatOffset    = 2
 )
 
 // snapshot is a world in JSON.
@@ -110,7 +115,7 @@ func (w *World) Snapshot(ctx context.Context) ([]byte, error) {
 		}
 		s.Clusters[n.id] = saved
 	}
-	return json.Marshal(&s)
+	return encodeSnapshot(s)
 }
 
 // Restore replaces the state of the world by that of a snapshot. The snapshot can be from another
@@ -121,8 +126,8 @@ func (w *World) Snapshot(ctx context.Context) ([]byte, error) {
 // the loaded state. A malformed snapshot changes nothing, and neither does a call that returns the
 // context's error.
 func (w *World) Restore(ctx context.Context, text []byte) error {
-	var s snapshot
-	if err := json.Unmarshal(text, &s); err != nil {
+	s, err := decodeSnapshot(text)
+	if err != nil {
 		return fmt.Errorf("clustertest: a snapshot: %w", err)
 	}
 	s.numbersToRuns()
@@ -221,7 +226,7 @@ func pairs(set map[pair]bool) [][2]string {
 // check returns an error if the snapshot is invalid.
 func (s *snapshot) check() error {
 	if s.Format != plainFormat && s.Format != kafkaLogsFormat {
-		return fmt.Errorf("its format is %d, and this program reads %d and %d", s.Format, plainFormat, kafkaLogsFormat)
+		return fmt.Errorf("its format is %d, and this program reads %d to %d", s.Format, plainFormat, escapedKafkaLogsFormat)
 	}
 	if err := new(rand.PCG).UnmarshalBinary(s.Random); err != nil {
 		return err
