@@ -19,10 +19,10 @@ type outage struct {
 	answered time.Time // when the held tasks were last released
 	warnings limit.Warnings
 
-	scouting bool
-	scouts   int // that have failed in a row
-	nextAt   time.Time
-	timer    *time.Timer // sends the next scout, or ends the wait for the present one
+	scout  *Task // nil unless a scout is under way
+	scouts int   // that have failed in a row
+	nextAt time.Time
+	timer  *time.Timer // sends the next scout, or ends the wait for the present one
 }
 
 // maxHold is how long a task of an ACTIVE link is held. The scouts may fail for reasons of their own
@@ -75,8 +75,8 @@ func (s *Scheduler) noteNoAnswer(t *Task) (warns bool) {
 		o.refused = refused
 		s.release(o) // the held topics show the wrong reason
 	}
-	if o.scouting {
-		o.scouting = false
+	if o.scout != nil {
+		o.scout = nil
 		o.scouts++
 		o.nextAt = now.Add(pauses.After(o.scouts))
 		s.planScout(o)
@@ -90,6 +90,14 @@ func (s *Scheduler) noteAnswer(t *Task) {
 	if o := t.outage; o != nil {
 		s.leaveOutage(t)
 		s.release(o)
+	}
+}
+
+// endScout releases the held tasks if t is their scout and ends without a result. The report of a success can replace a
+// task before its attempt returns. The timer lets a caller that ends many tasks finish first.
+func (s *Scheduler) endScout(t *Task) {
+	if o := t.outage; o != nil && o.scout == t {
+		s.setTimer(&o.timer, 0, func() { s.release(o) })
 	}
 }
 
@@ -119,7 +127,7 @@ func (s *Scheduler) planScout(o *outage) {
 
 		// An endless attempt need not return, so a scout has also succeeded if it lasts much longer than its failure did.
 		scout := first.Value.(*Task)
-		o.scouting = true
+		o.scout = scout
 		s.setTimer(&o.timer, time.Second+2*scout.setback.lasted, func() { s.release(o) })
 		s.letGo(scout)
 	})
@@ -128,7 +136,7 @@ func (s *Scheduler) planScout(o *outage) {
 // release lets all held tasks try again.
 func (s *Scheduler) release(o *outage) {
 	stopTimer(&o.timer)
-	o.scouting, o.scouts, o.answered = false, 0, time.Now()
+	o.scout, o.scouts, o.answered = nil, 0, time.Now()
 	o.nextAt = o.answered
 
 	for o.held.Len() > 0 {

@@ -283,6 +283,7 @@ func (s *Scheduler) end(t *Task) *Attempt {
 	t.endPause()
 	t.subject = nil
 	s.leaveUndone(t)
+	s.endScout(t)
 	s.setSetback(t, nil)
 	return a
 }

@@ -180,6 +180,31 @@ func TestOneTopicTriesForAllDuringAnOutage(t *testing.T) {
 	})
 }
 
+func TestHeldTopicsFollowAScoutThatItsSuccessReplaces(t *testing.T) {
+	const timeout = 30 * time.Second
+	withScheduler(t, func(t *testing.T, s *scheduler.Scheduler) {
+		var answers atomic.Bool
+		for n := range 10 {
+			topic := fmt.Sprint(n)
+			start(s, "L", topic, func(context.Context, *scheduler.Attempt) error {
+				if answers.Load() {
+					s.Replace(scheduler.Subject{Name: topic}) // the watch has seen the report before its call returns
+					return nil
+				}
+				time.Sleep(timeout)
+				return classError(scheduler.PeerUnreachable)
+			})
+		}
+
+		pass(time.Hour)
+		expect(t, "failures", len(s.Status().Failures), 10)
+
+		answers.Store(true)
+		pass(timeout + scheduler.MaxBackoff)
+		expect(t, "failures after an answer", len(s.Status().Failures), 0)
+	})
+}
+
 func TestCallThatIgnoresItsTimeoutIsShown(t *testing.T) {
 	withScheduler(t, func(t *testing.T, s *scheduler.Scheduler) {
 		start(s, "L", "T", func(ctx context.Context, a *scheduler.Attempt) error {
