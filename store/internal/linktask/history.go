@@ -159,6 +159,12 @@ func (g *pastGroup) find(partition int) (int, bool) {
 	return slices.BinarySearchFunc(g.commits, partition, func(p pastCommit, partition int) int { return p.Partition - partition })
 }
 
+// ContainsAll reports whether commits has each of the wanted ones, in any order.
+func ContainsAll(commits, wanted []Commit) bool {
+	has := setOf(commits)
+	return !slices.ContainsFunc(wanted, func(c Commit) bool { return !has[c] })
+}
+
 // WithChecked returns the known commits of [Rules.SplitNew] and some news, which may be of an earlier read. The known
 // ones win.
 func WithChecked(known, news []Commit) []Commit {

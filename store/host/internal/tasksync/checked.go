@@ -64,6 +64,12 @@ type heldOffsets struct {
 	since   time.Time
 }
 
+// isWorthWaitingFor reports whether a round waits for the check of new offsets. A topic that had no check for a period
+// must not delay the others, and offsets that were checked since an earlier round count already.
+func (c *sourceChecks) isWorthWaitingFor(news []linktask.Commit) bool {
+	return c.held == nil || c.accepted > c.held.read && !linktask.ContainsAll(c.held.commits, news)
+}
+
 // useChecks calls f, unless the server has no task that depends on the checks.
 func (d *Duty) useChecks(f func(*sourceChecks)) {
 	if d.engine.SyncsTopics() {
@@ -120,7 +126,7 @@ func (s *topicSync) syncOffsetsSoon() {
 
 // awaitChecks lets the sources of topics be checked after the read of their offsets. It returns when that has
 // happened, or is not to be expected soon.
-func (s *topicSync) awaitChecks(ctx context.Context, a *scheduler.Attempt, items []*item, source committed) {
+func (s *topicSync) awaitChecks(ctx context.Context, a *scheduler.Attempt, items []*item, news map[*item][]linktask.Commit, source committed) {
 	demands := s.demandsChecks()
 	if len(items) == 0 || !demands && (!s.cfg.ComparesRecords || items[0].last) {
 		return
@@ -139,7 +145,7 @@ func (s *topicSync) awaitChecks(ctx context.Context, a *scheduler.Attempt, items
 		if c.caller != nil {
 			s.cfg.Scheduler.Wake(c.caller)
 		}
-		if c.held == nil || c.accepted > c.held.read { // a topic that had no check for a period must not delay the others
+		if c.isWorthWaitingFor(news[it]) {
 			waiting = append(waiting, it)
 		}
 	}

@@ -105,6 +105,25 @@ func TestOffsetsThatAreNotCheckedInTheirRound(t *testing.T) {
 		p.pass(period)
 		p.wantCalls("commit", "g/a=3")
 	})
+	run(t, offsetTask, "the next round does not wait for a second check of them", func(_ *testing.T, p *process) {
+		p.NoteEpochs()
+		d := p.readOffset()
+		p.pass(period)
+		accept(d, 10)
+		p.pass(11 * time.Second) // the first round has lasted 10 seconds
+		p.wantCalls("commit", "g/a=3")
+	})
+	run(t, offsetTask, "it waits for a check of newer ones", func(_ *testing.T, p *process) {
+		p.NoteEpochs()
+		d := p.readOffset()
+		p.pass(period)
+		accept(d, 10)
+		p.remote.commit("g", "a", 4)
+		p.pass(11 * time.Second)
+		accept(d, 10)
+		p.pass(time.Second)
+		p.wantCalls("commit", "g/a=4")
+	})
 	for name, c := range map[string]struct {
 		result error
 		code   link.TaskErrorCode

@@ -212,7 +212,7 @@ func (s *topicSync) compareOffsets(ctx context.Context, a *scheduler.Attempt, it
 			withNews, known[it], news[it] = append(withNews, it), old, fresh
 		})
 	}
-	s.awaitChecks(ctx, a, withNews, source)
+	s.awaitChecks(ctx, a, withNews, news, source)
 
 	for _, it := range items {
 		counted := source.byTopic[it.SourceTopic]
