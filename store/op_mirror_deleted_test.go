@@ -44,3 +44,13 @@ func TestTopicDeletedMeanwhile(t *testing.T) {
 		}
 	}
 }
+
+func TestTheDeletionOfARegularTopicNeedsOneRead(t *testing.T) {
+	backend := faultkv.New(newBackend())
+	c, err := store.New("a", backend, nil)
+	matches(t, err, nil)
+
+	backend.ResetCounts()
+	matches(t, c.TopicDeleted(t.Context(), "T"), nil)
+	wantValue(t, "requests", backend.Count(faultkv.Requests), 1)
+}

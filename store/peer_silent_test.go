@@ -122,6 +122,9 @@ func TestSilentPeer(t *testing.T) {
 
 func TestSilentPeerIsUnreachableForOperations(t *testing.T) {
 	for mute, call := range map[string]func(*store.Cluster) error{
+		"Dial": func(c *store.Cluster) error {
+			return second(c.CreateLink(context.Background(), "M", fromB(), nil))
+		},
 		"ClusterID": func(c *store.Cluster) error {
 			return second(c.CreateLink(context.Background(), "M", fromB(), nil))
 		},
@@ -141,7 +144,9 @@ func TestSilentPeerIsUnreachableForOperations(t *testing.T) {
 			bubble.Test(t, func(t *testing.T) {
 				c, peer := linkedToMute(t, store.Options{})
 				peer.mute = mute
-				matches(t, call(c), store.ErrPeerUnreachable)
+				err := call(c)
+				matches(t, err, store.ErrPeerUnreachable)
+				wantPhrase(t, err, "no answer within Options.PeerTimeout")
 			})
 		})
 	}

@@ -22,3 +22,12 @@ func TestLinkValues(t *testing.T) {
 		}
 	}
 }
+
+func TestADurationOutOfRangeIsTheDefault(t *testing.T) {
+	for _, value := range []string{"0", "-1", "2147483648"} {
+		l := Link{Configs: link.NewCreateRequest("acl.sync.ms", value).Configs}
+		if got := l.Duration("acl.sync.ms"); got != 5*time.Second {
+			t.Errorf("%s is %v, want 5s", value, got)
+		}
+	}
+}

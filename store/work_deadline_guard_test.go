@@ -240,6 +240,18 @@ func TestProcessThatTicksOnceWithWrongClock(t *testing.T) {
 	})
 }
 
+// That a Tick has found a deadline passed does not confirm a later deadline.
+func TestProcessesThatTickOnceAfterALongerTimeoutIsSet(t *testing.T) {
+	c := newClocks(t, 0, 24*time.Hour)
+	missing(t, c.first, "T0")
+	c.at = 10 * time.Minute
+	tick(t, c.open(&c.one), time.Time{}, 0)
+
+	longer := link.NewAlterConfigsRequest(link.SetConfig("cluster.link.retry.timeout.ms", "3600000"))
+	c.must(second(c.first.AlterLinkConfigs(t.Context(), "L", longer, nil)))
+	tick(t, c.open(&c.two), time.Time{}, 0)
+}
+
 // The stored form of an entry that a Tick has found overdue must stay readable.
 func TestStoredOverdueEntry(t *testing.T) {
 	c := newClocks(t, 0, 0)
