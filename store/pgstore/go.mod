@@ -3,7 +3,7 @@ module github.com/clusterlink-go/clusterlink/store/pgstore
 go 1.26.0
 
 require (
-	github.com/clusterlink-go/clusterlink v0.0.0-20261227200146-0313cf27932e
+	github.com/clusterlink-go/clusterlink v0.0.0-20261227220721-b0179619bb32
 	github.com/jackc/pgx/v5 v5.13.0
 )
 
