@@ -4,7 +4,9 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"strconv"
 	"time"
+	"unicode/utf8"
 
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
@@ -130,13 +132,21 @@ func ask(ctx context.Context, c *store.Cluster) (*answers, error) {
 
 func configsOf(configs []link.Config) (list []configAnswer) {
 	for i := range configs {
-		answer := configAnswer{Name: configs[i].Name}
+		answer := configAnswer{Name: spelled(configs[i].Name)}
 		if !configs[i].Null {
-			answer.Value = new(configs[i].Value.Reveal())
+			answer.Value = new(spelled(configs[i].Value.Reveal()))
 		}
 		list = append(list, answer)
 	}
 	return list
+}
+
+// spelled returns a text as expected.json has it: as a Go literal if it is not UTF-8, which JSON can't contain.
+func spelled(text string) string {
+	if utf8.ValidString(text) {
+		return text
+	}
+	return strconv.Quote(text)
 }
 
 // lines has one item a line, to be compared and to be read.

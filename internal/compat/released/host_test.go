@@ -154,7 +154,7 @@ func (hs *hosts) secrets(ctx context.Context) (map[string]map[string]map[string]
 				if all[id][l.Name] == nil {
 					all[id][l.Name] = map[string]string{}
 				}
-				all[id][l.Name][config.Name] = config.Value.Reveal()
+				all[id][l.Name][spelled(config.Name)] = spelled(config.Value.Reveal())
 			}
 		}
 	}

@@ -183,7 +183,7 @@ func checkNull(t *testing.T, dialled map[string]store.Link, secrets map[string]m
 	t.Helper()
 	for name, configs := range secrets {
 		for key := range configs {
-			if !slices.ContainsFunc(dialled[name].Configs, func(c link.Config) bool { return c.Name == key && c.Null }) {
+			if !slices.ContainsFunc(dialled[name].Configs, func(c link.Config) bool { return spelled(c.Name) == key && c.Null }) {
 				t.Errorf("link %s: the Dialer got no null for %s", name, key)
 			}
 		}

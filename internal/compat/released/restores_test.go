@@ -13,13 +13,28 @@ import (
 	"github.com/clusterlink-go/clusterlink/store"
 )
 
-// progress is what a mirror topic stores about its switch-overs. Only an export shows all of it.
+// progress is what a mirror topic stores about its switch-overs and its copy. Only an export shows all of it.
 type progress struct {
 	Link     string  `json:"link"`
 	Topic    string  `json:"topic"`
 	Sequence uint32  `json:"sequence"`
 	Attempt  uint32  `json:"attempt"`
 	LogEnds  []int64 `json:"log_ends"`
+	Reason   struct {
+		Error   string `json:"error"`
+		Message string `json:"message"`
+	} `json:"reason"`
+	Copy copyState `json:"copy"`
+}
+
+// copyState has the released members of "copy" in an export. Later versions may add others.
+type copyState struct {
+	FirstOffsets       []int64 `json:"first_offsets"`
+	HadRecords         bool    `json:"had_records"`
+	Loss               string  `json:"loss"`
+	CaughtUp           int64   `json:"caught_up_ms"`
+	Compacted          bool    `json:"compacted"`
+	TombstoneRetention int64   `json:"tombstone_retention_ns"`
 }
 
 // progressIn returns the progress of each mirror topic in an export, by link and topic.
@@ -37,7 +52,7 @@ func progressIn(t *testing.T, export []byte) map[string]progress {
 	return all
 }
 
-// checkProgress compares the sequence numbers, and the ends of logs that are being restored, with the released exports.
+// checkProgress compares the progress of each mirror topic with the released exports.
 func checkProgress(t *testing.T, want *expected, hs *hosts) {
 	t.Helper()
 	for id, c := range hs.clusters {
@@ -59,6 +74,7 @@ func checkProgress(t *testing.T, want *expected, hs *hosts) {
 // interrupted has the topics of west's link bidi whose restore was interrupted, by fixture.
 var interrupted = map[string][]string{
 	"850c33f-restores": {"bidi-confirmed-setup-interrupted", "bidi-confirmed-truncation-interrupted"},
+	"3942545-logs":     {"bidi-confirmed-setup-interrupted", "bidi-confirmed-truncation-interrupted"},
 }
 
 // repeatRestores requests each interrupted restore again, and lets it end.
@@ -97,4 +113,26 @@ func TestConfirmedRestores(t *testing.T) {
 	hs, err := open(openFile(t, filepath.Join(version, "clear.db")), want.Now, store.Options{ConfirmRestores: true})
 	must(t, err)
 	repeatRestores(t, want, hs)
+}
+
+// The fixture has the reasons and the states of copies that checkProgress compares.
+func TestReasonsAndCopiesAreInTheFixture(t *testing.T) {
+	export, err := os.ReadFile("3942545-logs/east/export.json")
+	must(t, err)
+	stored := progressIn(t, export)
+
+	for topic, want := range map[string]copyState{
+		"bidi bidi-logs-had-records": {FirstOffsets: []int64{5, 6}, HadRecords: true},
+		"dest dest-logs-missed-tombstone": {
+			FirstOffsets: []int64{0, 0}, Loss: "made up: it may have deleted keys",
+			CaughtUp: 1795863868000, Compacted: true, TombstoneRetention: 60e9,
+		},
+	} {
+		if diff := cmp.Diff(want, stored[topic].Copy); diff != "" {
+			t.Errorf("%s (-want +got):\n%s", topic, diff)
+		}
+	}
+	if got := stored["dest dest-logs-unreadable"].Reason; got.Error != "AUTHORIZATION_ERROR" || got.Message != "made up: no right to read" {
+		t.Errorf("the reason is %+v", got)
+	}
 }

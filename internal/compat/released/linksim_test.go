@@ -1,0 +1,160 @@
+package released
+
+import (
+	"encoding/json"
+	"maps"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/clustertest"
+	"github.com/clusterlink-go/clusterlink/store/resttest"
+)
+
+// simulatedTopic is an entry of answers.json: what linksim said about a mirror topic, and its log in both clusters.
+type simulatedTopic struct {
+	Status string `json:"mirror_status"`
+	Error  string `json:"mirror_topic_error"`
+	Lags   []struct {
+		Partition int   `json:"partition"`
+		Lag       int64 `json:"lag"`
+		Fetched   int64 `json:"last_source_fetch_offset"`
+	} `json:"mirror_lags"`
+	StateTime int64                `json:"state_time_ms"`
+	Reasons   []string             `json:"reasons"`
+	East      []simulatedPartition `json:"lkc-east"`
+	West      []simulatedPartition `json:"lkc-west"`
+}
+
+type simulatedPartition struct {
+	Partition int   `json:"partition"`
+	Start     int64 `json:"start_offset"`
+	Stable    int64 `json:"stable_offset"`
+	End       int64 `json:"end_offset"`
+	HasLeader bool  `json:"has_leader"`
+	Spans     []struct {
+		From        int64  `json:"from"`
+		To          int64  `json:"to"`
+		Kind        string `json:"kind"`
+		Key         string `json:"key"`
+		Transaction string `json:"transaction"`
+	} `json:"spans"`
+}
+
+// Each state file of linksim answers as in the version that wrote it, and its promotions come to the same end.
+func TestReleasedStateFiles(t *testing.T) {
+	const dir = "3942545-logs/linksim"
+	text, err := os.ReadFile(filepath.Join(dir, "answers.json"))
+	must(t, err)
+	var files map[string]struct{ Opened, Finished map[string]simulatedTopic }
+	must(t, json.Unmarshal(text, &files))
+
+	for _, file := range []string{"state.json", "state-texts.json"} {
+		t.Run(file, func(t *testing.T) {
+			want := files[file]
+			if len(want.Opened) != 12 {
+				t.Fatalf("answers.json has %d topics, want 12", len(want.Opened))
+			}
+			sim := openStateFile(t, filepath.Join(dir, file))
+			for topic := range want.Opened {
+				if diff := cmp.Diff(want.Opened[topic], sim.describe(topic)); diff != "" {
+					t.Errorf("%s (-want +got):\n%s", topic, diff)
+				}
+			}
+
+			sim.endWaitsAndPromote(slices.Sorted(maps.Keys(want.Opened)))
+			for topic := range want.Finished {
+				all := sim.describe(topic)
+				got := simulatedTopic{Status: all.Status, Error: all.Error, East: all.East}
+				if diff := cmp.Diff(want.Finished[topic], got); diff != "" {
+					t.Errorf("%s at the end (-want +got):\n%s", topic, diff)
+				}
+			}
+		})
+	}
+}
+
+// simulator is what linksim serves: its default clusters, with the API and the controls.
+type simulator struct {
+	t       *testing.T
+	handler http.Handler
+}
+
+const simulatedMirrors = resttest.Prefix + "/clusters/lkc-east/links/demo/mirrors"
+
+func openStateFile(t *testing.T, file string) simulator {
+	world := clustertest.New()
+	t.Cleanup(func() { world.Close() })
+	cloud, err := link.ParseEdition("cloud")
+	must(t, err)
+	for _, id := range []string{"lkc-east", "lkc-west"} {
+		_, err := world.AddCluster(id, &clustertest.ClusterOptions{Address: id + ".example.com:9092", Store: store.Options{Edition: cloud}})
+		must(t, err)
+	}
+
+	state, err := os.ReadFile(file)
+	must(t, err)
+	must(t, world.Restore(t.Context(), state))
+	return simulator{t, resttest.Handler(world, nil)}
+}
+
+// send returns the body of a successful answer.
+func (s simulator) send(method, path, body string) []byte {
+	s.t.Helper()
+	request, answer := httptest.NewRequest(method, "http://127.0.0.1"+path, strings.NewReader(body)), httptest.NewRecorder()
+	request.Header.Set("Content-Type", "application/json")
+	s.handler.ServeHTTP(answer, request)
+	if answer.Code >= 300 {
+		s.t.Fatalf("%s %s: %d %s", method, path, answer.Code, answer.Body)
+	}
+	return answer.Body.Bytes()
+}
+
+func (s simulator) describe(topic string) simulatedTopic {
+	s.t.Helper()
+	var mirror struct {
+		simulatedTopic
+		Errors []struct {
+			Code string `json:"error_code"`
+		} `json:"mirror_state_transition_errors"`
+	}
+	must(s.t, json.Unmarshal(s.send("GET", simulatedMirrors+"/"+topic+"?include_state_transition_errors=true", ""), &mirror))
+
+	got := mirror.simulatedTopic
+	got.Reasons = []string{}
+	for _, e := range mirror.Errors {
+		got.Reasons = append(got.Reasons, e.Code)
+	}
+	got.East, got.West = s.log("lkc-east", topic), s.log("lkc-west", topic)
+	return got
+}
+
+func (s simulator) log(cluster, topic string) []simulatedPartition {
+	s.t.Helper()
+	var log struct{ Partitions []simulatedPartition }
+	must(s.t, json.Unmarshal(s.send("GET", "/control/logs?cluster="+cluster+"&topic="+topic, ""), &log))
+	return log.Partitions
+}
+
+// endWaitsAndPromote ends the open transaction, brings the missing leader back, resumes the paused mirror topic, and then
+// requests the promotion of all. A request may be rejected: only the end is compared.
+func (s simulator) endWaitsAndPromote(topics []string) {
+	s.t.Helper()
+	s.send("POST", "/control/transaction?cluster=lkc-west&id=o&commit=true", "")
+	s.send("POST", "/control/leader?cluster=lkc-west&topic=leaderless&partition=1&present=true", "")
+	s.send("POST", simulatedMirrors+":resume", `{"mirror_topic_names": ["elected"]}`)
+	s.send("POST", "/control/settle", "")
+
+	body, err := json.Marshal(map[string][]string{"mirror_topic_names": topics})
+	must(s.t, err)
+	s.send("POST", simulatedMirrors+":promote", string(body))
+	s.send("POST", "/control/settle", "")
+}
