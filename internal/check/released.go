@@ -16,7 +16,7 @@ import (
 )
 
 // releasedCommits are the commits whose external tests must pass with today's packages.
-var releasedCommits = []string{"bb9a6f7", "0f34ed4", "1dc6ab9", "850c33f"}
+var releasedCommits = []string{"bb9a6f7", "0f34ed4", "1dc6ab9", "850c33f", "3942545"}
 
 // differencesFile lists the tests of releasedCommits that fail, and describes its own format.
 const differencesFile = "internal/check/released/differences.txt"
@@ -83,7 +83,7 @@ func (g *gate) releasedSteps() (list []step) {
 	if len(g.files) > 0 {
 		return list
 	}
-	return slices.Concat(g.oldProgramSteps(), g.oncallSteps(), list)
+	return slices.Concat(g.oldModuleSteps(), g.oldProgramSteps(), g.oncallSteps(), list)
 }
 
 // runReleased runs the external tests of a commit in a copy of the checkout, which has them and

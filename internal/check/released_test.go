@@ -93,3 +93,25 @@ func TestAnswer(t *testing.T) {
 	write(t, g, map[string]string{"store/store.go": "package store\n\nconst Answer = \"new\"\n\nfunc init() { panic(Answer) }\n"})
 	wantResult(t, g.runReleased(t.Context(), released, &doneTests{}), failed, "TestAnswer is listed, but it hangs or crashes")
 }
+
+// A renamed internal name is found although today's nested module was changed with it.
+func TestOldModulesNeedTheirInternalNames(t *testing.T) {
+	if testing.Short() {
+		t.Skip("builds programs")
+	}
+
+	g, _ := repository(t)
+	declaring := func(name string) map[string]string {
+		return map[string]string{
+			"store/internal/pause/pause.go": "package pause\n\nconst " + name + " = 1\n",
+			"store/a/a.go":                  "package a\n\nimport \"" + modulePath("store/internal/pause") + "\"\n\nconst A = pause." + name + "\n",
+		}
+	}
+	write(t, g, declaring("Old"))
+	write(t, g, map[string]string{"store/b/go.mod": "module " + modulePath("store/b") + "\n\ngo 1.26\n", "store/b/b.go": "package b\n"})
+	released := commit(t, g)
+	wantResult(t, g.buildOldModules(t.Context(), released), ok, "store/a store/b")
+
+	write(t, g, declaring("New"))
+	wantResult(t, g.buildOldModules(t.Context(), released), failed, "undefined: pause.Old")
+}
