@@ -14,6 +14,7 @@ import (
 // store/internal/seam.
 func TestValuesInContexts(t *testing.T) {
 	want := []string{
+		"store/internal/answerfault: key{}",  // only for the simulator
 		"store/internal/hostcall: hostKey{}", // only for tracing
 		"store: actorKey{}",
 		// FindMirror promises that Topics may call it. Only the context passes through the server's code between them.

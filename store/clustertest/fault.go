@@ -1,6 +1,7 @@
 package clustertest
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -10,6 +11,8 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/internal/answerfault"
 )
 
 // ErrFault is the default error of a [Fault].
@@ -64,7 +67,11 @@ var apiRoutes = link.Routes()
 // A verb is one request, whatever the number of its topics. Only a fault that selects topics, by Topic or When,
 // affects and counts single topics.
 //
-// The zero Fault fails the next action of any kind with [ErrFault].
+// Under package resttest, After and [ErrDropped] replace the whole answer, however the fault was added. A method of the
+// cluster itself shows them only where it has changed something, and in a verb's result for each topic.
+//
+// The zero Fault fails the next action of any kind with [ErrFault], also one of a cluster by itself. To affect only
+// clients, set On.What to [Request] or to an operation.
 type Fault struct {
 	_ struct{}
 
@@ -84,6 +91,8 @@ type Fault struct {
 	// topic. It must pass its context to calls of the world.
 	Do func(ctx context.Context) error
 
+	// Err is the error of the action: any error, [HTTPStatus] for an answer such as 429, [ErrDropped] for no answer, or
+	// [Code] for a code that the API shows. Nil means [ErrFault], unless the fault has Do, Delay, Hang or Twice.
 	Err   error
 	After bool
 	Delay time.Duration
@@ -128,6 +137,8 @@ func (w *World) Fault(f Fault) (*Handle, error) {
 		return nil, fmt.Errorf("clustertest: Fault: Chance is %v, want 0 to 1", f.Chance)
 	case f.Count < -1 || f.Skip < 0:
 		return nil, fmt.Errorf("clustertest: Fault: Count is %d and Skip is %d, want at least -1 and 0", f.Count, f.Skip)
+	case errors.Is(f.Err, ErrFault) && !isErrorStatus(store.APIError(f.Err, link.Edition{}).Status):
+		return nil, errors.New("clustertest: Fault: the status of Err is no error, want 400 to 599")
 	case f.Delay < 0:
 		return nil, fmt.Errorf("clustertest: Fault: Delay is %v, want at least 0", f.Delay)
 	case f.Overtaken && f.On.Cluster != "" && w.nodes[f.On.Cluster].own.Host == "":
@@ -274,10 +285,24 @@ func (w *World) applyFault(ctx context.Context, a, request *Action) faultEffect 
 	if f == nil {
 		return faultEffect{}
 	}
-	return faultEffect{
+	effect := faultEffect{
 		err: f.failure(ctx), after: f.After, twice: f.Twice, delay: f.Delay, hang: f.Hang, released: f.released,
 		overtaken: f.Overtaken && look(w, a.Cluster, (*node).hasHost) && slices.Contains(fsm.DutyKinds(), fsm.DutyKind(a.What)),
 	}
+
+	answer := answerfault.Of(ctx)
+	if answer == nil || stepOf(ctx) != nil { // a request may let time pass, but the work of that time is not its own
+		return effect
+	}
+	isRequest := a.What == Request || isOperation(a.What)
+	switch {
+	case isRequest && f.After && (effect.err != nil || f.Do == nil):
+		answer.Fail(cmp.Or(effect.err, ErrFault))
+		effect.err, effect.after = nil, false
+	case errors.Is(effect.err, ErrDropped): // also if only one topic of a verb meets the fault
+		answer.Fail(effect.err)
+	}
+	return effect
 }
 
 // forget drops a fault that can affect no further action, and blocks none for ever. The

@@ -17,6 +17,12 @@ import (
 // fails with an error that matches it closes the connection.
 var ErrDropped = errors.New("clustertest: dropped")
 
+// HTTPStatus returns the Err of a [Fault] that answers with a status from 400 to 599, and with its usual text. The
+// statuses 429 and 503 are retryable, so their answers have the header Retry-After. The error matches [ErrFault].
+func HTTPStatus(status int) error { return (&faultJSON{Status: status}).refusal() }
+
+func isErrorStatus(status int) bool { return status >= 400 && status <= 599 }
+
 // faultJSON has the members of a [Fault] in JSON.
 type faultJSON struct {
 	On      matchJSON `json:"on,omitzero"`
@@ -54,8 +60,7 @@ type matchJSON struct {
 // UnmarshalJSON reads a fault. The members have the names of the fields in lower case; delay is a
 // string such as "1m30s". Instead of Err there are
 //
-//   - status, the HTTP status of the answer, such as 429 or 503, with an error_code and a
-//     message to replace the usual ones,
+//   - status, for [HTTPStatus], with an error_code and a message to replace the usual ones,
 //   - drop: true for [ErrDropped],
 //   - task_error, link_error or mirror_error for the errors of [Code].
 //
@@ -119,7 +124,7 @@ func (j *faultJSON) err() (error, error) {
 		if j.Status == 0 {
 			return nil, errors.New("clustertest: the status of a fault is 0; an error_code or a message needs one, such as 429")
 		}
-		if j.Status < 400 || j.Status > 599 {
+		if !isErrorStatus(j.Status) {
 			return nil, fmt.Errorf("clustertest: the status of a fault is %d, which is no error", j.Status)
 		}
 		list = append(list, j.refusal())

@@ -4,14 +4,14 @@ import (
 	"bufio"
 	"cmp"
 	"context"
-	"errors"
 	"net"
 	"net/http"
-	"slices"
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/clustertest"
+	"github.com/clusterlink-go/clusterlink/store/internal/answerfault"
 )
 
 // heldAnswer is an answer that is sent only if no fault or reset prevents it.
@@ -42,53 +42,40 @@ func (a *heldAnswer) send() {
 	_, _ = a.ResponseWriter.Write(a.body) // it fails if the client is gone
 }
 
-// answerFault is what a fault does to the answer to a request that has had its effect.
-type answerFault struct {
-	late time.Duration
-	err  error
-}
-
-// answerKey is the context key of the *answerFault of a request.
-type answerKey struct{}
-
-// armed returns the fault for the world. What the fault does to answers is left to failAnswer, because the world
-// can't make a request fail that changed nothing, or a verb, whose answer has a result for each topic.
+// armed returns the fault for the world.
 func (i *injected) armed() clustertest.Fault {
-	f, effect := i.Fault, answerFault{late: i.late}
-	isRequest := f.On.What == clustertest.Request || slices.ContainsFunc(link.Routes(), func(r link.Route) bool { return string(r.Operation) == f.On.What })
-	switch {
-	case f.After && isRequest:
-		effect.err = cmp.Or(f.Err, clustertest.ErrFault)
-		f.After, f.Err = false, nil
-	case errors.Is(f.Err, clustertest.ErrDropped): // also if only one topic of a verb meets the fault
-		effect.err = f.Err
+	f := i.Fault
+	if i.late == 0 {
+		return f
 	}
-	if effect.late > 0 || effect.err != nil {
-		f.Do = func(ctx context.Context) error {
-			if answer, ok := ctx.Value(answerKey{}).(*answerFault); ok {
-				*answer = effect
-			}
-			return nil
+
+	if f.After { // a fault with Do has no default error
+		f.Err = cmp.Or(f.Err, clustertest.ErrFault)
+	}
+	late := i.late
+	f.Do = func(ctx context.Context) error {
+		if effect := answerfault.Of(ctx); effect != nil {
+			effect.Delay(late)
 		}
+		return nil
 	}
 	return f
 }
 
-// failAnswer applies the effect of a fault on the answer to a request, and reports whether the client has got an
-// error.
-func failAnswer(w http.ResponseWriter, req *http.Request) bool {
-	effect, ok := req.Context().Value(answerKey{}).(*answerFault)
-	if !ok {
-		return false
-	}
-	if effect.late > 0 {
+// awaitAnswer waits while a fault delays the answer to a request, and returns the error that replaces it, or nil.
+func awaitAnswer(ctx context.Context) error {
+	late, err := answerfault.Of(ctx).Get()
+	if late > 0 {
 		select {
-		case <-time.After(effect.late):
-		case <-req.Context().Done(): // the client is gone
+		case <-time.After(late):
+		case <-ctx.Done(): // the client is gone
 		}
 	}
-	if effect.err != nil {
-		refuse(w, effect.err)
-	}
-	return effect.err != nil
+	return err
+}
+
+// errorReply returns the answer of the service to an error.
+func errorReply(err error) store.Reply {
+	a := store.APIError(err, link.Edition{})
+	return store.Reply{Status: a.Status, Body: a.Body.AppendJSON(nil), Err: err, Retryable: a.Retryable}
 }

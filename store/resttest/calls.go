@@ -1,11 +1,12 @@
 package resttest
 
 import (
-	"context"
 	"net/http"
 	"slices"
 	"sync"
 	"time"
+
+	"github.com/clusterlink-go/clusterlink/store/internal/answerfault"
 )
 
 // keptCalls is how many calls are kept, shownCalls how many the page shows.
@@ -87,6 +88,6 @@ func (s *server) logged(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, req *http.Request) {
 		one, answer := s.calls.begin(req), &statusWriter{ResponseWriter: w}
 		defer func() { s.calls.end(one, answer.status) }() // also if the connection is closed
-		next.ServeHTTP(answer, req.WithContext(context.WithValue(req.Context(), answerKey{}, &answerFault{})))
+		next.ServeHTTP(answer, req.WithContext(answerfault.With(req.Context())))
 	})
 }

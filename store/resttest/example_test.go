@@ -6,7 +6,9 @@ import (
 	"log"
 	"net/http"
 	"net/http/httptest"
+	"testing"
 
+	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store/clustertest"
 	"github.com/clusterlink-go/clusterlink/store/resttest"
 )
@@ -32,4 +34,30 @@ func ExampleHandler() {
 	defer resp.Body.Close()
 	fmt.Println(resp.Status)
 	// Output: 200 OK
+}
+
+// The first request meets a rate limit. The second one promotes the topic, but its answer is lost.
+func TestExampleOfFaults(t *testing.T) {
+	w := clustertest.NewT(t, "east", "west")
+	w.Link("dr", "east", "west")
+	w.CreateTopic("east", "orders", 1)
+	w.Mirror("west", "dr", "orders")
+	server := httptest.NewServer(resttest.Handler(w.World, nil))
+	defer server.Close()
+
+	promote := clustertest.Match{What: "promote"}
+	w.Fault(clustertest.Fault{On: promote, Err: clustertest.HTTPStatus(429)})
+	w.Fault(clustertest.Fault{On: promote, Err: clustertest.ErrDropped, After: true})
+
+	promoteWithRetries(t, server.URL, "west", "dr", "orders") // the client under test
+	w.Eventually("west", "orders", link.MirrorStopped)
+}
+
+// promoteWithRetries expects to need three requests.
+func promoteWithRetries(t *testing.T, base, cluster, linkName, topic string) {
+	t.Helper()
+	c := &client{t: t, url: base, login: func(*http.Request) {}}
+	for _, status := range []int{429, 0, 200} {
+		c.expect(status, "", "POST", resttest.Prefix+"/clusters/"+cluster+"/links/"+linkName+"/mirrors:promote", `{"mirror_topic_names":["`+topic+`"]}`)
+	}
 }

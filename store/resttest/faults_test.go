@@ -3,10 +3,16 @@ package resttest_test
 import (
 	"context"
 	"errors"
+	"io"
 	"net/http"
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/clustertest"
+	"github.com/clusterlink-go/clusterlink/store/resttest"
 )
 
 func TestFaults(t *testing.T) {
@@ -161,4 +167,79 @@ func TestFaultsOfTopics(t *testing.T) {
 		t.Errorf("%v passed", passed)
 	}
 	c.expect(413, `"error_code":413`, "POST", east+"/topics", strings.Repeat(" ", 2<<20))
+}
+
+// A fault that is added in Go has the effect of its JSON form.
+func TestFaultsInGoAndJSON(t *testing.T) {
+	const promote, body = east + "/links/dr/mirrors:promote", `{"mirror_topic_names":["orders"]}`
+	on, onTopic := clustertest.Match{What: "promote"}, clustertest.Match{What: "promote", Topic: "orders"}
+	for _, tt := range []struct {
+		json     string
+		fault    clustertest.Fault
+		status   int // 0 for no answer
+		retry    string
+		promoted bool
+	}{
+		{`"drop":true,"after":true`, clustertest.Fault{On: on, Err: clustertest.ErrDropped, After: true}, 0, "", true},
+		{`"drop":true`, clustertest.Fault{On: on, Err: clustertest.ErrDropped}, 0, "", false},
+		{`"drop":true,"on":{"topic":"orders"}`, clustertest.Fault{On: onTopic, Err: clustertest.ErrDropped}, 0, "", false},
+		{`"status":503,"after":true`, clustertest.Fault{On: on, Err: clustertest.HTTPStatus(503), After: true}, 503, "1", true},
+		{`"status":429`, clustertest.Fault{On: on, Err: clustertest.HTTPStatus(429)}, 429, "1", false},
+		{`"after":true`, clustertest.Fault{On: on, After: true}, 500, "", true},
+		{`"after":true,"delay":"1s"`, clustertest.Fault{On: on, After: true, Delay: time.Second}, 500, "", true},
+	} {
+		t.Run(tt.json, func(t *testing.T) {
+			var bodies []string
+			for _, add := range []func(*client){
+				func(c *client) { c.world.Fault(tt.fault) },
+				func(c *client) { c.expect(200, "", "POST", "/control/faults", `{"on":{"what":"promote"},`+tt.json+`}`) },
+			} {
+				c := newClient(t, nil)
+				c.mirrorOrders()
+				add(c)
+
+				status, retry, text := 0, "", []byte{}
+				if resp, err := http.Post(c.url+promote, "application/json", strings.NewReader(body)); err == nil {
+					status, retry = resp.StatusCode, resp.Header.Get("Retry-After")
+					text, _ = io.ReadAll(resp.Body)
+					resp.Body.Close()
+				}
+				c.world.Settle()
+				if promoted := c.world.Writable("east", "orders"); status != tt.status || retry != tt.retry || promoted != tt.promoted {
+					t.Errorf("status %d, Retry-After %q, promoted %v: %s", status, retry, promoted, text)
+				}
+				bodies = append(bodies, string(text))
+			}
+			if bodies[0] != bodies[1] {
+				t.Errorf("in Go the answer is %s, with JSON %s", bodies[0], bodies[1])
+			}
+		})
+	}
+}
+
+func (c *client) mirrorOrders() {
+	c.world.CreateTopic("west", "orders", 2)
+	c.world.Produce("west", "orders", 30)
+	c.world.Mirror("east", "dr", "orders")
+	c.world.Settle()
+}
+
+func TestDoLosesTheAnswerOfAVerb(t *testing.T) {
+	c := newClient(t, nil)
+	c.mirrorOrders()
+	c.world.Fault(clustertest.Fault{On: clustertest.Match{What: "promote"}, Err: clustertest.ErrDropped, After: true})
+
+	reply := resttest.Do(c.world.World, t.Context(), store.Call{
+		Operation: link.Operation(link.Promote), Cluster: "east", Link: "dr", Body: []byte(`{"mirror_topic_names":["orders"]}`),
+	})
+	if !errors.Is(reply.Err, clustertest.ErrDropped) {
+		t.Errorf("status %d, error %v", reply.Status, reply.Err)
+	}
+	c.world.Eventually("east", "orders", link.MirrorStopped)
+}
+
+func TestStatusOfAFaultIsAnError(t *testing.T) {
+	if _, err := clustertest.New().Fault(clustertest.Fault{Err: clustertest.HTTPStatus(200)}); err == nil {
+		t.Error("a fault with the status 200 is accepted")
+	}
 }

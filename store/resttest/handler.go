@@ -17,6 +17,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/clustertest"
+	"github.com/clusterlink-go/clusterlink/store/internal/answerfault"
 	"github.com/clusterlink-go/clusterlink/store/trace"
 )
 
@@ -142,7 +143,10 @@ func (s *server) serve(w http.ResponseWriter, req *http.Request, r link.Route) {
 		Config: req.PathValue("config_name"), Topic: req.PathValue("mirror_topic_name"),
 		Query: req.URL.Query(), Body: body,
 	})
-	if failAnswer(w, req) || dropped(w, reply.Err) {
+	if err := awaitAnswer(req.Context()); err != nil {
+		reply = errorReply(err)
+	}
+	if dropped(w, reply.Err) {
 		return
 	}
 	for i := range min(len(reply.Problems), 8) { // the API can't return warnings, but HTTP headers can contain a few
@@ -178,16 +182,29 @@ func (s *server) call(ctx context.Context, call store.Call) store.Reply {
 	return Do(s.world, ctx, call)
 }
 
-// Do does a call of the API in a world, and also deletes topics, which is [trace.OpDeleteTopic].
+// Do does a call of the API in a world, and also deletes topics, which is [trace.OpDeleteTopic]. A [clustertest.Fault] has
+// the same effect on the reply as on an answer of [Handler]; instead of no answer, Err matches [clustertest.ErrDropped].
 func Do(world *clustertest.World, ctx context.Context, call store.Call) store.Reply {
-	if call.Operation == trace.OpDeleteTopic {
-		if err := world.DeleteTopic(ctx, call.Cluster, call.Topic); err != nil {
-			a := store.APIError(err, link.Edition{})
-			return store.Reply{Status: a.Status, Body: a.Body.AppendJSON(nil), Err: err}
-		}
-		return store.Reply{Status: http.StatusNoContent}
+	if answerfault.Of(ctx) != nil { // the handler replaces the answer, so a trace has what the cluster did
+		return do(ctx, world, call)
 	}
-	return world.Cluster(call.Cluster).Do(ctx, call)
+
+	ctx = answerfault.With(ctx)
+	reply := do(ctx, world, call)
+	if err := awaitAnswer(ctx); err != nil {
+		return errorReply(err)
+	}
+	return reply
+}
+
+func do(ctx context.Context, world *clustertest.World, call store.Call) store.Reply {
+	if call.Operation != trace.OpDeleteTopic {
+		return world.Cluster(call.Cluster).Do(ctx, call)
+	}
+	if err := world.DeleteTopic(ctx, call.Cluster, call.Topic); err != nil {
+		return errorReply(err)
+	}
+	return store.Reply{Status: http.StatusNoContent}
 }
 
 // hasCluster reports whether the world has the cluster of the path. If not, it answers

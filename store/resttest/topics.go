@@ -2,6 +2,7 @@ package resttest
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -123,10 +124,7 @@ func (s *server) handle(api *http.ServeMux, pattern string, do func(w http.Respo
 			do(answer, req.WithContext(ctx), a.Cluster)
 			return nil
 		})
-		if failAnswer(w, req) {
-			return
-		}
-		if err != nil {
+		if err = cmp.Or(awaitAnswer(req.Context()), err); err != nil {
 			refuse(w, err)
 			return
 		}
