@@ -37,10 +37,35 @@ func (n *node) Lags(ctx context.Context, m store.Mirror) ([]link.MirrorLag, erro
 		known = &tried
 	}
 	n.seeLag(h, known)
+	lags := slices.Clone(known.lags)
 	if n.hidesLags(h, known) {
-		return nil, nil
+		lags = nil
 	}
-	return slices.Clone(known.lags), nil
+	if n.w.listsUnknownLags {
+		lags = withUnknownLags(lags, m.Partitions)
+	}
+	return lags, nil
+}
+
+// ListUnknownLags makes answers list each partition whose lag is unknown, with a lag of -1. By default such a partition
+// is absent; what Confluent's service sends is undocumented. The confluent command prints a row for each listed lag, so
+// without this option it describes nothing for a FAILED topic of [World.UseKafkaLogs]. [World.Restore] keeps the option.
+func (w *World) ListUnknownLags() {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.listsUnknownLags = true
+}
+
+// withUnknownLags returns a lag for each partition. The known ones are in the order of their partitions.
+func withUnknownLags(known []link.MirrorLag, partitions int) (all []link.MirrorLag) {
+	for p := 0; p < partitions || len(known) > 0; p++ {
+		lag := link.MirrorLag{Partition: p, Lag: -1, LastSourceFetchOffset: -1}
+		if len(known) > 0 && known[0].Partition == p {
+			lag, known = known[0], known[1:]
+		}
+		all = append(all, lag)
+	}
+	return all
 }
 
 // seeLag updates the known lags of a mirror topic, if its source can be read. The caller must hold

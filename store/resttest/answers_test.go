@@ -171,3 +171,15 @@ func TestAuthorizationHeaders(t *testing.T) {
 		})
 	}
 }
+
+// Clients in Python send these values.
+func TestValuesOfOtherTypes(t *testing.T) {
+	c := newClient(t, nil)
+	const orders = east + "/topics/orders"
+	c.expect(201, "", "POST", east+"/topics", `{"topic_name":"orders","configs":[{"name":"retention.ms","value":60000}]}`)
+	c.expect(200, `"value":"60000"`, "GET", orders+"/configs/retention.ms", "")
+	c.expect(204, "", "PUT", orders+"/configs/preallocate", `{"value":true}`)
+	c.expect(400, "deserialize", "PUT", orders+"/configs/retention.ms", `{"value":[1]}`)
+	c.expect(400, "deserialize", "POST", orders+"/configs:alter", `null`)
+	c.expect(200, "", "POST", "/control/group?cluster=east&group=G&topic=orders&active=True", "")
+}

@@ -5,8 +5,7 @@ import "net/http"
 // cloudClusters serves the clusters as Confluent Cloud's API for managing clusters does.
 // Terraform's data source confluent_kafka_cluster reads it. Keys for clusters are not
 // valid there, so it needs no login.
-func (s *server) cloudClusters(api *http.ServeMux) {
-	const path = "/cmk/v2/clusters"
+func (s *server) cloudClusters(api *http.ServeMux, path string) {
 	api.HandleFunc("GET "+path, func(w http.ResponseWriter, req *http.Request) {
 		list := []object{}
 		for _, id := range s.world.Clusters() {

@@ -44,7 +44,8 @@ type Options struct {
 // Handler serves the clusters of a world: the API below [Prefix], the controls below
 // /control/, and a page for people at /. Below /cmk/v2/clusters it has the
 // addresses of the clusters, as Confluent Cloud does, and at /security/1.0/authenticate the
-// token of a [Login], as Confluent Platform does. It is safe for concurrent use.
+// token of a [Login], as Confluent Platform does. The confluent command can log in to it as to Confluent Cloud, with the
+// path /confluent.cloud in its --url. It is safe for concurrent use.
 func Handler(world *clustertest.World, opts *Options) http.Handler {
 	s := &server{world: world, period: newPeriod()}
 	if opts != nil {
@@ -63,8 +64,12 @@ func Handler(world *clustertest.World, opts *Options) http.Handler {
 	root.Handle("/control/", controls)
 	root.Handle("GET /{$}", s.controlLogin(s.untilReset(http.HandlerFunc(s.page))))
 	cloud := http.NewServeMux()
-	s.cloudClusters(cloud)
-	root.Handle("/cmk/", s.untilReset(s.logged(unknownPaths(cloud, ""))))
+	s.cloudClusters(cloud, "/cmk/v2/clusters")
+	s.cloudClusters(cloud, "/api/cmk/v2/clusters") // for the confluent command
+	s.cloudLogin(cloud)
+	for _, path := range []string{"/cmk/", "/api/", "/confluent.cloud/"} {
+		root.Handle(path, s.untilReset(s.logged(unknownPaths(cloud, ""))))
+	}
 	root.Handle("/", s.untilReset(s.logged(s.login(unknownPaths(api, "")))))
 	return http.HandlerFunc(func(w http.ResponseWriter, req *http.Request) {
 		if segment, ok := ambiguous(req.URL.Path); ok { // the router would redirect to another path

@@ -16,7 +16,7 @@ type Login struct {
 	// Cluster is the only cluster that the login is for and that a listing of the clusters
 	// shows; empty means all.
 	Cluster string
-	// User and Password are for basic authentication.
+	// User and Password are for basic authentication, and for the login of the confluent command.
 	User, Password string
 	// Token is for bearer authentication.
 	Token string
@@ -31,9 +31,21 @@ func (s *server) login(next http.Handler) http.Handler {
 			fail(w, store.ErrUnauthenticated)
 			return
 		}
-		user, _, _ := req.BasicAuth()
-		next.ServeHTTP(w, req.WithContext(store.WithActor(req.Context(), user)))
+		next.ServeHTTP(w, req.WithContext(store.WithActor(req.Context(), s.userOf(req))))
 	})
+}
+
+// userOf returns the user that a request names, or whose session it has.
+func (s *server) userOf(req *http.Request) string {
+	if user, _, ok := req.BasicAuth(); ok {
+		return user
+	}
+	for _, l := range s.opts.Logins {
+		if l.hasSession(req) {
+			return l.User
+		}
+	}
+	return ""
 }
 
 // controlLogin rejects requests without the login for the controls, if there is one.
@@ -74,11 +86,20 @@ func (l *Login) isIn(req *http.Request) bool {
 	if user, password, ok := req.BasicAuth(); ok && l.User != "" {
 		return same(user+"\x00"+password, l.User+"\x00"+l.Password)
 	}
-	scheme, token, _ := strings.Cut(req.Header.Get("Authorization"), " ")
-	if strings.EqualFold(scheme, "Bearer") && l.Token != "" {
-		return same(strings.TrimLeft(token, " "), l.Token)
+	if token, ok := bearerToken(req); ok && l.Token != "" && same(token, l.Token) {
+		return true
 	}
-	return l.User == "" && l.Token == ""
+	return l.User == "" && l.Token == "" || l.hasSession(req)
+}
+
+func (l *Login) hasSession(req *http.Request) bool {
+	token, ok := bearerToken(req)
+	return ok && same(token, l.sessionToken())
+}
+
+func bearerToken(req *http.Request) (token string, ok bool) {
+	scheme, token, _ := strings.Cut(req.Header.Get("Authorization"), " ")
+	return strings.TrimLeft(token, " "), strings.EqualFold(scheme, "Bearer")
 }
 
 func same(a, b string) bool { return subtle.ConstantTimeCompare([]byte(a), []byte(b)) == 1 }

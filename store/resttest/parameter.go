@@ -108,7 +108,7 @@ func offset(req *http.Request, name string) (int64, error) {
 
 // yes reads a parameter that is true if it is missing.
 func yes(req *http.Request, name string) (bool, error) {
-	switch text := req.FormValue(name); text {
+	switch text := req.FormValue(name); strings.ToLower(text) { // Python writes True
 	case "", "true":
 		return true, nil
 	case "false":

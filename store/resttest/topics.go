@@ -114,8 +114,7 @@ func (s *server) handle(api *http.ServeMux, pattern string, do func(w http.Respo
 		if !s.hasCluster(w, req) {
 			return
 		}
-		user, _, _ := req.BasicAuth()
-		a := clustertest.Action{Cluster: req.PathValue("cluster_id"), Topic: req.PathValue("topic_name"), Actor: user}
+		a := clustertest.Action{Cluster: req.PathValue("cluster_id"), Topic: req.PathValue("topic_name"), Actor: s.userOf(req)}
 		if a.Topic == "" && req.Method == http.MethodPost {
 			a.Topic = newTopic(req)
 		}
@@ -169,9 +168,20 @@ func (s *server) topic(api *http.ServeMux, pattern string, do func(w http.Respon
 
 // configData is a config in a request about topics.
 type configData struct {
-	Name      string  `json:"name"`
-	Value     *string `json:"value"`
-	Operation string  `json:"operation"`
+	Name      string       `json:"name"`
+	Value     *configValue `json:"value"`
+	Operation string       `json:"operation"`
+}
+
+// configValue is a text. A number or a boolean stands for its text, as in the configs of a link.
+type configValue string
+
+func (v *configValue) UnmarshalJSON(text []byte) error {
+	if strings.ContainsRune(`"[{`, rune(text[0])) {
+		return json.Unmarshal(text, (*string)(v))
+	}
+	*v = configValue(text)
+	return nil
 }
 
 func (s *server) createTopic(w http.ResponseWriter, req *http.Request, cluster string) {
@@ -271,7 +281,7 @@ func (s *server) setConfigs(w http.ResponseWriter, cluster, topic string, list [
 		}
 		value := ""
 		if c.Value != nil && c.Operation != "DELETE" {
-			value = *c.Value
+			value = string(*c.Value)
 		}
 		if err := s.world.SetTopicConfig(cluster, topic, c.Name, value); err != nil {
 			fail(w, invalid(plain.Message(err)))
@@ -293,7 +303,7 @@ func read(w http.ResponseWriter, req *http.Request, v any) bool {
 	if !ok {
 		return false
 	}
-	if err := json.Unmarshal(text, v); err != nil {
+	if err := json.Unmarshal(text, v); err != nil || string(bytes.TrimSpace(text)) == "null" {
 		fail(w, &store.Refusal{Kind: store.ErrInvalidRequest, Status: 400, Code: 400, Message: "Cannot deserialize the request body."})
 		return false
 	}

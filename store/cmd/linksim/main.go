@@ -58,7 +58,7 @@ type settings struct {
 	control                                       *resttest.Login // nil if the controls are open
 	created                                       bool
 	every                                         time.Duration
-	empty, kafkaLogs                              bool
+	empty, kafkaLogs, unknownLags                 bool
 }
 
 func parse(args []string, out io.Writer) (*settings, error) {
@@ -74,6 +74,7 @@ func parse(args []string, out io.Writer) (*settings, error) {
 	flags.DurationVar(&s.every, "every", time.Second, "real time for one minute of simulated time; with 0, time passes only by requests to /control/")
 	flags.BoolVar(&s.empty, "empty", false, "start without a link; by default, the first two clusters have one")
 	flags.BoolVar(&s.kafkaLogs, "kafka-logs", false, "give topics logs like Kafka's, with retention, compaction and transactions")
+	flags.BoolVar(&s.unknownLags, "unknown-lags", false, "list each partition whose lag is unknown with a lag of -1, so that the confluent command shows its topic")
 	flags.Func("login", "accept `[CLUSTER=]USER:PASSWORD`; may be repeated; default: key:secret", func(text string) error {
 		user, password, ok := strings.Cut(text, ":")
 		cluster, name, limited := strings.Cut(user, "=") // a password can contain =
@@ -178,6 +179,9 @@ func (s *settings) serve(ctx context.Context, out io.Writer, writeState fileWrit
 	defer world.Close()
 	if s.kafkaLogs {
 		world.UseKafkaLogs()
+	}
+	if s.unknownLags {
+		world.ListUnknownLags()
 	}
 	places, err := addClusters(world, s, base)
 	if err != nil {
