@@ -55,7 +55,7 @@ func (c *Cluster) topicOfPeer(ctx context.Context, peer *peerOfLink, l *linkReco
 
 	var valid bool
 	t.EndOffsets, valid = knownEnds(t.StartOffsets, t.EndOffsets)
-	if !valid || !validCount(t.Partitions) || !validOffsets(t.StopOffsets) {
+	if !valid || !validCount(t.Partitions) || !validOffsets(t.StopOffsets) || !validOrUnknownOffsets(t.LeaderEnds) {
 		return PeerTopic{}, remoteInvalid("the remote cluster reports invalid data for topic '%s': %d partitions, or a negative offset.", topic, t.Partitions)
 	}
 	if !validTopicID(t.ID) || !validTopicID(t.SourceID) {
@@ -93,7 +93,7 @@ func (c *Cluster) localTopic(ctx context.Context, topic string) (TopicInfo, erro
 	case err != nil:
 	case !validTopicID(info.ID):
 		err = fmt.Errorf("%w: Topics reports the id %q for topic %q; an id has at most 64 of the characters [a-zA-Z0-9._-]", kv.ErrMisuse, clip(info.ID), topic)
-	case !validCount(info.Partitions), !valid:
+	case !validCount(info.Partitions), !valid, !validOrUnknownOffsets(info.LeaderEnds):
 		err = fmt.Errorf("%w: Topics reports for topic %q %d partitions, or an offset below 0", kv.ErrMisuse, topic, info.Partitions)
 	case info.ID != "" && !c.hasTopicIDs.Load():
 		c.hasTopicIDs.Store(true)

@@ -35,6 +35,10 @@ type TopicInfo struct {
 	// StableOffsets are the last stable offsets of a source topic: the first offset of the oldest open transaction, or
 	// else the end. Nil means that there are no transactions.
 	StableOffsets []int64
+	// LeaderEnds are the log end offsets of the leaders of a source topic. They are beyond the high watermarks while
+	// replicas lack records, which producers with acks=1 have had acknowledged. A promotion waits for those records; nil
+	// skips that. An element may be [UnknownOffset]. Kafka tells them by OffsetForLeaderEpoch for the present epoch.
+	LeaderEnds []int64
 	// Epochs show whether a source topic has lost records that were copied; nil skips that check. For the mirror
 	// topic, each has the source's leader epoch of the last copied batch, and the offset after that batch. For the
 	// source topic, each is the answer to OffsetForLeaderEpoch for that epoch. While that answer is unknown, the partition

@@ -151,8 +151,8 @@ func (t *PeerTopic) mayHaveMoreThan(ends []int64) bool {
 	if ends == nil {
 		return false
 	}
-	isLonger := offsets.FirstBeyond(t.EndOffsets, offsets.Padded(ends, len(t.EndOffsets))) >= 0
-	return isLonger || hasUnknownEnd(t.StartOffsets, t.EndOffsets)
+	isLonger := func(theirs []int64) bool { return offsets.FirstBeyond(theirs, offsets.Padded(ends, len(theirs))) >= 0 }
+	return isLonger(t.EndOffsets) || isLonger(t.LeaderEnds) || hasUnknownEnd(t.StartOffsets, t.EndOffsets)
 }
 
 // ProbeResult is the result of [Cluster.Probe].

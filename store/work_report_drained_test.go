@@ -22,6 +22,7 @@ func TestAReversalEndsOnlyIfItsSourceIsFinal(t *testing.T) {
 		"a new topic without the link": {func(p *store.PeerTopic, _ *store.TopicInfo) { p.ID, p.LinkID = "new", link.ID{} }, ends},
 
 		"a longer source":              {func(p *store.PeerTopic, _ *store.TopicInfo) { p.EndOffsets = []int64{10} }, waits},
+		"a longer log of its leader":   {func(p *store.PeerTopic, _ *store.TopicInfo) { p.LeaderEnds = []int64{10} }, waits},
 		"records in a new partition":   {func(p *store.PeerTopic, _ *store.TopicInfo) { p.EndOffsets = []int64{9, 1} }, waits},
 		"an unknown end of the source": {func(p *store.PeerTopic, _ *store.TopicInfo) { p.StartOffsets, p.EndOffsets = []int64{0}, []int64{-1} }, waits},
 		"an unknown local end":         {func(_ *store.PeerTopic, l *store.TopicInfo) { l.StartOffsets, l.EndOffsets = []int64{0}, []int64{-1} }, waits},

@@ -4,8 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"strings"
-	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
@@ -104,6 +102,10 @@ func (s *stepper) copyRecords(from *node, h *half, m *mirror) (got fetched) {
 		got.event = failure(link.MirrorSourceTopicIDChanged)
 	case s.w.kafkaLogs:
 		return s.w.copyLog(h, m, source, local)
+	case local.AwaitsSpec:
+		if got.obstacle = s.w.applySpec(h, source, local); got.obstacle == nil {
+			got.changes = 1
+		}
 	case len(source.Partitions) < len(local.Partitions):
 		got.event = failure(link.MirrorSourcePartitionsDecreased)
 	case !isPrefix(local, source):
@@ -160,18 +162,11 @@ func (n *node) createMirror(h *half, m *mirror) *topic {
 		return t
 	}
 
-	spec := h.Value("mirror.start.offset.spec")
-	since, bad := time.Parse(time.RFC3339, spec)
 	for i := range t.Partitions {
-		from := &source.Partitions[i]
-		t.Partitions[i].Start = from.Start
-		switch {
-		case strings.EqualFold(spec, "latest"):
-			t.Partitions[i].Start = from.end()
-		case bad == nil:
-			t.Partitions[i].Start = from.since(since)
-		}
+		t.Partitions[i].Start = source.Partitions[i].Start
 	}
+	t.AwaitsSpec = true
+	n.w.applySpec(h, source, t) // otherwise the first fetch shows the reason
 	return t
 }
 
@@ -227,7 +222,29 @@ func (w *World) shortfall(h *half, m *mirror, source, local *topic) shortfall {
 	if w.kafkaLogs {
 		return w.logShortfall(h, m, source, local)
 	}
-	return shortfall{records: !isPrefix(source, local) || !isPrefix(local, source)}
+	if local.AwaitsSpec {
+		why := w.applySpec(h, source, local)
+		return shortfall{records: why == nil, reason: why}
+	}
+	if !isPrefix(local, source) || len(local.Partitions) < len(source.Partitions) {
+		return shortfall{records: true} // the next fetch reports it
+	}
+	return h.decide(m, logcheck.New(w.describe(source), w.describe(local)))
+}
+
+// decide returns what holds up the verb of a mirror topic whose log is a prefix of its source's.
+func (h *half) decide(m *mirror, logs logcheck.Logs) shortfall {
+	c := logcheck.Case{Verb: m.State.Verb, Logs: logs, Copy: m.Copy, FollowsStart: logcheck.FollowsStart(&h.Link, &m.Mirror), Ends: logs.Mirror.EndOffsets}
+	c.Targets.Note(&logs.Source)
+
+	switch held := logcheck.Decide(&c); {
+	case held == nil:
+		return shortfall{}
+	case held.Cause == logcheck.ShortCopy: // unlike a Drain, a step may copy only a part
+		return shortfall{records: true}
+	default:
+		return shortfall{reason: held.Reason, lost: held.Effect == logcheck.GivesUp}
+	}
 }
 
 // synchronize reports that a reverse has caught up with its fenced source.

@@ -85,7 +85,7 @@ func (w *World) applySpec(h *half, source, local *topic) *logcheck.Reason {
 			if spec.Latest {
 				local.Partitions[i].restartAt(from.stable())
 			} else {
-				local.Partitions[i].restartAt(from.since(spec.Since))
+				local.Partitions[i].restartAt(from.outsideTransactions(from.since(spec.Since)))
 			}
 		}
 	}
@@ -132,9 +132,9 @@ func (w *World) copyLog(h *half, m *mirror, source, local *topic) fetched {
 	}
 
 	follows := logcheck.FollowsStart(&h.Link, &m.Mirror)
-	got := fetched{obstacle: logs.Trimmed(&state, follows)}
-	if unknown := logs.Unknown(); len(unknown) > 0 {
-		got.obstacle = logcheck.Unreadable(unknown[0])
+	var got fetched
+	if held := logcheck.Decide(&logcheck.Case{Logs: logs, Copy: state, FollowsStart: follows}); held != nil {
+		got.obstacle = held.Reason
 	}
 	if logs.CompactsTooMuch(&h.Link) {
 		got.changes += int64(h.copyConfigs(source, local))
@@ -196,21 +196,7 @@ func (w *World) logShortfall(h *half, m *mirror, source, local *topic) shortfall
 		why := w.applySpec(h, source, local)
 		return shortfall{records: why == nil, reason: why}
 	}
-
-	why := logcheck.Undrained(logs.Mirror.EndOffsets, logs.Source.EndOffsets, logs.Source.StableOffsets)
-	trimmed := logs.Trimmed(&m.Copy, logcheck.FollowsStart(&h.Link, &m.Mirror))
-	switch {
-	case why != nil && why.Code == link.TaskInternalError: // unlike a Drain, a step may copy only a part
-		return shortfall{records: true}
-	case why != nil:
-	case m.State.Verb != fsm.Promoting:
-		return shortfall{lost: m.Copy.Loss != ""}
-	case m.Copy.Loss != "":
-		why = logcheck.Incomplete(m.Copy.Loss)
-	case trimmed != nil:
-		why = logcheck.Incomplete(trimmed.Text)
-	}
-	return shortfall{reason: why}
+	return h.decide(m, logs)
 }
 
 // localObstacle returns why a duty can't change or fence the log of this cluster now, or nil.

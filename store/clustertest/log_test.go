@@ -88,6 +88,47 @@ func TestLogsArePlainByDefault(t *testing.T) {
 	wantShown(t, w, link.MirrorActive, "", "0:0 1:0")
 }
 
+func TestBothKindsOfLogsBeginAtATimestamp(t *testing.T) {
+	for _, kafkaLogs := range []bool{false, true} {
+		for _, layout := range []string{time.RFC3339, "2006-01-02T15:04:05", "2006-01-02T15:04:05.000"} {
+			w := clustertest.NewT(t, "east", "west")
+			if kafkaLogs {
+				w.UseKafkaLogs()
+			}
+			w.CreateTopic("east", "orders", 1)
+			w.Produce("east", "orders", 3)
+			w.Advance(time.Minute)
+			w.Link("dr", "east", "west", "mirror.start.offset.spec", w.Now().UTC().Format(layout))
+			w.Produce("east", "orders", 2)
+			w.Mirror("west", "dr", "orders")
+			w.Settle()
+			wantLog(t, w, "west", "3-5")
+		}
+	}
+}
+
+func TestATimestampCutsNoTransaction(t *testing.T) {
+	for name, commits := range map[string]bool{"open": false, "ended": true} {
+		t.Run(name, func(t *testing.T) {
+			w := clustertest.NewT(t, "east", "west")
+			w.UseKafkaLogs()
+			w.CreateTopic("east", "orders", 1)
+			w.Produce("east", "orders", 1)
+			w.Append("east", "orders", clustertest.Batch{Records: 3, Transaction: "tx"})
+			w.Advance(time.Minute)
+			w.Link("dr", "east", "west", "mirror.start.offset.spec", w.Now().UTC().Format(time.RFC3339))
+			want := "1-4 tx"
+			if commits {
+				w.CommitTransaction("east", "tx")
+				want += ", 4-5 commit tx"
+			}
+			w.Mirror("west", "dr", "orders")
+			w.Settle()
+			wantLog(t, w, "west", want)
+		})
+	}
+}
+
 func TestRejectedChangesOfLogs(t *testing.T) {
 	w := withKafkaLogs(t, "cleanup.policy", "compact")
 	ctx := t.Context()

@@ -86,15 +86,29 @@ func (p *partition) stable() int64 {
 // abortCopiedTransactions is called when producers may write to a topic: no marker of its source will come any more.
 // The caller must hold the lock.
 func (w *World) abortCopiedTransactions(t *topic) {
+	t.AwaitsSpec = false
 	if !t.Copied {
 		return
 	}
 
-	t.Copied, t.AwaitsSpec = false, false
+	t.Copied = false
 	for i := range t.Partitions {
 		p := &t.Partitions[i]
 		for _, transaction := range slices.Sorted(maps.Keys(p.openTransactions())) {
 			p.append(1, content{Writer: w.writer(t), Kind: AbortMarker, Transaction: transaction}, w.now)
 		}
+	}
+}
+
+// outsideTransactions returns the greatest offset, up to the given one, that lies within no transaction.
+func (p *partition) outsideTransactions(offset int64) int64 {
+	for {
+		before := partition{Start: p.Start, Runs: slices.Clone(p.Runs)}
+		before.cut(offset)
+		stable := before.stable()
+		if stable == offset {
+			return offset
+		}
+		offset = stable
 	}
 }

@@ -71,7 +71,15 @@ func (s *realServer) offsetsAt(_ context.Context, job *host.Job, at time.Time) (
 	source := s.other.topics[job.Mirror.SourceTopic]
 	defer source.lock()()
 	for _, l := range source.logs {
-		offsets = append(offsets, l.since(at))
+		offset := l.since(at)
+		for i := len(l.records) - len(l.from(offset)) - 1; i >= 0; i-- {
+			r := &l.records[i]
+			isEnd := func(later realRecord) bool { return later.isMarker() && later.transaction == r.transaction }
+			if r.transaction != "" && !slices.ContainsFunc(l.records[i:offset-l.start], isEnd) {
+				offset = l.start + int64(i)
+			}
+		}
+		offsets = append(offsets, offset)
 	}
 	return offsets, nil
 }

@@ -37,7 +37,7 @@ type topic struct {
 	// removed.
 	Writer uint64 `json:",omitempty"`
 	// These are for Kafka's logs. Copied is set from the beginning of the copying until producers may write: open
-	// transactions are those of the source. AwaitsSpec is set until a new mirror topic knows where it begins.
+	// transactions are those of the source. With any logs, AwaitsSpec is set until a new mirror topic knows where it begins.
 	Copied     bool              `json:",omitempty"`
 	AwaitsSpec bool              `json:",omitempty"`
 	Progress   logcheck.Progress `json:",omitzero"`

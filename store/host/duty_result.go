@@ -2,48 +2,13 @@ package host
 
 import (
 	"context"
-	"errors"
 	"slices"
 
-	"github.com/clusterlink-go/clusterlink/fsm"
-	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/internal/logcheck"
 )
 
-// The reports of Drain, Stop and Truncate can't be undone, so their results are checked first.
-
-// drain calls Drain, and returns an error unless the log has all records that the source had for [Job.CheckSource].
-func (d *duty) drain(ctx context.Context, job *Job) ([]int64, error) {
-	returned, err := d.host.plane.Drain(ctx, job)
-	if err != nil {
-		return nil, err
-	}
-
-	ends := returned
-	if ends == nil {
-		if ends, err = d.localEnds(ctx); err != nil {
-			return nil, err
-		}
-	}
-
-	c := job.checks
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if reason := logcheck.Undrained(ends, c.targets, c.stable); reason != nil && ends != nil {
-		return nil, stalledBy(reason)
-	}
-
-	switch loss, promotes := d.mirror.Copy.Loss, d.mirror.State.Verb == fsm.Promoting; {
-	case loss != "" && promotes:
-		return nil, stalledBy(logcheck.Incomplete(loss))
-	case loss != "": // a reversal can't wait, because only its failure releases the fence
-		return nil, Failed(link.MirrorErrorUnknown, errors.New(loss))
-	case c.trimmed != nil && promotes: // after a reversal, the former source keeps those records
-		return nil, stalledBy(logcheck.Incomplete(c.trimmed.Text))
-	}
-	return returned, nil
-}
+// The reports of Stop and Truncate can't be undone, so their results are checked first.
 
 // stop calls Stop, and returns an error while an end is unknown.
 func (d *duty) stop(ctx context.Context, job *Job) ([]int64, error) {

@@ -80,11 +80,9 @@ func (j *Job) warnOfUnseenConfigs(ctx context.Context) {
 type checks struct {
 	mu        sync.Mutex
 	positions []Position
-	// trimmed is nil unless the mirror topic has removed records that its source still has.
-	trimmed *logcheck.Reason
-	blocked bool // an obstacle lasts
-	// targets are the first known ends of the source, and stable are its last stable offsets. A Fetch has neither.
-	targets, stable []int64
+	blocked   bool // an obstacle lasts
+	// logs are the last ones that were accepted. A Fetch keeps none.
+	logs logcheck.Logs
 }
 
 // minTombstoneRetention keeps the pauses between calls of CheckSource from counting as outages.
@@ -113,35 +111,24 @@ func (j *Job) noteChecked(logs *logcheck.Logs) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 
+	follows := source.StartOffsets != nil && logcheck.FollowsStart(&j.Link, &j.duty.mirror)
 	if source.StartOffsets != nil {
-		follows := logcheck.FollowsStart(&j.Link, &j.duty.mirror)
-		c.trimmed = logs.Trimmed(state, follows)
 		c.positions = make([]Position, len(source.EndOffsets))
 		for p := range c.positions {
 			c.positions[p].Start, c.positions[p].Next = logs.Position(p, state, follows)
 		}
 	}
 
-	obstacle := c.trimmed
-	if unknown := logs.Unknown(); len(unknown) > 0 {
-		obstacle = logcheck.Unreadable(unknown[0])
-	}
+	obstacle := logcheck.Decide(&logcheck.Case{Logs: *logs, Copy: *state, FollowsStart: follows})
 	c.blocked = obstacle != nil
 	j.duty.observed.noteObstacle(obstacle)
 	if source.EndOffsets != nil && (logs.Mirror.EndOffsets != nil || !logs.Mirror.Exists) {
 		j.duty.observed.setLags(logs, state)
 	}
 
-	if j.Duty.Kind == fsm.Fetch {
-		return
-	}
-	c.stable = slices.Clone(source.StableOffsets)
-	for p, end := range source.EndOffsets {
-		if p == len(c.targets) {
-			c.targets = append(c.targets, end)
-		} else if c.targets[p] == store.UnknownOffset {
-			c.targets[p] = end
-		}
+	if j.Duty.Kind != fsm.Fetch {
+		c.logs = logs.Clone()
+		j.duty.observed.noteTargets(source)
 	}
 }
 
@@ -228,7 +215,8 @@ func (j *Job) wantedOffsets(ctx context.Context, logs *logcheck.Logs) ([]int64, 
 		return nil, stalledBy(logcheck.Unreadable(unknown[0]))
 	}
 
-	wanted := logs.Readable()
+	readable := logs.Readable()
+	wanted := readable
 	if !spec.Latest {
 		ctx, cancel := context.WithTimeout(ctx, j.duty.host.opts.Timeout)
 		defer cancel()
@@ -239,11 +227,12 @@ func (j *Job) wantedOffsets(ctx context.Context, logs *logcheck.Logs) ([]int64, 
 		}
 	}
 	for p := range logs.Source.EndOffsets {
-		if p >= len(wanted) || wanted[p] < 0 {
+		if p >= len(wanted) || wanted[p] < 0 || readable[p] < 0 {
 			return nil, stalledBy(logcheck.Unreadable(p))
 		}
+		readable[p] = min(readable[p], wanted[p]) // an open transaction is copied whole
 	}
-	return wanted, nil
+	return readable, nil
 }
 
 func stalledBy(r *logcheck.Reason) error { return Stalled(r.Code, r) }

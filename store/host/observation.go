@@ -46,6 +46,8 @@ type observation struct {
 	unknown []int
 	// obstacle is nil unless the last call has found that the topic lacks records which its Fetch does not copy.
 	obstacle *obstacle
+	// draining is nil unless a verb has called Drain.
+	draining *draining
 	// seenID is the stored id of the topic, if the log has had it.
 	seenID string
 	// missingSince is nil unless the last call has not found that topic.
@@ -148,6 +150,9 @@ func (o *observation) noteIdle(m *store.Mirror) {
 	defer o.mu.Unlock()
 
 	o.mismatch, o.obstacle = nil, nil
+	if m.State.Verb != fsm.Promoting {
+		o.draining = nil
+	}
 	o.endSleep()
 	if stops := m.Writable() || m.State.Verb == fsm.FailingOver; !stops || o.lags.hasExpired() {
 		o.lags = lagReading{}
@@ -193,18 +198,18 @@ func (o *observation) noteMatch(unknown []int) {
 	}
 }
 
-// noteObstacle takes the reason of an obstacle, or nil if there is none.
-func (o *observation) noteObstacle(reason *logcheck.Reason) {
+// noteObstacle takes an obstacle, or nil if there is none.
+func (o *observation) noteObstacle(held *logcheck.HoldUp) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 
 	switch {
-	case reason == nil:
+	case held == nil:
 		o.obstacle = nil
 	case o.obstacle == nil:
-		o.obstacle = &obstacle{since: time.Now(), reason: reason}
+		o.obstacle = &obstacle{since: time.Now(), reason: held.Reason}
 	default:
-		o.obstacle.reason = reason
+		o.obstacle.reason = held.Reason
 	}
 }
 

@@ -135,6 +135,14 @@ func TestPeerMessagesOfVersion1(t *testing.T) {
 	}
 }
 
+func TestPeerCarriesTheEndsOfLeaders(t *testing.T) {
+	want := store.PeerTopic{LeaderEnds: []int64{7, store.UnknownOffset}}
+	got, err := answering(`{"version":1,"topic":{"leader_ends":[7,-1]}}`, nil).PeerTopic(t.Context(), link.ID{}, "t")
+	if err != nil || !reflect.DeepEqual(got, want) {
+		t.Errorf("the topic is %+v, %v", got, err)
+	}
+}
+
 func TestPeerCarriesZeroResults(t *testing.T) {
 	p := overBytes(&cannedPeer{})
 	if errs := callEachMethod(t.Context(), p); errors.Join(errs[:]...) != nil {

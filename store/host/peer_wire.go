@@ -78,6 +78,7 @@ type (
 		EndOffsets    []int64           `json:"end_offsets,omitzero"`
 		StartOffsets  []int64           `json:"start_offsets,omitzero"`
 		Compacted     bool              `json:"compacted,omitzero"`
+		LeaderEnds    []int64           `json:"leader_ends,omitzero"`
 	}
 	wireInbound struct {
 		LinkID       link.ID   `json:"link_id,omitzero"`

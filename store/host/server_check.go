@@ -48,6 +48,10 @@ func (j *Job) checkDescriptions(source, mirror store.TopicInfo) error {
 		return misuse("the source topic %q has %d partitions and %d stable offsets; set TopicInfo.StableOffsets for each partition",
 			j.Mirror.SourceTopic, source.Partitions, n)
 	}
+	if n := len(source.LeaderEnds); n > 0 && n < source.Partitions {
+		return misuse("the source topic %q has %d partitions and %d ends of leaders; set TopicInfo.LeaderEnds for each partition",
+			j.Mirror.SourceTopic, source.Partitions, n)
+	}
 	return checkDescription("the source topic", j.Mirror.SourceTopic, &source)
 }
 

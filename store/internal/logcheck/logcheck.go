@@ -32,6 +32,16 @@ func New(source, mirror store.TopicInfo) Logs {
 	return Logs{Source: source, Mirror: mirror}
 }
 
+// Clone returns logs that share no memory with those of a server.
+func (l *Logs) Clone() Logs {
+	clone := *l
+	for _, t := range [...]*store.TopicInfo{&clone.Source, &clone.Mirror} {
+		t.StartOffsets, t.StableOffsets, t.EndOffsets = slices.Clone(t.StartOffsets), slices.Clone(t.StableOffsets), slices.Clone(t.EndOffsets)
+		t.LeaderEnds, t.Epochs = slices.Clone(t.LeaderEnds), slices.Clone(t.Epochs)
+	}
+	return clone
+}
+
 func isKnown(e store.EpochEnd) bool { return e.Epoch >= 0 && e.End > unknown }
 
 // partition has the offsets of one partition of both logs.
@@ -148,22 +158,6 @@ func reason(code link.TaskErrorCode, format string, args ...any) *Reason {
 // Unreadable returns the reason for a partition whose offsets are unknown.
 func Unreadable(partition int) *Reason {
 	return reason(link.TaskUnknownTopicOrPartition, "the offsets of partition %d are unknown; it may have no leader", partition)
-}
-
-// Undrained returns why a log with these ends is not drained, or nil. targets are the ends that the source had when
-// the draining began, and stable are its newest stable offsets, or nil.
-func Undrained(ends, targets, stable []int64) *Reason {
-	for p, target := range targets {
-		switch {
-		case target == unknown, offsets.At(ends, p) == unknown, offsets.At(stable, p) == unknown:
-			return Unreadable(p)
-		case p < len(stable) && stable[p] < target:
-			return reason(link.TaskErrorUnknown, "a transaction is open in partition %d of the source topic, from offset %d; stop its producer, or wait for its timeout", p, stable[p])
-		case offsets.At(ends, p) < target:
-			return reason(link.TaskInternalError, "partition %d of the source topic ends at %d, but only the records before %d were copied", p, target, offsets.At(ends, p))
-		}
-	}
-	return nil
 }
 
 // Untruncated returns why a log with these ends is not known to be truncated to cuts, or nil.

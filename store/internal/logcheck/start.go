@@ -135,20 +135,3 @@ func (l *Logs) Position(p int, s *store.CopyState, followsStart bool) (start, ne
 	}
 	return o.start, next
 }
-
-// Trimmed returns a reason if the mirror topic has removed records that it must have, and that its source still has.
-func (l *Logs) Trimmed(s *store.CopyState, followsStart bool) *Reason {
-	for p := range l.Source.EndOffsets {
-		o, known := l.partition(p)
-		first := offsets.At(s.FirstOffsets, p)
-		if from := max(o.sourceStart, first); followsStart && known && first != unknown && o.start > from {
-			return reason(link.TaskErrorUnknown, "partition %d lacks the offsets %d to %d, which the source topic still has", p, from, o.start-1)
-		}
-	}
-	return nil
-}
-
-// Incomplete returns the reason that holds up the promotion of a topic that lacks records.
-func Incomplete(loss string) *Reason {
-	return reason(link.TaskErrorUnknown, "%s; request a failover to accept that, or delete the mirror topic and create it again", loss)
-}

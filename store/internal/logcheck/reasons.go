@@ -1,0 +1,176 @@
+package logcheck
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/internal/offsets"
+)
+
+// Case is what is known about a mirror topic after an attempt to copy it.
+type Case struct {
+	// Verb is a promotion or a reversal that waits for the copy. It is fsm.Idle for a topic that is only fetched.
+	Verb fsm.Underway
+	// Logs are those of the last check, or zero if the server makes none.
+	Logs         Logs
+	Copy         store.CopyState
+	FollowsStart bool
+	// Targets and Ends are only for a verb. Ends are those of the drained log, or nil if the server does not tell them.
+	Targets Targets
+	Ends    []int64
+}
+
+// Effect is what a cause does to a mirror topic.
+type Effect string
+
+// The effects, in the words of the manual. The zero value means none.
+const (
+	// Shown is for a topic that is only fetched: the API shows the reason once it has lasted.
+	Shown Effect = "shows it"
+	// Waits keeps a verb pending, with the reason.
+	Waits Effect = "waits"
+	// GivesUp ends a reversal, so that its source is writable again.
+	GivesUp Effect = "is given up"
+)
+
+// Cause is a row of the table of reasons.
+type Cause struct {
+	// What and Until are for the manual: the cause, and when it ends.
+	What, Until string
+	Code        link.TaskErrorCode
+	// Active, Promotion and Reversal are its effects.
+	Active, Promotion, Reversal Effect
+	// Brief is set if it usually ends within seconds, so that a host need not report it at once.
+	Brief bool
+	// describe returns the text of the reason, or "" if the cause is absent.
+	describe func(*Case) string
+}
+
+// Causes is the table of reasons. The first row that applies counts. store/LOGS.md is generated from it.
+var Causes = []*Cause{
+	{
+		What: "an unknown end", Until: "the partition has a leader",
+		Code: link.TaskUnknownTopicOrPartition, Active: Shown, Promotion: Waits, Reversal: Waits, describe: (*Case).unknownOffsets,
+	},
+	{
+		What: "an open transaction at the source", Until: "the transaction ends or times out",
+		Code: link.TaskErrorUnknown, Promotion: Waits, Reversal: Waits, describe: (*Case).openTransaction,
+	},
+	ShortCopy,
+	{
+		What: "the source's leader has acknowledged records beyond the high watermark", Until: "its replicas have them, or a new leader lacks them",
+		Code: link.TaskErrorUnknown, Promotion: Waits, Reversal: Waits, Brief: true, describe: (*Case).unreplicated,
+	},
+	{
+		What: "a loss", Until: "never",
+		Code: link.TaskErrorUnknown, Promotion: Waits, Reversal: GivesUp, describe: (*Case).loss,
+	},
+	{ // after a reversal, the former source keeps those records
+		What: "the mirror topic should follow the source's start, but removed more", Until: "the source removes those records too",
+		Code: link.TaskErrorUnknown, Active: Shown, Promotion: Waits, describe: (*Case).trimmed,
+	},
+}
+
+// ShortCopy is the row for a log that lacks records which can be copied. It is an error of a Drain, but normal for a
+// step of the simulator.
+var ShortCopy = &Cause{
+	What: "`Drain` returned a shorter log", Until: "a later call copies the rest",
+	Code: link.TaskInternalError, Promotion: Waits, Reversal: Waits, describe: (*Case).shortCopy,
+}
+
+// HoldUp is a cause that applies to a case.
+type HoldUp struct {
+	Cause  *Cause
+	Effect Effect
+	Reason *Reason
+}
+
+// Decide returns what holds up the verb of a case, or keeps its topic from being up to date. It is nil if nothing does.
+func Decide(c *Case) *HoldUp {
+	for _, cause := range Causes {
+		effect := cause.effectOn(c.Verb)
+		if effect == "" {
+			continue
+		}
+		if text := cause.describe(c); text != "" {
+			return &HoldUp{Cause: cause, Effect: effect, Reason: &Reason{Code: cause.Code, Text: text}}
+		}
+	}
+	return nil
+}
+
+func (c *Cause) effectOn(verb fsm.Underway) Effect {
+	switch verb {
+	case fsm.Idle:
+		return c.Active
+	case fsm.Promoting:
+		return c.Promotion
+	}
+	return c.Reversal
+}
+
+func (c *Case) unknownOffsets() string {
+	if c.Verb == fsm.Idle {
+		if partitions := c.Logs.Unknown(); len(partitions) > 0 {
+			return Unreadable(partitions[0]).Text
+		}
+		return ""
+	}
+
+	for _, list := range [...][]int64{c.Targets.Ends, c.Targets.Acknowledged, c.Ends, c.Logs.Source.StableOffsets} {
+		if p := slices.Index(list, unknown); p >= 0 && p < len(c.Targets.Ends) {
+			return Unreadable(p).Text
+		}
+	}
+	return ""
+}
+
+func (c *Case) openTransaction() string {
+	stable := c.Logs.Source.StableOffsets
+	for p := range min(len(stable), len(c.Targets.Ends)) {
+		if stable[p] < c.Targets.Ends[p] {
+			return fmt.Sprintf("a transaction is open in partition %d of the source topic, from offset %d; stop its producer, or wait for its timeout", p, stable[p])
+		}
+	}
+	return ""
+}
+
+func (c *Case) shortCopy() string {
+	for p, target := range c.Targets.Ends {
+		if end := offsets.At(c.Ends, p); end < target && c.Ends != nil {
+			return fmt.Sprintf("partition %d of the source topic ends at %d, but only the records before %d were copied", p, target, end)
+		}
+	}
+	return ""
+}
+
+// unreplicated compares with the ends of this attempt, which the rows above have found to be stable and copied.
+func (c *Case) unreplicated() string {
+	for p := range offsets.Beyond(c.Targets.Acknowledged, c.Targets.Ends) {
+		return fmt.Sprintf("the leader of partition %d of the source topic has acknowledged the records before offset %d, but not all can be read yet; "+
+			"bring back enough replicas for min.insync.replicas", p, c.Targets.Acknowledged[p])
+	}
+	return ""
+}
+
+func (c *Case) loss() string {
+	if c.Copy.Loss == "" {
+		return ""
+	}
+	return c.Copy.Loss + "; request a failover to accept that, or delete the mirror topic and create it again"
+}
+
+func (c *Case) trimmed() string {
+	for p := range c.Logs.Source.StartOffsets {
+		o, known := c.Logs.partition(p)
+		first := offsets.At(c.Copy.FirstOffsets, p)
+		if from := max(o.sourceStart, first); c.FollowsStart && known && first != unknown && o.start > from {
+			return fmt.Sprintf("partition %d lacks the offsets %d to %d, which the source topic still has; "+
+				"wait until the source removes them too, request a failover, or create the mirror topic again", p, from, o.start-1)
+		}
+	}
+	return ""
+}
