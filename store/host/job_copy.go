@@ -78,9 +78,10 @@ func (j *Job) warnOfUnseenConfigs(ctx context.Context) {
 
 // checks has what the calls of [Job.CheckSource] have found during one call of the data plane.
 type checks struct {
-	mu        sync.Mutex
-	positions []Position
-	blocked   bool // an obstacle lasts
+	mu         sync.Mutex
+	positions  []Position
+	copierCall copierCall
+	blocked    bool // an obstacle lasts
 	// logs are the last ones that were accepted. A Fetch keeps none.
 	logs logcheck.Logs
 }
@@ -157,7 +158,7 @@ func (j *Job) checkCopy(ctx context.Context, logs *logcheck.Logs) error {
 
 	missedDeletions := j.duty.observed.noteProgress(logs, &state)
 	state.Loss = cmp.Or(state.Loss, logs.Missed(&state))
-	if !h.opts.ChecksGaps {
+	if !j.checksGaps() {
 		state.Loss = cmp.Or(state.Loss, missedDeletions)
 		if state.Loss == "" && source.Compacted {
 			j.warnOfUnseenConfigs(ctx)
@@ -203,13 +204,16 @@ func (j *Job) wantedOffsets(ctx context.Context, logs *logcheck.Logs) ([]int64, 
 
 	spec, invalid := logcheck.SpecOf(&j.Link)
 	offsetsAt := j.duty.host.opts.OffsetsAt
+	if copier := j.checks.lastCopierCall().copier; offsetsAt == nil && copier != nil {
+		offsetsAt = copier.OffsetsAtSource
+	}
 	switch {
 	case invalid != nil:
 		return nil, stalledBy(invalid)
 	case spec == logcheck.Spec{}:
 		return nil, nil
 	case !spec.Latest && offsetsAt == nil:
-		return nil, Stalled(link.TaskMisconfigurationError, errors.New("this server can't begin a mirror topic at a timestamp; set mirror.start.offset.spec to earliest or latest"))
+		return nil, errNoTimestamps
 	}
 	if unknown := logs.Unknown(); len(unknown) > 0 {
 		return nil, stalledBy(logcheck.Unreadable(unknown[0]))
@@ -234,6 +238,9 @@ func (j *Job) wantedOffsets(ctx context.Context, logs *logcheck.Logs) ([]int64, 
 	}
 	return readable, nil
 }
+
+var errNoTimestamps = Stalled(link.TaskMisconfigurationError,
+	errors.New("this server can't begin a mirror topic at a timestamp; set mirror.start.offset.spec to earliest or latest"))
 
 func stalledBy(r *logcheck.Reason) error { return Stalled(r.Code, r) }
 

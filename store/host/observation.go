@@ -55,6 +55,8 @@ type observation struct {
 	// period counts the interruptions of the copying. compared is nil unless the records were found equal in this one.
 	period   uint32
 	compared *comparison
+	// feed is nil unless a [Copier] reads the source.
+	feed *feed
 }
 
 type mismatch struct {
@@ -74,6 +76,7 @@ func (all *observations) of(m *store.Mirror) *observation {
 	if o := all.byTopic[m.Topic]; o != nil && o.link == m.LinkID {
 		return o
 	}
+	all.byTopic[m.Topic].closeFeed()
 	if all.byTopic == nil {
 		all.byTopic = map[string]*observation{}
 	}
@@ -86,6 +89,7 @@ func (all *observations) forget(m *store.Mirror) {
 	defer all.mu.Unlock()
 
 	if o := all.byTopic[m.Topic]; o != nil && o.link == m.LinkID {
+		o.closeFeed()
 		delete(all.byTopic, m.Topic)
 	}
 	if all.lacking[m.Topic].Link == m.Link {
@@ -102,6 +106,7 @@ func (all *observations) noteWork(m *store.Mirror, copies bool) {
 	defer all.mu.Unlock()
 
 	if o := all.byTopic[m.Topic]; o != nil && !copies {
+		o.closeFeed()
 		o.noteIdle(m)
 	}
 
@@ -140,6 +145,10 @@ func (all *observations) addTo(status *Status) {
 func (all *observations) clear() {
 	all.mu.Lock()
 	defer all.mu.Unlock()
+
+	for _, o := range all.byTopic {
+		o.closeFeed()
+	}
 	all.byTopic, all.lacking = nil, nil
 }
 

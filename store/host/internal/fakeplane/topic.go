@@ -18,6 +18,8 @@ type Topic struct {
 	Tombstones time.Duration
 	Configs    map[string]string
 	Offsets    map[GroupPartition]host.GroupOffset
+	// State is that of a [host.Copier].
+	State []byte
 	// StoppedEnds are the ends from before the markers of the last failover.
 	StoppedEnds []int64
 	stoppedAt   time.Time

@@ -38,6 +38,13 @@ type Attempt struct {
 // Task returns the task of the attempt.
 func (a *Attempt) Task() *Task { return a.task }
 
+// IsReplaced reports whether the task of the attempt has ended for good.
+func (a *Attempt) IsReplaced() bool {
+	a.scheduler.mu.Lock()
+	defer a.scheduler.mu.Unlock()
+	return a.task.subject == nil
+}
+
 // Began returns the time when the attempt began.
 func (a *Attempt) Began() time.Time { return a.began }
 

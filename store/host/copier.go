@@ -1,0 +1,255 @@
+package host
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"sync/atomic"
+
+	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/internal/logcheck"
+)
+
+// Copier is a ready [DataPlane]: it copies records from a [Source] to a [Log], and decides who may write to that log. A
+// server embeds it, which also gives the server the methods Topic and PrefixOfSource of [Server]:
+//
+//	s.Copier = host.NewCopier(log, connect)
+//	h, err := host.New("west", "broker-1", backend, s, nil)
+//	…
+//	s.Bind(h.Cluster())
+//
+// The server changes a topic only inside one of these methods, which hold the topic's lock meanwhile:
+//
+//   - [Copier.Write] for the requests of clients;
+//   - [Copier.Delete] for a deletion;
+//   - [Copier.Expire] and [Copier.Compact] for retention and compaction;
+//   - [Copier.WriteTask] for the configs and offsets that [Tasks] copy;
+//   - [Copier.Settle] for markers and high watermarks;
+//   - [Copier.Repair] to remove a damaged end.
+//
+// The function that they get calls the server's storage directly, and no method of the Copier or of the cluster.
+//
+// A Copier is for topics that one process stores. A cluster in which several processes lead partitions implements
+// DataPlane itself. A Copier is safe for concurrent use.
+//
+// # Reading
+//
+// One request reads many partitions of a broker, and the partitions take turns. Promotions, backlogs, live partitions
+// and idle partitions have a request each, so that none waits for another. These configs of the link apply:
+//
+//   - replica.fetch.response.max.bytes and replica.fetch.max.bytes limit an answer and its part for one partition.
+//     Requests ask for less while answers are throttled or need more than two seconds. Entries that wait to be
+//     appended take at most four such answers for each link, beside the answers that are under way.
+//   - replica.fetch.wait.max.ms is how long a read of idle partitions waits.
+//   - replica.socket.timeout.ms limits a read, and request.timeout.ms a description.
+//   - replica.fetch.backoff.ms is the pause after a read has failed.
+//
+// Idle topics are described again at least every 30 seconds, which finds new partitions and a new start.
+type Copier struct {
+	log     Log
+	connect func(context.Context, *store.Link) (Source, error)
+	cluster atomic.Pointer[store.Cluster]
+	topics  topicLocks
+	readers waitingReaders
+}
+
+// NewCopier returns a Copier for a log. Call [Copier.Bind] before its first use.
+//
+// connect returns the other cluster of a link, like [store.Dialer]. It is called for each request, so it reuses its
+// connections. Its errors are like those of [Source].
+func NewCopier(log Log, connect func(ctx context.Context, l *store.Link) (Source, error)) *Copier {
+	return &Copier{log: log, connect: connect}
+}
+
+// Bind sets the cluster that tells which topics are mirror topics. Call it again after an import or a loaded backup of
+// the store, because the Copier remembers who may write to each topic.
+func (c *Copier) Bind(cluster *store.Cluster) {
+	c.cluster.Store(cluster)
+	c.topics.binds.Add(1)
+}
+
+// Topic implements [store.Topics].
+func (c *Copier) Topic(ctx context.Context, name string) (info store.TopicInfo, err error) {
+	err = c.withTopic(ctx, name, func(t *localTopic) error {
+		info, _, err = c.describe(ctx, t)
+		return err
+	})
+	return info, err
+}
+
+// Write calls write if clients may change the topic, and returns its error. It is for all their requests: to produce,
+// to create the topic, to add partitions, to delete records, and to add a partition to a transaction. write must not
+// remove records from the end of a partition.
+//
+// For a mirror topic, the error matches [ErrReadOnly]. Write seldom reads the store, so producers go on while the store
+// is down.
+func (c *Copier) Write(ctx context.Context, topic string, write func() error) error {
+	return c.withTopic(ctx, topic, func(t *localTopic) error {
+		if err := t.gate.AdmitProducer(ctx, c.cluster.Load(), topic); err != nil {
+			return err
+		}
+		defer c.readers.notify(topic)
+		if t.hasOwnEpoch {
+			return write()
+		}
+
+		info, state, err := c.describe(ctx, t)
+		switch {
+		case err != nil:
+			return err
+		case !info.Exists:
+			return c.create(ctx, t, write)
+		}
+		if err := c.beginOwnRecords(ctx, t, &info, state); err != nil {
+			return err
+		}
+		return write()
+	})
+}
+
+// create is a Write for a missing topic. If the topic is still missing afterwards, its name can become a mirror topic's.
+func (c *Copier) create(ctx context.Context, t *localTopic, write func() error) error {
+	failure := write()
+	info, _, err := c.describe(context.WithoutCancel(ctx), t)
+	if err != nil || !info.Exists {
+		t.gate = Gate{}
+	}
+	t.hasOwnEpoch = info.Exists
+
+	// The client's request has succeeded even if the description has failed; the next Write returns that error.
+	return failure
+}
+
+// Delete calls remove, which deletes the topic with its state, and reports the deletion to the store. If the store can't
+// be read, remove is not called.
+func (c *Copier) Delete(ctx context.Context, topic string, remove func() error) error {
+	cluster := c.cluster.Load()
+	if cluster == nil {
+		return errNotBound
+	}
+
+	return cluster.DeleteTopic(ctx, topic, func(ctx context.Context) error {
+		return c.withTopic(ctx, topic, func(t *localTopic) error {
+			defer c.readers.notify(topic)
+			defer t.forget()
+			return t.shorten(remove)
+		})
+	})
+}
+
+// Expire calls trim, which applies the server's retention to a topic. It returns nil without that call for a missing
+// topic, and for a mirror topic that has the retention of its source: the Copier removes from such a topic what the
+// source has removed.
+func (c *Copier) Expire(ctx context.Context, topic string, trim func() error) error {
+	return c.withTopic(ctx, topic, func(t *localTopic) error {
+		if info, _, err := c.describe(ctx, t); err != nil || !info.Exists {
+			return err
+		}
+
+		err := t.gate.AdmitProducer(ctx, c.cluster.Load(), topic)
+		if errors.Is(err, ErrReadOnly) {
+			var isOwn bool
+			if isOwn, err = hasOwnRetention(ctx, c.cluster.Load(), topic); !isOwn {
+				return err
+			}
+		}
+		if err != nil {
+			return err
+		}
+		defer c.readers.notify(topic)
+		return trim()
+	})
+}
+
+// hasOwnRetention reports whether a mirror topic does not follow the start of its source. It is false during a verb,
+// which may rely on the records.
+func hasOwnRetention(ctx context.Context, cluster *store.Cluster, topic string) (bool, error) {
+	m, err := cluster.FindMirror(ctx, topic)
+	if err != nil {
+		return false, err
+	}
+	if status := m.State.Status; m.State.Verb != fsm.Idle || status != link.MirrorActive && status != link.MirrorPaused {
+		return false, nil
+	}
+
+	l, err := cluster.GetLink(ctx, m.Link)
+	return err == nil && !logcheck.FollowsStart(&l, &m), err
+}
+
+// Compact calls clean, which removes records from a topic that is described as Compacted. For another topic, it returns
+// nil without that call. clean must not change offsets, starts or ends. Producers wait for it, so a slow cleaner
+// prepares its files beforehand, and only swaps them here.
+//
+// The Copier first saves that the topic was compacted, because a restore must then copy all of it again.
+func (c *Copier) Compact(ctx context.Context, topic string, clean func() error) error {
+	return c.withTopic(ctx, topic, func(t *localTopic) error {
+		info, state, err := c.describe(ctx, t)
+		if err != nil || !info.Compacted {
+			return err
+		}
+
+		state.WasCompacted = true
+		if err := c.save(ctx, t, state); err != nil {
+			return err
+		}
+		return clean()
+	})
+}
+
+// WriteTask calls write, which stores the configs or offsets that [Tasks] have copied for a topic. It returns nil
+// without that call if the topic is missing or clients may write to it, because a late task would overwrite their values.
+func (c *Copier) WriteTask(ctx context.Context, topic string, write func() error) error {
+	return c.withTopic(ctx, topic, func(t *localTopic) error {
+		if info, _, err := c.describe(ctx, t); err != nil || !info.Exists {
+			return err
+		}
+
+		if _, err := checkWritable(ctx, c.cluster.Load(), topic); !errors.Is(err, ErrReadOnly) {
+			return err
+		}
+		return write()
+	})
+}
+
+// Settle calls finish, which completes what an earlier [Copier.Write] has begun: it appends the marker of that
+// client's transaction, or raises a high watermark. A fence waits for these changes, so Settle also makes them for a
+// topic that has just become read-only. See [SettlingLog].
+func (c *Copier) Settle(ctx context.Context, topic string, finish func() error) error {
+	return c.withTopic(ctx, topic, func(*localTopic) error {
+		defer c.readers.notify(topic)
+		return finish()
+	})
+}
+
+// Repair calls cut, which removes records from the end of a topic because the log has found them damaged or lost. The
+// mirror topics of other clusters then notice that they have other records. A log that does this only before
+// [Host.Run] begins needs no such call.
+func (c *Copier) Repair(ctx context.Context, topic string, cut func() error) error {
+	return c.withTopic(ctx, topic, func(t *localTopic) error {
+		defer c.readers.notify(topic)
+		if t.feed != nil {
+			defer t.feed.notify()
+		}
+
+		t.hasOwnEpoch = false
+		return t.shorten(cut)
+	})
+}
+
+var errNotBound = misuse("the Copier has no cluster; call Copier.Bind")
+
+// withTopic calls do with the lock of a topic, which need not exist.
+func (c *Copier) withTopic(ctx context.Context, name string, do func(*localTopic) error) error {
+	if c.cluster.Load() == nil {
+		return errNotBound
+	}
+
+	t, err := c.topics.lock(ctx, name)
+	if err != nil {
+		return fmt.Errorf("waiting for the lock of topic %q: %w", name, err)
+	}
+	defer c.topics.unlock(t)
+	return do(t)
+}

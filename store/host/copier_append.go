@@ -1,0 +1,234 @@
+package host
+
+import (
+	"context"
+	"fmt"
+	"log/slog"
+	"slices"
+	"time"
+
+	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store"
+)
+
+// This file has the changes of the log that a Fetch or Drain of a Copier makes.
+
+// applyPositions creates the mirror topic or its new partitions, moves each partition to its position, and returns
+// the ends. checked is the description of the mirror topic that the positions were decided for.
+func (k *copyCall) applyPositions(ctx context.Context, checked *store.TopicInfo, positions []Position) (ends []int64, err error) {
+	err = k.change(ctx, k.job, func(ch *change) error {
+		if ch.info.ID != checked.ID {
+			return errLogChanged
+		}
+
+		unplaced := ch.hideNewPartitions(len(positions))
+		if err := ch.grow(ctx, k.job, len(positions)); err != nil {
+			return err
+		}
+		ch.feed = k.feed
+		if err := ch.move(ctx, positions); err != nil {
+			return err
+		}
+
+		unplaced = slices.DeleteFunc(unplaced, func(p int) bool { return p >= len(positions) || positions[p].Next != store.UnknownOffset })
+		ch.unplaced.Store(nil)
+		if len(unplaced) > 0 {
+			ch.unplaced.Store(&unplaced)
+		}
+		ends = ch.info.EndOffsets
+		return nil
+	})
+	return ends, err
+}
+
+// hideNewPartitions keeps other clusters from seeing the offsets of partitions that are about to be added, and
+// returns all hidden partitions.
+func (ch *change) hideNewPartitions(partitions int) (unplaced []int) {
+	if earlier := ch.unplaced.Load(); earlier != nil {
+		unplaced = slices.Clone(*earlier)
+	}
+	if ch.info.Partitions >= partitions {
+		return unplaced
+	}
+
+	for p := ch.info.Partitions; p < partitions; p++ {
+		unplaced = append(unplaced, p)
+	}
+	ch.unplaced.Store(new(slices.Clone(unplaced)))
+	return unplaced
+}
+
+// move raises the starts and ends of the partitions to their positions.
+func (ch *change) move(ctx context.Context, positions []Position) error {
+	before := ch.info
+	var moved []int
+	for p, at := range positions {
+		start, end := before.StartOffsets[p], before.EndOffsets[p]
+		if at.Next == store.UnknownOffset || at.Start <= start && at.Next <= end {
+			continue
+		}
+		moved = append(moved, p)
+		if at.Next > end {
+			ch.saved.noteCopy(p, end, at.Next, -1)
+			ch.saved.HasSkipped = ch.saved.HasSkipped || at.Next > at.Start
+		}
+	}
+	if len(moved) == 0 {
+		return nil
+	}
+
+	if err := ch.save(ctx); err != nil {
+		return err
+	}
+	log := ch.copier.log
+	for _, p := range moved {
+		at := positions[p]
+		if at.Start > before.StartOffsets[p] {
+			if err := log.Trim(ctx, ch.name, p, at.Start); err != nil {
+				return err
+			}
+		}
+		if at.Next > max(before.EndOffsets[p], at.Start) {
+			if err := log.Append(ctx, ch.name, p, nil, at.Next); err != nil {
+				return err
+			}
+		}
+	}
+
+	if err := ch.refresh(ctx); err != nil {
+		return err
+	}
+	for _, p := range moved {
+		at := positions[p]
+		if err := ch.expect("Trim", p, max(at.Start, before.StartOffsets[p]), max(at.Next, before.EndOffsets[p])); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// appendArrivals appends the chunks of the feed that the last check covers.
+func (k *copyCall) appendArrivals(ctx context.Context) error {
+	if k.feed.copy.checkedBy != k.job.duty || k.job.Duty.Kind != fsm.Fetch && !k.hasChecked {
+		return nil
+	}
+
+	// CheckGap judges by the time since the topic was last caught up, which only a check of this call has renewed.
+	taken := k.feed.take(k.hasChecked)
+	if len(taken) == 0 {
+		return nil
+	}
+	defer k.feed.release(taken)
+
+	if slices.ContainsFunc(taken, func(a arrival) bool { return a.hasGap(a.from) }) {
+		if err := k.job.CheckGap(ctx); err != nil {
+			return err
+		}
+	}
+	return k.change(ctx, k.job, func(ch *change) error {
+		if ch.info.ID != k.feed.copy.mirrorID {
+			return errLogChanged
+		}
+		return k.appendTo(ctx, ch, taken)
+	})
+}
+
+// appendTo appends chunks, each of which must begin at the end of its partition. If the log fails for a partition, that
+// is read again later, and the others go on.
+func (k *copyCall) appendTo(ctx context.Context, ch *change, taken []arrival) error {
+	chunks, err := k.planAppends(ch, taken)
+	if err != nil {
+		return err
+	}
+	if err := ch.save(ctx); err != nil {
+		return err
+	}
+
+	starts, ends := ch.info.StartOffsets, slices.Clone(ch.info.EndOffsets)
+	var failed []int
+	for _, a := range chunks {
+		p := a.cursor.partition
+		if slices.Contains(failed, p) {
+			continue
+		}
+
+		k.hasAppended = true
+		switch err := k.log.Append(ctx, ch.name, p, a.Entries, a.Next); {
+		case err == nil:
+			ends[p] = a.Next
+		case ctx.Err() != nil:
+			return err
+		default:
+			failed = append(failed, p)
+			k.noteFailedAppend(ctx, &a, err)
+		}
+	}
+
+	if err := ch.refresh(ctx); err != nil {
+		return err
+	}
+	for _, a := range chunks {
+		p := a.cursor.partition
+		if slices.Contains(failed, p) {
+			continue
+		}
+		if err := ch.expect("Append", p, starts[p], ends[p]); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// planAppends returns the chunks as they are to be appended, and notes in the topic's state what they will change.
+func (k *copyCall) planAppends(ch *change, taken []arrival) ([]arrival, error) {
+	_, hasBatches := k.log.(BatchLog)
+	ends := slices.Clone(ch.info.EndOffsets)
+	chunks := slices.Clone(taken)
+	for i := range chunks {
+		a := &chunks[i]
+		p := a.cursor.partition
+		if p >= len(ends) || ends[p] != a.from {
+			return nil, errLogChanged
+		}
+		if !hasBatches && slices.ContainsFunc(a.Entries, func(e Entry) bool { return e.LastDelta > 0 }) {
+			return nil, misuse("the source has sent a batch, but the log is no BatchLog; add the method CompareEntries, or read single records")
+		}
+
+		epoch := a.Epoch
+		if !k.feed.copy.hasEpochs {
+			epoch = -1
+		}
+		ch.saved.WasCompacted = ch.saved.WasCompacted || a.hasGap(a.from)
+		if p < len(k.targets) && a.endBy(k.targets[p]) && epoch != ch.saved.copiedEpoch(p, a.from) {
+			epoch = -1 // it may have begun in the part that was cut off
+		}
+
+		ch.saved.HasSkipped = ch.saved.HasSkipped || a.skipped(a.from) > 0
+		ch.saved.noteCopy(p, a.from, a.Next, epoch)
+		ends[p] = a.Next
+	}
+	return chunks, nil
+}
+
+// endBy removes the entries from an offset on, and reports whether the chunk has become shorter.
+func (c *Chunk) endBy(end int64) bool {
+	if c.Next <= end {
+		return false
+	}
+
+	c.Entries = entriesBelow(c.Entries, end)
+	if len(c.Entries) > 0 {
+		end = max(end, c.Entries[len(c.Entries)-1].Next())
+	}
+	isShorter := end < c.Next
+	c.Next = end
+	return isShorter
+}
+
+func (k *copyCall) noteFailedAppend(ctx context.Context, a *arrival, err error) {
+	k.feed.rewind(a.cursor, a.from, Stalled(link.TaskInternalError, fmt.Errorf("this cluster's log has failed: %w", err)))
+	if k.job.duty.host.appendWarnings.Allow(k.job.Link.Name, time.Now()) {
+		k.job.attempt.Log(ctx, slog.LevelWarn, "records were not appended, and are read again", slog.Any("error", err), slog.Int("partition", a.cursor.partition))
+	}
+}

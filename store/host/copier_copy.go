@@ -1,0 +1,339 @@
+package host
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/store"
+)
+
+// A running Fetch describes its source at multiples of these periods, so that the topics of a link share the requests.
+const (
+	// checkPeriod applies while records are copied. The lags come from these checks.
+	checkPeriod = 2 * time.Second
+	// troubleCheckPeriod applies while a partition can't be read, and soonCheckPeriod if records or consumer offsets wait
+	// for a check.
+	troubleCheckPeriod = 500 * time.Millisecond
+	soonCheckPeriod    = 100 * time.Millisecond
+
+	// drainFor is how long one call of Drain copies. The host then calls it again, which checks the source again.
+	drainFor = 5 * time.Second
+)
+
+// copyMemory is what the calls of Fetch and Drain for a topic leave to each other.
+type copyMemory struct {
+	// checkedBy is nil, or the duty for which [Job.CheckSource] has accepted the source that the feed reads. mirrorID is
+	// the id that the mirror topic had then, and hasEpochs is set if the source had epochs.
+	checkedBy *duty
+	mirrorID  string
+	hasEpochs bool
+	// askedAt is when the last description was requested.
+	askedAt time.Time
+	// compared has for each partition the version of the source's log whose records were found to agree.
+	compared []logVersion
+}
+
+// copyCall is one call of Fetch or Drain.
+type copyCall struct {
+	*Copier
+	job     *Job
+	feed    *feed
+	changed <-chan struct{}
+
+	// hasChecked is set once CheckSource has accepted the logs in this call. hasAppended is set if the log has changed
+	// since the last description was requested, and mustRecheck if that description was of no use.
+	hasChecked, hasAppended, mustRecheck bool
+	// targets are the offsets up to which a Drain copies: the first that it has known. They are nil for a Fetch.
+	targets []int64
+}
+
+func (c *Copier) beginCopy(ctx context.Context, job *Job) (*copyCall, error) {
+	if job.duty == nil || job.attempt.IsReplaced() {
+		return nil, ErrOvertaken
+	}
+	f, err := job.duty.observed.openFeed(ctx, func() *feed { return job.duty.host.readers.open(c, job.duty.link, job.Mirror.SourceTopic) })
+	if err != nil {
+		return nil, err
+	}
+
+	f.reader.use(job.duty.link)
+	job.checks.noteCopier(c, f)
+	return &copyCall{Copier: c, job: job, feed: f, changed: f.listen()}, nil
+}
+
+// end returns err. After a failure it stops the reading, because nothing would be appended for a while.
+func (k *copyCall) end(ctx context.Context, err error) error {
+	if err != nil && ctx.Err() == nil && !errors.Is(err, ErrOvertaken) && !errors.Is(err, errMoreToDrain) {
+		k.feed.reset()
+		k.feed.copy.checkedBy = nil
+	}
+	return err
+}
+
+// Fetch implements [DataPlane]. It returns nil when the topic is idle, and wakes its job for the next record.
+func (c *Copier) Fetch(ctx context.Context, job *Job) error {
+	k, err := c.beginCopy(ctx, job)
+	if err != nil {
+		return err
+	}
+	return k.end(ctx, k.fetch(ctx))
+}
+
+// fetch appends chunks as they arrive, also while it waits for a description: a slow broker delays that for all topics.
+func (k *copyCall) fetch(ctx context.Context) error {
+	wake := k.job.Waker()
+	timer := time.NewTimer(checkPeriod)
+	defer timer.Stop()
+
+	var asked *check
+	for {
+		if err := k.appendArrivals(ctx); err != nil {
+			return err
+		}
+		status := k.feed.status()
+		if status.isClosed {
+			return ErrOvertaken
+		}
+
+		var answered <-chan struct{}
+		if wait := k.untilNextCheck(status); asked == nil && wait > 0 {
+			timer.Reset(wait)
+		} else if asked == nil {
+			var err error
+			if asked, err = k.beginCheck(ctx); err != nil {
+				return err
+			}
+		}
+		if asked != nil {
+			answered = asked.question.done
+		}
+
+		select {
+		case <-ctx.Done():
+			return ctx.Err()
+		case <-k.changed:
+		case <-timer.C:
+		case <-answered:
+			if err := k.finishCheck(ctx, asked); err != nil {
+				return err
+			}
+			asked = nil
+			if !k.hasAppended && !k.mustRecheck && k.feed.sleep(wake) {
+				return nil
+			}
+		}
+	}
+}
+
+// untilNextCheck returns the time until a Fetch describes its source again.
+func (k *copyCall) untilNextCheck(status feedStatus) time.Duration {
+	period := checkPeriod
+	switch {
+	case k.mustRecheck, !k.hasChecked && !k.hasAppended:
+		return 0
+	case status.wantsCheck, k.job.duty.sync.AwaitsCheck(), !k.hasChecked && status.isReading:
+		period = soonCheckPeriod
+	case status.problem != nil, status.lacksLeader:
+		period = troubleCheckPeriod
+	}
+
+	askedAt := k.feed.copy.askedAt
+	return period - askedAt.Sub(askedAt.Round(0).Truncate(period)) - time.Since(askedAt)
+}
+
+var errMoreToDrain = fmt.Errorf("%w: more records are to be copied", store.ErrNotYet)
+
+// Drain implements [DataPlane].
+func (c *Copier) Drain(ctx context.Context, job *Job) ([]int64, error) {
+	k, err := c.beginCopy(ctx, job)
+	if err != nil {
+		return nil, err
+	}
+	if err := k.end(ctx, k.drain(ctx)); err != nil {
+		return nil, err
+	}
+
+	info, err := c.Topic(ctx, job.Mirror.Topic)
+	return info.EndOffsets, err
+}
+
+// drain copies up to the ends of a description that it has requested itself.
+func (k *copyCall) drain(ctx context.Context) error {
+	period := drainFor
+	if deadline, ok := ctx.Deadline(); ok {
+		period = min(period, time.Until(deadline)/2)
+	}
+	until := time.Now().Add(period)
+	timeUp := time.NewTimer(period)
+	defer timeUp.Stop()
+
+	for status := (feedStatus{wantsCheck: true}); ; status = k.feed.status() {
+		needsCheck := status.wantsCheck || k.mustRecheck
+		switch {
+		case status.isClosed:
+			return ErrOvertaken
+		case !needsCheck && !status.isReading:
+			return status.problem
+		case k.hasChecked && !time.Now().Before(until):
+			return errMoreToDrain
+		case needsCheck:
+			asked, err := k.beginCheck(ctx)
+			if err != nil {
+				return err
+			}
+			if err := k.finishCheck(ctx, asked); err != nil {
+				return err
+			}
+		default:
+			select {
+			case <-ctx.Done():
+				return ctx.Err()
+			case <-timeUp.C:
+			case <-k.changed:
+			}
+		}
+
+		if err := k.appendArrivals(ctx); err != nil {
+			return err
+		}
+	}
+}
+
+// check is a comparison of the two logs that waits for the description of the source.
+type check struct {
+	// mirror was described before the question was asked, and the feed had read that many chunks.
+	mirror   store.TopicInfo
+	arrivals uint64
+	question *question
+}
+
+// beginCheck describes the mirror topic, and then asks for its source. In the other order, the mirror topic could seem
+// to be ahead.
+func (k *copyCall) beginCheck(ctx context.Context) (*check, error) {
+	mirror, err := k.describeMirror(ctx)
+	if err != nil {
+		return nil, err
+	}
+
+	query := TopicQuery{Name: k.job.Mirror.SourceTopic}
+	for _, e := range mirror.Epochs {
+		query.Epochs = append(query.Epochs, e.Epoch)
+	}
+	k.feed.copy.askedAt = time.Now()
+	k.hasAppended, k.mustRecheck = false, false
+
+	asked := &check{mirror: mirror, arrivals: k.feed.arrived()}
+	asked.question = k.feed.reader.ask(ctx, query, k.job.Duty.Kind != fsm.Fetch)
+	return asked, nil
+}
+
+// describeMirror returns the mirror topic with the epochs of its last copied records.
+func (k *copyCall) describeMirror(ctx context.Context) (mirror store.TopicInfo, err error) {
+	err = k.withTopic(ctx, k.job.Mirror.Topic, func(t *localTopic) error {
+		info, state, err := k.describe(ctx, t)
+		if err != nil || !info.Exists {
+			return err
+		}
+
+		mirror = info
+		mirror.Epochs = state.copiedEpochs(info.EndOffsets)
+		for p, end := range info.EndOffsets {
+			if info.StartOffsets[p] == end { // it has no record that a cut could make wrong
+				mirror.Epochs[p].Epoch = -1
+			}
+		}
+		return nil
+	})
+	return mirror, err
+}
+
+// finishCheck lets the host judge the two logs, applies its positions, and makes the feed read from there.
+func (k *copyCall) finishCheck(ctx context.Context, asked *check) error {
+	source, err := k.feed.reader.await(ctx, asked.question)
+	if err != nil {
+		return err
+	}
+
+	// Records that are in the feed are not lost, even if the source has removed them by now.
+	hasNewLeader := k.feed.dropChangedLeaders(source)
+	if err := k.appendArrivals(ctx); err != nil {
+		return err
+	}
+	if hasNewLeader {
+		k.job.duty.observed.noteInterruption()
+	}
+	if hasNewLeader && k.hasAppended { // the description does not tell whether the new log has those records
+		k.mustRecheck = true
+		return nil
+	}
+	mirror := asked.mirror
+	if k.hasAppended {
+		if mirror, err = k.withAppended(ctx, mirror, source); err != nil {
+			return err
+		}
+	}
+
+	k.job.checks.noteSource(source)
+	defer k.job.checks.noteSource(nil)
+	if err := k.job.CheckSource(ctx, source.TopicInfo, mirror); err != nil {
+		return err
+	}
+
+	// The store must learn a new id or new partitions before they get a record, and it does so in the next check.
+	positions := k.job.Positions()
+	ends, err := k.applyPositions(ctx, &mirror, positions)
+	if err != nil || mirror.Partitions < len(positions) {
+		k.mustRecheck = true
+		return err
+	}
+
+	k.feed.follow(source, k.wanted(source, positions, ends), k.job.Duty.Kind != fsm.Fetch, asked.arrivals)
+	memory := &k.feed.copy
+	memory.checkedBy, memory.mirrorID, memory.hasEpochs = k.job.duty, mirror.ID, source.Epochs != nil
+	k.hasChecked = true
+	return nil
+}
+
+// withAppended raises the ends of an earlier description of the mirror topic by the records that were appended since,
+// as far as the source's description has them. Otherwise records that the source has removed since would look lost.
+func (k *copyCall) withAppended(ctx context.Context, before store.TopicInfo, source *SourceTopic) (store.TopicInfo, error) {
+	now, err := k.Topic(ctx, k.job.Mirror.Topic)
+	switch {
+	case err != nil:
+		return before, err
+	case now.ID != before.ID || now.Partitions != before.Partitions:
+		return before, errLogChanged
+	}
+
+	for p := range min(len(before.EndOffsets), len(source.EndOffsets)) {
+		before.EndOffsets[p] = max(before.EndOffsets[p], min(now.EndOffsets[p], source.EndOffsets[p]))
+	}
+	return before, nil
+}
+
+var errLogChanged = fmt.Errorf("%w: the mirror topic has changed meanwhile", store.ErrNotYet)
+
+// wanted returns what the feed is to read, for a mirror topic with these ends. A Drain copies no record beyond its
+// targets, because that could be a part of a later transaction.
+func (k *copyCall) wanted(source *SourceTopic, positions []Position, ends []int64) []wanted {
+	partitions := make([]wanted, len(positions))
+	for p, position := range positions {
+		partitions[p] = wanted{from: ends[p], until: noEnd}
+		readable := source.readable(p)
+		if position.Next == store.UnknownOffset || readable == store.UnknownOffset {
+			partitions[p].from = store.UnknownOffset
+			continue
+		}
+
+		if k.job.Duty.Kind != fsm.Fetch {
+			k.targets = append(k.targets, slices.Repeat([]int64{noEnd}, max(p+1-len(k.targets), 0))...)
+			k.targets[p] = min(k.targets[p], readable)
+			partitions[p].until = k.targets[p]
+		}
+	}
+	return partitions
+}

@@ -1,0 +1,108 @@
+package host
+
+import (
+	"context"
+	"time"
+
+	"github.com/clusterlink-go/clusterlink/store"
+)
+
+// Log is the storage of a server, for a [Copier]. It knows nothing of links: the Copier decides what may change and
+// when, and checks each change with Describe.
+//
+// The methods are called concurrently, but only one at a time changes a topic. They return when ctx is done. A change
+// is as durable as an acknowledged record when its method returns. Errors can appear in the API of either cluster, so
+// they must not contain secrets.
+//
+// A log of single records needs no further method. Others are also a [BatchLog], a [TransactionLog], a [SettlingLog]
+// or a [TimedLog].
+type Log interface {
+	// Describe returns a topic, or the zero value if it does not exist. It sets Exists, ID, Partitions, StartOffsets,
+	// EndOffsets and TombstoneRetention, and where they apply Compacted and StableOffsets. The Copier supplies Epochs
+	// and WasCompacted. The caller owns the slices.
+	Describe(ctx context.Context, topic string) (store.TopicInfo, error)
+	// Read returns the entries of a partition that end after the offset from, in their order, markers and aborted
+	// records included. It stops at about maxBytes, but returns at least one entry if there is one.
+	Read(ctx context.Context, topic string, partition int, from int64, maxBytes int) ([]Entry, error)
+
+	// Grow adds empty partitions up to a number. If the topic is missing, Grow creates it with a new id and these
+	// configs. Otherwise it ignores the configs.
+	Grow(ctx context.Context, topic string, partitions int, configs map[string]string) error
+	// Append stores entries unchanged at their offsets, whatever limits apply to producers. The partition then ends at
+	// end, which is beyond the last entry if the offsets between have no record. There may be no entry at all. Append
+	// may keep the entries.
+	Append(ctx context.Context, topic string, partition int, entries []Entry, end int64) error
+	// Trim removes the records below an offset, and makes it the start of the partition. A lower end moves up to it.
+	Trim(ctx context.Context, topic string, partition int, start int64) error
+	// Cut removes the records from an offset on, and makes it the end of the partition. A higher start moves down to it.
+	Cut(ctx context.Context, topic string, partition int, end int64) error
+	// LowerOffsets lowers each committed offset of a topic's consumer groups that is beyond the end of its partition.
+	// ends has one element for each partition.
+	LowerOffsets(ctx context.Context, topic string, ends []int64) error
+
+	// SaveState stores the bytes that the Copier needs to remember about a topic, in place of the last ones. They belong
+	// to the topic like its records: they survive a crash, are in its backups, and are deleted with it. They change
+	// seldom, and their size is at most some hundred bytes for each partition.
+	SaveState(ctx context.Context, topic string, state []byte) error
+	// State returns the bytes of the last SaveState, or nil if there was none.
+	State(ctx context.Context, topic string) ([]byte, error)
+}
+
+// Entry is a record or a whole batch of records, in the server's own encoding.
+type Entry struct {
+	_ struct{}
+
+	// Offset is the first offset of the entry.
+	Offset int64
+	// LastDelta is the last offset minus Offset, so it is 0 for a single record.
+	LastDelta int64
+	// Sparse is set for a batch from which compaction has removed a record.
+	Sparse bool
+	// Data has all that a consumer sees, such as key, value, headers and timestamp. It is never modified. Two entries
+	// with the same offsets are the same if their Data is equal.
+	Data []byte
+}
+
+// Next returns the offset after the entry.
+func (e Entry) Next() int64 { return e.Offset + e.LastDelta + 1 }
+
+// BatchLog is a [Log] whose entries are batches. An offset can then be inside an entry:
+//
+//   - The first entry of Append can begin below the end of the partition. The log skips those records.
+//   - Trim and Cut can remove a part of an entry.
+//   - A cleaner rewrites entries, so two with other bytes can still agree.
+type BatchLog interface {
+	Log
+
+	// CompareEntries compares the records that two overlapping entries both have, at the offsets from from up to, but
+	// excluding, until. The result is zero if there is no such record.
+	CompareEntries(own, source Entry, from, until int64) (CutComparison, error)
+}
+
+// TransactionLog is a [Log] that stores the markers of transactions.
+type TransactionLog interface {
+	Log
+
+	// AbortTransactions appends a marker for each open transaction of a topic. The Copier calls it when a topic stops
+	// being copied, because no marker will come from the source any more.
+	AbortTransactions(ctx context.Context, topic string) error
+}
+
+// SettlingLog is a [Log] that can still grow after the last [Copier.Write] has returned: replicas have yet to confirm
+// records, or a transaction has yet to end. A reversal or a restore waits until it is settled.
+type SettlingLog interface {
+	Log
+
+	// Settled reports whether the ends of a topic stay as they are until the next Write. It is false for a transaction
+	// that has only registered a partition, because that one appends a marker too.
+	Settled(ctx context.Context, topic string) (bool, error)
+}
+
+// TimedLog is a [Log] whose records have timestamps. Its [Copier.Source] lets a mirror topic begin at a time.
+type TimedLog interface {
+	Log
+
+	// OffsetsAt returns for each partition the offset of the first record whose timestamp is not before t, or the end if
+	// there is none.
+	OffsetsAt(ctx context.Context, topic string, t time.Time) ([]int64, error)
+}

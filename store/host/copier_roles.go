@@ -1,0 +1,228 @@
+package host
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/internal/offsets"
+)
+
+// This file has the duties of a Copier by which a topic changes its writer.
+
+// change is a topic that a duty has locked and may change.
+type change struct {
+	*localTopic
+	copier *Copier
+	info   store.TopicInfo
+	saved  topicState
+}
+
+// change calls edit for the topic of a job if that is still due. It first creates the topic if it never existed.
+func (c *Copier) change(ctx context.Context, job *Job, edit func(*change) error) error {
+	return c.withTopic(ctx, job.Mirror.Topic, func(t *localTopic) error {
+		if err := t.gate.AdmitDuty(ctx, c.cluster.Load(), job.Duty); err != nil {
+			return err
+		}
+		t.hasOwnEpoch = false
+
+		ch := &change{localTopic: t, copier: c}
+		if err := ch.refresh(ctx); err != nil {
+			return err
+		}
+		if !ch.info.Exists && job.Mirror.TopicID != "" { // it was deleted, and a crash has lost that report
+			t.forget()
+			_, err := c.cluster.Load().Done(ctx, job.Duty, fsm.MirrorEvent{Name: fsm.EventDeleteTopic})
+			return cmp.Or(err, ErrOvertaken)
+		}
+
+		defer c.readers.notify(t.name)
+		return edit(ch)
+	})
+}
+
+// refresh describes the topic again.
+func (ch *change) refresh(ctx context.Context) (err error) {
+	ch.info, ch.saved, err = ch.copier.describe(ctx, ch.localTopic)
+	return err
+}
+
+// save stores the state, which the caller may have edited.
+func (ch *change) save(ctx context.Context) error {
+	return ch.copier.save(ctx, ch.localTopic, ch.saved)
+}
+
+// grow creates the topic if it is missing, and adds the partitions that it lacks.
+func (ch *change) grow(ctx context.Context, job *Job, partitions int) error {
+	partitions = max(partitions, 1)
+	if ch.info.Partitions >= partitions {
+		return nil
+	}
+
+	configs := map[string]string{}
+	for _, config := range job.Mirror.Configs {
+		if !config.Null {
+			configs[config.Name] = config.Value.Reveal()
+		}
+	}
+	if err := ch.copier.log.Grow(ctx, ch.name, partitions, configs); err != nil {
+		return err
+	}
+	if err := ch.refresh(ctx); err != nil {
+		return err
+	}
+	if ch.info.Partitions != partitions {
+		return misuse("topic %q has %d partitions after Log.Grow to %d", ch.name, ch.info.Partitions, partitions)
+	}
+	return nil
+}
+
+// expect returns an error unless the last description shows these offsets for a partition.
+func (ch *change) expect(method string, partition int, start, end int64) error {
+	gotStart, gotEnd := offsets.At(ch.info.StartOffsets, partition), offsets.At(ch.info.EndOffsets, partition)
+	if gotStart != start || gotEnd != end {
+		return misuse("partition %d of topic %q starts at %d and ends at %d after Log.%s, instead of %d and %d",
+			partition, ch.name, gotStart, gotEnd, method, start, end)
+	}
+	return nil
+}
+
+// Stop implements [DataPlane].
+func (c *Copier) Stop(ctx context.Context, job *Job) (ends []int64, err error) {
+	err = c.change(ctx, job, func(ch *change) error {
+		if err := ch.grow(ctx, job, job.Mirror.Partitions); err != nil {
+			return err
+		}
+		ch.unplaced.Store(nil)
+
+		ends = ch.info.EndOffsets
+		if ch.saved.StopEnds != nil { // an earlier call has appended markers
+			ends = offsets.Padded(slices.Clone(ch.saved.StopEnds), len(ends))
+		}
+		if log, ok := c.log.(TransactionLog); ok && mayHaveOpenTransactions(&ch.info) && ch.saved.Copying {
+			ch.saved.StopEnds, ch.saved.SourceEpochs = slices.Clone(ends), nil
+			ch.saved.beginEpoch(ch.info.EndOffsets, time.Now())
+			if err := ch.save(ctx); err != nil {
+				return err
+			}
+			if err := log.AbortTransactions(ctx, ch.name); err != nil {
+				return err
+			}
+		}
+		return c.log.LowerOffsets(ctx, ch.name, slices.Clone(ends))
+	})
+	return ends, err
+}
+
+func mayHaveOpenTransactions(info *store.TopicInfo) bool {
+	return !slices.Equal(info.StableOffsets, info.EndOffsets)
+}
+
+// beginOwnRecords prepares a topic for the first record of a client in this process, or since a duty. It aborts the
+// copied transactions that are still open. A promotion leaves one if the source's start has cut through it, and so does
+// the deletion of a link.
+func (c *Copier) beginOwnRecords(ctx context.Context, t *localTopic, info *store.TopicInfo, state topicState) error {
+	state.SourceEpochs, state.StopEnds = nil, nil
+	state.beginEpoch(info.EndOffsets, time.Now())
+
+	if log, ok := c.log.(TransactionLog); ok && mayHaveOpenTransactions(info) && state.Copying {
+		if err := c.save(ctx, t, state); err != nil {
+			return err
+		}
+		if err := log.AbortTransactions(ctx, t.name); err != nil {
+			return err
+		}
+	}
+
+	state.Copying = false
+	if err := c.save(ctx, t, state); err != nil {
+		return err
+	}
+	t.unplaced.Store(nil)
+	t.hasOwnEpoch = true
+	return nil
+}
+
+// Fence implements [DataPlane]. A client that gets the topic's lock after it finds the topic read-only.
+func (c *Copier) Fence(ctx context.Context, job *Job) error {
+	return c.change(ctx, job, func(ch *change) error {
+		if !ch.info.Exists {
+			return nil
+		}
+
+		ch.saved.SourceEpochs, ch.saved.StopEnds = nil, nil // the next source numbers its epochs in its own way
+		if err := ch.save(ctx); err != nil {
+			return err
+		}
+
+		// A copied transaction gets no marker here, so only those of clients are worth waiting for.
+		isSettled := ch.info.StableOffsets == nil || ch.saved.Copying || !mayHaveOpenTransactions(&ch.info)
+		if log, ok := c.log.(SettlingLog); ok && isSettled && !ch.saved.Copying {
+			var err error
+			if isSettled, err = log.Settled(ctx, ch.name); err != nil {
+				return err
+			}
+		}
+		if !isSettled {
+			return fmt.Errorf("%w: a transaction or a replica of topic %q can still add records", store.ErrNotYet, ch.name)
+		}
+		return nil
+	})
+}
+
+// Truncate implements [DataPlane].
+func (c *Copier) Truncate(ctx context.Context, job *Job) (topicID string, err error) {
+	err = c.change(ctx, job, func(ch *change) error {
+		if err := ch.grow(ctx, job, job.Mirror.Partitions); err != nil {
+			return err
+		}
+		topicID = ch.info.ID
+
+		before := ch.info
+		ends := slices.Clone(before.EndOffsets)
+		for p := range offsets.Beyond(ends, job.Duty.Offsets) {
+			ends[p] = job.Duty.Offsets[p]
+		}
+		if slices.Min(ends) < 0 {
+			return fmt.Errorf("%w: a restore can't cut topic %q at the offsets %v", store.ErrInvalidRequest, ch.name, job.Duty.Offsets)
+		}
+
+		if !slices.Equal(ends, before.EndOffsets) {
+			if err := ch.shorten(func() error { return ch.cut(ctx, ends) }); err != nil {
+				return err
+			}
+		}
+		return c.log.LowerOffsets(ctx, ch.name, ends)
+	})
+	return topicID, err
+}
+
+// cut lowers the ends of the partitions. The new epoch shows that to the mirror topics of other links.
+func (ch *change) cut(ctx context.Context, ends []int64) error {
+	ch.saved.SourceEpochs, ch.saved.StopEnds = nil, nil
+	ch.saved.Copying = true // a transaction whose marker is cut off has no producer any more
+	ch.saved.beginEpoch(ends, time.Now())
+	if err := ch.save(ctx); err != nil {
+		return err
+	}
+
+	before := ch.info
+	for p := range offsets.Beyond(before.EndOffsets, ends) {
+		if err := ch.copier.log.Cut(ctx, ch.name, p, ends[p]); err != nil {
+			return err
+		}
+	}
+	if err := ch.refresh(ctx); err != nil {
+		return err
+	}
+	for p, end := range ends {
+		if err := ch.expect("Cut", p, min(before.StartOffsets[p], end), end); err != nil {
+			return err
+		}
+	}
+	return nil
+}

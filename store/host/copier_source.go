@@ -1,0 +1,147 @@
+package host
+
+import (
+	"context"
+	"time"
+
+	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store"
+)
+
+// Source reads the other cluster of a link, for a [Copier]. If that cluster has a Copier too, its [Copier.Source] gives
+// the answers, and the server only carries them: requests and answers are plain data, which packages such as
+// encoding/gob and encoding/json can encode.
+//
+// The methods are called concurrently, and return when ctx is done. They ask the cluster in each call, and never answer
+// from a cache: a promotion with an old description loses records. An error is for a call that has got no answer. It
+// matches [store.ErrPeerUnreachable] or [store.ErrPeerRefused] if that is the cause, and contains no secret. The trouble
+// of one topic, partition or broker belongs into the answer, so that the others go on.
+type Source interface {
+	// Describe describes at most 1000 topics.
+	Describe(ctx context.Context, request DescribeRequest) (DescribeAnswer, error)
+	// Read reads partitions that have the same Leader.Broker. A Copier makes a few such calls at a time for each broker,
+	// and one that waits for records must not delay the others.
+	Read(ctx context.Context, request ReadRequest) (ReadAnswer, error)
+}
+
+// DescribeRequest is the argument of [Source].Describe.
+type DescribeRequest struct {
+	_ struct{}
+
+	Topics []TopicQuery
+	// Final is set if a promotion or a reversal will rest on the answer. A broker that is cut off can describe an old
+	// log, so a source with several brokers then makes sure that none knows a newer leader or more partitions.
+	Final bool
+}
+
+// TopicQuery asks for one topic.
+type TopicQuery struct {
+	_ struct{}
+
+	Name string
+	// Epochs has for each partition the leader epoch of the last copied offset, or -1. The answer has the ends of these
+	// epochs. The list may be shorter than the topic's partitions.
+	Epochs []int32
+	// Since asks for [SourceTopic].OffsetsSince, unless it is zero.
+	Since time.Time
+}
+
+// DescribeAnswer is the result of [Source].Describe.
+type DescribeAnswer struct {
+	_ struct{}
+
+	// ClusterID is the id of the cluster that has answered. The topics of another cluster than the link's prove nothing.
+	ClusterID string
+	// Topics has the topics by name. A topic that is omitted is asked for again.
+	Topics map[string]SourceTopic
+}
+
+// SourceTopic describes a topic of the other cluster. The zero value says that the topic does not exist, which fails
+// its mirror topic if it lasts.
+type SourceTopic struct {
+	_ struct{}
+
+	// TopicInfo needs ID, StartOffsets and EndOffsets. Read the starts before the ends, and the ends before the
+	// cleanup.policy. All offsets of a partition whose leader does not answer are [store.UnknownOffset].
+	store.TopicInfo
+	// Leaders has one element for each partition. If it is nil, a log can be cut unnoticed at any time, so the Copier
+	// describes and compares the topic again after each read.
+	Leaders []Leader
+	// OffsetsSince has for each partition the offset of the first record whose timestamp is not before
+	// [TopicQuery].Since, or the end if there is none. It is nil if the records have no timestamps.
+	OffsetsSince []int64
+	// Reason is why the topic can't be described, such as a missing permission. If it has a code, the other fields are
+	// ignored, and the API shows it.
+	Reason link.LinkTaskError
+}
+
+// Leader says where a partition is read, and which version of its log is there.
+type Leader struct {
+	_ struct{}
+
+	// Broker is the same for the partitions that one request can read.
+	Broker int32
+	// Term changes whenever the log may have lost records at its end. In Kafka it is the present leader epoch.
+	Term int64
+}
+
+// ReadRequest is the argument of [Source].Read.
+type ReadRequest struct {
+	_ struct{}
+
+	// Spans are served in their order, until MaxBytes is reached.
+	Spans []Span
+	// MaxBytes limits the entries of the whole answer. The first entry of an answer may exceed this limit and that of
+	// its span.
+	MaxBytes int
+	// MaxWait is how long the source waits for a record if no span has one. A source that can't wait answers at once.
+	MaxWait time.Duration
+}
+
+// Span asks for the entries of a partition from an offset on.
+type Span struct {
+	_ struct{}
+
+	Topic     string
+	Partition int
+	// TopicID and Leader are those of the last description. Only that log may answer.
+	TopicID  string
+	Leader   Leader
+	From     int64
+	MaxBytes int
+}
+
+// ReadAnswer is the result of [Source].Read.
+type ReadAnswer struct {
+	_ struct{}
+
+	// Chunks has at most one element for each span. It omits the spans that have nothing new.
+	Chunks []Chunk
+	// Throttle is how long the source demands to wait because a quota is used up, or 0.
+	Throttle time.Duration
+}
+
+// Chunk answers one [Span]. It covers all offsets from the span's From up to, but excluding, Next.
+type Chunk struct {
+	_ struct{}
+
+	// Span is the index in [ReadRequest].Spans.
+	Span int
+	// Entries are in the order of their offsets. The first one may begin before From.
+	Entries []Entry
+	// Next is the offset to go on with. It is beyond the last entry if the offsets between have no record.
+	Next int64
+	// Hidden counts the offsets that have no entry because a reader of committed records skips them: markers and aborted
+	// records. Any other offset without a record is a gap that compaction has left.
+	Hidden int64
+	// Epoch is the leader epoch of the offset before Next. It counts only if the description has Epochs.
+	Epoch int32
+	// End is the offset up to which the partition could be read now, or 0 if that is unknown.
+	End int64
+
+	// Outdated is set in place of all that if the topic has another id, the partition has another leader or term, or
+	// From is outside the log. Never skip ahead to the start: the Copier must learn that records are lost.
+	Outdated bool
+	// Reason is set in place of all that if the partition can't be read for another cause. The API shows it.
+	Reason link.LinkTaskError
+}

@@ -1,0 +1,221 @@
+package host
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"fmt"
+	"math"
+	"slices"
+	"time"
+
+	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/internal/offsets"
+)
+
+// stateVersion is the version of the stored format of topicState.
+const stateVersion = 1
+
+// topicState is what a [Copier] stores beside a topic, by [Log].SaveState. It is saved before the log changes in a way
+// that needs it, so it is true after a crash. Its slices are shared, and never modified.
+type topicState struct {
+	Version int `json:"version"`
+	// TopicID makes the state of a deleted topic harmless for a new one with the same name.
+	TopicID string `json:"topic_id"`
+
+	// WasCompacted is set once compaction may have removed a record, here or before the record was copied.
+	WasCompacted bool `json:"was_compacted,omitempty"`
+	// HasSkipped is set once the copy has advanced over an offset without an entry, for whatever cause.
+	HasSkipped bool `json:"has_skipped,omitempty"`
+
+	// OwnEpochs are the leader epochs that this log shows to other clusters, the oldest first. Offsets before the first
+	// have the epoch 0. An epoch begins wherever the log may have had other records before: after a cut, and with the
+	// first record of a client in each process, because a crash can lose the end of a log.
+	OwnEpochs []ownEpoch `json:"own_epochs,omitempty"`
+
+	// Copying is set from the first copied record until the first record of a client.
+	Copying bool `json:"copying,omitempty"`
+	// SourceEpochs has the source's leader epoch of the last copied offset, for each partition.
+	SourceEpochs []sourceEpoch `json:"source_epochs,omitempty"`
+	// StopEnds are the ends from before the markers that a failover has appended, or nil.
+	StopEnds []int64 `json:"stop_ends,omitempty"`
+}
+
+type ownEpoch struct {
+	Epoch int32 `json:"epoch"`
+	// Starts has the first offset for each partition. It is 0 for a partition that was added later.
+	Starts []int64 `json:"starts"`
+}
+
+// sourceEpoch says that a partition which ends at MinEnd or later ends in this epoch. The zero value says nothing.
+type sourceEpoch struct {
+	Epoch  int32 `json:"epoch"`
+	MinEnd int64 `json:"min_end"`
+}
+
+func (s *topicState) equal(other *topicState) bool {
+	sameEpoch := func(a, b ownEpoch) bool { return a.Epoch == b.Epoch && slices.Equal(a.Starts, b.Starts) }
+	return s.TopicID == other.TopicID &&
+		s.WasCompacted == other.WasCompacted && s.HasSkipped == other.HasSkipped && s.Copying == other.Copying &&
+		slices.EqualFunc(s.OwnEpochs, other.OwnEpochs, sameEpoch) &&
+		slices.Equal(s.SourceEpochs, other.SourceEpochs) && slices.Equal(s.StopEnds, other.StopEnds)
+}
+
+// describe returns a topic with the fields that the Copier supplies, and a copy of its state. It needs no lock.
+func (c *Copier) describe(ctx context.Context, t *localTopic) (store.TopicInfo, topicState, error) {
+	info, err := c.log.Describe(ctx, t.name)
+	if err == nil {
+		err = checkDescription("the topic", t.name, &info)
+	}
+	if err != nil || !info.Exists {
+		return store.TopicInfo{}, topicState{}, err
+	}
+
+	state := t.state.Load()
+	for state == nil || state.TopicID != info.ID {
+		loaded, err := c.load(ctx, t.name, info.ID)
+		if err != nil {
+			return store.TopicInfo{}, topicState{}, err
+		}
+		t.state.CompareAndSwap(state, loaded) // it fails if a newer state was saved meanwhile
+		state = t.state.Load()
+	}
+
+	info.WasCompacted, info.Epochs = info.WasCompacted || state.WasCompacted, nil
+	return info, *state, nil
+}
+
+func (c *Copier) load(ctx context.Context, topic, id string) (*topicState, error) {
+	stored, err := c.log.State(ctx, topic)
+	if err != nil {
+		return nil, fmt.Errorf("reading the state of topic %q: %w", topic, err)
+	}
+
+	var state topicState
+	if len(stored) > 0 {
+		switch err := json.Unmarshal(stored, &state); {
+		case err != nil:
+			return nil, misuse("the state of topic %q is damaged (%v); Log.State must return the bytes of the last SaveState", topic, err)
+		case state.Version != stateVersion:
+			return nil, misuse("the state of topic %q has the version %d; use a later version of this library", topic, state.Version)
+		}
+	}
+	if state.TopicID != id {
+		state = topicState{Version: stateVersion, TopicID: id}
+	}
+	return &state, nil
+}
+
+// save stores a state if it has changed. It needs the lock.
+func (c *Copier) save(ctx context.Context, t *localTopic, state topicState) error {
+	if old := t.state.Load(); old != nil && old.equal(&state) {
+		return nil
+	}
+
+	encoded, err := json.Marshal(&state)
+	if err != nil {
+		return err
+	}
+	if err := c.log.SaveState(ctx, t.name, encoded); err != nil {
+		t.state.Store(&topicState{}) // the log may have either state, so the next use loads it
+		return fmt.Errorf("saving the state of topic %q: %w", t.name, err)
+	}
+
+	switch stored, err := c.log.State(ctx, t.name); {
+	case err != nil:
+		t.state.Store(&topicState{})
+		return fmt.Errorf("reading the state of topic %q: %w", t.name, err)
+	case !bytes.Equal(stored, encoded):
+		return misuse("the state of topic %q was not stored; Log.State must return the bytes of the last SaveState", t.name)
+	}
+	t.state.Store(&state)
+	return nil
+}
+
+// maxOwnEpochs limits the size of a state. A mirror topic that is behind by more epochs relies on the comparison of records.
+const maxOwnEpochs = 32
+
+// epochOrigin is the time of epoch 0. Epochs count seconds, so that a log from an old backup uses none of them again.
+var epochOrigin = time.Date(2025, time.January, 1, 0, 0, 0, 0, time.UTC)
+
+// beginEpoch adds an epoch that begins at these ends. Earlier epochs that began later have lost all their records.
+func (s *topicState) beginEpoch(ends []int64, now time.Time) {
+	next := ownEpoch{Epoch: 1, Starts: slices.Clone(ends)}
+	var kept []ownEpoch
+	for _, e := range s.OwnEpochs {
+		next.Epoch = e.Epoch + 1
+		starts := make([]int64, len(ends))
+		for p, end := range ends {
+			starts[p] = min(offsets.At(e.Starts, p), end)
+		}
+		if !slices.Equal(starts, ends) {
+			kept = append(kept, ownEpoch{Epoch: e.Epoch, Starts: starts})
+		}
+	}
+
+	if seconds := now.Sub(epochOrigin) / time.Second; seconds < math.MaxInt32/2 { // a wrong clock must leave room for more
+		next.Epoch = max(next.Epoch, int32(max(seconds, 0)))
+	}
+	s.OwnEpochs = append(kept[max(len(kept)+1-maxOwnEpochs, 0):], next)
+}
+
+// epochOf returns the own epoch of an offset.
+func (s *topicState) epochOf(partition int, offset int64) int32 {
+	for _, e := range slices.Backward(s.OwnEpochs) {
+		if offsets.At(e.Starts, partition) <= offset {
+			return e.Epoch
+		}
+	}
+	return 0
+}
+
+// endOfEpoch returns the offset after the last record that an own epoch still has, in a partition that ends at end.
+func (s *topicState) endOfEpoch(partition int, epoch int32, end int64) int64 {
+	for _, e := range s.OwnEpochs {
+		if e.Epoch > epoch {
+			return min(offsets.At(e.Starts, partition), end)
+		}
+	}
+	return end
+}
+
+// copiedEpochs returns [store.TopicInfo].Epochs for a mirror topic with these ends.
+func (s *topicState) copiedEpochs(ends []int64) []store.EpochEnd {
+	epochs := make([]store.EpochEnd, len(ends))
+	for p, end := range ends {
+		epochs[p] = store.EpochEnd{Epoch: s.copiedEpoch(p, end), End: end}
+	}
+	return epochs
+}
+
+// copiedEpoch returns the source's epoch in which a partition ends, or -1.
+func (s *topicState) copiedEpoch(partition int, end int64) int32 {
+	if partition < len(s.SourceEpochs) {
+		if e := s.SourceEpochs[partition]; e.MinEnd > 0 && end >= e.MinEnd {
+			return e.Epoch
+		}
+	}
+	return -1
+}
+
+// noteCopy notes that a partition is about to grow from one end to another, which is in an epoch of the source or -1.
+func (s *topicState) noteCopy(partition int, from, to int64, epoch int32) {
+	s.Copying, s.StopEnds = true, nil
+
+	var stored sourceEpoch
+	if partition < len(s.SourceEpochs) {
+		stored = s.SourceEpochs[partition]
+	}
+	next := sourceEpoch{Epoch: epoch, MinEnd: to}
+	switch {
+	case epoch < 0:
+		next = sourceEpoch{}
+	case s.copiedEpoch(partition, from) == epoch:
+		next = stored
+	}
+
+	if next != stored {
+		s.SourceEpochs = slices.Concat(s.SourceEpochs, make([]sourceEpoch, max(partition+1-len(s.SourceEpochs), 0)))
+		s.SourceEpochs[partition] = next
+	}
+}

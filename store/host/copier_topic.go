@@ -1,0 +1,123 @@
+package host
+
+import (
+	"context"
+	"crypto/rand"
+	"encoding/binary"
+	"sync"
+	"sync/atomic"
+)
+
+// localTopic is what a [Copier] keeps in memory about one name in its log.
+type localTopic struct {
+	name string
+	// held has an element while the topic is locked. Unlike a mutex, it lets a caller give up when its context is done.
+	held chan struct{}
+	// users counts the callers that have this value. The mutex of topicLocks guards it.
+	users int
+
+	// These are read without the lock, so that a slow writer does not delay the requests of other clusters.
+
+	// state is the last saved state. It is nil until the topic was found to exist.
+	state atomic.Pointer[topicState]
+	// term is the [Leader].Term of all partitions. It is odd while the log is being cut or deleted.
+	term atomic.Int64
+	// unplaced is nil, or has the new partitions of a mirror topic whose first offsets are not known yet.
+	unplaced atomic.Pointer[[]int]
+
+	// The lock guards the other fields.
+
+	gate  Gate
+	binds int64 // the value of topicLocks.binds that the gate belongs to
+	// hasOwnEpoch is set if a client was the last writer, and this process has begun an epoch for such records.
+	hasOwnEpoch bool
+	// feed is nil, or the one from which the topic was last copied.
+	feed *feed
+}
+
+// newTerm returns an even number that no earlier process has used, because a restart can lose records. It is small
+// enough for a number in JSON.
+func newTerm() int64 {
+	var random [8]byte
+	rand.Read(random[2:])
+	return 2 * int64(binary.BigEndian.Uint64(random[:]))
+}
+
+// shorten calls a function that removes records from the end of the log, and begins a new term.
+func (t *localTopic) shorten(remove func() error) error {
+	t.term.Add(1)
+	defer t.term.Add(1)
+	return remove()
+}
+
+// forget resets a topic that may have been deleted. A Fetch that waits for records looks at it again.
+func (t *localTopic) forget() {
+	if t.feed != nil {
+		t.feed.notify()
+	}
+	t.gate, t.hasOwnEpoch, t.feed = Gate{}, false, nil
+	t.state.Store(nil)
+	t.unplaced.Store(nil)
+}
+
+// topicLocks has a localTopic for each name that exists or is in use. The zero value is ready.
+type topicLocks struct {
+	binds atomic.Int64 // counts the calls of [Copier.Bind]
+
+	mu     sync.Mutex
+	byName map[string]*localTopic
+}
+
+// use returns the topic of a name without its lock. The caller must call release.
+func (all *topicLocks) use(name string) *localTopic {
+	all.mu.Lock()
+	defer all.mu.Unlock()
+
+	t := all.byName[name]
+	if t == nil {
+		if all.byName == nil {
+			all.byName = map[string]*localTopic{}
+		}
+		t = &localTopic{name: name, held: make(chan struct{}, 1)}
+		t.term.Store(newTerm())
+		all.byName[name] = t
+	}
+	t.users++
+	return t
+}
+
+// release removes the last reference to a missing topic, so that requests for arbitrary names use no memory.
+func (all *topicLocks) release(t *localTopic) {
+	all.mu.Lock()
+	defer all.mu.Unlock()
+
+	t.users--
+	if t.users == 0 && t.state.Load() == nil && t.gate == (Gate{}) {
+		delete(all.byName, t.name)
+	}
+}
+
+// lock returns the topic of a name with its lock, or the error of ctx. The caller must call unlock.
+func (all *topicLocks) lock(ctx context.Context, name string) (*localTopic, error) {
+	t := all.use(name)
+	select {
+	case t.held <- struct{}{}:
+	default:
+		select {
+		case t.held <- struct{}{}:
+		case <-ctx.Done():
+			all.release(t)
+			return nil, ctx.Err()
+		}
+	}
+
+	if binds := all.binds.Load(); t.binds != binds {
+		t.gate, t.hasOwnEpoch, t.binds = Gate{}, false, binds
+	}
+	return t, nil
+}
+
+func (all *topicLocks) unlock(t *localTopic) {
+	<-t.held
+	all.release(t)
+}

@@ -1,0 +1,271 @@
+package host
+
+import (
+	"context"
+	"encoding/binary"
+	"fmt"
+	"hash/maphash"
+	"slices"
+	"time"
+
+	"github.com/clusterlink-go/clusterlink/internal/sleep"
+	"github.com/clusterlink-go/clusterlink/store"
+)
+
+const (
+	// maxDescribed is the greatest number of topics in one call of Source.Describe.
+	maxDescribed = 1000
+	// The next call begins when the last one has returned, so that the topics that ask meanwhile share it. If a broker
+	// delays the last one for longer than slowDescription, up to maxDescribing calls are under way.
+	slowDescription = 500 * time.Millisecond
+	maxDescribing   = 4
+)
+
+// question asks for a description of one topic. It is answered by a call that begins after it was asked: an answer
+// that is shared with an earlier question could lack records that the asker must see.
+type question struct {
+	query TopicQuery
+	// isWanted reports whether the asker still waits.
+	isWanted func() bool
+	// done is closed when topic or err is set.
+	done  chan struct{}
+	topic SourceTopic
+	err   error
+}
+
+// questions are those that wait for a call. The mutex of the reader guards the fields.
+type questions struct {
+	waiting []*question
+	// calls is the number of calls under way, and lastCall the time when the newest began.
+	calls    int
+	lastCall time.Time
+	// timer is nil, or begins a call if the newest one is slow.
+	timer *time.Timer
+}
+
+// ask returns a question that gets its answer in the background, unless ctx is done before its call begins. A final
+// question is for a Drain, and does not wait behind the others.
+func (r *linkReader) ask(ctx context.Context, query TopicQuery, isFinal bool) *question {
+	q := &question{query: query, isWanted: func() bool { return ctx.Err() == nil }, done: make(chan struct{})}
+	all := &r.routine
+	if isFinal {
+		all = &r.final
+	}
+
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	all.waiting = append(all.waiting, q)
+	r.beginCall(all)
+	return q
+}
+
+// describe asks a question, and waits for its answer.
+func (r *linkReader) describe(ctx context.Context, query TopicQuery, isFinal bool) (*SourceTopic, error) {
+	return r.await(ctx, r.ask(ctx, query, isFinal))
+}
+
+func (r *linkReader) await(ctx context.Context, q *question) (*SourceTopic, error) {
+	select {
+	case <-q.done:
+		return &q.topic, q.err
+	case <-ctx.Done():
+		return nil, ctx.Err()
+	case <-r.ctx.Done():
+		return nil, ErrOvertaken
+	}
+}
+
+// beginCall begins a call for the waiting questions, now or when it is their turn. It needs the mutex.
+func (r *linkReader) beginCall(all *questions) {
+	if len(all.waiting) == 0 || all.calls == maxDescribing || r.ctx.Err() != nil {
+		return
+	}
+	if wait := time.Until(all.lastCall.Add(slowDescription)); all.calls > 0 && wait > 0 {
+		if all.timer == nil {
+			all.timer = time.AfterFunc(wait, func() {
+				r.mu.Lock()
+				defer r.mu.Unlock()
+				all.timer = nil
+				r.beginCall(all)
+			})
+		}
+		return
+	}
+
+	all.calls++
+	all.lastCall = time.Now()
+	r.all.start(func() {
+		r.answerWaiting(all)
+
+		r.mu.Lock()
+		defer r.mu.Unlock()
+		all.calls--
+		r.beginCall(all)
+	})
+}
+
+// answerWaiting makes one call for the first questions. A call names each topic once, because the answer is by name.
+func (r *linkReader) answerWaiting(all *questions) {
+	var asked, repeated []*question
+	request := DescribeRequest{Final: all == &r.final}
+	names := map[string]bool{}
+
+	r.mu.Lock()
+	for len(all.waiting) > 0 && len(asked) < maxDescribed {
+		q := all.waiting[0]
+		all.waiting[0], all.waiting = nil, all.waiting[1:]
+		switch {
+		case !q.isWanted():
+		case names[q.query.Name]:
+			repeated = append(repeated, q)
+		default:
+			names[q.query.Name] = true
+			asked, request.Topics = append(asked, q), append(request.Topics, q.query)
+		}
+	}
+	all.waiting = append(all.waiting, repeated...)
+	r.beginCall(all)
+	r.mu.Unlock()
+	if len(asked) == 0 {
+		return
+	}
+
+	answer, err := r.callDescribe(request)
+	for _, q := range asked {
+		q.err = err
+		if err == nil {
+			q.topic, q.err = answer.topic(q.query.Name)
+		}
+		close(q.done)
+	}
+}
+
+func (r *linkReader) callDescribe(request DescribeRequest) (answer DescribeAnswer, err error) {
+	r.mu.Lock()
+	l, timeout := r.link, r.limits.describeTimeout
+	r.mu.Unlock()
+
+	err = r.call(r.ctx, l, timeout, func(ctx context.Context, source Source) (err error) {
+		answer, err = source.Describe(ctx, request)
+		return err
+	})
+	switch {
+	case err != nil:
+	case answer.ClusterID == "":
+		err = misuse("Source.Describe has not named its cluster; set DescribeAnswer.ClusterID")
+	case l.RemoteClusterID != "" && answer.ClusterID != l.RemoteClusterID:
+		err = errOtherCluster
+	}
+	return answer, err
+}
+
+// topic returns the description of a topic, or why there is none.
+func (a *DescribeAnswer) topic(name string) (SourceTopic, error) {
+	t, ok := a.Topics[name]
+	switch {
+	case !ok:
+		return SourceTopic{}, fmt.Errorf("%w: the source has not described topic %q", store.ErrNotYet, name)
+	case t.Reason.ErrorCode != "":
+		return SourceTopic{}, stalledByReason(&t.Reason)
+	case t.Exists && t.Leaders != nil && len(t.Leaders) != t.Partitions:
+		return SourceTopic{}, misuse("the source topic %q has %d partitions and %d leaders; set SourceTopic.Leaders for each partition", name, t.Partitions, len(t.Leaders))
+	}
+	return t, checkDescription("the source topic", name, &t.TopicInfo)
+}
+
+// A read shows new records, and a deleted or cut log. Only a description shows new partitions, a new start or another
+// cleanup.policy. So idle topics are described from time to time, and a topic's Fetch is called only if that differs.
+
+const (
+	// A topic is described again after half the time for which it has been idle, within these limits.
+	minIdlePause, maxIdlePause = 500 * time.Millisecond, 20 * time.Second
+	// The watch looks for such topics every idleTickPerTopic for each topic of the link, within minIdlePause and
+	// maxIdleTick. So many topics don't cause more requests than few.
+	idleTickPerTopic, maxIdleTick = 5 * time.Millisecond, 10 * time.Second
+)
+
+// idleWatch is what a feed remembers for that.
+type idleWatch struct {
+	since, describedAt time.Time
+	// description is the fingerprint of the last one that the topic's Fetch has seen.
+	description uint64
+}
+
+func (w *idleWatch) pause() time.Duration {
+	return min(max(w.describedAt.Sub(w.since)/2, minIdlePause), maxIdlePause)
+}
+
+// watchIdleTopics describes the idle topics until the reader ends.
+func (r *linkReader) watchIdleTopics() {
+	tick := minIdlePause
+	for sleep.For(r.ctx, tick) == nil {
+		var due []*feed
+		due, tick = r.dueIdleFeeds()
+		for feeds := range slices.Chunk(due, maxDescribed) {
+			r.describeIdle(feeds)
+		}
+	}
+}
+
+// dueIdleFeeds returns the feeds to describe now, and the time until the next look. If one is due, those that are nearly
+// due join it, so that they share their requests from then on.
+func (r *linkReader) dueIdleFeeds() (due []*feed, tick time.Duration) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+
+	now, isAnyDue := time.Now(), false
+	for f := range r.feeds {
+		if waited, pause := now.Sub(f.idle.describedAt), f.idle.pause(); f.wake != nil && waited >= pause/2 {
+			due = append(due, f)
+			isAnyDue = isAnyDue || waited >= pause
+		}
+	}
+	if !isAnyDue {
+		due = nil
+	}
+	return due, min(max(time.Duration(len(r.feeds))*idleTickPerTopic, minIdlePause), maxIdleTick)
+}
+
+// describeIdle wakes the topics whose source has changed or can't be described. Their Fetch describes the source again,
+// and shows the error.
+func (r *linkReader) describeIdle(feeds []*feed) {
+	request := DescribeRequest{Topics: make([]TopicQuery, len(feeds))}
+	for i, f := range feeds {
+		request.Topics[i].Name = f.topic
+	}
+	answer, failure := r.callDescribe(request)
+
+	var wakes []func()
+	r.mu.Lock()
+	now := time.Now()
+	for _, f := range feeds {
+		topic, err := answer.topic(f.topic)
+		mayHideCut := !f.hasTerms && f.idle.pause() == maxIdlePause
+		f.idle.describedAt = now
+		if f.wake != nil && (failure != nil || err != nil || mayHideCut || topic.fingerprint() != f.idle.description) {
+			wakes = append(wakes, f.notifyLocked())
+		}
+	}
+	r.mu.Unlock()
+
+	for _, wake := range wakes {
+		wake()
+	}
+}
+
+var fingerprintSeed = maphash.MakeSeed()
+
+// fingerprint returns a hash of all that a description says without being asked for epochs or a time.
+func (t *SourceTopic) fingerprint() uint64 {
+	text := fmt.Appendf(make([]byte, 0, 256), "%s %t %d", t.ID, t.Compacted, t.TombstoneRetention)
+	for _, list := range [...][]int64{t.StartOffsets, t.StableOffsets, t.EndOffsets, t.LeaderEnds} {
+		text = binary.AppendVarint(text, int64(len(list)))
+		for _, offset := range list {
+			text = binary.AppendVarint(text, offset)
+		}
+	}
+	for _, leader := range t.Leaders {
+		text = binary.AppendVarint(binary.AppendVarint(text, int64(leader.Broker)), leader.Term)
+	}
+	return maphash.Bytes(fingerprintSeed, text)
+}

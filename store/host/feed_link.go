@@ -1,0 +1,200 @@
+package host
+
+import (
+	"context"
+	"fmt"
+	"log/slog"
+	"runtime/debug"
+	"strconv"
+	"sync"
+	"time"
+
+	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/linkinfo"
+)
+
+// The files feed*.go read the sources of a Copier. The duties of a host are per topic, but a source must be read per
+// link, or thousands of topics would flood it. So the work is split:
+//
+//   - A linkReader makes all requests of a link in the background. It never changes the log.
+//   - A feed is the part of a linkReader that belongs to one topic. It has a cursor for each partition, where the chunks
+//     wait that were read.
+//   - A queue has the cursors of a broker that are read by the same request.
+//   - The Fetch or Drain of a topic takes the chunks from its feed, and appends them.
+
+// linkReaders has the linkReader of each link that has a feed, for one call of Run.
+type linkReaders struct {
+	ctx    context.Context // that of Run, for the requests that outlast a duty
+	logger *slog.Logger
+
+	mu     sync.Mutex
+	byLink map[link.ID]*linkReader
+
+	// starting is held while a goroutine starts, so that none does once wait has begun.
+	starting   sync.Mutex
+	goroutines sync.WaitGroup
+}
+
+// start runs a function in the background, unless Run is ending.
+func (all *linkReaders) start(work func()) {
+	all.starting.Lock()
+	defer all.starting.Unlock()
+	if all.ctx.Err() == nil {
+		all.goroutines.Go(work)
+	}
+}
+
+// wait returns when all requests have returned. The context must be done.
+func (all *linkReaders) wait() {
+	all.starting.Lock()
+	defer all.goroutines.Wait()
+	defer all.starting.Unlock()
+}
+
+// open returns a new feed for a source topic. The caller must close it.
+func (all *linkReaders) open(c *Copier, l *store.Link, topic string) *feed {
+	all.mu.Lock()
+	defer all.mu.Unlock()
+
+	r := all.byLink[l.ID]
+	if r == nil {
+		r = &linkReader{all: all, id: l.ID, connect: c.connect, feeds: map[*feed]struct{}{}, brokers: map[int32]*brokerQueues{}}
+		r.ctx, r.cancel = context.WithCancel(all.ctx)
+		r.link, r.limits = l, limitsOf(l)
+		if all.byLink == nil {
+			all.byLink = map[link.ID]*linkReader{}
+		}
+		all.byLink[l.ID] = r
+		all.start(r.watchIdleTopics)
+	}
+	r.use(l)
+
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	f := &feed{reader: r, topic: topic}
+	r.feeds[f] = struct{}{}
+	return f
+}
+
+// close ends the reading of a feed, and with the last feed of a link all its requests.
+func (f *feed) close() {
+	r := f.reader
+	r.all.mu.Lock()
+	defer r.all.mu.Unlock()
+	r.mu.Lock()
+	defer r.mu.Unlock()
+
+	if f.isClosed {
+		return
+	}
+	f.dropCursors()
+	f.isClosed, f.wake = true, nil
+	signal(f.changed)
+
+	delete(r.feeds, f)
+	if len(r.feeds) == 0 {
+		r.cancel()
+		delete(r.all.byLink, r.id)
+	}
+}
+
+// linkReader makes the requests of one link to its source. Its mutex also guards its feeds, cursors and queues. It is
+// never held during a call of the source, the log or the scheduler.
+type linkReader struct {
+	all     *linkReaders
+	id      link.ID
+	connect func(context.Context, *store.Link) (Source, error)
+	ctx     context.Context // done when the last feed is closed
+	cancel  context.CancelFunc
+
+	mu      sync.Mutex
+	link    *store.Link
+	limits  readLimits
+	feeds   map[*feed]struct{}
+	brokers map[int32]*brokerQueues
+	// waitingBytes is the size of the chunks that are read but not appended.
+	waitingBytes int
+	// routine and final are the descriptions that are wanted, for Fetch and for Drain.
+	routine, final questions
+}
+
+// use takes a version of the link, unless it has a newer one. The reads under way with other configs are canceled,
+// because they may hang at an address that was just corrected.
+func (r *linkReader) use(l *store.Link) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if l == r.link || l.Revision < r.link.Revision {
+		return
+	}
+
+	isReconfigured := !linkinfo.SameConfigs(l, r.link)
+	r.link = l
+	if !isReconfigured {
+		return
+	}
+	r.limits = limitsOf(l)
+	for _, b := range r.brokers {
+		for q := range b.all {
+			q.abandon()
+		}
+	}
+}
+
+// call makes one request. A panic becomes an error, as it does in a duty.
+func (r *linkReader) call(ctx context.Context, l *store.Link, timeout time.Duration, request func(context.Context, Source) error) (err error) {
+	limited, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+	defer func() {
+		if value := recover(); value != nil {
+			err = fmt.Errorf("host: panic: %v", value)
+			r.all.logger.LogAttrs(ctx, slog.LevelError, "a request to a source has panicked",
+				slog.Any("error", err), slog.String("link", l.Name), slog.String("stack", string(debug.Stack())))
+		}
+	}()
+
+	source, err := r.connect(limited, l)
+	if err == nil {
+		err = request(limited, source)
+	}
+	if err != nil && limited.Err() != nil && ctx.Err() == nil {
+		return lateError{timeout}
+	}
+	return err
+}
+
+// lateError is a request that has reached its timeout.
+type lateError struct{ timeout time.Duration }
+
+func (e lateError) Error() string {
+	return fmt.Sprintf("the source has not answered within %v", e.timeout.Round(time.Second))
+}
+
+func (lateError) Unwrap() error { return store.ErrPeerUnreachable }
+
+// readLimits are the configs of a link that apply to its requests.
+type readLimits struct {
+	answerBytes, partitionBytes  int
+	maxWait, backoff             time.Duration
+	readTimeout, describeTimeout time.Duration
+}
+
+func limitsOf(l *store.Link) readLimits {
+	return readLimits{
+		answerBytes:     bytesOf(l, "replica.fetch.response.max.bytes"),
+		partitionBytes:  bytesOf(l, "replica.fetch.max.bytes"),
+		maxWait:         l.Duration("replica.fetch.wait.max.ms"),
+		backoff:         l.Duration("replica.fetch.backoff.ms"),
+		readTimeout:     l.Duration("replica.socket.timeout.ms"),
+		describeTimeout: l.Duration("request.timeout.ms"),
+	}
+}
+
+// bytesOf returns a size. It is at least 1, which reads one entry at a time.
+func bytesOf(l *store.Link, key string) int {
+	size, err := strconv.ParseInt(l.ValueOrDefault(key), 10, 32)
+	if err != nil { // an import can store a value that no request could
+		return bytesOf(&store.Link{}, key)
+	}
+	return max(int(size), 1)
+}

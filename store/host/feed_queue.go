@@ -1,0 +1,390 @@
+package host
+
+import (
+	"container/list"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/clusterlink-go/clusterlink/internal/sleep"
+	"github.com/clusterlink-go/clusterlink/link"
+)
+
+const (
+	// shortWait is how long the source waits for records, unless the partitions are idle. A partition that joins a queue
+	// waits for the request under way, so this is the most that joining costs.
+	shortWait = 100 * time.Millisecond
+	// idleAfter is how long a partition counts as live after its last record.
+	idleAfter = 5 * time.Second
+	// maxApart is the number of further queues of a broker, for partitions that make a request slow.
+	maxApart = 4
+)
+
+// brokerQueues has the queues of one broker. Each has at most one request under way, so an idle link has one request for
+// each broker, and a busy link four.
+type brokerQueues struct {
+	// urgent has the cursors of promotions, reversals and comparisons. backlog has those that are behind. live has those
+	// that got a record lately, so that their requests stay small beside thousands of idle partitions.
+	urgent, backlog, live, idle queue
+	// apart has cursors whose request was slow or failed. They are divided again and again until the partition that
+	// causes that is alone.
+	apart [maxApart]queue
+
+	throttledAt time.Time
+}
+
+func (b *brokerQueues) all(yield func(*queue) bool) {
+	for _, q := range [...]*queue{&b.urgent, &b.backlog, &b.live, &b.idle} {
+		if !yield(q) {
+			return
+		}
+	}
+	for i := range b.apart {
+		if !yield(&b.apart[i]) {
+			return
+		}
+	}
+}
+
+// queue has cursors that are read together, in the order of their turns. A goroutine reads them while there are any.
+// The mutex of the reader guards the fields, and the methods need it unless their comment says otherwise.
+type queue struct {
+	reader  *linkReader
+	broker  *brokerQueues
+	isApart bool
+
+	cursors   list.List // of *cursor
+	isRunning bool
+	// changed tells the goroutine that a cursor may have become readable.
+	changed chan struct{}
+	// cancel is nil, or cancels the request under way.
+	cancel context.CancelFunc
+	size   readSize
+}
+
+// place puts a cursor into the queue that its state calls for.
+func (r *linkReader) place(c *cursor) {
+	b := r.brokers[c.leader.Broker]
+	if b == nil {
+		b = &brokerQueues{}
+		for q := range b.all {
+			q.reader, q.broker, q.changed = r, b, make(chan struct{}, 1)
+		}
+		for i := range b.apart {
+			b.apart[i].isApart = true
+		}
+		r.brokers[c.leader.Broker] = b
+	}
+
+	switch {
+	case c.next >= c.until:
+		c.moveTo(nil)
+	case c.feed.isUrgent:
+		c.moveTo(&b.urgent)
+	case c.next < c.end:
+		c.moveTo(&b.backlog)
+	case c.queue != &b.idle || time.Now().Before(c.idleAt):
+		c.moveTo(&b.live)
+	}
+}
+
+// moveTo puts a cursor at the end of another queue, or into none. It needs the mutex.
+func (c *cursor) moveTo(q *queue) {
+	if c.queue == q {
+		return
+	}
+	if c.queue != nil {
+		c.queue.cursors.Remove(c.element)
+		signal(c.queue.changed)
+	}
+
+	c.queue, c.element = q, nil
+	if q == nil {
+		return
+	}
+	c.element = q.cursors.PushBack(c)
+	signal(q.changed)
+	if !q.isRunning {
+		q.isRunning = true
+		q.reader.all.start(q.run)
+	}
+}
+
+// abandon cancels the request under way, whose answer is of no use any more.
+func (q *queue) abandon() {
+	if q.cancel != nil {
+		q.cancel()
+	}
+}
+
+// read is one request of a queue.
+type read struct {
+	ReadRequest
+	// cursors has the cursor of each span.
+	cursors []*cursor
+
+	answer ReadAnswer
+	err    error
+	took   time.Duration
+}
+
+// run reads until the queue is empty. It takes the mutex itself.
+func (q *queue) run() {
+	r := q.reader
+	for r.ctx.Err() == nil {
+		r.mu.Lock()
+		q.collectIdle()
+		if q.cursors.Len() == 0 {
+			q.isRunning = false
+			r.mu.Unlock()
+			return
+		}
+		next, retryAt := q.nextRead()
+		if next == nil {
+			r.mu.Unlock()
+			q.awaitChange(retryAt)
+			continue
+		}
+		ctx, cancel := context.WithCancel(r.ctx)
+		q.cancel = cancel
+		l, timeout := r.link, r.limits.readTimeout+next.MaxWait
+		r.mu.Unlock()
+
+		began := time.Now()
+		next.err = r.call(ctx, l, timeout, func(ctx context.Context, source Source) (err error) {
+			next.answer, err = source.Read(ctx, next.ReadRequest)
+			return err
+		})
+		next.took = time.Since(began)
+
+		if ctx.Err() == nil {
+			for _, wake := range q.deliver(next) {
+				wake()
+			}
+			_ = sleep.For(ctx, next.pause()) // it only fails if the request was abandoned
+		}
+		cancel()
+	}
+}
+
+// maxThrottle limits the pause that a source can demand, so that a lifted quota is noticed.
+const maxThrottle = 30 * time.Second
+
+// pause returns the time until the queue's next request. After an empty answer it is the rest of the wait, because a
+// source that can't wait for records would be asked without end.
+func (rd *read) pause() time.Duration {
+	pause := min(rd.answer.Throttle, maxThrottle)
+	if rd.err == nil && !slices.ContainsFunc(rd.answer.Chunks, func(c Chunk) bool { return c.isNews(rd.Spans) }) {
+		pause = max(pause, rd.MaxWait-rd.took)
+	}
+	return pause
+}
+
+// isNews reports whether a chunk has offsets or a problem.
+func (c *Chunk) isNews(spans []Span) bool {
+	return c.Outdated || c.Reason.ErrorCode != "" || c.Span >= 0 && c.Span < len(spans) && c.Next > spans[c.Span].From
+}
+
+// awaitChange returns when a cursor may be readable. retryAt is zero, or the end of a cursor's pause. It needs no mutex.
+func (q *queue) awaitChange(retryAt time.Time) {
+	var retry <-chan time.Time
+	if !retryAt.IsZero() {
+		retry = time.After(time.Until(retryAt))
+	}
+
+	select {
+	case <-q.changed:
+	case <-retry:
+	case <-q.reader.ctx.Done():
+	}
+}
+
+// collectIdle moves the cursors without recent records from the live queue to the idle one. It does so only when the
+// idle queue is about to make a request, because they would not be read until then.
+func (q *queue) collectIdle() {
+	b := q.broker
+	if q != &b.idle && (q != &b.live || b.idle.isRunning) {
+		return
+	}
+
+	now := time.Now()
+	for e := b.live.cursors.Front(); e != nil; {
+		c := e.Value.(*cursor)
+		e = e.Next()
+		if !now.Before(c.idleAt) {
+			c.moveTo(&b.idle)
+		}
+	}
+}
+
+// nextRead returns the request for the cursors that can be read now. If there is none, it returns nil, and zero or the
+// time when a cursor's pause ends.
+func (q *queue) nextRead() (_ *read, retryAt time.Time) {
+	now, limits := time.Now(), &q.reader.limits
+	next := &read{cursors: make([]*cursor, 0, q.cursors.Len())}
+	isWhole := true
+	for e := q.cursors.Front(); e != nil; e = e.Next() {
+		switch c := e.Value.(*cursor); {
+		case c.problem != nil && now.Before(c.retryAt):
+			if retryAt.IsZero() || c.retryAt.Before(retryAt) {
+				retryAt = c.retryAt
+			}
+		case c.feed.hasRoom():
+			next.cursors = append(next.cursors, c)
+		default:
+			isWhole = false
+		}
+	}
+	if len(next.cursors) == 0 {
+		return nil, retryAt
+	}
+
+	next.MaxWait = min(shortWait, limits.maxWait)
+	if q == &q.broker.idle && isWhole {
+		next.MaxWait = limits.maxWait
+	}
+
+	var partitionBytes int
+	next.MaxBytes, partitionBytes = q.size.limits(limits, len(next.cursors))
+	next.Spans = make([]Span, len(next.cursors))
+	for i, c := range next.cursors {
+		next.Spans[i] = Span{Topic: c.feed.topic, TopicID: c.feed.topicID, Partition: c.partition, Leader: c.leader, From: c.next, MaxBytes: partitionBytes}
+		if c.maxBytes > 0 {
+			next.Spans[i].MaxBytes = min(c.maxBytes, partitionBytes)
+		}
+	}
+	return next, time.Time{}
+}
+
+// deliver hands the result of a read to its cursors. It takes the mutex itself, and returns the functions that wake
+// the topics with news.
+func (q *queue) deliver(rd *read) (wakes []func()) {
+	r := q.reader
+	r.mu.Lock()
+	defer r.mu.Unlock()
+
+	now := time.Now()
+	if rd.answer.Throttle > 0 {
+		q.broker.throttledAt = now
+	}
+	chunks := rd.chunksBySpan()
+	isSuspect := q.size.adapt(rd, &r.limits)
+
+	var asked []*cursor
+	isAnyServed := false
+	for i, c := range rd.cursors {
+		if c.queue == nil || c.next != rd.Spans[i].From { // it was dropped, or another queue has read it meanwhile
+			continue
+		}
+
+		chunk, hadProblem := chunks[i], c.problem != nil
+		c.problem = rd.problemOf(chunk, c.next)
+		hasRecords := c.problem == nil && chunk != nil && chunk.Next > c.next
+		switch {
+		case c.problem != nil:
+			c.retryAt, c.wantsCheck = now.Add(r.limits.backoff), true
+		case hasRecords:
+			c.add(chunk, now)
+			c.queue.cursors.MoveToBack(c.element)
+			isAnyServed = true
+		}
+
+		if c.problem != nil || hasRecords || hadProblem {
+			if wake := c.feed.notifyLocked(); wake != nil {
+				wakes = append(wakes, wake)
+			}
+		}
+		switch {
+		case c.next >= c.until:
+			c.moveTo(nil)
+		case c.queue != q:
+		case isSuspect:
+			asked = append(asked, c)
+		case hasRecords || q.isApart && rd.err == nil:
+			r.place(c)
+		}
+	}
+
+	// Only the first entry of an answer may be larger than the limits, so each partition must come first in its turn.
+	if first := q.cursors.Front(); first != nil && !isAnyServed {
+		q.cursors.MoveToBack(first)
+	}
+	q.divide(asked)
+	return wakes
+}
+
+// chunksBySpan returns the chunks of an answer by the index of their span. An answer that names no span becomes an error.
+func (rd *read) chunksBySpan() map[int]*Chunk {
+	chunks := make(map[int]*Chunk, len(rd.answer.Chunks))
+	for i := range rd.answer.Chunks {
+		c := &rd.answer.Chunks[i]
+		if rd.err == nil && (c.Span < 0 || c.Span >= len(rd.Spans) || chunks[c.Span] != nil) {
+			rd.err = misuse("Source.Read has returned a chunk for span %d, which is unknown or has one already; set Chunk.Span", c.Span)
+		}
+		chunks[c.Span] = c
+	}
+	return chunks
+}
+
+// problemOf returns why a span was not read, or nil. chunk is nil if the answer omits the span.
+func (rd *read) problemOf(chunk *Chunk, from int64) error {
+	if late, ok := errors.AsType[lateError](rd.err); ok {
+		return Stalled(link.TaskInternalError, fmt.Errorf("%w; if the network is that slow, raise replica.socket.timeout.ms", late))
+	}
+
+	switch {
+	case rd.err != nil, chunk == nil:
+		return rd.err
+	case chunk.Reason.ErrorCode != "":
+		return stalledByReason(&chunk.Reason)
+	case chunk.Outdated:
+		return errOutdated
+	case len(chunk.Entries) == 0 && chunk.Next <= from:
+		return nil
+	}
+	if err := chunk.check(from); err != nil {
+		return misuse("Source.Read: %v", err)
+	}
+	return nil
+}
+
+func stalledByReason(reason *link.LinkTaskError) error {
+	return Stalled(reason.ErrorCode, errors.New(reason.ErrorMessage))
+}
+
+// add keeps a chunk until a duty takes it. It needs the mutex.
+func (c *cursor) add(chunk *Chunk, now time.Time) {
+	f, size := c.feed, sizeOf(chunk.Entries)
+	f.arrivals++
+	f.waitingBytes += size
+	f.reader.waitingBytes += size
+
+	c.waiting = append(c.waiting, arrival{Chunk: *chunk, cursor: c, from: c.next, number: f.arrivals})
+	c.next, c.end, c.idleAt = chunk.Next, max(c.end, chunk.End), now.Add(idleAfter)
+}
+
+// divide moves the cursors of a slow or failed request into two queues of their own, as far as there are free ones.
+func (q *queue) divide(cursors []*cursor) {
+	if q.isApart && len(cursors) < 2 || len(cursors) == 0 {
+		return
+	}
+
+	halves := [][]*cursor{cursors[len(cursors)/2:]}
+	if !q.isApart && len(cursors) > 1 {
+		halves = append(halves, cursors[:len(cursors)/2])
+	}
+	for i := range q.broker.apart {
+		free := &q.broker.apart[i]
+		if len(halves) == 0 || free.cursors.Len() > 0 {
+			continue
+		}
+
+		free.size = q.size
+		for _, c := range halves[0] {
+			c.moveTo(free)
+		}
+		halves = halves[1:]
+	}
+}

@@ -1,0 +1,73 @@
+package host
+
+import (
+	"cmp"
+	"time"
+)
+
+const (
+	// A queue first asks for firstBytes, and never for less than leastBytes unless the link's configs say so.
+	firstBytes = 1 << 20
+	leastBytes = 32 << 10
+	// An answer should need about quickAnswer, beside the wait for records: that makes the round trip a small part of it,
+	// and lets the next partitions have their turn soon. Twice that is late.
+	quickAnswer = time.Second
+	lateAnswer  = 2 * quickAnswer
+	// answersPerRound is the number of answers within which each partition of a queue should get its turn. With one,
+	// the parts would be small, and Kafka ends each part with a piece of a batch that is sent again.
+	answersPerRound = 5
+)
+
+// readSize decides how much a queue asks for. It finds the speed of the network and of a quota by the answers, because
+// a request for more than these allow is never answered, or only with nothing. The zero value is ready.
+type readSize struct {
+	// answerBytes is the size for the next answer, or 0 before the first.
+	answerBytes int
+	// entryBytes is the size of the largest entry in the last answer that had one.
+	entryBytes int
+}
+
+// limits returns the limits of a request for a number of partitions: for the answer, and for each partition.
+func (s *readSize) limits(config *readLimits, partitions int) (answerBytes, partitionBytes int) {
+	answerBytes = min(cmp.Or(s.answerBytes, firstBytes), config.answerBytes)
+	share := max(answersPerRound*answerBytes/partitions, cmp.Or(s.entryBytes, firstBytes))
+	return s.inWholeEntries(answerBytes), s.inWholeEntries(min(share, answerBytes, config.partitionBytes))
+}
+
+// inWholeEntries rounds a size down, so that less of an answer is a piece of an entry.
+func (s *readSize) inWholeEntries(size int) int {
+	if s.entryBytes == 0 || size < s.entryBytes {
+		return size
+	}
+	return size - size%s.entryBytes
+}
+
+// adapt takes the result of a read. It reports whether that was slow or has failed for another cause than its size, so
+// that one of its partitions may be the cause.
+func (s *readSize) adapt(rd *read, config *readLimits) (isSuspect bool) {
+	got, largest := 0, 0
+	for i := range rd.answer.Chunks {
+		for _, e := range rd.answer.Chunks[i].Entries {
+			got, largest = got+len(e.Data), max(largest, len(e.Data))
+		}
+	}
+	s.entryBytes = cmp.Or(largest, s.entryBytes)
+
+	asked := min(cmp.Or(s.answerBytes, firstBytes), config.answerBytes)
+	next, isFull := asked, got >= min(asked, config.partitionBytes)/4
+	switch {
+	case rd.err != nil:
+		next, isSuspect = leastBytes, asked <= leastBytes
+	case rd.answer.Throttle > 0:
+		next = asked / 2
+	case rd.took > lateAnswer+rd.MaxWait && !isFull:
+		isSuspect = true
+	case rd.took > lateAnswer+rd.MaxWait:
+		next = min(asked/2, int(float64(got)*quickAnswer.Seconds()/rd.took.Seconds()))
+	case rd.took < quickAnswer && isFull:
+		next = 2 * asked
+	}
+
+	s.answerBytes = min(max(next, leastBytes), config.answerBytes)
+	return isSuspect
+}

@@ -1,0 +1,66 @@
+package host
+
+import "context"
+
+// This file has what a host does differently for the jobs of a Copier. The Copier announces itself in each job, so a
+// server has no option to forget, and a data plane that wraps the Copier needs none either.
+
+// copierCall is what a Copier has told about one call of Fetch or Drain. The mutex of checks guards it.
+type copierCall struct {
+	// copier is nil for another data plane.
+	copier *Copier
+	feed   *feed
+	// source is nil, or the description that [Job.CheckSource] is judging.
+	source *SourceTopic
+}
+
+func (c *checks) noteCopier(copier *Copier, f *feed) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.copierCall = copierCall{copier: copier, feed: f}
+}
+
+func (c *checks) noteSource(source *SourceTopic) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.copierCall.source = source
+}
+
+func (c *checks) lastCopierCall() copierCall {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.copierCall
+}
+
+// checksGaps reports whether the job's data plane calls [Job.CheckGap].
+func (j *Job) checksGaps() bool {
+	return j.duty.host.opts.ChecksGaps || j.checks.lastCopierCall().copier != nil
+}
+
+// openFeed returns the feed of the topic, which it opens if there is none. It stays open until no duty copies the topic.
+func (o *observation) openFeed(ctx context.Context, open func() *feed) (*feed, error) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+
+	if err := ctx.Err(); err != nil { // closeFeed may have been called already
+		return nil, err
+	}
+	if o.feed == nil {
+		o.feed = open()
+	}
+	return o.feed, nil
+}
+
+// closeFeed ends the reading for a topic whose duties were canceled. The observation may be nil.
+func (o *observation) closeFeed() {
+	if o == nil {
+		return
+	}
+
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	if o.feed != nil {
+		o.feed.close()
+		o.feed = nil
+	}
+}
