@@ -42,6 +42,7 @@ var ownWords = [...]struct {
 	{codes.PeerNotFenced, "The other cluster has not yet made topic '{topic}' read-only."},
 	{codes.NotFenced, "Producers' records may still reach topic '{topic}'."},
 	{codes.StaleRequest, "The request is out of date: topic '{topic}' has changed since."},
+	{codes.IncompleteReport, "The report about topic '{topic}' lacks the offsets or the sequence number of a stop."},
 	{codes.NotCaughtUp, "Mirror topic '{topic}' has not caught up with its source."},
 	{codes.NotSynced, "Topic configs or consumer offsets of '{topic}' are not completely copied."},
 	{codes.GroupInUse, "A consumer group of topic '{topic}' is active."},

@@ -6,10 +6,10 @@ import (
 	"strings"
 )
 
-// Facts is a set of conditions that are true when an event arrives. The host reports
-// some of them (the peer is reachable, a consumer group is active); the step derives
-// the others from the stored state, the event and the policy. The zero Facts is the
-// empty set. It is a comparable value.
+// Facts is a set of conditions that are true when an event arrives, for the guards of a table. Don't assemble one by
+// hand, because a forgotten fact can be the unsafe answer: [DeriveMirrorEvent] and [DeriveLinkEvent] set the facts of an
+// event, and the step adds those of the stored state and the policy. The zero Facts is the empty set. It is a
+// comparable value.
 type Facts uint64
 
 // Facts that the host reports with a mirror event.
@@ -99,7 +99,13 @@ const (
 	Filtered
 	// Enabled: the feature of the task is switched on.
 	Enabled
+	// CreatedPaused: the request that creates the link sets cluster.link.paused.
+	CreatedPaused
 )
+
+// PeerReadOnly is a fact that the host reports with [EventPeerFenced]: the peer's topic is PENDING_MIRROR for the reverse
+// under way, and its host has reported [EventFenced]. Only [Policy].CompleteReports demands it.
+const PeerReadOnly Facts = 1 << 39
 
 // Facts that a host reports if it finds that a store has lost data, or may have. Each gives one report another effect.
 // Package store sets them itself, and ignores them in the reports of its host.
@@ -128,6 +134,8 @@ const (
 	swapUnchecked
 	// awaitsFence: Policy.AwaitFence.
 	awaitsFence
+	// incompleteReport: Policy.CompleteReports is set, and the event lacks something.
+	incompleteReport
 )
 
 // toldByHost are the facts that the host may set on an event.
@@ -135,6 +143,14 @@ const toldByHost = Facts(1<<16-1) | Threshold | Facts(1<<16-1)<<32
 
 // Has reports whether all of want is in f.
 func (f Facts) Has(want Facts) bool { return f&want == want }
+
+// when returns f if a condition is true, and otherwise the empty set.
+func (f Facts) when(condition bool) Facts {
+	if condition {
+		return f
+	}
+	return 0
+}
 
 // String returns the names joined with commas, "-" for the empty set.
 func (f Facts) String() string {

@@ -47,6 +47,8 @@ var factTable = []factRow{
 	{Validated, "validated", "the remote checks passed or were switched off", "the remote checks did not pass"},
 	{Filtered, "filtered", "the feature's filters are set", "the feature's filters are not set"},
 	{Enabled, "enabled", "the feature is switched on", "the feature is switched off"},
+	{CreatedPaused, "created-paused", "the request sets cluster.link.paused", "the request does not set cluster.link.paused"},
+	{PeerReadOnly, "peer-read-only", "the other cluster has reported the fence of this reverse", "the other cluster has not reported the fence of this reverse"},
 	{Unconfirmed, "unconfirmed", "the order to restore may be from an old export or backup", "the order to restore is not in doubt"},
 	{PeerReleased, "peer-released", "the other cluster has released its fence for this reverse", "the other cluster has not released its fence for this reverse"},
 	{SourceAhead, "source-ahead", "the source topic has a sequence number that this topic has not seen", "the source topic has no sequence number that this topic has not seen"},
@@ -55,6 +57,7 @@ var factTable = []factRow{
 	{midReverseFailover, "mid-reverse-failover", "the policy accepts failover during a reverse", "the policy does not accept failover during a reverse"},
 	{swapUnchecked, "swap-unchecked", "the policy lets a fenced topic follow any stop", "the policy lets a fenced topic follow only the stop of its own reverse"},
 	{awaitsFence, "awaits-fence", "the hosts report fences", "the hosts do not report fences"},
+	{incompleteReport, "incomplete-report", "the report lacks something that the policy demands", "the report has all that the policy demands"},
 }
 
 // row returns the row of a single fact.

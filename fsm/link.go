@@ -52,6 +52,7 @@ func linkAbsentRows() []Row {
 	s := at(linkAbsent)
 	return slices.Concat([]Row{
 		s.no(EventCreateLink, without(Validated), codes.NotValidated, cited{"L4", doc, "OAS 7464; DOC-TR; L5; L6; L8"}),
+		s.goes(EventCreateLink, need(CreatedPaused), linkPaused, cited{"L16", inf, "from L1 and L16"}),
 		s.goes(EventCreateLink, always, linkActive, cited{"L1", doc, "OAS 7464; CLI command_link_create.go:107; L2"}),
 	}, each(linkEvents[1:], func(e Event) Row { return s.says(e, always, codes.NoSuchLink, textNoLink, noLink) }))
 }
@@ -133,7 +134,7 @@ const linkAbsent State = "ABSENT"
 
 // StepLink applies an event to the state of a link half. It returns the verdict and
 // the next state, which is s unless the event is accepted. It is pure and does not
-// allocate.
+// allocate. Get e from [DeriveLinkEvent].
 func StepLink(s HalfState, e LinkEvent) (HalfState, Verdict) {
 	return stepLinkBy(linkTable, linkState(s), s, e)
 }
@@ -155,6 +156,9 @@ func linkState(s HalfState) State {
 	}
 	return State(DisplayLink(s))
 }
+
+// LinkFacts is like [MirrorFacts], for [StepLink].
+func LinkFacts(s HalfState, e LinkEvent) Facts { return linkFacts(&s, &e) }
 
 // linkFacts returns the facts of the host, and the facts that follow from state and
 // event.
@@ -181,7 +185,7 @@ func moveLink(s *HalfState, e *LinkEvent) {
 	before := s.Health
 	switch e.Name {
 	case EventCreateLink:
-		*s = HalfState{Health: Healthy}
+		*s = HalfState{Health: Healthy, Paused: e.Facts.Has(CreatedPaused)}
 	case EventDeleteLink:
 		*s = HalfState{}
 		return

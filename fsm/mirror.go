@@ -65,6 +65,7 @@ var (
 	late    = cited{"M7", inf, ours}
 	report  = cited{"M2", inf, "own contract of host and machine"}
 	giveUp  = cited{"M15", inf, "own decision"}
+	lacking = cited{"M16", inf, "own contract of host and machine"}
 )
 
 // Sources of the rows for stores that have lost data.
@@ -189,6 +190,7 @@ func pendingStoppedRows() []Row {
 		s.skip(EventPeerAbort, always, codes.StaleRequest, late),
 		s.skip(EventSynchronized, need(ReverseUnderWay), codes.AlreadySo, report),
 		s.no(EventSynchronized, always, codes.OutOfPlace, report),
+		s.no(EventDrained, need(incompleteReport), codes.IncompleteReport, lacking),
 		s.ok(EventDrained, need(FailoverUnderWay|Interrupted), link.MirrorStopped, withdraw),
 		s.ok(EventDrained, need(FailoverUnderWay), link.MirrorStopped, cited{"T30", doc, "OAS 10805; TF 280; LAB1"}),
 		s.no(EventDrained, without(CaughtUp), codes.NotCaughtUp, cited{"T23", inf, "DOC-MT as paraphrased; PAT1"}),
@@ -258,6 +260,7 @@ func pendingSynchronizeRows() []Row {
 	}, s.pending(), []Row{
 		s.ok(EventFailover, need(midReverseFailover), link.MirrorPendingStopped, midway),
 		s.no(EventFailover, always, codes.MidReverse, midway),
+		s.no(EventPeerFenced, need(SameAttempt|incompleteReport), codes.PeerNotFenced, lacking),
 		s.ok(EventPeerFenced, need(SameAttempt), link.MirrorPendingSynchronize, cited{"T40", inf, ours}),
 		s.skip(EventPeerFenced, always, codes.StaleRequest, late),
 		s.no(EventSynchronized, without(PeerFenced), codes.PeerNotFenced, cited{"T41", inf, ours}),
@@ -301,6 +304,7 @@ func pendingSetupRows() []Row {
 		s.ok(EventPeerReverse, need(FreshRequest), link.MirrorPendingMirror, late),
 		s.skip(EventPeerReverse, always, codes.StaleRequest, late),
 		s.no(EventOffsetsAgreed, unfenced, codes.NotFenced, cited{"T50", inf, ours}),
+		s.no(EventOffsetsAgreed, need(incompleteReport), codes.IncompleteReport, lacking),
 		s.no(EventOffsetsAgreed, need(GroupActive), codes.GroupInUse, cited{"T51", obs, "LAB2:192,421"}),
 		s.ok(EventOffsetsAgreed, always, link.MirrorPendingRestore, cited{"T51", obs, "LAB2:295; PAT1"}),
 		s.ok(EventStalled, always, link.MirrorPendingSetupForRestore, cited{"T53", obs, "OAS 20628; LAB2:421"}),

@@ -9,6 +9,8 @@ import (
 // StepMirror applies an event to the state of a topic. It returns the verdict and the
 // next state, which is s unless the event is accepted. It is pure and does not
 // allocate. A status or event that the table does not have is rejected.
+//
+// Get e from [DeriveMirrorEvent] and p from [SafePolicy], and store the whole next state before you act on it.
 func StepMirror(s MirrorState, e MirrorEvent, p Policy) (MirrorState, Verdict) {
 	return StepMirrorBy(mirrorTable, s, e, p)
 }
@@ -16,12 +18,19 @@ func StepMirror(s MirrorState, e MirrorEvent, p Policy) (MirrorState, Verdict) {
 // StepMirrorBy is [StepMirror] with t instead of the table of [Mirror]. t must have all its
 // states and events, as a result of [Table.Extend] does.
 func StepMirrorBy(t *Table, s MirrorState, e MirrorEvent, p Policy) (next MirrorState, v Verdict) {
-	v = t.Next(State(s.Status), e.Name, mirrorFacts(&s, &e)|p.facts())
+	v = t.Next(State(s.Status), e.Name, mirrorFacts(&s, &e)|p.facts(&e))
 	next = s
 	if v.Verdict == Accept {
 		moveMirror(&next, &e, &v.Outcome, p.AwaitFence)
 	}
 	return next, v
+}
+
+// MirrorFacts returns all facts by which [StepMirror] decides: those that the host may set on an event, and those that
+// follow from the state, the event and the policy. You need it only to ask the table itself, as with
+// [Table.LooplabEvent].
+func MirrorFacts(s MirrorState, e MirrorEvent, p Policy) Facts {
+	return mirrorFacts(&s, &e) | p.facts(&e)
 }
 
 // mirrorFacts returns the facts of the host, and the facts that follow from state and
@@ -222,8 +231,8 @@ func (s *MirrorState) stop(e *MirrorEvent) {
 //
 // status is the peer's stored status, sequence the number of its last stop, and offsets
 // are the offsets of that stop. The host must have read them after the topic entered
-// its present status and Attempt: an older answer can be wrong. The event has no facts; the host
-// adds [LocalPrefixOfPeer].
+// its present status and Attempt: an older answer can be wrong. The event has no facts; pass it to
+// [DeriveMirrorEvent].
 func PeerNews(mine MirrorState, status link.MirrorStatus, sequence uint32, offsets []int64) (MirrorEvent, bool) {
 	switch {
 	case mine.Status == link.MirrorPendingMirror:
@@ -245,58 +254,4 @@ func PeerNews(mine MirrorState, status link.MirrorStatus, sequence uint32, offse
 		}
 	}
 	return MirrorEvent{}, false
-}
-
-// MidReverse is the effect of failover during a reverse, which is undocumented.
-// The zero value rejects it.
-type MidReverse uint8
-
-const (
-	// MidReverseReject (variant B): failover is rejected, so the two halves never
-	// disagree. While the peer is unreachable, neither topic is writable, unless a pause
-	// gives the reverse up first ([Stalled]).
-	MidReverseReject MidReverse = iota
-	// MidReverseChecked (variant C): failover is accepted. The fenced peer compares the
-	// logs first and becomes writable again where it is ahead.
-	MidReverseChecked
-	// MidReverseUnchecked (variant A): failover is accepted, and the fenced peer follows
-	// any stop. A mirror can end up ahead of its source.
-	MidReverseUnchecked
-)
-
-// Policy decides cases that are undocumented. The zero Policy is the safe default. It
-// is a comparable value.
-type Policy struct {
-	// MidReverseFailover is for failover while a reverse is under way.
-	MidReverseFailover MidReverse
-	// RepeatIsError rejects a verb that has nothing to do, such as pause on a PAUSED
-	// topic. Otherwise that is a no-op.
-	RepeatIsError bool
-	// AwaitFence means that hosts report [EventFenced], so that steps which are unsafe
-	// before the fence wait for it. Package store sets it if its Options.Host is set.
-	AwaitFence bool
-	// Strict allows pause, resume, promote and failover only where Terraform's provider
-	// does: in ACTIVE and PAUSED, and never a repeat.
-	Strict bool
-}
-
-// facts returns the policy as the facts that guards name.
-func (p Policy) facts() Facts {
-	var f Facts
-	switch p.MidReverseFailover {
-	case MidReverseChecked:
-		f = midReverseFailover
-	case MidReverseUnchecked:
-		f = midReverseFailover | swapUnchecked
-	}
-	if p.AwaitFence {
-		f |= awaitsFence
-	}
-	if p.Strict {
-		f |= strictProfile
-	}
-	if p.RepeatIsError || p.Strict {
-		f |= repeatRefused
-	}
-	return f
 }

@@ -148,6 +148,7 @@ func differs(cells []cellOf, m *fsm.Table, said func(fsm.MirrorState, fsm.Mirror
 					}
 					e := fsm.MirrorEvent{Name: c.event, Facts: f, Sequence: n & 3}
 					p := fsm.Policy{MidReverseFailover: fsm.MidReverse(n >> 3 % 3), RepeatIsError: n>>3 == 1, Strict: n>>3 == 3, AwaitFence: n>>3%2 == 0}
+					p.CompleteReports = fsmtest.PolicyOf(f).CompleteReports
 					got, v := fsm.StepMirrorBy(m, s, e, p)
 					if to, kind := said(s, e, p); got.Status != to || v.Verdict != kind {
 						return true

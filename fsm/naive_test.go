@@ -111,10 +111,13 @@ func naive(s fsm.MirrorState, e fsm.MirrorEvent, p fsm.Policy) (link.MirrorStatu
 		}
 		return skip()
 	case fsm.EventPeerFenced:
-		if st == sync && e.Sequence == s.Attempt {
-			return yes(sync)
+		switch {
+		case st != sync || e.Sequence != s.Attempt:
+			return skip()
+		case p.CompleteReports && !has(fsm.PeerReadOnly):
+			return no()
 		}
-		return skip()
+		return yes(sync)
 	case fsm.EventPeerStopped:
 		switch {
 		case st != fence || e.Sequence < s.Attempt:
@@ -157,7 +160,7 @@ func naive(s fsm.MirrorState, e fsm.MirrorEvent, p fsm.Policy) (link.MirrorStatu
 		switch {
 		case st == stopped:
 			return skip()
-		case st != pendingStopped:
+		case st != pendingStopped, p.CompleteReports && len(e.Offsets) == 0:
 			return no()
 		case s.Verb == fsm.FailingOver, has(fsm.CaughtUp|fsm.Synced) && !has(fsm.GroupActive):
 			return yes(stopped)
@@ -167,6 +170,8 @@ func naive(s fsm.MirrorState, e fsm.MirrorEvent, p fsm.Policy) (link.MirrorStatu
 		switch {
 		case st == restore:
 			return skip()
+		case p.CompleteReports && (len(e.Offsets) == 0 || e.Sequence == 0):
+			return no()
 		case st == setup && !has(fsm.GroupActive) && !(s.Unfenced && p.AwaitFence):
 			return yes(restore)
 		}
@@ -243,6 +248,7 @@ func drawPolicy(t *rapid.T) fsm.Policy {
 		RepeatIsError:      rapid.Bool().Draw(t, "repeat"),
 		AwaitFence:         rapid.Bool().Draw(t, "fence"),
 		Strict:             rapid.Bool().Draw(t, "strict"),
+		CompleteReports:    rapid.Bool().Draw(t, "complete reports"),
 	}
 }
 

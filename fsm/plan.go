@@ -147,6 +147,7 @@ func Plan(from TopicPair, goal Goal, c Conditions) ([]PlanStep, error) {
 	if !slices.Contains(Goals(), goal) {
 		return nil, none("it is not a known goal")
 	}
+	c.Policy.CompleteReports = false // a plan has no offsets, and assumes a host that reports them
 	start := halves{[2]MirrorState{from.Local, from.Peer}, [2]HalfState{from.LocalLink, from.PeerLink}}
 	for i := range start.link {
 		if !start.link[i].Exists() {

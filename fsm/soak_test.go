@@ -139,6 +139,10 @@ func TestSoak(t *testing.T) {
 			Sequence: max(s.Attempt, 2) - 2 + uint32(rng.IntN(5)),
 		}
 		p := fsm.Policy{MidReverseFailover: fsm.MidReverse(rng.IntN(3)), RepeatIsError: rng.IntN(4) == 0, AwaitFence: rng.IntN(2) == 0, Strict: rng.IntN(8) == 0}
+		p.CompleteReports = rng.IntN(4) == 0
+		if rng.IntN(2) == 0 {
+			e.Offsets = []int64{7}
+		}
 		next, err := seen.judge(s, e, p)
 		if err != nil {
 			t.Fatalf("step %d: %v", done, err)

@@ -108,6 +108,18 @@ type MirrorState struct {
 // another one for an event passes it on as [MirrorEvent.Sequence].
 func (s MirrorState) HighSequence() uint32 { return max(s.Sequence, s.Attempt) }
 
+// NeedsLink reports whether the topic keeps its link in use: it is a mirror topic that is not STOPPED, or the other
+// cluster does not know yet that it is. A status that this package does not know counts as in use.
+func (s MirrorState) NeedsLink() bool {
+	switch s.Status {
+	case "", Absent, Regular:
+		return false
+	case link.MirrorStopped:
+		return s.PeerWaits
+	}
+	return true
+}
+
 // Interrupted reports whether the topic is FAILED instead of being restored, or is being failed over from there. It
 // has its own records, and has mirrored nothing. [EventTruncateAndRestore] repeats the restore, and [EventFailover]
 // withdraws it. The API shows such a FAILED topic with the error ILLEGAL_STATE and the reason INVALID_REQUEST_ERROR.

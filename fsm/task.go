@@ -76,7 +76,7 @@ func taskInErrorRows() []Row {
 
 // StepTask applies an event to the status of a task. It returns the verdict and the next
 // status, which is s unless the event is accepted. Code and message are for
-// [EventTaskError]. It is pure and does not allocate.
+// [EventTaskError]. Get f from [DeriveTaskFacts]. It is pure and does not allocate.
 func StepTask(s TaskStatus, name Event, f Facts, code link.TaskErrorCode, message string) (TaskStatus, Verdict) {
 	return stepTaskBy(taskTable, s, name, f, code, message)
 }

@@ -5,7 +5,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"strconv"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
@@ -18,8 +17,6 @@ const (
 	pausedKey = "cluster.link.paused"
 	prefixKey = "cluster.link.prefix"
 )
-
-const thresholdKey = "availability.check.consecutive.failure.threshold"
 
 // GetLink returns the link called name. The error matches ErrLinkNotFound or ErrUnauthorized.
 func (c *Cluster) GetLink(ctx context.Context, name string) (l Link, err error) {
@@ -103,15 +100,15 @@ func (c *Cluster) stepLink(ctx context.Context, name string, e fsm.LinkEvent, op
 		e.At = c.now()
 	}
 	return c.changeLink(ctx, name, e.Name, opts, func(r *linkRecord) error {
-		e := e
-		if e.Threshold == 0 {
-			// If the value is not a number, use 0, which means the default. The user got a warning.
-			e.Threshold, _ = strconv.Atoi(r.Value(thresholdKey))
-		}
-		next, verdict := fsm.StepLink(r.State, e)
+		next, verdict := r.next(e, fsm.LinkObservation{})
 		r.State = next
 		return verdict.Err(fsm.Link(), e.Name)
 	})
+}
+
+// next returns the state of the half after an event.
+func (r *linkRecord) next(e fsm.LinkEvent, seen fsm.LinkObservation) (fsm.HalfState, fsm.Verdict) {
+	return fsm.StepLink(r.State, fsm.DeriveLinkEvent(e, fsm.HalfConfigOf(r.Configs), seen))
 }
 
 // changeLink writes a link if change did anything. That must not modify slices.

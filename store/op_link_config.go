@@ -166,7 +166,8 @@ func applyChanges(configs []link.Config, changes []link.ConfigChange) []link.Con
 	}
 
 	before := Link{Configs: configs}
-	for _, f := range features {
+	for _, name := range link.TaskNames() {
+		f := featureOf(name)
 		enabled := places[f.enable]
 		staysOn := len(enabled) > 0 && strings.EqualFold(strings.TrimSpace(entries[enabled[len(enabled)-1]].Value.Reveal()), "true")
 		if before.isTrue(f.enable) && !staysOn && !set[f.filters] {
@@ -196,17 +197,18 @@ func setConfig(configs []link.Config, entry link.Config) []link.Config {
 
 // applyConfigs updates the prefix, the tasks and the state of r from its configs.
 func (c *Cluster) applyConfigs(before, r *linkRecord) error {
-	r.Prefix = r.Value(prefixKey)
+	config := fsm.HalfConfigOf(r.Configs)
+	r.Prefix = config.Prefix
 	if !literalPrefix(r.Prefix) {
 		return badRequest(textInvalidValue, prefixKey)
 	}
 	r.Tasks = alterTasks(before, r)
 	events := []fsm.Event{fsm.EventConfigChange}
-	if paused := r.isTrue(pausedKey); paused != r.State.Paused {
-		events = append(events, pausing(paused))
+	if config.Paused != r.State.Paused {
+		events = append(events, pausing(config.Paused))
 	}
 	for _, name := range events {
-		next, verdict := fsm.StepLink(r.State, fsm.LinkEvent{Name: name, At: c.now()})
+		next, verdict := r.next(fsm.LinkEvent{Name: name, At: c.now()}, fsm.LinkObservation{})
 		if err := verdict.Err(fsm.Link(), name); err != nil {
 			return err
 		}

@@ -151,12 +151,7 @@ func (c *Cluster) newLink(name string, req *link.CreateRequest) (linkRecord, err
 		return r, selfLink(c.id)
 	}
 	var verdict fsm.Verdict
-	r.State, verdict = fsm.StepLink(fsm.HalfState{}, fsm.LinkEvent{
-		Name: fsm.EventCreateLink, Facts: fsm.Validated, At: r.Created,
-	})
-	if verdict.Accepted() && r.isTrue(pausedKey) {
-		r.State, verdict = fsm.StepLink(r.State, fsm.LinkEvent{Name: fsm.EventPauseLink, At: r.Created})
-	}
+	r.State, verdict = r.next(fsm.LinkEvent{Name: fsm.EventCreateLink, At: r.Created}, fsm.LinkObservation{Validated: true})
 	r.Tasks = startTasks(&r)
 	return r, verdict.Err(fsm.Link(), fsm.EventCreateLink)
 }

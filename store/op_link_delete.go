@@ -5,6 +5,7 @@ import (
 	"log/slog"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/codes"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
@@ -64,7 +65,7 @@ func (c *Cluster) removeLink(ctx context.Context, name string, o DeleteLinkOptio
 		return r, err
 	}
 	t := kv.Txn{If: []kv.Condition{{Key: c.key(keyLink, name), Revision: r.Revision}}}
-	facts := fsm.Force
+	seen := fsm.LinkObservation{Force: o.Force}
 	if o.Force {
 		if err := c.noneTruncated(ctx, &r, &t); err != nil {
 			return r, err
@@ -74,13 +75,11 @@ func (c *Cluster) removeLink(ctx context.Context, name string, o DeleteLinkOptio
 		if err != nil {
 			return r, err
 		}
-		if facts = 0; live {
-			facts = fsm.LiveMirrors
-		}
+		seen.Unused = !live
 	}
-	_, verdict := fsm.StepLink(r.State, fsm.LinkEvent{Name: fsm.EventDeleteLink, Facts: facts, At: c.now()})
+	_, verdict := r.next(fsm.LinkEvent{Name: fsm.EventDeleteLink, At: c.now()}, seen)
 	switch {
-	case !verdict.Accepted() && facts == fsm.LiveMirrors:
+	case verdict.Code == codes.LiveMirrors:
 		return r, linkInUse(name)
 	case !verdict.Accepted():
 		return r, verdict.Err(fsm.Link(), fsm.EventDeleteLink)
@@ -144,7 +143,7 @@ func (c *Cluster) hasLive(ctx context.Context, r *linkRecord, t *kv.Txn) (bool, 
 	// A STOPPED mirror also counts until its peer knows about the stop. No further mirror can get
 	// into this state, as none is active.
 	for m, err := range c.mirrorsIn(ctx, r, link.MirrorStopped, "", 0) {
-		if err != nil || m.State.PeerWaits {
+		if err != nil || m.State.NeedsLink() {
 			return err == nil, err
 		}
 	}

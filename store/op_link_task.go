@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/taskkeys"
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
@@ -16,29 +17,15 @@ type Tasks [4]fsm.TaskStatus
 // feature is the function of a task: the configs that switch it on and filter it.
 type feature struct{ enable, filters string }
 
-// features are in the order of link.TaskNames.
-var features = [len(Tasks{})]feature{
-	{"consumer.offset.sync.enable", "consumer.offset.group.filters"},
-	{"auto.create.mirror.topics.enable", "auto.create.mirror.topics.filters"},
-	{"acl.sync.enable", "acl.filters"},
-	{},
+func featureOf(task link.TaskName) (f feature) {
+	f.enable, f.filters = taskkeys.Of(task)
+	return f
 }
 
-// facts returns the facts about a task. A SOURCE half has none, because it has no mirror topics (inferred).
-func (f feature) facts(r *linkRecord) (facts fsm.Facts) {
-	switch {
-	case r.Mode == link.ModeSource:
-		return 0
-	case f.enable == "":
-		return fsm.Enabled | fsm.Filtered
-	}
-	if r.isTrue(f.enable) {
-		facts |= fsm.Enabled
-	}
-	if r.Value(f.filters) != "" {
-		facts |= fsm.Filtered
-	}
-	return facts
+// taskFacts returns the facts about a task. The mode is a field, because an import may have inferred it.
+func (r *linkRecord) taskFacts(task link.TaskName) fsm.Facts {
+	mode := link.NewConfig("link.mode", string(r.Mode))
+	return fsm.DeriveTaskFacts(task, append(slices.Clip(r.Configs), mode))
 }
 
 // step applies an event to a task. If its filters are missing, the message is the service's own text, if that is
@@ -57,8 +44,8 @@ func (f feature) step(t fsm.TaskStatus, event fsm.Event, facts fsm.Facts) fsm.Ta
 
 // startTasks returns the tasks of a new half (fsm/SOURCES.md K1, K2, K4).
 func startTasks(r *linkRecord) (tasks Tasks) {
-	for i := range tasks {
-		tasks[i] = features[i].step(fsm.TaskStatus{State: link.TaskNotConfigured}, fsm.EventTaskStart, features[i].facts(r))
+	for i, name := range link.TaskNames() {
+		tasks[i] = featureOf(name).step(fsm.TaskStatus{State: link.TaskNotConfigured}, fsm.EventTaskStart, r.taskFacts(name))
 	}
 	return tasks
 }
@@ -66,12 +53,13 @@ func startTasks(r *linkRecord) (tasks Tasks) {
 // alterTasks keeps the state of each task whose own configs have not changed.
 func alterTasks(before, after *linkRecord) Tasks {
 	tasks := before.Tasks
-	for i, f := range features {
+	for i, name := range link.TaskNames() {
+		f := featureOf(name)
 		if f.enable == "" || before.Value(f.enable) == after.Value(f.enable) &&
 			before.Value(f.filters) == after.Value(f.filters) {
 			continue
 		}
-		facts, event := f.facts(after), fsm.EventTaskDisable
+		facts, event := after.taskFacts(name), fsm.EventTaskDisable
 		if facts.Has(fsm.Enabled) {
 			event = fsm.EventTaskEnable
 		}

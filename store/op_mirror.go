@@ -79,7 +79,7 @@ func (c *Cluster) createMirror(ctx context.Context, linkName string, req *link.C
 		a.after.SourceTopic = req.SourceTopicName
 		a.after.ReplicationFactor = max(req.ReplicationFactor, 0) // -1 is Kafka's value for the default
 		a.after.Configs, a.after.sealed = slices.Clone(req.Configs), nil
-		if err := c.sourceFacts(ctx, a, o.rejectsEchoes); err != nil {
+		if err := c.observeSource(ctx, a, o.rejectsEchoes); err != nil {
 			return err
 		}
 		if taken {
@@ -97,11 +97,9 @@ func (c *Cluster) createMirror(ctx context.Context, linkName string, req *link.C
 	return result, err
 }
 
-func (c *Cluster) sourceFacts(ctx context.Context, a *topicChange, rejectsEchoes bool) error {
+// observeSource asks the peer about the source of a new mirror topic.
+func (c *Cluster) observeSource(ctx context.Context, a *topicChange, rejectsEchoes bool) error {
 	l, m := &a.link, &a.after
-	if m.Topic == l.Prefix+m.SourceTopic {
-		a.event.Facts |= fsm.NameMatches
-	}
 	t, err := c.sourceTopic(ctx, l, m)
 	if err != nil {
 		return err
@@ -113,16 +111,9 @@ func (c *Cluster) sourceFacts(ctx context.Context, a *topicChange, rejectsEchoes
 	case (t.OtherLink || belongsToLink(t.Status)) && linktask.Echo(l.Prefix, !t.OtherLink):
 		return hostcall.ErrEcho
 	}
-	a.event.Facts |= fsm.PeerReachable
-	if t.Exists && t.Readable {
-		a.event.Facts |= fsm.SourceReadable
-	}
-	// This also applies to another link. Then this cluster's topic was deleted, and the peer's
-	// mirror of it has not failed yet (S2).
-	if t.Source == m.Topic && (t.SourceCluster == c.id || t.SourceCluster == "" && !t.OtherLink) {
-		a.event.Facts |= fsm.PeerMirrors
-	}
-	a.event.Sequence, m.Partitions, m.SourceID = t.HighSequence, t.Partitions, t.ID
+
+	a.seen.Topic, a.seen.SourceTopic, a.seen.Peer = m.Topic, m.SourceTopic, t.viewAsSourceOf(c.id, m.Topic)
+	m.Partitions, m.SourceID = t.Partitions, t.ID
 	return nil
 }
 

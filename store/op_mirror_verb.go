@@ -188,7 +188,7 @@ type verbRequest struct {
 	// once a commit has found something outdated.
 	scanned []kv.Record
 	// half is nil until the peer has been asked for it.
-	half  *peerHalf
+	half  *fsm.HalfConfig
 	waves waves
 	// group has the topics in work. They are large, so the next group reuses the memory.
 	group []topicVerb
@@ -358,9 +358,6 @@ func (r *verbRequest) begin(v *topicVerb) {
 	v.change.link = r.link
 
 	v.err = r.c.setTopic(v.ctx, &v.change, v.topic, v.record)
-	if isStalledReversal(&v.change.after.State, r.link.State) {
-		v.change.event.Facts |= fsm.Stalled
-	}
 }
 
 // decide applies the verb to a topic, and prepares the write if there is a change.

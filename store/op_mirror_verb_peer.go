@@ -35,11 +35,6 @@ func (r *verbRequest) statusAllows(v *topicVerb) bool {
 	return verdict.Accepted()
 }
 
-// peerHalf is what a request knows about the other half of its link.
-type peerHalf struct {
-	bidirectional, prefixed bool
-}
-
 // addPeerFacts asks the peer about the topics whose status does not decide. That it can't be reached is
 // a fact, too. The topics must have been read before: then a commit shows that the answer is not older
 // than their state.
@@ -55,7 +50,7 @@ func (r *verbRequest) addPeerFacts(ctx context.Context, verbs []*topicVerb) {
 	}
 
 	r.askPeer(ctx, open)
-	limit.Concurrently(open, func(v *topicVerb) { v.err = r.addFacts(v) })
+	limit.Concurrently(open, func(v *topicVerb) { v.err = r.observePeer(v) })
 
 	for _, v := range open {
 		if v.peer.LinkID != r.link.ID { // the other half may be gone
@@ -119,51 +114,35 @@ func (r *verbRequest) connect(ctx context.Context) (*peerOfLink, error) {
 		peer.release()
 		return nil, err
 	}
-	r.half = &peerHalf{bidirectional: both, prefixed: half.Prefix != ""}
+	r.half = &fsm.HalfConfig{Prefix: half.Prefix}
+	if both {
+		r.half.Mode = link.ModeBidirectional
+	}
 	return peer, nil
 }
 
-// addFacts adds to the event of a topic what follows from the answer of the peer.
-func (r *verbRequest) addFacts(v *topicVerb) error {
-	e, t := &v.change.event, &v.peer
+// observePeer notes the answer of the peer about a topic.
+func (r *verbRequest) observePeer(v *topicVerb) error {
+	seen, t := &v.change.seen.Peer, &v.peer
 	if err := v.ctx.Err(); err != nil {
 		return err
 	}
-	if r.half != nil && r.half.prefixed {
-		e.Facts |= fsm.Prefixed // the peer would also reject it
+	if v.peerErr == nil {
+		*seen = t.view()
 	}
-	if v.peerErr != nil {
-		// This half is bidirectional; whether the other one is, is unknown now. The verb is
-		// rejected because the other half does not answer.
-		e.Facts |= fsm.Bidirectional
+	if r.half != nil {
+		seen.Half = *r.half
+	}
+	if r.verb != link.TruncateAndRestore || seen.Topic.Status != link.MirrorStopped {
 		return nil
 	}
 
-	e.Facts |= fsm.PeerReachable
-	if r.half.bidirectional {
-		e.Facts |= fsm.Bidirectional
-	}
-	stopped := t.Status == link.MirrorStopped && !t.OtherLink
-	if stopped || t.Status == fsm.Regular && !t.OtherLink {
-		e.Facts |= fsm.PeerWritable
-	}
-	if r.verb != link.TruncateAndRestore {
-		e.Sequence = t.HighSequence
-		return nil
-	}
-
-	e.Sequence = t.Sequence
-	if !stopped {
-		return nil
-	}
 	var err error
 	if v.local, err = r.c.localTopic(v.ctx, v.topic); err != nil {
 		return err
 	}
 	// The fence of a missing topic finds out whether it was deleted, and the ids are compared again before a truncation.
-	if r.c.wasMirrored(&v.local, t) || !v.local.Exists && t.SourceID != sourceOfDeleted {
-		e.Facts |= fsm.PeerStopped
-	}
+	seen.MirroredThis = r.c.wasMirrored(&v.local, t) || !v.local.Exists && t.SourceID != sourceOfDeleted
 	return nil
 }
 

@@ -225,12 +225,6 @@ func textOfReason(status link.MirrorStatus, code link.TaskErrorCode) string {
 	return string(code)
 }
 
-// isStalledReversal reports whether the API shows why the reversal of a mirror topic waits.
-func isStalledReversal(s *fsm.MirrorState, l fsm.HalfState) bool {
-	hasReason := s.Transition != "" && s.Transition != link.TaskNoError
-	return isReversing(s) && (hasReason || connectionErrors(l) != nil)
-}
-
 // wayOutOfReversal returns the sentence that follows the reason of a topic, if that is being reversed.
 func (c *Cluster) wayOutOfReversal(s *fsm.MirrorState) string {
 	switch {

@@ -14,8 +14,8 @@ import (
 )
 
 // An event of a topic is handled in three steps: onTopic reads the link, the record of
-// the topic and its owner; the operation adds the facts of the other cluster and the
-// host; step asks the machine and writes the result, if the records that were read are
+// the topic and its owner; the operation adds what it has seen of the other cluster and the
+// host; step derives the facts, asks the machine and writes the result, if the records that were read are
 // unchanged. Otherwise everything is repeated.
 
 // topicChange is an event of a topic, and the records that were read to decide about
@@ -28,6 +28,7 @@ type topicChange struct {
 	stored        kv.Record // from which before was decoded
 	owner         kv.Record // without a key until it is needed
 	event         fsm.MirrorEvent
+	seen          fsm.Observation
 	options       WriteOptions
 	// sourceStarts are the start offsets of the peer's topic, for the event that it has stopped. They may be nil.
 	sourceStarts []int64
@@ -45,6 +46,7 @@ type topicChange struct {
 func (a *topicChange) reset(e fsm.MirrorEvent, opts *WriteOptions) {
 	*a = topicChange{}
 	a.event = e
+	a.seen.GroupsIdle = true // a host reports an active group as a fact of its event
 	a.options = valueOrZero(opts)
 }
 
@@ -123,7 +125,8 @@ func (c *Cluster) step(ctx context.Context, a *topicChange) (Mirror, error) {
 // the state of a topic. After an error, a.after must not be used.
 func (c *Cluster) applyEvent(ctx context.Context, a *topicChange) (changed bool, err error) {
 	before, m := a.after.State, &a.after
-	if sequencesUsedUp(&before, &a.event) {
+	e := fsm.DeriveMirrorEvent(a.event, before, a.link.State, a.link.halfConfig(), a.seen)
+	if sequencesUsedUp(&before, &e) {
 		return false, refuse(ErrLimit, "Topic '%s' has no sequence numbers left, so it can't be reversed. Delete the cluster link on both clusters and create it again.", m.Topic)
 	}
 
@@ -134,7 +137,7 @@ func (c *Cluster) applyEvent(ctx context.Context, a *topicChange) (changed bool,
 		}
 	}
 	var verdict fsm.Verdict
-	m.State, verdict = fsm.StepMirror(m.State, a.event, policy)
+	m.State, verdict = fsm.StepMirror(m.State, e, policy)
 	next := m.State
 	if !verdict.Accepted() {
 		err := verdict.Err(fsm.Mirror(), a.event.Name)
@@ -232,9 +235,6 @@ func (c *Cluster) setTopic(ctx context.Context, a *topicChange, topic string, re
 	a.after.Topic = topic // the key does not show it if the topic has a slash
 	if err := checkRevision(a.options.IfRevision, a.before.Revision); err != nil {
 		return err
-	}
-	if a.link.Prefix != "" {
-		a.event.Facts |= fsm.Prefixed
 	}
 	if belongsToLink(a.before.State.Status) {
 		return nil

@@ -72,6 +72,10 @@ func (l *Link) Duration(name string) time.Duration {
 
 func (l *Link) isTrue(name string) bool { return strings.EqualFold(l.Value(name), "true") }
 
+// halfConfig returns the configs on which the events of mirror topics depend. They are fields, because an import may
+// have inferred them.
+func (l *Link) halfConfig() fsm.HalfConfig { return fsm.HalfConfig{Mode: l.Mode, Prefix: l.Prefix} }
+
 func (l *Link) half() Half {
 	return Half{
 		ID: l.ID, Mode: l.Mode, ConnectionMode: l.ConnectionMode, Prefix: l.Prefix, RemoteClusterID: l.RemoteClusterID,
@@ -170,9 +174,6 @@ func findConfig(configs []link.Config, name string) *link.Config {
 
 // belongsToLink reports whether a topic with this status belongs to a link.
 func belongsToLink(s link.MirrorStatus) bool { return s != "" && s != fsm.Absent && s != fsm.Regular }
-
-// isLive reports whether a mirror with that stored status keeps its link in use.
-func isLive(s link.MirrorStatus) bool { return belongsToLink(s) && s != link.MirrorStopped }
 
 // needsSource reports whether a mirror needs its source. One that is failing over does not.
 func needsSource(s fsm.MirrorState) bool {

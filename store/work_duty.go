@@ -185,8 +185,11 @@ func (c *Cluster) deliver(ctx context.Context, l *linkRecord, m *mirrorRecord, d
 	e.Facts |= d.Facts
 	err = c.onTopic(ctx, c.byLinkName(d.Link, d.Topic), e, &WriteOptions{IfRevision: m.Revision, tenure: d.tenure()}, func(a *topicChange) error {
 		a.after.SourceID, a.sourceStarts = source.id, source.starts
-		if e.Name == fsm.EventOffsetsAgreed {
+		switch e.Name {
+		case fsm.EventOffsetsAgreed:
 			a.after.restored, a.after.TopicID = m.restored, m.TopicID
+		case fsm.EventPeerFenced:
+			a.seen.Peer = viewOfFence(e.Sequence)
 		}
 		after, err := c.step(ctx, a)
 		if err == nil {

@@ -14,9 +14,10 @@ import (
 func PolicyOf(f fsm.Facts) fsm.Policy {
 	names := f.Names()
 	p := fsm.Policy{
-		Strict:        slices.Contains(names, "strict"),
-		RepeatIsError: slices.Contains(names, "repeat-refused"),
-		AwaitFence:    slices.Contains(names, "awaits-fence"),
+		Strict:          slices.Contains(names, "strict"),
+		RepeatIsError:   slices.Contains(names, "repeat-refused"),
+		AwaitFence:      slices.Contains(names, "awaits-fence"),
+		CompleteReports: slices.Contains(names, "incomplete-report"),
 	}
 	switch {
 	case slices.Contains(names, "swap-unchecked"):
@@ -30,7 +31,8 @@ func PolicyOf(f fsm.Facts) fsm.Policy {
 // MirrorTarget returns a target for [fsm.Mirror] that calls a function like [fsm.StepMirror].
 // Such a function derives some facts itself, so the target changes the verb under way, the
 // marks of fences and of an interrupted restore, the sequence numbers and the policy until the demanded row applies.
-// After the rows, [Run] compares the whole state that the function returns.
+// After the rows, [Run] compares the whole state that the function returns. That includes a status of a later version,
+// in which every event must be rejected.
 func MirrorTarget(step func(fsm.MirrorState, fsm.MirrorEvent, fsm.Policy) (fsm.MirrorState, fsm.Verdict)) Target {
 	return &mirrorTarget{step: step, state: fsm.MirrorState{Status: fsm.Absent}}
 }

@@ -135,6 +135,7 @@ func TestScriptsWithFences(t *testing.T) {
 	const failback = "do R create\nsettle\ndo R failover\nsettle\ndo L truncate-and-restore\nsettle\nexpect ACTIVE:STOPPED\n" +
 		"do L reverse-and-start-mirror\nsettle\nexpect STOPPED:ACTIVE\n"
 	fsmtest.RunScript(t, fstest.MapFS{"failback.txt": {Data: []byte(failback)}}, script.NewHalves(fsm.Policy{AwaitFence: true}))
+	fsmtest.RunScript(t, fstest.MapFS{"failback.txt": {Data: []byte(failback)}}, script.NewHalves(fsm.SafePolicy()))
 }
 
 // unable is a target that can't apply any event.

@@ -21,17 +21,11 @@ type search struct {
 	*rand.Rand
 	// draws is how often each row is applied to each kind of state.
 	draws int
-	// noFences leaves out the optional waiting for fences, and noRecovery the rows for stores that have lost data.
-	noFences, noRecovery bool
-	// noGivingUp leaves out the pause of a reverse.
-	noGivingUp bool
+	*demands
 }
 
-func newSearch(seed uint64, draws int, unknown fsm.Facts) search {
-	return search{
-		Rand: rand.New(rand.NewPCG(seed, 0)), draws: draws,
-		noFences: unknown.Has(fsm.Unfenced), noRecovery: unknown.Has(recoveryFacts), noGivingUp: unknown.Has(fsm.Stalled),
-	}
+func newSearch(seed uint64, draws int, d *demands) search {
+	return search{Rand: rand.New(rand.NewPCG(seed, 0)), draws: draws, demands: d}
 }
 
 func pick[T any](s search, list ...T) T { return list[s.IntN(len(list))] }
@@ -48,15 +42,18 @@ func factsOfRows(t *fsm.Table, state fsm.State, e fsm.Event) []fsm.Facts {
 	return list
 }
 
-// vary sometimes changes some facts.
+// vary sometimes changes some basic facts.
 func (s search) vary(f fsm.Facts) fsm.Facts {
 	for range pick(s, 0, 0, 1, 8) {
-		f ^= pick(s, allFacts...)
+		f ^= pick(s, eachBasicFact...)
 	}
 	return f
 }
 
-var allFacts = fsm.AllFacts()
+var (
+	allFacts      = fsm.AllFacts()
+	eachBasicFact = slices.DeleteFunc(fsm.AllFacts(), func(f fsm.Facts) bool { return !basicFacts.Has(f) })
+)
 
 // stepper describes a step function with states of type S and inputs of type I.
 type stepper[S, I any, K comparable] struct {
@@ -81,9 +78,7 @@ type reached[S any] struct {
 // only states that the library's function has returned.
 func (m *stepper[S, I, K]) firstDifference(s search) error {
 	events := append(m.table.Events(), "no-such-event")
-	if s.noFences {
-		events = slices.DeleteFunc(events, func(e fsm.Event) bool { return e == fsm.EventFenced })
-	}
+	events = slices.DeleteFunc(events, func(e fsm.Event) bool { return slices.Contains(s.skipped, e) })
 
 	var open []reached[S]
 	known := map[K]bool{}
@@ -97,7 +92,7 @@ func (m *stepper[S, I, K]) firstDifference(s search) error {
 		for _, e := range events {
 			rows := factsOfRows(m.table, m.shown(from.state), e)
 			for range s.draws * len(rows) {
-				input := m.draw(s, from.state, e, s.vary(pick(s, rows...)))
+				input := m.draw(s, from.state, e, s.vary(pick(s, rows...))&^s.unknownWith(e))
 				next, err := m.compare(from.state, input)
 				if err != nil {
 					input = shrink(input, func(smaller I) bool {

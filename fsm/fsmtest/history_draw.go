@@ -78,17 +78,11 @@ func kindOfMirror(s fsm.MirrorState) mirrorKind {
 
 func drawMirrorInput(s search, state fsm.MirrorState, e fsm.Event, facts fsm.Facts) mirrorInput {
 	in := mirrorInput{Policy: PolicyOf(facts)}
-	in.AwaitFence = !s.noFences && (in.AwaitFence || s.IntN(2) == 0)
+	in.AwaitFence = !s.unknown.Has(fsm.Unfenced) && (in.AwaitFence || s.IntN(2) == 0)
 
 	in.Name = e
 	in.Facts = facts
-	if s.noRecovery {
-		in.Facts &^= recoveryFacts
-	}
-	if s.noGivingUp {
-		in.Facts &^= fsm.Stalled
-	}
-	in.ThisStopOnly = e == fsm.EventTruncateAndRestore && !s.noRecovery && s.IntN(2) == 0
+	in.ThisStopOnly = e == fsm.EventTruncateAndRestore && !s.unknown.Has(recoveryFacts) && s.IntN(2) == 0
 	in.Pause = s.IntN(2) == 0
 	in.Error = pick(s, mirrorErrors...)
 	in.Transition = pick(s, taskErrors...)
@@ -120,6 +114,9 @@ func (l *linkTarget) firstDifference(t *fsm.Table, s search) error {
 		got: func(state fsm.HalfState, e fsm.LinkEvent) (fsm.HalfState, fsm.Verdict, error) {
 			next, verdict := l.step(state, e)
 			next.Since = next.Since.UTC()
+			if next.Error == link.LinkNoError { // it means the same
+				next.Error = ""
+			}
 			return next, verdict, nil
 		},
 	}

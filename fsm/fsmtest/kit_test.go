@@ -119,8 +119,11 @@ func TestRunFindsEveryMutant(t *testing.T) {
 				continue
 			}
 			kind, _, _ := strings.Cut(name, ":")
-			tb := &complaints{}
+			tb := &logged{}
 			fsmtest.Run(tb, table, newTarget(mutant))
+			if strings.Contains(strings.Join(tb.log, ""), "does not know") { // a mutant of an optional row
+				continue
+			}
 			quiet := kind == "rename code" || kind == "change confidence" || kind == "flip to accept" || kind == "flip to noop"
 			if len(tb.list) == 0 && !quiet && !sameMoves(table, mutant) {
 				t.Errorf("%s: survives the tour: %s", table.Name(), name)

@@ -76,9 +76,13 @@ func after(steps []Edge) string {
 //
 // Events are skipped if the target can't make their facts true, and the test fails if that
 // is so for all of them. Optional rows are demanded, and whole states are compared, as in [Run].
+//
+// Prefer Run: it covers every row, and rapid's 100 checks of Actions take about eight times its steps. Actions is for
+// mixing events with actions of your own.
 func Actions(tb rapid.TB, t *fsm.Table, target Target) map[string]func(*rapid.T) {
 	tb.Helper()
-	edges, unknown, _ := demanded(t, target)
+	d := demanded(t, target)
+	edges := d.edges
 	if err := target.Reset(); err != nil {
 		tb.Fatalf("reset: %v", err)
 	}
@@ -108,7 +112,7 @@ func Actions(tb rapid.TB, t *fsm.Table, target Target) map[string]func(*rapid.T)
 		"": func(tb *rapid.T) {
 			if unsearched {
 				unsearched = false
-				if err := whole.firstDifference(t, newSearch(rapid.Uint64().Draw(tb, "histories"), 1, unknown)); err != nil {
+				if err := whole.firstDifference(t, newSearch(rapid.Uint64().Draw(tb, "histories"), 1, d)); err != nil {
 					tb.Fatalf("table %q: %v", t.Name(), err)
 				}
 			}
@@ -143,7 +147,7 @@ func Actions(tb rapid.TB, t *fsm.Table, target Target) map[string]func(*rapid.T)
 			}
 			e := moving[rapid.IntRange(0, len(moving)-1).Draw(tb, "row")]
 			if rapid.Bool().Draw(tb, "other facts") {
-				e.Facts = factsOf(t.Cell(at, e.On)).Draw(tb, "facts") &^ unknown
+				e.Facts = factsOf(t.Cell(at, e.On)).Draw(tb, "facts") &^ d.unknownWith(e.On)
 			}
 			step(tb, e.On, e.Facts)
 		},

@@ -43,8 +43,8 @@ func tourOf(t *fsm.Table, edges []Edge) [][]Edge {
 	})
 }
 
-// shortest returns a shortest way from a state to every state that can be reached. If it can, a way avoids the rows for
-// stores that have lost data, which few targets can arrange.
+// shortest returns a shortest way from a state to every state that can be reached. If it can, a way avoids the edges
+// that few targets can take.
 func shortest(edges []Edge, from fsm.State) map[fsm.State][]Edge {
 	leaving := map[fsm.State][]*Edge{}
 	for i := range edges {
@@ -55,10 +55,10 @@ func shortest(edges []Edge, from fsm.State) map[fsm.State][]Edge {
 
 	ways := map[fsm.State][]Edge{from: nil}
 	reached := []fsm.State{from}
-	for _, avoided := range []fsm.Facts{recoveryFacts, 0} {
+	for _, takesRare := range []bool{false, true} {
 		for i := 0; i < len(reached); i++ { // the loop adds to the list
 			for _, e := range leaving[reached[i]] {
-				if _, known := ways[e.To]; !known && e.Guard.Need&avoided == 0 {
+				if _, known := ways[e.To]; !known && (takesRare || !e.isRare()) {
 					ways[e.To] = append(slices.Clone(ways[e.From]), *e)
 					reached = append(reached, e.To)
 				}
@@ -75,17 +75,19 @@ func shortest(edges []Edge, from fsm.State) map[fsm.State][]Edge {
 // The targets of [MirrorTarget], [LinkTarget] and [TaskTarget] show their whole state. If one passes the tour, Run
 // goes on with events that have data, in every kind of state, and compares each next state with the library's.
 //
-// Three features are optional. Run checks their rows only if the target shows the feature:
+// Some features are optional. Run checks their rows only if the target shows the feature, and logs what it has left out:
 //
 //   - Waiting for fences: the rows about [fsm.Policy].AwaitFence, and the event [fsm.EventFenced].
 //   - Interrupting a restore: the rows that need [fsm.Unconfirmed], [fsm.Interrupted], [fsm.PeerReleased] or
 //     [fsm.SourceAhead].
 //   - Giving up a reversal: the rows that need [fsm.Stalled] or [fsm.GivenUp].
+//   - The rows about [fsm.CreatedPaused] and [fsm.Policy].CompleteReports, and those of every fact and event that package
+//     fsm gets from now on, each event by itself.
 func Run(tb TB, t *fsm.Table, target Target) {
 	tb.Helper()
-	edges, unknown, lacking := demanded(t, target)
+	d := demanded(t, target)
 	played, reported := map[Edge]bool{}, map[Edge]bool{}
-	for _, seq := range tourOf(t, edges) {
+	for _, seq := range tourOf(t, d.edges) {
 		err := target.Reset()
 		if at, stateErr := target.State(); err != nil || stateErr != nil || at != t.Initial() {
 			tb.Errorf("table %q: a reset leads to %s, want %s: %v", t.Name(), at, t.Initial(), errors.Join(err, stateErr))
@@ -116,68 +118,18 @@ func Run(tb TB, t *fsm.Table, target Target) {
 		tb.Errorf("table %q: %s", t.Name(), nothingChecked)
 	}
 	if whole, ok := target.(wholeTarget); ok && len(reported) == 0 {
-		if err := whole.firstDifference(t, newSearch(1, drawsOfRun, unknown)); err != nil {
+		if err := whole.firstDifference(t, newSearch(1, drawsOfRun, d)); err != nil {
 			tb.Errorf("table %q: %v", t.Name(), err)
 		}
 	}
 	if logger, ok := tb.(interface{ Logf(string, ...any) }); ok {
 		all := len(Edges(t))
 		logger.Logf("table %q: the target played %d of %d steps", t.Name(), len(played), all)
-		if len(edges) < all {
-			logger.Logf("table %q: the target %s, so %d steps were left out", t.Name(), strings.Join(lacking, " and "), all-len(edges))
+		if len(d.edges) < all {
+			logger.Logf("table %q: the target %s, so %d steps were left out", t.Name(), strings.Join(d.lacking, " and "), all-len(d.edges))
 		}
 	}
 }
 
 // drawsOfRun is how often [Run] applies each row to each kind of state.
 const drawsOfRun = 10
-
-// option is a part of a table that a target need not have.
-type option struct {
-	// lacking says of a target that it does not have the option.
-	lacking string
-	// A target has the option if it follows a row that needs shownBy.
-	shownBy fsm.Facts
-	// The rows that need one of facts, and those of event, belong to the option.
-	facts fsm.Facts
-	event fsm.Event
-}
-
-var options = []option{
-	{lacking: "does not wait for fences", shownBy: fsm.Unfenced, facts: fsm.Unfenced, event: fsm.EventFenced},
-	{lacking: "does not interrupt restores", shownBy: fsm.Unconfirmed, facts: recoveryFacts},
-	{lacking: "gives up no reverse", shownBy: fsm.Stalled, facts: fsm.Stalled | fsm.GivenUp},
-}
-
-// recoveryFacts guard the rows for stores that have lost data.
-const recoveryFacts = fsm.Unconfirmed | fsm.Interrupted | fsm.PeerReleased | fsm.SourceAhead
-
-// demanded returns the edges that a target must follow, the facts that it need not know, and the options that it lacks.
-func demanded(t *fsm.Table, target Target) (edges []Edge, unknown fsm.Facts, lacking []string) {
-	edges = Edges(t)
-	ways := shortest(edges, t.Initial())
-	for _, o := range options {
-		showing := slices.DeleteFunc(slices.Clone(edges), func(e Edge) bool { return !e.Guard.Need.Has(o.shownBy) })
-		has := slices.ContainsFunc(showing, func(e Edge) bool {
-			way, ok := ways[e.From]
-			return ok && follows(target, append(slices.Clone(way), e))
-		})
-		if has || len(showing) == 0 {
-			continue
-		}
-
-		lacking = append(lacking, o.lacking)
-		unknown |= o.facts
-		for _, e := range showing {
-			unknown |= e.Guard.Need &^ fsm.ReverseUnderWay // each target knows that
-		}
-		edges = slices.DeleteFunc(edges, func(e Edge) bool { return e.Guard.Need&o.facts != 0 || e.On == o.event })
-	}
-	return edges, unknown, lacking
-}
-
-// follows reports whether a target takes all edges of a sequence. Failures are not reported,
-// because the tour finds them again.
-func follows(target Target, seq []Edge) bool {
-	return target.Reset() == nil && !slices.ContainsFunc(seq, func(e Edge) bool { return check(target, e) != nil })
-}

@@ -235,8 +235,10 @@ func (h *Halves) perform(at Half, d fsm.Duty) {
 		e := h.told(1-at, fsm.EventPeerReverse)
 		e.Sequence, e.Pause = d.Sequence, d.Pause
 		h.apply(1-at, e)
-		if p := h.half[1-at]; p.Status == link.MirrorPendingMirror && p.Attempt == d.Sequence && !p.Unfenced {
-			h.apply(at, fsm.MirrorEvent{Name: fsm.EventPeerFenced, Sequence: d.Sequence})
+		seen := fsm.Observation{Peer: fsm.PeerView{Answered: true, Topic: h.half[1-at]}}
+		e = fsm.DeriveMirrorEvent(fsm.MirrorEvent{Name: fsm.EventPeerFenced}, h.half[at], h.link[at], fsm.HalfConfig{}, seen)
+		if e.Facts.Has(fsm.PeerReadOnly) {
+			h.apply(at, e)
 		}
 	case fsm.WaitForPeer:
 		if e, ok := fsm.PeerNews(h.half[at], peer.Status, peer.Sequence, peer.StopOffsets); ok {

@@ -113,6 +113,7 @@ const (
 	PeerNotFenced    = "peer-not-fenced"
 	NotFenced        = "not-fenced"
 	StaleRequest     = "stale-request"
+	IncompleteReport = "incomplete-report"
 	NotCaughtUp      = "not-caught-up"
 	NotSynced        = "not-synced"
 	GroupInUse       = "group-in-use"

@@ -19,8 +19,11 @@ import (
 	"github.com/clusterlink-go/clusterlink/internal/check/tree"
 )
 
-// mayMakeStates are the files that make a state from bytes: the codec, and the imports of exports and of listings.
-var mayMakeStates = []string{"store/record.go", "store/record_ordinary.go", "store/admin_export.go", "store/admin_import_mirror.go"}
+// mayMakeStates are the files that make a state from bytes: the codec, the imports of exports and of listings, and the
+// answers of the other cluster.
+var mayMakeStates = []string{
+	"store/record.go", "store/record_ordinary.go", "store/admin_export.go", "store/admin_import_mirror.go", "store/peer_view.go",
+}
 
 // TestOnlyTheTableChangesAMirrorState: a change beside the table is one that the explorer and the kits have never seen.
 func TestOnlyTheTableChangesAMirrorState(t *testing.T) {

@@ -122,6 +122,7 @@ func (c *checker) createLink(at place, body []byte, dry bool) {
 		return
 	}
 	l.seen, l.not = false, fsm.LinkIsPaused
+	l.at = []fsm.State{fsm.State(link.LinkActive)} // only a request that says so creates a paused link
 	req := link.DecodeCreateRequest(body)
 	l.prefix, _ = req.Value(prefixKey)
 	l.born, l.manual = true, !isTrue(req.Value(autoCreate))

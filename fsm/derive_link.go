@@ -1,0 +1,90 @@
+package fsm
+
+import (
+	"cmp"
+	"strconv"
+	"strings"
+
+	"github.com/clusterlink-go/clusterlink/internal/taskkeys"
+	"github.com/clusterlink-go/clusterlink/link"
+)
+
+// HalfConfig has the configs of a link half on which the machines depend. [HalfConfigOf] reads them. It has no
+// secrets, so a half can send it to the other cluster. The zero value means that there is no half. It is a
+// comparable value.
+type HalfConfig struct {
+	_ struct{}
+
+	// Mode is link.mode.
+	Mode link.Mode
+	// Prefix is cluster.link.prefix.
+	Prefix string
+	// Paused is cluster.link.paused.
+	Paused bool
+	// Threshold is availability.check.consecutive.failure.threshold; see [LinkEvent].
+	Threshold int
+}
+
+// HalfConfigOf reads the configs of a half, such as those of a [link.CreateRequest]. Validate them first: a value that
+// is not a number or "true" counts as not set.
+func HalfConfigOf(configs []link.Config) HalfConfig {
+	threshold, err := strconv.Atoi(valueOf(configs, "availability.check.consecutive.failure.threshold"))
+	if err != nil {
+		threshold = 0
+	}
+	return HalfConfig{
+		Mode:      cmp.Or(link.Mode(valueOf(configs, "link.mode")), link.ModeDestination),
+		Prefix:    valueOf(configs, "cluster.link.prefix"),
+		Paused:    isTrue(configs, "cluster.link.paused"),
+		Threshold: threshold,
+	}
+}
+
+func valueOf(configs []link.Config, name string) string {
+	request := link.CreateRequest{Configs: configs}
+	value, _ := request.Value(name)
+	return value
+}
+
+func isTrue(configs []link.Config, name string) bool {
+	return strings.EqualFold(valueOf(configs, name), "true")
+}
+
+// LinkObservation is what the caller knows about a link half when an event arrives. The zero value is the cautious
+// answer: with it, no link is created and none is deleted.
+type LinkObservation struct {
+	_ struct{}
+
+	// Validated is for [EventCreateLink]: the checks on the other cluster have passed, or the request has switched
+	// them off.
+	Validated bool
+	// Unused is for [EventDeleteLink]: [MirrorState.NeedsLink] is false for every topic of the half.
+	Unused bool
+	// Force is for [EventDeleteLink]: the request deletes the link even if it is in use.
+	Force bool
+}
+
+// DeriveLinkEvent returns e with the facts and the threshold that follow from the configs of the half and from what the
+// caller has observed. Pass the result to [StepLink]. Facts and a threshold that e has already are kept.
+//
+// A link that is created with cluster.link.paused is PAUSED. When that config changes later, apply [EventPauseLink] or
+// [EventResumeLink] after [EventConfigChange].
+func DeriveLinkEvent(e LinkEvent, c HalfConfig, seen LinkObservation) LinkEvent {
+	e.Facts |= Validated.when(seen.Validated) | LiveMirrors.when(!seen.Unused) | Force.when(seen.Force) |
+		CreatedPaused.when(c.Paused && e.Name == EventCreateLink)
+	e.Threshold = cmp.Or(e.Threshold, c.Threshold)
+	return e
+}
+
+// DeriveTaskFacts returns the facts for [StepTask] that follow from the configs of a half: [Enabled] and [Filtered].
+// An unknown task has none, and neither has a task of a SOURCE half, which has no mirror topics (inferred).
+func DeriveTaskFacts(task link.TaskName, configs []link.Config) Facts {
+	enable, filters := taskkeys.Of(task)
+	switch {
+	case !task.Known(), HalfConfigOf(configs).Mode == link.ModeSource:
+		return 0
+	case enable == "":
+		return Enabled | Filtered
+	}
+	return Enabled.when(isTrue(configs, enable)) | Filtered.when(valueOf(configs, filters) != "")
+}

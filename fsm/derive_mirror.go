@@ -1,0 +1,126 @@
+package fsm
+
+import "github.com/clusterlink-go/clusterlink/link"
+
+// Observation is what the caller knows about a topic when an event arrives, apart from its stored state. Set what you
+// have found out: the zero value of each field is the cautious answer, under which an event that depends on it is
+// rejected.
+type Observation struct {
+	_ struct{}
+
+	// Topic and SourceTopic are for [EventCreate]: the names of the mirror topic and of its source.
+	Topic, SourceTopic string
+	// Peer is the answer of the other cluster. [EventCreate], the two reversals, [EventTruncateAndRestore],
+	// [EventPeerFenced] and [EventOffsetsAgreed] need it. Ask after you have read the state of the topic.
+	Peer PeerView
+	// CaughtUp is for [EventSynchronized] and [EventDrained]: the log ends where the source's did after the duty began.
+	CaughtUp bool
+	// Synced is for [EventDrained]: the topic configs and consumer offsets were copied after the last record.
+	Synced bool
+	// GroupsIdle is for [EventDrained] and [EventOffsetsAgreed]: no consumer group whose offsets are synchronised has
+	// members on this cluster.
+	GroupsIdle bool
+	// PrefixOfPeer is for [EventPeerStopped]: the peer's log has every record of this log, at the same offset. It
+	// matters only if the peer has stopped in another way than by the reverse.
+	PrefixOfPeer bool
+}
+
+// PeerView is the answer of the other cluster about the source of a topic. The zero value means that there is no answer.
+type PeerView struct {
+	_ struct{}
+
+	// Answered is set if the other cluster has answered just now. Without it, only Half counts.
+	Answered bool
+	// Half is the other half of this link, and zero if that cluster has none.
+	Half HalfConfig
+	// Topic is the stored state of the topic there under this link. Its status is [Regular] for an ordinary topic,
+	// [Absent] for none, and empty for a topic that belongs to another link.
+	Topic MirrorState
+	// Readable is for [EventCreate]: the credentials of the link may read the topic.
+	Readable bool
+	// MirrorsAnother is for [EventCreate], if the topic there is a mirror topic itself: its source is not the topic
+	// that is being created, so the two form a chain and no cycle.
+	MirrorsAnother bool
+	// MirroredThis is for a restore: until it stopped, the topic there mirrored this very topic, and not a deleted one
+	// of the same name.
+	MirroredThis bool
+}
+
+// DeriveMirrorEvent returns e with the facts that follow from the state of the topic, from the state and the configs
+// of its half, and from what the caller has observed. Pass the result to [StepMirror]. It is pure and does not allocate.
+//
+// If the peer has answered, the event also gets the peer's sequence number where it needs one, and
+// [EventOffsetsAgreed] gets the peer's stop offsets. Facts, a number and offsets that e has already are kept.
+func DeriveMirrorEvent(e MirrorEvent, s MirrorState, l HalfState, c HalfConfig, seen Observation) MirrorEvent {
+	peer := &seen.Peer
+	// Without an answer, a verb is rejected because of that, and not because of a mode that nobody has read.
+	isJoined := !peer.Answered || peer.Half.Mode == link.ModeBidirectional
+
+	e.Facts |= Bidirectional.when(c.Mode == link.ModeBidirectional && isJoined) |
+		SourceHalf.when(c.Mode == link.ModeSource) |
+		Prefixed.when(c.Prefix != "" || peer.Half.Prefix != "") |
+		NameMatches.when(isMirrorName(seen.Topic, c.Prefix, seen.SourceTopic)) |
+		Stalled.when(s.Verb.reversing() && isHeldUp(&s, &l)) |
+		CaughtUp.when(seen.CaughtUp) |
+		Synced.when(seen.Synced) |
+		GroupActive.when(!seen.GroupsIdle) |
+		LocalPrefixOfPeer.when(seen.PrefixOfPeer)
+	if peer.Answered {
+		e.Facts |= peer.facts(&s)
+		peer.addData(&e)
+	}
+	return e
+}
+
+// isMirrorName reports whether topic is prefix+source, without building that string.
+func isMirrorName(topic, prefix, source string) bool {
+	return source != "" && len(topic) == len(prefix)+len(source) && topic[:len(prefix)] == prefix && topic[len(prefix):] == source
+}
+
+// isHeldUp reports whether the API shows why a pending topic waits: its own reason, or that of its link.
+func isHeldUp(s *MirrorState, l *HalfState) bool {
+	hasOwn := s.Transition != "" && s.Transition != link.TaskNoError
+	isCutOff := l.Failures > 0 || l.Health == Unavailable || l.Health == Failed
+	return hasOwn || isCutOff || l.Error == link.LinkAuthenticationError
+}
+
+// facts returns the facts that follow from an answer for a topic in state s.
+func (p *PeerView) facts(s *MirrorState) Facts {
+	status := p.Topic.Status
+	isFenced := status == link.MirrorPendingMirror && !p.Topic.Unfenced && p.Topic.Attempt == s.Attempt
+
+	return PeerReachable |
+		SourceReadable.when(p.Readable && status != Absent) |
+		PeerMirrors.when(status != Absent && !Writable(status) && !p.MirrorsAnother) |
+		PeerWritable.when(Writable(status)) |
+		PeerStopped.when(p.isStopOfThis()) |
+		PeerReadOnly.when(isFenced)
+}
+
+func (p *PeerView) isStopOfThis() bool {
+	return p.Topic.Status == link.MirrorStopped && p.MirroredThis
+}
+
+// addData sets the number and the offsets that e takes from an answer, unless it has them.
+func (p *PeerView) addData(e *MirrorEvent) {
+	var sequence uint32
+	switch e.Name {
+	case EventCreate, EventPromote, EventFailover, EventReverseAndStart, EventReverseAndPause:
+		sequence = p.Topic.HighSequence()
+	case EventTruncateAndRestore:
+		sequence = p.Topic.Sequence
+	case EventPeerFenced:
+		sequence = p.Topic.Attempt
+	case EventOffsetsAgreed:
+		if !p.isStopOfThis() {
+			return
+		}
+		sequence = p.Topic.Sequence
+		if e.Offsets == nil {
+			e.Offsets = p.Topic.StopOffsets
+		}
+	}
+	if e.Sequence == 0 {
+		e.Sequence = sequence
+	}
+}
