@@ -29,7 +29,8 @@ import (
 //   - [Copier.Settle] for markers and high watermarks;
 //   - [Copier.Repair] to remove a damaged end.
 //
-// The function that they get calls the server's storage directly, and no method of the Copier or of the cluster.
+// The function that they get calls the server's storage directly, and no method of the Copier or of the cluster. Only
+// the commits of consumers and the configs that clients set need no such method.
 //
 // A Copier is for topics that one process stores. A cluster in which several processes lead partitions implements
 // DataPlane itself. A Copier is safe for concurrent use.
@@ -69,6 +70,10 @@ func (c *Copier) Bind(cluster *store.Cluster) {
 	c.cluster.Store(cluster)
 	c.topics.binds.Add(1)
 }
+
+// ChecksGaps returns true, because a Copier calls [Job.CheckGap]. A server need not set [Options].ChecksGaps; the method
+// is there for the interface Compactor of package hosttest.
+func (*Copier) ChecksGaps() bool { return true }
 
 // Topic implements [store.Topics].
 func (c *Copier) Topic(ctx context.Context, name string) (info store.TopicInfo, err error) {

@@ -299,8 +299,8 @@ func (rc *recordComparison) comparePair(own, other Entry, from, until int64) (Cu
 	return CutComparison{Shared: true, Differs: true, Offset: from}, nil
 }
 
-// OffsetsAtSource is [Options].OffsetsAt by the link's [Source]. A host uses it without that option.
-func (c *Copier) OffsetsAtSource(ctx context.Context, job *Job, t time.Time) ([]int64, error) {
+// offsetsAtSource is [Options].OffsetsAt by the link's [Source]. A host uses it without that option.
+func (c *Copier) offsetsAtSource(ctx context.Context, job *Job, t time.Time) ([]int64, error) {
 	if job.duty == nil {
 		return nil, ErrOvertaken
 	}

@@ -205,7 +205,7 @@ func (j *Job) wantedOffsets(ctx context.Context, logs *logcheck.Logs) ([]int64, 
 	spec, invalid := logcheck.SpecOf(&j.Link)
 	offsetsAt := j.duty.host.opts.OffsetsAt
 	if copier := j.checks.lastCopierCall().copier; offsetsAt == nil && copier != nil {
-		offsetsAt = copier.OffsetsAtSource
+		offsetsAt = copier.offsetsAtSource
 	}
 	switch {
 	case invalid != nil:

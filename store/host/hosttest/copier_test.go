@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/clusterlink-go/clusterlink/internal/bubble"
 	"github.com/clusterlink-go/clusterlink/internal/testsize"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
@@ -22,7 +23,6 @@ type copierServer struct {
 var (
 	_ Compactor   = (*copierServer)(nil)
 	_ Elector     = (*copierServer)(nil)
-	_ Seeker      = (*copierServer)(nil)
 	_ Transactor  = (*copierServer)(nil)
 	_ Partitioned = (*copierServer)(nil)
 	_ Deleter     = (*copierServer)(nil)
@@ -79,7 +79,6 @@ func (s *copierServer) edit(name string, do func(*fakeplane.Topic)) func() error
 
 func (s *copierServer) LinkConfigs() []string { return s.plain.LinkConfigs() }
 func (s *copierServer) SetCut(cut bool)       { s.plain.SetCut(cut) }
-func (s *copierServer) ChecksGaps() bool      { return true }
 
 func (s *copierServer) Tasks() *host.Tasks { return &host.Tasks{Offsets: s.plain} }
 
@@ -87,10 +86,6 @@ func (s *copierServer) GroupActive(context.Context, *host.Job) (bool, error) { r
 
 func (s *copierServer) Dial(context.Context, store.Link) (store.Peer, error) {
 	return s.other.plain.cluster, nil
-}
-
-func (s *copierServer) OffsetsAt(ctx context.Context, job *host.Job, at time.Time) ([]int64, error) {
-	return s.OffsetsAtSource(ctx, job, at)
 }
 
 func (s *copierServer) Records(ctx context.Context, name string) ([]string, error) {
@@ -162,4 +157,18 @@ func (s *copierServer) DeleteTopic(ctx context.Context, name string) error {
 func TestCopierPasses(t *testing.T) {
 	t.Parallel()
 	mustPass(t, openCopiers(func(log fakeplane.Stored) host.Log { return log }), Options{Host: true, short: !testsize.Full()})
+}
+
+func TestTimestampsAreCheckedOnlyForATimedLog(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		timed := openCopiers(func(log fakeplane.Stored) host.Log { return log })
+		if err := checkNamed("logs/timestamp").runOn(t.Context(), timed, &Options{Host: true}); err != nil {
+			t.Errorf("with timestamps: %v", err)
+		}
+
+		plain := openCopiers(func(log fakeplane.Stored) host.Log { return struct{ host.Log }{log} })
+		if err := checkNamed("logs/timestamp").runOn(t.Context(), plain, &Options{Host: true}); !isSkipped(err) {
+			t.Errorf("without timestamps, the result is %v", err)
+		}
+	})
 }

@@ -141,7 +141,7 @@ func (p *pair) beginsAtLatest(ctx context.Context) error {
 }
 
 func checkTimestamp(ctx context.Context, p *pair) error {
-	if err := offers[Seeker](p, "Seeker"); err != nil {
+	if err := offersTimestamps(ctx, p); err != nil {
 		return err
 	}
 
