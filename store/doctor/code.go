@@ -78,16 +78,27 @@ func Codes() []Code { return slices.Clone(codes) }
 // inUse is the name of a consumer group in the message of an error.
 var inUse = regexp.MustCompile(`(?i)\bgroups? ['"]?([^\s'",]+)`)
 
+// noGroups are words that follow "group" in a sentence that names none.
+var noGroups = []string{"of", "is", "are", "that", "which", "whose", "in", "on", "has", "reads"}
+
 // cureOf returns the hint for an error, with the consumer group that its message names.
 func cureOf(of, code, message string) string {
 	i := slices.IndexFunc(codes, func(c Code) bool { return c.Name == code && c.Of == of })
 	if i < 0 {
 		return ""
 	}
-	if m := inUse.FindStringSubmatch(message); m != nil && code == string(link.TaskConsumerGroupInUse) {
+
+	switch m := inUse.FindStringSubmatch(message); {
+	case of == ofTask && isDiverged(message):
+		return "Request a failover of the topic, which withdraws the restore and cuts nothing. " + cureDiverged
+	case code == string(link.TaskUnknownTopicOrPartition) && strings.Contains(message, "no leader"):
+		return "Bring the brokers of that partition back; it may be on either cluster. The topic then goes on by itself."
+	case code != string(link.TaskConsumerGroupInUse), message == "": // the listing may only lack the message
+		return codes[i].Cure
+	case m != nil && !slices.Contains(noGroups, m[1]):
 		return strings.Replace(codes[i].Cure, "that group", "group "+m[1], 1)
 	}
-	return codes[i].Cure
+	return "Stop the consumers of the topic on this cluster. The reason names no group, so list the consumer groups."
 }
 
 // vague are codes without a specific hint; a hint for another error helps more.
@@ -96,7 +107,7 @@ var vague = []link.TaskErrorCode{link.TaskErrorUnknown, link.TaskInternalError, 
 // cureOfAll returns the first hint for the errors of a task or a transition.
 func cureOfAll(errors []link.LinkTaskError) (cure string) {
 	for _, e := range errors {
-		if !slices.Contains(vague, e.ErrorCode) {
+		if !slices.Contains(vague, e.ErrorCode) || isDiverged(e.ErrorMessage) {
 			cure = cmp.Or(cure, cureOf(ofTask, string(e.ErrorCode), e.ErrorMessage))
 		}
 	}

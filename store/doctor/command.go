@@ -190,6 +190,11 @@ func (s site) listErrors(linkName string) string {
 	return "confluent kafka mirror state-transition-error list" + flag("--link", linkName) + s.flags() + ` -o json -- "$1"`
 }
 
+// withdraw returns the command that ends the restore of the topic in the first argument of a shell function.
+func (s site) withdraw(linkName string) string {
+	return "confluent kafka mirror failover" + flag("--link", linkName) + s.flags() + ` -o json -- "$1"`
+}
+
 // name returns a word of the shell that names the site for a person.
 func (s site) name() string {
 	switch {

@@ -38,7 +38,7 @@ func (p *planner) planConfigs(item *reader.Item) bool {
 		p.reportUnlistedConfigs(item, unnamed)
 		return true
 	}
-	d := compareForPlan(existing, item.Request)
+	d := compareForPlan(maskedConfigs(existing, item))
 	acceptHidden(item, d, existing)
 	isWanted := func(change link.ConfigChange) bool { return change.Operation == link.OperationSet }
 
@@ -52,6 +52,7 @@ func (p *planner) planConfigs(item *reader.Item) bool {
 	if slices.ContainsFunc(changes, changesConnection) || slices.ContainsFunc(unresolved, isLacking) && !connectionWaits { // the old login may not work with it
 		changes = slices.Concat(changes, slices.DeleteFunc(slices.Clone(d.Hidden), isUnknownKey), unresolved)
 	}
+	unmask(item, changes)
 	p.reportUncompared(item, d, changes)
 	for _, name := range []string{prefixCopyKey, startKey} {
 		if slices.Contains(d.Unresolved, name) {
@@ -66,7 +67,7 @@ func (p *planner) planConfigs(item *reader.Item) bool {
 	}
 
 	for _, change := range inSafeOrder(changes) {
-		c := p.linkConfig(item.Name, change.Name, change.Value.Reveal())
+		c := p.linkConfig(item, change.Name, change.Value.Reveal())
 		step := p.linkStepFor(item, "set "+change.Name+" to "+shownValue(change.Name, change.Value.Reveal()))
 		step.kind, step.configs = setConfigs, []config{c}
 		p.steps = append(p.steps, step)
@@ -276,7 +277,7 @@ func (p *planner) checkChanges(item *reader.Item, d *validate.Difference, change
 		}
 	}
 	for _, change := range changes {
-		p.checkSendable(item.Name, "", change.Name, change.Value.Reveal(), isPlainLinkConfig(change.Name, change.Value.Reveal()))
+		p.checkSendable(item.Name, "", change.Name, change.Value.Reveal(), isPlainLinkConfig(item, change.Name, change.Value.Reveal()))
 		if change.Name == "bootstrap.servers" && change.Value.Reveal() == "" && item.Request.ConnectionMode() != link.ConnectionInbound {
 			p.add(codeInvalid, validate.SeverityError, item.Name, "", "bootstrap.servers is empty in the definition, and the link can't connect without an address",
 				"Add the address of the other cluster to the definition.")
@@ -329,9 +330,9 @@ func (p *planner) liveMirrors(linkName string) (n int) {
 func isPlainValue(value string) bool { return value == hideInValue(value) && !text.Unresolved(value) }
 
 // isPlainLinkConfig reports whether a script may contain the value of a config. An unknown key may be a secret.
-func isPlainLinkConfig(name, value string) bool {
+func isPlainLinkConfig(item *reader.Item, name, value string) bool {
 	key, known := link.LookupKey(name)
-	return known && !key.Sensitive && isPlainValue(value)
+	return known && !key.Sensitive && isPlainValue(masked(item, value))
 }
 
 func isPlainTopicConfig(name, value string) bool {
@@ -354,11 +355,11 @@ func shownValue(name, value string) string {
 }
 
 // linkConfig returns a config for a command, with a variable if a script must not contain its value.
-func (p *planner) linkConfig(linkName, name, value string) config {
-	if isPlainLinkConfig(name, value) {
+func (p *planner) linkConfig(item *reader.Item, name, value string) config {
+	if isPlainLinkConfig(item, name, value) {
 		return config{name: name, value: value}
 	}
-	return config{name: name, variable: p.newVariable(name, linkName, "the value of "+name+" of link "+linkName, value)}
+	return config{name: name, variable: p.newVariable(name, item.Name, "the value of "+name+" of link "+item.Name, value)}
 }
 
 // setConfigsOf returns the configs of a request that count: the last one of each name, unless it is null.
@@ -388,7 +389,7 @@ func (p *planner) planCreation(item *reader.Item) bool {
 		step.remote.variable = p.newVariable("REMOTE_CLUSTER", item.Name, "the id of the other cluster of link "+item.Name, step.remote.id)
 	}
 	for _, c := range setConfigsOf(item.Request.Configs) {
-		step.configs = append(step.configs, p.linkConfig(item.Name, c.Name, text.Trim(c.Value.Reveal())))
+		step.configs = append(step.configs, p.linkConfig(item, c.Name, text.Trim(c.Value.Reveal())))
 	}
 	p.steps = append(p.steps, step)
 	if item.Request.ClusterLinkID != "" {
@@ -411,7 +412,7 @@ func (p *planner) checkCreation(item *reader.Item) bool {
 	plain := map[link.Pointer]bool{}
 	for _, c := range setConfigsOf(item.Request.Configs) {
 		value := text.Trim(c.Value.Reveal())
-		plain[c.ValuePointer()] = isPlainLinkConfig(c.Name, value)
+		plain[c.ValuePointer()] = isPlainLinkConfig(item, c.Name, value)
 		if link.Secretive(c.Name) {
 			p.add(codeInvalid, validate.SeverityError, item.Name, "", "the link is not created: the name of a config looks like a secret", "Run linkctl check to find it.")
 			continue

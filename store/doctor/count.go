@@ -3,8 +3,10 @@ package doctor
 import (
 	"cmp"
 	"fmt"
+	"regexp"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/text"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/validate"
 )
@@ -70,14 +72,14 @@ func (p *planner) checkLoss(m *mirror) bool {
 	}
 	p.addCount(m)
 
-	const text = "the topic is writable on this cluster; before the other cluster can mirror it, its own topic must be truncated to the offsets where this one was stopped"
+	const needs = "the topic is writable on this cluster; before the other cluster can mirror it, its own topic must be truncated to the offsets where this one was stopped"
 	switch lost, counted := p.recordsAtRisk(m); {
 	case counted:
-		p.add(codeLosesRecords, validate.SeverityError, m.link, m.topic, fmt.Sprintf("%s, which deletes %d records there", text, lost),
+		p.add(codeLosesRecords, validate.SeverityError, m.link, m.topic, fmt.Sprintf("%s, which deletes %d records there", needs, lost),
 			"Save them first if they are needed: the dry run with --include-partitions shows their offsets. Then plan again with --accept-loss.")
 	case !p.options.Count:
 		p.onlyCounts = true
-		p.add(codeLosesRecords, validate.SeverityError, m.link, m.topic, text+", unless it is already a mirror topic",
+		p.add(codeLosesRecords, validate.SeverityError, m.link, m.topic, needs+", unless it is already a mirror topic",
 			"Run the dry run in the plan, and plan again with the listing and its output. To find out whether the other cluster mirrors the topic already, add a listing of it with --other.")
 	}
 	return false
@@ -87,7 +89,7 @@ func (p *planner) checkLoss(m *mirror) bool {
 func (p *planner) checkCountable(m *mirror) bool {
 	if a := p.dryRuns[cmp.Or(m.source, m.topic)]; a != nil && a.Failed() {
 		p.add(codeDryRunRejected, validate.SeverityError, m.link, m.topic, "the dry run of truncate-and-restore was rejected"+because(a.ErrorMessage),
-			"It needs a bidirectional link without a prefix. Correct the cause, and plan again without this output. If the other cluster mirrors the topic already, add a listing of it with --other.")
+			cureOfDryRun(a.ErrorMessage))
 		return false
 	}
 	if _, err := p.route(m, p.pair(m)); err != nil {
@@ -99,6 +101,31 @@ func (p *planner) checkCountable(m *mirror) bool {
 		return false
 	}
 	return true
+}
+
+// dryRunCures has the hint for a rejected dry run by words of its message. The first row that matches counts.
+var dryRunCures = []struct {
+	message *regexp.Regexp
+	cure    string
+}{
+	{regexp.MustCompile(text.Diverged), cureDiverged + " Then list both clusters, and count again."},
+	{notAuthorized, cureNotAuthorized},
+	{regexp.MustCompile(`(?i)bi-?directional|prefix`), "It needs a bidirectional link without a prefix. " + cureMirrorAnew},
+	{regexp.MustCompile(`does not exist|doesn't exist`), "The other cluster has no such topic: create it there as a mirror topic. Then list both clusters, and count again."},
+	{regexp.MustCompile(`earlier topic|was replaced|did not stop later`), "The topic on the other cluster may have the newer records, so compare both first. " + cureMirrorAnew},
+	{regexp.MustCompile(`already a mirror|is PENDING_`), "The other cluster mirrors the topic already, or is about to: add a new listing of it with --other, and count again."},
+	{regexp.MustCompile(`has failed`), "Examine the FAILED topic on the other cluster first. " + cureMirrorAnew},
+}
+
+const cureMirrorAnew = "To go on without a restore, save the records of the topic on the other cluster, delete it, and create it again as a mirror topic."
+
+func cureOfDryRun(message string) string {
+	for _, row := range dryRunCures {
+		if row.message.MatchString(message) {
+			return row.cure
+		}
+	}
+	return "Remove the cause that the message names, and count again. If the other cluster mirrors the topic already, add a listing of it with --other."
 }
 
 func (p *planner) addCount(m *mirror) {

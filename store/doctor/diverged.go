@@ -1,5 +1,11 @@
 package doctor
 
+import (
+	"strings"
+
+	"github.com/clusterlink-go/clusterlink/internal/text"
+)
+
 // A FAILED mirror topic may have other records than its source. Its stop offsets count them as copied, so a restore of
 // the source would truncate too little, and the source would fail too.
 
@@ -8,4 +14,9 @@ const (
 		"After a failover of the FAILED topic, don't restore the source: the logs may differ, so delete the source and mirror it anew."
 	cureFailed = "It does not continue by itself: a failover makes it writable, but loses the records that were not copied. " +
 		"To mirror the source topic again, delete the topic and create the mirror topic again. " + warnDiverged
+	cureDiverged = "Save the records of the topic that was to be restored, for example with a consumer: some exist only there, and no count includes them. " +
+		"Then delete that topic, and create it again as a mirror topic."
 )
+
+// isDiverged reports whether a server rejects or holds up a restore, because the logs differ below its cut.
+func isDiverged(message string) bool { return strings.Contains(message, text.Diverged) }

@@ -37,15 +37,12 @@ func Examine(l *listing.Listing) []Finding {
 	x.overlays()
 	for i := range l.Mirrors {
 		x.mirror(&l.Mirrors[i])
+		x.reasons(&l.Mirrors[i])
 	}
 	x.kafkaMirrors()
 	x.lags()
 	x.syncs()
-	if x.pending != 1 { // otherwise they are reported with the mirror topic
-		for _, e := range l.TransitionErrors {
-			x.add(codeMirrorPending, validate.SeverityWarning, "", "", "a mirror topic waits because of "+reason(e), cureOf(ofTask, string(e.ErrorCode), e.ErrorMessage))
-		}
-	}
+	x.unnamedReasons()
 	for i := range l.Altered {
 		x.answer(&l.Altered[i])
 	}
@@ -210,13 +207,13 @@ func (x *examiner) mirror(d *link.MirrorData) {
 	add := func(code link.Code, severity validate.Severity, text, cure string) {
 		x.add(code, severity, d.LinkName, d.MirrorTopicName, text, cure)
 	}
-	switch {
-	case s == "" && len(d.TransitionErrors) > 0:
+	switch blockers := withoutLosses(d.TransitionErrors); {
+	case s == "" && len(blockers) > 0:
 		text := "the mirror topic does not reach its next status"
-		for _, e := range d.TransitionErrors {
+		for _, e := range blockers {
 			text += "; blocked by " + reason(e)
 		}
-		add(codeMirrorPending, validate.SeverityWarning, text, cureOfAll(d.TransitionErrors))
+		add(codeMirrorPending, validate.SeverityWarning, text, cureOfAll(blockers))
 	case s == link.MirrorActive, s == link.MirrorStopped, s == "", s.Overlay():
 	case s == link.MirrorPaused:
 		add(codeMirrorPaused, validate.SeverityInfo, "the mirror topic is paused and copies nothing", "To continue, resume it.")
@@ -228,6 +225,9 @@ func (x *examiner) mirror(d *link.MirrorData) {
 			text += " with " + string(why)
 			cure = cureOf(ofMirror, string(why), "")
 		}
+		for _, e := range withoutLosses(d.TransitionErrors) {
+			text += "; it reports " + reason(e)
+		}
 		if mayBeInterrupted(d, x.health[d.LinkName]) {
 			cure = cureIfInterrupted + " Otherwise: " + cure
 		}
@@ -237,19 +237,23 @@ func (x *examiner) mirror(d *link.MirrorData) {
 		for _, e := range errors {
 			text += "; blocked by " + reason(e)
 		}
-		add(codeMirrorPending, validate.SeverityWarning, text, cmp.Or(cureOfAll(errors), x.waitCure(d))+x.reverseCure(d, errors))
+		cure := cureOfAll(errors)
+		if cure == "" && lossOf(d.TransitionErrors, link.Promote) == nil { // the loss has its own hint
+			cure = x.waitCure(d)
+		}
+		add(codeMirrorPending, validate.SeverityWarning, text, cure+x.reverseCure(d, errors))
 	default:
 		add(codeStateUnknown, validate.SeverityWarning, "the mirror topic has the status "+string(s)+", which is unknown", "")
 	}
 }
 
-// waitsFor returns the errors that keep a mirror topic pending.
+// waitsFor returns the errors that keep a mirror topic pending, except for losses.
 func (x *examiner) waitsFor(d *link.MirrorData) []link.LinkTaskError {
 	switch {
 	case len(d.TransitionErrors) > 0:
-		return d.TransitionErrors
+		return withoutLosses(d.TransitionErrors)
 	case x.pending == 1 && len(x.l.TransitionErrors) > 0:
-		return x.l.TransitionErrors
+		return withoutLosses(x.l.TransitionErrors)
 	case d.MirrorStatus != link.MirrorPendingStopped:
 		return nil
 	}
@@ -336,6 +340,8 @@ func (x *examiner) answer(a *link.AlterMirrorData) {
 	switch {
 	case isAlreadyStopped(a):
 		cure = "Nothing to do: the topic is STOPPED, and producers may write to it."
+	case isDiverged(a.ErrorMessage):
+		cure = cureDiverged
 	case cure == "":
 		cure = "List the mirror topic again, correct the cause that the message names, and make a new plan with linkctl plan."
 	}
@@ -380,6 +386,7 @@ func (x *examiner) lags() {
 			most = max(most, lag.Lag)
 			unknown = unknown || lag.Lag < 0
 		}
+		unknown = unknown && d.MirrorStatus != link.MirrorFailed && d.MirrorStatus != link.MirrorPaused // they fetch nothing
 		if most == 0 && !unknown || d.MirrorStatus == link.MirrorStopped {
 			continue
 		}

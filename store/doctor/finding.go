@@ -61,6 +61,8 @@ const (
 	codeMirrorPaused    link.Code = "mirror-is-paused"
 	codeMirrorFailed    link.Code = "mirror-has-failed"
 	codeMirrorPending   link.Code = "mirror-is-pending"
+	codeMirrorLoss      link.Code = "mirror-is-incomplete"
+	codeMirrorReason    link.Code = "mirror-reports-reason"
 	codeMirrorLags      link.Code = "mirror-lags"
 	codeLagUnknown      link.Code = "mirror-lag-unknown"
 	codeKafkaMirror     link.Code = "listed-kafka-mirror"
@@ -77,6 +79,8 @@ const (
 	codeLinkWithoutID   link.Code = "plan-lacks-link-id"
 	codeNoWay           link.Code = "plan-has-no-way"
 	codeLosesRecords    link.Code = "plan-loses-records"
+	codeDamaged         link.Code = "plan-has-damaged-topic"
+	codeSourceAnswers   link.Code = "plan-source-answers"
 	codeCountsFirst     link.Code = "plan-counts-first"
 	codeDryRunRejected  link.Code = "plan-dry-run-rejected"
 	codeOtherCluster    link.Code = "wanted-on-other-cluster"
@@ -101,6 +105,8 @@ var findingCodes = []Code{
 	{string(codeMirrorPaused), ofFinding, "a mirror topic is paused", "To continue, resume it.", statuses},
 	{string(codeMirrorFailed), ofFinding, "a mirror topic or partition has failed", "Remove the cause. A failover makes the topic writable.", statuses},
 	{string(codeMirrorPending), ofFinding, "a mirror topic has not reached its next status yet", "List its state transition errors.", statuses},
+	{string(codeMirrorLoss), ofFinding, "a mirror topic has missed records or deletions, so it can't be promoted or reversed", cureLoss, ownRule},
+	{string(codeMirrorReason), ofFinding, "a mirror topic reports why it is not up to date, or a loss that holds up no promotion", "Read the text of the finding.", ownRule},
 	{string(codeMirrorLags), ofFinding, "a mirror topic has not copied all records", "Wait, or stop the producers of the source topic.", ownRule},
 	{string(codeLagUnknown), ofFinding, "nothing was fetched for a partition, so its lag is unknown", "List it again in a minute.", ownRule},
 	{string(codeKafkaMirror), ofFinding, "a remark about a cluster mirror of Apache Kafka", "Read the text of the finding.", ownRule},
@@ -113,6 +119,8 @@ var findingCodes = []Code{
 	{string(codeLinkWithoutID), ofFinding, "no listing has the id of a link, so a script recognizes the cluster only by its topics", "Add the list of links to the listings.", ownRule},
 	{string(codeNoWay), ofFinding, "no allowed steps lead to the goal", "Remove the obstacle in the hint, or choose another goal.", ownRule},
 	{string(codeLosesRecords), ofFinding, "the way to the goal deletes records", "Count them with the dry run, save them, and add --accept-loss.", "OAS 12160"},
+	{string(codeDamaged), ofFinding, "a plan makes a topic writable that has FAILED or has missed records", "Note the topic: afterwards no listing may show that.", ownRule},
+	{string(codeSourceAnswers), ofFinding, "a plan fails over although the other cluster answers, and only rejects the link's credentials", cureSourceAnswers, ownRule},
 	{string(codeCountsFirst), ofFinding, "a plan that counts records has no steps that change anything", "Plan again with the output of the count.", ownRule},
 	{string(codeDryRunRejected), ofFinding, "the dry run of a truncation was rejected", "Correct the cause that the message names.", "OAS 12160"},
 	{string(codeOtherCluster), ofFinding, "a definition is for another cluster than the listings", "Run a separate plan for that cluster.", ownRule},

@@ -21,6 +21,7 @@ func PlanScript(l *listing.Listing, wanted []*reader.File, goal fsm.Goal, o *Opt
 	p.plan(wanted, goal)
 
 	s := newSummary(groups(p.steps), append(Examine(&listing.Listing{Errors: l.Errors}), p.findings...))
+	s.isForCount = p.options.Count
 	if !p.onlyCounts {
 		doubted, _ := p.doubtedLinks()
 		s.checks = slices.DeleteFunc(p.checks, func(s Step) bool { return doubted[s.Link] })

@@ -21,8 +21,38 @@ type guard struct {
 	// then has the states to wait for after an action that the plan has no wait for; it is empty if there are none.
 	then    string
 	absence absence
+	// inVain says what shows that the wait of the step, or the one after it, can't end.
+	inVain signs
 	// outage is set if the step is due only while the list of links shows the outage.
 	outage bool
+}
+
+// signs are those by which a script sees that it would wait for ever. The values are options of the function wait_for.
+type signs string
+
+const (
+	// noSigns is for a failover and a deletion, which end whatever a topic has suffered.
+	noSigns signs = ""
+	// byStatus is the status FAILED.
+	byStatus signs = "failed"
+	// byReasons adds the reasons that never end: a loss, and logs that have diverged.
+	byReasons signs = "failed reasons"
+)
+
+// signsAt returns the signs for the wait at or after step i. They depend on the last action.
+func (r *route) signsAt(i int) signs {
+	for _, s := range slices.Backward(r.steps[:i+1]) {
+		switch {
+		case s.Wait, s.Event == fsm.EventResumeLink:
+		case s.Event == fsm.EventFailover, s.Event == fsm.EventDeleteTopic:
+			return noSigns
+		case s.Event == fsm.EventCreate, s.Event == fsm.EventPause, s.Event == fsm.EventResume:
+			return byStatus
+		default:
+			return byReasons
+		}
+	}
+	return byReasons
 }
 
 // absence is what a route expects of the list of mirror topics.
@@ -129,7 +159,7 @@ func (r *route) due(i int) []string {
 // guard returns the states of the guard of step i.
 func (r *route) guard(i int) guard {
 	reached := r.reached(i)
-	g := guard{both: r.both, done: strings.Join(reached, " "), absence: r.absence()}
+	g := guard{both: r.both, done: strings.Join(reached, " "), absence: r.absence(), inVain: r.signsAt(i)}
 	if r.steps[i].Wait {
 		return g
 	}

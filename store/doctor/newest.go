@@ -60,7 +60,12 @@ func newest(l *listing.Listing) *listing.Listing {
 		}
 		*before = d
 	}
-	if len(only.Mirrors) == len(l.Mirrors) { // so that the copy is freed
+
+	switch {
+	case len(only.Mirrors) == 1 && len(l.TransitionErrors) > 0: // reasons without a name can only be those of that topic
+		only.Mirrors[0].TransitionErrors = appendNewErrors(only.Mirrors[0].TransitionErrors, l.TransitionErrors)
+		only.TransitionErrors = nil
+	case len(only.Mirrors) == len(l.Mirrors): // so that the copy is freed
 		only.Mirrors = l.Mirrors
 	}
 	return &only

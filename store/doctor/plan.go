@@ -68,6 +68,7 @@ func (p *planner) plan(wanted []*reader.File, goal fsm.Goal) {
 	p.findUnreachable()
 	p.readPeers()
 	p.readDryRuns()
+	p.readLosses()
 
 	p.planDefinitions(defined)
 	if goal != "" {
@@ -100,6 +101,7 @@ type planner struct {
 	selection
 	outages
 	counting
+	losses
 	goalChecks
 	variables
 
@@ -271,6 +273,8 @@ func (p *planner) configsOf(linkName string) (list []link.LinkConfigData, unname
 	return list, len(nameless) > 0
 }
 
+const cureSourceAnswers = "Correct sasl.jaas.config of the link instead, and plan again: a promote then loses no records."
+
 // explainChoices adds why a topic is failed over, and that a promote assumes that the
 // source can be reached. The API shows the opposite only after minutes.
 func (p *planner) explainChoices() {
@@ -279,6 +283,10 @@ func (p *planner) explainChoices() {
 		switch s, h := &p.steps[i], p.health[p.steps[i].Link]; {
 		case s.Event == fsm.EventFailover && h != nil && h.isBroken():
 			s.Needs = append(s.Needs, "your decision not to wait: "+h.why+". If the link will work again soon, a promote after that loses no records")
+			if key := (linkStep{s.Link, "source answers"}); h.refused && !p.linkSteps[key] {
+				p.linkSteps[key] = true
+				p.add(codeSourceAnswers, validate.SeverityWarning, s.Link, "", "the other cluster answers, but rejects the link's credentials; its producers may still write", cureSourceAnswers)
+			}
 		case s.Event == fsm.EventPromote:
 			if needs[s.Link] == "" {
 				needs[s.Link] = p.explainPromote(s)

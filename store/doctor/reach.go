@@ -146,9 +146,10 @@ func (p *planner) planTopic(m *mirror) {
 		p.reportNoWay(m, err)
 		return
 	}
-	if !p.mayFollow(m, pair.Peer.Status, r) {
+	if !p.mayFollow(m, pair.Peer.Status, r) || p.isHeldUp(m, r) {
 		return
 	}
+	p.warnOfDamage(m, r)
 	if len(r.steps) == 0 && m.status.Overlay() { // only the stored status is ACTIVE
 		p.add(codeNoWay, validate.SeverityError, m.link, m.topic, fmt.Sprintf("the topic stays %s until its link works", m.status),
 			"Use the goal mirror, which also resumes the link or waits for it.")
@@ -353,7 +354,7 @@ func (p *planner) addFinalWait(m *mirror, r *route) {
 		Cluster: at.cluster, Link: m.link, Topic: m.topic, Wait: true, Text: "wait until " + string(r.steps[last].Local), To: r.steps[last].Local,
 		kind: awaitTopic, at: at,
 	}
-	g := guard{here: at, both: r.both, done: r.states[last+1]}
+	g := guard{here: at, both: r.both, done: r.states[last+1], inVain: byStatus}
 	if r.both {
 		g.there = p.otherSite(m.link)
 	}
@@ -384,7 +385,8 @@ func notCopied(lag int64) string {
 
 // notKept describes the records that a truncation on the other cluster loses.
 func notKept(counted int64) string {
-	return fmt.Sprintf("the records that only the other cluster has: %d when they were counted; the script stops if there are more", counted)
+	return fmt.Sprintf("the records that only the other cluster has: %d when they were counted; the script stops if there are more. "+
+		"The count has only what is cut: records below the cut that differ are not in it", counted)
 }
 
 // linkStep identifies what is added once for all mirror topics of a link.

@@ -25,11 +25,14 @@ func Script(steps []Step) string { return ScriptWithFindings(steps, nil) }
 // the listing has neither the link's id nor that of its own cluster, the selected topics must be as listed instead,
 // unless a variable has the link's id; see [ScriptWarnings].
 //
-// The script has one command for many topics. Before each, it lists the topics again: it skips those that are done or
-// not listed, and stops if one is in a state that the plan does not expect. So it can be run again. Before a truncation it
-// counts the records again, and stops if a topic would lose more than the step's Lag.
+// The script has one command for many topics. Before each, it lists the topics again, and skips those that are done or
+// not listed. So it can be run again. A state that the plan does not expect stops it, unless it has begun to change topics.
+// Before a truncation it counts the records again, and stops if a topic would lose more than the step's Lag.
 //
-// Failovers come first, and are all tried. Otherwise the script stops at the first error. Its exit code is 0 only if all
+// A topic that is rejected, has FAILED, or waits in vain gets no further step: the script finishes the others, and
+// names it at the end. It withdraws a restore that has found other records below its cut.
+//
+// Failovers come first, and are all tried. Otherwise the script stops at the first failed command. Its exit code is 0 only if all
 // steps are done for all their topics, and no finding says that a link or topic was left out. It reports its progress on
 // standard error. A script with dry runs has no other steps, and only it writes to standard output.
 //
@@ -46,7 +49,7 @@ func (s *summary) script() string {
 		return ""
 	}
 	if len(s.groups) == 0 && len(s.leftOut) > 0 {
-		return s.header() + "(\nprintf '%s\\n' 'NOT DONE: the plan has no steps.' >&2\n" + s.closingCommands() + "exit 1\n)\n"
+		return s.header() + "(\n" + s.emptyCount() + "printf '%s\\n' 'NOT DONE: the plan has no steps.' >&2\n" + s.closingCommands() + "exit 1\n)\n"
 	}
 
 	w := &scriptWriter{used: map[string]bool{"finish": true}, listers: map[listerKey]string{}, checked: map[linkCheck]bool{}, required: map[string]bool{}}
@@ -318,7 +321,7 @@ func (w *scriptWriter) withConfigs(s *Step) {
 
 func (w *scriptWriter) awaitLink(g *group) {
 	w.setNames(names{g.Link})
-	w.call("wait_for", string(link.LinkActive), w.lister(listerKey{here: g.at}), "new")
+	w.call("wait_for", string(link.LinkActive), w.lister(listerKey{here: g.at}), quote("new link"))
 }
 
 // setNames writes the assignment of topics or a link to the variable names. A long list is not repeated.
@@ -359,9 +362,13 @@ func fitsInLine(topics names) bool {
 
 // await writes a wait for the topics in the variable names.
 func (w *scriptWriter) await(g *group, states string) {
-	arguments := []string{quote(states), w.topicLister(g)}
+	options := string(g.guard.inVain)
 	if g.guard.absence == created {
-		arguments = append(arguments, "new")
+		options = strings.TrimSpace("new " + options)
+	}
+	arguments := []string{quote(states), w.topicLister(g)}
+	if options != "" {
+		arguments = append(arguments, quote(options))
 	}
 	w.call("wait_for", arguments...)
 }
@@ -516,6 +523,7 @@ func (w *scriptWriter) lister(key listerKey) string {
 	}
 	if key.both && !key.here.platform {
 		define("%s_errors_there() { %s; }", name, key.there.listErrors(key.link))
+		define("%s_withdraw() { %s; } # ends a restore that has found other records", name, key.there.withdraw(key.link))
 	}
 	return name
 }

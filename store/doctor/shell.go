@@ -36,13 +36,15 @@ var shellParts = []shellPart{
 	{name: "same_link", needs: []string{"look", "ids"}},
 	{name: "states", needs: []string{"look"}},
 	{name: "as_listed", needs: []string{"states"}},
-	{name: "choose", needs: []string{"states"}},
+	{name: "failed", needs: []string{"states"}},
+	{name: "choose", needs: []string{"failed"}},
 	{name: "at_goal", needs: []string{"states"}},
 	{name: "still_broken", needs: []string{"rows"}},
 	{name: "accepted", needs: []string{"objects"}},
 	{name: "loses_at_most", needs: []string{"objects"}},
 	{name: "reason", needs: []string{"objects"}},
-	{name: "wait_for", needs: []string{"states", "reason"}},
+	{name: "ask_why", needs: []string{"states", "reason"}},
+	{name: "wait_for", needs: []string{"failed", "reason", "ask_why"}},
 }
 
 // shellFunctions returns the parts with these names, and those that they need.

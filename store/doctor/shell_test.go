@@ -60,12 +60,11 @@ func TestEachDisabledFindingHasAReason(t *testing.T) {
 }
 
 func TestShellTextIndentsAnIncludedFileAndSkipsComments(t *testing.T) {
-	const want = `accepted() { # fails if $answer rejects a topic, which the exit code of the command does not show
+	const want = `rows() { # FILE: prints the name and status of each mirror topic or link in a list
   awk "$objects"'
-    member("error_message") != "" && !/has already stopped its mirror/ { gsub(/[][{ \n]+/, " "); print "rejected:" $0 > "/dev/stderr"; bad = 1 }
-    END { exit bad || !NR }' "$answer"
-}`
-	if got := shellText("accepted.sh", false); got != want {
+    member("mirror_status") != "" { print member("mirror_topic_name"), member("mirror_status"); read = 1 }
+    member("state") != "" {`
+	if got := shellText("rows.sh", false); !strings.HasPrefix(got, want) {
 		t.Errorf("got:\n%s\nwant:\n%s", got, want)
 	}
 }

@@ -15,11 +15,15 @@ import (
 type summary struct {
 	groups     []*group
 	onlyCounts bool
+	// isForCount is set if the next plan reads the output, also if there is nothing to count.
+	isForCount bool
 	// checks follow the steps, and compare the selected topics with their goal.
 	checks []Step
 	// leftOut is what was selected and has no steps to the goal. The remarks are about what the plan could not compare,
 	// leaves as it is, or leaves to the next plan.
 	leftOut, remarks []*note
+	// warnings are about what has steps.
+	warnings []*note
 }
 
 // note is a finding about a link, or equal findings about several of its topics.
@@ -31,7 +35,7 @@ type note struct {
 func newSummary(all []*group, findings []Finding) *summary {
 	s := &summary{onlyCounts: slices.ContainsFunc(all, func(g *group) bool { return g.kind == countLoss })}
 	isCounted := map[[2]string]bool{}
-	var leftOut, remarks []Finding
+	var leftOut, remarks, warnings []Finding
 	for _, g := range all {
 		if s.onlyCounts && g.kind != countLoss { // only in steps that Plan did not return together
 			leftOut = append(leftOut, Finding{Text: g.title() + ": a script that counts changes nothing"})
@@ -50,11 +54,22 @@ func newSummary(all []*group, findings []Finding) *summary {
 			leftOut = append(leftOut, f)
 		case slices.Contains(incomplete, f.Code), f.Topic != "" && (f.Code == codeNotDefined || f.Code == codeInvalid):
 			remarks = append(remarks, f)
+		case f.Code == codeDamaged, f.Code == codeSourceAnswers:
+			warnings = append(warnings, f)
 		}
 	}
+	s.warnings = notesOf(warnings)
 	s.leftOut = notesOf(leftOut)
 	s.remarks = notesOf(remarks)
 	return s
+}
+
+// emptyCount returns the command of a script without steps that prints what the next plan needs.
+func (s *summary) emptyCount() string {
+	if s.isForCount {
+		return "echo '[]'\n"
+	}
+	return ""
 }
 
 // withChecks returns the groups, and then one for each check.
@@ -107,9 +122,6 @@ func listOf(noun string, all []string) string {
 	if len(all) == 0 {
 		return ""
 	}
-	if len(all) == 1 {
-		return noun + " " + all[0]
-	}
 
 	shown, length := 1, len(all[0])
 	for shown < len(all) && length+len(all[shown]) < width {
@@ -117,9 +129,17 @@ func listOf(noun string, all []string) string {
 		shown++
 	}
 	if shown == len(all) {
-		return noun + "s " + strings.Join(all, ", ")
+		return allOf(noun, all)
 	}
 	return fmt.Sprintf("%d %ss: %s and %d more", len(all), noun, strings.Join(all[:shown], ", "), len(all)-shown)
+}
+
+// allOf returns a noun with at least one name.
+func allOf(noun string, all []string) string {
+	if len(all) == 1 {
+		return noun + " " + all[0]
+	}
+	return noun + "s " + strings.Join(all, ", ")
 }
 
 // distinct returns the texts of the steps of groups, each once and without the empty one.
@@ -164,9 +184,10 @@ func (s *summary) header() string {
 	all := s.withChecks()
 	switch {
 	case len(s.groups) > 0:
-		lines = append(lines, "Save this, read it, and run it with sh. It checks the state before each step, stops at an error, and can be run again.", "")
+		lines = append(lines, "Save this, read it, and run it with sh. It checks the state before each step, stops if a command fails, and can be run again.", "")
 		lines = append(lines, subjects(s.groups)...)
 		lines = append(lines, s.risks()...)
+		add(3, "WARNING:", abouts(s.warnings)...)
 	case len(s.leftOut) == 0:
 		lines = append(lines, "nothing to do, as far as the listings show. This script changes nothing, and fails if the topics are not at the goal.", "")
 		lines = append(lines, subjects(all)...)
@@ -323,23 +344,25 @@ func (s *summary) closingCommands() string {
 	var b strings.Builder
 	say := func(line string) { fmt.Fprintf(&b, "printf '%%s\\n' %s >&2\n", sentence(line)) }
 	sayAll := func(label string, n *note) {
-		if len(n.topics) <= 1 {
-			say(label + n.about(listOf("topic", n.topics)))
-			return
+		if len(n.topics) == 0 {
+			say(label + n.about(""))
 		}
 		for topics := range slices.Chunk(n.topics, 10) {
-			say(label + n.about("topics "+strings.Join(topics, ", ")))
+			say(label + n.about(allOf("topic", topics)))
+		}
+		if n.Cure != "" {
+			say("    hint: " + n.Cure)
 		}
 	}
 
 	for _, n := range s.remarks {
 		say("  note: " + n.about(listOf("topic", n.topics)))
 	}
+	for _, n := range s.warnings {
+		sayAll("  warning: ", n)
+	}
 	for _, n := range s.leftOut {
 		sayAll("  left out: ", n)
-		if n.Cure != "" {
-			say("    hint: " + n.Cure)
-		}
 	}
 	return b.String()
 }

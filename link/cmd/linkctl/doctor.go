@@ -36,6 +36,10 @@ With --wanted, which may be repeated, it also prints how the cluster differs fro
 definitions; linkctl plan --to turns that into steps. With --goal it prints the steps that lead
 every mirror topic there.
 
+A list of mirror topics lacks their reasons, such as lost records. To see those of one topic:
+
+  confluent kafka mirror state-transition-error list orders --link dr -o json | linkctl doctor -
+
 The exit code is 1 if something is in error or differs, 2 for a usage error or a file that
 can't be read. A listing can have at most 64 MiB, or 4 MiB in YAML.
 ` + comparisonReference
@@ -62,6 +66,9 @@ func runDoctor(e *env, fs *flag.FlagSet) action {
 		}
 		if *format == formatJSON {
 			e.printWay(w)
+			if text := w.nothingRead(); text != "" {
+				e.tell("%s", text)
+			}
 		} else {
 			e.print(cleanLines(w.text()))
 		}
@@ -111,8 +118,23 @@ func (w *way) text() string {
 	if len(findings) == 0 && steps == 0 && w.countMirrors(states) > 0 {
 		counts += "; an outage of the other cluster shows only after 5 minutes"
 	}
+	if text := w.nothingRead(); text != "" {
+		counts += "; " + text
+	}
 	b.WriteString(counts + "\n")
 	return b.String()
+}
+
+// nothingRead returns a remark for listings that show nothing, because "0 findings" sounds like a healthy cluster.
+func (w *way) nothingRead() string {
+	l := w.from
+	items := len(l.Links) + len(l.Mirrors) + len(l.Configs) + len(l.Tasks) + len(l.TransitionErrors) + len(l.Altered) + len(l.Errors) +
+		len(l.ClusterMirrors.Mirrors) + len(l.ClusterMirrors.Partitions)
+	if items > 0 {
+		return ""
+	}
+	return "nothing was read: the input has no link and no mirror topic. " +
+		"The confluent command describes nothing for a topic without known lags, so list the mirror topics too"
 }
 
 // countMirrors returns the number of mirror topics; several listings may have the same one.

@@ -1,6 +1,8 @@
 package main
 
 import (
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -22,6 +24,21 @@ func TestFindingsAreExplained(t *testing.T) {
 	for _, words := range []string{"Cluster authorization failed", "link already exists"} {
 		if _, stdout, _ := call("explain", words); !strings.Contains(stdout, "request-") {
 			t.Errorf("%s: %s", words, stdout)
+		}
+	}
+}
+
+// The confluent command prints these for a topic without known lags.
+func TestDoctorSaysThatNothingWasRead(t *testing.T) {
+	for _, input := range []string{"[]\n", "None found.\n"} {
+		file := filepath.Join(t.TempDir(), "now.txt")
+		if err := os.WriteFile(file, []byte(input), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		for _, format := range []string{"text", "json"} {
+			if code, stdout, stderr := call("doctor", "--format", format, file); code != exitOK || !strings.Contains(stdout+stderr, "nothing was read") {
+				t.Errorf("%q as %s: exit code %d, %s%s", input, format, code, stdout, stderr)
+			}
 		}
 	}
 }

@@ -55,6 +55,7 @@ and its link is deleted, which no plan does.
 
 A FAILED topic may have other records than its source, so its plan restores neither topic. After
 a failover, no status shows that any more: keep to the first plan, and don't restore the source.
+No plan promotes or reverses a topic whose listing shows lost records.
 With --strict, a FAILED topic loses records that deleting the link by force would keep.
 
 FROM is the status of the local topic, or LOCAL:PEER, where PEER is the status of the topic

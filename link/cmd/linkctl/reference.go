@@ -233,7 +233,8 @@ Comparing definitions with existing links:
 const scriptReference = `
 What a script contains:
   The first lines name the cluster, the links and topics, what can't be undone, what is
-  lost, what the plan skipped, and the variables. The steps follow, and then the functions.
+  lost, damaged topics, what the plan skipped, and the variables. The steps follow, and then
+  the functions.
   If plan itself fails, plan prints a script that fails.
 
   Every command names a cluster. A value that no listing has is a variable, such as CLUSTER,
@@ -249,12 +250,14 @@ How a script runs:
      lead back.
   2. Before each action, the script lists the topics, on both clusters if the plan uses
      both. Finished topics are skipped, so the script can be run again. An unexpected
-     status stops the script. If a topic has vanished, the script continues with the
-     others, names the topic at the end, and fails.
+     status stops the script, unless it has begun to change topics.
   3. Failovers come first, wait for no other step, and are all tried. If plan inferred the
      outage from the listing and the link works again, the failovers are not made.
-  4. Any other failure or rejected topic ends the script. A wait ends after five minutes,
-     and names the topic, the cluster and the reason.
+  4. Any other failed command ends the script. But a topic that can't reach the goal is set
+     aside: the script finishes the others, names it with a hint at the end, and fails. Such
+     a topic has vanished, is rejected or FAILED, still waits after five minutes, or shows
+     lost records or diverged logs. The script withdraws the restore of the last kind.
+     Kafka's tools show no reasons, and a rejection by them ends the script.
   5. Before a truncation, the script counts the records again. Records that arrive between
      counting and truncating are not seen, so stop the producers first.
   6. At the end, the script lists the topics again, even if the plan has no steps.

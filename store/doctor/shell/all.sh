@@ -12,6 +12,7 @@ total=$1 left_out=$2 result=$3 link=$4 here=$5 names=$6
 . ./same_link.sh
 . ./states.sh
 . ./as_listed.sh
+. ./failed.sh
 . ./choose.sh
 . ./at_goal.sh
 . ./still_broken.sh
@@ -23,6 +24,7 @@ if [ "$7" = confluent ]; then
   . ./confluent/ids.sh
   . ./confluent/accepted.sh
   . ./confluent/reason.sh
+  . ./confluent/ask_why.sh
   . ./confluent/config_line.sh
 else
   . ./platform/objects.sh
@@ -30,5 +32,6 @@ else
   . ./platform/ids.sh
   . ./platform/accepted.sh
   . ./platform/reason.sh
+  . ./platform/ask_why.sh
   . ./platform/config_line.sh
 fi > "$configs"

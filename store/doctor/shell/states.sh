@@ -1,4 +1,4 @@
-states() { # writes the state of each of $names: its status or NONE, then /STATUS if the other cluster mirrors it
+states() { # writes the state of each of $names that is not set aside: its status or NONE, then /STATUS if the other cluster mirrors it
   [ -n "$seen" ] || return
   # shellcheck disable=SC2086 # $names is a list of words, and set -f is on
   set -- $names
@@ -7,7 +7,7 @@ states() { # writes the state of each of $names: its status or NONE, then /STATU
   printf '%s\n' $names >> "$work/known" || return
   # shellcheck disable=SC2086 # $names is a list of words, and set -f is on
   printf '%s\n' $names | awk '
-    {{states.awk}}' "$work/rows" - > "$work/states"
+    {{states.awk}}' "$work/aside" "$work/rows" - > "$work/states"
 }
 is() { # STATE 'PATTERN...'
   for pattern in $2; do

@@ -1,3 +1,5 @@
-# Fails if an answer is empty or has an error.
-member("error_message") != "" && !/has already stopped its mirror/ { gsub(/[][{ \n]+/, " "); print "rejected:" $0 > "/dev/stderr"; bad = 1 }
-END { exit bad || !NR }
+# Prints the name and the message of each rejected topic. Fails if the answer is empty.
+member("error_message") != "" && !/has already stopped its mirror/ {
+  name = member("mirror_topic_name"); sub(/^.*"error_message": *"/, ""); sub(/",?[ \n]*("[a-z_]*":.*)?$/, ""); print name, $0
+}
+END { exit !NR }

@@ -1,3 +1,3 @@
-# Prints the errors of a pending topic.
-member("error_code") != "" { sub(/^[^{]*[{]/, ""); gsub(/[ \n]+/, " "); print "  reason on " at ":" $0; found = 1 }
-END { if (!found) print "  " at " lists no error for it: it may still be copying records, or wait for consumers" }
+# Prints the errors of a mirror topic.
+member("error_code") != "" { sub(/^[^{]*[{]/, ""); gsub(/[ \n]+/, " "); sub(/ $/, ""); found = found (found == "" ? "" : ";") $0 }
+END { print (found != "" ? "reason on " at ":" found : at " lists no error for it: it may still be copying records, or wait for consumers") }

@@ -1,0 +1,101 @@
+package doctor
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/link/listing"
+	"github.com/clusterlink-go/clusterlink/validate"
+)
+
+// A damaged topic has FAILED, or has missed records. A plan fails it over like any other, but says so. It has no step
+// that the damage would keep from ending.
+
+// losses has the listed losses of both clusters.
+type losses struct{ here, there lossesOfCluster }
+
+// lossesOfCluster has the reasons of each topic with a loss. Those under the zero key name no topic, so they may be of any.
+type lossesOfCluster map[linkTopic][]link.LinkTaskError
+
+type linkTopic struct{ link, topic string }
+
+func (p *planner) readLosses() {
+	p.losses = losses{here: lossesIn(p.l)}
+	if p.options.Other != nil {
+		p.losses.there = lossesIn(newest(p.options.Other))
+	}
+}
+
+func lossesIn(l *listing.Listing) lossesOfCluster {
+	all := lossesOfCluster{{}: l.TransitionErrors}
+	for i := range l.Mirrors {
+		if d := &l.Mirrors[i]; slices.ContainsFunc(d.TransitionErrors, isLoss) {
+			all[linkTopic{d.LinkName, d.MirrorTopicName}] = d.TransitionErrors
+		}
+	}
+	return all
+}
+
+// losslessVerb returns the promotion or reversal of a mirror topic that a route requests or waits for on one side,
+// unless that topic is stopped or replaced first. It is empty if there is none.
+func (r *route) losslessVerb(side fsm.Side) link.Verb {
+	for i := range r.steps {
+		if r.steps[i].Side != side {
+			continue
+		}
+		switch r.steps[i].Event {
+		case fsm.EventPromote, fsm.EventDrained:
+			return link.Promote
+		case fsm.EventReverseAndStart, fsm.EventReverseAndPause, fsm.EventSynchronized:
+			return link.ReverseAndStart
+		case fsm.EventFailover, fsm.EventDeleteTopic, fsm.EventTruncateAndRestore:
+			return ""
+		}
+	}
+	return ""
+}
+
+// isHeldUp reports whether a listed loss may keep a route from ending, and adds a finding if so.
+func (p *planner) isHeldUp(m *mirror, r *route) bool {
+	key, ofPeer := linkTopic{m.link, m.topic}, linkTopic{m.link, cmp.Or(m.source, m.topic)}
+	verb := r.losslessVerb(fsm.Local)
+	own, unnamed := lossOf(p.losses.here[key], verb), lossOf(p.losses.here[linkTopic{}], verb)
+	if own == nil && len(p.topics) == 1 {
+		own = unnamed
+	}
+
+	switch there := lossOf(p.losses.there[ofPeer], r.losslessVerb(fsm.Peer)); {
+	case own != nil:
+		p.add(codeMirrorLoss, validate.SeverityError, m.link, m.topic, "the topic is incomplete, so the plan neither promotes nor reverses it"+because(own.ErrorMessage),
+			"To make it writable as it is, run: "+p.site(m.assumed).verb(link.Failover, names{m.topic}, m.link, verbMode{})+
+				". A server that is built on clusterlink can also accept the loss, which allows a promotion.")
+	case unnamed != nil:
+		p.add(codeMirrorLoss, validate.SeverityError, m.link, m.topic, "a listing has a loss without the name of its topic, so the plan promotes and reverses none"+because(unnamed.ErrorMessage),
+			"Plan for that topic with --topic, which offers its failover. Plan for the others without that listing.")
+	case there != nil && p.isOtherListed(m.link):
+		p.add(codeMirrorLoss, validate.SeverityError, m.link, m.topic, "the mirror topic on the other cluster is incomplete, so it can't be reversed"+because(there.ErrorMessage),
+			"Delete that mirror topic, create it again, and make a new plan.")
+	default:
+		return false
+	}
+	return true
+}
+
+// warnOfDamage names a damaged topic that a route makes writable. The failover of a FAILED topic is the last time
+// that a listing shows its status.
+func (p *planner) warnOfDamage(m *mirror, r *route) {
+	stops := slices.ContainsFunc(r.steps, func(s fsm.PlanStep) bool {
+		return s.Side == fsm.Local && (s.Event == fsm.EventFailover || s.Event == fsm.EventPromote)
+	})
+	reasons := p.losses.here[linkTopic{m.link, m.topic}]
+	switch {
+	case !stops, m.restoreCure == cureInterrupted:
+	case m.status == link.MirrorFailed:
+		p.add(codeDamaged, validate.SeverityWarning, m.link, m.topic, "FAILED before the failover, so the logs may differ: don't restore the source in a failback",
+			"Note these names: afterwards no listing shows the failure. To fail back, save the records of the source topic, delete it, and create it again as a mirror topic.")
+	case reasons != nil:
+		p.add(codeDamaged, validate.SeverityWarning, m.link, m.topic, "incomplete, and made writable as it is"+because(reasons[slices.IndexFunc(reasons, isLoss)].ErrorMessage), "")
+	}
+}

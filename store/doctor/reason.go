@@ -1,0 +1,93 @@
+package doctor
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/validate"
+)
+
+// A mirror topic can have reasons in every status: why it does not advance, and what it has missed.
+
+const cureLoss = "A failover makes the topic writable as it is. A server that is built on clusterlink can also accept the loss, which allows a promotion. " +
+	"To mirror without the loss, delete the mirror topic and create it again."
+
+func isLoss(e link.LinkTaskError) bool { return link.LossOf(e.ErrorMessage) != "" }
+
+func withoutLosses(reasons []link.LinkTaskError) []link.LinkTaskError {
+	return slices.DeleteFunc(slices.Clone(reasons), isLoss)
+}
+
+// lossOf returns the first of the reasons that is a loss which holds up a verb, or nil.
+func lossOf(reasons []link.LinkTaskError, verb link.Verb) *link.LinkTaskError {
+	for i := range reasons {
+		if link.LossOf(reasons[i].ErrorMessage).HoldsUp(verb) {
+			return &reasons[i]
+		}
+	}
+	return nil
+}
+
+// appendNewErrors returns a new list with the reasons of both, each once.
+func appendNewErrors(list, more []link.LinkTaskError) []link.LinkTaskError {
+	list = slices.Clone(list)
+	for _, e := range more {
+		if !slices.ContainsFunc(list, func(known link.LinkTaskError) bool { return reason(known) == reason(e) }) {
+			list = append(list, e)
+		}
+	}
+	return list
+}
+
+// reasons reports those reasons of a mirror topic that the finding about its status lacks.
+func (x *examiner) reasons(d *link.MirrorData) {
+	blockersAreTold := d.MirrorStatus == "" || isPending(d.MirrorStatus) || d.MirrorStatus == link.MirrorFailed
+	for _, e := range d.TransitionErrors {
+		switch {
+		case isLoss(e):
+			x.loss(d.LinkName, d.MirrorTopicName, d.MirrorStatus, e)
+		case !blockersAreTold && e.ErrorCode != link.TaskNoError:
+			x.add(codeMirrorReason, validate.SeverityWarning, d.LinkName, d.MirrorTopicName, "the mirror topic reports "+reason(e), cureOfReason(e))
+		}
+	}
+}
+
+// unnamedReasons reports the reasons whose topic no listing names. If only one topic is pending, its finding has them.
+func (x *examiner) unnamedReasons() {
+	blockersAreTold := x.pending == 1 && !slices.ContainsFunc(x.l.Mirrors, func(d link.MirrorData) bool {
+		return isPending(d.MirrorStatus) && len(d.TransitionErrors) > 0
+	})
+	for _, e := range x.l.TransitionErrors {
+		switch {
+		case isLoss(e):
+			x.loss("", "", "", e)
+		case !blockersAreTold:
+			x.add(codeMirrorPending, validate.SeverityWarning, "", "", "a mirror topic waits because of "+reason(e), cureOfReason(e))
+		}
+	}
+}
+
+func cureOfReason(e link.LinkTaskError) string {
+	return cureOf(ofTask, string(e.ErrorCode), e.ErrorMessage)
+}
+
+func (x *examiner) loss(linkName, topic string, status link.MirrorStatus, e link.LinkTaskError) {
+	subject := "the mirror topic"
+	if topic == "" {
+		subject = "a mirror topic"
+	}
+
+	kind := link.LossOf(e.ErrorMessage)
+	if kind.HoldsUp(link.Promote) && status != link.MirrorStopped {
+		x.add(codeMirrorLoss, validate.SeverityError, linkName, topic, subject+" can't be promoted or reversed"+because(e.ErrorMessage), cureLoss)
+		return
+	}
+	cure := cmp.Or(curesOfLosses[kind], "Tell the owners of its consumers.")
+	x.add(codeMirrorReason, validate.SeverityWarning, linkName, topic, subject+" has missed records"+because(e.ErrorMessage), cure)
+}
+
+var curesOfLosses = map[link.LossKind]string{
+	link.LossPassed:   "Tell the owners of its consumers. If this repeats, raise the retention of the source topic.",
+	link.LossAccepted: "It can be promoted, but not reversed. To mirror without the loss, delete the mirror topic and create it again.",
+}

@@ -1,0 +1,29 @@
+ask_why() { # FUNCTION: asks for the reasons of ten more waiting topics, and sets those aside that would wait for ever
+  awk 'FILENAME == ARGV[1] { asked[$1] = 1; next } !($1 in asked) && n++ < 10' "$work/asked" "$work/waiting" > "$work/next" || return
+  cat "$work/next" >> "$work/asked" || return
+  while read -r name state; do
+    case $state in
+    NONE* | STOPPED) continue ;;
+    STOPPED/* | PENDING_MIRROR/*) side=there at=$there ;;
+    *) side=here at=$here ;;
+    esac
+    why=$(reason "$1_errors_$side" "$name" "$at") on="--cluster ${at#cluster }"
+    failover="confluent kafka mirror failover --link $link $on -- $name"
+    case $why in
+    *'the logs have diverged'*)
+      hint="Nothing of $name was cut. To make it writable again: $failover"
+      if [ "$side" = there ] && "$1_withdraw" "$name" < /dev/null > "$answer" && ! grep -q '"error_message": *"[^"]' "$answer"; then
+        hint="Nothing of $name was cut, and its restore was withdrawn, so it becomes writable on $at"
+      fi
+      hint="$hint. Save its records, for example by: confluent kafka topic consume --from-beginning --print-key --print-offset $on -- $name."
+      hint="$hint Then delete that topic, create it again as a mirror topic of link $link, and run this script again."
+      ;;
+    *'"Lost:'* | *'"Suspected:'* | *'"The mirror topic is incomplete'* | *'STOPPED: '*'before they were copied'* | *'STOPPED: '*'topic has deleted'*)
+      hint="$name is incomplete on $at, so no promotion or reversal ends. To make it writable as it is: $failover"
+      [ "$side" = here ] || hint="$name is incomplete on $at. Delete it there, create it again as a mirror topic, and run this script again."
+      ;;
+    *) continue ;;
+    esac
+    set_aside "$name" "$(tell "$name" "$state"); $why" "$hint" || return
+  done < "$work/next"
+}

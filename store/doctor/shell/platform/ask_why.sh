@@ -1,0 +1,1 @@
+ask_why() { :; } # kafka-mirrors does not show why a topic waits
