@@ -270,10 +270,9 @@ func (q *queue) deliver(rd *read) (wakes []func()) {
 		q.broker.throttledAt = now
 	}
 	chunks := rd.chunksBySpan()
-	isSuspect := q.size.adapt(rd, &r.limits)
+	isSuspect := q.size.adapt(rd, &r.limits, now)
 
 	var asked []*cursor
-	isAnyServed := false
 	for i, c := range rd.cursors {
 		if c.queue == nil || c.next != rd.Spans[i].From { // it was dropped, or another queue has read it meanwhile
 			continue
@@ -288,7 +287,6 @@ func (q *queue) deliver(rd *read) (wakes []func()) {
 		case hasRecords:
 			c.add(chunk, now)
 			c.queue.cursors.MoveToBack(c.element)
-			isAnyServed = true
 		}
 
 		if c.problem != nil || hasRecords || hadProblem {
@@ -302,13 +300,13 @@ func (q *queue) deliver(rd *read) (wakes []func()) {
 		case c.queue != q:
 		case isSuspect:
 			asked = append(asked, c)
-		case hasRecords || q.isApart && rd.err == nil:
+		case hasRecords || q.isApart && rd.err == nil && rd.answer.Throttle == 0:
 			r.place(c)
 		}
 	}
 
-	// Only the first entry of an answer may be larger than the limits, so each partition must come first in its turn.
-	if first := q.cursors.Front(); first != nil && !isAnyServed {
+	// A cursor keeps its turn until it is served, unless it may be the one that keeps all from being served.
+	if first := q.cursors.Front(); first != nil && isSuspect {
 		q.cursors.MoveToBack(first)
 	}
 	q.divide(asked)

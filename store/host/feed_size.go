@@ -16,6 +16,9 @@ const (
 	// answersPerRound is the number of answers within which each partition of a queue should get its turn. With one,
 	// the parts would be small, and Kafka ends each part with a piece of a batch that is sent again.
 	answersPerRound = 5
+	// quotaWindow is longer than the time over which Kafka averages a quota. If nothing gets through for that long, an
+	// entry may be too large for the whole quota.
+	quotaWindow = 12 * time.Second
 )
 
 // readSize decides how much a queue asks for. It finds the speed of the network and of a quota by the answers, because
@@ -25,6 +28,10 @@ type readSize struct {
 	answerBytes int
 	// entryBytes is the size of the largest entry in the last answer that had one.
 	entryBytes int
+	// refusedSince is zero, or since when all answers have been throttled and empty.
+	refusedSince time.Time
+	// throttledAt is the time of the last throttled answer.
+	throttledAt time.Time
 }
 
 // limits returns the limits of a request for a number of partitions: for the answer, and for each partition.
@@ -44,7 +51,7 @@ func (s *readSize) inWholeEntries(size int) int {
 
 // adapt takes the result of a read. It reports whether that was slow or has failed for another cause than its size, so
 // that one of its partitions may be the cause.
-func (s *readSize) adapt(rd *read, config *readLimits) (isSuspect bool) {
+func (s *readSize) adapt(rd *read, config *readLimits, now time.Time) (isSuspect bool) {
 	got, largest := 0, 0
 	for i := range rd.answer.Chunks {
 		for _, e := range rd.answer.Chunks[i].Entries {
@@ -59,15 +66,23 @@ func (s *readSize) adapt(rd *read, config *readLimits) (isSuspect bool) {
 	case rd.err != nil:
 		next, isSuspect = leastBytes, asked <= leastBytes
 	case rd.answer.Throttle > 0:
-		next = asked / 2
+		s.throttledAt = now
+		next, isSuspect = asked/2, now.Sub(cmp.Or(s.refusedSince, now)) > quotaWindow
 	case rd.took > lateAnswer+rd.MaxWait && !isFull:
 		isSuspect = true
 	case rd.took > lateAnswer+rd.MaxWait:
 		next = min(asked/2, int(float64(got)*quickAnswer.Seconds()/rd.took.Seconds()))
+	case rd.took < quickAnswer && isFull && now.Sub(s.throttledAt) < quotaWindow:
+		next = asked + asked/16 // a few large answers would use up the quota, and leave most partitions without a turn
 	case rd.took < quickAnswer && isFull:
 		next = 2 * asked
 	}
 
+	if rd.answer.Throttle == 0 || got > 0 || isSuspect {
+		s.refusedSince = time.Time{}
+	} else {
+		s.refusedSince = cmp.Or(s.refusedSince, now)
+	}
 	s.answerBytes = min(max(next, leastBytes), config.answerBytes)
 	return isSuspect
 }

@@ -1,0 +1,327 @@
+package host_test
+
+import (
+	"bytes"
+	"context"
+	"encoding/gob"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"reflect"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/clusterlink-go/clusterlink/internal/bubble"
+	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/host"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/fakeplane"
+	"github.com/clusterlink-go/clusterlink/store/kv"
+)
+
+func (s *copying) setTombstones(topic string, retention time.Duration) {
+	s.t.Helper()
+	s.change(topic, func(t *fakeplane.Topic) { t.Tombstones = retention })
+}
+
+func (s *copying) restart() {
+	s.stop()
+	s.start()
+}
+
+func TestARestoreBringsBackWhatAnEarlierCompactionRemoved(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		east, west := newCopying(t, nil)
+		east.produce("t", 0, "a=1", "b=1")
+		west.createMirrors("t")
+		settle()
+		west.alter(link.Failover, "t")
+		settle()
+
+		east.setTombstones("t", time.Hour)
+		east.produce("t", 0, "a=2", "b=2")
+		east.compact("t")
+		east.setTombstones("t", 0)
+		east.restart()
+		settle()
+
+		east.alter(link.TruncateAndRestore, "t")
+		east.awaitStatus("t", link.MirrorActive, 10*time.Second)
+		settle()
+		east.wantValues("t", "a=1", "b=1")
+	})
+}
+
+// Compaction leaves the two logs no record to compare, so only the epochs show the cut.
+func TestEpochsOutlastRestartsAndShowALostEnd(t *testing.T) {
+	for name, lose := range map[string]func(east *copying, backup []byte){
+		"in a crash":       func(*copying, []byte) {},
+		"by an old backup": func(east *copying, backup []byte) { east.edit("t", func(t *fakeplane.Topic) { t.State = backup })() },
+	} {
+		t.Run(name, func(t *testing.T) {
+			bubble.Test(t, func(t *testing.T) {
+				time.Sleep(time.Until(time.Date(2026, time.January, 1, 0, 0, 0, 0, time.UTC)))
+				east, west := newCopying(t, nil)
+				east.produce("t", 0, "a=1")
+				east.setTombstones("t", time.Hour)
+				backup, err := east.log.State(t.Context(), "t")
+				east.must(err)
+				east.restart()
+				east.produce("t", 0, "b=1")
+				west.createMirrors("t")
+				settle()
+
+				west.stop()
+				east.stop()
+				east.must(east.edit("t", func(t *fakeplane.Topic) { t.Partitions[0].Cut(1) })())
+				lose(east, backup)
+				east.start()
+				east.produce("t", 0, "a=2", "a=3")
+				east.compact("t")
+
+				west.start()
+				west.awaitStatus("t", link.MirrorFailed, 20*time.Second)
+				west.wantValues("t", "a=1", "b=1")
+			})
+		})
+	}
+}
+
+func TestRestartsFailNoTopic(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		east, west := newCopying(t, nil)
+		east.produce("t", 0, "first")
+		west.createMirrors("t")
+		settle()
+		west.alter(link.Pause, "t")
+		for range 40 { // more epochs than a state keeps
+			east.restart()
+			east.produce("t", 0, "r")
+		}
+
+		west.restart()
+		west.alter(link.Resume, "t")
+		west.awaitEnd("t", 0, 41, 10*time.Second)
+		east.restart()
+		east.produce("t", 0, "last")
+		west.awaitEnd("t", 0, 42, 10*time.Second)
+		if state, err := east.log.State(t.Context(), "t"); err != nil || len(state) > 1200 {
+			t.Errorf("the state has %d bytes: %v", len(state), err)
+		}
+	})
+}
+
+// The fixture has every member of the first format. Users have such bytes, so never change it.
+func TestStateOfVersion1(t *testing.T) {
+	const state = `{"version":1,"topic_id":"east-1","was_compacted":true,"has_skipped":true,` +
+		`"own_epochs":[{"epoch":7,"starts":[1]},{"epoch":9,"starts":[2]}],"copying":true,"source_epochs":[{"epoch":4,"min_end":3}],"stop_ends":[3]}`
+	bubble.Test(t, func(t *testing.T) {
+		east, _ := newCopying(t, func(east, _ *copying) {
+			east.logs.Create("t", 1).State = []byte(state)
+			east.logs.Named("t").Partitions[0].End = 3
+		})
+
+		var got []store.EpochEnd
+		for _, epoch := range []int32{0, 7, 8, 9} {
+			answer, err := east.Source().Describe(t.Context(), host.DescribeRequest{Topics: []host.TopicQuery{{Name: "t", Epochs: []int32{epoch}}}})
+			east.must(err)
+			got = append(got, answer.Topics["t"].Epochs...)
+		}
+		if want := []store.EpochEnd{{Epoch: 0, End: 1}, {Epoch: 7, End: 2}, {Epoch: 8, End: 2}, {Epoch: 9, End: 3}}; !slices.Equal(got, want) {
+			t.Errorf("the epochs end at %v, want %v", got, want)
+		}
+
+		east.produce("t", 0, "a")
+		saved, err := east.log.State(t.Context(), "t")
+		east.must(err)
+		const want = `{"version":1,"topic_id":"east-1","was_compacted":true,"has_skipped":true,` +
+			`"own_epochs":[{"epoch":7,"starts":[1]},{"epoch":9,"starts":[2]},{"epoch":10,"starts":[3]}]}`
+		if string(saved) != want {
+			t.Errorf("after a write the state is %s, want %s", saved, want)
+		}
+	})
+}
+
+func FuzzState(f *testing.F) {
+	f.Add([]byte(`{"version":1,"topic_id":"east-1","own_epochs":[{"epoch":7,"starts":[]}],"source_epochs":[{"epoch":4}],"stop_ends":[3,4,5]}`))
+	f.Add([]byte(`{"version":2}`))
+	f.Add([]byte(`{"version":1,"topic_id":"east-1","own_epochs":[{"epoch":2147483647,"starts":[-1,99]}]}`))
+	f.Fuzz(func(t *testing.T, state []byte) {
+		bubble.Test(t, func(t *testing.T) {
+			east, _ := newCopying(t, func(east, _ *copying) { east.logs.Create("t", 2).State = state })
+			if err := east.tryProduce("t", 0, "a"); err != nil && !errors.Is(err, kv.ErrMisuse) {
+				t.Errorf("the write fails with %v", err)
+			}
+			_, err := east.Source().Describe(t.Context(), host.DescribeRequest{Topics: []host.TopicQuery{{Name: "t", Epochs: []int32{3, 3, 3}}}})
+			east.must(err)
+		})
+	})
+}
+
+func TestWhoMayChangeATopic(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		east, west := newCopying(t, nil)
+		for _, s := range []*copying{east, west} {
+			s.createLink("own", "topic.config.sync.include", "cleanup.policy,max.message.bytes,message.timestamp.type,message.timestamp.difference.max.ms")
+		}
+		for _, topic := range []string{"follows", "own-retention", "stopped"} {
+			east.produce(topic, 0, "a")
+		}
+		west.produce("ordinary", 0, "a")
+		west.produce("compacted", 0, "a")
+		west.setTombstones("compacted", time.Hour)
+		west.createMirrors("follows", "stopped")
+		_, err := west.host.Cluster().CreateMirror(t.Context(), "own", &link.CreateMirrorRequest{SourceTopicName: "own-retention"}, nil)
+		west.must(err)
+		settle()
+		west.alter(link.Failover, "stopped")
+		settle()
+
+		type method = func(context.Context, string, func() error) error
+		for name, c := range map[string]struct {
+			method method
+			want   string
+		}{
+			"Write":     {west.Write, "ordinary compacted stopped missing"},
+			"Expire":    {west.Expire, "ordinary compacted stopped own-retention"},
+			"Compact":   {west.Compact, "compacted"},
+			"WriteTask": {west.WriteTask, "follows own-retention"},
+		} {
+			var called []string
+			for _, topic := range []string{"ordinary", "compacted", "stopped", "follows", "own-retention", "missing"} {
+				err := c.method(t.Context(), topic, func() error {
+					called = append(called, topic)
+					return nil
+				})
+				if isRejected := name == "Write" && !slices.Contains(called, topic); errors.Is(err, host.ErrReadOnly) != isRejected || err != nil && !isRejected {
+					t.Errorf("%s of %s returns %v", name, topic, err)
+				}
+			}
+			if got := strings.Join(called, " "); got != c.want {
+				t.Errorf("%s has changed %q, want %q", name, got, c.want)
+			}
+		}
+	})
+}
+
+func TestAFailedCreationLeavesTheNameToAMirrorTopic(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		east, west := newCopying(t, nil)
+		full := errors.New("the disk is full")
+		if err := west.Write(t.Context(), "t", func() error { return full }); err != full {
+			t.Fatalf("the write returns %v", err)
+		}
+
+		east.produce("t", 0, "a")
+		west.createMirrors("t")
+		if err := west.tryProduce("t", 0, "own"); !errors.Is(err, host.ErrReadOnly) {
+			t.Errorf("a producer gets %v", err)
+		}
+		west.awaitEnd("t", 0, 1, time.Second)
+	})
+}
+
+func TestACopierNeedsItsCluster(t *testing.T) {
+	c := host.NewCopier(fakeplane.Stored{Logs: &fakeplane.Logs{}}, nil)
+	_, describeErr := c.Source().Describe(t.Context(), host.DescribeRequest{})
+	_, readErr := c.Source().Read(t.Context(), host.ReadRequest{})
+	for _, err := range []error{c.Write(t.Context(), "t", nil), c.Delete(t.Context(), "t", nil), describeErr, readErr} {
+		if !errors.Is(err, kv.ErrMisuse) || !strings.Contains(err.Error(), "call Copier.Bind") {
+			t.Errorf("the error is %v", err)
+		}
+	}
+}
+
+// brokenLog is a log whose partition 0 fails to append while broken is set.
+type brokenLog struct {
+	host.Log
+	broken *atomic.Bool
+}
+
+func (l brokenLog) Append(ctx context.Context, topic string, partition int, entries []host.Entry, end int64) error {
+	if partition == 0 && l.broken.Load() {
+		return errors.New("bad sector")
+	}
+	return l.Log.Append(ctx, topic, partition, entries, end)
+}
+
+func TestAFailedAppendIsRepeatedWhileOtherPartitionsGoOn(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		var broken atomic.Bool
+		broken.Store(true)
+		east, west := newCopying(t, func(_, west *copying) { west.log = brokenLog{west.log, &broken} })
+		east.produce("t", 1)
+		east.produce("t", 0, "a", "b")
+		west.createMirrors("t")
+		settle()
+
+		for n := range int64(5) {
+			east.produce("t", 1, "r")
+			west.awaitEnd("t", 1, n+1, 110*time.Millisecond)
+			time.Sleep(time.Second)
+		}
+		broken.Store(false)
+		west.awaitEnd("t", 0, 2, 2*time.Second)
+		west.wantValues("t", "a", "b")
+	})
+}
+
+// A mirror topic of the new partition would take the jump of its start for a loss.
+func TestANewPartitionIsHiddenUntilItHasItsStart(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		east, west := newCopying(t, nil)
+		east.produce("t", 1, "a", "b", "c")
+		east.change("t", func(t *fakeplane.Topic) { t.Partitions[1].Trim(2) })
+		east.change("t", func(t *fakeplane.Topic) { t.Partitions[1].Leaderless = true })
+		west.createMirrors("t")
+		settle()
+
+		starts := func() []int64 {
+			answer, err := west.Source().Describe(t.Context(), host.DescribeRequest{Topics: []host.TopicQuery{{Name: "t"}}})
+			west.must(err)
+			return answer.Topics["t"].StartOffsets
+		}
+		if got := starts(); !slices.Equal(got, []int64{0, store.UnknownOffset}) {
+			t.Errorf("without a leader, the starts are %v", got)
+		}
+		east.change("t", func(t *fakeplane.Topic) { t.Partitions[1].Leaderless = false })
+		settle()
+		if got := starts(); !slices.Equal(got, []int64{0, 2}) {
+			t.Errorf("with a leader, the starts are %v", got)
+		}
+	})
+}
+
+func TestRequestsAndAnswersArePlainData(t *testing.T) {
+	reason := link.LinkTaskError{ErrorCode: link.TaskAuthorizationError, ErrorMessage: "denied"}
+	leader := host.Leader{Broker: 2, Term: 1 << 49}
+	for _, value := range []any{
+		&host.DescribeRequest{Final: true, Topics: []host.TopicQuery{{Name: "t", Epochs: []int32{-1}, Since: time.Unix(7, 0).UTC()}}},
+		&host.DescribeAnswer{ClusterID: "east", Topics: map[string]host.SourceTopic{"missing": {}, "denied": {Reason: reason}, "t": {
+			TopicInfo: store.TopicInfo{Exists: true, ID: "id", Partitions: 1, EndOffsets: []int64{3}, Epochs: []store.EpochEnd{{Epoch: -1}}, TombstoneRetention: time.Hour},
+			Leaders:   []host.Leader{leader}, OffsetsSince: []int64{2},
+		}}},
+		&host.ReadRequest{MaxBytes: 9, MaxWait: time.Second, Spans: []host.Span{{Topic: "t", Partition: 1, TopicID: "id", Leader: leader, From: 2, MaxBytes: 3}}},
+		&host.ReadAnswer{Throttle: time.Second, Chunks: []host.Chunk{
+			{Span: 1, Entries: []host.Entry{{Offset: 2, LastDelta: 3, Sparse: true, Data: []byte{0xff}}}, Next: 7, Hidden: 1, Epoch: 4, End: 9}, {Outdated: true}, {Reason: reason},
+		}},
+	} {
+		fromGob, fromJSON := reflect.New(reflect.TypeOf(value).Elem()).Interface(), reflect.New(reflect.TypeOf(value).Elem()).Interface()
+		var buffer bytes.Buffer
+		text, err := json.Marshal(value)
+		if err = errors.Join(err, json.Unmarshal(text, fromJSON), gob.NewEncoder(&buffer).Encode(value), gob.NewDecoder(&buffer).Decode(fromGob)); err != nil {
+			t.Fatalf("%T: %v", value, err)
+		}
+
+		again, err := json.Marshal(fromJSON)
+		if err != nil || !bytes.Equal(again, text) {
+			t.Errorf("%s comes back from JSON as %s: %v", text, again, err)
+		}
+		if got, want := fmt.Sprint(fromGob), fmt.Sprint(value); got != want {
+			t.Errorf("%s comes back from gob as %s", want, got)
+		}
+	}
+}
