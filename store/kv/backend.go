@@ -73,8 +73,8 @@ type Range struct {
 	From, To string
 	Limit    int
 	// At is the snapshot to read: the At of an earlier page that had More. 0 is the
-	// newest. Scan returns ErrCompacted if the snapshot is not kept; none is kept after
-	// a page without More.
+	// newest. Scan returns ErrCompacted if the snapshot is not kept; a first page
+	// without More keeps none.
 	At Revision
 }
 

@@ -141,7 +141,7 @@ func concurrentLarge(e *env) {
 		return nil
 	}
 	scan := func() error {
-		p, err := e.Scan(e.ctx, all)
+		p, err := e.scanDuringCommits(all)
 		if err != nil {
 			return fmt.Errorf("Scan: error %w", err)
 		}

@@ -126,11 +126,11 @@ func concurrentAtomic(e *env) {
 				}
 				continue
 			}
-			p, err := e.Scan(e.ctx, kv.Range{Limit: 9})
+			p, err := e.scanDuringCommits(kv.Range{Limit: 9})
 			if err != nil {
 				return fmt.Errorf("Scan: error %w", err)
 			}
-			if n := len(p.Records); n != 0 && n != len(keys) {
+			if n := len(p.Records); n != 0 && n != len(keys) && !p.More {
 				return fmt.Errorf("Scan returns %s, only a part of a transaction", recordsText(p.Records))
 			}
 			same := func(a, b kv.Record) bool { return string(a.Value) == string(b.Value) && a.Revision == b.Revision }

@@ -129,7 +129,7 @@ func snapshotEachStage(l *ledger, data []kv.Op) {
 	var open []snapshot
 	readPages := func(s *snapshot, pages int) {
 		for range pages {
-			p, err := l.Scan(l.ctx, s.rest)
+			p, err := l.scanFull(l.ctx, s.rest)
 			if l.mayBeCompacted(err) {
 				return
 			}

@@ -59,8 +59,11 @@ func scanOrder(e *env) {
 			if !p.More || len(got) > n {
 				break
 			}
-			if len(p.Records) != limit {
-				e.fail("a page of Limit %d has More and %d records", limit, len(p.Records))
+			if len(p.Records) > limit {
+				e.fail("a page of Limit %d has %d records", limit, len(p.Records))
+			}
+			if len(p.Records) < limit {
+				e.fail("pages of Limit %d have More after %d records, but no further record follows", limit, len(got))
 			}
 			r.From = got[len(got)-1] + "\x00"
 		}
@@ -77,7 +80,7 @@ func scanAt(e *env) {
 		for _, r := range []kv.Range{{Limit: 10}, {Limit: 1}, {From: "z", Limit: 1}, {From: "b", To: "b", Limit: 1}, {From: "c", To: "b", Limit: 1}} {
 			l.wantFirstPage(r)
 		}
-		if r := (kv.Range{Limit: 10, At: l.newest}); !e.caps.SharedRevisions {
+		if r := (kv.Range{Limit: 10, At: l.newest}); !e.caps.SharedRevisions && !e.caps.NoSnapshots {
 			e.checkPage(r, e.scan(r), l.sorted())
 		}
 	}

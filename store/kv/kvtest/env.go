@@ -173,18 +173,66 @@ func (e *env) wantAbsent(key string) {
 	}
 }
 
-// scan reads one page.
+// scan reads a page, and fills it if it is short. Nothing may be committed meanwhile.
 func (e *env) scan(r kv.Range) kv.Page {
 	e.Helper()
 	ctx, cancel := context.WithCancel(e.ctx)
 	defer cancel() // a snapshot outlives the context of its first page
 	var p kv.Page
 	var err error
-	e.mustEnd("Scan", func() { p, err = e.Scan(ctx, r) })
+	e.mustEnd("Scan", func() { p, err = e.scanFull(ctx, r) })
 	if err != nil {
 		e.fail("Scan(%s) returns error %v", rangeText(r), err)
 	}
 	return p
+}
+
+// scanFull is Scan, but follows More until the page has Limit records. So a case sees the same of a backend with short
+// pages as of another.
+func (e *env) scanFull(ctx context.Context, r kv.Range) (kv.Page, error) {
+	first, err := e.Scan(ctx, r)
+	if err != nil {
+		return first, err
+	}
+	return e.fill(ctx, r, first)
+}
+
+// scanDuringCommits is scanFull at the snapshot of the first page. Without that snapshot, the page stays short.
+func (e *env) scanDuringCommits(r kv.Range) (kv.Page, error) {
+	first, err := e.Scan(e.ctx, r)
+	if err != nil || e.caps.NoSnapshots {
+		return first, err
+	}
+
+	r.At = first.At
+	full, err := e.fill(e.ctx, r, first)
+	if errors.Is(err, kv.ErrCompacted) {
+		return first, nil
+	}
+	return full, err
+}
+
+// fill adds the following pages of a range to a short page. It stops where More was wrong, or a page does not advance;
+// the case then finds that the records or More differ.
+func (e *env) fill(ctx context.Context, r kv.Range, p kv.Page) (kv.Page, error) {
+	p.Records = slices.Clip(p.Records) // they may share memory with the backend
+	for rest := r; p.More && len(p.Records) < r.Limit && nextRange(rest, p).From > rest.From; {
+		rest = nextRange(rest, p)
+		rest.Limit = r.Limit - len(p.Records)
+		next, err := e.Scan(ctx, rest)
+		if err != nil {
+			return p, fmt.Errorf("at the later page %s: %w", rangeText(rest), err)
+		}
+		if len(next.Records) == 0 {
+			break
+		}
+
+		p.Records, p.More = append(p.Records, next.Records...), next.More
+		if r.At != 0 && next.At != r.At {
+			p.At = next.At
+		}
+	}
+	return p, nil
 }
 
 // all reads every record, as if they were one page.

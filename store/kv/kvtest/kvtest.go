@@ -7,7 +7,7 @@
 // -rapid.seed=N draws other data, and also repeats the scripts of the case "model" in [Run]. A failure shows the first
 // difference. With a backend in memory a run takes about three seconds, mostly to wait. Under -short it is smaller.
 //
-// The suite accepts a short page that has More, and ErrCompacted after a long backlog. It can't find a fault that needs
+// The suite accepts a short page that has More and at least one record, and ErrCompacted after a long backlog. It can't find a fault that needs
 // a crash, a pause or a lease of more than about a second, or more than about 10 000 records or 5 MB. It takes a lease
 // for too long only after 30 seconds.
 //

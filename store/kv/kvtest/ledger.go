@@ -267,7 +267,7 @@ func (e *env) checkPage(r kv.Range, p kv.Page, records []kv.Record) {
 // wantPageOrCompacted checks a page of a snapshot that need not be kept.
 func (e *env) wantPageOrCompacted(r kv.Range, records []kv.Record) {
 	e.Helper()
-	p, err := e.Scan(e.ctx, r)
+	p, err := e.scanFull(e.ctx, r)
 	switch {
 	case err == nil:
 		e.checkPage(r, p, records)

@@ -169,7 +169,7 @@ func (m *model) scanStep(s pageStep) {
 	p := m.scan(r)
 	m.checkPage(r, p, records)
 	if p.More && len(p.Records) < r.Limit {
-		m.fail("Scan(%s) returns More and only %d records", rangeText(r), len(p.Records))
+		m.fail("Scan(%s) returns More after %d records, but no further record follows", rangeText(r), len(p.Records))
 	}
 	if p.More && r.At == 0 {
 		m.paged, m.pagedAt = records, p.At
