@@ -123,16 +123,17 @@ func (c *Cluster) countMirrors(ctx context.Context, l *linkRecord) (sum counter,
 		return c.countEach(ctx, l, counters)
 	}
 	prefix := c.key(keyCounter, l.ID.String(), "")
-	page, err := c.backend.Scan(ctx, kv.Range{From: prefix, To: kv.PrefixEnd(prefix), Limit: counters})
-	if err != nil {
-		return sum, err
-	}
-	for _, rec := range page.Records {
-		t, _, err := decodeCounter(rec.Value)
-		if err != nil { // count the mirrors themselves
-			return c.countEach(ctx, l, counters)
+	for page, err := range c.pages(ctx, kv.Range{From: prefix, To: kv.PrefixEnd(prefix), Limit: counters}, counters) {
+		if err != nil {
+			return sum, err
 		}
-		sum.total, sum.live = sum.total+t.total, sum.live+t.live
+		for _, rec := range page.Records {
+			t, _, err := decodeCounter(rec.Value)
+			if err != nil { // count the mirrors themselves
+				return c.countEach(ctx, l, counters)
+			}
+			sum.total, sum.live = sum.total+t.total, sum.live+t.live
+		}
 	}
 	return sum, nil
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/clustertest"
+	"github.com/clusterlink-go/clusterlink/store/internal/kvloop"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 	"github.com/clusterlink-go/clusterlink/store/kv/kvtest"
 	"github.com/clusterlink-go/clusterlink/store/memstore"
@@ -77,7 +78,7 @@ func replay(t *rapid.T, name string, b kv.Backend) *store.Cluster {
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
 	defer cancel()
 	of := kv.Range{From: "c/a/", To: "c/a/~", Limit: 1 << 20}
-	want, err := b.Scan(ctx, of)
+	want, err := recordsIn(ctx, b, of)
 	end, endErr := b.Commit(ctx, kv.Txn{Ops: []kv.Op{{Key: of.To, Value: []byte("end")}}})
 	err = errors.Join(err, endErr)
 	copied := memstore.New(nil)
@@ -87,14 +88,24 @@ func replay(t *rapid.T, name string, b kv.Backend) *store.Cluster {
 		}
 		_, err = copied.Commit(ctx, kv.Txn{Ops: []kv.Op{{Key: c.Key, Value: c.Value, Delete: c.Deleted}}})
 	}
-	got, scanErr := copied.Scan(ctx, of)
+	got, scanErr := recordsIn(ctx, copied, of)
 	c, newErr := clusterOn(copied)
-	if err := errors.Join(err, scanErr, newErr); err != nil || !slices.EqualFunc(got.Records, want.Records, func(x, y kv.Record) bool {
+	if err := errors.Join(err, scanErr, newErr); err != nil || !slices.EqualFunc(got, want, func(x, y kv.Record) bool {
 		return x.Key == y.Key && bytes.Equal(x.Value, y.Value)
 	}) {
-		t.Fatalf("the watch of %s yields %d records, want %d, or their contents differ; error %v", name, len(got.Records), len(want.Records), err)
+		t.Fatalf("the watch of %s yields %d records, want %d, or their contents differ; error %v", name, len(got), len(want), err)
 	}
 	return c
+}
+
+func recordsIn(ctx context.Context, b kv.Backend, r kv.Range) (records []kv.Record, err error) {
+	for page, err := range kvloop.Pages(ctx, b, r, r.Limit) {
+		if err != nil {
+			return nil, err
+		}
+		records = append(records, page.Records...)
+	}
+	return records, nil
 }
 
 func reimport(t *rapid.T, name, doc string) *store.Cluster {
