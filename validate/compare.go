@@ -21,7 +21,7 @@ type CompareOptions struct {
 	// Partial means that configs which are not wanted stay as they are, so nothing is reset.
 	Partial bool
 	// Literal means that the wanted values are final, so text that looks like a placeholder is a value. See
-	// [Options.Literal]. Without it, a reference to a config provider, such as ${file:/etc/l:pw}, is a placeholder too.
+	// [Options.Literal].
 	Literal bool
 	// FillsInSecrets means that the caller sends its own values for the wanted secrets with each change of the
 	// connection. Then no change waits for a secret that is unresolved or invalid.
@@ -85,7 +85,8 @@ func (d *Difference) Changes() []link.ConfigChange {
 // Values are compared by the type of their [link.Key], as the service reads them: booleans in any letter case,
 // numbers by value, lists item by item, and filters as JSON, in which the case of names matters.
 //
-// Unless [CompareOptions.Literal] is set, a reference to a config provider, such as ${file:/etc/l:pw}, counts as a
+// A reference such as ${file:/etc/l:pw} is a value if the wanted config.providers names its provider, or if a partial
+// comparison keeps the class of that provider. Unless [CompareOptions.Literal] is set, any other reference is a
 // placeholder: its config stays Unresolved, and what is coupled with it waits.
 //
 // Coupled configs change together or not at all:
@@ -129,6 +130,7 @@ func Compare(existing []link.LinkConfigData, wanted *link.CreateRequest, opts *C
 	for i := range wanted.Configs {
 		c.wanted[wanted.Configs[i].Name] = &wanted.Configs[i]
 	}
+	c.providers = c.wantedProviders()
 
 	invalid := misreadConfigs(wanted, wrong)
 	whole := len(wrong) == 0 && !mayLackConfigs(wanted)
@@ -173,6 +175,8 @@ type configComparison struct {
 	opts     CompareOptions
 	existing map[string]*link.LinkConfigData
 	wanted   map[string]*link.Config
+	// providers has the names in the wanted config.providers.
+	providers map[string]bool
 	// misspelt has the keys that the wanted configs lack but probably mean, and whether the link may have another value.
 	misspelt map[string]bool
 	// withheldResets has the configs that are certainly unwanted, but stay. unlisted has those that can't be changed, and
@@ -264,7 +268,7 @@ func (c *configComparison) compareWanted(name, wanted string) {
 	switch {
 	case isIgnored(name):
 	case readable && sameConfigValue(name, value, wanted):
-	case !c.opts.Literal && text.Unresolved(wanted):
+	case !c.opts.Literal && text.Unresolved(c.withoutReferences(name, wanted)):
 		c.Unresolved = append(c.Unresolved, name)
 	case !readable:
 		c.Hidden = append(c.Hidden, link.SetConfig(name, wanted))

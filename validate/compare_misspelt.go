@@ -18,7 +18,6 @@ const (
 
 // noteMisspeltKeys fills misspelt, and adds a prefix with the ignored name to Unresolved.
 func (c *configComparison) noteMisspeltKeys() {
-	providers := c.wantedProviders()
 	for name, e := range c.wanted {
 		value := text.Trim(e.Value.Reveal())
 		for _, key := range keysInValue(e) {
@@ -26,7 +25,7 @@ func (c *configComparison) noteMisspeltKeys() {
 		}
 
 		switch provider, _, isSetting := providerOf(name); {
-		case isProviderConfig(name) && providers[provider]:
+		case isProviderConfig(name) && c.providers[provider]:
 			if !isSetting {
 				c.noteMisspelt("config.providers."+provider+".class", "")
 			}

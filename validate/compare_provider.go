@@ -22,6 +22,31 @@ func (c *configComparison) wantsReference(name string) bool {
 	return wanted != nil && providerReference.MatchString(wanted.Value.Reveal())
 }
 
+// withoutReferences returns a wanted value without the references that the brokers will resolve, so that only
+// placeholders remain. They resolve none in the configs of providers, nor in those that identify a link.
+func (c *configComparison) withoutReferences(name, value string) string {
+	if isProviderConfig(name) || name == keyNames[kLinkMode] || name == keyNames[kConnectionMode] || name == keyNames[kPrefix] {
+		return value
+	}
+	return providerReference.ReplaceAllStringFunc(value, func(reference string) string {
+		provider, _, _ := strings.Cut(strings.TrimPrefix(reference, "${"), ":")
+		hasPlaceholder := strings.ContainsAny(reference[len("${"):], "${<") // in its path or its key
+		if hasPlaceholder || !c.hasProvider(provider) {
+			return reference
+		}
+		return ""
+	})
+}
+
+// hasProvider reports whether the link is to have a provider. The existing list is a secret, so a class stands for it.
+func (c *configComparison) hasProvider(name string) bool {
+	if c.opts.Partial && c.wanted[keyNames[kProviders]] == nil {
+		class := c.existing["config.providers."+name+".class"]
+		return class != nil && isSet(class)
+	}
+	return c.providers[name]
+}
+
 // mayUseProviders reports whether the wanted or the existing value of a config may refer to a provider. Any secret of a
 // link with providers may.
 func (c *configComparison) mayUseProviders(name string) bool {

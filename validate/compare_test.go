@@ -159,6 +159,53 @@ func TestCompare(t *testing.T) {
 	}
 }
 
+func TestCompareTakesAReferenceToAProviderForAValue(t *testing.T) {
+	type pairs = []string
+	provider := pairs{"config.providers", "file", "config.providers.file.class", "org.apache.kafka.common.config.provider.FileConfigProvider"}
+	linkAt := func(address, password string) pairs {
+		return pairs{
+			"bootstrap.servers", address, "security.protocol", "SASL_SSL", "sasl.mechanism", "PLAIN",
+			"sasl.jaas.config", strings.Replace(plainLogin, "pear-tree", password, 1),
+		}
+	}
+	const (
+		old, next = "old.example.com:9092", "new.example.com:9092"
+		reference = "${file:/etc/link:password}"
+		all       = "bootstrap.servers config.providers config.providers.file.class sasl.jaas.config"
+	)
+	existing := listedConfigs(slices.Concat(linkAt(old, reference), provider)...)
+
+	for name, c := range map[string]struct {
+		wanted  pairs
+		partial bool
+		want    string
+	}{
+		"the same address":            {wanted: append(linkAt(old, reference), provider...)},
+		"a new address":               {wanted: append(linkAt(next, reference), provider...), want: all},
+		"an address from a provider":  {wanted: append(linkAt("${file:/etc/link:address}", reference), provider...), want: all},
+		"a provider that stays":       {wanted: linkAt(next, reference), partial: true, want: "bootstrap.servers sasl.jaas.config"},
+		"a provider that is unwanted": {wanted: linkAt(next, reference)},
+		"another provider":            {wanted: append(linkAt(next, "${vault:/link:password}"), provider...)},
+		"another one, in a part":      {wanted: linkAt(next, "${vault:/link:password}"), partial: true},
+		"a variable in the path":      {wanted: append(linkAt(next, "${file:/etc/${STAGE}/link:password}"), provider...)},
+		"a variable beside it":        {wanted: append(linkAt(next, reference+"${SUFFIX}"), provider...)},
+		"a default of the shell":      {wanted: append(linkAt(next, "${file:-none}"), provider...)},
+		"a prefix":                    {wanted: slices.Concat(linkAt(old, reference), provider, pairs{"cluster.link.prefix", reference})},
+	} {
+		t.Run(name, func(t *testing.T) {
+			d := validate.Compare(existing, link.NewCreateRequest(c.wanted...), &validate.CompareOptions{Partial: c.partial})
+			var names []string
+			for _, change := range d.Changes() {
+				names = append(names, change.Name)
+			}
+			slices.Sort(names)
+			if got := strings.Join(names, " "); got != c.want || len(d.Fixed)+len(d.Invalid) > 0 {
+				t.Errorf("the changes are %q, want %q; the lists are %q", got, c.want, listsOf(d))
+			}
+		})
+	}
+}
+
 // A sync does not start while a config is withheld whose later change would not repair what the sync has done.
 func TestSyncsWaitForWhatDecidesTheirResults(t *testing.T) {
 	type pairs = []string

@@ -11,7 +11,7 @@ import (
 )
 
 const (
-	// oldPrograms has servers with a slow transport, and with a lock around their callbacks.
+	// oldPrograms has programs that were right with a release, such as servers with a slow transport.
 	oldPrograms = "internal/check/oldprograms"
 	// commitOfOldPrograms is the released commit that they were written for.
 	commitOfOldPrograms = "1dc6ab9"
@@ -42,7 +42,7 @@ func (g *gate) oldProgramSteps() []step {
 		return resultOf(g.goTest(ctx, command{abs: dir, args: args}))
 	}
 	return []step{
-		{"programs/today", "servers with one slow connection and a lock around their callbacks", today},
+		{"programs/today", "programs that were right with a release, such as servers with one slow connection", today},
 		{"programs/" + commitOfOldPrograms, "the same with the commit that they were written for", then},
 	}
 }
