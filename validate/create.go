@@ -235,6 +235,8 @@ func (h *half) readValue(r *report, i int, s *spec, v string) outcome {
 	if v != "" && len(v) != len(e.Value.Reveal()) && s.grammar != filterJSON && s.grammar < pemCertificate {
 		r.add(ruleBlanks, valueOf(e), "the value of "+e.Name+" has whitespace around it, which the service removes")
 	}
+	checkHidden(r, e, s, v)
+
 	switch s.grammar {
 	case boolean:
 		return checkBoolean(r, e, s, v)

@@ -304,11 +304,20 @@ func checkOption(r *report, e *link.Config, o *jaas.Option) bool {
 		rule, what = ruleEscapedValue, " is escaped for HTML"
 	case text.IsNullWord(o.Value) && isCredential(o.Key):
 		rule, what = ruleNullWord, " is a word such as null, which Kafka uses literally"
+	case !o.Bare && hasSecondQuotes(o):
+		rule, what = ruleQuotedValue, " is in a second pair of quotes, which are read as part of it"
 	case text.Trim(o.Value) == o.Value || !isCredential(o.Key):
 		return false
 	}
 	r.add(rule, valueOf(e), "in "+e.Name+", the value of "+optionText(o.Key)+what)
 	return true
+}
+
+func hasSecondQuotes(o *jaas.Option) bool {
+	if o.Plain {
+		return wrapped(o.Value)
+	}
+	return secretInQuotes(unescape(o.Value))
 }
 
 // givenTwice returns the first option that is set more than once, empty if there is none.

@@ -52,7 +52,7 @@ func TestJAASQuoting(t *testing.T) {
 		escaped := strings.NewReplacer(`\`, `\\`, `"`, `\"`).Replace(secret)
 		value := `org.apache.kafka.common.security.plain.PlainLoginModule required username="alice" password="` + escaped + `";`
 		r := link.NewCreateRequest(dest("security.protocol", "SASL_SSL", "sasl.mechanism", "PLAIN", "sasl.jaas.config", value)...)
-		odd := text.IsFailedTemplate(secret) || text.IsNullWord(secret) || text.HTMLEscaped(secret) || strings.TrimSpace(secret) != secret
+		odd := text.IsFailedTemplate(secret) || text.IsNullWord(secret) || text.HTMLEscaped(secret) || strings.TrimSpace(secret) != secret || wrapped(secret)
 		if got := Create(r, nil); (got != nil) != odd {
 			t.Fatalf("%s: %v", value, got)
 		}

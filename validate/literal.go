@@ -25,6 +25,13 @@ var (
 		Cure:    cureRedacted,
 		Example: exampleWith("literal=true", "ssl.provider=[redacted]"),
 	}
+	ruleHidden = &Rule{
+		Code: "value-hidden", Severity: SeverityWarning, Confidence: link.Observed, Source: "APACHE Password.java; KBROKER",
+		Title:   "The value is [hidden], which Kafka prints in place of a secret.",
+		Why:     "It was copied from a log or a description. Kafka would use this text instead of the secret.",
+		Cure:    "Set the real value; no log or description of a link shows it.",
+		Example: exampleWith("security.protocol=SASL_SSL", "sasl.mechanism=PLAIN", "sasl.jaas.config=[hidden]"),
+	}
 	ruleClusterIDSent = &Rule{
 		Code: "cluster-id-invalid-in-request", Severity: SeverityError, Confidence: link.Inferred, Source: "OAS 16870; SEED",
 		Title:   "A request to a cluster contains an id that no cluster can have.",
@@ -47,6 +54,14 @@ func checkRedacted(r *report, e *link.Config, at place) bool {
 	at.key = bareName(at.key)
 	r.add(rule, at, "the value of "+namedText(e.Name)+" contains [redacted]: "+why)
 	return true
+}
+
+// checkHidden reports a value that Kafka wrote for a log. A part of a value counts only in a secret, such as a login.
+func checkHidden(r *report, e *link.Config, s *spec, v string) {
+	const mask = "[hidden]"
+	if v == mask || s.key.Sensitive && strings.Contains(v, mask) {
+		r.add(ruleHidden, valueOf(e), "the value of "+e.Name+" contains [hidden], which Kafka prints in place of a secret")
+	}
 }
 
 // providerReference matches ${provider:key} and ${provider:path:key}, which brokers replace before they parse a

@@ -207,12 +207,23 @@ func (p *providers) checkReferences(r *report, e *link.Config) {
 			return
 		}
 	}
-	if r.literal && len(p.listed) > 0 && referenceWithoutProvider.MatchString(v) {
+	if p.mistypesColon(v) || r.literal && len(p.listed) > 0 && referenceWithoutProvider.MatchString(v) {
 		r.add(ruleProviderReference, valueOf(e), in+" has no colon after the name of a provider")
 	}
 }
 
 var referenceWithoutProvider = regexp.MustCompile(`\$\{[^:}]+\}`)
+
+// otherSeparator matches the beginning of a reference as other tools write it, such as ${env.NAME}, up to a colon or
+// its end. The groups are all of that, and its first word.
+var otherSeparator = regexp.MustCompile(`\$\{(([\w-]+)[./;,| ][\w/][^:}]*)`)
+
+// mistypesColon reports whether a value has a reference in which another mark follows the name of a listed provider.
+func (p *providers) mistypesColon(v string) bool {
+	return slices.ContainsFunc(otherSeparator.FindAllStringSubmatch(v, -1), func(m []string) bool {
+		return p.listed[m[2]] && !p.listed[m[1]] // a name can contain a point
+	})
+}
 
 // faultOf returns why one of Kafka's own providers can't resolve [PATH:]KEY, empty if it may.
 func (p *providers) faultOf(provider, reference string) string {

@@ -1,9 +1,11 @@
 package validate
 
 import (
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/clusterlink-go/clusterlink/internal/text"
 	"github.com/clusterlink-go/clusterlink/link"
@@ -179,21 +181,44 @@ func checkSlips(r *report, e *link.Config, s *spec, v string) outcome {
 	return 0
 }
 
-// checkSecretSlips is [checkSlips] for passwords and other secrets. It reports only mistakes that can't
-// be part of a secret.
+// checkSecretSlips is [checkSlips] for passwords and other secrets. It reports only mistakes that are hardly
+// a part of a secret.
 func checkSecretSlips(r *report, e *link.Config, v string) outcome {
 	if text.IsFailedTemplate(v) {
 		oddCharacters(r, e, v)
 	} else if text.IsNullWord(v) {
 		r.add(ruleNullWord, valueOf(e), "the value of "+e.Name+" is the word "+v+", which is read literally")
-	} else if wrapped(v) {
+	} else if secretInQuotes(v) {
 		addQuoted(r, e)
 	} else if rest := withoutKey(r, e, v); rest != v {
 		return 0
 	} else if other, ok := embeddedKey(v); ok {
 		return addEmbeddedConfig(r, e, other)
+	} else if secretHasComment(v) {
+		r.add(ruleInlineComment, valueOf(e), "the value of "+e.Name+" seems to end with a comment, which is read as part of it",
+			"Remove the comment, unless it is a part of the secret.")
 	}
 	return 0
+}
+
+// secretInQuotes reports whether a secret is in plain or typographic quotes.
+func secretInQuotes(v string) bool {
+	const typographic = "“”„‘’‚«»"
+	first, size := utf8.DecodeRuneInString(v)
+	last, _ := utf8.DecodeLastRuneInString(v[size:])
+	return wrapped(v) || strings.ContainsRune(typographic, first) && strings.ContainsRune(typographic, last)
+}
+
+// commentInSecret matches the mark of a comment that stands apart, or after a space and before a word. Secrets such as
+// "a#b" and "team #1" don't match.
+var commentInSecret = regexp.MustCompile(`(^|\s)(#+|//)\s+\S|\s(#|//)\pL`)
+
+func secretHasComment(v string) bool {
+	if !strings.ContainsAny(v, " \t") {
+		return false
+	}
+	filled, _ := fillIn(v)
+	return commentInSecret.MatchString(filled)
 }
 
 // withoutKey reports a value that begins with its own key, and returns the rest.

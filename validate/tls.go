@@ -2,6 +2,7 @@ package validate
 
 import (
 	"path"
+	"regexp"
 	"strings"
 
 	"github.com/clusterlink-go/clusterlink/internal/text"
@@ -73,6 +74,13 @@ var (
 		Cure:    "Use the key for which the certificate was issued, and begin the chain with that certificate.",
 		Example: exampleWith("security.protocol=SSL", "ssl.keystore.type=PEM", "ssl.keystore.key=-----BEGIN PRIVATE KEY----- MBsCAQAwDQYJKoZIhvcNAQEBBQAEBzAFAgEAAgA= -----END PRIVATE KEY-----", "ssl.keystore.certificate.chain=-----BEGIN CERTIFICATE----- MCAwHgIBATAAMAAwADAAMBEwCQYHKoZIzj0CAQMEAAQBAg== -----END CERTIFICATE-----"),
 	}
+	ruleNotForClients = &Rule{
+		Code: "pem-certificate-not-for-clients", Severity: SeverityWarning, Confidence: link.Observed, Source: "APACHE DefaultSslEngineFactory.java; KBROKER",
+		Title:   "The first certificate of the chain is not issued for clients.",
+		Why:     "A link is a client. A broker that asks for its certificate ends the handshake with certificate_unknown.",
+		Cure:    "Use a certificate whose key usage has digitalSignature, and whose extended key usage has clientAuth.",
+		Example: exampleWith("security.protocol=SSL", "ssl.keystore.type=PEM", "ssl.keystore.key=KEY", "ssl.keystore.certificate.chain=-----BEGIN CERTIFICATE----- MEQwQgIBATAAMA0xCzAJBgNVBAMMAmNhMAAwDzENMAsGA1UEAwwEbGluazAAoxcwFTATBgNVHSUEDDAKBggrBgEFBQcDAQ== -----END CERTIFICATE-----"),
+	}
 	rulePEMNothing = &Rule{
 		Code: "pem-without-text", Severity: SeverityWarning, Confidence: link.Inferred, Source: "APACHE DefaultSslEngineFactory.java:278-326",
 		Title:   "The store type is PEM, but neither text nor file is set.",
@@ -122,6 +130,13 @@ var (
 		Cure:    "Use the absolute path of the file on the brokers.",
 		Example: exampleWith("security.protocol=SSL", "ssl.truststore.location=certs/trust.jks"),
 	}
+	ruleNoSingleFile = &Rule{
+		Code: "store-path-not-one-file", Severity: SeverityWarning, Confidence: link.Observed, Source: "APACHE DefaultSslEngineFactory.java; KBROKER",
+		Title:   "The path of a store names a folder, or several files.",
+		Why:     "Kafka opens the whole value as one file, and can't create the client.",
+		Cure:    "Use the path of one file, and put all certificates into that file.",
+		Example: exampleWith("security.protocol=SSL", "ssl.truststore.location=/etc/kafka/a.jks,/etc/kafka/b.jks"),
+	}
 )
 
 // stores has the keys of the two stores of a side. A store is a file with a type and a password, or a
@@ -142,6 +157,9 @@ func checkTLS(r *report, e connectionSide) {
 	checkVersions(r, e)
 	if own := &e.identities[e.side]; own.key != nil && pem.Mismatch(own.key, own.certificate) && !e.hasProblem(r, kKeystoreKey, kKeystoreChain) {
 		r.add(ruleOtherKey, e.valueOf(kKeystoreKey), e.name(kKeystoreKey)+" is not the key of the first certificate in "+e.name(kKeystoreChain))
+	}
+	if usage := pem.MissingClientUsage(e.identities[e.side].certificate); usage != "" && !e.hasProblem(r, kKeystoreChain) {
+		r.add(ruleNotForClients, e.valueOf(kKeystoreChain), "the first certificate in "+e.name(kKeystoreChain)+" is not for clients: its usages lack "+usage)
 	}
 }
 
@@ -244,6 +262,9 @@ func checkStores(r *report, e connectionSide) {
 
 // typeOfFile returns the store type that files with such a name usually have, empty if that is unknown.
 func typeOfFile(name string) string {
+	if otherThanOneFile(name) != "" {
+		return ""
+	}
 	switch strings.ToLower(path.Ext(name)) {
 	case ".pem", ".crt", ".cer", ".key":
 		return "PEM"
@@ -280,6 +301,8 @@ func checkStorePath(r *report, e *link.Config, v string) {
 			twin = "certificates"
 		}
 		r.add(rulePEMAsPath, valueOf(e), e.Name+" contains PEM text, but must be the path of a file", "Move the text to "+strings.TrimSuffix(e.Name, "location")+twin+".")
+	case otherThanOneFile(v) != "":
+		r.add(ruleNoSingleFile, valueOf(e), e.Name+" names "+otherThanOneFile(v)+", but must be the path of one file")
 	case text.Templated(v), text.IsStandIn(v) && strings.IndexByte(v, '_') > 0, text.Quoted(v):
 	case strings.HasPrefix(v, "/tmp/"):
 		r.add(ruleTmpStore, valueOf(e), e.Name+" is in /tmp, where files can disappear")
@@ -288,4 +311,26 @@ func checkStorePath(r *report, e *link.Config, v string) {
 	case !strings.HasPrefix(v, "/") && !text.DriveLetter(v):
 		r.add(ruleRelativeStore, valueOf(e), e.Name+" is "+show(v)+", a relative path, but each broker opens the file from its own folder")
 	}
+}
+
+// secondPath matches the place where another path begins: after a comma or semicolon, or after the name of a store.
+var secondPath = regexp.MustCompile(`(?i)[,;]\s*/|\.(jks|p12|pfx|pem|crt|cer)[,;:\s]+\S`)
+
+// otherThanOneFile returns what a path names if that is not one file, and else "".
+func otherThanOneFile(v string) string {
+	if v == "" {
+		return ""
+	}
+
+	v, _ = fillIn(v)
+	name := v[strings.LastIndexAny(v, `/\`)+1:]
+	switch {
+	case name == "", name == ".", name == "..":
+		return "a folder"
+	case strings.Count(name, "*") == 1:
+		return "a pattern of files"
+	case strings.ContainsAny(v, ",;: ") && secondPath.MatchString(v):
+		return "several files"
+	}
+	return ""
 }

@@ -174,7 +174,7 @@ func TestPEMTexts(t *testing.T) {
 func TestStorePaths(t *testing.T) {
 	for v, want := range map[string]string{
 		"/etc/a.jks": "", "/tmp/a.jks": "store-in-tmp", "/tmpa/a.jks": "", "a.jks": "store-path-relative", "./a.jks": "store-path-relative", "${dir}/a.jks": "", `C:\a.jks`: "", "c:/a.jks": "", "C:a.jks": "store-path-relative", "1:/a.jks": "store-path-relative",
-		"C:": "store-path-relative", `C:\`: "", "-----BEGIN CERTIFICATE-----": "pem-as-path",
+		"C:": "store-path-relative", `C:\`: "store-path-not-one-file", "-----BEGIN CERTIFICATE-----": "pem-as-path",
 	} {
 		_, problems := checkBody(bodyWith(dest("security.protocol", "SSL", "ssl.truststore.location", v)...), nil)
 		if got := codesOf(problems); got != want {

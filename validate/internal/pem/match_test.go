@@ -99,5 +99,6 @@ func FuzzNext(f *testing.F) {
 		}
 		Mismatch(key, certificate)
 		Incomplete(key)
+		MissingClientUsage(certificate)
 	})
 }
