@@ -219,6 +219,9 @@ func (c *Cluster) storedReasons(m *Mirror) []link.LinkTaskError {
 
 // textOfReason explains a reason that was stored without a text.
 func textOfReason(status link.MirrorStatus, code link.TaskErrorCode) string {
+	if status == link.MirrorPendingSynchronize && code == link.TaskErrorUnknown {
+		return string(code) + "; if the other cluster has not made its topic read-only, that topic shows why"
+	}
 	if status == link.MirrorPendingSynchronize && code == link.TaskInvalidRequest {
 		return string(code) + ", as when the other cluster refuses to make its topic read-only because another link has reversed it, or this store was loaded from a backup"
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/hosterr"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/scheduler"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/tasksync"
 )
 
 const (
@@ -28,7 +29,7 @@ func (d *duty) Explain(ctx context.Context, a *scheduler.Attempt, err error, fai
 	if failed, ok := errors.AsType[*hosterr.FailedError](err); ok && d.copies() {
 		return hosterr.IgnoreOvertaken(d.report(ctx, a, fsm.MirrorEvent{Name: fsm.EventSourceFailed, Error: failed.Reason}))
 	}
-	if !d.hasReasonToShow(a, failures) {
+	if !d.hasReasonToShow(a, err, failures) {
 		return nil
 	}
 
@@ -52,10 +53,12 @@ func (d *duty) Explain(ctx context.Context, a *scheduler.Attempt, err error, fai
 }
 
 // hasReasonToShow reports whether the failure of this duty is the reason of its topic.
-func (d *duty) hasReasonToShow(a *scheduler.Attempt, failures int) bool {
+func (d *duty) hasReasonToShow(a *scheduler.Attempt, err error, failures int) bool {
 	switch state := &d.mirror.State; {
 	case d.Kind == fsm.Fetch:
-		return state.Status == link.MirrorActive && failures >= scheduler.FailuresBeforeReason && a.FailingFor() >= fetchReasonAfter
+		hasLasted := failures >= scheduler.FailuresBeforeReason && a.FailingFor() >= fetchReasonAfter
+		hasWaited := errors.Is(err, tasksync.ErrConfigsFail) && time.Since(a.Began()) >= fetchReasonAfter
+		return state.Status == link.MirrorActive && (hasLasted || hasWaited)
 	case state.Verb == fsm.Idle: // no verb waits for this duty
 		return false
 	case state.Unfenced && d.Kind != fsm.Fence: // the verb waits for the fence first

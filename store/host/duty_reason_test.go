@@ -98,9 +98,14 @@ func TestAnObstacleOfAFetchThatGoesOn(t *testing.T) {
 		return c
 	}
 
+	bubbleRun(t, "is an alarm when it has lasted", func(t *testing.T) {
+		c := show(t)
+		c.must(c.monitor.Status().Err()) // a broker may be restarting
+		elapse(30 * time.Second)
+		wantErrorText(t, c.monitor.Status().Err(), `records of topic "t" of link "dr" fails (1 of 1 failures)`)
+	})
 	bubbleRun(t, "is shown while it lasts", func(t *testing.T) {
 		c := show(t)
-		wantErrorText(t, c.monitor.Status().Err(), `records of topic "t" of link "dr" fails (1 of 1 failures)`)
 		c.accept(logTo(5), logTo(5))
 		elapse(9 * time.Second)
 		c.wantReason(link.TaskUnknownTopicOrPartition, "")
@@ -111,7 +116,8 @@ func TestAnObstacleOfAFetchThatGoesOn(t *testing.T) {
 	})
 	bubbleRun(t, "is not counted beside a failure", func(t *testing.T) {
 		c := show(t)
-		c.end(errBackendDown)
+		elapse(30 * time.Second)
+		c.end(store.ErrPeerRefused)
 		wantErrorText(t, c.monitor.Status().Err(), `fetch of topic "t" of link "dr" fails (1 of 1 failures)`)
 	})
 	bubbleRun(t, "ends with its topic", func(t *testing.T) {

@@ -81,6 +81,7 @@ type checks struct {
 	mu         sync.Mutex
 	positions  []Position
 	copierCall copierCall
+	accepted   bool // a check has succeeded
 	blocked    bool // an obstacle lasts
 	// logs are the last ones that were accepted. A Fetch keeps none.
 	logs logcheck.Logs
@@ -123,6 +124,8 @@ func (j *Job) noteChecked(logs *logcheck.Logs) {
 	obstacle := logcheck.Decide(&logcheck.Case{Logs: *logs, Copy: *state, FollowsStart: follows})
 	c.blocked = obstacle != nil
 	j.duty.observed.noteObstacle(obstacle)
+	j.duty.observed.noteAdvance(logs, c.accepted && obstacle == nil)
+	c.accepted = true
 	if source.EndOffsets != nil && (logs.Mirror.EndOffsets != nil || !logs.Mirror.Exists) {
 		j.duty.observed.setLags(logs, state)
 	}

@@ -35,7 +35,8 @@ import (
 //   - The differences of the end offsets are the result of [Monitor.Lags].
 //   - If the mirror topic has new partitions or a new id, or its source has its first id, the store records them.
 //   - With [Tasks].Configs, the error says so if a topic without records can't get the configs of its source, or a
-//     compacted one whose source no longer is.
+//     compacted one whose source no longer is. The function [Run] only warns of the former if the server gives neither
+//     StartOffsets nor ConfigsWithDefaults.
 //
 // Read the source's ends before its cleanup.policy. If the source is compacted, copy only up to those ends, and then
 // call CheckSource again. Later records may have been written after compaction was switched off, and the mirror topic's
@@ -72,6 +73,7 @@ func (j *Job) CheckSource(ctx context.Context, source, mirror store.TopicInfo) e
 
 	j.noteChecked(&logs)
 	j.attempt.NoteProgress()
+	j.duty.host.observations.noteCopying(m, j.duty.observed)
 
 	switch {
 	case m.SourceMissing:
@@ -84,7 +86,7 @@ func (j *Job) CheckSource(ctx context.Context, source, mirror store.TopicInfo) e
 	if err := j.checkCompaction(ctx, &logs); err != nil {
 		return err
 	}
-	if err := j.duty.sync.CheckConfigs(ctx, j.attempt, mirror, j.lacksConfigs); err != nil || m.Reason.ErrorCode != "" {
+	if err := j.duty.sync.CheckConfigs(ctx, j.attempt, &logs, j.lacksConfigs); err != nil || m.Reason.ErrorCode != "" {
 		return err
 	}
 	return j.duty.showObstacle(ctx)

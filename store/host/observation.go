@@ -20,12 +20,23 @@ type observations struct {
 	mu      sync.Mutex
 	byTopic map[string]*observation
 	// lacking has the mirror topics that are stored as lacking records, by topic.
-	lacking map[string]Failure
+	lacking map[string]lack
+	// copying counts, by link, the topics whose source this process has read.
+	copying map[string]int
+}
+
+// lack is the failure of a topic that lacks records.
+type lack struct {
+	Failure
+	mayBeRestart bool
 }
 
 // observation is what the duties of a mirror topic have learned, mostly by [Job.CheckSource]. They all share it.
 type observation struct {
-	link link.ID
+	link     link.ID
+	linkName string
+	// hasCopied is set while [observations].copying counts the topic.
+	hasCopied atomic.Bool
 	// truncating is set from this process's first attempt of a Truncate until one succeeds.
 	truncating atomic.Bool
 	// policySynced is nil, or when the configs were copied for a source that is no longer compacted.
@@ -46,6 +57,10 @@ type observation struct {
 	unknown []int
 	// obstacle is nil unless the last call has found that the topic lacks records which its Fetch does not copy.
 	obstacle *obstacle
+	// copied is when a call of the data plane that goes on was last seen to work.
+	copied time.Time
+	// wait is nil unless the last attempt of the data plane has asked to be repeated.
+	wait *wait
 	// draining is nil unless a verb has called Drain.
 	draining *draining
 	// seenID is the stored id of the topic, if the log has had it.
@@ -80,7 +95,8 @@ func (all *observations) of(m *store.Mirror) *observation {
 	if all.byTopic == nil {
 		all.byTopic = map[string]*observation{}
 	}
-	all.byTopic[m.Topic] = &observation{link: m.LinkID}
+	all.remove(m.Topic)
+	all.byTopic[m.Topic] = &observation{link: m.LinkID, linkName: m.Link}
 	return all.byTopic[m.Topic]
 }
 
@@ -90,7 +106,7 @@ func (all *observations) forget(m *store.Mirror) {
 
 	if o := all.byTopic[m.Topic]; o != nil && o.link == m.LinkID {
 		o.closeFeed()
-		delete(all.byTopic, m.Topic)
+		all.remove(m.Topic)
 	}
 	if all.lacking[m.Topic].Link == m.Link {
 		delete(all.lacking, m.Topic)
@@ -120,24 +136,28 @@ func (all *observations) noteWork(m *store.Mirror, copies bool) {
 	}
 
 	if all.lacking == nil {
-		all.lacking = map[string]Failure{}
+		all.lacking = map[string]lack{}
 	}
 	since := cmp.Or(all.lacking[m.Topic].Since, time.Now())
-	all.lacking[m.Topic] = Failure{What: whatRecords, Link: m.Link, Topic: m.Topic, Since: since, Attempts: 1, Err: errors.New(text)}
+	code := m.Reason.ErrorCode
+	all.lacking[m.Topic] = lack{
+		Failure:      Failure{What: whatRecords, Link: m.Link, Topic: m.Topic, Since: since, Attempts: 1, Err: errors.New(text)},
+		mayBeRestart: m.Copy.Loss == "" && (code == link.TaskUnknownTopicOrPartition || code == link.TaskInternalError),
+	}
 }
 
 // addTo adds the topics that lack records to a status, unless it has a failure of their duties.
 func (all *observations) addTo(status *Status) {
+	all.mu.Lock()
+	defer all.mu.Unlock()
+
 	failing := map[string]bool{}
 	for _, f := range status.Failures {
 		failing[f.Topic] = true
 	}
-
-	all.mu.Lock()
-	defer all.mu.Unlock()
-	for topic, f := range all.lacking {
-		if !failing[topic] {
-			status.Failures = append(status.Failures, f)
+	for topic, l := range all.lacking {
+		if isInGrace := l.mayBeRestart && all.isInGrace(&l.Failure); !failing[topic] && !isInGrace {
+			status.Failures = append(status.Failures, l.Failure)
 		}
 	}
 }
@@ -149,7 +169,7 @@ func (all *observations) clear() {
 	for _, o := range all.byTopic {
 		o.closeFeed()
 	}
-	all.byTopic, all.lacking = nil, nil
+	all.byTopic, all.lacking, all.copying = nil, nil, nil
 }
 
 // noteIdle notes that no duty copies the records of a topic, so what was seen of its source gets old. The lags of a

@@ -116,7 +116,9 @@ func TestAReversalNamesAnotherClusterAtTheAddress(t *testing.T) {
 		west.alter(link.ReverseAndStart)
 		west.peer.Store(new(store.Peer(renamedPeer{east.cluster, "north"})))
 		time.Sleep(2 * time.Minute)
-		west.wantReasonText("a cluster with another ID")
+		if reasons := west.shown().TransitionErrors; len(reasons) != 2 || !strings.Contains(reasons[1].ErrorMessage, "a cluster with another ID") {
+			t.Errorf("after that of the long wait, the reasons are %+v", reasons)
+		}
 	})
 }
 

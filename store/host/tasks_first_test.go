@@ -5,6 +5,7 @@ import (
 	"context"
 	"log/slog"
 	"maps"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -86,6 +87,7 @@ func TestConfigsComeBeforeRecords(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			bubble.Test(t, func(t *testing.T) {
 				east, west := newBrokers(t)
+				east.EndsOnly, west.EndsOnly = false, false
 				west.link()
 				west.mirror("a")
 				east.setConfig("a", "cleanup.policy", "compact")
@@ -106,6 +108,9 @@ func TestConfigsComeBeforeRecords(t *testing.T) {
 					if west.monitor.Status().Err() == nil {
 						t.Error("the status is healthy")
 					}
+					if m, _ := west.cluster.FindMirror(t.Context(), "a"); m.Reason.ErrorCode == "" && m.State.Transition == "" {
+						t.Error("the wait has no reason")
+					}
 					stop()
 				}
 
@@ -115,6 +120,62 @@ func TestConfigsComeBeforeRecords(t *testing.T) {
 				time.Sleep(2 * time.Minute)
 				plane.wantFirst(map[string]string{"cleanup.policy": "compact"})
 			})
+		})
+	}
+}
+
+// A server that tells neither starts nor defaults may keep all records, so they need not wait.
+func TestRecordsAreCopiedWithoutTheRightToReadConfigs(t *testing.T) {
+	for name, c := range map[string]struct {
+		omits, hasStarts, hasDefaults bool
+	}{
+		"the source omits them":  {omits: true},
+		"the source denies them": {},
+		"not with starts":        {omits: true, hasStarts: true},
+		"not with defaults":      {omits: true, hasDefaults: true},
+	} {
+		bubbleRun(t, name, func(t *testing.T) {
+			east, west := newBrokers(t)
+			east.EndsOnly, west.EndsOnly = !c.hasStarts, !c.hasStarts
+			west.link()
+			west.mirror("a")
+			var log bytes.Buffer
+			opts := west.options()
+			opts.Logger = slog.New(slog.NewTextHandler(&log, nil))
+			west.on(failing("remote configs", errNotAuthorized))
+			if c.omits {
+				opts.Tasks.Configs = omitsConfigs{west}
+			}
+			if c.hasDefaults {
+				opts.Tasks.ConfigsWithDefaults = func(context.Context, *store.Link, []string) (map[string]host.TopicConfigs, error) { return nil, nil }
+			}
+
+			copies := !c.hasStarts && !c.hasDefaults
+			for range 2 { // the second process finds the records
+				stop := startRun(t, west.cluster, west, opts)
+				time.Sleep(time.Minute)
+				info, _ := west.Topic(t.Context(), "a")
+				m, _ := west.cluster.FindMirror(t.Context(), "a")
+				if slices.Equal(info.EndOffsets, east.Snapshot("a").Info.EndOffsets) != copies || strings.Contains(m.Reason.ErrorMessage, "DESCRIBE_CONFIGS") == copies {
+					t.Errorf("the log ends at %v, with the reason %+v", info.EndOffsets, m.Reason)
+				}
+				if n := west.monitor.Status().TasksInError; n != 1 {
+					t.Errorf("%d tasks are in error", n)
+				}
+				west.must(stop())
+			}
+			if strings.Contains(log.String(), "gets records without the configs") != copies {
+				t.Errorf("the log has %s", &log)
+			}
+
+			if copies {
+				west.hook.Store(nil)
+				startRun(t, west.cluster, west, opts)
+				time.Sleep(time.Minute)
+				if n := west.monitor.Status().TasksInError; n != 0 {
+					t.Errorf("with the right, %d tasks are in error", n)
+				}
+			}
 		})
 	}
 }

@@ -2,6 +2,7 @@ package scheduler
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"log/slog"
 	"runtime/debug"
@@ -48,11 +49,13 @@ func (a *Attempt) ForEach(ctx context.Context, n, width int, do func(i int) erro
 	return errs
 }
 
+var errPanic = errors.New("host: panic")
+
 // CatchPanic makes a call, and returns its panic as an error after logging the stack.
 func (a *Attempt) CatchPanic(ctx context.Context, call func() error) (err error) {
 	defer func() {
 		if value := recover(); value != nil {
-			err = fmt.Errorf("host: panic: %v", value)
+			err = fmt.Errorf("%w: %v", errPanic, value)
 			a.Log(ctx, slog.LevelError, "work of the host has panicked", slog.Any("error", err), slog.String("stack", string(debug.Stack())))
 		}
 	}()

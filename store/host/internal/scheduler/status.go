@@ -1,6 +1,7 @@
 package scheduler
 
 import (
+	"context"
 	"errors"
 	"slices"
 	"time"
@@ -25,6 +26,8 @@ type Failure struct {
 	Since    time.Time
 	Attempts int
 	Err      error
+	// TimesOut is set if its attempts fail only after a long time.
+	TimesOut bool
 }
 
 var (
@@ -33,6 +36,11 @@ var (
 	ErrStuck   = errors.New("host: the call has not returned a minute after its context was done")
 	errOverdue = errors.New("host: the work has been due for longer than Options.Timeout")
 )
+
+// IsOfHost reports whether the error of a [Failure] is one of this process: its work has panicked, hangs or is overdue.
+func IsOfHost(err error) bool {
+	return slices.ContainsFunc([]error{errPanic, errGoexit, errHangs, ErrStuck, errOverdue}, func(own error) bool { return errors.Is(err, own) })
+}
 
 // counts are the numbers of topics in [Status].
 type counts struct{ topics, pending int }
@@ -57,7 +65,10 @@ func (s *Scheduler) Status() Status {
 	status := Status{Topics: s.counts.topics, Pending: s.counts.pending}
 	add := func(t *Task, since time.Time, attempts int, err error) {
 		about := t.Action.Describe()
-		status.Failures = append(status.Failures, Failure{What: about.What, Link: about.Link, Topic: about.Topic, Since: since, Attempts: attempts, Err: err})
+		timesOut := errors.Is(err, context.DeadlineExceeded) || t.setback != nil && t.setback.timeouts[0] > 0
+		status.Failures = append(status.Failures, Failure{
+			What: about.What, Link: about.Link, Topic: about.Topic, Since: since, Attempts: attempts, Err: err, TimesOut: timesOut,
+		})
 	}
 
 	fails := func(t *Task) bool {

@@ -111,6 +111,9 @@ func (s *topicSync) compareConfigs(ctx context.Context, a *scheduler.Attempt, it
 		want, hasSource := source.Of(it.SourceTopic)
 		have, hasLocal := local.Of(it.Topic)
 		isFirst := it.done != nil && !it.last
+		if hasSource {
+			it.memory.use(func(r *remembered) { r.sourceRead = true })
+		}
 		if hasSource && !hasLocal && err == nil {
 			it.memory.noteSource(want)
 		}
@@ -120,7 +123,7 @@ func (s *topicSync) compareConfigs(ctx context.Context, a *scheduler.Attempt, it
 		case isFirst && !hasLocal && err == nil:
 			it.fail(errNoMirrorConfigs)
 		case !hasSource:
-			it.failUnread(nil)
+			it.failOmittedSource()
 		case !hasLocal:
 			it.failUnread(err)
 		default:

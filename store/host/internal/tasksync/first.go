@@ -13,13 +13,17 @@ import (
 	"github.com/clusterlink-go/clusterlink/store/host/internal/hosterr"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/scheduler"
 	"github.com/clusterlink-go/clusterlink/store/internal/linktask"
+	"github.com/clusterlink-go/clusterlink/store/internal/logcheck"
 )
 
 // A mirror topic gets its configs before its first record: with the defaults of this cluster, retention could delete
 // old records at once, and nothing would copy them again.
 
+const rightToReadConfigs = "allow DESCRIBE_CONFIGS for the link"
+
 var (
-	errNoSourceConfigs = fmt.Errorf("%w: the other cluster has returned no configs for the source topic", store.ErrNotYet)
+	errNoSourceConfigs = hosterr.Stalled(link.TaskErrorUnknown,
+		errors.New("its first record waits for the configs of the source topic, which the other cluster does not return; "+rightToReadConfigs))
 	errNoMirrorConfigs = fmt.Errorf("%w: this cluster has returned no configs for the mirror topic", store.ErrNotYet)
 )
 
@@ -40,6 +44,9 @@ func (d *Duty) PrepareConfigs(ctx context.Context, a *scheduler.Attempt) (FirstC
 	}
 
 	memory := d.memory
+	if first.Missing = memory.recentFailure(); first.Missing != nil {
+		return first, nil
+	}
 	err := errNoMirrorConfigs
 	source := memory.recentSource()
 	if source == nil {
@@ -56,32 +63,75 @@ func (d *Duty) PrepareConfigs(ctx context.Context, a *scheduler.Attempt) (FirstC
 		return first, nil
 	}
 
-	// Only CheckSource can find that the source is missing or back, or that a topic without an id has records.
+	// Only CheckSource can find that the source is missing or back, that a topic without an id has records, or that
+	// the logs have no starts.
 	first.Missing = err
-	if errors.Is(err, errNoSourceConfigs) || d.mirror.SourceMissing {
+	if errors.Is(err, errNoSourceConfigs) || d.mirror.SourceMissing || d.engine.mayLackRetention() {
+		if !d.mirror.SourceMissing && !errors.Is(err, errNoSourceConfigs) && !hosterr.IsExpected(err) {
+			memory.noteFailure(err)
+		}
 		return first, nil
 	}
 	own, readErr := d.engine.cfg.Cluster.PeerTopic(ctx, d.mirror.LinkID, d.Topic)
 	if readErr != nil || own.ID == "" && own.EndOffsets == nil {
-		return first, errors.Join(err, readErr)
+		return first, errors.Join(explainWaitForConfigs(err), readErr)
 	}
 	return first, nil
 }
 
 // CheckConfigs is the part of Job.CheckSource that lets no topic get its first record without its configs.
 // missing is that of the call's [FirstConfigs].
-func (d *Duty) CheckConfigs(ctx context.Context, a *scheduler.Attempt, mirror store.TopicInfo, missing error) error {
-	switch {
-	case !d.needsConfigs():
+func (d *Duty) CheckConfigs(ctx context.Context, a *scheduler.Attempt, logs *logcheck.Logs, missing error) error {
+	if !d.needsConfigs() {
 		return nil
-	case mirror.Exists && hasRecords(&mirror):
+	}
+	d.memory.noteFailure(nil)
+
+	switch mirror := &logs.Mirror; {
+	case mirror.Exists && hasRecords(mirror):
 		d.memory.noteConfigured()
 		return nil
-	case missing != nil, !mirror.Exists:
-		return missing
-	default:
-		return d.SyncConfigs(ctx, a)
+	case missing == nil && mirror.Exists:
+		missing = d.SyncConfigs(ctx, a)
 	}
+
+	hasStarts := logs.Source.StartOffsets != nil || logs.Mirror.StartOffsets != nil
+	switch {
+	case missing == nil, ctx.Err() != nil, errors.Is(missing, hosterr.ErrOvertaken):
+		return missing
+	case hasStarts || !d.engine.mayLackRetention():
+		return explainWaitForConfigs(missing)
+	}
+	a.Log(ctx, slog.LevelWarn, "a mirror topic gets records without the configs of its source; if its log has retention, "+
+		"set TopicInfo.StartOffsets, so that the records wait", slog.Any("error", missing))
+	d.memory.noteConfigured()
+	return nil
+}
+
+// mayLackRetention reports whether the server may be one whose logs keep all records, so that they need not wait for
+// configs. Only its descriptions of logs can tell that it is not.
+func (e *Engine) mayLackRetention() bool { return !e.cfg.Strict && !e.cfg.Server.HasDefaults }
+
+// explainWaitForConfigs gives a reason to an error of the server, whose text the API does not show.
+func explainWaitForConfigs(err error) error {
+	if hosterr.HasReason(err) || hosterr.IsExpected(err) || hosterr.IsPeerError(err) {
+		return err
+	}
+	return fmt.Errorf("%w: %w", hosterr.Stalled(link.TaskInternalError, ErrConfigsFail), err)
+}
+
+// ErrConfigsFail matches the error of a topic that can't get the configs that its records need, because a call of the server fails.
+var ErrConfigsFail = errors.New("its records wait for the configs of the source topic, which can't be copied; the server's log has the cause")
+
+// failOmittedSource fails a topic whose source has never returned configs although it exists. Otherwise the task
+// would look as if it had copied them.
+func (it *item) failOmittedSource() {
+	var isUnread bool
+	it.memory.use(func(r *remembered) { isUnread = !r.sourceRead && r.checks.called != 0 && !r.checks.rejected })
+	if isUnread && !it.last && !it.mirror.SourceMissing {
+		it.fail(hosterr.Stalled(link.TaskErrorUnknown, fmt.Errorf("the other cluster returns no configs for topic %q; %s", it.SourceTopic, rightToReadConfigs)))
+	}
+	it.failUnread(nil)
 }
 
 // hasRecords reports whether a log is known to have records.

@@ -12,6 +12,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/store/host/internal/hosterr"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/scheduler"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/tasksync"
+	"github.com/clusterlink-go/clusterlink/store/internal/logcheck"
 )
 
 // uncreatedTopic returns a mirror topic a that has no log yet. Its request has two configs, and its source a retention.
@@ -37,20 +38,24 @@ func TestConfigsWithWhichATopicIsCreated(t *testing.T) {
 	for name, c := range map[string]struct {
 		prepare func(*process, *store.Mirror)
 		want    string
-		missing error
+		missing link.TaskErrorCode
 	}{
-		"a new topic":           {func(*process, *store.Mirror) {}, synced, nil},
-		"a topic with an id":    {func(_ *process, m *store.Mirror) { m.TopicID = "id" }, requested, nil},
-		"a topic that exists":   {func(p *process, _ *store.Mirror) { p.newTopic("a") }, requested, nil},
-		"the task is off":       {func(p *process, _ *store.Mirror) { p.task(configTask).State = link.TaskNotConfigured }, requested, nil},
-		"the source is omitted": {func(p *process, _ *store.Mirror) { clear(p.remote.configs) }, requested, store.ErrNotYet},
+		"a new topic":           {func(*process, *store.Mirror) {}, synced, ""},
+		"a topic with an id":    {func(_ *process, m *store.Mirror) { m.TopicID = "id" }, requested, ""},
+		"a topic that exists":   {func(p *process, _ *store.Mirror) { p.newTopic("a") }, requested, ""},
+		"the task is off":       {func(p *process, _ *store.Mirror) { p.task(configTask).State = link.TaskNotConfigured }, requested, ""},
+		"the source is omitted": {func(p *process, _ *store.Mirror) { clear(p.remote.configs) }, requested, link.TaskErrorUnknown},
 	} {
 		run(t, configTask, name, func(t *testing.T, p *process) {
 			m := p.uncreatedTopic()
 			c.prepare(p, &m)
 			first, result := p.prepareConfigs(p.assign(fsm.Fetch, m))
 			p.wantResult(result, nil)
-			p.wantResult(&first.Missing, c.missing)
+			if c.missing == "" {
+				p.wantResult(&first.Missing, nil)
+			} else {
+				p.wantStalled(&first.Missing, c.missing)
+			}
 
 			var got []string
 			for _, config := range first.ToCreate {
@@ -77,6 +82,7 @@ func TestUnreadConfigsKeepATopicFromBeingCreated(t *testing.T) {
 	} {
 		for _, call := range []string{"configs", "remote configs"} {
 			run(t, configTask, name+", "+call, func(_ *testing.T, p *process) {
+				p.cfg.Server.HasDefaults = true
 				m := p.uncreatedTopic()
 				m.SourceMissing, p.local.topics["a"] = c.sourceMissing, c.log
 				p.fail(call, errDenied)
@@ -131,7 +137,8 @@ func TestPreparationOfConfigs(t *testing.T) {
 }
 
 func (p *process) checkConfigs(d *tasksync.Duty, log store.TopicInfo, missing error) *error {
-	return p.attempt(func(ctx context.Context, a *scheduler.Attempt) error { return d.CheckConfigs(ctx, a, log, missing) })
+	logs := logcheck.Logs{Source: store.TopicInfo{StartOffsets: []int64{0}}, Mirror: log}
+	return p.attempt(func(ctx context.Context, a *scheduler.Attempt) error { return d.CheckConfigs(ctx, a, &logs, missing) })
 }
 
 func TestOnlyATopicWithRecordsIsCopiedWithoutConfigs(t *testing.T) {

@@ -25,12 +25,17 @@ type Memory struct {
 
 type remembered struct {
 	hasID bool
-	// configured is set once the topic has got the configs of its source, or has records.
+	// configured is set once the topic has got the configs of its source, or may have records without them.
 	configured bool
+	// sourceRead is set once the configs of the source were read.
+	sourceRead bool
 	// offsetsRead is set once the offsets of the source were read without an error.
 	offsetsRead bool
 	// source has the configs of the source while the mirror topic does not exist; it may be nil.
-	source  *sourceConfigs
+	source *sourceConfigs
+	// failure is nil unless the first configs could not be copied, and no check has dealt with that yet. Otherwise a read
+	// that hangs would be repeated after each report of a new topic.
+	failure *failedRead
 	history linktask.History
 	checks  sourceChecks
 	// failover is nil unless the commit of a failover has failed.
@@ -40,6 +45,11 @@ type remembered struct {
 type sourceConfigs struct {
 	linktask.TopicConfigs
 	read time.Time
+}
+
+type failedRead struct {
+	err error
+	at  time.Time
 }
 
 type failedCommits struct {
@@ -96,4 +106,23 @@ func (m *Memory) recentSource() (source *sourceConfigs) {
 
 func (m *Memory) noteConfigured() {
 	m.use(func(r *remembered) { r.configured, r.source = true, nil })
+}
+
+// noteFailure takes nil to forget the failure.
+func (m *Memory) noteFailure(err error) {
+	var failure *failedRead
+	if err != nil {
+		failure = &failedRead{err, time.Now()}
+	}
+	m.use(func(r *remembered) { r.failure = failure })
+}
+
+// recentFailure returns the error of the last second, or nil.
+func (m *Memory) recentFailure() (err error) {
+	m.use(func(r *remembered) {
+		if r.failure != nil && time.Since(r.failure.at) < time.Second {
+			err = r.failure.err
+		}
+	})
+	return err
 }

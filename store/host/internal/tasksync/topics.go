@@ -347,8 +347,12 @@ func (s *topicSync) await(ctx context.Context, a *scheduler.Attempt, it *item) e
 		}
 
 		if prompt := s.promptAttempt.Load(); prompt != nil {
-			if err := prompt.FailureOfCalls(); err != nil {
+			switch err := prompt.FailureOfCalls(); {
+			case err == nil:
+			case it.last:
 				a.ShowFailure(ctx, hosterr.Stalled(link.TaskInternalError, err))
+			default:
+				a.ShowFailure(ctx, fmt.Errorf("%w: %w", hosterr.Stalled(link.TaskInternalError, ErrConfigsFail), err))
 			}
 		}
 	}

@@ -1,0 +1,56 @@
+package host
+
+import (
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/hosterr"
+)
+
+// waitsOfDuties says what each duty of the data plane may wait for when it returns [store.ErrNotYet]. The API does not
+// show that error, which may have details of the server.
+var waitsOfDuties = map[fsm.DutyKind]string{
+	fsm.Fetch:       "the server copies no records",
+	fsm.Synchronize: "the server does not copy the last records",
+	fsm.Drain:       "the server does not copy the last records, configs or consumer offsets",
+	fsm.StopLocally: "the server has not stopped the copying",
+	fsm.Fence:       "the server has not made the topic read-only; it may wait for replicas or an open transaction",
+	fsm.Truncate:    "the server has not truncated the log",
+}
+
+// wait describes attempts of one duty that have only asked to be repeated, and have copied nothing.
+type wait struct {
+	kind fsm.DutyKind
+	// stateTime is that of the mirror topic, which tells the duty from a later one.
+	stateTime   time.Time
+	since, last time.Time
+}
+
+// explainLongWait returns the result of an attempt, with a reason if the duty has waited for [Options].Timeout.
+func (d *duty) explainLongWait(err error, began time.Time) error {
+	text, isOfPlane := waitsOfDuties[d.Kind]
+	if !isOfPlane || errors.Is(err, ErrOvertaken) {
+		return err
+	}
+
+	o, now, limit := d.observed, time.Now(), max(d.host.opts.Timeout, time.Minute)
+	o.mu.Lock()
+	defer o.mu.Unlock()
+
+	if !errors.Is(err, store.ErrNotYet) || hosterr.HasReason(err) {
+		o.wait = nil
+		return err
+	}
+	if w := o.wait; w == nil || w.kind != d.Kind || !w.stateTime.Equal(d.mirror.StateTime) || began.Sub(w.last) > limit {
+		o.wait = &wait{kind: d.Kind, stateTime: d.mirror.StateTime, since: now}
+	}
+	o.wait.last = now
+	if now.Sub(o.wait.since) < limit {
+		return err
+	}
+	return fmt.Errorf("%w: %w", Stalled(link.TaskErrorUnknown, errors.New(text+"; the server's log has the cause")), err)
+}
