@@ -37,16 +37,17 @@ type Refusal struct {
 	Parameter string
 	// Retryable reports whether the same request may succeed a little later.
 	Retryable bool
-	// Cause is the error of a [Dialer] or [Peer], which errors.Is and errors.As find. It may
-	// have details of the connection, so no answer of the API has it. Its text has none of
+	// Cause is the error of a [Dialer], [Peer] or [Authorizer], which errors.Is and errors.As find.
+	// It may have details of the connection, so no answer of the API has it. Its text has none of
 	// the link's secrets.
 	Cause error
 }
 
-// Error returns Kind, Message and Cause in one line.
+// Error returns Kind, Message and Cause in one line. It omits the Cause of [ErrUnauthorized], so that the text can be
+// shown to a caller that was rejected.
 func (r *Refusal) Error() string {
 	text := r.complete().Kind.Error() + ": " + r.Message
-	if r.Cause != nil {
+	if r.Cause != nil && r.Kind != ErrUnauthorized {
 		text += " (" + clip(escapeInvisible(r.Cause.Error())) + ")"
 	}
 	return text
@@ -216,8 +217,16 @@ var (
 // Is reports whether target is a cause of the refusal, besides the Kind. The errors that a
 // [Cluster] returns are not searched for: those in the Cause are the other cluster's.
 func (r *Refusal) Is(target error) bool {
+	if target == ErrUnauthenticated {
+		return r.isUnauthenticated()
+	}
 	own := slices.ContainsFunc(failures[:], func(f failure) bool { return f.kind == target })
 	return !own && errors.Is(r.Cause, target)
+}
+
+// isUnauthenticated reports whether the Authorizer has rejected the credentials of the caller.
+func (r *Refusal) isUnauthenticated() bool {
+	return r.Kind == ErrUnauthorized && r.Code == codeAuthentication && errors.Is(r.Cause, ErrUnauthenticated)
 }
 
 // As is [errors.As] for the Cause, except for the errors that a [Cluster] returns.

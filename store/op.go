@@ -36,8 +36,10 @@ func actorOf(ctx context.Context) string {
 // Only operations are checked: not the calls of the host, of peers and of
 // administration.
 type Authorizer interface {
-	// Authorize returns an error to reject the action. The caller sees the API's text, or a
-	// [*Refusal] as it is, for a host that answers in another way, such as with 429.
+	// Authorize returns an error to reject the action. The caller gets a [*Refusal] that matches
+	// [ErrUnauthorized], with the API's text and this error as its Cause. If this error matches
+	// [ErrUnauthenticated], so does the refusal, and its error_code is 40101. A *Refusal passes as it is, for a
+	// host that answers in another way, such as with 429.
 	Authorize(ctx context.Context, a Action) error
 }
 
@@ -109,11 +111,23 @@ func (c *Cluster) admit(ctx context.Context, a Action) error {
 
 	a.Actor = actorOf(ctx) // the Tracer may have named the caller
 	if err := c.opts.Authorizer.Authorize(ctx, a); err != nil {
-		refusal := refuse(ErrUnauthorized, "")
-		errors.As(err, &refusal)
-		return refusal.complete()
+		return notAuthorized(err)
 	}
 	return nil
+}
+
+// notAuthorized returns the refusal for an error of the Authorizer.
+func notAuthorized(cause error) *Refusal {
+	if refusal, ok := errors.AsType[*Refusal](cause); ok {
+		return refusal.complete()
+	}
+
+	refusal := &Refusal{Kind: ErrUnauthorized, Cause: cause}
+	if errors.Is(cause, ErrUnauthenticated) {
+		a := APIError(ErrUnauthenticated, link.Edition{})
+		refusal.Status, refusal.Code, refusal.Message = a.Status, a.Body.ErrorCode, a.Body.Message
+	}
+	return refusal.complete()
 }
 
 func (c *Cluster) requested(ctx context.Context, op link.Operation) {

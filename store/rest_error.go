@@ -38,7 +38,7 @@ func apiError(err error, edition link.Edition, cluster string) Answer {
 	if refusal := (*Refusal)(nil); errors.As(err, &refusal) {
 		r := refusal.complete()
 		a := answer(r.Status, r.Code, r.Message, r.Retryable)
-		if r.Kind == ErrUnauthorized && edition.Product == link.Platform { // RU exception mapper; Cloud was observed to answer 401
+		if r.Kind == ErrUnauthorized && !r.isUnauthenticated() && edition.Product == link.Platform { // RU exception mapper; Cloud was observed to answer 401
 			a = answer(403, 40301, "Request is not authorized", false)
 		}
 		a.Body.Pointer, a.Body.Parameter = r.Pointer, r.Parameter
