@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/link/linktest"
 	"github.com/clusterlink-go/clusterlink/validate"
 )
 
@@ -95,6 +96,28 @@ func Cases() iter.Seq2[string, Case] {
 			}
 		}
 	}
+}
+
+// BodySeeds returns bodies of "create a cluster link" as the seed corpus of a native fuzz test: valid ones with logins
+// and filters, and the short documents of the corpus, most of which have a problem. They belong to the caller.
+//
+//	for _, body := range validatetest.BodySeeds() {
+//		f.Add(body)
+//	}
+//	f.Fuzz(func(t *testing.T, body []byte) { … })
+func BodySeeds() [][]byte {
+	const drawn, longest = 30, 2000
+
+	var bodies [][]byte
+	for seed := range drawn {
+		bodies = append(bodies, linktest.CreateRequest().Example(seed).AppendJSON(nil))
+	}
+	for _, c := range Cases() {
+		if body := c.Document(); c.Act == nil && len(body) <= longest {
+			bodies = append(bodies, body)
+		}
+	}
+	return bodies
 }
 
 func read(name string) (Case, error) {

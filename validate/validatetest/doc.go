@@ -3,6 +3,7 @@
 // [Check] is the whole comparison: a corpus of small cases, which validators in any language can read as files, and
 // drawn ones. Its parts are there for tests of your own: [Cases] and [Run] for the corpus, [AnyCase] for random cases,
 // [NearlyValid] and [NearlyValidPair] for requests with one known problem, and [Match] for lists of problems.
+// [CheckAccepts] is for a validator that only accepts or rejects, and [BodySeeds] is a corpus for a fuzz test.
 //
 // A problem need not be an error: the service accepts a request that has only warnings and infos. [Want.Severity] tells
 // which it is. Severities are compared only with [Options].Severity.
