@@ -45,3 +45,27 @@ func TestImportersStayLight(t *testing.T) {
 		t.Errorf("link/reader brings %q, want the parsers and no transport", reader)
 	}
 }
+
+// go mod tidy also records the modules that the tests of imported packages need.
+func TestTestsOfTheCoreImportNoParser(t *testing.T) {
+	root, err := tree.Root()
+	if err != nil {
+		t.Fatal(err)
+	}
+	list := func(args ...string) []string {
+		cmd := exec.Command("go", append([]string{"list", "-deps"}, args...)...)
+		cmd.Dir = root
+		out, err := cmd.Output()
+		if err != nil {
+			t.Fatalf("go list %q: %v", args, err)
+		}
+		return strings.Fields(string(out))
+	}
+
+	ours := slices.DeleteFunc(list("./validate", "./fsm"), func(pkg string) bool { return !strings.HasPrefix(pkg, tree.Module) })
+	for _, dep := range list(append([]string{"-test"}, ours...)...) {
+		if strings.HasPrefix(dep, "github.com/hashicorp/hcl") || strings.HasPrefix(dep, "mvdan.cc/sh") {
+			t.Fatalf("a test of %q needs %s, which then is in the go.sum of their users", ours, dep)
+		}
+	}
+}

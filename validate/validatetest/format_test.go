@@ -1,4 +1,4 @@
-package validate_test
+package validatetest_test
 
 import (
 	"strings"
