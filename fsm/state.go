@@ -84,7 +84,7 @@ type MirrorState struct {
 	// Sequence numbers the topic's stops over both halves. The number of a stop is
 	// greater than all earlier ones on both halves; a mirror topic gets the number of
 	// its source. If both halves are stopped, the one with the greater number has the
-	// valid data (PAT1).
+	// valid data.
 	Sequence uint32
 	// Attempt is the number that the latest reverse announced for its stop, on both
 	// halves. It is never used again, even if the reverse is aborted, so that late
@@ -198,7 +198,7 @@ func DisplayLink(l HalfState) link.LinkState {
 // DisplayMirror returns the mirror_status that the API shows for a stored status
 // while the link is in state l: a link that is not ACTIVE hides the status
 // of its mirror topics, except STOPPED, FAILED, PAUSED and statuses that this
-// package does not know. Partitions always show the stored status (LAB5).
+// package does not know. Partitions always show the stored status (observed).
 func DisplayMirror(stored link.MirrorStatus, l HalfState) link.MirrorStatus {
 	if stored == link.MirrorStopped || stored == link.MirrorFailed || stored == link.MirrorPaused || !stored.Stored() {
 		return stored
@@ -215,7 +215,7 @@ func DisplayMirror(stored link.MirrorStatus, l HalfState) link.MirrorStatus {
 }
 
 // DisplayTask returns the state of a task that the API shows: a link that is
-// failed, paused or unavailable hides it (OAS 20618; inferred for tasks that are
+// failed, paused or unavailable hides it (inferred for tasks that are
 // not configured or in error).
 func DisplayTask(t link.TaskState, l HalfState) link.TaskState {
 	switch DisplayLink(l) {

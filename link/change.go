@@ -1,11 +1,10 @@
 package link
 
 // ConfigOperation is the operation of a [ConfigChange]: set, delete, append or
-// subtract. Unknown values are kept as they are; the empty one means [OperationSet] (KR
-// AlterConfigBatchRequestData.java:96-106).
+// subtract. Unknown values are kept as they are; the empty one means [OperationSet].
 type ConfigOperation string
 
-// The operations of the API (OAS 20490).
+// The operations of the API.
 const (
 	OperationSet    ConfigOperation = "SET"
 	OperationDelete ConfigOperation = "DELETE"
@@ -14,7 +13,7 @@ const (
 // Known reports whether this package knows o.
 func (o ConfigOperation) Known() bool { return o == OperationSet || o == OperationDelete }
 
-// ConfigChange is one entry of data in "alter the configs of a link" (OAS 9416). It sets a
+// ConfigChange is one entry of data in "alter the configs of a link". It sets a
 // config, or deletes it, which restores the default. The zero value sets nothing. Printing
 // it never shows the value.
 type ConfigChange struct {
@@ -64,15 +63,15 @@ const ChangesPointer Pointer = "/data"
 // ValidateOnlyPointer points at validate_only in the body.
 const ValidateOnlyPointer Pointer = "/validate_only"
 
-// AlterConfigsRequest is the body of "alter the configs of a link" (OAS
-// 20490). The zero value changes nothing. The caller owns Changes.
+// AlterConfigsRequest is the body of "alter the configs of a link".
+// The zero value changes nothing. The caller owns Changes.
 type AlterConfigsRequest struct {
 	_ struct{}
 
 	Changes []ConfigChange
 	// ValidateOnly is the member validate_only of the body. Servers probably ignore it and
 	// read only the query parameter of the same name: a comment in Kafka REST says that the
-	// member is for topics (KR, inferred). Package store respects both.
+	// member is for topics (inferred). Package store respects both.
 	ValidateOnly bool
 
 	origin
@@ -131,7 +130,7 @@ func (b *bodyReader) flag() bool {
 	return kind == 't'
 }
 
-// DecodeUpdateConfigRequest reads the body of "update a config" (OAS 20532), which has the
+// DecodeUpdateConfigRequest reads the body of "update a config", which has the
 // value; name is the one in the path. Null is set if the value is null or missing, without a
 // finding: package validate reports it. Otherwise it is like [DecodeAlterConfigsRequest].
 func DecodeUpdateConfigRequest(name string, data []byte) ConfigChange {

@@ -6,7 +6,7 @@
 //   - [CreateRequest] is the body of "create a cluster link", and [Config] one of its configs.
 //     [NewCreateRequest] builds one, and [DecodeCreateRequest] reads one.
 //   - [CreateRequest.Findings] returns the syntax and type errors of what was read.
-//   - [CreateRequest.AppendJSON] writes the body to send. Printing and json.Marshal hide its secrets.
+//   - [CreateRequest.AppendJSON] writes the body to send or store. Printing and json.Marshal hide its secrets.
 //   - [LookupKey] describes a config key.
 //   - [List], [LinkData] and [MirrorData] are the answers that list links and mirror topics.
 //

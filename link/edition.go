@@ -25,7 +25,7 @@ const (
 // have links of its own. The zero value means unknown.
 type ClusterType string
 
-// The cluster types of Confluent Cloud (DOC-TYP).
+// The cluster types of Confluent Cloud.
 const (
 	Basic      ClusterType = "basic"
 	Standard   ClusterType = "standard"

@@ -15,10 +15,9 @@ type enum struct {
 	want string
 }
 
-// of takes the type of an enum away. Errors have no Known method; for them known
-// is nil, and the list is what is tested.
+// of takes the type of an enum away.
 func of[T ~string](name string, list []T, known func(T) bool, want string) enum {
-	e := enum{name: name, known: func(s string) bool { return known == nil && slices.Contains(list, T(s)) || known != nil && known(T(s)) }, want: want}
+	e := enum{name: name, known: func(s string) bool { return known(T(s)) }, want: want}
 	for _, v := range list {
 		e.listed = append(e.listed, string(v))
 	}
@@ -31,7 +30,7 @@ func TestEnums(t *testing.T) {
 		of("connection mode", ConnectionModes(), ConnectionMode.Known, "OUTBOUND INBOUND"),
 		of("link state", LinkStates(), LinkState.Known, "ACTIVE PAUSED UNAVAILABLE FAILED UNKNOWN UNMANAGED_SOURCE"),
 		of(
-			"link error", linkErrors(), nil,
+			"link error", linkErrors(), LinkError.Known,
 			"NO_ERROR UNKNOWN AUTHENTICATION_ERROR UNRESOLVABLE_BOOTSTRAP_ERROR INVALID_BOOTSTRAP_INTERNAL_ENDPOINT_ERROR BOOTSTRAP_TCP_CONNECTION_FAILED_ERROR TIMEOUT_ERROR",
 		),
 		of(
@@ -43,14 +42,14 @@ func TestEnums(t *testing.T) {
 			"ACTIVE PAUSED PENDING_STOPPED STOPPED FAILED PENDING_SYNCHRONIZE PENDING_MIRROR PENDING_SETUP_FOR_RESTORE PENDING_RESTORE",
 		),
 		of(
-			"mirror error", mirrorErrors(), nil,
+			"mirror error", mirrorErrors(), MirrorError.Known,
 			"UNKNOWN NOT_SET NO_ERROR SOURCE_TOPIC_MAY_BE_DELETED SOURCE_TOPIC_ID_CHANGED SOURCE_PARTITIONS_DECREASED NON_MONOTONIC_LOG_APPEND_EPOCH UNEXPECTED_TRUNCATION UNSUPPORTED_MESSAGE_FORMAT NON_MONOTONIC_SOURCE_EPOCH ILLEGAL_STATE UNSUPPORTED_MIRROR_STATE",
 		),
 		of("state category", StateCategories(), StateCategory.Known, "PAUSED IN_ERROR PENDING ACTIVE NOT_APPLICABLE UNKNOWN"),
 		of("task name", TaskNames(), TaskName.Known, "ConsumerOffsetSync AutoCreateMirror AclSync TopicConfigsSync"),
 		of("task state", taskStates(), TaskState.Known, "UNKNOWN ACTIVE IN_ERROR NOT_CONFIGURED LINK_FAILED LINK_UNAVAILABLE LINK_PAUSED"),
 		of(
-			"task error code", taskErrorCodes(), nil,
+			"task error code", taskErrorCodes(), TaskErrorCode.Known,
 			"UNKNOWN NO_ERROR INTERNAL_ERROR AUTHENTICATION_ERROR BROKER_AUTHENTICATION_ERROR MISCONFIGURATION_ERROR REMOTE_LINK_NOT_FOUND_ERROR LINK_NOT_FOUND_ERROR CONSUMER_GROUP_IN_USE_ERROR AUTHORIZATION_ERROR BROKER_AUTHORIZATION_ERROR SECURITY_DISABLED_ERROR TOPIC_EXISTS_ERROR POLICY_VIOLATION_ERROR LINK_COORDINATOR_NOT_ENABLED_ERROR ACL_LIMIT_EXCEEDED REMOTE_MIRROR_NOT_FOUND_ERROR UNKNOWN_TOPIC_OR_PARTITION_ERROR INVALID_TOPIC SUPPRESSED_ERRORS INVALID_REQUEST_ERROR",
 		),
 		of(
@@ -125,36 +124,5 @@ func TestListsAreFresh(t *testing.T) {
 	if Modes()[0] != ModeDestination || MirrorStatuses()[0] != MirrorActive ||
 		StoredMirrorStatuses()[0] != MirrorActive || Verbs()[0] != Promote {
 		t.Error("a list was changed from outside")
-	}
-}
-
-// linkErrors lists the known link errors.
-func linkErrors() []LinkError {
-	return []LinkError{
-		LinkNoError, LinkErrorUnknown, LinkAuthenticationError, LinkUnresolvableBootstrap,
-		LinkInvalidBootstrapInternal, LinkBootstrapConnectionFailed, LinkTimeout,
-	}
-}
-
-// mirrorErrors lists the known mirror topic errors.
-func mirrorErrors() []MirrorError {
-	return []MirrorError{
-		MirrorErrorUnknown, MirrorErrorNotSet, MirrorNoError, MirrorSourceTopicMayBeDeleted,
-		MirrorSourceTopicIDChanged, MirrorSourcePartitionsDecreased, MirrorNonMonotonicAppendEpoch,
-		MirrorUnexpectedTruncation, MirrorUnsupportedMessageFormat, MirrorNonMonotonicSourceEpoch,
-		MirrorIllegalState, MirrorUnsupportedMirrorState,
-	}
-}
-
-// taskErrorCodes lists the known task error codes.
-func taskErrorCodes() []TaskErrorCode {
-	return []TaskErrorCode{
-		TaskErrorUnknown, TaskNoError, TaskInternalError, TaskAuthenticationError,
-		TaskBrokerAuthenticationError, TaskMisconfigurationError, TaskRemoteLinkNotFound,
-		TaskLinkNotFound, TaskConsumerGroupInUse, TaskAuthorizationError,
-		TaskBrokerAuthorizationError, TaskSecurityDisabled, TaskTopicExists,
-		TaskPolicyViolation, TaskLinkCoordinatorNotEnabled, TaskACLLimitExceeded,
-		TaskRemoteMirrorNotFound, TaskUnknownTopicOrPartition, TaskInvalidTopic,
-		TaskSuppressedErrors, TaskInvalidRequest,
 	}
 }

@@ -7,11 +7,10 @@ import (
 
 // MirrorStatus is mirror_status, the status of a mirror topic as the API shows it.
 // Unknown values survive reading: the specification calls the list complete, but it
-// grew from 5 to 12 (OAS 20771). The empty value is invalid.
+// grew from 5 to 12. The empty value is invalid.
 type MirrorStatus string
 
-// The mirror statuses of the API, and UNKNOWN, which only Confluent Platform's SDK has (CPOAS
-// model_mirror_topic_status.go:26).
+// The mirror statuses of the API, and UNKNOWN, which only Confluent Platform's SDK has.
 const (
 	MirrorActive                 MirrorStatus = "ACTIVE"
 	MirrorPaused                 MirrorStatus = "PAUSED"
@@ -55,7 +54,7 @@ func (s MirrorStatus) Overlay() bool {
 }
 
 // MirrorError is mirror_topic_error, the reason why a mirror topic failed. Unknown
-// values survive reading (OAS 20786). The empty value, NO_ERROR and NOT_SET mean that
+// values survive reading. The empty value, NO_ERROR and NOT_SET mean that
 // there is none.
 type MirrorError string
 
@@ -75,8 +74,21 @@ const (
 	MirrorUnsupportedMirrorState    MirrorError = "UNSUPPORTED_MIRROR_STATE"
 )
 
+// mirrorErrors lists the known mirror topic errors.
+func mirrorErrors() []MirrorError {
+	return []MirrorError{
+		MirrorErrorUnknown, MirrorErrorNotSet, MirrorNoError, MirrorSourceTopicMayBeDeleted,
+		MirrorSourceTopicIDChanged, MirrorSourcePartitionsDecreased, MirrorNonMonotonicAppendEpoch,
+		MirrorUnexpectedTruncation, MirrorUnsupportedMessageFormat, MirrorNonMonotonicSourceEpoch,
+		MirrorIllegalState, MirrorUnsupportedMirrorState,
+	}
+}
+
+// Known reports whether this package knows e.
+func (e MirrorError) Known() bool { return slices.Contains(mirrorErrors(), e) }
+
 // StateCategory is state_category, under which category_counts counts mirror topics.
-// Unknown values survive reading (OAS 20582). Package fsm returns the category of a
+// Unknown values survive reading. Package fsm returns the category of a
 // status.
 type StateCategory string
 
@@ -99,7 +111,7 @@ func StateCategories() []StateCategory {
 // Known reports whether this package knows c.
 func (c StateCategory) Known() bool { return slices.Contains(StateCategories(), c) }
 
-// CreateMirrorRequest is the body of "create a mirror topic" (OAS 9874). The
+// CreateMirrorRequest is the body of "create a mirror topic". The
 // zero value is the empty request. The caller owns Configs.
 type CreateMirrorRequest struct {
 	_ struct{}
@@ -169,7 +181,7 @@ func (b *bodyReader) count() (n int, ok bool) {
 	return int(long), true
 }
 
-// AlterMirrorsRequest is the body of the seven alter verbs (OAS 20692). It selects
+// AlterMirrorsRequest is the body of the seven alter verbs. It selects
 // mirror topics by name or by pattern; the zero value selects none. The caller owns
 // Names.
 type AlterMirrorsRequest struct {

@@ -7,7 +7,7 @@ import "slices"
 // then uses [ModeDestination].
 type Mode string
 
-// The link modes (OAS 16870; CLI command_link_create.go:31-35). The service
+// The link modes. The service
 // distinguishes upper and lower case.
 const (
 	ModeDestination   Mode = "DESTINATION"
@@ -28,7 +28,7 @@ func (m Mode) Known() bool { return slices.Contains(modes, m) }
 // the request does not set it; the service then uses [ConnectionOutbound].
 type ConnectionMode string
 
-// The connection modes (TF 83-98).
+// The connection modes.
 const (
 	ConnectionOutbound ConnectionMode = "OUTBOUND"
 	ConnectionInbound  ConnectionMode = "INBOUND"

@@ -7,8 +7,8 @@ import (
 	"unicode/utf8"
 )
 
-// MaxTopicLength is the longest name of a Kafka topic, in characters (KCP
-// migrate_topics_mirror_destination_test.go ~731). The limits of link names and cluster
+// MaxTopicLength is the longest name of a Kafka topic, in characters.
+// The limits of link names and cluster
 // ids are undocumented; this package uses the same limit (inferred).
 const MaxTopicLength = 249
 

@@ -29,7 +29,7 @@ func (o Operation) Verb() (v Verb, ok bool) {
 }
 
 // Verb is one of the seven verbs that alter mirror topics, spelled as in the path of
-// the API (mirrors:VERB, OAS 10534-12160). It is a request: the status of the topic
+// the API (mirrors:VERB). It is a request: the status of the topic
 // changes later. The zero value is invalid.
 type Verb string
 

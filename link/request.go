@@ -11,10 +11,14 @@ import (
 	"github.com/clusterlink-go/clusterlink/internal/userinfo"
 )
 
-// CreateRequest is the body of "create a cluster link" (OAS 16870). The name of the
+// CreateRequest is the body of "create a cluster link". The name of the
 // link is not part of it but the query parameter link_name. Ids that were not sent are
 // empty. The zero value is the empty request. The caller owns Configs. A request that
 // was read from a document also has the [CreateRequest.Findings].
+//
+// To store or send a request, use the bytes of [CreateRequest.AppendJSON], and read them with
+// [DecodeCreateRequest]. Don't put it into a struct for json.Marshal: that writes "[redacted]" in
+// place of each secret, and the secret is lost.
 type CreateRequest struct {
 	_ struct{}
 
@@ -121,7 +125,7 @@ func (r *CreateRequest) Remote(local string) string {
 }
 
 // Lookup returns a pointer to the entry of r.Configs with this name, or nil. If there
-// are several, the last one counts (inferred: KCP removes duplicates in this way).
+// are several, the last one counts (inferred from Confluent's migration tool kcp).
 func (r *CreateRequest) Lookup(name string) *Config {
 	for i := len(r.Configs) - 1; i >= 0; i-- {
 		if r.Configs[i].Name == name {

@@ -7,7 +7,7 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 )
 
-// LinkConfigData is one config of a link in an answer of the API (OAS 22225).
+// LinkConfigData is one config of a link in an answer of the API.
 type LinkConfigData struct {
 	_ struct{}
 
@@ -29,8 +29,8 @@ type LinkConfigData struct {
 	LinkName    string       `json:"link_name"`
 
 	// OldNames also writes the flags under their former names default, read_only and
-	// sensitive, which Confluent Platform's specification has and older clients read
-	// (CPOAS, CPSDK). Reading sets it if it finds them.
+	// sensitive, which Confluent Platform's specification has and older clients read.
+	// Reading sets it if it finds them.
 	OldNames bool `json:"-"`
 
 	Extra map[string]json.RawMessage `json:",embed"`
@@ -45,7 +45,7 @@ func readLinkConfig(dec *jsontext.Decoder, d *LinkConfigData) error {
 		IsDefault   *bool `json:"is_default"`
 		IsReadOnly  *bool `json:"is_read_only"`
 		IsSensitive *bool `json:"is_sensitive"`
-		Default     *bool `json:"default"`
+		Default     *bool `json:"default"` // the former names (CPOAS, CPSDK)
 		ReadOnly    *bool `json:"read_only"`
 		Sensitive   *bool `json:"sensitive"`
 	}{}

@@ -8,7 +8,7 @@ import (
 )
 
 // ErrorBody is the body of an answer that rejects a request. Servers send only
-// error_code and message; the specification has six more members (OAS 19371), which are
+// error_code and message; the specification has six more members, which are
 // omitted if they are empty.
 type ErrorBody struct {
 	_ struct{}

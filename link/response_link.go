@@ -7,7 +7,7 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 )
 
-// LinkData is a link in an answer of the API (OAS 22158). Empty cluster ids are written
+// LinkData is a link in an answer of the API. Empty cluster ids are written
 // as null.
 type LinkData struct {
 	_ struct{}

@@ -2,7 +2,7 @@ package link
 
 import "encoding/json"
 
-// MirrorData is a mirror topic in an answer of the API (OAS 22269).
+// MirrorData is a mirror topic in an answer of the API.
 type MirrorData struct {
 	_ struct{}
 
@@ -38,7 +38,7 @@ type MirrorLag struct {
 // UnmarshalJSON implements [json.Unmarshaler]. It replaces d. The error is a [*ResponseError].
 func (d *MirrorData) UnmarshalJSON(data []byte) error { return readResponse(data, d) }
 
-// AlterMirrorData is the result of a verb for one mirror topic (OAS 22323).
+// AlterMirrorData is the result of a verb for one mirror topic.
 type AlterMirrorData struct {
 	_ struct{}
 

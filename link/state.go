@@ -3,7 +3,7 @@ package link
 import "slices"
 
 // LinkState is link_state, the state of one half of a link as the API shows it. Unknown
-// values survive reading (OAS 20541). The empty value means that the server did not
+// values survive reading. The empty value means that the server did not
 // send it.
 type LinkState string
 
@@ -15,7 +15,7 @@ const (
 	LinkFailed      LinkState = "FAILED"
 	LinkUnknown     LinkState = "UNKNOWN"
 	// LinkUnmanagedSource marks an entry of a list that has no link: the remnant of a
-	// deleted source-initiated link (KCP clusterlink.go:237-246).
+	// deleted source-initiated link.
 	LinkUnmanagedSource LinkState = "UNMANAGED_SOURCE"
 )
 
@@ -27,8 +27,8 @@ func LinkStates() []LinkState {
 // Known reports whether this package knows s.
 func (s LinkState) Known() bool { return slices.Contains(LinkStates(), s) }
 
-// LinkError is link_error, the error of a link. Unknown values are kept as they are
-// (OAS 20549). The empty value and [LinkNoError] mean no error.
+// LinkError is link_error, the error of a link. Unknown values are kept as they are.
+// The empty value and [LinkNoError] mean no error.
 type LinkError string
 
 // The link errors of the API.
@@ -42,5 +42,16 @@ const (
 	LinkTimeout                   LinkError = "TIMEOUT_ERROR"
 )
 
-// Healthy reports whether nothing is wrong (KCP reconciler.go:332-340).
+// linkErrors lists the known link errors.
+func linkErrors() []LinkError {
+	return []LinkError{
+		LinkNoError, LinkErrorUnknown, LinkAuthenticationError, LinkUnresolvableBootstrap,
+		LinkInvalidBootstrapInternal, LinkBootstrapConnectionFailed, LinkTimeout,
+	}
+}
+
+// Known reports whether this package knows e.
+func (e LinkError) Known() bool { return slices.Contains(linkErrors(), e) }
+
+// Healthy reports whether nothing is wrong.
 func (e LinkError) Healthy() bool { return e == "" || e == LinkNoError }

@@ -3,7 +3,7 @@ package link
 import "slices"
 
 // TaskName is task_name, one of the background tasks of a link. The specification
-// allows any string; servers send these four (LAB7; CLI test server 779-788). Unknown
+// allows any string; servers send these four (observed). Unknown
 // values survive reading. The empty value is invalid.
 type TaskName string
 
@@ -23,7 +23,7 @@ func TaskNames() []TaskName {
 // Known reports whether this package knows n.
 func (n TaskName) Known() bool { return slices.Contains(TaskNames(), n) }
 
-// TaskState is the state of a link's task. Unknown values survive reading (OAS 20618).
+// TaskState is the state of a link's task. Unknown values survive reading.
 // The empty value is invalid.
 type TaskState string
 
@@ -50,7 +50,7 @@ func taskStates() []TaskState {
 func (s TaskState) Known() bool { return slices.Contains(taskStates(), s) }
 
 // TaskErrorCode is the reason why a task is in error, or why a mirror topic stays in a
-// pending status. Unknown values are kept as they are (OAS 20628).
+// pending status. Unknown values are kept as they are.
 type TaskErrorCode string
 
 // The task error codes of the API.
@@ -78,8 +78,24 @@ const (
 	TaskInvalidRequest            TaskErrorCode = "INVALID_REQUEST_ERROR"
 )
 
+// taskErrorCodes lists the known task error codes.
+func taskErrorCodes() []TaskErrorCode {
+	return []TaskErrorCode{
+		TaskErrorUnknown, TaskNoError, TaskInternalError, TaskAuthenticationError,
+		TaskBrokerAuthenticationError, TaskMisconfigurationError, TaskRemoteLinkNotFound,
+		TaskLinkNotFound, TaskConsumerGroupInUse, TaskAuthorizationError,
+		TaskBrokerAuthorizationError, TaskSecurityDisabled, TaskTopicExists,
+		TaskPolicyViolation, TaskLinkCoordinatorNotEnabled, TaskACLLimitExceeded,
+		TaskRemoteMirrorNotFound, TaskUnknownTopicOrPartition, TaskInvalidTopic,
+		TaskSuppressedErrors, TaskInvalidRequest,
+	}
+}
+
+// Known reports whether this package knows c.
+func (c TaskErrorCode) Known() bool { return slices.Contains(taskErrorCodes(), c) }
+
 // ConfigSource is the source of a config value in an answer. Unknown values survive
-// reading (OAS 19987; KR ConfigSource.java).
+// reading.
 type ConfigSource string
 
 // The sources of link configs.

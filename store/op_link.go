@@ -85,7 +85,7 @@ type WriteOptions struct {
 // probe-failed, probe-succeeded, remote-error, failed and repaired. A host can call
 // [Cluster.Probe] instead, which checks the link and reports the result. The probe of an INBOUND half fails
 // while no half connects to it, without an Error, because clients judge a link by its
-// link_error (KCP reconciler.go:326-341). Zero At and Threshold of the event are filled
+// link_error. Zero At and Threshold of the event are filled
 // in. The error matches ErrLinkNotFound, ErrInvalidRequest or [fsm.ErrRejected].
 func (c *Cluster) ReportLink(ctx context.Context, name string, e fsm.LinkEvent, opts *WriteOptions) (Link, error) {
 	switch e.Name {

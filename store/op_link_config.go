@@ -25,8 +25,7 @@ type LinkResult struct {
 //
 //   - cluster.link.paused pauses or resumes this half. All its mirror topics show it,
 //     and none is written.
-//   - Switching a feature off removes its filters, unless the same request sets them
-//     (DOC-CL).
+//   - Switching a feature off removes its filters, unless the same request sets them.
 //   - The tasks of changed features are started or stopped.
 //   - cluster.link.prefix names future mirror topics. No other link may have the
 //     prefix, and the link must not be in use, as for [Cluster.DeleteLink] (inferred).

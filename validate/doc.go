@@ -1,6 +1,8 @@
 // Package validate checks requests about cluster links, and returns all their problems
 // at once, in document order, each with a stable code, a severity, a pointer and a hint.
 //
+// Begin with [Create], which go doc lists under its result, [Problems]. A server sets [Options].Literal.
+//
 // For new links, [Create] checks a request, [Definition.Check] the definition in a file or a
 // command, and [Pair] whether two halves make a link. For existing links, [Alter],
 // [Update] and [Reset] check changes of their configs, [Delete] their deletion, and

@@ -8,7 +8,7 @@ import (
 
 // FilterSet is what a value of auto.create.mirror.topics.filters or
 // consumer.offset.group.filters selects: the names that match an INCLUDE and no
-// EXCLUDE, in any order (OAS 16870). The zero value and nil select nothing. It is
+// EXCLUDE, in any order. The zero value and nil select nothing. It is
 // immutable and safe for concurrent use.
 type FilterSet struct {
 	rules []filterRule

@@ -1,6 +1,7 @@
 package docgen
 
 import (
+	"cmp"
 	"go/ast"
 	"go/parser"
 	"go/token"
@@ -17,7 +18,11 @@ var (
 	quoted = regexp.MustCompile(`"[^"]*"`)
 )
 
-// unexplained returns the first id of a fact or a commit in a comment, except those in examples.
+// citedDocument matches the key of a document in fsm/SOURCES.md, except those that are also plain words, such as CLI,
+// unless a line number or a file follows.
+var citedDocument = regexp.MustCompile(`\b(?:(?:CP)?OAS|CPSDK|KR|RU|KRUN|KBROKER|KTRUNK|KPROTO|TF|TFDATA|KCP|CFKX|CRD33|CPCAP|PSCFK|DRTOOL|SEED|WALK|APACHE|DOC-[A-Z]+|PAT\d|LAB\d+|ISS-\w+)\b|\b(?:CLI|SDK|CRD|AWS) (?:\d+|\S+\.\w+:\d+)`)
+
+// unexplained returns the first id of a fact, a document or a commit in a comment, except those in examples.
 func unexplained(comment string) string {
 	comment = quoted.ReplaceAllString(comment, "")
 	for _, id := range commitID.FindAllString(comment, -1) {
@@ -25,13 +30,15 @@ func unexplained(comment string) string {
 			return id
 		}
 	}
-	return factID.FindString(comment)
+	return cmp.Or(factID.FindString(comment), citedDocument.FindString(comment))
 }
 
 func TestUnexplained(t *testing.T) {
 	for comment, want := range map[string]string{
 		"One half on the destination (" + "P" + "1).": "P" + "1",
 		"Secrets that f8e6865 sealed.":                "f8e6865",
+		"The modes (OAS 16870).":                      "OAS",
+		"The CLI prints it (CLI list.go:31).":         "CLI list.go:31",
 		`A row, such as "T20", of 1048576 bytes.`:     "",
 	} {
 		if got := unexplained(comment); got != want {

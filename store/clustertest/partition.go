@@ -223,7 +223,7 @@ type Partition struct {
 	// Start and End are the offsets of its first record and after its last.
 	Start, End int64
 	// Status is the stored status of the mirror topic; fsm.Regular for an ordinary topic. The
-	// API shows it for partitions even if the topic shows the state of its link (LAB5).
+	// API shows it for partitions even if the topic shows the state of its link (observed).
 	Status link.MirrorStatus
 	// Lag is the number of source records that it does not have yet, -1 if that is unknown.
 	Lag int64
