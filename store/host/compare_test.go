@@ -19,8 +19,8 @@ import (
 
 // comparedLogs are a mirror topic and a longer source topic, whose records a test can make differ.
 type comparedLogs struct {
-	differ, empty, cut atomic.Bool
-	comparisons        atomic.Int64
+	differ, empty, cut, caughtUp atomic.Bool
+	comparisons                  atomic.Int64
 	// copies counts the calls to which CheckSource has agreed.
 	copies atomic.Int64
 }
@@ -45,6 +45,9 @@ func (l *comparedLogs) copy(ctx context.Context, job *host.Job) error {
 	mirror := store.TopicInfo{Exists: true, EndOffsets: []int64{0, 5}}
 	if l.empty.Load() {
 		mirror.EndOffsets[1] = 0
+	}
+	if l.caughtUp.Load() {
+		mirror.EndOffsets = []int64{7, 8}
 	}
 	err := job.CheckSource(ctx, store.TopicInfo{Exists: true, EndOffsets: []int64{7, 8}}, mirror)
 	if err == nil {
@@ -221,6 +224,7 @@ func TestNothingIsCopiedWhileTheComparisonFails(t *testing.T) {
 				}
 
 				mended.Store(true)
+				logs.caughtUp.Store(true)
 				time.Sleep(70 * time.Second)
 				if err := west.monitor.Status().Err(); err != nil || logs.copies.Load() == 0 {
 					t.Errorf("after %d copies, the status has the error %v", logs.copies.Load(), err)

@@ -279,6 +279,9 @@ func (k *copyCall) finishCheck(ctx context.Context, asked *check) error {
 
 	k.job.checks.noteSource(source)
 	defer k.job.checks.noteSource(nil)
+	for p, cause := range k.feed.delays() {
+		k.job.ExplainDelay(p, cause)
+	}
 	if err := k.job.CheckSource(ctx, source.TopicInfo, mirror); err != nil {
 		return err
 	}

@@ -257,6 +257,9 @@ func (l *line) Read(ctx context.Context, request host.ReadRequest) (host.ReadAns
 	defer l.reading.Add(-1)
 
 	next := func() (host.ReadAnswer, error) {
+		if l.quota > 0 {
+			request.MaxBytes = min(request.MaxBytes, quotaSeconds*l.quota)
+		}
 		answer, err := l.to.source.Load().Source().Read(ctx, request)
 		if err != nil {
 			return answer, err
@@ -279,17 +282,19 @@ func (l *line) Read(ctx context.Context, request host.ReadRequest) (host.ReadAns
 	return next()
 }
 
+// quotaSeconds is the time over which a quota is averaged.
+const quotaSeconds = 10
+
 // charge counts an answer for the quota, or returns for how long it would exceed it.
 func (l *line) charge(size int) (throttle time.Duration) {
-	const window = 10
 	if l.quota == 0 || size == 0 {
 		return 0
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
 
-	l.sent = slices.DeleteFunc(l.sent, func(s sentBytes) bool { return time.Since(s.at) >= window*time.Second })
-	excess := size - window*l.quota
+	l.sent = slices.DeleteFunc(l.sent, func(s sentBytes) bool { return time.Since(s.at) >= quotaSeconds*time.Second })
+	excess := size - quotaSeconds*l.quota
 	for _, s := range l.sent {
 		excess += s.size
 	}

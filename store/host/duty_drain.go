@@ -20,7 +20,7 @@ const briefWait = 5 * time.Second
 func (d *duty) drain(ctx context.Context, job *Job) ([]int64, error) {
 	returned, err := d.host.plane.Drain(ctx, job)
 	if err != nil {
-		return nil, err
+		return nil, d.explainStall(err)
 	}
 
 	c := logcheck.Case{Verb: d.mirror.State.Verb, Copy: d.mirror.Copy, FollowsStart: logcheck.FollowsStart(d.link, &d.mirror), Ends: returned}

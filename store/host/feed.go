@@ -329,6 +329,25 @@ func (f *feed) statusLocked() feedStatus {
 	return s
 }
 
+// delays returns for each partition why it is not copied at full speed, or nil.
+func (f *feed) delays() []error {
+	r := f.reader
+	r.mu.Lock()
+	defer r.mu.Unlock()
+
+	causes := make([]error, len(f.cursors))
+	for p, c := range f.cursors {
+		switch {
+		case c == nil:
+		case c.problem != nil:
+			causes[p] = c.problem
+		case c.next < min(c.end, c.until) && time.Since(r.brokers[c.leader.Broker].throttledAt) < delayLasts:
+			causes[p] = ErrThrottled
+		}
+	}
+	return causes
+}
+
 // listen ends the idle time of a feed, and returns the channel that tells the running duty of changes.
 func (f *feed) listen() <-chan struct{} {
 	f.reader.mu.Lock()

@@ -299,7 +299,7 @@ func TestAHangingBrokerHoldsUpNoOther(t *testing.T) {
 		})
 		east.produce("t", 1, "unreadable")
 		west.createMirrors("t")
-		time.Sleep(45 * time.Second)
+		time.Sleep(70 * time.Second) // by then its reason is stored
 
 		for n := range int64(20) {
 			east.produce("t", 0, "a")

@@ -121,18 +121,22 @@ func (j *Job) noteChecked(logs *logcheck.Logs) {
 		}
 	}
 
-	obstacle := logcheck.Decide(&logcheck.Case{Logs: *logs, Copy: *state, FollowsStart: follows})
-	c.blocked = obstacle != nil
-	j.duty.observed.noteObstacle(obstacle)
-	j.duty.observed.noteAdvance(logs, c.accepted && obstacle == nil)
-	c.accepted = true
+	observed := j.duty.observed
+	found := logcheck.Case{Logs: *logs, Copy: *state, FollowsStart: follows}
+	observed.noteAdvance(logs, c.accepted && logcheck.Decide(&found) == nil)
+	c.accepted, c.blocked = true, false
 	if source.EndOffsets != nil && (logs.Mirror.EndOffsets != nil || !logs.Mirror.Exists) {
-		j.duty.observed.setLags(logs, state)
+		observed.setLags(logs, state)
+		found.Stall, c.blocked = observed.noteLags(logs)
 	}
+
+	obstacle := logcheck.Decide(&found)
+	c.blocked = c.blocked || obstacle != nil
+	observed.noteObstacle(obstacle)
 
 	if j.Duty.Kind != fsm.Fetch {
 		c.logs = logs.Clone()
-		j.duty.observed.noteTargets(source)
+		observed.noteTargets(source)
 	}
 }
 
@@ -288,6 +292,9 @@ func (o *observation) noteSleep() {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	o.sleeps = true
+	if !o.lags.doubted {
+		o.delays = nil
+	}
 }
 
 // endSleep needs the lock.

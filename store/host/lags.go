@@ -17,7 +17,8 @@ import (
 //   - for a topic that this call of [Run] has not fetched, so a server with several processes asks each;
 //   - for a topic that is paused, FAILED or cut off from its source, or whose Fetch fails before the logs are compared;
 //   - for a partition whose end is unknown;
-//   - if the source has StartOffsets, and a Fetch that still runs has not called CheckSource for a minute.
+//   - if the source has StartOffsets, and a Fetch that still runs has not called CheckSource for a minute, unless a
+//     partition is stuck.
 //
 // Records that the source has removed are no lag, so a lag can be less than the source's end minus LastSourceFetchOffset.
 func (m *Monitor) Lags(_ context.Context, mirror store.Mirror) ([]link.MirrorLag, error) {
@@ -60,7 +61,7 @@ type lagReading struct {
 	// lower if a transaction is open. promised is set if the call has succeeded.
 	sourceEnds, ends []int64
 	promised         bool
-	// doubted is set if the log was shorter than the call before had promised.
+	// doubted is set if the log was shorter than an earlier call had promised, and has been behind since.
 	doubted bool
 }
 
@@ -78,7 +79,7 @@ func (o *observation) setLags(logs *logcheck.Logs, s *store.CopyState) {
 	}
 	for p := range min(len(old.ends), len(logs.Mirror.EndOffsets)) {
 		end := logs.Mirror.EndOffsets[p]
-		o.lags.doubted = o.lags.doubted || old.promised && end != store.UnknownOffset && end < old.ends[p]
+		o.lags.doubted = o.lags.doubted || (old.promised || old.doubted) && end != store.UnknownOffset && end < old.ends[p]
 	}
 }
 
@@ -111,4 +112,7 @@ func (o *observation) expireLags(began time.Time) {
 		o.lags = lagReading{}
 	}
 	o.lags.lasts = lagsLastAfterFailure
+	if o.delays != nil && o.lags.lags != nil { // a read that has timed out must not hide the lag that it was for
+		o.lags.lasts += time.Since(o.lags.at)
+	}
 }

@@ -29,12 +29,14 @@ func TestWhatBecomesOfALagOfThree(t *testing.T) {
 			c.end(nil)
 		}
 	}
+	copyUnchecked := func(c *copier) { c.local.Store(new(logTo(5))) }
 	for name, test := range map[string]struct {
 		then func(*copier)
 		want []int64
 	}{
 		"it lasts a minute":                     {func(*copier) { elapse(time.Minute) }, []int64{3}},
-		"and no longer":                         {func(*copier) { elapse(61 * time.Second) }, nil},
+		"and no longer":                         {func(c *copier) { copyUnchecked(c); elapse(61 * time.Second) }, nil},
+		"unless the partition is stuck":         {func(*copier) { elapse(time.Hour) }, []int64{3}},
 		"without starts, a lag stays":           {func(c *copier) { c.accept(startless, logTo(2)); elapse(61 * time.Second) }, []int64{7}},
 		"a source without ends tells nothing":   {func(c *copier) { c.accept(store.TopicInfo{Exists: true}, logTo(2)) }, []int64{3}},
 		"nor does such a mirror topic":          {func(c *copier) { c.accept(startless, store.TopicInfo{Exists: true}) }, []int64{3}},
@@ -49,7 +51,7 @@ func TestWhatBecomesOfALagOfThree(t *testing.T) {
 		"an overtaken call is no failure":       {func(c *copier) { c.end(host.ErrOvertaken); c.end(host.ErrOvertaken) }, []int64{3}},
 		"a pause removes it":                    {func(c *copier) { c.request(link.Pause) }, nil},
 		"a failover keeps it":                   {func(c *copier) { c.request(link.Failover); elapse(61 * time.Second) }, []int64{3}},
-		"unless it has expired":                 {func(c *copier) { elapse(61 * time.Second); c.request(link.Failover) }, nil},
+		"unless it has expired":                 {func(c *copier) { copyUnchecked(c); elapse(61 * time.Second); c.request(link.Failover) }, nil},
 	} {
 		bubbleRun(t, name, func(t *testing.T) {
 			c := newCopier(t, host.Options{})

@@ -29,6 +29,8 @@ type observations struct {
 type lack struct {
 	Failure
 	mayBeRestart bool
+	// isStall is set for a reason of the file stall.go, which is a failure only if the topic's delays say so.
+	isStall bool
 }
 
 // observation is what the duties of a mirror topic have learned, mostly by [Job.CheckSource]. They all share it.
@@ -57,6 +59,7 @@ type observation struct {
 	unknown []int
 	// obstacle is nil unless the last call has found that the topic lacks records which its Fetch does not copy.
 	obstacle *obstacle
+	delays   delays
 	// copied is when a call of the data plane that goes on was last seen to work.
 	copied time.Time
 	// wait is nil unless the last attempt of the data plane has asked to be repeated.
@@ -142,6 +145,7 @@ func (all *observations) noteWork(m *store.Mirror, copies bool) {
 	code := m.Reason.ErrorCode
 	all.lacking[m.Topic] = lack{
 		Failure:      Failure{What: whatRecords, Link: m.Link, Topic: m.Topic, Since: since, Attempts: 1, Err: errors.New(text)},
+		isStall:      logcheck.IsStall(text),
 		mayBeRestart: m.Copy.Loss == "" && (code == link.TaskUnknownTopicOrPartition || code == link.TaskInternalError),
 	}
 }
@@ -156,7 +160,15 @@ func (all *observations) addTo(status *Status) {
 		failing[f.Topic] = true
 	}
 	for topic, l := range all.lacking {
-		if isInGrace := l.mayBeRestart && all.isInGrace(&l.Failure); !failing[topic] && !isInGrace {
+		switch o := all.byTopic[topic]; {
+		case failing[topic]:
+			continue
+		case l.isStall && o != nil:
+			l.Since, l.Err = o.stallFailure(time.Now())
+		case l.mayBeRestart && all.isInGrace(&l.Failure):
+			continue
+		}
+		if l.Err != nil {
 			status.Failures = append(status.Failures, l.Failure)
 		}
 	}
@@ -178,7 +190,7 @@ func (o *observation) noteIdle(m *store.Mirror) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 
-	o.mismatch, o.obstacle = nil, nil
+	o.mismatch, o.obstacle, o.delays = nil, nil, nil
 	if m.State.Verb != fsm.Promoting {
 		o.draining = nil
 	}

@@ -21,6 +21,8 @@ type Case struct {
 	// Targets and Ends are only for a verb. Ends are those of the drained log, or nil if the server does not tell them.
 	Targets Targets
 	Ends    []int64
+	// Stall is nil unless a host has seen a partition that is copied slowly or not at all.
+	Stall *Stall
 }
 
 // Effect is what a cause does to a mirror topic.
@@ -72,6 +74,22 @@ var Causes = []*Cause{
 		What: "the mirror topic should follow the source's start, but removed more", Until: "the source removes those records too",
 		Code: link.TaskErrorUnknown, Active: Shown, Promotion: Waits, describe: (*Case).trimmed,
 	},
+	{
+		What: "a partition can't be read or written; the code is that of the cause", Until: "the cause does",
+		Code: link.TaskInternalError, Active: Shown, Promotion: Waits, Reversal: Waits, describe: describeStall(Failing),
+	},
+	{
+		What: "a partition has a lag and does not advance", Until: "it advances",
+		Code: link.TaskErrorUnknown, Active: Shown, Promotion: Waits, Reversal: Waits, describe: describeStall(Stuck),
+	},
+	{
+		What: "a copy of committed records has reached an open transaction", Until: "the transaction ends or times out",
+		Code: link.TaskErrorUnknown, Active: Shown, describe: describeStall(AwaitsTransaction),
+	},
+	{
+		What: "the source throttles the link", Until: "the lag is gone",
+		Code: link.TaskErrorUnknown, Active: Shown, Promotion: Waits, Reversal: Waits, describe: describeStall(Throttled),
+	},
 }
 
 // ShortCopy is the row for a log that lacks records which can be copied. It is an error of a Drain, but normal for a
@@ -96,7 +114,7 @@ func Decide(c *Case) *HoldUp {
 			continue
 		}
 		if text := cause.describe(c); text != "" {
-			return &HoldUp{Cause: cause, Effect: effect, Reason: &Reason{Code: cause.Code, Text: text}}
+			return &HoldUp{Cause: cause, Effect: effect, Reason: &Reason{Code: c.codeOf(cause, text), Text: text}}
 		}
 	}
 	return nil
@@ -132,7 +150,7 @@ func (c *Case) openTransaction() string {
 	stable := c.Logs.Source.StableOffsets
 	for p := range min(len(stable), len(c.Targets.Ends)) {
 		if stable[p] < c.Targets.Ends[p] {
-			return fmt.Sprintf("a transaction is open in partition %d of the source topic, from offset %d; stop its producer, or wait for its timeout", p, stable[p])
+			return describeOpenTransaction(p, stable[p])
 		}
 	}
 	return ""

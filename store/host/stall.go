@@ -1,0 +1,307 @@
+package host
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"sync"
+	"time"
+
+	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/hosterr"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/scheduler"
+	"github.com/clusterlink-go/clusterlink/store/internal/logcheck"
+	"github.com/clusterlink-go/clusterlink/store/internal/offsets"
+)
+
+// A Fetch can succeed, or simply not return, while a partition gets no records. This file notices that for every data
+// plane, by the ends of the log.
+
+// ErrThrottled is the cause for [Job.ExplainDelay] if a quota of the source slows the copy down.
+var ErrThrottled = errors.New("host: the source throttles the link")
+
+// ExplainDelay tells why a partition of the job's topic is copied slowly or not at all, while Fetch or Drain goes on
+// with the other partitions. The cause counts for 30 seconds, or until the next call for that partition; nil removes
+// it. The API shows it as it does an error of Fetch, so use [Stalled] for a text, and [ErrThrottled] for a quota.
+//
+// Without a cause, the API shows after 30 seconds that a partition has a lag and does not advance. After a minute that
+// is a failure in [Status], unless the partition waits for an open transaction.
+func (j *Job) ExplainDelay(partition int, cause error) {
+	if j.duty != nil {
+		j.duty.observed.noteDelay(partition, cause)
+	}
+}
+
+const (
+	// delayLasts is how long a cause of [Job.ExplainDelay] counts.
+	delayLasts = 30 * time.Second
+	// stuckAfter is how long a partition with a lag may wait for its turn before that is an obstacle, and
+	// transactionAfter how long for a transaction. The API shows an obstacle once it has lasted fetchReasonAfter.
+	stuckAfter, transactionAfter = 20 * time.Second, 5 * time.Second
+	// stallAlarmAfter is how long a partition may be stuck or fail before that is a failure in the status.
+	stallAlarmAfter = time.Minute
+)
+
+// delays has the partitions of a topic that have a lag or a cause of delay. It is nil for most topics.
+type delays map[int]*delay
+
+type delay struct {
+	// end is that of the mirror topic's partition, which has not moved since unmoved.
+	end     int64
+	unmoved time.Time
+	// sourceEnd and stable are the source's offsets in the last check that found a lag. sourceEnd is 0 if there is none.
+	sourceEnd, stable int64
+
+	// cause is nil, or was given at causeAt, and without interruption since causeSince.
+	cause               error
+	causeAt, causeSince time.Time
+}
+
+func (d *delay) lags() bool { return d.end < d.sourceEnd }
+
+func (d *delay) causeNow(now time.Time) error {
+	if now.Sub(d.causeAt) >= delayLasts {
+		return nil
+	}
+	return d.cause
+}
+
+// delayOf returns the delay of a partition, which it adds if necessary. It needs the lock.
+func (o *observation) delayOf(partition int, now time.Time) *delay {
+	if o.delays == nil {
+		o.delays = delays{}
+	}
+	if o.delays[partition] == nil {
+		o.delays[partition] = &delay{unmoved: now}
+	}
+	return o.delays[partition]
+}
+
+// pruneDelays removes the partitions that have neither a lag nor a cause. It needs the lock.
+func (o *observation) pruneDelays(now time.Time) {
+	for p, d := range o.delays {
+		if !d.lags() && d.causeNow(now) == nil {
+			delete(o.delays, p)
+		}
+	}
+	if len(o.delays) == 0 {
+		o.delays = nil
+	}
+}
+
+func (o *observation) noteDelay(partition int, cause error) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	if cause == nil && o.delays[partition] == nil {
+		return
+	}
+
+	now := time.Now()
+	d := o.delayOf(partition, now)
+	if before := d.causeNow(now); before == nil || errors.Is(before, ErrThrottled) != errors.Is(cause, ErrThrottled) {
+		d.causeSince = now
+	}
+	d.cause, d.causeAt = cause, now
+}
+
+// noteLags follows setLags. It returns the stall that the API should name, or nil, and whether a lag reaches into an
+// open transaction: no waker is called while that stays open.
+func (o *observation) noteLags(logs *logcheck.Logs) (_ *logcheck.Stall, meetsTransaction bool) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+
+	now := time.Now()
+	for _, lag := range o.lags.lags {
+		p := lag.Partition
+		if (lag.Lag == 0 || !logs.Mirror.Exists) && o.delays[p] == nil { // a server need not describe the mirror topic
+			continue
+		}
+
+		d := o.delayOf(p, now)
+		if end := offsets.At(logs.Mirror.EndOffsets, p); end != d.end || !d.lags() {
+			d.end, d.unmoved = end, now
+		}
+		d.sourceEnd, d.stable = 0, logs.Source.EndOffsets[p]
+		if lag.Lag > 0 {
+			d.sourceEnd = logs.Source.EndOffsets[p]
+		}
+		if p < len(logs.Source.StableOffsets) {
+			d.stable = logs.Source.StableOffsets[p]
+		}
+		meetsTransaction = meetsTransaction || d.stable < d.sourceEnd
+	}
+	o.pruneDelays(now)
+	return o.delays.worst(now), meetsTransaction
+}
+
+// explainStall returns the error of a Drain that asks to be repeated, with the reason if a partition is stalled. A
+// throttled copy that advances gets its reason only once the verb is overdue, because a verb's reason is a failure.
+func (d *duty) explainStall(err error) error {
+	if !errors.Is(err, store.ErrNotYet) || hosterr.HasReason(err) {
+		return err
+	}
+
+	o := d.observed
+	o.mu.Lock()
+	stall := o.delays.worst(time.Now())
+	o.mu.Unlock()
+
+	held := logcheck.Decide(&logcheck.Case{Verb: d.mirror.State.Verb, Stall: stall})
+	if held == nil || stall.Kind != logcheck.Stuck && time.Since(o.lastDraining().began) < d.host.opts.Timeout {
+		return err
+	}
+	return fmt.Errorf("%w: %w", stalledBy(held.Reason), err)
+}
+
+// noteCopied takes the ends that the mirror topic has between two checks. It returns the stall that the API should
+// name, or nil. The lag of a partition that is stuck stays true, so it does not expire.
+func (o *observation) noteCopied(ends []int64) *logcheck.Stall {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+
+	now := time.Now()
+	for p, d := range o.delays {
+		if p < len(ends) && ends[p] > d.end {
+			d.end, d.unmoved = ends[p], now
+		}
+	}
+	o.pruneDelays(now)
+
+	worst := o.delays.worst(now)
+	if worst != nil && worst.Kind >= logcheck.Stuck && o.lags.lasts > 0 {
+		o.lags.lasts = now.Sub(o.lags.at) + lagsLast
+	}
+	return worst
+}
+
+// worst returns the stall of the highest kind, and of those the one of the lowest partition, so that the text is stable.
+func (all delays) worst(now time.Time) (worst *logcheck.Stall) {
+	for p, d := range all {
+		s := d.stall(now)
+		if s.Kind == 0 {
+			continue
+		}
+		s.Partition = p
+		if worst == nil || s.Kind > worst.Kind || s.Kind == worst.Kind && p < worst.Partition {
+			worst = &s
+		}
+	}
+	return worst
+}
+
+func (d *delay) stall(now time.Time) logcheck.Stall {
+	cause, waited := d.causeNow(now), now.Sub(d.unmoved)
+	s := logcheck.Stall{Offset: d.end, IsThrottled: errors.Is(cause, ErrThrottled)}
+	switch {
+	case cause != nil && !s.IsThrottled:
+		s.Kind, s.Cause = logcheck.Failing, reasonOfDelay(cause)
+	case !d.lags():
+	case d.end >= d.stable && d.stable >= 0 && waited >= transactionAfter:
+		s.Kind, s.Offset = logcheck.AwaitsTransaction, d.stable
+	case waited >= stuckAfter:
+		s.Kind = logcheck.Stuck
+	case s.IsThrottled:
+		s.Kind = logcheck.Throttled
+	}
+	return s
+}
+
+// reasonOfDelay returns what the API may show of a cause. Only the text of a [Stalled] error is meant for users.
+func reasonOfDelay(cause error) *logcheck.Reason {
+	switch stalled, isStalled := errors.AsType[*hosterr.StalledError](cause); {
+	case isStalled:
+		return &logcheck.Reason{Code: stalled.Reason, Text: stalled.Text()}
+	case errors.Is(cause, store.ErrPeerRefused):
+		return &logcheck.Reason{Code: link.TaskAuthenticationError, Text: "the source rejects the login"}
+	case errors.Is(cause, store.ErrPeerUnreachable):
+		return &logcheck.Reason{Code: link.TaskInternalError, Text: "its leader does not answer"}
+	case errors.Is(cause, store.ErrNotYet):
+		return &logcheck.Reason{Code: link.TaskUnknownTopicOrPartition, Text: "its leader rejects the reads as outdated"}
+	}
+	return &logcheck.Reason{Code: link.TaskInternalError, Text: "the reads fail; the server's health check has the error"}
+}
+
+// stallFailure returns nil unless a partition has been stuck or failing for a minute. It then returns since when.
+func (o *observation) stallFailure(now time.Time) (since time.Time, failure error) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+
+	for p, d := range o.delays {
+		s, began := d.stall(now), d.unmoved
+		s.Partition = p
+		if s.Kind == logcheck.Failing && (!d.lags() || d.causeSince.Before(began)) {
+			began = d.causeSince
+		}
+		if s.Kind >= logcheck.Stuck && now.Sub(began) >= stallAlarmAfter && (failure == nil || began.Before(since)) {
+			since, failure = began, errors.Join(errors.New(s.Describe()), d.causeNow(now))
+		}
+	}
+	return since, failure
+}
+
+// stallWatchPeriod is how often the host looks at the log of a Fetch that has a lag and does not call CheckSource.
+const stallWatchPeriod = 10 * time.Second
+
+// watchStall shows the stall of a Fetch that neither returns nor calls [Job.CheckSource]. It ends when stop is called.
+func (d *duty) watchStall(ctx context.Context, a *scheduler.Attempt) (stop func()) {
+	var mu sync.Mutex // held during a look
+	isStopped := false
+
+	var timer *time.Timer
+	mu.Lock()
+	defer mu.Unlock()
+	timer = time.AfterFunc(stallWatchPeriod, func() {
+		mu.Lock()
+		defer mu.Unlock()
+		if isStopped {
+			return
+		}
+
+		err := a.CatchPanic(ctx, func() error { return d.lookForStall(ctx) })
+		if err = hosterr.IgnoreOvertaken(err); err != nil && ctx.Err() == nil {
+			a.Log(ctx, slog.LevelWarn, "the progress of a copy was not checked", slog.Any("error", err))
+		}
+		timer.Reset(stallWatchPeriod)
+	})
+
+	return func() {
+		mu.Lock()
+		defer mu.Unlock()
+		isStopped = true
+		timer.Stop()
+	}
+}
+
+func (d *duty) lookForStall(ctx context.Context) error {
+	if !d.observed.lagsUnchecked() {
+		return nil
+	}
+	ends, err := d.localEnds(ctx)
+	if err != nil || ends == nil {
+		return err
+	}
+
+	held := logcheck.Decide(&logcheck.Case{Stall: d.observed.noteCopied(ends)})
+	d.observed.noteStall(held)
+	return d.showObstacle(ctx)
+}
+
+// lagsUnchecked reports whether the last check has found a lag, and was a while ago.
+func (o *observation) lagsUnchecked() bool {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	return o.delays != nil && !o.lags.promised && time.Since(o.lags.at) >= stallWatchPeriod/2
+}
+
+// noteStall is noteObstacle between two checks, which leaves an obstacle of another kind as it is.
+func (o *observation) noteStall(held *logcheck.HoldUp) {
+	o.mu.Lock()
+	isOther := o.obstacle != nil && !logcheck.IsStall(o.obstacle.reason.Text)
+	o.mu.Unlock()
+
+	if !isOther {
+		o.noteObstacle(held)
+	}
+}
