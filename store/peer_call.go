@@ -97,7 +97,8 @@ func (p *peerOfLink) fault(ctx context.Context, err error) error {
 	if slices.ContainsFunc(secretTexts(p.configs), func(secret string) bool { return strings.Contains(text, secret) }) {
 		err = &peerFault{err}
 	}
-	if !isPeerAnswer(err) && (!p.stored || p.c.peerWarnings.Allow(p.name, realNow())) {
+	_, lacksField := errors.AsType[hostcall.MissingField](err)
+	if !isPeerAnswer(err) && !lacksField && (!p.stored || p.c.peerWarnings.Allow(p.name, realNow())) {
 		p.c.opts.Logger.LogAttrs(ctx, slog.LevelWarn, "the other cluster of a link can't be reached",
 			slog.String("cluster", p.c.id), slog.String("link", escapeInvisible(p.name)), slog.String("error", err.Error()))
 	}

@@ -2,12 +2,14 @@ package store
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/internal/text"
 	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store/internal/hostcall"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
 
@@ -46,6 +48,9 @@ func clip(s string) string { return text.Clip(s, 100) }
 func (c *Cluster) topicOfPeer(ctx context.Context, peer *peerOfLink, l *linkRecord, m *mirrorRecord) (PeerTopic, error) {
 	topic, known := m.SourceTopic, m.State
 	t, err := peer.PeerTopic(ctx, l.ID, topic)
+	if advice, ok := errors.AsType[hostcall.MissingField](err); ok {
+		return PeerTopic{}, remoteInvalid("the server of the remote cluster must %s. It does not for topic '%s'.", clip(escapeInvisible(string(advice))), topic)
+	}
 	if err != nil {
 		return PeerTopic{}, peerError(ctx, err)
 	}

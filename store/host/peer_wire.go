@@ -8,6 +8,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/internal/hostcall"
 	"github.com/go-json-experiment/json"
 )
 
@@ -158,6 +159,9 @@ var refusalKinds = [...]refusalKind{
 	{"unauthenticated", store.ErrUnauthenticated},
 }
 
+// kindMissingField is the answer of a server whose description of a topic lacks a field.
+const kindMissingField = "missing-field"
+
 // refusalOf returns nil if err is no refusal.
 func refusalOf(err error) *refusalKind {
 	for i := range refusalKinds {
@@ -171,6 +175,10 @@ func refusalOf(err error) *refusalKind {
 // encodeRefusal returns nil if err is no refusal. It sends only a message that is made for clients: other
 // texts may have details of the server.
 func encodeRefusal(err error) *wireError {
+	if advice, ok := errors.AsType[hostcall.MissingField](err); ok {
+		return &wireError{Kind: kindMissingField, Message: string(advice)}
+	}
+
 	kind := refusalOf(err)
 	if kind == nil {
 		return nil
@@ -184,6 +192,10 @@ func encodeRefusal(err error) *wireError {
 }
 
 func decodeRefusal(e *wireError) error {
+	if e.Kind == kindMissingField {
+		return fmt.Errorf("%w: its server must %w", store.ErrPeerUnreachable, hostcall.MissingField(shorten(e.Message)))
+	}
+
 	text := fmt.Sprintf("the other cluster answers %q", shorten(e.Kind))
 	if e.Message != "" {
 		text += fmt.Sprintf(": %q", shorten(e.Message))

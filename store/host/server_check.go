@@ -6,6 +6,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/internal/hostcall"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
 
@@ -16,15 +17,20 @@ func misuse(format string, args ...any) error {
 	return Stalled(link.TaskInternalError, fmt.Errorf("%w: %s", kv.ErrMisuse, fmt.Sprintf(format, args...)))
 }
 
+// missingField is misuse for a description of a topic. The other cluster learns the advice too.
+func missingField(advice hostcall.MissingField, format string, args ...any) error {
+	return Stalled(link.TaskInternalError, fmt.Errorf("%w: %s; %w", kv.ErrMisuse, fmt.Sprintf(format, args...), advice))
+}
+
 // checkDescription returns an error if a topic lacks a field without which a check of its log would be skipped.
 func checkDescription(role, name string, t *store.TopicInfo) error {
 	switch {
 	case !t.Exists:
 		return nil
 	case t.ID == "" || len(t.ID) > 64 || !link.PlainName(t.ID):
-		return misuse("%s %q has no valid id; set TopicInfo.ID to at most 64 of the characters [a-zA-Z0-9._-]", role, name)
+		return missingField("set TopicInfo.ID to at most 64 of the characters [a-zA-Z0-9._-]", "%s %q has no valid id", role, name)
 	case t.Partitions < 1 || len(t.StartOffsets) != t.Partitions || len(t.EndOffsets) != t.Partitions:
-		return misuse("%s %q has %d partitions, %d starts and %d ends; set TopicInfo.StartOffsets and EndOffsets for each partition",
+		return missingField("set TopicInfo.StartOffsets and EndOffsets for each partition", "%s %q has %d partitions, %d starts and %d ends",
 			role, name, t.Partitions, len(t.StartOffsets), len(t.EndOffsets))
 	}
 	return nil

@@ -62,8 +62,8 @@ func TestFaultsThatAHostRejects(t *testing.T) {
 	opts := impatient
 	opts.Host = true
 	for _, p := range []planted{
-		{"topics have no ids", "fetch", "has no valid id"},
-		{"logs have no StartOffsets", "fetch", "1 partitions, 0 starts"},
+		{"topics have no ids", "fetch", "must set TopicInfo.ID"},
+		{"logs have no StartOffsets", "fetch", "must set TopicInfo.StartOffsets"},
 		{"configs have no defaults", "fetch", "host.New rejects east"},
 		{"Fetch does nothing", "fetch", "without a check of the source"},
 		{"Truncate returns no id", "truncate", "Truncate has returned no id"},
