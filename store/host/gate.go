@@ -114,6 +114,7 @@ func checkWritable(ctx context.Context, cluster *store.Cluster, topic string) (o
 //
 // If producers have created the topic while it became a mirror topic, Fetch and Drain get an error of [Failed].
 func (g *Gate) AdmitDuty(ctx context.Context, cluster *store.Cluster, duty store.Duty) error {
+	probeDutyCheck(ctx)
 	if err := ctx.Err(); err != nil {
 		return err
 	}

@@ -49,6 +49,7 @@ func (j *Job) CheckSource(ctx context.Context, source, mirror store.TopicInfo) e
 	if j.cluster == nil {
 		return ErrOvertaken
 	}
+	j.probeSourceCheck(ctx, &source, &mirror)
 	if err := j.checkDescriptions(source, mirror); err != nil {
 		return err
 	}

@@ -79,6 +79,7 @@ func (c checked) CreateCompacted(ctx context.Context, name string, tombstoneRete
 func (c checked) Compact(_ context.Context, name string) error {
 	t := c.lock(name)
 	defer t.Unlock()
+	t.wasCompacted = true
 	for i := range t.partitions {
 		p, later := &t.partitions[i], map[string]bool{}
 		var kept []entry

@@ -63,6 +63,8 @@ type content struct {
 	partitions []partition
 	configs    map[string]string
 	offsets    groupOffsets
+	// wasCompacted is for a cleaner, which sets it when it removes a record.
+	wasCompacted bool
 }
 
 // lock returns a topic, which need not exist, with its lock.
@@ -92,6 +94,7 @@ func (t *topic) describe() store.TopicInfo {
 	}
 	info := store.TopicInfo{Exists: true, ID: t.id, Partitions: len(t.partitions)}
 	info.Compacted, info.TombstoneRetention = kafkasource.Compaction(t.configs)
+	info.WasCompacted = t.wasCompacted
 	for i := range t.partitions {
 		p := &t.partitions[i]
 		info.StartOffsets, info.EndOffsets = append(info.StartOffsets, p.start), append(info.EndOffsets, p.end)

@@ -126,7 +126,9 @@ func (b *broker) Drain(ctx context.Context, job *host.Job) ([]int64, error) {
 		return mirror.Topic.EndOffsets, nil
 	}
 	return b.change(ctx, job, func(p *partition) {
-		p.records = append(p.records, source.Records...)
+		if len(p.records) == len(mirror.Records) { // else a late Fetch has copied them
+			p.records = append(p.records, source.Records...)
+		}
 		p.start = max(p.start, start)
 	})
 }

@@ -10,6 +10,9 @@
 //   - stop: after a failover no record is appended. It ends while a producer hangs in the other server.
 //   - create: a promotion and a failover also end if Fetch was never called.
 //   - late: no producer writes between the check of a Fetch and its append.
+//   - loop: a Fetch describes the mirror topic before its source, appends nothing that another Fetch has appended meanwhile,
+//     and without epochs calls [host.Job.CheckSource] before each append. For that, two calls of Fetch overlap, as those of
+//     two processes can. A [host.Copier] keeps these rules by itself.
 //   - fence: no record is accepted after Fence has returned, and a reversal loses none.
 //   - truncate: a restore removes exactly the records after the failover, and a late Truncate none.
 //   - histories: many topics at once go through drawn sequences of all verbs, back and forth, over bidirectional and
@@ -43,8 +46,9 @@
 //     Fetch that stops before a gap at the end, and each breach of the rules that Trimmer lists.
 //   - Wrong headers of records, an empty key that becomes none, offsets of records beyond 32 bits, and metadata of offsets
 //     that no read returns; a partition without a leader, and a retention that the server applies to a mirror topic by itself.
-//   - A missing [store.TopicInfo].WasCompacted, even with [Compactor]. Test yourself that the field stays set after
-//     compaction is switched off, or a restore can lose keys.
+//   - A [store.TopicInfo].WasCompacted that is lost when compaction is switched off, or at a restart.
+//   - A breach of the rules of "loop" in Drain, or by a server that makes its checks with a context of its own. A wrong
+//     order of the descriptions if the mirror topic's does not wait for an append.
 //   - A Truncate that empties a topic without ids, since it may have created it again.
 //   - Configs and offsets that the server copies without [host.Tasks], the replication factor of a new mirror topic,
 //     its configs unless Tasks has ConfigsWithDefaults, and the functions PrefixOfPeer and LinkTasks of

@@ -15,7 +15,7 @@ import (
 
 // needsRealTime reports whether a check lets goroutines wait for a lock, which stops virtual time.
 func needsRealTime(c check) bool {
-	return c.name == "fence" || c.name == "late" || c.name == "stop/alone"
+	return c.name == "fence" || c.name == "late" || c.name == "stop/alone" || c.name == "loop/order"
 }
 
 // mustPass runs the named checks, or else all, as Run does. Only those that need it take real time.

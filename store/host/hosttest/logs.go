@@ -48,7 +48,7 @@ type Trimmer interface {
 // With ChecksGaps, a long pause without a gap must not. Fetch and Drain must copy a compacted source only up to the
 // ends that they have given [host.Job.CheckSource].
 //
-// The checks can't switch compaction off, so they don't check [store.TopicInfo].WasCompacted.
+// Topic must set WasCompacted once Compact has removed a record, and TombstoneRetention also without compaction.
 type Compactor interface {
 	Trimmer
 

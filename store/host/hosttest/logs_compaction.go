@@ -26,6 +26,9 @@ func checkCompaction(ctx context.Context, p *pair) error {
 			all := []Entry{entry(0, j, "a"), entry(1, k, ""), tombstone(2, j)}
 			return []step{source.createCompacted(day, all...), mirror.mirrors(all)}
 		}),
+		p.logStory("not-compacted", "a topic is not compacted", func(source, _ log) []step {
+			return []step{source.create("a"), source.hasTombstoneRetention}
+		}),
 		p.logStory("awkward-keys", "keys are awkward, and go through each method", func(source, mirror log) []step {
 			keys := append(slices.Clone(awkwardRecords), "k", "K", "kk", drawBytes(p.rand("key"), kv.MaxKeyBytes+1))
 			var all []Entry
@@ -67,7 +70,7 @@ func checkCompaction(ctx context.Context, p *pair) error {
 			kept := []Entry{entry(1, j, "b"), entry(3, k, "d")}
 			return []step{
 				source.createCompacted(day, entry(0, k, "a"), kept[0], entry(2, k, "c"), kept[1]), source.compact,
-				source.has("Compact does not keep the last record of each key", kept),
+				source.has("Compact does not keep the last record of each key", kept), source.wasCompacted,
 				mirror.mirrors(kept),
 				mirror.pause, source.produceEntries(entry(4, j, "e")), source.compact, mirror.request(link.Resume),
 				mirror.gets("Fetch does not continue after a compaction", append(kept, entry(4, j, "e"))),
@@ -161,6 +164,25 @@ func (l log) createCompacted(tombstones time.Duration, entries ...Entry) step {
 	return func(ctx context.Context) error {
 		return inOrder(ctx, l.does("CreateCompacted", create), l.grow, isDescribed, l.produceEntries(entries...))
 	}
+}
+
+// wasCompacted checks the description of a log from which Compact has removed a record.
+func (l log) wasCompacted(ctx context.Context) error {
+	return l.soon(func(ctx context.Context) error {
+		info, err := l.describe(ctx)
+		if err == nil && !info.WasCompacted {
+			err = fmt.Errorf("Topic of %s must set WasCompacted once compaction has removed a record, or a restore can lose keys after compaction is switched off", l.id)
+		}
+		return err
+	})(ctx)
+}
+
+func (l log) hasTombstoneRetention(ctx context.Context) error {
+	info, err := l.describe(ctx)
+	if err == nil && !info.Compacted && info.TombstoneRetention <= 0 {
+		err = fmt.Errorf("Topic of %s must set TombstoneRetention also for a topic that is not compacted, or a tombstone that a passing compaction removes is missed without notice", l.id)
+	}
+	return err
 }
 
 func (l log) produceEntries(entries ...Entry) step {

@@ -35,7 +35,7 @@ func checkEpochs(ctx context.Context, p *pair) error {
 				mirror.failsWith("Fetch appends a record of another epoch without a check", from(0, "a", "b", "c")),
 			}
 		}),
-		p.restoresUnderAnotherLink(),
+		p.restoresUnderAnotherLink(), p.writesAfterARestore(1), p.writesAfterARestore(2),
 		story("harmless", "elections replace only records that were not copied", func(source, mirror log) []step {
 			return []step{
 				source.elect(2, "x"), mirror.request(link.Resume), mirror.gets("Fetch does not continue", from(0, "a", "b", "x")),
@@ -57,6 +57,23 @@ func (p *pair) restoresUnderAnotherLink() step {
 		other.skipComparison, other.mirrors(from(0, "a")), other.copiesB, other.skipFetch,
 		mirror.produce("x", "y"), source.isRestored(from(0, "a", "x", "y")), other.allowFetch,
 		other.failsWith("Truncate does not begin a new leader epoch", from(0, "a", "b")),
+	)
+}
+
+// writesAfterARestore lets a restore remove the only record of an epoch, which a second link has copied. Then producers
+// write at its offset. The record comes after some elections, because servers raise their epochs by different steps.
+func (p *pair) writesAfterARestore(elections int) step {
+	name := fmt.Sprint("rewritten-", elections)
+	r := p.ownRoute(name)
+	_, other := p.logsOf(r, name)
+	source, mirror := other, other
+	source.topic, mirror.topic = p.topicsCalled(p.east.side, mainRoute, other.peer.name)
+	return source.titled("producers replace a record that another link has copied before a restore",
+		p.creates(r), source.create("a"), mirror.mirrors(from(0, "a")), mirror.stops(link.Failover, 1),
+		all(slices.Repeat([]step{source.elect(1)}, elections)...),
+		other.skipComparison, other.mirrors(from(0, "a")), other.copiesB, other.skipFetch,
+		source.isRestored(from(0, "a")), source.stops(link.Failover, 1), source.produce("x", "y"), other.allowFetch,
+		other.failsWith("a leader epoch is used twice: after Truncate, a log must begin one that it has never had", from(0, "a", "b")),
 	)
 }
 

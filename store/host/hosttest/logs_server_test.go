@@ -108,6 +108,9 @@ func (s *logServer) ProduceTo(ctx context.Context, name string, partition int, r
 
 func (s *logServer) ProduceEntry(ctx context.Context, name string, partition int, e Entry) error {
 	return s.asClient(ctx, name, partition, "-", func(_ *fakeplane.Topic, p *fakeplane.Partition) {
+		if s.is("the next epoch follows those that are left") && !p.Leads {
+			p.Epoch, p.Leads = p.LastEpoch().Epoch+1, true
+		}
 		s.Append(p, fakeplane.Record{Key: e.Key, Value: e.Record, Tombstone: e.Tombstone})
 	})
 }
@@ -172,7 +175,13 @@ func (s *logServer) Entries(_ context.Context, name string, partition int) (list
 	return list, err
 }
 
-func (s *logServer) describe(_ *fakeplane.Topic, info *store.TopicInfo) {
+func (s *logServer) describe(t *fakeplane.Topic, info *store.TopicInfo) {
+	hasGap := func(p fakeplane.Partition) bool { return int64(len(p.Records)) < p.End-p.Start }
+	info.WasCompacted = slices.ContainsFunc(t.Partitions, hasGap) && !s.is("no log WasCompacted")
+	if !info.Compacted && !s.is("only compacted topics have a TombstoneRetention") {
+		info.TombstoneRetention = 24 * time.Hour
+	}
+
 	switch {
 	case s.is("topics have no ids"):
 		info.ID = ""

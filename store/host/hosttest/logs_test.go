@@ -67,6 +67,8 @@ func TestFaultsOfLogs(t *testing.T) {
 		{"Fetch copies to the present end", "logs/compaction", "Fetch copies beyond the ends"},
 		{"Drain copies to the present end", "logs/compaction", "Drain copies beyond the ends"},
 		{"no topic is Compacted", "logs/compaction", "returns Compacted false"},
+		{"no log WasCompacted", "logs/compaction", "must set WasCompacted once compaction has removed a record"},
+		{"only compacted topics have a TombstoneRetention", "logs/compaction", "must set TombstoneRetention also for a topic that is not compacted"},
 		{"CheckGap is not called", "logs/compaction", "no loss is shown"},
 		{"a gap is overlooked before records", "logs/compaction", "before new records"},
 		{"a gap is overlooked between records", "logs/compaction", "between new records"},
@@ -75,6 +77,7 @@ func TestFaultsOfLogs(t *testing.T) {
 
 		{"only epochs are compared", "compare", "the other record is not noticed"},
 		{"logs have no Epochs", "logs/epochs", "an election"},
+		{"the next epoch follows those that are left", "logs/epochs", "a leader epoch is used twice"},
 		{"records are read without the epoch", "logs/epochs", "a record of another epoch without a check"},
 		{"a time after all records gives the start", "logs/timestamp", "must return the end of a partition without a record since the time: it gives 0 instead of 1"},
 
