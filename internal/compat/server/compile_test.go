@@ -18,47 +18,68 @@ import (
 func TestTheServerDoesNotCompileWithoutAProtection(t *testing.T) {
 	t.Parallel()
 	files := token.NewFileSet()
-	program, err := parser.ParseFile(files, "main.go", nil, 0)
-	if err != nil {
-		t.Fatal(err)
+	parse := func(name string, source any) *ast.File {
+		file, err := parser.ParseFile(files, name, source, 0)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return file
 	}
+	program := []*ast.File{parse("main.go", nil), parse("broker.go", nil), parse("tasks.go", nil)}
 	imports := importerOf(t, files, program)
 
-	errorsWithout := func(method string) string {
-		changed := *program
-		changed.Decls = slices.DeleteFunc(slices.Clone(program.Decls), func(d ast.Decl) bool {
-			f, ok := d.(*ast.FuncDecl)
-			return ok && f.Recv != nil && f.Name.Name == method
-		})
-
+	errorsOf := func(program []*ast.File) string {
 		var errs []string
 		config := types.Config{Importer: imports, Error: func(err error) { errs = append(errs, err.Error()) }}
-		config.Check("main", files, []*ast.File{&changed}, nil)
+		config.Check("main", files, program, nil)
 		return strings.Join(errs, "\n")
 	}
-
-	if errs := errorsWithout(""); errs != "" {
+	if errs := errorsOf(program); errs != "" {
 		t.Fatalf("the whole program has errors:\n%s", errs)
 	}
-	for _, method := range []string{"Fetch", "Drain", "Stop", "Fence", "Truncate", "Topic", "Dial", "PrefixOfSource", "GroupActive", "Tasks"} {
-		t.Run(method, func(t *testing.T) {
-			want := "in argument to host.New: *broker does not implement host.Server (missing method " + method + ")"
-			if errs := errorsWithout(method); !strings.Contains(errs, want) {
+
+	broken := map[string][]*ast.File{} // by the compiler's reason
+	for _, method := range []string{"Dial", "GroupActive", "Tasks"} {
+		broken["missing method "+method] = without(program, method)
+	}
+	for _, method := range []string{"Fetch", "Drain", "Stop", "Fence", "Truncate", "Topic", "PrefixOfSource"} {
+		hidesCopier := parse("hides.go", "package main; func (*broker) "+method+"() {}")
+		broken["wrong type for method "+method] = append(slices.Clip(program), hidesCopier)
+	}
+	for reason, program := range broken {
+		t.Run(reason, func(t *testing.T) {
+			want := "in argument to host.New: *broker does not implement host.Server (" + reason + ")"
+			if errs := errorsOf(program); !strings.Contains(errs, want) {
 				t.Errorf("the errors lack %q:\n%s", want, errs)
 			}
 		})
 	}
 }
 
-// importerOf returns an importer of the compiled packages that a file imports.
-func importerOf(t *testing.T, files *token.FileSet, file *ast.File) types.Importer {
+// without returns a program that lacks a method.
+func without(program []*ast.File, method string) (rest []*ast.File) {
+	for _, file := range program {
+		changed := *file
+		changed.Decls = slices.DeleteFunc(slices.Clone(file.Decls), func(d ast.Decl) bool {
+			f, ok := d.(*ast.FuncDecl)
+			return ok && f.Recv != nil && f.Name.Name == method
+		})
+		rest = append(rest, &changed)
+	}
+	return rest
+}
+
+// importerOf returns an importer of the compiled packages that a program imports.
+func importerOf(t *testing.T, files *token.FileSet, program []*ast.File) types.Importer {
 	args := []string{"list", "-export", "-f", "{{.ImportPath}}={{.Export}}"}
-	for _, spec := range file.Imports {
-		path, err := strconv.Unquote(spec.Path.Value)
-		if err != nil {
-			t.Fatal(err)
+	for _, file := range program {
+		for _, spec := range file.Imports {
+			path, err := strconv.Unquote(spec.Path.Value)
+			if err != nil {
+				t.Fatal(err)
+			}
+			args = append(args, path)
 		}
-		args = append(args, path)
 	}
 
 	list := exec.CommandContext(t.Context(), "go", args...)

@@ -11,6 +11,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/clusterlink-go/clusterlink/internal/bubble"
+	"github.com/clusterlink-go/clusterlink/internal/compat/server/memlog"
 	"github.com/clusterlink-go/clusterlink/internal/faultkv"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
@@ -89,9 +91,24 @@ func (c *client) status(cluster string, want link.MirrorStatus) {
 func (c *client) has(cluster string, want ...string) {
 	c.Helper()
 	c.until(fmt.Sprintf("%s has %q", cluster, want), func() bool {
-		_, logs := c.clusters[cluster].read("orders")
-		return len(logs) == 1 && slices.Equal(logs[0], want)
+		info := c.describe(cluster, "orders")
+		values, err := c.clusters[cluster].log.Values("orders", 0)
+		return info.Partitions == 1 && err == nil && slices.Equal(values, want)
 	})
+}
+
+func (c *client) describe(cluster, topic string) store.TopicInfo {
+	c.Helper()
+	info, err := c.clusters[cluster].log.Describe(c.Context(), topic)
+	c.check(err)
+	return info
+}
+
+func (c *client) check(err error) {
+	c.Helper()
+	if err != nil {
+		c.Fatal(err)
+	}
 }
 
 // shapes has the requests that create each shape of link, as a cluster and a body.
@@ -181,7 +198,7 @@ func TestOtherRecordsFailTheMirrorTopic(t *testing.T) {
 	c.verb("west", link.Pause)
 	c.until("nothing is fetched", func() bool { return west.monitor.Status().Mirrors == 0 })
 
-	west.withTopic("orders", func(t *topic) { t.logs[0] = append(t.logs[0], "only-west") })
+	c.check(west.log.WithPartition("orders", 0, func(p *memlog.Partition) { p.Produce(nil, []byte("only-west"), time.Now()) }))
 	c.produce("east", "only-east")
 	c.produce("east", "more")
 	c.verb("west", link.Resume)
@@ -217,7 +234,7 @@ func TestAVerbEndsIfTheReportOfADeletionIsLost(t *testing.T) {
 				c.status("east", link.MirrorStopped)
 			}
 
-			west.withTopic("orders", func(t *topic) { t.content = content{} })
+			west.log.Delete("orders")
 			c.verb("west", verb)
 			c.until("the mirror topic is gone", func() bool {
 				_, err := west.links.FindMirror(t.Context(), "orders")
@@ -261,7 +278,7 @@ func TestUnknownCluster(t *testing.T) {
 	}
 }
 
-// A producer and CreateMirror create the same topic at the same time. Only one of them succeeds.
+// A client and CreateMirror create the same topic at the same time. Only one of them succeeds.
 func TestCreateRace(t *testing.T) {
 	c := newClient(t)
 	c.mirror("destination-initiated")
@@ -273,19 +290,19 @@ func TestCreateRace(t *testing.T) {
 
 	for i := range rounds {
 		topic := fmt.Sprint("t", i)
-		if err := east.produce(ctx, topic, 0, "east"); err != nil {
+		if err := errors.Join(east.create(ctx, topic, 1, nil), east.produce(ctx, topic, 0, nil, []byte("east"))); err != nil {
 			t.Fatal(err)
 		}
 
 		var produced, created error
 		var both sync.WaitGroup
-		both.Go(func() { produced = west.produce(ctx, topic, 0, "west") })
+		both.Go(func() { produced = west.create(ctx, topic, 1, nil) })
 		both.Go(func() {
 			_, created = west.links.CreateMirror(ctx, "dr", &link.CreateMirrorRequest{SourceTopicName: topic}, nil)
 		})
 		both.Wait()
 		if (produced == nil) == (created == nil) {
-			t.Fatalf("round %d: the producer gets %v, CreateMirror %v", i, produced, created)
+			t.Fatalf("round %d: the client gets %v, CreateMirror %v", i, produced, created)
 		}
 
 		if created == nil { // so that it is not fetched any more
@@ -303,9 +320,14 @@ func TestThousandAppendsReadTheStoreOnce(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	east, before := &broker{id: "east", links: links}, backend.Count(faultkv.Get)
+	east, _ := newBrokers()
+	east.use(links)
+	before := backend.Count(faultkv.Get)
+	if err := east.create(t.Context(), "orders", 1, nil); err != nil {
+		t.Fatal(err)
+	}
 	for range 1000 {
-		if err := east.produce(t.Context(), "orders", 0, "record"); err != nil {
+		if err := east.produce(t.Context(), "orders", 0, nil, []byte("record")); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -320,7 +342,63 @@ func TestAMirrorTopicBeginsAtItsStartOffset(t *testing.T) {
 	c.produce("east", "skipped")
 	c.call("POST", "west/links/dr/mirrors", `{"source_topic_name":"orders"}`)
 	c.until("the mirror topic begins at 1", func() bool {
-		info, _ := c.clusters["west"].read("orders")
-		return slices.Equal(info.StartOffsets, []int64{1})
+		return slices.Equal(c.describe("west", "orders").StartOffsets, []int64{1})
 	})
+}
+
+// Both clusters run their cleaner. The mirror topic loses old records only when its source does.
+func TestRetention(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		c := startClient(t)
+		east, west := c.clusters["east"], c.clusters["west"]
+		c.check(east.create(t.Context(), "orders", 1, map[string]string{"retention.ms": "60000"}))
+		c.mirror("destination-initiated")
+		go west.cleanEvery(t.Context(), time.Second)
+
+		time.Sleep(2 * time.Minute)
+		c.produce("east", "two")
+		c.has("west", "one", "two")
+
+		go east.cleanEvery(t.Context(), time.Second)
+		c.has("east", "two")
+		c.has("west", "two")
+		if got := c.send("GET", "/topics/west/orders", "").Body.String(); got != `["two"]`+"\n" {
+			t.Errorf("a consumer gets %s", got)
+		}
+	})
+}
+
+func TestCleaningFollowsTheConfigs(t *testing.T) {
+	const hour = "3600000"
+	for _, tt := range []struct {
+		name    string
+		configs map[string]string
+		after   time.Duration
+		want    []string
+	}{
+		{"no configs", nil, 1000 * time.Hour, []string{"old", "new", "deleted", "", "no key"}},
+		{"within the retention", map[string]string{"retention.ms": hour}, time.Minute, []string{"old", "new", "deleted", "", "no key"}},
+		{"beyond the retention", map[string]string{"retention.ms": hour}, 2 * time.Hour, nil},
+		{"no limit", map[string]string{"retention.ms": "-1"}, time.Hour, []string{"old", "new", "deleted", "", "no key"}},
+		{"the greatest limit", map[string]string{"retention.ms": "9223372036854775807"}, time.Hour, []string{"old", "new", "deleted", "", "no key"}},
+		{"only compacted", map[string]string{"cleanup.policy": "compact", "retention.ms": hour}, 2 * time.Hour, []string{"new", "", "no key"}},
+		{"an old tombstone", map[string]string{"cleanup.policy": "compact"}, 25 * time.Hour, []string{"new", "no key"}},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			c := startClient(t)
+			ctx, east := t.Context(), c.clusters["east"]
+			c.check(errors.Join(
+				east.create(ctx, "orders", 1, tt.configs),
+				east.produce(ctx, "orders", 0, []byte("a"), []byte("old")),
+				east.produce(ctx, "orders", 0, []byte("a"), []byte("new")),
+				east.produce(ctx, "orders", 0, []byte("b"), []byte("deleted")),
+				east.produce(ctx, "orders", 0, []byte("b"), nil),
+				east.produce(ctx, "orders", 0, nil, []byte("no key")),
+				east.clean(ctx, "orders", time.Now().Add(tt.after)),
+			))
+			if got, err := east.log.Values("orders", 0); err != nil || !slices.Equal(got, tt.want) {
+				t.Errorf("the topic has %q, %v; want %q", got, err, tt.want)
+			}
+		})
+	}
 }

@@ -23,8 +23,7 @@ type withoutTasks struct{ system }
 func (s *withoutTasks) Reset(context.Context) error {
 	s.stop()
 	ctx, stop := context.WithCancel(s.t.Context())
-	east, west := &broker{id: "east"}, &broker{id: "west"}
-	east.other, west.other = west, east
+	east, west := newBrokers()
 	s.stop, s.clusters = stop, map[string]*broker{"east": east, "west": west}
 
 	for _, b := range s.clusters {
@@ -32,7 +31,7 @@ func (s *withoutTasks) Reset(context.Context) error {
 		if err != nil {
 			return err
 		}
-		b.links = h.Cluster()
+		b.use(h.Cluster())
 		go h.Run(ctx, nil)
 	}
 	return nil

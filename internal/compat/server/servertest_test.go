@@ -2,6 +2,7 @@ package main
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -14,6 +15,7 @@ import (
 	"testing"
 
 	"github.com/clusterlink-go/clusterlink/internal/bubble"
+	"github.com/clusterlink-go/clusterlink/internal/compat/server/memlog"
 	"github.com/clusterlink-go/clusterlink/internal/rapidseed"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
@@ -114,8 +116,9 @@ func (s *system) Settle(ctx context.Context) error {
 
 func (s *system) Do(ctx context.Context, call store.Call) store.Reply {
 	b := s.clusters[call.Cluster]
-	var err error
-	switch info, _ := b.read(call.Topic); {
+	info, err := b.log.Describe(ctx, call.Topic)
+	switch {
+	case err != nil:
 	case call.Operation == trace.OpCreateTopic:
 		err = createTopic(ctx, b, call.Body)
 	case call.Operation != trace.OpDeleteTopic && call.Operation != trace.OpProduce:
@@ -125,7 +128,7 @@ func (s *system) Do(ctx context.Context, call store.Call) store.Reply {
 	case call.Operation == trace.OpDeleteTopic:
 		err = b.delete(ctx, call.Topic)
 	default:
-		err = b.produce(ctx, call.Topic, 0, "record")
+		err = b.produce(ctx, call.Topic, 0, nil, []byte("record"))
 	}
 
 	if err != nil {
@@ -142,10 +145,10 @@ func createTopic(ctx context.Context, b *broker, body []byte) error {
 	if err := errors.Join(json.Unmarshal(body, &topic), link.CheckTopic(topic.Name)); err != nil {
 		return err
 	}
-	if info, _ := b.read(topic.Name); info.Exists {
-		return store.ErrTopicExists
+	if info, err := b.log.Describe(ctx, topic.Name); err != nil || info.Exists {
+		return cmp.Or(err, store.ErrTopicExists)
 	}
-	return b.produce(ctx, topic.Name, topic.Partitions-1)
+	return b.create(ctx, topic.Name, topic.Partitions, nil)
 }
 
 // With the other methods it is a servertest.Admin, so that offsets, configs and ACLs are compared too.
@@ -153,7 +156,7 @@ var _ servertest.Admin = (*system)(nil)
 
 func (s *system) CommitOffsets(_ context.Context, cluster, group, name string, offsets []int64) (errs error) {
 	for p, offset := range offsets {
-		errs = errors.Join(errs, s.clusters[cluster].commit(name, position{group, p}, offset))
+		errs = errors.Join(errs, s.clusters[cluster].commit(name, p, group, offset))
 	}
 	return errs
 }
@@ -167,13 +170,12 @@ func (s *system) SetGroupActive(_ context.Context, cluster, group string, active
 }
 
 func (s *system) SetTopicConfig(_ context.Context, cluster, name, key, value string) error {
-	s.clusters[cluster].withTopic(name, func(t *topic) {
-		delete(t.configs, key)
+	return unlessMissing(s.clusters[cluster].log.WithTopic(name, func(t *memlog.Topic) {
+		delete(t.Configs, key)
 		if value != "" {
-			t.configs[key] = value
+			t.Configs[key] = value
 		}
-	})
-	return nil
+	}))
 }
 
 func (s *system) SetACL(ctx context.Context, cluster string, acl validate.ACL, present bool) error {
@@ -184,17 +186,17 @@ func (s *system) SetACL(ctx context.Context, cluster string, acl validate.ACL, p
 }
 
 func (s *system) Offsets(_ context.Context, cluster, group, name string) (offsets []int64, _ error) {
-	s.clusters[cluster].withTopic(name, func(t *topic) {
-		for p := range t.logs {
-			offsets = append(offsets, t.offsets[position{group, p}])
+	err := s.clusters[cluster].log.WithTopic(name, func(t *memlog.Topic) {
+		for _, p := range t.Partitions {
+			offsets = append(offsets, p.Commits[group])
 		}
 	})
-	return offsets, nil
+	return offsets, unlessMissing(err)
 }
 
 func (s *system) TopicConfigs(_ context.Context, cluster, name string) (configs map[string]string, _ error) {
-	s.clusters[cluster].withTopic(name, func(t *topic) { configs = maps.Clone(t.configs) })
-	return configs, nil
+	err := s.clusters[cluster].log.WithTopic(name, func(t *memlog.Topic) { configs = maps.Clone(t.Configs) })
+	return configs, unlessMissing(err)
 }
 
 func (s *system) ACLs(ctx context.Context, cluster string) ([]validate.ACL, error) {

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/internal/bubble"
+	"github.com/clusterlink-go/clusterlink/internal/compat/server/memlog"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/validate"
@@ -36,7 +37,7 @@ func TestTasks(t *testing.T) {
 		east, west := c.clusters["east"], c.clusters["west"]
 		acl := validate.ACL{ResourceType: "TOPIC", PatternType: "LITERAL", Name: "orders", Principal: "User:ann", Host: "*", Operation: "READ", Permission: "ALLOW"}
 		east.acls.Store(acl, true)
-		east.withTopic("orders", func(t *topic) { t.configs["retention.ms"] = "1" })
+		c.check(east.log.WithTopic("orders", func(t *memlog.Topic) { t.Configs["retention.ms"] = "1" }))
 		all := `[{"name":"*","patternType":"LITERAL","filterType":"INCLUDE"}]}`
 		c.call("POST", "west/links?link_name=dr", string(link.NewCreateRequest("bootstrap.servers", "east:9092",
 			"auto.create.mirror.topics.enable", "true", "auto.create.mirror.topics.filters", `{"topicFilters":`+all,

@@ -1,6 +1,6 @@
-// Command twohosts is a cluster in a process of its own, with links to other such processes. It shows
-// [host.NewPeer] and [host.ServePeer] on a real transport, and how an INBOUND half gets its connection
-// (network.go). Its topics have one partition and are kept in memory (log.go).
+// Command twohosts is a cluster in a process of its own, with links to other such processes. It shows how a real
+// transport carries [host.Copier.Source] and [host.ServePeer] (calls.go), and how an INBOUND half gets its connection
+// (network.go). Its topics have one partition, in the log of the tutorial's server.
 //
 //	twohosts CLUSTER-ID PASSWORD
 //
@@ -29,12 +29,12 @@ func main() {
 	if len(os.Args) != 3 {
 		log.Fatal("usage: twohosts CLUSTER-ID PASSWORD")
 	}
-	if err := run(os.Args[1], os.Args[2]); err != nil {
+	if err := run(os.Args[1], newBroker(os.Args[2])); err != nil {
 		log.Fatal(err)
 	}
 }
 
-func run(clusterID, password string) error {
+func run(clusterID string, b *broker) error {
 	ctx, cancel := context.WithCancel(context.Background())
 	defer cancel()
 	go func() {
@@ -42,12 +42,11 @@ func run(clusterID, password string) error {
 		cancel()
 	}()
 
-	b := newBroker(password)
 	h, err := host.New(clusterID, "broker-1", memstore.New(nil), b, nil)
 	if err != nil {
 		return err
 	}
-	b.links = h.Cluster()
+	b.use(h.Cluster())
 
 	clients, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -91,7 +90,12 @@ func handler(clusterID string, b *broker, monitor *host.Monitor) http.Handler {
 		}
 	})
 	mux.HandleFunc("GET /topics/{topic}", func(w http.ResponseWriter, r *http.Request) {
-		json.NewEncoder(w).Encode(b.consume(r.PathValue("topic")))
+		values, err := b.log.Values(r.PathValue("topic"), 0)
+		if err != nil {
+			http.Error(w, err.Error(), http.StatusNotFound)
+			return
+		}
+		json.NewEncoder(w).Encode(values)
 	})
 	mux.HandleFunc("GET /health", func(w http.ResponseWriter, _ *http.Request) {
 		switch status := monitor.Status(); {

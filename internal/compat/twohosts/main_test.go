@@ -8,6 +8,7 @@ import (
 	"flag"
 	"fmt"
 	"io"
+	"log"
 	"net/http"
 	"os"
 	"os/exec"
@@ -20,6 +21,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
+// childEnv makes the test binary a cluster. With the value "translating", the other cluster may be of a released commit.
 const childEnv = "TWOHOSTS_IS_CHILD"
 
 // programs can replace this build of the command, by cluster.
@@ -29,11 +31,20 @@ var programs = map[string]*string{
 }
 
 func TestMain(m *testing.M) {
-	if os.Getenv(childEnv) != "" {
+	switch os.Getenv(childEnv) {
+	case "":
+		os.Exit(m.Run())
+	case "translating":
+		b, err := newTranslatingBroker(os.Args[2])
+		if err == nil {
+			err = run(os.Args[1], b)
+		}
+		if err != nil {
+			log.Fatal(err)
+		}
+	default:
 		main()
-		return
 	}
-	os.Exit(m.Run())
 }
 
 // process is a cluster in another process.
@@ -45,7 +56,11 @@ type process struct {
 
 func startProcess(t *testing.T, id string) *process {
 	p := &process{T: t, id: id, cmd: exec.Command(cmp.Or(*programs[id], os.Args[0]), id, "password of "+id)}
-	p.cmd.Env, p.cmd.Stderr = append(os.Environ(), childEnv+"=1"), t.Output()
+	child := "plain"
+	if *programs["east"] != "" || *programs["west"] != "" {
+		child = "translating"
+	}
+	p.cmd.Env, p.cmd.Stderr = append(os.Environ(), childEnv+"="+child), t.Output()
 	stdin, err := p.cmd.StdinPipe()
 	p.check(err)
 	stdout, err := p.cmd.StdoutPipe()

@@ -14,11 +14,9 @@ import (
 	"net/rpc"
 	"strings"
 	"sync"
-	"time"
 
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
-	"github.com/clusterlink-go/clusterlink/store/host"
 	"github.com/clusterlink-go/clusterlink/validate"
 )
 
@@ -45,8 +43,6 @@ type greeting struct {
 	Serves link.ID
 }
 
-const callTimeout = 5 * time.Second
-
 func newNetwork(b *broker, password string) *network {
 	n := &network{
 		login: sha256.Sum256([]byte(password)), server: rpc.NewServer(),
@@ -56,65 +52,6 @@ func newNetwork(b *broker, password string) *network {
 		panic(err) // the methods of Cluster have the wrong form
 	}
 	return n
-}
-
-// Cluster has the methods that other clusters call.
-type Cluster struct{ broker *broker }
-
-// Peer answers a request of the other cluster's store.
-func (c Cluster) Peer(request []byte, response *[]byte) (err error) {
-	ctx, cancel := context.WithTimeout(context.Background(), callTimeout)
-	defer cancel()
-	*response, err = host.ServePeer(ctx, c.broker.links, request)
-	return err
-}
-
-// Position is an offset of a topic.
-type Position struct {
-	Topic  string
-	Offset int64
-}
-
-// Fetch returns the records from a position on.
-func (c Cluster) Fetch(from Position, segment *Segment) error {
-	*segment = c.broker.read(from.Topic, from.Offset)
-	return nil
-}
-
-func (n *network) peerOf(l *store.Link) store.Peer {
-	return host.NewPeer(func(ctx context.Context, request []byte) ([]byte, error) {
-		return call[[]byte](ctx, n, l, "Cluster.Peer", request)
-	})
-}
-
-func (n *network) fetch(ctx context.Context, l *store.Link, topic string, from int64) (Segment, error) {
-	s, err := call[Segment](ctx, n, l, "Cluster.Fetch", Position{topic, from})
-	if s.Topic.Exists && s.Topic.ID == "" {
-		// Older versions of this command send neither. They can't delete a topic, and their logs begin at 0.
-		s.Topic.ID, s.Topic.StartOffsets = "never-deleted", []int64{0}
-	}
-	return s, err
-}
-
-// call calls a method of the other cluster of a link.
-func call[T any](ctx context.Context, n *network, l *store.Link, method string, argument any) (zero T, _ error) {
-	ctx, cancel := context.WithTimeout(ctx, callTimeout)
-	defer cancel()
-	client, err := n.clientOf(ctx, l)
-	if err != nil {
-		return zero, err
-	}
-
-	var result T
-	select {
-	case <-ctx.Done():
-		return zero, ctx.Err()
-	case done := <-client.Go(method, argument, &result, nil).Done:
-		if errors.Is(done.Error, rpc.ErrShutdown) {
-			n.forget(client)
-		}
-		return result, done.Error
-	}
 }
 
 // clientOf returns the connection that an OUTBOUND half opens, or that an INBOUND half has accepted.
@@ -133,7 +70,7 @@ func (n *network) clientOf(ctx context.Context, l *store.Link) (*rpc.Client, err
 		return opened, nil
 	}
 
-	conn, err := connect(ctx, to, link.ID{})
+	conn, err := open(ctx, to, link.ID{})
 	if err != nil {
 		return nil, err
 	}
@@ -147,6 +84,7 @@ func (n *network) clientOf(ctx context.Context, l *store.Link) (*rpc.Client, err
 	return n.opened[to], nil
 }
 
+// forget closes a connection that has failed, so that the next call opens or awaits another.
 func (n *network) forget(closed *rpc.Client) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -161,7 +99,7 @@ func (n *network) offerConnection(ctx context.Context, l store.Link) error {
 		return nil
 	}
 
-	conn, err := connect(ctx, destinationOf(&l), l.ID)
+	conn, err := open(ctx, destinationOf(&l), l.ID)
 	if err != nil {
 		return err
 	}
@@ -176,10 +114,13 @@ func destinationOf(l *store.Link) destination {
 	return destination{address, sha256.Sum256([]byte(login["password"]))}
 }
 
-func connect(ctx context.Context, to destination, serves link.ID) (net.Conn, error) {
-	conn, err := (&net.Dialer{Timeout: callTimeout}).DialContext(ctx, "tcp", to.address)
+// open connects and logs in. The error matches [store.ErrPeerUnreachable] or [store.ErrPeerRefused].
+func open(ctx context.Context, to destination, serves link.ID) (net.Conn, error) {
+	ctx, cancel := context.WithTimeout(ctx, callTimeout)
+	defer cancel()
+	conn, err := (&net.Dialer{}).DialContext(ctx, "tcp", to.address)
 	if err != nil {
-		return nil, err
+		return nil, fmt.Errorf("%w: %w", store.ErrPeerUnreachable, err)
 	}
 	defer context.AfterFunc(ctx, func() { conn.Close() })()
 
@@ -188,9 +129,13 @@ func connect(ctx context.Context, to destination, serves link.ID) (net.Conn, err
 	if err == nil {
 		err = binary.Read(conn, binary.BigEndian, &welcome)
 	}
-	if err != nil || !welcome {
+	switch {
+	case err != nil:
 		conn.Close()
-		return nil, cmp.Or(err, store.ErrPeerRefused)
+		return nil, fmt.Errorf("%w: %w", store.ErrPeerUnreachable, err)
+	case !welcome:
+		conn.Close()
+		return nil, store.ErrPeerRefused
 	}
 	return conn, nil
 }

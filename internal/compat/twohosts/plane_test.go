@@ -2,11 +2,13 @@ package main
 
 import (
 	"context"
+	"errors"
 	"net"
 	"sync"
 	"testing"
 	"time"
 
+	"github.com/clusterlink-go/clusterlink/internal/compat/server/memlog"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host/hosttest"
 )
@@ -23,6 +25,7 @@ type checked struct {
 var (
 	_ hosttest.Outages  = checked{}
 	_ hosttest.Comparer = checked{}
+	_ hosttest.Trimmer  = checked{} // for such a server, the kit checks the errors of an outage too
 )
 
 func (c checked) LinkConfigs() []string {
@@ -32,19 +35,34 @@ func (c checked) LinkConfigs() []string {
 	}
 }
 
-func (c checked) CreateTopic(_ context.Context, topic string) error {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.create(topic)
-	return nil
-}
+func (c checked) CreateTopic(ctx context.Context, topic string) error { return c.produce(ctx, topic) }
 
 func (c checked) Produce(ctx context.Context, topic, record string) error {
 	return c.produce(ctx, topic, record)
 }
 
 func (c checked) Records(_ context.Context, topic string) ([]string, error) {
-	return c.consume(topic), nil
+	values, err := c.log.Values(topic, 0)
+	if errors.Is(err, memlog.ErrNotFound) {
+		return nil, nil
+	}
+	return values, err
+}
+
+func (c checked) DeleteRecords(ctx context.Context, topic string, partition int, before int64) error {
+	return c.Write(ctx, topic, func() error { return c.log.Trim(ctx, topic, partition, before) })
+}
+
+func (c checked) Entries(_ context.Context, topic string, partition int) (entries []hosttest.Entry, _ error) {
+	err := c.log.WithPartition(topic, partition, func(p *memlog.Partition) {
+		for _, r := range p.Records {
+			entries = append(entries, hosttest.Entry{Offset: r.Offset, Record: string(r.Value)})
+		}
+	})
+	if errors.Is(err, memlog.ErrNotFound) {
+		return nil, nil
+	}
+	return entries, err
 }
 
 func (c checked) SetCut(cut bool) { c.other.setCut(cut) }
@@ -94,7 +112,7 @@ func openChecked(ctx context.Context, east, west *store.Cluster) (_, _ hosttest.
 		}
 
 		b, own := newBroker(planePassword), &cutListener{Listener: listener}
-		b.links = links
+		b.use(links)
 		go b.network.listen(own)
 		context.AfterFunc(ctx, func() {
 			own.Close()

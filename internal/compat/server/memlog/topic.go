@@ -1,0 +1,93 @@
+package memlog
+
+import (
+	"cmp"
+	"math"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+)
+
+// Topic is what a [Log] stores under a name.
+type Topic struct {
+	ID         string // new for each creation, which shows that a topic was replaced
+	Partitions []*Partition
+	Configs    map[string]string
+	state      []byte // belongs to the Copier
+}
+
+// Partition has records in the order of their offsets. It stores its start and end, because any offset may lack a record.
+type Partition struct {
+	Start, End int64
+	Records    []Record
+	Commits    map[string]int64 // the next offset of each consumer group
+}
+
+// Produce appends a record of a producer at the end.
+func (p *Partition) Produce(key, value []byte, now time.Time) {
+	p.Records = append(p.Records, NewRecord(p.End, key, value, now))
+	p.End++
+}
+
+// indexOf returns the number of records below an offset.
+func (p *Partition) indexOf(offset int64) int {
+	i, _ := slices.BinarySearchFunc(p.Records, offset, func(r Record, offset int64) int { return cmp.Compare(r.Offset, offset) })
+	return i
+}
+
+// offsetAt returns the offset of the first record that is not older than t, or else the end.
+func (p *Partition) offsetAt(t time.Time) int64 {
+	if i := slices.IndexFunc(p.Records, func(r Record) bool { return r.UnixMilli >= t.UnixMilli() }); i >= 0 {
+		return p.Records[i].Offset
+	}
+	return p.End
+}
+
+// Trim removes the records below an offset, unless the partition starts later.
+func (p *Partition) Trim(start int64) {
+	p.Records = slices.Delete(p.Records, 0, p.indexOf(start))
+	p.Start, p.End = max(p.Start, start), max(p.End, start)
+}
+
+// Expire applies retention.ms. Without that config, a topic keeps its records.
+func (t *Topic) Expire(now time.Time) {
+	retention := t.duration("retention.ms", -1)
+	if retention < 0 || !t.hasPolicy("delete") {
+		return
+	}
+	for _, p := range t.Partitions {
+		p.Trim(p.offsetAt(now.Add(-retention)))
+	}
+}
+
+// Compact removes each record whose key has a later one, and the tombstones that are older than delete.retention.ms.
+func (t *Topic) Compact(now time.Time) {
+	horizon := now.Add(-t.tombstoneRetention()).UnixMilli()
+	for _, p := range t.Partitions {
+		last := map[string]int64{}
+		for _, r := range p.Records {
+			last[string(r.Key)] = r.Offset
+		}
+		p.Records = slices.DeleteFunc(p.Records, func(r Record) bool {
+			return r.Key != nil && (r.Offset < last[string(r.Key)] || r.Value == nil && r.UnixMilli < horizon)
+		})
+	}
+}
+
+func (t *Topic) hasPolicy(policy string) bool {
+	return strings.Contains(cmp.Or(t.Configs["cleanup.policy"], "delete"), policy)
+}
+
+func (t *Topic) tombstoneRetention() time.Duration {
+	return t.duration("delete.retention.ms", 24*time.Hour)
+}
+
+// duration returns a config in milliseconds, or the default if it is not set to a number.
+func (t *Topic) duration(key string, byDefault time.Duration) time.Duration {
+	ms, err := strconv.ParseInt(t.Configs[key], 10, 64)
+	if err != nil {
+		return byDefault
+	}
+	return time.Duration(min(max(ms, -1), math.MaxInt64/int64(time.Millisecond))) * time.Millisecond
+}

@@ -1,0 +1,87 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/rpc"
+	"time"
+
+	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/host"
+)
+
+// callTimeout limits the work for a request of another cluster, and the wait for its store or for a new connection.
+const callTimeout = 5 * time.Second
+
+// remote is the other cluster of a link. It implements [host.Source].
+type remote struct {
+	network *network
+	link    *store.Link
+}
+
+func (r remote) Describe(ctx context.Context, request host.DescribeRequest) (host.DescribeAnswer, error) {
+	return call[host.DescribeAnswer](ctx, r, "Cluster.Describe", request)
+}
+
+// Read sets no timeout, because the Copier takes that from the configs of the link.
+func (r remote) Read(ctx context.Context, request host.ReadRequest) (host.ReadAnswer, error) {
+	return call[host.ReadAnswer](ctx, r, "Cluster.Read", request)
+}
+
+// peer sends a request of this cluster's store.
+func (r remote) peer(ctx context.Context, request []byte) ([]byte, error) {
+	ctx, cancel := context.WithTimeout(ctx, callTimeout)
+	defer cancel()
+	return call[[]byte](ctx, r, "Cluster.Peer", request)
+}
+
+// call calls a method of the other cluster. It returns when ctx is done, even if the request can't be sent.
+func call[T any](ctx context.Context, to remote, method string, request any) (zero T, _ error) {
+	client, err := to.network.clientOf(ctx, to.link)
+	if err != nil {
+		return zero, err
+	}
+
+	var answer T
+	done := make(chan error, 1)
+	go func() { done <- client.Call(method, request, &answer) }()
+	select {
+	case <-ctx.Done():
+		return zero, ctx.Err()
+	case err = <-done:
+	}
+
+	if _, answered := errors.AsType[rpc.ServerError](err); err == nil || answered {
+		return answer, err
+	}
+	to.network.forget(client)
+	return zero, fmt.Errorf("%w: %w", store.ErrPeerUnreachable, err)
+}
+
+// Cluster has the methods that other clusters call. Each call has a goroutine, so a Read that waits delays no other.
+type Cluster struct{ broker *broker }
+
+// Describe answers the other cluster's Copier.
+func (c Cluster) Describe(request host.DescribeRequest, answer *host.DescribeAnswer) (err error) {
+	ctx, cancel := context.WithTimeout(context.Background(), callTimeout)
+	defer cancel()
+	*answer, err = c.broker.Source().Describe(ctx, request)
+	return err
+}
+
+// Read answers the other cluster's Copier, and may wait for records.
+func (c Cluster) Read(request host.ReadRequest, answer *host.ReadAnswer) (err error) {
+	ctx, cancel := context.WithTimeout(context.Background(), request.MaxWait+callTimeout)
+	defer cancel()
+	*answer, err = c.broker.Source().Read(ctx, request)
+	return err
+}
+
+// Peer answers the other cluster's store.
+func (c Cluster) Peer(request []byte, answer *[]byte) (err error) {
+	ctx, cancel := context.WithTimeout(context.Background(), callTimeout)
+	defer cancel()
+	*answer, err = host.ServePeer(ctx, c.broker.links, request)
+	return err
+}
