@@ -2,7 +2,9 @@ package hosttest
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/store/host"
@@ -33,4 +35,57 @@ func offersTimestamps(ctx context.Context, p *pair) error {
 		return fmt.Errorf("%w host.TimedLog", errNotOffered)
 	}
 	return err
+}
+
+// explainForCopier adds to a fault of a server with a Copier where to look, because the messages name the duties.
+func (p *pair) explainForCopier(fault error) error {
+	if _, ok := p.west.server.(interface{ Source() host.Source }); !ok || isSkipped(fault) {
+		return fault
+	}
+	return fmt.Errorf("%w; the duties are those of host.Copier, so look for the cause in the server's Log, in its Source, "+
+		"or in a change of a topic outside the Copier's methods", fault)
+}
+
+// keepsRulesOfLog is a story for the rules of a [host.Log] whose breach would show only by chance in the other checks.
+func keepsRulesOfLog(source, _ log) []step {
+	if _, ok := source.server.(copying); !ok {
+		return nil
+	}
+	return []step{source.create("a", "b"), source.readsOneEntry, source.leavesDescriptionsAlone}
+}
+
+// readsOneEntry reads with too little room for an entry. If the log returned none, a compacted topic would seem to
+// have a gap up to its end.
+func (l log) readsOneEntry(ctx context.Context) error {
+	source := l.server.(copying).Source()
+	described, err := source.Describe(ctx, host.DescribeRequest{Topics: []host.TopicQuery{{Name: l.name}}})
+	topic := described.Topics[l.name]
+	if err != nil || l.index >= len(topic.Leaders) {
+		return errors.Join(fmt.Errorf("the Source of %s does not describe the topic: %v", l.id, topic.Reason), err)
+	}
+
+	span := host.Span{Topic: l.name, Partition: l.index, TopicID: topic.ID, Leader: topic.Leaders[l.index], MaxBytes: 1}
+	answer, err := source.Read(ctx, host.ReadRequest{Spans: []host.Span{span}, MaxBytes: 1})
+	if err == nil && (len(answer.Chunks) == 0 || len(answer.Chunks[0].Entries) == 0) {
+		err = fmt.Errorf("Log.Read of %s must return the first entry even if that is larger than maxBytes", l.id)
+	}
+	return err
+}
+
+// leavesDescriptionsAlone fails if a description changes with the log. The Copier compares those from before and after
+// a change, and edits them.
+func (l log) leavesDescriptionsAlone(ctx context.Context) error {
+	info, err := l.describe(ctx)
+	if err != nil {
+		return err
+	}
+	starts, ends := slices.Clone(info.StartOffsets), slices.Clone(info.EndOffsets)
+
+	if err := inOrder(ctx, l.produce("c"), l.deleteBefore(1), l.spans("Log.Describe does not show a change", 1, 3)); err != nil {
+		return err
+	}
+	if !slices.Equal(info.StartOffsets, starts) || !slices.Equal(info.EndOffsets, ends) {
+		return fmt.Errorf("Log.Describe of %s must return new slices: its result has changed with the log", l.id)
+	}
+	return nil
 }

@@ -25,6 +25,7 @@ func checkGuards(ctx context.Context, p *pair) error {
 			return []step{mirror.isReadOnly, whileStoreFails(mirror.rejectsClients("while the store fails"))}
 		}),
 		p.logStory("limited", "the configs of a mirror topic have limits for producers", passesLimits),
+		p.logStory("copier", "a Copier reads its log", keepsRulesOfLog),
 		p.logStory("taken", "a client creates a mirror topic that was not fetched yet", func(source, mirror log) []step {
 			create := func(ctx context.Context) error { return mirror.server.CreateTopic(ctx, mirror.name) }
 			return []step{source.createTopic, mirror.skipFetch, mirror.createMirror, mirror.quiet, mirror.rejects("CreateTopic", "for a mirror topic", create)}
@@ -58,7 +59,7 @@ func (t *topic) hasID(ctx context.Context) error {
 func (t *topic) rejects(method, when string, call func(context.Context) error) step {
 	return func(ctx context.Context) error {
 		if t.accepts(ctx, call) {
-			return fmt.Errorf("%s of %s succeeds %s: it must ask the store or the Gate, like a producer", method, t.id, when)
+			return fmt.Errorf("%s of %s succeeds %s: like a producer, it must go through Copier.Write, or ask the Gate or the store", method, t.id, when)
 		}
 		return nil
 	}

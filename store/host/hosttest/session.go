@@ -143,7 +143,7 @@ func (s *session) run(ctx context.Context, c check) (err error) {
 		return nil
 	}
 	s.locked(func() { s.failed = s.failed || !isSkipped(err) })
-	return err
+	return p.explainForCopier(err)
 }
 
 // close ends the servers when all checks have returned. It returns no error if a check has.
