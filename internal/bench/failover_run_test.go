@@ -9,6 +9,7 @@ import (
 
 func init() {
 	run := func(ctx context.Context, c *store.Cluster, fetching func()) error {
+		//lint:ignore SA1019 it measures the host without the checks that a Host adds for its server
 		return host.Run(ctx, c, emptyPlane{func(string) { fetching() }}, nil)
 	}
 	failoverWays = append(failoverWays, failoverWay{"run", hostedBy(run)})

@@ -147,6 +147,7 @@ func (r *region) run(t *testing.T) {
 	}}
 
 	ended := make(chan error)
+	//lint:ignore SA1019 it measures the host without the checks that a Host adds for its server
 	go func() { ended <- host.Run(t.Context(), r.cluster, plane, nil) }()
 	t.Cleanup(func() { must(t, <-ended) })
 }

@@ -125,6 +125,7 @@ func playDuels(t *testing.T, first, count int, seen *sync.Map) {
 	t.Cleanup(running.Wait)
 	for _, s := range []*realServer{east, west} {
 		running.Go(func() {
+			//lint:ignore SA1019 the test brings its own cluster and a data plane that is no host.Server
 			if err := host.Run(t.Context(), s.cluster, s, &host.Options{Monitor: &s.monitor, ChecksGaps: true, OffsetsAt: s.offsetsAt}); err != nil {
 				t.Error(err)
 			}

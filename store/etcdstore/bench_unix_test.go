@@ -36,6 +36,7 @@ func BenchmarkIdleHosts(b *testing.B) {
 				c, err := store.New("west", open(b, client, ""), &store.Options{Host: fmt.Sprint("host-", i), Logger: slog.New(slog.DiscardHandler)})
 				must(b, err)
 				hosts.Go(func() {
+					//lint:ignore SA1019 the test brings its own cluster and a data plane that is no host.Server
 					if err := host.Run(b.Context(), c, struct{ host.DataPlane }{}, nil); err != nil {
 						b.Error(err)
 					}

@@ -62,7 +62,7 @@ func TestASealedBackupIsLoadedOnlyWithItsKey(t *testing.T) {
 		return &store.Options{Keyring: keys}
 	}
 
-	h, err := host.New("east", "process-1", memstore.New(nil), &emptyServer{}, withKey(1))
+	h, err := host.New("east", "process-1", memstore.New(nil), &smallServer{}, withKey(1))
 	check(err)
 	request := link.NewCreateRequest(
 		"bootstrap.servers", "west.example.com:9092", "security.protocol", "SASL_SSL", "sasl.mechanism", "PLAIN", "sasl.jaas.config", login,
@@ -73,7 +73,7 @@ func TestASealedBackupIsLoadedOnlyWithItsKey(t *testing.T) {
 
 	backend := memstore.New(nil)
 	for name, opts := range map[string]*store.Options{"no keyring": nil, "another key": withKey(2)} {
-		if _, err := load(ctx, path, backend, &emptyServer{}, opts); !errors.Is(err, store.ErrSealed) {
+		if _, err := load(ctx, path, backend, &smallServer{}, opts); !errors.Is(err, store.ErrSealed) {
 			t.Errorf("%s: %v, want ErrSealed", name, err)
 		}
 	}
@@ -93,7 +93,7 @@ func TestASealedBackupIsLoadedOnlyWithItsKey(t *testing.T) {
 
 // loginRecorder is a server that remembers the login of a link, and reaches no other cluster.
 type loginRecorder struct {
-	emptyServer
+	smallServer
 	login string
 }
 

@@ -1,24 +1,22 @@
-// Package host runs the cluster links of a server. The server implements [Server]: its log, its topics, its connection
-// to other clusters, and the reads and writes of [Tasks]. A [Host] does the rest: it calls the log when a duty is due,
-// reports the result to the [store.Cluster], talks to the other cluster, probes links, enforces deadlines, creates
-// mirror topics, copies offsets, configs and ACLs, and repeats what fails.
+// Package host runs the cluster links of a server. A [Copier] copies records into the server's [Log], and decides who may
+// write to that log. A [Host] calls it when a duty is due, talks to the other cluster, creates mirror topics, copies
+// offsets, configs and ACLs by the server's [Tasks], and repeats what fails.
 //
+//	server.Copier = host.NewCopier(log, connect)
 //	h, err := host.New("west", "broker-1", backend, server, &store.Options{Edition: edition})
 //	…
-//	server.links = h.Cluster() // answers the API, and tells whether producers may write
-//	err = h.Run(ctx, nil)      // meanwhile, h.Monitor() has the health
+//	server.Bind(h.Cluster()) // the cluster also answers the API
+//	err = h.Run(ctx, nil)    // meanwhile, h.Monitor() has the health
 //
-// A Host has every protection on. The function [Run] does the same work for a server that sets each one itself.
-// A server with its own scheduler uses [store.Cluster.Work] and [store.Cluster.Done] instead.
+// Read [Copier], [Log] and [Server] first. If the other cluster is in another process, the server's transport carries the
+// calls of a [Source], and the bytes of [NewPeer] and [ServePeer]. Package store/host/hosttest checks a log and its tasks,
+// package store/servertest the API of a whole server.
 //
-// Read [Server] first, then [DataPlane] for the five duties, [Gate] for producers, and [Job.CheckSource] for copying.
+// A cluster in which several processes store topics implements [DataPlane] itself, with a [Gate] for producers and
+// [Job.CheckSource] for copying. A server with its own scheduler uses [store.Cluster.Work] and [store.Cluster.Done].
 //
-// If the other cluster of a link is in another process, [NewPeer] and [ServePeer] carry the requests
-// between the two over any transport of bytes. Package store/host/hosttest checks a data plane and its
-// tasks, package store/servertest the API of a whole server.
-//
-// In the repository, store/SERVER.md builds a server step by step. store/LOGS.md adds retention and compaction, and
-// store/KAFKA.md adds Apache Kafka as a source.
+// In the repository, store/SERVER.md builds a server step by step, store/KAFKA.md adds Apache Kafka as a source, and
+// store/PLANE.md is for the authors of a data plane.
 //
 // # The first copy
 //

@@ -14,7 +14,7 @@ import (
 // Lags implements [store.Lags] with the end offsets that [Job.CheckSource] got last. A Fetch or Drain that returns
 // nil has copied up to them. Lags reads nothing, and a lag that is not known is absent:
 //
-//   - for a topic that this call of [Run] has not fetched, so a server with several processes asks each;
+//   - for a topic that this call of [Host.Run] has not fetched, so a server with several processes asks each;
 //   - for a topic that is paused, FAILED or cut off from its source, or whose Fetch fails before the logs are compared;
 //   - for a partition whose end is unknown;
 //   - if the source has StartOffsets, and a Fetch that still runs has not called CheckSource for a minute, unless a

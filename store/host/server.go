@@ -10,9 +10,10 @@ import (
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
 
-// Server is all that a server supplies to run cluster links safely; see [New]. Its methods are called concurrently.
+// Server is all that a server supplies to run cluster links safely; see [New]. Its methods are called concurrently. A
+// server that embeds a [Copier] writes only Dial, GroupActive and Tasks.
 //
-// A [Host] is stricter than [Run]. Each of these is an error, which the API and the [Monitor] show, and which
+// For a server with its own data plane, each of these is an error, which the API and the [Monitor] show, and which
 // keeps records from being copied and a verb from ending:
 //
 //   - An existing topic lacks its ID, or a start or an end for one of its partitions. That applies to the result of
@@ -20,7 +21,7 @@ import (
 //   - Fetch or Drain returns nil, although no call of [Job.CheckSource] has accepted the logs.
 //   - Drain returns no ends, or Truncate no id.
 //
-// The server itself must reject producers of a read-only topic, and apply [Job.Positions]. A Host can't see that, but
+// Such a server must reject producers of a read-only topic, and apply [Job.Positions]. A Host can't see that, but
 // package hosttest can. A Server may also be a [store.CollisionFinder].
 type Server interface {
 	DataPlane
@@ -100,8 +101,24 @@ func (h *Host) Cluster() *store.Cluster { return h.cluster }
 // Monitor returns the monitor of [Host.Run], for a health check.
 func (h *Host) Monitor() *Monitor { return &h.monitor }
 
-// Run does this process's share of the work until ctx is done, and returns as the function [Run] does. It may be called
-// again after it has returned.
+// Run does this process's share of the work until ctx is done. It must be the only caller of [store.Cluster.Work], and may
+// be called again after it has returned.
+//
+// It calls the server for the duties of the log and reports the results, sends requests to other clusters,
+// probes each link every availability.check.ms, enforces deadlines, and looks for topics about whose
+// roles the two clusters disagree. Old work for a topic has returned before new work for it begins.
+//
+// Whatever fails or panics is repeated, with pauses that grow to 5 seconds; a [Monitor] shows it meanwhile.
+// Work that fails with [store.ErrPeerUnreachable] or [store.ErrPeerRefused] has one back-off and one warning
+// for each link: one topic at a time tries again, and the others follow when it succeeds. If the process was
+// suspended or cut off from the store, Run begins again by itself.
+//
+// From its start, the cluster commits changes of mirror topics in batches, unless [store.Options].MaxBatch
+// is 1. So events of [store.Cluster.Watch] can share revisions: see [store.WatchEvent].
+//
+// Run returns when all its calls have returned. The error is nil if ctx is done. It matches
+// [kv.ErrConflict] if another process has started with the same name, [kv.ErrClosed] if the backend was
+// closed, and [store.ErrInvalidRequest] if an argument is wrong.
 //
 // opts may be nil. Its Monitor, GroupActive, PrefixOfSource and Tasks must not be set, because they are those of the
 // Host and its [Server]. A nil Logger is the cluster's.
@@ -116,5 +133,5 @@ func (h *Host) Run(ctx context.Context, opts *Options) error {
 
 	o.Monitor, o.Tasks, o.Logger = &h.monitor, &h.tasks, cmp.Or(o.Logger, h.logger)
 	o.GroupActive, o.PrefixOfSource = h.server.GroupActive, h.server.PrefixOfSource
-	return Run(ctx, h.cluster, checkedPlane{h.server}, &o)
+	return run(ctx, h.cluster, checkedPlane{h.server}, &o)
 }

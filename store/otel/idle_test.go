@@ -20,6 +20,7 @@ import (
 // The polls and heartbeats of a host belong to no operation.
 func TestIdleHostBeginsNoTraces(t *testing.T) {
 	run := func(ctx context.Context, c *store.Cluster) error {
+		//lint:ignore SA1019 the test brings its own cluster and a data plane that is no host.Server
 		return host.Run(ctx, c, struct{ host.DataPlane }{}, nil)
 	}
 	loop := func(ctx context.Context, c *store.Cluster) error {

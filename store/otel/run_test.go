@@ -86,6 +86,7 @@ func TestMetricsOfRun(t *testing.T) {
 		for s, opts := range map[*server]*host.Options{east: nil, west: {Monitor: &monitor}} {
 			must(s.cluster.CreateLink(ctx, "dr", link.NewCreateRequest("link.mode", "BIDIRECTIONAL", "bootstrap.servers", "other:9092"), nil))
 			runs.Go(func() {
+				//lint:ignore SA1019 the test brings its own cluster and a data plane that is no host.Server
 				if err := host.Run(ctx, s.cluster, s, opts); err != nil {
 					t.Error(err)
 				}

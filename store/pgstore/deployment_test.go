@@ -112,6 +112,7 @@ func newDrill(t *testing.T, synchronous bool, topics []string) *drill {
 	t.Cleanup(hosts.Wait)
 	for i, c := range d.clusters {
 		hosts.Go(func() {
+			//lint:ignore SA1019 the test brings its own cluster and a data plane that is no host.Server
 			if err := host.Run(t.Context(), c, &plane{permits: d.permits}, nil); err != nil {
 				t.Errorf("host %d: %v", i, err)
 			}

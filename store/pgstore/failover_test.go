@@ -130,6 +130,7 @@ func TestFailoverWhileServerIsKilled(t *testing.T) {
 	defer cancel()
 	for i, c := range clusters {
 		hosts.Go(func() {
+			//lint:ignore SA1019 the test brings its own cluster and a data plane that is no host.Server
 			if err := host.Run(ctx, c, planes[i], nil); err != nil {
 				t.Errorf("host %d: %v", i, err)
 			}

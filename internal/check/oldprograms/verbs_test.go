@@ -30,6 +30,7 @@ var loops = map[string]func(ctx context.Context, s *server) error{
 			return err
 		})
 	},
+	//lint:ignore SA1019 old programs call it
 	"Run": func(ctx context.Context, s *server) error { return host.Run(ctx, s.cluster, plane{s}, nil) },
 }
 

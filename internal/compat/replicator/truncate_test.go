@@ -139,6 +139,7 @@ type withoutTasks struct{ resuming }
 
 func (h withoutTasks) Run(ctx context.Context) error {
 	tasks := &host.Tasks{Own: link.TaskNames()}
+	//lint:ignore SA1019 servers that still call it must keep working
 	return host.Run(ctx, h.Store, h.Host, &host.Options{Logger: h.Log, GroupActive: h.GroupActive, Tasks: tasks, ChecksGaps: true})
 }
 

@@ -173,6 +173,7 @@ func (c *cluster) resumingHost(name string, backend kv.Backend) resuming {
 }
 
 func (h resuming) Run(ctx context.Context) error {
+	//lint:ignore SA1019 servers that still call it must keep working
 	return host.Run(ctx, h.Store, h.Host, &host.Options{
 		Logger: h.Log, GroupActive: h.GroupActive, PrefixOfSource: h.PrefixOfSource, Tasks: h.Tasks(), ChecksGaps: true,
 	})

@@ -1,7 +1,7 @@
 // Package hosttest checks that a server's [host.DataPlane] neither loses nor adds records, and that its [host.Tasks]
 // read and write the right data: [Run] in a test, [Check] anywhere else.
 //
-// The checks connect two new servers by links, and let [host.Run] work for them. They call each method of the data
+// The checks connect two new servers by links, and let a host work for them. They call each method of the data
 // plane again after it has succeeded, and once more when its job is long overtaken. Everywhere, records have bytes that
 // are no text, unless the server rejects those, and the names of topics, links and groups are drawn from awkward forms.
 //
@@ -131,20 +131,20 @@ type Outages interface {
 type Comparer interface {
 	Server
 
-	// PrefixOfSource is what the server gives to [host.Run].
+	// PrefixOfSource is what the server gives to its host.
 	PrefixOfSource(ctx context.Context, job *host.Job) (bool, error)
 }
 
 // TaskServer is a [Server] with [host.Tasks]. The functions that it has are called directly, and checked against their
 // documentation: which cluster they read, that they change what is named and nothing else, and that a missing topic
 // does not keep them from the others. They list 2 100 topics, groups and ACLs with awkward names, and get calls as large as
-// those of [host.Run]. An unusual config, ACL or offset may be rejected; if it is accepted, both servers must read it
+// those of a host. An unusual config, ACL or offset may be rejected; if it is accepted, both servers must read it
 // unchanged. With Offsets, Stop and Truncate must lower offsets. With ConfigsWithDefaults, Fetch and Drain must create a
 // topic with the configs of its job.
 type TaskServer interface {
 	Server
 
-	// Tasks returns what the server gives to [host.Run].
+	// Tasks returns what the server gives to its host.
 	Tasks() *host.Tasks
 }
 
@@ -160,7 +160,7 @@ type Consumers interface {
 }
 
 // Open starts two servers without topics, which end when ctx is done. It is called again only after that. They must learn from these clusters
-// whether producers may write, and must not call [host.Run]. The ids of the clusters are "east" and "west".
+// whether producers may write, and must not run a host. The ids of the clusters are "east" and "west".
 //
 // The clusters have a [store.Dialer] of the kit, so the server's own is not checked. Open connects the two
 // servers for their records and tasks.

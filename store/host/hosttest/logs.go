@@ -59,7 +59,7 @@ type Compactor interface {
 	// Compact removes all tombstones of a topic, however new, and each record whose key has a later one. Unlike
 	// Kafka, it does not spare a tombstone that is the last record of a log.
 	Compact(ctx context.Context, topic string) error
-	// ChecksGaps is what the server gives to [host.Run]. Without it, the check waits 11 seconds.
+	// ChecksGaps is what the server gives to its host. Without it, the check waits 11 seconds.
 	ChecksGaps() bool
 }
 
@@ -78,7 +78,7 @@ type Elector interface {
 type Seeker interface {
 	Trimmer
 
-	// OffsetsAt is what the server gives to [host.Run].
+	// OffsetsAt is what the server gives to its host.
 	OffsetsAt(ctx context.Context, job *host.Job, at time.Time) ([]int64, error)
 }
 

@@ -169,6 +169,7 @@ func (s *side) openWorker() (err error) {
 		if server, ok := s.server.(groupWatcher); ok {
 			opts.GroupActive = server.GroupActive
 		}
+		//lint:ignore SA1019 the kit also checks the servers that call it
 		return host.Run(ctx, s.cluster, s.plane, opts)
 	}
 	s.cluster, err = store.New(s.id, backend, &store.Options{Host: "worker", Dialer: s, Topics: s})

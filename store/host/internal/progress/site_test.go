@@ -337,6 +337,7 @@ func (p *process) openForRun(opts *store.Options) (err error) {
 		if p.Server != bareServer {
 			o.PrefixOfSource, o.GroupActive = p.PrefixOfSource, p.GroupActive
 		}
+		//lint:ignore SA1019 servers that still call it must keep working
 		return host.Run(ctx, p.cluster, p, o)
 	}
 

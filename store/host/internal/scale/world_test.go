@@ -122,6 +122,7 @@ func newWorld(t *testing.T, s setting) *world {
 	for _, s := range sites {
 		running.Go(func() {
 			plane := &fakeplane.Script{Do: s.doDuty, Drained: []int64{0}, Stopped: []int64{0}}
+			//lint:ignore SA1019 the test brings its own cluster and a data plane that is no host.Server
 			if err := host.Run(ctx, s.cluster, plane, &host.Options{Concurrency: w.concurrency, Monitor: &s.monitor}); err != nil {
 				t.Error(err)
 			}
