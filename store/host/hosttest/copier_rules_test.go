@@ -20,6 +20,7 @@ import (
 var brokenRules = []planted{
 	{"a new topic has the id of the deleted one", "replacements", "the source topic is replaced"},
 	{"no topic is Compacted", "logs/compaction", "returns Compacted false"},
+	{"only compacted topics have a TombstoneRetention", "logs/compaction", "must set TombstoneRetention"},
 	{"Describe returns the same slices each time", "logs/guards", "must return new slices"},
 	{"Append stores text", "histories", "instead of"},
 	{"Append has the limits of producers", "logs/guards", "applies the limits for producers"},
@@ -35,6 +36,7 @@ var brokenRules = []planted{
 	{"DeleteRecords is outside Write", "logs/guards", "DeleteRecords of west succeeds"},
 	{"the function of Write calls the Copier", "fetch", "waiting for the lock of topic"},
 	{"DeleteTopic is outside Delete", "deletions", "is deleted"},
+	{"the cleaner is outside Compact", "logs/compaction", "must set WasCompacted"},
 	{"the cleaner raises the start", "logs/compaction", "instead of"},
 	{"the cleaner lowers the end", "logs/compaction", "instead of"},
 	{"configs are outside WriteTask", "logs/guards", "AlterTopicConfigs has changed"},
