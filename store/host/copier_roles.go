@@ -129,7 +129,7 @@ func (c *Copier) beginOwnRecords(ctx context.Context, t *localTopic, info *store
 	state.SourceEpochs, state.StopEnds = nil, nil
 	state.beginEpoch(info.EndOffsets, time.Now())
 
-	if log, ok := c.log.(TransactionLog); ok && mayHaveOpenTransactions(info) && state.Copying {
+	if log, ok := c.log.(TransactionLog); ok && state.Copying { // a stable offset is never below the start, so it may not show that one
 		if err := c.save(ctx, t, state); err != nil {
 			return err
 		}

@@ -1,29 +1,37 @@
 package kafkasource
 
 import (
+	"bytes"
+	"cmp"
 	"encoding/binary"
 	"errors"
 	"fmt"
 	"hash/crc32"
+	"math"
+	"slices"
 	"time"
 
+	"github.com/clusterlink-go/clusterlink/store/host"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
 // Batch is a record batch in Kafka's format 2, byte for byte as the broker has it. Its methods need a whole batch,
-// such as one of [SplitBatches].
+// such as the Data of an entry in the view [Everything].
 type Batch []byte
 
 // The positions of the fields of a batch.
 const (
 	lengthAt, epochAt, magicAt, checksumAt, attributesAt = 8, 12, 16, 17, 21
-	lastDeltaAt, producerAt, producerEpochAt, countAt    = 23, 43, 51, 57
-	recordsAt                                            = 61
+	lastDeltaAt, lastTimeAt, producerAt, producerEpochAt = 23, 35, 43, 51
+	sequenceAt, countAt, recordsAt                       = 53, 57, 61
 )
 
 // The attributes of a batch of a transaction, and of its marker.
 const transactional, control = 0x10, 0x20
+
+// logAppendTime is the attribute of a batch whose timestamps the broker has set.
+const logAppendTime = 0x08
 
 var (
 	castagnoli   = crc32.MakeTable(crc32.Castagnoli)
@@ -52,6 +60,63 @@ func (b Batch) Transactional() bool { return b[attributesAt+1]&transactional != 
 
 // Control reports whether the batch is for brokers, such as a marker. Consumers don't see its records.
 func (b Batch) Control() bool { return b[attributesAt+1]&control != 0 }
+
+// Entry returns the batch for a [host.BatchLog].
+func (b Batch) Entry() host.Entry {
+	offsets := b.Next() - b.First()
+	return host.Entry{Offset: b.First(), LastDelta: offsets - 1, Sparse: int64(b.Count()) < offsets, Data: b}
+}
+
+// Part returns the batch without its offsets below from, and without those from until on. One offset must be left. The
+// result is not compressed, unless it is the whole batch.
+func (b Batch) Part(from, until int64) (Batch, error) {
+	from, until = max(from, b.First()), min(until, b.Next())
+	if from == b.First() && until == b.Next() {
+		return b, nil
+	}
+	records, err := b.Records()
+	if err != nil {
+		return nil, err
+	}
+	var header kmsg.RecordBatch
+	if err := header.ReadFrom(b); err != nil {
+		return nil, err
+	}
+
+	if header.FirstSequence >= 0 {
+		header.FirstSequence = (header.FirstSequence + int32(from-b.First())) & math.MaxInt32
+	}
+	header.FirstOffset, header.LastOffsetDelta = from, int32(until-from-1)
+	header.Attributes &= logAppendTime | transactional | control
+	records = slices.DeleteFunc(records, func(r *kgo.Record) bool { return r.Offset < from || r.Offset >= until })
+	return encode(header, records, func(i int) int64 { return records[i].Offset - from }), nil
+}
+
+// CompareBatches is [host.BatchLog].CompareEntries. It compares the records that both batches have, since compaction may
+// have removed others.
+func CompareBatches(own, source Batch, from, until int64) (result host.CutComparison, _ error) {
+	ours, err := own.Records()
+	if err != nil {
+		return result, err
+	}
+	theirs, err := source.Records()
+	if err != nil {
+		return result, err
+	}
+
+	for _, r := range theirs {
+		i, found := slices.BinarySearchFunc(ours, r.Offset, func(r *kgo.Record, offset int64) int { return cmp.Compare(r.Offset, offset) })
+		if !found || r.Offset < from || r.Offset >= until {
+			continue
+		}
+		result.Shared = true
+		if !bytes.Equal(EncodeRecord(ours[i]).Data, EncodeRecord(r).Data) {
+			result.Differs, result.Offset = true, r.Offset
+			break
+		}
+	}
+	return result, nil
+}
 
 // Marker is the end of a transaction.
 type Marker int
@@ -83,7 +148,7 @@ func (b Batch) Marker() (Marker, error) {
 
 // Records decodes the records, also that of a marker. They may share memory with the batch.
 func (b Batch) Records() ([]*kgo.Record, error) {
-	return decode(kgo.ProcessFetchPartitionOpts{KeepControlRecords: true}, &kmsg.FetchResponseTopicPartition{RecordBatches: b}, b.Next())
+	return decode(kgo.ProcessFetchPartitionOpts{Offset: b.First(), KeepControlRecords: true}, &kmsg.FetchResponseTopicPartition{RecordBatches: b}, b.Next())
 }
 
 // decode fails unless it gets as far as next: the client would skip a damaged batch after a sound one in silence.
@@ -145,7 +210,7 @@ func NewBatch(offset int64, epoch int32, records ...*kgo.Record) (Batch, error) 
 	if len(records) == 0 {
 		return nil, errors.New("a new batch needs a record")
 	}
-	return encode(kmsg.RecordBatch{FirstOffset: offset, PartitionLeaderEpoch: epoch, ProducerID: -1, ProducerEpoch: -1}, records), nil
+	return encodeNew(kmsg.RecordBatch{FirstOffset: offset, PartitionLeaderEpoch: epoch, ProducerID: -1, ProducerEpoch: -1}, records), nil
 }
 
 // NewAbortMarker returns the marker that aborts the transaction to which a batch belongs.
@@ -155,27 +220,35 @@ func NewAbortMarker(offset int64, epoch int32, of Batch, at time.Time) Batch {
 		ProducerID: of.Producer(), ProducerEpoch: int16(binary.BigEndian.Uint16(of[producerEpochAt:])),
 	}
 	// The key has a version and the type, the value a version and the epoch of the coordinator.
-	return encode(header, []*kgo.Record{{Key: make([]byte, 4), Value: make([]byte, 6), Timestamp: at}})
+	return encodeNew(header, []*kgo.Record{{Key: make([]byte, 4), Value: make([]byte, 6), Timestamp: at}})
 }
 
-func encode(b kmsg.RecordBatch, records []*kgo.Record) Batch {
-	b.Magic, b.FirstSequence = 2, -1
-	b.NumRecords, b.LastOffsetDelta = int32(len(records)), int32(len(records)-1)
-	b.FirstTimestamp = records[0].Timestamp.UnixMilli()
-	b.MaxTimestamp = b.FirstTimestamp
+func encodeNew(b kmsg.RecordBatch, records []*kgo.Record) Batch {
+	b.Magic, b.FirstSequence, b.LastOffsetDelta = 2, -1, int32(len(records)-1)
+	return encode(b, records, func(i int) int64 { return int64(i) })
+}
+
+// encode returns a batch with a header and these records. delta returns the distance of a record from the first offset.
+func encode(b kmsg.RecordBatch, records []*kgo.Record, delta func(i int) int64) Batch {
+	b.NumRecords, b.Records = int32(len(records)), nil
 	for i, r := range records {
 		at := r.Timestamp.UnixMilli()
-		b.MaxTimestamp = max(b.MaxTimestamp, at)
-		record := kmsg.Record{TimestampDelta64: at - b.FirstTimestamp, OffsetDelta: int32(i), Key: r.Key, Value: r.Value}
-		for _, h := range r.Headers {
-			record.Headers = append(record.Headers, kmsg.Header(h))
+		if i == 0 {
+			b.FirstTimestamp, b.MaxTimestamp = at, at
 		}
-		record.Length = int32(len(record.AppendTo(nil)) - 1) // minus the byte for the length itself
-		b.Records = record.AppendTo(b.Records)
+		b.MaxTimestamp = max(b.MaxTimestamp, at)
+		b.Records = appendRecord(b.Records, kmsg.Record{TimestampDelta64: at - b.FirstTimestamp, OffsetDelta: int32(delta(i))}, r)
 	}
 
 	b.Length = int32(recordsAt - epochAt + len(b.Records))
 	raw := b.AppendTo(nil)
 	binary.BigEndian.PutUint32(raw[checksumAt:], crc32.Checksum(raw[attributesAt:], castagnoli))
 	return raw
+}
+
+// appendRecord appends a record with the key, value and headers of r.
+func appendRecord(data []byte, record kmsg.Record, r *kgo.Record) []byte {
+	setContent(&record, r)
+	record.Length = int32(len(record.AppendTo(nil)) - 1) // minus the byte for the length itself
+	return record.AppendTo(data)
 }

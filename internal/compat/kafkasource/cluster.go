@@ -20,9 +20,22 @@ import (
 	"github.com/twmb/franz-go/pkg/kversion"
 )
 
-// requestTimeout is how long one broker may need for a small request. Then another one is asked, or the offsets of its
-// partitions are unknown.
-const requestTimeout = 4 * time.Second
+// defaultTimeout limits a call whose context has no deadline, except for reads of records.
+const defaultTimeout = 30 * time.Second
+
+func timeLeft(ctx context.Context) time.Duration {
+	if deadline, ok := ctx.Deadline(); ok {
+		return time.Until(deadline)
+	}
+	return defaultTimeout
+}
+
+// brokerTimeout returns how long one broker may need for one of the requests of a call. Then another broker is asked, or
+// the offsets of its partitions are unknown.
+func brokerTimeout(ctx context.Context) time.Duration {
+	left := timeLeft(ctx)
+	return min(max(left/6, 4*time.Second), left/2)
+}
 
 // Cluster is a client of a Kafka cluster. It is safe for concurrent use. The errors of its methods are those of
 // [Explain].
@@ -30,7 +43,7 @@ type Cluster struct {
 	Client *kgo.Client
 	Admin  *kadm.Client
 
-	opts []kgo.Opt
+	fetchers *fetchers
 }
 
 // Connect returns a client. It sends nothing. The caller must call Close.
@@ -39,11 +52,12 @@ func Connect(opts ...kgo.Opt) (*Cluster, error) {
 		kgo.RetryTimeout(5 * time.Second), kgo.MetadataMinAge(50 * time.Millisecond), kgo.DisableFetchSessions(), kgo.DisableClientMetrics(),
 		kgo.MaxVersions(versionsWithNamedOffsets()),
 	}
-	client, err := kgo.NewClient(append(defaults, opts...)...)
+	opts = append(defaults, opts...)
+	client, err := kgo.NewClient(opts...)
 	if err != nil {
 		return nil, err
 	}
-	return &Cluster{Client: client, Admin: kadm.NewClient(client), opts: slices.Clone(opts)}, nil
+	return &Cluster{Client: client, Admin: kadm.NewClient(client), fetchers: &fetchers{opts: opts}}, nil
 }
 
 // versionsWithNamedOffsets returns the newest versions in which the offsets of groups have the names of their topics.
@@ -57,23 +71,23 @@ func versionsWithNamedOffsets() *kversion.Versions {
 }
 
 // Close closes the connections.
-func (c *Cluster) Close() { c.Client.Close() }
+func (c *Cluster) Close() {
+	c.Client.Close()
+	c.fetchers.close()
+}
 
 // ID asks a broker for the id of its cluster.
 func (c *Cluster) ID(ctx context.Context) (string, error) {
-	answer, err := c.metadata(ctx, []kmsg.MetadataRequestTopic{})
+	d, err := c.findLeaders(ctx, nil, false)
 	if err != nil {
 		return "", err
 	}
-	if answer.ClusterID == nil || *answer.ClusterID == "" {
-		return "", fmt.Errorf("%w: the broker has not named its cluster", store.ErrPeerUnreachable)
-	}
-	return *answer.ClusterID, nil
+	return d.clusterID, nil
 }
 
 // TopicNames returns the topics that the user may describe, without Kafka's internal ones.
 func (c *Cluster) TopicNames(ctx context.Context) (names []string, _ error) {
-	answer, err := c.metadata(ctx, nil)
+	answer, err := c.metadata(ctx, kmsg.NewPtrMetadataRequest())
 	if err != nil {
 		return nil, err
 	}
@@ -86,17 +100,25 @@ func (c *Cluster) TopicNames(ctx context.Context) (names []string, _ error) {
 	return names, nil
 }
 
-// metadata always asks a broker, whereas package kadm may answer from a cache. Nil means all topics.
-func (c *Cluster) metadata(ctx context.Context, topics []kmsg.MetadataRequestTopic) (*kmsg.MetadataResponse, error) {
-	request := kmsg.NewPtrMetadataRequest()
-	request.Topics, request.IncludeTopicAuthorizedOperations = topics, len(topics) > 0
-	return askAnyBroker(ctx, c, request.RequestWith)
+// metadata always asks a broker, whereas package kadm may answer from a cache. The answer has a cluster id.
+func (c *Cluster) metadata(ctx context.Context, request *kmsg.MetadataRequest) (*kmsg.MetadataResponse, error) {
+	answer, err := askAnyBroker(ctx, c, request.RequestWith)
+	if err != nil {
+		return nil, err
+	}
+	if answer.ClusterID == nil || *answer.ClusterID == "" {
+		return nil, fmt.Errorf("%w: the broker has not named its cluster", store.ErrPeerUnreachable)
+	}
+
+	c.fetchers.setBrokers(answer.Brokers)
+	return answer, nil
 }
 
-// askAnyBroker repeats a request that a broker does not answer. The client then chooses the next broker.
+// askAnyBroker repeats a request that a broker does not answer. The client then chooses the next broker. The last
+// attempt gets all the time that is left, because the network may be what is slow.
 func askAnyBroker[Response any](ctx context.Context, c *Cluster, send func(context.Context, kmsg.Requestor) (*Response, error)) (answer *Response, err error) {
-	for range 3 {
-		attempt, cancel := context.WithTimeout(ctx, requestTimeout)
+	for _, timeout := range []func(context.Context) time.Duration{brokerTimeout, brokerTimeout, timeLeft} {
+		attempt, cancel := context.WithTimeout(ctx, timeout(ctx))
 		answer, err = send(attempt, c.Client)
 		cancel()
 		if err == nil || ctx.Err() != nil || isRefusal(err) {
@@ -109,7 +131,7 @@ func askAnyBroker[Response any](ctx context.Context, c *Cluster, send func(conte
 	return answer, nil
 }
 
-// Explain returns an error of the client in the terms of [host.Run]. A rejected login or certificate matches
+// Explain returns an error of the client in the terms of package host. A rejected login or certificate matches
 // [store.ErrPeerRefused], and so does [ErrSettings]. An error of the network matches [store.ErrPeerUnreachable]. A
 // missing permission is an error of [host.Stalled]. Other errors, and nil, are returned as they are.
 func Explain(err error) error {
@@ -133,6 +155,14 @@ func explainRequest(err error) error {
 		return Explain(err)
 	}
 	return fmt.Errorf("%w: %w", store.ErrPeerUnreachable, err)
+}
+
+// reasonOf returns the error of a topic or a partition as the API shows it.
+func reasonOf(err error) link.LinkTaskError {
+	if isDenied(err) {
+		return link.LinkTaskError{ErrorCode: link.TaskAuthorizationError, ErrorMessage: err.Error()}
+	}
+	return link.LinkTaskError{ErrorCode: link.TaskInternalError, ErrorMessage: err.Error()}
 }
 
 func isRefusal(err error) bool {

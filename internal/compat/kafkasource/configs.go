@@ -38,6 +38,8 @@ func (c *Cluster) TopicConfigs(ctx context.Context, topics []string) (map[string
 		switch err := kerr.ErrorForCode(r.ErrorCode); {
 		case err == nil:
 			all[r.ResourceName] = decodeConfigs(r.Configs)
+		case first == nil && isDenied(err):
+			first = fmt.Errorf("describing the configs of topic '%s' needs the right DESCRIBE_CONFIGS: %w", r.ResourceName, err)
 		case first == nil && !errors.Is(err, kerr.UnknownTopicOrPartition):
 			first = fmt.Errorf("describing the configs of topic '%s': %w", r.ResourceName, err)
 		}

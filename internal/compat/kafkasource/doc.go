@@ -1,11 +1,11 @@
 // Package kafkasource reads Apache Kafka as the source of a cluster link. It is an example to copy, with franz-go as
-// the client.
+// the client. It only speaks Kafka's protocol: a [host.Copier] decides what is read, and when.
 //
-// A [Pool] is the [store.Dialer] of a server, and does the Fetch and Drain of its [host.DataPlane] for any [Log].
-// Below that, a [Cluster] describes topics and a [Reader] reads their batches. A Cluster also has the reads of
-// [host.Tasks]: configs, groups and ACLs.
+// A [Pool] is the [store.Dialer] of a server, has the reads of [host.Tasks], and connects a Copier:
 //
-// The brokers must have version 2.1 or later, which checks leader epochs, and records in the format of 0.11 or later.
-// A server of [host.New] needs version 2.8 or later, which has topic ids.
+//	s.Copier = host.NewCopier(log, pool.Batches) // for a [host.BatchLog]; see [Batch]
+//	s.Copier = host.NewCopier(log, pool.Records) // for a log of single records; see [DecodeRecord]
+//
+// The brokers must have version 2.8 or later, which has topic ids, and records in the format of 0.11 or later.
 // "linkctl explain AUTHORIZATION_ERROR" lists the rights that the link's user needs.
 package kafkasource

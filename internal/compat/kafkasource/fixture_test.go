@@ -52,7 +52,7 @@ func produce(t *testing.T, c *kafkasource.Cluster, partition int32, values ...st
 	}
 }
 
-func describe(t *testing.T, c *kafkasource.Cluster, epochs ...store.EpochEnd) *kafkasource.Topic {
+func describe(t *testing.T, c *kafkasource.Cluster, epochs ...int32) *kafkasource.Topic {
 	t.Helper()
 	topic, err := c.Describe(t.Context(), "orders", epochs)
 	must(t, err)

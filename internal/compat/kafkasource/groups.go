@@ -118,11 +118,11 @@ func (c *Cluster) partitionsOf(ctx context.Context, names map[string]bool) (map[
 	if len(names) == 0 {
 		return nil, nil
 	}
-	var wanted []kmsg.MetadataRequestTopic
+	request := kmsg.NewPtrMetadataRequest()
 	for name := range names {
-		wanted = append(wanted, kmsg.MetadataRequestTopic{Topic: &name})
+		request.Topics = append(request.Topics, kmsg.MetadataRequestTopic{Topic: &name})
 	}
-	answer, err := c.metadata(ctx, wanted)
+	answer, err := c.metadata(ctx, request)
 	if err != nil {
 		return nil, err
 	}

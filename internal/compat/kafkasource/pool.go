@@ -12,6 +12,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/host"
 )
 
 // unusedAfter is when a pool closes a client, such as one with an old password.
@@ -71,7 +72,7 @@ func connectionKey(l *store.Link) [sha256.Size]byte {
 	var text []byte
 	for _, c := range l.Configs {
 		switch group, _, _ := strings.Cut(c.Name, "."); group {
-		case "bootstrap", "client", "config", "sasl", "security", "ssl":
+		case "bootstrap", "client", "config", "request", "sasl", "security", "ssl":
 			text = fmt.Appendf(text, "%q %q %t\n", c.Name, c.Value.Reveal(), c.Null)
 		}
 	}
@@ -91,6 +92,24 @@ func (p *Pool) Close() {
 		c.Close()
 	}
 	p.clients, p.closed = nil, true
+}
+
+// Batches connects a [host.Copier] whose log is a [host.BatchLog], in the view [Everything].
+func (p *Pool) Batches(_ context.Context, l *store.Link) (host.Source, error) {
+	return withCluster(p, l, func(c *Cluster) (host.Source, error) { return c.Source(Everything), nil })
+}
+
+// Records connects a [host.Copier] whose log has single records, in the view [Committed].
+func (p *Pool) Records(_ context.Context, l *store.Link) (host.Source, error) {
+	return withCluster(p, l, func(c *Cluster) (host.Source, error) { return c.Source(Committed), nil })
+}
+
+func withCluster[T any](p *Pool, l *store.Link, do func(*Cluster) (T, error)) (result T, _ error) {
+	c, err := p.Cluster(l)
+	if err != nil {
+		return result, err
+	}
+	return do(c)
 }
 
 // Dial implements [store.Dialer]. It succeeds only if a broker has just answered.
@@ -123,15 +142,23 @@ func (peer) Inbound(context.Context, store.PeerRequest) (store.PeerReply, error)
 }
 
 func (p peer) PeerTopic(ctx context.Context, _ link.ID, name string) (store.PeerTopic, error) {
-	t, err := p.cluster.describeLog(ctx, name, nil)
+	d, err := p.cluster.findLeaders(ctx, []host.TopicQuery{{Name: name}}, true)
+	if err == nil {
+		err = d.askBrokers(ctx, (*questions).askStartsAndEnds)
+	}
+	if err != nil {
+		return store.PeerTopic{}, err
+	}
+
+	t := d.topics[name]
 	switch {
-	case isDenied(err):
+	case isDenied(t.err):
 		return store.PeerTopic{Exists: true, Status: fsm.Regular}, nil // Kafka does not tell whether it exists
-	case err != nil || !t.Exists:
-		return store.PeerTopic{Status: fsm.Absent}, err
+	case t.err != nil || !t.Exists:
+		return store.PeerTopic{Status: fsm.Absent}, t.err
 	}
 	return store.PeerTopic{
-		ID: t.ID, Exists: true, Readable: t.readable, Status: fsm.Regular,
+		ID: t.ID, Exists: true, Readable: t.isReadable, Status: fsm.Regular,
 		Partitions: t.Partitions, StartOffsets: t.StartOffsets, EndOffsets: t.EndOffsets,
 	}, nil
 }

@@ -7,6 +7,7 @@ import (
 	"net"
 	"strconv"
 	"strings"
+	"time"
 	"unicode"
 
 	"github.com/clusterlink-go/clusterlink/store"
@@ -41,7 +42,8 @@ func clientOptions(l *store.Link) ([]kgo.Opt, error) {
 	if err != nil {
 		return nil, err
 	}
-	opts := []kgo.Opt{kgo.SeedBrokers(seeds...), kgo.ClientID(cmp.Or(l.Value("client.id"), "clusterlink"))}
+	timeout := min(max(l.Duration("request.timeout.ms"), time.Second), longestTimeout)
+	opts := []kgo.Opt{kgo.SeedBrokers(seeds...), kgo.ClientID(cmp.Or(l.Value("client.id"), "clusterlink")), kgo.RequestTimeoutOverhead(timeout)}
 
 	var encrypts, logsIn bool
 	switch strings.ToUpper(l.ValueOrDefault("security.protocol")) {

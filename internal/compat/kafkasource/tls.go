@@ -9,6 +9,7 @@ import (
 	"net"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
@@ -18,7 +19,7 @@ import (
 type tlsDialer struct{ config *tls.Config }
 
 func (d tlsDialer) dial(ctx context.Context, network, address string) (net.Conn, error) {
-	dialer := tls.Dialer{NetDialer: &net.Dialer{Timeout: requestTimeout}, Config: d.config}
+	dialer := tls.Dialer{NetDialer: &net.Dialer{Timeout: 10 * time.Second}, Config: d.config}
 	return dialer.DialContext(ctx, network, address)
 }
 

@@ -10,11 +10,7 @@ import (
 // ACLs and AlterACLs implement [host.ACLAdmin].
 func (s *server) ACLs(ctx context.Context, remote *store.Link) (list []validate.ACL, _ error) {
 	if remote != nil {
-		source, err := s.sources.Cluster(remote)
-		if err != nil {
-			return nil, err
-		}
-		return source.ACLs(ctx)
+		return s.sources.ACLs(ctx, remote)
 	}
 
 	for acl := range s.acls.Range {

@@ -92,7 +92,7 @@ func consumeBacklog(b *testing.B, bootstrap, topic string, records int) time.Dur
 func mirrorBacklog(b *testing.B, bootstrap, topic string, records int, observe func(*destination)) time.Duration {
 	runtime.GC()
 	d := newDestination(b, bootstrap, slog.LevelError)
-	defer d.topics.Clear() // the cleanups of b keep the server
+	defer d.storage.delete(topic) // the cleanups of b keep the server
 	defer d.stop()
 
 	began := time.Now()
@@ -111,15 +111,15 @@ func mirrorBacklog(b *testing.B, bootstrap, topic string, records int, observe f
 	return time.Since(began)
 }
 
-func bytesBesideLog(d *destination, name string) int {
-	t := d.lock(name)
-	defer t.Unlock()
-	size := liveBytes()
-	for _, p := range t.partitions {
-		for _, e := range p.entries {
-			size -= len(e.Batch)
+func bytesBesideLog(d *destination, name string) (size int) {
+	d.storage.with(name, func(t *topic) {
+		size = liveBytes()
+		for _, p := range t.partitions {
+			for _, e := range p.entries {
+				size -= len(e.Batch)
+			}
 		}
-	}
+	})
 	return size
 }
 

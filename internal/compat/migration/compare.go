@@ -1,11 +1,13 @@
 package main
 
 import (
+	"bytes"
 	"context"
 	"fmt"
 
 	"github.com/clusterlink-go/clusterlink/internal/compat/kafkasource"
 	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/host"
 	"github.com/twmb/franz-go/pkg/kgo"
 )
 
@@ -24,18 +26,13 @@ func (s *server) compare(ctx context.Context, from *kafkasource.Cluster, m *stor
 	if source.Partitions != own.Partitions {
 		return 0, fmt.Errorf("the source has %d partitions, the copy %d", source.Partitions, own.Partitions)
 	}
-	reader, err := from.NewReader(kafkasource.Committed)
-	if err != nil {
-		return 0, err
-	}
-	defer reader.Close()
 
 	for p, end := range own.EndOffsets {
 		if source.EndOffsets[p] != end || source.StableOffsets[p] != end {
 			return 0, fmt.Errorf("partition %d ends at %d, but at the source at %d, with the stable offset %d; stop its producers first",
 				p, end, source.EndOffsets[p], source.StableOffsets[p])
 		}
-		span := kafkasource.Span{Partition: p, From: source.StartOffsets[p], Until: end}
+		span := kafkasource.Range{Partition: p, From: source.StartOffsets[p], Until: end}
 		if p < len(first) {
 			span.From = max(span.From, first[p])
 		}
@@ -44,14 +41,11 @@ func (s *server) compare(ctx context.Context, from *kafkasource.Cluster, m *stor
 		if err != nil {
 			return 0, err
 		}
-		if _, err = reader.Read(ctx, &source, []kafkasource.Span{span}, 0, func(f *kafkasource.Fetched) error {
-			theirs, err := f.Records()
-			if err != nil {
-				return err
-			}
-			records += len(theirs)
-			return c.expect(theirs, f.Next)
-		}); err != nil {
+		err = from.ReadRanges(ctx, kafkasource.Committed, &source, []kafkasource.Range{span}, func(_ kafkasource.Range, chunk *host.Chunk) error {
+			records += len(chunk.Entries)
+			return c.expect(chunk.Entries, chunk.Next)
+		})
+		if err != nil {
 			return 0, err
 		}
 	}
@@ -70,7 +64,7 @@ type comparison struct {
 	lastOffsets map[string]int64
 }
 
-func (s *server) newComparison(topic string, span kafkasource.Span, compacted bool) (*comparison, error) {
+func (s *server) newComparison(topic string, span kafkasource.Range, compacted bool) (*comparison, error) {
 	c := &comparison{server: s, topic: topic, partition: span.Partition, next: span.From}
 	if !compacted {
 		return c, nil
@@ -106,7 +100,7 @@ func (c *comparison) take(end int64) (*kgo.Record, error) {
 
 // expect returns an error unless theirs are the next records, and all that are left below end. The only others that the
 // log may have are those that the source's cleaner may have removed since: tombstones, and records that a later one replaces.
-func (c *comparison) expect(theirs []*kgo.Record, end int64) error {
+func (c *comparison) expect(theirs []host.Entry, end int64) error {
 	for {
 		ours, err := c.take(end)
 		switch {
@@ -117,7 +111,7 @@ func (c *comparison) expect(theirs []*kgo.Record, end int64) error {
 		case ours == nil:
 			return nil
 		case len(theirs) > 0 && ours.Offset == theirs[0].Offset:
-			if !sameRecord(ours, theirs[0]) {
+			if !bytes.Equal(kafkasource.EncodeRecord(ours).Data, theirs[0].Data) {
 				return fmt.Errorf("partition %d has another record at offset %d", c.partition, ours.Offset)
 			}
 			theirs = theirs[1:]

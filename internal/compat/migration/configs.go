@@ -17,29 +17,27 @@ var defaultConfigs = map[string]string{
 
 func (s *server) topicConfigs(ctx context.Context, remote *store.Link, topics []string) (map[string]host.TopicConfigs, error) {
 	if remote != nil {
-		source, err := s.sources.Cluster(remote)
-		if err != nil {
-			return nil, err
-		}
-		return source.TopicConfigs(ctx, topics)
+		return s.sources.TopicConfigs(ctx, remote, topics)
 	}
 
 	all := map[string]host.TopicConfigs{}
 	for _, name := range topics {
-		s.withTopic(name, func(t *topic) { all[name] = host.TopicConfigs{Set: maps.Clone(t.configs), Defaults: defaultConfigs} })
+		s.storage.with(name, func(t *topic) { all[name] = host.TopicConfigs{Set: maps.Clone(t.configs), Defaults: defaultConfigs} })
 	}
 	return all, nil
 }
 
 func (s *server) alterConfigs(ctx context.Context, changes map[string]map[string]*string) (errs error) {
 	for name, configs := range changes {
-		errs = errors.Join(errs, s.copyTo(ctx, name, func(t *topic) error {
-			for key, value := range configs {
-				delete(t.configs, key)
-				if value != nil {
-					t.configs[key] = *value
+		errs = errors.Join(errs, s.WriteTask(ctx, name, func() error {
+			s.storage.with(name, func(t *topic) {
+				for key, value := range configs {
+					delete(t.configs, key)
+					if value != nil {
+						t.configs[key] = *value
+					}
 				}
-			}
+			})
 			return nil
 		}))
 	}

@@ -322,7 +322,7 @@ func (r *deepRun) failOver() {
 	r.expectReasons()
 	failedOver, end := r.sound(), r.describe(r.racing)
 	if r.server.await(r.racing, func(m store.Mirror) bool {
-		return m.Status == link.MirrorFailed || r.server.log(r.racing).Epochs[0].Epoch >= end.Leaders[0].Epoch
+		return m.Status == link.MirrorFailed || int64(r.server.lastEpoch(r.racing)) >= end.Leaders[0].Term
 	}).Status == link.MirrorFailed {
 		r.expectDiverged(r.racing)
 	} else {

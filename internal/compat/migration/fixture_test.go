@@ -133,6 +133,20 @@ func (d *destination) shown(topic string) string {
 	}).Body)
 }
 
+// lastEpoch returns the leader epoch of the last batch in partition 0, or -1.
+func (d *destination) lastEpoch(name string) int32 {
+	epoch := int32(-1)
+	d.storage.with(name, func(t *topic) {
+		if entries := t.partitions[0].entries; len(entries) > 0 {
+			epoch = entries[len(entries)-1].Epoch()
+		}
+	})
+	return epoch
+}
+
+// sameRecord compares all that a consumer sees.
+func sameRecord(a, b *kgo.Record) bool { return line(0, a) == line(0, b) }
+
 // records returns all that a consumer gets from a partition.
 func (s *server) records(topic string, partition int, view kafkasource.View) (all []*kgo.Record, _ error) {
 	for from := int64(0); ; {
@@ -169,9 +183,9 @@ type fakeSource struct {
 	client *kgo.Client
 }
 
-func newFakeSource(t *testing.T, partitions int32, configs map[string]string) *fakeSource {
+func newFakeSource(t *testing.T, partitions int32, configs map[string]string, opts ...kfake.Opt) *fakeSource {
 	t.Helper()
-	fake, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.ClusterID("east"))
+	fake, err := kfake.NewCluster(append([]kfake.Opt{kfake.NumBrokers(1), kfake.ClusterID("east")}, opts...)...)
 	must(t, err)
 	t.Cleanup(fake.Close)
 	must(t, fake.CreateTopic("orders", partitions, configs))

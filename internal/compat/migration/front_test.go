@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"io"
 	"net"
-	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -95,9 +94,13 @@ func (f *front) answer(ctx context.Context, request kmsg.Request, response kmsg.
 	case *kmsg.MetadataResponse:
 		return f.metadata(request.(*kmsg.MetadataRequest), a)
 	case *kmsg.ListOffsetsResponse:
-		f.listOffsets(request.(*kmsg.ListOffsetsRequest).Topics[0], a)
+		for _, t := range request.(*kmsg.ListOffsetsRequest).Topics {
+			a.Topics = append(a.Topics, f.listOffsets(t))
+		}
 	case *kmsg.OffsetForLeaderEpochResponse:
-		f.epochEnds(request.(*kmsg.OffsetForLeaderEpochRequest).Topics[0], a)
+		for _, t := range request.(*kmsg.OffsetForLeaderEpochRequest).Topics {
+			a.Topics = append(a.Topics, f.epochEnds(t))
+		}
 	case *kmsg.DescribeConfigsResponse:
 		f.describeConfigs(request.(*kmsg.DescribeConfigsRequest), a)
 	case *kmsg.FindCoordinatorResponse:
@@ -112,7 +115,7 @@ func (f *front) answer(ctx context.Context, request kmsg.Request, response kmsg.
 		return f.describeACLs(ctx, a)
 	case *kmsg.FetchResponse:
 		r := request.(*kmsg.FetchRequest)
-		for end := time.Now().Add(time.Duration(r.MaxWaitMillis) * time.Millisecond); !f.fetch(r.Topics[0], a) && time.Now().Before(end); {
+		for end := time.Now().Add(time.Duration(r.MaxWaitMillis) * time.Millisecond); !f.fetch(r, a) && time.Now().Before(end); {
 			time.Sleep(20 * time.Millisecond)
 		}
 	default:
@@ -125,27 +128,27 @@ func (f *front) metadata(r *kmsg.MetadataRequest, a *kmsg.MetadataResponse) erro
 	a.ClusterID, a.Brokers = &f.clusterID, []kmsg.MetadataResponseBroker{{Host: "127.0.0.1", Port: int32(f.address.Port)}}
 	all := r.Topics == nil
 	if all {
-		for name := range f.topics.Range {
-			r.Topics = append(r.Topics, kmsg.MetadataRequestTopic{Topic: new(name.(string))})
+		for _, name := range f.storage.names() {
+			r.Topics = append(r.Topics, kmsg.MetadataRequestTopic{Topic: &name})
 		}
 	}
 
 	for _, asked := range r.Topics {
-		t := f.lock(*asked.Topic)
-		info := t.describe()
-		d := kmsg.MetadataResponseTopic{Topic: asked.Topic}
-		for i, p := range t.partitions {
-			d.Partitions = append(d.Partitions, kmsg.MetadataResponseTopicPartition{Partition: int32(i), LeaderEpoch: p.nextEpoch})
-		}
-		t.Unlock()
-		if _, err := base64.RawURLEncoding.Decode(d.TopicID[:], []byte(info.ID)); err != nil {
+		id, d := "", kmsg.MetadataResponseTopic{Topic: asked.Topic}
+		exists := f.storage.with(*asked.Topic, func(t *topic) {
+			id = t.id
+			for i, p := range t.partitions {
+				d.Partitions = append(d.Partitions, kmsg.MetadataResponseTopicPartition{Partition: int32(i), LeaderEpoch: p.nextEpoch})
+			}
+		})
+		if _, err := base64.RawURLEncoding.Decode(d.TopicID[:], []byte(id)); err != nil {
 			return err
 		}
 		f.names.Store(d.TopicID, *asked.Topic)
-		if !info.Exists {
+		if !exists {
 			d.ErrorCode = kerr.UnknownTopicOrPartition.Code
 		}
-		if info.Exists || !all {
+		if exists || !all {
 			a.Topics = append(a.Topics, d)
 		}
 	}
@@ -154,19 +157,20 @@ func (f *front) metadata(r *kmsg.MetadataRequest, a *kmsg.MetadataResponse) erro
 
 // withPartition returns an error code.
 func (f *front) withPartition(name string, p int32, read func(*topic, *partition) *kerr.Error) int16 {
-	t := f.lock(name)
-	defer t.Unlock()
-	if int(p) >= len(t.partitions) {
-		return kerr.UnknownTopicOrPartition.Code
-	}
-	if err := read(t, &t.partitions[p]); err != nil {
-		return err.Code
+	failure := kerr.UnknownTopicOrPartition
+	f.storage.with(name, func(t *topic) {
+		if int(p) < len(t.partitions) {
+			failure = read(t, &t.partitions[p])
+		}
+	})
+	if failure != nil {
+		return failure.Code
 	}
 	return 0
 }
 
-func (f *front) listOffsets(r kmsg.ListOffsetsRequestTopic, a *kmsg.ListOffsetsResponse) {
-	a.Topics = []kmsg.ListOffsetsResponseTopic{{Topic: r.Topic}}
+func (f *front) listOffsets(r kmsg.ListOffsetsRequestTopic) kmsg.ListOffsetsResponseTopic {
+	a := kmsg.ListOffsetsResponseTopic{Topic: r.Topic}
 	for _, asked := range r.Partitions {
 		d := kmsg.ListOffsetsResponseTopicPartition{Partition: asked.Partition}
 		d.ErrorCode = f.withPartition(r.Topic, asked.Partition, func(_ *topic, p *partition) *kerr.Error {
@@ -174,24 +178,22 @@ func (f *front) listOffsets(r kmsg.ListOffsetsRequestTopic, a *kmsg.ListOffsetsR
 				d.Offset = map[int64]int64{-1: p.end, -2: p.start}[asked.Timestamp]
 				return nil
 			}
-			d.Offset = -1
-			for _, e := range slices.Backward(p.entries) { // they have one record each
-				records, err := e.Records()
-				if err != nil {
-					return kerr.CorruptMessage
-				}
-				if len(records) > 0 && records[0].Timestamp.UnixMilli() >= asked.Timestamp {
-					d.Offset = e.First()
-				}
+			var err error
+			if d.Offset, err = p.offsetAt(time.UnixMilli(asked.Timestamp)); err != nil {
+				return kerr.CorruptMessage
+			}
+			if d.Offset == p.end {
+				d.Offset = -1
 			}
 			return nil
 		})
-		a.Topics[0].Partitions = append(a.Topics[0].Partitions, d)
+		a.Partitions = append(a.Partitions, d)
 	}
+	return a
 }
 
-func (f *front) epochEnds(r kmsg.OffsetForLeaderEpochRequestTopic, a *kmsg.OffsetForLeaderEpochResponse) {
-	a.Topics = []kmsg.OffsetForLeaderEpochResponseTopic{{Topic: r.Topic}}
+func (f *front) epochEnds(r kmsg.OffsetForLeaderEpochRequestTopic) kmsg.OffsetForLeaderEpochResponseTopic {
+	a := kmsg.OffsetForLeaderEpochResponseTopic{Topic: r.Topic}
 	for _, asked := range r.Partitions {
 		found := store.EpochEnd{Epoch: asked.LeaderEpoch}
 		code := f.withPartition(r.Topic, asked.Partition, func(_ *topic, p *partition) *kerr.Error {
@@ -205,10 +207,11 @@ func (f *front) epochEnds(r kmsg.OffsetForLeaderEpochRequestTopic, a *kmsg.Offse
 			}
 			return nil
 		})
-		a.Topics[0].Partitions = append(a.Topics[0].Partitions, kmsg.OffsetForLeaderEpochResponseTopicPartition{
+		a.Partitions = append(a.Partitions, kmsg.OffsetForLeaderEpochResponseTopicPartition{
 			Partition: asked.Partition, ErrorCode: code, LeaderEpoch: found.Epoch, EndOffset: found.End,
 		})
 	}
+	return a
 }
 
 func (f *front) describeConfigs(r *kmsg.DescribeConfigsRequest, a *kmsg.DescribeConfigsResponse) {
@@ -230,9 +233,21 @@ func (f *front) describeConfigs(r *kmsg.DescribeConfigsRequest, a *kmsg.Describe
 }
 
 // fetch reports whether the answer has a batch or an error.
-func (f *front) fetch(r kmsg.FetchRequestTopic, a *kmsg.FetchResponse) (ready bool) {
+func (f *front) fetch(r *kmsg.FetchRequest, a *kmsg.FetchResponse) bool {
+	a.Topics = nil
+	ready := false
+	for _, t := range r.Topics {
+		a.Topics = append(a.Topics, f.fetchTopic(t))
+		for _, p := range a.Topics[len(a.Topics)-1].Partitions {
+			ready = ready || p.ErrorCode != 0 || len(p.RecordBatches) > 0
+		}
+	}
+	return ready
+}
+
+func (f *front) fetchTopic(r kmsg.FetchRequestTopic) kmsg.FetchResponseTopic {
 	name, _ := f.names.Load(r.TopicID)
-	a.Topics = []kmsg.FetchResponseTopic{{TopicID: r.TopicID}}
+	a := kmsg.FetchResponseTopic{TopicID: r.TopicID}
 	for _, asked := range r.Partitions {
 		d := kmsg.FetchResponseTopicPartition{Partition: asked.Partition}
 		d.ErrorCode = f.withPartition(fmt.Sprint(name), asked.Partition, func(t *topic, p *partition) *kerr.Error {
@@ -251,8 +266,7 @@ func (f *front) fetch(r kmsg.FetchRequestTopic, a *kmsg.FetchResponse) (ready bo
 			d.HighWatermark = p.end
 			return nil
 		})
-		a.Topics[0].Partitions = append(a.Topics[0].Partitions, d)
-		ready = ready || d.ErrorCode != 0 || len(d.RecordBatches) > 0
+		a.Partitions = append(a.Partitions, d)
 	}
-	return ready
+	return a
 }

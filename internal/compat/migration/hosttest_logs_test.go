@@ -19,34 +19,24 @@ import (
 var (
 	_ hosttest.Compactor = checked{}
 	_ hosttest.Elector   = checked{}
-	_ hosttest.Seeker    = checked{}
+	_ host.TimedLog = (*storage)(nil)
 )
 
 // edit changes an ordinary topic.
-func (c checked) edit(ctx context.Context, name string, change func(*topic) error) error {
-	t := c.lock(name)
-	defer t.Unlock()
-	if err := t.gate.AdmitProducer(ctx, c.links, name); err != nil {
+func (c checked) edit(ctx context.Context, name string, change func(*topic)) error {
+	return c.Write(ctx, name, func() error {
+		err := c.storage.Grow(ctx, name, 1, nil)
+		c.storage.with(name, change)
 		return err
-	}
-	t.grow(1)
-	return change(t)
+	})
 }
 
 func (c checked) DeleteRecords(ctx context.Context, name string, partition int, before int64) error {
-	return c.edit(ctx, name, func(t *topic) error {
-		t.partitions[partition].advance(before, before)
-		return nil
-	})
+	return c.edit(ctx, name, func(t *topic) { t.partitions[partition].trim(before) })
 }
 
 func (c checked) ElectUnclean(ctx context.Context, name string, partition int, end int64) error {
-	return c.edit(ctx, name, func(t *topic) error {
-		t.partitions[partition].truncate(end)
-		t.partitions[partition].leading = false
-		t.partitions[partition].ownEpoch()
-		return nil
-	})
+	return c.Repair(ctx, name, func() error { return c.storage.Cut(ctx, name, partition, end) })
 }
 
 func (c checked) Entries(ctx context.Context, topic string, partition int) (entries []hosttest.Entry, _ error) {
@@ -69,17 +59,20 @@ func (c checked) ProduceEntry(ctx context.Context, topic string, partition int, 
 }
 
 func (c checked) CreateCompacted(ctx context.Context, name string, tombstoneRetention time.Duration) error {
-	return c.edit(ctx, name, func(t *topic) error {
+	return c.edit(ctx, name, func(t *topic) {
 		t.configs["cleanup.policy"], t.configs["delete.retention.ms"] = "compact,delete", fmt.Sprint(tombstoneRetention.Milliseconds())
-		return nil
 	})
 }
 
-// Compact relies on batches of one record. Like Kafka, it leaves an empty batch in place of the last one.
-func (c checked) Compact(_ context.Context, name string) error {
-	t := c.lock(name)
-	defer t.Unlock()
-	t.wasCompacted = true
+func (c checked) Compact(ctx context.Context, name string) error {
+	return c.Copier.Compact(ctx, name, func() (err error) {
+		c.storage.with(name, func(t *topic) { err = compact(t) })
+		return err
+	})
+}
+
+// compact relies on batches of one record. Like Kafka, it leaves an empty batch in place of the last one.
+func compact(t *topic) error {
 	for i := range t.partitions {
 		p, later := &t.partitions[i], map[string]bool{}
 		var kept []entry
@@ -103,14 +96,29 @@ func (c checked) Compact(_ context.Context, name string) error {
 	return nil
 }
 
+// OffsetsAt makes the kit check a start at a timestamp.
+func (s *storage) OffsetsAt(_ context.Context, name string, at time.Time) (offsets []int64, err error) {
+	s.with(name, func(t *topic) {
+		offsets = make([]int64, len(t.partitions))
+		for p := 0; p < len(offsets) && err == nil; p++ {
+			offsets[p], err = t.partitions[p].offsetAt(at)
+		}
+	})
+	return offsets, err
+}
+
+// offsetAt relies on batches of one record.
+func (p *partition) offsetAt(at time.Time) (int64, error) {
+	for _, e := range p.entries {
+		if records, err := e.Records(); err != nil || len(records) > 0 && !records[0].Timestamp.Before(at) {
+			return e.First(), err
+		}
+	}
+	return p.end, nil
+}
+
 func emptied(b kafkasource.Batch) kafkasource.Batch {
 	empty := (&kmsg.RecordBatch{FirstOffset: b.First(), Length: 49, PartitionLeaderEpoch: b.Epoch(), Magic: 2, ProducerID: -1}).AppendTo(nil)
 	binary.BigEndian.PutUint32(empty[17:], crc32.Checksum(empty[21:], crc32.MakeTable(crc32.Castagnoli)))
 	return empty
-}
-
-func (c checked) ChecksGaps() bool { return true }
-
-func (c checked) OffsetsAt(ctx context.Context, job *host.Job, at time.Time) ([]int64, error) {
-	return c.sources.OffsetsAt(ctx, job, at)
 }

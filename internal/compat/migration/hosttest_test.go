@@ -7,6 +7,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/internal/compat/kafkasource"
 	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/host"
 	"github.com/clusterlink-go/clusterlink/store/host/hosttest"
 	"github.com/twmb/franz-go/pkg/kgo"
 )
@@ -81,6 +82,8 @@ func TestDataPlane(t *testing.T) {
 		fronts := map[string]*front{}
 		for id, links := range map[string]*store.Cluster{"east": eastLinks, "west": westLinks} {
 			s := &server{links: links}
+			s.Copier = host.NewCopier(&s.storage, s.sources.Batches)
+			s.Bind(links)
 			context.AfterFunc(ctx, s.sources.Close)
 			var err error
 			if fronts[id], err = newFront(ctx, s, id); err != nil {

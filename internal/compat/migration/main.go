@@ -1,8 +1,8 @@
 // Command migration moves topics from Apache Kafka into a small server with a log of its own, shows the progress, and
 // compares the result with the source. Its exit code is 0 only if all topics are promoted and equal.
 //
-// The server is an example to copy: server.go has its topics, partition.go its log, and plane.go the methods that
-// a [host.Host] calls. Package kafkasource does all the reading of Kafka. The log is in memory, and ends with the process.
+// The server is an example to copy: storage.go and partition.go have its log, and server.go gives that to a
+// [host.Copier]. Package kafkasource does all the reading of Kafka. The log is in memory, and ends with the process.
 package main
 
 import (

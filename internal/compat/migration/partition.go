@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/internal/compat/kafkasource"
-	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/twmb/franz-go/pkg/kgo"
 )
 
@@ -19,8 +18,6 @@ type partition struct {
 	entries    []entry
 	open       map[int64]*transaction // by producer
 
-	// ownMarkers is the number of markers at the end of the log that a failover has added.
-	ownMarkers int64
 	// nextEpoch is above all epochs that the log has had. If leading is set, the highest one is this server's own.
 	nextEpoch int32
 	leading   bool
@@ -53,20 +50,23 @@ func (p *partition) add(b kafkasource.Batch, marker kafkasource.Marker) {
 		p.open[b.Producer()] = e.transaction
 	}
 
-	p.entries, p.end, p.ownMarkers = append(p.entries, e), b.Next(), 0
+	p.entries, p.end = append(p.entries, e), b.Next()
 	p.nextEpoch = max(p.nextEpoch, b.Epoch()+1)
 }
 
-// copy appends batches of the source.
-func (p *partition) copy(batches []kafkasource.Batch) error {
-	p.leading = false
-	for _, b := range batches {
-		marker, err := b.Marker()
-		if err != nil {
-			return err
-		}
-		p.add(b, marker)
+// copy appends a batch of the source, without its offsets below the end.
+func (p *partition) copy(whole kafkasource.Batch) error {
+	b, err := whole.Part(p.end, whole.Next())
+	if err != nil {
+		return err
 	}
+	marker, err := b.Marker()
+	if err != nil {
+		return err
+	}
+
+	p.add(b, marker)
+	p.leading = false
 	return nil
 }
 
@@ -79,9 +79,7 @@ func (p *partition) ownEpoch() int32 {
 	return p.nextEpoch - 1
 }
 
-// produce first aborts what a promotion has left open, which it can if the source's start has cut through a transaction.
 func (p *partition) produce(records []*kgo.Record) error {
-	p.abortTransactions()
 	b, err := kafkasource.NewBatch(p.end, p.ownEpoch(), records...)
 	if err == nil {
 		p.add(b, kafkasource.NoMarker)
@@ -89,41 +87,50 @@ func (p *partition) produce(records []*kgo.Record) error {
 	return err
 }
 
-// abortTransactions aborts those whose markers can no longer be copied; they would block consumers for ever. It returns
-// the end of the log without the new markers, also if it is repeated.
-func (p *partition) abortTransactions() (copiedEnd int64) {
-	copiedEnd = p.end - p.ownMarkers
+// abortTransactions aborts those whose markers can no longer be copied; they would block consumers for ever.
+func (p *partition) abortTransactions() {
 	for _, producer := range slices.Sorted(maps.Keys(p.open)) {
 		p.add(kafkasource.NewAbortMarker(p.end, p.ownEpoch(), p.open[producer].first, time.Now()), kafkasource.Abort)
 	}
-	p.ownMarkers = p.end - copiedEnd
-	return copiedEnd
 }
 
-// advance removes the records below start, and moves the end to next if it is lower.
-func (p *partition) advance(start, next int64) {
-	if next > p.end {
-		p.end = next
+// skipTo raises the end without a record.
+func (p *partition) skipTo(end int64) {
+	if end > p.end {
+		p.end = end
 		clear(p.open) // their markers may be among the lost records, so they don't count as committed
 	}
-	p.start = max(p.start, min(start, p.end))
+}
+
+// trim removes the records below an offset.
+func (p *partition) trim(start int64) {
+	p.skipTo(start)
+	p.start = max(p.start, start)
 	if n := p.index(p.start); n > 0 {
 		p.entries = slices.Clone(p.entries[n:])
 	}
 }
 
-// truncate removes the records from an offset on.
-func (p *partition) truncate(offset int64) {
-	if offset >= p.end {
-		return
+// cut removes the records from an offset on, and begins a new epoch.
+func (p *partition) cut(end int64) error {
+	n := p.index(end)
+	kept := p.entries[:n:n]
+	if n < len(p.entries) && p.entries[n].First() < end {
+		part, err := p.entries[n].Part(0, end)
+		if err != nil {
+			return err
+		}
+		kept = append(kept, entry{Batch: part})
 	}
-	kept := p.entries[:p.index(offset)]
-	*p = partition{start: min(p.start, offset), nextEpoch: p.nextEpoch}
+
+	start := min(p.start, end)
+	*p = partition{nextEpoch: p.nextEpoch + 1}
 	for _, e := range kept { // a transaction is open again if its marker is gone
 		p.add(e.Batch, e.marker)
 	}
-	p.end = offset
-	p.advance(p.start, offset)
+	p.end = end
+	p.trim(start)
+	return nil
 }
 
 // index returns the first entry that ends after an offset.
@@ -138,14 +145,6 @@ func (p *partition) stable() int64 {
 		stable = min(stable, t.first.First())
 	}
 	return max(stable, p.start)
-}
-
-func (p *partition) lastEpoch() store.EpochEnd {
-	if len(p.entries) == 0 {
-		return store.EpochEnd{Epoch: -1, End: p.end}
-	}
-	last := p.entries[len(p.entries)-1]
-	return store.EpochEnd{Epoch: last.Epoch(), End: last.Next()}
 }
 
 // read returns about a megabyte of the batches that a consumer gets from an offset on, and the offset after them.

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/internal/compat/kafkasource"
+	"github.com/clusterlink-go/clusterlink/store/host"
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 )
@@ -110,21 +111,16 @@ func fillCustomers(ctx context.Context, c *kafkasource.Cluster) error {
 
 // awaitCleaning returns when the first partition of a topic has a gap.
 func awaitCleaning(ctx context.Context, c *kafkasource.Cluster, name string) error {
-	reader, err := c.NewReader(kafkasource.Everything)
-	if err != nil {
-		return err
-	}
-	defer reader.Close()
-
 	for cleaned := false; !cleaned; time.Sleep(100 * time.Millisecond) {
 		t, err := c.Describe(ctx, name, nil)
 		if err != nil {
 			return fmt.Errorf("waiting for the cleaner: %w", err)
 		}
-		if _, err := reader.Read(ctx, &t, []kafkasource.Span{{Until: 1}}, 0, func(f *kafkasource.Fetched) error {
-			cleaned = f.HasGap()
+		err = c.ReadRanges(ctx, kafkasource.Everything, &t, []kafkasource.Range{{Until: 1}}, func(_ kafkasource.Range, chunk *host.Chunk) error {
+			cleaned = chunk.Entries[0].Offset > 0 || chunk.Entries[0].Sparse
 			return nil
-		}); err != nil {
+		})
+		if err != nil {
 			return err
 		}
 	}

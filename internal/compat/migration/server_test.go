@@ -134,11 +134,7 @@ func TestLossHoldsUpPromotion(t *testing.T) {
 			f.produce(0, "a")
 			d := f.mirrored()
 			d.awaitOffsets("orders", "[0] [1]")
-			requests := []kmsg.Key{kmsg.Fetch}
-			if d.log("orders").Compacted { // it is not fetched while it is idle
-				requests = append(requests, kmsg.ListOffsets)
-			}
-			blocked := f.Fault(kfake.Fault{Keys: requests, Err: kerr.NotLeaderForPartition, Count: -1})
+			blocked := f.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.Fetch}, Err: kerr.NotLeaderForPartition, Count: -1})
 			must(t, blocked.Wait(t.Context(), 1))
 			f.produce(0, "b1", "b2", "c")
 			c.remove(f)
@@ -195,18 +191,19 @@ func TestDivergedSourceFails(t *testing.T) {
 // A broker that was suspended describes itself as the leader, while the others know a new one.
 func TestPromotionDistrustsAnOldLeader(t *testing.T) {
 	t.Parallel()
-	f := newFakeSource(t, 1, nil)
+	f := newFakeSource(t, 1, nil, kfake.NumBrokers(2))
 	f.produce(0, "a")
 	d := f.mirrored()
 	d.awaitOffsets("orders", "[0] [1]")
 
 	current, err := (&kmsg.MetadataRequest{}).RequestWith(t.Context(), f.client)
 	must(t, err)
+	leader := current.Topics[0].Partitions[0].Leader
 	current.Topics[0].Partitions[0].LeaderEpoch++
-	asked := make(chan struct{}, 3)
+	asked := make(chan struct{}, 6) // the first request of a description goes to each broker in turn
 	f.ControlKey(kmsg.Metadata.Int16(), func(request kmsg.Request) (kmsg.Response, error, bool) {
 		f.KeepControl()
-		if r := request.(*kmsg.MetadataRequest); len(r.Topics) != 1 || r.IncludeTopicAuthorizedOperations || len(asked) == cap(asked) {
+		if len(request.(*kmsg.MetadataRequest).Topics) != 1 || f.CurrentNode() == leader || len(asked) == cap(asked) {
 			return nil, nil, false
 		}
 		asked <- struct{}{}
@@ -253,9 +250,13 @@ func TestComparisonFindsEachDifference(t *testing.T) {
 		"header":       {true, []*kgo.Record{changed(*a2, func(r *kgo.Record) { r.Headers = []kgo.RecordHeader{{}} })}, "partition 0 has another record at offset 1"},
 		"timestamp":    {true, []*kgo.Record{changed(*a2, func(r *kgo.Record) { r.Timestamp = time.UnixMilli(2) })}, "partition 0 has another record at offset 1"},
 	} {
-		comparison, err := s.newComparison("orders", kafkasource.Span{Until: 4}, c.compacted)
+		comparison, err := s.newComparison("orders", kafkasource.Range{Until: 4}, c.compacted)
 		must(t, err)
-		if got := fmt.Sprint(comparison.expect(c.source, 4)); got != c.want {
+		var source []host.Entry
+		for _, r := range c.source {
+			source = append(source, kafkasource.EncodeRecord(r))
+		}
+		if got := fmt.Sprint(comparison.expect(source, 4)); got != c.want {
 			t.Errorf("%s: %s, want %s", name, got, c.want)
 		}
 	}
@@ -269,19 +270,18 @@ func TestMarkersOfAFailover(t *testing.T) {
 	d := f.mirrored()
 	d.awaitOffsets("orders", "[0] [3]")
 	d.stop()
-	topic := d.lock("orders")
-	defer topic.Unlock()
-	p := &topic.partitions[0]
+	p := &d.storage.topics["orders"].partitions[0]
 
 	for range 2 {
-		if copied := p.abortTransactions(); copied != 3 || p.end != 4 || p.stable() != 4 {
-			t.Errorf("the copy ends at %d, the log at %d, its stable part at %d", copied, p.end, p.stable())
+		p.abortTransactions()
+		if p.end != 4 || p.stable() != 4 {
+			t.Errorf("the log ends at %d, its stable part at %d", p.end, p.stable())
 		}
 	}
 	if marker, err := p.entries[3].Marker(); marker != kafkasource.Abort || err != nil || p.entries[3].Epoch() != p.entries[2].Epoch()+1 {
 		t.Errorf("the marker is %d in epoch %d, %v", marker, p.entries[3].Epoch(), err)
 	}
-	p.truncate(1)
+	must(t, p.cut(1))
 	if p.end != 1 || p.stable() != 0 {
 		t.Errorf("without its marker, the first transaction is not open: the log ends at %d, its stable part at %d", p.end, p.stable())
 	}

@@ -17,13 +17,13 @@ import (
 // checkFirstRecords fails a new mirror topic if a producer has created it at the same time. Its log then
 // begins with that producer's records. Other records are no fault: earlier hosts did not store topic ids.
 func (m *mirror) checkFirstRecords(ctx context.Context, own *kafkasource.Topic) error {
-	var first []kafkasource.Span
+	var first []kafkasource.Range
 	for p, start := range own.StartOffsets {
 		if start == store.UnknownOffset {
 			return fmt.Errorf("%w: partition %d of the new topic has no leader", store.ErrNotYet, p)
 		}
 		if start < own.EndOffsets[p] {
-			first = append(first, kafkasource.Span{Partition: p, From: start, Until: start + 1})
+			first = append(first, kafkasource.Range{Partition: p, From: start, Until: start + 1})
 		}
 	}
 
@@ -50,16 +50,16 @@ func (h *Host) PrefixOfSource(ctx context.Context, job *host.Job) (bool, error) 
 	return m.sameRecords(ctx, &own, &source)
 }
 
-// compareWithNewLeaders fails the mirror topic if the source has a new leader with other records. The reader accepts
+// compareWithNewLeaders fails the mirror topic if the source has a new leader with other records. A read accepts
 // no other leaders than those of source, so nothing is appended before this comparison.
 func (m *mirror) compareWithNewLeaders(ctx context.Context, own, source *kafkasource.Topic) error {
 	leaders := slices.Clone(source.Leaders)
 	for p := range leaders {
 		if source.EndOffsets[p] == store.UnknownOffset || own.EndOffsets[p] == store.UnknownOffset {
-			leaders[p] = kafkasource.Leader{Broker: -1} // it is not compared now
+			leaders[p] = host.Leader{Broker: -1} // it is not compared now
 		}
 	}
-	if compared, ok := m.compared.Load(m.Mirror.Topic); ok && slices.Equal(compared.([]kafkasource.Leader), leaders) {
+	if compared, ok := m.compared.Load(m.Mirror.Topic); ok && slices.Equal(compared.([]host.Leader), leaders) {
 		return nil
 	}
 
@@ -143,11 +143,11 @@ func (m *mirror) sameRecords(ctx context.Context, own, source *kafkasource.Topic
 }
 
 // lastCommonOffsets returns the last offsets that both topics have, for the partitions that are known to have some.
-func lastCommonOffsets(own, source *kafkasource.Topic) (common []kafkasource.Span) {
+func lastCommonOffsets(own, source *kafkasource.Topic) (common []kafkasource.Range) {
 	for p := range min(own.Partitions, source.Partitions) {
 		end := min(own.EndOffsets[p], source.EndOffsets[p])
 		if start := max(own.StartOffsets[p], source.StartOffsets[p], end-comparedOffsets); start < end {
-			common = append(common, kafkasource.Span{Partition: p, From: start, Until: end})
+			common = append(common, kafkasource.Range{Partition: p, From: start, Until: end})
 		}
 	}
 	return common
@@ -165,21 +165,23 @@ func differ(a, b *kgo.Record) bool {
 }
 
 // readSpans returns the records in spans of a topic, also those of aborted and open transactions.
-func (k *kafka) readSpans(ctx context.Context, t *kafkasource.Topic, spans []kafkasource.Span) (records []*kgo.Record, _ error) {
-	if len(spans) == 0 {
-		return nil, nil
-	}
-	reader, err := k.cluster.NewReader(kafkasource.Everything)
-	if err != nil {
-		return nil, err
-	}
-	defer reader.Close()
+func (k *kafka) readSpans(ctx context.Context, t *kafkasource.Topic, spans []kafkasource.Range) (records []*kgo.Record, _ error) {
+	ctx, cancel := context.WithTimeout(ctx, readTimeout)
+	defer cancel()
 
-	_, err = reader.Read(ctx, t, spans, 0, func(f *kafkasource.Fetched) error {
-		i := slices.IndexFunc(spans, func(s kafkasource.Span) bool { return s.Partition == f.Partition })
-		fetched, err := f.Records()
-		records = append(records, slices.DeleteFunc(fetched, func(r *kgo.Record) bool { return r.Offset >= spans[i].Until })...)
-		return err
+	err := k.cluster.ReadRanges(ctx, kafkasource.Everything, t, spans, func(span kafkasource.Range, chunk *host.Chunk) error {
+		for _, e := range chunk.Entries {
+			batch := kafkasource.Batch(e.Data)
+			decoded, err := batch.Records()
+			if err != nil {
+				return err
+			}
+			records = append(records, slices.DeleteFunc(decoded, func(r *kgo.Record) bool {
+				r.Partition = int32(span.Partition)
+				return batch.Control() || r.Offset < span.From || r.Offset >= span.Until
+			})...)
+		}
+		return nil
 	})
 	return records, err
 }

@@ -53,14 +53,13 @@ func Writer(m *store.Mirror) int64 {
 	return MirrorIDs | int64(h.Sum64()>>2)
 }
 
-// mirrorLog implements [kafkasource.Log].
+// mirrorLog is the mirror topic of a Fetch or Drain.
 type mirrorLog struct {
 	mirror
 	topic kafkasource.Topic // as it was described last
 }
 
-// Describe returns no epochs, because brokers replace those of a producer's batches. Prepare compares records instead.
-func (l *mirrorLog) Describe(ctx context.Context) (info store.TopicInfo, err error) {
+func (l *mirrorLog) describe(ctx context.Context) (info store.TopicInfo, err error) {
 	m := &l.Mirror
 	if err := l.Brokers.Know(ctx, m.Topic, m.Revision); err != nil { // from then on, only mirrors can write
 		return info, err
@@ -76,7 +75,8 @@ func (l *mirrorLog) Describe(ctx context.Context) (info store.TopicInfo, err err
 	return l.topic.TopicInfo, err
 }
 
-func (l *mirrorLog) Prepare(ctx context.Context, source *kafkasource.Topic, positions []host.Position) error {
+// prepare creates the topic or its new partitions. If it has them all, prepare applies the positions.
+func (l *mirrorLog) prepare(ctx context.Context, source *kafkasource.Topic, positions []host.Position) error {
 	switch {
 	case !l.topic.Exists:
 		return l.create(ctx, source.Partitions)
@@ -119,19 +119,6 @@ func (l *mirrorLog) trim(ctx context.Context, starts kadm.Offsets) error {
 		return nil
 	}
 	return err
-}
-
-func (l *mirrorLog) Append(ctx context.Context, f *kafkasource.Fetched) error {
-	records, err := f.Records()
-	if err != nil {
-		return err
-	}
-
-	at := time.Now()
-	if len(records) > 0 {
-		at = records[0].Timestamp
-	}
-	return l.append(ctx, int32(f.Partition), f.From, f.Next, records, at)
 }
 
 // gapKey is the key of filler records, for offsets whose record was compacted or aborted, or marked the

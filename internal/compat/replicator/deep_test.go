@@ -72,7 +72,7 @@ func TestDeepKafkaMissedTombstone(t *testing.T) {
 		s.produce("tick", []byte("x"), 1)
 		topic, err := s.describe(t.Context(), "orders")
 		w.check(err)
-		first, err := s.readSpans(t.Context(), &topic, []kafkasource.Span{{Until: 2}})
+		first, err := s.readSpans(t.Context(), &topic, []kafkasource.Range{{Until: 2}})
 		return err == nil && len(first) == 0
 	}, func() string { return "the tombstone stays" })
 

@@ -175,7 +175,7 @@ func TestMirrorWithoutIDGoesOn(t *testing.T) {
 	w.check(err)
 	source, err := east.client.describe(t.Context(), "orders")
 	w.check(err)
-	first, err := east.client.readSpans(t.Context(), &source, []kafkasource.Span{{Until: 1}})
+	first, err := east.client.readSpans(t.Context(), &source, []kafkasource.Range{{Until: 1}})
 	w.check(err)
 	w.check((&mirror{h, &host.Job{Mirror: m}}).send(t.Context(), &own, 0, new(int64), first))
 

@@ -1,6 +1,7 @@
 package kafkasource_test
 
 import (
+	stdcmp "cmp"
 	"context"
 	"encoding/binary"
 	"errors"
@@ -14,6 +15,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/internal/compat/kafkasource"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/host"
 	"github.com/google/go-cmp/cmp"
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kfake"
@@ -21,27 +23,74 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// read returns each record as partition/offset=value, and partition/gap for each result that has a gap.
-func read(t *testing.T, c *kafkasource.Cluster, topic *kafkasource.Topic, view kafkasource.View, spans ...kafkasource.Span) (string, error) {
+// read returns each record as partition/offset=value, and partition/gap for each chunk that has a gap.
+func read(t *testing.T, c *kafkasource.Cluster, topic *kafkasource.Topic, view kafkasource.View, ranges ...kafkasource.Range) (string, error) {
 	t.Helper()
-	reader, err := c.NewReader(view)
-	must(t, err)
-	defer reader.Close()
-
 	var got []string
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
-	_, err = reader.Read(ctx, topic, spans, 0, func(f *kafkasource.Fetched) error {
-		if f.HasGap() {
-			got = append(got, fmt.Sprint(f.Partition, "/gap"))
+	err := c.ReadRanges(ctx, view, topic, ranges, func(r kafkasource.Range, chunk *host.Chunk) error {
+		records, err := recordsOf(view, chunk)
+		if hasGap(r.From, chunk) {
+			got = append(got, fmt.Sprint(r.Partition, "/gap"))
 		}
-		records, err := f.Records()
-		for _, r := range records {
-			got = append(got, fmt.Sprintf("%d/%d=%s", f.Partition, r.Offset, r.Value))
+		for _, record := range records {
+			if r.From <= record.Offset && record.Offset < r.Until {
+				got = append(got, fmt.Sprintf("%d/%d=%s", r.Partition, record.Offset, record.Value))
+			}
 		}
 		return err
 	})
 	return strings.Join(got, " "), err
+}
+
+// recordsOf returns the records of a chunk without markers.
+func recordsOf(view kafkasource.View, chunk *host.Chunk) (all []*kgo.Record, err error) {
+	for _, e := range chunk.Entries {
+		records := make([]*kgo.Record, 1)
+		if view == kafkasource.Committed {
+			records[0], err = kafkasource.DecodeRecord(e)
+		} else {
+			records, err = kafkasource.Batch(e.Data).Records()
+		}
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, slices.DeleteFunc(records, func(r *kgo.Record) bool { return r.Attrs.IsControl() })...)
+	}
+	return all, nil
+}
+
+// hasGap follows the documentation of [host.Chunk].
+func hasGap(from int64, chunk *host.Chunk) bool {
+	covered := chunk.Hidden
+	for _, e := range chunk.Entries {
+		covered += e.Next() - max(e.Offset, from)
+	}
+	return covered != chunk.Next-from || slices.ContainsFunc(chunk.Entries, func(e host.Entry) bool { return e.Sparse })
+}
+
+// spanOf asks for a partition from an offset on.
+func spanOf(topic *kafkasource.Topic, partition int, from int64) host.Span {
+	return host.Span{Topic: topic.Name, TopicID: topic.ID, Partition: partition, Leader: topic.Leaders[partition], From: from, MaxBytes: 1 << 20}
+}
+
+// readOnce returns each chunk of one answer as span:next, span:outdated or span:code.
+func readOnce(t *testing.T, c *kafkasource.Cluster, spans ...host.Span) string {
+	t.Helper()
+	answer, err := c.Source(kafkasource.Everything).Read(t.Context(), host.ReadRequest{Spans: spans, MaxBytes: 1 << 20})
+	must(t, err)
+
+	var got []string
+	for _, chunk := range answer.Chunks {
+		result := stdcmp.Or(string(chunk.Reason.ErrorCode), fmt.Sprint(chunk.Next))
+		if chunk.Outdated {
+			result = "outdated"
+		}
+		got = append(got, fmt.Sprint(chunk.Span, ":", result))
+	}
+	slices.Sort(got)
+	return strings.Join(got, " ")
 }
 
 func TestTransactions(t *testing.T) {
@@ -61,22 +110,22 @@ func TestTransactions(t *testing.T) {
 
 	topic := describe(t, c)
 	want := store.TopicInfo{
-		Exists: true, ID: topic.ID, Partitions: 1, StartOffsets: []int64{1}, StableOffsets: []int64{6}, EndOffsets: []int64{7},
+		Exists: true, ID: topic.ID, Partitions: 1, StartOffsets: []int64{1}, StableOffsets: []int64{6}, EndOffsets: []int64{7}, LeaderEnds: []int64{7},
 		Epochs: []store.EpochEnd{{Epoch: -1, End: -1}}, Compacted: true, TombstoneRetention: 5 * time.Second,
 	}
 	if diff := cmp.Diff(want, topic.TopicInfo); diff != "" || len(topic.ID) != 22 {
 		t.Errorf("the topic %q: %s", topic.ID, diff)
 	}
-	if got, err := read(t, c, topic, kafkasource.Committed, kafkasource.Span{From: 1, Until: 6}); got != "0/1=plain 0/2=committed" || err != nil {
+	if got, err := read(t, c, topic, kafkasource.Committed, kafkasource.Range{From: 1, Until: 6}); got != "0/1=plain 0/2=committed" || err != nil {
 		t.Errorf("committed: %s, %v", got, err)
 	}
-	if got, err := read(t, c, topic, kafkasource.Everything, kafkasource.Span{From: 2, Until: 7}); got != "0/2=committed 0/4=aborted 0/6=open" || err != nil {
+	if got, err := read(t, c, topic, kafkasource.Everything, kafkasource.Range{From: 2, Until: 7}); got != "0/2=committed 0/4=aborted 0/6=open" || err != nil {
 		t.Errorf("everything: %s, %v", got, err)
 	}
-	if got, err := read(t, c, topic, kafkasource.Everything, kafkasource.Span{From: 1, Until: 2}); got != "0/1=plain" || err != nil {
+	if got, err := read(t, c, topic, kafkasource.Everything, kafkasource.Range{From: 1, Until: 2}); got != "0/1=plain" || err != nil {
 		t.Errorf("one offset: %s, %v", got, err)
 	}
-	if got, err := read(t, c, topic, kafkasource.Everything, kafkasource.Span{From: 0, Until: 7}); got != "" || !errors.Is(err, store.ErrNotYet) {
+	if got, err := read(t, c, topic, kafkasource.Everything, kafkasource.Range{From: 0, Until: 7}); got != "" || !errors.Is(err, store.ErrNotYet) {
 		t.Errorf("below the start: %s, %v", got, err)
 	}
 }
@@ -93,9 +142,8 @@ func TestPartitionWithoutLeader(t *testing.T) {
 	if got := describe(t, c); fmt.Sprint(got.StartOffsets, got.StableOffsets, got.EndOffsets) != "[0 -1] [2 -1] [2 -1]" {
 		t.Errorf("the topic is %+v", got.TopicInfo)
 	}
-	got, err := read(t, c, before, kafkasource.Everything, kafkasource.Span{Partition: 1, Until: 1}, kafkasource.Span{Until: 2})
-	if got != "0/0=a 0/1=b" || !errors.Is(err, store.ErrNotYet) {
-		t.Errorf("read %s, %v", got, err)
+	if got := readOnce(t, c, spanOf(before, 1, 0), spanOf(before, 0, 0)); got != "0:outdated 1:2" {
+		t.Errorf("read %s", got)
 	}
 }
 
@@ -108,18 +156,20 @@ func TestNewLeaderIsNotReadUnchecked(t *testing.T) {
 	fake.ShufflePartitionLeaders() // the same broker, in a new epoch
 	produce(t, c, 0, "c")
 
-	if got, err := read(t, c, before, kafkasource.Everything, kafkasource.Span{Until: 3}); got != "" || !errors.Is(err, store.ErrNotYet) {
+	if got, err := read(t, c, before, kafkasource.Everything, kafkasource.Range{Until: 3}); got != "" || !errors.Is(err, store.ErrNotYet) {
 		t.Errorf("with the old epoch: %s, %v", got, err)
 	}
-	old := store.EpochEnd{Epoch: before.Leaders[0].Epoch, End: 2}
-	if got := describe(t, c, store.EpochEnd{Epoch: old.Epoch, End: 1}).Epochs; !slices.Equal(got, []store.EpochEnd{old}) {
+	old := store.EpochEnd{Epoch: int32(before.Leaders[0].Term), End: 2}
+	if got := describe(t, c, old.Epoch).Epochs; !slices.Equal(got, []store.EpochEnd{old}) {
 		t.Errorf("the epochs are %v, want %v", got, old)
 	}
 }
 
 func TestMissingPermissions(t *testing.T) {
 	t.Parallel()
-	for _, key := range []kmsg.Key{kmsg.Metadata, kmsg.ListOffsets, kmsg.DescribeConfigs, kmsg.Fetch} {
+	for key, right := range map[kmsg.Key]string{
+		kmsg.Metadata: "DESCRIBE", kmsg.ListOffsets: "DESCRIBE", kmsg.OffsetForLeaderEpoch: "DESCRIBE", kmsg.DescribeConfigs: "DESCRIBE_CONFIGS", kmsg.Fetch: "READ",
+	} {
 		t.Run(key.Name(), func(t *testing.T) {
 			fake := newFake(t, kfake.SeedTopics(1, "orders"))
 			c := connect(t, fake)
@@ -127,24 +177,12 @@ func TestMissingPermissions(t *testing.T) {
 
 			topic, err := c.Describe(t.Context(), "orders", nil)
 			if err == nil {
-				_, err = read(t, c, &topic, kafkasource.Everything, kafkasource.Span{Until: 1})
+				_, err = read(t, c, &topic, kafkasource.Everything, kafkasource.Range{Until: 1})
 			}
-			if err == nil || !strings.HasPrefix(err.Error(), string(link.TaskAuthorizationError)) {
+			if err == nil || !strings.Contains(err.Error(), string(link.TaskAuthorizationError)) || !strings.Contains(err.Error(), "the right "+right+":") {
 				t.Errorf("got %v", err)
 			}
 		})
-	}
-}
-
-func TestOffsetsAt(t *testing.T) {
-	t.Parallel()
-	c, noon := connect(t, newFake(t, kfake.SeedTopics(2, "orders"))), time.Now().Truncate(time.Second)
-	for _, r := range []*kgo.Record{{Timestamp: noon.Add(-time.Second)}, {Timestamp: noon}, {Partition: 1, Timestamp: noon.Add(-time.Second)}} {
-		r.Topic = "orders"
-		must(t, c.Client.ProduceSync(t.Context(), r).FirstErr())
-	}
-	if got, err := c.OffsetsAt(t.Context(), "orders", noon); !slices.Equal(got, []int64{1, 1}) || err != nil {
-		t.Errorf("got %v, %v", got, err)
 	}
 }
 
@@ -191,15 +229,21 @@ func TestAnswersOfABroker(t *testing.T) {
 			fake := newFake(t)
 			must(t, fake.CreateTopic("orders", 1, map[string]string{"cleanup.policy": "compact"}))
 			fake.ControlKey(kmsg.Fetch.Int16(), func(request kmsg.Request) (kmsg.Response, error, bool) {
+				fake.KeepControl()
 				answer := request.ResponseKind().(*kmsg.FetchResponse)
-				answer.Topics = []kmsg.FetchResponseTopic{{Partitions: []kmsg.FetchResponseTopicPartition{{HighWatermark: 3, RecordBatches: slices.Concat(c.batches...)}}}}
+				answer.Topics = []kmsg.FetchResponseTopic{{
+					TopicID:    request.(*kmsg.FetchRequest).Topics[0].TopicID,
+					Partitions: []kmsg.FetchResponseTopicPartition{{HighWatermark: 3, LastStableOffset: 3, RecordBatches: slices.Concat(c.batches...)}},
+				}}
 				return answer, nil, true
 			})
 
 			source := connect(t, fake)
-			got, err := read(t, source, describe(t, source), kafkasource.Everything, kafkasource.Span{From: 1, Until: 3})
-			if got != c.want || (err == nil) != (c.wantErr == "") || !strings.Contains(fmt.Sprint(err), c.wantErr) {
-				t.Errorf("got %q, %v; want %q, %q", got, err, c.want, c.wantErr)
+			for _, view := range []kafkasource.View{kafkasource.Everything, kafkasource.Committed} {
+				got, err := read(t, source, describe(t, source), view, kafkasource.Range{From: 1, Until: 3})
+				if got != c.want || (err == nil) != (c.wantErr == "") || !strings.Contains(fmt.Sprint(err), c.wantErr) {
+					t.Errorf("view %d: got %q, %v; want %q, %q", view, got, err, c.want, c.wantErr)
+				}
 			}
 		})
 	}
@@ -220,6 +264,9 @@ func FuzzSplitBatches(f *testing.F) {
 			}
 			if marker, _ := b.Marker(); marker != kafkasource.NoMarker && !b.Control() {
 				t.Error("a marker in an ordinary batch")
+			}
+			if part, err := b.Part(b.Next()-1, b.Next()); err == nil && (part.First() != b.Next()-1 || part.Next() != b.Next()) {
+				t.Errorf("the part has the offsets %d to %d", part.First(), part.Next())
 			}
 		}
 	})
