@@ -38,6 +38,10 @@ type Options struct {
 	// and CONTROLLER always exist, without a login: their principal is User:ANONYMOUS.
 	Listeners map[string]string
 
+	// Advertised has the addresses that the brokers name for some of these listeners, such as that of a proxy. It is for a
+	// cluster with one broker.
+	Advertised map[string]string
+
 	// FormatArgs are further arguments of "kafka-storage format", such as "--add-scram" and
 	// "SCRAM-SHA-256=[name=alice,password=secret]", or "--feature" and "transaction.version=1".
 	FormatArgs []string
@@ -108,7 +112,7 @@ func (c *Cluster) create(ctx context.Context, opts *Options) error {
 		if err := os.MkdirAll(node.dataDir(), 0o700); err != nil {
 			return err
 		}
-		if err := writeLines(node.configFile(), append(c.settings(node, protocols), opts.Settings...)...); err != nil {
+		if err := writeLines(node.configFile(), append(c.settings(node, protocols, opts.Advertised), opts.Settings...)...); err != nil {
 			return err
 		}
 		if err := c.format(ctx, node, opts.FormatArgs); err != nil {
@@ -130,7 +134,7 @@ func (c *Cluster) nodes() []*Broker {
 	return append([]*Broker{c.controller}, c.brokers...)
 }
 
-func (c *Cluster) settings(node *Broker, protocols map[string]string) []string {
+func (c *Cluster) settings(node *Broker, protocols, advertised map[string]string) []string {
 	var roles []string
 	if node.id != controllerID {
 		roles = append(roles, "broker")
@@ -140,7 +144,7 @@ func (c *Cluster) settings(node *Broker, protocols map[string]string) []string {
 	}
 
 	replicas := fmt.Sprint(min(len(c.brokers), 3))
-	return []string{
+	settings := []string{
 		fmt.Sprint("node.id=", node.id),
 		"process.roles=" + strings.Join(roles, ","),
 		"log.dirs=" + filepath.ToSlash(node.dataDir()),
@@ -164,6 +168,13 @@ func (c *Cluster) settings(node *Broker, protocols map[string]string) []string {
 		"log.cleaner.backoff.ms=500",
 		"log.cleaner.dedupe.buffer.size=16777216",
 	}
+
+	if len(advertised) > 0 {
+		addresses := maps.Clone(node.addresses)
+		maps.Copy(addresses, advertised)
+		settings = append(settings, "advertised.listeners="+joinPairs(addresses, "://"))
+	}
+	return settings
 }
 
 func joinPairs(pairs map[string]string, separator string) string {

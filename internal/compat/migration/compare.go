@@ -3,53 +3,157 @@ package main
 import (
 	"bytes"
 	"context"
+	"errors"
 	"fmt"
+	"strings"
+	"time"
 
 	"github.com/clusterlink-go/clusterlink/internal/compat/kafkasource"
+	"github.com/clusterlink-go/clusterlink/internal/sleep"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
 	"github.com/twmb/franz-go/pkg/kgo"
 )
 
-// compare reads a stopped topic and its source, and returns the number of equal records, or the first difference. At
-// the source, the broker says which transactions were aborted; here, the copied markers do.
-// It skips the source's records before the offsets in first, which may be nil.
-func (s *server) compare(ctx context.Context, from *kafkasource.Cluster, m *store.Mirror, first []int64) (records int, _ error) {
-	own, err := s.Topic(ctx, m.Topic)
-	if err != nil {
-		return 0, err
+// difference is the error for a topic that is not equal to its source. Any other error means that it was not compared.
+type difference struct{ error }
+
+func differs(format string, args ...any) error { return difference{fmt.Errorf(format, args...)} }
+
+// compareAll prints a line for each topic, or of many topics only for the first that are not equal or not compared.
+func (m *migration) compareAll(ctx context.Context) error {
+	fmt.Fprintln(m.out, "Comparing offset, key, value, headers and timestamp of all committed records.")
+	results := map[string]*equalTopic{}
+	for _, name := range m.topics {
+		results[name] = &equalTopic{}
 	}
-	source, err := from.Describe(ctx, m.SourceTopic, nil)
+	errs := m.forEach(ctx, "Compared", m.topics, func(ctx context.Context, name string) error { return m.comparePatiently(ctx, name, results[name]) })
+
+	var unequal, uncompared, lines []string
+	records := 0
+	for i, name := range m.topics {
+		_, isDifferent := errors.AsType[difference](errs[i])
+		switch {
+		case isDifferent:
+			unequal, lines = append(unequal, name), append(lines, fmt.Sprintf("%-16s NOT EQUAL: %v", name, errs[i]))
+		case errs[i] != nil && ctx.Err() != nil:
+			uncompared, lines = append(uncompared, name), append(lines, fmt.Sprintf("%-16s interrupted; not compared", name))
+		case errs[i] != nil:
+			uncompared, lines = append(uncompared, name), append(lines, fmt.Sprintf("%-16s not compared: %v", name, errs[i]))
+		case len(m.topics) <= maxListed:
+			lines = append(lines, fmt.Sprintf("%-16s equal: %v", name, results[name]))
+		default:
+			records += results[name].records
+		}
+	}
+	if len(lines) > 0 {
+		fmt.Fprintln(m.out, listOf(lines, "\n"))
+	}
+	if len(m.topics) > maxListed {
+		fmt.Fprintf(m.out, "%d topics are equal: %d records\n", len(m.topics)-len(unequal)-len(uncompared), records)
+	}
+
+	var err error
+	if len(unequal) > 0 {
+		err = fmt.Errorf("not equal: %s", listOf(unequal, ", "))
+	}
+	if len(uncompared) > 0 {
+		err = errors.Join(err, fmt.Errorf("promoted, but not compared: %s", listOf(uncompared, ", ")))
+	}
+	return err
+}
+
+// equalTopic is what a comparison has found equal.
+type equalTopic struct {
+	records int
+	log     store.TopicInfo
+}
+
+func (t *equalTopic) String() string {
+	if t.log.Partitions > maxListed {
+		return fmt.Sprintf("%d records in %d partitions", t.records, t.log.Partitions)
+	}
+	return fmt.Sprintf("%d records from the offsets %v to %v", t.records, t.log.StartOffsets, t.log.EndOffsets)
+}
+
+// comparePatiently goes on after a failed request, until it has not advanced for -patience.
+func (m *migration) comparePatiently(ctx context.Context, name string, result *equalTopic) (err error) {
+	if result.log, err = m.server.Topic(ctx, m.mirrorName(name)); err != nil {
+		return err
+	}
+	next := make([]int64, result.log.Partitions)
+	if !strings.EqualFold(m.link.ValueOrDefault("mirror.start.offset.spec"), "earliest") { // older records are not wanted
+		copy(next, result.log.StartOffsets)
+	}
+
+	ctx, giveUp := context.WithCancelCause(ctx)
+	defer giveUp(nil)
+	patience := time.AfterFunc(m.patience, func() { giveUp(errGivenUp) })
+	defer patience.Stop()
+
+	for failure := error(nil); ; {
+		err := m.compare(ctx, name, &result.log, next, func(records int) {
+			result.records += records
+			patience.Reset(m.patience)
+		})
+		if _, isDifferent := errors.AsType[difference](err); err == nil || isDifferent {
+			return err
+		}
+		if ctx.Err() == nil || failure == nil {
+			failure = err
+		}
+		if sleep.For(ctx, time.Second) != nil {
+			return fmt.Errorf("%w: %v", context.Cause(ctx), failure)
+		}
+	}
+}
+
+// compare reads a stopped topic and its source from the offsets in next on, which it advances. It calls equal for each
+// part. At the source, the broker says which transactions were aborted; here, the copied markers do.
+func (m *migration) compare(ctx context.Context, name string, own *store.TopicInfo, next []int64, equal func(records int)) error {
+	from, err := m.server.sources.Cluster(&m.link)
 	if err != nil {
-		return 0, err
+		return err
+	}
+	source, err := from.Describe(ctx, name, nil)
+	if err != nil {
+		return err
 	}
 	if source.Partitions != own.Partitions {
-		return 0, fmt.Errorf("the source has %d partitions, the copy %d", source.Partitions, own.Partitions)
+		return differs("the source has %d partitions, the copy %d", source.Partitions, own.Partitions)
 	}
 
+	var ranges []kafkasource.Range
 	for p, end := range own.EndOffsets {
-		if source.EndOffsets[p] != end || source.StableOffsets[p] != end {
-			return 0, fmt.Errorf("partition %d ends at %d, but at the source at %d, with the stable offset %d; stop its producers first",
-				p, end, source.EndOffsets[p], source.StableOffsets[p])
+		switch {
+		case source.EndOffsets[p] == store.UnknownOffset:
+			return fmt.Errorf("partition %d of the source has no leader that answers", p)
+		case source.LeaderEnds[p] != end || source.StableOffsets[p] != end:
+			return differs("partition %d ends at %d, but at the source at %d, with the stable offset %d; stop its producers first",
+				p, end, source.LeaderEnds[p], source.StableOffsets[p])
 		}
-		span := kafkasource.Range{Partition: p, From: source.StartOffsets[p], Until: end}
-		if p < len(first) {
-			span.From = max(span.From, first[p])
+		ranges = append(ranges, kafkasource.Range{Partition: p, From: max(source.StartOffsets[p], next[p]), Until: end})
+	}
+
+	comparisons := map[int]*comparison{}
+	return from.ReadRanges(ctx, kafkasource.Committed, &source, ranges, func(r kafkasource.Range, chunk *host.Chunk) (err error) {
+		p := r.Partition
+		if comparisons[p] == nil {
+			if comparisons[p], err = m.server.newComparison(m.mirrorName(name), r, source.Compacted); err != nil {
+				return err
+			}
+		}
+		if err := comparisons[p].expect(chunk.Entries, chunk.Next); err != nil {
+			return err
 		}
 
-		c, err := s.newComparison(m.Topic, span, source.Compacted)
-		if err != nil {
-			return 0, err
+		next[p] = chunk.Next
+		if chunk.Next >= r.Until {
+			delete(comparisons, p)
 		}
-		err = from.ReadRanges(ctx, kafkasource.Committed, &source, []kafkasource.Range{span}, func(_ kafkasource.Range, chunk *host.Chunk) error {
-			records += len(chunk.Entries)
-			return c.expect(chunk.Entries, chunk.Next)
-		})
-		if err != nil {
-			return 0, err
-		}
-	}
-	return records, nil
+		equal(len(chunk.Entries))
+		return nil
+	})
 }
 
 // comparison goes through the committed records of one partition.
@@ -107,16 +211,16 @@ func (c *comparison) expect(theirs []host.Entry, end int64) error {
 		case err != nil:
 			return err
 		case len(theirs) > 0 && (ours == nil || ours.Offset > theirs[0].Offset):
-			return fmt.Errorf("partition %d lacks the record at offset %d", c.partition, theirs[0].Offset)
+			return differs("partition %d lacks the record at offset %d", c.partition, theirs[0].Offset)
 		case ours == nil:
 			return nil
 		case len(theirs) > 0 && ours.Offset == theirs[0].Offset:
 			if !bytes.Equal(kafkasource.EncodeRecord(ours).Data, theirs[0].Data) {
-				return fmt.Errorf("partition %d has another record at offset %d", c.partition, ours.Offset)
+				return differs("partition %d has another record at offset %d", c.partition, ours.Offset)
 			}
 			theirs = theirs[1:]
 		case c.lastOffsets == nil, ours.Value != nil && c.lastOffsets[string(ours.Key)] == ours.Offset:
-			return fmt.Errorf("partition %d has a record at offset %d, where the source has none", c.partition, ours.Offset)
+			return differs("partition %d has a record at offset %d, where the source has none", c.partition, ours.Offset)
 		}
 	}
 }

@@ -19,7 +19,7 @@ import (
 var (
 	_ hosttest.Compactor = checked{}
 	_ hosttest.Elector   = checked{}
-	_ host.TimedLog = (*storage)(nil)
+	_ host.TimedLog      = (*storage)(nil)
 )
 
 // edit changes an ordinary topic.

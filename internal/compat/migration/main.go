@@ -36,19 +36,20 @@ func command(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 	flags.SetOutput(stderr)
 	bootstrap := flags.String("bootstrap", "", "`addresses` of your Kafka, which is only read; without this and -config, a local one is started and filled")
 	config := flags.String("config", "", "properties `file` with configs of the link, such as its login")
-	topics := flags.String("topics", "", "`names` of the topics, separated by commas (default: all that don't begin with _)")
-	patience := flags.Duration("patience", 2*time.Minute, "give up when nothing has changed for this long")
+	topics := flags.String("topics", "", "`names` of the topics, separated by commas (default: all that the user may read, unless they begin with _)")
+	patience := flags.Duration("patience", 2*time.Minute, "give up when no record of a backlog was copied, and no topic promoted, for this long")
+	quiet := flags.Duration("quiet", 15*time.Second, "promote a topic only when its source has not grown for this long")
 	switch err := flags.Parse(args); {
 	case errors.Is(err, flag.ErrHelp):
 		return 0
 	case err != nil:
 		return 2
-	case flags.NArg() > 0 || *patience <= 0:
+	case flags.NArg() > 0 || *patience <= 0 || *quiet < 0:
 		flags.Usage()
 		return 2
 	}
 
-	m := &migration{out: stdout, patience: *patience, topics: strings.FieldsFunc(*topics, func(r rune) bool { return r == ',' || r == ' ' })}
+	m := &migration{out: stdout, patience: *patience, quiet: *quiet, topics: strings.FieldsFunc(*topics, func(r rune) bool { return r == ',' || r == ' ' })}
 	var err error
 	if m.request, err = readRequest(*config); err != nil {
 		fmt.Fprintln(stderr, "migration:", err)
@@ -57,6 +58,7 @@ func command(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 
 	logger := slog.New(slog.NewTextHandler(stderr, &slog.HandlerOptions{Level: slog.LevelError})) // the progress shows the reasons
 	if *bootstrap == "" && *config == "" {
+		m.quiet = 0 // the sample has no other producer
 		err = m.runOnSample(ctx, logger)
 	} else {
 		err = m.run(ctx, *bootstrap, logger)

@@ -11,21 +11,31 @@ import (
 	"strings"
 	"time"
 
+	"github.com/clusterlink-go/clusterlink/internal/sleep"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 )
 
-const linkName = "migration"
+const (
+	linkName = "migration"
+	// maxListed is how many topics the output names in one place.
+	maxListed = 10
+	// reportEvery is the time between two lines of progress.
+	reportEvery = 5 * time.Second
+)
 
 // migration does what an operator does: create a link and mirror topics, wait for their lags, promote, and compare.
 type migration struct {
-	request  *link.CreateRequest
-	topics   []string
-	patience time.Duration
-	out      io.Writer
+	request *link.CreateRequest
+	topics  []string
+	// quiet is how long the source of a topic must not have grown before the promotion.
+	patience, quiet time.Duration
+	out             io.Writer
 
 	server *server
 	link   store.Link // with its secrets
+	// skipped are the topics that were not named, and that the user may not read.
+	skipped []string
 }
 
 // run migrates from the cluster of the request, or from that at bootstrap unless it is empty.
@@ -54,10 +64,19 @@ func (m *migration) run(ctx context.Context, bootstrap string, logger *slog.Logg
 	if err := m.promoteAll(ctx); err != nil {
 		return err
 	}
-	return m.compareAll(ctx)
+	if err := m.compareAll(ctx); err != nil {
+		return err
+	}
+
+	if len(m.skipped) > 0 {
+		fmt.Fprintf(m.out, "All readable topics are promoted and equal; skipped: %s.\n", listOf(m.skipped, ", "))
+	} else {
+		fmt.Fprintln(m.out, "All topics are promoted and equal.")
+	}
+	return nil
 }
 
-func (m *migration) createLink(ctx context.Context) error {
+func (m *migration) createLink(ctx context.Context) (err error) {
 	m.link = store.Link{Configs: m.request.Configs}
 	source, err := m.server.sources.Cluster(&m.link)
 	if err != nil {
@@ -66,17 +85,7 @@ func (m *migration) createLink(ctx context.Context) error {
 	if m.request.SourceClusterID, err = source.ID(ctx); err != nil {
 		return err
 	}
-	if _, err := m.server.links.CreateLink(ctx, linkName, m.request, nil); err != nil {
-		return err
-	}
-
-	if len(m.topics) == 0 {
-		m.topics, err = source.TopicNames(ctx)
-		m.topics = slices.DeleteFunc(m.topics, func(name string) bool { return strings.HasPrefix(name, "_") })
-	}
-	if err == nil && len(m.topics) == 0 {
-		err = errors.New("the source has no topic that this user may describe")
-	}
+	_, err = m.server.links.CreateLink(ctx, linkName, m.request, nil)
 	return err
 }
 
@@ -85,120 +94,125 @@ func (m *migration) mirrorName(source string) string {
 	return m.link.Value("cluster.link.prefix") + source
 }
 
+// createMirrors mirrors the named topics, or else all that the user may read.
 func (m *migration) createMirrors(ctx context.Context) error {
-	m.topics = slices.Compact(slices.Sorted(slices.Values(m.topics)))
-	fmt.Fprintf(m.out, "Mirroring from the cluster %s. Each topic is promoted when its lag is 0.\n", m.request.SourceClusterID)
-	for _, name := range m.topics {
-		request := &link.CreateMirrorRequest{SourceTopicName: name, MirrorTopicName: m.mirrorName(name)}
-		if _, err := m.server.links.CreateMirror(ctx, linkName, request, nil); err != nil {
-			return fmt.Errorf("topic %s: %w", name, err)
+	names, areNamed := m.topics, len(m.topics) > 0
+	if !areNamed {
+		all, err := m.server.sources.SourceTopics(ctx, &m.link)
+		if err != nil {
+			return err
 		}
+		names = slices.DeleteFunc(all, func(name string) bool { return strings.HasPrefix(name, "_") })
 	}
-	return nil
-}
+	names = slices.Compact(slices.Sorted(slices.Values(names)))
+	fmt.Fprintf(m.out, "Mirroring from the cluster %s. A topic is promoted when its lag is 0, and its source has not grown for %v.\n",
+		m.request.SourceClusterID, m.quiet)
 
-// promoteAll prints each change of a topic, until all are promoted or one can't be.
-func (m *migration) promoteAll(ctx context.Context) error {
-	shown, began, changed := map[string]string{}, time.Now(), time.Now()
-	for waiting := slices.Clone(m.topics); ; {
-		var unfinished []string
-		for _, name := range waiting {
-			mirror, progress, err := m.step(ctx, m.mirrorName(name))
-			if progress != shown[name] && progress != "" {
-				shown[name], changed = progress, time.Now()
-				fmt.Fprintf(m.out, "%6.1fs  %-16s %s\n", time.Since(began).Seconds(), name, progress)
-			}
-			if err != nil {
-				return fmt.Errorf("topic %s: %w", name, err)
-			}
-			if mirror.Status != link.MirrorStopped {
-				unfinished = append(unfinished, name)
-			}
-		}
-
-		waiting = unfinished
+	m.topics = nil
+	var failures []string
+	for i, err := range m.forEach(ctx, "Created", names, m.createMirror) {
 		switch {
-		case len(waiting) == 0:
-			return nil
-		case time.Since(changed) > m.patience:
-			return errors.Join(fmt.Errorf("nothing has changed for %s; not promoted: %s", m.patience, strings.Join(waiting, ", ")), m.server.host.Monitor().Status().Err())
+		case err == nil:
+			m.topics = append(m.topics, names[i])
+		case errors.Is(err, errUnreadable) && !areNamed:
+			m.skipped = append(m.skipped, names[i])
+		default:
+			failures = append(failures, fmt.Sprintf("topic %s: %v", names[i], err))
 		}
-		select {
-		case <-ctx.Done():
-			return ctx.Err()
-		case <-time.After(100 * time.Millisecond):
-		}
-	}
-}
-
-// step describes a mirror topic, and requests its promotion if it has caught up.
-func (m *migration) step(ctx context.Context, name string) (_ store.Mirror, progress string, _ error) {
-	mirror, err := m.server.links.GetMirror(ctx, linkName, name)
-	if err != nil {
-		return mirror, "", err
-	}
-	lags, err := m.server.host.Monitor().Lags(ctx, mirror)
-	if err != nil {
-		return mirror, "", err
-	}
-
-	var lag int64
-	for _, partition := range lags {
-		lag += partition.Lag
-	}
-	isLagKnown := len(lags) > 0 && len(lags) >= mirror.Partitions
-	progress = string(mirror.Status)
-	switch reason := cmp.Or(mirror.Copy.Loss, mirror.Reason.ErrorMessage); {
-	case reason != "":
-		progress += ": " + reason
-	case mirror.Status == link.MirrorActive && isLagKnown:
-		progress += fmt.Sprint(", lag ", lag)
 	}
 
 	switch {
-	case mirror.Status == link.MirrorFailed:
-		err = fmt.Errorf("it has failed with %s", mirror.State.Error)
-	case mirror.Copy.Loss != "":
-		err = errors.New("it is incomplete")
-	case mirror.Status == link.MirrorActive && isLagKnown && lag == 0:
-		_, err = m.server.links.AlterMirror(ctx, linkName, name, link.Promote, nil)
+	case ctx.Err() != nil:
+		return errors.New("interrupted; nothing is promoted")
+	case len(failures) > 0:
+		return errors.New(listOf(failures, "\n"))
+	case len(m.topics) == 0:
+		return errors.New("the source has no topic that this user may read")
+	case len(m.skipped) > 0:
+		fmt.Fprintf(m.out, "Skipped, because the link's user lacks the right READ: %s.\n", listOf(m.skipped, ", "))
 	}
-	return mirror, progress, err
+	return nil
 }
 
-func (m *migration) compareAll(ctx context.Context) error {
-	fmt.Fprintln(m.out, "Comparing offset, key, value, headers and timestamp of all committed records.")
-	source, err := m.server.sources.Cluster(&m.link)
-	if err != nil {
-		return err
+var errUnreadable = errors.New("the link's user lacks the right READ, or the source has no such topic")
+
+// createMirror tries again while the source does not answer.
+func (m *migration) createMirror(ctx context.Context, name string) error {
+	request := &link.CreateMirrorRequest{SourceTopicName: name, MirrorTopicName: m.mirrorName(name)}
+	for began := time.Now(); ; {
+		_, failure := m.server.links.CreateMirror(ctx, linkName, request, nil)
+		if failure == nil {
+			return nil
+		}
+
+		// The error of the API does not tell these causes apart.
+		source, err := m.sourceTopic(ctx, name)
+		switch {
+		case err == nil && !source.Exists:
+			return errors.New("the source has no such topic")
+		case err == nil && !source.Readable:
+			return errUnreadable
+		case !errors.Is(failure, store.ErrPeerUnreachable):
+			return failure
+		case time.Since(began) > m.patience:
+			return fmt.Errorf("%w: %w", errGivenUp, cmp.Or(err, failure))
+		}
+		if err := sleep.For(ctx, time.Second); err != nil {
+			return err
+		}
 	}
+}
 
-	var unequal []string
-	for _, name := range m.topics {
-		mirror, err := m.server.links.GetMirror(ctx, linkName, m.mirrorName(name))
-		if err != nil {
-			return err
-		}
-		log, err := m.server.Topic(ctx, mirror.Topic)
-		if err != nil {
-			return err
-		}
-		var first []int64
-		if !strings.EqualFold(m.link.ValueOrDefault("mirror.start.offset.spec"), "earliest") { // older records are not wanted
-			first = log.StartOffsets
-		}
+func (m *migration) sourceTopic(ctx context.Context, name string) (store.PeerTopic, error) {
+	peer, err := m.server.Dial(ctx, m.link)
+	if err != nil {
+		return store.PeerTopic{}, err
+	}
+	return peer.PeerTopic(ctx, link.ID{}, name)
+}
 
-		records, err := m.server.compare(ctx, source, &mirror, first)
-		if err != nil {
-			unequal = append(unequal, name)
-			fmt.Fprintf(m.out, "%-16s NOT EQUAL: %v\n", name, err)
+// errGivenUp ends the work on all topics, because each would wait as long.
+var errGivenUp = errors.New("the source has not answered within -patience")
+
+// forEach calls do for a few topics at a time, and returns the errors in their order. If that takes long, it prints how
+// many are done, after a verb.
+func (m *migration) forEach(ctx context.Context, verb string, names []string, do func(context.Context, string) error) []error {
+	const width = 4
+	ctx, giveUp := context.WithCancelCause(ctx)
+	defer giveUp(nil)
+	report := time.NewTicker(reportEvery)
+	defer report.Stop()
+
+	errs, ended := make([]error, len(names)), make(chan struct{})
+	for begun, done := 0, 0; done < len(names); {
+		if i := begun; i < len(names) && begun-done < width {
+			begun++
+			go func() {
+				defer func() { ended <- struct{}{} }()
+				if errs[i] = context.Cause(ctx); errs[i] == nil {
+					errs[i] = do(ctx, names[i])
+				}
+				if errors.Is(errs[i], errGivenUp) {
+					giveUp(errGivenUp)
+				}
+			}()
 			continue
 		}
-		fmt.Fprintf(m.out, "%-16s equal: %d records from the offsets %v to %v\n", name, records, log.StartOffsets, log.EndOffsets)
+
+		select {
+		case <-ended:
+			done++
+		case <-report.C:
+			fmt.Fprintf(m.out, "%s %d of %d topics.\n", verb, done, len(names))
+		}
 	}
-	if len(unequal) > 0 {
-		return fmt.Errorf("not equal: %s", strings.Join(unequal, ", "))
+	return errs
+}
+
+// listOf joins the first items, and counts the others.
+func listOf(items []string, separator string) string {
+	if len(items) > maxListed {
+		return fmt.Sprintf("%s%sand %d more", strings.Join(items[:maxListed], separator), separator, len(items)-maxListed)
 	}
-	fmt.Fprintln(m.out, "All topics are promoted and equal.")
-	return nil
+	return strings.Join(items, separator)
 }

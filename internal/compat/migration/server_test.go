@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"sync"
 	"testing"
 	"time"
 
@@ -116,6 +117,51 @@ func TestStartOffsetSpec(t *testing.T) {
 			d.expect("orders", 0, kafkasource.Committed, c.records)
 		})
 	}
+}
+
+func TestTimestampStartKeepsTransactionWhole(t *testing.T) {
+	t.Parallel()
+	for _, isEnded := range []bool{false, true} {
+		t.Run(fmt.Sprint("ended=", isEnded), func(t *testing.T) {
+			t.Parallel()
+			f := newFakeSource(t, 1, nil)
+			f.produce(0, "old")
+			producer := f.withClient(kgo.TransactionalID("tx"), kgo.TransactionTimeout(10*time.Minute))
+			must(t, producer.client.BeginTransaction())
+			producer.produce(0, "a", "b", "c")
+			time.Sleep(2 * time.Millisecond)
+			spec := time.Now().UTC().Format("2006-01-02T15:04:05.000")
+			finish := sync.OnceFunc(func() {
+				producer.produce(0, "d", "e")
+				must(t, producer.client.EndTransaction(t.Context(), kgo.TryCommit))
+			})
+
+			if isEnded {
+				finish()
+			}
+			d := f.mirrored("mirror.start.offset.spec", spec)
+			d.await("orders", func(store.Mirror) bool { return d.end("orders", 0) > 0 })
+			finish()
+			d.await("orders", func(store.Mirror) bool { return d.end("orders", 0) == 7 })
+			d.expect("orders", 0, kafkasource.Committed, "1=a 2=b 3=c 4=d 5=e")
+		})
+	}
+}
+
+// A restore can cut the log inside a batch, and the copy then goes on with the whole batch.
+func TestOffsetsInsideABatch(t *testing.T) {
+	t.Parallel()
+	batch, err := kafkasource.NewBatch(0, 0, &kgo.Record{Value: []byte("a")}, &kgo.Record{Value: []byte("b")}, &kgo.Record{Value: []byte("c")})
+	must(t, err)
+	ctx, d := t.Context(), &destination{server: &server{}, t: t}
+	must(t, d.storage.Grow(ctx, "orders", 1, nil))
+	must(t, d.storage.Append(ctx, "orders", 0, []host.Entry{batch.Entry()}, 3))
+
+	must(t, d.storage.Cut(ctx, "orders", 0, 2))
+	d.expect("orders", 0, kafkasource.Committed, "0=a 1=b")
+	must(t, d.storage.Append(ctx, "orders", 0, []host.Entry{batch.Entry()}, 3))
+	must(t, d.storage.Trim(ctx, "orders", 0, 1))
+	d.expect("orders", 0, kafkasource.Committed, "1=b 2=c")
 }
 
 func TestLossHoldsUpPromotion(t *testing.T) {

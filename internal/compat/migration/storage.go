@@ -32,6 +32,17 @@ type topic struct {
 	configs    map[string]string
 	offsets    groupOffsets
 	state      []byte // of the Copier
+	copied     volume // for the progress of the command
+}
+
+// volume is an amount of records. Markers have only bytes.
+type volume struct{ records, bytes int64 }
+
+func (v *volume) add(b kafkasource.Batch) {
+	v.bytes += int64(len(b))
+	if !b.Control() {
+		v.records += int64(b.Count())
+	}
 }
 
 // with calls do with the lock, if the topic exists.
@@ -128,6 +139,7 @@ func (s *storage) Append(_ context.Context, name string, index int, entries []ho
 			if err := p.copy(e.Data); err != nil {
 				return err
 			}
+			s.topics[name].copied.add(e.Data)
 		}
 		p.skipTo(end)
 		return nil
