@@ -1,15 +1,26 @@
-// Package fsmtest checks the tables of package fsm, and compares other state machines with
-// them.
+// Package fsmtest tests control planes that use package fsm, and state machines that imitate it.
 //
-// [CheckTable] checks that a table is consistent, and [Mutants] whether a test of it
-// would notice a wrong row. [Tour] has sequences of events that cover every edge.
-// [Run], [Actions] and [RunScript] test a server through a small interface: [Target] is
-// one machine, [script.Clusters] is two clusters with a link between them.
+// # A control plane that uses package fsm
 //
-// A step function is checked best, by [MirrorTarget], [LinkTarget] or [TaskTarget]: its verdict and every field of the
-// next state must equal the library's, for events with offsets, sequence numbers, reasons and times.
+//   - [RunControlPlane] checks how it applies and stores events, through an adapter that fires an event and reads the
+//     state.
+//   - [Histories] draws what happens on two clusters, with slow fences, lost messages and restarts, for a property test
+//     with invariants of your own. [HistoryOf] and [HistorySeeds] do the same for a native fuzz test.
+//   - [MirrorStates], [MirrorEvents], [HalfStates] and [LinkEvents] are generators of rapid for a single step.
 //
-// # What it can't find
+// fsm/USING.md shows each of them. For bodies of requests, see the packages linktest and validatetest.
+//
+// # A machine of your own
+//
+// [Run] compares a machine with every row of a table. A step function is checked best, by [MirrorTarget], [LinkTarget] or
+// [TaskTarget]: its verdict and every field of the next state must equal the library's, for events with offsets,
+// sequence numbers, reasons and times. Implement [Target] only for a machine that takes facts, and [script.Clusters] for
+// [RunScript].
+//
+// [CheckTable] checks that a table is consistent, and [Mutants] whether a test of it would notice a wrong row. [Tour]
+// has sequences of events that cover every edge.
+//
+// # What Run can't find
 //
 //   - Of any other [Target] it sees only the status, and whether an event was accepted. So it misses a wrong verb,
 //     reason, offset, sequence number or count until that changes a status. This includes a type that wraps one of the

@@ -11,7 +11,8 @@ import (
 
 // Target is a machine under test, such as a server's topic, a link half or another state
 // machine. Its methods are never called concurrently. [MirrorTarget], [LinkTarget] and
-// [TaskTarget] make one of a step function.
+// [TaskTarget] make one of a step function. A control plane that calls package fsm needs no Target: see
+// [RunControlPlane].
 type Target interface {
 	// Reset puts the machine into the initial state.
 	Reset() error

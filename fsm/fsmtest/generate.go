@@ -1,0 +1,81 @@
+package fsmtest
+
+import (
+	"time"
+
+	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/uniform"
+	"github.com/clusterlink-go/clusterlink/link"
+	"pgregory.net/rapid"
+)
+
+// MirrorStates draws states that a topic can reach under [fsm.SafePolicy], each by a walk of accepted events. They have
+// every stored status, and shrink to a topic that does not exist.
+func MirrorStates() *rapid.Generator[fsm.MirrorState] {
+	half, config := fsm.HalfState{Health: fsm.Healthy}, fsm.HalfConfig{Mode: link.ModeBidirectional}
+	return rapid.Custom(func(t *rapid.T) fsm.MirrorState {
+		s := fsm.MirrorState{Status: uniform.Pick(t, "first status", fsm.Absent, fsm.Regular)}
+		for range uniform.Pick(t, "steps", 0, 1, 2, 3, 4, 5, 6, 8, 10, 12) {
+			o := vary(t, favourable(s, uniform.Pick(t, "event", advancing(s)...)))
+			s, _ = fsm.StepMirror(s, fsm.DeriveMirrorEvent(o.Event, s, half, config, o.Seen), fsm.SafePolicy())
+		}
+		return s
+	})
+}
+
+// MirrorEvents draws events for a topic in state s, with offsets, sequence numbers and what the caller has observed.
+// Most are events that the status can accept, and a third has something changed: a late number, no answer of the peer, an
+// active group. The topic and its source are both called "orders".
+func MirrorEvents(s fsm.MirrorState) *rapid.Generator[Observed] {
+	return rapid.Custom(func(t *rapid.T) Observed {
+		events := advancing(s)
+		if len(events) == 0 || uniform.Pick(t, "any event", false, false, false, true) {
+			events = fsm.Mirror().Events()
+		}
+		return vary(t, favourable(s, uniform.Pick(t, "event", events...)))
+	})
+}
+
+// advancing lists the events that a status can accept, without those that every status can, because they would end most
+// walks early.
+func advancing(s fsm.MirrorState) []fsm.Event {
+	var events []fsm.Event
+	for _, e := range fsm.Mirror().Legal(fsm.State(s.Status)) {
+		if e != fsm.EventDeleteTopic && e != fsm.EventLinkDeleted {
+			events = append(events, e)
+		}
+	}
+	return events
+}
+
+func vary(t *rapid.T, o Observed) Observed {
+	if uniform.Pick(t, "varied", false, false, true) {
+		uniform.Pick(t, "variation", variations...)(&o)
+	}
+	return o
+}
+
+// HalfStates draws states that an existing link half can reach. They shrink to a healthy one.
+func HalfStates() *rapid.Generator[fsm.HalfState] {
+	return rapid.Custom(func(t *rapid.T) fsm.HalfState {
+		s := fsm.HalfState{Health: fsm.Healthy}
+		for _, e := range rapid.SliceOfN(LinkEvents(), 0, 8).Draw(t, "events") {
+			s, _ = fsm.StepLink(s, e)
+		}
+		return s
+	})
+}
+
+// LinkEvents draws the events of an existing half, except its deletion, with errors, thresholds and times. They need no
+// facts, so [fsm.StepLink] takes them as they are.
+func LinkEvents() *rapid.Generator[fsm.LinkEvent] {
+	return rapid.Custom(func(t *rapid.T) fsm.LinkEvent {
+		return fsm.LinkEvent{
+			Name: uniform.Pick(t, "event", fsm.EventProbeOK, fsm.EventProbeFailed, fsm.EventPauseLink, fsm.EventResumeLink,
+				fsm.EventConfigChange, fsm.EventRemoteError, fsm.EventLinkFailed, fsm.EventRepaired),
+			Error:     uniform.Pick(t, "error", "", link.LinkTimeout, link.LinkAuthenticationError),
+			Threshold: uniform.Pick(t, "threshold", 0, 1, 2),
+			At:        time.Unix(1_800_000_000+rapid.Int64Range(0, 1_000_000).Draw(t, "time"), 0).UTC(),
+		}
+	})
+}

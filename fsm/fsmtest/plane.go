@@ -1,0 +1,369 @@
+package fsmtest
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"reflect"
+	"slices"
+	"strings"
+
+	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/link"
+)
+
+// ControlPlane is an adapter to a control plane with a table of its own, for [RunControlPlane]. It fires events and
+// reads states; it derives nothing. The functions are never called concurrently. The error of a rejected event must match
+// [fsm.ErrRejected], as that of [fsm.Verdict.Err] does; any other error fails the test.
+type ControlPlane struct {
+	_ struct{}
+
+	// Start empties the control plane, and creates the link and the topic of a setup. It is called some thousand times.
+	Start func(Setup) error
+	// Fire applies an event to the topic, by the code that your server uses for each event. Pass seen on as it is, in
+	// place of what the server would find out.
+	Fire func(e fsm.MirrorEvent, seen fsm.Observation) error
+	// FireLink applies an event to the link: a probe, a pause, or a deletion without force. If it is nil, the link is
+	// not checked.
+	FireLink func(fsm.LinkEvent) error
+	// State reads the states of the topic and of the link from the table, as after a restart. A topic without a row is
+	// [fsm.Absent], and a link without a row is zero.
+	State func() (fsm.MirrorState, fsm.HalfState, error)
+	// Policy is the policy of the control plane; nil means [fsm.SafePolicy].
+	Policy *fsm.Policy
+}
+
+// Setup is what a [ControlPlane] has before the first event.
+type Setup struct {
+	_ struct{}
+
+	// Link is the name of the link, and Body a valid request that creates it. The other cluster is called "east", and
+	// can't be asked: count the link as validated.
+	Link string
+	Body []byte
+	// Topic is the name of the topic that gets the events. If Exists is set, it is an ordinary topic, with the status
+	// [fsm.Regular]; otherwise there is none.
+	Topic  string
+	Exists bool
+}
+
+// RunControlPlane brings a topic into every kind of state by events alone, and fires every event there, with each
+// observation that changes its effect. After each one, the verdict and every field of the stored states must be those of
+// package fsm. So it finds a missing policy, a config or an observation that is not passed on, a field that is not
+// stored, and a link that is deleted while it is in use. It reports the first difference, with a shortest history.
+//
+// It fires about 12 000 events, and none of a kind that package fsm gets later. It can't find a duty that is done or reported
+// wrongly: play [Histories] for that.
+func RunControlPlane(tb TB, p ControlPlane) {
+	tb.Helper()
+	if p.Start == nil || p.Fire == nil || p.State == nil {
+		tb.Errorf("nothing was checked: the ControlPlane needs Start, Fire and State")
+		return
+	}
+
+	r := planeRun{ControlPlane: p, policy: *cmp.Or(p.Policy, new(fsm.SafePolicy()))}
+	for _, start := range planeStarts() {
+		if err := r.explore(start); err != nil {
+			tb.Errorf("%s: %v", start.title, err)
+			return
+		}
+	}
+	if logger, ok := tb.(interface{ Logf(string, ...any) }); ok {
+		logger.Logf("the control plane followed %d events in %d kinds of states", r.fired, r.kinds)
+		if p.FireLink == nil {
+			logger.Logf("it has no FireLink, so the link was not checked")
+		}
+	}
+}
+
+// planeStart is a setup, and how many events a history from it may have.
+type planeStart struct {
+	Setup
+	title  string
+	config fsm.HalfConfig
+	depth  int
+}
+
+func planeStarts() []planeStart {
+	const whole, shallow = 100, 1 // other configs matter only for the creation, the reversal and the restore
+
+	var starts []planeStart
+	add := func(title string, depth int, configs ...string) {
+		request := link.NewCreateRequest(append(configs, "bootstrap.servers", "east.example.com:9092")...)
+		request.SetRemote(request.Mode(), "east")
+		config := fsm.HalfConfigOf(request.Configs)
+
+		for _, exists := range []bool{false, true} {
+			setup := Setup{Link: "dr", Body: request.AppendJSON(nil), Topic: config.Prefix + topicName, Exists: exists}
+			starts = append(starts, planeStart{setup, title, config, depth})
+			depth = shallow
+		}
+	}
+	add("a bidirectional link", whole, "link.mode", "BIDIRECTIONAL")
+	add("a DESTINATION half", shallow)
+	add("a SOURCE half", shallow, "link.mode", "SOURCE", "connection.mode", "OUTBOUND")
+	add("a link with a prefix", shallow, "link.mode", "BIDIRECTIONAL", "cluster.link.prefix", "east.")
+	add("a link that is created paused", shallow, "cluster.link.paused", "true")
+	add("a link with a threshold of 1", shallow, "availability.check.consecutive.failure.threshold", "1")
+	return starts
+}
+
+// planeState is all that a control plane stores.
+type planeState struct {
+	topic fsm.MirrorState
+	half  fsm.HalfState
+}
+
+// planeKind is a planeState without its data.
+type planeKind struct {
+	topic mirrorKind
+	half  fsm.HalfState
+}
+
+// planeInput is an event of the link if that has a name, and otherwise one of the topic.
+type planeInput struct {
+	Observed
+	ofLink fsm.LinkEvent
+}
+
+func (in planeInput) String() string {
+	if in.ofLink.Name != "" {
+		return "link " + string(in.ofLink.Name)
+	}
+	return string(in.Event.Name)
+}
+
+// planeNode is a state, with the events that lead to it.
+type planeNode struct {
+	planeState
+	history []planeInput
+}
+
+type planeRun struct {
+	ControlPlane
+	policy       fsm.Policy
+	start        planeStart
+	fired, kinds int
+}
+
+// explore visits the kinds of states by breadth, so that the history of a difference is short.
+func (r *planeRun) explore(start planeStart) error {
+	r.start = start
+	first := planeState{topic: fsm.MirrorState{Status: fsm.Absent}}
+	if start.Exists {
+		first.topic.Status = fsm.Regular
+	}
+	first.half, _ = fsm.StepLink(fsm.HalfState{},
+		fsm.DeriveLinkEvent(fsm.LinkEvent{Name: fsm.EventCreateLink}, start.config, fsm.LinkObservation{Validated: true}))
+
+	known := map[planeKind]bool{{kindOfMirror(first.topic), first.half}: true}
+	for open := []planeNode{{planeState: first}}; len(open) > 0; open = open[1:] {
+		from, isThere := open[0], false
+		r.kinds++
+		for _, in := range r.inputs(from.planeState) {
+			if !isThere {
+				if err := r.replay(from); err != nil {
+					return fmt.Errorf("%s%w", afterInputs(from.history), err)
+				}
+			}
+			next, err := r.check(from.planeState, in)
+			if err != nil {
+				return fmt.Errorf("%s%s: %w", afterInputs(from.history), describeInput(in, from.planeState), err)
+			}
+			isThere = reflect.DeepEqual(next, from.planeState)
+
+			kind := planeKind{kindOfMirror(next.topic), next.half}
+			if !known[kind] && len(from.history) < start.depth && isWorthAVisit(next) {
+				known[kind] = true
+				open = append(open, planeNode{next, append(slices.Clone(from.history), in)})
+			}
+		}
+	}
+	return nil
+}
+
+// isWorthAVisit leaves out states of the link that multiply the kinds. A failed probe lets a pause give a reverse up.
+func isWorthAVisit(s planeState) bool {
+	isReversing := s.topic.Status == link.MirrorPendingSynchronize
+	return s.half == fsm.HalfState{Health: fsm.Healthy} || isReversing && s.half == fsm.HalfState{Health: fsm.Healthy, Failures: 1} ||
+		s.half.Paused && s.topic.Status == fsm.Absent && s.topic.HighSequence() == 0 && s.half.Failures == 0
+}
+
+// inputs returns each event with the variations that change its effect. Those that leave the state come last, because
+// each of them costs a replay.
+func (r *planeRun) inputs(s planeState) []planeInput {
+	var staying, leaving []planeInput
+	add := func(in planeInput, next planeState) {
+		if reflect.DeepEqual(next, s) {
+			staying = append(staying, in)
+		} else {
+			leaving = append(leaving, in)
+		}
+	}
+
+	for _, name := range fsm.Mirror().Events() {
+		if slices.Contains(addedEvents, name) {
+			continue
+		}
+		var usual planeState
+		var usualVerdict fsm.Verdict
+		for i, change := range variations {
+			in := planeInput{Observed: favourable(s.topic, name)}
+			in.Seen.Topic = r.start.Topic
+			change(&in.Observed)
+
+			next, verdict := r.step(s, in, r.policy)
+			if i == 0 {
+				usual, usualVerdict = next, verdict
+			} else if verdict.Outcome == usualVerdict.Outcome && (verdict.Verdict != fsm.Accept || reflect.DeepEqual(next, usual)) {
+				continue
+			}
+			add(in, next)
+		}
+	}
+
+	if r.FireLink != nil {
+		for _, name := range []fsm.Event{fsm.EventProbeFailed, fsm.EventProbeOK, fsm.EventPauseLink, fsm.EventResumeLink, fsm.EventDeleteLink} {
+			in := planeInput{ofLink: fsm.LinkEvent{Name: name}}
+			next, _ := r.step(s, in, r.policy)
+			add(in, next)
+		}
+	}
+	return append(staying, leaving...)
+}
+
+// step is what package fsm makes of an input.
+func (r *planeRun) step(s planeState, in planeInput, policy fsm.Policy) (_ planeState, v fsm.Verdict) {
+	if in.ofLink.Name != "" {
+		s.half, v = fsm.StepLink(s.half, fsm.DeriveLinkEvent(in.ofLink, r.start.config, fsm.LinkObservation{Unused: !s.topic.NeedsLink()}))
+		return s, v
+	}
+	s.topic, v = fsm.StepMirror(s.topic, fsm.DeriveMirrorEvent(in.Event, s.topic, s.half, r.start.config, in.Seen), policy)
+	return s, v
+}
+
+// fire gives the control plane an input with slices of its own.
+func (r *planeRun) fire(in planeInput) error {
+	r.fired++
+	if in.ofLink.Name != "" {
+		return r.FireLink(in.ofLink)
+	}
+	in.Event.Offsets = slices.Clone(in.Event.Offsets)
+	in.Seen.Peer.Topic.StopOffsets = slices.Clone(in.Seen.Peer.Topic.StopOffsets)
+	return r.Fire(in.Event, in.Seen)
+}
+
+// replay brings the control plane into a state.
+func (r *planeRun) replay(to planeNode) error {
+	setup := r.start.Setup
+	setup.Body = slices.Clone(setup.Body)
+	if err := r.Start(setup); err != nil {
+		return fmt.Errorf("the call of Start with the body %s: %w", r.start.Body, err)
+	}
+	for _, in := range to.history {
+		if err := r.fire(in); err != nil {
+			return fmt.Errorf("%s was accepted before, but not after another Start: %w", in, err)
+		}
+	}
+	if err := r.compareStored(to.planeState); err != nil {
+		return fmt.Errorf("after Start: %w", err)
+	}
+	return nil
+}
+
+// check fires an input in a state, and returns the next state.
+func (r *planeRun) check(s planeState, in planeInput) (planeState, error) {
+	next, verdict := r.step(s, in, r.policy)
+	answer := r.fire(in)
+	if answer != nil && !errors.Is(answer, fsm.ErrRejected) {
+		return next, fmt.Errorf("the error does not match fsm.ErrRejected: %w", answer)
+	}
+
+	err := r.compare(answer, next, verdict)
+	if err == nil {
+		return next, nil
+	}
+	if verdict.Row != "" {
+		err = fmt.Errorf("%w, by %s", err, fsm.Cite([]fsm.Outcome{verdict.Outcome}, nil))
+	}
+	if lax, laxVerdict := r.step(s, in, fsm.Policy{}); r.Policy == nil && r.compare(answer, lax, laxVerdict) == nil {
+		err = fmt.Errorf("%w. The zero Policy has this result: pass fsm.SafePolicy(), and store every field of the state", err)
+	}
+	return next, err
+}
+
+// compare returns the first difference between the control plane, which has given an answer, and a result of package fsm.
+func (r *planeRun) compare(answer error, want planeState, verdict fsm.Verdict) error {
+	rejection, hasCode := errors.AsType[*fsm.TransitionError](answer)
+	switch {
+	case answer == nil && !verdict.Accepted():
+		return fmt.Errorf("it is accepted, want it rejected as %s", verdict.Code)
+	case answer != nil && verdict.Accepted():
+		return fmt.Errorf("it is rejected (%w), want the verdict %s", answer, verdict.Verdict)
+	case hasCode && rejection.Code != verdict.Code:
+		return fmt.Errorf("it is rejected as %s, want %s", rejection.Code, verdict.Code)
+	}
+	return r.compareStored(want)
+}
+
+func (r *planeRun) compareStored(want planeState) error {
+	topic, half, err := r.State()
+	if err != nil {
+		return fmt.Errorf("the call of State: %w", err)
+	}
+
+	if want.half.Exists() { // the topics of a deleted link are the control plane's own business
+		if err := compareFields(topic, want.topic); err != nil {
+			return fmt.Errorf("the topic as it is stored: %w", err)
+		}
+	}
+	if r.FireLink == nil {
+		return nil
+	}
+	half.Since = want.half.Since // the control plane has its own clock
+	if half.Error == link.LinkNoError {
+		half.Error = ""
+	}
+	if err := compareFields(half, want.half); err != nil {
+		return fmt.Errorf("the link as it is stored: %w", err)
+	}
+	return nil
+}
+
+func afterInputs(history []planeInput) string {
+	var events []string
+	for _, in := range history {
+		events = append(events, in.String())
+	}
+	return afterEvents(events)
+}
+
+// describeInput names an input and its state, with the observation if it is not the favourable one.
+func describeInput(in planeInput, s planeState) string {
+	if in.ofLink.Name != "" {
+		return fmt.Sprintf("%s with the topic %s", in, describe(s.topic))
+	}
+
+	text := describe(in.Event) + " in " + describe(s.topic)
+	if changed := changedFields("", in.Seen, favourable(s.topic, in.Event.Name).Seen); len(changed) > 0 {
+		text += ", with the observation " + strings.Join(changed, ", ")
+	}
+	return text
+}
+
+// changedFields lists the fields in which a struct differs from another of its type, with their values.
+func changedFields(prefix string, value, usual any) (changed []string) {
+	for field, v := range reflect.ValueOf(value).Fields() {
+		if !field.IsExported() {
+			continue
+		}
+		got, other := v.Interface(), reflect.ValueOf(usual).FieldByIndex(field.Index).Interface()
+		switch {
+		case v.Kind() == reflect.Struct:
+			changed = append(changed, changedFields(prefix+field.Name+".", got, other)...)
+		case !reflect.DeepEqual(got, other):
+			changed = append(changed, fmt.Sprintf("%s%s=%v", prefix, field.Name, got))
+		}
+	}
+	return changed
+}

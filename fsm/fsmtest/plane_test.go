@@ -1,0 +1,144 @@
+package fsmtest_test
+
+import (
+	"errors"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/fsm/fsmtest"
+	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/validate"
+)
+
+// plane is a control plane with one link and one topic. Its function fields are places for mistakes.
+type plane struct {
+	topic  fsm.MirrorState
+	half   fsm.HalfState
+	config fsm.HalfConfig
+	policy fsm.Policy
+	// rows has the rows of the mirror table that have decided.
+	rows map[fsm.Row]bool
+
+	readConfig func(*fsm.HalfConfig)
+	observe    func(*fsm.Observation)
+	store      func(*fsm.MirrorState)
+	needsLink  func(fsm.MirrorState) bool
+	reject     func(error) error
+}
+
+func newPlane() *plane {
+	return &plane{
+		policy: fsm.SafePolicy(), rows: map[fsm.Row]bool{}, needsLink: fsm.MirrorState.NeedsLink,
+		readConfig: func(*fsm.HalfConfig) {}, observe: func(*fsm.Observation) {}, store: func(*fsm.MirrorState) {},
+		reject: func(err error) error { return err },
+	}
+}
+
+func (p *plane) adapter() fsmtest.ControlPlane {
+	fireLink := func(e fsm.LinkEvent) error {
+		var v fsm.Verdict
+		p.half, v = fsm.StepLink(p.half, fsm.DeriveLinkEvent(e, p.config, fsm.LinkObservation{Validated: true, Unused: !p.needsLink(p.topic)}))
+		return v.Err(fsm.Link(), e.Name)
+	}
+	return fsmtest.ControlPlane{
+		Start: func(s fsmtest.Setup) error {
+			request := link.DecodeCreateRequest(s.Body)
+			p.topic, p.half, p.config = fsm.MirrorState{Status: fsm.Absent}, fsm.HalfState{}, fsm.HalfConfigOf(request.Configs)
+			if s.Exists {
+				p.topic.Status = fsm.Regular
+			}
+			p.readConfig(&p.config)
+			problems := validate.Create(request, &validate.Options{Name: s.Link, LocalCluster: "west", Literal: true})
+			return errors.Join(problems.Err(), fireLink(fsm.LinkEvent{Name: fsm.EventCreateLink}))
+		},
+		Fire: func(e fsm.MirrorEvent, seen fsm.Observation) error {
+			p.observe(&seen)
+			next, v := fsm.StepMirror(p.topic, fsm.DeriveMirrorEvent(e, p.topic, p.half, p.config, seen), p.policy)
+			p.rows[fsm.Row{From: fsm.State(p.topic.Status), On: e.Name, Outcome: v.Outcome}] = true
+			p.topic = next
+			p.store(&p.topic)
+			return p.reject(v.Err(fsm.Mirror(), e.Name))
+		},
+		FireLink: fireLink,
+		State:    func() (fsm.MirrorState, fsm.HalfState, error) { return p.topic, p.half, nil },
+	}
+}
+
+func TestRunControlPlaneTakesEveryRow(t *testing.T) {
+	if testing.Short() {
+		t.Skip("fires many events, in one goroutine")
+	}
+	p := newPlane()
+	fsmtest.RunControlPlane(t, p.adapter())
+
+	// The other rows need another policy, a store that has lost data, or a later version of the kit.
+	const recovery = fsm.Unconfirmed | fsm.Interrupted | fsm.PeerReleased | fsm.SourceAhead
+	released := releasedTable(t, "mirror").Events()
+	for _, r := range fsm.Mirror().Rows() {
+		policy := fsmtest.PolicyOf(r.Guard.Need)
+		isLater := !slices.Contains(released, r.On) || !releasedFacts.Has(r.Guard.Need) && !policy.CompleteReports
+		policy.AwaitFence, policy.CompleteReports = false, false
+		if !p.rows[r] && policy == (fsm.Policy{}) && r.Guard.Need&recovery == 0 && !isLater {
+			t.Errorf("not taken: %s, %s, [%s]", r.From, r.On, r.Guard)
+		}
+	}
+}
+
+func TestRunControlPlaneFindsMistakes(t *testing.T) {
+	if testing.Short() {
+		t.Skip("fires many events, in one goroutine")
+	}
+	for name, c := range map[string]struct {
+		plant func(*plane)
+		want  string
+	}{
+		"no policy":     {func(p *plane) { p.policy = fsm.Policy{} }, "pass fsm.SafePolicy()"},
+		"only fences":   {func(p *plane) { p.policy.CompleteReports = false }, "want it rejected as incomplete-report"},
+		"no attempt":    {func(p *plane) { p.store = func(s *fsm.MirrorState) { s.Attempt = 0 } }, `has Attempt "0"`},
+		"no offsets":    {func(p *plane) { p.store = func(s *fsm.MirrorState) { s.StopOffsets = nil } }, `has StopOffsets "[]"`},
+		"groups":        {func(p *plane) { p.observe = func(o *fsm.Observation) { o.GroupsIdle = true } }, "GroupsIdle=false: it is accepted"},
+		"no prefix":     {func(p *plane) { p.readConfig = func(c *fsm.HalfConfig) { c.Prefix = "" } }, "a link with a prefix: "},
+		"no pause":      {func(p *plane) { p.readConfig = func(c *fsm.HalfConfig) { c.Paused = false } }, `has Paused "false"`},
+		"its own error": {func(p *plane) { p.reject = func(error) error { return errors.New("409") } }, "does not match fsm.ErrRejected"},
+		"a peer that waits": {
+			func(p *plane) {
+				p.needsLink = func(s fsm.MirrorState) bool { return fsm.MirrorState{Status: s.Status}.NeedsLink() }
+			},
+			"PeerWaits: true",
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			p, tb := newPlane(), &complaints{}
+			c.plant(p)
+			fsmtest.RunControlPlane(tb, p.adapter())
+			if len(tb.list) != 1 || !strings.Contains(tb.list[0], c.want) {
+				t.Errorf("%q, want %q", tb.list, c.want)
+			}
+		})
+	}
+}
+
+func TestRunControlPlaneWithAnotherPolicyAndNoLink(t *testing.T) {
+	if testing.Short() {
+		t.Skip("fires many events, in one goroutine")
+	}
+	p, tb := newPlane(), &logged{}
+	p.policy = fsm.Policy{Strict: true}
+	adapter := p.adapter()
+	adapter.Policy, adapter.FireLink = &p.policy, nil
+
+	fsmtest.RunControlPlane(tb, adapter)
+	if len(tb.list) > 0 || len(tb.log) != 2 || !strings.Contains(tb.log[1], "the link was not checked") {
+		t.Errorf("errors %q, log %q", tb.list, tb.log)
+	}
+}
+
+func TestRunControlPlaneNeedsFunctions(t *testing.T) {
+	tb := &complaints{}
+	fsmtest.RunControlPlane(tb, fsmtest.ControlPlane{})
+	if len(tb.list) != 1 || !strings.Contains(tb.list[0], "nothing was checked") {
+		t.Errorf("%q", tb.list)
+	}
+}

@@ -1,0 +1,226 @@
+// Package controlplane is a whole control plane for cluster links on the packages link, validate and fsm, with a table of
+// its own and without package store. fsm/USING.md explains it.
+//
+// It leaves out HTTP, locks, probes, changes of configs, consumer groups and topic configs. It never deletes a topic, so
+// a name identifies a topic; a server that does must compare topic ids.
+package controlplane
+
+import (
+	"cmp"
+	"errors"
+	"strings"
+
+	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/validate"
+)
+
+// Cluster is the control plane of one cluster. It remembers nothing outside its table, so a restart needs no code.
+type Cluster struct {
+	ID      string
+	Table   Table
+	Brokers Brokers
+	Peer    Peer
+}
+
+// Table stands for your database, in which each method of Cluster is a transaction. The rows can be stored as JSON.
+type Table struct {
+	Links  map[string]LinkRow
+	Topics map[string]TopicRow
+}
+
+type LinkRow struct {
+	Body  []byte // the request with its secrets; encrypt it at rest
+	State fsm.HalfState
+}
+
+type TopicRow struct {
+	Link  string
+	State fsm.MirrorState // all of it, not only the status
+}
+
+// Brokers are the data plane. They accept producers while the stored status of a topic is fsm.Writable, and a slow one
+// goes on until it has confirmed a fence.
+type Brokers interface {
+	// Fetch copies some records, and reports whether the log then ends where the source's did at the call.
+	Fetch(topic, source string) (caughtUp bool)
+	// Fence stops the producers, and reports whether every broker has confirmed the fence with this number.
+	Fence(topic string, number uint32) (confirmed bool)
+	Truncate(topic string, offsets []int64) error
+	Ends(topic string) []int64
+}
+
+// Peer is the transport to the other cluster. A message may be lost, repeated or late.
+type Peer interface {
+	// View returns the result of View there, or the zero value if there is no answer.
+	View(linkName, topic string) fsm.PeerView
+	// Send calls Fire there with an empty observation. It fails only if there is no answer: a rejection is an answer.
+	Send(linkName, topic string, e fsm.MirrorEvent) error
+}
+
+// CreateLink validates a request and stores it. It does not check the other cluster, as with validate_link=false.
+func (c *Cluster) CreateLink(name string, body []byte) error {
+	request := link.DecodeCreateRequest(body)
+	options := &validate.Options{Name: name, NameGiven: true, LocalCluster: c.ID, Literal: true}
+	if err := validate.Create(request, options).Err(); err != nil {
+		return err
+	}
+
+	e := fsm.LinkEvent{Name: fsm.EventCreateLink}
+	e = fsm.DeriveLinkEvent(e, fsm.HalfConfigOf(request.Configs), fsm.LinkObservation{Validated: true})
+	next, verdict := fsm.StepLink(c.Table.Links[name].State, e)
+	if verdict.Accepted() {
+		c.Table.Links[name] = LinkRow{request.AppendJSON(nil), next} // json.Marshal(request) would lose the secrets
+	}
+	return verdict.Err(fsm.Link(), e.Name)
+}
+
+// FireLink applies any other event to a link: the result of a probe, a pause, a deletion.
+func (c *Cluster) FireLink(name string, e fsm.LinkEvent) error {
+	seen := fsm.LinkObservation{Unused: true}
+	for _, t := range c.Table.Topics {
+		seen.Unused = seen.Unused && !(t.Link == name && t.State.NeedsLink())
+	}
+	l := c.Table.Links[name]
+	next, verdict := fsm.StepLink(l.State, fsm.DeriveLinkEvent(e, c.config(name), seen))
+	if !verdict.Accepted() {
+		return verdict.Err(fsm.Link(), e.Name)
+	}
+	if next.Exists() {
+		c.Table.Links[name] = LinkRow{l.Body, next}
+		return nil
+	}
+
+	var err error
+	for topic, t := range c.Table.Topics {
+		if t.Link == name { // a STOPPED topic becomes an ordinary one
+			err = errors.Join(err, c.Fire(name, topic, fsm.MirrorEvent{Name: fsm.EventLinkDeleted}, fsm.Observation{}))
+		}
+	}
+	delete(c.Table.Links, name)
+	return err
+}
+
+// config returns the configs on which the state machines depend, and zero if there is no such link.
+func (c *Cluster) config(linkName string) fsm.HalfConfig {
+	if l, ok := c.Table.Links[linkName]; ok {
+		return fsm.HalfConfigOf(link.DecodeCreateRequest(l.Body).Configs)
+	}
+	return fsm.HalfConfig{}
+}
+
+// State returns the state of a topic under a link. One of another link has no status, in which every event is rejected.
+func (c *Cluster) State(linkName, topic string) fsm.MirrorState {
+	t, ok := c.Table.Topics[topic]
+	switch {
+	case !ok:
+		return fsm.MirrorState{Status: fsm.Absent}
+	case t.Link != linkName && t.State.Status != fsm.Regular:
+		return fsm.MirrorState{}
+	}
+	return t.State
+}
+
+// Fire applies an event to a topic. Every change of a mirror topic goes through it.
+func (c *Cluster) Fire(linkName, topic string, e fsm.MirrorEvent, seen fsm.Observation) error {
+	state, half := c.State(linkName, topic), c.Table.Links[linkName].State
+	if !half.Exists() {
+		return errors.New("there is no link " + linkName)
+	}
+
+	e = fsm.DeriveMirrorEvent(e, state, half, c.config(linkName), seen)
+	next, verdict := fsm.StepMirror(state, e, fsm.SafePolicy())
+	if verdict.Verdict == fsm.Accept {
+		c.Table.Topics[topic] = TopicRow{linkName, next}
+	}
+	return verdict.Err(fsm.Mirror(), e.Name) // nil for a no-op too
+}
+
+// CreateTopic creates an ordinary topic, unless the name is taken.
+func (c *Cluster) CreateTopic(topic string) (created bool) {
+	_, taken := c.Table.Topics[topic]
+	if !taken {
+		c.Table.Topics[topic] = TopicRow{State: fsm.MirrorState{Status: fsm.Regular}}
+	}
+	return !taken
+}
+
+// CreateMirror validates a request, and creates the mirror topic. Its log begins with the first fetch.
+func (c *Cluster) CreateMirror(linkName string, body []byte) error {
+	request := link.DecodeCreateMirrorRequest(body)
+	half := &validate.Current{Configs: link.DecodeCreateRequest(c.Table.Links[linkName].Body).Configs}
+	if err := validate.CreateMirror(half, request, &validate.Options{Literal: true}).Err(); err != nil {
+		return err
+	}
+
+	source := request.SourceTopicName
+	topic := cmp.Or(request.MirrorTopicName, c.config(linkName).Prefix+source)
+	seen := fsm.Observation{Topic: topic, SourceTopic: source, Peer: c.Peer.View(linkName, source)}
+	return c.Fire(linkName, topic, fsm.MirrorEvent{Name: fsm.EventCreate}, seen)
+}
+
+// Request applies one of the API's seven verbs. Only a link without a prefix can be reversed or restored, so the topic
+// has the same name on the other cluster where its answer matters.
+func (c *Cluster) Request(linkName, topic string, verb link.Verb) error {
+	if !verb.Known() {
+		return errors.New("there is no verb " + string(verb))
+	}
+	return c.Fire(linkName, topic, fsm.MirrorEvent{Name: fsm.Event(verb)}, fsm.Observation{Peer: c.Peer.View(linkName, topic)})
+}
+
+// View answers the other cluster. A server with ACLs checks Readable, and one that deletes topics MirroredThis.
+func (c *Cluster) View(linkName, topic string) fsm.PeerView {
+	return fsm.PeerView{Answered: true, Half: c.config(linkName), Topic: c.State(linkName, topic), Readable: true, MirroredThis: true}
+}
+
+// Work does each duty of a topic once. Call it again and again: a duty stays until its report is accepted, so an error,
+// such as the rejection of an early report, only says why the topic waits.
+func (c *Cluster) Work(linkName, topic string) (waits error) {
+	for _, d := range fsm.MirrorDuties(c.State(linkName, topic), c.Table.Links[linkName].State) {
+		report, seen, err := c.do(linkName, topic, d)
+		if err == nil && report.Name != "" {
+			err = c.Fire(linkName, topic, report, seen)
+		}
+		waits = errors.Join(waits, err)
+	}
+	return waits
+}
+
+// do does a duty, and returns the event to report, if any, with what it has observed.
+func (c *Cluster) do(linkName, topic string, d fsm.Duty) (report fsm.MirrorEvent, seen fsm.Observation, err error) {
+	source := strings.TrimPrefix(topic, c.config(linkName).Prefix)
+	send := func(name fsm.Event) error {
+		return c.Peer.Send(linkName, source, fsm.MirrorEvent{Name: name, Sequence: d.Sequence, Pause: d.Pause, Offsets: d.Offsets})
+	}
+	report.Sequence = d.Sequence
+	seen.Synced, seen.GroupsIdle = true, true // this server has no topic configs and no consumer groups
+
+	switch d.Kind {
+	case fsm.Fetch:
+		c.Brokers.Fetch(topic, source)
+	case fsm.Synchronize:
+		report.Name, seen.CaughtUp = fsm.EventSynchronized, c.Brokers.Fetch(topic, source)
+	case fsm.Drain, fsm.StopLocally:
+		seen.CaughtUp = d.Kind == fsm.Drain && c.Brokers.Fetch(topic, source)
+		report.Name, report.Offsets = fsm.EventDrained, c.Brokers.Ends(topic)
+	case fsm.Fence:
+		if c.Brokers.Fence(topic, d.Sequence) {
+			report.Name = fsm.EventFenced
+		}
+	case fsm.AskPeerToReverse: // the report is rejected until the answer shows the finished fence
+		err = send(fsm.EventPeerReverse)
+		report.Name, seen.Peer = fsm.EventPeerFenced, c.Peer.View(linkName, source)
+	case fsm.WaitForPeer: // without an answer there is no status, and so no news
+		peer := c.Peer.View(linkName, source).Topic
+		report, _ = fsm.PeerNews(c.State(linkName, topic), peer.Status, peer.Sequence, peer.StopOffsets)
+	case fsm.TellPeerStopped:
+		report.Name, err = fsm.EventPeerTold, send(fsm.EventPeerStopped)
+	case fsm.TellPeerAborted:
+		report.Name, err = fsm.EventPeerTold, send(fsm.EventPeerAbort)
+	case fsm.FindTruncationOffsets:
+		report.Name, seen.Peer = fsm.EventOffsetsAgreed, c.Peer.View(linkName, source)
+	case fsm.Truncate:
+		report.Name, err = fsm.EventTruncated, c.Brokers.Truncate(topic, d.Offsets)
+	}
+	return report, seen, err
+}

@@ -1,0 +1,82 @@
+package controlplane_test
+
+import (
+	"fmt"
+	"log"
+	"testing"
+
+	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/fsm/fsmtest"
+	"github.com/clusterlink-go/clusterlink/link"
+)
+
+// A reversal waits for a slow broker, survives a restart, and keeps the record that this broker acknowledges.
+func Example() {
+	w, err := newWorld() // west mirrors the topic of east
+	if err != nil {
+		log.Fatal(err)
+	}
+	east, west := w.sides[0], w.sides[1]
+	play := func(kind fsmtest.MoveKind, at ...int) {
+		for _, i := range at {
+			if err := w.play(fsmtest.Move{At: i, Kind: kind}); err != nil {
+				log.Fatal(err)
+			}
+		}
+		fmt.Println(kind, east.status(), east.log, west.status(), west.log)
+	}
+
+	play(fsmtest.MoveProduce, 0)
+	if err := west.Request(dr, orders, link.ReverseAndStart); err != nil {
+		log.Fatal(err)
+	}
+	play(fsmtest.MoveWork, 1, 0, 1)
+	fmt.Println(west.waits)
+	play(fsmtest.MoveProduce, 0)
+	play(fsmtest.MoveRestart, 0, 1)
+	play(fsmtest.MoveConfirmFence, 0)
+	play(fsmtest.MoveWork, 0, 1, 1, 1, 1)
+	// Output:
+	// produce REGULAR [1] ACTIVE []
+	// work PENDING_MIRROR [1] PENDING_SYNCHRONIZE [1]
+	// fsm: mirror: peer-fenced in PENDING_SYNCHRONIZE: peer-not-fenced (same-attempt, incomplete-report)
+	// produce PENDING_MIRROR [1 2] PENDING_SYNCHRONIZE [1]
+	// restart PENDING_MIRROR [1 2] PENDING_SYNCHRONIZE [1]
+	// confirm-fence PENDING_MIRROR [1 2] PENDING_SYNCHRONIZE [1]
+	// work ACTIVE [1 2] STOPPED [1 2]
+}
+
+func TestLinksKeepTheirOwnTopics(t *testing.T) {
+	w, err := newWorld()
+	if err != nil {
+		t.Fatal(err)
+	}
+	west := w.sides[1]
+	prefixed := link.NewCreateRequest("bootstrap.servers", "east.example.com:9092", "cluster.link.prefix", "east.")
+	prefixed.SourceClusterID = "east"
+
+	for _, step := range []struct {
+		name     string
+		do       func() error
+		accepted bool
+	}{
+		{"a second link", func() error { return west.CreateLink("copy", prefixed.AppendJSON(nil)) }, true},
+		{"its mirror topic", func() error { return west.CreateMirror("copy", []byte(`{"source_topic_name": "orders"}`)) }, true},
+		{"a missing source", func() error { return west.CreateMirror("copy", []byte(`{"source_topic_name": "other"}`)) }, false},
+		{"a malformed request", func() error { return west.CreateMirror("copy", []byte(`{"source_topic_name": "a b"}`)) }, false},
+		{"a missing link", func() error { return west.CreateMirror("none", []byte(`{"source_topic_name": "orders"}`)) }, false},
+		{"a verb over the wrong link", func() error { return west.Request(dr, "east.orders", link.Failover) }, false},
+		{"a report as a verb", func() error { return west.Request("copy", "east.orders", "delete-topic") }, false},
+		{"deleting a link in use", func() error { return west.FireLink("copy", fsm.LinkEvent{Name: fsm.EventDeleteLink}) }, false},
+		{"a failover", func() error { return west.Request("copy", "east.orders", link.Failover) }, true},
+		{"its duty", func() error { return west.Work("copy", "east.orders") }, true},
+		{"deleting the link", func() error { return west.FireLink("copy", fsm.LinkEvent{Name: fsm.EventDeleteLink}) }, true},
+	} {
+		if err := step.do(); (err == nil) != step.accepted {
+			t.Fatalf("%s: the error is %v", step.name, err)
+		}
+	}
+	if got := west.State(dr, "east.orders").Status; got != fsm.Regular || west.status() != link.MirrorActive || west.CreateTopic("east.orders") {
+		t.Errorf("the topics are %s and %s, want REGULAR and ACTIVE", got, west.status())
+	}
+}

@@ -1,0 +1,102 @@
+package controlplane_test
+
+import (
+	"encoding/json"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/clusterlink-go/clusterlink/internal/testsize"
+)
+
+// mistakes are edits of controlplane.go, with the texts by which the other tests must name their causes.
+var mistakes = map[string]struct {
+	right, wrong string
+	named        []string
+}{
+	"no policy": {
+		"fsm.SafePolicy()", "fsm.Policy{}",
+		[]string{"pass fsm.SafePolicy()", "its fence counts as done, but a broker has not confirmed it"},
+	},
+	"an early report of the fence": {
+		"if c.Brokers.Fence(topic, d.Sequence) {", "if c.Brokers.Fence(topic, d.Sequence) || true {",
+		[]string{"two writers", "its fence counts as done, but a broker has not confirmed it"},
+	},
+	"an early report of the drain": {
+		"d.Kind == fsm.Drain && c.Brokers.Fetch(topic, source)", "true",
+		[]string{"is STOPPED, but has not copied the acknowledged record"},
+	},
+	"a state without its sequence": {
+		"c.Table.Topics[topic] = TopicRow{linkName, next}", "next.Sequence = 0; c.Table.Topics[topic] = TopicRow{linkName, next}",
+		[]string{`the topic as it is stored: the next state has Sequence "0"`},
+	},
+	"a report without offsets": {
+		"fsm.EventDrained, c.Brokers.Ends(topic)", "fsm.EventDrained, nil",
+		[]string{"the work does not end", "drained in PENDING_STOPPED: incomplete-report"},
+	},
+	"a request stored as for a log": {
+		"c.Table.Links[name] = LinkRow{request.AppendJSON(nil), next}", "logged, _ := request.MarshalJSON(); c.Table.Links[name] = LinkRow{logged, next}",
+		[]string{"the stored request has lost a secret"},
+	},
+	"no Literal": {
+		"LocalCluster: c.ID, Literal: true", "LocalCluster: c.ID",
+		[]string{"accepted, want it rejected: [value-redacted-in-request"},
+	},
+	"a link deleted without a look": {
+		"t.Link == name && t.State.NeedsLink()", "t.Link == name && false",
+		[]string{"it is accepted, want it rejected as live-mirrors"},
+	},
+}
+
+func TestPlantedMistakesAreNamed(t *testing.T) {
+	file, err := filepath.Abs("controlplane.go")
+	if err != nil {
+		t.Fatal(err)
+	}
+	source, err := os.ReadFile(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	for name, m := range mistakes {
+		t.Run(name, func(t *testing.T) {
+			if n := strings.Count(string(source), m.right); n != 1 {
+				t.Fatalf("the source has %q %d times, want 1", m.right, n)
+			}
+			if !testsize.Full() {
+				t.Skip("builds and runs the tests again, so it needs the full size")
+			}
+
+			out := testWith(t, file, strings.Replace(string(source), m.right, m.wrong, 1))
+			for _, text := range m.named {
+				if !strings.Contains(out, text) {
+					t.Errorf("no test says %q:\n%.4000s", text, out)
+				}
+			}
+		})
+	}
+}
+
+// testWith runs the other tests with another text of a file, and returns their output. They must fail.
+func testWith(t *testing.T, file, text string) string {
+	dir := t.TempDir()
+	edited, overlay := filepath.Join(dir, "edited.go"), filepath.Join(dir, "overlay.json")
+	replaced, err := json.Marshal(map[string]map[string]string{"Replace": {file: edited}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for name, content := range map[string][]byte{edited: []byte(text), overlay: replaced} {
+		if err := os.WriteFile(name, content, 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+
+	out, err := exec.CommandContext(t.Context(), "go", "test", "-overlay", overlay, "-vet=off", "-skip", "PlantedMistakes", ".",
+		"-rapid.checks=100", "-rapid.shrinktime=2s", "-rapid.nofailfile").CombinedOutput()
+	if err == nil {
+		t.Error("the tests pass")
+	}
+	return string(out)
+}
