@@ -2,15 +2,18 @@
 // mirror topic and a link task, the events that each state accepts, and the duties of
 // the host.
 //
-// Most programs need ten names:
+// A control plane needs one name for each job; USING.md shows a whole one:
 //
 //   - [MirrorState] and [HalfState] are all that is stored about a mirror topic and a link half.
-//   - [StepMirror] and [StepLink] are pure functions that apply an event to them. They return the
-//     next state and a [Verdict].
-//   - [MirrorDuties] returns what the host must do in a state, and [DisplayMirror] the status that
-//     the API shows.
-//   - A [Machine] keeps a state in memory, and calls [Hooks] around each transition.
-//   - [Plan] finds the steps on both halves that lead to a goal.
+//   - [DeriveMirrorEvent] and [DeriveLinkEvent] complete an event from the state, from the link's configs
+//     ([HalfConfigOf]) and from an [Observation].
+//   - [StepMirror], under [SafePolicy], and [StepLink] are pure functions that apply the event. They return
+//     the next state and a [Verdict].
+//   - [MirrorDuties] returns what the host must do in a state, and each [DutyKind] says when to report it.
+//   - [DisplayMirror] and [DisplayLink] return the status that the API shows.
+//
+// A [Machine] keeps a state in memory and calls [Hooks], and [Plan] finds the steps that lead to a goal. Package
+// fsmtest has a kit for a control plane, and generators for property and fuzz tests.
 //
 // # Tables and events
 //

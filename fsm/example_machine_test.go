@@ -12,7 +12,7 @@ import (
 
 // Hooks refuse a failover that nobody approved, and log each change of the status.
 func ExampleMachine() {
-	topic, err := fsm.NewMachine(fsm.Mirror(), "ACTIVE", fsm.Hooks{
+	topic, err := fsm.NewMirrorMachine(fsm.MirrorState{Status: link.MirrorActive}, fsm.SafePolicy(), fsm.Hooks{
 		Before: func(_ context.Context, t fsm.Transition) error {
 			if t.Event == fsm.EventFailover {
 				return errors.New("not approved")
@@ -26,8 +26,10 @@ func ExampleMachine() {
 		return
 	}
 
-	for _, e := range []fsm.Event{fsm.EventFailover, fsm.EventPromote, fsm.EventDrained, fsm.EventResume} {
-		if _, err := topic.Fire(context.Background(), e, fsm.CaughtUp|fsm.Synced); err != nil {
+	half, seen := fsm.HalfState{Health: fsm.Healthy}, fsm.Observation{CaughtUp: true, Synced: true, GroupsIdle: true}
+	for _, name := range []fsm.Event{fsm.EventFailover, fsm.EventPromote, fsm.EventDrained, fsm.EventResume} {
+		e := fsm.DeriveMirrorEvent(fsm.MirrorEvent{Name: name, Offsets: []int64{42}}, topic.MirrorState(), half, fsm.HalfConfigOf(nil), seen)
+		if _, err := topic.FireMirror(context.Background(), e); err != nil {
 			fmt.Println(err)
 		}
 	}
@@ -41,7 +43,7 @@ func ExampleMachine() {
 // A machine continues from a stored state, and returns the state to store.
 func ExampleNewMirrorMachine() {
 	stored := fsm.MirrorState{Status: link.MirrorActive, Sequence: 3}
-	topic, err := fsm.NewMirrorMachine(stored, fsm.Policy{}, fsm.Hooks{})
+	topic, err := fsm.NewMirrorMachine(stored, fsm.SafePolicy(), fsm.Hooks{})
 	if err != nil {
 		fmt.Println(err)
 		return
@@ -64,9 +66,12 @@ func ExampleTable_LooplabEvents() {
 		"after_promote": func(_ context.Context, e *looplab.Event) { fmt.Println("promoted:", e.Dst) },
 		"enter_STOPPED": func(context.Context, *looplab.Event) { fmt.Println("producers may write") },
 	})
-	fire := func(e fsm.Event, f fsm.Facts) {
-		name, err := table.LooplabEvent(fsm.State(topic.Current()), e, f)
+	state := fsm.MirrorState{Status: link.MirrorActive} // looplab keeps only the status
+	fire := func(e fsm.MirrorEvent, seen fsm.Observation) {
+		e = fsm.DeriveMirrorEvent(e, state, fsm.HalfState{Health: fsm.Healthy}, fsm.HalfConfigOf(nil), seen)
+		name, err := table.LooplabEvent(fsm.State(topic.Current()), e.Name, fsm.MirrorFacts(state, e, fsm.SafePolicy()))
 		if name != "" {
+			state, _ = fsm.StepMirror(state, e, fsm.SafePolicy())
 			err = topic.Event(context.Background(), name)
 		}
 		if err != nil {
@@ -74,8 +79,8 @@ func ExampleTable_LooplabEvents() {
 		}
 	}
 
-	fire(fsm.EventPromote, 0)
-	fire(fsm.EventDrained, fsm.CaughtUp|fsm.Synced)
+	fire(fsm.MirrorEvent{Name: fsm.EventPromote}, fsm.Observation{})
+	fire(fsm.MirrorEvent{Name: fsm.EventDrained, Offsets: []int64{42}}, fsm.Observation{CaughtUp: true, Synced: true, GroupsIdle: true})
 	// Output:
 	// promoted: PENDING_STOPPED
 	// producers may write

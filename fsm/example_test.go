@@ -10,41 +10,44 @@ import (
 
 // A failover is accepted at once, and ends when the host has done its duty.
 func Example() {
-	topic, policy := fsm.MirrorState{Status: link.MirrorActive}, fsm.Policy{}
+	topic, half := fsm.MirrorState{Status: link.MirrorActive}, fsm.HalfState{Health: fsm.Unavailable}
+	config := fsm.HalfConfigOf(link.NewCreateRequest("link.mode", "DESTINATION").Configs)
+	fire := func(e fsm.MirrorEvent) (verdict fsm.Verdict) {
+		e = fsm.DeriveMirrorEvent(e, topic, half, config, fsm.Observation{})
+		topic, verdict = fsm.StepMirror(topic, e, fsm.SafePolicy())
+		return verdict
+	}
 
-	topic, _ = fsm.StepMirror(topic, fsm.MirrorEvent{Name: fsm.EventFailover}, policy)
-	duties := fsm.MirrorDuties(topic, fsm.HalfState{Health: fsm.Unavailable})
-	fmt.Println(topic.Status, duties[0].Kind) // PENDING_STOPPED stop-locally
-
-	topic, _ = fsm.StepMirror(topic, fsm.MirrorEvent{Name: fsm.EventDrained, Offsets: []int64{42}}, policy)
-	fmt.Println(topic.Status, fsm.Writable(topic.Status)) // STOPPED true
-
-	_, verdict := fsm.StepMirror(topic, fsm.MirrorEvent{Name: fsm.EventResume}, policy)
-	fmt.Println(verdict.Verdict, verdict.Code) // reject already-stopped
+	fire(fsm.MirrorEvent{Name: fsm.EventFailover})
+	fmt.Println(topic.Status, fsm.MirrorDuties(topic, half)[0].Kind)
+	fire(fsm.MirrorEvent{Name: fsm.EventDrained, Offsets: []int64{42}})
+	fmt.Println(topic.Status, fsm.Writable(topic.Status))
+	fmt.Println(fire(fsm.MirrorEvent{Name: fsm.EventResume}).Code)
 	// Output:
 	// PENDING_STOPPED stop-locally
 	// STOPPED true
-	// reject already-stopped
+	// already-stopped
 }
 
 // A mirror topic is promoted: the verb is a request, and the status moves on
-// when the host has done its duty and says so.
+// when the host has done its duty and says so. What it has not observed counts against the report.
 func ExampleStepMirror() {
-	up := fsm.HalfState{Health: fsm.Healthy}
+	up, config := fsm.HalfState{Health: fsm.Healthy}, fsm.HalfConfigOf(nil)
 	s := fsm.MirrorState{Status: link.MirrorActive}
-	for _, e := range []fsm.MirrorEvent{
-		{Name: fsm.EventPromote},
-		{Name: fsm.EventDrained, Facts: fsm.CaughtUp | fsm.Synced | fsm.GroupActive},
-		{Name: fsm.EventDrained, Facts: fsm.CaughtUp | fsm.Synced, Offsets: []int64{42}},
-		{Name: fsm.EventPromote},
-	} {
+	fire := func(e fsm.MirrorEvent, seen fsm.Observation) {
 		var v fsm.Verdict
-		s, v = fsm.StepMirror(s, e, fsm.Policy{})
+		s, v = fsm.StepMirror(s, fsm.DeriveMirrorEvent(e, s, up, config, seen), fsm.SafePolicy())
 		fmt.Println(strings.TrimSpace(fmt.Sprint(e.Name, " ", v.Verdict, " ", s.Status, " ", v.Message("orders", "east"))))
 		for _, d := range fsm.MirrorDuties(s, up) {
 			fmt.Println("  duty:", d.Kind)
 		}
 	}
+
+	drained := fsm.MirrorEvent{Name: fsm.EventDrained, Offsets: []int64{42}}
+	fire(fsm.MirrorEvent{Name: fsm.EventPromote}, fsm.Observation{})
+	fire(drained, fsm.Observation{CaughtUp: true, Synced: true})
+	fire(drained, fsm.Observation{CaughtUp: true, Synced: true, GroupsIdle: true})
+	fire(fsm.MirrorEvent{Name: fsm.EventPromote}, fsm.Observation{})
 	// Output:
 	// promote accept PENDING_STOPPED
 	//   duty: fetch
@@ -54,6 +57,37 @@ func ExampleStepMirror() {
 	//   duty: drain
 	// drained accept STOPPED
 	// promote reject STOPPED Topic 'orders' has already stopped its mirror from 'east'
+}
+
+// A mirror topic is created from the answer of the other cluster.
+func ExampleDeriveMirrorEvent() {
+	config := fsm.HalfConfigOf(link.NewCreateRequest("cluster.link.prefix", "east.").Configs)
+	source := fsm.PeerView{Answered: true, Topic: fsm.MirrorState{Status: fsm.Regular}, Readable: true}
+	seen := fsm.Observation{Topic: "east.orders", SourceTopic: "orders", Peer: source}
+
+	topic := fsm.MirrorState{Status: fsm.Absent}
+	e := fsm.DeriveMirrorEvent(fsm.MirrorEvent{Name: fsm.EventCreate}, topic, fsm.HalfState{Health: fsm.Healthy}, config, seen)
+	topic, verdict := fsm.StepMirror(topic, e, fsm.SafePolicy())
+	fmt.Println(verdict.Verdict, topic.Status)
+	// Output: accept ACTIVE
+}
+
+// A link and its task begin as their configs say, and a link is not deleted unless it is known to be unused.
+func ExampleDeriveLinkEvent() {
+	configs := link.NewCreateRequest("cluster.link.paused", "true", "acl.sync.enable", "true").Configs
+	config := fsm.HalfConfigOf(configs)
+
+	create := fsm.DeriveLinkEvent(fsm.LinkEvent{Name: fsm.EventCreateLink}, config, fsm.LinkObservation{Validated: true})
+	half, _ := fsm.StepLink(fsm.HalfState{}, create)
+	task, _ := fsm.StepTask(fsm.TaskStatus{State: link.TaskNotConfigured}, fsm.EventTaskStart, fsm.DeriveTaskFacts(link.TaskACLSync, configs), "", "")
+	fmt.Println(fsm.DisplayLink(half), task.State, task.Error)
+
+	remove := fsm.DeriveLinkEvent(fsm.LinkEvent{Name: fsm.EventDeleteLink}, config, fsm.LinkObservation{})
+	_, verdict := fsm.StepLink(half, remove)
+	fmt.Println(verdict.Code, "under", fsm.LinkFacts(half, remove))
+	// Output:
+	// PAUSED IN_ERROR MISCONFIGURATION_ERROR
+	// live-mirrors under link-paused,live-mirrors
 }
 
 func ExampleDisplayMirror() {

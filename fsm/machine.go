@@ -21,7 +21,8 @@ type looplabEvents = looplab.Events
 // That library has no guards, so it accepts a transition under any facts, and an event has one
 // target in a state. Where the facts decide between several, the last of the cell keeps the
 // event's name, and the others are called EVENT/TARGET, such as "resume/UNAVAILABLE".
-// [Table.LooplabEvent] applies the guards and returns the name.
+// [Table.LooplabEvent] applies the guards and returns the name. For an accepted event that keeps the status,
+// such as the failover of a promotion, that library returns its NoTransitionError, which is no failure.
 func (t *Table) LooplabEvents() looplab.Events {
 	var events looplab.Events
 	for _, s := range t.states {

@@ -21,6 +21,6 @@ func Example() {
 		log.Fatal(errs)
 	}
 
-	fmt.Println(failover.Run(script.NewHalves(fsm.Policy{}), nil))
+	fmt.Println(failover.Run(script.NewHalves(fsm.SafePolicy()), nil))
 	// Output: script: line 7: expect REGULAR:ACTIVE: shows REGULAR:STOPPED
 }

@@ -21,7 +21,7 @@ func Example_extend() {
 			{From: "APPROVED", On: "withdraw", Outcome: fsm.Outcome{To: "ACTIVE"}},
 		},
 	})
-	topic, err := fsm.NewMirrorMachineBy(table, fsm.MirrorState{Status: link.MirrorActive}, fsm.Policy{}, fsm.Hooks{})
+	topic, err := fsm.NewMirrorMachineBy(table, fsm.MirrorState{Status: link.MirrorActive}, fsm.SafePolicy(), fsm.Hooks{})
 	if err != nil {
 		fmt.Println(err)
 		return

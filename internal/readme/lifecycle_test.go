@@ -8,11 +8,13 @@ import (
 )
 
 func Example_lifecycle() {
-	topic := fsm.MirrorState{Status: link.MirrorActive}
-	for _, event := range []fsm.Event{fsm.EventFailover, fsm.EventDrained, fsm.EventResume} {
+	topic, half := fsm.MirrorState{Status: link.MirrorActive}, fsm.HalfState{Health: fsm.Healthy}
+	config := fsm.HalfConfigOf(link.NewCreateRequest("link.mode", "DESTINATION").Configs)
+	for _, e := range []fsm.MirrorEvent{{Name: fsm.EventFailover}, {Name: fsm.EventDrained, Offsets: []int64{42}}, {Name: fsm.EventResume}} {
 		var verdict fsm.Verdict
-		topic, verdict = fsm.StepMirror(topic, fsm.MirrorEvent{Name: event}, fsm.Policy{})
-		fmt.Println(event, verdict.Verdict, topic.Status, fsm.Writable(topic.Status))
+		e = fsm.DeriveMirrorEvent(e, topic, half, config, fsm.Observation{})
+		topic, verdict = fsm.StepMirror(topic, e, fsm.SafePolicy())
+		fmt.Println(e.Name, verdict.Verdict, topic.Status, fsm.Writable(topic.Status))
 	}
 	// Output:
 	// failover accept PENDING_STOPPED false
