@@ -23,6 +23,8 @@ type Observation struct {
 	// PrefixOfPeer is for [EventPeerStopped]: the peer's log has every record of this log, at the same offset. It
 	// matters only if the peer has stopped in another way than by the reverse.
 	PrefixOfPeer bool
+	// Diverged is for [EventFailover] during a restore: the logs differ below the cut, so the restore can't go on.
+	Diverged bool
 }
 
 // PeerView is the answer of the other cluster about the source of a topic. The zero value means that there is no answer.
@@ -61,6 +63,7 @@ func DeriveMirrorEvent(e MirrorEvent, s MirrorState, l HalfState, c HalfConfig, 
 		Prefixed.when(c.Prefix != "" || peer.Half.Prefix != "") |
 		NameMatches.when(isMirrorName(seen.Topic, c.Prefix, seen.SourceTopic)) |
 		Stalled.when(s.Verb.reversing() && isHeldUp(&s, &l)) |
+		Diverged.when(seen.Diverged) |
 		CaughtUp.when(seen.CaughtUp) |
 		Synced.when(seen.Synced) |
 		GroupActive.when(!seen.GroupsIdle) |

@@ -121,6 +121,10 @@ const (
 	SourceAhead
 )
 
+// Diverged is reported by the host: the log of a topic that waits for its restore differs from the peer's below the cut.
+// With it, [EventFailover] withdraws the restore.
+const Diverged Facts = 1 << 47
+
 // Facts that follow from the [Policy].
 const (
 	// strictProfile: Policy.Strict.

@@ -299,6 +299,7 @@ func pendingMirrorRows() []Row {
 func pendingSetupRows() []Row {
 	s := at(pendingSetup)
 	return s.and(s.pending(), []Row{
+		s.ok(EventFailover, need(Diverged), link.MirrorPendingStopped, withdraw),
 		s.no(EventFailover, always, codes.MidRestore, halfway),
 		// The stop that the topic was to be restored from is gone: the peer's topic is a mirror again.
 		s.ok(EventPeerReverse, need(FreshRequest), link.MirrorPendingMirror, late),

@@ -96,7 +96,7 @@ func moveMirror(s *MirrorState, e *MirrorEvent, o *Outcome, awaitFence bool) {
 		s.begin(Promoting)
 	case EventFailover:
 		s.begin(FailingOver)
-		if o.Guard.Need.Has(Interrupted) {
+		if o.Guard.Need&(Interrupted|Diverged) != 0 {
 			s.markInterrupted()
 			return
 		}

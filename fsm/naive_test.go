@@ -74,7 +74,7 @@ func naive(s fsm.MirrorState, e fsm.MirrorEvent, p fsm.Policy) (link.MirrorStatu
 		return no()
 	case fsm.EventFailover:
 		switch {
-		case st == active, st == paused, st == sync && mid:
+		case st == active, st == paused, st == sync && mid, st == setup && has(fsm.Diverged):
 			return yes(pendingStopped)
 		case st == failed && !p.Strict:
 			return yes(pendingStopped)

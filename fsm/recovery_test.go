@@ -66,6 +66,8 @@ func recoverySteps() []recoveryStep {
 		{"no repeat from a stop without a number", interrupted, event{Name: fsm.EventTruncateAndRestore, Facts: restorable}, interrupted},
 		{"an event can't claim the interruption", failed, event{Name: fsm.EventTruncateAndRestore, Facts: restorable | fsm.Interrupted, Sequence: 4}, failed},
 
+		{"withdraw a diverged restore", settingUp, event{Name: fsm.EventFailover, Facts: fsm.Diverged}, state{Status: "PENDING_STOPPED", Error: "ILLEGAL_STATE", Verb: fsm.FailingOver, Sequence: 1, Attempt: 4}},
+		{"no withdrawal during the truncation", restoring, event{Name: fsm.EventFailover, Facts: fsm.Diverged}, restoring},
 		{"withdraw", interrupted, event{Name: fsm.EventFailover, Sequence: 4}, withdrawing},
 		{
 			"a withdrawn restore stops without a number", withdrawing,

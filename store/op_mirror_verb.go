@@ -32,8 +32,10 @@ type MirrorResult struct {
 // to be restored. The status changes later, when the host reports events. For many
 // topics, by name or by a pattern, see [Cluster.Do].
 //
-// A restore is rejected if the topic has more partitions than that of the other cluster. It can be requested again
-// for a topic that [Cluster.MayResume] has made FAILED.
+// A restore is rejected if the topic has more partitions than that of the other cluster, or if ends or epochs show that the
+// logs differ below the cut; see [EpochFinder]. If that shows later, the restore waits uncut until a failover withdraws
+// it. Its dry run is also rejected while a partition can't be counted. A restore can be requested again for a topic that
+// [Cluster.MayResume] has made FAILED.
 //
 // A pause gives up a reversal that shows why it waits, and is rejected during any other.
 //
@@ -368,7 +370,7 @@ func (r *verbRequest) decide(v *topicVerb) error {
 	}
 
 	if r.verb == link.TruncateAndRestore {
-		if _, err := v.peer.restoreOffsets(v.topic, &v.local); err != nil {
+		if err := r.checkRestore(v); err != nil {
 			return err
 		}
 		v.change.after.restored = newRestoredLog(v.local.EndOffsets, atRequest)

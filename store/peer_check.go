@@ -63,6 +63,9 @@ func (c *Cluster) topicOfPeer(ctx context.Context, peer *peerOfLink, l *linkReco
 	if !valid || !validCount(t.Partitions) || !validOffsets(t.StopOffsets) || !validOrUnknownOffsets(t.LeaderEnds) {
 		return PeerTopic{}, remoteInvalid("the remote cluster reports invalid data for topic '%s': %d partitions, or a negative offset.", topic, t.Partitions)
 	}
+	if !areBelow(t.StopEpochs, t.StopOffsets) {
+		return PeerTopic{}, remoteInvalid("the remote cluster reports leader epochs for topic '%s' that are not below its stop offsets.", topic)
+	}
 	if !validTopicID(t.ID) || !validTopicID(t.SourceID) {
 		return PeerTopic{}, remoteInvalid("the remote cluster reports %q and %q as the IDs of topic '%s' and its source.", clip(t.ID), clip(t.SourceID), topic)
 	}
@@ -73,7 +76,7 @@ func (c *Cluster) topicOfPeer(ctx context.Context, peer *peerOfLink, l *linkReco
 		if belongsToLink(t.Status) {
 			t.Status, t.OtherLink = fsm.Regular, true
 		}
-		t.Sequence, t.HighSequence, t.StopOffsets, t.SourceID = 0, 0, nil, ""
+		t.Sequence, t.HighSequence, t.StopOffsets, t.StopEpochs, t.SourceID = 0, 0, nil, nil, ""
 	}
 	return t, nil
 }

@@ -44,6 +44,26 @@ func (v *topicVerb) explainReplacedTopic(err error) error {
 	return refuse(rejected, "Topic '%s' on the other cluster has mirrored an earlier topic with another ID, so this one can't be restored from it.", v.topic)
 }
 
+// checkRestore returns an error if a restore that the table accepts can't succeed.
+func (r *verbRequest) checkRestore(v *topicVerb) error {
+	stops, err := v.peer.restoreOffsets(v.topic, &v.local)
+	if err != nil {
+		return err
+	}
+
+	err = r.c.checkBelowStops(v.ctx, v.topic, &v.local, &v.peer)
+	if found, ok := errors.AsType[divergence](err); ok {
+		return found.refusal(v.topic)
+	}
+
+	// The confluent command prints a missing count as 0.
+	_, hasCuts := v.peer.lowerUnsafeCuts(stops, &v.local)
+	if err == nil && r.options.ValidateOnly && (!hasCuts || hasUnknownEnd(v.local.StartOffsets, v.local.EndOffsets)) {
+		return refuse(ErrNotYet, "The records of topic '%s' can't be counted now: a partition on one of the clusters may have no leader. Repeat the request later.", v.topic)
+	}
+	return err
+}
+
 // restoreOffsets returns the offsets to which a restore truncates the local topic, one for each of its
 // partitions. It fails if that has more partitions than the peer's topic, which it then can't mirror.
 func (t *PeerTopic) restoreOffsets(topic string, local *TopicInfo) ([]int64, error) {

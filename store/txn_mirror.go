@@ -83,7 +83,7 @@ func (c *Cluster) byLinkID(id link.ID, topic string) linkFinder {
 }
 
 // foundByStore are the facts that no report of a host can claim. Only the decide of [Cluster.onTopic] sets them.
-const foundByStore = fsm.Unconfirmed | fsm.PeerReleased | fsm.SourceAhead
+const foundByStore = fsm.Unconfirmed | fsm.PeerReleased | fsm.SourceAhead | fsm.Diverged
 
 // onTopic calls decide with an event and the records of its topic, and again if others
 // change them meanwhile. decide calls [Cluster.step] unless there is nothing to do, and
@@ -125,6 +125,7 @@ func (c *Cluster) step(ctx context.Context, a *topicChange) (Mirror, error) {
 // the state of a topic. After an error, a.after must not be used.
 func (c *Cluster) applyEvent(ctx context.Context, a *topicChange) (changed bool, err error) {
 	before, m := a.after.State, &a.after
+	a.seen.Diverged = hasDiverged(&m.Mirror)
 	e := fsm.DeriveMirrorEvent(a.event, before, a.link.State, a.link.halfConfig(), a.seen)
 	if sequencesUsedUp(&before, &e) {
 		return false, refuse(ErrLimit, "Topic '%s' has no sequence numbers left, so it can't be reversed. Delete the cluster link on both clusters and create it again.", m.Topic)

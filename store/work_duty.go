@@ -105,7 +105,9 @@ func (c *Cluster) Duties(ctx context.Context, q MirrorQuery) (DutyPage, error) {
 // remains although the peer answered, the error matches ErrNotYet; for most duties that
 // [Cluster.Duties] has returned there is none, because it returns them again. The error never
 // matches [kv.ErrConflict]: if another host has the mirror now, there is none.
-func (c *Cluster) Deliver(ctx context.Context, d Duty) error {
+func (c *Cluster) Deliver(ctx context.Context, d Duty) error { return c.deliverComparing(ctx, d, nil) }
+
+func (c *Cluster) deliverComparing(ctx context.Context, d Duty, compare compareRecords) error {
 	if resumed, err := c.decideResumedRestore(ctx, d); resumed || err != nil {
 		return err
 	}
@@ -115,7 +117,7 @@ func (c *Cluster) Deliver(ctx context.Context, d Duty) error {
 		return err
 	}
 
-	err = c.deliver(ctx, &l, &m, &d)
+	err = c.deliver(ctx, &l, &m, &d, compare)
 	switch {
 	case errors.Is(err, errStale):
 		return c.checkDelivered(ctx, &d)
@@ -157,7 +159,7 @@ func (c *Cluster) decodeDuty(ctx context.Context, d *Duty, ofLink, ofMirror kv.R
 }
 
 // deliver calls the peer for a duty and stores the answer. It updates m.
-func (c *Cluster) deliver(ctx context.Context, l *linkRecord, m *mirrorRecord, d *Duty) (err error) {
+func (c *Cluster) deliver(ctx context.Context, l *linkRecord, m *mirrorRecord, d *Duty, compare compareRecords) (err error) {
 	if d.Kind == fsm.WaitForPeer && m.State.Unfenced && !c.opts.Policy.AwaitFence {
 		if others, err := c.otherHosts(ctx); others || err != nil {
 			return err // they will report the fence
@@ -169,7 +171,10 @@ func (c *Cluster) deliver(ctx context.Context, l *linkRecord, m *mirrorRecord, d
 		}
 	}
 
-	e, source, err := c.doAtPeer(ctx, l, m, d)
+	e, source, err := c.doAtPeer(ctx, l, m, d, compare)
+	if found, ok := errors.AsType[divergence](err); ok {
+		return c.holdRestore(ctx, m, d, found)
+	}
 	if err != nil || e.Name == "" {
 		return err
 	}
@@ -275,7 +280,7 @@ type nextSource struct {
 
 // doAtPeer does the part of a duty that involves the other cluster. It returns the
 // resulting event for the topic, if any, and its source from then on.
-func (c *Cluster) doAtPeer(ctx context.Context, l *linkRecord, m *mirrorRecord, d *Duty) (e fsm.MirrorEvent, source nextSource, err error) {
+func (c *Cluster) doAtPeer(ctx context.Context, l *linkRecord, m *mirrorRecord, d *Duty, compare compareRecords) (e fsm.MirrorEvent, source nextSource, err error) {
 	source.id = m.SourceID
 	request := PeerRequest{LinkID: l.ID, Topic: m.SourceTopic, Sequence: d.Sequence, ClusterID: l.RemoteClusterID}
 	switch d.Kind {
@@ -295,7 +300,7 @@ func (c *Cluster) doAtPeer(ctx context.Context, l *linkRecord, m *mirrorRecord, 
 	case fsm.WaitForPeer:
 		e, source, err = c.reverseProgress(ctx, l, m)
 	case fsm.FindTruncationOffsets:
-		e, source.id, err = c.peerStopOffsets(ctx, l, m)
+		e, source.id, err = c.peerStopOffsets(ctx, l, m, compare)
 	}
 	return e, source, err
 }
@@ -395,9 +400,9 @@ func (c *Cluster) reverseProgress(ctx context.Context, l *linkRecord, m *mirrorR
 }
 
 // peerStopOffsets asks the peer for the stop offsets and the id of its topic. It may note the fenced log in m.
-func (c *Cluster) peerStopOffsets(ctx context.Context, l *linkRecord, m *mirrorRecord) (fsm.MirrorEvent, string, error) {
-	if m.State.Unfenced && c.opts.Policy.AwaitFence {
-		return fsm.MirrorEvent{}, m.SourceID, nil // no offsets are accepted before the fence
+func (c *Cluster) peerStopOffsets(ctx context.Context, l *linkRecord, m *mirrorRecord, compare compareRecords) (fsm.MirrorEvent, string, error) {
+	if m.State.Unfenced && c.opts.Policy.AwaitFence || hasDiverged(&m.Mirror) {
+		return fsm.MirrorEvent{}, m.SourceID, nil // no offsets would be accepted
 	}
 
 	t, err := c.sourceTopic(ctx, l, m)
@@ -427,6 +432,9 @@ func (c *Cluster) peerStopOffsets(ctx context.Context, l *linkRecord, m *mirrorR
 	offsets, known := t.lowerUnsafeCuts(offsets, &local)
 	if !known {
 		return stalled(link.TaskUnknownTopicOrPartition), m.SourceID, nil
+	}
+	if err := c.checkFencedLog(ctx, m.Topic, &local, &t, compare); err != nil {
+		return fsm.MirrorEvent{}, "", err
 	}
 	return fsm.MirrorEvent{Name: fsm.EventOffsetsAgreed, Offsets: offsets, Sequence: t.Sequence}, t.ID, nil
 }

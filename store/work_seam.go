@@ -23,6 +23,10 @@ func (s hostSeam) Done(ctx context.Context, d *Duty, e fsm.MirrorEvent) error {
 	return s.c.done(ctx, d, e, topicsAreFree, &Mirror{})
 }
 
+func (s hostSeam) Deliver(ctx context.Context, d Duty, compare compareRecords) error {
+	return s.c.deliverComparing(ctx, d, compare)
+}
+
 func (s hostSeam) GetLink(ctx context.Context, name string) (Link, error) {
 	r, err := s.c.readLink(ctx, name)
 	return r.public(), err

@@ -282,6 +282,7 @@ func (s *stepper) perform(ctx context.Context, h *half, m *mirror, d store.Duty)
 			d.Facts |= fsm.GroupActive
 		}
 		s.w.mu.Unlock()
+		return s.findTruncationOffsets(ctx, h, m, d)
 	case fsm.WaitForPeer:
 		if s.prefixOfPeer(h, d) {
 			d.Facts |= fsm.LocalPrefixOfPeer

@@ -80,6 +80,7 @@ type (
 		StartOffsets  []int64           `json:"start_offsets,omitzero"`
 		Compacted     bool              `json:"compacted,omitzero"`
 		LeaderEnds    []int64           `json:"leader_ends,omitzero"`
+		StopEpochs    []store.EpochEnd  `json:"stop_epochs,omitzero"`
 	}
 	wireInbound struct {
 		LinkID       link.ID   `json:"link_id,omitzero"`

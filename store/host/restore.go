@@ -1,6 +1,19 @@
 package host
 
-import "context"
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/clusterlink-go/clusterlink/internal/text"
+	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/internal/logcheck"
+)
 
 // CutComparer is a [DataPlane] that compares records before a restore. A source that has lost its last records in a
 // crash, and has got others at their offsets, differs from the topic that it is restored from. The count of a restore
@@ -8,10 +21,11 @@ import "context"
 //
 // If a comparison finds other records, the restore cuts nothing: it waits in PENDING_SETUP_FOR_RESTORE with the reason,
 // until a failover withdraws it. Without a CutComparer, or if the logs share no record, it goes on with a warning.
+// A [store.EpochFinder] lets the dry run see most of these differences.
 type CutComparer interface {
 	// CompareBelow compares the fenced topic of a job with job.Mirror.SourceTopic of the other cluster, and changes
-	// neither. cuts and the result have an element for each partition of the fenced topic. Records from a cut on must
-	// not be compared, because the restore removes them.
+	// neither. cuts and the result have an element for each partition of the fenced topic. The cuts are where the other topic has
+	// stopped, or where this one ends if that is earlier. Records from there on must not be compared: the restore removes them.
 	//
 	// Compare by offset, where both logs have a record. The last of those records will do, if they have timestamps or
 	// leader epochs. Return an error if a log can't be read: the call is repeated, and [Stalled] shows the reason.
@@ -25,4 +39,58 @@ type CutComparison struct {
 	Shared, Differs bool
 	// Offset is the lowest offset at which a difference was found. Earlier records may differ too.
 	Offset int64
+}
+
+// cutComparer returns the comparer of the server, or nil.
+func (h *host) cutComparer() CutComparer {
+	plane := h.plane
+	if checked, ok := plane.(checkedPlane); ok {
+		plane = checked.DataPlane
+	}
+	comparer, _ := plane.(CutComparer)
+	return comparer
+}
+
+// compareBelow describes how the fenced log of a restore differs from the other cluster's. It is empty if the log may be cut.
+func (j *Job) compareBelow(ctx context.Context, local store.TopicInfo, cuts []int64) (difference string, _ error) {
+	h, restore := j.duty.host, logcheck.Restore{Local: local, Below: cuts}
+	comparer := h.cutComparer()
+	switch {
+	case !restore.HasRecords():
+		return "", nil
+	case comparer == nil:
+		h.warnOnce("a restore keeps records that are not compared with the other cluster's; implement host.CutComparer", slog.String("topic", j.Mirror.Topic))
+		return "", nil
+	case local.StartOffsets != nil && local.EndOffsets == nil:
+		return "", stalledBy(logcheck.Unreadable(max(slices.Index(local.StartOffsets, store.UnknownOffset), 0)))
+	}
+
+	ctx, cancel := context.WithTimeout(ctx, h.opts.Timeout)
+	defer cancel()
+	results, err := comparer.CompareBelow(ctx, j, slices.Clone(cuts))
+	switch {
+	case err != nil:
+		return "", fmt.Errorf("comparison below the cut: %w", err)
+	case len(results) != len(cuts):
+		return "", misuse("CompareBelow has returned %d results for %d cuts; return one for each", len(results), len(cuts))
+	}
+
+	found := make([]logcheck.Comparison, len(results))
+	for p, result := range results {
+		found[p] = logcheck.Comparison(result)
+	}
+	difference, unproven := restore.Judge(found)
+	if unproven != nil && h.restoreWarnings.Allow(j.Link.Name, time.Now()) {
+		j.attempt.Log(ctx, slog.LevelWarn, "a restore goes on, although its logs share no record below the cut that could be compared", slog.Any("partitions", unproven))
+	}
+	return difference, nil
+}
+
+// divergence returns the stored reason of a restore that waits for good, as an error that keeps it, or nil.
+func (d *duty) divergence() error {
+	reason := d.mirror.Reason
+	if d.mirror.State.Status != link.MirrorPendingSetupForRestore || !strings.HasPrefix(reason.ErrorMessage, text.Diverged) {
+		return nil
+	}
+	return Stalled(reason.ErrorCode, errors.New(reason.ErrorMessage))
 }

@@ -22,7 +22,7 @@ import (
 //   - Drain returns no ends, or Truncate no id.
 //
 // Such a server must reject producers of a read-only topic, and apply [Job.Positions]. A Host can't see that, but
-// package hosttest can. A Server may also be a [store.CollisionFinder].
+// package hosttest can. A Server may also be a [CutComparer], a [store.EpochFinder] and a [store.CollisionFinder].
 type Server interface {
 	DataPlane
 	store.Topics

@@ -85,6 +85,14 @@ func (c checkedTopics) Topic(ctx context.Context, name string) (store.TopicInfo,
 	return info, nil
 }
 
+// EpochsBelow implements [store.EpochFinder]. It knows no epochs unless the original does.
+func (c checkedTopics) EpochsBelow(ctx context.Context, name string, offsets []int64) ([]store.EpochEnd, error) {
+	if finder, ok := c.topics.(store.EpochFinder); ok {
+		return finder.EpochsBelow(ctx, name, offsets)
+	}
+	return nil, nil
+}
+
 // checkedPlane rejects a success that Run could not check. It leaves Stop alone, because a failover must end.
 type checkedPlane struct{ DataPlane }
 

@@ -35,7 +35,7 @@ func checkEpochs(ctx context.Context, p *pair) error {
 				mirror.failsWith("Fetch appends a record of another epoch without a check", from(0, "a", "b", "c")),
 			}
 		}),
-		p.restoresUnderAnotherLink(), p.writesAfterARestore(1), p.writesAfterARestore(2),
+		p.restoresUnderAnotherLink(), p.writesAfterARestore(1), p.writesAfterARestore(2), p.findsEpochs(),
 		story("harmless", "elections replace only records that were not copied", func(source, mirror log) []step {
 			return []step{
 				source.elect(2, "x"), mirror.request(link.Resume), mirror.gets("Fetch does not continue", from(0, "a", "b", "x")),

@@ -56,6 +56,9 @@ type calls struct {
 	fetchErr error
 	// stopOffsets, unless nil, are returned in place of the result of Stop.
 	stopOffsets []int64
+	// checksCut lets the server compare below the cut of a restore despite such offsets. comparedCut is its last result.
+	checksCut   bool
+	comparedCut []host.CutComparison
 	// blind lets each comparison with the source succeed, so that it hides no other fault.
 	blind bool
 	// differed is set when a comparison of the server has found other records.

@@ -1,4 +1,4 @@
-// Package seam is what package store/host may ask of a cluster beyond its exported methods.
+// Package seam is what package store/host and the simulator may ask of a cluster beyond its exported methods.
 package seam
 
 import (
@@ -10,7 +10,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/store/internal/hostcall"
 )
 
-// Store is the side of a [store.Cluster] that only package store/host uses. It is safe for concurrent use.
+// Store is the side of a [store.Cluster] that only hosts of this module use. It is safe for concurrent use.
 type Store interface {
 	// Work is [store.Cluster.Work], and also yields each FAILED mirror topic that has no duties. Its loop need not wait
 	// for the work to end at a Stop: Work calls awaitStopped before other hosts can get that work.
@@ -18,6 +18,9 @@ type Store interface {
 	// Done is [store.Cluster.Done] for a caller that holds no lock of [store.Topics]. So it can ask Topics for the log
 	// that a restore has fenced, and for the id of a drained topic.
 	Done(ctx context.Context, d *store.Duty, e fsm.MirrorEvent) error
+	// Deliver is [store.Cluster.Deliver]. Before it agrees to the offsets of a restore, it calls compare with the fenced log
+	// and the offsets below which that must equal the peer's. If compare describes a difference, the restore waits for good.
+	Deliver(ctx context.Context, d store.Duty, compare func(ctx context.Context, local store.TopicInfo, below []int64) (difference string, _ error)) error
 
 	// GetLink, GetMirror and ListMirrors read like the operations of users, but are not authorized, counted or traced.
 	GetLink(ctx context.Context, name string) (store.Link, error)

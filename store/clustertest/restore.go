@@ -1,0 +1,86 @@
+package clustertest
+
+import (
+	"context"
+	"slices"
+
+	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/internal/logcheck"
+	"github.com/clusterlink-go/clusterlink/store/internal/seam"
+)
+
+// EpochsBelow implements [store.EpochFinder] for Kafka's logs.
+func (n *node) EpochsBelow(ctx context.Context, name string, offsets []int64) ([]store.EpochEnd, error) {
+	n.w.mu.Lock()
+	defer n.w.mu.Unlock()
+	t := n.topics[name]
+	if t == nil || !n.w.kafkaLogs {
+		return nil, ctx.Err()
+	}
+
+	epochs := make([]store.EpochEnd, min(len(offsets), len(t.Partitions)))
+	for i := range epochs {
+		epochs[i] = t.Partitions[i].epochBelow(offsets[i])
+	}
+	return epochs, ctx.Err()
+}
+
+func (p *partition) epochBelow(offset int64) store.EpochEnd {
+	if offset = min(offset, p.end()); offset > p.Start && !p.Leaderless {
+		for _, r := range slices.Backward(p.Runs[:p.runAt(offset-1)+1]) {
+			if r.Kind != Gap {
+				return store.EpochEnd{Epoch: epoch(r.Writer), End: min(r.End, offset)}
+			}
+		}
+	}
+	return store.EpochEnd{Epoch: -1}
+}
+
+// compareBelow compares the records that two logs have below an offset.
+func (p *partition) compareBelow(other *partition, offset int64) (found logcheck.Comparison) {
+	for at, until := max(p.Start, other.Start), min(offset, p.end(), other.end()); at < until; {
+		ours, theirs := p.Runs[p.runAt(at)], other.Runs[other.runAt(at)]
+		if ours.Kind != Gap && theirs.Kind != Gap {
+			found.Shared = true
+			if ours.Writer != theirs.Writer {
+				return logcheck.Comparison{Shared: true, Differs: true, Offset: at}
+			}
+		}
+		at = min(ours.End, theirs.End)
+	}
+	return found
+}
+
+// findTruncationOffsets does that duty like a host with a CutComparer.
+func (s *stepper) findTruncationOffsets(ctx context.Context, h *half, m *mirror, d store.Duty) (string, error) {
+	var unreadable *logcheck.Reason
+	err := seam.Of(s.n.store).Deliver(ctx, d, func(_ context.Context, local store.TopicInfo, below []int64) (string, error) {
+		restore := logcheck.Restore{Local: local, Below: below}
+		if !restore.HasRecords() {
+			return "", nil
+		}
+
+		s.w.mu.Lock()
+		defer s.w.mu.Unlock()
+		source, own := s.n.visibleSource(h, m), s.n.topics[d.Topic]
+		if source == nil || own == nil {
+			return "", store.ErrNotYet
+		}
+
+		found := make([]logcheck.Comparison, min(len(below), len(own.Partitions), len(source.Partitions)))
+		for i := range found {
+			if own.Partitions[i].Leaderless || source.Partitions[i].Leaderless {
+				unreadable = logcheck.Unreadable(i)
+				return "", store.ErrNotYet
+			}
+			found[i] = own.Partitions[i].compareBelow(&source.Partitions[i], below[i])
+		}
+		difference, _ := restore.Judge(found) // the simulator has no log for warnings
+		return difference, nil
+	})
+
+	if unreadable != nil {
+		return s.reportReason(ctx, m, d, unreadable)
+	}
+	return "", err
+}

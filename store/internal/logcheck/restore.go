@@ -1,0 +1,48 @@
+package logcheck
+
+import (
+	"fmt"
+
+	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/internal/offsets"
+)
+
+// Comparison is the result for one partition of a comparison below the cut of a restore; see host.CutComparison.
+type Comparison struct {
+	Shared, Differs bool
+	Offset          int64
+}
+
+// Restore is a fenced log, and the offsets below which it must equal the log that it is restored from.
+type Restore struct {
+	Local store.TopicInfo
+	Below []int64
+}
+
+func (r *Restore) hasRecordsIn(partition int) bool {
+	return r.Below[partition] > offsets.At(r.Local.StartOffsets, partition)
+}
+
+// HasRecords reports whether there may be a record to compare.
+func (r *Restore) HasRecords() bool {
+	for p := range r.Below {
+		if r.hasRecordsIn(p) {
+			return true
+		}
+	}
+	return false
+}
+
+// Judge describes the difference that keeps the log from being cut, and is empty if it may be. Then unproven has the
+// partitions that have records below the cut, of which none was compared. found has an element for each of Below.
+func (r *Restore) Judge(found []Comparison) (difference string, unproven []int) {
+	for p, c := range found {
+		switch {
+		case c.Differs:
+			return fmt.Sprintf("partition %d has another record at offset %d than the other cluster, and maybe before it", p, c.Offset), nil
+		case !c.Shared && r.hasRecordsIn(p):
+			unproven = append(unproven, p)
+		}
+	}
+	return "", unproven
+}
