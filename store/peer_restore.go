@@ -129,7 +129,11 @@ func (c *Cluster) truncation(ctx context.Context, topic string, peer *PeerTopic)
 	cuts := make([]link.PartitionTruncation, len(local.EndOffsets))
 	for i, end := range local.EndOffsets {
 		to := min(end, limits[i])
-		cuts[i] = link.PartitionTruncation{PartitionID: i, OffsetTruncatedTo: to, MessagesTruncated: end - max(to, min(end, offsets.At(local.StartOffsets, i)))}
+		first := min(end, offsets.At(local.StartOffsets, i))
+		if offsets.At(peer.StartOffsets, i) <= to { // otherwise the copying begins beyond the cut, which removes the rest too
+			first = max(first, to)
+		}
+		cuts[i] = link.PartitionTruncation{PartitionID: i, OffsetTruncatedTo: to, MessagesTruncated: end - first}
 	}
 	return cuts
 }

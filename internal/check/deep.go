@@ -109,8 +109,11 @@ func (g *gate) deepSteps() []step {
 	case "scripts":
 		return []step{{"deep-scripts", "the scripts of linkctl plan in 1400 drills with a failing command, and in 500 random worlds", g.commandStep(command{
 			dir: "internal/compat", args: []string{
-				"go", "test", "-count=1", "-timeout=" + deepTimeout.String(), "-run=DoNoHarm$", "./oncall", "-drills=1400", "-worlds=500",
+				"go", "test", "-count=1", "-timeout=" + deepTimeout.String(), "-run=^Test(Scripts|Plans)DoNoHarm$", "./oncall", "-drills=1400", "-worlds=500",
 			},
+		})}, {"deep-scripts/damage", "the outage guide in 1000 stories with damaged topics, judged by their records", g.commandStep(command{
+			dir:  "internal/compat",
+			args: []string{"go", "test", "-count=1", "-timeout=" + deepTimeout.String(), "-run=^TestDamagedTopicsDoNoHarm$", "./oncall", "-stories=1000"},
 		})}}
 	case "postgres":
 		return []step{{"deep-postgres", "pgstore with a standby that is promoted, PgBouncer and a released process; needs the packages postgresql and pgbouncer", g.commandStep(command{

@@ -93,3 +93,14 @@ func TestDryRunWithoutACountIsRejected(t *testing.T) {
 		t.Error(err)
 	}
 }
+
+// The restored topic must begin at the start of the other one, so it loses the records below its cut too.
+func TestCountHasTheRecordsBeforeAGap(t *testing.T) {
+	w := failedOverAt100(t)
+	w.DeleteRecords("west", "orders", 1, 103)
+	result, err := w.Cluster("east").AlterMirror(t.Context(), "dr", "orders", link.TruncateAndRestore, nil)
+	w.Settle()
+	if start := w.Partitions("east", "orders")[1].Start; err != nil || result.Truncated[1].MessagesTruncated != 100 || start != 103 {
+		t.Errorf("it counts %+v, and the log starts at %d: %v", result.Truncated, start, err)
+	}
+}

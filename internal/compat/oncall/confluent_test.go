@@ -30,6 +30,9 @@ const (
 	// farVariable is the cluster that is in the environment env-far. The others are in env-near, the active one.
 	farVariable = "ONCALL_FAR"
 
+	// eventVariable has the number of a command and controls with their queries, which happen just before that command.
+	eventVariable = "ONCALL_EVENT"
+
 	patienceVariable = "ONCALL_PATIENCE" // the number of minutes after which a script gives up
 )
 
@@ -52,6 +55,9 @@ func (c *call) flag(name string) string {
 // confluent is a small interpreter of the confluent command 4.56.0, for its JSON output. It accepts the flags that
 // the command has, and exits with 0 although a verb was refused for a topic, as that does.
 func confluent(args []string, out io.Writer) error {
+	if args[0] == "login" { // its requests always have the server's login
+		return nil
+	}
 	c, err := parse(args)
 	if err != nil {
 		return err
@@ -64,6 +70,9 @@ func confluent(args []string, out io.Writer) error {
 	switch {
 	case c.Words == "kafka topic delete":
 		return c.deleteTopics()
+	case c.Words == "kafka topic create":
+		_, err := c.request("POST", "/topics", fmt.Appendf(nil, `{"topic_name":%q,"partitions_count":%s}`, c.args[0], cmp.Or(c.flag("--partitions"), "6")))
+		return err
 	case isVerb:
 		return c.alter(verb, out)
 	case c.Words == "kafka mirror create":
@@ -99,6 +108,12 @@ func logged(args []string, run func(out io.Writer) error) error {
 		return err
 	}
 
+	if event := strings.Fields(os.Getenv(eventVariable)); len(event) > 0 && event[0] == number {
+		for _, what := range event[1:] {
+			_, _ = control(os.Getenv(serverVariable), what, nil) // the topic may have another role by now
+		}
+	}
+
 	switch {
 	case !fails:
 		return run(os.Stdout)
@@ -112,7 +127,11 @@ func logged(args []string, run func(out io.Writer) error) error {
 func parse(args []string) (*call, error) {
 	line, best := strings.Join(args, " ")+" ", contract.Command{}
 	common := []contract.Flag{{Name: "--cluster", Value: true}, {Name: "--environment", Value: true}, {Name: "--output", Short: "-o", Value: true}}
-	for _, known := range append(contract.Commands("confluent"), contract.Command{Words: "kafka topic delete", Several: true, Flags: common}) {
+	ofTopics := []contract.Command{
+		{Words: "kafka topic delete", Several: true, Flags: append(slices.Clip(common), contract.Flag{Name: "--force"})},
+		{Words: "kafka topic create", Flags: append(slices.Clip(common), contract.Flag{Name: "--partitions", Value: true})},
+	}
+	for _, known := range slices.Concat(contract.Commands("confluent"), ofTopics) {
 		if known.Last == "" && strings.HasPrefix(line, known.Words+" ") && len(known.Words) > len(best.Words) {
 			best = known
 		}
@@ -370,9 +389,11 @@ func (c *call) deleteTopics() error {
 			return err
 		}
 	}
-	var answer string
-	if _, err := fmt.Scanln(&answer); err != nil {
-		return errors.New("failed to read input")
+	answer := "y"
+	if c.flag("--force") == "" {
+		if _, err := fmt.Scanln(&answer); err != nil {
+			return errors.New("failed to read input")
+		}
 	}
 	if answer != "y" {
 		return nil

@@ -409,7 +409,8 @@ func (d *drill) runOnce(vars ...string) (stderr string, code int, changed bool) 
 			d.t.Fatal(err)
 		}
 		changed = d.checkCall(c, failed, atRisk) || changed
-		if fails && c.Words != "kafka link describe" { // then the creation is tried, which does no harm
+		// After the first, the creation is tried, which does no harm. After the second, a wait only goes on.
+		if fails && c.Words != "kafka link describe" && c.Words != "kafka mirror state-transition-error list" {
 			failed[c.flag("--link")] = true
 		}
 	}

@@ -46,8 +46,8 @@ func TestMain(m *testing.M) {
 	}
 }
 
-// realVariable names a program that runs the real confluent command against the server, in place of the interpreter.
-// The server accepts the bearer token "oncall", which the program's stand-in for the login must hand out.
+// realVariable has the path of the real confluent command, to run in place of the interpreter. Each test gives it a home
+// of its own, without update checks and feature flags, and logs it in to the server.
 const realVariable = "ONCALL_CONFLUENT"
 
 func runReal(program string, args []string, out io.Writer) error {
@@ -116,9 +116,21 @@ type place struct {
 // one is the active cluster of the confluent command.
 func start(t testing.TB, clusters ...string) *place {
 	t.Helper()
+	p := startWith(t, clusters[0], "-empty", "-clusters", strings.Join(clusters, ","), "-every", "0")
+	if os.Getenv(realVariable) != "" {
+		p.vars = append(p.vars, "HOME="+p.dir, "CONFLUENT_CLOUD_EMAIL=key", "CONFLUENT_CLOUD_PASSWORD=secret")
+		p.must(`mkdir .confluent && echo '{"disable_feature_flags": true, "disable_update_check": true}' > .confluent/config.json &&
+			"$` + realVariable + `" login --url ` + p.url + `/confluent.cloud && "$` + realVariable + `" kafka cluster use ` + clusters[0])
+	}
+	return p
+}
+
+// startWith starts the example server with flags.
+func startWith(t testing.TB, active string, flags ...string) *place {
+	t.Helper()
 	dir := t.TempDir()
 	ctx, stop := context.WithCancel(context.Background())
-	cmd := exec.CommandContext(ctx, server, "-empty", "-clusters", strings.Join(clusters, ","), "-every", "0", "-listen", "127.0.0.1:0", "-login", "key:secret", "-token", "oncall")
+	cmd := exec.CommandContext(ctx, server, append(flags, "-listen", "127.0.0.1:0")...)
 	out, err := cmd.StdoutPipe()
 	if err == nil {
 		err = cmd.Start()
@@ -157,7 +169,7 @@ func start(t testing.TB, clusters ...string) *place {
 		t.Fatal(err)
 	}
 	// Programs with the race detector otherwise sleep for a second before they exit.
-	p.vars = append(os.Environ(), "GORACE=atexit_sleep_ms=0", "PATH="+bin+":"+os.Getenv("PATH"), "PAGER=cat", "TMPDIR="+filepath.Join(dir, "tmp"), serverVariable+"="+p.url, activeVariable+"="+clusters[0], callsVariable+"="+filepath.Join(dir, "calls"))
+	p.vars = append(os.Environ(), "GORACE=atexit_sleep_ms=0", "PATH="+bin+":"+os.Getenv("PATH"), "PAGER=cat", "TMPDIR="+filepath.Join(dir, "tmp"), serverVariable+"="+p.url, activeVariable+"="+active, callsVariable+"="+filepath.Join(dir, "calls"))
 	return p
 }
 
@@ -214,7 +226,10 @@ func control(server, what string, pairs []string) (string, error) {
 	for i := 0; i < len(pairs); i += 2 {
 		query.Set(pairs[i], pairs[i+1])
 	}
-	resp, err := http.Post(server+"/control/"+what+"?"+query.Encode(), "", nil)
+	if len(query) > 0 {
+		what += "?" + query.Encode()
+	}
+	resp, err := http.Post(server+"/control/"+what, "", nil)
 	if err != nil {
 		return "", err
 	}
