@@ -12,7 +12,7 @@ import (
 
 // Case is what is known about a mirror topic after an attempt to copy it.
 type Case struct {
-	// Verb is a promotion or a reversal that waits for the copy. It is fsm.Idle for a topic that is only fetched.
+	// Verb is a promotion or a reversal that waits for the copy, or a restore. It is fsm.Idle for a topic that is only fetched.
 	Verb fsm.Underway
 	// Logs are those of the last check, or zero if the server makes none.
 	Logs         Logs
@@ -23,6 +23,8 @@ type Case struct {
 	Ends    []int64
 	// Stall is nil unless a host has seen a partition that is copied slowly or not at all.
 	Stall *Stall
+	// Compared is only for a restore. It has an element for each partition.
+	Compared []Comparison
 }
 
 // Effect is what a cause does to a mirror topic.
@@ -43,8 +45,8 @@ type Cause struct {
 	// What and Until are for the manual: the cause, and when it ends.
 	What, Until string
 	Code        link.TaskErrorCode
-	// Active, Promotion and Reversal are its effects.
-	Active, Promotion, Reversal Effect
+	// Active, Promotion, Reversal and Restore are its effects.
+	Active, Promotion, Reversal, Restore Effect
 	// Brief is set if it usually ends within seconds, so that a host need not report it at once.
 	Brief bool
 	// describe returns the text of the reason, or "" if the cause is absent.
@@ -90,6 +92,10 @@ var Causes = []*Cause{
 		What: "the source throttles the link", Until: "the lag is gone",
 		Code: link.TaskErrorUnknown, Active: Shown, Promotion: Waits, Reversal: Waits, describe: describeStall(Throttled),
 	},
+	{
+		What: "the logs differ below the cut", Until: "a failover withdraws the restore",
+		Code: link.TaskInvalidRequest, Restore: Waits, describe: (*Case).otherRecords,
+	},
 }
 
 // ShortCopy is the row for a log that lacks records which can be copied. It is an error of a Drain, but normal for a
@@ -126,6 +132,8 @@ func (c *Cause) effectOn(verb fsm.Underway) Effect {
 		return c.Active
 	case fsm.Promoting:
 		return c.Promotion
+	case fsm.Restoring:
+		return c.Restore
 	}
 	return c.Reversal
 }

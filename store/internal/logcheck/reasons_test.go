@@ -9,9 +9,14 @@ import (
 )
 
 func TestTheManualHasTheTableOfReasons(t *testing.T) {
-	table := "| cause | code | an ACTIVE topic | a promotion | a reversal | ends when |\n|---|---|---|---|---|---|\n"
+	table := "| cause | code | an ACTIVE topic | a promotion | a reversal | a restore | ends when |\n|---|---|---|---|---|---|---|\n"
 	for _, c := range Causes {
-		table += fmt.Sprintf("| %s | %s | %s | %s | %s | %s |\n", c.What, c.Code, c.Active, cmp.Or(c.Promotion, "goes on"), cmp.Or(c.Reversal, "goes on"), c.Until)
+		unaffected := Effect("goes on")
+		if c.Restore != "" { // no other verb can be under way
+			unaffected = ""
+		}
+		table += fmt.Sprintf("| %s | %s | %s | %s | %s | %s | %s |\n",
+			c.What, c.Code, c.Active, cmp.Or(c.Promotion, unaffected), cmp.Or(c.Reversal, unaffected), c.Restore, c.Until)
 	}
 	golden.Block(t, "store/LOGS.md", "reasons", table)
 }

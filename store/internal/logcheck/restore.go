@@ -3,6 +3,7 @@ package logcheck
 import (
 	"fmt"
 
+	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/internal/offsets"
 )
@@ -36,13 +37,23 @@ func (r *Restore) HasRecords() bool {
 // Judge describes the difference that keeps the log from being cut, and is empty if it may be. Then unproven has the
 // partitions that have records below the cut, of which none was compared. found has an element for each of Below.
 func (r *Restore) Judge(found []Comparison) (difference string, unproven []int) {
+	if held := Decide(&Case{Verb: fsm.Restoring, Compared: found}); held != nil {
+		return held.Reason.Text, nil
+	}
+
 	for p, c := range found {
-		switch {
-		case c.Differs:
-			return fmt.Sprintf("partition %d has another record at offset %d than the other cluster, and maybe before it", p, c.Offset), nil
-		case !c.Shared && r.hasRecordsIn(p):
+		if !c.Shared && r.hasRecordsIn(p) {
 			unproven = append(unproven, p)
 		}
 	}
 	return "", unproven
+}
+
+func (c *Case) otherRecords() string {
+	for p, found := range c.Compared {
+		if found.Differs {
+			return fmt.Sprintf("partition %d has another record at offset %d than the other cluster, and maybe before it", p, found.Offset)
+		}
+	}
+	return ""
 }
