@@ -36,7 +36,6 @@ var checks = []check{
 	{"tasks/groups", heavy, checkManyGroups},
 	{"tasks/acls", heavy, checkManyACLs},
 	{"compare", waiting, checkCompare},
-	{"compare/cut", first, checkRestore},
 	{"positions", first, checkPositions},
 	{"logs/start", first, checkStart},
 	{"logs/guards", first, checkGuards},

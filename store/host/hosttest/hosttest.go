@@ -23,7 +23,7 @@
 //   - statuses: producers are also rejected while the link is paused, unavailable or failed, and while the store fails.
 //   - neighbours: no verb and no deletion changes a topic with a similar name, or the mirror topic of another link.
 //   - deletions and replacements: see [Deleter]. outage: see [Outages]. tasks: see [TaskServer]. compare: see [Comparer].
-//   - compare/cut: see [host.CutComparer]. A [store.EpochFinder] that is an [Elector] is checked by logs/epochs.
+//     It also checks a [host.CutComparer], and logs/epochs a [store.EpochFinder].
 //   - positions: a [host.Server] moves the start of a mirror topic to that of [host.Job.Positions].
 //   - logs: logs that begin late, shrink and have gaps, and change their roles; mirror.start.offset.spec; see [Trimmer], [Compactor],
 //     [Elector], [Seeker] and [Transactor].

@@ -35,16 +35,17 @@ func (r *recorder) CompareBelow(ctx context.Context, job *host.Job, cuts []int64
 	return results, r.inspect(err)
 }
 
-func checkRestore(ctx context.Context, p *pair) error {
-	if err := offers[host.CutComparer](p, "host.CutComparer"); err != nil {
-		return err
+// comparesCuts returns the stories that check a [host.CutComparer], and none for another server.
+func (p *pair) comparesCuts() []step {
+	if offers[host.CutComparer](p, "host.CutComparer") != nil {
+		return nil
 	}
 
 	stories := []step{p.restoresEqualLogs(), p.holdsRestore("first", 1, 0)}
 	if offers[Partitioned](p, "Partitioned") == nil {
 		stories = append(stories, p.holdsRestore("last", 3, 2))
 	}
-	return together(ctx, stories...)
+	return stories
 }
 
 func (p *pair) restoresEqualLogs() step {

@@ -42,10 +42,10 @@ func (s *logServer) EpochsBelow(_ context.Context, name string, offsets []int64)
 
 func TestFaultsOfRestores(t *testing.T) {
 	findInVirtualTime(t, openLogs, []planted{
-		{"the tail is compared", "compare/cut", "although the logs are equal below the cut"},
-		{"only the first partition is compared", "compare/cut", "does not notice the other record"},
-		{"nothing is Shared", "compare/cut", "set Shared"},
-		{"a difference has no offset", "compare/cut", "must report offset 1"},
+		{"the tail is compared", "compare", "although the logs are equal below the cut"},
+		{"only the first partition is compared", "compare", "does not notice the other record"},
+		{"nothing is Shared", "compare", "set Shared"},
+		{"a difference has no offset", "compare", "must report offset 1"},
 		{"the last epoch is told", "logs/epochs", "for the record before offset 1"},
 	})
 }
