@@ -210,7 +210,13 @@ func TestOtherRecordsFailTheMirrorTopic(t *testing.T) {
 	c.verb("west", link.Failover)
 	c.status("west", link.MirrorStopped)
 	c.verb("east", link.TruncateAndRestore)
-	c.status("east", link.MirrorFailed)
+	c.until("the restore shows that the logs differ", func() bool {
+		m, err := c.clusters["east"].links.FindMirror(t.Context(), "orders")
+		return err == nil && m.Reason.ErrorCode == link.TaskInvalidRequest
+	})
+	c.verb("east", link.Failover)
+	c.status("east", link.MirrorStopped)
+	c.has("east", "one", "only-east", "more")
 }
 
 func TestAVerbEndsIfTheReportOfADeletionIsLost(t *testing.T) {
