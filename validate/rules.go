@@ -166,7 +166,7 @@ var decoderRules = []*Rule{
 		Title:   "The tool knows no such status of a mirror topic.",
 		Why:     "It rejects the file, or doesn't promote or fail over the topic.",
 		Cure:    "Use a status that the message lists.",
-		Example: `{"format":"terraform","text":"resource \"confluent_kafka_mirror_topic\" \"orders\" {\n  status = \"PROMOTTED\"\n  source_kafka_topic {\n    topic_name = \"orders\"\n  }\n  cluster_link {\n    link_name = \"west\"\n  }\n}\n"}`,
+		Example: `{"format":"terraform","text":"resource \"confluent_kafka_mirror_topic\" \"orders\" {\n  status = \"PROMOTTED\"\n  source_kafka_topic {\n    topic_name = \"orders\"\n  }\n  cluster_link {\n    link_name = \"west\"\n  }\n  kafka_cluster {\n    id = \"lkc-b\"\n  }\n}\n"}`,
 	},
 	{
 		Code: codes.HalvesAtOnce, Severity: SeverityWarning, Confidence: link.Inferred, Source: "CFKX 896-936; TF resource_cluster_link.go",
@@ -272,7 +272,7 @@ var operationRules = []*Rule{
 		Example: `{"format":"cli","text":"confluent kafka mirror failover orders --cluster lkc-b --link west\n"}`,
 	},
 	{
-		Code: "link-created-twice", Severity: SeverityWarning, Confidence: link.Observed, Source: "KCP create_test.go:126-130",
+		Code: codes.CreatedTwice, Severity: SeverityWarning, Confidence: link.Observed, Source: "KCP create_test.go:126-130",
 		Title:   "The file creates the same link twice.",
 		Why:     "The service rejects the second request, because the name is taken.",
 		Cure:    "Remove one of them, or rename it.",

@@ -30,6 +30,27 @@ var outsideRules = []*Rule{
 		Example: `{"format":"terraform","text":"resource \"confluent_cluster_link\" \"west\" {\n  link_name = \"west\"\n  source_kafka_cluster {\n    id                 = confluent_kafka_cluster.a.id\n    bootstrap_endpoint = confluent_kafka_cluster.b.bootstrap_endpoint\n    credentials {\n      key    = \"K\"\n      secret = \"S\"\n    }\n  }\n  destination_kafka_cluster {\n    id            = confluent_kafka_cluster.b.id\n    rest_endpoint = confluent_kafka_cluster.b.rest_endpoint\n    credentials {\n      key    = \"K\"\n      secret = \"S\"\n    }\n  }\n}\n"}`,
 	},
 	{
+		Code: codes.WrongReference, Severity: SeverityWarning, Confidence: link.Inferred, Source: "TF resource_cluster_link.go, resource_kafka_cluster.go, resource_api_key.go",
+		Title:   "A field gets an attribute, a variable or a value that stands for something else.",
+		Why:     "The request or the login fails, but only when the file is applied.",
+		Cure:    "Use the attribute or the variable that the field needs.",
+		Example: `{"format":"terraform","text":"resource \"confluent_cluster_link\" \"west\" {\n  link_name = \"west\"\n  source_kafka_cluster {\n    id                 = confluent_environment.a.id\n    bootstrap_endpoint = confluent_kafka_cluster.a.bootstrap_endpoint\n    credentials {\n      key    = \"K\"\n      secret = \"S\"\n    }\n  }\n  destination_kafka_cluster {\n    id            = confluent_kafka_cluster.b.id\n    rest_endpoint = confluent_kafka_cluster.b.rest_endpoint\n    credentials {\n      key    = \"K\"\n      secret = \"S\"\n    }\n  }\n}\n"}`,
+	},
+	{
+		Code: codes.MirrorOverTopic, Severity: SeverityWarning, Confidence: link.Documented, Source: "OAS 9621",
+		Title:   "The file creates a mirror topic and another topic with the same name on one cluster.",
+		Why:     "The name of a mirror topic must be free, so the later request fails.",
+		Cure:    "Create the ordinary topic only on the source cluster, and the mirror topic once.",
+		Example: `{"format":"cli","text":"confluent kafka topic create orders --cluster lkc-b\nconfluent kafka mirror create orders --link west --cluster lkc-b\n"}`,
+	},
+	{
+		Code: codes.NotJSON, Severity: SeverityWarning, Confidence: link.Inferred, Source: "OAS",
+		Title:   "A request sends JSON with another Content-Type.",
+		Why:     "The API lists only application/json, and curl sends a body as a form unless a header says otherwise.",
+		Cure:    "Add -H 'Content-Type: application/json'.",
+		Example: `{"format":"cli","text":"curl https://rest-b.example.com/kafka/v3/clusters/lkc-b/links/west/mirrors -d '{\"source_topic_name\":\"orders\"}'\n"}`,
+	},
+	{
 		Code: codes.LinkDeleted, Severity: SeverityWarning, Confidence: link.Documented, Source: "TF resource_cluster_link.go",
 		Title:   "The plan deletes a link.",
 		Why:     "Its mirror topics stop, even if the plan creates the link again.",

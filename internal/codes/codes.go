@@ -45,6 +45,14 @@ const (
 	HalvesOrder = "halves-in-wrong-order"
 	// ClustersMixed: the id, the endpoint and the API key that stand for one cluster belong to two.
 	ClustersMixed = "clusters-mixed"
+	// WrongReference: a field gets an attribute or a variable that stands for something else.
+	WrongReference = "wrong-reference"
+	// MirrorOverTopic: the file creates a mirror topic and another topic with one name on one cluster.
+	MirrorOverTopic = "mirror-over-topic"
+	// CreatedTwice: the file creates one half of a link twice.
+	CreatedTwice = "link-created-twice"
+	// NotJSON: a request has a body of JSON, but another Content-Type.
+	NotJSON = "request-not-json"
 	// OlderTool: newer versions of the tool lack the flag or command.
 	OlderTool = "older-tool"
 	// ToolTooOld: the required version of the tool lacks the field or config.

@@ -20,6 +20,8 @@ type Field struct {
 	// Config is the config of the link that the field sets. In the block of the local cluster, the
 	// config has the prefix "local.".
 	Config string
+	// Meaning is what the value stands for, empty if nothing depends on that.
+	Meaning Meaning
 	// Alone is set if only this resource has such a field, so other formats can't express it.
 	Alone bool
 	// Fixed is set if the tool deletes the object and creates it again when the field changes.
@@ -39,9 +41,10 @@ type Limit struct {
 // Accepts reports whether a text is within the limit.
 func (l Limit) Accepts(text string) bool { return l.pattern == nil || l.pattern.MatchString(text) }
 
-// limits are those of the ClusterLink resource, by their names in its table.
+// limits are those of the resources, by their names in the tables.
 var limits = map[string]Limit{
 	"text":     {"a text that is not empty", regexp.MustCompile(`(?s).`)},
+	"web":      {"an address that begins with http", regexp.MustCompile(`^http`)},
 	"address":  {"an address with a port", regexp.MustCompile(`.+:[0-9]+`)},
 	"name":     {"1 to 255 letters, digits, dots, dashes and underscores", regexp.MustCompile(`^[\w.-]{1,255}$`)},
 	"secret30": {"a name of 1 to 30 small letters, digits and inner dashes", regexp.MustCompile(`^[a-z0-9]([-a-z0-9]{0,28}[a-z0-9])?$`)},
@@ -96,8 +99,9 @@ func (f *Field) Find(name string) string {
 func isPoint(r rune) bool { return r == '.' }
 
 // fieldLine matches a field in a table: NAME, then ! if it is required, :TYPE, the accepted values
-// in brackets, ~ and the name of its limit, > and the config that it sets, @ and a version, and the words alone or fixed.
-var fieldLine = regexp.MustCompile(`^(\t*)([\w.]+)(!?)(?::(\w+))?(?: \[([^\]]*)\])?(?: ~(\w+))?(?: > (\S+))?(?: @(\S+))?((?: alone| fixed)*)$`)
+// in brackets, ~ and the name of its limit, = and that of its meaning, > and the config that it sets, @ and a version,
+// and the words alone or fixed.
+var fieldLine = regexp.MustCompile(`^(\t*)([\w.]+)(!?)(?::(\w+))?(?: \[([^\]]*)\])?(?: ~(\w+))?(?: =(\w+))?(?: > (\S+))?(?: @(\S+))?((?: alone| fixed)*)$`)
 
 // fields parses a table of fields. A field with one more tab belongs to the field above it.
 func fields(table string) []Field {
@@ -105,13 +109,14 @@ func fields(table string) []Field {
 	open := []*Field{&root} // the possible parents of the next field
 	for line := range strings.Lines(strings.Trim(table, "\n")) {
 		part := fieldLine.FindStringSubmatch(strings.TrimRight(line, "\n"))
-		if part == nil || part[6] != "" && limits[part[6]].pattern == nil {
+		if part == nil || part[6] != "" && limits[part[6]].pattern == nil || part[7] != "" && meanings[part[7]] == "" {
 			panic("contract: no field: " + line)
 		}
 		to := open[len(part[1])]
 		to.Fields = append(to.Fields, Field{
 			Name: part[2], Required: part[3] != "", Type: part[4], Values: strings.Fields(part[5]), Limit: limits[part[6]],
-			Config: part[7], Since: part[8], Alone: strings.Contains(part[9], "alone"), Fixed: strings.Contains(part[9], "fixed"),
+			Meaning: meanings[part[7]], Config: part[8], Since: part[9],
+			Alone: strings.Contains(part[10], "alone"), Fixed: strings.Contains(part[10], "fixed"),
 		})
 		if to.Type == "" && to != &root {
 			to.Type = "object"

@@ -90,3 +90,30 @@ func TestTerraformFields(t *testing.T) {
 		t.Error("a mirror topic has no replication_factor")
 	}
 }
+
+// TestTerraformAttributes holds the meanings of attributes against rows from the provider's documentation.
+func TestTerraformAttributes(t *testing.T) {
+	for _, row := range []struct {
+		resource, attribute string
+		field               *contract.Field
+		fits                bool
+	}{
+		{"confluent_kafka_cluster", "id", contract.TerraformLink().Field("local_kafka_cluster", "id"), true},
+		{"confluent_environment", "id", contract.TerraformLink().Field("local_kafka_cluster", "id"), false},
+		{"confluent_kafka_cluster", "bootstrap_endpoint", contract.TerraformLink().Field("remote_kafka_cluster", "bootstrap_endpoint"), true},
+		{"confluent_kafka_cluster", "bootstrap_endpoint", contract.TerraformMirror().Field("kafka_cluster", "rest_endpoint"), false},
+		{"confluent_kafka_topic", "rest_endpoint", contract.TerraformMirror().Field("kafka_cluster", "rest_endpoint"), true},
+		{"confluent_api_key", "id", contract.TerraformMirror().Field("kafka_cluster", "credentials", "key"), true},
+		{"confluent_api_key", "id", contract.TerraformMirror().Field("kafka_cluster", "credentials", "secret"), false},
+		{"confluent_cluster_link", "link_name", contract.TerraformMirror().Field("cluster_link", "link_name"), true},
+		{"confluent_cluster_link", "id", contract.TerraformMirror().Field("cluster_link", "link_name"), false},
+		{"confluent_kafka_cluster", "display_name", contract.TerraformLink().Field("link_name"), true},
+		{"confluent_kafka_mirror_topic", "mirror_topic_name", contract.TerraformMirror().Field("source_kafka_topic", "topic_name"), true},
+		{"confluent_kafka_topic", "id", contract.TerraformMirror().Field("mirror_topic_name"), false},
+	} {
+		meaning := contract.TerraformAttributes(row.resource).Field(row.attribute).Meaning
+		if meaning == "" || row.field.Meaning.Accepts(meaning) != row.fits {
+			t.Errorf("%s.%s is %q, and %s needs %q", row.resource, row.attribute, meaning, row.field.Name, row.field.Meaning)
+		}
+	}
+}

@@ -146,9 +146,9 @@ func AboutLinks(file string, data []byte, f Format) bool {
 	case CFK:
 		return resourceKind.Match(data) || creates(data)
 	case Terraform:
-		return aboutResources(data) || bytes.Contains(data, []byte("local-exec")) && creates(data)
+		return aboutResources(data) || bytes.Contains(data, []byte("local-exec")) && creates(data) || mayEmbed(data)
 	case CLI:
-		return creates(data)
+		return creates(data) || isManifest(data)
 	case Markdown:
 		return slices.ContainsFunc(codeBlocks(data), block.aboutLinks)
 	}
@@ -156,7 +156,7 @@ func AboutLinks(file string, data []byte, f Format) bool {
 }
 
 // resourceKind matches the kind of a Kubernetes resource for a link.
-var resourceKind = regexp.MustCompile(`kind["']?[ \t]*:\s*["']?ClusterLink\b`)
+var resourceKind = regexp.MustCompile(`kind["']?[ \t]*[:=]\s*["']?ClusterLink\b`)
 
 // requestWords are the members with ids in a request. Only requests have them.
 var requestWords = []string{"source_cluster_id", "destination_cluster_id", "remote_cluster_id", "cluster_link_id"}

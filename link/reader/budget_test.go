@@ -142,9 +142,9 @@ func TestAddedToItself(t *testing.T) {
 
 // The settings of a provider are those of each resource, up to a bound.
 func TestProviderBudget(t *testing.T) {
-	secret := strings.Repeat("s", maxUsed/4)
+	secret := strings.Repeat("s", maxUsed/4-len("a")) // the login has the id too
 	data := "provider \"confluent\" {\n oauth {\n  oauth_external_client_secret = \"" + secret + "\"\n }\n}\n" +
-		strings.Repeat("resource \"confluent_cluster_link\" \"a\" {\n source_kafka_cluster {\n }\n destination_kafka_cluster {\n rest_endpoint = \"r\"\n }\n}\n", 6)
+		strings.Repeat("resource \"confluent_cluster_link\" \"a\" {\n link_name = \"<name>\"\n source_kafka_cluster {\n id = \"a\"\n }\n destination_kafka_cluster {\n id = \"b\"\n rest_endpoint = \"https://r\"\n }\n}\n", 6)
 	for k, i := range Read("f.tf", []byte(data), Terraform) {
 		c := i.Request.Lookup("sasl.jaas.config")
 		if k < 4 && (c == nil || !strings.Contains(c.Value.Reveal(), secret)) {

@@ -256,6 +256,10 @@ func (c *cfk) filter(config string, f document.Field) {
 	if f.Value.Kind == document.NullKind {
 		return
 	}
+	if text.Wholly(f.Value.String()) { // a tool fills in the list
+		c.put(config, f.Value.Text, f)
+		return
+	}
 	list := c.budget.json(document.Object(document.Member(contract.FilterLists[config], f.Value)), false)
 	if list == nil {
 		c.addFinding(link.Finding{Code: codes.MalformedYAML, Key: config, Offset: f.Value.At, Detail: "aliases make the list too large"})

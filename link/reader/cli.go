@@ -27,6 +27,8 @@ type cli struct {
 	words   []*document.Fragment
 	// confluentCLI is set if the tool is the Confluent CLI.
 	confluentCLI bool
+	// strayHint is the hint for an argument that belongs to no flag, empty if it is probably a config.
+	strayHint string
 	// expands is set if the shell replaces an argument by an unknown number of others.
 	expands bool
 }
@@ -146,7 +148,7 @@ func (c *cli) strayWords(words []*document.Fragment) {
 		case strings.HasPrefix(w.String(), "‹"): // the right prompt of a copied terminal
 			return
 		case !strays: // several words in a row usually have one cause
-			c.addFindingAt(codes.StrayArgument, w.From, "the argument belongs to no flag", "")
+			c.addFindingAt(codes.StrayArgument, w.From, "the argument belongs to no flag", c.strayHint)
 			strays = true
 		}
 	}

@@ -138,10 +138,17 @@ func (c *cli) properties(body *document.Fragment) {
 	}
 }
 
+// printsFile matches a substitution that has the text of a file, and has its name.
+var printsFile = regexp.MustCompile(`^\$\((?:cat\s|<)\s*["']?([^\s"'|;<]+)["']?\s*\)$`)
+
 // filter reads a filter from the value of a flag, or from the file that the value names.
 func (c *cli) filter(flag, config string) {
 	if a := c.flags[flag]; a != nil {
-		text := cmp.Or(c.script.expand(a.value), a.value)
+		text := c.script.expand(a.value)
+		if m := printsFile.FindSubmatchIndex(a.value.Text); text == nil && m != nil {
+			c.addFinding(c.script.unread(a.value.Sub(m[2], m[3]), config))
+		}
+		text = cmp.Or(text, a.value)
 		c.set(config, text.String(), a.at, text.From)
 	}
 	if a := c.flags[flag+"-file"]; a != nil {

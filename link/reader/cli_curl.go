@@ -10,6 +10,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/clusterlink-go/clusterlink/internal/codes"
+	"github.com/clusterlink-go/clusterlink/internal/contract"
 	"github.com/clusterlink-go/clusterlink/internal/document"
 	"github.com/clusterlink-go/clusterlink/link"
 )
@@ -25,6 +26,8 @@ type curl struct {
 	get bool
 	// hidden is an argument with unknown content that may be or contain the body.
 	hidden *document.Fragment
+	// mayBeJSON is set if an argument sets a Content-Type of JSON, or may do so.
+	mayBeJSON bool
 }
 
 // curlData is an argument with a part of the body; raw is set if @ does not introduce a file name.
@@ -37,6 +40,7 @@ type curlData struct {
 func (s *script) readCurl(args []*document.Fragment) *curl {
 	c := &curl{}
 	for _, a := range toolFlags["curl"].arguments(args) {
+		c.mayBeJSON = c.mayBeJSON || a.flag == "--json" || a.flag == "--header" && jsonHeader.MatchString(a.value.String())
 		switch {
 		case a.flag == "--get":
 			c.get = true
@@ -62,6 +66,21 @@ func (s *script) readCurl(args []*document.Fragment) *curl {
 		}
 	}
 	return c
+}
+
+// jsonHeader matches a header with a Content-Type of JSON, and one that is unknown.
+var jsonHeader = regexp.MustCompile(`(?i)content-type\s*:.*(?:json|[$<{%])|^[^:]*(?:[$<{%@]|$)`)
+
+// checkContentType reports a command of curl that sends its body as a form, which is the default, or as another type.
+func (s *script) checkContentType(name *document.Fragment, c *curl) {
+	if len(c.data) == 0 || c.get || c.mayBeJSON || c.hidden != nil || s.cmd.cut.IsValid() || c.method == "GET" || c.method == "DELETE" {
+		return
+	}
+	s.rest = append(s.rest, link.Finding{
+		Code: codes.NotJSON, Offset: name.From,
+		Detail: "curl does not send the body as application/json, the only type that the API lists",
+		Cure:   "Add -H 'Content-Type: application/json'.",
+	})
 }
 
 // restCommand is a command of PowerShell that sends a request.
@@ -131,6 +150,8 @@ func (s *script) request(name *document.Fragment, c *curl) {
 	d.context.place(s.cluster(d.LocalCluster))
 	d.context.Other = s.otherCluster(d.otherCluster(), false)
 	s.describeLink(&d.Item, false)
+	host, _, _ := strings.Cut(c.address.String(), "/")
+	s.checkVariables(&d.Item, clusterVariables{contract.ClusterID: useOf(d.LocalCluster, c.address.From), contract.RESTAddress: useOf(host, c.address.From)})
 	switch {
 	case !cut.IsValid():
 	case whole:

@@ -20,7 +20,10 @@ func (s *script) follow(cmd *shellCommand) {
 	if len(cmd.words) > 0 {
 		s.assign(cmd)
 		s.followBuiltin(cmd)
+		s.history.addCommand(cmd)
+		s.addQuotedVariables(cmd)
 	}
+	s.wrapsTool = s.wrapsTool || toolFlags[cmd.function].byName != nil
 	s.followFolder(cmd)
 	s.writeFiles(cmd)
 }
@@ -35,11 +38,10 @@ func (s *script) followBuiltin(cmd *shellCommand) {
 		s.vars[names[0]] = cmd.input
 	}
 
-	isComputed := func(w *document.Fragment) bool { return !assignment.Match(w.Text) && bytes.ContainsAny(w.Text, "$`") }
 	switch name, args := cmd.words[0].String(), cmd.words[1:]; {
 	case name == "source", name == ".", name == "eval" && !creates([]byte(joinWords(args))) && slices.ContainsFunc(args, isSubstitution):
 		s.certain = map[string]string{}
-	case slices.Contains(declarers, name) && slices.ContainsFunc(args, isComputed): // export $(cat east.env)
+	case slices.Contains(declarers, name) && slices.ContainsFunc(args, isComputedName): // export $(cat east.env)
 		s.certain = map[string]string{}
 		s.turn(cmd.words[0].From)
 	case name == "shift", name == "set" && len(args) > 0 && args[0].String() == "--":
@@ -48,6 +50,11 @@ func (s *script) followBuiltin(cmd *shellCommand) {
 	if switchesPlace.MatchString(joinWords(cmd.words[:min(len(cmd.words), maxWord)])) {
 		s.switches++
 	}
+}
+
+// isComputedName reports whether an argument of export or declare may stand for any variables.
+func isComputedName(w *document.Fragment) bool {
+	return !assignment.Match(w.Text) && bytes.ContainsAny(w.Text, "$`")
 }
 
 func isSubstitution(w *document.Fragment) bool { return inside(w) != nil }
@@ -96,6 +103,7 @@ func inputVariables(words []*document.Fragment) (names []string) {
 func (s *script) set(name string, value *document.Fragment) {
 	s.vars[name] = value
 	s.assigned[name]++
+	s.history.addAssignment(name, s.cmd)
 	if s.cmd != nil && s.cmd.runsLater {
 		s.varsSetLater[name] = true
 	}
@@ -229,6 +237,9 @@ func (s *script) expand(w *document.Fragment) *document.Fragment {
 	if inner := inside(w); inner != nil {
 		var out *document.Fragment
 		if commands, err := parseShell(inner); err == nil {
+			for _, cmd := range commands {
+				s.fillConstants(cmd)
+			}
 			out = s.outputsText(commands)
 		}
 		if out == nil {
@@ -368,6 +379,10 @@ var printers = []string{"cat", "tee", "envsubst", "echo", "printf"}
 
 // echoText returns the output of echo, nil if it is unknown.
 func (s *script) echoText(at link.Offset, args []*document.Fragment) *document.Fragment {
+	if s.mayBeBatch && slices.ContainsFunc(args, func(w *document.Fragment) bool { return !w.Plain }) {
+		return nil
+	}
+
 	flags := ""
 	for ; len(args) > 0 && slices.Contains([]string{"-e", "-n", "-en", "-ne"}, args[0].String()); args = args[1:] {
 		flags += args[0].String()

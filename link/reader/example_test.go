@@ -28,3 +28,23 @@ func Example() {
 	// bootstrap.servers=east.example.com:9092
 	// 3 parts are lost
 }
+
+// Filled shows the value that a script gives to a variable, and where it does so.
+func ExampleFile_Filled() {
+	const script = `SOURCE=east.example.com
+kafka-cluster-links --create --link dr --config "bootstrap.servers=$SOURCE"`
+
+	written := reader.ReadFile("create.sh", []byte(script), reader.CLI)
+	filled := written.Filled()
+	for _, file := range []*reader.File{written, filled} {
+		fmt.Println(file.Items[0].Request.Lookup("bootstrap.servers").Value.Reveal())
+	}
+
+	address := filled.Items[0].Request.Lookup("bootstrap.servers")
+	_, at := filled.Origin(address.ValueOffset, "", address.Name)
+	fmt.Println(filled.Items[0].Position(at))
+	// Output:
+	// $SOURCE
+	// east.example.com
+	// 1 8
+}

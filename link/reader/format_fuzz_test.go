@@ -40,6 +40,20 @@ func checkRead(t *testing.T, data []byte, f Format) {
 	}
 	checkOperations(t, data, f)
 	Suppressions(data, f)
+	filled := file.Filled()
+	for k := range filled.Items {
+		checkItem(t, &filled.Items[k], data)
+	}
+	for _, at := range filled.assignments {
+		if at.Index() > len(data) {
+			t.Errorf("a constant is set at %d", at)
+		}
+	}
+	for _, x := range file.Rest().Findings {
+		if !x.Offset.IsValid() || x.Offset.Index() > len(data) {
+			t.Errorf("finding %q", x)
+		}
+	}
 	for k := range items {
 		i := &items[k]
 		checkItem(t, i, data)
@@ -112,7 +126,9 @@ func FuzzReadCFK(f *testing.F) {
 }
 
 func FuzzReadTerraform(f *testing.F) {
-	seeds(f, "*.tf", "a = b"+strings.Repeat("[*]", 1500), `a = "`+strings.Repeat("%{if b}", 1500), "a = "+strings.Repeat("f::", 1500)+"f()", "a = ("+strings.Repeat("-\n", 1500),
+	seeds(f, "*.tf", "locals {\n a = {kind = \"ClusterLink\", spec = {name = local.b}}\n b = \"kind: ClusterLink\\nspec: ${var.c}\"\n}",
+		"resource \"confluent_kafka_mirror_topic\" \"m\" {\n for_each = {for x in [{n = \"a\"}] : x.n => x}\n source_kafka_topic { topic_name = each.value.n }\n}",
+		"a = b"+strings.Repeat("[*]", 1500), `a = "`+strings.Repeat("%{if b}", 1500), "a = "+strings.Repeat("f::", 1500)+"f()", "a = ("+strings.Repeat("-\n", 1500),
 		"resource \"null_resource\" \"a\" {\n provisioner \"local-exec\" {\n command = <<-E\n  confluent kafka link create a\n E\n }\n}", "", `resource "confluent_cluster_link" "x" {}`, "resource confluent_cluster_link x {\n config = {for k, v in x : k => v}\n}",
 		"resource \"confluent_kafka_mirror_topic\" \"m\" {\n source_kafka_topic { topic_name = \"a\" }\n cluster_link { link_name = confluent_cluster_link.l.link_name }\n status = \"PAUSED\"\n}")
 	f.Fuzz(func(t *testing.T, data []byte) { checkRead(t, data, Terraform) })
@@ -126,7 +142,8 @@ func FuzzReadPlan(f *testing.F) {
 }
 
 func FuzzReadCLI(f *testing.F) {
-	seeds(f, "*.sh", "", "A=$B\nB=$A\ncurl h/clusters/c/links?link_name=% -d \"$A\" -d '{'", "kafka-cluster-links --create --config 'a=\"b,c\"'", "confluent kafka link create --config=,=,a=,, --config-file", "bash -c \"bash -c 'confluent kafka link create a'\"",
+	seeds(f, "*.sh", "", "A=a:1 B='x y'\nif t; then C=\"$A\"; fi\ncat > f <<E\nk=${B:?}\nE\nkafka-cluster-links --create --link $B --config-file f --config \"b=$A$C\"\n",
+		"A=$B\nB=$A\ncurl h/clusters/c/links?link_name=% -d \"$A\" -d '{'", "kafka-cluster-links --create --config 'a=\"b,c\"'", "confluent kafka link create --config=,=,a=,, --config-file", "bash -c \"bash -c 'confluent kafka link create a'\"",
 		"confluent kafka mirror promote a b --link l; kafka-mirrors --create --mirror-topic a --link l; kafka-configs --alter --cluster-link l --add-config a=b,c",
 		"curl -X PUT h/clusters/c/links/l/configs/k -d '{\"value\":\"1\"}'; curl h/clusters/c/links/l/mirrors:pause -d '{\"mirror_topic_names\":[\"a\",1]}'")
 	f.Fuzz(func(t *testing.T, data []byte) { checkRead(t, data, CLI) })

@@ -141,7 +141,7 @@ func (w *workspace) read() {
 // noteSkippedCalls says at the first link or mirror topic of each file in a directory that not all calls were followed.
 func (w *workspace) noteSkippedCalls(dir string) {
 	for _, name := range w.inDir[dir] {
-		note := link.Finding{Code: codes.NotRead, Detail: "the module is called too often, so the arguments of some calls were not checked", Cure: "Check a plan instead."}
+		note := link.Finding{Code: codes.NotRead, Detail: "the module is called too often or through too many others, so the arguments of some calls were not checked", Cure: "Check a plan instead."}
 		switch f := w.found[name]; {
 		case len(f.items) > 0:
 			note.Offset = f.items[0].Start
@@ -190,7 +190,7 @@ func (w *workspace) followCalls(caller *scope, depth int) {
 		}
 		d := w.directory(c.dir)
 		if len(d.scopes) == maxCallsOfOne || depth == maxCallDepth || w.calls == maxCalls {
-			d.skippedCalls = true
+			w.skipCalls(d)
 			continue
 		}
 
@@ -199,12 +199,27 @@ func (w *workspace) followCalls(caller *scope, depth int) {
 		s := &scope{module: d.modules[0], optional: caller.optional || !created, number: w.calls, root: caller.root}
 		if created {
 			s.called, s.values = true, map[string]value{}
+			s.call, s.caller = c.fileBlock, caller
 			for name, a := range c.Body.Attributes {
 				s.values[name] = value{file: c.file, scope: caller, expr: a.Expr}
 			}
 		}
 		d.scopes = append(d.scopes, s)
 		w.followCalls(s, depth+1)
+	}
+}
+
+// skipCalls records that a call of a module is not followed, and with it those that the module makes.
+func (w *workspace) skipCalls(d *directory) {
+	if d.skippedCalls {
+		return
+	}
+
+	d.skippedCalls = true
+	for _, c := range d.modules[0].calls() {
+		if w.inDir[c.dir] != nil {
+			w.skipCalls(w.directory(c.dir))
+		}
 	}
 }
 

@@ -1,6 +1,7 @@
 package reader
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 	"strings"
@@ -14,24 +15,30 @@ import (
 // instance is the member of a for_each for which a resource is read.
 type instance struct {
 	document.Field
-	number   int
+	number int
+	// resource is the block with the for_each: the resource, or the call of its module.
 	resource fileBlock
 }
 
-// linkInstances reads a link once for each member of its for_each. It returns none unless all are known.
-func (h *hclReader) linkInstances(b *hclsyntax.Block) (list []Item) {
-	each := b.Body.Attributes["for_each"]
+// instancesOf reads a resource once for each member of its for_each or, if it has none, of that of its module's call. It
+// returns nothing unless all members are known.
+func instancesOf[T any](h *hclReader, b *hclsyntax.Block, read func(*hclReader) T) (list []T) {
+	repeated, around := fileBlock{b, h.hclFile}, h.scope
+	if b.Body.Attributes["for_each"] == nil && h.scope.caller != nil {
+		repeated, around = h.scope.call, h.scope.caller
+	}
+	each := repeated.Body.Attributes["for_each"]
 	if each == nil {
 		return nil
 	}
 
 	in := &hclReader{h.hclFile, h.scope, &reading{budget: h.budget.forInstances()}}
-	for i, member := range in.members(each.Expr) {
-		in.each = &instance{member, i, fileBlock{b, h.hclFile}}
+	for i, member := range (&hclReader{repeated.file, around, in.reading}).members(each.Expr) {
+		in.each = &instance{member, i, repeated}
 		if !in.budget.use(len(b.Range().SliceBytes(h.src))) {
 			return nil
 		}
-		list = append(list, in.link(b).Item)
+		list = append(list, read(in))
 	}
 	if in.budget.spent() {
 		return nil
@@ -44,7 +51,7 @@ func (h *hclReader) members(e hclsyntax.Expression) (list []document.Field) {
 	if call, ok := e.(*hclsyntax.FunctionCallExpr); ok && call.Name == "toset" && len(call.Args) == 1 {
 		e = call.Args[0]
 	}
-	n := h.expr(e)
+	n := cmp.Or(h.keyed(e), h.expr(e))
 	if n.Open || len(n.Fields)+len(n.Items) > maxInstances {
 		return nil
 	}
@@ -52,13 +59,33 @@ func (h *hclReader) members(e hclsyntax.Expression) (list []document.Field) {
 	list = slices.Clone(n.Fields)
 	for _, item := range n.Items {
 		if !slices.ContainsFunc(list, func(f document.Field) bool { return f.Name == item.Text }) {
-			list = append(list, document.Field{Name: item.Text, Value: item})
+			list = append(list, document.Field{Name: item.Text, At: item.At, Value: item})
 		}
 	}
 	if slices.ContainsFunc(list, func(f document.Field) bool { return f.Name == "" || strings.Contains(f.Name, "${") }) {
 		return nil
 	}
 	return list
+}
+
+// keyed returns the value of { for x in LIST : x.name => x }, by which a list becomes a map for for_each. It returns nil
+// for any other expression.
+func (h *hclReader) keyed(e hclsyntax.Expression) *document.Node {
+	loop, ok := e.(*hclsyntax.ForExpr)
+	if !ok || loop.CondExpr != nil || loop.Group || hcl.ExprAsKeyword(loop.ValExpr) != loop.ValVar {
+		return nil
+	}
+	key, ok := loop.KeyExpr.(*hclsyntax.ScopeTraversalExpr)
+	if !ok || key.Traversal.RootName() != loop.ValVar {
+		return nil
+	}
+
+	list, keyed := h.expr(loop.CollExpr), document.Object()
+	for _, item := range list.Items {
+		name := h.part(item, key.Traversal[1:])
+		keyed.Fields = append(keyed.Fields, document.Field{Name: name.String(), At: name.Place(), Value: item})
+	}
+	return keyed
 }
 
 // ofInstance returns the value of a reference that begins with each or has it in an index. It returns nil for any other
@@ -76,7 +103,7 @@ func (h *hclReader) ofInstance(e hclsyntax.Expression) *document.Node {
 	case len(steps) < 2:
 		return nil
 	case steps.RootName() == "each" && stepName(steps[1]) == "key":
-		return &document.Node{Kind: document.TextKind, Text: h.each.Name, At: place(e.Range())}
+		return &document.Node{Kind: document.TextKind, Text: h.each.Name, At: h.each.At}
 	case steps.RootName() == "each":
 		n := h.part(h.each.Value, steps[2:])
 		if n == nil || !h.budget.use(n.Weight()) {

@@ -13,6 +13,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/internal/codes"
 	"github.com/clusterlink-go/clusterlink/internal/contract"
+	"github.com/clusterlink-go/clusterlink/internal/document"
 	"github.com/clusterlink-go/clusterlink/internal/text"
 	"github.com/clusterlink-go/clusterlink/link"
 )
@@ -31,6 +32,9 @@ type module struct {
 	clusters, clusterSources map[string]fileBlock
 	// keys are the resources of API keys by their names.
 	keys map[string]fileBlock
+	// declared has the references to its variables, resources and data sources, and labels their last words by the rest.
+	declared map[string]bool
+	labels   map[string][]string
 	// uses maps a block to those that it refers to, and providers are the blocks about the provider. Both are nil
 	// before their first use.
 	uses      map[string][]string
@@ -41,6 +45,7 @@ func newModule(files []*hclFile, inputs map[string]value) *module {
 	m := &module{
 		files: files, inputs: inputs, locals: map[string]*hclFile{}, variables: map[string]declaration{}, overridden: map[string]bool{},
 		clusters: map[string]fileBlock{}, clusterSources: map[string]fileBlock{}, keys: map[string]fileBlock{},
+		declared: map[string]bool{}, labels: map[string][]string{},
 	}
 	for _, f := range slices.Backward(files) {
 		for name := range f.locals {
@@ -60,6 +65,9 @@ func newModule(files []*hclFile, inputs map[string]value) *module {
 		for _, b := range f.blocks("data") {
 			m.addClusterSource(fileBlock{b, f})
 		}
+		for _, b := range f.top.Blocks {
+			m.declare(b)
+		}
 		if isOverride(f) {
 			for _, b := range f.resources("") {
 				m.overridden[resourceOf(b)] = true
@@ -67,6 +75,24 @@ func newModule(files []*hclFile, inputs map[string]value) *module {
 		}
 	}
 	return m
+}
+
+// declare records a block if it is a variable, a resource or a data source.
+func (m *module) declare(b *hclsyntax.Block) {
+	var kind string
+	switch {
+	case b.Type == "variable" && len(b.Labels) == 1:
+		kind = "var"
+	case b.Type == "resource" && len(b.Labels) == 2:
+		kind = b.Labels[0]
+	case b.Type == "data" && len(b.Labels) == 2:
+		kind = "data." + b.Labels[0]
+	default:
+		return
+	}
+
+	label := b.Labels[len(b.Labels)-1]
+	m.declared[kind+"."+label], m.labels[kind] = true, append(m.labels[kind], label)
 }
 
 // isOverride reports whether Terraform merges the blocks of a file into those of the others.
@@ -93,6 +119,7 @@ type half struct {
 	resource string
 	// count is the text of its count or for_each, and condition that of the condition in it. Either may be empty.
 	count, condition string
+	presence         presence
 }
 
 // read adds the links and mirror topics of the module, and the commands of its provisioners, to the results of their
@@ -114,7 +141,8 @@ func (s *scope) read(results map[*hclFile]*found, spare *budget) {
 		for _, b := range f.resources(linkResource) {
 			h := reader(f, b)
 			found := h.link(b)
-			found.instances = h.linkInstances(b)
+			found.instances = instancesOf(h, b, func(in *hclReader) Item { return in.link(b).Item })
+			h.checkInstancesDiffer(found, b)
 			halves = append(halves, found)
 		}
 	}
@@ -125,21 +153,29 @@ func (s *scope) read(results map[*hclFile]*found, spare *budget) {
 		if name := links.nameOf(h.Name); name != h.Name {
 			h.context.Name = name
 		}
+		links.checkCreatedOnce(h)
 		if result := results[h.file]; result != nil {
 			result.items = append(result.items, h.Item)
 		}
 	}
 
+	topics := s.ordinaryTopics(reader)
 	for _, f := range s.files {
 		result := results[f]
 		if result == nil {
 			continue
 		}
+		reader(f, nil).embeddedIn(result, f.blocks("locals")...)
 		for _, b := range f.resources("") {
 			h := reader(f, b)
 			h.execs(result, b)
-			if b.Labels[0] == mirrorResource {
-				result.operations = append(result.operations, h.mirrorTopic(b, links)...)
+			h.embeddedIn(result, b)
+			if b.Labels[0] != mirrorResource {
+				continue
+			}
+			result.operations = append(result.operations, h.mirrorTopic(b, links, topics)...)
+			for _, list := range instancesOf(h, b, func(in *hclReader) []Operation { return in.mirrorTopic(b, links, topics) }) {
+				result.ofInstances = append(result.ofInstances, list...)
 			}
 		}
 	}
@@ -200,10 +236,12 @@ func (h *hclReader) link(b *hclsyntax.Block) half {
 	for _, at := range h.bare {
 		t.addFindingAt(codes.MalformedTerraform, at, "a key with dots needs quotes: Terraform reads it as a reference, and rejects it", "Put it in quotes, as in \"link.mode\".")
 	}
+	t.checkBlocks(b.Body, contract.TerraformLink())
 
 	t.context.Excerpt = h.scope.overridden[resourceOf(b)]
 	if t.mode.Known() && !t.context.Excerpt && !h.isSwitchedOff(b) {
 		h.describeEnds(t, b)
+		h.checkDeclared(t.draft, b)
 	}
 
 	h.borrowed.settleItem(&t.Item)
@@ -218,7 +256,7 @@ func (h *hclReader) link(b *hclsyntax.Block) half {
 	if t.mode.Known() && !t.context.Excerpt {
 		h.describeClusters(&t.context.Context, b, t.n.Get(own).First().Get("id"), t.n.Get(other).First().Get("id"))
 	}
-	found := half{terraform: t, file: h.hclFile, resource: resourceOf(b)}
+	found := half{terraform: t, file: h.hclFile, resource: resourceOf(b), presence: h.presenceOf(b)}
 	if count := cmp.Or(b.Body.Attributes["count"], b.Body.Attributes["for_each"]); count != nil && optional {
 		found.count = strings.Join(strings.Fields(h.source(count.Expr)), "")
 		if choice, ok := count.Expr.(*hclsyntax.ConditionalExpr); ok {
@@ -249,10 +287,17 @@ type moduleLinks struct {
 	values map[string]string
 	// intended maps references to the ids in links to their [Context.Intended].
 	intended map[string]string
+	// blocks has the blocks of the own and the other cluster of the first link with each name.
+	blocks map[string][2]document.Field
+	// created has the halves that were checked so far, by their clusters and names.
+	created map[[2]string][]half
 }
 
 func newModuleLinks(halves []half) *moduleLinks {
-	l := &moduleLinks{named: map[string][]*Item{}, values: map[string]string{}, intended: map[string]string{}}
+	l := &moduleLinks{
+		named: map[string][]*Item{}, values: map[string]string{}, intended: map[string]string{},
+		blocks: map[string][2]document.Field{}, created: map[[2]string][]half{},
+	}
 	for _, h := range halves {
 		l.values["${"+h.resource+".link_name}"] = h.Name
 		for _, f := range h.n.Fields {
@@ -268,6 +313,10 @@ func newModuleLinks(halves []half) *moduleLinks {
 
 	for _, h := range halves {
 		name := l.nameOf(h.Name) // a half may take it from the other half
+		if l.named[name] == nil {
+			other, own := clusterBlocks(h.mode)
+			l.blocks[name] = [2]document.Field{h.n.Field(own), h.n.Field(other)}
+		}
 		l.named[name] = append(l.named[name], &h.Item)
 	}
 	return l
@@ -285,12 +334,14 @@ func (l *moduleLinks) nameOf(text string) string {
 }
 
 // mirrorTopic reads a resource of a mirror topic.
-func (h *hclReader) mirrorTopic(b *hclsyntax.Block, links *moduleLinks) []Operation {
+func (h *hclReader) mirrorTopic(b *hclsyntax.Block, links *moduleLinks, topics topicResources) []Operation {
 	optional := h.scope.optional || !h.isCreated(b)
 	d, n := newDraft(), h.body(b.Body, b.TypeRange)
 	d.members(n, contract.TerraformMirror(), "the resource")
 	if !h.scope.overridden[resourceOf(b)] && !h.isSwitchedOff(b) {
+		h.checkMirrorFields(d, b, n)
 		h.checkMirrorOwners(d, b, n, links)
+		h.checkNameIsFree(d, b, n, links, topics)
 	}
 	list := mirrorOperations(nil, n)
 	list[0].Findings = append(list[0].Findings, d.Findings...)
@@ -305,6 +356,41 @@ func (h *hclReader) mirrorTopic(b *hclsyntax.Block, links *moduleLinks) []Operat
 		h.borrowed.settleOperation(o)
 	}
 	return list
+}
+
+// checkMirrorFields reports the fields of a mirror topic that the provider misses or rejects. Its own settings can replace
+// the address and the credentials, but only together.
+func (h *hclReader) checkMirrorFields(d *draft, b *hclsyntax.Block, n *document.Node) {
+	d.checkSchema(n, n.At, contract.TerraformMirror(), "the resource")
+	d.checkBlocks(b.Body, contract.TerraformMirror())
+	h.checkDeclared(d, b)
+
+	cluster := n.Field("kafka_cluster")
+	if block := cluster.Value.First(); (block.Get("rest_endpoint") == nil) == (block.Get("credentials") == nil) {
+		return
+	}
+	if t := (&terraform{draft: d, provider: h.readProvider(n.At)}); t.provider.settings.Get("kafka_api_key") == nil {
+		t.missingFields(cluster, "rest_endpoint", "credentials")
+	}
+}
+
+// checkBlocks reports blocks that are written like arguments, and arguments that are written like blocks.
+func (d *draft) checkBlocks(b *hclsyntax.Body, table *contract.Field) {
+	for i := range table.Fields {
+		known := &table.Fields[i]
+		if a := b.Attributes[known.Name]; a != nil && known.Type == "object" {
+			d.addFindingAt(codes.UnknownField, place(a.NameRange), known.Name+" is a block, not an argument", "Remove the = after "+known.Name+".")
+		}
+	}
+	for _, inner := range b.Blocks {
+		switch known := table.Field(inner.Type); {
+		case known == nil || known.Type == "any":
+		case known.Type == "object":
+			d.checkBlocks(inner.Body, known)
+		default:
+			d.addFindingAt(codes.UnknownField, place(inner.TypeRange), known.Name+" is an argument, not a block", "Add = after "+known.Name+".")
+		}
+	}
 }
 
 // checkCreationOrder reports two halves of a link that Terraform creates at once or in the wrong order:

@@ -33,8 +33,8 @@ func resource(label, mode, more string) string {
 	blocks := map[string]string{
 		"SOURCE": "link_mode = \"SOURCE\"\n" + cluster("source", called) + cluster("destination", dialled),
 		"INBOUND": "connection_mode = \"INBOUND\"\n" + cluster("destination", called) +
-			"source_kafka_cluster {\n  id = \"lkc-source\"\n}\n",
-		"BIDIRECTIONAL": "link_mode = \"BIDIRECTIONAL\"\n" + cluster("local", called) + cluster("remote", dialled),
+			"source_kafka_cluster {\n  id = \"lkc-source\"\n" + dialled + "\n}\n",
+		"BIDIRECTIONAL": "link_mode = \"BIDIRECTIONAL\"\n" + strings.Replace(cluster("local", called), "lkc-local", "lkc-"+label, 1) + cluster("remote", dialled),
 	}
 	return fmt.Sprintf("resource \"confluent_cluster_link\" %q {\nlink_name = \"both\"\n%s%s\n}\n", label, blocks[mode], more)
 }

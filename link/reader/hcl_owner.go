@@ -44,21 +44,26 @@ var (
 // reference returns the object and the attribute that a value refers to, and the reader for the place of that reference.
 // The reader is nil for any other value.
 func (h *hclReader) reference(n *document.Node) (object, attribute string, at *hclReader) {
-	n = h.follow(n, false)
+	n = h.withScheme(n)
 	v, unknown := h.unknown[n]
-	if call, ok := v.expr.(*hclsyntax.FunctionCallExpr); ok && (call.Name == "replace" || call.Name == "trimprefix") && len(call.Args) > 1 {
-		inCall := &hclReader{v.file, v.scope, h.reading}
-		if strings.HasSuffix(inCall.source(call.Args[1]), `://"`) { // it removes the scheme
-			n = h.follow(inCall.expr(call.Args[0]), false)
-			v, unknown = h.unknown[n]
-		}
-	}
-
 	m := attributeOf.FindStringSubmatch(n.String())
 	if !unknown || m == nil {
 		return "", "", nil
 	}
 	return m[1], m[2], &hclReader{v.file, v.scope, h.reading}
+}
+
+// withScheme returns the expression that a value comes from, also through a function that removes the scheme of an address.
+func (h *hclReader) withScheme(n *document.Node) *document.Node {
+	n = h.follow(n, false)
+	v := h.unknown[n]
+	if call, ok := v.expr.(*hclsyntax.FunctionCallExpr); ok && (call.Name == "replace" || call.Name == "trimprefix") && len(call.Args) > 1 {
+		inCall := &hclReader{v.file, v.scope, h.reading}
+		if strings.HasSuffix(inCall.source(call.Args[1]), `://"`) {
+			return h.follow(inCall.expr(call.Args[0]), false)
+		}
+	}
+	return n
 }
 
 // ownerOfID returns the cluster with an id in the resource b.
@@ -82,25 +87,41 @@ func (h *hclReader) ownerOfEndpoint(b *hclsyntax.Block, endpoint *document.Node)
 	return owner{}
 }
 
-// ownerOfKey returns the managed_resource of the API key whose id or secret a value is.
-func (h *hclReader) ownerOfKey(b *hclsyntax.Block, value *document.Node) owner {
+// keyOf returns the resource of the API key whose id or secret a value is, and the reader for it. The reader is nil if
+// the module does not show the key.
+func (h *hclReader) keyOf(value *document.Node) (*hclsyntax.Block, *hclReader) {
 	object, _, at := h.reference(value)
 	m := blockReference.FindStringSubmatch(object)
 	if m == nil || m[1] != "" || m[2] != keyResource {
-		return owner{}
+		return nil, nil
 	}
 	key, declared := at.scope.keys[m[3]]
 	if !declared || at.scope.overridden[resourceOf(key.Block)] {
+		return nil, nil
+	}
+	return key.Block, &hclReader{key.file, at.scope, h.reading}
+}
+
+// ownerOfKey returns the managed_resource of the API key whose id or secret a value is.
+func (h *hclReader) ownerOfKey(value *document.Node) owner {
+	key, inKey := h.keyOf(value)
+	if inKey == nil {
 		return owner{}
 	}
-
-	for _, managed := range key.Body.Blocks {
-		if id := managed.Body.Attributes["id"]; managed.Type == "managed_resource" && id != nil {
-			inKey := &hclReader{key.file, at.scope, h.reading}
-			return inKey.ownerOfID(key.Block, inKey.expr(id.Expr))
-		}
+	if id := inKey.managedID(key); id != nil {
+		return inKey.ownerOfID(key, id)
 	}
 	return owner{}
+}
+
+// managedID returns the id in the managed_resource of an API key, nil if it has none.
+func (h *hclReader) managedID(key *hclsyntax.Block) *document.Node {
+	for _, managed := range key.Body.Blocks {
+		if id := managed.Body.Attributes["id"]; managed.Type == "managed_resource" && id != nil {
+			return h.expr(id.Expr)
+		}
+	}
+	return nil
 }
 
 // clusterCalled returns the cluster that an object stands for, in the resource b.
@@ -161,22 +182,9 @@ func (h *hclReader) checkOwners(d *draft, b *hclsyntax.Block, block document.Fie
 	}
 	f := n.Field("credentials")
 	for _, name := range []string{"key", "secret"} {
-		if report(f, "belong", h.ownerOfKey(b, f.Value.First().Get(name))) {
+		if report(f, "belong", h.ownerOfKey(f.Value.First().Get(name))) {
 			break
 		}
-	}
-}
-
-// webAddress is the code of the rule that package validate applies to a value of bootstrap.servers.
-const webAddress = "bootstrap-web-address"
-
-// checkBootstrap reports the block of a cluster whose bootstrap_endpoint refers to the rest_endpoint of a cluster.
-func (h *hclReader) checkBootstrap(d *draft, block document.Field) {
-	f := block.Value.First().Field("bootstrap_endpoint")
-	object, attribute, _ := h.reference(f.Value)
-	if m := blockReference.FindStringSubmatch(object); attribute == "rest_endpoint" && m != nil && m[2] == clusterResource {
-		d.addFindingAt(webAddress, f.At, block.Name+".bootstrap_endpoint is the rest_endpoint of a cluster, not the address of its brokers",
-			"Use the bootstrap_endpoint of that cluster.")
 	}
 }
 
@@ -199,8 +207,8 @@ func (h *hclReader) describeEnds(t *terraform, b *hclsyntax.Block) {
 	h.checkOwners(t.draft, b, own, local, ends)
 	if t.conn != link.ConnectionInbound { // otherwise only its id is used
 		h.checkOwners(t.draft, b, other, remote, ends)
-		h.checkBootstrap(t.draft, other)
 	}
+	h.checkReferences(t, own, other)
 
 	key := func(block document.Field) string {
 		if symbol := h.intended(b, block.Value.First().Get("credentials").First().Get("key")); strings.HasPrefix(symbol, "$") {
@@ -216,7 +224,8 @@ func (h *hclReader) describeEnds(t *terraform, b *hclsyntax.Block) {
 // checkMirrorOwners reports a mirror topic whose block mixes two clusters.
 func (h *hclReader) checkMirrorOwners(d *draft, b *hclsyntax.Block, n *document.Node, links *moduleLinks) {
 	var ends []string
-	if named := links.named[links.nameOf(n.Get("cluster_link").First().Get("link_name").String())]; len(named) > 0 {
+	name := links.nameOf(n.Get("cluster_link").First().Get("link_name").String())
+	if named := links.named[name]; len(named) > 0 {
 		ends = []string{named[0].context.Intended, named[0].context.Other}
 	}
 
@@ -225,4 +234,5 @@ func (h *hclReader) checkMirrorOwners(d *draft, b *hclsyntax.Block, n *document.
 	cluster := h.ownerOfID(b, id)
 	cluster.symbol = cmp.Or(links.intended[id.String()], cluster.symbol)
 	h.checkOwners(d, b, block, cluster, ends)
+	h.checkMirrorReferences(d, n, links.blocks[name])
 }

@@ -21,6 +21,9 @@ type scope struct {
 	optional bool
 	// number tells the calls of one module apart.
 	number int
+	// call is the block of the call, and caller the scope around it. Both are set only if called is.
+	call   fileBlock
+	caller *scope
 	// root is the [Context.Module].
 	root string
 }

@@ -3,10 +3,10 @@ package reader
 import "slices"
 
 // Instances returns the links that a definition creates if it is used several times: one for each member of a known
-// for_each of Terraform, for each call of a shell function, or for each word of a for loop, with these values filled in.
-// It returns none if the definition is used as it stands or its uses can't be followed. They are for comparing links:
-// their offsets may be those of a call, and equal symbols in two of them need not mean the same. They must not be
-// changed.
+// for_each of Terraform, of the resource or its module, for each call of a shell function, or for each word of a for loop,
+// with these values filled in. It returns none if the definition is used as it stands or its uses can't be followed. They
+// are for checking and comparing links: their offsets may be those of a call, and equal symbols in two of them need not
+// mean the same. They must not be changed.
 func (i *Item) Instances() []Item { return slices.Clip(i.instances) }
 
 // maxInstances is the greatest number of instances of a definition. One with more has none.

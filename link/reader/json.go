@@ -16,7 +16,7 @@ import (
 // parseJSON reads a text that consists of one JSON value.
 func parseJSON(data []byte) (*document.Node, *link.Finding) {
 	values, err := document.ParseJSON(data)
-	f := &link.Finding{Code: codes.MalformedTerraform, Detail: "the plan is not JSON"}
+	f := &link.Finding{Code: codes.MalformedTerraform, Detail: "the file is not valid JSON"}
 	var syntax *jsontext.SyntacticError
 	switch {
 	case errors.As(err, &syntax):

@@ -173,6 +173,7 @@ var linkSetting = regexp.MustCompile(`\b(?:link\.mode|connection\.mode|(?:source
 func (f *found) markdown(data []byte) {
 	f.none = "no code block of the file defines a link"
 	s := newScript(f)
+	s.isGuide = true
 	list := codeBlocks(data)
 	written := s.readGuide(data, list)
 

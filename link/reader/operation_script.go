@@ -63,6 +63,9 @@ func (s *script) addOperation(c *cli, does *contract.Command, words ...*document
 	o.Force = op == link.OpDeleteLink && !c.confluentCLI && c.has("--force")
 	o.LocalCluster = c.value("--cluster", "--bootstrap-server").String()
 	o.context = c.context
+	if op == link.OpCreateMirror {
+		s.checkNameIsFree(o)
+	}
 	s.operations = append(s.operations, *o)
 }
 
@@ -102,6 +105,10 @@ func (s *script) confluent(name *document.Fragment, args []*document.Fragment) b
 		s.confluentArguments(c, does)
 		return true
 	}
+	if last == "topic" && len(c.words) > 1 && c.words[0].String() == "create" {
+		like, _ := contract.Find("confluent", DeleteTopic) // it names its cluster in the same way
+		s.addTopic(s.cli(name, args, "confluent", &like), c.words[1])
+	}
 	if len(c.words) == 0 || last == "topic" { // the tool prints its help, or the command is not about links
 		return false
 	}
@@ -124,6 +131,7 @@ func (s *script) confluentArguments(c *cli, does *contract.Command) {
 		c.confluent()
 		c.context.Other = s.otherCluster(c.otherCluster(), true)
 		s.describeLink(&c.Item, c.value("--source-bootstrap-server", "--destination-bootstrap-server", "--remote-bootstrap-server") != nil)
+		s.checkVariables(&c.Item, clusterVariables{contract.ClusterID: c.variable("--cluster")})
 		s.items = append(s.items, c.Item)
 	case does.Operation == DeleteTopic:
 		s.deleteTopics(c, c.words...)
@@ -154,18 +162,27 @@ func (s *script) platformCommand(tool string, name *document.Fragment, args []*d
 			c.older(a.at, a.flag, &f.Versions, f.Instead)
 		}
 	}
+	if _, has := does.Flag("--topics"); has {
+		c.strayHint = "Put the topics after --topics, with commas and no spaces between them."
+	} else if does.Operation == link.OpCreateMirror && c.flags["--mirror-topic"] == nil {
+		c.strayHint = "Put --mirror-topic before the name of the topic."
+	}
 	if tool != "kafka-cluster-links" {
 		c.strayWords(c.words)
 	}
 	c.exclude(does.Either)
+	s.checkRequiredFlags(c, tool, does)
 	switch topics := c.value("--topics", "--mirror-topic"); {
 	case does.Operation == link.OpCreateLink:
 		c.clusterLinks()
 		c.context.Other = s.otherCluster(exact(c.Request, "bootstrap.servers"), false)
 		s.describeLink(&c.Item, false)
+		s.checkVariables(&c.Item, clusterVariables{contract.Brokers: c.variable("--bootstrap-server")})
 		s.items = append(s.items, c.Item)
 	case does.Operation == DeleteTopic:
 		s.deleteTopics(c, c.value("--topic"))
+	case tool == "kafka-topics" && hasWord(args, "--create"):
+		s.addTopic(c, c.value("--topic"))
 	case does.Operation == "" && tool == "kafka-mirrors":
 		s.addOperation(c, &contract.Command{Operation: link.OpGetMirror}, splitCSV(topics)...)
 	case does.Operation == "" && (len(c.Findings) == 0 || tool == "kafka-topics"): // an incomplete command, or one that is not about links
@@ -180,6 +197,7 @@ func (s *script) platformCommand(tool string, name *document.Fragment, args []*d
 
 // deleteTopics adds the deletion of topics, because these can be mirror topics from earlier commands.
 func (s *script) deleteTopics(c *cli, topics ...*document.Fragment) {
+	s.topics = nil
 	if len(topics) == 0 || topics[0] == nil { // as with xargs
 		s.turn(c.at)
 	}
@@ -253,6 +271,9 @@ func (s *script) curlOperation(name *document.Fragment, c *curl) {
 		}
 	}
 	takes := slices.Contains(allowed, c.method)
+	if c.method == "DELETE" {
+		s.topics = nil
+	}
 	switch {
 	case allowed == nil && len(parts) == 5 && parts[3] == "topics" && c.method == "DELETE" && s.operations != nil:
 		o.Name = DeleteTopic

@@ -12,13 +12,21 @@ import (
 
 // Origin is like [Item.Origin] for what has no pointer of its own in a file that a command reads: a finding with this
 // offset, code and key, or else the config of an operation with this offset and name. Of several findings that
-// are equal in these, it returns the first.
+// are equal in these, it returns the first. In a result of [File.Filled], it also returns the offset at which a script
+// sets a constant, with an empty file.
 func (f *File) Origin(at link.Offset, code link.Code, key string) (file string, inFile link.Offset) {
 	from, known := f.origins[inCommand{at, code, key}]
 	if !known {
-		from = f.origins[inCommand{at, "", key}]
+		from, known = f.origins[inCommand{at, "", key}]
 	}
-	return from.file, from.at
+	if known {
+		return from.file, from.at
+	}
+
+	if assignment, isConfig := f.assignments[inCommand{at, "", key}]; isConfig {
+		return "", assignment
+	}
+	return "", f.assignments[inCommand{at: at}]
 }
 
 // inCommand identifies a finding or, without a code, a config. All those of a file have the offset of its name in the

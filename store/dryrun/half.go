@@ -21,6 +21,10 @@ type half struct {
 	current validate.Current
 	// exists is set from its creation to its deletion.
 	exists bool
+	// created is set from its creation on, even if its name is a placeholder.
+	created bool
+	// mirrors has the names of the mirror topics that requests have created over it, as they are written.
+	mirrors map[string]bool
 	// checked is set once its definition was checked.
 	checked bool
 }
@@ -34,6 +38,7 @@ func (w *world) half(item *reader.Item) *half {
 	h := &half{
 		request: newRequest(item.Context(), item.LocalCluster, item.Start),
 		item:    item,
+		mirrors: map[string]bool{},
 		current: validate.Current{Configs: item.Request.Configs, Unknown: item.Unknown()},
 	}
 	w.ofItem[item] = h
@@ -85,6 +90,7 @@ func (w *world) define(item *reader.Item) *half {
 // create follows the creation of a half and of the mirror topics in its definition.
 func (w *world) create(h *half) {
 	item := h.item
+	h.created = !item.ValidateOnly
 	if item.Name == "" || hasPlaceholder(item.Name) || item.ValidateOnly || !legible(item.Findings) {
 		return
 	}
@@ -94,7 +100,7 @@ func (w *world) create(h *half) {
 		return other.exists && other.at != h.at && h.written != "" && w.certain(h.request, other.request)
 	})
 	if twice {
-		w.add("link-created-twice", at, reader.LinkPointer, fmt.Sprintf("the file creates link %s on cluster %s twice", quote(item.Name), quote(h.written)),
+		w.add(codes.CreatedTwice, at, reader.LinkPointer, fmt.Sprintf("the file creates link %s on cluster %s twice", quote(item.Name), quote(h.written)),
 			"Remove one of them, or rename it.")
 	}
 	w.checkInboundIsFirst(h, at)
@@ -127,7 +133,7 @@ func (w *world) checkInboundIsFirst(h *half, at link.Offset) {
 			later = other
 		}
 	}
-	isBetween := func(at link.Offset) bool { return h.at < at && at < later.at } // then these are halves of two links
+	isBetween := func(r request) bool { return h.at < r.at && r.at < later.at } // then these are halves of two links
 	if later != nil && h.item.Unknown() != "*" && !slices.ContainsFunc(w.deletions[h.item.Name], isBetween) {
 		w.addWeighed(evidence.StateUnless(later.follows(h.request)), codes.HalvesOrder, at, reader.LinkPointer,
 			fmt.Sprintf("this half of link %s opens the connection, but is created before its INBOUND half on the other cluster", quote(h.item.Name)),

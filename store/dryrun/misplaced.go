@@ -5,17 +5,22 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/clusterlink-go/clusterlink/internal/identity"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/link/reader"
 )
 
-// checkLinkIsOnCluster reports a request about a mirror topic if the file creates its link only on other clusters. That
+// checkLinkIsOnCluster reports a request if the file creates its link only on other clusters. That
 // is no error, because another file may create a link of this name there.
 func (w *world) checkLinkIsOnCluster(o *operation) {
 	_, isVerb := o.Name.Verb()
-	if o.Name != link.OpCreateMirror && (!isVerb || o.declared) || o.Link == "" || o.intended == "" {
+	switch {
+	case o.intended == "" || o.declared && o.Name != link.OpCreateMirror:
+		return
+	case o.Link == "" || o.Name != link.OpCreateMirror && !isVerb:
+		w.checkNotOnSource(o)
 		return
 	}
 
@@ -49,6 +54,54 @@ func (w *world) checkLinkIsOnCluster(o *operation) {
 		return
 	}
 	w.add("operation-on-unknown-link", cmp.Or(o.Offset(reader.LinkPointer), o.Start), reader.LinkPointer, message, hint)
+}
+
+// checkNotOnSource reports a request that goes to the source of a link which the file has created before, and whose source
+// has no half. The request names the link, or one of its mirror topics.
+func (w *world) checkNotOnSource(o *operation) {
+	_, isVerb := o.Name.Verb()
+	byTopic := o.Link == "" && (isVerb || o.Name == link.OpGetMirror)
+	if !byTopic && (o.Link == "" || o.Name == reader.DeleteTopic) || len(w.defined) > maxSameName || w.nameless {
+		return
+	}
+
+	var meant *half
+	for _, h := range w.defined {
+		switch {
+		case !byTopic && h.item.Name != o.Link && !mayBeNamed(h, o.Link):
+		case !w.isElsewhere(h, o):
+			return
+		case !h.created || !w.leadsTo(h, o) || !h.isOnlyHalf():
+		case byTopic && h.mayMirror(o.Names()), !byTopic && h.item.Name == o.Link:
+			meant = h
+		}
+	}
+	if meant == nil || o.Name == link.OpDeleteLink && w.isDeletedOnItsCluster(meant) {
+		return
+	}
+
+	message := fmt.Sprintf("the request goes to a cluster on which the file creates no link %s: that cluster is the source of the link", quote(meant.item.Name))
+	w.add("operation-on-unknown-link", cmp.Or(o.Offset(reader.LinkPointer), o.Start), reader.LinkPointer, message, "Send it to the cluster on which the link is created.")
+}
+
+// isOnlyHalf reports whether the link certainly has no half on its source.
+func (h *half) isOnlyHalf() bool {
+	r := h.item.Request
+	return h.item.Unknown() == "" && r.Mode() == link.ModeDestination && r.ConnectionMode() == link.ConnectionOutbound
+}
+
+// mayMirror reports whether one of some topics is a mirror topic that the file creates over the link, or that the link may
+// create by itself. No topics stand for all.
+func (h *half) mayMirror(topics []reader.NamedTopic) bool {
+	if automatic, _ := h.item.Request.Value("auto.create.mirror.topics.enable"); strings.EqualFold(automatic, "true") {
+		return true
+	}
+	return len(topics) == 0 && len(h.mirrors) > 0 || slices.ContainsFunc(topics, func(t reader.NamedTopic) bool { return h.mirrors[t.Name] })
+}
+
+// isDeletedOnItsCluster reports whether the file deletes a half somewhere. A script that cleans up may try each cluster.
+func (w *world) isDeletedOnItsCluster(h *half) bool {
+	return slices.ContainsFunc(w.deletions[h.item.Name], func(r request) bool { return r.at > h.at && r.intended == h.intended })
 }
 
 // mayBeNamed reports whether a half may have a name that is spelled differently. A link with only one half has a variable
@@ -88,5 +141,22 @@ func (w *world) leadsTo(h *half, o *operation) bool {
 	if ofFunction.MatchString(string(o.intended)) && (o.guide || !o.follows(h.request)) {
 		return false
 	}
-	return w.match(identity.Cluster(h.item.Context().Other), o.intended) == identity.Same
+	other := identity.Cluster(h.item.Context().Other)
+	if w.match(other, o.intended) == identity.Same {
+		return true
+	}
+
+	// Clients and links often use different listeners of a broker.
+	host := hostOf(o.intended)
+	return host != "" && host == hostOf(other) && hostOf(h.intended) != "" && host != hostOf(h.intended)
+}
+
+// hostOf returns the host name of the first address of a cluster, empty if it has none or that is the local computer.
+// The symbol for an address in a pod has none.
+func hostOf(c identity.Cluster) string {
+	host, _, isAddress := strings.Cut(string(c), ":")
+	if !isAddress || isLocal(c) || strings.HasPrefix(host, "$") || strings.Contains(string(c), "://") {
+		return ""
+	}
+	return host
 }

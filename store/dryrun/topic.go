@@ -136,6 +136,9 @@ func (w *world) createMirror(o *operation) {
 			name = h.prefix() + name
 		}
 	}
+	for _, h := range w.halves[o.Link] {
+		h.mirrors[name] = true
+	}
 	w.addMirror(o.request, o.Link, name, cmp.Or(o.Names()[0].Offset, o.Start))
 }
 

@@ -29,7 +29,7 @@ func TestExamplesOfOtherFormats(t *testing.T) {
 			Format reader.Format
 			Text   string
 		}
-		if r.Code == codes.SingleBroker || r.Code == codes.StoppedTopicDeleted {
+		if r.Code == codes.SingleBroker || r.Code == codes.StoppedTopicDeleted || r.Code == codes.MirrorOverTopic || r.Code == codes.NotJSON {
 			continue // package internal/lint runs their examples
 		}
 		if r.Example == "" || ofOperations[r.Code] || strings.HasPrefix(string(r.Code), "kafka-mirror-") { // whose examples link/mirror runs

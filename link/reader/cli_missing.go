@@ -1,0 +1,95 @@
+package reader
+
+import (
+	"regexp"
+	"slices"
+
+	"github.com/clusterlink-go/clusterlink/internal/codes"
+	"github.com/clusterlink-go/clusterlink/internal/contract"
+	"github.com/clusterlink-go/clusterlink/internal/document"
+	"github.com/clusterlink-go/clusterlink/link"
+)
+
+// This file reports what a script fails to give to a command: a required flag, or the value of a variable.
+
+// checkRequiredFlags reports a command of a tool for links that lacks its action or a required flag. It skips a command
+// that may be shortened, or get more arguments.
+func (s *script) checkRequiredFlags(c *cli, tool string, does *contract.Command) {
+	isWhole := !s.isGuide && !s.wrapsTool && s.cmd.outer == nil && len(c.words)+len(c.Findings) == 0 && len(c.flags) > 1 && !c.has("--help")
+	if !isWhole || tool != "kafka-cluster-links" && tool != "kafka-mirrors" || slices.ContainsFunc(s.cmd.words, mayBeSeveral) {
+		return
+	}
+
+	needsLink := slices.Contains([]link.Operation{link.OpCreateLink, link.OpDeleteLink, link.OpCreateMirror}, does.Operation)
+	var missing, cure string
+	switch {
+	case does.Words == "":
+		missing, cure = "action", "Add a flag such as --create or --describe."
+	case c.flags["--bootstrap-server"] == nil && s.namesServers():
+		missing, cure = "--bootstrap-server", "Add --bootstrap-server with an address of the cluster that has the link."
+	case needsLink && c.flags["--link"] == nil && c.flags["--link-name"] == nil:
+		missing, cure = "--link", "Add --link with the name of the link."
+	default:
+		return
+	}
+	s.rest = append(s.rest, link.Finding{Code: codes.MissingField, Offset: c.at, Detail: "the command has no " + missing + ", which the tool requires", Cure: cure})
+}
+
+// namesServers reports whether any command of the file has --bootstrap-server. Otherwise it is probably a sketch.
+func (s *script) namesServers() bool {
+	if s.hasServers == nil {
+		s.hasServers = new(containsOneOf(s.disk.text, "--bootstrap-server"))
+	}
+	return *s.hasServers
+}
+
+// mayBeSeveral reports whether a word may stand for several flags.
+func mayBeSeveral(w *document.Fragment) bool {
+	return severalWords.Match(w.Text) || w.Plain && variableOf(w) != "" && flagsVariable.Match(w.Text)
+}
+
+var (
+	// wholeValueVariable matches a variable in capitals that is a whole value, or the host of an address. A password may
+	// contain a dollar sign.
+	wholeValueVariable = regexp.MustCompile(`(?m)(?:^|[="'])(\$(?:[A-Z_]{2}[A-Z0-9_]*|\{[A-Z_]{2}[A-Z0-9_]*\}))(?:["':,\r]|$)`)
+	// rewriters are the commands that may fill in variables.
+	rewriters = []string{"envsubst", "sed", "perl", "awk", "eval"}
+)
+
+// addQuotedVariables records the variables that a command writes to a file from a here-document with a quoted end word.
+func (s *script) addQuotedVariables(cmd *shellCommand) {
+	s.mayRewrite = s.mayRewrite || slices.ContainsFunc(rewriters, func(name string) bool { return hasWord(cmd.words, name) })
+	writes := cmd.words[0].String() == "cat" && cmd.output != nil
+	if !writes || cmd.input == nil || cmd.inputExpanded || s.expanded || s.filledFirst || s.isGuide {
+		return
+	}
+
+	for _, m := range wholeValueVariable.FindAllSubmatchIndex(cmd.input.Text, link.MaxFindings) {
+		if s.quoted == nil {
+			s.quoted = map[link.Offset]bool{}
+		}
+		s.quoted[cmd.input.Place(m[2])] = true
+	}
+}
+
+// checkQuotedVariables reports the first config of a link that has such a variable.
+func (s *script) checkQuotedVariables(i *Item) {
+	if s.quoted == nil || s.mayRewrite {
+		return
+	}
+
+	for _, c := range i.Request.Configs {
+		m := wholeValueVariable.FindStringSubmatchIndex(c.Value.Reveal())
+		if m == nil {
+			continue
+		}
+		if at := c.ValueOffset + link.Offset(m[2]); s.quoted[at] || s.quoted[at+1] { // JSON has a quotation mark before it
+			s.rest = append(s.rest, link.Finding{
+				Code: codes.StrayArgument, Offset: at,
+				Detail: "the end word of the here-document is in quotes, so its variables are sent as they are written",
+				Cure:   "Remove the quotes around the word after <<.",
+			})
+			return
+		}
+	}
+}
