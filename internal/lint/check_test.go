@@ -32,6 +32,7 @@ func inFolder(t testing.TB, files map[string]string) {
 
 // check does what linkctl check does.
 func check(l *Linter, args ...string) []*Definition {
+	l.Fill = true
 	list, passed := l.Read(args)
 	list = append(list, Unfollowed(passed)...)
 	l.Check(list)
@@ -54,13 +55,24 @@ func findings(list []*Definition) (lines []string) {
 	return lines
 }
 
-// words shorten the cases. Each keeps its line.
+// manifest has the address of its source on its fifth line.
+const manifest = `apiVersion: platform.confluent.io/v1beta1
+kind: ClusterLink
+metadata: {name: ferry}
+spec:
+  sourceKafkaCluster: {bootstrapEndpoint: 'oslo:9092', clusterID: MkU3OEVBNTcwNTJENDM2Qg}
+  destinationKafkaCluster: {kafkaRestClassRef: {name: bern}}`
+
+// words shorten the cases. Those for commands keep their lines.
 var words = strings.NewReplacer(
 	"LINK_ON ", "kafka-cluster-links --create --link ferry --config bootstrap.servers=oslo:9092 --bootstrap-server ",
 	"MIRROR_ON ", "kafka-mirrors --create --link ferry --mirror-topic tickets --bootstrap-server ",
 	"PROMOTE_ON ", "kafka-mirrors --describe --bootstrap-server any:9092; kafka-mirrors --promote --topics tickets --bootstrap-server ",
 	"UNLINK_ON ", "kafka-cluster-links --delete --link ferry --bootstrap-server ",
 	"CLOUD_LINK", "confluent kafka link create ferry --source-cluster lkc-aa11 --source-bootstrap-server oslo.example.com:9092 --source-api-key K --source-api-secret S",
+	"LINK_FROM", "kafka-cluster-links --create --link ferry --config bootstrap.servers=$FROM --bootstrap-server bern:9092",
+	"RESOURCE", manifest,
+	"PORTLESS", strings.Replace(manifest, ":9092", "", 1),
 	"NBSP", "\u00a0",
 	"CLUSTERS\n", `source_kafka_cluster {
     id = "lkc-aa11"
@@ -111,7 +123,7 @@ func TestFolders(t *testing.T) {
 }
 
 func TestExamplesOfRules(t *testing.T) {
-	for code, file := range map[link.Code]string{codes.SingleBroker: "start.sh", codes.StoppedTopicDeleted: "plan.json"} {
+	for code, file := range map[link.Code]string{codes.SingleBroker: "start.sh", codes.StoppedTopicDeleted: "plan.json", codes.MirrorOverTopic: "up.sh", codes.NotJSON: "up.sh"} {
 		t.Run(string(code), func(t *testing.T) {
 			rule, _ := validate.LookupRule(code)
 			var example struct{ Text string }

@@ -13,6 +13,7 @@ import (
 // The codes of the rules about the clusters of a link. Package validate reports them for ids and editions.
 const (
 	selfLink     link.Code = "self-link"
+	foreignID    link.Code = "cluster-id-foreign"
 	withoutLinks link.Code = "cluster-without-links"
 )
 
@@ -22,7 +23,7 @@ func (l *Linter) clusterProblems(d *Definition, known validate.Problems) validat
 		return nil
 	}
 
-	found := d.selfLinkProblems()
+	found := append(d.selfLinkProblems(), d.ownIDProblems()...)
 	if l.editionOf(d).Type == "" {
 		found = append(found, d.typeProblems()...)
 	}
@@ -45,6 +46,21 @@ func (d *Definition) selfLinkProblems() validate.Problems {
 	}
 	p := newProblem(selfLink, d.otherClusterOffset(), "the other cluster is the one that the link is created on", "Name the other cluster at one of the two ends.")
 	return evidence.Weigh(validate.Problems{p}, doubt)
+}
+
+// ownIDProblems reports a link that is created on something that is no cluster, by the rule for the id of the other one.
+func (d *Definition) ownIDProblems() validate.Problems {
+	id := d.Item.LocalCluster
+	if id == "" || strings.HasPrefix(id, "lkc-") {
+		return nil
+	}
+
+	for _, p := range validate.Create(&link.CreateRequest{SourceClusterID: id}, nil) {
+		if p.Code == foreignID {
+			return validate.Problems{newProblem(foreignID, d.Item.Start, strings.Replace(p.Message, "source_cluster_id", "the link's own cluster", 1), p.Hint)}
+		}
+	}
+	return nil
 }
 
 // otherClusterOffset returns the offset of the id of the other cluster, zero if there is none.

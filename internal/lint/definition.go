@@ -2,6 +2,7 @@ package lint
 
 import (
 	"cmp"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -42,6 +43,12 @@ type Definition struct {
 	excerpt bool
 	// singleBroker is the name of a file that starts its cluster with too few brokers, empty if there is none.
 	singleBroker string
+	// twin is the same definition with the constants of its script, nil if there are none.
+	twin *Definition
+	// filledOrigins has the origins of the problems that need such values, by the problems without their severities.
+	filledOrigins map[validate.Problem]origin
+	// instanceOrigins is nil before the first call of originInInstance.
+	instanceOrigins map[validate.Problem]origin
 	// Suppressed and Baselined count the problems that are not shown.
 	Suppressed, Baselined int
 }
@@ -136,18 +143,36 @@ func (d *Definition) Start() link.Offset {
 	return cmp.Or(first, d.Item.Start)
 }
 
-// MostlyUnknown reports whether the configs of a definition are in something that was not read, but for a few.
+// MostlyUnknown reports whether the configs of a definition are references or in something that was not read, but for a few.
 func (d *Definition) MostlyUnknown() bool {
-	if !d.Defines() || d.Item.Unknown() != "*" {
-		return false
-	}
+	return d.Defines() && d.isMostlyUnknown() && !slices.ContainsFunc(d.variants(), func(v *Definition) bool { return !v.isMostlyUnknown() })
+}
 
+func (d *Definition) isMostlyUnknown() bool {
 	const few = 2
-	known := 0
+	known, unknown := 0, 0
+	hasMore := d.Item.Unknown() == "*"
 	for _, c := range d.Item.Request.Configs {
-		if c.Name != "link.mode" && c.Name != "connection.mode" && !text.Wholly(c.Value.Reveal()) {
+		value := c.Value.Reveal()
+		switch {
+		case c.Name == "link.mode" || c.Name == "connection.mode":
+		case hasMore && !text.Wholly(value):
 			known++
+		case hasMore || !isChosen(&c):
+		case !text.Unresolved(value):
+			known++
+		case !ofProvider.MatchString(value):
+			unknown++
 		}
 	}
-	return known < few
+	return known < few && (hasMore || unknown > known)
 }
+
+// isChosen reports whether a config is no secret, which should be a reference, and is not derived by a tool.
+func isChosen(c *link.Config) bool {
+	k, known := link.LookupKey(c.Name)
+	return known && !k.Sensitive && c.NameOffset != c.ValueOffset && c.Name != "remote.link.connection.mode"
+}
+
+// ofProvider matches a reference to an object of Terraform's provider, which is checked without its value.
+var ofProvider = regexp.MustCompile(`^\$\{(?:data\.)?confluent_`)

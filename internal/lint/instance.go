@@ -12,7 +12,7 @@ import (
 func (d *Definition) Instances() (list []*Definition) {
 	for _, item := range d.Item.Instances() {
 		instance := *d
-		instance.Item = item
+		instance.Item, instance.filledOrigins = item, nil
 		instance.excerpt = d.excerpt || item.Context().Excerpt
 		if !instance.Legible() {
 			return nil

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/link/reader"
 )
 
 // allocated returns how many bytes a function allocates.
@@ -63,6 +64,7 @@ func mirrorTopics(n, files int) map[string]string {
 		module[fmt.Sprintf("t%d.tf", i%files)] += fmt.Sprintf(`resource "confluent_kafka_mirror_topic" "t%d" {
   source_kafka_topic { topic_name = "t%[1]d" }
   cluster_link { link_name = confluent_cluster_link.ferry.link_name }
+  kafka_cluster { id = "lkc-bb22" }
 }
 `, i)
 	}
@@ -90,5 +92,69 @@ func BenchmarkModule(b *testing.B) {
 				}
 			}
 		})
+	}
+}
+
+// endless is a stream of configs without an end. It counts the bytes that were read.
+type endless struct{ read int }
+
+func (e *endless) Read(p []byte) (int, error) {
+	for i := range p {
+		p[i] = "a=1\n"[(e.read+i)%4]
+	}
+	e.read += len(p)
+	return len(p), nil
+}
+
+func TestLongFileIsRefusedUnread(t *testing.T) {
+	for _, format := range append(reader.Formats(), reader.Markdown) {
+		t.Run(string(format), func(t *testing.T) {
+			in := &endless{}
+			var list []*Definition
+			size := allocated(func() {
+				list = check(&Linter{Stdin: in, Input: format}, StdinName)
+				list[0].Public()
+			})
+			if got := findings(list); !slices.Equal(got, []string{"-:0 error malformed-too-long"}) || in.read > link.MaxBytes+1 || size > 8*link.MaxBytes {
+				t.Errorf("got %q after reading %d bytes and allocating %d", got, in.read, size)
+			}
+		})
+	}
+}
+
+func TestLongPlanIsRefusedUnread(t *testing.T) {
+	inFolder(t, map[string]string{"plan.json": `{"resource_changes": [` + strings.Repeat(" ", link.MaxBytes)})
+	if err := os.Truncate("plan.json", maxPlan+1); err != nil {
+		t.Fatal(err)
+	}
+	if got := findings(check(&Linter{}, "plan.json")); !slices.Equal(got, []string{"plan.json:0 error malformed-too-long"}) {
+		t.Errorf("got %q", got)
+	}
+}
+
+// The limit is for the text, which has half as many bytes in UTF-8.
+func TestLongFileInUTF16(t *testing.T) {
+	text := []byte{0xff, 0xfe}
+	for _, c := range []byte(`{"configs": [{"name": "bootstrap.servers", "value": "oslo"}]}` + strings.Repeat(" ", link.MaxBytes/2)) {
+		text = append(text, c, 0)
+	}
+	inFolder(t, map[string]string{"link.json": string(text)})
+	if got := findings(check(&Linter{}, "link.json")); !slices.Equal(got, []string{"link.json:1 warning bootstrap-without-port"}) {
+		t.Errorf("got %q", got)
+	}
+}
+
+// A module whose own call is not followed makes calls that are not followed either.
+func TestDeepModulesAreNamed(t *testing.T) {
+	const depth = 13
+	files := map[string]string{
+		fmt.Sprintf("m%02d/main.tf", depth): words.Replace("resource \"confluent_cluster_link\" \"ferry\" {\nlink_name = var.name\nCLUSTERS\n}\n"),
+	}
+	for i := range depth {
+		files[fmt.Sprintf("m%02d/main.tf", i)] = fmt.Sprintf("module \"next\" {\nsource = \"../m%02d\"\nname = var.name\n}\n", i+1)
+	}
+	inFolder(t, files)
+	if got := findings(check(&Linter{}, ".")); !slices.Equal(got, []string{"m13/main.tf:1 info not-read"}) {
+		t.Errorf("got %q", got)
 	}
 }

@@ -25,8 +25,10 @@ type Linter struct {
 	Input reader.Format
 	// Exclude has the globs of files in directories that are skipped.
 	Exclude []*regexp.Regexp
-	// MaxBytes is the greatest length of a file; 0 means [maxRead], or for a plan the default of [reader.ReadStream].
+	// MaxBytes is the greatest length of a file; 0 means [link.MaxBytes], or [maxPlan] for a plan.
 	MaxBytes int64
+	// Fill makes [Linter.Read] prepare the check of a script's constants, and of the members of a mirror topic's for_each.
+	Fill bool
 
 	// Edition and LocalCluster override what definitions and configuration files say, unless they are zero.
 	Edition      link.Edition
@@ -47,9 +49,10 @@ type Linter struct {
 // Check sets the problems of definitions, also those between the halves of a link. Each fault is reported once. An
 // internal error makes a definition unreadable.
 func (l *Linter) Check(list []*Definition) {
-	var between map[*Definition]validate.Problems
+	var between, betweenTwins map[*Definition]validate.Problems
 	if l.LocalCluster == "" && !l.Named { // otherwise all have one cluster or one name
 		between = l.PairProblems(list, func(*Definition) string { return "" }, false)
+		betweenTwins = l.filledPairProblems(list)
 	}
 
 	for _, d := range list {
@@ -58,8 +61,12 @@ func (l *Linter) Check(list []*Definition) {
 		}
 		err := Protect(fmt.Sprintf("definition %d", d.Item.Index), func() {
 			d.Problems = l.problems(d, between[d])
+			l.addFilledProblems(d, betweenTwins[d.twin])
 			l.applySettings(d)
 		})
+		if d.twin != nil {
+			err = cmp.Or(err, d.twin.Err)
+		}
 		if err != nil {
 			d.Kind, d.Err, d.Problems = Unreadable, err, nil
 		}
@@ -84,7 +91,7 @@ func (l *Linter) CheckHalf(d *Definition, side link.Pointer) {
 // problems returns all problems of a definition by itself, and those with its other half, in the order of the file.
 func (l *Linter) problems(d *Definition, withOther validate.Problems) validate.Problems {
 	if d.Kind == Operations {
-		return append(dryrun.Check(d.Read, l.editionOf(d)), d.unfollowedProblems()...)
+		return d.sort(slices.Concat(dryrun.Check(d.Read, l.editionOf(d)), validate.Findings(d.Item.Findings), d.UnfollowedProblems()))
 	}
 	if l.Named {
 		d.Item.NameOffset = 0 // the name in the file is not used
@@ -107,6 +114,11 @@ func (l *Linter) problems(d *Definition, withOther validate.Problems) validate.P
 	if d.excerpt {
 		problems = evidence.Weigh(problems, evidence.Excerpt)
 	}
+	return d.sort(problems)
+}
+
+// sort puts problems in the order of the file, and returns them.
+func (d *Definition) sort(problems validate.Problems) validate.Problems {
 	slices.SortStableFunc(problems, func(p, q validate.Problem) int { return cmp.Compare(d.Offset(&p), d.Offset(&q)) })
 	return problems
 }
@@ -126,6 +138,9 @@ func (l *Linter) ForValidate(d *Definition, local string) *validate.Definition {
 	v := &validate.Definition{Request: item.Request, Format: string(d.Format), Options: validate.Options{
 		Name: item.Name, NameGiven: item.NameGiven, LocalCluster: cmp.Or(local, item.LocalCluster, d.Settings.LocalCluster), Edition: l.editionOf(d), SkipRemote: item.NoValidate, Unknown: item.Unknown(),
 	}}
+	if item.Context().Declared { // also in a guide
+		v.Format = string(reader.Terraform)
+	}
 	if d.excerpt {
 		v.Unknown = "*"
 	}

@@ -16,7 +16,7 @@ type Place struct {
 	Line, Column int
 }
 
-// origin is the result of [reader.Item.Origin].
+// origin is the result of [reader.Item.Origin]. With an offset and without a file, it is in the definition's own file.
 type origin struct {
 	file string
 	at   link.Offset
@@ -43,6 +43,10 @@ func (d *Definition) PlaceElsewhere(p *validate.Problem) (Place, bool) {
 	if !from.at.IsValid() {
 		return Place{}, false
 	}
+	if from.file == "" {
+		line, column := d.Item.Position(from.at)
+		return Place{d.Name, line, column}, line > 0
+	}
 	line, column := d.other(from.file).source.Position(from.at)
 	return Place{d.pathOf(from.file), line, column}, line > 0
 }
@@ -52,12 +56,16 @@ func (d *Document) pathOf(other string) string {
 }
 
 func (d *Definition) origin(p *validate.Problem) origin {
+	if from, isFilled := d.filledOrigins[withoutSeverity(*p)]; isFilled {
+		return from
+	}
+
 	pointer := OwnPointer(p)
 	if p.Parameter == link.ParamLinkName {
 		pointer = reader.LinkPointer
 	}
 	if d.Read != nil {
-		if file, at := d.Read.Origin(p.Offset, p.Code, p.Key); file != "" {
+		if file, at := d.Read.Origin(p.Offset, p.Code, p.Key); file != "" || at.IsValid() {
 			return origin{file, at}
 		}
 	}
@@ -114,9 +122,17 @@ func (d *Document) other(name string) *otherFile {
 	return f
 }
 
+// ignoresIn returns the suppressions of another file, or of the document itself for an empty name.
+func (d *Document) ignoresIn(name string) *ignores {
+	if name == "" {
+		return &d.ignores
+	}
+	return &d.other(name).ignores
+}
+
 // isIgnored reports whether a comment suppresses a problem, at its value or at the reference to it.
 func (d *Definition) isIgnored(p *validate.Problem) bool {
-	if place, elsewhere := d.PlaceElsewhere(p); elsewhere && d.other(d.origin(p).file).ignores.covers(p.Code, place.Line) {
+	if place, elsewhere := d.PlaceElsewhere(p); elsewhere && d.ignoresIn(d.origin(p).file).covers(p.Code, place.Line) {
 		return true
 	}
 	if OwnPointer(p) == link.ConfigsPointer && d.isIgnoredInConfigFile(p.Code) {

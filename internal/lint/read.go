@@ -14,7 +14,7 @@ import (
 // files of directories.
 func (l *Linter) Read(args []string) (list []*Definition, passed []*Document) {
 	docs := l.Documents(args)
-	parseAll(docs)
+	parseAll(docs, l.Fill)
 
 	around := &surroundings{configs: configs{}, commands: commandsOf(docs), brokers: brokersOf(docs), aboutLinks: map[string]bool{}}
 	for _, d := range docs {
@@ -42,7 +42,7 @@ type surroundings struct {
 }
 
 // parseAll parses the documents that are not skipped.
-func parseAll(docs []*Document) {
+func parseAll(docs []*Document, fill bool) {
 	current, done := openFolder(".")
 	defer done()
 	readModules(current, docs)
@@ -62,7 +62,7 @@ func parseAll(docs []*Document) {
 		files, done := openFolder(root)
 		folder := reader.NewFolder(files)
 		for _, d := range group {
-			d.Err = Protect("reading", func() { d.parse(folder) })
+			d.Err = Protect("reading", func() { d.parse(folder, fill) })
 		}
 		done()
 	}
@@ -72,6 +72,9 @@ func parseAll(docs []*Document) {
 // returns none if the document is skipped, which it may decide.
 func (l *Linter) definitionsOf(d *Document, around *surroundings) (list []*Definition) {
 	if d.Passed != "" {
+		if around.commands.scripts[filepath.Clean(d.Name)] != "" { // it was read with its command
+			d.unfollowed = nil
+		}
 		return nil
 	}
 	if script := around.commands.scripts[filepath.Clean(d.Name)]; script != "" && d.Dir != "" {
@@ -97,6 +100,7 @@ func (l *Linter) definitionsOf(d *Document, around *surroundings) (list []*Defin
 		def.excerpt = def.Item.Context().Excerpt || def.hasDirectives() || around.commands.mayComplete(def)
 		def.singleBroker = around.brokers.singleFor(def)
 	}
+	d.fill(found)
 	return append(list, found...)
 }
 
@@ -119,6 +123,7 @@ func (d *Document) define() (list []*Definition) {
 			if d.Dir != "" && len(items) == 1 && len(d.Read.Operations) == 0 && len(items[0].Findings) == 1 && items[0].Findings[0].Code == codes.MalformedNoLink {
 				d.Passed = items[0].Findings[0].Detail
 			}
+			d.findUnfollowed()
 			for _, item := range items {
 				list = append(list, &Definition{Document: d, Item: item})
 			}

@@ -42,8 +42,10 @@ type Document struct {
 	// operationOrigins are the origins of parts of its operations.
 	operationOrigins map[link.Pointer]map[link.Offset]origin
 	brokers          brokerFile
-	// unfollowed are the offsets of commands that create links in a file of no known format.
+	// unfollowed are the offsets of what looks like a link, but was not read.
 	unfollowed []link.Offset
+	// filled is the result of [reader.File.Filled], nil unless the linter fills in values.
+	filled *reader.File
 }
 
 // Documents reads the files that the arguments name: a path, "-", or a directory, which
@@ -75,8 +77,8 @@ func (l *Linter) Documents(args []string) []*Document {
 func (l *Linter) load(d *Document) error {
 	named := d.Dir == ""
 	if !named && l.Input == "" && !mayHaveFormat(d.Name) {
-		d.Passed = noFormat
-		l.findUnfollowed(d)
+		d.Data, _ = l.readIfText(d.Name) // a file of another kind that can't be read is no error of a run
+		d.skip(noFormat)
 		return nil
 	}
 	if !named {
@@ -100,20 +102,22 @@ func (l *Linter) load(d *Document) error {
 	d.brokers = readBrokers(d.Data)
 	d.Format = cmp.Or(l.Input, reader.FormatOf(d.Name, d.Data))
 	if named && d.Format == "" {
-		return fmt.Errorf("unknown file format; set it with --input %s|%s", join(reader.Formats(), "|"), reader.Markdown)
+		return errNoFormat
 	}
+
 	if !named && !reader.AboutLinks(d.Name, d.Data, d.Format) {
 		d.Passed = definesNone
 	}
-
 	if d.isInModule() {
 		d.module = d.Data
 	}
 	if d.Passed != "" {
-		d.Data = nil
+		d.skip(d.Passed)
 	}
 	return nil
 }
+
+var errNoFormat = fmt.Errorf("unknown file format; set it with --input %s|%s", join(reader.Formats(), "|"), reader.Markdown)
 
 // templateEnding matches the extension of a template, after which only the content may show the format.
 var templateEnding = regexp.MustCompile(`(?i)\.(?:template|tmpl|tpl|tftpl|gotmpl|j2|jinja2?|erb)$`)
@@ -158,41 +162,71 @@ func (l *Linter) open(name string) (io.ReadCloser, error) {
 	return f, files.Reason(err)
 }
 
-// readAll reads a whole file. If it is a plan that exceeds the limit for definitions, it is
-// read as a stream, which needs little memory.
+// readAll reads a whole file, or refuses it if it exceeds a limit. A plan that exceeds the limit for definitions is read
+// as a stream, which needs little memory.
 func (l *Linter) readAll(d *Document, r io.Reader) error {
 	data, err := io.ReadAll(io.LimitReader(r, link.MaxBytes+1))
 	if err != nil {
 		return err
 	}
 
-	long := len(data) > link.MaxBytes
-	all := io.MultiReader(bytes.NewReader(data), r)
-	plan := long && (l.Input == reader.Terraform || l.Input == "" && reader.FormatOf(d.Name, data) == reader.Terraform)
-	if plan && reader.Streamed(data) {
-		if d.Read, err = reader.ReadStream(d.Name, all, l.MaxBytes); err == nil {
-			d.Data, d.Format = d.Read.Kept(), reader.Terraform
+	limit := int64(link.MaxBytes)
+	if len(data) > link.MaxBytes {
+		if reader.Streamed(data) && cmp.Or(l.Input, reader.FormatOf(d.Name, data)) == reader.Terraform {
+			return l.readPlan(d, io.MultiReader(bytes.NewReader(data), r), sizeOf(r))
 		}
-		return err
+		if plain.IsUTF16(data) { // the limit is for its text in UTF-8
+			limit = 2*link.MaxBytes + 2
+			if data, err = io.ReadAll(io.LimitReader(io.MultiReader(bytes.NewReader(data), r), limit+1)); err != nil {
+				return err
+			}
+		}
 	}
 
-	most := min(cmp.Or(l.MaxBytes, maxRead), maxRead)
-	size := sizeOf(r)
-	if long && (l.MaxBytes == 0 || size <= l.MaxBytes) {
-		data, err = io.ReadAll(io.LimitReader(all, most+1))
+	size := max(int64(len(data)), sizeOf(r))
+	if size == limit+1 && l.MaxBytes > limit {
+		more, _ := io.CopyN(io.Discard, r, min(l.MaxBytes, maxCounted)-limit) // it is refused anyway, so an error has no effect
+		size += more
 	}
-	if l.MaxBytes > 0 && max(size, int64(len(data))) > l.MaxBytes {
+
+	switch {
+	case l.MaxBytes > 0 && size > l.MaxBytes:
 		return fmt.Errorf("the file has more than the %d bytes that --max-bytes allows", l.MaxBytes)
+	case int64(len(data)) <= limit:
+		d.Data = data
+	case l.Input == "" && !mayHaveFormat(d.Name):
+		return errNoFormat
+	default:
+		d.Format = cmp.Or(l.Input, reader.FormatOf(d.Name, nil))
+		d.refuse(limit)
 	}
-	d.Data = data[:min(int64(len(data)), most)]
+	return nil
+}
+
+// readPlan reads a plan or a state as a stream. Size is 0 if it is unknown.
+func (l *Linter) readPlan(d *Document, r io.Reader, size int64) (err error) {
+	d.Format = reader.Terraform
+	limit := cmp.Or(l.MaxBytes, maxPlan)
+	if size > limit {
+		d.refuse(limit)
+		return nil
+	}
+
+	if d.Read, err = reader.ReadStream(d.Name, r, limit); err == nil {
+		d.Data = d.Read.Kept()
+	}
 	return err
 }
 
-// parse reads the definitions and operations of a document, and the files in its root that it refers to.
-func (d *Document) parse(root *reader.Folder) {
+// parse reads the definitions and operations of a document, and the files in its root that it refers to. With fill, it
+// also fills in the values of references.
+func (d *Document) parse(root *reader.Folder, fill bool) {
 	if d.Read == nil {
 		d.Read = root.ReadFile(d.Name, d.Data, d.Format)
 		d.Data = d.Read.Kept()
+	}
+	if fill {
+		d.filled = d.Read.Filled()
 	}
 	if d.ignores.lines == nil {
 		d.ignores = newIgnores(reader.Suppressions(d.Data, d.Format))

@@ -49,6 +49,7 @@ func runCheck(e *env, fs *flag.FlagSet) action {
 			return e.misuse("name a file, a directory or - for standard input")
 		}
 		o.Edition, o.LocalCluster = o.editions[0], o.local
+		o.Fill = true
 		list, passed := o.Read(files)
 		e.notify(list)
 		list = append(list, lint.Unfollowed(passed)...)

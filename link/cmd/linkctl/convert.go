@@ -71,6 +71,9 @@ func runConvert(e *env, fs *flag.FlagSet) action {
 		}
 
 		c.addOperations(all, list)
+		if *item < 0 {
+			c.noteUnfollowed(list[0])
+		}
 		c.severalClusters, c.unknownClusters = showsSeveralClusters(all, *other), mayHaveSeveralClusters(all)
 		if o.Named {
 			list[0].Item.Name, list[0].Item.NameGiven = o.Name, true
@@ -147,7 +150,10 @@ func (c *converter) readMirrorMaker(linter lint.Linter, files []string) (list []
 	for _, d := range linter.Documents(files) {
 		var items []reader.Item
 		var notes []migrate.Note
-		if d.Err == nil {
+		switch {
+		case d.Read != nil: // it is too long
+			items = d.Read.Items
+		case d.Err == nil:
 			items, notes, d.Err = read(d.Name, d.Data)
 		}
 		if d.Err != nil {
@@ -172,6 +178,13 @@ func (c *converter) noteMigration(d *lint.Definition, notes []migrate.Note) {
 			of = "mirror " + strings.TrimPrefix(of, "link ")
 		}
 		c.note(d, n.Offset, of+n.Setting+": "+n.Detail)
+	}
+}
+
+// noteUnfollowed notes what looks like a link in the file of a definition, but was not read.
+func (c *converter) noteUnfollowed(d *lint.Definition) {
+	for _, p := range d.UnfollowedProblems() {
+		c.note(d, p.Offset, p.Message+", so it is not written")
 	}
 }
 

@@ -19,9 +19,11 @@ Formats:
               in back quotes or <code> that name a link and its configs. A command
               without such marks is reported as not read.
 
-  check reports every unreadable part of a definition, and commands that seem to create a
-  link but can't be followed, also in Python and other languages. "Valid" says little
-  about the definitions that the summary counts as mostly unknown.
+  Resources and commands are also read in the texts and objects of Terraform, and resources
+  in the texts of scripts and YAML. Whatever else looks like a link gets the info not-read,
+  in any text file: Pulumi, Crossplane, a program, a printed command, or YAML that can't be
+  parsed beside a link. "Valid" says little about the definitions that the summary counts as
+  mostly unknown, because their configs are references or were not read.
 
 Scripts:
   - A config file is checked as a part of the command that uses the file. A problem is
@@ -41,12 +43,17 @@ Scripts:
     config file to which two branches append is not read.
   - If some configs of a command are not read, the mode is unknown, because the tool reads
     the mode from link.mode and not from a flag.
-  - A command in a function or loop is a single definition, checked as written, without
-    the values of each use.
+  - A command in a function or loop is a single definition. It is also checked with the
+    arguments of each call and the words of a for loop, unless the body has a branch.
   - --cluster, --bootstrap-server or the address of a request names a command's cluster. A
     variable, or the current cluster of confluent, means the same cluster until changed.
-  - A variable is unknown after source. In a function or loop, a variable is also unknown
-    if the script sets the variable more than once.
+  - A variable that the file sets once, to plain text, is checked like that text. A problem
+    is reported at the assignment (in JSON: "origin"), and a comment can suppress it there
+    or at the use. Only check does this: convert and plan keep the variable.
+  - Any other variable is unknown: one that is empty, a placeholder, a default or a variable
+    of make; outside the branch, function or shell that sets it; and after source or eval.
+  - A variable whose name contradicts its place gets a warning, also in Terraform:
+    $API_SECRET as the key, or $DEST_BOOTSTRAP as the address of the cluster $SOURCE_ID.
 
 Terraform and Kubernetes:
   - A module is read as a whole: locals, terraform.tfvars, *.auto.tfvars, the types of the
@@ -55,7 +62,9 @@ Terraform and Kubernetes:
   - A local module is checked once for each call in the directory, with the arguments.
   - Clusters are traced through locals, arguments, data sources with an id, and a link's
     for_each over a known map or set, but not through the outputs of modules.
-  - A resource with for_each or count is a single definition, checked as written.
+  - A resource with for_each or count is a single definition. It is also checked with each
+    member of a known for_each, its own or that of its module's call.
+  - A reference to an attribute of the provider must fit its field: wrong-reference.
   - An endpoint, and an API key with a managed_resource, belong to a cluster. Beside the id
     of another cluster, they cause the warning clusters-mixed. So does a KafkaRestClass
     that is used for both clusters of a link.
@@ -82,7 +91,7 @@ Severities:
   - A link from a cluster to itself has the full severity if the ids or expressions are
     equal. An address, the selected cluster, a KafkaRestClass or a guide yields a warning.
   - The cluster of a mirror topic gets a warning if the file creates the link only on
-    other clusters.
+    other clusters. So does any request to the source of a link that has no half there.
 `
 
 const limitsReference = `
@@ -91,20 +100,37 @@ Limits, and what happens beyond them:
 
   definitions or a config file  1 MiB: error malformed-too-long; in a directory, a longer
                                 file that defines no link is skipped
+  a file of another kind        1 MiB: it is not searched for links
+  a document of YAML            256 KiB, or about 14 000 topics: error malformed-too-long
+  aliases in a file of YAML     2 MiB when expanded: error malformed-yaml
+  depth of JSON                 10 000: error malformed-json
   Terraform plan or state       4 GiB or --max-bytes, with 16 MiB of links and mirror
                                 topics: error malformed-too-long
   --baseline                    64 MiB: exit code 2
   .linkctl.yaml                 1 MiB: exit code 2
   links in a file               10 000: error malformed-too-many
+  problems of a definition      1 000: error malformed-too-many
   commands in a script          100 000: error malformed-command
   HCL tokens in a file          120 000: error malformed-terraform
-  expanded variables of a file  1 MiB: error malformed-too-long; in Terraform, the values
-                                are unknown
+  an expression of HCL          1 000 operators, 200 brackets deep, 1 000 digits: error
+                                malformed-terraform
+  expanded variables of a file  1 MiB: error malformed-too-long; constants and the values of
+                                Terraform are unknown
+  filters and jsonencode        4 MiB in a file: error malformed-yaml; in Terraform, the
+                                values are unknown
+  locals that refer to locals   20 in a row: the value is unknown
+  uses of one definition        100 members of a for_each, calls or words of a loop: it is
+                                checked only as it is written
   files that a script uses      1 000 searches, 4 MiB: the rest is reported as not read
+  a config file found by name   5 000 files in the directory, 100 mounts in a file, a path
+                                of 1 KiB: it is reported as not read
   nested shells (sh -c)         3: a command that creates a link is reported as not read
   calls of local modules        100 per module, 10 000 in all, 10 deep: info not-read
   mirror topics of a script     200, if compared with a pattern or placeholder: the states
                                 are unknown
+  links or topics of one name   100 in a file, 20 in a module: the rest is not compared
+  places that look like links   20 in a file: the last info says so
+  lines shown with problems     10 000: later problems have only their positions
   results in SARIF              25 000: a notification counts the rest
 `
 
@@ -122,7 +148,7 @@ Halves that check and graph compare:
 
   The rules of pair apply in full if two definitions have the same name, and name each
   other's cluster by the same id, address or expression. The definitions may come from a
-  link's for_each over a known map or set.
+  for_each over a known map or set, of the link or of its module's call.
 
   Errors become warnings if the match is only probable, because the definitions
   - are in a guide, use the selected cluster or a guessed config file, or have a count
@@ -140,7 +166,7 @@ Halves that check and graph compare:
   between, or there are several candidates for the other half.
 
   Halves are not compared, AND THE OUTPUT DOES NOT SAY SO, if a single definition yields
-  both in any other way: by count, a module's for_each, a for expression, a while loop, a
+  both in any other way: by count, a for expression that computes values, a while loop, a
   function or loop that is nested or contains a branch, shift or return, or more than 100
   uses.
 `

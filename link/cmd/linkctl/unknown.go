@@ -1,9 +1,11 @@
 package main
 
 import (
-	"strings"
+	"slices"
 
+	"github.com/clusterlink-go/clusterlink/internal/codes"
 	"github.com/clusterlink-go/clusterlink/internal/lint"
+	"github.com/clusterlink-go/clusterlink/link"
 )
 
 // jsonUnknown is a definition whose link is unknown.
@@ -47,12 +49,14 @@ func (t *text) unknown(list []*lint.Definition) {
 	}
 }
 
-// refused reports whether a definition can't be written because some of its configs are
-// unknown, and prints the reason on stderr.
+// refused reports whether a definition can't be written because a part of it was not read, and prints the reason on stderr.
 func (e *env) refused(d *lint.Definition) bool {
-	reason := unread(d)
-	if reason != "" {
-		e.tell("%s: %s", placeOf(d, d.Item.Start), strings.Replace(reason, "configs unknown: ", "not written, because configs are unknown: ", 1))
+	reason := "a part of the definition was not read"
+	if name := d.Item.Unread(); name != "" {
+		reason = clean(name) + " was not read"
+	} else if !slices.ContainsFunc(d.Item.Findings, func(f link.Finding) bool { return f.Code == codes.Elsewhere }) {
+		return false
 	}
-	return reason != ""
+	e.tell("%s: not written, because configs are unknown: %s", placeOf(d, d.Item.Start), reason)
+	return true
 }

@@ -71,3 +71,88 @@ func TestTemplate(t *testing.T) {
 		}
 	}
 }
+
+// convert writes nothing if a part of a definition was not read.
+func TestConvertRefusesWhatWasNotRead(t *testing.T) {
+	const create = "kafka-cluster-links --bootstrap-server west.corp.net:9092 --create --link dr --config bootstrap.servers=east.corp.net:9092 "
+	const resource = "resource \"confluent_cluster_link\" \"dr\" {\nlink_name = \"dr\"\n"
+	for name, tc := range map[string]struct{ format, text string }{
+		"a file of groups":       {"cli", create + "--consumer-group-filters-json-file groups.json"},
+		"a file of ACLs":         {"cli", create + "--acl-filters-json-file acls.json"},
+		"a file that is printed": {"cli", create + `--topic-filters-json "$(cat topics.json)"`},
+		"more flags":             {"cli", create + `"$@"`},
+		"an unknown map":         {"terraform", resource + "config = var.configs\n}"},
+		"an unknown mode":        {"terraform", resource + "link_mode = var.mode\n}"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			for _, to := range []string{"json", "properties", "cfk", "terraform", "cli", "mirror"} {
+				code, out, errs := callWith(tc.text, "convert", "--input", tc.format, "--to", to, "-")
+				if code != exitInvalid || out != "" || !strings.Contains(errs, "not written") {
+					t.Errorf("to %s: exit %d\n%s%s", to, code, out, errs)
+				}
+			}
+		})
+	}
+}
+
+func TestConvertNotesWhatLooksLikeALink(t *testing.T) {
+	const create = "kafka-cluster-links --create --link dr --config bootstrap.servers=east.corp.net:9092"
+	code, _, errs := callWith(create+"\necho '"+create+"'\n", "convert", "--strict", "--input", "cli", "--to", "cli", "-")
+	if code != exitInvalid || !strings.Contains(errs, "-:2:7: this seems to define a link") {
+		t.Errorf("exit %d\n%s", code, errs)
+	}
+}
+
+// Only check knows the constants of a script, and no output has a secret of them.
+func TestConstantsStayInTheScript(t *testing.T) {
+	const script = `SOURCE=east.corp.net
+PASSWORD='hunter2"two'
+cat > dr.config <<END
+bootstrap.servers=$SOURCE
+security.protocol=SASL_SSL
+sasl.mechanism=PLAIN
+sasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule required username="dr" password="$PASSWORD";
+acl.sync.ms=$PASSWORD
+END
+kafka-cluster-links --bootstrap-server west.corp.net:9092 --create --link dr --config-file dr.config
+`
+	file := filepath.Join(tree(t, "up.sh", script), "up.sh")
+	for _, format := range []string{"text", "json", "sarif", "github", "junit"} {
+		_, out, errs := call("check", "--format", format, file)
+		if !strings.Contains(out, "bootstrap-without-port") || !strings.Contains(out, "jaas-") || strings.Contains(out+errs, "hunter") {
+			t.Errorf("check as %s:\n%s%s", format, out, errs)
+		}
+	}
+	for _, to := range []string{"json", "properties", "cfk", "terraform", "cli"} {
+		code, out, errs := call("convert", "--to", to, file)
+		if code != exitOK || strings.Contains(out+errs, "hunter") || strings.Contains(out, "east.corp.net") {
+			t.Errorf("convert to %s: exit %d\n%s%s", to, code, out, errs)
+		}
+	}
+
+	_, known, _ := call("check", "--format", "json", file)
+	if code, out, _ := call("check", "--strict", "--baseline", filepath.Join(tree(t, "known.json", known), "known.json"), file); code != exitOK {
+		t.Errorf("with a baseline: exit %d\n%s", code, out)
+	}
+}
+
+func TestDefinitionOfUnknownsSaysSo(t *testing.T) {
+	const create = `confluent kafka link create dr --source-cluster "$ID" --source-bootstrap-server "$FROM" --source-api-key "$KEY" --source-api-secret "$SECRET"`
+	for before, want := range map[string]bool{"": true, "FROM='<address>'": true, "FROM=east.corp.net:9092": false} {
+		if _, out, _ := callWith(before+"\n"+create, "check", "--input", "cli", "-"); strings.Contains(out, "1 mostly unknown") != want {
+			t.Errorf("after %q: %s", before, out)
+		}
+	}
+}
+
+func TestMessagesNameTheCause(t *testing.T) {
+	for file, tc := range map[string]struct{ text, want string }{
+		"verb.sh":      {"kafka-mirrors --bootstrap-server west:9092 --pause orders", "hint: Put the topics after --topics"},
+		"create.sh":    {"kafka-mirrors --bootstrap-server west:9092 --create --link dr orders", "hint: Put --mirror-topic before"},
+		"main.tf.json": {`{"resource": {"confluent_cluster_link": `, "the file is not valid JSON"},
+	} {
+		if _, out, _ := call("check", filepath.Join(tree(t, file, tc.text), file)); !strings.Contains(out, tc.want) {
+			t.Errorf("%s: %s", file, out)
+		}
+	}
+}
