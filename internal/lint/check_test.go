@@ -73,6 +73,7 @@ var words = strings.NewReplacer(
 	"LINK_FROM", "kafka-cluster-links --create --link ferry --config bootstrap.servers=$FROM --bootstrap-server bern:9092",
 	"RESOURCE", manifest,
 	"PORTLESS", strings.Replace(manifest, ":9092", "", 1),
+	"<CR>", "\r",
 	"NBSP", "\u00a0",
 	"CLUSTERS\n", `source_kafka_cluster {
     id = "lkc-aa11"

@@ -149,7 +149,7 @@ var notOfShell = regexp.MustCompile(`^\$(?:\{\{|\{\w+\.|\([A-Z_][A-Z0-9_]*\)$)`)
 func (r *shellReader) recordDollars(parts []syntax.WordPart) {
 	cmd := r.list[len(r.list)-1]
 	for _, p := range parts {
-		text := r.src.Sub(r.at(p.Pos()), max(r.at(p.Pos()), r.at(p.End())))
+		text := r.partText(p)
 		switch x := p.(type) {
 		case *syntax.DblQuoted:
 			r.recordDollars(x.Parts)

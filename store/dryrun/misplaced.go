@@ -81,7 +81,11 @@ func (w *world) checkNotOnSource(o *operation) {
 	}
 
 	message := fmt.Sprintf("the request goes to a cluster on which the file creates no link %s: that cluster is the source of the link", quote(meant.item.Name))
-	w.add("operation-on-unknown-link", cmp.Or(o.Offset(reader.LinkPointer), o.Start), reader.LinkPointer, message, "Send it to the cluster on which the link is created.")
+	pointer := reader.LinkPointer
+	if byTopic {
+		pointer = ""
+	}
+	w.add("operation-on-unknown-link", cmp.Or(o.Offset(pointer), o.Start), pointer, message, "Send it to the cluster on which the link is created.")
 }
 
 // isOnlyHalf reports whether the link certainly has no half on its source.
