@@ -44,6 +44,7 @@ type Cluster struct {
 	Admin  *kadm.Client
 
 	fetchers *fetchers
+	sessions sessions
 }
 
 // Connect returns a client. It sends nothing. The caller must call Close.

@@ -35,7 +35,7 @@ type source struct {
 	view    View
 }
 
-// Read implements [host.Source]. It sends one request.
+// Read implements [host.Source] by one fetch.
 func (s source) Read(ctx context.Context, request host.ReadRequest) (host.ReadAnswer, error) {
 	if len(request.Spans) == 0 {
 		return host.ReadAnswer{}, nil
@@ -46,12 +46,12 @@ func (s source) Read(ctx context.Context, request host.ReadRequest) (host.ReadAn
 	}
 
 	broker := request.Spans[0].Leader.Broker
-	fetched, err := s.cluster.fetchers.fetch(ctx, broker, fetch)
+	fetched, err := s.cluster.fetch(ctx, broker, fetch, len(request.Spans))
 	if errors.Is(err, errUnknownBroker) { // the description was that of another client, such as one with an old password
 		if _, err := s.cluster.ID(ctx); err != nil {
 			return host.ReadAnswer{}, err
 		}
-		fetched, err = s.cluster.fetchers.fetch(ctx, broker, fetch)
+		fetched, err = s.cluster.fetch(ctx, broker, fetch, len(request.Spans))
 	}
 	switch {
 	case isRefusal(err):
@@ -75,7 +75,7 @@ type partitionName struct {
 // second span of it is left for a later request.
 func (s source) newFetch(request *host.ReadRequest) (*kmsg.FetchRequest, map[partitionName]int, error) {
 	fetch := kmsg.NewPtrFetchRequest()
-	fetch.ReplicaID, fetch.SessionEpoch, fetch.IsolationLevel = -1, -1, int8(s.view) // a consumer, without a session
+	fetch.ReplicaID, fetch.SessionEpoch, fetch.IsolationLevel = -1, -1, int8(s.view) // a consumer
 	fetch.MinBytes, fetch.MaxBytes, fetch.MaxWaitMillis = 1, toInt32(request.MaxBytes), toInt32(int(request.MaxWait.Milliseconds()))
 
 	spans := make(map[partitionName]int, 2*len(request.Spans))

@@ -3,6 +3,7 @@ package kafkasource_test
 import (
 	"context"
 	"fmt"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -12,6 +13,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/store/host"
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kfake"
+	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
@@ -173,4 +175,52 @@ func TestThrottleIsReported(t *testing.T) {
 	if got := readOnce(t, c, span); got != "0:1" { // the throttled connection is not used
 		t.Errorf("read %s", got)
 	}
+}
+
+func TestIdlePartitionsAreNotSentAgain(t *testing.T) {
+	t.Parallel()
+	fake := newFake(t, kfake.SeedTopics(40, "orders"))
+	c := connect(t, fake, kgo.ProducerBatchCompression(kgo.NoCompression()))
+	orders := describe(t, c)
+	var spans []host.Span
+	for p := range orders.Partitions {
+		spans = append(spans, spanOf(orders, p, 0))
+	}
+
+	var sent atomic.Int32
+	var evicts atomic.Bool
+	fake.ControlKey(kmsg.Fetch.Int16(), func(request kmsg.Request) (kmsg.Response, error, bool) {
+		fake.KeepControl()
+		for _, t := range request.(*kmsg.FetchRequest).Topics {
+			sent.Add(int32(len(t.Partitions)))
+		}
+		answer := request.ResponseKind().(*kmsg.FetchResponse)
+		answer.ErrorCode = kerr.FetchSessionIDNotFound.Code
+		return answer, nil, evicts.Swap(false)
+	})
+	expect := func(step string, spans []host.Span, chunks string, partitions int32) {
+		t.Helper()
+		if got := readOnce(t, c, spans...); got != chunks || sent.Load() != partitions {
+			t.Errorf("%s: read %q by sending %d partitions, want %q and %d", step, got, sent.Load(), chunks, partitions)
+		}
+		sent.Store(0)
+	}
+
+	expect("first", spans, "", 40)
+	expect("idle", spans, "", 0)
+	produce(t, c, 5, "a")
+	expect("a record", spans, "5:1", 0)
+	expect("the answer was not used", spans, "5:1", 0)
+	spans[5].From = 1
+	expect("advanced", spans, "", 1)
+
+	produce(t, c, 39, "b")
+	expect("without a partition", spans[:39], "", 0)
+	expect("with it again", spans, "39:1", 1)
+	evicts.Store(true)
+	expect("evicted", spans, "39:1", 40)
+
+	produce(t, c, 39, strings.Repeat("x", 200_000))
+	expect("a large answer", spans, "39:2", 0)
+	expect("after it", spans, "39:2", 40)
 }

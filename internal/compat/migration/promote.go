@@ -204,6 +204,9 @@ func (p *promotion) report(waiting []*watched) {
 		isLeftKnown = isLeftKnown && (!w.stillSince.IsZero() || w.mirror.Status == link.MirrorStopped)
 	}
 
+	if len(waiting) == 0 { // the last line has the average
+		p.reported, p.reportedAt = volume{}, p.began
+	}
 	speed := float64(copied.bytes-p.reported.bytes) / time.Since(p.reportedAt).Seconds()
 	line := fmt.Sprintf("%d of %d topics promoted; %d records copied, %s at %s/s", len(p.all)-len(waiting), len(p.all), copied.records,
 		bytesText(float64(copied.bytes)), bytesText(speed))
