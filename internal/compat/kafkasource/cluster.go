@@ -43,8 +43,9 @@ type Cluster struct {
 	Client *kgo.Client
 	Admin  *kadm.Client
 
-	fetchers *fetchers
-	sessions sessions
+	fetchers          *fetchers
+	sessions          sessions
+	dials, peerTopics rounds
 }
 
 // Connect returns a client. It sends nothing. The caller must call Close.

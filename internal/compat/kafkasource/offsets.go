@@ -67,7 +67,7 @@ func (d *description) askBrokers(ctx context.Context, ask func(*questions)) erro
 			return Explain(q.err)
 		}
 	}
-	return ctx.Err()
+	return Explain(ctx.Err())
 }
 
 // askBroker repeats a request once, because the broker may have closed an unused connection.

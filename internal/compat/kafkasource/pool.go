@@ -9,8 +9,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/clusterlink-go/clusterlink/fsm"
-	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
 )
@@ -110,55 +108,4 @@ func withCluster[T any](p *Pool, l *store.Link, do func(*Cluster) (T, error)) (r
 		return result, err
 	}
 	return do(c)
-}
-
-// Dial implements [store.Dialer]. It succeeds only if a broker has just answered.
-func (p *Pool) Dial(ctx context.Context, l store.Link) (store.Peer, error) {
-	c, err := p.Cluster(&l)
-	if err != nil {
-		return nil, err
-	}
-	id, err := c.ID(ctx)
-	if err != nil {
-		return nil, err
-	}
-	return peer{c, id}, nil
-}
-
-// peer is a Kafka cluster, which has no half of the link. It can only be a source.
-type peer struct {
-	cluster *Cluster
-	id      string
-}
-
-func (p peer) ClusterID(context.Context) (string, error) { return p.id, nil }
-
-func (peer) Half(context.Context, string) (store.Half, error) {
-	return store.Half{}, store.ErrLinkNotFound
-}
-
-func (peer) Inbound(context.Context, store.PeerRequest) (store.PeerReply, error) {
-	return store.PeerReply{}, store.ErrLinkNotFound
-}
-
-func (p peer) PeerTopic(ctx context.Context, _ link.ID, name string) (store.PeerTopic, error) {
-	d, err := p.cluster.findLeaders(ctx, []host.TopicQuery{{Name: name}}, true)
-	if err == nil {
-		err = d.askBrokers(ctx, (*questions).askStartsAndEnds)
-	}
-	if err != nil {
-		return store.PeerTopic{}, err
-	}
-
-	t := d.topics[name]
-	switch {
-	case isDenied(t.err):
-		return store.PeerTopic{Exists: true, Status: fsm.Regular}, nil // Kafka does not tell whether it exists
-	case t.err != nil || !t.Exists:
-		return store.PeerTopic{Status: fsm.Absent}, t.err
-	}
-	return store.PeerTopic{
-		ID: t.ID, Exists: true, Readable: t.isReadable, Status: fsm.Regular,
-		Partitions: t.Partitions, StartOffsets: t.StartOffsets, EndOffsets: t.EndOffsets,
-	}, nil
 }

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/internal/compat/kafkasource"
+	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store/host"
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kfake"
@@ -55,6 +56,33 @@ func TestManyTopicsShareTheirRequests(t *testing.T) {
 	}
 	if requests.Load() > 2+2*4+1 { // the client may ask for the brokers by itself
 		t.Errorf("%d requests", requests.Load())
+	}
+}
+
+func TestQuestionsOfAPeerShareTheirRequests(t *testing.T) {
+	t.Parallel()
+	fake := newFake(t, kfake.SeedTopics(1, "orders"))
+	c, pool := connect(t, fake), newPool(t)
+	peer, err := pool.Dial(t.Context(), newLink("bootstrap.servers", fake.ListenAddrs()[0]))
+	must(t, err)
+	requests := fake.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.Metadata}, Observe: true, Count: -1})
+
+	const callers = 200
+	var asking sync.WaitGroup
+	for i := range callers {
+		asking.Go(func() {
+			r := &kgo.Record{Topic: "orders"}
+			produced := c.Client.ProduceSync(t.Context(), r).FirstErr()
+			name := []string{"orders", "missing"}[i%2]
+			got, err := peer.PeerTopic(t.Context(), link.ID{}, name)
+			if produced != nil || err != nil || got.Exists != (name == "orders") || got.Exists && got.EndOffsets[0] <= r.Offset {
+				t.Errorf("after offset %d, %s is %+v; %v, %v", r.Offset, name, got, produced, err)
+			}
+		})
+	}
+	asking.Wait()
+	if requests.Hits() > callers/2 {
+		t.Errorf("%d requests for metadata", requests.Hits())
 	}
 }
 

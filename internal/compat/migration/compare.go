@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -27,7 +28,10 @@ func (m *migration) compareAll(ctx context.Context) error {
 	for _, name := range m.topics {
 		results[name] = &equalTopic{}
 	}
-	errs := m.forEach(ctx, "Compared", m.topics, func(ctx context.Context, name string) error { return m.comparePatiently(ctx, name, results[name]) })
+	sources := m.describeAll(ctx)
+	errs := m.forEach(ctx, "Compared", m.topics, comparedAtOnce, func(ctx context.Context, name string) error {
+		return m.comparePatiently(ctx, name, sources[name], results[name])
+	})
 
 	var unequal, uncompared, lines []string
 	records := 0
@@ -63,6 +67,33 @@ func (m *migration) compareAll(ctx context.Context) error {
 	return err
 }
 
+// describeAll returns the source topics that few requests can describe. The comparison of each other topic asks again,
+// and reports the error.
+func (m *migration) describeAll(ctx context.Context) map[string]*kafkasource.Topic {
+	all := map[string]*kafkasource.Topic{}
+	for names := range slices.Chunk(m.topics, 1000) {
+		var request host.DescribeRequest
+		for _, name := range names {
+			request.Topics = append(request.Topics, host.TopicQuery{Name: name})
+		}
+		source, err := m.server.sources.Records(ctx, &m.link)
+		if err != nil {
+			break
+		}
+		answer, err := source.Describe(ctx, request)
+		if err != nil {
+			break
+		}
+
+		for name, t := range answer.Topics {
+			if t.Exists {
+				all[name] = &kafkasource.Topic{SourceTopic: t, Name: name}
+			}
+		}
+	}
+	return all
+}
+
 // equalTopic is what a comparison has found equal.
 type equalTopic struct {
 	records int
@@ -76,8 +107,8 @@ func (t *equalTopic) String() string {
 	return fmt.Sprintf("%d records from the offsets %v to %v", t.records, t.log.StartOffsets, t.log.EndOffsets)
 }
 
-// comparePatiently goes on after a failed request, until it has not advanced for -patience.
-func (m *migration) comparePatiently(ctx context.Context, name string, result *equalTopic) (err error) {
+// comparePatiently goes on after a failed request, until it has not advanced for -patience. source may be nil.
+func (m *migration) comparePatiently(ctx context.Context, name string, source *kafkasource.Topic, result *equalTopic) (err error) {
 	if result.log, err = m.server.Topic(ctx, m.mirrorName(name)); err != nil {
 		return err
 	}
@@ -91,8 +122,8 @@ func (m *migration) comparePatiently(ctx context.Context, name string, result *e
 	patience := time.AfterFunc(m.patience, func() { giveUp(errGivenUp) })
 	defer patience.Stop()
 
-	for failure := error(nil); ; {
-		err := m.compare(ctx, name, &result.log, next, func(records int) {
+	for failure := error(nil); ; source = nil {
+		err := m.compare(ctx, name, source, &result.log, next, func(records int) {
 			result.records += records
 			patience.Reset(m.patience)
 		})
@@ -110,14 +141,16 @@ func (m *migration) comparePatiently(ctx context.Context, name string, result *e
 
 // compare reads a stopped topic and its source from the offsets in next on, which it advances. It calls equal for each
 // part. At the source, the broker says which transactions were aborted; here, the copied markers do.
-func (m *migration) compare(ctx context.Context, name string, own *store.TopicInfo, next []int64, equal func(records int)) error {
+func (m *migration) compare(ctx context.Context, name string, source *kafkasource.Topic, own *store.TopicInfo, next []int64, equal func(records int)) error {
 	from, err := m.server.sources.Cluster(&m.link)
 	if err != nil {
 		return err
 	}
-	source, err := from.Describe(ctx, name, nil)
-	if err != nil {
-		return err
+	if source == nil {
+		source = &kafkasource.Topic{}
+		if *source, err = from.Describe(ctx, name, nil); err != nil {
+			return err
+		}
 	}
 	if source.Partitions != own.Partitions {
 		return differs("the source has %d partitions, the copy %d", source.Partitions, own.Partitions)
@@ -136,7 +169,7 @@ func (m *migration) compare(ctx context.Context, name string, own *store.TopicIn
 	}
 
 	comparisons := map[int]*comparison{}
-	return from.ReadRanges(ctx, kafkasource.Committed, &source, ranges, func(r kafkasource.Range, chunk *host.Chunk) (err error) {
+	return from.ReadRanges(ctx, kafkasource.Committed, source, ranges, func(r kafkasource.Range, chunk *host.Chunk) (err error) {
 		p := r.Partition
 		if comparisons[p] == nil {
 			if comparisons[p], err = m.server.newComparison(m.mirrorName(name), r, source.Compacted); err != nil {

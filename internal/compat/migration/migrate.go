@@ -22,6 +22,8 @@ const (
 	maxListed = 10
 	// reportEvery is the time between two lines of progress.
 	reportEvery = 5 * time.Second
+	// Topics that are created at once share their requests. Each comparison needs a connection.
+	createdAtOnce, comparedAtOnce = 250, 4
 )
 
 // migration does what an operator does: create a link and mirror topics, wait for their lags, promote, and compare.
@@ -110,12 +112,13 @@ func (m *migration) createMirrors(ctx context.Context) error {
 
 	m.topics = nil
 	var failures []string
-	for i, err := range m.forEach(ctx, "Created", names, m.createMirror) {
+	for i, err := range m.forEach(ctx, "Created", names, createdAtOnce, m.createMirror) {
 		switch {
 		case err == nil:
 			m.topics = append(m.topics, names[i])
 		case errors.Is(err, errUnreadable) && !areNamed:
 			m.skipped = append(m.skipped, names[i])
+		case errors.Is(err, context.Canceled), err == errGivenUp: // another topic has the cause
 		default:
 			failures = append(failures, fmt.Sprintf("topic %s: %v", names[i], err))
 		}
@@ -174,10 +177,9 @@ func (m *migration) sourceTopic(ctx context.Context, name string) (store.PeerTop
 // errGivenUp ends the work on all topics, because each would wait as long.
 var errGivenUp = errors.New("the source has not answered within -patience")
 
-// forEach calls do for a few topics at a time, and returns the errors in their order. If that takes long, it prints how
+// forEach calls do for some topics at a time, and returns the errors in their order. If that takes long, it prints how
 // many are done, after a verb.
-func (m *migration) forEach(ctx context.Context, verb string, names []string, do func(context.Context, string) error) []error {
-	const width = 4
+func (m *migration) forEach(ctx context.Context, verb string, names []string, width int, do func(context.Context, string) error) []error {
 	ctx, giveUp := context.WithCancelCause(ctx)
 	defer giveUp(nil)
 	report := time.NewTicker(reportEvery)
