@@ -86,7 +86,7 @@ func (l *Log) Delete(name string) {
 	delete(l.topics, name)
 }
 
-// Describe returns the zero value for a missing topic.
+// Describe returns the offsets of a topic and whether it is compacted, or the zero value for a missing topic.
 func (l *Log) Describe(_ context.Context, name string) (store.TopicInfo, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()

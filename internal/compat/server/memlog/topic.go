@@ -20,7 +20,7 @@ type Topic struct {
 // Partition has records in the order of their offsets. It stores its start and end, because any offset may lack a record.
 type Partition struct {
 	Start, End int64
-	Records    []Record
+	Records    []Record         // each a host.Entry, with its decoded key, value and time
 	Commits    map[string]int64 // the next offset of each consumer group
 }
 
