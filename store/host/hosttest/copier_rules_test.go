@@ -286,7 +286,8 @@ func (l *faultyLog) Describe(ctx context.Context, name string) (store.TopicInfo,
 		info.TombstoneRetention = 0
 	case l.fault == "no StableOffsets":
 		info.StableOffsets = nil
-	case l.fault == "Describe returns the same slices each time":
+	case l.fault == "Describe returns the same slices each time" && strings.Contains(strings.ToLower(name), "copier"):
+		// For the topics of other stories, which the hosts describe too, this would be a data race.
 		if old, ok := l.ends.Load(name); ok && len(old.([]int64)) == info.Partitions {
 			info.EndOffsets = append(old.([]int64)[:0], info.EndOffsets...)
 		}
