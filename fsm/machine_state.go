@@ -205,7 +205,7 @@ func (m *Machine) stepMirrorByFacts(s MirrorState, name Event, f Facts) (MirrorS
 	if m.nameOnly || m.callerCounts || f&sequenceFacts != 0 {
 		remembered &^= sequenceFacts
 	}
-	v := m.table.Next(State(s.Status), name, f|remembered|m.policy.facts(&e))
+	v := m.table.Next(State(s.Status), name, f|remembered|m.policy.facts()|m.policy.reportFacts(&e))
 	if v.Verdict == Accept {
 		moveMirror(&s, &e, &v.Outcome, m.policy.AwaitFence)
 	}

@@ -18,7 +18,7 @@ func StepMirror(s MirrorState, e MirrorEvent, p Policy) (MirrorState, Verdict) {
 // StepMirrorBy is [StepMirror] with t instead of the table of [Mirror]. t must have all its
 // states and events, as a result of [Table.Extend] does.
 func StepMirrorBy(t *Table, s MirrorState, e MirrorEvent, p Policy) (next MirrorState, v Verdict) {
-	v = t.Next(State(s.Status), e.Name, mirrorFacts(&s, &e)|p.facts(&e))
+	v = t.Next(State(s.Status), e.Name, mirrorFacts(&s, &e)|p.facts()|p.reportFacts(&e))
 	next = s
 	if v.Verdict == Accept {
 		moveMirror(&next, &e, &v.Outcome, p.AwaitFence)
@@ -30,7 +30,7 @@ func StepMirrorBy(t *Table, s MirrorState, e MirrorEvent, p Policy) (next Mirror
 // follow from the state, the event and the policy. You need it only to ask the table itself, as with
 // [Table.LooplabEvent].
 func MirrorFacts(s MirrorState, e MirrorEvent, p Policy) Facts {
-	return mirrorFacts(&s, &e) | p.facts(&e)
+	return mirrorFacts(&s, &e) | p.facts() | p.reportFacts(&e)
 }
 
 // mirrorFacts returns the facts of the host, and the facts that follow from state and

@@ -45,8 +45,8 @@ type Policy struct {
 // SafePolicy returns the policy for a server with a log. It sets AwaitFence and CompleteReports.
 func SafePolicy() Policy { return Policy{AwaitFence: true, CompleteReports: true} }
 
-// facts returns the policy as the facts that guards name for an event.
-func (p Policy) facts(e *MirrorEvent) Facts {
+// facts returns the policy as the facts that guards name.
+func (p Policy) facts() Facts {
 	var f Facts
 	switch p.MidReverseFailover {
 	case MidReverseChecked:
@@ -63,10 +63,15 @@ func (p Policy) facts(e *MirrorEvent) Facts {
 	if p.RepeatIsError || p.Strict {
 		f |= repeatRefused
 	}
-	if p.CompleteReports && isIncomplete(e) {
-		f |= incompleteReport
-	}
 	return f
+}
+
+// reportFacts returns the facts that follow from the policy and an event. It is apart from facts so that both are inlined.
+func (p Policy) reportFacts(e *MirrorEvent) Facts {
+	if p.CompleteReports && isIncomplete(e) {
+		return incompleteReport
+	}
+	return 0
 }
 
 // isIncomplete reports whether [Policy].CompleteReports rejects an event.
