@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+
+	"github.com/clusterlink-go/clusterlink/internal/keyneeds"
 )
 
 // Slices that many rows share. They are never modified, and [Keys] copies them.
@@ -39,7 +41,7 @@ var (
 var keyTable = slices.Concat(linkKeys, fetchKeys, clientKeys, saslKeys, sslKeys, localKeys(), providerKeys, unlistedKeys, oauthKeys)
 
 // keyRows fills the empty fields of rows with the values of common. HasDefault only
-// needs to be set where the default is the empty string.
+// needs to be set where the default is the empty string, and DependsOn where it says more than package keyneeds.
 func keyRows(common Key, rows []Key) []Key {
 	for i := range rows {
 		k := &rows[i]
@@ -55,7 +57,7 @@ func keyRows(common Key, rows []Key) []Key {
 		}
 		k.HasDefault = k.HasDefault || k.Default != ""
 		k.Since = cmp.Or(k.Since, common.Since)
-		k.DependsOn = cmp.Or(k.DependsOn, common.DependsOn)
+		k.DependsOn = cmp.Or(k.DependsOn, common.DependsOn, keyneeds.Text(k.Name))
 		k.Confidence = cmp.Or(k.Confidence, common.Confidence)
 	}
 	return rows

@@ -34,8 +34,9 @@ var rules = slices.Concat(decoderRules, []*Rule{
 	ruleEmptyStore, ruleTrustNoPassword, ruleOtherKey, ruleNotForClients, rulePEMLostLine, ruleNoTLSVersion,
 	rulePEMMarker, rulePEMWrongBlock, rulePEMEscaped, rulePEMCut, rulePEMDamaged, rulePEMKeyFormat, rulePEMKeyPassword, rulePEMKeyPlain, rulePEMEncryption, rulePEMOrder,
 	ruleStoreIsPEM, rulePEMPath, rulePEMNoMarkers, rulePEMJoined, rulePEMAsPath, ruleTmpStore, ruleRelativeStore, ruleNoSingleFile,
-	ruleSyncNoFilter, ruleFilterNoSync, ruleFilterOff, ruleBehaviourOnSource, ruleACLWithPrefix, ruleACLBidirectional,
-	ruleGroupPrefixBidirectional, ruleGroupPrefixAlone, ruleTopicTypes,
+}, needRules, []*Rule{
+	ruleBehaviourOnSource, ruleACLWithPrefix, ruleACLBidirectional,
+	ruleGroupPrefixBidirectional, ruleTopicTypes,
 	ruleFilterNotJSON, ruleFilterNotObject, ruleFilterMember, ruleFilterUnknown, ruleFilterTwice, ruleFilterShape, ruleFilterMissing,
 	ruleFilterValue, ruleFilterCase, ruleFilterBlankName, ruleFilterGlob, ruleFilterNothing, ruleFilterDead, ruleFilterIdle,
 	ruleFilterRedundant, ruleFilterImpossible, ruleFilterInternal, rulePrincipal, ruleACLHost,

@@ -133,7 +133,7 @@ func TestCatalogueIsComplete(t *testing.T) {
 			}
 		}
 	}
-	if want := len(rules) - len(decoderRules) - len(operationRules) - len(outsideRules) - len(mirrorRules); declared != want {
+	if want := len(rules) - len(decoderRules) - len(needRules) - len(operationRules) - len(outsideRules) - len(mirrorRules); declared != want {
 		t.Errorf("%d rules are declared, the catalogue has %d", declared, want)
 	}
 }

@@ -46,6 +46,7 @@ func Create(req *link.CreateRequest, opts *Options) Problems {
 		checkProviders(&r, &h)
 	}
 	checkClient(&r, &h)
+	checkNeeds(&r, &h)
 	checkSyncs(&r, &h)
 	if opts.Edition != (link.Edition{}) {
 		checkEdition(&r, &h)

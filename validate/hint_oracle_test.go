@@ -79,7 +79,7 @@ func hintOf(key, member, value string) string {
 		value = strings.Replace(hintEntries[member], "VALUE", value, 1)
 	}
 	for _, p := range Create(link.NewCreateRequest(dest(key, value)...), nil) {
-		if p.Key == key && strings.HasPrefix(p.Hint, "Use ") && p.Code != ruleFilterNoSync.Code {
+		if p.Key == key && strings.HasPrefix(p.Hint, "Use ") && p.Code != "filter-without-sync" {
 			return p.Hint
 		}
 	}

@@ -132,6 +132,10 @@ var sides = [...]side{remoteSide, localSide}
 // localPrefix begins the names of connection keys on the local side.
 const localPrefix = "local."
 
+// namedSlots is the number of elements of [half.keys] for keys with a keyID. spareSlots follow them, for other keys that
+// [checkNeeds] reads.
+const namedSlots, spareSlots = int(2*keyCount - kProtocol), 8
+
 // slot returns the index in [half.keys] of a connection key on that side, or of another key.
 func (s side) slot(id keyID) int {
 	if s == localSide && id >= kProtocol {
@@ -184,7 +188,7 @@ type spec struct {
 	key     link.Key
 	id      keyID // kNone if no rule uses the key
 	side    side
-	slot    int // of id on side
+	slot    int // in [half.keys]; 0 if no rule uses the key
 	number  uint
 	grammar grammar
 	remark  *remark
@@ -253,6 +257,7 @@ const maxSpecs = 256
 func newSpecs() []spec {
 	keys := link.Keys()
 	list := make([]spec, len(keys))
+	spare := namedSlots
 	for i, k := range keys {
 		s := &list[i]
 		*s = spec{key: k, number: uint(i), remark: remarkOf(&k)}
@@ -262,6 +267,13 @@ func newSpecs() []spec {
 			s.id, s.side = keyID(id), localSide
 		}
 		s.slot, s.grammar = s.side.slot(s.id), grammarOf(s)
+		if s.id == kNone && isInCheckedNeed(k.Name) {
+			s.slot = spare
+			spare++
+		}
+	}
+	if spare > namedSlots+spareSlots {
+		panic("validate: package keyneeds has more keys without a keyID than spareSlots")
 	}
 	return list
 }

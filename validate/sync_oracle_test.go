@@ -33,14 +33,14 @@ func TestSyncOracle(t *testing.T) {
 		}
 	}
 	for _, k := range link.Keys() {
-		if got := messageOf(ruleSyncNoFilter.Code, dest(k.Name, "true")); got != without[k.Name] {
+		if got := messageOf("sync-without-filter", dest(k.Name, "true")); got != without[k.Name] {
 			t.Errorf("%s alone: %q, the oracle says %q", k.Name, got, without[k.Name])
 		}
 		want := ""
 		if enable := filters[k.Name]; enable != "" {
 			want = k.Name + " is set, but " + enable + " is missing, and its default is false"
 		}
-		if got := messageOf(ruleFilterNoSync.Code, dest(k.Name, "${filters}")); got != want {
+		if got := messageOf("filter-without-sync", dest(k.Name, "${filters}")); got != want {
 			t.Errorf("%s alone: %q, the oracle says %q", k.Name, got, want)
 		}
 		if k.Name == "link.mode" {

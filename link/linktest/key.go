@@ -1,10 +1,12 @@
 package linktest
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 	"strings"
 
+	"github.com/clusterlink-go/clusterlink/internal/keyneeds"
 	"github.com/clusterlink-go/clusterlink/internal/uniform"
 	"github.com/clusterlink-go/clusterlink/link"
 )
@@ -33,7 +35,7 @@ var freeKeys = slices.DeleteFunc(link.Keys(), func(key link.Key) bool {
 func (c *configs) addFreeKeys() {
 	var fitting []*link.Key
 	for i := range freeKeys {
-		if key := &freeKeys[i]; c.fitsHalf(key) && c.fitsConnection(key.Name) && c.offered(key.Name) {
+		if key := &freeKeys[i]; c.fits(key) && c.canMeetNeeds(key.Name) {
 			fitting = append(fitting, key)
 		}
 	}
@@ -46,24 +48,58 @@ func (c *configs) addFreeKeys() {
 			c.set(key.Name, c.value(key))
 		}
 	}
-	c.completeFreeKeys()
+	c.meetNeeds()
+	c.orderTimes()
 }
 
-// completeFreeKeys sets what some of the free keys need.
-func (c *configs) completeFreeKeys() {
-	const assertion = "sasl.oauthbearer.assertion."
-	if c.has(assertion+"claim.iss") && !c.has(assertion+"private.key.file") {
-		c.set(assertion+"private.key.file", c.path("signing key", ""))
-	}
+func (c *configs) fits(key *link.Key) bool {
+	return c.fitsHalf(key) && c.fitsConnection(key.Name) && c.offered(key.Name)
+}
 
-	for _, prefix := range []string{"sasl.", "local.sasl."} {
-		if c.has(prefix + "oauthbearer.jwks.endpoint.url") {
-			for _, name := range []string{prefix + "oauthbearer.expected.audience", prefix + "oauthbearer.expected.issuer"} {
-				if !c.has(name) {
-					c.set(name, "kafka")
-				}
+// canMeetNeeds reports whether the half has each config that a rule demands beside a key, or may get it as a free key.
+func (c *configs) canMeetNeeds(name string) bool {
+	for _, need := range keyneeds.Of(name) {
+		i := slices.IndexFunc(freeKeys, func(key link.Key) bool { return key.Name == need.Key })
+		if need.IsChecked() && !c.meets(&need) && (i < 0 || !c.fits(&freeKeys[i])) {
+			return false
+		}
+	}
+	return true
+}
+
+func (c *configs) meets(need *keyneeds.Need) bool {
+	entry := c.lookup(need.Key)
+	return entry != nil && entry.Value.Reveal() != "" && (need.Value == "" || strings.EqualFold(entry.Value.Reveal(), need.Value))
+}
+
+// meetNeeds sets the configs that rules demand beside the free keys, and those that these need in turn.
+func (c *configs) meetNeeds() {
+	for i := 0; i < len(c.list); i++ {
+		name := c.list[i].Name
+		if slices.Contains(dependentKeys, name) {
+			continue
+		}
+		for _, need := range keyneeds.Of(name) {
+			if !need.IsChecked() || c.meets(&need) {
+				continue
+			}
+
+			value := cmp.Or(need.Value, need.Example)
+			if key, _ := link.LookupKey(need.Key); value == "" {
+				value = c.value(key)
+			}
+			if entry := c.lookup(need.Key); entry != nil {
+				entry.Value = link.NewSecret(value)
+			} else {
+				c.set(need.Key, value)
 			}
 		}
+	}
+}
+
+// orderTimes keeps each time within its limit.
+func (c *configs) orderTimes() {
+	for _, prefix := range []string{"sasl.", "local.sasl."} {
 		c.order(prefix+"login.retry.backoff.ms", prefix+"login.retry.backoff.max.ms")
 	}
 	if c.has("default.api.timeout.ms") { // else Kafka raises it by itself

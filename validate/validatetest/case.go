@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"iter"
 	"path"
+	"slices"
 	"strings"
 	"testing"
 
@@ -80,18 +81,31 @@ type Case struct {
 	Want []Want `json:"want"`
 }
 
-// Cases returns the corpus, by name in alphabetical order: cases/<name>.json. Each
-// case shows one class of finding. The cases belong to the caller.
+// Cases returns the corpus, by name in alphabetical order: cases/<name>.json, and the cases edge-… of cases/edges.tsv.
+// Each case shows one class of finding. The cases belong to the caller.
 func Cases() iter.Seq2[string, Case] {
 	return func(yield func(string, Case) bool) {
-		// The corpus is part of the program, and a test reads all of it.
-		entries, _ := files.ReadDir("cases")
+		edges := edgeCases()
+		var names []string
+		for name := range edges {
+			names = append(names, name+".json")
+		}
+		entries, _ := files.ReadDir("cases") // the corpus is part of the program, and a test reads all of it
 		for _, e := range entries {
-			c, err := read(e.Name())
-			if err != nil {
-				c.Why = err.Error()
+			names = append(names, e.Name())
+		}
+		slices.Sort(names)
+
+		for _, file := range names {
+			name := strings.TrimSuffix(file, ".json")
+			c, isEdge := edges[name]
+			if !isEdge {
+				var err error
+				if c, err = read(file); err != nil {
+					c.Why = err.Error()
+				}
 			}
-			if !yield(strings.TrimSuffix(e.Name(), ".json"), c) {
+			if !yield(name, c) {
 				return
 			}
 		}

@@ -1,13 +1,13 @@
 package validatetest
 
 import (
-	"encoding/json"
 	"fmt"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/clusterlink-go/clusterlink/internal/golden"
+	"github.com/clusterlink-go/clusterlink/internal/keyneeds"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/validate"
 )
@@ -15,38 +15,50 @@ import (
 // The cases edge-* have the values at and beyond the limits of all numbers, booleans and classes, and the longest prefix. They
 // follow from the table of keys, which also decides whether each value is accepted.
 func TestEdgeCases(t *testing.T) {
+	lines := map[string]string{} // by key
 	for i := range 4 {
 		for _, kind := range []string{"accepted", "rejected"} {
-			r := link.NewCreateRequest("bootstrap.servers", "kafka.lisbon.example.com:9093")
+			r := link.NewCreateRequest("bootstrap.servers", edgeAddress)
 			for _, key := range keys {
 				values, rejected := edges(&key)
 				if kind == "rejected" {
 					values = rejected
 				}
-				excludesPrefix := key.Name == "acl.sync.enable"
+				excludesPrefix := key.Name == "acl.sync.enable" || slices.ContainsFunc(keyneeds.Of(key.Name), func(n keyneeds.Need) bool {
+					return n.Key == "acl.sync.enable" && n.IsChecked()
+				})
 				needsList := key.Name == "config.providers.file.class"
 				if i < len(values) && len(key.Values) == 0 && !strings.HasPrefix(key.Name, "local.") && !excludesPrefix && !needsList {
 					add(r, key.Name, values[i])
 				}
 			}
 
-			c := Case{Why: fmt.Sprintf("Values that are only just %s by the types and bounds of their keys.", kind)}
-			c.Body = r.AppendJSON(nil)
-			problems := validate.Create(link.DecodeCreateRequest(c.Body), nil)
+			problems := validate.Create(link.DecodeCreateRequest(r.AppendJSON(nil)), nil)
 			for _, entry := range r.Configs[1:] {
 				checkVerdict(t, &entry, problems, kind == "rejected")
+				lines[entry.Name] += edgeLine(fmt.Sprintf("edge-%s-%d", kind, i+1), &entry, problems)
 			}
-
-			for i := range problems {
-				c.Want = append(c.Want, Found(&problems[i]))
-			}
-			text, err := json.MarshalIndent(map[string]any{"why": c.Why, "body": c.Body, "want": c.Want}, "", "  ")
-			if err != nil {
-				t.Fatal(err)
-			}
-			golden.File(t, fmt.Sprintf("validate/validatetest/cases/edge-%s-%d.json", kind, i+1), string(text)+"\n")
 		}
 	}
+
+	var table strings.Builder
+	for _, key := range keys {
+		table.WriteString(lines[key.Name])
+	}
+	golden.File(t, "validate/validatetest/cases/edges.tsv", table.String())
+}
+
+func edgeLine(name string, entry *link.Config, problems validate.Problems) string {
+	columns := []string{entry.Name, name, entry.Value.Reveal()}
+	for i := range problems {
+		switch p := &problems[i]; p.Pointer {
+		case entry.NamePointer():
+			columns = append(columns, string(p.Code)+"/name")
+		case entry.ValuePointer():
+			columns = append(columns, string(p.Code)+"/value")
+		}
+	}
+	return strings.Join(columns, "\t") + "\n"
 }
 
 func checkVerdict(t *testing.T, entry *link.Config, problems validate.Problems, rejected bool) {

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/clusterlink-go/clusterlink/internal/keyneeds"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/validate"
 )
@@ -53,7 +54,7 @@ func TestExamplesOfKeys(t *testing.T) {
 			example += `, {"name": "bootstrap.servers", "value": "broker-1.example.com:9092"}`
 		}
 		for _, p := range validate.Create(link.DecodeCreateRequest([]byte(`{"configs": [`+example+`]}`)), nil) {
-			if p.Severity == validate.SeverityError || companions[k.Name] != nil {
+			if p.Severity == validate.SeverityError || keyneeds.Of(k.Name) != nil {
 				t.Errorf("%s: %v in %s", k.Name, p, example)
 			}
 		}

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/clusterlink-go/clusterlink/internal/keyneeds"
 	"github.com/clusterlink-go/clusterlink/internal/lint"
 	"github.com/clusterlink-go/clusterlink/link"
 )
@@ -126,30 +127,6 @@ func keyText(k *link.Key) string {
 	)
 }
 
-// companions are the configs that a key is of no use without, with their values if the usual example does not fit.
-var companions = map[string][]string{
-	"acl.filters":                        {"acl.sync.enable"},
-	"acl.sync.enable":                    {"acl.filters"},
-	"acl.sync.ms":                        {"acl.sync.enable", "acl.filters"},
-	"auto.create.mirror.topics.enable":   {"auto.create.mirror.topics.filters"},
-	"auto.create.mirror.topics.filters":  {"auto.create.mirror.topics.enable"},
-	"consumer.group.prefix.enable":       {"cluster.link.prefix", "consumer.offset.sync.enable", "consumer.offset.group.filters"},
-	"consumer.offset.group.filters":      {"consumer.offset.sync.enable"},
-	"consumer.offset.sync.clamp.offsets": {"consumer.offset.sync.enable", "consumer.offset.group.filters"},
-	"consumer.offset.sync.enable":        {"consumer.offset.group.filters"},
-	"consumer.offset.sync.ms":            {"consumer.offset.sync.enable", "consumer.offset.group.filters"},
-	"remote.link.connection.mode":        {"link.mode=BIDIRECTIONAL"},
-	"sasl.jaas.config":                   {"security.protocol=SASL_SSL", "sasl.mechanism=PLAIN"},
-	"sasl.mechanism":                     {"security.protocol=SASL_SSL", "sasl.jaas.config"},
-	"ssl.keystore.location":              {"security.protocol=SSL", "ssl.keystore.password=SECRET"},
-	"ssl.truststore.location":            {"security.protocol=SSL", "ssl.truststore.password=SECRET"},
-	"local.sasl.jaas.config":             {"link.mode=SOURCE", "local.security.protocol=SASL_SSL", "local.sasl.mechanism=PLAIN"},
-	"local.sasl.mechanism":               {"link.mode=SOURCE", "local.security.protocol=SASL_SSL", "local.sasl.jaas.config"},
-	"local.security.protocol":            {"link.mode=SOURCE"},
-	"local.ssl.keystore.location":        {"link.mode=SOURCE", "local.security.protocol=SSL", "local.ssl.keystore.password=SECRET"},
-	"local.ssl.truststore.location":      {"link.mode=SOURCE", "local.security.protocol=SSL", "local.ssl.truststore.password=SECRET"},
-}
-
 // configExample returns an example to paste: entries of configs or, for a mirror, a line of its settings. It is
 // empty if there is no example.
 func configExample(k *link.Key) string {
@@ -160,10 +137,9 @@ func configExample(k *link.Key) string {
 		return k.Name + "=" + k.Example()
 	}
 	entries := []string{configEntry(k.Name, k.Example())}
-	for _, text := range companions[k.Name] {
-		name, value, _ := strings.Cut(text, "=")
-		if other, ok := link.LookupKey(name); ok {
-			entries = append(entries, configEntry(name, cmp.Or(value, other.Example())))
+	for _, need := range keyneeds.All(k.Name) {
+		if other, ok := link.LookupKey(need.Key); ok {
+			entries = append(entries, configEntry(need.Key, cmp.Or(need.Value, need.Example, other.Example())))
 		}
 	}
 	return strings.Join(entries, ", ")

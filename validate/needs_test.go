@@ -1,0 +1,20 @@
+package validate
+
+import (
+	"testing"
+
+	"github.com/clusterlink-go/clusterlink/internal/keyneeds"
+)
+
+func TestNeedsNameKeys(t *testing.T) {
+	for name := range keyneeds.Keys() {
+		for _, need := range keyneeds.Of(name) {
+			if specOf[name] == nil || specOf[need.Key] == nil {
+				t.Errorf("%s needs %s, and one of them is no key", name, need.Key)
+			}
+			if need.Other.Code != "" && (need.Value == "" || need.Missing.Code == "") {
+				t.Errorf("%s has a rule for another value of %s, which needs a Value and a rule for Missing", name, need.Key)
+			}
+		}
+	}
+}
