@@ -13,8 +13,6 @@ import (
 const (
 	// oldPrograms has programs that were right with a release, such as servers with a slow transport.
 	oldPrograms = "internal/check/oldprograms"
-	// commitOfOldPrograms is the released commit that they were written for.
-	commitOfOldPrograms = "1dc6ab9"
 
 	// oncall has scenarios in which a shell runs linkctl, its scripts and the commands of its manual.
 	oncall = "internal/compat/oncall"
@@ -24,27 +22,35 @@ const (
 	oldestOncall = "0f34ed4"
 )
 
-// oldProgramSteps returns the steps that run the old programs: with today's packages, and with those of their commit,
+// commitsOfOldPrograms are the released commits that the old programs were written for. A build tag such as at1dc6ab9
+// omits the programs of other commits.
+var commitsOfOldPrograms = []string{"1dc6ab9", "850c33f"}
+
+// oldProgramSteps returns the steps that run the old programs: with today's packages, and with those of their commits,
 // which shows that they demand nothing new.
 func (g *gate) oldProgramSteps() []step {
 	args := []string{"-count=1", "-vet=off", "./" + oldPrograms}
-	today := func(ctx context.Context) result { return resultOf(g.goTest(ctx, command{args: args})) }
-	then := func(ctx context.Context) result {
-		dir, err := os.MkdirTemp("", "clusterlink-programs-")
-		if err != nil {
-			return resultOf(err)
-		}
-		defer os.RemoveAll(dir)
+	list := []step{{
+		"programs/today", "programs that were right with a release, such as servers with one slow connection",
+		func(ctx context.Context) result { return resultOf(g.goTest(ctx, command{args: args})) },
+	}}
 
-		if err := g.extractWith(ctx, commitOfOldPrograms, dir, oldPrograms, "internal/bubble"); err != nil {
-			return resultOf(err)
+	for _, commit := range commitsOfOldPrograms {
+		then := func(ctx context.Context) result {
+			dir, err := os.MkdirTemp("", "clusterlink-programs-")
+			if err != nil {
+				return resultOf(err)
+			}
+			defer os.RemoveAll(dir)
+
+			if err := g.extractWith(ctx, commit, dir, oldPrograms, "internal/bubble"); err != nil {
+				return resultOf(err)
+			}
+			return resultOf(g.goTest(ctx, command{abs: dir, args: slices.Concat([]string{"-tags=at" + commit}, args)}))
 		}
-		return resultOf(g.goTest(ctx, command{abs: dir, args: args}))
+		list = append(list, step{"programs/" + commit, "those that were written for this commit, with its packages", then})
 	}
-	return []step{
-		{"programs/today", "programs that were right with a release, such as servers with one slow connection", today},
-		{"programs/" + commitOfOldPrograms, "the same with the commit that they were written for", then},
-	}
+	return list
 }
 
 // oncallSteps returns a step for each released commit with scenarios, the newest first.

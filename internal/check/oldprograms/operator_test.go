@@ -1,3 +1,5 @@
+//go:build !at1dc6ab9
+
 package oldprograms
 
 import (

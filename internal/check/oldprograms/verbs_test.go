@@ -1,3 +1,5 @@
+//go:build !at850c33f
+
 package oldprograms
 
 import (
