@@ -21,7 +21,9 @@ func (startless) Topic(context.Context, string) (store.TopicInfo, error) {
 }
 
 func (s startless) Dial(context.Context, store.Link) (store.Peer, error) {
-	return host.NewPeer(func(ctx context.Context, request []byte) ([]byte, error) { return host.ServePeer(ctx, s.other, request) }), nil
+	return host.NewPeer(func(ctx context.Context, request []byte) ([]byte, error) {
+		return host.ServePeer(ctx, s.other, request)
+	}), nil
 }
 
 func TestAMissingFieldReachesTheOtherCluster(t *testing.T) {
