@@ -51,9 +51,6 @@ type checkedNeed struct {
 var checkedNeeds = func() (list []checkedNeed) {
 	ruleOf := func(code string) *Rule {
 		i := slices.IndexFunc(needRules, func(r *Rule) bool { return string(r.Code) == code })
-		if i < 0 && code != "" {
-			panic("validate: package keyneeds names the rule " + code + ", which needRules lacks")
-		}
 		if i < 0 {
 			return nil
 		}

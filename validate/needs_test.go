@@ -18,3 +18,14 @@ func TestNeedsNameKeys(t *testing.T) {
 		}
 	}
 }
+
+func TestCheckedNeedsHaveRulesAndSlots(t *testing.T) {
+	for _, n := range checkedNeeds {
+		if n.missing == nil || n.other == nil && n.Other.Code != "" {
+			t.Errorf("a need of %s names a rule that needRules lacks", n.of.key.Name)
+		}
+		if max(n.of.slot, n.needed.slot) >= namedSlots+spareSlots {
+			t.Errorf("there is no slot for %s or %s; raise spareSlots", n.of.key.Name, n.Key)
+		}
+	}
+}

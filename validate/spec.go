@@ -272,9 +272,6 @@ func newSpecs() []spec {
 			spare++
 		}
 	}
-	if spare > namedSlots+spareSlots {
-		panic("validate: package keyneeds has more keys without a keyID than spareSlots")
-	}
 	return list
 }
 

@@ -16,6 +16,8 @@ func TestValuesInContexts(t *testing.T) {
 	want := []string{
 		"store/internal/answerfault: key{}",  // only for the simulator
 		"store/internal/hostcall: hostKey{}", // only for tracing
+		// Only for hosttest, which must tell two calls of Fetch with one job apart. A Gate gets no job, only the context.
+		"store/internal/hostcall: probeKey{}",
 		"store: actorKey{}",
 		// FindMirror promises that Topics may call it. Only the context passes through the server's code between them.
 		"store: withinTopics{}",
