@@ -118,7 +118,9 @@ func newStory(t *testing.T, seed uint64) *story {
 	return s
 }
 
-func (s *story) tell(format string, args ...any) { s.told = append(s.told, fmt.Sprintf(format, args...)) }
+func (s *story) tell(format string, args ...any) {
+	s.told = append(s.told, fmt.Sprintf(format, args...))
+}
 
 func (s *story) pick(from ...string) string { return from[s.IntN(len(from))] }
 
