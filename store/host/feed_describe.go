@@ -16,7 +16,8 @@ const (
 	// maxDescribed is the greatest number of topics in one call of Source.Describe.
 	maxDescribed = 1000
 	// The next call begins when the last one has returned, so that the topics that ask meanwhile share it. If a broker
-	// delays the last one for longer than slowDescription, up to maxDescribing calls are under way.
+	// delays the last one for longer than slowDescription, up to maxDescribing calls are under way. But if calls have been
+	// that slow, the source may be overloaded or throttled, and more of them would only make each miss its timeout.
 	slowDescription = 500 * time.Millisecond
 	maxDescribing   = 4
 )
@@ -39,6 +40,8 @@ type questions struct {
 	// calls is the number of calls under way, and lastCall the time when the newest began.
 	calls    int
 	lastCall time.Time
+	// took is how long the last call that has ended needed.
+	took time.Duration
 	// timer is nil, or begins a call if the newest one is slow.
 	timer *time.Timer
 }
@@ -80,7 +83,7 @@ func (r *linkReader) beginCall(all *questions) {
 	if len(all.waiting) == 0 || all.calls == maxDescribing || r.ctx.Err() != nil {
 		return
 	}
-	if wait := time.Until(all.lastCall.Add(slowDescription)); all.calls > 0 && wait > 0 {
+	if wait := time.Until(all.lastCall.Add(max(slowDescription, 2*all.took))); all.calls > 0 && wait > 0 {
 		if all.timer == nil {
 			all.timer = time.AfterFunc(wait, func() {
 				r.mu.Lock()
@@ -93,13 +96,15 @@ func (r *linkReader) beginCall(all *questions) {
 	}
 
 	all.calls++
-	all.lastCall = time.Now()
+	began := time.Now()
+	all.lastCall = began
 	r.all.start(func() {
 		r.answerWaiting(all)
 
 		r.mu.Lock()
 		defer r.mu.Unlock()
 		all.calls--
+		all.took = time.Since(began)
 		r.beginCall(all)
 	})
 }

@@ -515,3 +515,33 @@ func TestASourceWithoutTermsIsComparedBeforeEachAppend(t *testing.T) {
 		west.wantValues("t", "a", "b", "c")
 	})
 }
+
+// Under a quota on requests, each call makes the others wait.
+func TestASlowSourceGetsOneDescriptionAtATime(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		var calls, most atomic.Int32
+		east, west := newCopying(t, func(_, west *copying) {
+			west.line.onDescribe = func(ctx context.Context, _ host.DescribeRequest, next func() (host.DescribeAnswer, error)) (host.DescribeAnswer, error) {
+				most.Store(max(most.Load(), calls.Add(1)))
+				defer calls.Add(-1)
+				if err := wait(ctx, 5*time.Second); err != nil {
+					return host.DescribeAnswer{}, err
+				}
+				return next()
+			}
+		})
+		for i, topic := range numberedTopics("t", 12) {
+			if i == 10 {
+				time.Sleep(5 * time.Second)
+				most.Store(0)
+			}
+			east.produce(topic, 0, "a")
+			west.createMirrors(topic)
+			time.Sleep(700 * time.Millisecond)
+		}
+		if time.Sleep(time.Second); most.Load() > 1 {
+			t.Errorf("%d calls are under way at a time", most.Load())
+		}
+		west.awaitEnd("t11", 0, 1, time.Minute)
+	})
+}

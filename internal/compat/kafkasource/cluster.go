@@ -8,6 +8,7 @@ import (
 	"io"
 	"net"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/link"
@@ -31,10 +32,26 @@ func timeLeft(ctx context.Context) time.Duration {
 }
 
 // brokerTimeout returns how long one broker may need for one of the requests of a call. Then another broker is asked, or
-// the offsets of its partitions are unknown.
-func brokerTimeout(ctx context.Context) time.Duration {
+// the offsets of its partitions are unknown. Under a quota, waiting is all that helps: a broker also answers the requests
+// that were given up.
+func (c *Cluster) brokerTimeout(ctx context.Context) time.Duration {
 	left := timeLeft(ctx)
+	if c.throttling.isOn() {
+		return left
+	}
 	return min(max(left/6, 4*time.Second), left/2)
+}
+
+// throttling is a hook of the client. It notices a quota on requests, which delays each by up to a second.
+type throttling struct{ last atomic.Pointer[time.Time] }
+
+func (t *throttling) OnBrokerThrottle(kgo.BrokerMetadata, time.Duration, bool) {
+	t.last.Store(new(time.Now()))
+}
+
+func (t *throttling) isOn() bool {
+	last := t.last.Load()
+	return last != nil && time.Since(*last) < 10*time.Second
 }
 
 // Cluster is a client of a Kafka cluster. It is safe for concurrent use. The errors of its methods are those of
@@ -43,6 +60,7 @@ type Cluster struct {
 	Client *kgo.Client
 	Admin  *kadm.Client
 
+	throttling        *throttling
 	fetchers          *fetchers
 	sessions          sessions
 	dials, peerTopics rounds
@@ -55,11 +73,12 @@ func Connect(opts ...kgo.Opt) (*Cluster, error) {
 		kgo.MaxVersions(versionsWithNamedOffsets()),
 	}
 	opts = append(defaults, opts...)
-	client, err := kgo.NewClient(opts...)
+	hook := &throttling{}
+	client, err := kgo.NewClient(slices.Concat(opts, []kgo.Opt{kgo.WithHooks(hook)})...)
 	if err != nil {
 		return nil, err
 	}
-	return &Cluster{Client: client, Admin: kadm.NewClient(client), fetchers: &fetchers{opts: opts}}, nil
+	return &Cluster{Client: client, Admin: kadm.NewClient(client), throttling: hook, fetchers: &fetchers{opts: opts}}, nil
 }
 
 // versionsWithNamedOffsets returns the newest versions in which the offsets of groups have the names of their topics.
@@ -119,7 +138,7 @@ func (c *Cluster) metadata(ctx context.Context, request *kmsg.MetadataRequest) (
 // askAnyBroker repeats a request that a broker does not answer. The client then chooses the next broker. The last
 // attempt gets all the time that is left, because the network may be what is slow.
 func askAnyBroker[Response any](ctx context.Context, c *Cluster, send func(context.Context, kmsg.Requestor) (*Response, error)) (answer *Response, err error) {
-	for _, timeout := range []func(context.Context) time.Duration{brokerTimeout, brokerTimeout, timeLeft} {
+	for _, timeout := range []func(context.Context) time.Duration{c.brokerTimeout, c.brokerTimeout, timeLeft} {
 		attempt, cancel := context.WithTimeout(ctx, timeout(ctx))
 		answer, err = send(attempt, c.Client)
 		cancel()
@@ -127,11 +146,16 @@ func askAnyBroker[Response any](ctx context.Context, c *Cluster, send func(conte
 			break
 		}
 	}
-	if err != nil {
+	switch {
+	case errors.Is(err, context.DeadlineExceeded) && c.throttling.isOn():
+		return nil, host.Stalled(link.TaskInternalError, errThrottled)
+	case err != nil:
 		return nil, explainRequest(err)
 	}
 	return answer, nil
 }
+
+var errThrottled = errors.New("a quota on requests throttles the link, so that they time out; raise request_percentage or request.timeout.ms")
 
 // Explain returns an error of the client in the terms of package host. A rejected login or certificate matches
 // [store.ErrPeerRefused], and so does [ErrSettings]. An error of the network matches [store.ErrPeerUnreachable]. A

@@ -37,13 +37,13 @@ func (p partition) epoch() int32 { return int32(p.Leaders[p.index].Term) }
 
 // askBrokers calls ask for all brokers at once. It is no error if one does not answer, or has lost a partition.
 func (d *description) askBrokers(ctx context.Context, ask func(*questions)) error {
-	limited, cancel := context.WithTimeout(ctx, timeLeft(ctx)/2) // the rest is for the topics of the other brokers
+	limited, cancel := context.WithTimeout(ctx, timeLeft(ctx)*2/3) // the rest is for the configs
 	defer cancel()
 
 	all := map[int32]*questions{}
 	for _, b := range d.brokers {
 		all[b.NodeID] = &questions{description: d, send: func(request kmsg.Request) (kmsg.Response, error) {
-			attempt, cancel := context.WithTimeout(limited, brokerTimeout(ctx))
+			attempt, cancel := context.WithTimeout(limited, d.cluster.brokerTimeout(ctx))
 			defer cancel()
 			return askBroker(attempt, d.cluster.Client.Broker(int(b.NodeID)), request)
 		}}
@@ -65,6 +65,12 @@ func (d *description) askBrokers(ctx context.Context, ask func(*questions)) erro
 	for _, q := range all {
 		if isRefusal(q.err) {
 			return Explain(q.err)
+		}
+	}
+	for _, t := range d.topics {
+		isUnknown := t.Partitions > 0 && slices.Max(t.EndOffsets) == store.UnknownOffset
+		if isUnknown && limited.Err() != nil && d.cluster.throttling.isOn() {
+			d.fail(t, errThrottled)
 		}
 	}
 	return Explain(ctx.Err())

@@ -205,6 +205,23 @@ func TestThrottleIsReported(t *testing.T) {
 	}
 }
 
+func TestAQuotaOnRequestsIsNamed(t *testing.T) {
+	t.Parallel()
+	fake := newFake(t, kfake.SeedTopics(1, "orders"))
+	fake.ControlKey(kmsg.ListOffsets.Int16(), func(request kmsg.Request) (kmsg.Response, error, bool) {
+		answer := request.ResponseKind().(*kmsg.ListOffsetsResponse)
+		answer.ThrottleMillis = 600_000
+		answer.Topics = []kmsg.ListOffsetsResponseTopic{{Topic: "orders", Partitions: []kmsg.ListOffsetsResponseTopicPartition{{}}}}
+		return answer, nil, true
+	})
+
+	ctx, cancel := context.WithTimeout(t.Context(), 6*time.Second)
+	defer cancel()
+	if got := describeAll(ctx, t, connect(t, fake), false, "orders")["orders"]; !strings.Contains(got.Reason.ErrorMessage, "a quota on requests") {
+		t.Errorf("the topic is %+v", got)
+	}
+}
+
 func TestIdlePartitionsAreNotSentAgain(t *testing.T) {
 	t.Parallel()
 	fake := newFake(t, kfake.SeedTopics(40, "orders"))

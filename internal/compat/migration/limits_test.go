@@ -265,7 +265,7 @@ func testCommandWithManyTopics(t *testing.T, s *limitedSource) {
 	file := filepath.Join(t.TempDir(), "link.properties")
 	must(t, os.WriteFile(file, []byte("client.id=many\n"), 0o600))
 	if s.isFull {
-		s.setQuota("many", "request_percentage", 10)
+		s.setQuota("many", "request_percentage", 50) // of a thread, by the clock: a busy machine makes it much less
 	}
 
 	began := time.Now()
