@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"net/http"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -208,8 +209,12 @@ func (s *story) damageWritable(oneIn int, producersRun bool) {
 	}
 }
 
-// run runs commands of the guide. A script may wait for its five minutes only for a partition without a leader.
+// shorterWaits lets scripts give up after 15 tries instead of 60, which would take most of the time of the stories.
+var shorterWaits = regexp.MustCompile(`> (?:failover|failback|plan)\.sh`)
+
+// run runs commands of the guide. A script may wait until it gives up only for a partition without a leader.
 func (s *story) run(commands string, vars ...string) (stderr string, code int) {
+	commands = shorterWaits.ReplaceAllString(commands, `| sed 's/ -ge 59 / -ge 14 /' $0`)
 	_, stderr, code = s.sh("rm -f calls.minutes; : > calls\n"+strings.TrimPrefix(commands, "set -e"), vars...)
 	s.tell("%s%s\nexit code %d", commands, stderr, code)
 	for _, wrong := range []string{"unknown flag", "unknown command", "syntax", "not found", "parameter not set", "linkctl plan failed"} {
