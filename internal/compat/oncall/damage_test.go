@@ -62,9 +62,10 @@ func without(records []record, others ...[]record) []record {
 type story struct {
 	*place
 	*rand.Rand
-	told    []string
-	topics  []string
-	batches int
+	told      []string
+	topics    []string
+	batches   int
+	compacted map[string]bool
 	// damaged has the topics that need not reach a goal without a cure, and struck those whose log on west was damaged
 	// while the last script ran.
 	damaged, struck map[string]bool
@@ -101,14 +102,16 @@ func TestDamagedTopicsDoNoHarm(t *testing.T) {
 }
 
 func newStory(t *testing.T, seed uint64) *story {
-	s := &story{place: start(t, west, east), Rand: rand.New(rand.NewPCG(seed, 2)), damaged: map[string]bool{}}
+	s := &story{place: start(t, west, east), Rand: rand.New(rand.NewPCG(seed, 2)), damaged: map[string]bool{}, compacted: map[string]bool{}}
 	s.control("kafka-logs")
 	s.link("dr", west, east)
 	for i := range 3 + s.IntN(2) {
 		topic := fmt.Sprint("t", i)
 		s.topics = append(s.topics, topic)
+		policy := s.pick("delete", "delete", "delete", "compact,delete")
+		s.compacted[topic] = policy != "delete"
 		s.request("POST", east, "/topics", fmt.Sprintf(`{"topic_name":%q,"partitions_count":2,"configs":[{"name":"cleanup.policy","value":%q}]}`,
-			topic, s.pick("delete", "delete", "delete", "compact,delete")))
+			topic, policy))
 		s.request("POST", west, "/links/dr/mirrors", `{"source_topic_name":"`+topic+`"}`)
 		for range 6 {
 			s.do(s.appending(east, topic, 0), s.appending(east, topic, 1))
@@ -135,7 +138,11 @@ func (s *story) do(controls ...string) {
 
 func (s *story) appending(cluster, topic string, partition int) string {
 	s.batches++
-	return fmt.Sprintf("append?cluster=%s&topic=%s&partition=%d&n=%d&key=k%d", cluster, topic, partition, 1+s.IntN(4), s.batches)
+	records := 1 + s.IntN(4)
+	if s.compacted[topic] { // so that compaction removes none
+		records = 1
+	}
+	return fmt.Sprintf("append?cluster=%s&topic=%s&partition=%d&n=%d&key=k%d", cluster, topic, partition, records, s.batches)
 }
 
 // losingTail returns the controls of an unclean election, after which producers write some batches.
