@@ -44,6 +44,8 @@ var ownWords = [...]struct {
 	{codes.StaleRequest, "The request is out of date: topic '{topic}' has changed since."},
 	{codes.IncompleteReport, "The report about topic '{topic}' lacks the offsets or the sequence number of a stop."},
 	{codes.NotCaughtUp, "Mirror topic '{topic}' has not caught up with its source."},
+	{codes.OpenLoss, "Mirror topic '{topic}' is incomplete. Accept its loss and promote it, request a failover, or delete it and create it again."},
+	{codes.AcceptedLoss, "Mirror topic '{topic}' has an accepted loss, so it can't be reversed. Promote it, request a failover, or delete it and create it again."},
 	{codes.NotSynced, "Topic configs or consumer offsets of '{topic}' are not completely copied."},
 	{codes.GroupInUse, "A consumer group of topic '{topic}' is active."},
 	{codes.LinkExists, textLinkExists},

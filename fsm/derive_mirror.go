@@ -25,6 +25,9 @@ type Observation struct {
 	PrefixOfPeer bool
 	// Diverged is for [EventFailover] during a restore: the logs differ below the cut, so the restore can't go on.
 	Diverged bool
+	// Loss is the kind of the worst loss of the mirror topic, for every event. Unlike the other fields, its zero value
+	// holds up nothing: it means that no loss is known.
+	Loss link.LossKind
 }
 
 // PeerView is the answer of the other cluster about the source of a topic. The zero value means that there is no answer.
@@ -67,7 +70,9 @@ func DeriveMirrorEvent(e MirrorEvent, s MirrorState, l HalfState, c HalfConfig, 
 		CaughtUp.when(seen.CaughtUp) |
 		Synced.when(seen.Synced) |
 		GroupActive.when(!seen.GroupsIdle) |
-		LocalPrefixOfPeer.when(seen.PrefixOfPeer)
+		LocalPrefixOfPeer.when(seen.PrefixOfPeer) |
+		LossOpen.when(seen.Loss.HoldsUp(link.Promote)) |
+		LossAccepted.when(seen.Loss == link.LossAccepted)
 	if peer.Answered {
 		e.Facts |= peer.facts(&s)
 		peer.addData(&e)

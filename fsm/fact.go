@@ -83,7 +83,7 @@ const (
 	Unfenced
 	// Interrupted: see [MirrorState.Interrupted].
 	Interrupted
-	// GivenUp: a pause has ended a reverse, and the peer has not acknowledged that, so its topic may be read-only.
+	// GivenUp: a pause or a loss has ended a reverse, and the peer has not acknowledged that, so its topic may be read-only.
 	GivenUp
 )
 
@@ -119,6 +119,17 @@ const (
 	// SourceAhead: the source topic is writable, and has stopped with a number that this topic
 	// has not seen. With it, [EventSourceBack] adopts the number of the event.
 	SourceAhead
+)
+
+// Facts that a host reports with each event of a mirror topic that has missed records; see [Observation].Loss. Package
+// store sets them itself, and ignores them in the reports of its host.
+const (
+	// LossOpen: the topic has a proved or suspected loss. It can't be promoted or reversed, and a report about a reverse
+	// that is under way gives that up.
+	LossOpen Facts = 1 << (iota + 43)
+	// LossAccepted: an operator has accepted a loss of the topic. It can be promoted, but not reversed: the other topic
+	// would then mirror the one that lacks records.
+	LossAccepted
 )
 
 // Diverged is reported by the host: the log of a topic that waits for its restore differs from the peer's below the cut.

@@ -52,6 +52,8 @@ var factTable = []factRow{
 	{Unconfirmed, "unconfirmed", "the order to restore may be from an old export or backup", "the order to restore is not in doubt"},
 	{PeerReleased, "peer-released", "the other cluster has released its fence for this reverse", "the other cluster has not released its fence for this reverse"},
 	{SourceAhead, "source-ahead", "the source topic has a sequence number that this topic has not seen", "the source topic has no sequence number that this topic has not seen"},
+	{LossOpen, "loss-open", "the topic has a proved or suspected loss", "the topic has no proved or suspected loss"},
+	{LossAccepted, "loss-accepted", "a loss of the topic was accepted", "no loss of the topic was accepted"},
 	{Diverged, "diverged", "the log differs from the peer's below the cut of its restore", "the log is not known to differ from the peer's"},
 	{strictProfile, "strict", "the policy is strict", "the policy is not strict"},
 	{repeatRefused, "repeat-refused", "the policy rejects repeated verbs", "the policy does not reject repeated verbs"},

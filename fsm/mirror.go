@@ -22,6 +22,7 @@ var mirrorTable = NewTable("mirror", []State{
 	EventPeerReverse, EventPeerFenced, EventPeerStopped, EventPeerAbort, EventPeerTold,
 	EventFenced, EventSynchronized, EventDrained, EventOffsetsAgreed, EventTruncated, EventStalled,
 	EventSourceFailed, EventSourceBack, EventPartitionsAdded, EventLinkDeleted,
+	EventAcceptLoss,
 }, slices.Concat(absentRows(), regularRows(), activeRows(), pausedRows(), pendingStoppedRows(), stoppedRows(), failedRows(),
 	pendingSynchronizeRows(), pendingMirrorRows(), pendingSetupRows(), pendingRestoreRows()))
 
@@ -68,6 +69,13 @@ var (
 	lacking = cited{"M16", inf, "own contract of host and machine"}
 )
 
+// Sources of the rows for topics that have missed records.
+var (
+	incomplete = cited{"M20", inf, "own decision"}
+	lossFound  = cited{"M21", inf, "own decision"}
+	acceptance = cited{"M22", inf, "own decision"}
+)
+
 // Sources of the rows for stores that have lost data.
 var (
 	interrupt = cited{"M10", inf, "own decision"}
@@ -96,6 +104,7 @@ func (s at) and(particular ...[]Row) []Row {
 		s.skip(EventFenced, always, codes.StaleRequest, report),
 		s.skip(EventSourceBack, always, codes.AlreadySo, report),
 		s.ok(EventLinkDeleted, always, link.MirrorStopped, forced),
+		s.no(EventAcceptLoss, always, codes.OutOfPlace, acceptance),
 	},
 		each(peerNews, func(e Event) Row { return s.skip(e, always, codes.StaleRequest, late) }),
 		each(allReports, func(e Event) Row { return s.no(e, always, codes.OutOfPlace, report) }),
@@ -142,13 +151,14 @@ func activeRows() []Row {
 		s.ok(EventPause, always, link.MirrorPaused, cited{"T11", doc, "OAS 11076; TF 278-292"}),
 		s.no(EventResume, need(repeatRefused), codes.Repeated, cited{"T14", inf, "no evidence"}),
 		s.skip(EventResume, always, codes.AlreadySo, cited{"T14", inf, "no evidence"}),
+		s.no(EventPromote, need(LossOpen), codes.OpenLoss, incomplete),
 		s.ok(EventPromote, always, link.MirrorPendingStopped, cited{"T20", doc, "OAS 10534; LAB5; KCP workflow.go:751-756"}),
 		s.ok(EventFailover, always, link.MirrorPendingStopped, cited{"T30", doc, "OAS 10805; TF 280; LAB1"}),
 		s.no(EventTruncateAndRestore, always, codes.AlreadyAMirror, cited{"T58", inf, "no evidence"}),
 		s.skip(EventTruncated, always, codes.AlreadySo, report),
 		s.ok(EventSourceFailed, always, link.MirrorFailed, cited{"T60", doc, "DOC-CFG; OAS 20786; ISS-TF780; T61-T65"}),
 		s.ok(EventPartitionsAdded, always, link.MirrorActive, cited{"T63", obs, "ISS-playground start-plaintext.sh:93-103"}),
-	}, s.reverse(EventReverseAndStart), s.reverse(EventReverseAndPause), s.unfenceable(codes.AlreadyAMirror), s.adoption(), s.toldOfGivingUp())
+	}, s.reverse(EventReverseAndStart), s.reverse(EventReverseAndPause), s.unfenceable(codes.AlreadyAMirror), s.adoption(), s.toldOfGivingUp(), s.acceptsLoss(0))
 }
 
 func pausedRows() []Row {
@@ -157,6 +167,7 @@ func pausedRows() []Row {
 		s.no(EventPause, need(repeatRefused), codes.Repeated, cited{"T13", inf, "no evidence"}),
 		s.skip(EventPause, always, codes.AlreadySo, cited{"T13", inf, "no evidence"}),
 		s.ok(EventResume, always, link.MirrorActive, cited{"T12", doc, "OAS 11347; TF 279-305; LAB9"}),
+		s.no(EventPromote, need(LossOpen), codes.OpenLoss, incomplete),
 		s.ok(EventPromote, always, link.MirrorPendingStopped, cited{"T21", doc, "TF 281"}),
 		s.ok(EventFailover, always, link.MirrorPendingStopped, cited{"T30", doc, "OAS 10805; TF 280"}),
 		s.no(EventReverseAndStart, always, codes.MirrorPaused, cutOff),
@@ -164,7 +175,7 @@ func pausedRows() []Row {
 		s.no(EventTruncateAndRestore, always, codes.AlreadyAMirror, gap),
 		s.skip(EventSourceFailed, always, codes.NotFetching, report),
 		s.skip(EventPartitionsAdded, always, codes.NotFetching, report),
-	}, s.unfenceable(codes.AlreadyAMirror), s.adoption(), s.toldOfGivingUp())
+	}, s.unfenceable(codes.AlreadyAMirror), s.adoption(), s.toldOfGivingUp(), s.acceptsLoss(0))
 }
 
 func pendingStoppedRows() []Row {
@@ -193,16 +204,19 @@ func pendingStoppedRows() []Row {
 		s.no(EventDrained, need(incompleteReport), codes.IncompleteReport, lacking),
 		s.ok(EventDrained, need(FailoverUnderWay|Interrupted), link.MirrorStopped, withdraw),
 		s.ok(EventDrained, need(FailoverUnderWay), link.MirrorStopped, cited{"T30", doc, "OAS 10805; TF 280; LAB1"}),
+	}, s.givesUpOnLoss(EventDrained, ReverseUnderWay), []Row{
+		s.no(EventDrained, need(LossOpen), codes.OpenLoss, incomplete),
 		s.no(EventDrained, without(CaughtUp), codes.NotCaughtUp, cited{"T23", inf, "DOC-MT as paraphrased; PAT1"}),
 		s.no(EventDrained, without(Synced), codes.NotSynced, cited{"T23", inf, "DOC-MT as paraphrased; PAT1"}),
 		s.no(EventDrained, need(GroupActive), codes.GroupInUse, cited{"T24", obs, "LAB10; LAB3 README:266"}),
 		s.ok(EventDrained, always, link.MirrorStopped, cited{"T23", obs, "DOC-MT as paraphrased; PAT1; PAT2; T42"}),
+	}, s.givesUpOnLoss(EventStalled, ReverseUnderWay), []Row{
 		s.ok(EventStalled, always, link.MirrorPendingStopped, cited{"T25", doc, "ISS-kcp371; KCP workflow_test.go:730-778; T24"}),
 		s.skip(EventSourceFailed, need(FailoverUnderWay), codes.NotFetching, report),
 		s.ok(EventSourceFailed, always, link.MirrorFailed, broken),
 		s.skip(EventPartitionsAdded, need(FailoverUnderWay), codes.NotFetching, report),
 		s.ok(EventPartitionsAdded, always, link.MirrorPendingStopped, cited{"T63", inf, "by analogy to T63"}),
-	}, s.unfenceable(codes.MirrorPending), s.toldOfGivingUp())
+	}, s.unfenceable(codes.MirrorPending), s.toldOfGivingUp(), s.acceptsLoss(PromoteUnderWay))
 }
 
 func stoppedRows() []Row {
@@ -257,7 +271,7 @@ func pendingSynchronizeRows() []Row {
 	catchUp := cited{"T41", inf, "LAB11; PAT2"}
 	return s.and([]Row{
 		s.ok(EventPause, Guard{Need: Stalled, Forbid: strictProfile}, link.MirrorPaused, giveUp),
-	}, s.pending(), []Row{
+	}, s.pending(), s.givesUpOnLoss(EventSynchronized, 0), s.givesUpOnLoss(EventStalled, 0), []Row{
 		s.ok(EventFailover, need(midReverseFailover), link.MirrorPendingStopped, midway),
 		s.no(EventFailover, always, codes.MidReverse, midway),
 		s.no(EventPeerFenced, need(SameAttempt|incompleteReport), codes.PeerNotFenced, lacking),
@@ -330,9 +344,28 @@ func (s at) reverse(e Event) []Row {
 	return []Row{
 		s.no(e, without(Bidirectional), codes.NotBidirectional, cited{"T46", obs, "LAB2:29,419; LAB13"}),
 		s.no(e, need(Prefixed), codes.PrefixedLink, cited{"T45", obs, "LAB1"}),
+		s.no(e, need(LossOpen), codes.OpenLoss, incomplete),
+		s.no(e, need(LossAccepted), codes.AcceptedLoss, acceptance),
 		s.no(e, without(PeerReachable), codes.PeerUnreachable, cutOff),
 		s.no(e, without(PeerWritable), codes.PeerNotWritable, cited{"P67", inf, "no evidence"}),
 		s.ok(e, always, link.MirrorPendingSynchronize, reverse),
+	}
+}
+
+// givesUpOnLoss returns the rows by which a report ends a reverse that can't succeed, if these facts are true too. The
+// topic goes on copying, and the peer is told to release its fence.
+func (s at) givesUpOnLoss(e Event, also Facts) []Row {
+	return []Row{
+		s.ok(e, need(LossOpen|also), link.MirrorActive, lossFound),
+		s.ok(e, need(LossAccepted|also), link.MirrorActive, lossFound),
+	}
+}
+
+// acceptsLoss lets an operator accept a loss, if these facts are true too.
+func (s at) acceptsLoss(also Facts) []Row {
+	return []Row{
+		s.ok(EventAcceptLoss, need(LossOpen|also), link.MirrorStatus(s), acceptance),
+		s.skip(EventAcceptLoss, always, codes.AlreadySo, acceptance),
 	}
 }
 

@@ -83,7 +83,14 @@ func mirrorFacts(s *MirrorState, e *MirrorEvent) Facts {
 func moveMirror(s *MirrorState, e *MirrorEvent, o *Outcome, awaitFence bool) {
 	to := link.MirrorStatus(o.To)
 	s.Status = to
+	if to == link.MirrorActive && o.Guard.Need&(LossOpen|LossAccepted) != 0 { // like a pause, a loss can give a reverse up
+		s.begin(Idle)
+		return
+	}
+
 	switch e.Name {
+	case EventAcceptLoss:
+		s.Transition = ""
 	case EventCreate:
 		*s = MirrorState{Status: to, Sequence: max(s.Sequence, e.Sequence), Attempt: s.Attempt}
 	case EventDeleteTopic: // keep the sequence numbers: the next topic of that name continues after them

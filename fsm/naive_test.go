@@ -37,7 +37,16 @@ func naive(s fsm.MirrorState, e fsm.MirrorEvent, p fsm.Policy) (link.MirrorStatu
 		}
 		return to
 	}
+	lost, flawed := has(fsm.LossOpen), has(fsm.LossOpen) || has(fsm.LossAccepted)
 	switch e.Name {
+	case fsm.EventAcceptLoss:
+		switch {
+		case st != active && st != paused && st != pendingStopped:
+			return no()
+		case lost && (st != pendingStopped || s.Verb == fsm.Promoting):
+			return yes(st)
+		}
+		return skip()
 	case fsm.EventCreate:
 		if st != fsm.Absent || has(fsm.SourceHalf) || !has(fsm.NameMatches|fsm.SourceReadable) || has(fsm.PeerMirrors) {
 			return no()
@@ -65,7 +74,7 @@ func naive(s fsm.MirrorState, e fsm.MirrorEvent, p fsm.Policy) (link.MirrorStatu
 		}
 		return no()
 	case fsm.EventPromote:
-		if st == active || st == paused {
+		if (st == active || st == paused) && !lost {
 			return yes(pendingStopped)
 		}
 		if st == pendingStopped && s.Verb == fsm.Promoting {
@@ -85,7 +94,7 @@ func naive(s fsm.MirrorState, e fsm.MirrorEvent, p fsm.Policy) (link.MirrorStatu
 		}
 		return no()
 	case fsm.EventReverseAndStart, fsm.EventReverseAndPause:
-		if st == active && has(fsm.Bidirectional|fsm.PeerReachable|fsm.PeerWritable) && !has(fsm.Prefixed) {
+		if st == active && has(fsm.Bidirectional|fsm.PeerReachable|fsm.PeerWritable) && !has(fsm.Prefixed) && !flawed {
 			return yes(sync)
 		}
 		return no()
@@ -152,6 +161,8 @@ func naive(s fsm.MirrorState, e fsm.MirrorEvent, p fsm.Policy) (link.MirrorStatu
 		switch {
 		case st == pendingStopped && reversing:
 			return skip()
+		case st == sync && flawed:
+			return yes(active)
 		case st == sync && s.PeerFenced && has(fsm.CaughtUp):
 			return yes(pendingStopped)
 		}
@@ -162,7 +173,9 @@ func naive(s fsm.MirrorState, e fsm.MirrorEvent, p fsm.Policy) (link.MirrorStatu
 			return skip()
 		case st != pendingStopped, p.CompleteReports && len(e.Offsets) == 0:
 			return no()
-		case s.Verb == fsm.FailingOver, has(fsm.CaughtUp|fsm.Synced) && !has(fsm.GroupActive):
+		case reversing && flawed:
+			return yes(active)
+		case s.Verb == fsm.FailingOver, has(fsm.CaughtUp|fsm.Synced) && !has(fsm.GroupActive) && !lost:
 			return yes(stopped)
 		}
 		return no()
@@ -185,6 +198,9 @@ func naive(s fsm.MirrorState, e fsm.MirrorEvent, p fsm.Policy) (link.MirrorStatu
 		}
 		return no()
 	case fsm.EventStalled:
+		if flawed && (st == sync || st == pendingStopped && reversing) {
+			return yes(active)
+		}
 		if fsm.Category(st) == link.CategoryPending {
 			return yes(st)
 		}

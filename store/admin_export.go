@@ -99,26 +99,85 @@ type exportReason struct {
 }
 
 type exportCopy struct {
-	FirstOffsets       []int64 `json:"first_offsets,omitempty"`
-	HadRecords         bool    `json:"had_records,omitempty"`
-	CaughtUp           int64   `json:"caught_up_ms,omitempty"`
-	Loss               string  `json:"loss,omitempty"`
-	Compacted          bool    `json:"compacted,omitempty"`
-	TombstoneRetention int64   `json:"tombstone_retention_ns,omitempty"` // the decoder of Import rejects a time.Duration
+	FirstOffsets       []int64       `json:"first_offsets,omitempty"`
+	HadRecords         bool          `json:"had_records,omitempty"`
+	CaughtUp           int64         `json:"caught_up_ms,omitempty"`
+	Loss               string        `json:"loss,omitempty"`
+	Compacted          bool          `json:"compacted,omitempty"`
+	TombstoneRetention int64         `json:"tombstone_retention_ns,omitempty"` // the decoder of Import rejects a time.Duration
+	Losses             *exportLosses `json:"losses,omitempty"`
+}
+
+type exportLosses struct {
+	List      []exportLoss `json:"list,omitempty"`
+	Suspicion string       `json:"suspicion,omitempty"`
+	Other     string       `json:"other,omitempty"`
+	Permanent string       `json:"permanent,omitempty"`
+	Found     exportEnds   `json:"found,omitzero"`
+	Accepted  exportEnds   `json:"accepted,omitzero"`
+	Passed    exportLoss   `json:"passed,omitzero"`
+	PassedAt  int64        `json:"passed_ms,omitempty"`
+}
+
+// exportLoss is a [Loss] with the names of its members.
+type exportLoss struct {
+	Kind      link.LossKind `json:"kind,omitempty"`
+	Partition int           `json:"partition"`
+	From      int64         `json:"from"`
+	To        int64         `json:"to"`
+	Count     int64         `json:"count,omitempty"`
+	Skipping  bool          `json:"skipping,omitempty"`
+}
+
+type exportEnds struct {
+	Offsets []int64 `json:"offsets,omitempty"`
+	At      int64   `json:"at_ms,omitempty"`
+}
+
+func toExportLosses(l *Losses) *exportLosses {
+	if l == nil {
+		return nil
+	}
+	e := &exportLosses{
+		Suspicion: l.Suspicion, Other: l.Other, Permanent: l.Permanent, Passed: exportLoss(l.Passed), PassedAt: millis(l.PassedAt),
+		Found: exportEnds{l.Found.Offsets, millis(l.Found.At)}, Accepted: exportEnds{l.Accepted.Offsets, millis(l.Accepted.At)},
+	}
+	for _, loss := range l.List {
+		e.List = append(e.List, exportLoss(loss))
+	}
+	return e
+}
+
+func (e *exportLosses) losses() *Losses {
+	if e == nil {
+		return nil
+	}
+	l := &Losses{
+		Suspicion: e.Suspicion, Other: e.Other, Permanent: e.Permanent, Passed: Loss(e.Passed), PassedAt: timeOf(e.PassedAt),
+		Found: SourceEnds{e.Found.Offsets, timeOf(e.Found.At)}, Accepted: SourceEnds{e.Accepted.Offsets, timeOf(e.Accepted.At)},
+	}
+	for _, loss := range e.List {
+		l.List = append(l.List, Loss(loss))
+	}
+	return l.asStored()
 }
 
 func toExportCopy(s *CopyState) exportCopy {
 	return exportCopy{
-		FirstOffsets: s.FirstOffsets, HadRecords: s.HadRecords, Loss: s.Loss,
+		FirstOffsets: s.FirstOffsets, HadRecords: s.HadRecords, Loss: s.Loss, Losses: toExportLosses(s.Losses),
 		CaughtUp: millis(s.CaughtUp), Compacted: s.Compacted, TombstoneRetention: s.TombstoneRetention.Nanoseconds(),
 	}
 }
 
 func (e *exportCopy) state() CopyState {
-	return CopyState{
-		FirstOffsets: e.FirstOffsets, HadRecords: e.HadRecords, Loss: reportedText(e.Loss),
+	s := CopyState{
+		FirstOffsets: e.FirstOffsets, HadRecords: e.HadRecords, Loss: reportedText(e.Loss), Losses: e.Losses.losses(),
 		CaughtUp: timeOf(e.CaughtUp), Compacted: e.Compacted, TombstoneRetention: time.Duration(e.TombstoneRetention),
 	}
+	if s.Loss == "" && s.Losses.isOpen() { // the document was edited
+		s.Loss = reportedText(s.Losses.openText())
+	}
+	return s
 }
 
 // exportState is a [fsm.MirrorState] with the names of its members.

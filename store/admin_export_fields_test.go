@@ -16,6 +16,9 @@ func setFields(v reflect.Value) {
 	case !v.CanSet(), v.Kind() == reflect.Map: // only answers have maps, for unknown members
 	case v.Type() == reflect.TypeFor[time.Time]():
 		v.Set(reflect.ValueOf(timeOf(1000)))
+	case v.Kind() == reflect.Pointer:
+		v.Set(reflect.New(v.Type().Elem()))
+		setFields(v.Elem())
 	case v.Kind() == reflect.Struct:
 		for i := range v.NumField() {
 			setFields(v.Field(i))

@@ -171,7 +171,7 @@ func (c *Cluster) checkImport(ctx context.Context, doc *importDoc) error {
 			return wrong("has an invalid state")
 		case isLive(m.State.Status) && m.Topic != l.Prefix+m.SourceTopic:
 			return wrong("must have the name of its source topic, with the link's prefix before it")
-		case (m.missing > 0) != (m.dueAt > 0), m.missing < 0, m.dueAt < 0, !validOrUnknownOffsets(m.Copy.FirstOffsets), bad != nil:
+		case (m.missing > 0) != (m.dueAt > 0), m.missing < 0, m.dueAt < 0, !validOrUnknownOffsets(m.Copy.FirstOffsets), !m.Copy.Losses.isValid(), bad != nil:
 			return wrong("has a bad number")
 		case checkConfigSize(m.Configs, maxMirrorConfigs) != nil, len(record) > maxRecord:
 			return wrong("is too large")

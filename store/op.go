@@ -33,7 +33,7 @@ func actorOf(ctx context.Context) string {
 // rejection does not reveal whether something exists. An alter request is checked once
 // without a topic, for whether the verb may be used on the link at all, and then once
 // for each topic. A list of the mirrors of all links is checked once, without a link.
-// Only operations are checked: not the calls of the host, of peers and of
+// Only operations and [Cluster.AcceptLoss] are checked: not the calls of the host, of peers and of
 // administration.
 type Authorizer interface {
 	// Authorize returns an error to reject the action. The caller gets a [*Refusal] that matches
@@ -105,6 +105,10 @@ func (c *Cluster) admit(ctx context.Context, a Action) error {
 	if _, verb := a.Operation.Verb(); !verb || a.Topic != "" { // a verb counts for each of its topics
 		c.requested(ctx, a.Operation)
 	}
+	return c.authorize(ctx, a)
+}
+
+func (c *Cluster) authorize(ctx context.Context, a Action) error {
 	if c.opts.Authorizer == nil {
 		return nil
 	}

@@ -42,6 +42,8 @@ var rejections = map[link.Code]rejection{
 	codes.UnknownState:     {400, codeBadRequest, false},
 	codes.UnknownEvent:     {400, codeBadRequest, false},
 	codes.StaleRequest:     {400, codeBadRequest, false},
+	codes.OpenLoss:         {400, codeBadRequest, false},
+	codes.AcceptedLoss:     {400, codeBadRequest, false},
 	codes.NotConfigured:    {400, codeBadRequest, false},
 	codes.IncompleteReport: {400, codeBadRequest, false},
 

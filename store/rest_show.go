@@ -6,7 +6,6 @@ import (
 	"errors"
 	"net/url"
 	"slices"
-	"strings"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
@@ -199,7 +198,7 @@ func (c *Cluster) showMirror(ctx context.Context, b *body, linkName, topic strin
 // storedReasons returns why a mirror topic does not advance, and which records it lacks. It is not nil.
 func (c *Cluster) storedReasons(m *Mirror) []link.LinkTaskError {
 	reasons := []link.LinkTaskError{}
-	if code := cmp.Or(m.State.Transition, m.Reason.ErrorCode); code != "" && code != link.TaskNoError {
+	if code := cmp.Or(m.State.Transition, m.Reason.ErrorCode); code != "" && code != link.TaskNoError && !m.hasReasonOfLoss(&m.Copy) {
 		message := "The mirror topic stays " + string(m.State.Status) + ": "
 		if m.State.Status == link.MirrorActive && m.Reason.ErrorCode != "" {
 			message = "The mirror topic is not up to date: "
@@ -210,11 +209,7 @@ func (c *Cluster) storedReasons(m *Mirror) []link.LinkTaskError {
 		}
 		reasons = append(reasons, link.LinkTaskError{ErrorCode: code, ErrorMessage: message})
 	}
-
-	if loss := m.Copy.Loss; loss != "" && !strings.Contains(m.Reason.ErrorMessage, loss) {
-		reasons = append(reasons, link.LinkTaskError{ErrorCode: link.TaskErrorUnknown, ErrorMessage: "The mirror topic is incomplete: " + loss + "."})
-	}
-	return reasons
+	return append(reasons, c.lossReasons(m)...)
 }
 
 // textOfReason explains a reason that was stored without a text.

@@ -20,6 +20,7 @@ func TestTheAPIExplainsWhyATopicWaits(t *testing.T) {
 			s.must(s.ReportReason(s.t.Context(), s.anyDuty(), link.LinkTaskError{ErrorCode: code, ErrorMessage: text}))
 		}
 	}
+	const wayOut = " Accept the loss on the server, request a failover, or delete the mirror topic and create it again."
 	slow := reason(link.TaskInternalError, "a slow disk")
 	loss := func(s *scripted) { s.must(s.ReportCopy(s.t.Context(), s.anyDuty(), store.CopyState{Loss: "a gap"})) }
 	failedProbe := func(s *scripted) {
@@ -44,8 +45,8 @@ func TestTheAPIExplainsWhyATopicWaits(t *testing.T) {
 		"NO_ERROR":                        {steps{reversing, reason(link.TaskNoError, "")}, nil},
 		"an active topic":                 {steps{active, slow}, []string{"is not up to date: a slow disk."}},
 		"a reason of an earlier status":   {steps{active, slow, failover}, nil},
-		"a loss":                          {steps{active, loss}, []string{"is incomplete: a gap."}},
-		"a loss that the reason names":    {steps{active, loss, reason(link.TaskInternalError, "a gap")}, []string{"is not up to date: a gap."}},
+		"a loss":                          {steps{active, loss}, []string{"is incomplete: a gap." + wayOut}},
+		"a loss that the reason names":    {steps{active, loss, reason(link.TaskInternalError, "a gap")}, []string{"is incomplete: a gap." + wayOut}},
 		"a reversal":                      {steps{reversing, slow}, []string{"stays PENDING_SYNCHRONIZE: a slow disk." + pause}},
 		"a reason without a text":         {steps{reversing, reason(link.TaskInternalError, "")}, []string{": INTERNAL_ERROR." + pause}},
 		"a rejected reversal":             {steps{reversing, reason(link.TaskInvalidRequest, "")}, []string{"loaded from a backup." + pause}},

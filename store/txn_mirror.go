@@ -3,11 +3,13 @@ package store
 import (
 	"context"
 	"errors"
+	"fmt"
 	"math"
 	"slices"
 	"sync"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/codes"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store/internal/roster"
 	"github.com/clusterlink-go/clusterlink/store/kv"
@@ -83,7 +85,7 @@ func (c *Cluster) byLinkID(id link.ID, topic string) linkFinder {
 }
 
 // foundByStore are the facts that no report of a host can claim. Only the decide of [Cluster.onTopic] sets them.
-const foundByStore = fsm.Unconfirmed | fsm.PeerReleased | fsm.SourceAhead | fsm.Diverged
+const foundByStore = fsm.Unconfirmed | fsm.PeerReleased | fsm.SourceAhead | fsm.Diverged | fsm.LossOpen | fsm.LossAccepted
 
 // onTopic calls decide with an event and the records of its topic, and again if others
 // change them meanwhile. decide calls [Cluster.step] unless there is nothing to do, and
@@ -126,6 +128,7 @@ func (c *Cluster) step(ctx context.Context, a *topicChange) (Mirror, error) {
 func (c *Cluster) applyEvent(ctx context.Context, a *topicChange) (changed bool, err error) {
 	before, m := a.after.State, &a.after
 	a.seen.Diverged = hasDiverged(&m.Mirror)
+	a.seen.Loss = m.Copy.LossKind()
 	e := fsm.DeriveMirrorEvent(a.event, before, a.link.State, a.link.halfConfig(), a.seen)
 	if sequencesUsedUp(&before, &e) {
 		return false, refuse(ErrLimit, "Topic '%s' has no sequence numbers left, so it can't be reversed. Delete the cluster link on both clusters and create it again.", m.Topic)
@@ -141,12 +144,7 @@ func (c *Cluster) applyEvent(ctx context.Context, a *topicChange) (changed bool,
 	m.State, verdict = fsm.StepMirror(m.State, e, policy)
 	next := m.State
 	if !verdict.Accepted() {
-		err := verdict.Err(fsm.Mirror(), a.event.Name)
-		return false, (&Refusal{Kind: err, Message: verdict.Message(m.Topic, a.link.Name)}).complete()
-	}
-
-	if next.Status == link.MirrorPendingSynchronize && before.Status == link.MirrorActive && m.Copy.Loss != "" {
-		return false, badRequest("Topic '%s' can't be reversed, because it is incomplete: %s. Request a failover to accept that, or delete the mirror topic and create it again.", m.Topic, m.Copy.Loss)
+		return false, a.refusal(&verdict)
 	}
 
 	if !needsSource(next) || a.event.Name == fsm.EventSourceBack && !a.event.Facts.Has(fsm.SourceAhead) {
@@ -169,6 +167,16 @@ func (c *Cluster) applyEvent(ctx context.Context, a *topicChange) (changed bool,
 	}
 	same := sameState(before, next) && m.Partitions == a.before.Partitions && m.TopicID == a.before.TopicID && m.missing == a.before.missing
 	return !same, nil
+}
+
+// refusal returns the error of an event that the machine has rejected.
+func (a *topicChange) refusal(v *fsm.Verdict) error {
+	r := (&Refusal{Kind: v.Err(fsm.Mirror(), a.event.Name), Message: v.Message(a.after.Topic, a.link.Name)}).complete()
+	if v.Code == codes.OpenLoss {
+		r.Message = fmt.Sprintf("%s: %s Its loss: %s.", a.seen.Loss, r.Message, a.after.Copy.Loss)
+		r.Kind = fmt.Errorf("%w: %w", r.Kind, ErrInvalidRequest) // programs have matched that for a reversal
+	}
+	return r
 }
 
 // sequencesUsedUp reports whether there is no sequence number left for a reverse. One number is reserved for

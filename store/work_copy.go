@@ -10,6 +10,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/internal/text"
 	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store/kv"
 )
 
 // CopyState is the knowledge about a mirror topic's records that its log does not show, and that must survive a
@@ -26,8 +27,11 @@ type CopyState struct {
 	CaughtUp           time.Time
 	Compacted          bool
 	TombstoneRetention time.Duration
-	// Loss describes records or deletions that were never copied. It is empty if none are known.
+	// Loss has a text exactly while a proved or suspected loss is open. [Cluster.ReportCopy] derives it from Losses. Any
+	// other text is such a loss too, which only [Cluster.AcceptLoss] or a report without the text ends.
 	Loss string
+	// Losses is nil unless a loss with offsets was found, or one was accepted.
+	Losses *Losses
 }
 
 // These names of [WatchEvent] are not events of the machine: the state stays as it is.
@@ -40,9 +44,10 @@ const (
 // maxReportedText is the number of bytes to which the text of a report is cut.
 const maxReportedText = 1000
 
-// ReportCopy stores [Mirror].Copy for the topic of a duty that copies records. Its errors are those of [Cluster.Done].
+// ReportCopy stores [Mirror].Copy for the topic of a duty that copies records. A proved or suspected loss gives up a reversal
+// that is under way. The errors are those of [Cluster.Done].
 func (c *Cluster) ReportCopy(ctx context.Context, d Duty, s CopyState) (Mirror, error) {
-	if !validOrUnknownOffsets(s.FirstOffsets) {
+	if !validOrUnknownOffsets(s.FirstOffsets) || !s.Losses.isValid() {
 		return Mirror{}, badRequest("Topic '%s' has an offset that no topic can have.", d.Topic)
 	}
 	s.FirstOffsets = slices.Clone(s.FirstOffsets)
@@ -50,13 +55,45 @@ func (c *Cluster) ReportCopy(ctx context.Context, d Duty, s CopyState) (Mirror, 
 	s.Loss = reportedText(s.Loss)
 
 	return c.reportAbout(ctx, &d, fsm.MirrorEvent{Name: eventCopyReported}, func(a *topicChange) (changed bool, _ error) {
-		if !hasCopy(&a.after.State) {
-			return false, badRequest("Topic '%s' is %s, so it copies no records.", d.Topic, a.after.Status)
+		m := &a.after
+		if !hasCopy(&m.State) {
+			return false, badRequest("Topic '%s' is %s, so it copies no records.", d.Topic, m.Status)
 		}
-		old := a.after.encode()
-		a.after.Copy = s
-		return !bytes.Equal(old, a.after.encode()), nil
+		old := m.encode()
+		m.Copy = s
+		m.Copy.Losses = s.Losses.asStored()
+		m.Copy.setLossText(&a.before.Copy)
+
+		givesUp := isReversing(&m.State) && m.Copy.LossKind().HoldsUp(link.ReverseAndStart)
+		endsWait := m.State.Verb == fsm.Promoting && m.Copy.Loss == "" && m.hasReasonOfLoss(&a.before.Copy)
+		if givesUp || endsWait {
+			a.event = stalled("")
+			if _, err := c.applyEvent(ctx, a); err != nil {
+				return false, err
+			}
+		}
+		return !bytes.Equal(old, m.encode()), nil
 	})
+}
+
+// hasReasonOfLoss reports whether the stored reason is an open loss of s.
+func (m *Mirror) hasReasonOfLoss(s *CopyState) bool {
+	message := m.Reason.ErrorMessage
+	return s.Loss != "" && (link.LossOf(message) != "" || strings.Contains(message, s.Loss))
+}
+
+// renewCaughtUp raises [CopyState].CaughtUp of a topic that still has this revision.
+func (c *Cluster) renewCaughtUp(ctx context.Context, linkName, topic string, revision kv.Revision, at time.Time) error {
+	d := Duty{Link: linkName, Topic: topic, Revision: revision}
+	_, err := c.reportAbout(ctx, &d, fsm.MirrorEvent{Name: eventCopyReported}, func(a *topicChange) (changed bool, _ error) {
+		s := &a.after.Copy
+		if !s.Compacted || millis(at) <= millis(s.CaughtUp) {
+			return false, nil
+		}
+		s.CaughtUp = timeOf(millis(at))
+		return true, nil
+	})
+	return err
 }
 
 // ReportReason stores why the topic of a duty does not advance, for users of the API: why an ACTIVE topic copies
@@ -72,8 +109,8 @@ func (c *Cluster) ReportReason(ctx context.Context, d Duty, reason link.LinkTask
 		old, next := a.after.Reason, link.LinkTaskError{ErrorCode: code, ErrorMessage: message}
 		if a.after.State.Status == link.MirrorActive {
 			a.event.Name = eventReasonReported
-		} else if changed, err = c.applyEvent(ctx, a); message == "" {
-			next = link.LinkTaskError{} // State.Transition has the code
+		} else if changed, err = c.applyEvent(ctx, a); message == "" || a.after.State.Transition == "" {
+			next = link.LinkTaskError{} // State.Transition has the code, unless a loss has given a reversal up
 		}
 
 		a.after.Reason = next
@@ -186,7 +223,11 @@ func copyFields(c *codec, tag uint64, m *Mirror) {
 		of = sequence
 	}
 	countField(c, tag, &of, 1<<32)
-	numbersField(c, tag+1, &s.FirstOffsets)
+	if c.writing {
+		numbersField(c, tag+1, new(withTripwire(m)))
+	} else {
+		numbersField(c, tag+1, &s.FirstOffsets)
+	}
 	flagField(c, tag+2, &s.HadRecords)
 	timeField(c, tag+3, &s.CaughtUp)
 	textField(c, tag+4, &s.Loss)

@@ -3,10 +3,12 @@ package store
 import (
 	"context"
 	"iter"
+	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store/internal/hostcall"
+	"github.com/clusterlink-go/clusterlink/store/kv"
 )
 
 // hostSeam implements Store of package store/internal/seam, which describes the methods.
@@ -50,6 +52,10 @@ func (s hostSeam) AutoCreateMirror(ctx context.Context, l *Link, sourceTopic str
 
 func (s hostSeam) AdoptSequence(ctx context.Context, m *Mirror, sequence uint32) (Mirror, error) {
 	return s.c.adoptSequence(ctx, m.Link, m.Topic, sequence, &WriteOptions{IfRevision: m.Revision})
+}
+
+func (s hostSeam) RenewCaughtUp(ctx context.Context, linkName, topic string, revision kv.Revision, at time.Time) error {
+	return s.c.renewCaughtUp(ctx, linkName, topic, revision, at)
 }
 
 func (s hostSeam) WithPeer(ctx context.Context, l *Link, ask func(Peer) error) error {

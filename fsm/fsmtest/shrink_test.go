@@ -11,7 +11,7 @@ import (
 func TestFailureHasOnlyTheFactsThatMatter(t *testing.T) {
 	wantComplaint(t, fsm.Mirror(), fsmtest.MirrorTarget(func(s fsm.MirrorState, e fsm.MirrorEvent, p fsm.Policy) (fsm.MirrorState, fsm.Verdict) {
 		next, verdict := fsm.StepMirror(s, e, p)
-		if e.Name == fsm.EventPause && next.Status == link.MirrorPaused && e.Facts.Has(fsm.RemoteDown) && e.Pause {
+		if e.Name == fsm.EventPause && s.Status == link.MirrorActive && e.Facts.Has(fsm.RemoteDown) && e.Pause {
 			next.Attempt = 77
 		}
 		return next, verdict

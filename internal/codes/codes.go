@@ -123,6 +123,8 @@ const (
 	StaleRequest     = "stale-request"
 	IncompleteReport = "incomplete-report"
 	NotCaughtUp      = "not-caught-up"
+	OpenLoss         = "open-loss"
+	AcceptedLoss     = "accepted-loss"
 	NotSynced        = "not-synced"
 	GroupInUse       = "group-in-use"
 	LinkExists       = "link-exists"

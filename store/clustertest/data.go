@@ -13,9 +13,9 @@ import (
 )
 
 // fetch copies the records that a mirror topic lacks. Like a Fetch under host.Run, it begins again after it has stored
-// the state of the copying or, with Kafka's logs, new partitions.
+// the state of the copying or, with Kafka's logs, has stored new partitions or skipped a hole.
 func (s *stepper) fetch(ctx context.Context, h *half, m *mirror, d store.Duty) error {
-	for range 3 {
+	for range 5 {
 		again, err := s.fetchOnce(ctx, h, m, &d)
 		if err != nil || !again {
 			return err
@@ -62,12 +62,13 @@ func (s *stepper) fetchOnce(ctx context.Context, h *half, m *mirror, d *store.Du
 			return cmp.Or(string(e.Error), string(e.Name)), s.report(ctx, *d, e)
 		case got.state != nil:
 			again = true
-			_, err := s.n.store.ReportCopy(ctx, *d, *got.state)
-			return cmp.Or(got.state.Loss, "begins"), ignoreOutdated(err)
+			stored, err := s.n.store.ReportCopy(ctx, *d, *got.state)
+			return describeCopy(&stored.Copy), ignoreOutdated(err)
 		case explains:
 			reason, err := s.reportReason(ctx, m, *d, got.obstacle)
 			return cmp.Or(reason, recordCount(got.records)), err
 		}
+		again = got.skips
 		return recordCount(got.records), nil
 	})
 	if !again || s.changes == before {
@@ -80,6 +81,17 @@ func (s *stepper) fetchOnce(ctx context.Context, h *half, m *mirror, d *store.Du
 		d.Revision = m.Revision
 	}
 	return fsm.Fetching(m.State.Status) && m.State.Verb != fsm.FailingOver, err
+}
+
+// describeCopy returns the detail of an action that has stored the state of a copy.
+func describeCopy(s *store.CopyState) string {
+	switch {
+	case s.Losses == nil || s.Loss != "":
+		return cmp.Or(s.Loss, "begins")
+	case logcheck.IsSkipping(s):
+		return "skips removed records"
+	}
+	return fmt.Sprint(recordCount(s.Losses.Passed.Count), " passed")
 }
 
 // sourceGone is the event that copyRecords returns if there is no source topic. It is not an event
@@ -182,19 +194,10 @@ type shortfall struct {
 	groups bool
 	// reason is nil unless something keeps the records from being copied.
 	reason *logcheck.Reason
-	// lost is set if a reversal must fail, because the topic lacks records for good.
-	lost bool
 }
 
 // holdsUp reports whether the log keeps a verb from ending.
-func (b shortfall) holdsUp() bool { return b.records || b.reason != nil || b.lost }
-
-func (s *stepper) reportShortfall(ctx context.Context, m *mirror, d store.Duty, b shortfall) (string, error) {
-	if b.lost {
-		return string(link.MirrorErrorUnknown), s.report(ctx, d, failure(link.MirrorErrorUnknown))
-	}
-	return s.reportReason(ctx, m, d, b.reason)
-}
+func (b shortfall) holdsUp() bool { return b.records || b.reason != nil }
 
 // behind compares a mirror topic with its source, if the source can be reached.
 func (s *stepper) behind(h *half, m *mirror) shortfall {
@@ -240,17 +243,17 @@ func (h *half) decide(m *mirror, logs logcheck.Logs) shortfall {
 	switch held := logcheck.Decide(&c); {
 	case held == nil:
 		return shortfall{}
-	case held.Cause == logcheck.ShortCopy: // unlike a Drain, a step may copy only a part
+	case held.Cause == logcheck.ShortCopy, held.Cause == logcheck.Skipping: // unlike a Drain, a step may copy only a part
 		return shortfall{records: true}
 	default:
-		return shortfall{reason: held.Reason, lost: held.Effect == logcheck.GivesUp}
+		return shortfall{reason: held.Reason}
 	}
 }
 
 // synchronize reports that a reverse has caught up with its fenced source.
 func (s *stepper) synchronize(ctx context.Context, h *half, m *mirror, d store.Duty) (string, error) {
 	if b := s.behind(h, m); b.holdsUp() {
-		return s.reportShortfall(ctx, m, d, b)
+		return s.reportReason(ctx, m, d, b.reason)
 	}
 	return "", s.report(ctx, d, fsm.MirrorEvent{Name: fsm.EventSynchronized, Facts: fsm.CaughtUp})
 }
@@ -261,7 +264,7 @@ func (s *stepper) synchronize(ctx context.Context, h *half, m *mirror, d store.D
 func (s *stepper) drain(ctx context.Context, h *half, m *mirror, d store.Duty) (string, error) {
 	b := s.behind(h, m)
 	if b.holdsUp() {
-		return s.reportShortfall(ctx, m, d, b)
+		return s.reportReason(ctx, m, d, b.reason)
 	}
 	s.w.mu.Lock()
 	reverse := linktask.WaitsForSourceGroups(m.State.Verb)

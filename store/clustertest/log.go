@@ -14,9 +14,9 @@ import (
 //   - [World.Append] writes keys, tombstones and transactions. [World.DeleteRecords], [World.ElectUnclean] and
 //     [World.SetLeader] change a partition, and [World.Logs] shows it.
 //   - Links decide like Run of package store/host. A mirror topic begins where its source begins, and fails if
-//     that has diverged. Records that were never copied, tombstones that it may have missed, an open transaction
-//     and a partition without a leader are shown as its reason, and keep a promotion waiting. A topic that lacks
-//     records for good can't be reversed. A failover aborts open transactions. A restore copies again what it can't cut
+//     that has diverged. An open transaction and a partition without a leader are shown as its reason, and keep a promotion
+//     waiting. A hole, or tombstones that it may have missed, hold up promotions and reversals until the hole has passed or
+//     [World.AcceptLoss] is called. A failover aborts open transactions. A restore copies again what it can't cut
 //     safely. A lag that is not known is absent.
 func (w *World) UseKafkaLogs() {
 	w.mu.Lock()
@@ -176,6 +176,19 @@ func (w *World) SetLeader(cluster, name string, index int, present bool) error {
 		p.Leaderless = !present
 		return nil
 	})
+}
+
+// AcceptLoss is [store.Cluster.AcceptLoss] for the losses that a mirror topic has now.
+func (w *World) AcceptLoss(ctx context.Context, cluster, name string) error {
+	n, err := w.node(cluster)
+	if err != nil {
+		return err
+	}
+	m, err := n.store.FindMirror(ctx, name)
+	if err == nil {
+		_, err = n.store.AcceptLoss(ctx, m.Link, name, m.Revision)
+	}
+	return err
 }
 
 // changeLog is changeTopic for a partition of Kafka's logs.

@@ -46,6 +46,33 @@ func (w *World) compare(source, local *topic) logcheck.Logs {
 	return logcheck.New(theirs, ours)
 }
 
+// mismatch returns why the source can't be the topic that was copied, or "". Simulated logs keep their epochs through
+// compaction, so a lower one is always a cut; like a host, the simulator notices it only if a record differs.
+func mismatch(logs *logcheck.Logs, source, local *topic) link.MirrorError {
+	why, _ := logs.Mismatch("")
+	if why != "" || logs.LowerEpoch() == nil {
+		return why
+	}
+	for i := range min(len(source.Partitions), len(local.Partitions)) {
+		if p := &local.Partitions[i]; !p.Leaderless && !source.Partitions[i].Leaderless && p.differsFrom(&source.Partitions[i]) {
+			return link.MirrorUnexpectedTruncation
+		}
+	}
+	return ""
+}
+
+// differsFrom reports whether two logs have different records at an offset.
+func (p *partition) differsFrom(other *partition) bool {
+	for offset := max(p.Start, other.Start); offset < min(p.end(), other.end()); {
+		a, b := &p.Runs[p.runAt(offset)], &other.Runs[other.runAt(offset)]
+		if a.Kind != Gap && b.Kind != Gap && a.Writer != b.Writer {
+			return true
+		}
+		offset = min(a.End, b.End)
+	}
+	return false
+}
+
 func epoch(writer uint64) int32 { return int32(writer & math.MaxInt32) }
 
 // endOfEpoch is Kafka's OffsetForLeaderEpoch. For an epoch that the log does not have, it returns the one before it,
@@ -100,6 +127,8 @@ type fetched struct {
 	// event or state must be stored before anything more is copied.
 	event fsm.MirrorEvent
 	state *store.CopyState
+	// skips is set if the topic has advanced over a hole, whose kind the next attempt finds.
+	skips bool
 	// obstacle keeps the topic from being up to date.
 	obstacle *logcheck.Reason
 }
@@ -111,7 +140,7 @@ func (w *World) copyLog(h *half, m *mirror, source, local *topic) fetched {
 	}
 	local.Copied, local.Writer = true, 0
 	logs := w.compare(source, local)
-	if why, _ := logs.Mismatch(""); why != "" {
+	if why := mismatch(&logs, source, local); why != "" {
 		return fetched{event: failure(why)}
 	}
 	if more := len(source.Partitions) - len(local.Partitions); more > 0 {
@@ -126,13 +155,13 @@ func (w *World) copyLog(h *half, m *mirror, source, local *topic) fetched {
 	}
 
 	m.fetchedFrom = source.ID
-	state := w.copyState(&logs, m, source, local)
-	if state.Loss != m.Copy.Loss || !slices.Equal(state.FirstOffsets, m.Copy.FirstOffsets) {
+	follows := logcheck.FollowsStart(&h.Link, &m.Mirror)
+	state := w.copyState(&logs, m, source, local, follows)
+	if state.Losses != m.Copy.Losses || !slices.Equal(state.FirstOffsets, m.Copy.FirstOffsets) {
 		return fetched{state: &state}
 	}
 
-	follows := logcheck.FollowsStart(&h.Link, &m.Mirror)
-	var got fetched
+	got := fetched{skips: logcheck.IsSkipping(&state)}
 	if held := logcheck.Decide(&logcheck.Case{Logs: logs, Copy: state, FollowsStart: follows}); held != nil {
 		got.obstacle = held.Reason
 	}
@@ -158,7 +187,7 @@ func (w *World) copyLog(h *half, m *mirror, source, local *topic) fetched {
 }
 
 // copyState returns where the copying begins, and what it has missed or is about to.
-func (w *World) copyState(logs *logcheck.Logs, m *mirror, source, local *topic) store.CopyState {
+func (w *World) copyState(logs *logcheck.Logs, m *mirror, source, local *topic, followsStart bool) store.CopyState {
 	state := m.Copy
 	if state.FirstOffsets == nil {
 		local.Progress = logcheck.Progress{}
@@ -166,17 +195,14 @@ func (w *World) copyState(logs *logcheck.Logs, m *mirror, source, local *topic) 
 	if !logcheck.HasBegun(&state) {
 		state = logs.Begin(state, nil) // applySpec has moved the starts
 	}
-	state.Loss = cmp.Or(state.Loss, logs.Missed(&state))
 
-	local.Progress.Note(logs, &state, w.now)
-	missed := local.Progress.MissedAtGap(w.now)
-	if state.Loss != "" || missed == "" {
-		return state
-	}
+	local.Progress.Note(logs, &state, followsStart, w.now)
+	state.Losses = local.Progress.NoteHoles(logs, &state, followsStart)
 	for i := range local.Partitions {
 		_, next := logs.Position(i, &state, false)
 		if next != store.UnknownOffset && source.Partitions[i].hasGapFrom(next) {
-			state.Loss = missed
+			state.Losses = local.Progress.SuspectAtGap(&state, w.now)
+			break
 		}
 	}
 	return state
@@ -189,7 +215,7 @@ func (p *partition) hasGapFrom(offset int64) bool {
 // logShortfall is the result of [stepper.behind] for Kafka's logs. The caller must hold the lock.
 func (w *World) logShortfall(h *half, m *mirror, source, local *topic) shortfall {
 	logs := w.compare(source, local)
-	if why, _ := logs.Mismatch(""); why != "" || !m.hasSource(source) || len(local.Partitions) < len(source.Partitions) {
+	if mismatch(&logs, source, local) != "" || !m.hasSource(source) || len(local.Partitions) < len(source.Partitions) {
 		return shortfall{records: true} // the next fetch reports it
 	}
 	if local.AwaitsSpec {
@@ -257,7 +283,7 @@ func (n *node) logLags(h *half, m *mirror) []link.MirrorLag {
 		return nil
 	}
 	logs := n.w.compare(source, local)
-	if why, _ := logs.Mismatch(""); why != "" {
+	if mismatch(&logs, source, local) != "" {
 		return nil
 	}
 	return logs.Lags(nil, &m.Copy)

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/clustertest"
@@ -205,46 +206,86 @@ func TestCompactionEndsWithThatOfTheSource(t *testing.T) {
 	wantLog(t, w, "west", "0-3 a")
 }
 
+// afterAPause returns clusters whose paused mirror topic has missed a tombstone for an hour.
+func afterAPause(t *testing.T, ownRetention bool, configs ...string) *clustertest.T {
+	w := withKafkaLogs(t, configs...)
+	if ownRetention {
+		w.SetLinkConfig("west", "dr", "topic.config.sync.include", "cleanup.policy,max.message.bytes,message.timestamp.type,message.timestamp.difference.max.ms")
+		w.SetTopicConfig("east", "orders", "retention.ms", "600000")
+	}
+	w.Append("east", "orders", clustertest.Batch{Key: "a"})
+	w.Step()
+	w.Alter("west", "dr", "orders", link.Pause)
+	w.Append("east", "orders", clustertest.Batch{Key: "a", Tombstone: true})
+	w.Advance(time.Hour)
+	wantShown(t, w, link.MirrorPaused, "", "")
+	w.Restore(w.Snapshot())
+	return w
+}
+
 func TestIncompleteTopicIsNotPromoted(t *testing.T) {
 	for _, tt := range []struct {
-		name, reason, log string
-		configs           []string
+		name, reason string
+		ownRetention bool
+		configs      []string
 	}{
-		{"expired", "has removed the offsets 1 to 1 of partition 0", "empty at 2", []string{"retention.ms", "600000"}},
-		{"a missed tombstone", "it may have keys that the compacted source topic has deleted", "0-1 a, 1-2 gap", []string{"cleanup.policy", "compact", "delete.retention.ms", "600000"}},
+		{"a hole", "Lost: The mirror topic is incomplete: the source topic has removed the offsets 1 to 1 of partition 0", true, nil},
+		{"a missed tombstone", "Suspected: The mirror topic is incomplete: it may have keys", false, []string{"cleanup.policy", "compact", "delete.retention.ms", "600000"}},
 	} {
-		t.Run(tt.name, func(t *testing.T) {
-			w := withKafkaLogs(t, tt.configs...)
-			w.Append("east", "orders", clustertest.Batch{Key: "a"})
-			w.Step()
-			w.Alter("west", "dr", "orders", link.Pause)
-			w.Append("east", "orders", clustertest.Batch{Key: "a", Tombstone: true})
-			w.Advance(time.Hour)
-			wantShown(t, w, link.MirrorPaused, "", "")
-
-			w.Restore(w.Snapshot())
+		t.Run(tt.name+" is known", func(t *testing.T) {
+			w := afterAPause(t, tt.ownRetention, tt.configs...)
 			w.Alter("west", "dr", "orders", link.Resume)
 			w.Settle()
+			w.Restore(w.Snapshot())
 			wantShown(t, w, link.MirrorActive, tt.reason, "0:0")
+			if _, err := w.Cluster("west").AlterMirror(t.Context(), "dr", "orders", link.Promote, nil); !errors.Is(err, fsm.ErrRejected) {
+				t.Errorf("the promotion returns %v", err)
+			}
 
+			w.Alter("west", "dr", "orders", link.Failover)
+			w.Eventually("west", "orders", link.MirrorStopped)
+			wantLog(t, w, "west", "0-1 a, 1-2 gap")
+		})
+		t.Run(tt.name+" is found by the promotion", func(t *testing.T) {
+			w := afterAPause(t, tt.ownRetention, tt.configs...)
 			w.Alter("west", "dr", "orders", link.Promote)
 			w.Settle()
 			wantShown(t, w, link.MirrorPendingStopped, tt.reason, "0:0")
 
-			w.Alter("west", "dr", "orders", link.Failover)
+			w.AcceptLoss("west", "orders")
 			w.Eventually("west", "orders", link.MirrorStopped)
-			wantLog(t, w, "west", tt.log)
 		})
 	}
 }
 
-func TestLossFailsAReversal(t *testing.T) {
+func TestAPassedLossHoldsUpNothing(t *testing.T) {
+	for name, ownRetention := range map[string]bool{"at once": false, "by its own retention": true} {
+		t.Run(name, func(t *testing.T) {
+			w := afterAPause(t, ownRetention, map[bool][]string{false: {"retention.ms", "600000"}}[ownRetention]...)
+			w.Alter("west", "dr", "orders", link.Resume)
+			w.Step()
+			if ownRetention {
+				w.Advance(8 * 24 * time.Hour)
+				w.Settle()
+			}
+			wantShown(t, w, link.MirrorActive, "Passed: Consumers of the mirror topic have missed 1 offsets", "0:0")
+			w.Alter("west", "dr", "orders", link.ReverseAndStart)
+			w.Eventually("west", "orders", link.MirrorStopped)
+			wantLog(t, w, "west", "empty at 2")
+		})
+	}
+}
+
+func TestALossGivesAReversalUp(t *testing.T) {
 	w := withKafkaLogs(t)
+	w.SetLinkConfig("west", "dr", "topic.config.sync.include", "cleanup.policy,max.message.bytes,message.timestamp.type,message.timestamp.difference.max.ms")
+	w.Produce("east", "orders", 1)
+	w.Step()
 	w.Produce("east", "orders", 3)
 	w.DeleteRecords("east", "orders", 0, -1)
 	w.Alter("west", "dr", "orders", link.ReverseAndStart)
 	w.Settle()
-	wantShown(t, w, link.MirrorFailed, "has removed the offsets 0 to 2", "")
+	wantShown(t, w, link.MirrorActive, "has removed the offsets 1 to 3", "0:0")
 	w.Produce("east", "orders", 1)
 }
 

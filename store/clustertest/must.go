@@ -54,6 +54,12 @@ func (t *T) Produce(cluster, topic string, records int) {
 	t.must(t.World.Produce(t.tb.Context(), cluster, topic, records))
 }
 
+// AcceptLoss is [World.AcceptLoss].
+func (t *T) AcceptLoss(cluster, topic string) {
+	t.tb.Helper()
+	t.must(t.World.AcceptLoss(t.tb.Context(), cluster, topic))
+}
+
 // Append is [World.Append].
 func (t *T) Append(cluster, topic string, b Batch) {
 	t.tb.Helper()

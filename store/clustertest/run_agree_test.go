@@ -58,7 +58,7 @@ func TestLogsAgreeWithRun(t *testing.T) {
 		reached = append(reached, what.(string))
 	}
 	for _, want := range []string{
-		"promoted", "reversed", "PENDING_STOPPED: the source topic has removed", "PENDING_STOPPED: it may have keys", "PENDING_STOPPED: a transaction is open",
+		"promoted", "reversed", "loss: Lost", "loss: Passed", "loss: Accepted", "PENDING_STOPPED: Suspected: it may have keys", "PENDING_STOPPED: a transaction is open",
 		"PENDING_STOPPED: the offsets of partition", "PENDING_MIRROR: a transaction is open", "ACTIVE: the offsets of partition", "ACTIVE: the link may not read",
 		"FAILED: UNEXPECTED_TRUNCATION", "restored by a cut", "restored by a new copy",
 	} {
@@ -248,6 +248,7 @@ func (d *duel) addTopics(east, west *realServer, retention time.Duration, partit
 	for id, s := range map[string]*realServer{"east": east, "west": west} {
 		d.topics[id] = &realTopic{
 			id: id, name: d.name, server: s, changed: d.changed, compacted: d.compacted, retention: retention, realShared: shared, begun: map[int]bool{},
+			skipped: map[int]int64{},
 		}
 		s.topics[d.name] = d.topics[id]
 	}
@@ -428,6 +429,9 @@ func (d *duel) request() {
 	default:
 		verb = pick(d.rand, link.Failover, "", "")
 	}
+	if m, _ := d.w.Cluster(id).FindMirror(ctx, d.name); verb == "" && m.Copy.Loss != "" {
+		d.acceptLoss(id)
+	}
 	// These are races with two right results: a fence and the failure of the mirror topic; a cut and the cleaner.
 	reverses := verb == link.ReverseAndStart || verb == link.ReverseAndPause
 	if verb == "" || d.elected && reverses || d.endedTransaction && verb == link.TruncateAndRestore {
@@ -439,6 +443,21 @@ func (d *duel) request() {
 	_, err := d.topics[id].server.cluster.AlterMirror(ctx, d.link, d.name, verb, nil)
 	if withoutTimes(fmt.Sprint(err)) != withoutTimes(fmt.Sprint(simulated)) {
 		d.errorf("%s on %s: %v under Run, and %v in the simulator", verb, id, err, simulated)
+	}
+}
+
+func (d *duel) acceptLoss(id string) {
+	ctx, topic := d.t.Context(), d.topics[id]
+	topic.Lock()
+	topic.accepted = true
+	topic.Unlock()
+
+	simulated := d.w.World.AcceptLoss(ctx, id, d.name)
+	d.note("%s accepts the loss: %v", id, simulated)
+	m, err := topic.server.cluster.FindMirror(ctx, d.name)
+	must(d.t, err)
+	if _, err = topic.server.cluster.AcceptLoss(ctx, d.link, d.name, m.Revision); fmt.Sprint(err) != fmt.Sprint(simulated) {
+		d.errorf("%s accepts the loss: %v under Run, and %v in the simulator", id, err, simulated)
 	}
 }
 
@@ -497,6 +516,7 @@ func (d *duel) show(c *store.Cluster, logs []clustertest.Log) outcome {
 		s.Lags = append(s.Lags, data.MirrorLags...)
 	}
 	d.reach(fmt.Sprint(m.Status, ": ", m.State.Error, m.Reason.ErrorMessage))
+	d.reach("loss: " + string(m.Copy.LossKind()))
 	return s
 }
 
@@ -537,7 +557,7 @@ func (d *duel) changed(s *realTopic, e *store.WatchEvent) {
 	switch m := e.NewMirror; {
 	case m == nil:
 	case m.Writable():
-		s.skipped, s.begun, s.stopEnds = false, map[int]bool{}, nil
+		s.skipped, s.accepted, s.begun, s.stopEnds = map[int]int64{}, false, map[int]bool{}, nil
 	case m.State.Status == link.MirrorPendingRestore && m.State.StopOffsets[0] == s.other.logs[0].start && s.other.logs[0].end() > m.State.StopOffsets[0]:
 		d.reach("restored by a new copy")
 	case m.State.Status == link.MirrorPendingRestore && m.State.StopOffsets[0] > s.logs[0].start:
@@ -548,8 +568,8 @@ func (d *duel) changed(s *realTopic, e *store.WatchEvent) {
 // checkPromoted compares the records of a topic with those of its source. It uses none of the library's decisions.
 func (d *duel) checkPromoted(s *realTopic, m *store.Mirror) error {
 	switch {
-	case s.skipped:
-		return errors.New("it has skipped records")
+	case s.accepted && m.State.Verb == fsm.Promoting:
+		return nil
 	case len(s.logs) != len(s.other.logs):
 		return fmt.Errorf("it has %d of %d partitions", len(s.logs), len(s.other.logs))
 	}
@@ -559,6 +579,8 @@ func (d *duel) checkPromoted(s *realTopic, m *store.Mirror) error {
 		from := max(own.start, source.start)
 		open, _ := own.open()
 		switch {
+		case own.start < s.skipped[p]:
+			return fmt.Errorf("partition %d begins at %d, and has a hole before %d", p, own.start, s.skipped[p])
 		case own.end() != source.end():
 			return fmt.Errorf("partition %d ends at %d, and its source at %d", p, own.end(), source.end())
 		case own.start > source.start && d.spec == "earliest" && !d.ownRetention, own.start < source.start && !d.ownRetention && !m.Copy.HadRecords:

@@ -103,9 +103,11 @@ type realTopic struct {
 	wake       func()
 	// stopEnds is the result of Stop, until producers may write.
 	stopEnds []int64
-	// skipped is set if the end of a partition was moved after its copying had begun.
-	begun   map[int]bool
-	skipped bool
+	// skipped has the offset to which the end of a partition was last moved after its copying had begun. accepted is set if
+	// an operator has accepted a loss.
+	begun    map[int]bool
+	skipped  map[int]int64
+	accepted bool
 }
 
 // realShared is common to a topic of both servers. Its lock guards the fields of both from logs on.
@@ -222,7 +224,9 @@ func (t *realTopic) drain(ctx context.Context, job *host.Job) ([]int64, error) {
 		if at.Next == store.UnknownOffset {
 			continue
 		}
-		t.skipped = t.skipped || t.begun[p] && l.end() < at.Next
+		if t.begun[p] && l.end() < at.Next {
+			t.skipped[p] = at.Next
+		}
 		t.begun[p] = true
 
 		l.trim(at.Start)

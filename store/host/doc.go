@@ -34,8 +34,8 @@
 //
 // [Job.CheckGap] uses the shortest delete.retention.ms that the host has seen since the last complete copy, or the
 // present value if the host has seen no compaction since. Old gaps, such as those of a first copy, are no loss. The
-// time of the last complete copy is stored every quarter of delete.retention.ms, at most once a minute. So after a
-// restart, a shorter outage can count as a loss too.
+// time of the last complete copy is stored every quarter of delete.retention.ms, at most once a minute, and when Run
+// ends. So after a crash, a shorter outage can count as a suspected loss too.
 //
 // The host logs a warning when a copy meets a gap after a restart, or after more than 10 seconds without a description
 // of the source. Without [Options].ChecksGaps, that applies only to a compacted source.

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
-	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/scheduler"
 	"github.com/clusterlink-go/clusterlink/store/internal/logcheck"
@@ -32,19 +31,16 @@ func (d *duty) drain(ctx context.Context, job *Job) ([]int64, error) {
 	job.checks.mu.Lock()
 	c.Logs = job.checks.logs
 	job.checks.mu.Unlock()
-	draining := d.observed.lastDraining()
-	c.Targets = draining.targets
+	c.Targets = d.observed.lastDraining().targets
 
-	switch held := logcheck.Decide(&c); {
+	held := logcheck.Decide(&c)
+	switch lasted := d.observed.noteHoldUp(held); {
 	case held == nil:
 		return returned, nil
-	case held.Effect == logcheck.GivesUp:
-		return nil, Failed(link.MirrorErrorUnknown, held.Reason)
-	case held.Cause.Brief && time.Since(draining.began) < briefWait:
+	case held.Cause.Brief && lasted < briefWait:
 		return nil, fmt.Errorf("%w: %v", store.ErrNotYet, held.Reason)
-	default:
-		return nil, stalledBy(held.Reason)
 	}
+	return nil, stalledBy(held.Reason)
 }
 
 // warnOfGrowth is for a duty whose work is done. Nothing fences the source of a promotion, so only this warning tells of
@@ -61,6 +57,9 @@ type draining struct {
 	requested time.Time
 	began     time.Time
 	targets   logcheck.Targets
+	// cause is nil, or has held up each attempt since heldSince.
+	cause     *logcheck.Cause
+	heldSince time.Time
 }
 
 // beginDrain notes that an attempt to drain begins.
@@ -85,6 +84,23 @@ func (o *observation) noteTargets(source *store.TopicInfo) {
 	if o.draining != nil {
 		o.draining.targets.Note(source)
 	}
+}
+
+// noteHoldUp takes nil if nothing holds the verb up, and returns for how long the cause has.
+func (o *observation) noteHoldUp(held *logcheck.HoldUp) time.Duration {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+
+	d := o.draining
+	switch {
+	case d == nil:
+		return 0
+	case held == nil:
+		d.cause = nil
+	case held.Cause != d.cause:
+		d.cause, d.heldSince = held.Cause, time.Now()
+	}
+	return time.Since(d.heldSince)
 }
 
 // lastDraining returns the zero value if no verb drains the topic.

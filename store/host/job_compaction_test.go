@@ -99,7 +99,6 @@ func TestAGapShowsACompactionDuringAPause(t *testing.T) {
 			if c.cleans {
 				east.with(east.log(0).Compact)
 			}
-			west.alter(link.Resume)
 			west.alter(link.Promote)
 			west.wantShown(c.status, c.reason)
 		})

@@ -34,16 +34,19 @@ type comparison struct {
 	// kind is that of the duty that has compared. If that had a waker, a call of it is lost when the next duty begins.
 	kind     fsm.DutyKind
 	hadWaker bool
+	// hadLowerEpoch is set if only the records could tell that the source was not cut.
+	hadLowerEpoch bool
 }
 
 // checkSameRecords returns an error of [Failed] if the mirror topic has records that its source does not have.
 func (j *Job) checkSameRecords(ctx context.Context, logs *logcheck.Logs) error {
 	h, observed := j.duty.host, j.duty.observed
 	period, last := observed.lastComparison()
-	if last != nil && !j.isOutdated(last, logs) {
+	lowerEpoch := logs.LowerEpoch()
+	if last != nil && !j.isOutdated(last, logs) && (last.hadLowerEpoch || lowerEpoch == nil) {
 		return nil
 	}
-	if last != nil && time.Until(last.next) > 0 && j.mayPutOffComparison(logs) {
+	if last != nil && time.Until(last.next) > 0 && j.mayPutOffComparison(logs) && lowerEpoch == nil {
 		owed := *last
 		owed.isOwed = true
 		observed.noteCompared(period, &owed)
@@ -56,7 +59,7 @@ func (j *Job) checkSameRecords(ctx context.Context, logs *logcheck.Logs) error {
 	case h.opts.PrefixOfSource == nil:
 		h.warnOnce("a mirror topic has records that are not compared with its source; set Options.PrefixOfSource", slog.String("topic", j.Mirror.Topic))
 	default:
-		if logs.Source.Compacted && !logs.EpochsShowCuts() {
+		if logs.Source.Compacted && !logs.EpochsShowCuts() && lowerEpoch == nil {
 			h.warnOnce("a mirror topic of a compacted source lacks TopicInfo.Epochs, so compaction can hide records that the source has lost",
 				slog.String("topic", j.Mirror.Topic))
 		}
@@ -68,6 +71,9 @@ func (j *Job) checkSameRecords(ctx context.Context, logs *logcheck.Logs) error {
 			return fmt.Errorf("comparison with the source topic: %w", err)
 		case !same:
 			return Failed(link.MirrorUnexpectedTruncation, errors.New("the mirror topic has other records than its source"))
+		case lowerEpoch != nil && (last == nil || !last.hadLowerEpoch):
+			j.attempt.Log(ctx, slog.LevelWarn, "a compacted source lacks the epoch of the last copied records, as a new replica does; the records that both "+
+				"logs have agree, so the copying goes on, but an unclean election would look the same", slog.Any("epochs", lowerEpoch))
 		}
 	}
 
@@ -76,7 +82,7 @@ func (j *Job) checkSameRecords(ctx context.Context, logs *logcheck.Logs) error {
 	}
 	observed.noteCompared(period, &comparison{
 		sourceEnds: slices.Clone(logs.Source.EndOffsets), at: began, next: began.Add(comparisonShare * time.Since(began)),
-		kind: j.Duty.Kind, hadWaker: j.attempt.HasWaker(),
+		kind: j.Duty.Kind, hadWaker: j.attempt.HasWaker(), hadLowerEpoch: lowerEpoch != nil,
 	})
 	return nil
 }

@@ -1,7 +1,6 @@
 package host
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -41,41 +40,6 @@ func (j *Job) Positions() []Position {
 	return slices.Clone(j.checks.positions)
 }
 
-// CheckGap is for a server that has set [Options].ChecksGaps. Fetch and Drain call it before they advance over an offset
-// at which the source has no record, and return its error. Markers and aborted records are no gaps.
-//
-// Kafka removes a tombstone after delete.retention.ms. So if the mirror topic of a compacted source has been behind for
-// longer, a gap may have been a deletion that it never gets. CheckGap stores that in [store.CopyState].Loss.
-// Without ChecksGaps, [Job.CheckSource] assumes a gap whenever records are missing after that time, but allows at least
-// 10 seconds.
-//
-// Call it whatever the source's cleanup.policy is: compaction may have been switched on and off during a pause. A gap
-// shows that if the source has a TombstoneRetention, and the copy has passed the ends at which this call of [Run] first
-// saw the source without compaction.
-func (j *Job) CheckGap(ctx context.Context) error {
-	if j.checks == nil {
-		return ErrOvertaken
-	}
-	state := j.Mirror.Copy
-	if state.Loss != "" {
-		return nil
-	}
-	if state.Loss = j.duty.observed.missedDeletions(); state.Loss == "" {
-		j.warnOfUnseenConfigs(ctx)
-		return nil
-	}
-	return j.reportCopy(ctx, state)
-}
-
-// warnOfUnseenConfigs is for a gap that the known configs of the source make harmless. It may have been a tombstone if
-// they were changed and put back while the source was not read. That looks like any compaction, so it is no loss.
-func (j *Job) warnOfUnseenConfigs(ctx context.Context) {
-	if j.duty.observed.lacksUnwatchedRecords() && j.duty.host.gapWarnings.Allow(j.Link.Name, time.Now()) {
-		j.attempt.Log(ctx, slog.LevelWarn, "compacted sources of a link were not watched for a while; if their cleanup.policy or "+
-			"delete.retention.ms was changed and put back meanwhile, create the mirror topics again, because they may have deleted keys")
-	}
-}
-
 // checks has what the calls of [Job.CheckSource] have found during one call of the data plane.
 type checks struct {
 	mu         sync.Mutex
@@ -87,8 +51,8 @@ type checks struct {
 	logs logcheck.Logs
 }
 
-// minTombstoneRetention keeps the pauses between calls of CheckSource from counting as outages.
-const minTombstoneRetention = 10 * time.Second
+// holeCheckPeriod is the pause between two checks of an idle topic whose own retention can make a hole pass.
+const holeCheckPeriod = time.Minute
 
 // recheckAfter returns when a Fetch must be called again although the source has not changed, or 0 for never.
 func (j *Job) recheckAfter() time.Duration {
@@ -96,15 +60,27 @@ func (j *Job) recheckAfter() time.Duration {
 	j.checks.mu.Lock()
 	defer j.checks.mu.Unlock()
 
-	switch state := &j.Mirror.Copy; {
+	state := &j.Mirror.Copy
+	untilRenewal := max(state.TombstoneRetention, logcheck.MinTombstoneRetention) / 4
+	switch {
 	case j.checks.blocked:
 		return scheduler.MaxBackoff
+	case logcheck.IsSkipping(state):
+		return fetchInterval
 	case compared != nil && compared.isOwed:
-		return min(max(time.Until(compared.next), fetchInterval), minTombstoneRetention/4)
-	case state.Compacted:
-		return max(state.TombstoneRetention, minTombstoneRetention) / 4
+		return min(max(time.Until(compared.next), fetchInterval), logcheck.MinTombstoneRetention/4)
+	case state.Compacted && (untilRenewal < holeCheckPeriod || !logcheck.HasHoles(state)):
+		return untilRenewal
+	case logcheck.HasHoles(state):
+		return holeCheckPeriod
 	}
 	return 0
+}
+
+func (j *Job) isBlocked() bool {
+	j.checks.mu.Lock()
+	defer j.checks.mu.Unlock()
+	return j.checks.blocked
 }
 
 // noteChecked remembers logs from which records can be copied.
@@ -163,19 +139,15 @@ func (j *Job) checkCopy(ctx context.Context, logs *logcheck.Logs) error {
 		state = logs.Begin(state, wanted)
 	}
 
-	missedDeletions := j.duty.observed.noteProgress(logs, &state)
-	state.Loss = cmp.Or(state.Loss, logs.Missed(&state))
-	if !j.checksGaps() {
-		state.Loss = cmp.Or(state.Loss, missedDeletions)
-		if state.Loss == "" && source.Compacted {
-			j.warnOfUnseenConfigs(ctx)
-		}
+	j.duty.observed.noteProgress(logs, &state, logcheck.FollowsStart(&j.Link, &j.duty.mirror), j.checksGaps())
+	if !j.checksGaps() && state.Losses == stored.Losses && source.Compacted {
+		j.warnOfUnseenConfigs(ctx)
 	}
 
 	// After a restart, the stored time is all that is known. It is seldom renewed, because each report ends the Fetch.
 	isTimeOld := state.CaughtUp.Sub(stored.CaughtUp) >= max(state.TombstoneRetention/4, time.Minute)
 	sameCompaction := state.Compacted == stored.Compacted && state.TombstoneRetention == stored.TombstoneRetention
-	if sameCompaction && !isTimeOld && state.Loss == stored.Loss && slices.Equal(state.FirstOffsets, stored.FirstOffsets) {
+	if sameCompaction && !isTimeOld && state.Losses == stored.Losses && slices.Equal(state.FirstOffsets, stored.FirstOffsets) {
 		return nil
 	}
 	return j.reportCopy(ctx, state)
@@ -194,8 +166,8 @@ func (j *Job) warnOfEarlierLog(ctx context.Context, log *store.TopicInfo) {
 
 func (j *Job) reportCopy(ctx context.Context, state store.CopyState) error {
 	m, err := j.cluster.ReportCopy(ctx, j.Duty, state)
-	if err == nil && state.Loss != j.Mirror.Copy.Loss {
-		j.attempt.Log(ctx, slog.LevelWarn, "a mirror topic is incomplete, and can't be promoted", slog.String("reason", state.Loss))
+	if err == nil {
+		j.logLosses(ctx, &m)
 	}
 	return j.duty.afterReport(m, err)
 }
@@ -250,58 +222,3 @@ var errNoTimestamps = Stalled(link.TaskMisconfigurationError,
 	errors.New("this server can't begin a mirror topic at a timestamp; set mirror.start.offset.spec to earliest or latest"))
 
 func stalledBy(r *logcheck.Reason) error { return Stalled(r.Code, r) }
-
-// noteProgress takes logs that were just read, and updates the fields about compaction in s. It describes the deletions
-// that were missed if the source has a gap wherever the mirror topic is behind.
-func (o *observation) noteProgress(logs *logcheck.Logs, s *store.CopyState) (missedDeletions string) {
-	o.mu.Lock()
-	defer o.mu.Unlock()
-
-	now, c := time.Now(), &o.progress
-	o.endSleep()
-	c.Note(logs, s, now)
-	behindSince := c.BehindSince(logs)
-	if now.Sub(o.watched) > minTombstoneRetention && !behindSince.IsZero() && logs.HasRecords() {
-		o.unwatchedUntil = now
-	}
-	o.watched = now
-
-	s.CaughtUp, s.Compacted, s.TombstoneRetention = time.Time{}, c.Compacted, c.Retention
-	if c.Compacted {
-		s.CaughtUp = c.CaughtUp()
-	}
-	return c.MissedDeletions(behindSince, now, minTombstoneRetention)
-}
-
-// missedDeletions describes the deletions that were missed if the source has a gap.
-func (o *observation) missedDeletions() string {
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	return o.progress.MissedAtGap(time.Now())
-}
-
-// lacksUnwatchedRecords reports whether the topic has yet to copy records that came while the source was not read.
-func (o *observation) lacksUnwatchedRecords() bool {
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	return !o.unwatchedUntil.IsZero() && !o.progress.CaughtUp().After(o.unwatchedUntil)
-}
-
-// noteSleep notes that a Fetch has copied all records, and is not called again until the source changes.
-func (o *observation) noteSleep() {
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	o.sleeps = true
-	if !o.lags.doubted {
-		o.delays = nil
-	}
-}
-
-// endSleep needs the lock.
-func (o *observation) endSleep() {
-	if o.sleeps {
-		o.watched = time.Now()
-		o.progress.NoteUnchanged(o.watched)
-	}
-	o.sleeps = false
-}

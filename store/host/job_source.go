@@ -30,8 +30,10 @@ import (
 //   - If the mirror topic had an id and is missing, the error matches [store.ErrNotYet], so that it is not
 //     created again. After 5 seconds it counts as deleted, if [store.Topics] agrees. Without [Options].Tasks,
 //     that needs an earlier call of this [Run] that found it: otherwise the log may have been lost in a restart.
-//   - If the source has StartOffsets, it decides the [Job.Positions], and stores in [store.CopyState] that records or
-//     deletions were never copied. The copying goes on then, but a promotion does not end.
+//   - If the source is or was compacted, a lower epoch that does not end earlier is only a warning, provided that
+//     PrefixOfSource agrees.
+//   - If the source has StartOffsets, it decides the [Job.Positions], and stores the [store.Losses]. The copying goes on
+//     after a loss.
 //   - The differences of the end offsets are the result of [Monitor.Lags].
 //   - If the mirror topic has new partitions or a new id, or its source has its first id, the store records them.
 //   - With [Tasks].Configs, the error says so if a topic without records can't get the configs of its source, or a
@@ -120,6 +122,9 @@ const mismatchLasts = 5 * time.Second
 func (j *Job) checkSameLog(logs *logcheck.Logs) error {
 	observed := j.duty.observed
 	reason, cause := logs.Mismatch(j.Mirror.SourceID)
+	if cause == nil && j.duty.host.opts.PrefixOfSource == nil { // no comparison can excuse it
+		reason, cause = link.MirrorUnexpectedTruncation, logs.LowerEpoch()
+	}
 	if cause == nil {
 		observed.noteMatch(logs.Unknown())
 		return nil

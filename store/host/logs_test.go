@@ -123,63 +123,6 @@ func TestAFormerSourceKeepsRecordsThatItsMirrorNeverWanted(t *testing.T) {
 	})
 }
 
-// loseRecords lets the source remove two records while the mirror topic is paused.
-func loseRecords(east, west *logServer) {
-	west.alter(link.Pause)
-	east.produce(0, "d=1", "e=1", "f=1")
-	east.with(func() { east.log(0).Trim(5) })
-	west.alter(link.Resume)
-}
-
-func TestRecordsThatWereNeverCopiedHoldUpAPromotion(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
-		const loss = "removed the offsets 3 to 4 of partition 0 before they were copied"
-		east, west := mirroredLogs(t, nil)
-		loseRecords(east, west)
-		west.wantShown(link.MirrorActive, loss)
-		west.wantLog(0, 5, 6, "f=1")
-
-		west.must(west.stop())
-		west.run()
-		west.alter(link.Promote)
-		west.wantShown(link.MirrorPendingStopped, loss+"; request a failover")
-		west.alter(link.Failover)
-		west.wantShown(link.MirrorStopped, "")
-	})
-}
-
-func TestRecordsThatWereNeverCopiedPreventAReversal(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
-		east, west := mirroredLogs(t, nil)
-		loseRecords(east, west)
-		_, err := west.cluster.AlterMirror(t.Context(), "dr", "t", link.ReverseAndStart, nil)
-		if !errors.Is(err, store.ErrInvalidRequest) || !strings.Contains(err.Error(), "offsets 3 to 4") {
-			t.Errorf("the reversal returns %v", err)
-		}
-
-		west.alter(link.Failover)
-		east.alter(link.TruncateAndRestore)
-		east.wantShown(link.MirrorActive, "")
-	})
-}
-
-func TestAReversalThatFindsALossReleasesItsFence(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
-		east, west := mirroredLogs(t, nil)
-		west.must(west.stop())
-		east.produce(0, "d=1", "e=1")
-		east.with(func() { east.log(0).Trim(4) })
-		west.alter(link.ReverseAndStart)
-		west.run()
-		time.Sleep(time.Minute)
-
-		if d := west.shown(); d.MirrorStatus != link.MirrorFailed || len(d.TransitionErrors) != 1 || !strings.Contains(d.TransitionErrors[0].ErrorMessage, "offsets 3 to 3") {
-			t.Errorf("the mirror topic is %s with %+v", d.MirrorStatus, d.TransitionErrors)
-		}
-		west.must(new(host.Gate).AdmitProducer(t.Context(), east.cluster, "t"))
-	})
-}
-
 func TestAMirrorTopicThatHasRemovedRecordsIsNotPromoted(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		const lack = "partition 0 lacks the offsets 0 to 1, which the source topic still has"
@@ -238,13 +181,14 @@ func TestMissedTombstonesHoldUpAPromotion(t *testing.T) {
 			east.with(east.log(0).Compact)
 			time.Sleep(c.lasts)
 			resume()
-			west.alter(link.Promote)
+			settle()
 
 			if c.missed {
-				west.wantShown(link.MirrorPendingStopped, "may have keys that the compacted source topic has deleted")
-			} else {
-				west.wantShown(link.MirrorStopped, "")
+				west.wantLoss(link.LossSuspected, "may have keys that the compacted source topic has deleted")
+				west.acceptLoss()
 			}
+			west.alter(link.Promote)
+			west.wantShown(link.MirrorStopped, "")
 		})
 	}
 }
@@ -296,14 +240,18 @@ func TestATopicThatLacksNoRecordMissesNoTombstone(t *testing.T) {
 }
 
 func TestAFormerSourceThatBeginsPausedFollowsTheStart(t *testing.T) {
-	for start, reason := range map[int64]string{2: "", 4: "removed the offsets 3 to 3"} {
+	for start, reason := range map[int64]string{2: "", 4: "last the offsets 3 to 3"} {
 		bubble.Test(t, func(t *testing.T) {
 			east, west := mirroredLogs(t, nil)
 			west.alter(link.ReverseAndPause)
 			west.produce(0, "d=1", "e=1")
 			west.with(func() { west.log(0).Trim(start) })
 			east.alter(link.Resume)
-			east.wantShown(link.MirrorActive, reason)
+			if reason == "" {
+				east.wantShown(link.MirrorActive, "")
+			} else {
+				east.wantLoss(link.LossPassed, reason)
+			}
 			east.wantLog(0, start, 5, []string{"a=1", "b=1", "c=1", "d=1", "e=1"}[start:]...)
 		})
 	}

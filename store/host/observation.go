@@ -29,6 +29,8 @@ type observations struct {
 type lack struct {
 	Failure
 	mayBeRestart bool
+	// mayOverrun is set if records have passed. While they keep passing, that is a failure even if Err is nil.
+	mayOverrun bool
 	// isStall is set for a reason of the file stall.go, which is a failure only if the topic's delays say so.
 	isStall bool
 }
@@ -37,6 +39,10 @@ type lack struct {
 type observation struct {
 	link     link.ID
 	linkName string
+	// revision is that of the mirror topic's last work.
+	revision atomic.Int64
+	// rests is like sleeps, for a Fetch that is called again after a pause even if it is not woken.
+	rests atomic.Bool
 	// hasCopied is set while [observations].copying counts the topic.
 	hasCopied atomic.Bool
 	// truncating is set from this process's first attempt of a Truncate until one succeeds.
@@ -124,16 +130,24 @@ func (all *observations) noteWork(m *store.Mirror, copies bool) {
 	all.mu.Lock()
 	defer all.mu.Unlock()
 
-	if o := all.byTopic[m.Topic]; o != nil && !copies {
+	o := all.byTopic[m.Topic]
+	if o != nil {
+		o.revision.Store(int64(m.Revision))
+	}
+	if o != nil && !copies {
 		o.closeFeed()
 		o.noteIdle(m)
 	}
 
-	text := m.Copy.Loss
+	var text string
+	if m.Copy.Loss != "" {
+		text = string(m.Copy.LossKind()) + ": " + m.Copy.Loss
+	}
 	if m.Status == link.MirrorActive {
 		text = cmp.Or(text, m.Reason.ErrorMessage, string(m.Reason.ErrorCode))
 	}
-	if text == "" || m.Status == link.MirrorFailed {
+	mayOverrun := copies && passedCount(m.Copy.Losses) > 0
+	if text == "" && !mayOverrun || m.Status == link.MirrorFailed {
 		delete(all.lacking, m.Topic)
 		return
 	}
@@ -141,13 +155,17 @@ func (all *observations) noteWork(m *store.Mirror, copies bool) {
 	if all.lacking == nil {
 		all.lacking = map[string]lack{}
 	}
-	since := cmp.Or(all.lacking[m.Topic].Since, time.Now())
 	code := m.Reason.ErrorCode
-	all.lacking[m.Topic] = lack{
-		Failure:      Failure{What: whatRecords, Link: m.Link, Topic: m.Topic, Since: since, Attempts: 1, Err: errors.New(text)},
+	l := lack{
+		Failure:      Failure{What: whatRecords, Link: m.Link, Topic: m.Topic, Attempts: 1},
 		isStall:      logcheck.IsStall(text),
 		mayBeRestart: m.Copy.Loss == "" && (code == link.TaskUnknownTopicOrPartition || code == link.TaskInternalError),
+		mayOverrun:   mayOverrun,
 	}
+	if text != "" {
+		l.Since, l.Err = cmp.Or(all.lacking[m.Topic].Since, time.Now()), errors.New(text)
+	}
+	all.lacking[m.Topic] = l
 }
 
 // addTo adds the topics that lack records to a status, unless it has a failure of their duties.
@@ -160,13 +178,17 @@ func (all *observations) addTo(status *Status) {
 		failing[f.Topic] = true
 	}
 	for topic, l := range all.lacking {
-		switch o := all.byTopic[topic]; {
+		o := all.byTopic[topic]
+		switch {
 		case failing[topic]:
 			continue
 		case l.isStall && o != nil:
 			l.Since, l.Err = o.stallFailure(time.Now())
 		case l.mayBeRestart && all.isInGrace(&l.Failure):
-			continue
+			l.Err = nil
+		}
+		if l.Err == nil && l.mayOverrun && o != nil {
+			l.Since, l.Err = o.overrunFailure()
 		}
 		if l.Err != nil {
 			status.Failures = append(status.Failures, l.Failure)
@@ -194,7 +216,7 @@ func (o *observation) noteIdle(m *store.Mirror) {
 	if m.State.Verb != fsm.Promoting {
 		o.draining = nil
 	}
-	o.endSleep()
+	o.endCopying()
 	if stops := m.Writable() || m.State.Verb == fsm.FailingOver; !stops || o.lags.hasExpired() {
 		o.lags = lagReading{}
 	}

@@ -67,6 +67,9 @@ func (s *server) logs(c *controls) {
 		}
 		return s.world.SetLeader(cluster, topic, partition, present)
 	})
+	change("accept-loss?cluster=A&topic=T", "accepts the proved and suspected losses of a mirror topic, so that it can be promoted", func(req *http.Request) error {
+		return s.world.AcceptLoss(req.Context(), req.FormValue("cluster"), req.FormValue("topic"))
+	})
 	c.add("GET", "logs?cluster=A&topic=T", "returns the offsets, records, markers and gaps of each partition", s.showLogs)
 }
 

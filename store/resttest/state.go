@@ -234,7 +234,7 @@ func (t *topicState) mirror(m *mirrorData) {
 // hasReason reports whether a mirror topic does not advance, or has lost records, whatever its status.
 func (s *server) hasReason(ctx context.Context, id, topic string) bool {
 	m, err := s.world.Cluster(id).FindMirror(ctx, topic)
-	return err == nil && !m.Writable() && (m.Reason.ErrorCode != "" || m.Copy.Loss != "")
+	return err == nil && !m.Writable() && (m.Reason.ErrorCode != "" || m.Copy.LossKind() != "")
 }
 
 // explain adds the reason why a mirror topic waits.

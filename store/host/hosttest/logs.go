@@ -1,6 +1,7 @@
 package hosttest
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -282,11 +283,12 @@ func (l log) endOrUnknown(ctx context.Context) int64 {
 	return info.EndOffsets[l.index]
 }
 
-// showsLoss fails with the message unless the store has a loss for the topic. Run stores it before the log changes.
+// showsLoss fails with the message unless the store has a loss for the topic, which may have passed. Run stores it
+// before the log changes.
 func (l log) showsLoss(message string) step {
 	return func(ctx context.Context) error {
 		m, err := l.cluster.FindMirror(ctx, l.name)
-		if err == nil && m.Copy.Loss == "" {
+		if err == nil && m.Copy.Loss == "" && m.Copy.Losses == nil {
 			err = errors.New(message)
 		}
 		return err
@@ -297,8 +299,8 @@ func (l log) showsLoss(message string) step {
 func (l log) showsNoLoss(message string) step {
 	return func(ctx context.Context) error {
 		m, err := l.cluster.FindMirror(ctx, l.name)
-		if err == nil && m.Copy.Loss != "" {
-			err = fmt.Errorf("%s: %s", message, m.Copy.Loss)
+		if err == nil && m.Copy.LossKind() != "" {
+			err = fmt.Errorf("%s: %s: %s", message, m.Copy.LossKind(), cmp.Or(m.Copy.Loss, "records were removed before they were copied"))
 		}
 		return err
 	}

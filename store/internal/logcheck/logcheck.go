@@ -23,7 +23,7 @@ func New(source, mirror store.TopicInfo) Logs {
 	for p := range min(len(source.Epochs), len(mirror.Epochs), len(source.EndOffsets)) {
 		theirs, ours := source.Epochs[p], mirror.Epochs[p]
 		end := offsets.At(mirror.EndOffsets, p)
-		lags := theirs.Epoch == ours.Epoch && theirs.End >= end && source.EndOffsets[p] < end
+		lags := (theirs.Epoch == ours.Epoch || mayLackEpochs(&source, &mirror)) && theirs.End >= end && source.EndOffsets[p] < end
 		if ours.Epoch >= 0 && (!isKnown(theirs) || lags) {
 			source.EndOffsets = slices.Clone(source.EndOffsets)
 			source.EndOffsets[p] = unknown
@@ -42,6 +42,34 @@ func (l *Logs) Clone() Logs {
 	return clone
 }
 
+// mayLackEpochs reports whether the source is or was compacted. A new replica of it knows only the epochs of the batches
+// that were left, and answers for any other epoch with the next lower one.
+func mayLackEpochs(source, mirror *store.TopicInfo) bool {
+	return source.Compacted || source.WasCompacted || mirror.Compacted || mirror.WasCompacted
+}
+
+// LowerEpoch returns a description if the source of a compacted topic answers with a lower epoch that does not end before
+// the copied records, or else nil. That is a cut only if the records that both logs have differ.
+func (l *Logs) LowerEpoch() error {
+	for p := range min(len(l.Source.Epochs), len(l.Mirror.Epochs)) {
+		if l.hasLowerEpoch(p) {
+			return l.describeEpochs(p)
+		}
+	}
+	return nil
+}
+
+func (l *Logs) hasLowerEpoch(p int) bool {
+	theirs, ours := l.Source.Epochs[p], l.Mirror.Epochs[p]
+	return isKnown(theirs) && theirs.Epoch < ours.Epoch && theirs.End >= ours.End && mayLackEpochs(&l.Source, &l.Mirror)
+}
+
+func (l *Logs) describeEpochs(p int) error {
+	theirs, ours := l.Source.Epochs[p], l.Mirror.Epochs[p]
+	return fmt.Errorf("partition %d was copied up to offset %d of leader epoch %d, but in the source topic epoch %d ends at %d",
+		p, ours.End, ours.Epoch, theirs.Epoch, theirs.End)
+}
+
 func isKnown(e store.EpochEnd) bool { return e.Epoch >= 0 && e.End > unknown }
 
 // partition has the offsets of one partition of both logs.
@@ -53,7 +81,8 @@ func (l *Logs) partition(p int) (_ partition, known bool) {
 }
 
 // Mismatch returns a reason and a description if the source can't be the topic that was copied. sourceID is the id
-// that the source had, or empty. One mismatch is no proof: a broker may have given an old answer.
+// that the source had, or empty. One mismatch is no proof: a broker may have given an old answer. The caller must also
+// compare the records after a [Logs.LowerEpoch].
 func (l *Logs) Mismatch(sourceID string) (link.MirrorError, error) {
 	source, mirror := &l.Source, &l.Mirror
 	switch {
@@ -70,9 +99,8 @@ func (l *Logs) Mismatch(sourceID string) (link.MirrorError, error) {
 	}
 	for p := range min(len(source.Epochs), len(mirror.Epochs)) {
 		theirs, ours := source.Epochs[p], mirror.Epochs[p]
-		if isKnown(theirs) && ours.Epoch >= 0 && (theirs.Epoch < ours.Epoch || theirs.End < ours.End) {
-			return link.MirrorUnexpectedTruncation, fmt.Errorf("partition %d was copied up to offset %d of leader epoch %d, but in the source topic epoch %d ends at %d",
-				p, ours.End, ours.Epoch, theirs.Epoch, theirs.End)
+		if isKnown(theirs) && ours.Epoch >= 0 && (theirs.Epoch < ours.Epoch || theirs.End < ours.End) && !l.hasLowerEpoch(p) {
+			return link.MirrorUnexpectedTruncation, l.describeEpochs(p)
 		}
 	}
 	return "", nil
@@ -87,7 +115,7 @@ func (l *Logs) EpochsShowCuts() bool {
 			return false
 		}
 	}
-	return l.Source.Epochs != nil
+	return l.Source.Epochs != nil && l.LowerEpoch() == nil
 }
 
 // Unknown returns the partitions of which an offset is unknown.

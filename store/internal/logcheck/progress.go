@@ -1,11 +1,10 @@
 package logcheck
 
 import (
-	"fmt"
+	"slices"
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/store"
-	"github.com/clusterlink-go/clusterlink/store/internal/offsets"
 )
 
 // Progress tells since when a mirror topic may have lacked records, and for how long its source has kept tombstones
@@ -23,6 +22,10 @@ type Progress struct {
 
 	// gapRetention is the source's delete.retention.ms if the last reading had passed UncompactedFrom. Otherwise it is 0.
 	gapRetention time.Duration
+	// readAt is the time of the last reading.
+	readAt time.Time
+	// overrun is nil unless records have passed since the topic was last caught up.
+	overrun *overrun
 }
 
 // Mark is the progress of one partition.
@@ -32,11 +35,18 @@ type Mark struct {
 	// Pending is the end that the source had at PendingAt, if the mirror topic has not reached it. Otherwise it is 0.
 	Pending   int64     `json:",omitzero"`
 	PendingAt time.Time `json:",omitzero"`
+	// SkipsTo is the last position that was given for a hole.
+	SkipsTo int64 `json:",omitzero"`
+
+	// These are from the last reading, and may be unknown. next is the offset from which the copying goes on.
+	next, readable, sourceEnd int64
+	isBehind                  bool
 }
 
 // Note takes logs that were read now. stored tells about the time before the first call; without it, that time
 // counts as caught up.
-func (c *Progress) Note(l *Logs, stored *store.CopyState, now time.Time) {
+func (c *Progress) Note(l *Logs, stored *store.CopyState, followsStart bool, now time.Time) {
+	c.readAt = now
 	since := now
 	if c.Partitions == nil {
 		c.Compacted, c.Retention = stored.Compacted, stored.TombstoneRetention
@@ -48,8 +58,10 @@ func (c *Progress) Note(l *Logs, stored *store.CopyState, now time.Time) {
 		if p == len(c.Partitions) {
 			c.Partitions = append(c.Partitions, Mark{CaughtUp: since})
 		}
-		c.Partitions[p].note(l, p, readable, now)
+		start, next := l.Position(p, stored, followsStart)
+		c.Partitions[p].note(l, p, start, next, readable, now)
 	}
+	c.noteCatchingUp(l, stored)
 
 	source := &l.Source
 	isAsStrict := !c.Compacted || source.Compacted && source.TombstoneRetention <= c.Retention
@@ -86,69 +98,45 @@ func (c *Progress) noteUncompacted(l *Logs) {
 	}
 }
 
-func (m *Mark) note(l *Logs, p int, readable int64, now time.Time) {
+// note takes the position of a partition.
+func (m *Mark) note(l *Logs, p int, start, next, readable int64, now time.Time) {
 	o, known := l.partition(p)
+	m.next, m.readable, m.sourceEnd = next, readable, o.sourceEnd
+	m.isBehind = next != unknown && next < readable
 	if m.Pending != 0 && o.end >= m.Pending {
-		*m = Mark{CaughtUp: m.PendingAt}
+		m.noteCaughtUp(m.PendingAt)
 	}
 
-	switch isEmpty := o.start == o.end && o.end != unknown; { // then it has no key that could have been deleted
+	// An empty log has no key that could have been deleted. If a server does not empty it, that is a proved loss.
+	switch isEmpty := o.start == o.end && o.end != unknown || start == next && next != unknown; {
 	case isEmpty, known && readable != unknown && o.end >= readable:
-		*m = Mark{CaughtUp: now}
+		m.noteCaughtUp(now)
 	case known && readable != unknown && m.Pending == 0:
 		m.Pending, m.PendingAt = readable, now
 	}
 }
 
+func (m *Mark) noteCaughtUp(at time.Time) { m.CaughtUp, m.Pending, m.PendingAt = at, 0, time.Time{} }
+
 // NoteUnchanged notes that all partitions have been caught up until now.
 func (c *Progress) NoteUnchanged(now time.Time) {
 	for p := range c.Partitions {
-		c.Partitions[p] = Mark{CaughtUp: now}
+		c.Partitions[p].noteCaughtUp(now)
 	}
+	c.overrun = nil
 }
 
 // CaughtUp returns when all partitions were last caught up.
-func (c *Progress) CaughtUp() time.Time {
-	return c.oldest(func(int) bool { return true })
-}
-
-// BehindSince is CaughtUp for the partitions that lack records now. It is zero if none does.
-func (c *Progress) BehindSince(l *Logs) time.Time {
-	readable := l.Readable()
-	return c.oldest(func(p int) bool {
-		end := offsets.At(l.Mirror.EndOffsets, p)
-		return end != unknown && end < offsets.At(readable, p)
-	})
-}
-
-func (c *Progress) oldest(counts func(partition int) bool) (oldest time.Time) {
-	for p, m := range c.Partitions {
-		if counts(p) && (oldest.IsZero() || m.CaughtUp.Before(oldest)) {
+func (c *Progress) CaughtUp() (oldest time.Time) {
+	for _, m := range c.Partitions {
+		if oldest.IsZero() || m.CaughtUp.Before(oldest) {
 			oldest = m.CaughtUp
 		}
 	}
 	return oldest
 }
 
-// MissedDeletions describes a topic that has lacked records since a time, if the source may have removed tombstones by
-// now. Otherwise it is empty. At least the time atLeast is allowed.
-func (c *Progress) MissedDeletions(since, now time.Time, atLeast time.Duration) string {
-	if !c.Compacted || since.IsZero() || now.Sub(since) <= max(c.Retention, atLeast) {
-		return ""
-	}
-	return describeMissed(since, c.Retention)
-}
-
-// MissedAtGap is MissedDeletions for a copy that is about to advance over a gap.
-func (c *Progress) MissedAtGap(now time.Time) string {
-	since := c.CaughtUp()
-	if c.gapRetention > 0 && !c.Compacted && !since.IsZero() && now.Sub(since) > c.gapRetention {
-		return describeMissed(since, c.gapRetention)
-	}
-	return c.MissedDeletions(since, now, 0)
-}
-
-func describeMissed(since time.Time, retention time.Duration) string {
-	return fmt.Sprintf("it may have keys that the compacted source topic has deleted: it has been behind since %s, and delete.retention.ms was %d",
-		since.UTC().Format(time.RFC3339), retention.Milliseconds())
+// IsBehind reports whether the last reading has found records to copy.
+func (c *Progress) IsBehind() bool {
+	return slices.ContainsFunc(c.Partitions, func(m Mark) bool { return m.isBehind })
 }

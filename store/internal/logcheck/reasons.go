@@ -1,6 +1,7 @@
 package logcheck
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -36,7 +37,8 @@ const (
 	Shown Effect = "shows it"
 	// Waits keeps a verb pending, with the reason.
 	Waits Effect = "waits"
-	// GivesUp ends a reversal, so that its source is writable again.
+	// GivesUp ends a reversal, so that its source is writable again. The tables of package fsm do that when the reason is
+	// reported.
 	GivesUp Effect = "is given up"
 )
 
@@ -68,9 +70,18 @@ var Causes = []*Cause{
 		What: "the source's leader has acknowledged records beyond the high watermark", Until: "its replicas have them, or a new leader lacks them",
 		Code: link.TaskErrorUnknown, Promotion: Waits, Reversal: Waits, Brief: true, describe: (*Case).unreplicated,
 	},
+	Skipping,
 	{
-		What: "a loss", Until: "never",
-		Code: link.TaskErrorUnknown, Promotion: Waits, Reversal: GivesUp, describe: (*Case).loss,
+		What: "a proved loss", Until: "it passes, or is accepted",
+		Code: link.TaskErrorUnknown, Promotion: Waits, Reversal: GivesUp, describe: lossOfKind(link.LossProved),
+	},
+	{
+		What: "a suspected loss", Until: "it is accepted",
+		Code: link.TaskErrorUnknown, Promotion: Waits, Reversal: GivesUp, describe: lossOfKind(link.LossSuspected),
+	},
+	{
+		What: "an accepted loss", Until: "it passes",
+		Code: link.TaskErrorUnknown, Reversal: GivesUp, describe: lossOfKind(link.LossAccepted),
 	},
 	{ // after a reversal, the former source keeps those records
 		What: "the mirror topic should follow the source's start, but removed more", Until: "the source removes those records too",
@@ -103,6 +114,12 @@ var Causes = []*Cause{
 var ShortCopy = &Cause{
 	What: "`Drain` returned a shorter log", Until: "a later call copies the rest",
 	Code: link.TaskInternalError, Promotion: Waits, Reversal: Waits, describe: (*Case).shortCopy,
+}
+
+// Skipping is the row for a hole that may still pass at once. The next check of the logs decides.
+var Skipping = &Cause{
+	What: "the mirror topic skips records that the source has removed", Until: "its start and its end are seen again",
+	Code: link.TaskErrorUnknown, Promotion: Waits, Reversal: Waits, Brief: true, describe: (*Case).skipping,
 }
 
 // HoldUp is a cause that applies to a case.
@@ -182,11 +199,21 @@ func (c *Case) unreplicated() string {
 	return ""
 }
 
-func (c *Case) loss() string {
-	if c.Copy.Loss == "" {
+func (c *Case) skipping() string {
+	if !IsSkipping(&c.Copy) || c.Copy.Loss != "" {
 		return ""
 	}
-	return c.Copy.Loss + "; request a failover to accept that, or delete the mirror topic and create it again"
+	return "the source topic has removed records that were not copied, and the mirror topic has yet to start after them"
+}
+
+// lossOfKind returns a description that begins with the fixed word of the kind. The store adds what to do.
+func lossOfKind(kind link.LossKind) func(*Case) string {
+	return func(c *Case) string {
+		if c.Copy.LossKind() != kind {
+			return ""
+		}
+		return string(kind) + ": " + cmp.Or(c.Copy.Loss, "the mirror topic is incomplete")
+	}
 }
 
 func (c *Case) trimmed() string {

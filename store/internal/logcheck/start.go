@@ -1,7 +1,6 @@
 package logcheck
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -66,27 +65,6 @@ func (l *Logs) Begin(s store.CopyState, wanted []int64) store.CopyState {
 		}
 	}
 	return s
-}
-
-// Missed describes records that the source has removed before they were copied. It is empty if there are none.
-func (l *Logs) Missed(s *store.CopyState) (loss string) {
-	partitions := 0
-	for p := range l.Source.EndOffsets {
-		o, known := l.partition(p)
-		first := offsets.At(s.FirstOffsets, p)
-		next := max(o.end, first)
-		if !known || first == unknown || next >= o.sourceStart {
-			continue
-		}
-		if partitions++; partitions == 1 {
-			loss = fmt.Sprintf("the source topic has removed the offsets %d to %d of partition %d before they were copied", next, o.sourceStart-1, p)
-		}
-	}
-
-	if partitions > 1 {
-		loss += fmt.Sprintf(" (%d partitions lack records)", partitions)
-	}
-	return loss
 }
 
 // FollowsStart reports whether a mirror topic has the retention of its source, so that it removes the same records.

@@ -4,10 +4,12 @@ package seam
 import (
 	"context"
 	"iter"
+	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/internal/hostcall"
+	"github.com/clusterlink-go/clusterlink/store/kv"
 )
 
 // Store is the side of a [store.Cluster] that only hosts of this module use. It is safe for concurrent use.
@@ -32,6 +34,9 @@ type Store interface {
 	AutoCreateMirror(ctx context.Context, l *store.Link, sourceTopic string) error
 	// AdoptSequence raises the sequence number of a mirror topic to that of its source, at the revision of m.
 	AdoptSequence(ctx context.Context, m *store.Mirror, sequence uint32) (store.Mirror, error)
+	// RenewCaughtUp raises the stored [store.CopyState].CaughtUp of a topic with this revision. It needs no duty: that the
+	// topic was caught up stays true, whoever has its work now.
+	RenewCaughtUp(ctx context.Context, linkName, topic string, revision kv.Revision, at time.Time) error
 
 	// WithPeer connects to the other cluster and calls ask, whose peer is valid until it returns. It uses the address
 	// and the login of l, as Work has yielded it, and reads and stores nothing.

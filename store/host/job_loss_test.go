@@ -1,0 +1,449 @@
+package host_test
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/bubble"
+	"github.com/clusterlink-go/clusterlink/internal/faultkv"
+	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/host"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/fakeplane"
+)
+
+// withOwnRetention is mirroredLogs for a mirror topic whose start does not follow its source's.
+func withOwnRetention(t *testing.T, prepare func(east, west *logServer)) (east, west *logServer) {
+	east, west = newLogServers(t, prepare)
+	east.produce(0, "a=1", "b=1", "c=1")
+	west.createMirror(link.NewConfig("retention.ms", "-1"))
+	return east, west
+}
+
+// loseRecords lets the source remove two records while the mirror topic is paused.
+func loseRecords(east, west *logServer) {
+	west.alter(link.Pause)
+	east.produce(0, "d=1", "e=1", "f=1")
+	east.with(func() { east.log(0).Trim(east.log(0).End - 1) })
+	west.alter(link.Resume)
+}
+
+// withWaker is a hook for a server whose Fetch is only called again if the host wants that.
+func withWaker(_ context.Context, job *host.Job) error {
+	job.Waker()
+	return nil
+}
+
+func (s *logServer) mirror() store.Mirror {
+	s.t.Helper()
+	m, err := s.cluster.FindMirror(s.t.Context(), "t")
+	s.must(err)
+	return m
+}
+
+func (s *logServer) acceptLoss() {
+	s.t.Helper()
+	_, err := s.cluster.AcceptLoss(s.t.Context(), "dr", "t", s.mirror().Revision)
+	s.must(err)
+	time.Sleep(time.Minute)
+}
+
+// wantLoss checks the only reason of an ACTIVE topic, its health, and which verbs a dry run accepts.
+func (s *logServer) wantLoss(kind link.LossKind, text string) {
+	s.t.Helper()
+	d := s.shown()
+	if r := d.TransitionErrors; d.MirrorStatus != link.MirrorActive || len(r) != 1 || link.LossOf(r[0].ErrorMessage) != kind || !strings.Contains(r[0].ErrorMessage, text) {
+		s.t.Fatalf("%s shows %s with %+v, want %s with %q", s.id, d.MirrorStatus, r, kind, text)
+	}
+
+	isOpen := kind == link.LossProved || kind == link.LossSuspected
+	if err, loss := s.monitor.Status().Err(), s.mirror().Copy.Loss; (err != nil) != isOpen || (loss != "") != isOpen {
+		s.t.Errorf("with a loss of the kind %s, the health is %v, and the text %q", kind, err, loss)
+	}
+	for verb, isRejected := range map[link.Verb]bool{link.Promote: isOpen, link.ReverseAndStart: kind != link.LossPassed, link.Failover: false} {
+		_, err := s.cluster.AlterMirror(s.t.Context(), "dr", "t", verb, &store.WriteOptions{ValidateOnly: true})
+		if errors.Is(err, fsm.ErrRejected) != isRejected || isRejected && !strings.Contains(err.Error(), "request a failover") {
+			s.t.Errorf("with a loss of the kind %s, a dry run of %s returns %v", kind, verb, err)
+		}
+	}
+}
+
+// The mirror topic follows the source's start, so both logs are equal afterwards, and equal to a new copy.
+func TestEqualLogsArePromoted(t *testing.T) {
+	for _, verb := range []link.Verb{link.Promote, link.ReverseAndStart} {
+		bubbleRun(t, string(verb), func(t *testing.T) {
+			east, west := mirroredLogs(t, func(_, west *logServer) { west.hook = withWaker })
+			west.must(west.stop())
+			east.produce(0, "d=1", "e=1", "f=1")
+			east.with(func() { east.log(0).Trim(5) })
+			west.run()
+			synctest.Wait()
+			wantHealthyFor(t, &west.monitor, time.Minute)
+			west.wantLoss(link.LossPassed, "missed 2 offsets that the source removed before they were copied, last the offsets 3 to 4 of partition 0 at 2000-01-01T00:0")
+
+			loseRecords(east, west)
+			west.wantLoss(link.LossPassed, "missed 4 offsets that the source removed before they were copied, last the offsets 6 to 7")
+			west.alter(verb)
+			west.wantShown(link.MirrorStopped, "")
+			west.wantLog(0, 8, 9, "f=1")
+		})
+
+		bubbleRun(t, string(verb)+" finds the loss", func(t *testing.T) {
+			east, west := mirroredLogs(t, nil)
+			west.must(west.stop())
+			east.produce(0, "d=1", "e=1")
+			east.with(func() { east.log(0).Trim(4) })
+			west.alter(verb)
+			west.run()
+			synctest.Wait()
+			wantHealthyFor(t, &west.monitor, time.Minute)
+			west.wantShown(link.MirrorStopped, "")
+			west.wantLog(0, 4, 5, "e=1")
+		})
+	}
+}
+
+func TestAProvedLossEnds(t *testing.T) {
+	const hole = "removed the offsets 3 to 4 of partition 0 before they were copied"
+	lose := func(t *testing.T) (east, west *logServer) {
+		east, west = withOwnRetention(t, func(_, west *logServer) { west.hook = withWaker })
+		loseRecords(east, west)
+		west.wantLoss(link.LossProved, hole)
+		west.wantLog(0, 0, 6, "a=1", "b=1", "c=1", "f=1")
+		return east, west
+	}
+	trim := func(west *logServer, start int64) {
+		west.with(func() { west.log(0).Trim(start) })
+		time.Sleep(2 * time.Minute)
+	}
+
+	bubbleRun(t, "when the start of the mirror topic has passed it", func(t *testing.T) {
+		_, west := lose(t)
+		west.must(west.stop())
+		west.run()
+		trim(west, 4)
+		west.wantLoss(link.LossProved, hole)
+		trim(west, 5)
+		west.wantLoss(link.LossPassed, "missed 2 offsets")
+	})
+	bubbleRun(t, "not before a later hole has passed too", func(t *testing.T) {
+		east, west := lose(t)
+		loseRecords(east, west)
+		trim(west, 5)
+		west.wantLoss(link.LossProved, "removed 4 of the offsets 3 to 7")
+		trim(west, 8)
+		west.wantLoss(link.LossPassed, "missed 4 offsets")
+	})
+	bubbleRun(t, "when it is accepted", func(t *testing.T) {
+		_, west := lose(t)
+		west.acceptLoss()
+		west.wantLoss(link.LossAccepted, hole)
+		west.alter(link.Promote)
+		west.wantShown(link.MirrorStopped, "")
+	})
+	bubbleRun(t, "and can be reversed once the accepted hole has passed", func(t *testing.T) {
+		_, west := lose(t)
+		west.acceptLoss()
+		trim(west, 5)
+		west.wantLoss(link.LossPassed, "missed 2 offsets")
+	})
+	bubbleRun(t, "with a failover and a restore", func(t *testing.T) {
+		east, west := lose(t)
+		west.alter(link.Failover)
+		west.wantShown(link.MirrorStopped, "")
+		east.alter(link.TruncateAndRestore)
+		east.wantShown(link.MirrorActive, "")
+	})
+}
+
+// The configs say that the start follows, but only the log can show that it does.
+func TestALossPassesOnlyWhenTheStartIsSeen(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		east, west := mirroredLogs(t, func(_, west *logServer) {
+			west.Guard = func(ctx context.Context, c *fakeplane.Change) error {
+				if c.Round != nil {
+					c.Round.Positions[0].Start = 0
+				}
+				return west.guard(ctx, c)
+			}
+		})
+		loseRecords(east, west)
+		west.wantLoss(link.LossProved, "offsets 3 to 4")
+	})
+}
+
+func TestAnAcceptanceCoversOnlyTheEndsOfItsTime(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		east, west := withOwnRetention(t, nil)
+		west.alter(link.Pause)
+		east.produce(0, "d=1", "e=1", "f=1", "g=1")
+		east.with(func() { east.log(0).Trim(4) })
+		west.with(func() { west.batch = -1 })
+		west.alter(link.Resume)
+		west.acceptLoss()
+
+		east.with(func() { east.log(0).Trim(7) })
+		time.Sleep(time.Minute)
+		west.wantLoss(link.LossAccepted, "offsets 3 to 6")
+
+		east.produce(0, "h=1")
+		east.with(func() { east.log(0).Trim(8) })
+		time.Sleep(time.Minute)
+		if m := west.mirror(); m.Copy.LossKind() != link.LossProved || !strings.Contains(m.Copy.Loss, "offsets 7 to 7") {
+			t.Errorf("the loss is %s: %s", m.Copy.LossKind(), m.Copy.Loss)
+		}
+	})
+}
+
+func TestALossThatAVerbFinds(t *testing.T) {
+	request := func(t *testing.T, verb link.Verb) (east, west *logServer) {
+		east, west = withOwnRetention(t, func(_, west *logServer) {
+			var err error
+			west.cluster, err = store.New("west", west.backend, &store.Options{Host: "h", Dialer: west, Topics: west, Policy: fsm.Policy{Strict: true}})
+			west.must(err)
+		})
+		west.must(west.stop())
+		east.produce(0, "d=1", "e=1")
+		east.with(func() { east.log(0).Trim(4) })
+		west.alter(verb)
+		west.run()
+		time.Sleep(time.Minute)
+		return east, west
+	}
+
+	bubbleRun(t, "is the reason of a promotion", func(t *testing.T) {
+		_, west := request(t, link.Promote)
+		west.wantShown(link.MirrorPendingStopped, "UNKNOWN Lost: The mirror topic is incomplete: the source topic has removed the offsets 3 to 3")
+		west.acceptLoss()
+		west.wantShown(link.MirrorStopped, "")
+	})
+	bubbleRun(t, "gives a reversal up", func(t *testing.T) {
+		east, west := request(t, link.ReverseAndStart)
+		west.wantLoss(link.LossProved, "offsets 3 to 3")
+		west.must(new(host.Gate).AdmitProducer(t.Context(), east.cluster, "t"))
+		east.produce(0, "f=1")
+		settle()
+		west.wantLog(0, 0, 6, "a=1", "b=1", "c=1", "e=1", "f=1")
+	})
+}
+
+func TestOneAcceptanceEndsASuspicion(t *testing.T) {
+	for name, checksGaps := range map[string]bool{"with gaps": true, "without": false} {
+		bubbleRun(t, name, func(t *testing.T) {
+			var isSlow atomic.Bool
+			east, west := mirroredLogs(t, func(east, west *logServer) {
+				compactedFor(10*time.Minute)(east, west)
+				west.opts.ChecksGaps = checksGaps
+				west.Guard = func(ctx context.Context, c *fakeplane.Change) error {
+					if isSlow.Load() {
+						return nil
+					}
+					return west.guard(ctx, c)
+				}
+			})
+			miss := func() {
+				west.alter(link.Pause)
+				east.produce(0, "x=1", "x=2", "y=1", "y=2")
+				east.with(east.log(0).Compact)
+				time.Sleep(11 * time.Minute)
+				isSlow.Store(true)
+				west.alter(link.Resume)
+				west.alter(link.Pause) // with the gaps still ahead
+				isSlow.Store(false)
+			}
+			miss()
+			west.acceptLoss()
+			time.Sleep(time.Hour)
+			west.alter(link.Resume)
+			west.wantLoss(link.LossAccepted, "may have keys")
+
+			miss()
+			if kind := west.mirror().Copy.LossKind(); kind != link.LossSuspected {
+				t.Fatalf("after later gaps, the loss is %s", kind)
+			}
+			west.acceptLoss()
+			west.alter(link.Promote)
+			west.wantShown(link.MirrorStopped, "")
+		})
+	}
+}
+
+// The mirror topic removes all its old records, so it keeps no deleted key.
+func TestNoTombstoneIsSuspectedOfAPartitionThatBeginsAnew(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		east, west := mirroredLogs(t, func(east, west *logServer) {
+			compactedFor(time.Minute)(east, west)
+			west.opts.ChecksGaps = true
+		})
+		west.alter(link.Pause)
+		east.produce(0, "d=1", "e=1", "e=2")
+		east.with(func() {
+			east.log(0).Compact()
+			east.log(0).Trim(4)
+		})
+		time.Sleep(time.Hour)
+		west.alter(link.Resume)
+		west.wantLoss(link.LossPassed, "offsets 3 to 3")
+	})
+}
+
+func TestACleanStopRenewsTheTimeOfBeingCaughtUp(t *testing.T) {
+	for outage, isSuspected := range map[time.Duration]bool{23 * time.Hour: false, 25 * time.Hour: true} {
+		bubbleRun(t, outage.String(), func(t *testing.T) {
+			east, west := mirroredLogs(t, func(east, west *logServer) {
+				compactedFor(24*time.Hour)(east, west)
+				west.opts.ChecksGaps, west.hook = true, withWaker
+			})
+			east.must(east.stop())
+			time.Sleep(2 * time.Hour)
+			west.must(west.stop())
+			east.produce(0, "x=1", "x=2")
+			east.with(east.log(0).Compact)
+			time.Sleep(outage)
+			west.run()
+			settle()
+			if kind := west.mirror().Copy.LossKind(); (kind == link.LossSuspected) != isSuspected {
+				t.Errorf("the loss is %q: %s", kind, west.mirror().Copy.Loss)
+			}
+		})
+	}
+}
+
+func TestRecordsThatKeepPassingAreAnAlarm(t *testing.T) {
+	// overtake lets the source get 100 records and keep 50, twice a minute.
+	overtake := func(east *logServer, times int, meanwhile func()) {
+		for range times {
+			east.with(func() {
+				appendTo(east.log(0), slices.Repeat([]string{"x=1"}, 100)...)
+				east.log(0).Trim(east.log(0).End - 50)
+			})
+			meanwhile()
+		}
+	}
+
+	bubbleRun(t, "if the topic does not catch up", func(t *testing.T) {
+		east, west := mirroredLogs(t, nil)
+		west.with(func() { west.batch = -1 })
+		overtake(east, 10, func() { wantHealthyFor(t, &west.monitor, 30*time.Second) })
+		overtake(east, 2, func() { time.Sleep(30 * time.Second) })
+		wantErrorText(t, west.monitor.Status().Err(), "Passed: the source keeps removing records")
+
+		west.with(func() { west.batch = 0 })
+		settle()
+		west.wantLoss(link.LossPassed, "")
+	})
+	bubbleRun(t, "not if it does", func(t *testing.T) {
+		east, west := mirroredLogs(t, nil)
+		overtake(east, 20, func() { wantHealthyFor(t, &west.monitor, 30*time.Second) })
+		west.wantLoss(link.LossPassed, "missed 1000 offsets")
+	})
+}
+
+// A report takes longer than the source needs to remove the next record.
+func TestASourceThatTrimsAllTheTimeIsCopied(t *testing.T) {
+	for name, mirrored := range map[string]func(*testing.T, func(east, west *logServer)) (east, west *logServer){
+		"following": mirroredLogs, "with its own retention": withOwnRetention,
+	} {
+		bubbleRun(t, name, func(t *testing.T) {
+			east, west := mirrored(t, func(_, west *logServer) {
+				slow := faultkv.New(west.backend)
+				slow.Delay(faultkv.Commit, 50*time.Millisecond)
+				var err error
+				west.cluster, err = store.New("west", slow, &store.Options{Host: "h", Dialer: west, Topics: west})
+				west.must(err)
+			})
+			east.produce(1, "other=1")
+			for range 500 {
+				east.with(func() {
+					appendTo(east.log(0), "x=1")
+					east.log(0).Trim(east.log(0).End)
+				})
+				if east.info().EndOffsets[0] == 100 {
+					east.produce(1, "other=2")
+				}
+				time.Sleep(10 * time.Millisecond)
+			}
+			west.wantLog(1, 0, 2, "other=1", "other=2")
+
+			settle()
+			l := west.mirror().Copy.Losses
+			count := l.Passed.Count
+			for _, loss := range l.List {
+				count += loss.Count
+			}
+			if count != 500 {
+				t.Errorf("of 500 offsets, the losses are %+v", l)
+			}
+		})
+	}
+}
+
+// A replica can have an earlier start than the last leader.
+func TestAHoleThatIsNeverMadeIsNoLoss(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		east, west := withOwnRetention(t, nil)
+		east.with(func() {
+			appendTo(east.log(0), "d=1", "e=1")
+			east.distort = func(s *store.TopicInfo) error {
+				s.StartOffsets[0], east.distort = 4, nil
+				return nil
+			}
+		})
+		time.Sleep(time.Minute)
+		west.wantShown(link.MirrorActive, "")
+		west.wantLog(0, 0, 5, "a=1", "b=1", "c=1", "d=1", "e=1")
+	})
+}
+
+// A new replica of a compacted partition has never seen the epoch of the last copied batch, because compaction has removed
+// all batches of that epoch.
+func TestMovedCompactedPartition(t *testing.T) {
+	for name, c := range map[string]struct {
+		edit   func(east, west *logServer)
+		status link.MirrorStatus
+	}{
+		"the shared records agree": {func(_, _ *logServer) {}, link.MirrorActive},
+		"it was compacted": {func(east, west *logServer) {
+			east.tombstones = 0
+			east.distort = func(s *store.TopicInfo) error { s.WasCompacted = true; return nil }
+			west.tombstones = 0
+		}, link.MirrorActive},
+		"it never was":            {func(east, west *logServer) { east.tombstones, west.tombstones = 0, 0 }, link.MirrorFailed},
+		"a shared record differs": {func(east, _ *logServer) { east.log(0).Records[0].Value = "other" }, link.MirrorFailed},
+		"the epoch ends earlier":  {func(east, _ *logServer) { east.log(0).Epochs[0].End = 1 }, link.MirrorFailed},
+		"nothing compares":        {func(_, west *logServer) { west.opts.PrefixOfSource = nil }, link.MirrorFailed},
+	} {
+		bubbleRun(t, name, func(t *testing.T) {
+			east, west := newLogServers(t, compactedFor(24*time.Hour))
+			east.produce(0, "cold=1")
+			east.with(func() { east.log(0).Epoch = 1 })
+			east.produce(0, "hot=1")
+			west.createMirror()
+			west.must(west.stop())
+
+			l := east.log(0)
+			l.Epoch = 2
+			appendTo(l, "hot=2")
+			l.Compact()
+			l.Epochs = []store.EpochEnd{{Epoch: 0, End: 2}, {Epoch: 2, End: 3}}
+			c.edit(east, west)
+			west.run()
+			time.Sleep(time.Minute)
+
+			west.wantShown(c.status, "")
+			if n := strings.Count(west.warnings(), "lacks the epoch of the last copied records"); (n == 1) != (c.status == link.MirrorActive) {
+				t.Errorf("%d warnings: %s", n, west.warnings())
+			}
+			if c.status == link.MirrorActive {
+				west.wantLog(0, 0, 3, "cold=1", "hot=1", "hot=2")
+			}
+		})
+	}
+}
