@@ -196,6 +196,7 @@ func (w *World) copyState(logs *logcheck.Logs, m *mirror, source, local *topic, 
 		state = logs.Begin(state, nil) // applySpec has moved the starts
 	}
 
+	local.Progress.NoteEarlierCopy(logs, &m.Copy)
 	local.Progress.Note(logs, &state, followsStart, w.now)
 	state.Losses = local.Progress.NoteHoles(logs, &state, followsStart)
 	for i := range local.Partitions {

@@ -139,7 +139,7 @@ func (j *Job) checkCopy(ctx context.Context, logs *logcheck.Logs) error {
 		state = logs.Begin(state, wanted)
 	}
 
-	j.duty.observed.noteProgress(logs, &state, logcheck.FollowsStart(&j.Link, &j.duty.mirror), j.checksGaps())
+	j.duty.observed.noteProgress(logs, stored, &state, logcheck.FollowsStart(&j.Link, &j.duty.mirror), j.checksGaps())
 	if !j.checksGaps() && state.Losses == stored.Losses && source.Compacted {
 		j.warnOfUnseenConfigs(ctx)
 	}

@@ -74,14 +74,15 @@ func passedCount(l *store.Losses) int64 {
 	return l.Passed.Count
 }
 
-// noteProgress takes logs that were just read, and updates the losses and the fields about compaction in s. Unless the
-// server checks gaps, the source is assumed to have one wherever the mirror topic is behind.
-func (o *observation) noteProgress(logs *logcheck.Logs, s *store.CopyState, followsStart, checksGaps bool) {
+// noteProgress takes logs that were just read, and updates the losses and the fields about compaction in s, which
+// follows stored. Unless the server checks gaps, the source is assumed to have one wherever the mirror topic is behind.
+func (o *observation) noteProgress(logs *logcheck.Logs, stored, s *store.CopyState, followsStart, checksGaps bool) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 
 	now, c := time.Now(), &o.progress
 	o.endSleep()
+	c.NoteEarlierCopy(logs, stored)
 	c.Note(logs, s, followsStart, now)
 	if now.Sub(o.watched) > logcheck.MinTombstoneRetention && c.IsBehind() && logs.HasRecords() {
 		o.unwatchedUntil = now

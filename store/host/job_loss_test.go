@@ -275,6 +275,31 @@ func TestOneAcceptanceEndsASuspicion(t *testing.T) {
 	}
 }
 
+func TestCompactionThatBeganWhileNoProcessWatched(t *testing.T) {
+	for name, hasGap := range map[string]bool{"is suspected at a gap": true, "is no loss without one": false} {
+		bubbleRun(t, name, func(t *testing.T) {
+			east, west := mirroredLogs(t, func(_, west *logServer) { west.opts.ChecksGaps = true })
+			west.must(west.stop())
+			east.produce(0, "a=", "d=1")
+			east.with(func() { east.tombstones = time.Hour })
+			if hasGap {
+				east.with(east.log(0).Compact)
+			}
+			west.run()
+			settle()
+
+			if hasGap {
+				west.wantLoss(link.LossSuspected, "compaction was switched on while no process watched")
+				return
+			}
+			east.produce(0, "d=2", "d=3")
+			east.with(east.log(0).Compact)
+			settle()
+			west.wantShown(link.MirrorActive, "")
+		})
+	}
+}
+
 // The mirror topic removes all its old records, so it keeps no deleted key.
 func TestNoTombstoneIsSuspectedOfAPartitionThatBeginsAnew(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {

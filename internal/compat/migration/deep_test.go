@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/internal/kafka"
+	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 )
@@ -196,7 +197,12 @@ func (r *deepRun) catchUp(topics ...string) {
 func (r *deepRun) mirror() {
 	r.server = newDestination(r.t, r.Bootstrap(), slog.LevelError)
 	for _, topic := range r.topics {
-		r.server.mirror(topic)
+		request := &link.CreateMirrorRequest{SourceTopicName: topic}
+		if topic == r.lost { // otherwise its start would follow, and the loss pass
+			request.Configs = []link.Config{link.NewConfig("retention.ms", "-1")}
+		}
+		_, err := r.server.links.CreateMirror(r.t.Context(), linkName, request, nil)
+		must(r.t, err)
 	}
 	r.java("load", "*,"+r.codecs+",0,any", "*,"+r.codecs+",1,any", "*,"+r.codecs+",2,any", "*,"+r.transactions+",1,any", "*,"+r.compacted+",0,keyed",
 		"*,"+r.appendTime+",0,any", "*,"+r.appendTime+",1,any", "*,"+million+",0,any", "loose,"+r.racing+",0,any")
@@ -281,13 +287,18 @@ func (r *deepRun) sound() []string {
 	return []string{r.codecs, r.compacted, r.expired, r.deleted, r.appendTime, r.growing, r.harmless, million, r.transactions}
 }
 
+// requestPromotion may be rejected only for a topic that is FAILED or has a loss.
+func (r *deepRun) requestPromotion(topic string) {
+	_, err := r.server.links.AlterMirror(r.t.Context(), linkName, topic, link.Promote, nil)
+	if m := r.server.state(topic); m.Status != link.MirrorFailed && m.Copy.Loss == "" {
+		must(r.t, err)
+	}
+}
+
 func (r *deepRun) promote() {
 	r.java("unload")
 	for _, topic := range r.topics {
-		_, err := r.server.links.AlterMirror(r.t.Context(), linkName, topic, link.Promote, nil)
-		if r.server.state(topic).Status != link.MirrorFailed {
-			must(r.t, err)
-		}
+		r.requestPromotion(topic)
 	}
 
 	// The killed broker comes back during the promotions, or stays away.
@@ -311,14 +322,13 @@ func (r *deepRun) promote() {
 		}
 		r.expectEqual(topic, stop, "")
 	}
-	r.expectPending(r.lost, "")
-	r.expectPending(r.resurrected, "")
+	r.expectReasons()
 }
 
 func (r *deepRun) failOver() {
 	r.setConfig(r.compacted, "min.compaction.lag.ms", "3600000") // or records after the stop replace all that the judge could compare
-	r.server.request(link.Promote, r.lost)
-	r.server.request(link.Promote, r.resurrected)
+	r.requestPromotion(r.lost)
+	r.requestPromotion(r.resurrected)
 	r.expectReasons()
 	failedOver, end := r.sound(), r.describe(r.racing)
 	if r.server.await(r.racing, func(m store.Mirror) bool {
@@ -361,9 +371,17 @@ func (r *deepRun) failOver() {
 
 // expectReasons checks the topics that are known to lack records, or to have others than their source.
 func (r *deepRun) expectReasons() {
-	r.expectPending(r.lost, "before they were copied")
-	r.expectPending(r.resurrected, "may have keys that the compacted source topic has deleted")
+	r.expectLoss(r.lost, "before they were copied")
+	r.expectLoss(r.resurrected, "may have keys that the compacted source topic has deleted")
 	r.expectDiverged(r.diverged)
+}
+
+func (r *deepRun) expectLoss(topic, text string) {
+	r.t.Helper()
+	m := r.server.await(topic, func(m store.Mirror) bool { return m.Copy.Loss != "" || !fsm.Fetching(m.State.Status) })
+	if !fsm.Fetching(m.State.Status) || !strings.Contains(r.server.shown(topic), text) {
+		r.t.Fatalf("%s is %s instead of showing the loss %q: %s", topic, m.Status, text, r.server.shown(topic))
+	}
 }
 
 func (r *deepRun) expectPending(topic, reason string) {

@@ -164,15 +164,15 @@ func TestOffsetsInsideABatch(t *testing.T) {
 	d.expect("orders", 0, kafkasource.Committed, "1=b 2=c")
 }
 
-func TestLossHoldsUpPromotion(t *testing.T) {
+func TestPromotionAfterALoss(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
 		configs         map[string]string
 		remove          func(*fakeSource)
 		reason, records string
 	}{
-		"deleted":   {nil, func(f *fakeSource) { must(f.t, f.DeleteRecords("orders", 0, 2)) }, "removed the offsets 1 to 1", "2=b2 3=c"},
-		"compacted": {map[string]string{"cleanup.policy": "compact", "delete.retention.ms": "1"}, (*fakeSource).Compact, "may have keys", "0=a 2=b2 3=c"},
+		"deleted":   {nil, func(f *fakeSource) { must(f.t, f.DeleteRecords("orders", 0, 2)) }, "Passed: ", "2=b2 3=c"},
+		"compacted": {map[string]string{"cleanup.policy": "compact", "delete.retention.ms": "1"}, (*fakeSource).Compact, "Suspected: ", "0=a 2=b2 3=c"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -187,11 +187,17 @@ func TestLossHoldsUpPromotion(t *testing.T) {
 			blocked.Remove()
 
 			d.await("orders", func(store.Mirror) bool { return d.log("orders").EndOffsets[0] == 4 })
-			d.request(link.Promote, "orders")
-			if m := d.awaitReason("orders", c.reason); m.Status != link.MirrorPendingStopped {
-				t.Errorf("the topic is %s", m.Status)
+			d.awaitReason("orders", c.reason)
+			if m := d.state("orders"); m.Copy.Loss != "" {
+				if _, err := d.links.AlterMirror(t.Context(), linkName, "orders", link.Promote, nil); err == nil {
+					t.Error("the promotion is accepted")
+				}
+				d.await("orders", func(m store.Mirror) bool { // the host may store more meanwhile
+					_, err := d.links.AcceptLoss(t.Context(), linkName, "orders", m.Revision)
+					return err == nil
+				})
 			}
-			d.request(link.Failover, "orders")
+			d.request(link.Promote, "orders")
 			d.awaitStatus("orders", link.MirrorStopped)
 			d.expect("orders", 0, kafkasource.Committed, c.records)
 		})

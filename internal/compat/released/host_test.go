@@ -112,8 +112,15 @@ func do(ctx context.Context, c *store.Cluster, d store.Duty) error {
 
 // finished lets an hour pass and returns the status of each mirror topic.
 func (hs *hosts) finished(ctx context.Context) (map[string]map[string]link.MirrorStatus, error) {
-	for range 60 {
-		if err := hs.attend(ctx); err != nil {
+	heldUp, err := hs.promotionsWithLosses(ctx)
+	if err != nil {
+		return nil, err
+	}
+	for round := range 60 {
+		if round == 30 {
+			err = hs.acceptLosses(ctx, heldUp)
+		}
+		if err = errors.Join(err, hs.attend(ctx)); err != nil {
 			return nil, err
 		}
 		hs.now = hs.now.Add(time.Minute)
@@ -130,6 +137,39 @@ func (hs *hosts) finished(ctx context.Context) (map[string]map[string]link.Mirro
 		}
 	}
 	return all, nil
+}
+
+// promotionsWithLosses returns by cluster the topics that only an acceptance lets end.
+func (hs *hosts) promotionsWithLosses(ctx context.Context) (map[string][]string, error) {
+	topics := map[string][]string{}
+	for id, c := range hs.clusters {
+		page, err := c.ListMirrors(ctx, store.MirrorQuery{Limit: 10_000})
+		if err != nil {
+			return nil, err
+		}
+		for _, m := range page.Mirrors {
+			if m.State.Verb == fsm.Promoting && m.Copy.Loss != "" {
+				topics[id] = append(topics[id], m.Topic)
+			}
+		}
+	}
+	return topics, nil
+}
+
+// acceptLosses fails for a topic that has stopped without an acceptance.
+func (hs *hosts) acceptLosses(ctx context.Context, topics map[string][]string) error {
+	for id, c := range hs.clusters {
+		for _, topic := range topics[id] {
+			m, err := c.FindMirror(ctx, topic)
+			if err == nil {
+				_, err = c.AcceptLoss(ctx, m.Link, topic, m.Revision)
+			}
+			if err != nil {
+				return err
+			}
+		}
+	}
+	return nil
 }
 
 // secrets returns the sensitive configs that Dialers get.

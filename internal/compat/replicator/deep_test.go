@@ -76,7 +76,6 @@ func TestDeepKafkaMissedTombstone(t *testing.T) {
 		return err == nil && len(first) == 0
 	}, func() string { return "the tombstone stays" })
 
-	west.verb("orders", link.Resume)
 	west.verb("orders", link.Promote)
 	west.reason("orders", "may have keys that the compacted source topic has deleted")
 }

@@ -210,12 +210,15 @@ func (c *Progress) SuspectAtGap(s *store.CopyState, now time.Time) *store.Losses
 	return c.suspect(s, now, retention, func(m *Mark) bool { return now.Sub(m.CaughtUp) > retention })
 }
 
-// SuspectIfBehind is SuspectAtGap for a server that tells of no gaps: it assumes one wherever records are to be copied.
+// SuspectIfBehind is SuspectAtGap for a server that tells of no gaps: it assumes one wherever records are to be copied,
+// if the topic is known to have been behind for long.
 func (c *Progress) SuspectIfBehind(s *store.CopyState, now time.Time) *store.Losses {
 	if !c.Compacted {
 		return s.Losses
 	}
-	return c.suspect(s, now, c.Retention, func(m *Mark) bool { return m.isBehind && now.Sub(m.CaughtUp) > max(c.Retention, MinTombstoneRetention) })
+	return c.suspect(s, now, c.Retention, func(m *Mark) bool {
+		return m.isBehind && m.CaughtUp.After(longAgo) && now.Sub(m.CaughtUp) > max(c.Retention, MinTombstoneRetention)
+	})
 }
 
 func (c *Progress) suspect(s *store.CopyState, now time.Time, retention time.Duration, isLate func(*Mark) bool) *store.Losses {
@@ -251,7 +254,11 @@ func (c *Progress) suspect(s *store.CopyState, now time.Time, retention time.Dur
 	}
 
 	next.List, next.Found = slices.Concat(next.List, found), c.sourceEnds()
-	next.Suspicion = cmp.Or(next.Suspicion, fmt.Sprintf("it has been behind since %s, and delete.retention.ms was %d", since.UTC().Format(time.RFC3339), retention.Milliseconds()))
+	why := "it has been behind since " + since.UTC().Format(time.RFC3339)
+	if !since.After(longAgo) {
+		why = "compaction was switched on while no process watched the source"
+	}
+	next.Suspicion = cmp.Or(next.Suspicion, fmt.Sprintf("%s, and delete.retention.ms was %d", why, retention.Milliseconds()))
 	return changed(s, next)
 }
 

@@ -43,6 +43,17 @@ type Mark struct {
 	isBehind                  bool
 }
 
+// longAgo is the time at which a topic was caught up if nothing is known about that.
+var longAgo = time.UnixMilli(1).UTC()
+
+// NoteEarlierCopy is called before [Progress.Note] with the stored state. If another process has copied from a source that
+// was not compacted then, the compaction may have been switched on at any time since.
+func (c *Progress) NoteEarlierCopy(l *Logs, stored *store.CopyState) {
+	if c.Partitions == nil && stored.FirstOffsets != nil && !stored.Compacted && l.Source.Compacted {
+		c.Partitions = slices.Repeat([]Mark{{CaughtUp: longAgo}}, len(l.Source.EndOffsets))
+	}
+}
+
 // Note takes logs that were read now. stored tells about the time before the first call; without it, that time
 // counts as caught up.
 func (c *Progress) Note(l *Logs, stored *store.CopyState, followsStart bool, now time.Time) {
