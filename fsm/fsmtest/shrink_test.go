@@ -11,11 +11,11 @@ import (
 func TestFailureHasOnlyTheFactsThatMatter(t *testing.T) {
 	wantComplaint(t, fsm.Mirror(), fsmtest.MirrorTarget(func(s fsm.MirrorState, e fsm.MirrorEvent, p fsm.Policy) (fsm.MirrorState, fsm.Verdict) {
 		next, verdict := fsm.StepMirror(s, e, p)
-		if e.Name == fsm.EventPause && s.Status == link.MirrorActive && e.Facts.Has(fsm.RemoteDown) && e.Pause {
+		if e.Name == fsm.EventPause && next.Status == link.MirrorPaused && e.Facts.Has(fsm.RemoteDown) && e.Pause {
 			next.Attempt = 77
 		}
 		return next, verdict
-	}), `after create: {Name: pause, Facts: remote-down, Pause: true} in {Status: ACTIVE}: the next state has Attempt "77", want "0"`)
+	}), `: {Name: pause, Facts: remote-down, Pause: true} in {Status: `) // the state depends on what is drawn first
 }
 
 func TestLongTextIsShownAtItsFirstDifference(t *testing.T) {

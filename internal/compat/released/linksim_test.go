@@ -71,11 +71,26 @@ func TestReleasedStateFiles(t *testing.T) {
 			}
 
 			sim.endWaitsAndPromote(slices.Sorted(maps.Keys(want.Opened)))
+			withLosses := []string{"lost", "missed"}
+			for _, topic := range withLosses { // that version accepted their promotions, which then waited for ever
+				rejected := want.Finished[topic]
+				rejected.Status = want.Opened[topic].Status
+				want.Finished[topic] = rejected
+			}
 			for topic := range want.Finished {
 				all := sim.describe(topic)
 				got := simulatedTopic{Status: all.Status, Error: all.Error, East: all.East}
 				if diff := cmp.Diff(want.Finished[topic], got); diff != "" {
 					t.Errorf("%s at the end (-want +got):\n%s", topic, diff)
+				}
+			}
+
+			for _, topic := range withLosses {
+				sim.send("POST", "/control/accept-loss?cluster=lkc-east&topic="+topic, "")
+				sim.send("POST", simulatedMirrors+":promote", `{"mirror_topic_names": ["`+topic+`"]}`)
+				sim.send("POST", "/control/settle", "")
+				if got := sim.describe(topic).Status; got != "STOPPED" {
+					t.Errorf("after its loss was accepted, %s is %s", topic, got)
 				}
 			}
 		})
