@@ -89,7 +89,7 @@ type Leader struct {
 type ReadRequest struct {
 	_ struct{}
 
-	// Spans are served in their order, until MaxBytes is reached.
+	// Spans are served in their order, until MaxBytes is reached. No partition has two.
 	Spans []Span
 	// MaxBytes limits the entries of the whole answer. The first entry of an answer may exceed this limit and that of
 	// its span.

@@ -224,14 +224,14 @@ func (q *queue) collectIdle() {
 func (q *queue) nextRead() (_ *read, retryAt time.Time) {
 	now, limits := time.Now(), &q.reader.limits
 	next := &read{cursors: make([]*cursor, 0, q.cursors.Len())}
-	isWhole := true
+	isFirstOfPartition, isWhole := q.firstOfPartition(), true
 	for e := q.cursors.Front(); e != nil; e = e.Next() {
 		switch c := e.Value.(*cursor); {
 		case c.problem != nil && now.Before(c.retryAt):
 			if retryAt.IsZero() || c.retryAt.Before(retryAt) {
 				retryAt = c.retryAt
 			}
-		case c.feed.hasRoom():
+		case c.feed.hasRoom() && isFirstOfPartition(c):
 			next.cursors = append(next.cursors, c)
 		default:
 			isWhole = false
@@ -256,6 +256,26 @@ func (q *queue) nextRead() (_ *read, retryAt time.Time) {
 		}
 	}
 	return next, time.Time{}
+}
+
+// firstOfPartition returns a function that accepts only one cursor of each partition. A comparison has cursors of its own,
+// which are urgent.
+func (q *queue) firstOfPartition() func(*cursor) bool {
+	if q != &q.broker.urgent && !q.isApart {
+		return func(*cursor) bool { return true }
+	}
+
+	type partition struct {
+		topic string
+		index int
+	}
+	seen := map[partition]bool{}
+	return func(c *cursor) bool {
+		p := partition{c.feed.topic, c.partition}
+		wasSeen := seen[p]
+		seen[p] = true
+		return !wasSeen
+	}
 }
 
 // deliver hands the result of a read to its cursors. It takes the mutex itself, and returns the functions that wake

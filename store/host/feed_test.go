@@ -1,6 +1,7 @@
 package host_test
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -543,5 +544,45 @@ func TestASlowSourceGetsOneDescriptionAtATime(t *testing.T) {
 			t.Errorf("%d calls are under way at a time", most.Load())
 		}
 		west.awaitEnd("t11", 0, 1, time.Minute)
+	})
+}
+
+// Without epochs, the checks of a promotion compare the records of a partition that it is also copying. Kafka would
+// answer both spans from the offset of one.
+func TestNoRequestHasAPartitionTwice(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		east, west := newCopying(t, func(_, west *copying) {
+			west.line.onDescribe = func(_ context.Context, _ host.DescribeRequest, next func() (host.DescribeAnswer, error)) (host.DescribeAnswer, error) {
+				answer, err := next()
+				for name, topic := range answer.Topics {
+					topic.Epochs = nil
+					answer.Topics[name] = host.SourceTopic{TopicInfo: topic.TopicInfo}
+				}
+				return answer, err
+			}
+		})
+		west.line.onRead = func(ctx context.Context, r host.ReadRequest, _ func() (host.ReadAnswer, error)) (host.ReadAnswer, error) {
+			if len(r.Spans) > 1 {
+				t.Errorf("a request has the spans %+v", r.Spans)
+			}
+			now, err := east.Source().Describe(ctx, host.DescribeRequest{Topics: []host.TopicQuery{{Name: "t"}}})
+			if err := cmp.Or(err, wait(ctx, 300*time.Millisecond)); err != nil {
+				return host.ReadAnswer{}, err
+			}
+			r.Spans = slices.Clone(r.Spans)
+			for i := range r.Spans {
+				r.Spans[i].Leader, r.Spans[i].MaxBytes = now.Topics["t"].Leaders[0], 50*kB
+			}
+			return east.Source().Read(ctx, r)
+		}
+
+		east.fill("t", 0, 100, 10*kB)
+		west.createMirrors("t")
+		west.alter(link.Promote, "t")
+		for range 20 {
+			time.Sleep(200 * time.Millisecond)
+			east.produce("t", 0, "more")
+		}
+		west.awaitStatus("t", link.MirrorStopped, time.Minute)
 	})
 }

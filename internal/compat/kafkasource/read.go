@@ -71,8 +71,7 @@ type partitionName struct {
 	index int32
 }
 
-// newFetch returns the request, and the index of each partition's span. Kafka answers a partition only once, so a
-// second span of it is left for a later request.
+// newFetch returns the request, and the index of each partition's span.
 func (s source) newFetch(request *host.ReadRequest) (*kmsg.FetchRequest, map[partitionName]int, error) {
 	fetch := kmsg.NewPtrFetchRequest()
 	fetch.ReplicaID, fetch.SessionEpoch, fetch.IsolationLevel = -1, -1, int8(s.view) // a consumer
@@ -85,8 +84,8 @@ func (s source) newFetch(request *host.ReadRequest) (*kmsg.FetchRequest, map[par
 			return nil, nil, fmt.Errorf("topic %q has the id %q, which is none of Kafka 2.8 or later", span.Topic, span.TopicID)
 		}
 		byID, byName := partitionName{id: [16]byte(id), index: int32(span.Partition)}, partitionName{topic: span.Topic, index: int32(span.Partition)}
-		if _, isRepeated := spans[byName]; isRepeated {
-			continue
+		if _, isRepeated := spans[byName]; isRepeated { // Kafka would answer only one
+			return nil, nil, fmt.Errorf("partition %d of topic %q has two spans", span.Partition, span.Topic)
 		}
 		spans[byID], spans[byName] = i, i
 

@@ -144,13 +144,17 @@ func TestOneReadHasManyTopics(t *testing.T) {
 			[]host.Span{spanOf(orders, 1, 0), spanOf(&replaced, 0, 0), spanOf(&denied, 0, 0), spanOf(orders, 0, 1)},
 			"0:1 1:outdated 2:AUTHORIZATION_ERROR 3:2",
 		},
-		"nothing new":         {[]host.Span{spanOf(orders, 0, 2), spanOf(orders, 1, 0)}, "1:1"},
-		"beyond the end":      {[]host.Span{spanOf(orders, 0, 3)}, "0:outdated"},
-		"one partition twice": {[]host.Span{spanOf(orders, 0, 0), spanOf(orders, 0, 2)}, "0:2"},
+		"nothing new":    {[]host.Span{spanOf(orders, 0, 2), spanOf(orders, 1, 0)}, "1:1"},
+		"beyond the end": {[]host.Span{spanOf(orders, 0, 3)}, "0:outdated"},
 	} {
 		if got := readOnce(t, connect(t, fake), test.spans...); got != test.want { // that client has not seen the brokers
 			t.Errorf("%s: read %q, want %q", name, got, test.want)
 		}
+	}
+
+	twice := host.ReadRequest{Spans: []host.Span{spanOf(orders, 0, 0), spanOf(orders, 0, 1)}}
+	if answer, err := c.Source(kafkasource.Everything).Read(t.Context(), twice); err == nil {
+		t.Errorf("two spans of a partition get %+v", answer)
 	}
 }
 
