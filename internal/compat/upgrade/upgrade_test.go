@@ -71,6 +71,19 @@ func TestUpgrade(t *testing.T) {
 		shareWork(t, oldHost, newHost)
 	})
 
+	t.Run("no loss is hidden or promoted", func(t *testing.T) {
+		if _, err := os.Stat(filepath.Join(dir, "store", "work_copy.go")); err != nil {
+			t.Skip("this commit does not check for losses")
+		}
+
+		source, err := filepath.Abs("testdata/losses.go")
+		check(t, err)
+		oldHost, newHost := filepath.Join(dir, "old-losses"), filepath.Join(dir, "new-losses")
+		command(t, oldModule, "go", "build", "-o", oldHost, source)
+		command(t, ".", "go", "build", "-o", newHost, source)
+		keepLosses(t, oldHost, newHost)
+	})
+
 	t.Run("no record is lost or doubled", func(t *testing.T) {
 		oldReplicator := filepath.Join(dir, "old-replicator")
 		command(t, oldModule, "go", "test", "-c", "-o", oldReplicator, "./replicator")
@@ -93,7 +106,7 @@ func TestUpgrade(t *testing.T) {
 // shareWork goes through a rolling upgrade and a rollback, with kills and a failover on the way.
 func shareWork(t *testing.T, oldHost, newHost string) {
 	endpoint := startEtcd(t)
-	cluster := openCluster(t, endpoint)
+	cluster := openCluster(t, endpoint, topics)
 	f := &fleet{t: t, endpoint: endpoint, holders: map[string]string{}}
 
 	a := f.start(oldHost, "a")
@@ -137,6 +150,8 @@ func shareWork(t *testing.T, oldHost, newHost string) {
 type fleet struct {
 	t        *testing.T
 	endpoint string
+	// arguments follow the endpoint and the name of a process.
+	arguments []string
 
 	mu      sync.Mutex
 	events  []event
@@ -152,12 +167,12 @@ type process struct {
 	*fleet
 	name  string
 	cmd   *exec.Cmd
-	input io.Closer
+	input io.WriteCloser
 	read  chan struct{} // closed at the end of its output
 }
 
 func (f *fleet) start(program, name string) *process {
-	p := &process{fleet: f, name: name, cmd: exec.Command(program, f.endpoint, name), read: make(chan struct{})}
+	p := &process{fleet: f, name: name, cmd: exec.Command(program, append([]string{f.endpoint, name}, f.arguments...)...), read: make(chan struct{})}
 	p.cmd.Stderr = os.Stderr
 	output, err := p.cmd.StdoutPipe()
 	check(f.t, err)
@@ -298,8 +313,8 @@ type dialer struct{ peer store.Peer }
 
 func (d dialer) Dial(context.Context, store.Link) (store.Peer, error) { return d.peer, nil }
 
-// openCluster returns a cluster with the mirror topics, for a process that only serves requests, in batches.
-func openCluster(t *testing.T, endpoint string) *store.Cluster {
+// openCluster returns a cluster with a number of mirror topics, for a process that only serves requests, in batches.
+func openCluster(t *testing.T, endpoint string, mirrors int) *store.Cluster {
 	east, err := store.New("east", memstore.New(nil), nil)
 	check(t, err)
 	backend, err := etcdstore.Open(connect(t, endpoint), nil)
@@ -310,7 +325,7 @@ func openCluster(t *testing.T, endpoint string) *store.Cluster {
 
 	_, err = west.CreateLink(t.Context(), "dr", link.NewCreateRequest("bootstrap.servers", "east:9092"), nil)
 	check(t, err)
-	for i := range topics {
+	for i := range mirrors {
 		_, err := west.CreateMirror(t.Context(), "dr", &link.CreateMirrorRequest{SourceTopicName: fmt.Sprint("t", i)}, nil)
 		check(t, err)
 	}
