@@ -153,7 +153,7 @@ var commands = map[string][]Command{
 		{Words: "--create", Operation: link.OpCreateMirror, Flags: flags(toolFlags, "--mirror-topic= --source-topic= --link= --link-name= --replication-factor= --config= --config-file=")},
 		{Words: "--list", Operation: link.OpListMirrors, Flags: flags(toolFlags, "--link= --links= --include-topics")},
 		{Words: "--describe", Operation: link.OpGetMirror, Flags: flags(toolFlags, "--links= --link= --topics= --pending-stopped-only --pedantic")},
-		mirrorsVerb("--promote", link.Promote, ""),
+		mirrorsVerb("--promote", link.Promote, "", "--force"), // a public script skips the question for a whole link with it
 		mirrorsVerb("--failover", link.Failover, ""),
 		mirrorsVerb("--pause", link.Pause, ""),
 		mirrorsVerb("--unpause", link.Resume, ""),

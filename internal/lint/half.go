@@ -127,10 +127,16 @@ func couplesOf(halves []*half) (found []couple, rest []*half) {
 		name       string
 		generation int
 		ends       [2]string
+		single     bool
 	}
 	byName := func(h *half) key { return key{set: h.set, name: h.name, generation: h.generation} }
 	byEnds := func(h *half) key {
 		return key{set: h.set, ends: [2]string{min(h.own, h.other), max(h.own, h.other)}}
+	}
+	byEndsOfHalves := func(h *half) key { // a link with one half is no rival of two halves between the same clusters
+		k := byEnds(h)
+		k.single = !h.needsOther()
+		return k
 	}
 	byBoth := func(h *half) key {
 		k := byName(h)
@@ -155,7 +161,7 @@ func couplesOf(halves []*half) (found []couple, rest []*half) {
 		{byBoth, areCrossed, true},
 		{byName, mayBeHalves, false},
 		{nearby(byName), mayBeHalves, false},
-		{byEnds, lackOnlyOneName, false},
+		{byEndsOfHalves, lackOnlyOneName, false},
 	} {
 		groups := map[key][]*half{}
 		for _, h := range halves {

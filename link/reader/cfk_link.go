@@ -49,6 +49,7 @@ func (c *cfk) read() {
 	c.LocalCluster = local.Value.Get("clusterID").String()
 	c.describeClusters(local, remote)
 	if c.conn == link.ConnectionOutbound {
+		c.checkAddressesDiffer(local, remote)
 		c.security("", remote.Value)
 		if c.mode != link.ModeDestination {
 			c.security("local.", local.Value)
@@ -83,6 +84,18 @@ func (c *cfk) describeClusters(local, remote document.Field) {
 		c.addFindingAt(codes.ClustersMixed, remote.Value.Field("kafkaRestClassRef").At,
 			remote.Name+" has the same KafkaRestClass as "+local.Name+", but a class belongs to one cluster",
 			"Use the KafkaRestClass of each cluster.")
+	}
+}
+
+// checkAddressesDiffer reports a half that connects to the address of its own cluster. Two clusters of Confluent Cloud can
+// share an address.
+func (c *cfk) checkAddressesDiffer(local, remote document.Field) {
+	f := remote.Value.Field("bootstrapEndpoint")
+	address := f.Value.String()
+	isShared := strings.Contains(address, ".confluent.cloud")
+	if address != "" && address == local.Value.Get("bootstrapEndpoint").String() && !text.Templated(address) && !isShared {
+		c.addFindingAt(codes.ClustersMixed, f.At, remote.Name+" has the same bootstrapEndpoint as "+local.Name+", so the link connects to its own cluster",
+			"Use the address at which the brokers reach the other cluster.")
 	}
 }
 
@@ -290,6 +303,7 @@ func (c *cfk) mirrors() {
 	include, _ := link.LookupKey("topic.config.sync.include")
 	synced := strings.Split(cmp.Or(exact(c.Request, include.Name), include.Default), ",")
 	slices.Sort(synced)
+	listed := map[string]bool{}
 	for _, n := range cmp.Or(c.spec.Get("mirrorTopics"), &document.Node{}).Items {
 		if d := n.Get("direction"); d.String() == "toSource" && c.mode == link.ModeBidirectional {
 			c.addFindingAt(codes.NotRead, d.At, "the mirror topic is on the other cluster, so it is not part of this half", "")
@@ -297,6 +311,11 @@ func (c *cfk) mirrors() {
 		} else if d.String() == "toSource" {
 			c.addFindingAt(codes.WrongType, d.At, "direction is toSource, which the operator accepts only for a bidirectional link", "Remove it, or set sourceInitiatedLink.linkMode to Bidirectional.")
 		}
+		name := symbolOf(n.Get("name").String())
+		if listed[name] {
+			c.addFindingAt(codes.MirrorOverTopic, n.At, "an earlier entry of mirrorTopics has the same name", "Remove one of them, or correct the name.")
+		}
+		listed[name] = name != ""
 		if prefix := c.spec.Get("mirrorTopicOptions", "prefix"); prefix.String() != "" && n.Kind == document.MapKind && n.Get("sourceTopicName") == nil {
 			c.addFindingAt(codes.MissingField, n.At, "the mirror topic has no sourceTopicName, which it needs on a link with a prefix", "Add sourceTopicName, the topic's name without the prefix.")
 		}

@@ -149,6 +149,9 @@ func (c *cli) filter(flag, config string) {
 			c.addFinding(c.script.unread(a.value.Sub(m[2], m[3]), config))
 		}
 		text = cmp.Or(text, a.value)
+		if variablePath.Match(a.value.Text) { // the rules for filters report any other path
+			c.addFindingAt(codes.StrayArgument, a.at, flag+" gets the path of a file, but needs JSON", "Use "+flag+"-file.")
+		}
 		c.set(config, text.String(), a.at, text.From)
 	}
 	if a := c.flags[flag+"-file"]; a != nil {
@@ -163,6 +166,9 @@ func (c *cli) filter(flag, config string) {
 		c.set(config, "${file:"+a.value.String()+"}", a.at, a.value.From)
 	}
 }
+
+// variablePath matches the path of a JSON file that has a variable.
+var variablePath = regexp.MustCompile(`^[\w./-]*\$\{?\w[\w./${}-]*\.json$`)
 
 // confluent returns the request that the Confluent CLI sends (CLI command_link_create.go):
 // the settings of --config, which the other flags override.

@@ -24,6 +24,8 @@ type curl struct {
 	data    []curlData
 	// get is set if curl sends the data as part of the address.
 	get bool
+	// addsQuery is set if a flag adds parameters to the address.
+	addsQuery bool
 	// hidden is an argument with unknown content that may be or contain the body.
 	hidden *document.Fragment
 	// mayBeJSON is set if an argument sets a Content-Type of JSON, or may do so.
@@ -44,6 +46,8 @@ func (s *script) readCurl(args []*document.Fragment) *curl {
 		switch {
 		case a.flag == "--get":
 			c.get = true
+		case strings.HasPrefix(a.flag, "--url-query"):
+			c.addsQuery = true
 		case a.value == nil:
 		case a.flag == "" || a.flag == "--url":
 			if address := s.addressed(a.value); toLinks.Match(address.Text) || bytes.Contains(address.Text, []byte(belowClusters)) {
@@ -147,6 +151,10 @@ func (s *script) request(name *document.Fragment, c *curl) {
 	}
 	d.Start = name.From
 	d.address(c.address)
+	if !cut.IsValid() {
+		s.checkQuery(c, link.OpCreateLink)
+		s.checkLinkIsNamed(d, c)
+	}
 	d.context.place(s.cluster(d.LocalCluster))
 	d.context.Other = s.otherCluster(d.otherCluster(), false)
 	s.describeLink(&d.Item, false)

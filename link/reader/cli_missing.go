@@ -49,9 +49,9 @@ func mayBeSeveral(w *document.Fragment) bool {
 }
 
 var (
-	// wholeValueVariable matches a variable in capitals that is a whole value, or the host of an address. A password may
-	// contain a dollar sign.
-	wholeValueVariable = regexp.MustCompile(`(?m)(?:^|[="'])(\$(?:[A-Z_]{2}[A-Z0-9_]*|\{[A-Z_]{2}[A-Z0-9_]*\}))(?:["':,\r]|$)`)
+	// wholeValueVariable matches a variable in capitals that is a whole value, or the host or the port of an address. A
+	// password may contain a dollar sign.
+	wholeValueVariable = regexp.MustCompile(`(?m)(?:^|[="']|://|\w:)(\$(?:[A-Z_]{2}[A-Z0-9_]*|\{[A-Z_]{2}[A-Z0-9_]*\}))(?:["':,\r]|$)`)
 	// rewriters are the commands that may fill in variables.
 	rewriters = []string{"envsubst", "sed", "perl", "awk", "eval"}
 )

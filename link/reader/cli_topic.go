@@ -8,29 +8,55 @@ import (
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
-// createdTopic is the command that has created an ordinary topic.
-type createdTopic struct {
-	// turns is the number of turns before it, and until the end of its branch, if it is in one.
+// effect says how long the effect of a command is certain.
+type effect struct {
+	// turns is the number of turns before the command, and until the end of its branch, if it is in one.
 	turns int
 	until link.Offset
 }
 
+// holds reports whether the effect is certain at an offset, before which the script has a number of turns.
+func (e effect) holds(at link.Offset, turns int) bool {
+	return e.turns == turns && (!e.until.IsValid() || at < e.until)
+}
+
 // addTopic records the ordinary topic that a command creates, if any.
 func (s *script) addTopic(c *cli, name *document.Fragment) {
-	if name == nil || c.context.Cluster == "" || hasWord(s.cmd.words, "--dry-run") || s.cmd.runsLater {
+	cluster := s.topicCluster(&c.context)
+	if name == nil || cluster == "" || hasWord(s.cmd.words, "--dry-run") || s.cmd.runsLater {
 		return
 	}
 	if s.topics == nil {
-		s.topics = map[[2]string]createdTopic{}
+		s.topics = map[[2]string]effect{}
 	}
-	s.topics[[2]string{c.context.Cluster, s.symbol(name.String())}] = createdTopic{len(s.turns), s.cmd.until}
+	s.topics[[2]string{cluster, s.symbol(name.String())}] = effect{len(s.turns), s.cmd.until}
+}
+
+// topicCluster returns the symbol of the cluster that the current command goes to. That is the selected one, unless another
+// may be selected by now.
+func (s *script) topicCluster(c *context) string {
+	if c.Intended != "" && s.selected.holds(s.cmd.offset(), len(s.turns)) {
+		return c.Intended
+	}
+	return c.Cluster
+}
+
+// addPrefix records a link that may put a prefix before the names of its mirror topics.
+func (s *script) addPrefix(i *Item) {
+	if i.Unknown() != "" || exact(i.Request, "cluster.link.prefix") != "" {
+		s.prefixed[s.symbol(i.Name)] = true
+	}
 }
 
 // checkNameIsFree reports the creation of a mirror topic after that of an ordinary topic with its name.
 func (s *script) checkNameIsFree(o *Operation) {
+	if o.CreateMirror.MirrorTopicName == "" && s.prefixed[s.symbol(o.Link)] {
+		return
+	}
+
 	name := o.names[0]
-	created, found := s.topics[[2]string{o.context.Cluster, s.symbol(name.Name)}]
-	if found && created.turns == len(s.turns) && (!created.until.IsValid() || o.Start < created.until) && !changingValue.MatchString(name.Name) {
+	created, found := s.topics[[2]string{s.topicCluster(&o.context), s.symbol(name.Name)}]
+	if found && created.holds(o.Start, len(s.turns)) && !changingValue.MatchString(name.Name) {
 		s.rest = append(s.rest, link.Finding{
 			Code: codes.MirrorOverTopic, Offset: name.Offset,
 			Detail: "an earlier command creates an ordinary topic with the name of this mirror topic on the same cluster",

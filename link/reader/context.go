@@ -217,6 +217,7 @@ type selection struct {
 	name, cluster string
 	runner        string
 	at            link.Offset
+	effect
 }
 
 // named returns the [Context.Named] of a command of a tool.
@@ -322,7 +323,7 @@ func (s *script) skip(cmd *shellCommand) {
 			if selectsCluster.MatchString(joinWords(words[i:])) {
 				s.logins++
 				name := selectedCluster(words[i:])
-				s.selected = selection{name: name, cluster: s.cluster(name), runner: s.runner + runnerOf(words[:i]), at: w.From}
+				s.selected = selection{name: name, cluster: s.cluster(name), runner: s.runner + runnerOf(words[:i]), at: w.From, effect: effect{len(s.turns), cmd.until}}
 			}
 			return
 		}

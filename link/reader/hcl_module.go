@@ -343,6 +343,7 @@ func (h *hclReader) mirrorTopic(b *hclsyntax.Block, links *moduleLinks, topics t
 		h.checkMirrorOwners(d, b, n, links)
 		h.checkNameIsFree(d, b, n, links, topics)
 	}
+	h.fillSourceName(n, topics)
 	list := mirrorOperations(nil, n)
 	list[0].Findings = append(list[0].Findings, d.Findings...)
 

@@ -151,6 +151,24 @@ func (s *scope) ordinaryTopics(reader func(*hclFile, *hclsyntax.Block) *hclReade
 // topicName matches a reference to the name of an ordinary topic.
 var topicName = regexp.MustCompile(`^\$\{` + topicResourceType + `\.([\w-]+)(?:\[0\])?\.topic_name\}$`)
 
+// fillSourceName replaces a mirror topic's reference to the name of an ordinary topic by that name, if it is known.
+func (h *hclReader) fillSourceName(n *document.Node, all topicResources) {
+	source := n.Get("source_kafka_topic").First()
+	if source == nil {
+		return
+	}
+
+	for i, f := range source.Fields {
+		m := topicName.FindStringSubmatch(f.Value.String())
+		if m == nil || h.unknown[f.Value].scope != h.scope {
+			continue
+		}
+		if name := all.names[m[1]]; name != "" && !text.Templated(name) {
+			source.Fields[i].Value = &document.Node{Kind: document.TextKind, Text: name, At: f.Value.At}
+		}
+	}
+}
+
 // checkNameIsFree reports a mirror topic whose cluster gets another topic of its name. One that was promoted or failed
 // over may be an ordinary topic by now.
 func (h *hclReader) checkNameIsFree(d *draft, b *hclsyntax.Block, n *document.Node, links *moduleLinks, all topicResources) {

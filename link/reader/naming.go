@@ -21,8 +21,9 @@ type usedName struct {
 	at   link.Offset
 }
 
-// wholeVariable matches a variable of a shell, or a variable, a local value or a module's output of Terraform.
-var wholeVariable = regexp.MustCompile(`^\$(?:([A-Za-z_]\w*)|\{([A-Za-z_]\w*|(?:var|local|module|each)\.[\w.-]+)\})$`)
+// wholeVariable matches a variable of a shell, or a variable, a local value, a module's output or the id of a cluster in
+// Terraform.
+var wholeVariable = regexp.MustCompile(`^\$(?:([A-Za-z_]\w*)|\{([A-Za-z_]\w*|(?:var|local|module|each)\.[\w.-]+|(?:data\.)?` + clusterResource + `\.[\w-]+\.id)\})$`)
 
 // maxReference is the length of the longest reference that a message names.
 const maxReference = 200
@@ -46,7 +47,7 @@ var (
 	// roles are words that stand for one of two clusters.
 	roles = strings.Fields("source destination primary secondary east west north south")
 	// commonWords are the words of names that do not tell two clusters apart.
-	commonWords = strings.Fields(`var module each value confluent kafka cluster id bootstrap server servers broker brokers rest endpoint url host address
+	commonWords = strings.Fields(`var module data each value confluent kafka cluster id bootstrap server servers broker brokers rest endpoint url host address
 		api key secret user username`)
 )
 
@@ -94,6 +95,15 @@ func (v usedName) subject() map[string]bool {
 	return words
 }
 
+// mentions reports whether the name has all words of the subject of one cluster, but not of another.
+func (v usedName) mentions(one, another usedName) bool {
+	words := v.subject()
+	hasAllOf := func(cluster usedName) bool {
+		return !slices.ContainsFunc(slices.Collect(maps.Keys(cluster.subject())), func(word string) bool { return !words[word] })
+	}
+	return hasAllOf(one) && !hasAllOf(another)
+}
+
 // clusterVariables has the variables that a request uses for one cluster, by the meanings of their places.
 type clusterVariables map[contract.Meaning]usedName
 
@@ -126,6 +136,8 @@ func (c clusterVariables) misnamed(other clusterVariables) (list []link.Finding)
 	for _, wanted := range variableMeanings {
 		v := c[wanted]
 		isToken := wanted == contract.APISecret && c[contract.APIKey].name == "" // some services have a fixed user, and the key as its password
+		// A longer name proves nothing by itself: the key for a source may be named after its link's destination.
+		isTheirs := maps.Equal(v.subject(), theirs.subject()) || v.name == other[wanted].name && v.mentions(theirs, ours)
 		switch meaning := v.meaning(); {
 		case meaning != "" && meaning != wanted && !isToken:
 			list = append(list, link.Finding{
@@ -137,7 +149,7 @@ func (c clusterVariables) misnamed(other clusterVariables) (list []link.Finding)
 			list = append(list, link.Finding{
 				Code: codes.WrongReference, Offset: v.at, Detail: v.name + " is used both as the user and as the password", Cure: "Use a variable for each.",
 			})
-		case areNamedApart && len(ours.subject()) > 0 && maps.Equal(v.subject(), theirs.subject()):
+		case areNamedApart && len(ours.subject()) > 0 && isTheirs:
 			list = append(list, link.Finding{
 				Code: codes.ClustersMixed, Offset: v.at,
 				Detail: v.name + " is named like " + theirs.name + ", but is used for the cluster " + ours.name,
@@ -145,7 +157,30 @@ func (c clusterVariables) misnamed(other clusterVariables) (list []link.Finding)
 			})
 		}
 	}
+	if list == nil {
+		return c.mixedLogin(other)
+	}
 	return list
+}
+
+// mixedLogin returns a finding if the key and the secret of a cluster are named apart, and one of them is named like both
+// of the other cluster.
+func (c clusterVariables) mixedLogin(other clusterVariables) []link.Finding {
+	key, secret, theirs := c[contract.APIKey], c[contract.APISecret], other[contract.APIKey].subject()
+	isLikeTheirs := func(v usedName) bool { return maps.Equal(v.subject(), theirs) }
+	if key.name == "" || secret.name == "" || len(theirs) == 0 || !isLikeTheirs(other[contract.APISecret]) || isLikeTheirs(key) == isLikeTheirs(secret) {
+		return nil
+	}
+
+	foreign, own := secret, key
+	if isLikeTheirs(key) {
+		foreign, own = key, secret
+	}
+	return []link.Finding{{
+		Code: codes.ClustersMixed, Offset: foreign.at,
+		Detail: foreign.name + " is named like the credentials of the other cluster, but is used with " + own.name,
+		Cure:   "Use the id and the secret of one API key, or rename the variable.",
+	}}
 }
 
 // loginParts matches the user and the password in a JAAS text.
@@ -167,6 +202,14 @@ func (c *cli) variable(flag string) usedName {
 		return useOf(value.String(), value.From)
 	}
 	return usedName{}
+}
+
+// clusterVariable returns the variable with the id of the cluster that a command of the Confluent CLI goes to.
+func (c *cli) clusterVariable() usedName {
+	if s := c.script; c.context.Intended != "" && s.selected.holds(s.cmd.offset(), len(s.turns)) {
+		return useOf(s.selected.name, s.selected.at)
+	}
+	return c.variable("--cluster")
 }
 
 // checkVariables reports the misnamed variables of a command that creates a link. Own has those for its own cluster.

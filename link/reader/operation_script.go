@@ -131,7 +131,7 @@ func (s *script) confluentArguments(c *cli, does *contract.Command) {
 		c.confluent()
 		c.context.Other = s.otherCluster(c.otherCluster(), true)
 		s.describeLink(&c.Item, c.value("--source-bootstrap-server", "--destination-bootstrap-server", "--remote-bootstrap-server") != nil)
-		s.checkVariables(&c.Item, clusterVariables{contract.ClusterID: c.variable("--cluster")})
+		s.checkVariables(&c.Item, clusterVariables{contract.ClusterID: c.clusterVariable()})
 		s.items = append(s.items, c.Item)
 	case does.Operation == DeleteTopic:
 		s.deleteTopics(c, c.words...)
@@ -288,17 +288,30 @@ func (s *script) curlOperation(name *document.Fragment, c *curl) {
 	case !takes:
 		d.addFindingAt(codes.StrayArgument, c.address.From, "the API does not accept "+c.method+" here", meantRequest(path, c, allowed))
 	}
+	s.checkQuery(c, o.Name)
 	values, _ := url.ParseQuery(query.String())
 	o.ValidateOnly = strings.EqualFold(values.Get(link.ParamValidateOnly), "true")
 	o.Force = strings.EqualFold(values.Get(link.ParamForce), "true")
 	if hasBody && (takes || len(c.data) > 0) {
 		if body := s.body(d, c); body != nil {
 			o.body(d, body)
+			s.claimBody(body)
 		}
 	}
 	o.Findings = d.Findings
 	o.context.place(s.cluster(o.LocalCluster))
 	s.operations = append(s.operations, *o)
+}
+
+// claimBody records a file as a part of its command if its members do not show what it asks for. On its own, it would be
+// taken for the definition of a link.
+func (s *script) claimBody(body *document.Fragment) {
+	if body.File == "" {
+		return
+	}
+	if n, _ := parseJSON(body.Text); n != nil && asksFor(n) == "" {
+		s.settings[body.File] = true
+	}
 }
 
 // mirrorVerb matches a verb after the name of a single mirror topic.
