@@ -215,6 +215,9 @@ type check struct {
 // to be ahead.
 func (k *copyCall) beginCheck(ctx context.Context) (*check, error) {
 	mirror, err := k.describeMirror(ctx)
+	if err == nil && !mirror.Exists && k.job.Mirror.TopicID != "" {
+		err = k.job.checkOnlyHost(ctx)
+	}
 	if err != nil {
 		return nil, err
 	}

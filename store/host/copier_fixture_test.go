@@ -1,6 +1,7 @@
 package host_test
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"log/slog"
@@ -24,6 +25,7 @@ type copying struct {
 	*host.Copier
 	t       testing.TB
 	id      string
+	name    string // of the process; empty means h
 	logs    *fakeplane.Logs
 	log     host.Log
 	backend kv.Backend
@@ -68,7 +70,7 @@ func (s *copying) createLink(name string, configs ...string) {
 // start begins a new process on the same log and store.
 func (s *copying) start() {
 	s.Copier = host.NewCopier(s.log, func(context.Context, *store.Link) (host.Source, error) { return s.line, nil })
-	h, err := host.New(s.id, "h", s.backend, s, &store.Options{Logger: slog.New(slog.DiscardHandler)})
+	h, err := host.New(s.id, cmp.Or(s.name, "h"), s.backend, s, &store.Options{Logger: slog.New(slog.DiscardHandler)})
 	s.must(err)
 	s.Bind(h.Cluster())
 	s.host = h

@@ -36,6 +36,9 @@ func (c *Copier) change(ctx context.Context, job *Job, edit func(*change) error)
 		}
 		if !ch.info.Exists && job.Mirror.TopicID != "" { // it was deleted, and a crash has lost that report
 			t.forget()
+			if err := job.checkOnlyHost(ctx); err != nil {
+				return err
+			}
 			_, err := c.cluster.Load().Done(ctx, job.Duty, fsm.MirrorEvent{Name: fsm.EventDeleteTopic})
 			return cmp.Or(err, ErrOvertaken)
 		}

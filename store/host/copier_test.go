@@ -224,6 +224,31 @@ func TestAFailedCreationLeavesTheNameToAMirrorTopic(t *testing.T) {
 	})
 }
 
+func TestASecondProcessTakesNoMissingTopicForDeleted(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		east, west := newCopying(t, nil)
+		topics := numberedTopics("t", 8)
+		for _, topic := range topics {
+			east.produce(topic, 0, "a")
+		}
+		west.createMirrors(topics...)
+		settle()
+
+		second := &copying{t: t, id: "west", name: "second", other: east, backend: west.backend, line: west.line, log: fakeplane.Stored{Logs: &fakeplane.Logs{}}}
+		second.start()
+		time.Sleep(time.Minute)
+		if err := second.health(); err == nil || !strings.Contains(err.Error(), "a Copier is for one") {
+			t.Errorf("the health of the second process is %v", err)
+		}
+
+		second.stop()
+		for _, topic := range topics {
+			east.produce(topic, 0, "b")
+			west.awaitEnd(topic, 0, 2, 10*time.Second)
+		}
+	})
+}
+
 func TestACopierNeedsItsCluster(t *testing.T) {
 	c := host.NewCopier(fakeplane.Stored{Logs: &fakeplane.Logs{}}, nil)
 	_, describeErr := c.Source().Describe(t.Context(), host.DescribeRequest{})

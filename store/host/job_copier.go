@@ -37,6 +37,20 @@ func (j *Job) checksGaps() bool {
 	return j.duty.host.opts.ChecksGaps || j.checks.lastCopierCall().copier != nil
 }
 
+// checkOnlyHost is for a mirror topic that a Copier misses in its log. That counts as a deletion and ends the mirroring,
+// which would be wrong if another process has the topic.
+func (j *Job) checkOnlyHost(ctx context.Context) error {
+	if j.duty == nil {
+		return ErrOvertaken
+	}
+
+	hosts, err := j.duty.host.seam.CountHosts(ctx)
+	if err == nil && hosts > 1 {
+		return misuse("topic %q is missing in this process, and %d processes call Run; a Copier is for one, so stop the others", j.Mirror.Topic, hosts)
+	}
+	return err
+}
+
 // openFeed returns the feed of the topic, which it opens if there is none. It stays open until no duty copies the topic.
 func (o *observation) openFeed(ctx context.Context, open func() *feed) (*feed, error) {
 	o.mu.Lock()

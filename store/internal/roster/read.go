@@ -110,6 +110,15 @@ type sighting struct {
 	at       time.Time
 }
 
+// CountHosts returns the number of hosts that share the work. A dead one counts until it is evicted.
+func (r *Roster) CountHosts(ctx context.Context) (int, error) {
+	p, err := r.readPresence(ctx)
+	if err != nil {
+		return 0, err
+	}
+	return len(p.table.Hosts), nil
+}
+
 // AnyHostAlive reports whether a process is working as a host. The caller need not be one.
 func (r *Roster) AnyHostAlive(ctx context.Context) (bool, error) {
 	p, err := r.readPresence(ctx)

@@ -38,6 +38,9 @@ type Store interface {
 	// topic was caught up stays true, whoever has its work now.
 	RenewCaughtUp(ctx context.Context, linkName, topic string, revision kv.Revision, at time.Time) error
 
+	// CountHosts returns the number of processes that share the cluster's work.
+	CountHosts(ctx context.Context) (int, error)
+
 	// WithPeer connects to the other cluster and calls ask, whose peer is valid until it returns. It uses the address
 	// and the login of l, as Work has yielded it, and reads and stores nothing.
 	WithPeer(ctx context.Context, l *store.Link, ask func(store.Peer) error) error
