@@ -46,7 +46,7 @@ func changed(s *store.CopyState, next store.Losses) *store.Losses {
 	before := cmp.Or(s.Losses, &store.Losses{})
 	next.List = merged(next.List)
 	if len(next.List) > maxLosses {
-		next.List = before.List
+		next.List = nil
 		next.Other = cmp.Or(next.Other, "more than 10000 ranges of offsets were not copied, or may have had tombstones")
 	}
 
