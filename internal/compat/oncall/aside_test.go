@@ -7,13 +7,18 @@ import (
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
+// ownRetention lets a mirror topic keep the hole that a loss leaves, instead of following the start of its source.
+const ownRetention = `"configs":[{"name":"retention.ms","value":"-1"}]`
+
 // withKafkaLogs returns a place where west mirrors the topics orders and users of east, with 100 records each.
 func withKafkaLogs(t *testing.T) *place {
 	t.Helper()
 	p := start(t, west, east)
 	p.control("kafka-logs")
 	p.link("dr", west, east)
-	p.topic("orders", "dr", east, west, 100)
+	p.request("POST", east, "/topics", `{"topic_name":"orders"}`)
+	p.request("POST", west, "/links/dr/mirrors", `{"source_topic_name":"orders",`+ownRetention+`}`)
+	p.produce(east, "orders", 100)
 	p.topic("users", "dr", east, west, 100)
 	p.control("settle")
 	return p
@@ -74,7 +79,6 @@ func TestScriptDoesNotWaitForAFailedTopic(t *testing.T) {
 // Retention passes the copy after the promotion was accepted.
 func TestScriptDoesNotWaitUnderALoss(t *testing.T) {
 	p := withKafkaLogs(t)
-	p.request("PUT", west, "/topics/orders/configs/retention.ms", `{"value":"-1"}`)
 	p.must(listWest + " | linkctl plan --goal writable --cluster lkc-west --format commands - > plan.sh")
 	p.produce(east, "orders", 10)
 	p.control("delete-records", "cluster", east, "topic", "orders", "before", "105")

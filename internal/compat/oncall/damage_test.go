@@ -112,7 +112,7 @@ func newStory(t *testing.T, seed uint64) *story {
 		s.compacted[topic] = policy != "delete"
 		s.request("POST", east, "/topics", fmt.Sprintf(`{"topic_name":%q,"partitions_count":2,"configs":[{"name":"cleanup.policy","value":%q}]}`,
 			topic, policy))
-		s.request("POST", west, "/links/dr/mirrors", `{"source_topic_name":"`+topic+`"}`)
+		s.request("POST", west, "/links/dr/mirrors", `{"source_topic_name":"`+topic+`"`+s.pick("", ","+ownRetention, ","+ownRetention)+`}`)
 		for range 6 {
 			s.do(s.appending(east, topic, 0), s.appending(east, topic, 1))
 		}
@@ -181,8 +181,7 @@ func (s *story) damageMirrors(oneIn int) {
 		switch s.IntN(5) {
 		case 0, 1: // the topic fails
 			s.do(s.losingTail(east, topic, s.IntN(3)*5)...)
-		case 2, 3: // retention passes the copy; with a retention of its own, the mirror topic keeps the hole
-			s.request("PUT", west, "/topics/"+topic+"/configs/retention.ms", `{"value":"-1"}`)
+		case 2, 3: // retention passes the copy
 			s.verb(link.Pause, topic)
 			s.do(s.appending(east, topic, 0), "delete-records?cluster="+east+"&topic="+topic+"&before=-1", s.appending(east, topic, 0))
 			s.verb(link.Resume, topic)
