@@ -389,7 +389,9 @@ func (ch *relay) restartBrokers() {
 }
 
 func (ch *relay) hasOpenLossOrVerb(s *chainServer) bool {
-	return slices.ContainsFunc(ch.mirrors(), func(m *chainMirror) bool { return m.server == s && (ch.stored(m).Copy.Loss != "" || m.requested != nil) })
+	return slices.ContainsFunc(ch.mirrors(), func(m *chainMirror) bool {
+		return m.server == s && (ch.stored(m).Copy.Loss != "" || m.requested != nil)
+	})
 }
 
 func (ch *relay) stored(m *chainMirror) store.Mirror {
