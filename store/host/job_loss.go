@@ -2,7 +2,7 @@ package host
 
 import (
 	"context"
-	"errors"
+	"fmt"
 	"log/slog"
 	"sync/atomic"
 	"time"
@@ -138,8 +138,8 @@ func (o *observation) endCopying() {
 	o.endSleep()
 }
 
-var errOverrun = errors.New(string(link.LossPassed) + ": the source keeps removing records before they are copied, and the mirror topic has not " +
-	"caught up for five minutes; raise the retention of the source, or the speed of the link")
+var errOverrun = fmt.Errorf("%s: the source keeps removing records before they are copied, and the mirror topic has not "+
+	"caught up for five minutes; raise the retention of the source, or the speed of the link", link.LossPassed)
 
 // overrunFailure returns nil unless records keep passing. It then returns since when.
 func (o *observation) overrunFailure() (since time.Time, failure error) {

@@ -101,3 +101,14 @@ func (m *chainMirror) checkLossIsTrue(longestFault time.Duration) error {
 	}
 	return nil
 }
+
+// lacksRemovedOffset reports whether the topic has no record at an offset between its own start and that of its source.
+func (m *chainMirror) lacksRemovedOffset() bool {
+	source := m.source.logs.Snapshot(m.name).Partitions
+	for n, own := range m.server.logs.Snapshot(m.name).Partitions {
+		if int64(len(own.Between(own.Start, source[n].Start))) < source[n].Start-own.Start {
+			return true
+		}
+	}
+	return false
+}

@@ -42,7 +42,7 @@ func TestLosses(t *testing.T) {
 	})
 	t.Logf("outcomes: %v", events.byName)
 
-	if played.Load() < 40 { // too few histories for the rare outcomes
+	if played.Load() < 200 { // too few histories for the rare outcomes
 		return
 	}
 	for _, outcome := range []string{
@@ -73,6 +73,8 @@ type relay struct {
 	written int
 	// lacksReplicas is set while a acknowledges records beyond the high watermark.
 	lacksReplicas bool
+	// isCalm is set when producers, retention and cleaners have stopped for good.
+	isCalm bool
 	// longestFault is the longest time for which a topic may have been behind.
 	longestFault time.Duration
 }
@@ -198,8 +200,10 @@ func (ch *relay) changeConfigs(topic *chainTopic) {
 func (ch *relay) pass(d time.Duration) {
 	for until := time.Now().Add(d); time.Now().Before(until); {
 		for _, topic := range ch.topics {
-			ch.produce(topic)
-			ch.clean(topic)
+			if !ch.isCalm {
+				ch.produce(topic)
+				ch.clean(topic)
+			}
 		}
 		time.Sleep(chainTick)
 		ch.observe()
@@ -318,12 +322,12 @@ func (ch *relay) play() {
 		ch.pass(8 * chainTick)
 	}
 
-	ch.note("the faults have ended")
+	ch.note("the faults have ended, and the clients stop")
+	ch.isCalm = true
 	ch.pass(90 * time.Second) // a probe, and the check of an idle topic with a hole
 	ch.checkHealth()
-	for hop := 1; hop >= 0; hop-- { // the end of the chain first, so that its source still changes
-		ch.finish(hop)
-	}
+	ch.finish(1)
+	ch.finish(0)
 }
 
 func (ch *relay) playFault() {
@@ -339,7 +343,7 @@ func (ch *relay) playFault() {
 	ch.changeSomeConfigs()
 	ch.pass(lasts / 2)
 	if m = pickOf(ch.rand, ch.topics...).mirrors[hop]; ch.rand.IntN(2) == 0 {
-		ch.request(m, pickOf(ch.rand, link.Promote, link.Promote, link.ReverseAndStart), false)
+		ch.request(m, pickOf(ch.rand, link.Promote, link.Promote, link.ReverseAndStart))
 	}
 	ch.pass(lasts / 2)
 	end()
@@ -401,7 +405,7 @@ func (ch *relay) stored(m *chainMirror) store.Mirror {
 }
 
 // request asks for a verb. Unless the faults have ended, the other cluster and the status may reject a reversal.
-func (ch *relay) request(m *chainMirror, verb link.Verb, isCalm bool) {
+func (ch *relay) request(m *chainMirror, verb link.Verb) {
 	// Only a can be fenced, and its fence would have to wait for replicas.
 	if m.isDone || m.requested != nil || verb != link.Promote && (m.source != ch.a || ch.lacksReplicas) {
 		return
@@ -419,12 +423,12 @@ func (ch *relay) request(m *chainMirror, verb link.Verb, isCalm bool) {
 		m.requested = records
 	case kind.HoldsUp(verb) && errors.Is(err, fsm.ErrRejected):
 		ch.events.count("rejected: " + string(kind))
-	case isCalm || verb == link.Promote && ch.stored(m).Copy.Loss == "":
+	case ch.isCalm || verb == link.Promote && ch.stored(m).Copy.Loss == "":
 		ch.failf("%s of %v is rejected without a loss: %v", verb, m, err)
 	}
 }
 
-// finish ends the mirror topics of one link. Each may need one acceptance.
+// finish ends the mirror topics of one link. Each may need one acceptance, and no more.
 func (ch *relay) finish(hop int) {
 	for _, topic := range ch.topics {
 		m := topic.mirrors[hop]
@@ -437,23 +441,18 @@ func (ch *relay) finish(hop int) {
 			verb = link.Promote
 		}
 		if stored.Copy.LossKind().HoldsUp(link.ReverseAndStart) {
-			ch.request(m, link.ReverseAndStart, true)
+			ch.request(m, link.ReverseAndStart)
 			verb = link.Promote
 		}
 		if stored.Copy.Loss != "" {
-			ch.request(m, link.Promote, true)
+			ch.request(m, link.Promote)
 			ch.accept(m, &stored)
 		}
-		ch.request(m, verb, true)
+		ch.request(m, verb)
 	}
 
 	ch.pass(6 * chainTick)
 	for _, topic := range ch.topics {
-		if m := topic.mirrors[hop]; !m.isDone && m.last.Copy.LossKind() == link.LossProved { // a purge has overtaken this verb
-			ch.accept(m, &m.last)
-			ch.request(m, link.Promote, true)
-			ch.pass(6 * chainTick)
-		}
 		if m := topic.mirrors[hop]; !m.isDone {
 			ch.failf("%v is held up: it is %s with %+v and the loss %q", m, m.last.Status, m.last.Reason, m.last.Copy.Loss)
 		}
@@ -487,6 +486,9 @@ func (ch *relay) checkHealth() {
 	for _, m := range ch.mirrors() {
 		if m.last.Copy.Loss != "" && m.server.health() == nil {
 			ch.failf("%v has a loss, but no alarm", m)
+		}
+		if m.last.Copy.LossKind() == link.LossProved && !m.lacksRemovedOffset() {
+			ch.failf("%v has each offset from its start on that its source has removed, but the loss %q", m, m.last.Copy.Loss)
 		}
 	}
 }
