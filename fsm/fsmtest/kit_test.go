@@ -189,6 +189,9 @@ func TestActionsFind(t *testing.T) {
 	runs := testsize.Of(6, 30)
 	for i := range runs {
 		at := i * len(mutants) / runs
+		for isOfOptionalRow(table, mutants[at]) {
+			at = (at + 1) % len(mutants)
+		}
 		test, done := &failing{TB: t}, make(chan bool)
 		go func() {
 			defer close(done)
@@ -284,3 +287,10 @@ func (m *tableTarget) Apply(e fsm.Event, f fsm.Facts) (bool, error) {
 }
 
 func (m *tableTarget) State() (fsm.State, error) { return m.at, nil }
+
+// isOfOptionalRow reports whether the kit takes a mutant for a target that lacks a fact or an event, which is no fault.
+func isOfOptionalRow(table, mutant *fsm.Table) bool {
+	tb := &logged{}
+	fsmtest.Run(tb, table, newTarget(mutant))
+	return strings.Contains(strings.Join(tb.log, ""), "does not know")
+}
