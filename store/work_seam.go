@@ -17,8 +17,21 @@ type hostSeam struct{ c *Cluster }
 // seamCarrier gives the embedded field of [Cluster] an unexported name.
 type seamCarrier = hostcall.Carrier[hostSeam]
 
-func (s hostSeam) Work(ctx context.Context, awaitStopped func()) iter.Seq2[Work, error] {
+// recordedWork is the type Work of that package.
+type recordedWork = struct {
+	Work
+	Record []byte
+}
+
+func (s hostSeam) Work(ctx context.Context, awaitStopped func()) iter.Seq2[recordedWork, error] {
 	return s.c.work(ctx, workOptions{yieldsFailed: true, awaitStopped: awaitStopped})
+}
+
+func (hostSeam) DecodeMirror(l *Link, topic string, revision kv.Revision, record []byte) Mirror {
+	m, _ := decodeMirror(topic, record) // can't fail: it was decoded before it was yielded
+	m.Revision = revision
+	m.setFromLink(&linkRecord{Link: *l})
+	return m.Mirror
 }
 
 func (s hostSeam) Done(ctx context.Context, d *Duty, e fsm.MirrorEvent) error {

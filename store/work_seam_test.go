@@ -52,7 +52,13 @@ func TestOnlyTheSeamYieldsFailedTopics(t *testing.T) {
 			c.prepare(s)
 			work := s.Work(t.Context())
 			if c.bySeam {
-				work = s.seam().Work(t.Context(), func() {})
+				work = func(yield func(store.Work, error) bool) {
+					for w, err := range s.seam().Work(t.Context(), func() {}) {
+						if !yield(w.Work, err) {
+							return
+						}
+					}
+				}
 			}
 			wantValue(t, "yielded status", s.startWork(work).after(0).has["T"].Mirror.Status, c.want)
 		})

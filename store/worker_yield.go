@@ -94,7 +94,7 @@ func (w *worker) offerLink(ctx context.Context, l *linkView) error {
 		return err
 	}
 	yielded.own = version
-	return w.hand(Work{Link: version.opened})
+	return w.hand(recordedWork{Work: Work{Link: version.opened}})
 }
 
 func (w *worker) offerMirrors(ctx context.Context, l *linkView) error {
@@ -149,7 +149,10 @@ func (w *worker) offerMirror(ctx context.Context, l *linkView, topic string) err
 		return err
 	}
 	yielded.mirrors[topic] = now
-	work := Work{Link: now.link.opened, Mirror: m.Mirror}
+	work := recordedWork{Work: Work{Link: now.link.opened, Mirror: m.Mirror}}
+	if m.sealed == nil {
+		work.Record = now.stored.value
+	}
 	work.Resumed = m.State.Verb == fsm.Restoring && !m.State.Unfenced && !l.requested[topic]
 	for _, d := range duties {
 		work.Duties = append(work.Duties, Duty{
@@ -267,7 +270,7 @@ func (w *worker) stop(ids ...workID) error {
 
 		work.Stop = true
 		work.More = i < len(ids)-1
-		if err := w.hand(work); err != nil {
+		if err := w.hand(recordedWork{Work: work}); err != nil {
 			return err
 		}
 	}
@@ -298,7 +301,7 @@ func (w *worker) forget(id workID) (work Work, had bool) {
 }
 
 // hand runs the body of the loop.
-func (w *worker) hand(work Work) error {
+func (w *worker) hand(work recordedWork) error {
 	began := realNow()
 	w.activity.yieldingSince.Store(&began)
 	more := w.yield(work, nil)

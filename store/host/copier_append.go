@@ -110,7 +110,7 @@ func (ch *change) move(ctx context.Context, positions []Position) error {
 
 // appendArrivals appends the chunks of the feed that the last check covers.
 func (k *copyCall) appendArrivals(ctx context.Context) error {
-	if k.feed.copy.checkedBy != k.job.duty || k.job.Duty.Kind != fsm.Fetch && !k.hasChecked {
+	if k.feed.copy.checkedBy != k.job.duty.sync || k.job.Duty.Kind != fsm.Fetch && !k.hasChecked {
 		return nil
 	}
 

@@ -9,6 +9,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/tasksync"
 )
 
 // A running Fetch describes its source at multiples of these periods, so that the topics of a link share the requests.
@@ -28,7 +29,7 @@ const (
 type copyMemory struct {
 	// checkedBy is nil, or the duty for which [Job.CheckSource] has accepted the source that the feed reads. mirrorID is
 	// the id that the mirror topic had then, and hasEpochs is set if the source had epochs.
-	checkedBy *duty
+	checkedBy *tasksync.Duty
 	mirrorID  string
 	hasEpochs bool
 	// askedAt is when the last description was requested.
@@ -299,7 +300,7 @@ func (k *copyCall) finishCheck(ctx context.Context, asked *check) error {
 
 	k.feed.follow(source, k.wanted(source, positions, ends), k.job.Duty.Kind != fsm.Fetch, asked.arrivals)
 	memory := &k.feed.copy
-	memory.checkedBy, memory.mirrorID, memory.hasEpochs = k.job.duty, mirror.ID, source.Epochs != nil
+	memory.checkedBy, memory.mirrorID, memory.hasEpochs = k.job.duty.sync, mirror.ID, source.Epochs != nil
 	k.hasChecked = true
 	return nil
 }

@@ -64,7 +64,7 @@ type draining struct {
 
 // beginDrain notes that an attempt to drain begins.
 func (o *observation) beginDrain(m *store.Mirror) {
-	o.mu.Lock()
+	o.lock()
 	defer o.mu.Unlock()
 
 	if o.draining == nil || !o.draining.requested.Equal(m.StateTime) {
@@ -78,7 +78,7 @@ func (o *observation) beginDrain(m *store.Mirror) {
 }
 
 func (o *observation) noteTargets(source *store.TopicInfo) {
-	o.mu.Lock()
+	o.lock()
 	defer o.mu.Unlock()
 
 	if o.draining != nil {
@@ -88,7 +88,7 @@ func (o *observation) noteTargets(source *store.TopicInfo) {
 
 // noteHoldUp takes nil if nothing holds the verb up, and returns for how long the cause has.
 func (o *observation) noteHoldUp(held *logcheck.HoldUp) time.Duration {
-	o.mu.Lock()
+	o.lock()
 	defer o.mu.Unlock()
 
 	d := o.draining
@@ -108,7 +108,7 @@ func (o *observation) lastDraining() draining {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 
-	if o.draining == nil {
+	if o.findings == nil || o.draining == nil {
 		return draining{}
 	}
 	return *o.draining

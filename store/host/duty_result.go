@@ -33,7 +33,7 @@ func (d *duty) truncate(ctx context.Context, job *Job) (topicID string, err erro
 		return "", stalledBy(reason)
 	}
 
-	d.observed.truncating.Store(false)
+	d.observed.setTruncating(false)
 	d.sync.NoteTruncation()
 	return topicID, nil
 }

@@ -37,14 +37,15 @@ func (d *duty) explainLongWait(err error, began time.Time) error {
 		return err
 	}
 
-	o, now, limit := d.observed, time.Now(), max(d.host.opts.Timeout, time.Minute)
-	o.mu.Lock()
-	defer o.mu.Unlock()
-
 	if !errors.Is(err, store.ErrNotYet) || hosterr.HasReason(err) {
-		o.wait = nil
+		d.observed.endWait()
 		return err
 	}
+
+	o, now, limit := d.observed, time.Now(), max(d.host.opts.Timeout, time.Minute)
+	o.lock()
+	defer o.mu.Unlock()
+
 	if w := o.wait; w == nil || w.kind != d.Kind || !w.stateTime.Equal(d.mirror.StateTime) || began.Sub(w.last) > limit {
 		o.wait = &wait{kind: d.Kind, stateTime: d.mirror.StateTime, since: now}
 	}
@@ -53,4 +54,12 @@ func (d *duty) explainLongWait(err error, began time.Time) error {
 		return err
 	}
 	return fmt.Errorf("%w: %w", Stalled(link.TaskErrorUnknown, errors.New(text+"; the server's log has the cause")), err)
+}
+
+func (o *observation) endWait() {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	if o.findings != nil {
+		o.wait = nil
+	}
 }

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/fakeplane"
@@ -29,6 +30,8 @@ type idleTasks struct {
 	ends    map[string][]int64
 	offsets []host.GroupOffset
 	calls   atomic.Int64
+	// endsRead counts the topics whose ends a round of offsets has asked for.
+	endsRead atomic.Int64
 }
 
 func newIdleTasks(topics []string) *idleTasks {
@@ -56,7 +59,8 @@ func (s *idleTasks) GroupOffsets(context.Context, *store.Link, func(string) bool
 	return s.offsets, nil
 }
 
-func (s *idleTasks) EndOffsets(context.Context, []string) (map[string][]int64, error) {
+func (s *idleTasks) EndOffsets(_ context.Context, topics []string) (map[string][]int64, error) {
+	s.endsRead.Add(int64(len(topics)))
 	s.calls.Add(1)
 	return s.ends, nil
 }
@@ -79,9 +83,51 @@ func (s *idleTasks) CommitOffsets(context.Context, []host.GroupOffset) error {
 
 var errNotIdle = errors.New("an idle task writes")
 
-// BenchmarkIdle measures a host with 100 000 mirror topics that get no records, without and with all four
-// tasks, beside a loop that only receives the results of Work. The memory is what they add to the store. An iteration
-// is one second, so -benchtime 310x includes probes, ticks, garbage collections and a round of each task.
+// idleSource is a [host.Source] that costs next to nothing. Each topic has one partition, which gets no records.
+type idleSource struct{ calls *atomic.Int64 }
+
+func (s idleSource) Describe(_ context.Context, request host.DescribeRequest) (host.DescribeAnswer, error) {
+	s.calls.Add(1)
+	offsets := []int64{7}
+	topic := host.SourceTopic{Leaders: []host.Leader{{Term: 2}}, TopicInfo: store.TopicInfo{
+		Exists: true, ID: "Zm9yIGFsbCB0b3BpY3MgMQ", Partitions: 1, StartOffsets: offsets, EndOffsets: offsets,
+		Epochs: []store.EpochEnd{{Epoch: -1, End: store.UnknownOffset}}, TombstoneRetention: 24 * time.Hour,
+	}}
+
+	answer := host.DescribeAnswer{ClusterID: "east", Topics: make(map[string]host.SourceTopic, len(request.Topics))}
+	for _, query := range request.Topics {
+		answer.Topics[query.Name] = topic
+	}
+	return answer, nil
+}
+
+func (s idleSource) Read(ctx context.Context, request host.ReadRequest) (host.ReadAnswer, error) {
+	s.calls.Add(1)
+	return host.ReadAnswer{}, wait(ctx, request.MaxWait)
+}
+
+// idleServer is a server on a Copier, without tasks. It counts the calls of Fetch that have left their topic idle.
+type idleServer struct {
+	*host.Copier
+	store.Dialer
+	fetches *atomic.Int64
+}
+
+func (s idleServer) Fetch(ctx context.Context, job *host.Job) error {
+	err := s.Copier.Fetch(ctx, job)
+	if err == nil {
+		s.fetches.Add(1)
+	}
+	return err
+}
+
+func (idleServer) GroupActive(context.Context, *host.Job) (bool, error) { return false, nil }
+func (idleServer) Tasks() *host.Tasks                                   { return &host.Tasks{Own: link.TaskNames()} }
+
+// BenchmarkIdle measures a host with 100 000 mirror topics that get no records, beside a loop that only receives the
+// results of Work. Run and Tasks have a data plane that does nothing, without and with all four tasks. Copier has the
+// ready one. The memory is what they add to the store and the logs. An iteration is one second, so -benchtime 310x
+// includes probes, ticks, garbage collections and a round of each task.
 func BenchmarkIdle(b *testing.B) {
 	const topics = 100_000
 	_, west := newSites(b, slices.Concat(autoCreateAll, syncAllGroups, syncACLsOfAnn)...)
@@ -99,48 +145,86 @@ func BenchmarkIdle(b *testing.B) {
 		return nil
 	}}
 
-	for _, c := range []struct {
-		name string
-		run  func(context.Context)
-	}{
-		{"Run", func(ctx context.Context) { host.Run(ctx, west.cluster, plane, nil) }},
-		{"Tasks", func(ctx context.Context) {
+	// start returns when the first rounds and the audit have ended.
+	start := func(b *testing.B, run func(context.Context), steps ...*atomic.Int64) (stop func()) {
+		ctx, cancel := context.WithCancel(b.Context())
+		var running sync.WaitGroup
+		for _, done := range steps {
+			done.Store(0)
+		}
+		running.Go(func() { run(ctx) })
+
+		for _, done := range steps {
+			for done.Load() < topics {
+				time.Sleep(100 * time.Millisecond)
+			}
+		}
+		awaitRest(b)
+		return func() {
+			cancel()
+			running.Wait()
+		}
+	}
+	measure := func(b *testing.B, run func(context.Context), steps ...*atomic.Int64) {
+		storeBytes := liveBytes()
+		defer start(b, run, steps...)()
+		added := liveBytes() - storeBytes
+
+		before := cpuTime(b)
+		server.calls.Store(0)
+		for b.Loop() {
+			time.Sleep(time.Second)
+		}
+		b.ReportMetric(100*float64(cpuTime(b)-before)/float64(b.Elapsed()), "%core")
+		b.ReportMetric(added/1e6, "MB")
+		b.ReportMetric(float64(server.calls.Load())/b.Elapsed().Seconds(), "calls/s")
+		b.ReportMetric(0, "ns/op")
+		if status := west.monitor.Status(); status.Running && status.Err() != nil {
+			b.Error(status.Err())
+		}
+	}
+
+	b.Run("Run", func(b *testing.B) {
+		measure(b, func(ctx context.Context) { host.Run(ctx, west.cluster, plane, nil) }, &fetches)
+	})
+	b.Run("Tasks", func(b *testing.B) {
+		measure(b, func(ctx context.Context) {
 			host.Run(ctx, west.cluster, plane, &host.Options{Monitor: &west.monitor, Tasks: tasks})
-		}},
-		{"Work", func(ctx context.Context) {
+		}, &fetches, &server.endsRead)
+	})
+	b.Run("Work", func(b *testing.B) {
+		measure(b, func(ctx context.Context) {
 			for w := range west.cluster.Work(ctx) {
 				fetches.Add(int64(len(w.Duties)))
 			}
-		}},
-	} {
-		b.Run(c.name, func(b *testing.B) {
-			storeBytes := liveBytes()
-			ctx, cancel := context.WithCancel(b.Context())
-			var running sync.WaitGroup
-			defer running.Wait()
-			defer cancel()
+		}, &fetches)
+	})
+	b.Run("Copier", func(b *testing.B) {
+		log := fakeplane.Stored{Logs: &fakeplane.Logs{Cluster: west.id}}
+		run := func(ctx context.Context) {
+			copier := host.NewCopier(log, func(context.Context, *store.Link) (host.Source, error) { return idleSource{&server.calls}, nil })
+			h, err := host.New(west.id, "host-1", west.backend, idleServer{copier, west, &fetches}, nil)
+			if err == nil {
+				copier.Bind(h.Cluster())
+				err = h.Run(ctx, nil)
+			}
+			if err != nil {
+				b.Error(err)
+			}
+		}
 
-			fetches.Store(0)
-			running.Go(func() { c.run(ctx) })
-			for fetches.Load() < topics {
-				time.Sleep(100 * time.Millisecond)
-			}
-			time.Sleep(5 * time.Second) // the first rounds
-			added := liveBytes() - storeBytes
+		start(b, run, &fetches)() // an earlier process has created the logs, and stored their ids
+		measure(b, run, &fetches)
+	})
+}
 
-			before := cpuTime(b)
-			server.calls.Store(0)
-			for b.Loop() {
-				time.Sleep(time.Second)
-			}
-			b.ReportMetric(100*float64(cpuTime(b)-before)/float64(b.Elapsed()), "%core")
-			b.ReportMetric(added/1e6, "MB")
-			b.ReportMetric(float64(server.calls.Load())/b.Elapsed().Seconds(), "calls/s")
-			b.ReportMetric(0, "ns/op")
-			if status := west.monitor.Status(); status.Running && status.Err() != nil {
-				b.Error(status.Err())
-			}
-		})
+// awaitRest returns once the process has used little CPU time for a moment, so that no round or audit is under way.
+func awaitRest(b *testing.B) {
+	time.Sleep(5 * time.Second)
+	for used := time.Second; used > 50*time.Millisecond; {
+		before := cpuTime(b)
+		time.Sleep(time.Second)
+		used = cpuTime(b) - before
 	}
 }
 

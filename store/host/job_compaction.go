@@ -17,13 +17,25 @@ func (j *Job) checkCompaction(ctx context.Context, logs *logcheck.Logs) error {
 	if !logs.CompactsTooMuch(d.link) || !d.sync.HasTask(link.TaskTopicConfigsSync) {
 		return nil
 	}
-	if last := d.observed.policySynced.Load(); last != nil && time.Since(*last) < policySyncLasts {
+	if d.observed.hasJustSyncedPolicy() {
 		return nil
 	}
 
 	if err := d.sync.SyncConfigs(ctx, j.attempt); err != nil {
 		return err
 	}
-	d.observed.policySynced.Store(new(time.Now()))
+	d.observed.notePolicySync()
 	return nil
+}
+
+func (o *observation) hasJustSyncedPolicy() bool {
+	o.lock()
+	defer o.mu.Unlock()
+	return o.policySynced != nil && time.Since(*o.policySynced) < policySyncLasts
+}
+
+func (o *observation) notePolicySync() {
+	o.lock()
+	defer o.mu.Unlock()
+	o.policySynced = new(time.Now())
 }

@@ -112,12 +112,15 @@ func (j *Job) mayPutOffComparison(logs *logcheck.Logs) bool {
 func (o *observation) lastComparison() (period uint32, _ *comparison) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
+	if o.findings == nil {
+		return o.period, nil
+	}
 	return o.period, o.compared
 }
 
 // noteCompared keeps c, unless the copying was interrupted during the comparison.
 func (o *observation) noteCompared(period uint32, c *comparison) {
-	o.mu.Lock()
+	o.lock()
 	defer o.mu.Unlock()
 
 	if o.period == period {

@@ -53,7 +53,7 @@ func (j *Job) checkOnlyHost(ctx context.Context) error {
 
 // openFeed returns the feed of the topic, which it opens if there is none. It stays open until no duty copies the topic.
 func (o *observation) openFeed(ctx context.Context, open func() *feed) (*feed, error) {
-	o.mu.Lock()
+	o.lock()
 	defer o.mu.Unlock()
 
 	if err := ctx.Err(); err != nil { // closeFeed may have been called already
@@ -73,7 +73,7 @@ func (o *observation) closeFeed() {
 
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	if o.feed != nil {
+	if o.findings != nil && o.feed != nil {
 		o.feed.close()
 		o.feed = nil
 	}

@@ -77,7 +77,7 @@ func passedCount(l *store.Losses) int64 {
 // noteProgress takes logs that were just read, and updates the losses and the fields about compaction in s, which
 // follows stored. Unless the server checks gaps, the source is assumed to have one wherever the mirror topic is behind.
 func (o *observation) noteProgress(logs *logcheck.Logs, stored, s *store.CopyState, followsStart, checksGaps bool) {
-	o.mu.Lock()
+	o.lock()
 	defer o.mu.Unlock()
 
 	now, c := time.Now(), &o.progress
@@ -100,14 +100,14 @@ func (o *observation) noteProgress(logs *logcheck.Logs, stored, s *store.CopySta
 }
 
 func (o *observation) suspectAtGap(s *store.CopyState) *store.Losses {
-	o.mu.Lock()
+	o.lock()
 	defer o.mu.Unlock()
 	return o.progress.SuspectAtGap(s, time.Now())
 }
 
 // lacksUnwatchedRecords reports whether the topic has yet to copy records that came while the source was not read.
 func (o *observation) lacksUnwatchedRecords() bool {
-	o.mu.Lock()
+	o.lock()
 	defer o.mu.Unlock()
 	return !o.unwatchedUntil.IsZero() && !o.progress.CaughtUp().After(o.unwatchedUntil)
 }
@@ -117,14 +117,14 @@ func (o *observation) noteSleep() {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	o.sleeps = true
-	if !o.lags.doubted {
+	if o.findings != nil && !o.lags.doubted {
 		o.delays = nil
 	}
 }
 
 // endSleep needs the lock.
 func (o *observation) endSleep() {
-	if o.sleeps {
+	if o.sleeps && o.findings != nil {
 		o.watched = time.Now()
 		o.progress.NoteUnchanged(o.watched)
 	}
@@ -143,7 +143,7 @@ var errOverrun = fmt.Errorf("%s: the source keeps removing records before they a
 
 // overrunFailure returns nil unless records keep passing. It then returns since when.
 func (o *observation) overrunFailure() (since time.Time, failure error) {
-	o.mu.Lock()
+	o.lock()
 	defer o.mu.Unlock()
 
 	if since = o.progress.OverrunSince(time.Now()); since.IsZero() {
@@ -171,7 +171,7 @@ func (all *observations) appendRenewal(list []renewal, topic string) []renewal {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	o.endCopying()
-	if !o.progress.Compacted {
+	if o.findings == nil || !o.progress.Compacted {
 		return list
 	}
 	return append(list, renewal{link: o.linkName, topic: topic, revision: kv.Revision(o.revision.Load()), caughtUp: o.progress.CaughtUp()})

@@ -38,7 +38,7 @@ func (m *Monitor) Lags(_ context.Context, mirror store.Mirror) ([]link.MirrorLag
 
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	if len(o.lags.lags) == 0 || o.lags.hasExpired() {
+	if o.findings == nil || len(o.lags.lags) == 0 || o.lags.hasExpired() {
 		return nil, nil
 	}
 	return slices.Clone(o.lags.lags), nil
@@ -68,7 +68,7 @@ type lagReading struct {
 func (r *lagReading) hasExpired() bool { return r.lasts > 0 && time.Since(r.at) > r.lasts }
 
 func (o *observation) setLags(logs *logcheck.Logs, s *store.CopyState) {
-	o.mu.Lock()
+	o.lock()
 	defer o.mu.Unlock()
 
 	old := o.lags
@@ -88,6 +88,9 @@ func (o *observation) setLags(logs *logcheck.Logs, s *store.CopyState) {
 func (o *observation) caughtUp() {
 	o.mu.Lock()
 	defer o.mu.Unlock()
+	if o.findings == nil {
+		return
+	}
 
 	r := &o.lags
 	r.promised, r.lasts = true, 0
@@ -104,7 +107,7 @@ func (o *observation) caughtUp() {
 
 // expireLags notes the failure of a call that has begun at this time.
 func (o *observation) expireLags(began time.Time) {
-	o.mu.Lock()
+	o.lock()
 	defer o.mu.Unlock()
 
 	o.endSleep()

@@ -41,24 +41,30 @@ type observation struct {
 	linkName string
 	// revision is that of the mirror topic's last work.
 	revision atomic.Int64
+	tasks    tasksync.Memory
 	// rests is like sleeps, for a Fetch that is called again after a pause even if it is not woken.
 	rests atomic.Bool
 	// hasCopied is set while [observations].copying counts the topic.
 	hasCopied atomic.Bool
-	// truncating is set from this process's first attempt of a Truncate until one succeeds.
-	truncating atomic.Bool
-	// policySynced is nil, or when the configs were copied for a source that is no longer compacted.
-	policySynced atomic.Pointer[time.Time]
-	tasks        tasksync.Memory
 
-	mu       sync.Mutex
+	mu sync.Mutex
+	// period counts the interruptions of the copying.
+	period uint32
+	// sleeps is set while a Fetch that has copied all records waits for its waker.
+	sleeps bool
+	// truncating is set from this process's first attempt of a Truncate until one succeeds.
+	truncating bool
+	// findings is nil until the first call of lock. That is never for an idle topic whose source is not checked.
+	*findings
+}
+
+// findings is the large part of an [observation].
+type findings struct {
 	lags     lagReading
 	progress logcheck.Progress
 	// watched is when the source was last read. unwatchedUntil is the last reading that found new records after a pause,
 	// an outage or a restart.
 	watched, unwatchedUntil time.Time
-	// sleeps is set while a Fetch that has copied all records waits for its waker.
-	sleeps bool
 	// mismatch is nil unless the last calls have found another log at the source.
 	mismatch *mismatch
 	// unknown has the partitions whose offsets the last call did not know.
@@ -76,11 +82,20 @@ type observation struct {
 	seenID string
 	// missingSince is nil unless the last call has not found that topic.
 	missingSince *time.Time
-	// period counts the interruptions of the copying. compared is nil unless the records were found equal in this one.
-	period   uint32
+	// compared is nil unless the records were found equal in the present period.
 	compared *comparison
+	// policySynced is nil, or when the configs were copied for a source that is no longer compacted.
+	policySynced *time.Time
 	// feed is nil unless a [Copier] reads the source.
 	feed *feed
+}
+
+// lock locks the mutex, and makes sure that there are findings.
+func (o *observation) lock() {
+	o.mu.Lock()
+	if o.findings == nil {
+		o.findings = &findings{}
+	}
 }
 
 type mismatch struct {
@@ -212,11 +227,15 @@ func (o *observation) noteIdle(m *store.Mirror) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 
+	o.endCopying()
+	if o.findings == nil {
+		return
+	}
+
 	o.mismatch, o.obstacle, o.delays = nil, nil, nil
 	if m.State.Verb != fsm.Promoting {
 		o.draining = nil
 	}
-	o.endCopying()
 	if stops := m.Writable() || m.State.Verb == fsm.FailingOver; !stops || o.lags.hasExpired() {
 		o.lags = lagReading{}
 	}
@@ -229,7 +248,7 @@ func (o *observation) noteIdle(m *store.Mirror) {
 // noteMismatch notes that the source looks like another log, and returns how often in a row and for how long it has.
 func (o *observation) noteMismatch() (readings int, lasted time.Duration) {
 	o.noteInterruption()
-	o.mu.Lock()
+	o.lock()
 	defer o.mu.Unlock()
 
 	if o.mismatch == nil {
@@ -240,7 +259,7 @@ func (o *observation) noteMismatch() (readings int, lasted time.Duration) {
 }
 
 func (o *observation) forgetMismatch() {
-	o.mu.Lock()
+	o.lock()
 	defer o.mu.Unlock()
 	o.mismatch = nil
 }
@@ -248,7 +267,7 @@ func (o *observation) forgetMismatch() {
 // noteMatch notes that the source looks like the log that was copied, but for the unknown partitions. One that is
 // known again has another leader, so the records must be compared.
 func (o *observation) noteMatch(unknown []int) {
-	o.mu.Lock()
+	o.lock()
 	isBack := slices.ContainsFunc(o.unknown, func(p int) bool {
 		_, still := slices.BinarySearch(unknown, p)
 		return !still
@@ -263,7 +282,7 @@ func (o *observation) noteMatch(unknown []int) {
 
 // noteObstacle takes an obstacle, or nil if there is none.
 func (o *observation) noteObstacle(held *logcheck.HoldUp) {
-	o.mu.Lock()
+	o.lock()
 	defer o.mu.Unlock()
 
 	switch {
@@ -281,7 +300,7 @@ func (o *observation) obstacleFor() (*logcheck.Reason, time.Duration) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 
-	if o.obstacle == nil {
+	if o.findings == nil || o.obstacle == nil {
 		return nil, 0
 	}
 	return o.obstacle.reason, time.Since(o.obstacle.since)
@@ -289,7 +308,7 @@ func (o *observation) obstacleFor() (*logcheck.Reason, time.Duration) {
 
 // notePresent notes that the topic is not deleted. id is empty unless its log has the stored id.
 func (o *observation) notePresent(id string) {
-	o.mu.Lock()
+	o.lock()
 	defer o.mu.Unlock()
 
 	o.missingSince = nil
@@ -300,7 +319,7 @@ func (o *observation) notePresent(id string) {
 
 // noteMissing returns for how long the topic has been missing.
 func (o *observation) noteMissing() time.Duration {
-	o.mu.Lock()
+	o.lock()
 	defer o.mu.Unlock()
 
 	if o.missingSince == nil {
@@ -312,13 +331,25 @@ func (o *observation) noteMissing() time.Duration {
 func (o *observation) isMissing() bool {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	return o.missingSince != nil
+	return o.findings != nil && o.missingSince != nil
 }
 
 func (o *observation) hasSeen(id string) bool {
-	o.mu.Lock()
+	o.lock()
 	defer o.mu.Unlock()
 	return o.seenID == id
+}
+
+func (o *observation) isTruncating() bool {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	return o.truncating
+}
+
+func (o *observation) setTruncating(is bool) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	o.truncating = is
 }
 
 // noteInterruption notes that the topic is not being copied, so either log may change unseen.
@@ -327,5 +358,7 @@ func (o *observation) noteInterruption() {
 	defer o.mu.Unlock()
 
 	o.period++
-	o.compared = nil
+	if o.findings != nil {
+		o.compared = nil
+	}
 }

@@ -92,7 +92,7 @@ func (o *observation) pruneDelays(now time.Time) {
 }
 
 func (o *observation) noteDelay(partition int, cause error) {
-	o.mu.Lock()
+	o.lock()
 	defer o.mu.Unlock()
 	if cause == nil && o.delays[partition] == nil {
 		return
@@ -109,7 +109,7 @@ func (o *observation) noteDelay(partition int, cause error) {
 // noteLags follows setLags. It returns the stall that the API should name, or nil, and whether a lag reaches into an
 // open transaction: no waker is called while that stays open.
 func (o *observation) noteLags(logs *logcheck.Logs) (_ *logcheck.Stall, meetsTransaction bool) {
-	o.mu.Lock()
+	o.lock()
 	defer o.mu.Unlock()
 
 	now := time.Now()
@@ -144,7 +144,7 @@ func (d *duty) explainStall(err error) error {
 	}
 
 	o := d.observed
-	o.mu.Lock()
+	o.lock()
 	stall := o.delays.worst(time.Now())
 	o.mu.Unlock()
 
@@ -158,7 +158,7 @@ func (d *duty) explainStall(err error) error {
 // noteCopied takes the ends that the mirror topic has between two checks. It returns the stall that the API should
 // name, or nil. The lag of a partition that is stuck stays true, so it does not expire.
 func (o *observation) noteCopied(ends []int64) *logcheck.Stall {
-	o.mu.Lock()
+	o.lock()
 	defer o.mu.Unlock()
 
 	now := time.Now()
@@ -225,7 +225,7 @@ func reasonOfDelay(cause error) *logcheck.Reason {
 
 // stallFailure returns nil unless a partition has been stuck or failing for a minute. It then returns since when.
 func (o *observation) stallFailure(now time.Time) (since time.Time, failure error) {
-	o.mu.Lock()
+	o.lock()
 	defer o.mu.Unlock()
 
 	for p, d := range o.delays {
@@ -290,14 +290,14 @@ func (d *duty) lookForStall(ctx context.Context) error {
 
 // lagsUnchecked reports whether the last check has found a lag, and was a while ago.
 func (o *observation) lagsUnchecked() bool {
-	o.mu.Lock()
+	o.lock()
 	defer o.mu.Unlock()
 	return o.delays != nil && !o.lags.promised && time.Since(o.lags.at) >= stallWatchPeriod/2
 }
 
 // noteStall is noteObstacle between two checks, which leaves an obstacle of another kind as it is.
 func (o *observation) noteStall(held *logcheck.HoldUp) {
-	o.mu.Lock()
+	o.lock()
 	isOther := o.obstacle != nil && !logcheck.IsStall(o.obstacle.reason.Text)
 	o.mu.Unlock()
 

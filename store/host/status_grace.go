@@ -104,7 +104,7 @@ func (r *lagReading) advanceSince(logs *logcheck.Logs) (some, each bool) {
 // noteAdvance takes logs before their lags are set. followsCheck is set if the same call of the data plane has checked
 // the source before, and nothing is in its way: then it works, although it has not returned.
 func (o *observation) noteAdvance(logs *logcheck.Logs, followsCheck bool) {
-	o.mu.Lock()
+	o.lock()
 	defer o.mu.Unlock()
 
 	some, each := o.lags.advanceSince(logs)
@@ -117,7 +117,7 @@ func (o *observation) noteAdvance(logs *logcheck.Logs, followsCheck bool) {
 }
 
 func (o *observation) lastCopied() time.Time {
-	o.mu.Lock()
+	o.lock()
 	defer o.mu.Unlock()
 	return o.copied
 }

@@ -34,8 +34,8 @@ func (h *History) IsRecent(now time.Time) bool {
 
 type pastGroup struct {
 	name    string
-	commits []pastCommit // sorted by partition
-	kept    time.Time    // when they were read
+	commits []pastCommit  // sorted by partition
+	kept    time.Duration // when they were read, after History.began
 	// copiedAs is the name that the group then had on this cluster.
 	copiedAs string
 	// missingSince is nil if the last complete answer had the group.
@@ -46,8 +46,14 @@ type pastGroup struct {
 
 // pastCommit is a commit of the source, with the offsets that the mirror topic had before its copy and after it.
 type pastCommit struct {
-	Commit
-	before, after int64
+	partition      int
+	offset         int64
+	metadata, kind string
+	before, after  int64
+}
+
+func (p *pastCommit) commitOf(group string) Commit {
+	return Commit{Group: group, Partition: p.partition, Offset: p.offset, Metadata: p.metadata, Kind: p.kind}
 }
 
 func (h *History) find(group string) (int, bool) {
@@ -74,16 +80,19 @@ func (r *Rules) Note(h *History, found []string, complete bool, now time.Time) {
 		h.began = now
 	}
 
-	var added []pastGroup
+	var added []string
 	for _, name := range found {
 		if i, known := h.find(name); known {
 			h.groups[i].missingSince, h.groups[i].awaited = nil, false
 		} else {
-			added = append(added, pastGroup{name: name})
+			added = append(added, name)
 		}
 	}
 	if len(added) > 0 {
-		h.groups = append(h.groups, added...)
+		h.groups = slices.Grow(h.groups, len(added))
+		for _, name := range added {
+			h.groups = append(h.groups, pastGroup{name: name})
+		}
 		slices.SortFunc(h.groups, func(a, b pastGroup) int { return cmp.Compare(a.name, b.name) })
 	}
 
@@ -152,11 +161,11 @@ func (h *History) has(c Commit) bool {
 		return false
 	}
 	k, has := h.groups[i].find(c.Partition)
-	return has && h.groups[i].commits[k].Commit == c
+	return has && h.groups[i].commits[k].commitOf(c.Group) == c
 }
 
 func (g *pastGroup) find(partition int) (int, bool) {
-	return slices.BinarySearchFunc(g.commits, partition, func(p pastCommit, partition int) int { return p.Partition - partition })
+	return slices.BinarySearchFunc(g.commits, partition, func(p pastCommit, partition int) int { return p.partition - partition })
 }
 
 // ContainsAll reports whether commits has each of the wanted ones, in any order.
@@ -194,8 +203,8 @@ func (r *Rules) Keep(h *History, source, local []Commit, ends []int64, status li
 		if g.copiedAs != copied.Group {
 			g.commits, g.copiedAs = nil, copied.Group
 		}
-		g.kept = now
-		past := pastCommit{Commit: c, before: noOffset, after: copied.Offset}
+		g.kept = now.Sub(h.began)
+		past := pastCommit{partition: c.Partition, offset: c.Offset, metadata: c.Metadata, kind: c.Kind, before: noOffset, after: copied.Offset}
 		if before, ok := here[position{copied.Group, c.Partition}]; ok {
 			past.before = before.Offset
 		}
@@ -214,9 +223,9 @@ func (r *Rules) AtFailover(h *History, local []Commit, ends []int64, active func
 	here := byPosition(local)
 	for _, g := range h.groups {
 		for _, past := range g.commits {
-			c, selected := r.Copy(past.Commit, ends, link.MirrorPendingStopped)
+			c, selected := r.Copy(past.commitOf(g.name), ends, link.MirrorPendingStopped)
 			current, has := here[position{c.Group, c.Partition}]
-			justCopied := past.before != past.after && now.Sub(g.kept) < MinRenewal
+			justCopied := past.before != past.after && now.Sub(h.began)-g.kept < MinRenewal
 			switch {
 			case !selected, active(c.Group), c.Group != g.copiedAs:
 			case has && current.Offset != past.before && current.Offset != past.after:

@@ -12,11 +12,21 @@ import (
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
 
+// Work is a [store.Work] with the stored form of its mirror topic.
+type Work = struct {
+	store.Work
+	// Record is much smaller than Mirror, and the cluster keeps it anyway. It must not be modified. It is nil for a Stop,
+	// for the work of a link, and for a topic whose configs are sealed.
+	Record []byte
+}
+
 // Store is the side of a [store.Cluster] that only hosts of this module use. It is safe for concurrent use.
 type Store interface {
 	// Work is [store.Cluster.Work], and also yields each FAILED mirror topic that has no duties. Its loop need not wait
 	// for the work to end at a Stop: Work calls awaitStopped before other hosts can get that work.
-	Work(ctx context.Context, awaitStopped func()) iter.Seq2[store.Work, error]
+	Work(ctx context.Context, awaitStopped func()) iter.Seq2[Work, error]
+	// DecodeMirror returns the Mirror of a [Work] again, from its Link, the topic's name and revision, and its Record.
+	DecodeMirror(l *store.Link, topic string, revision kv.Revision, record []byte) store.Mirror
 	// Done is [store.Cluster.Done] for a caller that holds no lock of [store.Topics]. So it can ask Topics for the log
 	// that a restore has fenced, and for the id of a drained topic.
 	Done(ctx context.Context, d *store.Duty, e fsm.MirrorEvent) error

@@ -24,6 +24,8 @@ type Attempt struct {
 	canceled time.Time
 	overdue  *time.Timer
 	returned chan struct{}
+	// delaysSubject is set if subject.stopping counts it, which it does not for a stand-in that made way for its task.
+	delaysSubject bool
 
 	// callDeadline is set during a Call.
 	callDeadline atomic.Pointer[time.Time]
@@ -47,6 +49,9 @@ func (a *Attempt) IsReplaced() bool {
 
 // Began returns the time when the attempt began.
 func (a *Attempt) Began() time.Time { return a.began }
+
+// DueSince returns the time when the task was passed to [Scheduler.Replace]. It is only for a task with a topic.
+func (a *Attempt) DueSince() time.Time { return a.scheduler.began.Add(a.task.due) }
 
 // Waker returns a function that calls [Scheduler.Wake] for the task.
 func (a *Attempt) Waker() func() {

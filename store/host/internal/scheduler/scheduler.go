@@ -39,10 +39,11 @@ type Options struct {
 type Scheduler struct {
 	ctx        context.Context // for attempts that timers and wakes begin
 	opts       Options
+	began      time.Time
 	goroutines sync.WaitGroup
 
 	mu       sync.Mutex
-	subjects map[Subject]*subject
+	subjects map[string]map[string]*subject // by kind and name
 	lanes    map[laneID]*lane
 	outages  map[string]*outage // by link
 	running  map[*Attempt]struct{}
@@ -58,8 +59,8 @@ type Subject struct{ Kind, Name string }
 type subject struct {
 	id    Subject
 	tasks []*Task
-	// stopping has the attempts of earlier tasks that have not returned. The tasks begin after them.
-	stopping []*Attempt
+	// stopping counts the attempts of earlier tasks that have not returned. The tasks begin after them.
+	stopping int
 }
 
 type laneID struct {
@@ -77,8 +78,8 @@ type lane struct {
 // New returns a scheduler without tasks. When ctx is done, it cancels all attempts and begins no more.
 func New(ctx context.Context, opts Options) *Scheduler {
 	return &Scheduler{
-		ctx: ctx, opts: opts,
-		subjects: map[Subject]*subject{}, lanes: map[laneID]*lane{}, outages: map[string]*outage{},
+		ctx: ctx, opts: opts, began: time.Now(),
+		subjects: map[string]map[string]*subject{}, lanes: map[laneID]*lane{}, outages: map[string]*outage{},
 		running: map[*Attempt]struct{}{}, setBack: map[*Task]struct{}{},
 	}
 }
@@ -88,10 +89,13 @@ func (s *Scheduler) Replace(id Subject, tasks ...*Task) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 
-	sub := s.subjects[id]
+	if s.subjects[id.Kind] == nil {
+		s.subjects[id.Kind] = map[string]*subject{}
+	}
+	sub := s.subjects[id.Kind][id.Name]
 	if sub == nil {
 		sub = &subject{id: id}
-		s.subjects[id] = sub
+		s.subjects[id.Kind][id.Name] = sub
 	}
 	s.setTasks(sub, tasks)
 }
@@ -101,7 +105,7 @@ func (s *Scheduler) Remove(id Subject, link string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 
-	sub := s.subjects[id]
+	sub := s.subjects[id.Kind][id.Name]
 	if sub != nil && (len(sub.tasks) == 0 || sub.tasks[0].Action.Describe().Link == link) {
 		s.setTasks(sub, nil)
 	}
@@ -110,11 +114,7 @@ func (s *Scheduler) Remove(id Subject, link string) {
 // RemoveAllBut ends the tasks of all other subjects, and waits for them like [Scheduler.AwaitStopped].
 func (s *Scheduler) RemoveAllBut(kept ...Subject) {
 	s.mu.Lock()
-	for id, sub := range s.subjects {
-		if !slices.Contains(kept, id) {
-			s.setTasks(sub, nil)
-		}
-	}
+	s.removeAllBut(kept)
 	s.mu.Unlock()
 
 	s.AwaitStopped()
@@ -143,9 +143,7 @@ func (s *Scheduler) AwaitStopped() {
 // Close waits for all attempts. The context of the scheduler must be done, so that no other one begins.
 func (s *Scheduler) Close() {
 	s.mu.Lock()
-	for _, sub := range s.subjects {
-		s.setTasks(sub, nil)
-	}
+	s.removeAllBut(nil)
 	s.mu.Unlock()
 
 	s.goroutines.Wait()
@@ -213,6 +211,16 @@ func (s *Scheduler) endAttempt(a *Attempt, next Pause, err error) {
 
 // The methods below need the lock.
 
+func (s *Scheduler) removeAllBut(kept []Subject) {
+	for _, byName := range s.subjects {
+		for _, sub := range byName {
+			if !slices.Contains(kept, sub.id) {
+				s.setTasks(sub, nil)
+			}
+		}
+	}
+}
+
 func (s *Scheduler) setTasks(sub *subject, tasks []*Task) {
 	for _, t := range tasks {
 		t.subject = sub
@@ -221,7 +229,7 @@ func (s *Scheduler) setTasks(sub *subject, tasks []*Task) {
 		s.setSetback(t, sub.failureOf(about.What))
 		t.mayShowOldReason = t.setback != nil || len(sub.tasks) == 0
 		if about.Topic != "" {
-			t.undone, t.due = s.undone.PushBack(t), time.Now()
+			t.undone, t.due = s.undone.PushBack(t), time.Since(s.began)
 		}
 	}
 	for _, t := range sub.tasks {
@@ -258,7 +266,8 @@ func (s *Scheduler) retire(t *Task) {
 	sub := t.subject
 	for _, a := range [...]*Attempt{s.endStandIn(t), s.end(t)} {
 		if a != nil {
-			sub.stopping = append(sub.stopping, a)
+			a.delaysSubject = true
+			sub.stopping++
 		}
 	}
 }
@@ -292,21 +301,19 @@ func (s *Scheduler) endStopping(a *Attempt) {
 	a.overdue.Stop()
 	close(a.returned)
 
-	sub := a.subject
-	if i := slices.Index(sub.stopping, a); i >= 0 { // a stand-in that made way for its task is not there
-		sub.stopping = slices.Delete(sub.stopping, i, i+1)
-		s.beginSubject(sub)
+	if a.delaysSubject {
+		a.subject.stopping--
+		s.beginSubject(a.subject)
 	}
 }
 
 // beginSubject begins the tasks of a subject unless earlier ones are still stopping.
 func (s *Scheduler) beginSubject(sub *subject) {
-	if len(sub.stopping) > 0 {
+	if sub.stopping > 0 {
 		return
 	}
-	sub.stopping = nil
 	if len(sub.tasks) == 0 {
-		delete(s.subjects, sub.id)
+		delete(s.subjects[sub.id.Kind], sub.id.Name)
 	}
 
 	for _, t := range sub.tasks {

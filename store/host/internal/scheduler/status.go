@@ -86,16 +86,17 @@ func (s *Scheduler) Status() Status {
 	}
 	for e := s.undone.Front(); e != nil; e = e.Next() {
 		t := e.Value.(*Task)
-		if now.Sub(t.due) <= s.opts.OverdueAfter {
+		due := s.began.Add(t.due)
+		if now.Sub(due) <= s.opts.OverdueAfter {
 			break
 		}
 		switch {
 		case fails(t):
-		case len(t.subject.stopping) > 0: // the call that hangs is the failure
+		case t.subject.stopping > 0: // the call that hangs is the failure
 		case t.setback != nil:
-			add(t, t.due, t.setback.attempts, t.setback.err)
+			add(t, due, t.setback.attempts, t.setback.err)
 		default:
-			add(t, t.due, 0, errOverdue)
+			add(t, due, 0, errOverdue)
 		}
 	}
 	for a := range s.running {

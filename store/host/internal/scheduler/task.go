@@ -77,17 +77,17 @@ type Task struct {
 	standIn *Task // only while it is queued
 
 	undone *list.Element // in Scheduler.undone
-	due    time.Time     // since when it is there
+	due    time.Duration // since when it is there, after Scheduler.began
 
 	// These are from the description. They spare the replacement of an idle task a read of its action.
 	hasTopic, isEndless bool
 
-	asleep  bool // it pauses after a success, so a wake ends the pause
-	woken   bool // during the attempt
-	setback *setback
+	asleep bool // it pauses after a success, so a wake ends the pause
+	woken  bool // during the attempt
 	// mayShowOldReason is set if the work has failed, or comes from another process where it may have.
 	mayShowOldReason bool
 
-	outage *outage // set while awaitsPeer is true
-	held   *list.Element
+	setback *setback
+	outage  *outage // set while awaitsPeer is true
+	held    *list.Element
 }

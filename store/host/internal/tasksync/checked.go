@@ -51,7 +51,7 @@ type sourceChecks struct {
 	failing bool
 	// accepted is the since of the last description that was accepted, but for its unknown partitions.
 	accepted moment
-	unknown  []int
+	unknown  *[]int // nil for none
 	// wanted is when the newest offsets were read that need a check.
 	wanted moment
 	// held is nil unless a round has ended without a check of its offsets.
@@ -68,6 +68,10 @@ type heldOffsets struct {
 // must not delay the others, and offsets that were checked since an earlier round count already.
 func (c *sourceChecks) isWorthWaitingFor(news []linktask.Commit) bool {
 	return c.held == nil || c.accepted > c.held.read && !linktask.ContainsAll(c.held.commits, news)
+}
+
+func (c *sourceChecks) isUnknown(partition int) bool {
+	return c.unknown != nil && slices.Contains(*c.unknown, partition)
 }
 
 // useChecks calls f, unless the server has no task that depends on the checks.
@@ -102,7 +106,10 @@ func (e *Engine) NoteEpochs() { e.hasEpochs.Store(true) }
 func (d *Duty) NoteCheck(logs *logcheck.Logs, isCompared bool, err error) {
 	d.useChecks(func(c *sourceChecks) {
 		if err == nil && isCompared {
-			c.accepted, c.unknown = c.since, logs.Unknown()
+			c.accepted, c.unknown = c.since, nil
+			if unknown := logs.Unknown(); len(unknown) > 0 {
+				c.unknown = new(unknown)
+			}
 		}
 		c.called, c.rejected, c.failing = d.engine.now(), err != nil, false
 		c.since = c.called
@@ -202,7 +209,7 @@ func (s *topicSync) checkedOffsets(it *item, news []linktask.Commit, read moment
 		case !c.failing && time.Since(c.held.since) >= uncheckedAfter:
 			it.fail(hosterr.Stalled(link.TaskInternalError, fmt.Errorf("the offsets for topic %q wait until the server compares it with its source", it.Topic)))
 		}
-		checked = slices.DeleteFunc(slices.Clone(checked), func(o linktask.Commit) bool { return slices.Contains(c.unknown, o.Partition) })
+		checked = slices.DeleteFunc(slices.Clone(checked), func(o linktask.Commit) bool { return c.isUnknown(o.Partition) })
 	})
 	return checked
 }

@@ -67,7 +67,7 @@ type Engine struct {
 	// newestTerm is the newest term of a duty. earlierWritesEnd is the time by which the writes of the hosts before
 	// it have ended.
 	newestTerm       kv.Revision
-	earlierWritesEnd time.Time
+	earlierWritesEnd *time.Time
 
 	moments atomic.Uint64
 	// hasEpochs is set by [Engine.NoteEpochs].
@@ -85,7 +85,7 @@ type Engine struct {
 }
 
 // New returns an engine without links and topics.
-func New(cfg Config) *Engine { return &Engine{cfg: cfg} }
+func New(cfg Config) *Engine { return &Engine{cfg: cfg, earlierWritesEnd: &time.Time{}} }
 
 // SetLink begins the tasks of a link whose own work this process has, or ends them unless it is ACTIVE. Call it again
 // when the state or the configs have changed.

@@ -36,10 +36,11 @@ type FirstConfigs struct {
 }
 
 // PrepareConfigs is called before a Fetch or Drain. If that may have to create the topic, it returns the configs
-// of the source. If those can't be read, it returns the error, or leaves that to [Duty.CheckConfigs].
-func (d *Duty) PrepareConfigs(ctx context.Context, a *scheduler.Attempt) (FirstConfigs, error) {
-	first := FirstConfigs{ToCreate: d.mirror.Configs}
-	if d.mirror.TopicID != "" || !d.needsConfigs() {
+// of the source. If those can't be read, it returns the error, or leaves that to [Duty.CheckConfigs]. requested
+// are the configs of the request for the mirror topic.
+func (d *Duty) PrepareConfigs(ctx context.Context, a *scheduler.Attempt, requested []link.Config) (FirstConfigs, error) {
+	first := FirstConfigs{ToCreate: requested}
+	if d.hasID || !d.needsConfigs() {
 		return first, nil
 	}
 
@@ -59,20 +60,20 @@ func (d *Duty) PrepareConfigs(ctx context.Context, a *scheduler.Attempt) (FirstC
 	case err == nil, ctx.Err() != nil:
 		return first, err
 	case errors.Is(err, errNoMirrorConfigs) && source != nil:
-		first.ToCreate = d.configsToCreate(source.TopicConfigs)
+		first.ToCreate = d.configsToCreate(requested, source.TopicConfigs)
 		return first, nil
 	}
 
 	// Only CheckSource can find that the source is missing or back, that a topic without an id has records, or that
 	// the logs have no starts.
 	first.Missing = err
-	if errors.Is(err, errNoSourceConfigs) || d.mirror.SourceMissing || d.engine.mayLackRetention() {
-		if !d.mirror.SourceMissing && !errors.Is(err, errNoSourceConfigs) && !hosterr.IsExpected(err) {
+	if errors.Is(err, errNoSourceConfigs) || d.sourceMissing || d.engine.mayLackRetention() {
+		if !d.sourceMissing && !errors.Is(err, errNoSourceConfigs) && !hosterr.IsExpected(err) {
 			memory.noteFailure(err)
 		}
 		return first, nil
 	}
-	own, readErr := d.engine.cfg.Cluster.PeerTopic(ctx, d.mirror.LinkID, d.Topic)
+	own, readErr := d.engine.cfg.Cluster.PeerTopic(ctx, d.link.ID, d.Topic)
 	if readErr != nil || own.ID == "" && own.EndOffsets == nil {
 		return first, errors.Join(explainWaitForConfigs(err), readErr)
 	}
@@ -128,7 +129,7 @@ var ErrConfigsFail = errors.New("its records wait for the configs of the source 
 func (it *item) failOmittedSource() {
 	var isUnread bool
 	it.memory.use(func(r *remembered) { isUnread = !r.sourceRead && r.checks.called != 0 && !r.checks.rejected })
-	if isUnread && !it.last && !it.mirror.SourceMissing {
+	if isUnread && !it.last && !it.sourceMissing {
 		it.fail(hosterr.Stalled(link.TaskErrorUnknown, fmt.Errorf("the other cluster returns no configs for topic %q; %s", it.SourceTopic, rightToReadConfigs)))
 	}
 	it.failUnread(nil)
@@ -153,7 +154,7 @@ func (d *Duty) needsConfigs() bool {
 func (d *Duty) SyncConfigs(ctx context.Context, a *scheduler.Attempt) error {
 	e := d.engine
 	e.mu.Lock()
-	s := e.byLink[d.Link] // a stand-in has no sync of its own
+	s := e.byLink[d.link.Name] // a stand-in has no sync of its own
 	if s == nil || s.topics[d.Topic] == nil {
 		e.mu.Unlock()
 		return hosterr.ErrOvertaken
@@ -171,12 +172,11 @@ func (d *Duty) SyncConfigs(ctx context.Context, a *scheduler.Attempt) error {
 }
 
 // configsToCreate returns the configs of the request for the mirror topic as they would be after a sync.
-func (d *Duty) configsToCreate(source linktask.TopicConfigs) []link.Config {
+func (d *Duty) configsToCreate(requested []link.Config, source linktask.TopicConfigs) []link.Config {
 	if !d.engine.cfg.Server.HasDefaults {
 		d.engine.warnOnce("a mirror topic does not get a retention that its source has from a broker's default; set Tasks.ConfigsWithDefaults", slog.String("topic", d.Topic))
 	}
 
-	requested := d.mirror.Configs
 	set := map[string]string{}
 	for _, c := range requested {
 		set[c.Name] = c.Value.Reveal()

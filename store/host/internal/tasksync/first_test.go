@@ -15,10 +15,12 @@ import (
 	"github.com/clusterlink-go/clusterlink/store/internal/logcheck"
 )
 
+var requestedConfigs = []link.Config{link.NewConfig("segment.ms", "7"), link.NewConfig("retention.bytes", "8")}
+
 // uncreatedTopic returns a mirror topic a that has no log yet. Its request has two configs, and its source a retention.
 func (p *process) uncreatedTopic() store.Mirror {
 	m := p.newTopic("a")
-	m.TopicID, m.Configs = "", []link.Config{link.NewConfig("segment.ms", "7"), link.NewConfig("retention.bytes", "8")}
+	m.TopicID, m.Configs = "", requestedConfigs
 	p.changeSources("a")
 	delete(p.local.configs, "a")
 	delete(p.local.topics, "a")
@@ -28,7 +30,7 @@ func (p *process) uncreatedTopic() store.Mirror {
 func (p *process) prepareConfigs(d *tasksync.Duty) (*tasksync.FirstConfigs, *error) {
 	var first tasksync.FirstConfigs
 	return &first, p.attempt(func(ctx context.Context, a *scheduler.Attempt) (err error) {
-		first, err = d.PrepareConfigs(ctx, a)
+		first, err = d.PrepareConfigs(ctx, a, requestedConfigs)
 		return err
 	})
 }
@@ -111,7 +113,7 @@ func TestPreparationOfConfigs(t *testing.T) {
 	})
 	run(t, configTask, "a stand-in uses the sync of its duty", func(_ *testing.T, p *process) {
 		d := p.assign(fsm.Drain, p.uncreatedTopic())
-		first, result := p.prepareConfigs(d.StandIn(d.Duty))
+		first, result := p.prepareConfigs(d.StandIn(origin{}))
 		p.wantResult(result, nil)
 		p.wantResult(&first.Missing, nil)
 	})

@@ -152,10 +152,19 @@ func activeMirror(name string) store.Mirror {
 	return store.Mirror{Link: "dr", Topic: name, SourceTopic: name, SourceID: "id", TopicID: "id", State: fsm.MirrorState{Status: link.MirrorActive}}
 }
 
+type origin struct {
+	duty   store.Duty
+	mirror store.Mirror
+}
+
+func (o origin) Due() store.Duty       { return o.duty }
+func (o origin) Mirror() *store.Mirror { return &o.mirror }
+
 // assign replaces the duty of a topic.
 func (p *process) assign(kind fsm.DutyKind, m store.Mirror) *tasksync.Duty {
 	memory := p.memories[m.Topic]
-	d := p.NewDuty(&store.Duty{Duty: fsm.Duty{Kind: kind}, Link: "dr", Topic: m.Topic, SourceTopic: m.SourceTopic, Term: p.term}, new(p.link), &m, memory)
+	from := origin{store.Duty{Duty: fsm.Duty{Kind: kind}, Link: "dr", Topic: m.Topic, SourceTopic: m.SourceTopic, Term: p.term}, m}
+	d := new(p.NewDuty(from, &from.duty, new(p.link), &m, memory))
 	if kind == fsm.Fetch || kind == fsm.Drain {
 		p.SetTopic(&m, memory, d)
 	} else {

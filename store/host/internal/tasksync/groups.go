@@ -233,7 +233,7 @@ func (s *topicSync) checkGroups(ctx context.Context, it *item, source committed,
 		case !o.Pending:
 			it.fail(hosterr.Stalled(link.TaskInvalidRequest, fmt.Errorf(
 				"this server can't copy the offsets of %s group '%s'; set them yourself, and exclude it in consumer.offset.group.filters", o.Kind, o.Group)))
-		case it.mirror.State.Status == link.MirrorPendingStopped: // otherwise the next round will do
+		case it.status == link.MirrorPendingStopped: // otherwise the next round will do
 			it.fail(inTransaction(o.Group))
 		}
 	}
@@ -256,7 +256,7 @@ func (s *topicSync) checkGroups(ctx context.Context, it *item, source committed,
 		it.fail(fmt.Errorf("%w: the other cluster no longer returns the offsets of group %q", store.ErrNotYet, missing))
 	default:
 		s.cfg.Logger.WarnContext(ctx, "a group has disappeared from the other cluster, and keeps the offsets that were copied last",
-			slog.String("link", it.Link), slog.String("topic", it.Topic), slog.String("group", missing))
+			slog.String("link", it.link.Name), slog.String("topic", it.Topic), slog.String("group", missing))
 	}
 }
 

@@ -72,7 +72,7 @@ func (s *topicSync) copyOffsets(ctx context.Context, a *scheduler.Attempt, items
 		return source, local
 	}
 	reversals := slices.DeleteFunc(slices.Clone(items), func(it *item) bool {
-		return !it.last || !linktask.WaitsForSourceGroups(it.mirror.State.Verb)
+		return !it.last || !linktask.WaitsForSourceGroups(it.origin.Mirror().State.Verb)
 	})
 	if !copies {
 		items = reversals
@@ -224,7 +224,7 @@ func (s *topicSync) compareOffsets(ctx context.Context, a *scheduler.Attempt, it
 		}
 		changes = appendChanges(changes, it, byItem[it])
 		it.memory.use(func(r *remembered) {
-			s.rules.Keep(&r.history, counted, local.byTopic[it.Topic], it.ends, it.mirror.State.Status, local.isActive, time.Now())
+			s.rules.Keep(&r.history, counted, local.byTopic[it.Topic], it.ends, it.status, local.isActive, time.Now())
 		})
 	}
 	return changes
@@ -232,7 +232,7 @@ func (s *topicSync) compareOffsets(ctx context.Context, a *scheduler.Attempt, it
 
 // commitsFor returns what to commit for some commits of a topic's source. It fails the item for a group in use.
 func (s *topicSync) commitsFor(it *item, source []linktask.Commit, local committed) []linktask.Commit {
-	commits, inUse := s.rules.Offsets(source, local.byTopic[it.Topic], it.ends, it.mirror.State.Status, local.isActive)
+	commits, inUse := s.rules.Offsets(source, local.byTopic[it.Topic], it.ends, it.status, local.isActive)
 	if inUse != "" {
 		it.fail(hosterr.Stalled(link.TaskConsumerGroupInUse, errors.New(linktask.GroupInUse(inUse))))
 	}
@@ -244,7 +244,7 @@ func (s *topicSync) commitsFor(it *item, source []linktask.Commit, local committ
 
 // unchanged returns the copies that a topic has already and that can expire, sorted by group.
 func (s *topicSync) unchanged(it *item, source []linktask.Commit, local committed) []linktask.Commit {
-	return s.rules.Unchanged(source, local.byTopic[it.Topic], it.ends, it.mirror.State.Status, local.isActive)
+	return s.rules.Unchanged(source, local.byTopic[it.Topic], it.ends, it.status, local.isActive)
 }
 
 // writeOffsets commits the changes of the topics that are still due. If that fails, it adds them to failed.

@@ -83,7 +83,7 @@ func (s *topicSync) nextRenewals(items []*item, source, local committed, atLeast
 	after := *r
 	groups, topics := map[string]bool{}, map[string]bool{}
 	for _, it := range items[from:] {
-		if it.err != nil && it.mirror.State.Status == link.MirrorPendingStopped { // its last sync renews them
+		if it.err != nil && it.status == link.MirrorPendingStopped { // its last sync renews them
 			continue
 		}
 		for _, c := range s.unchanged(it, source.byTopic[it.SourceTopic], local) {

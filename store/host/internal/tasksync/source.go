@@ -50,7 +50,7 @@ func (s *topicSync) confirmSources(ctx context.Context, a *scheduler.Attempt, it
 
 	var errs []error
 	err := s.cfg.AskSourceCluster(ctx, a, s.link, func(ctx context.Context, peer store.Peer) error {
-		errs = a.ForEach(ctx, len(open), s.cfg.Concurrency, func(i int) error { return s.checkSource(ctx, peer, open[i].mirror) })
+		errs = a.ForEach(ctx, len(open), s.cfg.Concurrency, func(i int) error { return s.checkSource(ctx, peer, open[i].origin.Mirror()) })
 		return hosterr.Worst(errs)
 	})
 	if errs == nil {

@@ -10,7 +10,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/internal/sleep"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
@@ -133,8 +132,8 @@ func (e *Engine) syncTopic(d *Duty) {
 	s := e.syncOf(d.link)
 	d.sync, d.isNew = s, isNewTopic(s.topics[d.Topic], d)
 	s.topics[d.Topic], s.sorted = d, nil
-	if d.Term > s.term {
-		s.term = d.Term
+	if term := d.origin.Due().Term; term > s.term {
+		s.term = term
 		s.gains++
 	}
 
@@ -147,9 +146,9 @@ func (e *Engine) syncTopic(d *Duty) {
 // isNewTopic reports whether a duty may create its topic, or follows the report of its first id. before may be nil.
 func isNewTopic(before, d *Duty) bool {
 	if before == nil {
-		return d.mirror.TopicID == ""
+		return !d.hasID
 	}
-	return before.mirror.TopicID == "" && d.mirror.TopicID != ""
+	return !before.hasID && d.hasID
 }
 
 // unsyncTopic ends the sync of a topic.
@@ -254,12 +253,12 @@ func (s *topicSync) size() (topics, gains int) {
 // isOpen reports whether a sync may write for an item, as far as this process knows. While its source counts as
 // missing, what was read may be of a new topic with that name.
 func (e *Engine) isOpen(it *item) bool {
-	if it.Kind == fsm.StopLocally {
+	if it.stops {
 		return true
 	}
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	return it.sync.topics[it.Topic] == it.Duty && (it.last || !it.closed.Load() && !it.mirror.SourceMissing)
+	return it.sync.topics[it.Topic] == it.Duty && (it.last || !it.closed.Load() && !it.sourceMissing)
 }
 
 // duties returns the duties of all topics, sorted by topic. The slice must not be modified.
@@ -309,7 +308,7 @@ func (d *Duty) SyncLast(ctx context.Context, a *scheduler.Attempt, ends []int64,
 	if err := s.writes.await(ctx, d.Topic); err != nil {
 		return err
 	}
-	if err := sleep.For(ctx, time.Until(d.earlierWritesEnd)); err != nil {
+	if err := sleep.For(ctx, time.Until(d.EarlierWritesEnd())); err != nil {
 		return err
 	}
 

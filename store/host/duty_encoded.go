@@ -1,0 +1,61 @@
+package host
+
+import (
+	"context"
+
+	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/scheduler"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/tasksync"
+	"github.com/clusterlink-go/clusterlink/store/kv"
+)
+
+// encodedFetch is the action for a Fetch, the only duty that lasts. Most topics are idle, so it keeps only the record
+// of the mirror topic, which the cluster has in memory anyway. Each attempt decodes a [duty] from that.
+type encodedFetch struct {
+	host           *host
+	record         []byte
+	revision, term kv.Revision
+
+	observed *observation
+	// These are no pointers, because small objects would be scattered among the garbage of attempts.
+	sync tasksync.Duty
+	task scheduler.Task
+}
+
+var _ scheduler.Explainer = (*encodedFetch)(nil)
+
+func (f *encodedFetch) Describe() scheduler.Description {
+	return describeDuty(fsm.Fetch, f.sync.Link(), f.sync.Topic)
+}
+
+func (f *encodedFetch) Do(ctx context.Context, a *scheduler.Attempt) (scheduler.Pause, error) {
+	return f.decode(a).Do(ctx, a)
+}
+
+func (f *encodedFetch) Explain(ctx context.Context, a *scheduler.Attempt, err error, failures int) error {
+	return f.decode(a).Explain(ctx, a, err, failures)
+}
+
+func (f *encodedFetch) decode(a *scheduler.Attempt) *duty {
+	return &duty{
+		Duty: f.Due(), host: f.host, link: f.sync.Link(), mirror: f.decodeMirror(),
+		since: a.DueSince(), observed: f.observed, sync: &f.sync,
+	}
+}
+
+// Due implements [tasksync.Origin].
+func (f *encodedFetch) Due() store.Duty {
+	l := f.sync.Link()
+	return store.Duty{
+		Duty: fsm.Duty{Kind: fsm.Fetch}, Link: l.Name, Topic: f.sync.Topic, SourceTopic: f.sync.SourceTopic,
+		LinkID: l.ID, Revision: f.revision, Term: f.term,
+	}
+}
+
+// Mirror implements [tasksync.Origin].
+func (f *encodedFetch) Mirror() *store.Mirror { return new(f.decodeMirror()) }
+
+func (f *encodedFetch) decodeMirror() store.Mirror {
+	return f.host.seam.DecodeMirror(f.sync.Link(), f.sync.Topic, f.revision, f.record)
+}

@@ -1,0 +1,66 @@
+package host_test
+
+import (
+	"bytes"
+	"context"
+	"reflect"
+	"testing"
+	"time"
+
+	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/bubble"
+	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/host"
+)
+
+type oneKey struct{}
+
+func (oneKey) Current() string                             { return "k" }
+func (oneKey) Key(context.Context, string) ([]byte, error) { return bytes.Repeat([]byte{7}, 32), nil }
+
+// A sleeping Fetch keeps only the stored record, which has sealed configs if there is a keyring.
+func TestWokenFetchGetsWhatWorkYields(t *testing.T) {
+	for name, keyring := range map[string]store.Keyring{"unencrypted": nil, "sealed": oneKey{}} {
+		t.Run(name, func(t *testing.T) {
+			bubble.Test(t, func(t *testing.T) {
+				_, west := newSites(t)
+				var err error
+				west.cluster, err = store.New(west.id, west.backend, &store.Options{Host: "host-1", Dialer: west, Keyring: keyring})
+				west.must(err)
+				_, err = west.cluster.CreateMirror(t.Context(), "dr", &link.CreateMirrorRequest{
+					SourceTopicName: "t", Configs: []link.Config{link.NewConfig("my.password", "secret")},
+				}, nil)
+				west.must(err)
+
+				var want store.Work
+				for want, err = range west.cluster.Work(t.Context()) {
+					west.must(err)
+					if want.Duties != nil {
+						break
+					}
+				}
+
+				jobs := make(chan *host.Job, 2)
+				west.on(fsm.Fetch, func(_ context.Context, job *host.Job) error {
+					job.Waker()
+					jobs <- job
+					return nil
+				})
+				west.run(host.Options{})
+				first := <-jobs
+				time.Sleep(time.Second)
+				first.Waker()()
+
+				got := <-jobs
+				want.Duties[0].Term = first.Duty.Term // each loop over Work has its own
+				if !reflect.DeepEqual(got.Mirror, want.Mirror) || !reflect.DeepEqual(got.Duty, want.Duties[0]) || got.Duty.Term == 0 {
+					t.Errorf("the job has\n%+v and %+v, want\n%+v and %+v", got.Mirror, got.Duty, want.Mirror, want.Duties[0])
+				}
+				if value := got.Mirror.Configs[0].Value.Reveal(); value != "secret" {
+					t.Errorf("the config is %q", value)
+				}
+			})
+		})
+	}
+}
