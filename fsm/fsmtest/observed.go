@@ -72,4 +72,7 @@ var variations = []func(*Observed){
 	func(o *Observed) { o.Seen.Peer.Topic.Unfenced = true },
 	func(o *Observed) { o.Seen.Peer.Topic.Sequence = 0 },
 	func(o *Observed) { o.Seen.Peer.Topic.Attempt += 2 },
+	func(o *Observed) { o.Seen.Loss = link.LossProved },
+	func(o *Observed) { o.Seen.Loss = link.LossAccepted },
+	func(o *Observed) { o.Seen.Diverged = true },
 }

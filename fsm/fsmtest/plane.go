@@ -21,7 +21,8 @@ type ControlPlane struct {
 	// Start empties the control plane, and creates the link and the topic of a setup. It is called some thousand times.
 	Start func(Setup) error
 	// Fire applies an event to the topic, by the code that your server uses for each event. Pass seen on as it is, in
-	// place of what the server would find out.
+	// place of what the server would find out or has stored, such as a loss. After the deletion of the link, it may
+	// return any error.
 	Fire func(e fsm.MirrorEvent, seen fsm.Observation) error
 	// FireLink applies an event to the link: a probe, a pause, or a deletion without force. If it is nil, the link is
 	// not checked.
@@ -50,10 +51,12 @@ type Setup struct {
 // RunControlPlane brings a topic into every kind of state by events alone, and fires every event there, with each
 // observation that changes its effect. After each one, the verdict and every field of the stored states must be those of
 // package fsm. So it finds a missing policy, a config or an observation that is not passed on, a field that is not
-// stored, and a link that is deleted while it is in use. It reports the first difference, with a shortest history.
+// stored, a link that is deleted while it is in use, and an event that makes a topic read-only after its link was deleted.
+// It reports the first difference, with a shortest history.
 //
-// It fires about 12 000 events, and none of a kind that package fsm gets later. It can't find a duty that is done or reported
-// wrongly: play [Histories] for that.
+// It fires more than 10 000 events, but not [fsm.EventAcceptLoss] or a kind that package fsm gets later. It does not check
+// what else becomes of the topics of a deleted link. It can't find a duty that is done or reported wrongly: play
+// [Histories] for that.
 func RunControlPlane(tb TB, p ControlPlane) {
 	tb.Helper()
 	if p.Start == nil || p.Fire == nil || p.State == nil {
@@ -167,6 +170,9 @@ func (r *planeRun) explore(start planeStart) error {
 				}
 			}
 			next, err := r.check(from.planeState, in)
+			if err == nil && !next.half.Exists() {
+				err = r.checkWithoutLink(next.topic)
+			}
 			if err != nil {
 				return fmt.Errorf("%s%s: %w", afterInputs(from.history), describeInput(in, from.planeState), err)
 			}
@@ -290,6 +296,25 @@ func (r *planeRun) check(s planeState, in planeInput) (planeState, error) {
 		err = fmt.Errorf("%w. The zero Policy has this result: pass fsm.SafePolicy(), and store every field of the state", err)
 	}
 	return next, err
+}
+
+// checkWithoutLink fires the events that would make a topic read-only although its link is gone. Package fsm accepts
+// them, and no duty would ever release the topic.
+func (r *planeRun) checkWithoutLink(last fsm.MirrorState) error {
+	for _, name := range []fsm.Event{fsm.EventCreate, fsm.EventPeerReverse} {
+		in := planeInput{Observed: favourable(last, name)}
+		in.Seen.Topic = r.start.Topic
+		answer := r.fire(in)
+
+		topic, _, err := r.State()
+		if err != nil {
+			return fmt.Errorf("the call of State: %w", err)
+		}
+		if topic.NeedsLink() && topic.Status != "" {
+			return fmt.Errorf("then %s makes the topic %s without a link (error: %v): reject it unless HalfState.Exists", name, topic.Status, answer)
+		}
+	}
+	return nil
 }
 
 // compare returns the first difference between the control plane, which has given an answer, and a result of package fsm.

@@ -20,6 +20,8 @@ type plane struct {
 	policy fsm.Policy
 	// rows has the rows of the mirror table that have decided.
 	rows map[fsm.Row]bool
+	// ignoresLink applies events also when there is no link.
+	ignoresLink bool
 
 	readConfig func(*fsm.HalfConfig)
 	observe    func(*fsm.Observation)
@@ -54,6 +56,9 @@ func (p *plane) adapter() fsmtest.ControlPlane {
 			return errors.Join(problems.Err(), fireLink(fsm.LinkEvent{Name: fsm.EventCreateLink}))
 		},
 		Fire: func(e fsm.MirrorEvent, seen fsm.Observation) error {
+			if !p.half.Exists() && !p.ignoresLink {
+				return errors.New("there is no link")
+			}
 			p.observe(&seen)
 			next, v := fsm.StepMirror(p.topic, fsm.DeriveMirrorEvent(e, p.topic, p.half, p.config, seen), p.policy)
 			p.rows[fsm.Row{From: fsm.State(p.topic.Status), On: e.Name, Outcome: v.Outcome}] = true
@@ -99,6 +104,9 @@ func TestRunControlPlaneFindsMistakes(t *testing.T) {
 		"no attempt":    {func(p *plane) { p.store = func(s *fsm.MirrorState) { s.Attempt = 0 } }, `has Attempt "0"`},
 		"no offsets":    {func(p *plane) { p.store = func(s *fsm.MirrorState) { s.StopOffsets = nil } }, `has StopOffsets "[]"`},
 		"groups":        {func(p *plane) { p.observe = func(o *fsm.Observation) { o.GroupsIdle = true } }, "GroupsIdle=false: it is accepted"},
+		"no loss":       {func(p *plane) { p.observe = func(o *fsm.Observation) { o.Loss = "" } }, "Loss=Lost: it is accepted"},
+		"no divergence": {func(p *plane) { p.observe = func(o *fsm.Observation) { o.Diverged = false } }, "Diverged=true: it is rejected"},
+		"no link":       {func(p *plane) { p.ignoresLink = true }, "create makes the topic ACTIVE without a link"},
 		"no prefix":     {func(p *plane) { p.readConfig = func(c *fsm.HalfConfig) { c.Prefix = "" } }, "a link with a prefix: "},
 		"no pause":      {func(p *plane) { p.readConfig = func(c *fsm.HalfConfig) { c.Paused = false } }, `has Paused "false"`},
 		"its own error": {func(p *plane) { p.reject = func(error) error { return errors.New("409") } }, "does not match fsm.ErrRejected"},
