@@ -3,8 +3,8 @@ package fsm
 import "github.com/clusterlink-go/clusterlink/link"
 
 // Observation is what the caller knows about a topic when an event arrives, apart from its stored state. Set what you
-// have found out: the zero value of each field is the cautious answer, under which an event that depends on it is
-// rejected.
+// have found out: the zero value of each field except Loss is the cautious answer, under which an event that depends on
+// it is rejected.
 type Observation struct {
 	_ struct{}
 
@@ -26,7 +26,9 @@ type Observation struct {
 	// Diverged is for [EventFailover] during a restore: the logs differ below the cut, so the restore can't go on.
 	Diverged bool
 	// Loss is the kind of the worst loss of the mirror topic, for every event. Unlike the other fields, its zero value
-	// holds up nothing: it means that no loss is known.
+	// holds up nothing: it means that no loss is known. [MirrorState] does not remember a loss. Store it beside the state
+	// as soon as a fetch skips records that the source has removed, and before you report that duty. Change it to
+	// [link.LossAccepted] when [EventAcceptLoss] is accepted, and clear it when the topic is STOPPED or deleted.
 	Loss link.LossKind
 }
 
@@ -56,6 +58,9 @@ type PeerView struct {
 //
 // If the peer has answered, the event also gets the peer's sequence number where it needs one, and
 // [EventOffsetsAgreed] gets the peer's stop offsets. Facts, a number and offsets that e has already are kept.
+//
+// Neither this function nor the step checks that the link exists. Unless [HalfState.Exists], reject every event except
+// [EventDeleteTopic] yourself: a topic without a link has no duties, so it could stay read-only for ever.
 func DeriveMirrorEvent(e MirrorEvent, s MirrorState, l HalfState, c HalfConfig, seen Observation) MirrorEvent {
 	peer := &seen.Peer
 	// Without an answer, a verb is rejected because of that, and not because of a mode that nobody has read.

@@ -67,7 +67,8 @@ func (u Underway) reversing() bool { return u == ReversingToStart || u == Revers
 // MirrorState is all that is stored about one topic's lifecycle under a link. Steps
 // return a new value and never change their argument. The zero MirrorState is invalid:
 // a topic that does not exist has the Status [Absent]. One that was deleted keeps
-// Sequence and Attempt as well, as long as a message from its time may still arrive.
+// Sequence and Attempt as well, as long as a message from its time may still arrive. No event creates an
+// ordinary topic: change the Status from Absent to [Regular], and keep those numbers.
 type MirrorState struct {
 	// Status is a stored status of the API, [Absent] or [Regular].
 	Status link.MirrorStatus

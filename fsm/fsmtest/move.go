@@ -14,6 +14,8 @@ import (
 // clusters have a working bidirectional link, cluster 0 has an ordinary topic, and cluster 1 its ACTIVE mirror topic.
 // Your test plays each move on your control plane and its fake brokers. A history does not know their states, so many
 // requests are rejected, and many moves have nothing to do.
+//
+// No move deletes a topic or a link, removes records by retention, or lets a duty outlast its move. Test those yourself.
 type History []Move
 
 // String returns the moves with commas between them.

@@ -1,8 +1,8 @@
 // Package controlplane is a whole control plane for cluster links on the packages link, validate and fsm, with a table of
 // its own and without package store. fsm/USING.md explains it.
 //
-// It leaves out HTTP, locks, probes, changes of configs, consumer groups and topic configs. It never deletes a topic, so
-// a name identifies a topic; a server that does must compare topic ids.
+// It leaves out HTTP, locks, probes, changes of configs, consumer groups, topic configs and retention, and so losses. It
+// never deletes a topic, so a name identifies a topic; a server that does must compare topic ids.
 package controlplane
 
 import (
@@ -69,7 +69,7 @@ func (c *Cluster) CreateLink(name string, body []byte) error {
 	e := fsm.LinkEvent{Name: fsm.EventCreateLink}
 	e = fsm.DeriveLinkEvent(e, fsm.HalfConfigOf(request.Configs), fsm.LinkObservation{Validated: true})
 	next, verdict := fsm.StepLink(c.Table.Links[name].State, e)
-	if verdict.Accepted() {
+	if verdict.Verdict == fsm.Accept {
 		c.Table.Links[name] = LinkRow{request.AppendJSON(nil), next} // json.Marshal(request) would lose the secrets
 	}
 	return verdict.Err(fsm.Link(), e.Name)
@@ -83,7 +83,7 @@ func (c *Cluster) FireLink(name string, e fsm.LinkEvent) error {
 	}
 	l := c.Table.Links[name]
 	next, verdict := fsm.StepLink(l.State, fsm.DeriveLinkEvent(e, c.config(name), seen))
-	if !verdict.Accepted() {
+	if verdict.Verdict != fsm.Accept {
 		return verdict.Err(fsm.Link(), e.Name)
 	}
 	if next.Exists() {
@@ -115,7 +115,7 @@ func (c *Cluster) State(linkName, topic string) fsm.MirrorState {
 	switch {
 	case !ok:
 		return fsm.MirrorState{Status: fsm.Absent}
-	case t.Link != linkName && t.State.Status != fsm.Regular:
+	case t.Link != linkName && t.State.Status != fsm.Regular && t.State.Status != fsm.Absent:
 		return fsm.MirrorState{}
 	}
 	return t.State
@@ -124,7 +124,7 @@ func (c *Cluster) State(linkName, topic string) fsm.MirrorState {
 // Fire applies an event to a topic. Every change of a mirror topic goes through it.
 func (c *Cluster) Fire(linkName, topic string, e fsm.MirrorEvent, seen fsm.Observation) error {
 	state, half := c.State(linkName, topic), c.Table.Links[linkName].State
-	if !half.Exists() {
+	if !half.Exists() { // package fsm does not check this
 		return errors.New("there is no link " + linkName)
 	}
 

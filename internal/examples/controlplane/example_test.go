@@ -7,6 +7,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/fsm/fsmtest"
+	"github.com/clusterlink-go/clusterlink/internal/examples/controlplane"
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
@@ -78,5 +79,19 @@ func TestLinksKeepTheirOwnTopics(t *testing.T) {
 	}
 	if got := west.State(dr, "east.orders").Status; got != fsm.Regular || west.status() != link.MirrorActive || west.CreateTopic("east.orders") {
 		t.Errorf("the topics are %s and %s, want REGULAR and ACTIVE", got, west.status())
+	}
+}
+
+func TestADeletedTopicBelongsToNoLink(t *testing.T) {
+	w, err := newWorld()
+	if err != nil {
+		t.Fatal(err)
+	}
+	west := w.sides[1]
+	west.Table.Topics[orders] = controlplane.TopicRow{Link: "former", State: fsm.MirrorState{Status: fsm.Absent, Sequence: 3}}
+
+	err = west.CreateMirror(dr, []byte(`{"source_topic_name": "orders"}`))
+	if got := west.State(dr, orders); err != nil || got.Status != link.MirrorActive || got.Sequence != 3 {
+		t.Errorf("the topic is %s with the sequence number %d (%v), want ACTIVE with 3", got.Status, got.Sequence, err)
 	}
 }

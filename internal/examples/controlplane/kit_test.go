@@ -58,16 +58,18 @@ func TestOnlyAStopMakesAMirrorTopicWritable(t *testing.T) {
 var twoWay = link.NewCreateRequest("link.mode", "BIDIRECTIONAL").AppendJSON(nil)
 
 func TestAcceptsOnlyValidRequests(t *testing.T) {
-	validatetest.CheckAccepts(t, func(c *validatetest.Case) (bool, error) {
-		if !c.Literal || c.Act != nil || c.Other != nil || c.Alone || c.Edition != "" || c.SkipRemote {
-			return false, errors.ErrUnsupported // not a request that this server can get
-		}
-		name := dr
-		if c.LinkName != nil {
-			name = *c.LinkName
-		}
-		return newCluster(c.LocalCluster).CreateLink(name, c.Document()) == nil, nil
-	}, &validatetest.Options{Draws: testsize.Of(200, 3000)})
+	validatetest.CheckAccepts(t, accepts, &validatetest.Options{Draws: testsize.Of(200, 3000)})
+}
+
+func accepts(c *validatetest.Case) (bool, error) {
+	if !c.Literal || c.Act != nil || c.Other != nil || c.Alone || c.Edition != "" || c.SkipRemote {
+		return false, errors.ErrUnsupported // not a request that this server can get
+	}
+	name := "dr"
+	if c.LinkName != nil {
+		name = *c.LinkName
+	}
+	return newCluster(c.LocalCluster).CreateLink(name, c.Document()) == nil, nil
 }
 
 func FuzzCreateLink(f *testing.F) {
