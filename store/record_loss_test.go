@@ -7,6 +7,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
+	jsonv2 "github.com/go-json-experiment/json"
 )
 
 func mirrorWithLosses() mirrorRecord {
@@ -34,6 +35,16 @@ func TestTheFirstRecordWithLossesKeepsItsMeaning(t *testing.T) {
 	wantSame(t, "error", err, nil)
 	wantSame(t, "mirror topic", m, mirrorWithLosses())
 	wantSame(t, "bytes", hex.EncodeToString(new(mirrorWithLosses()).encode()), recordWithLosses)
+}
+
+func TestTheFirstExportWithLossesKeepsItsMeaning(t *testing.T) {
+	const member = `{"first_offsets":[7,-1],"loss":"text","losses":{"list":[{"kind":"Lost","partition":0,"from":8,"to":10,"count":2,"skipping":true},` +
+		`{"kind":"Suspected","partition":1,"from":3,"to":4},{"kind":"Accepted","partition":2,"from":1,"to":2,"count":1}],` +
+		`"suspicion":"s","other":"o","permanent":"p","found":{"offsets":[11,4,-1],"at_ms":1},"accepted":{"offsets":[0,0,2],"at_ms":2},` +
+		`"passed":{"kind":"Passed","partition":0,"from":5,"to":7,"count":9},"passed_ms":3}}`
+	var read exportCopy
+	wantSame(t, "error", jsonv2.Unmarshal([]byte(member), &read, jsonv2.RejectUnknownMembers(true)), nil)
+	wantSame(t, "Copy", read.state(), mirrorWithLosses().Copy)
 }
 
 // asOlderProgram lets edit change a record as a program does that keeps the fields of typed losses without knowing them.
