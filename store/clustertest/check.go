@@ -179,7 +179,7 @@ func (w *World) watch(n *node, e *store.WatchEvent) {
 		w.firstViolation = violation("S10", "topic %q of cluster %q went from STOPPED to %s by %s", e.Topic, n.id, is, e.Name)
 	case left(link.MirrorFailed, fsm.Event(link.Failover)):
 		w.firstViolation = violation("S11", "topic %q of cluster %q went from FAILED to %s by %s", e.Topic, n.id, is, e.Name)
-	case is == link.MirrorStopped && was != is && b.State.Sequence <= a.State.Sequence:
+	case is == link.MirrorStopped && was != is && b.State.Sequence <= a.State.Sequence && !a.State.Interrupted(): // a withdrawn restore has no number
 		w.firstViolation = violation("S21", "topic %q of cluster %q stopped with sequence %d after %d", e.Topic, n.id, b.State.Sequence, a.State.Sequence)
 	}
 }

@@ -63,6 +63,9 @@ func (s *stepper) findTruncationOffsets(ctx context.Context, h *half, m *mirror,
 		s.w.mu.Lock()
 		defer s.w.mu.Unlock()
 		source, own := s.n.visibleSource(h, m), s.n.topics[d.Topic]
+		if source == nil { // the other cluster has just described the topic, so it is reachable and has it
+			unreadable = m.sourceUnreadable()
+		}
 		if source == nil || own == nil {
 			return "", store.ErrNotYet
 		}

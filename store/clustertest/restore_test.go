@@ -84,6 +84,7 @@ func TestRestoreWaitsIfRecordsDiffer(t *testing.T) {
 	if ends := w.EndOffsets("east", "orders"); ends[1] != 90 || !w.Writable("east", "orders") {
 		t.Errorf("east ends at %v", ends)
 	}
+	w.Check()
 }
 
 func TestDryRunWithoutACountIsRejected(t *testing.T) {
