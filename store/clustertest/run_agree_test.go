@@ -36,8 +36,9 @@ var (
 // The simulator and two servers on host.Run get the same histories. After each round they must have the same statuses,
 // reasons, lags and logs. Apart from that, a topic that Run promotes must have the records of its source.
 //
-// Run ends a reversal that has waited some seconds later than the simulator. So in a rare history, such as 2294, a pause
-// that follows outlasts the tombstones only in the simulator.
+// Run ends a reversal that has waited some seconds later than the simulator. So in a rare history a pause that
+// follows outlasts the tombstones only in the simulator. In another, such as 686, a loss is found before the fence of a
+// reversal in one system, and behind it in the other.
 func TestLogsAgreeWithRun(t *testing.T) {
 	const atOnce, enough = 100, 100
 	count := cmp.Or(*histories, testsize.Of(enough, 500))
@@ -60,7 +61,7 @@ func TestLogsAgreeWithRun(t *testing.T) {
 	for _, want := range []string{
 		"promoted", "reversed", "loss: Lost", "loss: Passed", "loss: Accepted", "PENDING_STOPPED: Suspected: it may have keys", "PENDING_STOPPED: a transaction is open",
 		"PENDING_STOPPED: the offsets of partition", "PENDING_MIRROR: a transaction is open", "ACTIVE: the offsets of partition", "ACTIVE: the link may not read",
-		"FAILED: UNEXPECTED_TRUNCATION", "restored by a cut", "restored by a new copy",
+		"FAILED: UNEXPECTED_TRUNCATION", "restored by a cut", "restored by a new copy", "PENDING_SETUP_FOR_RESTORE: the logs have diverged",
 	} {
 		if !slices.ContainsFunc(reached, func(s string) bool { return strings.HasPrefix(s, want) }) {
 			t.Errorf("no history has reached %q", want)
@@ -125,8 +126,9 @@ func playDuels(t *testing.T, first, count int, seen *sync.Map) {
 	t.Cleanup(running.Wait)
 	for _, s := range []*realServer{east, west} {
 		running.Go(func() {
+			options := &host.Options{Monitor: &s.monitor, ChecksGaps: true, OffsetsAt: s.offsetsAt, PrefixOfSource: s.prefixOfSource}
 			//lint:ignore SA1019 the test brings its own cluster and a data plane that is no host.Server
-			if err := host.Run(t.Context(), s.cluster, s, &host.Options{Monitor: &s.monitor, ChecksGaps: true, OffsetsAt: s.offsetsAt}); err != nil {
+			if err := host.Run(t.Context(), s.cluster, s, options); err != nil {
 				t.Error(err)
 			}
 		})
@@ -441,7 +443,7 @@ func (d *duel) request() {
 	_, simulated := d.w.Cluster(id).AlterMirror(ctx, d.link, d.name, verb, nil)
 	d.note("%s on %s: %v", verb, id, simulated)
 	_, err := d.topics[id].server.cluster.AlterMirror(ctx, d.link, d.name, verb, nil)
-	if withoutTimes(fmt.Sprint(err)) != withoutTimes(fmt.Sprint(simulated)) {
+	if comparableText(fmt.Sprint(err)) != comparableText(fmt.Sprint(simulated)) {
 		d.errorf("%s on %s: %v under Run, and %v in the simulator", verb, id, err, simulated)
 	}
 }
@@ -489,10 +491,11 @@ type outcome struct {
 	Logs         []clustertest.Log
 }
 
-var timestamps = regexp.MustCompile(`\d{4}-\d\d-\d\dT[\d:]+Z`)
+var timesAndEpochs = regexp.MustCompile(`\d{4}-\d\d-\d\dT[\d:]+Z|epoch \d+`)
 
-// withoutTimes hides since when a topic has been behind, which differs by a step.
-func withoutTimes(text string) string { return timestamps.ReplaceAllString(text, "TIME") }
+// comparableText hides since when a topic has been behind, which differs by a step, and the epochs, which each system
+// numbers in its own way.
+func comparableText(text string) string { return timesAndEpochs.ReplaceAllString(text, "_") }
 
 func (d *duel) show(c *store.Cluster, logs []clustertest.Log) outcome {
 	m, err := c.FindMirror(d.t.Context(), d.name)
@@ -510,7 +513,7 @@ func (d *duel) show(c *store.Cluster, logs []clustertest.Log) outcome {
 		s.First = nil
 	}
 	for _, e := range data.TransitionErrors {
-		s.Reasons += fmt.Sprintln(e.ErrorCode, withoutTimes(e.ErrorMessage))
+		s.Reasons += fmt.Sprintln(e.ErrorCode, comparableText(e.ErrorMessage))
 	}
 	if !m.Writable() && m.State.Verb != fsm.FailingOver { // the last lags of the simulator are newer
 		s.Lags = append(s.Lags, data.MirrorLags...)

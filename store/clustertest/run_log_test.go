@@ -7,6 +7,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/clustertest"
+	"github.com/clusterlink-go/clusterlink/store/host"
 )
 
 // realLog is a partition with a value for each record. It shares no code with the simulator's.
@@ -81,6 +82,30 @@ func (l *realLog) lastEpoch() store.EpochEnd {
 		return store.EpochEnd{Epoch: -1}
 	}
 	return store.EpochEnd{Epoch: l.records[len(l.records)-1].epoch, End: l.end()}
+}
+
+// epochBelow returns the epoch and the end of the last record below an offset.
+func (l *realLog) epochBelow(offset int64) store.EpochEnd {
+	for i, r := range slices.Backward(l.records[:len(l.records)-len(l.from(offset))]) {
+		if !r.isGap() && !l.leaderless {
+			return store.EpochEnd{Epoch: r.epoch, End: l.start + int64(i) + 1}
+		}
+	}
+	return store.EpochEnd{Epoch: -1}
+}
+
+// compareBelow compares the records that both logs have below an offset.
+func (l *realLog) compareBelow(other *realLog, offset int64) (found host.CutComparison) {
+	for at := max(l.start, other.start); at < min(offset, l.end(), other.end()); at++ {
+		ours, theirs := l.from(at)[0], other.from(at)[0]
+		if ours.isGap() || theirs.isGap() {
+			continue
+		}
+		if found.Shared = true; ours.value != theirs.value {
+			return host.CutComparison{Shared: true, Differs: true, Offset: at}
+		}
+	}
+	return found
 }
 
 // endOfEpoch answers as Kafka does: with the greatest epoch that is not above the one asked for.

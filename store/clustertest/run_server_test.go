@@ -67,6 +67,44 @@ func (s *realServer) Truncate(_ context.Context, job *host.Job) (string, error) 
 	return s.topics[job.Mirror.Topic].truncate(job)
 }
 
+func (s *realServer) EpochsBelow(_ context.Context, name string, offsets []int64) (epochs []store.EpochEnd, _ error) {
+	t := s.topics[name]
+	defer t.lock()()
+	for p := range min(len(offsets), len(t.logs)) {
+		epochs = append(epochs, t.logs[p].epochBelow(offsets[p]))
+	}
+	return epochs, nil
+}
+
+func (s *realServer) CompareBelow(_ context.Context, job *host.Job, cuts []int64) ([]host.CutComparison, error) {
+	t := s.topics[job.Mirror.Topic]
+	defer t.lock()()
+	if err := t.checkRights(); err != nil {
+		return nil, err
+	}
+
+	found := make([]host.CutComparison, len(cuts))
+	for p := range min(len(cuts), len(t.logs), len(t.other.logs)) {
+		if t.logs[p].leaderless || t.other.logs[p].leaderless {
+			why := logcheck.Unreadable(p)
+			return nil, host.Stalled(why.Code, why)
+		}
+		found[p] = t.logs[p].compareBelow(&t.other.logs[p], cuts[p])
+	}
+	return found, nil
+}
+
+func (s *realServer) prefixOfSource(_ context.Context, job *host.Job) (bool, error) {
+	t := s.topics[job.Mirror.Topic]
+	defer t.lock()()
+	for p := range min(len(t.logs), len(t.other.logs)) {
+		if l, source := &t.logs[p], &t.other.logs[p]; !l.leaderless && !source.leaderless && l.compareBelow(source, l.end()).Differs {
+			return false, nil
+		}
+	}
+	return true, nil
+}
+
 func (s *realServer) offsetsAt(_ context.Context, job *host.Job, at time.Time) (offsets []int64, _ error) {
 	source := s.other.topics[job.Mirror.SourceTopic]
 	defer source.lock()()
@@ -163,11 +201,18 @@ func timeOfRecord() time.Time {
 	return round.Add(min(time.Since(round), expiry))
 }
 
+func (t *realTopic) checkRights() error {
+	if t.other.unreadable {
+		return host.Stalled(link.TaskAuthorizationError, fmt.Errorf("the link may not read the source topic %q", t.name))
+	}
+	return nil
+}
+
 // read returns both topics and the records of the source, at one moment.
 func (t *realTopic) read() (source, mirror store.TopicInfo, logs []realLog, _ error) {
 	defer t.lock()()
-	if t.other.unreadable {
-		return source, mirror, nil, host.Stalled(link.TaskAuthorizationError, fmt.Errorf("the link may not read the source topic %q", t.name))
+	if err := t.checkRights(); err != nil {
+		return source, mirror, nil, err
 	}
 
 	source, mirror = t.other.describe(), t.describe()
