@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"sync"
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/link"
@@ -246,15 +245,16 @@ const stallWatchPeriod = 10 * time.Second
 
 // watchStall shows the stall of a Fetch that neither returns nor calls [Job.CheckSource]. It ends when stop is called.
 func (d *duty) watchStall(ctx context.Context, a *scheduler.Attempt) (stop func()) {
-	var mu sync.Mutex // held during a look
+	// held has an element during a look. That waits for the store, so with a mutex, stop would halt virtual time.
+	held := make(chan struct{}, 1)
 	isStopped := false
 
 	var timer *time.Timer
-	mu.Lock()
-	defer mu.Unlock()
+	held <- struct{}{}
+	defer func() { <-held }()
 	timer = time.AfterFunc(stallWatchPeriod, func() {
-		mu.Lock()
-		defer mu.Unlock()
+		held <- struct{}{}
+		defer func() { <-held }()
 		if isStopped {
 			return
 		}
@@ -267,8 +267,8 @@ func (d *duty) watchStall(ctx context.Context, a *scheduler.Attempt) (stop func(
 	})
 
 	return func() {
-		mu.Lock()
-		defer mu.Unlock()
+		held <- struct{}{}
+		defer func() { <-held }()
 		isStopped = true
 		timer.Stop()
 	}

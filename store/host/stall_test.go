@@ -209,3 +209,43 @@ func TestAStallOfAnyDataPlaneIsShown(t *testing.T) {
 		})
 	}
 }
+
+// Servers are tested in virtual time, which stands still while a goroutine waits for a mutex.
+func TestAFetchEndsWhileItsStallIsLookedFor(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		log, began := &slowlyDescribed{asked: make(chan struct{})}, time.Now()
+		east, west := newCopying(t, func(_, west *copying) {
+			log.Log, west.log = west.log, log
+			west.line.onRead = func(context.Context, host.ReadRequest, func() (host.ReadAnswer, error)) (host.ReadAnswer, error) {
+				return host.ReadAnswer{}, nil
+			}
+			west.line.onDescribe = func(ctx context.Context, _ host.DescribeRequest, next func() (host.DescribeAnswer, error)) (host.DescribeAnswer, error) {
+				if time.Since(began) < time.Second {
+					return next()
+				}
+				log.isSlow.Store(true)
+				<-log.asked // only the look describes the log meanwhile
+				return host.DescribeAnswer{}, store.ErrPeerUnreachable
+			}
+		})
+		east.produce("t", 0, "a")
+		west.createMirrors("t")
+		west.await("the failure of the Fetch is shown", 2*time.Minute, func() bool { return west.health() != nil })
+	})
+}
+
+// slowlyDescribed is a log that needs a second for the first description after isSlow is set, and closes asked before.
+type slowlyDescribed struct {
+	host.Log
+	isSlow atomic.Bool
+	asked  chan struct{}
+	once   atomic.Bool
+}
+
+func (l *slowlyDescribed) Describe(ctx context.Context, topic string) (store.TopicInfo, error) {
+	if l.isSlow.Load() && !l.once.Swap(true) {
+		close(l.asked)
+		time.Sleep(time.Second)
+	}
+	return l.Log.Describe(ctx, topic)
+}
