@@ -9,6 +9,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/tasksync"
 	"github.com/clusterlink-go/clusterlink/store/internal/logcheck"
 )
 
@@ -54,6 +55,8 @@ type Copier struct {
 	cluster atomic.Pointer[store.Cluster]
 	topics  topicLocks
 	readers waitingReaders
+	// admissions counts the times that Write has asked the store whether clients may write.
+	admissions atomic.Uint64
 }
 
 // NewCopier returns a Copier for a log. Call [Copier.Bind] before its first use.
@@ -91,8 +94,9 @@ func (c *Copier) Topic(ctx context.Context, name string) (info store.TopicInfo, 
 // For a mirror topic, the error matches [ErrReadOnly]. Write seldom reads the store, so producers go on while the store
 // is down.
 func (c *Copier) Write(ctx context.Context, topic string, write func() error) error {
+	earlier := c.admissions.Load()
 	return c.withTopic(ctx, topic, func(t *localTopic) error {
-		if err := t.gate.AdmitProducer(ctx, c.cluster.Load(), topic); err != nil {
+		if err := c.admitClient(ctx, t, earlier); err != nil {
 			return err
 		}
 		defer c.readers.notify(topic)
@@ -112,6 +116,25 @@ func (c *Copier) Write(ctx context.Context, topic string, write func() error) er
 		}
 		return write()
 	})
+}
+
+// admitClient asks the gate for a Write that has begun after a number of admissions. A refusal of a later one is true for
+// it too. Without that, each waiting client would hold the lock for a read of the store, and keep a failover waiting.
+func (c *Copier) admitClient(ctx context.Context, t *localTopic, earlier uint64) error {
+	if t.gate.producers {
+		return t.gate.AdmitProducer(ctx, c.cluster.Load(), t.name)
+	}
+	if t.refusal != nil && t.refusal.admission > earlier {
+		return t.refusal.err
+	}
+
+	admission := c.admissions.Add(1)
+	err := t.gate.AdmitProducer(ctx, c.cluster.Load(), t.name)
+	t.refusal = nil
+	if errors.Is(err, ErrReadOnly) {
+		t.refusal = &refusal{admission: admission, err: err}
+	}
+	return err
 }
 
 // create is a Write for a missing topic. If the topic is still missing afterwards, its name can become a mirror topic's.
@@ -205,12 +228,18 @@ func (c *Copier) Compact(ctx context.Context, topic string, clean func() error) 
 
 // WriteTask calls write, which stores the configs or offsets that [Tasks] have copied for a topic. It returns nil
 // without that call if the topic is missing or clients may write to it, because a late task would overwrite their values.
+//
+// Pass the context of the task's call. WriteTask then reads the store only if that call is late, so one call can write
+// many topics and offsets.
 func (c *Copier) WriteTask(ctx context.Context, topic string, write func() error) error {
 	return c.withTopic(ctx, topic, func(t *localTopic) error {
 		if info, _, err := c.describe(ctx, t); err != nil || !info.Exists {
 			return err
 		}
 
+		if !t.gate.producers && tasksync.IsWriteDue(ctx, topic) {
+			return write()
+		}
 		if _, err := checkWritable(ctx, c.cluster.Load(), topic); !errors.Is(err, ErrReadOnly) {
 			return err
 		}

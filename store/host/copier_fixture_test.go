@@ -33,6 +33,7 @@ type copying struct {
 	stop    func()
 	other   *copying
 	line    *line
+	tasks   *host.Tasks // nil for none
 	// links is the cluster of the running process.
 	links atomic.Pointer[store.Cluster]
 	// source is the Copier of the running process.
@@ -101,7 +102,7 @@ func (s *copying) Dial(context.Context, store.Link) (store.Peer, error) {
 func (s *copying) GroupActive(context.Context, *host.Job) (bool, error) { return false, nil }
 
 func (s *copying) Tasks() *host.Tasks {
-	return &host.Tasks{Own: []link.TaskName{link.TaskTopicConfigsSync}}
+	return cmp.Or(s.tasks, &host.Tasks{Own: []link.TaskName{link.TaskTopicConfigsSync}})
 }
 
 // edit returns a function that changes a topic behind the Copier's back, unless the Copier calls it.

@@ -10,11 +10,13 @@ import (
 	"reflect"
 	"slices"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/internal/bubble"
+	"github.com/clusterlink-go/clusterlink/internal/faultkv"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
@@ -349,4 +351,90 @@ func TestRequestsAndAnswersArePlainData(t *testing.T) {
 			t.Errorf("%s comes back from gob as %s", want, got)
 		}
 	}
+}
+
+// slowReads returns a backend whose reads take a time.
+func slowReads(backend kv.Backend, lasts time.Duration) kv.Backend {
+	slow := faultkv.New(backend)
+	slow.Around(faultkv.Reads, func(ctx context.Context, _ faultkv.Call, send func() error) error {
+		return errors.Join(send(), wait(ctx, lasts))
+	})
+	return slow
+}
+
+func TestRefusedProducersDoNotHoldUpAFailover(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		east, west := newCopying(t, func(_, west *copying) { west.backend = slowReads(west.backend, 20*time.Millisecond) })
+		east.produce("t", 0, "a")
+		west.createMirrors("t")
+		west.awaitEnd("t", 0, 1, time.Minute)
+
+		var producers sync.WaitGroup
+		defer producers.Wait()
+		for range 1000 {
+			producers.Go(func() {
+				if err := west.tryProduce("t", 0, "early"); !errors.Is(err, host.ErrReadOnly) {
+					t.Errorf("an early producer gets %v, want ErrReadOnly", err)
+				}
+			})
+		}
+		time.Sleep(time.Millisecond)
+
+		west.alter(link.Failover, "t")
+		west.awaitStatus("t", link.MirrorStopped, time.Second)
+		west.produce("t", 0, "b")
+		west.wantValues("t", "a", "b")
+	})
+}
+
+func TestOneCallOfATaskWritesManyTopicsBesideASlowStore(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		var calls []context.Context
+		east, west := newCopying(t, func(east, west *copying) {
+			west.backend, west.tasks = slowReads(west.backend, 200*time.Millisecond), &host.Tasks{}
+			read := func(_ context.Context, remote *store.Link, topics []string) (map[string]host.TopicConfigs, error) {
+				logs := map[bool]*fakeplane.Logs{true: west.logs, false: east.logs}[remote == nil]
+				logs.Lock()
+				defer logs.Unlock()
+				all := map[string]host.TopicConfigs{}
+				for topic, configs := range logs.ConfigsOf(topics) {
+					all[topic] = host.TopicConfigs{Set: configs}
+				}
+				return all, nil
+			}
+			west.tasks.SetConfigs(read, func(ctx context.Context, changes map[string]map[string]*string) (err error) {
+				for topic, configs := range changes {
+					err = errors.Join(err, west.WriteTask(ctx, topic, west.edit(topic, func(t *fakeplane.Topic) {
+						calls = append(calls, ctx)
+						t.AlterConfigs(configs)
+					})))
+				}
+				if err != nil {
+					t.Errorf("a call for %d topics has failed: %v", len(changes), err)
+				}
+				return err
+			})
+		})
+
+		topics := numberedTopics("t", 30)
+		for _, topic := range topics {
+			east.produce(topic, 0, "a")
+		}
+		west.createMirrors(topics...)
+		west.awaitEnd(topics[29], 0, 1, time.Minute)
+		for _, topic := range topics {
+			east.change(topic, func(t *fakeplane.Topic) { t.Configs["retention.ms"] = "1000" })
+		}
+		time.Sleep(time.Minute)
+
+		west.alter(link.Failover, topics[0])
+		west.awaitStatus(topics[0], link.MirrorStopped, time.Minute)
+		west.stop()
+		if len(calls) != 30 {
+			t.Fatalf("%d topics have got the config, want 30", len(calls))
+		}
+		for _, ctx := range calls {
+			west.must(west.WriteTask(context.WithoutCancel(ctx), topics[0], func() error { return errors.New("a late task writes") }))
+		}
+	})
 }

@@ -33,6 +33,13 @@ type localTopic struct {
 	hasOwnEpoch bool
 	// feed is nil, or the one from which the topic was last copied.
 	feed *feed
+	// refusal is nil unless the last client has found the topic read-only.
+	refusal *refusal
+}
+
+type refusal struct {
+	admission uint64 // see Copier.admissions
+	err       error
 }
 
 // newTerm returns an even number that no earlier process has used, because a restart can lose records. It is small

@@ -54,12 +54,25 @@ func (e *Engine) write(ctx context.Context, a *scheduler.Attempt, items []*item,
 		err = context.DeadlineExceeded
 	}
 	if err == nil {
-		err = a.Call(ctx, timing.TaskWrite, func(ctx context.Context) error { return do(ctx, due) })
+		isDue := func(topic string) bool {
+			_, found := slices.BinarySearchFunc(due, topic, func(it *item, topic string) int { return cmp.Compare(it.Topic, topic) })
+			return found && ctx.Err() == nil && time.Now().Before(deadline)
+		}
+		err = a.Call(context.WithValue(ctx, isDueKey{}, isDue), timing.TaskWrite, func(ctx context.Context) error { return do(ctx, due) })
 	}
 	if err != nil && errors.Is(context.Cause(ctx), hosterr.ErrOvertaken) {
 		err = hosterr.ErrOvertaken
 	}
 	return due, err
+}
+
+type isDueKey struct{}
+
+// IsWriteDue reports whether ctx is that of a write which was checked for a topic, and is still in flight and in time.
+// Until that write ends, this process lets no verb make the topic writable.
+func IsWriteDue(ctx context.Context, topic string) bool {
+	isDue, ok := ctx.Value(isDueKey{}).(func(string) bool)
+	return ok && isDue(topic)
 }
 
 // stillDue returns the items whose duties are due, sorted by topic, and fails the others. The store joins
