@@ -56,7 +56,7 @@ func (s Stored) Grow(_ context.Context, topic string, partitions int, configs ma
 func (s Stored) Append(_ context.Context, topic string, partition int, entries []host.Entry, end int64) error {
 	return s.withPartition(topic, partition, func(p *Partition) {
 		for _, e := range entries {
-			r := recordOf(e)
+			r := RecordOf(e)
 			p.Records = append(p.Records, r)
 			p.hadTransaction = p.hadTransaction || r.Transaction != 0
 		}
@@ -158,7 +158,8 @@ func (r *Record) Entry() host.Entry {
 	return host.Entry{Offset: r.Offset, Data: append(append(data, r.Key...), r.Value...)}
 }
 
-func recordOf(e host.Entry) Record {
+// RecordOf is the inverse of [Record.Entry].
+func RecordOf(e host.Entry) Record {
 	flags, text := e.Data[0], string(e.Data[17:])
 	keyLength := binary.BigEndian.Uint32(e.Data[13:])
 	return Record{

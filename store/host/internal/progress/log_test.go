@@ -62,7 +62,8 @@ func (c *content) records() []fakeplane.Record {
 	return slices.DeleteFunc(slices.Concat(c.partitions[0].Records, c.partitions[1].Records), func(e fakeplane.Record) bool { return e.Gap })
 }
 
-// checkPrefixOf returns an error if c is longer than source, or has other records where both have some.
+// checkPrefixOf returns an error if c is longer than source, or has other records where both have some. A gap that a
+// Copier has copied has no value.
 func (c *content) checkPrefixOf(source *content) error {
 	for n := range c.partitions {
 		own, other := &c.partitions[n], &source.partitions[n]
@@ -70,7 +71,7 @@ func (c *content) checkPrefixOf(source *content) error {
 			return fmt.Errorf("partition %d ends at %d, but at %d in the source", n, own.End, other.End)
 		}
 		for offset := max(own.Start, other.Start); offset < own.End; offset++ {
-			if a, b := recordAt(own, offset).Value, recordAt(other, offset).Value; a != b {
+			if a, b := recordAt(own, offset).Value, recordAt(other, offset).Value; a != b && a != "" && b != "" {
 				return fmt.Errorf("offset %d of partition %d has the record %s, but in the source %s", offset, n, a, b)
 			}
 		}
@@ -85,6 +86,8 @@ type logNotes struct {
 	ledger []fakeplane.Record
 	// copiedFrom is the id of the source whose records it has got since its last fence.
 	copiedFrom string
+	// describedSource is the id of the source in the last description that a Copier has asked for.
+	describedSource string
 	// wasReversed is set from a fence until a truncation. Such a log lacks what its own retention has removed.
 	wasReversed bool
 	// hadDuty is set once a duty has passed the gate.
@@ -108,6 +111,12 @@ func (s *slot) content() *content { return contentOf(s.ID, s.Partitions) }
 // setOffset commits an offset of the group, which reads partition 0.
 func (s *slot) setOffset(offset int64) {
 	s.Commit(host.GroupOffset{Group: group, Topic: s.Name, Offset: offset})
+}
+
+// noteRecordsOfProducers is called before a copy. Producers wrote the records of a log without a duty, even if the source
+// has none at their offsets.
+func (s *slot) noteRecordsOfProducers() {
+	s.seen.otherRecords = s.seen.otherRecords || !s.hadDuty && len(s.content().records()) > 0
 }
 
 func (s *slot) notify() {

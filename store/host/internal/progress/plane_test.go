@@ -41,8 +41,8 @@ func (p *process) plane(apply func(*slot, *fakeplane.Change) error) *fakeplane.P
 		},
 		Guard: func(ctx context.Context, c *fakeplane.Change) error {
 			l := p.logs.slot(c.Topic.Name)
-			if c.Round != nil && !l.hadDuty && len(l.content().records()) > 0 {
-				l.seen.otherRecords = true // producers wrote these, even if the source has none at their offsets
+			if c.Round != nil {
+				l.noteRecordsOfProducers()
 			}
 			if err := l.Gate.AdmitDuty(ctx, p.leader, c.Job.Duty); err != nil {
 				return err
@@ -72,17 +72,19 @@ func (p *process) sendChange(ctx context.Context, job *host.Job, deliver func() 
 	return cmp.Or(err, host.ErrOvertaken)
 }
 
-// noteEvidence notes what is wrong with the source of a round.
-func (p *process) noteEvidence(r *fakeplane.Round) {
-	job := r.Job
-	mirror, source := contentOf(r.Mirror.ID, r.Mirror.Partitions), contentOf(r.Source.ID, r.Source.Partitions)
-	p.logs.with(job.Mirror.Topic, func(l *slot) {
+func (p *process) noteRound(r *fakeplane.Round) {
+	p.noteEvidence(&r.Job.Mirror, contentOf(r.Mirror.ID, r.Mirror.Partitions), contentOf(r.Source.ID, r.Source.Partitions))
+}
+
+// noteEvidence notes what is wrong with the source of a mirror topic.
+func (p *process) noteEvidence(m *store.Mirror, mirror, source *content) {
+	p.logs.with(m.Topic, func(l *slot) {
 		seen := &l.seen
 		if !source.exists() {
 			seen.missing = true
 			return
 		}
-		seen.otherID = seen.otherID || job.Mirror.SourceID != "" && job.Mirror.SourceID != source.id
+		seen.otherID = seen.otherID || m.SourceID != "" && m.SourceID != source.id
 		seen.otherRecords = seen.otherRecords || mirror.checkPrefixOf(source) != nil
 		for n := range source.partitions {
 			seen.overrun = seen.overrun || source.partitions[n].Start > mirror.partitions[n].End
@@ -91,7 +93,7 @@ func (p *process) noteEvidence(r *fakeplane.Round) {
 }
 
 func (p *process) checkRound(ctx context.Context, r *fakeplane.Round) error {
-	p.noteEvidence(r)
+	p.noteRound(r)
 	if err := r.CheckSource(ctx); err != nil || p.Server == bareServer {
 		return err
 	}
@@ -101,7 +103,7 @@ func (p *process) checkRound(ctx context.Context, r *fakeplane.Round) error {
 // copyRecords does the steps of "Copy" in store/LOGS.md. The channel is closed when the source has changed since.
 func (p *process) copyRecords(ctx context.Context, job *host.Job) (ends []int64, changed <-chan struct{}, err error) {
 	p.peer(job.Link.Name).logs.with(job.Mirror.SourceTopic, func(l *slot) { changed = l.changed })
-	ends, err = p.copier.Drain(ctx, job)
+	ends, err = p.fetcher.Drain(ctx, job)
 	return ends, changed, err
 }
 
@@ -138,6 +140,10 @@ const (
 	longestPoll = 10 * time.Second
 )
 
+func timeOut(ctx context.Context) error {
+	return cmp.Or(sleep.For(ctx, fetchTimeout), errors.New("the fetch has timed out"))
+}
+
 func (p *process) Fetch(ctx context.Context, job *host.Job) error {
 	if err := p.callPlane(ctx, time.Millisecond); err != nil {
 		return err
@@ -146,7 +152,7 @@ func (p *process) Fetch(ctx context.Context, job *host.Job) error {
 		return err
 	}
 	if p.remaining(fetchTimesOut) > 0 {
-		return cmp.Or(sleep.For(ctx, fetchTimeout), errors.New("the fetch has timed out"))
+		return timeOut(ctx)
 	}
 
 	p.mu.Lock()
@@ -233,20 +239,23 @@ func (p *process) Truncate(ctx context.Context, job *host.Job) (string, error) {
 		return "", err
 	}
 
-	topic := job.Mirror.Topic
 	mirrored := p.peer(job.Link.Name).sourceOfStop(&job.Mirror)
 	return p.plane(func(l *slot, c *fakeplane.Change) error {
-		if mirrored != "" && mirrored != l.ID && len(l.content().records()) > 0 && p.Server != bareServer {
-			p.fail("%s on %s has the id %s, but is truncated to the stop of a mirror of %s", topic, p.id, l.ID, mirrored)
-		}
-
+		p.noteTruncation(l, mirrored)
 		for n, end := range job.Duty.Offsets {
 			p.markExpendable(l.Partitions[n].Between(end, math.MaxInt64)...)
 		}
-		l.wasReversed = false
 		l.notify()
 		return c.Apply()
 	}).Truncate(ctx, job)
+}
+
+// noteTruncation requires that a log is the one that was mirrored until the stop to which it is truncated.
+func (s *site) noteTruncation(l *slot, mirrored string) {
+	if mirrored != "" && mirrored != l.ID && len(l.content().records()) > 0 && s.Server != bareServer {
+		s.fail("%s on %s has the id %s, but is truncated to the stop of a mirror of %s", l.Name, s.id, l.ID, mirrored)
+	}
+	l.wasReversed = false
 }
 
 // sourceOfStop returns the id of the log that was copied here until the stop from which a topic is restored, if known.
@@ -264,7 +273,7 @@ func (p *process) PrefixOfSource(ctx context.Context, job *host.Job) (bool, erro
 		return false, err
 	}
 	r := p.logs.Read(job, &p.peer(job.Link.Name).logs.Logs)
-	p.noteEvidence(r)
+	p.noteRound(r)
 	if !r.Source.Info.Exists {
 		return false, store.ErrNotYet
 	}

@@ -29,7 +29,8 @@ type process struct {
 	leases  bool
 	cluster *store.Cluster
 	monitor *host.Monitor
-	copier  *fakeplane.Plane // for Fetch and Drain
+	fetcher *fakeplane.Plane // for Fetch and Drain
+	copier  *host.Copier     // nil unless it is a copierServer
 	runHost func(context.Context, *host.Options) error
 	stop    context.CancelFunc
 	// connections has an element for each call to the store, if their number is limited.
@@ -44,6 +45,8 @@ type process struct {
 	// fetches and linkTasks are the calls that are running.
 	fetches   map[string]*host.Job
 	linkTasks map[string]int // by link
+	// readings replace fetches for a Copier, whose Fetch returns while the topic is still read.
+	readings map[string]reading
 	// fetchesBreak is closed and replaced when a fault ends the running fetches.
 	fetchesBreak chan struct{}
 }
@@ -61,6 +64,23 @@ func (p *process) inject(kind stepKind, lasts time.Duration) {
 		close(p.fetchesBreak)
 		p.fetchesBreak = make(chan struct{})
 	}
+}
+
+// fetched returns the topics that the process is fetching, each with the link that it uses.
+func (p *process) fetched() map[string]*store.Link {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+
+	links := map[string]*store.Link{}
+	for topic, job := range p.fetches {
+		links[topic] = &job.Link
+	}
+	for topic, r := range p.readings {
+		if r.underWay > 0 || time.Since(r.ended) < readingLasts {
+			links[topic] = r.link
+		}
+	}
+	return links
 }
 
 // remaining returns for how long a fault still lasts.

@@ -190,7 +190,7 @@ func (s scenario) shrink(t *testing.T, failure error) (scenario, error) {
 
 func (s scenario) play(t *testing.T, events *eventCounts) (err error) {
 	s.Links = max(s.Links, 1)
-	s.ConfirmRestores = s.ConfirmRestores || s.Server == entryServer
+	s.ConfirmRestores = s.ConfirmRestores || s.Server == entryServer || s.Server == copierServer
 	bubble.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithCancel(t.Context())
 		r := &run{scenario: s, ctx: ctx, events: events, log: slog.New(slog.DiscardHandler)}
@@ -321,14 +321,15 @@ func (p *process) countCalls(fetchers, linkHosts map[string]int) error {
 		return fmt.Errorf("%s: %w", p.name, err)
 	}
 
+	fetched := p.fetched()
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for name, n := range p.linkTasks {
 		linkHosts[name] += n
 	}
-	for topic, job := range p.fetches {
+	for topic, l := range fetched {
 		fetchers[topic]++
-		if login := job.Link.Value("sasl.jaas.config"); login != p.login() {
+		if login := l.Value("sasl.jaas.config"); login != p.login() {
 			return fmt.Errorf("%s fetches %s with the login %q", p.name, topic, login)
 		}
 	}

@@ -1,11 +1,13 @@
 package progress
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"math/rand/v2"
 	"slices"
 	"strconv"
+	"sync"
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
@@ -23,39 +25,80 @@ func (r *run) produceUntil(end <-chan struct{}) {
 		case <-end:
 			return
 		case <-time.After(time.Duration(1+random.IntN(1000)) * time.Millisecond):
-			r.sites[random.IntN(len(r.sites))].produce(topicName(random.IntN(r.Topics)))
+			r.sites[random.IntN(len(r.sites))].produceSoon(topicName(random.IntN(r.Topics)))
 		}
 	}
 }
 
 // produce appends a record to a topic that exists, if its gate agrees. The group reads it at once.
-func (s *site) produce(topic string) {
+func (s *site) produce(topic string) { s.writeExisting(topic, s.appendRecord) }
+
+// produceSoon is produce for a caller that can't wait. Only the gate of a copierServer takes time.
+func (s *site) produceSoon(topic string) {
+	if s.hasCopier() {
+		s.servers.Go(func() { s.produce(topic) })
+	} else {
+		s.produce(topic)
+	}
+}
+
+// hasCopier reports whether clients use a Copier. The first topics are written before any process exists.
+func (s *site) hasCopier() bool { return s.Server == copierServer && len(s.all()) > 0 }
+
+// write is a request of a client. It calls change with the lock if the gate agrees, and reports whether it did.
+func (s *site) write(topic string, change func(*slot)) (isAdmitted bool) {
+	if s.hasCopier() {
+		return s.callServer(func(p *process) error { return p.copier.Write(s.ctx, topic, p.edit(topic, change)) }) == nil
+	}
+
 	s.logs.with(topic, func(l *slot) {
-		if l.Exists() {
-			s.appendRecord(topic, l)
+		isAdmitted = s.admits(topic, l)
+		if isAdmitted {
+			change(l)
 		}
 	})
+	return isAdmitted
+}
+
+// writeExisting is a request that does not create its topic. Only a Copier is asked about a missing one.
+func (s *site) writeExisting(topic string, change func(*slot)) {
+	if s.hasCopier() {
+		s.write(topic, ifExists(change))
+		return
+	}
+
+	s.logs.with(topic, func(l *slot) {
+		if l.Exists() && s.admits(topic, l) {
+			change(l)
+		}
+	})
+}
+
+func ifExists(change func(*slot)) func(*slot) {
+	return func(l *slot) {
+		if l.Exists() {
+			change(l)
+		}
+	}
 }
 
 // createTopic is a producer that also creates its topic.
 func (s *site) createTopic(topic string) {
-	s.logs.with(topic, func(l *slot) {
+	s.write(topic, func(l *slot) {
 		for range 3 {
-			s.appendRecord(topic, l)
+			s.appendRecord(l)
 		}
 	})
 }
 
-// appendRecord needs the lock.
-func (s *site) appendRecord(topic string, l *slot) {
-	if !s.admits(topic, l) {
-		return
-	}
+// appendRecord needs the lock, and the consent of the gate.
+func (s *site) appendRecord(l *slot) {
+	topic := l.Name
 	s.logs.Create(topic, 2)
 
 	total := l.Partitions[0].End + l.Partitions[1].End
 	p := &l.Partitions[total%2]
-	if total%5 == 4 {
+	if total%5 == 4 && s.Server != copierServer { // a host.Log has gaps only from compaction
 		p.Append(fakeplane.Record{Value: s.logs.nextValue(), Gap: true})
 	}
 	r := fakeplane.Record{Offset: p.End, Key: strconv.FormatInt(total%3, 10), Value: s.logs.nextValue()}
@@ -97,24 +140,28 @@ func (s *site) checkAdmission(topic string, l *slot) bool {
 }
 
 // checkGates requires that producers can write to just the topics that are writable.
-func (s *site) checkGates() (err error) {
-	s.logs.each(func(topic string, l *slot) {
-		m := s.truth.mirror(topic)
-		writable := m == nil || m.Writable()
-		if admits := s.admits(topic, l); admits != writable {
-			err = fmt.Errorf("%s on %s is writable: %t, but its gate admits producers: %t", topic, s.id, writable, admits)
-		}
-	})
-	return err
+func (s *site) checkGates() error {
+	var topics []string
+	s.logs.each(func(topic string, _ *slot) { topics = append(topics, topic) })
+
+	errs := make([]error, len(topics))
+	var producers sync.WaitGroup
+	for i, topic := range topics {
+		producers.Go(func() {
+			admits := s.write(topic, func(*slot) {})
+			m := s.truth.mirror(topic)
+			if writable := m == nil || m.Writable(); admits != writable {
+				errs[i] = fmt.Errorf("%s on %s is writable: %t, but its gate admits producers: %t", topic, s.id, writable, admits)
+			}
+		})
+	}
+	producers.Wait()
+	return cmp.Or(errs...)
 }
 
-// cleanLog is retention or compaction. A mirror topic has none of its own.
+// cleanLog is retention or compaction. A mirror topic has none of its own, unless a Copier allows it.
 func (s *site) cleanLog(topic string) {
-	s.logs.with(topic, func(l *slot) {
-		if !l.Exists() || s.Server == bareServer || !s.admits(topic, l) {
-			return
-		}
-
+	clean := func(l *slot) {
 		for n := range l.Partitions {
 			p := &l.Partitions[n]
 			if isCompacted(topic) {
@@ -126,7 +173,19 @@ func (s *site) cleanLog(topic string) {
 			p.Trim(start)
 		}
 		l.notify()
-	})
+	}
+
+	switch s.Server {
+	case bareServer:
+	case copierServer:
+		allow := (*host.Copier).Expire
+		if isCompacted(topic) {
+			allow = (*host.Copier).Compact
+		}
+		_ = s.callServer(func(p *process) error { return allow(p.copier, s.ctx, topic, p.edit(topic, clean)) }) // it only fails at the end of the run
+	default:
+		s.writeExisting(topic, clean)
+	}
 }
 
 // promisesRecords reports whether the server is good enough for a topic. A bare one can't tell logs apart.

@@ -132,7 +132,7 @@ func (r *roles) follow() {
 		}
 		for topic := range changed {
 			for _, s := range r.sites {
-				s.produce(topic)
+				s.produceSoon(topic)
 			}
 		}
 	}

@@ -43,6 +43,8 @@ const (
 	runServer server = "run"
 	// bareServer has no store.Topics, ids or starts, and compares no records.
 	bareServer server = "bare"
+	// copierServer uses host.New and a host.Copier, so each cluster has one process.
+	copierServer server = "copier"
 )
 
 // scenario is everything that is drawn for one run.
@@ -72,7 +74,7 @@ type scenario struct {
 	MaxBatch int
 	History  int // the changes that the stores keep
 	Steps    []step
-	// ConfirmRestores is the option of the stores, which an entryServer always has. An operator repeats the interrupted restores in the end.
+	// ConfirmRestores is the option of the stores, which host.New always sets. An operator repeats the interrupted restores in the end.
 	ConfirmRestores bool
 }
 
@@ -227,11 +229,21 @@ func drawScenario(seed uint64, most size) scenario {
 	for range 5 + d.upTo(25) {
 		s.Steps = append(s.Steps, d.step())
 	}
+	if seed%3 == 1 {
+		s.useCopier()
+	}
 	if s.RoundTrip > 20*ms {
 		s.Connections = 0 // a host needs its answers within a second, the wait for a connection included
 		s.Concurrency = 0 // the time limit is for topics that share their round trips
 	}
 	return s
+}
+
+func (s *scenario) useCopier() {
+	s.Server, s.SlowHost = copierServer, 0
+	for i := range s.Hosts {
+		s.Hosts[i] = s.Hosts[i][:1]
+	}
 }
 
 // turns is how often the lanes of Options.Concurrency are filled by all topics.

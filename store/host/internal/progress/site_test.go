@@ -78,6 +78,9 @@ type site struct {
 	// generation is the current key, and the password of the link.
 	generation atomic.Int64
 
+	// clients has an element for each client that is calling a copierServer, if the connections to the store are limited.
+	clients chan struct{}
+
 	processesMu sync.Mutex
 	processes   []*process // the newest of each name
 }
@@ -106,6 +109,7 @@ func (s *site) topics() store.Topics {
 
 func (r *run) newSite(id string) (s *site, err error) {
 	s = &site{run: r, id: id, store: newRecordedStore(r.History, &r.moves), data: &data{acls: map[validate.ACL]bool{}}, logs: r.newLogs(id)}
+	s.clients = make(chan struct{}, r.Connections/2)
 	if s.admin, err = store.New(id, s.store, &store.Options{Host: "admin", Dialer: s, Keyring: s, Topics: s.topics(), Changed: s.noteChange}); err != nil {
 		return nil, err
 	}
@@ -148,7 +152,7 @@ func (r *run) createMirrors() error {
 		}
 	}
 
-	r.sites[east].addAutoTopic()
+	r.sites[east].addAutoTopic(0)
 	for n := range r.Topics {
 		request := &link.CreateMirrorRequest{SourceTopicName: topicName(n)}
 		r.sites[east].createTopic(topicName(n))
@@ -257,6 +261,9 @@ func (s *site) createLink(name string) error {
 	if name != farLink || !s.FarIsOneWay {
 		configs = append(configs, "link.mode", "BIDIRECTIONAL")
 	}
+	if s.Server == copierServer && s.Topics > 24 { // each read of many idle topics costs CPU time
+		configs = append(configs, "replica.fetch.wait.max.ms", "10000")
+	}
 	if s.syncsOffsets(name) {
 		configs = append(configs, s.taskConfigs()...)
 	}
@@ -295,13 +302,16 @@ func (s *site) selected(st step) map[string][]string {
 func (s *site) newProcess(name string, leases bool) (*process, error) {
 	p := &process{
 		site: s, name: name, leases: leases, random: rand.New(rand.NewPCG(s.Seed, uint64(time.Now().UnixNano()))),
-		until: map[stepKind]time.Time{}, fetches: map[string]*host.Job{}, linkTasks: map[string]int{},
+		until: map[stepKind]time.Time{}, fetches: map[string]*host.Job{}, linkTasks: map[string]int{}, readings: map[string]reading{},
 		fetchesBreak: make(chan struct{}), connections: make(chan struct{}, s.Connections),
 	}
-	p.copier = p.plane(p.applyCopy)
+	p.fetcher = p.plane(p.applyCopy)
 	opts := &store.Options{Keyring: p, MaxBatch: s.MaxBatch, Logger: s.log, Changed: s.noteChange}
-	if s.Server == entryServer {
-		return p, p.openByEntry(opts)
+	switch s.Server {
+	case entryServer:
+		return p, p.openByEntry(processServer{p, p.logs}, opts)
+	case copierServer:
+		return p, p.openOnCopier(opts)
 	}
 	return p, p.openForRun(opts)
 }
@@ -321,8 +331,8 @@ func (p processServer) Tasks() *host.Tasks {
 	return tasks
 }
 
-func (p *process) openByEntry(opts *store.Options) error {
-	h, err := host.New(p.id, p.name, p.newBackend(), processServer{p, p.logs}, opts)
+func (p *process) openByEntry(server host.Server, opts *store.Options) error {
+	h, err := host.New(p.id, p.name, p.newBackend(), server, opts)
 	if err != nil {
 		return err
 	}
@@ -358,7 +368,7 @@ func (p *process) start() {
 
 	p.servers.Go(func() {
 		err := p.runHost(ctx, &host.Options{
-			Timeout: callTimeout, Concurrency: p.Concurrency, ChecksGaps: p.Server != bareServer, LinkTasks: p.runLinkTasks, Logger: p.log.With("host", p.name),
+			Timeout: callTimeout, Concurrency: p.Concurrency, ChecksGaps: p.Server == entryServer || p.Server == runServer, LinkTasks: p.runLinkTasks, Logger: p.log.With("host", p.name),
 		})
 		if ctx.Err() == nil && !p.isKilled() {
 			p.fail("Run of %s has ended: %v", p.name, err)

@@ -58,10 +58,11 @@ func (p *process) observe(seen *observation, storeSilent time.Duration) error {
 		}
 	}
 
-	p.mu.Lock()
-	for topic := range p.fetches {
+	for topic := range p.fetched() {
 		seen.fetched[topic] = true
 	}
+
+	p.mu.Lock()
 	ended, suspended := p.stop == nil, !p.until[stall].IsZero()
 	p.mu.Unlock()
 
@@ -145,7 +146,7 @@ func (s *site) compareWithTruth(seen *observation) error {
 			return fmt.Errorf("the failover of %s has lasted %v without any fault", topic, unchanged)
 		case slices.ContainsFunc(duties, mustEnd) && unchanged > callTimeout+lag:
 			trouble = dutyIsOverdue
-		case len(duties) == 1 && duties[0].Kind == fsm.Fetch && calmFor(m.since, l.since, m.fetched) > 3*fetchTimeout+lag:
+		case len(duties) == 1 && duties[0].Kind == fsm.Fetch && calmFor(m.since, l.since, m.fetched) > s.timeOfFetchAlarm()+lag:
 			trouble = notFetched
 		}
 		if trouble == "" {
@@ -169,6 +170,15 @@ func (s *site) onlyTimesOut() bool {
 	return !slices.ContainsFunc(s.all(), func(p *process) bool {
 		return p.remaining(silentPeer)+p.remaining(peerDown)+p.remaining(loginRejected)+p.remaining(planeFails)+p.remaining(strangerAnswers) > 0
 	})
+}
+
+// timeOfFetchAlarm is how long a status may hide that each Fetch times out. A Copier first waits for the read of an idle
+// topic, and its descriptions wait for each other.
+func (s *scenario) timeOfFetchAlarm() time.Duration {
+	if s.Server == copierServer {
+		return time.Minute
+	}
+	return 3 * fetchTimeout
 }
 
 // timeOfFailover is how long the failover of a topic may last, if all other topics fail over too.

@@ -28,7 +28,7 @@ func (s *site) act(p *process, st step) {
 	each := func(do func(linkName, topic string)) {
 		for name, topics := range byLink {
 			for _, topic := range topics {
-				do(name, topic)
+				s.beginRequests(func() { do(name, topic) })
 			}
 		}
 	}
@@ -85,6 +85,15 @@ func (s *site) act(p *process, st step) {
 	}
 }
 
+// beginRequests calls a user's function. The requests to a copierServer take time, so the next step does not wait for them.
+func (s *site) beginRequests(do func()) {
+	if s.Server == copierServer {
+		s.users.Go(do)
+	} else {
+		do()
+	}
+}
+
 // reportDelay is the time from the deletion of a topic to its report.
 func (st *step) reportDelay() time.Duration {
 	if st.Late {
@@ -100,21 +109,32 @@ func (s *site) createMirror(by *store.Cluster, linkName, topic string) {
 	by.CreateMirror(s.ctx, linkName, &link.CreateMirrorRequest{SourceTopicName: topic}, nil)
 }
 
-func (s *site) deleteTopic(topic string, reportAfter time.Duration) {
+func (s *site) noteDeletion(topic string) {
 	s.roles.noteSplit(topic)
 	s.roles.add(move{place: place{s, topic}, order: s.moves.Add(1)})
-	if m, err := s.admin.FindMirror(s.ctx, topic); err == nil && s.Server == bareServer {
-		s.admin.Report(s.ctx, m.Link, topic, fsm.MirrorEvent{Name: fsm.EventDeleteTopic}, nil)
-	}
+}
 
+func (s *site) deleteTopic(topic string, reportAfter time.Duration) {
 	check := func(err error) {
 		if err != nil {
 			s.fail("the deletion of %s can't be reported: %w", topic, err)
 		}
 	}
+	report := func() { check(s.admin.TopicDeleted(s.ctx, topic)) }
+	if s.Server == copierServer {
+		if isReported := s.deleteByCopier(topic, reportAfter); !isReported {
+			s.later(reportAfter, report)
+		}
+		return
+	}
+
+	s.noteDeletion(topic)
+	if m, err := s.admin.FindMirror(s.ctx, topic); err == nil && s.Server == bareServer {
+		s.admin.Report(s.ctx, m.Link, topic, fsm.MirrorEvent{Name: fsm.EventDeleteTopic}, nil)
+	}
 	if reportAfter > 0 {
 		s.logs.remove(topic)
-		s.later(reportAfter, func() { check(s.admin.TopicDeleted(s.ctx, topic)) })
+		s.later(reportAfter, report)
 		return
 	}
 	check(s.admin.DeleteTopic(s.ctx, topic, func(context.Context) error {
@@ -151,11 +171,13 @@ func (s *site) recreateLink(name string, st step) {
 			s.createMirror(s.admin, name, topic)
 		}
 	}
-	if st.Late {
+	if st.Late || s.Server == copierServer { // its deletions take time
 		s.hindered.Store(true)
+	}
+	if st.Late {
 		s.later(st.Lasts, again)
 	} else {
-		again()
+		s.beginRequests(again)
 	}
 }
 

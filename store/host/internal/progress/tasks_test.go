@@ -74,22 +74,19 @@ func (s *site) changeData(byLink map[string][]string) {
 
 	for _, topics := range byLink {
 		for _, topic := range topics {
-			s.produce(topic)
-			s.logs.with(topic, func(l *slot) {
-				if l.Exists() && s.admits(topic, l) {
-					l.Configs["retention.ms"] = fmt.Sprint(version * 1000)
-				}
+			s.beginRequests(func() {
+				s.produce(topic)
+				s.writeExisting(topic, func(l *slot) { l.Configs["retention.ms"] = fmt.Sprint(version * 1000) })
 			})
 		}
 	}
 	if s == s.sites[east] {
-		s.addAutoTopic()
+		s.beginRequests(func() { s.addAutoTopic(version) })
 	}
 }
 
-func (s *site) addAutoTopic() {
-	_, topics := s.data.ofCluster()
-	topic := fmt.Sprint("auto", len(topics))
+func (s *site) addAutoTopic(number int64) {
+	topic := fmt.Sprint("auto", number)
 	s.createTopic(topic)
 
 	s.data.Lock()
@@ -117,12 +114,17 @@ func (p *process) reach(ctx context.Context, remote *store.Link) (*site, error) 
 }
 
 // copyTo changes a topic unless producers may write to it.
-func (s *site) copyTo(topic string, write func(*slot)) {
-	s.logs.with(topic, func(l *slot) {
-		if m, err := s.leader.FindMirror(s.ctx, topic); err == nil && !m.Writable() && l.Exists() {
+func (p *process) copyTo(ctx context.Context, topic string, write func(*slot)) error {
+	if p.copier != nil {
+		return p.copier.WriteTask(ctx, topic, p.edit(topic, write))
+	}
+
+	p.logs.with(topic, func(l *slot) {
+		if m, err := p.leader.FindMirror(p.ctx, topic); err == nil && !m.Writable() && l.Exists() {
 			write(l)
 		}
 	})
+	return nil
 }
 
 func (p *process) sourceTopics(ctx context.Context, remote *store.Link) ([]string, error) {
@@ -159,7 +161,9 @@ func (p *process) AlterTopicConfigs(ctx context.Context, changes map[string]map[
 		return err
 	}
 	for topic, configs := range changes {
-		p.copyTo(topic, func(l *slot) { l.AlterConfigs(configs) })
+		if err := p.copyTo(ctx, topic, func(l *slot) { l.AlterConfigs(configs) }); err != nil {
+			return err
+		}
 	}
 	return nil
 }
@@ -198,7 +202,9 @@ func (p *process) CommitOffsets(ctx context.Context, offsets []host.GroupOffset)
 	}
 
 	for _, o := range offsets {
-		p.copyTo(o.Topic, func(l *slot) { l.setOffset(o.Offset) })
+		if err := p.copyTo(ctx, o.Topic, func(l *slot) { l.setOffset(o.Offset) }); err != nil {
+			return err
+		}
 	}
 	return nil
 }
