@@ -35,12 +35,23 @@ func (s *site) produce(topic string) { s.writeExisting(topic, s.appendRecord) }
 
 // produceSoon is produce for a caller that can't wait. Only the gate of a copierServer takes time.
 func (s *site) produceSoon(topic string) {
-	if s.hasCopier() {
-		s.servers.Go(func() { s.produce(topic) })
-	} else {
+	if !s.hasCopier() {
 		s.produce(topic)
+		return
 	}
+
+	if s.producers.Add(1) > mostProducers {
+		s.producers.Add(-1)
+		return
+	}
+	s.servers.Go(func() {
+		defer s.producers.Add(-1)
+		s.produce(topic)
+	})
 }
+
+// mostProducers limits the calls of produceSoon that wait. With thousands of topics, they would prolong the run.
+const mostProducers = 200
 
 // hasCopier reports whether clients use a Copier. The first topics are written before any process exists.
 func (s *site) hasCopier() bool { return s.Server == copierServer && len(s.all()) > 0 }

@@ -80,6 +80,8 @@ type site struct {
 
 	// clients has an element for each client that is calling a copierServer, if the connections to the store are limited.
 	clients chan struct{}
+	// producers counts the calls of produceSoon that are under way.
+	producers atomic.Int64
 
 	processesMu sync.Mutex
 	processes   []*process // the newest of each name
