@@ -83,8 +83,8 @@ func (g *gate) deepSteps() []step {
 			},
 		})}}
 	case "progress":
-		return []step{{"deep-progress", "2000 scenarios in which hosts must keep one writer and all records, and finish their work after faults", g.commandStep(command{
-			env:  []string{"RAPID_CHECKS=2000"},
+		return []step{{"deep-progress", "3000 scenarios in which hosts must keep one writer and all records, and finish their work after faults", g.commandStep(command{
+			env:  []string{"RAPID_CHECKS=3000"},
 			args: []string{"go", "test", "-count=1", "-timeout=" + deepTimeout.String(), "./store/host/internal/progress"},
 		})}}
 	case "seeds":
