@@ -14,6 +14,9 @@ import (
 // store/internal/seam.
 func TestValuesInContexts(t *testing.T) {
 	want := []string{
+		// Copier.WriteTask must tell a task's call that is in time from a late one. Only the context passes through the
+		// server's code between them. Without the value, it reads the store.
+		"store/host/internal/tasksync: isDueKey{}",
 		"store/internal/answerfault: key{}",  // only for the simulator
 		"store/internal/hostcall: hostKey{}", // only for tracing
 		// Only for hosttest, which must tell two calls of Fetch with one job apart. A Gate gets no job, only the context.
