@@ -5,6 +5,7 @@ import (
 	_ "embed"
 	"errors"
 	"fmt"
+	"hash/crc32"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -56,7 +57,7 @@ func jarDirectory() (dir string, exists bool, err error) {
 		return "", false, err
 	}
 
-	dir = filepath.Join(cache, "kafka-jars", Version)
+	dir = filepath.Join(cache, "kafka-jars", fmt.Sprintf("%s-%08x", Version, crc32.ChecksumIEEE(pom))) // another list has other jars
 	_, err = os.Stat(dir)
 	if errors.Is(err, os.ErrNotExist) {
 		return dir, false, nil

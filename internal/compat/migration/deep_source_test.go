@@ -27,17 +27,18 @@ type realSource struct {
 	answers  *bufio.Scanner
 }
 
-func newRealSource(t *testing.T) *realSource {
-	s := &realSource{t: t, Cluster: kafka.NewForTest(t, &kafka.Options{Brokers: 3, Settings: []string{
+// newRealSource takes the file with the Java clients, and settings that override its own.
+func newRealSource(t *testing.T, program string, settings ...string) *realSource {
+	s := &realSource{t: t, Cluster: kafka.NewForTest(t, &kafka.Options{Brokers: 3, Settings: append([]string{
 		"broker.session.timeout.ms=4000", "broker.heartbeat.interval.ms=500", "replica.fetch.backoff.ms=100", "replica.fetch.wait.max.ms=200",
 		"log.flush.start.offset.checkpoint.interval.ms=200", "log.index.size.max.bytes=100000", "log.segment.delete.delay.ms=1000",
-	}})}
+	}, settings...)})}
 	var err error
 	s.client, err = kafkasource.Connect(kgo.SeedBrokers(strings.Split(s.Bootstrap(), ",")...))
 	must(t, err)
 	t.Cleanup(s.client.Close)
 
-	java, err := kafka.Java(t.Context(), "-Dorg.slf4j.simpleLogger.defaultLogLevel=error", "testdata/Clients.java", s.Bootstrap())
+	java, err := kafka.Java(t.Context(), "-Dorg.slf4j.simpleLogger.defaultLogLevel=error", program, s.Bootstrap())
 	must(t, err)
 	java.Stderr = t.Output()
 	s.commands, err = java.StdinPipe()

@@ -19,8 +19,8 @@ import (
 )
 
 var (
-	deepRuns = flag.Int("kafka.runs", 20, "number of runs of TestDeepKafkaMigrations")
-	deepSeed = flag.Uint64("kafka.seed", 1, "seed of its first run; each further one takes the next")
+	deepRuns = flag.Int("kafka.runs", 20, "number of runs of TestDeepKafkaMigrations and TestDeepKafkaStreams")
+	deepSeed = flag.Uint64("kafka.seed", 1, "seed of their first run; each further one takes the next")
 )
 
 var codecs = []string{"none", "gzip", "snappy", "lz4", "zstd"}
@@ -36,7 +36,7 @@ const openProducer = "tx-snappy"
 // killed. Then each topic is equal to its source for Java's consumer, or has shown a reason that is true.
 func TestDeepKafkaMigrations(t *testing.T) {
 	kafka.SkipUnlessDeep(t)
-	source := newRealSource(t)
+	source := newRealSource(t, "testdata/Clients.java")
 	source.create(million, [][]int32{{0, 1, 2}})
 	source.java("send", "zstd", million, 0, 1_000_100, "tiny")
 	source.java("confirm")
