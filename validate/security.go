@@ -261,7 +261,7 @@ func checkModule(r *report, e connectionSide, mechanism string, login *jaas.Logi
 	is := login.Module[strings.LastIndexByte(login.Module, '.')+1:]
 	near, pack := "", jaas.PackageOf[is]
 	if is != jaas.KerberosModule && (pack == "" || strings.TrimSuffix(login.Module, is) != pack) {
-		near = jaas.NearModule(is)
+		near = cmp.Or(jaas.NearModule(is), link.NearestName(is, jaas.PlainModule, jaas.ScramModule, jaas.OAuthModule))
 	}
 	switch {
 	case want != "" && is != want && pack != "":

@@ -19,7 +19,7 @@ func ClusterLink() *Field { return &clusterLink }
 
 var clusterLink = Field{Type: "object", Fields: fields(`
 apiVersion! [platform.confluent.io/v1beta1]
-kind
+kind [ClusterLink]
 metadata
 	name
 	namespace

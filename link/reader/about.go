@@ -144,9 +144,10 @@ func AboutLinks(file string, data []byte, f Format) bool {
 	case Properties:
 		return aboutProperties(file, data)
 	case CFK:
-		return resourceKind.Match(data) || creates(data)
+		return resourceKind.Match(data) || creates(data) || containsOneOf(data, sourceField) && misspeltKind.Match(data)
 	case Terraform:
-		return aboutResources(data) || bytes.Contains(data, []byte("local-exec")) && creates(data) || mayEmbed(data)
+		return aboutResources(data) || containsOneOf(data, "_kafka_cluster {", "source_kafka_topic {") && containsOneOf(data, " link_name ") && containsOneOf(data, `resource "confl`) ||
+			bytes.Contains(data, []byte("local-exec")) && creates(data) || mayEmbed(data)
 	case CLI:
 		return creates(data) || isManifest(data)
 	case Markdown:
@@ -157,6 +158,9 @@ func AboutLinks(file string, data []byte, f Format) bool {
 
 // resourceKind matches the kind of a Kubernetes resource for a link.
 var resourceKind = regexp.MustCompile(`kind["']?[ \t]*[:=]\s*["']?ClusterLink\b`)
+
+// misspeltKind matches a kind that may be meant to be that of a link.
+var misspeltKind = regexp.MustCompile(`(?mi)^kind: *(?:kafka)?cl\S+$`)
 
 // requestWords are the members with ids in a request. Only requests have them.
 var requestWords = []string{"source_cluster_id", "destination_cluster_id", "remote_cluster_id", "cluster_link_id"}

@@ -2,7 +2,6 @@ package reader
 
 import (
 	"cmp"
-	"io/fs"
 	"maps"
 	"regexp"
 	"slices"
@@ -84,10 +83,8 @@ func (d *disk) clustersWithoutEncoder() brokerSet {
 	}
 
 	d.withoutEncoder = brokerSet{}
-	names, _ := fs.Glob(d.files, "*.y*ml") // can't fail: the pattern is valid
-	for _, name := range names {
-		text := d.unlimited().read(name)
-		if text == nil || !kafkaKind.Match(text.Text) {
+	for name, text := range d.yamlFiles() {
+		if !kafkaKind.Match(text.Text) {
 			continue
 		}
 

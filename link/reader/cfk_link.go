@@ -2,6 +2,7 @@ package reader
 
 import (
 	"cmp"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -48,8 +49,16 @@ func (c *cfk) read() {
 	c.remote(remote)
 	c.LocalCluster = local.Value.Get("clusterID").String()
 	c.describeClusters(local, remote)
+	c.checkObjectName()
+	c.checkNeighbours(local, remote)
+	isUnnamed := local.Value != nil && local.Value.Get("kafkaRestClassRef") == nil && local.Value.Get("clusterID") == nil
+	if isUnnamed && remote.Value.Get("kafkaRestClassRef") != nil && !c.budget.disk.isKustomized() {
+		c.addFindingAt(codes.MissingField, local.At, local.Name+" has no kafkaRestClassRef, through which the operator creates the link",
+			"Add kafkaRestClassRef with the KafkaRestClass of this cluster.")
+	}
 	if c.conn == link.ConnectionOutbound {
 		c.checkAddressesDiffer(local, remote)
+		c.checkAuthentication(remote)
 		c.security("", remote.Value)
 		if c.mode != link.ModeDestination {
 			c.security("local.", local.Value)
@@ -96,6 +105,41 @@ func (c *cfk) checkAddressesDiffer(local, remote document.Field) {
 	if address != "" && address == local.Value.Get("bootstrapEndpoint").String() && !text.Templated(address) && !isShared {
 		c.addFindingAt(codes.ClustersMixed, f.At, remote.Name+" has the same bootstrapEndpoint as "+local.Name+", so the link connects to its own cluster",
 			"Use the address at which the brokers reach the other cluster.")
+	}
+}
+
+// objectName matches a name that Kubernetes accepts for a resource: a subdomain of RFC 1123.
+var objectName = regexp.MustCompile(`^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$`)
+
+func (c *cfk) checkObjectName() {
+	name := c.doc.Get("metadata", "name")
+	if name.String() != "" && link.PlainName(name.Text) && !objectName.MatchString(name.Text) && !text.Templated(name.Text) {
+		c.addFindingAt(codes.WrongReference, name.At, "metadata.name must consist of small letters, digits, dashes and dots, or Kubernetes rejects the resource",
+			"Rename the resource, and put the name of the link in spec.name.")
+	}
+}
+
+// checkAuthentication reports the blocks of a cluster that don't fit its type of authentication (CRD33).
+func (c *cfk) checkAuthentication(cluster document.Field) {
+	auth, tls := cluster.Value.Field("authentication"), cluster.Value.Field("tls")
+	kind := auth.Value.Get("type").String()
+	login := cmp.Or(auth.Value.Get("jaasConfig"), auth.Value.Get("jaasConfigPassThrough"))
+	isOff := strings.EqualFold(tls.Value.Get("enabled").String(), "false")
+	if c.spec.Get("configs", "security.protocol") != nil || c.budget.disk.isKustomized() {
+		return
+	}
+
+	switch {
+	case kind == "mtls" && (tls.Value == nil || isOff):
+		c.addFindingAt(codes.MissingField, auth.At, cluster.Name+" has the authentication mtls, but no TLS", "Add tls with enabled: true and a secretRef.")
+	case kind == "mtls" && secretIn(tls.Value) == nil:
+		c.addFindingAt(codes.MissingField, tls.At, cluster.Name+" has the authentication mtls, but no certificate", "Add secretRef to tls.")
+	case (kind == "mtls" || kind == "none") && login != nil:
+		c.addFindingAt(codes.UnusedSetting, login.At, "the authentication "+kind+" uses no JAAS configuration", "Set the type to plain, or remove the configuration.")
+	case kind == "oauth" && auth.Value.Get("oauthSettings") == nil && c.spec.Get("configs", "sasl.oauthbearer.token.endpoint.url") == nil:
+		c.addFindingAt(codes.MissingField, auth.At, cluster.Name+" has the authentication oauth, but no oauthSettings", "Add oauthSettings, or correct the type.")
+	case isOff && secretIn(tls.Value) != nil:
+		c.addFindingAt(codes.UnusedSetting, tls.At, cluster.Name+".tls has certificates, but is not enabled", "Set enabled to true, or remove the certificates.")
 	}
 }
 

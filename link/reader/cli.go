@@ -59,6 +59,7 @@ func (s *script) cli(command *document.Fragment, args []*document.Fragment, tool
 		case a.takes && a.value == nil:
 			c.addFindingAt(codes.StrayArgument, a.at, a.flag+" has no value", "Add its value after it.")
 		default:
+			c.checkRepeated(&a)
 			if c.flags[a.flag] = &a; a.flag == "--config" {
 				c.configs = append(c.configs, &a)
 			}
@@ -222,6 +223,7 @@ func (c *cli) addUnread(a *argument, what string) {
 
 // unread reports that a part of the definition is in a file or variable that was not read.
 func (s *script) unread(w *document.Fragment, what string) link.Finding {
+	s.checkFileName(w, !strings.HasSuffix(what, "configuration"))
 	name := sourceOf(w)
 	detail, cure := " is in "+name+", which was not read", "To have it checked, put it in the script, for example as a here-document."
 	switch {

@@ -28,6 +28,8 @@ type curl struct {
 	addsQuery bool
 	// hidden is an argument with unknown content that may be or contain the body.
 	hidden *document.Fragment
+	// user is the value of --user, nil if there is none.
+	user *document.Fragment
 	// mayBeJSON is set if an argument sets a Content-Type of JSON, or may do so.
 	mayBeJSON bool
 }
@@ -55,6 +57,8 @@ func (s *script) readCurl(args []*document.Fragment) *curl {
 			} else if strings.HasPrefix(a.value.String(), "$") {
 				c.hidden = a.value // a variable or array that contains arguments
 			}
+		case a.flag == "--user":
+			c.user = a.value
 		case a.flag == "--request":
 			c.method = strings.ToUpper(a.value.String())
 		case slices.Contains(curlHides, a.flag):
@@ -73,7 +77,7 @@ func (s *script) readCurl(args []*document.Fragment) *curl {
 }
 
 // jsonHeader matches a header with a Content-Type of JSON, and one that is unknown.
-var jsonHeader = regexp.MustCompile(`(?i)content-type\s*:.*(?:json|[$<{%])|^[^:]*(?:[$<{%@]|$)`)
+var jsonHeader = regexp.MustCompile(`(?i)content-type\s*:.*(?:json|[$<{%])|^[^:]*[$<{%@]|^[^:/]*$`)
 
 // checkContentType reports a command of curl that sends its body as a form, which is the default, or as another type.
 func (s *script) checkContentType(name *document.Fragment, c *curl) {
@@ -85,6 +89,29 @@ func (s *script) checkContentType(name *document.Fragment, c *curl) {
 		Detail: "curl does not send the body as application/json, the only type that the API lists",
 		Cure:   "Add -H 'Content-Type: application/json'.",
 	})
+}
+
+// checkEndpoint reports a wrong address of the API, and the misnamed variables of a request that creates no link.
+func (s *script) checkEndpoint(c *curl, creates bool) {
+	if c.address == nil {
+		return
+	}
+	if wrongCloudAPI.Match(c.address.Text) {
+		s.rest = append(s.rest, cloudAPIFinding(s.cmd.offset()))
+	}
+	if !creates {
+		s.rest = append(s.rest, c.variables(s.operations[len(s.operations)-1].LocalCluster).misnamed(nil)...)
+	}
+}
+
+// variables returns the variables that a request uses for the cluster with this id, to which it goes.
+func (c *curl) variables(id string) clusterVariables {
+	host, _, _ := strings.Cut(c.address.String(), "/")
+	all := clusterVariables{contract.ClusterID: useOf(id, c.address.From), contract.RESTAddress: useOf(host, c.address.From)}
+	if key, secret, both := strings.Cut(c.user.String(), ":"); both {
+		all[contract.APIKey], all[contract.APISecret] = useOf(key, c.user.From), useOf(secret, c.user.From)
+	}
+	return all
 }
 
 // restCommand is a command of PowerShell that sends a request.
@@ -138,6 +165,10 @@ func (s *script) request(name *document.Fragment, c *curl) {
 	cut := s.cmd.cut
 	links := toLinks.Match(c.address.Text)
 	creates := links && c.method == "POST" && !c.get
+	if links && c.method == "GET" && !c.get && len(c.data) > 0 && nameParameter.Match(c.address.Text) {
+		s.unknown(name.From, c.address.From, "a request with GET lists the links, and its body is ignored", "Use -X POST.")
+		return
+	}
 	if !creates && !(links && cut.IsValid()) {
 		s.curlOperation(name, c)
 		return
@@ -158,8 +189,7 @@ func (s *script) request(name *document.Fragment, c *curl) {
 	d.context.place(s.cluster(d.LocalCluster))
 	d.context.Other = s.otherCluster(d.otherCluster(), false)
 	s.describeLink(&d.Item, false)
-	host, _, _ := strings.Cut(c.address.String(), "/")
-	s.checkVariables(&d.Item, clusterVariables{contract.ClusterID: useOf(d.LocalCluster, c.address.From), contract.RESTAddress: useOf(host, c.address.From)})
+	s.checkVariables(&d.Item, c.variables(d.LocalCluster))
 	switch {
 	case !cut.IsValid():
 	case whole:

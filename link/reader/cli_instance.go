@@ -39,7 +39,8 @@ func (s *script) followRepetition(cmd *shellCommand) {
 			s.functions[cmd.function] = cmd.group
 		}
 	case len(cmd.loopWords) > 0 && slices.ContainsFunc(cmd.group, createsLink):
-		for _, w := range cmd.loopWords[:min(len(cmd.loopWords), maxInstances+1)] {
+		words := s.loopWords(cmd)
+		for _, w := range words[:min(len(words), maxInstances+1)] {
 			s.addInstances(cmd.group[1:], bindings{cmd.group[0].loopVariable: w}) // the first has the words of the loop
 		}
 	case len(cmd.words) > 0 && s.functions[cmd.words[0].String()] != nil:
@@ -47,6 +48,24 @@ func (s *script) followRepetition(cmd *shellCommand) {
 		arguments.setArguments(cmd.words[1:])
 		s.addInstances(s.functions[cmd.words[0].String()], arguments)
 	}
+}
+
+// loopWords returns the words of a for loop, with the elements of the arrays that the script sets once.
+func (s *script) loopWords(loop *shellCommand) (words []*document.Fragment) {
+	for _, w := range loop.loopWords {
+		if array := arrayUse.FindSubmatch(w.Text); array != nil && s.isConstantArray(string(array[1])) {
+			words = append(words, s.expandWords([]*document.Fragment{w})...)
+		} else {
+			words = append(words, w)
+		}
+	}
+	return words
+}
+
+// isConstantArray reports whether nothing but one assignment can have set the elements of an array.
+func (s *script) isConstantArray(name string) bool {
+	return s.assignments[name] == 1 && len(s.history.imports) == 0 && !containsOneOf(s.disk.text, "unset") &&
+		bytes.Count(s.disk.text, []byte(name+"[")) == bytes.Count(s.disk.text, []byte("{"+name+"["))+bytes.Count(s.disk.text, []byte("#"+name+"["))
 }
 
 // jumps are the commands after which the next ones may not run, or have other values than the script shows.
@@ -108,6 +127,7 @@ func (s *script) asInstance(item Item, number int) Item {
 // fork returns a copy of the script's state that has its own results, and lacks what functions and loops may have changed.
 func (s *script) fork(b *budget) *script {
 	run := newScript(&found{budget: b, settings: map[string]bool{}})
+	run.spellings = newSpellings(nil) // they are checked where the commands are written
 	run.files = maps.Clone(s.files)
 	run.open = maps.Clone(s.open)
 	run.writtenAt = maps.Clone(s.writtenAt)

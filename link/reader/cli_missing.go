@@ -15,7 +15,7 @@ import (
 // checkRequiredFlags reports a command of a tool for links that lacks its action or a required flag. It skips a command
 // that may be shortened, or get more arguments.
 func (s *script) checkRequiredFlags(c *cli, tool string, does *contract.Command) {
-	isWhole := !s.isGuide && !s.wrapsTool && s.cmd.outer == nil && len(c.words)+len(c.Findings) == 0 && len(c.flags) > 1 && !c.has("--help")
+	isWhole := (!s.isGuide || len(c.flags) > 2) && !s.wrapsTool && s.cmd.outer == nil && len(c.words)+len(c.Findings) == 0 && len(c.flags) > 1 && !c.has("--help")
 	if !isWhole || tool != "kafka-cluster-links" && tool != "kafka-mirrors" || slices.ContainsFunc(s.cmd.words, mayBeSeveral) {
 		return
 	}
@@ -33,6 +33,21 @@ func (s *script) checkRequiredFlags(c *cli, tool string, does *contract.Command)
 		return
 	}
 	s.rest = append(s.rest, link.Finding{Code: codes.MissingField, Offset: c.at, Detail: "the command has no " + missing + ", which the tool requires", Cure: cure})
+}
+
+// checkLinkFlag reports a command of the Confluent CLI on mirror topics without --link, which all but the list require.
+func (s *script) checkLinkFlag(c *cli, does *contract.Command) {
+	_, takesLink := does.Flag("--link")
+	isWhole := !s.wrapsTool && len(c.Findings) == 0 && len(c.words) > 0 && !c.has("--help") && !slices.ContainsFunc(s.cmd.words, mayBeSeveral) &&
+		!slices.ContainsFunc(c.words, func(w *document.Fragment) bool { return omitted.Match(w.Text) })
+	if !takesLink || does.Operation == link.OpListMirrors || !isWhole || c.value("--link", "--link-name") != nil {
+		return
+	}
+
+	isSketch := len(c.flags) == 0 && !containsOneOf(s.disk.text, "--link ", "link create ")
+	if !isSketch {
+		c.reject(codes.MissingField, c.at, "the command has no --link, which the tool requires", "Add --link with the name of the link.")
+	}
 }
 
 // namesServers reports whether any command of the file has --bootstrap-server. Otherwise it is probably a sketch.

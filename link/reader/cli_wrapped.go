@@ -16,7 +16,7 @@ import (
 // createWords matches the words that create a link, whatever program gets them.
 var createWords = regexp.MustCompile(`\bkafka["',\s]+link["',\s]+create\b|(?:^|[/"'\s])links/?\?(?:[^\s"']{0,200}&)?link_name=|/links["']?\s+link_name==` +
 	`|--create\b` + sameCommand + `--link(?:-name)?\b` + sameCommand + `--(?:config|cluster-id)` +
-	`|\blink create\b` + sameCommand + `--(?:(?:source|destination|remote)-cluster|config)\b` +
+	`|\blinks? create\b` + sameCommand + `--(?:(?:source|destination|remote)-cluster|config)\b` +
 	`|kafka-cluster-links` + sameCommand + `--create\b`)
 
 // sameCommand is a pattern for the text between two words of a command.

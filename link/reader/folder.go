@@ -39,6 +39,7 @@ type neighbours struct {
 	// withoutEncoder are the Kafka clusters in its YAML files that can't store secrets.
 	withoutEncoder brokerSet
 	kustomized     *bool
+	catalogue      catalogue
 }
 
 // disk returns the files around a script. The folder is that of the script, or has the script at this path.

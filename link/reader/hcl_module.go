@@ -3,6 +3,7 @@ package reader
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"path"
 	"regexp"
 	"slices"
@@ -50,6 +51,7 @@ func newModule(files []*hclFile, inputs map[string]value) *module {
 	for _, f := range slices.Backward(files) {
 		for name := range f.locals {
 			m.locals[name] = f
+			m.declared["local."+name] = true
 		}
 		for _, b := range f.blocks("variable") {
 			if len(b.Labels) == 1 {
@@ -74,6 +76,7 @@ func newModule(files []*hclFile, inputs map[string]value) *module {
 			}
 		}
 	}
+	m.labels["local"] = slices.Sorted(maps.Keys(m.locals))
 	return m
 }
 
@@ -170,6 +173,7 @@ func (s *scope) read(results map[*hclFile]*found, spare *budget) {
 			h := reader(f, b)
 			h.execs(result, b)
 			h.embeddedIn(result, b)
+			result.operations = append(result.operations, misspeltType(b)...)
 			if b.Labels[0] != mirrorResource {
 				continue
 			}
@@ -237,6 +241,9 @@ func (h *hclReader) link(b *hclsyntax.Block) half {
 		t.addFindingAt(codes.MalformedTerraform, at, "a key with dots needs quotes: Terraform reads it as a reference, and rejects it", "Put it in quotes, as in \"link.mode\".")
 	}
 	t.checkBlocks(b.Body, contract.TerraformLink())
+	if h.bare == nil {
+		t.checkRoots(b.Body, nil)
+	}
 
 	t.context.Excerpt = h.scope.overridden[resourceOf(b)]
 	if t.mode.Known() && !t.context.Excerpt && !h.isSwitchedOff(b) {
@@ -342,6 +349,8 @@ func (h *hclReader) mirrorTopic(b *hclsyntax.Block, links *moduleLinks, topics t
 		h.checkMirrorFields(d, b, n)
 		h.checkMirrorOwners(d, b, n, links)
 		h.checkNameIsFree(d, b, n, links, topics)
+		name := n.Get("cluster_link").First().Field("link_name")
+		h.checkLinkName(d, b, name.Value.String(), name.At, links)
 	}
 	h.fillSourceName(n, topics)
 	list := mirrorOperations(nil, n)
@@ -364,6 +373,7 @@ func (h *hclReader) mirrorTopic(b *hclsyntax.Block, links *moduleLinks, topics t
 func (h *hclReader) checkMirrorFields(d *draft, b *hclsyntax.Block, n *document.Node) {
 	d.checkSchema(n, n.At, contract.TerraformMirror(), "the resource")
 	d.checkBlocks(b.Body, contract.TerraformMirror())
+	d.checkRoots(b.Body, nil)
 	h.checkDeclared(d, b)
 
 	cluster := n.Field("kafka_cluster")

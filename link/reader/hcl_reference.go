@@ -130,7 +130,7 @@ func (h *hclReader) checkMeanings(d *draft, n *document.Node, table *contract.Fi
 }
 
 // quotedReference matches a text that is spelled like a reference.
-var quotedReference = regexp.MustCompile(`^(?:var\.\w+|each\.(?:key|value)\b[\w.]*|(?:data\.)?confluent_\w+\.[\w-]+\.\w+)$`)
+var quotedReference = regexp.MustCompile(`^(?:\$|\$?\(|\{)?(?:var\.\w+|local\.\w+_\w+|each\.(?:key|value)\b[\w.]*|(?:data\.)?confluent_\w+\.[\w-]+\.\w+)[)}]?$`)
 
 // checkMeaning reports a field with this path whose reference is not what it needs.
 func (h *hclReader) checkMeaning(d *draft, f document.Field, path string, wanted contract.Meaning) {
@@ -138,6 +138,12 @@ func (h *hclReader) checkMeaning(d *draft, f document.Field, path string, wanted
 	if quotedReference.MatchString(value.String()) {
 		d.addFindingAt(codes.WrongReference, f.At, path+" has a reference in quotes, which Terraform sends as text", "Remove the quotes.")
 		return
+	}
+	if wanted == contract.RESTAddress && wrongCloudAPI.MatchString(value.String()) {
+		d.addFinding(cloudAPIFinding(f.At))
+	}
+	if misnamed, differs := useOf(value.String(), f.At).contradicts(wanted); differs && (wanted == contract.LinkName || wanted == contract.TopicName) {
+		d.addFinding(misnamed)
 	}
 	if wanted == contract.Brokers {
 		value = h.withScheme(value)
@@ -190,11 +196,11 @@ func (h *hclReader) checkDeclared(d *draft, b *hclsyntax.Block) {
 		kind, label := name[0], name[1]
 		twin, isData := strings.CutPrefix(kind, "data.")
 		if !isData {
-			twin = "data." + kind
+			twin = cmp.Or(valueTwins[kind], "data."+kind)
 		}
 
 		detail, labels := "the module does not declare "+text.Clip(kind+"."+label, maxReference), h.scope.labels[kind]
-		if h.scope.declared[twin+"."+label] {
+		if h.scope.declared[twin+"."+label] && (kind != "var" || labels != nil) { // the file of variables may be missing
 			d.addUnknownName(codes.WrongReference, at, detail, "", twin+"."+label)
 		} else if labels != nil {
 			d.addUnknownName(codes.WrongReference, at, detail, "Correct the name, or declare it.", link.NearestName(label, labels[:min(len(labels), maxHints)]...))
@@ -202,8 +208,11 @@ func (h *hclReader) checkDeclared(d *draft, b *hclsyntax.Block) {
 	}
 }
 
-// declarable matches the beginning of a reference to a variable or an object of the provider, with its kind and its label.
-var declarable = regexp.MustCompile(`^(var|(?:data\.)?confluent_\w+)\.([\w-]+)`)
+// valueTwins has the kinds of named values that people take for each other.
+var valueTwins = map[string]string{"var": "local", "local": "var"}
+
+// declarable matches the beginning of a reference to a variable, a local value or an object of the provider, with its kind and its label.
+var declarable = regexp.MustCompile(`^(var|local|(?:data\.)?confluent_\w+)\.([\w-]+)`)
 
 // checkCredentials reports the credentials of a cluster that are from two API keys, or from one that is not for Kafka.
 func (h *hclReader) checkCredentials(d *draft, block document.Field) {

@@ -22,8 +22,8 @@ type usedName struct {
 }
 
 // wholeVariable matches a variable of a shell, or a variable, a local value, a module's output or the id of a cluster in
-// Terraform.
-var wholeVariable = regexp.MustCompile(`^\$(?:([A-Za-z_]\w*)|\{([A-Za-z_]\w*|(?:var|local|module|each)\.[\w.-]+|(?:data\.)?` + clusterResource + `\.[\w-]+\.id)\})$`)
+// Terraform, or a placeholder in angle brackets.
+var wholeVariable = regexp.MustCompile(`^\$(?:([A-Za-z_]\w*)|\{([A-Za-z_]\w*|(?:var|local|module|each)\.[\w.-]+|(?:data\.)?` + clusterResource + `\.[\w-]+\.id)\})$|^(<[A-Za-z][\w -]*>)$`)
 
 // maxReference is the length of the longest reference that a message names.
 const maxReference = 200
@@ -34,7 +34,7 @@ func useOf(value string, at link.Offset) usedName {
 	if m == nil || len(value) > maxReference {
 		return usedName{}
 	}
-	return usedName{m[1] + m[2], at}
+	return usedName{m[1] + m[2] + m[3], at}
 }
 
 var (
@@ -80,6 +80,36 @@ func (v usedName) meaning() contract.Meaning {
 		return contract.APISecret
 	case endsWith("api key", "api key id") && !slices.Contains(words, "secret"):
 		return contract.APIKey
+	}
+	return ""
+}
+
+// contradicts returns a finding if the name stands for something else than its place needs. Links and topics are often
+// named after clusters, but not after each other.
+func (v usedName) contradicts(wanted contract.Meaning) (link.Finding, bool) {
+	meaning := v.meaning()
+	if wanted == contract.LinkName || wanted == contract.TopicName {
+		meaning = v.meaningAsName()
+	} else if meaning == "" && slices.Equal(v.words(), []string{"environment"}) {
+		meaning = contract.EnvironmentID
+	}
+	return link.Finding{
+		Code: codes.WrongReference, Offset: v.at,
+		Detail: v.name + " is named like " + string(meaning) + ", but is used as " + string(wanted),
+		Cure:   "Use the variable with " + string(wanted) + ", or rename this one.",
+	}, meaning != "" && meaning != wanted
+}
+
+// meaningAsName returns whether the name is that of a link or of a topic, empty if it says neither or both.
+func (v usedName) meaningAsName() contract.Meaning {
+	words := v.words()
+	isLink, isTopic := slices.Contains(words, "link"), slices.Contains(words, "topic") || slices.Contains(words, "topics")
+	last := strings.TrimSuffix(" "+strings.Join(words, " "), " name")
+	switch {
+	case !isTopic && strings.HasSuffix(last, " link"):
+		return contract.LinkName
+	case !isLink && strings.HasSuffix(last, " topic"):
+		return contract.TopicName
 	}
 	return ""
 }
@@ -138,13 +168,9 @@ func (c clusterVariables) misnamed(other clusterVariables) (list []link.Finding)
 		isToken := wanted == contract.APISecret && c[contract.APIKey].name == "" // some services have a fixed user, and the key as its password
 		// A longer name proves nothing by itself: the key for a source may be named after its link's destination.
 		isTheirs := maps.Equal(v.subject(), theirs.subject()) || v.name == other[wanted].name && v.mentions(theirs, ours)
-		switch meaning := v.meaning(); {
-		case meaning != "" && meaning != wanted && !isToken:
-			list = append(list, link.Finding{
-				Code: codes.WrongReference, Offset: v.at,
-				Detail: v.name + " is named like " + string(meaning) + ", but is used as " + string(wanted),
-				Cure:   "Use the variable with " + string(wanted) + ", or rename this one.",
-			})
+		switch f, differs := v.contradicts(wanted); {
+		case differs && !isToken:
+			list = append(list, f)
 		case wanted == contract.APISecret && v.name != "" && v.name == c[contract.APIKey].name && c[contract.APIKey].meaning() != wanted:
 			list = append(list, link.Finding{
 				Code: codes.WrongReference, Offset: v.at, Detail: v.name + " is used both as the user and as the password", Cure: "Use a variable for each.",
@@ -158,9 +184,34 @@ func (c clusterVariables) misnamed(other clusterVariables) (list []link.Finding)
 		}
 	}
 	if list == nil {
-		return c.mixedLogin(other)
+		list = c.mixedLogin(other)
+	}
+	if list == nil {
+		list = slices.Concat(opposed(c[contract.APIKey], c[contract.APISecret]), opposed(c[contract.ClusterID], c[contract.RESTAddress]))
 	}
 	return list
+}
+
+// opposites has the roles that no cluster has both.
+var opposites = map[string]string{
+	"source": "destination", "destination": "source", "east": "west", "west": "east", "north": "south", "south": "north",
+	"primary": "secondary", "secondary": "primary",
+}
+
+// opposed returns a finding if the names of two variables for one cluster differ only in their opposite roles.
+func opposed(a, b usedName) []link.Finding {
+	ours, theirs := a.subject(), b.subject()
+	maps.DeleteFunc(ours, func(word string, _ bool) bool { return theirs[word] })
+	for word := range ours {
+		if len(ours) == 1 && theirs[opposites[word]] && !a.subject()[opposites[word]] {
+			return []link.Finding{{
+				Code: codes.ClustersMixed, Offset: b.at,
+				Detail: b.name + " is used with " + a.name + ", but they are named after different clusters",
+				Cure:   "Use the id, the address and the API key of one cluster together, or rename the variable.",
+			}}
+		}
+	}
+	return nil
 }
 
 // mixedLogin returns a finding if the key and the secret of a cluster are named apart, and one of them is named like both

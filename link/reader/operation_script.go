@@ -97,7 +97,11 @@ func confluentCommand(args []*document.Fragment) (does *contract.Command, known 
 func (s *script) confluent(name *document.Fragment, args []*document.Fragment) bool {
 	does, known, next := confluentCommand(args)
 	if does == nil && known < 2 {
-		return false
+		meant := meantGroup(args)
+		if meant != "" {
+			s.unknown(name.From, args[0].From, "the tool has no known command of this name, so it was not checked", "Begin it with confluent "+meant+".")
+		}
+		return meant != ""
 	}
 	c := s.cli(name, args, "confluent", cmp.Or(does, &contract.Command{}))
 	last := c.words[known-1].String()
@@ -126,6 +130,10 @@ func (s *script) confluentArguments(c *cli, does *contract.Command) {
 		c.older(c.at, does.Words, &does.Versions, does.Instead)
 	}
 	c.exclude(does.Either)
+	if does.Operation != DeleteTopic {
+		c.checkValues(does)
+		s.checkLinkFlag(c, does)
+	}
 	switch {
 	case does.Operation == link.OpCreateLink:
 		c.confluent()
@@ -172,6 +180,10 @@ func (s *script) platformCommand(tool string, name *document.Fragment, args []*d
 	}
 	c.exclude(does.Either)
 	s.checkRequiredFlags(c, tool, does)
+	if tool != "kafka-topics" {
+		c.checkAction(tool, does)
+		c.checkValues(does)
+	}
 	switch topics := c.value("--topics", "--mirror-topic"); {
 	case does.Operation == link.OpCreateLink:
 		c.clusterLinks()

@@ -233,6 +233,8 @@ func (w *world) checkLinkIsCreated(o *operation) {
 	endsOldLink := isVerb || o.Name == link.OpDeleteLink
 	if near := link.NearestName(o.Link, names...); near != "" && stem(near) != stem(o.Link) {
 		w.add("operation-on-unknown-link", at, reader.LinkPointer, message, "Change the name to "+near+".")
+	} else if slices.ContainsFunc(o.Names(), func(t reader.NamedTopic) bool { return slices.Contains(names, t.Name) }) {
+		w.add("operation-on-unknown-link", at, reader.LinkPointer, message, "Swap the names of the link and the topic.")
 	} else if !endsOldLink && !o.declared && !o.guide {
 		w.addWeighed(evidence.StateUnless(together), "operation-on-unknown-link", at, reader.LinkPointer, message, "Correct the name, or make sure that the link exists.")
 	}

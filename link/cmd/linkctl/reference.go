@@ -54,6 +54,8 @@ Scripts:
     of make; outside the branch, function or shell that sets it; and after source or eval.
   - A variable whose name contradicts its place gets a warning, also in Terraform:
     $API_SECRET as the key, or $DEST_BOOTSTRAP as the address of the cluster $SOURCE_ID.
+  - A variable, host, topic or file that the script spells slightly differently in one
+    place gets a warning. So does such a name in a resource, beside those it refers to.
 
 Terraform and Kubernetes:
   - A module is read as a whole: locals, terraform.tfvars, *.auto.tfvars, the types of the
