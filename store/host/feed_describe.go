@@ -20,6 +20,9 @@ const (
 	// that slow, the source may be overloaded or throttled, and more of them would only make each miss its timeout.
 	slowDescription = 500 * time.Millisecond
 	maxDescribing   = 4
+	// A routine call first gathers questions for a sixteenth of the time that the last one took, up to maxGathering. A new
+	// topic asks several times in a row. Without that pause it would just miss each next call, and wait for two.
+	maxGathering = 50 * time.Millisecond
 )
 
 // question asks for a description of one topic. It is answered by a call that begins after it was asked: an answer
@@ -95,10 +98,15 @@ func (r *linkReader) beginCall(all *questions) {
 		return
 	}
 
+	var gathering time.Duration
+	if all == &r.routine && len(all.waiting) < maxDescribed {
+		gathering = min(all.took/16, maxGathering)
+	}
 	all.calls++
-	began := time.Now()
+	began := time.Now().Add(gathering)
 	all.lastCall = began
 	r.all.start(func() {
+		time.Sleep(gathering)
 		r.answerWaiting(all)
 
 		r.mu.Lock()

@@ -586,3 +586,21 @@ func TestNoRequestHasAPartitionTwice(t *testing.T) {
 		west.awaitStatus("t", link.MirrorStopped, time.Minute)
 	})
 }
+
+// A new topic needs four descriptions in a row. Those of a topic that came a little earlier must not come in between.
+func TestNewTopicsShareTheirDescriptions(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		east, west := newCopying(t, func(_, west *copying) {
+			west.line.onDescribe = func(ctx context.Context, _ host.DescribeRequest, next func() (host.DescribeAnswer, error)) (host.DescribeAnswer, error) {
+				answer, err := next()
+				return answer, errors.Join(err, wait(ctx, 400*time.Millisecond))
+			}
+		})
+		east.produce("early", 0, "a")
+		east.produce("late", 0, "a")
+		west.createMirrors("early")
+		time.Sleep(100 * time.Millisecond)
+		west.createMirrors("late")
+		west.awaitEnd("late", 0, 1, 2100*time.Millisecond)
+	})
+}
