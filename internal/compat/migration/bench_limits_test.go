@@ -1,7 +1,6 @@
 package main
 
 import (
-	"context"
 	"fmt"
 	"math/rand/v2"
 	"slices"
@@ -9,26 +8,25 @@ import (
 	"testing"
 	"time"
 
+	"github.com/clusterlink-go/clusterlink/internal/kafka"
 	"github.com/clusterlink-go/clusterlink/link"
-	"github.com/clusterlink-go/clusterlink/store"
-	"github.com/clusterlink-go/clusterlink/store/host"
-	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 )
 
-// The benchmarks in this file run on Apache Kafka, beside a consumer with franz-go's default options. Each does its job
-// once, whatever -benchtime is. The batches have a thousand records of 1 kB at most, as those of a busy producer do.
+// The benchmarks in this file run on Apache Kafka, beside a consumer with franz-go's default options. Run them with
+// -benchtime=1x. The batches have a thousand records of 1 kB at most, as those of a busy producer do.
 
 // race is one job for the consumer and for the mirror topics. Each has a network of its own to the same broker.
 type race struct {
 	b                *testing.B
+	broker           *kafka.Broker
 	consumer, mirror *limitedSource
 }
 
 func newRace(b *testing.B) *race {
 	networks := map[string]*network{"CONSUMER": newNetwork(b, 0), "MIRROR": newNetwork(b, 0)}
-	newKafkaBehind(b, networks, "log.index.size.max.bytes=100000")
-	return &race{b, newLimitedSource(b, networks["CONSUMER"], true), newLimitedSource(b, networks["MIRROR"], true)}
+	cluster := newKafkaBehind(b, networks, "log.index.size.max.bytes=100000", "log.retention.check.interval.ms=300000", "log.cleaner.backoff.ms=15000")
+	return &race{b, cluster.Brokers()[0], newLimitedSource(b, networks["CONSUMER"], true), newLimitedSource(b, networks["MIRROR"], true)}
 }
 
 // fill appends records of 1 kB in batches whose sizes differ, up to a number of records.
@@ -73,7 +71,7 @@ func (r *race) watch(n *network, records int64, begin func(), ends func() []int6
 			}
 		}
 		if time.Since(began) > 5*time.Minute {
-			r.b.Logf("given up after 5 minutes, at %v of %d records", last, records)
+			r.b.Errorf("given up after 5 minutes, at %v of %d records", last, records)
 			break
 		}
 	}
@@ -124,6 +122,8 @@ func (r *race) backlogs(topics []string, partitions int, records int64, live ...
 	r.b.ReportMetric(0, "ns/op")
 	r.report("s", plain.time.Seconds(), mirrored.time.Seconds())
 	r.report("MB", float64(plain.bytes)/1e6, float64(mirrored.bytes)/1e6)
+	r.b.ReportMetric(mirrored.time.Seconds()/plain.time.Seconds(), "s-ratio")
+	r.b.ReportMetric(float64(mirrored.bytes)/float64(plain.bytes), "MB-ratio")
 	r.report("longest-wait-s", plain.longestWait.Seconds(), mirrored.longestWait.Seconds())
 }
 
@@ -164,14 +164,16 @@ func BenchmarkSlowLine(b *testing.B) {
 				s.bytesPerSecond.Store(10_000_000)
 				s.roundTrip.Store(int64(70 * time.Millisecond))
 			}
-			r.backlogs(topics, c.partitions, int64(records))
+			for b.Loop() {
+				r.backlogs(topics, c.partitions, int64(records))
+			}
 		})
 	}
 }
 
 // in returns the race for a sub-benchmark.
 func (r *race) in(b *testing.B) *race {
-	return &race{b, newLimitedSource(b, r.consumer.network, true), newLimitedSource(b, r.mirror.network, true)}
+	return &race{b, r.broker, newLimitedSource(b, r.consumer.network, true), newLimitedSource(b, r.mirror.network, true)}
 }
 
 // BenchmarkQuota reads 30 MB under a quota of 1 MB/s, of which a live topic uses a fifth.
@@ -189,89 +191,9 @@ func BenchmarkQuota(b *testing.B) {
 				r.fill(backlog, int32(p), records, c.largestBatch)
 			}
 			defer r.mirror.keepProducing(live, 10_000, 50*time.Millisecond)()
-			r.backlogs([]string{backlog}, c.partitions, int64(records), live)
+			for b.Loop() {
+				r.backlogs([]string{backlog}, c.partitions, int64(records), live)
+			}
 		})
-	}
-}
-
-// BenchmarkIdleTopics reads 2000 idle topics. It reports their cost, the delay of a record, and how soon a deleted
-// source and a removed start are noticed.
-func BenchmarkIdleTopics(b *testing.B) {
-	r, topics := newRace(b), numbered("idle", 2000)
-	r.mirror.create(1, topics...)
-	r.mirror.putInEach(topics)
-	b.ReportMetric(0, "ns/op")
-
-	consumer := r.newConsumer(topics)
-	for left := len(topics); left > 0; {
-		left -= consumer.PollFetches(b.Context()).NumRecords()
-	}
-	r.measureIdle("consumer", r.consumer.network, topics, func(string) {
-		must(b, consumer.PollFetches(b.Context()).Err())
-	})
-	consumer.Close()
-
-	d := r.mirror.mirrored(nil)
-	d.mirrorAll(topics)
-	ends := map[string]int64{}
-	for _, topic := range topics {
-		d.await(topic, func(store.Mirror) bool { return d.end(topic, 0) > 0 })
-	}
-	time.Sleep(time.Minute) // the checks become rare
-	for _, topic := range topics {
-		ends[topic] = d.end(topic, 0)
-	}
-	r.measureIdle("mirror", r.mirror.network, topics, func(topic string) {
-		ends[topic]++
-		d.awaitAppend(topic, ends[topic])
-	})
-
-	admin, began := kadm.NewClient(r.mirror.client), time.Now()
-	var starts kadm.Offsets
-	starts.AddOffset(topics[1998], 0, 1, -1)
-	_, err := admin.DeleteRecords(b.Context(), starts)
-	must(b, err)
-	_, err = admin.DeleteTopic(b.Context(), topics[1999])
-	must(b, err)
-	d.await(topics[1999], func(m store.Mirror) bool { return m.SourceMissing })
-	b.ReportMetric(time.Since(began).Seconds(), "deleted-s-mirror")
-	d.awaitOffsets(topics[1998], "[1] [1]")
-	b.ReportMetric(time.Since(began).Seconds(), "trimmed-s-mirror")
-}
-
-// awaitAppend returns as soon as partition 0 of a topic has an end.
-func (d *destination) awaitAppend(topic string, end int64) {
-	ctx, cancel := context.WithTimeout(d.t.Context(), time.Minute)
-	defer cancel()
-	described, err := d.Source().Describe(ctx, host.DescribeRequest{Topics: []host.TopicQuery{{Name: topic}}})
-	must(d.t, err)
-
-	t := described.Topics[topic]
-	_, err = d.Source().Read(ctx, host.ReadRequest{Spans: []host.Span{{Topic: topic, TopicID: t.ID, Leader: t.Leaders[0], From: end - 1}}, MaxWait: time.Hour})
-	must(d.t, err)
-}
-
-// measureIdle counts the requests of a minute. Then it measures the delay of records, of which awaitRecord awaits each:
-// in one topic with ten records a second, and in topics that were idle.
-func (r *race) measureIdle(reader string, n *network, topics []string, awaitRecord func(topic string)) {
-	requests, bytes, connections := n.requests.Load(), n.answerBytes.Load()+n.requestBytes.Load(), int64(0)
-	for range 60 {
-		time.Sleep(time.Second)
-		connections = max(connections, n.connections.Load())
-	}
-	r.b.ReportMetric(float64(connections), "connections-"+reader)
-	r.b.ReportMetric(float64(n.requests.Load()-requests)/60, "requests/s-"+reader)
-	r.b.ReportMetric(float64(n.answerBytes.Load()+n.requestBytes.Load()-bytes)/60e3, "kB/s-"+reader)
-
-	for kind, topicOf := range map[string]func(int) string{"live": func(int) string { return topics[0] }, "woken": func(i int) string { return topics[1+i] }} {
-		var delays []time.Duration
-		for i := range 200 {
-			time.Sleep(50*time.Millisecond + rand.N(100*time.Millisecond))
-			sent := time.Now()
-			r.mirror.client.Produce(r.b.Context(), &kgo.Record{Topic: topicOf(i), Value: []byte("v")}, nil)
-			awaitRecord(topicOf(i))
-			delays = append(delays, time.Since(sent))
-		}
-		r.b.ReportMetric(median(delays)*1000, kind+"-ms-"+reader)
 	}
 }

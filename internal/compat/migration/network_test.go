@@ -62,7 +62,7 @@ type advertising struct {
 func (l advertising) Addr() net.Addr { return l.address }
 
 // newKafkaBehind starts Apache Kafka with one broker, and a listener behind each network.
-func newKafkaBehind(t testing.TB, networks map[string]*network, settings ...string) {
+func newKafkaBehind(t testing.TB, networks map[string]*network, settings ...string) *kafka.Cluster {
 	opts := &kafka.Options{Listeners: map[string]string{}, Advertised: map[string]string{}, Settings: settings}
 	for name, n := range networks {
 		opts.Listeners[name], opts.Advertised[name] = "PLAINTEXT", n.address()
@@ -72,6 +72,7 @@ func newKafkaBehind(t testing.TB, networks map[string]*network, settings ...stri
 		n.broker = cluster.Addresses(name)[0]
 		go n.serve()
 	}
+	return cluster
 }
 
 // serve returns when the listener is closed. Each error closes a connection, which is all that its client needs to know.
