@@ -40,6 +40,10 @@ func (d *duty) Explain(ctx context.Context, a *scheduler.Attempt, err error, fai
 		reason.ErrorMessage = stalled.Cause.Error()
 	case !isStalled && failures < scheduler.FailuresBeforeReason && reason.ErrorCode != "":
 		return nil // the stored reason stays
+	case !isStalled && errors.Is(err, store.ErrPeerRefused):
+		reason.ErrorMessage = "the other cluster rejects the login"
+	case !isStalled && errors.Is(err, store.ErrPeerUnreachable):
+		reason.ErrorMessage = "the other cluster, or one of its brokers, does not answer"
 	}
 	if d.shows(reason) {
 		return nil

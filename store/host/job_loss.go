@@ -7,9 +7,11 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/hosterr"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/scheduler"
 	"github.com/clusterlink-go/clusterlink/store/internal/limit"
 	"github.com/clusterlink-go/clusterlink/store/internal/logcheck"
 	"github.com/clusterlink-go/clusterlink/store/kv"
@@ -64,6 +66,16 @@ func (j *Job) logLosses(ctx context.Context, after *store.Mirror) {
 	if l := after.Copy.Losses; passedCount(l) > passedCount(before.Copy.Losses) && j.duty.host.passWarnings.Allow(j.Link.Name, time.Now()) {
 		j.attempt.Log(ctx, slog.LevelWarn, "consumers of a mirror topic have missed records that the source removed before they were copied; no verb is held up",
 			slog.Int("partition", l.Passed.Partition), slog.Int64("from", l.Passed.From), slog.Int64("before", l.Passed.To))
+	}
+}
+
+// warnOfLossAtStop is for a duty that was reported. A STOPPED topic shows no loss, and an operator may never have seen one
+// that was found during the verb. So each such topic gets a warning.
+func (d *duty) warnOfLossAtStop(ctx context.Context, a *scheduler.Attempt) {
+	state := &d.mirror.Copy
+	if kind := state.LossKind(); kind != "" && (d.Kind == fsm.Drain || d.Kind == fsm.StopLocally) {
+		a.Log(ctx, slog.LevelWarn, "a mirror topic stops without some records that its source once had",
+			slog.String("kind", string(kind)), slog.Int64("passed", passedCount(state.Losses)))
 	}
 }
 

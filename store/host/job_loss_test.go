@@ -3,6 +3,7 @@ package host_test
 import (
 	"context"
 	"errors"
+	"regexp"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -75,6 +76,15 @@ func (s *logServer) wantLoss(kind link.LossKind, text string) {
 	}
 }
 
+// wantStopWarning checks that the host has warned once of a loss when the topic stopped.
+func (s *logServer) wantStopWarning(text string) {
+	s.t.Helper()
+	found := regexp.MustCompile("a mirror topic stops without.*").FindAllString(s.warnings(), -1)
+	if len(found) != 1 || !strings.Contains(found[0], text) {
+		s.t.Errorf("the warnings at the stop are %q, want one with %q", found, text)
+	}
+}
+
 // The mirror topic follows the source's start, so both logs are equal afterwards, and equal to a new copy.
 func TestEqualLogsArePromoted(t *testing.T) {
 	for _, verb := range []link.Verb{link.Promote, link.ReverseAndStart} {
@@ -106,6 +116,7 @@ func TestEqualLogsArePromoted(t *testing.T) {
 			wantHealthyFor(t, &west.monitor, time.Minute)
 			west.wantShown(link.MirrorStopped, "")
 			west.wantLog(0, 4, 5, "e=1")
+			west.wantStopWarning("kind=Passed passed=1")
 		})
 	}
 }
@@ -147,6 +158,7 @@ func TestAProvedLossEnds(t *testing.T) {
 		west.wantLoss(link.LossAccepted, hole)
 		west.alter(link.Promote)
 		west.wantShown(link.MirrorStopped, "")
+		west.wantStopWarning("kind=Accepted")
 	})
 	bubbleRun(t, "and can be reversed once the accepted hole has passed", func(t *testing.T) {
 		_, west := lose(t)
@@ -158,6 +170,7 @@ func TestAProvedLossEnds(t *testing.T) {
 		east, west := lose(t)
 		west.alter(link.Failover)
 		west.wantShown(link.MirrorStopped, "")
+		west.wantStopWarning("kind=Lost")
 		east.alter(link.TruncateAndRestore)
 		east.wantShown(link.MirrorActive, "")
 	})

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"errors"
+	"fmt"
 	"log/slog"
 	"os"
 	"slices"
@@ -501,9 +502,10 @@ func TestAPartitionWithoutALeaderStopsNoOther(t *testing.T) {
 
 func TestAFetchThatFailsShowsItsReasonAndNoLags(t *testing.T) {
 	for reason, err := range map[string]error{
-		"AUTHORIZATION_ERROR The mirror topic is not up to date: no right to read.": host.Stalled(link.TaskAuthorizationError, errors.New("no right to read")),
-		"INTERNAL_ERROR The mirror topic is not up to date: INTERNAL_ERROR.":        errors.New("a detail of the server"),
-		"AUTHENTICATION_ERROR": store.ErrPeerRefused,
+		"AUTHORIZATION_ERROR The mirror topic is not up to date: no right to read.":                     host.Stalled(link.TaskAuthorizationError, errors.New("no right to read")),
+		"INTERNAL_ERROR The mirror topic is not up to date: INTERNAL_ERROR.":                            errors.New("a detail of the server"),
+		"AUTHENTICATION_ERROR The mirror topic is not up to date: the other cluster rejects the login.": store.ErrPeerRefused,
+		"the other cluster, or one of its brokers, does not answer.":                                    fmt.Errorf("%w: a detail of the server", store.ErrPeerUnreachable),
 	} {
 		for name, endless := range map[string]bool{"returns": false, "endless": true} {
 			bubbleRun(t, reason[:14]+"/"+name, func(t *testing.T) {
