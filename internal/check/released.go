@@ -26,9 +26,11 @@ type difference struct {
 	pkg string
 	// test is a test, a subtest or a test file.
 	test string
+	// isRacy is set if the test meets a corrected result only in some runs, so that it proves nothing.
+	isRacy bool
 }
 
-var differenceLine = regexp.MustCompile(`^(\S+)\s+([^\s@]+)(?:@([\w,]+))?\s+(?:text|addition|corrected): \S`)
+var differenceLine = regexp.MustCompile(`^(\S+)\s+([^\s@]+)(?:@([\w,]+))?\s+(text|addition|corrected|racy): \S`)
 
 // readDifferences returns the differences that are permitted for a commit.
 func readDifferences(file, commit string) ([]difference, error) {
@@ -46,14 +48,14 @@ func readDifferences(file, commit string) ([]difference, error) {
 
 		m := differenceLine.FindStringSubmatch(line)
 		if m == nil {
-			return nil, fmt.Errorf("%s:%d: want PACKAGE TEST text|addition|corrected: reason", file, i+1)
+			return nil, fmt.Errorf("%s:%d: want PACKAGE TEST text|addition|corrected|racy: reason", file, i+1)
 		}
 		applies, err := namesCommit(m[3], commit)
 		if err != nil {
 			return nil, fmt.Errorf("%s:%d: %w", file, i+1, err)
 		}
 		if applies {
-			list = append(list, difference{pkg: m[1], test: m[2]})
+			list = append(list, difference{pkg: m[1], test: m[2], isRacy: m[4] == "racy"})
 		}
 	}
 	return list, nil
@@ -110,7 +112,7 @@ func (g *gate) runReleased(ctx context.Context, commit string, done *doneTests) 
 	}
 	old := newSuite()
 	err = g.eachFileOf(ctx, commit, func(name string, content []byte) error {
-		if slices.Contains(differences, difference{path.Dir(name), path.Base(name)}) || !old.add(name, content) {
+		if slices.Contains(differences, difference{pkg: path.Dir(name), test: path.Base(name)}) || !old.add(name, content) {
 			return nil
 		}
 		return writeFile(dir, name, content)
@@ -132,6 +134,9 @@ func (g *gate) runReleased(ctx context.Context, commit string, done *doneTests) 
 		if err != nil {
 			return err
 		}
+		tests = slices.DeleteFunc(tests, func(t oldTest) bool {
+			return slices.Contains(differences, difference{pkg: pkg, test: t.name, isRacy: true})
+		})
 		left := slices.DeleteFunc(slices.Clone(tests), done.has)
 		omitted.Add(int64(len(tests) - len(left)))
 		if len(left) == 0 {

@@ -92,6 +92,9 @@ func TestAnswer(t *testing.T) {
 
 	write(t, g, map[string]string{"store/store.go": "package store\n\nconst Answer = \"new\"\n\nfunc init() { panic(Answer) }\n"})
 	wantResult(t, g.runReleased(t.Context(), released, &doneTests{}), failed, "TestAnswer is listed, but it hangs or crashes")
+
+	write(t, g, map[string]string{differencesFile: "store TestAnswer racy: it depends on the order of goroutines\n"})
+	wantResult(t, g.runReleased(t.Context(), released, &doneTests{}), ok, "1 permitted")
 }
 
 // A renamed internal name is found although today's nested module was changed with it.
