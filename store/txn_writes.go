@@ -16,6 +16,8 @@ import (
 // AllowBatches lets one transaction change as many mirror topics as the backend accepts, from now
 // on and unless [Options].MaxBatch is set. The other cluster is then asked about the topics of a
 // request concurrently, and [Cluster.Inbound] waits a moment for a fence. Run of package store/host calls it.
+//
+// Deprecated: Set [Options].MaxBatch, or let package store/host run the cluster.
 func (c *Cluster) AllowBatches() { c.writes.batchesAllowed.Store(true) }
 
 // maxBatch returns how many mirror topics one transaction may change.

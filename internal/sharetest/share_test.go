@@ -57,10 +57,10 @@ func TestFiles(t *testing.T) {
 				if err != nil {
 					t.Fatal(err)
 				}
-				shared := &reader.Read("file", text, format)[0]
+				shared := &reader.ReadFile("file", text, format).Links()[0]
 
 				together(t, func() string {
-					own := reader.Read("file", text, format)[0]
+					own := reader.ReadFile("file", text, format).Links()[0]
 					written, losses, err := reader.Write(shared, format)
 					_, notes := migrate.LinkToMirror(shared)
 					return fmt.Sprint(own.Findings, string(written), losses, err, notes)

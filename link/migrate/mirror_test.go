@@ -12,7 +12,7 @@ import (
 )
 
 func readProperties(text string) *reader.Item {
-	return &reader.Read("f", []byte(text), reader.Properties)[0]
+	return &reader.ReadFile("f", []byte(text), reader.Properties).Links()[0]
 }
 
 func TestLinkToMirror(t *testing.T) {

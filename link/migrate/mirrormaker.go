@@ -62,7 +62,7 @@ func fromMirrorMaker(file string, data []byte, mirrors bool) ([]reader.Item, []N
 		return nil, nil, err
 	}
 
-	read := reader.Read(file, data, reader.Properties)[0]
+	read := reader.ReadFile(file, data, reader.Properties).Links()[0]
 	for _, f := range read.Findings {
 		if f.Code.Malformed() && f.Code != codes.MalformedNoLink { // that is expected: the file names no link
 			return nil, nil, fmt.Errorf("migrate: %s at byte %d", f.Detail, max(f.Offset.Index(), 0))

@@ -12,7 +12,7 @@ func Example() {
 	const script = `confluent kafka link create dr --cluster lkc-west \
   --source-cluster lkc-east --source-bootstrap-server east.example.com:9092`
 
-	item := &reader.Read("create.sh", []byte(script), reader.CLI)[0]
+	item := &reader.ReadFile("create.sh", []byte(script), reader.CLI).Links()[0]
 	fmt.Println(item.Name, "copies from", item.Request.SourceClusterID, "to", item.LocalCluster)
 
 	text, losses, err := reader.Write(item, reader.Properties)

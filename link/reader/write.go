@@ -16,7 +16,7 @@ import (
 )
 
 // Write returns a definition as a file in the format f, and a Loss for each difference: if
-// there is none, [Read] returns the same name and request, with configs in any order. IT
+// there is none, [ReadFile] returns the same name and request, with configs in any order. IT
 // REVEALS SECRETS: the result is for a file, never for a log. The error says that the
 // format is unknown or that the item has no request. The item is not changed.
 //

@@ -15,13 +15,9 @@ import (
 	"github.com/clusterlink-go/clusterlink/validate"
 )
 
-// Steps lists the steps that lead from a listing to the definitions in files, in an order
-// in which the service accepts them: links before their mirror topics, and an INBOUND half before the
-// one that connects to it. Links and topics that no file has stay as they are, and no step
-// deletes or truncates a topic. A definition has no steps if it may be for another cluster, and neither
-// has a value that is unresolved or invalid. The conditions add to those in the listing. The findings
-// name these, differences that are unknown, such as in sensitive values, statuses that can't be
-// reached, and links that no file has.
+// Steps lists the steps that lead from a listing to the definitions in files. The conditions add to those in the listing.
+//
+// Deprecated: Use [Plan] with an empty goal.
 func Steps(l *listing.Listing, wanted []*reader.File, c fsm.Conditions) ([]Step, []Finding) {
 	return Plan(l, wanted, "", &Options{Conditions: c})
 }

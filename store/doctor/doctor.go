@@ -1,6 +1,6 @@
 // Package doctor examines the cluster links of one cluster, from listings that tools and the REST
 // API print. [Plan] finds the steps that change the cluster to match link definitions, or that lead
-// all mirror topics to a goal; [Script] writes them as a shell script. The package does not connect
+// all mirror topics to a goal; [PlanScript] writes them as a shell script. The package does not connect
 // to a cluster, so the same listing always has the same result.
 package doctor
 

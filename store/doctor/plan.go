@@ -47,10 +47,20 @@ type Options struct {
 	_ struct{}
 }
 
-// Plan lists the steps that lead from a listing to the definitions in files, and then,
-// topic by topic, the steps that lead every mirror topic to a goal, if there is one. [Script]
-// and [Outline] move the failovers to the front. A nil o is the default. The findings name what
-// is unknown or can't be reached, and decisions that you must make first. See [Steps] and [Reach].
+// Plan lists the steps that lead from a listing to the definitions in files, and then the steps that lead every mirror
+// topic to a goal, if there is one. A nil o is the default. [PlanScript] and [Outline] move the failovers to the front.
+//
+// The steps for definitions come in an order in which the service accepts them: links before their mirror topics, and an
+// INBOUND half before the one that connects to it. Links and topics that no file has stay as they are, and none of these
+// steps deletes or truncates a topic. A definition has no steps if it may be for another cluster, and neither has a value
+// that is unresolved or invalid.
+//
+// The steps for the goal come topic by topic; in an outage the goal is that the topics are writable. A step of a link
+// comes once, with the first topic that needs it. Only [fsm.GoalGone] deletes a topic, and a restore removes
+// records only with [Options].AcceptLoss.
+//
+// The findings name what was left out, differences that are unknown, such as in sensitive values, statuses and goals that
+// can't be reached, links that no file has, and decisions that you must make first.
 func Plan(l *listing.Listing, wanted []*reader.File, goal fsm.Goal, o *Options) ([]Step, []Finding) {
 	p := newPlanner(l, o)
 	p.plan(wanted, goal)

@@ -15,11 +15,10 @@ import (
 	"github.com/clusterlink-go/clusterlink/validate"
 )
 
-// Reach lists the steps that lead all mirror topics of a listing to a goal, topic by topic;
-// in an outage the goal is that they are writable. A step of a link comes once, with the
-// first topic that needs it. No step truncates a topic, and only [fsm.GoalGone] deletes
-// one. The conditions add to those in the listing. The findings name topics that can't
-// reach the goal.
+// Reach lists the steps that lead all mirror topics of a listing to a goal. No step truncates a topic. The conditions add
+// to those in the listing.
+//
+// Deprecated: Use [Plan] without files.
 func Reach(l *listing.Listing, goal fsm.Goal, c fsm.Conditions) ([]Step, []Finding) {
 	return Plan(l, nil, goal, &Options{Conditions: c})
 }

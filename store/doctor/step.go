@@ -21,7 +21,7 @@ type Step struct {
 	Text string `json:"text"`
 	// Needs has a clause for each condition that must be true.
 	Needs []string `json:"needs,omitempty"`
-	// Command is a shell command for the step, empty if there is none. Unlike [Script], it does not check the
+	// Command is a shell command for the step, empty if there is none. Unlike [PlanScript], it does not check the
 	// state first.
 	Command string `json:"command,omitempty"`
 	// Wait is set if the step happens by itself, Irreversible if it can't be undone.

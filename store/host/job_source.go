@@ -36,7 +36,7 @@ import (
 //     after a loss.
 //   - The differences of the end offsets are the result of [Monitor.Lags].
 //   - If the mirror topic has new partitions or a new id, or its source has its first id, the store records them.
-//   - With [Tasks].Configs, the error says so if a topic without records can't get the configs of its source, or a
+//   - With [Tasks.SetConfigs], the error says so if a topic without records can't get the configs of its source, or a
 //     compacted one whose source no longer is. The function [Run] only warns of the former if the server gives neither
 //     StartOffsets nor ConfigsWithDefaults.
 //

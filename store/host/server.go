@@ -35,8 +35,8 @@ type Server interface {
 	// GroupActive reports whether a consumer group reads the topic of a job; a restore waits until none does.
 	GroupActive(ctx context.Context, job *Job) (bool, error)
 	// Tasks returns the reads and writes for the tasks of links. [New] calls it once. A task that is switched on, and
-	// that has no field and is not in Own, is IN_ERROR; for nil that is every task. Configs needs ConfigsWithDefaults:
-	// see [Tasks.SetConfigs].
+	// that has no field and is not in Own, is IN_ERROR; for nil that is every task. For the configs of topics, call
+	// [Tasks.SetConfigs].
 	Tasks() *Tasks
 }
 
@@ -79,7 +79,7 @@ func New(clusterID, name string, backend kv.Backend, server Server, opts *store.
 		return nil, err
 	}
 	if h.tasks.Configs != nil && h.tasks.ConfigsWithDefaults == nil {
-		return nil, fmt.Errorf("%w: set Tasks.ConfigsWithDefaults, or a mirror topic may delete records that its source keeps", store.ErrInvalidRequest)
+		return nil, fmt.Errorf("%w: call Tasks.SetConfigs to set Tasks.ConfigsWithDefaults, or a mirror topic may delete records that its source keeps", store.ErrInvalidRequest)
 	}
 
 	o.Host, o.Dialer, o.Topics = name, server, checkedTopicsOf(server)

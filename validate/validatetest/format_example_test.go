@@ -44,7 +44,7 @@ func TestExamplesOfOtherFormats(t *testing.T) {
 		n++
 		t.Run(string(r.Code), func(t *testing.T) {
 			found := false
-			for _, item := range reader.Read("example", []byte(example.Text), example.Format) {
+			for _, item := range reader.ReadFile("example", []byte(example.Text), example.Format).Links() {
 				for _, p := range validate.Findings(item.Findings) {
 					found = found || p.Code == r.Code && p.Severity == r.Severity
 					if p.Code != r.Code && p.Severity == validate.SeverityError {

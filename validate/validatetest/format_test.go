@@ -25,7 +25,7 @@ func TestDefinitionOfAFormat(t *testing.T) {
 		{"a name may be a secret", reader.Properties, "bootstrap.servers=a.example.com:9092\n" + secret + "\n", "unknown-key"},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
-			item := reader.Read("file", []byte(tc.text), tc.format)[0]
+			item := reader.ReadFile("file", []byte(tc.text), tc.format).Links()[0]
 			d := validate.Definition{Request: item.Request, Format: string(tc.format)}
 			var codes []string
 			for _, p := range d.Check() {

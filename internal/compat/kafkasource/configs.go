@@ -13,7 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// TopicConfigs is for [host.Tasks].ConfigsWithDefaults. It needs no right to describe brokers: Kafka returns their
+// TopicConfigs is for [host.Tasks.SetConfigs]. It needs no right to describe brokers: Kafka returns their
 // defaults with the configs of a topic. It returns the topics that it can read, and the error of the first other one.
 func (c *Cluster) TopicConfigs(ctx context.Context, topics []string) (map[string]host.TopicConfigs, error) {
 	request := kmsg.NewPtrDescribeConfigsRequest()

@@ -79,7 +79,7 @@ func readRequest(file string) (*link.CreateRequest, error) {
 	if err != nil {
 		return nil, err
 	}
-	items := reader.Read(file, data, reader.Properties)
+	items := reader.ReadFile(file, data, reader.Properties).Links()
 	if len(items) != 1 || items[0].Request == nil {
 		return nil, fmt.Errorf("%s is not the properties file of a link", file)
 	}

@@ -111,6 +111,7 @@ func useLaterFormats(t *testing.T, c *store.Cluster) {
 		byLink[m.Link] = append(byLink[m.Link], m.Topic)
 	}
 
+	//lint:ignore SA1019 the recorded programs call it
 	c.AllowBatches()
 	for name, topics := range byLink {
 		body, err := json.Marshal(map[string][]string{"mirror_topic_names": topics})

@@ -250,7 +250,7 @@ func (e *env) way(listings, wanted []string, goal fsm.Goal, cluster string, o *d
 // definesLink reports whether a file has a link definition that can be read.
 func definesLink(file string, data []byte) bool {
 	f := reader.FormatOf(file, data)
-	return f != "" && reader.AboutLinks(file, data, f) && slices.ContainsFunc(reader.Read(file, data, f), func(i reader.Item) bool {
+	return f != "" && reader.AboutLinks(file, data, f) && slices.ContainsFunc(reader.ReadFile(file, data, f).Links(), func(i reader.Item) bool {
 		return !slices.ContainsFunc(i.Findings, func(f link.Finding) bool { return f.Code.Malformed() })
 	})
 }

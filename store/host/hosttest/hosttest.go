@@ -52,7 +52,7 @@
 //     order of the descriptions if the mirror topic's does not wait for an append.
 //   - A Truncate that empties a topic without ids, since it may have created it again.
 //   - Configs and offsets that the server copies without [host.Tasks], the replication factor of a new mirror topic,
-//     its configs unless Tasks has ConfigsWithDefaults, and the functions PrefixOfPeer and LinkTasks of
+//     its configs unless the server calls SetConfigs, and the functions PrefixOfPeer and LinkTasks of
 //     [host.Options].
 //   - Faults that need a restart, several brokers or hosts of one cluster, an INBOUND half, or a race that no read of
 //     the store is part of, such as a lost call of a waker.
@@ -140,7 +140,7 @@ type Comparer interface {
 // documentation: which cluster they read, that they change what is named and nothing else, and that a missing topic
 // does not keep them from the others. They list 2 100 topics, groups and ACLs with awkward names, and get calls as large as
 // those of a host. An unusual config, ACL or offset may be rejected; if it is accepted, both servers must read it
-// unchanged. With Offsets, Stop and Truncate must lower offsets. With ConfigsWithDefaults, Fetch and Drain must create a
+// unchanged. With Offsets, Stop and Truncate must lower offsets. With SetConfigs, Fetch and Drain must create a
 // topic with the configs of its job.
 type TaskServer interface {
 	Server

@@ -1,5 +1,7 @@
 package hosttest
 
+//lint:file-ignore SA1019 the kit calls the functions for configs, however a server has set them
+
 import (
 	"cmp"
 	"context"

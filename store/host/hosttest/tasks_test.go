@@ -1,5 +1,7 @@
 package hosttest
 
+//lint:file-ignore SA1019 the kit must also check servers that set the fields for configs
+
 import (
 	"context"
 	"maps"

@@ -98,6 +98,7 @@ func (p *process) tasks() *host.Tasks {
 	if !p.Tasks {
 		return nil
 	}
+	//lint:ignore SA1019 this server reads no defaults, as old ones do
 	return &host.Tasks{SourceTopics: p.sourceTopics, Configs: p, Offsets: p, ACLs: p}
 }
 
