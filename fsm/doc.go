@@ -2,7 +2,7 @@
 // mirror topic and a link task, the events that each state accepts, and the duties of
 // the host.
 //
-// A control plane needs one name for each job; USING.md shows a whole one:
+// A control plane needs one name for each job; internal/docs/USING.md shows a whole one:
 //
 //   - [MirrorState] and [HalfState] are all that is stored about a mirror topic and a link half.
 //   - [DeriveMirrorEvent] and [DeriveLinkEvent] complete an event from the state, from the link's configs

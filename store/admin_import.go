@@ -31,7 +31,7 @@ type importDoc struct {
 // deleted bidirectional link has left. Nothing else may use or open it meanwhile, except [Cluster.Work],
 // [Cluster.Tick] and Run of package store/host. Secrets that the export lacks count as set, but are null
 // until they are sent again. An export lacks all later changes, so follow "Load a backup" in
-// store/RECOVERY.md.
+// internal/docs/RECOVERY.md.
 //
 // The whole document is read into memory and checked first. If the import fails later,
 // or is interrupted, its records are deleted, at the latest by the next New or Collect.
@@ -215,7 +215,7 @@ func (c *Cluster) writeImport(ctx context.Context, doc *importDoc) error {
 		c.warnOfRestore(ctx, "the import has restores, which go on even if they have ended since; set Options.ConfirmRestores", doc.mirrors[restoring].Topic)
 	}
 	if i := slices.IndexFunc(doc.mirrors, func(m *mirrorRecord) bool { return m.Copy.FirstOffsets != nil }); i >= 0 {
-		c.opts.Logger.LogAttrs(ctx, slog.LevelWarn, "imported mirror topics show no loss that was found after the export; see store/RECOVERY.md",
+		c.opts.Logger.LogAttrs(ctx, slog.LevelWarn, "imported mirror topics show no loss that was found after the export; see internal/docs/RECOVERY.md",
 			slog.String("cluster", c.id), slog.String("example", doc.mirrors[i].Topic))
 	}
 	return c.beginLooks(ctx)

@@ -141,7 +141,7 @@ func packages(t *testing.T, _ *tree.Tree) string {
 			if p.nested {
 				mark = " (separate module)"
 			}
-			table += fmt.Sprintf("| [`%s`](../%s)%s | %s |\n", p.Path, p.Path, mark, p.purpose(t))
+			table += fmt.Sprintf("| [`%s`](../../../%s)%s | %s |\n", p.Path, p.Path, mark, p.purpose(t))
 		}
 		tables = append(tables, table)
 	}

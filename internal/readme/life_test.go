@@ -7,7 +7,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/store/clustertest"
 )
 
-// The steps of fsm/README.md have the writers that its table shows.
+// The steps of internal/docs/LIFECYCLE.md have the writers that its table shows.
 func TestLifeOfATopic(t *testing.T) {
 	w := clustertest.NewT(t, "east", "west")
 	for _, step := range []struct {

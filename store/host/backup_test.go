@@ -15,7 +15,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/store/memstore"
 )
 
-// store/RECOVERY.md shows keyFiles, backUp and load.
+// internal/docs/RECOVERY.md shows keyFiles, backUp and load.
 
 // keyFiles is a store.Keyring. Each key is a file in dir, whose name is the key's id.
 type keyFiles struct{ dir, current string }

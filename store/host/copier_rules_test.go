@@ -14,7 +14,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/store/host/internal/fakeplane"
 )
 
-// Each case breaks a rule that store/SERVER.md leaves to a server with a Copier, and says that the library catches. The
+// Each case breaks a rule that internal/docs/SERVER.md leaves to a server with a Copier, and says that the library catches. The
 // mirror topic's health must then name the fault.
 func TestBrokenRulesAreShown(t *testing.T) {
 	for _, c := range []struct {

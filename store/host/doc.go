@@ -15,8 +15,8 @@
 // A cluster in which several processes store topics implements [DataPlane] itself, with a [Gate] for producers and
 // [Job.CheckSource] for copying. A server with its own scheduler uses [store.Cluster.Work] and [store.Cluster.Done].
 //
-// In the repository, store/SERVER.md builds a server step by step, store/KAFKA.md adds Apache Kafka as a source, and
-// store/PLANE.md is for the authors of a data plane.
+// In the repository, internal/docs/SERVER.md builds a server step by step, internal/docs/KAFKA.md adds Apache Kafka as a source, and
+// internal/docs/PLANE.md is for the authors of a data plane.
 //
 // # The first copy
 //

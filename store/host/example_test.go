@@ -64,7 +64,7 @@ func Example() {
 	// 1 two
 }
 
-// smallServer is a [host.Server] without configs and consumers. store/SERVER.md builds a complete one.
+// smallServer is a [host.Server] without configs and consumers. internal/docs/SERVER.md builds a complete one.
 type smallServer struct {
 	*host.Copier
 	log   smallLog

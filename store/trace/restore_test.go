@@ -14,7 +14,7 @@ import (
 )
 
 // The store must not give answers that the project's own checker calls impossible. The calls are those that
-// store/RECOVERY.md recommends after a restart during a restore.
+// internal/docs/RECOVERY.md recommends after a restart during a restore.
 func TestTheStoresOwnTraceOfARepeatedRestoreIsPossible(t *testing.T) {
 	east := restoring(t)
 	var recorded bytes.Buffer

@@ -14,7 +14,7 @@ type rehearsal struct{ server, begin, heal, diverge, cure string }
 
 func readRehearsal(t *testing.T) rehearsal {
 	t.Helper()
-	manual, err := os.ReadFile("../../../link/cmd/linkctl/OUTAGE.md")
+	manual, err := os.ReadFile("../../../internal/docs/OUTAGE.md")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -15,7 +15,7 @@ import (
 // failback loses, and to fail back. Each stops at its first error.
 func documented(t *testing.T) (failover, count, failback string) {
 	t.Helper()
-	manual, err := os.ReadFile("../../../link/cmd/linkctl/OUTAGE.md")
+	manual, err := os.ReadFile("../../../internal/docs/OUTAGE.md")
 	if err != nil {
 		t.Fatal(err)
 	}

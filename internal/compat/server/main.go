@@ -1,4 +1,4 @@
-// Command server is an example server with topics and cluster links. store/SERVER.md explains it.
+// Command server is an example server with topics and cluster links. internal/docs/SERVER.md explains it.
 package main
 
 import (

@@ -1,5 +1,5 @@
 // Package controlplane is a whole control plane for cluster links on the packages link, validate and fsm, with a table of
-// its own and without package store. fsm/USING.md explains it.
+// its own and without package store. internal/docs/USING.md explains it.
 //
 // It leaves out HTTP, locks, probes, changes of configs, consumer groups, topic configs and retention, and so losses. It
 // never deletes a topic, so a name identifies a topic; a server that does must compare topic ids.

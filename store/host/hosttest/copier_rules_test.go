@@ -16,7 +16,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/store/host/internal/fakeplane"
 )
 
-// brokenRules has a breach of each rule that store/SERVER.md leaves to a server with a Copier, and says that the kit catches.
+// brokenRules has a breach of each rule that internal/docs/SERVER.md leaves to a server with a Copier, and says that the kit catches.
 var brokenRules = []planted{
 	{"a new topic has the id of the deleted one", "replacements", "the source topic is replaced"},
 	{"no topic is Compacted", "logs/compaction", "returns Compacted false"},

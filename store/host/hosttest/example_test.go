@@ -8,7 +8,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/store/host/hosttest"
 )
 
-// broker stands for your server, with the methods of hosttest.Server. store/SERVER.md has a complete one.
+// broker stands for your server, with the methods of hosttest.Server. internal/docs/SERVER.md has a complete one.
 type broker struct {
 	hosttest.Server
 

@@ -55,7 +55,7 @@ type Cause struct {
 	describe func(*Case) string
 }
 
-// Causes is the table of reasons. The first row that applies counts. store/LOGS.md is generated from it.
+// Causes is the table of reasons. The first row that applies counts. internal/docs/LOGS.md is generated from it.
 var Causes = []*Cause{
 	{
 		What: "an unknown end", Until: "the partition has a leader",

@@ -18,5 +18,5 @@ func TestTheManualHasTheTableOfReasons(t *testing.T) {
 		table += fmt.Sprintf("| %s | %s | %s | %s | %s | %s | %s |\n",
 			c.What, c.Code, c.Active, cmp.Or(c.Promotion, unaffected), cmp.Or(c.Reversal, unaffected), c.Restore, c.Until)
 	}
-	golden.Block(t, "store/LOGS.md", "reasons", table)
+	golden.Block(t, "internal/docs/LOGS.md", "reasons", table)
 }
