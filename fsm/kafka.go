@@ -3,7 +3,7 @@ package fsm
 import (
 	"strings"
 
-	"github.com/clusterlink-go/clusterlink/internal/codes"
+	"github.com/clusterlink-go/clusterlink/internal/lib/codes"
 )
 
 // States of Apache Kafka's cluster mirrors. A partition can have all of them but NONE; a topic has only NONE and the

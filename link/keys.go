@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/clusterlink-go/clusterlink/internal/keyneeds"
+	"github.com/clusterlink-go/clusterlink/internal/lib/keyneeds"
 )
 
 // Slices that many rows share. They are never modified, and [Keys] copies them.

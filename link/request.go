@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/clusterlink-go/clusterlink/internal/userinfo"
+	"github.com/clusterlink-go/clusterlink/internal/lib/userinfo"
 )
 
 // CreateRequest is the body of "create a cluster link". The name of the

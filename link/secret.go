@@ -5,7 +5,7 @@ import (
 	"io"
 	"log/slog"
 
-	"github.com/clusterlink-go/clusterlink/internal/userinfo"
+	"github.com/clusterlink-go/clusterlink/internal/lib/userinfo"
 )
 
 // redacted is the text that a [Secret] prints.

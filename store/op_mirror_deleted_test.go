@@ -3,7 +3,7 @@ package store_test
 import (
 	"testing"
 
-	"github.com/clusterlink-go/clusterlink/internal/faultkv"
+	"github.com/clusterlink-go/clusterlink/internal/testutil/faultkv"
 	"github.com/clusterlink-go/clusterlink/store"
 )
 

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
-	"github.com/clusterlink-go/clusterlink/internal/codes"
+	"github.com/clusterlink-go/clusterlink/internal/lib/codes"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store/internal/offsets"
 	"github.com/clusterlink-go/clusterlink/store/internal/topicid"

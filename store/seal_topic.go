@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/clusterlink-go/clusterlink/internal/topicconfig"
+	"github.com/clusterlink-go/clusterlink/internal/lib/topicconfig"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )

@@ -8,7 +8,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/clusterlink-go/clusterlink/internal/bubble"
+	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 )
 
 // blockedQueue is a queue with a limit of two, whose requests last until the test ends them.

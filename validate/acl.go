@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/clusterlink-go/clusterlink/internal/text"
+	"github.com/clusterlink-go/clusterlink/internal/lib/text"
 )
 
 // ACL is an access control entry of a cluster. Its fields have the names of Kafka's enums. It is

@@ -1,7 +1,7 @@
 package validate
 
 import (
-	"github.com/clusterlink-go/clusterlink/internal/keyvalue"
+	"github.com/clusterlink-go/clusterlink/internal/lib/keyvalue"
 	"github.com/clusterlink-go/clusterlink/link"
 )
 

@@ -3,7 +3,7 @@ package validate
 import (
 	"strings"
 
-	"github.com/clusterlink-go/clusterlink/internal/text"
+	"github.com/clusterlink-go/clusterlink/internal/lib/text"
 )
 
 // toolNames has flags, fields and arguments of tools that people use as config keys by mistake: the

@@ -6,9 +6,9 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/clusterlink-go/clusterlink/internal/keyvalue"
-	"github.com/clusterlink-go/clusterlink/internal/text"
-	"github.com/clusterlink-go/clusterlink/internal/topicconfig"
+	"github.com/clusterlink-go/clusterlink/internal/lib/keyvalue"
+	"github.com/clusterlink-go/clusterlink/internal/lib/text"
+	"github.com/clusterlink-go/clusterlink/internal/lib/topicconfig"
 	"github.com/clusterlink-go/clusterlink/link"
 )
 

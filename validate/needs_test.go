@@ -3,7 +3,7 @@ package validate
 import (
 	"testing"
 
-	"github.com/clusterlink-go/clusterlink/internal/keyneeds"
+	"github.com/clusterlink-go/clusterlink/internal/lib/keyneeds"
 )
 
 func TestNeedsNameKeys(t *testing.T) {

@@ -5,8 +5,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/clusterlink-go/clusterlink/internal/text"
-	"github.com/clusterlink-go/clusterlink/internal/userinfo"
+	"github.com/clusterlink-go/clusterlink/internal/lib/text"
+	"github.com/clusterlink-go/clusterlink/internal/lib/userinfo"
 	"github.com/clusterlink-go/clusterlink/link"
 )
 

@@ -24,5 +24,5 @@ jobs:
       - uses: actions/cache@v4
         with:
           path: ~/.cache/kafka-jars
-          key: kafka-${{ hashFiles('internal/kafka/pom.xml') }}
+          key: kafka-${{ hashFiles('internal/testutil/kafka/pom.xml') }}
       - run: bash .ci/run

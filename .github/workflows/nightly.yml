@@ -32,7 +32,7 @@ jobs:
         if: matrix.job == 'kafka'
         with:
           path: ~/.cache/kafka-jars
-          key: kafka-${{ hashFiles('internal/kafka/pom.xml') }}
+          key: kafka-${{ hashFiles('internal/testutil/kafka/pom.xml') }}
       - run: sudo apt-get update -qq && sudo apt-get install -y -qq --no-install-recommends pgbouncer
       - run: bash .ci/run -deep="$JOB"
 

@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
-	"github.com/clusterlink-go/clusterlink/internal/uniform"
+	"github.com/clusterlink-go/clusterlink/internal/lib/uniform"
 	"github.com/clusterlink-go/clusterlink/link"
 	"pgregory.net/rapid"
 )

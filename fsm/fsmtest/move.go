@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
-	"github.com/clusterlink-go/clusterlink/internal/uniform"
+	"github.com/clusterlink-go/clusterlink/internal/lib/uniform"
 	"pgregory.net/rapid"
 )
 

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
-	"github.com/clusterlink-go/clusterlink/internal/command"
+	"github.com/clusterlink-go/clusterlink/internal/lib/command"
 	"github.com/clusterlink-go/clusterlink/link"
 )
 

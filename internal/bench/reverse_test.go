@@ -16,6 +16,9 @@ var reversalFigures = regexp.MustCompile(`figures: (\d+) (\d+) (\d+)`)
 // scriptedPlane is the file with the data plane of scalePackage.
 const scriptedPlane = "store/host/internal/fakeplane/script.go"
 
+// bubblePackage gives scalePackage its virtual time.
+const bubblePackage = "internal/testutil/bubble"
+
 // BenchmarkReverseAll reports the virtual time from one request to reverse all mirror topics of a link until
 // all are reversed, and how long a topic is writable nowhere. Only a test can have virtual time, so it runs one.
 func BenchmarkReverseAll(b *testing.B) {
@@ -31,6 +34,8 @@ func BenchmarkReverseAll(b *testing.B) {
 			}
 			must(b, os.MkdirAll(filepath.Join(dir, filepath.Dir(scriptedPlane)), 0o700))
 			copyFile(b, filepath.Join(repository, scriptedPlane), filepath.Join(dir, scriptedPlane))
+			must(b, os.RemoveAll(filepath.Join(dir, bubblePackage)))
+			must(b, os.CopyFS(filepath.Join(dir, bubblePackage), os.DirFS(filepath.Join(repository, bubblePackage))))
 			reverseAllIn(b, dir, topics)
 		})
 	}

@@ -74,7 +74,7 @@ func (g *gate) binaries(ctx context.Context, version, dir string, p platform) (f
 		}
 		if _, err := g.stdout(ctx, command{
 			env:  []string{"CGO_ENABLED=0", "GOOS=" + p.os, "GOARCH=" + p.arch},
-			args: []string{"go", "build", "-trimpath", "-ldflags=-s -w -X " + tree.Module + "/internal/release.version=" + version, "-o", file, "./" + pkg},
+			args: []string{"go", "build", "-trimpath", "-ldflags=-s -w -X " + tree.Module + "/internal/lib/release.version=" + version, "-o", file, "./" + pkg},
 		}); err != nil {
 			return nil, err
 		}

@@ -45,6 +45,9 @@ func (g *gate) deepSteps() []step {
 		long.env = slices.Concat(g.env, []string{"RAPID_CHECKS=" + strconv.Itoa(soakChecks), "FSM_SOAK_STEPS=" + strconv.Itoa(soakSteps)})
 		return []step{
 			{"deep-soak", fmt.Sprintf("every property %d times, and %d steps of the mirror machine, compared with a simple model", soakChecks, soakSteps), long.long("./...")},
+			{"deep-soak/examples", "the same for the properties of the control plane and of the README", long.commandStep(command{
+				dir: examplesModule, args: []string{"go", "test", "-count=1", "-timeout=" + deepTimeout.String(), "./controlplane", "./readme"},
+			})},
 			{"deep-explore", "the explorer, with large models", g.long("./fsm/internal/explore", "-run=^TestDeep$", "-v", "-explore.writes=1")},
 		}
 	case "mutate":
@@ -77,7 +80,7 @@ func (g *gate) deepSteps() []step {
 		})
 	case "hosts":
 		return []step{{"deep-hosts", "300 late fences, 1500 truncations by competing hosts, and processes that are killed and suspended", g.commandStep(command{
-			dir: "internal/compat", args: []string{
+			dir: "internal/e2e", args: []string{
 				"go", "test", "-count=1", "-v", "-timeout=" + deepTimeout.String(), "-run=^(TestFences|TestTruncations|TestProcesses)$", "./replicator",
 				"-replicator.reverses=300", "-replicator.truncations=1500", "-replicator.kills=5",
 			},
@@ -101,18 +104,18 @@ func (g *gate) deepSteps() []step {
 		var list []step
 		for _, commit := range upgradedCommits {
 			list = append(list, step{"upgrade/" + commit, "processes of this commit beside today's, on one etcd and at the other end of a link", g.commandStep(command{
-				dir:  "internal/compat",
+				dir:  "internal/e2e",
 				args: []string{"go", "test", "-count=1", "-v", "-timeout=" + deepTimeout.String(), "./upgrade", "-upgrade.from=" + commit},
 			})})
 		}
 		return list
 	case "scripts":
 		return []step{{"deep-scripts", "the scripts of linkctl plan in 1400 drills with a failing command, and in 500 random worlds", g.commandStep(command{
-			dir: "internal/compat", args: []string{
+			dir: "internal/e2e", args: []string{
 				"go", "test", "-count=1", "-timeout=" + deepTimeout.String(), "-run=^Test(Scripts|Plans)DoNoHarm$", "./oncall", "-drills=1400", "-worlds=500",
 			},
 		})}, {"deep-scripts/damage", "the outage guide in 1000 stories with damaged topics, judged by their records", g.commandStep(command{
-			dir:  "internal/compat",
+			dir:  "internal/e2e",
 			args: []string{"go", "test", "-count=1", "-timeout=" + deepTimeout.String(), "-run=^TestDamagedTopicsDoNoHarm$", "./oncall", "-stories=1000"},
 		})}}
 	case "postgres":
@@ -155,6 +158,9 @@ func (g *gate) crash(module string, kills int) func(context.Context) result {
 		args: []string{"go", "test", "-count=1", "-run=^TestCrash$", "-v", "-timeout=" + deepTimeout.String(), "."},
 	})
 }
+
+// examplesModule is separate because some examples need a Kafka client.
+const examplesModule = "internal/examples"
 
 // processModule is the backend that several processes can share.
 const processModule = "store/etcdstore"

@@ -22,7 +22,7 @@ import (
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/internal/check/tree"
-	"github.com/clusterlink-go/clusterlink/internal/testsize"
+	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 )
 
 func main() { os.Exit(run(os.Args[1:], os.Stdin, os.Stdout, os.Stderr)) }

@@ -73,12 +73,12 @@ var mutatedPackages = []mutated{
 	{"store/internal/logcheck", []string{"store/internal/logcheck", "store/clustertest", "store/host"}, false},
 	{"store/internal/topicid", []string{"store/internal/topicid", "store/host"}, false},
 	{"store/internal/leases", []string{"store/memstore"}, false},
-	{"internal/lint", []string{"internal/lint", "link/cmd/linkctl"}, false},
-	{"internal/keyvalue", []string{"link/mirror", "validate/validatetest", "validate"}, false},
-	{"internal/identity", []string{"internal/identity"}, false},
-	{"internal/text", []string{"internal/text"}, false},
-	{"internal/redact", []string{"internal/redact"}, false},
-	{"internal/document", []string{"internal/document", "link/reader"}, false},
+	{"internal/linkctl/lint", []string{"internal/linkctl/lint", "link/cmd/linkctl"}, false},
+	{"internal/lib/keyvalue", []string{"link/mirror", "validate/validatetest", "validate"}, false},
+	{"internal/linkctl/identity", []string{"internal/linkctl/identity"}, false},
+	{"internal/lib/text", []string{"internal/lib/text"}, false},
+	{"internal/linkctl/redact", []string{"internal/linkctl/redact"}, false},
+	{"internal/linkctl/document", []string{"internal/linkctl/document", "link/reader"}, false},
 }
 
 // mutants are test programs that contain all edits of a package. At most one edit is switched on

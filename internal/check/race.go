@@ -42,7 +42,7 @@ func isConcurrent(p *tree.Package) bool {
 
 // concurrentImports are the packages, besides sync, that start or synchronize goroutines.
 var concurrentImports = []string{
-	"sync/atomic", "testing/synctest", "golang.org/x/sync/errgroup", tree.Module + "/internal/bubble",
+	"sync/atomic", "testing/synctest", "golang.org/x/sync/errgroup", tree.Module + "/internal/testutil/bubble",
 }
 
 // usesGoroutines reports whether a file starts or synchronizes goroutines.

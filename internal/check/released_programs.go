@@ -14,7 +14,8 @@ const (
 	// oldPrograms has programs that were right with a release, such as servers with a slow transport.
 	oldPrograms = "internal/check/oldprograms"
 
-	// oncall has scenarios in which a shell runs linkctl, its scripts and the commands of its manual.
+	// oncall has scenarios in which a shell runs linkctl, its scripts and the commands of its manual. This is their
+	// path in the released commits, and so in differencesFile.
 	oncall = "internal/compat/oncall"
 	// linkctlDir has the pages of that manual.
 	linkctlDir = "link/cmd/linkctl"
@@ -43,7 +44,7 @@ func (g *gate) oldProgramSteps() []step {
 			}
 			defer os.RemoveAll(dir)
 
-			if err := g.extractWith(ctx, commit, dir, oldPrograms, "internal/bubble"); err != nil {
+			if err := g.extractWith(ctx, commit, dir, oldPrograms, "internal/testutil/bubble"); err != nil {
 				return resultOf(err)
 			}
 			return resultOf(g.goTest(ctx, command{abs: dir, args: slices.Concat([]string{"-tags=at" + commit}, args)}))

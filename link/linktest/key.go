@@ -6,8 +6,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/clusterlink-go/clusterlink/internal/keyneeds"
-	"github.com/clusterlink-go/clusterlink/internal/uniform"
+	"github.com/clusterlink-go/clusterlink/internal/lib/keyneeds"
+	"github.com/clusterlink-go/clusterlink/internal/lib/uniform"
 	"github.com/clusterlink-go/clusterlink/link"
 )
 

@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/clusterlink-go/clusterlink/internal/cost"
-	"github.com/clusterlink-go/clusterlink/internal/testsize"
+	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 	"github.com/clusterlink-go/clusterlink/link/listing"
 )
 

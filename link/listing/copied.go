@@ -7,7 +7,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"github.com/clusterlink-go/clusterlink/internal/plain"
+	"github.com/clusterlink-go/clusterlink/internal/lib/plain"
 )
 
 var (

@@ -1,6 +1,6 @@
 package mirror
 
-import "github.com/clusterlink-go/clusterlink/internal/codes"
+import "github.com/clusterlink-go/clusterlink/internal/lib/codes"
 
 // Codes of the problems of mirrors; package validate has their rules.
 const (

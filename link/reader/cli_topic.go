@@ -3,8 +3,8 @@ package reader
 import (
 	"slices"
 
-	"github.com/clusterlink-go/clusterlink/internal/codes"
-	"github.com/clusterlink-go/clusterlink/internal/document"
+	"github.com/clusterlink-go/clusterlink/internal/lib/codes"
+	"github.com/clusterlink-go/clusterlink/internal/linkctl/document"
 	"github.com/clusterlink-go/clusterlink/link"
 )
 

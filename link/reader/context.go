@@ -8,8 +8,8 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/clusterlink-go/clusterlink/internal/document"
-	"github.com/clusterlink-go/clusterlink/internal/text"
+	"github.com/clusterlink-go/clusterlink/internal/lib/text"
+	"github.com/clusterlink-go/clusterlink/internal/linkctl/document"
 	"github.com/clusterlink-go/clusterlink/link"
 )
 

@@ -8,10 +8,10 @@ import (
 
 	"github.com/hashicorp/hcl/v2/hclsyntax"
 
-	"github.com/clusterlink-go/clusterlink/internal/codes"
-	"github.com/clusterlink-go/clusterlink/internal/contract"
-	"github.com/clusterlink-go/clusterlink/internal/document"
-	"github.com/clusterlink-go/clusterlink/internal/text"
+	"github.com/clusterlink-go/clusterlink/internal/lib/codes"
+	"github.com/clusterlink-go/clusterlink/internal/lib/text"
+	"github.com/clusterlink-go/clusterlink/internal/linkctl/contract"
+	"github.com/clusterlink-go/clusterlink/internal/linkctl/document"
 )
 
 // This file finds two resources of a module that create one link or one topic.

@@ -3,7 +3,7 @@ package reader
 import (
 	"slices"
 
-	"github.com/clusterlink-go/clusterlink/internal/document"
+	"github.com/clusterlink-go/clusterlink/internal/linkctl/document"
 	"github.com/clusterlink-go/clusterlink/link"
 )
 

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/clusterlink-go/clusterlink/internal/quote"
+	"github.com/clusterlink-go/clusterlink/internal/lib/quote"
 	"github.com/clusterlink-go/clusterlink/link"
 )
 

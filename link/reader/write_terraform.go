@@ -13,9 +13,9 @@ import (
 	"github.com/hashicorp/hcl/v2/hclsyntax"
 	"github.com/hashicorp/hcl/v2/hclwrite"
 
-	"github.com/clusterlink-go/clusterlink/internal/contract"
-	"github.com/clusterlink-go/clusterlink/internal/document"
-	"github.com/clusterlink-go/clusterlink/internal/quote"
+	"github.com/clusterlink-go/clusterlink/internal/lib/quote"
+	"github.com/clusterlink-go/clusterlink/internal/linkctl/contract"
+	"github.com/clusterlink-go/clusterlink/internal/linkctl/document"
 	"github.com/clusterlink-go/clusterlink/link"
 )
 

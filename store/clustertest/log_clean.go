@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/clusterlink-go/clusterlink/internal/topicconfig"
+	"github.com/clusterlink-go/clusterlink/internal/lib/topicconfig"
 )
 
 var topicDefaults = topicconfig.Defaults()

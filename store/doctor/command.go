@@ -9,8 +9,8 @@ import (
 	"strconv"
 	"strings"
 
-	shell "github.com/clusterlink-go/clusterlink/internal/quote"
-	"github.com/clusterlink-go/clusterlink/internal/text"
+	shell "github.com/clusterlink-go/clusterlink/internal/lib/quote"
+	"github.com/clusterlink-go/clusterlink/internal/lib/text"
 	"github.com/clusterlink-go/clusterlink/link"
 )
 

@@ -3,7 +3,7 @@ package doctor
 import (
 	"strings"
 
-	"github.com/clusterlink-go/clusterlink/internal/text"
+	"github.com/clusterlink-go/clusterlink/internal/lib/text"
 )
 
 // A FAILED mirror topic may have other records than its source. Its stop offsets count them as copied, so a restore of

@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
-	shell "github.com/clusterlink-go/clusterlink/internal/quote"
-	"github.com/clusterlink-go/clusterlink/internal/text"
+	shell "github.com/clusterlink-go/clusterlink/internal/lib/quote"
+	"github.com/clusterlink-go/clusterlink/internal/lib/text"
 	"github.com/clusterlink-go/clusterlink/link"
 )
 

@@ -5,8 +5,8 @@ import (
 	"strings"
 	"unicode"
 
-	"github.com/clusterlink-go/clusterlink/internal/identity"
-	"github.com/clusterlink-go/clusterlink/internal/text"
+	"github.com/clusterlink-go/clusterlink/internal/lib/text"
+	"github.com/clusterlink-go/clusterlink/internal/linkctl/identity"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/link/reader"
 )

@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
-	"github.com/clusterlink-go/clusterlink/internal/contract"
-	"github.com/clusterlink-go/clusterlink/internal/evidence"
+	"github.com/clusterlink-go/clusterlink/internal/linkctl/contract"
+	"github.com/clusterlink-go/clusterlink/internal/linkctl/evidence"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/link/reader"
 	"github.com/clusterlink-go/clusterlink/validate"

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/clusterlink-go/clusterlink/internal/bubble"
+	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 )
 
 // The bounds are the calls of commit 850c33f, which neither renewed offsets nor asked for groups by name, plus a fifth.

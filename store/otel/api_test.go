@@ -3,7 +3,7 @@ package otel
 import (
 	"testing"
 
-	"github.com/clusterlink-go/clusterlink/internal/apitest"
+	"github.com/clusterlink-go/clusterlink/internal/check/apitest"
 )
 
 func TestAPI(t *testing.T) { apitest.Check(t, "testdata/api") }

@@ -13,7 +13,7 @@ import (
 	"github.com/jackc/pgx/v5/pgconn/ctxwatch"
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"github.com/clusterlink-go/clusterlink/internal/postgres"
+	"github.com/clusterlink-go/clusterlink/internal/testutil/postgres"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 	"github.com/clusterlink-go/clusterlink/store/pgstore"
 )

@@ -3,7 +3,7 @@ package servertest_test
 import (
 	"testing"
 
-	"github.com/clusterlink-go/clusterlink/internal/testsize"
+	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 	"github.com/clusterlink-go/clusterlink/store/servertest"
 )
 

@@ -17,8 +17,8 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/clusterlink-go/clusterlink/internal/topicconfig"
-	"github.com/clusterlink-go/clusterlink/internal/userinfo"
+	"github.com/clusterlink-go/clusterlink/internal/lib/topicconfig"
+	"github.com/clusterlink-go/clusterlink/internal/lib/userinfo"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 )

@@ -8,7 +8,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	"github.com/clusterlink-go/clusterlink/internal/uniform"
+	"github.com/clusterlink-go/clusterlink/internal/lib/uniform"
 )
 
 // spoil returns a JSON document with one mistake in one of its objects, at any depth and in any entry of a list.

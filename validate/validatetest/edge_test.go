@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/clusterlink-go/clusterlink/internal/golden"
-	"github.com/clusterlink-go/clusterlink/internal/keyneeds"
+	"github.com/clusterlink-go/clusterlink/internal/lib/keyneeds"
+	"github.com/clusterlink-go/clusterlink/internal/testutil/golden"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/validate"
 )

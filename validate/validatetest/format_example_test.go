@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/clusterlink-go/clusterlink/internal/codes"
+	"github.com/clusterlink-go/clusterlink/internal/lib/codes"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/link/reader"
 	"github.com/clusterlink-go/clusterlink/validate"
@@ -30,7 +30,7 @@ func TestExamplesOfOtherFormats(t *testing.T) {
 			Text   string
 		}
 		if r.Code == codes.SingleBroker || r.Code == codes.StoppedTopicDeleted || r.Code == codes.MirrorOverTopic || r.Code == codes.NotJSON {
-			continue // package internal/lint runs their examples
+			continue // package internal/linkctl/lint runs their examples
 		}
 		if r.Example == "" || ofOperations[r.Code] || strings.HasPrefix(string(r.Code), "kafka-mirror-") { // whose examples link/mirror runs
 			continue

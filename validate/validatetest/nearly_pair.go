@@ -3,7 +3,7 @@ package validatetest
 import (
 	"pgregory.net/rapid"
 
-	"github.com/clusterlink-go/clusterlink/internal/uniform"
+	"github.com/clusterlink-go/clusterlink/internal/lib/uniform"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/link/linktest"
 	"github.com/clusterlink-go/clusterlink/validate"

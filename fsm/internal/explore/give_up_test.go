@@ -6,7 +6,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/fsm/internal/explore"
-	"github.com/clusterlink-go/clusterlink/internal/testsize"
+	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 )
 
 func exploreGivingUp(t *testing.T, o explore.PairOptions) *pairResult {

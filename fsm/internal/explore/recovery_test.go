@@ -6,7 +6,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/fsm/internal/explore"
-	"github.com/clusterlink-go/clusterlink/internal/testsize"
+	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 )
 
 // exploreRecovery explores a world whose hosts look for lost data.

@@ -13,8 +13,8 @@ import (
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/internal/cost"
-	"github.com/clusterlink-go/clusterlink/internal/lint"
-	"github.com/clusterlink-go/clusterlink/internal/testsize"
+	"github.com/clusterlink-go/clusterlink/internal/linkctl/lint"
+	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/link/reader"
 	"github.com/clusterlink-go/clusterlink/validate"

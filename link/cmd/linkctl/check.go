@@ -4,7 +4,7 @@ import (
 	"flag"
 	"slices"
 
-	"github.com/clusterlink-go/clusterlink/internal/lint"
+	"github.com/clusterlink-go/clusterlink/internal/linkctl/lint"
 )
 
 const checkHelp = `FILE is a path, a directory or - for standard input, which is read as JSON unless

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/clusterlink-go/clusterlink/internal/lint"
+	"github.com/clusterlink-go/clusterlink/internal/linkctl/lint"
 )
 
 // repository makes a directory with files and moves there.

@@ -11,7 +11,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/clusterlink-go/clusterlink/internal/golden"
+	"github.com/clusterlink-go/clusterlink/internal/testutil/golden"
 )
 
 // contractCalls run on files in testdata/contract that no other test uses. Together their

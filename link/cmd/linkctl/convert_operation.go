@@ -4,9 +4,9 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/clusterlink-go/clusterlink/internal/identity"
-	"github.com/clusterlink-go/clusterlink/internal/lint"
-	placeholder "github.com/clusterlink-go/clusterlink/internal/text"
+	placeholder "github.com/clusterlink-go/clusterlink/internal/lib/text"
+	"github.com/clusterlink-go/clusterlink/internal/linkctl/identity"
+	"github.com/clusterlink-go/clusterlink/internal/linkctl/lint"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/link/reader"
 )

@@ -13,8 +13,8 @@ import (
 	"strings"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
-	"github.com/clusterlink-go/clusterlink/internal/lint"
-	"github.com/clusterlink-go/clusterlink/internal/quote"
+	"github.com/clusterlink-go/clusterlink/internal/lib/quote"
+	"github.com/clusterlink-go/clusterlink/internal/linkctl/lint"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/link/listing"
 	"github.com/clusterlink-go/clusterlink/link/reader"

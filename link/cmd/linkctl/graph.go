@@ -9,7 +9,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/clusterlink-go/clusterlink/internal/lint"
+	"github.com/clusterlink-go/clusterlink/internal/linkctl/lint"
 )
 
 const graphHelp = `The definitions of all files together are a graph of clusters and links. Two definitions are

@@ -7,9 +7,9 @@ import (
 	"path/filepath"
 	"strings"
 
-	"github.com/clusterlink-go/clusterlink/internal/lint"
-	"github.com/clusterlink-go/clusterlink/internal/lint/files"
-	"github.com/clusterlink-go/clusterlink/internal/plain"
+	"github.com/clusterlink-go/clusterlink/internal/lib/plain"
+	"github.com/clusterlink-go/clusterlink/internal/linkctl/lint"
+	"github.com/clusterlink-go/clusterlink/internal/linkctl/lint/files"
 	"github.com/clusterlink-go/clusterlink/link/listing"
 )
 

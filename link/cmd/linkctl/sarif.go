@@ -9,8 +9,8 @@ import (
 	"path/filepath"
 	"strings"
 
-	"github.com/clusterlink-go/clusterlink/internal/lint"
-	"github.com/clusterlink-go/clusterlink/internal/release"
+	"github.com/clusterlink-go/clusterlink/internal/lib/release"
+	"github.com/clusterlink-go/clusterlink/internal/linkctl/lint"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/validate"
 )

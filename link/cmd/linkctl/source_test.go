@@ -9,8 +9,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/clusterlink-go/clusterlink/internal/lint"
-	"github.com/clusterlink-go/clusterlink/internal/lint/files"
+	"github.com/clusterlink-go/clusterlink/internal/linkctl/lint"
+	"github.com/clusterlink-go/clusterlink/internal/linkctl/lint/files"
 	"github.com/clusterlink-go/clusterlink/validate"
 )
 

@@ -8,9 +8,9 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/clusterlink-go/clusterlink/internal/codes"
-	"github.com/clusterlink-go/clusterlink/internal/lint"
-	chars "github.com/clusterlink-go/clusterlink/internal/text"
+	"github.com/clusterlink-go/clusterlink/internal/lib/codes"
+	chars "github.com/clusterlink-go/clusterlink/internal/lib/text"
+	"github.com/clusterlink-go/clusterlink/internal/linkctl/lint"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/validate"
 )

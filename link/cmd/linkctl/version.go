@@ -5,7 +5,7 @@ import (
 	"flag"
 	"runtime"
 
-	"github.com/clusterlink-go/clusterlink/internal/release"
+	"github.com/clusterlink-go/clusterlink/internal/lib/release"
 )
 
 func runVersion(e *env, _ *flag.FlagSet) action {

@@ -28,9 +28,9 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/clusterlink-go/clusterlink/internal/plain"
-	"github.com/clusterlink-go/clusterlink/internal/quote"
-	"github.com/clusterlink-go/clusterlink/internal/release"
+	"github.com/clusterlink-go/clusterlink/internal/lib/plain"
+	"github.com/clusterlink-go/clusterlink/internal/lib/quote"
+	"github.com/clusterlink-go/clusterlink/internal/lib/release"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/clustertest"

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"testing"
 
-	"github.com/clusterlink-go/clusterlink/internal/golden"
+	"github.com/clusterlink-go/clusterlink/internal/testutil/golden"
 )
 
 func TestTheManualHasTheTableOfReasons(t *testing.T) {

@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/clusterlink-go/clusterlink/internal/faultkv"
+	"github.com/clusterlink-go/clusterlink/internal/testutil/faultkv"
 )
 
 // A host that stays out reads the roster each second.

@@ -3,7 +3,7 @@ package jaas
 import (
 	"strings"
 
-	"github.com/clusterlink-go/clusterlink/internal/text"
+	"github.com/clusterlink-go/clusterlink/internal/lib/text"
 )
 
 // Login modules, by the last part of their names.

@@ -11,7 +11,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/clusterlink-go/clusterlink/internal/kafka"
+	"github.com/clusterlink-go/clusterlink/internal/testutil/kafka"
 )
 
 // judge is a broker with a listener for each kind of login, a server of tokens, and the files of the logins.

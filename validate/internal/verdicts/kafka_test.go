@@ -11,8 +11,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/clusterlink-go/clusterlink/internal/golden"
-	"github.com/clusterlink-go/clusterlink/internal/kafka"
+	"github.com/clusterlink-go/clusterlink/internal/testutil/golden"
+	"github.com/clusterlink-go/clusterlink/internal/testutil/kafka"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/link/linktest"
 	"github.com/clusterlink-go/clusterlink/validate/validatetest"

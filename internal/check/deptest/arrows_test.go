@@ -1,0 +1,279 @@
+package deptest
+
+import (
+	"fmt"
+	"path"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/clusterlink-go/clusterlink/internal/check/tree"
+)
+
+const (
+	jsonv2     = "github.com/go-json-experiment/json/..."
+	jsontext   = "github.com/go-json-experiment/json/jsontext"
+	multierror = "github.com/hashicorp/go-multierror"
+	looplab    = "github.com/looplab/fsm"
+	btree      = "github.com/tidwall/btree"
+	rapid      = "pgregory.net/rapid"
+	yaml       = "go.yaml.in/yaml/v4"
+	hcl        = "github.com/hashicorp/hcl/v2/..."
+	shell      = "mvdan.cc/sh/v3/syntax"
+	cmp        = "github.com/google/go-cmp/..."
+	porcupine  = "github.com/anishathalye/porcupine"
+	// ours is every production package of this module.
+	ours = "ours"
+)
+
+// allowed is the drawing of the house: the packages outside the standard
+// library which each package may import. Names without a dot are our own; a name
+// that ends in /... is a prefix.
+var allowed = map[string][]string{
+	"internal/lib/codes":             {},
+	"internal/lib/command":           {},
+	"internal/linkctl/contract":      {"link"},
+	"internal/linkctl/document":      {"internal/lib/codes", "internal/lib/plain", "link", jsontext, yaml},
+	"internal/examples/controlplane": {"link", "validate", "fsm"},
+	"internal/testutil/faultkv":      {"store/kv"},
+	"internal/linkctl/identity":      {},
+	"internal/lib/keyneeds":          {},
+	"internal/lib/plain":             {},
+	"internal/linkctl/redact":        {"internal/linkctl/contract", "internal/lib/userinfo", "link", "link/mirror", jsontext},
+	"internal/lib/release":           {},
+	"internal/sleep":                 {},
+	"internal/lib/taskkeys":          {"link"},
+	"internal/lib/topicconfig":       {"link"},
+	"internal/lib/userinfo":          {},
+	"link":                           {"internal/lib/keyneeds", "internal/lib/codes", "internal/lib/userinfo", jsonv2},
+	"link/reader/internal/hclbound":  {hcl},
+	"internal/lib/quote":             {hcl},
+	"link/reader":                    {"link/reader/internal/hclbound", "internal/lib/quote", "internal/linkctl/contract", "internal/lib/codes", "internal/linkctl/document", "internal/lib/plain", "internal/linkctl/redact", "internal/lib/text", "link", "link/listing", "link/mirror", jsontext, yaml, hcl, shell, "internal/lib/keyvalue"},
+	"link/listing":                   {"internal/lib/plain", "link", "link/mirror", yaml},
+	"internal/lib/keyvalue":          {"internal/lib/text", "link"},
+	"link/mirror":                    {"internal/lib/keyvalue", "internal/lib/text", "internal/lib/codes", "link"},
+	"link/migrate":                   {"internal/linkctl/contract", "internal/lib/codes", "link", "link/mirror", "link/reader"},
+	"link/linktest":                  {"internal/lib/keyneeds", "internal/lib/uniform", "link", "link/reader", rapid, cmp},
+	"link/cmd/linkctl":               {"internal/lib/keyneeds", "internal/lib/release", "internal/linkctl/identity", "internal/lib/text", "internal/lib/quote", "internal/linkctl/contract", "internal/linkctl/document", "internal/lib/codes", "internal/lib/plain", ours, "link/cmd/linkctl/internal/demo", "internal/linkctl/lint", "internal/linkctl/lint/files", yaml},
+	"validate":                       {"internal/lib/keyneeds", "internal/lib/topicconfig", "internal/lib/keyvalue", "internal/linkctl/contract", "internal/lib/codes", "internal/lib/userinfo", "link", "validate/internal/addr", "validate/internal/jaas", "validate/internal/pem", "internal/lib/text", multierror, jsontext},
+	"validate/internal/addr":         {"internal/lib/text"},
+	"validate/internal/jaas":         {"internal/lib/text"},
+	"validate/internal/pem":          {},
+	"internal/lib/text":              {},
+	"validate/validatetest":          {"internal/lib/uniform", "link", "link/reader", "link/linktest", "validate", rapid, cmp},
+	"fsm":                            {"internal/lib/codes", "internal/lib/taskkeys", "link", looplab},
+	"fsm/internal/explore":           {"link", "fsm"},
+	"fsm/script":                     {"internal/lib/command", "link", "fsm"},
+	"fsm/fsmtest":                    {"internal/lib/uniform", "link", "link/reader", "link/linktest", "fsm", "fsm/script", rapid, cmp},
+	"store/internal/spelling":        {},
+	"store":                          {"store/internal/offsets", "store/internal/topicid", "store/internal/limit", "store/internal/backoff", "store/internal/timing", "store/internal/spelling", "internal/sleep", "internal/lib/codes", "internal/lib/taskkeys", "internal/lib/text", "internal/lib/topicconfig", "link", "validate", "fsm", "store/kv", "store/internal/roster", "store/internal/kvloop", "store/internal/kvuse", "store/internal/hostcall", "store/internal/linktask", jsonv2},
+	"store/internal/linktask":        {"link", "validate", "fsm"},
+	"store/internal/logcheck":        {"store/internal/offsets", "store/internal/topicid", "link", "fsm", "store"},
+	"store/internal/hostcall":        {},
+	"store/internal/seam":            {"fsm", "store", "store/kv", "store/internal/hostcall"},
+	"store/internal/offsets":         {},
+	"store/internal/rowcheck":        {"link", "fsm", "store"},
+	"store/host":                     {"internal/lib/text", "store/internal/offsets", "store/host/internal/tasksync", "store/host/internal/hosterr", "store/host/internal/linkinfo", "store/host/internal/scheduler", "store/internal/limit", "store/internal/timing", "store/internal/topicid", "store/internal/seam", "store/internal/logcheck", "internal/sleep", "link", "validate", "fsm", "store", "store/kv", "store/internal/hostcall", "store/internal/linktask", jsonv2},
+	"store/host/hosttest":            {"internal/lib/text", "internal/sleep", "store/internal/hostcall", "link", "validate", "fsm", "store", "store/host", "store/kv", "store/memstore"},
+	"store/host/internal/scheduler":  {"store/internal/backoff", "store/internal/limit", "store/internal/timing"},
+	"store/host/internal/tasksync":   {"internal/sleep", "link", "validate", "fsm", "store", "store/kv", "store/host/internal/hosterr", "store/host/internal/linkinfo", "store/host/internal/scheduler", "store/internal/hostcall", "store/internal/limit", "store/internal/linktask", "store/internal/logcheck", "store/internal/timing"},
+	"store/host/internal/hosterr":    {"link", "store", "store/kv"},
+	"store/host/internal/linkinfo":   {"link", "fsm", "store"},
+	"store/internal/answerfault":     {},
+	"store/internal/backoff":         {},
+	"store/internal/limit":           {},
+	"store/internal/timing":          {},
+	"store/internal/topicid":         {},
+	"store/internal/kvuse":           {},
+	"store/internal/kvloop":          {"store/kv"},
+	"store/internal/roster":          {"store/internal/limit", "store/internal/backoff", "store/internal/timing", "internal/sleep", "store/internal/kvloop", "store/kv", jsonv2},
+	"store/kv":                       {},
+	"store/kv/kvtest":                {"internal/lib/uniform", "store/internal/kvuse", "store/kv", rapid},
+	"store/memstore":                 {"store/internal/leases", "store/kv", btree},
+	"store/dryrun":                   {"internal/linkctl/identity", "internal/linkctl/contract", "internal/lib/codes", "link", "link/mirror", "link/reader", "validate", "fsm", "internal/linkctl/evidence", "internal/lib/text"},
+	"internal/linkctl/evidence":      {"internal/lib/codes", "link", "validate"},
+	"store/doctor":                   {"internal/lib/text", "internal/linkctl/identity", "internal/linkctl/contract", "internal/lib/quote", "internal/lib/userinfo", "link", "link/mirror", "link/listing", "link/reader", "validate", "fsm"},
+	"store/resttest":                 {"store/internal/answerfault", "internal/lib/plain", "internal/lib/topicconfig", "link", "store", "store/clustertest", "store/trace"},
+	"store/cmd/linksim":              {"internal/lib/plain", "internal/lib/quote", "internal/lib/release", "link", "store", "store/clustertest", "store/resttest", "store/trace", "validate"},
+	// The world has no tests in it: the command's demo plays on it.
+	"store/clustertest": {"store/internal/seam", "store/internal/answerfault", "store/internal/spelling", "internal/lib/topicconfig", "link", "validate", "fsm", "store", "store/internal/linktask", "store/internal/logcheck", "store/kv", "store/memstore", jsonv2},
+	"store/runbook":     {"internal/lib/command", "link", "store", "store/clustertest"},
+	"store/trace":       {"internal/lib/topicconfig", "internal/lib/userinfo", "link", "fsm", "store"},
+	"store/servertest":  {"link", "validate", "fsm", "store", "store/clustertest", "store/internal/linktask", "store/trace", rapid},
+	"store/storetest":   {"link", "validate", "fsm", "store", "store/internal/history", "store/internal/kvloop", "store/kv", "store/kv/kvtest", "store/memstore", "store/clustertest", rapid, porcupine},
+	// Only tests import this one.
+	"store/host/internal/fakeplane": {"store", "store/host"},
+}
+
+// banned are the standard packages that production packages do without: no
+// tests, no transport, no processes, no chance, no tricks and no global logger.
+var banned = []string{
+	"testing", "testing/...", "net", "net/http", "net/http/...", "os/exec",
+	"math/rand", "math/rand/...", "unsafe", "log",
+}
+
+// server is the one command that listens and in which real time passes. It may import
+// transport.
+const server = "store/cmd/linksim"
+
+var transport = []string{"net", "net/http", "log"}
+
+// noOS is besides banned outside commands: reading files is the caller's.
+var noOS = []string{"os", "os/...", "io/ioutil", "syscall"}
+
+// clock are the functions of package time that look at it.
+var clock = []string{"Now", "Since", "Until", "Sleep", "After", "AfterFunc", "Tick", "NewTimer", "NewTicker"}
+
+func TestArrows(t *testing.T) { report(t, arrows(load(t), allowed)) }
+
+func TestOnlyTestsInjectFaults(t *testing.T) { report(t, faultsOutsideTests(load(t))) }
+
+func TestOneFileForLooplab(t *testing.T) { report(t, looplabFile(load(t))) }
+
+func TestOneFileForTheClock(t *testing.T) { report(t, clockFile(load(t))) }
+
+func arrows(tr *tree.Tree, allowed map[string][]string) (wrong []string) {
+	for p := range allowed {
+		if pkg := tr.Lookup(p); pkg == nil || len(pkg.Files) == 0 {
+			wrong = append(wrong, fmt.Sprintf("%s: in the table and not on disk", p))
+		}
+	}
+	for _, p := range tr.Packages {
+		may, ok := allowed[p.Path]
+		if len(p.Files) == 0 || !ok && p.Kind() == tree.Internal {
+			continue // an internal package that is in the table is held to it
+		}
+		if !ok {
+			wrong = append(wrong, fmt.Sprintf("%s: on disk and not in the table", p.Path))
+			continue
+		}
+		for _, f := range p.Files {
+			for _, imp := range imports(f) {
+				if why := forbidden(tr, p, may, imp.path); why != "" {
+					wrong = append(wrong, fmt.Sprintf("%s: imports %q: %s", f.Name, imp.path, why))
+				}
+			}
+		}
+	}
+	slices.Sort(wrong)
+	return wrong
+}
+
+// forbidden says why p must not import the path, or nothing.
+func forbidden(tr *tree.Tree, p *tree.Package, may []string, imported string) string {
+	first, _, _ := strings.Cut(imported, "/")
+	own, isOurs := strings.CutPrefix(imported, tree.Module+"/")
+	switch {
+	case isOurs:
+		if slices.Contains(may, own) {
+			return ""
+		}
+		target := tr.Lookup(own)
+		if slices.Contains(may, ours) && target != nil && target.Kind() == tree.Production {
+			return ""
+		}
+		return "not an arrow of the house"
+	case strings.Contains(first, "."):
+		if matches(may, imported) {
+			return ""
+		}
+		return "not a dependency of this package"
+	case p.Kind() == tree.Kit:
+		return ""
+	case p.Path == server && matches(transport, imported):
+		return ""
+	case matches(banned, imported):
+		return "banned in production"
+	case p.Kind() != tree.Command && matches(noOS, imported):
+		return "only commands touch the system"
+	}
+	return ""
+}
+
+func matches(patterns []string, imported string) bool {
+	return slices.ContainsFunc(patterns, func(p string) bool {
+		prefix, ok := strings.CutSuffix(p, "/...")
+		return p == imported || ok && (imported == prefix || strings.HasPrefix(imported, prefix+"/"))
+	})
+}
+
+// faultsOutsideTests checks that only tests import faultkv and fakeplane, also in packages that are not in the table.
+func faultsOutsideTests(tr *tree.Tree) (wrong []string) {
+	for _, p := range tr.Packages {
+		for _, f := range p.Files {
+			if slices.ContainsFunc(imports(f), func(i imported) bool { return i.path == tree.Module+"/internal/testutil/faultkv" }) {
+				wrong = append(wrong, f.Name+": imports faultkv, which is only for tests")
+			}
+			if slices.ContainsFunc(imports(f), func(i imported) bool { return i.path == tree.Module+"/store/host/internal/fakeplane" }) {
+				wrong = append(wrong, f.Name+": imports fakeplane, which is only for tests")
+			}
+		}
+	}
+	return wrong
+}
+
+// looplabFile checks that one file of fsm, and one only, knows looplab/fsm.
+func looplabFile(tr *tree.Tree) (wrong []string) {
+	pkg := tr.Lookup("fsm")
+	if pkg == nil {
+		return []string{"fsm: not on disk"}
+	}
+	var files []string
+	for _, f := range pkg.Files {
+		if slices.ContainsFunc(imports(f), func(i imported) bool { return i.path == looplab }) {
+			files = append(files, f.Name)
+		}
+	}
+	if len(files) != 1 {
+		return []string{fmt.Sprintf("%s is imported by %q, want one file", looplab, files)}
+	}
+	if base := path.Base(files[0]); base != "machine.go" && base != "looplab.go" {
+		return []string{fmt.Sprintf("%s: imports %s, which belongs in machine.go or looplab.go", files[0], looplab)}
+	}
+	return nil
+}
+
+// clockFile checks that production looks at the clock in one file of store only.
+func clockFile(tr *tree.Tree) (wrong []string) {
+	var inStore []string
+	for _, p := range tr.Packages {
+		if p.Kind() == tree.Internal || p.Kind() == tree.Kit || p.Path == server || p.Path == "store/host" { // it schedules work
+			continue
+		}
+		for _, f := range p.Files {
+			uses := selectors(f, "time", clock)
+			switch {
+			case len(uses) == 0:
+			case p.Path == "store":
+				inStore = append(inStore, f.Name)
+			default:
+				for _, u := range uses {
+					wrong = append(wrong, fmt.Sprintf("%s:%d: time.%s: time is an argument", f.Name, tr.Line(u.Pos()), u.Sel.Name))
+				}
+			}
+		}
+	}
+	if len(inStore) > 1 {
+		wrong = append(wrong, fmt.Sprintf("store: the clock is looked at in %q, want one file", inStore))
+	}
+	return wrong
+}
+
+// imported is one import: its path and the name it has in the file.
+type imported struct{ path, name string }
+
+func imports(f *tree.File) (list []imported) {
+	for _, spec := range f.AST.Imports {
+		p, err := strconv.Unquote(spec.Path.Value)
+		if err != nil {
+			continue // does not parse as Go
+		}
+		name := strings.TrimPrefix(path.Base(p), "go-") // go-multierror
+		if spec.Name != nil {
+			name = spec.Name.Name
+		}
+		list = append(list, imported{p, name})
+	}
+	return list
+}

@@ -1,0 +1,193 @@
+package docgen
+
+import (
+	"go/ast"
+	"os"
+	"path"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/check/tree"
+	"github.com/clusterlink-go/clusterlink/internal/testgc"
+	"github.com/clusterlink-go/clusterlink/internal/testutil/golden"
+	"github.com/clusterlink-go/clusterlink/store/doctor"
+)
+
+func init() { testgc.Relax() }
+
+// blocks are the generated parts: file, name between the marks, and what belongs
+// there. A block that renders empty must not be in the file.
+var blocks = []struct {
+	file, block string
+	render      func(t *testing.T, tr *tree.Tree) string
+}{
+	{"README.md", "validate", readmeExample("validate")},
+	{"README.md", "lifecycle", readmeExample("lifecycle")},
+	{"README.md", "property", readmeExample("property")},
+	{"store/README.md", "server", func(_ *testing.T, tr *tree.Tree) string { return example(tr, "store/example_http_test.go", "serveAPI") }},
+	{"store/README.md", "outage", outage},
+	{"store/README.md", "faults", testedBody("store/resttest/example_test.go", "TestExampleOfFaults")},
+	{"internal/docs/SERVER.md", "types", declarations("server/memlog/topic.go", "Topic", "Partition")},
+	{"internal/docs/SERVER.md", "describe", declarations("server/memlog/log.go", "Describe")},
+	{"internal/docs/SERVER.md", "entries", declarations("server/memlog/log.go", "Read", "Append")},
+	{"internal/docs/SERVER.md", "broker", declarations("server/broker.go", "broker", "newBrokers", "use")},
+	{"internal/docs/SERVER.md", "changes", declarations("server/broker.go", "create", "produce", "delete", "clean")},
+	{"internal/docs/SERVER.md", "dial", declarations("server/broker.go", "connect", "Dial")},
+	{"internal/docs/SERVER.md", "tasks", declarations("server/tasks.go", "GroupActive", "Tasks")},
+	{"internal/docs/SERVER.md", "start", declarations("server/main.go", "start")},
+	{"internal/docs/SERVER.md", "health", declarations("server/health_test.go", "serveHealth")},
+	{"internal/docs/SERVER.md", "adapter", declarations("server/hosttest_test.go", "checked", "LinkConfigs", "CreateTopic", "DeleteRecords", "Compact")},
+	{"internal/docs/SERVER.md", "hosttest", exampleBody("server/hosttest_test.go", "TestDataPlane")},
+	{"internal/docs/KAFKA.md", "server", declarations("migration/server.go", "newServer", "Dial")},
+	{"internal/docs/KAFKA.md", "tasks", declarations("migration/tasks.go", "Tasks")},
+	{"internal/docs/TASKS.md", "late", declarations("server/tasks.go", "alterConfigs")},
+	{"internal/docs/TASKS.md", "rights", rights},
+	{"internal/docs/dev/PACKAGES.md", "public", packages},
+	{"internal/docs/dev/PACKAGES.md", "packages", internalPackages},
+	{"internal/docs/dev/PACKAGES.md", "dependencies", dependencies},
+	{"internal/docs/USING.md", "rows", ofControlPlane("controlplane.go", "Cluster", "Table", "LinkRow", "TopicRow")},
+	{"internal/docs/USING.md", "link", ofControlPlane("controlplane.go", "CreateLink", "config")},
+	{"internal/docs/USING.md", "fire", ofControlPlane("controlplane.go", "State", "Fire")},
+	{"internal/docs/USING.md", "mirror", ofControlPlane("controlplane.go", "CreateMirror", "Request", "View")},
+	{"internal/docs/USING.md", "planes", ofControlPlane("controlplane.go", "Brokers", "Peer")},
+	{"internal/docs/USING.md", "work", ofControlPlane("controlplane.go", "Work")},
+	{"internal/docs/USING.md", "duties", ofControlPlane("controlplane.go", "do")},
+	{"internal/docs/USING.md", "kit", ofControlPlane("kit_test.go", "TestFollowsTheTables")},
+	{"internal/docs/USING.md", "histories", ofControlPlane("history_test.go", "TestHistories", "FuzzHistories")},
+	{"internal/docs/USING.md", "bodies", ofControlPlane("kit_test.go", "accepts")},
+	{"internal/docs/USING.md", "extend", exampleBody("readme/extend_test.go", "Example_extend")},
+	{"internal/docs/LIFECYCLE.md", "mirroring", exampleBody("readme/life_test.go", "mirror")},
+	{"internal/docs/LIFECYCLE.md", "reversal", exampleBody("readme/life_test.go", "reverse")},
+	{"internal/docs/LIFECYCLE.md", "failover", exampleBody("readme/life_test.go", "failOver")},
+	{"internal/docs/LIFECYCLE.md", "restore", exampleBody("readme/life_test.go", "restore")},
+	{"internal/docs/LIFECYCLE.md", "link", func(*testing.T, *tree.Tree) string { return mermaid(fsm.Link()) }},
+	{"internal/docs/LIFECYCLE.md", "mirror", func(*testing.T, *tree.Tree) string { return mermaid(fsm.Mirror()) }},
+	{"internal/docs/RECOVERY.md", "back-up", backupCode("func backUp")},
+	{"internal/docs/RECOVERY.md", "keyring", backupCode("// keyFiles")},
+	{"internal/docs/RECOVERY.md", "load", backupCode("func load")},
+}
+
+func TestBlocksAreFresh(t *testing.T) {
+	root, err := tree.Root()
+	if err != nil {
+		t.Fatal(err)
+	}
+	tr, err := loadModule(root)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, b := range blocks {
+		t.Run(b.file+"/"+b.block, func(t *testing.T) {
+			want := b.render(t, tr)
+			switch {
+			case want != "":
+				golden.Block(t, b.file, b.block, want)
+			case golden.HasBlock(t, b.file, b.block):
+				t.Errorf("%s: block %q has nothing to be rendered from", b.file, b.block)
+			}
+		})
+	}
+}
+
+// ofControlPlane renders declarations of the example that internal/docs/USING.md explains.
+func ofControlPlane(file string, names ...string) func(*testing.T, *tree.Tree) string {
+	return declarations("controlplane/"+file, names...)
+}
+
+// rights is the table of the rights that a link needs.
+func rights(*testing.T, *tree.Tree) string {
+	table := "| right | for | what Kafka hides without it, with no error |\n|---|---|---|\n"
+	for _, r := range doctor.Rights() {
+		table += "| " + r.Operation + " on " + r.ResourceType + " | " + r.For + " | " + r.Without + " |\n"
+	}
+	return table
+}
+
+// mermaid is the drawing of a machine as Markdown shows it, with a legend.
+func mermaid(t *fsm.Table) string {
+	return "```mermaid\n" + t.Mermaid() + "```\n\n(o): observed on a real server. (i): inferred by this project. Transitions without a mark are documented.\n"
+}
+
+// readmeExample returns a file of internal/examples/readme as a user would save it: an example is a program.
+func readmeExample(name string) func(*testing.T, *tree.Tree) string {
+	return func(t *testing.T, tr *tree.Tree) string {
+		t.Helper()
+		text, err := os.ReadFile(filepath.Join(tr.Root, "internal", "examples", "readme", name+"_test.go"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		asProgram := strings.NewReplacer("package readme_test", "package main", "func Example_"+name, "func main")
+		return "```go\n" + asProgram.Replace(string(text)) + "```\n"
+	}
+}
+
+// outage is the test of a user that store/README.md shows. It is in a module of its own, as a
+// user's is.
+func outage(t *testing.T, tr *tree.Tree) string {
+	t.Helper()
+	users, err := loadModule(filepath.Join(tr.Root, "internal", "e2e"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return example(users, "outage_test.go", "TestOutage")
+}
+
+// example is the body of a function as a Go block, or nothing if there is none.
+func example(tr *tree.Tree, file, name string) string {
+	p := tr.Lookup(path.Dir(file))
+	if p == nil {
+		return ""
+	}
+	for _, f := range p.Tests {
+		if f.Name != file {
+			continue
+		}
+		for _, decl := range f.AST.Decls {
+			if fn, ok := decl.(*ast.FuncDecl); ok && fn.Recv == nil && fn.Name.Name == name {
+				from, to := tr.Fset.Position(fn.Body.Lbrace).Offset, tr.Fset.Position(fn.Body.Rbrace).Offset
+				return "```go\n" + body(string(f.Src[from+1:to])) + "```\n"
+			}
+		}
+	}
+	return ""
+}
+
+// testedBody returns the renderer of an [example] in the root module.
+func testedBody(file, name string) func(*testing.T, *tree.Tree) string {
+	return func(_ *testing.T, tr *tree.Tree) string { return example(tr, file, name) }
+}
+
+// exampleBody returns the renderer of an [example] in the module internal/examples.
+func exampleBody(file, name string) func(*testing.T, *tree.Tree) string {
+	return func(t *testing.T, tr *tree.Tree) string {
+		t.Helper()
+		examples, err := loadModule(filepath.Join(tr.Root, "internal", "examples"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		return example(examples, file, name)
+	}
+}
+
+// body takes one tab from each line, and the expected output away.
+func body(src string) string {
+	var b strings.Builder
+	for line := range strings.Lines(strings.Trim(src, "\n")) {
+		line = strings.TrimPrefix(strings.TrimRight(line, "\n"), "\t")
+		if strings.HasPrefix(strings.ToLower(line), "// output:") || strings.HasPrefix(strings.ToLower(line), "// unordered output:") {
+			break
+		}
+		b.WriteString(line + "\n")
+	}
+	return strings.TrimRight(b.String(), "\n") + "\n"
+}
+
+func TestBody(t *testing.T) {
+	const src = "\n\tx := 1\n\tif x > 0 {\n\t\tprint(x)\n\t}\n\n\t// Output:\n\t// 1\n"
+	const want = "x := 1\nif x > 0 {\n\tprint(x)\n}\n"
+	if got := body(src); got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}

@@ -1,0 +1,92 @@
+package docgen
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/testutil/golden"
+	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/link/mirror"
+	"github.com/clusterlink-go/clusterlink/validate"
+)
+
+// references are the files that are rendered as a whole from the tables.
+var references = []struct {
+	file   string
+	render func(*testing.T) string
+}{
+	{"link/CONFIG.md", func(*testing.T) string { return wrapProse(link.KeysMarkdown()) }},
+	{"link/create-request.schema.json", func(*testing.T) string { return string(link.CreateRequestSchema()) }},
+	{"link/mirror/CONFIG.md", mirrorKeys},
+	{"fsm/STATES.md", states},
+	{"validate/RULES.md", rules},
+}
+
+func TestReferencesAreFresh(t *testing.T) {
+	for _, r := range references {
+		t.Run(r.file, func(t *testing.T) { golden.File(t, r.file, r.render(t)) })
+	}
+}
+
+const statesIntroduction = `# States, events and verdicts
+
+Each state has a table with the outcomes of every event. They are tried in order: the first one whose guard holds
+decides. In a guard, ! means "not". The verdict accepts the event, rejects it, or lets it have no effect (noop).
+[SOURCES.md](SOURCES.md) explains the confidence, has the fact that the column "row" names, and lists the documents
+in the column "source".
+`
+
+// states is the reference of the machines: every state × event.
+func states(*testing.T) string {
+	var b strings.Builder
+	b.WriteString(statesIntroduction)
+	for _, t := range []*fsm.Table{fsm.Link(), fsm.Task(), fsm.Mirror()} {
+		fmt.Fprintf(&b, "\n## %s\n\n%s\n%s", t.Name(), mermaid(t), t.Markdown())
+	}
+	b.WriteString("\n# Cluster mirrors of Apache Kafka\n\nThe partitions and topics of a mirror, " + mirror.EarlyAccess + ".\n")
+	for _, t := range []*fsm.Table{fsm.KafkaPartition(), fsm.KafkaTopic()} {
+		fmt.Fprintf(&b, "\n## %s\n\n%s\n%s", t.Name(), mermaid(t), t.Markdown())
+	}
+	return wrapProse(b.String())
+}
+
+// mirrorKeys is the reference of the settings of Apache Kafka's cluster mirrors.
+func mirrorKeys(*testing.T) string {
+	var b strings.Builder
+	b.WriteString("# Settings of Apache Kafka's cluster mirrors\n\n" + mirror.EarlyAccess + ".\nKTRUNK is Apache's repository, KPROTO the prototype of the authors; see [SOURCES.md](../../fsm/SOURCES.md).\n")
+	category := link.Category("")
+	for _, k := range mirror.Keys() {
+		if k.Category != category {
+			category = k.Category
+			fmt.Fprintf(&b, "\n## %s\n\n| setting | type | default | takes | what it does | confidence | source |\n|---|---|---|---|---|---|---|\n", category)
+		}
+		fmt.Fprintf(&b, "| `%s` | %s | %s | %s | %s | %s | %s |\n", k.Name, k.Type, cell(k.DefaultText()), cell(k.Takes()), cell(k.Doc), k.Confidence, k.Source)
+	}
+	return wrapProse(b.String())
+}
+
+// rules is the reference of the rules: what each finds, why, and the cure.
+func rules(t *testing.T) string {
+	var b strings.Builder
+	all := validate.Rules()
+	fmt.Fprintf(&b, "# Rules\n\n%d rules. An *error* is something that the service, or Apache Kafka's own parser, rejects. A *warning* is\n"+
+		"something that it accepts, but that will probably cause trouble. An *info* is a remark. Each rule has an example that\n"+
+		"breaks it. [SOURCES.md](../fsm/SOURCES.md) explains the confidence, and lists the documents that are cited.\n\n| code | severity | what is wrong | confidence |\n|---|---|---|---|\n", len(all))
+	for _, r := range all {
+		fmt.Fprintf(&b, "| [`%s`](#%s) | %s | %s | %s |\n", r.Code, r.Code, r.Severity, cell(r.Title), r.Confidence)
+	}
+	for _, r := range all {
+		cure := r.Cure
+		if cure == "" {
+			cure = "nothing to do."
+		}
+		fmt.Fprintf(&b, "\n## %s\n\n**%s.** %s\n\n%s\n\n%s\nCure: %s\n\nConfidence: %s. Source: %s.\n",
+			r.Code, r.Severity, r.Title, r.Why, exampleOf(t, &r), cure, r.Confidence, r.Source)
+	}
+	return wrapProse(b.String())
+}
+
+// cell makes a text fit for a cell of a Markdown table.
+func cell(s string) string { return strings.ReplaceAll(s, "|", `\|`) }

@@ -1,0 +1,63 @@
+package oncall
+
+import (
+	"os"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/clusterlink-go/clusterlink/link"
+)
+
+// rehearsal has the indented commands of the outage guide.
+type rehearsal struct{ server, begin, heal, diverge, cure string }
+
+func readRehearsal(t *testing.T) rehearsal {
+	t.Helper()
+	manual, err := os.ReadFile("../../docs/OUTAGE.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	blocks := regexp.MustCompile(`\n(?:\n {4}.*)+`).FindAllString(string(manual), -1)
+	if len(blocks) != 5 {
+		t.Fatalf("the manual has %d indented blocks, want 5", len(blocks))
+	}
+	return rehearsal{blocks[0], blocks[1] + "\n", blocks[2] + "\n", blocks[3] + "\n", blocks[4] + "\n"}
+}
+
+// The guide runs word for word in one shell, except for the port.
+func TestRehearsal(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs the whole guide")
+	}
+	r := readRehearsal(t)
+	failover, count, failback := documented(t)
+	tolerant := strings.NewReplacer("set -e", "set +e")
+	for name, c := range map[string]struct {
+		failback string
+		said     []string
+	}{
+		"healthy topics": {count + failback, []string{`"messages_truncated": 4`}},
+		"a diverged topic": {
+			r.diverge + tolerant.Replace(count+failback) + "[ $? = 1 ] || exit 1\nset -e\n" + r.cure + count + failback,
+			[]string{"rejected: orders: ", "the logs have diverged", "left out: link dr, topic orders", "hint: Save the records"},
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			p := startWith(t, west, strings.Fields(r.server)[1:]...)
+			script := "set -e\n" + r.begin + failover + r.heal + c.failback + "control settle"
+			stdout, stderr, code := p.sh(strings.ReplaceAll(script, "http://127.0.0.1:8090", p.url), "NO_PROXY=127.0.0.1", "no_proxy=127.0.0.1")
+			for _, want := range c.said {
+				if code != 0 || !strings.Contains(stdout+stderr, want) {
+					t.Fatalf("exit code %d, want 0 and %q in\n%s", code, want, stderr)
+				}
+			}
+			t.Log(stderr)
+
+			for _, topic := range []string{"orders", "users"} {
+				p.is(west, "dr", topic, link.MirrorActive, 100)
+				p.is(east, "dr", topic, link.MirrorStopped, 100)
+			}
+		})
+	}
+}
