@@ -11,8 +11,8 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store/internal/hostcall"
-	"github.com/clusterlink-go/clusterlink/store/internal/kvloop"
-	"github.com/clusterlink-go/clusterlink/store/internal/limit"
+	"github.com/clusterlink-go/clusterlink/store/internal/kvutil"
+	"github.com/clusterlink-go/clusterlink/store/internal/pacing"
 	"github.com/clusterlink-go/clusterlink/store/internal/roster"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
@@ -42,12 +42,12 @@ type Cluster struct {
 	tenures   checkedTenures
 	creations creations
 	fences    fenceWaiters
-	newFences limit.Semaphore // has a place for each fence that a request of a peer is storing
-	working   atomic.Bool     // an iteration of Work runs
+	newFences pacing.Semaphore // has a place for each fence that a request of a peer is storing
+	working   atomic.Bool      // an iteration of Work runs
 	// hasTopicIDs is set once Topics has reported an id.
 	hasTopicIDs atomic.Bool
 	// peerWarnings are counted by link, restoreWarnings by message.
-	peerWarnings, restoreWarnings limit.Warnings
+	peerWarnings, restoreWarnings pacing.Warnings
 	sharedConfirmation            lastConfirmation
 	// unreadFences has the restoreID of each fence that this process has reported without the ends of its log.
 	unreadFences sync.Map
@@ -91,7 +91,7 @@ func New(clusterID string, b kv.Backend, opts *Options) (*Cluster, error) {
 	c.backend = &budgeted{observed: c.exempt}
 	c.reads = newSharedReads(c.backend)
 	c.writes = newWriteQueues(c)
-	c.newFences = limit.NewSemaphore(maxNewFences(c.opts.MaxBatch))
+	c.newFences = pacing.NewSemaphore(maxNewFences(c.opts.MaxBatch))
 	c.roster = roster.New(roster.Config{Backend: c.exempt, Leases: kv.Leases(b), Key: c.rosterKey, Host: c.opts.Host, Warn: c.warnOfHost})
 	if c.opts.Keyring != nil {
 		c.sealer = &sealer{keys: c.opts.Keyring}
@@ -120,7 +120,7 @@ func (c *Cluster) ClusterID(ctx context.Context) (string, error) { return c.id, 
 
 // retry calls try, which reads everything again, while it returns ErrConflict.
 func retry(ctx context.Context, try func() error) error {
-	return kvloop.Retry(ctx, lostRace, try)
+	return kvutil.Retry(ctx, lostRace, try)
 }
 
 // lostRace reports whether err is a conflict that another attempt may not meet.

@@ -12,7 +12,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store/internal/hostcall"
 	"github.com/clusterlink-go/clusterlink/store/internal/linktask"
-	"github.com/clusterlink-go/clusterlink/store/internal/topicid"
+	"github.com/clusterlink-go/clusterlink/store/internal/topics"
 	"github.com/clusterlink-go/clusterlink/validate"
 )
 
@@ -213,12 +213,12 @@ func (c *Cluster) reportDeletion(ctx context.Context, id link.ID, topic, topicID
 	}
 
 	err := c.onTopic(ctx, c.byLinkID(id, topic), fsm.MirrorEvent{Name: fsm.EventDeleteTopic}, nil, func(a *topicChange) error {
-		if !topicid.Matches(a.before.TopicID, topicID) {
+		if !topics.IDMatches(a.before.TopicID, topicID) {
 			return nil
 		}
 		if c.opts.Host != "" {
 			info, err := c.localTopic(ctx, topic)
-			if err != nil || info.Exists && topicid.Matches(info.ID, a.before.TopicID) {
+			if err != nil || info.Exists && topics.IDMatches(info.ID, a.before.TopicID) {
 				return err
 			}
 		}

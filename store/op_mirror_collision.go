@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/clusterlink-go/clusterlink/link"
-	"github.com/clusterlink-go/clusterlink/store/internal/spelling"
+	"github.com/clusterlink-go/clusterlink/store/internal/topics"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
 
@@ -41,7 +41,7 @@ func (c *Cluster) checkNoCollidingTopic(ctx context.Context, a *topicChange) err
 // collidingMirror returns a mirror topic that collides with that of a, empty if there is none. It adds the conditions
 // to a that fail the commit if one is created meanwhile.
 func (c *Cluster) collidingMirror(ctx context.Context, a *topicChange) (string, error) {
-	others, err := spelling.Others(a.after.Topic, maxSpellings, func(prefix string) (bool, error) {
+	others, err := topics.OtherSpellings(a.after.Topic, maxSpellings, func(prefix string) (bool, error) {
 		from := c.key(keyOwner, prefix)
 		page, err := c.backend.Scan(ctx, kv.Range{From: from, To: kv.PrefixEnd(from), Limit: 1})
 		return len(page.Records) > 0 || isLikelySpelling(a.after.Topic, prefix), err
@@ -80,7 +80,7 @@ func (c *Cluster) collidingLocalTopic(ctx context.Context, topic string) (string
 		return finder.CollidingTopic(context.WithValue(ctx, withinTopics{}, true), topic)
 	}
 
-	others, err := spelling.Others(topic, maxSpellings, func(prefix string) (bool, error) { return isLikelySpelling(topic, prefix), nil })
+	others, err := topics.OtherSpellings(topic, maxSpellings, func(prefix string) (bool, error) { return isLikelySpelling(topic, prefix), nil })
 	if err != nil {
 		return "", err
 	}

@@ -11,8 +11,8 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
-	"github.com/clusterlink-go/clusterlink/store/internal/kvloop"
-	"github.com/clusterlink-go/clusterlink/store/internal/limit"
+	"github.com/clusterlink-go/clusterlink/store/internal/kvutil"
+	"github.com/clusterlink-go/clusterlink/store/internal/pacing"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 	"github.com/clusterlink-go/clusterlink/validate"
 )
@@ -245,7 +245,7 @@ func (r *verbRequest) alter(ctx context.Context, topics []string) []topicVerb {
 		}
 	}
 
-	for n := 0; n < kvloop.Attempts && len(open) > 0; n++ {
+	for n := 0; n < kvutil.Attempts && len(open) > 0; n++ {
 		r.attempt(ctx, open)
 		open = slices.DeleteFunc(open, func(v *topicVerb) bool { return !lostRace(v.err) })
 		r.linkOutdated = r.linkOutdated || len(open) > 0
@@ -266,7 +266,7 @@ func (r *verbRequest) attempt(ctx context.Context, verbs []*topicVerb) {
 	}
 
 	if r.asksPeer() {
-		limit.Concurrently(verbs, r.begin) // for an ordinary topic, it asks the store and the host
+		pacing.Concurrently(verbs, r.begin) // for an ordinary topic, it asks the store and the host
 		r.addPeerFacts(ctx, verbs)
 	} else {
 		for _, v := range verbs {
@@ -314,7 +314,7 @@ func (r *verbRequest) attempt(ctx context.Context, verbs []*topicVerb) {
 	}
 
 	if r.verb == link.TruncateAndRestore && r.asksPeer() {
-		limit.Concurrently(verbs, func(v *topicVerb) {
+		pacing.Concurrently(verbs, func(v *topicVerb) {
 			if v.err == nil {
 				v.result.Truncated = r.c.truncation(v.ctx, v.topic, &v.peer)
 			}

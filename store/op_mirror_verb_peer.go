@@ -12,7 +12,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/internal/lib/codes"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store/internal/hostcall"
-	"github.com/clusterlink-go/clusterlink/store/internal/limit"
+	"github.com/clusterlink-go/clusterlink/store/internal/pacing"
 )
 
 // asksPeer reports whether the answer to a request can depend on the other cluster.
@@ -50,7 +50,7 @@ func (r *verbRequest) addPeerFacts(ctx context.Context, verbs []*topicVerb) {
 	}
 
 	r.askPeer(ctx, open)
-	limit.Concurrently(open, func(v *topicVerb) { v.err = r.observePeer(v) })
+	pacing.Concurrently(open, func(v *topicVerb) { v.err = r.observePeer(v) })
 
 	for _, v := range open {
 		if v.peer.LinkID != r.link.ID { // the other half may be gone

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/store/internal/hostcall"
-	"github.com/clusterlink-go/clusterlink/store/internal/limit"
+	"github.com/clusterlink-go/clusterlink/store/internal/pacing"
 )
 
 // firstWave is the number of concurrent calls with which a request begins.
@@ -56,7 +56,7 @@ func (w *waves) runAll(ctx context.Context, verbs []*topicVerb, ask func(*topicV
 // run makes one wave, and sets the width of the next. It returns the topics without an answer.
 func (w *waves) run(wave []*topicVerb, ask func(*topicVerb)) (failed []*topicVerb) {
 	began := realNow()
-	limit.Concurrently(wave, ask)
+	pacing.Concurrently(wave, ask)
 	took := max(realNow().Sub(began), time.Microsecond)
 
 	for _, v := range wave {

@@ -8,7 +8,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
-	"github.com/clusterlink-go/clusterlink/store/internal/topicid"
+	"github.com/clusterlink-go/clusterlink/store/internal/topics"
 )
 
 // This file decides whether an answer is one of the cluster that a link expects.
@@ -60,7 +60,7 @@ func (p *peerOfLink) confirmTopic(ctx context.Context, m *mirrorRecord, t *PeerT
 	fetches := fsm.Fetching(m.State.Status)
 	mayShare := isOfLink && !fetches && m.State.Status != link.MirrorPendingMirror // a creation or a restore
 	switch {
-	case isOfLink && fetches && !topicid.Differ(t.ID, m.SourceID):
+	case isOfLink && fetches && !topics.IDsDiffer(t.ID, m.SourceID):
 		return nil
 	case mayShare && p.c.sharedConfirmation.isRecent(p.id):
 		return nil

@@ -8,7 +8,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
-	"github.com/clusterlink-go/clusterlink/store/internal/timing"
+	"github.com/clusterlink-go/clusterlink/store/internal/pacing"
 )
 
 // maxNewFences returns how many fences are being stored at a time: enough for the batches that can be under way.
@@ -19,7 +19,7 @@ func maxNewFences(maxBatch int) int {
 
 // takeTurnToFence reports whether a fence may be stored now. The caller must then release its place in newFences.
 func (c *Cluster) takeTurnToFence(ctx context.Context) bool {
-	ctx, cancel := withPatience(ctx, timing.TurnPatience)
+	ctx, cancel := withPatience(ctx, pacing.TurnPatience)
 	defer cancel()
 	return c.newFences.Acquire(ctx) == nil
 }
@@ -69,7 +69,7 @@ func isFencing(s *fsm.MirrorState) bool { return s.Status == link.MirrorPendingM
 
 // wait reports whether the fence was reported in time.
 func (w *fenceWaiter) wait(ctx context.Context) bool {
-	ctx, cancel := withPatience(ctx, timing.FencePatience)
+	ctx, cancel := withPatience(ctx, pacing.FencePatience)
 	defer cancel()
 
 	select {

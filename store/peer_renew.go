@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
-	"github.com/clusterlink-go/clusterlink/store/internal/topicid"
+	"github.com/clusterlink-go/clusterlink/store/internal/topics"
 )
 
 // renewAttempt gives a reverse the next number if the peer has released its fence, and reports whether it did.
@@ -52,5 +52,5 @@ func (c *Cluster) adoptSequence(ctx context.Context, linkName, topic string, seq
 
 // isOrdinarySourceOf reports whether t is the topic that m mirrors, and belongs to no link.
 func (t *PeerTopic) isOrdinarySourceOf(m *mirrorRecord) bool {
-	return t.Status == fsm.Regular && !t.OtherLink && !topicid.Differ(t.ID, m.SourceID)
+	return t.Status == fsm.Regular && !t.OtherLink && !topics.IDsDiffer(t.ID, m.SourceID)
 }

@@ -8,8 +8,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/internal/lib/codes"
 	"github.com/clusterlink-go/clusterlink/link"
-	"github.com/clusterlink-go/clusterlink/store/internal/offsets"
-	"github.com/clusterlink-go/clusterlink/store/internal/topicid"
+	"github.com/clusterlink-go/clusterlink/store/internal/topics"
 )
 
 // sourceOfDeleted is the [PeerTopic].SourceID of a STOPPED topic whose log is missing or another one. It keeps older
@@ -21,7 +20,7 @@ const sourceOfDeleted = "stopped-topic-was-deleted"
 // export of a cluster with ids can be loaded into one without.
 func (c *Cluster) wasMirrored(local *TopicInfo, stopped *PeerTopic) bool {
 	switch {
-	case topicid.Matches(local.ID, stopped.SourceID):
+	case topics.IDMatches(local.ID, stopped.SourceID):
 		return true
 	case stopped.SourceID == sourceOfDeleted:
 		return false
@@ -94,7 +93,7 @@ func (t *PeerTopic) lowerUnsafeCuts(stops []int64, local *TopicInfo) (_ []int64,
 	cuts := slices.Clone(stops)
 	compacted := local.Compacted || local.WasCompacted || t.Compacted
 	for p, cut := range stops {
-		start, peerStart := offsets.At(local.StartOffsets, p), offsets.At(t.StartOffsets, p)
+		start, peerStart := topics.OffsetAt(local.StartOffsets, p), topics.OffsetAt(t.StartOffsets, p)
 		hasAllBefore := start == 0 || start != UnknownOffset && start <= peerStart
 		if cut == 0 || hasAllBefore && start < cut && !compacted {
 			continue
@@ -129,8 +128,8 @@ func (c *Cluster) truncation(ctx context.Context, topic string, peer *PeerTopic)
 	cuts := make([]link.PartitionTruncation, len(local.EndOffsets))
 	for i, end := range local.EndOffsets {
 		to := min(end, limits[i])
-		first := min(end, offsets.At(local.StartOffsets, i))
-		if offsets.At(peer.StartOffsets, i) <= to { // otherwise the copying begins beyond the cut, which removes the rest too
+		first := min(end, topics.OffsetAt(local.StartOffsets, i))
+		if topics.OffsetAt(peer.StartOffsets, i) <= to { // otherwise the copying begins beyond the cut, which removes the rest too
 			first = max(first, to)
 		}
 		cuts[i] = link.PartitionTruncation{PartitionID: i, OffsetTruncatedTo: to, MessagesTruncated: end - first}

@@ -8,7 +8,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/internal/lib/text"
 	"github.com/clusterlink-go/clusterlink/link"
-	"github.com/clusterlink-go/clusterlink/store/internal/offsets"
+	"github.com/clusterlink-go/clusterlink/store/internal/topics"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
 
@@ -59,7 +59,7 @@ func (d divergence) Error() string { return text.Diverged + ": " + string(d) }
 // A local log that only ends earlier has none: it gets the rest from the peer.
 func (c *Cluster) checkBelowStops(ctx context.Context, topic string, local *TopicInfo, peer *PeerTopic) error {
 	kept := keptEnds(local, peer.StopOffsets)
-	for p := range offsets.Beyond(kept, peer.EndOffsets) {
+	for p := range topics.Beyond(kept, peer.EndOffsets) {
 		return divergence(fmt.Sprintf("partition %d of the other cluster has lost the offsets %d to %d, which this one has", p, peer.EndOffsets[p], kept[p]-1))
 	}
 
@@ -95,7 +95,7 @@ func keptEnds(local *TopicInfo, stops []int64) []int64 {
 	}
 	kept := slices.Clone(local.EndOffsets)
 	for p := range kept {
-		kept[p] = min(kept[p], offsets.At(stops, p))
+		kept[p] = min(kept[p], topics.OffsetAt(stops, p))
 	}
 	return kept
 }

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/clusterlink-go/clusterlink/link"
-	"github.com/clusterlink-go/clusterlink/store/internal/offsets"
+	"github.com/clusterlink-go/clusterlink/store/internal/topics"
 )
 
 // An older program knows only the text of a loss. While that is set, it skips further holes and gaps without a trace, so
@@ -17,7 +17,7 @@ func withTripwire(m *Mirror) []int64 {
 	if !m.Copy.Losses.isOpen() || len(m.Copy.FirstOffsets) == 0 {
 		return m.Copy.FirstOffsets
 	}
-	return append(offsets.Padded(m.Copy.FirstOffsets, m.Partitions), UnknownOffset)
+	return append(topics.Padded(m.Copy.FirstOffsets, m.Partitions), UnknownOffset)
 }
 
 // removeTripwire takes the numbers of the first offsets without and with the tripwire. If an older program has

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/clusterlink-go/clusterlink/link"
-	"github.com/clusterlink-go/clusterlink/store/internal/kvloop"
+	"github.com/clusterlink-go/clusterlink/store/internal/kvutil"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
 
@@ -43,7 +43,7 @@ func (c *Cluster) scanFrom(ctx context.Context, prefix, from string, some int) i
 // pages yields the pages of a range, the first with the given length, later ones with
 // up to most records.
 func (c *Cluster) pages(ctx context.Context, r kv.Range, most int) iter.Seq2[kv.Page, error] {
-	return kvloop.Pages(ctx, c.backend, r, most)
+	return kvutil.Pages(ctx, c.backend, r, most)
 }
 
 // pageSize returns how many records to read at once if the caller probably needs some records.

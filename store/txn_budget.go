@@ -4,15 +4,15 @@ import (
 	"context"
 	"sync/atomic"
 
-	"github.com/clusterlink-go/clusterlink/store/internal/kvuse"
-	"github.com/clusterlink-go/clusterlink/store/internal/limit"
+	"github.com/clusterlink-go/clusterlink/store/internal/kvutil"
+	"github.com/clusterlink-go/clusterlink/store/internal/pacing"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
 
 // These are the budgets of a backend whose requests are slow, a [kv.BatchGetter], and of any other.
 const (
 	slowBudget  = 4 * maxFlights
-	quickBudget = kvuse.MostCalls
+	quickBudget = kvutil.MostCalls
 )
 
 // budgeted is a backend with a limit on the calls that run at one time. A backend has few connections and
@@ -21,7 +21,7 @@ const (
 type budgeted struct {
 	observed
 	// running has a place for each call.
-	running atomic.Pointer[limit.Semaphore]
+	running atomic.Pointer[pacing.Semaphore]
 }
 
 // budgetOf returns how many calls a backend gets at a time.
@@ -34,7 +34,7 @@ func budgetOf(b kv.Backend) int {
 
 // enforce limits the calls from now on.
 func (b *budgeted) enforce() {
-	b.running.CompareAndSwap(nil, new(limit.NewSemaphore(budgetOf(b.Backend))))
+	b.running.CompareAndSwap(nil, new(pacing.NewSemaphore(budgetOf(b.Backend))))
 }
 
 // withinBudget makes a call when it is its turn.

@@ -10,7 +10,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/internal/sleep"
-	"github.com/clusterlink-go/clusterlink/store/internal/timing"
+	"github.com/clusterlink-go/clusterlink/store/internal/pacing"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
 
@@ -164,7 +164,7 @@ func (c *Cluster) outlasting(ctx context.Context) (_ context.Context, release fu
 
 	lasting, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	stop := context.AfterFunc(ctx, func() {
-		sleep.For(lasting, timing.OutcomePatience)
+		sleep.For(lasting, pacing.OutcomePatience)
 		cancel()
 	})
 	end := func() {
@@ -176,7 +176,7 @@ func (c *Cluster) outlasting(ctx context.Context) (_ context.Context, release fu
 	if !limited {
 		return lasting, end
 	}
-	untilDeadline, endDeadline := context.WithDeadline(lasting, deadline.Add(timing.CommitGrace))
+	untilDeadline, endDeadline := context.WithDeadline(lasting, deadline.Add(pacing.CommitGrace))
 	return untilDeadline, func() {
 		endDeadline()
 		end()

@@ -8,8 +8,7 @@ import (
 	"slices"
 	"sync/atomic"
 
-	"github.com/clusterlink-go/clusterlink/store/internal/limit"
-	"github.com/clusterlink-go/clusterlink/store/internal/timing"
+	"github.com/clusterlink-go/clusterlink/store/internal/pacing"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
 
@@ -46,11 +45,11 @@ type writeQueues struct {
 	// byCounter is used without batches, while there is competition for a counter with that number.
 	byCounter [counters]queue[*mirrorWrite]
 	// writers has a place for each caller that commits outside of the queue of batches; see awaitTurnToWrite.
-	writers limit.Semaphore
+	writers pacing.Semaphore
 }
 
 func newWriteQueues(c *Cluster) *writeQueues {
-	q := &writeQueues{writers: limit.NewSemaphore(budgetOf(c.backend.Backend) - maxFlights)}
+	q := &writeQueues{writers: pacing.NewSemaphore(budgetOf(c.backend.Backend) - maxFlights)}
 	q.batches = c.newWriteQueue(maxFlights)
 	for i := range q.byCounter {
 		q.byCounter[i] = c.newWriteQueue(1)
@@ -59,7 +58,7 @@ func newWriteQueues(c *Cluster) *writeQueues {
 }
 
 func (c *Cluster) newWriteQueue(limit int) queue[*mirrorWrite] {
-	return queue[*mirrorWrite]{plan: c.planBatch, limit: limit, grace: timing.CommitGrace, outlasting: c.outlasting, late: (*mirrorWrite).announceIfCommitted}
+	return queue[*mirrorWrite]{plan: c.planBatch, limit: limit, grace: pacing.CommitGrace, outlasting: c.outlasting, late: (*mirrorWrite).announceIfCommitted}
 }
 
 func (w *mirrorWrite) announceIfCommitted() {

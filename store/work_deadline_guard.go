@@ -7,7 +7,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/clusterlink-go/clusterlink/store/internal/timing"
+	"github.com/clusterlink-go/clusterlink/store/internal/pacing"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
 
@@ -15,7 +15,7 @@ import (
 // missing sources, it remembers the revision and the time by its own clock. If an entry was written
 // after such a look, its source has been missing at most since that time, even if the clock of the
 // writer was wrong. The time before the first look counts for at most three quarters of a deadline:
-// this process must have observed the last quarter itself. And if a deadline passed more than timing.TickInTime
+// this process must have observed the last quarter itself. And if a deadline passed more than pacing.TickInTime
 // ago, the next look must confirm it. A process may end before that, so it writes into the entry when it
 // found the deadline passed, which counts as a look for other processes.
 
@@ -112,7 +112,7 @@ func (r *linkRecord) observed(e dueEntry, now time.Time, before []look) (since i
 
 // confirmed reports whether a deadline has only just passed, or had passed at the last Tick too.
 func (r *linkRecord) confirmed(written kv.Revision, since int64, now time.Time, before []look) bool {
-	if r.timeLeft(since, now.Add(-timing.TickInTime)) > 0 {
+	if r.timeLeft(since, now.Add(-pacing.TickInTime)) > 0 {
 		return true
 	}
 	if len(before) == 0 {

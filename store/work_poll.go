@@ -8,7 +8,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
-	"github.com/clusterlink-go/clusterlink/store/internal/limit"
+	"github.com/clusterlink-go/clusterlink/store/internal/pacing"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
 
@@ -19,7 +19,7 @@ import (
 // polledRestores knows which restores a host that polls may go on with.
 type polledRestores struct {
 	// turn has one place, for the call that uses the other fields.
-	turn limit.Semaphore
+	turn pacing.Semaphore
 	// followed is the revision up to which the changes were read.
 	followed kv.Revision
 	// confirmed has the keys of the records of these restores. The revision is 0 if the request was among the changes.
@@ -33,7 +33,7 @@ func (c *Cluster) beginFollowing(ctx context.Context) error {
 		return nil
 	}
 	_, now, err := c.newestChange(ctx)
-	c.polled = polledRestores{turn: limit.NewSemaphore(1), followed: now, confirmed: map[string]kv.Revision{}}
+	c.polled = polledRestores{turn: pacing.NewSemaphore(1), followed: now, confirmed: map[string]kv.Revision{}}
 	return err
 }
 

@@ -8,8 +8,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
-	"github.com/clusterlink-go/clusterlink/store/internal/offsets"
-	"github.com/clusterlink-go/clusterlink/store/internal/topicid"
+	"github.com/clusterlink-go/clusterlink/store/internal/topics"
 )
 
 // Report reports an event of a mirror topic: fenced, synchronized, drained,
@@ -136,7 +135,7 @@ func isReversing(s *fsm.MirrorState) bool {
 // another link may have reversed it, too.
 func (t *PeerTopic) allowsEndOfReversal(a *topicChange) bool {
 	if t.LinkID != a.link.ID {
-		return topicid.Differ(t.ID, a.after.SourceID)
+		return topics.IDsDiffer(t.ID, a.after.SourceID)
 	}
 	isReadOnly := t.Status.Stored() && !fsm.Writable(t.Status)
 	return t.Status == fsm.Absent || isReadOnly && t.HighSequence >= a.after.State.Attempt
@@ -151,7 +150,7 @@ func (t *PeerTopic) mayHaveMoreThan(ends []int64) bool {
 	if ends == nil {
 		return false
 	}
-	isLonger := func(theirs []int64) bool { return offsets.FirstBeyond(theirs, offsets.Padded(ends, len(theirs))) >= 0 }
+	isLonger := func(theirs []int64) bool { return topics.FirstBeyond(theirs, topics.Padded(ends, len(theirs))) >= 0 }
 	return isLonger(t.EndOffsets) || isLonger(t.LeaderEnds) || hasUnknownEnd(t.StartOffsets, t.EndOffsets)
 }
 

@@ -6,8 +6,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
-	"github.com/clusterlink-go/clusterlink/store/internal/offsets"
-	"github.com/clusterlink-go/clusterlink/store/internal/topicid"
+	"github.com/clusterlink-go/clusterlink/store/internal/topics"
 )
 
 // An export or a backup from within a restore has the order to truncate. If the store gets it after that restore has
@@ -98,7 +97,7 @@ func (c *Cluster) noteFence(ctx context.Context, a *topicChange, topics topicsAc
 // setFencedLog sets the ends and the id of the log that the restore has fenced.
 func (m *mirrorRecord) setFencedLog(local *TopicInfo) {
 	m.restored = newRestoredLog(local.EndOffsets, atFence)
-	if topicid.Differ(local.ID, m.TopicID) { // the topic was created again since the record got its id
+	if topics.IDsDiffer(local.ID, m.TopicID) { // the topic was created again since the record got its id
 		m.TopicID = local.ID
 	}
 }
@@ -109,12 +108,12 @@ func (m *mirrorRecord) hasOtherLog(local *TopicInfo, cuts []int64) bool {
 	if m.restored.basis == atRequest { // or the log is unknown
 		return false
 	}
-	if topicid.Differ(local.ID, m.TopicID) {
+	if topics.IDsDiffer(local.ID, m.TopicID) {
 		return true
 	}
 
 	now, fenced := local.EndOffsets, m.restored.ends
-	for p := range offsets.Beyond(now, cuts) {
+	for p := range topics.Beyond(now, cuts) {
 		if p >= len(fenced) || now[p] != fenced[p] {
 			return true
 		}

@@ -8,7 +8,7 @@ import (
 	"log/slog"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
-	"github.com/clusterlink-go/clusterlink/store/internal/offsets"
+	"github.com/clusterlink-go/clusterlink/store/internal/topics"
 )
 
 // Only a host that has followed the store since a restore was requested knows that this order is not from an old export
@@ -71,7 +71,7 @@ func (c *Cluster) removesRecords(local *TopicInfo, cuts []int64) bool {
 	if len(ends) == 0 {
 		return local.Exists || c.opts.Topics == nil
 	}
-	return offsets.FirstBeyond(ends, cuts) >= 0
+	return topics.FirstBeyond(ends, cuts) >= 0
 }
 
 // interruptRestore makes a topic FAILED. It updates m, and does nothing if that has changed.

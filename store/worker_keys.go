@@ -7,8 +7,8 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/internal/sleep"
 	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store/internal/pacing"
 	"github.com/clusterlink-go/clusterlink/store/internal/roster"
-	"github.com/clusterlink-go/clusterlink/store/internal/timing"
 )
 
 // keyFetcher opens secrets for a worker, which must not wait long for the [Keyring]. A key that does not
@@ -115,13 +115,13 @@ func (f *keyFetcher) fetchKey(ctx context.Context, id string) error {
 	return err
 }
 
-// askBriefly waits for a key for timing.ConfirmInterval at most, even if the keyring ignores its context.
+// askBriefly waits for a key for pacing.ConfirmInterval at most, even if the keyring ignores its context.
 func (f *keyFetcher) askBriefly(ctx context.Context, id string) error {
 	if _, err := f.c.sealer.key(f.cacheOnly, id); err == nil {
 		return nil
 	}
 
-	ctx, cancel := context.WithTimeout(ctx, timing.ConfirmInterval)
+	ctx, cancel := context.WithTimeout(ctx, pacing.ConfirmInterval)
 	defer cancel()
 	answer := make(chan error, 1)
 	f.background.Go(func() {
@@ -139,7 +139,7 @@ func (f *keyFetcher) askBriefly(ctx context.Context, id string) error {
 
 func (f *keyFetcher) awaitKey(id string) {
 	for f.life.Err() == nil {
-		sleep.For(f.life, timing.ConfirmInterval)
+		sleep.For(f.life, pacing.ConfirmInterval)
 
 		ctx, cancel := context.WithTimeout(f.life, roster.CallTimeout)
 		_, err := f.c.sealer.key(ctx, id)

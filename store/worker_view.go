@@ -9,7 +9,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/internal/sleep"
 	"github.com/clusterlink-go/clusterlink/link"
-	"github.com/clusterlink-go/clusterlink/store/internal/kvuse"
+	"github.com/clusterlink-go/clusterlink/store/internal/kvutil"
 	"github.com/clusterlink-go/clusterlink/store/internal/roster"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
@@ -18,7 +18,7 @@ import (
 var errOutdated = errors.New("store: the view is outdated")
 
 // viewPage is the number of records that a view reads at a time.
-const viewPage = kvuse.LargestPage
+const viewPage = kvutil.LargestPage
 
 // view is the state of the store as far as a worker has followed it.
 type view struct {

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/clusterlink-go/clusterlink/internal/cost"
+	"github.com/clusterlink-go/clusterlink/internal/testutil"
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
@@ -126,7 +126,7 @@ func TestGrowth(t *testing.T) {
 
 // allocated is the memory that a body takes, in bytes.
 func allocated(body []byte) uint64 {
-	made, _ := cost.Memory(func() { checkBody(body, nil) })
+	made, _ := testutil.Memory(func() { checkBody(body, nil) })
 	return made
 }
 

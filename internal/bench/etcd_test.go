@@ -10,7 +10,7 @@ import (
 	"go.etcd.io/etcd/server/v3/embed"
 	"go.uber.org/zap"
 
-	"github.com/clusterlink-go/clusterlink/internal/loopback"
+	"github.com/clusterlink-go/clusterlink/internal/testutil"
 	"github.com/clusterlink-go/clusterlink/store/etcdstore"
 )
 
@@ -64,7 +64,7 @@ func startEtcd(b *testing.B) *clientv3.Client {
 	cfg.Name, cfg.Dir = "one", b.TempDir()
 	cfg.QuotaBackendBytes = 8 << 30
 	cfg.ZapLoggerBuilder = embed.NewZapLoggerBuilder(zap.NewNop())
-	client, peer := loopback.FreeURL(b), loopback.FreeURL(b)
+	client, peer := testutil.FreeURL(b), testutil.FreeURL(b)
 	cfg.ListenClientUrls, cfg.AdvertiseClientUrls = []url.URL{client}, []url.URL{client}
 	cfg.ListenPeerUrls, cfg.AdvertisePeerUrls = []url.URL{peer}, []url.URL{peer}
 	cfg.InitialCluster = cfg.Name + "=" + peer.String()

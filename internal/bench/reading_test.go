@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/clusterlink-go/clusterlink/internal/cost"
+	"github.com/clusterlink-go/clusterlink/internal/testutil"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/link/reader"
 )
@@ -40,7 +40,7 @@ const (
 func BenchmarkReadLongest(b *testing.B) {
 	for name, file := range adversaries(link.MaxBytes) {
 		b.Run(name, func(b *testing.B) {
-			_, atOnce := cost.Memory(file.read)
+			_, atOnce := testutil.Memory(file.read)
 			for b.Loop() {
 				file.read()
 			}
@@ -58,8 +58,8 @@ func BenchmarkReadGrowth(b *testing.B) {
 	short := maps.Collect(adversaries(growthFrom))
 	for name, long := range adversaries(growthFrom * growthFactor) {
 		b.Run(name, func(b *testing.B) {
-			few, _ := cost.Memory(short[name].read)
-			many, atOnce := cost.Memory(long.read)
+			few, _ := testutil.Memory(short[name].read)
+			many, atOnce := testutil.Memory(long.read)
 			if many > 2*growthFactor*few+budgeted || atOnce > maxMemory/2 {
 				b.Errorf("%d bytes of memory for %d bytes, %d for %d, %d MiB at once", few, growthFrom, many, len(long.data), atOnce>>20)
 			}

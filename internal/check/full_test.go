@@ -4,10 +4,10 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/clusterlink-go/clusterlink/internal/testgc"
+	"github.com/clusterlink-go/clusterlink/internal/testutil"
 )
 
-func init() { testgc.Relax() }
+func init() { testutil.Relax() }
 
 // What the gate leaves out runs each night.
 func TestNightlyJob(t *testing.T) {

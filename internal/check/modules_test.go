@@ -36,7 +36,7 @@ func TestModulesWithEtcdRequireTheSameVersions(t *testing.T) {
 	requirement := regexp.MustCompile(`(?m)^\t(\S+) (v\S+)`)
 	type use struct{ module, version string }
 	first := map[string]use{}
-	for _, module := range []string{".", "store/etcdstore", "internal/e2e", benchModule} {
+	for _, module := range []string{".", "store/etcdstore", "internal/e2e", examplesModule, benchModule} {
 		text, err := os.ReadFile(filepath.Join(root, module, "go.mod"))
 		if err != nil {
 			t.Fatal(err)

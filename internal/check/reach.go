@@ -29,7 +29,7 @@ var (
 	// buildConstraint matches the line that limits where a file is compiled.
 	buildConstraint = regexp.MustCompile(`(?m)^//go:build .*`)
 	// tuning matches the functions that change only the speed of tests, or which of their random cases they draw.
-	tuning = regexp.MustCompile(`(?m)^func init\(\) { (testgc\.Relax|rapidseed\.Fix)\(\) }$`)
+	tuning = regexp.MustCompile(`(?m)^func init\(\) { (testgc\.Relax|rapidseed\.Fix|testutil\.(Relax|Setup))\(\) }$`)
 	// alwaysUsed are the names of declarations that take effect in every test.
 	alwaysUsed = []string{"init", "TestMain", "_", "."}
 )

@@ -68,7 +68,7 @@ func TestSARIF(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, args := range []string{
-		"check check dir formats ../internal/demo/bodies",
+		"check check dir formats ../demo/bodies",
 		"check check/clean.json",
 		"check check/absent.json check/truncated.json",
 		"check --strict --edition cloud --name orders formats",

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/clusterlink-go/clusterlink/internal/cost"
+	"github.com/clusterlink-go/clusterlink/internal/testutil"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 	"github.com/clusterlink-go/clusterlink/link/listing"
 )
@@ -34,7 +34,7 @@ func TestGrowth(t *testing.T) {
 	const lines, most = 20_000, 100 << 20
 	long := "Link Name | Mirror Topic\n----------+-------------\ndr        | a\n" + strings.Repeat("          | b\n", lines)
 	l := &listing.Listing{}
-	total, _ := cost.Memory(func() { _ = l.Add([]byte(long)) })
+	total, _ := testutil.Memory(func() { _ = l.Add([]byte(long)) })
 	if len(l.Mirrors) != 1 || len(l.Mirrors[0].MirrorTopicName) != 1+lines*len(" b") || total > most {
 		t.Errorf("%d mirror topics, %d MiB for a name of %d lines", len(l.Mirrors), total>>20, lines)
 	}
@@ -83,7 +83,7 @@ func TestManyOutputs(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			allocated := func(n int) uint64 {
 				document := []byte("[]" + strings.Repeat(output, n))
-				total, _ := cost.Memory(func() {
+				total, _ := testutil.Memory(func() {
 					// Most of these documents are rejected. That must be cheap too.
 					_ = new(listing.Listing).Add(document)
 				})

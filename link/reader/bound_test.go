@@ -7,7 +7,6 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/internal/lib/codes"
 	"github.com/clusterlink-go/clusterlink/link"
-	"github.com/clusterlink-go/clusterlink/link/reader/internal/hclbound"
 )
 
 // What the HCL parser would recurse into, or take too long for, is refused where
@@ -20,8 +19,8 @@ func TestHCLBounded(t *testing.T) {
 	const (
 		chained = "an expression has more than"
 		joined  = "a string has too many lines"
-		levels  = hclbound.MaxChain/hclbound.Bracket + 1
-		inner   = hclbound.MaxChain - hclbound.Bracket // inside of a bracket, or before one
+		levels  = maxHCLChain/hclBracket + 1
+		inner   = maxHCLChain - hclBracket // inside of a bracket, or before one
 	)
 	for name, tc := range map[string]struct {
 		before, unit, after string
@@ -32,11 +31,11 @@ func TestHCLBounded(t *testing.T) {
 		"splats":                  {"a = b", "[*]", "\n", inner + 1, chained},
 		"splats with blanks":      {"a = b", "[ * ]", "\n", inner + 1, chained},
 		"splats with attributes":  {"a = b", "[*].c", "\n", inner + 1, chained},
-		"conditions of a text":    {`a = "`, "%{if b}", "\"\n", inner - hclbound.Bracket, chained},
-		"loops of a text":         {`a = "`, "%{for b in c}", "\"\n", inner - hclbound.Bracket, chained},
-		"conditions of a heredoc": {"a = <<E\n", "%{if b}\n", "E\n", inner - hclbound.Bracket, chained},
+		"conditions of a text":    {`a = "`, "%{if b}", "\"\n", inner - hclBracket, chained},
+		"loops of a text":         {`a = "`, "%{for b in c}", "\"\n", inner - hclBracket, chained},
+		"conditions of a heredoc": {"a = <<E\n", "%{if b}\n", "E\n", inner - hclBracket, chained},
 		"namespaces":              {"a = ", "f::", "f()\n", inner, chained},
-		"signs":                   {"a = ", "-", "1\n", hclbound.MaxChain, chained},
+		"signs":                   {"a = ", "-", "1\n", maxHCLChain, chained},
 		"signs on lines":          {"a = (", "-\n", "1)\n", inner, chained},
 		"negations in a call":     {"a = f(", "!\n", "b)\n", inner, chained},
 		"conditions on lines":     {"a = [", "b?c:\n", "d]\n", inner, chained},
@@ -45,10 +44,10 @@ func TestHCLBounded(t *testing.T) {
 		"blocks":                  {"", "a {\n", "", levels - 1, chained},
 		"templates":               {"a = ", `"${`, "\n", levels / 2, chained},
 		"heredocs":                {"a = ", "<<E\n${", "\n", levels / 2, chained},
-		"digits":                  {"a = ", "9", "\n", hclbound.MaxNumber, "a number has more"},
+		"digits":                  {"a = ", "9", "\n", maxHCLNumber, "a number has more"},
 		"dollars":                 {`a = "`, "$$", "\"\n", 1986, joined},
 		"lines":                   {"a = <<E\n", strings.Repeat("a", 60) + "\n", "E\n", 1866, joined},
-		"tokens":                  {"a = [", "1,", "]\n", hclbound.MaxTokens/2 - 3, "the file has more than"},
+		"tokens":                  {"a = [", "1,", "]\n", maxHCLTokens/2 - 3, "the file has more than"},
 	} {
 		for _, n := range []int{tc.most, tc.most + 1} {
 			data := tc.before + strings.Repeat(tc.unit, n) + tc.after

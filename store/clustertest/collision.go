@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/clusterlink-go/clusterlink/store/internal/spelling"
+	"github.com/clusterlink-go/clusterlink/store/internal/topics"
 )
 
 // CollidingTopic implements [store.CollisionFinder].
@@ -19,8 +19,8 @@ func (n *node) CollidingTopic(ctx context.Context, name string) (string, error) 
 // colliding returns a topic or mirror topic whose name differs from name only in dots and underscores, empty if there is
 // none. The caller must hold the lock.
 func (n *node) colliding(name string) string {
-	const most = 256                                          // beyond that, a search through all topics is faster
-	others, _ := spelling.Others(name, most, n.hasTopicUnder) // which has no errors
+	const most = 256                                                // beyond that, a search through all topics is faster
+	others, _ := topics.OtherSpellings(name, most, n.hasTopicUnder) // which has no errors
 	for _, other := range others {
 		if n.topics[other] != nil || n.owner(other) != nil {
 			return other

@@ -22,7 +22,7 @@ import (
 	"go.etcd.io/etcd/server/v3/embed"
 	"go.uber.org/zap"
 
-	"github.com/clusterlink-go/clusterlink/internal/loopback"
+	"github.com/clusterlink-go/clusterlink/internal/testutil"
 )
 
 // memberTask tells a child process, in JSON, which server it is.
@@ -52,7 +52,7 @@ func startCluster(t *testing.T, n int) *cluster {
 	c := &cluster{}
 	var initial []string
 	for i := range n {
-		m := &member{Name: string(rune('a' + i)), Dir: t.TempDir(), Client: loopback.FreeURL(t), Peer: loopback.FreeURL(t)}
+		m := &member{Name: string(rune('a' + i)), Dir: t.TempDir(), Client: testutil.FreeURL(t), Peer: testutil.FreeURL(t)}
 		m.link = newLink(t, m.Peer.Host)
 		m.Advertise = "http://" + m.link.addr()
 		m.status = newClient(t, m.Client.String())

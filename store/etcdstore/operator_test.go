@@ -14,7 +14,7 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"go.etcd.io/etcd/server/v3/embed"
 
-	"github.com/clusterlink-go/clusterlink/internal/loopback"
+	"github.com/clusterlink-go/clusterlink/internal/testutil"
 	"github.com/clusterlink-go/clusterlink/store/etcdstore"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 	"github.com/clusterlink-go/clusterlink/store/kv/kvtest"
@@ -96,7 +96,7 @@ func (r *replaceable) fork(tb kvtest.TB, prefix string) (kv.Backend, func()) {
 	r.stop = runServer(r.t, r.cfg)
 
 	elsewhere := backup
-	elsewhere.ListenClientUrls, elsewhere.ListenPeerUrls = []url.URL{loopback.FreeURL(r.t)}, []url.URL{loopback.FreeURL(r.t)}
+	elsewhere.ListenClientUrls, elsewhere.ListenPeerUrls = []url.URL{testutil.FreeURL(r.t)}, []url.URL{testutil.FreeURL(r.t)}
 	stopCopy := runServer(r.t, &elsewhere)
 	client := newClient(r.t, elsewhere.ListenClientUrls[0].String())
 	fork := open(tb, client, prefix)
@@ -160,7 +160,7 @@ func TestWatchAcrossRestart(t *testing.T) {
 
 			if c.offline > 0 {
 				elsewhere := backup
-				elsewhere.ListenClientUrls = []url.URL{loopback.FreeURL(t)}
+				elsewhere.ListenClientUrls = []url.URL{testutil.FreeURL(t)}
 				stop := runServer(t, &elsewhere)
 				other := openOn(t, &elsewhere)
 				putValues(t, other, "offline", c.offline)

@@ -13,7 +13,7 @@ import (
 	"go.etcd.io/etcd/server/v3/embed"
 	"go.uber.org/zap"
 
-	"github.com/clusterlink-go/clusterlink/internal/loopback"
+	"github.com/clusterlink-go/clusterlink/internal/testutil"
 )
 
 // startServer runs an etcd in this process and returns the URL for clients.
@@ -33,7 +33,7 @@ func serverConfig(t testing.TB) *embed.Config {
 	_, bench := t.(*testing.B)
 	cfg.UnsafeNoFsync = !bench // nothing here outlives the machine
 	cfg.ZapLoggerBuilder = embed.NewZapLoggerBuilder(zap.NewNop())
-	client, peer := loopback.FreeURL(t), loopback.FreeURL(t)
+	client, peer := testutil.FreeURL(t), testutil.FreeURL(t)
 	cfg.ListenClientUrls, cfg.AdvertiseClientUrls = []url.URL{client}, []url.URL{client}
 	cfg.ListenPeerUrls, cfg.AdvertisePeerUrls = []url.URL{peer}, []url.URL{peer}
 	cfg.InitialCluster = fmt.Sprintf("%s=%s", cfg.Name, peer.String())

@@ -14,11 +14,10 @@ import (
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
-	"github.com/clusterlink-go/clusterlink/store/host/internal/hosterr"
-	"github.com/clusterlink-go/clusterlink/store/host/internal/linkinfo"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/scheduler"
-	"github.com/clusterlink-go/clusterlink/store/internal/limit"
-	"github.com/clusterlink-go/clusterlink/store/internal/topicid"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/shared"
+	"github.com/clusterlink-go/clusterlink/store/internal/pacing"
+	"github.com/clusterlink-go/clusterlink/store/internal/topics"
 )
 
 // After a reversal or a restore, a topic is writable on exactly one cluster. An export or a backup from before it
@@ -56,7 +55,7 @@ type audit struct {
 	nextSample string
 	sampleDue  time.Time
 
-	warnings limit.Warnings
+	warnings pacing.Warnings
 
 	mu sync.Mutex
 	// watched has the topics about which the audit must ask again. A finding has an Err, an undecided topic none.
@@ -76,7 +75,7 @@ func (f *follower) startAudit(l *store.Link) {
 	}
 
 	a := &audit{host: f.host, link: l, watched: map[string]Failure{}}
-	afterProbe := max(time.Until(f.nextProbe), 0) % linkinfo.ProbePeriod(l)
+	afterProbe := max(time.Until(f.nextProbe), 0) % shared.ProbePeriod(l)
 	f.links.setAudit(l.Name, a)
 	f.tasks.Replace(id, &scheduler.Task{Action: a, Delay: afterProbe + auditDelay})
 }
@@ -141,13 +140,13 @@ func (u *audit) readPage(ctx context.Context, a *scheduler.Attempt, status link.
 		query := store.MirrorQuery{Link: u.link.Name, Status: status, After: after, Limit: auditRounds * u.width()}
 		return u.seam.ListMirrors(ctx, query)
 	})
-	return page, hosterr.MarkOvertaken(err)
+	return page, shared.MarkOvertaken(err)
 }
 
 func (u *audit) checkWatched(ctx context.Context, a *scheduler.Attempt) error {
 	for topics := range slices.Chunk(u.watchedTopics(), auditRounds*u.width()) {
 		mirrors := make([]store.Mirror, len(topics))
-		err := hosterr.Worst(a.ForEach(ctx, len(topics), u.width(), func(i int) (err error) {
+		err := shared.Worst(a.ForEach(ctx, len(topics), u.width(), func(i int) (err error) {
 			mirrors[i], err = u.readMirror(ctx, topics[i])
 			return err
 		}))
@@ -170,7 +169,7 @@ func (u *audit) readMirror(ctx context.Context, topic string) (store.Mirror, err
 	if errors.Is(err, store.ErrMirrorNotFound) {
 		return store.Mirror{Topic: topic}, nil
 	}
-	return m, hosterr.MarkOvertaken(err)
+	return m, shared.MarkOvertaken(err)
 }
 
 // check compares each of the mirror topics with its source, or watches it until it can.
@@ -200,7 +199,7 @@ func (u *audit) check(ctx context.Context, a *scheduler.Attempt, mirrors []store
 		return errProbeFails
 	}
 
-	return hosterr.Worst(a.ForEach(ctx, len(open), u.width(), func(i int) error {
+	return shared.Worst(a.ForEach(ctx, len(open), u.width(), func(i int) error {
 		if errs[i] != nil {
 			return fmt.Errorf("%w: the other cluster does not answer about topic %q: %s", store.ErrNotYet, open[i].Topic, errs[i].Error())
 		}
@@ -232,7 +231,7 @@ func (u *audit) compareReversed(ctx context.Context, a *scheduler.Attempt, m *st
 
 // isWritableSource reports whether source is the topic that m mirrors or mirrored, and accepts records of producers.
 func isWritableSource(m *store.Mirror, source *store.PeerTopic) bool {
-	return source.LinkID == m.LinkID && fsm.Writable(source.Status) && !source.OtherLink && !topicid.Differ(source.ID, m.SourceID)
+	return source.LinkID == m.LinkID && fsm.Writable(source.Status) && !source.OtherLink && !topics.IDsDiffer(source.ID, m.SourceID)
 }
 
 // compareMirror notes whether source, which was read after m, mirrors m.
@@ -264,7 +263,7 @@ func (u *audit) adoptSequence(ctx context.Context, a *scheduler.Attempt, m *stor
 	if err == nil {
 		u.forget(m.Topic)
 	}
-	return hosterr.MarkOvertaken(err)
+	return shared.MarkOvertaken(err)
 }
 
 func (u *audit) report(ctx context.Context, a *scheduler.Attempt, topic string, finding error) {

@@ -9,7 +9,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/store"
-	"github.com/clusterlink-go/clusterlink/store/internal/offsets"
+	"github.com/clusterlink-go/clusterlink/store/internal/topics"
 )
 
 // This file has the duties of a Copier by which a topic changes its writer.
@@ -86,7 +86,7 @@ func (ch *change) grow(ctx context.Context, job *Job, partitions int) error {
 
 // expect returns an error unless the last description shows these offsets for a partition.
 func (ch *change) expect(method string, partition int, start, end int64) error {
-	gotStart, gotEnd := offsets.At(ch.info.StartOffsets, partition), offsets.At(ch.info.EndOffsets, partition)
+	gotStart, gotEnd := topics.OffsetAt(ch.info.StartOffsets, partition), topics.OffsetAt(ch.info.EndOffsets, partition)
 	if gotStart != start || gotEnd != end {
 		return misuse("partition %d of topic %q starts at %d and ends at %d after Log.%s, instead of %d and %d",
 			partition, ch.name, gotStart, gotEnd, method, start, end)
@@ -104,7 +104,7 @@ func (c *Copier) Stop(ctx context.Context, job *Job) (ends []int64, err error) {
 
 		ends = ch.info.EndOffsets
 		if ch.saved.StopEnds != nil { // an earlier call has appended markers
-			ends = offsets.Padded(slices.Clone(ch.saved.StopEnds), len(ends))
+			ends = topics.Padded(slices.Clone(ch.saved.StopEnds), len(ends))
 		}
 		if log, ok := c.log.(TransactionLog); ok && mayHaveOpenTransactions(&ch.info) && ch.saved.Copying {
 			ch.saved.StopEnds, ch.saved.SourceEpochs = slices.Clone(ends), nil
@@ -187,7 +187,7 @@ func (c *Copier) Truncate(ctx context.Context, job *Job) (topicID string, err er
 
 		before := ch.info
 		ends := slices.Clone(before.EndOffsets)
-		for p := range offsets.Beyond(ends, job.Duty.Offsets) {
+		for p := range topics.Beyond(ends, job.Duty.Offsets) {
 			ends[p] = job.Duty.Offsets[p]
 		}
 		if slices.Min(ends) < 0 {
@@ -214,7 +214,7 @@ func (ch *change) cut(ctx context.Context, ends []int64) error {
 	}
 
 	before := ch.info
-	for p := range offsets.Beyond(before.EndOffsets, ends) {
+	for p := range topics.Beyond(before.EndOffsets, ends) {
 		if err := ch.copier.log.Cut(ctx, ch.name, p, ends[p]); err != nil {
 			return err
 		}

@@ -11,7 +11,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
-	"github.com/clusterlink-go/clusterlink/store/host/internal/hosterr"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/shared"
 )
 
 // Source returns this server's log as the source for the links of other clusters. It reads every topic, so the server
@@ -96,7 +96,7 @@ func (t *SourceTopic) hideOffsets(partitions []int) {
 
 // reasonOfLog returns an error of the log as the reason for another cluster.
 func reasonOfLog(err error) link.LinkTaskError {
-	if stalled, ok := errors.AsType[*hosterr.StalledError](err); ok {
+	if stalled, ok := errors.AsType[*shared.StalledError](err); ok {
 		return link.LinkTaskError{ErrorCode: stalled.Reason, ErrorMessage: "the source cluster reports: " + stalled.Text()}
 	}
 	return link.LinkTaskError{ErrorCode: link.TaskInternalError, ErrorMessage: "the source cluster reports: " + err.Error()}

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/store"
-	"github.com/clusterlink-go/clusterlink/store/internal/offsets"
+	"github.com/clusterlink-go/clusterlink/store/internal/topics"
 )
 
 // stateVersion is the version of the stored format of topicState.
@@ -146,7 +146,7 @@ func (s *topicState) beginEpoch(ends []int64, now time.Time) {
 		next.Epoch = e.Epoch + 1
 		starts := make([]int64, len(ends))
 		for p, end := range ends {
-			starts[p] = min(offsets.At(e.Starts, p), end)
+			starts[p] = min(topics.OffsetAt(e.Starts, p), end)
 		}
 		if !slices.Equal(starts, ends) {
 			kept = append(kept, ownEpoch{Epoch: e.Epoch, Starts: starts})
@@ -162,7 +162,7 @@ func (s *topicState) beginEpoch(ends []int64, now time.Time) {
 // epochOf returns the own epoch of an offset.
 func (s *topicState) epochOf(partition int, offset int64) int32 {
 	for _, e := range slices.Backward(s.OwnEpochs) {
-		if offsets.At(e.Starts, partition) <= offset {
+		if topics.OffsetAt(e.Starts, partition) <= offset {
 			return e.Epoch
 		}
 	}
@@ -173,7 +173,7 @@ func (s *topicState) epochOf(partition int, offset int64) int32 {
 func (s *topicState) endOfEpoch(partition int, epoch int32, end int64) int64 {
 	for _, e := range s.OwnEpochs {
 		if e.Epoch > epoch {
-			return min(offsets.At(e.Starts, partition), end)
+			return min(topics.OffsetAt(e.Starts, partition), end)
 		}
 	}
 	return end

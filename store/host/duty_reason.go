@@ -11,8 +11,8 @@ import (
 	"github.com/clusterlink-go/clusterlink/internal/sleep"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
-	"github.com/clusterlink-go/clusterlink/store/host/internal/hosterr"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/scheduler"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/shared"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/tasksync"
 )
 
@@ -26,15 +26,15 @@ const (
 
 // Explain implements [scheduler.Explainer]: it stores the reason of a failure, for users of the API.
 func (d *duty) Explain(ctx context.Context, a *scheduler.Attempt, err error, failures int) error {
-	if failed, ok := errors.AsType[*hosterr.FailedError](err); ok && d.copies() {
-		return hosterr.IgnoreOvertaken(d.report(ctx, a, fsm.MirrorEvent{Name: fsm.EventSourceFailed, Error: failed.Reason}))
+	if failed, ok := errors.AsType[*shared.FailedError](err); ok && d.copies() {
+		return shared.IgnoreOvertaken(d.report(ctx, a, fsm.MirrorEvent{Name: fsm.EventSourceFailed, Error: failed.Reason}))
 	}
 	if !d.hasReasonToShow(a, err, failures) {
 		return nil
 	}
 
 	reason := link.LinkTaskError{ErrorCode: d.reasonOf(err, failures)}
-	stalled, isStalled := errors.AsType[*hosterr.StalledError](err)
+	stalled, isStalled := errors.AsType[*shared.StalledError](err)
 	switch {
 	case isStalled && stalled.Cause != nil: // other errors may have details of the server
 		reason.ErrorMessage = stalled.Cause.Error()
@@ -53,7 +53,7 @@ func (d *duty) Explain(ctx context.Context, a *scheduler.Attempt, err error, fai
 		_, err := d.host.cluster.ReportReason(ctx, d.Duty, reason)
 		return err
 	}
-	return hosterr.IgnoreOvertaken(d.reportBy(ctx, a, fsm.EventStalled, write))
+	return shared.IgnoreOvertaken(d.reportBy(ctx, a, fsm.EventStalled, write))
 }
 
 // hasReasonToShow reports whether the failure of this duty is the reason of its topic.
@@ -106,7 +106,7 @@ func (d *duty) showRecovery(ctx context.Context, a *scheduler.Attempt) (stop fun
 			if !a.Succeeds() {
 				continue
 			}
-			if err := hosterr.IgnoreOvertaken(d.showObstacle(ctx)); err != nil && ctx.Err() == nil {
+			if err := shared.IgnoreOvertaken(d.showObstacle(ctx)); err != nil && ctx.Err() == nil {
 				a.Log(ctx, slog.LevelWarn, "the reason of a failure was not removed", slog.Any("error", err))
 			}
 		}
@@ -121,7 +121,7 @@ func (d *duty) showRecovery(ctx context.Context, a *scheduler.Attempt) (stop fun
 // reasonOf returns the reason that the API must show after an error.
 func (d *duty) reasonOf(err error, failures int) link.TaskErrorCode {
 	shown := d.mirror.State.Transition
-	stalled, isStalled := errors.AsType[*hosterr.StalledError](err)
+	stalled, isStalled := errors.AsType[*shared.StalledError](err)
 	switch {
 	case isStalled && stalled.Reason != "":
 		return stalled.Reason

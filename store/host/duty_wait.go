@@ -8,7 +8,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
-	"github.com/clusterlink-go/clusterlink/store/host/internal/hosterr"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/shared"
 )
 
 // waitsOfDuties says what each duty of the data plane may wait for when it returns [store.ErrNotYet]. The API does not
@@ -37,7 +37,7 @@ func (d *duty) explainLongWait(err error, began time.Time) error {
 		return err
 	}
 
-	if !errors.Is(err, store.ErrNotYet) || hosterr.HasReason(err) {
+	if !errors.Is(err, store.ErrNotYet) || shared.HasReason(err) {
 		d.observed.endWait()
 		return err
 	}

@@ -11,7 +11,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
-	"github.com/clusterlink-go/clusterlink/store/host/internal/linkinfo"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/shared"
 )
 
 // The files feed*.go read the sources of a Copier. The duties of a host are per topic, but a source must be read per
@@ -128,7 +128,7 @@ func (r *linkReader) use(l *store.Link) {
 		return
 	}
 
-	isReconfigured := !linkinfo.SameConfigs(l, r.link)
+	isReconfigured := !shared.SameConfigs(l, r.link)
 	r.link = l
 	if !isReconfigured {
 		return

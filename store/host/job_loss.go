@@ -10,10 +10,10 @@ import (
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
-	"github.com/clusterlink-go/clusterlink/store/host/internal/hosterr"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/scheduler"
-	"github.com/clusterlink-go/clusterlink/store/internal/limit"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/shared"
 	"github.com/clusterlink-go/clusterlink/store/internal/logcheck"
+	"github.com/clusterlink-go/clusterlink/store/internal/pacing"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
 
@@ -199,9 +199,9 @@ func (h *host) renewCaughtUp(ctx context.Context, renewals []renewal) {
 	defer cancel()
 
 	var failure atomic.Pointer[error]
-	limit.ForEach(len(renewals), maxReports, func(i int) {
+	pacing.ForEach(len(renewals), maxReports, func(i int) {
 		r := &renewals[i]
-		if err := hosterr.IgnoreOvertaken(hosterr.MarkOvertaken(h.seam.RenewCaughtUp(ctx, r.link, r.topic, r.revision, r.caughtUp))); err != nil {
+		if err := shared.IgnoreOvertaken(shared.MarkOvertaken(h.seam.RenewCaughtUp(ctx, r.link, r.topic, r.revision, r.caughtUp))); err != nil {
 			failure.Store(&err)
 		}
 	})

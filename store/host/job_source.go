@@ -10,10 +10,10 @@ import (
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
-	"github.com/clusterlink-go/clusterlink/store/host/internal/hosterr"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/scheduler"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/shared"
 	"github.com/clusterlink-go/clusterlink/store/internal/logcheck"
-	"github.com/clusterlink-go/clusterlink/store/internal/topicid"
+	"github.com/clusterlink-go/clusterlink/store/internal/topics"
 )
 
 // CheckSource compares the mirror topic with its source, and returns nil if records can be copied. Fetch
@@ -81,7 +81,7 @@ func (j *Job) CheckSource(ctx context.Context, source, mirror store.TopicInfo) e
 	switch {
 	case m.SourceMissing:
 		return j.reportChange(ctx, fsm.MirrorEvent{Name: fsm.EventSourceBack})
-	case mirror.Exists && (mirror.Partitions > m.Partitions || !topicid.Matches(m.TopicID, mirror.ID)):
+	case mirror.Exists && (mirror.Partitions > m.Partitions || !topics.IDMatches(m.TopicID, mirror.ID)):
 		return j.reportChange(ctx, fsm.MirrorEvent{Name: fsm.EventPartitionsAdded, TopicID: mirror.ID})
 	case m.SourceID == "" && source.ID != "" && len(source.ID) <= 64 && link.PlainName(source.ID): // see [store.TopicInfo]
 		return j.duty.afterReport(j.cluster.ReportSourceID(ctx, j.Duty, source.ID))
@@ -145,7 +145,7 @@ func (e mismatchError) Unwrap() error { return e.error }
 
 // blamesSource reports whether an error of the data plane fails its topic for good, or will if it lasts.
 func blamesSource(err error) bool {
-	_, fails := errors.AsType[*hosterr.FailedError](err)
+	_, fails := errors.AsType[*shared.FailedError](err)
 	_, mayFail := errors.AsType[mismatchError](err)
 	return fails || mayFail
 }
@@ -176,7 +176,7 @@ func (j *Job) checkExists(ctx context.Context, mirror store.TopicInfo) error {
 	id, observed := j.Mirror.TopicID, j.duty.observed
 	hasTasks := j.duty.host.opts.Tasks != nil
 	isReplacedBy := func(other string) bool { // another id alone proves nothing: earlier versions created topics again
-		return hasTasks && topicid.Differ(other, id) && observed.hasSeen(id)
+		return hasTasks && topics.IDsDiffer(other, id) && observed.hasSeen(id)
 	}
 	switch {
 	case id != "" && mirror.ID == id:
@@ -212,7 +212,7 @@ func (j *Job) reportSourceMissing(ctx context.Context) error {
 	if !j.Mirror.SourceMissing {
 		_, err := j.cluster.SourceMissing(ctx, j.Duty.Link, j.Duty.Topic, &store.WriteOptions{IfRevision: j.Duty.Revision})
 		if err != nil {
-			return hosterr.MarkOvertaken(err)
+			return shared.MarkOvertaken(err)
 		}
 	}
 	return Stalled(link.TaskUnknownTopicOrPartition, fmt.Errorf("the source topic %q is missing", j.Mirror.SourceTopic))

@@ -7,9 +7,9 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/store"
-	"github.com/clusterlink-go/clusterlink/store/host/internal/linkinfo"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/scheduler"
-	"github.com/clusterlink-go/clusterlink/store/internal/timing"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/shared"
+	"github.com/clusterlink-go/clusterlink/store/internal/pacing"
 )
 
 // prober is the action that probes a link.
@@ -31,7 +31,7 @@ func (f *follower) newProbes(l *store.Link) *scheduler.Task {
 	wait := max(f.nextProbe.Sub(now), 0)
 	f.nextProbe = now.Add(wait + probeGap)
 
-	delay := wait % linkinfo.ProbePeriod(l)
+	delay := wait % shared.ProbePeriod(l)
 	return &scheduler.Task{Action: prober{host: f.host, link: l, first: now.Add(delay)}, Delay: delay}
 }
 
@@ -52,9 +52,9 @@ func (p prober) Do(ctx context.Context, a *scheduler.Attempt) (scheduler.Pause, 
 		p.noteProgress()
 	}
 
-	period := linkinfo.ProbePeriod(p.link)
+	period := shared.ProbePeriod(p.link)
 	next := period - time.Since(p.first)%period
-	if result.Event == fsm.EventProbeOK && linkinfo.LacksOtherHalf(&result.Link) {
+	if result.Event == fsm.EventProbeOK && shared.LacksOtherHalf(&result.Link) {
 		next = min(next, otherHalfPeriod)
 	}
 	return scheduler.Pause(next), nil
@@ -96,7 +96,7 @@ func (t ticker) Do(ctx context.Context, _ *scheduler.Attempt) (scheduler.Pause, 
 
 	select { // a burst of wakes causes one more tick
 	case <-ctx.Done():
-	case <-time.After(timing.BusyTick):
+	case <-time.After(pacing.BusyTick):
 	}
 	if result.Next.IsZero() {
 		return scheduler.Pause(idleTick), nil

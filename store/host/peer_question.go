@@ -6,8 +6,8 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
-	"github.com/clusterlink-go/clusterlink/store/host/internal/hosterr"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/scheduler"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/shared"
 )
 
 var errOtherCluster = Stalled(link.TaskMisconfigurationError, errors.New("another cluster answers at the address of the link"))
@@ -49,9 +49,9 @@ func (h *host) askAboutEach(ctx context.Context, a *scheduler.Attempt, l *store.
 		})
 
 		for i := range errs {
-			errs[i] = hosterr.Worse(errs[i], ofConnections[i%width])
+			errs[i] = shared.Worse(errs[i], ofConnections[i%width])
 		}
-		return hosterr.Worst(errs)
+		return shared.Worst(errs)
 	})
 	if errs == nil {
 		return nil, err

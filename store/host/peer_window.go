@@ -12,7 +12,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/internal/hostcall"
-	"github.com/clusterlink-go/clusterlink/store/internal/timing"
+	"github.com/clusterlink-go/clusterlink/store/internal/pacing"
 )
 
 // window limits the topics that this process has fenced on other clusters. Such a topic is writable nowhere
@@ -58,7 +58,7 @@ func (w *window) hasRoom(l *linkWindow) bool {
 
 // noteAnswer takes the result of a request for a fence, and how long that has lasted.
 func (w *window) noteAnswer(d *store.Duty, lasted time.Duration, err error) {
-	if lasted > timing.QuickAnswer || err != nil && !errors.Is(err, hostcall.ErrFencing) {
+	if lasted > pacing.QuickAnswer || err != nil && !errors.Is(err, hostcall.ErrFencing) {
 		return
 	}
 

@@ -9,10 +9,10 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
-	"github.com/clusterlink-go/clusterlink/store/host/internal/hosterr"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/scheduler"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/shared"
 	"github.com/clusterlink-go/clusterlink/store/internal/logcheck"
-	"github.com/clusterlink-go/clusterlink/store/internal/offsets"
+	"github.com/clusterlink-go/clusterlink/store/internal/topics"
 )
 
 // A Fetch can succeed, or simply not return, while a partition gets no records. This file notices that for every data
@@ -119,7 +119,7 @@ func (o *observation) noteLags(logs *logcheck.Logs) (_ *logcheck.Stall, meetsTra
 		}
 
 		d := o.delayOf(p, now)
-		if end := offsets.At(logs.Mirror.EndOffsets, p); end != d.end || !d.lags() {
+		if end := topics.OffsetAt(logs.Mirror.EndOffsets, p); end != d.end || !d.lags() {
 			d.end, d.unmoved = end, now
 		}
 		d.sourceEnd, d.stable = 0, logs.Source.EndOffsets[p]
@@ -138,7 +138,7 @@ func (o *observation) noteLags(logs *logcheck.Logs) (_ *logcheck.Stall, meetsTra
 // explainStall returns the error of a Drain that asks to be repeated, with the reason if a partition is stalled. A
 // throttled copy that advances gets its reason only once the verb is overdue, because a verb's reason is a failure.
 func (d *duty) explainStall(err error) error {
-	if !errors.Is(err, store.ErrNotYet) || hosterr.HasReason(err) {
+	if !errors.Is(err, store.ErrNotYet) || shared.HasReason(err) {
 		return err
 	}
 
@@ -209,7 +209,7 @@ func (d *delay) stall(now time.Time) logcheck.Stall {
 
 // reasonOfDelay returns what the API may show of a cause. Only the text of a [Stalled] error is meant for users.
 func reasonOfDelay(cause error) *logcheck.Reason {
-	switch stalled, isStalled := errors.AsType[*hosterr.StalledError](cause); {
+	switch stalled, isStalled := errors.AsType[*shared.StalledError](cause); {
 	case isStalled:
 		return &logcheck.Reason{Code: stalled.Reason, Text: stalled.Text()}
 	case errors.Is(cause, store.ErrPeerRefused):
@@ -260,7 +260,7 @@ func (d *duty) watchStall(ctx context.Context, a *scheduler.Attempt) (stop func(
 		}
 
 		err := a.CatchPanic(ctx, func() error { return d.lookForStall(ctx) })
-		if err = hosterr.IgnoreOvertaken(err); err != nil && ctx.Err() == nil {
+		if err = shared.IgnoreOvertaken(err); err != nil && ctx.Err() == nil {
 			a.Log(ctx, slog.LevelWarn, "the progress of a copy was not checked", slog.Any("error", err))
 		}
 		timer.Reset(stallWatchPeriod)

@@ -8,10 +8,10 @@ import (
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
-	"github.com/clusterlink-go/clusterlink/store/host/internal/hosterr"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/scheduler"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/shared"
 	"github.com/clusterlink-go/clusterlink/store/internal/logcheck"
-	"github.com/clusterlink-go/clusterlink/store/internal/offsets"
+	"github.com/clusterlink-go/clusterlink/store/internal/topics"
 )
 
 // A broker of the source that is restarted closes its connections, and its partitions and groups move. So reads fail
@@ -23,14 +23,14 @@ const restartGrace = 30 * time.Second
 // mayBeRestart reports whether a restart of a broker of the other cluster can cause a failure.
 func mayBeRestart(f *scheduler.Failure) bool {
 	readsSource := f.What == string(fsm.Fetch) || f.What == whatAudit || slices.Contains(link.TaskNames(), link.TaskName(f.What))
-	stalled, isStalled := errors.AsType[*hosterr.StalledError](f.Err)
+	stalled, isStalled := errors.AsType[*shared.StalledError](f.Err)
 	switch {
 	case !readsSource, f.TimesOut, scheduler.IsOfHost(f.Err), errors.Is(f.Err, store.ErrPeerRefused):
 		return false
 	case isStalled:
 		return stalled.Reason == link.TaskUnknownTopicOrPartition
 	}
-	return !hosterr.HasReason(f.Err)
+	return !shared.HasReason(f.Err)
 }
 
 // alarmsAmong returns the failures of work that are not in their grace.
@@ -94,7 +94,7 @@ func (all *observations) remove(topic string) {
 func (r *lagReading) advanceSince(logs *logcheck.Logs) (some, each bool) {
 	each = r.lags != nil
 	for _, lag := range r.lags {
-		end, before := offsets.At(logs.Mirror.EndOffsets, lag.Partition), max(lag.LastSourceFetchOffset, 0)
+		end, before := topics.OffsetAt(logs.Mirror.EndOffsets, lag.Partition), max(lag.LastSourceFetchOffset, 0)
 		some = some || end > before
 		each = each && (end > before || end >= r.ends[lag.Partition])
 	}

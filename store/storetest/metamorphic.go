@@ -15,7 +15,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/clustertest"
-	"github.com/clusterlink-go/clusterlink/store/internal/kvloop"
+	"github.com/clusterlink-go/clusterlink/store/internal/kvutil"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 	"github.com/clusterlink-go/clusterlink/store/kv/kvtest"
 	"github.com/clusterlink-go/clusterlink/store/memstore"
@@ -99,7 +99,7 @@ func replay(t *rapid.T, name string, b kv.Backend) *store.Cluster {
 }
 
 func recordsIn(ctx context.Context, b kv.Backend, r kv.Range) (records []kv.Record, err error) {
-	for page, err := range kvloop.Pages(ctx, b, r, r.Limit) {
+	for page, err := range kvutil.Pages(ctx, b, r, r.Limit) {
 		if err != nil {
 			return nil, err
 		}

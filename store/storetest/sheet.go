@@ -7,7 +7,6 @@ import (
 
 	"github.com/anishathalye/porcupine"
 
-	"github.com/clusterlink-go/clusterlink/store/internal/history"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
 
@@ -30,7 +29,7 @@ func (m Mix) Check(calls []LinkCall, timeout time.Duration) error {
 		}
 		op := porcupine.Operation{ClientId: c.Client, Input: c, Call: c.Begin, Return: c.End}
 		if c.Answer == mixUnknown {
-			op.Return = history.Never
+			op.Return = neverReturns
 		}
 		ops = append(ops, op)
 	}
@@ -41,7 +40,7 @@ func (m Mix) Check(calls []LinkCall, timeout time.Duration) error {
 }
 
 // sheetModel is the model for the linearizability check.
-var sheetModel = history.Model{
+var sheetModel = historyModel{
 	About: func(op porcupine.Operation) string { return "link " + op.Input.(LinkCall).Link },
 	Init:  sheet{},
 	Step:  func(state any, op porcupine.Operation) []any { return state.(sheet).step(op.Input.(LinkCall)) },

@@ -13,10 +13,10 @@ import (
 	"testing"
 
 	"github.com/clusterlink-go/clusterlink/internal/check/tree"
-	"github.com/clusterlink-go/clusterlink/internal/testgc"
+	"github.com/clusterlink-go/clusterlink/internal/testutil"
 )
 
-func init() { testgc.Relax() }
+func init() { testutil.Relax() }
 
 // parsed returns the module's source, which the tests only read.
 var parsed = sync.OnceValues(func() (*tree.Tree, error) {

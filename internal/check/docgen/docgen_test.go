@@ -10,12 +10,12 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/internal/check/tree"
-	"github.com/clusterlink-go/clusterlink/internal/testgc"
+	"github.com/clusterlink-go/clusterlink/internal/testutil"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/golden"
 	"github.com/clusterlink-go/clusterlink/store/doctor"
 )
 
-func init() { testgc.Relax() }
+func init() { testutil.Relax() }
 
 // blocks are the generated parts: file, name between the marks, and what belongs
 // there. A block that renders empty must not be in the file.

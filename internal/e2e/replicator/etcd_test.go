@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/clusterlink-go/clusterlink/internal/loopback"
+	"github.com/clusterlink-go/clusterlink/internal/testutil"
 	"github.com/clusterlink-go/clusterlink/store/etcdstore"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 	clientv3 "go.etcd.io/etcd/client/v3"
@@ -25,7 +25,7 @@ type etcdServer struct {
 }
 
 func startEtcd(t *testing.T) *etcdServer {
-	client, peer := loopback.FreeURL(t), loopback.FreeURL(t)
+	client, peer := testutil.FreeURL(t), testutil.FreeURL(t)
 	cfg := embed.NewConfig()
 	cfg.Dir, cfg.UnsafeNoFsync, cfg.ZapLoggerBuilder = t.TempDir(), true, embed.NewZapLoggerBuilder(zap.NewNop())
 	cfg.ListenClientUrls, cfg.AdvertiseClientUrls = []url.URL{client}, []url.URL{client}

@@ -21,7 +21,7 @@ import (
 	"go.etcd.io/etcd/server/v3/embed"
 	"go.uber.org/zap"
 
-	"github.com/clusterlink-go/clusterlink/internal/loopback"
+	"github.com/clusterlink-go/clusterlink/internal/testutil"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/etcdstore"
@@ -285,7 +285,7 @@ func startEtcd(t *testing.T) string {
 	cfg.Dir = t.TempDir()
 	cfg.UnsafeNoFsync = true
 	cfg.ZapLoggerBuilder = embed.NewZapLoggerBuilder(zap.NewNop())
-	cfg.ListenClientUrls, cfg.ListenPeerUrls = []url.URL{loopback.FreeURL(t)}, []url.URL{loopback.FreeURL(t)}
+	cfg.ListenClientUrls, cfg.ListenPeerUrls = []url.URL{testutil.FreeURL(t)}, []url.URL{testutil.FreeURL(t)}
 	cfg.AdvertiseClientUrls, cfg.AdvertisePeerUrls = cfg.ListenClientUrls, cfg.ListenPeerUrls
 	cfg.InitialCluster = cfg.Name + "=" + cfg.ListenPeerUrls[0].String()
 

@@ -15,7 +15,7 @@ import (
 	"testing"
 
 	"github.com/clusterlink-go/clusterlink/internal/examples/server/memlog"
-	"github.com/clusterlink-go/clusterlink/internal/rapidseed"
+	"github.com/clusterlink-go/clusterlink/internal/testutil"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
@@ -25,7 +25,7 @@ import (
 )
 
 func TestMain(m *testing.M) {
-	rapidseed.Fix()
+	testutil.Fix()
 	if os.Getenv("RAPID_CHECKS") == "" {
 		if err := flag.Set("rapid.checks", "1"); err != nil {
 			panic(err)

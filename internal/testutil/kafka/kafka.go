@@ -13,7 +13,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/clusterlink-go/clusterlink/internal/loopback"
+	"github.com/clusterlink-go/clusterlink/internal/testutil"
 )
 
 const (
@@ -98,13 +98,13 @@ func (c *Cluster) create(ctx context.Context, opts *Options) error {
 	var err error
 	for _, b := range c.brokers {
 		for name := range protocols {
-			if b.addresses[name], err = loopback.FreeAddress(); err != nil {
+			if b.addresses[name], err = testutil.FreeAddress(); err != nil {
 				return err
 			}
 		}
 	}
 	protocols[controllerListener] = "PLAINTEXT"
-	if c.controller.addresses[controllerListener], err = loopback.FreeAddress(); err != nil {
+	if c.controller.addresses[controllerListener], err = testutil.FreeAddress(); err != nil {
 		return err
 	}
 

@@ -12,8 +12,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/clusterlink-go/clusterlink/internal/cost"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/lint"
+	"github.com/clusterlink-go/clusterlink/internal/testutil"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/link/reader"
@@ -69,7 +69,7 @@ func TestGrowth(t *testing.T) {
 	part, most := testsize.Of(32, 4), testsize.Of[uint64](48<<20, 128<<20)
 	for _, a := range adversaries {
 		input := a.input(link.MaxBytes / part)
-		if _, atOnce := cost.Memory(func() { a.run(input) }); atOnce > most {
+		if _, atOnce := testutil.Memory(func() { a.run(input) }); atOnce > most {
 			t.Errorf("%s: %d MiB at once for %d bytes", a.name, atOnce>>20, len(input))
 		}
 	}

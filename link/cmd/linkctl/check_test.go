@@ -143,7 +143,7 @@ func TestStrictAndIgnore(t *testing.T) {
 }
 
 func TestSeedBodies(t *testing.T) {
-	files, err := filepath.Glob("internal/demo/bodies/*.json")
+	files, err := filepath.Glob("demo/bodies/*.json")
 	if err != nil || len(files) != 5 {
 		t.Fatalf("%q, %v", files, err)
 	}
@@ -169,7 +169,7 @@ func TestSeedBodies(t *testing.T) {
 	} {
 		args := strings.Fields(args)
 		for i := range args {
-			args[i] = "internal/demo/bodies/" + args[i]
+			args[i] = "demo/bodies/" + args[i]
 		}
 		code, stdout, _ := call(append([]string{"pair", "--format", "json"}, args...)...)
 		var pair struct {

@@ -16,7 +16,7 @@ import (
 // TestConvertThere goes from JSON to each format and back: what is said of
 // losses must be all that is lost.
 func TestConvertThere(t *testing.T) {
-	files, err := filepath.Glob("internal/demo/bodies/*.json")
+	files, err := filepath.Glob("demo/bodies/*.json")
 	if err != nil || len(files) == 0 {
 		t.Fatal(files, err)
 	}

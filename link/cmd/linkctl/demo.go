@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/lint"
-	"github.com/clusterlink-go/clusterlink/link/cmd/linkctl/internal/demo"
 )
 
 const demoHelp = `It begins with a faulty request and its problems. Then it plays the stories, in which
@@ -19,13 +18,13 @@ request and its effects. The exit code is 1 if a request fails that must succeed
 func runDemo(e *env, fs *flag.FlagSet) action {
 	story := fs.Int("story", 0, "play only story `N`, counted from 1; default: all")
 	return func([]string) int {
-		if *story < 0 || *story > demo.Stories() {
-			return e.misuse("there are %d stories", demo.Stories())
+		if *story < 0 || *story > countStories() {
+			return e.misuse("there are %d stories", countStories())
 		}
 		if *story == 0 {
 			e.showFaultyRequest()
 		}
-		told, err := demo.Run(context.Background(), *story)
+		told, err := playStories(context.Background(), *story)
 		if e.print(told); err != nil {
 			e.tell("%v", err)
 		}

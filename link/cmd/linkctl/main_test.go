@@ -32,7 +32,7 @@ func TestGolden(t *testing.T) {
 		"check-truncated":  "check testdata/check/truncated.json testdata/check/absent.json testdata/check/envelope.json",
 		"check-envelope":   "check --format json testdata/check/envelope.json testdata/check/absent.json testdata/check/clean.json",
 		"check-strict":     "check --strict --ignore foreign-key,duplicate-key --format=json testdata/check/slips.properties testdata/dir",
-		"check-seed":       "check internal/demo/bodies",
+		"check-seed":       "check demo/bodies",
 		"check-yaml":       "check testdata/formats/slips.yaml",
 		"check-terraform":  "check testdata/formats/slips.tf",
 		"check-plan":       "check testdata/formats/slips.plan.json",

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/clusterlink-go/clusterlink/internal/cost"
+	"github.com/clusterlink-go/clusterlink/internal/testutil"
 )
 
 // A plan has several steps for each topic, and a script is made from them.
@@ -22,7 +22,7 @@ func TestMemoryOfPlan(t *testing.T) {
 	}
 	allocated := func(args ...string) int {
 		in := strings.NewReader("[" + strings.TrimSuffix(listing.String(), ",") + "]")
-		made, _ := cost.Memory(func() {
+		made, _ := testutil.Memory(func() {
 			if code := run(append(args, "-"), in, io.Discard, io.Discard); code != exitOK {
 				t.Errorf("%s: exit code %d", args[0], code)
 			}

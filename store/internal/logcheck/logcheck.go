@@ -8,8 +8,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
-	"github.com/clusterlink-go/clusterlink/store/internal/offsets"
-	"github.com/clusterlink-go/clusterlink/store/internal/topicid"
+	"github.com/clusterlink-go/clusterlink/store/internal/topics"
 )
 
 const unknown = store.UnknownOffset
@@ -22,7 +21,7 @@ type Logs struct{ Source, Mirror store.TopicInfo }
 func New(source, mirror store.TopicInfo) Logs {
 	for p := range min(len(source.Epochs), len(mirror.Epochs), len(source.EndOffsets)) {
 		theirs, ours := source.Epochs[p], mirror.Epochs[p]
-		end := offsets.At(mirror.EndOffsets, p)
+		end := topics.OffsetAt(mirror.EndOffsets, p)
 		lags := (theirs.Epoch == ours.Epoch || mayLackEpochs(&source, &mirror)) && theirs.End >= end && source.EndOffsets[p] < end
 		if ours.Epoch >= 0 && (!isKnown(theirs) || lags) {
 			source.EndOffsets = slices.Clone(source.EndOffsets)
@@ -76,7 +75,7 @@ func isKnown(e store.EpochEnd) bool { return e.Epoch >= 0 && e.End > unknown }
 type partition struct{ sourceStart, sourceEnd, start, end int64 }
 
 func (l *Logs) partition(p int) (_ partition, known bool) {
-	o := partition{offsets.At(l.Source.StartOffsets, p), offsets.At(l.Source.EndOffsets, p), offsets.At(l.Mirror.StartOffsets, p), offsets.At(l.Mirror.EndOffsets, p)}
+	o := partition{topics.OffsetAt(l.Source.StartOffsets, p), topics.OffsetAt(l.Source.EndOffsets, p), topics.OffsetAt(l.Mirror.StartOffsets, p), topics.OffsetAt(l.Mirror.EndOffsets, p)}
 	return o, min(o.sourceStart, o.sourceEnd, o.start, o.end) > unknown
 }
 
@@ -86,13 +85,13 @@ func (l *Logs) partition(p int) (_ partition, known bool) {
 func (l *Logs) Mismatch(sourceID string) (link.MirrorError, error) {
 	source, mirror := &l.Source, &l.Mirror
 	switch {
-	case topicid.Differ(source.ID, sourceID):
+	case topics.IDsDiffer(source.ID, sourceID):
 		return link.MirrorSourceTopicIDChanged, fmt.Errorf("the source topic has the id %q instead of %q", source.ID, sourceID)
 	case source.Partitions > 0 && source.Partitions < mirror.Partitions:
 		return link.MirrorSourcePartitionsDecreased, fmt.Errorf("the source topic has %d partitions, the mirror topic %d", source.Partitions, mirror.Partitions)
 	}
 
-	for p := range offsets.Beyond(mirror.EndOffsets, source.EndOffsets) {
+	for p := range topics.Beyond(mirror.EndOffsets, source.EndOffsets) {
 		if end := source.EndOffsets[p]; end > unknown {
 			return link.MirrorUnexpectedTruncation, fmt.Errorf("partition %d of the source topic ends at %d, of the mirror topic at %d", p, end, mirror.EndOffsets[p])
 		}
@@ -111,7 +110,7 @@ func (l *Logs) Mismatch(sourceID string) (link.MirrorError, error) {
 func (l *Logs) EpochsShowCuts() bool {
 	for p, end := range l.Mirror.EndOffsets {
 		hasEpochs := p < min(len(l.Source.Epochs), len(l.Mirror.Epochs)) && l.Mirror.Epochs[p].Epoch >= 0
-		if !hasEpochs && end > offsets.At(l.Mirror.StartOffsets, p) {
+		if !hasEpochs && end > topics.OffsetAt(l.Mirror.StartOffsets, p) {
 			return false
 		}
 	}
@@ -134,7 +133,7 @@ func (l *Logs) HasRecords() bool {
 		return l.Mirror.Exists
 	}
 	for p, end := range l.Mirror.EndOffsets {
-		if end == unknown || end > offsets.At(l.Mirror.StartOffsets, p) {
+		if end == unknown || end > topics.OffsetAt(l.Mirror.StartOffsets, p) {
 			return true
 		}
 	}
@@ -152,7 +151,7 @@ func (l *Logs) Lags(lags []link.MirrorLag, s *store.CopyState) []link.MirrorLag 
 		if !known {
 			continue
 		}
-		lag := link.MirrorLag{Partition: p, Lag: max(o.sourceEnd-max(o.end, o.sourceStart, offsets.At(s.FirstOffsets, p)), 0), LastSourceFetchOffset: o.end}
+		lag := link.MirrorLag{Partition: p, Lag: max(o.sourceEnd-max(o.end, o.sourceStart, topics.OffsetAt(s.FirstOffsets, p)), 0), LastSourceFetchOffset: o.end}
 		if p >= len(l.Mirror.EndOffsets) {
 			lag.LastSourceFetchOffset = -1
 		}

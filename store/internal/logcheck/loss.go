@@ -9,7 +9,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
-	"github.com/clusterlink-go/clusterlink/store/internal/offsets"
+	"github.com/clusterlink-go/clusterlink/store/internal/topics"
 )
 
 // A hole is stored twice. It is stored as being skipped before the log changes, which would remove the evidence. It gets
@@ -138,7 +138,7 @@ func (h *holeSearch) updateSkipping(loss store.Loss, o partition) {
 // findNew adds the records of a partition that the source has removed before they were copied.
 func (h *holeSearch) findNew(p int) {
 	o, known := h.logs.partition(p)
-	first := offsets.At(h.state.FirstOffsets, p)
+	first := topics.OffsetAt(h.state.FirstOffsets, p)
 	from := max(o.end, first)
 	if !known || first == unknown || from >= o.sourceStart || h.skipping[p] {
 		return
@@ -158,7 +158,7 @@ func (h *holeSearch) kindOfSkip(p int, to int64) link.LossKind {
 }
 
 func (h *holeSearch) kindOfHole(p int, to int64) link.LossKind {
-	if to <= offsets.At(h.next.Accepted.Offsets, p) {
+	if to <= topics.OffsetAt(h.next.Accepted.Offsets, p) {
 		return link.LossAccepted
 	}
 	return link.LossProved
@@ -237,7 +237,7 @@ func (c *Progress) suspect(s *store.CopyState, now time.Time, retention time.Dur
 		}
 
 		// A tombstone beyond the covered ends is younger than those.
-		from, end := m.next, offsets.At(covered.Offsets, p)
+		from, end := m.next, topics.OffsetAt(covered.Offsets, p)
 		if covered.Offsets != nil && end != unknown {
 			if m.sourceEnd <= end || now.Sub(covered.At) <= max(retention, MinTombstoneRetention) {
 				continue
@@ -299,7 +299,7 @@ func (c *Progress) noteCatchingUp(l *Logs, s *store.CopyState) {
 		return
 	}
 	for p, end := range c.overrun.ends {
-		if offsets.At(l.Mirror.EndOffsets, p) >= end {
+		if topics.OffsetAt(l.Mirror.EndOffsets, p) >= end {
 			delete(c.overrun.ends, p)
 		}
 	}

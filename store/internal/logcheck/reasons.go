@@ -8,7 +8,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
-	"github.com/clusterlink-go/clusterlink/store/internal/offsets"
+	"github.com/clusterlink-go/clusterlink/store/internal/topics"
 )
 
 // Case is what is known about a mirror topic after an attempt to copy it.
@@ -183,7 +183,7 @@ func (c *Case) openTransaction() string {
 
 func (c *Case) shortCopy() string {
 	for p, target := range c.Targets.Ends {
-		if end := offsets.At(c.Ends, p); end < target && c.Ends != nil {
+		if end := topics.OffsetAt(c.Ends, p); end < target && c.Ends != nil {
 			return fmt.Sprintf("partition %d of the source topic ends at %d, but only the records before %d were copied", p, target, end)
 		}
 	}
@@ -192,7 +192,7 @@ func (c *Case) shortCopy() string {
 
 // unreplicated compares with the ends of this attempt, which the rows above have found to be stable and copied.
 func (c *Case) unreplicated() string {
-	for p := range offsets.Beyond(c.Targets.Acknowledged, c.Targets.Ends) {
+	for p := range topics.Beyond(c.Targets.Acknowledged, c.Targets.Ends) {
 		return fmt.Sprintf("the leader of partition %d of the source topic has acknowledged the records before offset %d, but not all can be read yet; "+
 			"bring back enough replicas for min.insync.replicas", p, c.Targets.Acknowledged[p])
 	}
@@ -219,7 +219,7 @@ func lossOfKind(kind link.LossKind) func(*Case) string {
 func (c *Case) trimmed() string {
 	for p := range c.Logs.Source.StartOffsets {
 		o, known := c.Logs.partition(p)
-		first := offsets.At(c.Copy.FirstOffsets, p)
+		first := topics.OffsetAt(c.Copy.FirstOffsets, p)
 		if from := max(o.sourceStart, first); c.FollowsStart && known && first != unknown && o.start > from {
 			return fmt.Sprintf("partition %d lacks the offsets %d to %d, which the source topic still has; "+
 				"wait until the source removes them too, request a failover, or create the mirror topic again", p, from, o.start-1)

@@ -5,7 +5,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/store"
-	"github.com/clusterlink-go/clusterlink/store/internal/offsets"
+	"github.com/clusterlink-go/clusterlink/store/internal/topics"
 )
 
 // Comparison is the result for one partition of a comparison below the cut of a restore; see host.CutComparison.
@@ -21,7 +21,7 @@ type Restore struct {
 }
 
 func (r *Restore) hasRecordsIn(partition int) bool {
-	return r.Below[partition] > offsets.At(r.Local.StartOffsets, partition)
+	return r.Below[partition] > topics.OffsetAt(r.Local.StartOffsets, partition)
 }
 
 // HasRecords reports whether there may be a record to compare.

@@ -8,7 +8,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
-	"github.com/clusterlink-go/clusterlink/store/internal/offsets"
+	"github.com/clusterlink-go/clusterlink/store/internal/topics"
 )
 
 // Spec is a value of mirror.start.offset.spec. The zero value is earliest.
@@ -61,7 +61,7 @@ func (l *Logs) Begin(s store.CopyState, wanted []int64) store.CopyState {
 		case o.end > o.start:
 			s.FirstOffsets[p] = max(o.start, o.sourceStart)
 		default:
-			s.FirstOffsets[p] = max(o.start, o.sourceStart, min(offsets.At(wanted, p), o.sourceEnd))
+			s.FirstOffsets[p] = max(o.start, o.sourceStart, min(topics.OffsetAt(wanted, p), o.sourceEnd))
 		}
 	}
 	return s
@@ -97,7 +97,7 @@ func (l *Logs) CompactsTooMuch(over *store.Link) bool {
 // until the start of the new source moves.
 func (l *Logs) Position(p int, s *store.CopyState, followsStart bool) (start, next int64) {
 	o, known := l.partition(p)
-	first := offsets.At(s.FirstOffsets, p)
+	first := topics.OffsetAt(s.FirstOffsets, p)
 	if !known || first == unknown {
 		return unknown, unknown
 	}

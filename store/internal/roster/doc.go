@@ -5,15 +5,15 @@
 // The work of a cluster is divided into shares. The name of a link or mirror topic determines its
 // share. One record, the roster, assigns the shares to hosts. Each host also has a record of its own.
 //
-//   - In each [timing.ConfirmInterval], a host confirms its membership: it reads the roster, and renews its
+//   - In each [pacing.ConfirmInterval], a host confirms its membership: it reads the roster, and renews its
 //     lease or writes its record again (a heartbeat). It stops its work if it could not do that for
-//     [timing.LeaseTimeout].
-//   - Another host evicts it when its lease of [timing.EvictAfter] has expired, or when its record has not
+//     [pacing.LeaseTimeout].
+//   - Another host evicts it when its lease of [pacing.EvictAfter] has expired, or when its record has not
 //     changed for that time, by the clock of the other host.
 //   - A host stops the work of a share before it releases the share.
 //   - Each change of the roster requires that the roster is still the one that was read.
 //
-// A call to the backend can last for [timing.BackendPatience] after its context is done. Even then, a host stops
+// A call to the backend can last for [pacing.BackendPatience] after its context is done. Even then, a host stops
 // before it is evicted. The clocks may show different times, but their speeds must not differ by more
 // than a tenth.
 //

@@ -9,9 +9,8 @@ import (
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/internal/sleep"
-	"github.com/clusterlink-go/clusterlink/store/internal/kvloop"
-	"github.com/clusterlink-go/clusterlink/store/internal/limit"
-	"github.com/clusterlink-go/clusterlink/store/internal/timing"
+	"github.com/clusterlink-go/clusterlink/store/internal/kvutil"
+	"github.com/clusterlink-go/clusterlink/store/internal/pacing"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
 
@@ -85,7 +84,7 @@ func (r *Roster) Join(ctx context.Context, id *Identity) (*Membership, error) {
 			return nil, ctx.Err()
 		case errors.Is(err, kv.ErrConflict):
 			continue // another host has changed the roster
-		case time.Since(began) >= timing.LeaseTimeout:
+		case time.Since(began) >= pacing.LeaseTimeout:
 			return nil, fmt.Errorf("%w: %v", errSilent, err)
 		}
 		sleep.For(ctx, RetryPause)
@@ -108,7 +107,7 @@ func (r *Roster) tryJoin(ctx context.Context, id *Identity) (*Membership, error)
 		id.predecessor = p.table.Hosts[host]
 	}
 
-	lease, err := r.cfg.Leases.Grant(ctx, timing.EvictAfter)
+	lease, err := r.cfg.Leases.Grant(ctx, pacing.EvictAfter)
 	if err != nil && !errors.Is(err, errors.ErrUnsupported) {
 		return nil, err
 	}
@@ -135,8 +134,8 @@ func (r *Roster) tryJoin(ctx context.Context, id *Identity) (*Membership, error)
 	m.steward = newSteward(m)
 	m.noteConfirmed(p.began, p)
 
-	// On a slow store, joining has used up much of timing.LeaseTimeout.
-	if m.silence() >= timing.ConfirmInterval {
+	// On a slow store, joining has used up much of pacing.LeaseTimeout.
+	if m.silence() >= pacing.ConfirmInterval {
 		if err := m.confirm(ctx); err != nil {
 			m.end(err)
 			return nil, err
@@ -175,7 +174,7 @@ func (m *Membership) Step(ctx context.Context) error {
 
 // TooLateToStop reports whether the time has passed within which a silent host must have stopped its work.
 func (m *Membership) TooLateToStop() bool {
-	return m.silence() >= timing.LeaseTimeout+timing.BackendPatience
+	return m.silence() >= pacing.LeaseTimeout+pacing.BackendPatience
 }
 
 // silence returns the time since the last confirmation. It uses both clocks, because the monotonic
@@ -189,7 +188,7 @@ func (m *Membership) silence() time.Duration {
 
 // Check returns why the membership has ended, or nil while the host may work.
 func (m *Membership) Check() error {
-	if m.silence() >= timing.LeaseTimeout {
+	if m.silence() >= pacing.LeaseTimeout {
 		m.expire()
 	}
 	return context.Cause(m.life)
@@ -209,10 +208,10 @@ func (m *Membership) expire() {
 // sends none while blocked reports true and another host can do the work.
 func (m *Membership) KeepAlive(blocked func() bool) {
 	for m.Check() == nil {
-		ctx, cancel := context.WithTimeout(m.life, timing.LeaseTimeout-m.silence())
+		ctx, cancel := context.WithTimeout(m.life, pacing.LeaseTimeout-m.silence())
 		cancelExpiry := context.AfterFunc(ctx, m.expire) // a call may return long after ctx is done
 
-		sleep.For(ctx, timing.ConfirmInterval-m.silence())
+		sleep.For(ctx, pacing.ConfirmInterval-m.silence())
 		for ctx.Err() == nil && blocked() && !m.alone() {
 			sleep.For(ctx, RetryPause)
 		}
@@ -265,7 +264,7 @@ func (m *Membership) confirm(ctx context.Context) error {
 		}
 		return err
 	})
-	limit.Concurrently(calls, run)
+	pacing.Concurrently(calls, run)
 
 	if err := context.Cause(ctx); err != nil {
 		return err
@@ -377,11 +376,11 @@ func (m *Membership) heartbeat(ctx context.Context) error {
 // must have stopped.
 func (m *Membership) Leave() {
 	m.end(nil)
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(m.life), timing.LeaseTimeout)
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(m.life), pacing.LeaseTimeout)
 	defer cancel()
 
 	host := m.roster.cfg.Host
-	err := kvloop.Retry(ctx, isConflict, func() error {
+	err := kvutil.Retry(ctx, isConflict, func() error {
 		p, err := m.roster.readPresence(ctx)
 		if err != nil || !m.IsIn(p.table) {
 			return err

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
-	"github.com/clusterlink-go/clusterlink/store/internal/timing"
+	"github.com/clusterlink-go/clusterlink/store/internal/pacing"
 )
 
 // An explicit-state model of who has which share: two processes, two shares, and a store whose
@@ -25,9 +25,9 @@ const modelled = 2 // processes and shares
 
 // The times of the protocol, in ticks.
 const (
-	expiresAt = uint8(timing.LeaseTimeout / time.Second)
-	stoppedAt = uint8((timing.LeaseTimeout + timing.BackendPatience) / time.Second)
-	evictedAt = uint8(timing.EvictAfter / time.Second)
+	expiresAt = uint8(pacing.LeaseTimeout / time.Second)
+	stoppedAt = uint8((pacing.LeaseTimeout + pacing.BackendPatience) / time.Second)
+	evictedAt = uint8(pacing.EvictAfter / time.Second)
 )
 
 // weakness is a rule of the protocol that is left out.

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/clusterlink-go/clusterlink/store/internal/kvloop"
-	"github.com/clusterlink-go/clusterlink/store/internal/timing"
+	"github.com/clusterlink-go/clusterlink/store/internal/kvutil"
+	"github.com/clusterlink-go/clusterlink/store/internal/pacing"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
 
@@ -49,7 +49,7 @@ func (r *Roster) readPresence(ctx context.Context) (*presence, error) {
 	p := &presence{hosts: map[string]hostRecord{}, began: time.Now()}
 
 	all := kv.Range{From: r.cfg.Key, To: kv.PrefixEnd(r.cfg.Key), Limit: scanPage}
-	for page, err := range kvloop.Pages(ctx, r.cfg.Backend, all, scanPage) {
+	for page, err := range kvutil.Pages(ctx, r.cfg.Backend, all, scanPage) {
 		if err != nil {
 			return nil, err
 		}
@@ -167,5 +167,5 @@ func (r *Roster) heartbeatsGoOn(p *presence) bool {
 	if r.others.revision != newest {
 		r.others.sighting = sighting{revision: newest, at: p.ended}
 	}
-	return newest != 0 && p.began.Sub(r.others.at) < timing.EvictAfter
+	return newest != 0 && p.began.Sub(r.others.at) < pacing.EvictAfter
 }

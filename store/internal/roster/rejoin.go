@@ -8,21 +8,21 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/internal/sleep"
 	"github.com/clusterlink-go/clusterlink/store/internal/backoff"
-	"github.com/clusterlink-go/clusterlink/store/internal/timing"
+	"github.com/clusterlink-go/clusterlink/store/internal/pacing"
 )
 
 // A host that joins gets shares from the others, and their work rests for some seconds when it loses its
 // membership. So a host that is likely to lose it stays out, for as long as another one does the work.
 const (
 	// slowRead is the round trip from which on a membership can't be kept: a confirmation counts from its
-	// begin, so two of them must fit into timing.LeaseTimeout.
-	slowRead = timing.LeaseTimeout / 2
+	// begin, so two of them must fit into pacing.LeaseTimeout.
+	slowRead = pacing.LeaseTimeout / 2
 	// shortStay is the age below which a lost membership counts as one that the host could not keep.
 	shortStay = time.Minute
 )
 
 // absences are the pauses after such memberships. The first loss in a row has none.
-var absences = backoff.Doubling{First: 2 * timing.ConfirmInterval, Longest: 32 * time.Second}
+var absences = backoff.Doubling{First: 2 * pacing.ConfirmInterval, Longest: 32 * time.Second}
 
 var errStaysOut = errors.New("store: this host leaves the work to the others, because its calls to the backend are too slow or keep failing")
 
@@ -48,7 +48,7 @@ func (r *Roster) AwaitFitness(ctx context.Context, id *Identity, waits func(why 
 			waits(errStaysOut)
 			r.cfg.Warn(ctx, "the host waits before it joins the others", errStaysOut)
 		}
-		sleep.For(ctx, timing.ConfirmInterval)
+		sleep.For(ctx, pacing.ConfirmInterval)
 	}
 }
 

@@ -7,13 +7,13 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/clusterlink-go/clusterlink/store/internal/timing"
+	"github.com/clusterlink-go/clusterlink/store/internal/pacing"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
 
 const (
 	// RetryPause is the wait after a call to the backend has failed.
-	RetryPause = timing.ConfirmInterval / 10
+	RetryPause = pacing.ConfirmInterval / 10
 	// CallTimeout ends a step of a few calls to the backend that has no other deadline.
 	CallTimeout = 10 * time.Second
 	// heartbeatGrace is how long heartbeats go on after the last host without a lease has left. That

@@ -8,9 +8,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/clusterlink-go/clusterlink/store/internal/kvloop"
-	"github.com/clusterlink-go/clusterlink/store/internal/limit"
-	"github.com/clusterlink-go/clusterlink/store/internal/timing"
+	"github.com/clusterlink-go/clusterlink/store/internal/kvutil"
+	"github.com/clusterlink-go/clusterlink/store/internal/pacing"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
 
@@ -84,7 +83,7 @@ func (s *steward) tend(ctx context.Context, p *presence) {
 	limited, cancel := context.WithTimeout(ctx, CallTimeout)
 	defer cancel()
 
-	err := kvloop.Retry(limited, isConflict, func() error {
+	err := kvutil.Retry(limited, isConflict, func() error {
 		read := p
 		p = nil // a conflict means that it is outdated
 		return s.changeRoster(limited, read)
@@ -146,7 +145,7 @@ func (s *steward) findDead(ctx context.Context, p *presence) (dead []string, err
 			leased = append(leased, i)
 		}
 	}
-	limit.Concurrently(leased, func(i int) {
+	pacing.Concurrently(leased, func(i int) {
 		alive[i], failures[i] = s.m.roster.cfg.Leases.Alive(ctx, p.hosts[names[i]].lease)
 	})
 
@@ -158,7 +157,7 @@ func (s *steward) findDead(ctx context.Context, p *presence) (dead []string, err
 	return dead, errors.Join(failures...)
 }
 
-// silentHosts notes the records of p, and returns the hosts whose record has not changed for timing.EvictAfter.
+// silentHosts notes the records of p, and returns the hosts whose record has not changed for pacing.EvictAfter.
 func (s *steward) silentHosts(p *presence) map[string]bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -171,7 +170,7 @@ func (s *steward) silentHosts(p *presence) map[string]bool {
 			seen = sighting{revision: revision, at: p.ended}
 		}
 		sightings[name] = seen
-		silent[name] = p.began.Sub(seen.at) >= timing.EvictAfter
+		silent[name] = p.began.Sub(seen.at) >= pacing.EvictAfter
 	}
 	s.sightings = sightings
 	return silent

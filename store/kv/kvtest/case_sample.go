@@ -5,7 +5,7 @@ import (
 	"math"
 	"slices"
 
-	"github.com/clusterlink-go/clusterlink/store/internal/kvuse"
+	"github.com/clusterlink-go/clusterlink/store/internal/kvutil"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
 
@@ -103,11 +103,11 @@ func scanEachBound(l *ledger, data []kv.Op) {
 func scanEachLimit(l *ledger, data []kv.Op) {
 	l.write(data)
 	n := len(data)
-	for _, limit := range []int{kvuse.LargestPage, n - 1, n, math.MaxInt} {
+	for _, limit := range []int{kvutil.LargestPage, n - 1, n, math.MaxInt} {
 		l.wantPages(kv.Range{Limit: limit})
 	}
 
-	some := min(n, kvuse.LargestPage) // a range that ends with a full page, before other records
+	some := min(n, kvutil.LargestPage) // a range that ends with a full page, before other records
 	l.wantPages(kv.Range{From: data[1].Key, To: data[some-1].Key, Limit: some - 2})
 	for _, limit := range []int{100, 128, 256, 500, 512, 1000, 1001, 1024} {
 		if limit < n {
@@ -141,7 +141,7 @@ func snapshotEachStage(l *ledger, data []kv.Op) {
 				return
 			}
 			s.rest = nextRange(s.rest, p)
-			s.rest.Limit = max(len(data)/8, len(data)-len(data)%kvuse.LargestPage)
+			s.rest.Limit = max(len(data)/8, len(data)-len(data)%kvutil.LargestPage)
 		}
 	}
 

@@ -9,15 +9,15 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/clusterlink-go/clusterlink/store/internal/kvuse"
+	"github.com/clusterlink-go/clusterlink/store/internal/kvutil"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
 
 const (
 	// beyondPage is more records or changes than the store reads at a time. It is no multiple of a usual batch.
-	beyondPage = kvuse.LargestPage + 53
+	beyondPage = kvutil.LargestPage + 53
 	// crowd is more calls, watches or leases than the store has at a time.
-	crowd = kvuse.MostCalls + 3
+	crowd = kvutil.MostCalls + 3
 )
 
 // seed returns the seed of all draws: that of -rapid.seed, which is 0 unless it is set.

@@ -8,7 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/clusterlink-go/clusterlink/store/internal/timing"
+	"github.com/clusterlink-go/clusterlink/store/internal/pacing"
 )
 
 // Attempt is one call of an [Action]. Its methods are safe for concurrent use.
@@ -97,7 +97,7 @@ func (a *Attempt) run(ctx context.Context, standIn *Attempt) {
 	}
 	if standIn != nil {
 		// A stand-in that hangs must not keep the other tasks of the lane waiting.
-		overdue := time.AfterFunc(timing.Stop, a.LeaveLane)
+		overdue := time.AfterFunc(pacing.Stop, a.LeaveLane)
 		<-standIn.returned
 		overdue.Stop()
 	}

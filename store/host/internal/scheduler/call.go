@@ -8,8 +8,7 @@ import (
 	"runtime/debug"
 	"time"
 
-	"github.com/clusterlink-go/clusterlink/store/internal/limit"
-	"github.com/clusterlink-go/clusterlink/store/internal/timing"
+	"github.com/clusterlink-go/clusterlink/store/internal/pacing"
 )
 
 // Call makes a call with a timeout; an earlier deadline of ctx stays. The [Status] shows a call that outlasts its
@@ -43,7 +42,7 @@ func Result[T any](ctx context.Context, a *Attempt, timeout time.Duration, call 
 // ForEach calls do with each number below n, at most width at a time. It returns the error or panic of each call.
 func (a *Attempt) ForEach(ctx context.Context, n, width int, do func(i int) error) []error {
 	errs := make([]error, n)
-	limit.ForEach(n, width, func(i int) {
+	pacing.ForEach(n, width, func(i int) {
 		errs[i] = a.CatchPanic(ctx, func() error { return do(i) })
 	})
 	return errs
@@ -70,7 +69,7 @@ func (a *Attempt) isFailureOfCall(ctx context.Context, err error) bool {
 
 // FailureOfCalls returns an error if an [Attempt.Call] hangs or has failed.
 func (a *Attempt) FailureOfCalls() error {
-	if deadline := a.callDeadline.Load(); deadline != nil && time.Since(*deadline) >= timing.HangsAfter {
+	if deadline := a.callDeadline.Load(); deadline != nil && time.Since(*deadline) >= pacing.HangsAfter {
 		return errHangs
 	}
 	if err := a.callFailure.Load(); err != nil {

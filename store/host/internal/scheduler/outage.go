@@ -4,7 +4,7 @@ import (
 	"container/list"
 	"time"
 
-	"github.com/clusterlink-go/clusterlink/store/internal/limit"
+	"github.com/clusterlink-go/clusterlink/store/internal/pacing"
 )
 
 // outage is the one back-off of a link whose other cluster does not answer. The tasks of its topics are
@@ -17,7 +17,7 @@ type outage struct {
 
 	refused  bool      // the last error was a rejected login
 	answered time.Time // when the held tasks were last released
-	warnings limit.Warnings
+	warnings pacing.Warnings
 
 	scout  *Task // nil unless a scout is under way
 	scouts int   // that have failed in a row

@@ -18,7 +18,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/clusterlink-go/clusterlink/store/internal/timing"
+	"github.com/clusterlink-go/clusterlink/store/internal/pacing"
 )
 
 // Options are the settings of a [Scheduler]. All are required. The functions must not call the scheduler.
@@ -121,7 +121,7 @@ func (s *Scheduler) RemoveAllBut(kept ...Subject) {
 }
 
 // AwaitStopped waits for the attempts of all replaced tasks, because another process may get their work
-// next. An attempt that hangs must not stop all other work, so after timing.Stop it counts as a late call.
+// next. An attempt that hangs must not stop all other work, so after pacing.Stop it counts as a late call.
 func (s *Scheduler) AwaitStopped() {
 	var stopping []*Attempt
 	s.mu.Lock()
@@ -135,7 +135,7 @@ func (s *Scheduler) AwaitStopped() {
 	for _, a := range stopping {
 		select {
 		case <-a.returned:
-		case <-time.After(time.Until(a.canceled.Add(timing.Stop))):
+		case <-time.After(time.Until(a.canceled.Add(pacing.Stop))):
 		}
 	}
 }
@@ -279,7 +279,7 @@ func (s *Scheduler) end(t *Task) *Attempt {
 	case a != nil:
 		a.cancel()
 		a.canceled, a.returned = time.Now(), make(chan struct{})
-		a.overdue = time.AfterFunc(timing.HangsAfter, func() {
+		a.overdue = time.AfterFunc(pacing.HangsAfter, func() {
 			if !a.task.Action.Describe().Supervises { // it waits for the others, and then for the store
 				a.Log(s.ctx, slog.LevelWarn, "work of the host does not stop", slog.Any("error", errHangs))
 			}

@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/store/host/internal/scheduler"
-	"github.com/clusterlink-go/clusterlink/store/internal/timing"
+	"github.com/clusterlink-go/clusterlink/store/internal/pacing"
 )
 
 // classError is an error of the class that it has as its value.
@@ -215,12 +215,12 @@ func TestCallThatIgnoresItsTimeoutIsShown(t *testing.T) {
 		})
 		isStuck := func(f scheduler.Failure) bool { return errors.Is(f.Err, scheduler.ErrStuck) }
 
-		pass(timing.HangsAfter)
+		pass(pacing.HangsAfter)
 		expect(t, "failures before it hangs", len(s.Status().Failures), 0)
 		pass(time.Second)
 		expect(t, "failures when it hangs", len(s.Status().Failures), 1)
 		expect(t, "stuck at once", slices.ContainsFunc(s.Status().Failures, isStuck), false)
-		pass(timing.StuckAfter)
+		pass(pacing.StuckAfter)
 		expect(t, "stuck later", slices.ContainsFunc(s.Status().Failures, isStuck), true)
 	})
 }

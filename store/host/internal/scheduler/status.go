@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/clusterlink-go/clusterlink/store/internal/timing"
+	"github.com/clusterlink-go/clusterlink/store/internal/pacing"
 )
 
 // Status is the state of all tasks at one moment.
@@ -32,7 +32,7 @@ type Failure struct {
 
 var (
 	errHangs = errors.New("host: the call has not returned although its context is done")
-	// ErrStuck is the error of a [Failure] that has hung for [timing.StuckAfter].
+	// ErrStuck is the error of a [Failure] that has hung for [pacing.StuckAfter].
 	ErrStuck   = errors.New("host: the call has not returned a minute after its context was done")
 	errOverdue = errors.New("host: the work has been due for longer than Options.Timeout")
 )
@@ -102,9 +102,9 @@ func (s *Scheduler) Status() Status {
 	for a := range s.running {
 		switch deadline := a.deadline(); {
 		case deadline.IsZero():
-		case now.Sub(deadline) >= timing.StuckAfter:
+		case now.Sub(deadline) >= pacing.StuckAfter:
 			add(a.task, deadline, 1, ErrStuck)
-		case now.Sub(deadline) >= timing.HangsAfter:
+		case now.Sub(deadline) >= pacing.HangsAfter:
 			add(a.task, deadline, 1, errHangs)
 		}
 	}

@@ -9,10 +9,10 @@ import (
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/store"
-	"github.com/clusterlink-go/clusterlink/store/host/internal/hosterr"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/scheduler"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/shared"
 	"github.com/clusterlink-go/clusterlink/store/internal/linktask"
-	"github.com/clusterlink-go/clusterlink/store/internal/timing"
+	"github.com/clusterlink-go/clusterlink/store/internal/pacing"
 	"github.com/clusterlink-go/clusterlink/validate"
 )
 
@@ -118,7 +118,7 @@ func (r *aclRound) alter(ctx context.Context, a *scheduler.Attempt, step linktas
 		return
 	}
 	if r.searchEnds.IsZero() {
-		r.searchEnds = time.Now().Add(2 * timing.TaskWrite)
+		r.searchEnds = time.Now().Add(2 * pacing.TaskWrite)
 	}
 	if len(step.ACLs) == 1 || r.splits == maxSplits || time.Now().After(r.searchEnds) {
 		r.failures = append(r.failures, aclFailure{step, err})
@@ -133,7 +133,7 @@ func (r *aclRound) alter(ctx context.Context, a *scheduler.Attempt, step linktas
 
 // call calls the server, unless the round has ended.
 func (r *aclRound) call(ctx context.Context, a *scheduler.Attempt, step linktask.ACLStep) error {
-	ctx, cancel := context.WithTimeout(ctx, timing.TaskWrite)
+	ctx, cancel := context.WithTimeout(ctx, pacing.TaskWrite)
 	defer cancel()
 
 	if r.ended == nil {
@@ -147,7 +147,7 @@ func (r *aclRound) call(ctx context.Context, a *scheduler.Attempt, step linktask
 	if step.Remove {
 		create, remove = remove, create
 	}
-	return a.Call(ctx, timing.TaskWrite, func(ctx context.Context) error { return r.cfg.Server.AlterACLs(ctx, create, remove) })
+	return a.Call(ctx, pacing.TaskWrite, func(ctx context.Context) error { return r.cfg.Server.AlterACLs(ctx, create, remove) })
 }
 
 // errorOfACLs returns the worst error, and names its ACL. Of equal ones it prefers a single ACL, and then the lowest.
@@ -156,7 +156,7 @@ func errorOfACLs(failures []aclFailure) error {
 		return nil
 	}
 	first := slices.MinFunc(failures, func(a, b aclFailure) int {
-		return cmp.Or(hosterr.Compare(b.err, a.err), cmp.Compare(len(a.ACLs), len(b.ACLs)), linktask.CompareACLs(a.ACLs[0], b.ACLs[0]))
+		return cmp.Or(shared.Compare(b.err, a.err), cmp.Compare(len(a.ACLs), len(b.ACLs)), linktask.CompareACLs(a.ACLs[0], b.ACLs[0]))
 	})
 
 	a, verb := first.ACLs[0], "created"
@@ -172,8 +172,8 @@ func errorOfACLs(failures []aclFailure) error {
 		message += ", and others fail too"
 	}
 
-	if stalled, ok := errors.AsType[*hosterr.StalledError](first.err); ok && stalled.Reason != "" {
-		return hosterr.Stalled(stalled.Reason, fmt.Errorf("%s: %s", message, stalled.Text()))
+	if stalled, ok := errors.AsType[*shared.StalledError](first.err); ok && stalled.Reason != "" {
+		return shared.Stalled(stalled.Reason, fmt.Errorf("%s: %s", message, stalled.Text()))
 	}
 	return &aclError{message: message, cause: first.err}
 }

@@ -11,11 +11,11 @@ import (
 	"github.com/clusterlink-go/clusterlink/internal/sleep"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
-	"github.com/clusterlink-go/clusterlink/store/host/internal/hosterr"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/scheduler"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/shared"
 	"github.com/clusterlink-go/clusterlink/store/internal/linktask"
 	"github.com/clusterlink-go/clusterlink/store/internal/logcheck"
-	"github.com/clusterlink-go/clusterlink/store/internal/timing"
+	"github.com/clusterlink-go/clusterlink/store/internal/pacing"
 )
 
 // An offset of a source that was cut and has grown again points at other records than the mirror topic has. Only
@@ -88,7 +88,7 @@ func (d *Duty) NoteCall(a *scheduler.Attempt) {
 
 // NoteResult notes the result of Fetch or Drain.
 func (d *Duty) NoteResult(err error) {
-	fails := err != nil && !errors.Is(err, hosterr.ErrOvertaken) && !errors.Is(err, store.ErrNotYet)
+	fails := err != nil && !errors.Is(err, shared.ErrOvertaken) && !errors.Is(err, store.ErrNotYet)
 	d.useChecks(func(c *sourceChecks) { c.failing = fails })
 }
 
@@ -207,7 +207,7 @@ func (s *topicSync) checkedOffsets(it *item, news []linktask.Commit, read moment
 		case c.accepted > c.held.read:
 			checked, c.held = c.held.commits, &heldOffsets{commits: news, read: read, since: time.Now()}
 		case !c.failing && time.Since(c.held.since) >= uncheckedAfter:
-			it.fail(hosterr.Stalled(link.TaskInternalError, fmt.Errorf("the offsets for topic %q wait until the server compares it with its source", it.Topic)))
+			it.fail(shared.Stalled(link.TaskInternalError, fmt.Errorf("the offsets for topic %q wait until the server compares it with its source", it.Topic)))
 		}
 		checked = slices.DeleteFunc(slices.Clone(checked), func(o linktask.Commit) bool { return c.isUnknown(o.Partition) })
 	})
@@ -231,13 +231,13 @@ func (s *topicSync) drainAgain(ctx context.Context, a *scheduler.Attempt, items 
 		select {
 		case ends, ok := <-it.again.ends:
 			if !ok {
-				return hosterr.ErrOvertaken
+				return shared.ErrOvertaken
 			}
 			if ends != nil {
 				it.ends = ends
 			}
 			return nil
-		case <-time.After(s.cfg.Timeout + timing.HangsAfter):
+		case <-time.After(s.cfg.Timeout + pacing.HangsAfter):
 			return fmt.Errorf("%w: Drain has not returned", store.ErrNotYet)
 		case <-ctx.Done():
 			return ctx.Err()

@@ -7,7 +7,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
-	"github.com/clusterlink-go/clusterlink/store/host/internal/hosterr"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/shared"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/tasksync"
 	"github.com/clusterlink-go/clusterlink/store/internal/logcheck"
 )
@@ -67,7 +67,7 @@ func TestWhichTopicDelaysTheOffsetsOfOthers(t *testing.T) {
 	}{
 		"one whose Fetch succeeds":     {func(_ *process, d *tasksync.Duty) { d.NoteResult(nil) }, 0},
 		"one whose Fetch waits":        {func(_ *process, d *tasksync.Duty) { d.NoteResult(store.ErrNotYet) }, 0},
-		"one whose Fetch is overtaken": {func(_ *process, d *tasksync.Duty) { d.NoteResult(hosterr.ErrOvertaken) }, 0},
+		"one whose Fetch is overtaken": {func(_ *process, d *tasksync.Duty) { d.NoteResult(shared.ErrOvertaken) }, 0},
 		"one whose Fetch recovers":     {func(_ *process, d *tasksync.Duty) { d.NoteResult(errBroken); d.NoteCheck(&logcheck.Logs{}, true, nil) }, 0},
 		"none whose Fetch fails":       {func(_ *process, d *tasksync.Duty) { d.NoteResult(errBroken) }, 1},
 		"none with a rejected source":  {func(_ *process, d *tasksync.Duty) { d.NoteCheck(&logcheck.Logs{}, true, errBroken) }, 1},

@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"github.com/clusterlink-go/clusterlink/store"
-	"github.com/clusterlink-go/clusterlink/store/host/internal/hosterr"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/scheduler"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/shared"
 )
 
 // syncConfigs is a round for the topics of some duties.
@@ -17,7 +17,7 @@ func (s *topicSync) syncConfigs(ctx context.Context, a *scheduler.Attempt, dutie
 		if err := s.copyConfigs(ctx, a, items); err != nil {
 			return err
 		}
-		failure = hosterr.Worse(failure, failureOf(items))
+		failure = shared.Worse(failure, failureOf(items))
 	}
 	return failure
 }
@@ -36,7 +36,7 @@ func (s *topicSync) copyAllConfigs(ctx context.Context, a *scheduler.Attempt, it
 // and returns one only if nothing was read: then each further batch could wait for the timeout.
 func (s *topicSync) copyConfigs(ctx context.Context, a *scheduler.Attempt, items []*item) error {
 	source, err := s.readConfigs(ctx, a, s.link, items)
-	if err != nil && source.Len() == 0 && !hosterr.HasReason(err) {
+	if err != nil && source.Len() == 0 && !shared.HasReason(err) {
 		return err
 	}
 	if err != nil {

@@ -7,7 +7,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
-	"github.com/clusterlink-go/clusterlink/store/host/internal/hosterr"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/shared"
 )
 
 // changeSources gives source topics a config that their mirror topics lack.
@@ -38,7 +38,7 @@ func TestRoundOfConfigs(t *testing.T) {
 		"one without an id is as long": {func(p *process) { p.remote.topics["a"] = store.PeerTopic{Exists: true, EndOffsets: []int64{10}} }, []string{"a b"}, ""},
 		"a source is not confirmed":    {func(p *process) { p.failFor("remote PeerTopic", errBroken, "a") }, []string{"b"}, ""},
 		"the cluster is not confirmed": {func(p *process) { p.fail("Dial", errDenied) }, nil, denied},
-		"a duty is no longer due":      {func(p *process) { p.failFor("Due", hosterr.ErrOvertaken, "a") }, []string{"b"}, ""},
+		"a duty is no longer due":      {func(p *process) { p.failFor("Due", shared.ErrOvertaken, "a") }, []string{"b"}, ""},
 	} {
 		run(t, configTask, name, func(_ *testing.T, p *process) {
 			p.fetch("a")

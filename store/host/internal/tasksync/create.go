@@ -9,8 +9,8 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
-	"github.com/clusterlink-go/clusterlink/store/host/internal/hosterr"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/scheduler"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/shared"
 	"github.com/clusterlink-go/clusterlink/store/internal/hostcall"
 )
 
@@ -52,7 +52,7 @@ func (c *autoCreate) createMirrors(ctx context.Context, a *scheduler.Attempt) er
 			return err
 		}
 	}
-	return hosterr.Worse(failure, c.firstReason())
+	return shared.Worse(failure, c.firstReason())
 }
 
 // firstReason returns the reason of the topic with the lowest name, so that the message stays the same.
@@ -74,7 +74,7 @@ func (c *autoCreate) removeMirrored(ctx context.Context, a *scheduler.Attempt, w
 			return c.cfg.Seam.ListMirrors(ctx, q)
 		})
 		if err != nil {
-			return hosterr.MarkOvertaken(err)
+			return shared.MarkOvertaken(err)
 		}
 
 		for i := range page.Mirrors {
@@ -104,11 +104,11 @@ func (c *autoCreate) createSome(ctx context.Context, a *scheduler.Attempt, names
 		case errors.Is(err, hostcall.ErrEcho):
 			c.skipped = append(c.skipped, skippedTopic{name: names[i]})
 		case errors.Is(err, hostcall.ErrNoOtherHalf):
-			failure = hosterr.Worse(failure, hosterr.Stalled(link.TaskRemoteLinkNotFound, nil))
-		case hosterr.HasReason(err):
+			failure = shared.Worse(failure, shared.Stalled(link.TaskRemoteLinkNotFound, nil))
+		case shared.HasReason(err):
 			c.skipped = append(c.skipped, skippedTopic{name: names[i], reason: err})
 		default:
-			failure = hosterr.Worse(failure, err)
+			failure = shared.Worse(failure, err)
 		}
 	}
 	return failure
@@ -119,18 +119,18 @@ func (c *autoCreate) create(ctx context.Context, l *store.Link, name string) err
 	defer cancel()
 
 	err := c.cfg.Seam.AutoCreateMirror(ctx, l, name)
-	err = hosterr.MarkOvertaken(err)
+	err = shared.MarkOvertaken(err)
 	switch {
-	case err == nil, hosterr.IsExpected(err), hosterr.IsPeerError(err), errors.Is(err, hostcall.ErrEcho), errors.Is(err, hostcall.ErrNoOtherHalf):
+	case err == nil, shared.IsExpected(err), shared.IsPeerError(err), errors.Is(err, hostcall.ErrEcho), errors.Is(err, hostcall.ErrNoOtherHalf):
 		return err
 	case errors.Is(err, store.ErrTopicExists):
-		return hosterr.Stalled(link.TaskTopicExists, fmt.Errorf("topic %q already exists", l.Prefix+name))
+		return shared.Stalled(link.TaskTopicExists, fmt.Errorf("topic %q already exists", l.Prefix+name))
 	case errors.Is(err, store.ErrUnauthorized):
-		return hosterr.Stalled(link.TaskBrokerAuthorizationError, fmt.Errorf("the server may not create topic %q", l.Prefix+name))
+		return shared.Stalled(link.TaskBrokerAuthorizationError, fmt.Errorf("the server may not create topic %q", l.Prefix+name))
 	}
 
 	if answer := store.APIError(err, link.Edition{}); answer.Status < 500 {
-		return hosterr.Stalled(link.TaskInvalidRequest, errors.New(answer.Body.Message))
+		return shared.Stalled(link.TaskInvalidRequest, errors.New(answer.Body.Message))
 	}
 	return err
 }

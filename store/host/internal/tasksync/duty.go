@@ -8,8 +8,8 @@ import (
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
-	"github.com/clusterlink-go/clusterlink/store/host/internal/hosterr"
-	"github.com/clusterlink-go/clusterlink/store/internal/timing"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/shared"
+	"github.com/clusterlink-go/clusterlink/store/internal/pacing"
 )
 
 // Origin has all that is known about a duty. Its methods may decode a record, so they are not for each topic of a round.
@@ -45,7 +45,7 @@ type Duty struct {
 // goroutine that follows the store's work may call it.
 func (e *Engine) NewDuty(origin Origin, d *store.Duty, l *store.Link, m *store.Mirror, memory *Memory) Duty {
 	if d.Term > e.newestTerm {
-		e.newestTerm, e.earlierWritesEnd = d.Term, new(time.Now().Add(timing.TaskWrite))
+		e.newestTerm, e.earlierWritesEnd = d.Term, new(time.Now().Add(pacing.TaskWrite))
 	}
 	return Duty{
 		Topic: d.Topic, SourceTopic: d.SourceTopic, origin: origin, engine: e, link: l, memory: memory, earlierWritesEnd: e.earlierWritesEnd,
@@ -79,5 +79,5 @@ func (d *Duty) AwaitWrites(ctx context.Context) error { return d.engine.writes.a
 func (d *Duty) NoteTruncation() { d.memory.truncated.Store(true) }
 
 func (d *Duty) checkDue(ctx context.Context) error {
-	return hosterr.UnlessDue(d.engine.cfg.Cluster.Due(ctx, d.origin.Due()))
+	return shared.UnlessDue(d.engine.cfg.Cluster.Due(ctx, d.origin.Due()))
 }

@@ -10,7 +10,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/scheduler"
-	"github.com/clusterlink-go/clusterlink/store/internal/limit"
+	"github.com/clusterlink-go/clusterlink/store/internal/pacing"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
 
@@ -73,9 +73,9 @@ type Engine struct {
 	// hasEpochs is set by [Engine.NoteEpochs].
 	hasEpochs atomic.Bool
 
-	setupWarnings limit.Warnings // by message
+	setupWarnings pacing.Warnings // by message
 	// warnedOfUnread limits the warnings of failovers about offsets that were not read. All links share one subject.
-	warnedOfUnread limit.Warnings
+	warnedOfUnread pacing.Warnings
 
 	mu sync.Mutex // also guards the fields of each topicSync
 	// byLink has a topicSync for each link that has work in this process.

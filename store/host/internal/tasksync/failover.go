@@ -10,10 +10,10 @@ import (
 	"github.com/clusterlink-go/clusterlink/internal/sleep"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
-	"github.com/clusterlink-go/clusterlink/store/host/internal/hosterr"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/scheduler"
-	"github.com/clusterlink-go/clusterlink/store/internal/limit"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/shared"
 	"github.com/clusterlink-go/clusterlink/store/internal/linktask"
+	"github.com/clusterlink-go/clusterlink/store/internal/pacing"
 )
 
 // failoverPatience is how long a failover repeats a commit that fails. Producers can't write meanwhile.
@@ -24,8 +24,8 @@ const failoverPatience = 10 * time.Second
 type failovers struct {
 	*Engine
 	task    *scheduler.Task
-	places  limit.Semaphore // has a place for each topic that waits
-	waiting []*item         // guarded by Engine.mu
+	places  pacing.Semaphore // has a place for each topic that waits
+	waiting []*item          // guarded by Engine.mu
 }
 
 // CommitLastRead commits the offsets that were read last for the source of a topic whose Stop has returned. Meanwhile
@@ -45,7 +45,7 @@ func (d *Duty) CommitLastRead(ctx context.Context, a *scheduler.Attempt, ends []
 	}
 
 	err := d.engine.startFailovers().commit(ctx, a, &item{Duty: d, ends: ends, done: make(chan struct{})})
-	if err == nil || ctx.Err() != nil || errors.Is(err, hosterr.ErrOvertaken) {
+	if err == nil || ctx.Err() != nil || errors.Is(err, shared.ErrOvertaken) {
 		return err
 	}
 
@@ -76,7 +76,7 @@ func (e *Engine) startFailovers() *failovers {
 	defer e.mu.Unlock()
 
 	if e.failovers == nil {
-		f := &failovers{Engine: e, places: limit.NewSemaphore(maxLastSyncs)}
+		f := &failovers{Engine: e, places: pacing.NewSemaphore(maxLastSyncs)}
 		f.task = &scheduler.Task{Action: f}
 		e.failovers = f
 		e.cfg.Scheduler.Replace(scheduler.Subject{Kind: subjectTopicSync}, f.task) // no link has the empty name

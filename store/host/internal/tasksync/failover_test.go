@@ -7,8 +7,8 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
-	"github.com/clusterlink-go/clusterlink/store/host/internal/hosterr"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/scheduler"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/shared"
 )
 
 // expireOffsets lets a round copy the offsets of n groups for the topic a, and removes the copies.
@@ -40,7 +40,7 @@ func TestCommitOfAFailover(t *testing.T) {
 		"the group has moved":           {startConsumer, 0, nil},
 		"the read fails":                {func(p *process) { p.fail("offsets", errBroken) }, 0, errBroken},
 		"it fails":                      {func(p *process) { p.fail("commit", errBroken) }, 1, errBroken},
-		"it finds consumers":            {func(p *process) { p.fail("commit", hosterr.Stalled(link.TaskConsumerGroupInUse, nil)) }, 1, nil},
+		"it finds consumers":            {func(p *process) { p.fail("commit", shared.Stalled(link.TaskConsumerGroupInUse, nil)) }, 1, nil},
 		"it fails, and consumers start": {failAfter(startConsumer), 1, nil},
 		"only its answer is lost":       {failAfter(func(p *process) { p.local.commit("g0000", "a", 3) }), 1, nil},
 	} {
@@ -82,7 +82,7 @@ func TestWhenAFailoverGivesItsOffsetsUp(t *testing.T) {
 	}{
 		"after three attempts":   {errBroken, time.Minute, 2, nil},
 		"after 10 seconds":       {errBroken, 2 * time.Second, 5, nil},
-		"not if it is overtaken": {hosterr.ErrOvertaken, time.Minute, 2, hosterr.ErrOvertaken},
+		"not if it is overtaken": {shared.ErrOvertaken, time.Minute, 2, shared.ErrOvertaken},
 	} {
 		run(t, offsetTask, name, func(_ *testing.T, p *process) {
 			p.expireOffsets(1)

@@ -10,8 +10,8 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
-	"github.com/clusterlink-go/clusterlink/store/host/internal/hosterr"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/scheduler"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/shared"
 	"github.com/clusterlink-go/clusterlink/store/internal/linktask"
 	"github.com/clusterlink-go/clusterlink/store/internal/logcheck"
 )
@@ -22,7 +22,7 @@ import (
 const rightToReadConfigs = "allow DESCRIBE_CONFIGS for the link"
 
 var (
-	errNoSourceConfigs = hosterr.Stalled(link.TaskErrorUnknown,
+	errNoSourceConfigs = shared.Stalled(link.TaskErrorUnknown,
 		errors.New("its first record waits for the configs of the source topic, which the other cluster does not return; "+rightToReadConfigs))
 	errNoMirrorConfigs = fmt.Errorf("%w: this cluster has returned no configs for the mirror topic", store.ErrNotYet)
 )
@@ -68,7 +68,7 @@ func (d *Duty) PrepareConfigs(ctx context.Context, a *scheduler.Attempt, request
 	// the logs have no starts.
 	first.Missing = err
 	if errors.Is(err, errNoSourceConfigs) || d.sourceMissing || d.engine.mayLackRetention() {
-		if !d.sourceMissing && !errors.Is(err, errNoSourceConfigs) && !hosterr.IsExpected(err) {
+		if !d.sourceMissing && !errors.Is(err, errNoSourceConfigs) && !shared.IsExpected(err) {
 			memory.noteFailure(err)
 		}
 		return first, nil
@@ -98,7 +98,7 @@ func (d *Duty) CheckConfigs(ctx context.Context, a *scheduler.Attempt, logs *log
 
 	hasStarts := logs.Source.StartOffsets != nil || logs.Mirror.StartOffsets != nil
 	switch {
-	case missing == nil, ctx.Err() != nil, errors.Is(missing, hosterr.ErrOvertaken):
+	case missing == nil, ctx.Err() != nil, errors.Is(missing, shared.ErrOvertaken):
 		return missing
 	case hasStarts || !d.engine.mayLackRetention():
 		return explainWaitForConfigs(missing)
@@ -115,10 +115,10 @@ func (e *Engine) mayLackRetention() bool { return !e.cfg.Strict && !e.cfg.Server
 
 // explainWaitForConfigs gives a reason to an error of the server, whose text the API does not show.
 func explainWaitForConfigs(err error) error {
-	if hosterr.HasReason(err) || hosterr.IsExpected(err) || hosterr.IsPeerError(err) {
+	if shared.HasReason(err) || shared.IsExpected(err) || shared.IsPeerError(err) {
 		return err
 	}
-	return fmt.Errorf("%w: %w", hosterr.Stalled(link.TaskInternalError, ErrConfigsFail), err)
+	return fmt.Errorf("%w: %w", shared.Stalled(link.TaskInternalError, ErrConfigsFail), err)
 }
 
 // ErrConfigsFail matches the error of a topic that can't get the configs that its records need, because a call of the server fails.
@@ -130,7 +130,7 @@ func (it *item) failOmittedSource() {
 	var isUnread bool
 	it.memory.use(func(r *remembered) { isUnread = !r.sourceRead && r.checks.called != 0 && !r.checks.rejected })
 	if isUnread && !it.last && !it.sourceMissing {
-		it.fail(hosterr.Stalled(link.TaskErrorUnknown, fmt.Errorf("the other cluster returns no configs for topic %q; %s", it.SourceTopic, rightToReadConfigs)))
+		it.fail(shared.Stalled(link.TaskErrorUnknown, fmt.Errorf("the other cluster returns no configs for topic %q; %s", it.SourceTopic, rightToReadConfigs)))
 	}
 	it.failUnread(nil)
 }
@@ -157,7 +157,7 @@ func (d *Duty) SyncConfigs(ctx context.Context, a *scheduler.Attempt) error {
 	s := e.byLink[d.link.Name] // a stand-in has no sync of its own
 	if s == nil || s.topics[d.Topic] == nil {
 		e.mu.Unlock()
-		return hosterr.ErrOvertaken
+		return shared.ErrOvertaken
 	}
 	it := &item{Duty: s.topics[d.Topic], done: make(chan struct{})}
 	s.first = append(s.first, it)

@@ -9,8 +9,8 @@ import (
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
-	"github.com/clusterlink-go/clusterlink/store/host/internal/hosterr"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/scheduler"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/shared"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/tasksync"
 	"github.com/clusterlink-go/clusterlink/store/internal/logcheck"
 )
@@ -121,7 +121,7 @@ func TestPreparationOfConfigs(t *testing.T) {
 		d := p.fetch("a")
 		p.start()
 		p.RemoveTopic("dr", "a")
-		p.wantResult(p.attempt(d.SyncConfigs), hosterr.ErrOvertaken)
+		p.wantResult(p.attempt(d.SyncConfigs), shared.ErrOvertaken)
 	})
 	run(t, configTask, "rounds of offsets wait for it, and keep their error", func(_ *testing.T, p *process) {
 		*p.task(offsetTask) = errorOfAnother

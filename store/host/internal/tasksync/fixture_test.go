@@ -16,8 +16,8 @@ import (
 	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
-	"github.com/clusterlink-go/clusterlink/store/host/internal/hosterr"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/scheduler"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/shared"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/tasksync"
 	"github.com/clusterlink-go/clusterlink/store/internal/linktask"
 	"github.com/clusterlink-go/clusterlink/store/kv"
@@ -35,7 +35,7 @@ const (
 
 var (
 	errBroken  = errors.New("the broker is broken")
-	errDenied  = hosterr.Stalled(link.TaskAuthorizationError, errors.New("denied"))
+	errDenied  = shared.Stalled(link.TaskAuthorizationError, errors.New("denied"))
 	errRunning = errors.New("the call has not returned")
 )
 
@@ -108,9 +108,9 @@ func newProcess(t *testing.T, task link.TaskName) *process {
 
 func classify(err error) scheduler.Class {
 	switch {
-	case hosterr.HasReason(err):
+	case shared.HasReason(err):
 		return scheduler.HasReason
-	case hosterr.IsExpected(err):
+	case shared.IsExpected(err):
 		return scheduler.Waits
 	}
 	return scheduler.Fails
@@ -294,7 +294,7 @@ func (p *process) wantResult(got *error, want error) {
 
 func (p *process) wantStalled(got *error, want link.TaskErrorCode) {
 	p.t.Helper()
-	if stalled, ok := errors.AsType[*hosterr.StalledError](*got); !ok || stalled.Reason != want {
+	if stalled, ok := errors.AsType[*shared.StalledError](*got); !ok || stalled.Reason != want {
 		p.t.Errorf("the result is %v, want %s", *got, want)
 	}
 }

@@ -11,8 +11,8 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
-	"github.com/clusterlink-go/clusterlink/store/host/internal/hosterr"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/scheduler"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/shared"
 	"github.com/clusterlink-go/clusterlink/store/internal/linktask"
 )
 
@@ -103,12 +103,12 @@ func (s *topicSync) readSourceOffsets(ctx context.Context, a *scheduler.Attempt,
 		some, readErr := scheduler.Result(ctx, a, s.cfg.Timeout, func(ctx context.Context) (Offsets, error) {
 			return s.cfg.Server.NamedOffsets(ctx, s.link, names)
 		})
-		more, err = slices.AppendSeq(more, allOffsets(some)), hosterr.Worse(err, readErr)
+		more, err = slices.AppendSeq(more, allOffsets(some)), shared.Worse(err, readErr)
 	}
 	if s.cfg.Server.PartitionOffsets != nil && items[0].last {
 		for batch := range slices.Chunk(items, maxTopics) {
 			some, readErr := s.readPartitions(ctx, a, batch, listed)
-			more, err = slices.AppendSeq(more, allOffsets(some)), hosterr.Worse(err, readErr)
+			more, err = slices.AppendSeq(more, allOffsets(some)), shared.Worse(err, readErr)
 		}
 	}
 	if len(more) == 0 {
@@ -231,7 +231,7 @@ func (s *topicSync) checkGroups(ctx context.Context, it *item, source committed,
 		switch {
 		case !s.selects(o.Group):
 		case !o.Pending:
-			it.fail(hosterr.Stalled(link.TaskInvalidRequest, fmt.Errorf(
+			it.fail(shared.Stalled(link.TaskInvalidRequest, fmt.Errorf(
 				"this server can't copy the offsets of %s group '%s'; set them yourself, and exclude it in consumer.offset.group.filters", o.Kind, o.Group)))
 		case it.status == link.MirrorPendingStopped: // otherwise the next round will do
 			it.fail(inTransaction(o.Group))
@@ -261,7 +261,7 @@ func (s *topicSync) checkGroups(ctx context.Context, it *item, source committed,
 }
 
 func inTransaction(group string) error {
-	return hosterr.Stalled(link.TaskConsumerGroupInUse, fmt.Errorf("consumer group '%s' has offsets in an open transaction on the other cluster; commit or abort it", group))
+	return shared.Stalled(link.TaskConsumerGroupInUse, fmt.Errorf("consumer group '%s' has offsets in an open transaction on the other cluster; commit or abort it", group))
 }
 
 // checkSourceIsIdle fails the item of a reversal while any group may read its source.
@@ -274,7 +274,7 @@ func checkSourceIsIdle(it *item, source committed) {
 	for _, group := range source.groups(it.SourceTopic) {
 		switch {
 		case source.isActive(group):
-			it.fail(hosterr.Stalled(link.TaskConsumerGroupInUse, fmt.Errorf("consumer group '%s' is in use on the other cluster; stop its consumers", group)))
+			it.fail(shared.Stalled(link.TaskConsumerGroupInUse, fmt.Errorf("consumer group '%s' is in use on the other cluster; stop its consumers", group)))
 		case source.unlisted[group]:
 			it.fail(fmt.Errorf("%w: the other cluster does not list group %q", store.ErrNotYet, group))
 		}

@@ -8,8 +8,8 @@ import (
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
-	"github.com/clusterlink-go/clusterlink/store/host/internal/hosterr"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/scheduler"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/shared"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/tasksync"
 )
 
@@ -128,7 +128,7 @@ func TestLastSync(t *testing.T) {
 		result := p.syncLast("a", fsm.Promoting)
 		p.setConfig("consumer.offset.sync.ms", "2000")
 		p.start()
-		p.wantResult(result, hosterr.ErrOvertaken)
+		p.wantResult(result, shared.ErrOvertaken)
 	})
 	run(t, offsetTask, "a call that the server cancels is a failure", func(_ *testing.T, p *process) {
 		p.settle()

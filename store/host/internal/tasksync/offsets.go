@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/link"
-	"github.com/clusterlink-go/clusterlink/store/host/internal/hosterr"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/scheduler"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/shared"
 	"github.com/clusterlink-go/clusterlink/store/internal/hostcall"
 	"github.com/clusterlink-go/clusterlink/store/internal/linktask"
 )
@@ -68,7 +68,7 @@ func chunkBy(changes []offsetChange, limit int, key func(offsetChange) string) i
 func (s *topicSync) copyOffsets(ctx context.Context, a *scheduler.Attempt, items []*item) (source, local committed) {
 	copies := s.copies(link.TaskConsumerOffsetSync)
 	if err := s.rules.Err(link.TaskConsumerOffsetSync); copies && err != nil {
-		failAll(items, hosterr.Stalled(link.TaskMisconfigurationError, err))
+		failAll(items, shared.Stalled(link.TaskMisconfigurationError, err))
 		return source, local
 	}
 	reversals := slices.DeleteFunc(slices.Clone(items), func(it *item) bool {
@@ -101,7 +101,7 @@ func (s *topicSync) copyOffsets(ctx context.Context, a *scheduler.Attempt, items
 }
 
 func isInUse(err error) bool {
-	stalled, ok := errors.AsType[*hosterr.StalledError](err)
+	stalled, ok := errors.AsType[*shared.StalledError](err)
 	return ok && stalled.Reason == link.TaskConsumerGroupInUse
 }
 
@@ -155,7 +155,7 @@ func failMissing(failed map[offsetChange]error, local committed, readErr error) 
 	}
 
 	for change, err := range failed {
-		change.fail(hosterr.Worse(err, readErr))
+		change.fail(shared.Worse(err, readErr))
 	}
 }
 
@@ -234,7 +234,7 @@ func (s *topicSync) compareOffsets(ctx context.Context, a *scheduler.Attempt, it
 func (s *topicSync) commitsFor(it *item, source []linktask.Commit, local committed) []linktask.Commit {
 	commits, inUse := s.rules.Offsets(source, local.byTopic[it.Topic], it.ends, it.status, local.isActive)
 	if inUse != "" {
-		it.fail(hosterr.Stalled(link.TaskConsumerGroupInUse, errors.New(linktask.GroupInUse(inUse))))
+		it.fail(shared.Stalled(link.TaskConsumerGroupInUse, errors.New(linktask.GroupInUse(inUse))))
 	}
 	if it.last && it.err == nil {
 		commits = append(commits, s.unchanged(it, source, local)...)
@@ -269,8 +269,8 @@ func (e *Engine) writeOffsets(ctx context.Context, a *scheduler.Attempt, changes
 		return nil
 	}
 
-	if stalled, _ := errors.AsType[*hosterr.StalledError](err); isInUse(err) {
-		err = hosterr.Stalled(stalled.Reason, fmt.Errorf("%s. %s", stalled.Text(), linktask.IfMoved))
+	if stalled, _ := errors.AsType[*shared.StalledError](err); isInUse(err) {
+		err = shared.Stalled(stalled.Reason, fmt.Errorf("%s. %s", stalled.Text(), linktask.IfMoved))
 	}
 	for _, it := range written {
 		markFailed(failed, byItem[it], err)

@@ -9,7 +9,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
-	"github.com/clusterlink-go/clusterlink/store/host/internal/hosterr"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/shared"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/tasksync"
 )
 
@@ -63,7 +63,7 @@ func TestRoundOfOffsetsShowsEachFailure(t *testing.T) {
 	run(t, offsetTask, "a commit that finds consumers", func(_ *testing.T, p *process) {
 		p.fetch("a")
 		p.remote.commit("g", "a", 3)
-		p.fail("commit", hosterr.Stalled(link.TaskConsumerGroupInUse, nil))
+		p.fail("commit", shared.Stalled(link.TaskConsumerGroupInUse, nil))
 		p.start()
 		p.wantTask(offsetTask, link.TaskConsumerGroupInUse, "If it has moved")
 	})
@@ -147,7 +147,7 @@ func TestRenewalOfOffsets(t *testing.T) {
 	})
 	run(t, offsetTask, "a group in use is no failure", func(_ *testing.T, p *process) {
 		start(p, 1, "a")
-		p.fail("commit", hosterr.Stalled(link.TaskConsumerGroupInUse, nil))
+		p.fail("commit", shared.Stalled(link.TaskConsumerGroupInUse, nil))
 		p.pass(period)
 		p.wantTask(offsetTask, "", "")
 	})

@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/link"
-	"github.com/clusterlink-go/clusterlink/store/host/internal/hosterr"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/scheduler"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/shared"
 	"github.com/clusterlink-go/clusterlink/store/internal/linktask"
 )
 
@@ -59,8 +59,8 @@ func (s *topicSync) renewOffsets(ctx context.Context, a *scheduler.Attempt, item
 
 	for batch := range byTopics(changes) {
 		for some := range byGroups(batch) {
-			if err := s.writeOffsets(ctx, a, some, map[offsetChange]error{}); err != nil && !isInUse(err) && !errors.Is(err, hosterr.ErrOvertaken) {
-				failure = hosterr.Worse(failure, fmt.Errorf("renewal of offsets: %w", err))
+			if err := s.writeOffsets(ctx, a, some, map[offsetChange]error{}); err != nil && !isInUse(err) && !errors.Is(err, shared.ErrOvertaken) {
+				failure = shared.Worse(failure, fmt.Errorf("renewal of offsets: %w", err))
 			}
 		}
 	}

@@ -13,12 +13,11 @@ import (
 	"github.com/clusterlink-go/clusterlink/internal/sleep"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
-	"github.com/clusterlink-go/clusterlink/store/host/internal/hosterr"
-	"github.com/clusterlink-go/clusterlink/store/host/internal/linkinfo"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/scheduler"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/shared"
 	"github.com/clusterlink-go/clusterlink/store/internal/hostcall"
 	"github.com/clusterlink-go/clusterlink/store/internal/linktask"
-	"github.com/clusterlink-go/clusterlink/store/internal/timing"
+	"github.com/clusterlink-go/clusterlink/store/internal/pacing"
 )
 
 const (
@@ -90,10 +89,10 @@ func (r *rounds) round(ctx context.Context, a *scheduler.Attempt, gains int) (sc
 	now, stored, err := r.readTask(ctx, r.link, r.name)
 	switch {
 	case err != nil:
-		return soon, hosterr.IgnoreOvertaken(err)
+		return soon, shared.IgnoreOvertaken(err)
 	case stored.Error == link.TaskRemoteLinkNotFound: // the probe clears that error (K5)
 		return soon, nil
-	case linkinfo.LacksOtherHalf(&now): // the probe has skipped this task, because it had another error
+	case shared.LacksOtherHalf(&now): // the probe has skipped this task, because it had another error
 		return soon, r.show(ctx, link.TaskRemoteLinkNotFound, "", gains)
 	}
 
@@ -102,12 +101,12 @@ func (r *rounds) round(ctx context.Context, a *scheduler.Attempt, gains int) (sc
 	}
 	r.failures++ // also if the work panics
 	if unreadable := r.rules.Err(r.name); unreadable != nil {
-		err = hosterr.Stalled(link.TaskMisconfigurationError, unreadable)
+		err = shared.Stalled(link.TaskMisconfigurationError, unreadable)
 	} else {
 		err = r.workWatched(ctx, a)
 	}
 
-	stalled, isStalled := errors.AsType[*hosterr.StalledError](err)
+	stalled, isStalled := errors.AsType[*shared.StalledError](err)
 	switch {
 	case errors.Is(err, errTooEarly):
 		r.failures--
@@ -119,7 +118,7 @@ func (r *rounds) round(ctx context.Context, a *scheduler.Attempt, gains int) (sc
 			return r.period(), nil
 		}
 		return r.period(), r.clear(ctx, gains)
-	case !isStalled && errors.Is(err, hosterr.ErrOvertaken): // the link has changed, and the round begins again
+	case !isStalled && errors.Is(err, shared.ErrOvertaken): // the link has changed, and the round begins again
 		r.failures = 0
 	case isStalled && stalled.Reason == link.TaskRemoteLinkNotFound:
 		r.failures = 0
@@ -127,7 +126,7 @@ func (r *rounds) round(ctx context.Context, a *scheduler.Attempt, gains int) (sc
 	case isStalled && stalled.Reason != "": // a matter for users, and no failure of the host
 		r.failures = 0
 		return r.period(), r.show(ctx, stalled.Reason, stalled.Text(), gains)
-	case hosterr.IsExpected(err) && time.Since(r.failingSince) >= r.cfg.Timeout: // it no longer counts as waiting
+	case shared.IsExpected(err) && time.Since(r.failingSince) >= r.cfg.Timeout: // it no longer counts as waiting
 		return 0, fmt.Errorf("host: no round has succeeded for %v: %s", r.cfg.Timeout, err.Error())
 	}
 	return 0, err
@@ -142,7 +141,7 @@ func (r *rounds) workWatched(ctx context.Context, a *scheduler.Attempt) error {
 	defer stop()
 
 	watcher.Go(func() {
-		for sleep.For(watching, r.cfg.Timeout+timing.HangsAfter) == nil {
+		for sleep.For(watching, r.cfg.Timeout+pacing.HangsAfter) == nil {
 			if err := a.FailureOfCalls(); err != nil {
 				a.ShowFailure(ctx, err)
 			}
@@ -163,14 +162,14 @@ func (r *rounds) Explain(ctx context.Context, _ *scheduler.Attempt, err error, _
 	case r.failures == 0: // the work has not failed
 	case errors.Is(err, store.ErrPeerRefused):
 		return r.show(ctx, link.TaskAuthenticationError, "The remote cluster rejects the login.", gains)
-	case errors.Is(err, store.ErrPeerUnreachable) && failing < 2*min(linkinfo.ProbePeriod(r.link), time.Minute): // the probe may find that too
+	case errors.Is(err, store.ErrPeerUnreachable) && failing < 2*min(shared.ProbePeriod(r.link), time.Minute): // the probe may find that too
 	case errors.Is(err, store.ErrPeerUnreachable):
 		now, _, err := r.readTask(ctx, r.link, r.name)
 		if err != nil || now.State.Failures > 0 { // the state of the link will show it
-			return hosterr.IgnoreOvertaken(err)
+			return shared.IgnoreOvertaken(err)
 		}
 		return r.show(ctx, link.TaskInternalError, "The task can't reach the remote cluster.", gains)
-	case hosterr.IsExpected(err) && failing < r.cfg.Timeout:
+	case shared.IsExpected(err) && failing < r.cfg.Timeout:
 	case r.failures >= scheduler.FailuresBeforeReason, failing >= r.cfg.Timeout:
 		what := "The task fails."
 		if failed, ok := errors.AsType[*aclError](err); ok {
@@ -228,12 +227,12 @@ func (e *Engine) readTask(ctx context.Context, l *store.Link, name link.TaskName
 
 	now, err := e.cfg.Seam.GetLink(ctx, l.Name)
 	if err != nil {
-		return now, fsm.TaskStatus{}, hosterr.MarkOvertaken(err)
+		return now, fsm.TaskStatus{}, shared.MarkOvertaken(err)
 	}
 
 	filters, _ := linktask.Keys(name)
 	if now.ID != l.ID || now.Displayed() != link.LinkActive || now.Value(filters) != l.Value(filters) || !isOn(&now, name) {
-		return now, fsm.TaskStatus{}, hosterr.ErrOvertaken
+		return now, fsm.TaskStatus{}, shared.ErrOvertaken
 	}
 	return now, taskOf(&now, name), nil
 }
@@ -243,7 +242,7 @@ func (e *Engine) readTask(ctx context.Context, l *store.Link, name link.TaskName
 func (e *Engine) changeTask(ctx context.Context, l *store.Link, name link.TaskName, want func(fsm.TaskStatus) (link.TaskErrorCode, string)) (err error) {
 	// The tasks of a link share its record and often fail together, and the next failure may be a timeout away.
 	for range maxTaskConflicts {
-		if err = e.changeTaskOnce(ctx, l, name, want); !errors.Is(err, hosterr.ErrOvertaken) {
+		if err = e.changeTaskOnce(ctx, l, name, want); !errors.Is(err, shared.ErrOvertaken) {
 			break
 		}
 	}
@@ -253,7 +252,7 @@ func (e *Engine) changeTask(ctx context.Context, l *store.Link, name link.TaskNa
 func (e *Engine) changeTaskOnce(ctx context.Context, l *store.Link, name link.TaskName, want func(fsm.TaskStatus) (link.TaskErrorCode, string)) error {
 	now, stored, err := e.readTask(ctx, l, name)
 	if err != nil || stored.Error == link.TaskRemoteLinkNotFound {
-		return hosterr.IgnoreOvertaken(err)
+		return shared.IgnoreOvertaken(err)
 	}
 
 	ctx, cancel := context.WithTimeout(ctx, e.cfg.StoreTimeout)
@@ -263,7 +262,7 @@ func (e *Engine) changeTaskOnce(ctx context.Context, l *store.Link, name link.Ta
 		report := store.TaskReport{Task: name, Event: event, Error: code, Message: message}
 		now, err = e.cfg.Cluster.ReportTask(ctx, l.Name, report, &store.WriteOptions{IfRevision: now.Revision})
 		if err != nil {
-			return hosterr.MarkOvertaken(err)
+			return shared.MarkOvertaken(err)
 		}
 	}
 	return nil

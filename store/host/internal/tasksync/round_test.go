@@ -7,7 +7,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
-	"github.com/clusterlink-go/clusterlink/store/host/internal/hosterr"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/shared"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
 
@@ -20,7 +20,7 @@ func TestWhenATaskShowsAFailure(t *testing.T) {
 		text          string
 	}{
 		"at the third failure":               {errBroken, 15 * time.Millisecond, 35 * time.Millisecond, "The task fails."},
-		"a reason without a code is one too": {hosterr.Stalled("", errBroken), 15 * time.Millisecond, 35 * time.Millisecond, "The task fails."},
+		"a reason without a code is one too": {shared.Stalled("", errBroken), 15 * time.Millisecond, 35 * time.Millisecond, "The task fails."},
 		"a wait, after the timeout":          {store.ErrNotYet, 59 * time.Second, 62 * time.Second, "The task fails."},
 		"an outage that two probes miss":     {store.ErrPeerUnreachable, 119 * time.Second, 126 * time.Second, "can't reach"},
 	} {
@@ -54,7 +54,7 @@ func TestWhenATaskShowsAFailure(t *testing.T) {
 		p.wantTask(aclTask, "", "")
 	})
 	run(t, aclTask, "no round that is overtaken", func(_ *testing.T, p *process) {
-		p.fail("remote acls", hosterr.ErrOvertaken)
+		p.fail("remote acls", shared.ErrOvertaken)
 		p.start()
 		p.pass(2 * time.Minute)
 		p.wantTask(aclTask, "", "")
@@ -126,7 +126,7 @@ func TestWhoReplacesTheErrorOfASharedTask(t *testing.T) {
 		"not a success":                  {errorOfAnother, failWith(nil), "of another process"},
 		"not another reason":             {errorOfAnother, failWith(errDenied), "of another process"},
 		"not a failure":                  {errorOfAnother, failWith(errBroken), "of another process"},
-		"not another group in use":       {inUse, failWith(hosterr.Stalled(link.TaskConsumerGroupInUse, nil)), "of another process"},
+		"not another group in use":       {inUse, failWith(shared.Stalled(link.TaskConsumerGroupInUse, nil)), "of another process"},
 		"a worse error":                  {inUse, failWith(errDenied), "denied"},
 		"not a process with a new topic": {errorOfAnother, func(p *process) { p.fetch("b") }, "of another process"},
 		"not one that loses its topics":  {errorOfAnother, func(p *process) { p.RemoveTopic("dr", "a") }, "of another process"},

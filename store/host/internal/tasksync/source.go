@@ -7,8 +7,8 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
-	"github.com/clusterlink-go/clusterlink/store/host/internal/hosterr"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/scheduler"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/shared"
 	"github.com/clusterlink-go/clusterlink/store/internal/logcheck"
 )
 
@@ -26,7 +26,7 @@ func (r *rounds) confirmCluster(ctx context.Context, a *scheduler.Attempt) error
 		half, err := peer.Half(ctx, r.link.Name)
 		switch {
 		case errors.Is(err, store.ErrLinkNotFound), err == nil && half.ID != r.link.ID:
-			return hosterr.Stalled(link.TaskRemoteLinkNotFound, nil)
+			return shared.Stalled(link.TaskRemoteLinkNotFound, nil)
 		case err != nil:
 			return r.cfg.TransportError(err)
 		}
@@ -41,7 +41,7 @@ func (s *topicSync) confirmSources(ctx context.Context, a *scheduler.Attempt, it
 		if s.isOpen(it) {
 			open = append(open, it)
 		} else {
-			it.fail(hosterr.ErrOvertaken)
+			it.fail(shared.ErrOvertaken)
 		}
 	}
 	if len(open) == 0 {
@@ -51,7 +51,7 @@ func (s *topicSync) confirmSources(ctx context.Context, a *scheduler.Attempt, it
 	var errs []error
 	err := s.cfg.AskSourceCluster(ctx, a, s.link, func(ctx context.Context, peer store.Peer) error {
 		errs = a.ForEach(ctx, len(open), s.cfg.Concurrency, func(i int) error { return s.checkSource(ctx, peer, open[i].origin.Mirror()) })
-		return hosterr.Worst(errs)
+		return shared.Worst(errs)
 	})
 	if errs == nil {
 		failAll(open, err)
@@ -88,7 +88,7 @@ func (s *topicSync) checkSource(ctx context.Context, peer store.Peer, m *store.M
 
 	logs := logcheck.New(infoOf(&source), infoOf(&mirror))
 	if _, mismatch := logs.Mismatch(m.SourceID); !source.Exists || mismatch != nil {
-		return hosterr.Stalled(link.TaskUnknownTopicOrPartition, fmt.Errorf("the source of topic %q was deleted or replaced", m.Topic))
+		return shared.Stalled(link.TaskUnknownTopicOrPartition, fmt.Errorf("the source of topic %q was deleted or replaced", m.Topic))
 	}
 	return nil
 }

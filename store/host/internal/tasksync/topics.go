@@ -13,12 +13,10 @@ import (
 	"github.com/clusterlink-go/clusterlink/internal/sleep"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
-	"github.com/clusterlink-go/clusterlink/store/host/internal/hosterr"
-	"github.com/clusterlink-go/clusterlink/store/host/internal/linkinfo"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/scheduler"
-	"github.com/clusterlink-go/clusterlink/store/internal/limit"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/shared"
 	"github.com/clusterlink-go/clusterlink/store/internal/linktask"
-	"github.com/clusterlink-go/clusterlink/store/internal/timing"
+	"github.com/clusterlink-go/clusterlink/store/internal/pacing"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
 
@@ -40,7 +38,7 @@ type topicSync struct {
 	rules  *linktask.Rules
 	prompt *scheduler.Task
 	rounds []*scheduler.Task
-	places limit.Semaphore // has a place for each topic that waits for its last sync
+	places pacing.Semaphore // has a place for each topic that waits for its last sync
 	// promptAttempt is nil unless prompt runs.
 	promptAttempt atomic.Pointer[scheduler.Attempt]
 	roundIsSoon   atomic.Bool
@@ -75,12 +73,12 @@ type item struct {
 	unchecked bool
 }
 
-func (it *item) fail(err error) { it.err = hosterr.Worse(it.err, err) }
+func (it *item) fail(err error) { it.err = shared.Worse(it.err, err) }
 
 // failUnread fails a topic that a read has omitted. If it only does not exist yet, the next period will do.
 func (it *item) failUnread(err error) {
 	if err == nil && it.last {
-		err = hosterr.Stalled(link.TaskUnknownTopicOrPartition, fmt.Errorf("topic %q or its source is missing", it.Topic))
+		err = shared.Stalled(link.TaskUnknownTopicOrPartition, fmt.Errorf("topic %q or its source is missing", it.Topic))
 	}
 	it.fail(err)
 }
@@ -118,7 +116,7 @@ func resetItems(items []*item, duties []*Duty) []*item {
 func failureOf(items []*item) (failure error) {
 	for _, it := range items {
 		if it.err != nil {
-			failure = hosterr.Worse(failure, hosterr.IgnoreOvertaken(it.err))
+			failure = shared.Worse(failure, shared.IgnoreOvertaken(it.err))
 		}
 	}
 	return failure
@@ -184,12 +182,12 @@ func (e *Engine) syncLink(l *store.Link, has bool) {
 // syncOf returns the sync for this version of a link. A new one has no topics, because Work yields them all again
 // after a change of configs. The caller must hold the lock.
 func (e *Engine) syncOf(l *store.Link) *topicSync {
-	if s := e.byLink[l.Name]; s != nil && (s.link == l || s.link.ID == l.ID && linkinfo.SameConfigs(s.link, l)) {
+	if s := e.byLink[l.Name]; s != nil && (s.link == l || s.link.ID == l.ID && shared.SameConfigs(s.link, l)) {
 		return s
 	}
 
 	s := &topicSync{
-		Engine: e, link: l, rules: linktask.New(l, l.Prefix), places: limit.NewSemaphore(maxLastSyncs),
+		Engine: e, link: l, rules: linktask.New(l, l.Prefix), places: pacing.NewSemaphore(maxLastSyncs),
 		topics: map[string]*Duty{}, busy: map[link.TaskName]bool{},
 	}
 	s.prompt = &scheduler.Task{Action: s}
@@ -285,7 +283,7 @@ func (s *topicSync) syncAll(ctx context.Context, a *scheduler.Attempt, name link
 	}
 	source, local := s.copyOffsets(ctx, a, items)
 	renewalErr := s.renewOffsets(ctx, a, items, source, local)
-	return hosterr.Worse(failureOf(items), renewalErr)
+	return shared.Worse(failureOf(items), renewalErr)
 }
 
 // SyncLast returns when the configs and offsets of a drained topic were read and copied after the call began.
@@ -342,16 +340,16 @@ func (s *topicSync) await(ctx context.Context, a *scheduler.Attempt, it *item) e
 			return it.err
 		case <-ctx.Done():
 			return ctx.Err()
-		case <-time.After(s.cfg.Timeout + timing.HangsAfter):
+		case <-time.After(s.cfg.Timeout + pacing.HangsAfter):
 		}
 
 		if prompt := s.promptAttempt.Load(); prompt != nil {
 			switch err := prompt.FailureOfCalls(); {
 			case err == nil:
 			case it.last:
-				a.ShowFailure(ctx, hosterr.Stalled(link.TaskInternalError, err))
+				a.ShowFailure(ctx, shared.Stalled(link.TaskInternalError, err))
 			default:
-				a.ShowFailure(ctx, fmt.Errorf("%w: %w", hosterr.Stalled(link.TaskInternalError, ErrConfigsFail), err))
+				a.ShowFailure(ctx, fmt.Errorf("%w: %w", shared.Stalled(link.TaskInternalError, ErrConfigsFail), err))
 			}
 		}
 	}
@@ -401,9 +399,9 @@ func (s *topicSync) Do(ctx context.Context, a *scheduler.Attempt) (scheduler.Pau
 
 	now, _, err := s.readTask(ctx, s.link, link.TaskTopicConfigsSync)
 	if err != nil {
-		return scheduler.UntilWoken, hosterr.IgnoreOvertaken(err)
+		return scheduler.UntilWoken, shared.IgnoreOvertaken(err)
 	}
-	onlyNew := linkinfo.LacksOtherHalf(&now) // the task rests, but the first configs belong to the creation of a topic
+	onlyNew := shared.LacksOtherHalf(&now) // the task rests, but the first configs belong to the creation of a topic
 	fresh = slices.DeleteFunc(fresh, func(d *Duty) bool { return onlyNew && !d.isNew || !s.isOpen(&item{Duty: d}) })
 	_ = s.syncConfigs(ctx, a, fresh) // the next round repeats what fails, and shows it
 	return scheduler.UntilWoken, nil
@@ -419,7 +417,7 @@ func answer(ctx context.Context, items []*item, do func() error) {
 		for _, it := range items {
 			it.fail(err)
 			if ctx.Err() != nil && errors.Is(it.err, context.Canceled) { // the link has changed, and nothing has failed
-				it.err = hosterr.ErrOvertaken
+				it.err = shared.ErrOvertaken
 			}
 			close(it.done)
 		}

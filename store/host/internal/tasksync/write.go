@@ -8,10 +8,9 @@ import (
 	"sync"
 	"time"
 
-	"github.com/clusterlink-go/clusterlink/store/host/internal/hosterr"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/scheduler"
-	"github.com/clusterlink-go/clusterlink/store/internal/limit"
-	"github.com/clusterlink-go/clusterlink/store/internal/timing"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/shared"
+	"github.com/clusterlink-go/clusterlink/store/internal/pacing"
 )
 
 // writes are the writes of configs and offsets that are in flight.
@@ -35,7 +34,7 @@ func (e *Engine) write(ctx context.Context, a *scheduler.Attempt, items []*item,
 	if len(items) == 0 {
 		return nil, nil
 	}
-	deadline := time.Now().Add(timing.TaskWrite)
+	deadline := time.Now().Add(pacing.TaskWrite)
 	ctx, end := context.WithDeadline(ctx, deadline)
 	defer end()
 	ctx, cancel := context.WithCancelCause(ctx)
@@ -58,10 +57,10 @@ func (e *Engine) write(ctx context.Context, a *scheduler.Attempt, items []*item,
 			_, found := slices.BinarySearchFunc(due, topic, func(it *item, topic string) int { return cmp.Compare(it.Topic, topic) })
 			return found && ctx.Err() == nil && time.Now().Before(deadline)
 		}
-		err = a.Call(context.WithValue(ctx, isDueKey{}, isDue), timing.TaskWrite, func(ctx context.Context) error { return do(ctx, due) })
+		err = a.Call(context.WithValue(ctx, isDueKey{}, isDue), pacing.TaskWrite, func(ctx context.Context) error { return do(ctx, due) })
 	}
-	if err != nil && errors.Is(context.Cause(ctx), hosterr.ErrOvertaken) {
-		err = hosterr.ErrOvertaken
+	if err != nil && errors.Is(context.Cause(ctx), shared.ErrOvertaken) {
+		err = shared.ErrOvertaken
 	}
 	return due, err
 }
@@ -78,7 +77,7 @@ func IsWriteDue(ctx context.Context, topic string) bool {
 // stillDue returns the items whose duties are due, sorted by topic, and fails the others. The store joins
 // concurrent reads. If it is slow all the same, the topics that it has answered for are written.
 func (e *Engine) stillDue(ctx context.Context, items []*item) (due []*item) {
-	ctx, cancel := context.WithTimeout(ctx, timing.TaskWrite/2)
+	ctx, cancel := context.WithTimeout(ctx, pacing.TaskWrite/2)
 	defer cancel()
 
 	errs := make([]error, len(items))
@@ -87,17 +86,17 @@ func (e *Engine) stillDue(ctx context.Context, items []*item) (due []*item) {
 		if e.isOpen(it) {
 			open = append(open, i)
 		} else {
-			errs[i] = hosterr.ErrOvertaken
+			errs[i] = shared.ErrOvertaken
 		}
 	}
-	limit.Concurrently(open, func(i int) { errs[i] = items[i].checkDue(ctx) })
+	pacing.Concurrently(open, func(i int) { errs[i] = items[i].checkDue(ctx) })
 
 	for i, it := range items {
 		switch {
 		case errs[i] == nil:
 			due = append(due, it)
-		case errors.Is(context.Cause(ctx), hosterr.ErrOvertaken):
-			it.fail(hosterr.ErrOvertaken)
+		case errors.Is(context.Cause(ctx), shared.ErrOvertaken):
+			it.fail(shared.ErrOvertaken)
 		default:
 			it.fail(errs[i])
 		}
@@ -159,7 +158,7 @@ func (ws *writes) cancel(topic string) {
 	defer ws.mu.Unlock()
 	for w := range ws.inFlight {
 		if w.topics[topic] && w.canceled.IsZero() {
-			w.cancel(hosterr.ErrOvertaken)
+			w.cancel(shared.ErrOvertaken)
 			w.canceled = time.Now()
 		}
 	}
@@ -169,7 +168,7 @@ func (ws *writes) awaitCanceled() {
 	for _, w := range ws.where(func(w *write) bool { return !w.canceled.IsZero() }) {
 		select {
 		case <-w.returned:
-		case <-time.After(time.Until(w.canceled.Add(timing.Stop))):
+		case <-time.After(time.Until(w.canceled.Add(pacing.Stop))):
 		}
 	}
 }

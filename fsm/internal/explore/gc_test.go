@@ -1,5 +1,0 @@
-package explore
-
-import "github.com/clusterlink-go/clusterlink/internal/testgc"
-
-func init() { testgc.Relax() }

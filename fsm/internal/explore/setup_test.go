@@ -1,0 +1,5 @@
+package explore
+
+import "github.com/clusterlink-go/clusterlink/internal/testutil"
+
+func init() { testutil.Relax() }

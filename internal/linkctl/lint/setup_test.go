@@ -1,0 +1,5 @@
+package lint
+
+import "github.com/clusterlink-go/clusterlink/internal/testutil"
+
+func init() { testutil.Setup() }

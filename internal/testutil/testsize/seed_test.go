@@ -1,5 +1,0 @@
-package testsize
-
-import "github.com/clusterlink-go/clusterlink/internal/rapidseed"
-
-func init() { rapidseed.Fix() }

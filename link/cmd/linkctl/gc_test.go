@@ -1,5 +1,0 @@
-package main
-
-import "github.com/clusterlink-go/clusterlink/internal/testgc"
-
-func init() { testgc.Relax() }

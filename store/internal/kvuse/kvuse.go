@@ -1,9 +1,0 @@
-// Package kvuse has the most that package store asks of a backend at a time, so that package kvtest can ask for more.
-package kvuse
-
-const (
-	// LargestPage is the largest Limit that the store chooses for a scan.
-	LargestPage = 2048
-	// MostCalls is how many calls of a working cluster reach a backend at one time.
-	MostCalls = 64
-)

@@ -1,5 +1,0 @@
-package memstore_test
-
-import "github.com/clusterlink-go/clusterlink/internal/rapidseed"
-
-func init() { rapidseed.Fix() }

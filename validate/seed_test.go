@@ -1,5 +1,0 @@
-package validate
-
-import "github.com/clusterlink-go/clusterlink/internal/rapidseed"
-
-func init() { rapidseed.Fix() }

@@ -1,5 +1,0 @@
-package validatetest_test
-
-import "github.com/clusterlink-go/clusterlink/internal/rapidseed"
-
-func init() { rapidseed.Fix() }
