@@ -112,6 +112,7 @@ func (g *gate) runReleased(ctx context.Context, commit string, done *doneTests) 
 	}
 	old := newSuite()
 	err = g.eachFileOf(ctx, commit, func(name string, content []byte) error {
+		content = withTodaysImports(name, content)
 		if slices.Contains(differences, difference{pkg: path.Dir(name), test: path.Base(name)}) || !old.add(name, content) {
 			return nil
 		}
