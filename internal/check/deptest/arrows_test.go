@@ -3,6 +3,7 @@ package deptest
 import (
 	"fmt"
 	"path"
+	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -31,65 +32,64 @@ const (
 // library which each package may import. Names without a dot are our own; a name
 // that ends in /... is a prefix.
 var allowed = map[string][]string{
-	"internal/lib/codes":             {},
-	"internal/lib/command":           {},
-	"internal/linkctl/contract":      {"link"},
-	"internal/linkctl/document":      {"internal/lib/codes", "internal/lib/plain", "link", jsontext, yaml},
-	"internal/examples/controlplane": {"link", "validate", "fsm"},
-	"internal/testutil/faultkv":      {"store/kv"},
-	"internal/linkctl/identity":      {},
-	"internal/lib/keyneeds":          {},
-	"internal/lib/plain":             {},
-	"internal/linkctl/redact":        {"internal/linkctl/contract", "internal/lib/userinfo", "link", "link/mirror", jsontext},
-	"internal/lib/release":           {},
-	"internal/sleep":                 {},
-	"internal/lib/taskkeys":          {"link"},
-	"internal/lib/topicconfig":       {"link"},
-	"internal/lib/userinfo":          {},
-	"link":                           {"internal/lib/keyneeds", "internal/lib/codes", "internal/lib/userinfo", jsonv2},
-	"internal/lib/quote":             {hcl},
-	"link/reader":                    {"internal/lib/quote", "internal/linkctl/contract", "internal/lib/codes", "internal/linkctl/document", "internal/lib/plain", "internal/linkctl/redact", "internal/lib/text", "link", "link/listing", "link/mirror", jsontext, yaml, hcl, shell, "internal/lib/keyvalue"},
-	"link/listing":                   {"internal/lib/plain", "link", "link/mirror", yaml},
-	"internal/lib/keyvalue":          {"internal/lib/text", "link"},
-	"link/mirror":                    {"internal/lib/keyvalue", "internal/lib/text", "internal/lib/codes", "link"},
-	"link/migrate":                   {"internal/linkctl/contract", "internal/lib/codes", "link", "link/mirror", "link/reader"},
-	"link/linktest":                  {"internal/lib/keyneeds", "internal/lib/uniform", "link", "link/reader", rapid, cmp},
-	"link/cmd/linkctl":               {"internal/lib/keyneeds", "internal/lib/release", "internal/linkctl/identity", "internal/lib/text", "internal/lib/quote", "internal/linkctl/contract", "internal/linkctl/document", "internal/lib/codes", "internal/lib/plain", ours, "internal/linkctl/lint", "internal/linkctl/lint/files", yaml},
-	"validate":                       {"internal/lib/keyneeds", "internal/lib/topicconfig", "internal/lib/keyvalue", "internal/linkctl/contract", "internal/lib/codes", "internal/lib/userinfo", "link", "validate/internal/addr", "validate/internal/jaas", "validate/internal/pem", "internal/lib/text", multierror, jsontext},
-	"validate/internal/addr":         {"internal/lib/text"},
-	"validate/internal/jaas":         {"internal/lib/text"},
-	"validate/internal/pem":          {},
-	"internal/lib/text":              {},
-	"validate/validatetest":          {"internal/lib/uniform", "link", "link/reader", "link/linktest", "validate", rapid, cmp},
-	"fsm":                            {"internal/lib/codes", "internal/lib/taskkeys", "link", looplab},
-	"fsm/internal/explore":           {"link", "fsm"},
-	"fsm/script":                     {"internal/lib/command", "link", "fsm"},
-	"fsm/fsmtest":                    {"internal/lib/uniform", "link", "link/reader", "link/linktest", "fsm", "fsm/script", rapid, cmp},
-	"store":                          {"store/internal/topics", "store/internal/pacing", "store/internal/backoff", "internal/sleep", "internal/lib/codes", "internal/lib/taskkeys", "internal/lib/text", "internal/lib/topicconfig", "link", "validate", "fsm", "store/kv", "store/internal/roster", "store/internal/kvutil", "store/internal/hostcall", "store/internal/linktask", jsonv2},
-	"store/internal/linktask":        {"link", "validate", "fsm"},
-	"store/internal/logcheck":        {"store/internal/topics", "link", "fsm", "store"},
-	"store/internal/hostcall":        {},
-	"store/internal/seam":            {"fsm", "store", "store/kv", "store/internal/hostcall"},
-	"store/internal/topics":          {},
-	"store/internal/rowcheck":        {"link", "fsm", "store"},
-	"store/host":                     {"internal/lib/text", "store/internal/topics", "store/host/internal/tasksync", "store/host/internal/shared", "store/host/internal/scheduler", "store/internal/pacing", "store/internal/seam", "store/internal/logcheck", "internal/sleep", "link", "validate", "fsm", "store", "store/kv", "store/internal/hostcall", "store/internal/linktask", jsonv2},
-	"store/host/hosttest":            {"internal/lib/text", "internal/sleep", "store/internal/hostcall", "link", "validate", "fsm", "store", "store/host", "store/kv", "store/memstore"},
-	"store/host/internal/scheduler":  {"store/internal/backoff", "store/internal/pacing"},
-	"store/host/internal/tasksync":   {"internal/sleep", "link", "validate", "fsm", "store", "store/kv", "store/host/internal/shared", "store/host/internal/scheduler", "store/internal/hostcall", "store/internal/pacing", "store/internal/linktask", "store/internal/logcheck"},
-	"store/host/internal/shared":     {"link", "fsm", "store", "store/kv"},
-	"store/internal/answerfault":     {},
-	"store/internal/backoff":         {},
-	"store/internal/pacing":          {},
-	"store/internal/kvutil":          {"store/kv"},
-	"store/internal/roster":          {"store/internal/pacing", "store/internal/backoff", "internal/sleep", "store/internal/kvutil", "store/kv", jsonv2},
-	"store/kv":                       {},
-	"store/kv/kvtest":                {"internal/lib/uniform", "store/internal/kvutil", "store/kv", rapid},
-	"store/memstore":                 {"store/internal/leases", "store/kv", btree},
-	"store/dryrun":                   {"internal/linkctl/identity", "internal/linkctl/contract", "internal/lib/codes", "link", "link/mirror", "link/reader", "validate", "fsm", "internal/linkctl/evidence", "internal/lib/text"},
-	"internal/linkctl/evidence":      {"internal/lib/codes", "link", "validate"},
-	"store/doctor":                   {"internal/lib/text", "internal/linkctl/identity", "internal/linkctl/contract", "internal/lib/quote", "internal/lib/userinfo", "link", "link/mirror", "link/listing", "link/reader", "validate", "fsm"},
-	"store/resttest":                 {"store/internal/answerfault", "internal/lib/plain", "internal/lib/topicconfig", "link", "store", "store/clustertest", "store/trace"},
-	"store/cmd/linksim":              {"internal/lib/plain", "internal/lib/quote", "internal/lib/release", "link", "store", "store/clustertest", "store/resttest", "store/trace", "validate"},
+	"internal/lib/codes":            {},
+	"internal/lib/command":          {},
+	"internal/linkctl/contract":     {"link"},
+	"internal/linkctl/document":     {"internal/lib/codes", "internal/lib/plain", "link", jsontext, yaml},
+	"internal/testutil/faultkv":     {"store/kv"},
+	"internal/linkctl/identity":     {},
+	"internal/lib/keyneeds":         {},
+	"internal/lib/plain":            {},
+	"internal/linkctl/redact":       {"internal/linkctl/contract", "internal/lib/userinfo", "link", "link/mirror", jsontext},
+	"internal/lib/release":          {},
+	"internal/sleep":                {},
+	"internal/lib/taskkeys":         {"link"},
+	"internal/lib/topicconfig":      {"link"},
+	"internal/lib/userinfo":         {},
+	"link":                          {"internal/lib/keyneeds", "internal/lib/codes", "internal/lib/userinfo", jsonv2},
+	"internal/lib/quote":            {hcl},
+	"link/reader":                   {"internal/lib/quote", "internal/linkctl/contract", "internal/lib/codes", "internal/linkctl/document", "internal/lib/plain", "internal/linkctl/redact", "internal/lib/text", "link", "link/listing", "link/mirror", jsontext, yaml, hcl, shell, "internal/lib/keyvalue"},
+	"link/listing":                  {"internal/lib/plain", "link", "link/mirror", yaml},
+	"internal/lib/keyvalue":         {"internal/lib/text", "link"},
+	"link/mirror":                   {"internal/lib/keyvalue", "internal/lib/text", "internal/lib/codes", "link"},
+	"link/migrate":                  {"internal/linkctl/contract", "internal/lib/codes", "link", "link/mirror", "link/reader"},
+	"link/linktest":                 {"internal/lib/keyneeds", "internal/lib/uniform", "link", "link/reader", rapid, cmp},
+	"link/cmd/linkctl":              {"internal/lib/keyneeds", "internal/lib/release", "internal/linkctl/identity", "internal/lib/text", "internal/lib/quote", "internal/linkctl/contract", "internal/linkctl/document", "internal/lib/codes", "internal/lib/plain", ours, "internal/linkctl/lint", "internal/linkctl/lint/files", yaml},
+	"validate":                      {"internal/lib/keyneeds", "internal/lib/topicconfig", "internal/lib/keyvalue", "internal/linkctl/contract", "internal/lib/codes", "internal/lib/userinfo", "link", "validate/internal/addr", "validate/internal/jaas", "validate/internal/pem", "internal/lib/text", multierror, jsontext},
+	"validate/internal/addr":        {"internal/lib/text"},
+	"validate/internal/jaas":        {"internal/lib/text"},
+	"validate/internal/pem":         {},
+	"internal/lib/text":             {},
+	"validate/validatetest":         {"internal/lib/uniform", "link", "link/reader", "link/linktest", "validate", rapid, cmp},
+	"fsm":                           {"internal/lib/codes", "internal/lib/taskkeys", "link", looplab},
+	"fsm/internal/explore":          {"link", "fsm"},
+	"fsm/script":                    {"internal/lib/command", "link", "fsm"},
+	"fsm/fsmtest":                   {"internal/lib/uniform", "link", "link/reader", "link/linktest", "fsm", "fsm/script", rapid, cmp},
+	"store":                         {"store/internal/topics", "store/internal/pacing", "store/internal/backoff", "internal/sleep", "internal/lib/codes", "internal/lib/taskkeys", "internal/lib/text", "internal/lib/topicconfig", "link", "validate", "fsm", "store/kv", "store/internal/roster", "store/internal/kvutil", "store/internal/hostcall", "store/internal/linktask", jsonv2},
+	"store/internal/linktask":       {"link", "validate", "fsm"},
+	"store/internal/logcheck":       {"store/internal/topics", "link", "fsm", "store"},
+	"store/internal/hostcall":       {},
+	"store/internal/seam":           {"fsm", "store", "store/kv", "store/internal/hostcall"},
+	"store/internal/topics":         {},
+	"store/internal/rowcheck":       {"link", "fsm", "store"},
+	"store/host":                    {"internal/lib/text", "store/internal/topics", "store/host/internal/tasksync", "store/host/internal/shared", "store/host/internal/scheduler", "store/internal/pacing", "store/internal/seam", "store/internal/logcheck", "internal/sleep", "link", "validate", "fsm", "store", "store/kv", "store/internal/hostcall", "store/internal/linktask", jsonv2},
+	"store/host/hosttest":           {"internal/lib/text", "internal/sleep", "store/internal/hostcall", "link", "validate", "fsm", "store", "store/host", "store/kv", "store/memstore"},
+	"store/host/internal/scheduler": {"store/internal/backoff", "store/internal/pacing"},
+	"store/host/internal/tasksync":  {"internal/sleep", "link", "validate", "fsm", "store", "store/kv", "store/host/internal/shared", "store/host/internal/scheduler", "store/internal/hostcall", "store/internal/pacing", "store/internal/linktask", "store/internal/logcheck"},
+	"store/host/internal/shared":    {"link", "fsm", "store", "store/kv"},
+	"store/internal/answerfault":    {},
+	"store/internal/backoff":        {},
+	"store/internal/pacing":         {},
+	"store/internal/kvutil":         {"store/kv"},
+	"store/internal/roster":         {"store/internal/pacing", "store/internal/backoff", "internal/sleep", "store/internal/kvutil", "store/kv", jsonv2},
+	"store/kv":                      {},
+	"store/kv/kvtest":               {"internal/lib/uniform", "store/internal/kvutil", "store/kv", rapid},
+	"store/memstore":                {"store/internal/leases", "store/kv", btree},
+	"store/dryrun":                  {"internal/linkctl/identity", "internal/linkctl/contract", "internal/lib/codes", "link", "link/mirror", "link/reader", "validate", "fsm", "internal/linkctl/evidence", "internal/lib/text"},
+	"internal/linkctl/evidence":     {"internal/lib/codes", "link", "validate"},
+	"store/doctor":                  {"internal/lib/text", "internal/linkctl/identity", "internal/linkctl/contract", "internal/lib/quote", "internal/lib/userinfo", "link", "link/mirror", "link/listing", "link/reader", "validate", "fsm"},
+	"store/resttest":                {"store/internal/answerfault", "internal/lib/plain", "internal/lib/topicconfig", "link", "store", "store/clustertest", "store/trace"},
+	"store/cmd/linksim":             {"internal/lib/plain", "internal/lib/quote", "internal/lib/release", "link", "store", "store/clustertest", "store/resttest", "store/trace", "validate"},
 	// The world has no tests in it: the command's demo plays on it.
 	"store/clustertest": {"store/internal/seam", "store/internal/answerfault", "store/internal/topics", "internal/lib/topicconfig", "link", "validate", "fsm", "store", "store/internal/linktask", "store/internal/logcheck", "store/kv", "store/memstore", jsonv2},
 	"store/runbook":     {"internal/lib/command", "link", "store", "store/clustertest"},
@@ -120,6 +120,16 @@ var noOS = []string{"os", "os/...", "io/ioutil", "syscall"}
 var clock = []string{"Now", "Since", "Until", "Sleep", "After", "AfterFunc", "Tick", "NewTimer", "NewTicker"}
 
 func TestArrows(t *testing.T) { report(t, arrows(load(t), allowed)) }
+
+// The example of a control plane shows that three packages are enough. It is in another module.
+func TestArrowsOfTheControlPlane(t *testing.T) {
+	examples, err := tree.Load(filepath.Join(load(t).Root, "internal", "examples"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	examples.Packages = slices.DeleteFunc(examples.Packages, func(p *tree.Package) bool { return p.Path != "controlplane" })
+	report(t, arrows(examples, map[string][]string{"controlplane": {"link", "validate", "fsm"}}))
+}
 
 func TestOnlyTestsInjectFaults(t *testing.T) { report(t, faultsOutsideTests(load(t))) }
 
