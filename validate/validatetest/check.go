@@ -47,7 +47,8 @@ func Check(tb TB, validator func(*Case) (validate.Problems, error), opts *Option
 // cases that have a problem of severity error; warnings and infos are accepted.
 //
 // For a case that it can't judge, such as one with an Act or another edition, the validator returns an error that matches
-// [errors.ErrUnsupported]. The test fails unless that leaves a case to accept and one to reject.
+// [errors.ErrUnsupported]. A server also returns that for a case without Literal, whose values may be templates. The test
+// fails unless that leaves a case to accept and one to reject.
 func CheckAccepts(tb TB, accepts func(*Case) (bool, error), opts *Options) {
 	tb.Helper()
 	var valid, invalid int
