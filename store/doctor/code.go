@@ -75,10 +75,10 @@ var codes = []Code{
 // Codes lists the error codes of the API. The result is a fresh slice.
 func Codes() []Code { return slices.Clone(codes) }
 
-// inUse is the name of a consumer group in the message of an error.
+// inUse matches the name of a consumer group in the message of an error.
 var inUse = regexp.MustCompile(`(?i)\bgroups? ['"]?([^\s'",]+)`)
 
-// noGroups are words that follow "group" in a sentence that names none.
+// noGroups are the words that inUse mistakes for a name, in a message that names no group.
 var noGroups = []string{"of", "is", "are", "that", "which", "whose", "in", "on", "has", "reads"}
 
 // cureOf returns the hint for an error, with the consumer group that its message names.
@@ -93,7 +93,8 @@ func cureOf(of, code, message string) string {
 		return "Request a failover of the topic, which withdraws the restore and cuts nothing. " + cureDiverged
 	case code == string(link.TaskUnknownTopicOrPartition) && strings.Contains(message, "no leader"):
 		return "Bring the brokers of that partition back; it may be on either cluster. The topic then goes on by itself."
-	case code != string(link.TaskConsumerGroupInUse), message == "": // the listing may only lack the message
+	case code != string(link.TaskConsumerGroupInUse), message == "":
+		// Without a message, it is unknown whether the reason names a group.
 		return codes[i].Cure
 	case m != nil && !slices.Contains(noGroups, m[1]):
 		return strings.Replace(codes[i].Cure, "that group", "group "+m[1], 1)
@@ -101,10 +102,11 @@ func cureOf(of, code, message string) string {
 	return "Stop the consumers of the topic on this cluster. The reason names no group, so list the consumer groups."
 }
 
-// vague are codes without a specific hint; a hint for another error helps more.
+// vague has the error codes whose hint is unspecific, so that the hint of any other error is preferred.
 var vague = []link.TaskErrorCode{link.TaskErrorUnknown, link.TaskInternalError, link.TaskSuppressedErrors, link.TaskInvalidRequest}
 
-// cureOfAll returns the first hint for the errors of a task or a transition.
+// cureOfAll returns one hint for the errors of a task or a pending mirror topic: that of the first specific error, or
+// else of the first error that has a hint.
 func cureOfAll(errors []link.LinkTaskError) (cure string) {
 	for _, e := range errors {
 		if !slices.Contains(vague, e.ErrorCode) || isDiverged(e.ErrorMessage) {

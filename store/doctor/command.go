@@ -24,7 +24,8 @@ func quote(word string) string {
 	return shell.Literal(text.Printable(word))
 }
 
-// sentence returns a text quoted for a shell, in double quotes if that is safe: an apostrophe is hard to read in single ones.
+// sentence returns a text quoted for a shell. It uses double quotes if that is safe, because an apostrophe is hard to
+// read within single quotes.
 func sentence(s string) string {
 	if strings.ContainsAny(s, "\"$`\\!") {
 		return quote(s)
@@ -32,7 +33,7 @@ func sentence(s string) string {
 	return `"` + text.Printable(s) + `"`
 }
 
-// required returns a word with the value of a variable, without which the shell runs no command.
+// required returns the shell expansion of a variable that must be set: otherwise the shell stops before the command.
 func required(name string) string { return `"${` + name + `:?}"` }
 
 // flag returns a flag with a value that no tool mistakes for another flag.
@@ -43,7 +44,8 @@ func flag(name, value string) string {
 	return " " + name + " " + cmp.Or(quote(value), "''")
 }
 
-// variableName returns the name of a variable that describes the site.
+// variableName returns the name of a script's variable for this cluster, such as CLUSTER. For the other cluster of a
+// link, the name has a prefix and a suffix.
 func (s site) variableName(name string) string {
 	if s.otherOf == "" {
 		return name
@@ -51,7 +53,7 @@ func (s site) variableName(name string) string {
 	return "OTHER_" + name + "_" + s.otherOf
 }
 
-// flags returns the flags that name the site.
+// flags returns the flags that direct a command to this cluster.
 func (s site) flags() string {
 	optional := func(flag, name string) string { return ` ${` + name + `:+` + flag + ` "$` + name + `"}` }
 	if s.platform {
@@ -75,7 +77,7 @@ func (s site) flags() string {
 
 var notName = regexp.MustCompile(`[^\w.-]`)
 
-// variables returns the variables in the flags of the site: those that must be set, and those that may be.
+// variables returns the shell variables that the flags of this cluster use: the required ones, and the optional ones.
 func (s site) variables(linkName string) (needed, optional []*variable) {
 	cluster := "the cluster"
 	if s.otherOf != "" {
@@ -98,10 +100,12 @@ func (s site) variables(linkName string) (needed, optional []*variable) {
 	return needed, optional
 }
 
-// names are the topics or the link that a command is about. Nil stands for the topics in the script's variable left.
+// names are the topics or the link that a command is about. Nil stands for the topics that still need the command when
+// the script runs, which it keeps in $left.
 type names []string
 
-// confluent returns a command of the confluent command. Names that may begin with a dash follow all flags.
+// confluent returns a command line of the confluent tool. If a name may begin with a dash, the names come last, after
+// "--".
 func confluent(words string, about names, flags string) string {
 	if about == nil {
 		return "confluent kafka " + words + flags + " -- $left"
@@ -125,7 +129,8 @@ type verbMode struct {
 
 // verb returns the command that requests a verb for topics.
 func (s site) verb(verb link.Verb, topics names, linkName string, mode verbMode) string {
-	word := strings.TrimSuffix(string(verb), "-mirror") // the commands omit it from the names of two verbs
+	// The tools omit "-mirror" from the names of the two reversals.
+	word := strings.TrimSuffix(string(verb), "-mirror")
 	if !s.platform {
 		flags := flag("--link", linkName) + s.flags()
 		if mode.dryRun {
@@ -157,7 +162,8 @@ func (s site) verb(verb link.Verb, topics names, linkName string, mode verbMode)
 // deleteTopics returns the command that deletes topics. For Kafka's tools it must be one topic.
 func (s site) deleteTopics(topics names) string {
 	if s.platform {
-		return "kafka-topics" + s.flags() + " --delete" + flag("--topic", regexp.QuoteMeta(topics[0])) // it reads a regular expression
+		// The tool reads the name as a regular expression.
+		return "kafka-topics" + s.flags() + " --delete" + flag("--topic", regexp.QuoteMeta(topics[0]))
 	}
 	return confluent("topic delete", topics, s.flags())
 }
@@ -170,8 +176,8 @@ func (s site) listMirrors(linkName string) string {
 	return "confluent kafka mirror list" + flag("--link", linkName) + s.flags() + " -o json"
 }
 
-// listAllMirrors returns the commands for a person that list the mirror topics of a link, also the STOPPED ones. Kafka's
-// tool probably shows those only if they are named.
+// listAllMirrors returns, as text for a hint, the commands that list all mirror topics of a link. Kafka's tool probably
+// shows a STOPPED topic only if the command names it.
 func (s site) listAllMirrors(linkName string) string {
 	if s.platform {
 		return s.listMirrors(linkName) + "; for STOPPED ones: " + s.describeMirrors() + " --topics TOPIC,TOPIC"
@@ -185,17 +191,19 @@ func (s site) describeMirrors() string { return "kafka-mirrors" + s.flags() + " 
 // listTopics returns the command of Kafka's tool that prints the names of all topics.
 func (s site) listTopics() string { return "kafka-topics" + s.flags() + " --list" }
 
-// listErrors returns the command that shows why the mirror topic in the first argument of a shell function stays pending.
+// listErrors returns the command that shows why a mirror topic stays pending. The topic is $1, the first argument of a
+// shell function.
 func (s site) listErrors(linkName string) string {
 	return "confluent kafka mirror state-transition-error list" + flag("--link", linkName) + s.flags() + ` -o json -- "$1"`
 }
 
-// withdraw returns the command that ends the restore of the topic in the first argument of a shell function.
+// withdraw returns the command that cancels a pending restore by a failover. The topic is $1, the first argument of a
+// shell function.
 func (s site) withdraw(linkName string) string {
 	return "confluent kafka mirror failover" + flag("--link", linkName) + s.flags() + ` -o json -- "$1"`
 }
 
-// name returns a word of the shell that names the site for a person.
+// name returns a quoted shell word that names this cluster in the script's messages.
 func (s site) name() string {
 	switch {
 	case s.platform:
@@ -267,8 +275,8 @@ func (s *Step) command() string {
 // plainValue matches the values that all tools read unchanged from an argument, which they split at commas.
 var plainValue = regexp.MustCompile(`^[^",\\\[\]\x00-\x1f]+$`)
 
-// configCommands returns the command of a step with configs, and the commands that write them to the file $configs
-// before it. These are nil if the configs are an argument.
+// configCommands returns the command of a step that sends configs. writes has the commands that must first write the
+// configs to the file $configs; it is nil if the configs can be passed as an argument.
 func (s *Step) configCommands() (writes []string, command string) {
 	at := s.at
 	inFile := at.platform && s.kind != setConfigs || slices.ContainsFunc(s.configs, func(c config) bool {
@@ -358,9 +366,10 @@ func (s site) writeConfigs(configs []config) []string {
 }
 
 var (
-	// replacedPair matches what the confluent command replaces in a value.
+	// replacedPair matches the escape sequences that the confluent tool replaces in a value.
 	replacedPair = regexp.MustCompile(`\\[nrt]`)
-	// jsonEscapes spells these pairs in another way, as well as the backslashes that could begin one.
+	// jsonEscapes rewrites those sequences in a JSON value as \u escapes, which the tool leaves alone. It does the same
+	// for escaped backslashes, which could look like the start of such a sequence.
 	jsonEscapes = strings.NewReplacer(`\\`, `\u005c`, `\n`, `\u000a`, `\r`, `\u000d`, `\t`, `\u0009`)
 	lineEscapes = strings.NewReplacer("\n", `\n`, "\r", `\r`, "\t", `\t`)
 )

@@ -20,7 +20,7 @@ const (
 	startKey      = "mirror.start.offset.spec"
 )
 
-// linkStepFor returns a step of a defined link, without its kind.
+// linkStepFor returns a step for the link of a definition. The caller sets its kind.
 func (p *planner) linkStepFor(item *reader.Item, text string) Step {
 	at := p.site(p.assumedCluster(item.LocalCluster))
 	return Step{Cluster: at.cluster, Link: item.Name, Text: text, at: at, guard: &guard{here: at}, settings: &settings{}}
@@ -49,7 +49,8 @@ func (p *planner) planConfigs(item *reader.Item) bool {
 	unresolved := unresolvedSecrets(item, d)
 	isLacking := func(secret link.ConfigChange) bool { return isListedAsDefault(existing, secret.Name) }
 	connectionWaits := slices.ContainsFunc(d.Unresolved, func(name string) bool { return d.WaitsFor[name] != "" && isOfConnection(name) })
-	if slices.ContainsFunc(changes, changesConnection) || slices.ContainsFunc(unresolved, isLacking) && !connectionWaits { // the old login may not work with it
+	// Send the secrets too if the connection changes, because the old login may not work with the new connection.
+	if slices.ContainsFunc(changes, changesConnection) || slices.ContainsFunc(unresolved, isLacking) && !connectionWaits {
 		changes = slices.Concat(changes, slices.DeleteFunc(slices.Clone(d.Hidden), isUnknownKey), unresolved)
 	}
 	unmask(item, changes)
@@ -83,8 +84,8 @@ func (p *planner) planConfigs(item *reader.Item) bool {
 	return true
 }
 
-// inSafeOrder returns the changes with those first that decide what a new mirror topic gets. A script sends all together,
-// but the commands of the steps may be run one by one.
+// inSafeOrder moves to the front the changes that decide where a new mirror topic starts and which configs it gets. A
+// script sends all changes together, but a person may run the commands of the steps one by one.
 func inSafeOrder(changes []link.ConfigChange) []link.ConfigChange {
 	var first, others []link.ConfigChange
 	for _, change := range changes {
@@ -97,8 +98,8 @@ func inSafeOrder(changes []link.ConfigChange) []link.ConfigChange {
 	return append(first, others...)
 }
 
-// compareForPlan compares configs as a script changes them: it resets nothing, and reads secrets from variables. An address
-// that is an expression is not compared, and holds no other change back.
+// compareForPlan compares configs in the way that a script changes them: it resets nothing, and reads secrets from
+// variables. If bootstrap.servers is an unresolved expression, it is not compared, and blocks no other change.
 func compareForPlan(existing []link.LinkConfigData, wanted *link.CreateRequest) *validate.Difference {
 	const address = "bootstrap.servers"
 	value, _ := wanted.Value(address)
@@ -115,8 +116,8 @@ func compareForPlan(existing []link.LinkConfigData, wanted *link.CreateRequest) 
 	return d
 }
 
-// accompaniesReset reports whether a change only sends unchanged filters again, because their sync is reset. A plan
-// resets nothing.
+// accompaniesReset reports whether a change only sends unchanged filters again, as the reset of their sync requires. A
+// plan resets nothing, so it needs no such change.
 func accompaniesReset(d *validate.Difference, change link.ConfigChange) bool {
 	isSet := func(name string) bool {
 		return slices.ContainsFunc(d.Set, func(c link.ConfigChange) bool { return c.Name == name })
@@ -152,7 +153,8 @@ func isUnknownKey(change link.ConfigChange) bool {
 	return !known && !isOfProvider(change.Name)
 }
 
-// unresolvedSecrets returns the secrets that a definition has expressions for. A script reads them from variables.
+// unresolvedSecrets returns a change for each secret that a definition has as an expression instead of a value. A
+// script reads these values from variables.
 func unresolvedSecrets(item *reader.Item, d *validate.Difference) (changes []link.ConfigChange) {
 	for _, name := range d.Unresolved {
 		if value, wanted := item.Request.Value(name); wanted && isSecret(name) && d.WaitsFor[name] == "" {
@@ -167,15 +169,15 @@ func isSecret(name string) bool {
 	return known && key.Sensitive || isOfProvider(name)
 }
 
-// isListedAsDefault reports whether a listing shows that a config is not set, which it also does for a secret.
+// isListedAsDefault reports whether a listing shows that a config is not set. Listings show that even for a secret.
 func isListedAsDefault(existing []link.LinkConfigData, name string) bool {
 	return slices.ContainsFunc(existing, func(d link.LinkConfigData) bool {
 		return d.Name == name && (d.IsDefault || d.Source == link.SourceDefault)
 	})
 }
 
-// acceptHidden moves the configs that can't be compared from Invalid back to Hidden. A script reads their values from
-// variables, so a plan does not depend on those in the definition.
+// acceptHidden moves the secrets that can't be compared from d.Invalid to d.Hidden. A script reads their values from
+// variables, so an invalid value in the definition does not matter.
 func acceptHidden(item *reader.Item, d *validate.Difference, existing []link.LinkConfigData) {
 	d.Invalid = slices.DeleteFunc(d.Invalid, func(problem validate.Problem) bool {
 		name := problem.Key
@@ -220,8 +222,8 @@ func (p *planner) reportUncompared(item *reader.Item, d *validate.Difference, ch
 	}
 }
 
-// reportWaiting reports a config that is not set because one that it depends on is not. That is an error if the config is
-// known to differ, unless the other one has an error or a step of its own.
+// reportWaiting adds a finding about a config that is not set because it depends on another config that can't be set.
+// It is an error if the config is known to differ, unless the other config has an error or a step of its own.
 func (p *planner) reportWaiting(item *reader.Item, d *validate.Difference, name string) {
 	cause := d.WaitsFor[name]
 	severity := validate.SeverityError
@@ -238,8 +240,8 @@ func (p *planner) reportWaiting(item *reader.Item, d *validate.Difference, name 
 	p.add(codeUnresolved, severity, item.Name, "", name+" is not set: it depends on "+cause+", which does not get its wanted value", cure)
 }
 
-// withheldResets returns the resets that a comparison leaves out because they wait for another config, or because the
-// definition has no address.
+// withheldResets returns the configs that a comparison would reset, but omits because they depend on another config, or
+// because the definition has no bootstrap.servers.
 func withheldResets(item *reader.Item, d *validate.Difference) (resets []link.ConfigChange) {
 	names := slices.Collect(maps.Keys(d.WaitsFor))
 	if slices.ContainsFunc(d.Invalid, func(problem validate.Problem) bool { return problem.Code == "bootstrap-missing" }) {
@@ -253,7 +255,8 @@ func withheldResets(item *reader.Item, d *validate.Difference) (resets []link.Co
 	return resets
 }
 
-// reportUnwanted reports the configs that are set on a link, but not in its definition, which may have only some.
+// reportUnwanted adds a finding about the configs that are set on a link, but are not in its definition. They stay,
+// because a definition may be partial.
 func (p *planner) reportUnwanted(item *reader.Item, existing []link.LinkConfigData, resets []link.ConfigChange) {
 	var unwanted []string
 	for _, change := range resets {
@@ -339,7 +342,8 @@ func isPlainTopicConfig(name, value string) bool {
 	return !secretTopicConfig.MatchString(name) && isPlainValue(value)
 }
 
-// shownName returns the name of a config, unless it may be a secret that lost its name.
+// shownName returns the name of a config for a message. A name that looks like a secret, such as a password without its
+// key, is redacted.
 func shownName(name string) string {
 	if link.Secretive(name) {
 		return redacted

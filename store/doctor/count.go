@@ -11,14 +11,16 @@ import (
 	"github.com/clusterlink-go/clusterlink/validate"
 )
 
-// counting is what a plan knows about the records that a failback deletes on the other cluster.
+// counting is what a plan knows about the records that a failback deletes on the other cluster. A count is a dry run of
+// truncate-and-restore, which returns the number of those records.
 type counting struct {
-	// dryRuns has the last answer to a verb for each name. It does not say which cluster gave it, so a script counts
-	// again before it truncates.
+	// dryRuns has the last listed answer to a verb for each topic name. An answer does not say which cluster gave it,
+	// so a script counts again before it truncates.
 	dryRuns map[string]*link.AlterMirrorData
-	// counts has a dry run for each topic of the failback, also for those that were counted: its output replaces the earlier one.
+	// counts has a dry run for each topic of the failback. That includes topics that were counted before, because the
+	// new output replaces the whole earlier output.
 	counts []Step
-	// onlyCounts is set if the plan consists of the counts.
+	// onlyCounts is set if the plan has only those dry runs, and changes nothing.
 	onlyCounts bool
 }
 
@@ -38,7 +40,7 @@ func (p *planner) readDryRuns() {
 	}
 }
 
-// isMirrored reports whether the other cluster has a mirror topic of a writable one.
+// isMirrored reports whether the other cluster is listed, and already mirrors the writable topic m.
 func (p *planner) isMirrored(m *mirror, pair fsm.TopicPair) bool {
 	return p.isOtherListed(m.link) && !fsm.Writable(pair.Peer.Status)
 }

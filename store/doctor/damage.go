@@ -10,13 +10,14 @@ import (
 	"github.com/clusterlink-go/clusterlink/validate"
 )
 
-// A damaged topic has FAILED, or has missed records. A plan fails it over like any other, but says so. It has no step
-// that the damage would keep from ending.
+// A damaged topic is a mirror topic that is FAILED, or has missed records. A plan fails it over like any other, with a
+// warning. A plan has no step that would wait for ever because of the damage, such as a promotion after a loss.
 
 // losses has the listed losses of both clusters.
 type losses struct{ here, there lossesOfCluster }
 
-// lossesOfCluster has the reasons of each topic with a loss. Those under the zero key name no topic, so they may be of any.
+// lossesOfCluster has the listed reasons of each mirror topic that has a loss. The zero key has the reasons that were
+// listed without a topic, which may belong to any topic.
 type lossesOfCluster map[linkTopic][]link.LinkTaskError
 
 type linkTopic struct{ link, topic string }
@@ -38,8 +39,8 @@ func lossesIn(l *listing.Listing) lossesOfCluster {
 	return all
 }
 
-// losslessVerb returns the promotion or reversal of a mirror topic that a route requests or waits for on one side,
-// unless that topic is stopped or replaced first. It is empty if there is none.
+// losslessVerb returns the first promotion or reversal that a route requests or waits for on one cluster; a loss would
+// block that verb. It returns "" if there is none, or if the topic is failed over, deleted or restored first.
 func (r *route) losslessVerb(side fsm.Side) link.Verb {
 	for i := range r.steps {
 		if r.steps[i].Side != side {
@@ -57,7 +58,7 @@ func (r *route) losslessVerb(side fsm.Side) link.Verb {
 	return ""
 }
 
-// isHeldUp reports whether a listed loss may keep a route from ending, and adds a finding if so.
+// isHeldUp reports whether a listed loss may block a promotion or a reversal of a route, and adds a finding if so.
 func (p *planner) isHeldUp(m *mirror, r *route) bool {
 	key, ofPeer := linkTopic{m.link, m.topic}, linkTopic{m.link, cmp.Or(m.source, m.topic)}
 	verb := r.losslessVerb(fsm.Local)
@@ -83,8 +84,8 @@ func (p *planner) isHeldUp(m *mirror, r *route) bool {
 	return true
 }
 
-// warnOfDamage names a damaged topic that a route makes writable. The failover of a FAILED topic is the last time
-// that a listing shows its status.
+// warnOfDamage adds a warning if a route makes a topic writable that is FAILED or has missed records. After the
+// failover, no listing shows any more that the topic was FAILED.
 func (p *planner) warnOfDamage(m *mirror, r *route) {
 	stops := slices.ContainsFunc(r.steps, func(s fsm.PlanStep) bool {
 		return s.Side == fsm.Local && (s.Event == fsm.EventFailover || s.Event == fsm.EventPromote)

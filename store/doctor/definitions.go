@@ -34,13 +34,14 @@ type definitions struct {
 type wantedMirror struct {
 	// cluster is spelled as in the file: an id, an expression, an address, or empty.
 	cluster, link, topic string
-	// owner is the definition that it is a part of, nil if it stands by itself.
+	// owner is the definition of a link that contains this topic, or nil if the topic is defined separately.
 	owner   *reader.Item
 	request *link.CreateMirrorRequest
-	// status is spelled as in the file, and verb leads there. The verb is empty if the status is ACTIVE, missing or unknown.
+	// status is the wanted status, spelled as in the file, and verb is the verb that leads to it. verb is empty if the
+	// status is ACTIVE, missing or unknown.
 	status string
 	verb   link.Verb
-	// optional is set if the file may not ask for the topic at all.
+	// optional is set if the file may not create the topic at all, because of Terraform's count or for_each.
 	optional bool
 }
 
@@ -69,9 +70,9 @@ func (p *planner) readDefinitions(files []*reader.File) *definitions {
 	return d
 }
 
-// nameFor returns the name of the link that a definition without a name is about, such as the properties for a
-// command: the selected one, or the listed one that the file is named after. It is empty if that is unknown, or if
-// another definition has that name.
+// nameFor finds the link's name for a definition without one, such as a file of properties. That is the listed link
+// that the file is named after, or else the only selected link. It returns "" if there is neither, or if another
+// definition has that name.
 func (p *planner) nameFor(item *reader.Item, named map[string]bool) string {
 	file := path.Base(strings.ReplaceAll(item.File, `\`, "/"))
 	name := strings.TrimSuffix(file, path.Ext(file))
@@ -142,7 +143,8 @@ func (p *planner) readOperations(d *definitions, operations []reader.Operation) 
 		case o.ValidateOnly:
 		case o.CreateMirror != nil:
 			r := *o.CreateMirror
-			if o.Offset("/replication_factor").IsValid() && r.ReplicationFactor == 0 { // it is no number
+			// The value is set, but is not a number.
+			if o.Offset("/replication_factor").IsValid() && r.ReplicationFactor == 0 {
 				r.ReplicationFactor = -1
 			}
 			last = &wantedMirror{cluster: cluster, link: o.Link, topic: cmp.Or(r.MirrorTopicName, r.SourceTopicName), request: &r, optional: o.Context().Optional}
@@ -199,7 +201,8 @@ func (p *planner) planDefinitions(all *definitions) {
 	}
 }
 
-// planMirrors adds the steps that lead to the wanted mirror topics. Prefixes has those of the defined links.
+// planMirrors adds the steps that lead to the wanted mirror topics. prefixes has the cluster.link.prefix of each
+// defined link, and blocked the links whose definition must be corrected first.
 func (p *planner) planMirrors(wanted []*wantedMirror, prefixes map[string]string, blocked map[string]bool) {
 	listed := map[identity.Topic]*link.MirrorData{}
 	for i := range p.l.Mirrors {
@@ -247,7 +250,8 @@ func (p *planner) planMirrors(wanted []*wantedMirror, prefixes map[string]string
 	}
 }
 
-// planWantedMirror adds the steps that lead to a wanted mirror topic from the listed topic of its name, which may be nil.
+// planWantedMirror adds the steps that make a mirror topic match its definition. listed is the existing topic of that
+// name, or nil.
 func (p *planner) planWantedMirror(w *wantedMirror, listed *link.MirrorData) {
 	m := &mirror{
 		link: w.link, topic: w.topic, source: w.request.SourceTopicName, assumed: p.assumedCluster(w.cluster),
@@ -272,7 +276,7 @@ func (p *planner) planWantedMirror(w *wantedMirror, listed *link.MirrorData) {
 	case w.verb == "" && w.status != "" && w.status != string(link.MirrorActive):
 		p.add(codeUnresolved, validate.SeverityWarning, m.link, m.topic, "the mirror topic is not compared: its wanted status is unknown or an expression", cureUnresolved)
 	case fsm.Goal(stored) == m.goal:
-		if stored != link.MirrorActive { // which is also the goal of a definition without a status
+		if stored != link.MirrorActive { // ACTIVE is not checked: the definition may set no status at all
 			p.checkLater(m)
 		}
 	case m.goal == fsm.Goal(link.MirrorActive) && stored != fsm.Absent && stored != link.MirrorPaused:
@@ -285,7 +289,8 @@ func (p *planner) planWantedMirror(w *wantedMirror, listed *link.MirrorData) {
 	}
 }
 
-// reportUnlistedTopics says, once for a link, that the listing may lack the topics that the plan creates.
+// reportUnlistedTopics adds a finding, once for each link, if the plan creates mirror topics for a link of which none
+// is listed. They may exist, and only be missing in the listing.
 func (p *planner) reportUnlistedTopics(m *mirror) {
 	h, key := p.health[m.link], linkStep{m.link, "unlisted topics"}
 	if h == nil || h.mirrors > 0 || p.linkSteps[key] {

@@ -6,8 +6,9 @@ import (
 	"github.com/clusterlink-go/clusterlink/internal/lib/text"
 )
 
-// A FAILED mirror topic may have other records than its source. Its stop offsets count them as copied, so a restore of
-// the source would truncate too little, and the source would fail too.
+// A FAILED mirror topic may have other records than its source at the same offsets. After a failover, its stop offsets
+// count those records as copied. So a restore of the former source would truncate too little, and that topic would fail
+// too.
 
 const (
 	warnDiverged = "Save the records of a topic before you delete it: it may have the only copy. " +
@@ -18,5 +19,6 @@ const (
 		"Then delete that topic, and create it again as a mirror topic."
 )
 
-// isDiverged reports whether a server rejects or holds up a restore, because the logs differ below its cut.
+// isDiverged reports whether a message says that a restore can't go on, because the two logs differ below the offsets
+// at which it would truncate.
 func isDiverged(message string) bool { return strings.Contains(message, text.Diverged) }

@@ -1,7 +1,12 @@
-// Package doctor examines the cluster links of one cluster, from listings that tools and the REST
-// API print. [Plan] finds the steps that change the cluster to match link definitions, or that lead
-// all mirror topics to a goal; [PlanScript] writes them as a shell script. The package does not connect
-// to a cluster, so the same listing always has the same result.
+// Package doctor finds problems of the cluster links of one cluster, and plans the commands that change those links. It
+// reads listings, the output of tools and of the REST API, and never connects to a cluster. So the same listing always
+// has the same result.
+//
+//   - [Examine] returns a [Finding] for each problem or unusual state.
+//   - [Plan] returns each [Step] that makes the cluster match link definitions, or leads its mirror topics to a goal.
+//   - [PlanScript] writes those steps as a shell script that checks the cluster before each step.
+//
+// The package's example, in example_test.go, begins with a listing.
 package doctor
 
 import (
@@ -67,7 +72,7 @@ type examiner struct {
 	pending int
 }
 
-// nextPlan returns the end of the hint for an outage.
+// nextPlan returns the sentence with which the hint for an outage ends: how to get a script for a failover.
 func (x *examiner) nextPlan(linkName string) string {
 	return " If the other cluster does not come back soon, this command prints a script that makes the mirror topics writable: " + x.planCommand(linkName)
 }
@@ -81,8 +86,8 @@ func (x *examiner) planCommand(linkName string) string {
 	return command + " --goal writable --format commands FILE"
 }
 
-// ownMistakes are errors in the link's configuration. The other cluster is there, so a failover would lose records for
-// nothing.
+// ownMistakes are the errors that the link's own configs cause. Their hint offers no failover: the other cluster is
+// running, so a failover would lose records needlessly.
 var ownMistakes = []link.LinkError{link.LinkAuthenticationError, link.LinkInvalidBootstrapInternal}
 
 // link examines a link's state. If it also has a link_error, that decides: a healthy link
@@ -138,7 +143,7 @@ func reason(e link.LinkTaskError) string { return string(e.ErrorCode) + because(
 func (x *examiner) task(linkName string, t *link.LinkTask) {
 	text, severity := "task "+string(t.TaskName)+" is in error", validate.SeverityError
 	switch {
-	case t.TaskName == "": // what a tool says of the link as a whole
+	case t.TaskName == "": // an error of the link as a whole
 		text, severity = "the link reports", validate.SeverityWarning
 	case t.State != link.TaskInError:
 		text, severity = "task "+string(t.TaskName)+" reports", validate.SeverityWarning
@@ -156,7 +161,8 @@ func (x *examiner) task(linkName string, t *link.LinkTask) {
 	}
 }
 
-// overlays reports the links whose state shows only in the status of their mirror topics.
+// overlays reports the links that are paused, failed or unavailable, if only the status of their mirror topics shows
+// that.
 func (x *examiner) overlays() {
 	type seen struct {
 		status link.MirrorStatus
@@ -238,7 +244,7 @@ func (x *examiner) mirror(d *link.MirrorData) {
 			text += "; blocked by " + reason(e)
 		}
 		cure := cureOfAll(errors)
-		if cure == "" && lossOf(d.TransitionErrors, link.Promote) == nil { // the loss has its own hint
+		if cure == "" && lossOf(d.TransitionErrors, link.Promote) == nil { // a loss has a finding and a hint of its own
 			cure = x.waitCure(d)
 		}
 		add(codeMirrorPending, validate.SeverityWarning, text, cure+x.reverseCure(d, errors))
@@ -257,7 +263,8 @@ func (x *examiner) waitsFor(d *link.MirrorData) []link.LinkTaskError {
 	case d.MirrorStatus != link.MirrorPendingStopped:
 		return nil
 	}
-	var tasks []link.LinkTask // a task that syncs offsets names the consumer groups that a promote waits for
+	// The task that syncs offsets names the consumer groups that a promotion waits for.
+	var tasks []link.LinkTask
 	for i := range x.l.Links {
 		if x.l.Links[i].LinkName == d.LinkName {
 			tasks = x.l.Links[i].Tasks
@@ -277,8 +284,8 @@ func (x *examiner) waitsFor(d *link.MirrorData) []link.LinkTaskError {
 	return inUse
 }
 
-// reverseCure returns more of the hint for a topic that waits for a consumer group, if it may be in a reverse. A
-// promote and a reverse both lead through PENDING_STOPPED.
+// reverseCure returns an addition to the hint for a topic that waits for a consumer group, if the topic may be in a
+// reversal. The status does not tell: a promotion and a reversal both lead through PENDING_STOPPED.
 func (x *examiner) reverseCure(d *link.MirrorData, errors []link.LinkTaskError) string {
 	inUse := slices.ContainsFunc(errors, func(e link.LinkTaskError) bool { return e.ErrorCode == link.TaskConsumerGroupInUse })
 	mayBeReversed := d.MirrorStatus == link.MirrorPendingStopped || d.MirrorStatus == link.MirrorPendingMirror
@@ -327,7 +334,7 @@ func (x *examiner) waitCure(d *link.MirrorData) string {
 	return text + " If that does not help, this command shows the reason: " + listTransitionErrors(cmp.Or(d.MirrorTopicName, "TOPIC"), cmp.Or(d.LinkName, "LINK"), cluster)
 }
 
-// answer reports a verb that was refused for a mirror topic.
+// answer adds a finding if a, the API's answer to a verb for one mirror topic, is a rejection.
 func (x *examiner) answer(a *link.AlterMirrorData) {
 	if !a.Failed() {
 		return
@@ -386,7 +393,8 @@ func (x *examiner) lags() {
 			most = max(most, lag.Lag)
 			unknown = unknown || lag.Lag < 0
 		}
-		unknown = unknown && d.MirrorStatus != link.MirrorFailed && d.MirrorStatus != link.MirrorPaused // they fetch nothing
+		// FAILED and PAUSED topics fetch nothing, so an unknown lag is normal for them.
+		unknown = unknown && d.MirrorStatus != link.MirrorFailed && d.MirrorStatus != link.MirrorPaused
 		if most == 0 && !unknown || d.MirrorStatus == link.MirrorStopped {
 			continue
 		}

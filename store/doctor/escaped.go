@@ -9,8 +9,9 @@ import (
 	"github.com/clusterlink-go/clusterlink/link/reader"
 )
 
-// Terraform's $${x} stands for the text ${x}, which the rules would take for a placeholder. So they get such a value
-// with masks, characters for private use, in the place of those signs.
+// In Terraform, $${x} stands for the literal text ${x}, which the rules of package validate would mistake for a
+// placeholder. So such a value is masked before the rules see it: $, { and } are replaced by Unicode characters for
+// private use.
 
 var (
 	escapedReference = regexp.MustCompile(`\$\{[^{}"]*\}`)
@@ -20,7 +21,8 @@ var (
 
 func mask(value string) string { return escapedReference.ReplaceAllStringFunc(value, masks.Replace) }
 
-// masked returns a wanted value of a definition for the rules.
+// masked returns a value of a definition as the rules must see it: masked if it is an escaped literal, and otherwise
+// unchanged.
 func masked(item *reader.Item, value string) string {
 	if item.IsEscaped(value) {
 		return mask(value)
@@ -28,7 +30,8 @@ func masked(item *reader.Item, value string) string {
 	return value
 }
 
-// maskedConfigs returns the listed and the wanted configs of a link for a comparison.
+// maskedConfigs returns copies of the listed and the wanted configs of a link, with escaped literals masked in both, so
+// that they can be compared.
 func maskedConfigs(listed []link.LinkConfigData, item *reader.Item) ([]link.LinkConfigData, *link.CreateRequest) {
 	listed, wanted := slices.Clone(listed), item.Request.Clone()
 	for i := range wanted.Configs {

@@ -11,11 +11,13 @@ import (
 	"github.com/clusterlink-go/clusterlink/link/reader"
 )
 
-// PlanScript is [ScriptWithFindings] for the results of [Plan], with a last check that does not trust the listing. It
-// fails if a selected topic that needed no step has left its goal, or if one that the listing lacks is not at the goal.
-// It only names the latter if no listed topic had its status, because the listing may have been filtered.
-// So a plan without steps has a script too, unless it has no topic to check. Rejected requests in the listing count
-// as left out.
+// PlanScript returns the steps of [Plan] as a shell script; [ScriptWithFindings] describes how it works. The script
+// ends with a check of the cluster, because the listing may be old or partial.
+//
+// That check fails if a selected topic that needed no step has left its goal, or if a topic that the listing lacks is
+// not at the goal. If no listed topic had the status of the latter, the script only names it, because the listing may
+// have been filtered by status. So a plan without steps has a script too, unless it has no topic to check. Rejected
+// requests in the listing count as left out of the plan.
 func PlanScript(l *listing.Listing, wanted []*reader.File, goal fsm.Goal, o *Options) string {
 	p := newPlanner(l, o)
 	p.plan(wanted, goal)
@@ -30,7 +32,7 @@ func PlanScript(l *listing.Listing, wanted []*reader.File, goal fsm.Goal, o *Opt
 	return s.script()
 }
 
-// goalChecks has a step of the kind checkGoal for each link and goal.
+// goalChecks has the checks with which a script ends: a step of the kind checkGoal for each link and goal.
 type goalChecks struct {
 	checks  []Step
 	checkOf map[goalKey]int
@@ -77,9 +79,9 @@ func goalState(goal fsm.Goal) string {
 	return string(goal)
 }
 
-// checkLater makes a script check a topic that the listing shows at its goal.
+// checkLater adds a topic that is listed at its goal to the script's last check, because the listing may be old.
 func (p *planner) checkLater(m *mirror) {
-	if !isPending(link.MirrorStatus(m.goal)) { // such a status passes by itself
+	if !isPending(link.MirrorStatus(m.goal)) { // a pending status ends by itself, so it can't be checked
 		check := p.goalCheck(m)
 		check.atGoal = append(check.atGoal, m.topic)
 	}
@@ -97,8 +99,8 @@ func (p *planner) checkSelectionLater(m *mirror) {
 	}
 }
 
-// listedStatuses returns the statuses that no filter of the listing has excluded. An outage changes the status of a topic
-// but not the selection, so ACTIVE and the statuses that hide it count as one.
+// listedStatuses returns the statuses that occur in the listing, and so can't have been filtered out of it. An outage
+// hides ACTIVE behind another status, so ACTIVE and those statuses count as one.
 func (p *planner) listedStatuses() []string {
 	if p.statuses != nil {
 		return p.statuses
@@ -117,7 +119,8 @@ func (p *planner) listedStatuses() []string {
 	return p.statuses
 }
 
-// respelled translates a pattern of [path.Match] for a shell. No topic has a space, an exclamation mark or a comma.
+// respelled translates a pattern of [path.Match] for a shell. It replaces a space or an exclamation mark, which a shell
+// would interpret, by a comma: no topic name has any of the three.
 var respelled = strings.NewReplacer("[^", "[!", "!", ",", " ", ",")
 
 // shellPatterns returns the patterns of a shell that select the same topics as those of the options.

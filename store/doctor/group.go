@@ -47,9 +47,11 @@ type groupKey struct {
 // and follows the earlier steps of its link. Failovers come first, and then the waits for them.
 func groups(steps []Step) []*group {
 	steps = completed(steps)
-	var listed identity.Cluster // a plan is for one cluster, and its steps on other ones belong to the topics of that
+	// listed is the plan's cluster, whose id does not matter here. A step on the other cluster counts as a step of the
+	// same link and topic.
+	var listed identity.Cluster
 	var list []*group
-	// The first group that the next step of a topic, or of any topic of a half, may be in.
+	// For each topic, and for all topics of a link, the index of the first group that may get the next step.
 	nextOfTopic, nextOfHalf := map[identity.Topic]int{}, map[identity.Half]int{}
 	alike, configGroups := map[groupKey][]int{}, map[identity.Half]*group{}
 	for i := range steps {
@@ -86,7 +88,7 @@ func groups(steps []Step) []*group {
 	return list
 }
 
-// continuesWait reports whether a step is another wait for the same topic, which includes the one before it.
+// continuesWait reports whether next is another wait for the same topic as s, which makes the wait s needless.
 func continuesWait(next, s *Step) bool {
 	return next.kind == awaitTopic && next.Link == s.Link && next.Topic == s.Topic
 }

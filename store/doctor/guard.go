@@ -8,38 +8,39 @@ import (
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
-// guard is what a script checks before a step on a topic. A state is the status of the topic on the listed cluster, or
-// NONE if it is no mirror topic of the link. If the other cluster has a mirror topic of that name which is not STOPPED,
-// a slash and its status follow, as in STOPPED/ACTIVE. A guard is comparable.
+// guard is the condition that a script checks before a step on a topic, in terms of states. A state is the status of
+// the topic on the listed cluster, or NONE if it is no mirror topic of the link. If the other cluster has a mirror
+// topic of that name which is not STOPPED, a slash and its status follow, as in STOPPED/ACTIVE. A guard is comparable.
 type guard struct {
-	// here and there are the two clusters; there is read only if both is set.
+	// here is the listed cluster, and there the other cluster of the link. The script lists there only if both is set.
 	here, there site
 	both        bool
 	// from has the states in which the step is due, and done those in which it is skipped, or in which a wait ends.
 	// Both are patterns of a shell, separated by spaces. In any other state a person must decide.
 	from, done string
-	// then has the states to wait for after an action that the plan has no wait for; it is empty if there are none.
+	// then has the states to wait for after the step's command, if the plan has no separate step for that wait.
+	// Otherwise it is empty.
 	then    string
 	absence absence
-	// inVain says what shows that the wait of the step, or the one after it, can't end.
+	// inVain says how the script recognizes that the step's wait, or the wait after it, will never end.
 	inVain signs
 	// outage is set if the step is due only while the list of links shows the outage.
 	outage bool
 }
 
-// signs are those by which a script sees that it would wait for ever. The values are options of the function wait_for.
+// signs says how a script recognizes that a wait will never end. The values are options of the shell function wait_for.
 type signs string
 
 const (
-	// noSigns is for a failover and a deletion, which end whatever a topic has suffered.
+	// noSigns is for a failover and a deletion, which end even if the topic is FAILED or has a loss.
 	noSigns signs = ""
-	// byStatus is the status FAILED.
+	// byStatus gives up the wait if the topic is FAILED.
 	byStatus signs = "failed"
-	// byReasons adds the reasons that never end: a loss, and logs that have diverged.
+	// byReasons also gives up for a reason that never ends by itself: a loss, or logs that have diverged.
 	byReasons signs = "failed reasons"
 )
 
-// signsAt returns the signs for the wait at or after step i. They depend on the last action.
+// signsAt returns the [signs] for the wait at or after step i. They depend on the last command up to that step.
 func (r *route) signsAt(i int) signs {
 	for _, s := range slices.Backward(r.steps[:i+1]) {
 		switch {
@@ -55,21 +56,23 @@ func (r *route) signsAt(i int) signs {
 	return byReasons
 }
 
-// absence is what a route expects of the list of mirror topics.
+// absence says what a script does about a topic that is missing in the list of mirror topics.
 type absence int
 
 const (
-	// alwaysListed topics that are not listed can't reach the goal. The script goes on with the others, and fails at its end.
+	// alwaysListed means that a missing topic can't reach the goal. The script goes on with the others, and fails at
+	// its end.
 	alwaysListed absence = iota
-	// created topics may be listed late, so the script waits for them.
+	// created means that the route creates the topic. It may be listed late, so the script waits for it.
 	created
-	// deleted topics are done if they are not listed.
+	// deleted means that the route deletes the topic, so a missing topic is done.
 	deleted
 )
 
 const (
 	noMirror = "NONE"
-	// anyPending matches the states between two others. A wait follows, so a wrong one does not go unnoticed.
+	// anyPending is a shell pattern for every pending status. It can be that loose because a wait follows, which
+	// notices a wrong status.
 	anyPending = "*PENDING*"
 )
 
@@ -78,7 +81,8 @@ var overlays = []string{string(link.MirrorLinkPaused), string(link.MirrorLinkFai
 
 func isPending(status link.MirrorStatus) bool { return fsm.Category(status) == link.CategoryPending }
 
-// route has the states of a topic on its way: element i is the state before step i, and the last one is the goal.
+// route is the way of one topic to its goal. states[i] is its state before steps[i], as a [guard] spells it, and the
+// last state is the goal.
 type route struct {
 	steps  []fsm.PlanStep
 	states []string
@@ -110,7 +114,8 @@ func (r *route) state(local, peer link.MirrorStatus) string {
 	return state
 }
 
-// reached returns the states that show that step i has had its effect, without those that pass by themselves.
+// reached returns the states that show that step i has had its effect: all later states of the route, except the
+// pending ones on the way.
 func (r *route) reached(i int) []string {
 	var states []string
 	for j := i + 1; j < len(r.states); j++ {
@@ -167,7 +172,9 @@ func (r *route) guard(i int) guard {
 	g.from = strings.Join(r.due(i), " ")
 	if i+1 < len(r.steps) && r.steps[i+1].Wait {
 		g.done += " " + anyPending
-	} else { // an exit code does not show the effect: the confluent command succeeds if its question is answered with no
+	} else {
+		// Wait for the effect, because an exit code does not show it: the confluent tool succeeds even if its question
+		// is answered with no.
 		g.then = g.done
 	}
 	if r.steps[i].Event == fsm.EventCreate {
@@ -176,7 +183,7 @@ func (r *route) guard(i int) guard {
 	return g
 }
 
-// withoutState returns states without one of them.
+// withoutState removes one state from a list of states that are separated by spaces.
 func withoutState(states string, state link.MirrorStatus) string {
 	return strings.Join(slices.DeleteFunc(strings.Fields(states), func(s string) bool { return s == string(state) }), " ")
 }

@@ -23,7 +23,7 @@ func newest(l *listing.Listing) *listing.Listing {
 			continue
 		}
 		before := &only.Links[at]
-		if d.ClusterLinkID == "" && d.LinkState == "" && len(d.Tasks) > 0 { // a list of tasks
+		if d.ClusterLinkID == "" && d.LinkState == "" && len(d.Tasks) > 0 { // the item only lists the link's tasks
 			before.Tasks = d.Tasks
 			continue
 		}
@@ -62,10 +62,10 @@ func newest(l *listing.Listing) *listing.Listing {
 	}
 
 	switch {
-	case len(only.Mirrors) == 1 && len(l.TransitionErrors) > 0: // reasons without a name can only be those of that topic
+	case len(only.Mirrors) == 1 && len(l.TransitionErrors) > 0: // reasons without a topic must belong to the only listed one
 		only.Mirrors[0].TransitionErrors = appendNewErrors(only.Mirrors[0].TransitionErrors, l.TransitionErrors)
 		only.TransitionErrors = nil
-	case len(only.Mirrors) == len(l.Mirrors): // so that the copy is freed
+	case len(only.Mirrors) == len(l.Mirrors): // nothing was merged, so keep the original and free the copy
 		only.Mirrors = l.Mirrors
 	}
 	return &only

@@ -16,8 +16,8 @@ import (
 // Options are assumptions of a plan in addition to the listing. The zero Options add nothing.
 // The slices and the map are not modified.
 type Options struct {
-	// Conditions add to those in the listing. If the other cluster can't be reached, this
-	// is so for the links that show it; if none does, for the only link of the plan.
+	// Conditions add to those in the listing. If they say that the other cluster can't be reached, that applies to the
+	// links whose listing shows an outage; if there is none, to the only link of the plan.
 	Conditions fsm.Conditions
 	// Unreachable are names or patterns of links whose other cluster can't be reached, even if
 	// the listing shows no error.
@@ -33,8 +33,8 @@ type Options struct {
 	// AcceptLoss allows steps that delete records of a topic on the other cluster, if the
 	// listing has the output of the dry run that counted them. A script deletes no more than those.
 	AcceptLoss bool
-	// Count asks for a plan that changes nothing: it has only the dry runs that count the records which
-	// the way to the goal deletes. Without Count, a plan is such a one if a count is missing.
+	// Count asks for a plan that changes nothing: it has only the dry runs that count the records which the way to the
+	// goal deletes. Even without Count, a plan has only these dry runs if the listing lacks a count that it needs.
 	Count bool
 	// ClusterIDs has the ids of clusters that definitions name by an expression or an address, such as
 	// var.dr_cluster or broker:9092. Without its id, such a definition has no steps.
@@ -99,7 +99,8 @@ func (p *planner) plan(wanted []*reader.File, goal fsm.Goal) {
 	}
 }
 
-// planner plans for the listed cluster. Where a map has the name of a link as its key, it is about that cluster's half.
+// planner is the state of one call of [Plan], for the listed cluster. In its maps, the name of a link stands for the
+// half on that cluster.
 type planner struct {
 	l       *listing.Listing
 	options *Options
@@ -117,17 +118,19 @@ type planner struct {
 
 	// peers has the statuses of mirror topics on the other cluster, by the half there.
 	peers map[identity.Half]map[string]link.MirrorStatus
-	// wrongOthers has the links whose other half is not the one in [Options.Other].
+	// wrongOthers has the links for which [Options.Other] is a listing of the wrong cluster.
 	wrongOthers map[string]bool
-	// clusterIDs is [Options.ClusterIDs], by bare expressions.
+	// clusterIDs is [Options.ClusterIDs], with each key normalized by the function bare.
 	clusterIDs map[string]string
 	// onlyCompared has the links whose definitions are only assumed to be for the listed cluster.
 	onlyCompared map[string]bool
-	// creationWaitsFor has for a link an unresolved config that decides the name or the first record of a new mirror topic.
+	// creationWaitsFor has, by link, an unresolved config that decides the name or the first record of a new mirror
+	// topic. No mirror topic of such a link is created.
 	creationWaitsFor map[string]string
-	// recognizable has the selected topics of each link whose id no listing has. It is nil until it is needed.
+	// recognizable has the selected topics of each link whose id no listing has. A script recognizes the right cluster
+	// by them. It is nil until it is needed.
 	recognizable map[string]*listedTopics
-	// facts are the conditions of each link, routes the steps from each status.
+	// facts caches the conditions of each link, and routes the steps from each status to a goal.
 	facts  map[string]fsm.Conditions
 	routes map[routeKey]routeResult
 
@@ -173,7 +176,8 @@ func (p *planner) readPeers() {
 	}
 }
 
-// findWrongOthers reports the links that don't lead back in the listing of the other cluster.
+// findWrongOthers adds a warning for each link whose half in [Options.Other] does not lead back to the listed cluster.
+// That listing is then not used for the link.
 func (p *planner) findWrongOthers() {
 	for i := range p.options.Other.Links {
 		d := &p.options.Other.Links[i]
@@ -189,7 +193,8 @@ func (p *planner) findWrongOthers() {
 	}
 }
 
-// otherHalf returns the other half of a link. The listing of the other cluster names it only if there is one link.
+// otherHalf returns the other half of a link. If the listing does not name the other cluster, the id of [Options.Other]
+// is used, but only if the plan has a single link.
 func (p *planner) otherHalf(linkName string) identity.Half {
 	var other identity.Cluster
 	if h := p.health[linkName]; h != nil {
@@ -211,7 +216,8 @@ func (p *planner) isOtherListed(linkName string) bool {
 	return listed.Match(p.cluster) != identity.Same && listed.Match(p.otherHalf(linkName).Cluster) != identity.Different
 }
 
-// site returns the listed cluster for commands. Its id is the argument if no listing has it.
+// site returns the listed cluster as the target of commands. If no listing has its id, it uses defined, the id in a
+// definition.
 func (p *planner) site(defined identity.Cluster) site {
 	return site{platform: p.platform, cluster: string(cmp.Or(p.cluster, defined)), environment: p.options.Environment}
 }
@@ -221,9 +227,9 @@ func (p *planner) otherSite(linkName string) site {
 	return site{platform: p.platform, cluster: string(p.otherHalf(linkName).Cluster), environment: p.options.Environment, otherOf: p.suffixOf(linkName)}
 }
 
-// conditions returns the conditions of a plan for the mirror topics of a link. A topic
-// that is to be writable does not wait for another cluster that can't be reached now;
-// other goals do, unless the caller excludes that, and so does a plan without failovers.
+// conditions returns the conditions of a plan for the mirror topics of a link. If the other cluster can't be reached
+// now, a topic that is to be writable is failed over. Other goals, and a plan without failovers, wait for that cluster,
+// unless the caller has declared it unreachable.
 func (p *planner) conditions(linkName string, goal fsm.Goal) fsm.Conditions {
 	c, known := p.facts[linkName]
 	if !known {
@@ -285,10 +291,10 @@ func (p *planner) configsOf(linkName string) (list []link.LinkConfigData, unname
 
 const cureSourceAnswers = "Correct sasl.jaas.config of the link instead, and plan again: a promote then loses no records."
 
-// explainChoices adds why a topic is failed over, and that a promote assumes that the
-// source can be reached. The API shows the opposite only after minutes.
+// explainChoices adds to the Needs of steps why a topic is failed over, and that a promotion assumes that the source
+// can be reached. The API shows an outage only after minutes.
 func (p *planner) explainChoices() {
-	needs := map[string]string{} // of the promotes of each link
+	needs := map[string]string{} // by link, the text for its promotions
 	for i := range p.steps {
 		switch s, h := &p.steps[i], p.health[p.steps[i].Link]; {
 		case s.Event == fsm.EventFailover && h != nil && h.isBroken():

@@ -23,21 +23,21 @@ func Reach(l *listing.Listing, goal fsm.Goal, c fsm.Conditions) ([]Step, []Findi
 	return Plan(l, nil, goal, &Options{Conditions: c})
 }
 
-// mirror is a mirror topic on the listed cluster, with the way that it is to go.
+// mirror is a mirror topic on the listed cluster, with the goal that the plan has for it.
 type mirror struct {
 	link, topic, source string
-	// assumed is the cluster in its definition, if no listing names a cluster.
+	// assumed is the cluster that its definition names. It is set only if no listing names a cluster.
 	assumed identity.Cluster
-	// status is the displayed one, and lag the largest possible one.
+	// status is the status that the API shows, and lag the largest possible lag.
 	status link.MirrorStatus
 	lag    int64
-	// restoreCure is set if a restore of the topic may have been interrupted.
+	// restoreCure is the hint for a restore of the topic that may have been interrupted, or "".
 	restoreCure string
 
 	goal fsm.Goal
-	// failover is set if the definition asks for that verb.
+	// failover is set if the topic's definition asks for a failover.
 	failover bool
-	// request is the one that creates it, nil if there is no definition.
+	// request is the request that creates the topic, or nil if it has no definition.
 	request *link.CreateMirrorRequest
 }
 
@@ -47,7 +47,8 @@ func (p *planner) reach(goal fsm.Goal) {
 	const parts = 32
 	first := len(p.steps)
 	for i := range p.l.Mirrors {
-		if i == len(p.l.Mirrors)/parts+1 { // the other topics probably need as many steps, and each growth copies them all
+		// Estimate the number of steps from the first topics, and allocate once: each growth copies all steps.
+		if i == len(p.l.Mirrors)/parts+1 {
 			p.steps = slices.Grow(p.steps, (len(p.steps)-first)*parts)
 		}
 		if d := &p.l.Mirrors[i]; p.selects(d.LinkName, d.MirrorTopicName) {
@@ -136,7 +137,8 @@ func (p *planner) planTopic(m *mirror) {
 
 	stops := m.goal == fsm.GoalWritable || m.goal == fsm.GoalSource || m.goal == fsm.Goal(link.MirrorStopped)
 	onlyPaused := pair.LocalLink.Paused && pair.LocalLink.Health == fsm.Healthy
-	resumes := onlyPaused && stops && !m.failover && !fsm.Writable(pair.Local.Status) // a failover would lose records that the source still has
+	// Resume a paused link instead of a failover, which would lose records that the source still has.
+	resumes := onlyPaused && stops && !m.failover && !fsm.Writable(pair.Local.Status)
 	if resumes {
 		pair.LocalLink.Paused = false
 	}
@@ -149,7 +151,7 @@ func (p *planner) planTopic(m *mirror) {
 		return
 	}
 	p.warnOfDamage(m, r)
-	if len(r.steps) == 0 && m.status.Overlay() { // only the stored status is ACTIVE
+	if len(r.steps) == 0 && m.status.Overlay() { // the stored status is at the goal, but the link's state hides it
 		p.add(codeNoWay, validate.SeverityError, m.link, m.topic, fmt.Sprintf("the topic stays %s until its link works", m.status),
 			"Use the goal mirror, which also resumes the link or waits for it.")
 		return
@@ -223,7 +225,7 @@ func (p *planner) search(m *mirror, pair fsm.TopicPair) ([]fsm.PlanStep, error) 
 		}
 		pair = fsm.LikelyPair(link.MirrorActive, "")
 	}
-	c.Never |= fsm.PeerReachable // which leaves only the failover
+	c.Never |= fsm.PeerReachable // without the other cluster, a failover is the only way
 	steps, err := fsm.Plan(pair, m.goal, c)
 	return append(creation, steps...), err
 }
@@ -345,8 +347,8 @@ func (p *planner) addTopicStep(m *mirror, r *route, i int) {
 	p.steps = append(p.steps, step)
 }
 
-// addFinalWait adds a wait for a topic whose route ends with a step of its link. The state of the link hid the status
-// of the topic, which may be another one than the plan assumes.
+// addFinalWait adds a wait for the goal to a route that ends with a step of the link. The link's state hid the topic's
+// status, so that status may differ from the one that the plan assumes.
 func (p *planner) addFinalWait(m *mirror, r *route) {
 	at, last := p.site(m.assumed), len(r.steps)-1
 	step := Step{
@@ -361,7 +363,8 @@ func (p *planner) addFinalWait(m *mirror, r *route) {
 	p.steps = append(p.steps, step)
 }
 
-// tieToOutage lets a failover that nobody asked for by name happen only while the outage in the listing lasts.
+// tieToOutage makes the script fail a topic over only while the listed outage lasts. That does not apply if the user
+// has asked for the failover or declared the outage, or if the topic is FAILED.
 func (p *planner) tieToOutage(g *guard, m *mirror) {
 	if m.failover || p.declared[m.link] || m.status == link.MirrorFailed {
 		return
@@ -388,7 +391,7 @@ func notKept(counted int64) string {
 		"The count has only what is cut: records below the cut that differ are not in it", counted)
 }
 
-// linkStep identifies what is added once for all mirror topics of a link.
+// linkStep identifies a step or a finding that is added only once for all mirror topics of a link.
 type linkStep struct{ link, text string }
 
 // addLinkStep adds a step of the link half, once for all its mirror topics.

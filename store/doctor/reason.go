@@ -8,7 +8,8 @@ import (
 	"github.com/clusterlink-go/clusterlink/validate"
 )
 
-// A mirror topic can have reasons in every status: why it does not advance, and what it has missed.
+// A mirror topic can have reasons in every status. A reason says why the topic does not advance, or which records it
+// has missed; the latter is a loss.
 
 const cureLoss = "A failover makes the topic writable as it is. A server that is built on clusterlink can also accept the loss, which allows a promotion. " +
 	"To mirror without the loss, delete the mirror topic and create it again."
@@ -19,7 +20,7 @@ func withoutLosses(reasons []link.LinkTaskError) []link.LinkTaskError {
 	return slices.DeleteFunc(slices.Clone(reasons), isLoss)
 }
 
-// lossOf returns the first of the reasons that is a loss which holds up a verb, or nil.
+// lossOf returns the first reason that is a loss and blocks the verb, or nil.
 func lossOf(reasons []link.LinkTaskError, verb link.Verb) *link.LinkTaskError {
 	for i := range reasons {
 		if link.LossOf(reasons[i].ErrorMessage).HoldsUp(verb) {
@@ -40,7 +41,8 @@ func appendNewErrors(list, more []link.LinkTaskError) []link.LinkTaskError {
 	return list
 }
 
-// reasons reports those reasons of a mirror topic that the finding about its status lacks.
+// reasons adds findings for the losses of a mirror topic, and for its other reasons unless the finding about its status
+// already has them.
 func (x *examiner) reasons(d *link.MirrorData) {
 	blockersAreTold := d.MirrorStatus == "" || isPending(d.MirrorStatus) || d.MirrorStatus == link.MirrorFailed
 	for _, e := range d.TransitionErrors {
@@ -53,7 +55,8 @@ func (x *examiner) reasons(d *link.MirrorData) {
 	}
 }
 
-// unnamedReasons reports the reasons whose topic no listing names. If only one topic is pending, its finding has them.
+// unnamedReasons adds findings for the reasons that were listed without a topic. If only one topic is pending, the
+// finding about that topic already has those that are no losses.
 func (x *examiner) unnamedReasons() {
 	blockersAreTold := x.pending == 1 && !slices.ContainsFunc(x.l.Mirrors, func(d link.MirrorData) bool {
 		return isPending(d.MirrorStatus) && len(d.TransitionErrors) > 0

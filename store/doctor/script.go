@@ -31,8 +31,9 @@ func Script(steps []Step) string { return ScriptWithFindings(steps, nil) }
 // not listed. So it can be run again. A state that the plan does not expect stops it, unless it has begun to change topics.
 // Before a truncation it counts the records again, and stops if a topic would lose more than the step's Lag.
 //
-// A topic that is rejected, has FAILED, or waits in vain gets no further step: the script finishes the others, and
-// names it at the end. It withdraws a restore that has found other records below its cut.
+// A topic that is rejected, has FAILED, or waits for something that can't end gets no further step: the script finishes
+// the other topics, and names that topic at the end. The script withdraws a restore that has found the two logs to
+// differ below the offsets of its truncation.
 //
 // Failovers come first, and are all tried. Otherwise the script stops at the first failed command. Its exit code is 0 only if all
 // steps are done for all their topics, and no finding says that a link or topic was left out. It reports its progress on
@@ -82,14 +83,15 @@ type scriptWriter struct {
 	steps int
 	// used has the shell functions that the body calls.
 	used map[string]bool
-	// listers has the names of the functions in definitions.
+	// listers has the names of the shell functions, written to definitions, that list links or topics.
 	listers map[listerKey]string
-	// checked has the checks of links in the body, and required those of variables.
+	// checked has the links, and required the variables, that the body already checks.
 	checked  map[linkCheck]bool
 	required map[string]bool
-	// names is the value of the script's variable of that name at the end of the body.
+	// names is the value that the script's variable $names has at the end of the body so far.
 	names names
-	// orGoOn follows each statement. It is empty if a failure ends the script at once.
+	// orGoOn is appended to each statement, so that the script goes on after a failure. It is empty if a failure ends
+	// the script at once.
 	orGoOn string
 }
 
@@ -99,13 +101,14 @@ type listerKey struct {
 	link        string
 	here, there site
 	both        bool
-	// deletes is set if the topics must be told from STOPPED ones that the list lacks.
+	// deletes is set if the function also lists all topics, to tell a deleted topic from a STOPPED one that the list of
+	// mirror topics omits.
 	deletes bool
 }
 
 func (w *scriptWriter) line(format string, args ...any) { fmt.Fprintf(&w.body, format+"\n", args...) }
 
-// statement writes a command whose failure is noticed.
+// statement writes a command whose failure either ends the script, or is recorded by orGoOn.
 func (w *scriptWriter) statement(command string) { w.line("%s%s", command, w.orGoOn) }
 
 // call writes a statement that calls a function of the script.
@@ -114,8 +117,8 @@ func (w *scriptWriter) call(function string, arguments ...string) {
 	w.statement(strings.Join(append([]string{function}, arguments...), " "))
 }
 
-// section writes groups, after a check of their variables and links: a wrong one must not stop the script half way.
-// Failovers and counts are all tried, so their failure ends the script only after the last of them.
+// section writes groups of steps. It first checks all their variables and links, so that a mistake there can't stop the
+// script half way. Failovers and dry runs are all tried, so a failure ends the script only after the last of them.
 func (w *scriptWriter) section(all []*group) {
 	if len(all) == 0 {
 		return
@@ -153,7 +156,8 @@ func (w *scriptWriter) section(all []*group) {
 
 const orGoOn = " || go_on"
 
-// checkLinks writes the checks of groups that the body does not have yet, with one list for each site.
+// checkLinks writes the checks that the script talks to the right clusters, for the links that the body does not check
+// yet. It lists the links once for each cluster.
 func (w *scriptWriter) checkLinks(all []*group) {
 	var sites []site
 	checks := map[site][]linkCheck{}
@@ -219,7 +223,7 @@ func (w *scriptWriter) checkWithoutID(c linkCheck) {
 	w.line("fi")
 }
 
-// variablesOf returns the variables of groups, each once: those without which a script stops at once, and the others.
+// variablesOf returns the shell variables that groups use, each once: those that must be set, and the optional ones.
 func variablesOf(all []*group) (needed, optional []*variable) {
 	seen := map[string]bool{}
 	add := func(list *[]*variable, more []*variable) {
@@ -306,7 +310,7 @@ func (w *scriptWriter) checkGoal(g *group) {
 	w.setNames(g.atGoal)
 	w.call("look", w.topicLister(g))
 	w.call("at_goal", quote(g.guard.done), inLines(g.patterns), inLines(g.listedStatuses))
-	w.names = nil // at_goal adds to them
+	w.names = nil // at_goal changes $names
 }
 
 // withConfigs writes the commands of a step that may need a file with configs.
@@ -452,7 +456,7 @@ func (w *scriptWriter) actOnLeft(g *group, batch []*Step) {
 	w.line("fi")
 }
 
-// action writes the command of a group for some of its topics, of which first is the step of the first.
+// action writes the command of a group for some of its topics. first is the step of the first of these topics.
 func (w *scriptWriter) action(g *group, first *Step, topics names) {
 	switch g.kind {
 	case createMirror:
@@ -474,7 +478,8 @@ func (w *scriptWriter) request(g *group, topics names, mode verbMode) {
 	w.call("accepted")
 }
 
-// recount writes a dry run of a truncation, and the check of its numbers.
+// recount writes a dry run of a truncation, and a check that no topic would lose more records than the plan has
+// counted.
 func (w *scriptWriter) recount(g *group, batch []*Step) {
 	var limits []string
 	for _, s := range batch {
@@ -501,7 +506,8 @@ func (w *scriptWriter) lister(key listerKey) string {
 	define := func(format string, args ...any) { fmt.Fprintf(&w.definitions, format+"\n", args...) }
 	define("%s() {", name)
 	define("  link=%s here=%s", quote(key.link), key.here.name())
-	if key.both { // first, so that a reverse in between does not look like two writable topics
+	// List the other cluster first, so that a reversal between the two lists does not look like two writable topics.
+	if key.both {
 		define("  there=%s", key.there.name())
 		define(`  %s > "$work/there" || return`, key.there.listMirrors(key.link))
 	}

@@ -19,9 +19,9 @@ var shellFiles embed.FS
 // shellPart is a function or variable that scripts share. Its functions return their failures, and do not rely on
 // set -e, which a shell ignores before ||.
 type shellPart struct {
-	// name is also that of its file, without .sh.
+	// name is the name of the part, and of its file without .sh.
 	name string
-	// needs are earlier parts.
+	// needs has the parts that this part uses. They must come earlier in shellParts.
 	needs []string
 }
 

@@ -36,25 +36,28 @@ type Step struct {
 	Loses string `json:"loses,omitempty"`
 	Lag   int64  `json:"lag,omitempty"`
 
-	// A plan has several steps for each topic, so they share what is equal, and lack what their kind does not need.
+	// A plan has several steps for each topic. To save memory, the pointers below are shared between steps, and are nil
+	// if the kind of step does not need them.
 	kind kind
 	// at is the cluster that gets the command.
 	at site
-	// guard and linkChecks must not be changed. They are nil only for the kind foreign.
+	// guard and linkChecks are shared, and must not be changed. They are nil only for the kind foreign.
 	guard *guard
 	*linkChecks
-	// urgent is set for a failover that needs no other step, and for the wait after it.
+	// urgent is set for a failover that needs no other step, and for the wait after it. A script runs these first.
 	urgent bool
-	// settings are those of createLink, setConfigs and createMirror, and goalTopics those of checkGoal.
+	// settings is set for the kinds createLink, setConfigs and createMirror, and goalTopics for checkGoal.
 	*settings
 	*goalTopics
 }
 
 // linkChecks are the checks before a step.
 type linkChecks struct {
-	// checkHere and checkThere show that a script talks to the listed cluster, and to the other cluster of the link.
+	// checkHere verifies that a script talks to the listed cluster, and checkThere that it talks to the link's other
+	// cluster.
 	checkHere, checkThere linkCheck
-	// checkExisting shows that a link which is to be created, but exists, is the one of an earlier run.
+	// checkExisting is for a link that is to be created, but exists. It verifies that an earlier run has created that
+	// link.
 	checkExisting linkCheck
 }
 
@@ -74,7 +77,7 @@ type settings struct {
 // listedStatuses: then a filter of the listing may have left it out.
 type goalTopics struct{ atGoal, patterns, listedStatuses []string }
 
-// shared has one copy of each value.
+// shared deduplicates values: its method of returns the same pointer for equal values.
 type shared[T comparable] map[T]*T
 
 func (s shared[T]) of(value T) *T {
@@ -89,7 +92,7 @@ type kind int
 
 const (
 	foreign kind = iota
-	// byHand has no command, and verbatim only the one in the field Command.
+	// byHand is a step without a command, which a person must do. verbatim only runs the step's field Command.
 	byHand
 	verbatim
 	createLink
@@ -104,15 +107,15 @@ const (
 	checkGoal
 )
 
-// site is a cluster as commands name it.
+// site is a cluster as the target of commands: which tool to use, and how its flags name the cluster.
 type site struct {
 	// platform is set for Kafka's own tools: the confluent command has no commands for the mirror topics of
 	// Confluent Platform.
 	platform bool
 	// cluster and environment are ids. The script reads those that are empty from variables.
 	cluster, environment string
-	// otherOf is empty for the listed cluster. For the other cluster of a link it is the end of the names of that
-	// link's variables, and environment is only a default.
+	// otherOf is empty for the listed cluster. For the other cluster of a link, it is the suffix of the shell variables
+	// for that cluster, and environment is only a default.
 	otherOf string
 }
 
@@ -154,9 +157,9 @@ func (s *Step) variables() (list []*variable) {
 	return list
 }
 
-// completed returns steps with the unexported fields that those lack which a program has built, or read from JSON.
-// The states in which these are due are unknown, so their guards accept any. If a variable names their cluster, a person
-// must also set the ids of the link.
+// completed fills in the unexported fields of steps that a program has built, or read from JSON. The states in which
+// such a step is due are unknown, so its guard accepts any state. If a variable names the step's cluster, a person must
+// also set the ids of the link.
 func completed(steps []Step) []Step {
 	if !slices.ContainsFunc(steps, func(s Step) bool { return s.kind == foreign }) {
 		return steps

@@ -15,14 +15,14 @@ import (
 type summary struct {
 	groups     []*group
 	onlyCounts bool
-	// isForCount is set if the next plan reads the output, also if there is nothing to count.
+	// isForCount is set if the script's output is the input of the next plan, even if there is nothing to count.
 	isForCount bool
 	// checks follow the steps, and compare the selected topics with their goal.
 	checks []Step
-	// leftOut is what was selected and has no steps to the goal. The remarks are about what the plan could not compare,
-	// leaves as it is, or leaves to the next plan.
+	// leftOut has the selected links and topics that have no steps to the goal, which makes the script fail. remarks
+	// are about things that the plan could not compare, leaves unchanged, or leaves to the next plan.
 	leftOut, remarks []*note
-	// warnings are about what has steps.
+	// warnings are about links and topics that do have steps.
 	warnings []*note
 }
 
@@ -37,7 +37,7 @@ func newSummary(all []*group, findings []Finding) *summary {
 	isCounted := map[[2]string]bool{}
 	var leftOut, remarks, warnings []Finding
 	for _, g := range all {
-		if s.onlyCounts && g.kind != countLoss { // only in steps that Plan did not return together
+		if s.onlyCounts && g.kind != countLoss { // Plan never mixes dry runs with other steps, but a caller can
 			leftOut = append(leftOut, Finding{Text: g.title() + ": a script that counts changes nothing"})
 			continue
 		}
@@ -49,7 +49,8 @@ func newSummary(all []*group, findings []Finding) *summary {
 
 	for _, f := range findings {
 		switch {
-		case f.Code == codeLosesRecords && isCounted[[2]string{f.Link, f.Topic}]: // the count is what it asks for
+		case f.Code == codeLosesRecords && isCounted[[2]string{f.Link, f.Topic}]:
+			// The script makes the count that this finding asks for.
 		case f.Severity == validate.SeverityError, f.Severity == validate.SeverityWarning && slices.Contains(incomplete, f.Code):
 			leftOut = append(leftOut, f)
 		case slices.Contains(incomplete, f.Code), f.Topic != "" && (f.Code == codeNotDefined || f.Code == codeInvalid):
@@ -64,7 +65,8 @@ func newSummary(all []*group, findings []Finding) *summary {
 	return s
 }
 
-// emptyCount returns the command of a script without steps that prints what the next plan needs.
+// emptyCount returns the command that prints an empty result for the next plan, if a script that should count has no
+// steps.
 func (s *summary) emptyCount() string {
 	if s.isForCount {
 		return "echo '[]'\n"
@@ -81,7 +83,8 @@ func (s *summary) withChecks() []*group {
 	return all
 }
 
-// incomplete has the codes which say that something was not planned. Only as infos do they leave the goal intact.
+// incomplete has the codes of findings which say that something was not planned. As a warning or an error, such a
+// finding makes the script fail; as an info, it is only a remark.
 var incomplete = []link.Code{codeNotListed, codeUnresolved, codeWhichLink, codeNotCompared, codeCountsFirst}
 
 // notesOf combines the findings that differ only in their topic.
@@ -291,7 +294,7 @@ func (s *summary) risks() []string {
 		return []string{"This script only counts records. It changes nothing."}
 	}
 
-	var kinds []*group // all irreversible steps of an event
+	var kinds []*group // for each event and cluster, its irreversible steps
 	for _, g := range s.groups {
 		if !g.Irreversible || g.kind == byHand {
 			continue

@@ -20,52 +20,56 @@ import (
 	"github.com/clusterlink-go/clusterlink/store/internal/topics"
 )
 
-// After a reversal or a restore, a topic is writable on exactly one cluster. An export or a backup from before it
-// breaks that, although no duty fails. The former mirror has its mirror topics again, while their sources now mirror
-// them, so they are writable nowhere. The former source has its ordinary topics again, so they are writable on both.
+// After a reversal or a restore, a topic is writable on exactly one cluster. Loading an earlier export or backup breaks
+// that rule, although no duty fails. If the former destination loads it, the two topics mirror each other, and neither
+// is writable. If the former source loads it, both topics are writable. The audit in this file finds such topics.
 
 const (
 	// whatAudit is the [Failure].What of an audit, and of the topics that it finds.
 	whatAudit = "audit"
-	// auditWidth is how many questions an audit asks at a time. It leaves most of the other cluster to the duties.
+	// auditWidth is how many topics an audit asks the other cluster about at a time. It is low, so that the other
+	// cluster has capacity left for the requests of duties.
 	auditWidth = 32
-	// auditRounds is how many questions follow each other on one connection.
+	// auditRounds is how many topics an audit asks about, one after another, on each connection.
 	auditRounds = 4
 	// auditPeriod is the pause before an audit asks again about a topic, or after an outage.
 	auditPeriod = 10 * time.Second
-	// samplePeriod is the pause between two pages of STOPPED topics.
+	// samplePeriod is the pause between two samples. A sample is one page of the link's STOPPED topics.
 	samplePeriod = time.Minute
 )
 
-// errProbeFails means that the other cluster does not answer at all, or has another id. The state of the link
-// will show that, so the audit only waits.
+// errProbeFails means that the other cluster does not answer at all, or has another id than the link expects. The
+// link's probe will fail too and show that in the link's state, so the audit only waits.
 var errProbeFails = errors.New("host: the audit waits for the other cluster")
 
-// audit finds the topics of a link about whose roles the two clusters disagree. It asks the other cluster about each
-// mirror topic once. Nothing shows when that cluster gets an old store, so it goes on with samples of the reversed
-// topics. It changes no role, because only an operator knows which of the two has all records.
+// audit is the scheduler action that finds the topics of a link about whose roles the two clusters disagree. It first
+// asks the other cluster about each mirror topic. That cluster can load an old backup unnoticed at any later time, so
+// the audit then keeps asking about reversed topics, a page at a time. It changes no role, because only an operator
+// knows which cluster has all records.
 type audit struct {
 	*host
 	link *store.Link
 
-	// next is the page of mirror topics that follows, unless all were listed.
+	// next is the token of the next page of mirror topics. listed is set when all pages have been checked.
 	next   string
 	listed bool
-	// nextSample is the page of STOPPED topics that follows, at sampleDue.
+	// nextSample is the token of the next page of STOPPED topics, and sampleDue is when that page is checked.
 	nextSample string
 	sampleDue  time.Time
 
 	warnings pacing.Warnings
 
 	mu sync.Mutex
-	// watched has the topics about which the audit must ask again. A finding has an Err, an undecided topic none.
+	// watched has the topics about which the audit must ask again. Err is set if the clusters disagree about the topic,
+	// and nil while that is undecided.
 	watched map[string]Failure
 }
 
 // auditDelay is how long an audit waits for the result of its link's first probe.
 const auditDelay = time.Second
 
-// startAudit replaces the audit of a link. Only the topics of a reversible link change their roles and keep their ids.
+// startAudit restarts the audit of a link, or ends it. Only an ACTIVE link has an audit, and only if it is
+// bidirectional without a prefix: the topics of other links never change their roles while they keep their ids.
 func (f *follower) startAudit(l *store.Link) {
 	id := scheduler.Subject{Kind: subjectAudit, Name: l.Name}
 	if l.Mode != link.ModeBidirectional || l.Prefix != "" || l.Displayed() != link.LinkActive {
@@ -113,7 +117,7 @@ func (u *audit) checkNextPage(ctx context.Context, a *scheduler.Attempt) error {
 	}
 
 	err = u.check(ctx, a, page.Mirrors)
-	if err != errProbeFails { // a topic that has failed is watched, and must not hide the later ones
+	if err != errProbeFails { // go on after an error: the failed topic stays watched, and must not block later pages
 		u.next, u.listed = page.Next, page.Next == ""
 		u.sampleDue = time.Now().Add(samplePeriod)
 	}
@@ -129,7 +133,7 @@ func (u *audit) checkNextSample(ctx context.Context, a *scheduler.Attempt) error
 
 	known := len(u.failures())
 	err = u.check(ctx, a, page.Mirrors)
-	if len(u.failures()) > known { // an old store usually lacks more than one page
+	if len(u.failures()) > known { // an old backup usually affects more than one page, so all topics are checked again
 		u.listed = false
 	}
 	return err
@@ -160,7 +164,7 @@ func (u *audit) checkWatched(ctx context.Context, a *scheduler.Attempt) error {
 	return nil
 }
 
-// readMirror returns a mirror topic of the link, or one without a status if there is none.
+// readMirror reads a mirror topic of the link from the store. If there is none, the result has only the topic's name.
 func (u *audit) readMirror(ctx context.Context, topic string) (store.Mirror, error) {
 	ctx, cancel := context.WithTimeout(ctx, u.opts.storeTimeout())
 	defer cancel()
@@ -172,7 +176,8 @@ func (u *audit) readMirror(ctx context.Context, topic string) (store.Mirror, err
 	return m, shared.MarkOvertaken(err)
 }
 
-// check compares each of the mirror topics with its source, or watches it until it can.
+// check compares the role of each mirror topic with that of its source topic. A topic that can't be compared yet stays
+// in watched, so that the audit asks again.
 func (u *audit) check(ctx context.Context, a *scheduler.Attempt, mirrors []store.Mirror) error {
 	var open []store.Mirror
 	for _, m := range mirrors {
@@ -216,8 +221,9 @@ var (
 	errFenceReleased = errors.New("the topic was reversed, but is writable on both clusters: the other cluster has released its fence")
 )
 
-// compareReversed notes whether the former source of m is writable without having been its mirror topic. A mirror topic
-// gets the sequence number of its source, and keeps it even if the topic or its half is deleted.
+// compareReversed checks a topic m that a reversal has made writable. It reports a disagreement if the former source is
+// writable too, and has never been the mirror topic of m. The sequence numbers show that: a mirror topic gets the
+// number of its source, and keeps it even if the topic or its half is deleted.
 func (u *audit) compareReversed(ctx context.Context, a *scheduler.Attempt, m *store.Mirror, source *store.PeerTopic) {
 	switch {
 	case !isWritableSource(m, source) || source.Sequence >= m.State.Sequence:
@@ -234,7 +240,8 @@ func isWritableSource(m *store.Mirror, source *store.PeerTopic) bool {
 	return source.LinkID == m.LinkID && fsm.Writable(source.Status) && !source.OtherLink && !topics.IDsDiffer(source.ID, m.SourceID)
 }
 
-// compareMirror notes whether source, which was read after m, mirrors m.
+// compareMirror checks the mirror topic m against its source topic, which was read after m. It reports a disagreement
+// if the two topics mirror each other.
 func (u *audit) compareMirror(ctx context.Context, a *scheduler.Attempt, m *store.Mirror, source *store.PeerTopic) error {
 	switch {
 	case isWritableSource(m, source) && source.Sequence > m.State.HighSequence():
@@ -247,7 +254,7 @@ func (u *audit) compareMirror(ctx context.Context, a *scheduler.Attempt, m *stor
 	}
 
 	now, err := u.readMirror(ctx, m.Topic)
-	if err != nil || now.Revision != m.Revision { // it may have been reversed between the two reads
+	if err != nil || now.Revision != m.Revision { // the topic may have been reversed between the two reads
 		return err
 	}
 
@@ -255,7 +262,8 @@ func (u *audit) compareMirror(ctx context.Context, a *scheduler.Attempt, m *stor
 	return nil
 }
 
-// adoptSequence corrects a mirror topic whose record is older than changes of its role there and back.
+// adoptSequence gives a mirror topic the sequence number of its source. It is for a topic from an old backup whose role
+// has since changed and changed back, so that only its number is outdated.
 func (u *audit) adoptSequence(ctx context.Context, a *scheduler.Attempt, m *store.Mirror, sequence uint32) error {
 	_, err := scheduler.Result(ctx, a, u.opts.Timeout, func(ctx context.Context) (store.Mirror, error) {
 		return u.seam.AdoptSequence(ctx, m, sequence)
@@ -294,7 +302,7 @@ func errorOfCycle(m *store.Mirror, source *store.PeerTopic) error {
 	return errors.New(cycle)
 }
 
-// watch adds a topic to the watched ones. finding is nil unless the topic was just found to be wrong.
+// watch makes the audit ask about a topic again. finding is the disagreement that was just found, or nil.
 func (u *audit) watch(topic string, finding error) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
@@ -312,7 +320,8 @@ func (u *audit) forget(topic string) {
 	delete(u.watched, topic)
 }
 
-// watchedTopics returns them in another order each time, so that none always follows one that fails.
+// watchedTopics returns the watched topics in a random order, so that a topic whose check fails can't always block the
+// same other topics.
 func (u *audit) watchedTopics() []string {
 	u.mu.Lock()
 	defer u.mu.Unlock()

@@ -30,8 +30,8 @@ import (
 //   - [Copier.Settle] for markers and high watermarks;
 //   - [Copier.Repair] to remove a damaged end.
 //
-// The function that they get calls the server's storage directly, and no method of the Copier or of the cluster. Only
-// the commits of consumers and the configs that clients set need no such method.
+// The function that the server passes to these methods must call its storage directly, and no method of the Copier or
+// of the cluster. Only the commits of consumers and the configs that clients set need no such method.
 //
 // A Copier is for topics that one process stores. A cluster in which several processes lead partitions implements
 // DataPlane itself. A Copier is safe for concurrent use.
@@ -55,7 +55,8 @@ type Copier struct {
 	cluster atomic.Pointer[store.Cluster]
 	topics  topicLocks
 	readers waitingReaders
-	// admissions counts the times that Write has asked the store whether clients may write.
+	// admissions counts how often Write has asked the store whether clients may write. Its value numbers these reads,
+	// so that admitClient can tell whether a read began after a Write did.
 	admissions atomic.Uint64
 }
 
@@ -118,8 +119,9 @@ func (c *Copier) Write(ctx context.Context, topic string, write func() error) er
 	})
 }
 
-// admitClient asks the gate for a Write that has begun after a number of admissions. A refusal of a later one is true for
-// it too. Without that, each waiting client would hold the lock for a read of the store, and keep a failover waiting.
+// admitClient returns nil if a client may write to the topic. earlier is the value of Copier.admissions when the
+// client's Write began. If a read of the store has found the topic read-only since then, admitClient reuses that
+// answer. Otherwise each waiting client would hold the topic's lock for a read of its own, and delay a failover.
 func (c *Copier) admitClient(ctx context.Context, t *localTopic, earlier uint64) error {
 	if t.gate.producers {
 		return t.gate.AdmitProducer(ctx, c.cluster.Load(), t.name)
@@ -137,7 +139,8 @@ func (c *Copier) admitClient(ctx context.Context, t *localTopic, earlier uint64)
 	return err
 }
 
-// create is a Write for a missing topic. If the topic is still missing afterwards, its name can become a mirror topic's.
+// create calls write for a topic that does not exist. If the topic is still missing afterwards, create resets its
+// [Gate], because a mirror topic can then get that name.
 func (c *Copier) create(ctx context.Context, t *localTopic, write func() error) error {
 	failure := write()
 	info, _, err := c.describe(context.WithoutCancel(ctx), t)
@@ -191,8 +194,8 @@ func (c *Copier) Expire(ctx context.Context, topic string, trim func() error) er
 	})
 }
 
-// hasOwnRetention reports whether a mirror topic does not follow the start of its source. It is false during a verb,
-// which may rely on the records.
+// hasOwnRetention reports whether the server's retention applies to a mirror topic, which otherwise removes only what
+// its source has removed. It is false during a verb, because the verb may rely on the records.
 func hasOwnRetention(ctx context.Context, cluster *store.Cluster, topic string) (bool, error) {
 	m, err := cluster.FindMirror(ctx, topic)
 	if err != nil {

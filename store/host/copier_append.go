@@ -14,8 +14,9 @@ import (
 
 // This file has the changes of the log that a Fetch or Drain of a Copier makes.
 
-// applyPositions creates the mirror topic or its new partitions, moves each partition to its position, and returns
-// the ends. checked is the description of the mirror topic that the positions were decided for.
+// applyPositions creates the mirror topic or its new partitions, moves each partition to its [Position], and returns
+// the end offsets. checked describes the mirror topic for which the positions were decided; the call fails if the topic
+// has another id by now.
 func (k *copyCall) applyPositions(ctx context.Context, checked *store.TopicInfo, positions []Position) (ends []int64, err error) {
 	err = k.change(ctx, k.job, func(ch *change) error {
 		if ch.info.ID != checked.ID {
@@ -42,8 +43,8 @@ func (k *copyCall) applyPositions(ctx context.Context, checked *store.TopicInfo,
 	return ends, err
 }
 
-// hideNewPartitions keeps other clusters from seeing the offsets of partitions that are about to be added, and
-// returns all hidden partitions.
+// hideNewPartitions marks the partitions that are about to be added, so that other clusters see their offsets as
+// unknown until they are at their [Position]. It returns all partitions that are hidden now.
 func (ch *change) hideNewPartitions(partitions int) (unplaced []int) {
 	if earlier := ch.unplaced.Load(); earlier != nil {
 		unplaced = slices.Clone(*earlier)
@@ -59,7 +60,7 @@ func (ch *change) hideNewPartitions(partitions int) (unplaced []int) {
 	return unplaced
 }
 
-// move raises the starts and ends of the partitions to their positions.
+// move raises the start and the end offset of each partition to its [Position], without copying a record.
 func (ch *change) move(ctx context.Context, positions []Position) error {
 	before := ch.info
 	var moved []int
@@ -108,13 +109,15 @@ func (ch *change) move(ctx context.Context, positions []Position) error {
 	return nil
 }
 
-// appendArrivals appends the chunks of the feed that the last check covers.
+// appendArrivals appends the chunks that wait in the topic's [feed], as far as the last [Job.CheckSource] has approved
+// them.
 func (k *copyCall) appendArrivals(ctx context.Context) error {
 	if k.feed.copy.checkedBy != k.job.duty.sync || k.job.Duty.Kind != fsm.Fetch && !k.hasChecked {
 		return nil
 	}
 
-	// CheckGap judges by the time since the topic was last caught up, which only a check of this call has renewed.
+	// Chunks with a gap wait until this call has checked the source. CheckGap judges a gap by the time since the topic
+	// was last caught up, and only such a check brings that time up to date.
 	taken := k.feed.take(k.hasChecked)
 	if len(taken) == 0 {
 		return nil
@@ -134,8 +137,8 @@ func (k *copyCall) appendArrivals(ctx context.Context) error {
 	})
 }
 
-// appendTo appends chunks, each of which must begin at the end of its partition. If the log fails for a partition, that
-// is read again later, and the others go on.
+// appendTo appends chunks to the log. Each chunk must begin at the end of its partition. If the log fails for a
+// partition, its records are read from the source again later, and the other partitions go on.
 func (k *copyCall) appendTo(ctx context.Context, ch *change, taken []arrival) error {
 	chunks, err := k.planAppends(ch, taken)
 	if err != nil {
@@ -180,7 +183,8 @@ func (k *copyCall) appendTo(ctx context.Context, ch *change, taken []arrival) er
 	return nil
 }
 
-// planAppends returns the chunks as they are to be appended, and notes in the topic's state what they will change.
+// planAppends returns the chunks to append, for a Drain shortened to its target offsets. It notes in ch.saved what they
+// will change, so that the state can be saved before the log changes.
 func (k *copyCall) planAppends(ch *change, taken []arrival) ([]arrival, error) {
 	_, hasBatches := k.log.(BatchLog)
 	ends := slices.Clone(ch.info.EndOffsets)
@@ -201,7 +205,7 @@ func (k *copyCall) planAppends(ch *change, taken []arrival) ([]arrival, error) {
 		}
 		ch.saved.WasCompacted = ch.saved.WasCompacted || a.hasGap(a.from)
 		if p < len(k.targets) && a.endBy(k.targets[p]) && epoch != ch.saved.copiedEpoch(p, a.from) {
-			epoch = -1 // it may have begun in the part that was cut off
+			epoch = -1 // the chunk's epoch may have begun in the entries that endBy has removed
 		}
 
 		ch.saved.HasSkipped = ch.saved.HasSkipped || a.skipped(a.from) > 0

@@ -13,19 +13,22 @@ import (
 )
 
 const (
-	// A comparison reads the last entries of a partition: this many, or as few as have this size.
+	// A comparison of records reads only the last entries of a partition: comparedEntries of them, or fewer once their
+	// size reaches comparedBytes.
 	comparedEntries, comparedBytes = 100, 32 << 10
-	// comparisonSteps is how often it goes on to earlier entries while the logs share no record.
+	// comparisonSteps is how many ranges of entries a comparison tries, each before the last, to find a record that
+	// both logs have.
 	comparisonSteps = 4
-	// comparedPartitions is how many partitions it reads at a time, which bounds its memory.
+	// comparedPartitions is how many partitions a comparison reads at a time, which bounds its memory.
 	comparedPartitions = 64
 )
 
-// logVersion names a partition of a source for as long as it only grows.
+// logVersion identifies the log of a source partition. While the value stays the same, that log has only grown, so an
+// earlier comparison of its records is still valid.
 type logVersion struct {
 	topicID string
 	leader  Leader
-	// mirrorID is that of the topic which was compared with it.
+	// mirrorID is the id of the mirror topic that was compared with that log.
 	mirrorID string
 }
 
@@ -43,8 +46,8 @@ func (c *Copier) PrefixOfSource(ctx context.Context, job *Job) (bool, error) {
 		return false, fmt.Errorf("%w: the source topic has fewer partitions", store.ErrNotYet)
 	}
 
-	// What was copied from a log that has only grown since agrees with it. Remembering that spares most reads, and lets a
-	// comparison that has run out of time go on where it was.
+	// Skip the partitions that were compared before, and whose source has only grown since: what was copied meanwhile
+	// agrees with it. That spares most reads, and lets a comparison that has timed out continue where it stopped.
 	known := make([]logVersion, rc.own.Partitions)
 	if call := job.checks.lastCopierCall(); call.source != nil {
 		memory := &call.feed.copy
@@ -137,14 +140,15 @@ func (rc *recordComparison) version(partition int) logVersion {
 	return logVersion{topicID: rc.source.ID, leader: rc.source.leader(partition), mirrorID: rc.own.ID}
 }
 
-// tail has the last entries of a partition of the own log below an offset, and the offsets at which they are compared.
+// tail has the local entries of one partition that are being compared with the source. The comparison covers the
+// offsets from from up to, but excluding, until.
 type tail struct {
 	entries     []Entry
 	from, until int64
 }
 
-// compare returns a result for each of some partitions. limits has for each partition of the topic the offset from
-// which nothing is compared.
+// compare compares the last records of some partitions with the source, and returns a result for each. limits is
+// indexed by partition, and only offsets below the limit are compared.
 func (rc *recordComparison) compare(ctx context.Context, partitions []int, limits []int64) ([]CutComparison, error) {
 	results := make([]CutComparison, len(partitions))
 	tails := map[int]*tail{}
@@ -188,8 +192,8 @@ func (rc *recordComparison) compare(ctx context.Context, partitions []int, limit
 	return results, nil
 }
 
-// lastEntries returns the last entries of the own log that have offsets from lowest up to, but excluding, until. A log
-// can only be read forwards, and can end with a long gap, so it reads ever wider ranges before the last one.
+// lastEntries returns the last entries of the local log that have offsets from lowest up to, but excluding, until. A
+// log can only be read forwards, and can end with a long gap, so lastEntries steps backwards in ever wider ranges.
 func (rc *recordComparison) lastEntries(ctx context.Context, partition int, lowest, until int64) (last []Entry, _ error) {
 	for width := int64(1); until > lowest && len(last) < comparedEntries && sizeOf(last) < comparedBytes; width = min(4*width, noEnd/4) {
 		from := max(until-width, lowest)
@@ -229,7 +233,8 @@ func lastOf(entries []Entry) []Entry {
 	return entries[first:]
 }
 
-// readSource calls found for the source's entries at the offsets of the tails, in the order of each partition.
+// readSource reads the source's entries at the offsets of the tails, and passes them to found, in offset order within
+// each partition.
 func (rc *recordComparison) readSource(ctx context.Context, tails map[int]*tail, found func(partition int, entries []Entry) error) error {
 	partitions := slices.Repeat([]wanted{{from: store.UnknownOffset}}, rc.source.Partitions)
 	for p, t := range tails {
@@ -262,7 +267,7 @@ func (rc *recordComparison) readSource(ctx context.Context, tails map[int]*tail,
 	}
 }
 
-// compareEntries adds to a result what the entries of the source show about a tail.
+// compareEntries compares the local entries of a tail with theirs, the entries of the source, and updates result.
 func (rc *recordComparison) compareEntries(t *tail, theirs []Entry, result *CutComparison) error {
 	ours := t.entries
 	for len(ours) > 0 && len(theirs) > 0 && !result.Differs {
@@ -299,7 +304,8 @@ func (rc *recordComparison) comparePair(own, other Entry, from, until int64) (Cu
 	return CutComparison{Shared: true, Differs: true, Offset: from}, nil
 }
 
-// offsetsAtSource is [Options].OffsetsAt by the link's [Source]. A host uses it without that option.
+// offsetsAtSource asks the link's [Source] for the first offsets at or after a time. The host uses it if
+// [Options].OffsetsAt is nil.
 func (c *Copier) offsetsAtSource(ctx context.Context, job *Job, t time.Time) ([]int64, error) {
 	if job.duty == nil {
 		return nil, ErrOvertaken

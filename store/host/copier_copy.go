@@ -12,12 +12,13 @@ import (
 	"github.com/clusterlink-go/clusterlink/store/host/internal/tasksync"
 )
 
-// A running Fetch describes its source at multiples of these periods, so that the topics of a link share the requests.
+// A running Fetch checks its source periodically: it requests a description, and passes that to [Job.CheckSource].
+// Checks happen when the clock is at a multiple of the period, so that the topics of a link share one request.
 const (
-	// checkPeriod applies while records are copied. The lags come from these checks.
+	// checkPeriod is the time between checks of the source while records are copied. The lags come from these checks.
 	checkPeriod = 2 * time.Second
-	// troubleCheckPeriod applies while a partition can't be read, and soonCheckPeriod if records or consumer offsets wait
-	// for a check.
+	// troubleCheckPeriod is the time between checks while a partition can't be read. soonCheckPeriod is that time while
+	// records or consumer offsets can't be written until the next check.
 	troubleCheckPeriod = 500 * time.Millisecond
 	soonCheckPeriod    = 100 * time.Millisecond
 
@@ -25,30 +26,33 @@ const (
 	drainFor = 5 * time.Second
 )
 
-// copyMemory is what the calls of Fetch and Drain for a topic leave to each other.
+// copyMemory is the state that one call of Fetch or Drain leaves for the next call for the same topic.
 type copyMemory struct {
-	// checkedBy is nil, or the duty for which [Job.CheckSource] has accepted the source that the feed reads. mirrorID is
-	// the id that the mirror topic had then, and hasEpochs is set if the source had epochs.
+	// checkedBy is the duty for which [Job.CheckSource] has last accepted the source, or nil. Only that duty may append
+	// what the [feed] has read. mirrorID is the id that the mirror topic had then, and hasEpochs is set if the source
+	// had leader epochs.
 	checkedBy *tasksync.Duty
 	mirrorID  string
 	hasEpochs bool
-	// askedAt is when the last description was requested.
+	// askedAt is when the last description of the source was requested.
 	askedAt time.Time
 	// compared has for each partition the version of the source's log whose records were found to agree.
 	compared []logVersion
 }
 
-// copyCall is one call of Fetch or Drain.
+// copyCall is the state of one call of [Copier.Fetch] or [Copier.Drain].
 type copyCall struct {
 	*Copier
 	job     *Job
 	feed    *feed
 	changed <-chan struct{}
 
-	// hasChecked is set once CheckSource has accepted the logs in this call. hasAppended is set if the log has changed
-	// since the last description was requested, and mustRecheck if that description was of no use.
+	// hasChecked is set once CheckSource has accepted the logs in this call. hasAppended is set if records were
+	// appended since the last description of the source was requested. mustRecheck is set if that description is not
+	// enough to go on copying, so that another is needed at once.
 	hasChecked, hasAppended, mustRecheck bool
-	// targets are the offsets up to which a Drain copies: the first that it has known. They are nil for a Fetch.
+	// targets has for each partition the offset up to which a Drain copies: the lowest readable end of the source that
+	// this call has seen. It is nil for a Fetch.
 	targets []int64
 }
 
@@ -66,7 +70,8 @@ func (c *Copier) beginCopy(ctx context.Context, job *Job) (*copyCall, error) {
 	return &copyCall{Copier: c, job: job, feed: f, changed: f.listen()}, nil
 }
 
-// end returns err. After a failure it stops the reading, because nothing would be appended for a while.
+// end finishes a call of Fetch or Drain, and returns err. After a failure it stops reading the source and discards the
+// waiting chunks, because nothing would append them for a while.
 func (k *copyCall) end(ctx context.Context, err error) error {
 	if err != nil && ctx.Err() == nil && !errors.Is(err, ErrOvertaken) && !errors.Is(err, errMoreToDrain) {
 		k.feed.reset()
@@ -84,7 +89,8 @@ func (c *Copier) Fetch(ctx context.Context, job *Job) error {
 	return k.end(ctx, k.fetch(ctx))
 }
 
-// fetch appends chunks as they arrive, also while it waits for a description: a slow broker delays that for all topics.
+// fetch appends chunks as they arrive, and checks the source periodically, until the topic is idle. It keeps appending
+// while it waits for a description of the source, because one slow broker delays the descriptions of all topics.
 func (k *copyCall) fetch(ctx context.Context) error {
 	wake := k.job.Waker()
 	timer := time.NewTimer(checkPeriod)
@@ -162,7 +168,8 @@ func (c *Copier) Drain(ctx context.Context, job *Job) ([]int64, error) {
 	return info.EndOffsets, err
 }
 
-// drain copies up to the ends of a description that it has requested itself.
+// drain requests a new description of the source, and copies up to the ends in it. It returns errMoreToDrain if that
+// takes too long for one call.
 func (k *copyCall) drain(ctx context.Context) error {
 	period := drainFor
 	if deadline, ok := ctx.Deadline(); ok {
@@ -204,9 +211,11 @@ func (k *copyCall) drain(ctx context.Context) error {
 	}
 }
 
-// check is a comparison of the two logs that waits for the description of the source.
+// check is a call of [Job.CheckSource] in preparation: the mirror topic is described, and the description of the source
+// is requested.
 type check struct {
-	// mirror was described before the question was asked, and the feed had read that many chunks.
+	// mirror describes the mirror topic before that request, and arrivals is how many chunks the [feed] had read by
+	// then.
 	mirror   store.TopicInfo
 	arrivals uint64
 	question *question
@@ -246,7 +255,7 @@ func (k *copyCall) describeMirror(ctx context.Context) (mirror store.TopicInfo, 
 		mirror = info
 		mirror.Epochs = state.copiedEpochs(info.EndOffsets)
 		for p, end := range info.EndOffsets {
-			if info.StartOffsets[p] == end { // it has no record that a cut could make wrong
+			if info.StartOffsets[p] == end { // the partition is empty, so a truncation of the source can't affect it
 				mirror.Epochs[p].Epoch = -1
 			}
 		}
@@ -255,14 +264,16 @@ func (k *copyCall) describeMirror(ctx context.Context) (mirror store.TopicInfo, 
 	return mirror, err
 }
 
-// finishCheck lets the host judge the two logs, applies its positions, and makes the feed read from there.
+// finishCheck waits for the description of the source, and passes both descriptions to [Job.CheckSource]. It then moves
+// the mirror topic to the resulting positions, and makes the [feed] read from there.
 func (k *copyCall) finishCheck(ctx context.Context, asked *check) error {
 	source, err := k.feed.reader.await(ctx, asked.question)
 	if err != nil {
 		return err
 	}
 
-	// Records that are in the feed are not lost, even if the source has removed them by now.
+	// Append the waiting chunks before the check. Otherwise their records would count as lost if the source has removed
+	// them by now.
 	hasNewLeader := k.feed.dropChangedLeaders(source)
 	if err := k.appendArrivals(ctx); err != nil {
 		return err
@@ -270,7 +281,7 @@ func (k *copyCall) finishCheck(ctx context.Context, asked *check) error {
 	if hasNewLeader {
 		k.job.duty.observed.noteInterruption()
 	}
-	if hasNewLeader && k.hasAppended { // the description does not tell whether the new log has those records
+	if hasNewLeader && k.hasAppended { // the description does not show whether the new leader has the appended records
 		k.mustRecheck = true
 		return nil
 	}
@@ -290,7 +301,8 @@ func (k *copyCall) finishCheck(ctx context.Context, asked *check) error {
 		return err
 	}
 
-	// The store must learn a new id or new partitions before they get a record, and it does so in the next check.
+	// The store must know the mirror topic's new id or new partitions before they get a record. CheckSource reports
+	// them, so another check comes first.
 	positions := k.job.Positions()
 	ends, err := k.applyPositions(ctx, &mirror, positions)
 	if err != nil || mirror.Partitions < len(positions) {
@@ -305,8 +317,9 @@ func (k *copyCall) finishCheck(ctx context.Context, asked *check) error {
 	return nil
 }
 
-// withAppended raises the ends of an earlier description of the mirror topic by the records that were appended since,
-// as far as the source's description has them. Otherwise records that the source has removed since would look lost.
+// withAppended raises the ends in before, an earlier description of the mirror topic, by the records that were appended
+// since, but not beyond the ends of source. Otherwise records that were copied meanwhile, and that the source has
+// removed, would look lost.
 func (k *copyCall) withAppended(ctx context.Context, before store.TopicInfo, source *SourceTopic) (store.TopicInfo, error) {
 	now, err := k.Topic(ctx, k.job.Mirror.Topic)
 	switch {
@@ -324,8 +337,8 @@ func (k *copyCall) withAppended(ctx context.Context, before store.TopicInfo, sou
 
 var errLogChanged = fmt.Errorf("%w: the mirror topic has changed meanwhile", store.ErrNotYet)
 
-// wanted returns what the feed is to read, for a mirror topic with these ends. A Drain copies no record beyond its
-// targets, because that could be a part of a later transaction.
+// wanted returns the range of offsets that the [feed] must read from each partition, for a mirror topic with these
+// ends. A Drain copies no record beyond its target offsets, because such a record could be part of a later transaction.
 func (k *copyCall) wanted(source *SourceTopic, positions []Position, ends []int64) []wanted {
 	partitions := make([]wanted, len(positions))
 	for p, position := range positions {

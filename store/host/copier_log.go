@@ -93,8 +93,9 @@ type TransactionLog interface {
 type SettlingLog interface {
 	Log
 
-	// Settled reports whether the ends of a topic stay as they are until the next Write. It is false for a transaction
-	// that has only registered a partition, because that one appends a marker too.
+	// Settled reports whether the ends of a topic stay as they are until the next Write. It is false while a
+	// transaction includes one of the partitions, even without a record, because that transaction will append a marker
+	// too.
 	Settled(ctx context.Context, topic string) (bool, error)
 }
 

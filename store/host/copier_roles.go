@@ -12,9 +12,9 @@ import (
 	"github.com/clusterlink-go/clusterlink/store/internal/topics"
 )
 
-// This file has the duties of a Copier by which a topic changes its writer.
+// This file has the duties of a Copier that change who may write to a topic: Stop, Fence and Truncate.
 
-// change is a topic that a duty has locked and may change.
+// change is a topic while a duty holds its lock and may modify it. info and saved are its description and its state.
 type change struct {
 	*localTopic
 	copier *Copier
@@ -22,7 +22,8 @@ type change struct {
 	saved  topicState
 }
 
-// change calls edit for the topic of a job if that is still due. It first creates the topic if it never existed.
+// change locks the topic of a job, and calls edit if the job is still due. The topic may not have been created yet. If
+// it once existed and is missing now, change reports its deletion instead.
 func (c *Copier) change(ctx context.Context, job *Job, edit func(*change) error) error {
 	return c.withTopic(ctx, job.Mirror.Topic, func(t *localTopic) error {
 		if err := t.gate.AdmitDuty(ctx, c.cluster.Load(), job.Duty); err != nil {
@@ -34,7 +35,8 @@ func (c *Copier) change(ctx context.Context, job *Job, edit func(*change) error)
 		if err := ch.refresh(ctx); err != nil {
 			return err
 		}
-		if !ch.info.Exists && job.Mirror.TopicID != "" { // it was deleted, and a crash has lost that report
+		// The topic was deleted, and a crash has kept the store from learning that.
+		if !ch.info.Exists && job.Mirror.TopicID != "" {
 			t.forget()
 			if err := job.checkOnlyHost(ctx); err != nil {
 				return err
@@ -54,7 +56,7 @@ func (ch *change) refresh(ctx context.Context) (err error) {
 	return err
 }
 
-// save stores the state, which the caller may have edited.
+// save stores ch.saved, the topic's state, which the caller may have edited.
 func (ch *change) save(ctx context.Context) error {
 	return ch.copier.save(ctx, ch.localTopic, ch.saved)
 }
@@ -84,7 +86,8 @@ func (ch *change) grow(ctx context.Context, job *Job, partitions int) error {
 	return nil
 }
 
-// expect returns an error unless the last description shows these offsets for a partition.
+// expect verifies a call of the named method of [Log]. It returns an error unless the partition starts and ends at
+// these offsets in ch.info.
 func (ch *change) expect(method string, partition int, start, end int64) error {
 	gotStart, gotEnd := topics.OffsetAt(ch.info.StartOffsets, partition), topics.OffsetAt(ch.info.EndOffsets, partition)
 	if gotStart != start || gotEnd != end {
@@ -103,7 +106,7 @@ func (c *Copier) Stop(ctx context.Context, job *Job) (ends []int64, err error) {
 		ch.unplaced.Store(nil)
 
 		ends = ch.info.EndOffsets
-		if ch.saved.StopEnds != nil { // an earlier call has appended markers
+		if ch.saved.StopEnds != nil { // an earlier call has appended abort markers; return the ends before them
 			ends = topics.Padded(slices.Clone(ch.saved.StopEnds), len(ends))
 		}
 		if log, ok := c.log.(TransactionLog); ok && mayHaveOpenTransactions(&ch.info) && ch.saved.Copying {
@@ -125,14 +128,16 @@ func mayHaveOpenTransactions(info *store.TopicInfo) bool {
 	return !slices.Equal(info.StableOffsets, info.EndOffsets)
 }
 
-// beginOwnRecords prepares a topic for the first record of a client in this process, or since a duty. It aborts the
-// copied transactions that are still open. A promotion leaves one if the source's start has cut through it, and so does
-// the deletion of a link.
+// beginOwnRecords prepares a topic for the first record of a client since the process started, or since a duty changed
+// the topic. It begins a leader epoch, and aborts the copied transactions that are still open. A promotion can leave
+// one open if the source has removed its first records, and so can the deletion of a link.
 func (c *Copier) beginOwnRecords(ctx context.Context, t *localTopic, info *store.TopicInfo, state topicState) error {
 	state.SourceEpochs, state.StopEnds = nil, nil
 	state.beginEpoch(info.EndOffsets, time.Now())
 
-	if log, ok := c.log.(TransactionLog); ok && state.Copying { // a stable offset is never below the start, so it may not show that one
+	// The stable offsets are no guide here: they are never below the start, so they can hide an open transaction whose
+	// first records were removed.
+	if log, ok := c.log.(TransactionLog); ok && state.Copying {
 		if err := c.save(ctx, t, state); err != nil {
 			return err
 		}
@@ -162,7 +167,8 @@ func (c *Copier) Fence(ctx context.Context, job *Job) error {
 			return err
 		}
 
-		// A copied transaction gets no marker here, so only those of clients are worth waiting for.
+		// Wait only for the transactions of this cluster's clients. An open transaction that was copied has no producer
+		// here, and would never end.
 		isSettled := ch.info.StableOffsets == nil || ch.saved.Copying || !mayHaveOpenTransactions(&ch.info)
 		if log, ok := c.log.(SettlingLog); ok && isSettled && !ch.saved.Copying {
 			var err error
@@ -204,10 +210,11 @@ func (c *Copier) Truncate(ctx context.Context, job *Job) (topicID string, err er
 	return topicID, err
 }
 
-// cut lowers the ends of the partitions. The new epoch shows that to the mirror topics of other links.
+// cut truncates the partitions to these ends. It begins a new leader epoch, so that the mirror topics of other links
+// notice the truncation.
 func (ch *change) cut(ctx context.Context, ends []int64) error {
 	ch.saved.SourceEpochs, ch.saved.StopEnds = nil, nil
-	ch.saved.Copying = true // a transaction whose marker is cut off has no producer any more
+	ch.saved.Copying = true // a transaction that loses its marker must be aborted later, like a copied one
 	ch.saved.beginEpoch(ends, time.Now())
 	if err := ch.save(ctx); err != nil {
 		return err

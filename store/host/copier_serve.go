@@ -19,8 +19,9 @@ import (
 // of its partitions gets a record.
 func (c *Copier) Source() Source { return ownSource{c} }
 
-// ownSource reads the log of a Copier. It takes no lock of a topic, so a slow writer delays no other topic. Instead it
-// discards what it has read if the topic's term has changed meanwhile.
+// ownSource is the [Source] by which other clusters read the log of a Copier. It takes no lock of a topic, so a slow
+// writer delays no other topic of a request. Instead it discards what it has read if the topic was truncated or deleted
+// meanwhile, which localTopic.term shows.
 type ownSource struct{ *Copier }
 
 func (s ownSource) Describe(ctx context.Context, request DescribeRequest) (DescribeAnswer, error) {
@@ -74,7 +75,8 @@ func (s ownSource) describeTopic(ctx context.Context, query *TopicQuery) (Source
 		}
 	}
 
-	// The start of such a partition is about to jump, which a mirror topic of it would take for a loss.
+	// Hide the offsets of new partitions that are not at their first copied offset yet. Their start is about to jump,
+	// which a mirror topic of this topic would count as a loss.
 	for _, unplaced := range [...]*[]int{unplacedBefore, t.unplaced.Load()} {
 		if unplaced != nil {
 			topic.hideOffsets(*unplaced)
@@ -94,7 +96,7 @@ func (t *SourceTopic) hideOffsets(partitions []int) {
 	}
 }
 
-// reasonOfLog returns an error of the log as the reason for another cluster.
+// reasonOfLog converts an error of the local log into the reason that the other cluster shows in its API.
 func reasonOfLog(err error) link.LinkTaskError {
 	if stalled, ok := errors.AsType[*shared.StalledError](err); ok {
 		return link.LinkTaskError{ErrorCode: stalled.Reason, ErrorMessage: "the source cluster reports: " + stalled.Text()}
@@ -127,7 +129,7 @@ func (s ownSource) Read(ctx context.Context, request ReadRequest) (ReadAnswer, e
 	return ReadAnswer{Chunks: chunks}, nil
 }
 
-// readSpans reads the spans of the changed topics, or for nil all spans.
+// readSpans answers the spans of a request whose topics are in changed, or all spans if changed is nil.
 func (s ownSource) readSpans(ctx context.Context, request *ReadRequest, changed map[string]bool) (chunks []Chunk) {
 	room, isFirst := request.MaxBytes, true
 	var log *servedLog
@@ -162,7 +164,8 @@ func (s ownSource) readSpans(ctx context.Context, request *ReadRequest, changed 
 	return chunks
 }
 
-// servedLog is a topic as it was described for the neighbouring spans of a request.
+// servedLog is a local topic that another cluster is reading. Consecutive spans of that topic in a request share it, so
+// that the topic is not opened again for each.
 type servedLog struct {
 	*localTopic
 	copier   *Copier
@@ -185,13 +188,15 @@ func (l *servedLog) close() {
 	}
 }
 
-// isIn reports whether a description is that of the span's log, and has its first offset.
+// isIn reports whether info describes the topic that the span asks for, and the span's first offset is within the
+// partition.
 func (span *Span) isIn(info *store.TopicInfo) bool {
 	p := span.Partition
 	return info.ID == span.TopicID && p >= 0 && p < info.Partitions && info.StartOffsets[p] <= span.From && span.From <= info.EndOffsets[p]
 }
 
-// read answers a span. The chunk is zero if there is nothing new, or no room for it.
+// read returns the chunk for a span. The chunk is zero if there is no new entry, or if none fits into maxBytes. With
+// isFirst, the first entry may exceed maxBytes.
 func (l *servedLog) read(ctx context.Context, span *Span, maxBytes int, isFirst bool) (Chunk, error) {
 	switch {
 	case l.err != nil:
@@ -205,7 +210,8 @@ func (l *servedLog) read(ctx context.Context, span *Span, maxBytes int, isFirst 
 	end := l.info.EndOffsets[span.Partition]
 	entries, readErr := l.copier.log.Read(ctx, span.Topic, span.Partition, span.From, max(maxBytes, 1))
 
-	// Retention may have removed the first entries meanwhile, which must not look like a gap.
+	// Describe the topic again: retention may have removed the first entries during the read, and the reader must not
+	// mistake that for a gap of compaction.
 	after, saved, err := l.copier.describe(ctx, l.localTopic)
 	switch {
 	case err != nil:
@@ -263,7 +269,8 @@ func sizeOf(entries []Entry) (size int) {
 	return size
 }
 
-// check returns an error unless a chunk can be the answer for an offset.
+// check returns an error unless the chunk is a valid answer to a read from this offset: its entries are in order, and
+// Next is not before their end.
 func (c *Chunk) check(from int64) error {
 	next := from
 	for i, e := range c.Entries {
@@ -292,7 +299,8 @@ func (c *Chunk) hasGap(from int64) bool {
 	return c.skipped(from) > c.Hidden || slices.ContainsFunc(c.Entries, func(e Entry) bool { return e.Sparse })
 }
 
-// waitingReaders are the calls of ownSource.Read that are under way. The zero value is ready.
+// waitingReaders has the calls of ownSource.Read that are under way, so that a write can wake those that wait for
+// records. The zero value is ready.
 type waitingReaders struct {
 	count atomic.Int32 // spares a write the mutex if there is no reader
 
@@ -301,9 +309,10 @@ type waitingReaders struct {
 }
 
 type waitingReader struct {
-	// changed has an element if topics is not empty.
+	// changed wakes the reader when a topic is added to topics.
 	changed chan struct{}
-	// topics were changed since the reader last looked. The mutex of waitingReaders guards it.
+	// topics has the topics that were changed since the reader last called changesFor. The mutex of waitingReaders
+	// guards it.
 	topics map[string]bool
 }
 
@@ -325,7 +334,7 @@ func (w *waitingReaders) remove(r *waitingReader) {
 	w.count.Add(-1)
 }
 
-// notify tells the readers that a topic may have changed.
+// notify wakes the reads of other clusters that wait for records, because a topic may have changed.
 func (w *waitingReaders) notify(topic string) {
 	if w.count.Load() == 0 {
 		return
@@ -349,7 +358,7 @@ func (w *waitingReaders) changesFor(r *waitingReader) map[string]bool {
 	return changed
 }
 
-// signal puts an element into a channel with room for one, unless it has one already.
+// signal wakes the receiver of a channel with a buffer of one. It never blocks: a pending signal is enough.
 func signal(c chan struct{}) {
 	select {
 	case c <- struct{}{}:

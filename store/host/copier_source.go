@@ -29,8 +29,9 @@ type DescribeRequest struct {
 	_ struct{}
 
 	Topics []TopicQuery
-	// Final is set if a promotion or a reversal will rest on the answer. A broker that is cut off can describe an old
-	// log, so a source with several brokers then makes sure that none knows a newer leader or more partitions.
+	// Final is set if a promotion or a reversal will rely on the answer. A broker that is cut off from its cluster can
+	// describe an old log, so a source with several brokers then makes sure that no broker knows a newer leader or more
+	// partitions.
 	Final bool
 }
 
@@ -50,14 +51,15 @@ type TopicQuery struct {
 type DescribeAnswer struct {
 	_ struct{}
 
-	// ClusterID is the id of the cluster that has answered. The topics of another cluster than the link's prove nothing.
+	// ClusterID is the id of the cluster that has answered. The Copier rejects the answer if the link expects another
+	// cluster.
 	ClusterID string
 	// Topics has the topics by name. A topic that is omitted is asked for again.
 	Topics map[string]SourceTopic
 }
 
-// SourceTopic describes a topic of the other cluster. The zero value says that the topic does not exist, which fails
-// its mirror topic if it lasts.
+// SourceTopic describes a topic of the other cluster. The zero value says that the topic does not exist; if it stays
+// missing, its mirror topic becomes FAILED.
 type SourceTopic struct {
 	_ struct{}
 
@@ -139,9 +141,9 @@ type Chunk struct {
 	// End is the offset up to which the partition could be read now, or 0 if that is unknown.
 	End int64
 
-	// Outdated is set in place of all that if the topic has another id, the partition has another leader or term, or
+	// Outdated is set in place of the result if the topic has another id, the partition has another leader or term, or
 	// From is outside the log. Never skip ahead to the start: the Copier must learn that records are lost.
 	Outdated bool
-	// Reason is set in place of all that if the partition can't be read for another cause. The API shows it.
+	// Reason is set in place of the result if the partition can't be read for another cause. The API shows it.
 	Reason link.LinkTaskError
 }

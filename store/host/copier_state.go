@@ -16,11 +16,12 @@ import (
 // stateVersion is the version of the stored format of topicState.
 const stateVersion = 1
 
-// topicState is what a [Copier] stores beside a topic, by [Log].SaveState. It is saved before the log changes in a way
-// that needs it, so it is true after a crash. Its slices are shared, and never modified.
+// topicState is what a [Copier] stores beside a topic, by [Log].SaveState. The Copier saves the state before the change
+// of the log that it describes, so a crash can't leave a change unrecorded. Its slices are shared, and never modified.
 type topicState struct {
 	Version int `json:"version"`
-	// TopicID makes the state of a deleted topic harmless for a new one with the same name.
+	// TopicID is the id of the topic. A state with another id is left from a deleted topic of that name, and is
+	// ignored.
 	TopicID string `json:"topic_id"`
 
 	// WasCompacted is set once compaction may have removed a record, here or before the record was copied.
@@ -37,7 +38,8 @@ type topicState struct {
 	Copying bool `json:"copying,omitempty"`
 	// SourceEpochs has the source's leader epoch of the last copied offset, for each partition.
 	SourceEpochs []sourceEpoch `json:"source_epochs,omitempty"`
-	// StopEnds are the ends from before the markers that a failover has appended, or nil.
+	// StopEnds are the end offsets before a failover appended abort markers, or nil. A repeated Stop returns them
+	// again.
 	StopEnds []int64 `json:"stop_ends,omitempty"`
 }
 
@@ -47,7 +49,8 @@ type ownEpoch struct {
 	Starts []int64 `json:"starts"`
 }
 
-// sourceEpoch says that a partition which ends at MinEnd or later ends in this epoch. The zero value says nothing.
+// sourceEpoch is the source's leader epoch of the last copied offset of a partition. It is saved before the append, so
+// it is valid only if the partition has reached MinEnd. The zero value means that the epoch is unknown.
 type sourceEpoch struct {
 	Epoch  int32 `json:"epoch"`
 	MinEnd int64 `json:"min_end"`
@@ -61,7 +64,8 @@ func (s *topicState) equal(other *topicState) bool {
 		slices.Equal(s.SourceEpochs, other.SourceEpochs) && slices.Equal(s.StopEnds, other.StopEnds)
 }
 
-// describe returns a topic with the fields that the Copier supplies, and a copy of its state. It needs no lock.
+// describe returns the log's description of a topic, completed from the topic's saved state, and a copy of that state.
+// The caller need not hold the topic's lock.
 func (c *Copier) describe(ctx context.Context, t *localTopic) (store.TopicInfo, topicState, error) {
 	info, err := c.log.Describe(ctx, t.name)
 	if err == nil {
@@ -77,7 +81,7 @@ func (c *Copier) describe(ctx context.Context, t *localTopic) (store.TopicInfo, 
 		if err != nil {
 			return store.TopicInfo{}, topicState{}, err
 		}
-		t.state.CompareAndSwap(state, loaded) // it fails if a newer state was saved meanwhile
+		t.state.CompareAndSwap(state, loaded) // the swap fails if a newer state was saved meanwhile
 		state = t.state.Load()
 	}
 
@@ -106,7 +110,8 @@ func (c *Copier) load(ctx context.Context, topic, id string) (*topicState, error
 	return &state, nil
 }
 
-// save stores a state if it has changed. It needs the lock.
+// save stores the state of a topic if it has changed, and reads it back to verify the log. The caller must hold the
+// topic's lock.
 func (c *Copier) save(ctx context.Context, t *localTopic, state topicState) error {
 	if old := t.state.Load(); old != nil && old.equal(&state) {
 		return nil
@@ -117,7 +122,7 @@ func (c *Copier) save(ctx context.Context, t *localTopic, state topicState) erro
 		return err
 	}
 	if err := c.log.SaveState(ctx, t.name, encoded); err != nil {
-		t.state.Store(&topicState{}) // the log may have either state, so the next use loads it
+		t.state.Store(&topicState{}) // the log may have the old or the new state, so the next use loads it
 		return fmt.Errorf("saving the state of topic %q: %w", t.name, err)
 	}
 
@@ -132,13 +137,16 @@ func (c *Copier) save(ctx context.Context, t *localTopic, state topicState) erro
 	return nil
 }
 
-// maxOwnEpochs limits the size of a state. A mirror topic that is behind by more epochs relies on the comparison of records.
+// maxOwnEpochs is how many leader epochs a topicState keeps, which limits its size. For a mirror topic that is behind
+// by more epochs, only the comparison of records can show a truncation.
 const maxOwnEpochs = 32
 
-// epochOrigin is the time of epoch 0. Epochs count seconds, so that a log from an old backup uses none of them again.
+// epochOrigin is the time of leader epoch 0. A new epoch is at least the number of seconds since then, so that a log
+// from an old backup does not use an epoch a second time.
 var epochOrigin = time.Date(2025, time.January, 1, 0, 0, 0, 0, time.UTC)
 
-// beginEpoch adds an epoch that begins at these ends. Earlier epochs that began later have lost all their records.
+// beginEpoch adds a leader epoch that begins at these end offsets. It removes the earlier epochs that have no record
+// below these offsets.
 func (s *topicState) beginEpoch(ends []int64, now time.Time) {
 	next := ownEpoch{Epoch: 1, Starts: slices.Clone(ends)}
 	var kept []ownEpoch
@@ -153,13 +161,14 @@ func (s *topicState) beginEpoch(ends []int64, now time.Time) {
 		}
 	}
 
-	if seconds := now.Sub(epochOrigin) / time.Second; seconds < math.MaxInt32/2 { // a wrong clock must leave room for more
+	// Ignore a clock far in the future, which would use up the epochs.
+	if seconds := now.Sub(epochOrigin) / time.Second; seconds < math.MaxInt32/2 {
 		next.Epoch = max(next.Epoch, int32(max(seconds, 0)))
 	}
 	s.OwnEpochs = append(kept[max(len(kept)+1-maxOwnEpochs, 0):], next)
 }
 
-// epochOf returns the own epoch of an offset.
+// epochOf returns the leader epoch that this log shows to other clusters for an offset.
 func (s *topicState) epochOf(partition int, offset int64) int32 {
 	for _, e := range slices.Backward(s.OwnEpochs) {
 		if topics.OffsetAt(e.Starts, partition) <= offset {
@@ -169,7 +178,8 @@ func (s *topicState) epochOf(partition int, offset int64) int32 {
 	return 0
 }
 
-// endOfEpoch returns the offset after the last record that an own epoch still has, in a partition that ends at end.
+// endOfEpoch returns the offset at which one of this log's leader epochs ends: the start of the next epoch, or else
+// end, the end of the partition.
 func (s *topicState) endOfEpoch(partition int, epoch int32, end int64) int64 {
 	for _, e := range s.OwnEpochs {
 		if e.Epoch > epoch {
@@ -188,7 +198,8 @@ func (s *topicState) copiedEpochs(ends []int64) []store.EpochEnd {
 	return epochs
 }
 
-// copiedEpoch returns the source's epoch in which a partition ends, or -1.
+// copiedEpoch returns the source's leader epoch of the last copied offset of a partition that ends at end, or -1 if it
+// is unknown.
 func (s *topicState) copiedEpoch(partition int, end int64) int32 {
 	if partition < len(s.SourceEpochs) {
 		if e := s.SourceEpochs[partition]; e.MinEnd > 0 && end >= e.MinEnd {
@@ -198,7 +209,8 @@ func (s *topicState) copiedEpoch(partition int, end int64) int32 {
 	return -1
 }
 
-// noteCopy notes that a partition is about to grow from one end to another, which is in an epoch of the source or -1.
+// noteCopy notes that copying is about to move the end of a partition from one offset to another. epoch is the source's
+// leader epoch of the last new offset, or -1 if it is unknown.
 func (s *topicState) noteCopy(partition int, from, to int64, epoch int32) {
 	s.Copying, s.StopEnds = true, nil
 

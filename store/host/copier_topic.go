@@ -8,30 +8,34 @@ import (
 	"sync/atomic"
 )
 
-// localTopic is what a [Copier] keeps in memory about one name in its log.
+// localTopic is what a [Copier] keeps in memory for one topic name: the lock, the [Gate] and the saved state. The topic
+// need not exist.
 type localTopic struct {
 	name string
 	// held has an element while the topic is locked. Unlike a mutex, it lets a caller give up when its context is done.
 	held chan struct{}
-	// users counts the callers that have this value. The mutex of topicLocks guards it.
+	// users counts the callers of topicLocks.use that have not released this value. The mutex of topicLocks guards it.
 	users int
 
-	// These are read without the lock, so that a slow writer does not delay the requests of other clusters.
+	// The next three fields are read without the topic's lock, so that a slow writer does not delay the requests of
+	// other clusters.
 
-	// state is the last saved state. It is nil until the topic was found to exist.
+	// state caches the last saved [topicState]. It is nil until the topic was found to exist.
 	state atomic.Pointer[topicState]
 	// term is the [Leader].Term of all partitions. It is odd while the log is being cut or deleted.
 	term atomic.Int64
-	// unplaced is nil, or has the new partitions of a mirror topic whose first offsets are not known yet.
+	// unplaced has the new partitions of a mirror topic that have not been moved to their first offset yet, or is nil.
+	// Other clusters see their offsets as unknown.
 	unplaced atomic.Pointer[[]int]
 
 	// The lock guards the other fields.
 
 	gate  Gate
-	binds int64 // the value of topicLocks.binds that the gate belongs to
+	binds int64 // the value of topicLocks.binds when gate was reset; a later Bind resets it again
 	// hasOwnEpoch is set if a client was the last writer, and this process has begun an epoch for such records.
 	hasOwnEpoch bool
-	// feed is nil, or the one from which the topic was last copied.
+	// feed is the [feed] from which the topic was last copied, or nil. A deletion or a repair wakes the Fetch through
+	// it.
 	feed *feed
 	// refusal is nil unless the last client has found the topic read-only.
 	refusal *refusal
@@ -42,22 +46,24 @@ type refusal struct {
 	err       error
 }
 
-// newTerm returns an even number that no earlier process has used, because a restart can lose records. It is small
-// enough for a number in JSON.
+// newTerm returns a random even number as the first [Leader].Term of a topic. It must differ from those of earlier
+// processes, because a restart can lose records. It is small enough for a number in JSON.
 func newTerm() int64 {
 	var random [8]byte
 	rand.Read(random[2:])
 	return 2 * int64(binary.BigEndian.Uint64(random[:]))
 }
 
-// shorten calls a function that removes records from the end of the log, and begins a new term.
+// shorten calls remove, which truncates or deletes the log. It changes the topic's term before and after, so that other
+// clusters get nothing that was read meanwhile, and notice the change.
 func (t *localTopic) shorten(remove func() error) error {
 	t.term.Add(1)
 	defer t.term.Add(1)
 	return remove()
 }
 
-// forget resets a topic that may have been deleted. A Fetch that waits for records looks at it again.
+// forget resets what the Copier remembers of a topic that may have been deleted. It wakes the topic's Fetch, so that
+// the Fetch notices the deletion.
 func (t *localTopic) forget() {
 	if t.feed != nil {
 		t.feed.notify()
@@ -93,7 +99,8 @@ func (all *topicLocks) use(name string) *localTopic {
 	return t
 }
 
-// release removes the last reference to a missing topic, so that requests for arbitrary names use no memory.
+// release ends a call of use. It removes the entry of a missing topic after its last use, so that requests for
+// arbitrary names use no memory.
 func (all *topicLocks) release(t *localTopic) {
 	all.mu.Lock()
 	defer all.mu.Unlock()

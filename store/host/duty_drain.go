@@ -12,10 +12,12 @@ import (
 	"github.com/clusterlink-go/clusterlink/store/internal/logcheck"
 )
 
-// briefWait is how long a verb waits without a reason for a cause that usually ends by then.
+// briefWait is how long a promotion or a reversal waits before the API shows a reason, if the cause usually ends within
+// seconds.
 const briefWait = 5 * time.Second
 
-// drain calls Drain, and returns an error while anything holds up the verb: its report can't be undone.
+// drain calls Drain of the data plane, and returns the end offsets. It returns an error while anything holds up the
+// promotion or the reversal, such as a loss, because the report of a finished drain can't be undone.
 func (d *duty) drain(ctx context.Context, job *Job) ([]int64, error) {
 	returned, err := d.host.plane.Drain(ctx, job)
 	if err != nil {
@@ -43,21 +45,21 @@ func (d *duty) drain(ctx context.Context, job *Job) ([]int64, error) {
 	return nil, stalledBy(held.Reason)
 }
 
-// warnOfGrowth is for a duty whose work is done. Nothing fences the source of a promotion, so only this warning tells of
-// a producer that was forgotten.
+// warnOfGrowth logs a warning at the end of a promotion if the source topic got records during it. A promotion does not
+// fence the source, so only this warning tells of a producer that was not stopped.
 func (d *duty) warnOfGrowth(ctx context.Context, a *scheduler.Attempt) {
 	if d.mirror.State.Verb == fsm.Promoting && d.observed.lastDraining().targets.Grew {
 		a.Log(ctx, slog.LevelWarn, "the source topic has grown during its promotion; stop its producers, because their later records are not copied")
 	}
 }
 
-// draining is what the attempts of one verb have seen of the source.
+// draining is what the host remembers between the calls of Drain for one promotion or reversal.
 type draining struct {
-	// requested is the StateTime of the mirror topic, which tells the verb from a later one.
+	// requested is the StateTime of the mirror topic. It distinguishes this verb from a later one.
 	requested time.Time
 	began     time.Time
 	targets   logcheck.Targets
-	// cause is nil, or has held up each attempt since heldSince.
+	// cause is what has held up the verb in each attempt since heldSince, or nil.
 	cause     *logcheck.Cause
 	heldSince time.Time
 }
@@ -72,7 +74,9 @@ func (o *observation) beginDrain(m *store.Mirror) {
 	}
 	if m.State.Verb == fsm.Promoting {
 		o.draining.targets.NextAttempt()
-	} else { // the source is fenced, unless a reversal has lost the fence and got it again
+	} else {
+		// A reversal takes new targets in each attempt. Its source is fenced, so they change only if the fence was lost
+		// and set again.
 		o.draining.targets = logcheck.Targets{}
 	}
 }
@@ -86,7 +90,8 @@ func (o *observation) noteTargets(source *store.TopicInfo) {
 	}
 }
 
-// noteHoldUp takes nil if nothing holds the verb up, and returns for how long the cause has.
+// noteHoldUp notes what holds up the promotion or the reversal, or nil if nothing does. It returns for how long the
+// same cause has held it up.
 func (o *observation) noteHoldUp(held *logcheck.HoldUp) time.Duration {
 	o.lock()
 	defer o.mu.Unlock()
@@ -103,7 +108,7 @@ func (o *observation) noteHoldUp(held *logcheck.HoldUp) time.Duration {
 	return time.Since(d.heldSince)
 }
 
-// lastDraining returns the zero value if no verb drains the topic.
+// lastDraining returns a copy of the topic's [draining], or the zero value if no verb drains the topic.
 func (o *observation) lastDraining() draining {
 	o.mu.Lock()
 	defer o.mu.Unlock()

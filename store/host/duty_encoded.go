@@ -10,15 +10,17 @@ import (
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
 
-// encodedFetch is the action for a Fetch, the only duty that lasts. Most topics are idle, so it keeps only the record
-// of the mirror topic, which the cluster has in memory anyway. Each attempt decodes a [duty] from that.
+// encodedFetch is the scheduler action for a Fetch, in a form that needs little memory. Fetch is the only duty that
+// lasts, and most topics are idle. So it keeps only the encoded store record of the mirror topic, which the cluster has
+// in memory anyway, and decodes a [duty] for each attempt.
 type encodedFetch struct {
 	host           *host
 	record         []byte
 	revision, term kv.Revision
 
 	observed *observation
-	// These are no pointers, because small objects would be scattered among the garbage of attempts.
+	// These fields are values rather than pointers. As small objects of their own, they would be scattered among
+	// short-lived ones, and fragment the heap.
 	sync tasksync.Duty
 	task scheduler.Task
 }

@@ -17,8 +17,8 @@ import (
 )
 
 const (
-	// fetchReasonAfter is how long the copying of an ACTIVE topic must fail as well. Elections take seconds, and each
-	// reason costs two writes of the store.
+	// fetchReasonAfter is how long the copying of an ACTIVE topic must fail or be held up before the API shows a
+	// reason. Leader elections take seconds, and each reason costs two writes of the store.
 	fetchReasonAfter = 10 * time.Second
 	// newTextAfter is the least time between two reports that only change the text of a reason.
 	newTextAfter = 10 * time.Second
@@ -36,7 +36,7 @@ func (d *duty) Explain(ctx context.Context, a *scheduler.Attempt, err error, fai
 	reason := link.LinkTaskError{ErrorCode: d.reasonOf(err, failures)}
 	stalled, isStalled := errors.AsType[*shared.StalledError](err)
 	switch {
-	case isStalled && stalled.Cause != nil: // other errors may have details of the server
+	case isStalled && stalled.Cause != nil: // only the text of a Stalled error is meant for users
 		reason.ErrorMessage = stalled.Cause.Error()
 	case !isStalled && failures < scheduler.FailuresBeforeReason && reason.ErrorCode != "":
 		return nil // the stored reason stays
@@ -56,7 +56,7 @@ func (d *duty) Explain(ctx context.Context, a *scheduler.Attempt, err error, fai
 	return shared.IgnoreOvertaken(d.reportBy(ctx, a, fsm.EventStalled, write))
 }
 
-// hasReasonToShow reports whether the failure of this duty is the reason of its topic.
+// hasReasonToShow reports whether the API should show this error of the duty as the reason of the mirror topic.
 func (d *duty) hasReasonToShow(a *scheduler.Attempt, err error, failures int) bool {
 	switch state := &d.mirror.State; {
 	case d.Kind == fsm.Fetch:
@@ -68,10 +68,13 @@ func (d *duty) hasReasonToShow(a *scheduler.Attempt, err error, failures int) bo
 	case state.Unfenced && d.Kind != fsm.Fence: // the verb waits for the fence first
 		return false
 	}
-	return d.unreported.Load() == nil // otherwise the store fails, and another report would make the waiting one outdated
+	// If a result waits to be reported, it is the store that fails. Storing a reason would then change the topic's
+	// revision, and make that report outdated.
+	return d.unreported.Load() == nil
 }
 
-// shows reports whether a reason need not be stored.
+// shows reports whether the API already shows a reason, so that it need not be stored. A reason that differs only in
+// its text counts as shown for newTextAfter.
 func (d *duty) shows(reason link.LinkTaskError) bool {
 	stored := d.mirror.Reason
 	if d.mirror.State.Status != link.MirrorActive {
@@ -80,8 +83,8 @@ func (d *duty) shows(reason link.LinkTaskError) bool {
 	return stored.ErrorCode == reason.ErrorCode && (stored.ErrorMessage == reason.ErrorMessage || time.Since(d.since) < newTextAfter)
 }
 
-// showObstacle stores the reason of an ACTIVE topic whose Fetch succeeds: an obstacle that [Job.CheckSource] has seen
-// for a while, or none.
+// showObstacle updates the reason of an ACTIVE topic whose Fetch succeeds. It stores the reason of an [obstacle], such
+// as a partition without a leader, once that has lasted, and otherwise removes the stored reason.
 func (d *duty) showObstacle(ctx context.Context) error {
 	if d.mirror.State.Status != link.MirrorActive {
 		return nil
@@ -97,7 +100,8 @@ func (d *duty) showObstacle(ctx context.Context) error {
 	return d.afterReport(d.host.cluster.ReportReason(ctx, d.Duty, reason))
 }
 
-// showRecovery keeps the stored reason true while a Fetch does not return. It ends when stop is called.
+// showRecovery removes or updates the stored reason once a Fetch works again. It checks every second in the background
+// until stop is called, because a Fetch that works need not return.
 func (d *duty) showRecovery(ctx context.Context, a *scheduler.Attempt) (stop func()) {
 	ctx, cancel := context.WithCancel(ctx)
 	var watching sync.WaitGroup
@@ -133,7 +137,8 @@ func (d *duty) reasonOf(err error, failures int) link.TaskErrorCode {
 		return shown
 	}
 
-	// The duty only waits now. But Deliver stores reasons of its own, and then returns ErrNotYet.
+	// The duty is waiting, not failing, so the reason is removed. But Deliver stores reasons of its own and then
+	// returns ErrNotYet, and these must stay.
 	delivers := d.Kind == fsm.AskPeerToReverse || d.Kind == fsm.FindTruncationOffsets
 	if delivers && shown != link.TaskInternalError && shown != link.TaskAuthenticationError {
 		return shown

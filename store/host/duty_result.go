@@ -19,7 +19,7 @@ func (d *duty) stop(ctx context.Context, job *Job) ([]int64, error) {
 	return ends, err
 }
 
-// truncate calls Truncate, and returns an error if the log is still too long.
+// truncate calls Truncate, and returns an error if a partition still ends beyond the offset at which it was to be cut.
 func (d *duty) truncate(ctx context.Context, job *Job) (topicID string, err error) {
 	if topicID, err = d.host.plane.Truncate(ctx, job); err != nil {
 		return "", err

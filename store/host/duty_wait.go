@@ -11,8 +11,8 @@ import (
 	"github.com/clusterlink-go/clusterlink/store/host/internal/shared"
 )
 
-// waitsOfDuties says what each duty of the data plane may wait for when it returns [store.ErrNotYet]. The API does not
-// show that error, which may have details of the server.
+// waitsOfDuties has, for each duty of the data plane, the text that the API shows if the duty keeps returning
+// [store.ErrNotYet]. The API does not show that error itself, because it may have details of the server.
 var waitsOfDuties = map[fsm.DutyKind]string{
 	fsm.Fetch:       "the server copies no records",
 	fsm.Synchronize: "the server does not copy the last records",
@@ -22,15 +22,16 @@ var waitsOfDuties = map[fsm.DutyKind]string{
 	fsm.Truncate:    "the server has not truncated the log",
 }
 
-// wait describes attempts of one duty that have only asked to be repeated, and have copied nothing.
+// wait is a series of attempts of one duty that have all returned [store.ErrNotYet], and have copied nothing.
 type wait struct {
 	kind fsm.DutyKind
-	// stateTime is that of the mirror topic, which tells the duty from a later one.
+	// stateTime is the StateTime of the mirror topic. It distinguishes this duty from a later one of the same kind.
 	stateTime   time.Time
 	since, last time.Time
 }
 
-// explainLongWait returns the result of an attempt, with a reason if the duty has waited for [Options].Timeout.
+// explainLongWait returns err, the result of an attempt. It adds a reason for the API if the duty has only returned
+// [store.ErrNotYet] for [Options].Timeout, or a minute if that is longer.
 func (d *duty) explainLongWait(err error, began time.Time) error {
 	text, isOfPlane := waitsOfDuties[d.Kind]
 	if !isOfPlane || errors.Is(err, ErrOvertaken) {

@@ -8,7 +8,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/store/host/internal/shared"
 )
 
-// classify returns what an error means to the scheduler.
+// classify tells the scheduler whether an error is a failure, only a wait, or an outage of the other cluster.
 func classify(err error) scheduler.Class {
 	switch {
 	case shared.HasReason(err):

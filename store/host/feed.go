@@ -11,75 +11,81 @@ import (
 	"github.com/clusterlink-go/clusterlink/store"
 )
 
-// feed has what was read of one source topic, until a duty appends it. It outlasts a duty, so that a stored reason
-// discards no read that is under way. The mutex of its reader guards the fields; a method takes that mutex
-// unless its comment says that it needs it.
+// feed reads one source topic in the background, and buffers the chunks until a Fetch or Drain appends them. It
+// outlasts a duty, because storing a reason replaces the duty, and must not discard a read that is under way. The mutex
+// of its [linkReader] guards the fields; a method takes that mutex unless its comment says that the caller must hold
+// it.
 type feed struct {
 	reader *linkReader
 	topic  string
 
 	topicID string
-	// cursors has an element for each partition. It is nil for one that is not read.
+	// cursors has the read position in each partition. An element is nil if that partition is not read.
 	cursors      []*cursor
 	waitingBytes int
-	// arrivals counts the chunks that were read. The first confirmed of them were read before the last description
-	// that [Job.CheckSource] has accepted.
+	// arrivals counts the chunks that were read. confirmed is what that count was when the feed's duty requested the
+	// last description of the source that [Job.CheckSource] has accepted.
 	arrivals, confirmed uint64
-	// hasTerms is set if that description had Leaders, and isCompacted if it was Compacted.
+	// hasTerms is set if the last accepted description of the source had Leaders, and isCompacted if it was Compacted.
 	hasTerms, isCompacted bool
-	// isUrgent is set for a Drain or a comparison, which read up to an offset and don't wait behind backlogs.
+	// isUrgent is set for a Drain or a comparison of records. These read up to a fixed offset, in a request of their
+	// own, so that they don't wait for topics that are far behind.
 	isUrgent bool
 	isClosed bool
 
-	// changed is nil, or tells the running duty that a cursor has a chunk or a problem. wake is nil, or does that for a
-	// Fetch that has returned: the feed is then idle.
+	// changed tells the running Fetch or Drain that a chunk has arrived or a read has failed. While the topic is idle,
+	// changed is nil, and wake has the host call Fetch again instead.
 	changed chan struct{}
 	wake    func()
 	idle    idleWatch
 
-	// copy belongs to the running duty, and needs no lock.
+	// copy is used only by the running Fetch or Drain, so it needs no lock.
 	copy copyMemory
 }
 
-// noEnd is the limit of a cursor that is read for ever.
+// noEnd is the value of cursor.until for a partition that is read without a limit.
 const noEnd = math.MaxInt64
 
-// cursor is the position of a feed in one partition of one leader's log.
+// cursor is the read position of a [feed] in one source partition, with the chunks that wait to be appended. It is
+// valid for one [Leader], and is replaced when the leader changes.
 type cursor struct {
 	feed      *feed
 	partition int
 	leader    Leader
-	// next is the offset to ask for, and until the one at which the reading ends.
+	// next is the offset from which the next read begins. The partition is read up to, but excluding, until.
 	next, until int64
-	// end is the last known offset up to which the source can be read. checkedEnd is the end in the last accepted
-	// description.
+	// end is the highest offset up to which the partition is known to be readable. checkedEnd is its end in the last
+	// description that [Job.CheckSource] has accepted.
 	end, checkedEnd int64
-	// maxBytes limits a read further, unless it is 0.
+	// maxBytes is an additional limit on the bytes of one read of this partition, or 0.
 	maxBytes int
 	waiting  []arrival
 
 	// problem is why the last read has failed, or nil. The next one is made at retryAt.
 	problem error
 	retryAt time.Time
-	// wantsCheck is set if the source has called the cursor outdated since the last description.
+	// wantsCheck is set if a read or an append has failed since the source was last described, so that a new
+	// description is needed.
 	wantsCheck bool
 
-	// queue is nil if the cursor has reached its limit, or was dropped.
+	// queue is the [queue] whose requests read this partition. It is nil if the cursor has reached until, or was
+	// dropped.
 	queue   *queue
 	element *list.Element
 	// idleAt is when a partition without new records moves from the live queue to the idle one.
 	idleAt time.Time
 }
 
-// arrival is a chunk that was read.
+// arrival is a chunk that was read from the source, and waits to be appended. from is the offset at which the read
+// began.
 type arrival struct {
 	Chunk
 	cursor *cursor
 	from   int64
-	number uint64 // see feed.arrivals
+	number uint64 // the value of feed.arrivals with this chunk
 }
 
-// position returns the offset at which the next chunk that a duty takes will begin.
+// position returns the first offset of the partition that no duty has taken from the feed yet.
 func (c *cursor) position() int64 {
 	if len(c.waiting) > 0 {
 		return c.waiting[0].from
@@ -87,15 +93,16 @@ func (c *cursor) position() int64 {
 	return c.next
 }
 
-// wanted says what a feed is to read of one partition.
+// wanted is the range of offsets that a [feed] must read from one partition, with a limit on the bytes of each read.
 type wanted struct {
 	// from is [store.UnknownOffset] for a partition that is not to be read.
 	from, until int64
 	maxBytes    int
 }
 
-// follow makes the feed read the partitions of a source as it was described. A cursor keeps its chunks and its read if
-// it has the same leader, position and urgency. The first confirmed chunks were read before the description was requested.
+// follow makes the feed read the wanted offsets from the leaders in a description of the source. A partition keeps its
+// waiting chunks and its running read if its leader, its position and isUrgent are unchanged. confirmed is how many
+// chunks the feed had read when the description was requested.
 func (f *feed) follow(source *SourceTopic, partitions []wanted, isUrgent bool, confirmed uint64) {
 	r := f.reader
 	r.mu.Lock()
@@ -142,7 +149,8 @@ func (t *SourceTopic) leader(partition int) Leader {
 	return Leader{}
 }
 
-// readable returns the offset up to which every reader, also one of committed records, gets a partition.
+// readable returns the offset up to which every consumer can read a partition: its end, or its last stable offset if a
+// transaction is open.
 func (t *SourceTopic) readable(partition int) int64 {
 	if partition < len(t.StableOffsets) {
 		return min(t.StableOffsets[partition], t.EndOffsets[partition])
@@ -157,7 +165,7 @@ func (f *feed) reset() {
 	f.dropCursors()
 }
 
-// dropCursors needs the mutex.
+// dropCursors stops reading all partitions, and discards their chunks. The caller must hold the reader's mutex.
 func (f *feed) dropCursors() {
 	for _, c := range f.cursors {
 		if c != nil {
@@ -167,7 +175,7 @@ func (f *feed) dropCursors() {
 	f.cursors = nil
 }
 
-// drop ends a cursor. It needs the mutex.
+// drop stops reading one partition, and discards its chunks. The caller must hold the reader's mutex.
 func (f *feed) drop(c *cursor) {
 	f.discard(c)
 	f.cursors[c.partition] = nil
@@ -179,7 +187,7 @@ func (f *feed) drop(c *cursor) {
 	}
 }
 
-// discard removes the chunks of a cursor. It needs the mutex.
+// discard removes the waiting chunks of one partition. The caller must hold the reader's mutex.
 func (f *feed) discard(c *cursor) {
 	size := 0
 	for i := range c.waiting {
@@ -189,7 +197,8 @@ func (f *feed) discard(c *cursor) {
 	f.free(size)
 }
 
-// dropChangedLeaders ends the cursors whose log is not the one in a description, and reports whether there was one.
+// dropChangedLeaders stops reading the partitions whose leader or topic id differs from a new description of the
+// source, and discards their chunks. It reports whether there was such a partition.
 func (f *feed) dropChangedLeaders(source *SourceTopic) (found bool) {
 	f.reader.mu.Lock()
 	defer f.reader.mu.Unlock()
@@ -210,8 +219,9 @@ func (f *feed) arrived() uint64 {
 	return f.arrivals
 }
 
-// take removes the chunks that may be appended now, in the order of each partition. The caller must pass them to
-// release. A chunk with a gap stays unless withGaps is set.
+// take removes and returns the waiting chunks that may be appended now, in offset order within each partition. Unless
+// withGaps is set, it stops before a chunk in which compaction may have removed a record. The caller must pass the
+// result to release.
 func (f *feed) take(withGaps bool) (ready []arrival) {
 	f.reader.mu.Lock()
 	defer f.reader.mu.Unlock()
@@ -229,15 +239,18 @@ func (f *feed) take(withGaps bool) (ready []arrival) {
 	return ready
 }
 
-// isChecked reports whether the last accepted description covers a chunk. It needs the mutex.
+// isChecked reports whether a chunk may be appended without another call of [Job.CheckSource]. The caller must hold the
+// reader's mutex.
 //
-// A term shows that a later read is from the same log. But later records of a compacted source may have been written
-// after compaction was switched off, and the mirror topic must learn that before its cleaner removes some of them.
+// A chunk that was read before the last accepted description may always be appended. A later chunk may be if the source
+// has leader terms, which show that it is from the same log. But for a compacted source, it must also end within the
+// described log: later records may have been written after compaction was switched off, and the mirror topic must learn
+// that before its cleaner removes some of them.
 func (f *feed) isChecked(a *arrival) bool {
 	return a.number <= f.confirmed || f.hasTerms && (!f.isCompacted || min(a.Next, a.cursor.until) <= a.cursor.checkedEnd)
 }
 
-// release tells that the chunks of take are appended or discarded, which makes room for further reads.
+// release frees the buffer space of chunks from take, once they are appended or discarded, so that more can be read.
 func (f *feed) release(taken []arrival) {
 	size := 0
 	for i := range taken {
@@ -249,17 +262,20 @@ func (f *feed) release(taken []arrival) {
 	f.free(size)
 }
 
-// maxWaitingAnswers is how many answers of the greatest size may wait in the feeds of a link.
+// maxWaitingAnswers limits the memory of a link: reading pauses while the chunks that wait to be appended are as large
+// as this many full answers of the source.
 const maxWaitingAnswers = 4
 
-// hasRoom reports whether more may be read for a feed. One topic with a slow log can use only a part of the link's
-// memory, and backlogs can't keep a promotion waiting. It needs the mutex.
+// hasRoom reports whether the buffers have room for another read of this topic. Each topic has a limit, so that a slow
+// log can't use all memory of the link. An urgent feed ignores the limit of the link, so that topics that are far
+// behind can't delay a promotion. The caller must hold the reader's mutex.
 func (f *feed) hasRoom() bool {
 	r := f.reader
 	return f.waitingBytes < r.limits.answerBytes && (f.isUrgent || r.waitingBytes < maxWaitingAnswers*r.limits.answerBytes)
 }
 
-// free needs the mutex.
+// free subtracts size from the buffered bytes, and wakes the link's queues if a buffer was full. The caller must hold
+// the reader's mutex.
 func (f *feed) free(size int) {
 	r := f.reader
 	wasFull := !f.hasRoom() || r.waitingBytes >= maxWaitingAnswers*r.limits.answerBytes
@@ -276,7 +292,7 @@ func (f *feed) free(size int) {
 	}
 }
 
-// rewind makes a cursor read again from an offset, after a pause, because its chunk was not appended.
+// rewind makes the feed read a partition again from an offset, after a pause, because appending its chunk has failed.
 func (f *feed) rewind(c *cursor, offset int64, problem error) {
 	r := f.reader
 	r.mu.Lock()
@@ -291,19 +307,21 @@ func (f *feed) rewind(c *cursor, offset int64, problem error) {
 	r.place(c)
 }
 
-// errOutdated is the problem of a cursor whose span the source has called outdated.
+// errOutdated is the error of a read that the source has answered with [Chunk].Outdated.
 var errOutdated = fmt.Errorf("%w: the partition has another leader, or no longer has the offset", store.ErrNotYet)
 
-// feedStatus is what the running duty needs to know about its feed.
+// feedStatus is a summary of all partitions of a [feed], from which Fetch and Drain decide what to do next.
 type feedStatus struct {
 	isClosed bool
-	// isReading is set if a cursor without a problem has yet to deliver records that the source is known to have.
+	// isReading is set if chunks wait to be appended, or if a partition whose reads succeed has known records left to
+	// read.
 	isReading bool
-	// wantsCheck is set if a chunk or a cursor waits for a new description.
+	// wantsCheck is set if a partition can't go on until the source is described and checked again.
 	wantsCheck bool
 	// lacksLeader is set if a partition is not read, because its offsets are unknown.
 	lacksLeader bool
-	// problem is that of any cursor, or nil. One that only asks for a new description comes last.
+	// problem is the read error of one of the partitions, or nil. Any other error is preferred to errOutdated, which
+	// only calls for a new description.
 	problem error
 }
 
@@ -348,7 +366,8 @@ func (f *feed) delays() []error {
 	return causes
 }
 
-// listen ends the idle time of a feed, and returns the channel that tells the running duty of changes.
+// listen is called when a Fetch, a Drain or a comparison begins. It ends the idle state of the feed, and returns the
+// channel that signals new chunks and failed reads.
 func (f *feed) listen() <-chan struct{} {
 	f.reader.mu.Lock()
 	defer f.reader.mu.Unlock()
@@ -357,7 +376,8 @@ func (f *feed) listen() <-chan struct{} {
 	return f.changed
 }
 
-// sleep makes the feed idle until it calls wake, unless there is something to append or to wait for.
+// sleep marks the feed as idle, so that Fetch can return; the next change calls wake. It returns false and does nothing
+// if there are records to copy, or a check or an error is pending.
 func (f *feed) sleep(wake func()) bool {
 	f.reader.mu.Lock()
 	defer f.reader.mu.Unlock()
@@ -371,7 +391,7 @@ func (f *feed) sleep(wake func()) bool {
 	return true
 }
 
-// notify tells the topic's duty to look at the feed.
+// notify wakes the topic's Fetch or Drain, so that it looks at the feed again.
 func (f *feed) notify() {
 	f.reader.mu.Lock()
 	wake := f.notifyLocked()
@@ -382,7 +402,8 @@ func (f *feed) notify() {
 	}
 }
 
-// notifyLocked returns nil, or a function that the caller must call once it has released the mutex.
+// notifyLocked is notify for a caller that holds the reader's mutex. If the result is not nil, the caller must call it
+// after releasing the mutex.
 func (f *feed) notifyLocked() (wake func()) {
 	signal(f.changed)
 	wake, f.wake = f.wake, nil

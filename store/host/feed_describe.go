@@ -15,18 +15,20 @@ import (
 const (
 	// maxDescribed is the greatest number of topics in one call of Source.Describe.
 	maxDescribed = 1000
-	// The next call begins when the last one has returned, so that the topics that ask meanwhile share it. If a broker
-	// delays the last one for longer than slowDescription, up to maxDescribing calls are under way. But if calls have been
-	// that slow, the source may be overloaded or throttled, and more of them would only make each miss its timeout.
+	// A link usually has one call of Source.Describe under way, so that the topics that ask meanwhile share the next
+	// one. If a call lasts longer than slowDescription, further calls begin, up to maxDescribing in all. That wait
+	// grows to twice the duration of the last call: a slow source may be overloaded or throttled, and more calls would
+	// only make each miss its timeout.
 	slowDescription = 500 * time.Millisecond
 	maxDescribing   = 4
-	// A routine call first gathers questions for a sixteenth of the time that the last one took, up to maxGathering. A new
-	// topic asks several times in a row. Without that pause it would just miss each next call, and wait for two.
+	// maxGathering limits the pause before a call of Source.Describe for Fetch, in which more topics can join the call.
+	// The pause is a sixteenth of the duration of the last call. A new topic asks several times in a row; without the
+	// pause, it would just miss each next call, and wait for two.
 	maxGathering = 50 * time.Millisecond
 )
 
-// question asks for a description of one topic. It is answered by a call that begins after it was asked: an answer
-// that is shared with an earlier question could lack records that the asker must see.
+// question is one topic's request for a description of its source. Many questions share a call of Source.Describe, but
+// only a call that begins after they were asked: an earlier call could miss records that the asker must see.
 type question struct {
 	query TopicQuery
 	// isWanted reports whether the asker still waits.
@@ -37,20 +39,22 @@ type question struct {
 	err   error
 }
 
-// questions are those that wait for a call. The mutex of the reader guards the fields.
+// questions has the requests for descriptions that wait for a call of Source.Describe, and the timing of those calls.
+// The mutex of the [linkReader] guards the fields.
 type questions struct {
 	waiting []*question
 	// calls is the number of calls under way, and lastCall the time when the newest began.
 	calls    int
 	lastCall time.Time
-	// took is how long the last call that has ended needed.
+	// took is the duration of the last call that has ended.
 	took time.Duration
-	// timer is nil, or begins a call if the newest one is slow.
+	// timer begins another call if the newest one is slow. It is nil if no call is planned.
 	timer *time.Timer
 }
 
-// ask returns a question that gets its answer in the background, unless ctx is done before its call begins. A final
-// question is for a Drain, and does not wait behind the others.
+// ask requests a description of a source topic, and returns at once. The question is answered in the background, unless
+// ctx is done before its call begins. Questions with isFinal, such as those of a Drain, have calls of their own, so
+// that they don't wait behind those of Fetch.
 func (r *linkReader) ask(ctx context.Context, query TopicQuery, isFinal bool) *question {
 	q := &question{query: query, isWanted: func() bool { return ctx.Err() == nil }, done: make(chan struct{})}
 	all := &r.routine
@@ -65,7 +69,7 @@ func (r *linkReader) ask(ctx context.Context, query TopicQuery, isFinal bool) *q
 	return q
 }
 
-// describe asks a question, and waits for its answer.
+// describe requests a description of a source topic like ask, and waits for it.
 func (r *linkReader) describe(ctx context.Context, query TopicQuery, isFinal bool) (*SourceTopic, error) {
 	return r.await(ctx, r.ask(ctx, query, isFinal))
 }
@@ -81,7 +85,8 @@ func (r *linkReader) await(ctx context.Context, q *question) (*SourceTopic, erro
 	}
 }
 
-// beginCall begins a call for the waiting questions, now or when it is their turn. It needs the mutex.
+// beginCall begins a call of Source.Describe for the waiting questions, or postpones it while earlier calls are under
+// way. The caller must hold the mutex.
 func (r *linkReader) beginCall(all *questions) {
 	if len(all.waiting) == 0 || all.calls == maxDescribing || r.ctx.Err() != nil {
 		return
@@ -117,7 +122,8 @@ func (r *linkReader) beginCall(all *questions) {
 	})
 }
 
-// answerWaiting makes one call for the first questions. A call names each topic once, because the answer is by name.
+// answerWaiting answers the oldest questions with one call of Source.Describe. A second question about the same topic
+// waits for the next call, because an answer has one description for each name.
 func (r *linkReader) answerWaiting(all *questions) {
 	var asked, repeated []*question
 	request := DescribeRequest{Final: all == &r.final}
@@ -186,21 +192,23 @@ func (a *DescribeAnswer) topic(name string) (SourceTopic, error) {
 	return t, checkDescription("the source topic", name, &t.TopicInfo)
 }
 
-// A read shows new records, and a deleted or cut log. Only a description shows new partitions, a new start or another
-// cleanup.policy. So idle topics are described from time to time, and a topic's Fetch is called only if that differs.
+// Reading a source shows new records, and a deleted or truncated log. Only a description shows new partitions, a new
+// start or another cleanup.policy. So idle topics are described from time to time, and a topic's Fetch is called again
+// if its description has changed.
 
 const (
 	// A topic is described again after half the time for which it has been idle, within these limits.
 	minIdlePause, maxIdlePause = 500 * time.Millisecond, 20 * time.Second
-	// The watch looks for such topics every idleTickPerTopic for each topic of the link, within minIdlePause and
-	// maxIdleTick. So many topics don't cause more requests than few.
+	// watchIdleTopics looks for topics to describe at an interval of idleTickPerTopic times the number of the link's
+	// topics, but between minIdlePause and maxIdleTick. So many topics don't cause more requests than few.
 	idleTickPerTopic, maxIdleTick = 5 * time.Millisecond, 10 * time.Second
 )
 
-// idleWatch is what a feed remembers for that.
+// idleWatch is what a [feed] remembers to describe its idle topic from time to time: since when the topic is idle, and
+// when it was last described.
 type idleWatch struct {
 	since, describedAt time.Time
-	// description is the fingerprint of the last one that the topic's Fetch has seen.
+	// description is the hash of the last description of the source that the topic's Fetch has seen.
 	description uint64
 }
 
@@ -220,8 +228,8 @@ func (r *linkReader) watchIdleTopics() {
 	}
 }
 
-// dueIdleFeeds returns the feeds to describe now, and the time until the next look. If one is due, those that are nearly
-// due join it, so that they share their requests from then on.
+// dueIdleFeeds returns the idle topics to describe now, and the time until it should be called again. If one topic is
+// due, those that have waited half of their pause join it, so that they share their requests from then on.
 func (r *linkReader) dueIdleFeeds() (due []*feed, tick time.Duration) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -268,7 +276,8 @@ func (r *linkReader) describeIdle(feeds []*feed) {
 
 var fingerprintSeed = maphash.MakeSeed()
 
-// fingerprint returns a hash of all that a description says without being asked for epochs or a time.
+// fingerprint returns a hash of a description, to detect a change of the source. It omits Epochs and OffsetsSince,
+// which depend on the request.
 func (t *SourceTopic) fingerprint() uint64 {
 	text := fmt.Appendf(make([]byte, 0, 256), "%s %t %d", t.ID, t.Compacted, t.TombstoneRetention)
 	for _, list := range [...][]int64{t.StartOffsets, t.StableOffsets, t.EndOffsets, t.LeaderEnds} {

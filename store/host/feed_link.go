@@ -23,15 +23,15 @@ import (
 //   - A queue has the cursors of a broker that are read by the same request.
 //   - The Fetch or Drain of a topic takes the chunks from its feed, and appends them.
 
-// linkReaders has the linkReader of each link that has a feed, for one call of Run.
+// linkReaders has the [linkReader] of each link whose source is being read, for one call of Run.
 type linkReaders struct {
-	ctx    context.Context // that of Run, for the requests that outlast a duty
+	ctx    context.Context // the context of Run, because requests outlast the duty that caused them
 	logger *slog.Logger
 
 	mu     sync.Mutex
 	byLink map[link.ID]*linkReader
 
-	// starting is held while a goroutine starts, so that none does once wait has begun.
+	// starting is held while start adds a goroutine, so that no goroutine is added after the method wait has begun.
 	starting   sync.Mutex
 	goroutines sync.WaitGroup
 }
@@ -45,14 +45,15 @@ func (all *linkReaders) start(work func()) {
 	}
 }
 
-// wait returns when all requests have returned. The context must be done.
+// wait returns when all background goroutines have ended. The context of Run must be done.
 func (all *linkReaders) wait() {
 	all.starting.Lock()
 	defer all.goroutines.Wait()
 	defer all.starting.Unlock()
 }
 
-// open returns a new feed for a source topic. The caller must close it.
+// open returns a new [feed], which reads one source topic of a link, and starts the link's reader if necessary. The
+// caller must close the feed.
 func (all *linkReaders) open(c *Copier, l *store.Link, topic string) *feed {
 	all.mu.Lock()
 	defer all.mu.Unlock()
@@ -77,7 +78,7 @@ func (all *linkReaders) open(c *Copier, l *store.Link, topic string) *feed {
 	return f
 }
 
-// close ends the reading of a feed, and with the last feed of a link all its requests.
+// close stops reading the feed's topic. Closing the last feed of a link also cancels all requests of that link.
 func (f *feed) close() {
 	r := f.reader
 	r.all.mu.Lock()
@@ -99,8 +100,8 @@ func (f *feed) close() {
 	}
 }
 
-// linkReader makes the requests of one link to its source. Its mutex also guards its feeds, cursors and queues. It is
-// never held during a call of the source, the log or the scheduler.
+// linkReader makes all requests of one link to its [Source], so that the link's topics share them. Its mutex also
+// guards its feeds, cursors and queues. The mutex is never held during a call of the source, the log or the scheduler.
 type linkReader struct {
 	all     *linkReaders
 	id      link.ID
@@ -115,12 +116,13 @@ type linkReader struct {
 	brokers map[int32]*brokerQueues
 	// waitingBytes is the size of the chunks that are read but not appended.
 	waitingBytes int
-	// routine and final are the descriptions that are wanted, for Fetch and for Drain.
+	// routine has the pending requests for descriptions of the source. final has those on which a verb relies, such as
+	// the requests of a Drain.
 	routine, final questions
 }
 
-// use takes a version of the link, unless it has a newer one. The reads under way with other configs are canceled,
-// because they may hang at an address that was just corrected.
+// use makes the reader use this version of the link, unless it has a newer one. If the configs have changed, it cancels
+// the reads under way, because they may hang at an address that was just corrected.
 func (r *linkReader) use(l *store.Link) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -141,7 +143,8 @@ func (r *linkReader) use(l *store.Link) {
 	}
 }
 
-// call makes one request. A panic becomes an error, as it does in a duty.
+// call connects to the link's [Source], and makes one request with a timeout. A panic becomes an error, as it does in a
+// duty.
 func (r *linkReader) call(ctx context.Context, l *store.Link, timeout time.Duration, request func(context.Context, Source) error) (err error) {
 	limited, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
@@ -163,7 +166,7 @@ func (r *linkReader) call(ctx context.Context, l *store.Link, timeout time.Durat
 	return err
 }
 
-// lateError is a request that has reached its timeout.
+// lateError is the error of a request to the source that has timed out.
 type lateError struct{ timeout time.Duration }
 
 func (e lateError) Error() string {
@@ -190,10 +193,11 @@ func limitsOf(l *store.Link) readLimits {
 	}
 }
 
-// bytesOf returns a size. It is at least 1, which reads one entry at a time.
+// bytesOf returns the value of a link's config that is a size in bytes. The result is at least 1, which reads one entry
+// at a time.
 func bytesOf(l *store.Link, key string) int {
 	size, err := strconv.ParseInt(l.ValueOrDefault(key), 10, 32)
-	if err != nil { // an import can store a value that no request could
+	if err != nil { // an import can store an invalid value, so use the default
 		return bytesOf(&store.Link{}, key)
 	}
 	return max(int(size), 1)

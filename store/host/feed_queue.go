@@ -13,23 +13,26 @@ import (
 )
 
 const (
-	// shortWait is how long the source waits for records, unless the partitions are idle. A partition that joins a queue
-	// waits for the request under way, so this is the most that joining costs.
+	// shortWait is the [ReadRequest].MaxWait for partitions that are not idle. A partition that joins a [queue] must
+	// wait for the request under way, so a short wait keeps that delay short.
 	shortWait = 100 * time.Millisecond
-	// idleAfter is how long a partition counts as live after its last record.
+	// idleAfter is how long after its last record a partition moves to the request for idle partitions.
 	idleAfter = 5 * time.Second
-	// maxApart is the number of further queues of a broker, for partitions that make a request slow.
+	// maxApart is the number of extra queues for each broker, which isolate the partitions that make a request slow or
+	// fail.
 	maxApart = 4
 )
 
-// brokerQueues has the queues of one broker. Each has at most one request under way, so an idle link has one request for
-// each broker, and a busy link four.
+// brokerQueues divides the partitions that a link reads from one broker into queues, so that one kind of partition does
+// not delay another. Each [queue] has at most one request under way, so an idle link has one request for each broker,
+// and a busy link four.
 type brokerQueues struct {
-	// urgent has the cursors of promotions, reversals and comparisons. backlog has those that are behind. live has those
-	// that got a record lately, so that their requests stay small beside thousands of idle partitions.
+	// urgent has the partitions of promotions, reversals and comparisons, and backlog the partitions that are behind.
+	// The others are in live if they got a record lately, and otherwise in idle: so the frequent requests stay small,
+	// even beside thousands of idle partitions.
 	urgent, backlog, live, idle queue
-	// apart has cursors whose request was slow or failed. They are divided again and again until the partition that
-	// causes that is alone.
+	// apart has the partitions whose request was slow or failed. They are halved again and again, until the partition
+	// that is the cause has a request of its own.
 	apart [maxApart]queue
 
 	throttledAt time.Time
@@ -48,8 +51,9 @@ func (b *brokerQueues) all(yield func(*queue) bool) {
 	}
 }
 
-// queue has cursors that are read together, in the order of their turns. A goroutine reads them while there are any.
-// The mutex of the reader guards the fields, and the methods need it unless their comment says otherwise.
+// queue is a list of partitions of one broker that are read by the same request, in the order in which they are served.
+// A goroutine repeats that request while the list is not empty. The mutex of the [linkReader] guards the fields, and
+// callers of the methods must hold it unless a comment says otherwise.
 type queue struct {
 	reader  *linkReader
 	broker  *brokerQueues
@@ -57,14 +61,15 @@ type queue struct {
 
 	cursors   list.List // of *cursor
 	isRunning bool
-	// changed tells the goroutine that a cursor may have become readable.
+	// changed wakes the queue's goroutine when a partition may have become ready to be read.
 	changed chan struct{}
 	// cancel is nil, or cancels the request under way.
 	cancel context.CancelFunc
 	size   readSize
 }
 
-// place puts a cursor into the queue that its state calls for.
+// place puts a partition's cursor into the queue of its broker that fits its state: urgent, backlog or live. An idle
+// partition stays in its queue, and one that has reached its limit leaves all queues.
 func (r *linkReader) place(c *cursor) {
 	b := r.brokers[c.leader.Broker]
 	if b == nil {
@@ -90,7 +95,8 @@ func (r *linkReader) place(c *cursor) {
 	}
 }
 
-// moveTo puts a cursor at the end of another queue, or into none. It needs the mutex.
+// moveTo moves a cursor to the end of q, and starts the goroutine of q if necessary. With nil, the cursor only leaves
+// its queue. The caller must hold the reader's mutex.
 func (c *cursor) moveTo(q *queue) {
 	if c.queue == q {
 		return
@@ -119,7 +125,7 @@ func (q *queue) abandon() {
 	}
 }
 
-// read is one request of a queue.
+// read is one call of Source.Read for a [queue], with its result.
 type read struct {
 	ReadRequest
 	// cursors has the cursor of each span.
@@ -130,7 +136,8 @@ type read struct {
 	took   time.Duration
 }
 
-// run reads until the queue is empty. It takes the mutex itself.
+// run is the goroutine of a queue: it repeats the queue's request until no partition is left. It takes the reader's
+// mutex itself.
 func (q *queue) run() {
 	r := q.reader
 	for r.ctx.Err() == nil {
@@ -163,7 +170,7 @@ func (q *queue) run() {
 			for _, wake := range q.deliver(next) {
 				wake()
 			}
-			_ = sleep.For(ctx, next.pause()) // it only fails if the request was abandoned
+			_ = sleep.For(ctx, next.pause()) // the sleep only fails if the request was canceled
 		}
 		cancel()
 	}
@@ -172,8 +179,8 @@ func (q *queue) run() {
 // maxThrottle limits the pause that a source can demand, so that a lifted quota is noticed.
 const maxThrottle = 30 * time.Second
 
-// pause returns the time until the queue's next request. After an empty answer it is the rest of the wait, because a
-// source that can't wait for records would be asked without end.
+// pause returns the time until the queue's next request: the throttle time that the source demands, and after an empty
+// answer at least the rest of MaxWait. Otherwise a source that answers at once would be polled in a busy loop.
 func (rd *read) pause() time.Duration {
 	pause := min(rd.answer.Throttle, maxThrottle)
 	if rd.err == nil && !slices.ContainsFunc(rd.answer.Chunks, func(c Chunk) bool { return c.isNews(rd.Spans) }) {
@@ -182,12 +189,13 @@ func (rd *read) pause() time.Duration {
 	return pause
 }
 
-// isNews reports whether a chunk has offsets or a problem.
+// isNews reports whether a chunk advances its partition, or reports an error.
 func (c *Chunk) isNews(spans []Span) bool {
 	return c.Outdated || c.Reason.ErrorCode != "" || c.Span >= 0 && c.Span < len(spans) && c.Next > spans[c.Span].From
 }
 
-// awaitChange returns when a cursor may be readable. retryAt is zero, or the end of a cursor's pause. It needs no mutex.
+// awaitChange waits until a partition of the queue may be ready to be read, or until retryAt unless that is zero. The
+// caller must not hold the reader's mutex.
 func (q *queue) awaitChange(retryAt time.Time) {
 	var retry <-chan time.Time
 	if !retryAt.IsZero() {
@@ -201,7 +209,7 @@ func (q *queue) awaitChange(retryAt time.Time) {
 	}
 }
 
-// collectIdle moves the cursors without recent records from the live queue to the idle one. It does so only when the
+// collectIdle moves the partitions without recent records from the live queue to the idle one. It does so only when the
 // idle queue is about to make a request, because they would not be read until then.
 func (q *queue) collectIdle() {
 	b := q.broker
@@ -219,8 +227,8 @@ func (q *queue) collectIdle() {
 	}
 }
 
-// nextRead returns the request for the cursors that can be read now. If there is none, it returns nil, and zero or the
-// time when a cursor's pause ends.
+// nextRead returns the request for the partitions of the queue that can be read now. If there are none, it returns nil,
+// and the earliest time at which a failed partition is tried again, or zero.
 func (q *queue) nextRead() (_ *read, retryAt time.Time) {
 	now, limits := time.Now(), &q.reader.limits
 	next := &read{cursors: make([]*cursor, 0, q.cursors.Len())}
@@ -258,8 +266,9 @@ func (q *queue) nextRead() (_ *read, retryAt time.Time) {
 	return next, time.Time{}
 }
 
-// firstOfPartition returns a function that accepts only one cursor of each partition. A comparison has cursors of its own,
-// which are urgent.
+// firstOfPartition returns a filter that accepts only the first cursor of each partition, because a request must not
+// name a partition twice. A comparison of records adds a second cursor, which can only be in the urgent queue or in one
+// of apart.
 func (q *queue) firstOfPartition() func(*cursor) bool {
 	if q != &q.broker.urgent && !q.isApart {
 		return func(*cursor) bool { return true }
@@ -278,8 +287,9 @@ func (q *queue) firstOfPartition() func(*cursor) bool {
 	}
 }
 
-// deliver hands the result of a read to its cursors. It takes the mutex itself, and returns the functions that wake
-// the topics with news.
+// deliver passes the chunks or the error of a read to the partitions' cursors, and moves each cursor to the queue that
+// fits it now. It takes the reader's mutex itself. The caller must call the returned functions, which wake the idle
+// topics that have something to do.
 func (q *queue) deliver(rd *read) (wakes []func()) {
 	r := q.reader
 	r.mu.Lock()
@@ -294,7 +304,7 @@ func (q *queue) deliver(rd *read) (wakes []func()) {
 
 	var asked []*cursor
 	for i, c := range rd.cursors {
-		if c.queue == nil || c.next != rd.Spans[i].From { // it was dropped, or another queue has read it meanwhile
+		if c.queue == nil || c.next != rd.Spans[i].From { // the cursor was dropped, or another queue has read it meanwhile
 			continue
 		}
 
@@ -325,7 +335,8 @@ func (q *queue) deliver(rd *read) (wakes []func()) {
 		}
 	}
 
-	// A cursor keeps its turn until it is served, unless it may be the one that keeps all from being served.
+	// A partition normally stays at the front of the queue until it gets records. After a slow or failed request it
+	// moves to the back, because it may be what blocks the others.
 	if first := q.cursors.Front(); first != nil && isSuspect {
 		q.cursors.MoveToBack(first)
 	}
@@ -333,7 +344,8 @@ func (q *queue) deliver(rd *read) (wakes []func()) {
 	return wakes
 }
 
-// chunksBySpan returns the chunks of an answer by the index of their span. An answer that names no span becomes an error.
+// chunksBySpan returns the chunks of an answer by the index of their span. It sets rd.err if a chunk has an invalid or
+// repeated index.
 func (rd *read) chunksBySpan() map[int]*Chunk {
 	chunks := make(map[int]*Chunk, len(rd.answer.Chunks))
 	for i := range rd.answer.Chunks {
@@ -372,7 +384,8 @@ func stalledByReason(reason *link.LinkTaskError) error {
 	return Stalled(reason.ErrorCode, errors.New(reason.ErrorMessage))
 }
 
-// add keeps a chunk until a duty takes it. It needs the mutex.
+// add buffers a chunk until a Fetch or Drain takes it, and advances the cursor. The caller must hold the reader's
+// mutex.
 func (c *cursor) add(chunk *Chunk, now time.Time) {
 	f, size := c.feed, sizeOf(chunk.Entries)
 	f.arrivals++
@@ -383,7 +396,8 @@ func (c *cursor) add(chunk *Chunk, now time.Time) {
 	c.next, c.end, c.idleAt = chunk.Next, max(c.end, chunk.End), now.Add(idleAfter)
 }
 
-// divide moves the cursors of a slow or failed request into two queues of their own, as far as there are free ones.
+// divide splits the partitions of a slow or failed request into two halves with a request each, to isolate the
+// partition that is the cause. It uses the broker's apart queues, as far as they are free.
 func (q *queue) divide(cursors []*cursor) {
 	if q.isApart && len(cursors) < 2 || len(cursors) == 0 {
 		return

@@ -9,26 +9,29 @@ const (
 	// A queue first asks for firstBytes, and never for less than leastBytes unless the link's configs say so.
 	firstBytes = 1 << 20
 	leastBytes = 32 << 10
-	// An answer should need about quickAnswer, beside the wait for records: that makes the round trip a small part of it,
-	// and lets the next partitions have their turn soon. Twice that is late.
+	// quickAnswer is how long an answer of the source should take, not counting the wait for records. The round trip is
+	// then a small part of it, and the next partitions still get their turn soon. After an answer that is slower than
+	// lateAnswer, the request is made smaller or is divided.
 	quickAnswer = time.Second
 	lateAnswer  = 2 * quickAnswer
-	// answersPerRound is the number of answers within which each partition of a queue should get its turn. With one,
-	// the parts would be small, and Kafka ends each part with a piece of a batch that is sent again.
+	// answersPerRound is the number of answers within which each partition of a queue should be served. If every answer
+	// served all partitions, each would get few bytes. That is wasteful, because Kafka ends each partition's data with
+	// an incomplete batch, which it must send again.
 	answersPerRound = 5
 	// quotaWindow is longer than the time over which Kafka averages a quota. If nothing gets through for that long, an
 	// entry may be too large for the whole quota.
 	quotaWindow = 12 * time.Second
 )
 
-// readSize decides how much a queue asks for. It finds the speed of the network and of a quota by the answers, because
-// a request for more than these allow is never answered, or only with nothing. The zero value is ready.
+// readSize decides how many bytes the requests of a [queue] ask for. It adapts the size to the speed of the network and
+// to the source's quota, because a request that is too large times out or gets an empty answer. The zero value is
+// ready.
 type readSize struct {
 	// answerBytes is the size for the next answer, or 0 before the first.
 	answerBytes int
 	// entryBytes is the size of the largest entry in the last answer that had one.
 	entryBytes int
-	// refusedSince is zero, or since when all answers have been throttled and empty.
+	// refusedSince is the time since when all answers have been throttled and empty, or zero.
 	refusedSince time.Time
 	// throttledAt is the time of the last throttled answer.
 	throttledAt time.Time
@@ -41,7 +44,7 @@ func (s *readSize) limits(config *readLimits, partitions int) (answerBytes, part
 	return s.inWholeEntries(answerBytes), s.inWholeEntries(min(share, answerBytes, config.partitionBytes))
 }
 
-// inWholeEntries rounds a size down, so that less of an answer is a piece of an entry.
+// inWholeEntries rounds a size down to a multiple of entryBytes, so that an answer wastes less on an incomplete entry.
 func (s *readSize) inWholeEntries(size int) int {
 	if s.entryBytes == 0 || size < s.entryBytes {
 		return size
@@ -49,8 +52,8 @@ func (s *readSize) inWholeEntries(size int) int {
 	return size - size%s.entryBytes
 }
 
-// adapt takes the result of a read. It reports whether that was slow or has failed for another cause than its size, so
-// that one of its partitions may be the cause.
+// adapt adjusts the size of the next request to the result of a read. It reports whether the read was slow or has
+// failed for another cause than its size, so that one of its partitions may be the cause.
 func (s *readSize) adapt(rd *read, config *readLimits, now time.Time) (isSuspect bool) {
 	got, largest := 0, 0
 	for i := range rd.answer.Chunks {
@@ -73,7 +76,7 @@ func (s *readSize) adapt(rd *read, config *readLimits, now time.Time) (isSuspect
 	case rd.took > lateAnswer+rd.MaxWait:
 		next = min(asked/2, int(float64(got)*quickAnswer.Seconds()/rd.took.Seconds()))
 	case rd.took < quickAnswer && isFull && now.Sub(s.throttledAt) < quotaWindow:
-		next = asked + asked/16 // a few large answers would use up the quota, and leave most partitions without a turn
+		next = asked + asked/16 // grow slowly: a few large answers would use up the quota, and starve most partitions
 	case rd.took < quickAnswer && isFull:
 		next = 2 * asked
 	}

@@ -38,16 +38,18 @@ var ErrReadOnly = errors.New("host: the topic is a mirror topic, and read-only")
 // The zero Gate has admitted no writer.
 type Gate struct {
 	producers bool
-	// admitted is when the producers of an ordinary topic were first admitted. It outlasts a refusal, as their records do.
+	// admitted is when the producers of an ordinary topic were first admitted. It is kept when producers are rejected
+	// later, because their records are still in the log.
 	admitted time.Time
-	recheck  time.Duration // when the store is read again, from admitted on; 0 for never
+	recheck  time.Duration // how long after admitted the store is read again; 0 for never
 	fetch    fetchID       // zero unless a Fetch was admitted last
 }
 
 const (
 	firstRecheck   = time.Second
 	recheckTimeout = time.Second
-	// creationLasts is the longest time from the StateTime of a new mirror topic to its commit, with the skew of clocks.
+	// creationLasts is the longest time between the StateTime of a new mirror topic and the commit that stores it,
+	// including the skew of clocks.
 	creationLasts = time.Minute
 )
 
@@ -75,7 +77,8 @@ func (g *Gate) AdmitProducer(ctx context.Context, cluster *store.Cluster, topic 
 	return nil
 }
 
-// admitAgain finds a mirror topic whose creation was stored after the first read.
+// admitAgain admits producers that were admitted before. It reads the store again when that is due, to notice a mirror
+// topic of the same name that was created after the first read.
 func (g *Gate) admitAgain(ctx context.Context, cluster *store.Cluster, topic string) error {
 	if g.recheck == 0 || time.Since(g.admitted) < g.recheck {
 		return nil
@@ -153,8 +156,9 @@ func copiesRecords(kind fsm.DutyKind) bool {
 	return kind == fsm.Fetch || kind == fsm.Synchronize || kind == fsm.Drain
 }
 
-// checkNotCreatedByProducers returns an error of [Failed] if a new mirror topic has the log of an ordinary topic. A
-// comparison can miss that: the source may have no records at those offsets, and producers may have appended since.
+// checkNotCreatedByProducers returns an error of [Failed] if producers created the log of a new mirror topic as an
+// ordinary topic. A comparison of records can miss that: the source may have no records at those offsets, and producers
+// may have appended since.
 func (g *Gate) checkNotCreatedByProducers(ctx context.Context, cluster *store.Cluster, topic string) error {
 	if g.admitted.IsZero() {
 		return nil
@@ -167,7 +171,8 @@ func (g *Gate) checkNotCreatedByProducers(ctx context.Context, cluster *store.Cl
 		return err
 	}
 
-	// FAILED can't be undone, so it is not for a Gate that has only missed a replacement or a Fence.
+	// FAILED can't be undone, so exclude the harmless cases. The Gate may only be outdated: the server did not replace
+	// it after a deletion or an import, or it has missed the Fence of a former source.
 	hadLog := m.TopicID != "" || m.Copy.HadRecords // CheckSource stores both before the first copy
 	isImported := g.admitted.Sub(m.StateTime) > creationLasts
 	beganEmpty := m.Copy.FirstOffsets != nil && !m.Copy.HadRecords

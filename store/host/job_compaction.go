@@ -11,7 +11,8 @@ import (
 // policySyncLasts is how long a server may still describe a topic as compacted after it has got its source's configs.
 const policySyncLasts = 5 * time.Second
 
-// checkCompaction copies the configs of a source that is no longer compacted, before its mirror topic gets a record.
+// checkCompaction copies the topic's configs at once if the source is no longer compacted, but the mirror topic still
+// is. Otherwise the mirror topic's cleaner could remove new records that the source keeps.
 func (j *Job) checkCompaction(ctx context.Context, logs *logcheck.Logs) error {
 	d := j.duty
 	if !logs.CompactsTooMuch(d.link) || !d.sync.HasTask(link.TaskTopicConfigsSync) {

@@ -13,28 +13,32 @@ import (
 	"github.com/clusterlink-go/clusterlink/store/internal/logcheck"
 )
 
-// A restore cuts a topic and fills it again, and that topic can be the source of further mirror topics. Both steps fit
-// between two calls of Fetch. Leader epochs show it. Without them, only the records do, so these are compared again
-// whenever the source may have changed.
+// A restore truncates a topic and fills it again, and that topic can be the source of further mirror topics. Both steps
+// can happen between two calls of Fetch. Leader epochs reveal such a truncation. Without epochs only the records do, so
+// they are compared again whenever the source may have changed.
 
 const (
-	// compareEvery is for a source that was cut and has the same ends again.
+	// compareEvery is how often the records are compared while the source's ends don't change. The source may have been
+	// truncated and have grown to the same ends again.
 	compareEvery = 2 * time.Minute
-	// comparisonShare is the inverse of the share of the time for which a topic's comparisons may hold up its copying.
+	// comparisonShare limits the cost of comparisons: those that can be postponed use at most 1/comparisonShare of a
+	// topic's time.
 	comparisonShare = 10
 )
 
-// comparison is one that has found a mirror topic to be a prefix of its source.
+// comparison describes the last comparison of records that found the mirror topic to be a prefix of its source.
 type comparison struct {
 	sourceEnds []int64
 	at         time.Time
-	// next is the earliest time for a comparison that can be put off. isOwed is set if one was.
+	// next is the earliest time for the next comparison that can be postponed. isOwed is set if one has been postponed.
 	next   time.Time
 	isOwed bool
-	// kind is that of the duty that has compared. If that had a waker, a call of it is lost when the next duty begins.
+	// kind is the kind of the duty that made the comparison, and hadWaker is set if that duty called [Job.Waker]. A
+	// wake that announces a truncation is lost when the next duty begins, so that duty must compare again.
 	kind     fsm.DutyKind
 	hadWaker bool
-	// hadLowerEpoch is set if only the records could tell that the source was not cut.
+	// hadLowerEpoch is set if the source answered with a lower leader epoch than the mirror topic's last one, so that
+	// only the records showed that it was not truncated.
 	hadLowerEpoch bool
 }
 
@@ -77,7 +81,7 @@ func (j *Job) checkSameRecords(ctx context.Context, logs *logcheck.Logs) error {
 		}
 	}
 
-	if err := ctx.Err(); err != nil { // the period may be one that has begun after this job
+	if err := ctx.Err(); err != nil { // the job was canceled, so its result may be older than the last interruption
 		return err
 	}
 	observed.noteCompared(period, &comparison{
@@ -87,8 +91,9 @@ func (j *Job) checkSameRecords(ctx context.Context, logs *logcheck.Logs) error {
 	return nil
 }
 
-// isOutdated reports whether the source may have been cut since a comparison. A server with a waker calls it for a cut.
-// A [Host] also compares at each step of a reversal, because the source may have the same ends again.
+// isOutdated reports whether the source may have been truncated since the comparison c. That is assumed for each call
+// of Fetch that uses [Job.Waker], because the server also wakes Fetch for a truncation. A [Host] also compares at each
+// step of a reversal, because the source may have the same ends again.
 func (j *Job) isOutdated(c *comparison, logs *logcheck.Logs) bool {
 	if logs.EpochsShowCuts() || j.duty.host.opts.PrefixOfSource == nil {
 		return false
@@ -101,14 +106,18 @@ func (j *Job) isOutdated(c *comparison, logs *logcheck.Logs) bool {
 }
 
 // mayPutOffComparison reports whether records may be copied before an outdated comparison is repeated. A server that
-// compares whole logs would hardly copy otherwise. A reversal compares before the fence, where producers don't wait.
-// A [Host] never puts one off. With a source that has epochs, consumer offsets would have to wait for it.
+// compares whole logs would hardly copy otherwise. A comparison is never postponed:
+//
+//   - before the fence of a reversal, where it does not keep producers waiting;
+//   - by a [Host];
+//   - if the source has epochs, and consumer offsets wait for the comparison.
 func (j *Job) mayPutOffComparison(logs *logcheck.Logs) bool {
 	holdsUpOffsets := logs.Source.Epochs != nil && j.duty.sync.AwaitsCheck()
 	return j.Duty.Kind != fsm.Synchronize && !j.duty.host.isStrict() && !holdsUpOffsets
 }
 
-// lastComparison returns nil unless the records were compared in the present period.
+// lastComparison returns the last comparison of records, or nil if there was none since the copying was last
+// interrupted. It also returns the count of interruptions, to pass to noteCompared.
 func (o *observation) lastComparison() (period uint32, _ *comparison) {
 	o.mu.Lock()
 	defer o.mu.Unlock()

@@ -2,12 +2,13 @@ package host
 
 import "context"
 
-// This file has what a host does differently for the jobs of a Copier. The Copier announces itself in each job, so a
-// server has no option to forget, and a data plane that wraps the Copier needs none either.
+// This file has what a host does differently if the data plane is a [Copier]. The Copier registers itself in each job,
+// so a server need not set an option for that, even if its data plane wraps the Copier.
 
-// copierCall is what a Copier has told about one call of Fetch or Drain. The mutex of checks guards it.
+// copierCall is what a [Copier] tells the host about its running call of Fetch or Drain. The mutex of [checks] guards
+// it.
 type copierCall struct {
-	// copier is nil for another data plane.
+	// copier is nil if the data plane is not a Copier.
 	copier *Copier
 	feed   *feed
 	// source is nil, or the description that [Job.CheckSource] is judging.
@@ -37,8 +38,9 @@ func (j *Job) checksGaps() bool {
 	return j.duty.host.opts.ChecksGaps || j.checks.lastCopierCall().copier != nil
 }
 
-// checkOnlyHost is for a mirror topic that a Copier misses in its log. That counts as a deletion and ends the mirroring,
-// which would be wrong if another process has the topic.
+// checkOnlyHost returns an error if several processes run the cluster. A [Copier] calls it when a mirror topic is
+// missing in its log. That would count as a deletion and end the mirroring, which is wrong if another process stores
+// the topic.
 func (j *Job) checkOnlyHost(ctx context.Context) error {
 	if j.duty == nil {
 		return ErrOvertaken
@@ -51,7 +53,8 @@ func (j *Job) checkOnlyHost(ctx context.Context) error {
 	return err
 }
 
-// openFeed returns the feed of the topic, which it opens if there is none. It stays open until no duty copies the topic.
+// openFeed returns the [feed] that reads the topic's source, and calls open if there is none. The feed stays open until
+// no duty copies the topic.
 func (o *observation) openFeed(ctx context.Context, open func() *feed) (*feed, error) {
 	o.lock()
 	defer o.mu.Unlock()
@@ -65,7 +68,7 @@ func (o *observation) openFeed(ctx context.Context, open func() *feed) (*feed, e
 	return o.feed, nil
 }
 
-// closeFeed ends the reading for a topic whose duties were canceled. The observation may be nil.
+// closeFeed stops reading the source of a topic whose duties were canceled. The observation may be nil.
 func (o *observation) closeFeed() {
 	if o == nil {
 		return

@@ -31,6 +31,11 @@ type Position struct {
 //
 // Apply them before you copy, and skip no other records. If the source has removed the next one meanwhile, call
 // CheckSource again, which stores the loss.
+//
+// The copying begins when the source's configs can be read and, unless mirror.start.offset.spec is earliest, every
+// partition has a leader. Until then the topic shows the reason. The spec latest means the last stable offsets of that
+// moment. A timestamp is in UTC by default, and causes MISCONFIGURATION_ERROR without [Options].OffsetsAt. A restart
+// does not move the chosen offsets, and partitions that are added later are copied from the start.
 func (j *Job) Positions() []Position {
 	if j.checks == nil {
 		return nil
@@ -46,12 +51,15 @@ type checks struct {
 	positions  []Position
 	copierCall copierCall
 	accepted   bool // a check has succeeded
-	blocked    bool // an obstacle lasts
-	// logs are the last ones that were accepted. A Fetch keeps none.
+	blocked    bool // something holds up the copy that may end without a wake
+	// logs are the descriptions that CheckSource has last accepted, by which the result of a Drain is judged. A Fetch
+	// keeps none.
 	logs logcheck.Logs
 }
 
-// holeCheckPeriod is the pause between two checks of an idle topic whose own retention can make a hole pass.
+// holeCheckPeriod is the pause between two checks of an idle mirror topic that has a hole, a range of lost records. The
+// loss stops holding up verbs when the topic's own retention has removed all records before the hole, and only a check
+// notices that.
 const holeCheckPeriod = time.Minute
 
 // recheckAfter returns when a Fetch must be called again although the source has not changed, or 0 for never.
@@ -83,7 +91,7 @@ func (j *Job) isBlocked() bool {
 	return j.checks.blocked
 }
 
-// noteChecked remembers logs from which records can be copied.
+// noteChecked records the results of a successful [Job.CheckSource]: the positions, the lags, and any [obstacle].
 func (j *Job) noteChecked(logs *logcheck.Logs) {
 	c, state, source := j.checks, &j.Mirror.Copy, &logs.Source
 	c.mu.Lock()
@@ -116,8 +124,8 @@ func (j *Job) noteChecked(logs *logcheck.Logs) {
 	}
 }
 
-// checkCopy stores where the copying begins, and what it has missed. It does so before the log changes, which would
-// remove the evidence.
+// checkCopy stores the offsets at which the copying begins, and the losses: records that the source removed before they
+// were copied. It does so before the log changes, which would remove the evidence.
 func (j *Job) checkCopy(ctx context.Context, logs *logcheck.Logs) error {
 	h, stored, source := j.duty.host, &j.Mirror.Copy, &logs.Source
 	switch {
@@ -144,7 +152,8 @@ func (j *Job) checkCopy(ctx context.Context, logs *logcheck.Logs) error {
 		j.warnOfUnseenConfigs(ctx)
 	}
 
-	// After a restart, the stored time is all that is known. It is seldom renewed, because each report ends the Fetch.
+	// The time at which the topic was last caught up is stored, because a restarted host knows nothing else. It is
+	// stored seldom, because each report restarts the Fetch.
 	isTimeOld := state.CaughtUp.Sub(stored.CaughtUp) >= max(state.TombstoneRetention/4, time.Minute)
 	sameCompaction := state.Compacted == stored.Compacted && state.TombstoneRetention == stored.TombstoneRetention
 	if sameCompaction && !isTimeOld && state.Losses == stored.Losses && slices.Equal(state.FirstOffsets, stored.FirstOffsets) {
@@ -153,8 +162,9 @@ func (j *Job) checkCopy(ctx context.Context, logs *logcheck.Logs) error {
 	return j.reportCopy(ctx, state)
 }
 
-// warnOfEarlierLog is for a new mirror topic that has a log before its copying begins. Only a [Gate] that has admitted
-// the producers can tell their log from a copy whose id an earlier version, or a backup, lacks.
+// warnOfEarlierLog logs a warning if a new mirror topic has a log before its copying begins. That is no error, because
+// the log may be a copy whose id was not stored, by an earlier version or in a backup. Only a [Gate] that has admitted
+// the producers knows that they created the log.
 func (j *Job) warnOfEarlierLog(ctx context.Context, log *store.TopicInfo) {
 	m := &j.Mirror
 	mayBeFormerSource := log.ID == "" && m.State.Attempt > 0
@@ -172,8 +182,8 @@ func (j *Job) reportCopy(ctx context.Context, state store.CopyState) error {
 	return j.duty.afterReport(m, err)
 }
 
-// wantedOffsets returns the offsets that mirror.start.offset.spec demands, or nil for the start of the source. The
-// spec is only for a new topic: an empty one that a restore has left needs all records.
+// wantedOffsets returns the offsets at which mirror.start.offset.spec makes the copying begin, or nil for the start of
+// the source. The spec applies only to a new topic: a topic that a restore has emptied needs all records.
 func (j *Job) wantedOffsets(ctx context.Context, logs *logcheck.Logs) ([]int64, error) {
 	m, mirror := &j.Mirror, &logs.Mirror
 	isNew := !mirror.Exists || m.TopicID == "" && mirror.ID != "" && !logs.HasRecords()

@@ -26,8 +26,16 @@ import (
 // 10 seconds.
 //
 // Call it whatever the source's cleanup.policy is: compaction may have been switched on and off during a pause. A gap
-// shows that if the source has a TombstoneRetention, and the copy has passed the ends at which this call of [Run] first
-// saw the source without compaction.
+// counts as a sign of such compaction if the source has a TombstoneRetention, and the copy has passed the ends at which
+// this call of [Run] first saw the source without compaction.
+//
+// CheckGap uses the shortest delete.retention.ms that the host has seen since the last complete copy, or the present
+// value if the host has seen no compaction since. Old gaps, such as those of a first copy, are no loss. The time of the
+// last complete copy is stored every quarter of delete.retention.ms, at most once a minute, and when Run ends. So after
+// a crash, a shorter outage can count as a suspected loss too.
+//
+// The host logs a warning when a copy meets a gap after a restart, or after more than 10 seconds without a description
+// of the source. Without [Options].ChecksGaps, that applies only to a compacted source.
 func (j *Job) CheckGap(ctx context.Context) error {
 	if j.checks == nil {
 		return ErrOvertaken
@@ -42,8 +50,9 @@ func (j *Job) CheckGap(ctx context.Context) error {
 	return nil
 }
 
-// warnOfUnseenConfigs is for a gap that the known configs of the source make harmless. It may have been a tombstone if
-// they were changed and put back while the source was not read. That looks like any compaction, so it is no loss.
+// warnOfUnseenConfigs logs a warning about a gap in records that arrived while the host did not read the source. By the
+// known configs of the source, the gap is harmless. But it may have been a tombstone if those configs were changed and
+// put back meanwhile. That looks like any compaction, so it does not count as a loss.
 func (j *Job) warnOfUnseenConfigs(ctx context.Context) {
 	isKnown := j.Mirror.Copy.LossKind().HoldsUp(link.ReverseAndStart)
 	if !isKnown && j.duty.observed.lacksUnwatchedRecords() && j.duty.host.gapWarnings.Allow(j.Link.Name, time.Now()) {
@@ -52,7 +61,8 @@ func (j *Job) warnOfUnseenConfigs(ctx context.Context) {
 	}
 }
 
-// logLosses tells what a report has changed about the losses of the job's topic.
+// logLosses logs warnings about the new losses of the job's topic. after is the mirror topic that the report of these
+// losses has stored.
 func (j *Job) logLosses(ctx context.Context, after *store.Mirror) {
 	before := &j.Mirror
 	if after.Copy.Loss != "" && after.Copy.Loss != before.Copy.Loss {
@@ -69,8 +79,8 @@ func (j *Job) logLosses(ctx context.Context, after *store.Mirror) {
 	}
 }
 
-// warnOfLossAtStop is for a duty that was reported. A STOPPED topic shows no loss, and an operator may never have seen one
-// that was found during the verb. So each such topic gets a warning.
+// warnOfLossAtStop logs a warning if a Drain or a Stop has ended the mirroring of a topic that has a loss. The API
+// shows no loss for a STOPPED topic, so an operator might never see a loss that was found during the verb.
 func (d *duty) warnOfLossAtStop(ctx context.Context, a *scheduler.Attempt) {
 	state := &d.mirror.Copy
 	if kind := state.LossKind(); kind != "" && (d.Kind == fsm.Drain || d.Kind == fsm.StopLocally) {
@@ -86,8 +96,9 @@ func passedCount(l *store.Losses) int64 {
 	return l.Passed.Count
 }
 
-// noteProgress takes logs that were just read, and updates the losses and the fields about compaction in s, which
-// follows stored. Unless the server checks gaps, the source is assumed to have one wherever the mirror topic is behind.
+// noteProgress updates the losses and the fields about compaction in s, from logs that were just described. s is the
+// next version of stored, the state in the store. Unless checksGaps is set, the source is assumed to have a gap
+// wherever the mirror topic is behind.
 func (o *observation) noteProgress(logs *logcheck.Logs, stored, s *store.CopyState, followsStart, checksGaps bool) {
 	o.lock()
 	defer o.mu.Unlock()
@@ -134,7 +145,8 @@ func (o *observation) noteSleep() {
 	}
 }
 
-// endSleep needs the lock.
+// endSleep ends the time in which an idle topic waited for a wake. Its source has not changed in that time, so the
+// topic counts as caught up until now. The caller must hold o.mu.
 func (o *observation) endSleep() {
 	if o.sleeps && o.findings != nil {
 		o.watched = time.Now()
@@ -143,8 +155,8 @@ func (o *observation) endSleep() {
 	o.sleeps = false
 }
 
-// endCopying notes that no further check follows, so a topic that was not woken counts as caught up until now. It needs
-// the lock.
+// endCopying notes that the copying of the topic ends. An idle topic that was not woken counts as caught up until now.
+// The caller must hold o.mu.
 func (o *observation) endCopying() {
 	o.sleeps = o.rests.Swap(false) || o.sleeps
 	o.endSleep()
@@ -153,7 +165,8 @@ func (o *observation) endCopying() {
 var errOverrun = fmt.Errorf("%s: the source keeps removing records before they are copied, and the mirror topic has not "+
 	"caught up for five minutes; raise the retention of the source, or the speed of the link", link.LossPassed)
 
-// overrunFailure returns nil unless records keep passing. It then returns since when.
+// overrunFailure returns an error if the source keeps removing records before they are copied, and the time when that
+// began. Otherwise the error is nil.
 func (o *observation) overrunFailure() (since time.Time, failure error) {
 	o.lock()
 	defer o.mu.Unlock()
@@ -164,14 +177,15 @@ func (o *observation) overrunFailure() (since time.Time, failure error) {
 	return since, errOverrun
 }
 
-// renewal is a time at which the mirror topic of a compacted source was caught up, and which the store lacks.
+// renewal is the last time at which the mirror topic of a compacted source was caught up. renewCaughtUp stores it when
+// Run ends.
 type renewal struct {
 	link, topic string
 	revision    kv.Revision
 	caughtUp    time.Time
 }
 
-// appendRenewal appends the renewal of a topic whose copying has ended, if it has one.
+// appendRenewal ends the copying of a topic, and appends its [renewal] to list if its source is compacted.
 func (all *observations) appendRenewal(list []renewal, topic string) []renewal {
 	all.mu.Lock()
 	o := all.byTopic[topic]
@@ -192,8 +206,9 @@ func (all *observations) appendRenewal(list []renewal, topic string) []renewal {
 // renewalTime limits how long the renewals delay the end of Run.
 const renewalTime = 2 * time.Second
 
-// renewCaughtUp stores when the topics were last caught up, at the end of Run. The stored time can be a quarter of
-// delete.retention.ms old, so the next process would suspect a loss after a shorter outage.
+// renewCaughtUp stores, at the end of Run, when the mirror topics of compacted sources were last caught up. The stored
+// time can be a quarter of delete.retention.ms old, so the next process would otherwise suspect a loss after too short
+// an outage.
 func (h *host) renewCaughtUp(ctx context.Context, renewals []renewal) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), renewalTime)
 	defer cancel()

@@ -109,20 +109,22 @@ func (j *Job) checkSameSource(ctx context.Context, logs *logcheck.Logs) error {
 	}
 	_, after := d.observed.lastComparison()
 	isCompared := logs.EpochsShowCuts() || h.opts.PrefixOfSource == nil || after != nil && after != before && !after.isOwed
-	if ctx.Err() == nil { // otherwise the next call may have begun
+	if ctx.Err() == nil { // after a cancellation, a newer call may have noted its result
 		d.sync.NoteCheck(logs, isCompared, err)
 	}
 	return err
 }
 
-// mismatchLasts is how long a source must look like another log before the mirror topic fails for good.
+// mismatchLasts is how long the source must look replaced or truncated before the mirror topic becomes FAILED. A broker
+// may give an outdated answer for a moment.
 const mismatchLasts = 5 * time.Second
 
 // checkSameLog returns an error if the source can't be the topic that was copied.
 func (j *Job) checkSameLog(logs *logcheck.Logs) error {
 	observed := j.duty.observed
 	reason, cause := logs.Mismatch(j.Mirror.SourceID)
-	if cause == nil && j.duty.host.opts.PrefixOfSource == nil { // no comparison can excuse it
+	// Without a comparison of records, a lower epoch counts as a truncation.
+	if cause == nil && j.duty.host.opts.PrefixOfSource == nil {
 		reason, cause = link.MirrorUnexpectedTruncation, logs.LowerEpoch()
 	}
 	if cause == nil {
@@ -138,22 +140,25 @@ func (j *Job) checkSameLog(logs *logcheck.Logs) error {
 	return mismatchError{fmt.Errorf("%w: %v", store.ErrNotYet, cause)}
 }
 
-// mismatchError is a reading of another log that does not yet fail the mirror topic.
+// mismatchError means that the source looks replaced or truncated, but not yet for long enough to fail the mirror
+// topic.
 type mismatchError struct{ error }
 
 func (e mismatchError) Unwrap() error { return e.error }
 
-// blamesSource reports whether an error of the data plane fails its topic for good, or will if it lasts.
+// blamesSource reports whether an error of the data plane makes the mirror topic FAILED, now or if it lasts.
 func blamesSource(err error) bool {
 	_, fails := errors.AsType[*shared.FailedError](err)
 	_, mayFail := errors.AsType[mismatchError](err)
 	return fails || mayFail
 }
 
-// confirmBlame returns blame, unless another cluster answers at the address of the link: what the data plane has read
-// there says nothing about the source. It asks after the method of the data plane, which may hold a lock of the Dialer.
+// confirmBlame verifies blame, an error that would make the mirror topic FAILED. It returns blame unless the wrong
+// cluster answers at the link's address, because what was read there says nothing about the source. It runs after the
+// data plane's method has returned, because that method may hold a lock that the Dialer needs.
 //
-// Only a [Host] waits for an answer. Other servers may copy from a cluster that their Dialer does not reach.
+// If no cluster answers, only a [Host] withholds blame. A server that calls the function [Run] may copy from a cluster
+// that its Dialer does not reach.
 func (d *duty) confirmBlame(ctx context.Context, a *scheduler.Attempt, blame error) error {
 	if d.link.RemoteClusterID == "" {
 		return blame
@@ -167,15 +172,18 @@ func (d *duty) confirmBlame(ctx context.Context, a *scheduler.Attempt, blame err
 	return err
 }
 
-// deletedAfter is how long a mirror topic must be missing: a broker may not know a new topic yet.
+// deletedAfter is how long a mirror topic must be missing before it counts as deleted. A broker may not know a new
+// topic yet.
 const deletedAfter = 5 * time.Second
 
-// checkExists returns an error if the mirror topic may have been deleted, so that the data plane does not create
-// it again. Only an id shows that it has existed.
+// checkExists returns an error if the mirror topic may have been deleted, so that the data plane does not create it
+// again. Only a stored topic id shows that the topic has existed before.
 func (j *Job) checkExists(ctx context.Context, mirror store.TopicInfo) error {
 	id, observed := j.Mirror.TopicID, j.duty.observed
 	hasTasks := j.duty.host.opts.Tasks != nil
-	isReplacedBy := func(other string) bool { // another id alone proves nothing: earlier versions created topics again
+	// Another id alone does not prove a deletion, because earlier versions created missing topics again. This process
+	// must have seen the stored id first.
+	isReplacedBy := func(other string) bool {
 		return hasTasks && topics.IDsDiffer(other, id) && observed.hasSeen(id)
 	}
 	switch {
@@ -188,11 +196,11 @@ func (j *Job) checkExists(ctx context.Context, mirror store.TopicInfo) error {
 	}
 
 	own, err := j.cluster.PeerTopic(ctx, j.Mirror.LinkID, j.Mirror.Topic)
-	hasLog := own.ID != "" || own.EndOffsets != nil // Exists is set for each mirror topic
+	hasLog := own.ID != "" || own.EndOffsets != nil // Exists is no help: it is set for every mirror topic in the store
 	switch {
 	case err != nil:
 		return err
-	case hasLog && !isReplacedBy(own.ID): // the caller has not told all that it knows
+	case hasLog && !isReplacedBy(own.ID): // the log exists, and the data plane's description was incomplete
 		observed.notePresent("")
 		return nil
 	case observed.noteMissing() < deletedAfter:

@@ -45,9 +45,11 @@ func (m *Monitor) Lags(_ context.Context, mirror store.Mirror) ([]link.MirrorLag
 }
 
 const (
-	// lagsLast is how long lags count while the call that has read them still runs.
+	// lagsLast is how long [Monitor.Lags] returns the lags of a check while the Fetch or Drain that made the check
+	// still runs.
 	lagsLast = time.Minute
-	// lagsLastAfterFailure is how long they count once that call has failed. It outlasts the pause before the next one.
+	// lagsLastAfterFailure is how long the lags stay valid if that Fetch or Drain has failed. It is longer than the
+	// pause before the next attempt.
 	lagsLastAfterFailure = 2 * scheduler.MaxBackoff
 )
 
@@ -55,13 +57,14 @@ const (
 type lagReading struct {
 	lags []link.MirrorLag
 	at   time.Time
-	// lasts is how long they count, or 0 for ever.
+	// lasts is how long the lags are valid, or 0 for ever.
 	lasts time.Duration
-	// sourceEnds are those of the source topic. ends are the offsets up to which a call that succeeds has copied: they are
-	// lower if a transaction is open. promised is set if the call has succeeded.
+	// sourceEnds are the end offsets of the source topic. ends are the offsets that a successful Fetch or Drain must
+	// have reached; they are lower if a transaction is open. promised is set once that call has succeeded.
 	sourceEnds, ends []int64
 	promised         bool
-	// doubted is set if the log was shorter than an earlier call had promised, and has been behind since.
+	// doubted is set if an earlier Fetch or Drain succeeded without reaching ends, and the topic has been behind since.
+	// A success then no longer lowers the lags.
 	doubted bool
 }
 
@@ -83,8 +86,8 @@ func (o *observation) setLags(logs *logcheck.Logs, s *store.CopyState) {
 	}
 }
 
-// caughtUp notes that Fetch or Drain has copied all records that it can read. With a waker, no further call would
-// show that.
+// caughtUp lowers the lags after a Fetch or Drain has succeeded, and so has copied all readable records. An idle topic
+// that waits for [Job.Waker] has no further check that would update them.
 func (o *observation) caughtUp() {
 	o.mu.Lock()
 	defer o.mu.Unlock()
@@ -105,7 +108,8 @@ func (o *observation) caughtUp() {
 	}
 }
 
-// expireLags notes the failure of a call that has begun at this time.
+// expireLags notes that a Fetch or Drain, which began at this time, has failed. It discards the lags from before that
+// call, and lets newer ones expire soon.
 func (o *observation) expireLags(began time.Time) {
 	o.lock()
 	defer o.mu.Unlock()
@@ -115,7 +119,7 @@ func (o *observation) expireLags(began time.Time) {
 		o.lags = lagReading{}
 	}
 	o.lags.lasts = lagsLastAfterFailure
-	if o.delays != nil && o.lags.lags != nil { // a read that has timed out must not hide the lag that it was for
+	if o.delays != nil && o.lags.lags != nil { // keep the lag of a delayed partition, even if its read took long to time out
 		o.lags.lasts += time.Since(o.lags.at)
 	}
 }

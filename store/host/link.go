@@ -23,7 +23,8 @@ type prober struct {
 // probeGap is the time between the first probes of two links, so that many links are not probed together.
 const probeGap = 50 * time.Millisecond
 
-// otherHalfPeriod is the time between probes while the other half is missing. The link's tasks wait for it.
+// otherHalfPeriod is the longest time between probes while the link's other half is missing. The link's tasks don't run
+// until a probe finds that half.
 const otherHalfPeriod = 10 * time.Second
 
 func (f *follower) newProbes(l *store.Link) *scheduler.Task {
@@ -75,12 +76,14 @@ func (l linkTasks) Do(ctx context.Context, _ *scheduler.Attempt) (scheduler.Paus
 }
 
 const (
-	// idleTick is the time between ticks while no deadline runs. They remove the records of deleted links.
+	// idleTick is the time between calls of [store.Cluster.Tick] while no deadline runs. These calls remove the records
+	// of deleted links.
 	idleTick    = time.Minute
 	tickTimeout = 30 * time.Second
 )
 
-// ticker is the action that enforces deadlines. It is woken when one may have begun.
+// ticker is the scheduler action that calls [store.Cluster.Tick], which enforces deadlines. It is woken whenever a
+// deadline may have begun.
 type ticker struct{ cluster *store.Cluster }
 
 func (ticker) Describe() scheduler.Description { return scheduler.Description{What: "tick"} }
@@ -94,7 +97,7 @@ func (t ticker) Do(ctx context.Context, _ *scheduler.Attempt) (scheduler.Pause, 
 		return 0, err
 	}
 
-	select { // a burst of wakes causes one more tick
+	select { // wait here, so that many wakes in a row cause only one more tick
 	case <-ctx.Done():
 	case <-time.After(pacing.BusyTick):
 	}

@@ -19,78 +19,87 @@ import (
 type observations struct {
 	mu      sync.Mutex
 	byTopic map[string]*observation
-	// lacking has the mirror topics that are stored as lacking records, by topic.
+	// lacking has, by topic, the mirror topics for which the store has a loss or a reason. [Status] shows them as
+	// failures.
 	lacking map[string]lack
-	// copying counts, by link, the topics whose source this process has read.
+	// copying counts, by link, the topics whose source this process has checked successfully. A link with a count has
+	// worked, so its failures get restartGrace.
 	copying map[string]int
 }
 
-// lack is the failure of a topic that lacks records.
+// lack is the [Failure] of a mirror topic for which the store has a loss or a reason. mayBeRestart is set if a restart
+// of a source broker can cause that reason.
 type lack struct {
 	Failure
 	mayBeRestart bool
-	// mayOverrun is set if records have passed. While they keep passing, that is a failure even if Err is nil.
+	// mayOverrun is set if the topic has skipped records that the source removed before they were copied. While that
+	// keeps happening, it is a failure even if Err is nil.
 	mayOverrun bool
-	// isStall is set for a reason of the file stall.go, which is a failure only if the topic's delays say so.
+	// isStall is set if the reason is a slow or stuck partition. That is a failure only if observation.stallFailure
+	// says so.
 	isStall bool
 }
 
-// observation is what the duties of a mirror topic have learned, mostly by [Job.CheckSource]. They all share it.
+// observation is what this process remembers about one mirror topic and its source, mostly from [Job.CheckSource]. It
+// outlasts the topic's duties, which all share it.
 type observation struct {
 	link     link.ID
 	linkName string
-	// revision is that of the mirror topic's last work.
+	// revision is the revision of the mirror topic in the last [store.Work].
 	revision atomic.Int64
 	tasks    tasksync.Memory
-	// rests is like sleeps, for a Fetch that is called again after a pause even if it is not woken.
+	// rests is set while a Fetch that has copied all records waits for a wake or for a timer. sleeps is for a Fetch
+	// without that timer.
 	rests atomic.Bool
 	// hasCopied is set while [observations].copying counts the topic.
 	hasCopied atomic.Bool
 
 	mu sync.Mutex
-	// period counts the interruptions of the copying.
+	// period counts the interruptions of the copying. A comparison of records is valid only until the next one.
 	period uint32
 	// sleeps is set while a Fetch that has copied all records waits for its waker.
 	sleeps bool
 	// truncating is set from this process's first attempt of a Truncate until one succeeds.
 	truncating bool
-	// findings is nil until the first call of lock. That is never for an idle topic whose source is not checked.
+	// findings is allocated by the first call of lock, so that an idle topic whose source is never checked needs little
+	// memory.
 	*findings
 }
 
-// findings is the large part of an [observation].
+// findings has the fields of an [observation] that are allocated only when needed. Most are results of
+// [Job.CheckSource].
 type findings struct {
 	lags     lagReading
 	progress logcheck.Progress
-	// watched is when the source was last read. unwatchedUntil is the last reading that found new records after a pause,
-	// an outage or a restart.
+	// watched is when the source was last described. unwatchedUntil is the last time at which a check found new records
+	// after a pause, an outage or a restart.
 	watched, unwatchedUntil time.Time
-	// mismatch is nil unless the last calls have found another log at the source.
+	// mismatch is set while the checks find that the source looks replaced or truncated.
 	mismatch *mismatch
-	// unknown has the partitions whose offsets the last call did not know.
+	// unknown has the partitions whose offsets were unknown in the last check.
 	unknown []int
-	// obstacle is nil unless the last call has found that the topic lacks records which its Fetch does not copy.
+	// obstacle is set if the last check found that something holds up the copy, although Fetch does not fail.
 	obstacle *obstacle
 	delays   delays
-	// copied is when a call of the data plane that goes on was last seen to work.
+	// copied is when a Fetch or Drain that has not returned was last seen to make progress.
 	copied time.Time
-	// wait is nil unless the last attempt of the data plane has asked to be repeated.
+	// wait is set while the data plane only returns [store.ErrNotYet].
 	wait *wait
-	// draining is nil unless a verb has called Drain.
+	// draining is set once a promotion or a reversal has begun to drain the topic.
 	draining *draining
-	// seenID is the stored id of the topic, if the log has had it.
+	// seenID is the topic id from the store, once this process has seen a local log with that id.
 	seenID string
-	// missingSince is nil unless the last call has not found that topic.
+	// missingSince is the time since when the checks have not found the local log, or nil.
 	missingSince *time.Time
-	// compared is nil unless the records were found equal in the present period.
+	// compared is the last successful comparison of records, or nil if the copying was interrupted since.
 	compared *comparison
 	// policySynced is nil, or when the configs were copied for a source that is no longer compacted.
 	policySynced *time.Time
-	// feed is nil unless a [Copier] reads the source.
+	// feed reads the source for a [Copier]. It is nil for another data plane.
 	feed *feed
 }
 
-// lock locks the mutex, and makes sure that there are findings.
+// lock locks o.mu, and allocates o.findings if necessary.
 func (o *observation) lock() {
 	o.mu.Lock()
 	if o.findings == nil {
@@ -98,11 +107,14 @@ func (o *observation) lock() {
 	}
 }
 
+// mismatch is a series of checks in which the source looked replaced or truncated.
 type mismatch struct {
 	since    time.Time
 	readings int
 }
 
+// obstacle is something that keeps a mirror topic from being up to date although its Fetch does not fail, such as a
+// partition without a leader or a quota. The API shows its reason once it has lasted fetchReasonAfter.
 type obstacle struct {
 	since  time.Time
 	reason *logcheck.Reason
@@ -137,10 +149,11 @@ func (all *observations) forget(m *store.Mirror) {
 	}
 }
 
-// whatRecords is the [Failure].What of a topic that lacks records.
+// whatRecords is the [Failure].What of a mirror topic that has a loss, or a reason why it is not up to date.
 const whatRecords = "records"
 
-// noteWork notes a new state of a mirror topic, and whether a duty copies its records.
+// noteWork notes a new version of a mirror topic, and whether its loss or reason belongs in the [Status]. copies is set
+// if a duty copies the topic's records.
 func (all *observations) noteWork(m *store.Mirror, copies bool) {
 	all.mu.Lock()
 	defer all.mu.Unlock()
@@ -183,7 +196,8 @@ func (all *observations) noteWork(m *store.Mirror, copies bool) {
 	all.lacking[m.Topic] = l
 }
 
-// addTo adds the topics that lack records to a status, unless it has a failure of their duties.
+// addTo adds a failure to status for each topic with a loss or a reason, unless status already has a failure for that
+// topic.
 func (all *observations) addTo(status *Status) {
 	all.mu.Lock()
 	defer all.mu.Unlock()
@@ -221,8 +235,8 @@ func (all *observations) clear() {
 	all.byTopic, all.lacking, all.copying = nil, nil, nil
 }
 
-// noteIdle notes that no duty copies the records of a topic, so what was seen of its source gets old. The lags of a
-// topic that stops stay: they tell what it had at the end.
+// noteIdle notes that no duty copies the records of a topic, and discards what was seen of its source, which would
+// become outdated. A topic that stops keeps its lags: they tell how far behind it was at the end.
 func (o *observation) noteIdle(m *store.Mirror) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
@@ -245,7 +259,8 @@ func (o *observation) noteIdle(m *store.Mirror) {
 	}
 }
 
-// noteMismatch notes that the source looks like another log, and returns how often in a row and for how long it has.
+// noteMismatch notes that the source looks replaced or truncated. It returns in how many checks in a row, and for how
+// long.
 func (o *observation) noteMismatch() (readings int, lasted time.Duration) {
 	o.noteInterruption()
 	o.lock()
@@ -264,8 +279,8 @@ func (o *observation) forgetMismatch() {
 	o.mismatch = nil
 }
 
-// noteMatch notes that the source looks like the log that was copied, but for the unknown partitions. One that is
-// known again has another leader, so the records must be compared.
+// noteMatch notes that the source looks like the log that was copied, apart from the partitions whose offsets are
+// unknown. A partition that is known again may have a new leader, so the records must then be compared again.
 func (o *observation) noteMatch(unknown []int) {
 	o.lock()
 	isBack := slices.ContainsFunc(o.unknown, func(p int) bool {
@@ -280,7 +295,7 @@ func (o *observation) noteMatch(unknown []int) {
 	}
 }
 
-// noteObstacle takes an obstacle, or nil if there is none.
+// noteObstacle notes the topic's present [obstacle], or that there is none if held is nil.
 func (o *observation) noteObstacle(held *logcheck.HoldUp) {
 	o.lock()
 	defer o.mu.Unlock()
@@ -295,7 +310,7 @@ func (o *observation) noteObstacle(held *logcheck.HoldUp) {
 	}
 }
 
-// obstacleFor returns the reason of the obstacle, or nil, and how long there has been one.
+// obstacleFor returns the reason of the topic's [obstacle], or nil, and for how long the topic has had an obstacle.
 func (o *observation) obstacleFor() (*logcheck.Reason, time.Duration) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
@@ -306,7 +321,8 @@ func (o *observation) obstacleFor() (*logcheck.Reason, time.Duration) {
 	return o.obstacle.reason, time.Since(o.obstacle.since)
 }
 
-// notePresent notes that the topic is not deleted. id is empty unless its log has the stored id.
+// notePresent notes that the mirror topic is not deleted. id is the topic id from the store if the local log has that
+// id, and otherwise empty.
 func (o *observation) notePresent(id string) {
 	o.lock()
 	defer o.mu.Unlock()
@@ -352,7 +368,8 @@ func (o *observation) setTruncating(is bool) {
 	o.truncating = is
 }
 
-// noteInterruption notes that the topic is not being copied, so either log may change unseen.
+// noteInterruption notes that the copying was interrupted. Either log may have changed unseen, so the next check
+// compares their records again.
 func (o *observation) noteInterruption() {
 	o.mu.Lock()
 	defer o.mu.Unlock()

@@ -12,8 +12,9 @@ import (
 
 var errOtherCluster = Stalled(link.TaskMisconfigurationError, errors.New("another cluster answers at the address of the link"))
 
-// askSourceCluster calls ask with the other cluster of l, if that has the id which l expects. To confirm a read, l
-// must be the version of the link that the read has used: its address may have been corrected since.
+// askSourceCluster connects to the other cluster of l, and calls ask if that cluster has the id which l expects. To
+// verify an earlier read, pass the version of the link that the read has used: the address may have been corrected
+// since.
 func (h *host) askSourceCluster(ctx context.Context, a *scheduler.Attempt, l *store.Link, ask func(context.Context, store.Peer) error) error {
 	return a.Call(ctx, h.opts.storeTimeout(), func(ctx context.Context) error {
 		return h.seam.WithPeer(ctx, l, func(peer store.Peer) error {
@@ -29,8 +30,9 @@ func (h *host) askSourceCluster(ctx context.Context, a *scheduler.Attempt, l *st
 	})
 }
 
-// askAboutEach is askSourceCluster for n questions, at most width at a time. Without Tasks, a Peer need not be safe
-// for concurrent use, so there are as many connections. It returns the error of each question, or why it has asked none.
+// askAboutEach is askSourceCluster for n questions, at most width at a time. It opens a connection for each concurrent
+// question, because a server without [Tasks] need not have a Peer that is safe for concurrent use. It returns the error
+// of each question, or one error if it could ask none.
 func (h *host) askAboutEach(ctx context.Context, a *scheduler.Attempt, l *store.Link, n, width int, ask func(context.Context, store.Peer, int) error) (errs []error, _ error) {
 	width = min(width, n)
 	err := h.askSourceCluster(ctx, a, l, func(ctx context.Context, first store.Peer) error {

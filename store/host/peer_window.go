@@ -15,17 +15,19 @@ import (
 	"github.com/clusterlink-go/clusterlink/store/internal/pacing"
 )
 
-// window limits the topics that this process has fenced on other clusters. Such a topic is writable nowhere
-// until its reversal ends, so it must not wait for thousands of others. A topic needs a place before it asks
-// for the fence, and keeps it until its last report begins or it is stuck. Without a place its source stays
-// writable.
+// window limits how many reversals of this process have their source topic fenced at a time. From the fence until the
+// reversal ends, the topic is writable on neither cluster, so it must not wait for thousands of other topics.
+//
+// A topic needs a slot in the window before it asks for the fence; until then, its source stays writable. It keeps the
+// slot until it is drained and begins to report that, or until it is stuck.
 type window struct {
 	opts *Options
 
 	mu    sync.Mutex
-	links map[string]*linkWindow // only those with topics
-	taken int                    // the places of all links
-	// earned is the number of quick answers since there was no topic. Each adds a place for all links together.
+	links map[string]*linkWindow // by name; only the links with a topic that has or awaits a slot
+	taken int                    // the slots in use, by all links
+	// earned counts the requests for a fence that were answered quickly since the window was last empty. Each adds a
+	// slot to the total of all links.
 	earned int
 }
 
@@ -34,19 +36,20 @@ type linkWindow struct {
 	waiting list.List // of *claim
 }
 
-// claim is the place of one topic, or its wait for one.
+// claim is a topic that has a slot in the [window], or waits for one.
 type claim struct {
 	fenced bool      // the other cluster has confirmed the fence
-	since  time.Time // when the topic got the place
+	since  time.Time // when the topic got the slot
 
-	// These are set while the topic waits.
+	// These are set while the topic waits for a slot.
 	queued *list.Element
 	wake   func()
 }
 
-// hasRoom reports whether a link may have another place. One link gets enough to keep its drains busy. Many
-// divide the capacity of the stores evenly, and each has a place, so that none waits for one that hangs. That
-// capacity is unknown: together they begin with the places of one link, and get more while both stores keep up.
+// hasRoom reports whether a link may fence one more topic. A single link gets enough slots to keep its drains busy.
+// Several links divide the total evenly, but each gets at least one slot, so that none waits for a link that hangs. The
+// capacity of the two stores is unknown, so the total begins at the slots of one link, and grows while fences are
+// answered quickly.
 func (w *window) hasRoom(l *linkWindow) bool {
 	n := w.opts.Concurrency
 	ofOne := n + n/2
@@ -56,7 +59,8 @@ func (w *window) hasRoom(l *linkWindow) bool {
 	return taken == 0 || taken < min(ofOne, ofAll/len(w.links)) && w.taken < ofAll
 }
 
-// noteAnswer takes the result of a request for a fence, and how long that has lasted.
+// noteAnswer notes the result and the duration of a request for a fence. A quick answer shows that both stores keep up,
+// and adds a slot to the window.
 func (w *window) noteAnswer(d *store.Duty, lasted time.Duration, err error) {
 	if lasted > pacing.QuickAnswer || err != nil && !errors.Is(err, hostcall.ErrFencing) {
 		return
@@ -71,12 +75,13 @@ func (w *window) noteAnswer(d *store.Duty, lasted time.Duration, err error) {
 	}
 }
 
-// enter reports whether a topic may ask for its fence. If not, wake is called when it may.
+// enter requests a slot for a topic, and reports whether it has one and so may ask for its fence. If not, wake is
+// called when it gets one.
 func (w *window) enter(ctx context.Context, d *store.Duty, wake func()) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 
-	if ctx.Err() != nil { // the topic has new work, or none
+	if ctx.Err() != nil { // the duty was replaced or has ended
 		return false
 	}
 
@@ -94,7 +99,8 @@ func (w *window) enter(ctx context.Context, d *store.Duty, wake func()) bool {
 	return p.queued == nil
 }
 
-// update follows the work of a mirror topic. The topic's earlier tasks must have been replaced.
+// update takes or frees the slot of a mirror topic according to its new state. The topic's earlier duties must have
+// been replaced in the scheduler.
 func (w *window) update(work *store.Work) {
 	name, topic, state := work.Link.Name, work.Mirror.Topic, &work.Mirror.State
 	asks := slices.ContainsFunc(work.Duties, func(d store.Duty) bool { return d.Kind == fsm.AskPeerToReverse })
@@ -115,7 +121,8 @@ func (w *window) update(work *store.Work) {
 	}
 }
 
-// noteSetback frees the place of a topic whose fence has not begun, or that has been stuck for Timeout.
+// noteSetback is called after a duty has returned an error. It frees the topic's slot if the other cluster has not
+// begun the fence, or if the topic has had the slot for longer than [Options].Timeout.
 func (w *window) noteSetback(d *duty, err error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -132,7 +139,7 @@ func (w *window) noteSetback(d *duty, err error) {
 	}
 }
 
-// leave frees the place of a drained topic.
+// leave frees the slot of a topic whose Drain is done.
 func (w *window) leave(d *store.Duty) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -171,7 +178,8 @@ func (w *window) find(name, topic string) *claim {
 	return nil
 }
 
-// occupy counts a topic that is fenced, also beyond the limit: another process may have asked for that.
+// occupy gives a slot to a topic whose source is already fenced, even beyond the limit: another process may have asked
+// for that fence.
 func (w *window) occupy(name, topic string) {
 	l := w.open(name)
 	if p := l.topics[topic]; p != nil {
@@ -181,7 +189,7 @@ func (w *window) occupy(name, topic string) {
 	w.taken++
 }
 
-// release ends the wait of a claim, or frees its place.
+// release frees the slot of a topic, or removes the topic from the waiting list.
 func (w *window) release(l *linkWindow, p *claim) {
 	if p.queued != nil {
 		l.waiting.Remove(p.queued)
@@ -202,7 +210,7 @@ func (w *window) remove(name, topic string) {
 	}
 }
 
-// admit gives the free places of a link to the topics that have waited longest.
+// admit gives the free slots of a link to the topics that have waited longest.
 func (w *window) admit(name string) {
 	l := w.links[name]
 	for l.waiting.Len() > 0 && w.hasRoom(l) {

@@ -12,11 +12,12 @@ import (
 	"github.com/go-json-experiment/json"
 )
 
-// wireVersion is the version of the messages between peers. A member that older programs may skip needs no
-// new version. It is the first member, so that it is known even if the rest can't be decoded.
+// wireVersion is the version of the messages between peers. Adding a member that older programs may skip needs no new
+// version. The version is the first member of a message, so that it is known even if the rest can't be decoded.
 const wireVersion = 1
 
-// peerRequest has one member besides the version: the method, with its arguments.
+// peerRequest is the message that [NewPeer] sends. It has one member besides the version: the method, with its
+// arguments.
 type peerRequest struct {
 	Version   int          `json:"version"`
 	ClusterID *struct{}    `json:"cluster_id,omitzero"`
@@ -34,7 +35,8 @@ func (r *peerRequest) methods() (n int) {
 	return n
 }
 
-// peerResponse has one member besides the version: the method, with its result, or the error.
+// peerResponse is the message that [ServePeer] returns. It has one member besides the version: the method with its
+// result, or the error.
 type peerResponse struct {
 	Version   int        `json:"version"`
 	ClusterID *string    `json:"cluster_id,omitzero"`
@@ -145,7 +147,8 @@ type refusalKind struct {
 	err  error
 }
 
-// refusalKinds are the errors that errors.Is matches on both sides. The first four are answers; see [store.Peer].
+// refusalKinds has the errors that keep their identity between [ServePeer] and [NewPeer], with their names in messages.
+// The first four count as answers of the other cluster; see [store.Peer].
 var refusalKinds = [...]refusalKind{
 	{"link-not-found", store.ErrLinkNotFound},
 	{"invalid-request", store.ErrInvalidRequest},
@@ -160,10 +163,10 @@ var refusalKinds = [...]refusalKind{
 	{"unauthenticated", store.ErrUnauthenticated},
 }
 
-// kindMissingField is the answer of a server whose description of a topic lacks a field.
+// kindMissingField is the kind of error that a server sends if its own description of a topic lacks a required field.
 const kindMissingField = "missing-field"
 
-// refusalOf returns nil if err is no refusal.
+// refusalOf returns the element of refusalKinds that err matches, or nil.
 func refusalOf(err error) *refusalKind {
 	for i := range refusalKinds {
 		if errors.Is(err, refusalKinds[i].err) {
@@ -173,8 +176,8 @@ func refusalOf(err error) *refusalKind {
 	return nil
 }
 
-// encodeRefusal returns nil if err is no refusal. It sends only a message that is made for clients: other
-// texts may have details of the server.
+// encodeRefusal encodes an error for the other cluster, or returns nil if it is not a kind that is sent. It includes
+// only a message that is meant for clients: other texts may have details of the server.
 func encodeRefusal(err error) *wireError {
 	if advice, ok := errors.AsType[hostcall.MissingField](err); ok {
 		return &wireError{Kind: kindMissingField, Message: string(advice)}

@@ -7,7 +7,8 @@ import (
 	"github.com/clusterlink-go/clusterlink/store/internal/hostcall"
 )
 
-// This file tells package hosttest of the checks that a data plane makes. Only its contexts have a probe.
+// This file tells package hosttest which checks a data plane makes. Only the contexts of hosttest have a hostcall
+// probe, so these calls do nothing in production.
 
 func (j *Job) probeSourceCheck(ctx context.Context, source, mirror *store.TopicInfo) {
 	if p := hostcall.ProbeOf(ctx); p != nil {

@@ -15,9 +15,10 @@ import (
 	"github.com/clusterlink-go/clusterlink/store/internal/logcheck"
 )
 
-// CutComparer is a [DataPlane] that compares records before a restore. A source that has lost its last records in a
-// crash, and has got others at their offsets, differs from the topic that it is restored from. The count of a restore
-// omits those records, and the restored topic would fail.
+// CutComparer is a [DataPlane] that compares records before a restore truncates a former source. The cut is the offset
+// at which the restore truncates; the records below it are assumed to be the same on both clusters. They are not if the
+// former source lost its last records in a crash, and got others at their offsets. The restore's count of removed
+// records would omit those, and the restored topic would fail.
 //
 // If a comparison finds other records, the restore cuts nothing: it waits in PENDING_SETUP_FOR_RESTORE with the reason,
 // until a failover withdraws it. Without a CutComparer, or if the logs share no record, it goes on with a warning.
@@ -51,7 +52,8 @@ func (h *host) cutComparer() CutComparer {
 	return comparer
 }
 
-// compareBelow describes how the fenced log of a restore differs from the other cluster's. It is empty if the log may be cut.
+// compareBelow compares the local log of a restore with the other cluster's, below the offsets at which it is to be
+// truncated. It returns a description of the difference, or "" if the restore may go on.
 func (j *Job) compareBelow(ctx context.Context, local store.TopicInfo, cuts []int64) (difference string, _ error) {
 	h, restore := j.duty.host, logcheck.Restore{Local: local, Below: cuts}
 	comparer := h.cutComparer()
@@ -86,7 +88,9 @@ func (j *Job) compareBelow(ctx context.Context, local store.TopicInfo, cuts []in
 	return difference, nil
 }
 
-// divergence returns the stored reason of a restore that waits for good, as an error that keeps it, or nil.
+// divergence returns the stored reason as an error if the restore has found that the two logs have different records.
+// Such a restore waits until it is withdrawn, and the error keeps its reason in the API. Otherwise divergence returns
+// nil.
 func (d *duty) divergence() error {
 	reason := d.mirror.Reason
 	if d.mirror.State.Status != link.MirrorPendingSetupForRestore || !strings.HasPrefix(reason.ErrorMessage, text.Diverged) {

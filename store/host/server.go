@@ -29,8 +29,9 @@ type Server interface {
 	store.Dialer
 
 	// PrefixOfSource reports whether a job's mirror topic has only records of its source; see [Options].PrefixOfSource.
-	// A Host puts no call off. So without [store.TopicInfo].Epochs it is called before each copy from a source that has
-	// changed, and before and behind the fence of a reversal: give epochs, or compare only the last records.
+	// A Host never postpones this call. So without [store.TopicInfo].Epochs it is called before each copy from a source
+	// that has changed, and before and after the fence of a reversal. To keep that cheap, supply epochs, or compare
+	// only the last records.
 	PrefixOfSource(ctx context.Context, job *Job) (bool, error)
 	// GroupActive reports whether a consumer group reads the topic of a job; a restore waits until none does.
 	GroupActive(ctx context.Context, job *Job) (bool, error)
@@ -115,6 +116,14 @@ func (h *Host) Monitor() *Monitor { return &h.monitor }
 //
 // From its start, the cluster commits changes of mirror topics in batches, unless [store.Options].MaxBatch
 // is 1. So events of [store.Cluster.Watch] can share revisions: see [store.WatchEvent].
+//
+// In a reversal, a fenced source asks the other cluster whether the reversal has ended after 2 seconds, and then at
+// intervals of up to 15 seconds.
+//
+// The audit looks for topics about whose roles the clusters disagree. A full audit asks about 32 topics at a time, or
+// Concurrency if that is lower. Every 10 seconds, the audit asks again about the topics that disagree or are becoming
+// mirror topics. Every minute, the audit reads up to 128 further STOPPED topics, and asks about those that were
+// reversed. A disagreement there starts a full audit.
 //
 // Run returns when all its calls have returned. The error is nil if ctx is done. It matches
 // [kv.ErrConflict] if another process has started with the same name, [kv.ErrClosed] if the backend was

@@ -10,14 +10,16 @@ import (
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
 
-// This file has the checks that a Host adds to those of Run; Server lists them.
+// This file has the checks of a server's results that [Host.Run] makes and the function Run does not. The comment of
+// [Server] lists them.
 
-// misuse returns an error of the server's code. The API shows its text.
+// misuse returns the error for a server that breaks the contract of this package. The API shows its text.
 func misuse(format string, args ...any) error {
 	return Stalled(link.TaskInternalError, fmt.Errorf("%w: %s", kv.ErrMisuse, fmt.Sprintf(format, args...)))
 }
 
-// missingField is misuse for a description of a topic. The other cluster learns the advice too.
+// missingField is like misuse, for a description of a topic that lacks a field. advice says which field to set, and is
+// also sent to the other cluster.
 func missingField(advice hostcall.MissingField, format string, args ...any) error {
 	return Stalled(link.TaskInternalError, fmt.Errorf("%w: %s; %w", kv.ErrMisuse, fmt.Sprintf(format, args...), advice))
 }
@@ -36,7 +38,7 @@ func checkDescription(role, name string, t *store.TopicInfo) error {
 	return nil
 }
 
-// isStrict reports whether [Host.Run] has started h.
+// isStrict reports whether h was started by [Host.Run], with every protection on, rather than by the function [Run].
 func (h *host) isStrict() bool {
 	_, ok := h.plane.(checkedPlane)
 	return ok
@@ -61,7 +63,8 @@ func (j *Job) checkDescriptions(source, mirror store.TopicInfo) error {
 	return checkDescription("the source topic", j.Mirror.SourceTopic, &source)
 }
 
-// checkedTopicsOf returns topics that check each description, and that are a CollisionFinder if the original is one.
+// checkedTopicsOf wraps topics so that an incomplete description becomes an error. The result is a
+// [store.CollisionFinder] if topics is one.
 func checkedTopicsOf(topics store.Topics) store.Topics {
 	if finder, ok := topics.(store.CollisionFinder); ok {
 		return struct {
@@ -85,7 +88,7 @@ func (c checkedTopics) Topic(ctx context.Context, name string) (store.TopicInfo,
 	return info, nil
 }
 
-// EpochsBelow implements [store.EpochFinder]. It knows no epochs unless the original does.
+// EpochsBelow implements [store.EpochFinder]. It returns nil if the wrapped Topics is no EpochFinder.
 func (c checkedTopics) EpochsBelow(ctx context.Context, name string, offsets []int64) ([]store.EpochEnd, error) {
 	if finder, ok := c.topics.(store.EpochFinder); ok {
 		return finder.EpochsBelow(ctx, name, offsets)
@@ -93,7 +96,8 @@ func (c checkedTopics) EpochsBelow(ctx context.Context, name string, offsets []i
 	return nil, nil
 }
 
-// checkedPlane rejects a success that Run could not check. It leaves Stop alone, because a failover must end.
+// checkedPlane wraps the data plane of a [Host]. It turns a success into an error if the method skipped
+// [Job.CheckSource] or returned an incomplete result. It does not check Stop, because a failover must end.
 type checkedPlane struct{ DataPlane }
 
 func (p checkedPlane) Fetch(ctx context.Context, job *Job) error {

@@ -15,8 +15,8 @@ import (
 	"github.com/clusterlink-go/clusterlink/store/internal/topics"
 )
 
-// A Fetch can succeed, or simply not return, while a partition gets no records. This file notices that for every data
-// plane, by the ends of the log.
+// A stall is a partition that is copied slowly or not at all, while its Fetch succeeds or simply does not return. This
+// file detects stalls for every data plane, by watching the end offsets of the mirror topic.
 
 // ErrThrottled is the cause for [Job.ExplainDelay] if a quota of the source slows the copy down.
 var ErrThrottled = errors.New("host: the source throttles the link")
@@ -36,24 +36,28 @@ func (j *Job) ExplainDelay(partition int, cause error) {
 const (
 	// delayLasts is how long a cause of [Job.ExplainDelay] counts.
 	delayLasts = 30 * time.Second
-	// stuckAfter is how long a partition with a lag may wait for its turn before that is an obstacle, and
-	// transactionAfter how long for a transaction. The API shows an obstacle once it has lasted fetchReasonAfter.
+	// stuckAfter is how long a partition with a lag may get no record before it counts as stuck. transactionAfter is
+	// that time for a partition that has reached an open transaction. The API shows either reason after a further
+	// fetchReasonAfter.
 	stuckAfter, transactionAfter = 20 * time.Second, 5 * time.Second
 	// stallAlarmAfter is how long a partition may be stuck or fail before that is a failure in the status.
 	stallAlarmAfter = time.Minute
 )
 
-// delays has the partitions of a topic that have a lag or a cause of delay. It is nil for most topics.
+// delays has, by partition, the partitions of a topic that have a lag, or a cause from [Job.ExplainDelay]. It is nil
+// for most topics.
 type delays map[int]*delay
 
 type delay struct {
-	// end is that of the mirror topic's partition, which has not moved since unmoved.
+	// end is the end offset of the mirror topic's partition, and unmoved the time since when it has not advanced.
 	end     int64
 	unmoved time.Time
-	// sourceEnd and stable are the source's offsets in the last check that found a lag. sourceEnd is 0 if there is none.
+	// sourceEnd and stable are the source's end offset and last stable offset in the last check. sourceEnd is 0 if that
+	// check found no lag.
 	sourceEnd, stable int64
 
-	// cause is nil, or was given at causeAt, and without interruption since causeSince.
+	// cause is the last error from [Job.ExplainDelay], or nil, and causeAt is the time of that call. The partition has
+	// had a cause without interruption since causeSince.
 	cause               error
 	causeAt, causeSince time.Time
 }
@@ -67,7 +71,7 @@ func (d *delay) causeNow(now time.Time) error {
 	return d.cause
 }
 
-// delayOf returns the delay of a partition, which it adds if necessary. It needs the lock.
+// delayOf returns the entry of a partition in o.delays, and adds it if necessary. The caller must hold o.mu.
 func (o *observation) delayOf(partition int, now time.Time) *delay {
 	if o.delays == nil {
 		o.delays = delays{}
@@ -78,7 +82,8 @@ func (o *observation) delayOf(partition int, now time.Time) *delay {
 	return o.delays[partition]
 }
 
-// pruneDelays removes the partitions that have neither a lag nor a cause. It needs the lock.
+// pruneDelays removes from o.delays the partitions that have neither a lag nor a cause of delay. The caller must hold
+// o.mu.
 func (o *observation) pruneDelays(now time.Time) {
 	for p, d := range o.delays {
 		if !d.lags() && d.causeNow(now) == nil {
@@ -105,8 +110,9 @@ func (o *observation) noteDelay(partition int, cause error) {
 	d.cause, d.causeAt = cause, now
 }
 
-// noteLags follows setLags. It returns the stall that the API should name, or nil, and whether a lag reaches into an
-// open transaction: no waker is called while that stays open.
+// noteLags updates the delays from the lags that setLags has just set. It returns the worst stall for the API to show,
+// or nil. It also reports whether a lag includes an open transaction: the source must then be polled, because no waker
+// is called while the transaction stays open.
 func (o *observation) noteLags(logs *logcheck.Logs) (_ *logcheck.Stall, meetsTransaction bool) {
 	o.lock()
 	defer o.mu.Unlock()
@@ -135,8 +141,9 @@ func (o *observation) noteLags(logs *logcheck.Logs) (_ *logcheck.Stall, meetsTra
 	return o.delays.worst(now), meetsTransaction
 }
 
-// explainStall returns the error of a Drain that asks to be repeated, with the reason if a partition is stalled. A
-// throttled copy that advances gets its reason only once the verb is overdue, because a verb's reason is a failure.
+// explainStall adds a reason to the [store.ErrNotYet] of a Drain if a partition is stalled. Unless the partition is
+// stuck, it does so only once the verb has lasted [Options].Timeout: a throttled copy still advances, and the reason of
+// a verb counts as a failure.
 func (d *duty) explainStall(err error) error {
 	if !errors.Is(err, store.ErrNotYet) || shared.HasReason(err) {
 		return err
@@ -154,8 +161,9 @@ func (d *duty) explainStall(err error) error {
 	return fmt.Errorf("%w: %w", stalledBy(held.Reason), err)
 }
 
-// noteCopied takes the ends that the mirror topic has between two checks. It returns the stall that the API should
-// name, or nil. The lag of a partition that is stuck stays true, so it does not expire.
+// noteCopied updates the delays from the mirror topic's end offsets, between two calls of [Job.CheckSource]. It returns
+// the worst stall for the API to show, or nil. While a partition is stuck, its lag stays true, so the lags are kept
+// from expiring.
 func (o *observation) noteCopied(ends []int64) *logcheck.Stall {
 	o.lock()
 	defer o.mu.Unlock()
@@ -175,7 +183,8 @@ func (o *observation) noteCopied(ends []int64) *logcheck.Stall {
 	return worst
 }
 
-// worst returns the stall of the highest kind, and of those the one of the lowest partition, so that the text is stable.
+// worst returns the most serious stall among the partitions, or nil. Among equals it chooses the lowest partition, so
+// that the text of the reason does not change.
 func (all delays) worst(now time.Time) (worst *logcheck.Stall) {
 	for p, d := range all {
 		s := d.stall(now)
@@ -222,7 +231,8 @@ func reasonOfDelay(cause error) *logcheck.Reason {
 	return &logcheck.Reason{Code: link.TaskInternalError, Text: "the reads fail; the server's health check has the error"}
 }
 
-// stallFailure returns nil unless a partition has been stuck or failing for a minute. It then returns since when.
+// stallFailure returns an error if a partition has been stuck or failing for stallAlarmAfter, and the time when that
+// began. Otherwise the error is nil.
 func (o *observation) stallFailure(now time.Time) (since time.Time, failure error) {
 	o.lock()
 	defer o.mu.Unlock()
@@ -243,9 +253,11 @@ func (o *observation) stallFailure(now time.Time) (since time.Time, failure erro
 // stallWatchPeriod is how often the host looks at the log of a Fetch that has a lag and does not call CheckSource.
 const stallWatchPeriod = 10 * time.Second
 
-// watchStall shows the stall of a Fetch that neither returns nor calls [Job.CheckSource]. It ends when stop is called.
+// watchStall looks for stalled partitions in the background, until stop is called. It lets the API show a reason even
+// if a Fetch neither returns nor calls [Job.CheckSource].
 func (d *duty) watchStall(ctx context.Context, a *scheduler.Attempt) (stop func()) {
-	// held has an element during a look. That waits for the store, so with a mutex, stop would halt virtual time.
+	// held is a lock that the timer's function holds while it runs. It is a channel because that function waits for the
+	// store, and waiting for a mutex in stop would halt the virtual time of testing/synctest.
 	held := make(chan struct{}, 1)
 	isStopped := false
 
@@ -288,14 +300,16 @@ func (d *duty) lookForStall(ctx context.Context) error {
 	return d.showObstacle(ctx)
 }
 
-// lagsUnchecked reports whether the last check has found a lag, and was a while ago.
+// lagsUnchecked reports whether the last [Job.CheckSource] found a delayed partition and was at least half of
+// stallWatchPeriod ago, and the Fetch has not succeeded since.
 func (o *observation) lagsUnchecked() bool {
 	o.lock()
 	defer o.mu.Unlock()
 	return o.delays != nil && !o.lags.promised && time.Since(o.lags.at) >= stallWatchPeriod/2
 }
 
-// noteStall is noteObstacle between two checks, which leaves an obstacle of another kind as it is.
+// noteStall notes a stall, or nil for none, as the topic's [obstacle] between two checks. It keeps an obstacle that is
+// not a stall, because only a check can tell whether that has ended.
 func (o *observation) noteStall(held *logcheck.HoldUp) {
 	o.lock()
 	isOther := o.obstacle != nil && !logcheck.IsStall(o.obstacle.reason.Text)

@@ -14,8 +14,8 @@ import (
 	"github.com/clusterlink-go/clusterlink/store/internal/topics"
 )
 
-// A broker of the source that is restarted closes its connections, and its partitions and groups move. So reads fail
-// for seconds, which is no alarm.
+// When a broker of the source restarts, it closes its connections, and its partitions and groups move to other brokers.
+// Reads then fail for some seconds. This file keeps such failures out of the [Status], so that they cause no alarm.
 
 // restartGrace is how long the [Status] omits a failure that a restart of a broker can cause.
 const restartGrace = 30 * time.Second
@@ -33,7 +33,8 @@ func mayBeRestart(f *scheduler.Failure) bool {
 	return !shared.HasReason(f.Err)
 }
 
-// alarmsAmong returns the failures of work that are not in their grace.
+// alarmsAmong returns the failures that the [Status] shows. It omits recent ones that a restart of a source broker may
+// have caused.
 func (all *observations) alarmsAmong(failures []scheduler.Failure) (alarms []Failure) {
 	all.mu.Lock()
 	defer all.mu.Unlock()
@@ -47,7 +48,8 @@ func (all *observations) alarmsAmong(failures []scheduler.Failure) (alarms []Fai
 	return alarms
 }
 
-// isInGrace reports whether a failure is young, and its link has copied before. It needs the lock.
+// isInGrace reports whether a failure is younger than restartGrace, and its link has copied in this process before. The
+// age counts from the topic's last progress if that is later. The caller must hold all.mu.
 func (all *observations) isInGrace(f *Failure) bool {
 	since := f.Since
 	if o := all.byTopic[f.Topic]; o != nil {
@@ -58,7 +60,7 @@ func (all *observations) isInGrace(f *Failure) bool {
 	return all.copying[f.Link] > 0 && time.Since(since) < restartGrace
 }
 
-// noteCopying notes that the link of a topic has worked in this process.
+// noteCopying notes that the source of a topic was checked successfully, so that failures of its link get restartGrace.
 func (all *observations) noteCopying(m *store.Mirror, o *observation) {
 	if o.hasCopied.Load() {
 		return
@@ -75,7 +77,7 @@ func (all *observations) noteCopying(m *store.Mirror, o *observation) {
 	all.copying[o.linkName]++
 }
 
-// remove forgets the observation of a topic. It needs the lock.
+// remove forgets the observation of a topic. The caller must hold all.mu.
 func (all *observations) remove(topic string) {
 	o := all.byTopic[topic]
 	delete(all.byTopic, topic)
@@ -89,8 +91,8 @@ func (all *observations) remove(topic string) {
 	}
 }
 
-// advanceSince compares the logs with the lags of the check before. It reports whether the mirror topic has got records
-// in some partition, and in each one that had some to copy.
+// advanceSince compares the mirror topic's ends in logs with those of the earlier check r. some is set if any partition
+// has advanced, and each if every partition that had records to copy has.
 func (r *lagReading) advanceSince(logs *logcheck.Logs) (some, each bool) {
 	each = r.lags != nil
 	for _, lag := range r.lags {
@@ -101,8 +103,9 @@ func (r *lagReading) advanceSince(logs *logcheck.Logs) (some, each bool) {
 	return some, each
 }
 
-// noteAdvance takes logs before their lags are set. followsCheck is set if the same call of the data plane has checked
-// the source before, and nothing is in its way: then it works, although it has not returned.
+// noteAdvance notes whether the mirror topic has advanced since the last check; call it before setLags. followsCheck is
+// set if the running Fetch or Drain has checked the source before, and there is no [obstacle]. If every partition has
+// then advanced or is caught up, the call counts as working although it has not returned.
 func (o *observation) noteAdvance(logs *logcheck.Logs, followsCheck bool) {
 	o.lock()
 	defer o.mu.Unlock()

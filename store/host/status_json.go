@@ -7,8 +7,8 @@ import (
 	"github.com/clusterlink-go/clusterlink/store/host/internal/scheduler"
 )
 
-// Status has no MarshalJSON, because a struct that embeds it would lose its other members. Instead its one
-// error, Ended, encodes itself.
+// encodableError is an error that is encoded in JSON as its text, for [Status].Ended. Status itself has no MarshalJSON,
+// because a struct that embeds it would lose its other members.
 type encodableError struct{ error }
 
 func encodable(err error) error {
@@ -33,7 +33,8 @@ func decodeError(text *string) error {
 	return encodable(errors.New(*text))
 }
 
-// These have the fields of their originals, without the methods.
+// These types have the fields of Status and Failure without their methods, so that the JSON methods don't call
+// themselves.
 type (
 	statusFields  Status
 	failureFields Failure

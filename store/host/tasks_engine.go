@@ -9,7 +9,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/store/internal/linktask"
 )
 
-// This file connects the contract of [Tasks] to the engine that does them.
+// This file adapts the exported [Tasks] to package tasksync, whose engine runs the tasks of links.
 
 func (h *host) newEngine() *tasksync.Engine {
 	return tasksync.New(tasksync.Config{

@@ -24,7 +24,8 @@ type Attempt struct {
 	canceled time.Time
 	overdue  *time.Timer
 	returned chan struct{}
-	// delaysSubject is set if subject.stopping counts it, which it does not for a stand-in that made way for its task.
+	// delaysSubject is set if the subject's new tasks wait for this canceled attempt; see subject.stopping. It is not
+	// set for a stand-in that was canceled because its own task begins.
 	delaysSubject bool
 
 	// callDeadline is set during a Call.

@@ -8,6 +8,10 @@
 //   - repeats a task after an error or a panic, with growing pauses (setback.go),
 //   - lets one topic try for all while the other cluster of a link does not answer (outage.go), and
 //   - tells which tasks fail, hang or are overdue (status.go).
+//
+// A lane is a named limit on concurrency within one link: if it is full, tasks wait in its queue. A stand-in is an
+// action that runs in place of a task while that task waits for its lane; see [Represented]. A task here is any work of
+// the host, not only one of a link's four tasks.
 package scheduler
 
 import (

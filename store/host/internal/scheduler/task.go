@@ -20,9 +20,10 @@ type Explainer interface {
 	Explain(ctx context.Context, a *Attempt, err error, failures int) error
 }
 
-// Represented is an action for which another one can run while it waits for its lane.
+// Represented is an action with a stand-in: another action that runs while this one waits for room in its lane. The
+// stand-in is canceled, and has returned, before the action begins.
 type Represented interface {
-	// StandIn returns that action, or nil. It is called with the lock of the scheduler.
+	// StandIn returns the stand-in, or nil. It is called with the lock of the scheduler.
 	StandIn() Action
 }
 
@@ -37,7 +38,7 @@ type Description struct {
 	// LimitsCalls is set if an attempt has no timeout, because each of its calls has one. Unlike an endless one,
 	// it has not succeeded before it returns.
 	LimitsCalls bool
-	// Fallback is set if the action asks for news that usually arrives by itself.
+	// Fallback is set if the action polls for a message that usually arrives by itself, so that long pauses are enough.
 	Fallback bool
 	// LinkActive is set if the link was ACTIVE when the action became due.
 	LinkActive bool
@@ -79,7 +80,7 @@ type Task struct {
 	undone *list.Element // in Scheduler.undone
 	due    time.Duration // since when it is there, after Scheduler.began
 
-	// These are from the description. They spare the replacement of an idle task a read of its action.
+	// These are copied from the [Description], so that replacing an idle task need not call its action.
 	hasTopic, isEndless bool
 
 	asleep bool // it pauses after a success, so a wake ends the pause
