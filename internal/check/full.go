@@ -66,4 +66,4 @@ func testsWithTwoSizes(root string) (packages, tests []string, err error) {
 	return packages, slices.Compact(tests), nil
 }
 
-const testsizeImport = `"` + tree.Module + `/internal/testsize"`
+const testsizeImport = `"` + tree.Module + `/internal/testutil/testsize"`
