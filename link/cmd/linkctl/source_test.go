@@ -184,7 +184,7 @@ func TestOperations(t *testing.T) {
 	)
 	code, stdout, _ := call("check", filepath.Join(dir, "ops.sh"))
 	if code != exitInvalid || !strings.Contains(stdout, `ops.sh:2:31: error: mirror_topic_name is "x.orders", but must be "w.orders" [mirror-renamed]`) ||
-		!strings.HasSuffix(stdout, "1 definition: 1 valid, 1 error, 0 warnings, 1 operation\n") {
+		!strings.HasSuffix(stdout, "1 definition: 1 valid, but the rest (mirror topics, commands, references) is not: 1 error, 0 warnings, 1 operation\n") {
 		t.Errorf("exit %d, %s", code, stdout)
 	}
 	_, list := objects(t, "", filepath.Join(dir, "ops.sh"))

@@ -29,6 +29,8 @@ type text struct {
 	definitions, valid, operations int
 	// mostlyUnknown is the number of definitions of which little was read.
 	mostlyUnknown int
+	// restIsInvalid is set if something that is no definition fails the check.
+	restIsInvalid bool
 	counts
 }
 
@@ -73,6 +75,7 @@ func (t *text) list(o *options, list []*lint.Definition) {
 		}
 		if !d.Defines() {
 			t.operations += d.CountOperations()
+			t.restIsInvalid = t.restIsInvalid || !o.Valid(d)
 			continue
 		}
 		t.definitions++
@@ -158,7 +161,11 @@ func (t *text) excerpt(d *lint.Definition, p *validate.Problem, line int) {
 }
 
 func (t *text) summary(passed int) {
-	s := fmt.Sprintf("%s: %d valid, %s", plural(t.definitions, "definition"), t.valid, &t.counts)
+	s := fmt.Sprintf("%s: %d valid, ", plural(t.definitions, "definition"), t.valid)
+	if t.restIsInvalid && t.valid > 0 && t.valid == t.definitions {
+		s += "but the rest (mirror topics, commands, references) is not: "
+	}
+	s += t.counts.String()
 	if t.operations > 0 {
 		s += ", " + plural(t.operations, "operation")
 	}
