@@ -177,7 +177,12 @@ func checkNoBootstrap(r *report, h *half) {
 	}
 	message := "bootstrap.servers is " + is + ": an OUTBOUND half needs the address of the other cluster"
 	if !h.opts.SkipRemote {
-		connectionSide{h, remoteSide}.addMissing(r, ruleNoBootstrap, key, at, message)
+		hint := ruleNoBootstrap.Cure
+		if h.opts.format == "terraform" { // its provider takes the address from one block (TF:904-963)
+			hint = "Check link_mode, and set bootstrap_endpoint in the block that it selects: " +
+				"source_kafka_cluster by default, destination_kafka_cluster for SOURCE, remote_kafka_cluster for BIDIRECTIONAL."
+		}
+		connectionSide{h, remoteSide}.addMissing(r, ruleNoBootstrap, key, at, message, hint)
 	} else if h.keys[kBootstrap].likelyEntry == 0 {
 		r.add(ruleNoBootstrapYet, at, message)
 	}
