@@ -149,7 +149,7 @@ func AboutLinks(file string, data []byte, f Format) bool {
 		return aboutResources(data) || containsOneOf(data, "_kafka_cluster {", "source_kafka_topic {") && containsOneOf(data, " link_name ") && containsOneOf(data, `resource "confl`) ||
 			bytes.Contains(data, []byte("local-exec")) && creates(data) || mayEmbed(data)
 	case CLI:
-		return creates(data) || isManifest(data)
+		return creates(data) || isManifest(data) || mentionsOperation(data)
 	case Markdown:
 		return slices.ContainsFunc(codeBlocks(data), block.aboutLinks)
 	}

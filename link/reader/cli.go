@@ -229,6 +229,9 @@ func (s *script) unread(w *document.Fragment, what string) link.Finding {
 	switch {
 	case name == otherSource:
 		detail = " is not in the script, so it is not read"
+	case s.isPartlyKnown(name):
+		detail = " is unknown: some lines of " + name + " are written here, but not what it held before or gets from other commands"
+		cure = "To have all of it checked, write the whole file in one place, with > instead of >>."
 	case !strings.HasPrefix(name, "$") && s.visitOf(s.path(name)) != 0:
 		cure = `A change of the folder is not followed. To have the file checked, give its path from the script's folder, as in "$(dirname "$0")/PATH", or put its text in the script as a here-document.`
 	case !strings.HasPrefix(name, "$"):

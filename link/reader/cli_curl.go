@@ -18,6 +18,7 @@ import (
 const linksPath = "/links"
 
 type curl struct {
+	// method is empty if it is unknown.
 	method string
 	// address is an address of the links API; nil if there is none.
 	address *document.Fragment
@@ -160,6 +161,7 @@ func (s *script) request(name *document.Fragment, c *curl) {
 		if c.method == "POST" && slices.ContainsFunc(s.cmd.words, func(w *document.Fragment) bool { return nameParameter.Match(w.Text) }) {
 			s.notFollowed(name.From, cureWrapped)
 		}
+		s.nameLostOperation(name, c)
 		return
 	}
 	cut := s.cmd.cut

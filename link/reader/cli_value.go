@@ -43,6 +43,7 @@ var (
 
 // checkValues reports the values that the tool rejects, or that stand for something else than their flags need.
 func (c *cli) checkValues(does *contract.Command) {
+	c.checkSharedVariable(does)
 	for _, f := range flagMeanings {
 		isCheckedWithLink := does.Operation == link.OpCreateLink && (f.meaning == contract.ClusterID || f.meaning == contract.Brokers)
 		if value := c.value(f.flag); value != nil {
@@ -62,6 +63,33 @@ func (c *cli) checkValues(does *contract.Command) {
 	if status := c.value("--mirror-status"); status != nil && !link.MirrorStatus(strings.ToUpper(status.String())).Known() {
 		if meant := link.NearestName(status.String(), "active", "failed", "paused", "stopped", "pending_stopped"); meant != "" {
 			c.reject(codes.StrayArgument, status.From, "--mirror-status names no status", "Use "+meant+".")
+		}
+	}
+}
+
+// checkSharedVariable reports a variable that a command uses for two things that can't be equal, unless its name shows
+// which use is wrong: [cli.checkValue] reports that. A link and a topic may have one name.
+func (c *cli) checkSharedVariable(does *contract.Command) {
+	takesLinkAsWord := slices.Contains([]link.Operation{link.OpCreateLink, link.OpGetLink, link.OpDeleteLink, link.OpAlterConfigs}, does.Operation)
+	first := map[string]contract.Meaning{}
+	for _, f := range flagMeanings {
+		value := c.value(f.flag)
+		if f.flag == "--link" && c.confluentCLI && takesLinkAsWord && len(c.words) > 0 {
+			value = c.words[0]
+		}
+		if value == nil || variableOf(value) == "" {
+			continue
+		}
+
+		v := useOf(value.String(), value.From)
+		other, isShared := first[v.name]
+		_, isWrongHere := v.contradicts(f.meaning)
+		_, isWrongThere := v.contradicts(other)
+		switch {
+		case !isShared && v.name != "":
+			first[v.name] = f.meaning
+		case isShared && other != f.meaning && other != contract.LinkName && !isWrongHere && !isWrongThere:
+			c.reject(codes.WrongReference, v.at, v.name+" is used both as "+string(other)+" and as "+string(f.meaning), "Use a variable for each.")
 		}
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/clusterlink-go/clusterlink/internal/lib/codes"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/document"
@@ -76,9 +77,52 @@ func (s *script) wrapped(cmd *shellCommand) bool {
 	case toCreate, s.hidesCreate(cmd):
 		s.notFollowed(name.From, cureWrapped)
 	default:
-		return false
+		s.wrappedOperation(name, c)
+		return false // the function may do more
 	}
 	return true
+}
+
+var (
+	// methodWord matches an argument that is a method of HTTP.
+	methodWord = regexp.MustCompile(`(?i)^(?:-X)?(?:get|post|put|delete)$`)
+	// sendsBody matches the words of a command that has a method with a body, or an object of JSON.
+	sendsBody = regexp.MustCompile(`(?i)(?:^|[ _=-])(?:post|put)[ _-]| \{\s*\\?"`)
+	// belowLink matches an address of a link's mirror topics or configs. Its beginning may be in a variable.
+	belowLink = regexp.MustCompile(`^\S*(?:/links/[^/\s]+/(?:mirrors|configs)\b\S*|\$\S+/mirrors(?::[a-z-]+)?)$`)
+)
+
+// mentionsOperation reports whether a text has the parts of an address that [belowLink] matches, whatever program gets it.
+func mentionsOperation(text []byte) bool {
+	return containsOneOf(text, "/v3"+belowClusters) && containsOneOf(text, linksPath) && containsOneOf(text, "/mirrors", "/configs")
+}
+
+// wrappedOperation reads a request with a body that an unknown command sends about an existing link.
+func (s *script) wrappedOperation(name *document.Fragment, c *curl) {
+	if c.address == nil || len(c.data) == 0 || !belowLink.Match(c.address.Text) {
+		s.nameLostOperation(name, c)
+		return
+	}
+
+	c.method = "" // the function may set it
+	if i := slices.IndexFunc(s.cmd.words, func(w *document.Fragment) bool { return methodWord.Match(w.Text) }); i >= 0 {
+		c.method = strings.TrimPrefix(strings.ToUpper(s.cmd.words[i].String()), "-X")
+	}
+	s.curlOperation(name, c)
+}
+
+// nameLostOperation reports a request with a body that was not read, if it seems to be about an existing link.
+func (s *script) nameLostOperation(name *document.Fragment, c *curl) {
+	isAddress := func(w *document.Fragment) bool {
+		return containsOneOf(w.Text, "/mirrors", "/configs") && belowLink.Match(s.addressed(w).Text)
+	}
+	if slices.ContainsFunc(s.cmd.words[1:], isAddress) && (len(c.data) > 0 || sendsBody.MatchString(joinWords(s.cmd.words))) {
+		s.rest = append(s.rest, link.Finding{
+			Code: codes.NotRead, Offset: name.From,
+			Detail: "this seems to change a link or its mirror topics, but the request can't be followed",
+			Cure:   "To have it checked, give the path from /clusters on, and the body after -d.",
+		})
+	}
 }
 
 // hidesCreate reports whether a command that was not read creates a link.

@@ -277,12 +277,12 @@ func (s *script) curlOperation(name *document.Fragment, c *curl) {
 	hasBody := false
 	for _, r := range link.Routes() {
 		if r.Path == strings.Join(pattern, "/") {
-			if allowed = append(allowed, r.Method); o.Name == "" || r.Method == c.method {
+			if allowed = append(allowed, r.Method); o.Name == "" || r.Method == c.method || c.method == "" && r.Body {
 				o.Name, hasBody = r.Operation, r.Body
 			}
 		}
 	}
-	takes := slices.Contains(allowed, c.method)
+	takes := c.method == "" || slices.Contains(allowed, c.method)
 	if c.method == "DELETE" {
 		s.topics = nil
 	}
@@ -298,7 +298,8 @@ func (s *script) curlOperation(name *document.Fragment, c *curl) {
 		}
 		return
 	case !takes:
-		d.addFindingAt(codes.StrayArgument, c.address.From, "the API does not accept "+c.method+" here", meantRequest(path, c, allowed))
+		at := max(c.address.From, name.From) // not where a variable with the address is set
+		d.addFindingAt(codes.StrayArgument, at, "the API does not accept "+c.method+" here", meantRequest(path, c, allowed))
 	}
 	s.checkQuery(c, o.Name)
 	values, _ := url.ParseQuery(query.String())

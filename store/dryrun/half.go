@@ -275,6 +275,11 @@ func (w *world) mayChange(o *operation) []*half {
 
 // alterConfigs checks and applies changes of the configs of a link.
 func (w *world) alterConfigs(o *operation) {
+	meant, doubt := w.halfOf(o)
+	// The error of a command that was not read to its end hides the values with which it was to create the link.
+	isHidden := meant == nil && slices.ContainsFunc(w.halves[o.Link], func(h *half) bool {
+		return h.created && !legible(h.item.Findings) && w.mayShare(o.request, h.request)
+	})
 	w.checkWithLink(o, func(current *validate.Current) validate.Problems {
 		problems := validate.Alter(current, link.NewAlterConfigsRequest(o.Changes...), &w.opts)
 		if current.Unknown == "*" {
@@ -282,6 +287,7 @@ func (w *world) alterConfigs(o *operation) {
 		}
 		if current.Unknown == "*" && len(o.Changes) > 1 { // the link's whole config file may be applied again
 			problems = evidence.Weigh(problems, evidence.Values)
+			problems = slices.DeleteFunc(problems, func(p validate.Problem) bool { return isHidden && p.Code == "immutable-key" })
 		}
 		return problems
 	})
@@ -289,7 +295,6 @@ func (w *world) alterConfigs(o *operation) {
 		return
 	}
 
-	meant, doubt := w.halfOf(o)
 	for _, h := range w.mayChange(o) {
 		h.alter(o.Changes, h == meant && doubt == evidence.None && len(o.Findings) == 0)
 	}
