@@ -178,6 +178,8 @@ func unreadable(data []byte) (link.Finding, bool) {
 		return link.Finding{Code: codes.MalformedEmpty, Detail: "the file is empty", Cure: "Add a definition."}, true
 	case plain.IsUTF16(data):
 		return link.Finding{Code: codes.MalformedUTF8, Offset: link.At(0), Detail: "the file is UTF-16"}, true
+	case utf8.Valid(data): // much faster than the search below
+		return link.Finding{}, false
 	}
 	for i := 0; i < len(data); {
 		r, n := utf8.DecodeRune(data[i:])

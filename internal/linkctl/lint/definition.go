@@ -164,8 +164,11 @@ func (d *Definition) isMostlyUnknown() bool {
 		case !ofProvider.MatchString(value):
 			unknown++
 		}
+		if known == few {
+			return false
+		}
 	}
-	return known < few && (hasMore || unknown > known)
+	return hasMore || unknown > known
 }
 
 // isChosen reports whether a config is no secret, which should be a reference, and is not derived by a tool.
