@@ -3,6 +3,8 @@
 package main
 
 import (
+	"slices"
+
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/store"
 )
@@ -13,7 +15,10 @@ func (s *scenario) policy() fsm.Policy {
 	return fsm.Policy{MidReverseFailover: fsm.MidReverse(s.IntN(3)), RepeatIsError: s.oneIn(4), AwaitFence: s.oneIn(2), Strict: s.oneIn(6)}
 }
 
-func mirrorEvents() []fsm.Event { return fsm.Mirror().Events() }
+// mirrorEvents omits the events that no released commit has, so that both programs draw the same ones.
+func mirrorEvents() []fsm.Event {
+	return slices.DeleteFunc(fsm.Mirror().Events(), func(e fsm.Event) bool { return e == "accept-loss" })
+}
 
 var reports = map[fsm.DutyKind]fsm.Event{
 	fsm.Synchronize: fsm.EventSynchronized, fsm.Drain: fsm.EventDrained, fsm.StopLocally: fsm.EventDrained,

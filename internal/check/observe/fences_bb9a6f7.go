@@ -19,7 +19,7 @@ func (s *scenario) policy() fsm.Policy {
 }
 
 func mirrorEvents() []fsm.Event {
-	return slices.DeleteFunc(fsm.Mirror().Events(), func(e fsm.Event) bool { return e == "fenced" })
+	return slices.DeleteFunc(fsm.Mirror().Events(), func(e fsm.Event) bool { return e == "fenced" || e == "accept-loss" })
 }
 
 var reports = map[fsm.DutyKind]fsm.Event{
