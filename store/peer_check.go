@@ -66,6 +66,9 @@ func (c *Cluster) topicOfPeer(ctx context.Context, peer *peerOfLink, l *linkReco
 	if !areBelow(t.StopEpochs, t.StopOffsets) {
 		return PeerTopic{}, remoteInvalid("the remote cluster reports leader epochs for topic '%s' that are not below its stop offsets.", topic)
 	}
+	if !areBelow(t.StartEpochs, t.afterStarts()) {
+		return PeerTopic{}, remoteInvalid("the remote cluster reports leader epochs for topic '%s' that are not those of its first records.", topic)
+	}
 	if !validTopicID(t.ID) || !validTopicID(t.SourceID) {
 		return PeerTopic{}, remoteInvalid("the remote cluster reports %q and %q as the IDs of topic '%s' and its source.", clip(t.ID), clip(t.SourceID), topic)
 	}
@@ -76,7 +79,7 @@ func (c *Cluster) topicOfPeer(ctx context.Context, peer *peerOfLink, l *linkReco
 		if belongsToLink(t.Status) {
 			t.Status, t.OtherLink = fsm.Regular, true
 		}
-		t.Sequence, t.HighSequence, t.StopOffsets, t.StopEpochs, t.SourceID = 0, 0, nil, nil, ""
+		t.Sequence, t.HighSequence, t.StopOffsets, t.StopEpochs, t.StartEpochs, t.SourceID = 0, 0, nil, nil, nil, ""
 	}
 	return t, nil
 }

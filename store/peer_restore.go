@@ -56,8 +56,7 @@ func (r *verbRequest) checkRestore(v *topicVerb) error {
 	}
 
 	// The confluent command prints a missing count as 0.
-	_, hasCuts := v.peer.lowerUnsafeCuts(stops, &v.local)
-	if err == nil && r.options.ValidateOnly && (!hasCuts || hasUnknownEnd(v.local.StartOffsets, v.local.EndOffsets)) {
+	if _, countable := v.peer.countableCuts(stops, &v.local); err == nil && r.options.ValidateOnly && !countable {
 		return refuse(ErrNotYet, "The records of topic '%s' can't be counted now: a partition on one of the clusters may have no leader. Repeat the request later.", v.topic)
 	}
 	return err
@@ -109,7 +108,22 @@ func (t *PeerTopic) lowerUnsafeCuts(stops []int64, local *TopicInfo) (_ []int64,
 	return cuts, true
 }
 
-// truncation returns the part of a log that a restore removes, nil if the log ends are unknown.
+// countableCuts is lowerUnsafeCuts for a count. That also needs the local ends, and the peer's start of each partition
+// that keeps records: they go too if that start is beyond the cut.
+func (t *PeerTopic) countableCuts(stops []int64, local *TopicInfo) (_ []int64, known bool) {
+	cuts, known := t.lowerUnsafeCuts(stops, local)
+	if !known || hasUnknownEnd(local.StartOffsets, local.EndOffsets) {
+		return nil, false
+	}
+	for p, end := range keptEnds(local, cuts) {
+		if end > topics.OffsetAt(local.StartOffsets, p) && topics.OffsetAt(t.StartOffsets, p) == UnknownOffset {
+			return nil, false
+		}
+	}
+	return cuts, true
+}
+
+// truncation returns the part of a log that a restore removes, nil if an offset that decides it is unknown.
 func (c *Cluster) truncation(ctx context.Context, topic string, peer *PeerTopic) []link.PartitionTruncation {
 	local, err := c.localTopic(ctx, topic)
 	if err != nil {
@@ -120,7 +134,7 @@ func (c *Cluster) truncation(ctx context.Context, topic string, peer *PeerTopic)
 		return nil
 	}
 
-	limits, known := peer.lowerUnsafeCuts(limits, &local)
+	limits, known := peer.countableCuts(limits, &local)
 	if !known {
 		return nil
 	}

@@ -19,7 +19,7 @@ import (
 // of logs that have diverged, also in a dry run, and before the topic is fenced.
 //
 // It is for logs in which a copied record has the epoch of its source, and whose epochs never fall: a log that begins
-// to lead takes an epoch above all that it has.
+// to lead takes an epoch above all that it has, and above those of its source's records before its start.
 type EpochFinder interface {
 	// EpochsBelow returns, for each partition that has an element in offsets, the epoch of the last record below that
 	// offset, and the offset after this record. The epoch is -1 if there is no such record, or if it is unknown now.
@@ -38,6 +38,36 @@ func (c *Cluster) epochsBelow(ctx context.Context, topic string, limits []int64)
 		err = fmt.Errorf("%w: EpochsBelow reports for topic %q a record that is not below its offset", kv.ErrMisuse, topic)
 	}
 	return epochs, err
+}
+
+// startEpochs returns the [PeerTopic].StartEpochs of a STOPPED topic.
+func (c *Cluster) startEpochs(ctx context.Context, topic string, t *PeerTopic) ([]EpochEnd, error) {
+	for p, stop := range t.StopOffsets {
+		if stop > 0 && topics.OffsetAt(t.StartOffsets, p) >= stop {
+			return c.epochsBelow(ctx, topic, t.afterStarts())
+		}
+	}
+	return nil, nil
+}
+
+// afterStarts returns the offset after the first one of each partition, or 0 if that is unknown.
+func (t *PeerTopic) afterStarts() []int64 {
+	limits := make([]int64, len(t.StartOffsets))
+	for p, start := range t.StartOffsets {
+		limits[p] = start + 1
+	}
+	return limits
+}
+
+// recordAtStop returns the epoch and the end of the last record of a partition below its stop offset, or else of the
+// first record that retention has left. The epoch is -1 if neither is known.
+func (t *PeerTopic) recordAtStop(partition int) EpochEnd {
+	for _, epochs := range [][]EpochEnd{t.StopEpochs, t.StartEpochs} {
+		if partition < len(epochs) && epochs[partition].Epoch >= 0 {
+			return epochs[partition]
+		}
+	}
+	return EpochEnd{Epoch: -1}
 }
 
 // areBelow reports whether epochs can be the result of [EpochFinder] for some offsets.
@@ -65,7 +95,7 @@ func (c *Cluster) checkBelowStops(ctx context.Context, topic string, local *Topi
 
 	limits := make([]int64, min(len(kept), len(peer.StopEpochs)))
 	for p := range limits {
-		if theirs := peer.StopEpochs[p]; theirs.Epoch >= 0 {
+		if theirs := peer.recordAtStop(p); theirs.Epoch >= 0 {
 			limits[p] = min(kept[p], theirs.End)
 		}
 	}
@@ -75,7 +105,7 @@ func (c *Cluster) checkBelowStops(ctx context.Context, topic string, local *Topi
 	}
 
 	for p, ours := range epochs {
-		theirs := peer.StopEpochs[p]
+		theirs := peer.recordAtStop(p)
 		if min(ours.Epoch, theirs.Epoch) < 0 {
 			continue
 		}

@@ -105,3 +105,64 @@ func TestCountHasTheRecordsBeforeAGap(t *testing.T) {
 		t.Errorf("it counts %+v, and the log starts at %d: %v", result.Truncated, start, err)
 	}
 }
+
+// The start of the other log decides whether the records below the cut go too.
+func TestNoCountWithoutTheStartOfTheOtherLog(t *testing.T) {
+	w := failedOverAt100(t)
+	w.DeleteRecords("west", "orders", 1, 103)
+	w.SetLeader("west", "orders", 1, false)
+	east := w.Cluster("east")
+	if _, err := east.AlterMirror(t.Context(), "dr", "orders", link.TruncateAndRestore, &store.WriteOptions{ValidateOnly: true}); !errors.Is(err, store.ErrNotYet) {
+		t.Errorf("the dry run: %v", err)
+	}
+	if result, err := east.AlterMirror(t.Context(), "dr", "orders", link.TruncateAndRestore, nil); err != nil || result.Truncated != nil {
+		t.Errorf("the request counts %+v: %v", result.Truncated, err)
+	}
+}
+
+// Retention has left the stopped topic no record below the cut, so only a later one shows the difference.
+func TestRestoreChecksTheFirstRecordThatIsLeft(t *testing.T) {
+	for name, c := range map[string]struct {
+		start, lostFrom int64
+		rejected        bool
+	}{
+		"the start is at the cut":        {100, 60, true},
+		"the start is beyond the cut":    {103, 60, true},
+		"other records only after a cut": {100, 100, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := failedOverAt100(t)
+			w.DeleteRecords("west", "orders", 1, c.start)
+			loseTail(w, "east", c.lostFrom, 50)
+			for _, dryRun := range []bool{true, false} {
+				_, err := w.Cluster("east").AlterMirror(t.Context(), "dr", "orders", link.TruncateAndRestore, &store.WriteOptions{ValidateOnly: dryRun})
+				if (err != nil) != c.rejected || c.rejected && !strings.Contains(err.Error(), "the logs have diverged: partition 1 ") {
+					t.Fatalf("dry run %v: %v", dryRun, err)
+				}
+			}
+
+			w.Settle()
+			if end := w.EndOffsets("east", "orders")[1]; c.rejected && end != 110 || !c.rejected && end != 105 {
+				t.Errorf("east ends at %d", end)
+			}
+		})
+	}
+}
+
+// A start that moves while the restore waits has the effect that it would have afterwards: the topic follows it.
+func TestRestoredTopicFollowsAStartThatMovesAfterTheCount(t *testing.T) {
+	for name, waits := range map[string]bool{"while the restore waits": true, "after the restore": false} {
+		t.Run(name, func(t *testing.T) {
+			w := failedOverAt100(t)
+			w.Alter("east", "dr", "orders", link.TruncateAndRestore)
+			if !waits {
+				w.Settle()
+			}
+			w.DeleteRecords("west", "orders", 1, 103)
+			w.Settle()
+			if start, end := w.Partitions("east", "orders")[1].Start, w.EndOffsets("east", "orders")[1]; start != 103 || end != 105 {
+				t.Errorf("east has the offsets %d to %d", start, end)
+			}
+		})
+	}
+}

@@ -143,6 +143,14 @@ func TestPeerCarriesTheEndsOfLeaders(t *testing.T) {
 	}
 }
 
+func TestPeerCarriesTheEpochsOfStarts(t *testing.T) {
+	want := store.PeerTopic{StartEpochs: []store.EpochEnd{{Epoch: 3, End: 101}}}
+	got, err := overBytes(&cannedPeer{topic: want}).PeerTopic(t.Context(), link.ID{}, "t")
+	if err != nil || !reflect.DeepEqual(got, want) {
+		t.Errorf("the topic is %+v, %v", got, err)
+	}
+}
+
 func TestPeerCarriesZeroResults(t *testing.T) {
 	p := overBytes(&cannedPeer{})
 	if errs := callEachMethod(t.Context(), p); errors.Join(errs[:]...) != nil {

@@ -83,6 +83,7 @@ type (
 		Compacted     bool              `json:"compacted,omitzero"`
 		LeaderEnds    []int64           `json:"leader_ends,omitzero"`
 		StopEpochs    []store.EpochEnd  `json:"stop_epochs,omitzero"`
+		StartEpochs   []store.EpochEnd  `json:"start_epochs,omitzero"`
 	}
 	wireInbound struct {
 		LinkID       link.ID   `json:"link_id,omitzero"`
