@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/lib/text"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/validate"
 )
@@ -209,7 +210,19 @@ func (c *Cluster) storedReasons(m *Mirror) []link.LinkTaskError {
 		}
 		reasons = append(reasons, link.LinkTaskError{ErrorCode: code, ErrorMessage: message})
 	}
+	if m.State.Status == link.MirrorFailed && len(reasons) == 0 {
+		reasons = append(reasons, reasonOfFailure(m.State.Error))
+	}
 	return append(reasons, c.lossReasons(m)...)
+}
+
+// reasonOfFailure repeats the mirror_topic_error of a FAILED topic, which the confluent command does not show.
+func reasonOfFailure(why link.MirrorError) link.LinkTaskError {
+	message := text.HasFailed + " with " + string(cmp.Or(why, link.MirrorErrorUnknown))
+	if why == link.MirrorUnexpectedTruncation {
+		message += ": it has records that its source lacks, or has other ones at their offsets"
+	}
+	return link.LinkTaskError{ErrorCode: link.TaskErrorUnknown, ErrorMessage: message + "."}
 }
 
 // textOfReason explains a reason that was stored without a text.
@@ -231,7 +244,8 @@ func (c *Cluster) wayOutOfReversal(s *fsm.MirrorState) string {
 	case c.opts.Policy.Strict: // it rejects the pause
 		return " To give the reversal up, delete the link with force where it was requested, which ends all its mirror topics."
 	case s.Status == link.MirrorPendingMirror:
-		return " To give the reversal up, pause the mirror topic on the other cluster."
+		return " If the other cluster stays down, delete the link here with force, which ends all its mirror topics. " +
+			"Otherwise, to give the reversal up, pause the mirror topic on the other cluster."
 	}
 	return " To give the reversal up, pause the mirror topic: its source becomes writable again."
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/clusterlink-go/clusterlink/internal/lib/text"
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
@@ -91,6 +92,10 @@ func cureOf(of, code, message string) string {
 	switch m := inUse.FindStringSubmatch(message); {
 	case of == ofTask && isDiverged(message):
 		return "Request a failover of the topic, which withdraws the restore and cuts nothing. " + cureDiverged
+	case of == ofTask && strings.HasPrefix(message, text.HasFailed):
+		return cureFailed
+	case of == ofTask && isCutOffReversal(message):
+		return cureReversal
 	case code == string(link.TaskUnknownTopicOrPartition) && strings.Contains(message, "no leader"):
 		return "Bring the brokers of that partition back; it may be on either cluster. The topic then goes on by itself."
 	case code != string(link.TaskConsumerGroupInUse), message == "":

@@ -180,3 +180,27 @@ func TestEscapedExpressionIsText(t *testing.T) {
 		})
 	}
 }
+
+func TestHintsOfTopicsThatDoNotGoOn(t *testing.T) {
+	const (
+		brokenLink = `[{"link_name":"dr","link_id":"NcWVHb27WiAqsicFC55cZg","remote_cluster":"lkc-east","state":"UNAVAILABLE"}]`
+		wayOut     = "delete the link by the REST API with force=true"
+	)
+	for name, c := range map[string]struct {
+		documents []string
+		want      string
+	}{
+		"no cause is known":   {[]string{activeLink, row("orders", "PENDING_STOPPED")}, "The listing does not show what it waits for"},
+		"no cluster is known": {[]string{activeLink, row("orders", "PENDING_STOPPED")}, " --link dr --cluster CLUSTER"},
+		"a cut-off reversal":  {[]string{brokenLink, row("orders", "PENDING_MIRROR")}, wayOut},
+		"a rejected failover": {[]string{`[{"mirror_topic_name":"orders","error_code":"400","error_message":"Mirror topic 'orders' is being reversed."}]`}, wayOut},
+		"a reason of FAILED":  {[]string{reasonsOf("The mirror topic has failed with UNEXPECTED_TRUNCATION.")}, "It does not continue by itself"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			findings := doctor.Examine(listed(t, c.documents...))
+			if !slices.ContainsFunc(findings, func(f doctor.Finding) bool { return strings.Contains(f.Cure, c.want) }) {
+				t.Errorf("no hint has %q: %+v", c.want, findings)
+			}
+		})
+	}
+}

@@ -232,7 +232,9 @@ func (x *examiner) mirror(d *link.MirrorData) {
 			cure = cureOf(ofMirror, string(why), "")
 		}
 		for _, e := range withoutLosses(d.TransitionErrors) {
-			text += "; it reports " + reason(e)
+			if !isFailure(e) || d.MirrorTopicError == "" { // otherwise it repeats the error
+				text += "; it reports " + reason(e)
+			}
 		}
 		if mayBeInterrupted(d, x.health[d.LinkName]) {
 			cure = cureIfInterrupted + " Otherwise: " + cure
@@ -305,22 +307,26 @@ func (x *examiner) waitCure(d *link.MirrorData) string {
 		if d.MirrorStatus == link.MirrorPendingStopped {
 			return "It waits for the other cluster, which can't be reached (" + other.why + "). A failover ends that, but loses the records that were not copied. This command prints a script for it: " + x.planCommand(d.LinkName)
 		}
+		if isReversing(d.MirrorStatus) {
+			return "It waits for the other cluster, which can't be reached (" + other.why + "). " + cureReversal
+		}
 		return "It waits for the other cluster, which can't be reached (" + other.why + ")."
 	case other != nil && other.state == link.LinkPaused:
 		return "It waits for its link, which is paused: set cluster.link.paused=false."
 	}
-	text := "It waits for the offset sync and for consumer groups that are in use: stop the consumers on this cluster whose groups are synced."
+	const noCause = "The listing does not show what it waits for; a partition may have no leader. "
+	text := noCause + "If it is the offset sync, stop the consumers on this cluster whose groups are synced."
 	switch {
 	case d.MirrorStatus == link.MirrorPendingSynchronize:
 		text = "It copies the last records before the two topics change places: wait, and list it again."
 	case d.MirrorStatus == link.MirrorPendingMirror:
 		text = "It becomes a mirror topic when the topic on the other cluster is STOPPED: list that one too. Until then, nobody can write to either: stop the consumers of both."
 	case d.MirrorStatus == link.MirrorPendingSetupForRestore:
-		text = "It waits for the other cluster, and for consumer groups that are in use: stop the consumers of this topic on this cluster."
+		text = noCause + "If consumer groups are in use, stop the consumers of this topic on this cluster."
 	case d.MirrorStatus == link.MirrorPendingRestore:
 		text = "It is being truncated, which usually takes less than a minute: wait, and list it again."
 	case len(d.MirrorLags) == 0:
-		text = "It waits for the last records and the offset sync: stop the producers of the source topic, and the consumers on this cluster whose groups are synced."
+		text = noCause + "If it is the last records or the offset sync, stop the producers of the source topic, and the consumers on this cluster whose groups are synced."
 	case lagOf(d) > 0:
 		text = fmt.Sprintf("It waits until the last records are copied, up to %d when they were listed: stop the producers of the source topic.", lagOf(d))
 	}
@@ -328,10 +334,10 @@ func (x *examiner) waitCure(d *link.MirrorData) string {
 		return text + " If that does not help, the REST API of the brokers shows the reason: GET /kafka/v3/clusters/" + cmp.Or(x.l.LocalCluster, "ID") + "/links/" + cmp.Or(d.LinkName, "LINK") + "/mirrors/" + cmp.Or(d.MirrorTopicName, "TOPIC") + "?include_state_transition_errors=true"
 	}
 	cluster := ""
-	if inCloud(x.l) {
-		cluster = x.l.LocalCluster
+	if inCloud(x.l) || x.l.LocalCluster == "" {
+		cluster = cmp.Or(x.l.LocalCluster, "CLUSTER")
 	}
-	return text + " If that does not help, this command shows the reason: " + listTransitionErrors(cmp.Or(d.MirrorTopicName, "TOPIC"), cmp.Or(d.LinkName, "LINK"), cluster)
+	return text + " If that does not help, ask the cluster of this listing; this command shows the reason: " + listTransitionErrors(cmp.Or(d.MirrorTopicName, "TOPIC"), cmp.Or(d.LinkName, "LINK"), cluster)
 }
 
 // answer adds a finding if a, the API's answer to a verb for one mirror topic, is a rejection.
@@ -349,6 +355,8 @@ func (x *examiner) answer(a *link.AlterMirrorData) {
 		cure = "Nothing to do: the topic is STOPPED, and producers may write to it."
 	case isDiverged(a.ErrorMessage):
 		cure = cureDiverged
+	case isRejectedForReversal(a.ErrorMessage):
+		cure = cureReversal
 	case cure == "":
 		cure = "List the mirror topic again, correct the cause that the message names, and make a new plan with linkctl plan."
 	}

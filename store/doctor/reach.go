@@ -283,6 +283,9 @@ func (p *planner) reportNoWay(m *mirror, err error) {
 	if none, ok := errors.AsType[*fsm.PlanError](err); ok {
 		why = strings.Join(none.Reasons, "; ")
 	}
+	if isReversing(m.status) && (m.failover || p.conditions(m.link, m.goal).Never.Has(fsm.PeerReachable)) {
+		why += ". " + cureReversal
+	}
 	p.add(codeNoWay, validate.SeverityError, m.link, m.topic, fmt.Sprintf("no allowed steps lead from %s to %s", m.status, m.goal), why)
 }
 
@@ -388,7 +391,8 @@ func notCopied(lag int64) string {
 // notKept describes the records that a truncation on the other cluster loses.
 func notKept(counted int64) string {
 	return fmt.Sprintf("the records that only the other cluster has: %d when they were counted; the script stops if there are more. "+
-		"The count has only what is cut: records below the cut that differ are not in it", counted)
+		"The count has only what is cut, even if it is then copied again. It lacks records below the cut: those that differ, "+
+		"and those before this cluster's start, which go whenever retention moves that start, also during the restore", counted)
 }
 
 // linkStep identifies a step or a finding that is added only once for all mirror topics of a link.

@@ -3,7 +3,9 @@ package doctor
 import (
 	"cmp"
 	"slices"
+	"strings"
 
+	"github.com/clusterlink-go/clusterlink/internal/lib/text"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/validate"
 )
@@ -15,6 +17,9 @@ const cureLoss = "A failover makes the topic writable as it is. A server that is
 	"To mirror without the loss, delete the mirror topic and create it again."
 
 func isLoss(e link.LinkTaskError) bool { return link.LossOf(e.ErrorMessage) != "" }
+
+// isFailure reports whether a reason says that its topic is FAILED.
+func isFailure(e link.LinkTaskError) bool { return strings.HasPrefix(e.ErrorMessage, text.HasFailed) }
 
 func withoutLosses(reasons []link.LinkTaskError) []link.LinkTaskError {
 	return slices.DeleteFunc(slices.Clone(reasons), isLoss)
@@ -65,6 +70,8 @@ func (x *examiner) unnamedReasons() {
 		switch {
 		case isLoss(e):
 			x.loss("", "", "", e)
+		case isFailure(e):
+			x.add(codeMirrorFailed, validate.SeverityError, "", "", "a mirror topic reports "+reason(e), cureOfReason(e))
 		case !blockersAreTold:
 			x.add(codeMirrorPending, validate.SeverityWarning, "", "", "a mirror topic waits because of "+reason(e), cureOfReason(e))
 		}

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/internal/lib/text"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/validate"
@@ -322,6 +323,9 @@ func (s *summary) risks() []string {
 	}
 	if losses == nil {
 		losses = []string{"No records are lost."}
+	}
+	if slices.ContainsFunc(kinds, func(g *group) bool { return g.Event == fsm.EventFailover || g.Event == fsm.EventTruncateAndRestore }) {
+		losses = append(losses, "FOR ONE OUTAGE: delete this script afterwards. It can't tell a later outage from this one, and would act again.")
 	}
 	return append(lines, losses...)
 }

@@ -41,7 +41,7 @@ func (p *place) planFailback(t *testing.T) {
 	t.Helper()
 	failover, count, failback := documented(t)
 	p.must(failover)
-	p.must(count + strings.Replace(failback, "sh failback.sh", "", 1))
+	p.must(count + strings.Replace(failback, "sh failback.sh", ":", 1))
 }
 
 // The records differ where no epoch shows it, so the restore is accepted.
@@ -71,6 +71,9 @@ func TestScriptDoesNotWaitForAFailedTopic(t *testing.T) {
 	p.failsSoon(event+"sh failback.sh", "and FAILED on cluster lkc-east", "hint: A FAILED topic on cluster lkc-east")
 	p.is(west, "dr", "users", link.MirrorActive, 100)
 	p.failsSoon("sh failback.sh", "and FAILED on cluster lkc-east")
+	if why, _, code := p.sh(inlineCommand(t, "confluent kafka mirror state-transition-error")); code != 1 || !strings.Contains(why, "UNEXPECTED_TRUNCATION") {
+		t.Errorf("doctor has the exit code %d, and says %s", code, why)
+	}
 
 	p.must(readRehearsal(t).cure + "sh failback.sh")
 	p.is(west, "dr", "orders", link.MirrorActive, 5)
@@ -99,7 +102,7 @@ func TestCountOfOnlyAFailedTopicCanBeRead(t *testing.T) {
 	p.control("unclean-election", "cluster", east, "topic", "orders", "end", "5")
 	p.control("settle")
 	_, count, failback := documented(t)
-	p.sh(strings.TrimPrefix(count, "set -e"))
+	p.sh(forOtherTopics(strings.TrimPrefix(count, "set -e")))
 	if _, stderr, code := p.sh(failback); code != 1 || !strings.Contains(stderr, "topic orders: ") {
 		t.Errorf("exit code %d, %s", code, stderr)
 	}

@@ -69,8 +69,12 @@ type story struct {
 	// damaged has the topics that need not reach a goal without a cure, and struck those whose log on west was damaged
 	// while the last script ran.
 	damaged, struck map[string]bool
+	// trimmed has those whose start on west was moved while it ran.
+	trimmed map[string]bool
 	// repairs are the controls that give partitions their leaders back.
 	repairs []string
+	// checkLastRun checks again what the last failback has removed.
+	checkLastRun func()
 }
 
 // Before and during an outage, logs lose their tails, retention passes the copy, topics fail, and partitions lack a
@@ -161,6 +165,11 @@ func (s *story) losingLeader(cluster, topic string) string {
 	return leader + "false"
 }
 
+// passingAll returns the control that lets the retention of west remove all records of a topic.
+func passingAll(topic string) string {
+	return "delete-records?cluster=" + west + "&topic=" + topic + "&before=-1"
+}
+
 func (s *story) repair() {
 	s.do(s.repairs...)
 	s.repairs = nil
@@ -197,7 +206,7 @@ func (s *story) damageWritable(oneIn int, producersRun bool) {
 		if s.IntN(oneIn) != 0 {
 			continue
 		}
-		switch cluster := s.pick(east, east, west); s.IntN(7) {
+		switch cluster := s.pick(east, east, west); s.IntN(9) {
 		case 0: // a restore mends that
 			s.do(s.losingTail(east, topic, 0)...)
 			continue
@@ -208,6 +217,8 @@ func (s *story) damageWritable(oneIn int, producersRun bool) {
 			s.do(s.losingTail(cluster, topic, s.IntN(4)*3)...)
 		case 5:
 			s.do(fmt.Sprintf("delete-records?cluster=%s&topic=%s&before=%s", cluster, topic, s.pick("2", "5", "-1")))
+		case 6, 7: // no count can see that the start has passed the cut
+			s.do(s.appending(west, topic, 0), s.appending(west, topic, 1), passingAll(topic), s.losingLeader(west, topic))
 		default:
 			s.do(s.losingLeader(cluster, topic))
 		}
@@ -220,7 +231,7 @@ var shorterWaits = regexp.MustCompile(`> (?:failover|failback|plan)\.sh`)
 
 // run runs commands of the guide. A script may wait until it gives up only for a partition without a leader.
 func (s *story) run(commands string, vars ...string) (stderr string, code int) {
-	commands = shorterWaits.ReplaceAllString(commands, `| sed 's/ -ge 59 / -ge 14 /' $0`)
+	commands = shorterWaits.ReplaceAllString(forOtherTopics(commands), `| sed 's/ -ge 59 / -ge 14 /' $0`)
 	_, stderr, code = s.sh("rm -f calls.minutes; : > calls\n"+strings.TrimPrefix(commands, "set -e"), vars...)
 	s.tell("%s%s\nexit code %d", commands, stderr, code)
 	for _, wrong := range []string{"unknown flag", "unknown command", "syntax", "not found", "parameter not set", "linkctl plan failed"} {
@@ -340,6 +351,7 @@ func (s *story) failBack(t *testing.T) {
 	if undone != nil && s.repairs != nil {
 		s.repair()
 		s.control("settle")
+		s.checkLastRun() // a restore that has waited for a leader goes on now
 		undone = s.followFailback(t, false)
 	}
 
@@ -377,7 +389,7 @@ func (s *story) followFailback(t *testing.T, damages bool) (undone []string) {
 	}
 
 	var event []string
-	s.struck = map[string]bool{}
+	s.struck, s.trimmed = map[string]bool{}, map[string]bool{}
 	if damages {
 		s.damageWritable(10, false)
 		event = s.drawEvent()
@@ -391,7 +403,8 @@ func (s *story) followFailback(t *testing.T, damages bool) (undone []string) {
 
 	undone = s.checkStatuses(link.MirrorActive, stderr, code)
 	s.control("settle")
-	s.checkRemoved(own, others, counted)
+	s.checkLastRun = func() { s.checkRemoved(own, others, counted) }
+	s.checkLastRun()
 	statuses := s.statuses(east)
 	for _, topic := range s.topics {
 		if slices.Contains(undone, topic) || s.struck[topic] {
@@ -413,6 +426,9 @@ func (s *story) drawEvent() []string {
 		event = append(event, s.losingTail(west, topic, s.IntN(4)*3)...)
 	case 3:
 		event = append(event, s.losingLeader(s.pick(east, west), topic))
+	case 4:
+		event = append(event, passingAll(topic))
+		s.trimmed[topic] = true
 	default:
 		return nil
 	}
@@ -421,7 +437,8 @@ func (s *story) drawEvent() []string {
 	return event
 }
 
-// checkRemoved checks that each record which east and west had still exists, unless it was counted.
+// checkRemoved checks that each record which east and west had still exists, unless it was counted, or is below the
+// cut and goes with a start that has moved since, as the guide says.
 func (s *story) checkRemoved(own, others map[string][]record, counted map[string][]link.PartitionTruncation) {
 	for _, topic := range s.topics {
 		here, there := s.recordsOf(west, topic), s.recordsOf(east, topic)
@@ -429,6 +446,9 @@ func (s *story) checkRemoved(own, others map[string][]record, counted map[string
 			s.t.Errorf("%s has lost %v of west", topic, gone)
 		}
 		for _, r := range without(own[topic], others[topic], there) {
+			if cuts := counted[topic]; s.trimmed[topic] && cuts != nil && r.offset < cuts[r.partition].OffsetTruncatedTo {
+				continue
+			}
 			// A count is that of the last records of a partition.
 			fromHere := slices.DeleteFunc(slices.Clone(own[topic]), func(other record) bool { return other.partition != r.partition || other.offset < r.offset })
 			if cuts := counted[topic]; cuts == nil || int64(len(fromHere)) > cuts[r.partition].MessagesTruncated {

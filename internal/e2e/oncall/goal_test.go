@@ -182,7 +182,7 @@ func TestScriptNamesWhatWasLeftOut(t *testing.T) {
 	p.must("confluent kafka mirror reverse-and-start users --link dr --cluster lkc-west")
 	p.control("cut", "from", "lkc-east", "to", "lkc-west")
 
-	p.fails(strings.TrimPrefix(failover, "set -e"), "NOT DONE", "left out: link dr, topic users: ")
+	p.fails(forOtherTopics(strings.TrimPrefix(failover, "set -e")), "NOT DONE", "left out: link dr, topic users: ", "pause the topic")
 	p.is("lkc-west", "dr", "orders", link.MirrorStopped, 10)
 }
 

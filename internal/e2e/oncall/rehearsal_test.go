@@ -12,17 +12,37 @@ import (
 // rehearsal has the indented commands of the outage guide.
 type rehearsal struct{ server, begin, heal, diverge, cure string }
 
-func readRehearsal(t *testing.T) rehearsal {
+func readGuide(t *testing.T) string {
 	t.Helper()
 	manual, err := os.ReadFile("../../docs/OUTAGE.md")
 	if err != nil {
 		t.Fatal(err)
 	}
-	blocks := regexp.MustCompile(`\n(?:\n {4}.*)+`).FindAllString(string(manual), -1)
+	return string(manual)
+}
+
+func readRehearsal(t *testing.T) rehearsal {
+	t.Helper()
+	blocks := regexp.MustCompile(`\n(?:\n {4}.*)+`).FindAllString(readGuide(t), -1)
 	if len(blocks) != 5 {
 		t.Fatalf("the manual has %d indented blocks, want 5", len(blocks))
 	}
 	return rehearsal{blocks[0], blocks[1] + "\n", blocks[2] + "\n", blocks[3] + "\n", blocks[4] + "\n"}
+}
+
+// inlineCommand returns the command in the text of the outage guide that begins with a prefix.
+func inlineCommand(t *testing.T, prefix string) string {
+	t.Helper()
+	command := regexp.MustCompile("`(" + regexp.QuoteMeta(prefix) + ".*)`").FindStringSubmatch(readGuide(t))
+	if command == nil {
+		t.Fatalf("the manual has no command %q", prefix)
+	}
+	return command[1]
+}
+
+// forOtherTopics returns commands of the guide for a user who runs a script although the plan leaves topics out.
+func forOtherTopics(commands string) string {
+	return regexp.MustCompile(`> (\w+\.sh) &&`).ReplaceAllString(commands, "> $1 || grep -q 'LEFT OUT' $1 &&")
 }
 
 // The guide runs word for word in one shell, except for the port.
@@ -39,7 +59,7 @@ func TestRehearsal(t *testing.T) {
 	}{
 		"healthy topics": {count + failback, []string{`"messages_truncated": 4`}},
 		"a diverged topic": {
-			r.diverge + tolerant.Replace(count+failback) + "[ $? = 1 ] || exit 1\nset -e\n" + r.cure + count + failback,
+			r.diverge + tolerant.Replace(count+forOtherTopics(failback)) + "[ $? = 1 ] || exit 1\nset -e\n" + r.cure + count + failback,
 			[]string{"rejected: orders: ", "the logs have diverged", "left out: link dr, topic orders", "hint: Save the records"},
 		},
 	} {

@@ -155,7 +155,7 @@ func TestFailbackNeedsConsent(t *testing.T) {
 func TestScriptIsEnded(t *testing.T) {
 	failover, count, failback := documented(t)
 	p := afterOutage(t, failover)
-	p.must(count + strings.Replace(failback, "sh failback.sh", "", 1))
+	p.must(count + strings.Replace(failback, "sh failback.sh", ":", 1))
 	if err := os.Remove(filepath.Join(p.dir, "bin", "sleep")); err != nil {
 		t.Fatal(err)
 	}

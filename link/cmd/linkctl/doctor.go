@@ -38,7 +38,7 @@ every mirror topic there.
 
 A list of mirror topics lacks their reasons, such as lost records. To see those of one topic:
 
-  confluent kafka mirror state-transition-error list orders --link dr -o json | linkctl doctor -
+  confluent kafka mirror state-transition-error list orders --link dr --cluster lkc-west -o json | linkctl doctor -
 
 The exit code is 1 if something is in error or differs, 2 for a usage error or a file that
 can't be read. A listing can have at most 64 MiB, or 4 MiB in YAML.

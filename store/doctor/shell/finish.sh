@@ -13,6 +13,8 @@ finish() { # removes the files, and prints the summary
   rm -rf "$work"
   if [ "${failed:-$step}" != "$step" ]; then
     say "NOT DONE: it failed in $failed, and went on up to $step. It has not waited for the results."
+  elif [ -z "$finished" ] && [ -n "$begun" ]; then
+    say "NOT DONE: it failed in $step. A request may have taken effect all the same. Unless a message asks for a new plan, run this script again: it goes on from here."
   elif [ -z "$finished" ]; then
     say "NOT DONE: it failed in $step."
   elif [ -n "$missing" ] || [ "$left_out" != 0 ]; then

@@ -2,6 +2,13 @@ accepted() { # sets the topics aside that $answer rejects, which the exit code o
   awk "$objects"'
     {{accepted.awk}}' "$answer" > "$work/rejected" || return
   while read -r name why; do
-    set_aside "$name" "rejected: $name: $why" 'Remove the cause of each rejection, and run this script again. Or list again, and make a new plan.' || return
+    hint='Remove the cause of each rejection, and run this script again. Or list again, and make a new plan.'
+    case $why in *'is being reversed'*)
+      hint='If the other cluster stays down, give the reversal up: pause the topic, and then fail it over.'
+      hint="$hint The source of a reversal rejects the pause. There, the last resort is to delete the link by the REST API with force=true,"
+      hint="$hint which makes all its mirror topics ordinary, writable topics. OUTAGE.md of linkctl has the steps."
+      ;;
+    esac
+    set_aside "$name" "rejected: $name: $why" "$hint" || return
   done < "$work/rejected"
 }

@@ -1,0 +1,87 @@
+package oncall
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/clusterlink-go/clusterlink/link"
+)
+
+// Without a count, the plan only counts, and its script would succeed.
+func TestGuideStopsIfThePlanFails(t *testing.T) {
+	p := withKafkaLogs(t)
+	p.planFailback(t)
+	p.write("lost.json", "[]")
+
+	_, _, failback := documented(t)
+	if _, stderr, code := p.sh(strings.TrimPrefix(failback, "set -e")); code != 1 || strings.Contains(stderr, "step 1") {
+		t.Errorf("exit code %d, %s", code, stderr)
+	}
+}
+
+func TestScriptsSayWhatTheyCannotKnow(t *testing.T) {
+	p := withKafkaLogs(t)
+	p.planFailback(t)
+	for name, texts := range map[string][]string{
+		"failover.sh": {"# FOR ONE OUTAGE: "},
+		"failback.sh": {"# FOR ONE OUTAGE: ", "even if it is then copied again", "whenever retention moves that start"},
+	} {
+		header, _, _ := strings.Cut(p.file(name), "\n(set")
+		for _, text := range texts {
+			if !strings.Contains(header, text) {
+				t.Errorf("%s lacks %q in\n%s", name, text, header)
+			}
+		}
+	}
+
+	_, stderr, code := p.sh("sed 's/^step 2 /false; &/' failback.sh | sh")
+	if code != 1 || !strings.Contains(stderr, "A request may have taken effect") {
+		t.Errorf("exit code %d, %s", code, stderr)
+	}
+	p.must("sh failback.sh")
+}
+
+// An open transaction holds the reversal up until east fails again.
+func TestOutageDuringAFailback(t *testing.T) {
+	const wayOut = "delete the link by the REST API with force=true"
+	p := withKafkaLogs(t)
+	p.planFailback(t)
+	p.must("confluent kafka mirror truncate-and-restore orders users --link dr --cluster lkc-east")
+	p.control("settle")
+	p.control("append", "cluster", west, "topic", "orders", "transaction", "open")
+	p.must("confluent kafka mirror reverse-and-start orders --link dr --cluster lkc-east")
+	p.control("step", "n", "5")
+	p.control("cut", "from", east, "to", west)
+
+	failover, _, _ := documented(t)
+	failover = forOtherTopics(strings.TrimPrefix(failover, "set -e"))
+	why := strings.Replace(inlineCommand(t, "confluent kafka mirror state-transition-error"), east, west, 1)
+	for _, steps := range []string{"0", "10"} { // then SOURCE_UNAVAILABLE hides PENDING_MIRROR
+		if steps != "0" {
+			p.control("step", "n", steps)
+		}
+		_, stderr, code := p.sh(failover)
+		if _, summary, _ := strings.Cut(stderr, "NOT DONE"); code != 1 || !strings.Contains(summary, wayOut) {
+			t.Errorf("after %s steps: exit code %d, %s", steps, code, stderr)
+		}
+	}
+	if said, _, _ := p.sh(why); !strings.Contains(said, wayOut) {
+		t.Errorf("doctor says %s", said)
+	}
+
+	p.must(strings.Replace(inlineCommand(t, "curl"), "http://127.0.0.1:8090", p.url, 1), "NO_PROXY=127.0.0.1", "no_proxy=127.0.0.1")
+	p.control("transaction", "cluster", west, "id", "open", "commit", "true")
+	p.produce(west, "orders", 5)
+
+	p.control("heal", "from", east, "to", west)
+	p.request("POST", west, "/links?link_name=dr", `{"remote_cluster_id":"lkc-east","configs":[{"name":"link.mode","value":"BIDIRECTIONAL"},`+
+		`{"name":"bootstrap.servers","value":"lkc-east.example.com:9092"}]}`)
+	p.control("settle")
+	p.must(readRehearsal(t).cure)
+	p.control("settle")
+	p.must(inlineCommand(t, "confluent kafka mirror reverse-and-start"))
+	p.control("settle")
+	if lacking := without(p.recordsOf(west, "orders"), p.recordsOf(east, "orders")); len(lacking) > 0 || p.statuses(west)["dr/orders"] != link.MirrorActive {
+		t.Errorf("west is %v, and east lacks %v", p.statuses(west), lacking)
+	}
+}

@@ -1,0 +1,28 @@
+package doctor
+
+import (
+	"strings"
+
+	"github.com/clusterlink-go/clusterlink/link"
+)
+
+// A reversal keeps both topics read-only and rejects a failover, so no plan ends one whose other cluster has failed.
+
+// cureReversal is also in shell/confluent/accepted.sh.
+const cureReversal = "If the other cluster stays down, give the reversal up: pause the topic, and then fail it over. " +
+	"The source of a reversal rejects the pause. There, the last resort is to delete the link by the REST API with force=true, " +
+	"which makes all its mirror topics ordinary, writable topics. OUTAGE.md of linkctl has the steps."
+
+func isReversing(s link.MirrorStatus) bool {
+	return s == link.MirrorPendingSynchronize || s == link.MirrorPendingMirror
+}
+
+// isRejectedForReversal reports whether a verb was rejected because its topic is being reversed.
+func isRejectedForReversal(message string) bool {
+	return strings.Contains(message, "is being reversed")
+}
+
+// isCutOffReversal reports whether a reason says that a reversal can't connect to the other cluster.
+func isCutOffReversal(message string) bool {
+	return strings.Contains(message, "give the reversal up") && strings.Contains(message, "connection to the remote cluster")
+}
