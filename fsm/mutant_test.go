@@ -1,6 +1,7 @@
 package fsm_test
 
 import (
+	"io/fs"
 	"maps"
 	"slices"
 	"strings"
@@ -8,13 +9,14 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/fsm/fsmtest"
+	"github.com/clusterlink-go/clusterlink/fsm/script"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
 // TestMutantsWithoutTheOracle counts how many mutants of the mirror table are
 // noticed by what is not a witness of the table: a check of the table alone, the
-// stories and invariants of two halves, the naive model. What none of them
+// scripts of two halves, the naive model. What none of them
 // notices must be without behaviour: it is for the oracle alone to tell.
 func TestMutantsWithoutTheOracle(t *testing.T) {
 	if testing.Short() {
@@ -26,8 +28,7 @@ func TestMutantsWithoutTheOracle(t *testing.T) {
 		kills func(cells []cellOf, m *fsm.Table) bool
 	}{
 		{"CheckTable", func(_ []cellOf, m *fsm.Table) bool { return len(fsmtest.Problems(m)) > 0 }},
-		{"golden traces", killedByTraces},
-		{"invariants of two halves, a few stories", killedByInvariants()},
+		{"scripts", killedByScripts(t)},
 		{"naive model", killedByNaive},
 		{"whole states after lost data", killedByRecoverySteps},
 	}
@@ -100,35 +101,43 @@ func differing(a, b *fsm.Table) []cellOf {
 	return cells
 }
 
-func killedByTraces(_ []cellOf, m *fsm.Table) bool {
-	for _, trace := range goldenTraces() {
-		w := newWorld(fsm.Policy{})
-		if w.table = m; w.play(trace) != nil {
-			return true
+// killedByScripts runs each script that uses a changed cell.
+func killedByScripts(t *testing.T) func([]cellOf, *fsm.Table) bool {
+	uses := map[*script.Script][]cellOf{}
+	for _, dir := range allScripts() {
+		files, err := fs.ReadDir(dir, ".")
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, file := range files {
+			text, err := fs.ReadFile(dir, file.Name())
+			s, wrong := script.Parse(string(text))
+			if err != nil || len(wrong) > 0 {
+				t.Fatal(file.Name(), err, wrong)
+			}
+			halves := script.NewHalves(fsm.Policy{})
+			halves.Note = func(step script.Taken) { uses[s] = append(uses[s], cellOf{step.From, step.Event}) }
+			if err := s.Run(halves, nil); err != nil {
+				t.Fatal(file.Name(), err)
+			}
 		}
 	}
-	return false
-}
 
-func killedByRecoverySteps(_ []cellOf, m *fsm.Table) bool {
-	return slices.ContainsFunc(recoverySteps(), func(s recoveryStep) bool { return s.check(m) != nil })
-}
-
-// killedByInvariants plays the same stories to every mutant.
-func killedByInvariants() func([]cellOf, *fsm.Table) bool {
-	var stories [][]move
-	for i := range 6 {
-		stories = append(stories, moves(i%2 == 1).Example(i))
-	}
-	return func(_ []cellOf, m *fsm.Table) bool {
-		for i, story := range stories {
-			w := newWorld(fsm.Policy{MidReverseFailover: fsm.MidReverse(i / 2 % 2)})
-			if w.table = m; w.story(story) != nil {
+	return func(cells []cellOf, m *fsm.Table) (killed bool) {
+		defer fsm.ReplaceMirrorTable(m)()
+		defer func() { killed = recover() != nil || killed }() // Halves panics at a truncation without offsets
+		isChanged := func(c cellOf) bool { return slices.Contains(cells, c) }
+		for s, used := range uses {
+			if slices.ContainsFunc(used, isChanged) && s.Run(script.NewHalves(fsm.Policy{}), nil) != nil {
 				return true
 			}
 		}
 		return false
 	}
+}
+
+func killedByRecoverySteps(_ []cellOf, m *fsm.Table) bool {
+	return slices.ContainsFunc(recoverySteps(), func(s recoveryStep) bool { return s.check(m) != nil })
 }
 
 func killedByNaive(cells []cellOf, m *fsm.Table) bool { return differs(cells, m, naive) }

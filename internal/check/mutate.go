@@ -46,7 +46,7 @@ var mutatedPackages = []mutated{
 	{"link/migrate", []string{"link/migrate"}, false},
 	{"link/cmd/linkctl", []string{"link/cmd/linkctl"}, false},
 	{"validate", []string{"validate/validatetest", "validate"}, true},
-	{"fsm", []string{"fsm", "fsm/fsmtest"}, false},
+	{"fsm", []string{"fsm", "fsm/fsmtest", "fsm/internal/explore"}, false},
 	{"fsm/fsmtest", []string{"fsm/fsmtest"}, false},
 	{"store", []string{"store/clustertest", "store"}, false},
 	{"store/host", []string{"store/host"}, false},

@@ -41,7 +41,7 @@
 //
 // [Options] takes invariants, reachability properties and events beside a
 // world's own; [PairOptions] takes a policy and a machine. Nothing here starts
-// a goroutine, and nothing is random: the same world returns the same result.
+// a goroutine, and no exploration is random: the same world returns the same result.
 //
 // All of it is code of tests: package explore makes the worlds, explore_test looks at them.
 package explore

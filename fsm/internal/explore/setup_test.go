@@ -2,4 +2,4 @@ package explore
 
 import "github.com/clusterlink-go/clusterlink/internal/testutil"
 
-func init() { testutil.Relax() }
+func init() { testutil.Setup() }
