@@ -1,8 +1,8 @@
 // Package replicator is an example of a host whose log is in other processes, which it reaches with a Kafka client.
 //
 // Its destination is kfake, with a hook that admits each batch by its producer id. Apache Kafka has no such hook, so
-// it is not a supported destination: see internal/docs/LOGS.md. A client can't skip offsets either, so consumers see a
-// filler record for each marker, aborted record and compacted offset. Package migration has a log of its own,
+// it is not a supported destination: see internal/docs/KAFKA.md. A client can't skip offsets either, so consumers see
+// a filler record for each marker, aborted record and compacted offset. Package migration has a log of its own,
 // and needs neither.
 //
 // Read mirror.go first: it has the methods of [host.DataPlane], which a [host.Host] calls. A [host.Copier] is not for a log

@@ -99,7 +99,9 @@ func (b checked) ProduceEntry(ctx context.Context, topic string, partition int, 
 	return b.produce(ctx, topic, partition, []byte(e.Key), []byte(e.Record))
 }
 
-// Compact cleans a topic as if a year had passed, so that all tombstones go.
+// Compact compacts a topic as if a year had passed, so that all tombstones go. It must not apply retention.
 func (b checked) Compact(ctx context.Context, topic string) error {
-	return b.clean(ctx, topic, time.Now().AddDate(1, 0, 0))
+	return b.Copier.Compact(ctx, topic, func() error {
+		return b.log.WithTopic(topic, func(t *memlog.Topic) { t.Compact(time.Now().AddDate(1, 0, 0)) })
+	})
 }

@@ -100,7 +100,7 @@ func (p *process) checkRound(ctx context.Context, r *fakeplane.Round) error {
 	return r.CheckGaps(ctx)
 }
 
-// copyRecords does the steps of "Copy" in internal/docs/LOGS.md. The channel is closed when the source has changed since.
+// copyRecords does the steps of "Copy" in internal/docs/PLANE.md. The channel is closed when the source has changed since.
 func (p *process) copyRecords(ctx context.Context, job *host.Job) (ends []int64, changed <-chan struct{}, err error) {
 	p.peer(job.Link.Name).logs.with(job.Mirror.SourceTopic, func(l *slot) { changed = l.changed })
 	ends, err = p.fetcher.Drain(ctx, job)
