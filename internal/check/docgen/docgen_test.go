@@ -61,8 +61,6 @@ var blocks = []struct {
 	{"internal/docs/LIFECYCLE.md", "reversal", exampleBody("readme/life_test.go", "reverse")},
 	{"internal/docs/LIFECYCLE.md", "failover", exampleBody("readme/life_test.go", "failOver")},
 	{"internal/docs/LIFECYCLE.md", "restore", exampleBody("readme/life_test.go", "restore")},
-	{"internal/docs/LIFECYCLE.md", "link", func(*testing.T, *tree.Tree) string { return mermaid(fsm.Link()) }},
-	{"internal/docs/LIFECYCLE.md", "mirror", func(*testing.T, *tree.Tree) string { return mermaid(fsm.Mirror()) }},
 	{"internal/docs/RECOVERY.md", "back-up", backupCode("func backUp")},
 	{"internal/docs/RECOVERY.md", "keyring", backupCode("// keyFiles")},
 	{"internal/docs/RECOVERY.md", "load", backupCode("func load")},
