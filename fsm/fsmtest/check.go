@@ -8,7 +8,7 @@
 //     with invariants of your own. [HistoryOf] and [HistorySeeds] do the same for a native fuzz test.
 //   - [MirrorStates], [MirrorEvents], [HalfStates] and [LinkEvents] are generators of rapid for a single step.
 //
-// internal/docs/USING.md shows each of them. For bodies of requests, see the packages linktest and validatetest.
+// internal/docs/USING.md links to examples. For bodies of requests, see the packages linktest and validatetest.
 //
 // # A machine of your own
 //

@@ -16,6 +16,17 @@ import (
 //
 // A log of single records needs no further method. Others are also a [BatchLog], a [TransactionLog], a [SettlingLog]
 // or a [TimedLog].
+//
+// # A crash
+//
+// A method need not be atomic. After a restart, the Copier continues at the end that Describe returns, so a partition
+// must have all its entries below that end, and none beyond:
+//
+//   - Append stores the entries in their order, and the new end last. When you load the log, remove an entry that is
+//     written in part, and whatever lies beyond the end.
+//   - Cut and Trim store the new end or start first, and then remove the entries. A restore with more to cut is
+//     interrupted by the crash, and cuts the rest when the operator repeats it.
+//   - SaveState leaves the old bytes or the new ones, never a mixture.
 type Log interface {
 	// Describe returns a topic, or the zero value if it does not exist. It sets Exists, ID, Partitions, StartOffsets,
 	// EndOffsets and TombstoneRetention, and where they apply Compacted and StableOffsets. The Copier supplies Epochs

@@ -16,6 +16,33 @@ import (
 // from a cache: a promotion with an old description loses records. An error is for a call that has got no answer. It
 // matches [store.ErrPeerUnreachable] or [store.ErrPeerRefused] if that is the cause, and contains no secret. The trouble
 // of one topic, partition or broker belongs into the answer, so that the others go on.
+//
+// # Apache Kafka
+//
+// The example in internal/examples/kafkasource is a Source for Kafka. If you write another one, keep these rules.
+//
+// Describe sends these requests in order, each for all its topics, so that no start lies beyond an end, and the policy
+// is newer than the records:
+//
+//  1. Metadata, without auto-creation, gives Exists, the ID in base64.RawURLEncoding, Partitions and Leaders. Report a
+//     missing topic only for UNKNOWN_TOPIC_OR_PARTITION, because a source that stays missing fails the mirror topic for
+//     good.
+//  2. For [DescribeRequest].Final, send Metadata to every broker. Omit a topic if any broker knows a newer leader or
+//     more partitions.
+//  3. ListOffsets gives StartOffsets (earliest), StableOffsets (latest with read_committed) and EndOffsets (latest).
+//  4. OffsetForLeaderEpoch gives LeaderEnds for the present epoch, and Epochs for the asked one. Without an asked
+//     epoch, a partition has the epoch -1 and the end [store.UnknownOffset].
+//  5. DescribeConfigs gives Compacted and TombstoneRetention.
+//
+// Read is one raw Fetch request, on a connection of its own:
+//
+//   - Use no consumer group and no automatic offset reset. A reset skips records, and hides the loss from the host.
+//     Answer OFFSET_OUT_OF_RANGE with [Chunk].Outdated.
+//   - Send the leader epoch with each request about a partition. A new leader then rejects the request, so the records
+//     come from the log that the host has checked.
+//   - Set [Chunk].Next to the end of the last batch. Markers, aborted records and compacted records have offsets that
+//     a consumer never sees, and a log that ends at the last visible record stays too short for a promotion.
+//   - Use a fetch session for many partitions. Without one, 2000 idle partitions cost 400 kB a second.
 type Source interface {
 	// Describe describes at most 1000 topics.
 	Describe(ctx context.Context, request DescribeRequest) (DescribeAnswer, error)

@@ -36,6 +36,18 @@ var ErrReadOnly = errors.New("host: the topic is a mirror topic, and read-only")
 //     log gets another leader, and after an import or a loaded backup of the store.
 //
 // The zero Gate has admitted no writer.
+//
+// # A topic that is created twice
+//
+// If a producer and another process create a topic and a mirror topic of the same name, the mirror topic becomes FAILED
+// with UNEXPECTED_TRUNCATION, after about 5 seconds if the source is shorter. The topic may have the source's configs. A
+// failover keeps the producers' records.
+//
+// The Gate misses this race after a restart or a change of the leader before the first copy, or if the name has been in a
+// reversal or a restore. The producer's log then looks like an earlier copy. Unless [Server].PrefixOfSource finds a
+// difference, the producer's records are removed or taken for copies, and the host only warns that the topic "has a log
+// before its first copy". To exclude that loss, return [Failed] from Fetch and Drain if a new mirror topic begins with a
+// producer's records. The example in internal/e2e/replicator/compare.go decides that by producer ids.
 type Gate struct {
 	producers bool
 	// admitted is when the producers of an ordinary topic were first admitted. It is kept when producers are rejected

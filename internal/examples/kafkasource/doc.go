@@ -8,4 +8,11 @@
 //
 // The brokers must have version 2.8 or later, which has topic ids, and records in the format of 0.11 or later.
 // "linkctl explain AUTHORIZATION_ERROR" lists the rights that the link's user needs.
+//
+// # A start at a timestamp
+//
+// With a timestamp in mirror.start.offset.spec, a partition begins earlier if that keeps a transaction whole. Kafka tells
+// only where open transactions begin. So this package reads 256 kB from the timestamp on, and then backwards to the first
+// record of each transaction that it has found. It misses an ended transaction that has no record in those 256 kB. If
+// transactions overlap without a break for 16 MB, the partition begins at the start of the source's log.
 package kafkasource
