@@ -10,6 +10,7 @@ import (
 	"os/exec"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"time"
 )
 
@@ -28,6 +29,8 @@ type result struct {
 	status status
 	note   string
 	output string
+	// took is how long the step ran. [step.runTimed] sets it.
+	took time.Duration
 }
 
 // step is one named check.
@@ -37,8 +40,16 @@ type step struct {
 	run  func(ctx context.Context) result
 }
 
+// runTimed runs the step and adds its time to the result, unless the step has run in the background and knows its time.
+func (s step) runTimed(ctx context.Context) result {
+	start := time.Now()
+	r := s.run(ctx)
+	r.took = cmp.Or(r.took, time.Since(start))
+	return r
+}
+
 func pass(note string) result         { return result{status: ok, note: note} }
-func fail(note, output string) result { return result{failed, note, output} }
+func fail(note, output string) result { return result{status: failed, note: note, output: output} }
 func skip(why string) result          { return result{status: notRun, note: why} }
 
 // resultOf returns the result of a step that ended with err.
@@ -89,24 +100,37 @@ func choose(steps []step, only []string) ([]step, error) {
 	return chosen, nil
 }
 
-// overlap returns the steps of both lists. When the first one begins, those of beside begin to run in the
-// background, one after another. In the result, each of them only waits for its outcome.
+// overlap returns the steps of both lists. When the first one begins, those of beside begin to run in the background,
+// one after another. The background then helps with the first list, from its end. Each step runs once: in the result,
+// a step that has begun in the background only waits for its outcome.
 func overlap(steps, beside []step) []step {
-	outcomes := make(chan result, len(beside))
-	runBeside := func(ctx context.Context) {
-		for _, s := range beside {
-			outcomes <- s.run(ctx)
+	all := slices.Concat(steps, beside)
+	for i, s := range all {
+		var begun atomic.Bool
+		var r result
+		ended := make(chan struct{})
+		all[i].run = func(ctx context.Context) result {
+			if begun.CompareAndSwap(false, true) {
+				r = s.runTimed(ctx)
+				close(ended)
+			}
+			<-ended
+			return r
 		}
 	}
 
-	all := slices.Concat(steps, beside)
-	for i := len(steps); i < len(all); i++ {
-		all[i].run = func(context.Context) result { return <-outcomes }
+	background := slices.Clone(all[len(steps):])
+	for i := len(steps) - 1; i > 0; i-- { // the first one has begun
+		background = append(background, all[i])
 	}
 
 	first := all[0].run
 	all[0].run = func(ctx context.Context) result {
-		go runBeside(ctx)
+		go func() {
+			for _, s := range background {
+				s.run(ctx) // the step keeps its result
+			}
+		}()
 		return first(ctx)
 	}
 	return all
@@ -119,11 +143,10 @@ func runSteps(ctx context.Context, out io.Writer, steps []step, tests *testResul
 	var failures, skipped []string
 	passed := 0
 	for i, s := range steps {
-		start := time.Now()
 		r := fail("interrupted", "")
 		if ctx.Err() == nil {
 			fmt.Fprintf(out, "[%d/%d] %s ...\n", i+1, len(steps), s.name)
-			r = s.run(ctx)
+			r = s.runTimed(ctx)
 		}
 		if out := strings.TrimRight(r.output, "\n"); out != "" {
 			r.output = out + "\n"
@@ -132,7 +155,7 @@ func runSteps(ctx context.Context, out io.Writer, steps []step, tests *testResul
 		if r.note != "" {
 			fmt.Fprintf(out, ": %s", r.note)
 		}
-		fmt.Fprintf(out, " (%s)\n", seconds(time.Since(start)))
+		fmt.Fprintf(out, " (%s)\n", seconds(r.took))
 		switch r.status {
 		case ok:
 			passed++

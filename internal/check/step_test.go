@@ -11,6 +11,9 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+	"time"
+
+	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 )
 
 func fixed(name string, r result) step {
@@ -183,5 +186,40 @@ func TestOverlappingStepsKeepTheirResults(t *testing.T) {
 		if !strings.Contains(out.String(), want) {
 			t.Errorf("the output lacks %q:\n%s", want, &out)
 		}
+	}
+}
+
+// lasting returns a step that passes after some seconds.
+func lasting(name string, n int) step {
+	return step{name: name, run: func(context.Context) result { time.Sleep(time.Duration(n) * time.Second); return pass("") }}
+}
+
+func TestTimesOfOverlappingSteps(t *testing.T) {
+	for name, c := range map[string]struct {
+		steps, beside []step
+		want          []string
+	}{
+		"each step prints its own": {
+			[]step{lasting("waits", 5)},
+			[]step{lasting("ahead", 2), lasting("behind", 7)},
+			[]string{"waits: ok (5.0s)", "ahead: ok (2.0s)", "behind: ok (7.0s)", "gate: 3 ok (9.0s)"},
+		},
+		"the background helps when it has ended": {
+			[]step{lasting("one", 5), lasting("two", 3), lasting("three", 6)},
+			[]step{lasting("ahead", 1)},
+			[]string{"two: ok (3.0s)", "three: ok (6.0s)", "gate: 4 ok (8.0s)"},
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			bubble.Test(t, func(t *testing.T) {
+				var out strings.Builder
+				runSteps(t.Context(), &out, overlap(c.steps, c.beside), &testResults{})
+				for _, want := range c.want {
+					if !strings.Contains(out.String(), want) {
+						t.Errorf("the output lacks %q:\n%s", want, &out)
+					}
+				}
+			})
+		})
 	}
 }
