@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/clusterlink-go/clusterlink/internal/testutil"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/link/listing"
 	"github.com/clusterlink-go/clusterlink/store/doctor"
@@ -21,17 +22,24 @@ func TestStates(t *testing.T) {
 	}
 }
 
-// A listing may have any number of links: with so many, comparing each with each takes
-// many times longer than this.
+// A listing may have any number of links. One large listing costs about as much as a hundred small ones with as many
+// links together. If each link were compared with each, it would cost a hundred times as much.
 func TestManyStates(t *testing.T) {
-	const links, most = 100_000, 5 * time.Second
-	l := &listing.Listing{Links: make([]link.LinkData, links)}
-	for i := range l.Links {
-		l.Links[i].LinkName = strconv.Itoa(i)
+	cost := func(listings, links int) time.Duration {
+		l := &listing.Listing{Links: make([]link.LinkData, links)}
+		for i := range l.Links {
+			l.Links[i].LinkName = strconv.Itoa(i)
+		}
+		return testutil.CPUTime(t, func() {
+			for range listings {
+				if n := len(doctor.States(l)); n != links {
+					t.Fatalf("%d states of %d links", n, links)
+				}
+			}
+		})
 	}
-	start := time.Now()
-	if n, took := len(doctor.States(l)), time.Since(start); n != links || took > most {
-		t.Errorf("%d states in %v", n, took)
+	if small, large := cost(100, 1000), cost(1, 100_000); large > 20*small {
+		t.Errorf("100 000 links need %v of CPU time in one listing, and %v in 100 listings", large, small)
 	}
 }
 
