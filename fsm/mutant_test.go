@@ -19,6 +19,7 @@ import (
 // scripts of two halves, the naive model. What none of them
 // notices must be without behaviour: it is for the oracle alone to tell.
 func TestMutantsWithoutTheOracle(t *testing.T) {
+	testsize.NeedsFull(t)
 	if testing.Short() {
 		t.Skip("tries many changed tables")
 	}
@@ -36,9 +37,6 @@ func TestMutantsWithoutTheOracle(t *testing.T) {
 	all, table := 0, fsm.Mirror()
 	for name, mutant := range fsmtest.Mutants(table) {
 		all++
-		if !testsize.Includes(all, 11) {
-			continue
-		}
 		cells, dead := differing(table, mutant), false
 		for i, k := range killers {
 			if k.kills(cells, mutant) {

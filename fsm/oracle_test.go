@@ -11,6 +11,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/fsm/fsmtest"
+	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
@@ -164,7 +165,7 @@ func TestTablesAreSound(t *testing.T) {
 	}
 }
 
-// TestOracleKillsEveryMutant also says how many a check of the table by itself
+// TestOracleKillsEveryMutant also says, at full size, how many a check of the table by itself
 // would notice.
 func TestOracleKillsEveryMutant(t *testing.T) {
 	if testing.Short() {
@@ -179,13 +180,15 @@ func TestOracleKillsEveryMutant(t *testing.T) {
 			if len(o.diff(mutant, true)) == 0 {
 				t.Errorf("%s: survives: %s", table.Name(), name)
 			}
-			if len(fsmtest.Problems(mutant)) > 0 {
+			if testsize.Full() && len(fsmtest.Problems(mutant)) > 0 {
 				alone++
 			}
 		}
 		if all < len(table.Rows()) {
 			t.Errorf("%s: only %d mutants", table.Name(), all)
 		}
-		t.Logf("%s: %d rows, %d mutants killed by the oracle, %d of them by CheckTable alone", table.Name(), len(table.Rows()), all, alone)
+		if testsize.Full() {
+			t.Logf("%s: %d rows, %d mutants killed by the oracle, %d of them by CheckTable alone", table.Name(), len(table.Rows()), all, alone)
+		}
 	}
 }

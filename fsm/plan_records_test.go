@@ -319,7 +319,7 @@ func TestPlanningAgainKeepsTheSameRecords(t *testing.T) {
 	}
 }
 
-var quickWorlds = []string{"favourable", "an active group", "unreachable", "one way", "no failover", "no deletion"}
+var quickWorlds = []string{"favourable", "unreachable", "one way", "no failover", "no deletion"}
 
 // From every pair of states to every goal, no way keeps more records than the plan, and its steps say what they lose.
 func TestPlansKeepTheRecordsThatCanBeKept(t *testing.T) {

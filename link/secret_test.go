@@ -11,6 +11,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
@@ -62,6 +63,8 @@ func printed(t *rapid.T, v any) string {
 // Whatever is printed of a secret, of a config with a sensitive or unknown key
 // or of a request that has them, the text is not in it.
 func TestSecretsNeverPrint(t *testing.T) {
+	testsize.Checks(t, 30)
+
 	// What the secrets are made of appears nowhere else in what is printed;
 	// digits and brackets are in hexadecimal, quotes and addresses.
 	text := rapid.StringMatching(`[zqyjw]{6,12}`)

@@ -10,6 +10,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/validate"
 )
@@ -169,6 +170,7 @@ func otherNames(key string) []string {
 // Whatever is faulty, unresolved or fixed in the wanted request, each part of the link afterwards works in its old way or
 // in the wanted one. It is the wanted one if nothing hinders that, and nothing that is withheld has changed.
 func TestChangesLeaveALinkThatWorks(t *testing.T) {
+	testsize.Checks(t, 30)
 	rapid.Check(t, func(t *rapid.T) {
 		has, meant, wanted := configSet{}, configSet{}, configSet{}
 		isFaulty := make([]bool, len(linkParts))

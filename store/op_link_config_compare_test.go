@@ -10,6 +10,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/link/linktest"
 	"github.com/clusterlink-go/clusterlink/store"
@@ -138,6 +139,7 @@ func drawWanted(t *rapid.T, created *link.CreateRequest) []byte {
 // For any link and any bytes as the wanted request, the changes of Compare are accepted. Unless it reports something as
 // invalid or fixed, a second pass has none. It resets nothing for a request that can't be read, or that has no address.
 func TestCompareConvergesOnACluster(t *testing.T) {
+	testsize.Checks(t, 30)
 	editions := rapid.SampledFrom([]link.Edition{{}, {Product: link.Cloud}, {Product: link.Platform}})
 	outcomes := map[string]int{}
 	rapid.Check(t, func(t *rapid.T) {

@@ -20,7 +20,7 @@ import (
 // Handing out many short Works takes long, and the others hear of the host meanwhile.
 func TestManyShortBodies(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-		s := newSite(t, 10_000, memstore.New(nil))
+		s := newSite(t, testsize.Of(3000, 10_000), memstore.New(nil))
 		s.body = func(string, *store.Work) { time.Sleep(time.Millisecond) }
 		ctx, cancel := context.WithCancel(t.Context())
 		s.host(ctx, "a", "a", s.b)
@@ -60,7 +60,7 @@ func TestManyStops(t *testing.T) {
 }
 
 func TestEveryHostHasWork(t *testing.T) {
-	most := 16
+	most := testsize.Of(8, 16)
 	if testing.Short() {
 		most = 4
 	}

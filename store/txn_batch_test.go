@@ -19,6 +19,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/faultkv"
+	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/kv"
@@ -204,7 +205,7 @@ func neverDone(string) context.Context { return context.Background() }
 
 // A host that drops a duty after any error finishes a failover of all topics on a slow store.
 func TestFailoverOfAll(t *testing.T) {
-	n := 2000
+	n := testsize.Of(500, 2000)
 	if testing.Short() {
 		n = 500
 	}

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/internal/testutil"
+	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
@@ -112,10 +113,11 @@ func TestGrowth(t *testing.T) {
 		t.Skip("checks large requests")
 	}
 
-	short, long := adversaries(growthFrom), adversaries(growthFrom*growthFactor)
+	from := testsize.Of(growthFrom/4, growthFrom)
+	short, long := adversaries(from), adversaries(from*growthFactor)
 	for name, body := range short {
 		more := long[name]
-		if growthFactor*len(body) < len(more)/2 || len(more) > growthFrom*growthFactor {
+		if growthFactor*len(body) < len(more)/2 || len(more) > from*growthFactor {
 			t.Fatalf("%s: %d and %d bytes", name, len(body), len(more))
 		}
 		if a, b := allocated(body), allocated(more); b > 2*growthFactor*a+1<<16 {

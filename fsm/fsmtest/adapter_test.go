@@ -32,7 +32,7 @@ func TestAdapters(t *testing.T) {
 	if testing.Short() {
 		t.Skip("plays every row under every policy, in one goroutine")
 	}
-	testsize.Checks(t, 15)
+	testsize.Checks(t, 5)
 	for _, c := range []struct {
 		table  *fsm.Table
 		target fsmtest.Target
@@ -163,10 +163,12 @@ func TestNothingChecked(t *testing.T) {
 	}
 
 	t.Run("actions", func(t *testing.T) {
-		f := flag.Lookup("rapid.nofailfile")
-		defer f.Value.Set(f.Value.String())
-		if err := f.Value.Set("true"); err != nil {
-			t.Fatal(err)
+		for name, value := range map[string]string{"rapid.nofailfile": "true", "rapid.shrinktime": "0s"} {
+			f := flag.Lookup(name)
+			defer f.Value.Set(f.Value.String())
+			if err := f.Value.Set(value); err != nil {
+				t.Fatal(err)
+			}
 		}
 
 		test, done := &failing{TB: t}, make(chan bool)

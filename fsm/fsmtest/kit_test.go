@@ -166,6 +166,7 @@ func (f *failing) Fatalf(string, ...any) { f.FailNow() }
 
 // TestActionsFind: a machine that is wrong in one row is found out, whichever it is.
 func TestActionsFind(t *testing.T) {
+	testsize.NeedsFull(t)
 	if testing.Short() {
 		t.Skip("tries many changed tables")
 	}
@@ -186,7 +187,7 @@ func TestActionsFind(t *testing.T) {
 			names, mutants = append(names, name), append(mutants, mutant)
 		}
 	}
-	runs := testsize.Of(6, 30)
+	const runs = 30
 	for i := range runs {
 		at := i * len(mutants) / runs
 		for isOfOptionalRow(table, mutants[at]) {

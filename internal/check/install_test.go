@@ -47,6 +47,7 @@ func wantResult(t *testing.T, r result, want status, says string) {
 }
 
 func TestInstallCheckout(t *testing.T) {
+	testsize.NeedsFull(t)
 	g := installable(t)
 	ctx := t.Context()
 	wantResult(t, g.installCheckout(ctx), failed, "unknown revision v0.0.0")
@@ -55,10 +56,6 @@ func TestInstallCheckout(t *testing.T) {
 		t.Fatal(err)
 	}
 	wantResult(t, g.installCheckout(ctx), ok, "2 modules @latest")
-
-	if !testsize.Full() {
-		return
-	}
 
 	// The nested module uses something that is newer than the commit it requires.
 	write(t, g, map[string]string{
@@ -115,6 +112,7 @@ func TestPinRejects(t *testing.T) {
 }
 
 func TestInstallRelease(t *testing.T) {
+	testsize.NeedsFull(t)
 	t.Run("a module that requires another nested one", func(t *testing.T) {
 		g := installable(t)
 		g.modules = append(g.modules, "store/b")

@@ -3,9 +3,12 @@ package main
 import (
 	"strings"
 	"testing"
+
+	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 )
 
 func TestKafkaJob(t *testing.T) {
+	testsize.NeedsFull(t)
 	if testing.Short() {
 		t.Skip("builds programs")
 	}

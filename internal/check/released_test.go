@@ -3,6 +3,8 @@ package main
 import (
 	"strings"
 	"testing"
+
+	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 )
 
 func TestDifferencesAreWellFormed(t *testing.T) {
@@ -40,6 +42,7 @@ func TestReadDifferences(t *testing.T) {
 
 // A change of behaviour is found although today's test and testdata were changed with it.
 func TestReleasedFindsEditedTest(t *testing.T) {
+	testsize.NeedsFull(t)
 	if testing.Short() {
 		t.Skip("builds programs")
 	}

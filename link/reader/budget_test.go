@@ -41,6 +41,9 @@ func TestScriptBudget(t *testing.T) {
 		"output":             {"cat > f <<E\n" + long + "\nE\n", request + "-d \"$(cat f)\"\n", 1},
 		"pipe":               {"cat > f <<E\n" + long + "\nE\n", "cat f | " + request + "-d @-\n", 1},
 	} {
+		if !testsize.Full() && name != "file of settings" && name != "variable" && name != "pipe" {
+			continue
+		}
 		script := tc.before + strings.Repeat(tc.use, uses)
 		items := Read("f.sh", []byte(script), CLI)
 		if len(items) != uses {
@@ -158,6 +161,7 @@ func TestProviderBudget(t *testing.T) {
 
 // A file defines so many links and no more.
 func TestItemsBounded(t *testing.T) {
+	testsize.NeedsFull(t)
 	if testing.Short() {
 		t.Skip("reads large inputs")
 	}

@@ -76,7 +76,7 @@ func refusedByProvider(config string) bool {
 // TestRoundTripOfValidRequests writes requests that are right and reads them
 // again: what is lost is known by hand for each format.
 func TestRoundTripOfValidRequests(t *testing.T) {
-	testsize.Checks(t, 40)
+	testsize.Checks(t, 20)
 	// Added: a mode that the tool always says.
 	added := map[reader.Format][]string{
 		reader.Terraform: {"link.mode", "connection.mode", "remote.link.connection.mode", "bootstrap.servers"},

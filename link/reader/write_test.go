@@ -9,6 +9,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/contract"
+	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
@@ -150,6 +151,7 @@ func mayLose(i *Item, f Format) bool {
 }
 
 func TestWriteReadIsTheIdentity(t *testing.T) {
+	testsize.Checks(t, 30)
 	for _, f := range Formats() {
 		t.Run(string(f), func(t *testing.T) {
 			rapid.Check(t, func(t *rapid.T) {

@@ -41,7 +41,7 @@ var (
 // reversal in one system, and behind it in the other.
 func TestLogsAgreeWithRun(t *testing.T) {
 	const atOnce, enough = 100, 100
-	count := cmp.Or(*histories, testsize.Of(enough, 500))
+	count := cmp.Or(*histories, testsize.Of(25, 500))
 	if testing.Short() {
 		count = 5
 	}

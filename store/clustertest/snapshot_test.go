@@ -5,13 +5,14 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store/clustertest"
 )
 
 // A world goes on from a snapshot as the original does, to the byte, also in another program.
 func TestSnapshot(t *testing.T) {
-	for seed := range uint64(12) {
+	for seed := range testsize.Of[uint64](4, 12) {
 		host := []string{"", "h"}[seed%2]
 		w := hostedFleet(t, seed, host, nil)
 		must(t, w.Walk(t.Context(), 400, nil))

@@ -14,6 +14,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/faultkv"
+	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
@@ -315,7 +316,7 @@ func TestAnExportFromWithinAReversalShowsItsReason(t *testing.T) {
 }
 
 func TestAFormerSourceWithAnOldStoreShowsInTheStatus(t *testing.T) {
-	for _, c := range []struct {
+	for i, c := range []struct {
 		name   string
 		lost   []int // of the 300 reversed topics
 		within time.Duration
@@ -323,6 +324,9 @@ func TestAFormerSourceWithAnOldStoreShowsInTheStatus(t *testing.T) {
 		{"one on each page", []int{0, 150, 299}, 65 * time.Second},
 		{"one on the last page", []int{299}, 185 * time.Second},
 	} {
+		if testsize.OmitsIfShort(i, 2) {
+			continue
+		}
 		t.Run(c.name, func(t *testing.T) {
 			bubble.Test(t, func(t *testing.T) {
 				east, west := newSites(t)

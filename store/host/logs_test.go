@@ -14,6 +14,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
+	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
@@ -149,7 +150,7 @@ func TestMissedTombstonesHoldUpAPromotion(t *testing.T) {
 		west.must(west.stop())
 		return west.run
 	}
-	for _, c := range []struct {
+	for i, c := range []struct {
 		name                string
 		interrupt           func(*logServer) func()
 		lasts               time.Duration
@@ -163,6 +164,9 @@ func TestMissedTombstonesHoldUpAPromotion(t *testing.T) {
 		{name: "a long pause and a gap", interrupt: pause, lasts: 11 * time.Minute, deletes: true, checksGaps: true, missed: true},
 		{name: "a long pause and no gap", interrupt: pause, lasts: 11 * time.Minute, checksGaps: true},
 	} {
+		if testsize.OmitsIfShort(i, 4) {
+			continue
+		}
 		bubbleRun(t, c.name, func(t *testing.T) {
 			east, west := mirroredLogs(t, func(east, west *logServer) {
 				compactedFor(10*time.Minute)(east, west)

@@ -14,6 +14,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
+	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
@@ -38,7 +39,7 @@ func (l *lockedLog) String() string {
 }
 
 func TestDeadPeerIsNotDialedForEachTopic(t *testing.T) {
-	for _, c := range []struct {
+	for i, c := range []struct {
 		name       string
 		verb       link.Verb // none: the topics are fetched
 		failsAfter time.Duration
@@ -49,6 +50,9 @@ func TestDeadPeerIsNotDialedForEachTopic(t *testing.T) {
 		{name: "reversals", verb: link.ReverseAndStart, shown: link.TaskInternalError},
 		{name: "reversals whose connections time out", verb: link.ReverseAndStart, failsAfter: time.Second, shown: link.TaskInternalError},
 	} {
+		if testsize.OmitsIfShort(i, 3) {
+			continue
+		}
 		t.Run(c.name, func(t *testing.T) {
 			bubble.Test(t, func(t *testing.T) {
 				east, west := newSites(t)

@@ -7,19 +7,22 @@ import (
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
+	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 )
 
 // The bounds are the calls of commit 850c33f, which neither renewed offsets nor asked for groups by name, plus a fifth.
+// Those of the quick size are the calls of today.
 func TestTasksCostOfRounds(t *testing.T) {
 	if testing.Short() {
 		t.Skip("it is slow")
 	}
 	bubble.Test(t, func(t *testing.T) {
 		east, west := newBrokers(t)
-		topics := numberedTopics("t", 10_000)
+		groups := testsize.Of(1000, 5000)
+		topics := numberedTopics("t", 2*groups)
 		commitAll := func(offset int64) {
 			for i, topic := range topics {
-				east.commit(fmt.Sprint("g", i%5000), topic, offset)
+				east.commit(fmt.Sprint("g", i%groups), topic, offset)
 			}
 		}
 		west.link(slices.Concat(syncACLsOfAnn, []string{"consumer.offset.sync.enable", "true", "consumer.offset.group.filters", `{"groupFilters":[
@@ -34,8 +37,8 @@ func TestTasksCostOfRounds(t *testing.T) {
 			change          func()
 			all, forOffsets int64
 		}{
-			{"idle", func() {}, 144, 12},
-			{"all offsets change", func() { commitAll(2) }, 244, 112},
+			{"idle", func() {}, testsize.Of[int64](42, 144), testsize.Of[int64](6, 12)},
+			{"all offsets change", func() { commitAll(2) }, testsize.Of[int64](59, 244), testsize.Of[int64](23, 112)},
 		} {
 			west.calls.Store(0)
 			kafka.offsetCalls.Store(0)
@@ -48,6 +51,6 @@ func TestTasksCostOfRounds(t *testing.T) {
 				t.Errorf("%s: that is over a fifth more than %d and %d", c.name, c.all, c.forOffsets)
 			}
 		}
-		west.wantOffset("g4999", "t9999", 2)
+		west.wantOffset(fmt.Sprint("g", groups-1), topics[len(topics)-1], 2)
 	})
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
+	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
@@ -347,7 +348,7 @@ func TestFailoverCommitsTheLastOffsetsRead(t *testing.T) {
 	expire := func(west *likeKafka) {
 		west.removeOffsets()
 	}
-	for _, c := range []struct {
+	for i, c := range []struct {
 		name           string
 		before, during func(east *broker, west *likeKafka) // the outage
 		want           int64
@@ -368,6 +369,9 @@ func TestFailoverCommitsTheLastOffsetsRead(t *testing.T) {
 		{name: "active", during: func(_ *broker, west *likeKafka) { west.setActive("g", true); expire(west) }},
 		{name: "excluded", during: func(_ *broker, west *likeKafka) { west.excludeGroup("g"); expire(west) }},
 	} {
+		if testsize.OmitsIfShort(i, 4) {
+			continue
+		}
 		t.Run(c.name, func(t *testing.T) {
 			withGroup(t, func(t *testing.T, east *broker, west *likeKafka) {
 				if c.before != nil {

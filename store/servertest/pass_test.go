@@ -8,6 +8,6 @@ import (
 )
 
 func TestExampleServerPasses(t *testing.T) {
-	testsize.Checks(t, 10)
+	testsize.Checks(t, 5)
 	servertest.Run(t, &server{}, nil)
 }

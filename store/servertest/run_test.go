@@ -86,7 +86,7 @@ func TestFaults(t *testing.T) {
 		all[name] = faultReason{f, told[name]}
 	}
 	for i, name := range slices.Sorted(maps.Keys(all)) {
-		if !testsize.Includes(i, 8) {
+		if !testsize.Includes(i, 16) {
 			continue
 		}
 		t.Run(name, func(t *testing.T) {
@@ -153,7 +153,10 @@ func TestFaultsOfTasks(t *testing.T) {
 	}
 
 	settings(t, "seed", "1")
-	for _, ignores := range []string{"running consumers", "topic configs", "the prefix of groups"} {
+	for i, ignores := range []string{"topic configs", "running consumers", "the prefix of groups"} {
+		if !testsize.Includes(i, 3) {
+			continue
+		}
 		t.Run(ignores, func(t *testing.T) {
 			system := wrongAdmin{modelAdmin{right(t)}, ignores}
 			text := fails(t, func(tb rapid.TB) { Run(tb, system, nil) })

@@ -8,6 +8,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/link/linktest"
 	"github.com/clusterlink-go/clusterlink/validate"
@@ -90,6 +91,7 @@ func briefs(ps validate.Problems, place func(link.Pointer) link.Pointer) []brief
 // Halves in the other order give the mirrored answer, but for the one rule that
 // is about the order.
 func TestPairIsMirrored(t *testing.T) {
+	testsize.Checks(t, 30)
 	rapid.Check(t, func(t *rapid.T) {
 		a, b := drawSides(t)
 		shape, there := validate.Pair(a.definition(), b.definition())
@@ -126,6 +128,7 @@ func TestPairIsMirrored(t *testing.T) {
 
 // The order of the entries does not change what is found, nor does a second run.
 func TestOrderOfEntriesMakesNoDifference(t *testing.T) {
+	testsize.Checks(t, 30)
 	rapid.Check(t, func(t *rapid.T) {
 		a, b := drawSides(t)
 		shuffled := func(s side, label string) (side, []string) {

@@ -5,6 +5,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/link/linktest"
 	"github.com/clusterlink-go/clusterlink/validate"
@@ -13,6 +14,7 @@ import (
 // Nothing is said of valid requests, nor of valid pairs of any shape but that
 // the half which dials comes second.
 func TestValidPairsAreClean(t *testing.T) {
+	testsize.Checks(t, 30)
 	for _, shape := range linktest.Shapes() {
 		t.Run(shape, func(t *testing.T) {
 			rapid.Check(t, func(t *rapid.T) {

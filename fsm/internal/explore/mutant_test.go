@@ -13,7 +13,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
-var allMutants = flag.Bool("explore.mutants", false, "explore every mutant of the mirror table in every mutant world, not a sample in the smallest")
+var allMutants = flag.Bool("explore.mutants", false, "explore every mutant of the mirror table in every mutant world, not only in the smallest")
 
 // mutantWorlds are small enough to be explored hundreds of times, and differ
 // in what they ask the machine.
@@ -137,20 +137,23 @@ func (w *mutantWorld) kills(t *testing.T, m *fsm.Table) int {
 // One that keeps the pair safe can't matter to a property of it, whatever it says
 // to whoever asked; the tests of package fsm notice that.
 func TestMutants(t *testing.T) {
+	if !*allMutants {
+		testsize.NeedsFull(t)
+	}
 	if testing.Short() {
 		t.Skip("explores large models")
 	}
 
-	list, every := mutantWorlds[:1], testsize.Of(24, 1)
+	list := mutantWorlds[:1]
 	if *allMutants {
-		list, every = mutantWorlds, 1
+		list = mutantWorlds
 	}
 	var worlds []*mutantWorld
 	for _, w := range list {
 		worlds = append(worlds, newMutantWorld(t, w.name, w.o))
 		t.Logf("%s: %d states, %d questions", w.name, worlds[len(worlds)-1].states, len(worlds[len(worlds)-1].questions))
 	}
-	all, differ, tried := 0, 0, 0
+	all, differ := 0, 0
 	var count [unseen + 1]int
 	for name, m := range fsmtest.Mutants(fsm.Mirror()) {
 		all++
@@ -159,27 +162,22 @@ func TestMutants(t *testing.T) {
 			if !w.differs(m) {
 				continue
 			}
-			if !different {
-				different = true
-				if differ++; differ%every != 0 {
-					break
-				}
-				tried++
-			}
+			different = true
 			if best = min(best, w.kills(t, m)); best == byProperty {
 				break
 			}
 		}
-		if !different || differ%every != 0 {
+		if !different {
 			continue
 		}
+		differ++
 		if count[best]++; best != byProperty && *allMutants {
 			t.Logf("      %s: %s", []string{byStates: "only other states", unseen: "the same states"}[best], name)
 		}
 	}
-	t.Logf("%d mutants, %d of them answer a question of these worlds otherwise, %d tried: %d violate a property, %d only lead to other states, %d show in nothing",
-		all, differ, tried, count[byProperty], count[byStates], count[unseen])
-	if count[byProperty] == 0 || count[byProperty] < tried/3 {
-		t.Errorf("the properties notice %d of %d mutants", count[byProperty], tried)
+	t.Logf("%d mutants, %d of them answer a question of these worlds otherwise: %d violate a property, %d only lead to other states, %d show in nothing",
+		all, differ, count[byProperty], count[byStates], count[unseen])
+	if count[byProperty] == 0 || count[byProperty] < differ/3 {
+		t.Errorf("the properties notice %d of %d mutants", count[byProperty], differ)
 	}
 }

@@ -8,6 +8,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/link/mirror"
 	"github.com/clusterlink-go/clusterlink/validate"
@@ -34,6 +35,7 @@ func drawValue(t *rapid.T, k *link.Key) string {
 
 // A client setting that both tables define alike is reported for a link and for a mirror, or for neither.
 func TestAlikeSettingsAgree(t *testing.T) {
+	testsize.Checks(t, 30)
 	keys := alikeKeys()
 	if len(keys) < 30 {
 		t.Fatalf("only %d keys are alike", len(keys))

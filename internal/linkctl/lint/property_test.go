@@ -12,6 +12,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store/clustertest"
 )
@@ -290,6 +291,7 @@ func errorsIn(t *rapid.T, parent string, files map[string]string) []string {
 // What simulated clusters accept gets no error, however it is written. And an error is no rarity: deleting a link with an
 // active mirror topic after these steps gets one.
 func TestAcceptedOperationsGetNoError(t *testing.T) {
+	testsize.Checks(t, 30)
 	parent := t.TempDir()
 	rapid.Check(t, func(t *rapid.T) {
 		h := drawHistory(t)

@@ -28,6 +28,18 @@ func Of[T any](quick, full T) T {
 // Includes reports whether case i of a list runs: every nth case does, and at full size all do.
 func Includes(i, n int) bool { return Full() || i%n == 0 }
 
+// NeedsFull skips a test or a subtest that has no quick size, except at full size.
+func NeedsFull(tb testing.TB) {
+	tb.Helper()
+	if !Full() {
+		tb.Skip("needs " + Variable + "=1")
+	}
+}
+
+// OmitsIfShort reports whether case i of a list is left out: with -short, only every nth case runs, but at full size
+// all do. It is for cases that start the same goroutines, and are slow only under the race detector.
+func OmitsIfShort(i, n int) bool { return testing.Short() && !Includes(i, n) }
+
 // Checks lets rapid draw at most n cases for each property, until the test ends. It does nothing at full size, or if
 // the command line or the environment sets the number. No other test may run at the same time.
 func Checks(tb testing.TB, n int) {

@@ -29,6 +29,14 @@ func TestSizes(t *testing.T) {
 			if !Includes(0, 2) || Includes(1, 2) != tc.second {
 				t.Errorf("includes the first case: %t, the second: %t", Includes(0, 2), Includes(1, 2))
 			}
+			if OmitsIfShort(0, 2) || OmitsIfShort(1, 2) != (testing.Short() && !tc.second) {
+				t.Errorf("omits the first case: %t, the second: %t", OmitsIfShort(0, 2), OmitsIfShort(1, 2))
+			}
+			ran := false
+			t.Run("only at full size", func(t *testing.T) { NeedsFull(t); ran = true })
+			if ran != tc.second {
+				t.Errorf("a test that needs the full size has run: %t", ran)
+			}
 
 			Checks(t, 3)
 			drawn, want := 0, tc.drawn

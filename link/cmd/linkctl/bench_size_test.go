@@ -67,7 +67,10 @@ func TestGrowth(t *testing.T) {
 	}
 
 	part, most := testsize.Of(32, 4), testsize.Of[uint64](48<<20, 128<<20)
-	for _, a := range adversaries {
+	for i, a := range adversaries {
+		if !testsize.Includes(i, 4) {
+			continue
+		}
 		input := a.input(link.MaxBytes / part)
 		if _, atOnce := testutil.Memory(func() { a.run(input) }); atOnce > most {
 			t.Errorf("%s: %d MiB at once for %d bytes", a.name, atOnce>>20, len(input))

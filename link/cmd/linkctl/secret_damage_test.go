@@ -5,6 +5,8 @@ import (
 	"testing"
 
 	"pgregory.net/rapid"
+
+	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 )
 
 // plainLogin is what holds most passwords; § stands for a secret.
@@ -163,6 +165,7 @@ curl -u "U:§" -X POST -H "Authorization: Basic §" \
 // TestSecretsStayHiddenInDamagedFiles makes the slips that people make, one to three in
 // a file, and searches what the command prints.
 func TestSecretsStayHiddenInDamagedFiles(t *testing.T) {
+	testsize.Checks(t, 40)
 	rapid.Check(t, func(t *rapid.T) {
 		secret := rapid.StringMatching(`[A-Z][a-z0-9]{3}[A-Za-z0-9+/]{12,24}`).Draw(t, "secret")
 		file := rapid.SampledFrom(secretFiles).Draw(t, "file")

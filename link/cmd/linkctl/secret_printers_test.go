@@ -14,6 +14,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/memstore"
@@ -99,6 +100,7 @@ func printedByLibrary(t *rapid.T, req *link.CreateRequest, config link.Config) (
 
 // A secret within the value of a key that is not sensitive passes no printer of the library or of the command.
 func TestMarkedSecretPassesNoPrinter(t *testing.T) {
+	testsize.Checks(t, 40)
 	keys := []string{"sasl.oauthbearer.token.endpoint.url", "bootstrap.servers", "client.id"}
 	var plainKeys []string
 	for _, k := range link.Keys() {

@@ -29,7 +29,7 @@ func leaked(output, secret string) (string, bool) {
 // TestSecretsStayHidden draws definitions with secrets, whole and damaged, and
 // searches everything the command prints.
 func TestSecretsStayHidden(t *testing.T) {
-	testsize.Checks(t, 25)
+	testsize.Checks(t, 12)
 	var sensitive []string
 	for _, k := range link.Keys() {
 		if k.Sensitive && !strings.Contains(k.Name, "<") {

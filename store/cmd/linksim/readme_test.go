@@ -9,6 +9,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 )
 
 func readme(t *testing.T) string {
@@ -48,6 +50,9 @@ func TestReadmePrograms(t *testing.T) {
 		{"sh", "sh", "curl", "logs.sh", 0, 2},
 	} {
 		t.Run(tt.file, func(t *testing.T) {
+			if tt.file == "story.py" || tt.file == "story.mjs" { // the same story as story.sh
+				testsize.NeedsFull(t)
+			}
 			for _, name := range []string{tt.program, tt.needs} {
 				if _, err := exec.LookPath(name); err != nil {
 					t.Skip(err)

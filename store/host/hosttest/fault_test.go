@@ -13,7 +13,7 @@ import (
 
 func TestFullServerPasses(t *testing.T) {
 	t.Parallel()
-	mustPass(t, openFull(""), Options{})
+	mustPass(t, openFull(""), Options{short: !testsize.Full()})
 }
 
 // A Fetch may go on until its context is done, or wait for its waker, and a Drain may need several calls.
@@ -33,9 +33,10 @@ func TestOtherStylesPass(t *testing.T) {
 }
 
 func TestOtherSeedsPass(t *testing.T) {
+	testsize.NeedsFull(t)
 	t.Parallel()
-	for seed := range testsize.Of[uint64](1, 10) {
-		mustPass(t, openLogs(""), Options{Seed: seed + 1, short: !testsize.Full()})
+	for seed := range uint64(10) {
+		mustPass(t, openLogs(""), Options{Seed: seed + 1})
 	}
 }
 
@@ -53,7 +54,7 @@ func (p planted) mustBeFound(t *testing.T, open func(string) Open, opts *Options
 func findInVirtualTime(t *testing.T, open func(string) Open, faults []planted) {
 	t.Parallel()
 	for i, p := range faults {
-		if testing.Short() && i%8 != 0 {
+		if testing.Short() && i%8 != 0 || !testsize.Includes(i, 2) {
 			continue
 		}
 		t.Run(p.fault, func(t *testing.T) {

@@ -121,7 +121,7 @@ func TestProgress(t *testing.T) {
 
 // These scenarios have the sizes and delays at which contention and slow watches matter.
 func TestProgressAtSize(t *testing.T) {
-	topics := testsize.Of(200, 2000)
+	topics := testsize.Of(100, 2000)
 	if testing.Short() {
 		topics = 100
 	}

@@ -120,6 +120,9 @@ func TestWindowHoldsThroughAnOutageOfThePeer(t *testing.T) {
 		"down until the link is UNAVAILABLE": {func(s *site) *atomic.Bool { return &s.down }, 7 * time.Minute, link.TaskInternalError},
 		"its answers are lost":               {func(s *site) *atomic.Bool { return &s.mute }, 50 * time.Second, ""},
 	} {
+		if c.lasts > time.Minute && !testsize.Full() {
+			continue
+		}
 		t.Run(name, func(t *testing.T) {
 			s := narrow(slowDrain)
 			s.topics, s.frontend = 100, true
@@ -157,6 +160,9 @@ func TestStuckTopicsLeaveTheWindow(t *testing.T) {
 		"with a reason":    {host.Stalled(link.TaskConsumerGroupInUse, nil), 10 * time.Second},
 		"without a reason": {store.ErrNotYet, 3 * time.Minute},
 	} {
+		if c.after > time.Minute && !testsize.Full() {
+			continue
+		}
 		t.Run(name, func(t *testing.T) {
 			var repaired atomic.Bool
 			s := narrow(func(job *host.Job) error {
