@@ -13,7 +13,7 @@ import (
 // A transaction has room for two topics. Their sequence numbers are kept, so their records stay.
 func TestATickCollectsAPartAndTheNextGoesOn(t *testing.T) {
 	runScripted(t, "90 topics", func(t *testing.T, s *scripted) {
-		s.peer.topic.HighSequence = 1
+		s.peer.Topic.HighSequence = 1
 		for i := range 90 {
 			s.must(s.CreateMirror(t.Context(), "L", &link.CreateMirrorRequest{SourceTopicName: fmt.Sprint("t", i)}, nil))
 		}

@@ -19,7 +19,7 @@ func TestOpeningAfterInterruptedDeletion(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			const topics = 3000
 			b := faultkv.New(memstore.New(nil))
-			opts := &store.Options{Dialer: dialer{agreeable{}}}
+			opts := &store.Options{Dialer: dialer{agreeable()}}
 			c, err := store.New("a", b, opts)
 			if err != nil {
 				t.Fatal(err)

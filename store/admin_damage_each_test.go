@@ -17,7 +17,7 @@ import (
 // one waits for its source. Its ids are always the same.
 func some(t *testing.T) (*store.Cluster, *memstore.Store) {
 	t.Helper()
-	c, b := standalone(t, store.Options{Rand: &counter{}}, agreeable{})
+	c, b := standalone(t, store.Options{Rand: &counter{}}, agreeable())
 	create(t, c)
 	for _, name := range []string{"L", "M"} {
 		prefix := strings.TrimPrefix(name, "L")
@@ -73,7 +73,7 @@ func TestAnyOneRecordDamaged(t *testing.T) {
 			if _, err := b.Commit(ctx, kv.Txn{Ops: []kv.Op{{Key: key, Value: []byte("\x01\x02?")}}}); err != nil {
 				t.Fatal(err)
 			}
-			c, err := store.New("a", b, &store.Options{Dialer: dialer{agreeable{}}})
+			c, err := store.New("a", b, &store.Options{Dialer: dialer{agreeable()}})
 			if err != nil {
 				t.Fatal(err)
 			}

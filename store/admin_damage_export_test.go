@@ -17,7 +17,7 @@ import (
 // rest, nor the deadlines of others, and the log names both.
 func TestExportAndDeadlinesPassDamage(t *testing.T) {
 	ctx := t.Context()
-	f := &fake{topic: store.PeerTopic{Exists: true, Readable: true, Partitions: 1, Status: fsm.Regular}}
+	f := peerB(store.Half{}, store.PeerTopic{Exists: true, Readable: true, Partitions: 1, Status: fsm.Regular})
 	c, b := standalone(t, store.Options{}, f)
 	for _, name := range []string{"L", "M"} {
 		if _, err := c.CreateLink(ctx, name, fromB(), nil); err != nil {

@@ -1,7 +1,6 @@
 package store_test
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -10,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/testutil/fake"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/kv"
@@ -17,18 +17,8 @@ import (
 )
 
 // liar is a peer that says what no peer can.
-type liar struct {
-	store.Peer
-	topic store.PeerTopic
-}
-
-func (liar) ClusterID(context.Context) (string, error) { return "b", nil }
-func (liar) Half(context.Context, string) (store.Half, error) {
-	return store.Half{}, store.ErrLinkNotFound
-}
-
-func (l liar) PeerTopic(context.Context, link.ID, string) (store.PeerTopic, error) {
-	return l.topic, nil
+func liar(topic store.PeerTopic) *fake.Peer {
+	return &fake.Peer{ID: new("b"), HalfErr: store.ErrLinkNotFound, Topic: &topic}
 }
 
 // What a peer says is checked before any of it is kept.
@@ -50,7 +40,7 @@ func TestPeersThatLie(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			topic := good
 			change(&topic)
-			c, b := standalone(t, store.Options{}, liar{topic: topic})
+			c, b := standalone(t, store.Options{}, liar(topic))
 			if _, err := c.CreateLink(t.Context(), "L", fromB(), nil); err != nil {
 				t.Fatal(err)
 			}
@@ -87,7 +77,7 @@ func TestHostsThatLie(t *testing.T) {
 		{Exists: true, Partitions: 1, ID: strings.Repeat("a", 65)},
 		{Exists: true, Partitions: 1, ID: "a/b"},
 	} {
-		c, err := store.New("a", memstore.New(nil), &store.Options{Dialer: dialer{agreeable{}}, Topics: sameInfo(info)})
+		c, err := store.New("a", memstore.New(nil), &store.Options{Dialer: dialer{agreeable()}, Topics: fake.Topics(info)})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -106,18 +96,11 @@ func TestHostsThatLie(t *testing.T) {
 	}
 }
 
-// sameInfo says the same of every topic.
-type sameInfo store.TopicInfo
-
-func (i sameInfo) Topic(context.Context, string) (store.TopicInfo, error) {
-	return store.TopicInfo(i), nil
-}
-
 // A record that can't be read hides nothing of the others, keeps no cluster from
 // opening, is told of, and can be dropped.
 func TestDamagedRecord(t *testing.T) {
 	ctx := t.Context()
-	c, b := standalone(t, store.Options{}, agreeable{})
+	c, b := standalone(t, store.Options{}, agreeable())
 	result, err := c.CreateLink(ctx, "L", fromB(), nil)
 	if err != nil {
 		t.Fatal(err)
@@ -137,7 +120,7 @@ func TestDamagedRecord(t *testing.T) {
 		t.Fatal(err)
 	}
 	var logged strings.Builder
-	if c, err = store.New("a", b, &store.Options{Dialer: dialer{agreeable{}}, Logger: slog.New(slog.NewTextHandler(&logged, nil))}); err != nil {
+	if c, err = store.New("a", b, &store.Options{Dialer: dialer{agreeable()}, Logger: slog.New(slog.NewTextHandler(&logged, nil))}); err != nil {
 		t.Fatalf("New: %v", err)
 	}
 	page, err := c.ListMirrors(ctx, store.MirrorQuery{})
@@ -191,7 +174,7 @@ func TestDamagedRecord(t *testing.T) {
 // The mirrors of a deleted link are collected, those too that can't be read.
 func TestCollectDamaged(t *testing.T) {
 	ctx := t.Context()
-	c, b := standalone(t, store.Options{}, agreeable{})
+	c, b := standalone(t, store.Options{}, agreeable())
 	result, err := c.CreateLink(ctx, "L", fromB(), nil)
 	if err != nil {
 		t.Fatal(err)

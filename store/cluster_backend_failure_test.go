@@ -96,7 +96,7 @@ func TestBackendFailures(t *testing.T) {
 					}
 					return kvtest.Fault{}
 				})
-				c, err := store.New("a", b, &store.Options{Dialer: dialer{agreeable{}}, Limits: store.Limits{Links: 9, Mirrors: 9}})
+				c, err := store.New("a", b, &store.Options{Dialer: dialer{agreeable()}, Limits: store.Limits{Links: 9, Mirrors: 9}})
 				if err != nil {
 					t.Fatal(err)
 				}

@@ -12,7 +12,7 @@ import (
 // on memstore, with everything that a request goes through but its decoding:
 // validation, the question to the peer, the transaction.
 func BenchmarkCreateLink(b *testing.B) {
-	c, _ := standalone(b, store.Options{}, &fake{})
+	c, _ := standalone(b, store.Options{}, peerB(store.Half{}, store.PeerTopic{}))
 	req := link.NewCreateRequest(
 		"bootstrap.servers", "b.example.com:9092", "acl.sync.enable", "false", "consumer.offset.sync.ms", "30000",
 		"sasl.mechanism", "PLAIN", "security.protocol", "SASL_SSL",
@@ -36,7 +36,7 @@ type readCost struct {
 
 // reads are those of a link with 100 mirror topics.
 func reads(t testing.TB) []readCost {
-	c, _ := standalone(t, store.Options{}, &fake{topic: store.PeerTopic{Exists: true, Readable: true}})
+	c, _ := standalone(t, store.Options{}, peerB(store.Half{}, store.PeerTopic{Exists: true, Readable: true}))
 	if _, err := c.CreateLink(t.Context(), "L", fromB(), nil); err != nil {
 		t.Fatal(err)
 	}

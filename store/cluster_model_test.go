@@ -9,18 +9,15 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/testutil/fake"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
 
 // agreeable is a peer on which everything is there.
-type agreeable struct{ store.Peer }
-
-func (agreeable) ClusterID(context.Context) (string, error) { return "b", nil }
-
-func (agreeable) PeerTopic(_ context.Context, id link.ID, _ string) (store.PeerTopic, error) {
-	return store.PeerTopic{LinkID: id, Exists: true, Readable: true, Partitions: 1, Status: fsm.Regular}, nil
+func agreeable() *fake.Peer {
+	return &fake.Peer{ID: new("b"), Topic: &store.PeerTopic{Exists: true, Readable: true, Partitions: 1, Status: fsm.Regular}, EchoesLinkID: true}
 }
 
 // naive is what a person with a sheet of paper knows of a cluster: it shares
@@ -159,7 +156,7 @@ func (n *naive) change(t *rapid.T, c *store.Cluster, name string) {
 
 func TestNaiveModel(t *testing.T) {
 	rapid.Check(t, func(rt *rapid.T) {
-		c, _ := standalone(t, store.Options{}, agreeable{})
+		c, _ := standalone(t, store.Options{}, agreeable())
 		n := &naive{map[string]*naiveLink{}, map[string]*naiveMirror{}}
 		name, topic := rapid.SampledFrom([]string{"L", "M", "N"}), rapid.SampledFrom([]string{"T", "U", "p.T"})
 		ctx := t.Context()

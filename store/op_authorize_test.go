@@ -34,7 +34,7 @@ func TestEveryOperationIsAuthorized(t *testing.T) {
 	ctx := store.WithActor(t.Context(), "eve")
 	g, b := &guard{}, memstore.New(nil)
 	reads := faultkv.New(b)
-	c, err := store.New("a", reads, &store.Options{Authorizer: g, Dialer: dialer{agreeable{}}})
+	c, err := store.New("a", reads, &store.Options{Authorizer: g, Dialer: dialer{agreeable()}})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/clusterlink-go/clusterlink/internal/testutil/fake"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/clustertest"
@@ -49,13 +50,6 @@ func TestCollisionWithOrdinaryTopic(t *testing.T) {
 	}
 }
 
-// anyTopic is another cluster that has every topic.
-type anyTopic struct{}
-
-func (anyTopic) Topic(context.Context, string) (store.TopicInfo, error) {
-	return store.TopicInfo{Exists: true, Partitions: 1}, nil
-}
-
 // oneTopic is a host without CollisionFinder that has one topic.
 type oneTopic string
 
@@ -66,7 +60,7 @@ func (o oneTopic) Topic(_ context.Context, name string) (store.TopicInfo, error)
 // twoLinks returns a scene whose other cluster has every topic, with the links L and M.
 func twoLinks(t *testing.T, opts store.Options) *scene {
 	s := newScene(t, opts)
-	source, err := store.New("b", memstore.New(nil), &store.Options{Topics: anyTopic{}})
+	source, err := store.New("b", memstore.New(nil), &store.Options{Topics: fake.Topics{Exists: true, Partitions: 1}})
 	s.must(err)
 	opts.Dialer = dialer{source}
 	s.somebody, err = store.New("a", s.disk, &opts)

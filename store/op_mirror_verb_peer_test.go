@@ -8,52 +8,41 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/internal/lib/codes"
+	"github.com/clusterlink-go/clusterlink/internal/testutil/fake"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/faultkv"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 )
 
-// fake is a peer that says what a test wants.
-type fake struct {
-	store.Peer
-	half  store.Half
-	topic store.PeerTopic
-}
-
-func (f *fake) ClusterID(context.Context) (string, error)        { return "b", nil }
-func (f *fake) Half(context.Context, string) (store.Half, error) { return f.half, nil }
-func (f *fake) PeerTopic(_ context.Context, id link.ID, _ string) (store.PeerTopic, error) {
-	t := f.topic
-	if t.LinkID.IsZero() { // no test says another
-		t.LinkID = id
-	}
-	return t, nil
+// peerB is cluster b, with a half and a topic that the test may change.
+func peerB(half store.Half, topic store.PeerTopic) *fake.Peer {
+	return &fake.Peer{ID: new("b"), LinkHalf: &half, Topic: &topic, EchoesLinkID: true}
 }
 
 func TestVerbsLookAtThePeer(t *testing.T) {
 	stopped := store.PeerTopic{LinkID: link.ID{1}, Exists: true, Readable: true, Status: link.MirrorStopped, Sequence: 1, HighSequence: 1, StopOffsets: []int64{5}}
 	for name, row := range map[string]struct {
-		change func(f *fake)
+		change func(f *fake.Peer)
 		verb   link.Verb
 		code   link.Code
 	}{
-		"restore":                   {func(f *fake) { f.topic = stopped }, link.TruncateAndRestore, ""},
-		"restore, peer not ahead":   {func(f *fake) { f.topic = stopped; f.topic.Sequence = 0; f.topic.HighSequence = 9 }, link.TruncateAndRestore, codes.PeerNotAhead},
-		"restore, peer ordinary":    {func(f *fake) {}, link.TruncateAndRestore, codes.PeerNotStopped},
-		"restore, peer of other":    {func(f *fake) { f.topic.OtherLink = true }, link.TruncateAndRestore, codes.PeerNotStopped},
-		"restore, other half":       {func(f *fake) { f.topic = stopped; f.half.ID = link.ID{9} }, link.TruncateAndRestore, codes.NotBidirectional},
-		"reverse":                   {func(f *fake) {}, link.ReverseAndStart, ""},
-		"reverse, peer of other":    {func(f *fake) { f.topic.OtherLink = true }, link.ReverseAndStart, codes.PeerNotWritable},
-		"reverse, another's mirror": {func(f *fake) { f.topic.LinkID = link.ID{9}; f.topic.Status = link.MirrorActive }, link.ReverseAndStart, codes.PeerNotWritable},
-		"reverse, no topic there":   {func(f *fake) { f.topic = store.PeerTopic{Status: fsm.Absent} }, link.ReverseAndPause, codes.PeerNotWritable},
-		"reverse, other half":       {func(f *fake) { f.half.ID = link.ID{9} }, link.ReverseAndStart, codes.NotBidirectional},
-		"reverse, half of one way":  {func(f *fake) { f.half.Mode = link.ModeDestination }, link.ReverseAndStart, codes.NotBidirectional},
+		"restore":                   {func(f *fake.Peer) { *f.Topic = stopped }, link.TruncateAndRestore, ""},
+		"restore, peer not ahead":   {func(f *fake.Peer) { *f.Topic = stopped; f.Topic.Sequence = 0; f.Topic.HighSequence = 9 }, link.TruncateAndRestore, codes.PeerNotAhead},
+		"restore, peer ordinary":    {func(f *fake.Peer) {}, link.TruncateAndRestore, codes.PeerNotStopped},
+		"restore, peer of other":    {func(f *fake.Peer) { f.Topic.OtherLink = true }, link.TruncateAndRestore, codes.PeerNotStopped},
+		"restore, other half":       {func(f *fake.Peer) { *f.Topic = stopped; f.LinkHalf.ID = link.ID{9} }, link.TruncateAndRestore, codes.NotBidirectional},
+		"reverse":                   {func(f *fake.Peer) {}, link.ReverseAndStart, ""},
+		"reverse, peer of other":    {func(f *fake.Peer) { f.Topic.OtherLink = true }, link.ReverseAndStart, codes.PeerNotWritable},
+		"reverse, another's mirror": {func(f *fake.Peer) { f.Topic.LinkID = link.ID{9}; f.Topic.Status = link.MirrorActive }, link.ReverseAndStart, codes.PeerNotWritable},
+		"reverse, no topic there":   {func(f *fake.Peer) { *f.Topic = store.PeerTopic{Status: fsm.Absent} }, link.ReverseAndPause, codes.PeerNotWritable},
+		"reverse, other half":       {func(f *fake.Peer) { f.LinkHalf.ID = link.ID{9} }, link.ReverseAndStart, codes.NotBidirectional},
+		"reverse, half of one way":  {func(f *fake.Peer) { f.LinkHalf.Mode = link.ModeDestination }, link.ReverseAndStart, codes.NotBidirectional},
 	} {
 		t.Run(name, func(t *testing.T) {
-			f := &fake{
-				half:  store.Half{ID: link.ID{1}, Mode: link.ModeBidirectional, RemoteClusterID: "a"},
-				topic: store.PeerTopic{LinkID: link.ID{1}, Exists: true, Readable: true, Status: fsm.Regular},
-			}
+			f := peerB(
+				store.Half{ID: link.ID{1}, Mode: link.ModeBidirectional, RemoteClusterID: "a"},
+				store.PeerTopic{LinkID: link.ID{1}, Exists: true, Readable: true, Status: fsm.Regular},
+			)
 			c, _ := standalone(t, store.Options{}, f)
 			if _, err := c.CreateLink(t.Context(), "L", bidirectional("b"), nil); err != nil {
 				t.Fatal(err)
@@ -79,12 +68,12 @@ func TestVerbsLookAtThePeer(t *testing.T) {
 }
 
 // restoring is a scene with T0 waiting for the offsets of the fake peer.
-func restoring(t *testing.T) (*store.Cluster, *faultkv.Backend, *fake) {
+func restoring(t *testing.T) (*store.Cluster, *faultkv.Backend, *fake.Peer) {
 	t.Helper()
-	f := &fake{
-		half:  store.Half{ID: link.ID{1}, Mode: link.ModeBidirectional, RemoteClusterID: "a"},
-		topic: store.PeerTopic{LinkID: link.ID{1}, Exists: true, Status: link.MirrorStopped, Sequence: 1, HighSequence: 1, StopOffsets: []int64{5}},
-	}
+	f := peerB(
+		store.Half{ID: link.ID{1}, Mode: link.ModeBidirectional, RemoteClusterID: "a"},
+		store.PeerTopic{LinkID: link.ID{1}, Exists: true, Status: link.MirrorStopped, Sequence: 1, HighSequence: 1, StopOffsets: []int64{5}},
+	)
 	disk := faultkv.New(newBackend())
 	c, err := store.New("a", disk, &store.Options{Dialer: dialer{f}})
 	if err != nil {
@@ -102,15 +91,15 @@ func restoring(t *testing.T) (*store.Cluster, *faultkv.Backend, *fake) {
 func TestOffsetsAreAskedAnew(t *testing.T) {
 	c, disk, f := restoring(t)
 	find := store.Duty{Duty: fsm.Duty{Kind: fsm.FindTruncationOffsets}, Link: "L", Topic: "T0"}
-	stopped := f.topic
-	f.topic = store.PeerTopic{LinkID: link.ID{1}, Exists: true, Status: fsm.Regular}
+	stopped := *f.Topic
+	*f.Topic = store.PeerTopic{LinkID: link.ID{1}, Exists: true, Status: fsm.Regular}
 	if err := c.Deliver(t.Context(), find); err != nil {
 		t.Fatal(err)
 	}
 	if m, err := c.GetMirror(t.Context(), "L", "T0"); err != nil || m.State.Transition != link.TaskRemoteMirrorNotFound {
 		t.Errorf("got %+v, %v", m.State, err)
 	}
-	f.topic = stopped
+	*f.Topic = stopped
 	find.Facts = fsm.GroupActive
 	if err := c.Deliver(t.Context(), find); err != nil {
 		t.Fatal(err)
@@ -135,7 +124,7 @@ func TestOffsetsAreAskedAnew(t *testing.T) {
 		if _, err := c.Report(t.Context(), "L", "T0", fsm.MirrorEvent{Name: fsm.EventDrained, Offsets: []int64{7}}, nil); err != nil {
 			t.Error(err)
 		}
-		f.topic.Sequence, f.topic.HighSequence, f.topic.StopOffsets = 9, 9, []int64{6}
+		f.Topic.Sequence, f.Topic.HighSequence, f.Topic.StopOffsets = 9, 9, []int64{6}
 		if _, err := c.AlterMirror(t.Context(), "L", "T0", link.TruncateAndRestore, nil); err != nil {
 			t.Error(err)
 		}
@@ -163,11 +152,11 @@ func TestTruncationIsTold(t *testing.T) {
 		{[]int64{5}, true, "unknown []"},
 		{nil, true, "unknown []"},
 	} {
-		f := &fake{
-			half:  store.Half{ID: link.ID{1}, Mode: link.ModeBidirectional, RemoteClusterID: "a"},
-			topic: store.PeerTopic{LinkID: link.ID{1}, Exists: true, Status: link.MirrorStopped, Sequence: 1, HighSequence: 1, StopOffsets: row.stops},
-		}
-		c, _ := standalone(t, store.Options{Topics: sameInfo{Exists: true, Partitions: 2, EndOffsets: []int64{7, 3}}}, f)
+		f := peerB(
+			store.Half{ID: link.ID{1}, Mode: link.ModeBidirectional, RemoteClusterID: "a"},
+			store.PeerTopic{LinkID: link.ID{1}, Exists: true, Status: link.MirrorStopped, Sequence: 1, HighSequence: 1, StopOffsets: row.stops},
+		)
+		c, _ := standalone(t, store.Options{Topics: fake.Topics{Exists: true, Partitions: 2, EndOffsets: []int64{7, 3}}}, f)
 		if _, err := c.CreateLink(t.Context(), "L", bidirectional("b"), nil); err != nil {
 			t.Fatal(err)
 		}
@@ -189,26 +178,21 @@ func TestTruncationIsTold(t *testing.T) {
 	}
 }
 
-// forgetful is a host that knows its topics until a verb is stored.
-type forgetful struct {
-	sameInfo
-	err error
-}
-
-func (f *forgetful) Topic(context.Context, string) (store.TopicInfo, error) {
-	return store.TopicInfo(f.sameInfo), f.err
-}
-
 // A verb that is stored is no failure, even if nobody can say what will be cut.
 func TestVerbIsAcceptedOnce(t *testing.T) {
-	topics := &forgetful{sameInfo: sameInfo{Exists: true, Partitions: 1, EndOffsets: []int64{7}}}
+	var topicsErr error // the host knows its topics until the verb is stored
+	topics := topicsFunc(func(context.Context, string) (store.TopicInfo, error) {
+		return store.TopicInfo{Exists: true, Partitions: 1, EndOffsets: []int64{7}}, topicsErr
+	})
 	changed := func(_ context.Context, e store.WatchEvent) {
 		if e.Topic != "" {
-			topics.err = errors.New("no answer")
+			topicsErr = errors.New("no answer")
 		}
 	}
-	f := &fake{half: store.Half{ID: link.ID{1}, Mode: link.ModeBidirectional, RemoteClusterID: "a"}}
-	f.topic = store.PeerTopic{Exists: true, Status: link.MirrorStopped, Sequence: 1, HighSequence: 1, StopOffsets: []int64{5}}
+	f := peerB(
+		store.Half{ID: link.ID{1}, Mode: link.ModeBidirectional, RemoteClusterID: "a"},
+		store.PeerTopic{Exists: true, Status: link.MirrorStopped, Sequence: 1, HighSequence: 1, StopOffsets: []int64{5}},
+	)
 	c, _ := standalone(t, store.Options{Topics: topics, Changed: changed}, f)
 	if _, err := c.CreateLink(t.Context(), "L", bidirectional("b"), nil); err != nil {
 		t.Fatal(err)
@@ -234,7 +218,7 @@ func TestMirrorOfAPeersMirror(t *testing.T) {
 		"an ordinary topic":  {store.PeerTopic{}, nil},
 	} {
 		row.topic.Exists, row.topic.Readable, row.topic.Partitions, row.topic.Status = true, true, 1, fsm.Regular
-		c, _ := standalone(t, store.Options{}, liar{topic: row.topic})
+		c, _ := standalone(t, store.Options{}, liar(row.topic))
 		if _, err := c.CreateLink(t.Context(), "L", fromB(), nil); err != nil {
 			t.Fatal(err)
 		}

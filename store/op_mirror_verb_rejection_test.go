@@ -7,18 +7,19 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/internal/lib/codes"
+	"github.com/clusterlink-go/clusterlink/internal/testutil/fake"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 )
 
 func TestARejectedReversalNamesAnotherLinkOnlyIfThatIsTheCause(t *testing.T) {
 	for name, c := range map[string]struct {
-		edit func(*scriptedPeer)
+		edit func(*fake.Peer)
 		want bool
 	}{
-		"another link's topic": {func(p *scriptedPeer) { p.topic.OtherLink = true }, true},
-		"this link's topic":    {func(p *scriptedPeer) { p.topic.Status = link.MirrorPaused }, false},
-		"a prefix comes first": {func(p *scriptedPeer) { p.topic.OtherLink, p.half.Prefix = true, "p" }, false},
+		"another link's topic": {func(p *fake.Peer) { p.Topic.OtherLink = true }, true},
+		"this link's topic":    {func(p *fake.Peer) { p.Topic.Status = link.MirrorPaused }, false},
+		"a prefix comes first": {func(p *fake.Peer) { p.Topic.OtherLink, p.LinkHalf.Prefix = true, "p" }, false},
 	} {
 		runScripted(t, name, func(t *testing.T, s *scripted) {
 			s.makeActive()
@@ -42,7 +43,7 @@ func TestOnlyTheExpectedClusterCanDenyTheOtherHalf(t *testing.T) {
 	} {
 		runScripted(t, name, func(t *testing.T, s *scripted) {
 			s.makeActive()
-			s.peer.id, s.peer.halfErr, s.peer.half.ID = c.id, c.halfErr, link.ID{2}
+			*s.peer.ID, s.peer.HalfErr, s.peer.LinkHalf.ID = c.id, c.halfErr, link.ID{2}
 			_, err := s.alter(link.ReverseAndStart)
 			if rejected, ok := errors.AsType[*fsm.TransitionError](err); !ok || rejected.Code != c.want {
 				t.Errorf("got %v, want the code %s", err, c.want)

@@ -11,6 +11,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
+	"github.com/clusterlink-go/clusterlink/internal/testutil/fake"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 )
@@ -28,7 +29,7 @@ type transport struct {
 
 // distantPeer is a Dialer and its Peer, which answers at once until it has connections.
 type distantPeer struct {
-	fake
+	fake.Peer
 	transport
 	inUse chan struct{}
 	calls atomic.Int64
@@ -37,11 +38,11 @@ type distantPeer struct {
 func (p *distantPeer) Dial(context.Context, store.Link) (store.Peer, error) { return p, nil }
 
 func (p *distantPeer) Half(ctx context.Context, _ string) (store.Half, error) {
-	return p.half, p.travel(ctx, "the half")
+	return *p.LinkHalf, p.travel(ctx, "the half")
 }
 
 func (p *distantPeer) PeerTopic(ctx context.Context, _ link.ID, topic string) (store.PeerTopic, error) {
-	return p.topic, p.travel(ctx, topic)
+	return *p.Topic, p.travel(ctx, topic)
 }
 
 func (p *distantPeer) travel(ctx context.Context, about string) error {
@@ -96,11 +97,11 @@ func TestRequestForManyTopicsFitsItsTransport(t *testing.T) {
 		for _, verb := range []link.Verb{link.ReverseAndStart, link.TruncateAndRestore} {
 			t.Run(name+"/"+string(verb), func(t *testing.T) {
 				bubble.Test(t, func(t *testing.T) {
-					peer := &distantPeer{transport: c.transport}
-					peer.half = store.Half{ID: link.ID{1}, Mode: link.ModeBidirectional, RemoteClusterID: "a"}
-					peer.topic = store.PeerTopic{LinkID: link.ID{1}, Exists: true, Readable: true, Status: fsm.Regular}
+					peer := &distantPeer{Peer: fake.Peer{ID: new("b")}, transport: c.transport}
+					peer.LinkHalf = &store.Half{ID: link.ID{1}, Mode: link.ModeBidirectional, RemoteClusterID: "a"}
+					peer.Topic = &store.PeerTopic{LinkID: link.ID{1}, Exists: true, Readable: true, Status: fsm.Regular}
 					if verb == link.TruncateAndRestore {
-						peer.topic.Status, peer.topic.Sequence, peer.topic.HighSequence = link.MirrorStopped, 1, 1
+						peer.Topic.Status, peer.Topic.Sequence, peer.Topic.HighSequence = link.MirrorStopped, 1, 1
 					}
 					cluster, err := store.New("a", newBackend(), &store.Options{Dialer: peer, MaxBatch: 100})
 					matches(t, err, nil)

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/testutil/fake"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/faultkv"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
@@ -19,7 +20,7 @@ func TestLongNamesNameNothing(t *testing.T) {
 	// This backend rejects a key that is too long even in a read.
 	strict := faultkv.New(memstore.New(nil))
 	strict.Before(faultkv.Get, func(_ context.Context, c faultkv.Call) error { return kv.CheckKey(c.Key) })
-	c, err := store.New("a", strict, &store.Options{Dialer: dialer{agreeable{}}})
+	c, err := store.New("a", strict, &store.Options{Dialer: dialer{agreeable()}})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -44,7 +45,7 @@ func TestLongNamesNameNothing(t *testing.T) {
 
 // What is said of a name that no topic can have is said of the whole name.
 func TestNameWithSlash(t *testing.T) {
-	c, _ := standalone(t, store.Options{Topics: sameInfo{}})
+	c, _ := standalone(t, store.Options{Topics: fake.Topics{}})
 	if _, err := c.CreateLink(t.Context(), "L", fromB(), skipRemote()); err != nil {
 		t.Fatal(err)
 	}

@@ -48,7 +48,7 @@ func (traced) Authorize(ctx context.Context, a store.Action) error {
 // with the tracer's context, and ends once, with the caller's error.
 func TestTracer(t *testing.T) {
 	tr := &traces{}
-	c, _ := standalone(t, store.Options{Tracer: tr, Authorizer: traced{}}, &fake{topic: store.PeerTopic{Exists: true, Readable: true}})
+	c, _ := standalone(t, store.Options{Tracer: tr, Authorizer: traced{}}, peerB(store.Half{}, store.PeerTopic{Exists: true, Readable: true}))
 	ctx := store.WithActor(t.Context(), "me")
 	alter := func(name string, topics ...string) error {
 		_, err := alterMirrors(ctx, c, name, link.Pause, link.AlterMirrorsRequest{Names: topics})

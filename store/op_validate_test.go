@@ -156,11 +156,6 @@ func TestAlterFindsWhatCreateFinds(t *testing.T) {
 	})
 }
 
-// otherCluster is a dialer that always connects to the same cluster.
-type otherCluster struct{ cluster **store.Cluster }
-
-func (d otherCluster) Dial(context.Context, store.Link) (store.Peer, error) { return *d.cluster, nil }
-
 // Both halves of a pair that is reported valid can be created, the INBOUND one first, and are one link.
 func TestValidPairsCanBeCreated(t *testing.T) {
 	ids := []string{"east", "west"}
@@ -199,7 +194,8 @@ func TestValidPairsCanBeCreated(t *testing.T) {
 			halves[i] = &validate.Definition{Request: req, Options: validate.Options{Name: name, LocalCluster: id, Literal: true}}
 
 			var err error
-			if clusters[i], err = store.New(id, memstore.New(nil), &store.Options{Dialer: otherCluster{&clusters[1-i]}}); err != nil {
+			other := dialFunc(func(store.Link) (store.Peer, error) { return clusters[1-i], nil })
+			if clusters[i], err = store.New(id, memstore.New(nil), &store.Options{Dialer: other}); err != nil {
 				t.Fatal(err)
 			}
 		}

@@ -141,11 +141,17 @@ func TestNoRestoreOfATopicThatWasMadeAnew(t *testing.T) {
 // link's mirror has one that looks the same.
 func TestDutyOfALinkThatWasMadeAnew(t *testing.T) {
 	ctx := t.Context()
-	f := &asked{fake: fake{topic: store.PeerTopic{Exists: true, Readable: true, Status: fsm.Regular}}}
+	f := peerB(store.Half{}, store.PeerTopic{Exists: true, Readable: true, Status: fsm.Regular})
+	var requests []store.PeerRequest
+	f.BeforeInbound = func(r store.PeerRequest) error {
+		requests = append(requests, r)
+		f.Reply = &store.PeerReply{Status: link.MirrorPendingMirror, Sequence: r.Sequence}
+		return nil
+	}
 	c, _ := standalone(t, store.Options{}, f)
 	reversing := func(id link.ID) store.Duty {
 		t.Helper()
-		f.half = store.Half{ID: id, Mode: link.ModeBidirectional}
+		*f.LinkHalf = store.Half{ID: id, Mode: link.ModeBidirectional}
 		if _, err := c.CreateLink(ctx, "L", bidirectional("b"), nil); err != nil {
 			t.Fatal(err)
 		}
@@ -180,20 +186,9 @@ func TestDutyOfALinkThatWasMadeAnew(t *testing.T) {
 			t.Error(err)
 		}
 	}
-	if len(f.requests) != 1 || f.requests[0].LinkID != now.LinkID {
-		t.Errorf("the peer was asked %+v, want the new link's request alone", f.requests)
+	if len(requests) != 1 || requests[0].LinkID != now.LinkID {
+		t.Errorf("the peer was asked %+v, want the new link's request alone", requests)
 	}
 	_, err := c.Report(ctx, old.Link, old.Topic, fsm.MirrorEvent{Name: fsm.EventSynchronized, Facts: fsm.CaughtUp}, &store.WriteOptions{IfRevision: old.Revision})
 	matches(t, err, kv.ErrConflict)
-}
-
-// asked is a fake that keeps what it is asked.
-type asked struct {
-	fake
-	requests []store.PeerRequest
-}
-
-func (a *asked) Inbound(_ context.Context, r store.PeerRequest) (store.PeerReply, error) {
-	a.requests = append(a.requests, r)
-	return store.PeerReply{Status: link.MirrorPendingMirror, Sequence: r.Sequence}, nil
 }

@@ -13,6 +13,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
+	"github.com/clusterlink-go/clusterlink/internal/testutil/fake"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/faultkv"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
@@ -20,23 +21,13 @@ import (
 	"github.com/clusterlink-go/clusterlink/store/memstore"
 )
 
-// failingPeer is a peer whose methods fail.
-type failingPeer struct {
-	agreeable
-	err error
-}
-
-func (b failingPeer) PeerTopic(context.Context, link.ID, string) (store.PeerTopic, error) {
-	return store.PeerTopic{}, b.err
-}
-
 // The error of a Dialer or a Peer is found in that of the operation, is in its text and in the
 // log, and in no answer of the API.
 func TestCauseOfPeerError(t *testing.T) {
 	cause := fmt.Errorf("gRPC: %w", &fs.PathError{Op: "connect", Path: "/run/peer.sock", Err: errors.New("schema 7 is not supported")})
 	for name, dial := range map[string]dialFunc{
 		"dialer": func(store.Link) (store.Peer, error) { return nil, cause },
-		"peer":   func(store.Link) (store.Peer, error) { return failingPeer{err: cause}, nil },
+		"peer":   func(store.Link) (store.Peer, error) { return &fake.Peer{ID: new("b"), TopicErr: cause}, nil },
 	} {
 		t.Run(name, func(t *testing.T) {
 			var log bytes.Buffer
@@ -66,7 +57,7 @@ func TestCauseOfPeerError(t *testing.T) {
 // An error matches one of the errors of operations, whatever the other cluster met.
 func TestCauseIsNoSecondKind(t *testing.T) {
 	for _, kind := range []error{store.ErrMirrorNotFound, store.ErrSealed, kv.ErrConflict, context.DeadlineExceeded, store.ErrLimit} {
-		c, _ := standalone(t, store.Options{}, failingPeer{err: fmt.Errorf("there: %w", &store.Refusal{Kind: kind})})
+		c, _ := standalone(t, store.Options{}, &fake.Peer{ID: new("b"), TopicErr: fmt.Errorf("there: %w", &store.Refusal{Kind: kind})})
 		if _, err := c.CreateLink(t.Context(), "L", fromB(), nil); err != nil {
 			t.Fatal(err)
 		}

@@ -24,7 +24,7 @@ func TestEachValueOfAPeersTopicIsChecked(t *testing.T) {
 		"not readable":         {func(p *store.PeerTopic) { p.Readable = false }, fsm.ErrRejected},
 	} {
 		runScripted(t, name, func(t *testing.T, s *scripted) {
-			c.edit(&s.peer.topic)
+			c.edit(s.peer.Topic)
 			wantErrorIs(t, second(s.create()), c.want)
 		})
 	}

@@ -17,30 +17,30 @@ func TestAnotherClusterDecidesNothing(t *testing.T) {
 	}{
 		"a creation": {func(*scripted) {}, func(s *scripted) error { return second(s.create()) }},
 		"the release of a fence": {(*scripted).makeFenced, func(s *scripted) error {
-			s.peer.topic.HighSequence = 1
+			s.peer.Topic.HighSequence = 1
 			return s.deliver(fsm.WaitForPeer)
 		}},
 		"a missing half": {(*scripted).makeReversing, func(s *scripted) error {
-			s.peer.replyErr = store.ErrLinkNotFound
+			s.peer.ReplyErr = store.ErrLinkNotFound
 			return s.deliver(fsm.AskPeerToReverse)
 		}},
 		"an answer with this half's status": {(*scripted).makeReversing, func(s *scripted) error {
-			s.peer.reply.Status = link.MirrorPendingSynchronize
+			s.peer.Reply.Status = link.MirrorPendingSynchronize
 			return s.deliver(fsm.AskPeerToReverse)
 		}},
 		"a source topic with another id": {(*scripted).makeDraining, func(s *scripted) error {
-			s.peer.topic.ID = "new"
+			s.peer.Topic.ID = "new"
 			return second(s.report(drained))
 		}},
 		"a source topic without the link": {(*scripted).makeDraining, func(s *scripted) error {
-			s.peer.topic.LinkID = link.ID{}
+			s.peer.Topic.LinkID = link.ID{}
 			return second(s.report(drained))
 		}},
 	} {
 		runScripted(t, name, func(t *testing.T, s *scripted) {
 			c.prepare(s)
 			before := s.mirror().Revision
-			s.peer.id = "c"
+			*s.peer.ID = "c"
 			wantErrorIs(t, c.call(s), store.ErrPeerUnreachable)
 			wantValue(t, "revision", s.mirror().Revision, before)
 		})
@@ -49,37 +49,37 @@ func TestAnotherClusterDecidesNothing(t *testing.T) {
 
 func TestConfirmationsOfThePeer(t *testing.T) {
 	runScripted(t, "a reversal needs none after that of the creation", func(t *testing.T, s *scripted) {
-		s.peer.confirmations = 0
+		s.confirmations = 0
 		s.makeDraining()
-		wantValue(t, "confirmations", s.peer.confirmations, 1)
+		wantValue(t, "confirmations", s.confirmations, 1)
 	})
 	runScripted(t, "a probe needs one, even without the other half", func(t *testing.T, s *scripted) {
-		s.peer.confirmations, s.peer.halfErr = 0, store.ErrLinkNotFound
+		s.confirmations, s.peer.HalfErr = 0, store.ErrLinkNotFound
 		s.must(s.Probe(t.Context(), "L"))
-		wantValue(t, "confirmations", s.peer.confirmations, 1)
+		wantValue(t, "confirmations", s.confirmations, 1)
 	})
 	for pause, want := range map[time.Duration]int{999 * time.Millisecond: 0, time.Second: 1} {
 		runScripted(t, "a creation "+pause.String()+" after another", func(t *testing.T, s *scripted) {
 			s.must(s.CreateMirror(t.Context(), "L", &link.CreateMirrorRequest{SourceTopicName: "first"}, nil))
 			time.Sleep(pause)
-			s.peer.confirmations = 0
+			s.confirmations = 0
 			s.must(s.create())
-			wantValue(t, "confirmations", s.peer.confirmations, want)
+			wantValue(t, "confirmations", s.confirmations, want)
 		})
 	}
 	runScripted(t, "a fenced topic shares none", func(t *testing.T, s *scripted) {
 		s.makeFenced()
-		s.peer.confirmations, s.peer.topic.Status = 0, link.MirrorPendingSynchronize
+		s.confirmations, s.peer.Topic.Status = 0, link.MirrorPendingSynchronize
 		wantErrorIs(t, s.deliver(fsm.WaitForPeer), nil)
 		wantErrorIs(t, s.deliver(fsm.WaitForPeer), nil)
-		wantValue(t, "confirmations", s.peer.confirmations, 2)
+		wantValue(t, "confirmations", s.confirmations, 2)
 	})
 }
 
 func TestAProbeChecksTheClusterID(t *testing.T) {
 	for id, want := range map[string]fsm.Event{"b": fsm.EventProbeOK, "a": fsm.EventRemoteError, "c": fsm.EventRemoteError, "": fsm.EventProbeFailed} {
 		runScripted(t, "id="+id, func(t *testing.T, s *scripted) {
-			s.peer.id = id
+			*s.peer.ID = id
 			result, err := s.Probe(t.Context(), "L")
 			wantErrorIs(t, err, nil)
 			wantValue(t, "event", result.Event, want)

@@ -14,7 +14,7 @@ import (
 func TestPeerWaitsForTheFence(t *testing.T) {
 	ctx := t.Context()
 	for _, host := range []string{"", "east-1"} {
-		c, err := store.New("east", memstore.New(nil), &store.Options{Host: host, Dialer: everything{}})
+		c, err := store.New("east", memstore.New(nil), &store.Options{Host: host, Dialer: everything()})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -66,7 +66,7 @@ func TestTheReplyToAReverseBecomesItsReason(t *testing.T) {
 	} {
 		runScripted(t, name, func(t *testing.T, s *scripted) {
 			s.makeReversing()
-			s.peer.reply = c.reply
+			*s.peer.Reply = c.reply
 			wantErrorIs(t, s.deliver(fsm.AskPeerToReverse), c.err)
 			wantValue(t, "reason", s.mirror().State.Transition, c.reason)
 			wantValue(t, "PeerFenced", s.mirror().State.PeerFenced, false)

@@ -15,39 +15,12 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
+	"github.com/clusterlink-go/clusterlink/internal/testutil/fake"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/faultkv"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/internal/seam"
 )
-
-// scriptedPeer is cluster b. It answers with its fields.
-type scriptedPeer struct {
-	id                          string
-	half                        store.Half
-	topic                       store.PeerTopic
-	reply                       store.PeerReply
-	halfErr, topicErr, replyErr error
-
-	confirmations int // calls of ClusterID
-}
-
-func (p *scriptedPeer) Dial(context.Context, store.Link) (store.Peer, error) { return p, nil }
-
-func (p *scriptedPeer) ClusterID(context.Context) (string, error) {
-	p.confirmations++
-	return p.id, nil
-}
-
-func (p *scriptedPeer) Half(context.Context, string) (store.Half, error) { return p.half, p.halfErr }
-
-func (p *scriptedPeer) PeerTopic(context.Context, link.ID, string) (store.PeerTopic, error) {
-	return p.topic, p.topicErr
-}
-
-func (p *scriptedPeer) Inbound(context.Context, store.PeerRequest) (store.PeerReply, error) {
-	return p.reply, p.replyErr
-}
 
 // scripted is cluster a with the bidirectional link L. The test sets the answers of the peer and the log of topic T,
 // which at first exists only at the peer.
@@ -55,10 +28,12 @@ type scripted struct {
 	*store.Cluster
 	t        *testing.T
 	backend  faultkv.Leaser
-	peer     scriptedPeer
+	peer     fake.Peer
 	local    store.TopicInfo
 	localErr error
 	logged   warnings
+	// confirmations counts the calls of the peer's ClusterID.
+	confirmations int
 }
 
 var scriptedLinkID = link.ID{1}
@@ -68,11 +43,16 @@ func runScripted(t *testing.T, name string, run func(*testing.T, *scripted)) {
 	t.Helper()
 	t.Run(name, func(t *testing.T) {
 		bubble.Test(t, func(t *testing.T) {
-			s := &scripted{t: t, backend: faultkv.NewLeaser(newBackend()), peer: scriptedPeer{
-				id:    "b",
-				half:  store.Half{ID: scriptedLinkID, Mode: link.ModeBidirectional, RemoteClusterID: "a"},
-				topic: store.PeerTopic{ID: "there", LinkID: scriptedLinkID, Exists: true, Readable: true, Partitions: 1, Status: fsm.Regular},
+			s := &scripted{t: t, backend: faultkv.NewLeaser(newBackend()), peer: fake.Peer{
+				ID:       new("b"),
+				LinkHalf: &store.Half{ID: scriptedLinkID, Mode: link.ModeBidirectional, RemoteClusterID: "a"},
+				Topic:    &store.PeerTopic{ID: "there", LinkID: scriptedLinkID, Exists: true, Readable: true, Partitions: 1, Status: fsm.Regular},
+				Reply:    &store.PeerReply{},
 			}}
+			s.peer.BeforeID = func(context.Context) error {
+				s.confirmations++
+				return nil
+			}
 			s.restart(func(*store.Options) {})
 			s.must(s.CreateLink(t.Context(), "L", bidirectional("b"), nil))
 			run(t, s)
@@ -193,8 +173,8 @@ func (s *scripted) makeReversing() {
 // makeDraining leaves only the last step of a reversal.
 func (s *scripted) makeDraining() {
 	s.makeReversing()
-	s.peer.reply = store.PeerReply{Status: link.MirrorPendingMirror, Sequence: 1}
-	s.peer.topic.Status, s.peer.topic.HighSequence = link.MirrorPendingMirror, 1
+	*s.peer.Reply = store.PeerReply{Status: link.MirrorPendingMirror, Sequence: 1}
+	s.peer.Topic.Status, s.peer.Topic.HighSequence = link.MirrorPendingMirror, 1
 	wantErrorIs(s.t, s.deliver(fsm.AskPeerToReverse), nil)
 	s.must(s.report(fsm.MirrorEvent{Name: fsm.EventSynchronized, Facts: fsm.CaughtUp}))
 }
@@ -209,7 +189,7 @@ func (s *scripted) makeFenced() {
 // makeRestorable makes T the source of a topic that has stopped at offset 5.
 func (s *scripted) makeRestorable() {
 	s.makeOrdinary()
-	there := &s.peer.topic
+	there := s.peer.Topic
 	there.Status, there.SourceID, there.StopOffsets = link.MirrorStopped, "here", []int64{5}
 	there.Sequence, there.HighSequence = 1, 1
 }

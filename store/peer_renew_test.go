@@ -26,8 +26,8 @@ func TestARejectedReverseIsRenewedOnlyIfItsFenceWasReleased(t *testing.T) {
 		runScripted(t, name, func(t *testing.T, s *scripted) {
 			s.makeReversing()
 			duty := s.startWork(s.Work(t.Context())).after(0).has["T"].Duties[1]
-			s.peer.replyErr, s.peer.topic.HighSequence = fsm.ErrRejected, 1
-			c.edit(&s.peer.topic)
+			s.peer.ReplyErr, s.peer.Topic.HighSequence = fsm.ErrRejected, 1
+			c.edit(s.peer.Topic)
 
 			err := s.Deliver(t.Context(), duty)
 			wantValue(t, "the duty remains", errors.Is(err, store.ErrNotYet), c.attempt == 1)
@@ -37,7 +37,7 @@ func TestARejectedReverseIsRenewedOnlyIfItsFenceWasReleased(t *testing.T) {
 	}
 	runScripted(t, "no answer about the topic", func(t *testing.T, s *scripted) {
 		s.makeReversing()
-		s.peer.replyErr, s.peer.topicErr = fsm.ErrRejected, errNoRoute
+		s.peer.ReplyErr, s.peer.TopicErr = fsm.ErrRejected, errNoRoute
 		wantErrorIs(t, s.deliver(fsm.AskPeerToReverse), store.ErrPeerUnreachable)
 	})
 }
@@ -53,7 +53,7 @@ func TestAdoptSequence(t *testing.T) {
 		"too far ahead":     {1_048_579, 2, store.ErrRemoteInvalid},
 	} {
 		runScripted(t, name, func(t *testing.T, s *scripted) {
-			s.peer.topic.HighSequence = 2
+			s.peer.Topic.HighSequence = 2
 			s.makeActive()
 			s.must(s.SourceMissing(t.Context(), "L", "T", nil))
 

@@ -23,7 +23,7 @@ func TestThePeerLearnsThatAStoppedTopicWasReplaced(t *testing.T) {
 		"another log of unknown size": {store.TopicInfo{Exists: true, ID: "new"}, deletedSource, 3},
 	} {
 		runScripted(t, name, func(t *testing.T, s *scripted) {
-			s.peer.topic.Partitions = 3
+			s.peer.Topic.Partitions = 3
 			s.makeStopped()
 			s.local = c.local
 
@@ -40,11 +40,11 @@ func TestARestoreNeedsTheTopicThatWasMirrored(t *testing.T) {
 		edit      func(*scripted)
 		rejection string
 	}{
-		"the peer knows no id":          {func(s *scripted) { s.peer.topic.SourceID = "" }, ""},
+		"the peer knows no id":          {func(s *scripted) { s.peer.Topic.SourceID = "" }, ""},
 		"this server has no ids":        {func(s *scripted) { s.local.ID = "" }, ""},
 		"this server has no Topics":     {func(s *scripted) { s.restart(func(o *store.Options) { o.Topics = nil }) }, ""},
 		"this topic was replaced":       {func(s *scripted) { s.local.ID = "new" }, "an earlier topic with another ID"},
-		"the peer's topic was replaced": {func(s *scripted) { s.peer.topic.SourceID = deletedSource }, "is missing or was replaced"},
+		"the peer's topic was replaced": {func(s *scripted) { s.peer.Topic.SourceID = deletedSource }, "is missing or was replaced"},
 		"the id is unknown for now": {func(s *scripted) {
 			s.must(s.PeerTopic(s.t.Context(), scriptedLinkID, "T"))
 			s.local.ID = ""
@@ -100,7 +100,7 @@ func TestAResumedRestoreTruncatesOnlyTheFencedLog(t *testing.T) {
 		runScripted(t, name, func(t *testing.T, s *scripted) {
 			s.makeRestoring()
 			s.local.EndOffsets = []int64{10}
-			s.peer.topic.StopOffsets = []int64{5, 0}
+			s.peer.Topic.StopOffsets = []int64{5, 0}
 			s.fenceAndFindOffsets()
 			s.local = c.now
 

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/testutil/fake"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/clustertest"
@@ -68,11 +69,11 @@ func TestRestoreThatCannotWorkTruncatesNothing(t *testing.T) {
 }
 
 func TestRestoreWaitsIfPartitionsAreAddedAfterTheVerb(t *testing.T) {
-	topics := &forgetful{sameInfo: sameInfo{Exists: true, Partitions: 1}}
-	peer := &fake{
-		half:  store.Half{ID: link.ID{1}, Mode: link.ModeBidirectional, RemoteClusterID: "a"},
-		topic: store.PeerTopic{Exists: true, Partitions: 1, Status: link.MirrorStopped, Sequence: 1, HighSequence: 1, StopOffsets: []int64{5}},
-	}
+	topics := &fake.Topics{Exists: true, Partitions: 1}
+	peer := peerB(
+		store.Half{ID: link.ID{1}, Mode: link.ModeBidirectional, RemoteClusterID: "a"},
+		store.PeerTopic{Exists: true, Partitions: 1, Status: link.MirrorStopped, Sequence: 1, HighSequence: 1, StopOffsets: []int64{5}},
+	)
 	c, _ := standalone(t, store.Options{Topics: topics}, peer)
 	matches(t, second(c.CreateLink(t.Context(), "L", bidirectional("b"), nil)), nil)
 	matches(t, second(c.AlterMirror(t.Context(), "L", "T", link.TruncateAndRestore, nil)), nil)
@@ -87,16 +88,16 @@ func TestRestoreWaitsIfPartitionsAreAddedAfterTheVerb(t *testing.T) {
 	}
 	topics.Partitions = 2
 	findOffsets(`PENDING_SETUP_FOR_RESTORE "INVALID_REQUEST_ERROR" []`)
-	peer.topic.Partitions = 2
+	peer.Topic.Partitions = 2
 	findOffsets(`PENDING_RESTORE "" [5 0]`)
 }
 
 func TestRestoreCopiesALogAgainThatWasCompacted(t *testing.T) {
-	topics := &forgetful{sameInfo: sameInfo{Exists: true, Partitions: 1, WasCompacted: true}}
-	peer := &fake{
-		half:  store.Half{ID: link.ID{1}, Mode: link.ModeBidirectional, RemoteClusterID: "a"},
-		topic: store.PeerTopic{Exists: true, Partitions: 1, Status: link.MirrorStopped, Sequence: 1, HighSequence: 1, StopOffsets: []int64{5}},
-	}
+	topics := &fake.Topics{Exists: true, Partitions: 1, WasCompacted: true}
+	peer := peerB(
+		store.Half{ID: link.ID{1}, Mode: link.ModeBidirectional, RemoteClusterID: "a"},
+		store.PeerTopic{Exists: true, Partitions: 1, Status: link.MirrorStopped, Sequence: 1, HighSequence: 1, StopOffsets: []int64{5}},
+	)
 	c, _ := standalone(t, store.Options{Topics: topics}, peer)
 	matches(t, second(c.CreateLink(t.Context(), "L", bidirectional("b"), nil)), nil)
 	matches(t, second(c.AlterMirror(t.Context(), "L", "T", link.TruncateAndRestore, nil)), nil)

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/testutil/fake"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/faultkv"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
@@ -14,7 +15,7 @@ import (
 // later than the link does.
 func TestPeerTopicOfAMirror(t *testing.T) {
 	ctx := t.Context()
-	c, _ := standalone(t, store.Options{Topics: sameInfo{}}, agreeable{})
+	c, _ := standalone(t, store.Options{Topics: fake.Topics{}}, agreeable())
 	var ids []link.ID
 	for _, name := range []string{"L", "M"} {
 		result, err := c.CreateLink(ctx, name, fromB(), nil)

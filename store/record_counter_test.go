@@ -118,7 +118,7 @@ func TestCountsUnderConcurrency(t *testing.T) {
 // The mirrors of a link from before there were counts are counted one by one.
 func TestLinkWithoutCount(t *testing.T) {
 	ctx := t.Context()
-	c, b := standalone(t, store.Options{Limits: store.Limits{Mirrors: 3}}, agreeable{})
+	c, b := standalone(t, store.Options{Limits: store.Limits{Mirrors: 3}}, agreeable())
 	l, err := c.CreateLink(ctx, "L", fromB(), nil)
 	if err != nil {
 		t.Fatal(err)

@@ -256,7 +256,7 @@ func TestImportOfNumbersThatNoRecordTakes(t *testing.T) {
 			}
 		}
 	}
-	c, _ := standalone(t, store.Options{}, agreeable{})
+	c, _ := standalone(t, store.Options{}, agreeable())
 	forever := "9223372036854775807"
 	_, err := c.ImportListings(ctx, &store.Listings{
 		Links:   []link.LinkData{{LinkName: "L", SourceClusterID: "b"}},

@@ -51,7 +51,7 @@ func TestNewerFieldsSurvive(t *testing.T) {
 	keys := newRing("one")
 	c, b := standalone(t, store.Options{
 		Keyring: keys, Now: func() time.Time { return now },
-	}, agreeable{})
+	}, agreeable())
 	must := func(_ any, err error) {
 		t.Helper()
 		if err != nil {
@@ -215,7 +215,7 @@ func TestDeadlineOfOldExport(t *testing.T) {
 // A store of an older program has it there, too, until the source is reported again.
 func TestDeadlineOfOldRecord(t *testing.T) {
 	now := time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
-	c, b := standalone(t, store.Options{Now: func() time.Time { return now }}, agreeable{})
+	c, b := standalone(t, store.Options{Now: func() time.Time { return now }}, agreeable())
 	if _, err := c.CreateLink(t.Context(), "L", fromB(), skipRemote()); err != nil {
 		t.Fatal(err)
 	}

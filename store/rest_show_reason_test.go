@@ -24,7 +24,7 @@ func TestTheAPIExplainsWhyATopicWaits(t *testing.T) {
 	slow := reason(link.TaskInternalError, "a slow disk")
 	loss := func(s *scripted) { s.must(s.ReportCopy(s.t.Context(), s.anyDuty(), store.CopyState{Loss: "a gap"})) }
 	failedProbe := func(s *scripted) {
-		s.peer.halfErr = errNoRoute
+		s.peer.HalfErr = errNoRoute
 		s.must(s.Probe(s.t.Context(), "L"))
 	}
 	failover := func(s *scripted) { s.must(s.alter(link.Failover)) }

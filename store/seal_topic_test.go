@@ -31,7 +31,7 @@ func secretTopic(t *testing.T, b kv.Backend, keys store.Keyring) *store.Cluster 
 
 func withAgreeable(t *testing.T, b kv.Backend, keys store.Keyring) *store.Cluster {
 	t.Helper()
-	opts := &store.Options{Dialer: dialer{agreeable{}}}
+	opts := &store.Options{Dialer: dialer{agreeable()}}
 	if keys != nil {
 		opts.Keyring = keys
 	}
@@ -177,7 +177,7 @@ func TestExportHidesUnknownTopicConfigs(t *testing.T) {
 
 // Names are shown, so a value in one is rejected, and the answer does not repeat it.
 func TestValueInNameOfConfig(t *testing.T) {
-	c, _ := standalone(t, store.Options{}, agreeable{})
+	c, _ := standalone(t, store.Options{}, agreeable())
 	const name = "sasl.jaas.config=Zq-secret"
 	_, create := c.CreateLink(t.Context(), "L", fromB(name, ""), nil)
 	if _, err := c.CreateLink(t.Context(), "L", fromB(), nil); err != nil {

@@ -625,10 +625,10 @@ func (topic denyTopic) Authorize(_ context.Context, a store.Action) error {
 
 // Restored topics count for the limit in the order of the request, unless they are denied.
 func TestLimitHoldsWithinARequest(t *testing.T) {
-	peer := &fake{
-		half:  store.Half{ID: link.ID{1}, Mode: link.ModeBidirectional, RemoteClusterID: "a"},
-		topic: store.PeerTopic{Exists: true, Status: link.MirrorStopped, Sequence: 1, HighSequence: 1, StopOffsets: []int64{5}},
-	}
+	peer := peerB(
+		store.Half{ID: link.ID{1}, Mode: link.ModeBidirectional, RemoteClusterID: "a"},
+		store.PeerTopic{Exists: true, Status: link.MirrorStopped, Sequence: 1, HighSequence: 1, StopOffsets: []int64{5}},
+	)
 	c, _ := standalone(t, store.Options{MaxBatch: 100, Limits: store.Limits{Mirrors: 2}, Authorizer: denyTopic("B")}, peer)
 	s := &batchScene{Cluster: c, t: t}
 	_, err := c.CreateLink(t.Context(), "L", bidirectional("b"), nil)

@@ -73,7 +73,7 @@ func TestReportSourceID(t *testing.T) {
 		"an invalid id":   {(*scripted).makeActive, "", "a b", "", store.ErrInvalidRequest},
 	} {
 		runScripted(t, name, func(t *testing.T, s *scripted) {
-			s.peer.topic.ID = c.stored
+			s.peer.Topic.ID = c.stored
 			c.prepare(s)
 			before := s.mirror().Revision
 

@@ -22,7 +22,7 @@ func TestOnlyALoneNamelessProcessAssumesAFence(t *testing.T) {
 	} {
 		runScripted(t, name, func(t *testing.T, s *scripted) {
 			s.makeRestorable()
-			s.peer.topic.Sequence = 2 // a failover, so the logs must be compared after the fence
+			s.peer.Topic.Sequence = 2 // a failover, so the logs must be compared after the fence
 			s.must(s.receive(store.PeerRequest{Event: fsm.EventPeerReverse, Sequence: 1}))
 			if c.othersWork {
 				s.startWork(s.Work(t.Context()))
@@ -55,7 +55,7 @@ func TestDeliverStoresWhatTheAnswerShows(t *testing.T) {
 	})
 	runScripted(t, "a rejection is no missing half", func(t *testing.T, s *scripted) {
 		s.makeReversing()
-		s.peer.replyErr = fsm.ErrRejected
+		s.peer.ReplyErr = fsm.ErrRejected
 		wantErrorIs(t, s.deliver(fsm.AskPeerToReverse), nil)
 		wantValue(t, "task", s.link().Tasks[3].State, link.TaskActive)
 	})
@@ -64,10 +64,10 @@ func TestDeliverStoresWhatTheAnswerShows(t *testing.T) {
 		"offsets show the other half":  func(s *scripted) { s.makeRestoring(); s.fenceAndFindOffsets() },
 	} {
 		runScripted(t, name, func(t *testing.T, s *scripted) {
-			s.peer.halfErr = store.ErrLinkNotFound
+			s.peer.HalfErr = store.ErrLinkNotFound
 			s.must(s.Probe(t.Context(), "L"))
 			wantValue(t, "task before", s.link().Tasks[3].State, link.TaskInError)
-			s.peer.halfErr = nil
+			s.peer.HalfErr = nil
 			answer(s)
 			wantValue(t, "task", s.link().Tasks[3].State, link.TaskActive)
 		})

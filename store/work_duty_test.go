@@ -1,11 +1,11 @@
 package store_test
 
 import (
-	"context"
 	"errors"
 	"testing"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/testutil/fake"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/memstore"
@@ -34,26 +34,16 @@ func TestDeliverOnlyWhatIsDue(t *testing.T) {
 	matches(t, w.a.Deliver(t.Context(), d), store.ErrPeerUnreachable)
 }
 
-// answering is a peer that answers each request in the same way.
-type answering struct {
-	*fake
-	reply store.PeerReply
-	err   error
-}
-
-func (a answering) Inbound(context.Context, store.PeerRequest) (store.PeerReply, error) {
-	return a.reply, a.err
-}
-
 var errOdd = errors.New("odd")
 
 // reversing is a cluster whose topic T is to be reversed, with the peer of the link.
-func reversing(w *world, opts store.Options) (*store.Cluster, *memstore.Store, *answering) {
+func reversing(w *world, opts store.Options) (*store.Cluster, *memstore.Store, *fake.Peer) {
 	w.t.Helper()
-	peer := &answering{fake: &fake{
-		half:  store.Half{ID: link.ID{1}, Mode: link.ModeBidirectional, RemoteClusterID: "a"},
-		topic: store.PeerTopic{LinkID: link.ID{1}, Exists: true, Readable: true, Partitions: 1, Status: fsm.Regular},
-	}}
+	peer := peerB(
+		store.Half{ID: link.ID{1}, Mode: link.ModeBidirectional, RemoteClusterID: "a"},
+		store.PeerTopic{LinkID: link.ID{1}, Exists: true, Readable: true, Partitions: 1, Status: fsm.Regular},
+	)
+	peer.Reply = &store.PeerReply{}
 	c, b := standalone(w.t, opts, peer)
 	_, err := c.CreateLink(w.t.Context(), "L", bidirectional("b", skip, "x"), nil)
 	w.must(err)
@@ -85,7 +75,7 @@ func TestNewsIsOwedWithoutTheKey(t *testing.T) {
 	w.must(err)
 	ask := w.duty(c, fsm.AskPeerToReverse)
 	matches(t, c.Deliver(ctx, ask), store.ErrSealed)
-	peer.reply = store.PeerReply{Status: link.MirrorPendingMirror, Sequence: 1}
+	*peer.Reply = store.PeerReply{Status: link.MirrorPendingMirror, Sequence: 1}
 	w.must(newer.Deliver(ctx, ask))
 	stopped(w, newer)
 	tell := w.duty(c, fsm.TellPeerStopped)
@@ -124,7 +114,7 @@ func TestAnswersOfPeers(t *testing.T) {
 			ctx := t.Context()
 			w := &world{t: t}
 			c, _, peer := reversing(w, store.Options{})
-			peer.reply, peer.err = row.reply, row.err
+			*peer.Reply, peer.ReplyErr = row.reply, row.err
 			if err := c.Deliver(ctx, w.duty(c, fsm.AskPeerToReverse)); !errors.Is(err, row.asked) {
 				t.Errorf("the request gives %v, want %v", err, row.asked)
 			}
@@ -132,12 +122,12 @@ func TestAnswersOfPeers(t *testing.T) {
 			if w.must(err); m.State.Transition != row.why || m.State.PeerFenced != row.done {
 				t.Errorf("after the request the topic is %+v", m.State)
 			}
-			peer.reply, peer.err = fenced, nil
+			*peer.Reply, peer.ReplyErr = fenced, nil
 			if !row.done {
 				w.must(c.Deliver(ctx, w.duty(c, fsm.AskPeerToReverse)))
 			}
 			stopped(w, c)
-			peer.reply, peer.err = row.reply, row.err
+			*peer.Reply, peer.ReplyErr = row.reply, row.err
 			if err := c.Deliver(ctx, w.duty(c, fsm.TellPeerStopped)); !errors.Is(err, row.told) {
 				t.Errorf("the news gives %v, want %v", err, row.told)
 			}

@@ -93,7 +93,7 @@ func (r *workRig) setRoundTrip(b faultkv.Leaser, d time.Duration) {
 
 func (r *workRig) open(b kv.Backend, o store.Options) *store.Cluster {
 	r.t.Helper()
-	o.Dialer = everything{}
+	o.Dialer = everything()
 	o.Logger = slog.New(slog.NewTextHandler(&r.log, nil))
 	c, err := store.New("west", b, &o)
 	r.check(c, err)

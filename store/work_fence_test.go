@@ -10,29 +10,25 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
+	"github.com/clusterlink-go/clusterlink/internal/testutil/fake"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 	"github.com/clusterlink-go/clusterlink/store/memstore"
 )
 
-type stoppedPeer struct {
-	everything
-	sequence uint32
-}
-
-func (p *stoppedPeer) Dial(context.Context, store.Link) (store.Peer, error) { return p, nil }
-func (p *stoppedPeer) PeerTopic(_ context.Context, id link.ID, _ string) (store.PeerTopic, error) {
-	return store.PeerTopic{
-		ID: "x", LinkID: id, Exists: true, Readable: true, Partitions: 1, Status: link.MirrorStopped,
-		Sequence: p.sequence, HighSequence: p.sequence, StopOffsets: []int64{3},
-	}, nil
+// stoppedPeer is a peer whose topics are all stopped.
+func stoppedPeer(sequence uint32) *fake.Peer {
+	p := everything()
+	p.EchoesLinkID = true
+	p.Topic.Status, p.Topic.Sequence, p.Topic.HighSequence, p.Topic.StopOffsets = link.MirrorStopped, sequence, sequence, []int64{3}
+	return p
 }
 
 // What a broker takes after the logs were compared would be lost.
 func TestLogsAreComparedBehindTheFence(t *testing.T) {
 	ctx := t.Context()
-	c, err := store.New("west", memstore.New(nil), &store.Options{Host: "west-1", Dialer: &stoppedPeer{sequence: 2}})
+	c, err := store.New("west", memstore.New(nil), &store.Options{Host: "west-1", Dialer: stoppedPeer(2)})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -70,14 +66,9 @@ func TestLogsAreComparedBehindTheFence(t *testing.T) {
 // bothEnds are two clusters that reach each other.
 type bothEnds map[string]*store.Cluster
 
-func (p bothEnds) dialer(to string) store.Dialer { return dialTo{p, to} }
-
-type dialTo struct {
-	p  bothEnds
-	to string
+func (p bothEnds) dialer(to string) store.Dialer {
+	return dialFunc(func(store.Link) (store.Peer, error) { return p[to], nil })
 }
-
-func (d dialTo) Dial(context.Context, store.Link) (store.Peer, error) { return d.p[d.to], nil }
 
 func (p bothEnds) open(t *testing.T) {
 	for id, other := range map[string]string{"west": "east", "east": "west"} {
@@ -268,7 +259,7 @@ func TestRestoreIsFenced(t *testing.T) {
 // A late report of a fence does not count for the next one.
 func TestLateFence(t *testing.T) {
 	ctx := t.Context()
-	c, err := store.New("east", memstore.New(nil), &store.Options{Host: "east-1", Dialer: everything{}})
+	c, err := store.New("east", memstore.New(nil), &store.Options{Host: "east-1", Dialer: everything()})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/testutil/fake"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/faultkv"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
@@ -23,14 +24,14 @@ type poller struct {
 	t       *testing.T
 	backend kv.Backend
 	log     *lockedLog
-	peer    *fake
+	peer    *fake.Peer
 }
 
 func newPoller(t *testing.T, backend kv.Backend, log *lockedLog) *poller {
-	peer := &fake{
-		half:  store.Half{ID: link.ID{1}, Mode: link.ModeBidirectional, RemoteClusterID: "a"},
-		topic: store.PeerTopic{Exists: true, Status: link.MirrorStopped, Sequence: 3, HighSequence: 3, StopOffsets: []int64{5}},
-	}
+	peer := peerB(
+		store.Half{ID: link.ID{1}, Mode: link.ModeBidirectional, RemoteClusterID: "a"},
+		store.PeerTopic{Exists: true, Status: link.MirrorStopped, Sequence: 3, HighSequence: 3, StopOffsets: []int64{5}},
+	)
 	isRow := func(_ context.Context, e store.WatchEvent) { matches(t, rowcheck.Change(&e), nil) }
 	cluster, err := store.New("a", backend, &store.Options{Dialer: dialer{peer}, Topics: log, ConfirmRestores: true, Changed: isRow})
 	matches(t, err, nil)
@@ -216,13 +217,6 @@ func TestAReportCannotClaimLostData(t *testing.T) {
 	}
 }
 
-// endlessLog is a topic with a partition whose end is unknown just now.
-type endlessLog struct{}
-
-func (endlessLog) Topic(context.Context, string) (store.TopicInfo, error) {
-	return store.TopicInfo{Exists: true, Partitions: 1, StartOffsets: []int64{0}, EndOffsets: []int64{store.UnknownOffset}}, nil
-}
-
 func TestAResumedTruncationWaitsForTheEndsOfTheLog(t *testing.T) {
 	p := linkedPoller(t, newBackend(), 9)
 	p.request(link.TruncateAndRestore)
@@ -231,7 +225,8 @@ func TestAResumedTruncationWaitsForTheEndsOfTheLog(t *testing.T) {
 	matches(t, err, nil)
 
 	for _, confirms := range []bool{false, true} {
-		restarted, err := store.New("a", p.backend, &store.Options{Topics: endlessLog{}, ConfirmRestores: confirms})
+		endless := fake.Topics{Exists: true, Partitions: 1, StartOffsets: []int64{0}, EndOffsets: []int64{store.UnknownOffset}}
+		restarted, err := store.New("a", p.backend, &store.Options{Topics: endless, ConfirmRestores: confirms})
 		matches(t, err, nil)
 		matches(t, second(restarted.MayResume(t.Context(), page.Duties[0])), store.ErrNotYet)
 	}
@@ -281,9 +276,9 @@ func TestARestoreIsInterruptedIfThePeerIsNoLongerAhead(t *testing.T) {
 			p.endsIn(link.MirrorStopped, 5)
 
 			p.log.end = 9
-			p.peer.topic.Sequence, p.peer.topic.HighSequence = 5, 5
+			p.peer.Topic.Sequence, p.peer.Topic.HighSequence = 5, 5
 			p.request(link.TruncateAndRestore)
-			p.peer.topic.Sequence, p.peer.topic.HighSequence = c.sequence, c.sequence
+			p.peer.Topic.Sequence, p.peer.Topic.HighSequence = c.sequence, c.sequence
 			p.endsIn(c.status, c.end)
 		})
 	}

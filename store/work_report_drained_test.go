@@ -34,8 +34,8 @@ func TestAReversalEndsOnlyIfItsSourceIsFinal(t *testing.T) {
 	} {
 		runScripted(t, name, func(t *testing.T, s *scripted) {
 			s.makeDraining()
-			s.peer.topic.EndOffsets = []int64{9}
-			c.edit(&s.peer.topic, &s.local)
+			s.peer.Topic.EndOffsets = []int64{9}
+			c.edit(s.peer.Topic, &s.local)
 
 			_, err := s.report(fsm.MirrorEvent{Name: fsm.EventDrained, Facts: fsm.CaughtUp | fsm.Synced})
 			wantValue(t, "rejected", errors.Is(err, fsm.ErrRejected), c.want == waits)
@@ -56,7 +56,7 @@ func TestAFailoverStoresTheIDOfItsLog(t *testing.T) {
 		"not if the source has none": {"", nil, ""},
 	} {
 		runScripted(t, name, func(t *testing.T, s *scripted) {
-			s.peer.topic.ID = c.sourceID
+			s.peer.Topic.ID = c.sourceID
 			s.makeFailingOver()
 			s.localErr = c.localErr
 			wantErrorIs(t, s.seam().Done(t.Context(), new(s.duty(fsm.StopLocally)), withOffsets), nil)

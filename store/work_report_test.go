@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/testutil/fake"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/kv"
@@ -16,9 +17,9 @@ func TestPartitionsAdded(t *testing.T) {
 	for _, known := range []bool{false, true} {
 		opts := store.Options{}
 		if known {
-			opts.Topics = twice{}
+			opts.Topics = fake.Topics{Partitions: 5}
 		}
-		c, _ := standalone(t, opts, agreeable{})
+		c, _ := standalone(t, opts, agreeable())
 		if _, err := c.CreateLink(t.Context(), "L", fromB(), nil); err != nil {
 			t.Fatal(err)
 		}
@@ -31,13 +32,6 @@ func TestPartitionsAdded(t *testing.T) {
 			t.Errorf("%d partitions became %d, %v", before.Mirror.Partitions, m.Partitions, err)
 		}
 	}
-}
-
-// twice knows of no topic at first, and then of one with five partitions.
-type twice struct{}
-
-func (twice) Topic(context.Context, string) (store.TopicInfo, error) {
-	return store.TopicInfo{Partitions: 5}, nil
 }
 
 // reports are what a host says of a link L and its mirror T0, with the revision

@@ -42,10 +42,10 @@ func TestOwnLoopReportsAFenceUnderTheLockOfTheLog(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			ctx, backend, log := t.Context(), newBackend(), &lockedLog{t: t, end: 9}
-			peer := &fake{
-				half:  store.Half{ID: link.ID{1}, Mode: link.ModeBidirectional, RemoteClusterID: "a"},
-				topic: store.PeerTopic{Exists: true, Status: link.MirrorStopped, Sequence: 1, HighSequence: 1, StopOffsets: []int64{5}},
-			}
+			peer := peerB(
+				store.Half{ID: link.ID{1}, Mode: link.ModeBidirectional, RemoteClusterID: "a"},
+				store.PeerTopic{Exists: true, Status: link.MirrorStopped, Sequence: 1, HighSequence: 1, StopOffsets: []int64{5}},
+			)
 			open := func() *store.Cluster {
 				cluster, err := store.New("a", backend, &store.Options{Host: "broker-1", Dialer: dialer{peer}, Topics: log})
 				matches(t, err, nil)

@@ -15,9 +15,9 @@ func TestAutoCreateSkipsEchoes(t *testing.T) {
 	}{
 		"an ordinary source":               {func(*scripted) {}, nil},
 		"a name that is in use":            {(*scripted).makeOrdinary, store.ErrTopicExists},
-		"no other half":                    {func(s *scripted) { s.peer.topic.LinkID = link.ID{} }, hostcall.ErrNoOtherHalf},
+		"no other half":                    {func(s *scripted) { s.peer.Topic.LinkID = link.ID{} }, hostcall.ErrNoOtherHalf},
 		"a mirror of this cluster's topic": {(*scripted).makeRestorable, hostcall.ErrEcho},
-		"a mirror topic of another link":   {func(s *scripted) { s.peer.topic.OtherLink = true }, nil},
+		"a mirror topic of another link":   {func(s *scripted) { s.peer.Topic.OtherLink = true }, nil},
 	} {
 		runScripted(t, name, func(t *testing.T, s *scripted) {
 			c.edit(s)

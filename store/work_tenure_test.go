@@ -24,7 +24,7 @@ func TestOnlyThePresentHostStoresThatTheOtherHalfIsMissing(t *testing.T) {
 			s.makeReversing()
 			duty := s.startWork(s.Work(t.Context())).after(0).has["T"].Duties[1]
 			duty.Term -= c.termsAgo
-			s.peer.replyErr = store.ErrLinkNotFound
+			s.peer.ReplyErr = store.ErrLinkNotFound
 
 			wantErrorIs(t, s.Deliver(t.Context(), duty), c.err)
 			wantValue(t, "reason of the topic", s.mirror().State.Transition, c.want)

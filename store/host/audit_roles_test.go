@@ -1,31 +1,19 @@
 package host_test
 
 import (
-	"context"
 	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/testutil/fake"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
 )
 
-// editedPeer changes each answer about a topic.
-type editedPeer struct {
-	store.Peer
-	edit func(*store.PeerTopic)
-}
-
-func (p editedPeer) PeerTopic(ctx context.Context, id link.ID, topic string) (store.PeerTopic, error) {
-	answer, err := p.Peer.PeerTopic(ctx, id, topic)
-	p.edit(&answer)
-	return answer, err
-}
-
 func (s *site) editAnswers(edit func(*store.PeerTopic)) {
-	s.dial.Store(new(func(store.Link) (store.Peer, error) { return editedPeer{s.other.cluster, edit}, nil }))
+	s.dial.Store(new(func(store.Link) (store.Peer, error) { return &fake.Peer{Peer: s.other.cluster, EditTopic: edit}, nil }))
 }
 
 func TestWhatTheAuditMakesOfASource(t *testing.T) {

@@ -13,6 +13,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
+	"github.com/clusterlink-go/clusterlink/internal/testutil/fake"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/faultkv"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
@@ -21,21 +22,10 @@ import (
 	"github.com/clusterlink-go/clusterlink/store/memstore"
 )
 
-// askedPeer calls a function before each answer about a topic.
-type askedPeer struct {
-	store.Peer
-	before func(ctx context.Context, topic string) error
-}
-
-func (p askedPeer) PeerTopic(ctx context.Context, id link.ID, topic string) (store.PeerTopic, error) {
-	if err := p.before(ctx, topic); err != nil {
-		return store.PeerTopic{}, err
-	}
-	return p.Peer.PeerTopic(ctx, id, topic)
-}
-
 func (s *site) onQuestion(before func(ctx context.Context, topic string) error) {
-	s.dial.Store(new(func(store.Link) (store.Peer, error) { return askedPeer{overBytes(s.other.cluster), before}, nil }))
+	s.dial.Store(new(func(store.Link) (store.Peer, error) {
+		return &fake.Peer{Peer: overBytes(s.other.cluster), BeforeTopic: before}, nil
+	}))
 }
 
 // loseStore gives the site an empty store.

@@ -10,6 +10,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
+	"github.com/clusterlink-go/clusterlink/internal/testutil/fake"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/faultkv"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
@@ -122,14 +123,8 @@ func TestCheck(t *testing.T) {
 }
 
 // identifiedPeer is a cluster whose topics have the id "source".
-type identifiedPeer struct{ store.Peer }
-
-func (p identifiedPeer) Dial(context.Context, store.Link) (store.Peer, error) { return p, nil }
-
-func (p identifiedPeer) PeerTopic(ctx context.Context, id link.ID, topic string) (store.PeerTopic, error) {
-	t, err := p.Peer.PeerTopic(ctx, id, topic)
-	t.ID, t.Partitions = "source", 2
-	return t, err
+func identifiedPeer(c *store.Cluster) *fake.Peer {
+	return &fake.Peer{Peer: c, EditTopic: func(t *store.PeerTopic) { t.ID, t.Partitions = "source", 2 }}
 }
 
 // fixedTopic is [store.Topics] with one answer for all names.
@@ -165,7 +160,7 @@ func TestCheckSource(t *testing.T) {
 				var local fixedTopic
 				local.Store(&store.TopicInfo{})
 				var err error
-				west.cluster, err = store.New("west", west.backend, &store.Options{Host: "host-1", Dialer: identifiedPeer{east.cluster}, Topics: &local})
+				west.cluster, err = store.New("west", west.backend, &store.Options{Host: "host-1", Dialer: identifiedPeer(east.cluster), Topics: &local})
 				west.must(err)
 				west.createMirrors("dr", "t")
 				local.Store(&c.mirror)

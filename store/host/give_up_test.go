@@ -11,6 +11,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
+	"github.com/clusterlink-go/clusterlink/internal/testutil/fake"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
@@ -94,26 +95,18 @@ func (s *logServer) wantReasonText(text string) {
 	}
 }
 
-// withholdingPeer keeps the requests of one kind, and answers none of them.
-type withholdingPeer struct {
-	store.Peer
-	event fsm.Event
-	kept  atomic.Pointer[store.PeerRequest]
-}
-
-func (p *withholdingPeer) Inbound(ctx context.Context, r store.PeerRequest) (store.PeerReply, error) {
-	if r.Event != p.event {
-		return p.Peer.Inbound(ctx, r)
-	}
-	p.kept.Store(&r)
-	return store.PeerReply{}, store.ErrPeerUnreachable
-}
-
 func TestGivingUpWithLostAndLateMessages(t *testing.T) {
 	// giveUp returns the last request of a kind, none of which has arrived.
 	giveUp := func(t *testing.T, withheld fsm.Event) (east, west *logServer, late store.PeerRequest) {
 		east, west = mirroredLogs(t, nil)
-		peer := &withholdingPeer{Peer: east.cluster, event: withheld}
+		var kept atomic.Pointer[store.PeerRequest]
+		peer := &fake.Peer{Peer: east.cluster, BeforeInbound: func(r store.PeerRequest) error {
+			if r.Event != withheld {
+				return nil
+			}
+			kept.Store(&r)
+			return store.ErrPeerUnreachable
+		}}
 		west.peer.Store(new(store.Peer(peer)))
 		west.hold(fsm.Drain, errGroupInUse)
 		west.alter(link.ReverseAndStart)
@@ -121,7 +114,7 @@ func TestGivingUpWithLostAndLateMessages(t *testing.T) {
 		wantWriter(east, west)
 
 		west.peer.Store(nil)
-		return east, west, *peer.kept.Load()
+		return east, west, *kept.Load()
 	}
 
 	bubbleRun(t, "the request for the fence", func(t *testing.T) {
@@ -148,24 +141,13 @@ func TestGivingUpWithLostAndLateMessages(t *testing.T) {
 	})
 }
 
-// unreachablePeer answers nothing.
-type unreachablePeer struct{ store.Peer }
-
-func (unreachablePeer) ClusterID(context.Context) (string, error) {
-	return "", store.ErrPeerUnreachable
-}
-
-func (unreachablePeer) Inbound(context.Context, store.PeerRequest) (store.PeerReply, error) {
-	return store.PeerReply{}, store.ErrPeerUnreachable
-}
-
 func TestGivingUpWhileTheOtherClusterIsDown(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		east, west := mirroredLogs(t, nil)
 		west.hold(fsm.Drain, store.ErrNotYet)
 		west.alter(link.ReverseAndStart)
 		east.must(east.stop())
-		west.peer.Store(new(store.Peer(unreachablePeer{})))
+		west.peer.Store(new(store.Peer(&fake.Peer{IDErr: store.ErrPeerUnreachable, ReplyErr: store.ErrPeerUnreachable})))
 		time.Sleep(2 * time.Minute)
 		west.wantReasonText("pause the mirror topic")
 

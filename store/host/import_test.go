@@ -13,6 +13,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
+	"github.com/clusterlink-go/clusterlink/internal/testutil/fake"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
@@ -124,7 +125,7 @@ func TestAResumedRestoreRemovesNoRecordOfAnotherTopic(t *testing.T) {
 				east.switchOverAndBack()
 				east.confirmsRestores = false
 				has := func(id string, end int64) {
-					east.topics = oneTopic{Exists: true, ID: id, Partitions: 2, EndOffsets: []int64{end, 0}}
+					east.topics = fake.Topics{Exists: true, ID: id, Partitions: 2, EndOffsets: []int64{end, 0}}
 					east.reopen("host-1")
 				}
 
@@ -264,17 +265,10 @@ func TestImportNamesTheRecordsOfADeletedLink(t *testing.T) {
 	})
 }
 
-// oneTopic describes all topics alike.
-type oneTopic store.TopicInfo
-
-func (o oneTopic) Topic(context.Context, string) (store.TopicInfo, error) {
-	return store.TopicInfo(o), nil
-}
-
 func TestARestoreCountsRecordsIfTheStopHasMorePartitions(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		east, _ := formerSource(t)
-		east.topics = oneTopic{Exists: true, Partitions: 1, EndOffsets: []int64{9}}
+		east.topics = fake.Topics{Exists: true, Partitions: 1, EndOffsets: []int64{9}}
 
 		got, err := east.open("api").AlterMirror(t.Context(), "dr", "t", link.TruncateAndRestore, &store.WriteOptions{ValidateOnly: true})
 		if want := []link.PartitionTruncation{{OffsetTruncatedTo: 3, MessagesTruncated: 6}}; err != nil || !slices.Equal(got.Truncated, want) {
@@ -290,7 +284,7 @@ func TestAReplacedTopicHasItsOwnNumberOfPartitions(t *testing.T) {
 			east.requestRestore(fsm.Drain)
 			east.alter(link.Failover, "t")
 			settle()
-			east.topics = oneTopic{Exists: true, ID: id, Partitions: 1}
+			east.topics = fake.Topics{Exists: true, ID: id, Partitions: 1}
 
 			got, err := east.open("api").PeerTopic(t.Context(), east.mirror("t").LinkID, "t")
 			if err != nil || got.Partitions != want {

@@ -14,6 +14,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
+	"github.com/clusterlink-go/clusterlink/internal/testutil/fake"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
@@ -134,11 +135,11 @@ func TestTopicIsNotHeldForEverBehindOthers(t *testing.T) {
 }
 
 // silentTopics is a cluster whose brokers answer, but whose store does not.
-type silentTopics struct{ store.Peer }
-
-func (silentTopics) PeerTopic(ctx context.Context, _ link.ID, _ string) (store.PeerTopic, error) {
-	<-ctx.Done()
-	return store.PeerTopic{}, ctx.Err()
+func silentTopics(c *store.Cluster) store.Peer {
+	return &fake.Peer{Peer: c, BeforeTopic: func(ctx context.Context, _ string) error {
+		<-ctx.Done()
+		return ctx.Err()
+	}}
 }
 
 // The report of a drained reversal asks the other cluster. There are more of them than places for reports.
@@ -163,7 +164,7 @@ func TestHangingPeerDelaysNoOtherLink(t *testing.T) {
 			west.must(errors.Join(err, west.cluster.Deliver(t.Context(), ask)))
 		}
 
-		west.dial.Store(new(func(store.Link) (store.Peer, error) { return silentTopics{east.cluster}, nil }))
+		west.dial.Store(new(func(store.Link) (store.Peer, error) { return silentTopics(east.cluster), nil }))
 		west.run(host.Options{})
 		time.Sleep(time.Second)
 		west.alter(link.Failover, "orders")

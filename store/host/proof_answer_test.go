@@ -1,7 +1,6 @@
 package host_test
 
 import (
-	"context"
 	"errors"
 	"strings"
 	"testing"
@@ -9,26 +8,20 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
+	"github.com/clusterlink-go/clusterlink/internal/testutil/fake"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/memstore"
 )
 
-// renamedPeer is a cluster with a copy of another one's store, and so with the id of its link.
-type renamedPeer struct {
-	store.Peer
-	id string
-}
-
-func (p renamedPeer) ClusterID(context.Context) (string, error) { return p.id, nil }
-
-// PeerTopic gives the source of a reversal another id, since the copy has logs of its own.
-func (p renamedPeer) PeerTopic(ctx context.Context, id link.ID, topic string) (store.PeerTopic, error) {
-	t, err := p.Peer.PeerTopic(ctx, id, topic)
-	if t.Status == fsm.Regular {
-		t.ID = "copy"
-	}
-	return t, err
+// renamedPeer is a cluster with a copy of another one's store, and so with the id of its link. The source of a reversal
+// has another id there, since the copy has logs of its own.
+func renamedPeer(c *store.Cluster, id string) store.Peer {
+	return &fake.Peer{Peer: c, ID: &id, EditTopic: func(t *store.PeerTopic) {
+		if t.Status == fsm.Regular {
+			t.ID = "copy"
+		}
+	}}
 }
 
 func TestNoRequestIsAcceptedOnTheWordOfAnotherCluster(t *testing.T) {
@@ -63,7 +56,7 @@ func TestNoRequestIsAcceptedOnTheWordOfAnotherCluster(t *testing.T) {
 		bubbleRun(t, c.name, func(t *testing.T) {
 			s := c.prepare(t)
 			for _, id := range []string{"north", ""} {
-				s.peer.Store(new(store.Peer(renamedPeer{s.other.cluster, id})))
+				s.peer.Store(new(renamedPeer(s.other.cluster, id)))
 				if err := c.request(s); !errors.Is(err, store.ErrPeerUnreachable) && !errors.Is(err, &fsm.TransitionError{Code: "peer-unreachable"}) {
 					t.Errorf("with the id %q, the error is %v", id, err)
 				}
@@ -82,7 +75,7 @@ func TestNoTopicIsTruncatedOnTheWordOfAnotherCluster(t *testing.T) {
 		release := east.hold(fsm.Fence, store.ErrNotYet)
 		east.alter(link.TruncateAndRestore)
 
-		east.peer.Store(new(store.Peer(renamedPeer{west.cluster, "north"})))
+		east.peer.Store(new(renamedPeer(west.cluster, "north")))
 		release()
 		time.Sleep(time.Minute)
 		east.wantLog(0, 0, 4, "a=1", "b=1", "c=1", "d=1")
@@ -97,7 +90,7 @@ func TestNoTopicFailsOnTheWordOfAnotherCluster(t *testing.T) {
 	} {
 		bubbleRun(t, name, func(t *testing.T) {
 			east, west := mirroredLogs(t, nil)
-			west.peer.Store(new(store.Peer(renamedPeer{east.cluster, "north"})))
+			west.peer.Store(new(renamedPeer(east.cluster, "north")))
 			east.with(func() { east.distort = func(t *store.TopicInfo) error { distort(t); return nil } })
 			time.Sleep(30 * time.Second)
 			west.wantReasonText("another cluster answers")
@@ -114,7 +107,7 @@ func TestAReversalNamesAnotherClusterAtTheAddress(t *testing.T) {
 		east, west := mirroredLogs(t, nil)
 		west.hold(fsm.Drain, store.ErrNotYet)
 		west.alter(link.ReverseAndStart)
-		west.peer.Store(new(store.Peer(renamedPeer{east.cluster, "north"})))
+		west.peer.Store(new(renamedPeer(east.cluster, "north")))
 		time.Sleep(2 * time.Minute)
 		if reasons := west.shown().TransitionErrors; len(reasons) != 2 || !strings.Contains(reasons[1].ErrorMessage, "a cluster with another ID") {
 			t.Errorf("after that of the long wait, the reasons are %+v", reasons)
@@ -149,7 +142,7 @@ func TestACopyOfTheOtherClusterIsNotFenced(t *testing.T) {
 func TestAnEmptyIDIsAFailedProbe(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		east, west := newLogServers(t, nil)
-		west.peer.Store(new(store.Peer(renamedPeer{east.cluster, ""})))
+		west.peer.Store(new(renamedPeer(east.cluster, "")))
 		if got, err := west.cluster.Probe(t.Context(), "dr"); err != nil || got.Event != fsm.EventProbeFailed {
 			t.Errorf("the probe has reported %s, %v", got.Event, err)
 		}
@@ -170,18 +163,6 @@ func TestALinkWithoutARemoteIDRejectsItsOwnCluster(t *testing.T) {
 	})
 }
 
-// editingPeer changes each answer about a topic.
-type editingPeer struct {
-	store.Peer
-	edit func(*store.PeerTopic)
-}
-
-func (p editingPeer) PeerTopic(ctx context.Context, id link.ID, topic string) (store.PeerTopic, error) {
-	t, err := p.Peer.PeerTopic(ctx, id, topic)
-	p.edit(&t)
-	return t, err
-}
-
 func TestOnlyAPositiveAnswerEndsAReversal(t *testing.T) {
 	for _, c := range []struct {
 		name string
@@ -198,7 +179,7 @@ func TestOnlyAPositiveAnswerEndsAReversal(t *testing.T) {
 	} {
 		bubbleRun(t, c.name, func(t *testing.T) {
 			east, west := drainingLogs(t)
-			west.peer.Store(new(store.Peer(editingPeer{east.cluster, c.edit})))
+			west.peer.Store(new(store.Peer(&fake.Peer{Peer: east.cluster, EditTopic: c.edit})))
 			if m, err := west.cluster.Report(t.Context(), "dr", "t", allDrained, nil); err != nil || m.State.Status != c.want {
 				t.Errorf("the topic is %s, %v; want %s", m.State.Status, err, c.want)
 			}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
+	"github.com/clusterlink-go/clusterlink/internal/testutil/fake"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
@@ -61,19 +62,6 @@ func TestOnlyTheOtherClusterReleasesAFence(t *testing.T) {
 	}
 }
 
-// losingPeer loses one answer about a topic.
-type losingPeer struct {
-	store.Peer
-	before atomic.Int32
-}
-
-func (p *losingPeer) PeerTopic(ctx context.Context, id link.ID, topic string) (store.PeerTopic, error) {
-	if p.before.Add(-1) == -1 {
-		return store.PeerTopic{}, store.ErrPeerUnreachable
-	}
-	return p.Peer.PeerTopic(ctx, id, topic)
-}
-
 func TestALostAnswerEndsNoReversalWhoseFenceWasReleased(t *testing.T) {
 	for before := range int32(3) {
 		bubbleRun(t, strconv.Itoa(int(before)), func(t *testing.T) {
@@ -82,8 +70,13 @@ func TestALostAnswerEndsNoReversalWhoseFenceWasReleased(t *testing.T) {
 			west.alter(link.ReverseAndStart)
 			east.must(east.cluster.DeleteLink(t.Context(), "dr", &store.DeleteLinkOptions{Force: true}))
 
-			peer := &losingPeer{Peer: east.cluster}
-			peer.before.Store(before)
+			var questions atomic.Int32
+			peer := &fake.Peer{Peer: east.cluster, BeforeTopic: func(context.Context, string) error {
+				if questions.Add(1) == before+1 { // this answer is lost
+					return store.ErrPeerUnreachable
+				}
+				return nil
+			}}
 			west.peer.Store(new(store.Peer(peer)))
 			release()
 			time.Sleep(time.Minute)

@@ -9,6 +9,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
+	"github.com/clusterlink-go/clusterlink/internal/testutil/fake"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
@@ -44,21 +45,6 @@ func TestReversalWaitsForADeletedHalfAndFencesAgain(t *testing.T) {
 	}
 }
 
-// rejectingPeer is a cluster that fences nothing, and has a topic in a certain state.
-type rejectingPeer struct {
-	store.Peer
-	topic store.PeerTopic
-}
-
-func (rejectingPeer) Inbound(context.Context, store.PeerRequest) (store.PeerReply, error) {
-	return store.PeerReply{}, fsm.ErrRejected
-}
-
-func (a rejectingPeer) PeerTopic(_ context.Context, id link.ID, _ string) (store.PeerTopic, error) {
-	a.topic.LinkID = id
-	return a.topic, nil
-}
-
 func TestOnlyAReleasedFenceGetsANewNumber(t *testing.T) {
 	for _, c := range []struct {
 		name   string
@@ -77,7 +63,8 @@ func TestOnlyAReleasedFenceGetsANewNumber(t *testing.T) {
 				east, west := newSites(t)
 				west.createMirrors("dr", "t")
 				west.alter(link.ReverseAndStart, "t")
-				west.dial.Store(new(func(store.Link) (store.Peer, error) { return rejectingPeer{east.cluster, c.source}, nil }))
+				rejecting := &fake.Peer{Peer: east.cluster, Topic: &c.source, EchoesLinkID: true, ReplyErr: fsm.ErrRejected}
+				west.dial.Store(new(func(store.Link) (store.Peer, error) { return rejecting, nil }))
 				west.run(host.Options{})
 				settle()
 

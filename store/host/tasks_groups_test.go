@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
+	"github.com/clusterlink-go/clusterlink/internal/testutil/fake"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
@@ -39,25 +40,14 @@ func (b *broker) excludeGroup(group string) {
 
 // loseSource cuts a broker off from its source.
 func (b *broker) loseSource() {
-	b.peer.Store(new(store.Peer(deadPeer{})))
+	dead := store.ErrPeerUnreachable
+	b.peer.Store(new(store.Peer(&fake.Peer{IDErr: dead, HalfErr: dead, TopicErr: dead})))
 	b.on(func(_ context.Context, call string) error {
 		if strings.HasPrefix(call, "remote") {
 			return store.ErrPeerUnreachable
 		}
 		return nil
 	})
-}
-
-type deadPeer struct{ store.Peer }
-
-func (deadPeer) ClusterID(context.Context) (string, error) { return "", store.ErrPeerUnreachable }
-
-func (deadPeer) Half(context.Context, string) (store.Half, error) {
-	return store.Half{}, store.ErrPeerUnreachable
-}
-
-func (deadPeer) PeerTopic(context.Context, link.ID, string) (store.PeerTopic, error) {
-	return store.PeerTopic{}, store.ErrPeerUnreachable
 }
 
 // withGroup runs a test in which west has copied the offset 3 of the group g for the topic a. Nobody reads the topic b.

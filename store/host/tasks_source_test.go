@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
+	"github.com/clusterlink-go/clusterlink/internal/testutil/fake"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
@@ -32,11 +33,6 @@ func (b withoutIDs) Topic(ctx context.Context, name string) (store.TopicInfo, er
 	info.ID = ""
 	return info, err
 }
-
-// renamed is a cluster with another id.
-type renamed struct{ store.Peer }
-
-func (renamed) ClusterID(context.Context) (string, error) { return "north", nil }
 
 // rareProbes keep the probe from finding a replaced cluster first.
 var rareProbes = []string{"availability.check.ms", "3600000"}
@@ -98,7 +94,7 @@ func TestTasksCopyNothingFromAReplacedCluster(t *testing.T) {
 		west.run()
 		time.Sleep(time.Minute)
 
-		west.peer.Store(new(store.Peer(renamed{east.cluster})))
+		west.peer.Store(new(store.Peer(&fake.Peer{Peer: east.cluster, ID: new("north")})))
 		east.produce("new", 1)
 		east.commit("g", "a", 1)
 		east.setConfig("a", "max.message.bytes", "1")
@@ -159,7 +155,9 @@ func (b afterDrain) Drain(ctx context.Context, job *host.Job) ([]int64, error) {
 }
 
 func TestTasksLastSyncOfAReplacedSource(t *testing.T) {
-	otherCluster := func(east *broker) { east.other.peer.Store(new(store.Peer(renamed{east.cluster}))) }
+	otherCluster := func(east *broker) {
+		east.other.peer.Store(new(store.Peer(&fake.Peer{Peer: east.cluster, ID: new("north")})))
+	}
 	for _, c := range []struct {
 		name    string
 		verb    link.Verb

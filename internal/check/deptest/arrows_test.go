@@ -36,6 +36,7 @@ var allowed = map[string][]string{
 	"internal/lib/command":          {},
 	"internal/linkctl/contract":     {"link"},
 	"internal/linkctl/document":     {"internal/lib/codes", "internal/lib/plain", "link", jsontext, yaml},
+	"internal/testutil/fake":        {"link", "store"},
 	"internal/testutil/faultkv":     {"store/kv"},
 	"internal/linkctl/identity":     {},
 	"internal/lib/keyneeds":         {},
@@ -202,15 +203,14 @@ func matches(patterns []string, imported string) bool {
 	})
 }
 
-// faultsOutsideTests checks that only tests import faultkv and fakeplane, also in packages that are not in the table.
+// faultsOutsideTests checks that only tests import the fakes, also in packages that are not in the table.
 func faultsOutsideTests(tr *tree.Tree) (wrong []string) {
 	for _, p := range tr.Packages {
 		for _, f := range p.Files {
-			if slices.ContainsFunc(imports(f), func(i imported) bool { return i.path == tree.Module+"/internal/testutil/faultkv" }) {
-				wrong = append(wrong, f.Name+": imports faultkv, which is only for tests")
-			}
-			if slices.ContainsFunc(imports(f), func(i imported) bool { return i.path == tree.Module+"/store/host/internal/fakeplane" }) {
-				wrong = append(wrong, f.Name+": imports fakeplane, which is only for tests")
+			for _, dir := range []string{"internal/testutil/fake", "internal/testutil/faultkv", "store/host/internal/fakeplane"} {
+				if slices.ContainsFunc(imports(f), func(i imported) bool { return i.path == tree.Module+"/"+dir }) {
+					wrong = append(wrong, f.Name+": imports "+dir+", which is only for tests")
+				}
 			}
 		}
 	}

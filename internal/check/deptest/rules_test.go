@@ -56,6 +56,7 @@ func TestRulesBite(t *testing.T) {
 		{"kit in a command", "cmd/b.go", "package main\n\nimport _ \"" + ourPath + "fsm/fsmtest\"\n", "not an arrow"},
 		{"internal in production", "link/b.go", imp(ourPath + "internal/x"), "not an arrow"},
 		{"faults outside a test", "internal/x/b.go", "package x\n\nimport _ \"" + ourPath + "internal/testutil/faultkv\"\n", "only for tests"},
+		{"fake peer outside a test", "internal/x/b.go", "package x\n\nimport _ \"" + ourPath + "internal/testutil/fake\"\n", "only for tests"},
 		{"fake plane outside a test", "internal/x/b.go", "package x\n\nimport _ \"" + ourPath + "store/host/internal/fakeplane\"\n", "only for tests"},
 		{"foreign module", "link/b.go", imp(multierror), "not a dependency"},
 		{"rapid in production", "link/b.go", imp(rapid), "not a dependency"},

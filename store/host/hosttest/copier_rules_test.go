@@ -183,38 +183,14 @@ func (s *ruleBreaker) BeginTransaction(ctx context.Context, name string, partiti
 }
 
 func (s *ruleBreaker) Tasks() *host.Tasks {
-	tasks := &host.Tasks{Offsets: taskWriter{s.plain, s}}
-	tasks.SetConfigs(s.readConfigs, s.alterConfigs)
+	admin := s.plain.Admin
+	admin.EditTopic = func(ctx context.Context, what, name string, edit func(*fakeplane.Topic)) error {
+		return s.inside(ctx, s.WriteTask, what+" are outside WriteTask", name, edit)
+	}
+
+	tasks := &host.Tasks{Offsets: admin}
+	tasks.SetConfigs(admin.ReadConfigs, admin.AlterTopicConfigs)
 	return tasks
-}
-
-func (s *ruleBreaker) readConfigs(ctx context.Context, remote *store.Link, names []string) (map[string]host.TopicConfigs, error) {
-	all, err := s.plain.TopicConfigs(ctx, remote, names)
-	configs := map[string]host.TopicConfigs{}
-	for name, set := range all {
-		configs[name] = host.TopicConfigs{Set: set}
-	}
-	return configs, err
-}
-
-func (s *ruleBreaker) alterConfigs(ctx context.Context, changes map[string]map[string]*string) (errs error) {
-	for name, configs := range changes {
-		errs = errors.Join(errs, s.inside(ctx, s.WriteTask, "configs are outside WriteTask", name, func(t *fakeplane.Topic) { t.AlterConfigs(configs) }))
-	}
-	return errs
-}
-
-// taskWriter commits offsets through the Copier.
-type taskWriter struct {
-	host.OffsetAdmin
-	server *ruleBreaker
-}
-
-func (w taskWriter) CommitOffsets(ctx context.Context, offsets []host.GroupOffset) (errs error) {
-	for _, o := range offsets {
-		errs = errors.Join(errs, w.server.inside(ctx, w.server.WriteTask, "offsets are outside WriteTask", o.Topic, func(t *fakeplane.Topic) { t.Commit(o) }))
-	}
-	return errs
 }
 
 // faultySource reads the other server.

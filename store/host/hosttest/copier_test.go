@@ -38,7 +38,7 @@ func openCopiers(wrap func(fakeplane.Stored) host.Log) Open {
 		east.other, west.other = west, east
 		numbers := &atomic.Int32{}
 		for _, s := range []*copierServer{east, west} {
-			s.plain.other, s.plain.numbers = s.other.plain, numbers
+			s.plain.other, s.plain.numbers, s.plain.Admin = s.other.plain, numbers, s.plain.admin()
 			s.plain.Logs = &fakeplane.Logs{Cluster: s.plain.id, Describe: func(t *fakeplane.Topic, info *store.TopicInfo) {
 				if !info.Compacted {
 					info.TombstoneRetention = 24 * time.Hour

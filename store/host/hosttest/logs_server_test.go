@@ -22,6 +22,7 @@ import (
 // its records in two requests.
 type logServer struct {
 	fakeplane.Plane
+	fakeplane.Admin
 	fault   string
 	id      string
 	cluster *store.Cluster
@@ -52,7 +53,7 @@ func openLogs(fault string) Open {
 		east.other, west.other = west, east
 		numbers := &atomic.Int32{}
 		for _, s := range []*logServer{east, west} {
-			s.fault, s.numbers = fault, numbers
+			s.fault, s.numbers, s.Admin = fault, numbers, s.admin()
 			s.stale, s.hidden = map[partitionID]store.EpochEnd{}, map[partitionID][]int64{}
 			s.Plane = fakeplane.Plane{
 				Logs:    &fakeplane.Logs{Cluster: s.id, Describe: s.describe, NextEpoch: func() int32 { return numbers.Add(1) }},
@@ -485,8 +486,12 @@ func (s *logServer) OffsetsAt(_ context.Context, job *host.Job, at time.Time) (o
 
 func (s *logServer) Tasks() *host.Tasks { return &host.Tasks{Configs: s, Offsets: s} }
 
+func (s *logServer) admin() fakeplane.Admin {
+	return fakeplane.Admin{ReadLogs: s.read, EditTopic: s.copyTo}
+}
+
 // read calls do with the locked logs of the cluster of remote.
-func (s *logServer) read(remote *store.Link, do func(*fakeplane.Logs)) (err error) {
+func (s *logServer) read(_ context.Context, remote *store.Link, do func(*fakeplane.Logs)) (err error) {
 	logs := s.Logs
 	if remote != nil {
 		if logs, err = s.connect(); err != nil {
@@ -501,35 +506,18 @@ func (s *logServer) read(remote *store.Link, do func(*fakeplane.Logs)) (err erro
 }
 
 // copyTo writes to a topic unless producers may, or the server has the fault.
-func (s *logServer) copyTo(ctx context.Context, name, unchecked string, write func(*fakeplane.Topic)) error {
+func (s *logServer) copyTo(ctx context.Context, what, name string, write func(*fakeplane.Topic)) error {
 	return s.With(name, func(t *fakeplane.Topic) error {
 		m, err := s.cluster.FindMirror(ctx, name)
-		if err == nil && t.Exists() && (!m.Writable() || s.is(unchecked)) {
+		if err == nil && t.Exists() && (!m.Writable() || s.is(what+" are written late")) {
 			write(t)
 		}
 		return err
 	})
 }
 
-func (s *logServer) TopicConfigs(_ context.Context, remote *store.Link, names []string) (all map[string]map[string]string, err error) {
-	err = s.read(remote, func(l *fakeplane.Logs) { all = l.ConfigsOf(names) })
-	return all, err
-}
-
-func (s *logServer) AlterTopicConfigs(ctx context.Context, changes map[string]map[string]*string) (errs error) {
-	for name, configs := range changes {
-		errs = errors.Join(errs, s.copyTo(ctx, name, "configs are written late", func(t *fakeplane.Topic) { t.AlterConfigs(configs) }))
-	}
-	return errs
-}
-
-func (s *logServer) GroupOffsets(_ context.Context, remote *store.Link, selects func(string) bool) (list []host.GroupOffset, err error) {
-	err = s.read(remote, func(l *fakeplane.Logs) { list = l.OffsetsOf(selects) })
-	return list, err
-}
-
 func (s *logServer) EndOffsets(ctx context.Context, names []string) (all map[string][]int64, err error) {
-	err = s.read(nil, func(l *fakeplane.Logs) { all = l.EndsOf(names) })
+	all, err = s.Admin.EndOffsets(ctx, names)
 	if !s.is("EndOffsets follows the last record") {
 		return all, err
 	}
@@ -543,11 +531,4 @@ func (s *logServer) EndOffsets(ctx context.Context, names []string) (all map[str
 		}
 	}
 	return all, err
-}
-
-func (s *logServer) CommitOffsets(ctx context.Context, offsets []host.GroupOffset) (errs error) {
-	for _, o := range offsets {
-		errs = errors.Join(errs, s.copyTo(ctx, o.Topic, "offsets are written late", func(t *fakeplane.Topic) { t.Commit(o) }))
-	}
-	return errs
 }

@@ -25,6 +25,7 @@ var errInjected = errors.New("injected fault")
 // store.Cluster.
 type process struct {
 	*site
+	fakeplane.Admin
 	name    string
 	leases  bool
 	cluster *store.Cluster

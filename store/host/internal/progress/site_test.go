@@ -15,6 +15,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/fakeplane"
 	"github.com/clusterlink-go/clusterlink/store/memstore"
 	"github.com/clusterlink-go/clusterlink/validate"
 )
@@ -307,6 +308,7 @@ func (s *site) newProcess(name string, leases bool) (*process, error) {
 		until: map[stepKind]time.Time{}, fetches: map[string]*host.Job{}, linkTasks: map[string]int{}, readings: map[string]reading{},
 		fetchesBreak: make(chan struct{}), connections: make(chan struct{}, s.Connections),
 	}
+	p.Admin = fakeplane.Admin{ReadLogs: p.readLogs, BeforeWrite: p.beforeWrite, EditTopic: p.copyTo}
 	p.fetcher = p.plane(p.applyCopy)
 	opts := &store.Options{Keyring: p, MaxBatch: s.MaxBatch, Logger: s.log, Changed: s.noteChange}
 	switch s.Server {
@@ -329,7 +331,7 @@ func (p processServer) Tasks() *host.Tasks {
 	if tasks == nil {
 		return &host.Tasks{Own: link.TaskNames()}
 	}
-	tasks.SetConfigs(p.configsWithDefaults, p.AlterTopicConfigs)
+	tasks.SetConfigs(p.ReadConfigs, p.AlterTopicConfigs)
 	return tasks
 }
 

@@ -12,6 +12,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/fakeplane"
 	"github.com/clusterlink-go/clusterlink/validate"
 )
 
@@ -114,8 +115,31 @@ func (p *process) reach(ctx context.Context, remote *store.Link) (*site, error) 
 	return s, p.callPlane(ctx, time.Millisecond)
 }
 
+func (p *process) readLogs(ctx context.Context, remote *store.Link, read func(*fakeplane.Logs)) error {
+	s, err := p.reach(ctx, remote)
+	if err != nil {
+		return err
+	}
+
+	s.logs.Lock()
+	defer s.logs.Unlock()
+	read(&s.logs.Logs)
+	return nil
+}
+
+func (p *process) beforeWrite(ctx context.Context, what string) error {
+	if _, err := p.reach(ctx, nil); err != nil {
+		return err
+	}
+	if what == "offsets" && p.isConsuming() {
+		return host.Stalled(link.TaskConsumerGroupInUse, errors.New("the group has members"))
+	}
+	return nil
+}
+
 // copyTo changes a topic unless producers may write to it.
-func (p *process) copyTo(ctx context.Context, topic string, write func(*slot)) error {
+func (p *process) copyTo(ctx context.Context, _, topic string, edit func(*fakeplane.Topic)) error {
+	write := func(l *slot) { edit(l.Topic) }
 	if p.copier != nil {
 		return p.copier.WriteTask(ctx, topic, p.edit(topic, write))
 	}
@@ -137,38 +161,6 @@ func (p *process) sourceTopics(ctx context.Context, remote *store.Link) ([]strin
 	return topics, nil
 }
 
-func (p *process) TopicConfigs(ctx context.Context, remote *store.Link, topics []string) (map[string]map[string]string, error) {
-	s, err := p.reach(ctx, remote)
-	if err != nil {
-		return nil, err
-	}
-
-	s.logs.Lock()
-	defer s.logs.Unlock()
-	return s.logs.ConfigsOf(topics), nil
-}
-
-func (p *process) configsWithDefaults(ctx context.Context, remote *store.Link, topics []string) (map[string]host.TopicConfigs, error) {
-	set, err := p.TopicConfigs(ctx, remote, topics)
-	configs := map[string]host.TopicConfigs{}
-	for topic := range set {
-		configs[topic] = host.TopicConfigs{Set: set[topic]}
-	}
-	return configs, err
-}
-
-func (p *process) AlterTopicConfigs(ctx context.Context, changes map[string]map[string]*string) error {
-	if _, err := p.reach(ctx, nil); err != nil {
-		return err
-	}
-	for topic, configs := range changes {
-		if err := p.copyTo(ctx, topic, func(l *slot) { l.AlterConfigs(configs) }); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
 func (p *process) GroupOffsets(ctx context.Context, remote *store.Link, selects func(string) bool) (offsets []host.GroupOffset, _ error) {
 	s, err := p.reach(ctx, remote)
 	if err != nil || !selects(group) {
@@ -182,32 +174,6 @@ func (p *process) GroupOffsets(ctx context.Context, remote *store.Link, selects 
 		}
 	})
 	return offsets, nil
-}
-
-func (p *process) EndOffsets(ctx context.Context, topics []string) (map[string][]int64, error) {
-	if _, err := p.reach(ctx, nil); err != nil {
-		return nil, err
-	}
-
-	p.logs.Lock()
-	defer p.logs.Unlock()
-	return p.logs.EndsOf(topics), nil
-}
-
-func (p *process) CommitOffsets(ctx context.Context, offsets []host.GroupOffset) error {
-	if _, err := p.reach(ctx, nil); err != nil {
-		return err
-	}
-	if p.isConsuming() {
-		return host.Stalled(link.TaskConsumerGroupInUse, errors.New("the group has members"))
-	}
-
-	for _, o := range offsets {
-		if err := p.copyTo(ctx, o.Topic, func(l *slot) { l.setOffset(o.Offset) }); err != nil {
-			return err
-		}
-	}
-	return nil
 }
 
 func (p *process) ACLs(ctx context.Context, remote *store.Link) ([]validate.ACL, error) {
