@@ -1,7 +1,6 @@
 package fsm_test
 
 import (
-	"io/fs"
 	"maps"
 	"slices"
 	"strings"
@@ -9,14 +8,13 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/fsm/fsmtest"
-	"github.com/clusterlink-go/clusterlink/fsm/script"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
 // TestMutantsWithoutTheOracle counts how many mutants of the mirror table are
 // noticed by what is not a witness of the table: a check of the table alone, the
-// scripts of two halves, the naive model. What none of them
+// naive model, the steps after lost data. What none of them
 // notices must be without behaviour: it is for the oracle alone to tell.
 func TestMutantsWithoutTheOracle(t *testing.T) {
 	testsize.NeedsFull(t)
@@ -29,7 +27,6 @@ func TestMutantsWithoutTheOracle(t *testing.T) {
 		kills func(cells []cellOf, m *fsm.Table) bool
 	}{
 		{"CheckTable", func(_ []cellOf, m *fsm.Table) bool { return len(fsmtest.Problems(m)) > 0 }},
-		{"scripts", killedByScripts(t)},
 		{"naive model", killedByNaive},
 		{"whole states after lost data", killedByRecoverySteps},
 	}
@@ -97,41 +94,6 @@ func differing(a, b *fsm.Table) []cellOf {
 		}
 	}
 	return cells
-}
-
-// killedByScripts runs each script that uses a changed cell.
-func killedByScripts(t *testing.T) func([]cellOf, *fsm.Table) bool {
-	uses := map[*script.Script][]cellOf{}
-	for _, dir := range allScripts() {
-		files, err := fs.ReadDir(dir, ".")
-		if err != nil {
-			t.Fatal(err)
-		}
-		for _, file := range files {
-			text, err := fs.ReadFile(dir, file.Name())
-			s, wrong := script.Parse(string(text))
-			if err != nil || len(wrong) > 0 {
-				t.Fatal(file.Name(), err, wrong)
-			}
-			halves := script.NewHalves(fsm.Policy{})
-			halves.Note = func(step script.Taken) { uses[s] = append(uses[s], cellOf{step.From, step.Event}) }
-			if err := s.Run(halves, nil); err != nil {
-				t.Fatal(file.Name(), err)
-			}
-		}
-	}
-
-	return func(cells []cellOf, m *fsm.Table) (killed bool) {
-		defer fsm.ReplaceMirrorTable(m)()
-		defer func() { killed = recover() != nil || killed }() // Halves panics at a truncation without offsets
-		isChanged := func(c cellOf) bool { return slices.Contains(cells, c) }
-		for s, used := range uses {
-			if slices.ContainsFunc(used, isChanged) && s.Run(script.NewHalves(fsm.Policy{}), nil) != nil {
-				return true
-			}
-		}
-		return false
-	}
 }
 
 func killedByRecoverySteps(_ []cellOf, m *fsm.Table) bool {
