@@ -8,7 +8,6 @@ import (
 	"slices"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
-	"github.com/clusterlink-go/clusterlink/internal/lib/text"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/validate"
 )
@@ -210,19 +209,7 @@ func (c *Cluster) storedReasons(m *Mirror) []link.LinkTaskError {
 		}
 		reasons = append(reasons, link.LinkTaskError{ErrorCode: code, ErrorMessage: message})
 	}
-	if m.State.Status == link.MirrorFailed && len(reasons) == 0 {
-		reasons = append(reasons, reasonOfFailure(m.State.Error))
-	}
 	return append(reasons, c.lossReasons(m)...)
-}
-
-// reasonOfFailure repeats the mirror_topic_error of a FAILED topic, which the confluent command does not show.
-func reasonOfFailure(why link.MirrorError) link.LinkTaskError {
-	message := text.HasFailed + " with " + string(cmp.Or(why, link.MirrorErrorUnknown))
-	if why == link.MirrorUnexpectedTruncation {
-		message += ": it has records that its source lacks, or has other ones at their offsets"
-	}
-	return link.LinkTaskError{ErrorCode: link.TaskErrorUnknown, ErrorMessage: message + "."}
 }
 
 // textOfReason explains a reason that was stored without a text.

@@ -29,9 +29,6 @@ func TestTheAPIExplainsWhyATopicWaits(t *testing.T) {
 	}
 	failover := func(s *scripted) { s.must(s.alter(link.Failover)) }
 	promote := func(s *scripted) { s.must(s.alter(link.Promote)) }
-	failed := func(s *scripted) {
-		s.must(s.report(fsm.MirrorEvent{Name: fsm.EventSourceFailed, Error: link.MirrorSourceTopicIDChanged}))
-	}
 	strict := func(s *scripted) { s.restart(func(o *store.Options) { o.Policy.Strict = true }) }
 	interrupted := func(s *scripted) {
 		s.makeRestoring()
@@ -56,7 +53,6 @@ func TestTheAPIExplainsWhyATopicWaits(t *testing.T) {
 		"a strict reversal":               {steps{strict, reversing, slow}, []string{"which ends all its mirror topics."}},
 		"a fenced topic":                  {steps{(*scripted).makeFenced, slow}, []string{"pause the mirror topic on the other cluster."}},
 		"an interrupted restore":          {steps{interrupted}, []string{"To keep them, request a failover."}},
-		"a failed topic":                  {steps{active, failed}, []string{"has failed with SOURCE_TOPIC_ID_CHANGED."}},
 		"a withdrawn restore":             {steps{interrupted, failover}, nil},
 		"a reversal without the peer":     {steps{reversing, failedProbe}, []string{unreachable + pause}},
 		"a promotion without the peer":    {steps{active, promote, failedProbe}, []string{unreachable}},

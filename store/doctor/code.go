@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/clusterlink-go/clusterlink/internal/lib/text"
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
@@ -92,8 +91,6 @@ func cureOf(of, code, message string) string {
 	switch m := inUse.FindStringSubmatch(message); {
 	case of == ofTask && isDiverged(message):
 		return "Request a failover of the topic, which withdraws the restore and cuts nothing. " + cureDiverged
-	case of == ofTask && strings.HasPrefix(message, text.HasFailed):
-		return cureFailed
 	case of == ofTask && isCutOffReversal(message):
 		return cureReversal
 	case code == string(link.TaskUnknownTopicOrPartition) && strings.Contains(message, "no leader"):

@@ -194,7 +194,6 @@ func TestHintsOfTopicsThatDoNotGoOn(t *testing.T) {
 		"no cluster is known": {[]string{activeLink, row("orders", "PENDING_STOPPED")}, " --link dr --cluster CLUSTER"},
 		"a cut-off reversal":  {[]string{brokenLink, row("orders", "PENDING_MIRROR")}, wayOut},
 		"a rejected failover": {[]string{`[{"mirror_topic_name":"orders","error_code":"400","error_message":"Mirror topic 'orders' is being reversed."}]`}, wayOut},
-		"a reason of FAILED":  {[]string{reasonsOf("The mirror topic has failed with UNEXPECTED_TRUNCATION.")}, "It does not continue by itself"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			findings := doctor.Examine(listed(t, c.documents...))

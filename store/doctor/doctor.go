@@ -232,9 +232,7 @@ func (x *examiner) mirror(d *link.MirrorData) {
 			cure = cureOf(ofMirror, string(why), "")
 		}
 		for _, e := range withoutLosses(d.TransitionErrors) {
-			if !isFailure(e) || d.MirrorTopicError == "" { // otherwise it repeats the error
-				text += "; it reports " + reason(e)
-			}
+			text += "; it reports " + reason(e)
 		}
 		if mayBeInterrupted(d, x.health[d.LinkName]) {
 			cure = cureIfInterrupted + " Otherwise: " + cure

@@ -3,9 +3,7 @@ package doctor
 import (
 	"cmp"
 	"slices"
-	"strings"
 
-	"github.com/clusterlink-go/clusterlink/internal/lib/text"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/validate"
 )
@@ -17,9 +15,6 @@ const cureLoss = "A failover makes the topic writable as it is. A server that is
 	"To mirror without the loss, delete the mirror topic and create it again."
 
 func isLoss(e link.LinkTaskError) bool { return link.LossOf(e.ErrorMessage) != "" }
-
-// isFailure reports whether a reason says that its topic is FAILED.
-func isFailure(e link.LinkTaskError) bool { return strings.HasPrefix(e.ErrorMessage, text.HasFailed) }
 
 func withoutLosses(reasons []link.LinkTaskError) []link.LinkTaskError {
 	return slices.DeleteFunc(slices.Clone(reasons), isLoss)
@@ -70,8 +65,6 @@ func (x *examiner) unnamedReasons() {
 		switch {
 		case isLoss(e):
 			x.loss("", "", "", e)
-		case isFailure(e):
-			x.add(codeMirrorFailed, validate.SeverityError, "", "", "a mirror topic reports "+reason(e), cureOfReason(e))
 		case !blockersAreTold:
 			x.add(codeMirrorPending, validate.SeverityWarning, "", "", "a mirror topic waits because of "+reason(e), cureOfReason(e))
 		}

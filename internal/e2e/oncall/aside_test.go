@@ -71,7 +71,7 @@ func TestScriptDoesNotWaitForAFailedTopic(t *testing.T) {
 	p.failsSoon(event+"sh failback.sh", "and FAILED on cluster lkc-east", "hint: A FAILED topic on cluster lkc-east")
 	p.is(west, "dr", "users", link.MirrorActive, 100)
 	p.failsSoon("sh failback.sh", "and FAILED on cluster lkc-east")
-	if why, _, code := p.sh(inlineCommand(t, "confluent kafka mirror state-transition-error")); code != 1 || !strings.Contains(why, "UNEXPECTED_TRUNCATION") {
+	if why, _, code := p.curl(inlineCommand(t, "curl -fsS -u key:secret http")); code != 1 || !strings.Contains(why, "UNEXPECTED_TRUNCATION") {
 		t.Errorf("doctor has the exit code %d, and says %s", code, why)
 	}
 

@@ -69,7 +69,9 @@ func TestOutageDuringAFailback(t *testing.T) {
 		t.Errorf("doctor says %s", said)
 	}
 
-	p.must(strings.Replace(inlineCommand(t, "curl"), "http://127.0.0.1:8090", p.url, 1), "NO_PROXY=127.0.0.1", "no_proxy=127.0.0.1")
+	if _, stderr, code := p.curl(inlineCommand(t, "curl -fsS -u key:secret -X DELETE")); code != 0 {
+		t.Fatalf("exit code %d, %s", code, stderr)
+	}
 	p.control("transaction", "cluster", west, "id", "open", "commit", "true")
 	p.produce(west, "orders", 5)
 

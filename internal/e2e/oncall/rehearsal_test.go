@@ -40,6 +40,12 @@ func inlineCommand(t *testing.T, prefix string) string {
 	return command[1]
 }
 
+// curl runs a command of the guide that calls the REST API of the rehearsal.
+func (p *place) curl(command string) (stdout, stderr string, code int) {
+	p.t.Helper()
+	return p.sh(strings.Replace(command, "http://127.0.0.1:8090", p.url, 1), "NO_PROXY=127.0.0.1", "no_proxy=127.0.0.1")
+}
+
 // forOtherTopics returns commands of the guide for a user who runs a script although the plan leaves topics out.
 func forOtherTopics(commands string) string {
 	return regexp.MustCompile(`> (\w+\.sh) &&`).ReplaceAllString(commands, "> $1 || grep -q 'LEFT OUT' $1 &&")
