@@ -259,8 +259,7 @@ func (s *logServer) shown() (d link.MirrorData) {
 	return d
 }
 
-// wantShown checks the status, and that the only reason contains a text. An empty text means a healthy host and
-// no reason, except that a FAILED topic repeats its error.
+// wantShown checks the status, and that the only reason contains a text. An empty text means no reason.
 func (s *logServer) wantShown(status link.MirrorStatus, reason string) {
 	s.t.Helper()
 	d := s.shown()
@@ -268,14 +267,10 @@ func (s *logServer) wantShown(status link.MirrorStatus, reason string) {
 	for _, e := range d.TransitionErrors {
 		reasons = append(reasons, string(e.ErrorCode)+" "+e.ErrorMessage)
 	}
-	healthy := reason == ""
-	if healthy && status == link.MirrorFailed {
-		reason = "The mirror topic has failed with " + string(d.MirrorTopicError)
-	}
 	if d.MirrorStatus != status || reason == "" && reasons != nil || reason != "" && (len(reasons) != 1 || !strings.Contains(reasons[0], reason)) {
 		s.t.Fatalf("%s shows %s %s with the reasons %q; want %s with %q", s.id, d.MirrorStatus, d.MirrorTopicError, reasons, status, reason)
 	}
-	if err := s.monitor.Status().Err(); (err == nil) != healthy {
+	if err := s.monitor.Status().Err(); (err == nil) != (reason == "") {
 		s.t.Fatalf("%s shows the reasons %q, and its health is %v", s.id, reasons, err)
 	}
 }
