@@ -320,8 +320,8 @@ func (u *audit) forget(topic string) {
 	delete(u.watched, topic)
 }
 
-// watchedTopics returns the watched topics in a random order, so that a topic whose check fails can't always block the
-// same other topics.
+// watchedTopics returns the topics about which the audit must ask again, in the random order of a map. checkWatched
+// stops at the first error, so in a fixed order a topic whose check fails would always block the same other topics.
 func (u *audit) watchedTopics() []string {
 	u.mu.Lock()
 	defer u.mu.Unlock()

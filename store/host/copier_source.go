@@ -110,7 +110,8 @@ type Leader struct {
 
 	// Broker is the same for the partitions that one request can read.
 	Broker int32
-	// Term changes whenever the log may have lost records at its end. In Kafka it is the present leader epoch.
+	// Term changes whenever the log may have lost records at its end. In Kafka it is the present leader epoch. It is
+	// not the term of a share.
 	Term int64
 }
 

@@ -22,7 +22,8 @@ type localTopic struct {
 
 	// state caches the last saved [topicState]. It is nil until the topic was found to exist.
 	state atomic.Pointer[topicState]
-	// term is the [Leader].Term of all partitions. It is odd while the log is being cut or deleted.
+	// term is the [Leader].Term of all partitions. It is odd while the log is being cut or deleted. It is not the term
+	// of a share.
 	term atomic.Int64
 	// unplaced has the new partitions of a mirror topic that have not been moved to their first offset yet, or is nil.
 	// Other clusters see their offsets as unknown.
@@ -54,8 +55,9 @@ func newTerm() int64 {
 	return 2 * int64(binary.BigEndian.Uint64(random[:]))
 }
 
-// shorten calls remove, which truncates or deletes the log. It changes the topic's term before and after, so that other
-// clusters get nothing that was read meanwhile, and notice the change.
+// shorten calls remove, which truncates or deletes the log. It increments the topic's [Leader].Term before and after,
+// so the number is odd meanwhile. [ownSource] then discards what it has read during the removal, and a cluster that
+// copies the topic learns from the new number that the log may have lost records.
 func (t *localTopic) shorten(remove func() error) error {
 	t.term.Add(1)
 	defer t.term.Add(1)

@@ -43,7 +43,8 @@ type question struct {
 // The mutex of the [linkReader] guards the fields.
 type questions struct {
 	waiting []*question
-	// calls is the number of calls under way, and lastCall the time when the newest began.
+	// calls is the number of calls of Source.Describe under way, and lastCall the time when the newest began. From them
+	// and took, [linkReader.beginCall] decides whether the waiting questions get a call of their own yet.
 	calls    int
 	lastCall time.Time
 	// took is the duration of the last call that has ended.

@@ -6,7 +6,8 @@ import (
 )
 
 const (
-	// A queue first asks for firstBytes, and never for less than leastBytes unless the link's configs say so.
+	// firstBytes limits the first answer to a [queue], and leastBytes is the lowest limit that [readSize] chooses later.
+	// If the link's replica.fetch.response.max.bytes is lower than either, that config counts.
 	firstBytes = 1 << 20
 	leastBytes = 32 << 10
 	// quickAnswer is how long an answer of the source should take, not counting the wait for records. The round trip is

@@ -231,8 +231,9 @@ func reasonOfDelay(cause error) *logcheck.Reason {
 	return &logcheck.Reason{Code: link.TaskInternalError, Text: "the reads fail; the server's health check has the error"}
 }
 
-// stallFailure returns an error if a partition has been stuck or failing for stallAlarmAfter, and the time when that
-// began. Otherwise the error is nil.
+// stallFailure returns an error for [Status].Failures if a partition has been stuck or failing for stallAlarmAfter, and
+// the time when that began. Of several such partitions, it describes the one that began first. If there is none, the
+// error is nil.
 func (o *observation) stallFailure(now time.Time) (since time.Time, failure error) {
 	o.lock()
 	defer o.mu.Unlock()

@@ -91,8 +91,9 @@ func (all *observations) remove(topic string) {
 	}
 }
 
-// advanceSince compares the mirror topic's ends in logs with those of the earlier check r. some is set if any partition
-// has advanced, and each if every partition that had records to copy has.
+// advanceSince compares the mirror topic's ends in logs with those that r has from an earlier call of
+// [Job.CheckSource]. The result some is true if any partition has advanced. The result each is true if r has lags, and
+// every partition has advanced or has reached the end that could be copied then.
 func (r *lagReading) advanceSince(logs *logcheck.Logs) (some, each bool) {
 	each = r.lags != nil
 	for _, lag := range r.lags {
@@ -103,9 +104,10 @@ func (r *lagReading) advanceSince(logs *logcheck.Logs) (some, each bool) {
 	return some, each
 }
 
-// noteAdvance notes whether the mirror topic has advanced since the last check; call it before setLags. followsCheck is
-// set if the running Fetch or Drain has checked the source before, and there is no [obstacle]. If every partition has
-// then advanced or is caught up, the call counts as working although it has not returned.
+// noteAdvance notes whether the mirror topic has advanced since the last call of [Job.CheckSource]; call it before
+// setLags. followsCheck is set if the running Fetch or Drain has checked the source before, and there is no [obstacle].
+// If every partition has then advanced or is caught up, that Fetch or Drain counts as working although it has not
+// returned.
 func (o *observation) noteAdvance(logs *logcheck.Logs, followsCheck bool) {
 	o.lock()
 	defer o.mu.Unlock()
