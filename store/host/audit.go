@@ -30,11 +30,14 @@ const (
 	// auditWidth is how many topics an audit asks the other cluster about at a time. It is low, so that the other
 	// cluster has capacity left for the requests of duties.
 	auditWidth = 32
-	// auditRounds is how many topics an audit asks about, one after another, on each connection.
+	// auditRounds is how many topics of one page an audit asks about, one after another, on each connection. So a page
+	// has auditRounds times as many topics as the audit has connections.
 	auditRounds = 4
-	// auditPeriod is the pause before an audit asks again about a topic, or after an outage.
+	// auditPeriod is the pause before an audit asks again about the topics in [audit].watched, and before it tries
+	// again after errProbeFails.
 	auditPeriod = 10 * time.Second
-	// samplePeriod is the pause between two samples. A sample is one page of the link's STOPPED topics.
+	// samplePeriod is the pause between two samples. A sample is one page of the link's STOPPED topics, of which the
+	// audit checks the reversed ones again, because the other cluster may have loaded an old backup since.
 	samplePeriod = time.Minute
 )
 
@@ -65,7 +68,8 @@ type audit struct {
 	watched map[string]Failure
 }
 
-// auditDelay is how long an audit waits for the result of its link's first probe.
+// auditDelay is how long after the first probe of its link an audit begins. The probe has usually ended by then, and
+// the audit is not needed if it has made the link UNAVAILABLE.
 const auditDelay = time.Second
 
 // startAudit restarts the audit of a link, or ends it. Only an ACTIVE link has an audit, and only if it is
@@ -176,8 +180,9 @@ func (u *audit) readMirror(ctx context.Context, topic string) (store.Mirror, err
 	return m, shared.MarkOvertaken(err)
 }
 
-// check compares the role of each mirror topic with that of its source topic. A topic that can't be compared yet stays
-// in watched, so that the audit asks again.
+// check asks the other cluster about the source topic of each of mirrors that is a mirror topic or was reversed, and
+// compares the roles of the two topics. A topic stays in u.watched, so that the audit asks again, if the clusters
+// disagree about it, if its role is just changing, or if there was no answer.
 func (u *audit) check(ctx context.Context, a *scheduler.Attempt, mirrors []store.Mirror) error {
 	var open []store.Mirror
 	for _, m := range mirrors {
@@ -221,9 +226,10 @@ var (
 	errFenceReleased = errors.New("the topic was reversed, but is writable on both clusters: the other cluster has released its fence")
 )
 
-// compareReversed checks a topic m that a reversal has made writable. It reports a disagreement if the former source is
-// writable too, and has never been the mirror topic of m. The sequence numbers show that: a mirror topic gets the
-// number of its source, and keeps it even if the topic or its half is deleted.
+// compareReversed checks a topic m that a reversal has made writable; source is its former source. It reports a
+// disagreement if that topic is writable too, and has never become the mirror topic of m. A lower sequence number than
+// that of m shows this: a mirror topic gets the number of its source, and keeps it even if the topic or its half is
+// deleted.
 func (u *audit) compareReversed(ctx context.Context, a *scheduler.Attempt, m *store.Mirror, source *store.PeerTopic) {
 	switch {
 	case !isWritableSource(m, source) || source.Sequence >= m.State.Sequence:
@@ -241,7 +247,8 @@ func isWritableSource(m *store.Mirror, source *store.PeerTopic) bool {
 }
 
 // compareMirror checks the mirror topic m against its source topic, which was read after m. It reports a disagreement
-// if the two topics mirror each other.
+// if the two topics mirror each other. If the roles agree but the source has a higher sequence number, m gets that
+// number.
 func (u *audit) compareMirror(ctx context.Context, a *scheduler.Attempt, m *store.Mirror, source *store.PeerTopic) error {
 	switch {
 	case isWritableSource(m, source) && source.Sequence > m.State.HighSequence():

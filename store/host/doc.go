@@ -3,7 +3,8 @@
 //
 //   - [Log] is the server's storage, and [Source] reads the other cluster.
 //   - [Copier] copies records from a Source into the Log, and decides who may write to that log.
-//   - [Server] is all that a server supplies. That includes its [Tasks], which read and write offsets, configs and ACLs.
+//   - [Server] is all that a server supplies. That includes its [Tasks], which read and write offsets, configs and
+//     ACLs.
 //   - [Host] calls the server whenever work is due, and its [Monitor] tells whether that work succeeds.
 //
 // A server connects them like this; the package's example, in example_test.go, is a whole program:

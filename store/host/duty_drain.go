@@ -12,12 +12,13 @@ import (
 	"github.com/clusterlink-go/clusterlink/store/internal/logcheck"
 )
 
-// briefWait is how long a promotion or a reversal waits before the API shows a reason, if the cause usually ends within
-// seconds.
+// briefWait is how long something that usually ends within seconds may hold up a promotion or a reversal before the API
+// shows it as the reason. [logcheck.Cause].Brief marks such causes.
 const briefWait = 5 * time.Second
 
-// drain calls Drain of the data plane, and returns the end offsets. It returns an error while anything holds up the
-// promotion or the reversal, such as a loss, because the report of a finished drain can't be undone.
+// drain calls Drain of the data plane, and returns the end offsets. Even if Drain succeeds, it returns an error while
+// anything holds up the promotion or the reversal, such as a loss or records that are still missing, because the report
+// of a finished drain can't be undone.
 func (d *duty) drain(ctx context.Context, job *Job) ([]int64, error) {
 	returned, err := d.host.plane.Drain(ctx, job)
 	if err != nil {
@@ -55,7 +56,8 @@ func (d *duty) warnOfGrowth(ctx context.Context, a *scheduler.Attempt) {
 
 // draining is what the host remembers between the calls of Drain for one promotion or reversal.
 type draining struct {
-	// requested is the StateTime of the mirror topic. It distinguishes this verb from a later one.
+	// requested is the StateTime of the mirror topic, which is when it got its present status. It distinguishes this
+	// verb from a later one.
 	requested time.Time
 	began     time.Time
 	targets   logcheck.Targets
@@ -64,7 +66,8 @@ type draining struct {
 	heldSince time.Time
 }
 
-// beginDrain notes that an attempt to drain begins.
+// beginDrain notes that an attempt to drain the topic m begins. It starts a new [draining] if the verb is a new one,
+// and forgets the targets, the offsets that the drain must reach, that were valid only for the last attempt.
 func (o *observation) beginDrain(m *store.Mirror) {
 	o.lock()
 	defer o.mu.Unlock()
@@ -75,8 +78,8 @@ func (o *observation) beginDrain(m *store.Mirror) {
 	if m.State.Verb == fsm.Promoting {
 		o.draining.targets.NextAttempt()
 	} else {
-		// A reversal takes new targets in each attempt. Its source is fenced, so they change only if the fence was lost
-		// and set again.
+		// A reversal forgets all targets, and reads the source's ends anew in each attempt. Its source is fenced, so
+		// they change only if the fence was lost and set again.
 		o.draining.targets = logcheck.Targets{}
 	}
 }
@@ -90,8 +93,8 @@ func (o *observation) noteTargets(source *store.TopicInfo) {
 	}
 }
 
-// noteHoldUp notes what holds up the promotion or the reversal, or nil if nothing does. It returns for how long the
-// same cause has held it up.
+// noteHoldUp notes held, which is what keeps the promotion or the reversal from ending, or nil if nothing does. If held
+// is not nil, it returns for how long each attempt has had that same cause.
 func (o *observation) noteHoldUp(held *logcheck.HoldUp) time.Duration {
 	o.lock()
 	defer o.mu.Unlock()

@@ -10,9 +10,10 @@ import (
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
 
-// encodedFetch is the scheduler action for a Fetch, in a form that needs little memory. Fetch is the only duty that
-// lasts, and most topics are idle. So it keeps only the encoded store record of the mirror topic, which the cluster has
-// in memory anyway, and decodes a [duty] for each attempt.
+// encodedFetch is the scheduler action for a Fetch, in a form that needs little memory. That matters because each
+// ACTIVE mirror topic has a Fetch all the time, and most of them only wait for records. The action keeps the mirror
+// topic as the store has encoded it, in bytes that the cluster has in memory anyway, and decodes a [duty] for each
+// attempt.
 type encodedFetch struct {
 	host           *host
 	record         []byte

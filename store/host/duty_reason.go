@@ -18,13 +18,17 @@ import (
 
 const (
 	// fetchReasonAfter is how long the copying of an ACTIVE topic must fail or be held up before the API shows a
-	// reason. Leader elections take seconds, and each reason costs two writes of the store.
+	// reason. A shorter trouble, such as a leader election, is not worth the two writes of the store that set and
+	// remove a reason.
 	fetchReasonAfter = 10 * time.Second
-	// newTextAfter is the least time between two reports that only change the text of a reason.
+	// newTextAfter is the least time between two reports that only change the text of a reason. It keeps a text that
+	// changes with each attempt from causing as many writes of the store.
 	newTextAfter = 10 * time.Second
 )
 
-// Explain implements [scheduler.Explainer]: it stores the reason of a failure, for users of the API.
+// Explain implements [scheduler.Explainer]. After an attempt has returned err, it stores, changes or removes the reason
+// that the API shows for the mirror topic. If a duty that copies records has returned an error of [Failed], it makes
+// the topic FAILED instead. failures is the number of failed attempts in a row.
 func (d *duty) Explain(ctx context.Context, a *scheduler.Attempt, err error, failures int) error {
 	if failed, ok := errors.AsType[*shared.FailedError](err); ok && d.copies() {
 		return shared.IgnoreOvertaken(d.report(ctx, a, fsm.MirrorEvent{Name: fsm.EventSourceFailed, Error: failed.Reason}))
@@ -83,8 +87,9 @@ func (d *duty) shows(reason link.LinkTaskError) bool {
 	return stored.ErrorCode == reason.ErrorCode && (stored.ErrorMessage == reason.ErrorMessage || time.Since(d.since) < newTextAfter)
 }
 
-// showObstacle updates the reason of an ACTIVE topic whose Fetch succeeds. It stores the reason of an [obstacle], such
-// as a partition without a leader, once that has lasted, and otherwise removes the stored reason.
+// showObstacle updates the reason of an ACTIVE topic whose Fetch does not fail. It stores the reason of an [obstacle],
+// such as a partition without a leader, once that has lasted fetchReasonAfter, or at once if the topic already shows a
+// reason. Without an obstacle, it removes the stored reason.
 func (d *duty) showObstacle(ctx context.Context) error {
 	if d.mirror.State.Status != link.MirrorActive {
 		return nil
@@ -122,7 +127,9 @@ func (d *duty) showRecovery(ctx context.Context, a *scheduler.Attempt) (stop fun
 	}
 }
 
-// reasonOf returns the reason that the API must show after an error.
+// reasonOf returns the code of the reason that the API must show after the duty has returned err, or "" for none.
+// failures is the number of failed attempts in a row. An error without a reason of its own gets a general code after
+// [scheduler.FailuresBeforeReason] of them; until then, the verb keeps the code that it shows.
 func (d *duty) reasonOf(err error, failures int) link.TaskErrorCode {
 	shown := d.mirror.State.Transition
 	stalled, isStalled := errors.AsType[*shared.StalledError](err)

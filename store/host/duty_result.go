@@ -10,7 +10,8 @@ import (
 
 // The reports of Stop and Truncate can't be undone, so their results are checked first.
 
-// stop calls Stop, and returns an error while an end is unknown.
+// stop calls Stop of the data plane, and returns the end offsets. It returns an error if the end of a partition is
+// unknown, because the ends become the stop offsets, at which a later restore truncates.
 func (d *duty) stop(ctx context.Context, job *Job) ([]int64, error) {
 	ends, err := d.host.plane.Stop(ctx, job)
 	if p := slices.Index(ends, store.UnknownOffset); err == nil && p >= 0 {
@@ -38,7 +39,8 @@ func (d *duty) truncate(ctx context.Context, job *Job) (topicID string, err erro
 	return topicID, nil
 }
 
-// localEnds returns the ends of the duty's log, or nil if the server does not tell them.
+// localEnds returns the end offsets of the duty's topic on this cluster, or nil if the server has no [store.Topics] or
+// that gives no ends.
 func (d *duty) localEnds(ctx context.Context) ([]int64, error) {
 	topics := d.host.cluster.Topics()
 	if topics == nil {

@@ -23,15 +23,18 @@ var waitsOfDuties = map[fsm.DutyKind]string{
 }
 
 // wait is a series of attempts of one duty that have all returned [store.ErrNotYet], and have copied nothing.
+// [duty.explainLongWait] measures by it when the API must show a reason.
 type wait struct {
 	kind fsm.DutyKind
-	// stateTime is the StateTime of the mirror topic. It distinguishes this duty from a later one of the same kind.
+	// stateTime is the StateTime of the mirror topic, which is when it got its present status. It distinguishes this
+	// duty from a later one of the same kind.
 	stateTime   time.Time
 	since, last time.Time
 }
 
-// explainLongWait returns err, the result of an attempt. It adds a reason for the API if the duty has only returned
-// [store.ErrNotYet] for [Options].Timeout, or a minute if that is longer.
+// explainLongWait returns err, the result of the attempt that started at began. It adds a reason for the API if a duty
+// of the data plane has only returned [store.ErrNotYet], and copied nothing, for [Options].Timeout or a minute,
+// whichever is longer. Otherwise a server that waits for ever would show no reason.
 func (d *duty) explainLongWait(err error, began time.Time) error {
 	text, isOfPlane := waitsOfDuties[d.Kind]
 	if !isOfPlane || errors.Is(err, ErrOvertaken) {

@@ -8,7 +8,8 @@ import (
 	"github.com/clusterlink-go/clusterlink/store/host/internal/shared"
 )
 
-// classify tells the scheduler whether an error is a failure, only a wait, or an outage of the other cluster.
+// classify tells the scheduler what an error of an action means: a failure with a reason for users, a mere wait, a
+// rejected login or an outage of the other cluster, or any other failure.
 func classify(err error) scheduler.Class {
 	switch {
 	case shared.HasReason(err):

@@ -18,11 +18,11 @@ var ErrReadOnly = errors.New("host: the topic is a mirror topic, and read-only")
 // Gate decides who may change one log: producers, or a duty. It remembers whom it has admitted last, and reads
 // the store when the writer changes. So appends cost no read, and go on while the store is down.
 //
-// That is safe because a topic that exists becomes read-only only after Fence, and writable only after Drain or
-// Stop, or the deletion of its link. The exception is a topic that a producer creates while another process creates a
-// mirror topic of that name. So the Gate of an ordinary topic reads again after a second, and whenever the time since its
-// first read has doubled. If such a read fails or needs more than a second, producers go on. The Gate lets no duty copy into
-// such a topic, so the mirror topic becomes FAILED and keeps the producers' records.
+// That is safe because a topic that exists becomes read-only only after Fence, and writable only after Drain or Stop,
+// or the deletion of its link. The exception is a topic that a producer creates while another process creates a mirror
+// topic of that name. So the Gate of an ordinary topic reads again after a second, and whenever the time since its
+// first read has doubled. If such a read fails or needs more than a second, producers go on. The Gate lets no duty copy
+// into such a topic, so the mirror topic becomes FAILED and keeps the producers' records.
 //
 // A server keeps these rules:
 //
@@ -40,28 +40,29 @@ var ErrReadOnly = errors.New("host: the topic is a mirror topic, and read-only")
 // # A topic that is created twice
 //
 // If a producer and another process create a topic and a mirror topic of the same name, the mirror topic becomes FAILED
-// with UNEXPECTED_TRUNCATION, after about 5 seconds if the source is shorter. The topic may have the source's configs. A
-// failover keeps the producers' records.
+// with UNEXPECTED_TRUNCATION, after about 5 seconds if the source is shorter. The topic may have the source's configs.
+// A failover keeps the producers' records.
 //
-// The Gate misses this race after a restart or a change of the leader before the first copy, or if the name has been in a
-// reversal or a restore. The producer's log then looks like an earlier copy. Unless [Server].PrefixOfSource finds a
+// The Gate misses this race after a restart or a change of the leader before the first copy, or if the name has been in
+// a reversal or a restore. The producer's log then looks like an earlier copy. Unless [Server].PrefixOfSource finds a
 // difference, the producer's records are removed or taken for copies, and the host only warns that the topic "has a log
-// before its first copy". To exclude that loss, return [Failed] from Fetch and Drain if a new mirror topic begins with a
-// producer's records. The example in internal/e2e/replicator/compare.go decides that by producer ids.
+// before its first copy". To exclude that loss, return [Failed] from Fetch and Drain if a new mirror topic begins with
+// a producer's records. The example in internal/e2e/replicator/compare.go decides that by producer ids.
 type Gate struct {
 	producers bool
 	// admitted is when the producers of an ordinary topic were first admitted. It is kept when producers are rejected
 	// later, because their records are still in the log.
 	admitted time.Time
 	recheck  time.Duration // how long after admitted the store is read again; 0 for never
-	fetch    fetchID       // zero unless a Fetch was admitted last
+	fetch    fetchID       // the Fetch that was admitted last; zero if another writer has come since
 }
 
 const (
 	firstRecheck   = time.Second
 	recheckTimeout = time.Second
 	// creationLasts is the longest time between the StateTime of a new mirror topic and the commit that stores it,
-	// including the skew of clocks.
+	// including the skew of clocks. If producers were admitted later than that, they did not race with the creation:
+	// the mirror topic came into the store afterwards, by an import.
 	creationLasts = time.Minute
 )
 

@@ -8,7 +8,8 @@ import (
 	"github.com/clusterlink-go/clusterlink/store/internal/logcheck"
 )
 
-// policySyncLasts is how long a server may still describe a topic as compacted after it has got its source's configs.
+// policySyncLasts is how long [Job.checkCompaction] does not copy a topic's configs again after it has copied them. The
+// server may need a moment to apply the new cleanup.policy, and still describes the topic as compacted meanwhile.
 const policySyncLasts = 5 * time.Second
 
 // checkCompaction copies the topic's configs at once if the source is no longer compacted, but the mirror topic still

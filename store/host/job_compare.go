@@ -18,11 +18,11 @@ import (
 // they are compared again whenever the source may have changed.
 
 const (
-	// compareEvery is how often the records are compared while the source's ends don't change. The source may have been
-	// truncated and have grown to the same ends again.
+	// compareEvery is how often the records of a mirror topic without leader epochs are compared with the source's
+	// while the source's ends don't change. The source may have been truncated and have grown to the same ends again.
 	compareEvery = 2 * time.Minute
-	// comparisonShare limits the cost of comparisons: those that can be postponed use at most 1/comparisonShare of a
-	// topic's time.
+	// comparisonShare limits the cost of comparing records. A comparison that may be postponed begins no sooner after
+	// the start of the last one than comparisonShare times the duration of that one.
 	comparisonShare = 10
 )
 
@@ -30,11 +30,13 @@ const (
 type comparison struct {
 	sourceEnds []int64
 	at         time.Time
-	// next is the earliest time for the next comparison that can be postponed. isOwed is set if one has been postponed.
+	// next is the time until which a further comparison is postponed, if [Job.mayPutOffComparison] allows that. isOwed
+	// is set if one has been postponed, and so must still be made.
 	next   time.Time
 	isOwed bool
-	// kind is the kind of the duty that made the comparison, and hadWaker is set if that duty called [Job.Waker]. A
-	// wake that announces a truncation is lost when the next duty begins, so that duty must compare again.
+	// kind is the kind of the duty that made the comparison, and hadWaker is set if that duty called [Job.Waker]. The
+	// server may have announced a truncation by waking that duty just as a duty of another kind replaced it. The new
+	// duty gets no such wake, so it must compare again.
 	kind     fsm.DutyKind
 	hadWaker bool
 	// hadLowerEpoch is set if the source answered with a lower leader epoch than the mirror topic's last one, so that
@@ -42,7 +44,9 @@ type comparison struct {
 	hadLowerEpoch bool
 }
 
-// checkSameRecords returns an error of [Failed] if the mirror topic has records that its source does not have.
+// checkSameRecords returns an error of [Failed] if [Options].PrefixOfSource finds that the mirror topic has other
+// records than its source. It does not call that function while the last [comparison] is still valid, or if the next
+// one may be postponed.
 func (j *Job) checkSameRecords(ctx context.Context, logs *logcheck.Logs) error {
 	h, observed := j.duty.host, j.duty.observed
 	period, last := observed.lastComparison()
@@ -91,9 +95,12 @@ func (j *Job) checkSameRecords(ctx context.Context, logs *logcheck.Logs) error {
 	return nil
 }
 
-// isOutdated reports whether the source may have been truncated since the comparison c. That is assumed for each call
-// of Fetch that uses [Job.Waker], because the server also wakes Fetch for a truncation. A [Host] also compares at each
-// step of a reversal, because the source may have the same ends again.
+// isOutdated reports whether the records must be compared again, because the source may have been truncated unnoticed
+// since the comparison c. That is never so if leader epochs would show the truncation, or if the server can't compare
+// records. Otherwise it is so if the source has other ends, if c is older than compareEvery, if a comparison was
+// postponed, or if consumer offsets wait for one. It is also so in each call that uses [Job.Waker], because the server
+// wakes Fetch for a truncation too. A [Host] compares again whenever the kind of duty changes, as at each step of a
+// reversal, because the source may have the same ends again.
 func (j *Job) isOutdated(c *comparison, logs *logcheck.Logs) bool {
 	if logs.EpochsShowCuts() || j.duty.host.opts.PrefixOfSource == nil {
 		return false
@@ -105,10 +112,10 @@ func (j *Job) isOutdated(c *comparison, logs *logcheck.Logs) bool {
 	return c.isOwed || !slices.Equal(c.sourceEnds, logs.Source.EndOffsets) || j.attempt.HasWaker() || time.Since(c.at) >= compareEvery
 }
 
-// mayPutOffComparison reports whether records may be copied before an outdated comparison is repeated. A server that
-// compares whole logs would hardly copy otherwise. A comparison is never postponed:
+// mayPutOffComparison reports whether records may be copied before an outdated comparison is repeated. Without that, a
+// server that compares whole logs would have hardly any time left to copy. A comparison is never postponed:
 //
-//   - before the fence of a reversal, where it does not keep producers waiting;
+//   - in a Synchronize, which runs before the fence of a reversal, so that no producer waits for the comparison;
 //   - by a [Host];
 //   - if the source has epochs, and consumer offsets wait for the comparison.
 func (j *Job) mayPutOffComparison(logs *logcheck.Logs) bool {
@@ -117,7 +124,8 @@ func (j *Job) mayPutOffComparison(logs *logcheck.Logs) bool {
 }
 
 // lastComparison returns the last comparison of records, or nil if there was none since the copying was last
-// interrupted. It also returns the count of interruptions, to pass to noteCompared.
+// interrupted. period is the number of interruptions so far; pass it to noteCompared with the result of a new
+// comparison.
 func (o *observation) lastComparison() (period uint32, _ *comparison) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
@@ -127,7 +135,8 @@ func (o *observation) lastComparison() (period uint32, _ *comparison) {
 	return o.period, o.compared
 }
 
-// noteCompared keeps c, unless the copying was interrupted during the comparison.
+// noteCompared keeps c as the last comparison of records. period is what lastComparison returned before that
+// comparison. If the copying was interrupted since, a log may have changed, and c is discarded.
 func (o *observation) noteCompared(period uint32, c *comparison) {
 	o.lock()
 	defer o.mu.Unlock()

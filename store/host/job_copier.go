@@ -11,7 +11,8 @@ type copierCall struct {
 	// copier is nil if the data plane is not a Copier.
 	copier *Copier
 	feed   *feed
-	// source is nil, or the description that [Job.CheckSource] is judging.
+	// source is the Copier's description of the source topic while its call of [Job.CheckSource] runs, and nil at other
+	// times.
 	source *SourceTopic
 }
 
@@ -38,9 +39,9 @@ func (j *Job) checksGaps() bool {
 	return j.duty.host.opts.ChecksGaps || j.checks.lastCopierCall().copier != nil
 }
 
-// checkOnlyHost returns an error if several processes run the cluster. A [Copier] calls it when a mirror topic is
-// missing in its log. That would count as a deletion and end the mirroring, which is wrong if another process stores
-// the topic.
+// checkOnlyHost returns an error if the cluster has more than one running host. A [Copier] calls it when a mirror topic
+// is missing in its log. The missing topic would count as deleted, and its mirroring would end, which is wrong if
+// another process stores the topic.
 func (j *Job) checkOnlyHost(ctx context.Context) error {
 	if j.duty == nil {
 		return ErrOvertaken

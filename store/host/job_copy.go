@@ -20,7 +20,8 @@ import (
 // [store.UnknownOffset] for a partition that must be left as it is for now.
 type Position struct {
 	// Start is the log start offset that the partition must have: remove the records below it. It follows
-	// mirror.start.offset.spec, and then the start of the source topic, unless the mirror topic has a retention of its own.
+	// mirror.start.offset.spec, and then the start of the source topic, unless the mirror topic has a retention of its
+	// own.
 	Start int64
 	// Next is the offset from which to copy. If the log ends below it, move the end there without a record.
 	Next int64
@@ -50,10 +51,10 @@ type checks struct {
 	mu         sync.Mutex
 	positions  []Position
 	copierCall copierCall
-	accepted   bool // a check has succeeded
-	blocked    bool // something holds up the copy that may end without a wake
-	// logs are the descriptions that CheckSource has last accepted, by which the result of a Drain is judged. A Fetch
-	// keeps none.
+	accepted   bool // a call of CheckSource has succeeded
+	blocked    bool // an obstacle or an open transaction holds up the copy, and may end without a wake
+	// logs are the descriptions of the source topic and the mirror topic that CheckSource has last accepted.
+	// [duty.drain] compares the result of Drain with them. A Fetch does not need them, and keeps none.
 	logs logcheck.Logs
 }
 
@@ -62,7 +63,9 @@ type checks struct {
 // notices that.
 const holeCheckPeriod = time.Minute
 
-// recheckAfter returns when a Fetch must be called again although the source has not changed, or 0 for never.
+// recheckAfter returns how long after this call a Fetch that waits for a wake must be called again although the source
+// has not changed, or 0 for never. That is needed to notice the end of an [obstacle] or of a loss, to make a postponed
+// [comparison], and to store that the mirror topic of a compacted source is still caught up.
 func (j *Job) recheckAfter() time.Duration {
 	_, compared := j.duty.observed.lastComparison()
 	j.checks.mu.Lock()
@@ -124,8 +127,9 @@ func (j *Job) noteChecked(logs *logcheck.Logs) {
 	}
 }
 
-// checkCopy stores the offsets at which the copying begins, and the losses: records that the source removed before they
-// were copied. It does so before the log changes, which would remove the evidence.
+// checkCopy is the step of [Job.CheckSource] that updates the topic's [store.CopyState]: the offsets at which the
+// copying begins, the losses, and what is known about the source's compaction. It stores them before the log changes,
+// because afterwards the log would no longer show which records were lost.
 func (j *Job) checkCopy(ctx context.Context, logs *logcheck.Logs) error {
 	h, stored, source := j.duty.host, &j.Mirror.Copy, &logs.Source
 	switch {
@@ -152,8 +156,8 @@ func (j *Job) checkCopy(ctx context.Context, logs *logcheck.Logs) error {
 		j.warnOfUnseenConfigs(ctx)
 	}
 
-	// The time at which the topic was last caught up is stored, because a restarted host knows nothing else. It is
-	// stored seldom, because each report restarts the Fetch.
+	// CaughtUp, the time at which the topic last had all records, is stored so that a restarted host can tell whether
+	// tombstones may have expired since. It is stored seldom, because each report restarts the Fetch.
 	isTimeOld := state.CaughtUp.Sub(stored.CaughtUp) >= max(state.TombstoneRetention/4, time.Minute)
 	sameCompaction := state.Compacted == stored.Compacted && state.TombstoneRetention == stored.TombstoneRetention
 	if sameCompaction && !isTimeOld && state.Losses == stored.Losses && slices.Equal(state.FirstOffsets, stored.FirstOffsets) {

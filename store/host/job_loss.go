@@ -17,8 +17,8 @@ import (
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
 
-// CheckGap is for a server that has set [Options].ChecksGaps. Fetch and Drain call it before they advance over an offset
-// at which the source has no record, and return its error. Markers and aborted records are no gaps.
+// CheckGap is for a server that has set [Options].ChecksGaps. Fetch and Drain call it before they advance over an
+// offset at which the source has no record, and return its error. Markers and aborted records are no gaps.
 //
 // Kafka removes a tombstone after delete.retention.ms. So if the mirror topic of a compacted source has been behind for
 // longer, a gap may have been a deletion that it never gets. CheckGap stores that as a suspected loss.
@@ -26,8 +26,8 @@ import (
 // 10 seconds.
 //
 // Call it whatever the source's cleanup.policy is: compaction may have been switched on and off during a pause. A gap
-// counts as a sign of such compaction if the source has a TombstoneRetention, and the copy has passed the ends at which
-// this call of [Run] first saw the source without compaction.
+// counts as a sign of such compaction if the source has a TombstoneRetention, and the copy has passed the end offsets
+// that the source had when this call of [Host.Run] first saw it without compaction.
 //
 // CheckGap uses the shortest delete.retention.ms that the host has seen since the last complete copy, or the present
 // value if the host has seen no compaction since. Old gaps, such as those of a first copy, are no loss. The time of the
@@ -50,9 +50,10 @@ func (j *Job) CheckGap(ctx context.Context) error {
 	return nil
 }
 
-// warnOfUnseenConfigs logs a warning about a gap in records that arrived while the host did not read the source. By the
-// known configs of the source, the gap is harmless. But it may have been a tombstone if those configs were changed and
-// put back meanwhile. That looks like any compaction, so it does not count as a loss.
+// warnOfUnseenConfigs is called at a gap that is no loss by the known configs of the source. It logs a warning if the
+// topic is copying records that the source got while the host did not read its configs. The gap may then have been a
+// tombstone, if those configs were changed and put back meanwhile. That looks like any compaction, so it does not count
+// as a loss.
 func (j *Job) warnOfUnseenConfigs(ctx context.Context) {
 	isKnown := j.Mirror.Copy.LossKind().HoldsUp(link.ReverseAndStart)
 	if !isKnown && j.duty.observed.lacksUnwatchedRecords() && j.duty.host.gapWarnings.Allow(j.Link.Name, time.Now()) {
@@ -61,8 +62,8 @@ func (j *Job) warnOfUnseenConfigs(ctx context.Context) {
 	}
 }
 
-// logLosses logs warnings about the new losses of the job's topic. after is the mirror topic that the report of these
-// losses has stored.
+// logLosses logs warnings about the losses that a report has just added to the job's topic, and about a reversal that
+// they have ended. after is the mirror topic as that report has stored it.
 func (j *Job) logLosses(ctx context.Context, after *store.Mirror) {
 	before := &j.Mirror
 	if after.Copy.Loss != "" && after.Copy.Loss != before.Copy.Loss {
@@ -96,9 +97,10 @@ func passedCount(l *store.Losses) int64 {
 	return l.Passed.Count
 }
 
-// noteProgress updates the losses and the fields about compaction in s, from logs that were just described. s is the
-// next version of stored, the state in the store. Unless checksGaps is set, the source is assumed to have a gap
-// wherever the mirror topic is behind.
+// noteProgress updates the losses and the fields about compaction in s, from the logs of a call of [Job.CheckSource].
+// stored is the state in the store, and s becomes its next version. followsStart is set if the mirror topic has the
+// retention of its source. checksGaps is set if the data plane calls [Job.CheckGap]; otherwise any records that the
+// mirror topic still lacks are assumed to include a gap.
 func (o *observation) noteProgress(logs *logcheck.Logs, stored, s *store.CopyState, followsStart, checksGaps bool) {
 	o.lock()
 	defer o.mu.Unlock()
@@ -128,14 +130,16 @@ func (o *observation) suspectAtGap(s *store.CopyState) *store.Losses {
 	return o.progress.SuspectAtGap(s, time.Now())
 }
 
-// lacksUnwatchedRecords reports whether the topic has yet to copy records that came while the source was not read.
+// lacksUnwatchedRecords reports whether the mirror topic may still lack records that the source got while the host did
+// not check it, as during a pause, an outage or a restart.
 func (o *observation) lacksUnwatchedRecords() bool {
 	o.lock()
 	defer o.mu.Unlock()
 	return !o.unwatchedUntil.IsZero() && !o.progress.CaughtUp().After(o.unwatchedUntil)
 }
 
-// noteSleep notes that a Fetch has copied all records, and is not called again until the source changes.
+// noteSleep notes that a Fetch has copied all records, and is not called again until the server wakes it; see
+// [Job.Waker].
 func (o *observation) noteSleep() {
 	o.mu.Lock()
 	defer o.mu.Unlock()
@@ -145,8 +149,9 @@ func (o *observation) noteSleep() {
 	}
 }
 
-// endSleep ends the time in which an idle topic waited for a wake. Its source has not changed in that time, so the
-// topic counts as caught up until now. The caller must hold o.mu.
+// endSleep ends the wait for a wake that noteSleep has noted, if there is one. The server would have woken the Fetch
+// for any change of the source, so the topic counts as caught up, and its source as checked, until now. The caller must
+// hold o.mu.
 func (o *observation) endSleep() {
 	if o.sleeps && o.findings != nil {
 		o.watched = time.Now()
@@ -155,8 +160,8 @@ func (o *observation) endSleep() {
 	o.sleeps = false
 }
 
-// endCopying notes that the copying of the topic ends. An idle topic that was not woken counts as caught up until now.
-// The caller must hold o.mu.
+// endCopying notes that no duty copies the topic any more. If its Fetch had copied all records and was waiting for a
+// wake, with or without a timer, the topic counts as caught up until now. The caller must hold o.mu.
 func (o *observation) endCopying() {
 	o.sleeps = o.rests.Swap(false) || o.sleeps
 	o.endSleep()
@@ -185,7 +190,7 @@ type renewal struct {
 	caughtUp    time.Time
 }
 
-// appendRenewal ends the copying of a topic, and appends its [renewal] to list if its source is compacted.
+// appendRenewal notes that the copying of a topic ends, and appends its [renewal] to list if its source is compacted.
 func (all *observations) appendRenewal(list []renewal, topic string) []renewal {
 	all.mu.Lock()
 	o := all.byTopic[topic]
@@ -203,7 +208,7 @@ func (all *observations) appendRenewal(list []renewal, topic string) []renewal {
 	return append(list, renewal{link: o.linkName, topic: topic, revision: kv.Revision(o.revision.Load()), caughtUp: o.progress.CaughtUp()})
 }
 
-// renewalTime limits how long the renewals delay the end of Run.
+// renewalTime limits how long [host.renewCaughtUp] may write to the store, because that delays the end of Run.
 const renewalTime = 2 * time.Second
 
 // renewCaughtUp stores, at the end of Run, when the mirror topics of compacted sources were last caught up. The stored

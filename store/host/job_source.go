@@ -22,23 +22,23 @@ import (
 //
 //   - If the source is missing, the mirror topic fails after cluster.link.retry.timeout.ms, unless a later
 //     call finds the source again.
-//   - If the source has another id, fewer partitions, a shorter log or a shorter epoch, the error matches
-//     [store.ErrNotYet], because a broker may have given an old answer. When that has lasted 5 seconds, the error is one
-//     of [Failed]. So it is at once if [Options].PrefixOfSource finds other records. Without that function and without
-//     epochs, a log that has grown again would look right, so a shorter log fails at the second call. No topic
-//     fails while another cluster answers at the address of its link.
-//   - If the mirror topic had an id and is missing, the error matches [store.ErrNotYet], so that it is not
-//     created again. After 5 seconds it counts as deleted, if [store.Topics] agrees. Without [Options].Tasks,
-//     that needs an earlier call of this [Run] that found it: otherwise the log may have been lost in a restart.
+//   - If the source has another id, fewer partitions, a shorter log or a leader epoch that ends earlier, the error
+//     matches [store.ErrNotYet], because a broker may have given an old answer. When that has lasted 5 seconds, the
+//     error is one of [Failed]. It is one at once if [Options].PrefixOfSource finds other records. Without that
+//     function and without epochs, a log that has grown again would look right, so a shorter log fails at the second
+//     call. No topic fails while the wrong cluster answers at the address of its link.
+//   - If the mirror topic had an id and is missing, the error matches [store.ErrNotYet], so that it is not created
+//     again. After 5 seconds it counts as deleted, if [store.Topics] does not find it either. Without [Options].Tasks,
+//     it does so only if this call of [Run] has seen the topic before, because the log may have been lost in a restart.
 //   - If the source is or was compacted, a lower epoch that does not end earlier is only a warning, provided that
 //     PrefixOfSource agrees.
-//   - If the source has StartOffsets, it decides the [Job.Positions], and stores the [store.Losses]. The copying goes on
-//     after a loss.
+//   - If the source has StartOffsets, it decides the [Job.Positions], and stores the [store.Losses]. The copying goes
+//     on after a loss.
 //   - The differences of the end offsets are the result of [Monitor.Lags].
 //   - If the mirror topic has new partitions or a new id, or its source has its first id, the store records them.
-//   - With [Tasks.SetConfigs], the error says so if a topic without records can't get the configs of its source, or a
-//     compacted one whose source no longer is. The function [Run] only warns of the former if the server gives neither
-//     StartOffsets nor ConfigsWithDefaults.
+//   - With [Tasks.SetConfigs], it returns an error if it can't copy the source's configs to a mirror topic that has no
+//     records yet, or to one that is compacted although its source no longer is. In the first case, the function [Run]
+//     only warns if the server gives neither StartOffsets nor ConfigsWithDefaults.
 //
 // Read the source's ends before its cleanup.policy. If the source is compacted, copy only up to those ends, and then
 // call CheckSource again. Later records may have been written after compaction was switched off, and the mirror topic's
@@ -95,7 +95,8 @@ func (j *Job) CheckSource(ctx context.Context, source, mirror store.TopicInfo) e
 	return j.duty.showObstacle(ctx)
 }
 
-// checkSameSource returns an error unless the source has the records of the mirror topic, and notes the result.
+// checkSameSource returns an error if the source looks replaced or truncated, or has other records than the mirror
+// topic. It passes the result to the sync of consumer offsets, which commits new offsets only after such a check.
 func (j *Job) checkSameSource(ctx context.Context, logs *logcheck.Logs) error {
 	d, h := j.duty, j.duty.host
 	if logs.Source.Epochs != nil {
@@ -119,11 +120,14 @@ func (j *Job) checkSameSource(ctx context.Context, logs *logcheck.Logs) error {
 // may give an outdated answer for a moment.
 const mismatchLasts = 5 * time.Second
 
-// checkSameLog returns an error if the source can't be the topic that was copied.
+// checkSameLog returns an error if the id, the partitions, the ends or the leader epochs of the source show that it was
+// replaced or truncated. That is a [mismatchError] at first, and an error of [Failed] if it lasts; [Job.CheckSource]
+// has the times.
 func (j *Job) checkSameLog(logs *logcheck.Logs) error {
 	observed := j.duty.observed
 	reason, cause := logs.Mismatch(j.Mirror.SourceID)
-	// Without a comparison of records, a lower epoch counts as a truncation.
+	// A compacted source may lack the leader epoch of the last copied records without having been truncated. Only a
+	// comparison of records can tell, so without one, that counts as a truncation.
 	if cause == nil && j.duty.host.opts.PrefixOfSource == nil {
 		reason, cause = link.MirrorUnexpectedTruncation, logs.LowerEpoch()
 	}
@@ -157,8 +161,8 @@ func blamesSource(err error) bool {
 // cluster answers at the link's address, because what was read there says nothing about the source. It runs after the
 // data plane's method has returned, because that method may hold a lock that the Dialer needs.
 //
-// If no cluster answers, only a [Host] withholds blame. A server that calls the function [Run] may copy from a cluster
-// that its Dialer does not reach.
+// If no cluster answers, a [Host] returns that error in place of blame, so the topic does not fail yet. The function
+// [Run] returns blame, because its server may copy from a cluster that its Dialer does not reach.
 func (d *duty) confirmBlame(ctx context.Context, a *scheduler.Attempt, blame error) error {
 	if d.link.RemoteClusterID == "" {
 		return blame
@@ -177,12 +181,15 @@ func (d *duty) confirmBlame(ctx context.Context, a *scheduler.Attempt, blame err
 const deletedAfter = 5 * time.Second
 
 // checkExists returns an error if the mirror topic may have been deleted, so that the data plane does not create it
-// again. Only a stored topic id shows that the topic has existed before.
+// again. Only a stored topic id shows that the topic has existed before. Once the topic has been missing for
+// deletedAfter, checkExists reports the deletion to the store, which ends the mirroring; [Job.CheckSource] has the
+// exception.
 func (j *Job) checkExists(ctx context.Context, mirror store.TopicInfo) error {
 	id, observed := j.Mirror.TopicID, j.duty.observed
 	hasTasks := j.duty.host.opts.Tasks != nil
-	// Another id alone does not prove a deletion, because earlier versions created missing topics again. This process
-	// must have seen the stored id first.
+	// A log with another id than the stored one does not prove a deletion, because an earlier version of this package
+	// may have created a missing topic again. So it counts only if this process has seen a log with the stored id
+	// before.
 	isReplacedBy := func(other string) bool {
 		return hasTasks && topics.IDsDiffer(other, id) && observed.hasSeen(id)
 	}

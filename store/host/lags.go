@@ -20,7 +20,8 @@ import (
 //   - if the source has StartOffsets, and a Fetch that still runs has not called CheckSource for a minute, unless a
 //     partition is stuck.
 //
-// Records that the source has removed are no lag, so a lag can be less than the source's end minus LastSourceFetchOffset.
+// Records that the source has removed are no lag, so a lag can be less than the source's end minus
+// LastSourceFetchOffset.
 func (m *Monitor) Lags(_ context.Context, mirror store.Mirror) ([]link.MirrorLag, error) {
 	m.mu.Lock()
 	h := m.running
@@ -45,11 +46,11 @@ func (m *Monitor) Lags(_ context.Context, mirror store.Mirror) ([]link.MirrorLag
 }
 
 const (
-	// lagsLast is how long [Monitor.Lags] returns the lags of a check while the Fetch or Drain that made the check
-	// still runs.
+	// lagsLast is how long [Monitor.Lags] returns the lags that a call of [Job.CheckSource] has found, while the Fetch
+	// or Drain that made the call still runs. If the source has no StartOffsets, there is no such limit.
 	lagsLast = time.Minute
-	// lagsLastAfterFailure is how long the lags stay valid if that Fetch or Drain has failed. It is longer than the
-	// pause before the next attempt.
+	// lagsLastAfterFailure replaces lagsLast once the Fetch or Drain has failed. It is longer than the pause before the
+	// next attempt, so that the lags don't vanish between two attempts that each call [Job.CheckSource].
 	lagsLastAfterFailure = 2 * scheduler.MaxBackoff
 )
 
@@ -57,14 +58,15 @@ const (
 type lagReading struct {
 	lags []link.MirrorLag
 	at   time.Time
-	// lasts is how long the lags are valid, or 0 for ever.
+	// lasts is how long after the time at the lags are valid, or 0 if they don't expire.
 	lasts time.Duration
 	// sourceEnds are the end offsets of the source topic. ends are the offsets that a successful Fetch or Drain must
-	// have reached; they are lower if a transaction is open. promised is set once that call has succeeded.
+	// have reached; they are lower if a transaction is open. promised is set once the Fetch or Drain has succeeded, and
+	// so claims to have reached them.
 	sourceEnds, ends []int64
 	promised         bool
 	// doubted is set if an earlier Fetch or Drain succeeded without reaching ends, and the topic has been behind since.
-	// A success then no longer lowers the lags.
+	// A success then proves nothing, so [observation.caughtUp] does not lower the lags.
 	doubted bool
 }
 
@@ -108,8 +110,8 @@ func (o *observation) caughtUp() {
 	}
 }
 
-// expireLags notes that a Fetch or Drain, which began at this time, has failed. It discards the lags from before that
-// call, and lets newer ones expire soon.
+// expireLags notes that a Fetch or Drain, which started at began, has failed. It discards the lags if they are from
+// before that call, and otherwise lets them expire after lagsLastAfterFailure.
 func (o *observation) expireLags(began time.Time) {
 	o.lock()
 	defer o.mu.Unlock()

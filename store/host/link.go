@@ -76,14 +76,14 @@ func (l linkTasks) Do(ctx context.Context, _ *scheduler.Attempt) (scheduler.Paus
 }
 
 const (
-	// idleTick is the time between calls of [store.Cluster.Tick] while no deadline runs. These calls remove the records
-	// of deleted links.
+	// idleTick is the time between calls of [store.Cluster.Tick] while no deadline is pending. Tick is needed even
+	// then, because it also removes from the store what is left of deleted links.
 	idleTick    = time.Minute
 	tickTimeout = 30 * time.Second
 )
 
-// ticker is the scheduler action that calls [store.Cluster.Tick], which enforces deadlines. It is woken whenever a
-// deadline may have begun.
+// ticker is the scheduler action that calls [store.Cluster.Tick], which enforces deadlines, such as the time after
+// which a mirror topic with a missing source fails. The [follower] wakes it whenever a deadline may have begun.
 type ticker struct{ cluster *store.Cluster }
 
 func (ticker) Describe() scheduler.Description { return scheduler.Description{What: "tick"} }

@@ -19,11 +19,12 @@ import (
 type observations struct {
 	mu      sync.Mutex
 	byTopic map[string]*observation
-	// lacking has, by topic, the mirror topics for which the store has a loss or a reason. [Status] shows them as
-	// failures.
+	// lacking has, by topic, the mirror topics for which the store has a loss or a reason. [observations.addTo] decides
+	// which of them are failures in the [Status].
 	lacking map[string]lack
-	// copying counts, by link, the topics whose source this process has checked successfully. A link with a count has
-	// worked, so its failures get restartGrace.
+	// copying counts, by link, the topics for which a call of [Job.CheckSource] has succeeded in this process. A link
+	// with a count is known to have worked, so the [Status] omits its failures for restartGrace if a restart of a
+	// broker may have caused them.
 	copying map[string]int
 }
 
@@ -32,11 +33,12 @@ type observations struct {
 type lack struct {
 	Failure
 	mayBeRestart bool
-	// mayOverrun is set if the topic has skipped records that the source removed before they were copied. While that
-	// keeps happening, it is a failure even if Err is nil.
+	// mayOverrun is set if the topic is being copied, and has skipped records that the source removed before they were
+	// copied. If [observation.overrunFailure] finds that this keeps happening, the topic is a failure even if Err is
+	// nil.
 	mayOverrun bool
-	// isStall is set if the reason is a slow or stuck partition. That is a failure only if observation.stallFailure
-	// says so.
+	// isStall is set if the reason is a slow or stuck partition. That is a failure only once [observation.stallFailure]
+	// finds that a partition has been stuck or failing for long.
 	isStall bool
 }
 
@@ -48,18 +50,22 @@ type observation struct {
 	// revision is the revision of the mirror topic in the last [store.Work].
 	revision atomic.Int64
 	tasks    tasksync.Memory
-	// rests is set while a Fetch that has copied all records waits for a wake or for a timer. sleeps is for a Fetch
-	// without that timer.
+	// rests is set while a Fetch that has copied all records waits for a wake, but will also be called again after the
+	// time of [Job.recheckAfter]. Unlike a topic for which sleeps is set, such a topic counts as caught up during the
+	// wait only if its copying ends meanwhile.
 	rests atomic.Bool
 	// hasCopied is set while [observations].copying counts the topic.
 	hasCopied atomic.Bool
 
 	mu sync.Mutex
-	// period counts the interruptions of the copying. A comparison of records is valid only until the next one.
+	// period counts the interruptions of the copying; see [observation.noteInterruption]. A [comparison] of records is
+	// valid only until the next interruption.
 	period uint32
-	// sleeps is set while a Fetch that has copied all records waits for its waker.
+	// sleeps is set while a Fetch that has copied all records waits for a wake, and no timer will call it again. The
+	// topic counts as caught up for all that time.
 	sleeps bool
-	// truncating is set from this process's first attempt of a Truncate until one succeeds.
+	// truncating is set from this process's first attempt of a Truncate until one succeeds. The log may be partly
+	// truncated meanwhile, so [duty.checkTruncation] no longer judges the restore by it.
 	truncating bool
 	// findings is allocated by the first call of lock, so that an idle topic whose source is never checked needs little
 	// memory.
@@ -71,29 +77,35 @@ type observation struct {
 type findings struct {
 	lags     lagReading
 	progress logcheck.Progress
-	// watched is when the source was last described. unwatchedUntil is the last time at which a check found new records
-	// after a pause, an outage or a restart.
+	// watched is the last time at which the host knew the state of the source: from a call of [Job.CheckSource], or
+	// because a waiting Fetch was not woken. unwatchedUntil is the last time at which a check found the mirror topic
+	// behind after more than [logcheck.MinTombstoneRetention] without that knowledge, as after a pause, an outage or a
+	// restart.
 	watched, unwatchedUntil time.Time
 	// mismatch is set while the checks find that the source looks replaced or truncated.
 	mismatch *mismatch
-	// unknown has the partitions whose offsets were unknown in the last check.
+	// unknown has the partitions whose offsets were unknown in the last check, usually for lack of a leader. When one
+	// is known again, the records are compared anew.
 	unknown []int
 	// obstacle is set if the last check found that something holds up the copy, although Fetch does not fail.
 	obstacle *obstacle
 	delays   delays
-	// copied is when a Fetch or Drain that has not returned was last seen to make progress.
+	// copied is the last time at which a running Fetch or Drain had advanced, between two of its checks, in every
+	// partition that was behind. A failure gets restartGrace from that time on.
 	copied time.Time
-	// wait is set while the data plane only returns [store.ErrNotYet].
+	// wait is set while the data plane only returns [store.ErrNotYet], and copies nothing.
 	wait *wait
 	// draining is set once a promotion or a reversal has begun to drain the topic.
 	draining *draining
-	// seenID is the topic id from the store, once this process has seen a local log with that id.
+	// seenID is the topic id from the store, once this process has seen a local log with that id. It proves that the
+	// log has existed, so that [Job.checkExists] may take a missing or different log for a deletion.
 	seenID string
 	// missingSince is the time since when the checks have not found the local log, or nil.
 	missingSince *time.Time
 	// compared is the last successful comparison of records, or nil if the copying was interrupted since.
 	compared *comparison
-	// policySynced is nil, or when the configs were copied for a source that is no longer compacted.
+	// policySynced is when [Job.checkCompaction] last copied the configs of a source that is no longer compacted, or
+	// nil if it never has.
 	policySynced *time.Time
 	// feed reads the source for a [Copier]. It is nil for another data plane.
 	feed *feed
@@ -107,14 +119,15 @@ func (o *observation) lock() {
 	}
 }
 
-// mismatch is a series of checks in which the source looked replaced or truncated.
+// mismatch is a series of calls of [Job.CheckSource] in which the source looked replaced or truncated. since is the
+// time of the first call, and readings is their number.
 type mismatch struct {
 	since    time.Time
 	readings int
 }
 
 // obstacle is something that keeps a mirror topic from being up to date although its Fetch does not fail, such as a
-// partition without a leader or a quota. The API shows its reason once it has lasted fetchReasonAfter.
+// quota, or a partition without a leader. The API shows its reason once it has lasted fetchReasonAfter.
 type obstacle struct {
 	since  time.Time
 	reason *logcheck.Reason
@@ -152,8 +165,8 @@ func (all *observations) forget(m *store.Mirror) {
 // whatRecords is the [Failure].What of a mirror topic that has a loss, or a reason why it is not up to date.
 const whatRecords = "records"
 
-// noteWork notes a new version of a mirror topic, and whether its loss or reason belongs in the [Status]. copies is set
-// if a duty copies the topic's records.
+// noteWork notes a new version of a mirror topic from [store.Cluster.Work], and whether it has a loss or a reason for
+// the [Status]. copies is set if a duty copies the topic's records; otherwise the topic's [feed] is closed.
 func (all *observations) noteWork(m *store.Mirror, copies bool) {
 	all.mu.Lock()
 	defer all.mu.Unlock()
@@ -197,7 +210,7 @@ func (all *observations) noteWork(m *store.Mirror, copies bool) {
 }
 
 // addTo adds a failure to status for each topic with a loss or a reason, unless status already has a failure for that
-// topic.
+// topic. It omits what is no cause for alarm yet; the fields of [lack] have the cases.
 func (all *observations) addTo(status *Status) {
 	all.mu.Lock()
 	defer all.mu.Unlock()
@@ -259,8 +272,8 @@ func (o *observation) noteIdle(m *store.Mirror) {
 	}
 }
 
-// noteMismatch notes that the source looks replaced or truncated. It returns in how many checks in a row, and for how
-// long.
+// noteMismatch notes that the source looks replaced or truncated. It returns in how many calls of [Job.CheckSource] in
+// a row the source has looked so, and for how long.
 func (o *observation) noteMismatch() (readings int, lasted time.Duration) {
 	o.noteInterruption()
 	o.lock()
@@ -333,7 +346,7 @@ func (o *observation) notePresent(id string) {
 	}
 }
 
-// noteMissing returns for how long the topic has been missing.
+// noteMissing notes that the local log of the mirror topic was not found, and returns for how long it has been missing.
 func (o *observation) noteMissing() time.Duration {
 	o.lock()
 	defer o.mu.Unlock()
@@ -368,8 +381,8 @@ func (o *observation) setTruncating(is bool) {
 	o.truncating = is
 }
 
-// noteInterruption notes that the copying was interrupted. Either log may have changed unseen, so the next check
-// compares their records again.
+// noteInterruption notes that the copying was interrupted, for example by a pause or a failure. Either log may have
+// changed unseen, so the next call of [Job.CheckSource] compares their records again.
 func (o *observation) noteInterruption() {
 	o.mu.Lock()
 	defer o.mu.Unlock()

@@ -115,8 +115,9 @@ func (p remotePeer) call(ctx context.Context, r peerRequest) (peerResponse, erro
 	return answer, nil
 }
 
-// transportError makes sure that an error of the transport can't pass for an answer of the other cluster,
-// which would end a duty.
+// transportError returns err, an error of the transport, as one that matches [store.ErrPeerUnreachable] or
+// [store.ErrPeerRefused]. If err matches another error of refusalKinds, only its text is kept, because it would pass
+// for an answer of the other cluster, which can end a duty.
 func transportError(err error) error {
 	switch kind := refusalOf(err); {
 	case kind == nil:
@@ -127,7 +128,8 @@ func transportError(err error) error {
 	return fmt.Errorf("%w: %v", store.ErrPeerUnreachable, err)
 }
 
-// resultOf rejects a response without a result, because a zero result has a meaning: "no such topic".
+// resultOf returns the result of a response, or err. A response without the result is an error too, because a zero
+// result would pass for an answer, such as "no such topic".
 func resultOf[T any](result *T, err error) (zero T, _ error) {
 	switch {
 	case err != nil:

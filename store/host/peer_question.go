@@ -30,9 +30,9 @@ func (h *host) askSourceCluster(ctx context.Context, a *scheduler.Attempt, l *st
 	})
 }
 
-// askAboutEach is askSourceCluster for n questions, at most width at a time. It opens a connection for each concurrent
-// question, because a server without [Tasks] need not have a Peer that is safe for concurrent use. It returns the error
-// of each question, or one error if it could ask none.
+// askAboutEach is like [host.askSourceCluster], but calls ask for each index below n, at most width at a time. It opens
+// a connection for each concurrent call, because a server without [Tasks] need not have a Peer that is safe for
+// concurrent use. It returns the error of each call, or a single error if it could make none.
 func (h *host) askAboutEach(ctx context.Context, a *scheduler.Attempt, l *store.Link, n, width int, ask func(context.Context, store.Peer, int) error) (errs []error, _ error) {
 	width = min(width, n)
 	err := h.askSourceCluster(ctx, a, l, func(ctx context.Context, first store.Peer) error {

@@ -19,7 +19,8 @@ import (
 // reversal ends, the topic is writable on neither cluster, so it must not wait for thousands of other topics.
 //
 // A topic needs a slot in the window before it asks for the fence; until then, its source stays writable. It keeps the
-// slot until it is drained and begins to report that, or until it is stuck.
+// slot until it is drained and begins to report that, until it shows a reason, or until [window.noteSetback] frees the
+// slot after an error.
 type window struct {
 	opts *Options
 
@@ -27,7 +28,7 @@ type window struct {
 	links map[string]*linkWindow // by name; only the links with a topic that has or awaits a slot
 	taken int                    // the slots in use, by all links
 	// earned counts the requests for a fence that were answered quickly since the window was last empty. Each adds a
-	// slot to the total of all links.
+	// slot to the total of all links, up to the limit in [window.hasRoom].
 	earned int
 }
 
@@ -59,8 +60,8 @@ func (w *window) hasRoom(l *linkWindow) bool {
 	return taken == 0 || taken < min(ofOne, ofAll/len(w.links)) && w.taken < ofAll
 }
 
-// noteAnswer notes the result and the duration of a request for a fence. A quick answer shows that both stores keep up,
-// and adds a slot to the window.
+// noteAnswer notes the result and the duration of a request for a fence. If the other cluster has begun or completed
+// the fence within [pacing.QuickAnswer], both stores keep up with the load, so the window gets one more slot.
 func (w *window) noteAnswer(d *store.Duty, lasted time.Duration, err error) {
 	if lasted > pacing.QuickAnswer || err != nil && !errors.Is(err, hostcall.ErrFencing) {
 		return
@@ -99,8 +100,10 @@ func (w *window) enter(ctx context.Context, d *store.Duty, wake func()) bool {
 	return p.queued == nil
 }
 
-// update takes or frees the slot of a mirror topic according to its new state. The topic's earlier duties must have
-// been replaced in the scheduler.
+// update adjusts the slot of a mirror topic to its new state. A topic whose source is fenced gets a slot unless it
+// shows a reason, a topic that must still ask for the fence keeps its slot or its place in the queue, and any other
+// topic loses it. Replace the topic's duties in the scheduler first, so that an earlier duty can't ask for a slot
+// afterwards.
 func (w *window) update(work *store.Work) {
 	name, topic, state := work.Link.Name, work.Mirror.Topic, &work.Mirror.State
 	asks := slices.ContainsFunc(work.Duties, func(d store.Duty) bool { return d.Kind == fsm.AskPeerToReverse })
@@ -121,8 +124,9 @@ func (w *window) update(work *store.Work) {
 	}
 }
 
-// noteSetback is called after a duty has returned an error. It frees the topic's slot if the other cluster has not
-// begun the fence, or if the topic has had the slot for longer than [Options].Timeout.
+// noteSetback is called after a duty has returned err, and may give the topic's slot to the next topic. It frees the
+// slot if a request for the fence has failed in a way that leaves the source writable, or if the topic has had the slot
+// for longer than [Options].Timeout.
 func (w *window) noteSetback(d *duty, err error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -156,7 +160,7 @@ func (w *window) clear() {
 	w.taken = 0
 }
 
-// The methods below need the lock.
+// The caller of the methods below must hold w.mu.
 
 func (w *window) open(name string) *linkWindow {
 	if w.links == nil {

@@ -55,7 +55,8 @@ type topicQuery struct {
 	Name   string  `json:"name"`
 }
 
-// These types are converted from and to those of package store, so the compiler notices a new field.
+// These types are the JSON forms of Half, PeerTopic, PeerRequest and PeerReply of package store. They are made by type
+// conversion, which no longer compiles if only one side gets a new field.
 type (
 	wireHalf struct {
 		ID              link.ID             `json:"id,omitzero"`
@@ -121,7 +122,8 @@ func encodeMessage[T peerRequest | peerResponse](message T) ([]byte, error) {
 	return data, nil
 }
 
-// decodeMessage decodes data into a message, of which version is a field.
+// decodeMessage decodes data into message. version must point to the message's field Version. The error matches
+// errVersion if the data has an unknown version, even if the rest of it can't be decoded.
 func decodeMessage[T peerRequest | peerResponse](data []byte, message *T, version *int) error {
 	if len(data) > MaxPeerBytes {
 		return tooLarge(data)

@@ -7,8 +7,9 @@ import (
 	"github.com/clusterlink-go/clusterlink/store/internal/hostcall"
 )
 
-// This file tells package hosttest which checks a data plane makes. Only the contexts of hosttest have a hostcall
-// probe, so these calls do nothing in production.
+// This file tells package hosttest when a data plane calls [Job.CheckSource], [Job.Check] or [Gate.AdmitDuty], so that
+// the kit can find one that omits them. The kit puts a hook for that into the context. The hook is called a probe, but
+// has nothing to do with the probe of a link. Other contexts have none, so these calls do nothing in production.
 
 func (j *Job) probeSourceCheck(ctx context.Context, source, mirror *store.TopicInfo) {
 	if p := hostcall.ProbeOf(ctx); p != nil {

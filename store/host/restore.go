@@ -25,8 +25,9 @@ import (
 // A [store.EpochFinder] lets the dry run see most of these differences.
 type CutComparer interface {
 	// CompareBelow compares the fenced topic of a job with job.Mirror.SourceTopic of the other cluster, and changes
-	// neither. cuts and the result have an element for each partition of the fenced topic. The cuts are where the other topic has
-	// stopped, or where this one ends if that is earlier. Records from there on must not be compared: the restore removes them.
+	// neither. cuts and the result have an element for each partition of the fenced topic. The cuts are where the other
+	// topic has stopped, or where this one ends if that is earlier. Records from there on must not be compared: the
+	// restore removes them.
 	//
 	// Compare by offset, where both logs have a record. The last of those records will do, if they have timestamps or
 	// leader epochs. Return an error if a log can't be read: the call is repeated, and [Stalled] shows the reason.
@@ -42,7 +43,7 @@ type CutComparison struct {
 	Offset int64
 }
 
-// cutComparer returns the comparer of the server, or nil.
+// cutComparer returns the server's data plane if it is a [CutComparer], and nil otherwise.
 func (h *host) cutComparer() CutComparer {
 	plane := h.plane
 	if checked, ok := plane.(checkedPlane); ok {

@@ -41,7 +41,8 @@ type Server interface {
 	Tasks() *Tasks
 }
 
-// Host is one process of a cluster, with every protection on. It is safe for concurrent use.
+// Host is one process of a cluster. It has all the protections that are optional for the function [Run]. It is safe for
+// concurrent use.
 type Host struct {
 	server  Server
 	tasks   Tasks
@@ -50,8 +51,8 @@ type Host struct {
 	monitor Monitor
 }
 
-// New opens the cluster clusterID on a backend, as [store.New] does, for a server. The name of the process must be unique
-// in the cluster, and the same after a restart. Each process calls New, even if it only serves requests.
+// New opens the cluster clusterID on a backend, as [store.New] does, for a server. The name of the process must be
+// unique in the cluster, and the same after a restart. Each process calls New, even if it only serves requests.
 //
 // New sets these fields of a copy of opts, which may be nil:
 //
@@ -102,8 +103,8 @@ func (h *Host) Cluster() *store.Cluster { return h.cluster }
 // Monitor returns the monitor of [Host.Run], for a health check.
 func (h *Host) Monitor() *Monitor { return &h.monitor }
 
-// Run does this process's share of the work until ctx is done. It must be the only caller of [store.Cluster.Work], and may
-// be called again after it has returned.
+// Run does this process's share of the work until ctx is done. It must be the only caller of [store.Cluster.Work], and
+// may be called again after it has returned.
 //
 // It calls the server for the duties of the log and reports the results, sends requests to other clusters,
 // probes each link every availability.check.ms, enforces deadlines, and looks for topics about whose

@@ -24,7 +24,9 @@ func missingField(advice hostcall.MissingField, format string, args ...any) erro
 	return Stalled(link.TaskInternalError, fmt.Errorf("%w: %s; %w", kv.ErrMisuse, fmt.Sprintf(format, args...), advice))
 }
 
-// checkDescription returns an error if a topic lacks a field without which a check of its log would be skipped.
+// checkDescription returns an error if t describes an existing topic without a valid id, or without a start and an end
+// for each partition. The host would otherwise silently skip the checks that need them. role and name are for the
+// error's text.
 func checkDescription(role, name string, t *store.TopicInfo) error {
 	switch {
 	case !t.Exists:
@@ -44,7 +46,8 @@ func (h *host) isStrict() bool {
 	return ok
 }
 
-// checkDescriptions checks the arguments of [Job.CheckSource], if the job is one of a Host.
+// checkDescriptions returns an error if an argument of [Job.CheckSource] lacks a field that a [Host] requires, or has a
+// list of offsets that is too short. It accepts anything for the function [Run].
 func (j *Job) checkDescriptions(source, mirror store.TopicInfo) error {
 	if !j.duty.host.isStrict() {
 		return nil
@@ -126,7 +129,9 @@ func (p checkedPlane) Truncate(ctx context.Context, job *Job) (string, error) {
 	return id, err
 }
 
-// checkCompared returns an error unless [Job.CheckSource] has accepted two logs with their starts.
+// checkCompared returns an error unless a call of [Job.CheckSource] has accepted the logs of this job, and the source
+// had StartOffsets. The job has positions exactly then. method is the name of the data plane's method, for the error's
+// text.
 func checkCompared(method string, job *Job) error {
 	if job.Positions() == nil {
 		return misuse("%s has succeeded without a check of the source; call Job.CheckSource, and return its error", method)

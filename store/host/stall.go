@@ -34,7 +34,8 @@ func (j *Job) ExplainDelay(partition int, cause error) {
 }
 
 const (
-	// delayLasts is how long a cause of [Job.ExplainDelay] counts.
+	// delayLasts is how long a cause that was passed to [Job.ExplainDelay] stays valid if the data plane does not
+	// repeat the call.
 	delayLasts = 30 * time.Second
 	// stuckAfter is how long a partition with a lag may get no record before it counts as stuck. transactionAfter is
 	// that time for a partition that has reached an open transaction. The API shows either reason after a further
@@ -52,8 +53,8 @@ type delay struct {
 	// end is the end offset of the mirror topic's partition, and unmoved the time since when it has not advanced.
 	end     int64
 	unmoved time.Time
-	// sourceEnd and stable are the source's end offset and last stable offset in the last check. sourceEnd is 0 if that
-	// check found no lag.
+	// sourceEnd and stable are the source's end offset and last stable offset in the last call of [Job.CheckSource].
+	// sourceEnd is 0 if that call found no lag.
 	sourceEnd, stable int64
 
 	// cause is the last error from [Job.ExplainDelay], or nil, and causeAt is the time of that call. The partition has
@@ -141,9 +142,10 @@ func (o *observation) noteLags(logs *logcheck.Logs) (_ *logcheck.Stall, meetsTra
 	return o.delays.worst(now), meetsTransaction
 }
 
-// explainStall adds a reason to the [store.ErrNotYet] of a Drain if a partition is stalled. Unless the partition is
-// stuck, it does so only once the verb has lasted [Options].Timeout: a throttled copy still advances, and the reason of
-// a verb counts as a failure.
+// explainStall returns err, the error of a Drain. If that is a plain [store.ErrNotYet] and a partition is stalled, it
+// adds the stall as a reason for the API. It does so at once for a stuck partition, which has got no record for
+// stuckAfter. For other stalls it waits until the drain has lasted [Options].Timeout, because a throttled copy still
+// advances, and the reason of a verb counts as a failure.
 func (d *duty) explainStall(err error) error {
 	if !errors.Is(err, store.ErrNotYet) || shared.HasReason(err) {
 		return err
@@ -161,9 +163,9 @@ func (d *duty) explainStall(err error) error {
 	return fmt.Errorf("%w: %w", stalledBy(held.Reason), err)
 }
 
-// noteCopied updates the delays from the mirror topic's end offsets, between two calls of [Job.CheckSource]. It returns
-// the worst stall for the API to show, or nil. While a partition is stuck, its lag stays true, so the lags are kept
-// from expiring.
+// noteCopied updates the delays from ends, the mirror topic's end offsets, between two calls of [Job.CheckSource]. It
+// returns the worst stall for the API to show, or nil. While a partition is stuck or failing, its lag can't have
+// shrunk, so noteCopied keeps the lags from expiring.
 func (o *observation) noteCopied(ends []int64) *logcheck.Stall {
 	o.lock()
 	defer o.mu.Unlock()
@@ -251,7 +253,8 @@ func (o *observation) stallFailure(now time.Time) (since time.Time, failure erro
 	return since, failure
 }
 
-// stallWatchPeriod is how often the host looks at the log of a Fetch that has a lag and does not call CheckSource.
+// stallWatchPeriod is how often [duty.watchStall] reads the end offsets of a mirror topic that has a lag, while its
+// Fetch runs without calling [Job.CheckSource].
 const stallWatchPeriod = 10 * time.Second
 
 // watchStall looks for stalled partitions in the background, until stop is called. It lets the API show a reason even
@@ -301,16 +304,18 @@ func (d *duty) lookForStall(ctx context.Context) error {
 	return d.showObstacle(ctx)
 }
 
-// lagsUnchecked reports whether the last [Job.CheckSource] found a delayed partition and was at least half of
-// stallWatchPeriod ago, and the Fetch has not succeeded since.
+// lagsUnchecked reports whether [duty.watchStall] must read the mirror topic's ends itself. That is so if a partition
+// has a lag or a cause of delay, the last call of [Job.CheckSource] was at least half of stallWatchPeriod ago, and the
+// Fetch has not succeeded since.
 func (o *observation) lagsUnchecked() bool {
 	o.lock()
 	defer o.mu.Unlock()
 	return o.delays != nil && !o.lags.promised && time.Since(o.lags.at) >= stallWatchPeriod/2
 }
 
-// noteStall notes a stall, or nil for none, as the topic's [obstacle] between two checks. It keeps an obstacle that is
-// not a stall, because only a check can tell whether that has ended.
+// noteStall notes held, a stall that was found between two calls of [Job.CheckSource], as the topic's [obstacle]; nil
+// means that there is no stall. It keeps an obstacle that is not a stall, because only CheckSource can tell whether
+// that has ended.
 func (o *observation) noteStall(held *logcheck.HoldUp) {
 	o.lock()
 	isOther := o.obstacle != nil && !logcheck.IsStall(o.obstacle.reason.Text)

@@ -20,7 +20,8 @@ import (
 // restartGrace is how long the [Status] omits a failure that a restart of a broker can cause.
 const restartGrace = 30 * time.Second
 
-// mayBeRestart reports whether a restart of a broker of the other cluster can cause a failure.
+// mayBeRestart reports whether f is a failure that a restart of a broker of the other cluster can cause.
+// [Status].Failures lists the cases.
 func mayBeRestart(f *scheduler.Failure) bool {
 	readsSource := f.What == string(fsm.Fetch) || f.What == whatAudit || slices.Contains(link.TaskNames(), link.TaskName(f.What))
 	stalled, isStalled := errors.AsType[*shared.StalledError](f.Err)
@@ -48,8 +49,9 @@ func (all *observations) alarmsAmong(failures []scheduler.Failure) (alarms []Fai
 	return alarms
 }
 
-// isInGrace reports whether a failure is younger than restartGrace, and its link has copied in this process before. The
-// age counts from the topic's last progress if that is later. The caller must hold all.mu.
+// isInGrace reports whether a failure is younger than restartGrace, and [Job.CheckSource] has succeeded in this process
+// for a topic of its link. A link that has never worked is more likely misconfigured than restarting. The age counts
+// from the topic's last progress if that is later. The caller must hold all.mu.
 func (all *observations) isInGrace(f *Failure) bool {
 	since := f.Since
 	if o := all.byTopic[f.Topic]; o != nil {
@@ -60,7 +62,8 @@ func (all *observations) isInGrace(f *Failure) bool {
 	return all.copying[f.Link] > 0 && time.Since(since) < restartGrace
 }
 
-// noteCopying notes that the source of a topic was checked successfully, so that failures of its link get restartGrace.
+// noteCopying notes that [Job.CheckSource] has succeeded for the topic m, whose observation is o. Its link is then
+// known to work, which [observations.isInGrace] requires.
 func (all *observations) noteCopying(m *store.Mirror, o *observation) {
 	if o.hasCopied.Load() {
 		return
@@ -77,7 +80,8 @@ func (all *observations) noteCopying(m *store.Mirror, o *observation) {
 	all.copying[o.linkName]++
 }
 
-// remove forgets the observation of a topic. The caller must hold all.mu.
+// remove forgets the observation of a topic, and no longer counts the topic in all.copying. The caller must hold
+// all.mu.
 func (all *observations) remove(topic string) {
 	o := all.byTopic[topic]
 	delete(all.byTopic, topic)

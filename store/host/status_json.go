@@ -22,7 +22,8 @@ func (e *encodableError) Unwrap() error { return e.error }
 
 func (e *encodableError) MarshalText() ([]byte, error) { return []byte(e.Error()), nil }
 
-// decodeError returns the error for a text of JSON, which is nil for null.
+// decodeError returns the error for a text that was decoded from JSON, or nil for null. The text of
+// [scheduler.ErrStuck] becomes that error again, because [Status.Liveness] looks for it.
 func decodeError(text *string) error {
 	switch {
 	case text == nil:

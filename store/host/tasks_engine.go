@@ -83,7 +83,8 @@ func (c plainConfigs) Of(topic string) (linktask.TopicConfigs, bool) {
 	return linktask.TopicConfigs{Set: set}, ok
 }
 
-// convertOffsetsOf returns a read of offsets with the engine's type of result, or nil if read is nil.
+// convertOffsetsOf wraps read, a function that reads consumer offsets, so that it returns them in the type of package
+// tasksync. It returns nil if read is nil.
 func convertOffsetsOf[Query any](
 	read func(context.Context, *store.Link, Query) ([]GroupOffset, error),
 ) func(context.Context, *store.Link, Query) (tasksync.Offsets, error) {
