@@ -38,12 +38,14 @@ import (
 //
 // # Reading
 //
-// One request reads many partitions of a broker, and the partitions take turns. Promotions, backlogs, live partitions
-// and idle partitions have a request each, so that none waits for another. These configs of the link apply:
+// One request reads many partitions of a broker, and the partitions take turns. Four kinds of partitions are read by
+// separate requests, so that no kind waits for another: those that a verb such as a promotion waits for, those that are
+// behind, those that got a record lately, and the idle ones. These configs of the link apply:
 //
 //   - replica.fetch.response.max.bytes and replica.fetch.max.bytes limit an answer and its part for one partition.
 //     Requests ask for less while answers are throttled or need more than two seconds. Entries that wait to be
-//     appended take at most four such answers for each link, beside the answers that are under way.
+//     appended take at most four such answers for each link, beside the answers that are under way. A topic that a verb
+//     waits for may take one more.
 //   - replica.fetch.wait.max.ms is how long a read of idle partitions waits.
 //   - replica.socket.timeout.ms limits a read, and request.timeout.ms a description.
 //   - replica.fetch.backoff.ms is the pause after a read has failed.
@@ -55,15 +57,16 @@ type Copier struct {
 	cluster atomic.Pointer[store.Cluster]
 	topics  topicLocks
 	readers waitingReaders
-	// admissions counts how often Write has asked the store whether clients may write. Its value numbers these reads,
-	// so that admitClient can tell whether a read began after a Write did.
+	// admissions counts how often Write has asked the store whether clients may write to a topic that its [Gate] had
+	// not yet opened to them. Each such read gets the next number, so that admitClient can tell whether the read began
+	// after a Write did.
 	admissions atomic.Uint64
 }
 
 // NewCopier returns a Copier for a log. Call [Copier.Bind] before its first use.
 //
-// connect returns the other cluster of a link, like [store.Dialer]. It is called for each request, so it reuses its
-// connections. Its errors are like those of [Source].
+// connect returns the other cluster of a link, like [store.Dialer]. It is called for each request, so it should reuse
+// its connections. Its errors are like those of [Source].
 func NewCopier(log Log, connect func(ctx context.Context, l *store.Link) (Source, error)) *Copier {
 	return &Copier{log: log, connect: connect}
 }
@@ -75,8 +78,8 @@ func (c *Copier) Bind(cluster *store.Cluster) {
 	c.topics.binds.Add(1)
 }
 
-// ChecksGaps returns true, because a Copier calls [Job.CheckGap]. A server need not set [Options].ChecksGaps; the method
-// is there for the interface Compactor of package hosttest.
+// ChecksGaps returns true, because a Copier calls [Job.CheckGap]. A server need not set [Options].ChecksGaps; the
+// method is there for the interface Compactor of package hosttest.
 func (*Copier) ChecksGaps() bool { return true }
 
 // Topic implements [store.Topics].
@@ -92,8 +95,8 @@ func (c *Copier) Topic(ctx context.Context, name string) (info store.TopicInfo, 
 // to create the topic, to add partitions, to delete records, and to add a partition to a transaction. write must not
 // remove records from the end of a partition.
 //
-// For a mirror topic, the error matches [ErrReadOnly]. Write seldom reads the store, so producers go on while the store
-// is down.
+// For a read-only mirror topic, the error matches [ErrReadOnly]. Once it has admitted a client to a topic, Write seldom
+// reads the store again, so producers go on while the store is down.
 func (c *Copier) Write(ctx context.Context, topic string, write func() error) error {
 	earlier := c.admissions.Load()
 	return c.withTopic(ctx, topic, func(t *localTopic) error {
@@ -139,8 +142,9 @@ func (c *Copier) admitClient(ctx context.Context, t *localTopic, earlier uint64)
 	return err
 }
 
-// create calls write for a topic that does not exist. If the topic is still missing afterwards, create resets its
-// [Gate], because a mirror topic can then get that name.
+// create calls write for a topic that does not exist, and that write may create. If the topic is still missing
+// afterwards, or can't be described, create resets its [Gate]. Otherwise the Gate would go on admitting clients,
+// although a mirror topic can still get that name.
 func (c *Copier) create(ctx context.Context, t *localTopic, write func() error) error {
 	failure := write()
 	info, _, err := c.describe(context.WithoutCancel(ctx), t)
@@ -153,8 +157,8 @@ func (c *Copier) create(ctx context.Context, t *localTopic, write func() error) 
 	return failure
 }
 
-// Delete calls remove, which deletes the topic with its state, and reports the deletion to the store. If the store can't
-// be read, remove is not called.
+// Delete calls remove, which deletes the topic with the bytes of [Log].SaveState, and reports the deletion to the
+// store. If the store can't be read, remove is not called.
 func (c *Copier) Delete(ctx context.Context, topic string, remove func() error) error {
 	cluster := c.cluster.Load()
 	if cluster == nil {
@@ -172,7 +176,8 @@ func (c *Copier) Delete(ctx context.Context, topic string, remove func() error) 
 
 // Expire calls trim, which applies the server's retention to a topic. It returns nil without that call for a missing
 // topic, and for a mirror topic that has the retention of its source: the Copier removes from such a topic what the
-// source has removed.
+// source has removed. A read-only mirror topic with a retention of its own is trimmed only while it is ACTIVE or
+// PAUSED, and no verb is under way.
 func (c *Copier) Expire(ctx context.Context, topic string, trim func() error) error {
 	return c.withTopic(ctx, topic, func(t *localTopic) error {
 		if info, _, err := c.describe(ctx, t); err != nil || !info.Exists {
@@ -194,8 +199,9 @@ func (c *Copier) Expire(ctx context.Context, topic string, trim func() error) er
 	})
 }
 
-// hasOwnRetention reports whether the server's retention applies to a mirror topic, which otherwise removes only what
-// its source has removed. It is false during a verb, because the verb may rely on the records.
+// hasOwnRetention reports whether the server may apply its retention to a read-only mirror topic now. The topic must
+// have a retention of its own, instead of following the start of its source. It must also be ACTIVE or PAUSED with no
+// verb under way, because a verb may rely on the records.
 func hasOwnRetention(ctx context.Context, cluster *store.Cluster, topic string) (bool, error) {
 	m, err := cluster.FindMirror(ctx, topic)
 	if err != nil {
@@ -230,10 +236,12 @@ func (c *Copier) Compact(ctx context.Context, topic string, clean func() error) 
 }
 
 // WriteTask calls write, which stores the configs or offsets that [Tasks] have copied for a topic. It returns nil
-// without that call if the topic is missing or clients may write to it, because a late task would overwrite their values.
+// without that call if the topic is missing or clients may write to it, because a late task would overwrite the configs
+// and offsets that clients have set.
 //
-// Pass the context of the task's call. WriteTask then reads the store only if that call is late, so one call can write
-// many topics and offsets.
+// Pass the context with which the host has called the method of [Tasks]. It shows that the host has just checked the
+// topic, so WriteTask usually need not read the store unless that call has outlasted its time limit. That keeps a call
+// cheap that writes many topics and offsets.
 func (c *Copier) WriteTask(ctx context.Context, topic string, write func() error) error {
 	return c.withTopic(ctx, topic, func(t *localTopic) error {
 		if info, _, err := c.describe(ctx, t); err != nil || !info.Exists {
@@ -260,9 +268,9 @@ func (c *Copier) Settle(ctx context.Context, topic string, finish func() error) 
 	})
 }
 
-// Repair calls cut, which removes records from the end of a topic because the log has found them damaged or lost. The
-// mirror topics of other clusters then notice that they have other records. A log that does this only before
-// [Host.Run] begins needs no such call.
+// Repair calls cut, which removes records from the end of a topic because the log has found them damaged or lost. Other
+// clusters that have copied those records then notice that the logs have diverged. A server that cuts its log only
+// before [Host.Run] begins needs no such call.
 func (c *Copier) Repair(ctx context.Context, topic string, cut func() error) error {
 	return c.withTopic(ctx, topic, func(t *localTopic) error {
 		defer c.readers.notify(topic)

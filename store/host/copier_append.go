@@ -43,8 +43,8 @@ func (k *copyCall) applyPositions(ctx context.Context, checked *store.TopicInfo,
 	return ends, err
 }
 
-// hideNewPartitions marks the partitions that are about to be added, so that other clusters see their offsets as
-// unknown until they are at their [Position]. It returns all partitions that are hidden now.
+// hideNewPartitions adds to localTopic.unplaced the partitions that the topic lacks to have that many. Other clusters
+// then see their offsets as unknown until they are at their [Position]. It returns all partitions that are hidden now.
 func (ch *change) hideNewPartitions(partitions int) (unplaced []int) {
 	if earlier := ch.unplaced.Load(); earlier != nil {
 		unplaced = slices.Clone(*earlier)
@@ -109,15 +109,16 @@ func (ch *change) move(ctx context.Context, positions []Position) error {
 	return nil
 }
 
-// appendArrivals appends the chunks that wait in the topic's [feed], as far as the last [Job.CheckSource] has approved
-// them.
+// appendArrivals appends those chunks in the topic's [feed] that need no further call of [Job.CheckSource]; see
+// [feed.isChecked]. It appends nothing until CheckSource has accepted the source for this duty, and in a Drain until it
+// has done so in this very call of Drain.
 func (k *copyCall) appendArrivals(ctx context.Context) error {
 	if k.feed.copy.checkedBy != k.job.duty.sync || k.job.Duty.Kind != fsm.Fetch && !k.hasChecked {
 		return nil
 	}
 
-	// Chunks with a gap wait until this call has checked the source. CheckGap judges a gap by the time since the topic
-	// was last caught up, and only such a check brings that time up to date.
+	// Chunks with a gap wait until CheckSource has accepted the source in this call of Fetch or Drain. CheckGap judges
+	// a gap by the time since the topic was last caught up, and only CheckSource brings that time up to date.
 	taken := k.feed.take(k.hasChecked)
 	if len(taken) == 0 {
 		return nil
@@ -183,8 +184,9 @@ func (k *copyCall) appendTo(ctx context.Context, ch *change, taken []arrival) er
 	return nil
 }
 
-// planAppends returns the chunks to append, for a Drain shortened to its target offsets. It notes in ch.saved what they
-// will change, so that the state can be saved before the log changes.
+// planAppends returns the chunks to append. For a Drain, it shortens them to k.targets. It also updates ch.saved to
+// what the [topicState] must be after the appends, so that the caller can save it before the log changes. It fails if a
+// chunk does not begin where its partition ends.
 func (k *copyCall) planAppends(ch *change, taken []arrival) ([]arrival, error) {
 	_, hasBatches := k.log.(BatchLog)
 	ends := slices.Clone(ch.info.EndOffsets)
@@ -215,7 +217,8 @@ func (k *copyCall) planAppends(ch *change, taken []arrival) ([]arrival, error) {
 	return chunks, nil
 }
 
-// endBy removes the entries from an offset on, and reports whether the chunk has become shorter.
+// endBy shortens the chunk so that it ends at the offset end, and reports whether it has become shorter. An entry that
+// begins below end is kept whole, so the chunk can still end later.
 func (c *Chunk) endBy(end int64) bool {
 	if c.Next <= end {
 		return false

@@ -16,19 +16,20 @@ const (
 	// A comparison of records reads only the last entries of a partition: comparedEntries of them, or fewer once their
 	// size reaches comparedBytes.
 	comparedEntries, comparedBytes = 100, 32 << 10
-	// comparisonSteps is how many ranges of entries a comparison tries, each before the last, to find a record that
-	// both logs have.
+	// comparisonSteps limits how far a comparison goes back in a partition. If the source has no record at the offsets
+	// of the last local entries, for example after compaction, the comparison tries the entries before them. It tries
+	// at most this many ranges of entries.
 	comparisonSteps = 4
 	// comparedPartitions is how many partitions a comparison reads at a time, which bounds its memory.
 	comparedPartitions = 64
 )
 
-// logVersion identifies the log of a source partition. While the value stays the same, that log has only grown, so an
-// earlier comparison of its records is still valid.
+// logVersion identifies the two logs of a partition whose records were compared: the source's by topicID and leader,
+// and the mirror topic's by mirrorID. While the value stays the same, the source's log has lost no record at its end,
+// so the comparison is still valid. That holds only for a source that has [SourceTopic].Leaders.
 type logVersion struct {
-	topicID string
-	leader  Leader
-	// mirrorID is the id of the mirror topic that was compared with that log.
+	topicID  string
+	leader   Leader
 	mirrorID string
 }
 
@@ -113,8 +114,9 @@ type recordComparison struct {
 	feed   *feed
 }
 
-// beginComparison describes both logs. Within [Job.CheckSource] it uses the description that is being checked. The
-// caller must close the feed.
+// beginComparison describes the job's topic and its source, and opens a separate [feed] to read the source's records.
+// The caller must close that feed. If a Fetch or Drain is in [Job.CheckSource], the source is not described again: the
+// comparison uses the description that was passed to CheckSource.
 func (c *Copier) beginComparison(ctx context.Context, job *Job) (*recordComparison, error) {
 	own, err := c.Topic(ctx, job.Mirror.Topic)
 	if err != nil {
@@ -147,8 +149,8 @@ type tail struct {
 	from, until int64
 }
 
-// compare compares the last records of some partitions with the source, and returns a result for each. limits is
-// indexed by partition, and only offsets below the limit are compared.
+// compare compares the last records of some partitions with the source, and returns the results in the order of
+// partitions. limits is indexed by the number of the partition, and only offsets below its limit are compared.
 func (rc *recordComparison) compare(ctx context.Context, partitions []int, limits []int64) ([]CutComparison, error) {
 	results := make([]CutComparison, len(partitions))
 	tails := map[int]*tail{}
@@ -223,7 +225,8 @@ func (rc *recordComparison) lastEntries(ctx context.Context, partition int, lowe
 	return last, nil
 }
 
-// lastOf returns as many of the last entries as a comparison reads.
+// lastOf returns the end of entries that a comparison uses: at most comparedEntries of them, and no more once their
+// size has reached comparedBytes.
 func lastOf(entries []Entry) []Entry {
 	first, size := len(entries), 0
 	for first > 0 && len(entries)-first < comparedEntries && size < comparedBytes {
@@ -304,8 +307,8 @@ func (rc *recordComparison) comparePair(own, other Entry, from, until int64) (Cu
 	return CutComparison{Shared: true, Differs: true, Offset: from}, nil
 }
 
-// offsetsAtSource asks the link's [Source] for the first offsets at or after a time. The host uses it if
-// [Options].OffsetsAt is nil.
+// offsetsAtSource asks the link's [Source] for the offset in each partition of the first record whose timestamp is not
+// before t. The host uses it if [Options].OffsetsAt is nil.
 func (c *Copier) offsetsAtSource(ctx context.Context, job *Job, t time.Time) ([]int64, error) {
 	if job.duty == nil {
 		return nil, ErrOvertaken

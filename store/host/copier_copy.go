@@ -12,31 +12,36 @@ import (
 	"github.com/clusterlink-go/clusterlink/store/host/internal/tasksync"
 )
 
-// A running Fetch checks its source periodically: it requests a description, and passes that to [Job.CheckSource].
-// Checks happen when the clock is at a multiple of the period, so that the topics of a link share one request.
+// A running Fetch checks its source periodically. In this file, a check means to request a description of the source,
+// and to pass it to [Job.CheckSource]. Checks happen when the clock is at a multiple of the period, so that the topics
+// of a link share one request.
 const (
-	// checkPeriod is the time between checks of the source while records are copied. The lags come from these checks.
+	// checkPeriod is the usual time between two calls of [Job.CheckSource] while a Fetch copies records. The lags that
+	// the API shows come from these calls.
 	checkPeriod = 2 * time.Second
-	// troubleCheckPeriod is the time between checks while a partition can't be read. soonCheckPeriod is that time while
-	// records or consumer offsets can't be written until the next check.
+	// troubleCheckPeriod replaces checkPeriod while a partition has an error or is not read at all. soonCheckPeriod
+	// replaces both while something waits for the next call of [Job.CheckSource]: records to append, consumer offsets
+	// to write, or a partition whose read or append has failed since the last call.
 	troubleCheckPeriod = 500 * time.Millisecond
 	soonCheckPeriod    = 100 * time.Millisecond
 
-	// drainFor is how long one call of Drain copies. The host then calls it again, which checks the source again.
+	// drainFor is how long one call of Drain copies before it returns errMoreToDrain. The host then calls Drain again,
+	// which begins with a new description of the source.
 	drainFor = 5 * time.Second
 )
 
 // copyMemory is the state that one call of Fetch or Drain leaves for the next call for the same topic.
 type copyMemory struct {
-	// checkedBy is the duty for which [Job.CheckSource] has last accepted the source, or nil. Only that duty may append
-	// what the [feed] has read. mirrorID is the id that the mirror topic had then, and hasEpochs is set if the source
-	// had leader epochs.
+	// checkedBy identifies the duty for which [Job.CheckSource] has last accepted the source. It is nil before that,
+	// and after a Fetch or Drain has failed. Only that duty may append what the [feed] has read. mirrorID is the id
+	// that the mirror topic had then, and hasEpochs is set if the source had leader epochs.
 	checkedBy *tasksync.Duty
 	mirrorID  string
 	hasEpochs bool
 	// askedAt is when the last description of the source was requested.
 	askedAt time.Time
-	// compared has for each partition the version of the source's log whose records were found to agree.
+	// compared has for each partition the logs in which [Copier.PrefixOfSource] has last found the records to agree, so
+	// that it need not compare them again. An element is zero if there was no such comparison.
 	compared []logVersion
 }
 
@@ -47,9 +52,10 @@ type copyCall struct {
 	feed    *feed
 	changed <-chan struct{}
 
-	// hasChecked is set once CheckSource has accepted the logs in this call. hasAppended is set if records were
-	// appended since the last description of the source was requested. mustRecheck is set if that description is not
-	// enough to go on copying, so that another is needed at once.
+	// hasChecked is set once [Job.CheckSource] has accepted the logs in this call, and the [feed] reads from the
+	// resulting positions. hasAppended is set if Log.Append was called for a chunk since the last description of the
+	// source was requested. mustRecheck is set if another description is needed at once, because the mirror topic has
+	// just got new partitions, or because a leader has changed while records were appended.
 	hasChecked, hasAppended, mustRecheck bool
 	// targets has for each partition the offset up to which a Drain copies: the lowest readable end of the source that
 	// this call has seen. It is nil for a Fetch.
@@ -80,7 +86,8 @@ func (k *copyCall) end(ctx context.Context, err error) error {
 	return err
 }
 
-// Fetch implements [DataPlane]. It returns nil when the topic is idle, and wakes its job for the next record.
+// Fetch implements [DataPlane]. It returns nil when the topic is idle. The source is still read in the background, and
+// the Copier uses [Job.Waker] to have Fetch called again when a record arrives or the source changes.
 func (c *Copier) Fetch(ctx context.Context, job *Job) error {
 	k, err := c.beginCopy(ctx, job)
 	if err != nil {
@@ -168,8 +175,9 @@ func (c *Copier) Drain(ctx context.Context, job *Job) ([]int64, error) {
 	return info.EndOffsets, err
 }
 
-// drain requests a new description of the source, and copies up to the ends in it. It returns errMoreToDrain if that
-// takes too long for one call.
+// drain requests a new description of the source, and copies up to the ends in it, or up to the last stable offset
+// where a transaction is open. It returns errMoreToDrain if that takes longer than drainFor, or than half of the time
+// that ctx has left.
 func (k *copyCall) drain(ctx context.Context) error {
 	period := drainFor
 	if deadline, ok := ctx.Deadline(); ok {
@@ -214,15 +222,16 @@ func (k *copyCall) drain(ctx context.Context) error {
 // check is a call of [Job.CheckSource] in preparation: the mirror topic is described, and the description of the source
 // is requested.
 type check struct {
-	// mirror describes the mirror topic before that request, and arrivals is how many chunks the [feed] had read by
-	// then.
+	// mirror describes the mirror topic just before the description of the source was requested, and arrivals is how
+	// many chunks the [feed] had read by then.
 	mirror   store.TopicInfo
 	arrivals uint64
 	question *question
 }
 
-// beginCheck describes the mirror topic, and then asks for its source. In the other order, the mirror topic could seem
-// to be ahead.
+// beginCheck prepares a call of [Job.CheckSource]: it describes the mirror topic, and then requests a description of
+// the source without waiting for it. In the other order, records that were copied in between would make the mirror
+// topic seem longer than its source.
 func (k *copyCall) beginCheck(ctx context.Context) (*check, error) {
 	mirror, err := k.describeMirror(ctx)
 	if err == nil && !mirror.Exists && k.job.Mirror.TopicID != "" {
@@ -244,7 +253,8 @@ func (k *copyCall) beginCheck(ctx context.Context) (*check, error) {
 	return asked, nil
 }
 
-// describeMirror returns the mirror topic with the epochs of its last copied records.
+// describeMirror describes the mirror topic. Epochs has for each partition the source's leader epoch of the last copied
+// offset, or -1. The source is asked where these epochs end, which shows whether it was truncated.
 func (k *copyCall) describeMirror(ctx context.Context) (mirror store.TopicInfo, err error) {
 	err = k.withTopic(ctx, k.job.Mirror.Topic, func(t *localTopic) error {
 		info, state, err := k.describe(ctx, t)
@@ -301,8 +311,8 @@ func (k *copyCall) finishCheck(ctx context.Context, asked *check) error {
 		return err
 	}
 
-	// The store must know the mirror topic's new id or new partitions before they get a record. CheckSource reports
-	// them, so another check comes first.
+	// The store must know the id of a mirror topic that was just created, and its new partitions, before they get a
+	// record. CheckSource reports both, so in these cases it is called again before the copying begins.
 	positions := k.job.Positions()
 	ends, err := k.applyPositions(ctx, &mirror, positions)
 	if err != nil || mirror.Partitions < len(positions) {
@@ -317,9 +327,9 @@ func (k *copyCall) finishCheck(ctx context.Context, asked *check) error {
 	return nil
 }
 
-// withAppended raises the ends in before, an earlier description of the mirror topic, by the records that were appended
-// since, but not beyond the ends of source. Otherwise records that were copied meanwhile, and that the source has
-// removed, would look lost.
+// withAppended returns before, an earlier description of the mirror topic, with its ends raised by the records that
+// were appended since. Otherwise [Job.CheckSource] would count those records as lost if the source has removed them by
+// now. No end is raised beyond that in source, or the mirror topic would seem longer than its source.
 func (k *copyCall) withAppended(ctx context.Context, before store.TopicInfo, source *SourceTopic) (store.TopicInfo, error) {
 	now, err := k.Topic(ctx, k.job.Mirror.Topic)
 	switch {
@@ -338,7 +348,8 @@ func (k *copyCall) withAppended(ctx context.Context, before store.TopicInfo, sou
 var errLogChanged = fmt.Errorf("%w: the mirror topic has changed meanwhile", store.ErrNotYet)
 
 // wanted returns the range of offsets that the [feed] must read from each partition, for a mirror topic with these
-// ends. A Drain copies no record beyond its target offsets, because such a record could be part of a later transaction.
+// ends. A Fetch reads without a limit. For a Drain, wanted updates k.targets, and the ranges end there: a record beyond
+// could be part of a transaction that began later, and is still open.
 func (k *copyCall) wanted(source *SourceTopic, positions []Position, ends []int64) []wanted {
 	partitions := make([]wanted, len(positions))
 	for p, position := range positions {

@@ -14,7 +14,8 @@ import (
 
 // This file has the duties of a Copier that change who may write to a topic: Stop, Fence and Truncate.
 
-// change is a topic while a duty holds its lock and may modify it. info and saved are its description and its state.
+// change is a duty's access to a topic while it holds the topic's lock and may modify the log; see [Copier.change].
+// info is the topic's description, and saved is a copy of its [topicState], which the duty may edit and then save.
 type change struct {
 	*localTopic
 	copier *Copier
@@ -22,8 +23,9 @@ type change struct {
 	saved  topicState
 }
 
-// change locks the topic of a job, and calls edit if the job is still due. The topic may not have been created yet. If
-// it once existed and is missing now, change reports its deletion instead.
+// change locks the topic of a job, and calls edit if the topic's [Gate] admits the job's duty, which means that the
+// store still wants it. The topic may not have been created yet. If it once existed and is missing now, change does not
+// call edit: it reports the deletion to the store, and returns [ErrOvertaken].
 func (c *Copier) change(ctx context.Context, job *Job, edit func(*change) error) error {
 	return c.withTopic(ctx, job.Mirror.Topic, func(t *localTopic) error {
 		if err := t.gate.AdmitDuty(ctx, c.cluster.Load(), job.Duty); err != nil {
@@ -86,8 +88,8 @@ func (ch *change) grow(ctx context.Context, job *Job, partitions int) error {
 	return nil
 }
 
-// expect verifies a call of the named method of [Log]. It returns an error unless the partition starts and ends at
-// these offsets in ch.info.
+// expect verifies that the server's [Log] has done what the named method was asked to do. It returns an error unless
+// the partition starts and ends at these offsets in ch.info, which the caller must have refreshed.
 func (ch *change) expect(method string, partition int, start, end int64) error {
 	gotStart, gotEnd := topics.OffsetAt(ch.info.StartOffsets, partition), topics.OffsetAt(ch.info.EndOffsets, partition)
 	if gotStart != start || gotEnd != end {
@@ -129,8 +131,8 @@ func mayHaveOpenTransactions(info *store.TopicInfo) bool {
 }
 
 // beginOwnRecords prepares a topic for the first record of a client since the process started, or since a duty changed
-// the topic. It begins a leader epoch, and aborts the copied transactions that are still open. A promotion can leave
-// one open if the source has removed its first records, and so can the deletion of a link.
+// the topic. It begins a leader epoch, and aborts the copied transactions that are still open. The deletion of a link
+// can leave such a transaction, and so can a promotion if the source has removed the transaction's first records.
 func (c *Copier) beginOwnRecords(ctx context.Context, t *localTopic, info *store.TopicInfo, state topicState) error {
 	state.SourceEpochs, state.StopEnds = nil, nil
 	state.beginEpoch(info.EndOffsets, time.Now())
@@ -155,7 +157,8 @@ func (c *Copier) beginOwnRecords(ctx context.Context, t *localTopic, info *store
 	return nil
 }
 
-// Fence implements [DataPlane]. A client that gets the topic's lock after it finds the topic read-only.
+// Fence implements [DataPlane]. Once Fence has held the topic's lock, [Copier.Write] rejects the topic's clients. Fence
+// returns [store.ErrNotYet] while a client's open transaction or a replica can still add records.
 func (c *Copier) Fence(ctx context.Context, job *Job) error {
 	return c.change(ctx, job, func(ch *change) error {
 		if !ch.info.Exists {

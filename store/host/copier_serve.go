@@ -14,14 +14,14 @@ import (
 	"github.com/clusterlink-go/clusterlink/store/host/internal/shared"
 )
 
-// Source returns this server's log as the source for the links of other clusters. It reads every topic, so the server
-// must have authenticated the caller, and must check its right to the topics of a request. A read returns as soon as one
-// of its partitions gets a record.
+// Source returns this server's log as the source for the links of other clusters. The result serves any topic to any
+// caller, so the server must authenticate the caller, and check its right to the topics of each request. A read returns
+// as soon as one of its partitions gets a record.
 func (c *Copier) Source() Source { return ownSource{c} }
 
 // ownSource is the [Source] by which other clusters read the log of a Copier. It takes no lock of a topic, so a slow
 // writer delays no other topic of a request. Instead it discards what it has read if the topic was truncated or deleted
-// meanwhile, which localTopic.term shows.
+// meanwhile, which it sees from a change of localTopic.term.
 type ownSource struct{ *Copier }
 
 func (s ownSource) Describe(ctx context.Context, request DescribeRequest) (DescribeAnswer, error) {
@@ -129,7 +129,8 @@ func (s ownSource) Read(ctx context.Context, request ReadRequest) (ReadAnswer, e
 	return ReadAnswer{Chunks: chunks}, nil
 }
 
-// readSpans answers the spans of a request whose topics are in changed, or all spans if changed is nil.
+// readSpans returns the chunks for the spans of a request, until request.MaxBytes is used up. It omits the spans with
+// nothing new. If changed is not nil, it reads only the topics in it, because the others had nothing new before.
 func (s ownSource) readSpans(ctx context.Context, request *ReadRequest, changed map[string]bool) (chunks []Chunk) {
 	room, isFirst := request.MaxBytes, true
 	var log *servedLog
@@ -195,8 +196,9 @@ func (span *Span) isIn(info *store.TopicInfo) bool {
 	return info.ID == span.TopicID && p >= 0 && p < info.Partitions && info.StartOffsets[p] <= span.From && span.From <= info.EndOffsets[p]
 }
 
-// read returns the chunk for a span. The chunk is zero if there is no new entry, or if none fits into maxBytes. With
-// isFirst, the first entry may exceed maxBytes.
+// read returns the chunk for a span. The chunk is zero if the span begins at the end of the partition, or if no entry
+// fits into maxBytes. isFirst is set while the answer has no entry yet; the first one may then exceed maxBytes. The
+// error is errTermEnded if the span is outdated in the sense of [Chunk].Outdated.
 func (l *servedLog) read(ctx context.Context, span *Span, maxBytes int, isFirst bool) (Chunk, error) {
 	switch {
 	case l.err != nil:
@@ -285,7 +287,8 @@ func (c *Chunk) check(from int64) error {
 	return nil
 }
 
-// skipped returns the number of offsets, from an offset up to Next, that no entry covers.
+// skipped returns how many offsets have no entry in the chunk, counting from the offset from up to, but excluding,
+// Next.
 func (c *Chunk) skipped(from int64) int64 {
 	skipped := c.Next - from
 	for _, e := range c.Entries {
@@ -294,7 +297,8 @@ func (c *Chunk) skipped(from int64) int64 {
 	return skipped
 }
 
-// hasGap reports whether compaction may have removed a record from an offset up to Next.
+// hasGap reports whether compaction may have removed a record from a chunk that was read from the offset from. That is
+// so if an entry is Sparse, or if more offsets lack an entry than Hidden explains.
 func (c *Chunk) hasGap(from int64) bool {
 	return c.skipped(from) > c.Hidden || slices.ContainsFunc(c.Entries, func(e Entry) bool { return e.Sparse })
 }
@@ -348,7 +352,8 @@ func (w *waitingReaders) notify(topic string) {
 	}
 }
 
-// changesFor returns the topics that have changed since its last call for a reader.
+// changesFor returns the topics that may have changed since the last call of changesFor for this reader, or since the
+// reader was added.
 func (w *waitingReaders) changesFor(r *waitingReader) map[string]bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()

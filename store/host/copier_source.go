@@ -14,8 +14,8 @@ import (
 //
 // The methods are called concurrently, and return when ctx is done. They ask the cluster in each call, and never answer
 // from a cache: a promotion with an old description loses records. An error is for a call that has got no answer. It
-// matches [store.ErrPeerUnreachable] or [store.ErrPeerRefused] if that is the cause, and contains no secret. The trouble
-// of one topic, partition or broker belongs into the answer, so that the others go on.
+// matches [store.ErrPeerUnreachable] or [store.ErrPeerRefused] if that is the cause, and contains no secret. The
+// trouble of one topic, partition or broker belongs into the answer, so that the others go on.
 //
 // # Apache Kafka
 //
@@ -93,8 +93,8 @@ type SourceTopic struct {
 	// TopicInfo needs ID, StartOffsets and EndOffsets. Read the starts before the ends, and the ends before the
 	// cleanup.policy. All offsets of a partition whose leader does not answer are [store.UnknownOffset].
 	store.TopicInfo
-	// Leaders has one element for each partition. If it is nil, a log can be cut unnoticed at any time, so the Copier
-	// describes and compares the topic again after each read.
+	// Leaders has one element for each partition. It may be nil, but then no [Leader].Term shows that a log was
+	// truncated between two reads. So the Copier describes the topic and compares its records again after each read.
 	Leaders []Leader
 	// OffsetsSince has for each partition the offset of the first record whose timestamp is not before
 	// [TopicQuery].Since, or the end if there is none. It is nil if the records have no timestamps.
@@ -164,13 +164,15 @@ type Chunk struct {
 	// Hidden counts the offsets that have no entry because a reader of committed records skips them: markers and aborted
 	// records. Any other offset without a record is a gap that compaction has left.
 	Hidden int64
-	// Epoch is the leader epoch of the offset before Next. It counts only if the description has Epochs.
+	// Epoch is the leader epoch of the offset before Next. The Copier ignores it if the topic's [SourceTopic] has no
+	// Epochs.
 	Epoch int32
 	// End is the offset up to which the partition could be read now, or 0 if that is unknown.
 	End int64
 
-	// Outdated is set in place of the result if the topic has another id, the partition has another leader or term, or
-	// From is outside the log. Never skip ahead to the start: the Copier must learn that records are lost.
+	// Outdated is set in place of the result if the topic has another id, the partition has another [Leader] than the
+	// span names (in Broker or in Term), or From is outside the log. Never skip ahead to the start: the Copier must
+	// learn that records are lost.
 	Outdated bool
 	// Reason is set in place of the result if the partition can't be read for another cause. The API shows it.
 	Reason link.LinkTaskError

@@ -26,7 +26,8 @@ type topicState struct {
 
 	// WasCompacted is set once compaction may have removed a record, here or before the record was copied.
 	WasCompacted bool `json:"was_compacted,omitempty"`
-	// HasSkipped is set once the copy has advanced over an offset without an entry, for whatever cause.
+	// HasSkipped is set once the copying has advanced over an offset without an entry, for whatever cause. In a log
+	// that has neither skipped nor been compacted, [ownSource] takes a missing offset for a fault of [Log].Read.
 	HasSkipped bool `json:"has_skipped,omitempty"`
 
 	// OwnEpochs are the leader epochs that this log shows to other clusters, the oldest first. Offsets before the first
@@ -34,7 +35,8 @@ type topicState struct {
 	// first record of a client in each process, because a crash can lose the end of a log.
 	OwnEpochs []ownEpoch `json:"own_epochs,omitempty"`
 
-	// Copying is set from the first copied record until the first record of a client.
+	// Copying is set while the log may have open transactions that no producer of this cluster will end: from the first
+	// copied record, or from the truncation of a restore, until the first write of a client. That write aborts them.
 	Copying bool `json:"copying,omitempty"`
 	// SourceEpochs has the source's leader epoch of the last copied offset, for each partition.
 	SourceEpochs []sourceEpoch `json:"source_epochs,omitempty"`
@@ -45,12 +47,14 @@ type topicState struct {
 
 type ownEpoch struct {
 	Epoch int32 `json:"epoch"`
-	// Starts has the first offset for each partition. It is 0 for a partition that was added later.
+	// Starts has for each partition the offset at which the epoch begins. For a partition that was added later, the
+	// element is 0 or missing, which means the same.
 	Starts []int64 `json:"starts"`
 }
 
-// sourceEpoch is the source's leader epoch of the last copied offset of a partition. It is saved before the append, so
-// it is valid only if the partition has reached MinEnd. The zero value means that the epoch is unknown.
+// sourceEpoch is the source's leader epoch of the last copied offset of a partition. It is saved before the first chunk
+// of that epoch is appended, and the append can fail. So it is valid only once the partition ends at or after MinEnd,
+// the end of that chunk. The zero value means that the epoch is unknown.
 type sourceEpoch struct {
 	Epoch  int32 `json:"epoch"`
 	MinEnd int64 `json:"min_end"`
@@ -110,8 +114,8 @@ func (c *Copier) load(ctx context.Context, topic, id string) (*topicState, error
 	return &state, nil
 }
 
-// save stores the state of a topic if it has changed, and reads it back to verify the log. The caller must hold the
-// topic's lock.
+// save stores the state of a topic if it has changed, and reads it back to verify that the server's [Log] has kept it.
+// The caller must hold the topic's lock.
 func (c *Copier) save(ctx context.Context, t *localTopic, state topicState) error {
 	if old := t.state.Load(); old != nil && old.equal(&state) {
 		return nil
@@ -137,16 +141,17 @@ func (c *Copier) save(ctx context.Context, t *localTopic, state topicState) erro
 	return nil
 }
 
-// maxOwnEpochs is how many leader epochs a topicState keeps, which limits its size. For a mirror topic that is behind
-// by more epochs, only the comparison of records can show a truncation.
+// maxOwnEpochs is how many of its own leader epochs a topicState keeps, which limits its size. If another cluster has
+// last copied a record of an epoch that is no longer kept, only its comparison of records can show that this log was
+// truncated.
 const maxOwnEpochs = 32
 
 // epochOrigin is the time of leader epoch 0. A new epoch is at least the number of seconds since then, so that a log
 // from an old backup does not use an epoch a second time.
 var epochOrigin = time.Date(2025, time.January, 1, 0, 0, 0, 0, time.UTC)
 
-// beginEpoch adds a leader epoch that begins at these end offsets. It removes the earlier epochs that have no record
-// below these offsets.
+// beginEpoch adds to OwnEpochs a leader epoch that begins at these end offsets. It removes the earlier epochs that have
+// no record below these offsets, and the oldest ones beyond maxOwnEpochs.
 func (s *topicState) beginEpoch(ends []int64, now time.Time) {
 	next := ownEpoch{Epoch: 1, Starts: slices.Clone(ends)}
 	var kept []ownEpoch
@@ -209,8 +214,9 @@ func (s *topicState) copiedEpoch(partition int, end int64) int32 {
 	return -1
 }
 
-// noteCopy notes that copying is about to move the end of a partition from one offset to another. epoch is the source's
-// leader epoch of the last new offset, or -1 if it is unknown.
+// noteCopy updates the state for a copy that is about to move the end of a partition from one offset to another. epoch
+// is the source's leader epoch of the last new offset, or -1 if it is unknown. While the epoch stays the same, so does
+// the partition's [sourceEpoch], so that most appends need not save the state.
 func (s *topicState) noteCopy(partition int, from, to int64, epoch int32) {
 	s.Copying, s.StopEnds = true, nil
 

@@ -33,12 +33,16 @@ type localTopic struct {
 
 	gate  Gate
 	binds int64 // the value of topicLocks.binds when gate was reset; a later Bind resets it again
-	// hasOwnEpoch is set if a client was the last writer, and this process has begun an epoch for such records.
+	// hasOwnEpoch is set while the records of clients need no new leader epoch, so that [Copier.Write] can skip
+	// [Copier.beginOwnRecords]: this process has begun one for them, or a client has just created the topic. A duty, a
+	// repair, a deletion and [Copier.Bind] clear it.
 	hasOwnEpoch bool
 	// feed is the [feed] from which the topic was last copied, or nil. A deletion or a repair wakes the Fetch through
 	// it.
 	feed *feed
-	// refusal is nil unless the last client has found the topic read-only.
+	// refusal is the result of the last read of the store that Copier.admissions has numbered for this topic, if it
+	// found the topic read-only. Otherwise it is nil. [Copier.admitClient] gives it to the clients that were already
+	// waiting when that read began.
 	refusal *refusal
 }
 
@@ -101,8 +105,8 @@ func (all *topicLocks) use(name string) *localTopic {
 	return t
 }
 
-// release ends a call of use. It removes the entry of a missing topic after its last use, so that requests for
-// arbitrary names use no memory.
+// release ends a call of use. After the last user, it removes the localTopic unless that has a cached state or a [Gate]
+// that remembers a writer. So requests for arbitrary names of missing topics use no memory.
 func (all *topicLocks) release(t *localTopic) {
 	all.mu.Lock()
 	defer all.mu.Unlock()

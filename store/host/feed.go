@@ -11,10 +11,10 @@ import (
 	"github.com/clusterlink-go/clusterlink/store"
 )
 
-// feed reads one source topic in the background, and buffers the chunks until a Fetch or Drain appends them. It
-// outlasts a duty, because storing a reason replaces the duty, and must not discard a read that is under way. The mutex
-// of its [linkReader] guards the fields; a method takes that mutex unless its comment says that the caller must hold
-// it.
+// feed reads one source topic in the background, and buffers the chunks until a Fetch or Drain appends them. Successive
+// duties of a topic use the same feed: the host replaces a duty even if only the topic's reason was stored, and that
+// must not discard a read that is under way. A comparison of records opens a feed of its own. The mutex of the
+// [linkReader] guards the fields; a method takes that mutex unless its comment says that the caller must hold it.
 type feed struct {
 	reader *linkReader
 	topic  string
@@ -26,10 +26,11 @@ type feed struct {
 	// arrivals counts the chunks that were read. confirmed is what that count was when the feed's duty requested the
 	// last description of the source that [Job.CheckSource] has accepted.
 	arrivals, confirmed uint64
-	// hasTerms is set if the last accepted description of the source had Leaders, and isCompacted if it was Compacted.
+	// hasTerms is set if the description of the source that was last passed to follow had Leaders, so that each read
+	// names a [Leader].Term and fails if the log was truncated. isCompacted is set if that description was Compacted.
 	hasTerms, isCompacted bool
-	// isUrgent is set for a Drain or a comparison of records. These read up to a fixed offset, in a request of their
-	// own, so that they don't wait for topics that are far behind.
+	// isUrgent is set for a Drain or a comparison of records. These read up to a fixed offset, and use the broker's
+	// urgent [queue], so that they don't wait for topics that are far behind.
 	isUrgent bool
 	isClosed bool
 
@@ -39,7 +40,8 @@ type feed struct {
 	wake    func()
 	idle    idleWatch
 
-	// copy is used only by the running Fetch or Drain, so it needs no lock.
+	// copy is what a call of Fetch or Drain leaves for the next one. Only the running call uses it, so it needs no
+	// lock.
 	copy copyMemory
 }
 
@@ -61,11 +63,12 @@ type cursor struct {
 	maxBytes int
 	waiting  []arrival
 
-	// problem is why the last read has failed, or nil. The next one is made at retryAt.
+	// problem is why the last read of the partition, or the append of its chunk, has failed, or nil. The next read is
+	// not made before retryAt.
 	problem error
 	retryAt time.Time
-	// wantsCheck is set if a read or an append has failed since the source was last described, so that a new
-	// description is needed.
+	// wantsCheck is set if a read or an append has failed since [Job.CheckSource] last accepted the source. It makes
+	// the Fetch or Drain describe the source again soon, because the cause may be a new leader or removed records.
 	wantsCheck bool
 
 	// queue is the [queue] whose requests read this partition. It is nil if the cursor has reached until, or was
@@ -85,7 +88,8 @@ type arrival struct {
 	number uint64 // the value of feed.arrivals with this chunk
 }
 
-// position returns the first offset of the partition that no duty has taken from the feed yet.
+// position returns the offset at which the next chunk that [feed.take] returns for the partition will begin: that of
+// the first waiting chunk, or else that of the next read.
 func (c *cursor) position() int64 {
 	if len(c.waiting) > 0 {
 		return c.waiting[0].from
@@ -93,16 +97,19 @@ func (c *cursor) position() int64 {
 	return c.next
 }
 
-// wanted is the range of offsets that a [feed] must read from one partition, with a limit on the bytes of each read.
+// wanted is the range of offsets that a [feed] must read from one partition: from from up to, but excluding, until.
+// maxBytes is an additional limit on the bytes of each read, or 0.
 type wanted struct {
 	// from is [store.UnknownOffset] for a partition that is not to be read.
 	from, until int64
 	maxBytes    int
 }
 
-// follow makes the feed read the wanted offsets from the leaders in a description of the source. A partition keeps its
-// waiting chunks and its running read if its leader, its position and isUrgent are unchanged. confirmed is how many
-// chunks the feed had read when the description was requested.
+// follow makes the feed read the wanted offsets from the leaders in a description of the source. partitions has an
+// element for each partition. A partition keeps its waiting chunks and its running read if the topic's id, its leader
+// and isUrgent are unchanged, and the wanted range begins at its [cursor.position]. confirmed is how many chunks the
+// feed had read when the description was requested; a comparison of records passes noEnd, so that [feed.take] returns
+// every chunk.
 func (f *feed) follow(source *SourceTopic, partitions []wanted, isUrgent bool, confirmed uint64) {
 	r := f.reader
 	r.mu.Lock()
@@ -219,9 +226,9 @@ func (f *feed) arrived() uint64 {
 	return f.arrivals
 }
 
-// take removes and returns the waiting chunks that may be appended now, in offset order within each partition. Unless
-// withGaps is set, it stops before a chunk in which compaction may have removed a record. The caller must pass the
-// result to release.
+// take removes and returns the waiting chunks that [feed.isChecked] lets a duty append now, in offset order within each
+// partition. Unless withGaps is set, it stops before a chunk in which compaction may have removed a record. The caller
+// must pass the result to release.
 func (f *feed) take(withGaps bool) (ready []arrival) {
 	f.reader.mu.Lock()
 	defer f.reader.mu.Unlock()
@@ -242,10 +249,11 @@ func (f *feed) take(withGaps bool) (ready []arrival) {
 // isChecked reports whether a chunk may be appended without another call of [Job.CheckSource]. The caller must hold the
 // reader's mutex.
 //
-// A chunk that was read before the last accepted description may always be appended. A later chunk may be if the source
-// has leader terms, which show that it is from the same log. But for a compacted source, it must also end within the
-// described log: later records may have been written after compaction was switched off, and the mirror topic must learn
-// that before its cleaner removes some of them.
+// A chunk may always be appended if it was read before the request for the last description that CheckSource has
+// accepted. A later chunk may be appended if that description had Leaders, because the source then answers only while
+// the [Leader].Term is the same, and so from the same log. But for a compacted source, the chunk must also end within
+// the described log: later records may have been written after compaction was switched off, and the mirror topic must
+// learn that before its cleaner removes some of them.
 func (f *feed) isChecked(a *arrival) bool {
 	return a.number <= f.confirmed || f.hasTerms && (!f.isCompacted || min(a.Next, a.cursor.until) <= a.cursor.checkedEnd)
 }
@@ -266,8 +274,9 @@ func (f *feed) release(taken []arrival) {
 // as this many full answers of the source.
 const maxWaitingAnswers = 4
 
-// hasRoom reports whether the buffers have room for another read of this topic. Each topic has a limit, so that a slow
-// log can't use all memory of the link. An urgent feed ignores the limit of the link, so that topics that are far
+// hasRoom reports whether the chunks that wait to be appended leave room for another read of this topic. A topic may
+// buffer the size of one full answer, so that a topic whose appends are slow can't use all memory of the link. The link
+// may buffer maxWaitingAnswers times that. An urgent feed ignores the limit of the link, so that topics that are far
 // behind can't delay a promotion. The caller must hold the reader's mutex.
 func (f *feed) hasRoom() bool {
 	r := f.reader
@@ -316,12 +325,14 @@ type feedStatus struct {
 	// isReading is set if chunks wait to be appended, or if a partition whose reads succeed has known records left to
 	// read.
 	isReading bool
-	// wantsCheck is set if a partition can't go on until the source is described and checked again.
+	// wantsCheck is set if [Job.CheckSource] should be called again soon, with a new description of the source: a read
+	// or an append has failed since the last call, or a chunk can't be appended before the next.
 	wantsCheck bool
-	// lacksLeader is set if a partition is not read, because its offsets are unknown.
+	// lacksLeader is set if a partition has no [cursor], and so is not read: its offsets or its [Position] were
+	// unknown, as for a partition without a leader, or its leader has just changed.
 	lacksLeader bool
-	// problem is the read error of one of the partitions, or nil. Any other error is preferred to errOutdated, which
-	// only calls for a new description.
+	// problem is the error of a partition whose read or append has failed, or nil. Any other error is preferred to
+	// errOutdated, which only calls for a new description.
 	problem error
 }
 
@@ -347,7 +358,9 @@ func (f *feed) statusLocked() feedStatus {
 	return s
 }
 
-// delays returns for each partition why it is not copied at full speed, or nil.
+// delays returns for each partition why it is not copied at full speed, for [Job.ExplainDelay]. An element is the error
+// of the last read or append, [ErrThrottled] if the partition is behind and its broker has throttled an answer within
+// delayLasts, or nil.
 func (f *feed) delays() []error {
 	r := f.reader
 	r.mu.Lock()
@@ -377,7 +390,7 @@ func (f *feed) listen() <-chan struct{} {
 }
 
 // sleep marks the feed as idle, so that Fetch can return; the next change calls wake. It returns false and does nothing
-// if there are records to copy, or a check or an error is pending.
+// if the feed is closed, or if its [feedStatus] shows that Fetch still has anything to do.
 func (f *feed) sleep(wake func()) bool {
 	f.reader.mu.Lock()
 	defer f.reader.mu.Unlock()

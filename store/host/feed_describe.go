@@ -15,15 +15,17 @@ import (
 const (
 	// maxDescribed is the greatest number of topics in one call of Source.Describe.
 	maxDescribed = 1000
-	// A link usually has one call of Source.Describe under way, so that the topics that ask meanwhile share the next
-	// one. If a call lasts longer than slowDescription, further calls begin, up to maxDescribing in all. That wait
-	// grows to twice the duration of the last call: a slow source may be overloaded or throttled, and more calls would
-	// only make each miss its timeout.
+	// Each list of [questions] usually has one call of Source.Describe under way, so that the topics that ask meanwhile
+	// share the next one. Another call begins beside it if the newest has lasted for slowDescription, up to
+	// maxDescribing calls at a time. If twice the duration of the last finished call is longer than slowDescription,
+	// that time counts instead: a slow source may be overloaded or throttled, and more calls would only make each miss
+	// its timeout.
 	slowDescription = 500 * time.Millisecond
 	maxDescribing   = 4
-	// maxGathering limits the pause before a call of Source.Describe for Fetch, in which more topics can join the call.
-	// The pause is a sixteenth of the duration of the last call. A new topic asks several times in a row; without the
-	// pause, it would just miss each next call, and wait for two.
+	// maxGathering limits the pause before a call of Source.Describe that is not Final, in which more topics can join
+	// the call. The pause is a sixteenth of the duration of the last call. A new mirror topic needs several
+	// descriptions in a row, and asks for each just after the last has arrived. Without the pause, the next call would
+	// have begun by then, and the topic would wait for that call and for its own.
 	maxGathering = 50 * time.Millisecond
 )
 
@@ -54,8 +56,8 @@ type questions struct {
 }
 
 // ask requests a description of a source topic, and returns at once. The question is answered in the background, unless
-// ctx is done before its call begins. Questions with isFinal, such as those of a Drain, have calls of their own, so
-// that they don't wait behind those of Fetch.
+// ctx is done before its call begins. isFinal is for the questions on which a verb relies, such as those of a Drain.
+// They get calls of their own, with [DescribeRequest].Final, so that they don't wait behind those of Fetch.
 func (r *linkReader) ask(ctx context.Context, query TopicQuery, isFinal bool) *question {
 	q := &question{query: query, isWanted: func() bool { return ctx.Err() == nil }, done: make(chan struct{})}
 	all := &r.routine
@@ -201,7 +203,8 @@ const (
 	// A topic is described again after half the time for which it has been idle, within these limits.
 	minIdlePause, maxIdlePause = 500 * time.Millisecond, 20 * time.Second
 	// watchIdleTopics looks for topics to describe at an interval of idleTickPerTopic times the number of the link's
-	// topics, but between minIdlePause and maxIdleTick. So many topics don't cause more requests than few.
+	// feeds, but between minIdlePause and maxIdleTick. The interval grows with the number of topics so that a large
+	// link does not flood its source with descriptions.
 	idleTickPerTopic, maxIdleTick = 5 * time.Millisecond, 10 * time.Second
 )
 
@@ -209,7 +212,8 @@ const (
 // when it was last described.
 type idleWatch struct {
 	since, describedAt time.Time
-	// description is the hash of the last description of the source that the topic's Fetch has seen.
+	// description is the [SourceTopic.fingerprint] of the last description of the source that [Job.CheckSource] has
+	// accepted. If a later one differs, the topic's Fetch is woken.
 	description uint64
 }
 
@@ -229,8 +233,9 @@ func (r *linkReader) watchIdleTopics() {
 	}
 }
 
-// dueIdleFeeds returns the idle topics to describe now, and the time until it should be called again. If one topic is
-// due, those that have waited half of their pause join it, so that they share their requests from then on.
+// dueIdleFeeds returns the feeds of the idle topics to describe now, and the time until it should be called again. A
+// topic is due when [idleWatch.pause] has passed since its last description. If one topic is due, those that have
+// waited half of their pause join it, so that they share their requests from then on.
 func (r *linkReader) dueIdleFeeds() (due []*feed, tick time.Duration) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -248,8 +253,10 @@ func (r *linkReader) dueIdleFeeds() (due []*feed, tick time.Duration) {
 	return due, min(max(time.Duration(len(r.feeds))*idleTickPerTopic, minIdlePause), maxIdleTick)
 }
 
-// describeIdle wakes the topics whose source has changed or can't be described. Their Fetch describes the source again,
-// and shows the error.
+// describeIdle describes the sources of idle topics in one call, and wakes the topics whose source has changed or can't
+// be described. Their Fetch then describes the source again, and reports any error. If a source has no Leaders, its
+// description can look the same after a truncation. So once such a topic's pause has grown to maxIdlePause, it is woken
+// each time, and its Fetch can compare the records.
 func (r *linkReader) describeIdle(feeds []*feed) {
 	request := DescribeRequest{Topics: make([]TopicQuery, len(feeds))}
 	for i, f := range feeds {

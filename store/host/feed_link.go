@@ -18,12 +18,12 @@ import (
 // link, or thousands of topics would flood it. So the work is split:
 //
 //   - A linkReader makes all requests of a link in the background. It never changes the log.
-//   - A feed is the part of a linkReader that belongs to one topic. It has a cursor for each partition, where the chunks
-//     wait that were read.
+//   - A feed is the part of a linkReader that belongs to one topic. It has a cursor for each partition, where the
+//     chunks that were read wait.
 //   - A queue has the cursors of a broker that are read by the same request.
 //   - The Fetch or Drain of a topic takes the chunks from its feed, and appends them.
 
-// linkReaders has the [linkReader] of each link whose source is being read, for one call of Run.
+// linkReaders has the [linkReader] of each link whose source is being read, for one call of [Host.Run].
 type linkReaders struct {
 	ctx    context.Context // the context of Run, because requests outlast the duty that caused them
 	logger *slog.Logger
@@ -116,8 +116,9 @@ type linkReader struct {
 	brokers map[int32]*brokerQueues
 	// waitingBytes is the size of the chunks that are read but not appended.
 	waitingBytes int
-	// routine has the pending requests for descriptions of the source. final has those on which a verb relies, such as
-	// the requests of a Drain.
+	// routine and final have the pending requests for descriptions of the source. final has those on which a verb
+	// relies, such as the requests of a Drain, and routine has the others. Each list has its own calls of
+	// Source.Describe.
 	routine, final questions
 }
 

@@ -13,8 +13,9 @@ import (
 )
 
 const (
-	// shortWait is the [ReadRequest].MaxWait for partitions that are not idle. A partition that joins a [queue] must
-	// wait for the request under way, so a short wait keeps that delay short.
+	// shortWait limits the [ReadRequest].MaxWait of all requests except those for idle partitions. A partition that
+	// joins a [queue] must wait for the request under way, so a short wait keeps that delay short. It also applies to
+	// the idle queue while that leaves out a partition whose buffer is full.
 	shortWait = 100 * time.Millisecond
 	// idleAfter is how long after its last record a partition moves to the request for idle partitions.
 	idleAfter = 5 * time.Second
@@ -25,14 +26,14 @@ const (
 
 // brokerQueues divides the partitions that a link reads from one broker into queues, so that one kind of partition does
 // not delay another. Each [queue] has at most one request under way, so an idle link has one request for each broker,
-// and a busy link four.
+// and a busy link four, or up to maxApart more while requests are slow or fail.
 type brokerQueues struct {
-	// urgent has the partitions of promotions, reversals and comparisons, and backlog the partitions that are behind.
-	// The others are in live if they got a record lately, and otherwise in idle: so the frequent requests stay small,
-	// even beside thousands of idle partitions.
+	// urgent has the partitions that a Drain or a comparison of records reads, and backlog has the other partitions
+	// that are behind their source. The rest are in live if they got a record within about idleAfter, and otherwise in
+	// idle. So the frequent requests of live stay small, even beside thousands of idle partitions.
 	urgent, backlog, live, idle queue
-	// apart has the partitions whose request was slow or failed. They are halved again and again, until the partition
-	// that is the cause has a request of its own.
+	// apart has the partitions whose request was slow or failed. [queue.divide] halves such a group again and again
+	// while one of these queues is empty, so that the partition that is the cause ends up with a request of its own.
 	apart [maxApart]queue
 
 	throttledAt time.Time
@@ -63,13 +64,14 @@ type queue struct {
 	isRunning bool
 	// changed wakes the queue's goroutine when a partition may have become ready to be read.
 	changed chan struct{}
-	// cancel is nil, or cancels the request under way.
+	// cancel cancels the queue's latest request, or the pause after it. It is nil before the first request.
 	cancel context.CancelFunc
 	size   readSize
 }
 
-// place puts a partition's cursor into the queue of its broker that fits its state: urgent, backlog or live. An idle
-// partition stays in its queue, and one that has reached its limit leaves all queues.
+// place puts a partition's cursor into the queue of its broker that fits its state: urgent, backlog or live. A cursor
+// that is in the idle queue stays there unless it is urgent, is behind, or has got a record. One that has reached
+// cursor.until leaves all queues. The caller must hold the mutex.
 func (r *linkReader) place(c *cursor) {
 	b := r.brokers[c.leader.Broker]
 	if b == nil {
@@ -180,7 +182,8 @@ func (q *queue) run() {
 const maxThrottle = 30 * time.Second
 
 // pause returns the time until the queue's next request: the throttle time that the source demands, and after an empty
-// answer at least the rest of MaxWait. Otherwise a source that answers at once would be polled in a busy loop.
+// answer at least the rest of MaxWait. Without the latter, a source that answers at once would be polled in a busy
+// loop.
 func (rd *read) pause() time.Duration {
 	pause := min(rd.answer.Throttle, maxThrottle)
 	if rd.err == nil && !slices.ContainsFunc(rd.answer.Chunks, func(c Chunk) bool { return c.isNews(rd.Spans) }) {
@@ -209,8 +212,9 @@ func (q *queue) awaitChange(retryAt time.Time) {
 	}
 }
 
-// collectIdle moves the partitions without recent records from the live queue to the idle one. It does so only when the
-// idle queue is about to make a request, because they would not be read until then.
+// collectIdle moves the partitions without recent records from the live queue to the idle one. The goroutine of every
+// queue q calls it before a request. It acts only if q is the idle queue, or if q is the live queue and the idle one is
+// not running. At another time, the moved partitions would not be read until the idle queue's long request has ended.
 func (q *queue) collectIdle() {
 	b := q.broker
 	if q != &b.idle && (q != &b.live || b.idle.isRunning) {
@@ -287,9 +291,9 @@ func (q *queue) firstOfPartition() func(*cursor) bool {
 	}
 }
 
-// deliver passes the chunks or the error of a read to the partitions' cursors, and moves each cursor to the queue that
-// fits it now. It takes the reader's mutex itself. The caller must call the returned functions, which wake the idle
-// topics that have something to do.
+// deliver passes the chunks or the error of a read to the partitions' cursors, and moves the cursors that now belong in
+// another queue. If [readSize.adapt] suspects a partition, [queue.divide] does that. It takes the reader's mutex
+// itself. The caller must call the returned functions, which wake the idle topics that have something to do.
 func (q *queue) deliver(rd *read) (wakes []func()) {
 	r := q.reader
 	r.mu.Lock()
@@ -335,8 +339,8 @@ func (q *queue) deliver(rd *read) (wakes []func()) {
 		}
 	}
 
-	// A partition normally stays at the front of the queue until it gets records. After a slow or failed request it
-	// moves to the back, because it may be what blocks the others.
+	// A partition normally keeps its place in the queue until it gets records. After a slow or failed request, the
+	// first partition moves to the back, because the source serves it first, and it may be what blocks the others.
 	if first := q.cursors.Front(); first != nil && isSuspect {
 		q.cursors.MoveToBack(first)
 	}
@@ -397,7 +401,8 @@ func (c *cursor) add(chunk *Chunk, now time.Time) {
 }
 
 // divide splits the partitions of a slow or failed request into two halves with a request each, to isolate the
-// partition that is the cause. It uses the broker's apart queues, as far as they are free.
+// partition that is the cause. Each half moves to an empty queue of brokerQueues.apart, and stays in q if there is
+// none. If q is itself one of those queues, it keeps the first half.
 func (q *queue) divide(cursors []*cursor) {
 	if q.isApart && len(cursors) < 2 || len(cursors) == 0 {
 		return

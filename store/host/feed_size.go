@@ -17,10 +17,11 @@ const (
 	lateAnswer  = 2 * quickAnswer
 	// answersPerRound is the number of answers within which each partition of a queue should be served. If every answer
 	// served all partitions, each would get few bytes. That is wasteful, because Kafka ends each partition's data with
-	// an incomplete batch, which it must send again.
+	// an incomplete record batch, which it must send again.
 	answersPerRound = 5
-	// quotaWindow is longer than the time over which Kafka averages a quota. If nothing gets through for that long, an
-	// entry may be too large for the whole quota.
+	// quotaWindow is a little longer than the time over which Kafka averages a quota. If all answers are throttled and
+	// empty for that long, an entry of one partition may be too large for the whole quota, so the request is divided.
+	// For that long after a throttled answer, requests also grow only slowly.
 	quotaWindow = 12 * time.Second
 )
 
@@ -28,7 +29,8 @@ const (
 // to the source's quota, because a request that is too large times out or gets an empty answer. The zero value is
 // ready.
 type readSize struct {
-	// answerBytes is the size for the next answer, or 0 before the first.
+	// answerBytes is the limit on the bytes of the next answer. It is 0 before the first answer, and firstBytes counts
+	// then.
 	answerBytes int
 	// entryBytes is the size of the largest entry in the last answer that had one.
 	entryBytes int
@@ -38,7 +40,8 @@ type readSize struct {
 	throttledAt time.Time
 }
 
-// limits returns the limits of a request for a number of partitions: for the answer, and for each partition.
+// limits returns how many bytes a request for that many partitions asks for: in the whole answer, and from each
+// partition. Neither exceeds its limit in config.
 func (s *readSize) limits(config *readLimits, partitions int) (answerBytes, partitionBytes int) {
 	answerBytes = min(cmp.Or(s.answerBytes, firstBytes), config.answerBytes)
 	share := max(answersPerRound*answerBytes/partitions, cmp.Or(s.entryBytes, firstBytes))
@@ -53,8 +56,9 @@ func (s *readSize) inWholeEntries(size int) int {
 	return size - size%s.entryBytes
 }
 
-// adapt adjusts the size of the next request to the result of a read. It reports whether the read was slow or has
-// failed for another cause than its size, so that one of its partitions may be the cause.
+// adapt adjusts the size of the next request to the result of a read. It reports whether a single partition may be
+// holding up the others, because a smaller request is no remedy: the read has failed at the least size, or was slow
+// although it brought few bytes, or all answers have been throttled and empty for quotaWindow.
 func (s *readSize) adapt(rd *read, config *readLimits, now time.Time) (isSuspect bool) {
 	got, largest := 0, 0
 	for i := range rd.answer.Chunks {
