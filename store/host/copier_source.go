@@ -90,8 +90,10 @@ type DescribeAnswer struct {
 type SourceTopic struct {
 	_ struct{}
 
-	// TopicInfo needs ID, StartOffsets and EndOffsets. Read the starts before the ends, and the ends before the
-	// cleanup.policy. All offsets of a partition whose leader does not answer are [store.UnknownOffset].
+	// TopicInfo needs ID, StartOffsets and EndOffsets. Read the starts before the ends, so that a start that rises
+	// meanwhile is not beyond its end. Read the ends before the cleanup.policy, so that a topic described as Compacted
+	// has no record below those ends that was written after compaction was switched off; see [Job.CheckSource]. All
+	// offsets of a partition whose leader does not answer are [store.UnknownOffset].
 	store.TopicInfo
 	// Leaders has one element for each partition. It may be nil, but then no [Leader].Term shows that a log was
 	// truncated between two reads. So the Copier describes the topic and compares its records again after each read.
@@ -157,7 +159,8 @@ type Chunk struct {
 
 	// Span is the index in [ReadRequest].Spans.
 	Span int
-	// Entries are in the order of their offsets. The first one may begin before From.
+	// Entries are in the order of their offsets. The first one may begin before [Span].From, if it is a record batch
+	// that contains that offset.
 	Entries []Entry
 	// Next is the offset to go on with. It is beyond the last entry if the offsets between have no record.
 	Next int64

@@ -75,7 +75,9 @@ type cursor struct {
 	// dropped.
 	queue   *queue
 	element *list.Element
-	// idleAt is when a partition without new records moves from the live queue to the idle one.
+	// idleAt is idleAfter later than the partition's last chunk. From then on, the partition may move from the live
+	// queue of its [brokerQueues] to the idle one, whose requests wait longer for records. That keeps the frequent
+	// requests of the live queue small.
 	idleAt time.Time
 }
 

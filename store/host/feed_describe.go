@@ -208,8 +208,10 @@ const (
 	idleTickPerTopic, maxIdleTick = 5 * time.Millisecond, 10 * time.Second
 )
 
-// idleWatch is what a [feed] remembers to describe its idle topic from time to time: since when the topic is idle, and
-// when it was last described.
+// idleWatch is what a [feed] remembers while its topic is idle, that is, while Fetch has copied all records and waits
+// for a wake. Reads don't show new partitions, a new start or another cleanup.policy, so the source is asked for a
+// description now and then. The time of the next request follows from when the topic became idle, and when it was last
+// described.
 type idleWatch struct {
 	since, describedAt time.Time
 	// description is the [SourceTopic.fingerprint] of the last description of the source that [Job.CheckSource] has

@@ -40,7 +40,9 @@ func checkDescription(role, name string, t *store.TopicInfo) error {
 	return nil
 }
 
-// isStrict reports whether h was started by [Host.Run], with every protection on, rather than by the function [Run].
+// isStrict reports whether h was started by [Host.Run] rather than by the deprecated function [Run]. A strict host
+// rejects incomplete descriptions of topics, never postpones a comparison of records, and commits consumer offsets only
+// after a call of [Job.CheckSource]. The comment of [Run] lists the protections that are optional there.
 func (h *host) isStrict() bool {
 	_, ok := h.plane.(checkedPlane)
 	return ok
