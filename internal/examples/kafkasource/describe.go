@@ -41,9 +41,18 @@ type describedTopic struct {
 	Topic
 	query      host.TopicQuery
 	isReadable bool
+	// isLate is set if one of its leaders has not answered in time.
+	isLate bool
 	// err is why the topic can't be described. It matches [store.ErrNotYet] if that passes by itself.
 	err error
 }
+
+func (t *describedTopic) hasNoOffsets() bool {
+	return t.Partitions > 0 && slices.Max(t.EndOffsets) == store.UnknownOffset
+}
+
+// errLate stands in for unknown offsets, which would suggest that the topic has no leader.
+var errLate = fmt.Errorf("its leader does not answer in time, so it hangs or the network is too slow: %w", context.DeadlineExceeded)
 
 // Describe implements [host.Source]. It sends two requests to any broker, and about four to each leader.
 func (s source) Describe(ctx context.Context, request host.DescribeRequest) (host.DescribeAnswer, error) {
@@ -55,6 +64,8 @@ func (s source) Describe(ctx context.Context, request host.DescribeRequest) (hos
 	answer := host.DescribeAnswer{ClusterID: d.clusterID, Topics: make(map[string]host.SourceTopic, len(d.topics))}
 	for name, t := range d.topics {
 		switch {
+		case t.err == nil && t.isLate && t.hasNoOffsets():
+			answer.Topics[name] = host.SourceTopic{Reason: reasonOf(errLate)}
 		case t.err == nil:
 			answer.Topics[name] = t.SourceTopic
 		case !errors.Is(t.err, store.ErrNotYet):

@@ -2,11 +2,13 @@ package kafkasource
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"sync"
 
 	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/host"
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -68,8 +70,11 @@ func (d *description) askBrokers(ctx context.Context, ask func(*questions)) erro
 		}
 	}
 	for _, t := range d.topics {
-		isUnknown := t.Partitions > 0 && slices.Max(t.EndOffsets) == store.UnknownOffset
-		if isUnknown && limited.Err() != nil && d.cluster.throttling.isOn() {
+		t.isLate = slices.ContainsFunc(t.Leaders, func(leader host.Leader) bool {
+			q := all[leader.Broker]
+			return q != nil && errors.Is(q.err, context.DeadlineExceeded)
+		})
+		if t.hasNoOffsets() && limited.Err() != nil && d.cluster.throttling.isOn() {
 			d.fail(t, errThrottled)
 		}
 	}

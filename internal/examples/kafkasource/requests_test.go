@@ -120,6 +120,21 @@ func TestSilentBrokerMakesOnlyItsPartitionsUnknown(t *testing.T) {
 	}
 }
 
+func TestSilentLeaderIsNotCalledMissing(t *testing.T) {
+	t.Parallel()
+	fake := newFake(t, kfake.SeedTopics(1, "orders"))
+	fake.ControlKey(kmsg.ListOffsets.Int16(), func(kmsg.Request) (kmsg.Response, error, bool) {
+		fake.KeepControl()
+		return nil, nil, true // handled without an answer
+	})
+
+	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
+	defer cancel()
+	if got := describeAll(ctx, t, connect(t, fake), false, "orders")["orders"]; !strings.Contains(got.Reason.ErrorMessage, "does not answer in time") {
+		t.Errorf("the topic is %+v", got)
+	}
+}
+
 func TestOneReadHasManyTopics(t *testing.T) {
 	t.Parallel()
 	fake := newFake(t, kfake.SeedTopics(2, "orders", "replaced", "denied"))
