@@ -68,8 +68,10 @@ type deepRun struct {
 	seed   uint64
 	random *rand.Rand
 	began  time.Time
-	server *destination
 	topics []string
+	// keeper mirrors the topic lost, and server all others. The link of keeper does not copy retention.ms, so its topic
+	// does not follow the start of its source, which would let the loss pass.
+	server, keeper *destination
 
 	// The brokers by their fates. The restarted one becomes an unclean leader.
 	killed, restarted, spared int32
@@ -187,22 +189,25 @@ func (r *deepRun) catchUp(topics ...string) {
 	r.t.Helper()
 	for _, topic := range topics {
 		source := r.describe(topic)
-		r.server.await(topic, func(store.Mirror) bool {
-			own := r.server.log(topic)
+		r.serverOf(topic).await(topic, func(store.Mirror) bool {
+			own := r.serverOf(topic).log(topic)
 			return slices.Equal(own.StartOffsets, source.StartOffsets) && slices.EqualFunc(own.EndOffsets, source.EndOffsets, func(own, end int64) bool { return own >= end })
 		})
 	}
 }
 
+func (r *deepRun) serverOf(topic string) *destination {
+	if topic == r.lost {
+		return r.keeper
+	}
+	return r.server
+}
+
 func (r *deepRun) mirror() {
 	r.server = newDestination(r.t, r.Bootstrap(), slog.LevelError)
+	r.keeper = newDestination(r.t, r.Bootstrap(), slog.LevelError, "topic.config.sync.include", "cleanup.policy,max.message.bytes,message.timestamp.type")
 	for _, topic := range r.topics {
-		request := &link.CreateMirrorRequest{SourceTopicName: topic}
-		if topic == r.lost { // otherwise its start would follow, and the loss pass
-			request.Configs = []link.Config{link.NewConfig("retention.ms", "-1")}
-		}
-		_, err := r.server.links.CreateMirror(r.t.Context(), linkName, request, nil)
-		must(r.t, err)
+		r.serverOf(topic).mirror(topic)
 	}
 	r.java("load", "*,"+r.codecs+",0,any", "*,"+r.codecs+",1,any", "*,"+r.codecs+",2,any", "*,"+r.transactions+",1,any", "*,"+r.compacted+",0,keyed",
 		"*,"+r.appendTime+",0,any", "*,"+r.appendTime+",1,any", "*,"+million+",0,any", "loose,"+r.racing+",0,any")
@@ -212,7 +217,7 @@ func (r *deepRun) mirror() {
 // pause returns when no fetch of the topics is under way.
 func (r *deepRun) pause(topics ...string) {
 	for _, topic := range topics {
-		r.server.request(link.Pause, topic)
+		r.serverOf(topic).request(link.Pause, topic)
 	}
 	time.Sleep(time.Second) // the time within which a data plane returns
 }
@@ -236,7 +241,7 @@ func (r *deepRun) missRecords() {
 		}
 		return nil
 	})
-	r.server.request(link.Resume, r.lost)
+	r.keeper.request(link.Resume, r.lost)
 	r.server.request(link.Resume, r.resurrected)
 	r.logf("records were missed")
 }
@@ -289,8 +294,9 @@ func (r *deepRun) sound() []string {
 
 // requestPromotion may be rejected only for a topic that is FAILED or has a loss.
 func (r *deepRun) requestPromotion(topic string) {
-	_, err := r.server.links.AlterMirror(r.t.Context(), linkName, topic, link.Promote, nil)
-	if m := r.server.state(topic); m.Status != link.MirrorFailed && m.Copy.Loss == "" {
+	server := r.serverOf(topic)
+	_, err := server.links.AlterMirror(r.t.Context(), linkName, topic, link.Promote, nil)
+	if m := server.state(topic); m.Status != link.MirrorFailed && m.Copy.Loss == "" {
 		must(r.t, err)
 	}
 }
@@ -378,9 +384,10 @@ func (r *deepRun) expectReasons() {
 
 func (r *deepRun) expectLoss(topic, text string) {
 	r.t.Helper()
-	m := r.server.await(topic, func(m store.Mirror) bool { return m.Copy.Loss != "" || !fsm.Fetching(m.State.Status) })
-	if !fsm.Fetching(m.State.Status) || !strings.Contains(r.server.shown(topic), text) {
-		r.t.Fatalf("%s is %s instead of showing the loss %q: %s", topic, m.Status, text, r.server.shown(topic))
+	server := r.serverOf(topic)
+	m := server.await(topic, func(m store.Mirror) bool { return m.Copy.Loss != "" || !fsm.Fetching(m.State.Status) })
+	if !fsm.Fetching(m.State.Status) || !strings.Contains(server.shown(topic), text) {
+		r.t.Fatalf("%s is %s instead of showing the loss %q: %s", topic, m.Status, text, server.shown(topic))
 	}
 }
 
@@ -415,6 +422,7 @@ func (r *deepRun) expectEqual(topic string, stop []int64, aborted string) {
 
 func (r *deepRun) cleanUp() {
 	r.server.stop()
+	r.keeper.stop()
 	must(r.t, r.Start(r.t.Context()))
 	r.retry(func(ctx context.Context) error {
 		_, err := r.client.Admin.DeleteTopics(ctx, slices.DeleteFunc(slices.Clone(r.topics), func(name string) bool { return name == million })...)

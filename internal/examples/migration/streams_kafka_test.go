@@ -348,20 +348,18 @@ func (s *streamsTest) promoteBelowMinISR(victim int32) {
 		return err
 	})
 	s.stopBroker(victim)
-	unreplicated := func(t *judgedTopic) (n int64) {
-		ends := s.describe(t.name).EndOffsets
-		for _, a := range t.acknowledged {
-			if a.offset >= ends[a.partition] {
-				n++
-			}
-		}
-		return n
+	isHeldBack := func(t *judgedTopic) bool {
+		n, isEndHidden := s.countUnreplicated(t)
+		return n >= 4 || isEndHidden
 	}
-	awaitEach(s, "acknowledged records can't be read", s.runs, func(r *streamsRun) bool { return unreplicated(r.input) >= 4 && unreplicated(r.metrics) >= 4 })
+	awaitEach(s, "acknowledged records can't be read", s.runs, func(r *streamsRun) bool { return isHeldBack(r.input) && isHeldBack(r.metrics) })
 
 	runs := s.promoting(duringOutage)
 	for _, r := range runs {
-		s.unreplicated += unreplicated(r.input) + unreplicated(r.metrics)
+		for _, t := range []*judgedTopic{r.input, r.metrics} {
+			n, _ := s.countUnreplicated(t)
+			s.unreplicated += n
+		}
 	}
 	for _, t := range topicsOf(runs) {
 		if err := s.requestPromotion(t); err != nil {
@@ -369,9 +367,28 @@ func (s *streamsTest) promoteBelowMinISR(victim int32) {
 		}
 	}
 	awaitEach(s, "the promotions wait for replicas", runs, func(r *streamsRun) bool {
-		return r.input.outcome != "" || strings.Contains(r.server.shown(r.input.name), "min.insync.replicas")
+		_, isEndHidden := s.countUnreplicated(r.input)
+		shown := r.server.shown(r.input.name)
+		return r.input.outcome != "" || strings.Contains(shown, "min.insync.replicas") || isEndHidden && strings.Contains(shown, "are unknown")
 	})
 	s.startBroker(victim)
+}
+
+// countUnreplicated counts the acknowledged records beyond the ends that consumers see. A new leader tells them no end
+// until its high watermark has reached the start of its epoch (KIP-207), which may need the stopped broker.
+func (s *streamsTest) countUnreplicated(t *judgedTopic) (n int64, isEndHidden bool) {
+	var ends []int64
+	s.retry(func(ctx context.Context) error {
+		topic, err := s.client.Describe(ctx, t.name, nil)
+		ends = topic.EndOffsets
+		return err
+	})
+	for _, a := range t.acknowledged {
+		if end := ends[a.partition]; end != store.UnknownOffset && a.offset >= end {
+			n++
+		}
+	}
+	return n, slices.Contains(ends, store.UnknownOffset)
 }
 
 // requestPromotion returns the error if the request is rejected.
@@ -509,7 +526,7 @@ func (s *streamsTest) report() {
 	s.logf("%d records were acknowledged before the requests; the mirror topics have %d from the sources' starts on, with %d under short retention and %d tombstones; %d offsets have passed",
 		acknowledged, present, shortLived, tombstones, passed)
 	s.logf("stopped brokers have led %d partitions, %d were moved, and %d acknowledged records were unreadable at a request", s.newLeaders, s.movedPartitions, s.unreplicated)
-	if shortLived == 0 || s.newLeaders == 0 {
-		s.t.Error("no record under short retention was judged, or no leader has changed")
+	if shortLived == 0 || s.newLeaders == 0 || s.unreplicated == 0 && len(s.promoting(duringOutage)) > 0 {
+		s.t.Error("no record under short retention was judged, no leader has changed, or no record was unreadable")
 	}
 }
