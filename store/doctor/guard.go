@@ -173,6 +173,10 @@ func (r *route) guard(i int) guard {
 	if i+1 < len(r.steps) && r.steps[i+1].Wait {
 		g.done += " " + anyPending
 	} else {
+		// A second run may find the topic on the way of a later step, whose wait then judges it.
+		if slices.ContainsFunc(r.steps[i+1:], func(s fsm.PlanStep) bool { return s.Wait }) && !strings.Contains(g.from, "PENDING") {
+			g.done += " " + anyPending
+		}
 		// Wait for the effect, because an exit code does not show it: the confluent tool succeeds even if its question
 		// is answered with no.
 		g.then = g.done

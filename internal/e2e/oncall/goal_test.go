@@ -138,6 +138,22 @@ func TestFilteredListing(t *testing.T) {
 	p.fails("sh plan.sh", "not at the goal: late is SOURCE_UNAVAILABLE")
 }
 
+// The first run has ended after its second step, so the topic has a status that the first step does not lead to.
+func TestSecondRunMeetsALaterStep(t *testing.T) {
+	for goal, verb := range map[string]string{"source": "reverse-and-start", "writable": "promote"} {
+		t.Run(goal, func(t *testing.T) {
+			p := start(t, west, east)
+			p.link("dr", west, east)
+			p.topic("orders", "dr", east, west, 0)
+			p.must("confluent kafka mirror pause orders --link dr; " + listWest + " | linkctl plan --goal " + goal + " --cluster lkc-west --format commands - > plan.sh")
+
+			p.must("confluent kafka mirror resume orders --link dr; confluent kafka mirror " + verb + " orders --link dr")
+			p.must("sh plan.sh")
+			p.is(west, "dr", "orders", link.MirrorStopped, 0)
+		})
+	}
+}
+
 // The listed cluster has no link to recognize it by, and another one has the link that the plan creates.
 func TestNewLinkExistsElsewhere(t *testing.T) {
 	p := start(t, north, west, east)
