@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"math/rand/v2"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -258,7 +259,7 @@ func (w *randomWorld) follow(inPlan []string, goal, plan string) bool {
 	w.runOnWrongCluster(script)
 
 	before := w.snapshot()
-	out, code, changes := w.run()
+	out, errs, code, changes := w.run()
 	after := w.snapshot()
 	w.write("lost.json", out)
 	w.check(inPlan, goal, script, before, after)
@@ -268,7 +269,7 @@ func (w *randomWorld) follow(inPlan []string, goal, plan string) bool {
 	case counts && changes != nil:
 		w.t.Errorf("a script that counts has called %q", changes)
 	case !counts && code == 0:
-		w.checkGoal(inPlan, goal, before, after)
+		w.checkGoal(inPlan, goal, errs, before, after)
 	}
 	return counts && out != ""
 }
@@ -280,12 +281,12 @@ func stepsOf(script string) string {
 }
 
 // run runs plan.sh with the right variables, unless it gets others. It returns the commands that change something.
-func (w *randomWorld) run(vars ...string) (out string, code int, changes []string) {
+func (w *randomWorld) run(vars ...string) (out, errs string, code int, changes []string) {
 	right := []string{patienceVariable + "=8", "CLUSTER=lkc-west", "OTHER_CLUSTER_DR=lkc-east", "OTHER_CLUSTER_UP=lkc-north"}
 	if len(vars) > 0 { // the topics of a wrong cluster may look as listed
 		right = append(right, "LINK_ID_DR="+w.linkID(west, "dr"), "LINK_ID_UP="+w.linkID(west, "up"))
 	}
-	out, errs, code := w.sh("rm -f calls.minutes; : > calls; yes y | sh plan.sh", append(right, vars...)...)
+	out, errs, code = w.sh("rm -f calls.minutes; : > calls; yes y | sh plan.sh", append(right, vars...)...)
 	w.tell("run with %v: exit code %d\n%s%s", vars, code, out, errs)
 	for _, wrong := range []string{"unknown ", "syntax", "not found", "parameter not set"} {
 		if strings.Contains(errs, wrong) {
@@ -298,7 +299,7 @@ func (w *randomWorld) run(vars ...string) (out string, code int, changes []strin
 			changes = append(changes, line)
 		}
 	}
-	return out, code, changes
+	return out, errs, code, changes
 }
 
 // runOnWrongCluster runs a script whose variables name other clusters, if it has such variables.
@@ -316,7 +317,7 @@ func (w *randomWorld) runOnWrongCluster(script string) {
 
 // mustRefuse runs plan.sh with variables that are wrong for some links. It must fail, and change nothing of these.
 func (w *randomWorld) mustRefuse(links []string, wrong ...string) {
-	_, code, changes := w.run(wrong...)
+	_, _, code, changes := w.run(wrong...)
 	changes = slices.DeleteFunc(changes, func(line string) bool {
 		return len(links) == 1 && !slices.Contains(strings.Fields(line), links[0])
 	})
@@ -326,14 +327,14 @@ func (w *randomWorld) mustRefuse(links []string, wrong ...string) {
 }
 
 // checkGoal checks that all topics of a plan are at its goal.
-func (w *randomWorld) checkGoal(inPlan []string, goal string, before, after snapshot) {
+func (w *randomWorld) checkGoal(inPlan []string, goal, stderr string, before, after snapshot) {
 	wanted := map[string]link.MirrorStatus{
 		"writable": link.MirrorStopped, "STOPPED": link.MirrorStopped, "source": link.MirrorStopped,
 		"mirror": link.MirrorActive, "ACTIVE": link.MirrorActive, "PAUSED": link.MirrorPaused, "gone": "",
 	}[goal]
 	for topic, linkName := range w.topics {
 		here, there := "lkc-west/"+linkName+"/"+topic, sources[linkName]+"/"+linkName+"/"+topic
-		if !slices.Contains(inPlan, linkName) {
+		if !slices.Contains(inPlan, linkName) || topic == "late" && w.seemsFilteredOut(stderr, after.statuses[here]) {
 			continue
 		}
 		hiddenSince := before.statuses[here] == wanted && after.statuses[here].Overlay() // an outage shows only after minutes
@@ -344,6 +345,20 @@ func (w *randomWorld) checkGoal(inPlan []string, goal string, before, after snap
 			w.t.Errorf("the exit code is 0, and %s is %q", there, after.statuses[there])
 		}
 	}
+}
+
+var listedStatus = regexp.MustCompile(`"mirror_status": *"(\w+)"`)
+
+// seemsFilteredOut reports whether the late topic is the exception that linkctl's help states: no listed topic had its
+// status, so a script can't tell the old listing from a filtered one, and only names the topic.
+func (w *randomWorld) seemsFilteredOut(stderr string, status link.MirrorStatus) bool {
+	isActive := func(s link.MirrorStatus) bool { return s == link.MirrorActive || s.Overlay() }
+	for _, match := range listedStatus.FindAllStringSubmatch(w.file("now.json"), -1) {
+		if listed := link.MirrorStatus(match[1]); listed == status || isActive(listed) && isActive(status) {
+			return false
+		}
+	}
+	return strings.Contains(stderr, "not selected, because the listing has no topic with its status: late is ")
 }
 
 func (w *randomWorld) check(inPlan []string, goal, script string, before, after snapshot) {
