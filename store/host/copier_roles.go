@@ -1,13 +1,11 @@
 package host
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"slices"
 	"time"
 
-	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/internal/topics"
 )
@@ -25,7 +23,7 @@ type change struct {
 
 // change locks the topic of a job, and calls edit if the topic's [Gate] admits the job's duty, which means that the
 // store still wants it. The topic may not have been created yet. If it once existed and is missing now, change does not
-// call edit: it reports the deletion to the store, and returns [ErrOvertaken].
+// call edit: it returns [ErrOvertaken], and the host then reports the deletion to the store.
 func (c *Copier) change(ctx context.Context, job *Job, edit func(*change) error) error {
 	return c.withTopic(ctx, job.Mirror.Topic, func(t *localTopic) error {
 		if err := t.gate.AdmitDuty(ctx, c.cluster.Load(), job.Duty); err != nil {
@@ -40,11 +38,8 @@ func (c *Copier) change(ctx context.Context, job *Job, edit func(*change) error)
 		// The topic was deleted, and a crash has kept the store from learning that.
 		if !ch.info.Exists && job.Mirror.TopicID != "" {
 			t.forget()
-			if err := job.checkOnlyHost(ctx); err != nil {
-				return err
-			}
-			_, err := c.cluster.Load().Done(ctx, job.Duty, fsm.MirrorEvent{Name: fsm.EventDeleteTopic})
-			return cmp.Or(err, ErrOvertaken)
+			job.noteLogDeleted()
+			return ErrOvertaken
 		}
 
 		defer c.readers.notify(t.name)

@@ -1,6 +1,11 @@
 package host
 
-import "context"
+import (
+	"cmp"
+	"context"
+
+	"github.com/clusterlink-go/clusterlink/fsm"
+)
 
 // This file has what a host does differently if the data plane is a [Copier]. The Copier registers itself in each job,
 // so a server need not set an option for that, even if its data plane wraps the Copier.
@@ -52,6 +57,31 @@ func (j *Job) checkOnlyHost(ctx context.Context) error {
 		return misuse("topic %q is missing in this process, and %d processes call Run; a Copier is for one, so stop the others", j.Mirror.Topic, hosts)
 	}
 	return err
+}
+
+// noteLogDeleted notes that the mirror topic once existed, and is missing in the log of a [Copier].
+func (j *Job) noteLogDeleted() {
+	if j.checks != nil {
+		j.checks.mu.Lock()
+		defer j.checks.mu.Unlock()
+		j.checks.logDeleted = true
+	}
+}
+
+func (j *Job) isLogDeleted() bool {
+	j.checks.mu.Lock()
+	defer j.checks.mu.Unlock()
+	return j.checks.logDeleted
+}
+
+// reportLogDeleted stores the deletion of the mirror topic, and returns [ErrOvertaken] if that succeeds. The host does
+// it after the call of the data plane, because a slow store may need more than that call's time limit.
+func (j *Job) reportLogDeleted(ctx context.Context) error {
+	d := j.duty
+	if err := j.attempt.Call(ctx, d.host.opts.storeTimeout(), j.checkOnlyHost); err != nil {
+		return err
+	}
+	return cmp.Or(d.report(ctx, j.attempt, fsm.MirrorEvent{Name: fsm.EventDeleteTopic}), ErrOvertaken)
 }
 
 // openFeed returns the [feed] that reads the topic's source, and calls open if there is none. The feed stays open until

@@ -53,6 +53,7 @@ type checks struct {
 	copierCall copierCall
 	accepted   bool // a call of CheckSource has succeeded
 	blocked    bool // an obstacle or an open transaction holds up the copy, and may end without a wake
+	logDeleted bool // a [Copier] has found the mirror topic deleted; see [Job.reportLogDeleted]
 	// logs are the descriptions of the source topic and the mirror topic that CheckSource has last accepted.
 	// [duty.drain] compares the result of Drain with them. A Fetch does not need them, and keeps none.
 	logs logcheck.Logs

@@ -119,6 +119,24 @@ func TestProgress(t *testing.T) {
 	}
 }
 
+// A source topic is deleted before its fence, and the store is so slow that the report of that deletion takes longer
+// than a call of the data plane may.
+func TestDeletionIsReportedToASlowStore(t *testing.T) {
+	s := scenario{
+		Seed: 2758, Topics: 16, Links: 2, Third: fanOut, Server: copierServer, Hosts: [3][]bool{{false}, {false}, {true}},
+		RoundTrip: time.Second, PeerRoundTrip: 70 * time.Millisecond, WorkTime: 2 * time.Second, StopTime: 200 * time.Millisecond,
+		MaxBatch: 1, History: 400, ConfirmRestores: true,
+		Steps: []step{
+			{Kind: alterMirrors, Verb: link.ReverseAndPause, Count: 50},
+			{After: 11505 * time.Millisecond, Kind: lostRaces, Host: 2, Link: 1, Late: true, Lasts: 8 * time.Second},
+			{Kind: replaceTopics, Cluster: east, Link: 1, Far: true, From: 25, Count: 50, Lasts: 7303 * time.Millisecond},
+		},
+	}
+	if err := s.play(t, &eventCounts{byName: map[string]int{}}); err != nil {
+		t.Error(err)
+	}
+}
+
 // These scenarios have the sizes and delays at which contention and slow watches matter.
 func TestProgressAtSize(t *testing.T) {
 	topics := testsize.Of(100, 2000)
