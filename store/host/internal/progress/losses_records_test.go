@@ -87,10 +87,12 @@ func (m *chainMirror) checkLossIsTrue(longestFault time.Duration) error {
 	}
 
 	own, source := m.server.logs.Snapshot(m.name).Partitions, m.source.logs.Snapshot(m.name).Partitions
+	// To c, a hole of b looks like the gap of a compaction that was switched on and off while c was behind.
+	mayHaveGaps := m.wasCompacted || m == m.mirrors[1] && m.mirrors[0].hadLoss
 	for _, loss := range m.last.Copy.Losses.List {
 		p := &own[loss.Partition]
 		switch {
-		case loss.Kind == link.LossSuspected && (!m.wasCompacted || longestFault < m.shortestTombstones/3) && !m.wasCompactedUnseen:
+		case loss.Kind == link.LossSuspected && (!mayHaveGaps || longestFault < m.shortestTombstones/3) && !m.wasCompactedUnseen:
 			return fmt.Errorf("no fault has lasted longer than %v", longestFault)
 		case loss.Kind != link.LossProved:
 		case loss.To > source[loss.Partition].Start:
