@@ -77,7 +77,24 @@ func (s *realSource) judgeAcknowledged(server *destination, topic string, first 
 		}
 	}
 	v.lacking = s.stillAtSource(topic, absent)
+	if source.Compacted {
+		v.lacking = slices.DeleteFunc(v.lacking, func(r placed) bool { return s.hasResurrected(topic, r, acknowledged) })
+	}
 	return v
+}
+
+// hasResurrected reports whether a record of the source was deleted by an acknowledged tombstone that the source lacks.
+// A replica that was down for longer than delete.retention.ms misses tombstones too, and can become the leader later.
+// The mirror topic is right not to have such a record.
+func (s *realSource) hasResurrected(topic string, r placed, acknowledged []placed) bool {
+	tombstones := slices.DeleteFunc(slices.Clone(acknowledged), func(a placed) bool {
+		return a.key != r.key || a.partition != r.partition || a.offset <= r.offset || a.value != ""
+	})
+	if len(tombstones) == 0 || len(s.stillAtSource(topic, tombstones)) > 0 {
+		return false
+	}
+	s.t.Logf("the source of %s has %v again, which %v had deleted", topic, r, tombstones)
+	return true
 }
 
 // stillAtSource returns those records that neither retention, the cleaner nor a new leader has removed. Beyond the high
