@@ -262,6 +262,21 @@ func TestACopierNeedsItsCluster(t *testing.T) {
 	}
 }
 
+// A loaded backup of the store can make a topic read-only again.
+func TestBindForgetsWhoMayWrite(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		east, west := newCopying(t, nil)
+		east.produce("t", 0, "a")
+		west.createMirrors("t")
+		settle()
+
+		east.Bind(west.host.Cluster())
+		if err := east.tryProduce("t", 0, "b"); !errors.Is(err, host.ErrReadOnly) {
+			t.Errorf("a producer gets %v", err)
+		}
+	})
+}
+
 // brokenLog is a log whose partition 0 fails to append while broken is set.
 type brokenLog struct {
 	host.Log
