@@ -160,6 +160,7 @@ func TestPeerNews(t *testing.T) {
 		{told, link.MirrorPendingMirror, 4, ""},
 		{told, "BRAND_NEW", 4, ""},
 		{fsm.MirrorState{Status: link.MirrorActive}, link.MirrorStopped, 9, ""},
+		{fsm.MirrorState{Status: link.MirrorStopped}, link.MirrorActive, 6, ""},
 	} {
 		e, ok := fsm.PeerNews(c.mine, c.status, c.sequence, []int64{1})
 		if e.Name != c.want || ok != (c.want != "") {

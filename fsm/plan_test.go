@@ -287,7 +287,7 @@ func TestNoPlan(t *testing.T) {
 		{pairOf(fsm.Absent, fsm.Regular), "REGULAR", fsm.Conditions{}, "create it on the cluster"},
 		{fsm.LikelyPair(link.MirrorPendingMirror, ""), "REGULAR", fsm.Conditions{}, "by pausing the peer's topic"},
 		{fsm.LikelyPair(link.MirrorPendingMirror, ""), fsm.GoalWritable, fsm.Conditions{Never: fsm.CaughtUp}, "on the other cluster; a PENDING_MIRROR topic becomes REGULAR by"},
-		{fsm.LikelyPair(link.MirrorStopped, ""), "PENDING_STOPPED", fsm.Conditions{}, "deletes or truncates the topic on the other cluster"},
+		{fsm.LikelyPair(link.MirrorStopped, ""), "PENDING_STOPPED", fsm.Conditions{}, "deletes or truncates the topic on the other cluster, which only the goals"},
 		{pairOf(link.MirrorActive, fsm.Regular), "PENDING_MIRROR", fsm.Conditions{Always: fsm.GroupActive}, "deletes or truncates the topic on the other cluster"},
 		{pairOf(link.MirrorActive, fsm.Regular), "FAILED", fsm.Conditions{}, "FAILED can't be requested"},
 		{pairOf("BRAND_NEW", fsm.Regular), fsm.GoalWritable, fsm.Conditions{}, "(unknown-state)"},
