@@ -33,7 +33,8 @@ type copying struct {
 	stop    func()
 	other   *copying
 	line    *line
-	tasks   *host.Tasks // nil for none
+	tasks   *host.Tasks  // nil for none
+	logger  *slog.Logger // nil for none
 	// links is the cluster of the running process.
 	links atomic.Pointer[store.Cluster]
 	// source is the Copier of the running process.
@@ -71,7 +72,7 @@ func (s *copying) createLink(name string, configs ...string) {
 // start begins a new process on the same log and store.
 func (s *copying) start() {
 	s.Copier = host.NewCopier(s.log, func(context.Context, *store.Link) (host.Source, error) { return s.line, nil })
-	h, err := host.New(s.id, cmp.Or(s.name, "h"), s.backend, s, &store.Options{Logger: slog.New(slog.DiscardHandler)})
+	h, err := host.New(s.id, cmp.Or(s.name, "h"), s.backend, s, &store.Options{Logger: cmp.Or(s.logger, slog.New(slog.DiscardHandler))})
 	s.must(err)
 	s.Bind(h.Cluster())
 	s.host = h

@@ -7,7 +7,9 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"log/slog"
 	"reflect"
+	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -450,6 +452,31 @@ func TestOneCallOfATaskWritesManyTopicsBesideASlowStore(t *testing.T) {
 		}
 		for _, ctx := range calls {
 			west.must(west.WriteTask(context.WithoutCancel(ctx), topics[0], func() error { return errors.New("a late task writes") }))
+		}
+	})
+}
+
+// The first description after the outage is that of the Drain. A STOPPED topic shows no loss, so only the log tells.
+func TestRecordsThatPassInTheLastDrainAreLogged(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		var logged bytes.Buffer
+		east, west := newCopying(t, func(_, west *copying) { west.logger = slog.New(slog.NewTextHandler(&logged, nil)) })
+		east.produce("t", 0, "a")
+		west.createMirrors("t")
+		settle()
+
+		east.change("t", func(t *fakeplane.Topic) { t.Partitions[0].Leaderless = true })
+		settle()
+		east.produce("t", 0, "b", "c")
+		west.alter(link.Promote, "t")
+		east.change("t", func(t *fakeplane.Topic) { t.Partitions[0].Trim(3) })
+		settle()
+		east.change("t", func(t *fakeplane.Topic) { t.Partitions[0].Leaderless = false })
+
+		west.awaitStatus("t", link.MirrorStopped, time.Minute)
+		west.stop()
+		if warning := regexp.MustCompile(`stops without some records.* passed=2 .*topic=t\n`); !warning.Match(logged.Bytes()) {
+			t.Errorf("the log lacks %s:\n%s", warning, &logged)
 		}
 	})
 }

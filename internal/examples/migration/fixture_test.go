@@ -42,7 +42,12 @@ type destination struct {
 
 func newDestination(t testing.TB, bootstrap string, level slog.Level, configs ...string) *destination {
 	t.Helper()
-	s, err := newServer("west", slog.New(slog.NewTextHandler(t.Output(), &slog.HandlerOptions{Level: level})))
+	return newLoggingDestination(t, bootstrap, slog.NewTextHandler(t.Output(), &slog.HandlerOptions{Level: level}), configs...)
+}
+
+func newLoggingDestination(t testing.TB, bootstrap string, log slog.Handler, configs ...string) *destination {
+	t.Helper()
+	s, err := newServer("west", slog.New(log))
 	must(t, err)
 	ctx, cancel := context.WithCancel(t.Context())
 	ended := make(chan struct{})

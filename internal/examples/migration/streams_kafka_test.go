@@ -2,12 +2,14 @@ package main
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"log/slog"
 	"math/rand/v2"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -105,7 +107,9 @@ type judgedTopic struct {
 	// due has the acknowledgements from before the request of the promotion. It is nil until a request succeeds.
 	due         []placed
 	acceptances int
-	passed      int64
+	// passed is the count in the server's warning at the stop. A STOPPED topic shows no loss, and a poll can miss one
+	// that the last Drain finds.
+	passed atomic.Int64
 	// outcome is empty until the topic has its verdict.
 	outcome outcome
 	verdict
@@ -217,6 +221,21 @@ func awaitEach[T fmt.Stringer](s *streamsTest, situation string, items []T, hold
 func (r *streamsRun) String() string  { return r.name }
 func (t *judgedTopic) String() string { return t.name }
 
+// Write takes a line of the server's log, as JSON, and notes how many records of a topic have passed.
+func (r *streamsRun) Write(line []byte) (int, error) {
+	var warning struct {
+		Topic  string
+		Passed int64
+	}
+	err := json.Unmarshal(line, &warning)
+	for _, t := range r.topics {
+		if t.name == warning.Topic && warning.Passed > 0 {
+			t.passed.Store(warning.Passed)
+		}
+	}
+	return len(line), err
+}
+
 func (t *judgedTopic) state() store.Mirror { return t.server.state(t.name) }
 
 // awaitProgress returns when the producers of all topics have got further acknowledgements.
@@ -233,7 +252,8 @@ func (s *streamsTest) awaitProgress() {
 func (s *streamsTest) mirror() {
 	awaitEach(s, "retention has begun", s.runs, func(r *streamsRun) bool { return s.describe(r.events.name).StartOffsets[0] > 0 })
 	for _, r := range s.runs {
-		r.server = newDestination(s.t, s.Bootstrap(), slog.LevelError)
+		errs := slog.NewTextHandler(s.t.Output(), &slog.HandlerOptions{Level: slog.LevelError})
+		r.server = newLoggingDestination(s.t, s.Bootstrap(), slog.NewMultiHandler(errs, slog.NewJSONHandler(r, nil)))
 		for _, t := range r.topics {
 			t.server = r.server
 			r.server.mirror(t.name)
@@ -466,12 +486,8 @@ func (s *streamsTest) judgeIfEnded(t *judgedTopic) {
 	if t.first == nil || t.outcome != "" {
 		return
 	}
-	m := t.state()
-	if m.Copy.Losses != nil {
-		t.passed = m.Copy.Losses.Passed.Count
-	}
 
-	switch m.Status {
+	switch m := t.state(); m.Status {
 	case link.MirrorFailed:
 		s.raiseFalseAlarm(t, "has failed")
 	case link.MirrorStopped:
@@ -496,9 +512,9 @@ func (s *streamsTest) report() {
 	for _, r := range s.runs {
 		var counts []string
 		for _, t := range r.topics {
-			counts = append(counts, fmt.Sprintf("%s %d/%d/%d", strings.TrimPrefix(t.name, r.name+"-"), len(t.due), t.present, t.passed))
+			counts = append(counts, fmt.Sprintf("%s %d/%d/%d", strings.TrimPrefix(t.name, r.name+"-"), len(t.due), t.present, t.passed.Load()))
 			outcomes[t.outcome]++
-			acknowledged, present, tombstones, passed = acknowledged+len(t.due), present+t.present, tombstones+t.tombstones, passed+t.passed
+			acknowledged, present, tombstones, passed = acknowledged+len(t.due), present+t.present, tombstones+t.tombstones, passed+t.passed.Load()
 			if t.acceptances > 0 {
 				suspected, undone = suspected+1, undone+len(t.undone)
 			}
@@ -509,7 +525,7 @@ func (s *streamsTest) report() {
 		shortLived += r.events.present + r.metrics.present
 		s.t.Logf("%s, %s, paused during fault %d, promoted %s; acknowledged/present/passed: %s", r, r.guarantee, r.pausedDuring, r.promotes, strings.Join(counts, ", "))
 
-		if r.repartition.passed == 0 || r.events.passed == 0 || r.metrics.passed == 0 {
+		if r.repartition.passed.Load() == 0 || r.events.passed.Load() == 0 || r.metrics.passed.Load() == 0 {
 			s.t.Errorf("%s does not show the records that have passed during its pause", r)
 		}
 		if r.input.present == 0 || r.output.present == 0 || r.changelog.tombstones == 0 {
