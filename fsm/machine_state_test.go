@@ -115,12 +115,24 @@ func TestMovedIsAboutTheWholeState(t *testing.T) {
 	}
 }
 
+func TestAMachineGuessesNoVerbWhereSeveralArePossible(t *testing.T) {
+	for status, want := range map[link.MirrorStatus]fsm.MirrorState{
+		link.MirrorPendingStopped:     {Status: link.MirrorPendingStopped},
+		link.MirrorStopped:            {Status: link.MirrorStopped},
+		link.MirrorPendingSynchronize: fsm.LikelyState(link.MirrorPendingSynchronize),
+	} {
+		if got := newMachine(t, fsm.Mirror(), fsm.State(status), fsm.Hooks{}).MirrorState(); !reflect.DeepEqual(got, want) {
+			t.Errorf("a machine in %s has the state %+v, want %+v", status, got, want)
+		}
+	}
+}
+
 func TestVerbAndCauseAreWordsExceptInJSON(t *testing.T) {
-	values := []any{fsm.Idle, fsm.FailingOver, fsm.Restoring, fsm.Underway(9), fsm.NotStopped, fsm.FailedOver, fsm.LinkDeleted}
-	if got, want := fmt.Sprint(values), "[idle failing-over restoring 9 not-stopped failed-over link-deleted]"; got != want {
+	values := []any{fsm.Idle, fsm.FailingOver, fsm.Restoring, fsm.Underway(9), fsm.NotStopped, fsm.FailedOver, fsm.LinkDeleted, fsm.LinkDeleted + 1}
+	if got, want := fmt.Sprint(values), "[idle failing-over restoring 9 not-stopped failed-over link-deleted 5]"; got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}
-	if got, err := json.Marshal(values); err != nil || string(got) != "[0,2,5,9,0,2,4]" {
+	if got, err := json.Marshal(values); err != nil || string(got) != "[0,2,5,9,0,2,4,5]" {
 		t.Errorf("got %s, %v", got, err)
 	}
 }

@@ -101,6 +101,9 @@ func TestQuint(t *testing.T) {
 	names := func(set string) string { return strings.ReplaceAll(strings.ReplaceAll(set, `"`, ""), ", ", ",") }
 	for _, table := range tables() {
 		text := table.Quint()
+		if !strings.Contains(text, "Map(\n    (") {
+			t.Errorf("the map does not begin with a cell:\n%.400s", text)
+		}
 		var got, want []string
 		var at string
 		for _, l := range strings.Split(text, "\n") {
