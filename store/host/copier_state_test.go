@@ -173,7 +173,8 @@ func TestASourceEpochCountsOnceItsChunkIsAppended(t *testing.T) {
 	want("the append has succeeded", 1, 0)
 
 	before := s
-	if s.noteCopy(1, 1, 5, 0); !s.equal(&before) {
+	s.noteCopy(1, 1, 5, 0)
+	if !s.equal(&before) {
 		t.Error("a chunk of the same epoch changes the state")
 	}
 	s.noteCopy(1, 5, 8, 4)

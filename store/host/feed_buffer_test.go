@@ -42,7 +42,8 @@ func TestWhenAFeedKeepsWhatItHasRead(t *testing.T) {
 			kept = append(kept, a.cursor.partition)
 		}
 		wantSlice(t, name, kept, c.kept...)
-		if f.release(taken); f.waitingBytes != 0 || f.reader.waitingBytes != 0 {
+		f.release(taken)
+		if f.waitingBytes != 0 || f.reader.waitingBytes != 0 {
 			t.Errorf("%s: %d bytes of the topic and %d of the link are still counted", name, f.waitingBytes, f.reader.waitingBytes)
 		}
 	}
@@ -80,7 +81,8 @@ func TestWhichChunksNeedAnotherCheck(t *testing.T) {
 		"the second lies beyond the limit": {hasTerms: true, until: 5, want: 1},
 	} {
 		source := sourceWith(5)
-		if source.Compacted = c.isCompacted; !c.hasTerms {
+		source.Compacted = c.isCompacted
+		if !c.hasTerms {
 			source.Leaders = nil
 		}
 		f := feedOf(stillReader(t), "t", source)
@@ -120,10 +122,12 @@ func TestFullBuffersPauseTheReadingUntilTheyAreFreed(t *testing.T) {
 			t.Fatalf("%d full topics stop the link", len(full))
 		}
 		f := feedOf(r, "full", sourceWith(99))
-		if arrive(f.cursors[0], 9); !f.hasRoom() {
+		arrive(f.cursors[0], 9)
+		if !f.hasRoom() {
 			t.Error("a topic with less than one answer has no room")
 		}
-		if arrive(f.cursors[0], 10); f.hasRoom() {
+		arrive(f.cursors[0], 10)
+		if f.hasRoom() {
 			t.Error("a topic with a whole answer has room")
 		}
 		full = append(full, f)
@@ -135,7 +139,8 @@ func TestFullBuffersPauseTheReadingUntilTheyAreFreed(t *testing.T) {
 	wantWake := func(what string, f *feed, want bool) {
 		t.Helper()
 		wasSignaled(backlog.changed)
-		if f.release(f.take(true)); wasSignaled(backlog.changed) != want {
+		f.release(f.take(true))
+		if wasSignaled(backlog.changed) != want {
 			t.Errorf("%s: the queues are woken: %v", what, !want)
 		}
 	}
@@ -155,22 +160,23 @@ func TestOnlyAFeedWithNothingToDoSleeps(t *testing.T) {
 		change func(*feed)
 		want   feedStatus
 	}{
-		"at the end":               {func(*feed) {}, feedStatus{}},
-		"behind":                   {func(f *feed) { f.cursors[0].end = 1 }, feedStatus{isReading: true}},
-		"behind, but at its limit": {func(f *feed) { f.cursors[0].end, f.cursors[0].until = 1, 0 }, feedStatus{}},
-		"a chunk waits":            {func(f *feed) { arrive(f.cursors[0], 1) }, feedStatus{isReading: true}},
-		"without a leader":         {func(f *feed) { f.drop(f.cursors[0]) }, feedStatus{lacksLeader: true}},
-		"a read has failed once":   {func(f *feed) { f.cursors[0].wantsCheck = true }, feedStatus{wantsCheck: true}},
-		"behind, and failing":      {func(f *feed) { f.cursors[0].end, f.cursors[0].problem = 1, broken }, feedStatus{problem: broken}},
-		"outdated, then broken":    {func(f *feed) { f.cursors[0].problem, f.cursors[1].problem = errOutdated, broken }, feedStatus{problem: broken}},
-		"broken, then outdated":    {func(f *feed) { f.cursors[0].problem, f.cursors[1].problem = broken, errOutdated }, feedStatus{problem: broken}},
-		"closed":                   {(*feed).close, feedStatus{isClosed: true}},
+		"at the end":                   {func(*feed) {}, feedStatus{}},
+		"with a lag":                   {func(f *feed) { f.cursors[0].end = 1 }, feedStatus{isReading: true}},
+		"with a lag, but at its limit": {func(f *feed) { f.cursors[0].end, f.cursors[0].until = 1, 0 }, feedStatus{}},
+		"a chunk waits":                {func(f *feed) { arrive(f.cursors[0], 1) }, feedStatus{isReading: true}},
+		"without a leader":             {func(f *feed) { f.drop(f.cursors[0]) }, feedStatus{lacksLeader: true}},
+		"a read has failed once":       {func(f *feed) { f.cursors[0].wantsCheck = true }, feedStatus{wantsCheck: true}},
+		"with a lag, and failing":      {func(f *feed) { f.cursors[0].end, f.cursors[0].problem = 1, broken }, feedStatus{problem: broken}},
+		"outdated, then broken":        {func(f *feed) { f.cursors[0].problem, f.cursors[1].problem = errOutdated, broken }, feedStatus{problem: broken}},
+		"broken, then outdated":        {func(f *feed) { f.cursors[0].problem, f.cursors[1].problem = broken, errOutdated }, feedStatus{problem: broken}},
+		"closed":                       {(*feed).close, feedStatus{isClosed: true}},
 	} {
 		f := feedOf(stillReader(t), "t", sourceWith(0, 0))
 		c.change(f)
 
 		got := f.status()
-		if got.problem = errors.Unwrap(got.problem); got != c.want {
+		got.problem = errors.Unwrap(got.problem)
+		if got != c.want {
 			t.Errorf("%s: the status is %+v, want %+v", name, got, c.want)
 		}
 		if sleeps := f.sleep(func() {}); sleeps != (c.want == feedStatus{}) {

@@ -29,8 +29,8 @@ func (r *linkReader) describeBy(describe func(DescribeRequest) (DescribeAnswer, 
 	r.connect = func(context.Context, *store.Link) (Source, error) { return describer{describe: describe}, nil }
 }
 
-// slowDescriptions returns a running reader whose descriptions take a time. calls waits for all of them, and returns
-// when each began and how many topics it had.
+// slowDescriptions returns a running reader whose descriptions take a time, for a test in virtual time. calls waits for
+// all of them, and returns when each began and how many topics it had.
 func slowDescriptions(t *testing.T, lasts time.Duration) (r *linkReader, calls func() []string) {
 	var mu sync.Mutex
 	var all []string
@@ -131,7 +131,7 @@ func TestWrongDescriptionsAreRejected(t *testing.T) {
 		r.all.ctx, r.link.RemoteClusterID = t.Context(), c.expected
 		r.describeBy(func(DescribeRequest) (DescribeAnswer, error) {
 			if c.topic == "panics" {
-				panic("no buffer")
+				panic("no buffer") // the reader must turn a panic of the source into an error
 			}
 			return DescribeAnswer{ClusterID: c.cluster, Topics: topics}, nil
 		})
@@ -178,7 +178,8 @@ func TestWhatWakesAnIdleTopic(t *testing.T) {
 			r.describeBy(func(DescribeRequest) (DescribeAnswer, error) {
 				return DescribeAnswer{ClusterID: "east", Topics: map[string]SourceTopic{"t": *source}}, c.err
 			})
-			if r.describeIdle([]*feed{f}); isWoken != c.want {
+			r.describeIdle([]*feed{f})
+			if isWoken != c.want {
 				t.Errorf("%s: the topic is woken: %v", name, isWoken)
 			}
 			r.describeIdle([]*feed{f}) // a topic that is awake has no function to call

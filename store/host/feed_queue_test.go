@@ -25,7 +25,7 @@ func TestAPartitionMovesFromTheBacklogToLiveAndIdle(t *testing.T) {
 		}
 
 		answer(t, &b.backlog, Chunk{Entries: entriesAt(0), Next: 1})
-		wantIn("behind", &b.backlog, shortWait)
+		wantIn("with a lag", &b.backlog, shortWait)
 		answer(t, &b.backlog, Chunk{Entries: entriesAt(1), Next: 2})
 		f.release(f.take(true))
 		time.Sleep(idleAfter - 1)
@@ -45,7 +45,7 @@ func TestAPartitionMovesFromTheBacklogToLiveAndIdle(t *testing.T) {
 		answer(t, &b.idle, Chunk{Entries: entriesAt(2), Next: 3})
 		wantIn("after a record", &b.live, shortWait)
 		answer(t, &b.live, Chunk{Entries: entriesAt(3), Next: 4, End: 9})
-		wantIn("behind again", &b.backlog, shortWait)
+		wantIn("with a new lag", &b.backlog, shortWait)
 	})
 }
 
@@ -79,7 +79,8 @@ func TestARequestIsCanceledWithItsLastPartition(t *testing.T) {
 	canceled := 0
 	f.reader.brokers[0].backlog.cancel = func() { canceled++ }
 	for p := range 2 {
-		if f.drop(f.cursors[p]); canceled != p {
+		f.drop(f.cursors[p])
+		if canceled != p {
 			t.Errorf("without %d of 2 partitions, the request was canceled %d times", p+1, canceled)
 		}
 	}

@@ -51,14 +51,15 @@ func TestASuccessLowersTheLagsUnlessAnEarlierOneWasUntrue(t *testing.T) {
 		logs := logsWith([]int64{sourceEnd}, []int64{mirrorEnd})
 		logs.Source.StableOffsets = []int64{sourceEnd - 1}
 		o.check(logs)
-		if o.caughtUp(); o.lags.lags[0].Lag != lag {
+		o.caughtUp()
+		if o.lags.lags[0].Lag != lag {
 			t.Errorf("%s: the lags are %+v, want %d", what, o.lags.lags, lag)
 		}
 	}
 	want("up to the open transaction", 10, 3, 1)
 	want("the success was true", 20, 9, 1)
 	want("it was untrue", 30, 18, 12)
-	want("still behind", 40, 28, 12)
+	want("the lag remains", 40, 28, 12)
 	want("caught up", 50, 39, 1)
 }
 

@@ -41,8 +41,8 @@ func TestWhenAPartitionIsStalled(t *testing.T) {
 		"caught up":                     {9, 9, nil, time.Hour, 0},
 		"caught up, and throttled":      {9, 9, ErrThrottled, time.Hour, 0},
 		"caught up, and failing":        {9, 9, store.ErrPeerRefused, 0, logcheck.Failing},
-		"behind":                        {3, 9, nil, stuckAfter - 1, 0},
-		"behind for long":               {3, 9, nil, stuckAfter, logcheck.Stuck},
+		"with a lag":                    {3, 9, nil, stuckAfter - 1, 0},
+		"with an old lag":               {3, 9, nil, stuckAfter, logcheck.Stuck},
 		"throttled":                     {3, 9, ErrThrottled, stuckAfter - 1, logcheck.Throttled},
 		"throttled to a stop":           {3, 9, ErrThrottled, stuckAfter, logcheck.Stuck},
 		"at a new transaction":          {0, 0, nil, transactionAfter - 1, 0},
@@ -82,11 +82,13 @@ func TestTheWaitOfAPartitionBeginsWithItsLag(t *testing.T) {
 		want("no advance", 9, 4, logcheck.Stuck)
 
 		time.Sleep(delayLasts - 1)
-		if o.check(logsWith([]int64{9}, []int64{9})); o.delays == nil {
+		o.check(logsWith([]int64{9}, []int64{9}))
+		if o.delays == nil {
 			t.Error("a cause is forgotten early")
 		}
 		time.Sleep(time.Nanosecond)
-		if o.check(logsWith([]int64{9}, []int64{9})); o.delays != nil {
+		o.check(logsWith([]int64{9}, []int64{9}))
+		if o.delays != nil {
 			t.Errorf("a topic without a lag keeps the delays %v", o.delays)
 		}
 	})
@@ -98,7 +100,8 @@ func TestNoDelayIsKeptWithoutALagOrAMirrorTopic(t *testing.T) {
 	if o.delays != nil {
 		t.Error("a removed cause is kept")
 	}
-	if o.check(&logcheck.Logs{Source: sourceWith(9).TopicInfo}); o.delays != nil {
+	o.check(&logcheck.Logs{Source: sourceWith(9).TopicInfo})
+	if o.delays != nil {
 		t.Error("a mirror topic that is not described has a delay")
 	}
 }
@@ -188,10 +191,12 @@ func TestStallsAreWatchedBetweenTwoChecks(t *testing.T) {
 			t.Errorf("with the same end the stall is %+v", stall)
 		}
 
-		if o.caughtUp(); o.lagsUnchecked() {
+		o.caughtUp()
+		if o.lagsUnchecked() {
 			t.Error("the ends are read after a Fetch has succeeded")
 		}
-		if o.check(logsWith([]int64{9, 9}, []int64{9, 9})); o.delays != nil {
+		o.check(logsWith([]int64{9, 9}, []int64{9, 9}))
+		if o.delays != nil {
 			t.Errorf("the delays are %v", o.delays)
 		}
 		time.Sleep(stallWatchPeriod)

@@ -514,7 +514,10 @@ func (s *streamsTest) report() {
 		for _, t := range r.topics {
 			counts = append(counts, fmt.Sprintf("%s %d/%d/%d", strings.TrimPrefix(t.name, r.name+"-"), len(t.due), t.present, t.passed.Load()))
 			outcomes[t.outcome]++
-			acknowledged, present, tombstones, passed = acknowledged+len(t.due), present+t.present, tombstones+t.tombstones, passed+t.passed.Load()
+			acknowledged += len(t.due)
+			present += t.present
+			tombstones += t.tombstones
+			passed += t.passed.Load()
 			if t.acceptances > 0 {
 				suspected, undone = suspected+1, undone+len(t.undone)
 			}

@@ -87,7 +87,7 @@ func (m *chainMirror) checkLossIsTrue(longestFault time.Duration) error {
 	}
 
 	own, source := m.server.logs.Snapshot(m.name).Partitions, m.source.logs.Snapshot(m.name).Partitions
-	// To c, a hole of b looks like the gap of a compaction that was switched on and off while c was behind.
+	// The second mirror topic of a chain can't tell a hole of the first from a gap that a short compaction has left.
 	mayHaveGaps := m.wasCompacted || m == m.mirrors[1] && m.mirrors[0].hadLoss
 	for _, loss := range m.last.Copy.Losses.List {
 		p := &own[loss.Partition]
