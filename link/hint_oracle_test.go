@@ -35,6 +35,9 @@ func TestOracleOfWrongMembers(t *testing.T) {
 		unlisted := maps.Clone(c.members.slips)
 		for want, names := range c.hints {
 			for name := range strings.FieldsSeq(names) {
+				if unlisted[foldMember(name)] == "" {
+					t.Errorf("%s in %s has no hint of its own", name, object)
+				}
 				delete(unlisted, foldMember(name))
 				if got, _ := c.members.suggest(name); !strings.Contains(got, want) {
 					t.Errorf("%s in %s gets the hint %q, want %s", name, object, got, want)
@@ -44,6 +47,19 @@ func TestOracleOfWrongMembers(t *testing.T) {
 		if len(unlisted) > 0 {
 			t.Errorf("%s has further hints: %v", object, unlisted)
 		}
+	}
+}
+
+func TestOracleOfShapes(t *testing.T) {
+	found := DecodeCreateRequest([]byte(`{"configs":[5]}`)).Findings()
+	if want := `an object {"name":…,"value":…}`; len(found) != 1 || !strings.HasSuffix(found[0].Detail, want) {
+		t.Errorf("the findings are %v, want one with %s", found, want)
+	}
+
+	var d LinkData
+	err := readResponse([]byte(`{"link_name":5}`), &d)
+	if want := "/link_name: is not a string"; err == nil || !strings.HasSuffix(err.Error(), want) {
+		t.Errorf("the error is %v, want %s", err, want)
 	}
 }
 

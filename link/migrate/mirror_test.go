@@ -44,6 +44,9 @@ func TestLinkToMirror(t *testing.T) {
 		{"ACLs", syncACLs + `{"aclFilters":[{"resourceFilter":{"resourceType":"topic","patternType":"any","name":"a.b"},"accessFilter":{"principal":"User:x","operation":"read","permissionType":"allow"}}]}`, outcome{
 			map[string]string{"acls.include": `TOPIC;a\.b;.*;READ;ALLOW;User:x`, "acls.exclude": absent}, []string{"acl.sync.enable: a mirror also removes"},
 		}},
+		{"ACLs without an operation", syncACLs + `{"aclFilters":[{"resourceFilter":{"resourceType":"topic","patternType":"any"},"accessFilter":{"permissionType":"allow"}}]}`, outcome{
+			map[string]string{"acls.exclude": ".*"}, []string{noACLs, "acl.filters: the filters can't be read"},
+		}},
 		{"unreadable filters of ACLs", syncACLs + "[", outcome{map[string]string{"acls.exclude": ".*"}, []string{noACLs, "acl.filters: the filters can't be read"}}},
 		{"source half", "link.mode=SOURCE", outcome{off("bootstrap.servers"), []string{noACLs, "link.mode: the source can't start", "bootstrap.servers: it is not for a connection"}}},
 		{"setting of a mirror in a link", "groups.include=.*", outcome{noGroups, []string{noACLs, "groups.include: a mirror has no counterpart"}}},
@@ -52,6 +55,26 @@ func TestLinkToMirror(t *testing.T) {
 			out, notes := migrate.LinkToMirror(readProperties(base + test.configs))
 			test.want.check(t, out.Request, notes)
 		})
+	}
+}
+
+func TestLinkToMirrorTakesOneClusterID(t *testing.T) {
+	const noACLs = "acl.sync.enable: "
+	for _, test := range []struct {
+		source, remote string
+		notes          []string
+	}{
+		{"lkc-a", "", []string{noACLs}},
+		{"", "lkc-a", []string{noACLs}},
+		{"lkc-a", "lkc-a", []string{noACLs}},
+		{"lkc-a", "lkc-b", []string{noACLs, "remote_cluster_id: it differs from source_cluster_id"}},
+	} {
+		item := readProperties("bootstrap.servers=a:1")
+		item.MirrorTopics = []reader.MirrorTopic{{Name: "orders"}}
+		item.Request.SourceClusterID, item.Request.RemoteClusterID = test.source, test.remote
+
+		out, notes := migrate.LinkToMirror(item)
+		outcome{map[string]string{"source.cluster.id": "lkc-a"}, test.notes}.check(t, out.Request, notes)
 	}
 }
 

@@ -2,6 +2,7 @@ package document
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -59,6 +60,8 @@ func TestParseYAML(t *testing.T) {
 		{"a: 1\na: 2\n", "@0 a@0=1@3 a@5=2@8 !duplicate-member@5"},
 		{"a:\n\tb: 1\n", "!malformed-yaml@3"},
 		{"a:\u00a0b\nc: d\n", "!malformed-yaml@2"},
+		{"\u00a0a: 1\n", "@0 \u00a0a@0=1@5 !unknown-field@0"},
+		{"a\u200b: 1\n", "@0 a\u200b@0=1@6 !unknown-field@0"},
 		{"a: {{ .Values.b }}\n", "!defined-elsewhere@3"},
 		{"&a [*a]\n", "!malformed-yaml@4"},
 	} {
@@ -124,5 +127,37 @@ func TestWritten(t *testing.T) {
 	values, err := ParseJSON([]byte(out.String()))
 	if err != nil || values[0].Get("b").Items[2].Text != "<é>" || !strings.Contains(n.YAML().Content[1].Value, "yes") || n.YAML().Content[1].Style == 0 {
 		t.Errorf("%v %v", values, err)
+	}
+}
+
+// The names of members count towards what an alias repeats.
+func TestWeightOfNames(t *testing.T) {
+	short, long := Object(Member("a", TextNode("x"))), Object(Member("abcde", TextNode("x")))
+	if got := long.Weight() - short.Weight(); got != 4 {
+		t.Errorf("four more letters weigh %d bytes", got)
+	}
+}
+
+func TestOffsetsOfAText(t *testing.T) {
+	for _, tc := range []struct {
+		name, file string
+		at         int
+		text       string
+		want       []int
+	}{
+		{"after a quote", `a: "ab"`, 3, "ab", []int{4, 5}},
+		{"a quote that is a part of the text", `a: '''b'`, 3, "'b", []int{4, 6}},
+		{"after many spaces", "a: >\n" + strings.Repeat(" ", 12) + "b", 3, "b", []int{17}},
+		{"beyond the end of the file", "a: b", 3, "bcd", []int{3, 3, 3}},
+		{"spaces up to the end of the file", "a: b  ", 3, "bc", []int{3, 5}},
+	} {
+		written := (&Node{At: link.At(tc.at), Text: tc.text}).Written([]byte(tc.file))
+		var got []int
+		for i := range tc.text {
+			got = append(got, written.Place(i).Index())
+		}
+		if !slices.Equal(got, tc.want) {
+			t.Errorf("%s: %v, want %v", tc.name, got, tc.want)
+		}
 	}
 }
