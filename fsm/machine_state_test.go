@@ -67,6 +67,15 @@ func TestMachineRemembers(t *testing.T) {
 	}
 }
 
+// The facts of an accepted event name the verb of a stop that the machine has not seen begin.
+func TestFactsNameTheVerbOfAStop(t *testing.T) {
+	m := newMachine(t, fsm.Mirror(), "PENDING_STOPPED", fsm.Hooks{})
+	_, err := m.Fire(t.Context(), fsm.EventDrained, fsm.PromoteUnderWay|fsm.CaughtUp|fsm.Synced)
+	if cause := m.MirrorState().Cause; err != nil || cause != fsm.Promoted {
+		t.Errorf("the cause of the stop is %v: %v", cause, err)
+	}
+}
+
 func TestHooksSeeTheWholeState(t *testing.T) {
 	var m *fsm.Machine
 	var verbs []fsm.Underway

@@ -1,9 +1,14 @@
 package fsmtest_test
 
 import (
+	"flag"
+	"fmt"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
+
+	"pgregory.net/rapid"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/fsm/fsmtest"
@@ -72,8 +77,73 @@ func TestProblems(t *testing.T) {
 			t.Errorf("%s: %q, want %q", c.name, problems, c.want)
 		}
 	}
-	if len(fsmtest.Problems(new(fsm.Table))) == 0 {
-		t.Error("the zero table is sound")
+
+	d := door()
+	for _, empty := range []*fsm.Table{new(fsm.Table), fsm.NewTable("", d.states, d.events, d.rows), fsm.NewTable("door", d.states, nil, nil)} {
+		if problems := fsmtest.Problems(empty); !slices.Contains(problems, "no name, no states or no events") {
+			t.Errorf("the table %q has the problems %q", empty.Name(), problems)
+		}
+	}
+}
+
+// A state is reachable whatever the order of the rows that lead to it.
+func TestRowsInAnyOrderReachAState(t *testing.T) {
+	d := door()
+	pushed := func(from, to fsm.State) fsm.Row {
+		r := d.rows[1]
+		r.From, r.To = from, to
+		return r
+	}
+	table := fsm.NewTable("ring", []fsm.State{"A", "B", "C"}, d.events[:1], []fsm.Row{pushed("C", "A"), pushed("B", "C"), pushed("A", "B")})
+	if problems := fsmtest.Problems(table); len(problems) > 0 {
+		t.Error(problems)
+	}
+}
+
+// told is a test that keeps the text of its failure.
+type told struct {
+	failing
+	text string
+}
+
+func (t *told) Errorf(format string, args ...any) {
+	t.text += fmt.Sprintf(format, args...)
+	t.Fail()
+}
+
+// A failure of Actions names the events that led to it.
+func TestActionsTellTheWayToADifference(t *testing.T) {
+	noFailFile := flag.Lookup("rapid.nofailfile").Value
+	before := noFailFile.String()
+	if err := noFailFile.Set("true"); err != nil {
+		t.Fatal(err)
+	}
+	defer noFailFile.Set(before)
+
+	wrong := door()
+	wrong.rows[3].Verdict, wrong.rows[3].To, wrong.rows[3].Code = fsm.Accept, "SHUT", "" // a push shuts the open door
+	test := &told{failing: failing{TB: t}}
+	var wg sync.WaitGroup
+	wg.Go(func() {
+		rapid.Check(test, func(t *rapid.T) { t.Repeat(fsmtest.Actions(t, door().table(), newTarget(wrong.table()))) })
+	})
+	wg.Wait()
+	if !strings.Contains(test.text, "after push") {
+		t.Errorf("the failure is %q", test.text)
+	}
+}
+
+// Only rows that accept are redirected, and only codes that exist are renamed.
+func TestMutantsOfEachRow(t *testing.T) {
+	got := map[string]int{}
+	for name := range fsmtest.Mutants(door().table()) {
+		kind, _, _ := strings.Cut(name, ":")
+		got[kind]++
+	}
+	for kind, want := range map[string]int{"drop": 5, "redirect": 2, "rename code": 3, "unguard": 1, "swap guards": 1, "add": 4} {
+		if got[kind] != want {
+			t.Errorf("%d mutants by %q, want %d", got[kind], kind, want)
+		}
 	}
 }
 

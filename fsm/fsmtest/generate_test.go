@@ -37,6 +37,22 @@ func TestGeneratorsDrawEveryKind(t *testing.T) {
 	}
 }
 
+// Most events come with an observation under which they can be accepted, but not all.
+func TestAThirdOfTheEventsIsVaried(t *testing.T) {
+	const draws = 900
+	varied := 0
+	for seed := range draws {
+		seen := fsmtest.MirrorEvents(fsm.MirrorState{Status: link.MirrorActive}).Example(seed).Seen
+		if !seen.CaughtUp || !seen.Synced || !seen.GroupsIdle || !seen.PrefixOfPeer || !seen.Peer.Answered || !seen.Peer.Readable {
+			varied++
+		}
+	}
+	// Eight of the 26 variations change one of those members.
+	if want := draws / 3 * 8 / 26; varied < want*2/3 || varied > want*3/2 {
+		t.Errorf("%d of %d events are varied, want about %d", varied, draws, want)
+	}
+}
+
 // A saved corpus of a fuzzer keeps its meaning.
 func TestHistoryOf(t *testing.T) {
 	const want = "0 work, 1 work, 0 produce, 1 work lost-answer, 1 request failover lost-message, 1 link resume"

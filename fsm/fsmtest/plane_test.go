@@ -2,6 +2,7 @@ package fsmtest_test
 
 import (
 	"errors"
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -75,8 +76,18 @@ func TestRunControlPlaneTakesEveryRow(t *testing.T) {
 	if testing.Short() {
 		t.Skip("fires many events, in one goroutine")
 	}
-	p := newPlane()
-	fsmtest.RunControlPlane(t, p.adapter())
+	p, tb := newPlane(), &logged{}
+	fsmtest.RunControlPlane(tb, p.adapter())
+	if len(tb.list) > 0 || len(tb.log) != 1 {
+		t.Fatalf("errors %q, log %q", tb.list, tb.log)
+	}
+
+	// Each event may cost a user's server a write, so their number has a budget.
+	var events, kinds int
+	_, err := fmt.Sscanf(tb.log[0], "the control plane followed %d events in %d kinds of states", &events, &kinds)
+	if err != nil || events > 20_000 || kinds < 150 {
+		t.Errorf("%s: %v", tb.log[0], err)
+	}
 
 	// The other rows need another policy, a store that has lost data, or a later version of the kit.
 	const recovery = fsm.Unconfirmed | fsm.Interrupted | fsm.PeerReleased | fsm.SourceAhead
@@ -99,17 +110,19 @@ func TestRunControlPlaneFindsMistakes(t *testing.T) {
 		plant func(*plane)
 		want  string
 	}{
-		"no policy":     {func(p *plane) { p.policy = fsm.Policy{} }, "pass fsm.SafePolicy()"},
-		"only fences":   {func(p *plane) { p.policy.CompleteReports = false }, "want it rejected as incomplete-report"},
-		"no attempt":    {func(p *plane) { p.store = func(s *fsm.MirrorState) { s.Attempt = 0 } }, `has Attempt "0"`},
-		"no offsets":    {func(p *plane) { p.store = func(s *fsm.MirrorState) { s.StopOffsets = nil } }, `has StopOffsets "[]"`},
-		"groups":        {func(p *plane) { p.observe = func(o *fsm.Observation) { o.GroupsIdle = true } }, "GroupsIdle=false: it is accepted"},
-		"no loss":       {func(p *plane) { p.observe = func(o *fsm.Observation) { o.Loss = "" } }, "Loss=Lost: it is accepted"},
-		"no divergence": {func(p *plane) { p.observe = func(o *fsm.Observation) { o.Diverged = false } }, "Diverged=true: it is rejected"},
-		"no link":       {func(p *plane) { p.ignoresLink = true }, "create makes the topic ACTIVE without a link"},
-		"no prefix":     {func(p *plane) { p.readConfig = func(c *fsm.HalfConfig) { c.Prefix = "" } }, "a link with a prefix: "},
-		"no pause":      {func(p *plane) { p.readConfig = func(c *fsm.HalfConfig) { c.Paused = false } }, `has Paused "false"`},
-		"its own error": {func(p *plane) { p.reject = func(error) error { return errors.New("409") } }, "does not match fsm.ErrRejected"},
+		"no policy":            {func(p *plane) { p.policy = fsm.Policy{} }, "pass fsm.SafePolicy()"},
+		"only fences":          {func(p *plane) { p.policy.CompleteReports = false }, "want it rejected as incomplete-report"},
+		"no attempt":           {func(p *plane) { p.store = func(s *fsm.MirrorState) { s.Attempt = 0 } }, `has Attempt "0"`},
+		"no offsets":           {func(p *plane) { p.store = func(s *fsm.MirrorState) { s.StopOffsets = nil } }, `has StopOffsets "[]"`},
+		"groups":               {func(p *plane) { p.observe = func(o *fsm.Observation) { o.GroupsIdle = true } }, "GroupsIdle=false: it is accepted"},
+		"no loss":              {func(p *plane) { p.observe = func(o *fsm.Observation) { o.Loss = "" } }, "Loss=Lost: it is accepted"},
+		"no divergence":        {func(p *plane) { p.observe = func(o *fsm.Observation) { o.Diverged = false } }, "Diverged=true: it is rejected"},
+		"always a prefix":      {func(p *plane) { p.observe = func(o *fsm.Observation) { o.PrefixOfPeer = true } }, "PrefixOfPeer=false"},
+		"no fence of the peer": {func(p *plane) { p.observe = func(o *fsm.Observation) { o.Peer.Topic.Unfenced = false } }, "Unfenced"},
+		"no link":              {func(p *plane) { p.ignoresLink = true }, "create makes the topic ACTIVE without a link"},
+		"no prefix":            {func(p *plane) { p.readConfig = func(c *fsm.HalfConfig) { c.Prefix = "" } }, "a link with a prefix: "},
+		"no pause":             {func(p *plane) { p.readConfig = func(c *fsm.HalfConfig) { c.Paused = false } }, `has Paused "false"`},
+		"its own error":        {func(p *plane) { p.reject = func(error) error { return errors.New("409") } }, "does not match fsm.ErrRejected"},
 		"a peer that waits": {
 			func(p *plane) {
 				p.needsLink = func(s fsm.MirrorState) bool { return fsm.MirrorState{Status: s.Status}.NeedsLink() }

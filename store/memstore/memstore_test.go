@@ -11,6 +11,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 	"github.com/clusterlink-go/clusterlink/store/kv/kvtest"
 	"github.com/clusterlink-go/clusterlink/store/memstore"
@@ -162,6 +163,30 @@ func TestPageCost(t *testing.T) {
 }
 
 // TestSnapshotsDropped: the snapshot that was read longest ago goes first.
+// The memory of the history does not grow with the number of changes.
+func TestHistoryMemory(t *testing.T) {
+	const changes = 20_000
+	s := memstore.New(&memstore.Options{MaxHistory: 10})
+	before := heap()
+	for range changes {
+		put(t, s, "key", "")
+	}
+	if grown := int64(heap()) - int64(before); grown > 10*changes {
+		t.Errorf("%d changes keep %d bytes", changes, grown)
+	}
+	put(t, s, "key", "") // the store is in use until here
+}
+
+func TestClosedStoreHasNoLiveLease(t *testing.T) {
+	s := memstore.New(nil)
+	if err := s.Close(); err != nil {
+		t.Fatal(err)
+	}
+	if alive, err := s.Alive(t.Context(), "1"); alive || !errors.Is(err, kv.ErrClosed) {
+		t.Errorf("alive: %v, error: %v", alive, err)
+	}
+}
+
 func TestSnapshotsDropped(t *testing.T) {
 	s := memstore.New(&memstore.Options{MaxSnapshots: 2})
 	put(t, s, "a", "")
@@ -334,4 +359,25 @@ func page(t *testing.T, s kv.Backend, r kv.Range) kv.Page {
 		t.Fatal(err)
 	}
 	return p
+}
+
+func TestLeaseEndsWithItsTTL(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		s := memstore.New(nil)
+		lease, err := s.Grant(t.Context(), time.Minute)
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		for _, c := range []struct {
+			wait  time.Duration
+			alive bool
+		}{{time.Minute - 1, true}, {1, false}} {
+			time.Sleep(c.wait)
+			alive, err := s.Alive(t.Context(), lease)
+			if alive != c.alive || err != nil {
+				t.Errorf("after a further %v, alive is %v: %v", c.wait, alive, err)
+			}
+		}
+	})
 }

@@ -146,6 +146,10 @@ func TestTopics(t *testing.T) {
 	c.expect(200, `"partitions_count":4`, "POST", west+"/topics", `{"topic_name":"later","partitions_count":4,"validate_only":true}`)
 	c.expect(400, "already exists", "POST", west+"/topics", `{"topic_name":"orders","validate_only":true}`)
 	c.expect(404, "40403", "GET", west+"/topics/later", "")
+	c.expect(200, `"partitions_count":1`, "POST", west+"/topics", `{"topic_name":"usual","partitions_count":-1,"validate_only":true}`)
+	c.expect(200, `"partitions_count":100000`, "POST", west+"/topics", `{"topic_name":"most","partitions_count":100000,"validate_only":true}`)
+	c.expect(200, `"is_internal":false`, "GET", west+"/topics/orders", "")
+	c.expect(200, `"is_read_only":false`, "GET", west+"/topics/orders/configs/retention.ms", "")
 	c.expect(200, `"error_code":200`, "POST", west+"/topics/orders/records", `{}`)
 	c.expect(204, "", "DELETE", west+"/topics/orders", "")
 	c.expect(404, "40403", "GET", west+"/topics/orders", "")
@@ -197,7 +201,7 @@ func TestWhyItWaits(t *testing.T) {
 	c.expect(200, "{}", "POST", "/control/heal?from=east&to=west", "")
 	c.expect(200, "", "POST", "/control/settle", "")
 	c.expect(200, `"mirror_status":"STOPPED"`, "GET", east+"/links/dr/mirrors/orders", "")
-	for _, wrong := range []string{"step?n=x", "step?n=-1", "cut?from=east&to=wst", "produce?cluster=east&topic=none", "advance?by=soon"} {
+	for _, wrong := range []string{"step?n=x", "step?n=-1", "cut?from=east&to=wst", "produce?cluster=east&topic=none", "advance?by=soon", "step?n=0", "step?n=99999999999"} {
 		c.expect(400, `"message"`, "POST", "/control/"+wrong, "")
 	}
 }
@@ -217,6 +221,8 @@ func TestConsumerGroups(t *testing.T) {
 	c.expect(200, `"state":"STABLE"`, "GET", west+"/consumer-groups/billing", "")
 	c.expect(200, "", "POST", "/control/produce?cluster=west&topic=orders&n=2", "")
 	c.expect(200, `"total_lag":2`, "GET", west+"/consumer-groups/billing/lag-summary", "")
+	c.expect(200, `"max_lag":2,`, "GET", west+"/consumer-groups/billing/lag-summary", "")
+	c.expect(200, `"is_simple":false`, "GET", west+"/consumer-groups/billing", "")
 	c.expect(404, "cannot be found", "GET", west+"/consumer-groups/none/lags", "")
 	c.expect(200, "", "POST", "/control/group?cluster=east&group=billing&topic=orders", "")
 	c.expect(200, "", "POST", east+"/links/dr/mirrors:promote", `{"mirror_topic_names":["orders"]}`)
