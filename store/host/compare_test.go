@@ -191,6 +191,9 @@ func TestRecordsThatAreNotComparedCauseOneWarning(t *testing.T) {
 				if n := strings.Count(log.String(), "set Options.PrefixOfSource"); n != c.want {
 					t.Errorf("%d warnings, want %d: %s", n, c.want, &log)
 				}
+				if strings.Contains(log.String(), "lacks the epoch") {
+					t.Errorf("a warning is about epochs, which these logs don't have: %s", &log)
+				}
 			})
 		})
 	}

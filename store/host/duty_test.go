@@ -23,3 +23,38 @@ func TestUnknownKindOfDutyIsAnError(t *testing.T) {
 		t.Errorf("the error is %v", err)
 	}
 }
+
+// Only the report of a reversal's drain waits for the other cluster, so only it leaves the lane of its duty.
+func TestLaneOfADuty(t *testing.T) {
+	for _, c := range []struct {
+		kind   fsm.DutyKind
+		verb   fsm.Underway
+		isDone bool
+		want   string
+	}{
+		{fsm.Drain, fsm.ReversingToStart, true, laneOfReversalReports},
+		{fsm.Drain, fsm.ReversingToStart, false, string(fsm.Drain)},
+		{fsm.Drain, fsm.Promoting, true, string(fsm.Drain)},
+		{fsm.Synchronize, fsm.ReversingToStart, true, string(fsm.Drain)},
+		{fsm.StopLocally, fsm.FailingOver, true, string(fsm.StopLocally)},
+	} {
+		d := &duty{Duty: store.Duty{Duty: fsm.Duty{Kind: c.kind}}, link: &store.Link{}}
+		d.mirror.State.Verb = c.verb
+		if c.isDone {
+			d.unreported.Store(&fsm.MirrorEvent{})
+		}
+		if got := d.Describe().Lane; got != c.want {
+			t.Errorf("%+v: the lane is %s", c, got)
+		}
+	}
+}
+
+// An idle compacted topic is checked four times within the retention of its tombstones.
+func TestRecheckOfACompactedTopic(t *testing.T) {
+	const long = 400 * holeCheckPeriod
+	job := &Job{duty: &duty{observed: &observation{}}, checks: &checks{}}
+	job.Mirror.Copy.Compacted, job.Mirror.Copy.TombstoneRetention = true, long
+	if got := job.recheckAfter(); got != long/4 {
+		t.Errorf("the next check is after %v, want %v", got, long/4)
+	}
+}

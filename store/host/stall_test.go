@@ -4,8 +4,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
 	"slices"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -234,18 +236,71 @@ func TestAFetchEndsWhileItsStallIsLookedFor(t *testing.T) {
 	})
 }
 
+func TestAFailedLookForAStallIsLogged(t *testing.T) {
+	for _, failure := range []error{nil, errDisk} {
+		bubble.Test(t, func(t *testing.T) {
+			var logged lockedText
+			log, began := &slowlyDescribed{asked: make(chan struct{}), err: failure}, time.Now()
+			east, west := newCopying(t, func(_, west *copying) {
+				log.Log, west.log = west.log, log
+				west.logger = slog.New(slog.NewTextHandler(&logged, nil))
+				west.line.onRead = func(context.Context, host.ReadRequest, func() (host.ReadAnswer, error)) (host.ReadAnswer, error) {
+					return host.ReadAnswer{}, nil
+				}
+				west.line.onDescribe = func(_ context.Context, _ host.DescribeRequest, next func() (host.DescribeAnswer, error)) (host.DescribeAnswer, error) {
+					if time.Since(began) >= time.Second && !log.isSlow.Swap(true) {
+						<-log.asked // only the look describes the log meanwhile
+						time.Sleep(2 * time.Second)
+					}
+					return next()
+				}
+			})
+			east.produce("t", 0, "a")
+			west.createMirrors("t")
+			time.Sleep(2 * time.Minute)
+
+			if warned := strings.Contains(logged.String(), "the progress of a copy was not checked"); warned != (failure != nil) {
+				t.Errorf("with the error %v, the log is %s", failure, logged.String())
+			}
+		})
+	}
+}
+
+// lockedText is a text that several goroutines write.
+type lockedText struct {
+	mu   sync.Mutex
+	text strings.Builder
+}
+
+func (l *lockedText) Write(p []byte) (int, error) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.text.Write(p)
+}
+
+func (l *lockedText) String() string {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.text.String()
+}
+
 // slowlyDescribed is a log that needs a second for the first description after isSlow is set, and closes asked before.
+// That description fails with err, if it is set.
 type slowlyDescribed struct {
 	host.Log
 	isSlow atomic.Bool
 	asked  chan struct{}
 	once   atomic.Bool
+	err    error
 }
 
 func (l *slowlyDescribed) Describe(ctx context.Context, topic string) (store.TopicInfo, error) {
 	if l.isSlow.Load() && !l.once.Swap(true) {
 		close(l.asked)
 		time.Sleep(time.Second)
+		if l.err != nil {
+			return store.TopicInfo{}, l.err
+		}
 	}
 	return l.Log.Describe(ctx, topic)
 }
