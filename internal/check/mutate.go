@@ -16,7 +16,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"sync/atomic"
 
 	"github.com/clusterlink-go/clusterlink/internal/check/mutant"
 	"github.com/clusterlink-go/clusterlink/internal/check/tree"
@@ -31,52 +30,52 @@ const (
 // mutated is a package whose source is edited.
 type mutated struct {
 	pkg string
-	// tests are the packages whose tests run, the quickest first.
+	// tests are the packages whose tests run: its own, and those that test it through their callers.
 	tests []string
 	// tables is set if a test compares the package variables with an oracle, a second copy
-	// written by hand. Then they are edited too.
+	// written by hand, or with a generated page. Then they are edited too.
 	tables bool
 }
 
 var mutatedPackages = []mutated{
-	{"link", []string{"link", "validate/validatetest", "validate"}, true},
-	{"link/reader", []string{"link/reader"}, false},
+	{"link", []string{"link", "validate/validatetest", "validate", "internal/check/docgen"}, true},
+	{"link/reader", []string{"link/reader", "internal/linkctl/lint", "link/cmd/linkctl"}, false},
 	{"link/listing", []string{"link/listing"}, false},
-	{"link/mirror", []string{"link/mirror"}, false},
-	{"link/migrate", []string{"link/migrate"}, false},
+	{"link/mirror", []string{"link/mirror", "link/migrate", "store/doctor", "internal/linkctl/lint", "link/cmd/linkctl"}, false},
+	{"link/migrate", []string{"link/migrate", "link/cmd/linkctl"}, false},
 	{"link/cmd/linkctl", []string{"link/cmd/linkctl"}, false},
-	{"validate", []string{"validate/validatetest", "validate"}, true},
+	{"validate", []string{"validate/validatetest", "validate", "internal/check/docgen"}, true},
 	{"fsm", []string{"fsm", "fsm/fsmtest", "fsm/internal/explore"}, false},
-	{"fsm/fsmtest", []string{"fsm/fsmtest"}, false},
+	{"fsm/fsmtest", []string{"fsm/fsmtest", "fsm"}, false},
 	{"store", []string{"store/clustertest", "store"}, false},
 	{"store/host", []string{"store/host"}, false},
 	{"store/host/internal/scheduler", []string{"store/host/internal/scheduler", "store/host"}, false},
 	{"store/host/internal/tasksync", []string{"store/host/internal/tasksync", "store/host"}, false},
 	{"store/host/internal/shared", []string{"store/host"}, false},
 	{"store/host/hosttest", []string{"store/host/hosttest"}, false},
-	{"store/dryrun", []string{"store/dryrun"}, false},
-	{"store/doctor", []string{"store/doctor"}, false},
-	{"store/clustertest", []string{"store/clustertest"}, false},
+	{"store/dryrun", []string{"store/dryrun", "internal/linkctl/lint", "link/cmd/linkctl"}, false},
+	{"store/doctor", []string{"store/doctor", "link/cmd/linkctl"}, false},
+	{"store/clustertest", []string{"store/clustertest", "store"}, false},
 	{"store/resttest", []string{"store/resttest"}, false},
-	{"store/runbook", []string{"store/runbook"}, false},
-	{"store/kv", []string{"store/memstore"}, false},
+	{"store/runbook", []string{"store/runbook", "link/cmd/linkctl"}, false},
+	{"store/kv", []string{"store/kv", "store/memstore"}, false},
 	{"store/memstore", []string{"store/memstore"}, false},
 	{"store/boltstore", []string{"store/boltstore"}, false},
 	{"store/etcdstore", []string{"store/etcdstore"}, false},
 	{"store/pgstore", []string{"store/pgstore"}, false}, // needs PostgreSQL
-	{"store/internal/kvutil", []string{"store/clustertest", "store"}, false},
+	{"store/internal/kvutil", []string{"store/internal/roster", "store/storetest", "store"}, false},
 	{"store/internal/roster", []string{"store/internal/roster", "store/clustertest", "store"}, false},
 	{"store/internal/backoff", []string{"store/internal/backoff", "store/host"}, false},
 	{"store/internal/pacing", []string{"store/internal/pacing", "store/host"}, false},
 	{"store/internal/logcheck", []string{"store/internal/logcheck", "store/clustertest", "store/host"}, false},
-	{"store/internal/topics", []string{"store/internal/topics", "store/host"}, false},
+	{"store/internal/topics", []string{"store/internal/topics", "store/internal/logcheck", "store/host"}, false},
 	{"store/internal/leases", []string{"store/memstore"}, false},
 	{"internal/linkctl/lint", []string{"internal/linkctl/lint", "link/cmd/linkctl"}, false},
-	{"internal/lib/keyvalue", []string{"link/mirror", "validate/validatetest", "validate"}, false},
-	{"internal/linkctl/identity", []string{"internal/linkctl/identity"}, false},
-	{"internal/lib/text", []string{"internal/lib/text"}, false},
-	{"internal/linkctl/redact", []string{"internal/linkctl/redact"}, false},
-	{"internal/linkctl/document", []string{"internal/linkctl/document", "link/reader"}, false},
+	{"internal/lib/keyvalue", []string{"link/mirror", "link/reader", "validate/validatetest", "validate"}, false},
+	{"internal/linkctl/identity", []string{"internal/linkctl/identity", "internal/linkctl/lint"}, false},
+	{"internal/lib/text", []string{"internal/lib/text", "validate", "link/reader", "link/cmd/linkctl"}, false},
+	{"internal/linkctl/redact", []string{"internal/linkctl/redact", "link/reader", "link/cmd/linkctl"}, false},
+	{"internal/linkctl/document", []string{"internal/linkctl/document", "link/reader", "internal/linkctl/lint"}, false},
 }
 
 // mutants are test programs that contain all edits of a package. At most one edit is switched on
@@ -102,6 +101,9 @@ func (g *gate) mutateSteps(name, what string, tables bool, n, least int) (list [
 // mutate runs the tests of a package with each edit of its tables or its logic. It fails if the
 // tests notice less than least percent of the edits. It tries n edits in the chosen files, or
 // all if n is 0.
+//
+// The tests run at their quick size, as they do for every change. The full size takes many times as long, so it runs
+// only if the quick size notices too few edits.
 func (g *gate) mutate(ctx context.Context, p mutated, tables bool, n, least int) result {
 	dir, err := os.MkdirTemp("", "clusterlink-mutate-")
 	if err != nil {
@@ -119,27 +121,30 @@ func (g *gate) mutate(ctx context.Context, p mutated, tables bool, n, least int)
 	}
 	edits = sample(edits, n, g.seed)
 	fmt.Fprintf(g.out, "mutate: built the test programs; trying %d of %d edits, seed %d\n", len(edits), all, g.seed)
-	var killed atomic.Int64
-	parallel(len(edits), func(i int) {
-		if g.noticed(ctx, m.programs, edits[i]) {
-			killed.Add(1)
-		} else {
-			fmt.Fprintf(g.out, "survives: %s\n", edits[i])
+
+	alive, note := edits, ""
+	for _, size := range []testSize{quickSize, fullSize} {
+		tests, err := g.learn(ctx, m.programs, size)
+		if err != nil {
+			return fail("", err.Error())
 		}
-	})
-	if ctx.Err() != nil {
-		return fail("", ctx.Err().Error())
+		alive = tests.survivors(ctx, alive)
+		if ctx.Err() != nil {
+			return fail("", ctx.Err().Error())
+		}
+
+		noticed := len(edits) - len(alive)
+		percent := float64(noticed*100) / float64(len(edits))
+		note = fmt.Sprintf("%d of %d edits, seed %d; %d noticed (%.1f %%) at the %s size", len(edits), all, g.seed, noticed, percent, size.name)
+		if percent >= float64(least) {
+			return pass(note)
+		}
 	}
-	percent := float64(killed.Load()*100) / float64(max(len(edits), 1))
-	note := fmt.Sprintf("%d of %d edits, seed %d; %d noticed (%.1f %%)", len(edits), all, g.seed, killed.Load(), percent)
-	if percent < float64(least) {
-		return fail(fmt.Sprintf("%s, want %d %%", note, least), "")
-	}
-	return pass(note)
+	return fail(fmt.Sprintf("%s, want %d %%", note, least), "")
 }
 
 // buildMutants adds the edits to copies of the source files, and builds the test programs with
-// these copies. It checks that the tests pass while no edit is switched on.
+// these copies.
 func (g *gate) buildMutants(ctx context.Context, p mutated, dir string) (*mutants, error) {
 	imports, err := g.exports(ctx, p.pkg)
 	if err != nil {
@@ -188,9 +193,6 @@ func (g *gate) buildMutants(ctx context.Context, p mutated, dir string) (*mutant
 		out, err := g.do(ctx, command{dir: p.pkg, args: []string{"go", "test", "-c", "-vet=off", "-ldflags=-s -w", "-overlay=" + list, "-o", test.file, tree.Module + "/" + t}})
 		if err != nil {
 			return nil, fmt.Errorf("%s: %s%w", t, out, err)
-		}
-		if err := g.learn(ctx, &test); err != nil {
-			return nil, err
 		}
 		m.programs = append(m.programs, test)
 	}

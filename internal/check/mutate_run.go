@@ -12,9 +12,11 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/internal/check/mutant"
+	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 )
 
 // Limits for the time of tests with an edit: a multiple of their time without one, but at least
@@ -24,32 +26,49 @@ const (
 	mutateTimeout = 6 * time.Second
 )
 
-// quickTests is how many tests run first for an edit: the quickest ones that run its code. They
-// notice most edits.
-const quickTests = 8
+// firstBatch is the time of the tests that run first for an edit. Each further batch takes twice as long. So an
+// endless loop meets the short limit of an early batch, and an edit that survives starts few processes.
+const firstBatch = 20 * time.Millisecond
 
-// oracles matches the tests that compare the tables with copies written by hand, and the rules
-// with their examples. They are quick, so they run first.
-var oracles = regexp.MustCompile("Oracle|KeyRows|Catalogue|Examples")
+// failedTest matches the line with which a test program names a test that failed.
+var failedTest = regexp.MustCompile(`(?m)^--- FAIL: (\w+)`)
 
-// measures matches tests that are skipped: they measure memory, which takes long, and the edits
-// need some memory even if they are not switched on.
-const measures = "^TestGrowth$"
+// measures matches tests that are skipped: they measure memory, and the edits need some memory even if they are not
+// switched on.
+const measures = "^Test(Growth|Allocations|AllocationsOfReads|CleanAllocations)$"
 
 // program is a built test program.
 type program struct {
 	pkg, file string
-	// tests are the tests of the program, the quickest first.
-	tests []programTest
 }
 
 // programTest is one test of a program.
 type programTest struct {
+	program
 	name string
 	took time.Duration
 	// reaches has the ids of the edits whose code the test runs.
 	reaches map[int]bool
+	// noticed counts the edits with which the test has failed so far.
+	noticed atomic.Int64
 }
+
+// timedTests are the tests of some programs, with their times at one size.
+type timedTests struct {
+	gate  *gate
+	size  testSize
+	tests []*programTest
+}
+
+// testSize is one of the two sizes of package testsize.
+type testSize struct {
+	name, env string
+}
+
+var (
+	quickSize = testSize{"quick", testsize.Variable + "=0"}
+	fullSize  = testSize{"full", testsize.Variable + "=1"}
+)
 
 // parallel calls f for 0 to n-1, in order. It runs as many calls at a time as there are processors.
 func parallel(n int, f func(i int)) {
@@ -65,82 +84,132 @@ func parallel(n int, f func(i int)) {
 	wg.Wait()
 }
 
-// learn runs each test of a program alone, without an edit, to find its time and the edits that
-// it reaches.
-func (g *gate) learn(ctx context.Context, p *program) error {
-	out, err := g.do(ctx, command{dir: p.pkg, args: []string{p.file, "-test.list=."}})
-	if err != nil {
-		return fmt.Errorf("%s: %s%w", p.pkg, out, err)
-	}
-	for name := range strings.Lines(out) {
-		if name = strings.TrimSpace(name); !strings.HasPrefix(name, "Benchmark") {
-			p.tests = append(p.tests, programTest{name: name, took: moduleTimeout, reaches: map[int]bool{}})
+// learn runs each test of the programs alone, without an edit, to find its time and the edits that it reaches.
+func (g *gate) learn(ctx context.Context, programs []program, size testSize) (*timedTests, error) {
+	s := &timedTests{gate: g, size: size}
+	for _, p := range programs {
+		out, err := g.do(ctx, command{dir: p.pkg, args: []string{p.file, "-test.list=."}})
+		if err != nil {
+			return nil, fmt.Errorf("%s: %s%w", p.pkg, out, err)
+		}
+		for name := range strings.Lines(out) {
+			if name = strings.TrimSpace(name); !strings.HasPrefix(name, "Benchmark") {
+				s.tests = append(s.tests, &programTest{program: p, name: name, took: moduleTimeout, reaches: map[int]bool{}})
+			}
 		}
 	}
-	wrong := make([]error, len(p.tests))
-	parallel(len(p.tests), func(i int) {
-		t := &p.tests[i]
-		reached, start := p.file+"."+t.name, time.Now()
-		if out, err := g.runTests(ctx, p, 0, []programTest{*t}, mutant.Reached+"="+reached); err != nil {
-			wrong[i] = fmt.Errorf("%s of %s fails without an edit: %s%w", t.name, p.pkg, out, err)
-			return
-		}
-		t.took = time.Since(start)
-		ids, err := os.ReadFile(reached)
-		wrong[i] = err
-		for id := range strings.FieldsSeq(string(ids)) {
-			n, _ := strconv.Atoi(id)
-			t.reaches[n] = true
-		}
-	})
-	slices.SortStableFunc(p.tests, func(a, b programTest) int { return cmp.Compare(a.took, b.took) })
-	return cmp.Or(wrong...)
+
+	wrong := make([]error, len(s.tests))
+	parallel(len(s.tests), func(i int) { wrong[i] = s.measure(ctx, s.tests[i]) })
+	return s, cmp.Or(wrong...)
 }
 
-// noticed reports whether one of the tests fails with the edit.
-func (g *gate) noticed(ctx context.Context, programs []program, e mutant.Edit) bool {
-	var order [2][][]programTest // for each program: the tests to run first, and the others
-	for i := range programs {
-		var first, more []programTest
-		for _, t := range programs[i].tests {
-			switch {
-			case !t.reaches[e.ID] && !e.Table:
-			case oracles.MatchString(t.name), !e.Table && len(first) < quickTests:
-				first = append(first, t)
-			default:
-				more = append(more, t)
-			}
-		}
-		order[0], order[1] = append(order[0], first), append(order[1], more)
+// measure runs one test without an edit, and sets its time and the edits that it reaches.
+func (s *timedTests) measure(ctx context.Context, t *programTest) error {
+	reached, start := t.file+"."+s.size.name+"."+t.name, time.Now()
+	out, err := s.run(ctx, 0, []*programTest{t}, mutant.Reached+"="+reached)
+	if err != nil {
+		return fmt.Errorf("%s of %s fails without an edit: %s%w", t.name, t.pkg, out, err)
 	}
-	for _, tests := range order {
-		for i := range tests {
-			if _, err := g.runTests(ctx, &programs[i], e.ID, tests[i]); err != nil {
-				return true
+	t.took = time.Since(start)
+
+	ids, err := os.ReadFile(reached)
+	if err != nil {
+		return err
+	}
+	for id := range strings.FieldsSeq(string(ids)) {
+		n, err := strconv.Atoi(id)
+		if err != nil {
+			return fmt.Errorf("%s: %w", reached, err)
+		}
+		t.reaches[n] = true
+	}
+	return nil
+}
+
+// survivors returns the edits with which no test fails, and prints each as it is found.
+func (s *timedTests) survivors(ctx context.Context, edits []mutant.Edit) (list []mutant.Edit) {
+	noticed := make([]bool, len(edits))
+	parallel(len(edits), func(i int) {
+		noticed[i] = s.notices(ctx, edits[i])
+		if !noticed[i] {
+			fmt.Fprintf(s.gate.out, "survives the %s size: %s\n", s.size.name, edits[i])
+		}
+	})
+	for i, e := range edits {
+		if !noticed[i] {
+			list = append(list, e)
+		}
+	}
+	return list
+}
+
+// notices reports whether one of the tests fails with the edit.
+func (s *timedTests) notices(ctx context.Context, e mutant.Edit) bool {
+	for _, batch := range batches(s.testsFor(e)) {
+		out, err := s.run(ctx, e.ID, batch)
+		if err == nil {
+			continue
+		}
+
+		for _, failed := range failedTest.FindAllStringSubmatch(out, -1) {
+			if i := slices.IndexFunc(batch, func(t *programTest) bool { return t.name == failed[1] }); i >= 0 {
+				batch[i].noticed.Add(1)
 			}
 		}
+		return true
 	}
 	return false
 }
 
-// runTests runs tests of a program with an edit; id 0 means none.
-func (g *gate) runTests(ctx context.Context, p *program, id int, tests []programTest, env ...string) (string, error) {
-	if len(tests) == 0 {
-		return "", nil
+// testsFor returns the tests that run the code of an edit. Those come first that are quick, or have noticed many
+// other edits. The order changes only how long it takes to find a test that fails.
+func (s *timedTests) testsFor(e mutant.Edit) (list []*programTest) {
+	cost := map[*programTest]time.Duration{}
+	for _, t := range s.tests {
+		if e.Table || t.reaches[e.ID] {
+			list = append(list, t)
+			cost[t] = t.took / time.Duration(1+4*t.noticed.Load())
+		}
 	}
+	slices.SortStableFunc(list, func(a, b *programTest) int { return cmp.Compare(cost[a], cost[b]) })
+	return list
+}
+
+// batches divides tests into lists that each run in one process; see [firstBatch].
+func batches(tests []*programTest) (list [][]*programTest) {
+	for limit := firstBatch; len(tests) > 0; limit *= 2 {
+		places := map[program]int{} // in list
+		for sum := time.Duration(0); len(tests) > 0 && sum < limit; tests = tests[1:] {
+			t := tests[0]
+			if _, ok := places[t.program]; !ok {
+				places[t.program] = len(list)
+				list = append(list, nil)
+			}
+			list[places[t.program]] = append(list[places[t.program]], t)
+			sum += t.took
+		}
+	}
+	return list
+}
+
+// run runs tests of one program with an edit; id 0 means none.
+func (s *timedTests) run(ctx context.Context, id int, tests []*programTest, env ...string) (string, error) {
 	limit := mutateTimeout
 	var names []string
 	for _, t := range tests {
 		limit += mutateSlower * t.took
 		names = append(names, t.name)
 	}
-	return g.do(ctx, command{
+
+	// The flag -test.timeout would miss an endless loop in the initialization of a package.
+	ctx, cancel := context.WithTimeout(ctx, limit)
+	defer cancel()
+	p := tests[0].program
+	return s.gate.do(ctx, command{
 		dir: p.pkg,
 		// A killed test does not remove its temporary directories, so make them in ours.
-		env: append(env, mutant.Variable+"="+strconv.Itoa(id), "TMPDIR="+filepath.Dir(p.file), "RAPID_NOFAILFILE=true"),
-		args: []string{
-			p.file, "-test.run=^(" + strings.Join(names, "|") + ")$", "-test.skip=" + measures,
-			"-test.failfast", "-test.timeout=" + limit.String(),
-		},
+		env:  append(env, s.size.env, mutant.Variable+"="+strconv.Itoa(id), "TMPDIR="+filepath.Dir(p.file), "RAPID_NOFAILFILE=true"),
+		args: []string{p.file, "-test.run=^(" + strings.Join(names, "|") + ")$", "-test.skip=" + measures, "-test.failfast"},
 	})
 }

@@ -1,12 +1,16 @@
 package main
 
 import (
+	"os"
 	"path/filepath"
+	"runtime"
 	"slices"
+	"strconv"
 	"sync"
 	"testing"
 
 	"github.com/clusterlink-go/clusterlink/internal/check/mutant"
+	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 )
 
 // A package that is moved must not break the long job unnoticed.
@@ -81,5 +85,58 @@ func TestParallel(t *testing.T) {
 		if i < 0 || i >= 50 || n != 1 {
 			t.Errorf("%d is called %d times", i, n)
 		}
+	}
+}
+
+// Each batch is for one program, and may take twice as long as the one before.
+func TestBatches(t *testing.T) {
+	var tests []*programTest
+	for i, pkg := range []string{"a", "a", "b", "a", "a", "a", "a", "a"} {
+		tests = append(tests, &programTest{program: program{pkg: pkg}, name: pkg + strconv.Itoa(i), took: firstBatch})
+	}
+
+	var got []string
+	for _, batch := range batches(tests) {
+		names := ""
+		for _, test := range batch {
+			names += test.name
+		}
+		got = append(got, names)
+	}
+	if want := []string{"a0", "a1", "b2", "a3a4a5a6", "a7"}; !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestOrderOfTheTestsOfAnEdit(t *testing.T) {
+	reaches := map[int]bool{1: true}
+	quick, slow, other := &programTest{took: 2, reaches: reaches}, &programTest{took: 5, reaches: reaches}, &programTest{took: 1}
+	tests := timedTests{tests: []*programTest{slow, quick, other}}
+	check := func(what string, e mutant.Edit, want ...*programTest) {
+		if !slices.Equal(tests.testsFor(e), want) {
+			t.Errorf("%s: wrong tests, or wrong order", what)
+		}
+	}
+
+	check("an edit of logic", mutant.Edit{ID: 1}, quick, slow)
+	check("an edit of a table, which each test may read", mutant.Edit{ID: 2, Table: true}, other, quick, slow)
+	slow.noticed.Add(1)
+	check("after the slow test has noticed an edit", mutant.Edit{ID: 1}, slow, quick)
+}
+
+// A program that hangs before its first test is ended too.
+func TestAProgramThatHangsNoticesTheEdit(t *testing.T) {
+	testsize.NeedsFull(t) // it waits for mutateTimeout
+	if runtime.GOOS == "windows" {
+		t.Skip("needs a shell")
+	}
+	file := filepath.Join(t.TempDir(), "hangs")
+	if err := os.WriteFile(file, []byte("#!/bin/sh\nexec sleep 600\n"), 0o700); err != nil {
+		t.Fatal(err)
+	}
+
+	tests := timedTests{gate: &gate{root: ".", env: os.Environ()}, size: quickSize, tests: []*programTest{{program: program{file: file}}}}
+	if !tests.notices(t.Context(), mutant.Edit{ID: 1, Table: true}) {
+		t.Error("the program has passed")
 	}
 }
