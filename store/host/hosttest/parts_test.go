@@ -1,12 +1,16 @@
 package hosttest
 
 import (
+	"context"
 	"errors"
 	"math/rand/v2"
 	"strings"
 	"testing"
+	"time"
 
+	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store/host"
 )
 
 func TestDrawnNamesDifferAndAreValid(t *testing.T) {
@@ -67,4 +71,72 @@ func TestAFailedStopIsReportedOnlyIfNothingElseWas(t *testing.T) {
 			t.Errorf("the result is %v, want %v", err, want)
 		}
 	}
+}
+
+// onLogs runs a test in virtual time, with a source that has two records, and its mirror topic.
+func onLogs(t *testing.T, test func(ctx context.Context, source, mirror log) error) {
+	t.Helper()
+	bubble.Test(t, func(t *testing.T) {
+		run := func(ctx context.Context, p *pair) error {
+			source, mirror := p.logsOf(mainRoute, "parts")
+			err := inOrder(ctx, source.create("a", "b"), mirror.createMirror, mirror.becomes(link.MirrorActive))
+			if err != nil {
+				return err
+			}
+			return test(ctx, source, mirror)
+		}
+		if err := (check{run: run}).runOn(t.Context(), openLogs(""), &impatient); err != nil {
+			t.Error(err)
+		}
+	})
+}
+
+func TestAStopAtAnotherOffsetIsFound(t *testing.T) {
+	onLogs(t, func(ctx context.Context, _, mirror log) error {
+		if err := mirror.stops(link.Promote, 1)(ctx); err == nil || !strings.Contains(err.Error(), "has stopped the topic at the offsets") {
+			t.Errorf("the result is %v", err)
+		}
+		return nil
+	})
+}
+
+// Only a committed offset of the group in the same partition can be too low.
+func TestWhichOffsetsAreTooLow(t *testing.T) {
+	onLogs(t, func(ctx context.Context, source, _ log) error {
+		least := host.GroupOffset{Group: "g", Topic: source.name, Partition: source.index, Offset: 2}
+		for name, c := range map[string]struct {
+			change func(*host.GroupOffset)
+			isLow  bool
+		}{
+			"a lower one":       {func(*host.GroupOffset) {}, true},
+			"the same":          {func(o *host.GroupOffset) { o.Offset = 2 }, false},
+			"none":              {func(o *host.GroupOffset) { o.Offset = -1 }, false},
+			"a pending one":     {func(o *host.GroupOffset) { o.Pending = true }, false},
+			"another topic":     {func(o *host.GroupOffset) { o.Topic = "other" }, false},
+			"another partition": {func(o *host.GroupOffset) { o.Partition++ }, false},
+		} {
+			got := least
+			got.Offset = 1
+			c.change(&got)
+
+			read := func(context.Context) ([]host.GroupOffset, error) { return []host.GroupOffset{got}, nil }
+			if err := source.hasNoOffsetBelow([]host.GroupOffset{least}, read)(ctx); (err != nil) != c.isLow {
+				t.Errorf("%s: %v", name, err)
+			}
+		}
+		return nil
+	})
+}
+
+func TestARoundIsGivenTimeToReachAnOffset(t *testing.T) {
+	onLogs(t, func(ctx context.Context, source, _ log) error {
+		before := source.firstEnd(ctx)
+		produced := make(chan error, 1)
+		time.AfterFunc(source.Quiet, func() { produced <- source.produceTo(0, "late")(ctx) })
+
+		if !source.reaches(ctx, &copyRound{}, before+1) {
+			t.Error("the round was given up")
+		}
+		return <-produced
+	})
 }
