@@ -3,7 +3,7 @@ module github.com/clusterlink-go/clusterlink/store/boltstore
 go 1.26.0
 
 require (
-	github.com/clusterlink-go/clusterlink v0.0.0-20261229033052-9ba25e5a3e0b
+	github.com/clusterlink-go/clusterlink v0.0.0-20261229063837-06de4be2307f
 	go.etcd.io/bbolt v1.5.0
 )
 
