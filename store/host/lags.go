@@ -39,7 +39,7 @@ func (m *Monitor) Lags(_ context.Context, mirror store.Mirror) ([]link.MirrorLag
 
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	if o.findings == nil || len(o.lags.lags) == 0 || o.lags.hasExpired() {
+	if o.hidesLags || o.findings == nil || len(o.lags.lags) == 0 || o.lags.hasExpired() {
 		return nil, nil
 	}
 	return slices.Clone(o.lags.lags), nil

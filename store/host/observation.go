@@ -67,6 +67,9 @@ type observation struct {
 	// truncating is set from this process's first attempt of a Truncate until one succeeds. The log may be partly
 	// truncated meanwhile, so [duty.checkTruncation] no longer judges the restore by it.
 	truncating bool
+	// hidesLags is set while no duty copies the topic, unless it keeps the lags of its stop. A Fetch that was canceled
+	// for that reason may still note lags, and nothing would update them.
+	hidesLags bool
 	// findings is allocated by the first call of lock, so that an idle topic whose source is never checked needs little
 	// memory.
 	*findings
@@ -162,6 +165,9 @@ func (all *observations) forget(m *store.Mirror) {
 	}
 }
 
+// keepsLags reports whether a topic that is no longer copied still shows its last lags, as after a failover.
+func keepsLags(m *store.Mirror) bool { return m.Writable() || m.State.Verb == fsm.FailingOver }
+
 // whatRecords is the [Failure].What of a mirror topic that has a loss, or a reason why it is not up to date.
 const whatRecords = "records"
 
@@ -174,6 +180,9 @@ func (all *observations) noteWork(m *store.Mirror, copies bool) {
 	o := all.byTopic[m.Topic]
 	if o != nil {
 		o.revision.Store(int64(m.Revision))
+		o.mu.Lock()
+		o.hidesLags = !copies && !keepsLags(m)
+		o.mu.Unlock()
 	}
 	if o != nil && !copies {
 		o.closeFeed()
@@ -263,7 +272,7 @@ func (o *observation) noteIdle(m *store.Mirror) {
 	if m.State.Verb != fsm.Promoting {
 		o.draining = nil
 	}
-	if stops := m.Writable() || m.State.Verb == fsm.FailingOver; !stops || o.lags.hasExpired() {
+	if !keepsLags(m) || o.lags.hasExpired() {
 		o.lags = lagReading{}
 	}
 	o.lags.lasts = 0
