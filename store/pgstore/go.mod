@@ -3,7 +3,7 @@ module github.com/clusterlink-go/clusterlink/store/pgstore
 go 1.26.0
 
 require (
-	github.com/clusterlink-go/clusterlink v0.0.0-20261229063837-06de4be2307f
+	github.com/clusterlink-go/clusterlink v0.0.0-20261229073908-9896c57bceb6
 	github.com/jackc/pgx/v5 v5.13.0
 )
 
