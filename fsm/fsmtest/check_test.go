@@ -1,7 +1,6 @@
 package fsmtest_test
 
 import (
-	"flag"
 	"fmt"
 	"slices"
 	"strings"
@@ -113,12 +112,7 @@ func (t *told) Errorf(format string, args ...any) {
 
 // A failure of Actions names the events that led to it.
 func TestActionsTellTheWayToADifference(t *testing.T) {
-	noFailFile := flag.Lookup("rapid.nofailfile").Value
-	before := noFailFile.String()
-	if err := noFailFile.Set("true"); err != nil {
-		t.Fatal(err)
-	}
-	defer noFailFile.Set(before)
+	setFlag(t, "rapid.nofailfile", "true")
 
 	wrong := door()
 	wrong.rows[3].Verdict, wrong.rows[3].To, wrong.rows[3].Code = fsm.Accept, "SHUT", "" // a push shuts the open door

@@ -171,14 +171,8 @@ func TestActionsFind(t *testing.T) {
 		t.Skip("tries many changed tables")
 	}
 
-	for name, value := range map[string]string{"rapid.nofailfile": "true", "rapid.shrinktime": "0s"} {
-		f := flag.Lookup(name)
-		old := f.Value.String()
-		if err := f.Value.Set(value); err != nil {
-			t.Fatal(err)
-		}
-		defer f.Value.Set(old)
-	}
+	setFlag(t, "rapid.nofailfile", "true")
+	setFlag(t, "rapid.shrinktime", "0s")
 	table := fsm.Mirror()
 	var mutants []*fsm.Table
 	var names []string
@@ -294,4 +288,18 @@ func isOfOptionalRow(table, mutant *fsm.Table) bool {
 	tb := &logged{}
 	fsmtest.Run(tb, table, newTarget(mutant))
 	return strings.Contains(strings.Join(tb.log, ""), "does not know")
+}
+
+// setFlag sets a flag of the test program until the test ends.
+func setFlag(t *testing.T, name, value string) {
+	t.Helper()
+	f := flag.Lookup(name).Value
+	set := func(value string) {
+		if err := f.Set(value); err != nil {
+			t.Fatal(err)
+		}
+	}
+	before := f.String()
+	set(value)
+	t.Cleanup(func() { set(before) })
 }

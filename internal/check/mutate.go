@@ -30,7 +30,7 @@ const (
 // mutated is a package whose source is edited.
 type mutated struct {
 	pkg string
-	// tests are the packages whose tests run: its own, and those that test it through their callers.
+	// tests are the packages whose tests run: pkg itself, and packages that use it.
 	tests []string
 	// tables is set if a test compares the package variables with an oracle, a second copy
 	// written by hand, or with a generated page. Then they are edited too.

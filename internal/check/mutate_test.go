@@ -128,7 +128,7 @@ func TestOrderOfTheTestsOfAnEdit(t *testing.T) {
 func TestAProgramThatHangsNoticesTheEdit(t *testing.T) {
 	testsize.NeedsFull(t) // it waits for mutateTimeout
 	if runtime.GOOS == "windows" {
-		t.Skip("needs a shell")
+		t.Skip("the program that hangs is a script for /bin/sh")
 	}
 	file := filepath.Join(t.TempDir(), "hangs")
 	if err := os.WriteFile(file, []byte("#!/bin/sh\nexec sleep 600\n"), 0o700); err != nil {

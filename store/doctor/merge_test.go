@@ -79,7 +79,7 @@ func TestFindingsOfPlans(t *testing.T) {
 		},
 		{"steps that wait for a count", stopped + live, "", fsm.GoalSource, "its steps are in the next plan", ""},
 		{
-			"an answer to another verb is no count", stopped + `[{"mirror_topic_name":"a","error_code":"40002","error_message":"it has already stopped its mirror"}]`, "", fsm.GoalSource,
+			"the answer to a repeated failover is not taken for a dry run", stopped + `[{"mirror_topic_name":"a","error_code":"40002","error_message":"it has already stopped its mirror"}]`, "", fsm.GoalSource,
 			"the topic is writable on this cluster", "has already stopped",
 		},
 		{"definitions that differ", live, orders("", "PAUSED") + orders("west", "PROMOTED"), "", "the topic has several definitions", "--resolve"},

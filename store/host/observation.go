@@ -165,7 +165,7 @@ func (all *observations) forget(m *store.Mirror) {
 	}
 }
 
-// keepsLags reports whether a topic that is no longer copied still shows its last lags, as after a failover.
+// keepsLags reports whether a topic is writable or failing over. Such a topic shows the last lags of its copying.
 func keepsLags(m *store.Mirror) bool { return m.Writable() || m.State.Verb == fsm.FailingOver }
 
 // whatRecords is the [Failure].What of a mirror topic that has a loss, or a reason why it is not up to date.

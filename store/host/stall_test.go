@@ -7,7 +7,6 @@ import (
 	"log/slog"
 	"slices"
 	"strings"
-	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -239,7 +238,7 @@ func TestAFetchEndsWhileItsStallIsLookedFor(t *testing.T) {
 func TestAFailedLookForAStallIsLogged(t *testing.T) {
 	for _, failure := range []error{nil, errDisk} {
 		bubble.Test(t, func(t *testing.T) {
-			var logged lockedText
+			var logged lockedLog
 			log, began := &slowlyDescribed{asked: make(chan struct{}), err: failure}, time.Now()
 			east, west := newCopying(t, func(_, west *copying) {
 				log.Log, west.log = west.log, log
@@ -264,24 +263,6 @@ func TestAFailedLookForAStallIsLogged(t *testing.T) {
 			}
 		})
 	}
-}
-
-// lockedText is a text that several goroutines write.
-type lockedText struct {
-	mu   sync.Mutex
-	text strings.Builder
-}
-
-func (l *lockedText) Write(p []byte) (int, error) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return l.text.Write(p)
-}
-
-func (l *lockedText) String() string {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return l.text.String()
 }
 
 // slowlyDescribed is a log that needs a second for the first description after isSlow is set, and closes asked before.
