@@ -39,7 +39,7 @@ func (m *Monitor) Lags(_ context.Context, mirror store.Mirror) ([]link.MirrorLag
 
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	if o.hidesLags || o.findings == nil || len(o.lags.lags) == 0 || o.lags.hasExpired() {
+	if o.findings == nil || len(o.lags.lags) == 0 || o.lags.hasExpired() {
 		return nil, nil
 	}
 	return slices.Clone(o.lags.lags), nil
@@ -72,9 +72,13 @@ type lagReading struct {
 
 func (r *lagReading) hasExpired() bool { return r.lasts > 0 && time.Since(r.at) > r.lasts }
 
+// setLags notes the lags that a call of [Job.CheckSource] has found, unless the copying has been suspended meanwhile.
 func (o *observation) setLags(logs *logcheck.Logs, s *store.CopyState) {
 	o.lock()
 	defer o.mu.Unlock()
+	if o.isSuspended {
+		return
+	}
 
 	old := o.lags
 	o.lags = lagReading{lags: logs.Lags(old.lags[:0], s), at: time.Now(), ends: logs.Readable()}

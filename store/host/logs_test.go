@@ -9,6 +9,7 @@ import (
 	"os"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -538,6 +539,32 @@ func TestALagIsTrueOrAbsent(t *testing.T) {
 		west.wantLags(map[int]int64{0: 0, 1: 0})
 		west.alter(link.Pause)
 		west.wantLags(nil)
+	})
+	bubbleRun(t, "a check that ends after the pause", func(t *testing.T) {
+		var isLate atomic.Bool
+		east, west := mirroredLogs(t, func(east, west *logServer) {
+			withoutStarts(east, west) // so that lags never expire
+			west.Check = func(ctx context.Context, r *fakeplane.Round) error {
+				if isLate.Load() {
+					<-ctx.Done()
+					time.Sleep(time.Second)
+				}
+				return west.check(context.WithoutCancel(ctx), r)
+			}
+		})
+		isLate.Store(true)
+		east.produce(0, "d=1")
+		settle()
+		west.alter(link.Pause)
+		west.wantLags(nil)
+
+		west.alter(link.Resume) // its Fetch has not checked yet
+		west.wantLags(nil)
+
+		isLate.Store(false)
+		west.alter(link.Pause)
+		west.alter(link.Resume)
+		west.wantLags(map[int]int64{0: 0, 1: 0})
 	})
 	bubbleRun(t, "a Fetch that hangs", func(t *testing.T) {
 		_, west := mirroredLogs(t, nil)

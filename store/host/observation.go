@@ -67,9 +67,10 @@ type observation struct {
 	// truncating is set from this process's first attempt of a Truncate until one succeeds. The log may be partly
 	// truncated meanwhile, so [duty.checkTruncation] no longer judges the restore by it.
 	truncating bool
-	// hidesLags is set while no duty copies the topic, unless it keeps the lags of its stop. A Fetch that was canceled
-	// for that reason may still note lags, and nothing would update them.
-	hidesLags bool
+	// isSuspended is set while no duty copies a topic that has not stopped, as during a pause. A Fetch that was canceled
+	// for that reason may still be in [Job.CheckSource]. The lags and the obstacle that it finds are then dropped,
+	// because nothing would update them.
+	isSuspended bool
 	// findings is allocated by the first call of lock, so that an idle topic whose source is never checked needs little
 	// memory.
 	*findings
@@ -168,6 +169,19 @@ func (all *observations) forget(m *store.Mirror) {
 // keepsLags reports whether a topic is writable or failing over. Such a topic shows the last lags of its copying.
 func keepsLags(m *store.Mirror) bool { return m.Writable() || m.State.Verb == fsm.FailingOver }
 
+// noteSuspension notes whether the copying of a topic is suspended; copies is set if a duty copies its records. Call it
+// before the topic's new duties begin, or the first lags after a resume could be dropped.
+func (all *observations) noteSuspension(m *store.Mirror, copies bool) {
+	all.mu.Lock()
+	defer all.mu.Unlock()
+
+	if o := all.byTopic[m.Topic]; o != nil {
+		o.mu.Lock()
+		defer o.mu.Unlock()
+		o.isSuspended = !copies && !keepsLags(m)
+	}
+}
+
 // whatRecords is the [Failure].What of a mirror topic that has a loss, or a reason why it is not up to date.
 const whatRecords = "records"
 
@@ -180,9 +194,6 @@ func (all *observations) noteWork(m *store.Mirror, copies bool) {
 	o := all.byTopic[m.Topic]
 	if o != nil {
 		o.revision.Store(int64(m.Revision))
-		o.mu.Lock()
-		o.hidesLags = !copies && !keepsLags(m)
-		o.mu.Unlock()
 	}
 	if o != nil && !copies {
 		o.closeFeed()
@@ -323,7 +334,7 @@ func (o *observation) noteObstacle(held *logcheck.HoldUp) {
 	defer o.mu.Unlock()
 
 	switch {
-	case held == nil:
+	case held == nil || o.isSuspended:
 		o.obstacle = nil
 	case o.obstacle == nil:
 		o.obstacle = &obstacle{since: time.Now(), reason: held.Reason}

@@ -201,21 +201,12 @@ func TestAHostRequiresWholeDescriptions(t *testing.T) {
 	}
 }
 
-func TestLagsOfAFetchThatOutlastsAPauseAreHidden(t *testing.T) {
-	h := &host{}
-	monitor, m := Monitor{running: h}, store.Mirror{Topic: "t"}
-	o := h.observations.of(&m)
-	logs := logcheck.New(store.TopicInfo{EndOffsets: []int64{3}}, store.TopicInfo{EndOffsets: []int64{3}})
-
-	for _, copies := range []bool{true, false, true} {
-		m.State.Status = map[bool]link.MirrorStatus{true: link.MirrorActive, false: link.MirrorPaused}[copies]
-		m.Status = m.State.Status
-		h.observations.noteWork(&m, copies)
-		o.setLags(&logs, &m.Copy)
-
-		lags, err := monitor.Lags(t.Context(), m)
-		if err != nil || (len(lags) > 0) != copies {
-			t.Errorf("the lags of a topic that is %s are %v: %v", m.Status, lags, err)
+func TestASuspendedTopicGetsNoObstacle(t *testing.T) {
+	for _, isSuspended := range []bool{false, true} {
+		o := observation{isSuspended: isSuspended}
+		o.noteObstacle(&logcheck.HoldUp{Reason: logcheck.Unreadable(0)})
+		if reason, _ := o.obstacleFor(); (reason == nil) != isSuspended {
+			t.Errorf("suspended %t: the obstacle is %v", isSuspended, reason)
 		}
 	}
 }
