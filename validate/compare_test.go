@@ -241,6 +241,43 @@ func TestSyncsWaitForWhatDecidesTheirResults(t *testing.T) {
 	}
 }
 
+// A switch and its filters are changed together, and both wait for whatever else decides what the sync copies.
+func TestEachPartOfASyncWaitsForTheOthers(t *testing.T) {
+	for _, c := range []struct {
+		enable, filters, value string
+		others                 []string
+	}{
+		{
+			"acl.sync.enable", "acl.filters",
+			`{"aclFilters":[{"resourceFilter":{"resourceType":"ANY","patternType":"ANY"},"accessFilter":{"operation":"ANY","permissionType":"ANY"}}]}`,
+			nil,
+		},
+		{
+			"consumer.offset.sync.enable", groupFiltersKey, filterOfGroup("a"),
+			[]string{"consumer.group.prefix.enable", "consumer.offset.sync.clamp.offsets"},
+		},
+		{
+			"auto.create.mirror.topics.enable", "auto.create.mirror.topics.filters",
+			`{"topicFilters":[{"name":"a","patternType":"LITERAL","filterType":"INCLUDE"}]}`,
+			[]string{"cluster.link.prefix", "mirror.start.offset.spec", "topic.config.sync.include"},
+		},
+	} {
+		wantWait := func(existing []string, name, value, cause string) {
+			t.Helper()
+			d := validate.Compare(listedConfigs(existing...), link.NewCreateRequest(name, value, cause, "${UNKNOWN}"), &validate.CompareOptions{Partial: true})
+			if d.WaitsFor[name] != cause {
+				t.Errorf("%s does not wait for %s: got %q, and these wait: %v", name, cause, listsOf(d), d.WaitsFor)
+			}
+		}
+		for _, cause := range append([]string{c.filters}, c.others...) {
+			wantWait([]string{c.filters, c.value}, c.enable, "true", cause)
+		}
+		for _, cause := range append([]string{c.enable}, c.others...) {
+			wantWait([]string{c.enable, "true"}, c.filters, c.value, cause)
+		}
+	}
+}
+
 func TestPartialCompareKeepsFiltersOfStoppedSync(t *testing.T) {
 	existing := listedConfigs("consumer.offset.sync.enable", "true", groupFiltersKey, filterOfGroup("a"))
 	wanted := link.NewCreateRequest("consumer.offset.sync.enable", "false")
