@@ -71,7 +71,7 @@ var mutatedPackages = []mutated{
 	{"store/internal/topics", []string{"store/internal/topics", "store/internal/logcheck", "store/host"}, false},
 	{"store/internal/leases", []string{"store/memstore"}, false},
 	{"internal/linkctl/lint", []string{"internal/linkctl/lint", "link/cmd/linkctl"}, false},
-	{"internal/lib/keyvalue", []string{"link/mirror", "link/reader", "validate/validatetest", "validate"}, false},
+	{"internal/lib/keyvalue", []string{"internal/lib/keyvalue", "link/mirror", "link/reader", "validate/validatetest", "validate"}, false},
 	{"internal/linkctl/identity", []string{"internal/linkctl/identity", "internal/linkctl/lint"}, false},
 	{"internal/lib/text", []string{"internal/lib/text", "validate", "link/reader", "link/cmd/linkctl"}, false},
 	{"internal/linkctl/redact", []string{"internal/linkctl/redact", "link/reader", "link/cmd/linkctl"}, false},

@@ -41,3 +41,42 @@ func TestItems(t *testing.T) {
 		t.Error("a text that is no list is divided")
 	}
 }
+
+func TestTextThatIsNotUTF8(t *testing.T) {
+	if IsASCII("a\x80") {
+		t.Error("the byte 0x80 counts as ASCII")
+	}
+	if got := Clip("\x80\x80\x80", 2); got != "…" {
+		t.Errorf("bytes that begin no character are clipped to %q", got)
+	}
+}
+
+func TestURLEncoded(t *testing.T) {
+	for v, want := range map[string]bool{
+		"a%20b": true, "%2c%af%AF%09": true, "a%3D": true,
+		"a": false, "%41": false, "%20%2": false, "%20%": false, "%20%0g": false, "%20%G0": false, "%20%`0": false, "%20%@0": false,
+	} {
+		if URLEncoded(v) != want {
+			t.Errorf("URLEncoded(%q) is %t", v, !want)
+		}
+	}
+}
+
+func TestPlaceholdersWithPercentSigns(t *testing.T) {
+	for s, want := range map[string]int{"%s": 2, "%(a)s": 5, "%(a)": 0, "%(a": 0, "%%A%%": 5, "%%A B%%": 0, "%%%%%": 0, "%AB%": 4, "%": 0} {
+		if got := percent(s); got != want {
+			t.Errorf("%q begins with a placeholder of %d bytes, want %d", s, got, want)
+		}
+	}
+}
+
+func TestSyntaxOfExpressionsIsNoPlaceholder(t *testing.T) {
+	for s, want := range map[string]bool{
+		"(?<name>a)": false, "(?P<name>a)": false, "a{count}": false, "[class]": false, "((group))": false,
+		"<name>.*": true, "{{name}}.*": true, "{% name %}.*": true, "${name}.*": true,
+	} {
+		if TemplatedExpression(s) != want {
+			t.Errorf("TemplatedExpression(%q) is %t", s, !want)
+		}
+	}
+}
