@@ -52,3 +52,20 @@ func TestAnyHostAlive(t *testing.T) {
 		})
 	}
 }
+
+func TestCountHosts(t *testing.T) {
+	runCase(t, "a dead host counts until it is evicted", func(t *testing.T, c *cluster) {
+		c.host("a").join()
+		time.Sleep(7 * time.Second)
+		c.host("b").join()
+		count, err := c.host("").roster.CountHosts(t.Context())
+		wantError(t, err, nil)
+		wantEqual(t, "hosts", count, 2)
+	})
+	runCase(t, "a failed read", func(t *testing.T, c *cluster) {
+		observer := c.host("")
+		observer.backend.Fail(faultkv.Scan, errDown)
+		_, err := observer.roster.CountHosts(t.Context())
+		wantError(t, err, errDown)
+	})
+}
