@@ -253,6 +253,49 @@ func TestASecondProcessTakesNoMissingTopicForDeleted(t *testing.T) {
 	})
 }
 
+func TestTheOnlyProcessTakesAMissingTopicForDeleted(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		east, west := newCopying(t, nil)
+		east.produce("t", 0, "a")
+		west.createMirrors("t")
+		settle()
+
+		west.stop()
+		west.must(west.edit("t", (*fakeplane.Topic).Delete)())
+		west.start()
+		time.Sleep(time.Minute)
+		if m, err := west.host.Cluster().FindMirror(t.Context(), "t"); !errors.Is(err, store.ErrMirrorNotFound) {
+			t.Errorf("the mirror topic is %s, with the error %v", m.Status, err)
+		}
+		west.must(west.health())
+	})
+}
+
+// The state that a Copier saves beside the log has the leader epochs.
+func TestATopicThatIsWritableAgainBeginsAnEpoch(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		east, west := newCopying(t, nil)
+		east.produce("t", 0, "a")
+		west.createMirrors("t")
+		settle()
+		for _, s := range []*copying{west, east} {
+			s.alter(link.ReverseAndStart, "t")
+			time.Sleep(time.Minute)
+		}
+
+		for _, beginsEpoch := range []bool{true, false} {
+			before, err := east.log.State(t.Context(), "t")
+			east.must(err)
+			east.produce("t", 0, "b")
+			after, err := east.log.State(t.Context(), "t")
+			east.must(err)
+			if bytes.Equal(before, after) == beginsEpoch {
+				t.Errorf("a record changes the state from %s to %s; want a new epoch: %t", before, after, beginsEpoch)
+			}
+		}
+	})
+}
+
 func TestACopierNeedsItsCluster(t *testing.T) {
 	c := host.NewCopier(fakeplane.Stored{Logs: &fakeplane.Logs{}}, nil)
 	_, describeErr := c.Source().Describe(t.Context(), host.DescribeRequest{})

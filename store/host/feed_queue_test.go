@@ -86,6 +86,28 @@ func TestARequestIsCanceledWithItsLastPartition(t *testing.T) {
 	}
 }
 
+func TestOnlyNewConfigsOfALinkCancelItsRequests(t *testing.T) {
+	r := feedOf(stillReader(t), "t", sourceWith(5)).reader
+	canceled := 0
+	r.brokers[0].backlog.cancel = func() { canceled++ }
+	corrected := link.NewCreateRequest("replica.fetch.max.bytes", "70").Configs
+
+	for _, c := range []struct {
+		what                     string
+		link                     store.Link
+		canceled, partitionBytes int
+	}{
+		{"the same configs", store.Link{Revision: 2}, 0, 50},
+		{"an older version", store.Link{Revision: 1, Configs: corrected}, 0, 50},
+		{"new configs", store.Link{Revision: 3, Configs: corrected}, 1, 70},
+	} {
+		r.use(&c.link)
+		if canceled != c.canceled || r.limits.partitionBytes != c.partitionBytes {
+			t.Errorf("after %s, the request was canceled %d times, and the limits are %+v", c.what, canceled, r.limits)
+		}
+	}
+}
+
 func TestALateAnswerChangesNoOtherCursor(t *testing.T) {
 	f := feedOf(stillReader(t), "t", sourceWith(5, 5))
 	dropped, moved := f.cursors[0], f.cursors[1]

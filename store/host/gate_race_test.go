@@ -210,6 +210,24 @@ func TestALogThatNoGateKnowsIsComparedOrCausesAWarning(t *testing.T) {
 			t.Errorf("the log is %q", west.warnings())
 		}
 	})
+	bubbleRun(t, "without topic ids, which only Run allows", func(t *testing.T) {
+		east, west := newLogServers(t, func(_, west *logServer) {
+			west.Logs.Describe = func(topic *fakeplane.Topic, info *store.TopicInfo) {
+				west.describe(topic, info)
+				info.ID = ""
+			}
+		})
+		east.produce(0, "a=1")
+		west.stop()
+		west.createMirror()
+		west.with(func() { west.Create("t", 2) })
+		west.run()
+		time.Sleep(time.Minute)
+		west.wantLog(0, 0, 1, "a=1")
+		if strings.Count(west.warnings(), earlierLogWarning) != 1 {
+			t.Errorf("the log is %q", west.warnings())
+		}
+	})
 }
 
 func TestAGateThatIsOutOfDateFailsNoTopic(t *testing.T) {
