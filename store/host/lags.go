@@ -21,7 +21,10 @@ import (
 //     partition is stuck.
 //
 // Records that the source has removed are no lag, so a lag can be less than the source's end minus
-// LastSourceFetchOffset.
+// LastSourceFetchOffset. While a [Copier] copies, the lags are renewed about every 2 seconds.
+//
+// A failover does not ask the source. So the lag of a topic that it has stopped is the least number of records that are
+// missing: those up to the source's end of the last check. It is absent if the copying has passed that end.
 func (m *Monitor) Lags(_ context.Context, mirror store.Mirror) ([]link.MirrorLag, error) {
 	m.mu.Lock()
 	h := m.running
@@ -112,6 +115,26 @@ func (o *observation) caughtUp() {
 			r.lags[i].LastSourceFetchOffset = end
 		}
 	}
+}
+
+// noteStop updates the lags from the ends at which a failover has stopped the topic, because records may have been copied
+// since the last check. If a partition has passed the source's end of that check, its lag is no longer known.
+func (o *observation) noteStop(ends []int64) {
+	o.lock()
+	defer o.mu.Unlock()
+
+	r := &o.lags
+	known := r.lags[:0]
+	for _, lag := range r.lags {
+		if p := lag.Partition; p < len(ends) && ends[p] > max(lag.LastSourceFetchOffset, 0) {
+			lag.Lag = min(lag.Lag, r.sourceEnds[p]-ends[p])
+			lag.LastSourceFetchOffset = ends[p]
+		}
+		if lag.Lag >= 0 {
+			known = append(known, lag)
+		}
+	}
+	r.lags = known
 }
 
 // expireLags notes that a Fetch or Drain, which started at began, has failed. It discards the lags if they are from

@@ -1,10 +1,12 @@
 package host_test
 
 import (
+	"context"
 	"slices"
 	"testing"
 	"time"
 
+	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
@@ -50,7 +52,7 @@ func TestWhatBecomesOfALagOfThree(t *testing.T) {
 		"but no failure without a check":        {func(c *copier) { c.end(errBackendDown); c.end(errBackendDown) }, nil},
 		"an overtaken call is no failure":       {func(c *copier) { c.end(host.ErrOvertaken); c.end(host.ErrOvertaken) }, []int64{3}},
 		"a pause removes it":                    {func(c *copier) { c.request(link.Pause) }, nil},
-		"a failover keeps it":                   {func(c *copier) { c.request(link.Failover); elapse(61 * time.Second) }, []int64{3}},
+		"a failover at 3 keeps the rest":        {func(c *copier) { c.request(link.Failover); elapse(61 * time.Second) }, []int64{2}},
 		"unless it has expired":                 {func(c *copier) { copyUnchecked(c); elapse(61 * time.Second); c.request(link.Failover) }, nil},
 	} {
 		bubbleRun(t, name, func(t *testing.T) {
@@ -72,4 +74,38 @@ func TestATopicOfAnotherLinkHasNoLags(t *testing.T) {
 			}
 		}
 	})
+}
+
+func TestAFailoverCountsWhatWasCopiedSinceTheLastCheck(t *testing.T) {
+	for name, c := range map[string]struct {
+		stopsAt int64
+		want    map[int]int64
+	}{
+		"nothing":                 {3, map[int]int64{0: 3, 1: 0}},
+		"a part of the lag":       {5, map[int]int64{0: 1, 1: 0}},
+		"all of it":               {6, map[int]int64{0: 0, 1: 0}},
+		"more than the check saw": {7, map[int]int64{1: 0}},
+	} {
+		bubbleRun(t, name, func(t *testing.T) {
+			east, west := mirroredLogs(t, nil)
+			west.with(func() { west.batch = -1 })
+			east.produce(0, "d=1", "e=1", "f=1")
+			settle()
+			west.with(func() {
+				west.hook = func(ctx context.Context, job *host.Job) error {
+					if job.Duty.Kind == fsm.Fetch {
+						return untilDone(ctx, job)
+					}
+					return nil
+				}
+			})
+			settle()
+			west.wantLags(map[int]int64{0: 3, 1: 0})
+
+			east.produce(0, "g=1", "h=1")
+			west.with(func() { west.log(0).End = c.stopsAt }) // as if the Fetch had copied up to there
+			west.alter(link.Failover)
+			west.wantLags(c.want)
+		})
+	}
 }
