@@ -142,7 +142,7 @@ func (c *Copier) admitClient(ctx context.Context, t *localTopic, earlier uint64)
 	return err
 }
 
-// create calls write for a topic that does not exist, and that write may create. If the topic is still missing
+// create calls write for a topic that does not exist yet; the call may create it. If the topic is still missing
 // afterwards, or can't be described, create resets its [Gate]. Otherwise the Gate would go on admitting clients,
 // although a mirror topic can still get that name.
 func (c *Copier) create(ctx context.Context, t *localTopic, write func() error) error {

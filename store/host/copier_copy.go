@@ -161,7 +161,8 @@ func (k *copyCall) untilNextCheck(status feedStatus) time.Duration {
 
 var errMoreToDrain = fmt.Errorf("%w: more records are to be copied", store.ErrNotYet)
 
-// Drain implements [DataPlane].
+// Drain implements [DataPlane]. It copies up to the source's present ends. If that takes long, it returns
+// [store.ErrNotYet], and the next call goes on.
 func (c *Copier) Drain(ctx context.Context, job *Job) ([]int64, error) {
 	k, err := c.beginCopy(ctx, job)
 	if err != nil {

@@ -94,7 +94,8 @@ func (ch *change) expect(method string, partition int, start, end int64) error {
 	return nil
 }
 
-// Stop implements [DataPlane].
+// Stop implements [DataPlane]. It prepares the log for producers after a failover: it aborts the copied transactions that
+// are still open, and lowers the consumer offsets that are beyond the end of the log.
 func (c *Copier) Stop(ctx context.Context, job *Job) (ends []int64, err error) {
 	err = c.change(ctx, job, func(ch *change) error {
 		if err := ch.grow(ctx, job, job.Mirror.Partitions); err != nil {
@@ -181,7 +182,8 @@ func (c *Copier) Fence(ctx context.Context, job *Job) error {
 	})
 }
 
-// Truncate implements [DataPlane].
+// Truncate implements [DataPlane]. It cuts each partition that ends beyond the offset of the restore, and lowers the
+// consumer offsets to the new ends.
 func (c *Copier) Truncate(ctx context.Context, job *Job) (topicID string, err error) {
 	err = c.change(ctx, job, func(ch *change) error {
 		if err := ch.grow(ctx, job, job.Mirror.Partitions); err != nil {

@@ -26,8 +26,8 @@ type topicState struct {
 
 	// WasCompacted is set once compaction may have removed a record, here or before the record was copied.
 	WasCompacted bool `json:"was_compacted,omitempty"`
-	// HasSkipped is set once the copying has advanced over an offset without an entry, for whatever cause. In a log
-	// that has neither skipped nor been compacted, [ownSource] takes a missing offset for a fault of [Log].Read.
+	// HasSkipped is set once the copying has left an offset without an entry between the start and the end of the log.
+	// In a log that has neither skipped nor been compacted, [ownSource] takes a missing offset for a fault of [Log].Read.
 	HasSkipped bool `json:"has_skipped,omitempty"`
 
 	// OwnEpochs are the leader epochs that this log shows to other clusters, the oldest first. Offsets before the first

@@ -114,7 +114,8 @@ type linkReader struct {
 	limits  readLimits
 	feeds   map[*feed]struct{}
 	brokers map[int32]*brokerQueues
-	// waitingBytes is the size of the chunks that are read but not appended.
+	// waitingBytes is the size of the chunks that are read but not appended. [feed.hasRoom] limits it, so that a slow
+	// log does not fill the memory.
 	waitingBytes int
 	// routine and final have the pending requests for descriptions of the source. final has those on which a verb
 	// relies, such as the requests of a Drain, and routine has the others. Each list has its own calls of

@@ -150,7 +150,8 @@ type mismatchError struct{ error }
 
 func (e mismatchError) Unwrap() error { return e.error }
 
-// blamesSource reports whether an error of the data plane makes the mirror topic FAILED, now or if it lasts.
+// blamesSource reports whether an error of the data plane makes the mirror topic FAILED, now or if it lasts. Such an
+// error may come from reading the wrong cluster, so [duty.confirmBlame] must check it first.
 func blamesSource(err error) bool {
 	_, fails := errors.AsType[*shared.FailedError](err)
 	_, mayFail := errors.AsType[mismatchError](err)

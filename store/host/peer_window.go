@@ -37,7 +37,8 @@ type linkWindow struct {
 	waiting list.List // of *claim
 }
 
-// claim is a topic that has a slot in the [window], or waits for one.
+// claim is the state of one topic's reversal in the [window], which limits the number of fenced topics. The topic either
+// has a slot, and so may have its source fenced, or waits for one.
 type claim struct {
 	fenced bool      // the other cluster has confirmed the fence
 	since  time.Time // when the topic got the slot

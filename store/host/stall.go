@@ -305,8 +305,8 @@ func (d *duty) lookForStall(ctx context.Context) error {
 }
 
 // lagsUnchecked reports whether [duty.watchStall] must read the mirror topic's ends itself. That is so if a partition
-// has a lag or a cause of delay, the last call of [Job.CheckSource] was at least half of stallWatchPeriod ago, and the
-// Fetch has not succeeded since.
+// has a lag or was named in [Job.ExplainDelay], the last call of [Job.CheckSource] was at least half of
+// stallWatchPeriod ago, and the Fetch has not succeeded since.
 func (o *observation) lagsUnchecked() bool {
 	o.lock()
 	defer o.mu.Unlock()
