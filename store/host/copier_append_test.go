@@ -38,6 +38,14 @@ func TestMovingAPartitionToItsPosition(t *testing.T) {
 	}
 }
 
+func TestEveryPartitionIsMoved(t *testing.T) {
+	ch, _ := newChange(t, 2, 2, 5)
+	if err := ch.move(t.Context(), []Position{{Start: 2, Next: 8}, {Start: 2, Next: 9}}); err != nil {
+		t.Fatal(err)
+	}
+	wantSlice(t, "the ends", ch.info.EndOffsets, 8, 9)
+}
+
 func TestOnlyNewPartitionsAreHidden(t *testing.T) {
 	ch, _ := newChange(t, 2, 0, 0)
 	if hidden := ch.hideNewPartitions(2); hidden != nil || ch.unplaced.Load() != nil {

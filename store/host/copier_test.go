@@ -26,6 +26,15 @@ import (
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
 
+// newMirrored is newCopying with the record a in the topic t of east, which west has copied.
+func newMirrored(t *testing.T, prepare func(east, west *copying)) (east, west *copying) {
+	east, west = newCopying(t, prepare)
+	east.produce("t", 0, "a")
+	west.createMirrors("t")
+	settle()
+	return east, west
+}
+
 func (s *copying) setTombstones(topic string, retention time.Duration) {
 	s.t.Helper()
 	s.change(topic, func(t *fakeplane.Topic) { t.Tombstones = retention })
@@ -254,45 +263,124 @@ func TestASecondProcessTakesNoMissingTopicForDeleted(t *testing.T) {
 }
 
 func TestTheOnlyProcessTakesAMissingTopicForDeleted(t *testing.T) {
+	for name, meanwhile := range map[string]func(*copying){
+		"while it is copied": func(*copying) {},
+		"in a failover":      func(west *copying) { west.alter(link.Failover, "t") },
+	} {
+		bubbleRun(t, name, func(t *testing.T) {
+			_, west := newMirrored(t, nil)
+			west.stop()
+			west.must(west.edit("t", (*fakeplane.Topic).Delete)())
+			meanwhile(west)
+			west.start()
+
+			time.Sleep(time.Minute)
+			if m, err := west.host.Cluster().FindMirror(t.Context(), "t"); !errors.Is(err, store.ErrMirrorNotFound) {
+				t.Errorf("the mirror topic is %s, with the error %v", m.Status, err)
+			}
+			west.must(west.health())
+		})
+	}
+}
+
+// The state that a Copier saves beside the log has the leader epochs.
+func TestTheFirstRecordAfterAChangeOfTheLogBeginsAnEpoch(t *testing.T) {
+	for name, change := range map[string]func(east, west *copying){
+		"two reversals": func(east, west *copying) {
+			for _, s := range []*copying{west, east} {
+				s.alter(link.ReverseAndStart, "t")
+				time.Sleep(time.Minute)
+			}
+		},
+		"a repair": func(east, _ *copying) {
+			east.must(east.Repair(east.t.Context(), "t", east.edit("t", func(t *fakeplane.Topic) { t.Partitions[0].Cut(0) })))
+		},
+	} {
+		bubbleRun(t, name, func(t *testing.T) {
+			east, west := newMirrored(t, nil)
+			change(east, west)
+
+			for _, beginsEpoch := range []bool{true, false} {
+				before, err := east.log.State(t.Context(), "t")
+				east.must(err)
+				east.produce("t", 0, "b")
+				after, err := east.log.State(t.Context(), "t")
+				east.must(err)
+				if bytes.Equal(before, after) == beginsEpoch {
+					t.Errorf("a record changes the state from %s to %s; want a new epoch: %t", before, after, beginsEpoch)
+				}
+			}
+		})
+	}
+}
+
+// settlingLog is a log whose replicas can be late.
+type settlingLog struct {
+	host.Log
+	isLate *atomic.Bool
+}
+
+func (l settlingLog) Settled(context.Context, string) (bool, error) { return !l.isLate.Load(), nil }
+
+func TestAReversalWaitsUntilTheSourceCannotGrow(t *testing.T) {
+	var isLate atomic.Bool
+	for name, hold := range map[string]func(east *copying, holds bool){
+		"a replica": func(_ *copying, holds bool) { isLate.Store(holds) },
+		"a transaction": func(east *copying, holds bool) {
+			openFrom := map[bool]int64{true: 1, false: 0}[holds]
+			east.must(east.edit("t", func(t *fakeplane.Topic) { t.Partitions[0].OpenFrom = openFrom })())
+		},
+	} {
+		bubbleRun(t, name, func(t *testing.T) {
+			east, west := newMirrored(t, func(east, _ *copying) { east.log = settlingLog{east.log, &isLate} })
+			east.produce("t", 0, "b")
+			hold(east, true)
+			west.alter(link.ReverseAndStart, "t")
+			time.Sleep(10 * time.Second)
+			if m := east.mirror("t"); !m.State.Unfenced {
+				t.Errorf("the source is %s, and counts as fenced", m.Status)
+			}
+
+			hold(east, false)
+			west.awaitStatus("t", link.MirrorStopped, time.Minute)
+			west.wantValues("t", "a", "b")
+		})
+	}
+}
+
+func TestOnlyAVerbAsksForAFinalDescription(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		var final atomic.Int64
+		_, west := newMirrored(t, func(_, west *copying) {
+			west.line.onDescribe = func(_ context.Context, r host.DescribeRequest, next func() (host.DescribeAnswer, error)) (host.DescribeAnswer, error) {
+				if r.Final {
+					final.Add(1)
+				}
+				return next()
+			}
+		})
+		before := final.Load()
+		west.alter(link.Promote, "t")
+		west.awaitStatus("t", link.MirrorStopped, time.Minute)
+		if after := final.Load(); before != 0 || after == 0 {
+			t.Errorf("there are %d final descriptions before the promotion, and %d after it", before, after)
+		}
+	})
+}
+
+func TestRecordsAreComparedBeyondAGapOfTheSource(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		east, west := newCopying(t, nil)
-		east.produce("t", 0, "a")
+		east.produce("t", 0, "a=1", "b=1", "b=2", "c=1")
+		east.setTombstones("t", time.Hour)
 		west.createMirrors("t")
 		settle()
 
 		west.stop()
-		west.must(west.edit("t", (*fakeplane.Topic).Delete)())
+		east.compact("t")
+		east.must(east.edit("t", func(t *fakeplane.Topic) { t.Partitions[0].Records[2].Value = "c=other" })())
 		west.start()
-		time.Sleep(time.Minute)
-		if m, err := west.host.Cluster().FindMirror(t.Context(), "t"); !errors.Is(err, store.ErrMirrorNotFound) {
-			t.Errorf("the mirror topic is %s, with the error %v", m.Status, err)
-		}
-		west.must(west.health())
-	})
-}
-
-// The state that a Copier saves beside the log has the leader epochs.
-func TestATopicThatIsWritableAgainBeginsAnEpoch(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
-		east, west := newCopying(t, nil)
-		east.produce("t", 0, "a")
-		west.createMirrors("t")
-		settle()
-		for _, s := range []*copying{west, east} {
-			s.alter(link.ReverseAndStart, "t")
-			time.Sleep(time.Minute)
-		}
-
-		for _, beginsEpoch := range []bool{true, false} {
-			before, err := east.log.State(t.Context(), "t")
-			east.must(err)
-			east.produce("t", 0, "b")
-			after, err := east.log.State(t.Context(), "t")
-			east.must(err)
-			if bytes.Equal(before, after) == beginsEpoch {
-				t.Errorf("a record changes the state from %s to %s; want a new epoch: %t", before, after, beginsEpoch)
-			}
-		}
+		west.awaitStatus("t", link.MirrorFailed, time.Minute)
 	})
 }
 

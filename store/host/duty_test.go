@@ -7,6 +7,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/scheduler"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/tasksync"
 )
 
 func TestEachKindOfDutyHasAMethod(t *testing.T) {
@@ -56,5 +57,19 @@ func TestRecheckOfACompactedTopic(t *testing.T) {
 	job.Mirror.Copy.Compacted, job.Mirror.Copy.TombstoneRetention = true, long
 	if got := job.recheckAfter(); got != long/4 {
 		t.Errorf("the next check is after %v, want %v", got, long/4)
+	}
+}
+
+// Once only the report is left, producers may write to the topic, so nothing must copy records into it.
+func TestAFetchStandsInOnlyForADrainThatHasYetToCopy(t *testing.T) {
+	for _, kind := range []fsm.DutyKind{fsm.Drain, fsm.Synchronize, fsm.Fetch, fsm.StopLocally} {
+		for _, unreported := range []*fsm.MirrorEvent{nil, {Name: fsm.EventDrained}} {
+			d := &duty{Duty: store.Duty{Duty: fsm.Duty{Kind: kind}}, sync: &tasksync.Duty{}}
+			d.unreported.Store(unreported)
+			want := (kind == fsm.Drain || kind == fsm.Synchronize) && unreported == nil
+			if got := d.StandIn() != nil; got != want {
+				t.Errorf("%s with the unreported result %v has a stand-in: %t", kind, unreported, got)
+			}
+		}
 	}
 }

@@ -15,6 +15,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
+	"github.com/clusterlink-go/clusterlink/internal/testutil/faultkv"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
@@ -591,6 +592,58 @@ func TestALagIsTrueOrAbsent(t *testing.T) {
 		east.produce(0, "a=1")
 		west.createMirror()
 		west.wantLags(map[int]int64{0: 1, 1: 0})
+	})
+}
+
+// A server that checks gaps is warned only when it meets one.
+func TestALongPauseCausesAWarningOnlyIfCompactionMayHaveHiddenSomething(t *testing.T) {
+	for name, c := range map[string]struct {
+		tombstones        time.Duration
+		checksGaps, warns bool
+	}{
+		"compacted":               {tombstones: 24 * time.Hour, warns: true},
+		"not compacted":           {},
+		"compacted without a gap": {tombstones: 24 * time.Hour, checksGaps: true},
+	} {
+		bubbleRun(t, name, func(t *testing.T) {
+			east, west := mirroredLogs(t, func(east, west *logServer) {
+				east.tombstones = c.tombstones
+				west.opts.ChecksGaps = c.checksGaps
+			})
+			west.alter(link.Pause)
+			east.produce(0, "d=1")
+			time.Sleep(10 * time.Minute)
+			west.alter(link.Resume)
+			if strings.Contains(west.warnings(), "not watched for a while") != c.warns {
+				t.Errorf("the log has %q", west.warnings())
+			}
+		})
+	}
+}
+
+func TestOnlyTheGateOfAnOrdinaryTopicReadsTheStoreAgain(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		_, west := mirroredLogs(t, nil)
+		west.alter(link.Failover)
+		backend := faultkv.New(west.backend)
+		cluster, err := store.New(west.id, backend, &store.Options{Logger: slog.New(slog.DiscardHandler)})
+		west.must(err)
+		reads := 0
+		backend.Before(faultkv.Get|faultkv.Scan, func(context.Context, faultkv.Call) error {
+			reads++
+			return nil
+		})
+
+		for topic, readsAgain := range map[string]bool{"t": false, "ordinary": true} {
+			var gate host.Gate
+			west.must(gate.AdmitProducer(t.Context(), cluster, topic))
+			time.Sleep(time.Minute)
+			reads = 0
+			west.must(gate.AdmitProducer(t.Context(), cluster, topic))
+			if (reads > 0) != readsAgain {
+				t.Errorf("the second producer of %s causes %d reads", topic, reads)
+			}
+		}
 	})
 }
 
