@@ -348,6 +348,33 @@ func TestAReversalWaitsUntilTheSourceCannotGrow(t *testing.T) {
 	}
 }
 
+func TestCopyingRecordsAddsNoReadsOfTheStore(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		var reads atomic.Int64
+		east, west := newMirrored(t, func(_, west *copying) {
+			backend := faultkv.New(west.backend)
+			backend.Before(faultkv.Get|faultkv.Scan, func(context.Context, faultkv.Call) error {
+				reads.Add(1)
+				return nil
+			})
+			west.backend = backend
+		})
+		time.Sleep(time.Minute)
+
+		reads.Store(0)
+		time.Sleep(time.Minute)
+		idle := reads.Swap(0)
+		for range 60 {
+			east.produce("t", 0, "b")
+			time.Sleep(time.Second)
+		}
+		if busy := reads.Load(); busy > idle+20 { // periodic reads vary a little; one for each check would add 30
+			t.Errorf("a minute has %d reads with records, and %d without", busy, idle)
+		}
+		west.awaitEnd("t", 0, 61, time.Second)
+	})
+}
+
 func TestOnlyAVerbAsksForAFinalDescription(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		var final atomic.Int64
