@@ -16,13 +16,19 @@ func TestOthers(t *testing.T) {
 		{"a.b_c", "", "a.b.c a_b.c a_b_c"},
 		{"_", "", "."},
 		{"a.b.c.d", "a_b.c_x", "a_b.c_d"},
-		{"a.b.c.d.e", "other", ""},
 		{long, "a_" + long[2:], "a_" + long[2:]},
 	} {
 		others, err := OtherSpellings(c.topic, 4, only(c.existing))
-		if err != nil || !strings.Contains(strings.Join(others, " "), c.want) || len(others) > 4 || c.want == "" && len(others) > 0 {
+		if err != nil || !strings.Contains(strings.Join(others, " "), c.want) || len(others) > 4 || c.want == "" && others != nil {
 			t.Errorf("%.20s: %.20q, %v; want %.20q among at most 4", c.topic, others, err, c.want)
 		}
+	}
+}
+
+func TestNoSpellingIsLeftIfNoBeginningOccurs(t *testing.T) {
+	others, err := OtherSpellings("a.b.c.d.e", 4, func(string) (bool, error) { return false, nil })
+	if err != nil || len(others) > 0 {
+		t.Errorf("the spellings are %q: %v", others, err)
 	}
 }
 
