@@ -23,8 +23,8 @@ import (
 // Records that the source has removed are no lag, so a lag can be less than the source's end minus
 // LastSourceFetchOffset. While a [Copier] copies, the lags are renewed about every 2 seconds.
 //
-// A failover does not ask the source. So the lag of a topic that it has stopped is the least number of records that are
-// missing: those up to the source's end of the last check. It is absent if the copying has passed that end.
+// A failover does not ask the source. So after it, a lag counts only the missing records that the source had in the
+// last CheckSource, and more may be missing. A partition that is longer than its source was then is absent.
 func (m *Monitor) Lags(_ context.Context, mirror store.Mirror) ([]link.MirrorLag, error) {
 	m.mu.Lock()
 	h := m.running
@@ -117,11 +117,14 @@ func (o *observation) caughtUp() {
 	}
 }
 
-// noteStop updates the lags from the ends at which a failover has stopped the topic, because records may have been copied
-// since the last check. If a partition has passed the source's end of that check, its lag is no longer known.
+// noteStop lowers the lags by the records that were copied between the last [Job.CheckSource] and a failover; ends are
+// the stop offsets. It drops the lag of a partition that is now longer than its source was in that call.
 func (o *observation) noteStop(ends []int64) {
-	o.lock()
+	o.mu.Lock()
 	defer o.mu.Unlock()
+	if o.findings == nil {
+		return
+	}
 
 	r := &o.lags
 	known := r.lags[:0]
