@@ -3,7 +3,7 @@ module github.com/clusterlink-go/clusterlink/store/boltstore
 go 1.26.0
 
 require (
-	github.com/clusterlink-go/clusterlink v0.0.0-20261229085442-4e56fcc0f015
+	github.com/clusterlink-go/clusterlink v0.0.0-20261229100454-43bf0079d59d
 	go.etcd.io/bbolt v1.5.0
 )
 

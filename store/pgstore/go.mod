@@ -3,7 +3,7 @@ module github.com/clusterlink-go/clusterlink/store/pgstore
 go 1.26.0
 
 require (
-	github.com/clusterlink-go/clusterlink v0.0.0-20261229085442-4e56fcc0f015
+	github.com/clusterlink-go/clusterlink v0.0.0-20261229100454-43bf0079d59d
 	github.com/jackc/pgx/v5 v5.13.0
 )
 
