@@ -2,7 +2,6 @@ package main
 
 import (
 	"context"
-	"net/netip"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -97,19 +96,19 @@ func TestCommand(t *testing.T) {
 		expectCommand(t, append(args, "-topics", "orders,typo"), 1, `topic typo: the source has no such topic\n$`)
 	})
 	t.Run("unreadable topic", func(t *testing.T) {
-		f, args := source(t)
-		must(t, f.CreateTopic("secret", 1, nil))
-		f.ControlKey(kmsg.Metadata.Int16(), func(request kmsg.Request) (kmsg.Response, error, bool) {
-			f.KeepControl()
-			r, answer := request.(*kmsg.MetadataRequest), request.ResponseKind().(*kmsg.MetadataResponse)
-			answer.ClusterID = new("east")
-			answer.Topics = []kmsg.MetadataResponseTopic{{Topic: new("secret"), ErrorCode: kerr.TopicAuthorizationFailed.Code}}
-			port, err := netip.ParseAddrPort(f.ListenAddrs()[0])
-			answer.Brokers = []kmsg.MetadataResponseBroker{{Host: "127.0.0.1", Port: int32(port.Port())}}
-			return answer, err, len(r.Topics) == 1 && *r.Topics[0].Topic == "secret"
-		})
+		t.Parallel()
+		allow := func(topic string, right kmsg.ACLOperation) kfake.ACL {
+			return kfake.ACL{Resource: kmsg.ACLResourceTypeTopic, Name: topic, Pattern: kmsg.ACLResourcePatternTypeLiteral, Operation: right, Allow: true}
+		}
+		// A client without a login is the user ANONYMOUS. It sees secret in the list of topics, but not hidden.
+		rights := kfake.User("PLAIN", "ANONYMOUS", "", allow("orders", kmsg.ACLOperationAll), allow("secret", kmsg.ACLOperationDescribe))
+		f := newFakeSource(t, 1, nil, kfake.EnableACLs(), rights, kfake.SeedTopics(1, "secret", "hidden"))
+		f.produce(0, "a", "b")
+
+		args := []string{"-bootstrap", f.ListenAddrs()[0], "-quiet", "0s"}
 		expectCommand(t, args, 0, `orders +equal`, `All readable topics are promoted and equal; skipped: secret.\n$`)
-		expectCommand(t, append(args, "-topics", "secret"), 1, `topic secret: the link's user lacks the right READ`)
+		expectCommand(t, append(args, "-topics", "orders,secret"), 1, `topic secret: the link's user lacks the right READ`)
+		expectCommand(t, append(args, "-topics", "orders,hidden"), 1, `topic hidden: the link's user lacks the right READ`)
 	})
 	t.Run("no right to configs", func(t *testing.T) {
 		f, args := source(t)
