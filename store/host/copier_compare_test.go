@@ -52,6 +52,7 @@ func TestComparingEntries(t *testing.T) {
 	}{
 		"equal":                       {[]Entry{one(2, 1), one(3, 2)}, []Entry{one(2, 1), one(3, 2)}, shared},
 		"the first of two differs":    {[]Entry{one(2, 1), one(3, 2), one(4, 2)}, []Entry{one(2, 1), one(3, 3), one(4, 3)}, differsAt(3)},
+		"the source's entries end":    {[]Entry{one(2, 1), one(3, 2), one(4, 2)}, []Entry{one(2, 1)}, shared},
 		"no offset in common":         {[]Entry{one(2, 1), one(4, 1)}, []Entry{one(3, 2), one(5, 2)}, CutComparison{}},
 		"after gaps on both sides":    {[]Entry{one(2, 1), one(5, 1)}, []Entry{one(3, 1), one(4, 1), one(5, 2)}, differsAt(5)},
 		"only outside of the offsets": {[]Entry{one(1, 1), one(8, 1)}, []Entry{one(1, 2), one(8, 2)}, CutComparison{}},
@@ -74,6 +75,9 @@ func TestComparingEntries(t *testing.T) {
 		}
 	}
 
+	if got, err := (&recordComparison{log: &notingLog{}}).comparePair(one(2, 1), one(2, 2), 2, 3); got != differsAt(2) || err != nil {
+		t.Errorf("two records that differ give %+v: %v", got, err)
+	}
 	for _, pair := range [][2]Entry{{batch(2, 3, 1), one(2, 1)}, {one(2, 1), batch(2, 3, 1)}} {
 		if _, err := (&recordComparison{log: &notingLog{}}).comparePair(pair[0], pair[1], 2, 3); !errors.Is(err, kv.ErrMisuse) {
 			t.Errorf("a batch in one log causes %v", err)

@@ -35,6 +35,8 @@ type copying struct {
 	line    *line
 	tasks   *host.Tasks  // nil for none
 	logger  *slog.Logger // nil for none
+	// fetchJob is the job of the last Fetch.
+	fetchJob atomic.Pointer[host.Job]
 	// links is the cluster of the running process.
 	links atomic.Pointer[store.Cluster]
 	// source is the Copier of the running process.
@@ -98,6 +100,11 @@ func (s *copying) must(err error) {
 
 func (s *copying) Dial(context.Context, store.Link) (store.Peer, error) {
 	return s.other.links.Load(), nil
+}
+
+func (s *copying) Fetch(ctx context.Context, job *host.Job) error {
+	s.fetchJob.Store(job)
+	return s.Copier.Fetch(ctx, job)
 }
 
 func (s *copying) GroupActive(context.Context, *host.Job) (bool, error) { return false, nil }

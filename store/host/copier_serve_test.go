@@ -175,6 +175,25 @@ func TestATopicIsNotDescribedWhileItIsCut(t *testing.T) {
 	wantSlice(t, "the epochs", after.Epochs, store.EpochEnd{Epoch: -1, End: store.UnknownOffset}, store.EpochEnd{Epoch: 0, End: 6})
 }
 
+func TestHiddenOffsetsOfALogWithoutStableOnes(t *testing.T) {
+	topic := sourceWith(5, 6)
+	topic.hideOffsets([]int{0})
+	wantSlice(t, "the starts", topic.StartOffsets, store.UnknownOffset, 0)
+	wantSlice(t, "the ends", topic.EndOffsets, store.UnknownOffset, 6)
+}
+
+func TestTheLogIsNotReadForAFullAnswer(t *testing.T) {
+	s, log, spans := served(t, 3)
+	reads := 0
+	s.log = changingLog{log, func() error {
+		reads++
+		return nil
+	}}
+	if chunks := s.readSpans(t.Context(), &ReadRequest{Spans: spans, MaxBytes: 40}, nil); len(chunks) != 1 || reads != 1 {
+		t.Errorf("after %d reads, the chunks are %+v", reads, chunks)
+	}
+}
+
 func TestWhichChunksAreValid(t *testing.T) {
 	for name, c := range map[string]struct {
 		entries []Entry

@@ -430,6 +430,7 @@ func TestBindForgetsWhoMayWrite(t *testing.T) {
 		west.createMirrors("t")
 		settle()
 
+		east.produce("t", 0, "the Gate has just read the store")
 		east.Bind(west.host.Cluster())
 		if err := east.tryProduce("t", 0, "b"); !errors.Is(err, host.ErrReadOnly) {
 			t.Errorf("a producer gets %v", err)

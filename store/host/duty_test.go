@@ -3,12 +3,25 @@ package host
 import (
 	"errors"
 	"testing"
+	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
+	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/scheduler"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/shared"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/tasksync"
+	"github.com/clusterlink-go/clusterlink/store/internal/logcheck"
 )
+
+// newIdleDuty returns a duty that no scheduler runs, of a host without a store and without tasks.
+func newIdleDuty(kind fsm.DutyKind) *duty {
+	d := &duty{host: &host{opts: Options{Timeout: 20 * time.Second}}, link: &store.Link{}, observed: &observation{}}
+	d.Kind = kind
+	d.sync = new(tasksync.New(tasksync.Config{}).NewDuty(d, &d.Duty, d.link, &d.mirror, &d.observed.tasks))
+	return d
+}
 
 func TestEachKindOfDutyHasAMethod(t *testing.T) {
 	for _, kind := range fsm.DutyKinds() {
@@ -50,13 +63,23 @@ func TestLaneOfADuty(t *testing.T) {
 	}
 }
 
-// An idle compacted topic is checked four times within the retention of its tombstones.
+// An idle compacted topic is checked four times within the retention of its tombstones, and a hole once a minute.
 func TestRecheckOfACompactedTopic(t *testing.T) {
-	const long = 400 * holeCheckPeriod
-	job := &Job{duty: &duty{observed: &observation{}}, checks: &checks{}}
-	job.Mirror.Copy.Compacted, job.Mirror.Copy.TombstoneRetention = true, long
-	if got := job.recheckAfter(); got != long/4 {
-		t.Errorf("the next check is after %v, want %v", got, long/4)
+	hole := &store.Losses{List: []store.Loss{{Kind: link.LossProved}}}
+	for name, c := range map[string]struct {
+		retention time.Duration
+		losses    *store.Losses
+		want      time.Duration
+	}{
+		"a long retention":              {400 * time.Minute, nil, 100 * time.Minute},
+		"a long retention, and a hole":  {400 * time.Minute, hole, time.Minute},
+		"a short retention, and a hole": {2 * time.Minute, hole, 30 * time.Second},
+	} {
+		job := &Job{duty: newIdleDuty(fsm.Fetch), checks: &checks{}}
+		job.Mirror.Copy = store.CopyState{Compacted: true, TombstoneRetention: c.retention, Losses: c.losses}
+		if got := job.recheckAfter(); got != c.want {
+			t.Errorf("%s: the next check is after %v, want %v", name, got, c.want)
+		}
 	}
 }
 
@@ -71,5 +94,73 @@ func TestAFetchStandsInOnlyForADrainThatHasYetToCopy(t *testing.T) {
 				t.Errorf("%s with the unreported result %v has a stand-in: %t", kind, unreported, got)
 			}
 		}
+	}
+}
+
+func TestOnlyADutyThatAVerbWaitsForShowsAReason(t *testing.T) {
+	for verb, want := range map[fsm.Underway]bool{fsm.Idle: false, fsm.ReversingToStart: true} {
+		d := newIdleDuty(fsm.TellPeerAborted)
+		d.mirror.State.Verb = verb
+		if got := d.hasReasonToShow(nil, store.ErrPeerUnreachable, 9); got != want {
+			t.Errorf("with the verb %q, a reason is shown: %t", verb, got)
+		}
+	}
+}
+
+// The attempts follow each other after these pauses, and each returns ErrNotYet.
+func TestWhenAWaitOfTheDataPlaneGetsAReason(t *testing.T) {
+	for name, c := range map[string]struct {
+		pauses    []time.Duration
+		hasReason bool
+	}{
+		"almost a minute":            {[]time.Duration{30 * time.Second, 30*time.Second - 1}, false},
+		"a minute":                   {[]time.Duration{30 * time.Second, 30 * time.Second}, true},
+		"a minute between two":       {[]time.Duration{time.Minute}, true},
+		"a longer pause begins anew": {[]time.Duration{time.Minute + 1}, false},
+	} {
+		bubble.Test(t, func(t *testing.T) {
+			d := newIdleDuty(fsm.Fence)
+			err := d.explainLongWait(store.ErrNotYet, time.Now())
+			for _, pause := range c.pauses {
+				time.Sleep(pause)
+				err = d.explainLongWait(store.ErrNotYet, time.Now())
+			}
+			if shared.HasReason(err) != c.hasReason {
+				t.Errorf("%s: the error is %v", name, err)
+			}
+		})
+	}
+}
+
+// The partition has a lag all the time, and Options.Timeout is 20 seconds.
+func TestWhenASlowDrainGetsAReason(t *testing.T) {
+	for name, c := range map[string]struct {
+		err         error
+		lasted      time.Duration
+		isExplained bool
+	}{
+		"within the timeout": {store.ErrNotYet, 20*time.Second - 1, false},
+		"after the timeout":  {store.ErrNotYet, 20 * time.Second, true},
+		"another error":      {store.ErrPeerRefused, 20 * time.Second, false},
+	} {
+		bubble.Test(t, func(t *testing.T) {
+			d := newIdleDuty(fsm.Drain)
+			d.mirror.State.Verb = fsm.Promoting
+			d.observed.beginDrain(&d.mirror)
+			time.Sleep(c.lasted)
+			d.observed.check(logsWith([]int64{9}, []int64{3}))
+			d.observed.noteDelay(0, ErrThrottled)
+
+			if err := d.explainStall(c.err); shared.HasReason(err) != c.isExplained || !errors.Is(err, c.err) {
+				t.Errorf("%s: the error is %v", name, err)
+			}
+		})
+	}
+}
+
+func TestEpochsAloneDoNotForceAComparison(t *testing.T) {
+	job := &Job{duty: newIdleDuty(fsm.Fetch)}
+	if !job.mayPutOffComparison(&logcheck.Logs{Source: store.TopicInfo{Epochs: []store.EpochEnd{{}}}}) {
+		t.Error("the comparison can't be postponed, although no offset waits for it")
 	}
 }

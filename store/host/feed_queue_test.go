@@ -232,6 +232,25 @@ func TestSlowRequestsAreDividedUntilThePartitionIsFound(t *testing.T) {
 	wantSlice(t, "the backlog", partitionsOf(&b.backlog), 0, 1, 2, 3)
 }
 
+// A comparison of records reads a partition that a Fetch reads too.
+func TestAnExtraQueueAsksForAPartitionOnce(t *testing.T) {
+	r := stillReader(t)
+	fetch, comparison := feedOf(r, "t", sourceWith(9)), feedOf(r, "t", sourceWith(9))
+	extra := &r.brokers[0].apart[0]
+	fetch.cursors[0].moveTo(extra)
+	comparison.cursors[0].moveTo(extra)
+
+	if rd, _ := extra.nextRead(); len(rd.Spans) != 1 {
+		t.Errorf("the spans are %+v", rd.Spans)
+	}
+}
+
+func TestAnEmptyChunkNeedNotHaveAnOffset(t *testing.T) {
+	if err := new(read).problemOf(&Chunk{}, 3); err != nil {
+		t.Error(err)
+	}
+}
+
 func TestOneSlowPartitionGetsOneQueue(t *testing.T) {
 	f := feedOf(stillReader(t), "t", sourceWith(9))
 	b := f.reader.brokers[0]

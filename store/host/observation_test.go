@@ -210,3 +210,137 @@ func TestASuspendedTopicGetsNoObstacle(t *testing.T) {
 		}
 	}
 }
+
+// The source ends at 9 in both partitions.
+func TestLagsAtAStop(t *testing.T) {
+	for name, c := range map[string]struct {
+		mirrorEnds, stopEnds []int64
+		want                 []link.MirrorLag
+	}{
+		"fewer partitions than the source": {[]int64{3, 3}, []int64{5}, []link.MirrorLag{
+			{Partition: 0, Lag: 4, LastSourceFetchOffset: 5}, {Partition: 1, Lag: 6, LastSourceFetchOffset: 3},
+		}},
+		"an end below that of the check": {[]int64{3, 3}, []int64{3, 2}, []link.MirrorLag{
+			{Partition: 0, Lag: 6, LastSourceFetchOffset: 3}, {Partition: 1, Lag: 6, LastSourceFetchOffset: 3},
+		}},
+	} {
+		var o observation
+		o.check(logsWith([]int64{9, 9}, c.mirrorEnds))
+		o.noteStop(c.stopEnds)
+		wantSlice(t, name, o.lags.lags, c.want...)
+	}
+}
+
+func TestTheEndOfAnotherLinksTopicLeavesTheObservation(t *testing.T) {
+	var all observations
+	m := &store.Mirror{Topic: "t", LinkID: link.ID{1}}
+	o := all.of(m)
+	all.forget(&store.Mirror{Topic: "t", LinkID: link.ID{2}})
+	all.forget(&store.Mirror{Topic: "unknown"})
+	if all.of(m) != o {
+		t.Error("the topic has a new observation")
+	}
+}
+
+func TestWhichTopicsTheStatusKeepsLookingAt(t *testing.T) {
+	passed := store.CopyState{Losses: &store.Losses{Passed: store.Loss{Count: 1}}}
+	reason := func(code link.TaskErrorCode) link.LinkTaskError { return link.LinkTaskError{ErrorCode: code} }
+	for name, c := range map[string]struct {
+		mirror               store.Mirror
+		copies               bool
+		isKept, mayBeRestart bool
+	}{
+		"a sound topic":                    {mirror: store.Mirror{Status: link.MirrorActive}, copies: true},
+		"records have passed":              {mirror: store.Mirror{Status: link.MirrorActive, Copy: passed}, copies: true, isKept: true},
+		"records have passed, and a pause": {mirror: store.Mirror{Status: link.MirrorPaused, Copy: passed}},
+		"a loss":                           {mirror: store.Mirror{Status: link.MirrorPaused, Copy: store.CopyState{Loss: "gone"}}, isKept: true},
+		"a loss, and failed":               {mirror: store.Mirror{Status: link.MirrorFailed, Copy: store.CopyState{Loss: "gone"}}},
+		"a missing right":                  {mirror: store.Mirror{Status: link.MirrorActive, Reason: reason(link.TaskAuthorizationError)}, isKept: true},
+		"a silent leader":                  {mirror: store.Mirror{Status: link.MirrorActive, Reason: reason(link.TaskInternalError)}, isKept: true, mayBeRestart: true},
+	} {
+		var all observations
+		all.noteWork(&c.mirror, c.copies)
+		if l, isKept := all.lacking[""]; isKept != c.isKept || l.mayBeRestart != c.mayBeRestart {
+			t.Errorf("%s: the topics are %+v", name, all.lacking)
+		}
+	}
+}
+
+func TestALossIsAFailureBesidePassedRecords(t *testing.T) {
+	var all observations
+	m := &store.Mirror{Topic: "t", Status: link.MirrorActive, Copy: store.CopyState{Loss: "gone", Losses: &store.Losses{Passed: store.Loss{Count: 1}}}}
+	all.of(m)
+	all.noteWork(m, true)
+
+	var status Status
+	all.addTo(&status)
+	if len(status.Failures) != 1 || !strings.Contains(status.Failures[0].Err.Error(), "gone") {
+		t.Errorf("the failures are %+v", status.Failures)
+	}
+}
+
+func TestTheAuditWatchesATopicThatBecomesAMirrorTopicOfItsLink(t *testing.T) {
+	u := &audit{link: &store.Link{ID: link.ID{1}}, watched: map[string]Failure{}}
+	fenced := fsm.MirrorState{Status: link.MirrorPendingMirror}
+	err := u.check(t.Context(), nil, []store.Mirror{{Topic: "own", LinkID: link.ID{1}, State: fenced}, {Topic: "other", LinkID: link.ID{2}, State: fenced}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	wantSlice(t, "the watched topics", u.watchedTopics(), "own")
+}
+
+// The targets of a promotion must outlast a pause of its link, while a reversal reads its targets anew.
+func TestOnlyAPromotionRemembersItsDrainWhileNothingIsCopied(t *testing.T) {
+	for verb, want := range map[fsm.Underway]bool{fsm.Promoting: true, fsm.ReversingToStart: false} {
+		var o observation
+		m := &store.Mirror{State: fsm.MirrorState{Verb: verb}}
+		o.beginDrain(m)
+		o.noteIdle(m)
+		if got := !o.lastDraining().began.IsZero(); got != want {
+			t.Errorf("with the verb %q, the drain is remembered: %t", verb, got)
+		}
+	}
+}
+
+func TestASleepingTopicKeepsItsDelaysOnlyIfItsSuccessIsDoubted(t *testing.T) {
+	for _, isDoubted := range []bool{false, true} {
+		var o observation
+		o.check(logsWith([]int64{9}, []int64{3}))
+		o.lags.doubted = isDoubted
+		o.noteSleep()
+		if (o.delays != nil) != isDoubted {
+			t.Errorf("doubted: %t; the delays are %v", isDoubted, o.delays)
+		}
+	}
+}
+
+func TestARestingTopicCountsAsWatchedOnlyUntilItsCopyingEnds(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		o := observation{findings: &findings{}}
+		o.rests.Store(true)
+		o.endCopying()
+		ended := time.Now()
+
+		time.Sleep(time.Hour)
+		o.endCopying()
+		if !o.watched.Equal(ended) {
+			t.Errorf("the source counts as watched until %v, want %v", o.watched, ended)
+		}
+	})
+}
+
+func TestOnlyACompactedTopicIsRenewedAtTheEnd(t *testing.T) {
+	var all observations
+	var renewals []renewal
+	for _, topic := range []string{"unchecked", "plain", "compacted"} {
+		o := all.of(&store.Mirror{Topic: topic})
+		if topic != "unchecked" {
+			o.findings = &findings{}
+			o.progress.Compacted = topic == "compacted"
+		}
+		renewals = all.appendRenewal(renewals, topic)
+	}
+	if len(renewals) != 1 || renewals[0].topic != "compacted" {
+		t.Errorf("the renewals are %+v", renewals)
+	}
+}

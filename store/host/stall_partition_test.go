@@ -65,6 +65,24 @@ func TestWhenAPartitionIsStalled(t *testing.T) {
 	}
 }
 
+func TestAnEmptyPartitionIsNotStalledByAQuota(t *testing.T) {
+	var o observation
+	o.noteDelay(0, ErrThrottled)
+	if stall, _ := o.check(logsWith([]int64{0}, []int64{0})); stall != nil {
+		t.Errorf("the stall is %+v", stall)
+	}
+}
+
+func TestACopiedTransactionNeedsNoPolling(t *testing.T) {
+	var o observation
+	o.check(logsWith([]int64{9}, []int64{3}))
+	logs := logsWith([]int64{9}, []int64{9})
+	logs.Source.StableOffsets = []int64{5}
+	if _, polls := o.check(logs); polls {
+		t.Error("the source is polled, although the mirror topic has no lag")
+	}
+}
+
 func TestTheWaitOfAPartitionBeginsWithItsLag(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		var o observation

@@ -1,0 +1,30 @@
+package host
+
+import (
+	"maps"
+	"slices"
+	"testing"
+)
+
+func TestOnlyTopicsThatAreKnownOrInUseStayInMemory(t *testing.T) {
+	var all topicLocks
+	for name, remember := range map[string]func(*localTopic){
+		"missing":  func(*localTopic) {},
+		"existing": func(t *localTopic) { t.state.Store(&topicState{}) },
+		"admitted": func(t *localTopic) { t.gate.producers = true },
+		"in use":   func(t *localTopic) { all.use(t.name) },
+		"deleted": func(t *localTopic) {
+			t.state.Store(&topicState{})
+			t.gate.producers = true
+			t.forget()
+		},
+	} {
+		topic, err := all.lock(t.Context(), name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		remember(topic)
+		all.unlock(topic)
+	}
+	wantSlice(t, "the topics", slices.Sorted(maps.Keys(all.byName)), "admitted", "existing", "in use")
+}
