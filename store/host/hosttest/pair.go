@@ -227,12 +227,16 @@ func (s *side) Topic(ctx context.Context, name string) (store.TopicInfo, error) 
 type finalError struct{ error }
 
 // eventually repeats try until it succeeds or returns a finalError. After the timeout it returns the last error.
+//
+// The pauses grow with the time waited, because hundreds of topics are watched at once: on a busy machine, frequent
+// tries would take the CPU that the server needs. They shrink again before the timeout, so that a late success is seen.
 func (s *side) eventually(ctx context.Context, try func(context.Context) error) error {
 	ctx, cancel := context.WithTimeout(ctx, s.Timeout)
 	defer cancel()
 
 	var last error
-	for pause := time.Millisecond; ; pause = min(2*pause, 50*time.Millisecond) {
+	began := time.Now()
+	for pause := time.Millisecond; ; {
 		err := try(ctx)
 		if _, final := errors.AsType[finalError](err); err == nil || final {
 			return err
@@ -244,6 +248,8 @@ func (s *side) eventually(ctx context.Context, try func(context.Context) error) 
 		if sleep.For(ctx, pause) != nil {
 			break
 		}
+		waited := time.Since(began)
+		pause = min(2*pause, max(50*time.Millisecond, min(waited/8, (s.Timeout-waited)/4)))
 	}
 	return last
 }

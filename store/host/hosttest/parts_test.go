@@ -13,6 +13,23 @@ import (
 	"github.com/clusterlink-go/clusterlink/store/host"
 )
 
+func TestALongWaitMakesFewTriesAndSeesALateSuccess(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		s := &side{Options: Options{Timeout: 30 * time.Second}}
+		began, tries := time.Now(), 0
+		err := s.eventually(t.Context(), func(context.Context) error {
+			tries++
+			if time.Since(began) < s.Timeout-100*time.Millisecond {
+				return errors.New("not yet")
+			}
+			return nil
+		})
+		if err != nil || tries > 100 {
+			t.Errorf("after %d tries, the result is %v", tries, err)
+		}
+	})
+}
+
 func TestDrawnNamesDifferAndAreValid(t *testing.T) {
 	r, seen := rand.New(rand.NewPCG(1, 1)), map[string]bool{}
 	for i := range 60 {
