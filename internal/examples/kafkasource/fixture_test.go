@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/clusterlink-go/clusterlink/internal/examples/kafkasource"
+	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/twmb/franz-go/pkg/kfake"
@@ -23,6 +24,16 @@ func newFake(t *testing.T, opts ...kfake.Opt) *kfake.Cluster {
 	must(t, err)
 	t.Cleanup(fake.Close)
 	return fake
+}
+
+// inVirtualTime runs a test that waits for a timeout, with a fake cluster and a client of it. In real time, a busy
+// machine would let other timeouts end too.
+func inVirtualTime(t *testing.T, opts []kfake.Opt, test func(*testing.T, *kfake.Cluster, *kafkasource.Cluster)) {
+	bubble.Test(t, func(t *testing.T) {
+		var network kfake.VirtualNetwork
+		fake := newFake(t, append(opts, kfake.ListenFn(network.Listen))...)
+		test(t, fake, connect(t, fake, kgo.Dialer(network.DialContext)))
+	})
 }
 
 // newLink returns a link with alternating names and values of configs.

@@ -101,38 +101,37 @@ func TestTroubleOfOneTopicStaysWithIt(t *testing.T) {
 }
 
 func TestSilentBrokerMakesOnlyItsPartitionsUnknown(t *testing.T) {
-	t.Parallel()
-	fake := newFake(t, kfake.NumBrokers(2), kfake.SeedTopics(2, "orders"))
-	for p := range int32(2) {
-		must(t, fake.MoveTopicPartition("orders", p, p))
-	}
-	c := connect(t, fake)
-	produce(t, c, 0, "a")
-	fake.ControlKey(kmsg.ListOffsets.Int16(), func(kmsg.Request) (kmsg.Response, error, bool) {
-		fake.KeepControl()
-		return nil, nil, fake.CurrentNode() == 1 // handled without an answer
-	})
+	inVirtualTime(t, []kfake.Opt{kfake.Ports(9092, 9093), kfake.SeedTopics(2, "orders")}, func(t *testing.T, fake *kfake.Cluster, c *kafkasource.Cluster) {
+		for p := range int32(2) {
+			must(t, fake.MoveTopicPartition("orders", p, p))
+		}
+		produce(t, c, 0, "a")
+		fake.ControlKey(kmsg.ListOffsets.Int16(), func(kmsg.Request) (kmsg.Response, error, bool) {
+			fake.KeepControl()
+			return nil, nil, fake.CurrentNode() == 1 // handled without an answer
+		})
 
-	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
-	defer cancel()
-	if got := describeAll(ctx, t, c, true, "orders")["orders"]; fmt.Sprint(got.StartOffsets, got.EndOffsets, got.LeaderEnds) != "[0 -1] [1 -1] [1 -1]" {
-		t.Errorf("the topic is %+v", got)
-	}
+		ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
+		defer cancel()
+		if got := describeAll(ctx, t, c, true, "orders")["orders"]; fmt.Sprint(got.StartOffsets, got.EndOffsets, got.LeaderEnds) != "[0 -1] [1 -1] [1 -1]" {
+			t.Errorf("the topic is %+v", got)
+		}
+	})
 }
 
 func TestSilentLeaderIsNotCalledMissing(t *testing.T) {
-	t.Parallel()
-	fake := newFake(t, kfake.SeedTopics(1, "orders"))
-	fake.ControlKey(kmsg.ListOffsets.Int16(), func(kmsg.Request) (kmsg.Response, error, bool) {
-		fake.KeepControl()
-		return nil, nil, true // handled without an answer
-	})
+	inVirtualTime(t, []kfake.Opt{kfake.SeedTopics(1, "orders")}, func(t *testing.T, fake *kfake.Cluster, c *kafkasource.Cluster) {
+		fake.ControlKey(kmsg.ListOffsets.Int16(), func(kmsg.Request) (kmsg.Response, error, bool) {
+			fake.KeepControl()
+			return nil, nil, true // handled without an answer
+		})
 
-	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
-	defer cancel()
-	if got := describeAll(ctx, t, connect(t, fake), false, "orders")["orders"]; !strings.Contains(got.Reason.ErrorMessage, "does not answer in time") {
-		t.Errorf("the topic is %+v", got)
-	}
+		ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
+		defer cancel()
+		if got := describeAll(ctx, t, c, false, "orders")["orders"]; !strings.Contains(got.Reason.ErrorMessage, "does not answer in time") {
+			t.Errorf("the topic is %+v", got)
+		}
+	})
 }
 
 func TestOneReadHasManyTopics(t *testing.T) {
@@ -225,20 +224,20 @@ func TestThrottleIsReported(t *testing.T) {
 }
 
 func TestAQuotaOnRequestsIsNamed(t *testing.T) {
-	t.Parallel()
-	fake := newFake(t, kfake.SeedTopics(1, "orders"))
-	fake.ControlKey(kmsg.ListOffsets.Int16(), func(request kmsg.Request) (kmsg.Response, error, bool) {
-		answer := request.ResponseKind().(*kmsg.ListOffsetsResponse)
-		answer.ThrottleMillis = 600_000
-		answer.Topics = []kmsg.ListOffsetsResponseTopic{{Topic: "orders", Partitions: []kmsg.ListOffsetsResponseTopicPartition{{}}}}
-		return answer, nil, true
-	})
+	inVirtualTime(t, []kfake.Opt{kfake.SeedTopics(1, "orders")}, func(t *testing.T, fake *kfake.Cluster, c *kafkasource.Cluster) {
+		fake.ControlKey(kmsg.ListOffsets.Int16(), func(request kmsg.Request) (kmsg.Response, error, bool) {
+			answer := request.ResponseKind().(*kmsg.ListOffsetsResponse)
+			answer.ThrottleMillis = 600_000
+			answer.Topics = []kmsg.ListOffsetsResponseTopic{{Topic: "orders", Partitions: []kmsg.ListOffsetsResponseTopicPartition{{}}}}
+			return answer, nil, true
+		})
 
-	ctx, cancel := context.WithTimeout(t.Context(), 6*time.Second)
-	defer cancel()
-	if got := describeAll(ctx, t, connect(t, fake), false, "orders")["orders"]; !strings.Contains(got.Reason.ErrorMessage, "a quota on requests") {
-		t.Errorf("the topic is %+v", got)
-	}
+		ctx, cancel := context.WithTimeout(t.Context(), 6*time.Second)
+		defer cancel()
+		if got := describeAll(ctx, t, c, false, "orders")["orders"]; !strings.Contains(got.Reason.ErrorMessage, "a quota on requests") {
+			t.Errorf("the topic is %+v", got)
+		}
+	})
 }
 
 func TestIdlePartitionsAreNotSentAgain(t *testing.T) {
