@@ -1,7 +1,6 @@
 package etcdstore_test
 
 import (
-	"context"
 	"errors"
 	"testing"
 	"time"
@@ -19,8 +18,7 @@ func TestDenied(t *testing.T) {
 	t.Parallel()
 	endpoint := startServer(t)
 	root := newClient(t, endpoint)
-	ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
-	defer cancel()
+	ctx := t.Context()
 	must := func(_ any, err error) {
 		t.Helper()
 		if err != nil {

@@ -119,6 +119,7 @@ func serve(text string) error {
 	}
 	cfg := embed.NewConfig()
 	cfg.Name, cfg.Dir = m.Name, m.Dir
+	cfg.BcryptCost = bcryptCost
 	cfg.UnsafeNoFsync = true // what is killed here is not the machine
 	cfg.ZapLoggerBuilder = embed.NewZapLoggerBuilder(zap.NewNop())
 	cfg.ListenClientUrls, cfg.AdvertiseClientUrls = []url.URL{m.Client}, []url.URL{m.Client}

@@ -26,8 +26,12 @@ func TestCrowd(t *testing.T) {
 	if _, err := c.CreateLink(t.Context(), "L", req, &store.CreateLinkOptions{SkipRemote: true}); err != nil {
 		t.Fatal(err)
 	}
+	crowd := 150
+	if testing.Short() { // the race detector makes each attempt ten times as slow
+		crowd = 40
+	}
 	var writers sync.WaitGroup
-	for i := range 150 {
+	for i := range crowd {
 		writers.Go(func() {
 			for j := range 3 {
 				change := clusterlink.SetConfig("acl.sync.ms", fmt.Sprint(5000+3*i+j))

@@ -80,7 +80,6 @@ func renewed(t *testing.T, client *clientv3.Client, attemptTimeout time.Duration
 func TestRenewDoesNotLogInEachTime(t *testing.T) {
 	t.Parallel()
 	cfg := serverConfig(t)
-	cfg.BcryptCost = 4
 	server, _ := runEmbedded(t, cfg)
 	client, logins := requirePasswords(t, cfg.ListenClientUrls[0].String())
 	s, lease := renewed(t, client, time.Minute)
@@ -113,7 +112,7 @@ func TestRenewWithExpiredToken(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			cfg := serverConfig(t)
-			cfg.BcryptCost, cfg.AuthToken, cfg.AuthTokenTTL = 4, token, 3
+			cfg.AuthToken, cfg.AuthTokenTTL = token, 3
 			runServer(t, cfg)
 			client, logins := requirePasswords(t, cfg.ListenClientUrls[0].String())
 			s, lease := renewed(t, client, time.Minute)
@@ -134,7 +133,6 @@ func TestRenewWithExpiredToken(t *testing.T) {
 func TestRenewWithRejectedToken(t *testing.T) {
 	t.Parallel()
 	cfg := serverConfig(t)
-	cfg.BcryptCost = 4
 	runServer(t, cfg)
 	endpoint := cfg.ListenClientUrls[0].String()
 	requirePasswords(t, endpoint)

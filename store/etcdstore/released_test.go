@@ -25,6 +25,9 @@ func (releasedKeys) Key(_ context.Context, id string) ([]byte, error) {
 // What a released version wrote to etcd, with sealed secrets, opens whole. The files are named
 // after its commit.
 func TestReleasedRecords(t *testing.T) {
+	if testing.Short() {
+		t.Skip("it fills a server for each release")
+	}
 	t.Parallel()
 	files, err := filepath.Glob("testdata/released/*.json")
 	if err != nil || len(files) == 0 {

@@ -55,6 +55,9 @@ func pages(t testing.TB, s *etcdstore.Store, r kv.Range) (keys []string) {
 // TestPages reads many shapes of keys in pages, with whatever width was learnt
 // before.
 func TestPages(t *testing.T) {
+	if testing.Short() {
+		t.Skip("it makes thousands of requests, one after another")
+	}
 	t.Parallel()
 	s := open(t, newClient(t, startServer(t)), "pages/")
 	r := rand.New(rand.NewPCG(1, 2))

@@ -16,11 +16,14 @@ import (
 	"github.com/clusterlink-go/clusterlink/internal/testutil"
 )
 
+// bcryptCost is the least that etcd accepts. With the default, a login under the race detector takes seconds, and on a
+// busy machine longer than an attempt may last.
+const bcryptCost = 4
+
 // startServer runs an etcd in this process and returns the URL for clients.
 func startServer(t testing.TB) string {
 	t.Helper()
 	cfg := serverConfig(t)
-	cfg.BcryptCost = 4 // with the default, each login takes seconds under the race detector
 	runServer(t, cfg)
 	return cfg.ListenClientUrls[0].String()
 }
@@ -29,6 +32,7 @@ func serverConfig(t testing.TB) *embed.Config {
 	t.Helper()
 	cfg := embed.NewConfig()
 	cfg.Name = "one"
+	cfg.BcryptCost = bcryptCost
 	cfg.Dir = t.TempDir()
 	_, bench := t.(*testing.B)
 	cfg.UnsafeNoFsync = !bench // nothing here outlives the machine
