@@ -10,6 +10,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
 )
 
@@ -41,6 +42,37 @@ func TestDrawnNamesDifferAndAreValid(t *testing.T) {
 
 		if i%6 == 4 && strings.HasSuffix(name, ".4") || i%6 == 5 && len(name) != link.MaxTopicLength {
 			t.Errorf("name %d, %s, is too short", i, name)
+		}
+	}
+}
+
+func TestSixNamesInARowAreAlike(t *testing.T) {
+	r := rand.New(rand.NewPCG(1, 1))
+	for i, want := range []string{"t1", "T1", "t1-0", "_t1..log", "t1.4", "t1.5", "t2"} {
+		if name := drawName(r, "t", 6+i, link.MaxTopicLength); !strings.HasPrefix(name, want) {
+			t.Errorf("name %d is %s, want it to begin with %s", 6+i, name, want)
+		}
+	}
+}
+
+// configured is a server whose links need these configs.
+type configured struct {
+	Server
+	configs []string
+}
+
+func (s configured) LinkConfigs() []string { return s.configs }
+
+func TestAPasswordInAnErrorIsFoundUnlessItCouldBeChance(t *testing.T) {
+	for password, want := range map[string]bool{"password": false, "password9": true} {
+		login := `org.apache.kafka.common.security.plain.PlainLoginModule required username="u" password="` + password + `";`
+		isFound := false
+		r := &recorder{
+			side:  &side{other: &side{server: configured{configs: []string{"sasl.jaas.config", login}}}},
+			abort: func(error) { isFound = true },
+		}
+		if err := r.inspect(errors.New("wrong " + password)); err == nil || isFound != want {
+			t.Errorf("%v counts as a leak: %t", err, isFound)
 		}
 	}
 }
@@ -155,5 +187,32 @@ func TestARoundIsGivenTimeToReachAnOffset(t *testing.T) {
 			t.Error("the round was given up")
 		}
 		return <-produced
+	})
+}
+
+func TestAMissingPartitionHasNoEndAndNoElection(t *testing.T) {
+	onLogs(t, func(ctx context.Context, source, _ log) error {
+		info, err := source.describe(ctx)
+		if err != nil {
+			return err
+		}
+
+		source.index = info.Partitions
+		if end := source.endOrUnknown(ctx); end != store.UnknownOffset {
+			t.Errorf("the partition ends at %d", end)
+		}
+		if err := source.electCleanly(ctx); err == nil || !strings.Contains(err.Error(), "lacks the partition") {
+			t.Errorf("the result of the election is %v", err)
+		}
+		return nil
+	})
+}
+
+func TestATopicThatStaysActiveHasNotFailed(t *testing.T) {
+	onLogs(t, func(ctx context.Context, _, mirror log) error {
+		if err := mirror.failsWith("no failure", from(0, "a", "b"))(ctx); err == nil || !strings.Contains(err.Error(), "stays ACTIVE") {
+			t.Errorf("the result is %v", err)
+		}
+		return nil
 	})
 }
