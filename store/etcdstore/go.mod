@@ -3,7 +3,7 @@ module github.com/clusterlink-go/clusterlink/store/etcdstore
 go 1.26.0
 
 require (
-	github.com/clusterlink-go/clusterlink v0.0.0-20261229124745-7c6da45d7fed
+	github.com/clusterlink-go/clusterlink v0.0.0-20261229132705-cb4bbe09cdb0
 	go.etcd.io/etcd/api/v3 v3.7.3
 	go.etcd.io/etcd/client/v3 v3.7.3
 	go.etcd.io/etcd/server/v3 v3.7.3

@@ -3,7 +3,7 @@ module github.com/clusterlink-go/clusterlink/store/pgstore
 go 1.26.0
 
 require (
-	github.com/clusterlink-go/clusterlink v0.0.0-20261229124745-7c6da45d7fed
+	github.com/clusterlink-go/clusterlink v0.0.0-20261229132705-cb4bbe09cdb0
 	github.com/jackc/pgx/v5 v5.13.0
 )
 
