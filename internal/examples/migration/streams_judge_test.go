@@ -105,7 +105,7 @@ func (s *realSource) stillAtSource(topic string, records []placed) (kept []place
 	}
 	s.retry(func(ctx context.Context) error {
 		source := s.describe(topic)
-		readable, err := s.fetchAll(ctx, &source)
+		readable, err := s.fetchAll(ctx, &source, func(p int) int { return int(source.Leaders[p].Broker) })
 		kept = slices.DeleteFunc(slices.Clone(records), func(r placed) bool {
 			isUnreplicated := source.EndOffsets[r.partition] <= r.offset && r.offset < source.LeaderEnds[r.partition]
 			return !readable[r] && !isUnreplicated
@@ -115,8 +115,9 @@ func (s *realSource) stillAtSource(topic string, records []placed) (kept []place
 	return kept
 }
 
-// fetchAll returns the records below the high watermarks. It shares no code with the reader of the mirror topics.
-func (s *realSource) fetchAll(ctx context.Context, t *kafkasource.Topic) (map[placed]bool, error) {
+// fetchAll returns the records below the high watermarks, each partition from the replica on the broker that brokerOf
+// names. It shares no code with the reader of the mirror topics.
+func (s *realSource) fetchAll(ctx context.Context, t *kafkasource.Topic, brokerOf func(partition int) int) (map[placed]bool, error) {
 	all := map[placed]bool{}
 	for p, from := range t.StartOffsets {
 		for from < t.EndOffsets[p] {
@@ -124,7 +125,7 @@ func (s *realSource) fetchAll(ctx context.Context, t *kafkasource.Topic) (map[pl
 			partition.Partition, partition.FetchOffset, partition.PartitionMaxBytes = int32(p), from, 1<<20
 			request := kmsg.NewPtrFetchRequest()
 			request.Topics = []kmsg.FetchRequestTopic{{Topic: t.Name, TopicID: t.UUID, Partitions: []kmsg.FetchRequestTopicPartition{partition}}}
-			answer, err := request.RequestWith(ctx, s.client.Client.Broker(int(t.Leaders[p].Broker)))
+			answer, err := request.RequestWith(ctx, s.client.Client.Broker(brokerOf(p)))
 			if err != nil {
 				return nil, err
 			}
