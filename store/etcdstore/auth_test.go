@@ -1,6 +1,7 @@
 package etcdstore_test
 
 import (
+	"context"
 	"errors"
 	"testing"
 	"time"
@@ -18,7 +19,8 @@ func TestDenied(t *testing.T) {
 	t.Parallel()
 	endpoint := startServer(t)
 	root := newClient(t, endpoint)
-	ctx := t.Context()
+	ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
+	defer cancel()
 	must := func(_ any, err error) {
 		t.Helper()
 		if err != nil {

@@ -27,7 +27,7 @@ func TestCrowd(t *testing.T) {
 		t.Fatal(err)
 	}
 	crowd := 150
-	if testing.Short() { // the race detector makes each attempt ten times as slow
+	if testing.Short() { // under the race detector, some of 150 writers give up on a busy machine
 		crowd = 40
 	}
 	var writers sync.WaitGroup

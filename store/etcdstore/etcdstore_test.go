@@ -21,15 +21,7 @@ import (
 )
 
 func open(t kvtest.TB, c *clientv3.Client, prefix string) *etcdstore.Store {
-	return openWith(t, c, &etcdstore.Options{Prefix: prefix})
-}
-
-// racePatience is for stores whose many commits must all have a known outcome. On a busy machine, the server can need
-// longer than the default to answer them.
-const racePatience = time.Minute
-
-func openWith(t kvtest.TB, c *clientv3.Client, opts *etcdstore.Options) *etcdstore.Store {
-	s, err := etcdstore.Open(c, opts)
+	s, err := etcdstore.Open(c, &etcdstore.Options{Prefix: prefix})
 	if err != nil {
 		t.Fatalf("%v", err)
 	}
@@ -124,6 +116,6 @@ func TestCluster(t *testing.T) {
 	n := 0
 	storetest.Run(t, func(tb kvtest.TB) kv.Backend {
 		n++
-		return openWith(tb, c, &etcdstore.Options{Prefix: fmt.Sprintf("cluster %d/", n), Patience: racePatience})
+		return open(tb, c, fmt.Sprintf("cluster %d/", n))
 	})
 }

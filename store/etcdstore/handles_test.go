@@ -11,7 +11,6 @@ import (
 	"go.uber.org/zap"
 	"google.golang.org/grpc"
 
-	"github.com/clusterlink-go/clusterlink/store/etcdstore"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 	"github.com/clusterlink-go/clusterlink/store/kv/kvtest"
 	"github.com/clusterlink-go/clusterlink/store/storetest"
@@ -42,9 +41,8 @@ func TestClusterOnHandles(t *testing.T) {
 	endpoint, n := startServer(t), 0
 	storetest.RunHandles(t, func(tb kvtest.TB) (handles []kv.Backend) {
 		n++
-		opts := &etcdstore.Options{Prefix: fmt.Sprintf("cluster %d/", n), Patience: racePatience}
 		for range 3 {
-			handles = append(handles, openWith(tb, newClient(t, endpoint), opts))
+			handles = append(handles, open(tb, newClient(t, endpoint), fmt.Sprintf("cluster %d/", n)))
 		}
 		return handles
 	})

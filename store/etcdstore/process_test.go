@@ -285,7 +285,7 @@ func TestProcessRaces(t *testing.T) {
 	endpoint := startServer(t)
 	var list []*child
 	for i := range processes {
-		list = append(list, startChild(t, task{Endpoints: []string{endpoint}, First: i, Patience: racePatience}))
+		list = append(list, startChild(t, task{Endpoints: []string{endpoint}, First: i}))
 	}
 	for _, what := range storetest.Races() {
 		for _, p := range list {
