@@ -25,21 +25,21 @@ type countingLog struct {
 
 	mu    sync.Mutex
 	calls map[string]int
-	// failures is how many of the next calls of each method return errBadSector.
-	failures map[string]int
+	// failing has the methods whose next call returns errBadSector.
+	failing map[string]bool
 }
 
 // countCalls gives a server that has not started yet a countingLog.
 func (s *copying) countCalls() *countingLog {
-	log := &countingLog{Stored: fakeplane.Stored{Logs: s.logs}, calls: map[string]int{}, failures: map[string]int{}}
+	log := &countingLog{Stored: fakeplane.Stored{Logs: s.logs}, calls: map[string]int{}, failing: map[string]bool{}}
 	s.log = log
 	return log
 }
 
-func (l *countingLog) failNext(method string, calls int) {
+func (l *countingLog) failNext(method string) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.failures[method] = calls
+	l.failing[method] = true
 }
 
 func (l *countingLog) callsOf(method string) int {
@@ -53,10 +53,10 @@ func (l *countingLog) begin(method string) error {
 	defer l.mu.Unlock()
 
 	l.calls[method]++
-	if l.failures[method] == 0 {
+	if !l.failing[method] {
 		return nil
 	}
-	l.failures[method]--
+	delete(l.failing, method)
 	return errBadSector
 }
 
@@ -116,7 +116,7 @@ func TestAFailoverEndsCopiedTransactionsAndLowersOffsets(t *testing.T) {
 			west.awaitEnd("t", 0, 2, time.Minute)
 			west.must(west.edit("t", func(t *fakeplane.Topic) { t.Commit(host.GroupOffset{Group: "g", Topic: "t", Offset: 9}) })())
 
-			log.failNext(c.failsOnce, 1)
+			log.failNext(c.failsOnce)
 			west.alter(link.Failover, "t")
 			west.awaitStatus("t", link.MirrorStopped, time.Minute)
 
@@ -164,9 +164,9 @@ func TestALogWithoutStableOffsetsCanBeReversed(t *testing.T) {
 	})
 }
 
-// wasCalled reports whether a method of a Copier calls the server's function for the topic t.
-func (s *copying) wasCalled(method func(context.Context, string, func() error) error) (called bool, _ error) {
-	err := method(s.t.Context(), "t", func() error {
+// wasCalled reports whether a method of a Copier calls the server's function for a topic.
+func (s *copying) wasCalled(method func(context.Context, string, func() error) error, topic string) (called bool, _ error) {
+	err := method(s.t.Context(), topic, func() error {
 		called = true
 		return nil
 	})
@@ -197,7 +197,7 @@ func TestOwnRetentionRestsDuringAVerbAndAfterAFailure(t *testing.T) {
 			c.prepare(east, west)
 			west.awaitStatus("t", c.status, time.Minute)
 
-			if expires, err := west.wasCalled(west.Expire); expires != c.expires || err != nil {
+			if expires, err := west.wasCalled(west.Expire, "t"); expires != c.expires || err != nil {
 				t.Errorf("the retention is applied: %t, want %t; %v", expires, c.expires, err)
 			}
 		})
@@ -210,7 +210,7 @@ func TestATaskDoesNotCreateAMirrorTopic(t *testing.T) {
 		east.produce("t", 0, "a")
 		west.stop()
 		west.createMirrors("t")
-		if writes, err := west.wasCalled(west.WriteTask); writes || err != nil {
+		if writes, err := west.wasCalled(west.WriteTask, "t"); writes || err != nil {
 			t.Errorf("the task writes: %t; %v", writes, err)
 		}
 	})

@@ -44,7 +44,7 @@ func TestWhatTheSourceOfACopierDescribes(t *testing.T) {
 			}
 			east.produce("t", 0, "late")
 
-			log.failNext(c.fails, 1)
+			log.failNext(c.fails)
 			answer, err := east.Source().Describe(t.Context(), host.DescribeRequest{Topics: []host.TopicQuery{query}})
 			east.must(err)
 			got, isAnswered := answer.Topics[c.topic]

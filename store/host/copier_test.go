@@ -205,11 +205,11 @@ func TestWhoMayChangeATopic(t *testing.T) {
 		} {
 			var called []string
 			for _, topic := range []string{"ordinary", "compacted", "stopped", "follows", "own-retention", "missing"} {
-				err := c.method(t.Context(), topic, func() error {
+				wasCalled, err := west.wasCalled(c.method, topic)
+				if wasCalled {
 					called = append(called, topic)
-					return nil
-				})
-				if isRejected := name == "Write" && !slices.Contains(called, topic); errors.Is(err, host.ErrReadOnly) != isRejected || err != nil && !isRejected {
+				}
+				if isRejected := name == "Write" && !wasCalled; errors.Is(err, host.ErrReadOnly) != isRejected || err != nil && !isRejected {
 					t.Errorf("%s of %s returns %v", name, topic, err)
 				}
 			}
@@ -446,7 +446,7 @@ type brokenLog struct {
 
 func (l brokenLog) Append(ctx context.Context, topic string, partition int, entries []host.Entry, end int64) error {
 	if partition == 0 && l.broken.Load() {
-		return errors.New("bad sector")
+		return errBadSector
 	}
 	return l.Log.Append(ctx, topic, partition, entries, end)
 }
