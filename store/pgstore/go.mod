@@ -3,7 +3,7 @@ module github.com/clusterlink-go/clusterlink/store/pgstore
 go 1.26.0
 
 require (
-	github.com/clusterlink-go/clusterlink v0.0.0-20261229132705-cb4bbe09cdb0
+	github.com/clusterlink-go/clusterlink v0.0.0-20261229145218-b8475ecbd3ea
 	github.com/jackc/pgx/v5 v5.13.0
 )
 
