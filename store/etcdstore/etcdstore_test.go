@@ -29,15 +29,27 @@ func open(t kvtest.TB, c *clientv3.Client, prefix string) *etcdstore.Store {
 	return s
 }
 
-// setDefaultFlags sets what the command line can still change.
-func setDefaultFlags() error {
-	var err error
+// setDefaultFlags sets the flags that the command line lacks.
+func setDefaultFlags() (err error) {
+	flag.Parse()
+
+	// Each test has its own servers, and mostly waits for them.
+	defaults := map[string]string{"test.parallel": "8"}
+	if testing.Short() {
+		// Under the race detector the servers need the CPU. With more tests at once, a watch of the contract can wait
+		// longer than kvtest allows.
+		defaults["test.parallel"] = "4"
+	}
 	if os.Getenv("RAPID_CHECKS") == "" {
 		// Each random script watches from old revisions, where etcd looks only every 100 ms.
-		err = flag.Set("rapid.checks", "20")
+		defaults["rapid.checks"] = "20"
 	}
-	// Each test has its own servers, and mostly waits for them.
-	return errors.Join(err, flag.Set("test.parallel", "8"))
+
+	flag.Visit(func(given *flag.Flag) { delete(defaults, given.Name) })
+	for name, value := range defaults {
+		err = errors.Join(err, flag.Set(name, value))
+	}
+	return err
 }
 
 // slowCases are the cases of the contract that mostly wait. Each has a server of its own, and runs beside the others.
