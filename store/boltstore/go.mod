@@ -3,7 +3,7 @@ module github.com/clusterlink-go/clusterlink/store/boltstore
 go 1.26.0
 
 require (
-	github.com/clusterlink-go/clusterlink v0.0.0-20261229145218-b8475ecbd3ea
+	github.com/clusterlink-go/clusterlink v0.0.0-20261229154120-8c7a15d01641
 	go.etcd.io/bbolt v1.5.0
 )
 

@@ -3,7 +3,7 @@ module github.com/clusterlink-go/clusterlink/store/etcdstore
 go 1.26.0
 
 require (
-	github.com/clusterlink-go/clusterlink v0.0.0-20261229145218-b8475ecbd3ea
+	github.com/clusterlink-go/clusterlink v0.0.0-20261229154120-8c7a15d01641
 	go.etcd.io/etcd/api/v3 v3.7.3
 	go.etcd.io/etcd/client/v3 v3.7.3
 	go.etcd.io/etcd/server/v3 v3.7.3

@@ -3,7 +3,7 @@ module github.com/clusterlink-go/clusterlink/store/pgstore
 go 1.26.0
 
 require (
-	github.com/clusterlink-go/clusterlink v0.0.0-20261229145218-b8475ecbd3ea
+	github.com/clusterlink-go/clusterlink v0.0.0-20261229154120-8c7a15d01641
 	github.com/jackc/pgx/v5 v5.13.0
 )
 
