@@ -3,6 +3,7 @@ package host
 import (
 	"bytes"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -24,16 +25,31 @@ const (
 	comparedPartitions = 64
 )
 
-// logVersion identifies the two logs of a partition whose records were compared: the source's by topicID and leader,
-// and the mirror topic's by mirrorID. While the value stays the same, the source's log has lost no record at its end,
-// so the comparison is still valid. That holds only for a source that has [SourceTopic].Leaders.
-type logVersion struct {
-	topicID  string
-	leader   Leader
-	mirrorID string
+// comparedLogs identifies the two logs of a partition whose records are compared. While the value stays the same,
+// neither log has lost a record at its end, so what a comparison has found is still valid. That holds only for a source
+// that has [SourceTopic].Leaders.
+type comparedLogs struct {
+	sourceID, ownID string
+	leader          Leader
+	ownTerm         int64
+	// cut is the offset below which a restore compares. It is noEnd for a mirror topic, because the records that are
+	// copied from the same log need no comparison.
+	cut int64
 }
 
-// PrefixOfSource implements [Server]. It compares the last records of each partition.
+// partitionComparison is how far the comparison of one partition has come. It is updated after each read of either
+// log, and outlasts a call that fails or runs out of time. So the next call repeats at most one read.
+type partitionComparison struct {
+	logs   comparedLogs
+	result CutComparison
+	// tail is nil when the comparison has ended.
+	tail *tail
+}
+
+type logVersion = partitionComparison
+
+// PrefixOfSource implements [Server]. It compares the last records of each partition. If ctx ends first and the
+// source has [SourceTopic].Leaders, the next call goes on from there.
 func (c *Copier) PrefixOfSource(ctx context.Context, job *Job) (bool, error) {
 	if job.duty == nil {
 		return false, ErrOvertaken
@@ -47,35 +63,30 @@ func (c *Copier) PrefixOfSource(ctx context.Context, job *Job) (bool, error) {
 		return false, fmt.Errorf("%w: the source topic has fewer partitions", store.ErrNotYet)
 	}
 
-	// Skip the partitions that were compared before, and whose source has only grown since: what was copied meanwhile
-	// agrees with it. That spares most reads, and lets a comparison that has timed out continue where it stopped.
-	known := make([]logVersion, rc.own.Partitions)
 	if call := job.checks.lastCopierCall(); call.source != nil {
-		memory := &call.feed.copy
-		memory.compared = append(memory.compared, known[min(len(memory.compared), len(known)):]...)
-		known = memory.compared
+		rc.resume(&call.feed.copy)
 	}
 	var partitions []int
 	for p := range rc.own.Partitions {
-		isKnown := rc.source.Leaders != nil && known[p] == rc.version(p)
-		if !isKnown && rc.source.readable(p) != store.UnknownOffset {
+		if rc.source.readable(p) != store.UnknownOffset {
+			rc.prepare(p, noEnd)
 			partitions = append(partitions, p)
 		}
 	}
 
 	for group := range slices.Chunk(partitions, comparedPartitions) {
-		results, err := rc.compare(ctx, group, rc.own.EndOffsets)
-		if err != nil || slices.ContainsFunc(results, func(r CutComparison) bool { return r.Differs }) {
-			return false, err
+		err := rc.compare(ctx, group)
+		if slices.ContainsFunc(group, func(p int) bool { return rc.partitions[p].result.Differs }) {
+			return false, nil
 		}
-		for _, p := range group {
-			known[p] = rc.version(p)
+		if err != nil {
+			return false, rc.explain(ctx, job, err)
 		}
 	}
 	return true, nil
 }
 
-// CompareBelow implements [CutComparer].
+// CompareBelow implements [CutComparer]. It keeps its progress as [Copier.PrefixOfSource] does.
 func (c *Copier) CompareBelow(ctx context.Context, job *Job, cuts []int64) ([]CutComparison, error) {
 	if job.duty == nil {
 		return nil, ErrOvertaken
@@ -86,44 +97,60 @@ func (c *Copier) CompareBelow(ctx context.Context, job *Job, cuts []int64) ([]Cu
 	}
 	defer rc.feed.close()
 
+	kept, err := job.duty.observed.openFeed(ctx, func() *feed { return job.duty.host.readers.open(c, job.duty.link, job.Mirror.SourceTopic) })
+	if err != nil {
+		return nil, err
+	}
+	rc.resume(&kept.copy)
 	partitions := make([]int, min(len(cuts), rc.own.Partitions, rc.source.Partitions))
 	for p := range partitions {
 		partitions[p] = p
 		if rc.source.readable(p) == store.UnknownOffset {
 			return nil, stalledBy(logcheck.Unreadable(p))
 		}
+		rc.prepare(p, min(cuts[p], rc.sharedEnd(p)))
 	}
 
 	all := make([]CutComparison, len(cuts))
 	for group := range slices.Chunk(partitions, comparedPartitions) {
-		results, err := rc.compare(ctx, group, cuts)
-		if err != nil {
-			return nil, err
+		if err := rc.compare(ctx, group); err != nil {
+			return nil, rc.explain(ctx, job, err)
 		}
-		copy(all[group[0]:], results)
+		for _, p := range group {
+			all[p] = rc.partitions[p].result
+		}
 	}
 	return all, nil
 }
 
 // recordComparison compares the records of a job's topic with those of its source.
 type recordComparison struct {
-	log    Log
-	topic  string
-	own    store.TopicInfo
-	source *SourceTopic
-	feed   *feed
+	log     Log
+	topic   string
+	own     store.TopicInfo
+	ownTerm int64
+	source  *SourceTopic
+	feed    *feed
+
+	partitions []partitionComparison
+	// isKept is set if partitions outlasts this call, and hasAdvanced once a read of this call has been noted there.
+	isKept, hasAdvanced bool
 }
 
 // beginComparison describes the job's topic and its source, and opens a separate [feed] to read the source's records.
 // The caller must close that feed. If a Fetch or Drain is in [Job.CheckSource], the source is not described again: the
 // comparison uses the description that was passed to CheckSource.
 func (c *Copier) beginComparison(ctx context.Context, job *Job) (*recordComparison, error) {
+	local := c.topics.use(job.Mirror.Topic)
+	defer c.topics.release(local)
+	ownTerm := local.term.Load()
 	own, err := c.Topic(ctx, job.Mirror.Topic)
 	if err != nil {
 		return nil, err
 	}
 
-	rc := &recordComparison{log: c.log, topic: job.Mirror.Topic, own: own, source: job.checks.lastCopierCall().source}
+	rc := &recordComparison{log: c.log, topic: job.Mirror.Topic, own: own, ownTerm: ownTerm, source: job.checks.lastCopierCall().source}
+	rc.partitions = make([]partitionComparison, own.Partitions)
 	rc.feed = job.duty.host.readers.open(c, job.duty.link, job.Mirror.SourceTopic)
 	if rc.source == nil {
 		rc.source, err = rc.feed.reader.describe(ctx, TopicQuery{Name: job.Mirror.SourceTopic}, job.Duty.Kind != fsm.Fetch)
@@ -138,91 +165,158 @@ func (c *Copier) beginComparison(ctx context.Context, job *Job) (*recordComparis
 	return rc, nil
 }
 
-func (rc *recordComparison) version(partition int) logVersion {
-	return logVersion{topicID: rc.source.ID, leader: rc.source.leader(partition), mirrorID: rc.own.ID}
-}
-
-// tail has the local entries of one partition that are being compared with the source. The comparison covers the
-// offsets from from up to, but excluding, until.
-type tail struct {
-	entries     []Entry
-	from, until int64
-}
-
-// compare compares the last records of some partitions with the source, and returns the results in the order of
-// partitions. limits is indexed by the number of the partition, and only offsets below its limit are compared.
-func (rc *recordComparison) compare(ctx context.Context, partitions []int, limits []int64) ([]CutComparison, error) {
-	results := make([]CutComparison, len(partitions))
-	tails := map[int]*tail{}
-	for _, p := range partitions {
-		until := min(limits[p], rc.own.EndOffsets[p], rc.source.readable(p))
-		tails[p] = &tail{from: until}
+// resume makes the comparison go on from the one in memory, and leave its progress there. It does nothing for a source
+// without Leaders, whose log may have been replaced unseen.
+func (rc *recordComparison) resume(memory *copyMemory) {
+	if rc.source.Leaders != nil {
+		copy(rc.partitions, memory.compared)
+		memory.compared, rc.isKept = rc.partitions, true
 	}
+}
 
-	for range comparisonSteps {
-		for i, p := range partitions {
-			t := tails[p]
-			if t == nil {
-				continue
-			}
+// prepare begins the comparison of a partition below cut, unless it has begun before with the same logs.
+func (rc *recordComparison) prepare(partition int, cut int64) {
+	logs := comparedLogs{sourceID: rc.source.ID, ownID: rc.own.ID, leader: rc.source.leader(partition), ownTerm: rc.ownTerm, cut: cut}
+	if rc.partitions[partition].logs != logs {
+		rc.partitions[partition] = partitionComparison{logs: logs, tail: newTail(min(cut, rc.sharedEnd(partition)), 1)}
+	}
+}
 
-			var err error
-			lowest := max(rc.own.StartOffsets[p], rc.source.StartOffsets[p])
-			t.entries, t.until = nil, t.from
-			if !results[i].Shared {
-				if t.entries, err = rc.lastEntries(ctx, p, lowest, t.until); err != nil {
-					return nil, err
-				}
+// sharedStart and sharedEnd bound the offsets of a partition that can be read in both logs.
+func (rc *recordComparison) sharedStart(partition int) int64 {
+	return max(rc.own.StartOffsets[partition], rc.source.StartOffsets[partition])
+}
+
+func (rc *recordComparison) sharedEnd(partition int) int64 {
+	return min(rc.own.EndOffsets[partition], rc.source.readable(partition))
+}
+
+var errMoreToCompare = fmt.Errorf("%w: more records are to be compared", store.ErrNotYet)
+
+// explain returns the error of a call whose comparison has ended with err. To run out of time is no failure if the next
+// call has less to do.
+func (rc *recordComparison) explain(ctx context.Context, job *Job, err error) error {
+	if rc.isKept && rc.hasAdvanced && errors.Is(ctx.Err(), context.DeadlineExceeded) {
+		return errMoreToCompare
+	}
+	return job.explainLateComparison(ctx, err)
+}
+
+// tail has the last local entries of one partition below the offset until. They are first searched in the local log,
+// and then compared with the source.
+type tail struct {
+	entries []Entry
+	// from is the lowest offset that the search has covered.
+	from, until int64
+	// search is nil when entries is complete. next is then the offset from which the source is still to be read.
+	search *tailSearch
+	next   int64
+	// step counts the tails of the partition, up to comparisonSteps.
+	step int
+}
+
+// tailSearch is the reading of the width offsets before tail.from. It has found these entries below the offset next.
+type tailSearch struct {
+	width, next int64
+	found       []Entry
+}
+
+func newTail(until int64, step int) *tail {
+	return &tail{from: until, until: until, search: &tailSearch{width: 1}, step: step}
+}
+
+// end returns the offset up to which the source is read. The tail must have an entry.
+func (t *tail) end() int64 { return min(t.entries[len(t.entries)-1].Next(), t.until) }
+
+// compare finishes the comparisons of some partitions.
+func (rc *recordComparison) compare(ctx context.Context, partitions []int) error {
+	for {
+		tails := map[int]*tail{}
+		for _, p := range partitions {
+			t, err := rc.nextTail(ctx, p)
+			if err != nil {
+				return err
 			}
-			if len(t.entries) == 0 {
-				delete(tails, p)
-				continue
+			if t != nil {
+				tails[p] = t
 			}
-			t.from = max(t.entries[0].Offset, lowest)
 		}
 		if len(tails) == 0 {
-			break
+			return nil
 		}
 
-		err := rc.readSource(ctx, tails, func(p int, theirs []Entry) error {
-			return rc.compareEntries(tails[p], theirs, &results[slices.Index(partitions, p)])
-		})
-		if err != nil {
-			return nil, err
+		if err := rc.compareTails(ctx, tails); err != nil {
+			return err
 		}
 	}
-	return results, nil
 }
 
-// lastEntries returns the last entries of the local log that have offsets from lowest up to, but excluding, until. A
-// log can only be read forwards, and can end with a long gap, so lastEntries steps backwards in ever wider ranges.
-func (rc *recordComparison) lastEntries(ctx context.Context, partition int, lowest, until int64) (last []Entry, _ error) {
-	for width := int64(1); until > lowest && len(last) < comparedEntries && sizeOf(last) < comparedBytes; width = min(4*width, noEnd/4) {
-		from := max(until-width, lowest)
-		var found []Entry
-		for next := from; next < until; {
-			entries, err := rc.log.Read(ctx, rc.topic, partition, next, comparedBytes)
+// nextTail returns the local entries of a partition for which the source must be read, or nil if the comparison of the
+// partition has ended.
+func (rc *recordComparison) nextTail(ctx context.Context, partition int) (*tail, error) {
+	c, lowest := &rc.partitions[partition], rc.sharedStart(partition)
+	for c.tail != nil {
+		t := c.tail
+		if err := rc.findEntries(ctx, partition, lowest, t); err != nil {
+			return nil, err
+		}
+
+		t.next = max(t.next, lowest)
+		switch {
+		case len(t.entries) == 0, c.result.Differs:
+			c.tail = nil
+		case t.next < min(t.end(), rc.sharedEnd(partition)):
+			return t, nil
+		case c.result.Shared, t.step == comparisonSteps:
+			c.tail = nil
+		default:
+			c.tail = newTail(t.from, t.step+1)
+		}
+	}
+	return nil, nil
+}
+
+// findEntries completes the entries of a tail from the local log, down to the offset lowest at most. A log can only be
+// read forwards, and can end with a long gap, so findEntries steps backwards in ever wider ranges.
+func (rc *recordComparison) findEntries(ctx context.Context, partition int, lowest int64, t *tail) error {
+	if t.search == nil {
+		return nil
+	}
+
+	for t.from > lowest && len(t.entries) < comparedEntries && sizeOf(t.entries) < comparedBytes {
+		s := t.search
+		from := max(t.from-s.width, lowest)
+		s.next = max(s.next, from)
+		for s.next < t.from {
+			entries, err := rc.log.Read(ctx, rc.topic, partition, s.next, comparedBytes)
 			if err != nil {
-				return nil, err
+				return err
 			}
-			entries = entriesBelow(entries, until)
+			rc.hasAdvanced = true
+			entries = entriesBelow(entries, t.from)
 			if len(entries) == 0 {
 				break
 			}
 
 			read := Chunk{Entries: entries, Next: entries[len(entries)-1].Next()}
-			if err := read.check(next); err != nil {
-				return nil, misuse("Log.Read of partition %d of topic %q: %v", partition, rc.topic, err)
+			if err := read.check(s.next); err != nil {
+				return misuse("Log.Read of partition %d of topic %q: %v", partition, rc.topic, err)
 			}
-			found, next = lastOf(slices.Concat(found, entries)), read.Next
+			s.found, s.next = lastOf(slices.Concat(s.found, entries)), read.Next
 		}
 
-		last, until = lastOf(slices.Concat(found, last)), from
-		if len(found) > 0 {
-			until = min(from, found[0].Offset)
+		t.entries, t.from = lastOf(slices.Concat(s.found, t.entries)), from
+		if len(s.found) > 0 {
+			t.from = min(from, s.found[0].Offset)
 		}
+		t.search = &tailSearch{width: min(4*s.width, noEnd/4)}
 	}
-	return last, nil
+
+	if len(t.entries) > 0 {
+		t.from = max(t.entries[0].Offset, lowest)
+	}
+	t.search, t.next = nil, t.from
+	return nil
 }
 
 // lastOf returns the end of entries that a comparison uses: at most comparedEntries of them, and no more once their
@@ -236,13 +330,11 @@ func lastOf(entries []Entry) []Entry {
 	return entries[first:]
 }
 
-// readSource reads the source's entries at the offsets of the tails, and passes them to found, in offset order within
-// each partition.
-func (rc *recordComparison) readSource(ctx context.Context, tails map[int]*tail, found func(partition int, entries []Entry) error) error {
+// compareTails reads the source's entries at the offsets of the tails, and compares each chunk as it arrives.
+func (rc *recordComparison) compareTails(ctx context.Context, tails map[int]*tail) error {
 	partitions := slices.Repeat([]wanted{{from: store.UnknownOffset}}, rc.source.Partitions)
 	for p, t := range tails {
-		end := min(t.entries[len(t.entries)-1].Next(), t.until)
-		partitions[p] = wanted{from: t.from, until: end, maxBytes: max(sizeOf(t.entries), comparedBytes)}
+		partitions[p] = wanted{from: t.next, until: t.end(), maxBytes: max(sizeOf(t.entries), comparedBytes)}
 	}
 
 	changed := rc.feed.listen()
@@ -252,9 +344,11 @@ func (rc *recordComparison) readSource(ctx context.Context, tails map[int]*tail,
 		taken := rc.feed.take(true)
 		rc.feed.release(taken)
 		for _, a := range taken {
-			if err := found(a.cursor.partition, a.Entries); err != nil {
+			c := &rc.partitions[a.cursor.partition]
+			if err := rc.compareEntries(c.tail, a.Entries, &c.result); err != nil {
 				return err
 			}
+			c.tail.next, rc.hasAdvanced = a.Next, true
 		}
 
 		if status := rc.feed.status(); status.problem != nil || !status.isReading {

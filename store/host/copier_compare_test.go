@@ -27,15 +27,15 @@ func TestWhichEntriesAreCompared(t *testing.T) {
 		"batches, each once":    {[]Entry{batch(0, 9, 1), batch(10, 19, 1)}, 5, 15, entriesAt(0, 10)},
 	} {
 		rc := &recordComparison{log: &notingLog{entries: c.log}}
-		got, err := rc.lastEntries(t.Context(), 0, c.lowest, c.until)
-		if err != nil {
+		got := newTail(c.until, 1)
+		if err := rc.findEntries(t.Context(), 0, c.lowest, got); err != nil {
 			t.Errorf("%s: %v", name, err)
 		}
-		wantSlice(t, name, offsetsOf(got), offsetsOf(c.want)...)
+		wantSlice(t, name, offsetsOf(got.entries), offsetsOf(c.want)...)
 	}
 
 	rc := &recordComparison{log: &notingLog{entries: entriesAt(2, 2)}}
-	if _, err := rc.lastEntries(t.Context(), 0, 0, 3); !errors.Is(err, kv.ErrMisuse) {
+	if err := rc.findEntries(t.Context(), 0, 0, newTail(3, 1)); !errors.Is(err, kv.ErrMisuse) {
 		t.Errorf("a log with an offset twice causes %v", err)
 	}
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/shared"
 	"github.com/clusterlink-go/clusterlink/store/internal/logcheck"
 )
 
@@ -76,7 +77,7 @@ func (j *Job) checkSameRecords(ctx context.Context, logs *logcheck.Logs) error {
 
 		switch same, err := h.opts.PrefixOfSource(ctx, j); {
 		case err != nil:
-			return fmt.Errorf("comparison with the source topic: %w", err)
+			return fmt.Errorf("comparison with the source topic: %w", j.explainLateComparison(ctx, err))
 		case !same:
 			return Failed(link.MirrorUnexpectedTruncation, errors.New("the mirror topic has other records than its source"))
 		case lowerEpoch != nil && (last == nil || !last.hadLowerEpoch):
@@ -93,6 +94,17 @@ func (j *Job) checkSameRecords(ctx context.Context, logs *logcheck.Logs) error {
 		kind: j.Duty.Kind, hadWaker: j.attempt.HasWaker(), hadLowerEpoch: lowerEpoch != nil,
 	})
 	return nil
+}
+
+// explainLateComparison returns err, the error of a comparison of records. If err only says that ctx has run out of
+// time, the result has a reason that names the limit.
+func (j *Job) explainLateComparison(ctx context.Context, err error) error {
+	isLate := errors.Is(ctx.Err(), context.DeadlineExceeded) && errors.Is(err, context.DeadlineExceeded)
+	if !isLate || shared.HasReason(err) || shared.IsPeerError(err) {
+		return err
+	}
+	return Stalled(link.TaskInternalError, fmt.Errorf("the records were not compared with the other cluster's within %v (%w); "+
+		"if the network or the log is that slow, raise host.Options.Timeout", j.duty.host.opts.Timeout, ctx.Err()))
 }
 
 // isOutdated reports whether the records must be compared again, because the source may have been truncated unnoticed
