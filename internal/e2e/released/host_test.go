@@ -148,7 +148,7 @@ func (hs *hosts) promotionsWithLosses(ctx context.Context) (map[string][]string,
 			return nil, err
 		}
 		for _, m := range page.Mirrors {
-			if m.State.Verb == fsm.Promoting && m.Copy.Loss != "" {
+			if m.State.Verb == fsm.Promoting && m.Copy.Loss != "" && m.Status != link.MirrorLinkPaused {
 				topics[id] = append(topics[id], m.Topic)
 			}
 		}

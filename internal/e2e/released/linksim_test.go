@@ -28,10 +28,12 @@ type simulatedTopic struct {
 		Lag       int64 `json:"lag"`
 		Fetched   int64 `json:"last_source_fetch_offset"`
 	} `json:"mirror_lags"`
-	StateTime int64                `json:"state_time_ms"`
-	Reasons   []string             `json:"reasons"`
-	East      []simulatedPartition `json:"lkc-east"`
-	West      []simulatedPartition `json:"lkc-west"`
+	StateTime int64    `json:"state_time_ms"`
+	Reasons   []string `json:"reasons"`
+	// Words has for each reason the words that show its kind.
+	Words []string             `json:"words"`
+	East  []simulatedPartition `json:"lkc-east"`
+	West  []simulatedPartition `json:"lkc-west"`
 }
 
 type simulatedPartition struct {
@@ -52,10 +54,8 @@ type simulatedPartition struct {
 // Each state file of linksim answers as in the version that wrote it, and its promotions come to the same end.
 func TestReleasedStateFiles(t *testing.T) {
 	const dir = "3942545-logs/linksim"
-	text, err := os.ReadFile(filepath.Join(dir, "answers.json"))
-	must(t, err)
 	var files map[string]struct{ Opened, Finished map[string]simulatedTopic }
-	must(t, json.Unmarshal(text, &files))
+	readJSON(t, filepath.Join(dir, "answers.json"), &files)
 
 	for _, file := range []string{"state.json", "state-texts.json"} {
 		t.Run(file, func(t *testing.T) {
@@ -65,7 +65,9 @@ func TestReleasedStateFiles(t *testing.T) {
 			}
 			sim := openStateFile(t, filepath.Join(dir, file))
 			for topic := range want.Opened {
-				if diff := cmp.Diff(want.Opened[topic], sim.describe(topic)); diff != "" {
+				got := sim.describe("lkc-east", topic)
+				got.Words = nil // that version had no kinds of losses
+				if diff := cmp.Diff(want.Opened[topic], got); diff != "" {
 					t.Errorf("%s (-want +got):\n%s", topic, diff)
 				}
 			}
@@ -78,7 +80,7 @@ func TestReleasedStateFiles(t *testing.T) {
 				want.Finished[topic] = rejected
 			}
 			for topic := range want.Finished {
-				all := sim.describe(topic)
+				all := sim.describe("lkc-east", topic)
 				got := simulatedTopic{Status: all.Status, Error: all.Error, East: all.East}
 				if diff := cmp.Diff(want.Finished[topic], got); diff != "" {
 					t.Errorf("%s at the end (-want +got):\n%s", topic, diff)
@@ -89,8 +91,50 @@ func TestReleasedStateFiles(t *testing.T) {
 				sim.send("POST", "/control/accept-loss?cluster=lkc-east&topic="+topic, "")
 				sim.send("POST", simulatedMirrors+":promote", `{"mirror_topic_names": ["`+topic+`"]}`)
 				sim.send("POST", "/control/settle", "")
-				if got := sim.describe(topic).Status; got != "STOPPED" {
+				if got := sim.describe("lkc-east", topic).Status; got != "STOPPED" {
 					t.Errorf("after its loss was accepted, %s is %s", topic, got)
+				}
+			}
+		})
+	}
+}
+
+// The losses in a state file keep their kinds and hold up the same promotions, and a diverged restore is not cut.
+func TestReleasedStateFilesWithLosses(t *testing.T) {
+	const dir = lossFixture + "/linksim"
+	var files map[string]struct{ Opened, Finished map[string]simulatedTopic }
+	readJSON(t, filepath.Join(dir, "answers.json"), &files)
+
+	for _, file := range []string{"state.json", "state-texts.json"} {
+		t.Run(file, func(t *testing.T) {
+			want, sim := files[file], openStateFile(t, filepath.Join(dir, file))
+			describeAll := func() map[string]simulatedTopic {
+				all := map[string]simulatedTopic{"diverged": sim.describe("lkc-west", "diverged")}
+				for _, topic := range []string{"passed", "lost", "lost-promoting", "accepted", "suspected", "suspected-promoting", "suspected-accepted"} {
+					all[topic] = sim.describe("lkc-east", topic)
+				}
+				return all
+			}
+			if diff := cmp.Diff(want.Opened, describeAll()); diff != "" {
+				t.Errorf("(-want +got):\n%s", diff)
+			}
+
+			for _, topic := range []string{"passed", "lost", "accepted", "suspected", "suspected-accepted"} {
+				sim.send("POST", sim.mirrorsOf("lkc-east", topic)+":promote", `{"mirror_topic_names": ["`+topic+`"]}`)
+			}
+			sim.send("POST", "/control/settle", "")
+			for _, topic := range []string{"lost-promoting", "suspected-promoting"} {
+				if got := sim.describe("lkc-east", topic).Status; got != "PENDING_STOPPED" {
+					t.Errorf("before its loss was accepted, %s is %s", topic, got)
+				}
+				sim.send("POST", "/control/accept-loss?cluster=lkc-east&topic="+topic, "")
+			}
+			sim.send("POST", "/control/settle", "")
+
+			for topic, all := range describeAll() {
+				got := simulatedTopic{Status: all.Status, Error: all.Error, East: all.East, West: all.West}
+				if diff := cmp.Diff(want.Finished[topic], got); diff != "" {
+					t.Errorf("%s at the end (-want +got):\n%s", topic, diff)
 				}
 			}
 		})
@@ -100,6 +144,7 @@ func TestReleasedStateFiles(t *testing.T) {
 // simulator is what linksim serves: its default clusters, with the API and the controls.
 type simulator struct {
 	t       *testing.T
+	world   *clustertest.World
 	handler http.Handler
 }
 
@@ -118,7 +163,7 @@ func openStateFile(t *testing.T, file string) simulator {
 	state, err := os.ReadFile(file)
 	must(t, err)
 	must(t, world.Restore(t.Context(), state))
-	return simulator{t, resttest.Handler(world, nil)}
+	return simulator{t, world, resttest.Handler(world, nil)}
 }
 
 // send returns the body of a successful answer.
@@ -133,20 +178,30 @@ func (s simulator) send(method, path, body string) []byte {
 	return answer.Body.Bytes()
 }
 
-func (s simulator) describe(topic string) simulatedTopic {
+// mirrorsOf returns the path of the mirror topics of the link that has a topic.
+func (s simulator) mirrorsOf(cluster, topic string) string {
+	s.t.Helper()
+	m, err := s.world.Cluster(cluster).FindMirror(s.t.Context(), topic)
+	must(s.t, err)
+	return resttest.Prefix + "/clusters/" + cluster + "/links/" + m.Link + "/mirrors"
+}
+
+func (s simulator) describe(cluster, topic string) simulatedTopic {
 	s.t.Helper()
 	var mirror struct {
 		simulatedTopic
 		Errors []struct {
-			Code string `json:"error_code"`
+			Code    string `json:"error_code"`
+			Message string `json:"error_message"`
 		} `json:"mirror_state_transition_errors"`
 	}
-	must(s.t, json.Unmarshal(s.send("GET", simulatedMirrors+"/"+topic+"?include_state_transition_errors=true", ""), &mirror))
+	must(s.t, json.Unmarshal(s.send("GET", s.mirrorsOf(cluster, topic)+"/"+topic+"?include_state_transition_errors=true", ""), &mirror))
 
 	got := mirror.simulatedTopic
 	got.Reasons = []string{}
 	for _, e := range mirror.Errors {
 		got.Reasons = append(got.Reasons, e.Code)
+		got.Words = append(got.Words, kindOfReason.FindString(e.Message))
 	}
 	got.East, got.West = s.log("lkc-east", topic), s.log("lkc-west", topic)
 	return got

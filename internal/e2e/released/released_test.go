@@ -31,6 +31,13 @@ func versions(t *testing.T) []string {
 	return files
 }
 
+func readJSON(t *testing.T, file string, into any) {
+	t.Helper()
+	text, err := os.ReadFile(file)
+	must(t, err)
+	must(t, json.Unmarshal(text, into))
+}
+
 func readExpected(t *testing.T, version string) *expected {
 	t.Helper()
 	text, err := os.ReadFile(filepath.Join(version, "expected.json"))
@@ -115,6 +122,7 @@ func check(t *testing.T, want *expected, keys store.Keyring, secrets bool, load 
 	b := load()
 	hs := opened(t, b, want, keys)
 	checkProgress(t, want, hs)
+	checkLosses(t, want, hs)
 	for id, c := range hs.clusters {
 		if damaged, err := c.Damaged(ctx); len(damaged) > 0 || err != nil {
 			t.Errorf("%s: damaged: %v, %v", id, damaged, err)
@@ -149,6 +157,7 @@ func check(t *testing.T, want *expected, keys store.Keyring, secrets bool, load 
 		}
 	}
 	repeatRestores(t, want, hs)
+	resumeHeldLink(t, want, hs)
 	use(t, hs)
 
 	// The secrets are there, also after they were sealed anew, which then needs no old key.

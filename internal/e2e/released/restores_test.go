@@ -35,6 +35,7 @@ type copyState struct {
 	CaughtUp           int64   `json:"caught_up_ms"`
 	Compacted          bool    `json:"compacted"`
 	TombstoneRetention int64   `json:"tombstone_retention_ns"`
+	Losses             any     `json:"losses"`
 }
 
 // progressIn returns the progress of each mirror topic in an export, by link and topic.
@@ -74,6 +75,7 @@ func checkProgress(t *testing.T, want *expected, hs *hosts) {
 // interrupted has the topics of west's link bidi whose restore was interrupted, by fixture.
 var interrupted = map[string][]string{
 	"850c33f-restores": {"bidi-confirmed-setup-interrupted", "bidi-confirmed-truncation-interrupted"},
+	"8c48ebc-losses":   {"bidi-confirmed-setup-interrupted", "bidi-confirmed-truncation-interrupted"},
 	"3942545-logs":     {"bidi-confirmed-setup-interrupted", "bidi-confirmed-truncation-interrupted"},
 }
 
