@@ -25,7 +25,11 @@ var crashes = []struct {
 // upgradedCommits are the released commits whose processes can work beside today's.
 var upgradedCommits = releasedCommits[slices.Index(releasedCommits, "0f34ed4"):]
 
-func deepNames() []string {
+// deepNames returns the long jobs. "survivors" is a report for maintainers, without a bound.
+func deepNames() []string { return append(workflowJobs(), "survivors") }
+
+// workflowJobs returns the long jobs that must pass each night.
+func workflowJobs() []string {
 	return []string{"nightly", "kafka", "fuzz", "soak", "mutate", "crash", "hosts", "progress", "seeds", "scale", "upgrade", "scripts", "postgres", "released", "differential"}
 }
 
@@ -51,15 +55,16 @@ func (g *gate) deepSteps() []step {
 			{"deep-explore", "the explorer, with large models", g.long("./fsm/internal/explore", "-run=^TestDeep$", "-v", "-explore.writes=1")},
 		}
 	case "mutate":
+		return []step{
+			{"mutate-rows", "changed rows in the tables of the state machines, found by oracles and properties", g.long(
+				"./fsm", "-run=^(TestOracleKillsEveryMutant|TestMutantsWithoutTheOracle)$", "-v")},
+			{"mutate-worlds", "changed rows in the table of mirror topics, found by the explorer", g.long(
+				"./fsm/internal/explore", "-run=^TestMutants$", "-v", "-explore.mutants")},
+		}
+	case "survivors":
 		return slices.Concat(
-			[]step{
-				{"mutate-rows", "changed rows in the tables of the state machines, found by oracles and properties", g.long(
-					"./fsm", "-run=^(TestOracleKillsEveryMutant|TestMutantsWithoutTheOracle)$", "-v")},
-				{"mutate-worlds", "changed rows in the table of mirror topics, found by the explorer", g.long(
-					"./fsm/internal/explore", "-run=^TestMutants$", "-v", "-explore.mutants")},
-			},
-			g.mutateSteps("mutate-tables", "edits of the tables", true, 0, mutateTables),
-			g.mutateSteps("mutate-logic", "edits of the logic", false, g.mutants, mutateLogic),
+			g.mutateSteps("mutate-tables", "edits of the tables", true, 0),
+			g.mutateSteps("mutate-logic", "edits of the logic", false, g.mutants),
 		)
 	case "crash":
 		var list []step

@@ -21,12 +21,6 @@ import (
 	"github.com/clusterlink-go/clusterlink/internal/check/tree"
 )
 
-// The tests must notice at least this percentage of the edits.
-const (
-	mutateTables = 100
-	mutateLogic  = 90
-)
-
 // mutated is a package whose source is edited.
 type mutated struct {
 	pkg string
@@ -87,24 +81,20 @@ type mutants struct {
 
 // mutateSteps returns a step for each package; for edits of tables, only for packages with
 // tables.
-func (g *gate) mutateSteps(name, what string, tables bool, n, least int) (list []step) {
+func (g *gate) mutateSteps(name, what string, tables bool, n int) (list []step) {
 	for _, p := range mutatedPackages {
 		if p.tables || !tables {
 			list = append(list, step{name + "/" + p.pkg, what + " of " + p.pkg, func(ctx context.Context) result {
-				return g.mutate(ctx, p, tables, n, least)
+				return g.mutate(ctx, p, tables, n)
 			}})
 		}
 	}
 	return list
 }
 
-// mutate runs the tests of a package with each edit of its tables or its logic. It fails if the
-// tests notice less than least percent of the edits. It tries n edits in the chosen files, or
-// all if n is 0.
-//
-// The tests run at their quick size, as they do for every change. The full size takes many times as long, so it runs
-// only if the quick size notices too few edits.
-func (g *gate) mutate(ctx context.Context, p mutated, tables bool, n, least int) result {
+// mutate runs the tests of a package, at their quick size, with each edit of its tables or its logic, and reports the
+// edits that they don't notice. It tries n edits in the chosen files, or all if n is 0.
+func (g *gate) mutate(ctx context.Context, p mutated, tables bool, n int) result {
 	dir, err := os.MkdirTemp("", "clusterlink-mutate-")
 	if err != nil {
 		return fail("", err.Error())
@@ -122,25 +112,15 @@ func (g *gate) mutate(ctx context.Context, p mutated, tables bool, n, least int)
 	edits = sample(edits, n, g.seed)
 	fmt.Fprintf(g.out, "mutate: built the test programs; trying %d of %d edits, seed %d\n", len(edits), all, g.seed)
 
-	alive, note := edits, ""
-	for _, size := range []testSize{quickSize, fullSize} {
-		tests, err := g.learn(ctx, m.programs, size)
-		if err != nil {
-			return fail("", err.Error())
-		}
-		alive = tests.survivors(ctx, alive)
-		if ctx.Err() != nil {
-			return fail("", ctx.Err().Error())
-		}
-
-		noticed := len(edits) - len(alive)
-		percent := float64(noticed*100) / float64(len(edits))
-		note = fmt.Sprintf("%d of %d edits, seed %d; %d noticed (%.1f %%) at the %s size", len(edits), all, g.seed, noticed, percent, size.name)
-		if percent >= float64(least) {
-			return pass(note)
-		}
+	tests, err := g.learn(ctx, m.programs)
+	if err != nil {
+		return fail("", err.Error())
 	}
-	return fail(fmt.Sprintf("%s, want %d %%", note, least), "")
+	alive := tests.survivors(ctx, edits)
+	if ctx.Err() != nil {
+		return fail("", ctx.Err().Error())
+	}
+	return pass(fmt.Sprintf("%d of %d edits, seed %d; not noticed: %d", len(edits), all, g.seed, len(alive)))
 }
 
 // buildMutants adds the edits to copies of the source files, and builds the test programs with

@@ -53,22 +53,11 @@ type programTest struct {
 	noticed atomic.Int64
 }
 
-// timedTests are the tests of some programs, with their times at one size.
+// timedTests are the tests of some programs, with their times.
 type timedTests struct {
 	gate  *gate
-	size  testSize
 	tests []*programTest
 }
-
-// testSize is one of the two sizes of package testsize.
-type testSize struct {
-	name, env string
-}
-
-var (
-	quickSize = testSize{"quick", testsize.Variable + "=0"}
-	fullSize  = testSize{"full", testsize.Variable + "=1"}
-)
 
 // parallel calls f for 0 to n-1, in order. It runs as many calls at a time as there are processors.
 func parallel(n int, f func(i int)) {
@@ -85,8 +74,8 @@ func parallel(n int, f func(i int)) {
 }
 
 // learn runs each test of the programs alone, without an edit, to find its time and the edits that it reaches.
-func (g *gate) learn(ctx context.Context, programs []program, size testSize) (*timedTests, error) {
-	s := &timedTests{gate: g, size: size}
+func (g *gate) learn(ctx context.Context, programs []program) (*timedTests, error) {
+	s := &timedTests{gate: g}
 	for _, p := range programs {
 		out, err := g.do(ctx, command{dir: p.pkg, args: []string{p.file, "-test.list=."}})
 		if err != nil {
@@ -106,7 +95,7 @@ func (g *gate) learn(ctx context.Context, programs []program, size testSize) (*t
 
 // measure runs one test without an edit, and sets its time and the edits that it reaches.
 func (s *timedTests) measure(ctx context.Context, t *programTest) error {
-	reached, start := t.file+"."+s.size.name+"."+t.name, time.Now()
+	reached, start := t.file+"."+t.name, time.Now()
 	out, err := s.run(ctx, 0, []*programTest{t}, mutant.Reached+"="+reached)
 	if err != nil {
 		return fmt.Errorf("%s of %s fails without an edit: %s%w", t.name, t.pkg, out, err)
@@ -133,7 +122,7 @@ func (s *timedTests) survivors(ctx context.Context, edits []mutant.Edit) (list [
 	parallel(len(edits), func(i int) {
 		noticed[i] = s.notices(ctx, edits[i])
 		if !noticed[i] {
-			fmt.Fprintf(s.gate.out, "survives the %s size: %s\n", s.size.name, edits[i])
+			fmt.Fprintf(s.gate.out, "survives: %s\n", edits[i])
 		}
 	})
 	for i, e := range edits {
@@ -209,7 +198,7 @@ func (s *timedTests) run(ctx context.Context, id int, tests []*programTest, env 
 	return s.gate.do(ctx, command{
 		dir: p.pkg,
 		// A killed test does not remove its temporary directories, so make them in ours.
-		env:  append(env, s.size.env, mutant.Variable+"="+strconv.Itoa(id), "TMPDIR="+filepath.Dir(p.file), "RAPID_NOFAILFILE=true"),
+		env:  append(env, testsize.Variable+"=0", mutant.Variable+"="+strconv.Itoa(id), "TMPDIR="+filepath.Dir(p.file), "RAPID_NOFAILFILE=true"),
 		args: []string{p.file, "-test.run=^(" + strings.Join(names, "|") + ")$", "-test.skip=" + measures, "-test.failfast"},
 	})
 }

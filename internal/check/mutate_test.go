@@ -135,7 +135,7 @@ func TestAProgramThatHangsNoticesTheEdit(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	tests := timedTests{gate: &gate{root: ".", env: os.Environ()}, size: quickSize, tests: []*programTest{{program: program{file: file}}}}
+	tests := timedTests{gate: &gate{root: ".", env: os.Environ()}, tests: []*programTest{{program: program{file: file}}}}
 	if !tests.notices(t.Context(), mutant.Edit{ID: 1, Table: true}) {
 		t.Error("the program has passed")
 	}
