@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"strings"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/internal/lib/codes"
@@ -123,8 +124,25 @@ func (t *PeerTopic) countableCuts(stops []int64, local *TopicInfo) (_ []int64, k
 	return cuts, true
 }
 
+// shortensRetention reports whether the local topic is known to keep less once it mirrors t over a link: t has a lower
+// limit, and the link copies that config.
+func (t *PeerTopic) shortensRetention(local *TopicInfo, over *Link) bool {
+	if t.Retention == nil || local.Retention == nil {
+		return false
+	}
+
+	synced := strings.Fields(strings.ReplaceAll(over.ValueOrDefault("topic.config.sync.include"), ",", " "))
+	lowers := func(config string, own, theirs int64) bool {
+		return theirs >= 0 && (own < 0 || theirs < own) && slices.Contains(synced, config)
+	}
+	return lowers("retention.ms", local.Retention.Millis, t.Retention.Millis) || lowers("retention.bytes", local.Retention.Bytes, t.Retention.Bytes)
+}
+
 // truncation returns the part of a log that a restore removes, nil if an offset that decides it is unknown.
-func (c *Cluster) truncation(ctx context.Context, topic string, peer *PeerTopic) []link.PartitionTruncation {
+//
+// A partition that loses its history to the peer's shorter retention is counted whole. A count up to the peer's start
+// would grow with that start, and so be outdated before an operator has accepted it.
+func (c *Cluster) truncation(ctx context.Context, over *Link, topic string, peer *PeerTopic) []link.PartitionTruncation {
 	local, err := c.localTopic(ctx, topic)
 	if err != nil {
 		return nil
@@ -139,11 +157,14 @@ func (c *Cluster) truncation(ctx context.Context, topic string, peer *PeerTopic)
 		return nil
 	}
 
+	keepsLess := peer.shortensRetention(&local, over)
 	cuts := make([]link.PartitionTruncation, len(local.EndOffsets))
 	for i, end := range local.EndOffsets {
 		to := min(end, limits[i])
 		first := min(end, topics.OffsetAt(local.StartOffsets, i))
-		if topics.OffsetAt(peer.StartOffsets, i) <= to { // otherwise the copying begins beyond the cut, which removes the rest too
+		peerStart := topics.OffsetAt(peer.StartOffsets, i)
+		beginsBeyondCut, losesHistory := peerStart > to, keepsLess && peerStart > first
+		if !beginsBeyondCut && !losesHistory {
 			first = max(first, to)
 		}
 		cuts[i] = link.PartitionTruncation{PartitionID: i, OffsetTruncatedTo: to, MessagesTruncated: end - first}

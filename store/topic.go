@@ -52,6 +52,17 @@ type TopicInfo struct {
 	// WasCompacted is set if compaction has removed a record of the log, whatever cleanup.policy is now. A restore then
 	// copies the log again. A server that lets users switch compaction off must set it, or a restore can lose keys.
 	WasCompacted bool
+	// Retention is nil if it is unknown. Unless both clusters tell it, the count of a restore omits the old records that
+	// the restored topic loses to a shorter retention of its new source.
+	Retention *Retention
+}
+
+// Retention has the limits by which a topic deletes its oldest records. As in Kafka, a negative value means no limit,
+// and 0 keeps nothing. Set both to -1 if cleanup.policy lacks delete.
+type Retention struct {
+	// Millis is retention.ms and Bytes is retention.bytes, or the server's default if the topic does not set it.
+	Millis int64 `json:"ms"`
+	Bytes  int64 `json:"bytes"`
 }
 
 // EpochEnd is a leader epoch, and the offset after its last record.

@@ -1,6 +1,7 @@
 package clustertest
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"math"
@@ -10,6 +11,7 @@ import (
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/internal/lib/topicconfig"
+	"github.com/clusterlink-go/clusterlink/store"
 )
 
 var topicDefaults = topicconfig.Defaults()
@@ -25,12 +27,26 @@ func (t *topic) hasPolicy(policy string) bool {
 	return slices.ContainsFunc(strings.Split(value, ","), func(s string) bool { return strings.TrimSpace(s) == policy })
 }
 
-// duration returns a config in milliseconds, or its default if it is no number.
-func (t *topic) duration(key string) time.Duration {
-	ms, err := strconv.ParseInt(strings.TrimSpace(t.Configs[key]), 10, 64)
+// number returns a config, or its default if it is no number.
+func (t *topic) number(key string) int64 {
+	n, err := strconv.ParseInt(cmp.Or(strings.TrimSpace(t.Configs[key]), topicDefaults[key]), 10, 64)
 	if err != nil {
-		ms, _ = strconv.ParseInt(topicDefaults[key], 10, 64) // can't fail: tests use each default
+		n, _ = strconv.ParseInt(topicDefaults[key], 10, 64) // can't fail: tests use each default
 	}
+	return n
+}
+
+// retention returns the limits that the configs set. Simulated records have no size, so retention.bytes removes none.
+func (t *topic) retention() *store.Retention {
+	if !t.hasPolicy("delete") {
+		return &store.Retention{Millis: -1, Bytes: -1}
+	}
+	return &store.Retention{Millis: t.number("retention.ms"), Bytes: t.number("retention.bytes")}
+}
+
+// duration returns a config in milliseconds.
+func (t *topic) duration(key string) time.Duration {
+	ms := t.number(key)
 	if ms < 0 || ms > forever.Milliseconds() {
 		return forever
 	}

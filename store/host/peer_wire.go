@@ -85,6 +85,7 @@ type (
 		LeaderEnds    []int64           `json:"leader_ends,omitzero"`
 		StopEpochs    []store.EpochEnd  `json:"stop_epochs,omitzero"`
 		StartEpochs   []store.EpochEnd  `json:"start_epochs,omitzero"`
+		Retention     *store.Retention  `json:"retention,omitzero"`
 	}
 	wireInbound struct {
 		LinkID       link.ID   `json:"link_id,omitzero"`
