@@ -44,15 +44,15 @@ func taskOffRows() []Row {
 		s.goes(EventTaskEnable, without(Filtered), taskInError, unset),
 		s.goes(EventTaskEnable, always, taskActive, enabled),
 		s.skip(EventTaskDisable, always, codes.AlreadySo, disabled),
-		s.no(EventTaskError, always, codes.NotConfigured, report),
-		s.no(EventTaskRecover, always, codes.NotConfigured, report),
+		s.no(EventTaskError, always, codes.NotConfigured, citeHostReports),
+		s.no(EventTaskRecover, always, codes.NotConfigured, citeHostReports),
 	}
 }
 
 func taskActiveRows() []Row {
 	s := at(taskActive)
 	return []Row{
-		s.skip(EventTaskStart, always, codes.AlreadySo, report),
+		s.skip(EventTaskStart, always, codes.AlreadySo, citeHostReports),
 		s.goes(EventTaskEnable, without(Filtered), taskInError, unset),
 		s.skip(EventTaskEnable, always, codes.AlreadySo, enabled),
 		s.goes(EventTaskDisable, always, taskOff, disabled),
@@ -65,7 +65,7 @@ func taskActiveRows() []Row {
 func taskInErrorRows() []Row {
 	s := at(taskInError)
 	return []Row{
-		s.skip(EventTaskStart, always, codes.AlreadySo, report),
+		s.skip(EventTaskStart, always, codes.AlreadySo, citeHostReports),
 		s.goes(EventTaskEnable, without(Filtered), taskInError, unset),
 		s.goes(EventTaskEnable, always, taskActive, enabled),
 		s.goes(EventTaskDisable, always, taskOff, disabled),
