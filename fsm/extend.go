@@ -104,11 +104,30 @@ func appendNew[T comparable](list []T, value T) []T {
 	return append(list, value)
 }
 
-// base returns [Mirror], [Link] or [Task] if t has all its states and events, and otherwise nil.
+// bases are the tables whose machines remember more than a state, with the events that another table needs to count as
+// one of them. These lists never grow, or a table that names its events would stop working.
+var bases = []struct {
+	table  *Table
+	events []Event
+}{
+	{mirrorTable, []Event{
+		EventCreate, EventDeleteTopic, EventPause, EventResume, EventPromote, EventFailover, EventReverseAndStart,
+		EventReverseAndPause, EventTruncateAndRestore, EventPeerReverse, EventPeerFenced, EventPeerStopped, EventPeerAbort,
+		EventPeerTold, EventFenced, EventSynchronized, EventDrained, EventOffsetsAgreed, EventTruncated, EventStalled,
+		EventSourceFailed, EventSourceBack, EventPartitionsAdded, EventLinkDeleted,
+	}},
+	{linkTable, []Event{
+		EventCreateLink, EventDeleteLink, EventPauseLink, EventResumeLink, EventConfigChange,
+		EventProbeOK, EventProbeFailed, EventRemoteError, EventLinkFailed, EventRepaired,
+	}},
+	{taskTable, []Event{EventTaskStart, EventTaskEnable, EventTaskDisable, EventTaskError, EventTaskRecover}},
+}
+
+// base returns [Mirror], [Link] or [Task] if t has its states and the events that it needs, and otherwise nil.
 func (t *Table) base() *Table {
-	for _, base := range []*Table{mirrorTable, linkTable, taskTable} {
-		if t == base || containsAll(t.states, base.states) && containsAll(t.events, base.events) {
-			return base
+	for _, base := range bases {
+		if t == base.table || containsAll(t.states, base.table.states) && containsAll(t.events, base.events) {
+			return base.table
 		}
 	}
 	return nil

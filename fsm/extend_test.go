@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"reflect"
+	"slices"
 	"strings"
 	"testing"
 
@@ -178,5 +179,30 @@ func TestMachineOfCopiedRows(t *testing.T) {
 				t.Errorf("the machine is %s, want %s", m.State(), c.to)
 			}
 		})
+	}
+}
+
+// A program names the events of its table. Never add one to this list.
+func TestOwnTableNeedsNoLaterEvent(t *testing.T) {
+	events := []fsm.Event{
+		"create", "delete-topic", "pause", "resume", "promote", "failover", "reverse-and-start-mirror", "reverse-and-pause-mirror",
+		"truncate-and-restore", "peer-reverse", "peer-fenced", "peer-stopped", "peer-abort", "peer-told", "fenced", "synchronized",
+		"drained", "offsets-agreed", "truncated", "stalled", "source-failed", "source-back", "partitions-added", "link-deleted",
+	}
+	rows := slices.DeleteFunc(fsm.Mirror().Rows(), func(r fsm.Row) bool { return !slices.Contains(events, r.On) })
+	table := fsm.NewTable("ours", fsm.Mirror().States(), events, rows)
+
+	m, err := fsm.NewMachine(table, fsm.State(link.MirrorActive), fsm.Hooks{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, e := range []fsm.Event{fsm.EventFailover, fsm.EventDrained} { // a failover ends although the topic has a lag
+		if _, err := m.Fire(t.Context(), e, 0); err != nil {
+			t.Errorf("%s: %v", e, err)
+		}
+	}
+
+	if _, err := fsm.NewMirrorMachineBy(table, fsm.MirrorState{Status: link.MirrorActive}, fsm.Policy{}, fsm.Hooks{}); err != nil {
+		t.Errorf("NewMirrorMachineBy: %v", err)
 	}
 }

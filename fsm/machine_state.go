@@ -25,6 +25,7 @@ func NewMirrorMachine(s MirrorState, p Policy, hooks Hooks) (*Machine, error) {
 
 // NewMirrorMachineBy is [NewMirrorMachine] for a table that has all states and events of [Mirror], such as a result
 // of [Table.Extend]. The status of s may be a new state. For another table the error matches [errors.ErrUnsupported].
+// The table may lack [EventAcceptLoss], and every event that this package gets later.
 func NewMirrorMachineBy(t *Table, s MirrorState, p Policy, hooks Hooks) (*Machine, error) {
 	m, err := restoreMachine(t, mirrorTable, State(s.Status), wholeState{mirror: s}, hooks)
 	if err != nil {

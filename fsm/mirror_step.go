@@ -15,8 +15,8 @@ func StepMirror(s MirrorState, e MirrorEvent, p Policy) (MirrorState, Verdict) {
 	return StepMirrorBy(mirrorTable, s, e, p)
 }
 
-// StepMirrorBy is [StepMirror] with t instead of the table of [Mirror]. t must have all its
-// states and events, as a result of [Table.Extend] does.
+// StepMirrorBy is [StepMirror] with t instead of the table of [Mirror]. t must have the
+// states and events that [NewMirrorMachineBy] needs, as a result of [Table.Extend] does.
 func StepMirrorBy(t *Table, s MirrorState, e MirrorEvent, p Policy) (next MirrorState, v Verdict) {
 	v = t.Next(State(s.Status), e.Name, mirrorFacts(&s, &e)|p.facts()|p.reportFacts(&e))
 	next = s
