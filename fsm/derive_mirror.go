@@ -26,9 +26,13 @@ type Observation struct {
 	// Diverged is for [EventFailover] during a restore: the logs differ below the cut, so the restore can't go on.
 	Diverged bool
 	// Loss is the kind of the worst loss of the mirror topic, for every event. Unlike the other fields, its zero value
-	// holds up nothing: it means that no loss is known. [MirrorState] does not remember a loss. Store it beside the state
-	// as soon as a fetch skips records that the source has removed, and before you report that duty. Change it to
-	// [link.LossAccepted] when [EventAcceptLoss] is accepted, and clear it when the topic is STOPPED or deleted.
+	// holds up nothing: it means that no loss is known. [MirrorState] does not remember a loss, so store it beside
+	// the state.
+	//
+	// If a fetch skips records that the source has removed, store [link.LossProved] before you append past the gap: after a
+	// crash, no fetch would show the gap again. Records that the source removed before the first copy are no loss. Change
+	// the kind to [link.LossPassed] once the log of the mirror topic starts after the gap, and to [link.LossAccepted] when
+	// [EventAcceptLoss] has the verdict [Accept]. Clear it when the topic is STOPPED or deleted.
 	Loss link.LossKind
 }
 
@@ -70,7 +74,8 @@ func DeriveMirrorEvent(e MirrorEvent, s MirrorState, l HalfState, c HalfConfig, 
 		SourceHalf.when(c.Mode == link.ModeSource) |
 		Prefixed.when(c.Prefix != "" || peer.Half.Prefix != "") |
 		NameMatches.when(isMirrorName(seen.Topic, c.Prefix, seen.SourceTopic)) |
-		Stalled.when(s.Verb.reversing() && isHeldUp(&s, &l)) |
+		Stalled.when(s.Verb.reversing() && (showsReason(&s) || isCutOff(&l))) |
+		PeerLost.when(s.Status == link.MirrorPendingSetupForRestore && (missesPeer(&s) || isCutOff(&l))) |
 		Diverged.when(seen.Diverged) |
 		CaughtUp.when(seen.CaughtUp) |
 		Synced.when(seen.Synced) |
@@ -90,11 +95,17 @@ func isMirrorName(topic, prefix, source string) bool {
 	return source != "" && len(topic) == len(prefix)+len(source) && topic[:len(prefix)] == prefix && topic[len(prefix):] == source
 }
 
-// isHeldUp reports whether the API shows why a pending topic waits: its own reason, or that of its link.
-func isHeldUp(s *MirrorState, l *HalfState) bool {
-	hasOwn := s.Transition != "" && s.Transition != link.TaskNoError
-	isCutOff := l.Failures > 0 || l.Health == Unavailable || l.Health == Failed
-	return hasOwn || isCutOff || l.Error == link.LinkAuthenticationError
+// showsReason reports whether the API shows a reason of the topic's own why it waits.
+func showsReason(s *MirrorState) bool { return s.Transition != "" && s.Transition != link.TaskNoError }
+
+// missesPeer reports whether a topic waits because the other cluster lacks the half or the topic.
+func missesPeer(s *MirrorState) bool {
+	return s.Transition == link.TaskRemoteLinkNotFound || s.Transition == link.TaskRemoteMirrorNotFound
+}
+
+// isCutOff reports whether the API shows that a half does not reach the other cluster.
+func isCutOff(l *HalfState) bool {
+	return l.Failures > 0 || l.Health == Unavailable || l.Health == Failed || l.Error == link.LinkAuthenticationError
 }
 
 // facts returns the facts that follow from an answer for a topic in state s.

@@ -2,7 +2,7 @@
 // mirror topic and a link task, the events that each state accepts, and the duties of
 // the host.
 //
-// A control plane needs one name for each job; internal/docs/USING.md shows a whole one:
+// A control plane needs one name for each job; [Using the state machines] shows a whole one:
 //
 //   - [MirrorState] and [HalfState] are all that is stored about a mirror topic and a link half.
 //   - [DeriveMirrorEvent] and [DeriveLinkEvent] complete an event from the state, from the link's configs
@@ -10,7 +10,8 @@
 //   - [StepMirror], under [SafePolicy], and [StepLink] are pure functions that apply the event. They return
 //     the next state and a [Verdict].
 //   - [MirrorDuties] returns what the host must do in a state, and each [DutyKind] says when to report it.
-//   - [DisplayMirror] and [DisplayLink] return the status that the API shows.
+//   - [DisplayMirror] and [DisplayLink] return the status that the API shows, and [TransitionError.Answer] its
+//     answer to a rejected request.
 //
 // A [Machine] keeps a state in memory and calls [Hooks], and [Plan] finds the steps that lead to a goal. Package
 // fsmtest has a kit for a control plane, and generators for property and fuzz tests.
@@ -47,4 +48,6 @@
 // request can still fence a topic after its reversal has ended. A fenced topic therefore
 // asks for the state of its peer, and [PeerNews] returns the event that follows from
 // the answer.
+//
+// [Using the state machines]: https://github.com/clusterlink-go/clusterlink/blob/main/internal/docs/USING.md
 package fsm

@@ -132,6 +132,14 @@ const (
 	LossAccepted
 )
 
+// PeerLost is set by [DeriveMirrorEvent] for a restore that has not begun to cut: the half is cut off from the other
+// cluster, or the stored reason says that this has lost its half or its stopped topic; see [EventStalled]. One failed
+// probe cuts a half off, until the next good one. With PeerLost, [EventFailover] withdraws the restore.
+//
+// If the other cluster comes back, both topics are writable. Don't restore this one then: that is accepted, and removes
+// the records that it has got meanwhile. Mirror the other one anew.
+const PeerLost Facts = 1 << 46
+
 // Diverged is reported by the host: the log of a topic that waits for its restore differs from the peer's below the cut.
 // With it, [EventFailover] withdraws the restore.
 const Diverged Facts = 1 << 47

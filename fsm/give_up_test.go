@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/link"
 )
 
 func TestGivingUpAReverse(t *testing.T) {
@@ -28,5 +29,46 @@ func TestGivingUpAReverse(t *testing.T) {
 		if duties := fsm.MirrorDuties(s, fsm.HalfState{Health: fsm.Healthy}); !reflect.DeepEqual(s, step.want) || !reflect.DeepEqual(duties, step.duties) {
 			t.Fatalf("after %+v: %+v with %v, want %+v with %v", step.event, s, duties, step.want, step.duties)
 		}
+	}
+}
+
+func TestWhichRestoresAFailoverWithdraws(t *testing.T) {
+	const setup = link.MirrorPendingSetupForRestore
+	healthy, down := fsm.HalfState{Health: fsm.Healthy}, fsm.HalfState{Health: fsm.Unavailable}
+	for name, c := range map[string]struct {
+		status      link.MirrorStatus
+		reason      link.TaskErrorCode
+		half        fsm.HalfState
+		isWithdrawn bool
+	}{
+		"an unavailable link":     {setup, "", down, true},
+		"a failed link":           {setup, "", fsm.HalfState{Health: fsm.Failed}, true},
+		"a failed probe":          {setup, "", fsm.HalfState{Health: fsm.Healthy, Failures: 1}, true},
+		"a rejected login":        {setup, "", fsm.HalfState{Health: fsm.Healthy, Error: link.LinkAuthenticationError}, true},
+		"no half":                 {setup, link.TaskRemoteLinkNotFound, healthy, true},
+		"no topic":                {setup, link.TaskRemoteMirrorNotFound, healthy, true},
+		"a group, then an outage": {setup, link.TaskConsumerGroupInUse, down, true},
+		"no reason":               {setup, "", healthy, false},
+		"a paused link":           {setup, "", fsm.HalfState{Health: fsm.Healthy, Paused: true}, false},
+		"a group":                 {setup, link.TaskConsumerGroupInUse, healthy, false},
+		"a failing log":           {setup, link.TaskInternalError, healthy, false},
+		"no leader":               {setup, link.TaskUnknownTopicOrPartition, healthy, false},
+		"the cut has begun":       {link.MirrorPendingRestore, link.TaskRemoteLinkNotFound, down, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := fsm.MirrorState{Status: c.status, Verb: fsm.Restoring, Transition: c.reason, Sequence: 1, Attempt: 2}
+			want := s
+			if c.isWithdrawn {
+				want = fsm.MirrorState{Status: "STOPPED", Cause: fsm.FailedOver, Attempt: 2, StopOffsets: []int64{9}}
+			}
+
+			for _, e := range []fsm.MirrorEvent{{Name: fsm.EventFailover}, {Name: fsm.EventDrained, Offsets: []int64{9}}} {
+				e = fsm.DeriveMirrorEvent(e, s, c.half, fsm.HalfConfig{Mode: link.ModeBidirectional}, fsm.Observation{})
+				s, _ = fsm.StepMirror(s, e, fsm.SafePolicy())
+			}
+			if !reflect.DeepEqual(s, want) {
+				t.Errorf("after a failover and its duty the topic is %+v, want %+v", s, want)
+			}
+		})
 	}
 }

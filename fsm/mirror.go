@@ -331,6 +331,7 @@ func pendingSetupRows() []Row {
 	s := at(pendingSetup)
 	return s.and(s.pending(), []Row{
 		s.ok(EventFailover, need(Diverged), link.MirrorPendingStopped, citeWithdrawal),
+		s.ok(EventFailover, need(PeerLost), link.MirrorPendingStopped, cited{"M23", inf, "own decision"}),
 		s.no(EventFailover, always, codes.MidRestore, citeFailoverMidRestore),
 		// The stop that the topic was to be restored from is gone: the peer's topic is a mirror again.
 		s.ok(EventPeerReverse, need(FreshRequest), link.MirrorPendingMirror, citePeerMessages),

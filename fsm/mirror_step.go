@@ -103,7 +103,7 @@ func moveMirror(s *MirrorState, e *MirrorEvent, o *Outcome, awaitFence bool) {
 		s.begin(Promoting)
 	case EventFailover:
 		s.begin(FailingOver)
-		if o.Guard.Need&(Interrupted|Diverged) != 0 {
+		if o.Guard.Need&(Interrupted|Diverged|PeerLost) != 0 {
 			s.markInterrupted()
 			return
 		}

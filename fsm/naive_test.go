@@ -83,7 +83,7 @@ func naive(s fsm.MirrorState, e fsm.MirrorEvent, p fsm.Policy) (link.MirrorStatu
 		return no()
 	case fsm.EventFailover:
 		switch {
-		case st == active, st == paused, st == sync && mid, st == setup && has(fsm.Diverged):
+		case st == active, st == paused, st == sync && mid, st == setup && (has(fsm.Diverged) || has(fsm.PeerLost)):
 			return yes(pendingStopped)
 		case st == failed && !p.Strict:
 			return yes(pendingStopped)

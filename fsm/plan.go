@@ -123,6 +123,7 @@ func (e *PlanError) Is(target error) bool { return target == ErrNoPlan }
 // [link.MirrorUnexpectedTruncation] then.
 //
 // A plan may give a reverse up by a pause only if [MirrorState.Transition] has the reason why the reverse waits.
+// No plan withdraws a restore under way, although a failover can; see [PeerLost] and [Diverged].
 //
 // Only a goal that makes one topic a mirror of the other ([GoalMirror], [GoalSource], ACTIVE or PAUSED) may cost records
 // of the peer. For another one, the error says that the way would. No plan deletes a link, as that concerns all its topics.

@@ -301,8 +301,6 @@ func (p *planner) event(pair *halves, side int, name Event) MirrorEvent {
 	return e
 }
 
-func showsReason(s *MirrorState) bool { return s.Transition != "" && s.Transition != link.TaskNoError }
-
 // needs returns the facts on which the outcome of an accepted event depends.
 func (p *planner) needs(s MirrorState, e MirrorEvent, v Verdict) Guard {
 	var g Guard

@@ -67,6 +67,7 @@ func recoverySteps() []recoveryStep {
 		{"an event can't claim the interruption", failed, event{Name: fsm.EventTruncateAndRestore, Facts: restorable | fsm.Interrupted, Sequence: 4}, failed},
 
 		{"withdraw a diverged restore", settingUp, event{Name: fsm.EventFailover, Facts: fsm.Diverged}, state{Status: "PENDING_STOPPED", Error: "ILLEGAL_STATE", Verb: fsm.FailingOver, Sequence: 1, Attempt: 4}},
+		{"withdraw a restore whose peer is lost", settingUp, event{Name: fsm.EventFailover, Facts: fsm.PeerLost}, state{Status: "PENDING_STOPPED", Error: "ILLEGAL_STATE", Verb: fsm.FailingOver, Sequence: 1, Attempt: 4}},
 		{"no withdrawal during the truncation", restoring, event{Name: fsm.EventFailover, Facts: fsm.Diverged}, restoring},
 		{"withdraw", interrupted, event{Name: fsm.EventFailover, Sequence: 4}, withdrawing},
 		{

@@ -122,8 +122,9 @@ func (s MirrorState) NeedsLink() bool {
 }
 
 // Interrupted reports whether the topic is FAILED instead of being restored, or is being failed over from there or
-// from a restore that has [Diverged]. It has its own records, and has mirrored nothing. [EventTruncateAndRestore] repeats the restore, and [EventFailover]
-// withdraws it. The API shows such a FAILED topic with the error ILLEGAL_STATE and the reason INVALID_REQUEST_ERROR.
+// from a restore that has [Diverged] or [PeerLost]. It has its own records, and has mirrored nothing.
+// [EventTruncateAndRestore] repeats the restore, and [EventFailover] withdraws it. The API shows such a FAILED topic with
+// the error ILLEGAL_STATE and the reason INVALID_REQUEST_ERROR.
 func (s MirrorState) Interrupted() bool {
 	return s.Error == link.MirrorIllegalState &&
 		(s.Status == link.MirrorFailed && s.Transition == link.TaskInvalidRequest || s.Status == link.MirrorPendingStopped)

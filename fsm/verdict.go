@@ -22,13 +22,17 @@ type Verdict struct {
 	Missing, InTheWay Facts
 }
 
-// Accepted reports whether the event was accepted or a no-op.
+// Accepted reports whether the event was accepted or a no-op. Only the verdict [Accept] can change the state.
 func (v Verdict) Accepted() bool { return v.Verdict == Accept || v.Verdict == Noop }
 
 // Message returns the service's answer to a rejected verb, with the names filled in, or
 // a text of this project if that answer is unknown. It is empty for an accepted event.
 func (v Verdict) Message(topic, linkName string) string {
-	return strings.NewReplacer("{topic}", topic, "{link}", linkName).Replace(v.text())
+	return withNames(v.text(), topic, linkName)
+}
+
+func withNames(text, topic, linkName string) string {
+	return strings.NewReplacer("{topic}", topic, "{link}", linkName).Replace(text)
 }
 
 func (v Verdict) text() string { return cmp.Or(v.Text, words(v.Code, v.To)) }
@@ -78,7 +82,7 @@ type TransitionError struct {
 	State   State
 	Event   Event
 	// Code is stable; Text is not, and may contain {topic} and {link}, which
-	// [Verdict.Message] replaces by the names.
+	// [TransitionError.Message] replaces by the names.
 	Code link.Code
 	Text string
 	// Legal are the events that can be accepted in State.

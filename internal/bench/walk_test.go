@@ -76,7 +76,7 @@ const favourable = fsm.Bidirectional | fsm.NameMatches | fsm.SourceReadable | fs
 func candidates(s fsm.MirrorState, rows []fsmtest.Edge) []step {
 	var list []step
 	for _, name := range fsm.Mirror().Legal(fsm.State(s.Status)) {
-		for _, f := range []fsm.Facts{0, fsm.LocalPrefixOfPeer, fsm.Stalled, fsm.Unconfirmed, fsm.PeerReleased, fsm.SourceAhead, fsm.Diverged, fsm.LossOpen, fsm.LossAccepted} {
+		for _, f := range []fsm.Facts{0, fsm.LocalPrefixOfPeer, fsm.Stalled, fsm.Unconfirmed, fsm.PeerReleased, fsm.SourceAhead, fsm.Diverged, fsm.PeerLost, fsm.LossOpen, fsm.LossAccepted} {
 			for _, policy := range []fsm.Policy{{}, {MidReverseFailover: fsm.MidReverseChecked}, {MidReverseFailover: fsm.MidReverseUnchecked}} {
 				for _, q := range []uint32{s.Attempt, s.HighSequence() + 1} {
 					e := fsm.MirrorEvent{Name: name, Facts: favourable | f, Sequence: q, Offsets: offsets[:], Pause: q%2 == 0}
