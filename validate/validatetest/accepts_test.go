@@ -3,6 +3,8 @@ package validatetest_test
 import (
 	"errors"
 	"fmt"
+	"maps"
+	"slices"
 	"strings"
 	"testing"
 
@@ -47,6 +49,34 @@ func TestCheckAccepts(t *testing.T) {
 				t.Errorf("%.500s, want %q", text, c.want)
 			}
 		})
+	}
+}
+
+// A server judges only the cases with Literal.
+func TestCheckAcceptsFindsALaxServer(t *testing.T) {
+	ignored := []link.Code{"malformed-json", "unknown-link-mode", "sasl-jaas-missing"}
+	var got errorTexts
+	missed, literal := map[link.Code]bool{}, 0
+	validatetest.CheckAccepts(&got, func(c *validatetest.Case) (bool, error) {
+		if !c.Literal {
+			return false, errors.ErrUnsupported
+		}
+		literal++
+		problems, err := c.Problems()
+		if len(problems) == 1 && slices.Contains(ignored, problems[0].Code) && !missed[problems[0].Code] {
+			missed[problems[0].Code] = true
+			return true, err
+		}
+		return problems.Valid(), err
+	}, &validatetest.Options{Draws: -1})
+
+	for _, code := range ignored {
+		if !strings.Contains(strings.Join(got, "\n"), "with Literal: accepted, want it rejected: ["+string(code)) {
+			t.Errorf("a server that ignores %s is not found", code)
+		}
+	}
+	if want := len(maps.Collect(validatetest.Cases())); literal != want {
+		t.Errorf("the server has got %d cases with Literal, want all %d", literal, want)
 	}
 }
 

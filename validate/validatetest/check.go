@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"iter"
 	"slices"
 
 	"github.com/clusterlink-go/clusterlink/validate"
@@ -34,7 +35,7 @@ func (o *Options) Match(tb TB, problems validate.Problems, want ...Want) {
 func Check(tb TB, validator func(*Case) (validate.Problems, error), opts *Options) {
 	tb.Helper()
 	opts = cmp.Or(opts, &Options{})
-	checkCases(tb, opts, func(c *Case, want []Want) error {
+	checkCases(tb, opts.cases(), func(c *Case, want []Want) error {
 		problems, err := validator(c)
 		if err != nil {
 			return err
@@ -44,7 +45,8 @@ func Check(tb TB, validator func(*Case) (validate.Problems, error), opts *Option
 }
 
 // CheckAccepts is [Check] for a validator that only accepts or rejects, such as a server. It must reject exactly the
-// cases that have a problem of severity error; warnings and infos are accepted.
+// cases that have a problem of severity error; warnings and infos are accepted. After the cases of Check, it gets each one
+// that lacks Literal once more, with Literal and with the problems that it then has.
 //
 // For a case that it can't judge, such as one with an Act or another edition, the validator returns an error that matches
 // [errors.ErrUnsupported]. A server also returns that for a case without Literal, whose values may be templates. The test
@@ -52,7 +54,7 @@ func Check(tb TB, validator func(*Case) (validate.Problems, error), opts *Option
 func CheckAccepts(tb TB, accepts func(*Case) (bool, error), opts *Options) {
 	tb.Helper()
 	var valid, invalid int
-	finished := checkCases(tb, cmp.Or(opts, &Options{}), func(c *Case, want []Want) error {
+	finished := checkCases(tb, alsoLiteral(tb, cmp.Or(opts, &Options{}).cases()), func(c *Case, want []Want) error {
 		accepted, err := accepts(c)
 		switch {
 		case errors.Is(err, errors.ErrUnsupported):
@@ -80,33 +82,80 @@ func CheckAccepts(tb TB, accepts func(*Case) (bool, error), opts *Options) {
 	}
 }
 
+// cases yields the corpus and the drawn cases by their names. Each iteration makes them anew.
+func (o *Options) cases() iter.Seq2[string, Case] {
+	return func(yield func(string, Case) bool) {
+		for name, c := range Cases() {
+			if !yield("case "+name, c) {
+				return
+			}
+		}
+		drawn := AnyCase()
+		for seed := range cmp.Or(o.Draws, 3000) {
+			if !yield(fmt.Sprintf("AnyCase().Example(%d)", seed), drawn.Example(seed)) {
+				return
+			}
+		}
+	}
+}
+
+// alsoLiteral yields the cases, and then those without Literal as a server would get them.
+func alsoLiteral(tb TB, cases iter.Seq2[string, Case]) iter.Seq2[string, Case] {
+	return func(yield func(string, Case) bool) {
+		for name, c := range cases {
+			if !yield(name, c) {
+				return
+			}
+		}
+		for name, c := range cases {
+			if c.Literal {
+				continue
+			}
+			if err := c.makeLiteral(); err != nil {
+				tb.Errorf("%s with Literal: %v", name, err)
+			} else if !yield(name+" with Literal", c) {
+				return
+			}
+		}
+	}
+}
+
+// makeLiteral sets Literal, and the problems that the case then has.
+func (c *Case) makeLiteral() error {
+	c.Literal = true
+	if c.Other != nil {
+		c.Other.Literal = true
+	}
+
+	problems, err := c.Problems()
+	c.Want = make([]Want, len(problems))
+	for i := range problems {
+		c.Want[i] = Found(&problems[i])
+	}
+	return err
+}
+
 // checkCases reports the cases for which judge returns an error, and whether it came to the last one.
-func checkCases(tb TB, opts *Options, judge func(c *Case, want []Want) error) (finished bool) {
+func checkCases(tb TB, cases iter.Seq2[string, Case], judge func(c *Case, want []Want) error) (finished bool) {
 	tb.Helper()
-	failures := 0
-	check := func(name string, c Case) bool {
-		tb.Helper()
+	var failures []string
+	for name, c := range cases {
 		given, err := json.Marshal(c) // before the validator can change it
 		if err == nil {
 			err = judge(&c, slices.Clone(c.Want))
 		}
 		if err != nil {
-			failures++
-			tb.Errorf("%s: %v\n%.4000s", name, err, given)
+			failures = append(failures, fmt.Sprintf("%s: %v\n%.4000s", name, err, given))
 		}
-		return failures < 10
+		if len(failures) == maxFailures {
+			break
+		}
 	}
 
-	for name, c := range Cases() {
-		if !check("case "+name, c) {
-			return false
-		}
+	for _, failure := range failures { // outside the iterator, so that the place is that of the caller
+		tb.Errorf("%s", failure)
 	}
-	cases := AnyCase()
-	for seed := range cmp.Or(opts.Draws, 3000) {
-		if !check(fmt.Sprintf("AnyCase().Example(%d)", seed), cases.Example(seed)) {
-			return false
-		}
-	}
-	return true
+	return len(failures) < maxFailures
 }
+
+const maxFailures = 10
