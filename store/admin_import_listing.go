@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/lib/linkconfig"
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
@@ -189,7 +190,7 @@ func (r *listingReader) setConfigs() {
 	for _, name := range slices.Sorted(maps.Keys(r.configs)) {
 		d, value := r.configs[name], ""
 		switch {
-		case d.IsDefault || d.Source == link.SourceDefault || isReadOnly(name):
+		case d.IsDefault || d.Source == link.SourceDefault || linkconfig.IsReadOnly(name):
 			continue
 		case d.Source != "" && d.Source.Known() && d.Source != link.SourceDynamicClusterLink && d.Source != link.SourceUnknown:
 			r.note(ImportDropped, "", name, string(d.Source), "it is set on the cluster, not on the link")
@@ -243,8 +244,8 @@ func (r *listingReader) inferPrefix() {
 	if r.rec.Prefix = r.rec.Value(prefixKey); r.rec.Prefix != "" {
 		return
 	}
-	common, why := "", derivedPrefix+" shows it"
-	if d := r.configs[derivedPrefix]; d != nil && d.Value != nil {
+	common, why := "", linkconfig.DerivedPrefix+" shows it"
+	if d := r.configs[linkconfig.DerivedPrefix]; d != nil && d.Value != nil {
 		common = *d.Value
 	}
 	if len(r.configs) == 0 {

@@ -77,7 +77,6 @@ const (
 	codeNotFound       = 404
 	codeInternal       = 500
 	codeInvalid        = 40002
-	codeUnsupported    = 40035
 	codeAuthentication = 40101
 	codeTimeout        = 408
 	codeStale          = 412

@@ -4,9 +4,9 @@ import (
 	"cmp"
 	"context"
 	"slices"
-	"strings"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/lib/linkconfig"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 	"github.com/clusterlink-go/clusterlink/validate"
@@ -45,7 +45,8 @@ func (c *Cluster) AlterLinkConfigs(ctx context.Context, linkName string, req *li
 		for i := range shown.Changes {
 			shown.Changes[i].Name = shownName(req.Changes[i].Name)
 		}
-		return validate.Alter(cur, &shown, v)
+		// checkOperations rejects these changes, with the error that programs match.
+		return slices.DeleteFunc(validate.Alter(cur, &shown, v), func(p validate.Problem) bool { return p.Code == "change-undefined-in-request" })
 	})
 }
 
@@ -75,7 +76,7 @@ func (c *Cluster) alterConfigs(ctx context.Context, op link.Operation, linkName 
 			result.Problems = check(r.current(), options)
 			if err := result.Problems.Err(); err != nil {
 				options.Literal = false
-				after := Link{Configs: applyChanges(opened, changes)}
+				after := Link{Configs: validate.ApplyChanges(opened, changes)}
 				if !literalPrefix(after.Value(prefixKey)) && check(r.current(), options).Valid() {
 					return badRequest(textInvalidValue, prefixKey) // as in CreateLink
 				}
@@ -85,7 +86,7 @@ func (c *Cluster) alterConfigs(ctx context.Context, op link.Operation, linkName 
 				return err
 			}
 
-			r.Configs = applyChanges(opened, changes)
+			r.Configs = validate.ApplyChanges(opened, changes)
 			if err := cmp.Or(checkConfigSize(r.Configs, maxLinkConfigs), c.applyConfigs(&before, r)); err != nil {
 				return err
 			}
@@ -105,83 +106,20 @@ func checkOperations(changes []link.ConfigChange) error {
 	for i := range changes {
 		ch := &changes[i]
 		at := link.ChangesPointer.Index(cmp.Or(ch.Place, i+1) - 1)
-		is := func(o link.ConfigOperation) bool { return strings.EqualFold(string(ch.Operation), string(o)) }
-		if is(link.OperationDelete) {
+		if linkconfig.IsDelete(ch.Operation) {
 			continue
 		}
 		if err := checkRequested(newConfig(ch.Name, ch.Value, ch.Null, i)); err != nil {
 			return err
 		}
 		switch {
-		case ch.Operation != "" && !is(link.OperationSet):
+		case !linkconfig.IsSet(ch.Operation):
 			return badMember(at.Append("operation"), "The operation of config '%s' is %q; it must be SET or DELETE.", ch.Name, string(ch.Operation))
 		case ch.Null:
 			return badMember(at.Append("value"), "Config '%s' is set to null; to bring its default back write operation DELETE.", ch.Name)
 		}
 	}
 	return nil
-}
-
-// applyChanges returns the configs after the changes. A config keeps the place of its first entry, unless it was
-// deleted meanwhile.
-func applyChanges(configs []link.Config, changes []link.ConfigChange) []link.Config {
-	entries := slices.Clone(configs)
-	places := map[string][]int{} // of the entries of each name, also as it is shown
-	for i := range entries {
-		name := entries[i].Name
-		places[name] = append(places[name], i)
-		if shown := shownName(name); shown != name {
-			places[shown] = append(places[shown], i)
-		}
-	}
-
-	dropped, set := map[int]bool{}, map[string]bool{}
-	drop := func(name string) {
-		for _, i := range places[name] {
-			dropped[i] = true
-		}
-		delete(places, name)
-	}
-	for _, ch := range changes {
-		if isReadOnly(ch.Name) {
-			continue
-		}
-		earlier := places[ch.Name]
-		drop(ch.Name)
-		set[ch.Name] = !strings.EqualFold(string(ch.Operation), string(link.OperationDelete))
-		if !set[ch.Name] {
-			continue
-		}
-
-		place := len(entries)
-		if len(earlier) > 0 {
-			place = earlier[0]
-		} else {
-			entries = append(entries, link.Config{})
-		}
-		entries[place] = newConfig(ch.Name, ch.Value, ch.Null, 0)
-		places[ch.Name] = []int{place}
-		delete(dropped, place)
-	}
-
-	before := Link{Configs: configs}
-	for _, name := range link.TaskNames() {
-		f := featureOf(name)
-		enabled := places[f.enable]
-		staysOn := len(enabled) > 0 && strings.EqualFold(strings.TrimSpace(entries[enabled[len(enabled)-1]].Value.Reveal()), "true")
-		if before.isTrue(f.enable) && !staysOn && !set[f.filters] {
-			drop(f.filters)
-		}
-	}
-
-	after := entries[:0]
-	for i, config := range entries {
-		if !dropped[i] {
-			config.Index = len(after)
-			after = append(after, config)
-		}
-	}
-	return after
 }
 
 // setConfig puts entry in the place of the first entry with its name, and removes the others.
@@ -239,58 +177,16 @@ func (c *Cluster) movePrefix(ctx context.Context, before, r *linkRecord, t *kv.T
 	return nil
 }
 
-// allKeys are the keys of package link. They must not be modified.
-var allKeys = link.Keys()
-
-func (c *Cluster) configNames(r *linkRecord) []string {
-	product := c.opts.Edition.Product
-	var names []string
-	for i := range allKeys {
-		k := &allKeys[i]
-		if k.ListedCloud && product != link.Platform || k.ListedPlatform && product != link.Cloud {
-			names = append(names, k.Name)
-		}
-	}
-	for i := range r.Configs {
-		names = append(names, shownName(r.Configs[i].Name))
-	}
-	slices.Sort(names)
-	return slices.Compact(names)
+func (c *Cluster) configListing(r *linkRecord) linkconfig.Listing {
+	return linkconfig.Listing{Set: linkconfig.ByName(r.Configs), Prefix: r.Prefix, Product: c.opts.Edition.Product}
 }
 
-func (c *Cluster) configData(r *linkRecord, name string) link.LinkConfigData {
-	name = shownName(name)
-	d := link.LinkConfigData{
-		Metadata:  link.Metadata{Self: c.self("links", r.Name, "configs", name)},
-		ClusterID: c.id, LinkName: r.Name, Name: name,
-		Source: link.SourceDefault, IsDefault: true,
-		OldNames: c.opts.Edition.Product == link.Platform,
-	}
-	k, known := link.LookupKey(name)
-	d.IsReadOnly = isReadOnly(name) || known && k.ReadOnlyCloud && c.opts.Edition.Product == link.Cloud
-	set := findConfig(r.Configs, name)
-	switch {
-	case set != nil && !isReadOnly(name):
-		d.Source, d.IsDefault = link.SourceDynamicClusterLink, false
-		if value := set.Value.Reveal(); !set.Null && !isSealed(value) {
-			d.Value = new(value)
-		}
-	case name == derivedPrefix && r.Prefix != "":
-		d.Value = new(r.Prefix)
-	case known && k.HasDefault:
-		d.Value = new(k.Default)
-	}
-	if d.IsSensitive = secret(name); d.IsSensitive { // servers also treat unknown keys as sensitive (CPCAP)
+// configData completes a config of the listing of a link.
+func (c *Cluster) configData(r *linkRecord, d link.LinkConfigData) link.LinkConfigData {
+	d.Metadata.Self = c.self("links", r.Name, "configs", d.Name)
+	d.ClusterID, d.LinkName = c.id, r.Name
+	if d.Value != nil && isSealed(*d.Value) {
 		d.Value = nil
 	}
 	return d
-}
-
-// derivedPrefix is a read-only key that shows cluster.link.prefix (KCP link_configs.go:8-11).
-const derivedPrefix = "link.prefix"
-
-// isReadOnly reports whether a key is read-only, so that a value for it is ignored.
-func isReadOnly(name string) bool {
-	k, known := link.LookupKey(name)
-	return name == derivedPrefix || known && k.Category == link.CategoryPseudo
 }

@@ -3,7 +3,6 @@ package store
 import (
 	"context"
 	"errors"
-	"strconv"
 	"strings"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
@@ -45,15 +44,14 @@ func apiError(err error, edition link.Edition, cluster string) Answer {
 		return a
 	}
 	if invalid := (*validate.Error)(nil); errors.As(err, &invalid) {
-		return invalidAnswer(invalid, cluster)
+		status, body := invalid.Answer(cluster)
+		return Answer{Status: status, Body: body}
 	}
 	if t := (*fsm.TransitionError)(nil); errors.As(err, &t) {
-		row, known := rejections[t.Code]
-		if !known {
-			row = rejection{400, codeBadRequest, false}
-		}
-		return answer(row.status, row.code, strings.NewReplacer("'{topic}'", "the topic", "'{link}'", "the cluster link",
-			"{topic}", "the topic", "{link}", "the cluster link").Replace(t.Text), row.retryable)
+		unnamed := *t
+		unnamed.Text = strings.NewReplacer("'{topic}'", "{topic}", "'{link}'", "{link}").Replace(t.Text)
+		status, body := unnamed.Answer("the topic", "the cluster link")
+		return Answer{Status: status, Body: body, Retryable: t.Retryable()}
 	}
 	if name := (*link.NameError)(nil); errors.As(err, &name) {
 		if name.What == "link id" {
@@ -120,36 +118,4 @@ var failures = [...]failure{
 	{validate.ErrInvalid, 400, codeInvalid, "The request is invalid.", false},
 	{link.ErrResponse, 400, codeInvalid, "The document is no answer of the API.", false}, // from callers that read an answer
 	{fsm.ErrRejected, 400, codeBadRequest, "The request is not allowed now.", false},
-}
-
-// invalidAnswer is about the first problem, as the answer of a service that stops there
-// would be, and counts the others.
-func invalidAnswer(err *validate.Error, cluster string) Answer {
-	problems := err.Problems()
-	if len(problems) == 0 {
-		return answer(400, codeInvalid, "The request is invalid.", false)
-	}
-	p := &problems[0]
-	for i := range problems {
-		if invalids[problems[i].Code].message == textDeserialize { // read before anything is checked
-			p = &problems[i]
-			break
-		}
-	}
-	row, known := invalids[p.Code]
-	if !known {
-		row = invalid{400, codeInvalid, "Invalid request: "}
-	}
-	if cluster != "" {
-		cluster = " " + cluster
-	}
-	a := answer(row.status, row.code, strings.ReplaceAll(row.message, ownCluster, cluster), false)
-	if strings.HasSuffix(row.message, ": ") {
-		a.Body.Message += p.Message
-	}
-	if more := len(problems) - 1; more > 0 {
-		a.Body.Message += " (and " + strconv.Itoa(more) + " more)"
-	}
-	a.Body.Pointer, a.Body.Parameter = p.Pointer, p.Parameter
-	return a
 }

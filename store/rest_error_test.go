@@ -24,19 +24,6 @@ import (
 
 func TestAPIErrorOfCodes(t *testing.T) {
 	for _, code := range fsm.Codes() {
-		if _, ok := rejections[code]; !ok {
-			t.Errorf("no row for the rejection %s", code)
-		}
-	}
-	if len(rejections) != len(fsm.Codes()) {
-		t.Errorf("%d rows for %d codes", len(rejections), len(fsm.Codes()))
-	}
-	for code := range invalids {
-		if r, ok := validate.LookupRule(code); !ok || r.Severity != validate.SeverityError {
-			t.Errorf("%s is no error of package validate", code)
-		}
-	}
-	for _, code := range fsm.Codes() {
 		err := fsm.Verdict{Outcome: fsm.Outcome{Verdict: fsm.Reject, To: "ACTIVE", Code: code}}.Err(fsm.Mirror(), "promote")
 		checkAnswer(t, string(code), err)
 	}
@@ -154,7 +141,7 @@ func TestAPIError(t *testing.T) {
 		{"a host's own of a kind", &Refusal{Kind: ErrLimit, Message: "Three links are enough."}, "", 400, 40002, "Three links are enough.", false},
 		{"prefix taken", &Refusal{Kind: ErrPrefixExists}, "", 400, 40002, "prefix already exists", false},
 		{"topic taken", topicExists("orders"), "", 400, 40002, "Topic 'orders' already exists.", false},
-		{"long topic name", checkTopic("x" + strings.Repeat("ä", 60)), "", 400, 40002, textTopicName + "'x" + strings.Repeat("ä", 49) + "…' contains a character other than a-z A-Z 0-9 . _ - at byte 2.", false},
+		{"long topic name", checkTopic("x" + strings.Repeat("ä", 60)), "", 400, 40002, "Topic name is invalid: 'x" + strings.Repeat("ä", 49) + "…' contains a character other than a-z A-Z 0-9 . _ - at byte 2.", false},
 		{"live mirrors", linkInUse("east"), "", 403, 403, "Cluster link 'east' has mirror topics that are not stopped.", false},
 		{"stopped", rejection(codes.AlreadyStopped), "", 400, 400, "words", false},
 		{"renamed", rejection(codes.TopicRenaming), "", 400, 40035, "words", false},

@@ -119,11 +119,12 @@ func (c *Cluster) showConfigs(ctx context.Context, b *body, linkName string) err
 		return err
 	}
 	b.list(link.KindLinkConfigList, c.self("links", linkName, "configs"))
-	for _, name := range c.configNames(&l) {
+	listing := c.configListing(&l)
+	for _, name := range listing.Names() {
 		if err := b.next(); err != nil {
 			return err
 		}
-		d := c.configData(&l, name)
+		d := c.configData(&l, listing.Describe(name))
 		b.buf = d.AppendJSON(b.buf)
 	}
 	return nil
@@ -138,7 +139,7 @@ func (c *Cluster) showConfig(ctx context.Context, b *body, linkName, config stri
 	if _, known := link.LookupKey(config); !known && findConfig(l.Configs, config) == nil {
 		return (&Refusal{Kind: ErrConfigNotFound, Parameter: "config_name"}).complete()
 	}
-	d := c.configData(&l, config)
+	d := c.configData(&l, c.configListing(&l).Describe(config))
 	b.buf = d.AppendJSON(b.buf)
 	return nil
 }

@@ -14,6 +14,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/clusterlink-go/clusterlink/internal/lib/linkconfig"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
@@ -80,11 +81,7 @@ func mustSeal(c link.Config) bool {
 	return !c.Null && secret(c.Name) && !isSealed(c.Value.Reveal())
 }
 
-// secret reports whether the values of a config must be hidden. Unknown configs may contain secrets.
-func secret(name string) bool {
-	k, known := link.LookupKey(name)
-	return !known || k.Sensitive
-}
+func secret(name string) bool { return linkconfig.IsSecret(name) }
 
 func (s *sealer) key(ctx context.Context, id string) (cipher.AEAD, error) {
 	if k, ok := s.known.Load(id); ok {
@@ -320,14 +317,7 @@ func checkRequested(configs ...link.Config) error {
 	return nil
 }
 
-// shownName returns the name of a config without a secret. Earlier releases stored names such as
-// sasl.jaas.config=SECRET.
-func shownName(name string) string {
-	if key, _, found := strings.Cut(name, "="); found {
-		return key + "=[redacted]"
-	}
-	return name
-}
+func shownName(name string) string { return linkconfig.ShownName(name) }
 
 func hasHiddenName(config link.Config) bool { return shownName(config.Name) != config.Name }
 

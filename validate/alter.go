@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/clusterlink-go/clusterlink/internal/lib/keyvalue"
+	"github.com/clusterlink-go/clusterlink/internal/lib/linkconfig"
 	"github.com/clusterlink-go/clusterlink/internal/lib/text"
 	"github.com/clusterlink-go/clusterlink/link"
 )
@@ -51,6 +52,13 @@ var (
 		Why:     "The API accepts null here, but the effect is undocumented.",
 		Cure:    "Use operation DELETE to reset the config to its default.",
 		Example: `{"act":{"current":[{"name":"bootstrap.servers","value":"broker-a.example.com:9092"}],"of":"alter"},"body":{"data":[{"name":"acl.sync.ms","value":null}]}}`,
+	}
+	ruleChangeUndefinedSent = &Rule{
+		Code: "change-undefined-in-request", Severity: SeverityError, Confidence: link.Inferred, Source: "OAS 9416; KR AlterConfigBatchRequestData.java:96-106",
+		Title:   "A request to a cluster has a change that is neither a DELETE nor a SET with a value.",
+		Why:     "Its effect is unknown, so the change can't be checked. Package store rejects it.",
+		Cure:    "Use SET with a value, or DELETE to reset the config to its default.",
+		Example: `{"literal":true,"act":{"current":[{"name":"bootstrap.servers","value":"broker-a.example.com:9092"}],"of":"alter"},"body":{"data":[{"name":"acl.sync.ms","value":"6000","operation":"${OPERATION}"}]}}`,
 	}
 	ruleChangeValueIgnored = &Rule{
 		Code: "change-value-ignored", Severity: SeverityInfo, Confidence: link.Documented, Source: "KR AlterConfigBatchRequestData.java:60-75",
@@ -139,6 +147,9 @@ var (
 //
 // Problems that existed before the changes are not reported, unless a change concerns them. [Create]
 // reports them.
+//
+// A server sets [Options].Literal, which also rejects an unknown operation and a SET without a value. It then stores the
+// result of [ApplyChanges].
 func Alter(current *Current, req *link.AlterConfigsRequest, opts *Options) Problems {
 	if req == nil {
 		req = &link.AlterConfigsRequest{}
@@ -221,6 +232,9 @@ func alter(current *Current, changes []link.ConfigChange, opts *Options) Problem
 	}
 	for i := range changes {
 		a.taken[i] = a.change(i)
+		if a.opts.Literal {
+			a.checkSent(i)
+		}
 	}
 	a.features()
 	a.compare()
@@ -228,10 +242,14 @@ func alter(current *Current, changes []link.ConfigChange, opts *Options) Problem
 	return a.list()
 }
 
-// nameOf and valueOf return the places of the name and the value of change i.
+// nameOf, valueOf and operationOf return the places of the parts of change i.
 func (a *alteration) nameOf(i int) place { return nameOf(&a.entries[i]) }
 
 func (a *alteration) valueOf(i int) place { return valueOf(&a.entries[i]) }
+
+func (a *alteration) operationOf(i int) place {
+	return place{pointer: a.entries[i].Pointer() + "/operation", offset: a.changes[i].NameOffset, key: a.changes[i].Name}
+}
 
 // change checks change i by itself, and reports whether it affects the resulting configs.
 func (a *alteration) change(i int) bool {
@@ -287,9 +305,27 @@ func (a *alteration) checkOperation(i int) bool {
 	if o == "" || o.Known() || text.Templated(string(o)) {
 		return true
 	}
-	a.add(ruleChangeOperation, place{pointer: a.entries[i].Pointer() + "/operation", offset: a.changes[i].NameOffset, key: a.changes[i].Name},
-		"the operation is "+show(string(o))+", but the API documents only SET and DELETE")
-	return text.EqualFold(string(o), string(link.OperationSet)) || a.deletes(i)
+	a.add(ruleChangeOperation, a.operationOf(i), "the operation is "+show(string(o))+", but the API documents only SET and DELETE")
+	return linkconfig.IsSet(o) || a.deletes(i)
+}
+
+// checkSent rejects change i of a request to a cluster unless its effect is known: a server would store it unchecked.
+func (a *alteration) checkSent(i int) {
+	ch := &a.changes[i]
+	at, message := a.nameOf(i), "the change has no value, and its operation is not DELETE"
+	switch {
+	case a.deletes(i):
+		return
+	case !linkconfig.IsSet(ch.Operation):
+		at, message = a.operationOf(i), "the operation must be SET or DELETE"
+	case !ch.Null:
+		return
+	}
+
+	if _, known := link.LookupKey(ch.Name); !known { // the name may be a part of a secret
+		at.key = ""
+	}
+	a.add(ruleChangeUndefinedSent, at, message)
 }
 
 // probe checks the name of a config that will be deleted: an unknown or read-only key is reported as in

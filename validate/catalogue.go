@@ -46,7 +46,7 @@ var rules = slices.Concat(decoderRules, []*Rule{
 	rulePairOneCluster, rulePairOneBootstrap, rulePairLinkIDs, rulePairRemoteMode, rulePairNoLocal, rulePairOrder,
 	rulePairLinkIDFirst, rulePairSamePrefix, rulePairLocalUnused, rulePairOffsets, rulePairEcho, rulePairTwins, rulePairUnrelated,
 	rulePairNoLocalCloud,
-	ruleChangeNothing, ruleChangeNoName, ruleChangeIdentity, ruleChangeOperation, ruleChangeTwice, ruleChangeNoValue,
+	ruleChangeNothing, ruleChangeNoName, ruleChangeIdentity, ruleChangeOperation, ruleChangeTwice, ruleChangeNoValue, ruleChangeUndefinedSent,
 	ruleChangeValueIgnored, ruleChangeNotSet, ruleChangeClears, ruleChangeNoData, ruleChangeBodyFlag, ruleUpdateNoValue,
 	ruleImmutable, ruleImmutablePrefix, ruleImmutableLikely, ruleAlterReadOnly, ruleAlterReadOnlyCloud,
 	ruleDeleteLive, ruleDeletePending, ruleDeleteForced, ruleDeleteRestore, ruleDeleteHalf,

@@ -32,6 +32,8 @@ var inferredErrors = map[link.Code]string{
 	codes.MalformedEmpty:   "there is nothing to check, so the answer can't be yes",
 	"link-id-malformed":    "the id must equal that of the other half, and every known id has this form",
 
+	ruleChangeUndefinedSent.Code: "the effect is left open, so nothing can be checked, and this library's clusters reject it",
+
 	"acl-sync-with-prefix":       "two third parties repeat a part of the documentation that could not be read",
 	"group-prefix-bidirectional": "a third party quotes a part of the documentation that could not be read",
 

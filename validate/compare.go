@@ -72,8 +72,8 @@ func (d *Difference) Changes() []link.ConfigChange {
 }
 
 // Compare returns how the configs of an existing half of a link differ from the wanted ones. Existing is the API's
-// list of the half's configs; a config that it lacks has its default. Wanted is the request that would create the
-// half, whose cluster ids are not compared. If a name is repeated, its last entry counts.
+// list of the half's configs, which [ListConfigs] makes from stored ones; a config that it lacks has its default. Wanted is
+// the request that would create the half, whose cluster ids are not compared. If a name is repeated, its last entry counts.
 //
 // A config that is set but not wanted is reset. That includes cluster.link.paused, so the changes for an unrelated config
 // also resume a paused link. To prevent that, add the config to the request, or set [CompareOptions.Partial].

@@ -11,6 +11,8 @@
 // create. A [FilterSet] is what a filter of topics or groups selects.
 // [Compare] returns the changes that give an existing link the wanted configs.
 //
+// A server also needs [ApplyChanges] and [ListConfigs] for the configs that it stores, and [Error.Answer].
+//
 // All functions are pure: they do no input or output and use no clock.
 //
 // An error is something that the service or Apache Kafka's own parser rejects. A warning is

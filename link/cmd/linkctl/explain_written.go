@@ -17,7 +17,7 @@ var writtenExamples = []struct{ codes, text string }{
 	{"mirrors-name-without-prefix", `{"mirror_topic_names": ["east.orders"]}`},
 	{
 		"change-nothing change-without-name change-unknown-operation change-twice change-without-value change-without-data change-validated-in-body " +
-			"change-of-identity immutable-key immutable-prefix immutable-key-likely cloud-read-only-change",
+			"change-undefined-in-request change-of-identity immutable-key immutable-prefix immutable-key-likely cloud-read-only-change",
 		`{"data": [{"name": "acl.sync.ms", "value": "60000", "operation": "SET"}]}`,
 	},
 	{"change-value-ignored change-of-default", `{"data": [{"name": "acl.sync.ms", "operation": "DELETE"}]}`},
