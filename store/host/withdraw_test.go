@@ -60,7 +60,7 @@ func TestAFailoverWithdrawsARestoreWhosePeerIsLost(t *testing.T) {
 			west.must(west.host.Cluster().DeleteLink(west.t.Context(), "dr", nil))
 		},
 		"a deleted topic": func(_ *withConsumers, west *copying) {
-			remove := west.edit("t", func(t *fakeplane.Topic) { t.Partitions = nil })
+			remove := west.edit("t", func(t *fakeplane.Topic) { *t = fakeplane.Topic{} })
 			west.must(west.host.Cluster().DeleteTopic(west.t.Context(), "t", func(context.Context) error { return remove() }))
 		},
 	} {
