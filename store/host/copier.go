@@ -1,6 +1,7 @@
 package host
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -157,21 +158,30 @@ func (c *Copier) create(ctx context.Context, t *localTopic, write func() error) 
 	return failure
 }
 
-// Delete calls remove, which deletes the topic with the bytes of [Log].SaveState, and reports the deletion to the
-// store. If the store can't be read, remove is not called.
+// Delete calls remove, which deletes the topic with the bytes of [Log].SaveState, and returns its error. If the log is
+// absent afterwards, Delete reports the deletion to the store, so it also ends a mirror topic whose log was missing
+// before. If the store can't be read, remove is not called.
 func (c *Copier) Delete(ctx context.Context, topic string, remove func() error) error {
 	cluster := c.cluster.Load()
 	if cluster == nil {
 		return errNotBound
 	}
 
-	return cluster.DeleteTopic(ctx, topic, func(ctx context.Context) error {
+	var failure error
+	err := cluster.DeleteTopic(ctx, topic, func(ctx context.Context) error {
 		return c.withTopic(ctx, topic, func(t *localTopic) error {
 			defer c.readers.notify(topic)
 			defer t.forget()
-			return t.shorten(remove)
+			if failure = t.shorten(remove); failure == nil {
+				return nil
+			}
+			if info, _, err := c.describe(ctx, t); err != nil || info.Exists {
+				return failure
+			}
+			return nil
 		})
 	})
+	return cmp.Or(err, failure)
 }
 
 // Expire calls trim, which applies the server's retention to a topic. It returns nil without that call for a missing
@@ -265,21 +275,6 @@ func (c *Copier) Settle(ctx context.Context, topic string, finish func() error) 
 	return c.withTopic(ctx, topic, func(*localTopic) error {
 		defer c.readers.notify(topic)
 		return finish()
-	})
-}
-
-// Repair calls cut, which removes records from the end of a topic because the log has found them damaged or lost. Other
-// clusters that have copied those records then notice that the logs have diverged. A server that cuts its log only
-// before [Host.Run] begins needs no such call.
-func (c *Copier) Repair(ctx context.Context, topic string, cut func() error) error {
-	return c.withTopic(ctx, topic, func(t *localTopic) error {
-		defer c.readers.notify(topic)
-		if t.feed != nil {
-			defer t.feed.notify()
-		}
-
-		t.hasOwnEpoch = false
-		return t.shorten(cut)
 	})
 }
 

@@ -10,16 +10,17 @@ import (
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/internal/topics"
 )
 
 // This file has the changes of the log that a Fetch or Drain of a Copier makes.
 
 // applyPositions creates the mirror topic or its new partitions, moves each partition to its [Position], and returns
 // the end offsets. checked describes the mirror topic for which the positions were decided; the call fails if the topic
-// has another id by now.
-func (k *copyCall) applyPositions(ctx context.Context, checked *store.TopicInfo, positions []Position) (ends []int64, err error) {
+// was replaced or cut since.
+func (k *copyCall) applyPositions(ctx context.Context, checked *store.TopicInfo, source *SourceTopic, positions []Position) (ends []int64, err error) {
 	err = k.change(ctx, k.job, func(ch *change) error {
-		if ch.info.ID != checked.ID {
+		if ch.info.ID != checked.ID || k.feed.logIsCut.Load() || isShorter(&ch.info, checked) {
 			return errLogChanged
 		}
 
@@ -38,9 +39,18 @@ func (k *copyCall) applyPositions(ctx context.Context, checked *store.TopicInfo,
 			ch.unplaced.Store(&unplaced)
 		}
 		ends = ch.info.EndOffsets
-		return nil
+		return k.noteRecopied(ctx, ch, source)
 	})
 	return ends, err
+}
+
+// isShorter reports whether a partition ends earlier than it did. A log can lose records before its server calls
+// [Copier.Repair].
+func isShorter(now, before *store.TopicInfo) bool {
+	for range topics.Beyond(before.EndOffsets, now.EndOffsets) {
+		return true
+	}
+	return false
 }
 
 // hideNewPartitions adds to localTopic.unplaced the partitions that the topic lacks to have that many. Other clusters
@@ -125,13 +135,11 @@ func (k *copyCall) appendArrivals(ctx context.Context) error {
 	}
 	defer k.feed.release(taken)
 
-	if slices.ContainsFunc(taken, func(a arrival) bool { return a.hasGap(a.from) }) {
-		if err := k.job.CheckGap(ctx); err != nil {
-			return err
-		}
+	if err := k.checkGaps(ctx, taken); err != nil {
+		return err
 	}
 	return k.change(ctx, k.job, func(ch *change) error {
-		if ch.info.ID != k.feed.copy.mirrorID {
+		if ch.info.ID != k.feed.copy.mirrorID || k.feed.logIsCut.Load() {
 			return errLogChanged
 		}
 		return k.appendTo(ctx, ch, taken)

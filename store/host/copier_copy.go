@@ -40,6 +40,9 @@ type copyMemory struct {
 	hasEpochs bool
 	// askedAt is when the last description of the source was requested.
 	askedAt time.Time
+	// recopyUntil is nil unless topicState.Repaired is set. It then has for each partition the offset below which a gap is
+	// a suspected loss: the source's first known end after the repair, or 0.
+	recopyUntil []int64
 	// compared has for each partition the logs in which [Copier.PrefixOfSource] has last found the records to agree, so
 	// that it need not compare them again. An element is zero if there was no such comparison.
 	compared []logVersion
@@ -236,7 +239,7 @@ type check struct {
 func (k *copyCall) beginCheck(ctx context.Context) (*check, error) {
 	mirror, err := k.describeMirror(ctx)
 	if err == nil && !mirror.Exists && k.job.Mirror.TopicID != "" {
-		err = k.job.checkOnlyHost(ctx)
+		err = k.job.checkMayBeDeleted(ctx)
 	}
 	if err != nil {
 		return nil, err
@@ -258,8 +261,15 @@ func (k *copyCall) beginCheck(ctx context.Context) (*check, error) {
 // offset, or -1. The source is asked where these epochs end, which shows whether it was truncated.
 func (k *copyCall) describeMirror(ctx context.Context) (mirror store.TopicInfo, err error) {
 	err = k.withTopic(ctx, k.job.Mirror.Topic, func(t *localTopic) error {
+		t.feed = k.feed
+		if k.feed.logIsCut.Swap(false) {
+			k.feed.reset()
+			k.feed.copy.recopyUntil = nil
+		}
+
 		info, state, err := k.describe(ctx, t)
 		if err != nil || !info.Exists {
+			k.job.noteSeen(t.state.Load())
 			return err
 		}
 
@@ -315,7 +325,7 @@ func (k *copyCall) finishCheck(ctx context.Context, asked *check) error {
 	// The store must know the id of a mirror topic that was just created, and its new partitions, before they get a
 	// record. CheckSource reports both, so in these cases it is called again before the copying begins.
 	positions := k.job.Positions()
-	ends, err := k.applyPositions(ctx, &mirror, positions)
+	ends, err := k.applyPositions(ctx, &mirror, source, positions)
 	if err != nil || mirror.Partitions < len(positions) {
 		k.mustRecheck = true
 		return err

@@ -35,6 +35,8 @@ type copying struct {
 	line    *line
 	tasks   *host.Tasks  // nil for none
 	logger  *slog.Logger // nil for none
+	// hook is nil, or is called before each call of the log.
+	hook atomic.Pointer[logHook]
 	// fetchJob is the job of the last Fetch.
 	fetchJob atomic.Pointer[host.Job]
 	// links is the cluster of the running process.
@@ -51,7 +53,7 @@ func newCopying(t testing.TB, prepare func(east, west *copying), configs ...stri
 	for _, s := range []*copying{east, west} {
 		s.t, s.backend, s.line = t, memstore.New(nil), &line{to: s.other}
 		s.logs = &fakeplane.Logs{Cluster: s.id}
-		s.log = fakeplane.Stored{Logs: s.logs}
+		s.log = fakeplane.Hooked{Stored: fakeplane.Stored{Logs: s.logs}, Before: s.callHook}
 	}
 	if prepare != nil {
 		prepare(east, west)
@@ -63,6 +65,17 @@ func newCopying(t testing.TB, prepare func(east, west *copying), configs ...stri
 		s.createLink("dr", configs...)
 	}
 	return east, west
+}
+
+type logHook func(ctx context.Context, method, topic string) error
+
+func (s *copying) setHook(hook logHook) { s.hook.Store(&hook) }
+
+func (s *copying) callHook(ctx context.Context, method, topic string) error {
+	if hook := s.hook.Load(); hook != nil && *hook != nil {
+		return (*hook)(ctx, method, topic)
+	}
+	return nil
 }
 
 func (s *copying) createLink(name string, configs ...string) {

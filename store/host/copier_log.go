@@ -31,6 +31,9 @@ type Log interface {
 	// Describe returns a topic, or the zero value if it does not exist. It sets Exists, ID, Partitions, StartOffsets,
 	// EndOffsets and TombstoneRetention, and where they apply Compacted and StableOffsets. The Copier supplies Epochs
 	// and WasCompacted. The caller owns the slices.
+	//
+	// A log with replicas, whose EndOffsets are high watermarks, also sets LeaderEnds. Without them, a mirror topic of
+	// this topic can be promoted without the records that only the leader has.
 	Describe(ctx context.Context, topic string) (store.TopicInfo, error)
 	// Read returns the entries of a partition that end after the offset from, in their order, markers and aborted
 	// records included. It stops at about maxBytes, but returns at least one entry if there is one.
@@ -100,7 +103,8 @@ type TransactionLog interface {
 }
 
 // SettlingLog is a [Log] that can still grow after the last [Copier.Write] has returned: replicas have yet to confirm
-// records, or a transaction has yet to end. A reversal or a restore waits until it is settled.
+// records, or a transaction has yet to end. A reversal or a restore waits until it is settled. A promotion does
+// not ask Settled: it waits for the LeaderEnds and StableOffsets that Describe returns.
 type SettlingLog interface {
 	Log
 

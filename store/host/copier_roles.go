@@ -23,7 +23,7 @@ type change struct {
 
 // change locks the topic of a job, and calls edit if the topic's [Gate] admits the job's duty, which means that the
 // store still wants it. The topic may not have been created yet. If it once existed and is missing now, change does not
-// call edit: it returns [ErrOvertaken], and the host then reports the deletion to the store.
+// call edit: it returns [ErrOvertaken], and [Job.reportLogDeleted] decides whether the topic was deleted.
 func (c *Copier) change(ctx context.Context, job *Job, edit func(*change) error) error {
 	return c.withTopic(ctx, job.Mirror.Topic, func(t *localTopic) error {
 		if err := t.gate.AdmitDuty(ctx, c.cluster.Load(), job.Duty); err != nil {
@@ -35,8 +35,8 @@ func (c *Copier) change(ctx context.Context, job *Job, edit func(*change) error)
 		if err := ch.refresh(ctx); err != nil {
 			return err
 		}
-		// The topic was deleted, and a crash has kept the store from learning that.
 		if !ch.info.Exists && job.Mirror.TopicID != "" {
+			job.noteSeen(t.state.Load())
 			t.forget()
 			job.noteLogDeleted()
 			return ErrOvertaken
@@ -106,6 +106,9 @@ func (c *Copier) Stop(ctx context.Context, job *Job) (ends []int64, err error) {
 		ends = ch.info.EndOffsets
 		if ch.saved.StopEnds != nil { // an earlier call has appended abort markers; return the ends before them
 			ends = topics.Padded(slices.Clone(ch.saved.StopEnds), len(ends))
+			for p := range topics.Beyond(ends, ch.info.EndOffsets) { // a repair has removed records since
+				ends[p] = ch.info.EndOffsets[p]
+			}
 		}
 		if log, ok := c.log.(TransactionLog); ok && mayHaveOpenTransactions(&ch.info) && ch.saved.Copying {
 			ch.saved.StopEnds, ch.saved.SourceEpochs = slices.Clone(ends), nil
@@ -144,7 +147,7 @@ func (c *Copier) beginOwnRecords(ctx context.Context, t *localTopic, info *store
 		}
 	}
 
-	state.Copying = false
+	state.Copying, state.Repaired = false, false
 	if err := c.save(ctx, t, state); err != nil {
 		return err
 	}

@@ -237,7 +237,10 @@ func (l *servedLog) read(ctx context.Context, span *Span, maxBytes int, isFirst 
 	if err := chunk.check(span.From); err != nil {
 		return Chunk{}, misuse("Log.Read of partition %d of topic %q: %v", span.Partition, span.Topic, err)
 	}
-	if chunk.skipped(span.From) > 0 && !after.Compacted && !after.WasCompacted && !saved.HasSkipped {
+	if !after.Compacted && !after.WasCompacted { // so no missing offset was a tombstone
+		chunk.Hidden = chunk.skipped(span.From)
+	}
+	if chunk.Hidden > 0 && !saved.HasSkipped {
 		return Chunk{}, misuse("Log.Read has skipped offsets from %d on in partition %d of topic %q, which was never compacted; "+
 			"return all entries, and compact only inside Copier.Compact", span.From, span.Partition, span.Topic)
 	}

@@ -165,7 +165,8 @@ type Chunk struct {
 	// Next is the offset to go on with. It is beyond the last entry if the offsets between have no record.
 	Next int64
 	// Hidden counts the offsets that have no entry because a reader of committed records skips them: markers and aborted
-	// records. Any other offset without a record is a gap that compaction has left.
+	// records. In a log that was never compacted, it counts all offsets without an entry. Any other offset without a
+	// record is a gap that compaction has left.
 	Hidden int64
 	// Epoch is the leader epoch of the offset before Next. The Copier ignores it if the topic's [SourceTopic] has no
 	// Epochs.

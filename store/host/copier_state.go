@@ -29,6 +29,8 @@ type topicState struct {
 	// HasSkipped is set once the copying has left an offset without an entry between the start and the end of the log.
 	// In a log that has neither skipped nor been compacted, [ownSource] takes a missing offset for a fault of [Log].Read.
 	HasSkipped bool `json:"has_skipped,omitempty"`
+	// Repaired is set from before the cut of [Copier.Repair] until the removed records are copied again.
+	Repaired bool `json:"repaired,omitempty"`
 
 	// OwnEpochs are the leader epochs that this log shows to other clusters, the oldest first. Offsets before the first
 	// have the epoch 0. An epoch begins wherever the log may have had other records before: after a cut, and with the
@@ -62,7 +64,7 @@ type sourceEpoch struct {
 
 func (s *topicState) equal(other *topicState) bool {
 	sameEpoch := func(a, b ownEpoch) bool { return a.Epoch == b.Epoch && slices.Equal(a.Starts, b.Starts) }
-	return s.TopicID == other.TopicID &&
+	return s.TopicID == other.TopicID && s.Repaired == other.Repaired &&
 		s.WasCompacted == other.WasCompacted && s.HasSkipped == other.HasSkipped && s.Copying == other.Copying &&
 		slices.EqualFunc(s.OwnEpochs, other.OwnEpochs, sameEpoch) &&
 		slices.Equal(s.SourceEpochs, other.SourceEpochs) && slices.Equal(s.StopEnds, other.StopEnds)
@@ -81,11 +83,14 @@ func (c *Copier) describe(ctx context.Context, t *localTopic) (store.TopicInfo, 
 
 	state := t.state.Load()
 	for state == nil || state.TopicID != info.ID {
-		loaded, err := c.load(ctx, t.name, info.ID)
+		loaded, err := c.load(ctx, t)
 		if err != nil {
 			return store.TopicInfo{}, topicState{}, err
 		}
-		t.state.CompareAndSwap(state, loaded) // the swap fails if a newer state was saved meanwhile
+		if loaded.TopicID != info.ID {
+			loaded = topicState{Version: stateVersion, TopicID: info.ID}
+		}
+		t.state.CompareAndSwap(state, &loaded) // the swap fails if a newer state was saved meanwhile
 		state = t.state.Load()
 	}
 
@@ -93,25 +98,23 @@ func (c *Copier) describe(ctx context.Context, t *localTopic) (store.TopicInfo, 
 	return info, *state, nil
 }
 
-func (c *Copier) load(ctx context.Context, topic, id string) (*topicState, error) {
-	stored, err := c.log.State(ctx, topic)
+// load returns the stored state of a topic, which is zero if there is none.
+func (c *Copier) load(ctx context.Context, t *localTopic) (state topicState, _ error) {
+	stored, err := c.log.State(ctx, t.name)
 	if err != nil {
-		return nil, fmt.Errorf("reading the state of topic %q: %w", topic, err)
+		return state, fmt.Errorf("reading the state of topic %q: %w", t.name, err)
+	}
+	if len(stored) == 0 {
+		return state, nil
 	}
 
-	var state topicState
-	if len(stored) > 0 {
-		switch err := json.Unmarshal(stored, &state); {
-		case err != nil:
-			return nil, misuse("the state of topic %q is damaged (%v); Log.State must return the bytes of the last SaveState", topic, err)
-		case state.Version != stateVersion:
-			return nil, misuse("the state of topic %q has the version %d; use a later version of this library", topic, state.Version)
-		}
+	switch err := json.Unmarshal(stored, &state); {
+	case err != nil:
+		return state, misuse("the state of topic %q is damaged (%v); Log.State must return the bytes of the last SaveState", t.name, err)
+	case state.Version != stateVersion:
+		return state, misuse("the state of topic %q has the version %d; use a later version of this library", t.name, state.Version)
 	}
-	if state.TopicID != id {
-		state = topicState{Version: stateVersion, TopicID: id}
-	}
-	return &state, nil
+	return state, nil
 }
 
 // save stores the state of a topic if it has changed, and reads it back to verify that the server's [Log] has kept it.

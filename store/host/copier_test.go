@@ -264,8 +264,7 @@ func TestASecondProcessTakesNoMissingTopicForDeleted(t *testing.T) {
 
 func TestTheOnlyProcessTakesAMissingTopicForDeleted(t *testing.T) {
 	for name, meanwhile := range map[string]func(*copying){
-		"while it is copied": func(*copying) {},
-		"in a failover":      func(west *copying) { west.alter(link.Failover, "t") },
+		"in a failover": func(west *copying) { west.alter(link.Failover, "t") },
 	} {
 		bubbleRun(t, name, func(t *testing.T) {
 			_, west := newMirrored(t, nil)

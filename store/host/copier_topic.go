@@ -61,8 +61,14 @@ func newTerm() int64 {
 
 // shorten calls remove, which truncates or deletes the log. It increments the topic's [Leader].Term before and after,
 // so the number is odd meanwhile. [ownSource] then discards what it has read during the removal, and a cluster that
-// copies the topic learns from the new number that the log may have lost records.
+// copies the topic learns from the new number that the log may have lost records. The topic's own Fetch or Drain is
+// woken, and drops what it has decided about the longer log.
 func (t *localTopic) shorten(remove func() error) error {
+	if f := t.feed; f != nil {
+		f.logIsCut.Store(true)
+		defer f.notify()
+	}
+
 	t.term.Add(1)
 	defer t.term.Add(1)
 	return remove()

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/store"
@@ -33,6 +34,9 @@ type feed struct {
 	// urgent [queue], so that they don't wait for topics that are far behind.
 	isUrgent bool
 	isClosed bool
+	// logIsCut is set if the mirror topic's log has lost records since [copyCall.describeMirror] last described it. It
+	// changes only under the lock of that topic.
+	logIsCut atomic.Bool
 
 	// changed tells the running Fetch or Drain that a chunk has arrived or a read has failed. While the topic is idle,
 	// changed is nil, and wake has the host call Fetch again instead.
@@ -328,7 +332,7 @@ type feedStatus struct {
 	// read.
 	isReading bool
 	// wantsCheck is set if [Job.CheckSource] should be called again soon, with a new description of the source: a read
-	// or an append has failed since the last call, or a chunk can't be appended before the next.
+	// or an append has failed since the last call, the log was cut, or a chunk can't be appended before the next.
 	wantsCheck bool
 	// lacksLeader is set if a partition has no [cursor], and so is not read: its offsets or its [Position] were
 	// unknown, as for a partition without a leader, or its leader has just changed.
@@ -345,7 +349,7 @@ func (f *feed) status() feedStatus {
 }
 
 func (f *feed) statusLocked() feedStatus {
-	s := feedStatus{isClosed: f.isClosed, lacksLeader: slices.Contains(f.cursors, nil)}
+	s := feedStatus{isClosed: f.isClosed, wantsCheck: f.logIsCut.Load(), lacksLeader: slices.Contains(f.cursors, nil)}
 	for _, c := range f.cursors {
 		if c == nil || c.position() >= c.until {
 			continue

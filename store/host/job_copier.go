@@ -3,8 +3,10 @@ package host
 import (
 	"cmp"
 	"context"
+	"errors"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/link"
 )
 
 // This file has what a host does differently if the data plane is a [Copier]. The Copier registers itself in each job,
@@ -44,19 +46,32 @@ func (j *Job) checksGaps() bool {
 	return j.duty.host.opts.ChecksGaps || j.checks.lastCopierCall().copier != nil
 }
 
-// checkOnlyHost returns an error if the cluster has more than one running host. A [Copier] calls it when a mirror topic
-// is missing in its log. The missing topic would count as deleted, and its mirroring would end, which is wrong if
-// another process stores the topic.
-func (j *Job) checkOnlyHost(ctx context.Context) error {
-	if j.duty == nil {
-		return ErrOvertaken
-	}
-
-	hosts, err := j.duty.host.seam.CountHosts(ctx)
-	if err == nil && hosts > 1 {
+// checkMayBeDeleted is for a mirror topic whose log is missing under a [Copier]. It returns nil if that may count as a
+// deletion, which ends the mirroring. That would be wrong if another process stores the topic, or if this process has
+// started without its volume. A failover must end in the latter case too.
+func (j *Job) checkMayBeDeleted(ctx context.Context) error {
+	switch hosts, err := j.duty.host.seam.CountHosts(ctx); {
+	case err != nil:
+		return err
+	case hosts > 1:
 		return misuse("topic %q is missing in this process, and %d processes call Run; a Copier is for one, so stop the others", j.Mirror.Topic, hosts)
+	case j.Duty.Kind != fsm.StopLocally && !j.duty.observed.hasSeen(j.Mirror.TopicID):
+		return errLogMissing
 	}
-	return err
+	return nil
+}
+
+var errLogMissing = Stalled(link.TaskInternalError,
+	errors.New("the topic's log is missing on this cluster; bring its volume back, or delete the topic and mirror it anew"))
+
+// noteSeen takes the state that a [Copier] has cached for the job's topic, or nil. It shows which log this process has
+// seen.
+func (j *Job) noteSeen(cached *topicState) {
+	if j.duty != nil && cached != nil && cached.TopicID == j.Mirror.TopicID {
+		j.duty.observed.lock()
+		defer j.duty.observed.mu.Unlock()
+		j.duty.observed.seenID = cached.TopicID
+	}
 }
 
 // noteLogDeleted notes that the mirror topic once existed, and is missing in the log of a [Copier].
@@ -78,7 +93,7 @@ func (j *Job) isLogDeleted() bool {
 // it after the call of the data plane, because a slow store may need more than that call's time limit.
 func (j *Job) reportLogDeleted(ctx context.Context) error {
 	d := j.duty
-	if err := j.attempt.Call(ctx, d.host.opts.storeTimeout(), j.checkOnlyHost); err != nil {
+	if err := j.attempt.Call(ctx, d.host.opts.storeTimeout(), j.checkMayBeDeleted); err != nil {
 		return err
 	}
 	return cmp.Or(d.report(ctx, j.attempt, fsm.MirrorEvent{Name: fsm.EventDeleteTopic}), ErrOvertaken)

@@ -36,15 +36,21 @@ import (
 //
 // The host logs a warning when a copy meets a gap after a restart, or after more than 10 seconds without a description
 // of the source. Without [Options].ChecksGaps, that applies only to a compacted source.
-func (j *Job) CheckGap(ctx context.Context) error {
+func (j *Job) CheckGap(ctx context.Context) error { return j.checkGap(ctx, nil) }
+
+// checkGap is CheckGap, and also suspects recopied: the ranges with a gap that are copied again after a repair.
+func (j *Job) checkGap(ctx context.Context, recopied []store.Loss) error {
 	if j.checks == nil {
 		return ErrOvertaken
 	}
 
 	state := j.Mirror.Copy
-	state.Losses = j.duty.observed.suspectAtGap(&state)
+	state.Losses = j.duty.observed.suspectAtGap(&state, recopied)
 	if state.Losses != j.Mirror.Copy.Losses {
 		return j.reportCopy(ctx, state)
+	}
+	if recopied != nil { // an operator may have accepted the job's suspicion before this repair
+		return j.Check(ctx)
 	}
 	j.warnOfUnseenConfigs(ctx)
 	return nil
@@ -124,9 +130,10 @@ func (o *observation) noteProgress(logs *logcheck.Logs, stored, s *store.CopySta
 	}
 }
 
-func (o *observation) suspectAtGap(s *store.CopyState) *store.Losses {
+func (o *observation) suspectAtGap(s *store.CopyState, recopied []store.Loss) *store.Losses {
 	o.lock()
 	defer o.mu.Unlock()
+	s.Losses = o.progress.SuspectRecopied(s, recopied)
 	return o.progress.SuspectAtGap(s, time.Now())
 }
 

@@ -210,6 +210,18 @@ func (c *Progress) SuspectAtGap(s *store.CopyState, now time.Time) *store.Losses
 	return c.suspect(s, now, retention, func(m *Mark) bool { return now.Sub(m.CaughtUp) > retention })
 }
 
+// SuspectRecopied returns the losses of s with suspected ranges that are copied a second time, after a repair. Their
+// tombstones can be of any age, so neither the time nor an earlier acceptance covers them.
+func (c *Progress) SuspectRecopied(s *store.CopyState, ranges []store.Loss) *store.Losses {
+	if len(ranges) == 0 {
+		return s.Losses
+	}
+	next := *cmp.Or(s.Losses, &store.Losses{})
+	next.List, next.Found = slices.Concat(next.List, ranges), c.sourceEnds()
+	next.Suspicion = cmp.Or(next.Suspicion, "a repair has removed records that the source has compacted since")
+	return changed(s, next)
+}
+
 // SuspectIfBehind is SuspectAtGap for a server that tells of no gaps: it assumes one wherever records are to be copied,
 // if the topic is known to have been behind for long.
 func (c *Progress) SuspectIfBehind(s *store.CopyState, now time.Time) *store.Losses {
