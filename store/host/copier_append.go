@@ -3,9 +3,7 @@ package host
 import (
 	"context"
 	"fmt"
-	"log/slog"
 	"slices"
-	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
@@ -123,7 +121,7 @@ func (ch *change) move(ctx context.Context, positions []Position) error {
 // [feed.isChecked]. It appends nothing until CheckSource has accepted the source for this duty, and in a Drain until it
 // has done so in this very call of Drain.
 func (k *copyCall) appendArrivals(ctx context.Context) error {
-	if k.feed.copy.checkedBy != k.job.duty.sync || k.job.Duty.Kind != fsm.Fetch && !k.hasChecked {
+	if k.feed.copy.checkedBy != k.job.dutyID() || k.job.Duty.Kind != fsm.Fetch && !k.hasChecked {
 		return nil
 	}
 
@@ -173,7 +171,8 @@ func (k *copyCall) appendTo(ctx context.Context, ch *change, taken []arrival) er
 			return err
 		default:
 			failed = append(failed, p)
-			k.noteFailedAppend(ctx, &a, err)
+			k.feed.rewind(a.cursor, a.from, Stalled(link.TaskInternalError, fmt.Errorf("this cluster's log has failed: %w", err)))
+			k.job.warnOfFailedAppend(ctx, p, err)
 		}
 	}
 
@@ -239,11 +238,4 @@ func (c *Chunk) endBy(end int64) bool {
 	isShorter := end < c.Next
 	c.Next = end
 	return isShorter
-}
-
-func (k *copyCall) noteFailedAppend(ctx context.Context, a *arrival, err error) {
-	k.feed.rewind(a.cursor, a.from, Stalled(link.TaskInternalError, fmt.Errorf("this cluster's log has failed: %w", err)))
-	if k.job.duty.host.appendWarnings.Allow(k.job.Link.Name, time.Now()) {
-		k.job.attempt.Log(ctx, slog.LevelWarn, "records were not appended, and are read again", slog.Any("error", err), slog.Int("partition", a.cursor.partition))
-	}
 }

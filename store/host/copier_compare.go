@@ -46,12 +46,10 @@ type partitionComparison struct {
 	tail *tail
 }
 
-type logVersion = partitionComparison
-
 // PrefixOfSource implements [Server]. It compares the last records of each partition. If ctx ends first and the
 // source has [SourceTopic].Leaders, the next call goes on from there.
 func (c *Copier) PrefixOfSource(ctx context.Context, job *Job) (bool, error) {
-	if job.duty == nil {
+	if !job.isOfHost() {
 		return false, ErrOvertaken
 	}
 	rc, err := c.beginComparison(ctx, job)
@@ -63,7 +61,7 @@ func (c *Copier) PrefixOfSource(ctx context.Context, job *Job) (bool, error) {
 		return false, fmt.Errorf("%w: the source topic has fewer partitions", store.ErrNotYet)
 	}
 
-	if call := job.checks.lastCopierCall(); call.source != nil {
+	if call := job.copierCall(); call.source != nil {
 		rc.resume(&call.feed.copy)
 	}
 	var partitions []int
@@ -88,7 +86,7 @@ func (c *Copier) PrefixOfSource(ctx context.Context, job *Job) (bool, error) {
 
 // CompareBelow implements [CutComparer]. It keeps its progress as [Copier.PrefixOfSource] does.
 func (c *Copier) CompareBelow(ctx context.Context, job *Job, cuts []int64) ([]CutComparison, error) {
-	if job.duty == nil {
+	if !job.isOfHost() {
 		return nil, ErrOvertaken
 	}
 	rc, err := c.beginComparison(ctx, job)
@@ -97,7 +95,7 @@ func (c *Copier) CompareBelow(ctx context.Context, job *Job, cuts []int64) ([]Cu
 	}
 	defer rc.feed.close()
 
-	kept, err := job.duty.observed.openFeed(ctx, func() *feed { return job.duty.host.readers.open(c, job.duty.link, job.Mirror.SourceTopic) })
+	kept, err := job.register(ctx, c)
 	if err != nil {
 		return nil, err
 	}
@@ -149,9 +147,9 @@ func (c *Copier) beginComparison(ctx context.Context, job *Job) (*recordComparis
 		return nil, err
 	}
 
-	rc := &recordComparison{log: c.log, topic: job.Mirror.Topic, own: own, ownTerm: ownTerm, source: job.checks.lastCopierCall().source}
+	rc := &recordComparison{log: c.log, topic: job.Mirror.Topic, own: own, ownTerm: ownTerm, source: job.copierCall().source}
 	rc.partitions = make([]partitionComparison, own.Partitions)
-	rc.feed = job.duty.host.readers.open(c, job.duty.link, job.Mirror.SourceTopic)
+	rc.feed = job.newFeed(c)
 	if rc.source == nil {
 		rc.source, err = rc.feed.reader.describe(ctx, TopicQuery{Name: job.Mirror.SourceTopic}, job.Duty.Kind != fsm.Fetch)
 	}
@@ -404,10 +402,10 @@ func (rc *recordComparison) comparePair(own, other Entry, from, until int64) (Cu
 // offsetsAtSource asks the link's [Source] for the offset in each partition of the first record whose timestamp is not
 // before t. The host uses it if [Options].OffsetsAt is nil.
 func (c *Copier) offsetsAtSource(ctx context.Context, job *Job, t time.Time) ([]int64, error) {
-	if job.duty == nil {
+	if !job.isOfHost() {
 		return nil, ErrOvertaken
 	}
-	f := job.duty.host.readers.open(c, job.duty.link, job.Mirror.SourceTopic)
+	f := job.newFeed(c)
 	defer f.close()
 
 	source, err := f.reader.describe(ctx, TopicQuery{Name: job.Mirror.SourceTopic, Since: t}, false)

@@ -9,7 +9,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/store"
-	"github.com/clusterlink-go/clusterlink/store/host/internal/tasksync"
+	"github.com/clusterlink-go/clusterlink/store/internal/condition"
 )
 
 // A running Fetch checks its source periodically. In this file, a check means to request a description of the source,
@@ -35,7 +35,7 @@ type copyMemory struct {
 	// checkedBy identifies the duty for which [Job.CheckSource] has last accepted the source. It is nil before that,
 	// and after a Fetch or Drain has failed. Only that duty may append what the [feed] has read. mirrorID is the id
 	// that the mirror topic had then, and hasEpochs is set if the source had leader epochs.
-	checkedBy *tasksync.Duty
+	checkedBy dutyID
 	mirrorID  string
 	hasEpochs bool
 	// askedAt is when the last description of the source was requested.
@@ -43,9 +43,8 @@ type copyMemory struct {
 	// recopyUntil is nil unless topicState.Repaired is set. It then has for each partition the offset below which a gap is
 	// a suspected loss: the source's first known end after the repair, or 0.
 	recopyUntil []int64
-	// compared has for each partition the logs in which [Copier.PrefixOfSource] has last found the records to agree, so
-	// that it need not compare them again. An element is zero if there was no such comparison.
-	compared []logVersion
+	// compared has for each partition how far the comparison of its records has come.
+	compared []partitionComparison
 }
 
 // copyCall is the state of one call of [Copier.Fetch] or [Copier.Drain].
@@ -66,16 +65,13 @@ type copyCall struct {
 }
 
 func (c *Copier) beginCopy(ctx context.Context, job *Job) (*copyCall, error) {
-	if job.duty == nil || job.attempt.IsReplaced() {
+	if !job.isOfHost() || job.isReplaced() {
 		return nil, ErrOvertaken
 	}
-	f, err := job.duty.observed.openFeed(ctx, func() *feed { return job.duty.host.readers.open(c, job.duty.link, job.Mirror.SourceTopic) })
+	f, err := job.register(ctx, c)
 	if err != nil {
 		return nil, err
 	}
-
-	f.reader.use(job.duty.link)
-	job.checks.noteCopier(c, f)
 	return &copyCall{Copier: c, job: job, feed: f, changed: f.listen()}, nil
 }
 
@@ -152,7 +148,7 @@ func (k *copyCall) untilNextCheck(status feedStatus) time.Duration {
 	switch {
 	case k.mustRecheck, !k.hasChecked && !k.hasAppended:
 		return 0
-	case status.wantsCheck, k.job.duty.sync.AwaitsCheck(), !k.hasChecked && status.isReading:
+	case status.wantsCheck, k.job.offsetsAwaitCheck(), !k.hasChecked && status.isReading:
 		period = soonCheckPeriod
 	case status.problem != nil, status.lacksLeader:
 		period = troubleCheckPeriod
@@ -300,7 +296,7 @@ func (k *copyCall) finishCheck(ctx context.Context, asked *check) error {
 		return err
 	}
 	if hasNewLeader {
-		k.job.duty.observed.noteInterruption()
+		k.job.note(condition.Interrupted{})
 	}
 	if hasNewLeader && k.hasAppended { // the description does not show whether the new leader has the appended records
 		k.mustRecheck = true
@@ -313,8 +309,8 @@ func (k *copyCall) finishCheck(ctx context.Context, asked *check) error {
 		}
 	}
 
-	k.job.checks.noteSource(source)
-	defer k.job.checks.noteSource(nil)
+	k.job.noteSource(source)
+	defer k.job.noteSource(nil)
 	for p, cause := range k.feed.delays() {
 		k.job.ExplainDelay(p, cause)
 	}
@@ -333,7 +329,7 @@ func (k *copyCall) finishCheck(ctx context.Context, asked *check) error {
 
 	k.feed.follow(source, k.wanted(source, positions, ends), k.job.Duty.Kind != fsm.Fetch, asked.arrivals)
 	memory := &k.feed.copy
-	memory.checkedBy, memory.mirrorID, memory.hasEpochs = k.job.duty.sync, mirror.ID, source.Epochs != nil
+	memory.checkedBy, memory.mirrorID, memory.hasEpochs = k.job.dutyID(), mirror.ID, source.Epochs != nil
 	k.hasChecked = true
 	return nil
 }

@@ -60,7 +60,7 @@ func TestChunksWaitUntilTheSourceIsAcceptedForTheirDuty(t *testing.T) {
 		"a Drain, in this call":       {kind: fsm.Drain, isThisCall: true, isTaken: true},
 	} {
 		k, _ := newCopyCall(t, c.kind, 1, 0, 0)
-		k.hasChecked, k.feed.copy.checkedBy = c.isThisCall, k.job.duty.sync
+		k.hasChecked, k.feed.copy.checkedBy = c.isThisCall, k.job.dutyID()
 		if c.isOtherDuty {
 			k.feed.copy.checkedBy = &tasksync.Duty{}
 		}

@@ -14,17 +14,13 @@ import (
 	"github.com/clusterlink-go/clusterlink/store/host/internal/scheduler"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/shared"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/tasksync"
+	"github.com/clusterlink-go/clusterlink/store/internal/condition"
+	"github.com/clusterlink-go/clusterlink/store/internal/logcheck"
 )
 
-const (
-	// fetchReasonAfter is how long the copying of an ACTIVE topic must fail or be held up before the API shows a
-	// reason. A shorter trouble, such as a leader election, is not worth the two writes of the store that set and
-	// remove a reason.
-	fetchReasonAfter = 10 * time.Second
-	// newTextAfter is the least time between two reports that only change the text of a reason. It keeps a text that
-	// changes with each attempt from causing as many writes of the store.
-	newTextAfter = 10 * time.Second
-)
+// newTextAfter is the least time between two reports that only change the text of a reason. It keeps a text that changes
+// with each attempt from causing as many writes of the store.
+const newTextAfter = 10 * time.Second
 
 // Explain implements [scheduler.Explainer]. After an attempt has returned err, it stores, changes or removes the reason
 // that the API shows for the mirror topic. If a duty that copies records has returned an error of [Failed], it makes
@@ -64,8 +60,8 @@ func (d *duty) Explain(ctx context.Context, a *scheduler.Attempt, err error, fai
 func (d *duty) hasReasonToShow(a *scheduler.Attempt, err error, failures int) bool {
 	switch state := &d.mirror.State; {
 	case d.Kind == fsm.Fetch:
-		hasLasted := failures >= scheduler.FailuresBeforeReason && a.FailingFor() >= fetchReasonAfter
-		hasWaited := errors.Is(err, tasksync.ErrConfigsFail) && time.Since(a.Began()) >= fetchReasonAfter
+		hasLasted := failures >= scheduler.FailuresBeforeReason && a.FailingFor() >= condition.ReasonAfter
+		hasWaited := errors.Is(err, tasksync.ErrConfigsFail) && time.Since(a.Began()) >= condition.ReasonAfter
 		return state.Status == link.MirrorActive && (hasLasted || hasWaited)
 	case state.Verb == fsm.Idle: // no verb waits for this duty
 		return false
@@ -87,16 +83,16 @@ func (d *duty) shows(reason link.LinkTaskError) bool {
 	return stored.ErrorCode == reason.ErrorCode && (stored.ErrorMessage == reason.ErrorMessage || time.Since(d.since) < newTextAfter)
 }
 
-// showObstacle updates the reason of an ACTIVE topic whose Fetch does not fail. It stores the reason of an [obstacle],
-// such as a partition without a leader, once that has lasted fetchReasonAfter, or at once if the topic already shows a
-// reason. Without an obstacle, it removes the stored reason.
+// showObstacle stores or removes the reason of an ACTIVE topic whose Fetch does not fail, such as a partition without a
+// leader.
 func (d *duty) showObstacle(ctx context.Context) error {
 	if d.mirror.State.Status != link.MirrorActive {
 		return nil
 	}
 
 	var reason link.LinkTaskError
-	if obstacle, lasted := d.observed.obstacleFor(); obstacle != nil && (lasted >= fetchReasonAfter || d.mirror.Reason.ErrorCode != "") {
+	showsOne := d.mirror.Reason.ErrorCode != ""
+	if obstacle := view(d.observed, func(v condition.View) *logcheck.Reason { return v.Reason(showsOne) }); obstacle != nil {
 		reason = link.LinkTaskError{ErrorCode: obstacle.Code, ErrorMessage: obstacle.Text}
 	}
 	if d.shows(reason) {

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/internal/condition"
 	"github.com/clusterlink-go/clusterlink/store/internal/logcheck"
 )
 
@@ -34,7 +35,7 @@ func (d *duty) truncate(ctx context.Context, job *Job) (topicID string, err erro
 		return "", stalledBy(reason)
 	}
 
-	d.observed.setTruncating(false)
+	d.observed.step(condition.Truncating(false))
 	d.sync.NoteTruncation()
 	return topicID, nil
 }

@@ -7,11 +7,11 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
-	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/scheduler"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/shared"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/tasksync"
+	"github.com/clusterlink-go/clusterlink/store/internal/condition"
 	"github.com/clusterlink-go/clusterlink/store/internal/logcheck"
 )
 
@@ -59,26 +59,6 @@ func TestLaneOfADuty(t *testing.T) {
 		}
 		if got := d.Describe().Lane; got != c.want {
 			t.Errorf("%+v: the lane is %s", c, got)
-		}
-	}
-}
-
-// An idle compacted topic is checked four times within the retention of its tombstones, and a hole once a minute.
-func TestRecheckOfACompactedTopic(t *testing.T) {
-	hole := &store.Losses{List: []store.Loss{{Kind: link.LossProved}}}
-	for name, c := range map[string]struct {
-		retention time.Duration
-		losses    *store.Losses
-		want      time.Duration
-	}{
-		"a long retention":              {400 * time.Minute, nil, 100 * time.Minute},
-		"a long retention, and a hole":  {400 * time.Minute, hole, time.Minute},
-		"a short retention, and a hole": {2 * time.Minute, hole, 30 * time.Second},
-	} {
-		job := &Job{duty: newIdleDuty(fsm.Fetch), checks: &checks{}}
-		job.Mirror.Copy = store.CopyState{Compacted: true, TombstoneRetention: c.retention, Losses: c.losses}
-		if got := job.recheckAfter(); got != c.want {
-			t.Errorf("%s: the next check is after %v, want %v", name, got, c.want)
 		}
 	}
 }
@@ -146,10 +126,10 @@ func TestWhenASlowDrainGetsAReason(t *testing.T) {
 		bubble.Test(t, func(t *testing.T) {
 			d := newIdleDuty(fsm.Drain)
 			d.mirror.State.Verb = fsm.Promoting
-			d.observed.beginDrain(&d.mirror)
+			d.observed.step(condition.DrainBegan{Mirror: &d.mirror})
 			time.Sleep(c.lasted)
-			d.observed.check(logsWith([]int64{9}, []int64{3}))
-			d.observed.noteDelay(0, ErrThrottled)
+			d.observed.step(condition.Checked{Logs: logsWith([]int64{9}, []int64{3}), Copy: &d.mirror.Copy})
+			d.observed.step(condition.Delayed{{Cause: causeOfDelay(ErrThrottled)}})
 
 			if err := d.explainStall(c.err); shared.HasReason(err) != c.isExplained || !errors.Is(err, c.err) {
 				t.Errorf("%s: the error is %v", name, err)

@@ -9,6 +9,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/shared"
+	"github.com/clusterlink-go/clusterlink/store/internal/condition"
 )
 
 // waitsOfDuties has, for each duty of the data plane, the text that the API shows if the duty keeps returning
@@ -22,16 +23,6 @@ var waitsOfDuties = map[fsm.DutyKind]string{
 	fsm.Truncate:    "the server has not truncated the log",
 }
 
-// wait is a series of attempts of one duty that have all returned [store.ErrNotYet], and have copied nothing.
-// [duty.explainLongWait] measures by it when the API must show a reason.
-type wait struct {
-	kind fsm.DutyKind
-	// stateTime is the StateTime of the mirror topic, which is when it got its present status. It distinguishes this
-	// duty from a later one of the same kind.
-	stateTime   time.Time
-	since, last time.Time
-}
-
 // explainLongWait returns err, the result of the attempt that started at began. It adds a reason for the API if a duty
 // of the data plane has only returned [store.ErrNotYet], and copied nothing, for [Options].Timeout or a minute,
 // whichever is longer. Otherwise a server that waits for ever would show no reason.
@@ -42,28 +33,13 @@ func (d *duty) explainLongWait(err error, began time.Time) error {
 	}
 
 	if !errors.Is(err, store.ErrNotYet) || shared.HasReason(err) {
-		d.observed.endWait()
+		d.observed.step(condition.WaitEnded{})
 		return err
 	}
 
-	o, now, limit := d.observed, time.Now(), max(d.host.opts.Timeout, time.Minute)
-	o.lock()
-	defer o.mu.Unlock()
-
-	if w := o.wait; w == nil || w.kind != d.Kind || !w.stateTime.Equal(d.mirror.StateTime) || began.Sub(w.last) > limit {
-		o.wait = &wait{kind: d.Kind, stateTime: d.mirror.StateTime, since: now}
-	}
-	o.wait.last = now
-	if now.Sub(o.wait.since) < limit {
+	d.observed.step(condition.Waited{Kind: d.Kind, StateTime: d.mirror.StateTime, Began: began, Timeout: d.host.opts.Timeout})
+	if !view(d.observed, condition.View.HasWaitedLong) {
 		return err
 	}
 	return fmt.Errorf("%w: %w", Stalled(link.TaskErrorUnknown, errors.New(text+"; the server's log has the cause")), err)
-}
-
-func (o *observation) endWait() {
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	if o.findings != nil {
-		o.wait = nil
-	}
 }

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/internal/condition"
 )
 
 // feed reads one source topic in the background, and buffers the chunks until a Fetch or Drain appends them. Successive
@@ -366,7 +367,7 @@ func (f *feed) statusLocked() feedStatus {
 
 // delays returns for each partition why it is not copied at full speed, for [Job.ExplainDelay]. An element is the error
 // of the last read or append, [ErrThrottled] if the partition is behind and its broker has throttled an answer within
-// delayLasts, or nil.
+// condition.DelayLasts, or nil.
 func (f *feed) delays() []error {
 	r := f.reader
 	r.mu.Lock()
@@ -378,7 +379,7 @@ func (f *feed) delays() []error {
 		case c == nil:
 		case c.problem != nil:
 			causes[p] = c.problem
-		case c.next < min(c.end, c.until) && time.Since(r.brokers[c.leader.Broker].throttledAt) < delayLasts:
+		case c.next < min(c.end, c.until) && time.Since(r.brokers[c.leader.Broker].throttledAt) < condition.DelayLasts:
 			causes[p] = ErrThrottled
 		}
 	}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/internal/condition"
 )
 
 func TestWhenAFeedKeepsWhatItHasRead(t *testing.T) {
@@ -193,7 +194,7 @@ func TestAThrottleDelaysOnlyThePartitionsThatAreBehind(t *testing.T) {
 		wantSlice(t, "without a throttle", f.delays(), nil, nil, errOutdated, nil)
 
 		deliverAs(t, &f.reader.brokers[0].live, func(rd *read) { throttled(rd) })
-		time.Sleep(delayLasts - 1)
+		time.Sleep(condition.DelayLasts - 1)
 		wantSlice(t, "after a throttle", f.delays(), ErrThrottled, nil, errOutdated, nil)
 		time.Sleep(time.Nanosecond)
 		wantSlice(t, "later", f.delays(), nil, nil, errOutdated, nil)

@@ -4,13 +4,18 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"log/slog"
+	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/tasksync"
+	"github.com/clusterlink-go/clusterlink/store/internal/condition"
 )
 
-// This file has what a host does differently if the data plane is a [Copier]. The Copier registers itself in each job,
-// so a server need not set an option for that, even if its data plane wraps the Copier.
+// This file is the only way from a [Copier] to its host, beside the exported methods of [Job] and the events of
+// [Job.note]. The Copier registers itself in each job, so a server need not set an option for that, even if its data
+// plane wraps the Copier.
 
 // copierCall is what a [Copier] tells the host about its running call of Fetch or Drain. The mutex of [checks] guards
 // it.
@@ -23,27 +28,60 @@ type copierCall struct {
 	source *SourceTopic
 }
 
-func (c *checks) noteCopier(copier *Copier, f *feed) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.copierCall = copierCall{copier: copier, feed: f}
+// isOfHost reports whether [Host.Run] has made the job. Most methods below need that.
+func (j *Job) isOfHost() bool { return j.duty != nil }
+
+// isReplaced reports whether a newer version of the mirror topic has replaced the job.
+func (j *Job) isReplaced() bool { return j.attempt.IsReplaced() }
+
+// dutyID is the same for all jobs of one duty, and differs for any other.
+type dutyID *tasksync.Duty
+
+func (j *Job) dutyID() dutyID { return j.duty.sync }
+
+// offsetsAwaitCheck reports whether consumer offsets wait for a call of [Job.CheckSource].
+func (j *Job) offsetsAwaitCheck() bool { return j.duty.sync.AwaitsCheck() }
+
+// newFeed opens a [feed] of the job's source topic. The caller must close it.
+func (j *Job) newFeed(c *Copier) *feed {
+	return j.duty.host.readers.open(c, j.duty.link, j.Mirror.SourceTopic)
 }
 
-func (c *checks) noteSource(source *SourceTopic) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.copierCall.source = source
+// register notes that a Copier does the job, and returns the [feed] that the duties of the topic share.
+func (j *Job) register(ctx context.Context, c *Copier) (*feed, error) {
+	f, err := j.duty.observed.openFeed(ctx, func() *feed { return j.newFeed(c) })
+	if err != nil {
+		return nil, err
+	}
+	f.reader.use(j.duty.link)
+
+	j.checks.mu.Lock()
+	defer j.checks.mu.Unlock()
+	j.checks.copierCall = copierCall{copier: c, feed: f}
+	return f, nil
 }
 
-func (c *checks) lastCopierCall() copierCall {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	return c.copierCall
+func (j *Job) noteSource(source *SourceTopic) {
+	j.checks.mu.Lock()
+	defer j.checks.mu.Unlock()
+	j.checks.copierCall.source = source
+}
+
+func (j *Job) copierCall() copierCall {
+	j.checks.mu.Lock()
+	defer j.checks.mu.Unlock()
+	return j.checks.copierCall
+}
+
+func (j *Job) warnOfFailedAppend(ctx context.Context, partition int, err error) {
+	if j.duty.host.appendWarnings.Allow(j.Link.Name, time.Now()) {
+		j.attempt.Log(ctx, slog.LevelWarn, "records were not appended, and are read again", slog.Any("error", err), slog.Int("partition", partition))
+	}
 }
 
 // checksGaps reports whether the job's data plane calls [Job.CheckGap].
 func (j *Job) checksGaps() bool {
-	return j.duty.host.opts.ChecksGaps || j.checks.lastCopierCall().copier != nil
+	return j.duty.host.opts.ChecksGaps || j.copierCall().copier != nil
 }
 
 // checkMayBeDeleted is for a mirror topic whose log is missing under a [Copier]. It returns nil if that may count as a
@@ -55,7 +93,7 @@ func (j *Job) checkMayBeDeleted(ctx context.Context) error {
 		return err
 	case hosts > 1:
 		return misuse("topic %q is missing in this process, and %d processes call Run; a Copier is for one, so stop the others", j.Mirror.Topic, hosts)
-	case j.Duty.Kind != fsm.StopLocally && !j.duty.observed.hasSeen(j.Mirror.TopicID):
+	case j.Duty.Kind != fsm.StopLocally && !j.hasSeenLog():
 		return errLogMissing
 	}
 	return nil
@@ -68,9 +106,7 @@ var errLogMissing = Stalled(link.TaskInternalError,
 // seen.
 func (j *Job) noteSeen(cached *topicState) {
 	if j.duty != nil && cached != nil && cached.TopicID == j.Mirror.TopicID {
-		j.duty.observed.lock()
-		defer j.duty.observed.mu.Unlock()
-		j.duty.observed.seenID = cached.TopicID
+		j.note(condition.LogSeen{ID: cached.TopicID})
 	}
 }
 
@@ -97,33 +133,4 @@ func (j *Job) reportLogDeleted(ctx context.Context) error {
 		return err
 	}
 	return cmp.Or(d.report(ctx, j.attempt, fsm.MirrorEvent{Name: fsm.EventDeleteTopic}), ErrOvertaken)
-}
-
-// openFeed returns the [feed] that reads the topic's source, and calls open if there is none. The feed stays open until
-// no duty copies the topic.
-func (o *observation) openFeed(ctx context.Context, open func() *feed) (*feed, error) {
-	o.lock()
-	defer o.mu.Unlock()
-
-	if err := ctx.Err(); err != nil { // closeFeed may have been called already
-		return nil, err
-	}
-	if o.feed == nil {
-		o.feed = open()
-	}
-	return o.feed, nil
-}
-
-// closeFeed stops reading the source of a topic whose duties were canceled. The observation may be nil.
-func (o *observation) closeFeed() {
-	if o == nil {
-		return
-	}
-
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	if o.findings != nil && o.feed != nil {
-		o.feed.close()
-		o.feed = nil
-	}
 }

@@ -12,7 +12,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
-	"github.com/clusterlink-go/clusterlink/store/host/internal/scheduler"
+	"github.com/clusterlink-go/clusterlink/store/internal/condition"
 	"github.com/clusterlink-go/clusterlink/store/internal/logcheck"
 )
 
@@ -51,51 +51,13 @@ type checks struct {
 	mu         sync.Mutex
 	positions  []Position
 	copierCall copierCall
-	accepted   bool // a call of CheckSource has succeeded
-	blocked    bool // an obstacle or an open transaction holds up the copy, and may end without a wake
 	logDeleted bool // a [Copier] has found the mirror topic deleted; see [Job.reportLogDeleted]
 	// logs are the descriptions of the source topic and the mirror topic that CheckSource has last accepted.
 	// [duty.drain] compares the result of Drain with them. A Fetch does not need them, and keeps none.
 	logs logcheck.Logs
 }
 
-// holeCheckPeriod is the pause between two checks of an idle mirror topic that has a hole, a range of lost records. The
-// loss stops holding up verbs when the topic's own retention has removed all records before the hole, and only a check
-// notices that.
-const holeCheckPeriod = time.Minute
-
-// recheckAfter returns how long after this call a Fetch that waits for a wake must be called again although the source
-// has not changed, or 0 for never. That is needed to notice the end of an [obstacle] or of a loss, to make a postponed
-// [comparison], and to store that the mirror topic of a compacted source is still caught up.
-func (j *Job) recheckAfter() time.Duration {
-	_, compared := j.duty.observed.lastComparison()
-	j.checks.mu.Lock()
-	defer j.checks.mu.Unlock()
-
-	state := &j.Mirror.Copy
-	untilRenewal := max(state.TombstoneRetention, logcheck.MinTombstoneRetention) / 4
-	switch {
-	case j.checks.blocked:
-		return scheduler.MaxBackoff
-	case logcheck.IsSkipping(state):
-		return fetchInterval
-	case compared != nil && compared.isOwed:
-		return min(max(time.Until(compared.next), fetchInterval), logcheck.MinTombstoneRetention/4)
-	case state.Compacted && (untilRenewal < holeCheckPeriod || !logcheck.HasHoles(state)):
-		return untilRenewal
-	case logcheck.HasHoles(state):
-		return holeCheckPeriod
-	}
-	return 0
-}
-
-func (j *Job) isBlocked() bool {
-	j.checks.mu.Lock()
-	defer j.checks.mu.Unlock()
-	return j.checks.blocked
-}
-
-// noteChecked records the results of a successful [Job.CheckSource]: the positions, the lags, and any [obstacle].
+// noteChecked records the results of a successful [Job.CheckSource]: the positions, the lags, and any obstacle.
 func (j *Job) noteChecked(logs *logcheck.Logs) {
 	c, state, source := j.checks, &j.Mirror.Copy, &logs.Source
 	c.mu.Lock()
@@ -109,22 +71,10 @@ func (j *Job) noteChecked(logs *logcheck.Logs) {
 		}
 	}
 
-	observed := j.duty.observed
-	found := logcheck.Case{Logs: *logs, Copy: *state, FollowsStart: follows}
-	observed.noteAdvance(logs, c.accepted && logcheck.Decide(&found) == nil)
-	c.accepted, c.blocked = true, false
-	if source.EndOffsets != nil && (logs.Mirror.EndOffsets != nil || !logs.Mirror.Exists) {
-		observed.setLags(logs, state)
-		found.Stall, c.blocked = observed.noteLags(logs)
-	}
-
-	obstacle := logcheck.Decide(&found)
-	c.blocked = c.blocked || obstacle != nil
-	observed.noteObstacle(obstacle)
-
-	if j.Duty.Kind != fsm.Fetch {
+	drains := j.Duty.Kind != fsm.Fetch
+	j.note(condition.Checked{Logs: logs, Copy: state, FollowsStart: follows, Drains: drains})
+	if drains {
 		c.logs = logs.Clone()
-		observed.noteTargets(source)
 	}
 }
 
@@ -152,7 +102,8 @@ func (j *Job) checkCopy(ctx context.Context, logs *logcheck.Logs) error {
 		state = logs.Begin(state, wanted)
 	}
 
-	j.duty.observed.noteProgress(logs, stored, &state, logcheck.FollowsStart(&j.Link, &j.duty.mirror), j.checksGaps())
+	follows := logcheck.FollowsStart(&j.Link, &j.duty.mirror)
+	j.note(condition.Described{Logs: logs, Stored: stored, Next: &state, FollowsStart: follows, ChecksGaps: j.checksGaps()})
 	if !j.checksGaps() && state.Losses == stored.Losses && source.Compacted {
 		j.warnOfUnseenConfigs(ctx)
 	}
@@ -198,7 +149,7 @@ func (j *Job) wantedOffsets(ctx context.Context, logs *logcheck.Logs) ([]int64, 
 
 	spec, invalid := logcheck.SpecOf(&j.Link)
 	offsetsAt := j.duty.host.opts.OffsetsAt
-	if copier := j.checks.lastCopierCall().copier; offsetsAt == nil && copier != nil {
+	if copier := j.copierCall().copier; offsetsAt == nil && copier != nil {
 		offsetsAt = copier.offsetsAtSource
 	}
 	switch {

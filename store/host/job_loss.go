@@ -2,7 +2,6 @@ package host
 
 import (
 	"context"
-	"fmt"
 	"log/slog"
 	"sync/atomic"
 	"time"
@@ -12,7 +11,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/scheduler"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/shared"
-	"github.com/clusterlink-go/clusterlink/store/internal/logcheck"
+	"github.com/clusterlink-go/clusterlink/store/internal/condition"
 	"github.com/clusterlink-go/clusterlink/store/internal/pacing"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
@@ -45,7 +44,7 @@ func (j *Job) checkGap(ctx context.Context, recopied []store.Loss) error {
 	}
 
 	state := j.Mirror.Copy
-	state.Losses = j.duty.observed.suspectAtGap(&state, recopied)
+	state.Losses = view(j.duty.observed, func(v condition.View) *store.Losses { return v.LossesAtGap(state, recopied) })
 	if state.Losses != j.Mirror.Copy.Losses {
 		return j.reportCopy(ctx, state)
 	}
@@ -62,7 +61,7 @@ func (j *Job) checkGap(ctx context.Context, recopied []store.Loss) error {
 // as a loss.
 func (j *Job) warnOfUnseenConfigs(ctx context.Context) {
 	isKnown := j.Mirror.Copy.LossKind().HoldsUp(link.ReverseAndStart)
-	if !isKnown && j.duty.observed.lacksUnwatchedRecords() && j.duty.host.gapWarnings.Allow(j.Link.Name, time.Now()) {
+	if !isKnown && view(j.duty.observed, condition.View.LacksUnwatchedRecords) && j.duty.host.gapWarnings.Allow(j.Link.Name, time.Now()) {
 		j.attempt.Log(ctx, slog.LevelWarn, "compacted sources of a link were not watched for a while; if their cleanup.policy or "+
 			"delete.retention.ms was changed and put back meanwhile, create the mirror topics again, because they may have deleted keys")
 	}
@@ -103,92 +102,6 @@ func passedCount(l *store.Losses) int64 {
 	return l.Passed.Count
 }
 
-// noteProgress updates the losses and the fields about compaction in s, from the logs of a call of [Job.CheckSource].
-// stored is the state in the store, and s becomes its next version. followsStart is set if the mirror topic has the
-// retention of its source. checksGaps is set if the data plane calls [Job.CheckGap]; otherwise any records that the
-// mirror topic still lacks are assumed to include a gap.
-func (o *observation) noteProgress(logs *logcheck.Logs, stored, s *store.CopyState, followsStart, checksGaps bool) {
-	o.lock()
-	defer o.mu.Unlock()
-
-	now, c := time.Now(), &o.progress
-	o.endSleep()
-	c.NoteEarlierCopy(logs, stored)
-	c.Note(logs, s, followsStart, now)
-	if now.Sub(o.watched) > logcheck.MinTombstoneRetention && c.IsBehind() && logs.HasRecords() {
-		o.unwatchedUntil = now
-	}
-	o.watched = now
-
-	s.CaughtUp, s.Compacted, s.TombstoneRetention = time.Time{}, c.Compacted, c.Retention
-	if c.Compacted {
-		s.CaughtUp = c.CaughtUp()
-	}
-	s.Losses = c.NoteHoles(logs, s, followsStart)
-	if !checksGaps {
-		s.Losses = c.SuspectIfBehind(s, now)
-	}
-}
-
-func (o *observation) suspectAtGap(s *store.CopyState, recopied []store.Loss) *store.Losses {
-	o.lock()
-	defer o.mu.Unlock()
-	s.Losses = o.progress.SuspectRecopied(s, recopied)
-	return o.progress.SuspectAtGap(s, time.Now())
-}
-
-// lacksUnwatchedRecords reports whether the mirror topic may still lack records that the source got while the host did
-// not check it, as during a pause, an outage or a restart.
-func (o *observation) lacksUnwatchedRecords() bool {
-	o.lock()
-	defer o.mu.Unlock()
-	return !o.unwatchedUntil.IsZero() && !o.progress.CaughtUp().After(o.unwatchedUntil)
-}
-
-// noteSleep notes that a Fetch has copied all records, and is not called again until the server wakes it; see
-// [Job.Waker].
-func (o *observation) noteSleep() {
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	o.sleeps = true
-	if o.findings != nil && !o.lags.doubted {
-		o.delays = nil
-	}
-}
-
-// endSleep ends the wait for a wake that noteSleep has noted, if there is one. The server would have woken the Fetch
-// for any change of the source, so the topic counts as caught up, and its source as checked, until now. The caller must
-// hold o.mu.
-func (o *observation) endSleep() {
-	if o.sleeps && o.findings != nil {
-		o.watched = time.Now()
-		o.progress.NoteUnchanged(o.watched)
-	}
-	o.sleeps = false
-}
-
-// endCopying notes that no duty copies the topic any more. If its Fetch had copied all records and was waiting for a
-// wake, with or without a timer, the topic counts as caught up until now. The caller must hold o.mu.
-func (o *observation) endCopying() {
-	o.sleeps = o.rests.Swap(false) || o.sleeps
-	o.endSleep()
-}
-
-var errOverrun = fmt.Errorf("%s: the source keeps removing records before they are copied, and the mirror topic has not "+
-	"caught up for five minutes; raise the retention of the source, or the speed of the link", link.LossPassed)
-
-// overrunFailure returns an error if the source keeps removing records before they are copied, and the time when that
-// began. Otherwise the error is nil.
-func (o *observation) overrunFailure() (since time.Time, failure error) {
-	o.lock()
-	defer o.mu.Unlock()
-
-	if since = o.progress.OverrunSince(time.Now()); since.IsZero() {
-		return since, nil
-	}
-	return since, errOverrun
-}
-
 // renewal is the last time at which the mirror topic of a compacted source was caught up. renewCaughtUp stores it when
 // Run ends.
 type renewal struct {
@@ -198,21 +111,18 @@ type renewal struct {
 }
 
 // appendRenewal notes that the copying of a topic ends, and appends its [renewal] to list if its source is compacted.
-func (all *observations) appendRenewal(list []renewal, topic string) []renewal {
-	all.mu.Lock()
-	o := all.byTopic[topic]
-	all.mu.Unlock()
+func (all *observations) appendRenewal(list []renewal, m *store.Mirror) []renewal {
+	o := all.find(m)
 	if o == nil {
 		return list
 	}
 
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	o.endCopying()
-	if o.findings == nil || !o.progress.Compacted {
+	o.step(condition.Released{})
+	caughtUp := view(o, condition.View.CaughtUp)
+	if caughtUp.IsZero() {
 		return list
 	}
-	return append(list, renewal{link: o.linkName, topic: topic, revision: kv.Revision(o.revision.Load()), caughtUp: o.progress.CaughtUp()})
+	return append(list, renewal{link: o.linkName.Value(), topic: m.Topic, revision: kv.Revision(o.revision.Load()), caughtUp: caughtUp})
 }
 
 // renewalTime limits how long [host.renewCaughtUp] may write to the store, because that delays the end of Run.

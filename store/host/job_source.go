@@ -5,13 +5,13 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/scheduler"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/shared"
+	"github.com/clusterlink-go/clusterlink/store/internal/condition"
 	"github.com/clusterlink-go/clusterlink/store/internal/logcheck"
 	"github.com/clusterlink-go/clusterlink/store/internal/topics"
 )
@@ -103,28 +103,23 @@ func (j *Job) checkSameSource(ctx context.Context, logs *logcheck.Logs) error {
 		h.syncs.NoteEpochs()
 	}
 
-	_, before := d.observed.lastComparison()
+	before := view(d.observed, condition.View.Compared).Last
 	err := j.checkSameLog(logs)
 	if err == nil {
 		err = j.checkSameRecords(ctx, logs)
 	}
-	_, after := d.observed.lastComparison()
-	isCompared := logs.EpochsShowCuts() || h.opts.PrefixOfSource == nil || after != nil && after != before && !after.isOwed
+	after := view(d.observed, condition.View.Compared).Last
+	isCompared := logs.EpochsShowCuts() || h.opts.PrefixOfSource == nil || after != nil && after != before && !after.IsOwed
 	if ctx.Err() == nil { // after a cancellation, a newer call may have noted its result
 		d.sync.NoteCheck(logs, isCompared, err)
 	}
 	return err
 }
 
-// mismatchLasts is how long the source must look replaced or truncated before the mirror topic becomes FAILED. A broker
-// may give an outdated answer for a moment.
-const mismatchLasts = 5 * time.Second
-
 // checkSameLog returns an error if the id, the partitions, the ends or the leader epochs of the source show that it was
 // replaced or truncated. That is a [mismatchError] at first, and an error of [Failed] if it lasts; [Job.CheckSource]
 // has the times.
 func (j *Job) checkSameLog(logs *logcheck.Logs) error {
-	observed := j.duty.observed
 	reason, cause := logs.Mismatch(j.Mirror.SourceID)
 	// A compacted source may lack the leader epoch of the last copied records without having been truncated. Only a
 	// comparison of records can tell, so without one, that counts as a truncation.
@@ -132,13 +127,14 @@ func (j *Job) checkSameLog(logs *logcheck.Logs) error {
 		reason, cause = link.MirrorUnexpectedTruncation, logs.LowerEpoch()
 	}
 	if cause == nil {
-		observed.noteMatch(logs.Unknown())
+		j.note(condition.Matched{Unknown: logs.Unknown()})
 		return nil
 	}
 
-	readings, lasted := observed.noteMismatch()
+	j.note(condition.Mismatched{})
 	comparesRecords := j.duty.host.opts.PrefixOfSource != nil || logs.Source.Epochs != nil
-	if lasted >= mismatchLasts || readings > 1 && reason == link.MirrorUnexpectedTruncation && !comparesRecords {
+	canVanish := reason == link.MirrorUnexpectedTruncation && !comparesRecords
+	if view(j.duty.observed, func(v condition.View) bool { return v.IsMismatchProved(canVanish) }) {
 		return Failed(reason, cause)
 	}
 	return mismatchError{fmt.Errorf("%w: %v", store.ErrNotYet, cause)}
@@ -173,33 +169,29 @@ func (d *duty) confirmBlame(ctx context.Context, a *scheduler.Attempt, blame err
 	if err == nil || !errors.Is(err, errOtherCluster) && !d.host.isStrict() {
 		return blame
 	}
-	d.observed.forgetMismatch()
+	d.observed.step(condition.Misdirected{})
 	return err
 }
 
-// deletedAfter is how long a mirror topic must be missing before it counts as deleted. A broker may not know a new
-// topic yet.
-const deletedAfter = 5 * time.Second
-
 // checkExists returns an error if the mirror topic may have been deleted, so that the data plane does not create it
 // again. Only a stored topic id shows that the topic has existed before. Once the topic has been missing for
-// deletedAfter, checkExists reports the deletion to the store, which ends the mirroring; [Job.CheckSource] has the
+// some seconds, checkExists reports the deletion to the store, which ends the mirroring; [Job.CheckSource] has the
 // exception.
 func (j *Job) checkExists(ctx context.Context, mirror store.TopicInfo) error {
-	id, observed := j.Mirror.TopicID, j.duty.observed
+	id := j.Mirror.TopicID
 	hasTasks := j.duty.host.opts.Tasks != nil
 	// A log with another id than the stored one does not prove a deletion, because an earlier version of this package
 	// may have created a missing topic again. So it counts only if this process has seen a log with the stored id
 	// before.
 	isReplacedBy := func(other string) bool {
-		return hasTasks && topics.IDsDiffer(other, id) && observed.hasSeen(id)
+		return hasTasks && topics.IDsDiffer(other, id) && j.hasSeenLog()
 	}
 	switch {
 	case id != "" && mirror.ID == id:
-		observed.notePresent(id)
+		j.note(condition.LogFound{}, condition.LogSeen{ID: id})
 		return nil
 	case id == "", mirror.Exists && !isReplacedBy(mirror.ID):
-		observed.notePresent("")
+		j.note(condition.LogFound{})
 		return nil
 	}
 
@@ -209,11 +201,15 @@ func (j *Job) checkExists(ctx context.Context, mirror store.TopicInfo) error {
 	case err != nil:
 		return err
 	case hasLog && !isReplacedBy(own.ID): // the log exists, and the data plane's description was incomplete
-		observed.notePresent("")
+		j.note(condition.LogFound{})
 		return nil
-	case observed.noteMissing() < deletedAfter:
+	}
+
+	j.note(condition.LogMissed{})
+	switch {
+	case !view(j.duty.observed, condition.View.IsLogGone):
 		return fmt.Errorf("%w: the mirror topic is missing", store.ErrNotYet)
-	case !hasTasks && !observed.hasSeen(id):
+	case !hasTasks && !j.hasSeenLog():
 		return nil
 	}
 
@@ -222,6 +218,11 @@ func (j *Job) checkExists(ctx context.Context, mirror store.TopicInfo) error {
 		return err
 	}
 	return j.Check(ctx)
+}
+
+// hasSeenLog reports whether this process has seen a log with the stored id of the job's topic.
+func (j *Job) hasSeenLog() bool {
+	return view(j.duty.observed, condition.View.SeenID) == j.Mirror.TopicID
 }
 
 func (j *Job) reportSourceMissing(ctx context.Context) error {

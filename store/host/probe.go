@@ -15,7 +15,7 @@ func (j *Job) probeSourceCheck(ctx context.Context, source, mirror *store.TopicI
 	if p := hostcall.ProbeOf(ctx); p != nil {
 		p.ChecksSource(hostcall.SourceCheck{
 			SourceEnds: source.EndOffsets, MirrorEnds: mirror.EndOffsets, HasEpochs: source.Epochs != nil,
-			IsOfCopier: j.checks.lastCopierCall().copier != nil,
+			IsOfCopier: j.copierCall().copier != nil,
 		})
 	}
 }

@@ -73,7 +73,7 @@ func (j *Job) compareBelow(ctx context.Context, local store.TopicInfo, cuts []in
 	results, err := comparer.CompareBelow(ctx, j, slices.Clone(cuts))
 	switch {
 	case err != nil:
-		return "", fmt.Errorf("comparison below the cut: %w", err)
+		return "", fmt.Errorf("comparison below the cut: %w", j.explainLateComparison(ctx, err))
 	case len(results) != len(cuts):
 		return "", misuse("CompareBelow has returned %d results for %d cuts; return one for each", len(results), len(cuts))
 	}
