@@ -130,6 +130,9 @@ func (c *Cluster) applyEvent(ctx context.Context, a *topicChange) (changed bool,
 	a.seen.Diverged = hasDiverged(&m.Mirror)
 	a.seen.Loss = m.Copy.LossKind()
 	e := fsm.DeriveMirrorEvent(a.event, before, a.link.State, a.link.halfConfig(), a.seen)
+	if a.seen.Diverged && e.Name == fsm.EventStalled {
+		e.Transition = before.Transition // another code would drop the reason, which is the only record of the divergence
+	}
 	if sequencesUsedUp(&before, &e) {
 		return false, refuse(ErrLimit, "Topic '%s' has no sequence numbers left, so it can't be reversed. Delete the cluster link on both clusters and create it again.", m.Topic)
 	}

@@ -98,7 +98,8 @@ func (c *Cluster) renewCaughtUp(ctx context.Context, linkName, topic string, rev
 
 // ReportReason stores why the topic of a duty does not advance, for users of the API: why an ACTIVE topic copies
 // nothing, or why a verb waits. For a verb it is a report of fsm.EventStalled with a text. A reason without a code removes
-// the stored one, and so does the next change of the status. The errors are those of [Cluster.Done].
+// the stored one, and so does the next change of the status. If a restore waits because the logs have diverged, no report
+// changes that reason. The errors are those of [Cluster.Done].
 func (c *Cluster) ReportReason(ctx context.Context, d Duty, reason link.LinkTaskError) (Mirror, error) {
 	code, message := reason.ErrorCode, reportedText(reason.ErrorMessage)
 	if code == "" {
@@ -106,6 +107,10 @@ func (c *Cluster) ReportReason(ctx context.Context, d Duty, reason link.LinkTask
 	}
 
 	return c.reportAbout(ctx, &d, stalled(code), func(a *topicChange) (changed bool, err error) {
+		if hasDiverged(&a.after.Mirror) {
+			return false, nil
+		}
+
 		old, next := a.after.Reason, link.LinkTaskError{ErrorCode: code, ErrorMessage: message}
 		if a.after.State.Status == link.MirrorActive {
 			a.event.Name = eventReasonReported

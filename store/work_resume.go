@@ -21,6 +21,7 @@ import (
 //
 // MayResume can interrupt the restore, and then returns false: the topic becomes FAILED with ILLEGAL_STATE, and accepts
 // truncate-and-restore again. A truncation changes the log that MayResume judges, so ask Due before further attempts.
+// A restore that waits because the logs have diverged is not interrupted: it never truncates, and keeps its reason.
 //
 // With [Options].ConfirmRestores, only a truncation that removes no record goes on. The option also protects a host
 // that polls: [Cluster.Duties] withholds the truncation, Due denies it, and [Cluster.Deliver] interrupts the restore.
@@ -43,7 +44,7 @@ func (c *Cluster) MayResume(ctx context.Context, d Duty) (bool, error) {
 	switch {
 	case err != nil, !due:
 		return false, err
-	case d.Kind == fsm.FindTruncationOffsets && c.opts.ConfirmRestores: // no verb ends a restore that waits for this duty
+	case d.Kind == fsm.FindTruncationOffsets && c.opts.ConfirmRestores && !hasDiverged(&m.Mirror):
 		return false, c.interruptRestore(ctx, &m, &d)
 	case d.Kind != fsm.Truncate:
 		return true, nil
