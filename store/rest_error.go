@@ -92,6 +92,7 @@ var failures = [...]failure{
 	{errStale, 412, codeStale, "The resource is at another revision than the request demands.", false},
 	{kv.ErrConflict, 500, codeRetriable, "The resource was changed by another request.", true},
 	{kv.ErrClosed, 503, codeUnavailable, "The server is shutting down.", true},
+	{kv.ErrFailed, 500, codeInternal, "The store of the server has failed. Restart the server.", false},
 	{kv.ErrTooLarge, 400, codeInvalid, "The request is too large to be stored.", false},
 	{kv.ErrCompacted, 400, codeInvalid, "The revision is no longer kept.", false},
 	{kv.ErrMisuse, 500, codeInternal, textInternal, false},

@@ -92,7 +92,7 @@ func (w *worker) readPage(ctx context.Context, r kv.Range) (kv.Page, error) {
 
 	for attempt := 1; ; attempt++ {
 		page, err := w.c.exempt.Scan(ctx, r)
-		hopeless := errors.Is(err, kv.ErrCompacted) || errors.Is(err, kv.ErrClosed) || ctx.Err() != nil
+		hopeless := errors.Is(err, kv.ErrCompacted) || kvutil.IsFinal(err) || ctx.Err() != nil
 		if err == nil || hopeless || r.At == 0 || attempt == pageAttempts {
 			return page, err
 		}

@@ -31,8 +31,8 @@ var (
 	// ErrFormat: the file is not a store, or a later version of this package wrote it.
 	ErrFormat = errors.New("boltstore: unknown format")
 	// ErrFailed: an earlier commit may not have reached the disk. All calls fail until
-	// the file is opened again, which shows whether it did.
-	ErrFailed = errors.New("boltstore: failed")
+	// the file is opened again, which shows whether it did. It matches [kv.ErrFailed].
+	ErrFailed = fmt.Errorf("boltstore: %w", kv.ErrFailed)
 )
 
 // Options of a [Store]. The zero value, like nil, means the defaults.

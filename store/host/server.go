@@ -128,7 +128,7 @@ func (h *Host) Monitor() *Monitor { return &h.monitor }
 //
 // Run returns when all its calls have returned. The error is nil if ctx is done. It matches
 // [kv.ErrConflict] if another process has started with the same name, [kv.ErrClosed] if the backend was
-// closed, and [store.ErrInvalidRequest] if an argument is wrong.
+// closed, [kv.ErrFailed] if it can't recover, and [store.ErrInvalidRequest] if an argument is wrong.
 //
 // opts may be nil. Its Monitor, GroupActive, PrefixOfSource and Tasks must not be set, because they are those of the
 // Host and its [Server]. A nil Logger is the cluster's.

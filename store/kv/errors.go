@@ -17,4 +17,7 @@ var (
 	ErrCompacted = errors.New("kv: compacted")
 	// ErrClosed: the backend was closed.
 	ErrClosed = errors.New("kv: closed")
+	// ErrFailed: the backend can't recover, so every call and every running Watch fails until it is opened again. A host
+	// then asks for a restart. An outage that can end by itself must not match it.
+	ErrFailed = errors.New("kv: failed until opened again")
 )

@@ -2,6 +2,7 @@ package kvutil
 
 import (
 	"context"
+	"errors"
 	"iter"
 
 	"github.com/clusterlink-go/clusterlink/store/kv"
@@ -37,3 +38,6 @@ func Pages(ctx context.Context, b kv.Backend, r kv.Range, most int) iter.Seq2[kv
 		}
 	}
 }
+
+// IsFinal reports whether an error says that the backend will answer no further call.
+func IsFinal(err error) bool { return errors.Is(err, kv.ErrClosed) || errors.Is(err, kv.ErrFailed) }

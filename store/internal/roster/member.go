@@ -78,7 +78,7 @@ func (r *Roster) Join(ctx context.Context, id *Identity) (*Membership, error) {
 	for {
 		m, err := r.tryJoin(ctx, id)
 		switch {
-		case err == nil, errors.Is(err, ErrReplaced), errors.Is(err, kv.ErrClosed):
+		case err == nil, errors.Is(err, ErrReplaced), kvutil.IsFinal(err):
 			return m, err
 		case ctx.Err() != nil:
 			return nil, ctx.Err()
@@ -278,7 +278,7 @@ func (m *Membership) confirm(ctx context.Context) error {
 func (m *Membership) repeat(ctx context.Context, call func(context.Context) error) error {
 	for ctx.Err() == nil {
 		err := call(ctx)
-		if err == nil || errors.Is(err, ErrEvicted) || errors.Is(err, errRestored) || errors.Is(err, kv.ErrClosed) {
+		if err == nil || errors.Is(err, ErrEvicted) || errors.Is(err, errRestored) || kvutil.IsFinal(err) {
 			return err
 		}
 
