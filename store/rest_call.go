@@ -56,16 +56,24 @@ type Reply struct {
 // Do answers a request to the REST API: it reads the parameters and the body, runs the
 // operation, and returns status and JSON. A host needs nothing else of a Cluster to
 // serve the API's twenty [link.Routes]. An unknown operation is an unknown path.
+//
+// An answer with the status 500 does not tell its cause, so Do logs that, once for each request and cause. So it does for
+// the single topics of a verb.
 func (c *Cluster) Do(ctx context.Context, call Call) Reply {
 	b := body{to: call.To}
+	defer c.logHidden(ctx, &call, &b.hidden)
 	status, err := c.answer(ctx, &call, &b)
-	switch {
-	case err == nil:
+	if err == nil {
 		return Reply{Status: status, Body: b.buf, Problems: b.problems}
-	case b.begun:
+	}
+
+	a := apiError(err, c.opts.Edition, c.id)
+	if !b.broken {
+		b.hidden.add(&a, call.Topic, err)
+	}
+	if b.begun {
 		return Reply{Err: err}
 	}
-	a := apiError(err, c.opts.Edition, c.id)
 	return Reply{Status: a.Status, Body: a.Body.AppendJSON(nil), Err: err, Retryable: a.Retryable}
 }
 
@@ -162,6 +170,9 @@ type body struct {
 	more, begun bool
 	// problems are the warnings and infos about the request.
 	problems validate.Problems
+	hidden   hiddenErrors
+	// broken is set if the client could not be written to.
+	broken bool
 }
 
 // flushAt is how many bytes are collected before they are written. itemRoom is extra
@@ -177,6 +188,7 @@ func (b *body) flush() error {
 	}
 	b.begun = true
 	_, err := b.to.Write(b.buf)
+	b.broken = err != nil
 	b.buf = b.buf[:0]
 	return err
 }

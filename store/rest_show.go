@@ -293,8 +293,9 @@ func (c *Cluster) showVerb(ctx context.Context, b *body, linkName string, verb l
 			Metadata: link.Metadata{Self: c.self("links", linkName, "mirrors", topic)}, MirrorTopicName: topic,
 		}
 		if err != nil {
-			refusal := APIError(err, link.Edition{}).Body
-			d.ErrorCode, d.ErrorMessage = refusal.ErrorCode, refusal.Message
+			a := APIError(err, link.Edition{})
+			d.ErrorCode, d.ErrorMessage = a.Body.ErrorCode, a.Body.Message
+			b.hidden.add(&a, topic, err)
 		}
 		d.MirrorLags, _ = c.lags(ctx, &m.Mirror)
 		if m.Truncated != nil {

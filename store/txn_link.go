@@ -125,7 +125,12 @@ func (c *Cluster) commitLink(ctx context.Context, t kv.Txn, event string, before
 		}
 		t.Ops = append(t.Ops, kv.Op{Key: key, Value: record})
 	}
-	return c.commit(ctx, t, &n, key)
+
+	rev, err := c.commit(ctx, t, &n, key)
+	if err != nil && after != nil {
+		err = withoutSecrets(err, after.Configs)
+	}
+	return rev, err
 }
 
 // commit commits t with a note of the change to the record at key, and announces it.

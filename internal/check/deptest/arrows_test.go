@@ -67,7 +67,7 @@ var allowed = map[string][]string{
 	"fsm/internal/explore":          {"link", "fsm"},
 	"fsm/script":                    {"internal/lib/command", "link", "fsm"},
 	"fsm/fsmtest":                   {"internal/lib/uniform", "link", "link/reader", "link/linktest", "fsm", "fsm/script", rapid, cmp},
-	"store":                         {"internal/lib/linkconfig", "store/internal/topics", "store/internal/pacing", "store/internal/backoff", "internal/sleep", "internal/lib/codes", "internal/lib/taskkeys", "internal/lib/text", "internal/lib/topicconfig", "link", "validate", "fsm", "store/kv", "store/internal/roster", "store/internal/kvutil", "store/internal/hostcall", "store/internal/linktask", jsonv2},
+	"store":                         {"internal/lib/linkconfig", "store/internal/topics", "store/internal/pacing", "store/internal/backoff", "internal/sleep", "internal/lib/codes", "internal/lib/taskkeys", "internal/lib/text", "internal/lib/topicconfig", "internal/lib/userinfo", "link", "validate", "fsm", "store/kv", "store/internal/roster", "store/internal/kvutil", "store/internal/hostcall", "store/internal/linktask", jsonv2},
 	"store/internal/linktask":       {"link", "validate", "fsm"},
 	"store/internal/condition":      {"store/internal/logcheck", "store/internal/topics", "link", "fsm", "store"},
 	"store/internal/logcheck":       {"store/internal/topics", "link", "fsm", "store"},
