@@ -46,9 +46,9 @@ type Cluster struct {
 	working   atomic.Bool      // an iteration of Work runs
 	// hasTopicIDs is set once Topics has reported an id.
 	hasTopicIDs atomic.Bool
-	// peerWarnings are counted by link, restoreWarnings by message.
-	peerWarnings, restoreWarnings pacing.Warnings
-	sharedConfirmation            lastConfirmation
+	// peerWarnings and sealWarnings are counted by link, restoreWarnings by message.
+	peerWarnings, sealWarnings, restoreWarnings pacing.Warnings
+	sharedConfirmation                          lastConfirmation
 	// unreadFences has the restoreID of each fence that this process has reported without the ends of its log.
 	unreadFences sync.Map
 	polled       polledRestores
@@ -74,7 +74,7 @@ var _ Peer = (*Cluster)(nil)
 // undoes an import that a crash interrupted. It begins to delete the remaining records
 // of deleted links (see [Cluster.Collect]). opts may be nil, but b must not. The error
 // is a [*link.NameError], or matches [ErrSealed] if the keyring lacks a key that records
-// are sealed with.
+// are sealed with; see [Options].StartWithoutKeys.
 func New(clusterID string, b kv.Backend, opts *Options) (*Cluster, error) {
 	if err := link.CheckClusterID(clusterID); err != nil {
 		return nil, fmt.Errorf("store: %w", err)
@@ -94,7 +94,7 @@ func New(clusterID string, b kv.Backend, opts *Options) (*Cluster, error) {
 	c.newFences = pacing.NewSemaphore(maxNewFences(c.opts.MaxBatch))
 	c.roster = roster.New(roster.Config{Backend: c.exempt, Leases: kv.Leases(b), Key: c.rosterKey, Host: c.opts.Host, Warn: c.warnOfHost})
 	if c.opts.Keyring != nil {
-		c.sealer = &sealer{keys: c.opts.Keyring}
+		c.sealer = &sealer{c: c, keys: c.opts.Keyring, atStart: map[string]kv.Record{}, missing: map[string]missingKey{}}
 	}
 	ctx := context.Background()
 	if err := c.checkKeyring(ctx); err != nil {

@@ -182,7 +182,7 @@ func (c *Cluster) decodeMirrorOf(ctx context.Context, l *linkRecord, rec kv.Reco
 	}
 	m.Revision = rec.Revision
 	m.setFromLink(l)
-	if err := c.openTopicConfigs(ctx, &m); err != nil {
+	if err := c.openTopicConfigs(ctx, &m); err != nil && c.sealWarnings.Allow(l.Name, realNow()) {
 		c.opts.Logger.LogAttrs(ctx, slog.LevelWarn, "a config of a mirror topic can't be opened and is null",
 			slog.String("cluster", c.id), slog.String("topic", topic), slog.String("error", err.Error()))
 	}

@@ -77,6 +77,9 @@ func (c *Cluster) appendLink(ctx context.Context, b *body, l *linkRecord, tasks 
 		LinkError: l.State.Error, LinkErrorMessage: linkErrors[l.State.Error], LinkState: l.Displayed(),
 		CategoryCounts: counts,
 	}
+	if text := c.textOfMissingKey(l); text != "" {
+		d.LinkError, d.LinkErrorMessage = link.LinkErrorUnknown, text
+	}
 	if d.LinkError.Healthy() {
 		d.LinkError = link.LinkNoError
 	} else if d.LinkErrorMessage == "" {
@@ -186,7 +189,7 @@ func (c *Cluster) showMirror(ctx context.Context, b *body, linkName, topic strin
 	if why {
 		d.TransitionErrors = c.storedReasons(&m)
 		if l, err := c.readLink(ctx, linkName); err == nil && needsPeer(&m.State) {
-			d.TransitionErrors = append(d.TransitionErrors, connectionErrors(l.State)...)
+			d.TransitionErrors = append(d.TransitionErrors, c.connectionErrors(&l)...)
 		}
 		if len(d.TransitionErrors) > 0 {
 			d.TransitionErrors[0].ErrorMessage += c.wayOutOfReversal(&m.State)
@@ -251,8 +254,11 @@ func needsPeer(s *fsm.MirrorState) bool {
 
 // connectionErrors maps the reasons why a link can't reach the other cluster to the
 // codes of tasks. There is no code for the network (inferred).
-func connectionErrors(l fsm.HalfState) []link.LinkTaskError {
+func (c *Cluster) connectionErrors(r *linkRecord) []link.LinkTaskError {
+	l, missingKey := r.State, c.textOfMissingKey(r)
 	switch {
+	case missingKey != "":
+		return []link.LinkTaskError{{ErrorCode: link.TaskInternalError, ErrorMessage: missingKey}}
 	case l.Error == link.LinkAuthenticationError:
 		return []link.LinkTaskError{{ErrorCode: link.TaskAuthenticationError, ErrorMessage: linkErrors[l.Error]}}
 	case l.Failures > 0 || l.Health == fsm.Unavailable || l.Health == fsm.Failed:

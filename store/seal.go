@@ -9,6 +9,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -22,6 +23,9 @@ import (
 // ErrSealed matches the error if secrets can't be read or sealed: there is no
 // [Keyring], a key is missing, or a key differs from the one that sealed them.
 var ErrSealed = errors.New("store: sealed")
+
+// errNoKey begins the error of a keyring that fails or is silent.
+var errNoKey = fmt.Errorf("%w: the keyring does not return key", ErrSealed)
 
 // Keyring has the keys that seal secrets in the backend with AES-256-GCM.
 //
@@ -47,7 +51,7 @@ var ErrSealed = errors.New("store: sealed")
 type Keyring interface {
 	// Current returns the id of the key to seal with: 1 to 128 bytes without a slash.
 	// It is called each time, so the key can be changed at any time; see
-	// [Cluster.Reseal].
+	// [Cluster.Reseal]. It must not wait for a key service.
 	Current() string
 	// Key returns the 32 bytes of a key. An id always has the same key, which is
 	// cached. The text of the error must not have a key in it.
@@ -66,8 +70,14 @@ const (
 
 // sealer seals and opens values with keys that it caches by their ids.
 type sealer struct {
+	c     *Cluster
 	keys  Keyring
 	known sync.Map
+	// atStart has the records of the keys that were in use when the cluster was opened. Only New modifies it.
+	atStart map[string]kv.Record
+
+	mu      sync.Mutex
+	missing map[string]missingKey // by id
 }
 
 // isSealed also reports values that a later version of this program sealed.
@@ -93,12 +103,20 @@ func (s *sealer) key(ctx context.Context, id string) (cipher.AEAD, error) {
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
+	if s.c.opts.StartWithoutKeys {
+		return s.requestUnlessPaused(ctx, id)
+	}
+	return s.load(ctx, id)
+}
+
+// load gets a key from the keyring, and caches it unless it is wrong.
+func (s *sealer) load(ctx context.Context, id string) (cipher.AEAD, error) {
 	raw, err := s.keys.Key(ctx, id)
 	switch {
 	case ctx.Err() != nil:
 		return nil, ctx.Err()
 	case err != nil:
-		return nil, fmt.Errorf("%w: the keyring does not return key %q: %w", ErrSealed, id, err)
+		return nil, fmt.Errorf("%w %q: %w", errNoKey, id, err)
 	case len(raw) != 32:
 		return nil, fmt.Errorf("%w: key %q has %d bytes, not 32", ErrSealed, id, len(raw))
 	}
@@ -110,7 +128,14 @@ func (s *sealer) key(ctx context.Context, id string) (cipher.AEAD, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%w: key %q: %w", ErrSealed, id, err)
 	}
+	if rec, inUse := s.atStart[id]; inUse {
+		if err := s.c.checkKey(k, rec); err != nil {
+			return nil, err
+		}
+	}
+
 	s.known.Store(id, k)
+	s.forgetMissing(id)
 	return k, nil
 }
 
@@ -196,7 +221,6 @@ func (c *Cluster) checkKey(k cipher.AEAD, rec kv.Record) error {
 
 // checkKeyring checks that the keyring has every key that the records need.
 func (c *Cluster) checkKeyring(ctx context.Context) error {
-	found := false
 	for rec, err := range c.scan(ctx, c.key(keySealKey, "")) {
 		if err != nil {
 			return err
@@ -204,21 +228,14 @@ func (c *Cluster) checkKeyring(ctx context.Context) error {
 		if c.sealer == nil {
 			return fmt.Errorf("%w: records of cluster %q are sealed with key %q and there is no keyring", ErrSealed, c.id, last(rec.Key))
 		}
-		k, err := c.sealer.key(ctx, last(rec.Key))
-		if err == nil {
-			err = c.checkKey(k, rec)
-		}
-		if err != nil {
-			return err
-		}
-		found = true
+		c.sealer.atStart[last(rec.Key)] = rec
 	}
 	if c.sealer == nil {
 		c.opts.Logger.LogAttrs(ctx, slog.LevelWarn, "no Keyring is set: config values, including secrets, are stored unencrypted",
 			slog.String("cluster", c.id))
 		return nil
 	}
-	if _, err := c.sealer.key(ctx, c.sealer.keys.Current()); err != nil || found {
+	if err := c.loadKeysAtStart(ctx); err != nil || len(c.sealer.atStart) > 0 {
 		return err
 	}
 	for _, err := range c.links(ctx, "") {
@@ -227,6 +244,39 @@ func (c *Cluster) checkKeyring(ctx context.Context) error {
 				slog.String("cluster", c.id))
 		}
 		return err
+	}
+	return nil
+}
+
+// loadKeysAtStart loads the current key, and those that are in use.
+func (c *Cluster) loadKeysAtStart(ctx context.Context) error {
+	ids := slices.Sorted(maps.Keys(c.sealer.atStart))
+	if current := c.sealer.keys.Current(); !slices.Contains(ids, current) {
+		ids = append(ids, current)
+	}
+
+	errs := make([]error, len(ids))
+	var requests sync.WaitGroup
+	for i, id := range ids {
+		if c.opts.StartWithoutKeys { // all at once, so that silence lasts for only one timeout
+			requests.Go(func() { _, errs[i] = c.sealer.key(ctx, id) })
+		} else if _, errs[i] = c.sealer.key(ctx, id); errs[i] != nil {
+			break
+		}
+	}
+	requests.Wait()
+
+	for _, err := range errs {
+		switch {
+		case err == nil:
+		case !errors.Is(err, errNoKey):
+			return err
+		case !c.opts.StartWithoutKeys:
+			return fmt.Errorf("%w; to start and fail over without it, set Options.StartWithoutKeys", err)
+		default:
+			c.opts.Logger.LogAttrs(ctx, slog.LevelWarn, "the cluster starts without a key; the links that need it wait until it is back",
+				slog.String("cluster", c.id), slog.String("error", withoutLogins(err.Error())))
+		}
 	}
 	return nil
 }
@@ -286,12 +336,15 @@ func outdated(c link.Config) bool {
 }
 
 // openOutdated opens the configs of r, to be sealed anew, if one is outdated. If one can't be
-// opened, or is stored unencrypted, all stay as they are until Reseal.
+// opened or sealed, or is stored unencrypted, all stay as they are until Reseal.
 func (c *Cluster) openOutdated(ctx context.Context, r *linkRecord) (opened bool) {
 	if c.sealer == nil || !slices.ContainsFunc(r.Configs, outdated) {
 		return false
 	}
 	configs, err := c.openConfigs(ctx, r)
+	if err == nil {
+		_, err = c.sealer.key(ctx, c.sealer.keys.Current())
+	}
 	if err != nil {
 		return false
 	}

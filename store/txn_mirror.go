@@ -343,7 +343,10 @@ func (c *Cluster) prepareWrite(ctx context.Context, a *topicChange) (*mirrorWrit
 	t.If = append(t.If, a.noCollision...)
 
 	if err := c.sealTopicConfigs(ctx, m, t); err != nil {
-		return nil, err
+		// Configs that are stored unencrypted already can wait for their key, but a failover can't.
+		if !errors.Is(err, errNoKey) || !slices.EqualFunc(a.before.stored(), m.stored(), sameConfig) {
+			return nil, err
+		}
 	}
 	record, err := checkRecord(m.write())
 	if err != nil {

@@ -185,6 +185,8 @@ func (c *Cluster) Probe(ctx context.Context, name string) (ProbeResult, error) {
 		e.Name, e.Error = fsm.EventRemoteError, link.LinkAuthenticationError
 	case errors.Is(err, errOtherCluster): // the behaviour of the service is undocumented
 		e.Name, e.Error = fsm.EventRemoteError, link.LinkErrorUnknown
+	case errors.Is(err, ErrSealed) && c.textOfMissingKey(&l) != "": // no connection was tried, and the API has no code for this
+		e.Name, e.Error = fsm.EventRemoteError, link.LinkErrorUnknown
 	default:
 		e.Name = fsm.EventProbeFailed
 		if l.ConnectionMode == link.ConnectionOutbound { // a half that waits for connections has no error (L9, L29)

@@ -32,6 +32,9 @@ type keyFetcher struct {
 func newKeyFetcher(ctx context.Context, c *Cluster, background *sync.WaitGroup) *keyFetcher {
 	f := &keyFetcher{c: c, background: background, missing: map[string]error{}}
 	f.life, f.stop = context.WithCancel(ctx)
+	if c.opts.StartWithoutKeys {
+		background.Go(func() { c.retryMissingKeys(f.life) })
+	}
 
 	cacheOnly, cancel := context.WithCancel(ctx)
 	cancel()
@@ -144,13 +147,15 @@ func (f *keyFetcher) awaitKey(id string) {
 		ctx, cancel := context.WithTimeout(f.life, roster.CallTimeout)
 		_, err := f.c.sealer.key(ctx, id)
 		cancel()
-		if err != nil {
+		if err != nil && (!f.c.opts.StartWithoutKeys || f.c.mayNeedKey(f.life, id)) {
 			continue // the first failure was logged
 		}
 
 		f.mu.Lock()
 		delete(f.missing, id)
-		f.announce()
+		if err == nil { // otherwise no record needs the key any more
+			f.announce()
+		}
 		f.mu.Unlock()
 		return
 	}

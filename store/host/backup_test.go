@@ -22,6 +22,9 @@ type keyFiles struct{ dir, current string }
 
 func (k keyFiles) Current() string { return k.current }
 
+// options are for host.New. With StartWithoutKeys, a server can start and fail over while a key is missing.
+func (k keyFiles) options() *store.Options { return &store.Options{Keyring: k, StartWithoutKeys: true} }
+
 func (k keyFiles) Key(_ context.Context, id string) ([]byte, error) {
 	return os.ReadFile(filepath.Join(k.dir, id))
 }
@@ -59,7 +62,7 @@ func TestASealedBackupIsLoadedOnlyWithItsKey(t *testing.T) {
 	withKey := func(fill byte) *store.Options {
 		keys := keyFiles{dir: t.TempDir(), current: "key-1"}
 		check(os.WriteFile(filepath.Join(keys.dir, keys.current), bytes.Repeat([]byte{fill}, 32), 0o600))
-		return &store.Options{Keyring: keys}
+		return keys.options()
 	}
 
 	h, err := host.New("east", "process-1", memstore.New(nil), &smallServer{}, withKey(1))

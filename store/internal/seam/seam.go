@@ -48,6 +48,9 @@ type Store interface {
 	// topic was caught up stays true, whoever has its work now.
 	RenewCaughtUp(ctx context.Context, linkName, topic string, revision kv.Revision, at time.Time) error
 
+	// KeyOutage returns since when keys are missing under [store.Options].StartWithoutKeys, and why. Otherwise the error is nil.
+	KeyOutage() (since time.Time, _ error)
+
 	// CountHosts returns the number of processes that share the cluster's work.
 	CountHosts(ctx context.Context) (int, error)
 
