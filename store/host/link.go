@@ -23,9 +23,15 @@ type prober struct {
 // probeGap is the time between the first probes of two links, so that many links are not probed together.
 const probeGap = 50 * time.Millisecond
 
-// otherHalfPeriod is the longest time between probes while the link's other half is missing. The link's tasks don't run
-// until a probe finds that half.
-const otherHalfPeriod = 10 * time.Second
+// While the other half of a link is missing, its tasks show an error, and don't run until a probe finds that half. It is
+// usually about to be created, so for newHalfTime the probes are only newHalfPeriod apart, and later otherHalfPeriod. If many
+// links wait for their halves, they share one such early probe in each newHalfGap.
+const (
+	newHalfTime     = 10 * time.Minute
+	newHalfPeriod   = time.Second
+	newHalfGap      = 250 * time.Millisecond
+	otherHalfPeriod = 10 * time.Second
+)
 
 func (f *follower) newProbes(l *store.Link) *scheduler.Task {
 	now := time.Now()
@@ -33,6 +39,9 @@ func (f *follower) newProbes(l *store.Link) *scheduler.Task {
 	f.nextProbe = now.Add(wait + probeGap)
 
 	delay := wait % shared.ProbePeriod(l)
+	if shared.LacksOtherHalf(l) {
+		delay %= otherHalfPeriod
+	}
 	return &scheduler.Task{Action: prober{host: f.host, link: l, first: now.Add(delay)}, Delay: delay}
 }
 
@@ -57,6 +66,9 @@ func (p prober) Do(ctx context.Context, a *scheduler.Attempt) (scheduler.Pause, 
 	next := period - time.Since(p.first)%period
 	if result.Event == fsm.EventProbeOK && shared.LacksOtherHalf(&result.Link) {
 		next = min(next, otherHalfPeriod)
+		if time.Since(p.first) < newHalfTime {
+			next = min(next, max(newHalfPeriod, time.Duration(p.links.countLone())*newHalfGap))
+		}
 	}
 	return scheduler.Pause(next), nil
 }
