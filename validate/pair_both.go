@@ -1,6 +1,8 @@
 package validate
 
 import (
+	"strings"
+
 	"github.com/clusterlink-go/clusterlink/internal/lib/text"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/validate/internal/addr"
@@ -108,12 +110,16 @@ func (p *pair) both(shape Shape) {
 		one = "link"
 	}
 	group, offsets := p.offsets()
+	groups := "the same groups"
+	if strings.Contains(p.a.keys[kGroupFilters].value+p.b.keys[kGroupFilters].value, `"`+group+`"`) { // otherwise it is an example
+		groups = "group " + show(group)
+	}
 	p.each(func(h, other *pairSide) {
 		if prefix := h.keys[kPrefix].value; prefix != "" && prefix == other.keys[kPrefix].value && !text.Templated(prefix) {
 			h.add(rulePairSamePrefix, h.valueOf(kPrefix), "this "+one+" and the other one have the prefix "+show(prefix)+", so mirror topics on both clusters have the same names")
 		}
 		if offsets {
-			h.add(rulePairOffsets, h.valueOf(kGroupFilters), "this "+one+" and the other one sync the offsets of group "+show(group)+" (consumer.offset.group.filters), so each overwrites the other's")
+			h.add(rulePairOffsets, h.valueOf(kGroupFilters), "this "+one+" and the other one sync the offsets of "+groups+" (consumer.offset.group.filters), so each overwrites the other's")
 		}
 		echo(other, h, one)
 	})

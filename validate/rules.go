@@ -238,10 +238,10 @@ var operationRules = []*Rule{
 	},
 	{
 		Code: "operation-on-unknown-mirror", Severity: SeverityWarning, Confidence: link.Inferred, Source: "DRTOOL 53934886474",
-		Title:   "A verb names a mirror topic that the file doesn't create, but one with a similar name.",
+		Title:   "A verb names a mirror topic that the file doesn't create, but one with swapped letters.",
 		Why:     "The service reports an error for this topic, although the request succeeds.",
 		Cure:    "Correct the name.",
-		Example: `{"format":"cli","text":"confluent kafka link create west --cluster lkc-b --source-cluster lkc-a --source-bootstrap-server broker-a.example.com:9092 --source-api-key K --source-api-secret S\nconfluent kafka mirror create orders --cluster lkc-b --link west\nconfluent kafka mirror pause orderz --cluster lkc-b --link west\n"}`,
+		Example: `{"format":"cli","text":"confluent kafka link create west --cluster lkc-b --source-cluster lkc-a --source-bootstrap-server broker-a.example.com:9092 --source-api-key K --source-api-secret S\nconfluent kafka mirror create orders --cluster lkc-b --link west\nconfluent kafka mirror pause odrers --cluster lkc-b --link west\n"}`,
 	},
 	{
 		Code: "operation-before-its-link", Severity: SeverityWarning, Confidence: link.Inferred, Source: "KCP migrate/mirrortopics/reconciler.go:28-36",

@@ -35,7 +35,7 @@ func showItem(list, item string) string {
 
 // mayHoldSecret reports whether a value may contain a secret, although its key is not sensitive.
 func mayHoldSecret(value string) bool {
-	if strings.ContainsAny(value, "=@\n\r") || len(value) > 8*shownLength || userinfo.NamesSecret(value) {
+	if strings.ContainsAny(value, "=@\n\r") || len(value) > 8*shownLength || userinfo.NamesSecret(value) || len(text.Base64Words(value)) > 0 {
 		return true
 	}
 	lower := strings.ToLower(value)

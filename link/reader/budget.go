@@ -2,6 +2,7 @@ package reader
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/clusterlink-go/clusterlink/internal/lib/codes"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/document"
@@ -38,10 +39,28 @@ type budget struct {
 	dollars *dollars
 	// instances is nil before the first call of forInstances.
 	instances *budget
+	*notes
+}
+
+// notes are what all readings of a file, also those of its instances, record besides requests.
+type notes struct {
+	limits  []link.Finding
+	secrets []secretValue
+}
+
+// addLimit records that a limit has made the reader skip something.
+func (n *notes) addLimit(at link.Offset, detail string) {
+	if f := limitFinding(at, detail); len(n.limits) <= link.MaxFindings && !slices.Contains(n.limits, f) {
+		n.limits = append(n.limits, f)
+	}
+}
+
+func limitFinding(at link.Offset, detail string) link.Finding {
+	return link.Finding{Code: codes.NotRead, Offset: at, Detail: detail, Cure: "Split it into smaller parts or, for Terraform, check a plan."}
 }
 
 func newBudget(d disk) *budget {
-	return &budget{disk: d, encoded: maxEncoded, dollars: newDollars()}
+	return &budget{disk: d, encoded: maxEncoded, dollars: newDollars(), notes: &notes{}}
 }
 
 // maxEncoded is how many bytes filters and functions may produce in total, because encoded text can be

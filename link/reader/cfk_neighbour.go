@@ -20,7 +20,7 @@ import (
 type catalogue map[string][]*document.Node
 
 // referredKind matches a text with a resource to which a link may refer.
-var referredKind = regexp.MustCompile(`(?m)^kind:[ \t]*["']?(?:Kafka|KafkaRestClass|KafkaTopic|Secret)\b`)
+var referredKind = regexp.MustCompile(`(?m)^kind:[ \t]*["']?(?:Kafka|KafkaRestClass|Secret)\b`)
 
 // add adds the resources of a YAML text, as far as they can be parsed.
 func (all catalogue) add(data []byte) {
@@ -86,7 +86,7 @@ func (c *cfk) checkNeighbours(local, remote document.Field) {
 		return
 	}
 
-	c.checkNotOwnBrokers(all, c.restClass(all, local.Value), remote)
+	c.checkNotOwnBrokers(c.restClass(all, local.Value), remote)
 	c.restClass(all, remote.Value)
 
 	secrets := all.names("Secret")
@@ -95,11 +95,6 @@ func (c *cfk) checkNeighbours(local, remote document.Field) {
 	}
 	for n := range c.spec.Within() {
 		c.checkName(n.Get("secretRef"), "Secret", secrets)
-	}
-
-	topics := all.names("KafkaTopic")
-	for _, n := range c.spec.Get("mirrorTopics").Each() {
-		c.checkName(cmp.Or(n.Get("sourceTopicName"), n.Get("name")), "KafkaTopic", topics)
 	}
 }
 
@@ -118,8 +113,8 @@ func (c *cfk) checkName(name *document.Node, kind string, known []string) {
 	if name == nil || slices.Contains(known, name.Text) {
 		return
 	}
-	if meant := typoOf(name.Text, known...); meant != "" {
-		c.addUnknownName(codes.WrongReference, name.At, "no resource beside the link has the "+kind+" "+fieldName(name.Text), "", fieldName(meant))
+	if i := slices.IndexFunc(known, func(other string) bool { return isTypo(name.Text, other) }); i >= 0 {
+		c.addUnknownName(codes.WrongReference, name.At, "no resource beside the link has the "+kind+" "+fieldName(name.Text), "", fieldName(known[i]))
 	}
 }
 
@@ -148,20 +143,13 @@ func (c *cfk) restClass(all catalogue, cluster *document.Node) *document.Node {
 	return nil
 }
 
-// checkNotOwnBrokers compares the service that the link connects to with the Kafka resources, of which the class of the link's
-// own cluster names one.
-func (c *cfk) checkNotOwnBrokers(all catalogue, class *document.Node, remote document.Field) {
+// checkNotOwnBrokers reports a link that connects to the Kafka resource which the class of its own cluster names.
+func (c *cfk) checkNotOwnBrokers(class *document.Node, remote document.Field) {
 	f := remote.Value.Field("bootstrapEndpoint")
 	service, _, isInside := strings.Cut(f.Value.String(), ".svc.cluster.local:")
 	if !isInside || c.conn != link.ConnectionOutbound {
 		return
 	}
-
-	var services []string
-	for _, kafka := range all["Kafka"] {
-		services = append(services, kafka.Get("metadata", "name").String()+"."+kafka.Get("metadata", "namespace").String())
-	}
-	c.checkName(&document.Node{Text: service, At: f.Value.At}, "service", services)
 
 	own := class.Get("spec", "kafkaClusterRef")
 	isOwn := service == own.Get("name").String()+"."+cmp.Or(own.Get("namespace"), class.Get("metadata", "namespace")).String()

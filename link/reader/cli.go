@@ -38,6 +38,7 @@ func (s *script) cli(command *document.Fragment, args []*document.Fragment, tool
 	known := toolFlags[tool]
 	c := &cli{draft: newDraft(), script: s, at: command.From, flags: map[string]*argument{}, confluentCLI: does != nil}
 	c.Start = command.From
+	c.context.Excerpt = s.getsMore
 	for _, a := range known.arguments(args) {
 		if meant := contract.Mistaken[a.flag]; !a.known && known.oneDash && meant != "" {
 			c.flags[meant] = &a
@@ -57,7 +58,7 @@ func (s *script) cli(command *document.Fragment, args []*document.Fragment, tool
 			}
 			c.unknownFlag(&a, known)
 		case a.takes && a.value == nil:
-			c.addFindingAt(codes.StrayArgument, a.at, a.flag+" has no value", "Add its value after it.")
+			c.addMissing(a.at, a.flag+" has no value", "Add its value after it.")
 		default:
 			c.checkRepeated(&a)
 			if c.flags[a.flag] = &a; a.flag == "--config" {
@@ -69,6 +70,13 @@ func (s *script) cli(command *document.Fragment, args []*document.Fragment, tool
 	c.context.Named = c.named()
 	c.intend()
 	return c
+}
+
+// addMissing reports that the command lacks an argument, unless it may get more.
+func (c *cli) addMissing(at link.Offset, detail, cure string) {
+	if !c.script.getsMore {
+		c.addFindingAt(codes.StrayArgument, at, detail, cure)
+	}
 }
 
 // maxHints is the greatest number of unknown flags in a script that are compared with the known ones.
@@ -223,7 +231,6 @@ func (c *cli) addUnread(a *argument, what string) {
 
 // unread reports that a part of the definition is in a file or variable that was not read.
 func (s *script) unread(w *document.Fragment, what string) link.Finding {
-	s.checkFileName(w, !strings.HasSuffix(what, "configuration"))
 	name := sourceOf(w)
 	detail, cure := " is in "+name+", which was not read", "To have it checked, put it in the script, for example as a here-document."
 	switch {

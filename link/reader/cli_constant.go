@@ -12,18 +12,21 @@ import (
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
-// A constant is a variable that a script sets once, to plain text. The first reading of a file finds out what happens
-// to its variables, and a second one, for [File.Filled], puts the values of the constants in the places of their uses.
+// A constant is a variable that a script sets once, to plain text, and otherwise only reads: see
+// [shellReader.unknownVariables]. The first reading of a file finds the constants, and a second one, for [File.Filled],
+// puts their values in the places of their uses.
 
 // variableHistory is what the first reading has found out about the variables of a file.
 type variableHistory struct {
-	// setAt has the offset of the command that sets each variable, or 0 if several do.
+	// setAt has the offset of the command that sets each variable, or 0 if it is no constant.
 	setAt map[string]link.Offset
 	// imports are the offsets of the commands that may set any variable, such as source, and deferred those of the
 	// commands in functions and loops. Both are sorted for the second reading.
 	imports, deferred []link.Offset
-	// importsLater is set if a function or a loop has such a command.
-	importsLater bool
+	// importsLater is set if a function or a loop has such a command, and sources if one of them runs a file.
+	importsLater, sources bool
+	// values are the plain texts that commands assign.
+	values []Span
 }
 
 // offset returns the offset of the first word, 0 if there is none.
@@ -55,21 +58,17 @@ func (h *variableHistory) addCommand(cmd *shellCommand) {
 	evaluates := name == "eval" && !creates([]byte(joinWords(args)))
 	if name == "source" || name == "." || evaluates || slices.Contains(declarers, name) && slices.ContainsFunc(args, isComputedName) {
 		h.imports = append(h.imports, cmd.offset())
+		h.sources = h.sources || name == "source" || name == "."
 		h.importsLater = h.importsLater || cmd.runsLater
 	}
 }
 
-// changesVariables matches the other ways to change a variable, with one or several names: ${A:=x}, ((A++)), A[1]=x, unset A B
-// and declare -n B=A.
-var changesVariables = regexp.MustCompile(`\$\{(\w+):?=|\b(\w+)(?:\+\+|--[\s)]|\[[^\]\n]*\]\+?=|[ \t]*[-+*/]=)|(?:\+\+|\(\(|\blet[ \t])[ \t"'-]*(\w+)|` +
-	`\bunset((?:[ \t]+[\w"'-]+)+)|-n[ \t]+\w+=["']?(\w+)`)
-
 // constants is the state of the second reading.
 type constants struct {
 	*variableHistory
-	// changed has the variables that [changesVariables] matches.
-	changed map[string]bool
-	known   map[string]*constant
+	// separators has the characters at which the shell may split a value.
+	separators string
+	known      map[string]*constant
 	// uses are the places at which a value was filled in, and size is the length of all these values.
 	uses []constantUse
 	size int
@@ -86,17 +85,6 @@ type constantUse struct {
 	*constant
 	at     link.Offset
 	length int
-}
-
-// newConstants returns the state for the second reading of a file.
-func newConstants(history *variableHistory, data []byte) *constants {
-	c := &constants{variableHistory: history, changed: map[string]bool{}, known: map[string]*constant{}}
-	for _, m := range changesVariables.FindAllSubmatch(data, -1) {
-		for name := range strings.FieldsSeq(string(bytes.Join(m[1:], []byte(" ")))) {
-			c.changed[strings.Trim(name, `"'`)] = true
-		}
-	}
-	return c
 }
 
 // plainAssignments returns the variables that a command sets and their values, none if it does anything else.
@@ -136,8 +124,17 @@ var (
 
 // addConstants records the constants that a command sets. They hold at most up to an offset.
 func (s *script) addConstants(cmd *shellCommand, until link.Offset) {
+	if len(cmd.words) == 0 {
+		return
+	}
+	names, values := s.plainAssignments(cmd)
 	c := s.constants
-	if c == nil || len(cmd.words) == 0 {
+	if c == nil {
+		for _, value := range values {
+			if isPlainText(value.String()) {
+				s.history.values = append(s.history.values, Span{value.From.Index(), value.Place(len(value.Text)-1).Index() + 1})
+			}
+		}
 		return
 	}
 
@@ -147,9 +144,11 @@ func (s *script) addConstants(cmd *shellCommand, until link.Offset) {
 		until = min(next, cmp.Or(firstAfter(c.deferred, from), next))
 	}
 
-	names, values := s.plainAssignments(cmd)
 	for i, name := range names {
-		if value := values[i]; c.setAt[name] == from && !c.changed[name] && isPlainText(value.String()) {
+		if name == "IFS" {
+			c.separators = document.Blanks + values[i].String()
+		}
+		if value := values[i]; c.setAt[name] == from && isPlainText(value.String()) {
 			c.known[name] = &constant{value.String(), value.From, value.Place(len(value.Text) - 1), until}
 		}
 	}
@@ -183,19 +182,17 @@ func (s *script) fillConstants(cmd *shellCommand) {
 			references[d.at] = d.text
 		}
 	}
-	var before *document.Fragment
 	for i, w := range cmd.words {
-		cmd.words[i] = s.withConstants(w, before, references)
-		before = w
+		cmd.words[i] = s.withConstants(w, references)
 	}
 	if cmd.input != nil {
-		cmd.input = s.withConstants(cmd.input, nil, references)
+		cmd.input = s.withConstants(cmd.input, references)
 	}
 }
 
 // withConstants returns a text with values in place of those references that lead to constants. All bytes of a value get
-// the offset of the reference. Before is the word before the text, if any.
-func (s *script) withConstants(t, before *document.Fragment, references map[link.Offset]string) *document.Fragment {
+// the offset of the reference.
+func (s *script) withConstants(t *document.Fragment, references map[link.Offset]string) *document.Fragment {
 	c, done := s.constants, 0
 	full := &document.Fragment{From: t.From, Plain: t.Plain, SingleQuoted: t.SingleQuoted, Literal: t.Literal}
 	for i := upTo(t.Text, 0, '$'); i < len(t.Text); i = upTo(t.Text, i+1, '$') {
@@ -205,12 +202,12 @@ func (s *script) withConstants(t, before *document.Fragment, references map[link
 			continue
 		}
 
-		name := m[1] + m[2]
-		known := c.known[name]
+		known := c.known[m[1]+m[2]]
 		switch {
-		case known == nil || at <= known.from || at >= known.until || known.at < s.shellBegin || c.size+len(known.value) > maxUsed:
-		case t.Plain && strings.ContainsAny(known.value, document.Blanks) && !assignment.Match(t.Text): // the shell splits it
-		case secretName.MatchString(name) && !needsSecret(before, t.Text[:i]):
+		case known == nil || at <= known.from || at >= known.until || known.at < s.shellBegin:
+		case t.Plain && strings.ContainsAny(known.value, c.separators) && !assignment.Match(t.Text): // the shell splits it
+		case c.size+len(known.value) > maxUsed:
+			s.addLimit(known.at, "the constants expand to more than 1 MiB, so some uses of this one were not read")
 		default:
 			full.Append(t.Sub(done, i))
 			full.Write(known.value, at)
@@ -230,21 +227,6 @@ func (s *script) withConstants(t, before *document.Fragment, references map[link
 	}
 	full.Append(t.Sub(done, len(t.Text)))
 	return full
-}
-
-var (
-	// secretName matches the name of a variable that probably has a secret.
-	secretName = regexp.MustCompile(`(?i)(?:secret|pass(?:word|wd|phrase)?|pwd?|token|jaas|credentials?|private_?key)(?:_?(?:config|key|value|\d+))?$`)
-	// beforeSecret matches a text that ends where a secret belongs.
-	beforeSecret = regexp.MustCompile(`(?i)(?:password|secret|jaas(?:.config)?|keystore\.key)(?:",\s*"value")?[\s"'\\=:]*$`)
-)
-
-// needsSecret reports whether a secret belongs after a word and the beginning of the next. A message may quote any other
-// value, so a secret is not filled in there.
-func needsSecret(word *document.Fragment, next []byte) bool {
-	const enough = 100
-	end := word.String() + " " + string(next[max(len(next)-enough, 0):])
-	return beforeSecret.MatchString(end[max(len(end)-enough, 0):])
 }
 
 // addOrigins records the assignments as the origins of the values in a file that was read with its constants. A config

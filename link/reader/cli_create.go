@@ -178,7 +178,7 @@ func (c *cli) confluent() {
 		c.name(c.words[0].String(), c.words[0].From)
 		c.strayWords(c.words[1:])
 	} else if !c.expands {
-		c.addFindingAt(codes.StrayArgument, c.at, "the command does not name the link", "Add its name after create.")
+		c.addMissing(c.at, "the command does not name the link", "Add its name after create.")
 	}
 	c.ValidateOnly, c.NoValidate = c.has("--dry-run"), c.has("--no-validate")
 	c.LocalCluster = c.value("--cluster").String()
@@ -300,7 +300,7 @@ func (c *cli) apiKey(prefix, side string) {
 	case key == nil && secret == nil:
 		return
 	case key == nil || secret == nil:
-		c.addFindingAt(codes.StrayArgument, cmp.Or(key, secret).at, "an API key and its secret must be set together", "Give both --"+side+"-api-key and --"+side+"-api-secret.")
+		c.addMissing(cmp.Or(key, secret).at, "an API key and its secret must be set together", "Give both --"+side+"-api-key and --"+side+"-api-secret.")
 		return
 	}
 	if prefix == "local." {

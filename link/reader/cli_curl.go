@@ -2,6 +2,7 @@ package reader
 
 import (
 	"bytes"
+	"cmp"
 	"net/url"
 	"path"
 	"regexp"
@@ -20,6 +21,8 @@ const linksPath = "/links"
 type curl struct {
 	// method is empty if it is unknown.
 	method string
+	// mayGetMethod is set if method is only the default, which a function or a program may override.
+	mayGetMethod bool
 	// address is an address of the links API; nil if there is none.
 	address *document.Fragment
 	data    []curlData
@@ -43,7 +46,7 @@ type curlData struct {
 
 // readCurl parses the arguments of curl that are about the request.
 func (s *script) readCurl(args []*document.Fragment) *curl {
-	c := &curl{}
+	c := &curl{mayBeJSON: s.getsMore, addsQuery: s.getsMore}
 	for _, a := range toolFlags["curl"].arguments(args) {
 		c.mayBeJSON = c.mayBeJSON || a.flag == "--json" || a.flag == "--header" && jsonHeader.MatchString(a.value.String())
 		switch {
@@ -69,6 +72,7 @@ func (s *script) readCurl(args []*document.Fragment) *curl {
 		}
 	}
 	if c.method == "" {
+		c.mayGetMethod = s.getsMore
 		c.method = "GET"
 		if len(c.data) > 0 && !c.get {
 			c.method = "POST"
@@ -223,6 +227,8 @@ func (s *script) body(d *draft, c *curl) *document.Fragment {
 	body, hidden := &document.Fragment{From: s.cmd.words[0].From}, c.hidden
 	if len(c.data) > 0 {
 		hidden = nil
+	} else if s.getsMore {
+		hidden = cmp.Or(hidden, s.cmd.words[0])
 	}
 	file := "" // that has the whole body
 	for _, part := range c.data {

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/document"
+	"github.com/clusterlink-go/clusterlink/link"
 )
 
 // A command in a function or a loop is one definition. This file reads it again for each call or round, for
@@ -16,8 +17,8 @@ import (
 
 // repetitions is what a script has shown so far about its functions and loops.
 type repetitions struct {
-	// functions has the commands of each function that creates links.
-	functions map[string][]*shellCommand
+	// functions has the group of each function that creates links.
+	functions map[string]*shellCommand
 	// itemOf has the index of the link that a command in a function or a loop creates.
 	itemOf map[*shellCommand]int
 	// varsSetLater and filesWrittenLater have what such commands change. At a call, their values are unknown.
@@ -25,7 +26,7 @@ type repetitions struct {
 }
 
 func newRepetitions() repetitions {
-	return repetitions{map[string][]*shellCommand{}, map[*shellCommand]int{}, map[string]bool{}, map[string]bool{}}
+	return repetitions{map[string]*shellCommand{}, map[*shellCommand]int{}, map[string]bool{}, map[string]bool{}}
 }
 
 // followRepetition records a function, or adds the instances of a call or a loop that is in no other function or loop.
@@ -36,17 +37,19 @@ func (s *script) followRepetition(cmd *shellCommand) {
 	case cmd.function != "":
 		delete(s.functions, cmd.function)
 		if slices.ContainsFunc(cmd.group, createsLink) {
-			s.functions[cmd.function] = cmd.group
+			s.functions[cmd.function] = cmd
 		}
 	case len(cmd.loopWords) > 0 && slices.ContainsFunc(cmd.group, createsLink):
 		words := s.loopWords(cmd)
 		for _, w := range words[:min(len(words), maxInstances+1)] {
-			s.addInstances(cmd.group[1:], bindings{cmd.group[0].loopVariable: w}) // the first has the words of the loop
+			s.addSecret(cmd.group[0].loopVariable, w)
+			s.addInstances(cmd.group[1:], cmd.unknown, bindings{cmd.group[0].loopVariable: w}) // the first has the words of the loop
 		}
 	case len(cmd.words) > 0 && s.functions[cmd.words[0].String()] != nil:
 		arguments := bindings{}
 		arguments.setArguments(cmd.words[1:])
-		s.addInstances(s.functions[cmd.words[0].String()], arguments)
+		function := s.functions[cmd.words[0].String()]
+		s.addInstances(function.group, function.unknown, arguments)
 	}
 }
 
@@ -64,8 +67,7 @@ func (s *script) loopWords(loop *shellCommand) (words []*document.Fragment) {
 
 // isConstantArray reports whether nothing but one assignment can have set the elements of an array.
 func (s *script) isConstantArray(name string) bool {
-	return s.assignments[name] == 1 && len(s.history.imports) == 0 && !containsOneOf(s.disk.text, "unset") &&
-		bytes.Count(s.disk.text, []byte(name+"[")) == bytes.Count(s.disk.text, []byte("{"+name+"["))+bytes.Count(s.disk.text, []byte("#"+name+"["))
+	return s.assignments[name] == 1 && len(s.history.imports) == 0 && !s.isUnknown[name] && !containsOneOf(s.disk.text, "unset")
 }
 
 // jumps are the commands after which the next ones may not run, or have other values than the script shows.
@@ -76,10 +78,15 @@ func (cmd *shellCommand) isStraight() bool {
 	return !cmd.branches && cmd.turns == nil && (len(cmd.words) == 0 || !slices.Contains(jumps, cmd.words[0].String()))
 }
 
-// addInstances reads the commands of a function or a loop with the values of one call or round.
-func (s *script) addInstances(body []*shellCommand, values bindings) {
+// addInstances reads the commands of a function or a loop with the values of one call or round, except unknown ones.
+func (s *script) addInstances(body []*shellCommand, unknown []string, values bindings) {
 	const perEntry = 16 // the cost of a command, variable or file besides its text
 	budget := s.forInstances()
+	defer func(at link.Offset) {
+		if budget.spent() {
+			s.addLimit(at, tooManyInstances)
+		}
+	}(body[0].offset())
 	if !budget.use(perEntry*(len(body)+len(s.assignments)+len(s.vars)+len(s.files))) || s.assigned["IFS"] > 0 ||
 		slices.ContainsFunc(body, func(cmd *shellCommand) bool { return !cmd.isStraight() }) {
 		return
@@ -88,6 +95,9 @@ func (s *script) addInstances(body []*shellCommand, values bindings) {
 	run := s.fork(budget)
 	copies := map[*shellCommand]*shellCommand{}
 	for _, written := range body {
+		for _, name := range unknown {
+			delete(values, name)
+		}
 		cmd := values.fill(written, budget)
 		copies[written] = cmd
 		cmd.pipedFrom, cmd.group = copies[written.pipedFrom], nil
@@ -127,7 +137,8 @@ func (s *script) asInstance(item Item, number int) Item {
 // fork returns a copy of the script's state that has its own results, and lacks what functions and loops may have changed.
 func (s *script) fork(b *budget) *script {
 	run := newScript(&found{budget: b, settings: map[string]bool{}})
-	run.spellings = newSpellings(nil) // they are checked where the commands are written
+	run.mentioned = map[string]link.Offset{} // names are checked where the commands are written
+	run.isDefined, run.isUnknown = s.isDefined, s.isUnknown
 	run.files = maps.Clone(s.files)
 	run.open = maps.Clone(s.open)
 	run.writtenAt = maps.Clone(s.writtenAt)

@@ -1,8 +1,10 @@
 package reader
 
 import (
+	"bytes"
 	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/clusterlink-go/clusterlink/internal/lib/codes"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/contract"
@@ -15,7 +17,7 @@ import (
 // checkRequiredFlags reports a command of a tool for links that lacks its action or a required flag. It skips a command
 // that may be shortened, or get more arguments.
 func (s *script) checkRequiredFlags(c *cli, tool string, does *contract.Command) {
-	isWhole := (!s.isGuide || len(c.flags) > 2) && !s.wrapsTool && s.cmd.outer == nil && len(c.words)+len(c.Findings) == 0 && len(c.flags) > 1 && !c.has("--help")
+	isWhole := (!s.isGuide || len(c.flags) > 2) && !s.getsMore && len(c.words)+len(c.Findings) == 0 && len(c.flags) > 1 && !c.has("--help")
 	if !isWhole || tool != "kafka-cluster-links" && tool != "kafka-mirrors" || slices.ContainsFunc(s.cmd.words, mayBeSeveral) {
 		return
 	}
@@ -38,7 +40,7 @@ func (s *script) checkRequiredFlags(c *cli, tool string, does *contract.Command)
 // checkLinkFlag reports a command of the Confluent CLI on mirror topics without --link, which all but the list require.
 func (s *script) checkLinkFlag(c *cli, does *contract.Command) {
 	_, takesLink := does.Flag("--link")
-	isWhole := !s.wrapsTool && len(c.Findings) == 0 && len(c.words) > 0 && !c.has("--help") && !slices.ContainsFunc(s.cmd.words, mayBeSeveral) &&
+	isWhole := !s.getsMore && len(c.Findings) == 0 && len(c.words) > 0 && !c.has("--help") && !slices.ContainsFunc(s.cmd.words, mayBeSeveral) &&
 		!slices.ContainsFunc(c.words, func(w *document.Fragment) bool { return omitted.Match(w.Text) })
 	if !takesLink || does.Operation == link.OpListMirrors || !isWhole || c.value("--link", "--link-name") != nil {
 		return
@@ -74,7 +76,7 @@ var (
 // addQuotedVariables records the variables that a command writes to a file from a here-document with a quoted end word.
 func (s *script) addQuotedVariables(cmd *shellCommand) {
 	s.mayRewrite = s.mayRewrite || slices.ContainsFunc(rewriters, func(name string) bool { return hasWord(cmd.words, name) })
-	writes := cmd.words[0].String() == "cat" && cmd.output != nil
+	writes := cmd.words[0].String() == "cat" && cmd.output != nil || hasWord(cmd.words, "tee") && !cmd.feeds
 	if !writes || cmd.input == nil || cmd.inputExpanded || s.expanded || s.filledFirst || s.isGuide {
 		return
 	}
@@ -106,5 +108,54 @@ func (s *script) checkQuotedVariables(i *Item) {
 			})
 			return
 		}
+	}
+}
+
+// mention matches $NAME, a line that ends with =NAME, a line that begins with "NAME =", and sed, which may replace a name.
+var mention = regexp.MustCompile(`(?m)(\$)\{?(\w+)|(=)(\w+)$|^(?:export )?([A-Z_][A-Z0-9_]*) +(=)|(sed) `)
+
+// checkVariableNames reports the variables in a command and its links that lack their dollar sign, or whose assignment
+// has a space. It reports each once.
+func (s *script) checkVariableNames(args []*document.Fragment, items []Item) {
+	if s.mentioned == nil {
+		s.mentioned = map[string]link.Offset{}
+		for _, m := range slices.Backward(mention.FindAllSubmatchIndex(s.disk.text, -1)) {
+			s.mentioned[string(mention.Expand(nil, []byte("$1$2$3$4$5$6$7"), s.disk.text, m))] = link.At(max(m[0], m[10]))
+		}
+	}
+
+	for _, w := range args {
+		s.checkVariableName(w.String(), w.From)
+	}
+	for i := range items {
+		for k, id := range ids(items[i].Request) {
+			s.checkVariableName(id, items[i].Offset(link.Pointer("/"+requestWords[k])))
+		}
+		for _, c := range items[i].Request.Configs {
+			s.checkVariableName(c.Value.Reveal(), c.ValueOffset)
+		}
+	}
+}
+
+func (s *script) checkVariableName(value string, at link.Offset) {
+	for _, m := range usedVariable.FindAllStringSubmatch(value, -1) {
+		if line := s.mentioned[m[1]+"="]; line.IsValid() && s.assignments[m[1]] == 0 && !s.filledFirst && bytes.HasPrefix(s.disk.text, []byte("#!")) {
+			delete(s.mentioned, m[1]+"=")
+			s.rest = append(s.rest, link.Finding{
+				Code: codes.StrayArgument, Offset: line,
+				Detail: "the line does not set " + shorten(m[1]) + ", because a space precedes the =", Cure: "Remove the spaces around the =.",
+			})
+		}
+	}
+
+	name := strings.Trim(value, "{}")
+	isVariable := s.assignments[name] > 0 || !s.isGuide && s.mentioned["$"+name].IsValid()
+	isMeant := s.mentioned["sed"].IsValid() || s.mentioned["="+name].IsValid()
+	if isVariable && !isMeant && strings.Contains(name, "_") && strings.ToUpper(name) == name {
+		s.mentioned["="+name] = at
+		s.rest = append(s.rest, link.Finding{
+			Code: codes.WrongReference, Offset: at,
+			Detail: "the name of the variable " + shorten(name) + " is sent instead of its value", Cure: "Put $ before the name.",
+		})
 	}
 }

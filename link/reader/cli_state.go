@@ -23,7 +23,6 @@ func (s *script) follow(cmd *shellCommand) {
 		s.history.addCommand(cmd)
 		s.addQuotedVariables(cmd)
 	}
-	s.wrapsTool = s.wrapsTool || toolFlags[cmd.function].byName != nil
 	s.followFolder(cmd)
 	s.writeFiles(cmd)
 }
@@ -36,6 +35,7 @@ func (s *script) followBuiltin(cmd *shellCommand) {
 	}
 	if len(names) == 1 && withoutAssignments(cmd.words)[0].String() == "read" { // read -r -d '' NAME <<EOF
 		s.vars[names[0]] = cmd.input
+		s.addSecret(names[0], cmd.input)
 	}
 
 	switch name, args := cmd.words[0].String(), cmd.words[1:]; {
@@ -44,6 +44,10 @@ func (s *script) followBuiltin(cmd *shellCommand) {
 	case slices.Contains(declarers, name) && slices.ContainsFunc(args, isComputedName): // export $(cat east.env)
 		s.certain = map[string]string{}
 		s.turn(cmd.words[0].From)
+	case name == "unset":
+		for _, w := range args {
+			s.set(w.String(), nil)
+		}
 	case name == "shift", name == "set" && len(args) > 0 && args[0].String() == "--":
 		s.shifts++
 	}
@@ -120,9 +124,21 @@ func (s *script) setCertain(name, text string) {
 	}
 }
 
-// countAssignments adds the words of commands that seem to set a variable to s.assignments.
-func (s *script) countAssignments(commands []*shellCommand) {
+// survey records what holds for a whole text: the words that seem to set a variable, the unknown variables, and the
+// functions and aliases.
+func (s *script) survey(commands []*shellCommand) {
 	for _, cmd := range commands {
+		for _, name := range cmd.unknown {
+			s.isUnknown[name] = true
+			s.history.addAssignment(name, nil)
+		}
+		if cmd.function != "" {
+			s.isDefined[cmd.function] = true
+		} else if len(cmd.words) > 1 && cmd.words[0].String() == "alias" {
+			name, _, _ := cmd.words[1].Cut('=')
+			s.isDefined[name.String()] = true
+		}
+
 		s.assignments[cmd.loopVariable]++
 		for _, name := range inputVariables(cmd.words) {
 			s.assignments[name]++
@@ -143,6 +159,7 @@ func (s *script) assign(cmd *shellCommand) {
 		s.set(name, nil)
 		if !cmd.words[2].Plain {
 			s.vars[name] = cmd.words[2]
+			s.addSecret(name, cmd.words[2])
 			s.setCertain(name, cmd.words[2].String())
 		}
 		return
@@ -158,6 +175,7 @@ func (s *script) assign(cmd *shellCommand) {
 		case !sets || !variableName.MatchString(name):
 			return
 		}
+		s.addSecret(name, value)
 		if known := s.vars[name]; !adds {
 			s.set(name, s.addressed(value))
 			s.setCertain(name, value.String())
@@ -169,6 +187,8 @@ func (s *script) assign(cmd *shellCommand) {
 			s.set(name, known)
 		} else if known != nil {
 			s.set(name, document.Join(known, value))
+		} else {
+			s.set(name, nil)
 		}
 	}
 }
@@ -229,7 +249,7 @@ func isTool(w *document.Fragment) bool { return toolFlags[toolOf(w)].byName != n
 func (s *script) expand(w *document.Fragment) *document.Fragment {
 	for range maxShells {
 		if name := variableOf(w); name != "" {
-			if w = s.budget.take(s.vars[name]); w == nil {
+			if w = s.budget.take(s.vars[name]); w == nil || s.isUnknown[name] {
 				return nil
 			}
 		}

@@ -175,7 +175,7 @@ func (c *cli) checkAction(tool string, does *contract.Command) {
 	switch {
 	case takesTopics && c.flags["--mirror-topic"] != nil:
 		c.reject(codes.StrayArgument, c.flags["--mirror-topic"].at, "--mirror-topic belongs to --create, not to "+does.Words, "Use --topics.")
-	case tool == "kafka-configs" && change != nil && does.Operation != link.OpAlterConfigs:
+	case tool == "kafka-configs" && change != nil && does.Operation != link.OpAlterConfigs && !c.script.getsMore:
 		c.reject(codes.MissingField, change.at, "the command has "+change.flag+", but no --alter", "Use --alter as the action.")
 	}
 }

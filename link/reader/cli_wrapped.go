@@ -60,9 +60,11 @@ func (s *script) wrapped(cmd *shellCommand) bool {
 
 	for i := range args {
 		if i+2 < len(args) && joinWords(args[i:i+3]) == "kafka link create " {
+			getsMore := s.getsMore
+			s.getsMore = true
 			s.confluent(name, args[i:])
+			s.getsMore = getsMore
 			c := &s.items[len(s.items)-1].context
-			c.Excerpt = true // the function may add flags
 			c.Intended = ""
 			c.place("")
 			return true

@@ -56,7 +56,7 @@ type Context struct {
 	Optional bool
 	// Guide is set in a Markdown document, whose blocks may be alternatives.
 	Guide bool
-	// Excerpt is set if the definition is only a part of the real one.
+	// Excerpt is set if the definition or command may be only a part of the real one.
 	Excerpt bool
 	// FileGuessed is set if the command that creates a link may get another file than the one that was read, because the
 	// script has changed its folder or moved files.

@@ -12,7 +12,6 @@ import (
 
 	"github.com/hashicorp/hcl/v2/hclsyntax"
 
-	"github.com/clusterlink-go/clusterlink/internal/lib/codes"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/document"
 	"github.com/clusterlink-go/clusterlink/link"
 )
@@ -21,7 +20,7 @@ import (
 // It is like [ReadFileIn] for each of them, but parses every file of a module only once, and follows the calls of
 // local modules: a link of a module that the files call has one item for each call, with its arguments.
 func ReadModules(folder fs.FS, files map[string][]byte) map[string]*File {
-	w := &workspace{folder: folder, texts: map[string][]byte{}, found: map[string]*found{}, inDir: map[string][]string{}, dirs: map[string]*directory{}, results: map[*hclFile]*found{}}
+	w := &workspace{tooLong: map[string]string{}, folder: folder, texts: map[string][]byte{}, found: map[string]*found{}, inDir: map[string][]string{}, dirs: map[string]*directory{}, results: map[*hclFile]*found{}}
 	all, around := map[string]*File{}, NewFolder(folder)
 	for _, name := range slices.Sorted(maps.Keys(files)) {
 		text := textOf(files[name], Terraform)
@@ -66,7 +65,9 @@ func readInModule(folder *Folder, file string, text []byte) *File {
 
 // workspace is the state of [ReadModules].
 type workspace struct {
-	folder fs.FS
+	// tooLong has, for a directory, a file with values that exceeds a limit.
+	tooLong map[string]string
+	folder  fs.FS
 	// texts and found have the given files and their results by path, results by the parsed file.
 	texts   map[string][]byte
 	found   map[string]*found
@@ -133,15 +134,18 @@ func (w *workspace) read() {
 			}
 		}
 		if d.skippedCalls {
-			w.noteSkippedCalls(dir)
+			w.noteSkipped(dir, "the module is called too often or through too many others, so the arguments of some calls were not checked")
+		}
+		if name := w.tooLong[dir]; name != "" {
+			w.noteSkipped(dir, path.Base(name)+" exceeds a limit, so its values were not read")
 		}
 	}
 }
 
-// noteSkippedCalls says at the first link or mirror topic of each file in a directory that not all calls were followed.
-func (w *workspace) noteSkippedCalls(dir string) {
+// noteSkipped says at the first link or mirror topic of each file in a directory what a limit has skipped.
+func (w *workspace) noteSkipped(dir, detail string) {
 	for _, name := range w.inDir[dir] {
-		note := link.Finding{Code: codes.NotRead, Detail: "the module is called too often or through too many others, so the arguments of some calls were not checked", Cure: "Check a plan instead."}
+		note := limitFinding(0, detail)
 		switch f := w.found[name]; {
 		case len(f.items) > 0:
 			note.Offset = f.items[0].Start
@@ -290,6 +294,9 @@ func (w *workspace) parseAll(dir string) (files []*hclFile) {
 		case result != nil:
 			result.fail(bad)
 		}
+		if f == nil && !aboutResources(text) && checkHCLBounds(text) != nil {
+			w.tooLong[dir] = name
+		}
 	}
 	return files
 }
@@ -313,6 +320,8 @@ func (w *workspace) inputs(dir string) map[string]value {
 			for key, a := range f.top.Attributes {
 				values[key] = value{file: f, expr: a.Expr}
 			}
+		} else if checkHCLBounds(text) != nil {
+			w.tooLong[dir] = name
 		}
 	}
 	return values
@@ -338,7 +347,10 @@ func (w *workspace) readFile(name string) []byte {
 	if w.folder == nil {
 		return nil
 	}
-	if info, err := fs.Stat(w.folder, name); err != nil || !info.Mode().IsRegular() || info.Size() > link.MaxBytes {
+	if info, err := fs.Stat(w.folder, name); err != nil || !info.Mode().IsRegular() {
+		return nil
+	} else if info.Size() > link.MaxBytes {
+		w.tooLong[path.Dir(name)] = name
 		return nil
 	}
 

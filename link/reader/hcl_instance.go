@@ -32,15 +32,16 @@ func instancesOf[T any](h *hclReader, b *hclsyntax.Block, read func(*hclReader) 
 		return nil
 	}
 
-	in := &hclReader{h.hclFile, h.scope, &reading{budget: h.budget.forInstances()}}
+	in := &hclReader{h.hclFile, h.scope, &reading{budget: h.budget.forInstances(), at: h.at}}
 	for i, member := range (&hclReader{repeated.file, around, in.reading}).members(each.Expr) {
 		in.each = &instance{member, i, repeated}
 		if !in.budget.use(len(b.Range().SliceBytes(h.src))) {
-			return nil
+			break
 		}
 		list = append(list, read(in))
 	}
 	if in.budget.spent() {
+		h.budget.addLimit(h.at, tooManyInstances)
 		return nil
 	}
 	return list
@@ -52,7 +53,11 @@ func (h *hclReader) members(e hclsyntax.Expression) (list []document.Field) {
 		e = call.Args[0]
 	}
 	n := cmp.Or(h.keyed(e), h.expr(e))
-	if n.Open || len(n.Fields)+len(n.Items) > maxInstances {
+	if n.Open {
+		return nil
+	}
+	if len(n.Fields)+len(n.Items) > maxInstances {
+		h.budget.addLimit(h.at, tooManyInstances)
 		return nil
 	}
 

@@ -129,7 +129,10 @@ type half struct {
 // files. Files without a result share the spare budget. A resource with count or for_each is one link.
 func (s *scope) read(results map[*hclFile]*found, spare *budget) {
 	reader := func(f *hclFile, b *hclsyntax.Block) *hclReader {
-		h := &hclReader{f, s, &reading{budget: spare}}
+		h := &hclReader{f, s, &reading{budget: spare, at: link.At(0)}}
+		if b != nil {
+			h.at = place(b.TypeRange)
+		}
 		if result := results[f]; result != nil {
 			h.budget = result.budget
 		}

@@ -52,11 +52,17 @@ func (p presence) nameIn(name string) string {
 // maxRivals is how many resources with one name on one cluster are compared with the next.
 const maxRivals = 20
 
+const tooManyRivals = "more than 20 resources have this name on one cluster, so the rest was not read for conflicts"
+
 // checkCreatedOnce reports a half that an earlier resource creates too. Package store/dryrun reports those that have a
 // known name, certainly exist and are in one file.
 func (l *moduleLinks) checkCreatedOnce(h half) {
 	key := [2]string{h.context.Intended, h.presence.nameIn(l.nameOf(h.Name))}
-	if key[0] == "" || key[1] == "" || len(l.created[key]) == maxRivals {
+	if key[0] == "" || key[1] == "" {
+		return
+	}
+	if len(l.created[key]) == maxRivals {
+		h.budget.addLimit(h.Start, tooManyRivals)
 		return
 	}
 
@@ -114,9 +120,11 @@ type topicResources struct {
 	names map[string]string
 }
 
-func (all topicResources) add(cluster, name string, t topicResource) {
+func (all topicResources) add(h *hclReader, cluster, name string, t topicResource) {
 	key := [2]string{cluster, t.presence.nameIn(name)}
-	if key[0] != "" && key[1] != "" && len(all.named[key]) < maxRivals {
+	if len(all.named[key]) == maxRivals {
+		h.budget.addLimit(h.at, tooManyRivals)
+	} else if key[0] != "" && key[1] != "" {
 		all.named[key] = append(all.named[key], t)
 	}
 }
@@ -136,7 +144,7 @@ func (s *scope) ordinaryTopics(reader func(*hclFile, *hclsyntax.Block) *hclReade
 			add := func(h *hclReader) string {
 				n := h.body(b.Body, b.TypeRange)
 				name := n.Get("topic_name").String()
-				all.add(h.intended(b, n.Get("kafka_cluster").First().Get("id")), name, topicResource{resource: resourceOf(b), presence: h.presenceOf(b)})
+				all.add(h, h.intended(b, n.Get("kafka_cluster").First().Get("id")), name, topicResource{resource: resourceOf(b), presence: h.presenceOf(b)})
 				return name
 			}
 			h := reader(f, b)
@@ -205,5 +213,5 @@ func (h *hclReader) checkNameIsFree(d *draft, b *hclsyntax.Block, n *document.No
 			break
 		}
 	}
-	all.add(cluster, name, mirror)
+	all.add(h, cluster, name, mirror)
 }

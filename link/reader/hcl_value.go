@@ -79,7 +79,10 @@ func (h *hclReader) evaluate(v value) *document.Node {
 	switch {
 	case v.node != nil && h.budget.use(v.node.Weight()):
 		return copyNode(v.node)
-	case v.expr == nil, h.budget.locals == maxLocals, !h.budget.use(len(v.expr.Range().SliceBytes(v.file.src))):
+	case v.expr == nil && v.node == nil:
+		return nil
+	case v.node != nil, h.budget.locals == maxLocals, !h.budget.use(len(v.expr.Range().SliceBytes(v.file.src))):
+		h.budget.addLimit(h.at, "a value was not read: it is behind more than 20 references, or the values of the file exceed 1 MiB")
 		return nil
 	}
 
@@ -135,10 +138,20 @@ func (h *hclReader) local(e hclsyntax.Expression) *document.Node {
 	case t.Traversal.RootName() == "var" && (n.Kind == document.NullKind || (n.Scalar() && n.Text == "")):
 		return nil // it stands for a default, or for a value that is passed when Terraform runs
 	}
+	h.addSecrets(e, n)
 	if v.file != h.hclFile {
 		h.borrowed.borrow(n, v.file.name, place(e.Range()))
 	}
 	return n
+}
+
+// addSecrets records the texts in the value of a reference, if its name suggests a secret.
+func (h *hclReader) addSecrets(reference hclsyntax.Expression, n *document.Node) {
+	if name := h.source(reference); secretName.MatchString(name) {
+		for part := range n.Within() {
+			h.budget.addSecret(name, &document.Fragment{Text: []byte(part.Text), From: part.At})
+		}
+	}
 }
 
 // stepName returns the member that a step of a reference selects, empty if it selects none.

@@ -12,10 +12,13 @@ func (i *Item) Instances() []Item { return slices.Clip(i.instances) }
 // maxInstances is the greatest number of instances of a definition. One with more has none.
 const maxInstances = 100
 
+const tooManyInstances = "this has more than 100 uses, or their values exceed 1 MiB, so these values were not read"
+
 // forInstances returns the budget for all instances of the file. They must not use up that of its definitions.
 func (b *budget) forInstances() *budget {
 	if b.instances == nil {
 		b.instances = newBudget(b.disk)
+		b.instances.notes = b.notes
 	}
 	return b.instances
 }

@@ -42,6 +42,8 @@ var (
 	// has one with a here-document.
 	runsCommand = regexp.MustCompile(`^(?:\s*#.*\n)*\s*(?:` + usualCommand + `(?: +[^\s=:{]|<<|>)|(?:\w+=\S* +)*[\w./][\w./-]* +[^\s=:{].*<<)` +
 		`|\n` + usualCommand + `(?: .*)?<<`)
+	// handlesVariables matches a block with a command that sets, compares or passes a variable.
+	handlesVariables = regexp.MustCompile(`^(?:\s*#.*\n)*\s*\w+=|(?m:^)[ \t]*(?:\$ )?(?:[A-Z_][A-Z0-9_]*=|(?:export|readonly|read|source|\.|if|case|\[\[?) \S|[a-z_]+ [A-Z_]{2,}\b)`)
 	// codeSpan matches a text that is marked as code, within one paragraph.
 	codeSpan = regexp.MustCompile("`+((?:[^`\n]|\n[ \t>]*[^`\\s>])+)`+|<code>([^<&]+)</code>")
 	// lineBreak matches the end of a line in a paragraph, with the indentation of the next.
@@ -92,6 +94,9 @@ func codeBlocks(data []byte) (list []block) {
 			b.format = formatOfContent(b.Text)
 		}
 		if b.format != CFK && b.format != Terraform && writesFile.Match(b.Text) || b.format != "" && runsCommand.Match(b.Text) {
+			b.format = CLI
+		}
+		if language == "" && b.format == "" && handlesVariables.Match(b.Text) {
 			b.format = CLI
 		}
 		b.end = at
@@ -296,7 +301,14 @@ func (f *found) definitionBlock(b block) {
 	shortened := bytes.Contains(b.Text, []byte("...")) || bytes.Contains(b.Text, []byte("…"))
 	b.Fragment = b.Without(b.omissions())
 	inner := &found{budget: f.budget, settings: map[string]bool{}}
+	limits, secrets := len(f.limits), len(f.secrets)
 	inner.read(b.Text, b.format)
+	for i := limits; i < len(f.limits); i++ {
+		f.limits[i].Offset = b.Origin(f.limits[i].Offset)
+	}
+	for i := secrets; i < len(f.secrets); i++ {
+		f.secrets[i].at = b.Origin(f.secrets[i].at)
+	}
 	if !b.written {
 		f.turn(link.At(b.begin), link.At(b.end))
 	}

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"maps"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -81,22 +82,28 @@ func WriteMirror(i *Item) []byte {
 	}
 	file, destination := label(cmp.Or(i.Name, "mirror"))+".properties", `"$`+variable+`"`
 	b.WriteString("# " + quote.Comment("Cluster mirror "+i.Name+", "+mirror.EarlyAccess) + ".\n")
+	w := newScriptWriter(nil)
 	if i.LocalCluster != "" {
-		destination = shellWord(i.split(i.LocalCluster))
+		destination = w.word(i.split(i.LocalCluster), notEmpty)
 	} else {
 		b.WriteString("# Set " + variable + " to an address of the cluster that the mirror is for.\n")
+		w.declare(variable, notEmpty)
 	}
 
-	b.WriteString("umask 077\ncat > " + file + " " + settingsDocument(i))
-	b.WriteString("kafka-cluster-mirrors.sh --bootstrap-server " + destination + " --create --mirror " + shellWord(i.split(i.Name)) + " --mirror-config " + file + "\n")
+	name, settings := w.word(i.split(i.Name), isSet), w.settingsDocument(i)
+	b.WriteString(strings.Join(w.head, "") + "umask 077\ncat > " + file + " " + settings)
+	b.WriteString("kafka-cluster-mirrors.sh --bootstrap-server " + destination + " --create --mirror " + name + " --mirror-config " + file + "\n")
 	return b.Bytes()
 }
+
+// namedVariable matches a reference to a variable without braces.
+var namedVariable = regexp.MustCompile(`^\$([A-Za-z_]\w*)$`)
 
 // inDocument escapes the characters that a shell replaces in a here-document.
 var inDocument = strings.NewReplacer(`\`, `\\`, "$", `\$`, "`", "\\`")
 
 // settingsDocument returns the configs as a here-document. The shell replaces only its own references in it.
-func settingsDocument(i *Item) string {
+func (w *scriptWriter) settingsDocument(i *Item) string {
 	var plain bytes.Buffer
 	writeConfigs(&plain, i.Request)
 
@@ -105,7 +112,10 @@ func settingsDocument(i *Item) string {
 	for _, p := range i.split(plain.String()) {
 		if p.origin == fromShell {
 			hasReference = true
-			expanded.WriteString(namedVariable.ReplaceAllString(p.text, "$${$1$2}"))
+			for _, name := range p.neededVariables() {
+				w.declare(name, isSet)
+			}
+			expanded.WriteString(namedVariable.ReplaceAllString(p.text, "$${$1}"))
 		} else {
 			expanded.WriteString(inDocument.Replace(p.text))
 		}

@@ -282,7 +282,7 @@ func (s *script) curlOperation(name *document.Fragment, c *curl) {
 			}
 		}
 	}
-	takes := c.method == "" || slices.Contains(allowed, c.method)
+	takes := c.method == "" || c.mayGetMethod || slices.Contains(allowed, c.method)
 	if c.method == "DELETE" {
 		s.topics = nil
 	}

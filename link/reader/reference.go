@@ -63,6 +63,8 @@ type part struct {
 	origin origin
 	// ambiguous is set if the file has the text both as a reference and as plain text.
 	ambiguous bool
+	// assigned is set if the script sets a variable of the reference.
+	assigned bool
 	// owner is the ordinal of the item if the reference may have another value in other items, and otherwise 0.
 	owner int
 }
@@ -113,12 +115,9 @@ func (d *dollars) addCommand(cmd *shellCommand, assignments map[string]int) {
 		if f.origin != fromShell {
 			continue
 		}
-		if assignments[strings.Trim(f.text, "${}")] > 0 {
-			d.assigned[f.text] = true
-		}
-
 		for _, m := range usedVariable.FindAllStringSubmatch(f.text, -1) {
 			name := m[1]
+			d.assigned[f.text] = d.assigned[f.text] || assignments[name] > 0
 			if first, used := d.firstUse[name]; !used {
 				d.firstUse[name] = assignments[name]
 			} else if first != assignments[name] {
@@ -198,7 +197,7 @@ func (d *dollars) index() {
 	pairs := []string{mark, mark + mark}
 	longestFirst := func(a, b string) int { return cmp.Or(cmp.Compare(len(b), len(a)), strings.Compare(a, b)) }
 	for i, text := range slices.SortedFunc(maps.Keys(byText), longestFirst) {
-		d.distinct = append(d.distinct, part{text: text, origin: byText[text], ambiguous: byText[text] != plainText && alsoPlain[text]})
+		d.distinct = append(d.distinct, part{text: text, origin: byText[text], assigned: d.assigned[text], ambiguous: byText[text] != plainText && alsoPlain[text]})
 		pairs = append(pairs, text, mark+strconv.Itoa(i)+mark)
 	}
 	d.marker = strings.NewReplacer(pairs...)

@@ -33,25 +33,5 @@ func isTypo(a, b string) bool {
 	case a[i+1:] == b[i+1:]:
 		return unicode.IsLetter(rune(a[i])) && (isLetter(i-2) || isLetter(i+2)) && (!enumerates(a[i]) || !enumerates(b[i]))
 	}
-	return isSwap(a, b)
-}
-
-// isSwap reports whether two texts differ only in the order of two neighbours.
-func isSwap(a, b string) bool {
-	for i := 0; len(a) == len(b) && i+1 < len(a); i++ {
-		if a[i] != b[i] {
-			return a[i] == b[i+1] && a[i+1] == b[i] && a[i+2:] == b[i+2:]
-		}
-	}
-	return false
-}
-
-// typoOf returns the first of some names of which a name is a typo, empty if there is none.
-func typoOf(name string, names ...string) string {
-	for _, other := range names {
-		if isTypo(name, other) {
-			return other
-		}
-	}
-	return ""
+	return a[i] == b[i+1] && a[i+1] == b[i] && a[i+2:] == b[i+2:]
 }

@@ -41,7 +41,7 @@ func TestSlipsAndTheirLookalikes(t *testing.T) {
 		{"confluent kafka mirror list --link env-abc123", "needs", false},
 		{"confluent kafka mirror pause lkc-abc123 --link dr", "needs", false},
 		{"confluent kafka mirror list --cluster {{ id }}.confluent.cloud", "needs", false},
-		{"SOURCE_SERVERS=a:9092\n" + create + "$SOURCE_SERVRES", "does not set the variable", true},
+		{"SOURCE_SERVERS=a:9092\n" + create + "$SOURCE_SERVRES", "does not set the variable", false},
 	} {
 		if got := findingsIn(c.script); strings.Contains(got, c.detail) != c.want {
 			t.Errorf("%s\nhas the findings %s; want %q: %v", c.script, got, c.detail, c.want)

@@ -3,12 +3,13 @@ package reader
 import (
 	"bytes"
 	"cmp"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/clusterlink-go/clusterlink/internal/lib/quote"
+	"github.com/clusterlink-go/clusterlink/internal/linkctl/document"
 	"github.com/clusterlink-go/clusterlink/link"
+	"mvdan.cc/sh/v3/syntax"
 )
 
 // scriptWriter writes commands of the Confluent CLI.
@@ -151,6 +152,7 @@ func (w *scriptWriter) definition(_ int, report *lossReport) []byte {
 		}
 		value := i.split(c.Value.Reveal())
 		flag("--config", w.asCSV(append([]part{{text: c.Name + "="}}, value...)))
+		report.explained[c.Name] = report.explained[c.Name] || slices.ContainsFunc(value, part.isComputed)
 		if slices.ContainsFunc(value, changedByCLI) {
 			report.explain(subject{pointer: c.ValuePointer(), key: c.Name}, `is changed: the tool reads \n, \r and \t as control characters, and drops a carriage return before a line feed`)
 		}
@@ -172,7 +174,7 @@ func (w *scriptWriter) definition(_ int, report *lossReport) []byte {
 		switch {
 		case p.needsVariable():
 			return becameVariable
-		case i.dollars.assigned[p.text]:
+		case p.assigned:
 			return "the command that sets it is left out"
 		}
 		return ""
@@ -192,7 +194,9 @@ func changedByCLI(p part) bool {
 // asCSV returns the parts as one field of comma-separated values. The script doubles the quotation marks in the
 // variables that it introduces, since a login has some.
 func (w *scriptWriter) asCSV(parts []part) []part {
-	needsQuotes := func(p part) bool { return p.needsVariable() || p.origin == plainText && quote.CSV(p.text) != p.text }
+	needsQuotes := func(p part) bool {
+		return p.needsVariable() || p.isComputed() || p.origin == plainText && quote.CSV(p.text) != p.text
+	}
 	if !slices.ContainsFunc(parts, needsQuotes) {
 		return parts
 	}
@@ -202,9 +206,13 @@ func (w *scriptWriter) asCSV(parts []part) []part {
 		if p.origin == plainText {
 			p.text = strings.ReplaceAll(p.text, `"`, `""`)
 		}
-		if p.needsVariable() {
+		if p.needsVariable() || p.isComputed() {
 			name := w.variable(p)
-			w.declare(name, isSet)
+			if p.needsVariable() {
+				w.declare(name, isSet)
+			} else {
+				w.prepare(name + "=" + w.word([]part{p}, isSet) + " || exit")
+			}
 			w.prepare("csv_" + name + `=$(printf %s "$` + name + `" | sed 's/"/""/g')`)
 			p = part{text: "${csv_" + name + "}", origin: fromShell}
 		}
@@ -218,8 +226,41 @@ func (p part) needsVariable() bool {
 	return p.origin != plainText && p.origin != fromShell || p.owner > 0
 }
 
-// namedVariable matches a reference to a variable without a default.
-var namedVariable = regexp.MustCompile(`^\$(?:([A-Za-z_]\w*)|\{([A-Za-z_]\w*)\})$`)
+// isComputed reports whether a part is the output of a command, which may fail, or has quotation marks of its own.
+func (p part) isComputed() bool { return p.origin == fromShell && strings.ContainsAny(p.text, "(`\"") }
+
+// neededVariables returns the variables and arguments that a reference of a shell reads and does not set. A default
+// replaces only a variable that the input does not set either.
+func (p part) neededVariables() (names []string) {
+	word, err := syntax.NewParser().Document(strings.NewReader(p.text))
+	if err != nil { // it has a placeholder
+		return anyName.FindAllString(strings.Join(usedVariable.FindAllString(p.text, -1), " "), -1)
+	}
+
+	own := newScript(&found{})
+	syntax.Walk(word, func(n syntax.Node) bool {
+		switch n := n.(type) {
+		case *syntax.ParamExp:
+			hasDefault := n.Exp != nil && strings.ContainsAny(n.Exp.Op.String(), "-=+")
+			if n.Param != nil && variableName.MatchString(n.Param.Value) && (!hasDefault || p.assigned) {
+				names = append(names, n.Param.Value)
+			}
+		case *syntax.ArithmExp:
+			if inner := p.text[n.Pos().Offset()+1 : n.End().Offset()]; !containsOneOf([]byte(inner), "$(", "`") {
+				names = append(names, anyName.FindAllString(inner, -1)...)
+			}
+		}
+		return true
+	})
+	if inner := inside(document.Whole([]byte(p.text))); inner != nil {
+		commands, _ := parseShell(inner) // it was parsed above
+		own.survey(commands)
+	}
+	unquoted := []byte(noQuotes.Replace(p.text))
+	return slices.DeleteFunc(names, func(name string) bool {
+		return own.assignments[name] > 0 && !containsOneOf(unquoted, name+"=$"+name, name+"=${"+name)
+	})
+}
 
 // word returns the parts as one word of a shell, and declares its variables.
 func (w *scriptWriter) word(parts []part, r requirement) string {
@@ -230,9 +271,9 @@ func (w *scriptWriter) word(parts []part, r requirement) string {
 			name := w.variable(p)
 			w.declare(name, r)
 			parts[k] = part{text: "${" + name + "}", origin: fromShell}
-		case p.origin == fromShell:
-			if m := namedVariable.FindStringSubmatch(p.text); m != nil && !strings.HasPrefix(p.text, "${csv_"+variablePrefix) {
-				w.declare(m[1]+m[2], r)
+		case p.origin == fromShell && !strings.HasPrefix(p.text, "${csv_"+variablePrefix):
+			for _, name := range p.neededVariables() {
+				w.declare(name, r)
 			}
 		}
 	}

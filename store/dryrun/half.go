@@ -73,6 +73,9 @@ func (w *world) define(item *reader.Item) *half {
 	}
 	w.nameless = w.nameless || item.Name == ""
 	h := w.half(item)
+	if len(w.halves[item.Name]) == maxSameName {
+		w.addLimit(item.Start)
+	}
 	if item.Name == "" || len(w.halves[item.Name]) == maxSameName {
 		return h
 	}

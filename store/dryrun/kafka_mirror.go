@@ -49,6 +49,9 @@ func (w *world) mirrors(list []reader.MirrorCommand) {
 		}
 		if does := w.mirrorAction(c); does != "" {
 			m.follow(c, does)
+		} else if c.Context().Excerpt { // it may get what it lacks
+			clear(m.states)
+			clear(m.fresh)
 		}
 	}
 }
@@ -67,7 +70,7 @@ func (w *world) mirrorAction(c *reader.MirrorCommand) string {
 		}
 	}
 	switch {
-	case len(actions) == 0 && (c.Flag("--help") != nil || c.Flag("--version") != nil):
+	case len(actions) == 0 && (c.Context().Excerpt || c.Flag("--help") != nil || c.Flag("--version") != nil):
 		return ""
 	case len(actions) == 0:
 		return refuse(c.Start, "the command has no action", "Add one of "+strings.Join(names, ", ")+".")
@@ -83,6 +86,9 @@ func (w *world) mirrorAction(c *reader.MirrorCommand) string {
 	for _, name := range []string{"--bootstrap-server", "--mirror", "--mirror-config", "--topics"} {
 		_, takes := does.Flag(name)
 		if takes && c.Flag(name) == nil && (name != "--mirror" || does.Words != "--describe") {
+			if c.Context().Excerpt {
+				return ""
+			}
 			return refuse(c.Start, does.Words+" needs "+name, "Add "+name+".")
 		}
 	}
@@ -136,6 +142,7 @@ func (m *mirrorWorld) follow(c *reader.MirrorCommand, does string) {
 // another address of the cluster.
 func (m *mirrorWorld) forgetOthers(r request, named mirrorTopic) {
 	if len(m.states) > maxCompared {
+		m.addLimit(r.at)
 		clear(m.states)
 	}
 

@@ -55,6 +55,8 @@ func (w *world) record(t *topic) {
 	if len(others) < maxSameName {
 		w.topics[t.name] = append(others, t)
 		w.mirrorsOf[t.link] = append(w.mirrorsOf[t.link], t)
+	} else {
+		w.addLimit(t.at)
 	}
 }
 
@@ -76,6 +78,7 @@ func (w *world) forgetStatuses(o *operation, meant func(name string) bool) {
 		w.mirrorsOf[name] = slices.DeleteFunc(w.mirrorsOf[name], func(t *topic) bool {
 			switch {
 			case total > maxCompared:
+				w.addLimit(o.at)
 				t.forget()
 			case !meant(t.name) || !w.mayShare(o.request, t.request):
 			case o.Name == link.OpDeleteLink: // a stopped topic outlives its link
@@ -112,6 +115,11 @@ func (w *world) deleteTopic(o *operation) {
 }
 
 func (w *world) createMirror(o *operation) {
+	if o.CreateMirror == nil { // its body was not read
+		w.forgetStatuses(o, selects(""))
+		return
+	}
+
 	// complete returns the request with both names. A tool may expect only that of the mirror topic.
 	complete := func(prefix string) *link.CreateMirrorRequest {
 		req := *o.CreateMirror

@@ -116,16 +116,18 @@ func (w *world) applyVerb(v link.Verb, o *operation, name string, at link.Offset
 	}
 }
 
-// checkSpelling reports a name that is nearly that of a mirror topic which the file creates.
+// checkSpelling reports a name that is that of a mirror topic which the file creates, with swapped letters. Other similar
+// names, such as carts and cards, are often right.
 func (w *world) checkSpelling(o *operation, name string, at link.Offset) {
 	if len(w.topics[name]) > 0 || o.Link == "" {
 		return
 	}
 
+	letters := func(s string) string { return string(slices.Sorted(slices.Values([]byte(s)))) }
 	var names []string
 	mirrors := w.mirrorsOf[o.Link]
 	for _, t := range mirrors[:min(len(mirrors), maxSameName)] {
-		if t.status != "" && stem(t.name) != stem(name) && w.mayShare(o.request, t.request) {
+		if t.status != "" && letters(t.name) == letters(name) && stem(t.name) != stem(name) && w.mayShare(o.request, t.request) {
 			names = append(names, t.name)
 		}
 	}

@@ -41,7 +41,7 @@ var allowed = map[string][]string{
 	"internal/linkctl/identity":     {},
 	"internal/lib/keyneeds":         {},
 	"internal/lib/plain":            {},
-	"internal/linkctl/redact":       {"internal/linkctl/contract", "internal/lib/userinfo", "link", "link/mirror", jsontext},
+	"internal/linkctl/redact":       {"internal/linkctl/contract", "internal/lib/text", "internal/lib/userinfo", "link", "link/mirror", jsontext},
 	"internal/lib/release":          {},
 	"internal/sleep":                {},
 	"internal/lib/taskkeys":         {"link"},

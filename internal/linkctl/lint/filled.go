@@ -76,20 +76,42 @@ func (d *Definition) variants() (list []*Definition) {
 	return list
 }
 
-// addFilledProblems adds the problems that only the variants of a definition have. WithOther are those between its twin
-// and the other half.
-func (l *Linter) addFilledProblems(d *Definition, withOther validate.Problems) {
-	written := newProblemSet(d)
-	for _, v := range d.variants() {
-		for _, p := range l.problems(v, withOther) {
-			if !saysWhatIsUnknown(p.Code) && !written.remove(&p) {
+// addFilledProblems adds the problems that only the variants of a definition have. WithOther has those between each twin
+// and the other half. A constant that a sourced file may override causes at most a warning.
+func (l *Linter) addFilledProblems(d *Definition, withOther map[*Definition]validate.Problems) {
+	overridable := d.Read.Overridable()
+	for i := range d.Problems {
+		at := d.Offset(&d.Problems[i]).Index()
+		if k, _ := slices.BinarySearchFunc(overridable, at+1, func(s reader.Span, at int) int { return s.Start - at }); k > 0 && at < overridable[k-1].End {
+			lower(&d.Problems[i])
+		}
+	}
+
+	written, variants := newProblemSet(d), d.variants()
+	if d.twin != nil && overridable != nil { // the problems of instances that need no constant keep their severity
+		plain := *d
+		plain.twin = nil
+		variants = append(plain.variants(), variants...)
+	}
+	for _, v := range variants {
+		for _, p := range l.problems(v, withOther[v]) {
+			if v.Read != d.Read && overridable != nil {
+				lower(&p)
+			}
+			isLimit := p.Code == codes.NotRead && v.Kind == Operations
+			if (isLimit || !saysWhatIsUnknown(p.Code)) && !written.remove(&p) {
 				d.addProblemOf(v, p)
 			}
 		}
-		withOther = nil
 	}
 	if d.filledOrigins != nil {
 		d.sort(d.Problems)
+	}
+}
+
+func lower(p *validate.Problem) {
+	if p.Severity == validate.SeverityError {
+		p.Severity = validate.SeverityWarning
 	}
 }
 

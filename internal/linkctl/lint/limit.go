@@ -93,13 +93,13 @@ var definitionMarks = map[reader.Format]func() *regexp.Regexp{
 	reader.Terraform:  lazily(`confluent_cluster_link|confluent_kafka_mirror_topic`),
 }
 
-// definesLink searches a text of any length for a definition, and holds only a small part of it.
-func definesLink(r io.Reader, format reader.Format) (bool, error) {
+// search reports whether a part of a text of any length has something, and holds only a small part of it.
+func search(r io.Reader, has func(part []byte) bool) (bool, error) {
 	const window, overlap = 1 << 20, 4 << 10
 	buffer := make([]byte, window)
 	for kept := 0; ; kept = copy(buffer, buffer[window-overlap:]) {
 		n, err := io.ReadFull(r, buffer[kept:])
-		if hasDefinition(buffer[:kept+n], format) {
+		if has(buffer[:kept+n]) {
 			return true, nil
 		}
 		if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {

@@ -61,7 +61,7 @@ func (l *Linter) Check(list []*Definition) {
 		}
 		err := Protect(fmt.Sprintf("definition %d", d.Item.Index), func() {
 			d.Problems = l.problems(d, between[d])
-			l.addFilledProblems(d, betweenTwins[d.twin])
+			l.addFilledProblems(d, betweenTwins)
 			l.applySettings(d)
 		})
 		if d.twin != nil {
@@ -73,6 +73,7 @@ func (l *Linter) Check(list []*Definition) {
 	}
 
 	l.removeRepeats(list)
+	HideSecrets(list)
 	for _, d := range list {
 		l.Baseline.drop(d, l.Identify)
 	}

@@ -2,6 +2,7 @@ package lint
 
 import (
 	"errors"
+	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
@@ -104,13 +105,15 @@ func (l *Linter) definitionsOf(d *Document, around *surroundings) (list []*Defin
 	return append(list, found...)
 }
 
+// ErrNoLink is the error of a directory whose files were read, but define no link.
+var ErrNoLink = errors.New("no file in the directory defines a link")
+
 // noLinkIn returns the error for a directory without links. It names the first file that was skipped for an unusual reason.
 func noLinkIn(dir string, passed []*Document) error {
-	why := "no file in the directory defines a link"
 	if i := slices.IndexFunc(passed, func(d *Document) bool { return d.Dir == dir && d.Passed != definesNone && d.Passed != noFormat }); i >= 0 {
-		why += ": in " + filepath.ToSlash(passed[i].Name) + ", " + passed[i].Passed
+		return fmt.Errorf("%w: in %s, %s", ErrNoLink, filepath.ToSlash(passed[i].Name), passed[i].Passed)
 	}
-	return errors.New(why)
+	return ErrNoLink
 }
 
 // define returns the definitions of a document. The last one has no request: it contains the

@@ -77,15 +77,17 @@ func (l *Linter) Documents(args []string) []*Document {
 func (l *Linter) load(d *Document) error {
 	named := d.Dir == ""
 	if !named && l.Input == "" && !mayHaveFormat(d.Name) {
-		d.Data, _ = l.readIfText(d.Name) // a file of another kind that can't be read is no error of a run
-		d.skip(noFormat)
+		d.Data, _ = l.readIfText(d) // a file of another kind that can't be read is no error of a run
+		if d.Passed == "" {
+			d.skip(noFormat)
+		}
 		return nil
 	}
 	if !named {
 		if skip, err := l.isLongAndUnrelated(d); err != nil {
 			return err
 		} else if skip {
-			d.Passed = definesNone
+			d.Passed = cmp.Or(d.Passed, definesNone)
 			return nil
 		}
 	}
@@ -140,11 +142,18 @@ func (l *Linter) isLongAndUnrelated(d *Document) (bool, error) {
 	defer func() { _ = f.Close() }()
 	head, err := io.ReadAll(io.LimitReader(f, link.MaxBytes))
 	format := cmp.Or(l.Input, reader.FormatOf(d.Name, head))
-	if err != nil || format == "" {
+	if err != nil || format == "" && bytes.IndexByte(head, 0) >= 0 {
 		return err == nil, files.Reason(err)
 	}
 
-	defines, err := definesLink(io.MultiReader(bytes.NewReader(head), f), format)
+	mentionsLinks := false
+	defines, err := search(io.MultiReader(bytes.NewReader(head), f), func(part []byte) bool {
+		mentionsLinks = mentionsLinks || format != reader.JSON && mayBeAboutLinks(part)
+		return hasDefinition(part, format)
+	})
+	if err == nil && !defines && mentionsLinks {
+		d.skipTooLong()
+	}
 	return err == nil && !defines, files.Reason(err)
 }
 

@@ -220,20 +220,32 @@ func (d *Document) skip(reason string) {
 	}
 }
 
+const tooLong = "the file is too long, so it was not read"
+
+func (d *Document) skipTooLong() { d.Passed, d.unfollowed = tooLong, []link.Offset{link.At(0)} }
+
+func mayBeAboutLinks(part []byte) bool {
+	return placesOf(signs, part, "") != nil || mentions(part, "kafka-mirrors", "kafka mirror ", "--cluster-link", "link.mode")
+}
+
 // readIfText returns the content of a file of no known format, nil if it is binary or longer than a definition may be.
-func (l *Linter) readIfText(name string) ([]byte, error) {
-	in, err := l.open(name)
+func (l *Linter) readIfText(d *Document) ([]byte, error) {
+	in, err := l.open(d.Name)
 	if err != nil {
 		return nil, err
 	}
 	defer func() { _ = in.Close() }() // the file was only read, so an error has no effect
 
-	size := sizeOf(in)
-	if size > link.MaxBytes {
-		return nil, nil
-	}
 	head, err := io.ReadAll(io.LimitReader(in, 512))
 	if err != nil || bytes.IndexByte(head, 0) >= 0 && !plain.IsUTF16(head) {
+		return nil, err
+	}
+	size := sizeOf(in)
+	if size > link.MaxBytes {
+		found, err := search(io.MultiReader(bytes.NewReader(head), in), mayBeAboutLinks)
+		if found {
+			d.skipTooLong()
+		}
 		return nil, err
 	}
 	all := bytes.NewBuffer(slices.Grow(head, int(size)+bytes.MinRead))
@@ -267,7 +279,9 @@ func (d *Document) UnfollowedProblems() validate.Problems {
 	var found []link.Finding
 	for i, at := range d.unfollowed {
 		detail := "this seems to define a link, but " + reason
-		if i == maxUnfollowed-1 {
+		if d.Passed == tooLong {
+			detail = "this seems to be about links, but " + tooLong
+		} else if i == maxUnfollowed-1 {
 			detail += "; later places in the file are not reported"
 		}
 		found = append(found, link.Finding{

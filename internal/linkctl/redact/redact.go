@@ -11,6 +11,7 @@ import (
 
 	"github.com/go-json-experiment/json/jsontext"
 
+	chars "github.com/clusterlink-go/clusterlink/internal/lib/text"
 	"github.com/clusterlink-go/clusterlink/internal/lib/userinfo"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/contract"
 	"github.com/clusterlink-go/clusterlink/link"
@@ -200,7 +201,7 @@ var manySigns = regexp.MustCompile(`[+/]{8,}`)
 
 // Spans returns the start and the end of each part that may be shown, in order.
 func (t *Text) Spans() (list [][2]int) {
-	for _, m := range manySigns.FindAllIndex(t.data, -1) {
+	for _, m := range append(manySigns.FindAllIndex(t.data, -1), chars.Base64Words(string(t.data))...) {
 		t.set(m[0], m[1]-m[0], hiddenByte)
 	}
 	for at := 0; at < len(t.data); {

@@ -49,6 +49,7 @@ func runGraph(e *env, fs *flag.FlagSet) action {
 		e.notify(g.list)
 		g.check(o, *at)
 		g.addRequestedMirrors(o, list)
+		lint.HideSecrets(g.list)
 		if g.partial {
 			e.tell("there are too many cluster mirrors to compare them all, or their expressions are too long: check fewer files at once")
 		}

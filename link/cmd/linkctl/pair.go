@@ -46,6 +46,7 @@ func runPair(e *env, fs *flag.FlagSet) action {
 		e.notify(halves)
 		shape, joint := o.pair(halves, [2]string{localA, localB})
 		list = slices.Concat(halves, joint)
+		lint.HideSecrets(list)
 		code := o.exitCode(list)
 		o.Identify = lint.Identify // these formats report files, not sides
 		e.report(o, list, func() any { return newJSONPair(shape, halves, joint, code == exitOK) }, func(t *text) {

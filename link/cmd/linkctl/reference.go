@@ -52,10 +52,17 @@ Scripts:
     or at the use. Only check does this: convert and plan keep the variable.
   - Any other variable is unknown: one that is empty, a placeholder, a default or a variable
     of make; outside the branch, function or shell that sets it; and after source or eval.
+  - A variable is also unknown if the script compares it in a test or a case, uses it in
+    arithmetic, or passes its name to a command. A test for an empty value does not count.
+  - In a script that sources a file, the value of a variable causes at most a warning.
+  - A function, an alias, xargs or an unknown program may add arguments to a command, so
+    none is reported as missing. What xargs, parallel or find fills in is unknown. docker,
+    kubectl, ssh and sudo add nothing.
   - A variable whose name contradicts its place gets a warning, also in Terraform:
     $API_SECRET as the key, or $DEST_BOOTSTRAP as the address of the cluster $SOURCE_ID.
-  - A variable, host, topic or file that the script spells slightly differently in one
-    place gets a warning. So does such a name in a resource, beside those it refers to.
+  - A variable without its $, NAME =value and a misspelt tool get a warning.
+  - No message shows the value of a variable whose name suggests a secret, also in
+    Terraform, or a word of 40 or more characters of base64.
 
 Terraform and Kubernetes:
   - A module is read as a whole: locals, terraform.tfvars, *.auto.tfvars, the types of the
@@ -70,6 +77,7 @@ Terraform and Kubernetes:
   - An endpoint, and an API key with a managed_resource, belong to a cluster. Beside the id
     of another cluster, they cause the warning clusters-mixed. So does a KafkaRestClass
     that is used for both clusters of a link.
+  - A name that is nearly that of a Secret or KafkaRestClass beside the link gets a warning.
 `
 
 const severityReference = `
@@ -101,8 +109,9 @@ Limits, and what happens beyond them:
   The length of a file is checked before reading; a stream is read up to the limit.
 
   definitions or a config file  1 MiB: error malformed-too-long; in a directory, a longer
-                                file that defines no link is skipped
-  a file of another kind        1 MiB: it is not searched for links
+                                file that defines no link is like one of another kind
+  a file of another kind        1 MiB: info not-read, if it seems to be about links
+  values of a Terraform module  1 MiB or 120 000 tokens in a file: info not-read
   a document of YAML            256 KiB, or about 14 000 topics: error malformed-too-long
   aliases in a file of YAML     2 MiB when expanded: error malformed-yaml
   depth of JSON                 10 000: error malformed-json
@@ -111,26 +120,26 @@ Limits, and what happens beyond them:
   --baseline                    64 MiB: exit code 2
   .linkctl.yaml                 1 MiB: exit code 2
   links in a file               10 000: error malformed-too-many
-  problems of a definition      1 000: error malformed-too-many
+  problems of a definition      1 000 of one severity: warning too-many-problems; 1 000
+                                while reading: error malformed-too-many
   commands in a script          100 000: error malformed-command
   HCL tokens in a file          120 000: error malformed-terraform
   an expression of HCL          1 000 operators, 200 brackets deep, 1 000 digits: error
                                 malformed-terraform
-  expanded variables of a file  1 MiB: error malformed-too-long; constants and the values of
-                                Terraform are unknown
-  filters and jsonencode        4 MiB in a file: error malformed-yaml; in Terraform, the
-                                values are unknown
-  locals that refer to locals   20 in a row: the value is unknown
-  uses of one definition        100 members of a for_each, calls or words of a loop: it is
-                                checked only as it is written
+  expanded variables of a file  1 MiB: error malformed-too-long; for constants and the values
+                                of Terraform, info not-read
+  filters and jsonencode        4 MiB in a file: error malformed-yaml; in Terraform, info
+                                not-read
+  locals that refer to locals   20 in a row: info not-read
+  uses of one definition        100 members of a for_each, calls or words of a loop: info
+                                not-read, and it is checked only as it is written
   files that a script uses      1 000 searches, 4 MiB: the rest is reported as not read
   a config file found by name   5 000 files in the directory, 100 mounts in a file, a path
                                 of 1 KiB: it is reported as not read
-  nested shells (sh -c)         3: a command that creates a link is reported as not read
+  nested shells (sh -c)         3: a command about links is reported as not read
   calls of local modules        100 per module, 10 000 in all, 10 deep: info not-read
-  mirror topics of a script     200, if compared with a pattern or placeholder: the states
-                                are unknown
-  links or topics of one name   100 in a file, 20 in a module: the rest is not compared
+  mirror topics of a script     200, if compared with a pattern or placeholder: info not-read
+  links or topics of one name   100 in a file, 20 in a module: info not-read
   places that look like links   20 in a file: the last info says so
   lines shown with problems     10 000: later problems have only their positions
   results in SARIF              25 000: a notification counts the rest
@@ -169,8 +178,7 @@ Halves that check and graph compare:
 
   Halves are not compared, AND THE OUTPUT DOES NOT SAY SO, if a single definition yields
   both in any other way: by count, a for expression that computes values, a while loop, a
-  function or loop that is nested or contains a branch, shift or return, or more than 100
-  uses.
+  function or loop that is nested or contains a branch, shift or return.
 `
 
 const graphReference = `
@@ -201,7 +209,8 @@ References:
   - Formats other than Terraform and scripts get the text of a reference, with a note.
 
 Writing a script:
-  - The script stops if a required variable is not set.
+  - The script stops if a required variable is not set, also one within $(...), or if a
+    command fails whose output is a part of a config.
   - Each cluster without an id requires a variable if FILE has confluent kafka cluster use,
     or shows several clusters, even with --item. Signs of several clusters are different
     ids, addresses, REST classes or targets of flows, and two links with the same name.

@@ -2,6 +2,7 @@ package main
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -196,7 +197,7 @@ func (t *text) totals() string {
 type counts struct{ errors, warnings, infos, baselined, suppressed, unread int }
 
 func (t *counts) add(d *lint.Definition) {
-	if d.Err != nil {
+	if d.Err != nil && !errors.Is(d.Err, lint.ErrNoLink) {
 		t.unread++
 	}
 	t.baselined += d.Baselined
