@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/sleep"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/tasksync"
@@ -24,7 +25,8 @@ import (
 //
 // The server changes a topic only inside one of these methods, which hold the topic's lock meanwhile:
 //
-//   - [Copier.Write] for the requests of clients;
+//   - [Copier.WriteShared] for the records of producers, who share the lock;
+//   - [Copier.Write] for the other requests of clients;
 //   - [Copier.Delete] for a deletion;
 //   - [Copier.Expire] and [Copier.Compact] for retention and compaction;
 //   - [Copier.WriteTask] for the configs and offsets that [Tasks] copy;
@@ -46,18 +48,28 @@ import (
 //   - replica.fetch.response.max.bytes and replica.fetch.max.bytes limit an answer and its part for one partition.
 //     Requests ask for less while answers are throttled or need more than two seconds. Entries that wait to be
 //     appended take at most four such answers for each link, beside the answers that are under way. A topic that a verb
-//     waits for may take one more.
-//   - replica.fetch.wait.max.ms is how long a read of idle partitions waits.
+//     waits for may take one more. While topics that hang fill that buffer, each other one may take 32 KiB for a
+//     partition, and more if it appends them within a second.
+//   - replica.fetch.wait.max.ms is how long a read waits, except for partitions that got a record lately.
 //   - replica.socket.timeout.ms limits a read, and request.timeout.ms a description.
 //   - replica.fetch.backoff.ms is the pause after a read has failed.
 //
-// Idle topics are described again at least every 30 seconds, which finds new partitions and a new start.
+// Idle topics are described again at least every 30 seconds, which finds new partitions and a new start. A lone record
+// of an idle topic is copied at once. When many idle topics get one, each waits up to 65 µs for every topic of the link.
+//
+// # Calls that hang
+//
+// If records or a verb of a mirror topic wait for a call of the [Log], of the [Source] or of a function that the server
+// has passed in, the topic's reason names that call and its cluster within a minute, and the [Status] has a failure. That
+// cancels no call, so one that is only slow still ends. The other topics go on, on both clusters.
 type Copier struct {
 	log     Log
 	connect func(context.Context, *store.Link) (Source, error)
 	cluster atomic.Pointer[store.Cluster]
 	topics  topicLocks
 	readers waitingReaders
+	late    lateReadings
+	run     atomic.Pointer[runOfHost]
 	// admissions counts how often Write has asked the store whether clients may write to a topic that its [Gate] had
 	// not yet opened to them. Each such read gets the next number, so that admitClient can tell whether the read began
 	// after a Write did.
@@ -83,44 +95,117 @@ func (c *Copier) Bind(cluster *store.Cluster) {
 // method is there for the interface Compactor of package hosttest.
 func (*Copier) ChecksGaps() bool { return true }
 
-// Topic implements [store.Topics].
-func (c *Copier) Topic(ctx context.Context, name string) (info store.TopicInfo, err error) {
-	err = c.withTopic(ctx, name, func(t *localTopic) error {
-		info, _, err = c.describe(ctx, t)
-		return err
-	})
-	return info, err
+// Topic implements [store.Topics]. It waits for the changes of the topic that are under way, except those of
+// [Copier.WriteShared], but no producer waits for it.
+func (c *Copier) Topic(ctx context.Context, name string) (store.TopicInfo, error) {
+	if c.cluster.Load() == nil {
+		return store.TopicInfo{}, errNotBound
+	}
+	t := c.topics.use(name)
+	defer c.topics.release(t)
+
+	for {
+		if err := c.topics.enter(ctx, t); err != nil {
+			return store.TopicInfo{}, err
+		}
+		term := t.term.Load()
+		t.leave()
+
+		switch info, _, err := c.describeAs(ctx, t, callKey{purpose: forTopic}); {
+		case errors.Is(err, errStillRunning):
+			if err := sleep.For(ctx, soonCheckPeriod); err != nil {
+				return store.TopicInfo{}, err
+			}
+		case t.term.Load() == term: // otherwise the log was cut or deleted meanwhile
+			return info, err
+		}
+	}
 }
 
 // Write calls write if clients may change the topic, and returns its error. It is for all their requests: to produce,
 // to create the topic, to add partitions, to delete records, and to add a partition to a transaction. write must not
-// remove records from the end of a partition.
+// remove records from the end of a partition. It has the topic for itself, so producers are better served by
+// [Copier.WriteShared].
 //
 // For a read-only mirror topic, the error matches [ErrReadOnly]. Once it has admitted a client to a topic, Write seldom
 // reads the store again, so producers go on while the store is down.
 func (c *Copier) Write(ctx context.Context, topic string, write func() error) error {
 	earlier := c.admissions.Load()
 	return c.withTopic(ctx, topic, func(t *localTopic) error {
-		if err := c.admitClient(ctx, t, earlier); err != nil {
+		exists, err := c.prepareWrite(ctx, t, earlier)
+		if err != nil {
 			return err
-		}
-		defer c.readers.notify(topic)
-		if t.hasOwnEpoch {
-			return write()
 		}
 
-		info, state, err := c.describe(ctx, t)
-		switch {
-		case err != nil:
-			return err
-		case !info.Exists:
-			return c.create(ctx, t, write)
+		defer c.readers.notify(topic)
+		err = t.calls.do(ctx, "the function of Copier.Write", write)
+		if !exists {
+			c.noteCreation(ctx, t)
 		}
-		if err := c.beginOwnRecords(ctx, t, &info, state); err != nil {
-			return err
-		}
-		return write()
+		return err
 	})
+}
+
+// ErrNoTopic matches the error of [Copier.WriteShared] for a topic that does not exist.
+var ErrNoTopic = errors.New("host: the topic does not exist")
+
+// WriteShared is [Copier.Write] for appending the records of a producer to a topic that exists, and for nothing else.
+// Such calls run at the same time, so that they don't wait for each other's sync: the server's storage must order the
+// appends to one partition itself. Every other change of the topic, and every duty, waits for the calls under way, and
+// comes before later ones.
+//
+// For a missing topic, write is not called, and the error matches [ErrNoTopic].
+func (c *Copier) WriteShared(ctx context.Context, topic string, write func() error) error {
+	if c.cluster.Load() == nil {
+		return errNotBound
+	}
+	t := c.topics.use(topic)
+	defer c.topics.release(t)
+
+	if err := c.admitProducer(ctx, t); err != nil {
+		return err
+	}
+	defer c.readers.notify(topic)
+	defer t.endSharing()
+	return t.calls.do(ctx, "the function of Copier.WriteShared", write)
+}
+
+// admitProducer gives the caller a share of the topic's lock, unless it returns an error.
+func (c *Copier) admitProducer(ctx context.Context, t *localTopic) error {
+	earlier := c.admissions.Load()
+	if err := c.topics.enter(ctx, t); err != nil {
+		return err
+	}
+	defer t.leave()
+
+	if !t.hasOwnEpoch { // an epoch begins at ends that no write moves
+		if err := t.awaitSharers(ctx); err != nil {
+			return err
+		}
+	}
+	switch exists, err := c.prepareWrite(ctx, t, earlier); {
+	case err != nil:
+		return err
+	case !exists:
+		t.gate = Gate{} // a mirror topic can still get the name
+		return fmt.Errorf("%w: %q", ErrNoTopic, t.name)
+	}
+	t.beginSharing()
+	return nil
+}
+
+// prepareWrite admits a client, and prepares the log for its records if the topic exists. earlier is for
+// [Copier.admitClient].
+func (c *Copier) prepareWrite(ctx context.Context, t *localTopic, earlier uint64) (exists bool, _ error) {
+	if err := c.admitClient(ctx, t, earlier); err != nil || t.hasOwnEpoch {
+		return t.hasOwnEpoch, err
+	}
+
+	info, state, err := c.describe(ctx, t)
+	if err != nil || !info.Exists {
+		return false, err
+	}
+	return true, c.beginOwnRecords(ctx, t, &info, state)
 }
 
 // admitClient returns nil if a client may write to the topic. earlier is the value of Copier.admissions when the
@@ -143,19 +228,16 @@ func (c *Copier) admitClient(ctx context.Context, t *localTopic, earlier uint64)
 	return err
 }
 
-// create calls write for a topic that does not exist yet; the call may create it. If the topic is still missing
-// afterwards, or can't be described, create resets its [Gate]. Otherwise the Gate would go on admitting clients,
-// although a mirror topic can still get that name.
-func (c *Copier) create(ctx context.Context, t *localTopic, write func() error) error {
-	failure := write()
+// noteCreation follows a write for a topic that did not exist, which may have created it. If the topic is still missing,
+// or can't be described, its [Gate] is reset. Otherwise the Gate would go on admitting clients, although a mirror topic
+// can still get that name. The client's request has succeeded even if the description fails; the next Write returns that
+// error.
+func (c *Copier) noteCreation(ctx context.Context, t *localTopic) {
 	info, _, err := c.describe(context.WithoutCancel(ctx), t)
 	if err != nil || !info.Exists {
 		t.gate = Gate{}
 	}
 	t.hasOwnEpoch = info.Exists
-
-	// The client's request has succeeded even if the description has failed; the next Write returns that error.
-	return failure
 }
 
 // Delete calls remove, which deletes the topic with the bytes of [Log].SaveState, and returns its error. If the log is
@@ -172,7 +254,8 @@ func (c *Copier) Delete(ctx context.Context, topic string, remove func() error) 
 		return c.withTopic(ctx, topic, func(t *localTopic) error {
 			defer c.readers.notify(topic)
 			defer t.forget()
-			if failure = t.shorten(remove); failure == nil {
+			failure = t.shorten(func() error { return t.calls.do(ctx, "the function of Copier.Delete", remove) })
+			if failure == nil {
 				return nil
 			}
 			if info, _, err := c.describe(ctx, t); err != nil || info.Exists {
@@ -205,7 +288,7 @@ func (c *Copier) Expire(ctx context.Context, topic string, trim func() error) er
 			return err
 		}
 		defer c.readers.notify(topic)
-		return trim()
+		return t.calls.do(ctx, "the function of Copier.Expire", trim)
 	})
 }
 
@@ -241,7 +324,7 @@ func (c *Copier) Compact(ctx context.Context, topic string, clean func() error) 
 		if err := c.save(ctx, t, state); err != nil {
 			return err
 		}
-		return clean()
+		return t.calls.do(ctx, "the function of Copier.Compact", clean)
 	})
 }
 
@@ -258,13 +341,12 @@ func (c *Copier) WriteTask(ctx context.Context, topic string, write func() error
 			return err
 		}
 
-		if !t.gate.producers && tasksync.IsWriteDue(ctx, topic) {
-			return write()
+		if t.gate.producers || !tasksync.IsWriteDue(ctx, topic) {
+			if _, err := checkWritable(ctx, c.cluster.Load(), topic); !errors.Is(err, ErrReadOnly) {
+				return err
+			}
 		}
-		if _, err := checkWritable(ctx, c.cluster.Load(), topic); !errors.Is(err, ErrReadOnly) {
-			return err
-		}
-		return write()
+		return t.calls.do(ctx, "the function of Copier.WriteTask", write)
 	})
 }
 
@@ -272,9 +354,9 @@ func (c *Copier) WriteTask(ctx context.Context, topic string, write func() error
 // client's transaction, or raises a high watermark. A fence waits for these changes, so Settle also makes them for a
 // topic that has just become read-only. See [SettlingLog].
 func (c *Copier) Settle(ctx context.Context, topic string, finish func() error) error {
-	return c.withTopic(ctx, topic, func(*localTopic) error {
+	return c.withTopic(ctx, topic, func(t *localTopic) error {
 		defer c.readers.notify(topic)
-		return finish()
+		return t.calls.do(ctx, "the function of Copier.Settle", finish)
 	})
 }
 
@@ -288,7 +370,7 @@ func (c *Copier) withTopic(ctx context.Context, name string, do func(*localTopic
 
 	t, err := c.topics.lock(ctx, name)
 	if err != nil {
-		return fmt.Errorf("waiting for the lock of topic %q: %w", name, err)
+		return err
 	}
 	defer c.topics.unlock(t)
 	return do(t)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
@@ -94,12 +95,12 @@ func (ch *change) move(ctx context.Context, positions []Position) error {
 	for _, p := range moved {
 		at := positions[p]
 		if at.Start > before.StartOffsets[p] {
-			if err := log.Trim(ctx, ch.name, p, at.Start); err != nil {
+			if err := ch.calls.do(ctx, "Log.Trim", func() error { return log.Trim(ctx, ch.name, p, at.Start) }); err != nil {
 				return err
 			}
 		}
 		if at.Next > max(before.EndOffsets[p], at.Start) {
-			if err := log.Append(ctx, ch.name, p, nil, at.Next); err != nil {
+			if err := ch.calls.do(ctx, "Log.Append", func() error { return log.Append(ctx, ch.name, p, nil, at.Next) }); err != nil {
 				return err
 			}
 		}
@@ -145,7 +146,8 @@ func (k *copyCall) appendArrivals(ctx context.Context) error {
 }
 
 // appendTo appends chunks to the log. Each chunk must begin at the end of its partition. If the log fails for a
-// partition, its records are read from the source again later, and the other partitions go on.
+// partition, its records are read from the source again later, and the other partitions go on. After
+// checkPeriod, the remaining chunks go back to the feed, so that a slow log delays no check and loses no read.
 func (k *copyCall) appendTo(ctx context.Context, ch *change, taken []arrival) error {
 	chunks, err := k.planAppends(ch, taken)
 	if err != nil {
@@ -157,14 +159,20 @@ func (k *copyCall) appendTo(ctx context.Context, ch *change, taken []arrival) er
 
 	starts, ends := ch.info.StartOffsets, slices.Clone(ch.info.EndOffsets)
 	var failed []int
-	for _, a := range chunks {
+	began := time.Now()
+	for i, a := range chunks {
+		if i > 0 && time.Since(began) >= checkPeriod {
+			k.feed.putBack(taken[i:])
+			chunks = chunks[:i]
+			break
+		}
 		p := a.cursor.partition
 		if slices.Contains(failed, p) {
 			continue
 		}
 
 		k.hasAppended = true
-		switch err := k.log.Append(ctx, ch.name, p, a.Entries, a.Next); {
+		switch err := ch.calls.do(ctx, "Log.Append", func() error { return k.log.Append(ctx, ch.name, p, a.Entries, a.Next) }); {
 		case err == nil:
 			ends[p] = a.Next
 		case ctx.Err() != nil:
@@ -179,11 +187,10 @@ func (k *copyCall) appendTo(ctx context.Context, ch *change, taken []arrival) er
 	if err := ch.refresh(ctx); err != nil {
 		return err
 	}
+	chunks = slices.DeleteFunc(chunks, func(a arrival) bool { return slices.Contains(failed, a.cursor.partition) })
+	k.feed.noteAppended(chunks)
 	for _, a := range chunks {
 		p := a.cursor.partition
-		if slices.Contains(failed, p) {
-			continue
-		}
 		if err := ch.expect("Append", p, starts[p], ends[p]); err != nil {
 			return err
 		}

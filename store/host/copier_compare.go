@@ -89,16 +89,16 @@ func (c *Copier) CompareBelow(ctx context.Context, job *Job, cuts []int64) ([]Cu
 	if !job.isOfHost() {
 		return nil, ErrOvertaken
 	}
+	kept, err := job.register(ctx, c)
+	if err != nil {
+		return nil, err
+	}
 	rc, err := c.beginComparison(ctx, job)
 	if err != nil {
 		return nil, err
 	}
 	defer rc.feed.close()
 
-	kept, err := job.register(ctx, c)
-	if err != nil {
-		return nil, err
-	}
 	rc.resume(&kept.copy)
 	partitions := make([]int, min(len(cuts), rc.own.Partitions, rc.source.Partitions))
 	for p := range partitions {
@@ -124,6 +124,7 @@ func (c *Copier) CompareBelow(ctx context.Context, job *Job, cuts []int64) ([]Cu
 // recordComparison compares the records of a job's topic with those of its source.
 type recordComparison struct {
 	log     Log
+	calls   *calls
 	topic   string
 	own     store.TopicInfo
 	ownTerm int64
@@ -139,6 +140,7 @@ type recordComparison struct {
 // The caller must close that feed. If a Fetch or Drain is in [Job.CheckSource], the source is not described again: the
 // comparison uses the description that was passed to CheckSource.
 func (c *Copier) beginComparison(ctx context.Context, job *Job) (*recordComparison, error) {
+	job.noteCopier(c)
 	local := c.topics.use(job.Mirror.Topic)
 	defer c.topics.release(local)
 	ownTerm := local.term.Load()
@@ -147,11 +149,11 @@ func (c *Copier) beginComparison(ctx context.Context, job *Job) (*recordComparis
 		return nil, err
 	}
 
-	rc := &recordComparison{log: c.log, topic: job.Mirror.Topic, own: own, ownTerm: ownTerm, source: job.copierCall().source}
+	rc := &recordComparison{log: c.log, calls: &local.calls, topic: job.Mirror.Topic, own: own, ownTerm: ownTerm, source: job.copierCall().source}
 	rc.partitions = make([]partitionComparison, own.Partitions)
 	rc.feed = job.newFeed(c)
 	if rc.source == nil {
-		rc.source, err = rc.feed.reader.describe(ctx, TopicQuery{Name: job.Mirror.SourceTopic}, job.Duty.Kind != fsm.Fetch)
+		rc.source, err = rc.feed.describe(ctx, TopicQuery{Name: job.Mirror.SourceTopic}, job.Duty.Kind != fsm.Fetch)
 	}
 	if err == nil && !rc.source.Exists {
 		err = fmt.Errorf("%w: the source topic %q is missing", store.ErrNotYet, job.Mirror.SourceTopic)
@@ -286,7 +288,7 @@ func (rc *recordComparison) findEntries(ctx context.Context, partition int, lowe
 		from := max(t.from-s.width, lowest)
 		s.next = max(s.next, from)
 		for s.next < t.from {
-			entries, err := rc.log.Read(ctx, rc.topic, partition, s.next, comparedBytes)
+			entries, err := callFor(ctx, rc.calls, callKey{name: "Log.Read"}, func() ([]Entry, error) { return rc.log.Read(ctx, rc.topic, partition, s.next, comparedBytes) })
 			if err != nil {
 				return err
 			}
@@ -343,7 +345,8 @@ func (rc *recordComparison) compareTails(ctx context.Context, tails map[int]*tai
 		rc.feed.release(taken)
 		for _, a := range taken {
 			c := &rc.partitions[a.cursor.partition]
-			if err := rc.compareEntries(c.tail, a.Entries, &c.result); err != nil {
+			err := rc.calls.do(ctx, "Log.CompareEntries", func() error { return rc.compareEntries(c.tail, a.Entries, &c.result) })
+			if err != nil {
 				return err
 			}
 			c.tail.next, rc.hasAdvanced = a.Next, true
@@ -408,7 +411,7 @@ func (c *Copier) offsetsAtSource(ctx context.Context, job *Job, t time.Time) ([]
 	f := job.newFeed(c)
 	defer f.close()
 
-	source, err := f.reader.describe(ctx, TopicQuery{Name: job.Mirror.SourceTopic, Since: t}, false)
+	source, err := f.describe(ctx, TopicQuery{Name: job.Mirror.SourceTopic, Since: t}, false)
 	switch {
 	case err != nil:
 		return nil, err

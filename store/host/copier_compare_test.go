@@ -26,7 +26,7 @@ func TestWhichEntriesAreCompared(t *testing.T) {
 		"before a very big gap": {entriesAt(1, 2), 0, 1 << 62, entriesAt(1, 2)},
 		"batches, each once":    {[]Entry{batch(0, 9, 1), batch(10, 19, 1)}, 5, 15, entriesAt(0, 10)},
 	} {
-		rc := &recordComparison{log: &notingLog{entries: c.log}}
+		rc := &recordComparison{calls: &calls{}, log: &notingLog{entries: c.log}}
 		got := newTail(c.until, 1)
 		if err := rc.findEntries(t.Context(), 0, c.lowest, got); err != nil {
 			t.Errorf("%s: %v", name, err)
@@ -34,7 +34,7 @@ func TestWhichEntriesAreCompared(t *testing.T) {
 		wantSlice(t, name, offsetsOf(got.entries), offsetsOf(c.want)...)
 	}
 
-	rc := &recordComparison{log: &notingLog{entries: entriesAt(2, 2)}}
+	rc := &recordComparison{calls: &calls{}, log: &notingLog{entries: entriesAt(2, 2)}}
 	if err := rc.findEntries(t.Context(), 0, 0, newTail(3, 1)); !errors.Is(err, kv.ErrMisuse) {
 		t.Errorf("a log with an offset twice causes %v", err)
 	}

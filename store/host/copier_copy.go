@@ -4,10 +4,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/internal/condition"
 )
@@ -25,8 +28,8 @@ const (
 	troubleCheckPeriod = 500 * time.Millisecond
 	soonCheckPeriod    = 100 * time.Millisecond
 
-	// drainFor is how long one call of Drain copies before it returns errMoreToDrain. The host then calls Drain again,
-	// which begins with a new description of the source.
+	// drainFor is how long one call of Drain copies after its check before it returns errMoreToDrain. The host then
+	// calls Drain again, which begins with a new description of the source.
 	drainFor = 5 * time.Second
 )
 
@@ -43,6 +46,7 @@ type copyMemory struct {
 	// recopyUntil is nil unless topicState.Repaired is set. It then has for each partition the offset below which a gap is
 	// a suspected loss: the source's first known end after the repair, or 0.
 	recopyUntil []int64
+	drainStart  *drainStart
 	// compared has for each partition how far the comparison of its records has come.
 	compared []partitionComparison
 }
@@ -62,6 +66,8 @@ type copyCall struct {
 	// targets has for each partition the offset up to which a Drain copies: the lowest readable end of the source that
 	// this call has seen. It is nil for a Fetch.
 	targets []int64
+	// ends are those of the mirror topic after the last check.
+	ends []int64
 }
 
 func (c *Copier) beginCopy(ctx context.Context, job *Job) (*copyCall, error) {
@@ -98,7 +104,7 @@ func (c *Copier) Fetch(ctx context.Context, job *Job) error {
 // fetch appends chunks as they arrive, and checks the source periodically, until the topic is idle. It keeps appending
 // while it waits for a description of the source, because one slow broker delays the descriptions of all topics.
 func (k *copyCall) fetch(ctx context.Context) error {
-	wake := k.job.Waker()
+	wake, endTurn := k.job.Waker(), sync.OnceFunc(k.job.endTurn)
 	timer := time.NewTimer(checkPeriod)
 	defer timer.Stop()
 
@@ -115,7 +121,11 @@ func (k *copyCall) fetch(ctx context.Context) error {
 		var answered <-chan struct{}
 		if wait := k.untilNextCheck(status); asked == nil && wait > 0 {
 			timer.Reset(wait)
+			endTurn()
 		} else if asked == nil {
+			if k.hasChecked && k.job.isReplaced() { // a new reason cancels no call
+				return ErrOvertaken
+			}
 			var err error
 			if asked, err = k.beginCheck(ctx); err != nil {
 				return err
@@ -176,25 +186,32 @@ func (c *Copier) Drain(ctx context.Context, job *Job) ([]int64, error) {
 }
 
 // drain requests a new description of the source, and copies up to the ends in it, or up to the last stable offset
-// where a transaction is open. It returns errMoreToDrain if that takes longer than drainFor, or than half of the time
-// that ctx has left.
+// where a transaction is open. It returns errMoreToDrain if that takes too long.
 func (k *copyCall) drain(ctx context.Context) error {
-	period := drainFor
-	if deadline, ok := ctx.Deadline(); ok {
-		period = min(period, time.Until(deadline)/2)
-	}
-	until := time.Now().Add(period)
-	timeUp := time.NewTimer(period)
+	period, end := context.WithCancel(ctx)
+	defer end()
+	timeUp := time.AfterFunc(math.MaxInt64, end) // the time counts from the first check
 	defer timeUp.Stop()
 
+	var isTimed, isChasing bool
 	for status := (feedStatus{wantsCheck: true}); ; status = k.feed.status() {
+		if k.hasChecked && !isTimed {
+			isTimed, isChasing = true, k.isChasing()
+			timeUp.Reset(drainPeriod(ctx, isChasing))
+		}
+
 		needsCheck := status.wantsCheck || k.mustRecheck
 		switch {
 		case status.isClosed:
 			return ErrOvertaken
 		case !needsCheck && !status.isReading:
 			return status.problem
-		case k.hasChecked && !time.Now().Before(until):
+		case ctx.Err() != nil:
+			return ctx.Err()
+		case period.Err() != nil && isChasing && k.hasAppended:
+			return errOutrun
+		case period.Err() != nil:
+			k.job.note(k.feed.delays())
 			return errMoreToDrain
 		case needsCheck:
 			asked, err := k.beginCheck(ctx)
@@ -206,9 +223,7 @@ func (k *copyCall) drain(ctx context.Context) error {
 			}
 		default:
 			select {
-			case <-ctx.Done():
-				return ctx.Err()
-			case <-timeUp.C:
+			case <-period.Done():
 			case <-k.changed:
 			}
 		}
@@ -216,6 +231,39 @@ func (k *copyCall) drain(ctx context.Context) error {
 		if err := k.appendArrivals(ctx); err != nil {
 			return err
 		}
+	}
+}
+
+var errOutrun = fmt.Errorf("%w: %w", Stalled(link.TaskErrorUnknown,
+	errors.New("the source topic gets new records before the last ones are copied; stop its producers, or raise host.Options.Timeout")), errMoreToDrain)
+
+// drainStart describes the first check of a call of Drain, by sums over all partitions.
+type drainStart struct{ targets, missing int64 }
+
+// isChasing reports whether a promotion has come no nearer to the ends of its source since the last call, because these
+// have grown.
+func (k *copyCall) isChasing() bool {
+	last, now := k.feed.copy.drainStart, &drainStart{}
+	for p, end := range k.ends[:min(len(k.ends), len(k.targets))] {
+		if target := k.targets[p]; target != noEnd {
+			now.targets += target
+			now.missing += max(target-end, 0)
+		}
+	}
+	k.feed.copy.drainStart = now
+	return k.job.Mirror.State.Verb == fsm.Promoting && last != nil && now.targets > last.targets && now.missing >= last.missing
+}
+
+// drainPeriod returns how long a Drain copies. One that is chasing a producer keeps its ends for as long as ctx allows.
+func drainPeriod(ctx context.Context, isChasing bool) time.Duration {
+	deadline, ok := ctx.Deadline()
+	switch left := time.Until(deadline); {
+	case !ok:
+		return drainFor
+	case isChasing:
+		return left * 3 / 4
+	default:
+		return min(drainFor, left/2)
 	}
 }
 
@@ -249,7 +297,7 @@ func (k *copyCall) beginCheck(ctx context.Context) (*check, error) {
 	k.hasAppended, k.mustRecheck = false, false
 
 	asked := &check{mirror: mirror, arrivals: k.feed.arrived()}
-	asked.question = k.feed.reader.ask(ctx, query, k.job.Duty.Kind != fsm.Fetch)
+	asked.question = k.feed.ask(ctx, query, k.job.Duty.Kind != fsm.Fetch)
 	return asked, nil
 }
 
@@ -311,9 +359,7 @@ func (k *copyCall) finishCheck(ctx context.Context, asked *check) error {
 
 	k.job.noteSource(source)
 	defer k.job.noteSource(nil)
-	for p, cause := range k.feed.delays() {
-		k.job.ExplainDelay(p, cause)
-	}
+	k.job.note(k.feed.delays())
 	if err := k.job.CheckSource(ctx, source.TopicInfo, mirror); err != nil {
 		return err
 	}
@@ -330,7 +376,7 @@ func (k *copyCall) finishCheck(ctx context.Context, asked *check) error {
 	k.feed.follow(source, k.wanted(source, positions, ends), k.job.Duty.Kind != fsm.Fetch, asked.arrivals)
 	memory := &k.feed.copy
 	memory.checkedBy, memory.mirrorID, memory.hasEpochs = k.job.dutyID(), mirror.ID, source.Epochs != nil
-	k.hasChecked = true
+	k.hasChecked, k.ends = true, ends
 	return nil
 }
 

@@ -10,7 +10,8 @@ import (
 // Log is the storage of a server, for a [Copier]. It knows nothing of links: the Copier decides what may change and
 // when, and checks each change with Describe.
 //
-// The methods are called concurrently, but only one at a time changes a topic. They return when ctx is done. A change
+// The methods are called concurrently, but only one at a time changes a topic. They return when ctx is done. A slow
+// Describe, State, OffsetsAt or Read can outlast the request of the other cluster; see [Copier.Source]. A change
 // is as durable as an acknowledged record when its method returns. Errors can appear in the API of either cluster, so
 // they must not contain secrets.
 //
@@ -34,6 +35,9 @@ type Log interface {
 	//
 	// A log with replicas, whose EndOffsets are high watermarks, also sets LeaderEnds. Without them, a mirror topic of
 	// this topic can be promoted without the records that only the leader has.
+	//
+	// Set Retention too, with the server's defaults, and also for a mirror topic. Without it on both clusters, the count of
+	// a restore omits the history that a shorter retention deletes.
 	Describe(ctx context.Context, topic string) (store.TopicInfo, error)
 	// Read returns the entries of a partition that end after the offset from, in their order, markers and aborted
 	// records included. It stops at about maxBytes, but returns at least one entry if there is one.

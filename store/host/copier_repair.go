@@ -27,7 +27,7 @@ func (c *Copier) Repair(ctx context.Context, topic string, cut func() error) err
 
 		defer c.readers.notify(topic)
 		t.hasOwnEpoch = false
-		return t.shorten(cut)
+		return t.shorten(func() error { return t.calls.do(ctx, "the function of Copier.Repair", cut) })
 	})
 }
 
@@ -44,7 +44,7 @@ func (c *Copier) saveRepair(ctx context.Context, t *localTopic) error {
 
 	_, state, err := c.describe(ctx, t)
 	if err != nil { // a damaged log may have no description until it is cut
-		state, err = c.load(ctx, t)
+		state, err = c.load(ctx, t, callKey{})
 	}
 	if err != nil || state.TopicID == "" {
 		return err

@@ -25,8 +25,9 @@ type change struct {
 // store still wants it. The topic may not have been created yet. If it once existed and is missing now, change does not
 // call edit: it returns [ErrOvertaken], and [Job.reportLogDeleted] decides whether the topic was deleted.
 func (c *Copier) change(ctx context.Context, job *Job, edit func(*change) error) error {
+	job.noteCopier(c)
 	return c.withTopic(ctx, job.Mirror.Topic, func(t *localTopic) error {
-		if err := t.gate.AdmitDuty(ctx, c.cluster.Load(), job.Duty); err != nil {
+		if err := t.gate.AdmitDuty(ctx, c.cluster.Load(), job.due()); err != nil {
 			return err
 		}
 		t.hasOwnEpoch = false
@@ -71,7 +72,7 @@ func (ch *change) grow(ctx context.Context, job *Job, partitions int) error {
 			configs[config.Name] = config.Value.Reveal()
 		}
 	}
-	if err := ch.copier.log.Grow(ctx, ch.name, partitions, configs); err != nil {
+	if err := ch.calls.do(ctx, "Log.Grow", func() error { return ch.copier.log.Grow(ctx, ch.name, partitions, configs) }); err != nil {
 		return err
 	}
 	if err := ch.refresh(ctx); err != nil {
@@ -116,11 +117,11 @@ func (c *Copier) Stop(ctx context.Context, job *Job) (ends []int64, err error) {
 			if err := ch.save(ctx); err != nil {
 				return err
 			}
-			if err := log.AbortTransactions(ctx, ch.name); err != nil {
+			if err := ch.calls.do(ctx, "Log.AbortTransactions", func() error { return log.AbortTransactions(ctx, ch.name) }); err != nil {
 				return err
 			}
 		}
-		return c.log.LowerOffsets(ctx, ch.name, slices.Clone(ends))
+		return ch.calls.do(ctx, "Log.LowerOffsets", func() error { return c.log.LowerOffsets(ctx, ch.name, slices.Clone(ends)) })
 	})
 	return ends, err
 }
@@ -142,7 +143,7 @@ func (c *Copier) beginOwnRecords(ctx context.Context, t *localTopic, info *store
 		if err := c.save(ctx, t, state); err != nil {
 			return err
 		}
-		if err := log.AbortTransactions(ctx, t.name); err != nil {
+		if err := t.calls.do(ctx, "Log.AbortTransactions", func() error { return log.AbortTransactions(ctx, t.name) }); err != nil {
 			return err
 		}
 	}
@@ -174,7 +175,8 @@ func (c *Copier) Fence(ctx context.Context, job *Job) error {
 		isSettled := ch.info.StableOffsets == nil || ch.saved.Copying || !mayHaveOpenTransactions(&ch.info)
 		if log, ok := c.log.(SettlingLog); ok && isSettled && !ch.saved.Copying {
 			var err error
-			if isSettled, err = log.Settled(ctx, ch.name); err != nil {
+			isSettled, err = callFor(ctx, &ch.calls, callKey{name: "Log.Settled"}, func() (bool, error) { return log.Settled(ctx, ch.name) })
+			if err != nil {
 				return err
 			}
 		}
@@ -208,7 +210,7 @@ func (c *Copier) Truncate(ctx context.Context, job *Job) (topicID string, err er
 				return err
 			}
 		}
-		return c.log.LowerOffsets(ctx, ch.name, ends)
+		return ch.calls.do(ctx, "Log.LowerOffsets", func() error { return c.log.LowerOffsets(ctx, ch.name, ends) })
 	})
 	return topicID, err
 }
@@ -225,7 +227,7 @@ func (ch *change) cut(ctx context.Context, ends []int64) error {
 
 	before := ch.info
 	for p := range topics.Beyond(before.EndOffsets, ends) {
-		if err := ch.copier.log.Cut(ctx, ch.name, p, ends[p]); err != nil {
+		if err := ch.calls.do(ctx, "Log.Cut", func() error { return ch.copier.log.Cut(ctx, ch.name, p, ends[p]) }); err != nil {
 			return err
 		}
 	}

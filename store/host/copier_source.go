@@ -81,7 +81,7 @@ type DescribeAnswer struct {
 	// ClusterID is the id of the cluster that has answered. The Copier rejects the answer if the link expects another
 	// cluster.
 	ClusterID string
-	// Topics has the topics by name. A topic that is omitted is asked for again.
+	// Topics has the topics by name. A topic that is omitted is asked for again, usually on its own.
 	Topics map[string]SourceTopic
 }
 

@@ -71,9 +71,13 @@ func (s *topicState) equal(other *topicState) bool {
 }
 
 // describe returns the log's description of a topic, completed from the topic's saved state, and a copy of that state.
-// The caller need not hold the topic's lock.
 func (c *Copier) describe(ctx context.Context, t *localTopic) (store.TopicInfo, topicState, error) {
-	info, err := c.log.Describe(ctx, t.name)
+	return c.describeAs(ctx, t, callKey{})
+}
+
+// describeAs is describe for any purpose; key needs no name. The caller need not hold the topic's lock.
+func (c *Copier) describeAs(ctx context.Context, t *localTopic, key callKey) (store.TopicInfo, topicState, error) {
+	info, err := callFor(ctx, &t.calls, key.named("Log.Describe"), func() (store.TopicInfo, error) { return c.log.Describe(ctx, t.name) })
 	if err == nil {
 		err = checkDescription("the topic", t.name, &info)
 	}
@@ -83,7 +87,7 @@ func (c *Copier) describe(ctx context.Context, t *localTopic) (store.TopicInfo, 
 
 	state := t.state.Load()
 	for state == nil || state.TopicID != info.ID {
-		loaded, err := c.load(ctx, t)
+		loaded, err := c.load(ctx, t, key)
 		if err != nil {
 			return store.TopicInfo{}, topicState{}, err
 		}
@@ -99,8 +103,8 @@ func (c *Copier) describe(ctx context.Context, t *localTopic) (store.TopicInfo, 
 }
 
 // load returns the stored state of a topic, which is zero if there is none.
-func (c *Copier) load(ctx context.Context, t *localTopic) (state topicState, _ error) {
-	stored, err := c.log.State(ctx, t.name)
+func (c *Copier) load(ctx context.Context, t *localTopic, key callKey) (state topicState, _ error) {
+	stored, err := c.readState(ctx, t, key)
 	if err != nil {
 		return state, fmt.Errorf("reading the state of topic %q: %w", t.name, err)
 	}
@@ -117,6 +121,10 @@ func (c *Copier) load(ctx context.Context, t *localTopic) (state topicState, _ e
 	return state, nil
 }
 
+func (c *Copier) readState(ctx context.Context, t *localTopic, key callKey) ([]byte, error) {
+	return callFor(ctx, &t.calls, key.named("Log.State"), func() ([]byte, error) { return c.log.State(ctx, t.name) })
+}
+
 // save stores the state of a topic if it has changed, and reads it back to verify that the server's [Log] has kept it.
 // The caller must hold the topic's lock.
 func (c *Copier) save(ctx context.Context, t *localTopic, state topicState) error {
@@ -128,12 +136,12 @@ func (c *Copier) save(ctx context.Context, t *localTopic, state topicState) erro
 	if err != nil {
 		return err
 	}
-	if err := c.log.SaveState(ctx, t.name, encoded); err != nil {
+	if err := t.calls.do(ctx, "Log.SaveState", func() error { return c.log.SaveState(ctx, t.name, encoded) }); err != nil {
 		t.state.Store(&topicState{}) // the log may have the old or the new state, so the next use loads it
 		return fmt.Errorf("saving the state of topic %q: %w", t.name, err)
 	}
 
-	switch stored, err := c.log.State(ctx, t.name); {
+	switch stored, err := c.readState(ctx, t, callKey{}); {
 	case err != nil:
 		t.state.Store(&topicState{})
 		return fmt.Errorf("reading the state of topic %q: %w", t.name, err)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/rand"
 	"encoding/binary"
+	"fmt"
 	"sync"
 	"sync/atomic"
 )
@@ -12,10 +13,14 @@ import (
 // need not exist.
 type localTopic struct {
 	name string
-	// held has an element while the topic is locked. Unlike a mutex, it lets a caller give up when its context is done.
-	held chan struct{}
+	// The topic's lock has two parts. held has an element while a caller has entered; unlike a mutex, it serves callers in
+	// their order, and lets them give up. sharers counts the writes of [Copier.WriteShared], which enter only to be
+	// counted. The lock belongs to a caller that has entered and has seen no sharer. unshared wakes that caller.
+	held, unshared chan struct{}
+	sharers        atomic.Int32
 	// users counts the callers of topicLocks.use that have not released this value. The mutex of topicLocks guards it.
-	users int
+	users int32
+	calls calls
 
 	// The next three fields are read without the topic's lock, so that a slow writer does not delay the requests of
 	// other clusters.
@@ -29,10 +34,10 @@ type localTopic struct {
 	// Other clusters see their offsets as unknown.
 	unplaced atomic.Pointer[[]int]
 
-	// The lock guards the other fields.
+	// Only the caller that has entered uses the other fields.
 
 	gate  Gate
-	binds int64 // the value of topicLocks.binds when gate was reset; a later Bind resets it again
+	binds int32 // the value of topicLocks.binds when gate was reset; a later Bind resets it again
 	// hasOwnEpoch is set while the records of clients need no new leader epoch, so that [Copier.Write] can skip
 	// [Copier.beginOwnRecords]: this process has begun one for them, or a client has just created the topic. A duty, a
 	// repair, a deletion and [Copier.Bind] clear it.
@@ -87,7 +92,7 @@ func (t *localTopic) forget() {
 
 // topicLocks has a localTopic for each name that exists or is in use. The zero value is ready.
 type topicLocks struct {
-	binds atomic.Int64 // counts the calls of [Copier.Bind]
+	binds atomic.Int32 // counts the calls of [Copier.Bind]
 
 	mu     sync.Mutex
 	byName map[string]*localTopic
@@ -111,14 +116,14 @@ func (all *topicLocks) use(name string) *localTopic {
 	return t
 }
 
-// release ends a call of use. After the last user, it removes the localTopic unless that has a cached state or a [Gate]
-// that remembers a writer. So requests for arbitrary names of missing topics use no memory.
+// release ends a call of use. After the last user, it removes the localTopic unless that has a cached state, a slow call or
+// a [Gate] that remembers a writer. So requests for arbitrary names of missing topics use no memory.
 func (all *topicLocks) release(t *localTopic) {
 	all.mu.Lock()
 	defer all.mu.Unlock()
 
 	t.users--
-	if t.users == 0 && t.state.Load() == nil && t.gate == (Gate{}) {
+	if t.users == 0 && t.state.Load() == nil && t.gate == (Gate{}) && t.calls.isEmpty() {
 		delete(all.byName, t.name)
 	}
 }
@@ -126,24 +131,64 @@ func (all *topicLocks) release(t *localTopic) {
 // lock returns the topic of a name with its lock, or the error of ctx. The caller must call unlock.
 func (all *topicLocks) lock(ctx context.Context, name string) (*localTopic, error) {
 	t := all.use(name)
+	if err := all.enter(ctx, t); err != nil {
+		all.release(t)
+		return nil, err
+	}
+	if err := t.awaitSharers(ctx); err != nil {
+		all.unlock(t)
+		return nil, err
+	}
+	return t, nil
+}
+
+func (all *topicLocks) unlock(t *localTopic) {
+	t.leave()
+	all.release(t)
+}
+
+// enter waits for the earlier callers, and keeps later ones out until leave is called.
+func (all *topicLocks) enter(ctx context.Context, t *localTopic) error {
 	select {
 	case t.held <- struct{}{}:
 	default:
 		select {
 		case t.held <- struct{}{}:
 		case <-ctx.Done():
-			all.release(t)
-			return nil, ctx.Err()
+			return fmt.Errorf("waiting for the lock of topic %q: %w", t.name, ctx.Err())
 		}
 	}
 
 	if binds := all.binds.Load(); t.binds != binds {
 		t.gate, t.hasOwnEpoch, t.binds = Gate{}, false, binds
 	}
-	return t, nil
+	return nil
 }
 
-func (all *topicLocks) unlock(t *localTopic) {
-	<-t.held
-	all.release(t)
+func (t *localTopic) leave() { <-t.held }
+
+// awaitSharers waits for the shared writes under way. The caller must have entered.
+func (t *localTopic) awaitSharers(ctx context.Context) error {
+	for t.sharers.Load() > 0 {
+		select {
+		case <-t.unshared:
+		case <-ctx.Done():
+			return fmt.Errorf("waiting for the producers of topic %q: %w", t.name, ctx.Err())
+		}
+	}
+	return nil
+}
+
+// beginSharing counts a shared write. The caller must have entered.
+func (t *localTopic) beginSharing() {
+	if t.unshared == nil {
+		t.unshared = make(chan struct{}, 1)
+	}
+	t.sharers.Add(1)
+}
+
+func (t *localTopic) endSharing() {
+	if t.sharers.Add(-1) == 0 {
+		signal(t.unshared)
+	}
 }

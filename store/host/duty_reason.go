@@ -3,6 +3,7 @@ package host
 import (
 	"context"
 	"errors"
+	"fmt"
 	"log/slog"
 	"sync"
 	"time"
@@ -29,7 +30,7 @@ func (d *duty) Explain(ctx context.Context, a *scheduler.Attempt, err error, fai
 	if failed, ok := errors.AsType[*shared.FailedError](err); ok && d.copies() {
 		return shared.IgnoreOvertaken(d.report(ctx, a, fsm.MirrorEvent{Name: fsm.EventSourceFailed, Error: failed.Reason}))
 	}
-	if !d.hasReasonToShow(a, err, failures) {
+	if !d.hasReasonToShow(a, err, failures) || view(d.observed, condition.View.Hangs) { // lookBack has stored a hang
 		return nil
 	}
 
@@ -44,6 +45,11 @@ func (d *duty) Explain(ctx context.Context, a *scheduler.Attempt, err error, fai
 		reason.ErrorMessage = "the other cluster rejects the login"
 	case !isStalled && errors.Is(err, store.ErrPeerUnreachable):
 		reason.ErrorMessage = "the other cluster, or one of its brokers, does not answer"
+	case !isStalled && errors.Is(err, context.DeadlineExceeded) && time.Since(a.Began()) >= d.host.opts.Timeout:
+		reason.ErrorMessage = fmt.Sprintf("a step has not ended within %v; if the log or the network is that slow, raise host.Options.Timeout", d.host.opts.Timeout)
+	}
+	if fence := view(d.observed, condition.View.LongFence); fence != nil && reason.ErrorCode == "" {
+		reason = link.LinkTaskError{ErrorCode: fence.Code, ErrorMessage: fence.Text}
 	}
 	if d.shows(reason) {
 		return nil
@@ -80,7 +86,8 @@ func (d *duty) shows(reason link.LinkTaskError) bool {
 	if d.mirror.State.Status != link.MirrorActive {
 		stored.ErrorCode = d.mirror.State.Transition
 	}
-	return stored.ErrorCode == reason.ErrorCode && (stored.ErrorMessage == reason.ErrorMessage || time.Since(d.since) < newTextAfter)
+	isFresh := stored.ErrorMessage != condition.LongFenceText && time.Since(d.since) < newTextAfter
+	return stored.ErrorCode == reason.ErrorCode && (stored.ErrorMessage == reason.ErrorMessage || isFresh)
 }
 
 // showObstacle stores or removes the reason of an ACTIVE topic whose Fetch does not fail, such as a partition without a
@@ -88,6 +95,9 @@ func (d *duty) shows(reason link.LinkTaskError) bool {
 func (d *duty) showObstacle(ctx context.Context) error {
 	if d.mirror.State.Status != link.MirrorActive {
 		return nil
+	}
+	if view(d.observed, condition.View.Hangs) {
+		d.noteCalls()
 	}
 
 	var reason link.LinkTaskError

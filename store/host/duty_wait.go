@@ -41,5 +41,9 @@ func (d *duty) explainLongWait(err error, began time.Time) error {
 	if !view(d.observed, condition.View.HasWaitedLong) {
 		return err
 	}
-	return fmt.Errorf("%w: %w", Stalled(link.TaskErrorUnknown, errors.New(text+"; the server's log has the cause")), err)
+	text += "; the server's log has the cause"
+	if errors.Is(err, errMoreToCompare) {
+		text = "the last records are being compared with the source's, which is slow; wait for that to end"
+	}
+	return fmt.Errorf("%w: %w", Stalled(link.TaskErrorUnknown, errors.New(text)), err)
 }

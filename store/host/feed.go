@@ -1,6 +1,7 @@
 package host
 
 import (
+	"cmp"
 	"container/list"
 	"errors"
 	"fmt"
@@ -10,7 +11,6 @@ import (
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/store"
-	"github.com/clusterlink-go/clusterlink/store/internal/condition"
 )
 
 // feed reads one source topic in the background, and buffers the chunks until a Fetch or Drain appends them. Successive
@@ -20,11 +20,20 @@ import (
 type feed struct {
 	reader *linkReader
 	topic  string
+	// twin is the other feed of the topic while it has two.
+	twin *feed
+	// answeredAt is the [moment] of [feed.lastAnswer]. askedSince is when the oldest description without an answer was
+	// requested.
+	answeredAt atomic.Int64
+	askedSince moment
 
 	topicID string
 	// cursors has the read position in each partition. An element is nil if that partition is not read.
 	cursors      []*cursor
 	waitingBytes int
+	// spareBytes limits the read of each partition while the buffer of the link is full. It is 0 unless the log
+	// took the last chunks quickly.
+	spareBytes int
 	// arrivals counts the chunks that were read. confirmed is what that count was when the feed's duty requested the
 	// last description of the source that [Job.CheckSource] has accepted.
 	arrivals, confirmed uint64
@@ -80,10 +89,15 @@ type cursor struct {
 	// dropped.
 	queue   *queue
 	element *list.Element
-	// idleAt is idleAfter later than the partition's last chunk. From then on, the partition may move from the live
-	// queue of its [brokerQueues] to the idle one, whose requests wait longer for records. That keeps the frequent
-	// requests of the live queue small.
-	idleAt time.Time
+	// servedAt is when the partition got its last chunk. waitsSince is that, or when it was later found to be behind.
+	// turnAt is for [condition.Delay].
+	servedAt, waitsSince, turnAt moment
+}
+
+// isIdle reports whether the partition may move from the live queue of its [brokerQueues] to the idle one, whose requests
+// wait longer for records. That keeps the frequent requests of the live queue small.
+func (c *cursor) isIdle(now moment) bool {
+	return c.servedAt == 0 || now-c.servedAt >= moment(idleAfter)
 }
 
 // arrival is a chunk that was read from the source, and waits to be appended. from is the offset at which the read
@@ -93,6 +107,7 @@ type arrival struct {
 	cursor *cursor
 	from   int64
 	number uint64 // the value of feed.arrivals with this chunk
+	at     moment
 }
 
 // position returns the offset at which the next chunk that [feed.take] returns for the partition will begin: that of
@@ -133,6 +148,7 @@ func (f *feed) follow(source *SourceTopic, partitions []wanted, isUrgent bool, c
 	f.hasTerms, f.isCompacted = source.Leaders != nil, source.Compacted
 	f.idle.description = source.fingerprint()
 
+	now := r.now()
 	for p, want := range partitions {
 		c := f.cursors[p]
 		if c != nil && (c.leader != source.leader(p) || c.position() != want.from) {
@@ -147,6 +163,9 @@ func (f *feed) follow(source *SourceTopic, partitions []wanted, isUrgent bool, c
 			f.cursors[p] = c
 		}
 
+		if c.next >= c.end {
+			c.waitsSince = now
+		}
 		c.until, c.maxBytes, c.wantsCheck = want.until, want.maxBytes, false
 		c.end, c.checkedEnd = source.readable(p), source.EndOffsets[p]
 		if c.queue == nil || !c.queue.isApart || c.next >= c.until {
@@ -233,8 +252,8 @@ func (f *feed) arrived() uint64 {
 	return f.arrivals
 }
 
-// take removes and returns the waiting chunks that [feed.isChecked] lets a duty append now, in offset order within each
-// partition. Unless withGaps is set, it stops before a chunk in which compaction may have removed a record. The caller
+// take removes and returns the waiting chunks that [feed.isChecked] lets a duty append now, in the order of
+// their arrival. Unless withGaps is set, it stops before a chunk in which compaction may have removed a record. The caller
 // must pass the result to release.
 func (f *feed) take(withGaps bool) (ready []arrival) {
 	f.reader.mu.Lock()
@@ -250,7 +269,29 @@ func (f *feed) take(withGaps bool) (ready []arrival) {
 			c.waiting = slices.Delete(c.waiting, 0, 1)
 		}
 	}
+	slices.SortFunc(ready, func(a, b arrival) int { return cmp.Compare(a.number, b.number) })
 	return ready
+}
+
+// putBack returns the last chunks of take to their partitions, unless these were dropped or rewound. They must still be
+// passed to release.
+func (f *feed) putBack(rest []arrival) {
+	f.reader.mu.Lock()
+	defer f.reader.mu.Unlock()
+
+	for _, a := range slices.Backward(rest) {
+		if c := a.cursor; f.has(c) && c.position() == a.Next {
+			c.waiting = slices.Insert(c.waiting, 0, a)
+			f.waitingBytes += sizeOf(a.Entries)
+			f.reader.waitingBytes += sizeOf(a.Entries)
+		}
+	}
+	signal(f.changed)
+}
+
+// has reports whether a cursor is still in use. The caller must hold the reader's mutex.
+func (f *feed) has(c *cursor) bool {
+	return c.partition < len(f.cursors) && f.cursors[c.partition] == c
 }
 
 // isChecked reports whether a chunk may be appended without another call of [Job.CheckSource]. The caller must hold the
@@ -272,29 +313,48 @@ func (f *feed) release(taken []arrival) {
 		size += sizeOf(taken[i].Entries)
 	}
 
-	f.reader.mu.Lock()
-	defer f.reader.mu.Unlock()
+	r := f.reader
+	r.mu.Lock()
+	defer r.mu.Unlock()
 	f.free(size)
+
+	switch {
+	case len(taken) == 0 || r.now()-taken[0].at >= moment(quickAnswer):
+		f.spareBytes = 0
+	case r.isFull():
+		f.spareBytes = min(2*max(f.spareBytes, size), r.limits.partitionBytes)
+	default:
+		f.spareBytes = leastBytes
+	}
 }
+
+// fullPatience is how long the buffer of a link must stay full before every topic may read a little.
+const fullPatience = 11 * time.Second
 
 // maxWaitingAnswers limits the memory of a link: reading pauses while the chunks that wait to be appended are as large
 // as this many full answers of the source.
 const maxWaitingAnswers = 4
 
+func (r *linkReader) isFull() bool { return r.waitingBytes >= maxWaitingAnswers*r.limits.answerBytes }
+
 // hasRoom reports whether the chunks that wait to be appended leave room for another read of this topic. A topic may
 // buffer the size of one full answer, so that a topic whose appends are slow can't use all memory of the link. The link
 // may buffer maxWaitingAnswers times that. An urgent feed ignores the limit of the link, so that topics that are far
-// behind can't delay a promotion. The caller must hold the reader's mutex.
+// behind can't delay a promotion. The topics that fill the buffer may hang, so a feed without a waiting chunk may
+// read its spareBytes too, and leastBytes after fullPatience. The caller must hold the reader's mutex.
 func (f *feed) hasRoom() bool {
 	r := f.reader
-	return f.waitingBytes < r.limits.answerBytes && (f.isUrgent || r.waitingBytes < maxWaitingAnswers*r.limits.answerBytes)
+	if f.isUrgent || !r.isFull() {
+		return f.waitingBytes < r.limits.answerBytes
+	}
+	return f.waitingBytes == 0 && (f.spareBytes > 0 || r.now()-r.filledAt >= moment(fullPatience))
 }
 
 // free subtracts size from the buffered bytes, and wakes the link's queues if a buffer was full. The caller must hold
 // the reader's mutex.
 func (f *feed) free(size int) {
 	r := f.reader
-	wasFull := !f.hasRoom() || r.waitingBytes >= maxWaitingAnswers*r.limits.answerBytes
+	wasFull := !f.hasRoom() || r.isFull()
 	f.waitingBytes -= size
 	r.waitingBytes -= size
 	if !wasFull || size == 0 {
@@ -313,7 +373,7 @@ func (f *feed) rewind(c *cursor, offset int64, problem error) {
 	r := f.reader
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if c.partition >= len(f.cursors) || f.cursors[c.partition] != c {
+	if !f.has(c) {
 		return
 	}
 
@@ -363,27 +423,6 @@ func (f *feed) statusLocked() feedStatus {
 		}
 	}
 	return s
-}
-
-// delays returns for each partition why it is not copied at full speed, for [Job.ExplainDelay]. An element is the error
-// of the last read or append, [ErrThrottled] if the partition is behind and its broker has throttled an answer within
-// condition.DelayLasts, or nil.
-func (f *feed) delays() []error {
-	r := f.reader
-	r.mu.Lock()
-	defer r.mu.Unlock()
-
-	causes := make([]error, len(f.cursors))
-	for p, c := range f.cursors {
-		switch {
-		case c == nil:
-		case c.problem != nil:
-			causes[p] = c.problem
-		case c.next < min(c.end, c.until) && time.Since(r.brokers[c.leader.Broker].throttledAt) < condition.DelayLasts:
-			causes[p] = ErrThrottled
-		}
-	}
-	return causes
 }
 
 // listen is called when a Fetch, a Drain or a comparison begins. It ends the idle state of the feed, and returns the

@@ -191,13 +191,13 @@ func TestAThrottleDelaysOnlyThePartitionsThatAreBehind(t *testing.T) {
 		f := feedOf(stillReader(t), "t", sourceWith(5, 0, 5, 5))
 		f.cursors[2].problem = errOutdated
 		f.drop(f.cursors[3])
-		wantSlice(t, "without a throttle", f.delays(), nil, nil, errOutdated, nil)
+		wantSlice(t, "without a throttle", causesOf(f), nil, nil, errOutdated, nil)
 
 		deliverAs(t, &f.reader.brokers[0].live, func(rd *read) { throttled(rd) })
 		time.Sleep(condition.DelayLasts - 1)
-		wantSlice(t, "after a throttle", f.delays(), ErrThrottled, nil, errOutdated, nil)
+		wantSlice(t, "after a throttle", causesOf(f), ErrThrottled, nil, errOutdated, nil)
 		time.Sleep(time.Nanosecond)
-		wantSlice(t, "later", f.delays(), nil, nil, errOutdated, nil)
+		wantSlice(t, "later", causesOf(f), nil, nil, errOutdated, nil)
 	})
 }
 

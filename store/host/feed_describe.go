@@ -1,15 +1,13 @@
 package host
 
 import (
+	"cmp"
 	"context"
-	"encoding/binary"
 	"fmt"
-	"hash/maphash"
-	"slices"
 	"time"
 
-	"github.com/clusterlink-go/clusterlink/internal/sleep"
 	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/shared"
 )
 
 const (
@@ -27,15 +25,20 @@ const (
 	// descriptions in a row, and asks for each just after the last has arrived. Without the pause, the next call would
 	// have begun by then, and the topic would wait for that call and for its own.
 	maxGathering = 50 * time.Millisecond
+	// A topic that an answer omits may be slow, so it gets calls of its own until one is quick. So does the only topic of
+	// a call that has lasted aloneAfter. A link has at most maxAlone calls of each kind; further topics share calls.
+	aloneAfter = 5 * time.Second
+	maxAlone   = 16
 )
 
 // question is one topic's request for a description of its source. Many questions share a call of Source.Describe, but
 // only a call that begins after they were asked: an earlier call could miss records that the asker must see.
 type question struct {
+	feed  *feed
 	query TopicQuery
 	// isWanted reports whether the asker still waits.
 	isWanted func() bool
-	// done is closed when topic or err is set.
+	// done is closed when topic or err is set. It is nil if the asker makes the call itself.
 	done  chan struct{}
 	topic SourceTopic
 	err   error
@@ -58,8 +61,9 @@ type questions struct {
 // ask requests a description of a source topic, and returns at once. The question is answered in the background, unless
 // ctx is done before its call begins. isFinal is for the questions on which a verb relies, such as those of a Drain.
 // They get calls of their own, with [DescribeRequest].Final, so that they don't wait behind those of Fetch.
-func (r *linkReader) ask(ctx context.Context, query TopicQuery, isFinal bool) *question {
-	q := &question{query: query, isWanted: func() bool { return ctx.Err() == nil }, done: make(chan struct{})}
+func (f *feed) ask(ctx context.Context, query TopicQuery, isFinal bool) *question {
+	r := f.reader
+	q := &question{feed: f, query: query, isWanted: func() bool { return ctx.Err() == nil }, done: make(chan struct{})}
 	all := &r.routine
 	if isFinal {
 		all = &r.final
@@ -67,14 +71,35 @@ func (r *linkReader) ask(ctx context.Context, query TopicQuery, isFinal bool) *q
 
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	f.noteQuestion(r.now())
+	if r.slowTopics[query.Name] && r.aloneCalls < maxAlone {
+		r.aloneCalls++
+		r.all.start(func() { r.answerAlone(all, q) })
+		return q
+	}
 	all.waiting = append(all.waiting, q)
 	r.beginCall(all)
 	return q
 }
 
-// describe requests a description of a source topic like ask, and waits for it.
-func (r *linkReader) describe(ctx context.Context, query TopicQuery, isFinal bool) (*SourceTopic, error) {
-	return r.await(ctx, r.ask(ctx, query, isFinal))
+// answerAlone answers the question about a slow topic with a call of its own.
+func (r *linkReader) answerAlone(all *questions, q *question) {
+	took := r.answer([]*question{q}, all == &r.final)
+
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.aloneCalls--
+	if took < all.took+slowAfter && q.err == nil || shared.HasReason(q.err) {
+		delete(r.slowTopics, q.query.Name)
+	}
+}
+
+// noteSlow gives a topic calls of its own. The caller must hold the mutex.
+func (r *linkReader) noteSlow(topic string) {
+	if r.slowTopics == nil {
+		r.slowTopics = map[string]bool{}
+	}
+	r.slowTopics[topic] = true
 }
 
 func (r *linkReader) await(ctx context.Context, q *question) (*SourceTopic, error) {
@@ -111,29 +136,53 @@ func (r *linkReader) beginCall(all *questions) {
 		gathering = min(all.took/16, maxGathering)
 	}
 	all.calls++
-	began := time.Now().Add(gathering)
-	all.lastCall = began
+	all.lastCall = time.Now().Add(gathering)
 	r.all.start(func() {
 		time.Sleep(gathering)
 		r.answerWaiting(all)
-
-		r.mu.Lock()
-		defer r.mu.Unlock()
-		all.calls--
-		all.took = time.Since(began)
-		r.beginCall(all)
 	})
 }
 
-// answerWaiting answers the oldest questions with one call of Source.Describe. A second question about the same topic
-// waits for the next call, because an answer has one description for each name.
+// answerWaiting answers the oldest questions with one call of Source.Describe, which all.calls counts.
 func (r *linkReader) answerWaiting(all *questions) {
-	var asked, repeated []*question
-	request := DescribeRequest{Final: all == &r.final}
-	names := map[string]bool{}
+	asked := r.takeWaiting(all)
+	counter := &all.calls // nil once the call has ended; the mutex guards it
+	if len(asked) == 1 {
+		timer := time.AfterFunc(aloneAfter, func() {
+			r.mu.Lock()
+			defer r.mu.Unlock()
+			if counter == nil || r.aloneCalls >= 2*maxAlone {
+				return
+			}
+			r.noteSlow(asked[0].query.Name)
+			all.calls--
+			r.aloneCalls++
+			counter = &r.aloneCalls
+			r.beginCall(all)
+		})
+		defer timer.Stop()
+	}
+	took := r.answer(asked, all == &r.final)
 
 	r.mu.Lock()
-	for len(all.waiting) > 0 && len(asked) < maxDescribed {
+	defer r.mu.Unlock()
+	if counter == &all.calls {
+		all.took = took
+	}
+	*counter--
+	counter = nil
+	r.beginCall(all)
+}
+
+// takeWaiting removes and returns the questions for one call. A second question about the same topic waits for the next
+// call, because an answer has one description for each name.
+func (r *linkReader) takeWaiting(all *questions) (asked []*question) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+
+	var repeated []*question
+	names := map[string]bool{}
+	for len(all.waiting) > 0 && len(asked) < r.topicsPerCall() {
 		q := all.waiting[0]
 		all.waiting[0], all.waiting = nil, all.waiting[1:]
 		switch {
@@ -142,24 +191,53 @@ func (r *linkReader) answerWaiting(all *questions) {
 			repeated = append(repeated, q)
 		default:
 			names[q.query.Name] = true
-			asked, request.Topics = append(asked, q), append(request.Topics, q.query)
+			asked = append(asked, q)
 		}
 	}
 	all.waiting = append(all.waiting, repeated...)
 	r.beginCall(all)
-	r.mu.Unlock()
-	if len(asked) == 0 {
-		return
-	}
+	return asked
+}
 
+// topicsPerCall returns how many topics a call of Source.Describe may have. The caller must hold the mutex.
+func (r *linkReader) topicsPerCall() int { return cmp.Or(r.describedAtOnce, maxDescribed) }
+
+// answer answers questions with one call of Source.Describe, and returns how long that took. After a timeout, later calls
+// get fewer topics, or a source that is slow for each would never answer.
+func (r *linkReader) answer(asked []*question, isFinal bool) (took time.Duration) {
+	if len(asked) == 0 {
+		return 0
+	}
+	request := DescribeRequest{Final: isFinal, Topics: make([]TopicQuery, len(asked))}
+	for i, q := range asked {
+		request.Topics[i] = q.query
+	}
+	began := time.Now()
 	answer, err := r.callDescribe(request)
+	took = time.Since(began)
+
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	switch {
+	case isLate(err) && len(asked) > 1:
+		r.describedAtOnce = max(len(asked)/4, 1)
+	case err == nil && took < r.limits.describeTimeout/4:
+		r.describedAtOnce = min(max(r.topicsPerCall(), 3*len(asked)), maxDescribed)
+	}
 	for _, q := range asked {
 		q.err = err
 		if err == nil {
 			q.topic, q.err = answer.topic(q.query.Name)
 		}
-		close(q.done)
+		if err == nil && len(asked) > 1 && shared.IsExpected(q.err) {
+			r.noteSlow(q.query.Name)
+		}
+		q.feed.noteDescription(err)
+		if q.done != nil {
+			close(q.done)
+		}
 	}
+	return took
 }
 
 func (r *linkReader) callDescribe(request DescribeRequest) (answer DescribeAnswer, err error) {
@@ -193,111 +271,4 @@ func (a *DescribeAnswer) topic(name string) (SourceTopic, error) {
 		return SourceTopic{}, misuse("the source topic %q has %d partitions and %d leaders; set SourceTopic.Leaders for each partition", name, t.Partitions, len(t.Leaders))
 	}
 	return t, checkDescription("the source topic", name, &t.TopicInfo)
-}
-
-// Reading a source shows new records, and a deleted or truncated log. Only a description shows new partitions, a new
-// start or another cleanup.policy. So idle topics are described from time to time, and a topic's Fetch is called again
-// if its description has changed.
-
-const (
-	// A topic is described again after half the time for which it has been idle, within these limits.
-	minIdlePause, maxIdlePause = 500 * time.Millisecond, 20 * time.Second
-	// watchIdleTopics looks for topics to describe at an interval of idleTickPerTopic times the number of the link's
-	// feeds, but between minIdlePause and maxIdleTick. The interval grows with the number of topics so that a large
-	// link does not flood its source with descriptions.
-	idleTickPerTopic, maxIdleTick = 5 * time.Millisecond, 10 * time.Second
-)
-
-// idleWatch is what a [feed] remembers while its topic is idle, that is, while Fetch has copied all records and waits
-// for a wake. Reads don't show new partitions, a new start or another cleanup.policy, so the source is asked for a
-// description now and then. The time of the next request follows from when the topic became idle, and when it was last
-// described.
-type idleWatch struct {
-	since, describedAt time.Time
-	// description is the [SourceTopic.fingerprint] of the last description of the source that [Job.CheckSource] has
-	// accepted. If a later one differs, the topic's Fetch is woken.
-	description uint64
-}
-
-func (w *idleWatch) pause() time.Duration {
-	return min(max(w.describedAt.Sub(w.since)/2, minIdlePause), maxIdlePause)
-}
-
-// watchIdleTopics describes the idle topics until the reader ends.
-func (r *linkReader) watchIdleTopics() {
-	tick := minIdlePause
-	for sleep.For(r.ctx, tick) == nil {
-		var due []*feed
-		due, tick = r.dueIdleFeeds()
-		for feeds := range slices.Chunk(due, maxDescribed) {
-			r.describeIdle(feeds)
-		}
-	}
-}
-
-// dueIdleFeeds returns the feeds of the idle topics to describe now, and the time until it should be called again. A
-// topic is due when [idleWatch.pause] has passed since its last description. If one topic is due, those that have
-// waited half of their pause join it, so that they share their requests from then on.
-func (r *linkReader) dueIdleFeeds() (due []*feed, tick time.Duration) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-
-	now, isAnyDue := time.Now(), false
-	for f := range r.feeds {
-		if waited, pause := now.Sub(f.idle.describedAt), f.idle.pause(); f.wake != nil && waited >= pause/2 {
-			due = append(due, f)
-			isAnyDue = isAnyDue || waited >= pause
-		}
-	}
-	if !isAnyDue {
-		due = nil
-	}
-	return due, min(max(time.Duration(len(r.feeds))*idleTickPerTopic, minIdlePause), maxIdleTick)
-}
-
-// describeIdle describes the sources of idle topics in one call, and wakes the topics whose source has changed or can't
-// be described. Their Fetch then describes the source again, and reports any error. If a source has no Leaders, its
-// description can look the same after a truncation. So once such a topic's pause has grown to maxIdlePause, it is woken
-// each time, and its Fetch can compare the records.
-func (r *linkReader) describeIdle(feeds []*feed) {
-	request := DescribeRequest{Topics: make([]TopicQuery, len(feeds))}
-	for i, f := range feeds {
-		request.Topics[i].Name = f.topic
-	}
-	answer, failure := r.callDescribe(request)
-
-	var wakes []func()
-	r.mu.Lock()
-	now := time.Now()
-	for _, f := range feeds {
-		topic, err := answer.topic(f.topic)
-		mayHideCut := !f.hasTerms && f.idle.pause() == maxIdlePause
-		f.idle.describedAt = now
-		if f.wake != nil && (failure != nil || err != nil || mayHideCut || topic.fingerprint() != f.idle.description) {
-			wakes = append(wakes, f.notifyLocked())
-		}
-	}
-	r.mu.Unlock()
-
-	for _, wake := range wakes {
-		wake()
-	}
-}
-
-var fingerprintSeed = maphash.MakeSeed()
-
-// fingerprint returns a hash of a description, to detect a change of the source. It omits Epochs and OffsetsSince,
-// which depend on the request.
-func (t *SourceTopic) fingerprint() uint64 {
-	text := fmt.Appendf(make([]byte, 0, 256), "%s %t %d", t.ID, t.Compacted, t.TombstoneRetention)
-	for _, list := range [...][]int64{t.StartOffsets, t.StableOffsets, t.EndOffsets, t.LeaderEnds} {
-		text = binary.AppendVarint(text, int64(len(list)))
-		for _, offset := range list {
-			text = binary.AppendVarint(text, offset)
-		}
-	}
-	for _, leader := range t.Leaders {
-		text = binary.AppendVarint(binary.AppendVarint(text, int64(leader.Broker)), leader.Term)
-	}
-	return maphash.Bytes(fingerprintSeed, text)
 }

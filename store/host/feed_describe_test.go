@@ -57,7 +57,7 @@ func TestFewDescriptionsRunBesideASlowOne(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		r, calls := slowDescriptions(t, 4*time.Second)
 		for n := range 10 {
-			r.ask(t.Context(), TopicQuery{Name: fmt.Sprint(n)}, true)
+			(&feed{reader: r}).ask(t.Context(), TopicQuery{Name: fmt.Sprint(n)}, true)
 			time.Sleep(210 * time.Millisecond)
 		}
 		// The fifth call waits until all others have ended, because the source has proved to be slow.
@@ -80,10 +80,10 @@ func TestOnlyRoutineDescriptionsWaitForMoreTopics(t *testing.T) {
 	} {
 		bubble.Test(t, func(t *testing.T) {
 			r, calls := slowDescriptions(t, c.lasts)
-			r.ask(t.Context(), TopicQuery{Name: "first"}, c.isFinal)
+			(&feed{reader: r}).ask(t.Context(), TopicQuery{Name: "first"}, c.isFinal)
 			synctest.Wait()
 			for n := range c.topics {
-				r.ask(t.Context(), TopicQuery{Name: fmt.Sprint(n)}, c.isFinal)
+				(&feed{reader: r}).ask(t.Context(), TopicQuery{Name: fmt.Sprint(n)}, c.isFinal)
 			}
 			wantSlice(t, name, calls(), c.want...)
 		})
@@ -96,13 +96,13 @@ func TestACallHasATopicOnceAndNoneThatNobodyWaitsFor(t *testing.T) {
 		gone, cancel := context.WithCancel(t.Context())
 		cancel()
 
-		r.ask(t.Context(), TopicQuery{Name: "t"}, true)
+		(&feed{reader: r}).ask(t.Context(), TopicQuery{Name: "t"}, true)
 		synctest.Wait()
-		r.ask(t.Context(), TopicQuery{Name: "t"}, true)
-		r.ask(t.Context(), TopicQuery{Name: "t"}, true)
-		r.ask(gone, TopicQuery{Name: "other"}, true)
+		(&feed{reader: r}).ask(t.Context(), TopicQuery{Name: "t"}, true)
+		(&feed{reader: r}).ask(t.Context(), TopicQuery{Name: "t"}, true)
+		(&feed{reader: r}).ask(gone, TopicQuery{Name: "other"}, true)
 		time.Sleep(time.Second)
-		r.ask(gone, TopicQuery{Name: "other"}, true)
+		(&feed{reader: r}).ask(gone, TopicQuery{Name: "other"}, true)
 		wantSlice(t, "the calls", calls(), "0s 1", "100ms 1", "200ms 1")
 	})
 }
@@ -135,7 +135,7 @@ func TestWrongDescriptionsAreRejected(t *testing.T) {
 			}
 			return DescribeAnswer{ClusterID: c.cluster, Topics: topics}, nil
 		})
-		_, err := r.describe(t.Context(), TopicQuery{Name: c.topic}, true)
+		_, err := (&feed{reader: r}).describe(t.Context(), TopicQuery{Name: c.topic}, true)
 		if (err == nil) != (c.want == "") || err != nil && !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%+v: the error is %v", c, err)
 		}

@@ -16,7 +16,7 @@ func stillReader(t *testing.T) *linkReader {
 	cancel()
 	return &linkReader{
 		all: &linkReaders{ctx: ended, logger: slog.New(slog.DiscardHandler)}, ctx: t.Context(), cancel: func() {},
-		link: &store.Link{}, feeds: map[*feed]struct{}{}, brokers: map[int32]*brokerQueues{},
+		began: time.Now(), link: &store.Link{}, feeds: map[*feed]struct{}{}, brokers: map[int32]*brokerQueues{},
 		limits: readLimits{
 			answerBytes: 100, partitionBytes: 50, maxWait: 5 * time.Second, backoff: time.Second,
 			readTimeout: time.Minute, describeTimeout: time.Minute,
@@ -109,4 +109,11 @@ func wantSlice[E comparable](t *testing.T, what string, got []E, want ...E) {
 	if !slices.Equal(got, want) {
 		t.Errorf("%s: %v, want %v", what, got, want)
 	}
+}
+
+func causesOf(f *feed) (causes []error) {
+	for _, d := range f.delays() {
+		causes = append(causes, d.Cause.Err)
+	}
+	return causes
 }

@@ -2,6 +2,7 @@ package host
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"log/slog"
 	"runtime/debug"
@@ -53,8 +54,8 @@ func (all *linkReaders) wait() {
 }
 
 // open returns a new [feed], which reads one source topic of a link, and starts the link's reader if necessary. The
-// caller must close the feed.
-func (all *linkReaders) open(c *Copier, l *store.Link, topic string) *feed {
+// caller must close the feed. main is the topic's first feed if this is its second, and otherwise nil.
+func (all *linkReaders) open(c *Copier, l *store.Link, topic string, main *feed) *feed {
 	all.mu.Lock()
 	defer all.mu.Unlock()
 
@@ -62,7 +63,7 @@ func (all *linkReaders) open(c *Copier, l *store.Link, topic string) *feed {
 	if r == nil {
 		r = &linkReader{all: all, id: l.ID, connect: c.connect, feeds: map[*feed]struct{}{}, brokers: map[int32]*brokerQueues{}}
 		r.ctx, r.cancel = context.WithCancel(all.ctx)
-		r.link, r.limits = l, limitsOf(l)
+		r.link, r.limits, r.began = l, limitsOf(l), time.Now()
 		if all.byLink == nil {
 			all.byLink = map[link.ID]*linkReader{}
 		}
@@ -74,6 +75,10 @@ func (all *linkReaders) open(c *Copier, l *store.Link, topic string) *feed {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	f := &feed{reader: r, topic: topic}
+	f.answeredAt.Store(int64(r.now()))
+	if main != nil && main.reader == r {
+		f.twin, main.twin = main, f
+	}
 	r.feeds[f] = struct{}{}
 	return f
 }
@@ -92,6 +97,9 @@ func (f *feed) close() {
 	f.dropCursors()
 	f.isClosed, f.wake = true, nil
 	signal(f.changed)
+	if f.twin != nil {
+		f.twin.twin, f.twin = nil, nil
+	}
 
 	delete(r.feeds, f)
 	if len(r.feeds) == 0 {
@@ -108,6 +116,9 @@ type linkReader struct {
 	connect func(context.Context, *store.Link) (Source, error)
 	ctx     context.Context // done when the last feed is closed
 	cancel  context.CancelFunc
+	// began is the origin of the times that feeds and cursors keep as a [moment].
+	began      time.Time
+	connecting calls
 
 	mu      sync.Mutex
 	link    *store.Link
@@ -117,10 +128,17 @@ type linkReader struct {
 	// waitingBytes is the size of the chunks that are read but not appended. [feed.hasRoom] limits it, so that a slow
 	// log does not fill the memory.
 	waitingBytes int
+	// filledAt is when a chunk last arrived while that buffer had room.
+	filledAt moment
 	// routine and final have the pending requests for descriptions of the source. final has those on which a verb
 	// relies, such as the requests of a Drain, and routine has the others. Each list has its own calls of
 	// Source.Describe.
 	routine, final questions
+	// slowTopics has the topics that get descriptions of their own, and aloneCalls counts those under way.
+	slowTopics map[string]bool
+	aloneCalls int
+	// describedAtOnce replaces maxDescribed after a description has timed out. It is 0 before.
+	describedAtOnce int
 }
 
 // use makes the reader use this version of the link, unless it has a newer one. If the configs have changed, it cancels
@@ -158,7 +176,7 @@ func (r *linkReader) call(ctx context.Context, l *store.Link, timeout time.Durat
 		}
 	}()
 
-	source, err := r.connect(limited, l)
+	source, err := callFor(limited, &r.connecting, callKey{name: "the function connect of NewCopier"}, func() (Source, error) { return r.connect(limited, l) })
 	if err == nil {
 		err = request(limited, source)
 	}
@@ -172,10 +190,15 @@ func (r *linkReader) call(ctx context.Context, l *store.Link, timeout time.Durat
 type lateError struct{ timeout time.Duration }
 
 func (e lateError) Error() string {
-	return fmt.Sprintf("the source has not answered within %v", e.timeout.Round(time.Second))
+	return fmt.Sprintf("the source has not answered within %v", e.timeout.Truncate(time.Second))
 }
 
 func (lateError) Unwrap() error { return store.ErrPeerUnreachable }
+
+func isLate(err error) bool {
+	_, ok := errors.AsType[lateError](err)
+	return ok
+}
 
 // readLimits are the configs of a link that apply to its requests.
 type readLimits struct {
@@ -184,14 +207,16 @@ type readLimits struct {
 	readTimeout, describeTimeout time.Duration
 }
 
+const readTimeoutKey, describeTimeoutKey = "replica.socket.timeout.ms", "request.timeout.ms"
+
 func limitsOf(l *store.Link) readLimits {
 	return readLimits{
 		answerBytes:     bytesOf(l, "replica.fetch.response.max.bytes"),
 		partitionBytes:  bytesOf(l, "replica.fetch.max.bytes"),
 		maxWait:         l.Duration("replica.fetch.wait.max.ms"),
 		backoff:         l.Duration("replica.fetch.backoff.ms"),
-		readTimeout:     l.Duration("replica.socket.timeout.ms"),
-		describeTimeout: l.Duration("request.timeout.ms"),
+		readTimeout:     l.Duration(readTimeoutKey),
+		describeTimeout: l.Duration(describeTimeoutKey),
 	}
 }
 

@@ -13,12 +13,17 @@ import (
 )
 
 const (
-	// shortWait limits the [ReadRequest].MaxWait of all requests except those for idle partitions. A partition that
-	// joins a [queue] must wait for the request under way, so a short wait keeps that delay short. It also applies to
-	// the idle queue while that leaves out a partition whose buffer is full.
+	// shortWait limits the [ReadRequest].MaxWait of the requests for partitions that got a record lately. A partition that
+	// joins a [queue] must wait for the request under way, so a short wait keeps that delay short. It also applies to the
+	// idle queue while that leaves out a partition whose buffer is full. Partitions that are behind need the link's whole wait,
+	// because Kafka before 3.8 gives up a read of tiered storage after it.
 	shortWait = 100 * time.Millisecond
 	// idleAfter is how long after its last record a partition moves to the request for idle partitions.
 	idleAfter = 5 * time.Second
+	// A request for idle partitions costs both clusters time for each of them. So after idleBurst of them in a row, the
+	// next ones are idlePeriodPerTopic apart for each topic of the link, and at most maxIdlePeriod.
+	idleBurst                         = 3
+	idlePeriodPerTopic, maxIdlePeriod = 65 * time.Microsecond, 5 * time.Second
 	// maxApart is the number of extra queues for each broker, which isolate the partitions that make a request slow or
 	// fail.
 	maxApart = 4
@@ -67,6 +72,10 @@ type queue struct {
 	// cancel cancels the queue's latest request, or the pause after it. It is nil before the first request.
 	cancel context.CancelFunc
 	size   readSize
+	// answerDue is the end of the wait of the request under way, or zero.
+	answerDue time.Time
+	// paidUntil is only for the idle queue. Each answer with news moves it on by the queue's period.
+	paidUntil time.Time
 }
 
 // place puts a partition's cursor into the queue of its broker that fits its state: urgent, backlog or live. A cursor
@@ -92,7 +101,7 @@ func (r *linkReader) place(c *cursor) {
 		c.moveTo(&b.urgent)
 	case c.next < c.end:
 		c.moveTo(&b.backlog)
-	case c.queue != &b.idle || time.Now().Before(c.idleAt):
+	case c.queue != &b.idle || !c.isIdle(r.now()):
 		c.moveTo(&b.live)
 	}
 }
@@ -132,6 +141,8 @@ type read struct {
 	ReadRequest
 	// cursors has the cursor of each span.
 	cursors []*cursor
+	// cluster is the id that the link expects of its source.
+	cluster string
 
 	answer ReadAnswer
 	err    error
@@ -159,23 +170,44 @@ func (q *queue) run() {
 		ctx, cancel := context.WithCancel(r.ctx)
 		q.cancel = cancel
 		l, timeout := r.link, r.limits.readTimeout+next.MaxWait
+		began := time.Now()
+		q.answerDue = began.Add(next.MaxWait)
 		r.mu.Unlock()
 
-		began := time.Now()
 		next.err = r.call(ctx, l, timeout, func(ctx context.Context, source Source) (err error) {
 			next.answer, err = source.Read(ctx, next.ReadRequest)
 			return err
 		})
 		next.took = time.Since(began)
+		pause := q.endRead(next, began.Add(next.took))
 
 		if ctx.Err() == nil {
 			for _, wake := range q.deliver(next) {
 				wake()
 			}
-			_ = sleep.For(ctx, next.pause()) // the sleep only fails if the request was canceled
+			_ = sleep.For(ctx, pause) // the sleep only fails if the request was canceled
 		}
 		cancel()
 	}
+}
+
+// endRead notes that a request has returned, and returns the time until the next. It takes the reader's mutex itself.
+func (q *queue) endRead(rd *read, now time.Time) time.Duration {
+	q.reader.mu.Lock()
+	defer q.reader.mu.Unlock()
+
+	q.answerDue = time.Time{}
+	if q != &q.broker.idle || !rd.hasNews() {
+		return rd.pause()
+	}
+
+	period := min(time.Duration(min(len(q.reader.feeds), len(rd.Spans)))*idlePeriodPerTopic, maxIdlePeriod)
+	q.paidUntil = now.Add(max(q.paidUntil.Sub(now), 0) + period)
+	return max(rd.pause(), q.paidUntil.Sub(now)-idleBurst*period)
+}
+
+func (rd *read) hasNews() bool {
+	return slices.ContainsFunc(rd.answer.Chunks, func(c Chunk) bool { return c.isNews(rd.Spans) })
 }
 
 // maxThrottle limits the pause that a source can demand, so that a lifted quota is noticed.
@@ -186,7 +218,7 @@ const maxThrottle = 30 * time.Second
 // loop.
 func (rd *read) pause() time.Duration {
 	pause := min(rd.answer.Throttle, maxThrottle)
-	if rd.err == nil && !slices.ContainsFunc(rd.answer.Chunks, func(c Chunk) bool { return c.isNews(rd.Spans) }) {
+	if rd.err == nil && !rd.hasNews() {
 		pause = max(pause, rd.MaxWait-rd.took)
 	}
 	return pause
@@ -221,21 +253,21 @@ func (q *queue) collectIdle() {
 		return
 	}
 
-	now := time.Now()
+	now := q.reader.now()
 	for e := b.live.cursors.Front(); e != nil; {
 		c := e.Value.(*cursor)
 		e = e.Next()
-		if !now.Before(c.idleAt) {
+		if c.isIdle(now) {
 			c.moveTo(&b.idle)
 		}
 	}
 }
 
 // nextRead returns the request for the partitions of the queue that can be read now. If there are none, it returns nil,
-// and the earliest time at which a failed partition is tried again, or zero.
+// and the earliest time at which a partition is tried again, or zero.
 func (q *queue) nextRead() (_ *read, retryAt time.Time) {
 	now, limits := time.Now(), &q.reader.limits
-	next := &read{cursors: make([]*cursor, 0, q.cursors.Len())}
+	next := &read{cursors: make([]*cursor, 0, q.cursors.Len()), cluster: q.reader.link.RemoteClusterID}
 	isFirstOfPartition, isWhole := q.firstOfPartition(), true
 	for e := q.cursors.Front(); e != nil; e = e.Next() {
 		switch c := e.Value.(*cursor); {
@@ -250,11 +282,15 @@ func (q *queue) nextRead() (_ *read, retryAt time.Time) {
 		}
 	}
 	if len(next.cursors) == 0 {
+		if !isWhole && retryAt.IsZero() { // fullPatience may end
+			retryAt = now.Add(quickAnswer)
+		}
 		return nil, retryAt
 	}
 
 	next.MaxWait = min(shortWait, limits.maxWait)
-	if q == &q.broker.idle && isWhole {
+	isBehind := func(c *cursor) bool { return c.next < c.end }
+	if q == &q.broker.idle && isWhole || slices.ContainsFunc(next.cursors, isBehind) {
 		next.MaxWait = limits.maxWait
 	}
 
@@ -265,6 +301,9 @@ func (q *queue) nextRead() (_ *read, retryAt time.Time) {
 		next.Spans[i] = Span{Topic: c.feed.topic, TopicID: c.feed.topicID, Partition: c.partition, Leader: c.leader, From: c.next, MaxBytes: partitionBytes}
 		if c.maxBytes > 0 {
 			next.Spans[i].MaxBytes = min(c.maxBytes, partitionBytes)
+		}
+		if q.reader.isFull() && !c.feed.isUrgent {
+			next.Spans[i].MaxBytes = min(max(c.feed.spareBytes, leastBytes), partitionBytes)
 		}
 	}
 	return next, time.Time{}
@@ -307,6 +346,7 @@ func (q *queue) deliver(rd *read) (wakes []func()) {
 	isSuspect := q.size.adapt(rd, &r.limits, now)
 
 	var asked []*cursor
+	at, earliest := r.momentOf(now), moment(noEnd)
 	for i, c := range rd.cursors {
 		if c.queue == nil || c.next != rd.Spans[i].From { // the cursor was dropped, or another queue has read it meanwhile
 			continue
@@ -315,10 +355,14 @@ func (q *queue) deliver(rd *read) (wakes []func()) {
 		chunk, hadProblem := chunks[i], c.problem != nil
 		c.problem = rd.problemOf(chunk, c.next)
 		hasRecords := c.problem == nil && chunk != nil && chunk.Next > c.next
+		if c.problem == nil {
+			c.feed.noteAnswer(at)
+		}
 		switch {
 		case c.problem != nil:
 			c.retryAt, c.wantsCheck = now.Add(r.limits.backoff), true
 		case hasRecords:
+			earliest = min(earliest, c.servedAt)
 			c.add(chunk, now)
 			c.queue.cursors.MoveToBack(c.element)
 		}
@@ -337,6 +381,10 @@ func (q *queue) deliver(rd *read) (wakes []func()) {
 		case hasRecords || q.isApart && rd.err == nil && rd.answer.Throttle == 0:
 			r.place(c)
 		}
+	}
+
+	if earliest != noEnd {
+		q.noteTurns(earliest, at)
 	}
 
 	// A partition normally keeps its place in the queue until it gets records. After a slow or failed request, the
@@ -365,7 +413,7 @@ func (rd *read) chunksBySpan() map[int]*Chunk {
 // problemOf returns why a span was not read, or nil. chunk is nil if the answer omits the span.
 func (rd *read) problemOf(chunk *Chunk, from int64) error {
 	if late, ok := errors.AsType[lateError](rd.err); ok {
-		return Stalled(link.TaskInternalError, fmt.Errorf("%w; if the network is that slow, raise replica.socket.timeout.ms", late))
+		return Stalled(link.TaskInternalError, fmt.Errorf("%w, in Source.Read of cluster %q; if the network is that slow, raise %s", late, rd.cluster, readTimeoutKey))
 	}
 
 	switch {
@@ -392,12 +440,17 @@ func stalledByReason(reason *link.LinkTaskError) error {
 // mutex.
 func (c *cursor) add(chunk *Chunk, now time.Time) {
 	f, size := c.feed, sizeOf(chunk.Entries)
+	at := f.reader.momentOf(now)
+	if !f.reader.isFull() {
+		f.reader.filledAt = at
+	}
 	f.arrivals++
 	f.waitingBytes += size
 	f.reader.waitingBytes += size
 
-	c.waiting = append(c.waiting, arrival{Chunk: *chunk, cursor: c, from: c.next, number: f.arrivals})
-	c.next, c.end, c.idleAt = chunk.Next, max(c.end, chunk.End), now.Add(idleAfter)
+	c.waiting = append(c.waiting, arrival{Chunk: *chunk, cursor: c, from: c.next, number: f.arrivals, at: at})
+	c.next, c.end = chunk.Next, max(c.end, chunk.End)
+	c.servedAt, c.waitsSince = at, at
 }
 
 // divide splits the partitions of a slow or failed request into two halves with a request each, to isolate the

@@ -25,7 +25,7 @@ func TestAPartitionMovesFromTheBacklogToLiveAndIdle(t *testing.T) {
 		}
 
 		answer(t, &b.backlog, Chunk{Entries: entriesAt(0), Next: 1})
-		wantIn("with a lag", &b.backlog, shortWait)
+		wantIn("with a lag", &b.backlog, 5*time.Second)
 		answer(t, &b.backlog, Chunk{Entries: entriesAt(1), Next: 2})
 		f.release(f.take(true))
 		time.Sleep(idleAfter - 1)
@@ -45,7 +45,7 @@ func TestAPartitionMovesFromTheBacklogToLiveAndIdle(t *testing.T) {
 		answer(t, &b.idle, Chunk{Entries: entriesAt(2), Next: 3})
 		wantIn("after a record", &b.live, shortWait)
 		answer(t, &b.live, Chunk{Entries: entriesAt(3), Next: 4, End: 9})
-		wantIn("with a new lag", &b.backlog, shortWait)
+		wantIn("with a new lag", &b.backlog, 5*time.Second)
 	})
 }
 
@@ -195,7 +195,7 @@ func TestFailedPartitionsAreReadAgainInTheirOrder(t *testing.T) {
 		time.Sleep(time.Until(retryAt))
 		changed := f.listen()
 		answer(t, live)
-		wantSlice(t, "the problems", f.delays(), errOutdated, nil, errOutdated)
+		wantSlice(t, "the problems", causesOf(f), errOutdated, nil, errOutdated)
 		if !wasSignaled(changed) {
 			t.Error("the Fetch does not learn that a problem has ended")
 		}

@@ -242,3 +242,38 @@ func cpuTime(b *testing.B) time.Duration {
 	}
 	return time.Duration(usage.Utime.Nano() + usage.Stime.Nano())
 }
+
+// BenchmarkQuietTopics measures both clusters of a link with 10 000 mirror topics. Use -benchtime 20s, which includes one
+// description of all topics. The writes go to a topic that is not mirrored, and store nothing.
+func BenchmarkQuietTopics(b *testing.B) {
+	write := func(s *copying) func(*testing.B) {
+		s.produce("unmirrored", 0)
+		return func(b *testing.B) {
+			for b.Loop() {
+				if err := s.Write(b.Context(), "unmirrored", func() error { return nil }); err != nil {
+					b.Fatal(err)
+				}
+			}
+		}
+	}
+	alone, _ := newCopying(b, nil)
+	b.Run("a write without mirror topics", write(alone))
+
+	east, _, topics := quietTopics(b, 10_000)
+	time.Sleep(time.Minute)
+	b.Run("a write beside them", write(east))
+	for _, perSecond := range []int{0, 40} {
+		b.Run(fmt.Sprint(perSecond, " records a second"), func(b *testing.B) {
+			tick := time.NewTicker(time.Second / 40)
+			defer tick.Stop()
+			before := cpuTime(b)
+			for i := 0; b.Loop(); i++ {
+				<-tick.C
+				if perSecond > 0 {
+					east.produce(topics[i%len(topics)], 0, "x")
+				}
+			}
+			b.ReportMetric(100*(cpuTime(b)-before).Seconds()/b.Elapsed().Seconds(), "%core")
+		})
+	}
+}

@@ -28,6 +28,33 @@ type copierCall struct {
 	source *SourceTopic
 }
 
+// self lets a host find the Copier that its data plane embeds before the first job.
+func (c *Copier) self() *Copier { return c }
+
+// use connects the host and its Copier, which may be nil.
+func (h *host) use(c *Copier) {
+	if c != nil && h.copier.Load() != c {
+		h.copier.Store(c)
+		c.run.Store(&runOfHost{ctx: h.readers.ctx, logger: h.opts.Logger})
+	}
+}
+
+// runOfHost is the last call of [Host.Run] that has used a Copier.
+type runOfHost struct {
+	ctx    context.Context
+	logger *slog.Logger
+}
+
+// noteCopier notes that a Copier does the job.
+func (j *Job) noteCopier(c *Copier) {
+	if j.isOfHost() {
+		j.duty.host.use(c)
+	}
+}
+
+// endTurn lets the next topic begin, because this job only waits.
+func (j *Job) endTurn() { j.attempt.LeaveLane() }
+
 // isOfHost reports whether [Host.Run] has made the job. Most methods below need that.
 func (j *Job) isOfHost() bool { return j.duty != nil }
 
@@ -42,18 +69,20 @@ func (j *Job) dutyID() dutyID { return j.duty.sync }
 // offsetsAwaitCheck reports whether consumer offsets wait for a call of [Job.CheckSource].
 func (j *Job) offsetsAwaitCheck() bool { return j.duty.sync.AwaitsCheck() }
 
-// newFeed opens a [feed] of the job's source topic. The caller must close it.
+// newFeed opens a second [feed] of the job's source topic, whose calls and answers count for the first. The caller must
+// close it.
 func (j *Job) newFeed(c *Copier) *feed {
-	return j.duty.host.readers.open(c, j.duty.link, j.Mirror.SourceTopic)
+	return j.duty.host.readers.open(c, j.duty.link, j.Mirror.SourceTopic, j.copierCall().feed)
 }
 
-// register notes that a Copier does the job, and returns the [feed] that the duties of the topic share.
+// register is noteCopier for a job that reads the source. It returns the [feed] that the duties of the topic share.
 func (j *Job) register(ctx context.Context, c *Copier) (*feed, error) {
-	f, err := j.duty.observed.openFeed(ctx, func() *feed { return j.newFeed(c) })
+	f, err := j.duty.observed.openFeed(ctx, func() *feed { return j.duty.host.readers.open(c, j.duty.link, j.Mirror.SourceTopic, nil) })
 	if err != nil {
 		return nil, err
 	}
 	f.reader.use(j.duty.link)
+	j.noteCopier(c)
 
 	j.checks.mu.Lock()
 	defer j.checks.mu.Unlock()

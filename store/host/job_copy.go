@@ -131,7 +131,7 @@ func (j *Job) warnOfEarlierLog(ctx context.Context, log *store.TopicInfo) {
 }
 
 func (j *Job) reportCopy(ctx context.Context, state store.CopyState) error {
-	m, err := j.cluster.ReportCopy(ctx, j.Duty, state)
+	m, err := j.cluster.ReportCopy(ctx, j.due(), state)
 	if err == nil {
 		j.logLosses(ctx, &m)
 	}

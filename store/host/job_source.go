@@ -84,7 +84,7 @@ func (j *Job) CheckSource(ctx context.Context, source, mirror store.TopicInfo) e
 	case mirror.Exists && (mirror.Partitions > m.Partitions || !topics.IDMatches(m.TopicID, mirror.ID)):
 		return j.reportChange(ctx, fsm.MirrorEvent{Name: fsm.EventPartitionsAdded, TopicID: mirror.ID})
 	case m.SourceID == "" && source.ID != "" && len(source.ID) <= 64 && link.PlainName(source.ID): // see [store.TopicInfo]
-		return j.duty.afterReport(j.cluster.ReportSourceID(ctx, j.Duty, source.ID))
+		return j.duty.afterReport(j.cluster.ReportSourceID(ctx, j.due(), source.ID))
 	}
 	if err := j.checkCompaction(ctx, &logs); err != nil {
 		return err

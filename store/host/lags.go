@@ -15,7 +15,8 @@ import (
 //   - for a topic that is paused, FAILED or cut off from its source, or whose Fetch fails before the logs are compared;
 //   - for a partition whose end is unknown;
 //   - if the source has StartOffsets, and a Fetch that still runs has not called CheckSource for a minute, unless a
-//     partition is stuck.
+//     partition is stuck;
+//   - under a [Copier], if a call hangs and no check has followed, or the source has been silent for almost a minute.
 //
 // Records that the source has removed are no lag, so a lag can be less than the source's end minus
 // LastSourceFetchOffset. While a [Copier] copies, the lags are renewed about every 2 seconds.

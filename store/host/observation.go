@@ -35,10 +35,20 @@ func (o *observation) step(events ...condition.Event) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 
-	now := time.Now()
+	now := o.catchUp()
 	for _, e := range events {
 		o.condition.Step(now, e)
 	}
+}
+
+// catchUp tells the condition of the feed's last answer, and returns the time. The feed does not step each answer itself,
+// because one concerns thousands of idle topics. The caller must hold o.mu.
+func (o *observation) catchUp() time.Time {
+	now := time.Now()
+	if o.feed != nil {
+		o.condition.Step(now, condition.Answered{At: o.feed.lastAnswer()})
+	}
+	return now
 }
 
 // noteStored takes a new version of the mirror topic. copies is set if a duty copies its records.
@@ -47,14 +57,14 @@ func (o *observation) noteStored(m *store.Mirror, copies bool) {
 	defer o.mu.Unlock()
 
 	o.revision.Store(int64(m.Revision))
-	o.condition.Step(time.Now(), condition.Stored{Mirror: m, Copies: copies})
+	o.condition.Step(o.catchUp(), condition.Stored{Mirror: m, Copies: copies})
 }
 
 // view returns one part of the topic's present condition.
 func view[T any](o *observation, part func(condition.View) T) T {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	return part(o.condition.View(time.Now()))
+	return part(o.condition.View(o.catchUp()))
 }
 
 // openFeed returns the [feed] that reads the topic's source, and calls open if there is none. The feed stays open until
@@ -70,6 +80,13 @@ func (o *observation) openFeed(ctx context.Context, open func() *feed) (*feed, e
 		o.feed = open()
 	}
 	return o.feed, nil
+}
+
+// openedFeed returns the result of openFeed, or nil.
+func (o *observation) openedFeed() *feed {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	return o.feed
 }
 
 // closeFeed stops reading the source of a topic whose duties were canceled.

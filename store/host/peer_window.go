@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
-	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/internal/condition"
 	"github.com/clusterlink-go/clusterlink/store/internal/hostcall"
 	"github.com/clusterlink-go/clusterlink/store/internal/pacing"
 )
@@ -108,14 +108,12 @@ func (w *window) enter(ctx context.Context, d *store.Duty, wake func()) bool {
 func (w *window) update(work *store.Work) {
 	name, topic, state := work.Link.Name, work.Mirror.Topic, &work.Mirror.State
 	asks := slices.ContainsFunc(work.Duties, func(d store.Duty) bool { return d.Kind == fsm.AskPeerToReverse })
-	reverses := state.Verb == fsm.ReversingToStart || state.Verb == fsm.ReversingToPause
-	fenced := reverses && (state.PeerFenced || state.Status == link.MirrorPendingStopped)
 
 	w.mu.Lock()
 	defer w.mu.Unlock()
 
 	switch p := w.find(name, topic); {
-	case fenced && state.Transition == "" && !work.Stop:
+	case condition.IsFenced(state) && state.Transition == "" && !work.Stop:
 		w.occupy(name, topic)
 	case p == nil:
 	case asks:
@@ -144,7 +142,7 @@ func (w *window) noteSetback(d *duty, err error) {
 	}
 }
 
-// leave frees the slot of a topic whose Drain is done.
+// leave frees the slot of a topic whose Drain is done or hangs.
 func (w *window) leave(d *store.Duty) {
 	w.mu.Lock()
 	defer w.mu.Unlock()

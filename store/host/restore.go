@@ -43,21 +43,11 @@ type CutComparison struct {
 	Offset int64
 }
 
-// cutComparer returns the server's data plane if it is a [CutComparer], and nil otherwise.
-func (h *host) cutComparer() CutComparer {
-	plane := h.plane
-	if checked, ok := plane.(checkedPlane); ok {
-		plane = checked.DataPlane
-	}
-	comparer, _ := plane.(CutComparer)
-	return comparer
-}
-
 // compareBelow compares the local log of a restore with the other cluster's, below the offsets at which it is to be
 // truncated. It returns a description of the difference, or "" if the restore may go on.
 func (j *Job) compareBelow(ctx context.Context, local store.TopicInfo, cuts []int64) (difference string, _ error) {
 	h, restore := j.duty.host, logcheck.Restore{Local: local, Below: cuts}
-	comparer := h.cutComparer()
+	comparer, _ := h.serverPlane().(CutComparer)
 	switch {
 	case !restore.HasRecords():
 		return "", nil

@@ -105,6 +105,14 @@ func (c checkedTopics) EpochsBelow(ctx context.Context, name string, offsets []i
 // [Job.CheckSource] or returned an incomplete result. It does not check Stop, because a failover must end.
 type checkedPlane struct{ DataPlane }
 
+// serverPlane returns the data plane as the server has passed it.
+func (h *host) serverPlane() DataPlane {
+	if checked, ok := h.plane.(checkedPlane); ok {
+		return checked.DataPlane
+	}
+	return h.plane
+}
+
 func (p checkedPlane) Fetch(ctx context.Context, job *Job) error {
 	if err := p.DataPlane.Fetch(ctx, job); err != nil || ctx.Err() != nil {
 		return err

@@ -20,6 +20,9 @@ type Alarm struct {
 // storedTrouble is the loss or the reason that the store has for a topic.
 type storedTrouble struct {
 	Alarm
+	reason logcheck.Reason
+	// isCertain is set if the reason is stored only after it has lasted, so that it is an alarm at once.
+	isCertain bool
 	// isStall is set if the reason is a slow or stuck partition, which the delays judge.
 	isStall bool
 	// mayBeRestart is set if a restart of a source broker can cause the reason.
@@ -35,16 +38,19 @@ func troubleOf(m *store.Mirror, copies bool, before *storedTrouble, now time.Tim
 	if m.Copy.Loss != "" {
 		text = string(m.Copy.LossKind()) + ": " + m.Copy.Loss
 	}
-	code := m.Reason.ErrorCode
-	if m.Status == link.MirrorActive {
-		text = cmp.Or(text, m.Reason.ErrorMessage, string(code))
+	code, message := cmp.Or(m.Reason.ErrorCode, m.State.Transition), m.Reason.ErrorMessage
+	isCertain := IsHang(message) || message == silence.Text || message == LongFenceText
+	if m.Status == link.MirrorActive || isCertain && m.Status == m.State.Status {
+		text = cmp.Or(text, message, string(code))
 	}
 	mayOverrun := copies && m.Copy.Losses != nil && m.Copy.Losses.Passed.Count > 0
-	if text == "" && !mayOverrun || m.Status == link.MirrorFailed {
+	if text == "" && code == "" && !mayOverrun || m.Status == link.MirrorFailed {
 		return nil
 	}
 
 	t := &storedTrouble{
+		reason:       logcheck.Reason{Code: code, Text: message},
+		isCertain:    isCertain,
 		isStall:      logcheck.IsStall(text),
 		mayBeRestart: m.Copy.Loss == "" && (code == link.TaskUnknownTopicOrPartition || code == link.TaskInternalError),
 		mayOverrun:   mayOverrun,
@@ -56,7 +62,7 @@ func troubleOf(m *store.Mirror, copies bool, before *storedTrouble, now time.Tim
 }
 
 // IsTroubled reports whether a health check must ask for the topic's [View.Alarm].
-func (v View) IsTroubled() bool { return v.f.stored != nil }
+func (v View) IsTroubled() bool { return v.f.stored != nil || v.Hangs() || v.isSilent() }
 
 var errOverrun = fmt.Errorf("%s: the source keeps removing records before they are copied, and the mirror topic has not "+
 	"caught up for five minutes; raise the retention of the source, or the speed of the link", link.LossPassed)
@@ -64,10 +70,12 @@ var errOverrun = fmt.Errorf("%s: the source keeps removing records before they a
 // Alarm returns the topic's alarm. linkHasWorked is set if this process has made a check for any topic of the link: a link
 // that has never worked is more likely misconfigured than restarting.
 func (v View) Alarm(linkHasWorked bool) (alarm Alarm) {
-	t := v.f.stored
+	t := cmp.Or(v.f.stored, &storedTrouble{})
 	switch {
-	case t == nil:
-		return Alarm{}
+	case v.Hangs():
+		return Alarm{Since: v.f.hang.Since, Err: v.f.hang.Reason()}
+	case t.isCertain:
+		alarm = t.Alarm
 	case t.isStall:
 		alarm = v.f.delays.alarm(v.now)
 	case !t.mayBeRestart || !linkHasWorked || !v.IsInGrace(t.Since):
@@ -76,6 +84,9 @@ func (v View) Alarm(linkHasWorked bool) (alarm Alarm) {
 
 	if since := v.f.progress.OverrunSince(v.now); alarm.Err == nil && t.mayOverrun && !since.IsZero() {
 		return Alarm{Since: since, Err: errOverrun}
+	}
+	if alarm.Err == nil && v.isSilent() {
+		return Alarm{Since: v.f.heard, Err: cmp.Or[error](t.Err, silence)}
 	}
 	return alarm
 }

@@ -11,7 +11,7 @@
 //	Copying, Woken          Slept, and only time needs a check   Resting
 //	Resting                 Called                               Copying
 //	Asleep                  Called                               Woken
-//	Woken                   Described, Failed                    Copying
+//	Woken                   Described, Failed, a hang            Copying
 //	any                     Stored, writable or failing over     Stopped
 //	any                     Stored without a copy, Released      Suspended
 //	Suspended, Stopped      Stored with a copy                   Copying
@@ -56,8 +56,10 @@ type Condition struct {
 	// hasChecked is set if the present call of Fetch or Drain has made a check. polls is set if that check has found an
 	// obstacle or an open transaction, which may end without a wake.
 	hasChecked, polls bool
-	// interruptions counts the [Interrupted] events.
-	interruptions uint32
+	// hasVerb is set while a verb is under way.
+	hasVerb bool
+	// interruptions counts the [Interrupted] events, and may wrap around.
+	interruptions uint16
 	// findings is nil until an event needs it, so that an idle topic whose source is never checked needs little memory.
 	findings *findings
 }
@@ -71,6 +73,9 @@ type findings struct {
 	// copied is the last time at which a running Fetch or Drain had advanced, between two of its checks, in every
 	// partition that was behind.
 	copied time.Time
+	// heard is the time of the last evidence. It is zero unless a Copier copies the topic.
+	heard time.Time
+	hang  *hang
 
 	progress logcheck.Progress
 	// watched is the last time at which the state of the source was known: from a check, or because a Fetch was not
@@ -88,8 +93,9 @@ type findings struct {
 	missingSince *time.Time
 	policySynced *time.Time
 
-	wait     *wait
-	draining *draining
+	wait        *wait
+	draining    *draining
+	fencedSince *time.Time
 }
 
 // edit returns the findings for a change.
@@ -138,6 +144,8 @@ func (e Stored) apply(c *Condition, now time.Time) {
 	if trouble := troubleOf(m, e.Copies, c.View(now).f.stored, now); trouble != nil || c.findings != nil {
 		c.edit().stored = trouble
 	}
+	c.hasVerb = m.State.Verb != fsm.Idle
+	c.noteFence(m, now)
 	if e.Copies {
 		if !c.copies() {
 			c.state = Copying
@@ -162,7 +170,10 @@ func (e Stored) apply(c *Condition, now time.Time) {
 	if c.state == Suspended || !c.View(now).hasLags() {
 		f.lags = lagReading{}
 	}
-	f.lags.lasts = 0
+	f.lags.lasts, f.heard = 0, time.Time{}
+	if !c.hasVerb {
+		f.hang = nil
+	}
 	if m.Copy.FirstOffsets == nil {
 		f.progress = logcheck.Progress{}
 	}
@@ -228,7 +239,7 @@ func (c *Condition) endSleep(until time.Time) {
 func (v View) NextCheck(s *store.CopyState) time.Duration {
 	untilRenewal := max(s.TombstoneRetention, logcheck.MinTombstoneRetention) / 4
 	switch compared := v.f.compared; {
-	case v.c.polls:
+	case v.c.polls, v.Hangs():
 		return pollPeriod
 	case logcheck.IsSkipping(s):
 		return soonCheck

@@ -16,6 +16,15 @@ const (
 	briefWait = 5 * time.Second
 	// longWait is the least time for a duty that only answers "not yet".
 	longWait = time.Minute
+	// longFence is for a reversal whose source is fenced.
+	longFence = time.Minute
+	// timeoutLead is added to longFence while an attempt runs. Its timeout may be a minute too, and tells more.
+	timeoutLead = 2 * time.Second
+	// hangAfter is for a [Call], and silentAfter for a topic without evidence. Both are alarms too. With WatchPeriod, each
+	// is shown within a minute, and a hang first.
+	hangAfter, silentAfter = 45 * time.Second, 54 * time.Second
+	// ServedHangAfter is for a call that another cluster waits for. It leaves that cluster the time to show the reason.
+	ServedHangAfter = 20 * time.Second
 )
 
 // How long a trouble lasts before it is an alarm, or ends the mirroring.
@@ -39,6 +48,8 @@ const (
 	lagsLastAfterFailure = 10 * time.Second
 	// DelayLasts is for the cause of a [Delay].
 	DelayLasts = 30 * time.Second
+	// HangLasts is for a call that hung when it was last seen, or was given up. It bridges the pause before the next attempt.
+	HangLasts = 15 * time.Second
 	// policySyncLasts is for [PolicySynced]. The server may need a moment to apply the new cleanup.policy.
 	policySyncLasts = 5 * time.Second
 	// comparisonLasts is for a [Comparison] without leader epochs. The source may have been truncated, and have grown to
@@ -55,6 +66,10 @@ const (
 	// holeCheckPeriod is for an idle topic with a hole, a range of lost records. The loss stops holding up verbs when the
 	// topic's own retention has removed all records before the hole, and only a check notices that.
 	holeCheckPeriod = time.Minute
+	// WatchPeriod is how often a host steps [Awaited] and asks for [View.NewReason] while an attempt runs.
+	WatchPeriod = 5 * time.Second
+	// WakeAfter is how long an idle topic may lack an answer before it is woken, so that such an attempt runs.
+	WakeAfter = 35 * time.Second
 	// EndsPeriod is how often a host asks [View.NeedsEnds] while a Fetch runs.
 	EndsPeriod = 10 * time.Second
 )

@@ -90,7 +90,7 @@ func (c *Comparison) IsOld(now time.Time) bool { return now.Sub(c.At) >= compari
 type Compared struct {
 	// Last is nil if there was no comparison since the last interruption.
 	Last          *Comparison
-	interruptions uint32
+	interruptions uint16
 }
 
 func (e Compared) apply(c *Condition, _ time.Time) {

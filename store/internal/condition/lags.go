@@ -36,7 +36,7 @@ func (v View) Lags() []link.MirrorLag {
 
 func (v View) hasLags() bool {
 	r := &v.f.lags
-	return len(r.lags) > 0 && (r.lasts == 0 || v.now.Sub(r.at) <= r.lasts)
+	return len(r.lags) > 0 && !v.isSilent() && (r.lasts == 0 || v.now.Sub(r.at) <= r.lasts)
 }
 
 // Checked is a check that has accepted the logs. It yields the lags and the obstacle.
@@ -51,6 +51,9 @@ func (e Checked) apply(c *Condition, now time.Time) {
 	f, logs := c.edit(), e.Logs
 	found := logcheck.Case{Logs: *logs, Copy: *e.Copy, FollowsStart: e.FollowsStart}
 
+	if !f.heard.IsZero() {
+		f.heard = now
+	}
 	some, each := f.lags.advanceTo(logs)
 	if some {
 		f.wait = nil

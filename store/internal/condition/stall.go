@@ -73,6 +73,8 @@ type Delayed []Delay
 type Delay struct {
 	Partition int
 	Cause     Cause
+	// TurnAt is when the partition was last served, or came nearer to its turn; it may be zero. Until then it was not stuck.
+	TurnAt time.Time
 }
 
 func (e Delayed) apply(c *Condition, now time.Time) {
@@ -87,6 +89,7 @@ func (e Delayed) apply(c *Condition, now time.Time) {
 			d.causeSince = now
 		}
 		d.cause, d.causeAt = told.Cause, now
+		d.unmoved = latest(d.unmoved, told.TurnAt)
 	}
 }
 
@@ -212,8 +215,15 @@ func (c *Condition) setObstacle(held *logcheck.HoldUp, now time.Time) {
 // Reason returns what the API shows for an ACTIVE topic whose Fetch does not fail, or nil. An obstacle must have lasted
 // ReasonAfter, unless atOnce is set, as for a topic that already shows a reason.
 func (v View) Reason(atOnce bool) *logcheck.Reason {
-	if o := v.f.obstacle; o != nil && (atOnce || v.now.Sub(o.since) >= ReasonAfter) {
+	switch o, stored := v.f.obstacle, v.f.stored; {
+	case v.Hangs():
+		return v.f.hang.Reason()
+	case stored != nil && stored.isCertain && !v.c.hasChecked: // only a check shows that a hang is over
+		return &stored.reason
+	case o != nil && (atOnce || v.now.Sub(o.since) >= ReasonAfter):
 		return o.reason
+	case v.isSilent():
+		return silence
 	}
 	return nil
 }

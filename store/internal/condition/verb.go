@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/internal/logcheck"
 )
@@ -111,4 +112,37 @@ func (WaitEnded) apply(c *Condition, _ time.Time) {
 func (v View) HasWaitedLong() bool {
 	w := v.f.wait
 	return w != nil && v.now.Sub(w.since) >= w.first.limit()
+}
+
+// IsFenced reports whether a state is that of a reversal whose source topic is fenced.
+func IsFenced(s *fsm.MirrorState) bool {
+	reverses := s.Verb == fsm.ReversingToStart || s.Verb == fsm.ReversingToPause
+	return reverses && (s.PeerFenced || s.Status == link.MirrorPendingStopped)
+}
+
+// LongFenceText is the text of [View.LongFence].
+const LongFenceText = "the reversal has kept the source topic read-only for more than a minute; " +
+	"wait for its end, or request a pause to give it up, unless the server's policy is strict"
+
+func (c *Condition) noteFence(m *store.Mirror, now time.Time) {
+	switch {
+	case !IsFenced(&m.State):
+		if c.findings != nil {
+			c.findings.fencedSince = nil
+		}
+	case c.edit().fencedSince != nil:
+	case m.Reason.ErrorMessage == LongFenceText: // an earlier process has stored it
+		c.findings.fencedSince = new(now.Add(-longFence))
+	default:
+		c.findings.fencedSince = new(now)
+	}
+}
+
+// LongFence returns the reason for a reversal that has kept its source fenced for long, or nil. Any other reason comes
+// first. It lets an operator give up a reversal that advances, but not quickly enough.
+func (v View) LongFence() *logcheck.Reason {
+	if since := v.f.fencedSince; since == nil || v.now.Sub(*since) < longFence {
+		return nil
+	}
+	return &logcheck.Reason{Code: link.TaskErrorUnknown, Text: LongFenceText}
 }

@@ -54,6 +54,8 @@ type Scheduler struct {
 	setBack  map[*Task]struct{} // the tasks that have a setback
 	undone   list.List          // of *Task: those of topics that have not succeeded yet, the oldest first
 	counts   counts
+	// lingering has the attempts that [Scheduler.Succeed] has not canceled.
+	lingering map[*subject][]*Attempt
 }
 
 // Subject names what a group of tasks is about, such as a topic. The tasks of a subject are replaced together, and
@@ -84,7 +86,7 @@ func New(ctx context.Context, opts Options) *Scheduler {
 	return &Scheduler{
 		ctx: ctx, opts: opts, began: time.Now(),
 		subjects: map[string]map[string]*subject{}, lanes: map[laneID]*lane{}, outages: map[string]*outage{},
-		running: map[*Attempt]struct{}{}, setBack: map[*Task]struct{}{},
+		running: map[*Attempt]struct{}{}, setBack: map[*Task]struct{}{}, lingering: map[*subject][]*Attempt{},
 	}
 }
 
@@ -92,7 +94,21 @@ func New(ctx context.Context, opts Options) *Scheduler {
 func (s *Scheduler) Replace(id Subject, tasks ...*Task) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	s.setTasks(s.subjectOf(id), tasks)
+}
 
+// Succeed is like [Scheduler.Replace], but lets the running attempts go on until they return by themselves, or until the
+// subject's tasks are replaced or removed. An endless one must ask [Attempt.IsReplaced].
+func (s *Scheduler) Succeed(id Subject, tasks ...*Task) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+
+	sub := s.subjectOf(id)
+	s.swapTasks(sub, tasks, func(a *Attempt) { s.lingering[sub] = append(s.lingering[sub], a) })
+}
+
+// subjectOf returns a subject, and adds it if necessary. It needs the lock.
+func (s *Scheduler) subjectOf(id Subject) *subject {
 	if s.subjects[id.Kind] == nil {
 		s.subjects[id.Kind] = map[string]*subject{}
 	}
@@ -101,7 +117,7 @@ func (s *Scheduler) Replace(id Subject, tasks ...*Task) {
 		sub = &subject{id: id}
 		s.subjects[id.Kind][id.Name] = sub
 	}
-	s.setTasks(sub, tasks)
+	return sub
 }
 
 // Remove ends the tasks that a subject has for a link.
@@ -226,6 +242,15 @@ func (s *Scheduler) removeAllBut(kept []Subject) {
 }
 
 func (s *Scheduler) setTasks(sub *subject, tasks []*Task) {
+	for _, a := range s.lingering[sub] {
+		s.cancel(a)
+	}
+	delete(s.lingering, sub)
+	s.swapTasks(sub, tasks, s.cancel)
+}
+
+// swapTasks gives a subject new tasks, and calls stop for the running attempts of the old ones.
+func (s *Scheduler) swapTasks(sub *subject, tasks []*Task, stop func(*Attempt)) {
 	for _, t := range tasks {
 		t.subject = sub
 		about := t.Action.Describe()
@@ -237,7 +262,7 @@ func (s *Scheduler) setTasks(sub *subject, tasks []*Task) {
 		}
 	}
 	for _, t := range sub.tasks {
-		s.retire(t)
+		s.retire(t, stop)
 	}
 
 	s.counts.add(sub, -1)
@@ -266,12 +291,13 @@ func (sub *subject) failureOf(what string) *setback {
 	return nil
 }
 
-func (s *Scheduler) retire(t *Task) {
+func (s *Scheduler) retire(t *Task, stop func(*Attempt)) {
 	sub := t.subject
 	for _, a := range [...]*Attempt{s.endStandIn(t), s.end(t)} {
 		if a != nil {
 			a.delaysSubject = true
 			sub.stopping++
+			stop(a)
 		}
 	}
 }
@@ -281,13 +307,7 @@ func (s *Scheduler) end(t *Task) *Attempt {
 	a := t.attempt
 	switch {
 	case a != nil:
-		a.cancel()
-		a.canceled, a.returned = time.Now(), make(chan struct{})
-		a.overdue = time.AfterFunc(pacing.HangsAfter, func() {
-			if !a.task.Action.Describe().Supervises { // it waits for the others, and then for the store
-				a.Log(s.ctx, slog.LevelWarn, "work of the host does not stop", slog.Any("error", errHangs))
-			}
-		})
+		a.returned = make(chan struct{})
 	case t.queued != nil:
 		s.laneOf(t).queue.Remove(t.queued)
 		t.queued = nil
@@ -301,8 +321,25 @@ func (s *Scheduler) end(t *Task) *Attempt {
 	return a
 }
 
+// cancel cancels the attempt of a task that has ended.
+func (s *Scheduler) cancel(a *Attempt) {
+	a.cancel()
+	a.canceled = time.Now()
+	a.overdue = time.AfterFunc(pacing.HangsAfter, func() {
+		if !a.task.Action.Describe().Supervises { // it waits for the others, and then for the store
+			a.Log(s.ctx, slog.LevelWarn, "work of the host does not stop", slog.Any("error", errHangs))
+		}
+	})
+}
+
 func (s *Scheduler) endStopping(a *Attempt) {
-	a.overdue.Stop()
+	if a.overdue != nil {
+		a.overdue.Stop()
+	} else if others := slices.DeleteFunc(s.lingering[a.subject], func(other *Attempt) bool { return other == a }); len(others) > 0 {
+		s.lingering[a.subject] = others
+	} else {
+		delete(s.lingering, a.subject)
+	}
 	close(a.returned)
 
 	if a.delaysSubject {
@@ -459,6 +496,9 @@ func (s *Scheduler) beginAttempt(t *Task, l *lane) {
 	ctx, cancel := context.WithCancel(s.ctx)
 	a := &Attempt{scheduler: s, task: t, subject: t.subject, cancel: cancel, began: time.Now(), lane: l}
 	standIn := s.endStandIn(t)
+	if standIn != nil {
+		s.cancel(standIn)
+	}
 	t.attempt, t.woken = a, false
 	s.running[a] = struct{}{}
 	if t.Action.Describe().Endless {

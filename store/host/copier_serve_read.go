@@ -1,0 +1,326 @@
+package host
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/clusterlink-go/clusterlink/store"
+)
+
+func (s ownSource) Read(ctx context.Context, request ReadRequest) (ReadAnswer, error) {
+	if s.cluster.Load() == nil {
+		return ReadAnswer{}, errNotBound
+	}
+	reader := s.readers.add(request.Spans)
+	defer s.readers.remove(reader)
+	waited := time.NewTimer(request.MaxWait)
+	defer waited.Stop()
+
+	chunks := s.readSpans(ctx, &request, nil)
+	for len(chunks) == 0 && ctx.Err() == nil {
+		select {
+		case <-reader.changed:
+			chunks = s.readSpans(ctx, &request, s.readers.changesFor(reader))
+		case <-waited.C:
+			return ReadAnswer{}, nil
+		case <-ctx.Done():
+		}
+	}
+	if err := ctx.Err(); err != nil {
+		return ReadAnswer{}, err
+	}
+	return ReadAnswer{Chunks: chunks}, nil
+}
+
+// servedRead is one pass over the spans of a request. The mutex of the [visit] guards the other fields.
+type servedRead struct {
+	visit
+	// spans belongs to the caller again once the visit is over.
+	spans []Span
+	// isOpen is set for each span that is to be read, until the log has answered for it.
+	isOpen []bool
+	chunks []Chunk
+	// room is what is left of the request's MaxBytes. hasEntries is set once a chunk has one.
+	room       int
+	hasEntries bool
+}
+
+// readSpans returns the chunks for the spans of a request, until request.MaxBytes is used up. It omits the spans with
+// nothing new. If changed is not nil, it reads only the topics in it, because the others had nothing new before.
+func (s ownSource) readSpans(ctx context.Context, request *ReadRequest, changed map[string]bool) []Chunk {
+	rd := &servedRead{spans: request.Spans, isOpen: make([]bool, len(request.Spans)), room: request.MaxBytes}
+	var firsts []int // the first of each series of spans with one topic
+	for i := range rd.spans {
+		topic := rd.spans[i].Topic
+		rd.isOpen[i] = changed == nil || changed[topic]
+		if rd.isOpen[i] && (i == 0 || rd.spans[i-1].Topic != topic) {
+			firsts = append(firsts, i)
+		}
+	}
+	rd.topics = len(firsts)
+	rd.work = func(ctx context.Context, n int) { s.readTopic(ctx, rd, firsts[n]) }
+	s.visit(ctx, &rd.visit)
+
+	for i, isOpen := range rd.isOpen {
+		if !isOpen {
+			continue
+		}
+		if hang := s.hangOf(rd.spans[i].Topic, forReads); hang.ErrorCode != "" {
+			rd.chunks = append(rd.chunks, Chunk{Span: i, Reason: hang})
+		}
+	}
+	return rd.chunks
+}
+
+// appendSeries appends the span with the index first, and the following ones of its topic.
+func (rd *servedRead) appendSeries(series []Span, first int) []Span {
+	rd.mu.Lock()
+	defer rd.mu.Unlock()
+
+	for i := first; !rd.isOver && i < len(rd.spans) && rd.spans[i].Topic == rd.spans[first].Topic; i++ {
+		series = append(series, rd.spans[i])
+	}
+	return series
+}
+
+// readTopic reads a series of spans with one topic. If the answer goes without it, it still finishes one reading, and
+// leaves that for the next request.
+func (s ownSource) readTopic(ctx context.Context, rd *servedRead, first int) {
+	series := rd.appendSeries(make([]Span, 0, 4), first)
+	if len(series) == 0 {
+		return
+	}
+	log := servedLog{localTopic: s.topics.use(series[0].Topic), copier: s.Copier}
+	defer s.topics.release(log.localTopic)
+	log.readTerm = log.term.Load()
+
+	// Earlier readings come first, because the log may be as slow again.
+	var delivered []int
+	for i, span := range series {
+		if r := s.late.take(span); r != nil && span.Leader.Term == log.readTerm {
+			delivered = append(delivered, i)
+			if !rd.add(first+i, &span, r) {
+				s.late.keep(span, r)
+			}
+		}
+	}
+
+	for i, span := range series {
+		room, isFull := rd.roomLeft()
+		if isFull && i > 0 || ctx.Err() != nil {
+			return
+		}
+		if slices.Contains(delivered, i) {
+			continue
+		}
+
+		var r *reading
+		err := s.catchPanic(ctx, func() (err error) {
+			r, err = log.read(ctx, &span, min(span.MaxBytes, room))
+			return err
+		})
+		switch {
+		case errors.Is(err, errStillRunning), ctx.Err() != nil:
+			continue
+		case err != nil:
+			r = &reading{err: err}
+		}
+		if !rd.add(first+i, &span, r) {
+			s.late.keep(span, r)
+			s.readers.notify(span.Topic)
+			return
+		}
+	}
+}
+
+func (rd *servedRead) roomLeft() (room int, isFull bool) {
+	rd.mu.Lock()
+	defer rd.mu.Unlock()
+	return rd.room, rd.isFull && !rd.isOver
+}
+
+// add puts the reading for a span into the answer, as far as it fits. r is nil if the span has nothing new. The result is
+// false if a reading is too late.
+func (rd *servedRead) add(index int, span *Span, r *reading) bool {
+	rd.mu.Lock()
+	defer rd.mu.Unlock()
+	if rd.isOver || rd.isFull {
+		return r == nil
+	}
+
+	rd.isOpen[index] = false
+	if r == nil {
+		return true
+	}
+	if chunk, fits := r.chunk(span, min(span.MaxBytes, rd.room), !rd.hasEntries); fits {
+		chunk.Span = index
+		rd.chunks = append(rd.chunks, chunk)
+		rd.room -= sizeOf(chunk.Entries)
+		rd.hasEntries = rd.hasEntries || len(chunk.Entries) > 0
+		rd.isFull = rd.hasEntries && rd.room <= 0
+		return true
+	}
+	return !r.wasLate
+}
+
+// servedLog is a local topic that another cluster is reading. A series of spans shares one description.
+type servedLog struct {
+	*localTopic
+	copier   *Copier
+	readTerm int64
+
+	isDescribed bool
+	info        store.TopicInfo
+	err         error
+}
+
+// isIn reports whether info describes the topic that the span asks for, and the span's first offset is within the
+// partition.
+func (span *Span) isIn(info *store.TopicInfo) bool {
+	p := span.Partition
+	return info.ID == span.TopicID && p >= 0 && p < info.Partitions && info.StartOffsets[p] <= span.From && span.From <= info.EndOffsets[p]
+}
+
+// read returns the reading for a span, or nil if that begins at the end of the partition. The error is errTermEnded if
+// the span is outdated in the sense of [Chunk].Outdated.
+func (l *servedLog) read(ctx context.Context, span *Span, maxBytes int) (*reading, error) {
+	key := callKey{purpose: forReads}
+	if !l.isDescribed {
+		l.info, _, l.err = l.copier.describeAs(ctx, l.localTopic, key)
+		l.isDescribed = true
+	}
+	switch {
+	case l.err != nil:
+		return nil, l.err
+	case l.readTerm != span.Leader.Term || !span.isIn(&l.info):
+		return nil, errTermEnded
+	case span.From == l.info.EndOffsets[span.Partition]:
+		return nil, nil
+	}
+
+	key.reads = 1 + int32(span.Partition)
+	entries, readErr := callFor(ctx, &l.calls, key.named("Log.Read"), func() ([]Entry, error) {
+		return l.copier.log.Read(ctx, span.Topic, span.Partition, span.From, max(maxBytes, 1))
+	})
+	if errors.Is(readErr, errStillRunning) {
+		return nil, readErr
+	}
+
+	// Describe the topic again: retention may have removed the first entries during the read, and the reader must not
+	// mistake that for a gap of compaction.
+	after, saved, err := l.copier.describeAs(ctx, l.localTopic, key)
+	switch {
+	case err != nil:
+		return nil, err
+	case l.term.Load() != l.readTerm || !span.isIn(&after):
+		return nil, errTermEnded
+	case readErr != nil:
+		return nil, readErr
+	}
+
+	end := l.info.EndOffsets[span.Partition]
+	return &reading{entries: entriesBelow(entries, end), end: end, saved: saved, wasCompacted: after.Compacted || after.WasCompacted}, nil
+}
+
+// reading is what the log has returned for a span, or the error.
+type reading struct {
+	entries      []Entry
+	end          int64
+	saved        topicState
+	wasCompacted bool
+	err          error
+	// wasLate is set once the reading has missed an answer.
+	wasLate bool
+}
+
+// chunk returns the part of a reading that fits into maxBytes. isFirst is set while the answer has no entry yet; the first
+// one may then exceed maxBytes.
+func (r *reading) chunk(span *Span, maxBytes int, isFirst bool) (_ Chunk, fits bool) {
+	switch {
+	case errors.Is(r.err, errTermEnded):
+		return Chunk{Outdated: true}, true
+	case r.err != nil:
+		return Chunk{Reason: reasonOfLog(r.err)}, true
+	}
+
+	chunk := Chunk{Entries: entriesWithin(r.entries, maxBytes, isFirst), Next: r.end, End: r.end}
+	if len(chunk.Entries) > 0 {
+		chunk.Next = chunk.Entries[len(chunk.Entries)-1].Next()
+	} else if len(r.entries) > 0 {
+		return Chunk{}, false
+	}
+	chunk.Epoch = r.saved.epochOf(span.Partition, chunk.Next-1)
+
+	if err := chunk.check(span.From); err != nil {
+		return Chunk{Reason: reasonOfLog(misuse("Log.Read of partition %d of topic %q: %v", span.Partition, span.Topic, err))}, true
+	}
+	if !r.wasCompacted { // so no missing offset was a tombstone
+		chunk.Hidden = chunk.skipped(span.From)
+	}
+	if chunk.Hidden > 0 && !r.saved.HasSkipped {
+		return Chunk{Reason: reasonOfLog(misuse("Log.Read has skipped offsets from %d on in partition %d of topic %q, which was never compacted; "+
+			"return all entries, and compact only inside Copier.Compact", span.From, span.Partition, span.Topic))}, true
+	}
+	return chunk, true
+}
+
+// lateReadings has the readings that have missed their answer, for the next request with the same span. They stay valid,
+// because a span names the topic's id and term. The zero value is ready.
+type lateReadings struct {
+	mu     sync.Mutex
+	bySpan map[Span]lateReading // without MaxBytes
+	bytes  int
+}
+
+type lateReading struct {
+	*reading
+	expiry *time.Timer
+}
+
+const (
+	maxLateBytes     = 64 << 20
+	lateReadingLasts = time.Minute
+)
+
+func (l *lateReadings) keep(span Span, r *reading) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+
+	span.MaxBytes = 0
+	l.remove(span)
+	l.bytes += sizeOf(r.entries)
+	for other := range l.bySpan {
+		if l.bytes <= maxLateBytes {
+			break
+		}
+		l.remove(other)
+	}
+
+	if l.bySpan == nil {
+		l.bySpan = map[Span]lateReading{}
+	}
+	r.wasLate = true
+	l.bySpan[span] = lateReading{r, time.AfterFunc(lateReadingLasts, func() { l.take(span) })}
+}
+
+// take removes and returns the reading for a span, or nil.
+func (l *lateReadings) take(span Span) *reading {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+
+	span.MaxBytes = 0
+	return l.remove(span)
+}
+
+func (l *lateReadings) remove(span Span) *reading {
+	late, ok := l.bySpan[span]
+	if ok {
+		late.expiry.Stop()
+		l.bytes -= sizeOf(late.entries)
+		delete(l.bySpan, span)
+	}
+	return late.reading
+}

@@ -1,0 +1,123 @@
+package condition
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store/internal/logcheck"
+)
+
+// Under a host.Copier, green needs recent evidence: a check, or an answer of the source. Other data planes step none of
+// the events of this file, and get none of its alarms.
+
+// Answered has the time of the source's last answer about the topic, or of the begin of the copying.
+type Answered struct{ At time.Time }
+
+func (e Answered) apply(c *Condition, _ time.Time) {
+	if f := c.edit(); c.copies() {
+		f.heard = latest(f.heard, e.At)
+	}
+}
+
+// isSilent reports whether a topic that should be copied lacks recent evidence.
+func (v View) isSilent() bool {
+	return !v.f.heard.IsZero() && v.now.Sub(v.f.heard) >= silentAfter
+}
+
+var silence = &logcheck.Reason{
+	Code: link.TaskInternalError,
+	Text: "the topic was neither read nor compared with its source for almost a minute; check the disk, the store and the network",
+}
+
+// Call is a call of a server's code that has not returned. The zero value means none.
+type Call struct {
+	// Name is such as "Log.Append", and Cluster the id of the cluster that does not answer, if it is known.
+	Name, Cluster string
+	// Limit names the config that limits the call, if there is one.
+	Limit string
+	Since time.Time
+}
+
+const hangMark = " has not returned; check "
+
+// Reason returns the reason for a call that hangs. Its text does not change while the call lasts.
+func (c Call) Reason() *logcheck.Reason {
+	cluster := "the other cluster"
+	if c.Cluster != "" {
+		cluster = fmt.Sprintf("cluster %q", c.Cluster)
+	}
+	text := cluster + " does not answer: " + c.Name + hangMark + "that cluster's disk and network"
+	if c.Limit != "" {
+		text += ", or raise " + c.Limit
+	}
+	return &logcheck.Reason{Code: link.TaskInternalError, Text: text}
+}
+
+// IsHang reports whether a text contains a [Call.Reason], of this cluster or of the source.
+func IsHang(text string) bool { return strings.Contains(text, hangMark) }
+
+// hang is a call that has lasted hangAfter, and was last seen at seenAt.
+type hang struct {
+	Call
+	seenAt time.Time
+}
+
+// Awaited has the oldest calls for which the topic's duty may wait: one of this cluster, and one of the source.
+type Awaited struct{ Local, Source Call }
+
+func (e Awaited) apply(c *Condition, now time.Time) {
+	f := c.edit()
+	f.hang = nil
+	for _, call := range [...]Call{e.Source, e.Local} { // a local call also keeps the duty from taking the source's answer
+		if call.Name != "" && now.Sub(call.Since) >= hangAfter && (c.copies() || c.hasVerb) {
+			f.hang = &hang{Call: call, seenAt: now}
+		}
+	}
+	if f.hang == nil {
+		return
+	}
+
+	c.endSleep(latest(f.hang.Since, f.watched))
+	if now.Sub(f.lags.at) > lagsLastAfterFailure && c.state != Stopped {
+		f.lags = lagReading{}
+	}
+}
+
+// Hangs reports whether records or a verb wait for a call that hangs. That comes before any other reason.
+func (v View) Hangs() bool { return v.f.hang != nil && v.now.Sub(v.f.hang.seenAt) < HangLasts }
+
+// Attempt describes the attempt of a duty that asks for [View.NewReason].
+type Attempt struct {
+	// Timeout is the limit of a verb's attempt.
+	Timeout time.Duration
+	// Runs is set until it has returned, and Waits if it has then answered "not yet" without a reason.
+	Runs, Waits bool
+}
+
+// NewReason returns a reason to store that no error of a duty tells: a hang, a silence or a long fence. A zero reason
+// removes the stored one, and nil leaves it.
+func (v View) NewReason(a Attempt) *logcheck.Reason {
+	shown := cmp.Or(v.f.stored, &storedTrouble{}).reason
+	showsHang := IsHang(shown.Text)
+	switch {
+	case v.Hangs():
+		// Each new text makes a verb's attempt begin again, so two slow calls must not take turns.
+		mayEndInTime := v.c.hasVerb && showsHang && v.now.Sub(v.f.hang.Since) < a.Timeout-WatchPeriod
+		if reason := v.f.hang.Reason(); *reason != shown && !mayEndInTime {
+			return reason
+		}
+	case v.c.hasVerb && showsHang && a.Waits:
+		return cmp.Or(v.LongFence(), &logcheck.Reason{})
+	case shown.Code != "":
+	case v.c.hasVerb && a.Waits:
+		return v.LongFence()
+	case v.c.hasVerb && a.Runs:
+		return v.c.View(v.now.Add(-timeoutLead)).LongFence()
+	case v.isSilent() && a.Runs:
+		return silence
+	}
+	return nil
+}
