@@ -55,7 +55,7 @@ func newSlowlyCompared(t *testing.T, prepare func(east, west *copying)) (east, w
 	return east, west
 }
 
-// Not even one partition can be compared within Options.Timeout.
+// Not even one partition can be compared within Options.Timeout. At worst, an attempt reads two of the 30 records.
 func TestASlowComparisonEnds(t *testing.T) {
 	for name, slowDown := range map[string]func(*readDelays){
 		"slow source": func(s *readDelays) { s.ofSource.Store(int64(20 * time.Second)) },
@@ -69,7 +69,7 @@ func TestASlowComparisonEnds(t *testing.T) {
 				slowDown(&slow)
 				east.produce("t", 0, "new")
 				west.start()
-				west.awaitEnd("t", 0, 11, 10*time.Minute)
+				west.awaitEnd("t", 0, 11, 20*time.Minute)
 			})
 		})
 
@@ -82,7 +82,7 @@ func TestASlowComparisonEnds(t *testing.T) {
 				east.produce("t", 0, "lost")
 				slowDown(&slow)
 				east.alter(link.TruncateAndRestore, "t")
-				east.awaitEnd("t", 0, 10, 10*time.Minute)
+				east.awaitEnd("t", 0, 10, 20*time.Minute)
 			})
 		})
 	}

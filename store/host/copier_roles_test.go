@@ -3,8 +3,10 @@ package host_test
 import (
 	"context"
 	"errors"
+	"log/slog"
 	"maps"
 	"slices"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -247,5 +249,21 @@ func TestAnIdleMirrorTopicCopiesAgainAtOnceAfterARepair(t *testing.T) {
 		time.Sleep(time.Minute)
 		west.must(west.Repair(t.Context(), "t", west.edit("t", func(t *fakeplane.Topic) { t.Partitions[0].Cut(0) })))
 		west.awaitEnd("t", 0, 1, time.Second)
+	})
+}
+
+func TestAFormerSourceBetweenCopiersGetsNoWarningAboutEpochs(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		var logged lockedLog
+		east, west := newMirrored(t, func(east, _ *copying) { east.logger = slog.New(slog.NewTextHandler(&logged, nil)) })
+		east.setTombstones("t", time.Hour)
+		west.must(west.edit("t", func(t *fakeplane.Topic) { t.Tombstones = time.Hour })())
+		west.alter(link.ReverseAndStart, "t")
+		west.awaitStatus("t", link.MirrorStopped, time.Minute)
+		west.produce("t", 0, "b")
+		east.awaitEnd("t", 0, 2, time.Minute)
+		if strings.Contains(logged.String(), "TopicInfo.Epochs") {
+			t.Errorf("the log is %s", logged.String())
+		}
 	})
 }

@@ -46,7 +46,9 @@ func (j *Job) checkSameRecords(ctx context.Context, logs *logcheck.Logs) error {
 	case h.opts.PrefixOfSource == nil:
 		h.warnOnce("a mirror topic has records that are not compared with its source; set Options.PrefixOfSource", slog.String("topic", j.Mirror.Topic))
 	default:
-		if logs.Source.Compacted && !logs.EpochsShowCuts() && lowerEpoch == nil {
+		// A Copier learns a partition's epoch with its next record, so its server has nothing to mend.
+		getsEpochs := j.copierCall().copier != nil && logs.Source.Epochs != nil
+		if logs.Source.Compacted && !logs.EpochsShowCuts() && lowerEpoch == nil && !getsEpochs {
 			h.warnOnce("a mirror topic of a compacted source lacks TopicInfo.Epochs, so compaction can hide records that the source has lost",
 				slog.String("topic", j.Mirror.Topic))
 		}
