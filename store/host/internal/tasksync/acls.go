@@ -25,6 +25,7 @@ type aclSync struct {
 	// rejections counts how often each ACL has failed by itself. Those with the fewest are tried first, so that the
 	// others get their turn however many fail.
 	rejections map[validate.ACL]int
+	size       callSize
 }
 
 // aclError is the failure of a change, with a message for users that names the ACL.
@@ -44,7 +45,7 @@ type aclFailure struct {
 
 func (s *aclSync) syncACLs(ctx context.Context, a *scheduler.Attempt) error {
 	read := func(remote *store.Link) ([]validate.ACL, error) {
-		return scheduler.Result(ctx, a, s.cfg.Timeout, func(ctx context.Context) ([]validate.ACL, error) {
+		return readWithin(ctx, a, s.readLimit("ACLs"), func(ctx context.Context) ([]validate.ACL, error) {
 			return s.cfg.Server.ACLs(ctx, remote)
 		})
 	}
@@ -99,10 +100,15 @@ func (r *aclRound) do(ctx context.Context, a *scheduler.Attempt, step linktask.A
 	}
 	slices.SortStableFunc(step.ACLs, func(x, y validate.ACL) int { return cmp.Compare(r.rejections[x], r.rejections[y]) })
 
+	call := func(l limit, acls []validate.ACL) error {
+		return r.call(ctx, a, l, linktask.ACLStep{ACLs: acls, Remove: step.Remove})
+	}
 	before := len(r.failures)
 	r.splits, r.searchEnds = 0, time.Time{}
 	for some := range slices.Chunk(step.ACLs, maxTopics) {
-		r.alter(ctx, a, linktask.ACLStep{ACLs: some, Remove: step.Remove})
+		for _, f := range inParts(ctx, &r.size, writeLimit("ACLs"), some, call) {
+			r.search(ctx, a, linktask.ACLStep{ACLs: f.units, Remove: step.Remove}, f.err)
+		}
 	}
 	for _, f := range r.failures[before:] {
 		failed = append(failed, f.ACLs...)
@@ -110,13 +116,9 @@ func (r *aclRound) do(ctx context.Context, a *scheduler.Attempt, step linktask.A
 	return failed
 }
 
-// alter makes a change, or else its two halves: an error does not say for which ACL it is, and a server may reject
-// the whole call.
-func (r *aclRound) alter(ctx context.Context, a *scheduler.Attempt, step linktask.ACLStep) {
-	err := r.call(ctx, a, step)
-	if err == nil {
-		return
-	}
+// search makes the two halves of a change that has failed with err: an error does not say for which ACL it is, and a
+// server may reject the whole call.
+func (r *aclRound) search(ctx context.Context, a *scheduler.Attempt, step linktask.ACLStep, err error) {
 	if r.searchEnds.IsZero() {
 		r.searchEnds = time.Now().Add(2 * pacing.TaskWrite)
 	}
@@ -127,13 +129,16 @@ func (r *aclRound) alter(ctx context.Context, a *scheduler.Attempt, step linktas
 
 	r.splits++
 	for half := range slices.Chunk(step.ACLs, (len(step.ACLs)+1)/2) {
-		r.alter(ctx, a, linktask.ACLStep{ACLs: half, Remove: step.Remove})
+		part := linktask.ACLStep{ACLs: half, Remove: step.Remove}
+		if err := r.call(ctx, a, writeLimit("ACLs"), part); err != nil {
+			r.search(ctx, a, part, err)
+		}
 	}
 }
 
 // call calls the server, unless the round has ended.
-func (r *aclRound) call(ctx context.Context, a *scheduler.Attempt, step linktask.ACLStep) error {
-	ctx, cancel := context.WithTimeout(ctx, pacing.TaskWrite)
+func (r *aclRound) call(ctx context.Context, a *scheduler.Attempt, l limit, step linktask.ACLStep) error {
+	ctx, cancel := context.WithTimeout(ctx, l.time)
 	defer cancel()
 
 	if r.ended == nil {
@@ -147,7 +152,7 @@ func (r *aclRound) call(ctx context.Context, a *scheduler.Attempt, step linktask
 	if step.Remove {
 		create, remove = remove, create
 	}
-	return a.Call(ctx, pacing.TaskWrite, func(ctx context.Context) error { return r.cfg.Server.AlterACLs(ctx, create, remove) })
+	return callWithin(ctx, a, l, func(ctx context.Context) error { return r.cfg.Server.AlterACLs(ctx, create, remove) })
 }
 
 // errorOfACLs returns the worst error, and names its ACL. Of equal ones it prefers a single ACL, and then the lowest.

@@ -7,6 +7,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/scheduler"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/shared"
+	"github.com/clusterlink-go/clusterlink/store/internal/linktask"
 )
 
 // syncConfigs is a round for the topics of some duties.
@@ -56,9 +57,39 @@ func (s *topicSync) readConfigs(ctx context.Context, a *scheduler.Attempt, remot
 			topics[i], it.unconfirmed = it.SourceTopic, true
 		}
 	}
-	return scheduler.Result(ctx, a, s.cfg.Timeout, func(ctx context.Context) (ConfigsByTopic, error) {
-		return s.cfg.Server.TopicConfigs(ctx, remote, topics)
+
+	l, size := s.readLimit("topic configs"), &s.localReads.configs
+	if remote != nil {
+		size = &s.remoteReads.configs
+	}
+	merged := configsOfParts{}
+	var all ConfigsByTopic = merged
+	failed := inParts(ctx, size, l, topics, func(l limit, part []string) error {
+		some, err := readWithin(ctx, a, l, func(ctx context.Context) (ConfigsByTopic, error) { return s.cfg.Server.TopicConfigs(ctx, remote, part) })
+		if err == nil && len(part) == len(topics) {
+			all = some
+			return nil
+		}
+		for _, topic := range part {
+			if configs, ok := some.Of(topic); ok {
+				merged[topic] = configs
+			} else if err == nil { // what a failed read has returned may be incomplete
+				delete(merged, topic)
+			}
+		}
+		return err
 	})
+	return all, worstOf(failed)
+}
+
+// configsOfParts implements [ConfigsByTopic] for the configs of several reads.
+type configsOfParts map[string]linktask.TopicConfigs
+
+func (c configsOfParts) Len() int { return len(c) }
+
+func (c configsOfParts) Of(topic string) (linktask.TopicConfigs, bool) {
+	configs, ok := c[topic]
+	return configs, ok
 }
 
 // rereadConfigs reads the sources again that a failed read has returned, because a config that it lacks would be
@@ -86,16 +117,23 @@ func (s *topicSync) rereadConfigs(ctx context.Context, a *scheduler.Attempt, ite
 
 func (s *topicSync) writeConfigs(ctx context.Context, a *scheduler.Attempt, items []*item, source ConfigsByTopic) {
 	differing, changes := s.compareConfigs(ctx, a, items, source)
-	written, err := s.write(ctx, a, s.confirmSources(ctx, a, differing), func(ctx context.Context, due []*item) error {
+	s.followDuties(differing)
+	alter := func(ctx context.Context, due []*item) error {
 		dueChanges := make(map[string]map[string]*string, len(due))
 		for _, it := range due {
 			dueChanges[it.Topic] = changes[it.Topic]
 		}
 		return s.cfg.Server.AlterTopicConfigs(ctx, dueChanges)
+	}
+
+	l := writeLimit("topic configs")
+	failed := inParts(ctx, &s.configWrites, l, s.confirmSources(ctx, a, differing), func(l limit, part []*item) error {
+		s.followDuties(part)
+		return s.write(ctx, a, l, part, alter)
 	})
-	if err != nil { // it concerns only the topics that still differ
-		differing, _ = s.compareConfigs(ctx, a, written, source)
-		failAll(differing, err)
+	for _, f := range failed { // the error concerns only the topics that still differ
+		differing, _ = s.compareConfigs(ctx, a, slices.DeleteFunc(slices.Clone(f.units), (*item).isOvertaken), source)
+		failAll(differing, f.err)
 	}
 }
 
@@ -110,7 +148,6 @@ func (s *topicSync) compareConfigs(ctx context.Context, a *scheduler.Attempt, it
 	for _, it := range items {
 		want, hasSource := source.Of(it.SourceTopic)
 		have, hasLocal := local.Of(it.Topic)
-		isFirst := it.done != nil && !it.last
 		if hasSource {
 			it.memory.use(func(r *remembered) { r.sourceRead = true })
 		}
@@ -118,9 +155,9 @@ func (s *topicSync) compareConfigs(ctx context.Context, a *scheduler.Attempt, it
 			it.memory.noteSource(want)
 		}
 		switch {
-		case isFirst && !hasSource:
+		case it.isFirst() && !hasSource:
 			it.fail(errNoSourceConfigs)
-		case isFirst && !hasLocal && err == nil:
+		case it.isFirst() && !hasLocal && err == nil:
 			it.fail(errNoMirrorConfigs)
 		case !hasSource:
 			it.failOmittedSource()

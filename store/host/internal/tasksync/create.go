@@ -28,7 +28,7 @@ type skippedTopic struct {
 }
 
 func (c *autoCreate) createMirrors(ctx context.Context, a *scheduler.Attempt) error {
-	names, failure := scheduler.Result(ctx, a, c.cfg.Timeout, func(ctx context.Context) ([]string, error) {
+	names, failure := readWithin(ctx, a, c.readLimit("the list of topics"), func(ctx context.Context) ([]string, error) {
 		return c.cfg.Server.SourceTopics(ctx, c.link)
 	})
 	wanted := map[string]bool{}
@@ -70,7 +70,7 @@ func (c *autoCreate) firstReason() error {
 func (c *autoCreate) removeMirrored(ctx context.Context, a *scheduler.Attempt, wanted map[string]bool) error {
 	q := store.MirrorQuery{Link: c.link.Name, Limit: maxTopics}
 	for len(wanted) > 0 {
-		page, err := scheduler.Result(ctx, a, c.cfg.Timeout, func(ctx context.Context) (store.MirrorPage, error) {
+		page, err := readWithin(ctx, a, c.readLimit("the list of mirror topics"), func(ctx context.Context) (store.MirrorPage, error) {
 			return c.cfg.Seam.ListMirrors(ctx, q)
 		})
 		if err != nil {

@@ -63,6 +63,9 @@ const (
 type Engine struct {
 	cfg    Config
 	writes writes
+	// These are the sizes of the calls for this cluster.
+	localReads            readSizes
+	commits, configWrites callSize
 
 	// newestTerm is the newest term of a duty. earlierWritesEnd is the time by which the writes of the hosts before
 	// it have ended.

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"log/slog"
-	"slices"
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/internal/sleep"
@@ -44,6 +43,7 @@ func (d *Duty) CommitLastRead(ctx context.Context, a *scheduler.Attempt, ends []
 		return nil
 	}
 
+	began := time.Now()
 	err := d.engine.startFailovers().commit(ctx, a, &item{Duty: d, ends: ends, done: make(chan struct{})})
 	if err == nil || ctx.Err() != nil || errors.Is(err, shared.ErrOvertaken) {
 		return err
@@ -57,7 +57,9 @@ func (d *Duty) CommitLastRead(ctx context.Context, a *scheduler.Attempt, ends []
 		r.failover.attempts++
 		failed = *r.failover
 	})
-	if failed.attempts < scheduler.FailuresBeforeReason || time.Since(failed.since) < failoverPatience {
+	hasRepeated := failed.attempts >= scheduler.FailuresBeforeReason && time.Since(failed.since) >= failoverPatience
+	hasTriedParts := isLate(err) && time.Since(began) >= failoverPatience+pacing.TaskWrite
+	if !hasRepeated && !hasTriedParts {
 		return err
 	}
 	a.Log(ctx, slog.LevelError, "a failover ends without the last offsets of its groups", slog.Any("error", err))
@@ -138,38 +140,38 @@ func (f *failovers) commitAll(ctx context.Context, a *scheduler.Attempt, items [
 			}
 		})
 	}
-	readLocal := func() (committed, error) {
-		ctx, cancel := context.WithTimeout(ctx, failoverPatience)
-		defer cancel()
-		return f.readLocalOffsets(ctx, a, len(items), groups)
+	l := f.offsetsLimit()
+	if l.time >= failoverPatience {
+		l.time, l.remedy = failoverPatience, "a failover waits no longer"
 	}
-	local, err := readLocal()
+	local, err := f.readLocalOffsets(ctx, a, l, len(items), groups)
 	if err != nil {
 		return err
 	}
 
-	failed := map[offsetChange]error{}
-	var timeout error // after one, each further call would probably wait as long
-	for batch := range slices.Chunk(items, maxTopics) {
-		var changes []offsetChange
-		for _, it := range batch {
-			it.memory.use(func(r *remembered) {
-				changes = appendChanges(changes, it, rules[it.link].AtFailover(&r.history, local.byTopic[it.Topic], it.ends, local.isActive, time.Now()))
-			})
+	var changes, renewals []offsetChange
+	for _, it := range items {
+		has := map[linktask.Commit]bool{}
+		for _, c := range local.byTopic[it.Topic] {
+			has[c] = true
 		}
-		for some := range byGroups(changes) {
-			if timeout != nil {
-				markFailed(failed, some, timeout)
-			} else if err := f.writeOffsets(ctx, a, some, failed); errors.Is(err, context.DeadlineExceeded) {
-				timeout = err
+		it.memory.use(func(r *remembered) {
+			for _, c := range rules[it.link].AtFailover(&r.history, local.byTopic[it.Topic], it.ends, local.isActive, time.Now()) {
+				if has[c] {
+					renewals = append(renewals, offsetChange{it, c})
+				} else {
+					changes = append(changes, offsetChange{it, c})
+				}
 			}
-		}
+		})
 	}
+
+	failed := f.writeAll(ctx, a, changes, renewals)
 	if len(failed) == 0 {
 		return nil
 	}
 
-	local, err = readLocal()
+	local, err = f.readLocalOffsets(ctx, a, l, len(items), groups)
 	for change := range failed {
 		if local.isActive(change.Group) || isInUse(failed[change]) {
 			delete(failed, change)
@@ -177,4 +179,31 @@ func (f *failovers) commitAll(ctx context.Context, a *scheduler.Attempt, items [
 	}
 	failMissing(failed, local, err)
 	return nil
+}
+
+// writeAll commits the offsets that this cluster lacks, and then those that it has. Producers wait meanwhile, so a slow
+// server gets only failoverPatience to renew as many offsets as a whole call has. It returns the commits that have failed.
+func (f *failovers) writeAll(ctx context.Context, a *scheduler.Attempt, changes, renewals []offsetChange) map[offsetChange]error {
+	failed := map[offsetChange]error{}
+	var timeout error // after one, each further call would probably wait as long
+	write := func(ctx context.Context, some []offsetChange) {
+		if timeout != nil {
+			markFailed(failed, some, timeout)
+		} else if err := f.writeOffsets(ctx, a, some, failed); isLate(err) || errors.Is(err, context.DeadlineExceeded) {
+			timeout = err
+		}
+	}
+
+	for some := range byCalls(changes) {
+		write(ctx, some)
+	}
+	for some := range byCalls(renewals) {
+		limited, cancel := context.WithTimeout(ctx, failoverPatience)
+		write(limited, some)
+		cancel()
+	}
+	if timeout != nil && len(renewals) > 0 {
+		a.Log(ctx, slog.LevelWarn, "a failover has no time to renew all consumer offsets, so some expire earlier", slog.Any("error", timeout))
+	}
+	return failed
 }

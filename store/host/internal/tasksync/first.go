@@ -51,14 +51,18 @@ func (d *Duty) PrepareConfigs(ctx context.Context, a *scheduler.Attempt, request
 	err := errNoMirrorConfigs
 	source := memory.recentSource()
 	if source == nil {
+		memory.wantSource()
 		memory.preparing.Store(true)
 		err = d.SyncConfigs(ctx, a)
 		memory.preparing.Store(false)
+		if ctx.Err() != nil { // the sync goes on, and the next call gets its result
+			return first, err
+		}
 		source = memory.recentSource()
 	}
 	switch {
-	case err == nil, ctx.Err() != nil:
-		return first, err
+	case err == nil:
+		return first, nil
 	case errors.Is(err, errNoMirrorConfigs) && source != nil:
 		first.ToCreate = d.configsToCreate(requested, source.TopicConfigs)
 		return first, nil
@@ -118,7 +122,15 @@ func explainWaitForConfigs(err error) error {
 	if shared.HasReason(err) || shared.IsExpected(err) || shared.IsPeerError(err) {
 		return err
 	}
-	return fmt.Errorf("%w: %w", shared.Stalled(link.TaskInternalError, ErrConfigsFail), err)
+	return configsFail(err)
+}
+
+func configsFail(err error) error {
+	reason := ErrConfigsFail
+	if late, ok := errors.AsType[*lateError](err); ok {
+		reason = fmt.Errorf("%w (%v)", reason, late.limit)
+	}
+	return fmt.Errorf("%w: %w", shared.Stalled(link.TaskInternalError, reason), err)
 }
 
 // ErrConfigsFail matches the error of a topic that can't get the configs that its records need, because a call of the server fails.
@@ -169,6 +181,41 @@ func (d *Duty) SyncConfigs(ctx context.Context, a *scheduler.Attempt) error {
 		d.memory.noteConfigured()
 	}
 	return err
+}
+
+// copyFirstConfigs is the sync of [Duty.SyncConfigs]. It notes its results itself, because the time limit of a Drain may
+// have ended the wait for them.
+func (s *topicSync) copyFirstConfigs(ctx context.Context, a *scheduler.Attempt, items []*item) error {
+	if err := s.copyAllConfigs(ctx, a, items); err != nil {
+		return err
+	}
+	s.followDuties(items)
+	for _, it := range items {
+		if it.err == nil && s.isOpen(it) {
+			it.memory.noteConfigured()
+		}
+	}
+	return nil
+}
+
+// followDuties passes the items that wait for their first configs to the present duties of the same topics. A long wait
+// gets a reason, and storing that replaces the duty. Otherwise a slow sync would begin again for ever.
+func (s *topicSync) followDuties(items []*item) {
+	for _, it := range items {
+		if !it.isFirst() {
+			continue
+		}
+		s.mu.Lock()
+		now := s.topics[it.Topic]
+		s.mu.Unlock()
+		if now == nil || now == it.Duty || now.memory != it.memory {
+			continue
+		}
+
+		if before, m := it.origin.Mirror(), now.origin.Mirror(); m.TopicID == before.TopicID && m.SourceID == before.SourceID && m.StateTime.Equal(before.StateTime) {
+			it.Duty = now
+		}
+	}
 }
 
 // configsToCreate returns the configs of the request for the mirror topic as they would be after a sync.

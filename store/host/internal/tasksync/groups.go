@@ -68,11 +68,18 @@ func (e *Engine) newCommitted(list Offsets, topics int) committed {
 	return c
 }
 
+func (e *Engine) offsetsLimit() limit { return e.readLimit("consumer offsets") }
+
+// offsetsOf returns the read of the offsets of remote's other cluster, or for nil of this one.
+func (e *Engine) offsetsOf(remote *store.Link) func(context.Context, func(string) bool) (Offsets, error) {
+	return func(ctx context.Context, selects func(string) bool) (Offsets, error) {
+		return e.cfg.Server.GroupOffsets(ctx, remote, selects)
+	}
+}
+
 // readLocalOffsets reads the offsets that groups have on this cluster. One in an open transaction counts as active.
-func (e *Engine) readLocalOffsets(ctx context.Context, a *scheduler.Attempt, topics int, groups map[string]bool) (committed, error) {
-	list, err := scheduler.Result(ctx, a, e.cfg.Timeout, func(ctx context.Context) (Offsets, error) {
-		return e.cfg.Server.GroupOffsets(ctx, nil, func(group string) bool { return groups[group] })
-	})
+func (e *Engine) readLocalOffsets(ctx context.Context, a *scheduler.Attempt, l limit, topics int, groups map[string]bool) (committed, error) {
+	list, err := readGroups(ctx, a, &e.localReads.groups, l, func(group string) bool { return groups[group] }, e.offsetsOf(nil))
 	c := e.newCommitted(list, topics)
 	for _, others := range c.others {
 		for _, o := range others {
@@ -85,9 +92,8 @@ func (e *Engine) readLocalOffsets(ctx context.Context, a *scheduler.Attempt, top
 // readSourceOffsets reads the offsets of the selected groups of the other cluster, or of all. It asks again for what that
 // answer may lack.
 func (s *topicSync) readSourceOffsets(ctx context.Context, a *scheduler.Attempt, items []*item, all bool) (committed, error) {
-	list, err := scheduler.Result(ctx, a, s.cfg.Timeout, func(ctx context.Context) (Offsets, error) {
-		return s.cfg.Server.GroupOffsets(ctx, s.link, func(group string) bool { return all || s.selects(group) })
-	})
+	l := s.offsetsLimit()
+	list, err := readGroups(ctx, a, &s.remoteReads.groups, l, func(group string) bool { return all || s.selects(group) }, s.offsetsOf(s.link))
 	listed := s.newCommitted(list, len(items))
 	if err != nil || !s.copies(link.TaskConsumerOffsetSync) {
 		return listed, err
@@ -100,10 +106,12 @@ func (s *topicSync) readSourceOffsets(ctx context.Context, a *scheduler.Attempt,
 	}
 	var more offsetList
 	for names := range slices.Chunk(slices.Sorted(maps.Keys(lacking)), maxTopics) {
-		some, readErr := scheduler.Result(ctx, a, s.cfg.Timeout, func(ctx context.Context) (Offsets, error) {
-			return s.cfg.Server.NamedOffsets(ctx, s.link, names)
+		failed := inParts(ctx, &s.remoteReads.namedGroups, l, names, func(l limit, part []string) error {
+			some, err := readWithin(ctx, a, l, func(ctx context.Context) (Offsets, error) { return s.cfg.Server.NamedOffsets(ctx, s.link, part) })
+			more = slices.AppendSeq(more, allOffsets(some))
+			return err
 		})
-		more, err = slices.AppendSeq(more, allOffsets(some)), shared.Worse(err, readErr)
+		err = shared.Worse(err, worstOf(failed))
 	}
 	if s.cfg.Server.PartitionOffsets != nil && items[0].last {
 		for batch := range slices.Chunk(items, maxTopics) {
@@ -135,24 +143,23 @@ func (s *topicSync) readPartitions(ctx context.Context, a *scheduler.Attempt, it
 		}
 	}
 
-	topicsOf := func(group string) []string {
-		switch _, hasOffsets := listed.active[group]; {
-		case !s.selects(group):
-			return nil
-		case hasOffsets && len(listed.active)*len(topics) > maxPairs:
-			return consumed[group]
-		}
-		return topics
-	}
-	return scheduler.Result(ctx, a, s.cfg.Timeout, func(ctx context.Context) (Offsets, error) {
-		return s.cfg.Server.PartitionOffsets(ctx, s.link, topicsOf)
+	return readGroups(ctx, a, &s.remoteReads.partitions, s.offsetsLimit(), s.selects, func(ctx context.Context, selects func(string) bool) (Offsets, error) {
+		return s.cfg.Server.PartitionOffsets(ctx, s.link, func(group string) []string {
+			switch _, hasOffsets := listed.active[group]; {
+			case !selects(group):
+				return nil
+			case hasOffsets && len(listed.active)*len(topics) > maxPairs:
+				return consumed[group]
+			}
+			return topics
+		})
 	})
 }
 
-// withNewer returns the offsets of two reads, with one for each partition of a group. Only the first read knows Active.
-func withNewer(first, second Offsets) (merged offsetList) {
+// withNewer returns the offsets of some reads, with the last for each partition of a group. Not every read knows Active.
+func withNewer(reads ...Offsets) (merged offsetList) {
 	index := map[GroupOffset]int{}
-	for o := range allOffsets(first, second) {
+	for o := range allOffsets(reads...) {
 		at := GroupOffset{Group: o.Group, Topic: o.Topic, Partition: o.Partition}
 		i, known := index[at]
 		switch {
@@ -214,9 +221,7 @@ func (s *topicSync) addForgottenGroups(ctx context.Context, a *scheduler.Attempt
 		_, found := listed.active[group]
 		return selected && !found
 	}
-	copies, err := scheduler.Result(ctx, a, s.cfg.Timeout, func(ctx context.Context) (Offsets, error) {
-		return s.cfg.Server.GroupOffsets(ctx, nil, isLacking)
-	})
+	copies, err := readGroups(ctx, a, &s.localReads.groups, s.offsetsLimit(), isLacking, s.offsetsOf(nil))
 	for o := range allOffsets(copies) {
 		if group, _ := s.rules.SourceGroup(o.Group); topics[o.Topic] && isLacking(o.Group) {
 			lacking[group] = true

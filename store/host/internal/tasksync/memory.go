@@ -29,6 +29,8 @@ type remembered struct {
 	configured bool
 	// sourceRead is set once the configs of the source were read.
 	sourceRead bool
+	// sourceWanted is set from a duty's request for source until a duty has got it, however long that takes.
+	sourceWanted bool
 	// offsetsRead is set once the offsets of the source were read without an error.
 	offsetsRead bool
 	// source has the configs of the source while the mirror topic does not exist; it may be nil.
@@ -95,12 +97,18 @@ func (m *Memory) noteSource(configs linktask.TopicConfigs) {
 	})
 }
 
-// recentSource returns the configs of the source if a sync has just found that the mirror topic is missing, or nil.
+func (m *Memory) wantSource() {
+	m.use(func(r *remembered) { r.source, r.sourceWanted = nil, true })
+}
+
+// recentSource returns the configs of the source if a sync has found that the mirror topic is missing, just now or since
+// wantSource. Otherwise it returns nil.
 func (m *Memory) recentSource() (source *sourceConfigs) {
-	m.use(func(r *remembered) { source = r.source })
-	if source == nil || time.Since(source.read) > 5*time.Second {
-		return nil
-	}
+	m.use(func(r *remembered) {
+		if r.source != nil && (r.sourceWanted || time.Since(r.source.read) <= 5*time.Second) {
+			source, r.sourceWanted = r.source, false
+		}
+	})
 	return source
 }
 

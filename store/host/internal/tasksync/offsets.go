@@ -38,9 +38,17 @@ func byGroups(changes []offsetChange) iter.Seq[[]offsetChange] {
 	return chunkBy(changes, maxGroups, func(c offsetChange) string { return c.Group })
 }
 
-// byTopics sorts changes, and yields them for maxTopics topics at a time.
-func byTopics(changes []offsetChange) iter.Seq[[]offsetChange] {
-	return chunkBy(changes, maxTopics, func(c offsetChange) string { return c.Topic })
+// byCalls is byGroups for at most maxTopics topics at a time.
+func byCalls(changes []offsetChange) iter.Seq[[]offsetChange] {
+	return func(yield func([]offsetChange) bool) {
+		for batch := range chunkBy(changes, maxTopics, func(c offsetChange) string { return c.Topic }) {
+			for some := range byGroups(batch) {
+				if !yield(some) {
+					return
+				}
+			}
+		}
+	}
 }
 
 func chunkBy(changes []offsetChange, limit int, key func(offsetChange) string) iter.Seq[[]offsetChange] {
@@ -125,7 +133,7 @@ func (s *topicSync) commitOffsets(ctx context.Context, a *scheduler.Attempt, ite
 		return committed{}
 	}
 
-	local, err := s.readLocalOffsets(ctx, a, len(consumed), groups)
+	local, err := s.readLocalOffsets(ctx, a, s.offsetsLimit(), len(consumed), groups)
 	failAll(consumed, err) // an offset that was not read is written, and its commit finds an active group
 
 	failed := map[offsetChange]error{}
@@ -136,7 +144,7 @@ func (s *topicSync) commitOffsets(ctx context.Context, a *scheduler.Attempt, ite
 		}
 	}
 	if len(failed) > 0 {
-		now, err := s.readLocalOffsets(ctx, a, len(consumed), groups)
+		now, err := s.readLocalOffsets(ctx, a, s.offsetsLimit(), len(consumed), groups)
 		failMissing(failed, now, err)
 	}
 	return local
@@ -171,9 +179,12 @@ func (s *topicSync) readEnds(ctx context.Context, a *scheduler.Attempt, items []
 		return
 	}
 
-	ends, err := scheduler.Result(ctx, a, s.cfg.Timeout, func(ctx context.Context) (map[string][]int64, error) {
-		return s.cfg.Server.EndOffsets(ctx, topics)
-	})
+	l, ends := s.readLimit("end offsets"), make(map[string][]int64, len(topics))
+	err := worstOf(inParts(ctx, &s.localReads.ends, l, topics, func(l limit, part []string) error {
+		some, err := readWithin(ctx, a, l, func(ctx context.Context) (map[string][]int64, error) { return s.cfg.Server.EndOffsets(ctx, part) })
+		maps.Copy(ends, some)
+		return err
+	}))
 	for _, it := range items {
 		if it.ends == nil {
 			it.ends = ends[it.Topic]
@@ -248,13 +259,27 @@ func (s *topicSync) unchanged(it *item, source []linktask.Commit, local committe
 }
 
 // writeOffsets commits the changes of the topics that are still due. If that fails, it adds them to failed.
-func (e *Engine) writeOffsets(ctx context.Context, a *scheduler.Attempt, changes []offsetChange, failed map[offsetChange]error) error {
+func (e *Engine) writeOffsets(ctx context.Context, a *scheduler.Attempt, changes []offsetChange, failed map[offsetChange]error) (failure error) {
+	l := writeLimit("consumer offsets")
+	for _, f := range inParts(ctx, &e.commits, l, changes, func(l limit, part []offsetChange) error { return e.commitPart(ctx, a, l, part) }) {
+		err := f.err
+		if stalled, _ := errors.AsType[*shared.StalledError](err); isInUse(err) {
+			err = shared.Stalled(stalled.Reason, fmt.Errorf("%s. %s", stalled.Text(), linktask.IfMoved))
+		}
+		markFailed(failed, f.units, err)
+		failure = shared.Worse(failure, err)
+	}
+	return failure
+}
+
+// commitPart is one call of writeOffsets.
+func (e *Engine) commitPart(ctx context.Context, a *scheduler.Attempt, l limit, changes []offsetChange) error {
 	byItem := map[*item][]offsetChange{}
 	for _, c := range changes {
 		byItem[c.item] = append(byItem[c.item], c)
 	}
 
-	written, err := e.write(ctx, a, slices.Collect(maps.Keys(byItem)), func(ctx context.Context, due []*item) error {
+	return e.write(ctx, a, l, slices.Collect(maps.Keys(byItem)), func(ctx context.Context, due []*item) error {
 		var offsets []GroupOffset
 		for _, it := range due {
 			for _, c := range byItem[it] {
@@ -265,21 +290,12 @@ func (e *Engine) writeOffsets(ctx context.Context, a *scheduler.Attempt, changes
 		}
 		return e.cfg.Server.CommitOffsets(ctx, offsets)
 	})
-	if err == nil {
-		return nil
-	}
-
-	if stalled, _ := errors.AsType[*shared.StalledError](err); isInUse(err) {
-		err = shared.Stalled(stalled.Reason, fmt.Errorf("%s. %s", stalled.Text(), linktask.IfMoved))
-	}
-	for _, it := range written {
-		markFailed(failed, byItem[it], err)
-	}
-	return err
 }
 
 func markFailed(failed map[offsetChange]error, changes []offsetChange, err error) {
 	for _, c := range changes {
-		failed[c] = err
+		if !c.isOvertaken() {
+			failed[c] = err
+		}
 	}
 }

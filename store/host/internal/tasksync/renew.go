@@ -57,11 +57,9 @@ func (s *topicSync) renewOffsets(ctx context.Context, a *scheduler.Attempt, item
 	topic, group := r.topic, r.group
 	changes := s.nextRenewals(items, source, local, int(math.Ceil(float64(total)/rounds)))
 
-	for batch := range byTopics(changes) {
-		for some := range byGroups(batch) {
-			if err := s.writeOffsets(ctx, a, some, map[offsetChange]error{}); err != nil && !isInUse(err) && !errors.Is(err, shared.ErrOvertaken) {
-				failure = shared.Worse(failure, fmt.Errorf("renewal of offsets: %w", err))
-			}
+	for some := range byCalls(changes) {
+		if err := s.writeOffsets(ctx, a, some, map[offsetChange]error{}); err != nil && !isInUse(err) && !errors.Is(err, shared.ErrOvertaken) {
+			failure = shared.Worse(failure, fmt.Errorf("renewal of offsets: %w", err))
 		}
 	}
 	if failure == nil {
@@ -80,7 +78,7 @@ func (s *topicSync) renewOffsets(ctx context.Context, a *scheduler.Attempt, item
 func (s *topicSync) nextRenewals(items []*item, source, local committed, atLeast int) (changes []offsetChange) {
 	r := &s.renewal
 	from, _ := slices.BinarySearchFunc(items, r.topic, func(it *item, topic string) int { return cmp.Compare(it.Topic, topic) })
-	after := *r
+	after, fitting := *r, s.commits.get()
 	groups, topics := map[string]bool{}, map[string]bool{}
 	for _, it := range items[from:] {
 		if it.err != nil && it.status == link.MirrorPendingStopped { // its last sync renews them
@@ -92,7 +90,8 @@ func (s *topicSync) nextRenewals(items []*item, source, local committed, atLeast
 			}
 			groups[c.Group], topics[it.Topic] = true, true
 			isNext := it.Topic != r.topic || c.Group != r.group
-			if isNext && len(changes) >= atLeast && (len(groups) > maxGroups || len(topics) > maxTopics) {
+			isFull := len(groups) > maxGroups || len(topics) > maxTopics || len(changes) >= fitting
+			if isNext && len(changes) >= atLeast && isFull {
 				return changes
 			}
 			changes = append(changes, offsetChange{it, c})

@@ -140,10 +140,14 @@ func (r *rounds) workWatched(ctx context.Context, a *scheduler.Attempt) error {
 	defer watcher.Wait()
 	defer stop()
 
+	period := r.cfg.Timeout + pacing.HangsAfter
+	first := period - time.Since(r.failingSince)%period // the time of the rounds that have just failed counts too
 	watcher.Go(func() {
-		for sleep.For(watching, r.cfg.Timeout+pacing.HangsAfter) == nil {
+		for pause := first; sleep.For(watching, pause) == nil; {
+			pause = pacing.HangsAfter
 			if err := a.FailureOfCalls(); err != nil {
 				a.ShowFailure(ctx, err)
+				pause = period
 			}
 		}
 	})
@@ -157,6 +161,11 @@ func (r *rounds) Explain(ctx context.Context, _ *scheduler.Attempt, err error, _
 		_, gains = r.topics.size()
 	}
 
+	var limit string
+	if late, ok := errors.AsType[*lateError](err); ok {
+		limit = fmt.Sprintf(" Timeout: %v.", late.limit)
+	}
+
 	failing := time.Since(r.failingSince)
 	switch {
 	case r.failures == 0: // the work has not failed
@@ -168,14 +177,14 @@ func (r *rounds) Explain(ctx context.Context, _ *scheduler.Attempt, err error, _
 		if err != nil || now.State.Failures > 0 { // the state of the link will show it
 			return shared.IgnoreOvertaken(err)
 		}
-		return r.show(ctx, link.TaskInternalError, "The task can't reach the remote cluster.", gains)
+		return r.show(ctx, link.TaskInternalError, "The task can't reach the remote cluster."+limit, gains)
 	case shared.IsExpected(err) && failing < r.cfg.Timeout:
 	case r.failures >= scheduler.FailuresBeforeReason, failing >= r.cfg.Timeout:
 		what := "The task fails."
 		if failed, ok := errors.AsType[*aclError](err); ok {
 			what = failed.message + "."
 		}
-		return r.show(ctx, link.TaskInternalError, what+" The server's log has the reason.", gains)
+		return r.show(ctx, link.TaskInternalError, what+" The server's log has the reason."+limit, gains)
 	}
 	return nil
 }

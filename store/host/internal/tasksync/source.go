@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
@@ -44,28 +45,46 @@ func (s *topicSync) confirmSources(ctx context.Context, a *scheduler.Attempt, it
 			it.fail(shared.ErrOvertaken)
 		}
 	}
-	if len(open) == 0 {
-		return nil
-	}
 
-	var errs []error
-	err := s.cfg.AskSourceCluster(ctx, a, s.link, func(ctx context.Context, peer store.Peer) error {
-		errs = a.ForEach(ctx, len(open), s.cfg.Concurrency, func(i int) error { return s.checkSource(ctx, peer, open[i].origin.Mirror()) })
-		return shared.Worst(errs)
-	})
-	if errs == nil {
-		failAll(open, err)
-		return nil
-	}
-
-	for i, it := range open {
-		it.fail(errs[i])
-		if errs[i] == nil {
-			it.unconfirmed = false
-			confirmed = append(confirmed, it)
-		}
+	for len(open) > 0 {
+		var some []*item
+		some, open = s.confirmSome(ctx, a, open)
+		confirmed = append(confirmed, some...)
 	}
 	return confirmed
+}
+
+// confirmSome is one call of confirmSources. If its time ends after it has confirmed an item, it returns the items that
+// are left for the next call.
+func (s *topicSync) confirmSome(ctx context.Context, a *scheduler.Attempt, items []*item) (confirmed, left []*item) {
+	l := s.readLimit("source topics")
+	l.time = s.cfg.StoreTimeout
+
+	var errs []error
+	err := s.cfg.AskSourceCluster(ctx, a, s.link, func(ctx context.Context, peer store.Peer) (failure error) {
+		errs = a.ForEach(ctx, len(items), s.cfg.Concurrency, func(i int) error {
+			return l.markLate(ctx, s.checkSource(ctx, peer, items[i].origin.Mirror()))
+		})
+
+		hasAdvanced := slices.Contains(errs, nil)
+		for i, it := range items {
+			switch {
+			case errs[i] == nil:
+				it.unconfirmed = false
+				confirmed = append(confirmed, it)
+			case hasAdvanced && isLate(errs[i]):
+				left = append(left, it)
+			default:
+				it.fail(errs[i])
+				failure = shared.Worse(failure, errs[i])
+			}
+		}
+		return failure
+	})
+	if errs == nil {
+		failAll(items, err)
+	}
+	return confirmed, left
 }
 
 // checkSource compares a mirror topic with its source as Job.CheckSource does. It leaves it to that to fail the topic.

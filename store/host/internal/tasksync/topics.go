@@ -43,6 +43,7 @@ type topicSync struct {
 	promptAttempt atomic.Pointer[scheduler.Attempt]
 	roundIsSoon   atomic.Bool
 	renewal       renewal // belongs to the rounds of offsets
+	remoteReads   readSizes
 
 	// topics has the duty that copies the records of each topic. sorted has the same, or is nil after a change.
 	topics map[string]*Duty
@@ -71,9 +72,15 @@ type item struct {
 	// again is nil unless it is a last sync. unchecked is set if that call has failed.
 	again     *secondDrain
 	unchecked bool
+	// isAbandoned is set when the duty no longer waits. Its next attempt brings a new item.
+	isAbandoned atomic.Bool
 }
 
 func (it *item) fail(err error) { it.err = shared.Worse(it.err, err) }
+
+func (it *item) isFirst() bool { return it.done != nil && !it.last }
+
+func (it *item) isOvertaken() bool { return errors.Is(it.err, shared.ErrOvertaken) }
 
 // failUnread fails a topic that a read has omitted. If it only does not exist yet, the next period will do.
 func (it *item) failUnread(err error) {
@@ -317,7 +324,7 @@ func (d *Duty) SyncLast(ctx context.Context, a *scheduler.Attempt, ends []int64,
 	s.waiting = append(s.waiting, it)
 	s.mu.Unlock()
 	s.cfg.Scheduler.Wake(s.prompt)
-	return s.await(ctx, a, it)
+	return explainLate(s.await(ctx, a, it))
 }
 
 // await returns the result of a prompt sync. Like [rounds.workWatched], it shows meanwhile that calls fail or hang.
@@ -339,6 +346,7 @@ func (s *topicSync) await(ctx context.Context, a *scheduler.Attempt, it *item) e
 		case <-it.done:
 			return it.err
 		case <-ctx.Done():
+			it.isAbandoned.Store(true)
 			return ctx.Err()
 		case <-time.After(s.cfg.Timeout + pacing.HangsAfter):
 		}
@@ -346,10 +354,12 @@ func (s *topicSync) await(ctx context.Context, a *scheduler.Attempt, it *item) e
 		if prompt := s.promptAttempt.Load(); prompt != nil {
 			switch err := prompt.FailureOfCalls(); {
 			case err == nil:
+			case isLate(err) && it.last:
+				a.ShowFailure(ctx, explainLate(err))
 			case it.last:
 				a.ShowFailure(ctx, shared.Stalled(link.TaskInternalError, err))
 			default:
-				a.ShowFailure(ctx, fmt.Errorf("%w: %w", shared.Stalled(link.TaskInternalError, ErrConfigsFail), err))
+				a.ShowFailure(ctx, configsFail(err))
 			}
 		}
 	}
@@ -377,16 +387,16 @@ func (s *topicSync) Do(ctx context.Context, a *scheduler.Attempt) (scheduler.Pau
 		return 0, err
 	}
 	s.mu.Lock()
-	waiting := s.waiting
+	waiting := stillAwaited(s.waiting)
 	s.waiting = nil
 	s.mu.Unlock()
 	answer(ctx, waiting, func() error { return s.syncWaiting(ctx, a, waiting) })
 
 	s.mu.Lock()
-	first, fresh := s.first, s.fresh
+	first, fresh := stillAwaited(s.first), s.fresh
 	s.first, s.fresh = nil, nil
 	s.mu.Unlock()
-	answer(ctx, first, func() error { return s.copyAllConfigs(ctx, a, first) })
+	answer(ctx, first, func() error { return s.copyFirstConfigs(ctx, a, first) })
 
 	synced := map[*Duty]bool{}
 	for _, it := range first {
@@ -405,6 +415,11 @@ func (s *topicSync) Do(ctx context.Context, a *scheduler.Attempt) (scheduler.Pau
 	fresh = slices.DeleteFunc(fresh, func(d *Duty) bool { return onlyNew && !d.isNew || !s.isOpen(&item{Duty: d}) })
 	_ = s.syncConfigs(ctx, a, fresh) // the next round repeats what fails, and shows it
 	return scheduler.UntilWoken, nil
+}
+
+// stillAwaited removes the abandoned items, which would make each slow sync longer than the last.
+func stillAwaited(items []*item) []*item {
+	return slices.DeleteFunc(items, func(it *item) bool { return it.isAbandoned.Load() })
 }
 
 var errNotSynced = errors.New("host: the sync has not ended")

@@ -26,15 +26,15 @@ type write struct {
 	returned chan struct{}
 }
 
-// write calls do for the topics that are still due, and returns these with its error. It fails the other items.
+// write calls do for the topics that are still due, and returns its error. It fails the other items.
 //
 // It registers the topics before it checks them. So either the check sees a failover or a last sync, or that
 // finds the write and waits for it.
-func (e *Engine) write(ctx context.Context, a *scheduler.Attempt, items []*item, do func(context.Context, []*item) error) ([]*item, error) {
+func (e *Engine) write(ctx context.Context, a *scheduler.Attempt, l limit, items []*item, do func(context.Context, []*item) error) error {
 	if len(items) == 0 {
-		return nil, nil
+		return nil
 	}
-	deadline := time.Now().Add(pacing.TaskWrite)
+	deadline := time.Now().Add(l.time)
 	ctx, end := context.WithDeadline(ctx, deadline)
 	defer end()
 	ctx, cancel := context.WithCancelCause(ctx)
@@ -45,7 +45,7 @@ func (e *Engine) write(ctx context.Context, a *scheduler.Attempt, items []*item,
 
 	due := e.stillDue(ctx, items)
 	if len(due) == 0 {
-		return nil, nil
+		return nil
 	}
 
 	err := ctx.Err()
@@ -57,12 +57,12 @@ func (e *Engine) write(ctx context.Context, a *scheduler.Attempt, items []*item,
 			_, found := slices.BinarySearchFunc(due, topic, func(it *item, topic string) int { return cmp.Compare(it.Topic, topic) })
 			return found && ctx.Err() == nil && time.Now().Before(deadline)
 		}
-		err = a.Call(context.WithValue(ctx, isDueKey{}, isDue), pacing.TaskWrite, func(ctx context.Context) error { return do(ctx, due) })
+		err = callWithin(context.WithValue(ctx, isDueKey{}, isDue), a, l, func(ctx context.Context) error { return do(ctx, due) })
 	}
 	if err != nil && errors.Is(context.Cause(ctx), shared.ErrOvertaken) {
 		err = shared.ErrOvertaken
 	}
-	return due, err
+	return err
 }
 
 type isDueKey struct{}
@@ -77,7 +77,8 @@ func IsWriteDue(ctx context.Context, topic string) bool {
 // stillDue returns the items whose duties are due, sorted by topic, and fails the others. The store joins
 // concurrent reads. If it is slow all the same, the topics that it has answered for are written.
 func (e *Engine) stillDue(ctx context.Context, items []*item) (due []*item) {
-	ctx, cancel := context.WithTimeout(ctx, pacing.TaskWrite/2)
+	l := limit{time: pacing.TaskWrite / 2, call: "a read of the store before a write", remedy: "no option raises that limit, so check the store"}
+	ctx, cancel := context.WithTimeout(ctx, l.time)
 	defer cancel()
 
 	errs := make([]error, len(items))
@@ -89,7 +90,7 @@ func (e *Engine) stillDue(ctx context.Context, items []*item) (due []*item) {
 			errs[i] = shared.ErrOvertaken
 		}
 	}
-	pacing.Concurrently(open, func(i int) { errs[i] = items[i].checkDue(ctx) })
+	pacing.Concurrently(open, func(i int) { errs[i] = l.markLate(ctx, items[i].checkDue(ctx)) })
 
 	for i, it := range items {
 		switch {
