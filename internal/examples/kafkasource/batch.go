@@ -23,15 +23,15 @@ type Batch []byte
 // The positions of the fields of a batch.
 const (
 	lengthAt, epochAt, magicAt, checksumAt, attributesAt = 8, 12, 16, 17, 21
-	lastDeltaAt, lastTimeAt, producerAt, producerEpochAt = 23, 35, 43, 51
-	sequenceAt, countAt, recordsAt                       = 53, 57, 61
+	lastDeltaAt, firstTimeAt, lastTimeAt, producerAt     = 23, 27, 35, 43
+	producerEpochAt, sequenceAt, countAt, recordsAt      = 51, 53, 57, 61
 )
 
 // The attributes of a batch of a transaction, and of its marker.
 const transactional, control = 0x10, 0x20
 
-// logAppendTime is the attribute of a batch whose timestamps the broker has set.
-const logAppendTime = 0x08
+// logAppendTime is the attribute of a batch whose timestamps the broker has set, and codec masks its compression.
+const logAppendTime, codec = 0x08, 0x07
 
 var (
 	castagnoli   = crc32.MakeTable(crc32.Castagnoli)
@@ -148,17 +148,26 @@ func (b Batch) Marker() (Marker, error) {
 
 // Records decodes the records, also that of a marker. They may share memory with the batch.
 func (b Batch) Records() ([]*kgo.Record, error) {
-	return decode(kgo.ProcessFetchPartitionOpts{Offset: b.First(), KeepControlRecords: true}, &kmsg.FetchResponseTopicPartition{RecordBatches: b}, b.Next())
+	return decode(kgo.ProcessFetchPartitionOpts{Offset: b.First(), KeepControlRecords: true}, &kmsg.FetchResponseTopicPartition{RecordBatches: b}, []Batch{b})
 }
 
-// decode fails unless it gets as far as next: the client would skip a damaged batch after a sound one in silence.
-func decode(opts kgo.ProcessFetchPartitionOpts, p *kmsg.FetchResponseTopicPartition, next int64) ([]*kgo.Record, error) {
-	decoded, reached := kgo.ProcessFetchPartition(opts, p, decompressor, nil)
+// decode returns the records of p, which has these batches. It fails unless it gets to their end: the client would skip a
+// damaged batch after a sound one in silence.
+func decode(opts kgo.ProcessFetchPartitionOpts, p *kmsg.FetchResponseTopicPartition, batches []Batch) (_ []*kgo.Record, err error) {
+	plain := decompressed{}
+	decoded, reached := kgo.ProcessFetchPartition(opts, p, plain, nil)
 	if decoded.Err != nil {
 		return nil, fmt.Errorf("the batch at offset %d is damaged: %w", reached, decoded.Err)
 	}
-	if reached != next {
+	if reached != batches[len(batches)-1].Next() {
 		return nil, fmt.Errorf("the batch at offset %d is damaged", reached)
+	}
+
+	rest := decoded.Records
+	for _, b := range batches {
+		if rest, err = b.setTimestamps(rest, plain); err != nil {
+			return nil, fmt.Errorf("the batch at offset %d is damaged: %w", b.First(), err)
+		}
 	}
 	return decoded.Records, nil
 }

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"net"
+	"os"
 	"slices"
 	"sync/atomic"
 	"time"
@@ -64,6 +65,8 @@ type Cluster struct {
 	fetchers          *fetchers
 	sessions          sessions
 	dials, peerTopics rounds
+	rangeSize         rangeSize
+	searches          searches
 }
 
 // Connect returns a client. It sends nothing. The caller must call Close.
@@ -149,11 +152,17 @@ func askAnyBroker[Response any](ctx context.Context, c *Cluster, send func(conte
 	switch {
 	case errors.Is(err, context.DeadlineExceeded) && c.throttling.isOn():
 		return nil, host.Stalled(link.TaskInternalError, errThrottled)
+	case isTimeout(err):
+		return nil, explainRequest(fmt.Errorf("no broker has answered in time%s; %s: %w", c.fetchers.advertised(), ifSlow, err))
 	case err != nil:
 		return nil, explainRequest(err)
 	}
 	return answer, nil
 }
+
+const ifSlow = "if the network is that slow, raise request.timeout.ms"
+
+func isTimeout(err error) bool { return isAny(err, context.DeadlineExceeded, os.ErrDeadlineExceeded) }
 
 var errThrottled = errors.New("a quota on requests throttles the link, so that they time out; raise request_percentage or request.timeout.ms")
 

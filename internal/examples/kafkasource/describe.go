@@ -24,6 +24,8 @@ type Topic struct {
 	host.SourceTopic
 	Name string
 	UUID [16]byte // the ID as requests have it
+	// LeaderErr is why the offsets of a partition are unknown although it has a leader, or nil.
+	LeaderErr error
 }
 
 // description is the work of one call that describes topics.
@@ -41,8 +43,6 @@ type describedTopic struct {
 	Topic
 	query      host.TopicQuery
 	isReadable bool
-	// isLate is set if one of its leaders has not answered in time.
-	isLate bool
 	// err is why the topic can't be described. It matches [store.ErrNotYet] if that passes by itself.
 	err error
 }
@@ -51,8 +51,7 @@ func (t *describedTopic) hasNoOffsets() bool {
 	return t.Partitions > 0 && slices.Max(t.EndOffsets) == store.UnknownOffset
 }
 
-// errLate stands in for unknown offsets, which would suggest that the topic has no leader.
-var errLate = fmt.Errorf("its leader does not answer in time, so it hangs or the network is too slow: %w", context.DeadlineExceeded)
+var errNoID = errors.New("the source topic has no id; raise the version of its brokers, and their inter.broker.protocol.version, to 2.8 or later")
 
 // Describe implements [host.Source]. It sends two requests to any broker, and about four to each leader.
 func (s source) Describe(ctx context.Context, request host.DescribeRequest) (host.DescribeAnswer, error) {
@@ -64,8 +63,10 @@ func (s source) Describe(ctx context.Context, request host.DescribeRequest) (hos
 	answer := host.DescribeAnswer{ClusterID: d.clusterID, Topics: make(map[string]host.SourceTopic, len(d.topics))}
 	for name, t := range d.topics {
 		switch {
-		case t.err == nil && t.isLate && t.hasNoOffsets():
-			answer.Topics[name] = host.SourceTopic{Reason: reasonOf(errLate)}
+		case t.Exists && t.ID == "":
+			answer.Topics[name] = host.SourceTopic{Reason: reasonOf(errNoID)}
+		case t.err == nil && t.LeaderErr != nil && t.hasNoOffsets(): // unknown offsets would suggest that it has no leader
+			answer.Topics[name] = host.SourceTopic{Reason: reasonOf(t.LeaderErr)}
 		case t.err == nil:
 			answer.Topics[name] = t.SourceTopic
 		case !errors.Is(t.err, store.ErrNotYet):
@@ -113,7 +114,7 @@ func (c *Cluster) describe(ctx context.Context, request *host.DescribeRequest) (
 		if request.Final {
 			q.confirmLeaders()
 		}
-		q.askOffsets()
+		q.askInParts(q.askOffsets)
 	})
 	if err != nil {
 		return nil, err

@@ -3,9 +3,11 @@ package kafkasource
 import (
 	"context"
 	"errors"
+	"maps"
 	"net"
 	"slices"
 	"strconv"
+	"strings"
 	"sync"
 	"time"
 
@@ -49,8 +51,24 @@ func (all *fetchers) setBrokers(brokers []kmsg.MetadataResponseBroker) {
 		all.addresses = map[int32]string{}
 	}
 	for _, b := range brokers {
-		all.addresses[b.NodeID] = net.JoinHostPort(b.Host, strconv.Itoa(int(b.Port)))
+		all.addresses[b.NodeID] = addressOf(&b)
 	}
+}
+
+func addressOf(b *kmsg.MetadataResponseBroker) string {
+	return net.JoinHostPort(b.Host, strconv.Itoa(int(b.Port)))
+}
+
+// advertised returns a remark with the first addresses of the brokers, or "" if none is known.
+func (all *fetchers) advertised() string {
+	all.mu.Lock()
+	defer all.mu.Unlock()
+
+	addresses := slices.Sorted(maps.Values(all.addresses))
+	if len(addresses) == 0 {
+		return ""
+	}
+	return " (the advertised addresses include " + strings.Join(addresses[:min(len(addresses), 3)], ", ") + ")"
 }
 
 var errUnknownBroker = errors.New("the cluster has no such broker")

@@ -8,7 +8,6 @@ import (
 	"sync"
 
 	"github.com/clusterlink-go/clusterlink/store"
-	"github.com/clusterlink-go/clusterlink/store/host"
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -22,7 +21,8 @@ var unknownEpoch = store.EpochEnd{Epoch: -1, End: store.UnknownOffset}
 // questions asks one broker about the partitions that it leads. Its answers go into the topics of the description.
 type questions struct {
 	*description
-	send func(kmsg.Request) (kmsg.Response, error)
+	broker *kmsg.MetadataResponseBroker
+	send   func(kmsg.Request) (kmsg.Response, error)
 
 	// partitions are those for which all questions have been answered, topic by topic.
 	partitions []partition
@@ -44,7 +44,7 @@ func (d *description) askBrokers(ctx context.Context, ask func(*questions)) erro
 
 	all := map[int32]*questions{}
 	for _, b := range d.brokers {
-		all[b.NodeID] = &questions{description: d, send: func(request kmsg.Request) (kmsg.Response, error) {
+		all[b.NodeID] = &questions{description: d, broker: &b, send: func(request kmsg.Request) (kmsg.Response, error) {
 			attempt, cancel := context.WithTimeout(limited, d.cluster.brokerTimeout(ctx))
 			defer cancel()
 			return askBroker(attempt, d.cluster.Client.Broker(int(b.NodeID)), request)
@@ -70,15 +70,47 @@ func (d *description) askBrokers(ctx context.Context, ask func(*questions)) erro
 		}
 	}
 	for _, t := range d.topics {
-		t.isLate = slices.ContainsFunc(t.Leaders, func(leader host.Leader) bool {
-			q := all[leader.Broker]
-			return q != nil && errors.Is(q.err, context.DeadlineExceeded)
-		})
+		for p, leader := range t.Leaders {
+			if q := all[leader.Broker]; t.LeaderErr == nil && t.err == nil && q != nil && t.EndOffsets[p] == store.UnknownOffset {
+				t.LeaderErr = q.explain()
+			}
+		}
 		if t.hasNoOffsets() && limited.Err() != nil && d.cluster.throttling.isOn() {
 			d.fail(t, errThrottled)
 		}
 	}
 	return Explain(ctx.Err())
+}
+
+// explain returns why the broker has not answered, or nil.
+func (q *questions) explain() error {
+	if q.err == nil {
+		return nil
+	}
+
+	leader := fmt.Sprintf("broker %d, a leader with the advertised address %s,", q.broker.NodeID, addressOf(q.broker))
+	if isTimeout(q.err) {
+		return fmt.Errorf("%s does not answer in time; check it and its advertised.listeners, and %s: %w", leader, ifSlow, context.DeadlineExceeded)
+	}
+	return fmt.Errorf("%s can't be reached; check it and its advertised.listeners: %w", leader, q.err)
+}
+
+// maxAsked is the greatest number of partitions in one question. The answer has about 60 kB.
+const maxAsked = 2000
+
+// askInParts calls ask for maxAsked partitions at a time. If the time ends after some topics, the others are omitted, so
+// that the next description has only those.
+func (q *questions) askInParts(ask func()) {
+	all := q.partitions
+	for from := 0; from < len(all) && q.err == nil; from += maxAsked {
+		q.partitions = slices.Clone(all[from:min(from+maxAsked, len(all))])
+		ask()
+		if isTimeout(q.err) && all[from].describedTopic != all[0].describedTopic {
+			for _, p := range all[from:] {
+				q.fail(p.describedTopic, errOmitted)
+			}
+		}
+	}
 }
 
 // askBroker repeats a request once, because the broker may have closed an unused connection.
@@ -200,6 +232,8 @@ func (q *questions) listOffsets(asked []partition, view View, timestamp func(par
 	return offsets
 }
 
+var errNoEpochs = errors.New("its leader knows no epochs, so its message.format.version is probably older than 0.11, which is not supported")
+
 // epochEnds returns where epochs end. The present epoch ends where the leader's log does.
 func (q *questions) epochEnds(asked []partition, epoch func(partition) int32) map[partition]store.EpochEnd {
 	if len(asked) == 0 {
@@ -219,9 +253,16 @@ func (q *questions) epochEnds(asked []partition, epoch func(partition) int32) ma
 	if answer, ok := q.ask(request).(*kmsg.OffsetForLeaderEpochResponse); ok {
 		for _, t := range answer.Topics {
 			for _, found := range t.Partitions {
-				// A leader without an answer is older than the mirror topic's last batch, and has not noticed that yet.
-				if p := (partition{q.topics[t.Topic], found.Partition}); q.isValue(p, found.ErrorCode) && found.EndOffset >= 0 {
+				// A leader without an answer for a copied epoch is older than the mirror topic's last batch, and has not
+				// noticed that yet.
+				switch p := (partition{q.topics[t.Topic], found.Partition}); {
+				case !q.isValue(p, found.ErrorCode):
+				case found.EndOffset >= 0:
 					ends[p] = store.EpochEnd{Epoch: found.LeaderEpoch, End: found.EndOffset}
+				case p.index >= 0 && int(p.index) < p.Partitions && epoch(p) == p.epoch():
+					q.mu.Lock()
+					p.LeaderErr = errNoEpochs
+					q.mu.Unlock()
 				}
 			}
 		}

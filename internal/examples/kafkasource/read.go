@@ -101,6 +101,11 @@ func (s source) newFetch(request *host.ReadRequest) (*kmsg.FetchRequest, map[par
 
 func toInt32(n int) int32 { return int32(min(n, math.MaxInt32)) }
 
+// causesOfNoBatch explains an empty answer below the end. Kafka gives up a slow read of tiered storage without an error
+// (KAFKA-15776), and the cleaner of older versions can remove the last batch.
+const causesOfNoBatch = "with tiered storage, raise replica.fetch.wait.max.ms, or from Kafka 3.8 on the brokers' remote.fetch.max.wait.ms; " +
+	"a compacted topic goes on with its next record"
+
 func (s source) newAnswer(request *host.ReadRequest, spans map[partitionName]int, fetched *kmsg.FetchResponse) host.ReadAnswer {
 	const headerBytes = 100 // about those of a partition
 	size, useful, isEmpty := 0, 0, fetched.ThrottleMillis == 0
@@ -128,8 +133,8 @@ func (s source) newAnswer(request *host.ReadRequest, spans map[partitionName]int
 
 			span := &request.Spans[i]
 			chunk, err := s.newChunk(span.From, &p)
-			if err == nil && isEmpty && span.From < chunk.End { // the cleaner of older versions can leave that
-				err = fmt.Errorf("there is no batch from offset %d to the end, %d; if the topic is compacted, produce a record to it", span.From, chunk.End)
+			if err == nil && isEmpty && span.From < chunk.End {
+				err = fmt.Errorf("there is no batch from offset %d to the end, %d; %s", span.From, chunk.End, causesOfNoBatch)
 			}
 			switch {
 			case isLeaderChange(err), errors.Is(err, kerr.OffsetOutOfRange):
@@ -181,7 +186,7 @@ func (s source) newChunk(from int64, p *kmsg.FetchResponseTopicPartition) (host.
 // committedEntries returns the committed records of an answer from an offset on, and the number of its other records.
 func committedEntries(from int64, p *kmsg.FetchResponseTopicPartition, batches []Batch) (entries []host.Entry, hidden int64, _ error) {
 	opts := kgo.ProcessFetchPartitionOpts{Offset: from, IsolationLevel: kgo.ReadCommitted()}
-	records, err := decode(opts, p, batches[len(batches)-1].Next())
+	records, err := decode(opts, p, batches)
 	if err != nil {
 		return nil, 0, err
 	}

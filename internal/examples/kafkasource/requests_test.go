@@ -16,6 +16,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
+	"github.com/twmb/franz-go/pkg/kversion"
 )
 
 func describeAll(ctx context.Context, t *testing.T, c *kafkasource.Cluster, isFinal bool, names ...string) map[string]host.SourceTopic {
@@ -286,4 +287,28 @@ func TestIdlePartitionsAreNotSentAgain(t *testing.T) {
 	produce(t, c, 39, strings.Repeat("x", 200_000))
 	expect("a large answer", spans, "39:2", 0)
 	expect("after it", spans, "39:2", 40)
+}
+
+func TestUnsupportedSourcesAreNamed(t *testing.T) {
+	t.Parallel()
+	expect := func(t *testing.T, c *kafkasource.Cluster, want string) {
+		if got := describeAll(t.Context(), t, c, false, "orders")["orders"]; !strings.Contains(got.Reason.ErrorMessage, want) {
+			t.Errorf("the topic is %+v, want a reason with %s", got, want)
+		}
+	}
+
+	t.Run("no topic ids", func(t *testing.T) {
+		expect(t, connect(t, newFake(t, kfake.SeedTopics(1, "orders")), kgo.MaxVersions(kversion.V2_7_0())), "inter.broker.protocol.version")
+	})
+	t.Run("no leader epochs", func(t *testing.T) {
+		fake := newFake(t, kfake.SeedTopics(1, "orders"))
+		fake.ControlKey(kmsg.OffsetForLeaderEpoch.Int16(), func(request kmsg.Request) (kmsg.Response, error, bool) {
+			answer := request.ResponseKind().(*kmsg.OffsetForLeaderEpochResponse)
+			answer.Topics = []kmsg.OffsetForLeaderEpochResponseTopic{{
+				Topic: "orders", Partitions: []kmsg.OffsetForLeaderEpochResponseTopicPartition{{LeaderEpoch: -1, EndOffset: -1}},
+			}}
+			return answer, nil, true
+		})
+		expect(t, connect(t, fake), "message.format.version")
+	})
 }

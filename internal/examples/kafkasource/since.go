@@ -2,10 +2,10 @@ package kafkasource
 
 import (
 	"context"
-	"encoding/binary"
-	"errors"
 	"fmt"
+	"maps"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/store"
@@ -18,79 +18,170 @@ import (
 const (
 	// longestTransaction is Kafka's default of transaction.max.timeout.ms.
 	longestTransaction = 15 * time.Minute
+	// forwardBytes is how much of a partition is read from the timestamp on, however small the answers are.
+	forwardBytes = 256 << 10
 	// maxSearchBytes is how much of a partition is read backwards. If transactions overlap for longer, or one is that
 	// large, the mirror topic begins at the start of the log.
 	maxSearchBytes = 16 << 20
+	// searchShownAfter is how long a search goes on before the API shows it, and searchKeptFor how long it is kept unused.
+	searchShownAfter, searchKeptFor = 30 * time.Second, time.Hour
 )
 
-// keepTransactionsWhole lowers the OffsetsSince of the topics that have them.
-func (d *description) keepTransactionsWhole(ctx context.Context) {
-	ctx, cancel := context.WithTimeout(ctx, timeLeft(ctx)/2)
-	defer cancel()
+// searches keeps the searches between descriptions, because on a slow network they need many. The zero value is ready.
+type searches struct {
+	mu  sync.Mutex
+	all map[searchKey]*topicSearch
+}
 
-	for _, t := range d.topics {
+type searchKey struct {
+	topicID string
+	since   int64
+}
+
+type topicSearch struct {
+	began  time.Time
+	usedAt time.Time // guarded by searches.mu
+	// turn is held by the description that uses the fields below.
+	turn       sync.Mutex
+	partitions map[int]*search
+	// isAnswered is set if the last description has got the result.
+	isAnswered bool
+}
+
+// of returns the searches of the topics that need one, and forgets the unused ones.
+func (s *searches) of(topics map[string]*describedTopic) map[*describedTopic]*topicSearch {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+
+	now, found := time.Now(), map[*describedTopic]*topicSearch{}
+	maps.DeleteFunc(s.all, func(_ searchKey, ts *topicSearch) bool { return now.Sub(ts.usedAt) > searchKeptFor })
+	if len(s.all) == 0 {
+		s.all = map[searchKey]*topicSearch{}
+	}
+	for _, t := range topics {
 		if t.OffsetsSince == nil || t.err != nil {
 			continue
 		}
-		t.err = d.cluster.lowerOffsetsSince(ctx, &t.Topic)
-		if t.err != nil && !errors.Is(t.err, store.ErrNotYet) {
-			t.err = fmt.Errorf("looking for transactions at the timestamp: %w", t.err)
+		key := searchKey{t.ID, t.query.Since.UnixMilli()}
+		if s.all[key] == nil {
+			s.all[key] = &topicSearch{began: now, partitions: map[int]*search{}}
+		}
+		found[t] = s.all[key]
+		found[t].usedAt = now
+	}
+	return found
+}
+
+// keepTransactionsWhole lowers the OffsetsSince of the topics that have them, and fails those whose search has not ended.
+// It begins reads for half of the time that is left, and the last read may need most of the rest.
+func (d *description) keepTransactionsWhole(ctx context.Context) {
+	left := timeLeft(ctx)
+	run := &searchRun{cluster: d.cluster, lastRead: time.Now().Add(left / 2)}
+	ctx, cancel := context.WithTimeout(ctx, left*9/10)
+	defer cancel()
+
+	for t, ts := range d.cluster.searches.of(d.topics) {
+		const what = "looking for transactions at the timestamp"
+		err := run.lowerOffsetsSince(ctx, ts, &t.Topic)
+		switch {
+		case err == nil:
+		case !isTimeout(err):
+			t.err = fmt.Errorf("%s: %w", what, err)
+		case !run.hasAdvanced:
+			t.err = fmt.Errorf("%s: no batch has arrived within the link's request.timeout.ms; raise that, or the quota if there is one", what)
+		case time.Since(ts.began) < searchShownAfter:
+			t.err = fmt.Errorf("%w: %s", store.ErrNotYet, what)
+		default:
+			t.err = fmt.Errorf("still %s; the search advances, and the copying begins after it", what)
 		}
 	}
 }
 
-// lowerOffsetsSince reads one answer from each offset on, which has about [leastRangeBytes]. Then it reads backwards until
-// it knows where the transactions in that answer have begun.
-func (c *Cluster) lowerOffsetsSince(ctx context.Context, t *Topic) error {
-	searches := map[int]*search{}
-	var ranges []Range
-	for p, offset := range t.OffsetsSince {
-		if t.StartOffsets[p] < offset && offset < t.EndOffsets[p] {
-			searches[p] = &search{first: offset, from: offset, stable: t.StableOffsets[p], open: map[int64]bool{}}
-			ranges = append(ranges, Range{Partition: p, From: offset, Until: offset + 1})
-		}
-	}
+// searchRun is the work of one description on its searches.
+type searchRun struct {
+	cluster *Cluster
+	// lastRead is the latest time at which a read begins.
+	lastRead    time.Time
+	hasAdvanced bool
+}
 
-	for width := int64(16); len(ranges) > 0; width *= 4 {
-		read := map[int][]Batch{}
-		err := c.ReadRanges(ctx, Everything, t, ranges, func(r Range, chunk *host.Chunk) error {
-			for _, e := range chunk.Entries {
-				read[r.Partition] = append(read[r.Partition], e.Data)
+// lowerOffsetsSince goes on with the search of a topic until it ends, or the time does.
+func (r *searchRun) lowerOffsetsSince(ctx context.Context, ts *topicSearch, t *Topic) error {
+	if !ts.turn.TryLock() {
+		return fmt.Errorf("%w: another description is searching", store.ErrNotYet)
+	}
+	defer ts.turn.Unlock()
+
+	searched := ts.prepare(t)
+	bytesOf := func(of Range) int { return ts.partitions[of.Partition].bytesToAsk(of) }
+	add := func(of Range, chunk *host.Chunk) error {
+		r.hasAdvanced = true
+		ts.partitions[of.Partition].add(chunk)
+		return nil
+	}
+	for {
+		var ranges []Range
+		for _, p := range searched {
+			if s := ts.partitions[p]; s.advance(t.StartOffsets[p]) {
+				ranges = append(ranges, Range{Partition: p, From: s.next, Until: s.until})
 			}
-			return nil
-		})
-		if err != nil {
+		}
+		if len(ranges) == 0 {
+			break
+		}
+		if time.Now().After(r.lastRead) {
+			return context.DeadlineExceeded
+		}
+		if err := r.cluster.advanceRanges(ctx, Everything, t, ranges, bytesOf, add); err != nil {
 			return err
 		}
-
-		ranges = nil
-		for p, s := range searches {
-			s.walkBack(read[p])
-			switch start := t.StartOffsets[p]; {
-			case len(s.open) == 0 || s.from <= start:
-				t.OffsetsSince[p] = max(s.first, start)
-				delete(searches, p)
-			case s.bytes > maxSearchBytes:
-				t.OffsetsSince[p] = start
-				delete(searches, p)
-			default:
-				ranges = append(ranges, Range{Partition: p, From: max(s.from-width, start), Until: s.from})
-				s.until, s.from = s.from, max(s.from-width, start)
-			}
-		}
 	}
+
+	for _, p := range searched {
+		t.OffsetsSince[p] = max(ts.partitions[p].first, t.StartOffsets[p])
+	}
+	ts.isAnswered = true
 	return nil
 }
 
-// search goes backwards through the batches of a partition.
+// prepare returns the partitions that need a search, and begins one for each that has none with its present leader. The
+// offset of a timestamp moves on while no record is that late. A search that is under way ignores that, or it could never
+// end.
+func (ts *topicSearch) prepare(t *Topic) (searched []int) {
+	for p, offset := range t.OffsetsSince {
+		if offset <= t.StartOffsets[p] || offset >= t.EndOffsets[p] {
+			continue
+		}
+
+		searched = append(searched, p)
+		if s := ts.partitions[p]; s == nil || s.leader != t.Leaders[p] || ts.isAnswered && s.origin != offset {
+			ts.partitions[p] = &search{
+				leader: t.Leaders[p], origin: offset, first: offset, stable: t.StableOffsets[p],
+				from: offset, next: offset, until: t.EndOffsets[p], open: map[int64]bool{},
+			}
+		}
+	}
+	ts.isAnswered = false
+	return searched
+}
+
+// search reads forwardBytes of a partition from the offset origin on. Then it goes backwards, until it knows where the
+// transactions in those batches have begun. It keeps only the headers of batches.
 type search struct {
+	leader host.Leader
+	origin int64
 	// first is the offset at which the mirror topic begins, as far as is known. firstTime is the timestamp there.
 	first     int64
 	firstTime time.Time
 	stable    int64
-	// from and until are the offsets that were read last. until is 0 for the first answer.
-	from, until int64
-	bytes       int
+	hasEnded  bool
+
+	// from and until are the offsets that are being read, and read has their batches below next. width is the length of
+	// that step backwards, or 0 while the search reads forwards.
+	from, next, until, width int64
+	read                     []Batch
+	// bytes is the size of all batches so far, and lastBytes that of the last.
+	bytes, lastBytes int
 
 	// open has the producers whose oldest batch from first on may continue a transaction.
 	open map[int64]bool
@@ -98,13 +189,52 @@ type search struct {
 	skipped []Batch
 }
 
+func (s *search) bytesToAsk(r Range) int {
+	if s.width > 0 {
+		return r.usualBytes()
+	}
+	return forwardBytes - s.bytes + max(s.lastBytes, leastRangeBytes) // the last batch of an answer is incomplete
+}
+
+func (s *search) add(chunk *host.Chunk) {
+	for _, e := range chunk.Entries {
+		if s.width == 0 || e.Next() <= s.until { // otherwise the last step had it
+			s.read = append(s.read, slices.Clone(e.Data[:recordsAt]))
+			s.bytes, s.lastBytes = s.bytes+len(e.Data), len(e.Data)
+		}
+	}
+	s.next = chunk.Next
+}
+
+// advance goes on as far as the batches that are read allow, and reports whether more must be read. start is that of
+// the log.
+func (s *search) advance(start int64) bool {
+	for !s.hasEnded {
+		s.next = max(s.next, start)
+		if s.next < s.until && (s.width > 0 || s.bytes < forwardBytes) {
+			return true
+		}
+
+		s.walkBack(s.read)
+		s.read = nil
+		switch {
+		case len(s.open) == 0 || s.from <= start:
+			s.hasEnded = true
+		case s.bytes > maxSearchBytes:
+			s.first, s.hasEnded = start, true
+		default:
+			s.width = max(4*s.width, 16)
+			s.until, s.from = s.from, max(s.from-s.width, start)
+			s.next = s.from
+		}
+	}
+	s.open, s.skipped = nil, nil
+	return false
+}
+
 // walkBack takes the batches that were read last.
 func (s *search) walkBack(batches []Batch) {
 	for _, b := range slices.Backward(batches) {
-		if s.until > 0 && b.Next() > s.until { // the last read had it
-			continue
-		}
-		s.bytes += len(b)
 		s.skipped = append(s.skipped, b)
 
 		hasTransaction := b.Transactional() && !b.Control()
@@ -137,8 +267,4 @@ func (s *search) includeSkipped() {
 		}
 	}
 	s.skipped = nil
-}
-
-func (b Batch) lastTime() time.Time {
-	return time.UnixMilli(int64(binary.BigEndian.Uint64(b[lastTimeAt:])))
 }
