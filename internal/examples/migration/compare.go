@@ -2,11 +2,13 @@ package main
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/internal/examples/kafkasource"
@@ -28,9 +30,15 @@ func (m *migration) compareAll(ctx context.Context) error {
 	for _, name := range m.topics {
 		results[name] = &equalTopic{}
 	}
-	sources := m.describeAll(ctx)
-	errs := m.forEach(ctx, "Compared", m.topics, comparedAtOnce, func(ctx context.Context, name string) error {
-		return m.comparePatiently(ctx, name, sources[name], results[name])
+	sources := m.describeAll(ctx, m.topics)
+
+	// The topics share the network, so the progress of one renews the patience of all.
+	patient, giveUp := context.WithCancelCause(ctx)
+	defer giveUp(nil)
+	all := &comparisons{migration: m, givingUp: time.AfterFunc(m.patience, func() { giveUp(errGivenUp) })}
+	defer all.givingUp.Stop()
+	errs := m.forEach(patient, "Compared", m.topics, comparedAtOnce, func(ctx context.Context, name string) error {
+		return all.comparePatiently(ctx, name, sources[name], results[name])
 	})
 
 	var unequal, uncompared, lines []string
@@ -67,11 +75,11 @@ func (m *migration) compareAll(ctx context.Context) error {
 	return err
 }
 
-// describeAll returns the source topics that few requests can describe. The comparison of each other topic asks again,
-// and reports the error.
-func (m *migration) describeAll(ctx context.Context) map[string]*kafkasource.Topic {
+// describeAll returns the source topics that few requests can describe. For the error of another topic, ask for
+// it alone.
+func (m *migration) describeAll(ctx context.Context, topics []string) map[string]*kafkasource.Topic {
 	all := map[string]*kafkasource.Topic{}
-	for names := range slices.Chunk(m.topics, 1000) {
+	for names := range slices.Chunk(topics, 1000) {
 		var request host.DescribeRequest
 		for _, name := range names {
 			request.Topics = append(request.Topics, host.TopicQuery{Name: name})
@@ -107,8 +115,27 @@ func (t *equalTopic) String() string {
 	return fmt.Sprintf("%d records from the offsets %v to %v", t.records, t.log.StartOffsets, t.log.EndOffsets)
 }
 
-// comparePatiently goes on after a failed request, until it has not advanced for -patience. source may be nil.
-func (m *migration) comparePatiently(ctx context.Context, name string, source *kafkasource.Topic, result *equalTopic) (err error) {
+// comparisons is the state of compareAll.
+type comparisons struct {
+	*migration
+	// givingUp fires when no comparison has advanced for -patience.
+	givingUp *time.Timer
+	network  sync.RWMutex
+}
+
+// turnOf returns the lock for reading the source of a topic. A topic that is large for the network gets it alone: beside
+// others, none of them might get a batch within -patience.
+func (m *comparisons) turnOf(name string) sync.Locker {
+	var copied volume
+	m.server.storage.with(m.mirrorName(name), func(t *topic) { copied = t.copied })
+	if 2*comparedAtOnce*float64(copied.bytes) > m.copySpeed*m.patience.Seconds() {
+		return &m.network
+	}
+	return m.network.RLocker()
+}
+
+// comparePatiently goes on after a failed or unanswered request, until ctx is done. source may be nil.
+func (m *comparisons) comparePatiently(ctx context.Context, name string, source *kafkasource.Topic, result *equalTopic) (err error) {
 	if result.log, err = m.server.Topic(ctx, m.mirrorName(name)); err != nil {
 		return err
 	}
@@ -117,17 +144,30 @@ func (m *migration) comparePatiently(ctx context.Context, name string, source *k
 		copy(next, result.log.StartOffsets)
 	}
 
-	ctx, giveUp := context.WithCancelCause(ctx)
-	defer giveUp(nil)
-	patience := time.AfterFunc(m.patience, func() { giveUp(errGivenUp) })
-	defer patience.Stop()
+	turn, timeout := m.turnOf(name), max(m.link.Duration("replica.socket.timeout.ms"), time.Second)
+	attempt := func() error {
+		turn.Lock()
+		defer turn.Unlock()
+		ctx, cancel := context.WithCancel(ctx)
+		defer cancel()
+		silence := time.AfterFunc(timeout, cancel)
 
-	for failure := error(nil); ; source = nil {
 		err := m.compare(ctx, name, source, &result.log, next, func(records int) {
 			result.records += records
-			patience.Reset(m.patience)
+			m.givingUp.Reset(m.patience)
+			silence.Reset(timeout)
 		})
+		if !silence.Stop() && errors.Is(err, context.Canceled) { // the connection was dropped, or the answer needs longer
+			err = fmt.Errorf("no records have arrived for %v", timeout)
+			timeout *= 2
+		}
+		return err
+	}
+
+	for failure := error(nil); ; source = nil {
+		err := attempt()
 		if _, isDifferent := errors.AsType[difference](err); err == nil || isDifferent {
+			m.givingUp.Reset(m.patience)
 			return err
 		}
 		if ctx.Err() == nil || failure == nil {
@@ -160,7 +200,7 @@ func (m *migration) compare(ctx context.Context, name string, source *kafkasourc
 	for p, end := range own.EndOffsets {
 		switch {
 		case source.EndOffsets[p] == store.UnknownOffset:
-			return fmt.Errorf("partition %d of the source has no leader that answers", p)
+			return cmp.Or(source.LeaderErr, fmt.Errorf("partition %d of the source has no leader", p))
 		case source.LeaderEnds[p] != end || source.StableOffsets[p] != end:
 			return differs("partition %d ends at %d, but at the source at %d, with the stable offset %d; stop its producers first",
 				p, end, source.LeaderEnds[p], source.StableOffsets[p])
@@ -168,21 +208,21 @@ func (m *migration) compare(ctx context.Context, name string, source *kafkasourc
 		ranges = append(ranges, kafkasource.Range{Partition: p, From: max(source.StartOffsets[p], next[p]), Until: end})
 	}
 
-	comparisons := map[int]*comparison{}
+	byPartition := map[int]*comparison{}
 	return from.ReadRanges(ctx, kafkasource.Committed, source, ranges, func(r kafkasource.Range, chunk *host.Chunk) (err error) {
 		p := r.Partition
-		if comparisons[p] == nil {
-			if comparisons[p], err = m.server.newComparison(m.mirrorName(name), r, source.Compacted); err != nil {
+		if byPartition[p] == nil {
+			if byPartition[p], err = m.server.newComparison(m.mirrorName(name), r, source.Compacted); err != nil {
 				return err
 			}
 		}
-		if err := comparisons[p].expect(chunk.Entries, chunk.Next); err != nil {
+		if err := byPartition[p].expect(chunk.Entries, chunk.Next); err != nil {
 			return err
 		}
 
 		next[p] = chunk.Next
 		if chunk.Next >= r.Until {
-			delete(comparisons, p)
+			delete(byPartition, p)
 		}
 		equal(len(chunk.Entries))
 		return nil

@@ -35,9 +35,29 @@ func await(t testing.TB, holds func() bool, state func() string) {
 // destination is a running server with one link.
 type destination struct {
 	*server
-	t      testing.TB
-	source *kafkasource.Cluster
-	stop   func()
+	t        testing.TB
+	source   *kafkasource.Cluster
+	stopHost func()
+}
+
+func (d *destination) startHost() {
+	ctx, cancel := context.WithCancel(d.t.Context())
+	ended := make(chan struct{})
+	go func() {
+		defer close(ended)
+		if err := d.host.Run(ctx, nil); err != nil {
+			d.t.Error(err)
+		}
+	}()
+	d.stopHost = func() {
+		cancel()
+		<-ended
+	}
+}
+
+func (d *destination) stop() {
+	d.stopHost()
+	d.sources.Close()
 }
 
 func newDestination(t testing.TB, bootstrap string, level slog.Level, configs ...string) *destination {
@@ -49,18 +69,8 @@ func newLoggingDestination(t testing.TB, bootstrap string, log slog.Handler, con
 	t.Helper()
 	s, err := newServer("west", slog.New(log))
 	must(t, err)
-	ctx, cancel := context.WithCancel(t.Context())
-	ended := make(chan struct{})
-	go func() {
-		defer close(ended)
-		if err := s.run(ctx); err != nil {
-			t.Error(err)
-		}
-	}()
-	d := &destination{server: s, t: t, stop: func() {
-		cancel()
-		<-ended
-	}}
+	ctx, d := t.Context(), &destination{server: s, t: t}
+	d.startHost()
 	t.Cleanup(d.stop)
 
 	request := link.NewCreateRequest(append(configs, "bootstrap.servers", bootstrap)...)

@@ -160,6 +160,7 @@ var limitedTests = map[string]func(*testing.T, *limitedSource){
 	"IDLE":     testIdleTopicsSendFewRequests,
 	"PATIENCE": testPatienceEndsAStall,
 	"MANY":     testCommandWithManyTopics,
+	"COMPARED": testComparisonOverSlowNetwork,
 }
 
 func TestLimitedSources(t *testing.T) {
@@ -178,7 +179,9 @@ func TestLimitedSources(t *testing.T) {
 
 func TestDeepKafkaLimitedSources(t *testing.T) {
 	kafka.SkipUnlessDeep(t)
-	tests := map[string]func(*testing.T, *limitedSource){"QUOTA": testQuotaStarvesNoBacklog, "TINY_QUOTA": testQuotaStallHasAReason}
+	tests := map[string]func(*testing.T, *limitedSource){
+		"QUOTA": testQuotaStarvesNoBacklog, "TINY_QUOTA": testQuotaStallHasAReason, "RESTART": testRestartUnderAQuota, "SINCE": testTimestampUnderAQuota,
+	}
 	networks := map[string]*network{}
 	maps.Copy(tests, limitedTests)
 	for name := range tests {
@@ -257,6 +260,18 @@ func testPatienceEndsAStall(t *testing.T, s *limitedSource) {
 	expectCommandIn(ctx, t, args, 1, `has not advanced for \d+s; not promoted: stalled\nstalled: .*(deadline exceeded|not advance|offset 0)`)
 }
 
+// Each batch needs less than a second, but the four topics together need longer than -patience.
+func testComparisonOverSlowNetwork(t *testing.T, s *limitedSource) {
+	topics := numbered("compared", 4)
+	s.create(1, topics...)
+	for _, topic := range topics {
+		s.put(topic, 0, 20, 1, 110_000)
+	}
+	s.bytesPerSecond.Store(pick[int64](s, 1_200_000, 300_000))
+	args := []string{"-bootstrap", s.address(), "-topics", strings.Join(topics, ","), "-quiet", "1s", "-patience", pick(s, "5s", "20s")}
+	expectCommand(t, args, 0, "All topics are promoted and equal")
+}
+
 // Apache Kafka also has a quota on requests here.
 func testCommandWithManyTopics(t *testing.T, s *limitedSource) {
 	topics := numbered("many", pick(s, 30, 500))
@@ -303,4 +318,42 @@ func testQuotaStallHasAReason(t *testing.T, s *limitedSource) {
 	})
 	d.await("large", func(store.Mirror) bool { return d.host.Monitor().Status().Err() != nil })
 	t.Log(d.shown("large"))
+}
+
+// The host compares the last batch of each partition first. Under the quota, that lasts longer than Options.Timeout.
+func testRestartUnderAQuota(_ *testing.T, s *limitedSource) {
+	const partitions = 40
+	s.create(partitions, "restarted")
+	for p := range int32(partitions) {
+		s.put("restarted", p, 1, 1, 500_000)
+	}
+	d := s.mirrored([]string{"restarted"}, "client.id", "restarted")
+	d.awaitOffsets("restarted", fmt.Sprint(make([]int64, partitions), slices.Repeat([]int64{1}, partitions)))
+
+	d.stopHost()
+	s.setQuota("restarted", "consumer_byte_rate", 200_000)
+	s.put("restarted", 0, 1, 1, 10)
+	before := s.answerBytes.Load()
+	d.startHost()
+	d.within(4*time.Minute, "restarted", func() bool { return d.end("restarted", 0) == 2 })
+	s.t.Logf("%d bytes have crossed the network since the restart", s.answerBytes.Load()-before)
+}
+
+// Under the quota, the search for transactions lasts longer than request.timeout.ms.
+func testTimestampUnderAQuota(_ *testing.T, s *limitedSource) {
+	const partitions = 40
+	s.create(partitions, "since")
+	for p := range int32(partitions) {
+		s.put("since", p, 1, 1, 10)
+	}
+	time.Sleep(10 * time.Millisecond)
+	spec := time.Now().UTC().Format("2006-01-02T15:04:05.000")
+	for p := range int32(partitions) {
+		s.put("since", p, 20, 1, 15_000)
+	}
+
+	s.setQuota("since", "consumer_byte_rate", 200_000)
+	d := s.mirrored([]string{"since"}, "client.id", "since", "mirror.start.offset.spec", spec)
+	d.within(3*time.Minute, "since", func() bool { return d.end("since", 0) > 1 })
+	d.awaitOffsets("since", fmt.Sprint(slices.Repeat([]int64{1}, partitions), slices.Repeat([]int64{21}, partitions)))
 }

@@ -38,6 +38,8 @@ type migration struct {
 	link   store.Link // with its secrets
 	// skipped are the topics that were not named, and that the user may not read.
 	skipped []string
+	// copySpeed is the average of the copy in bytes a second, once all topics are promoted.
+	copySpeed float64
 }
 
 // run migrates from the cluster of the request, or from that at bootstrap unless it is empty.

@@ -25,8 +25,9 @@ type watched struct {
 	// end is that of the mirror topic. The ends of the source are the first and the last that were known.
 	end, firstSourceEnd, sourceEnd int64
 	isLagKnown                     bool
-	// stillSince is when sourceEnd has last changed. It is zero until that is known.
-	stillSince time.Time
+	// wasLagKnown is set once the ends of the source are known.
+	wasLagKnown bool
+	quiet       quietTime
 	// printed has the texts that were printed about the topic.
 	printed []string
 }
@@ -34,9 +35,9 @@ type watched struct {
 // left returns about the number of records that are to be copied. Markers and gaps count too.
 func (w *watched) left() int64 { return max(w.sourceEnd-w.end, 0) }
 
-// isStill reports whether the source has not grown for a time.
+// isStill reports whether the source was seen not to grow for a time.
 func (w *watched) isStill(period time.Duration) bool {
-	return !w.stillSince.IsZero() && time.Since(w.stillSince) >= period
+	return w.wasLagKnown && (period == 0 || w.quiet.lasted >= period && w.sourceEnd <= w.quiet.end)
 }
 
 // promotion is the state of promoteAll.
@@ -49,12 +50,19 @@ type promotion struct {
 	// reasons counts the printed reasons of topics that are too many to be listed.
 	reasons int
 
+	// look is nil unless the source is being asked for its ends. lookedAt is when the last look has ended.
+	look     *look
+	lookedAt time.Time
+
 	reportedAt time.Time
 	reported   volume
 }
 
 // promoteAll watches the topics until all are promoted, or one can't be.
 func (m *migration) promoteAll(ctx context.Context) error {
+	ctx, cancel := context.WithCancel(ctx) // ends the last look
+	defer cancel()
+
 	now := time.Now()
 	p := &promotion{migration: m, began: now, advancedAt: now.Add(m.quiet), reportedAt: now}
 	for _, name := range m.topics {
@@ -62,6 +70,7 @@ func (m *migration) promoteAll(ctx context.Context) error {
 	}
 
 	for waiting := slices.Clone(p.all); ; {
+		p.measureQuiet(ctx, waiting)
 		for _, w := range waiting {
 			if err := p.step(ctx, w); err != nil && ctx.Err() == nil {
 				return fmt.Errorf("topic %s: %w", w.name, err)
@@ -74,6 +83,7 @@ func (m *migration) promoteAll(ctx context.Context) error {
 		}
 		switch {
 		case len(waiting) == 0:
+			m.copySpeed = float64(p.reported.bytes) / time.Since(p.began).Seconds()
 			return nil
 		case time.Since(p.advancedAt) > m.patience:
 			return p.notPromoted(ctx, fmt.Sprintf("the migration has not advanced for %v", m.patience), waiting)
@@ -92,7 +102,7 @@ func (p *promotion) step(ctx context.Context, w *watched) error {
 	p.printChange(w)
 
 	// What a running producer adds is no advance: it could go on for ever.
-	isBacklog := before.stillSince.IsZero() || before.end < w.firstSourceEnd || w.isStill(p.quiet)
+	isBacklog := !before.wasLagKnown || before.end < w.firstSourceEnd || w.isStill(p.quiet)
 	if w.copied != before.copied && isBacklog || w.mirror.Status == link.MirrorStopped {
 		p.renewPatience(0)
 	}
@@ -102,7 +112,7 @@ func (p *promotion) step(ctx context.Context, w *watched) error {
 		return fmt.Errorf("it has failed with %s", w.mirror.State.Error)
 	case w.mirror.Copy.Loss != "":
 		return fmt.Errorf("it is incomplete: %s", w.mirror.Copy.Loss)
-	case w.mirror.Status == link.MirrorActive && w.isLagKnown && w.left() == 0 && w.isStill(p.quiet):
+	case w.mirror.Status == link.MirrorActive && w.isLagKnown && w.left() == 0 && p.isQuietNow(w):
 		p.renewPatience(promotionTakes)
 		_, err := p.server.links.AlterMirror(ctx, linkName, w.mirror.Topic, link.Promote, nil)
 		return err
@@ -147,7 +157,7 @@ func (p *promotion) observe(ctx context.Context, w *watched) error {
 	w.isLagKnown = log.Exists && len(lags) == log.Partitions
 	sourceEnd := int64(0)
 	for _, l := range lags {
-		w.isLagKnown = w.isLagKnown && (isPlaced(l) || !w.stillSince.IsZero())
+		w.isLagKnown = w.isLagKnown && (isPlaced(l) || w.wasLagKnown)
 		sourceEnd += l.LastSourceFetchOffset + l.Lag
 	}
 	if !w.isLagKnown {
@@ -155,12 +165,10 @@ func (p *promotion) observe(ctx context.Context, w *watched) error {
 	}
 
 	sourceEnd = max(sourceEnd, w.end) // the lags are some seconds old
-	if w.stillSince.IsZero() {
+	if !w.wasLagKnown {
 		w.firstSourceEnd = sourceEnd
 	}
-	if w.stillSince.IsZero() || sourceEnd != w.sourceEnd {
-		w.sourceEnd, w.stillSince = sourceEnd, time.Now()
-	}
+	w.sourceEnd, w.wasLagKnown = sourceEnd, true
 	return nil
 }
 
@@ -168,6 +176,9 @@ func (p *promotion) observe(ctx context.Context, w *watched) error {
 func (p *promotion) reason(w *watched) string {
 	if reason := cmp.Or(w.mirror.Reason.ErrorMessage, string(w.mirror.Reason.ErrorCode)); reason != "" {
 		return reason
+	}
+	if w.mirror.Status == link.MirrorActive && w.quiet.isUnanswered {
+		return "its source does not tell its ends; that time does not count as -quiet"
 	}
 	if w.mirror.Status == link.MirrorActive && w.sourceEnd > w.firstSourceEnd && !w.isStill(p.quiet) {
 		return "its source is still growing; stop its producers"
@@ -201,7 +212,7 @@ func (p *promotion) report(waiting []*watched) {
 	isLeftKnown := true
 	for _, w := range p.all {
 		copied.records, copied.bytes, left = copied.records+w.copied.records, copied.bytes+w.copied.bytes, left+w.left()
-		isLeftKnown = isLeftKnown && (!w.stillSince.IsZero() || w.mirror.Status == link.MirrorStopped)
+		isLeftKnown = isLeftKnown && (w.wasLagKnown || w.mirror.Status == link.MirrorStopped)
 	}
 
 	if len(waiting) == 0 { // the last line has the average
@@ -248,13 +259,15 @@ func (p *promotion) notPromoted(ctx context.Context, why string, waiting []*watc
 	text := why + "; not promoted: " + listOf(names, ", ")
 	if causes := p.causes(waiting); len(causes) > 0 {
 		text += "\n" + listOf(causes, "\n")
-	} else if err := p.tryRead(ctx, waiting[0]); err != nil && ctx.Err() == nil {
+	}
+	if err := p.tryRead(ctx, waiting[0]); err != nil && ctx.Err() == nil {
 		text += fmt.Sprintf("\n%s: a trial read of its next records has failed: %v", waiting[0].name, err)
 	}
 	return errors.New(text)
 }
 
-// tryRead finds the cause of a stall that is too young for a reason in the API, which needs up to 30 seconds.
+// tryRead finds the cause of a stall that is too young for a reason in the API, which needs up to 30 seconds. It
+// also names a leader that can't be reached, which the API does only if no leader of the topic answers.
 func (p *promotion) tryRead(ctx context.Context, w *watched) error {
 	ctx, cancel := context.WithTimeout(ctx, min(p.patience, 5*time.Second))
 	defer cancel()
@@ -267,7 +280,7 @@ func (p *promotion) tryRead(ctx context.Context, w *watched) error {
 		return err
 	}
 	source, err := from.Describe(ctx, w.name, nil)
-	if err != nil {
+	if err := cmp.Or(err, source.LeaderErr); err != nil {
 		return err
 	}
 
