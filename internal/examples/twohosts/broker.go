@@ -2,10 +2,10 @@ package main
 
 import (
 	"context"
+	"sync"
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/internal/examples/server/memlog"
-	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
 )
@@ -13,16 +13,19 @@ import (
 // broker has the topics of the cluster. With the methods of its Copier, it implements [host.Server].
 type broker struct {
 	*host.Copier
-	log memlog.Log
+	log  memlog.Log
+	acls sync.Map // has each validate.ACL as a key
 
 	links   *store.Cluster
 	network *network
+	tasks   *host.Tasks
 }
 
 func newBroker(password string) *broker {
 	b := &broker{}
 	b.network = newNetwork(b, password)
 	b.Copier = host.NewCopier(&b.log, b.connect)
+	b.tasks = b.newTasks()
 	return b
 }
 
@@ -56,10 +59,8 @@ func (b *broker) Dial(_ context.Context, l store.Link) (store.Peer, error) {
 	return host.NewPeer(remote{b.network, &l}.peer), nil
 }
 
-// GroupActive reports false: the consumers of this server have no groups.
+// GroupActive reports false: the groups of this server have offsets, but no members.
 func (b *broker) GroupActive(context.Context, *host.Job) (bool, error) { return false, nil }
 
-// Tasks says that the topics have no configs to copy. A link that switches on another task shows an error.
-func (b *broker) Tasks() *host.Tasks {
-	return &host.Tasks{Own: []link.TaskName{link.TaskTopicConfigsSync}}
-}
+// Tasks lets the host do all four tasks.
+func (b *broker) Tasks() *host.Tasks { return b.tasks }

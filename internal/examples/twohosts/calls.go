@@ -5,10 +5,12 @@ import (
 	"errors"
 	"fmt"
 	"net/rpc"
+	"slices"
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
+	"github.com/clusterlink-go/clusterlink/validate"
 )
 
 // callTimeout limits the work for a request of another cluster, and the wait for its store or for a new connection.
@@ -83,5 +85,44 @@ func (c Cluster) Peer(request []byte, answer *[]byte) (err error) {
 	ctx, cancel := context.WithTimeout(context.Background(), callTimeout)
 	defer cancel()
 	*answer, err = host.ServePeer(ctx, c.broker.links, request)
+	return err
+}
+
+// Topics answers the task that creates mirror topics.
+func (c Cluster) Topics(_ struct{}, answer *[]string) error {
+	*answer = c.broker.log.Names()
+	return nil
+}
+
+// Configs answers the task that copies the configs of topics.
+func (c Cluster) Configs(topics []string, answer *map[string]host.TopicConfigs) (err error) {
+	*answer, err = c.broker.topicConfigs(context.Background(), nil, topics)
+	return err
+}
+
+// Groups lists the groups for the task that copies consumer offsets.
+func (c Cluster) Groups(_ struct{}, answer *[]string) error {
+	var groups []string
+	for _, o := range c.broker.offsets(func(string) bool { return true }) {
+		groups = append(groups, o.Group)
+	}
+	slices.Sort(groups)
+	*answer = slices.Compact(groups)
+	return nil
+}
+
+// Offsets returns the offsets of the groups that the task has selected.
+func (c Cluster) Offsets(groups []string, answer *[]host.GroupOffset) error {
+	slices.Sort(groups)
+	*answer = c.broker.offsets(func(group string) bool {
+		_, found := slices.BinarySearch(groups, group)
+		return found
+	})
+	return nil
+}
+
+// ACLs answers the task that copies ACLs.
+func (c Cluster) ACLs(_ struct{}, answer *[]validate.ACL) (err error) {
+	*answer, err = c.broker.ACLs(context.Background(), nil)
 	return err
 }

@@ -1,6 +1,6 @@
 // Command twohosts is a cluster in a process of its own, with links to other such processes. It shows how a real
-// transport carries [host.Copier.Source] and [host.ServePeer] (calls.go), and how an INBOUND half gets its connection
-// (network.go). Its topics have one partition, in the log of the tutorial's server.
+// transport carries [host.Copier.Source], [host.ServePeer] and the reads of [host.Tasks] (calls.go, tasks.go), and how an
+// INBOUND half gets its connection (network.go). Its topics have one partition, in the log of the tutorial's server.
 //
 //	twohosts CLUSTER-ID PASSWORD
 //

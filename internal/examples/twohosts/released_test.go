@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/internal/examples/server/memlog"
+	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
 )
@@ -22,6 +23,7 @@ import (
 // newTranslatingBroker returns a broker that also makes and answers calls of Fetch.
 func newTranslatingBroker(password string) (*broker, error) {
 	b := newBroker(password)
+	b.tasks = &host.Tasks{Own: []link.TaskName{link.TaskTopicConfigsSync}} // a released process answers no call of a task
 	var onlyFetches atomic.Bool
 	b.Copier = host.NewCopier(valueLog{&b.log}, func(_ context.Context, l *store.Link) (host.Source, error) {
 		return fetchingRemote{remote{b.network, l}, &onlyFetches}, nil
