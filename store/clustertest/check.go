@@ -19,6 +19,7 @@ import (
 //
 // The error names the property by its id in fsm/SOURCES.md. Other goroutines must not use the world meanwhile.
 func (w *World) Check(ctx context.Context) error {
+	w.catchUp()
 	// Links have S1, S16 and S17, mirror topics S14 and S15, pairs of topics S2 and S3, and changes S10, S11, S20, S21 and S24.
 	for _, id := range w.Clusters() {
 		n, err := w.node(id)

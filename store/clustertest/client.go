@@ -26,8 +26,8 @@ type callKey struct{}
 type onlookerKey struct{}
 
 // Onlooker returns a context for calls that only observe a cluster, such as the calls
-// of a web page: no [Fault] affects them, no time passes, and the [Trace] doesn't have
-// them.
+// of a web page: no [Fault] affects them, they don't count for [Pace].Reads, and the [Trace]
+// doesn't have them.
 func Onlooker(ctx context.Context) context.Context {
 	return context.WithValue(ctx, onlookerKey{}, true)
 }
@@ -37,6 +37,7 @@ func Onlooker(ctx context.Context) context.Context {
 // effect, do is not called; if it fails afterwards, the effect stays. Only the fields Cluster,
 // Topic and Actor of the action are used.
 func (w *World) Request(ctx context.Context, a Action, do func(context.Context) error) error {
+	w.catchUp()
 	n, err := w.node(a.Cluster)
 	if err != nil {
 		return err
@@ -82,7 +83,11 @@ func (n *node) Start(ctx context.Context, a store.Action) (context.Context, func
 		ctx, end = n.own.Tracer.Start(ctx, a)
 	}
 	w := n.w
-	if stepOf(ctx) != nil || ctx.Value(onlookerKey{}) != nil {
+	if stepOf(ctx) != nil {
+		return ctx, end
+	}
+	if ctx.Value(onlookerKey{}) != nil {
+		w.catchUp()
 		return ctx, end
 	}
 	now := &call{n: n, outer: callOf(ctx, n), action: Action{

@@ -121,6 +121,7 @@ type Handle struct {
 
 // Fault adds a fault. The error names the invalid field of f.
 func (w *World) Fault(f Fault) (*Handle, error) {
+	w.catchUp()
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	for _, id := range []string{f.On.Cluster, f.On.From} {
@@ -146,6 +147,9 @@ func (w *World) Fault(f Fault) (*Handle, error) {
 	case f.Overtaken && f.Delay == 0 && !f.Hang:
 		return nil, errors.New("clustertest: Fault: Overtaken needs a Delay or Hang")
 	}
+	if f.Do != nil {
+		w.hasCallbacks.Store(true)
+	}
 	in := &fault{Fault: f, left: f.Count, skip: f.Skip, released: make(chan struct{}), news: make(chan struct{})}
 	if f.Count == 0 {
 		in.left = 1
@@ -159,6 +163,7 @@ func isProbability(p float64) bool { return p >= 0 && p <= 1 }
 
 // Hits returns how many actions the fault has affected.
 func (h *Handle) Hits() int {
+	h.w.catchUp()
 	h.w.mu.Lock()
 	defer h.w.mu.Unlock()
 	return h.f.hits
@@ -166,6 +171,7 @@ func (h *Handle) Hits() int {
 
 // Wait waits until the fault has affected n actions. The error is from ctx.
 func (h *Handle) Wait(ctx context.Context, n int) error {
+	h.w.catchUp()
 	for {
 		h.w.mu.Lock()
 		enough, news := h.f.hits >= n, h.f.news
@@ -184,6 +190,7 @@ func (h *Handle) Wait(ctx context.Context, n int) error {
 // Release lets all actions continue that the fault blocks, now and later; the fault
 // still counts them.
 func (h *Handle) Release() {
+	h.w.catchUp()
 	h.w.mu.Lock()
 	defer h.w.mu.Unlock()
 	h.release()
@@ -199,6 +206,7 @@ func (h *Handle) release() {
 
 // Remove removes the fault, and lets all actions continue that it blocks.
 func (h *Handle) Remove() {
+	h.w.catchUp()
 	h.w.mu.Lock()
 	defer h.w.mu.Unlock()
 	h.remove()
@@ -287,7 +295,7 @@ func (w *World) applyFault(ctx context.Context, a, request *Action) faultEffect 
 	}
 	effect := faultEffect{
 		err: f.failure(ctx), after: f.After, twice: f.Twice, delay: f.Delay, hang: f.Hang, released: f.released,
-		overtaken: f.Overtaken && look(w, a.Cluster, (*node).hasHost) && slices.Contains(fsm.DutyKinds(), fsm.DutyKind(a.What)),
+		overtaken: f.Overtaken && lookNow(w, a.Cluster, (*node).hasHost) && slices.Contains(fsm.DutyKinds(), fsm.DutyKind(a.What)),
 	}
 
 	answer := answerfault.Of(ctx)

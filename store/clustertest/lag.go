@@ -23,6 +23,7 @@ type Lag struct {
 
 // SetLag sets the delay for changes from now on.
 func (w *World) SetLag(l Lag) error {
+	w.catchUp()
 	if l.Read < 0 || l.Peer < 0 {
 		return fmt.Errorf("clustertest: SetLag: Read is %v and Peer is %v, want at least 0", l.Read, l.Peer)
 	}

@@ -51,6 +51,7 @@ func (n *node) Lags(ctx context.Context, m store.Mirror) ([]link.MirrorLag, erro
 // is absent; what Confluent's service sends is undocumented. The confluent command prints a row for each listed lag, so
 // without this option it describes nothing for a FAILED topic of [World.UseKafkaLogs]. [World.Restore] keeps the option.
 func (w *World) ListUnknownLags() {
+	w.catchUp()
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.listsUnknownLags = true

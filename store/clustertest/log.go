@@ -19,6 +19,7 @@ import (
 //     [World.AcceptLoss] is called. A failover aborts open transactions. A restore copies again what it can't cut
 //     safely. A lag that is not known is absent.
 func (w *World) UseKafkaLogs() {
+	w.catchUp()
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.kafkaLogs = true
@@ -180,6 +181,7 @@ func (w *World) SetLeader(cluster, name string, index int, present bool) error {
 
 // AcceptLoss is [store.Cluster.AcceptLoss] for the losses that a mirror topic has now.
 func (w *World) AcceptLoss(ctx context.Context, cluster, name string) error {
+	w.catchUp()
 	n, err := w.node(cluster)
 	if err != nil {
 		return err

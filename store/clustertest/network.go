@@ -41,6 +41,7 @@ func (w *World) SetRefused(from, to string, refused bool) error {
 
 // network changes the network between two existing clusters.
 func (w *World) network(what, from, to string, change func()) error {
+	w.catchUp()
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	for _, id := range []string{from, to} {
@@ -86,6 +87,7 @@ func (w *World) Restart(ctx context.Context, cluster string) error {
 // Mend repairs everything that a test can break between clusters: it removes all faults,
 // cuts and refusals, and restarts clusters that crashed.
 func (w *World) Mend(ctx context.Context) error {
+	w.catchUp()
 	w.mu.Lock()
 	clear(w.cut)
 	clear(w.refused)

@@ -16,6 +16,7 @@ const Becomes = "becomes"
 
 // Record starts to record actions for [World.Trace] and keeps the latest n; 0 stops it.
 func (w *World) Record(latest int) {
+	w.catchUp()
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.startRecording(latest)
@@ -38,6 +39,7 @@ func (w *World) startRecording(latest int) {
 
 // Trace returns the recorded actions. The state before the first one comes first.
 func (w *World) Trace() *Trace {
+	w.catchUp()
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.forgetActions(w.kept)

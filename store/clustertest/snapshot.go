@@ -69,6 +69,7 @@ type halfSnapshot struct {
 // contain faults, running requests, the [Pace] and the [Trace]. IT CONTAINS THE SECRETS of links, as they are
 // stored in the backend.
 func (w *World) Snapshot(ctx context.Context) ([]byte, error) {
+	w.catchUp()
 	if err := w.stopTime(ctx); err != nil {
 		return nil, err
 	}

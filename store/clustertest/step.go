@@ -213,7 +213,7 @@ func (s *stepper) listDuties(h *half, m *mirror) {
 // tick enforces deadlines.
 func (s *stepper) tick(ctx context.Context) error {
 	return s.noted(Action{What: Tick}, func() (string, error) {
-		result, err := s.n.store.Tick(ctx, s.w.Now())
+		result, err := s.n.store.Tick(ctx, s.w.reachedTime())
 		s.w.mu.Lock()
 		defer s.w.mu.Unlock()
 		s.n.due = result.Next

@@ -44,7 +44,7 @@ func (w *World) For(tb TB, clusters ...string) *T {
 		t.AddCluster(id, nil)
 	}
 	tb.Cleanup(func() {
-		w.Close()
+		defer w.Close() // last, because the trace can let time pass
 		if tb.Failed() {
 			tb.Logf("latest actions:\n%s", t.Trace().Text())
 		}
@@ -70,6 +70,7 @@ func (t *T) AddCluster(id string, opts *ClusterOptions) *store.Cluster {
 // Cluster returns the cluster with this id. The test ends if there is none.
 func (t *T) Cluster(id string) *store.Cluster {
 	t.tb.Helper()
+	t.catchUp()
 	n, err := t.node(id)
 	t.must(err)
 	return n.store

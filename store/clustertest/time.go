@@ -28,9 +28,12 @@ const maxSteps = 200
 type Pace struct {
 	_ struct{}
 
-	// Clock drives the world's time: before each request of a client, the world does everything
-	// that is due by then. Within testing/synctest, use time.Now. A world without links and topics
-	// starts at the clock's time. Steps move the world ahead of it.
+	// Clock drives the world's time: before each request of a client, and each method that reads or changes
+	// the world, it does everything that is due by then. Within testing/synctest, use time.Now. A world
+	// without links and topics starts at the clock's time. Steps move the world ahead of it.
+	//
+	// Your callbacks, such as [Fault].Do or those of [ClusterOptions], may call the world in the middle of its
+	// work. So in a world with callbacks, a method does not wait for work that is under way, even in another goroutine.
 	Clock func() time.Time
 	// Reads is the number of reads by clients after which the world makes a step. The last of them
 	// is answered after the step. 0 means never.
@@ -51,6 +54,7 @@ func (w *World) SetPace(p Pace) error {
 	if !isProbability(p.Odds) || p.Reads < 0 {
 		return fmt.Errorf("clustertest: SetPace: Reads is %d, want at least 0; Odds is %v, want 0 to 1", p.Reads, p.Odds)
 	}
+	w.catchUp()
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if p.Clock != nil {
@@ -61,12 +65,19 @@ func (w *World) SetPace(p Pace) error {
 		w.ahead = w.now.Sub(at)
 	}
 	w.pace = p
+	w.hasClock.Store(p.Clock != nil)
 	w.reads = 0
 	return nil
 }
 
 // Now returns the virtual time. Each step is a minute.
 func (w *World) Now() time.Time {
+	w.catchUp()
+	return w.reachedTime()
+}
+
+// reachedTime returns the time up to which the world has done its work.
+func (w *World) reachedTime() time.Time {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return w.now
@@ -74,29 +85,25 @@ func (w *World) Now() time.Time {
 
 // passTimeBefore lets time pass according to the pace, before a client gets its answer.
 func (w *World) passTimeBefore(ctx context.Context, read bool) error {
-	behind, step := w.dueByPace(read)
-	var err error
-	if behind > 0 {
-		_, err = w.advance(ctx, behind, true)
+	stepIsDue := read && w.countRead()
+	if w.behindClock() > 0 {
+		if err := w.waitAndFollowClock(ctx); err != nil {
+			return err
+		}
 	}
-	if step && err == nil {
-		_, err = w.Step(ctx)
+	if !stepIsDue {
+		return nil
 	}
+	_, err := w.Step(ctx)
 	return err
 }
 
-// dueByPace counts a request, and returns how far the world is behind its clock and whether a step is due.
-func (w *World) dueByPace(read bool) (behind time.Duration, step bool) {
+// countRead counts a client's read, and reports whether a step is due.
+func (w *World) countRead() bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if w.pace.Clock != nil {
-		behind = w.pace.Clock().Add(w.ahead).Sub(w.now)
-	}
-	if read && w.pace.Reads > 0 {
-		w.reads++
-		step = w.reads%w.pace.Reads == 0
-	}
-	return behind, step
+	w.reads++
+	return w.pace.Reads > 0 && w.reads%w.pace.Reads == 0
 }
 
 // passTimeAfter lets time pass according to the pace, after a change.
@@ -135,19 +142,20 @@ func (w *World) Advance(ctx context.Context, d time.Duration) ([]Action, error) 
 	if d < 0 {
 		return nil, fmt.Errorf("clustertest: time can't pass by %v", d)
 	}
-	return w.advance(ctx, d, false)
-}
 
-// advance lets time pass. Unless it has passed by the clock, the world moves ahead of the clock.
-func (w *World) advance(ctx context.Context, d time.Duration, byClock bool) ([]Action, error) {
 	if err := w.stopTime(ctx); err != nil {
 		return nil, err
 	}
 	defer w.stepping.Unlock()
-	if err := w.checkNotRestored(ctx); err != nil {
+	if err := w.followClock(ctx); err != nil {
 		return nil, err
 	}
+	return w.advance(ctx, d, false)
+}
 
+// advance lets time pass. Unless it has passed by the clock, the world moves ahead of the clock. The caller must hold
+// w.stepping.
+func (w *World) advance(ctx context.Context, d time.Duration, byClock bool) ([]Action, error) {
 	var done []Action
 	for {
 		step := min(d, stepTime)
@@ -253,6 +261,7 @@ func (w *World) atRest() (rests bool, patience time.Duration, chance bool) {
 // Until makes steps until a condition is true; it checks the condition before each step. It returns
 // an error if the condition is still false after 200 steps.
 func (w *World) Until(ctx context.Context, holds func() bool) error {
+	w.catchUp()
 	for range maxSteps {
 		if holds() {
 			return nil

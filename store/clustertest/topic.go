@@ -175,7 +175,13 @@ func (w *World) Topics(cluster string) []string {
 }
 
 // look returns the result of see for a cluster, or the zero value if there is no such cluster.
-func look[T any](w *World, cluster string, see func(*node) T) (seen T) {
+func look[T any](w *World, cluster string, see func(*node) T) T {
+	w.catchUp()
+	return lookNow(w, cluster, see)
+}
+
+// lookNow is look for the world's own work, during which no time passes.
+func lookNow[T any](w *World, cluster string, see func(*node) T) (seen T) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if n := w.nodes[cluster]; n != nil {
@@ -197,6 +203,7 @@ func lookAt[T any](w *World, cluster, name string, see func(*node, *topic) T) (s
 // DeleteTopic deletes a topic, which may be a mirror topic, and reports that to the
 // cluster.
 func (w *World) DeleteTopic(ctx context.Context, cluster, name string) error {
+	w.catchUp()
 	if err := ctx.Err(); err != nil {
 		return err
 	}
@@ -283,6 +290,7 @@ func (n *node) ordinary(name string) error {
 
 // change runs a test's change of a cluster or, if name is not empty, of a topic, and records it.
 func (w *World) change(what, cluster, name string, do func(*node) error) error {
+	w.catchUp()
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	n, err := w.nodeLocked(cluster)
@@ -391,6 +399,7 @@ func (w *World) current(ctx context.Context, cluster string) (*node, error) {
 // Writable reports whether producers may write to a topic. There is an error if the
 // topic does not exist, or if the backend fails.
 func (w *World) Writable(ctx context.Context, cluster, name string) (bool, error) {
+	w.catchUp()
 	n, err := w.current(ctx, cluster)
 	if err != nil {
 		return false, err
@@ -413,6 +422,7 @@ func (w *World) EndOffsets(cluster, name string) []int64 {
 // same partition of topic b on another, from the first offset of a. With [World.UseKafkaLogs], it compares
 // only the offsets that both still have, and a gap equals the record that it has replaced.
 func (w *World) Prefix(clusterA, a, clusterB, b string) bool {
+	w.catchUp()
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	_, x, err := w.topic(clusterA, a)

@@ -29,6 +29,7 @@ type WalkOptions struct {
 // actions are rejected, which is not an error. An error means that one of the properties of
 // [World.Check] was violated.
 func (w *World) Walk(ctx context.Context, n int, opts *WalkOptions) error {
+	w.catchUp()
 	if opts == nil {
 		opts = &WalkOptions{}
 	}

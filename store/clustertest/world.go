@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/store"
@@ -27,6 +28,11 @@ type World struct {
 
 	stepping sync.Mutex   // held while time passes; taken before using and mu
 	using    sync.RWMutex // held for reading while a cluster uses the backend; taken before mu
+
+	// hasClock is set while the pace has a clock, and hasCallbacks once the world's work may run code of the test.
+	hasClock, hasCallbacks atomic.Bool
+	inChanged              atomic.Int32 // running calls of a test's store.Options.Changed
+	catchUpErr             error        // guarded by stepping
 
 	mu        sync.Mutex
 	now       time.Time
@@ -102,6 +108,8 @@ func NewOn(b kv.Backend) *World {
 		refused:   map[pair]bool{},
 		blocked:   map[work]blockedWork{},
 	}
+	_, isPlain := b.(*memstore.Store)
+	w.hasCallbacks.Store(!isPlain)
 	w.Seed(0)
 	return w
 }
@@ -109,6 +117,7 @@ func NewOn(b kv.Backend) *World {
 // Seed sets the seed of everything random in the world: the same seed and the same calls always lead
 // to exactly the same state. A new world has seed 0.
 func (w *World) Seed(seed uint64) {
+	w.catchUp()
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.source = rand.NewPCG(seed, 0)
@@ -117,6 +126,7 @@ func (w *World) Seed(seed uint64) {
 
 // AddCluster adds a cluster that all others can reach.
 func (w *World) AddCluster(id string, opts *ClusterOptions) (*store.Cluster, error) {
+	w.catchUp()
 	var o ClusterOptions
 	if opts != nil {
 		o = *opts
@@ -127,6 +137,10 @@ func (w *World) AddCluster(id string, opts *ClusterOptions) (*store.Cluster, err
 	if o.Address == "" {
 		o.Address = id + ".example.com:9092"
 	}
+	if hasCallback(&o.Store) {
+		w.hasCallbacks.Store(true)
+	}
+
 	n := &node{w: w, id: id, address: o.Address, anyAddress: o.AnyAddress, topics: map[string]*topic{}, groups: map[string]*group{}, acls: map[ACL]bool{}, stale: true}
 	var seed [32]byte
 	copy(seed[:], id)
@@ -177,6 +191,7 @@ func (w *World) checkUnused(n *node) error {
 
 // Cluster returns the cluster with that id, nil if there is none.
 func (w *World) Cluster(id string) *store.Cluster {
+	w.catchUp()
 	if n, err := w.node(id); err == nil {
 		return n.store
 	}
@@ -219,6 +234,7 @@ func (w *World) nodeLocked(id string) (*node, error) {
 // SetFetchMax sets how many records of a partition one step copies at most; 0, the default, means no
 // limit.
 func (w *World) SetFetchMax(n int) {
+	w.catchUp()
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.fetchMax = n
