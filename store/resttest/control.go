@@ -7,6 +7,7 @@ import (
 	"io"
 	"net/http"
 	"net/url"
+	"strconv"
 	"strings"
 	"time"
 
@@ -111,6 +112,14 @@ func (s *server) changes(c *controls) {
 			return nil, err
 		}
 		return nil, s.world.Produce(req.Context(), req.FormValue("cluster"), req.FormValue("topic"), n)
+	})
+	c.add("POST", "fetch-max?n=5000", "lets a link copy at most n records of a partition in a minute, or any number with n=0", func(req *http.Request) (any, error) {
+		n, err := strconv.Atoi(req.FormValue("n"))
+		if err != nil || n < 0 || n > maxNumber {
+			return nil, fmt.Errorf("n is %q, not a number from 0 to %d", req.FormValue("n"), maxNumber)
+		}
+		s.world.SetFetchMax(n)
+		return nil, nil
 	})
 	c.add("POST", "group?cluster=A&group=G&topic=T&active=true", "starts a consumer group that has read the topic, or stops it with active=false", func(req *http.Request) (any, error) {
 		cluster, group, topic := req.FormValue("cluster"), req.FormValue("group"), req.FormValue("topic")

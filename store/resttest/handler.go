@@ -150,7 +150,7 @@ func (s *server) serve(w http.ResponseWriter, req *http.Request, r link.Route) {
 	if err := awaitAnswer(req.Context()); err != nil {
 		reply = errorReply(err)
 	}
-	if dropped(w, reply.Err) {
+	if dropped(w, req, reply.Err) {
 		return
 	}
 	for i := range min(len(reply.Problems), 8) { // the API can't return warnings, but HTTP headers can contain a few
@@ -196,21 +196,25 @@ func (s *server) hasCluster(w http.ResponseWriter, req *http.Request) bool {
 	return true
 }
 
-// dropped closes the connection if a fault wants it.
-func dropped(w http.ResponseWriter, err error) bool {
+// dropped ends a request without an answer if a fault wants it. Under HTTP/2 that takes a panic, from which only an
+// [http.Server] recovers. Without one, as with a recorder, it reports false.
+func dropped(w http.ResponseWriter, req *http.Request, err error) bool {
 	if !errors.Is(err, clustertest.ErrDropped) {
 		return false
 	}
 	conn, _, err := http.NewResponseController(w).Hijack()
-	if err == nil {
+	switch {
+	case err == nil:
 		_ = conn.Close() // the client gets no answer
+	case req.Context().Value(http.ServerContextKey) != nil:
+		panic(http.ErrAbortHandler)
 	}
 	return err == nil
 }
 
 // refuse answers to an error that a fault made.
-func refuse(w http.ResponseWriter, err error) {
-	if dropped(w, err) {
+func refuse(w http.ResponseWriter, req *http.Request, err error) {
+	if dropped(w, req, err) {
 		return
 	}
 	if store.APIError(err, link.Edition{}).Retryable {

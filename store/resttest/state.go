@@ -245,9 +245,14 @@ func (s *server) explain(ctx context.Context, id string, t *topicState) {
 	})
 	var m mirrorData
 	_ = json.Unmarshal(reply.Body, &m) // without an answer there is no reason
+	var groups []string                // none if the consumers are on the other cluster
+	if len(m.Errors) > 0 && m.Errors[0].Code == link.TaskConsumerGroupInUse {
+		groups = s.activeGroups(id, t.Name)
+	}
+
 	switch {
-	case len(m.Errors) > 0 && m.Errors[0].Code == link.TaskConsumerGroupInUse:
-		t.Error = "Consumers of " + strings.Join(s.activeGroups(id, t.Name), ", ") + " are active on this cluster."
+	case len(groups) > 0:
+		t.Error = "Consumers of " + strings.Join(groups, ", ") + " are active on this cluster."
 	case len(m.Errors) > 0:
 		t.Error = m.Errors[0].Message
 	case t.Status == string(link.MirrorLinkPaused):

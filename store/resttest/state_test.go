@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store/clustertest"
 	"github.com/clusterlink-go/clusterlink/store/resttest"
 )
@@ -77,5 +78,19 @@ func TestTheLastThousandCallsAreKept(t *testing.T) {
 	newest, oldest := answer.Calls[0].Path, answer.Calls[kept-1].Path
 	if newest != fmt.Sprint(east, "?n=", made-1) || oldest != fmt.Sprint(east, "?n=", made-kept) {
 		t.Errorf("the calls are from %s to %s", oldest, newest)
+	}
+}
+
+func TestConsumersOfTheOtherClusterAreNotSaidToBeHere(t *testing.T) {
+	c := newClient(t, nil)
+	mirrorWithOffsets(c.world)
+	c.world.SetGroupActive("east", "billing", true)
+	c.world.Settle()
+	c.world.Alter("west", "synced", "orders", link.ReverseAndStart)
+	c.world.Settle()
+
+	got := strings.Join(c.waiting(), "\n")
+	if !strings.Contains(got, "Topic orders of west is PENDING") || strings.Contains(got, "Consumers of  ") {
+		t.Errorf("the page says:\n%s", got)
 	}
 }
