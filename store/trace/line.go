@@ -186,7 +186,7 @@ func matches(r *link.Route, path string, call *store.Call) bool {
 type Do func(ctx context.Context, call store.Call) store.Reply
 
 // Record returns a Do that writes each call and its answer to w, in the order of the
-// answers. Secrets are replaced in both, also within a value, as in [link.Config.String].
+// answers. Secrets are replaced in both, also within a value, as in [link.Config.String], and in the name of a config.
 // After an error of w, it stops recording, but still handles calls.
 func Record(w io.Writer, do Do) Do {
 	var mu sync.Mutex
@@ -199,6 +199,7 @@ func Record(w io.Writer, do Do) Do {
 		reply := do(ctx, call)
 		l := Line{Call: call, Status: reply.Status, Answer: withoutSecrets(append(streamed.Bytes(), reply.Body...))}
 		l.Call.Body = masked(&call)
+		l.concealNames(call.Body)
 		mu.Lock()
 		defer mu.Unlock()
 		if broken == nil {
