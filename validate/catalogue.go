@@ -45,7 +45,7 @@ var rules = slices.Concat(decoderRules, []*Rule{
 	ruleHalfAlone, rulePairNobodyDials, rulePairModes, rulePairNamesDiffer, rulePairNamesApart, rulePairSameName, rulePairNotCrossed,
 	rulePairOneCluster, rulePairOneBootstrap, rulePairLinkIDs, rulePairRemoteMode, rulePairNoLocal, rulePairOrder,
 	rulePairLinkIDFirst, rulePairSamePrefix, rulePairLocalUnused, rulePairOffsets, rulePairEcho, rulePairTwins, rulePairUnrelated,
-	rulePairNoLocalCloud,
+	rulePairNoLocalCloud, rulePairRetention,
 	ruleChangeNothing, ruleChangeNoName, ruleChangeIdentity, ruleChangeOperation, ruleChangeTwice, ruleChangeNoValue, ruleChangeUndefinedSent,
 	ruleChangeValueIgnored, ruleChangeNotSet, ruleChangeClears, ruleChangeNoData, ruleChangeBodyFlag, ruleUpdateNoValue,
 	ruleImmutable, ruleImmutablePrefix, ruleImmutableLikely, ruleAlterReadOnly, ruleAlterReadOnlyCloud,

@@ -76,6 +76,7 @@ func Pair(a, b *Definition) (Shape, Problems) {
 		p.differentClusters(shape)
 		p.modes(shape)
 		p.both(shape)
+		p.retention(shape)
 	}
 	return shape, p.list()
 }

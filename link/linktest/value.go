@@ -84,7 +84,7 @@ var specialValues = map[string][]string{
 	"listener.name":                      {"REPLICATION", "internal_2"},
 	"listener":                           {"SSL", "SASL_SSL"},
 	"mirror.start.offset.spec":           {"earliest", "latest", "2026-01-31T23:59:59.999"},
-	"topic.config.sync.include":          {"retention.ms", "cleanup.policy,retention.bytes,max.message.bytes", "retention.ms, cleanup.policy"},
+	"topic.config.sync.include":          {"retention.ms,retention.bytes", "cleanup.policy,retention.bytes,retention.ms,max.message.bytes", "retention.ms, retention.bytes, cleanup.policy"},
 	"metric.reporters":                   {"com.example.Reporter", "com.example.Reporter,com.example.Outer$Reporter"},
 	"security.providers":                 {"com.example.ProviderCreator"},
 	"ssl.cipher.suites":                  {"TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384", "TLS_AES_256_GCM_SHA384,TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256", ""},
