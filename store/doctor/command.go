@@ -197,6 +197,12 @@ func (s site) listErrors(linkName string) string {
 	return "confluent kafka mirror state-transition-error list" + flag("--link", linkName) + s.flags() + ` -o json -- "$1"`
 }
 
+// describeMirror returns the command that shows the lag of each partition. The topic is $1, the first argument of a
+// shell function.
+func (s site) describeMirror(linkName string) string {
+	return "confluent kafka mirror describe" + flag("--link", linkName) + s.flags() + ` -o json -- "$1"`
+}
+
 // withdraw returns the command that cancels a pending restore by a failover. The topic is $1, the first argument of a
 // shell function.
 func (s site) withdraw(linkName string) string {

@@ -77,7 +77,7 @@ func (p *planner) checkLoss(m *mirror) bool {
 	const needs = "the topic is writable on this cluster; before the other cluster can mirror it, its own topic must be truncated to the offsets where this one was stopped"
 	switch lost, counted := p.recordsAtRisk(m); {
 	case counted:
-		p.add(codeLosesRecords, validate.SeverityError, m.link, m.topic, fmt.Sprintf("%s, which deletes %d records there", needs, lost),
+		p.add(codeLosesRecords, validate.SeverityError, m.link, m.topic, fmt.Sprintf("%s, which deletes %s there", needs, recordCount(lost)),
 			"Save them first if they are needed: the dry run with --include-partitions shows their offsets. Then plan again with --accept-loss.")
 	case !p.options.Count:
 		p.onlyCounts = true
@@ -156,4 +156,12 @@ func (p *planner) keepOnlyCounts() {
 		}
 	}
 	p.steps = p.counts
+}
+
+// recordCount returns a number of records in words.
+func recordCount(n int64) string {
+	if n == 1 {
+		return "1 record"
+	}
+	return fmt.Sprint(n, " records")
 }

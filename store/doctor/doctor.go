@@ -308,6 +308,9 @@ func (x *examiner) waitCure(d *link.MirrorData) string {
 		if isReversing(d.MirrorStatus) {
 			return "It waits for the other cluster, which can't be reached (" + other.why + "). " + cureReversal
 		}
+		if d.MirrorStatus == link.MirrorPendingSetupForRestore {
+			return "It waits for the other cluster, which can't be reached (" + other.why + "). " + cureLostRestore
+		}
 		return "It waits for the other cluster, which can't be reached (" + other.why + ")."
 	case other != nil && other.state == link.LinkPaused:
 		return "It waits for its link, which is paused: set cluster.link.paused=false."
@@ -422,7 +425,7 @@ func (x *examiner) lags() {
 	for _, name := range slices.Sorted(maps.Keys(byLink)) {
 		f := byLink[name]
 		if f.n > 0 {
-			x.add(codeMirrorLags, validate.SeverityInfo, name, f.topic, fmt.Sprintf("mirror topics that lag: %d; this one most, by %d records in one partition", f.n, f.lag),
+			x.add(codeMirrorLags, validate.SeverityInfo, name, f.topic, fmt.Sprintf("mirror topics that lag: %d; this one most, by %s in one partition", f.n, recordCount(f.lag)),
 				"A promote waits for them; a failover loses them.")
 		}
 		if len(f.unknown) > 0 {

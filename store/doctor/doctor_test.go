@@ -105,7 +105,7 @@ func TestWhatIsBehind(t *testing.T) {
 	}
 	if want := []string{
 		"l/b mirror topics that lag: 3; this one most, by 20 records in one partition",
-		"m/d mirror topics that lag: 1; this one most, by 1 records in one partition",
+		"m/d mirror topics that lag: 1; this one most, by 1 record in one partition",
 	}; !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}

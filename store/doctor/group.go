@@ -41,6 +41,7 @@ type groupKey struct {
 	event  fsm.Event
 	to     link.MirrorStatus
 	urgent bool
+	maxLag int64
 }
 
 // groups combines equal steps of several topics, and all configs of a link. Each topic keeps the order of its steps,
@@ -74,7 +75,7 @@ func groups(steps []Step) []*group {
 			continue
 		}
 
-		key := groupKey{s.Link, s.kind, s.at, *s.guard, s.Event, s.To, s.urgent}
+		key := groupKey{s.Link, s.kind, s.at, *s.guard, s.Event, s.To, s.urgent, s.maxLag()}
 		from, _ := slices.BinarySearch(alike[key], max(nextOfTopic[topic], nextOfHalf[half]))
 		if from == len(alike[key]) {
 			alike[key] = append(alike[key], len(list))

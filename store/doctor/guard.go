@@ -71,6 +71,7 @@ const (
 
 const (
 	noMirror = "NONE"
+	anyState = "*"
 	// anyPending is a shell pattern for every pending status. It can be that loose because a wait follows, which
 	// notices a wrong status.
 	anyPending = "*PENDING*"
@@ -182,7 +183,7 @@ func (r *route) guard(i int) guard {
 		g.then = g.done
 	}
 	if r.steps[i].Event == fsm.EventCreate {
-		g.done = "*"
+		g.done = anyState
 	}
 	return g
 }

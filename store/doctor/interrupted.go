@@ -40,3 +40,8 @@ func restoreCure(d *link.MirrorData, h *health) string {
 	}
 	return ""
 }
+
+// cureLostRestore is for a restore that waits for a cluster which may never answer.
+const cureLostRestore = "If the other cluster stays down, or has lost the link or the topic, request a failover of this topic: " +
+	"a server that is built on clusterlink then withdraws the restore, and cuts nothing. " +
+	"When the other cluster is back, both topics are writable. Don't restore this one: save the records of the other topic, delete it, and mirror it anew."

@@ -76,7 +76,7 @@ func (x *examiner) kafkaMirrors() {
 		case r.state == "FAILED":
 			x.add(codeMirrorFailed, validate.SeverityError, r.mirror, r.topic, partitions+" FAILED: "+r.text, "Remove the cause, then run "+recover+". Until then, --stop is rejected.")
 		case behind[r] > 0:
-			x.add(codeMirrorLags, validate.SeverityInfo, r.mirror, r.topic, fmt.Sprintf("%s is %d records behind", partitions, behind[r]), "Wait until they are copied before you use --stop, which does not check the lag: these records would be missing.")
+			x.add(codeMirrorLags, validate.SeverityInfo, r.mirror, r.topic, fmt.Sprintf("%s is %s behind", partitions, recordCount(behind[r])), "Wait until they are copied before you use --stop, which does not check the lag: these records would be missing.")
 		default:
 			x.add(codeStateUnknown, validate.SeverityWarning, r.mirror, r.topic, partitions+" has the state "+r.state+", which is unknown", "")
 		}

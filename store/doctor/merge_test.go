@@ -38,7 +38,7 @@ func TestExamineTogether(t *testing.T) {
 		{"the first of two greatest lags", []string{topic("a", "ACTIVE", "5"), topic("b", "ACTIVE", "5")}, []string{"l/a: mirror topics that lag: 2"}},
 		{"only an unknown lag", []string{topic("a", "ACTIVE", "-1")}, []string{"the lag of some partitions is unknown"}},
 		{"a partition that is in step", []string{described + "dr t 0 9 9 0 MIRRORING\n"}, []string{early}},
-		{"a partition that lags", []string{described + "dr t 0 9 8 1 MIRRORING\n"}, []string{early, "is 1 records behind"}},
+		{"a partition that lags", []string{described + "dr t 0 9 8 1 MIRRORING\n"}, []string{early, "is 1 record behind"}},
 		{"a failure before its first retry", []string{failed + "dr t 0 0/5 timeout\n"}, []string{early, "FAILED: timeout | "}},
 		{"a failure for good", []string{failed + "dr t 0 - loop\n"}, []string{early, "FAILED: loop; Kafka does not retry | "}},
 	} {

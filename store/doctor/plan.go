@@ -36,6 +36,9 @@ type Options struct {
 	// Count asks for a plan that changes nothing: it has only the dry runs that count the records which the way to the
 	// goal deletes. Even without Count, a plan has only these dry runs if the listing lacks a count that it needs.
 	Count bool
+	// MaxLag is the largest lag, in records of one partition, at which a script requests a reversal: nobody can write
+	// until those records are copied. Nil means [DefaultMaxLag], and a negative value 0.
+	MaxLag *int64
 	// ClusterIDs has the ids of clusters that definitions name by an expression or an address, such as
 	// var.dr_cluster or broker:9092. Without its id, such a definition has no steps.
 	ClusterIDs map[string]string

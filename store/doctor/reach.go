@@ -286,6 +286,9 @@ func (p *planner) reportNoWay(m *mirror, err error) {
 	if isReversing(m.status) && (m.failover || p.conditions(m.link, m.goal).Never.Has(fsm.PeerReachable)) {
 		why += ". " + cureReversal
 	}
+	if m.status == link.MirrorPendingSetupForRestore {
+		why += ". " + cureLostRestore + " The command: " + p.site(m.assumed).verb(link.Failover, names{m.topic}, m.link, verbMode{})
+	}
 	p.add(codeNoWay, validate.SeverityError, m.link, m.topic, fmt.Sprintf("no allowed steps lead from %s to %s", m.status, m.goal), why)
 }
 
@@ -339,6 +342,8 @@ func (p *planner) addTopicStep(m *mirror, r *route, i int) {
 	case s.Event == fsm.EventTruncateAndRestore:
 		step.Lag, _ = p.recordsAtRisk(m)
 		step.Loses = notKept(step.Lag)
+	case step.isReversal():
+		p.limitLag(&step)
 	}
 	if s.Side == fsm.Peer {
 		step.Peer = true
@@ -391,8 +396,8 @@ func notCopied(lag int64) string {
 // notKept describes the records that a truncation on the other cluster loses.
 func notKept(counted int64) string {
 	return fmt.Sprintf("the records that only the other cluster has: %d when they were counted; the script stops if there are more. "+
-		"The count has only what is cut, even if it is then copied again. It lacks records below the cut: those that differ, "+
-		"and those before this cluster's start, which go whenever retention moves that start, also during the restore", counted)
+		"A partition can be counted whole, even if it is then copied again. The count can omit records that differ after a crash, and old records: "+
+		"the restored topic loses all before the start of this cluster's topic, whenever retention moves that start, or DeleteRecords does", counted)
 }
 
 // linkStep identifies a step or a finding that is added only once for all mirror topics of a link.

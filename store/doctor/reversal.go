@@ -3,8 +3,31 @@ package doctor
 import (
 	"strings"
 
+	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
 )
+
+// DefaultMaxLag is the default of [Options].MaxLag. A healthy link usually copies that many records within seconds.
+const DefaultMaxLag = 10_000
+
+func (s *Step) isReversal() bool {
+	return s.kind == requestVerb && (s.Event == fsm.EventReverseAndStart || s.Event == fsm.EventReverseAndPause)
+}
+
+func (s *Step) maxLag() int64 {
+	if s.MaxLag == nil {
+		return DefaultMaxLag
+	}
+	return max(*s.MaxLag, 0)
+}
+
+// limitLag adds the bound on the lag to the step of a reversal.
+func (p *planner) limitLag(s *Step) {
+	if p.options.MaxLag != nil {
+		s.MaxLag = new(*p.options.MaxLag)
+	}
+	s.Needs = append(s.Needs, "a known lag of at most "+recordCount(s.maxLag())+" in each partition, because nobody can write until the rest is copied")
+}
 
 // A reversal keeps both topics read-only and rejects a failover, so no plan ends one whose other cluster has failed.
 

@@ -22,14 +22,16 @@ func Script(steps []Step) string { return ScriptWithFindings(steps, nil) }
 // ScriptWithFindings returns the results of [Plan] as a script for a POSIX shell, for the confluent command, or for
 // Kafka's own tools if only they printed the listing. It is empty if there are no steps and nothing was left out.
 //
-// Its first lines name the cluster, the links and topics, what can't be undone, what is lost, and what the plan left out.
-// Before its first step on a link, it compares the link's id and other cluster with those in the listing. If
+// Its first lines name the cluster, the links and topics, what can't be undone, what is lost, the [Effects], and
+// what the plan left out. Before its first step on a link, it compares the link's id and other cluster with those in the listing. If
 // the listing has neither the link's id nor that of its own cluster, the selected topics must be as listed instead,
 // unless a variable has the link's id; see [ScriptWarnings].
 //
 // The script has one command for many topics. Before each, it lists the topics again, and skips those that are done or
 // not listed. So it can be run again. A state that the plan does not expect stops it, unless it has begun to change topics.
-// Before a truncation it counts the records again, and stops if a topic would lose more than the step's Lag.
+// Before a truncation it counts the records again, and stops if a topic would lose more than the step's Lag. Before a
+// reversal it waits until the topic's lag is known and at most the step's MaxLag. It leaves a topic that is still behind
+// when no lag has fallen for five minutes.
 //
 // A topic that is rejected, has FAILED, or waits for something that can't end gets no further step: the script finishes
 // the other topics, and names that topic at the end. The script withdraws a restore that has found the two logs to
@@ -410,14 +412,18 @@ func (w *scriptWriter) act(g *group) {
 	deletesRecords := g.kind == deleteTopic || g.Event == fsm.EventTruncateAndRestore
 
 	all := batches(g.members, size)
-	if len(all) > 1 && !deletesRecords {
+	sharesList := len(all) > 1 && !deletesRecords && !g.isReversal()
+	if sharesList {
 		w.setNames(topicsOf(g.members))
 		w.call("look", w.topicLister(g))
 	}
 	for _, batch := range all {
 		topics := topicsOf(batch)
 		w.setNames(topics)
-		if len(all) == 1 || deletesRecords {
+		switch {
+		case g.isReversal():
+			w.awaitSmallLag(g)
+		case !sharesList:
 			w.call("look", w.topicLister(g))
 		}
 		w.call("choose", quote(g.guard.from), quote(g.guard.done))
@@ -438,6 +444,23 @@ func (w *scriptWriter) act(g *group) {
 		w.setNames(topicsOf(g.members))
 	}
 	w.await(g, g.guard.then)
+}
+
+// awaitSmallLag writes the wait before a reversal of the topics in the variable names. It ends with a new list.
+func (w *scriptWriter) awaitSmallLag(g *group) {
+	lister, side, due := w.topicLister(g), "here", g.guard.from
+	if g.at != g.guard.here {
+		side = "there"
+	}
+	if due == anyState { // the others have no lag to wait for, and reject the request
+		due = strings.Join(append([]string{string(link.MirrorActive), string(link.MirrorPaused)}, overlays...), " ")
+	}
+
+	if describer := lister + "_describe_" + side; !g.at.platform && !w.used[describer] {
+		w.used[describer] = true
+		fmt.Fprintf(&w.definitions, "%s() { %s; }\n", describer, g.at.describeMirror(g.Link))
+	}
+	w.call("wait_for_lag", quote(due), lister, side, strconv.FormatInt(g.maxLag(), 10))
 }
 
 // actOnLeft writes the command for the topics of a batch that are still due.

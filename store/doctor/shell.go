@@ -45,6 +45,8 @@ var shellParts = []shellPart{
 	{name: "reason", needs: []string{"objects"}},
 	{name: "ask_why", needs: []string{"states", "reason"}},
 	{name: "wait_for", needs: []string{"failed", "reason", "ask_why"}},
+	{name: "lags", needs: []string{"objects"}},
+	{name: "wait_for_lag", needs: []string{"states", "lags", "ask_why"}},
 }
 
 // shellFunctions returns the parts with these names, and those that they need.

@@ -35,6 +35,8 @@ type Step struct {
 	// their largest possible number when the topic was listed, or counted by a dry run.
 	Loses string `json:"loses,omitempty"`
 	Lag   int64  `json:"lag,omitempty"`
+	// MaxLag is [Options].MaxLag, for a step that requests a reversal.
+	MaxLag *int64 `json:"max_lag,omitempty"`
 
 	// A plan has several steps for each topic. To save memory, the pointers below are shared between steps, and are nil
 	// if the kind of step does not need them.
@@ -179,7 +181,7 @@ func completed(steps []Step) []Step {
 		if s.Peer {
 			s.at.otherOf = names.suffixOf(s.Link)
 		}
-		s.guard = &guard{here: s.at, from: "*", done: string(s.To), absence: created}
+		s.guard = &guard{here: s.at, from: anyState, done: string(s.To), absence: created}
 		s.linkChecks = &linkChecks{}
 
 		isNew[s.Link] = isNew[s.Link] || strings.Contains(s.Command, "kafka link create ") || strings.Contains(s.Command, " --create --link")

@@ -166,7 +166,7 @@ func distinct(all []*group, textOf func(*Step) string) (texts []string) {
 
 func topicOf(s *Step) string { return s.Topic }
 
-// header returns the comment that a script begins with. What matters most fits in 20 lines, however large the plan is.
+// header returns the comment that a script begins with. What matters most comes first, and stays short however large the plan is.
 func (s *summary) header() string {
 	var lines []string
 	add := func(most int, label string, texts ...string) {
@@ -204,6 +204,7 @@ func (s *summary) header() string {
 	if len(s.leftOut) > 0 {
 		lines = append(lines, "So the script ends with exit code 1, even if all its steps succeed.")
 	}
+	lines = append(lines, effects(s.groups)...)
 	if unchecked := distinct(all, linkWithoutIDs); len(unchecked) > 0 {
 		lines = append(lines, "NO STEP RUNS for "+listOf("link", unchecked)+" until you set the ids below. Or add the list of links to the listings, and plan again.")
 	}

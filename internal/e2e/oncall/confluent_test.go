@@ -21,7 +21,7 @@ import (
 
 // Environment variables of the interpreter.
 const (
-	serverVariable = "ONCALL_SERVER" // the address of the example server
+	serverVariable = "ONCALL_SERVER" // the address of linksim
 	activeVariable = "ONCALL_ACTIVE" // the cluster that a command without --cluster means
 	callsVariable  = "ONCALL_CALLS"  // a file that gets a line for each command
 	breakVariable  = "ONCALL_BREAK"  // the words of a command that fails, as if the connection broke
@@ -89,7 +89,7 @@ func confluent(args []string, out io.Writer) error {
 const failedMark = "FAILED "
 
 // logged writes a command down and runs it, unless a test wants it to fail.
-func logged(args []string, run func(out io.Writer) error) error {
+func logged(args []string, run func(out io.Writer) error) (err error) {
 	if err := passMinutes(); err != nil {
 		return err
 	}
@@ -114,9 +114,11 @@ func logged(args []string, run func(out io.Writer) error) error {
 		}
 	}
 
+	var output strings.Builder
+	defer func() { err = errors.Join(err, noteExchange(exchange{args, output.String()})) }()
 	switch {
 	case !fails:
-		return run(os.Stdout)
+		return run(io.MultiWriter(os.Stdout, &output))
 	case strings.HasPrefix(fault, "+"):
 		return errors.Join(errors.New("the answer is lost"), run(io.Discard))
 	}

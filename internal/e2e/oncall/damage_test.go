@@ -62,6 +62,9 @@ func without(records []record, others ...[]record) []record {
 type story struct {
 	*place
 	*rand.Rand
+	load
+	// consents has the topics whose restore was counted, unless they have lost records in another way since.
+	consents  map[string]consent
 	told      []string
 	topics    []string
 	batches   int
@@ -71,14 +74,15 @@ type story struct {
 	damaged, struck map[string]bool
 	// trimmed has those whose start on west was moved while it ran.
 	trimmed map[string]bool
-	// repairs are the controls that give partitions their leaders back.
+	// repairs are the controls that give partitions their leaders back, and stop consumers.
 	repairs []string
 	// checkLastRun checks again what the last failback has removed.
 	checkLastRun func()
 }
 
 // Before and during an outage, logs lose their tails, retention passes the copy, topics fail, and partitions lack a
-// leader. Who follows the guide loses no record that was not counted and accepted, and gets every healthy topic to the
+// leader. The failback also meets a [load].
+// Who follows the guide loses no record that was not counted and accepted, and gets every healthy topic to the
 // goal. Exit code 0 means that all are there. The cures that the scripts name bring the others there too.
 func TestDamagedTopicsDoNoHarm(t *testing.T) {
 	count := uint64(*stories)
@@ -95,20 +99,31 @@ func TestDamagedTopicsDoNoHarm(t *testing.T) {
 				}
 			}()
 
-			if seed%4 == 0 {
+			if isPromotion(seed) {
 				s.promote()
 				return
 			}
 			s.failOver(t)
 			s.failBack(t)
+			s.checkHistory()
 		})
 	}
 }
+
+func isPromotion(seed uint64) bool { return seed%4 == 0 }
 
 func newStory(t *testing.T, seed uint64) *story {
 	s := &story{place: start(t, west, east), Rand: rand.New(rand.NewPCG(seed, 2)), damaged: map[string]bool{}, compacted: map[string]bool{}}
 	s.control("kafka-logs")
 	s.link("dr", west, east)
+	s.consents = map[string]consent{}
+	if !isPromotion(seed) {
+		s.load = drawLoad(seed)
+	}
+	for _, cluster := range s.unsynced {
+		s.request("PUT", cluster, "/links/dr/configs/topic.config.sync.include", `{"value":"cleanup.policy,delete.retention.ms"}`)
+	}
+
 	for i := range 3 + s.IntN(2) {
 		topic := fmt.Sprint("t", i)
 		s.topics = append(s.topics, topic)
@@ -116,13 +131,20 @@ func newStory(t *testing.T, seed uint64) *story {
 		s.compacted[topic] = policy != "delete"
 		s.request("POST", east, "/topics", fmt.Sprintf(`{"topic_name":%q,"partitions_count":2,"configs":[{"name":"cleanup.policy","value":%q}]}`,
 			topic, policy))
-		s.request("POST", west, "/links/dr/mirrors", `{"source_topic_name":"`+topic+`"`+s.pick("", ","+ownRetention, ","+ownRetention)+`}`)
-		for range 6 {
+		configs := s.pick("", ","+ownRetention, ","+ownRetention)
+		if s.keepsLess[topic] && len(s.unsynced) > 0 {
+			configs = "," + strings.Replace(ownRetention, "-1", shortRetention, 1)
+		}
+		s.request("POST", west, "/links/dr/mirrors", `{"source_topic_name":"`+topic+`"`+configs+`}`)
+		for batch := range 6 {
 			s.do(s.appending(east, topic, 0), s.appending(east, topic, 1))
+			if batch == 0 && s.keepsLess[topic] {
+				s.control("advance", "by", pastRetention)
+			}
 		}
 	}
 	s.control("settle")
-	s.told = nil
+	s.told = []string{fmt.Sprintf("%+v", s.load)}
 	return s
 }
 
@@ -227,13 +249,14 @@ func (s *story) damageWritable(oneIn int, producersRun bool) {
 }
 
 // shorterWaits lets scripts give up after 15 tries instead of 60, which would take most of the time of the stories.
-var shorterWaits = regexp.MustCompile(`> (?:failover|failback|plan)\.sh`)
+var shorterWaits = regexp.MustCompile(`> (?:failover|restore|failback|plan)\.sh`)
 
-// run runs commands of the guide. A script may wait until it gives up only for a partition without a leader.
+// run runs commands of the guide. A script may wait until it gives up only for a leader or a consumer.
 func (s *story) run(commands string, vars ...string) (stderr string, code int) {
 	commands = shorterWaits.ReplaceAllString(forOtherTopics(commands), `| sed 's/ -ge 59 / -ge 14 /' $0`)
 	_, stderr, code = s.sh("rm -f calls.minutes; : > calls\n"+strings.TrimPrefix(commands, "set -e"), vars...)
 	s.tell("%s%s\nexit code %d", commands, stderr, code)
+	s.checkReversals(storyMaxLag)
 	for _, wrong := range []string{"unknown flag", "unknown command", "syntax", "not found", "parameter not set", "linkctl plan failed"} {
 		if strings.Contains(stderr, wrong) {
 			s.t.Errorf("the shell says %q", wrong)
@@ -343,9 +366,15 @@ func (s *story) failBack(t *testing.T) {
 	for _, topic := range s.topics {
 		s.do(s.appending(west, topic, s.IntN(2)))
 	}
+	s.beginLoad()
 	s.damageWritable(3, true)
 	s.control("heal", "from", east, "to", west)
 	s.control("settle")
+
+	if s.staysOnWest {
+		s.onlyRestore(t)
+		return
+	}
 
 	undone := s.followFailback(t, true)
 	if undone != nil && s.repairs != nil {
@@ -359,6 +388,7 @@ func (s *story) failBack(t *testing.T) {
 	for _, topic := range undone {
 		s.request("DELETE", east, "/topics/"+topic, "")
 		s.request("POST", east, "/links/dr/mirrors", `{"source_topic_name":"`+topic+`"}`)
+		delete(s.consents, topic)
 		s.tell("%s is mirrored anew", topic)
 	}
 	if undone != nil {
@@ -381,7 +411,7 @@ func (s *story) cutsNow(topic string) []link.PartitionTruncation {
 
 // followFailback counts and fails back as the guide says, and returns the topics that are not at the goal.
 func (s *story) followFailback(t *testing.T, damages bool) (undone []string) {
-	_, count, failback := documented(t)
+	count, failback := s.failbackCommands(t)
 	s.run(count)
 	counted := map[string][]link.PartitionTruncation{}
 	for _, topic := range s.topics {
@@ -395,6 +425,10 @@ func (s *story) followFailback(t *testing.T, damages bool) (undone []string) {
 		event = s.drawEvent()
 	}
 	own, others := s.allRecords(east), s.allRecords(west)
+	s.noteConsents(own, others)
+	for topic := range s.trimmed { // no count foresees DeleteRecords
+		delete(s.consents, topic)
+	}
 	stderr, code := s.run(failback, eventVariable+"="+strings.Join(event, " "))
 	if strings.Contains(stderr, "Stop its producers, count again") { // retention has lowered a cut
 		s.checkRemoved(own, others, nil)

@@ -409,14 +409,18 @@ func (d *drill) runOnce(vars ...string) (stderr string, code int, changed bool) 
 			d.t.Fatal(err)
 		}
 		changed = d.checkCall(c, failed, atRisk) || changed
-		// After the first, the creation is tried, which does no harm. After the second, a wait only goes on.
-		if fails && c.Words != "kafka link describe" && c.Words != "kafka mirror state-transition-error list" {
+		// After the first, the creation is tried, which does no harm. After the second, a wait only goes on. After the
+		// third, the listed lag decides.
+		isTolerated := c.Words == "kafka link describe" || c.Words == "kafka mirror state-transition-error list" ||
+			c.Words == "kafka mirror describe" && strings.Contains(stderr, "its listed lag decides")
+		if fails && !isTolerated {
 			failed[c.flag("--link")] = true
 		}
 	}
 	if len(failed) > 0 && code == 0 {
 		d.t.Errorf("a command has failed, and the exit code is 0")
 	}
+	d.checkReversals(defaultMaxLag)
 	d.checkFiles(stderr)
 	return stderr, code, changed
 }

@@ -87,3 +87,25 @@ func TestOutageDuringAFailback(t *testing.T) {
 		t.Errorf("west is %v, and east lacks %v", p.statuses(west), lacking)
 	}
 }
+
+// West fails before the restore has cut anything.
+func TestOutageOfWestDuringARestore(t *testing.T) {
+	p, g := withKafkaLogs(t), readBlocks(t)
+	p.must(g.failover)
+	p.produce(east, "orders", 4)
+	p.must("confluent kafka mirror truncate-and-restore orders --link dr --cluster lkc-east")
+	p.control("cut", "from", east, "to", west)
+	p.control("step")
+
+	failover := inlineCommand(t, "confluent kafka mirror failover")
+	p.says(strings.ReplaceAll(g.failover, west, east), 1, "plan-has-no-way", failover, "both topics are writable")
+	p.must(failover)
+	p.control("settle")
+	p.produce(east, "orders", 3)
+
+	p.control("heal", "from", east, "to", west)
+	p.control("settle")
+	p.must(strings.ReplaceAll(readRehearsal(t).cure, east, west))
+	p.control("settle")
+	p.is(west, "dr", "orders", link.MirrorActive, 107)
+}

@@ -92,7 +92,7 @@ func runTests(m *testing.M) int {
 	if err := os.WriteFile(sleeper, []byte(sleep), 0o700); err != nil {
 		panic(err)
 	}
-	for program, source := range map[string]string{linkctl: "github.com/clusterlink-go/clusterlink/link/cmd/linkctl", server: exampleServer} {
+	for program, source := range map[string]string{linkctl: "github.com/clusterlink-go/clusterlink/link/cmd/linkctl", server: serverPackage} {
 		if out, err := exec.Command("go", "build", "-ldflags=-s -w", "-o", program, source).CombinedOutput(); err != nil {
 			fmt.Fprintf(os.Stderr, "%s: %v\n%s", source, err, out)
 			return 1
@@ -101,8 +101,8 @@ func runTests(m *testing.M) int {
 	return m.Run()
 }
 
-// exampleServer is the package of the server.
-const exampleServer = "github.com/clusterlink-go/clusterlink/store/cmd/linksim"
+// serverPackage is the package of the server.
+const serverPackage = "github.com/clusterlink-go/clusterlink/store/cmd/linksim"
 
 // place is a shell with the confluent command and linkctl, and clusters behind it.
 type place struct {
@@ -112,20 +112,26 @@ type place struct {
 	vars []string
 }
 
-// start starts the example server with clusters, in which no time passes by itself. The first
+// start starts linksim with clusters, in which no time passes by itself. The first
 // one is the active cluster of the confluent command.
 func start(t testing.TB, clusters ...string) *place {
 	t.Helper()
 	p := startWith(t, clusters[0], "-empty", "-clusters", strings.Join(clusters, ","), "-every", "0")
-	if os.Getenv(realVariable) != "" {
-		p.vars = append(p.vars, "HOME="+p.dir, "CONFLUENT_CLOUD_EMAIL=key", "CONFLUENT_CLOUD_PASSWORD=secret")
-		p.must(`mkdir .confluent && echo '{"disable_feature_flags": true, "disable_update_check": true}' > .confluent/config.json &&
-			"$` + realVariable + `" login --url ` + p.url + `/confluent.cloud && "$` + realVariable + `" kafka cluster use ` + clusters[0])
-	}
+	p.logIn(clusters[0])
 	return p
 }
 
-// startWith starts the example server with flags.
+// logIn logs the real confluent command in to the server, if the tests use that command.
+func (p *place) logIn(active string) {
+	p.t.Helper()
+	if os.Getenv(realVariable) != "" {
+		p.vars = append(p.vars, "HOME="+p.dir, "CONFLUENT_CLOUD_EMAIL=key", "CONFLUENT_CLOUD_PASSWORD=secret")
+		p.must(`mkdir .confluent && echo '{"disable_feature_flags": true, "disable_update_check": true, "disable_plugins": true}' > .confluent/config.json &&
+			"$` + realVariable + `" login --url ` + p.url + `/confluent.cloud && "$` + realVariable + `" kafka cluster use ` + active)
+	}
+}
+
+// startWith starts linksim with flags.
 func startWith(t testing.TB, active string, flags ...string) *place {
 	t.Helper()
 	dir := t.TempDir()

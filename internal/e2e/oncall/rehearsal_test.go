@@ -27,7 +27,7 @@ func readRehearsal(t *testing.T) rehearsal {
 	if len(blocks) != 5 {
 		t.Fatalf("the manual has %d indented blocks, want 5", len(blocks))
 	}
-	return rehearsal{blocks[0], blocks[1] + "\n", blocks[2] + "\n", blocks[3] + "\n", blocks[4] + "\n"}
+	return rehearsal{blocks[1], blocks[2] + "\n", blocks[3] + "\n", blocks[4] + "\n", blocks[0] + "\n"}
 }
 
 // inlineCommand returns the command in the text of the outage guide that begins with a prefix.
@@ -57,21 +57,21 @@ func TestRehearsal(t *testing.T) {
 		t.Skip("runs the whole guide")
 	}
 	r := readRehearsal(t)
-	failover, count, failback := documented(t)
+	g := readBlocks(t)
 	tolerant := strings.NewReplacer("set -e", "set +e")
 	for name, c := range map[string]struct {
-		failback string
-		said     []string
+		restore string
+		said    []string
 	}{
-		"healthy topics": {count + failback, []string{`"messages_truncated": 4`}},
+		"healthy topics": {g.count + g.restore, []string{`"messages_truncated": 4`}},
 		"a diverged topic": {
-			r.diverge + tolerant.Replace(count+forOtherTopics(failback)) + "[ $? = 1 ] || exit 1\nset -e\n" + r.cure + count + failback,
+			r.diverge + tolerant.Replace(g.count+forOtherTopics(g.restore)) + "[ $? = 1 ] || exit 1\nset -e\n" + r.cure,
 			[]string{"rejected: orders: ", "the logs have diverged", "left out: link dr, topic orders", "hint: Save the records"},
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			p := startWith(t, west, strings.Fields(r.server)[1:]...)
-			script := "set -e\n" + r.begin + failover + r.heal + c.failback + "control settle"
+			script := "set -e\n" + r.begin + g.failover + r.heal + c.restore + g.watch + g.reverse + "control settle"
 			stdout, stderr, code := p.sh(strings.ReplaceAll(script, "http://127.0.0.1:8090", p.url), "NO_PROXY=127.0.0.1", "no_proxy=127.0.0.1")
 			for _, want := range c.said {
 				if code != 0 || !strings.Contains(stdout+stderr, want) {
@@ -80,9 +80,10 @@ func TestRehearsal(t *testing.T) {
 			}
 			t.Log(stderr)
 
-			for _, topic := range []string{"orders", "users"} {
-				p.is(west, "dr", topic, link.MirrorActive, 100)
-				p.is(east, "dr", topic, link.MirrorStopped, 100)
+			p.checkReversals(defaultMaxLag)
+			for topic, records := range map[string]int{"orders": 300_100, "users": 100} {
+				p.is(west, "dr", topic, link.MirrorActive, records)
+				p.is(east, "dr", topic, link.MirrorStopped, records)
 			}
 		})
 	}

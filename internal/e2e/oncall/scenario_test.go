@@ -11,20 +11,26 @@ import (
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
-// documented returns the commands of linkctl's manual for an outage: to fail over, to count what a
-// failback loses, and to fail back. Each stops at its first error.
-func documented(t *testing.T) (failover, count, failback string) {
+// guide has the blocks of commands of the outage guide. Each stops at its first error.
+type guide struct{ failover, count, restore, watch, reverse string }
+
+func readBlocks(t *testing.T) guide {
 	t.Helper()
-	manual, err := os.ReadFile("../../docs/OUTAGE.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	blocks := strings.Split(string(manual), "```")
-	if len(blocks) != 7 {
-		t.Fatalf("the manual has %d blocks of commands about outages, want 3", len(blocks)/2)
+	blocks := strings.Split(readGuide(t), "```")
+	if len(blocks) != 11 {
+		t.Fatalf("the manual has %d blocks of commands about outages, want 5", len(blocks)/2)
 	}
 	block := func(i int) string { return "set -e" + strings.TrimPrefix(blocks[i], "sh") }
-	return block(1), block(3), block(5)
+	return guide{block(1), block(3), block(5), block(7), block(9)}
+}
+
+// documented returns the guide's commands for a user who fails back with one plan for both stages: to fail over, to
+// count what the failback loses, and to fail back.
+func documented(t *testing.T) (failover, count, failback string) {
+	t.Helper()
+	g := readBlocks(t)
+	inOnePlan := strings.NewReplacer("--goal source", "--goal mirror", "restore.sh", "failback.sh", " --mirror-status STOPPED", "")
+	return g.failover, inOnePlan.Replace(g.count), inOnePlan.Replace(g.restore)
 }
 
 // outage returns a place where the topics of lkc-west are mirrors of those on lkc-east, which

@@ -40,11 +40,17 @@ mirror topics in the listing; --unreachable=LINK names links, also by a pattern.
 of other links are promoted, which loses no records. Without --unreachable, plan assumes that
 a link works unless the listing shows an outage.
 
-A plan never deletes records without your consent. If a topic of the other cluster must be
+A plan never truncates a topic without your consent. If a topic of the other cluster must be
 truncated, first make a plan with --count, which changes nothing and counts the records that would
 be lost. Then run plan again with the listings and the output of that script, and with --accept-loss
 if it counted any. That script counts again, and stops if a topic would lose more. A plan that lacks
 a count also only counts, and has the exit code 1.
+
+A restored topic takes over the other one's retention, and loses its old records if that is shorter.
+Don't rely on Confluent's service or an older server to count those. No count foresees DeleteRecords.
+
+Nobody can write to a topic during its reversal, so a script first waits for a small lag. Fail back
+in two stages: --goal source while the clients run; then stop them, and use --goal mirror.
 
 With FROM and GOAL, plan lists the steps for one topic that lose the fewest records, and of those
 the fewest. Each has its cluster and its conditions, and says whether it can't be undone or deletes
@@ -79,6 +85,14 @@ func runPlan(e *env, fs *flag.FlagSet) action {
 	fs.StringVar(&other, "other", "", "read listings of the other cluster from `FILE`")
 	fs.BoolVar(&o.AcceptLoss, "accept-loss", false, "delete the records that a dry run counted on the other cluster")
 	fs.BoolVar(&o.Count, "count", false, "only count the records that the way to the goal deletes on the other cluster")
+	fs.Func("max-lag", fmt.Sprint("reverse a topic only if no partition lags by more than `N` records; default: ", doctor.DefaultMaxLag), func(s string) error {
+		n, err := strconv.ParseInt(s, 10, 64)
+		if err != nil || n < 0 {
+			return errors.New("want a number of records, 0 or more")
+		}
+		o.MaxLag = &n
+		return nil
+	})
 	o.ClusterIDs = resolveFlag(fs)
 	return func(args []string) int {
 		listed := len(*to) > 0 || *all != ""
@@ -238,7 +252,7 @@ func (e *env) reportWay(format string, w *way, goal fsm.Goal, o *doctor.Options)
 		w.steps = nil // the script has its own, and both may be many
 		text = doctor.PlanScript(w.from, w.wanted, goal, o)
 	} else {
-		text = cleanLines(doctor.Outline(w.steps))
+		text = cleanLines(strings.Join(append(doctor.Effects(w.steps), doctor.Outline(w.steps)), "\n"))
 		if text != "" {
 			defer e.tell("for the commands, add --format commands")
 		}

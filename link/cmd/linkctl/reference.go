@@ -270,8 +270,8 @@ Comparing definitions with existing links:
 const scriptReference = `
 What a script contains:
   The first lines name the cluster, the links and topics, what can't be undone, what is
-  lost, damaged topics, what the plan skipped, and the variables. The steps follow, and then
-  the functions.
+  lost, damaged topics, what the plan skipped, which clients must stop or move, and the
+  variables. The steps follow, and then the functions.
   If plan itself fails, plan prints a script that fails.
 
   Every command names a cluster. A value that no listing has is a variable, such as CLUSTER,
@@ -297,10 +297,14 @@ How a script runs:
      Kafka's tools show no reasons, and a rejection by them ends the script.
   5. Before a truncation, the script counts the records again. Records that arrive between
      counting and truncating are not seen, so stop the producers first.
-  6. At the end, the script lists the topics again, even if the plan has no steps.
+  6. Before a reversal, the script waits until each partition has a known lag of at most
+     --max-lag. The source stays writable meanwhile. When no lag has fallen for five minutes,
+     the topics that are still behind are set aside. A list shows an unknown lag as 0, so the
+     script also describes each topic; if that fails, it warns, and the listed lag decides.
+  7. At the end, the script lists the topics again, even if the plan has no steps.
 
-  Steps, the progress of waits and a summary go to stderr. Only a script that counts writes
-  to stdout, and such a script has no other steps.
+  Steps, the progress and reasons of waits, and a summary go to stderr. Only a script that
+  counts writes to stdout, and such a script has no other steps.
 
 The exit code of a script:
   The code is 0 only if all that was selected has reached the goal, or was counted.

@@ -18,12 +18,14 @@ total=$1 left_out=$2 result=$3 link=$4 here=$5 names=$6
 . ./still_broken.sh
 . ./loses_at_most.sh
 . ./wait_for.sh
+. ./wait_for_lag.sh
 if [ "$7" = confluent ]; then
   . ./confluent/objects.sh
   . ./confluent/rows.sh
   . ./confluent/ids.sh
   . ./confluent/accepted.sh
   . ./confluent/reason.sh
+  . ./confluent/lags.sh
   . ./confluent/ask_why.sh
   . ./confluent/config_line.sh
 else
@@ -32,6 +34,7 @@ else
   . ./platform/ids.sh
   . ./platform/accepted.sh
   . ./platform/reason.sh
+  . ./platform/lags.sh
   . ./platform/ask_why.sh
   . ./platform/config_line.sh
 fi > "$configs"

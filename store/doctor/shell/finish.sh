@@ -1,4 +1,8 @@
-say() { printf '%s\n' "$*" >&2; }
+show() { # copies its input to standard error, without the characters that control a terminal
+  LC_ALL=C awk '{{printable.awk}}' >&2
+}
+say() { printf '%s\n' "$*" | show; }
+say_once() { grep -qsxF -e "$1" "$work/said" || { say "$1" && printf '%s\n' "$1" >> "$work/said"; }; }
 step() { # NUMBER TEXT
   step="step $1 of $total"
   say "$step: $2"

@@ -9,8 +9,8 @@ END {
     if (index(" " aside " ", " " name " ")) continue
     printf "%s%s", (kept++ ? " " : ""), name
     if (name in lost && lost[name] <= most[name] + 0) continue
-    printf "%s would lose %s records, but only %s were accepted. Stop its producers, count again, and make a new plan.\n",
-      name, (name in lost ? sprintf("%.0f", lost[name]) : "an unknown number of"), most[name] > "/dev/stderr"
+    printf "%s would lose %s, but only %s were accepted. Stop its producers, count again, and make a new plan.\n",
+      name, (name in lost ? sprintf("%.0f record%s", lost[name], (lost[name] == 1 ? "" : "s")) : "an unknown number of records"), most[name] > "/dev/stderr"
     bad = 1
   }
   exit bad

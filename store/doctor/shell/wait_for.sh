@@ -32,10 +32,9 @@ wait_for() { # 'STATE...' FUNCTION ['OPTION...']: waits up to five minutes until
     [ "$progress" = "$said" ] && [ $((tries % 6)) != 0 ] || say "  waiting for $progress (try $((tries + 1)) of 60)"
     said=$progress tries=$((tries + 1))
 
-    # Each topic costs a command, so it asks only while none finishes.
-    if [ "$waiting" = "$before" ] && is "$options" '*reasons*'; then
-      [ $((tries % 6)) != 0 ] || [ "$(wc -l < "$work/asked")" -lt "$waiting" ] || : > "$work/asked"
-      ask_why "$2" || return
+    # Each topic costs a command, so it asks only while none finishes. If no reason can end the wait, it begins after 30 s.
+    if [ "$waiting" = "$before" ] && ! is "$options" '*link*' && { is "$options" '*reasons*' || [ "$tries" -gt 6 ]; }; then
+      ask_why "$2" "$options" || return
     fi
     before=$waiting
     sleep 5 || return
@@ -47,10 +46,14 @@ give_up() { # FUNCTION: sets the waiting topics aside, with the reasons of the f
     asked=$((asked + 1)) at=$here why=
     case $state in */ACTIVE | */PAUSED) ;; */*) at=$there ;; esac
     if [ "$asked" -le 3 ]; then
-      case $state in PENDING*) why="; $(reason "$1_errors_here" "$name" "$here")" ;; esac
-      case $state in */PENDING*) why="$why; $(reason "$1_errors_there" "$name" "$there")" ;; esac
+      case $state in NONE* | STOPPED*) ;; *) why="; $(reason "$1_errors_here" "$name" "$here")" ;; esac
+      case $state in */*) why="$why; $(reason "$1_errors_there" "$name" "$there")" ;; esac
     fi
-    set_aside "$name" "after five minutes, $(tell "$name" "$state")$why" \
-      "List $at for linkctl doctor, which says what to do. Then run this script again: it goes on from here." || return
+    hint="List $at for linkctl doctor, which says what to do. Then run this script again: it goes on from here."
+    case $state in *PENDING_SYNCHRONIZE* | *PENDING_MIRROR*)
+      hint="$hint Nobody can write to a topic during its reversal. To give that up, try to pause the topic where the reversal was requested."
+      ;;
+    esac
+    set_aside "$name" "after five minutes, $(tell "$name" "$state")$why" "$hint" || return
   done < "$work/waiting"
 }

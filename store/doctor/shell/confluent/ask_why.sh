@@ -1,4 +1,5 @@
-ask_why() { # FUNCTION: asks for the reasons of ten more waiting topics, and sets those aside that would wait for ever
+ask_why() { # FUNCTION 'OPTION...': prints the new reasons of ten more waiting topics; with the option reasons, sets those aside that would wait for ever
+  [ $((tries % 6)) != 0 ] || [ "$(wc -l < "$work/asked")" -lt "$(wc -l < "$work/waiting")" ] || : > "$work/asked"
   awk 'FILENAME == ARGV[1] { asked[$1] = 1; next } !($1 in asked) && n++ < 10' "$work/asked" "$work/waiting" > "$work/next" || return
   cat "$work/next" >> "$work/asked" || return
   while read -r name state; do
@@ -8,6 +9,9 @@ ask_why() { # FUNCTION: asks for the reasons of ten more waiting topics, and set
     *) side=here at=$here ;;
     esac
     why=$(reason "$1_errors_$side" "$name" "$at") on="--cluster ${at#cluster }"
+    case $why in 'reason on '*) say_once "  $name waits; $why" || return ;; esac
+    is "$2" '*reasons*' || continue
+
     failover="confluent kafka mirror failover --link $link $on -- $name"
     case $why in
     *'the logs have diverged'*)

@@ -9,4 +9,4 @@
     sub(/^(PENDING|LINK|SOURCE)/, "&_", status); sub(/SETUPFOR/, "SETUP_FOR_", status)
     print ($1 == "Topic:" ? $2 : $3), (/available: false/ ? "UNAVAILABLE" : status)
   }
-  /^(Error|Exception)/ { print > "/dev/stderr"; exit 1 }
+  /^(Error|Exception)/ { exit 1 }

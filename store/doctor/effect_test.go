@@ -1,0 +1,78 @@
+package doctor_test
+
+import (
+	"encoding/json"
+	"errors"
+	"strings"
+	"testing"
+
+	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/link/listing"
+	"github.com/clusterlink-go/clusterlink/store/doctor"
+)
+
+// ordersOnWest returns a listing of lkc-west with one topic, and a count for it.
+func ordersOnWest(t *testing.T, status string) *listing.Listing {
+	l := listed(t, `[{"link_name":"dr","link_id":"q3V","remote_cluster":"lkc-east","state":"ACTIVE"}]`,
+		`[{"link_name":"dr","mirror_topic_name":"orders","mirror_status":"`+status+`"}]`,
+		`[{"mirror_topic_name":"orders","error_message":"","error_code":"","messages_truncated":0}]`)
+	l.LocalCluster = "lkc-west"
+	return l
+}
+
+func TestFirstLinesSayWhatClientsMustDo(t *testing.T) {
+	restored := listed(t, `[{"link_name":"dr","mirror_topic_name":"orders","mirror_status":"ACTIVE"}]`)
+	for name, c := range map[string]struct {
+		status  string
+		goal    fsm.Goal
+		options doctor.Options
+		want    []string
+		never   string
+	}{
+		"a restore": {"STOPPED", fsm.GoalSource, doctor.Options{}, []string{"consumers on lkc-east", "go on using lkc-west", "on lkc-east take over the retention"}, "REVERSAL"},
+		"a reversal": {
+			"STOPPED", fsm.GoalMirror,
+			doctor.Options{Other: restored},
+			[]string{"stop the producers and consumers", "Nobody can write", "clients to lkc-east", "on lkc-west become read-only, and take over the retention"},
+			"two stages",
+		},
+		"both":          {"STOPPED", fsm.GoalMirror, doctor.Options{}, []string{"MAY WAIT LONG", "--goal source", "--goal mirror", "RESTORE", "REVERSAL"}, "listed cluster"},
+		"a switch-over": {"ACTIVE", fsm.GoalSource, doctor.Options{MaxLag: new(int64(1))}, []string{"at most 1 record ", "clients to lkc-west", "on lkc-east become"}, "RESTORE"},
+		"a count":       {"STOPPED", fsm.GoalMirror, doctor.Options{Count: true}, []string{"only counts"}, "consumers"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			script := doctor.PlanScript(ordersOnWest(t, c.status), nil, c.goal, &c.options)
+			first := strings.Join(strings.Split(script, "\n")[:20], "\n")
+			for _, want := range c.want {
+				if !strings.Contains(first, want) || strings.Contains(first, c.never) {
+					t.Errorf("want %q, and never %q in\n%s", want, c.never, first)
+				}
+			}
+		})
+	}
+}
+
+func TestStoredReversalKeepsItsBound(t *testing.T) {
+	for want, bound := range map[string]*int64{"10000": nil, "0": new(int64)} {
+		steps, _ := doctor.Plan(ordersOnWest(t, "STOPPED"), nil, fsm.GoalMirror, &doctor.Options{MaxLag: bound})
+		data, err := json.Marshal(steps)
+		var stored []doctor.Step
+		if err := errors.Join(err, json.Unmarshal(data, &stored)); err != nil {
+			t.Fatal(err)
+		}
+
+		before, rest, _ := strings.Cut(doctor.ScriptWithFindings(stored, nil), "mirror reverse-and-start")
+		if !strings.Contains(before, " here "+want+"\nchoose ") || !strings.Contains(rest, "mirror describe --link dr --cluster lkc-east") {
+			t.Errorf("no wait for a lag of %s on lkc-east in\n%s", want, before)
+		}
+	}
+}
+
+func TestHintForARestoreWhoseSourceIsLost(t *testing.T) {
+	_, findings := doctor.Plan(ordersOnWest(t, "PENDING_SETUP_FOR_RESTORE"), nil, fsm.GoalWritable, &doctor.Options{Unreachable: []string{"dr"}})
+	for _, want := range []string{"mirror failover orders --link dr --cluster lkc-west", "both topics are writable", "Don't restore this one"} {
+		if len(findings) != 1 || findings[0].Code != "plan-has-no-way" || !strings.Contains(findings[0].Cure, want) {
+			t.Errorf("want plan-has-no-way with %q, got %+v", want, findings)
+		}
+	}
+}

@@ -1,0 +1,12 @@
+listed_lags() { # FILE: prints the name, the largest lag and the number of partitions of each mirror topic in a list
+  awk "$objects"'
+    {{listed_lags.awk}}' "$1"
+}
+confirm_lag() { # FUNCTION TOPIC PARTITIONS: corrects $lag by the description of the topic, because a list has 0 for an unknown lag
+  if "$1" "$2" < /dev/null > "$answer" && described=$(awk -v partitions="$3" "$objects"'
+    {{described_lag.awk}}' "$answer"); then
+    lag=$described
+  else
+    say_once "  warning: the description of $2 can't be read, so its listed lag decides. A list shows an unknown lag as 0."
+  fi
+}

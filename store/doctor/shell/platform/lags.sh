@@ -1,0 +1,5 @@
+listed_lags() { # FILE: prints the name, the largest lag and the number of partitions of each mirror topic in a list
+  awk '
+    {{listed_lags.awk}}' "$1"
+}
+confirm_lag() { :; } # the list of kafka-mirrors already describes each partition
