@@ -64,8 +64,32 @@ func (p *planner) reach(goal fsm.Goal) {
 		p.add(codeNothingSelected, validate.SeverityError, "", "", "no listed mirror topic matches both --link and --topic", "Select the link that the topic belongs to.")
 	}
 	p.reportUnlistedMirrors()
+	if goal == fsm.GoalMirror && p.options.Other != nil {
+		p.reportUnlistedSources()
+	}
 	if selected && p.platform && p.topics == nil && goal != fsm.GoalWritable && goal != fsm.Goal(link.MirrorStopped) {
 		p.reportUnlistedStopped()
+	}
+}
+
+// reportUnlistedSources names the topics that the other cluster mirrors, and that no listing of this one shows. A
+// reversal that was given up leaves such a topic, which a failback would otherwise skip without a word.
+func (p *planner) reportUnlistedSources() {
+	listed := map[linkTopic]bool{}
+	for i := range p.l.Mirrors {
+		listed[linkTopic{p.l.Mirrors[i].LinkName, p.l.Mirrors[i].MirrorTopicName}] = true
+	}
+
+	mirrors := newest(p.options.Other).Mirrors
+	for i := range mirrors {
+		d := &mirrors[i]
+		name, topic := d.LinkName, d.MirrorTopicName
+		isReversible := !fsm.Writable(d.MirrorStatus) && cmp.Or(d.SourceTopicName, topic) == topic
+		isPlanned := p.health[name] != nil && p.isOtherListed(name) && p.selects(name, topic)
+		if isReversible && isPlanned && !listed[linkTopic{name, topic}] {
+			p.add(codeNotListed, validate.SeverityInfo, name, topic, "not reversed, because only the other cluster lists it; it stays read-only there",
+				"To reverse it too, list the other cluster, and plan for that one with --goal source.")
+		}
 	}
 }
 

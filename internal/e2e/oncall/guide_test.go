@@ -109,3 +109,10 @@ func TestOutageOfWestDuringARestore(t *testing.T) {
 	p.control("settle")
 	p.is(west, "dr", "orders", link.MirrorActive, 107)
 }
+
+func TestFirstStageLeavesMirrorTopicsAlone(t *testing.T) {
+	p, g := withKafkaLogs(t), readBlocks(t)
+	p.must(strings.Replace(g.failover, "--goal", "--topic orders --goal", 1) + g.count + g.restore)
+	p.is(east, "dr", "orders", link.MirrorActive, 100)
+	p.is(west, "dr", "users", link.MirrorActive, 100)
+}
