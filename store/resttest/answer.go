@@ -19,8 +19,8 @@ type heldAnswer struct {
 	http.ResponseWriter
 	status int // 0 means 200
 	body   []byte
-	// hijacked is set if a fault took the connection, to close it.
-	hijacked bool
+	// dropped is set if a fault has ended the connection or the stream.
+	dropped bool
 }
 
 func (a *heldAnswer) WriteHeader(status int) { a.status = status }
@@ -33,8 +33,15 @@ func (a *heldAnswer) Write(p []byte) (int, error) {
 // Hijack implements [http.Hijacker].
 func (a *heldAnswer) Hijack() (net.Conn, *bufio.ReadWriter, error) {
 	conn, buffer, err := http.NewResponseController(a.ResponseWriter).Hijack()
-	a.hijacked = err == nil
+	a.dropped = err == nil
 	return conn, buffer, err
+}
+
+// SetWriteDeadline is for [http.ResponseController]. Only a fault calls it, with a time in the past.
+func (a *heldAnswer) SetWriteDeadline(deadline time.Time) error {
+	err := http.NewResponseController(a.ResponseWriter).SetWriteDeadline(deadline)
+	a.dropped = err == nil
+	return err
 }
 
 func (a *heldAnswer) send() {

@@ -150,7 +150,7 @@ func (s *server) serve(w http.ResponseWriter, req *http.Request, r link.Route) {
 	if err := awaitAnswer(req.Context()); err != nil {
 		reply = errorReply(err)
 	}
-	if dropped(w, req, reply.Err) {
+	if dropped(w, reply.Err) {
 		return
 	}
 	for i := range min(len(reply.Problems), 8) { // the API can't return warnings, but HTTP headers can contain a few
@@ -196,25 +196,25 @@ func (s *server) hasCluster(w http.ResponseWriter, req *http.Request) bool {
 	return true
 }
 
-// dropped ends a request without an answer if a fault wants it. Under HTTP/2 that takes a panic, from which only an
-// [http.Server] recovers. Without one, as with a recorder, it reports false.
-func dropped(w http.ResponseWriter, req *http.Request, err error) bool {
+// dropped ends a request without an answer if a fault wants it. It reports false if w does not lead to the connection of
+// an [http.Server], as a recorder does not.
+func dropped(w http.ResponseWriter, err error) bool {
 	if !errors.Is(err, clustertest.ErrDropped) {
 		return false
 	}
-	conn, _, err := http.NewResponseController(w).Hijack()
-	switch {
-	case err == nil:
-		_ = conn.Close() // the client gets no answer
-	case req.Context().Value(http.ServerContextKey) != nil:
-		panic(http.ErrAbortHandler)
+
+	controller := http.NewResponseController(w)
+	conn, _, err := controller.Hijack()
+	if err != nil { // HTTP/2 shares the connection; a deadline in the past resets only this stream
+		return controller.SetWriteDeadline(time.Unix(1, 0)) == nil
 	}
-	return err == nil
+	_ = conn.Close() // the client gets no answer
+	return true
 }
 
 // refuse answers to an error that a fault made.
-func refuse(w http.ResponseWriter, req *http.Request, err error) {
-	if dropped(w, req, err) {
+func refuse(w http.ResponseWriter, err error) {
+	if dropped(w, err) {
 		return
 	}
 	if store.APIError(err, link.Edition{}).Retryable {

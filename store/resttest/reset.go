@@ -46,7 +46,7 @@ func (s *server) untilReset(next http.Handler) http.Handler {
 		answer := &heldAnswer{ResponseWriter: w}
 		lasted := p.serve(next, answer, req)
 		switch {
-		case answer.hijacked:
+		case answer.dropped:
 		case lasted:
 			answer.send()
 		default:

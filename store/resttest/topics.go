@@ -124,7 +124,7 @@ func (s *server) handle(api *http.ServeMux, pattern string, do func(w http.Respo
 			return nil
 		})
 		if err = cmp.Or(awaitAnswer(req.Context()), err); err != nil {
-			refuse(w, req, err)
+			refuse(w, err)
 			return
 		}
 		answer.sendWithAddresses(req)
