@@ -1,6 +1,8 @@
 package fsmtest
 
 import (
+	"slices"
+	"sync"
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
@@ -9,19 +11,53 @@ import (
 	"pgregory.net/rapid"
 )
 
-// MirrorStates draws states that a topic can reach under [fsm.SafePolicy], each by a walk of accepted events. They have
-// every stored status, and shrink to a topic that does not exist.
+// MirrorStates draws states that a topic can reach under [fsm.SafePolicy]: each kind that [RunControlPlane] visits, and
+// interrupted restores. They have every stored status, and shrink to a topic that does not exist.
 func MirrorStates() *rapid.Generator[fsm.MirrorState] {
-	half, config := fsm.HalfState{Health: fsm.Healthy}, fsm.HalfConfig{Mode: link.ModeBidirectional}
 	return rapid.Custom(func(t *rapid.T) fsm.MirrorState {
-		s := fsm.MirrorState{Status: uniform.Pick(t, "first status", fsm.Absent, fsm.Regular)}
-		for range uniform.Pick(t, "steps", 0, 1, 2, 3, 4, 5, 6, 8, 10, 12) {
-			o := vary(t, favourable(s, uniform.Pick(t, "event", advancing(s)...)))
-			s, _ = fsm.StepMirror(s, fsm.DeriveMirrorEvent(o.Event, s, half, config, o.Seen), fsm.SafePolicy())
+		s := uniform.Pick(t, "kind", statesToDraw()...)
+		s.StopOffsets = slices.Clone(s.StopOffsets)
+
+		earlierStops := uniform.Pick[uint32](t, "earlier stops", 0, 0, 1, 300)
+		for _, number := range []*uint32{&s.Sequence, &s.Attempt} {
+			if *number > 0 {
+				*number += earlierStops
+			}
 		}
 		return s
 	})
 }
+
+// statesToDraw has a state of each kind. Those of a status with few kinds are repeated, so that no status is rare.
+var statesToDraw = sync.OnceValue(func() (states []fsm.MirrorState) {
+	const leastPerStatus = 8
+
+	known, byStatus := map[mirrorKind]bool{}, map[link.MirrorStatus][]fsm.MirrorState{}
+	for _, start := range planeStarts() {
+		r := planeRun{policy: fsm.SafePolicy(), start: start}
+		for node := range r.nodes {
+			found := []fsm.MirrorState{node.topic}
+			if node.topic.Verb == fsm.Restoring {
+				interrupted, _ := fsm.StepMirror(node.topic, fsm.MirrorEvent{Name: fsm.EventSourceFailed, Facts: fsm.Unconfirmed}, r.policy)
+				found = append(found, interrupted)
+			}
+			for _, s := range found {
+				if kind := kindOfMirror(s); !known[kind] {
+					known[kind] = true
+					byStatus[s.Status] = append(byStatus[s.Status], s)
+				}
+			}
+		}
+	}
+
+	for _, status := range fsm.Mirror().States() {
+		kinds := byStatus[link.MirrorStatus(status)]
+		for i := range max(len(kinds), leastPerStatus) {
+			states = append(states, kinds[i%len(kinds)])
+		}
+	}
+	return states
+})
 
 // MirrorEvents draws events for a topic in state s, with offsets, sequence numbers and what the caller has observed.
 // Most are events that the status can accept, and a third has something changed: a late number, no answer of the peer, an

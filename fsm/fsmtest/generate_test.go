@@ -2,6 +2,7 @@ package fsmtest_test
 
 import (
 	"bytes"
+	"slices"
 	"testing"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
@@ -69,6 +70,85 @@ func TestHistorySeedsHaveOnlyKnownMoves(t *testing.T) {
 	for _, seed := range fsmtest.HistorySeeds() {
 		if i := bytes.IndexByte(seed, notFound); i >= 0 {
 			t.Errorf("the move after %v is misspelt", fsmtest.HistoryOf(seed[:i]))
+		}
+	}
+}
+
+func TestMirrorStatesReachWhatVerbsLeaveBehind(t *testing.T) {
+	drawn := map[string]int{}
+	for seed := range 1000 {
+		switch s := fsmtest.MirrorStates().Example(seed); {
+		case s.Status == link.MirrorStopped:
+			drawn[s.Cause.String()]++
+		case s.Status == fsm.Absent && s.Sequence > 0:
+			drawn["deleted with a number"]++
+		case s.Status == link.MirrorFailed && s.Interrupted():
+			drawn["interrupted"]++
+		}
+	}
+
+	t.Log(drawn)
+	for kind, least := range map[string]int{"reversed": 5, "link-deleted": 5, "deleted with a number": 5, "interrupted": 1} {
+		if drawn[kind] < least {
+			t.Errorf("%d of 1000 states are %s, want at least %d", drawn[kind], kind, least)
+		}
+	}
+}
+
+func TestHistoriesMakeLinksUnavailable(t *testing.T) {
+	const draws = 100
+	unavailable := 0
+	for seed := range draws {
+		halves := [2]fsm.HalfState{{Health: fsm.Healthy}, {Health: fsm.Healthy}}
+		for _, m := range fsmtest.Histories().Example(seed) {
+			if m.Kind == fsmtest.MoveLink {
+				halves[m.At], _ = fsm.StepLink(halves[m.At], fsm.LinkEvent{Name: m.Event})
+			}
+			if fsm.DisplayLink(halves[m.At]) == link.LinkUnavailable {
+				unavailable++
+				break
+			}
+		}
+	}
+
+	t.Logf("%d of %d", unavailable, draws)
+	if unavailable < draws/20 {
+		t.Errorf("%d of %d histories make a link unavailable, want a twentieth", unavailable, draws)
+	}
+}
+
+func TestOnlyTheChosenFaultLasts(t *testing.T) {
+	for seed := range 10 {
+		h := fsmtest.HistoriesWithLastingFault(fsmtest.FaultDead).Example(seed)
+		i := slices.IndexFunc(h, func(m fsmtest.Move) bool { return m.Kind == fsmtest.MoveLastingFault })
+		if i < 0 || h[i].Fault != fsmtest.FaultDead || slices.ContainsFunc(h[i+1:], func(m fsmtest.Move) bool { return m.At == h[i].At }) {
+			t.Errorf("no cluster stays dead in %v", h)
+		}
+	}
+
+	defer func() {
+		if recover() == nil {
+			t.Error("a crash is accepted as a lasting fault")
+		}
+	}()
+	fsmtest.HistoriesWithLastingFault(fsmtest.FaultCrash).Example(0) // it has no test to fail, so it panics
+}
+
+func TestMovesAfterALastingFault(t *testing.T) {
+	h := fsmtest.History{
+		{Kind: fsmtest.MoveConfirmFence},
+		{Kind: fsmtest.MoveWork},
+		{At: 1, Kind: fsmtest.MoveConfirmFence},
+		{At: 1, Kind: fsmtest.MoveWork},
+		{At: 1, Kind: fsmtest.MoveLink, Event: fsm.EventProbeOK},
+	}
+	for fault, want := range map[fsmtest.Fault]string{
+		fsmtest.FaultDead:        "1 confirm-fence, 1 work lost-message, 1 link probe-failed",
+		fsmtest.FaultStuckFence:  "0 work, 1 confirm-fence, 1 work, 1 link probe-succeeded",
+		fsmtest.FaultHalfDeleted: h.String(),
+	} {
+		if got := h.After(fsmtest.Move{Kind: fsmtest.MoveLastingFault, Fault: fault}).String(); got != want {
+			t.Errorf("after %s: %s, want %s", fault, got, want)
 		}
 	}
 }

@@ -15,7 +15,8 @@ import (
 // Your test plays each move on your control plane and its fake brokers. A history does not know their states, so many
 // requests are rejected, and many moves have nothing to do.
 //
-// No move deletes a topic or a link, removes records by retention, or lets a duty outlast its move. Test those yourself.
+// Faults end, and no move deletes a topic or a link, except in [HistoriesWithLastingFault]. No move removes records by
+// retention, or lets a duty outlast its move. Test those yourself.
 type History []Move
 
 // String returns the moves with commas between them.
@@ -37,7 +38,7 @@ type Move struct {
 	Kind MoveKind
 	// Event is the verb of [MoveRequest], or the event of [MoveLink].
 	Event fsm.Event
-	// Fault is for [MoveRequest] and [MoveWork]; the empty one is none.
+	// Fault is for [MoveRequest], [MoveWork] and [MoveLastingFault]; the empty one is none.
 	Fault Fault
 }
 
@@ -67,12 +68,14 @@ const (
 	MoveDeliverLate MoveKind = "deliver-late"
 	// MoveRestart: the control plane starts again, and knows only what it has stored.
 	MoveRestart MoveKind = "restart"
+	// MoveLastingFault: the cluster gets a fault that never ends. Only [HistoriesWithLastingFault] draws it.
+	MoveLastingFault MoveKind = "lasting-fault"
 )
 
 // Fault is what goes wrong during a [Move].
 type Fault string
 
-// The faults.
+// The faults that end with their move.
 const (
 	// FaultLostMessage: no call reaches the other cluster, and neither does a fetch.
 	FaultLostMessage Fault = "lost-message"
@@ -81,6 +84,18 @@ const (
 	// FaultCrash: the process dies after its calls to brokers and to the other cluster, before it stores a result, and
 	// starts again.
 	FaultCrash Fault = "crash"
+)
+
+// The faults of [MoveLastingFault].
+const (
+	// FaultDead: the cluster does nothing any more, and answers no call.
+	FaultDead Fault = "dead"
+	// FaultHalfDeleted: its half of the link is deleted with force.
+	FaultHalfDeleted Fault = "half-deleted"
+	// FaultTopicDeleted: its topic is deleted.
+	FaultTopicDeleted Fault = "topic-deleted"
+	// FaultStuckFence: its slowest broker never confirms a fence.
+	FaultStuckFence Fault = "stuck-fence"
 )
 
 // weights say how many of 128 bytes stand for each move of a cluster. A reversal needs about ten moves of work, and a
@@ -120,16 +135,79 @@ var moves = func() (list []Move) {
 	return list
 }()
 
-// Histories draws histories of about 130 moves, which shrink to the few that a failure needs. About half have a whole reversal.
+// Histories draws histories of about 130 moves, which shrink to the few that a failure needs. About half have a whole
+// reversal. A fifth have a run of failed probes that makes a link unavailable at the default threshold.
 func Histories() *rapid.Generator[History] {
 	// A slice of rapid is short unless it has a least length, below which it can't shrink. So it shrinks to gaps instead.
 	const length = 150
 	withGaps := slices.Concat(make([]Move, 32), moves)
 	move := rapid.Custom(func(t *rapid.T) Move { return uniform.Pick(t, "move", withGaps...) })
 
-	return rapid.Map(rapid.SliceOfN(move, length, length), func(list []Move) History {
+	runLengths := append(make([]int, 14), 2, 4, 5, 5, 6, 8)
+
+	return rapid.Custom(func(t *rapid.T) History {
+		list := rapid.SliceOfN(move, length, length).Draw(t, "moves")
+
+		failed := Move{At: uniform.Pick(t, "probing cluster", 0, 1), Kind: MoveLink, Event: fsm.EventProbeFailed}
+		run := slices.Repeat([]Move{failed}, uniform.Pick(t, "failed probes", runLengths...))
+		list = slices.Insert(list, drawPlace(t, list), run...)
 		return slices.DeleteFunc(list, func(m Move) bool { return m.Kind == "" })
 	})
+}
+
+// drawPlace draws a place at which to insert moves. It shrinks to the end.
+func drawPlace(t *rapid.T, h History) int {
+	places := make([]int, len(h)+1)
+	for i := range places {
+		places[i] = len(h) - i
+	}
+	return uniform.Pick(t, "place", places...)
+}
+
+// HistoriesWithLastingFault is [Histories] with one [MoveLastingFault], and at most 20 moves after it. Its fault is one of
+// the arguments, or of all four if there are none. A fault that does not last fails the test.
+//
+// Work need not end after such a history. Demand instead that an operator gets a writable topic, by the request that
+// STATES.md of package fsm names under "Ways out". Pass the moves that you add for that through [History.After].
+func HistoriesWithLastingFault(faults ...Fault) *rapid.Generator[History] {
+	const movesAfter = 20
+
+	lasting := []Fault{FaultStuckFence, FaultDead, FaultHalfDeleted, FaultTopicDeleted}
+	chosen := lasting
+	if len(faults) > 0 {
+		chosen = slices.Clone(faults)
+	}
+
+	histories := Histories()
+	return rapid.Custom(func(t *rapid.T) History {
+		fault := Move{At: uniform.Pick(t, "cluster", 0, 1), Kind: MoveLastingFault, Fault: uniform.Pick(t, "fault", chosen...)}
+		if !slices.Contains(lasting, fault.Fault) {
+			t.Fatalf("fsmtest: the fault %q does not last: want one of %v", fault.Fault, lasting)
+		}
+
+		h := histories.Draw(t, "history")
+		at := drawPlace(t, h)
+		return slices.Concat(h[:at], History{fault}, h[at:min(at+movesAfter, len(h))].After(fault))
+	})
+}
+
+// After returns a copy of the moves as they happen after a [MoveLastingFault]. A dead cluster makes no move, and each call
+// or probe of it fails. A stuck fence is not confirmed.
+func (h History) After(fault Move) History {
+	var after History
+	for _, m := range h {
+		isDead, isHit := fault.Fault == FaultDead, m.At == fault.At
+		switch {
+		case isHit && isDead, isHit && fault.Fault == FaultStuckFence && m.Kind == MoveConfirmFence:
+			continue
+		case isDead && m.Event == fsm.EventProbeOK:
+			m.Event = fsm.EventProbeFailed
+		case isDead && (m.Kind == MoveWork || m.Kind == MoveRequest):
+			m.Fault = FaultLostMessage
+		}
+		after = append(after, m)
+	}
+	return after
 }
 
 // HistoryOf returns the history that the bytes of a fuzzer stand for: a move for each of the first 1000.

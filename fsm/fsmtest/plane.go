@@ -149,21 +149,13 @@ type planeRun struct {
 	fired, kinds int
 }
 
-// explore visits the kinds of states by breadth, so that the history of a difference is short.
+// explore fires each input in each kind of state.
 func (r *planeRun) explore(start planeStart) error {
 	r.start = start
-	first := planeState{topic: fsm.MirrorState{Status: fsm.Absent}}
-	if start.Exists {
-		first.topic.Status = fsm.Regular
-	}
-	first.half, _ = fsm.StepLink(fsm.HalfState{},
-		fsm.DeriveLinkEvent(fsm.LinkEvent{Name: fsm.EventCreateLink}, start.config, fsm.LinkObservation{Validated: true}))
-
-	known := map[planeKind]bool{{kindOfMirror(first.topic), first.half}: true}
-	for open := []planeNode{{planeState: first}}; len(open) > 0; open = open[1:] {
-		from, isThere := open[0], false
+	for from, inputs := range r.nodes {
+		isThere := false
 		r.kinds++
-		for _, in := range r.inputs(from.planeState) {
+		for _, in := range inputs {
 			if !isThere {
 				if err := r.replay(from); err != nil {
 					return fmt.Errorf("%s%w", afterInputs(from.history), err)
@@ -177,15 +169,38 @@ func (r *planeRun) explore(start planeStart) error {
 				return fmt.Errorf("%s%s: %w", afterInputs(from.history), describeInput(in, from.planeState), err)
 			}
 			isThere = reflect.DeepEqual(next, from.planeState)
+		}
+	}
+	return nil
+}
 
+// nodes yields a state of each kind with its inputs, by breadth, so that the history of a difference is short. It does
+// not call the control plane.
+func (r *planeRun) nodes(yield func(planeNode, []planeInput) bool) {
+	first := planeState{topic: fsm.MirrorState{Status: fsm.Absent}}
+	if r.start.Exists {
+		first.topic.Status = fsm.Regular
+	}
+	first.half, _ = fsm.StepLink(fsm.HalfState{},
+		fsm.DeriveLinkEvent(fsm.LinkEvent{Name: fsm.EventCreateLink}, r.start.config, fsm.LinkObservation{Validated: true}))
+
+	known := map[planeKind]bool{{kindOfMirror(first.topic), first.half}: true}
+	for open := []planeNode{{planeState: first}}; len(open) > 0; open = open[1:] {
+		from := open[0]
+		inputs := r.inputs(from.planeState)
+		if !yield(from, inputs) {
+			return
+		}
+
+		for _, in := range inputs {
+			next, _ := r.step(from.planeState, in, r.policy)
 			kind := planeKind{kindOfMirror(next.topic), next.half}
-			if !known[kind] && len(from.history) < start.depth && isWorthAVisit(next) {
+			if !known[kind] && len(from.history) < r.start.depth && isWorthAVisit(next) {
 				known[kind] = true
 				open = append(open, planeNode{next, append(slices.Clone(from.history), in)})
 			}
 		}
 	}
-	return nil
 }
 
 // isWorthAVisit leaves out states of the link that multiply the kinds. A failed probe lets a pause give a reverse up.
