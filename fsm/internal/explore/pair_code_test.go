@@ -87,7 +87,7 @@ const gap = 3
 func (p *Pair) normal(w *PairState) {
 	var in [11 + MaxMail]*uint32
 	n := 0
-	if p.o.Recovery.On { // an interrupted restore has the number 0, so no other may be lowered to that
+	if p.o.Recovery.On || p.o.Withdrawing { // an interrupted or withdrawn restore has the number 0, so no other may be lowered to that
 		in[0], n = new(uint32), 1
 	}
 	for i := range w.Half {

@@ -161,6 +161,9 @@ func (p *Pair) verb(w *PairState, i int, m Message) bool {
 	if p.o.GivingUp {
 		e.Facts |= fsm.Stalled
 	}
+	if p.o.Withdrawing {
+		e.Facts |= fsm.PeerLost
+	}
 	return p.step(w, i, e).Verdict == fsm.Accept
 }
 

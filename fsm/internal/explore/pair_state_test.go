@@ -170,6 +170,8 @@ type PairOptions struct {
 	LateVerbs bool
 	// GivingUp lets each reverse show a reason at any time, so that a pause gives it up.
 	GivingUp bool
+	// Withdrawing lets a failover withdraw a restore at any time, as after a probe that has failed.
+	Withdrawing bool
 	// Offsets lets the consumer group commit.
 	Offsets bool
 	// Deletes lets operators delete a topic while the other cluster has one,

@@ -1,18 +1,15 @@
 package explore_test
 
 import (
-	"flag"
 	"go/format"
-	"os"
 	"strings"
 	"testing"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/fsm/internal/explore"
+	"github.com/clusterlink-go/clusterlink/internal/testutil/golden"
 	"github.com/clusterlink-go/clusterlink/link"
 )
-
-var update = flag.Bool("update", false, "rewrite the replayed counterexamples")
 
 const replayHead = `package explore_test
 
@@ -51,19 +48,7 @@ func TestReplayCode(t *testing.T) {
 	if err != nil {
 		t.Fatalf("%v in\n%s", err, got)
 	}
-	const file = "replayed_test.go"
-	if *update {
-		if err := os.WriteFile(file, source, 0o644); err != nil {
-			t.Fatal(err)
-		}
-	}
-	want, err := os.ReadFile(file)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if string(want) != string(source) {
-		t.Errorf("%s is stale; run: go test ./fsm/internal/explore -run TestReplayCode -update\n%s", file, source)
-	}
+	golden.File(t, "fsm/internal/explore/replayed_test.go", string(source))
 }
 
 // TestReplay runs what was written: the machines alone, without the explorer,

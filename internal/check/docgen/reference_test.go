@@ -2,6 +2,7 @@ package docgen
 
 import (
 	"fmt"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -36,12 +37,35 @@ Each state has a table with the outcomes of every event. They are tried in order
 decides. In a guard, ! means "not". The verdict accepts the event, rejects it, or lets it have no effect (noop).
 [SOURCES.md](SOURCES.md) explains the confidence, has the fact that the column "row" names, and lists the documents
 in the column "source".
+
+## Ways out
+
+These requests make a topic writable if a fault never ends. [The explorer](internal/explore/README.md#ways-out) finds
+them, and tries them in every state of its models. They are for the default policy, and for a host that probes and
+reports why a topic waits. Resume a paused link first, and wait until the topic shows a reason. A topic that is ACTIVE,
+PAUSED or FAILED needs only a failover.
+
+%s
+
+- **Status** is the stored one, on the surviving cluster. A cluster that is cut off counts as dead.
+- **None:** the topic becomes writable by itself. If only a fence is stuck, the writable topic may be the other one, also
+  after the pause.
+- **Wait:** a restore that has begun to cut ends without the other cluster. Its cut records are gone. No request in the table
+  removes a record.
+- **Records left behind:** the writable topic may lack records that the other cluster has acknowledged.
+- **Two writers:** both topics may be writable, at the latest when the other cluster is back. If the failover has withdrawn a
+  restore, **don't restore this topic again**: that removes its new records. [Mirror the other one
+  anew](../internal/docs/RECOVERY.md#mirroring-a-topic-anew).
 `
 
+// waysOut matches the block that the explorer writes and checks.
+var waysOut = regexp.MustCompile(`(?s)<!-- generated:ways-out -->.*<!-- /generated:ways-out -->`)
+
 // states is the reference of the machines: every state × event.
-func states(*testing.T) string {
+func states(t *testing.T) string {
+	_, pages := readPages(t)
 	var b strings.Builder
-	b.WriteString(statesIntroduction)
+	fmt.Fprintf(&b, statesIntroduction, waysOut.FindString(pages["fsm/STATES.md"]))
 	for _, t := range []*fsm.Table{fsm.Link(), fsm.Task(), fsm.Mirror()} {
 		fmt.Fprintf(&b, "\n## %s\n\n%s\n%s", t.Name(), mermaid(t), t.Markdown())
 	}
