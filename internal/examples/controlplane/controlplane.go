@@ -1,8 +1,11 @@
 // Package controlplane is a whole control plane for cluster links on the packages link, validate and fsm, with a table of
 // its own and without package store. internal/docs/USING.md explains it.
 //
-// It leaves out HTTP, locks, probes, changes of configs, consumer groups, topic configs and retention, and so losses. It
-// never deletes a topic, so a name identifies a topic; a server that does must compare topic ids.
+// Call FireLink with the result of each probe: the ways out of an outage depend on it.
+//
+// It leaves out HTTP, locks, timers, changes of configs, consumer groups, topic configs and retention, and so losses. It
+// never deletes a topic, so a name identifies a topic; a server that does must compare topic ids. Likewise, links
+// between different pairs of clusters need different names.
 package controlplane
 
 import (
@@ -76,8 +79,16 @@ func (c *Cluster) CreateLink(name string, body []byte) error {
 }
 
 // FireLink applies any other event to a link: the result of a probe, a pause, a deletion.
-func (c *Cluster) FireLink(name string, e fsm.LinkEvent) error {
-	seen := fsm.LinkObservation{Unused: true}
+func (c *Cluster) FireLink(name string, e fsm.LinkEvent) error { return c.fireLink(name, e, false) }
+
+// ForceDeleteLink deletes a link that may be in use, and makes all its topics writable. Nothing else releases a fenced
+// source whose peer is dead.
+func (c *Cluster) ForceDeleteLink(name string) error {
+	return c.fireLink(name, fsm.LinkEvent{Name: fsm.EventDeleteLink}, true)
+}
+
+func (c *Cluster) fireLink(name string, e fsm.LinkEvent, force bool) error {
+	seen := fsm.LinkObservation{Unused: true, Force: force}
 	for _, t := range c.Table.Topics {
 		seen.Unused = seen.Unused && !(t.Link == name && t.State.NeedsLink())
 	}
@@ -93,8 +104,10 @@ func (c *Cluster) FireLink(name string, e fsm.LinkEvent) error {
 
 	var err error
 	for topic, t := range c.Table.Topics {
-		if t.Link == name { // a STOPPED topic becomes an ordinary one
-			err = errors.Join(err, c.Fire(name, topic, fsm.MirrorEvent{Name: fsm.EventLinkDeleted}, fsm.Observation{}))
+		if t.Link == name {
+			for range 2 { // a mirror topic becomes STOPPED, and a STOPPED one ordinary
+				err = errors.Join(err, c.Fire(name, topic, fsm.MirrorEvent{Name: fsm.EventLinkDeleted}, fsm.Observation{}))
+			}
 		}
 	}
 	delete(c.Table.Links, name)
@@ -125,7 +138,7 @@ func (c *Cluster) State(linkName, topic string) fsm.MirrorState {
 func (c *Cluster) Fire(linkName, topic string, e fsm.MirrorEvent, seen fsm.Observation) error {
 	state, half := c.State(linkName, topic), c.Table.Links[linkName].State
 	if !half.Exists() { // package fsm does not check this
-		return errors.New("there is no link " + linkName)
+		return &fsm.TransitionError{Machine: "link", State: "ABSENT", Event: e.Name, Code: "no-such-link", Text: "There is no link '{link}'."}
 	}
 
 	e = fsm.DeriveMirrorEvent(e, state, half, c.config(linkName), seen)
@@ -165,25 +178,56 @@ func (c *Cluster) Request(linkName, topic string, verb link.Verb) error {
 	if !verb.Known() {
 		return errors.New("there is no verb " + string(verb))
 	}
-	return c.Fire(linkName, topic, fsm.MirrorEvent{Name: fsm.Event(verb)}, fsm.Observation{Peer: c.Peer.View(linkName, topic)})
+
+	var seen fsm.Observation
+	switch verb {
+	case link.ReverseAndStart, link.ReverseAndPause, link.TruncateAndRestore: // no other verb may wait for a dead cluster
+		seen.Peer = c.Peer.View(linkName, topic)
+	}
+	return c.Fire(linkName, topic, fsm.MirrorEvent{Name: fsm.Event(verb)}, seen)
 }
 
-// View answers the other cluster. A server with ACLs checks Readable, and one that deletes topics MirroredThis.
+// View answers the other cluster. A server with ACLs checks Readable, and one that deletes topics MirroredThis and
+// MirrorsAnother.
 func (c *Cluster) View(linkName, topic string) fsm.PeerView {
-	return fsm.PeerView{Answered: true, Half: c.config(linkName), Topic: c.State(linkName, topic), Readable: true, MirroredThis: true}
+	half := c.config(linkName)
+	return fsm.PeerView{
+		Answered: true, Half: half, Topic: c.State(linkName, topic), Readable: true, MirroredThis: true,
+		MirrorsAnother: c.Table.Topics[topic].Link != linkName || half.Prefix != "", // a chain, and no cycle
+	}
 }
 
 // Work does each duty of a topic once. Call it again and again: a duty stays until its report is accepted, so an error,
 // such as the rejection of an early report, only says why the topic waits.
 func (c *Cluster) Work(linkName, topic string) (waits error) {
+	var reason link.TaskErrorCode
 	for _, d := range fsm.MirrorDuties(c.State(linkName, topic), c.Table.Links[linkName].State) {
 		report, seen, err := c.do(linkName, topic, d)
 		if err == nil && report.Name != "" {
 			err = c.Fire(linkName, topic, report, seen)
 		}
-		waits = errors.Join(waits, err)
+		if err != nil {
+			waits, reason = errors.Join(waits, err), reasonOf(d, seen.Peer)
+		}
+	}
+
+	// Without a stored reason, an operator can neither give a reversal up nor withdraw a restore.
+	if s := c.State(linkName, topic); s.Verb != fsm.Idle && s.Transition != reason {
+		stall := fsm.MirrorEvent{Name: fsm.EventStalled, Transition: reason}
+		waits = errors.Join(waits, c.Fire(linkName, topic, stall, fsm.Observation{}))
 	}
 	return waits
+}
+
+// reasonOf returns why a duty has not ended. Only an answer proves that the other cluster lacks something.
+func reasonOf(d fsm.Duty, peer fsm.PeerView) link.TaskErrorCode {
+	switch {
+	case peer.Answered && peer.Half == fsm.HalfConfig{}:
+		return link.TaskRemoteLinkNotFound
+	case peer.Answered && d.Kind == fsm.FindTruncationOffsets && (peer.Topic.Status != link.MirrorStopped || !peer.MirroredThis):
+		return link.TaskRemoteMirrorNotFound
+	}
+	return link.TaskErrorUnknown
 }
 
 // do does a duty, and returns the event to report, if any, with what it has observed.
@@ -206,6 +250,8 @@ func (c *Cluster) do(linkName, topic string, d fsm.Duty) (report fsm.MirrorEvent
 	case fsm.Fence:
 		if c.Brokers.Fence(topic, d.Sequence) {
 			report.Name = fsm.EventFenced
+		} else if d.Sequence != 0 {
+			err = errors.New("a broker has not confirmed the fence")
 		}
 	case fsm.AskPeerToReverse: // the report is rejected until the answer shows the finished fence
 		err = send(fsm.EventPeerReverse)

@@ -1,6 +1,7 @@
 package controlplane_test
 
 import (
+	"errors"
 	"fmt"
 	"log"
 	"testing"
@@ -93,5 +94,57 @@ func TestADeletedTopicBelongsToNoLink(t *testing.T) {
 	err = west.CreateMirror(dr, []byte(`{"source_topic_name": "orders"}`))
 	if got := west.State(dr, orders); err != nil || got.Status != link.MirrorActive || got.Sequence != 3 {
 		t.Errorf("the topic is %s with the sequence number %d (%v), want ACTIVE with 3", got.Status, got.Sequence, err)
+	}
+}
+
+// viewsOf is a transport that carries only views.
+type viewsOf struct{ *controlplane.Cluster }
+
+func (viewsOf) Send(string, string, fsm.MirrorEvent) error { return errors.ErrUnsupported }
+
+// A topic was migrated to west and promoted. A third cluster now mirrors it over another link. That is no cycle.
+func TestAPromotedTopicCanBeMirroredByAThirdCluster(t *testing.T) {
+	w, err := newWorld()
+	if err != nil {
+		t.Fatal(err)
+	}
+	west := w.sides[1]
+	if err := errors.Join(west.Request(dr, orders, link.Promote), west.Work(dr, orders)); err != nil || !fsm.Writable(west.status()) {
+		t.Fatal(west.status(), err)
+	}
+
+	north := newCluster("north")
+	north.Peer = viewsOf{west.Cluster}
+	request := link.NewCreateRequest("bootstrap.servers", "west.example.com:9092")
+	request.SourceClusterID = "west"
+	if err := errors.Join(north.CreateLink("copy", request.AppendJSON(nil)), north.CreateMirror("copy", []byte(`{"source_topic_name": "orders"}`))); err != nil {
+		t.Error(err)
+	}
+}
+
+// counting is a transport that counts the views.
+type counting struct {
+	controlplane.Peer
+	views int
+}
+
+func (c *counting) View(linkName, topic string) fsm.PeerView {
+	c.views++
+	return c.Peer.View(linkName, topic)
+}
+
+func TestAFailoverDoesNotAskTheOtherCluster(t *testing.T) {
+	w, err := newWorld()
+	if err != nil {
+		t.Fatal(err)
+	}
+	west := w.sides[1]
+	peer := &counting{Peer: west.Peer}
+	west.Peer = peer
+
+	for _, verb := range []link.Verb{link.Pause, link.Resume, link.Promote, link.Failover} {
+		if err := west.Request(dr, orders, verb); err != nil || peer.views > 0 {
+			t.Fatalf("%s has the error %v after %d calls, want neither", verb, err, peer.views)
+		}
 	}
 }

@@ -96,16 +96,21 @@ func (s *side) cause() string {
 	return ""
 }
 
-// settle works without faults until no verb is under way, and no other cluster waits for a message.
-func (w *world) settle() error {
+// roundOfWork lets both clusters work once, on a link that works.
+func roundOfWork() fsmtest.History {
 	var round fsmtest.History
-	for at := range w.sides {
+	for at := range 2 {
 		round = append(round,
 			fsmtest.Move{At: at, Kind: fsmtest.MoveLink, Event: fsm.EventResumeLink},
 			fsmtest.Move{At: at, Kind: fsmtest.MoveLink, Event: fsm.EventProbeOK},
 			fsmtest.Move{At: at, Kind: fsmtest.MoveWork},
 			fsmtest.Move{At: at, Kind: fsmtest.MoveConfirmFence})
 	}
+	return round
+}
+
+// settle works without faults until no verb is under way, and no other cluster waits for a message.
+func (w *world) settle() error {
 	isBusy := func(s *side) bool {
 		return fsm.Category(s.status()) == link.CategoryPending || s.State(dr, orders).PeerWaits
 	}
@@ -114,7 +119,7 @@ func (w *world) settle() error {
 		if !slices.ContainsFunc(w.sides[:], isBusy) {
 			break
 		}
-		if err := w.playAll(round); err != nil {
+		if err := w.playAll(roundOfWork()); err != nil {
 			return fmt.Errorf("%w, when the faults had ended", err)
 		}
 	}

@@ -40,6 +40,10 @@ var mistakes = map[string]struct {
 		"c.Table.Links[name] = LinkRow{request.AppendJSON(nil), next}", "logged, _ := request.MarshalJSON(); c.Table.Links[name] = LinkRow{logged, next}",
 		[]string{"the stored request has lost a secret"},
 	},
+	"no report of stalls": {
+		"s.Verb != fsm.Idle && s.Transition != reason", "false && s.Transition != reason",
+		[]string{"no way out", "report fsm.EventStalled"},
+	},
 	"no Literal": {
 		"LocalCluster: c.ID, Literal: true", "LocalCluster: c.ID",
 		[]string{"accepted, want it rejected: [value-redacted-in-request"},

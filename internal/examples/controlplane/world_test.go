@@ -44,6 +44,8 @@ type world struct {
 	abandoned *side
 	// broken is the first violation that the brokers have noticed.
 	broken error
+	// lasting is the move of the lasting fault, if there was one.
+	lasting fsmtest.Move
 }
 
 // side is a cluster. It is also its brokers, and its transport to the other one.
@@ -61,6 +63,8 @@ type side struct {
 	// before a promotion, all of which it must keep.
 	stop link.Verb
 	owed int
+	// hasWithdrawn is set from the withdrawal of a restore until the next one is requested.
+	hasWithdrawn bool
 	// waits is the last error of Work.
 	waits error
 }
@@ -118,6 +122,9 @@ func (w *world) play(m fsmtest.Move) (err error) {
 		}
 	case fsmtest.MoveRestart:
 		s.Cluster, err = restarted(s.Cluster)
+	case fsmtest.MoveLastingFault:
+		w.lasting = m
+		return s.suffer(m.Fault)
 	}
 	return unlessRejected(err)
 }
@@ -135,6 +142,10 @@ func (s *side) request(verb link.Verb) error {
 	case err != nil:
 	case verb == link.Failover:
 		s.stop, s.owed = verb, 0
+		s.hasWithdrawn = s.State(dr, orders).Interrupted()
+	case verb == link.TruncateAndRestore && s.hasWithdrawn: // the operator chooses the other topic after all
+		s.hasWithdrawn = false
+		s.world.abandoned, s.world.acknowledged = s, slices.Clone(s.other.log)
 	case verb == link.Promote && s.stop == "":
 		s.stop, s.owed = verb, len(s.world.acknowledged)
 	}
@@ -160,7 +171,7 @@ func (s *side) produce() {
 func (s *side) Fetch(_, _ string) bool {
 	source := s.other.log
 	switch {
-	case s.world.fault == fsmtest.FaultLostMessage:
+	case s.world.fault == fsmtest.FaultLostMessage, s.other.status() == fsm.Absent:
 		return false
 	case len(s.log) > len(source) || !slices.Equal(s.log, source[:len(s.log)]):
 		s.world.broken = fmt.Errorf("diverged logs: the mirror topic on %s has %v, and its source %v%s", s.ID, s.log, source, s.cause())
