@@ -22,3 +22,12 @@ func TestEachKindOfRunControlPlaneIsDrawn(t *testing.T) {
 		}
 	}
 }
+
+func TestNoRestoreFollowsAWithdrawal(t *testing.T) {
+	restore, failover := Move{Event: fsm.EventTruncateAndRestore}, Move{Event: fsm.EventFailover}
+	failed, good := Move{Event: fsm.EventProbeFailed}, Move{Event: fsm.EventProbeOK}
+	h := History{failed, good, failover, restore, failed, failover, good, {At: 1, Event: fsm.EventTruncateAndRestore}, restore}
+	if got, want := withoutRestoresAfterWithdrawal(h).String(), h[:len(h)-1].String(); got != want {
+		t.Errorf("the history becomes %s, want %s", got, want)
+	}
+}

@@ -137,6 +137,9 @@ var moves = func() (list []Move) {
 
 // Histories draws histories of about 130 moves, which shrink to the few that a failure needs. About half have a whole
 // reversal. A fifth have a run of failed probes that makes a link unavailable at the default threshold.
+//
+// A failover after a failed probe may withdraw a restore. That topic is not restored again, because the operator would
+// give up acknowledged records by that; see [fsm.PeerLost]. A result of [HistoryOf] can have such a request.
 func Histories() *rapid.Generator[History] {
 	// A slice of rapid is short unless it has a least length, below which it can't shrink. So it shrinks to gaps instead.
 	const length = 150
@@ -151,8 +154,27 @@ func Histories() *rapid.Generator[History] {
 		failed := Move{At: uniform.Pick(t, "probing cluster", 0, 1), Kind: MoveLink, Event: fsm.EventProbeFailed}
 		run := slices.Repeat([]Move{failed}, uniform.Pick(t, "failed probes", runLengths...))
 		list = slices.Insert(list, drawPlace(t, list), run...)
-		return slices.DeleteFunc(list, func(m Move) bool { return m.Kind == "" })
+		return withoutRestoresAfterWithdrawal(slices.DeleteFunc(list, func(m Move) bool { return m.Kind == "" }))
 	})
+}
+
+// withoutRestoresAfterWithdrawal removes a cluster's requests for a restore after its failover with a failed probe.
+func withoutRestoresAfterWithdrawal(h History) (kept History) {
+	var isCutOff, mayHaveWithdrawn [2]bool
+	for _, m := range h {
+		switch m.Event {
+		case fsm.EventProbeFailed, fsm.EventProbeOK:
+			isCutOff[m.At] = m.Event == fsm.EventProbeFailed
+		case fsm.EventFailover:
+			mayHaveWithdrawn[m.At] = mayHaveWithdrawn[m.At] || isCutOff[m.At]
+		case fsm.EventTruncateAndRestore:
+			if mayHaveWithdrawn[m.At] {
+				continue
+			}
+		}
+		kept = append(kept, m)
+	}
+	return kept
 }
 
 // drawPlace draws a place at which to insert moves. It shrinks to the end.
