@@ -42,10 +42,10 @@ type copyMemory struct {
 	mirrorID  string
 	hasEpochs bool
 	// askedAt is when the last description of the source was requested.
-	askedAt time.Time
+	askedAt moment
 	// recopyUntil is nil unless topicState.Repaired is set. It then has for each partition the offset below which a gap is
-	// a suspected loss: the source's first known end after the repair, or 0.
-	recopyUntil []int64
+	// a suspected loss: the source's first known end after the repair. It omits the partitions that are done.
+	recopyUntil map[int]int64
 	drainStart  *drainStart
 	// compared has for each partition how far the comparison of its records has come.
 	compared []partitionComparison
@@ -164,7 +164,7 @@ func (k *copyCall) untilNextCheck(status feedStatus) time.Duration {
 		period = troubleCheckPeriod
 	}
 
-	askedAt := k.feed.copy.askedAt
+	askedAt := k.feed.reader.timeOf(k.feed.copy.askedAt)
 	return period - askedAt.Sub(askedAt.Round(0).Truncate(period)) - time.Since(askedAt)
 }
 
@@ -293,7 +293,7 @@ func (k *copyCall) beginCheck(ctx context.Context) (*check, error) {
 	for _, e := range mirror.Epochs {
 		query.Epochs = append(query.Epochs, e.Epoch)
 	}
-	k.feed.copy.askedAt = time.Now()
+	k.feed.copy.askedAt = k.feed.reader.now()
 	k.hasAppended, k.mustRecheck = false, false
 
 	asked := &check{mirror: mirror, arrivals: k.feed.arrived()}

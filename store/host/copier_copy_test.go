@@ -40,7 +40,7 @@ func TestWhenAFetchDescribesItsSourceAgain(t *testing.T) {
 		bubble.Test(t, func(t *testing.T) {
 			k, _ := newCopyCall(t, fsm.Fetch, 1, 0, 0)
 			k.hasChecked, k.hasAppended = c.hasChecked, true
-			k.feed.copy.askedAt = time.Now().Add(30 * time.Millisecond)
+			k.feed.copy.askedAt = k.feed.reader.now() + moment(30*time.Millisecond)
 			time.Sleep(passed)
 			if got := k.untilNextCheck(c.status); got != c.period-passed {
 				t.Errorf("%s: the next check is in %v, want %v", name, got, c.period-passed)

@@ -33,8 +33,9 @@ type copying struct {
 	stop    func()
 	other   *copying
 	line    *line
-	tasks   *host.Tasks  // nil for none
-	logger  *slog.Logger // nil for none
+	tasks   *host.Tasks   // nil for none
+	logger  *slog.Logger  // nil for none
+	keys    store.Keyring // nil for none
 	// hook is nil, or is called before each call of the log.
 	hook atomic.Pointer[logHook]
 	// fetchJob is the job of the last Fetch.
@@ -87,7 +88,9 @@ func (s *copying) createLink(name string, configs ...string) {
 // start begins a new process on the same log and store.
 func (s *copying) start() {
 	s.Copier = host.NewCopier(s.log, func(context.Context, *store.Link) (host.Source, error) { return s.line, nil })
-	h, err := host.New(s.id, cmp.Or(s.name, "h"), s.backend, s, &store.Options{Logger: cmp.Or(s.logger, slog.New(slog.DiscardHandler))})
+	h, err := host.New(s.id, cmp.Or(s.name, "h"), s.backend, s, &store.Options{
+		Logger: cmp.Or(s.logger, slog.New(slog.DiscardHandler)), Keyring: s.keys, StartWithoutKeys: s.keys != nil,
+	})
 	s.must(err)
 	s.Bind(h.Cluster())
 	s.host = h

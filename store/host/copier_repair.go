@@ -2,7 +2,6 @@ package host
 
 import (
 	"context"
-	"slices"
 
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
@@ -61,19 +60,23 @@ func (k *copyCall) noteRecopied(ctx context.Context, ch *change, source *SourceT
 		return nil
 	}
 	if k.feed.copy.recopyUntil == nil {
-		k.feed.copy.recopyUntil = slices.Repeat([]int64{noEnd}, ch.info.Partitions)
+		k.feed.copy.recopyUntil = map[int]int64{}
+		for p := range min(source.Partitions, ch.info.Partitions) {
+			k.feed.copy.recopyUntil[p] = noEnd
+		}
 	}
 
 	until := k.feed.copy.recopyUntil
-	for p := range min(len(until), source.Partitions, ch.info.Partitions) {
-		if end := source.EndOffsets[p]; end != store.UnknownOffset {
+	for p := range until {
+		if end := topics.OffsetAt(source.EndOffsets, p); end != store.UnknownOffset {
 			until[p] = min(until[p], end)
 		}
-		if end := ch.info.EndOffsets[p]; end >= until[p] || end == ch.info.StartOffsets[p] && end != store.UnknownOffset {
-			until[p] = 0
+		start, end := topics.OffsetAt(ch.info.StartOffsets, p), topics.OffsetAt(ch.info.EndOffsets, p)
+		if end >= until[p] || end == start && end != store.UnknownOffset {
+			delete(until, p)
 		}
 	}
-	ch.saved.Repaired = slices.Max(until) > 0
+	ch.saved.Repaired = len(until) > 0
 	return ch.save(ctx)
 }
 
@@ -87,7 +90,7 @@ func (k *copyCall) checkGaps(ctx context.Context, taken []arrival) error {
 			continue
 		}
 		hasGap = true
-		if p := a.cursor.partition; a.from < topics.OffsetAt(until, p) {
+		if p := a.cursor.partition; a.from < until[p] {
 			recopied = append(recopied, store.Loss{Kind: link.LossSuspected, Partition: p, From: a.from, To: until[p]})
 		}
 	}
@@ -99,7 +102,7 @@ func (k *copyCall) checkGaps(ctx context.Context, taken []arrival) error {
 		return err
 	}
 	for _, stored := range recopied { // an operator need not accept the same suspicion twice
-		until[stored.Partition] = 0
+		delete(until, stored.Partition)
 	}
 	return nil
 }

@@ -80,7 +80,7 @@ type cursor struct {
 	// problem is why the last read of the partition, or the append of its chunk, has failed, or nil. The next read is
 	// not made before retryAt.
 	problem error
-	retryAt time.Time
+	retryAt moment
 	// wantsCheck is set if a read or an append has failed since [Job.CheckSource] last accepted the source. It makes
 	// the Fetch or Drain describe the source again soon, because the cause may be a new leader or removed records.
 	wantsCheck bool
@@ -97,7 +97,7 @@ type cursor struct {
 // isIdle reports whether the partition may move from the live queue of its [brokerQueues] to the idle one, whose requests
 // wait longer for records. That keeps the frequent requests of the live queue small.
 func (c *cursor) isIdle(now moment) bool {
-	return c.servedAt == 0 || now-c.servedAt >= moment(idleAfter)
+	return c.servedAt == 0 || now.sub(c.servedAt) >= idleAfter
 }
 
 // arrival is a chunk that was read from the source, and waits to be appended. from is the offset at which the read
@@ -319,7 +319,7 @@ func (f *feed) release(taken []arrival) {
 	f.free(size)
 
 	switch {
-	case len(taken) == 0 || r.now()-taken[0].at >= moment(quickAnswer):
+	case len(taken) == 0 || r.now().sub(taken[0].at) >= quickAnswer:
 		f.spareBytes = 0
 	case r.isFull():
 		f.spareBytes = min(2*max(f.spareBytes, size), r.limits.partitionBytes)
@@ -347,7 +347,7 @@ func (f *feed) hasRoom() bool {
 	if f.isUrgent || !r.isFull() {
 		return f.waitingBytes < r.limits.answerBytes
 	}
-	return f.waitingBytes == 0 && (f.spareBytes > 0 || r.now()-r.filledAt >= moment(fullPatience))
+	return f.waitingBytes == 0 && (f.spareBytes > 0 || r.now().sub(r.filledAt) >= fullPatience)
 }
 
 // free subtracts size from the buffered bytes, and wakes the link's queues if a buffer was full. The caller must hold
@@ -379,7 +379,7 @@ func (f *feed) rewind(c *cursor, offset int64, problem error) {
 
 	f.discard(c)
 	c.next, c.wantsCheck = offset, true
-	c.problem, c.retryAt = problem, time.Now().Add(r.limits.backoff)
+	c.problem, c.retryAt = problem, r.now()+moment(r.limits.backoff)
 	r.place(c)
 }
 
@@ -444,7 +444,7 @@ func (f *feed) sleep(wake func()) bool {
 	if s := f.statusLocked(); s.isClosed || s.isReading || s.wantsCheck || s.lacksLeader || s.problem != nil {
 		return false
 	}
-	now := time.Now()
+	now := f.reader.now()
 	f.changed, f.wake = nil, wake
 	f.idle.since, f.idle.describedAt = now, now
 	return true

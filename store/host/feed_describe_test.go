@@ -170,7 +170,7 @@ func TestWhatWakesAnIdleTopic(t *testing.T) {
 			f, isWoken := feedOf(r, "t", source), false
 			f.sleep(func() { isWoken = true })
 			time.Sleep(c.idleFor)
-			f.idle.describedAt = time.Now()
+			f.idle.describedAt = r.now()
 
 			if c.change != nil {
 				c.change(source)

@@ -13,6 +13,8 @@ import (
 // moment is a time in a third of the memory: one nanosecond more than its distance from linkReader.began. 0 means never.
 type moment int64
 
+func (m moment) sub(earlier moment) time.Duration { return time.Duration(m - earlier) }
+
 func (r *linkReader) momentOf(t time.Time) moment { return moment(t.Sub(r.began)) + 1 }
 
 func (r *linkReader) now() moment { return r.momentOf(time.Now()) }

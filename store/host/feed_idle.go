@@ -1,6 +1,7 @@
 package host
 
 import (
+	"cmp"
 	"encoding/binary"
 	"fmt"
 	"hash/maphash"
@@ -32,14 +33,14 @@ const (
 // description now and then. The time of the next request follows from when the topic became idle, and when it was last
 // described.
 type idleWatch struct {
-	since, describedAt time.Time
+	since, describedAt moment
 	// description is the [SourceTopic.fingerprint] of the last description of the source that [Job.CheckSource] has
 	// accepted. If a later one differs, the topic's Fetch is woken.
 	description uint64
 }
 
 func (w *idleWatch) pause() time.Duration {
-	return min(max(w.describedAt.Sub(w.since)/2, minIdlePause), maxIdlePause)
+	return min(max(w.describedAt.sub(w.since)/2, minIdlePause), maxIdlePause)
 }
 
 // watchIdleTopics describes the idle topics until the reader ends. It never waits for the source, so that it can wake the
@@ -70,11 +71,10 @@ func (r *linkReader) watchIdleTopics() {
 func (r *linkReader) wakeUnanswered() {
 	var wakes []func()
 	r.mu.Lock()
-	now := time.Now()
-	isOld := func(t time.Time, limit time.Duration) bool { return !t.IsZero() && now.Sub(t) >= limit }
+	now := r.now()
 	for f := range r.feeds {
-		isUnanswered := isOld(f.lastAnswer(), condition.WakeAfter) || isOld(r.timeOf(f.askedSince), condition.WakeAfter)
-		if f.wake != nil && (isUnanswered || isOld(f.idle.describedAt, maxUndescribed)) {
+		waitsSince := min(moment(f.answeredAt.Load()), cmp.Or(f.askedSince, now))
+		if f.wake != nil && (now.sub(waitsSince) >= condition.WakeAfter || now.sub(f.idle.describedAt) >= maxUndescribed) {
 			wakes = append(wakes, f.notifyLocked())
 		}
 	}
@@ -92,9 +92,9 @@ func (r *linkReader) dueIdleFeeds() (due []*feed, tick time.Duration) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 
-	now, isAnyDue := time.Now(), false
+	now, isAnyDue := r.now(), false
 	for f := range r.feeds {
-		if waited, pause := now.Sub(f.idle.describedAt), f.idle.pause(); f.wake != nil && waited >= pause/2 {
+		if waited, pause := now.sub(f.idle.describedAt), f.idle.pause(); f.wake != nil && waited >= pause/2 {
 			due = append(due, f)
 			isAnyDue = isAnyDue || waited >= pause
 		}
@@ -123,7 +123,7 @@ func (r *linkReader) describeIdle(feeds []*feed) (rest []*feed) {
 
 	var wakes []func()
 	r.mu.Lock()
-	now := time.Now()
+	now := r.now()
 	for _, q := range asked {
 		f := q.feed
 		mayHideCut := !f.hasTerms && f.idle.pause() == maxIdlePause
@@ -133,7 +133,7 @@ func (r *linkReader) describeIdle(feeds []*feed) (rest []*feed) {
 		case q.err != nil || mayHideCut || q.topic.fingerprint() != f.idle.description:
 			wakes = append(wakes, f.notifyLocked())
 		default: // the last check still holds
-			f.noteAnswer(r.momentOf(now))
+			f.noteAnswer(now)
 		}
 	}
 	rest = slices.DeleteFunc(feeds[len(asked):], func(f *feed) bool { return f.wake == nil })

@@ -271,9 +271,9 @@ func (q *queue) nextRead() (_ *read, retryAt time.Time) {
 	isFirstOfPartition, isWhole := q.firstOfPartition(), true
 	for e := q.cursors.Front(); e != nil; e = e.Next() {
 		switch c := e.Value.(*cursor); {
-		case c.problem != nil && now.Before(c.retryAt):
-			if retryAt.IsZero() || c.retryAt.Before(retryAt) {
-				retryAt = c.retryAt
+		case c.problem != nil && q.reader.momentOf(now) < c.retryAt:
+			if at := q.reader.timeOf(c.retryAt); retryAt.IsZero() || at.Before(retryAt) {
+				retryAt = at
 			}
 		case c.feed.hasRoom() && isFirstOfPartition(c):
 			next.cursors = append(next.cursors, c)
@@ -360,7 +360,7 @@ func (q *queue) deliver(rd *read) (wakes []func()) {
 		}
 		switch {
 		case c.problem != nil:
-			c.retryAt, c.wantsCheck = now.Add(r.limits.backoff), true
+			c.retryAt, c.wantsCheck = at+moment(r.limits.backoff), true
 		case hasRecords:
 			earliest = min(earliest, c.servedAt)
 			c.add(chunk, now)

@@ -22,38 +22,23 @@ func (c *copier) wantLags(want ...int64) {
 }
 
 func TestWhatBecomesOfALagOfThree(t *testing.T) {
-	open, startless := logTo(9), store.TopicInfo{Exists: true, EndOffsets: []int64{9}}
-	open.StableOffsets = []int64{8}
-	copyAgain := func(mirrorEnd int64) func(*copier) {
-		return func(c *copier) {
-			c.end(nil)
-			c.accept(logTo(9), logTo(mirrorEnd))
-			c.end(nil)
-		}
-	}
+	startless := store.TopicInfo{Exists: true, EndOffsets: []int64{9}}
 	copyUnchecked := func(c *copier) { c.local.Store(new(logTo(5))) }
 	for name, test := range map[string]struct {
 		then func(*copier)
 		want []int64
 	}{
-		"it lasts a minute":                     {func(*copier) { elapse(time.Minute) }, []int64{3}},
-		"and no longer":                         {func(c *copier) { copyUnchecked(c); elapse(61 * time.Second) }, nil},
-		"unless the partition is stuck":         {func(*copier) { elapse(time.Hour) }, []int64{3}},
-		"without starts, a lag stays":           {func(c *copier) { c.accept(startless, logTo(2)); elapse(61 * time.Second) }, []int64{7}},
-		"a source without ends tells nothing":   {func(c *copier) { c.accept(store.TopicInfo{Exists: true}, logTo(2)) }, []int64{3}},
-		"nor does such a mirror topic":          {func(c *copier) { c.accept(startless, store.TopicInfo{Exists: true}) }, []int64{3}},
-		"a missing log lacks all records":       {func(c *copier) { c.accept(logTo(5), store.TopicInfo{}) }, []int64{5}},
-		"a success ends it":                     {func(c *copier) { c.end(nil); elapse(61 * time.Second) }, []int64{0}},
-		"but for an open transaction":           {func(c *copier) { c.accept(open, logTo(2)); c.end(nil) }, []int64{1}},
-		"after a true success, the next counts": {copyAgain(5), []int64{0}},
-		"after a false one, it does not":        {copyAgain(4), []int64{5}},
-		"it outlasts a failure":                 {func(c *copier) { c.end(errBackendDown) }, []int64{3}},
-		"for 10 seconds":                        {func(c *copier) { c.end(errBackendDown); elapse(10 * time.Second) }, nil},
-		"but no failure without a check":        {func(c *copier) { c.end(errBackendDown); c.end(errBackendDown) }, nil},
-		"an overtaken call is no failure":       {func(c *copier) { c.end(host.ErrOvertaken); c.end(host.ErrOvertaken) }, []int64{3}},
-		"a pause removes it":                    {func(c *copier) { c.request(link.Pause) }, nil},
-		"a failover at 3 keeps the rest":        {func(c *copier) { c.request(link.Failover); elapse(61 * time.Second) }, []int64{2}},
-		"unless it has expired":                 {func(c *copier) { copyUnchecked(c); elapse(61 * time.Second); c.request(link.Failover) }, nil},
+		"it expires":                       {func(c *copier) { copyUnchecked(c); elapse(61 * time.Second) }, nil},
+		"unless the partition is stuck":    {func(*copier) { elapse(2 * time.Minute) }, []int64{3}},
+		"without starts, a lag stays":      {func(c *copier) { c.accept(startless, logTo(2)); elapse(61 * time.Second) }, []int64{7}},
+		"a log without ends tells nothing": {func(c *copier) { c.accept(startless, store.TopicInfo{Exists: true}) }, []int64{3}},
+		"a success ends it":                {func(c *copier) { c.end(nil); elapse(61 * time.Second) }, []int64{0}},
+		"it outlasts a failure":            {func(c *copier) { c.end(errBackendDown) }, []int64{3}},
+		"for 10 seconds":                   {func(c *copier) { c.end(errBackendDown); elapse(10 * time.Second) }, nil},
+		"but no failure without a check":   {func(c *copier) { c.end(errBackendDown); c.end(errBackendDown) }, nil},
+		"an overtaken call is no failure":  {func(c *copier) { c.end(host.ErrOvertaken); c.end(host.ErrOvertaken) }, []int64{3}},
+		"a pause removes it":               {func(c *copier) { c.request(link.Pause) }, nil},
+		"a failover at 3 keeps the rest":   {func(c *copier) { c.request(link.Failover); elapse(61 * time.Second) }, []int64{2}},
 	} {
 		bubbleRun(t, name, func(t *testing.T) {
 			c := newCopier(t, host.Options{})

@@ -4,9 +4,7 @@ import (
 	"bytes"
 	"context"
 	"errors"
-	"log/slog"
 	"strings"
-	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -14,7 +12,6 @@ import (
 	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
-	"github.com/clusterlink-go/clusterlink/store/host"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/fakeplane"
 )
 
@@ -38,23 +35,8 @@ func (k *keyService) Key(ctx context.Context, _ string) ([]byte, error) {
 
 // restartWith replaces the process by one with a keyring, which may be down.
 func (s *copying) restartWith(keys store.Keyring) {
-	s.stop()
-	s.Copier = host.NewCopier(s.log, func(context.Context, *store.Link) (host.Source, error) { return s.line, nil })
-	h, err := host.New(s.id, "h", s.backend, s, &store.Options{Keyring: keys, StartWithoutKeys: true, Logger: slog.New(slog.DiscardHandler)})
-	s.must(err)
-	s.Bind(h.Cluster())
-	s.host = h
-	s.links.Store(h.Cluster())
-	s.source.Store(s.Copier)
-
-	ctx, cancel := context.WithCancel(s.t.Context())
-	var running sync.WaitGroup
-	running.Go(func() { h.Run(ctx, nil) })
-	s.stop = func() {
-		cancel()
-		running.Wait()
-	}
-	s.t.Cleanup(s.stop)
+	s.keys = keys
+	s.restart()
 }
 
 func TestAFailoverNeedsNoKeyAfterARestart(t *testing.T) {
