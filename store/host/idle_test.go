@@ -166,6 +166,7 @@ func BenchmarkIdle(b *testing.B) {
 		}
 	}
 	measure := func(b *testing.B, run func(context.Context), steps ...*atomic.Int64) {
+		awaitRest(b) // until then, stopped timers keep an earlier host in memory
 		storeBytes := liveBytes()
 		defer start(b, run, steps...)()
 		added := liveBytes() - storeBytes
