@@ -68,7 +68,8 @@ func (d *duty) hasReasonToShow(a *scheduler.Attempt, err error, failures int) bo
 	case d.Kind == fsm.Fetch:
 		hasLasted := failures >= scheduler.FailuresBeforeReason && a.FailingFor() >= condition.ReasonAfter
 		hasWaited := errors.Is(err, tasksync.ErrConfigsFail) && time.Since(a.Began()) >= condition.ReasonAfter
-		return state.Status == link.MirrorActive && (hasLasted || hasWaited)
+		sourceHangs := err != nil && condition.IsHang(err.Error()) // the source has waited already
+		return state.Status == link.MirrorActive && (hasLasted || hasWaited || sourceHangs)
 	case state.Verb == fsm.Idle: // no verb waits for this duty
 		return false
 	case state.Unfenced && d.Kind != fsm.Fence: // the verb waits for the fence first
