@@ -275,7 +275,7 @@ func (p *page) lane(l *lane, r *row) {
 
 // cause writes the action of a cluster by itself, next to the changes that it caused.
 func cause(r *row) string {
-	if r.action.kind() != ofItself || r.action.From != "" {
+	if r.action.kind() != ofHost || r.action.From != "" {
 		return ""
 	}
 	if len(r.changes) > 0 && r.action.What != string(fsm.Truncate) { // always show a loss of records

@@ -38,7 +38,7 @@ func (t *Trace) rows() []row {
 			changes = append(changes, a)
 			continue
 		}
-		if len(changes) == 0 && a.echo(rows) {
+		if len(changes) == 0 && a.sentLastMessage(rows) {
 			continue
 		}
 		key := *a
@@ -59,9 +59,9 @@ func (t *Trace) rows() []row {
 	return rows
 }
 
-// echo reports whether a is the action of a cluster that sent the message in the last row.
-func (a *Action) echo(rows []row) bool {
-	if len(rows) == 0 || a.kind() != ofItself || a.From != "" {
+// sentLastMessage reports whether a is the action of a cluster that sent the message in the last row.
+func (a *Action) sentLastMessage(rows []row) bool {
+	if len(rows) == 0 || a.kind() != ofHost || a.From != "" {
 		return false
 	}
 	last := rows[len(rows)-1]
@@ -75,7 +75,7 @@ const (
 	ofTest   kind = iota // an action of a test
 	ofClient             // a request of a client
 	ofPeers              // a message of one cluster to another
-	ofItself             // an action of a cluster by itself
+	ofHost               // work that a cluster does without a request, such as a duty
 )
 
 func (a *Action) kind() kind {
@@ -87,7 +87,7 @@ func (a *Action) kind() kind {
 	case a.Actor != "":
 		return ofClient
 	case a.Status != "" || a.What == Tick:
-		return ofItself
+		return ofHost
 	}
 	return ofTest
 }
@@ -100,8 +100,8 @@ func (a *Action) title() string {
 	return strings.TrimSpace(a.verb() + " " + a.Link)
 }
 
-// words has better names for actions whose own names are hard to read.
-var words = map[string]string{
+// readableNames has better names for actions whose own names are hard to read.
+var readableNames = map[string]string{
 	string(link.OpCreateLink): "create link", string(link.OpGetLink): "read link", string(link.OpListLinks): "list links",
 	string(link.OpDeleteLink): "delete link", string(link.OpListConfigs): "read configs of", string(link.OpGetConfig): "read config of",
 	string(link.OpAlterConfig): "configure link", string(link.OpResetConfig): "reset config of", string(link.OpAlterConfigs): "configure link",
@@ -111,7 +111,7 @@ var words = map[string]string{
 }
 
 func (a *Action) verb() string {
-	if text := words[a.What]; text != "" {
+	if text := readableNames[a.What]; text != "" {
 		return text
 	}
 	return a.What
