@@ -16,6 +16,7 @@ import (
 // delete-topic, with the facts that belong to it (fsm.CaughtUp, fsm.Synced,
 // fsm.GroupActive and others). [Topics] is asked about a drained topic that comes without
 // offsets, and about added partitions. The end of a reversal is rejected while the source topic is longer.
+// The end of a promotion is rejected while Copy.Loss has a text; see [Cluster.AcceptLoss].
 // Repeating a report changes nothing. A fence that is reported without
 // its sequence number is assumed to be the current one, so set IfRevision then. The fence of a
 // restore should come with the end offsets of the log, for [Cluster.MayResume].
