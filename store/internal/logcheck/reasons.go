@@ -44,7 +44,7 @@ const (
 
 // Cause is a row of the table of reasons.
 type Cause struct {
-	// What and Until are for the manual: the cause, and when it ends.
+	// What and Until are for the manual: what an operator sees and what that means, and how to end it.
 	What, Until string
 	Code        link.TaskErrorCode
 	// Active, Promotion, Reversal and Restore are its effects.
@@ -58,68 +58,82 @@ type Cause struct {
 // Causes is the table of reasons. The first row that applies counts. internal/docs/LOGS.md is generated from it.
 var Causes = []*Cause{
 	{
-		What: "an unknown end", Until: "the partition has a leader",
-		Code: link.TaskUnknownTopicOrPartition, Active: Shown, Promotion: Waits, Reversal: Waits, describe: (*Case).unknownOffsets,
+		What:  `"may have no leader": a partition is offline, on either cluster.`,
+		Until: "Bring the partition's brokers back.",
+		Code:  link.TaskUnknownTopicOrPartition, Active: Shown, Promotion: Waits, Reversal: Waits, describe: (*Case).unknownOffsets,
 	},
 	{
-		What: "an open transaction at the source", Until: "the transaction ends or times out",
-		Code: link.TaskErrorUnknown, Promotion: Waits, Reversal: Waits, describe: (*Case).openTransaction,
+		What:  `"a transaction is open": a producer of the source has neither committed nor aborted.`,
+		Until: "Let the producer commit or abort, or stop it and wait for the transaction's timeout.",
+		Code:  link.TaskErrorUnknown, Promotion: Waits, Reversal: Waits, describe: (*Case).openTransaction,
 	},
 	ShortCopy,
 	{
-		What: "the source's leader has acknowledged records beyond the high watermark", Until: "its replicas have them, or a new leader lacks them",
-		Code: link.TaskErrorUnknown, Promotion: Waits, Reversal: Waits, Brief: true, describe: (*Case).unreplicated,
+		What:  `"not all can be read yet": the source has acknowledged records that too few of its replicas have.`,
+		Until: "Bring back enough replicas of the source for `min.insync.replicas`.",
+		Code:  link.TaskErrorUnknown, Promotion: Waits, Reversal: Waits, Brief: true, describe: (*Case).unreplicated,
 	},
 	Skipping,
 	{
-		What: "a proved loss", Until: "it passes, or is accepted",
-		Code: link.TaskErrorUnknown, Promotion: Waits, Reversal: GivesUp, describe: lossOfKind(link.LossProved),
+		What:  "`Lost:`, found after the request: the topic has a hole.",
+		Until: "See [the cures](#what-to-do-about-a-loss).",
+		Code:  link.TaskErrorUnknown, Promotion: Waits, Reversal: GivesUp, describe: lossOfKind(link.LossProved),
 	},
 	{
-		What: "a suspected loss", Until: "it is accepted",
-		Code: link.TaskErrorUnknown, Promotion: Waits, Reversal: GivesUp, describe: lossOfKind(link.LossSuspected),
+		What:  "`Suspected:`, found after the request: the topic may have deleted keys.",
+		Until: "See [the cures](#what-to-do-about-a-loss).",
+		Code:  link.TaskErrorUnknown, Promotion: Waits, Reversal: GivesUp, describe: lossOfKind(link.LossSuspected),
 	},
 	{
-		What: "an accepted loss", Until: "it passes",
-		Code: link.TaskErrorUnknown, Reversal: GivesUp, describe: lossOfKind(link.LossAccepted),
+		What:  "`Accepted:`, during a promotion or a reversal: an operator has accepted a loss.",
+		Until: "See [the cures](#what-to-do-about-a-loss).",
+		Code:  link.TaskErrorUnknown, Reversal: GivesUp, describe: lossOfKind(link.LossAccepted),
 	},
 	{ // after a reversal, the former source keeps those records
-		What: "the mirror topic should follow the source's start, but removed more", Until: "the source removes those records too",
-		Code: link.TaskErrorUnknown, Active: Shown, Promotion: Waits, describe: (*Case).trimmed,
+		What:  `"lacks the offsets …, which the source topic still has": this server has removed copies too early.`,
+		Until: "[Mirror the topic anew](RECOVERY.md#mirroring-a-topic-anew), or wait until the source removes those records too.",
+		Code:  link.TaskErrorUnknown, Active: Shown, Promotion: Waits, describe: (*Case).trimmed,
 	},
 	{
-		What: "a partition can't be read or written; the code is that of the cause", Until: "the cause does",
-		Code: link.TaskInternalError, Active: Shown, Promotion: Waits, Reversal: Waits, describe: describeStall(Failing),
+		What:  `"partition … is not copied": reading or writing it fails. The error follows, and can have another code.`,
+		Until: "Mend what the error names, such as a full disk or a missing right.",
+		Code:  link.TaskInternalError, Active: Shown, Promotion: Waits, Reversal: Waits, describe: describeStall(Failing),
 	},
 	{
-		What: "a partition has a lag and does not advance", Until: "it advances",
-		Code: link.TaskErrorUnknown, Active: Shown, Promotion: Waits, Reversal: Waits, describe: describeStall(Stuck),
+		What:  `"has a lag and stays at offset": the source has more records, but none arrives.`,
+		Until: "Check the network, the source's leader of that partition, and the link's quota.",
+		Code:  link.TaskErrorUnknown, Active: Shown, Promotion: Waits, Reversal: Waits, describe: describeStall(Stuck),
 	},
 	{
-		What: "a copy of committed records has reached an open transaction", Until: "the transaction ends or times out",
-		Code: link.TaskErrorUnknown, Active: Shown, describe: describeStall(AwaitsTransaction),
+		What:  `"a transaction is open", on an ACTIVE topic: the link reads only committed records, so it waits there.`,
+		Until: "Wait until the transaction ends or times out.",
+		Code:  link.TaskErrorUnknown, Active: Shown, describe: describeStall(AwaitsTransaction),
 	},
 	{
-		What: "the source throttles the link", Until: "the lag is gone",
-		Code: link.TaskErrorUnknown, Active: Shown, Promotion: Waits, Reversal: Waits, describe: describeStall(Throttled),
+		What:  `"the source throttles the link": a quota slows the copying down.`,
+		Until: "Wait, or raise the quota of the link's user or `client.id` at the source.",
+		Code:  link.TaskErrorUnknown, Active: Shown, Promotion: Waits, Reversal: Waits, describe: describeStall(Throttled),
 	},
 	{
-		What: "the logs differ below the cut", Until: "a failover withdraws the restore",
-		Code: link.TaskInvalidRequest, Restore: Waits, describe: (*Case).otherRecords,
+		What:  `"the logs have diverged": the two topics have different records at the same offset.`,
+		Until: "See [A restore waits](RECOVERY.md#a-restore-waits).",
+		Code:  link.TaskInvalidRequest, Restore: Waits, describe: (*Case).otherRecords,
 	},
 }
 
 // ShortCopy is the row for a log that lacks records which can be copied. It is an error of a Drain, but normal for a
 // step of the simulator.
 var ShortCopy = &Cause{
-	What: "`Drain` returned a shorter log", Until: "a later call copies the rest",
-	Code: link.TaskInternalError, Promotion: Waits, Reversal: Waits, describe: (*Case).shortCopy,
+	What:  `"only the records before … were copied": the server has stopped copying too early.`,
+	Until: "Wait for the next attempt. If the reason stays, read the server's log messages.",
+	Code:  link.TaskInternalError, Promotion: Waits, Reversal: Waits, describe: (*Case).shortCopy,
 }
 
 // Skipping is the row for a hole that may still pass at once. The next check of the logs decides.
 var Skipping = &Cause{
-	What: "the mirror topic skips records that the source has removed", Until: "its start and its end are seen again",
-	Code: link.TaskErrorUnknown, Promotion: Waits, Reversal: Waits, Brief: true, describe: (*Case).skipping,
+	What:  `"has yet to start after them": the link has just found a [hole](#an-example).`,
+	Until: "Wait some seconds. The next check decides whether the loss is `Passed:` or `Lost:`.",
+	Code:  link.TaskErrorUnknown, Promotion: Waits, Reversal: Waits, Brief: true, describe: (*Case).skipping,
 }
 
 // HoldUp is a cause that applies to a case.
