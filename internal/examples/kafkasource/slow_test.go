@@ -289,6 +289,13 @@ func (s *slowSource) tier() {
 	})
 }
 
+func TestTieredSourceIsRead(t *testing.T) {
+	withSlowSource(t, 1, func(_ *testing.T, s *slowSource) {
+		s.tier()
+		s.mirrored().awaitRecords(3, 2*time.Minute)
+	})
+}
+
 func TestRangesOfATieredSourceAreRead(t *testing.T) {
 	withSlowSource(t, 1, func(t *testing.T, s *slowSource) {
 		s.tier()
