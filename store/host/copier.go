@@ -335,7 +335,16 @@ func (c *Copier) Compact(ctx context.Context, topic string, clean func() error) 
 // Pass the context with which the host has called the method of [Tasks]. It shows that the host has just checked the
 // topic, so WriteTask usually need not read the store unless that call has outlasted its time limit. That keeps a call
 // cheap that writes many topics and offsets.
+//
+// If a call of Tasks outlasts its limit inside WriteTask, only that topic waits for it. Its later calls of WriteTask
+// return an error.
 func (c *Copier) WriteTask(ctx context.Context, topic string, write func() error) error {
+	leave, err := tasksync.EnterWrite(ctx, topic)
+	if err != nil {
+		return err
+	}
+	defer leave()
+
 	return c.withTopic(ctx, topic, func(t *localTopic) error {
 		if info, _, err := c.describe(ctx, t); err != nil || !info.Exists {
 			return err

@@ -27,6 +27,7 @@ type callCost struct{ call, unit time.Duration }
 // slowTasks has all four tasks of a server on a Copier. A call that runs out of time does nothing.
 type slowTasks struct {
 	fakeplane.Admin
+	of *copying
 	// costs is by the name of a call; see readsOfTasks and writesOfTasks.
 	costs atomic.Pointer[map[string]callCost]
 
@@ -41,7 +42,7 @@ var (
 )
 
 func newSlowTasks(of *copying, costs map[string]callCost) *slowTasks {
-	s := &slowTasks{Admin: fakeplane.Admin{
+	s := &slowTasks{of: of, Admin: fakeplane.Admin{
 		ReadLogs: func(_ context.Context, remote *store.Link, read func(*fakeplane.Logs)) error {
 			logs := of.logs
 			if remote != nil {
@@ -53,7 +54,12 @@ func newSlowTasks(of *copying, costs map[string]callCost) *slowTasks {
 			return nil
 		},
 		EditTopic: func(ctx context.Context, _, topic string, edit func(*fakeplane.Topic)) error {
-			return of.source.Load().WriteTask(ctx, topic, of.edit(topic, edit))
+			return of.source.Load().WriteTask(ctx, topic, func() error {
+				if err := of.callHook(ctx, "WriteTask", topic); err != nil {
+					return err
+				}
+				return of.edit(topic, edit)()
+			})
 		},
 	}}
 	s.costs.Store(&costs)
@@ -116,6 +122,11 @@ func (s *slowTasks) partitionOffsets(ctx context.Context, remote *store.Link, to
 func (s *slowTasks) EndOffsets(ctx context.Context, topics []string) (map[string][]int64, error) {
 	if err := s.pay(ctx, "ends", len(topics)); err != nil {
 		return nil, err
+	}
+	for _, topic := range topics { // as in the tutorial, it uses the log without the Copier
+		if err := s.of.callHook(ctx, "Describe", topic); err != nil {
+			return nil, err
+		}
 	}
 	return s.Admin.EndOffsets(ctx, topics)
 }
@@ -206,35 +217,53 @@ func TestEveryGroupGetsItsOffsetsOnADisk(t *testing.T) {
 	})
 }
 
-// Each call of a task gets a drawn cost, with which one unit fits into its limit.
-func TestSlowTasksEnd(t *testing.T) {
+// Each call of the logs, the sources and the tasks gets a drawn cost, with which one unit of work fits into its limit.
+func TestSlowWorkEnds(t *testing.T) {
 	for seed := range uint64(testsize.Of(1, 40)) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) { checkSlowTasksEnd(t, rand.New(rand.NewPCG(seed, 0))) })
+			bubble.Test(t, func(t *testing.T) { checkSlowWorkEnds(t, rand.New(rand.NewPCG(seed, 0))) })
 		})
 	}
 }
 
-func drawCostsOfTasks(r *rand.Rand) map[string]callCost {
+// drawCostsOfLog returns the durations of the methods of a log. A write of a task includes a Describe, and another
+// cluster's read includes two and a Read.
+func drawCostsOfLog(r *rand.Rand) map[string]time.Duration {
+	costs := map[string]time.Duration{"Describe": drawBelow(r, 2*time.Second), "State": drawBelow(r, 2*time.Second)}
+	for _, method := range []string{"Read", "Append", "Grow", "Trim", "Cut", "SaveState", "LowerOffsets"} {
+		costs[method] = drawBelow(r, 10*time.Second)
+	}
+	return costs
+}
+
+func drawBelow(r *rand.Rand, limit time.Duration) time.Duration {
+	return time.Duration(r.Int64N(int64(limit)))
+}
+
+func drawCostsOfTasks(r *rand.Rand, describe time.Duration) map[string]callCost {
 	costs := map[string]callCost{}
 	for _, call := range slices.Concat(readsOfTasks, writesOfTasks) {
 		limit := time.Minute
 		if slices.Contains(writesOfTasks, call) {
 			limit = 5 * time.Second
 		}
-		ofOne := r.Int64N(int64(limit))
+		ofOne := r.Int64N(int64(limit - describe))
 		unit := r.Int64N(ofOne + 1)
 		costs[call] = callCost{call: time.Duration(ofOne - unit), unit: time.Duration(unit)}
 	}
 	return costs
 }
 
-func checkSlowTasksEnd(t *testing.T, r *rand.Rand) {
-	costs, groups, acls := drawCostsOfTasks(r), 1+r.IntN(8), 1+r.IntN(30)
+func checkSlowWorkEnds(t *testing.T, r *rand.Rand) {
+	ofLog, describe, read := drawCostsOfLog(r), drawBelow(r, 25*time.Second), drawBelow(r, 15*time.Second)
+	t.Logf("the logs need %v, a description %v, and a read %v", ofLog, describe, read)
+	costs, groups, acls := drawCostsOfTasks(r, ofLog["Describe"]), 1+r.IntN(8), 1+r.IntN(30)
 	verbs := map[string]link.Verb{"a": link.Promote, "b": link.Promote, "c": link.ReverseAndStart, "d": link.Failover}
 	topics := slices.Sorted(maps.Keys(verbs))
 	var tasks *slowTasks
-	east, west := newCopying(t, func(_, west *copying) {
+	east, west := newCopying(t, func(east, west *copying) {
+		east.line.slowDown(describe, 0, read)
+		west.line.slowDown(describe, 0, read)
 		tasks = newSlowTasks(west, costs)
 		for i := range acls {
 			tasks.remoteACLs = append(tasks.remoteACLs, validate.ACL{
@@ -246,7 +275,7 @@ func checkSlowTasksEnd(t *testing.T, r *rand.Rand) {
 		t.Helper()
 		for began := time.Now(); !holds(); time.Sleep(10 * time.Second) {
 			if time.Since(began) > 2*time.Hour {
-				t.Fatalf("%s: not within two hours, with the costs %v; the health is %v", what, costs, west.health())
+				t.Fatalf("%s: not within two hours, with the costs %v; the health is %v and %v", what, costs, west.health(), east.health())
 			}
 		}
 	}
@@ -257,6 +286,9 @@ func checkSlowTasksEnd(t *testing.T, r *rand.Rand) {
 	}
 	west.createMirrors("early")
 	west.alter(link.Promote, "early") // its Drain waits for the first configs
+	for _, s := range []*copying{east, west} {
+		s.setHook(func(ctx context.Context, method, _ string) error { return wait(ctx, ofLog[method]) })
+	}
 	await("early is promoted", func() bool {
 		return west.mirror("early").Status == link.MirrorStopped && west.isSynced("early", groups, 1)
 	})
@@ -274,6 +306,13 @@ func checkSlowTasksEnd(t *testing.T, r *rand.Rand) {
 		if verbs[topic] != link.Failover && !west.isSynced(topic, groups, 2) {
 			t.Errorf("%s has stopped without its last configs or offsets, with the costs %v", topic, costs)
 		}
+	}
+
+	east.produce("d", 0, "lost")
+	east.alter(link.TruncateAndRestore, "d")
+	for _, topic := range []string{"c", "d"} {
+		west.produce(topic, 0, "new", "newer")
+		await(topic+" is copied back", func() bool { return slices.Equal(east.logs.Values(topic, 0), west.logs.Values(topic, 0)) })
 	}
 }
 
@@ -312,4 +351,81 @@ func TestATaskNamesTheLimitThatOneUnitMisses(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestATopicThatHangsHoldsUpNoTaskOfOthers(t *testing.T) {
+	for _, c := range []struct {
+		cluster, method string
+		// within has the period of 30 seconds, and the limit of the calls that find the hang.
+		within time.Duration
+	}{{"west", "Append", 45 * time.Second}, {"west", "WriteTask", time.Minute}, {"west", "Describe", 100 * time.Second}, {"east", "Describe", 100 * time.Second}} {
+		bothHangs(t, c.cluster+"/"+c.method, func(t *testing.T, isDeaf bool) {
+			east, west := newCopying(t, func(_, west *copying) { newSlowTasks(west, nil) }, syncAllGroups...)
+			good, all := []string{"a", "z"}, []string{"a", "t1", "t2", "z"}
+			for _, topic := range all {
+				east.fill(topic, 0, 9, 100)
+			}
+			west.createMirrors(all...)
+			time.Sleep(45 * time.Second)
+			for _, topic := range all {
+				east.commitGroups(topic, 3, 1)
+			}
+
+			h := newHang(t, isDeaf)
+			map[string]*copying{"east": east, "west": west}[c.cluster].setHook(h.in(c.method))
+			if c.method == "Append" {
+				east.produce("t1", 0, "b")
+			}
+			for offset := range int64(3) {
+				for _, topic := range good {
+					east.commitGroups(topic, 3, offset+1)
+				}
+				west.await("the others are synced", c.within, func() bool { return west.isSynced("a", 3, offset+1) && west.isSynced("z", 3, offset+1) })
+			}
+			for _, f := range west.host.Monitor().Status().Failures {
+				if slices.Contains(good, f.Topic) {
+					t.Errorf("the health has %+v", f)
+				}
+			}
+			if waiting := h.waiting.Load(); waiting > 8 {
+				t.Errorf("%d calls wait", waiting)
+			}
+
+			west.alter(link.Promote, "a")
+			west.alter(link.Failover, "z")
+			for _, topic := range good {
+				west.awaitStatus(topic, link.MirrorStopped, 15*time.Second)
+			}
+			h.end()
+			west.await("all is well", 2*time.Minute, func() bool { return west.isSynced("t1", 3, 1) && west.isSynced("t2", 3, 1) && west.health() == nil })
+		})
+	}
+}
+
+// A commit for t and z hangs in t. When it goes on, z has newer offsets.
+func TestAWriteThatWasLeftChangesNoOtherTopic(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		east, west := newCopying(t, func(_, west *copying) { newSlowTasks(west, nil) }, syncAllGroups...)
+		for _, topic := range []string{"t", "z"} {
+			east.fill(topic, 0, 9, 100)
+			east.commitGroups(topic, 0, 1)
+			west.createMirrors(topic)
+		}
+		time.Sleep(10 * time.Second)
+		h := newHang(t, true)
+		west.setHook(h.in("WriteTask"))
+		east.commitGroups("t", 1, 1)
+		east.commitGroups("z", 1, 1)
+		west.await("the commit hangs", time.Minute, func() bool { return h.waiting.Load() == 1 })
+		west.alter(link.Failover, "t")
+		east.commitGroups("z", 1, 2)
+		west.await("z is synced", time.Minute, func() bool { return west.isSynced("z", 1, 2) })
+		west.awaitStatus("t", link.MirrorPendingStopped, 0)
+
+		h.end()
+		west.awaitStatus("t", link.MirrorStopped, 10*time.Second)
+		if !west.isSynced("z", 1, 2) {
+			t.Error("the late commit has set z back")
+		}
+	})
 }

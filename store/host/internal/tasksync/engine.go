@@ -22,6 +22,8 @@ type Config struct {
 	Seam      Seam
 	Scheduler *scheduler.Scheduler
 	Logger    *slog.Logger
+	// Logs may be nil.
+	Logs Logs
 
 	// AskSourceCluster calls ask with the other cluster of l, if that has the id which l expects.
 	AskSourceCluster func(ctx context.Context, a *scheduler.Attempt, l *store.Link, ask func(context.Context, store.Peer) error) error

@@ -38,8 +38,12 @@ type remembered struct {
 	// failure is nil unless the first configs could not be copied, and no check has dealt with that yet. Otherwise a read
 	// that hangs would be repeated after each report of a new topic.
 	failure *failedRead
-	history linktask.History
-	checks  sourceChecks
+	// unanswered is when the other cluster has last not answered a question about the source, or 0 after an answer.
+	unanswered moment
+	// leftQuestion is nil unless such a question has outlasted its context. It is true once that has returned.
+	leftQuestion *atomic.Bool
+	history      linktask.History
+	checks       sourceChecks
 	// failover is nil unless the commit of a failover has failed.
 	failover *failedCommits
 }

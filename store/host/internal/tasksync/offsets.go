@@ -169,19 +169,10 @@ func failMissing(failed map[offsetChange]error, local committed, readErr error) 
 
 // readEnds finds the ends of the logs that Drain has not returned.
 func (s *topicSync) readEnds(ctx context.Context, a *scheduler.Attempt, items []*item) {
-	var topics []string
-	for _, it := range items {
-		if it.ends == nil {
-			topics = append(topics, it.Topic)
-		}
-	}
-	if len(topics) == 0 {
-		return
-	}
-
-	l, ends := s.readLimit("end offsets"), make(map[string][]int64, len(topics))
-	err := worstOf(inParts(ctx, &s.localReads.ends, l, topics, func(l limit, part []string) error {
-		some, err := readWithin(ctx, a, l, func(ctx context.Context) (map[string][]int64, error) { return s.cfg.Server.EndOffsets(ctx, part) })
+	unknown := slices.DeleteFunc(slices.Clone(items), func(it *item) bool { return it.ends != nil })
+	l, ends := s.readLimit("end offsets"), make(map[string][]int64, len(unknown))
+	err := worstOf(inParts(ctx, &s.localReads.ends, l, unknown, func(l limit, part []*item) error {
+		some, err := readWithin(ctx, a, l, func(ctx context.Context) (map[string][]int64, error) { return s.readUnblockedEnds(ctx, a, part) })
 		maps.Copy(ends, some)
 		return err
 	}))

@@ -1,10 +1,12 @@
 package tasksync
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"slices"
+	"sync/atomic"
 
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
@@ -46,6 +48,7 @@ func (s *topicSync) confirmSources(ctx context.Context, a *scheduler.Attempt, it
 		}
 	}
 
+	slices.SortStableFunc(open, func(a, b *item) int { return cmp.Compare(a.unanswered(), b.unanswered()) })
 	for len(open) > 0 {
 		var some []*item
 		some, open = s.confirmSome(ctx, a, open)
@@ -54,16 +57,38 @@ func (s *topicSync) confirmSources(ctx context.Context, a *scheduler.Attempt, it
 	return confirmed
 }
 
+func (it *item) unanswered() (at moment) {
+	it.memory.use(func(r *remembered) { at = r.unanswered })
+	return at
+}
+
 // confirmSome is one call of confirmSources. If its time ends after it has confirmed an item, it returns the items that
 // are left for the next call.
+//
+// The log of a source may hang. Such topics come last, and once one is unanswered again, the rest are not asked.
 func (s *topicSync) confirmSome(ctx context.Context, a *scheduler.Attempt, items []*item) (confirmed, left []*item) {
 	l := s.readLimit("source topics")
 	l.time = s.cfg.StoreTimeout
 
 	var errs []error
+	var silence atomic.Pointer[error]
 	err := s.cfg.AskSourceCluster(ctx, a, s.link, func(ctx context.Context, peer store.Peer) (failure error) {
 		errs = a.ForEach(ctx, len(items), s.cfg.Concurrency, func(i int) error {
-			return l.markLate(ctx, s.checkSource(ctx, peer, items[i].origin.Mirror()))
+			wasUnanswered := items[i].unanswered() != 0
+			if err := silence.Load(); err != nil && wasUnanswered {
+				return *err
+			}
+
+			err := l.markLate(ctx, s.checkSourceOrLeave(ctx, a, peer, items[i]))
+			var unanswered moment
+			if errors.Is(err, store.ErrPeerUnreachable) && !isLate(err) {
+				unanswered = s.now()
+			}
+			if unanswered != 0 && wasUnanswered {
+				silence.Store(&err)
+			}
+			items[i].memory.use(func(r *remembered) { r.unanswered = unanswered })
+			return err
 		})
 
 		hasAdvanced := slices.Contains(errs, nil)

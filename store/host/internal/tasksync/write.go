@@ -24,6 +24,14 @@ type write struct {
 	cancel   context.CancelCauseFunc
 	canceled time.Time // guarded by writes.mu
 	returned chan struct{}
+
+	of *writes
+	// isDue is set before the server is called; see [IsWriteDue].
+	isDue func(topic string) bool
+	// entered counts the calls of [EnterWrite] by topic. rest is nil until [write.narrow] puts a write for each of those
+	// topics in place of this one. writes.mu guards both.
+	entered map[string]int
+	rest    map[string]*write
 }
 
 // write calls do for the topics that are still due, and returns its error. It fails the other items.
@@ -53,11 +61,14 @@ func (e *Engine) write(ctx context.Context, a *scheduler.Attempt, l limit, items
 		err = context.DeadlineExceeded
 	}
 	if err == nil {
-		isDue := func(topic string) bool {
+		w.isDue = func(topic string) bool {
 			_, found := slices.BinarySearchFunc(due, topic, func(it *item, topic string) int { return cmp.Compare(it.Topic, topic) })
 			return found && ctx.Err() == nil && time.Now().Before(deadline)
 		}
-		err = callWithin(context.WithValue(ctx, isDueKey{}, isDue), a, l, func(ctx context.Context) error { return do(ctx, due) })
+		err = callWithin(context.WithValue(ctx, isDueKey{}, w), a, l, func(ctx context.Context) error {
+			_, err := callOrLeave(ctx, e, a, w.narrow, func() (struct{}, error) { return struct{}{}, do(ctx, due) })
+			return err
+		})
 	}
 	if err != nil && errors.Is(context.Cause(ctx), shared.ErrOvertaken) {
 		err = shared.ErrOvertaken
@@ -70,8 +81,8 @@ type isDueKey struct{}
 // IsWriteDue reports whether ctx is that of a write which was checked for a topic, and is still in flight and in time.
 // Until that write ends, this process lets no verb make the topic writable.
 func IsWriteDue(ctx context.Context, topic string) bool {
-	isDue, ok := ctx.Value(isDueKey{}).(func(string) bool)
-	return ok && isDue(topic)
+	w, ok := ctx.Value(isDueKey{}).(*write)
+	return ok && w.isDue(topic)
 }
 
 // stillDue returns the items whose duties are due, sorted by topic, and fails the others. The store joins
@@ -84,10 +95,13 @@ func (e *Engine) stillDue(ctx context.Context, items []*item) (due []*item) {
 	errs := make([]error, len(items))
 	var open []int // indexes of items
 	for i, it := range items {
-		if e.isOpen(it) {
-			open = append(open, i)
-		} else {
+		switch {
+		case !e.isOpen(it):
 			errs[i] = shared.ErrOvertaken
+		case e.isBlocked(it):
+			errs[i] = it.blockedError()
+		default:
+			open = append(open, i)
 		}
 	}
 	pacing.Concurrently(open, func(i int) { errs[i] = l.markLate(ctx, items[i].checkDue(ctx)) })
@@ -107,7 +121,7 @@ func (e *Engine) stillDue(ctx context.Context, items []*item) (due []*item) {
 }
 
 func (ws *writes) begin(items []*item, cancel context.CancelCauseFunc) *write {
-	w := &write{topics: make(map[string]bool, len(items)), cancel: cancel, returned: make(chan struct{})}
+	w := &write{topics: make(map[string]bool, len(items)), cancel: cancel, returned: make(chan struct{}), of: ws, entered: map[string]int{}}
 	for _, it := range items {
 		w.topics[it.Topic] = true
 	}
@@ -142,10 +156,12 @@ func (ws *writes) where(selects func(*write) bool) (list []*write) {
 // await returns when the writes for a topic have returned that began before the call.
 func (ws *writes) await(ctx context.Context, topic string) error {
 	for _, w := range ws.where(func(w *write) bool { return w.topics[topic] }) {
-		select {
-		case <-w.returned:
-		case <-ctx.Done():
-			return errors.Join(errWriteHangs, ctx.Err())
+		for ; w != nil; w = w.rest[topic] { // rest no longer changes once the write has returned
+			select {
+			case <-w.returned:
+			case <-ctx.Done():
+				return errors.Join(errWriteHangs, ctx.Err())
+			}
 		}
 	}
 	return nil

@@ -1,0 +1,179 @@
+package tasksync
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"sync/atomic"
+	"time"
+
+	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/scheduler"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/shared"
+	"github.com/clusterlink-go/clusterlink/store/internal/pacing"
+)
+
+// Topics share the calls of the server, so one whose log hangs would hold up all. A host.Copier knows which topic that is.
+// The engine then omits it, and stops waiting for a call that hangs in it.
+
+// Logs is what a host.Copier knows of the calls of its log.
+type Logs interface {
+	// AreWatched reports whether the server has a Copier.
+	AreWatched() bool
+	// IsBlocked reports whether a call for a topic has lasted some seconds.
+	IsBlocked(topic string) bool
+	// Go makes a call in a goroutine, for which the host waits when it ends.
+	Go(call func())
+}
+
+func (e *Engine) isBlocked(it *item) bool { return e.cfg.Logs != nil && e.cfg.Logs.IsBlocked(it.Topic) }
+
+// blockedError is the error of an item that is omitted. A duty that waits for it shows the call by itself.
+func (it *item) blockedError() error {
+	err := fmt.Errorf("topic %q is skipped while a call of its log has not returned", it.Topic)
+	if it.done != nil {
+		return fmt.Errorf("%w: %w", store.ErrNotYet, err)
+	}
+	return shared.Stalled(link.TaskInternalError, err)
+}
+
+// leavePeriod is how often the engine looks whether it may leave a call whose context is done.
+const leavePeriod = 500 * time.Millisecond
+
+var errCallEnded = errors.New("host: the call has ended its goroutine")
+
+// callOrLeave makes a call. If that outlasts ctx, and mayLeave agrees, it returns the error of ctx while the call goes on.
+func callOrLeave[T any](ctx context.Context, e *Engine, a *scheduler.Attempt, mayLeave func() bool, call func() (T, error)) (zero T, _ error) {
+	if e.cfg.Logs == nil || !e.cfg.Logs.AreWatched() {
+		return call()
+	}
+
+	var result T
+	err, returned := errCallEnded, make(chan struct{})
+	e.cfg.Logs.Go(func() {
+		defer close(returned)
+		err = a.CatchPanic(ctx, func() (err error) {
+			result, err = call()
+			return err
+		})
+	})
+
+	select {
+	case <-returned:
+		return result, err
+	case <-ctx.Done():
+	}
+	for {
+		select {
+		case <-returned:
+			return result, err
+		case <-time.After(leavePeriod):
+			if mayLeave() {
+				return zero, ctx.Err()
+			}
+		}
+	}
+}
+
+// readUnblockedEnds is one call of EndOffsets. That may use the log without the Copier. So a slow call wakes the Fetch of
+// its topics, whose own calls then show which of them hang.
+func (s *topicSync) readUnblockedEnds(ctx context.Context, a *scheduler.Attempt, items []*item) (map[string][]int64, error) {
+	var asked []*item
+	var topics []string
+	for _, it := range items {
+		if s.isBlocked(it) {
+			it.fail(it.blockedError())
+		} else {
+			asked, topics = append(asked, it), append(topics, it.Topic)
+		}
+	}
+	if len(asked) == 0 {
+		return nil, nil
+	}
+
+	slow := time.AfterFunc(pacing.HangsAfter, func() {
+		for _, it := range asked {
+			var fetch *scheduler.Task
+			it.useChecks(func(c *sourceChecks) { fetch = c.caller })
+			if fetch != nil {
+				s.cfg.Scheduler.Wake(fetch)
+			}
+		}
+	})
+	defer slow.Stop()
+	hasBlocked := func() bool { return slices.ContainsFunc(asked, s.isBlocked) }
+	return callOrLeave(ctx, s.Engine, a, hasBlocked, func() (map[string][]int64, error) { return s.cfg.Server.EndOffsets(ctx, topics) })
+}
+
+// checkSourceOrLeave is checkSource for a peer that may ignore its context, as one in this process does while its log
+// hangs. It does not repeat such a call.
+func (s *topicSync) checkSourceOrLeave(ctx context.Context, a *scheduler.Attempt, peer store.Peer, it *item) error {
+	var hangs bool
+	it.memory.use(func(r *remembered) { hangs = r.leftQuestion != nil && !r.leftQuestion.Load() })
+	if hangs {
+		return shared.Stalled(link.TaskInternalError, fmt.Errorf("topic %q is skipped while a question about its source has not returned", it.Topic))
+	}
+
+	var hasReturned atomic.Bool
+	leave := func() bool {
+		it.memory.use(func(r *remembered) { r.leftQuestion = &hasReturned })
+		return true
+	}
+	m := it.origin.Mirror()
+	_, err := callOrLeave(ctx, s.Engine, a, leave, func() (struct{}, error) {
+		defer hasReturned.Store(true)
+		return struct{}{}, s.checkSource(ctx, peer, m)
+	})
+	return err
+}
+
+// EnterWrite notes that the write with the context ctx works on a topic until leave is called. It returns an error if the
+// engine no longer waits for that write, which must then not change the topic.
+func EnterWrite(ctx context.Context, topic string) (leave func(), _ error) {
+	w, ok := ctx.Value(isDueKey{}).(*write)
+	if !ok {
+		return func() {}, nil
+	}
+
+	w.of.mu.Lock()
+	defer w.of.mu.Unlock()
+	if w.rest != nil {
+		return nil, fmt.Errorf("%w: the write for topic %q is too late", context.DeadlineExceeded, topic)
+	}
+	w.entered[topic]++
+	return func() { w.leave(topic) }, nil
+}
+
+func (w *write) leave(topic string) {
+	w.of.mu.Lock()
+	defer w.of.mu.Unlock()
+
+	w.entered[topic]--
+	if w.entered[topic] > 0 {
+		return
+	}
+	delete(w.entered, topic)
+	if rest := w.rest[topic]; rest != nil {
+		delete(w.of.inFlight, rest)
+		close(rest.returned)
+	}
+}
+
+// narrow reports whether a write hangs in a topic that it has entered. If so, only those topics wait for it from now on,
+// and it can enter no other.
+func (w *write) narrow() bool {
+	w.of.mu.Lock()
+	defer w.of.mu.Unlock()
+	if len(w.entered) == 0 {
+		return false
+	}
+
+	w.rest = map[string]*write{}
+	for topic := range w.entered {
+		w.rest[topic] = &write{topics: map[string]bool{topic: true}, cancel: w.cancel, canceled: w.canceled, returned: make(chan struct{})}
+		w.of.inFlight[w.rest[topic]] = struct{}{}
+	}
+	return true
+}
