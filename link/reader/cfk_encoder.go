@@ -3,7 +3,6 @@ package reader
 import (
 	"cmp"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -54,8 +53,8 @@ func (s *script) checkEncoders(clusters []*document.Node, links []Item) {
 	for _, kafka := range clusters {
 		lacking.addIfWithoutEncoder(kafka, "")
 	}
-	if clusters == nil {
-		lacking = s.disk.clustersWithoutEncoder()
+	if clusters == nil && s.disk.files != nil {
+		lacking = s.disk.resources().withoutEncoder
 	}
 
 	namespaces := maps.Keys(keepers)
@@ -68,34 +67,6 @@ func (s *script) checkEncoders(clusters []*document.Node, links []Item) {
 			item.addMissingEncoder(kafka)
 		}
 	}
-}
-
-// kafkaKind matches a file with a Kafka cluster.
-var kafkaKind = regexp.MustCompile(`(?m)^kind:[ \t]*["']?Kafka\b`)
-
-// clustersWithoutEncoder searches the YAML files of the directory, as far as they can be parsed.
-func (d *disk) clustersWithoutEncoder() brokerSet {
-	if d.files == nil {
-		return nil
-	}
-	if d.withoutEncoder != nil {
-		return d.withoutEncoder
-	}
-
-	d.withoutEncoder = brokerSet{}
-	for name, text := range d.yamlFiles() {
-		if !kafkaKind.Match(text.Text) {
-			continue
-		}
-
-		repeated := 0
-		for _, part := range document.SplitYAML(text.Text) {
-			if doc, _, err := document.ParseYAML(&repeated, part); err == nil && doc.Get("kind").String() == "Kafka" {
-				d.withoutEncoder.addIfWithoutEncoder(doc, name)
-			}
-		}
-	}
-	return d.withoutEncoder
 }
 
 // secretKeepers returns the first link with secrets of each namespace, and the first of all as that of [anyNamespace].

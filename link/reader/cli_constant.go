@@ -13,7 +13,7 @@ import (
 )
 
 // A constant is a variable that a script sets once, to plain text, and otherwise only reads: see
-// [shellReader.unknownVariables]. The first reading of a file finds the constants, and a second one, for [File.Filled],
+// [variableUses]. The first reading of a file finds the constants, and a second one, for [File.Filled],
 // puts their values in the places of their uses.
 
 // variableHistory is what the first reading has found out about the variables of a file.

@@ -2,6 +2,7 @@ package reader
 
 import (
 	"bytes"
+	"cmp"
 	"maps"
 	"regexp"
 	"slices"
@@ -43,13 +44,13 @@ func (s *script) followRepetition(cmd *shellCommand) {
 		words := s.loopWords(cmd)
 		for _, w := range words[:min(len(words), maxInstances+1)] {
 			s.addSecret(cmd.group[0].loopVariable, w)
-			s.addInstances(cmd.group[1:], cmd.unknown, bindings{cmd.group[0].loopVariable: w}) // the first has the words of the loop
+			s.addInstances(cmd.group[1:], cmd, bindings{cmd.group[0].loopVariable: w}) // the first has the words of the loop
 		}
 	case len(cmd.words) > 0 && s.functions[cmd.words[0].String()] != nil:
 		arguments := bindings{}
 		arguments.setArguments(cmd.words[1:])
 		function := s.functions[cmd.words[0].String()]
-		s.addInstances(function.group, function.unknown, arguments)
+		s.addInstances(function.group, function, arguments)
 	}
 }
 
@@ -79,7 +80,7 @@ func (cmd *shellCommand) isStraight() bool {
 }
 
 // addInstances reads the commands of a function or a loop with the values of one call or round, except unknown ones.
-func (s *script) addInstances(body []*shellCommand, unknown []string, values bindings) {
+func (s *script) addInstances(body []*shellCommand, whole *shellCommand, values bindings) {
 	const perEntry = 16 // the cost of a command, variable or file besides its text
 	budget := s.forInstances()
 	defer func(at link.Offset) {
@@ -92,12 +93,17 @@ func (s *script) addInstances(body []*shellCommand, unknown []string, values bin
 		return
 	}
 
+	isUnknown, uses := map[string]bool{}, cmp.Or(whole.uses, &variableUses{})
+	for _, name := range slices.Concat(uses.named, uses.compared) {
+		isUnknown[name] = true
+	}
+
 	run := s.fork(budget)
 	copies := map[*shellCommand]*shellCommand{}
 	for _, written := range body {
-		for _, name := range unknown {
-			delete(values, name)
-		}
+		maps.DeleteFunc(values, func(name string, _ *document.Fragment) bool {
+			return isUnknown[name] || s.isCompared[inFunction(whole.function, name)]
+		})
 		cmd := values.fill(written, budget)
 		copies[written] = cmd
 		cmd.pipedFrom, cmd.group = copies[written.pipedFrom], nil

@@ -47,7 +47,7 @@ func meantGroup(args []*document.Fragment) string {
 	switch {
 	case first == "kafka" && len(args) > 2 && (second == "create" || second == "cluster"):
 		meant = group(args[2].String())
-	case first == "kafka", isTypo(first, "kafka"):
+	case link.NearestName(first, "kafka") != "":
 		meant = group(second)
 	case first != "flink":
 		meant = group(first)
@@ -61,7 +61,7 @@ func meantGroup(args []*document.Fragment) string {
 // namesLink reports whether an argument of kafka-configs is meant to name a link.
 func namesLink(w *document.Fragment) bool {
 	flag, _, _ := strings.Cut(w.String(), "=")
-	return ofLink.Match(w.Text) || flag == "--link" || flag == "--link-name" || isTypo(flag, "--cluster-link")
+	return ofLink.Match(w.Text) || flag == "--link" || flag == "--link-name" || strings.HasPrefix(flag, "--") && link.NearestName(flag, "--cluster-link") != ""
 }
 
 // wrongPaths are the usual slips in the address of a request about links, with their corrections.

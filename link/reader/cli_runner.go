@@ -48,7 +48,7 @@ var (
 	// replaces matches the words of a program that puts its input in the place of a text, and has that text unless it is {}.
 	replaces = regexp.MustCompile(`(?:^|[ /])(?:(?:g?xargs|parallel)(?: -\S+(?: [^-\s]\S*| \s)??)*? (?:-[0oprtx]*(?:[IJ] ?|i)|--replace=?)(\S*)|parallel|find .* -exec(?:dir)?) `)
 	// braces matches a word that the shell turns into several, such as orders-{eu,us}.
-	braces = regexp.MustCompile(`^[\w.-]*(?:\{[\w.=-]*(?:,|\.\.)[\w.,=-]*\}[\w.-]*)+$`)
+	braces = regexp.MustCompile(`^[\w.-]*(?:\{[\w.=:/-]*(?:,|\.\.)[\w.,=:/-]*\}[\w.-]*)+$`)
 )
 
 // markInput puts a variable without a value in the place of what xargs, parallel, find or a pair of braces fills in.
@@ -71,7 +71,7 @@ func (s *script) markInput(cmd *shellCommand) {
 			return
 		case m != nil:
 			placeholder, reference = cmp.Or(m[1], "{}"), "${"+name+"}"
-		case i == first || !w.Plain || !braces.Match(w.Text) || bytes.HasPrefix(cmd.words[i-1].Text, []byte("-")):
+		case i == first || !w.Plain || !braces.Match(w.Text) || w.Text[0] != '-' && bytes.HasPrefix(cmd.words[i-1].Text, []byte("-")):
 			continue
 		}
 

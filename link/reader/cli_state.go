@@ -84,6 +84,8 @@ func inputVariables(words []*document.Fragment) (names []string) {
 	switch {
 	case builtin == "printf" && len(args) > 1 && args[0].String() == "-v":
 		return []string{args[1].String()}
+	case builtin == "printf" && len(args) > 1 && bytes.HasPrefix(args[0].Text, []byte("-v")):
+		return []string{args[0].String()[2:]}
 	case builtin == "getopts" && len(args) > 1:
 		return []string{args[1].String(), "OPTARG"}
 	case flagsWithValue[builtin] == "":
@@ -108,6 +110,11 @@ func (s *script) set(name string, value *document.Fragment) {
 	s.vars[name] = value
 	s.assigned[name]++
 	s.history.addAssignment(name, s.cmd)
+	for i := range min(len(name), maxWord) {
+		if name[i] == '_' && s.isUnknown[name[i:]] {
+			s.addUnknown(&variableUses{named: []string{name}})
+		}
+	}
 	if s.cmd != nil && s.cmd.runsLater {
 		s.varsSetLater[name] = true
 	}
@@ -128,9 +135,8 @@ func (s *script) setCertain(name, text string) {
 // functions and aliases.
 func (s *script) survey(commands []*shellCommand) {
 	for _, cmd := range commands {
-		for _, name := range cmd.unknown {
-			s.isUnknown[name] = true
-			s.history.addAssignment(name, nil)
+		if cmd.uses != nil {
+			s.addUnknown(cmd.uses)
 		}
 		if cmd.function != "" {
 			s.isDefined[cmd.function] = true

@@ -35,11 +35,9 @@ func (f *Folder) ReadFile(file string, data []byte, format Format) *File {
 // neighbours has the results of searches in a directory. Each is nil before its first use.
 type neighbours struct {
 	// named maps a file name to the paths of all files with it.
-	named map[string][]string
-	// withoutEncoder are the Kafka clusters in its YAML files that can't store secrets.
-	withoutEncoder brokerSet
-	kustomized     *bool
-	catalogue      catalogue
+	named      map[string][]string
+	kustomized *bool
+	catalogue  *catalogue
 }
 
 // disk returns the files around a script. The folder is that of the script, or has the script at this path.

@@ -190,8 +190,13 @@ func (s *scope) read(results map[*hclFile]*found, spare *budget) {
 
 // readProvider returns what the module says about the provider. Its values have the offset at.
 func (h *hclReader) readProvider(at link.Offset) provider {
+	const most = 8 // they are read for each link
 	var p provider
-	for _, b := range h.scope.providerBlocks() {
+	for i, b := range h.scope.providerBlocks() {
+		if i == most {
+			h.budget.addLimit(at, "the module has more than 8 terraform and provider blocks, so the later ones were not read")
+			break
+		}
 		body := (&hclReader{b.file, h.scope, h.reading}).body(b.Body, b.TypeRange)
 		if b.file != h.hclFile {
 			h.borrowed.borrow(body, b.file.name, at)
@@ -215,9 +220,8 @@ type fileBlock struct {
 	file *hclFile
 }
 
-// providerBlocks returns the first few blocks that are about the provider.
+// providerBlocks returns the blocks that are about the provider.
 func (m *module) providerBlocks() []fileBlock {
-	const most = 8
 	if m.providers != nil {
 		return m.providers
 	}
@@ -226,7 +230,7 @@ func (m *module) providerBlocks() []fileBlock {
 	for _, f := range m.files {
 		for _, b := range f.top.Blocks {
 			ofConfluent := b.Type == "provider" && len(b.Labels) == 1 && (b.Labels[0] == "confluent" || strings.HasSuffix(b.Labels[0], "/confluentinc/confluent"))
-			if (ofConfluent || b.Type == "terraform") && len(m.providers) < most {
+			if ofConfluent || b.Type == "terraform" {
 				m.providers = append(m.providers, fileBlock{b, f})
 			}
 		}

@@ -3,6 +3,7 @@ package reader
 import (
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"mvdan.cc/sh/v3/syntax"
@@ -14,76 +15,179 @@ import (
 var (
 	// bareName matches a word that names a variable without reading it: NAME, --into=NAME, 'NAME=1' or NAME[0].
 	bareName = regexp.MustCompile(`^(?:-[\w-]+=)?["']?([A-Za-z_]\w*)(?:["']?$|\[|\+?=[^'"]*'$|\+?=[^'"$]*"$)`)
+	// nameEnd matches a word that builds a name, such as ${side}_MODE.
+	nameEnd = regexp.MustCompile(`^"?\$\{\w+\}"?(_\w+)"?$`)
 	// anyName matches a name in arithmetic, and readName a variable or argument that is read.
 	anyName  = regexp.MustCompile(`\b([A-Za-z_]\w*)`)
 	readName = regexp.MustCompile(`\$\{?(\w+)`)
 	// emptinessTest matches a test or a case, without quotation marks, that only tells an empty value from others.
-	emptinessTest = regexp.MustCompile(strings.NewReplacer("VALUE", `\$(?:\w+|\{[^{}]*\})`, " ", `\s+`, "END", `\s*(?:\]|&&|\|\||-[ao]\s|$)`).Replace(
+	emptinessTest = regexp.MustCompile(strings.NewReplacer("VALUE", `\$(?:\w+|\{[#!]?\w+(?:[:+?=-][^{}]*|\[\d+\]|[^{}\w]*(?:space|blank)?[^{}\w]*)\})`,
+		" ", `\s+`, "END", `\s*(?:\]|&&|\|\||-[ao]\s|$)`).Replace(
 		`-[nz] VALUE|(?:\[|^test|!|&&|\|\|)(?: VALUEEND)+|VALUE [!=]?=END|\[ [!=]?= VALUE|(?:[xX]VALUE|VALUE[xX]) [!=]?= [xX]END|^case VALUE in[\s*]*$`))
-	noQuotes = strings.NewReplacer(`"`, "", "'", "")
+	// matchedText matches a statement, without quotation marks, in which grep or expr tests a variable.
+	matchedText = regexp.MustCompile(strings.NewReplacer("VALUE", `\$\{?(\w+)\S*`, "GREP", `[ef]?grep(?: -\w+)* (?:-\w*q|--quiet|.*> ?/dev/null)`).Replace(
+		`^(?:(?:echo|printf)(?: [-%]\S+)? VALUE *\| *GREP|GREP.*<<< *VALUE|expr VALUE)`))
+	// copiedName matches a word, without quotation marks, that is the value of one variable, perhaps in another spelling.
+	copiedName = regexp.MustCompile(`^(?:\$(\w+)|\$\{(\w+)[^{}]*\}|\$\{\w+:?-\$\{?(\w+)\}?\}|\$\((?:echo|printf %s) \$\{?(\w+)\}? *\| *tr [^|]*\))$`)
+	noQuotes   = strings.NewReplacer(`"`, "", "'", "")
 )
 
-// unknownVariables returns the variables that a statement compares, or names without a dollar sign other than to assign
-// or export them. A compared value may only switch a branch off, and a command may set a variable whose name it gets.
-func (r *shellReader) unknownVariables(s *syntax.Stmt) (names []string) {
+// variableUses is what a statement does with variables, besides reading them. A compared value may only switch a branch
+// off, and a command may set a variable whose name it gets, so both are unknown.
+type variableUses struct {
+	// named stand without a dollar sign, other than to be assigned or exported. One may be the end of a name.
+	named, compared []string
+	// copies has the values that are passed on, and conditions those that a command gets to decide whether they are used.
+	copies, conditions []valueCopy
+}
+
+type valueCopy struct{ from, to string }
+
+// inFunction returns the name of an argument or a local variable, among the variables of the whole script.
+func inFunction(function, name string) string { return strings.TrimSpace(function + " " + name) }
+
+// submatches returns what the groups of a pattern match, joined for each match.
+func submatches(pattern *regexp.Regexp, text string) (list []string) {
+	for _, m := range pattern.FindAllStringSubmatch(strings.TrimSpace(text), -1) {
+		list = append(list, strings.Join(m[1:], ""))
+	}
+	return list
+}
+
+// addUses adds the uses in a statement. Function names the function whose body that is, if any.
+func (r *shellReader) addUses(u *variableUses, s *syntax.Stmt, function string) {
 	const longest = 4 << 10 // a node has the text of all that is nested in it
 	source := func(n syntax.Node) string {
 		from := r.at(n.Pos())
 		return string(r.src.Text[from:min(max(from, r.at(n.End())), from+longest)])
 	}
-	add := func(pattern *regexp.Regexp, text string) {
-		for _, m := range pattern.FindAllStringSubmatch(strings.TrimSpace(text), -1) {
-			names = append(names, m[1])
+	unquoted := func(n syntax.Node) string { return noQuotes.Replace(source(n)) }
+	isLocal := map[string]bool{}
+	scoped := func(name string) string {
+		if isLocal[name] || strings.Trim(name, "0123456789") == "" {
+			return inFunction(function, name)
+		}
+		return name
+	}
+	addNamed := func(pattern *regexp.Regexp, n syntax.Node) {
+		u.named = append(u.named, submatches(pattern, source(n))...)
+	}
+	addCompared := func(pattern *regexp.Regexp, text string) {
+		for _, name := range submatches(pattern, text) {
+			u.compared = append(u.compared, name, scoped(name))
 		}
 	}
-	addCompared := func(test string) { add(readName, emptinessTest.ReplaceAllString(noQuotes.Replace(test), "")) }
+	addCopy := func(w *syntax.Word, to string) {
+		for _, name := range submatches(copiedName, unquoted(w)) {
+			u.copies = append(u.copies, valueCopy{scoped(name), to})
+		}
+	}
 
 	syntax.Walk(s, func(n syntax.Node) bool {
-		var words []*syntax.Word
 		switch n := n.(type) {
+		case *syntax.FuncDecl:
+			if n.Name != nil && n.Body != nil {
+				r.addUses(u, n.Body, n.Name.Value)
+				return false
+			}
 		case *syntax.ArithmCmd, *syntax.ArithmExp, *syntax.LetClause, *syntax.CStyleLoop:
-			add(anyName, source(n))
+			addCompared(anyName, source(n))
+			addCompared(readName, source(n))
 			return false
 		case *syntax.Stmt:
 			if isTest(n) {
-				addCompared(source(n.Cmd))
+				addCompared(readName, emptinessTest.ReplaceAllString(unquoted(n.Cmd), ""))
+			} else {
+				addCompared(matchedText, strings.TrimPrefix(unquoted(n), "!"))
 			}
-		case *syntax.CaseClause:
-			test := []string{"case", source(n.Word), "in"}
-			for _, item := range n.Items {
-				for _, pattern := range item.Patterns {
-					test = append(test, source(pattern))
+		case *syntax.IfClause:
+			for _, condition := range n.Cond {
+				if call, ok := condition.Cmd.(*syntax.CallExpr); ok && len(call.Args) == 2 {
+					names := submatches(copiedName, unquoted(call.Args[1]))
+					if _, branches, _ := strings.Cut(source(n), source(call)); names != nil && slices.Contains(submatches(readName, branches), names[0]) {
+						u.conditions = append(u.conditions, valueCopy{scoped(names[0]), commandName(condition)})
+					}
 				}
 			}
-			addCompared(strings.Join(test, " "))
+		case *syntax.CaseClause:
+			test := []string{"case", unquoted(n.Word), "in"}
+			for _, item := range n.Items {
+				for _, pattern := range item.Patterns {
+					test = append(test, unquoted(pattern))
+				}
+			}
+			addCompared(readName, emptinessTest.ReplaceAllString(strings.Join(test, " "), ""))
 		case *syntax.DeclClause:
 			if changesValues.MatchString(source(n)) {
-				add(anyName, source(n))
+				addNamed(anyName, n)
+			}
+			for _, a := range n.Args {
+				if a.Name != nil && n.Variant.Value == "local" {
+					isLocal[a.Name.Value] = true
+					u.copies = append(u.copies, valueCopy{a.Name.Value, scoped(a.Name.Value)})
+				}
 			}
 		case *syntax.Assign:
 			if n.Index != nil && n.Name != nil {
-				names = append(names, n.Name.Value)
-			} else if n.Value != nil && !link.Mode(noQuotes.Replace(source(n.Value))).Known() { // MODE=SOURCE names no variable
-				add(bareName, source(n.Value))
+				u.named = append(u.named, n.Name.Value)
+			} else if n.Value != nil && !link.Mode(unquoted(n.Value)).Known() { // MODE=SOURCE names no variable
+				addNamed(bareName, n.Value)
+			}
+			if n.Name != nil && n.Value != nil {
+				addCopy(n.Value, scoped(n.Name.Value))
 			}
 		case *syntax.ArrayElem:
-			add(bareName, source(n))
+			addNamed(bareName, n)
 		case *syntax.WordIter:
-			words = n.Items
+			for _, w := range n.Items {
+				addNamed(bareName, w)
+				addCopy(w, scoped(n.Name.Value))
+			}
 		case *syntax.CallExpr:
+			for _, w := range n.Args {
+				addNamed(nameEnd, w)
+			}
+			if len(n.Args) == 1 { // it runs true or false
+				addCompared(copiedName, unquoted(n.Args[0]))
+			}
 			for i, w := range n.Args {
-				if isTool(document.Whole([]byte(noQuotes.Replace(source(w))))) || i == 0 && slices.Contains(ownWords, w.Lit()) {
+				if isTool(document.Whole([]byte(unquoted(w)))) || i == 0 && slices.Contains(ownWords, w.Lit()) {
 					break
 				}
-				words = n.Args[1 : i+1]
+				if i > 0 {
+					addNamed(bareName, w)
+					addCopy(w, inFunction(source(n.Args[0]), strconv.Itoa(i)))
+				}
 			}
-		}
-		for _, w := range words {
-			add(bareName, source(w))
 		}
 		return true
 	})
-	return names
+}
+
+// addUnknown records the variables that a statement makes unknown.
+func (s *script) addUnknown(u *variableUses) {
+	compared := slices.Clone(u.compared)
+	for _, c := range u.conditions {
+		if !s.isDefined[c.to] && !slices.Contains(bystanders, c.to) { // a function shows whether it compares
+			compared = append(compared, c.from)
+		}
+	}
+	for _, c := range u.copies {
+		s.copiedFrom[c.to] = append(s.copiedFrom[c.to], c.from)
+		if s.isCompared[c.to] {
+			compared = append(compared, c.to)
+		}
+	}
+	for i := 0; i < len(compared); i++ {
+		s.isCompared[compared[i]] = true
+		compared = append(compared, s.copiedFrom[compared[i]]...)
+		delete(s.copiedFrom, compared[i])
+	}
+
+	for _, name := range append(compared, u.named...) {
+		s.isUnknown[name] = true
+		s.history.addAssignment(name, nil)
+	}
 }
 
 var (

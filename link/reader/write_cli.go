@@ -244,6 +244,9 @@ func (p part) neededVariables() (names []string) {
 			hasDefault := n.Exp != nil && strings.ContainsAny(n.Exp.Op.String(), "-=+")
 			if n.Param != nil && variableName.MatchString(n.Param.Value) && (!hasDefault || p.assigned) {
 				names = append(names, n.Param.Value)
+				if p.text == "${!"+n.Param.Value+"}" {
+					names = append(names, "!"+n.Param.Value)
+				}
 			}
 		case *syntax.ArithmExp:
 			if inner := p.text[n.Pos().Offset()+1 : n.End().Offset()]; !containsOneOf([]byte(inner), "$(", "`") {

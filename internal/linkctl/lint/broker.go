@@ -23,9 +23,6 @@ const (
 	copiesProperty = "cluster.link.metadata.topic.replication.factor"
 )
 
-// maxCompose is the length of the longest file that is searched for brokers.
-const maxCompose = 1 << 20
-
 var (
 	// serverImage matches the image of a broker of Confluent Platform.
 	serverImage = regexp.MustCompile(`(?:^|/)(?:cp-server|confluent-server)(?:[:@].*)?$`)
@@ -60,10 +57,12 @@ type brokerFile struct {
 	hasSetting bool
 }
 
+func mentionsServer(data []byte) bool { return mentions(data, "cp-server", "confluent-server") }
+
 // readBrokers finds the brokers that a file of Docker Compose or a script starts.
 func readBrokers(data []byte) brokerFile {
 	has := func(word string) bool { return bytes.Contains(data, []byte(word)) }
-	if len(data) > maxCompose || (!has("cp-server") && !has("confluent-server")) {
+	if !mentionsServer(data) {
 		return brokerFile{hasSetting: has(copiesProperty) || has(copiesVariable)}
 	}
 

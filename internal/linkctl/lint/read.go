@@ -16,6 +16,7 @@ import (
 func (l *Linter) Read(args []string) (list []*Definition, passed []*Document) {
 	docs := l.Documents(args)
 	parseAll(docs, l.Fill)
+	collectSecrets(docs)
 
 	around := &surroundings{configs: configs{}, commands: commandsOf(docs), brokers: brokersOf(docs), aboutLinks: map[string]bool{}}
 	for _, d := range docs {

@@ -36,12 +36,19 @@ func TestWhatIsAConstant(t *testing.T) {
 			`if [ "$P" != none ]; then :; fi`, `[[ none == ${P,,} ]] && exit`, `test x$P = xnone`, `case $P in none) exit;; esac`,
 			`[ -n "$P" -a "$P" != none ]`, `[ "$P" = "$Q" ]`, `(( P > 1 ))`, `Q=$([ $P = none ] || echo y)`, `f() { [ -f "$P" ]; }`,
 			`ask() { read -r "$1"; }; ask P "Protocol"`, `ask "P"`, `ask --into=P`, `declare -n ref=P`, `typeset -u P`, `trap 'P=SSL' USR1`,
-			`for v in P Q; do ask $v; done`, `all=(P Q)`, `unset P`,
+			`for v in P Q; do ask $v; done`, `all=(P Q)`, `unset P`, `printf -vP SSL`,
+			`Q=$P; R="${Q,,}"; [ $R = none ]`, `Q=$(echo "$P" | tr A-Z a-z); [ $Q = none ]`, `for v in "$P"; do [ $v = none ]; done`,
+			`on() { [ "$1" != none ]; }; if on "$P"; then :; fi`, `f() { g a "$1"; }; g() { local v=$2; case $v in none) exit;; esac; }; f $P`,
+			`if enabled "$P"; then echo $P; fi`, `echo "$P" | grep -Eq none`, `! grep -q none <<<"$P"`, `expr "$P" : none`, `$P || exit`,
+			`[ -z "${P#none}" ]`, `[[ -n ${off[$P]} ]]`, `Q=$P; R=$Q; Q=$R; (( R ))`,
 		},
 		"error value-not-allowed": {
 			``, `[ -z "$P" ] && exit`, `[[ -n ${P:-} && $Q == a ]]`, `[ "$P" ]`, `test "$P"`, `[ "$P" != "" ]`, `[ "" = "$P" ]`, `[ "x$P" = x ]`,
 			`[[ ! $P ]]`, `[[ $Q && $P ]]`, `[ "$P" = '' -o -z "$Q" ]`, `case "$P" in "") exit;; *) ;; esac`, `case $Q in a) echo $P;; esac`,
 			`export P`, `# ask P`, `echo P is $P`, `log "P=$P"`, `die "P is empty"`, `show "$P"`, `[ $PP = a ]`, `: "${P:?}"`,
+			`Q=$P; [ -z "$Q" ]`, `Q=$P; ask Q`, `Q=/tmp/$P; [ -f $Q ]`, `Q=$(get $P); [ $Q = a ]`, `list | grep -q "$P"`, `[ -z "${P// /}" ]`,
+			`has() { [ -n "$1" ]; }; if has "$P"; then echo $P; fi`, `f() { [ $1 = a ]; }; f a $P`, `if show "$P"; then :; fi`,
+			`f() { local v=$1; [ $v = a ]; }; g() { local v=$1; }; g $P`, `[ $1 = a ]; f() { echo $1; }; f $P`,
 		},
 	} {
 		for _, line := range lines {
@@ -106,12 +113,36 @@ func TestUnusualScripts(t *testing.T) {
 		{mirror + "shop.carts\nconfluent kafka mirror pause shop.cards --link ferry", ""},
 		{mirror + "shop.carts\n" + mirror + "shop.cards", ""},
 		{"kafka-cluster-links --create --link dr --bootstrap-server kafkaneu:9092 --config bootstrap.servers=kafkaweu:9092", ""},
+		{mirror + "`# the topic` a", ""},
+		{"kafka-mirrors --create --{link=ferry,mirror-topic=a,bootstrap-server=bern:9092}", ""},
+		{": <<E\n" + mirror + "\nE\n" + mirror + "a", ""},
+		{"while read -r c; do $c a; done <<E\n" + mirror + "\n" + mirror + "a/b\nE", "error mirror-topic-name"},
+		{"on() { [ $1 != off ]; }; f() { on $2 && " + create + "; }; f a off", ""},
+		{"[ $2 = a ]; f() { " + create + "; }; f a soon", "error value-not-number"},
+		{`EU_TOPIC=a/b; read "${side}_TOPIC";` + mirror + "$EU_TOPIC", ""},
 		{"mirror=a/b;" + mirror + "$mirror", "error mirror-topic-name"},
 		{"f() { [ $2 = off ] || " + create + "; }; f a off", ""},
 		{". ./lib; TO=bern:9092; f() { " + create + "; }; f a soon", "error value-not-number"},
 		{"tee a.config <<'E'\nbootstrap.servers=$FROM\nE\nkafka-cluster-links --create --link a --config-file a.config", "warning stray-argument"},
 	} {
 		t.Run(tc[0], func(t *testing.T) { wantProblems(t, "a.sh", tc[0], tc[1]) })
+	}
+}
+
+func TestClassIsFoundAmongMany(t *testing.T) {
+	var classes strings.Builder
+	for i := range 150 {
+		fmt.Fprintf(&classes, "kind: KafkaRestClass\nmetadata: {name: weu%d, namespace: south}\n---\n", i)
+	}
+	for name, want := range map[string]string{"weu149": "warning wrong-reference", "wue1": ""} {
+		t.Run(name, func(t *testing.T) {
+			wantProblems(t, "a.yaml", classes.String()+`apiVersion: platform.confluent.io/v1beta1
+kind: ClusterLink
+metadata: {name: b, namespace: north}
+spec:
+  sourceKafkaCluster: {bootstrapEndpoint: 'oslo:9092', clusterID: MkU3OEVBNTcwNTJENDM2Qg}
+  destinationKafkaCluster: {kafkaRestClassRef: {name: `+name+`}}`, want)
+		})
 	}
 }
 
@@ -140,6 +171,9 @@ func TestLimitsSayWhatWasNotRead(t *testing.T) {
 		"shells":       {"a.sh": "LINK_ON bern:9092\n" + times(4, "sh <<E#\n") + "MIRROR_ON bern:9092\nE3\nE2\nE1\nE0\n"},
 		"constants":    {"a.sh": "A=" + strings.Repeat("a", 20_000) + "\nLINK_ON bern:9092\n" + times(60, ": \"x$A\"\n")},
 		"topics":       {"a.sh": times(201, "confluent kafka mirror create t# --link ferry\n") + "confluent kafka mirror pause $T --link ferry"},
+		"providers":    {"main.tf": times(9, "terraform {}\n") + `resource "confluent_cluster_link" "a" {}`},
+		"long compose": {"a.sh": "LINK_ON bern:9092", "compose.yml": long + "services: {bern: {image: confluentinc/cp-server}}"},
+		"long cluster": {"a.sh": "LINK_ON bern:9092", "k.yaml": long + "apiVersion: platform.confluent.io/v1beta1\nkind: Kafka"},
 		"long program": {"a.py": long + "run('LINK_ON bern:9092')"},
 		"long script":  {"a.sh": long + "MIRROR_ON bern:9092"},
 	} {

@@ -1,6 +1,7 @@
 package lint
 
 import (
+	"cmp"
 	"fmt"
 	"index/suffixarray"
 	"path/filepath"
@@ -15,35 +16,30 @@ import (
 	"github.com/clusterlink-go/clusterlink/validate"
 )
 
-// HideSecrets removes from the problems the long words of base64, and the values of variables whose names suggest a
-// secret. The rules can't do that: they don't know where a value came from.
-func HideSecrets(list []*Definition) {
-	scope := func(d *Definition) string {
+// collectSecrets gives each document the values of the variables whose names suggest a secret. A module shares them.
+func collectSecrets(docs []*Document) {
+	read, byScope := map[string][]*reader.File{}, map[string]func() *Secrets{}
+	for _, d := range docs {
+		scope := d.Name
 		if d.Format == reader.Terraform {
-			return filepath.Dir(d.Name)
+			scope = filepath.Dir(d.Name)
 		}
-		return d.Name
-	}
-	values, seen := map[string][]string{}, map[*reader.File]bool{nil: true}
-	for _, d := range list {
-		for _, f := range []*reader.File{d.Read, d.filled} {
-			if !seen[f] {
-				seen[f] = true
-				values[scope(d)] = append(values[scope(d)], f.Secrets()...)
-			}
+		read[scope] = append(read[scope], d.Read, d.filled)
+		if byScope[scope] == nil {
+			byScope[scope] = sync.OnceValue(func() *Secrets { return SecretsOf(read[scope]) })
 		}
+		d.secrets = byScope[scope]
 	}
+}
 
-	byScope := map[string]*secrets{}
+// HideSecrets removes the secrets from the problems. The rules can't do that: they don't know where a value came from.
+func HideSecrets(list []*Definition) {
 	for _, d := range list {
 		for _, problems := range []validate.Problems{d.Problems, d.Repeated} {
 			for i := range problems {
-				if byScope[scope(d)] == nil {
-					byScope[scope(d)] = newSecrets(values[scope(d)])
-				}
-				s, p := byScope[scope(d)], &problems[i]
+				p, s := &problems[i], d.Secrets()
 				from, isFilled := d.filledOrigins[withoutSeverity(*p)]
-				p.Message, p.Hint, p.Key = s.hide(p.Message), s.hide(p.Hint), s.hide(p.Key)
+				p.Message, p.Hint, p.Key = s.Hide(p.Message), s.Hide(p.Hint), s.Hide(p.Key)
 				if isFilled {
 					d.filledOrigins[withoutSeverity(*p)] = from
 				}
@@ -52,30 +48,62 @@ func HideSecrets(list []*Definition) {
 	}
 }
 
-// secrets finds values by their words, because a message may cut or correct a value.
-type secrets struct {
-	// parts finds any part of a value, and heads removes the beginning of a value from a longer text.
-	parts *suffixarray.Index
-	heads *strings.Replacer
+// Secrets returns the secrets of the file or its module.
+func (d *Document) Secrets() *Secrets {
+	if d.secrets == nil {
+		return SecretsOf(nil)
+	}
+	return d.secrets()
 }
 
-func newSecrets(values []string) *secrets {
-	const shortest, longest = 4, 16
-	var all, heads []string
-	for _, value := range values {
-		words := wordsOf(value)
-		all = append(all, words)
-		if head := strings.TrimSpace(words); len(head) >= shortest && !isInRules(words[:min(len(words), longest)]) {
-			heads = append(heads, head[:min(len(head), longest)], "")
+// Secrets are long words of base64, and the values of variables whose names suggest a secret. These are found by their
+// words, because a message may cut or correct a value.
+type Secrets struct {
+	// parts finds any part of a value. Heads removes the beginning of a value from a longer text, and longHeads only one
+	// that is too long to be there by chance.
+	parts            *suffixarray.Index
+	heads, longHeads *strings.Replacer
+}
+
+// SecretsOf returns the secrets of some files. It skips nil.
+func SecretsOf(read []*reader.File) *Secrets {
+	const shortest, long, longest = 4, 8, 16
+	var all, heads, longHeads []string
+	for _, f := range read {
+		for _, value := range cmp.Or(f, &reader.File{}).Secrets() {
+			words := wordsOf(value)
+			all = append(all, words)
+			if head := strings.TrimSpace(words); len(head) >= shortest && !isInRules(words[:min(len(words), longest)]) {
+				heads = append(heads, head[:min(len(head), longest)], "")
+				if len(head) >= long {
+					longHeads = append(longHeads, head[:min(len(head), 4*longest)], "")
+				}
+			}
 		}
 	}
-	return &secrets{suffixarray.New([]byte(strings.Join(all, "\n"))), strings.NewReplacer(heads...)}
+	return &Secrets{suffixarray.New([]byte("\n" + strings.Join(all, "\n") + "\n")), strings.NewReplacer(heads...), strings.NewReplacer(longHeads...)}
 }
+
+const notShown = "[not shown]"
+
+// HideName returns a name or an id, unless it has a whole secret. Programs rely on names, and a login may contain one.
+func (s *Secrets) HideName(name string) string {
+	words := wordsOf(name)
+	isValue := len(words) > len("  ") && s.parts.Lookup([]byte("\n"+words+"\n"), 1) != nil && !isInRules(words)
+	if (isValue || s.longHeads.Replace(words) != words) && !cloudID().MatchString(words) || len(text.Base64Words(name)) > 0 {
+		return notShown
+	}
+	return name
+}
+
+// cloudID matches the words of the id of a cluster.
+var cloudID = lazily(`^ lkc \w{1,10} $`)
 
 // messagePart matches a text in quotes, or a word without the punctuation around it.
 var messagePart = lazily(`"(?:[^"\\]|\\.)*"|'[^']*'\B|[^\s"'(](?:[^\s"]*[^\s".,;:?)])?`)
 
-func (s *secrets) hide(message string) string {
+// Hide returns a message without the secrets.
+func (s *Secrets) Hide(message string) string {
 	return messagePart().ReplaceAllStringFunc(message, func(part string) string {
 		words := wordsOf(part)
 		if value, err := strconv.Unquote(part); err == nil {
@@ -86,8 +114,8 @@ func (s *secrets) hide(message string) string {
 		}
 
 		isSecret := len(words) > len("  ") && s.parts.Lookup([]byte(words), 1) != nil || s.heads.Replace(words) != words
-		if isSecret && (part[0] == '"' || part[0] == '\'' || !isInRules(words)) || len(text.Base64Words(part)) > 0 {
-			return "[not shown]"
+		if isSecret && !cloudID().MatchString(words) && (part[0] == '"' || part[0] == '\'' || !isInRules(words)) || len(text.Base64Words(part)) > 0 {
+			return notShown
 		}
 		return part
 	})

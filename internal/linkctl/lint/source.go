@@ -46,6 +46,8 @@ type Document struct {
 	unfollowed []link.Offset
 	// filled is the result of [reader.File.Filled], nil unless the linter fills in values.
 	filled *reader.File
+	// secrets are those of the file or its module, nil unless [Linter.Read] has read it.
+	secrets func() *Secrets
 }
 
 // Documents reads the files that the arguments name: a path, "-", or a directory, which
@@ -148,7 +150,7 @@ func (l *Linter) isLongAndUnrelated(d *Document) (bool, error) {
 
 	mentionsLinks := false
 	defines, err := search(io.MultiReader(bytes.NewReader(head), f), func(part []byte) bool {
-		mentionsLinks = mentionsLinks || format != reader.JSON && mayBeAboutLinks(part)
+		mentionsLinks = mentionsLinks || format != reader.JSON && (mayBeAboutLinks(part) || mayDefineBrokers(part))
 		return hasDefinition(part, format)
 	})
 	if err == nil && !defines && mentionsLinks {

@@ -228,6 +228,10 @@ func mayBeAboutLinks(part []byte) bool {
 	return placesOf(signs, part, "") != nil || mentions(part, "kafka-mirrors", "kafka mirror ", "--cluster-link", "link.mode")
 }
 
+func mayDefineBrokers(part []byte) bool {
+	return mentionsServer(part) || mentions(part, "\nkind: Kafka") && mentions(part, "platform.confluent.io/")
+}
+
 // readIfText returns the content of a file of no known format, nil if it is binary or longer than a definition may be.
 func (l *Linter) readIfText(d *Document) ([]byte, error) {
 	in, err := l.open(d.Name)
@@ -280,7 +284,7 @@ func (d *Document) UnfollowedProblems() validate.Problems {
 	for i, at := range d.unfollowed {
 		detail := "this seems to define a link, but " + reason
 		if d.Passed == tooLong {
-			detail = "this seems to be about links, but " + tooLong
+			detail = "this seems to be about links or their brokers, but " + tooLong
 		} else if i == maxUnfollowed-1 {
 			detail += "; later places in the file are not reported"
 		}

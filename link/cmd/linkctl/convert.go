@@ -115,7 +115,7 @@ type converter struct {
 // note reports a difference between the input and the output.
 func (c *converter) note(d *lint.Definition, at link.Offset, text string) {
 	c.notes++
-	c.tell("%s: %s", placeOf(d, at), text)
+	c.tell("%s: %s", placeOf(d, at), d.Secrets().Hide(text))
 }
 
 // read returns the definitions of links and cluster mirrors in a file.
@@ -333,9 +333,9 @@ func (e *env) dropped(d *lint.Definition) int {
 	ps := validate.Findings(d.Item.Findings)
 	for i := range ps {
 		p := &ps[i]
-		e.tell("%s: %s [%s]", placeOf(d, p.Offset), sentence(p), p.Code)
+		e.tell("%s: %s [%s]", placeOf(d, p.Offset), d.Secrets().Hide(sentence(p)), p.Code)
 		if p.Code.Malformed() && p.Hint != "" { // must be corrected before anything is written
-			fmt.Fprintf(e.errs, "  hint: %s\n", clean(p.Hint))
+			fmt.Fprintf(e.errs, "  hint: %s\n", clean(d.Secrets().Hide(p.Hint)))
 		}
 	}
 	return len(ps)

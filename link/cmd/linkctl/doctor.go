@@ -244,6 +244,14 @@ func (e *env) way(listings, wanted []string, goal fsm.Goal, cluster string, o *d
 	}
 	w := &way{from: from, wanted: definitions}
 	w.steps, w.findings = doctor.Plan(from, definitions, goal, o)
+
+	secrets := lint.SecretsOf(definitions)
+	for i := range w.findings {
+		if f := &w.findings[i]; strings.HasPrefix(string(f.Code), "wanted-") { // it quotes a definition
+			f.Link, f.Topic = secrets.HideName(f.Link), secrets.HideName(f.Topic)
+			f.Text, f.Cure = secrets.Hide(f.Text), secrets.Hide(f.Cure)
+		}
+	}
 	return w, nil
 }
 

@@ -234,7 +234,7 @@ func (g *graph) json(o *options) jsonGraph {
 	for i := range g.links {
 		l := &g.links[i]
 		d := g.list[number(l.At)]
-		object.Links = append(object.Links, jsonLink{oneWord(l.Name), oneWord(l.From), oneWord(l.To), l.Shape, g.modesUnread[number(l.At)], filename(d.Name), d.Item.Index})
+		object.Links = append(object.Links, jsonLink{g.public(l, l.Name), g.public(l, l.From), g.public(l, l.To), l.Shape, g.modesUnread[number(l.At)], filename(d.Name), d.Item.Index})
 	}
 	for _, d := range g.list {
 		if d.Err != nil {
@@ -255,25 +255,22 @@ func (g *graph) summary(t *text) {
 		if g.modesUnread[number(l.At)] {
 			shape = "modes not read"
 		}
-		t.printf("%s: %s → %s, %s\n", shown(l.Name), shown(l.From), shown(l.To), shape)
+		t.printf("%s: %s → %s, %s\n", g.shown(l, l.Name), g.shown(l, l.From), g.shown(l, l.To), shape)
 	}
 	t.unknown(g.list)
 	t.printf("%s, %s: %s\n", plural(t.definitions, "definition"), plural(len(g.links), "link"), &t.counts)
 }
 
 // shown returns a name for the output; an unknown name is a question mark.
-func shown(name string) string {
-	if name == "" {
-		return "?"
-	}
-	return clean(oneWord(name))
+func (g *graph) shown(l *validate.GraphLink, name string) string {
+	return cmp.Or(clean(g.public(l, name)), "?")
 }
 
-// oneWord hides a name or id that contains whitespace: if the file lacks a quotation mark,
+// public hides a name or id that is a secret, or contains whitespace: if the file lacks a quotation mark,
 // the rest of a command may follow the name, including its secrets.
-func oneWord(name string) string {
+func (g *graph) public(l *validate.GraphLink, name string) string {
 	if strings.ContainsFunc(name, unicode.IsSpace) {
 		return hidden
 	}
-	return name
+	return g.list[number(l.At)].Secrets().HideName(name)
 }

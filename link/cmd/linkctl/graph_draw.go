@@ -30,20 +30,20 @@ func (g *graph) draw(d *drawing) string {
 	var nodes, edges strings.Builder
 	known := map[string]int{}
 	count := 0
-	number := func(cluster string) int {
+	number := func(cluster, label string) int {
 		n, ok := known[cluster]
 		if !ok || cluster == "" {
 			n = count
 			known[cluster] = n
 			count++
-			fmt.Fprintf(&nodes, d.node, n, d.escapes.Replace(shown(cluster)))
+			fmt.Fprintf(&nodes, d.node, n, d.escapes.Replace(label))
 		}
 		return n
 	}
 	for i := range g.links {
 		l := &g.links[i]
-		from := number(l.From)
-		fmt.Fprintf(&edges, d.edge, from, number(l.To), d.escapes.Replace(shown(l.Name)))
+		from := number(l.From, g.shown(l, l.From))
+		fmt.Fprintf(&edges, d.edge, from, number(l.To, g.shown(l, l.To)), d.escapes.Replace(g.shown(l, l.Name)))
 	}
 	return d.begin + nodes.String() + edges.String() + d.end
 }

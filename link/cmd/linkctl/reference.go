@@ -45,6 +45,7 @@ Scripts:
     the mode from link.mode and not from a flag.
   - A command in a function or loop is a single definition. It is also checked with the
     arguments of each call and the words of a for loop, unless the body has a branch.
+    A command that creates no link is checked only as it is written.
   - --cluster, --bootstrap-server or the address of a request names a command's cluster. A
     variable, or the current cluster of confluent, means the same cluster until changed.
   - A variable that the file sets once, to plain text, is checked like that text. A problem
@@ -54,6 +55,8 @@ Scripts:
     of make; outside the branch, function or shell that sets it; and after source or eval.
   - A variable is also unknown if the script compares it in a test or a case, uses it in
     arithmetic, or passes its name to a command. A test for an empty value does not count.
+    A comparison of a copy counts, also in a function; so do grep -q, expr, and an unknown
+    program in "if PROGRAM $NAME", if a branch uses the variable.
   - In a script that sources a file, the value of a variable causes at most a warning.
   - A function, an alias, xargs or an unknown program may add arguments to a command, so
     none is reported as missing. What xargs, parallel or find fills in is unknown. docker,
@@ -77,7 +80,6 @@ Terraform and Kubernetes:
   - An endpoint, and an API key with a managed_resource, belong to a cluster. Beside the id
     of another cluster, they cause the warning clusters-mixed. So does a KafkaRestClass
     that is used for both clusters of a link.
-  - A name that is nearly that of a Secret or KafkaRestClass beside the link gets a warning.
 `
 
 const severityReference = `
@@ -110,7 +112,7 @@ Limits, and what happens beyond them:
 
   definitions or a config file  1 MiB: error malformed-too-long; in a directory, a longer
                                 file that defines no link is like one of another kind
-  a file of another kind        1 MiB: info not-read, if it seems to be about links
+  a file of another kind        1 MiB: info not-read, if it seems to be about links or brokers
   values of a Terraform module  1 MiB or 120 000 tokens in a file: info not-read
   a document of YAML            256 KiB, or about 14 000 topics: error malformed-too-long
   aliases in a file of YAML     2 MiB when expanded: error malformed-yaml
@@ -130,6 +132,7 @@ Limits, and what happens beyond them:
                                 of Terraform, info not-read
   filters and jsonencode        4 MiB in a file: error malformed-yaml; in Terraform, info
                                 not-read
+  blocks about the provider     8 in a module: info not-read
   locals that refer to locals   20 in a row: info not-read
   uses of one definition        100 members of a for_each, calls or words of a loop: info
                                 not-read, and it is checked only as it is written

@@ -134,7 +134,7 @@ func title(d *lint.Definition) string {
 	case d.CountOperations() > 0:
 		return plural(d.CountOperations(), "operation")
 	case d.Item.Name != "" && !link.Secretive(d.Item.Name):
-		return clean(d.Item.Name)
+		return clean(d.Secrets().HideName(d.Item.Name))
 	}
 	return fmt.Sprintf("definition %d", d.Item.Index)
 }

@@ -45,9 +45,43 @@ locals {
 	}
 }
 
+func TestSecretAsANameIsNotShown(t *testing.T) {
+	dir := tree(t, "now.json", `[{"link_name":"other","source_cluster":"lkc-aa11","state":"ACTIVE"}]`, "main.tf", `locals {
+  password = "q9xzw"
+}
+resource "confluent_cluster_link" "a" {
+  link_name = local.password
+  source_kafka_cluster { id = "lkc-aa11" }
+  destination_kafka_cluster { id = local.password }
+}
+resource "confluent_kafka_mirror_topic" "m" {
+  source_kafka_topic { topic_name = local.password }
+  cluster_link { link_name = "dr" }
+  kafka_cluster { id = "lkc-cc33" }
+}`)
+	for _, command := range []string{
+		"graph", "graph --format json", "graph --format dot", "graph --format mermaid", "check --format junit", "convert --to cli",
+		"doctor --cluster lkc-bb22 --wanted", "plan --cluster lkc-bb22 --format json --to",
+	} {
+		t.Run(command, func(t *testing.T) {
+			args := append(strings.Fields(command), filepath.Join(dir, "main.tf"))
+			if strings.Contains(command, "--cluster") {
+				args = append(args, filepath.Join(dir, "now.json"))
+			}
+			_, out, errs := call(args...)
+			if args[0] == "convert" { // a definition needs its secrets
+				out = ""
+			}
+			if all := out + errs; strings.Contains(all, "q9xzw") || !strings.Contains(all, "[not shown]") {
+				t.Errorf("the secret is not hidden:\n%s", all)
+			}
+		})
+	}
+}
+
 func TestOtherValuesAreShownBesideASecret(t *testing.T) {
 	for _, value := range []string{"MkU3OEVBNTcwNTJENDM2Qg", "lkc-east12", "5f0e0b1c-6a55-4c3e-9d0a-2f6b8c1d7e42", "orders-of-the-shop-in-the-west-of-europe-v2", "kafka.corp.net"} {
-		script := "PASSWORD=kafka; V=" + value + "\nkafka-configs --alter --cluster-link dr --add-config acl.sync.ms=$V"
+		script := "PASSWORD=kafka; CREDS=lkc-east12.env; V=" + value + "\nkafka-configs --alter --cluster-link dr --add-config acl.sync.ms=$V"
 		if _, out, _ := callWith(script, "check", "--input", "cli", "-"); !strings.Contains(out, `acl.sync.ms is "`+value+`"`) {
 			t.Errorf("%s is not shown:\n%s", value, out)
 		}
