@@ -24,7 +24,12 @@ func (t *topic) hasPolicy(policy string) bool {
 	if !set {
 		value = topicDefaults["cleanup.policy"]
 	}
-	return slices.ContainsFunc(strings.Split(value, ","), func(s string) bool { return strings.TrimSpace(s) == policy })
+	for s := range strings.SplitSeq(value, ",") {
+		if strings.TrimSpace(s) == policy {
+			return true
+		}
+	}
+	return false
 }
 
 // number returns a config, or its default if it is no number.
@@ -82,6 +87,10 @@ func (s *stepper) cleanLogs() {
 // clean returns the number of offsets that it has removed or made gaps.
 func (t *topic) clean(now time.Time, ownRetention bool) (removed int64) {
 	expires, compacted := ownRetention && t.hasPolicy("delete"), t.hasPolicy("compact")
+	if !expires && !compacted {
+		return 0
+	}
+
 	retained := now.Add(-t.duration("retention.ms"))
 	dirty, tombstones := now.Add(-t.duration("min.compaction.lag.ms")), now.Add(-t.duration("delete.retention.ms"))
 	for i := range t.Partitions {

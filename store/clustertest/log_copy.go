@@ -11,12 +11,14 @@ import (
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/internal/condition"
 	"github.com/clusterlink-go/clusterlink/store/internal/logcheck"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
 
 // This file is the data plane for Kafka's logs. It copies up to the high watermark, open transactions included, and
-// decides like host.Run with the option ChecksGaps.
+// steps the same [condition.Condition] as a host, for losses and obstacles. Only the progress of that condition outlasts an
+// attempt, so the simulator shows each obstacle at once, and no stall or hang.
 
 // describeLog adds the members for Kafka's logs to the description of a topic.
 func (t *topic) describeLog(info *store.TopicInfo) {
@@ -36,13 +38,15 @@ func (t *topic) describeLog(info *store.TopicInfo) {
 // compare returns both logs as a host reads them. The caller must hold the lock.
 func (w *World) compare(source, local *topic) logcheck.Logs {
 	theirs, ours := w.describe(source), w.describe(local)
-	for i := range min(len(source.Partitions), len(local.Partitions)) {
+	shared := min(len(source.Partitions), len(local.Partitions))
+	ours.Epochs, theirs.Epochs = make([]store.EpochEnd, shared), make([]store.EpochEnd, shared)
+	for i := range shared {
 		asked, answer := store.EpochEnd{Epoch: -1}, store.EpochEnd{Epoch: -1}
 		from, p := &source.Partitions[i], &local.Partitions[i]
 		if writer := p.writerAt(p.end() - 1); writer != 0 && !p.Leaderless && !from.Leaderless {
 			asked, answer = store.EpochEnd{Epoch: epoch(writer), End: p.end()}, from.endOfEpoch(writer)
 		}
-		ours.Epochs, theirs.Epochs = append(ours.Epochs, asked), append(theirs.Epochs, answer)
+		ours.Epochs[i], theirs.Epochs[i] = asked, answer
 	}
 	return logcheck.New(theirs, ours)
 }
@@ -157,15 +161,18 @@ func (w *World) copyLog(h *half, m *mirror, source, local *topic) fetched {
 
 	m.fetchedFrom = source.ID
 	follows := logcheck.FollowsStart(&h.Link, &m.Mirror)
-	state := w.copyState(&logs, m, source, local, follows)
+	if m.Copy.FirstOffsets == nil {
+		local.Progress = logcheck.Progress{}
+	}
+	c := condition.Resume(local.Progress)
+	state := w.copyState(c, &logs, m, source, follows)
+	local.Progress = c.View(w.now).Progress()
 	if state.Losses != m.Copy.Losses || !slices.Equal(state.FirstOffsets, m.Copy.FirstOffsets) {
-		return fetched{state: &state}
+		return fetched{state: new(state)}
 	}
 
-	got := fetched{skips: logcheck.IsSkipping(&state)}
-	if held := logcheck.Decide(&logcheck.Case{Logs: logs, Copy: state, FollowsStart: follows}); held != nil {
-		got.obstacle = held.Reason
-	}
+	c.Step(w.now, condition.Checked{Logs: &logs, Copy: &state, FollowsStart: follows})
+	got := fetched{skips: logcheck.IsSkipping(&state), obstacle: c.View(w.now).Reason(true)}
 	if logs.CompactsTooMuch(&h.Link) {
 		got.changes += int64(h.copyConfigs(source, local))
 	}
@@ -188,22 +195,19 @@ func (w *World) copyLog(h *half, m *mirror, source, local *topic) fetched {
 }
 
 // copyState returns where the copying begins, and what it has missed or is about to.
-func (w *World) copyState(logs *logcheck.Logs, m *mirror, source, local *topic, followsStart bool) store.CopyState {
+func (w *World) copyState(c *condition.Condition, logs *logcheck.Logs, m *mirror, source *topic, followsStart bool) store.CopyState {
 	state := m.Copy
-	if state.FirstOffsets == nil {
-		local.Progress = logcheck.Progress{}
-	}
 	if !logcheck.HasBegun(&state) {
 		state = logs.Begin(state, nil) // applySpec has moved the starts
 	}
 
-	local.Progress.NoteEarlierCopy(logs, &m.Copy)
-	local.Progress.Note(logs, &state, followsStart, w.now)
-	state.Losses = local.Progress.NoteHoles(logs, &state, followsStart)
-	for i := range local.Partitions {
+	noted := state // its fields about compaction are for the next process; snapshots have the progress itself
+	c.Step(w.now, condition.Described{Logs: logs, Stored: &m.Copy, Next: &noted, FollowsStart: followsStart, ChecksGaps: true})
+	state.Losses = noted.Losses
+	for i := range logs.Mirror.EndOffsets {
 		_, next := logs.Position(i, &state, false)
 		if next != store.UnknownOffset && source.Partitions[i].hasGapFrom(next) {
-			state.Losses = local.Progress.SuspectAtGap(&state, w.now)
+			state.Losses = c.View(w.now).LossesAtGap(state, nil)
 			break
 		}
 	}
