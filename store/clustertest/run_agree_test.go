@@ -6,6 +6,7 @@ import (
 	"errors"
 	"flag"
 	"fmt"
+	"log/slog"
 	"maps"
 	"math/rand/v2"
 	"reflect"
@@ -33,11 +34,18 @@ var (
 	firstHistory = flag.Int("first-history", 0, "the seed of its first history")
 )
 
-// The simulator and two servers on host.Run get the same histories. After each round they must have the same statuses,
+// The simulator and two servers on a host.Copier get the same histories. After each round they must have the same statuses,
 // reasons, lags and logs. Apart from that, a topic that Run promotes must have the records of its source.
 //
+// The histories allow for these differences, and for those that the methods of realServer name:
+//
+//   - A Copier rejects clients from the begin of a fence, and the simulator from its end. No client writes in between.
+//   - A Copier drains up to an open transaction, and the simulator copies that too. The next round then only ends the
+//     transaction, and logs and lags are compared after it.
+//   - Copier.Repair of a compacted mirror topic makes later gaps suspect, and an election in the simulator does not.
+//
 // Run ends a reversal that has waited some seconds later than the simulator. So in a rare history a pause that
-// follows outlasts the tombstones only in the simulator. In another, such as 686, a loss is found before the fence of a
+// follows outlasts the tombstones only in the simulator. In another, a loss is found before the fence of a
 // reversal in one system, and behind it in the other.
 func TestLogsAgreeWithRun(t *testing.T) {
 	const atOnce, enough = 100, 100
@@ -126,9 +134,7 @@ func playDuels(t *testing.T, first, count int, seen *sync.Map) {
 	t.Cleanup(running.Wait)
 	for _, s := range []*realServer{east, west} {
 		running.Go(func() {
-			options := &host.Options{Monitor: &s.monitor, ChecksGaps: true, OffsetsAt: s.offsetsAt, PrefixOfSource: s.prefixOfSource}
-			//lint:ignore SA1019 the test brings its own cluster and a data plane that is no host.Server
-			if err := host.Run(t.Context(), s.cluster, s, options); err != nil {
+			if err := s.host.Run(t.Context(), nil); err != nil {
 				t.Error(err)
 			}
 		})
@@ -168,9 +174,12 @@ func newRealServer(t *testing.T, id string) *realServer {
 		}
 	}
 
+	s.Copier = host.NewCopier(s.topics, func(context.Context, *store.Link) (host.Source, error) { return realSource{s.other}, nil })
 	var err error
-	s.cluster, err = store.New(id, memstore.New(nil), &store.Options{Host: "h", Dialer: s, Topics: s, Lags: &s.monitor, Changed: changed})
+	s.host, err = host.New(id, "h", memstore.New(nil), s, &store.Options{Changed: changed, Logger: slog.New(slog.DiscardHandler)})
 	must(t, err)
+	s.cluster = s.host.Cluster()
+	s.Bind(s.cluster)
 	return s
 }
 
@@ -283,6 +292,16 @@ func (d *duel) act() {
 	d.note("-")
 	d.endedTransaction = false
 	d.elected = d.elected && (d.topics["east"].unreadable || d.topics["west"].unreadable) // no Fetch has noticed it yet
+	for _, t := range d.topics {
+		if d.drainsLess(t) {
+			d.mend(t)
+			d.mend(t.other)
+			t.Lock()
+			d.endTransactions(t.other)
+			t.Unlock()
+			return
+		}
+	}
 	if d.rand.IntN(5) == 0 {
 		return
 	}
@@ -299,6 +318,31 @@ func (d *duel) act() {
 	}
 }
 
+// drainsLess reports whether the Drain of a topic has stopped at an open transaction that the simulator has copied.
+func (d *duel) drainsLess(t *realTopic) bool {
+	if status := t.status(d.t); status != link.MirrorPendingStopped && status != link.MirrorPendingSynchronize {
+		return false
+	}
+
+	simulated := d.w.Logs(t.id, d.name)
+	defer t.lock()()
+	for p := range min(len(t.logs), len(t.other.logs), len(simulated)) {
+		if _, stable := t.other.logs[p].open(); stable <= t.logs[p].end() && t.logs[p].end() < simulated[p].End {
+			return true
+		}
+	}
+	return false
+}
+
+// status returns the stored status of a topic, or "" for an ordinary one.
+func (t *realTopic) status(test *testing.T) link.MirrorStatus {
+	m, err := t.server.cluster.FindMirror(test.Context(), t.name)
+	if !errors.Is(err, store.ErrMirrorNotFound) {
+		must(test, err)
+	}
+	return m.State.Status
+}
+
 // changeLog changes a log of the simulator and, unless that rejects it, of the server.
 func (d *duel) changeLog() {
 	r, ctx, w := d.rand, d.t.Context(), d.w.World
@@ -306,6 +350,8 @@ func (d *duel) changeLog() {
 	if writable, _ := w.Writable(ctx, s.id, d.name); !writable && r.IntN(8) > 0 || w.Logs(s.id, d.name) == nil {
 		s = s.other
 	}
+	status := s.status(d.t)
+	isBeingFenced := status == link.MirrorPendingMirror || status == link.MirrorPendingSetupForRestore
 	defer s.lock()()
 	if s.logs == nil {
 		return
@@ -318,27 +364,33 @@ func (d *duel) changeLog() {
 	case n < 55:
 		b := clustertest.Batch{Partition: p, Records: 1 + r.IntN(3), Key: pick(r, "", "a", "a", "b"), Transaction: pick(r, "", "", "", "", "", d.name+"x", d.name+"y")}
 		b.Tombstone = b.Key != "" && r.IntN(3) == 0
-		if w.Append(ctx, s.id, d.name, b) == nil {
+		if !isBeingFenced && w.Append(ctx, s.id, d.name, b) == nil {
 			d.note("%s appends %d to partition %d: key %q, tombstone %t, transaction %q", s.id, b.Records, p, b.Key, b.Tombstone, b.Transaction)
-			s.appendBatch(b)
+			d.inside(s.server.WriteShared, s, func() { s.appendBatch(b) })
 		}
 	case n < 78:
 		d.endTransactions(s)
 	case n < 85:
-		if w.DeleteRecords(ctx, s.id, d.name, p, offset) == nil {
+		if !isBeingFenced && w.DeleteRecords(ctx, s.id, d.name, p, offset) == nil {
 			d.note("%s deletes the records before %d of partition %d", s.id, offset, p)
-			l.trim(offset)
+			d.inside(s.server.Write, s, func() { l.trim(offset) })
 		}
 	case n < 88:
 		d.note("%s elects a leader for partition %d that ends at %d", s.id, p, offset)
 		d.w.ElectUnclean(s.id, d.name, p, offset)
 		d.cleanedByLost = d.cleanedByLost || offset < l.since(time.Now().Add(-duelCompaction))
-		l.cut(offset)
+		method := s.server.Repair
+		if fsm.Writable(status) {
+			d.inside(s.server.Write, s, func() {}) // or the first write would abort a transaction whose marker is cut
+		} else if d.compacted {
+			method = s.server.Settle // which suspects no loss
+		}
+		d.inside(method, s, func() { l.cut(offset) })
 		l.leaderless, s.epoch, d.elected = false, 0, true
 	case n < 90:
-		if len(s.logs) < 3 && w.SetPartitions(s.id, d.name, len(s.logs)+1) == nil {
+		if !isBeingFenced && len(s.logs) < 3 && w.SetPartitions(s.id, d.name, len(s.logs)+1) == nil {
 			d.note("%s adds a partition", s.id)
-			s.grow(len(s.logs) + 1)
+			d.inside(s.server.Write, s, func() { s.grow(len(s.logs) + 1) })
 		}
 	case n < 94:
 		d.note("partition %d of %s loses its leader", p, s.id)
@@ -348,6 +400,22 @@ func (d *duel) changeLog() {
 		d.note("%s becomes unreadable", s.id)
 		d.w.SetReadable(s.id, d.name, false)
 		s.unreadable = true
+	}
+}
+
+// inside makes a change that the simulator has accepted, in a method of the Copier. The caller holds the lock of the
+// topic, which the Copier needs meanwhile.
+func (d *duel) inside(method func(context.Context, string, func() error) error, s *realTopic, change func()) {
+	s.Unlock()
+	defer s.Lock()
+
+	err := method(d.t.Context(), d.name, func() error {
+		defer s.lock()()
+		change()
+		return nil
+	})
+	if err != nil {
+		d.errorf("the Copier of %s rejects a change that the simulator accepts: %v", s.id, err)
 	}
 }
 
@@ -376,7 +444,7 @@ func (d *duel) endTransactions(s *realTopic) {
 		d.note("%s ends %s by %s", s.id, id, marker)
 		for p := range s.logs {
 			if open, _ := s.logs[p].open(); slices.Contains(open, id) {
-				s.append(p, realRecord{kind: marker, transaction: id})
+				d.inside(s.server.Settle, s, func() { s.append(p, realRecord{kind: marker, transaction: id}) })
 			}
 		}
 	}
@@ -534,7 +602,12 @@ func (d *duel) compare() {
 		}
 		s.Unlock()
 
-		run, simulated := reflect.ValueOf(d.show(s.server.cluster, logs)), reflect.ValueOf(d.show(d.w.Cluster(id), d.w.Logs(id, d.name)))
+		ofRun, ofSimulator := d.show(s.server.cluster, logs), d.show(d.w.Cluster(id), d.w.Logs(id, d.name))
+		if d.drainsLess(s) {
+			ofRun.Logs, ofRun.Lags = ofSimulator.Logs, ofSimulator.Lags
+		}
+
+		run, simulated := reflect.ValueOf(ofRun), reflect.ValueOf(ofSimulator)
 		for i := range run.NumField() {
 			if got, want := fmt.Sprintf("%v", simulated.Field(i)), fmt.Sprintf("%v", run.Field(i)); got != want {
 				differences = append(differences, fmt.Sprintf("%s of %s, which is %v under Run:\nsimulator: %s\nRun:       %s", run.Type().Field(i).Name, id, run.Field(0), got, want))
@@ -549,6 +622,9 @@ func (d *duel) compare() {
 // changed follows the store of a server.
 func (d *duel) changed(s *realTopic, e *store.WatchEvent) {
 	defer s.lock()()
+	if m := e.NewMirror; m != nil && (fsm.Fetching(m.State.Status) || m.State.Status == link.MirrorPendingRestore) {
+		s.epoch = 0
+	}
 	if endsWithoutLoss(e) {
 		d.reach(map[bool]string{true: "promoted", false: "reversed"}[e.OldMirror.State.Verb == fsm.Promoting])
 		if err := d.checkPromoted(s, e.OldMirror); err != nil {
@@ -560,7 +636,7 @@ func (d *duel) changed(s *realTopic, e *store.WatchEvent) {
 	switch m := e.NewMirror; {
 	case m == nil:
 	case m.Writable():
-		s.skipped, s.accepted, s.begun, s.stopEnds = map[int]int64{}, false, map[int]bool{}, nil
+		s.skipped, s.accepted, s.begun = map[int]int64{}, false, map[int]bool{}
 	case m.State.Status == link.MirrorPendingRestore && m.State.StopOffsets[0] == s.other.logs[0].start && s.other.logs[0].end() > m.State.StopOffsets[0]:
 		d.reach("restored by a new copy")
 	case m.State.Status == link.MirrorPendingRestore && m.State.StopOffsets[0] > s.logs[0].start:

@@ -7,7 +7,6 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/clustertest"
-	"github.com/clusterlink-go/clusterlink/store/host"
 )
 
 // realLog is a partition with a value for each record. It shares no code with the simulator's.
@@ -48,6 +47,17 @@ func (l *realLog) cut(offset int64) {
 	l.start = min(offset, l.start)
 }
 
+// skipTo moves the end up to an offset. The gap expires with the record before it.
+func (l *realLog) skipTo(offset int64) {
+	for l.end() < offset {
+		gap := realRecord{kind: clustertest.Gap, epoch: -1}
+		if n := len(l.records); n > 0 {
+			gap.at = l.records[n-1].at
+		}
+		l.records = append(l.records, gap)
+	}
+}
+
 // since returns the offset of the first record that is not older than a time.
 func (l *realLog) since(at time.Time) int64 {
 	if i := slices.IndexFunc(l.records, func(r realRecord) bool { return !r.at.Before(at) }); i >= 0 {
@@ -77,13 +87,6 @@ func (l *realLog) open() (transactions []string, stable int64) {
 	return slices.Sorted(maps.Keys(open)), stable
 }
 
-func (l *realLog) lastEpoch() store.EpochEnd {
-	if len(l.records) == 0 {
-		return store.EpochEnd{Epoch: -1}
-	}
-	return store.EpochEnd{Epoch: l.records[len(l.records)-1].epoch, End: l.end()}
-}
-
 // epochBelow returns the epoch and the end of the last record below an offset.
 func (l *realLog) epochBelow(offset int64) store.EpochEnd {
 	for i, r := range slices.Backward(l.records[:len(l.records)-len(l.from(offset))]) {
@@ -92,20 +95,6 @@ func (l *realLog) epochBelow(offset int64) store.EpochEnd {
 		}
 	}
 	return store.EpochEnd{Epoch: -1}
-}
-
-// compareBelow compares the records that both logs have below an offset.
-func (l *realLog) compareBelow(other *realLog, offset int64) (found host.CutComparison) {
-	for at := max(l.start, other.start); at < min(offset, l.end(), other.end()); at++ {
-		ours, theirs := l.from(at)[0], other.from(at)[0]
-		if ours.isGap() || theirs.isGap() {
-			continue
-		}
-		if found.Shared = true; ours.value != theirs.value {
-			return host.CutComparison{Shared: true, Differs: true, Offset: at}
-		}
-	}
-	return found
 }
 
 // endOfEpoch answers as Kafka does: with the greatest epoch that is not above the one asked for.

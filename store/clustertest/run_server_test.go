@@ -1,6 +1,7 @@
 package clustertest_test
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -16,14 +17,20 @@ import (
 	"github.com/clusterlink-go/clusterlink/store/internal/logcheck"
 )
 
-// realServer is a server on host.Run. Its clients act only while Run is idle, so it needs no gate.
+// realServer is a server on a Copier. It adds what the simulator's Kafka has, and one process with a log lacks: rights,
+// partitions without a leader, and leader epochs that stay with the records.
 type realServer struct {
+	*host.Copier
+	host    *host.Host
 	cluster *store.Cluster
-	monitor host.Monitor
 	other   *realServer
 	// topics does not change once Run has begun.
-	topics map[string]*realTopic
+	topics realTopics
 }
+
+func (*realServer) Tasks() *host.Tasks { return nil }
+
+func (*realServer) GroupActive(context.Context, *host.Job) (bool, error) { return false, nil }
 
 func (s *realServer) Dial(context.Context, store.Link) (store.Peer, error) {
 	return realPeer{s.other.cluster, s.other}, nil
@@ -42,29 +49,40 @@ func (p realPeer) PeerTopic(ctx context.Context, id link.ID, topic string) (stor
 	return t, err
 }
 
-func (s *realServer) Topic(_ context.Context, name string) (store.TopicInfo, error) {
-	defer s.topics[name].lock()()
-	return s.topics[name].describe(), nil
-}
-
+// Fetch keeps the waker: the simulator looks at an idle source in each step, and a Copier only twice a minute.
 func (s *realServer) Fetch(ctx context.Context, job *host.Job) error {
-	return s.topics[job.Mirror.Topic].fetch(ctx, job)
+	t := s.topics[job.Mirror.Topic]
+	t.Lock()
+	t.wake = job.Waker()
+	t.Unlock()
+	return s.Copier.Fetch(ctx, job)
 }
 
-func (s *realServer) Drain(ctx context.Context, job *host.Job) ([]int64, error) {
-	return s.topics[job.Mirror.Topic].drain(ctx, job)
+func (s *realServer) Stop(ctx context.Context, job *host.Job) ([]int64, error) {
+	if err := s.topics[job.Mirror.Topic].obstacle(false); err != nil {
+		return nil, err
+	}
+	return s.Copier.Stop(ctx, job)
 }
 
-func (s *realServer) Stop(_ context.Context, job *host.Job) ([]int64, error) {
-	return s.topics[job.Mirror.Topic].stop(job)
+// Fence names at once what it waits for, as the simulator does. A Copier alone shows a reason after a minute.
+func (s *realServer) Fence(ctx context.Context, job *host.Job) error {
+	err := s.Copier.Fence(ctx, job)
+	return cmp.Or(s.topics[job.Mirror.Topic].obstacle(errors.Is(err, store.ErrNotYet)), err)
 }
 
-func (s *realServer) Fence(_ context.Context, job *host.Job) error {
-	return s.topics[job.Mirror.Topic].fence()
+func (s *realServer) Truncate(ctx context.Context, job *host.Job) (string, error) {
+	if err := s.topics[job.Mirror.Topic].obstacle(false); err != nil {
+		return "", err
+	}
+	return s.Copier.Truncate(ctx, job)
 }
 
-func (s *realServer) Truncate(_ context.Context, job *host.Job) (string, error) {
-	return s.topics[job.Mirror.Topic].truncate(job)
+func (s *realServer) CompareBelow(ctx context.Context, job *host.Job, cuts []int64) ([]host.CutComparison, error) {
+	if err := s.topics[job.Mirror.Topic].obstacle(false); err != nil {
+		return nil, err
+	}
+	return s.Copier.CompareBelow(ctx, job, cuts)
 }
 
 func (s *realServer) EpochsBelow(_ context.Context, name string, offsets []int64) (epochs []store.EpochEnd, _ error) {
@@ -76,50 +94,67 @@ func (s *realServer) EpochsBelow(_ context.Context, name string, offsets []int64
 	return epochs, nil
 }
 
-func (s *realServer) CompareBelow(_ context.Context, job *host.Job, cuts []int64) ([]host.CutComparison, error) {
-	t := s.topics[job.Mirror.Topic]
-	defer t.lock()()
-	if err := t.checkRights(); err != nil {
-		return nil, err
-	}
+// realSource is the Source of a server's Copier, with the rights and epochs of that server.
+type realSource struct{ server *realServer }
 
-	found := make([]host.CutComparison, len(cuts))
-	for p := range min(len(cuts), len(t.logs), len(t.other.logs)) {
-		if t.logs[p].leaderless || t.other.logs[p].leaderless {
-			why := logcheck.Unreadable(p)
-			return nil, host.Stalled(why.Code, why)
+// duelLatency lets a Copier see all that clients do in a round together, as the simulator does.
+const duelLatency = time.Millisecond
+
+func (s realSource) Describe(ctx context.Context, request host.DescribeRequest) (host.DescribeAnswer, error) {
+	time.Sleep(duelLatency)
+	answer, err := s.server.Source().Describe(ctx, request)
+	for _, query := range request.Topics {
+		described, ok := answer.Topics[query.Name]
+		if !ok {
+			continue
 		}
-		found[p] = t.logs[p].compareBelow(&t.other.logs[p], cuts[p])
-	}
-	return found, nil
-}
 
-func (s *realServer) prefixOfSource(_ context.Context, job *host.Job) (bool, error) {
-	t := s.topics[job.Mirror.Topic]
-	defer t.lock()()
-	for p := range min(len(t.logs), len(t.other.logs)) {
-		if l, source := &t.logs[p], &t.other.logs[p]; !l.leaderless && !source.leaderless && l.compareBelow(source, l.end()).Differs {
-			return false, nil
-		}
-	}
-	return true, nil
-}
-
-func (s *realServer) offsetsAt(_ context.Context, job *host.Job, at time.Time) (offsets []int64, _ error) {
-	source := s.other.topics[job.Mirror.SourceTopic]
-	defer source.lock()()
-	for _, l := range source.logs {
-		offset := l.since(at)
-		for i := len(l.records) - len(l.from(offset)) - 1; i >= 0; i-- {
-			r := &l.records[i]
-			isEnd := func(later realRecord) bool { return later.isMarker() && later.transaction == r.transaction }
-			if r.transaction != "" && !slices.ContainsFunc(l.records[i:offset-l.start], isEnd) {
-				offset = l.start + int64(i)
+		t := s.server.topics[query.Name]
+		t.Lock()
+		for p, asked := range described.Epochs {
+			described.Epochs[p].Epoch = -1
+			if asked.Epoch >= 0 && !t.logs[p].leaderless {
+				described.Epochs[p] = t.logs[p].endOfEpoch(asked.Epoch)
 			}
 		}
-		offsets = append(offsets, offset)
+		if t.unreadable {
+			answer.Topics[query.Name] = host.SourceTopic{Reason: t.refusal()}
+		}
+		t.Unlock()
 	}
-	return offsets, nil
+	return answer, err
+}
+
+func (s realSource) Read(ctx context.Context, request host.ReadRequest) (host.ReadAnswer, error) {
+	for _, span := range request.Spans {
+		reader := s.server.topics[span.Topic].other
+		reader.Lock()
+		if span.From == reader.logs[span.Partition].end() { // a comparison reads below the end
+			reader.begun[span.Partition] = true
+		}
+		reader.Unlock()
+	}
+	if awaited, err := s.server.Source().Read(ctx, request); len(awaited.Chunks) == 0 {
+		return awaited, err
+	}
+
+	time.Sleep(duelLatency)
+	request.MaxWait = 0
+	answer, err := s.server.Source().Read(ctx, request)
+	for i := range answer.Chunks {
+		chunk := &answer.Chunks[i]
+		span := request.Spans[chunk.Span]
+		t := s.server.topics[span.Topic]
+		t.Lock()
+		if rest := t.logs[span.Partition].from(chunk.Next - 1); len(rest) > 0 {
+			chunk.Epoch = rest[0].epoch
+		}
+		if t.unreadable {
+			*chunk = host.Chunk{Span: chunk.Span, Reason: t.refusal()}
+		}
+		t.Unlock()
+	}
+	return answer, err
 }
 
 // realTopic is a topic of a realServer.
@@ -139,8 +174,7 @@ type realTopic struct {
 	epoch      int32     // 0 until a producer needs one
 	unreadable bool
 	wake       func()
-	// stopEnds is the result of Stop, until producers may write.
-	stopEnds []int64
+	state      []byte // of the Copier
 	// skipped has the offset to which the end of a partition was last moved after its copying had begun. accepted is set if
 	// an operator has accepted a loss.
 	begun    map[int]bool
@@ -201,114 +235,8 @@ func timeOfRecord() time.Time {
 	return round.Add(min(time.Since(round), expiry))
 }
 
-func (t *realTopic) checkRights() error {
-	if t.other.unreadable {
-		return host.Stalled(link.TaskAuthorizationError, fmt.Errorf("the link may not read the source topic %q", t.name))
-	}
-	return nil
-}
-
-// read returns both topics and the records of the source, at one moment.
-func (t *realTopic) read() (source, mirror store.TopicInfo, logs []realLog, _ error) {
-	defer t.lock()()
-	if err := t.checkRights(); err != nil {
-		return source, mirror, nil, err
-	}
-
-	source, mirror = t.other.describe(), t.describe()
-	for p, from := range t.other.logs {
-		from.records = slices.Clone(from.records)
-		logs = append(logs, from)
-		if p >= len(t.logs) {
-			continue
-		}
-
-		asked, answer := t.logs[p].lastEpoch(), store.EpochEnd{Epoch: -1}
-		if t.logs[p].leaderless {
-			asked.Epoch = -1
-		}
-		if asked.Epoch >= 0 && !from.leaderless {
-			answer = from.endOfEpoch(asked.Epoch)
-		}
-		mirror.Epochs, source.Epochs = append(mirror.Epochs, asked), append(source.Epochs, answer)
-	}
-	return source, mirror, logs, nil
-}
-
-func (t *realTopic) fetch(ctx context.Context, job *host.Job) error {
-	t.Lock()
-	t.wake = job.Waker()
-	t.Unlock()
-	_, err := t.drain(ctx, job)
-	return err
-}
-
-func (t *realTopic) drain(ctx context.Context, job *host.Job) ([]int64, error) {
-	source, mirror, logs, err := t.read()
-	if err != nil {
-		return nil, err
-	}
-	if err := job.CheckSource(ctx, source, mirror); err != nil {
-		return nil, err
-	}
-
-	positions := job.Positions()
-	for p, at := range positions {
-		if at.Next != store.UnknownOffset && slices.ContainsFunc(logs[p].from(at.Next), realRecord.isGap) {
-			if err := job.CheckGap(ctx); err != nil {
-				return nil, err
-			}
-		}
-	}
-
-	defer t.lock()()
-	t.grow(len(logs))
-	t.epoch = 0
-	for p, at := range positions {
-		l := &t.logs[p]
-		if at.Next == store.UnknownOffset {
-			continue
-		}
-		if t.begun[p] && l.end() < at.Next {
-			t.skipped[p] = at.Next
-		}
-		t.begun[p] = true
-
-		l.trim(at.Start)
-		for l.end() < at.Next {
-			gap := realRecord{kind: clustertest.Gap, epoch: -1}
-			if n := len(l.records); n > 0 { // it expires with the record before it
-				gap.at = l.records[n-1].at
-			}
-			l.records = append(l.records, gap)
-		}
-		l.records = append(l.records, logs[p].from(at.Next)...)
-	}
-	if mirror.Partitions < len(logs) {
-		return nil, store.ErrNotYet // so that CheckSource sees them
-	}
-	return t.describe().EndOffsets, nil
-}
-
-func (t *realTopic) checkLeaders() error {
-	if p := slices.IndexFunc(t.logs, func(l realLog) bool { return l.leaderless }); p >= 0 {
-		why := logcheck.Unreadable(p)
-		return host.Stalled(why.Code, why)
-	}
-	return nil
-}
-
-func (t *realTopic) stop(job *host.Job) ([]int64, error) {
-	defer t.lock()()
-	t.grow(job.Mirror.Partitions)
-	if err := t.checkLeaders(); err != nil || t.stopEnds != nil {
-		return t.stopEnds, err
-	}
-
-	t.stopEnds = t.describe().EndOffsets
-	t.epoch = 0
-	t.abortTransactions()
-	return t.stopEnds, nil
+func (t *realTopic) refusal() link.LinkTaskError {
+	return link.LinkTaskError{ErrorCode: link.TaskAuthorizationError, ErrorMessage: fmt.Sprintf("the link may not read the source topic %q", t.name)}
 }
 
 func (t *realTopic) abortTransactions() {
@@ -320,32 +248,23 @@ func (t *realTopic) abortTransactions() {
 	}
 }
 
-func (t *realTopic) fence() error {
+// obstacle returns an error for the first partition that lacks a leader, or has a transaction that a duty waits for.
+func (t *realTopic) obstacle(awaitsTransactions bool) error {
 	defer t.lock()()
 	for p, l := range t.logs {
 		if l.leaderless {
-			return t.checkLeaders()
+			why := logcheck.Unreadable(p)
+			return host.Stalled(why.Code, why)
 		}
-		if _, stable := l.open(); stable < l.end() {
+		if _, stable := l.open(); awaitsTransactions && stable < l.end() {
 			return host.Stalled(link.TaskErrorUnknown, fmt.Errorf("a transaction is open in partition %d, from offset %d", p, stable))
 		}
 	}
 	return nil
 }
 
-func (t *realTopic) truncate(job *host.Job) (string, error) {
-	defer t.lock()()
-	if err := t.checkLeaders(); err != nil {
-		return "", err
-	}
-	for p := range min(len(t.logs), len(job.Duty.Offsets)) {
-		t.logs[p].cut(job.Duty.Offsets[p])
-	}
-	t.epoch = 0
-	return t.id, nil
-}
-
 // clean does the retention and the compaction. A mirror topic has a retention only if its link does not sync that.
+// Like Kafka's cleaner, and unlike Copier.Expire, it goes on during a verb.
 func (t *realTopic) clean(ctx context.Context, ownRetention bool) error {
 	m, err := t.server.cluster.FindMirror(ctx, t.name)
 	if err != nil && !errors.Is(err, store.ErrMirrorNotFound) {
