@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -31,6 +32,8 @@ var brokenRules = []planted{
 	{"LowerOffsets does nothing", "tasks", "does not lower the offset"},
 
 	{"Produce is outside Write", "fetch", "accepts a record of a producer; the duties are those of host.Copier"},
+	{"a concurrent append follows WriteShared", "fence", "does not keep the acknowledged records of concurrent producers"},
+	{"no duty waits for WriteShared", "fence", "Fence returns while a call of WriteShared is under way"},
 	{"CreateTopic is outside Write", "logs/guards", "CreateTopic of west succeeds"},
 	{"SetPartitions is outside Write", "logs/guards", "SetPartitions of west succeeds"},
 	{"DeleteRecords is outside Write", "logs/guards", "DeleteRecords of west succeeds"},
@@ -93,6 +96,7 @@ type ruleBreaker struct {
 	fault string
 	// described has the first answer about each topic.
 	described sync.Map
+	producers atomic.Int32
 }
 
 func openRuleBreakers(fault string) Open {
@@ -139,8 +143,34 @@ func (s *ruleBreaker) DeleteRecords(ctx context.Context, name string, partition 
 	return s.inside(ctx, s.Write, "DeleteRecords is outside Write", name, func(t *fakeplane.Topic) { t.Partitions[partition].Trim(before) })
 }
 
+// afterAdmission calls write when the Copier has admitted it, and has released the topic again.
+func (s *ruleBreaker) afterAdmission(ctx context.Context, name string, write func() error) error {
+	if err := s.copierServer.WriteShared(ctx, name, func() error { return nil }); err != nil {
+		return err
+	}
+	time.Sleep(time.Second)
+	return write()
+}
+
+func (s *ruleBreaker) WriteShared(ctx context.Context, name string, write func() error) error {
+	if s.fault == "no duty waits for WriteShared" {
+		return s.afterAdmission(ctx, name, write)
+	}
+	return s.copierServer.WriteShared(ctx, name, write)
+}
+
+// Produce uses Write, which is as right as the WriteShared of a copierServer.
 func (s *ruleBreaker) Produce(ctx context.Context, name, record string) error {
-	return s.inside(ctx, s.Write, "Produce is outside Write", name, func(*fakeplane.Topic) {
+	method := s.Write
+	if s.fault == "a concurrent append follows WriteShared" { // as in a group commit
+		defer s.producers.Add(-1)
+		if s.producers.Add(1) > 2 {
+			method = s.afterAdmission
+		} else {
+			time.Sleep(time.Millisecond)
+		}
+	}
+	return s.inside(ctx, method, "Produce is outside Write", name, func(*fakeplane.Topic) {
 		s.plain.Append(&s.plain.Create(name, 1).Partitions[0], fakeplane.Record{Value: record})
 	})
 }
@@ -194,21 +224,21 @@ func (s *ruleBreaker) Tasks() *host.Tasks {
 }
 
 // faultySource reads the other server.
-type faultySource struct{ *ruleBreaker }
+type faultySource struct{ reader *ruleBreaker }
 
 func (s faultySource) open() (host.Source, error) {
-	_, err := s.plain.connect()
-	if err != nil && s.fault == "network errors are not marked" {
+	_, err := s.reader.plain.connect()
+	if err != nil && s.reader.fault == "network errors are not marked" {
 		err = errors.New("connection refused")
 	}
-	return s.other.Source(), err
+	return s.reader.other.Source(), err
 }
 
 func (s faultySource) Describe(ctx context.Context, request host.DescribeRequest) (host.DescribeAnswer, error) {
 	source, err := s.open()
 	switch {
-	case err != nil && s.fault == "an outage is an empty answer":
-		answer := host.DescribeAnswer{ClusterID: s.other.plain.id, Topics: map[string]host.SourceTopic{}}
+	case err != nil && s.reader.fault == "an outage is an empty answer":
+		answer := host.DescribeAnswer{ClusterID: s.reader.other.plain.id, Topics: map[string]host.SourceTopic{}}
 		for _, query := range request.Topics {
 			answer.Topics[query.Name] = host.SourceTopic{}
 		}
@@ -218,17 +248,17 @@ func (s faultySource) Describe(ctx context.Context, request host.DescribeRequest
 	}
 
 	answer, err := source.Describe(ctx, request)
-	if s.fault == "descriptions are cached" {
+	if s.reader.fault == "descriptions are cached" {
 		type cached struct {
 			topic host.SourceTopic
 			until time.Time
 		}
 		for name, topic := range answer.Topics {
-			if old, ok := s.described.Load(name); ok && time.Now().Before(old.(cached).until) {
+			if old, ok := s.reader.described.Load(name); ok && time.Now().Before(old.(cached).until) {
 				answer.Topics[name] = old.(cached).topic
 				continue
 			}
-			s.described.Store(name, cached{topic, time.Now().Add(time.Second)})
+			s.reader.described.Store(name, cached{topic, time.Now().Add(time.Second)})
 		}
 	}
 	return answer, err

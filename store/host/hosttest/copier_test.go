@@ -125,9 +125,9 @@ func (s *copierServer) ProduceTo(ctx context.Context, name string, partition int
 }
 
 func (s *copierServer) ProduceEntry(ctx context.Context, name string, partition int, e Entry) error {
-	return s.asClient(ctx, name, partition, func(_ *fakeplane.Topic, p *fakeplane.Partition) {
-		s.plain.Append(p, fakeplane.Record{Key: e.Key, Value: e.Record, Tombstone: e.Tombstone})
-	})
+	return s.WriteShared(ctx, name, s.edit(name, func(t *fakeplane.Topic) {
+		s.plain.Append(&t.Partitions[partition], fakeplane.Record{Key: e.Key, Value: e.Record, Tombstone: e.Tombstone})
+	}))
 }
 
 func (s *copierServer) BeginTransaction(ctx context.Context, name string, partition int, record string) (func(context.Context, bool) error, error) {

@@ -37,6 +37,7 @@ func checkFence(ctx context.Context, p *pair) error {
 		east.becomes(link.MirrorActive),
 		west.produce("d"),
 		east.gets("the former source does not become a copy of the other topic", append(want, "d")...),
+		p.checkSharedWrites,
 	)
 }
 

@@ -13,7 +13,8 @@
 //   - loop: a Fetch describes the mirror topic before its source, appends nothing that another Fetch has appended meanwhile,
 //     and without epochs calls [host.Job.CheckSource] before each append. For that, two calls of Fetch overlap, as those of
 //     two processes can. A [host.Copier] keeps these rules by itself.
-//   - fence: no record is accepted after Fence has returned, and a reversal loses none.
+//   - fence: no record is accepted after Fence has returned, and a reversal loses none. With a [host.Copier], Fence also
+//     meets eight producers at once, and must wait for a call of [host.Copier.WriteShared].
 //   - truncate: a restore removes exactly the records after the failover, and a late Truncate none.
 //   - histories: many topics at once go through drawn sequences of all verbs, back and forth, over bidirectional and
 //     destination-initiated links, with and without a prefix. A verb meets a topic that was never fetched, is paused,
