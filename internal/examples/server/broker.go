@@ -48,7 +48,7 @@ func (b *broker) create(ctx context.Context, topic string, partitions int, confi
 
 // produce appends a record of a client. For a mirror topic, the error matches [host.ErrReadOnly].
 func (b *broker) produce(ctx context.Context, topic string, partition int, key, value []byte) error {
-	return b.Write(ctx, topic, func() error {
+	return b.WriteShared(ctx, topic, func() error {
 		return b.log.WithPartition(topic, partition, func(p *memlog.Partition) { p.Produce(key, value, time.Now()) })
 	})
 }

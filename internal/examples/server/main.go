@@ -4,6 +4,7 @@ package main
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"io"
 	"log"
 	"log/slog"
@@ -76,6 +77,10 @@ func (b *broker) serveAPI(mux *http.ServeMux) {
 				Operation: route.Operation, Link: r.PathValue("link_name"), Config: r.PathValue("config_name"),
 				Topic: r.PathValue("mirror_topic_name"), Query: r.URL.Query(), Body: body,
 			})
+			if reply.Err != nil && reply.Status != http.StatusInternalServerError { // Do has logged the cause of a 500
+				slog.Info("a request has failed", "cluster", b.id, "operation", route.Operation, "status", reply.Status, "error", reply.Err)
+			}
+
 			w.Header().Set("Content-Type", "application/json")
 			w.WriteHeader(reply.Status)
 			w.Write(reply.Body)
@@ -83,9 +88,27 @@ func (b *broker) serveAPI(mux *http.ServeMux) {
 	}
 }
 
-// serve answers the API and the clients. They use only the first partition of a topic.
+// serveHealth answers health checks with the link, topic and error of each failure.
+func (b *broker) serveHealth(mux *http.ServeMux) {
+	handle := func(pattern string, fails func(host.Status) bool) {
+		mux.HandleFunc(pattern, func(w http.ResponseWriter, _ *http.Request) {
+			status := b.monitor.Status()
+			if fails(status) {
+				w.WriteHeader(http.StatusServiceUnavailable)
+			}
+			if err := json.NewEncoder(w).Encode(status); err != nil {
+				slog.Warn("answering a health check", "error", err)
+			}
+		})
+	}
+	handle("GET /live/"+b.id, func(s host.Status) bool { return s.Liveness() != nil })
+	handle("GET /health/"+b.id, func(s host.Status) bool { return s.Err() != nil || s.Failed+s.TasksInError > 0 })
+}
+
+// serve answers the API, health checks and the clients. These use only the first partition of a topic.
 func (b *broker) serve(mux *http.ServeMux) {
 	b.serveAPI(mux)
+	b.serveHealth(mux)
 
 	handle := func(pattern string, do func(w io.Writer, r *http.Request, topic string) error) {
 		mux.HandleFunc(strings.Replace(pattern, "{cluster}", b.id, 1), func(w http.ResponseWriter, r *http.Request) {
@@ -95,10 +118,14 @@ func (b *broker) serve(mux *http.ServeMux) {
 		})
 	}
 	handle("POST /produce/{cluster}/{topic}/{record}", func(_ io.Writer, r *http.Request, topic string) error {
+		record := []byte(r.PathValue("record"))
+		if err := b.produce(r.Context(), topic, 0, nil, record); !errors.Is(err, host.ErrNoTopic) {
+			return err
+		}
 		if err := b.create(r.Context(), topic, 1, nil); err != nil {
 			return err
 		}
-		return b.produce(r.Context(), topic, 0, nil, []byte(r.PathValue("record")))
+		return b.produce(r.Context(), topic, 0, nil, record)
 	})
 	handle("GET /topics/{cluster}/{topic}", func(w io.Writer, _ *http.Request, topic string) error {
 		values, err := b.log.Values(topic, 0)

@@ -86,7 +86,7 @@ func (l *Log) Delete(name string) {
 	delete(l.topics, name)
 }
 
-// Describe returns the offsets of a topic and whether it is compacted, or the zero value for a missing topic.
+// Describe returns the offsets of a topic and how it is cleaned, or the zero value for a missing topic.
 func (l *Log) Describe(_ context.Context, name string) (store.TopicInfo, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -97,7 +97,7 @@ func (l *Log) Describe(_ context.Context, name string) (store.TopicInfo, error) 
 	}
 	info := store.TopicInfo{
 		Exists: true, ID: t.ID, Partitions: len(t.Partitions),
-		Compacted: t.hasPolicy("compact"), TombstoneRetention: t.tombstoneRetention(),
+		Compacted: t.hasPolicy("compact"), TombstoneRetention: t.tombstoneRetention(), Retention: t.retention(),
 	}
 	for _, p := range t.Partitions {
 		info.StartOffsets, info.EndOffsets = append(info.StartOffsets, p.Start), append(info.EndOffsets, p.End)

@@ -7,6 +7,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/clusterlink-go/clusterlink/store"
 )
 
 // Topic is what a [Log] stores under a name.
@@ -52,8 +54,8 @@ func (p *Partition) Trim(start int64) {
 
 // Expire applies retention.ms. Without that config, a topic keeps its records.
 func (t *Topic) Expire(now time.Time) {
-	retention := t.duration("retention.ms", -1)
-	if retention < 0 || !t.hasPolicy("delete") {
+	retention := time.Duration(t.retention().Millis) * time.Millisecond
+	if retention < 0 {
 		return
 	}
 	for _, p := range t.Partitions {
@@ -77,6 +79,14 @@ func (t *Topic) Compact(now time.Time) {
 
 func (t *Topic) hasPolicy(policy string) bool {
 	return strings.Contains(cmp.Or(t.Configs["cleanup.policy"], "delete"), policy)
+}
+
+// retention returns the limits of Expire, which has none by size.
+func (t *Topic) retention() *store.Retention {
+	if !t.hasPolicy("delete") {
+		return &store.Retention{Millis: -1, Bytes: -1}
+	}
+	return &store.Retention{Millis: t.duration("retention.ms", -time.Millisecond).Milliseconds(), Bytes: -1}
 }
 
 func (t *Topic) tombstoneRetention() time.Duration {
