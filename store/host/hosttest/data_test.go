@@ -254,7 +254,6 @@ func TestFaultsWithMuchData(t *testing.T) {
 		{"one page of topics", "tasks/many", "SourceTopics does not list all topics: the result lacks"},
 		{"two underscores are internal", "tasks/many", `lacks 1 of 2107, first "__hosttest`},
 		{"one page of configs", "tasks/many", "TopicConfigs does not return all topics: the result lacks 500 of 1000"},
-		{"one page of commits", "tasks/many", "lacks 1001 of 2001"},
 		{"a slash ends a group", "tasks/groups", "lacks 128 of 2100"},
 		{"one page of ACLs", "tasks/acls", "don't keep all ACLs: the result lacks 52 of 2100"},
 		{"ACLs are removed without case", "tasks/acls", "does not remove exactly"},
@@ -262,6 +261,7 @@ func TestFaultsWithMuchData(t *testing.T) {
 	if testsize.Full() {
 		faults = append(faults, []planted{
 			{"a byte counts partitions", "sizes", "256 end offsets for 260 partitions"},
+			{"one page of commits", "tasks/many", "lacks 1001 of 2001"},
 			{"one page of changes", "tasks/many", "don't keep the configs of all topics: the result lacks 1 of 2000"},
 			{"one page of ends", "tasks/many", "EndOffsets does not return all topics"},
 			{"one page of groups", "tasks/groups", "don't keep all groups"},

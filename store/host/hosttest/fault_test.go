@@ -27,7 +27,10 @@ func TestOtherStylesPass(t *testing.T) {
 					names = append(names, c.name)
 				}
 			}
-			mustPass(t, openFull(style), Options{short: !testsize.Full() && style != "Drain copies in batches"}, names...)
+			mustPass(t, openFull(style), Options{short: !testsize.Full()}, names...)
+			if style == "Drain copies in batches" && !testsize.Full() { // only a large backlog needs several
+				mustPass(t, openFull(style), Options{}, "sizes")
+			}
 		})
 	}
 }

@@ -204,7 +204,7 @@ func (h *history) explain(err error) error {
 
 func (h *history) play(ctx context.Context) error {
 	for _, l := range []*ledger{h.source, h.mirror} {
-		c := l.calls()
+		c := l.topic.calls()
 		c.locked(func() {
 			c.abort = h.abort
 			c.observer = func(ctx context.Context, job *host.Job) (func(result) error, error) {
@@ -224,17 +224,17 @@ func (h *history) play(ctx context.Context) error {
 // namesakes returns ordinary topics that have the name of the topic at the other end of a link with a prefix.
 func (h *history) namesakes() (list []*topic) {
 	if h.route.prefix != "" {
-		list = []*topic{{side: h.source.side, name: h.mirror.name}, {side: h.mirror.side, name: h.source.name}}
+		list = []*topic{{side: h.source.topic.side, name: h.mirror.topic.name}, {side: h.mirror.topic.side, name: h.source.topic.name}}
 	}
 	return list
 }
 
 func (h *history) begin(ctx context.Context) error {
-	h.note("%s creates %s", h.source.id, quoted(h.source.name))
-	if info, err := h.source.describe(ctx); err != nil || info.Exists {
-		return cmp.Or(err, fmt.Errorf("Topic of %s says that a topic exists before its creation", h.source.id))
+	h.note("%s creates %s", h.source.topic.id, quoted(h.source.topic.name))
+	if info, err := h.source.topic.describe(ctx); err != nil || info.Exists {
+		return cmp.Or(err, fmt.Errorf("Topic of %s says that a topic exists before its creation", h.source.topic.id))
 	}
-	if err := inOrder(ctx, h.source.createTopic, h.grow(h.partitions)); err != nil {
+	if err := inOrder(ctx, h.source.topic.createTopic, h.grow(h.partitions)); err != nil {
 		return err
 	}
 	for _, t := range h.namesakes() {
@@ -247,19 +247,19 @@ func (h *history) begin(ctx context.Context) error {
 		return err
 	}
 	if h.rounds[0].condition == unfetched {
-		h.mirror.calls().skip()
+		h.mirror.topic.calls().skip()
 		h.mirror.set(make([][]string, len(h.source.records())))
 	}
 	if h.route.prefix != "" {
 		h.note("its link has the prefix %s", h.route.prefix)
 	}
-	h.note("%s mirrors it", h.mirror.id)
-	return h.mirror.createMirror(ctx)
+	h.note("%s mirrors it", h.mirror.topic.id)
+	return h.mirror.topic.createMirror(ctx)
 }
 
 func (h *history) end(ctx context.Context) error {
 	const message = "a log changes when all is over"
-	steps := []step{h.source.quiet, h.source.matches(message), h.mirror.matches(message)}
+	steps := []step{h.source.topic.quiet, h.source.matches(message), h.mirror.matches(message)}
 	for _, t := range h.namesakes() {
 		steps = append(steps, t.produce("again"), t.has("the link changes a topic that only has the name of one of its own", "namesake", "again"))
 	}
@@ -269,20 +269,20 @@ func (h *history) end(ctx context.Context) error {
 // grow gives the source topic so many partitions, if the server can.
 func (h *history) grow(partitions int) step {
 	return func(ctx context.Context) error {
-		server, ok := h.source.server.(Partitioned)
+		server, ok := h.source.topic.server.(Partitioned)
 		log := h.source.records()
 		if !ok || partitions <= len(log) {
 			return nil
 		}
 
 		h.note("it gets %d partitions", partitions)
-		ctx, cancel := context.WithTimeout(ctx, h.source.Timeout)
+		ctx, cancel := context.WithTimeout(ctx, h.source.topic.Timeout)
 		defer cancel()
-		switch err := server.SetPartitions(ctx, h.source.name, partitions); {
+		switch err := server.SetPartitions(ctx, h.source.topic.name, partitions); {
 		case err != nil && partitions == manyPartitions: // a server may have a limit
 			return nil
 		case err != nil:
-			return fmt.Errorf("%s does not add partitions: %w", h.source.id, err)
+			return fmt.Errorf("%s does not add partitions: %w", h.source.topic.id, err)
 		}
 		h.source.set(append(log, make([][]string, partitions-len(log))...))
 		return nil
@@ -293,11 +293,11 @@ func (h *history) grow(partitions int) step {
 func (h *history) produce(l *ledger, count int, f form) step {
 	return func(ctx context.Context) error {
 		partitions := len(l.records())
-		deadline := time.Now().Add(10 * l.Quiet)
+		deadline := time.Now().Add(10 * l.topic.Quiet)
 		n := 0
 		for ; n < count && (n < 20 && f != large || n < len(largeSizes) || time.Now().Before(deadline)); n++ {
 			h.produced++
-			p, record := h.rand.IntN(partitions), fmt.Sprint(l.id, "-", h.produced)
+			p, record := h.rand.IntN(partitions), fmt.Sprint(l.topic.id, "-", h.produced)
 			if n == 0 {
 				p = partitions - 1
 			}
@@ -312,7 +312,7 @@ func (h *history) produce(l *ledger, count int, f form) step {
 				unusual = append([]string{record, ""}, drawRecords(h.rand)...)
 			}
 
-			if err := l.produceTo(p, record)(ctx); err != nil {
+			if err := l.topic.produceTo(p, record)(ctx); err != nil {
 				return err
 			}
 			l.acknowledge(p, record)
@@ -322,7 +322,7 @@ func (h *history) produce(l *ledger, count int, f form) step {
 		}
 
 		if n > 0 {
-			h.note("%s gets records up to %s", l.id, fewOffsets(endsOf(l.records())))
+			h.note("%s gets records up to %s", l.topic.id, fewOffsets(endsOf(l.records())))
 		}
 		return nil
 	}
@@ -349,13 +349,13 @@ func (h *history) startProducer(ctx context.Context) (stop func()) {
 
 func (h *history) request(l *ledger, verb link.Verb) step {
 	return func(ctx context.Context) error {
-		h.note("%s on %s", verb, l.id)
-		return l.request(verb)(ctx)
+		h.note("%s on %s", verb, l.topic.id)
+		return l.topic.request(verb)(ctx)
 	}
 }
 
 func (h *history) playRound(ctx context.Context, r round) error {
-	if err := inOrder(ctx, h.fetch(r), h.fallBehind(r), h.endMirroring(r), h.mirror.allowFetch); err != nil {
+	if err := inOrder(ctx, h.fetch(r), h.fallBehind(r), h.endMirroring(r), h.mirror.topic.allowFetch); err != nil {
 		return err
 	}
 
@@ -380,14 +380,14 @@ func (h *history) playRound(ctx context.Context, r round) error {
 	case link.ReverseAndStart:
 		steps = nil
 	case link.ReverseAndPause:
-		steps = []step{former.isReadOnly, former.matches("a paused topic changes"), h.request(former, link.Resume)}
+		steps = []step{former.topic.isReadOnly, former.matches("a paused topic changes"), h.request(former, link.Resume)}
 	default:
 		steps = []step{former.matches("the end of the mirroring changes the source topic"), h.request(former, link.TruncateAndRestore)}
 	}
 	return inOrder(ctx, append(steps,
-		former.becomes(link.MirrorActive),
+		former.topic.becomes(link.MirrorActive),
 		former.catchesUp("the former source does not become a copy of the other topic"),
-		former.isReadOnly,
+		former.topic.isReadOnly,
 		h.callLate(former, fsm.StopLocally, fsm.Truncate),
 	)...)
 }
@@ -405,13 +405,13 @@ func (h *history) fetch(r round) step {
 			steps = append(steps, h.mirror.catchesUp("Fetch does not copy the source topic"), h.grow(min(len(h.source.records())+1, 5)))
 		}
 		if r.fetched > 100 || r.form == large { // they wait for a single call
-			steps = append(steps, h.mirror.skipFetch)
+			steps = append(steps, h.mirror.topic.skipFetch)
 		}
-		steps = append(steps, h.produce(h.source, r.fetched, r.form), h.mirror.allowFetch, h.mirror.catchesUp("Fetch does not copy the source topic"))
+		steps = append(steps, h.produce(h.source, r.fetched, r.form), h.mirror.topic.allowFetch, h.mirror.catchesUp("Fetch does not copy the source topic"))
 		if !h.mirror.locked.Load() { // a server that watches the store may not know the new mirror topic yet
-			steps = append(steps, h.mirror.quiet)
+			steps = append(steps, h.mirror.topic.quiet)
 		}
-		if err := inOrder(ctx, append(steps, h.mirror.matches("Fetch copies a record twice"), h.mirror.isReadOnly)...); err != nil {
+		if err := inOrder(ctx, append(steps, h.mirror.matches("Fetch copies a record twice"), h.mirror.topic.isReadOnly)...); err != nil {
 			return err
 		}
 		h.mirror.locked.Store(true)
@@ -426,9 +426,9 @@ func (h *history) fallBehind(r round) step {
 		switch r.condition {
 		case lagging:
 			h.note("Fetch is not called any more")
-			steps = []step{h.mirror.skipFetch}
+			steps = []step{h.mirror.topic.skipFetch}
 		case paused:
-			steps = []step{h.request(h.mirror, link.Pause), h.mirror.stopsFetching, h.mirror.isReadOnly}
+			steps = []step{h.request(h.mirror, link.Pause), h.mirror.topic.stopsFetching, h.mirror.topic.isReadOnly}
 		}
 		if r.grows && r.verb != link.Failover && r.condition != producing {
 			steps = append(steps, h.grow(min(len(h.source.records())+1, 5)))
@@ -436,7 +436,7 @@ func (h *history) fallBehind(r round) step {
 
 		steps = append(steps, h.produce(h.source, r.backlog, r.form))
 		if r.condition == paused && r.verb != link.Promote && r.verb != link.Failover { // only an ACTIVE topic can be reversed
-			steps = append(steps, h.mirror.skipFetch, h.request(h.mirror, link.Resume))
+			steps = append(steps, h.mirror.topic.skipFetch, h.request(h.mirror, link.Resume))
 		}
 		return inOrder(ctx, steps...)
 	}
@@ -450,24 +450,24 @@ func (h *history) endMirroring(r round) step {
 		if r.condition == producing {
 			stopProducer = h.startProducer(ctx)
 			defer stopProducer()
-			if err := sleep.For(ctx, time.Duration(h.rand.Int64N(int64(mirror.Quiet/2)+1))); err != nil {
+			if err := sleep.For(ctx, time.Duration(h.rand.Int64N(int64(mirror.topic.Quiet/2)+1))); err != nil {
 				return err
 			}
 		}
 
-		steps := []step{h.request(mirror, r.verb), mirror.becomes(link.MirrorStopped)}
+		steps := []step{h.request(mirror, r.verb), mirror.topic.becomes(link.MirrorStopped)}
 		switch r.verb {
 		case link.ReverseAndStart:
-			steps = append(steps, source.becomes(link.MirrorActive))
+			steps = append(steps, source.topic.becomes(link.MirrorActive))
 		case link.ReverseAndPause:
-			steps = append(steps, source.becomes(link.MirrorPaused))
+			steps = append(steps, source.topic.becomes(link.MirrorPaused))
 		}
 		if err := inOrder(ctx, steps...); err != nil {
 			return err
 		}
 		stopProducer()
 
-		m, err := mirror.cluster.FindMirror(ctx, mirror.name)
+		m, err := mirror.topic.cluster.FindMirror(ctx, mirror.topic.name)
 		if err != nil {
 			return err
 		}
@@ -491,10 +491,10 @@ func (h *history) endMirroring(r round) step {
 func (h *history) callLate(l *ledger, kinds ...fsm.DutyKind) step {
 	return func(ctx context.Context) error {
 		for _, kind := range kinds {
-			if l.calls().jobOf(kind) == nil {
+			if l.topic.calls().jobOf(kind) == nil {
 				continue
 			}
-			if err := inOrder(ctx, l.callLate(kind), l.hasLog("a late "+methodOf(kind)+" changes the log", l.records())); err != nil {
+			if err := inOrder(ctx, l.topic.callLate(kind), l.topic.hasLog("a late "+methodOf(kind)+" changes the log", l.records())); err != nil {
 				return err
 			}
 		}

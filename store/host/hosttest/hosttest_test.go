@@ -18,12 +18,16 @@ func needsRealTime(c check) bool {
 	return c.name == "fence" || c.name == "late" || c.name == "stop/alone" || c.name == "loop/order"
 }
 
+// isOmittedForAHost reports whether the quick size has a check only without Options.Host. These checks call the tasks
+// directly, with thousands of names.
+func isOmittedForAHost(c check) bool { return !testsize.Full() && strings.HasPrefix(c.name, "tasks/") }
+
 // mustPass runs the named checks, or else all, as Run does. Only those that need it take real time.
 func mustPass(t *testing.T, open Open, opts Options, names ...string) {
 	t.Helper()
 	run := func(t *testing.T, opts Options, realTime bool) {
 		list := slices.DeleteFunc(slices.Clone(checks), func(c check) bool {
-			return needsRealTime(c) != realTime || names != nil && !slices.Contains(names, c.name)
+			return needsRealTime(c) != realTime || opts.Host && isOmittedForAHost(c) || names != nil && !slices.Contains(names, c.name)
 		})
 		err := runAll(t.Context(), open, &opts, list, func(name string, run func() error) {
 			if err := run(); err != nil && (names != nil || !isSkipped(err)) {

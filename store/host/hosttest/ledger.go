@@ -13,7 +13,7 @@ import (
 
 // ledger is a topic of a history, with the records that it must have. It observes the calls of the data plane.
 type ledger struct {
-	*topic
+	topic    *topic
 	opposite *ledger
 	// locked is set while the server must know that the topic is read-only.
 	locked atomic.Bool
@@ -54,7 +54,7 @@ func (l *ledger) acknowledge(partition int, record string) {
 
 // offer makes one attempt to produce a record.
 func (l *ledger) offer(ctx context.Context, partition int, record string) {
-	if l.append(ctx, partition, record) == nil {
+	if l.topic.append(ctx, partition, record) == nil {
 		l.acknowledge(partition, record)
 	}
 }
@@ -71,20 +71,20 @@ func endsOf(log [][]string) []int64 {
 func (l *ledger) matches(message string) step {
 	return func(ctx context.Context) error {
 		log := l.records()
-		if err := l.hasLog(message, log)(ctx); err != nil {
+		if err := l.topic.hasLog(message, log)(ctx); err != nil {
 			return err
 		}
 
-		info, err := l.describe(ctx)
+		info, err := l.topic.describe(ctx)
 		ends := endsOf(log)
 		switch {
 		case err != nil:
 		case !info.Exists:
-			err = fmt.Errorf("Topic of %s says that the topic does not exist", l.id)
+			err = fmt.Errorf("Topic of %s says that the topic does not exist", l.topic.id)
 		case info.Partitions != 0 && info.Partitions != len(log):
-			err = fmt.Errorf("Topic of %s returns %d partitions instead of %d", l.id, info.Partitions, len(log))
+			err = fmt.Errorf("Topic of %s returns %d partitions instead of %d", l.topic.id, info.Partitions, len(log))
 		case info.EndOffsets != nil && !slices.Equal(info.EndOffsets, ends):
-			err = fmt.Errorf("Topic of %s returns %s", l.id, differenceOfEnds(info.EndOffsets, ends))
+			err = fmt.Errorf("Topic of %s returns %s", l.topic.id, differenceOfEnds(info.EndOffsets, ends))
 		}
 		return err
 	}
@@ -95,16 +95,16 @@ func (l *ledger) catchesUp(message string) step {
 	return func(ctx context.Context) error {
 		l.set(l.opposite.records())
 		exists := func(ctx context.Context) error {
-			info, err := l.describe(ctx)
+			info, err := l.topic.describe(ctx)
 			if want := len(l.records()); err == nil && (!info.Exists || info.Partitions != 0 && info.Partitions < want) {
-				err = fmt.Errorf("Fetch does not give the topic of %s its %d partitions: it has %d", l.id, want, info.Partitions)
+				err = fmt.Errorf("Fetch does not give the topic of %s its %d partitions: it has %d", l.topic.id, want, info.Partitions)
 			}
 			return err
 		}
-		if err := l.eventually(ctx, exists); err != nil {
+		if err := l.topic.eventually(ctx, exists); err != nil {
 			return err
 		}
-		return l.getsLog(message, l.records())(ctx)
+		return l.topic.getsLog(message, l.records())(ctx)
 	}
 }
 
@@ -112,7 +112,7 @@ func (l *ledger) catchesUp(message string) step {
 func (l *ledger) observe(ctx context.Context, job *host.Job) (func(result) error, error) {
 	kind := job.Duty.Kind
 	if kind != fsm.Fence && l.locked.Load() {
-		if err := l.isReadOnly(ctx); err != nil {
+		if err := l.topic.isReadOnly(ctx); err != nil {
 			return nil, err
 		}
 	}
@@ -121,10 +121,10 @@ func (l *ledger) observe(ctx context.Context, job *host.Job) (func(result) error
 	case fsm.Fence:
 		return func(result) error {
 			l.locked.Store(true)
-			return inOrder(ctx, l.rejectsProducers(l.id+" accepts a record after Fence has returned"), l.rejectsClients("after Fence has returned"))
+			return inOrder(ctx, l.topic.rejectsProducers(l.topic.id+" accepts a record after Fence has returned"), l.topic.rejectsClients("after Fence has returned"))
 		}, nil
 	case fsm.Truncate:
-		before, err := l.describe(ctx)
+		before, err := l.topic.describe(ctx)
 		return func(got result) error { return l.checkTruncated(ctx, job.Duty.Offsets, before.ID, got.id) }, err
 	}
 
@@ -140,22 +140,22 @@ func (l *ledger) observe(ctx context.Context, job *host.Job) (func(result) error
 // checkEnded checks the log right after Drain or Stop. source has the records that the source topic had before.
 func (l *ledger) checkEnded(ctx context.Context, kind fsm.DutyKind, source [][]string, offsets []int64) error {
 	method, log := methodOf(kind), make([][]string, len(source))
-	info, err := l.describe(ctx)
+	info, err := l.topic.describe(ctx)
 	switch {
 	case err != nil:
 		return err
 	case !info.Exists:
-		return fmt.Errorf("%s has returned without creating the topic of %s, or store.Topics hides mirror topics", method, l.id)
+		return fmt.Errorf("%s has returned without creating the topic of %s, or store.Topics hides mirror topics", method, l.topic.id)
 	case info.Partitions != 0 && info.Partitions != len(source):
-		return fmt.Errorf("after %s, the topic of %s has %d partitions instead of %d", method, l.id, info.Partitions, len(source))
+		return fmt.Errorf("after %s, the topic of %s has %d partitions instead of %d", method, l.topic.id, info.Partitions, len(source))
 	}
 
 	for p := range log {
-		if log[p], err = l.read(ctx, p); err != nil {
-			return fmt.Errorf("after %s, the records of %s can't be read: %w", method, l.id, err)
+		if log[p], err = l.topic.read(ctx, p); err != nil {
+			return fmt.Errorf("after %s, the records of %s can't be read: %w", method, l.topic.id, err)
 		}
 		if kind != fsm.StopLocally && !isPrefix(source[p], log[p]) {
-			return fmt.Errorf("Drain has returned before it had copied all records: %s %s", l.partition(p, len(log)), difference(log[p], source[p]))
+			return fmt.Errorf("Drain has returned before it had copied all records: %s %s", l.topic.partition(p, len(log)), difference(log[p], source[p]))
 		}
 	}
 	if ends := endsOf(log); kind != fsm.Synchronize && !slices.Equal(offsets, ends) {
@@ -166,7 +166,7 @@ func (l *ledger) checkEnded(ctx context.Context, kind fsm.DutyKind, source [][]s
 
 // checkTruncated checks the log right after Truncate, which may have created the topic again.
 func (l *ledger) checkTruncated(ctx context.Context, offsets []int64, oldID, returnedID string) error {
-	info, err := l.describe(ctx)
+	info, err := l.topic.describe(ctx)
 	if err != nil {
 		return err
 	}
@@ -179,9 +179,9 @@ func (l *ledger) checkTruncated(ctx context.Context, offsets []int64, oldID, ret
 		kept[p] = kept[p][:min(int64(len(kept[p])), offsets[p])]
 	}
 	empty := make([][]string, len(kept))
-	if (info.ID == "" || info.ID != oldID) && l.hasLog("", empty)(ctx) == nil {
+	if (info.ID == "" || info.ID != oldID) && l.topic.hasLog("", empty)(ctx) == nil {
 		kept = empty
 	}
 	l.set(kept)
-	return l.hasLog(fmt.Sprintf("Truncate does not cut the log at the offsets %s", fewOffsets(offsets)), kept)(ctx)
+	return l.topic.hasLog(fmt.Sprintf("Truncate does not cut the log at the offsets %s", fewOffsets(offsets)), kept)(ctx)
 }

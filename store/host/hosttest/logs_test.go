@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
+	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 	"github.com/clusterlink-go/clusterlink/store"
 )
 
@@ -16,7 +17,7 @@ func TestLogServerPasses(t *testing.T) {
 	t.Parallel()
 	bubble.Test(t, func(t *testing.T) {
 		began := time.Now()
-		err := runAll(t.Context(), openLogs(""), &Options{short: testing.Short()}, slices.DeleteFunc(slices.Clone(checks), needsRealTime), func(name string, run func() error) {
+		err := runAll(t.Context(), openLogs(""), &Options{short: testing.Short() || !testsize.Full()}, slices.DeleteFunc(slices.Clone(checks), needsRealTime), func(name string, run func() error) {
 			if err := run(); err != nil && name != "tasks/acls" && name != "positions" {
 				t.Errorf("%s: %v", name, err)
 			}

@@ -17,7 +17,7 @@ import (
 
 // loop is a mirror topic whose Fetch only the kit calls.
 type loop struct {
-	*topic
+	topic *topic
 	// records are those of the source.
 	records []string
 	// hasEpochs is set if CheckSource gets them.
@@ -52,13 +52,13 @@ func (l *loop) sourceEnd() int64 { return int64(len(l.records)) }
 func (l *loop) produces(record string) step {
 	return func(ctx context.Context) error {
 		l.records = append(l.records, record)
-		return l.peer.produce(record)(ctx)
+		return l.topic.peer.produce(record)(ctx)
 	}
 }
 
 func (l *loop) catchesUpIn(r *copyRound) step {
 	return func(ctx context.Context) error {
-		_, err := l.play(ctx, r, l.sourceEnd())
+		_, err := l.topic.play(ctx, r, l.sourceEnd())
 		return err
 	}
 }
@@ -73,24 +73,24 @@ func checkLateCopy(ctx context.Context, p *pair) error {
 			close(held)
 			<-released
 		}
-		if err := inOrder(ctx, l.produces("e"), func(ctx context.Context) error { return l.begin(ctx, late) }); err != nil {
+		if err := inOrder(ctx, l.produces("e"), func(ctx context.Context) error { return l.topic.begin(ctx, late) }); err != nil {
 			return err
 		}
-		l.comesTo(late, held)
-		if err := l.begin(ctx, other); err != nil {
+		l.topic.comesTo(late, held)
+		if err := l.topic.begin(ctx, other); err != nil {
 			release()
-			return errors.Join(err, l.end(late))
+			return errors.Join(err, l.topic.end(late))
 		}
 
-		l.reaches(ctx, other, l.sourceEnd())
+		l.topic.reaches(ctx, other, l.sourceEnd())
 		other.cancel()
-		happens(time.After(l.Quiet), other.ended)
+		happens(time.After(l.topic.Quiet), other.ended)
 		release()
-		happens(time.After(3*l.Quiet), late.ended)
-		if err := errors.Join(l.end(late), l.end(other)); err != nil {
+		happens(time.After(3*l.topic.Quiet), late.ended)
+		if err := errors.Join(l.topic.end(late), l.topic.end(other)); err != nil {
 			return err
 		}
-		return l.hasOnly("Fetch must append only if the log still ends where its read began, because a late Fetch may have copied the records", l.records...)(ctx)
+		return l.topic.hasOnly("Fetch must append only if the log still ends where its read began, because a late Fetch may have copied the records", l.records...)(ctx)
 	})(ctx)
 }
 
@@ -109,19 +109,19 @@ func checkEachAppend(ctx context.Context, p *pair) error {
 // checksBeforeALaterRecord produces a record when a round has appended the one before.
 func (l *loop) checksBeforeALaterRecord(ctx context.Context) error {
 	r := &copyRound{}
-	if err := inOrder(ctx, l.produces("e"), func(ctx context.Context) error { return l.begin(ctx, r) }); err != nil {
+	if err := inOrder(ctx, l.produces("e"), func(ctx context.Context) error { return l.topic.begin(ctx, r) }); err != nil {
 		return err
 	}
 
 	var err error
-	if l.reaches(ctx, r, l.sourceEnd()) {
+	if l.topic.reaches(ctx, r, l.sourceEnd()) {
 		err = l.produces("f")(ctx)
-		appended := err == nil && l.reaches(ctx, r, l.sourceEnd())
+		appended := err == nil && l.topic.reaches(ctx, r, l.sourceEnd())
 		if _, checkedAgain := r.seen(); appended && !checkedAgain {
 			err = errors.New(textEachAppend + ": it has appended a later record without that call")
 		}
 	}
-	return errors.Join(err, l.end(r))
+	return errors.Join(err, l.topic.end(r))
 }
 
 // A backlog has more than twice the records and bytes of the usual batches, which have up to 1000 records or 1 MiB.
@@ -131,9 +131,9 @@ const backlogRecords, backlogRecordBytes = 2600, 1 << 10
 // it may go on.
 func (l *loop) checksBeforeALaterBatch(ctx context.Context) error {
 	padding := strings.Repeat("x", backlogRecordBytes)
-	for i, deadline := 0, time.Now().Add(3*l.Quiet); i < backlogRecords && time.Now().Before(deadline); i++ {
+	for i, deadline := 0, time.Now().Add(3*l.topic.Quiet); i < backlogRecords && time.Now().Before(deadline); i++ {
 		record := fmt.Sprintf("%04d%s", i, padding)
-		if !l.peer.accepts(ctx, func(ctx context.Context) error { return l.peer.append(ctx, 0, l.spell(record)) }) {
+		if !l.topic.peer.accepts(ctx, func(ctx context.Context) error { return l.topic.peer.append(ctx, 0, l.topic.spell(record)) }) {
 			break
 		}
 		l.records = append(l.records, record)
@@ -144,7 +144,7 @@ func (l *loop) checksBeforeALaterBatch(ctx context.Context) error {
 		return err
 	}
 	r := &copyRound{}
-	growth, err := l.play(ctx, r, l.sourceEnd())
+	growth, err := l.topic.play(ctx, r, l.sourceEnd())
 	if checked, _ := r.seen(); err == nil && checked != nil && growth > batch+batch/2 {
 		err = fmt.Errorf("%s: after one call it has appended %d records, in batches of %d", textEachAppend, growth, batch)
 	}
@@ -167,7 +167,7 @@ func (l *loop) appendsOnce(ctx context.Context) (growth int64, isCutShort bool, 
 				r.cancel()
 			}
 		}
-		growth, err = l.play(ctx, r, l.sourceEnd())
+		growth, err = l.topic.play(ctx, r, l.sourceEnd())
 		if err != nil || growth > 0 || !exceeded.Load() {
 			return growth, growth > 0 && exceeded.Load(), err
 		}
@@ -199,7 +199,7 @@ func (l *loop) describesDuringAnAppend(ctx context.Context, heldCheck int) (isDe
 		switch {
 		case number == heldCheck:
 			close(held)
-			gaveUp.Store(!happens(time.After(3*l.Quiet), released)) // the source may need the same lock
+			gaveUp.Store(!happens(time.After(3*l.topic.Quiet), released)) // the source may need the same lock
 		case number > heldCheck:
 			first.cancel()
 		}
@@ -207,24 +207,24 @@ func (l *loop) describesDuringAnAppend(ctx context.Context, heldCheck int) (isDe
 	second := &copyRound{}
 	second.inSourceCheck = func() { second.cancel() }
 
-	before := l.firstEnd(ctx)
-	if err := inOrder(ctx, l.produces(fmt.Sprint("held ", heldCheck)), func(ctx context.Context) error { return l.begin(ctx, first) }); err != nil {
+	before := l.topic.firstEnd(ctx)
+	if err := inOrder(ctx, l.produces(fmt.Sprint("held ", heldCheck)), func(ctx context.Context) error { return l.topic.begin(ctx, first) }); err != nil {
 		return false, err
 	}
-	if !l.comesTo(first, held) {
+	if !l.topic.comesTo(first, held) {
 		release()
-		return true, l.end(first)
+		return true, l.topic.end(first)
 	}
 
-	if err := l.begin(ctx, second); err != nil {
+	if err := l.topic.begin(ctx, second); err != nil {
 		release()
-		return false, errors.Join(err, l.end(first))
+		return false, errors.Join(err, l.topic.end(first))
 	}
-	hasWaited := !happens(time.After(l.Quiet/6), second.ended)
+	hasWaited := !happens(time.After(l.topic.Quiet/6), second.ended)
 	err = inOrder(ctx, l.produces(fmt.Sprint("meanwhile ", heldCheck)), l.sourceShowsItsEnd)
 	release()
-	happens(time.After(10*l.Quiet), second.ended)
-	if err := errors.Join(err, l.end(second), l.end(first)); err != nil {
+	happens(time.After(10*l.topic.Quiet), second.ended)
+	if err := errors.Join(err, l.topic.end(second), l.topic.end(first)); err != nil {
 		return false, err
 	}
 
@@ -238,14 +238,14 @@ func (l *loop) describesDuringAnAppend(ctx context.Context, heldCheck int) (isDe
 		return true, errors.New("Fetch must describe the mirror topic first and then its source, or the mirror topic can seem to be ahead: " +
 			"CheckSource has got a description of the source that is older than that of the mirror topic")
 	}
-	return l.firstEnd(ctx) != before, nil
+	return l.topic.firstEnd(ctx) != before, nil
 }
 
 // sourceShowsItsEnd waits until Topic has the records that were produced.
 func (l *loop) sourceShowsItsEnd(ctx context.Context) error {
-	return l.peer.eventually(ctx, func(ctx context.Context) error {
-		if got := l.peer.firstEnd(ctx); got >= 0 && got < l.sourceEnd() {
-			return fmt.Errorf("Topic of %s returns the end offset %d for a log with %d records", l.peer.id, got, l.sourceEnd())
+	return l.topic.peer.eventually(ctx, func(ctx context.Context) error {
+		if got := l.topic.peer.firstEnd(ctx); got >= 0 && got < l.sourceEnd() {
+			return fmt.Errorf("Topic of %s returns the end offset %d for a log with %d records", l.topic.peer.id, got, l.sourceEnd())
 		}
 		return nil
 	})

@@ -70,7 +70,7 @@ func (p *pair) mirrorsTwice() step {
 
 // neighbours are mirror topics of west with the same records, which get further ones all the time.
 type neighbours struct {
-	*pair
+	pair    *pair
 	subject *topic
 	mirrors []*topic
 	records []string
@@ -80,7 +80,7 @@ type neighbours struct {
 
 // write gives each topic a config and offsets. If a server joins the names of groups and topics, some become equal.
 func (n *neighbours) write(ctx context.Context) error {
-	west, g := n.subject.side, n.plainName("g")
+	west, g := n.subject.side, n.pair.plainName("g")
 	n.configs = topicConfigs{}
 	var ofSubject []host.GroupOffset
 	for _, group := range []string{g, "0-" + g, "0." + g, "1_" + g, g + "-0"} {
@@ -133,7 +133,7 @@ func (n *neighbours) keepOffsets(ctx context.Context) error {
 		return nil
 	}
 	return west.readsOffsets("the offsets of its neighbours change", n.offsets, func(ctx context.Context) ([]host.GroupOffset, error) {
-		list, err := tasksOf(west).Offsets.GroupOffsets(ctx, nil, n.hasPlainName)
+		list, err := tasksOf(west).Offsets.GroupOffsets(ctx, nil, n.pair.hasPlainName)
 		return slices.DeleteFunc(slices.Clone(list), func(o host.GroupOffset) bool { return o.Topic == n.subject.name }), err
 	})(ctx)
 }

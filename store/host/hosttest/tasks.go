@@ -48,7 +48,7 @@ func (t *topic) remote() *store.Link { return &t.calls().jobOf(fsm.Fetch).Link }
 
 // taskTopics are mirror topics, because a server may skip writes to others. Each has the records a and b.
 type taskTopics struct {
-	*pair
+	pair *pair
 	// own and second belong to west, whose functions are checked, and far to east.
 	own, second, far *topic
 }
@@ -94,7 +94,7 @@ func checkTasks(ctx context.Context, p *pair) error {
 
 // reader is a way to read a cluster: by its own server, or by the other one over a link.
 type reader struct {
-	*side
+	side   *side
 	remote *store.Link
 }
 
@@ -162,8 +162,8 @@ func amongMissing(names ...string) []string {
 
 func (t taskTopics) checkSourceTopics(ctx context.Context) error {
 	west, east := t.own.side, t.far.side
-	here, _ := t.newTopics(west, mainRoute, "only-west")
-	there, _ := t.newTopics(east, mainRoute, "only-east")
+	here, _ := t.pair.newTopics(west, mainRoute, "only-west")
+	there, _ := t.pair.newTopics(east, mainRoute, "only-east")
 	always := []string{t.own.name, t.second.name, t.far.name} // the last is a mirror topic itself
 	list := func(ctx context.Context) ([]string, error) {
 		names, err := tasksOf(west).SourceTopics(ctx, t.own.remote())
@@ -193,7 +193,7 @@ func (t taskTopics) checkTimestamps(ctx context.Context) error {
 		return nil
 	}
 
-	source, mirror := t.newTopics(west.other, mainRoute, "timestamps")
+	source, mirror := t.pair.newTopics(west.other, mainRoute, "timestamps")
 	wait := func(ctx context.Context) error { return sleep.For(ctx, max(west.Quiet, 2*time.Millisecond)) }
 	compare := func(ctx context.Context) error {
 		want, sourceErr := there.Timestamps(ctx, source.name)

@@ -87,16 +87,16 @@ func (p *pair) findsACLs(r reader, message string, want []validate.ACL) step {
 }
 
 func (t taskTopics) westHasACLs(message string, want []validate.ACL) step {
-	return t.ofWest(func(r reader) step { return t.findsACLs(r, message, want) })
+	return t.ofWest(func(r reader) step { return t.pair.findsACLs(r, message, want) })
 }
 
 func (t taskTopics) checkACLs(ctx context.Context) error {
 	west, east := t.own.side, t.far.side
 	has := func(message string, remote *store.Link, want []validate.ACL) step {
-		return t.findsACLs(reader{west, remote}, message, want)
+		return t.pair.findsACLs(reader{west, remote}, message, want)
 	}
 
-	similar := t.similarACLs()
+	similar := t.pair.similarACLs()
 	steps := []step{
 		west.altersACLs(similar[:5], nil),
 		west.altersACLs(similar[5:], nil),
@@ -119,7 +119,7 @@ func (t taskTopics) checkACLs(ctx context.Context) error {
 	}
 
 	kept := similar[:7]
-	for _, acl := range t.unusualACLs() {
+	for _, acl := range t.pair.unusualACLs() {
 		if west.accepts(ctx, func(ctx context.Context) error { return tasksOf(west).ACLs.AlterACLs(ctx, []validate.ACL{acl}, nil) }) {
 			kept = append(slices.Clip(kept), acl)
 		}

@@ -159,7 +159,7 @@ var awkwardConfigs = map[string]string{
 // call, and lets a value become empty.
 func (t taskTopics) checkConfigValues(ctx context.Context) error {
 	west := t.own.side
-	_, mirror := t.newTopics(west.other, mainRoute, "configs")
+	_, mirror := t.pair.newTopics(west.other, mainRoute, "configs")
 	if err := inOrder(ctx, mirror.mirrored, west.alters(setAll(topicConfigs{mirror.name: extremeConfigs}))); err != nil {
 		return err
 	}
@@ -202,7 +202,7 @@ func (t taskTopics) checkConfigValues(ctx context.Context) error {
 // source in the same way.
 func (t taskTopics) checkFirstConfigs(creator fsm.DutyKind) step {
 	west, method := t.own.side, methodOf(creator)
-	source, mirror := t.newTopics(west.other, mainRoute, "first-configs-"+strings.ToLower(method))
+	source, mirror := t.pair.newTopics(west.other, mainRoute, "first-configs-"+strings.ToLower(method))
 	want := map[string]string{retention: "9223372036854775807", "retention.bytes": "-1", "min.compaction.lag.ms": "0", "message.timestamp.type": "LogAppendTime"}
 	names := slices.Sorted(maps.Keys(want))
 	request := &link.CreateMirrorRequest{SourceTopicName: source.name}

@@ -27,14 +27,14 @@ func (t taskTopics) checkActiveGroup(ctx context.Context) error {
 		return nil
 	}
 
-	r := t.ownRoute("consumed")
-	_, consumed := t.newTopics(west.other, r, "consumed")
-	_, unread := t.topicsCalled(west.other, r, t.plainName("consumed-not"))
-	active := t.groupName("active-group")
-	idle := []string{active + "0", active[:len(active)-1] + "~", swapCase(active), t.plainName("active"), t.plainName("z")}
+	r := t.pair.ownRoute("consumed")
+	_, consumed := t.pair.newTopics(west.other, r, "consumed")
+	_, unread := t.pair.topicsCalled(west.other, r, t.pair.plainName("consumed-not"))
+	active := t.pair.groupName("active-group")
+	idle := []string{active + "0", active[:len(active)-1] + "~", swapCase(active), t.pair.plainName("active"), t.pair.plainName("z")}
 	before := []host.GroupOffset{consumed.offset(active, 1), t.second.offset(active, 1)}
 	err := inOrder(ctx,
-		t.creates(r),
+		t.pair.creates(r),
 		func(ctx context.Context) error { return together(ctx, consumed.mirrored, unread.mirrored) },
 		west.commit(before...), west.commit(unread.offset(idle[0], 1)),
 		consumed.isConsumed("GroupActive is true for a topic whose groups have no running consumer", false),
@@ -92,9 +92,9 @@ func (t taskTopics) checkActiveLowering(ctx context.Context) error {
 	}
 
 	const message = " does not lower the offset of a group with running consumers"
-	_, stopped := t.newTopics(west.other, mainRoute, "busy-stopped")
-	first, truncated := t.newTopics(west.other, mainRoute, "busy-truncated")
-	g, h := t.groupName("busy-stopped"), t.groupName("busy-truncated")
+	_, stopped := t.pair.newTopics(west.other, mainRoute, "busy-stopped")
+	first, truncated := t.pair.newTopics(west.other, mainRoute, "busy-truncated")
+	g, h := t.pair.groupName("busy-stopped"), t.pair.groupName("busy-truncated")
 	return together(ctx,
 		all(
 			stopped.mirrored, stopped.quiet, west.commit(stopped.offset(g, 9)),
@@ -144,7 +144,7 @@ func (r reader) findsActive(message string, selects func(string) bool, want []ho
 	if admin == nil {
 		return all()
 	}
-	return r.readsOffsets(message, want, func(ctx context.Context) ([]host.GroupOffset, error) {
+	return r.side.readsOffsets(message, want, func(ctx context.Context) ([]host.GroupOffset, error) {
 		list, err := admin.GroupOffsets(ctx, r.remote, selects)
 		return slices.DeleteFunc(slices.Clone(list), func(o host.GroupOffset) bool { return !o.Active }), err
 	})

@@ -132,7 +132,7 @@ func (t taskTopics) commitsManyTopics(topics []string, ends map[string][]int64) 
 		return all()
 	}
 
-	groups := manyForms(t.plainName("g"), textForms)[:hostcall.MaxGroups]
+	groups := manyForms(t.pair.plainName("g"), textForms)[:hostcall.MaxGroups]
 	var offsets []host.GroupOffset
 	for i, name := range topics {
 		offsets = append(offsets,
@@ -173,7 +173,7 @@ func checkManyGroups(ctx context.Context, p *pair) error {
 	some, _ := drawHalf(p.rand("selected"), offsets)
 	return inOrder(ctx,
 		t.ofWest(func(r reader) step {
-			return r.hasOffsets("CommitOffsets and GroupOffsets don't keep all groups and offsets", r.remote, p.hasPlainName, offsets...)
+			return r.side.hasOffsets("CommitOffsets and GroupOffsets don't keep all groups and offsets", r.remote, p.hasPlainName, offsets...)
 		}),
 		t.westHas("GroupOffsets does not return exactly the selected groups", some...),
 		t.own.fetchesAgain,

@@ -71,14 +71,14 @@ func (r reader) findsOffsets(message string, want []host.GroupOffset) step {
 	}
 
 	tasks := tasksOf(r.side)
-	steps := []step{r.hasOffsets(message, r.remote, func(group string) bool { return topics[group] != nil }, want...)}
+	steps := []step{r.side.hasOffsets(message, r.remote, func(group string) bool { return topics[group] != nil }, want...)}
 	if r.remote != nil && tasks.NamedOffsets != nil {
-		steps = append(steps, r.readsOffsets("NamedOffsets does not return what GroupOffsets does", want, func(ctx context.Context) ([]host.GroupOffset, error) {
+		steps = append(steps, r.side.readsOffsets("NamedOffsets does not return what GroupOffsets does", want, func(ctx context.Context) ([]host.GroupOffset, error) {
 			return tasks.NamedOffsets(ctx, r.remote, slices.Sorted(maps.Keys(topics)))
 		}))
 	}
 	if r.remote != nil && tasks.PartitionOffsets != nil {
-		steps = append(steps, r.readsOffsets("PartitionOffsets does not return what GroupOffsets does", want, func(ctx context.Context) ([]host.GroupOffset, error) {
+		steps = append(steps, r.side.readsOffsets("PartitionOffsets does not return what GroupOffsets does", want, func(ctx context.Context) ([]host.GroupOffset, error) {
 			return tasks.PartitionOffsets(ctx, r.remote, func(group string) []string { return slices.Clone(topics[group]) })
 		}))
 	}
@@ -119,7 +119,7 @@ func (s *side) hasEnds(message string, topics []string, want map[string][]int64)
 
 func (t taskTopics) checkOffsets(ctx context.Context) error {
 	west, east := t.own.side, t.far.side
-	g, h := t.groupName("g"), t.groupName("h")
+	g, h := t.pair.groupName("g"), t.pair.groupName("h")
 	both := oneOf(g, h)
 	ofH := t.own.offset(h, 1)
 
@@ -153,7 +153,7 @@ func (t taskTopics) checkOffsets(ctx context.Context) error {
 	return together(ctx,
 		t.checkActiveGroup, t.checkPartitions, t.checkNamedOffsets, t.checkKinds, t.checkPending, t.checkMetadata, t.checkLargeOffsets,
 		t.checkActiveLowering, t.checkMissingTopic,
-		t.checkLowering("lowered", []string{t.groupName("lowered-a"), t.groupName("lowered-b"), t.groupName("lowered-c")}),
+		t.checkLowering("lowered", []string{t.pair.groupName("lowered-a"), t.pair.groupName("lowered-b"), t.pair.groupName("lowered-c")}),
 	)
 }
 
@@ -162,7 +162,7 @@ func (t taskTopics) checkMissingTopic(ctx context.Context) error {
 	west := t.own.side
 	missing := &topic{name: "hosttest-missing-1"}
 	var sent, want []host.GroupOffset
-	for _, group := range []string{t.groupName("missing-a"), t.groupName("missing-b")} {
+	for _, group := range []string{t.pair.groupName("missing-a"), t.pair.groupName("missing-b")} {
 		sent = append(sent, missing.offset(group, 0), t.own.offset(group, 1))
 		want = append(want, t.own.offset(group, 1))
 	}
@@ -180,7 +180,7 @@ func (t taskTopics) checkLargeOffsets(ctx context.Context) error {
 	west := t.own.side
 	var want []host.GroupOffset
 	for i, offset := range []int64{1<<31 + 1, 1<<32 + 1, 1<<53 + 1} {
-		o := t.own.offset(t.groupName(fmt.Sprint("large-", i)), offset)
+		o := t.own.offset(t.pair.groupName(fmt.Sprint("large-", i)), offset)
 		if west.accepts(ctx, func(ctx context.Context) error {
 			return tasksOf(west).Offsets.CommitOffsets(ctx, []host.GroupOffset{o})
 		}) {
@@ -205,7 +205,7 @@ func (t taskTopics) checkLargeOffsets(ctx context.Context) error {
 // checkMetadata changes only the metadata of an offset. A server whose own read has no metadata is taken to have none.
 func (t taskTopics) checkMetadata(ctx context.Context) error {
 	west := t.own.side
-	o := t.own.offset(t.groupName("metadata"), 1)
+	o := t.own.offset(t.pair.groupName("metadata"), 1)
 	o.Metadata = "plain"
 	if err := inOrder(ctx, west.commit(o), t.westHas("CommitOffsets does not commit an offset with metadata", o)); err != nil {
 		return err
@@ -261,9 +261,9 @@ func (t taskTopics) checkNamedOffsets(ctx context.Context) error {
 		return nil
 	}
 
-	want := []host.GroupOffset{t.far.offset(t.groupName("named"), 1)}
+	want := []host.GroupOffset{t.far.offset(t.pair.groupName("named"), 1)}
 	for _, kind := range tasksOf(east).GroupKinds {
-		want = append(want, t.far.offsetOfKind(t.groupName("named-"+string(kind)), kind))
+		want = append(want, t.far.offsetOfKind(t.pair.groupName("named-"+string(kind)), kind))
 	}
 	var names []string
 	for _, o := range want {
@@ -285,7 +285,7 @@ func (t taskTopics) checkKinds(ctx context.Context) error {
 	west := t.own.side
 	var steps []step
 	for _, kind := range tasksOf(west).GroupKinds {
-		o := t.own.offsetOfKind(t.groupName("kind-"+string(kind)), kind)
+		o := t.own.offsetOfKind(t.pair.groupName("kind-"+string(kind)), kind)
 		steps = append(steps, west.commit(o), west.hasOffsets("CommitOffsets and GroupOffsets don't keep the kind of a group", nil, oneOf(o.Group), o))
 	}
 	return inOrder(ctx, steps...)
@@ -298,7 +298,7 @@ func (t taskTopics) checkPending(ctx context.Context) error {
 		return nil
 	}
 
-	group := t.groupName("transactional")
+	group := t.pair.groupName("transactional")
 	if err := east.commit(t.far.offset(group, 1))(ctx); err != nil {
 		return err
 	}
@@ -327,15 +327,15 @@ func (t taskTopics) checkPartitions(ctx context.Context) error {
 		return nil
 	}
 
-	r, group := t.ownRoute("partitions"), t.groupName("partitions")
-	source, mirror := t.newTopics(west.other, r, "partitions")
+	r, group := t.pair.ownRoute("partitions"), t.pair.groupName("partitions")
+	source, mirror := t.pair.newTopics(west.other, r, "partitions")
 	at := func(partition int, offset int64) host.GroupOffset {
 		return host.GroupOffset{Group: group, Topic: mirror.name, Partition: partition, Offset: offset}
 	}
 	log := make([][]string, 12)
 	log[0], log[2], log[11] = []string{"a"}, []string{"b", "c", "d"}, []string{"e", "f"}
 	return inOrder(ctx,
-		t.creates(r), source.createTopic, source.setPartitions(len(log)),
+		t.pair.creates(r), source.createTopic, source.setPartitions(len(log)),
 		source.produce(log[0]...), source.produceTo(2, log[2]...), source.produceTo(11, log[11]...),
 		mirror.createMirror,
 		mirror.getsLog("Fetch does not copy the source topic", log),
@@ -354,8 +354,8 @@ func (t taskTopics) checkPartitions(ctx context.Context) error {
 // truncated. Their last partition ends at 2; a server with partitions also has an empty one.
 func (t taskTopics) checkLowering(name string, groups []string) step {
 	west := t.own.side
-	_, stopped := t.logsOf(mainRoute, name+"-stopped")
-	first, truncated := t.logsOf(mainRoute, name+"-truncated")
+	_, stopped := t.pair.logsOf(mainRoute, name+"-stopped")
+	first, truncated := t.pair.logsOf(mainRoute, name+"-truncated")
 
 	// commitsOf has the offsets of groups for a topic, as they are committed or lowered.
 	commitsOf := func(l log, groups []string, lowered bool) (list []host.GroupOffset) {
@@ -446,7 +446,7 @@ func (l log) hasNoOffsetBelow(want []host.GroupOffset, read func(context.Context
 // checkFirstPending sends an offset for a partition without a committed one.
 func (t taskTopics) checkFirstPending(ctx context.Context) error {
 	west, east := t.own.side, t.far.side
-	sent := t.far.offset(t.groupName("first-transaction"), 1)
+	sent := t.far.offset(t.pair.groupName("first-transaction"), 1)
 	limited, cancel := context.WithTimeout(ctx, east.Timeout)
 	defer cancel()
 	commit, err := east.server.(Transactional).SendOffset(limited, sent)
