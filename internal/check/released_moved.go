@@ -37,6 +37,10 @@ func withTodaysImports(name string, content []byte) []byte {
 	if !strings.HasSuffix(name, "_test.go") || hasElement(name, "testdata") {
 		return content
 	}
+	if path.Dir(name) == "store/kv/kvtest" { // its export_test.go is now a part of the external tests
+		content = []byte(strings.NewReplacer("kvtest.FirstFailure(", "firstFailure(", "kvtest.Failed", "failed").Replace(string(content)))
+	}
+
 	fset := token.NewFileSet()
 	file, err := parser.ParseFile(fset, name, content, parser.ImportsOnly)
 	if err != nil {

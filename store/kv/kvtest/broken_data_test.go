@@ -33,7 +33,7 @@ func TestRareFaultsAreFound(t *testing.T) {
 	for _, c := range slices.Concat(rareReads(), rareCommits(), rareWatches()) {
 		t.Run(c.name, func(t *testing.T) {
 			bubble.Test(t, func(t *testing.T) {
-				wantFailure(t, kvtest.FirstFailure(c.foundBy, opener(c.make), kvtest.Caps{Compact: compact, Reopen: same}), c.says)
+				wantFailure(t, firstFailure(c.foundBy, opener(c.make), kvtest.Caps{Compact: compact, Reopen: same}), c.says)
 			})
 		})
 	}
@@ -85,7 +85,7 @@ func readInChunks(size int, reorder func(order []int, keys []string)) func() *br
 func TestChunksInOrderPass(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		inOrder := readInChunks(100, func([]int, []string) {})
-		if err := kvtest.FirstFailure("concurrent-get-all-many", opener(inOrder), kvtest.Caps{}); err != nil {
+		if err := firstFailure("concurrent-get-all-many", opener(inOrder), kvtest.Caps{}); err != nil {
 			t.Error(err)
 		}
 	})
@@ -516,7 +516,7 @@ func TestWrongLeasesAreFound(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			bubble.Test(t, func(t *testing.T) {
-				wantFailure(t, kvtest.FirstFailure("C21", func(tb kvtest.TB) kv.Backend {
+				wantFailure(t, firstFailure("C21", func(tb kvtest.TB) kv.Backend {
 					c.leases.Store = open(tb).(*memstore.Store)
 					return c.leases
 				}, kvtest.Caps{}), c.says)

@@ -48,7 +48,7 @@ func TestLeaseThatEndsWithItsHandleIsFound(t *testing.T) {
 			bubble.Test(t, func(t *testing.T) {
 				first := session{Store: open(t).(*memstore.Store), delay: delay, ends: map[kv.Lease]time.Time{}}
 				second := first
-				err := kvtest.FirstFailure("handles-lease", func(kvtest.TB) kv.Backend { return &first }, kvtest.Caps{
+				err := firstFailure("handles-lease", func(kvtest.TB) kv.Backend { return &first }, kvtest.Caps{
 					OpenAgain: func(kvtest.TB, kv.Backend, func(net.Conn) net.Conn) kv.Backend { return &second },
 				})
 				wantFailure(t, err, "ends when the handle that granted it is closed")
@@ -93,7 +93,7 @@ func TestLeasesAfterReopen(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			bubble.Test(t, func(t *testing.T) {
 				b := &countedLeases{Store: open(t).(*memstore.Store), inner: map[kv.Lease]kv.Lease{}}
-				err := kvtest.FirstFailure("leases-expire-reopen", func(kvtest.TB) kv.Backend { return b }, kvtest.Caps{
+				err := firstFailure("leases-expire-reopen", func(kvtest.TB) kv.Backend { return b }, kvtest.Caps{
 					Reopen: func(kvtest.TB, kv.Backend) kv.Backend {
 						c.restart(b)
 						return b

@@ -67,7 +67,7 @@ func compact(_ kvtest.TB, b kv.Backend) { b.(interface{ Compact() }).Compact() }
 func TestBroken(t *testing.T) {
 	for _, c := range brokenStores() {
 		t.Run(c.name, func(t *testing.T) {
-			if err := kvtest.FirstFailure(c.clause, opener(c.make), kvtest.Caps{Compact: compact}); err == nil {
+			if err := firstFailure(c.clause, opener(c.make), kvtest.Caps{Compact: compact}); err == nil {
 				t.Errorf("the suite finds that %s holds", c.clause)
 			}
 		})

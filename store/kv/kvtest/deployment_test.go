@@ -72,7 +72,7 @@ func TestOtherHistoryIsDemanded(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			bubble.Test(t, func(t *testing.T) {
-				failed := kvtest.FailedCases("other-history", func(tb kvtest.TB) kv.Backend {
+				failed := failedCases("other-history", func(tb kvtest.TB) kv.Backend {
 					r := &replaceable{Backend: open(tb), notices: c.notices}
 					r.replaced, r.replace = context.WithCancel(tb.Context())
 					return r
@@ -87,7 +87,7 @@ func TestOtherHistoryIsDemanded(t *testing.T) {
 
 func TestTimeoutOfTheSuiteIsNamed(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-		err := kvtest.FirstFailure("other-history-level", func(tb kvtest.TB) kv.Backend {
+		err := firstFailure("other-history-level", func(tb kvtest.TB) kv.Backend {
 			r := &replaceable{Backend: open(tb), notices: func(_, _ kv.Revision) bool { return false }}
 			r.replaced, r.replace = context.WithCancel(tb.Context())
 			return r
@@ -174,7 +174,7 @@ func TestSilenceIsDemanded(t *testing.T) {
 	for _, stubborn := range []string{"none", "Get", "Commit", "Renew", "Watch"} {
 		t.Run(stubborn, func(t *testing.T) {
 			bubble.Test(t, func(t *testing.T) {
-				failed := kvtest.FailedCases("silent", open, kvtest.Caps{
+				failed := failedCases("silent", open, kvtest.Caps{
 					SilenceLimit: 10 * time.Second,
 					OpenAgain: func(_ kvtest.TB, b kv.Backend, wrap func(net.Conn) net.Conn) kv.Backend {
 						return &remote{Backend: b, Leaser: kv.Leases(b), wrap: wrap, stubborn: stubborn}

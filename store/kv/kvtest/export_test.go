@@ -1,55 +1,76 @@
-package kvtest
+package kvtest_test
 
 import (
+	"errors"
 	"net"
-	"slices"
 	"strings"
 
 	"github.com/clusterlink-go/clusterlink/store/kv"
+	"github.com/clusterlink-go/clusterlink/store/kv/kvtest"
 )
 
-// FailedHandleCases runs only the cases that need several handles, and returns the failures by the names of cases.
-func FailedHandleCases(open func(TB) kv.Backend, again func(TB, kv.Backend, func(net.Conn) net.Conn) kv.Backend) map[string]string {
+// These functions run single cases. The tests of released commits need them too, and get this file by its name.
+
+// failuresOf runs the chosen cases. One that is skipped counts as a failure.
+func failuresOf(chooses func(clause, name string) bool, open func(kvtest.TB) kv.Backend, caps kvtest.Caps) (failures []*kvtest.Failure) {
+	caps.Skipped = func(line string) {
+		head, _, _ := strings.Cut(strings.TrimPrefix(line, "SKIP "), ":")
+		if _, name, _ := strings.Cut(head, " "); chooses("", name) {
+			failures = append(failures, &kvtest.Failure{Case: name, Text: line})
+		}
+	}
+	err := kvtest.Check(func(tb kvtest.TB) kv.Backend {
+		if clause, name, _ := strings.Cut(tb.Name(), " "); !chooses(clause, name) {
+			tb.Skipf("not chosen")
+		}
+		return open(tb)
+	}, caps)
+
+	if joined, ok := err.(interface{ Unwrap() []error }); ok {
+		for _, err := range joined.Unwrap() {
+			failure, _ := errors.AsType[*kvtest.Failure](err)
+			failures = append(failures, failure)
+		}
+	}
+	return failures
+}
+
+// failedHandleCases runs only the cases that need several handles, and returns the failures by the names of cases.
+func failedHandleCases(open func(kvtest.TB) kv.Backend, again func(kvtest.TB, kv.Backend, func(net.Conn) net.Conn) kv.Backend) map[string]string {
+	needsHandles := func(_, name string) bool {
+		return strings.HasPrefix(name, "handles-") || strings.HasPrefix(name, "cut-")
+	}
 	failed := map[string]string{}
-	for _, c := range cases() {
-		if !c.handles {
-			continue
-		}
-		tb := newRecorder(c.String())
-		tb.skipped = func(line string) { failed[c.name] = line }
-		tb.run(func() { (&suite{open: open, caps: Caps{OpenAgain: again}}).do(tb, c) })
-		if text := tb.failure(); text != "" {
-			failed[c.name] = text
-		}
+	for _, f := range failuresOf(needsHandles, open, kvtest.Caps{OpenAgain: again}) {
+		failed[f.Case] = f.Text
 	}
 	return failed
 }
 
-// FailedCases runs the cases whose names begin with prefix, and returns the names of those that fail or are skipped.
-func FailedCases(prefix string, open func(TB) kv.Backend, caps Caps) (failed []string) {
-	for _, c := range cases() {
-		if !strings.HasPrefix(c.name, prefix) {
-			continue
-		}
-		tb := newRecorder(c.String())
-		tb.skipped = func(string) { failed = append(failed, c.name) }
-		tb.run(func() { (&suite{open: open, caps: caps}).do(tb, c) })
-		if tb.failure() != "" {
-			failed = append(failed, c.name)
-		}
+// failedCases runs the cases whose names begin with prefix, and returns the names of those that fail.
+func failedCases(prefix string, open func(kvtest.TB) kv.Backend, caps kvtest.Caps) (failed []string) {
+	for _, f := range failuresOf(func(_, name string) bool { return strings.HasPrefix(name, prefix) }, open, caps) {
+		failed = append(failed, f.Case)
 	}
 	return failed
 }
 
-// FirstFailure runs the cases of one clause, such as "C7", or the case of one name, until one fails.
-func FirstFailure(clauseOrCase string, open func(TB) kv.Backend, caps Caps) error {
-	list := slices.DeleteFunc(cases(), func(c check) bool { return c.clause.ID != clauseOrCase && c.name != clauseOrCase })
-	if len(list) == 0 {
-		panic("no clause or case " + clauseOrCase)
+// firstFailure runs the cases of one clause, such as "C7", or the case of one name, until one fails.
+func firstFailure(clauseOrCase string, open func(kvtest.TB) kv.Backend, caps kvtest.Caps) error {
+	var names []string
+	failuresOf(func(clause, name string) bool {
+		if clause == clauseOrCase || name == clauseOrCase {
+			names = append(names, name)
+		}
+		return false
+	}, open, caps)
+	if len(names) == 0 {
+		panic("no clause or case " + clauseOrCase + " can run with these Caps")
 	}
-	for _, c := range list {
-		if err := (&suite{open: open, caps: caps}).checkAlone(c); err != nil {
-			return err
+
+	for _, wanted := range names {
+		if failures := failuresOf(func(_, name string) bool { return name == wanted }, open, caps); len(failures) > 0 {
+			return failures[0]
 		}
 	}
 	return nil

@@ -112,7 +112,7 @@ func TestFaultsBehindShortPagesAreFound(t *testing.T) {
 				return b
 			}
 			bubble.Test(t, func(t *testing.T) {
-				if kvtest.FirstFailure(c.clause, short, kvtest.Caps{Compact: compact}) == nil {
+				if firstFailure(c.clause, short, kvtest.Caps{Compact: compact}) == nil {
 					t.Errorf("the suite finds that %s holds", c.clause)
 				}
 			})

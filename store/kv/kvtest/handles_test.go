@@ -122,7 +122,7 @@ func TestFlawsAcrossHandles(t *testing.T) {
 	} {
 		t.Run(flaw, func(t *testing.T) {
 			bubble.Test(t, func(t *testing.T) {
-				failed := kvtest.FailedHandleCases(
+				failed := failedHandleCases(
 					func(tb kvtest.TB) kv.Backend { return &handle{Backend: open(tb), flaw: flaw} },
 					func(_ kvtest.TB, b kv.Backend, wrap func(net.Conn) net.Conn) kv.Backend {
 						return &handle{Backend: b.(*handle).Backend, flaw: flaw, wrap: wrap}
@@ -152,7 +152,7 @@ func (h *staleHandle) Commit(ctx context.Context, t kv.Txn) (kv.Revision, error)
 func TestStaleRevisionOfHandleIsFound(t *testing.T) {
 	for name, shared := range map[string]bool{"own revisions": false, "shared revisions": true} {
 		t.Run(name, func(t *testing.T) {
-			err := kvtest.FirstFailure("handles-no-change", open, kvtest.Caps{
+			err := firstFailure("handles-no-change", open, kvtest.Caps{
 				SharedRevisions: shared,
 				OpenAgain: func(_ kvtest.TB, b kv.Backend, _ func(net.Conn) net.Conn) kv.Backend {
 					return &staleHandle{Backend: b}
@@ -202,7 +202,7 @@ func TestWatchThatIsCutBeforeItsFirstChange(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			bubble.Test(t, func(t *testing.T) {
-				err := kvtest.FirstFailure("cut-watch-before-change", open, kvtest.Caps{
+				err := firstFailure("cut-watch-before-change", open, kvtest.Caps{
 					OpenAgain: func(_ kvtest.TB, b kv.Backend, wrap func(net.Conn) net.Conn) kv.Backend {
 						return resuming{&handle{Backend: b, wrap: wrap}, c.resume}
 					},

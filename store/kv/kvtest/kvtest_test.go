@@ -47,7 +47,7 @@ func checkSome(t *testing.T, open func(kvtest.TB) kv.Backend, caps kvtest.Caps, 
 	}
 	bubble.Test(t, func(*testing.T) {
 		for _, name := range some {
-			err = errors.Join(err, kvtest.FirstFailure(name, open, caps))
+			err = errors.Join(err, firstFailure(name, open, caps))
 		}
 	})
 	return err
@@ -118,7 +118,7 @@ func TestBrokenReopen(t *testing.T) {
 			return again
 		},
 	} {
-		err := kvtest.FirstFailure("C20", open, kvtest.Caps{Compact: compact, Reopen: reopen})
+		err := firstFailure("C20", open, kvtest.Caps{Compact: compact, Reopen: reopen})
 		if err == nil {
 			t.Errorf("%s: the suite finds that C20 holds", name)
 		}
