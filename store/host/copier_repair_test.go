@@ -140,6 +140,15 @@ func TestOnlyAMirrorTopicNeedsItsRepairSaved(t *testing.T) {
 			t.Errorf("the error of the repair is %v", err)
 		}
 		west.wantValues("t", "a")
+
+		west.setHook(nil)
+		west.must(west.Repair(t.Context(), "t", func() error {
+			state, err := west.log.State(t.Context(), "t")
+			if !bytes.HasPrefix(state, []byte(`{"version":1,"topic_id":"west-1","repaired":true,`)) {
+				t.Errorf("before the cut, the state is %s", state)
+			}
+			return err
+		}))
 	})
 }
 

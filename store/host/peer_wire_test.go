@@ -20,3 +20,14 @@ func TestAMessageOfTheGreatestSizeIsCarried(t *testing.T) {
 		t.Errorf("the message does not come back: %v", err)
 	}
 }
+
+func TestARetentionKeepsItsBytes(t *testing.T) {
+	var got peerResponse
+	err := decodeMessage([]byte(`{"version":1,"topic":{"retention":{"ms":3600000,"bytes":-1}}}`), &got, &got.Version)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if r := got.Topic.Retention; r == nil || r.Millis != 3600000 || r.Bytes != -1 {
+		t.Errorf("the retention is %+v", r)
+	}
+}
