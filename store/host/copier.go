@@ -1,7 +1,6 @@
 package host
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -67,6 +66,7 @@ type Copier struct {
 	connect func(context.Context, *store.Link) (Source, error)
 	cluster atomic.Pointer[store.Cluster]
 	topics  topicLocks
+	deleted deletedLogs
 	readers waitingReaders
 	late    lateReadings
 	run     atomic.Pointer[runOfHost]
@@ -238,33 +238,6 @@ func (c *Copier) noteCreation(ctx context.Context, t *localTopic) {
 		t.gate = Gate{}
 	}
 	t.hasOwnEpoch = info.Exists
-}
-
-// Delete calls remove, which deletes the topic with the bytes of [Log].SaveState, and returns its error. If the log is
-// absent afterwards, Delete reports the deletion to the store, so it also ends a mirror topic whose log was missing
-// before. If the store can't be read, remove is not called.
-func (c *Copier) Delete(ctx context.Context, topic string, remove func() error) error {
-	cluster := c.cluster.Load()
-	if cluster == nil {
-		return errNotBound
-	}
-
-	var failure error
-	err := cluster.DeleteTopic(ctx, topic, func(ctx context.Context) error {
-		return c.withTopic(ctx, topic, func(t *localTopic) error {
-			defer c.readers.notify(topic)
-			defer t.forget()
-			failure = t.shorten(func() error { return t.calls.do(ctx, "the function of Copier.Delete", remove) })
-			if failure == nil {
-				return nil
-			}
-			if info, _, err := c.describe(ctx, t); err != nil || info.Exists {
-				return failure
-			}
-			return nil
-		})
-	})
-	return cmp.Or(err, failure)
 }
 
 // Expire calls trim, which applies the server's retention to a topic. It returns nil without that call for a missing

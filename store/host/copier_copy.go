@@ -313,7 +313,7 @@ func (k *copyCall) describeMirror(ctx context.Context) (mirror store.TopicInfo, 
 
 		info, state, err := k.describe(ctx, t)
 		if err != nil || !info.Exists {
-			k.job.noteSeen(t.state.Load())
+			k.noteIfSeen(k.job, t)
 			return err
 		}
 

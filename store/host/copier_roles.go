@@ -37,7 +37,7 @@ func (c *Copier) change(ctx context.Context, job *Job, edit func(*change) error)
 			return err
 		}
 		if !ch.info.Exists && job.Mirror.TopicID != "" {
-			job.noteSeen(t.state.Load())
+			c.noteIfSeen(job, t)
 			t.forget()
 			job.noteLogDeleted()
 			return ErrOvertaken

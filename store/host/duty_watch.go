@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"log/slog"
 	"reflect"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -166,12 +167,22 @@ func (h *host) letsGoOn(w *store.Work) bool {
 
 	d := long.(*duty)
 	m := w.Mirror
-	m.Revision, m.Reason, m.State.Transition = d.mirror.Revision, d.mirror.Reason, d.mirror.State.Transition
+	m.Revision, m.Reason = d.mirror.Revision, d.mirror.Reason
+	if isSameStep(&m.State, &d.mirror.State) {
+		m.State = d.mirror.State
+	}
 	if w.Duties[0].Term != d.Term || !shared.SameConfigs(&w.Link, d.link) || !reflect.DeepEqual(m, d.mirror) {
 		return false
 	}
 	d.reasonRevision.Store(int64(w.Mirror.Revision))
 	return true
+}
+
+// isSameStep reports whether two states differ at most in the code of their reason.
+func isSameStep(a, b *fsm.MirrorState) bool {
+	isSameVerb := a.Status == b.Status && a.Verb == b.Verb && a.Sequence == b.Sequence && a.Attempt == b.Attempt
+	isSameFence := a.Unfenced == b.Unfenced && a.PeerFenced == b.PeerFenced && a.PeerWaits == b.PeerWaits
+	return isSameVerb && isSameFence && a.Error == b.Error && a.Cause == b.Cause && slices.Equal(a.StopOffsets, b.StopOffsets)
 }
 
 // due returns the job's duty with the revision of [host.letsGoOn], so that a slow attempt can finish its step. The report

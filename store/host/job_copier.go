@@ -10,7 +10,6 @@ import (
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/tasksync"
-	"github.com/clusterlink-go/clusterlink/store/internal/condition"
 )
 
 // This file is the only way from a [Copier] to its host, beside the exported methods of [Job] and the events of
@@ -130,14 +129,6 @@ func (j *Job) checkMayBeDeleted(ctx context.Context) error {
 
 var errLogMissing = Stalled(link.TaskInternalError,
 	errors.New("the topic's log is missing on this cluster; bring its volume back, or delete the topic and mirror it anew"))
-
-// noteSeen takes the state that a [Copier] has cached for the job's topic, or nil. It shows which log this process has
-// seen.
-func (j *Job) noteSeen(cached *topicState) {
-	if j.duty != nil && cached != nil && cached.TopicID == j.Mirror.TopicID {
-		j.note(condition.LogSeen{ID: cached.TopicID})
-	}
-}
 
 // noteLogDeleted notes that the mirror topic once existed, and is missing in the log of a [Copier].
 func (j *Job) noteLogDeleted() {

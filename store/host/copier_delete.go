@@ -1,0 +1,74 @@
+package host
+
+import (
+	"cmp"
+	"context"
+	"sync"
+
+	"github.com/clusterlink-go/clusterlink/store/internal/condition"
+)
+
+// Delete calls remove, which deletes the topic with the bytes of [Log].SaveState, and returns its error. If the log is
+// absent afterwards, Delete reports the deletion to the store, so it also ends a mirror topic whose log was missing
+// before. If the store can't be read, remove is not called.
+func (c *Copier) Delete(ctx context.Context, topic string, remove func() error) error {
+	cluster := c.cluster.Load()
+	if cluster == nil {
+		return errNotBound
+	}
+
+	var failure error
+	err := cluster.DeleteTopic(ctx, topic, func(ctx context.Context) error {
+		return c.withTopic(ctx, topic, func(t *localTopic) error {
+			defer c.readers.notify(topic)
+			defer t.forget()
+			if cached := t.state.Load(); cached != nil {
+				c.deleted.add(cached.TopicID)
+			}
+
+			failure = t.shorten(func() error { return t.calls.do(ctx, "the function of Copier.Delete", remove) })
+			if failure == nil {
+				return nil
+			}
+			if info, _, err := c.describe(ctx, t); err != nil || info.Exists {
+				return failure
+			}
+			return nil
+		})
+	})
+	return cmp.Or(err, failure)
+}
+
+// noteIfSeen is for a job whose log is missing. It tells the topic's condition if this process has seen that log.
+func (c *Copier) noteIfSeen(job *Job, t *localTopic) {
+	id, cached := job.Mirror.TopicID, t.state.Load()
+	if job.isOfHost() && (cached != nil && cached.TopicID == id || c.deleted.has(id)) {
+		job.note(condition.LogSeen{ID: id})
+	}
+}
+
+// deletedLogs has the ids of the logs that were deleted last. The store can miss a deletion: its report may fail, or a
+// reversal may store a fence for the topic just afterwards. The zero value is ready.
+type deletedLogs struct {
+	mu           sync.Mutex
+	newer, older map[string]bool
+}
+
+// keptDeletions is the least number of ids that deletedLogs keeps.
+const keptDeletions = 10_000
+
+func (d *deletedLogs) add(id string) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+
+	if d.newer == nil || len(d.newer) == keptDeletions {
+		d.newer, d.older = map[string]bool{}, d.newer
+	}
+	d.newer[id] = true
+}
+
+func (d *deletedLogs) has(id string) bool {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return d.newer[id] || d.older[id]
+}
