@@ -166,16 +166,19 @@ func (h *host) letsGoOn(w *store.Work) bool {
 	}
 
 	d := long.(*duty)
-	m := w.Mirror
-	m.Revision, m.Reason = d.mirror.Revision, d.mirror.Reason
-	if isSameStep(&m.State, &d.mirror.State) {
-		m.State = d.mirror.State
-	}
-	if w.Duties[0].Term != d.Term || !shared.SameConfigs(&w.Link, d.link) || !reflect.DeepEqual(m, d.mirror) {
+	if w.Duties[0].Term != d.Term || !shared.SameConfigs(&w.Link, d.link) || !isSameButReason(&w.Mirror, &d.mirror) {
 		return false
 	}
 	d.reasonRevision.Store(int64(w.Mirror.Revision))
 	return true
+}
+
+// isSameButReason reports whether two versions of a mirror topic give a duty the same work.
+func isSameButReason(a, b *store.Mirror) bool {
+	isSameTopic := a.LinkID == b.LinkID && a.TopicID == b.TopicID && a.Partitions == b.Partitions && reflect.DeepEqual(a.Configs, b.Configs)
+	isSameSource := a.SourceTopic == b.SourceTopic && a.SourceID == b.SourceID && a.SourceMissing == b.SourceMissing
+	isSameStatus := a.Status == b.Status && a.StateTime.Equal(b.StateTime) && isSameStep(&a.State, &b.State)
+	return isSameTopic && isSameSource && isSameStatus && reflect.DeepEqual(a.Copy, b.Copy)
 }
 
 // isSameStep reports whether two states differ at most in the code of their reason.
