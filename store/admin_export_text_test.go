@@ -19,10 +19,10 @@ func TestExportKeepsTexts(t *testing.T) {
 	} {
 		t.Run(row.what, func(t *testing.T) {
 			s := newBatchScene(t, 0, store.Options{})
-			_, err := s.AlterLinkConfigs(t.Context(), "L", link.NewAlterConfigsRequest(link.SetConfig(row.name, row.value)), nil)
+			_, err := s.cluster.AlterLinkConfigs(t.Context(), "L", link.NewAlterConfigsRequest(link.SetConfig(row.name, row.value)), nil)
 			s.must(err)
 			var doc bytes.Buffer
-			s.must(s.Export(t.Context(), &doc, nil))
+			s.must(s.cluster.Export(t.Context(), &doc, nil))
 			if !strings.Contains(doc.String(), row.exported) {
 				t.Errorf("the export lacks %s: %s", row.exported, &doc)
 			}
@@ -43,7 +43,7 @@ func TestImportRejectsMalformedTexts(t *testing.T) {
 		t.Run(value, func(t *testing.T) {
 			s := newBatchScene(t, 0, store.Options{})
 			var doc strings.Builder
-			s.must(s.Export(t.Context(), &doc, nil))
+			s.must(s.cluster.Export(t.Context(), &doc, nil))
 			bad := strings.Replace(doc.String(), `"b.example.com:9092"`, value, 1)
 
 			err := s.open(memstore.New(nil), store.Options{}).Import(t.Context(), strings.NewReader(bad))

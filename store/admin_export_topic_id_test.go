@@ -14,10 +14,10 @@ import (
 func TestExportKeepsTopicID(t *testing.T) {
 	const id = "AAAAAAAAAAAAAAAAAAAABw"
 	s := newBatchScene(t, 2, store.Options{})
-	_, err := s.Report(t.Context(), "L", "t0000", fsm.MirrorEvent{Name: fsm.EventPartitionsAdded, TopicID: id}, nil)
+	_, err := s.cluster.Report(t.Context(), "L", "t0000", fsm.MirrorEvent{Name: fsm.EventPartitionsAdded, TopicID: id}, nil)
 	s.must(err)
 	var doc bytes.Buffer
-	s.must(s.Export(t.Context(), &doc, nil))
+	s.must(s.cluster.Export(t.Context(), &doc, nil))
 
 	to := s.open(memstore.New(nil), store.Options{})
 	matches(t, to.Import(t.Context(), strings.NewReader(strings.Replace(doc.String(), id, "no/id", 1))), store.ErrInvalidRequest)

@@ -30,7 +30,7 @@ func full(t testing.TB, keys store.Keyring) *store.Cluster {
 	w.link(c, "P", fromB("cluster.link.prefix", "p.", "cluster.link.paused", "true"))
 	for i, verb := range append([]link.Verb{"", ""}, link.Verbs()...) {
 		topic := fmt.Sprint("T", i)
-		w.must(w.CreateTopic("b", topic, 2))
+		w.must(w.sim.CreateTopic("b", topic, 2))
 		name := []string{"L", "P"}[i%2]
 		created, err := c.CreateMirror(t.Context(), name, &link.CreateMirrorRequest{SourceTopicName: topic, Configs: []link.Config{link.NewConfig("retention.ms", "1")}}, nil)
 		w.must(err)
@@ -47,7 +47,7 @@ func full(t testing.TB, keys store.Keyring) *store.Cluster {
 	w.must(err)
 	for i := range 200 { // more than a transaction takes
 		topic := fmt.Sprint("U", i)
-		w.must(w.CreateTopic("b", topic, 1))
+		w.must(w.sim.CreateTopic("b", topic, 1))
 		_, err := c.CreateMirror(t.Context(), "L", &link.CreateMirrorRequest{SourceTopicName: topic}, nil)
 		w.must(err)
 	}

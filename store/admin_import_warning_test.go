@@ -21,7 +21,7 @@ func TestAnImportWarnsOfUnconfirmedRestores(t *testing.T) {
 			document := s.exportAndEmpty()
 			s.restart(func(o *store.Options) { o.ConfirmRestores = c.confirms })
 
-			wantErrorIs(t, s.Import(t.Context(), strings.NewReader(document)), nil)
+			wantErrorIs(t, s.cluster.Import(t.Context(), strings.NewReader(document)), nil)
 			wantValue(t, "a warning of restores", s.logged.has("the import has restores"), c.warns)
 			wantValue(t, "a warning of the version", s.logged.has("older version"), false)
 		})
@@ -31,7 +31,7 @@ func TestAnImportWarnsOfUnconfirmedRestores(t *testing.T) {
 // exportAndEmpty returns an export, and restarts the process on an empty store.
 func (s *scripted) exportAndEmpty() string {
 	var document strings.Builder
-	wantErrorIs(s.t, s.Export(s.t.Context(), &document, nil), nil)
+	wantErrorIs(s.t, s.cluster.Export(s.t.Context(), &document, nil), nil)
 	s.backend.SetInner(newBackend())
 	s.restart(func(*store.Options) {})
 	return document.String()

@@ -16,19 +16,19 @@ import (
 
 // world is two clusters, a and b, for one test.
 type world struct {
-	*clustertest.World
+	sim  *clustertest.World
 	t    testing.TB
 	a, b *store.Cluster
 }
 
 func newWorld(t testing.TB, opts *clustertest.ClusterOptions) *world {
 	t.Helper()
-	w := &world{World: clustertest.New(), t: t}
+	w := &world{sim: clustertest.New(), t: t}
 	var err error
-	if w.a, err = w.AddCluster("a", opts); err != nil {
+	if w.a, err = w.sim.AddCluster("a", opts); err != nil {
 		t.Fatal(err)
 	}
-	if w.b, err = w.AddCluster("b", nil); err != nil {
+	if w.b, err = w.sim.AddCluster("b", nil); err != nil {
 		t.Fatal(err)
 	}
 	return w
@@ -72,8 +72,8 @@ func (w *world) mirror(c *store.Cluster, linkName, source string) store.Mirror {
 	if c == w.b {
 		other = "a"
 	}
-	if w.EndOffsets(other, source) == nil {
-		w.must(w.CreateTopic(other, source, 1))
+	if w.sim.EndOffsets(other, source) == nil {
+		w.must(w.sim.CreateTopic(other, source, 1))
 	}
 	result, err := c.CreateMirror(context.Background(), linkName, &link.CreateMirrorRequest{SourceTopicName: source}, nil)
 	w.must(err)
@@ -82,7 +82,7 @@ func (w *world) mirror(c *store.Cluster, linkName, source string) store.Mirror {
 
 func (w *world) settle() {
 	w.t.Helper()
-	_, err := w.Settle(context.Background())
+	_, err := w.sim.Settle(context.Background())
 	w.must(err)
 }
 

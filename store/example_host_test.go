@@ -15,7 +15,7 @@ import (
 // broker is what a server has beside its [store.Cluster]: topics, of one partition
 // here, and a way to other clusters.
 type broker struct {
-	*store.Cluster
+	links  *store.Cluster
 	topics map[string][]string // records
 	others map[string]*broker  // by address
 }
@@ -24,7 +24,7 @@ type broker struct {
 // [store.Peer]; for one elsewhere a server brings its own transport.
 func (b *broker) Dial(_ context.Context, l store.Link) (store.Peer, error) {
 	if other := b.otherEnd(&l); other != nil {
-		return other, nil
+		return other.links, nil
 	}
 	return nil, store.ErrPeerUnreachable
 }
@@ -46,16 +46,16 @@ func (b *broker) Topic(_ context.Context, name string) (store.TopicInfo, error) 
 // attend is one round of what a server does all the time. It keeps nothing in mind:
 // after a crash the cluster tells the same duties again.
 func (b *broker) attend(ctx context.Context) error {
-	links, err := b.ListLinks(ctx, store.PageQuery{}) // and so on with After: links.Next
+	links, err := b.links.ListLinks(ctx, store.PageQuery{}) // and so on with After: links.Next
 	if err != nil {
 		return err
 	}
 	for _, l := range links.Links { // every availability.check.ms
-		if _, err := b.Probe(ctx, l.Name); err != nil {
+		if _, err := b.links.Probe(ctx, l.Name); err != nil {
 			return err
 		}
 	}
-	page, err := b.Duties(ctx, store.MirrorQuery{}) // and so on with After: page.Next
+	page, err := b.links.Duties(ctx, store.MirrorQuery{}) // and so on with After: page.Next
 	if err != nil {
 		return err
 	}
@@ -64,7 +64,7 @@ func (b *broker) attend(ctx context.Context) error {
 			log.Printf("%s of %s: %v", duty.Kind, duty.Topic, err) // it stays due
 		}
 	}
-	_, err = b.Tick(ctx, time.Time{}) // enforces deadlines
+	_, err = b.links.Tick(ctx, time.Time{}) // enforces deadlines
 	return err
 }
 
@@ -72,12 +72,12 @@ func (b *broker) attend(ctx context.Context) error {
 // two halves of a link through Deliver.
 func (b *broker) do(ctx context.Context, duty store.Duty) error {
 	report := func(e fsm.MirrorEvent) error {
-		_, err := b.Report(ctx, duty.Link, duty.Topic, e, nil)
+		_, err := b.links.Report(ctx, duty.Link, duty.Topic, e, nil)
 		return err
 	}
 	switch duty.Kind {
 	case fsm.Fetch:
-		l, err := b.GetLink(ctx, duty.Link)
+		l, err := b.links.GetLink(ctx, duty.Link)
 		if err != nil {
 			return err
 		}
@@ -96,7 +96,7 @@ func (b *broker) do(ctx context.Context, duty store.Duty) error {
 	case fsm.Fence: // whoever takes a producer's records asks FindMirror first
 		return nil
 	}
-	return b.Deliver(ctx, duty)
+	return b.links.Deliver(ctx, duty)
 }
 
 // A server around two clusters: it serves requests, and besides looks after links and
@@ -107,27 +107,27 @@ func ExampleCluster_Duties() {
 	east := &broker{topics: map[string][]string{}, others: map[string]*broker{"west.example.com:9092": west}}
 	for id, b := range map[string]*broker{"east": east, "west": west} {
 		var err error
-		if b.Cluster, err = store.New(id, memstore.New(nil), &store.Options{Dialer: b, Topics: b}); err != nil {
+		if b.links, err = store.New(id, memstore.New(nil), &store.Options{Dialer: b, Topics: b}); err != nil {
 			log.Fatal(err)
 		}
 	}
 	request := link.NewCreateRequest("bootstrap.servers", "west.example.com:9092")
-	if _, err := east.CreateLink(ctx, "from-west", request, nil); err != nil {
+	if _, err := east.links.CreateLink(ctx, "from-west", request, nil); err != nil {
 		log.Fatal(err)
 	}
-	if _, err := east.CreateMirror(ctx, "from-west", &link.CreateMirrorRequest{SourceTopicName: "orders"}, nil); err != nil {
+	if _, err := east.links.CreateMirror(ctx, "from-west", &link.CreateMirrorRequest{SourceTopicName: "orders"}, nil); err != nil {
 		log.Fatal(err)
 	}
 	show := func() {
 		if err := east.attend(ctx); err != nil {
 			log.Fatal(err)
 		}
-		m, err := east.GetMirror(ctx, "from-west", "orders")
+		m, err := east.links.GetMirror(ctx, "from-west", "orders")
 		fmt.Println(m.Status, east.topics["orders"], err)
 	}
 	show()
 	west.topics["orders"] = append(west.topics["orders"], "three")
-	if _, err := east.AlterMirror(ctx, "from-west", "orders", link.Promote, nil); err != nil {
+	if _, err := east.links.AlterMirror(ctx, "from-west", "orders", link.Promote, nil); err != nil {
 		log.Fatal(err)
 	}
 	show()

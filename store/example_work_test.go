@@ -18,19 +18,19 @@ func ExampleCluster_Work() {
 	east := &broker{topics: map[string][]string{}, others: map[string]*broker{"west.example.com:9092": west}}
 	for id, b := range map[string]*broker{"east": east, "west": west} {
 		var err error
-		if b.Cluster, err = store.New(id, memstore.New(nil), &store.Options{Host: "host-1", Dialer: b, Topics: b}); err != nil {
+		if b.links, err = store.New(id, memstore.New(nil), &store.Options{Host: "host-1", Dialer: b, Topics: b}); err != nil {
 			log.Fatal(err)
 		}
 	}
 	ctx, stop := context.WithCancel(context.Background())
 	defer stop()
-	if _, err := east.CreateLink(ctx, "from-west", link.NewCreateRequest("bootstrap.servers", "west.example.com:9092"), nil); err != nil {
+	if _, err := east.links.CreateLink(ctx, "from-west", link.NewCreateRequest("bootstrap.servers", "west.example.com:9092"), nil); err != nil {
 		log.Fatal(err)
 	}
-	if _, err := east.CreateMirror(ctx, "from-west", &link.CreateMirrorRequest{SourceTopicName: "orders"}, nil); err != nil {
+	if _, err := east.links.CreateMirror(ctx, "from-west", &link.CreateMirrorRequest{SourceTopicName: "orders"}, nil); err != nil {
 		log.Fatal(err)
 	}
-	for w, err := range east.Work(ctx) {
+	for w, err := range east.links.Work(ctx) {
 		if err != nil {
 			log.Fatal(err)
 		}
@@ -43,13 +43,13 @@ func ExampleCluster_Work() {
 			case fsm.Fetch:
 				east.topics[topic] = append(east.topics[topic], east.otherEnd(&w.Link).topics[d.SourceTopic][len(east.topics[topic]):]...)
 			case fsm.Drain: // nothing is fetched any more, and all is there
-				_, err = east.Done(ctx, d, fsm.MirrorEvent{Name: fsm.EventDrained, Facts: fsm.CaughtUp | fsm.Synced})
+				_, err = east.links.Done(ctx, d, fsm.MirrorEvent{Name: fsm.EventDrained, Facts: fsm.CaughtUp | fsm.Synced})
 			}
 		}
 		fmt.Println(w.Mirror.Status, east.topics[topic], err)
 		switch w.Mirror.Status {
 		case link.MirrorActive: // somebody promotes it
-			_, err = east.AlterMirror(ctx, "from-west", topic, link.Promote, nil)
+			_, err = east.links.AlterMirror(ctx, "from-west", topic, link.Promote, nil)
 		case link.MirrorStopped:
 			stop()
 		}

@@ -29,11 +29,11 @@ func (s *scripted) reportLosses(list ...store.Loss) {
 	}
 	losses.List, losses.Found, losses.Suspicion = list, foundEnds, "it was behind"
 	state.FirstOffsets, state.Losses = []int64{0, 0}, &losses
-	s.must(s.ReportCopy(s.t.Context(), s.anyDuty(), state))
+	s.must(s.cluster.ReportCopy(s.t.Context(), s.anyDuty(), state))
 }
 
 func (s *scripted) acceptLoss() (store.Mirror, error) {
-	return s.AcceptLoss(s.t.Context(), "L", "T", s.mirror().Revision)
+	return s.cluster.AcceptLoss(s.t.Context(), "L", "T", s.mirror().Revision)
 }
 
 func TestTheTextOfALossFollowsItsOffsets(t *testing.T) {
@@ -59,7 +59,7 @@ func TestTheTextOfALossFollowsItsOffsets(t *testing.T) {
 			wantValue(t, "list", got.Losses.List, c.list)
 			wantValue(t, "first offsets", got.FirstOffsets, []int64{0, 0})
 
-			s.must(nil, s.Import(t.Context(), strings.NewReader(s.exportAndEmpty())))
+			s.must(nil, s.cluster.Import(t.Context(), strings.NewReader(s.exportAndEmpty())))
 			wantValue(t, "after an import", s.mirror().Copy, got)
 
 			s.reportLosses()
@@ -71,7 +71,7 @@ func TestTheTextOfALossFollowsItsOffsets(t *testing.T) {
 func TestALossWithoutOffsetsStaysUntilItIsAccepted(t *testing.T) {
 	runScripted(t, "beside a hole that passes", func(t *testing.T, s *scripted) {
 		s.makeActive()
-		s.must(s.ReportCopy(t.Context(), s.anyDuty(), store.CopyState{Loss: "a gap"}))
+		s.must(s.cluster.ReportCopy(t.Context(), s.anyDuty(), store.CopyState{Loss: "a gap"}))
 		s.reportLosses(hole)
 		s.reportLosses()
 		wantValue(t, "text", s.mirror().Copy.Loss, "a gap")
@@ -86,7 +86,7 @@ func TestALossWithoutOffsetsStaysUntilItIsAccepted(t *testing.T) {
 		s.makeActive()
 		s.reportLosses(hole)
 		text := s.mirror().Copy.Loss
-		s.must(s.ReportCopy(t.Context(), s.anyDuty(), store.CopyState{Loss: text}))
+		s.must(s.cluster.ReportCopy(t.Context(), s.anyDuty(), store.CopyState{Loss: text}))
 		wantValue(t, "text", s.mirror().Copy.Loss, text)
 	})
 }
@@ -107,7 +107,7 @@ func TestAVerbUnderALoss(t *testing.T) {
 		s.reportLosses(hole)
 		wantErrorIs(t, second(s.report(drained)), fsm.ErrRejected)
 
-		s.must(s.ReportReason(t.Context(), s.anyDuty(), link.LinkTaskError{ErrorCode: link.TaskErrorUnknown, ErrorMessage: "Lost: a hole"}))
+		s.must(s.cluster.ReportReason(t.Context(), s.anyDuty(), link.LinkTaskError{ErrorCode: link.TaskErrorUnknown, ErrorMessage: "Lost: a hole"}))
 		s.reportLosses()
 		wantValue(t, "reason after the loss has passed", s.mirror().State.Transition, "")
 		s.must(s.report(drained))
@@ -157,8 +157,8 @@ func TestAcceptLoss(t *testing.T) {
 		s.reportLosses(suspicion)
 		seen := s.mirror().Revision
 		s.reportLosses(suspicion, hole)
-		wantErrorIs(t, second(s.AcceptLoss(t.Context(), "L", "T", seen)), kv.ErrConflict)
-		wantErrorIs(t, second(s.AcceptLoss(t.Context(), "L", "T", 0)), store.ErrInvalidRequest)
+		wantErrorIs(t, second(s.cluster.AcceptLoss(t.Context(), "L", "T", seen)), kv.ErrConflict)
+		wantErrorIs(t, second(s.cluster.AcceptLoss(t.Context(), "L", "T", 0)), store.ErrInvalidRequest)
 		wantValue(t, "kind", s.mirror().Copy.LossKind(), link.LossProved)
 	})
 	for topic, want := range map[string]error{"": store.ErrUnauthorized, "T": store.ErrUnauthorized, "other": nil} {
@@ -181,13 +181,13 @@ func TestImpossibleLossesAreRejected(t *testing.T) {
 		s.makeActive()
 		for _, loss := range []store.Loss{{Kind: "new"}, {Partition: -1}, {From: 5, To: 3}, {From: -1}, {Count: -1}} {
 			state := store.CopyState{Losses: &store.Losses{List: []store.Loss{loss}}}
-			wantErrorIs(t, second(s.ReportCopy(t.Context(), s.anyDuty(), state)), store.ErrInvalidRequest)
+			wantErrorIs(t, second(s.cluster.ReportCopy(t.Context(), s.anyDuty(), state)), store.ErrInvalidRequest)
 		}
 	})
 	runScripted(t, "in an export", func(t *testing.T, s *scripted) {
 		s.makeActive()
 		s.reportLosses(hole)
 		edited := bytes.Replace([]byte(s.exportAndEmpty()), []byte(`"to":5`), []byte(`"to":1`), 1)
-		wantErrorIs(t, s.Import(t.Context(), bytes.NewReader(edited)), store.ErrInvalidRequest)
+		wantErrorIs(t, s.cluster.Import(t.Context(), bytes.NewReader(edited)), store.ErrInvalidRequest)
 	})
 }

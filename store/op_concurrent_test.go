@@ -65,7 +65,7 @@ func TestRaceForOnePrefix(t *testing.T) {
 
 func TestRaceForOneTopic(t *testing.T) {
 	w := newWorld(t, nil)
-	w.must(w.CreateTopic("b", "T", 1))
+	w.must(w.sim.CreateTopic("b", "T", 1))
 	names := make([]string, 4)
 	for i := range names {
 		names[i] = fmt.Sprint("L", i)
@@ -89,7 +89,7 @@ func TestRaceOfDeleteAndCreate(t *testing.T) {
 		w := newWorld(t, nil)
 		w.link(w.a, "L", fromB())
 		for i := range 64 {
-			w.must(w.CreateTopic("b", fmt.Sprint("T", i), 1))
+			w.must(w.sim.CreateTopic("b", fmt.Sprint("T", i), 1))
 		}
 		errs := together(func(i int) error {
 			if i == 0 {

@@ -17,7 +17,7 @@ func TestBrokenBodies(t *testing.T) {
 	w := newWorld(t, nil)
 	w.link(w.a, "L", fromB())
 	w.mirror(w.a, "L", "orders")
-	w.must(w.CreateTopic("b", "spare", 1))
+	w.must(w.sim.CreateTopic("b", "spare", 1))
 	for operation, row := range map[string]struct {
 		body string
 		send func(data []byte) error
@@ -149,10 +149,10 @@ func TestMisnamedSettings(t *testing.T) {
 			w := newWorld(t, nil)
 			kind := store.ErrPeerUnreachable
 			if refused {
-				w.SetRefused("a", "b", true)
+				w.sim.SetRefused("a", "b", true)
 				kind = store.ErrPeerRefused
 			} else {
-				w.Cut("a", "b")
+				w.sim.Cut("a", "b")
 			}
 			_, err := w.a.CreateLink(t.Context(), "L", fromB(name, "60000"), nil)
 			matches(t, err, kind)

@@ -78,12 +78,12 @@ func TestCreateLinkRefusals(t *testing.T) {
 			text: "prefix already exists",
 		},
 		"unreachable": {
-			before:  func(w *world) { w.Cut("a", "b") },
+			before:  func(w *world) { w.sim.Cut("a", "b") },
 			request: fromB(), want: store.ErrPeerUnreachable, status: 400, code: 400,
 			text: "Link error code: BOOTSTRAP_TCP_CONNECTION_FAILED_ERROR.",
 		},
 		"credentials refused": {
-			before: func(w *world) { w.SetRefused("a", "b", true) },
+			before: func(w *world) { w.sim.SetRefused("a", "b", true) },
 			request: fromB("security.protocol", "SASL_SSL", "sasl.mechanism", "PLAIN", "sasl.jaas.config",
 				`org.apache.kafka.common.security.plain.PlainLoginModule required username="u" password="`+secret+`";`),
 			want: store.ErrPeerRefused, status: 401, code: 40101,
@@ -91,7 +91,7 @@ func TestCreateLinkRefusals(t *testing.T) {
 		},
 		"other cluster than expected": {
 			before: func(w *world) {
-				_, err := w.AddCluster("c", nil)
+				_, err := w.sim.AddCluster("c", nil)
 				w.must(err)
 			},
 			request: func() *link.CreateRequest { r := fromB(); r.SourceClusterID = "c"; return r }(),
@@ -112,7 +112,7 @@ func TestCreateLinkRefusals(t *testing.T) {
 		},
 		"half leads elsewhere": {
 			before: func(w *world) {
-				_, err := w.AddCluster("c", nil)
+				_, err := w.sim.AddCluster("c", nil)
 				w.must(err)
 				w.link(w.b, "L", bidirectional("c"))
 			},
@@ -194,7 +194,7 @@ func TestCreateLinkExpectedID(t *testing.T) {
 
 func TestCreateLinkSkipRemote(t *testing.T) {
 	w := newWorld(t, nil)
-	w.Cut("a", "b")
+	w.sim.Cut("a", "b")
 	result, err := w.a.CreateLink(t.Context(), "L", fromB(), &store.CreateLinkOptions{SkipRemote: true})
 	w.must(err)
 	if l := result.Link; l.Displayed() != link.LinkActive || l.RemoteClusterID != "b" || l.Revision == 0 {
@@ -241,7 +241,7 @@ func TestCreateLinkNamesTheRemoteCluster(t *testing.T) {
 func TestCreateLinkBlamesANameThatIsNotRead(t *testing.T) {
 	for config, want := range map[string]string{"security.protocoll": "Possible cause: unknown key", "acl.filters": ""} {
 		w := newWorld(t, nil)
-		w.Cut("a", "b")
+		w.sim.Cut("a", "b")
 		result, err := w.a.CreateLink(t.Context(), "L", fromB(config, `{"aclFilters":[]}`), nil)
 		matches(t, err, store.ErrPeerUnreachable)
 		if message := refusal(t, err).Message; strings.Contains(message, "Possible cause") != (want != "") || !strings.Contains(message, want) || len(result.Problems) == 0 {

@@ -44,8 +44,8 @@ func TestWhatADeletedLinkLeaves(t *testing.T) {
 		l := w.link(c, "L", row.request)
 		for i, verb := range []link.Verb{link.Failover, link.Pause, ""} {
 			topic := fmt.Sprint("T", i)
-			if w.EndOffsets("b", topic) == nil {
-				w.must(w.CreateTopic("b", topic, 1))
+			if w.sim.EndOffsets("b", topic) == nil {
+				w.must(w.sim.CreateTopic("b", topic, 1))
 			}
 			result, err := c.CreateMirror(t.Context(), "L", &link.CreateMirrorRequest{SourceTopicName: topic}, nil)
 			w.must(err)
@@ -238,7 +238,7 @@ func TestMirrorLimit(t *testing.T) {
 	}
 	for i := range 3 {
 		topic := fmt.Sprint("T", i)
-		w.must(w.CreateTopic("b", topic, 1))
+		w.must(w.sim.CreateTopic("b", topic, 1))
 		_, err := c.CreateMirror(t.Context(), "L", &link.CreateMirrorRequest{SourceTopicName: topic}, nil)
 		if i < 2 {
 			w.must(err)

@@ -105,7 +105,7 @@ func TestPausingALinkCostsOneRecord(t *testing.T) {
 	}
 	for i := range 30 {
 		topic := fmt.Sprint("T", i)
-		w.must(w.CreateTopic("b", topic, 1))
+		w.must(w.sim.CreateTopic("b", topic, 1))
 		_, err := c.CreateMirror(t.Context(), "L", &link.CreateMirrorRequest{SourceTopicName: topic}, nil)
 		w.must(err)
 	}

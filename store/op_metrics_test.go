@@ -38,7 +38,7 @@ func (c *counts) Conflicted(context.Context) { c.add("conflict") }
 
 func TestMetrics(t *testing.T) {
 	w := newWorld(t, nil)
-	w.must(w.CreateTopic("b", "T", 1))
+	w.must(w.sim.CreateTopic("b", "T", 1))
 	m := &counts{}
 	disk := memstore.New(nil)
 	b := faultkv.New(disk)

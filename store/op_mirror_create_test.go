@@ -31,7 +31,7 @@ func TestCreateMirrorRefusals(t *testing.T) {
 			request: link.CreateMirrorRequest{SourceTopicName: "U"}, want: fsm.ErrRejected,
 		},
 		"unreadable": {
-			before:  func(w *world) { w.must(w.SetReadable("b", "T", false)) },
+			before:  func(w *world) { w.must(w.sim.SetReadable("b", "T", false)) },
 			request: link.CreateMirrorRequest{SourceTopicName: "T"}, want: fsm.ErrRejected,
 		},
 		"renamed": {
@@ -66,7 +66,7 @@ func TestCreateMirrorRefusals(t *testing.T) {
 			code: 40002, pointer: "/replication_factor", text: "replication_factor is -2",
 		},
 		"topic there": {
-			before:  func(w *world) { w.must(w.CreateTopic("a", "T", 1)) },
+			before:  func(w *world) { w.must(w.sim.CreateTopic("a", "T", 1)) },
 			request: link.CreateMirrorRequest{SourceTopicName: "T"}, want: store.ErrTopicExists,
 			code: 40002, text: "Topic 'T' already exists.",
 		},
@@ -96,7 +96,7 @@ func TestCreateMirrorRefusals(t *testing.T) {
 			code: 40002, text: "has no mirror topics",
 		},
 		"unreachable": {
-			before:  func(w *world) { w.Cut("a", "b") },
+			before:  func(w *world) { w.sim.Cut("a", "b") },
 			request: link.CreateMirrorRequest{SourceTopicName: "T"}, want: store.ErrPeerUnreachable, code: 400,
 		},
 		"replication factor on Cloud": {
@@ -107,7 +107,7 @@ func TestCreateMirrorRefusals(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			opts := clustertest.ClusterOptions{Store: store.Options{Edition: link.Edition{Product: link.Cloud}}}
 			w := newWorld(t, &opts)
-			w.must(w.CreateTopic("b", "T", 1))
+			w.must(w.sim.CreateTopic("b", "T", 1))
 			w.link(w.a, "L", fromB())
 			w.link(w.a, "prefixed", fromB("cluster.link.prefix", "p."))
 			if row.before != nil {
@@ -134,7 +134,7 @@ func TestCreateMirrorRefusals(t *testing.T) {
 
 func TestCreateMirrorKeepsTheRequest(t *testing.T) {
 	w := newWorld(t, nil)
-	w.must(w.CreateTopic("b", "T", 4))
+	w.must(w.sim.CreateTopic("b", "T", 4))
 	w.link(w.a, "L", fromB("cluster.link.prefix", "p."))
 	_, err := w.a.CreateMirror(t.Context(), "L", &link.CreateMirrorRequest{
 		SourceTopicName: "T", ReplicationFactor: 3, Configs: []link.Config{link.NewConfig("retention.ms", "1")},
@@ -154,7 +154,7 @@ func TestCreateMirror(t *testing.T) {
 	ctx := t.Context()
 	w := newWorld(t, nil)
 	l := w.link(w.a, "L", fromB())
-	w.must(w.CreateTopic("b", "_confluent-metrics", 1))
+	w.must(w.sim.CreateTopic("b", "_confluent-metrics", 1))
 	req := &link.CreateMirrorRequest{SourceTopicName: "_confluent-metrics"}
 	_, err := w.a.CreateMirror(ctx, "L", req, &store.WriteOptions{IfRevision: l.Revision + 1})
 	matches(t, err, kv.ErrConflict)
@@ -177,7 +177,7 @@ func TestCreateMirror(t *testing.T) {
 func TestReplicationFactorOfTheCluster(t *testing.T) {
 	w := newWorld(t, nil)
 	w.link(w.a, "L", fromB())
-	w.must(w.CreateTopic("b", "T", 1))
+	w.must(w.sim.CreateTopic("b", "T", 1))
 	m, err := w.a.CreateMirror(t.Context(), "L", &link.CreateMirrorRequest{SourceTopicName: "T", ReplicationFactor: -1}, nil)
 	if err != nil || m.Mirror.ReplicationFactor != 0 {
 		t.Errorf("got %d, %v; want none that was asked for", m.Mirror.ReplicationFactor, err)

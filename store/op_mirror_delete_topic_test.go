@@ -29,7 +29,7 @@ func TestADeletionCountsOnlyIfTopicsConfirmsIt(t *testing.T) {
 			s.must(s.create())
 			s.must(s.report(fsm.MirrorEvent{Name: fsm.EventPartitionsAdded, TopicID: c.storedID}))
 			s.local, s.localErr = c.now, c.err
-			wantErrorIs(t, s.TopicDeleted(t.Context(), "T"), c.err)
+			wantErrorIs(t, s.cluster.TopicDeleted(t.Context(), "T"), c.err)
 			wantValue(t, "status", s.mirror().Status, c.want)
 		})
 	}
@@ -51,10 +51,10 @@ func TestDeleteTopicReportsOnlyTheLogThatItDeleted(t *testing.T) {
 			s.must(s.report(fsm.MirrorEvent{Name: fsm.EventPartitionsAdded}))
 
 			s.backend.Fail(faultkv.Reads, c.readErr)
-			err := s.DeleteTopic(t.Context(), "T", func(ctx context.Context) error {
+			err := s.cluster.DeleteTopic(t.Context(), "T", func(ctx context.Context) error {
 				s.local = store.TopicInfo{}
 				if c.createdAgain {
-					wantErrorIs(t, s.TopicDeleted(ctx, "T"), nil)
+					wantErrorIs(t, s.cluster.TopicDeleted(ctx, "T"), nil)
 					s.must(s.create())
 				}
 				return c.deleteErr

@@ -60,9 +60,9 @@ func TestCreateRace(t *testing.T) {
 			var producer sync.WaitGroup
 			producer.Go(func() {
 				time.Sleep(time.Duration(i) * time.Millisecond / 3)
-				produced = topics.produce(s.Cluster, topic)
+				produced = topics.produce(s.cluster, topic)
 			})
-			_, err := s.CreateMirror(t.Context(), "L", &link.CreateMirrorRequest{SourceTopicName: topic}, nil)
+			_, err := s.cluster.CreateMirror(t.Context(), "L", &link.CreateMirrorRequest{SourceTopicName: topic}, nil)
 			producer.Wait()
 
 			if produced && !errors.Is(err, store.ErrTopicExists) || !produced && err != nil {
@@ -84,7 +84,7 @@ func TestPollingDoesNotPreventACreation(t *testing.T) {
 		var creator sync.WaitGroup
 		defer creator.Wait()
 		creator.Go(func() {
-			if _, err := s.CreateMirror(t.Context(), "L", &link.CreateMirrorRequest{SourceTopicName: "T"}, nil); err != nil {
+			if _, err := s.cluster.CreateMirror(t.Context(), "L", &link.CreateMirrorRequest{SourceTopicName: "T"}, nil); err != nil {
 				t.Error(err)
 			}
 		})
@@ -92,7 +92,7 @@ func TestPollingDoesNotPreventACreation(t *testing.T) {
 		err := store.ErrMirrorNotFound
 		for n := 0; n < 10_000 && errors.Is(err, store.ErrMirrorNotFound); n++ {
 			time.Sleep(time.Millisecond)
-			_, err = s.FindMirror(t.Context(), "T")
+			_, err = s.cluster.FindMirror(t.Context(), "T")
 		}
 		if err != nil {
 			t.Error(err)
@@ -106,19 +106,19 @@ func TestProducerIsRefusedWhileACreationHangs(t *testing.T) {
 		s.backend.replaceTopicCommits(hangingCommit)
 		ctx, cancel := context.WithCancel(t.Context())
 		var creator sync.WaitGroup
-		creator.Go(func() { _, _ = s.CreateMirror(ctx, "L", &link.CreateMirrorRequest{SourceTopicName: "T"}, nil) })
+		creator.Go(func() { _, _ = s.cluster.CreateMirror(ctx, "L", &link.CreateMirrorRequest{SourceTopicName: "T"}, nil) })
 		time.Sleep(time.Second)
 
-		_, err := s.FindMirror(t.Context(), "T")
+		_, err := s.cluster.FindMirror(t.Context(), "T")
 		if !errors.Is(err, store.ErrNotYet) {
 			t.Errorf("got %v, want ErrNotYet", err)
 		}
-		_, err = s.FindMirror(t.Context(), "other")
+		_, err = s.cluster.FindMirror(t.Context(), "other")
 		matches(t, err, store.ErrMirrorNotFound)
 
 		cancel()
 		creator.Wait()
-		_, err = s.FindMirror(t.Context(), "T")
+		_, err = s.cluster.FindMirror(t.Context(), "T")
 		matches(t, err, store.ErrMirrorNotFound)
 	})
 }

@@ -235,7 +235,7 @@ func TestMirrorOfItsOwnMirror(t *testing.T) {
 	w.link(w.a, "L", fromB())
 	w.mirror(w.a, "L", "T")
 	w.settle()
-	w.must(w.DeleteTopic(t.Context(), "b", "T"))
+	w.must(w.sim.DeleteTopic(t.Context(), "b", "T"))
 	req := link.NewCreateRequest("bootstrap.servers", "a.example.com:9092")
 	req.SourceClusterID = "a"
 	w.link(w.b, "M", req)

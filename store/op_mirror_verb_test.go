@@ -35,7 +35,7 @@ func TestAlterPartialSuccess(t *testing.T) {
 	_, err := w.a.AlterMirror(t.Context(), "L", "stopped", link.Failover, nil)
 	w.must(err)
 	w.settle()
-	w.must(w.CreateTopic("a", "plain", 1))
+	w.must(w.sim.CreateTopic("a", "plain", 1))
 	results, err := alterMirrors(t.Context(), w.a, "L", link.Promote, link.AlterMirrorsRequest{
 		Names: []string{"stopped", "live", "none", "plain", "live", "denied", "a/b", "elsewhere"},
 	})
@@ -151,7 +151,7 @@ func TestAlterIfRevision(t *testing.T) {
 func TestRefusedVerbWritesNothing(t *testing.T) {
 	w := newWorld(t, nil)
 	c, b := standalone(t, store.Options{}, w.b)
-	w.must(w.CreateTopic("b", "T", 1))
+	w.must(w.sim.CreateTopic("b", "T", 1))
 	if _, err := c.CreateLink(t.Context(), "L", fromB(), nil); err != nil {
 		t.Fatal(err)
 	}
@@ -186,7 +186,7 @@ func mapsEqual(a, b map[string]kv.Revision) bool {
 
 func TestAuthorizer(t *testing.T) {
 	w := newWorld(t, nil)
-	w.must(w.CreateTopic("b", "T", 1))
+	w.must(w.sim.CreateTopic("b", "T", 1))
 	for _, op := range []link.Operation{
 		link.OpCreateLink, link.OpGetLink, link.OpListLinks, link.OpDeleteLink, link.OpAlterConfigs,
 		link.OpCreateMirror, link.OpGetMirror, link.OpListMirrors,

@@ -25,10 +25,10 @@ func TestChainOfOneName(t *testing.T) {
 	for name, half := range map[string]func(string) *link.CreateRequest{"one way": oneWay, "both ways": bothWays} {
 		t.Run(name, func(t *testing.T) {
 			w := newWorld(t, nil)
-			c, err := w.AddCluster("c", nil)
+			c, err := w.sim.AddCluster("c", nil)
 			w.must(err)
-			w.must(w.CreateTopic("c", "T", 1))
-			w.must(w.Produce(t.Context(), "c", "T", 3))
+			w.must(w.sim.CreateTopic("c", "T", 1))
+			w.must(w.sim.Produce(t.Context(), "c", "T", 3))
 			w.link(w.b, "far", half("c"))
 			w.link(w.a, "near", half("b"))
 			if name == "both ways" {
@@ -43,7 +43,7 @@ func TestChainOfOneName(t *testing.T) {
 				w.must(err)
 				w.settle()
 			}
-			if ends := w.EndOffsets("a", "T"); len(ends) != 1 || ends[0] != 3 {
+			if ends := w.sim.EndOffsets("a", "T"); len(ends) != 1 || ends[0] != 3 {
 				t.Errorf("the end of the chain has %v, want 3 records", ends)
 			}
 		})

@@ -16,13 +16,13 @@ import (
 func (w *world) otherLink(c *store.Cluster, n int) {
 	w.t.Helper()
 	ctx := context.Background()
-	_, err := w.AddCluster("c", nil)
+	_, err := w.sim.AddCluster("c", nil)
 	w.must(err)
-	w.Cut("a", "b")
+	w.sim.Cut("a", "b")
 	w.must(c.DeleteLink(ctx, "L", &store.DeleteLinkOptions{Force: true}))
-	w.must(w.DeleteTopic(ctx, idOf(c), "T"))
-	w.must(w.CreateTopic("c", "T", 1))
-	w.must(w.Produce(ctx, "c", "T", n))
+	w.must(w.sim.DeleteTopic(ctx, idOf(c), "T"))
+	w.must(w.sim.CreateTopic("c", "T", 1))
+	w.must(w.sim.Produce(ctx, "c", "T", n))
 	req := link.NewCreateRequest("bootstrap.servers", "c.example.com:9092")
 	req.SourceClusterID = "c"
 	w.link(c, "L", req)
@@ -32,7 +32,7 @@ func (w *world) otherLink(c *store.Cluster, n int) {
 	_, err = c.AlterMirror(ctx, "L", "T", link.Promote, nil)
 	w.must(err)
 	w.settle()
-	w.Heal("a", "b")
+	w.sim.Heal("a", "b")
 	w.settle()
 }
 
@@ -45,7 +45,7 @@ func TestFenceIsNotAnsweredByALinkOfTheSameName(t *testing.T) {
 		w.link(w.a, "L", bidirectional("b"))
 		w.link(w.b, "L", bidirectional("a"))
 		w.mirror(w.a, "L", "T")
-		w.must(w.Produce(ctx, "b", "T", 5))
+		w.must(w.sim.Produce(ctx, "b", "T", 5))
 		w.settle()
 		_, err := w.a.AlterMirror(ctx, "L", "T", link.ReverseAndStart, nil)
 		w.must(err)
@@ -63,7 +63,7 @@ func TestFenceIsNotAnsweredByALinkOfTheSameName(t *testing.T) {
 		if m, err := w.b.FindMirror(ctx, "T"); err == nil {
 			t.Errorf("T is %s with %+v after the fence's link is gone, want an ordinary topic", m.Status, m.State)
 		}
-		if ends := w.EndOffsets("b", "T"); len(ends) != 1 || ends[0] != 5 {
+		if ends := w.sim.EndOffsets("b", "T"); len(ends) != 1 || ends[0] != 5 {
 			t.Errorf("T ends at %v, want its own 5 records", ends)
 		}
 	}
@@ -76,8 +76,8 @@ func TestNothingIsCutToTheOffsetsOfALinkOfTheSameName(t *testing.T) {
 	w := newWorld(t, nil)
 	w.link(w.a, "L", bidirectional("b"))
 	w.link(w.b, "L", bidirectional("a"))
-	w.must(w.CreateTopic("a", "T", 1))
-	w.must(w.Produce(ctx, "a", "T", 8))
+	w.must(w.sim.CreateTopic("a", "T", 1))
+	w.must(w.sim.Produce(ctx, "a", "T", 8))
 	_, err := w.b.CreateMirror(ctx, "L", &link.CreateMirrorRequest{SourceTopicName: "T"}, nil)
 	w.must(err)
 	w.settle()
@@ -93,7 +93,7 @@ func TestNothingIsCutToTheOffsetsOfALinkOfTheSameName(t *testing.T) {
 		t.Errorf("T is %s because of %q, want %s because of %q",
 			m.Status, m.State.Transition, link.MirrorPendingSetupForRestore, link.TaskRemoteLinkNotFound)
 	}
-	if ends := w.EndOffsets("a", "T"); len(ends) != 1 || ends[0] != 8 {
+	if ends := w.sim.EndOffsets("a", "T"); len(ends) != 1 || ends[0] != 8 {
 		t.Errorf("T ends at %v, want all 8 records", ends)
 	}
 }
@@ -108,22 +108,22 @@ func TestNoRestoreOfATopicThatWasMadeAnew(t *testing.T) {
 			w := newWorld(t, nil)
 			w.link(w.a, "L", bidirectional("b"))
 			w.link(w.b, "L", bidirectional("a"))
-			w.must(w.CreateTopic("a", "T", 1))
-			w.must(w.Produce(ctx, "a", "T", 5))
+			w.must(w.sim.CreateTopic("a", "T", 1))
+			w.must(w.sim.Produce(ctx, "a", "T", 5))
 			w.mirror(w.b, "L", "T")
 			w.settle()
 			_, err := w.b.AlterMirror(ctx, "L", "T", link.Promote, nil)
 			w.must(err)
 			w.settle()
 			if anew {
-				w.must(w.DeleteTopic(ctx, "a", "T"))
-				w.must(w.CreateTopic("a", "T", 1))
-				w.must(w.Produce(ctx, "a", "T", 5))
+				w.must(w.sim.DeleteTopic(ctx, "a", "T"))
+				w.must(w.sim.CreateTopic("a", "T", 1))
+				w.must(w.sim.Produce(ctx, "a", "T", 5))
 			}
-			w.must(w.Produce(ctx, "a", "T", 3))
+			w.must(w.sim.Produce(ctx, "a", "T", 3))
 			_, err = w.a.AlterMirror(ctx, "L", "T", link.TruncateAndRestore, nil)
 			w.settle()
-			ends := w.EndOffsets("a", "T")[0]
+			ends := w.sim.EndOffsets("a", "T")[0]
 			if anew {
 				if matches(t, err, fsm.ErrRejected); ends != 8 {
 					t.Errorf("the new topic ends at %d, want all 8 records", ends)

@@ -16,8 +16,8 @@ import (
 func TestFloodOfFencesIsAnsweredInTime(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		s := &batchScene{t: t, backend: newBatchBackend()}
-		s.Cluster = s.open(s.backend, store.Options{Host: "host-1", MaxBatch: 1})
-		l, err := s.CreateLink(t.Context(), "L", fromB("link.mode", "BIDIRECTIONAL"), nil)
+		s.cluster = s.open(s.backend, store.Options{Host: "host-1", MaxBatch: 1})
+		l, err := s.cluster.CreateLink(t.Context(), "L", fromB("link.mode", "BIDIRECTIONAL"), nil)
 		s.must(err)
 
 		ctx, cancel := context.WithCancel(t.Context())
@@ -25,7 +25,7 @@ func TestFloodOfFencesIsAnsweredInTime(t *testing.T) {
 		defer working.Wait()
 		defer cancel()
 		working.Go(func() {
-			for _, err := range s.Work(ctx) {
+			for _, err := range s.cluster.Work(ctx) {
 				if err != nil {
 					t.Error(err)
 				}
@@ -38,7 +38,7 @@ func TestFloodOfFencesIsAnsweredInTime(t *testing.T) {
 			asking.Go(func() {
 				ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
 				defer cancel()
-				reply, err := s.Inbound(ctx, store.PeerRequest{LinkID: l.ID, Topic: fmt.Sprint("t", i), Event: fsm.EventPeerReverse, Sequence: 1})
+				reply, err := s.cluster.Inbound(ctx, store.PeerRequest{LinkID: l.ID, Topic: fmt.Sprint("t", i), Event: fsm.EventPeerReverse, Sequence: 1})
 				if err != nil || reply.Status != "" {
 					t.Errorf("t%d: got %+v, %v, want a reply without a status", i, reply, err)
 				}

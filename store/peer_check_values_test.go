@@ -55,7 +55,7 @@ func TestThePeerLearnsOfAnyCompaction(t *testing.T) {
 	for name, local := range map[string]store.TopicInfo{"now": {Exists: true, Compacted: true}, "earlier": {Exists: true, WasCompacted: true}} {
 		runScripted(t, name, func(t *testing.T, s *scripted) {
 			s.local = local
-			got, err := s.PeerTopic(t.Context(), scriptedLinkID, "T")
+			got, err := s.cluster.PeerTopic(t.Context(), scriptedLinkID, "T")
 			wantErrorIs(t, err, nil)
 			wantValue(t, "Compacted", got.Compacted, true)
 		})

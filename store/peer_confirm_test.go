@@ -55,12 +55,12 @@ func TestConfirmationsOfThePeer(t *testing.T) {
 	})
 	runScripted(t, "a probe needs one, even without the other half", func(t *testing.T, s *scripted) {
 		s.confirmations, s.peer.HalfErr = 0, store.ErrLinkNotFound
-		s.must(s.Probe(t.Context(), "L"))
+		s.must(s.cluster.Probe(t.Context(), "L"))
 		wantValue(t, "confirmations", s.confirmations, 1)
 	})
 	for pause, want := range map[time.Duration]int{999 * time.Millisecond: 0, time.Second: 1} {
 		runScripted(t, "a creation "+pause.String()+" after another", func(t *testing.T, s *scripted) {
-			s.must(s.CreateMirror(t.Context(), "L", &link.CreateMirrorRequest{SourceTopicName: "first"}, nil))
+			s.must(s.cluster.CreateMirror(t.Context(), "L", &link.CreateMirrorRequest{SourceTopicName: "first"}, nil))
 			time.Sleep(pause)
 			s.confirmations = 0
 			s.must(s.create())
@@ -80,7 +80,7 @@ func TestAProbeChecksTheClusterID(t *testing.T) {
 	for id, want := range map[string]fsm.Event{"b": fsm.EventProbeOK, "a": fsm.EventRemoteError, "c": fsm.EventRemoteError, "": fsm.EventProbeFailed} {
 		runScripted(t, "id="+id, func(t *testing.T, s *scripted) {
 			*s.peer.ID = id
-			result, err := s.Probe(t.Context(), "L")
+			result, err := s.cluster.Probe(t.Context(), "L")
 			wantErrorIs(t, err, nil)
 			wantValue(t, "event", result.Event, want)
 		})

@@ -29,10 +29,10 @@ func TestARequestWaitsBrieflyForItsFence(t *testing.T) {
 	} {
 		runScripted(t, name, func(t *testing.T, s *scripted) {
 			s.makeOrdinary()
-			s.startWork(s.Work(t.Context()))
+			s.startWork(s.cluster.Work(t.Context()))
 			request := store.PeerRequest{LinkID: scriptedLinkID, Topic: "T", Event: fsm.EventPeerReverse, Sequence: 1}
 			if c.batches {
-				s.AllowBatches()
+				s.cluster.AllowBatches()
 			}
 			if c.repeated {
 				s.must(s.receive(request))
@@ -42,7 +42,7 @@ func TestARequestWaitsBrieflyForItsFence(t *testing.T) {
 			time.AfterFunc(c.fencedAfter, func() { reported <- second(s.report(fsm.MirrorEvent{Name: fsm.EventFenced})) })
 			ctx, cancel := context.WithTimeout(t.Context(), c.timeout)
 			defer cancel()
-			reply, err := s.Inbound(ctx, request)
+			reply, err := s.cluster.Inbound(ctx, request)
 			wantErrorIs(t, errors.Join(err, <-reported), nil)
 			wantValue(t, "reply", reply, c.want)
 		})

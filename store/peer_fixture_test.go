@@ -25,7 +25,7 @@ import (
 // scripted is cluster a with the bidirectional link L. The test sets the answers of the peer and the log of topic T,
 // which at first exists only at the peer.
 type scripted struct {
-	*store.Cluster
+	cluster  *store.Cluster
 	t        *testing.T
 	backend  faultkv.Leaser
 	peer     fake.Peer
@@ -54,7 +54,7 @@ func runScripted(t *testing.T, name string, run func(*testing.T, *scripted)) {
 				return nil
 			}
 			s.restart(func(*store.Options) {})
-			s.must(s.CreateLink(t.Context(), "L", bidirectional("b"), nil))
+			s.must(s.cluster.CreateLink(t.Context(), "L", bidirectional("b"), nil))
 			run(t, s)
 		})
 	})
@@ -69,7 +69,7 @@ func (s *scripted) restart(edit func(*store.Options)) {
 
 	c, err := store.New("a", s.backend, &opts)
 	s.must(c, err)
-	s.Cluster = c
+	s.cluster = c
 }
 
 func (s *scripted) must(_ any, err error) {
@@ -77,7 +77,7 @@ func (s *scripted) must(_ any, err error) {
 	wantErrorIs(s.t, err, nil)
 }
 
-func (s *scripted) seam() seam.Store { return seam.Of(s.Cluster) }
+func (s *scripted) seam() seam.Store { return seam.Of(s.cluster) }
 
 func (s *scripted) link() *store.Link {
 	s.t.Helper()
@@ -89,7 +89,7 @@ func (s *scripted) link() *store.Link {
 // mirror returns T, or the zero Mirror if that is no mirror topic.
 func (s *scripted) mirror() store.Mirror {
 	s.t.Helper()
-	m, err := s.GetMirror(s.t.Context(), "L", "T")
+	m, err := s.cluster.GetMirror(s.t.Context(), "L", "T")
 	if errors.Is(err, store.ErrMirrorNotFound) {
 		return store.Mirror{}
 	}
@@ -99,7 +99,7 @@ func (s *scripted) mirror() store.Mirror {
 
 func (s *scripted) duty(kind fsm.DutyKind) store.Duty {
 	s.t.Helper()
-	page, err := s.Duties(s.t.Context(), store.MirrorQuery{})
+	page, err := s.cluster.Duties(s.t.Context(), store.MirrorQuery{})
 	s.must(page, err)
 	i := slices.IndexFunc(page.Duties, func(d store.Duty) bool { return d.Kind == kind })
 	if i < 0 {
@@ -113,25 +113,25 @@ func (*scripted) anyDuty() store.Duty { return store.Duty{Link: "L", Topic: "T"}
 
 func (s *scripted) deliver(kind fsm.DutyKind) error {
 	s.t.Helper()
-	return s.Deliver(s.t.Context(), s.duty(kind))
+	return s.cluster.Deliver(s.t.Context(), s.duty(kind))
 }
 
 func (s *scripted) create() (store.MirrorResult, error) {
-	return s.CreateMirror(s.t.Context(), "L", &link.CreateMirrorRequest{SourceTopicName: "T"}, nil)
+	return s.cluster.CreateMirror(s.t.Context(), "L", &link.CreateMirrorRequest{SourceTopicName: "T"}, nil)
 }
 
 func (s *scripted) alter(verb link.Verb) (store.MirrorResult, error) {
-	return s.AlterMirror(s.t.Context(), "L", "T", verb, nil)
+	return s.cluster.AlterMirror(s.t.Context(), "L", "T", verb, nil)
 }
 
 func (s *scripted) report(e fsm.MirrorEvent) (store.Mirror, error) {
-	return s.Report(s.t.Context(), "L", "T", e, nil)
+	return s.cluster.Report(s.t.Context(), "L", "T", e, nil)
 }
 
 // receive handles a request of the peer about T.
 func (s *scripted) receive(r store.PeerRequest) (store.PeerReply, error) {
 	r.LinkID, r.Topic = scriptedLinkID, "T"
-	return s.Inbound(s.t.Context(), r)
+	return s.cluster.Inbound(s.t.Context(), r)
 }
 
 // The following methods bring T from its first state to another one. Its log ends at 9.

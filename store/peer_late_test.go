@@ -35,12 +35,12 @@ func (w *world) reverse() {
 // of the reverse to be behind.
 func (w *world) outlast() {
 	w.t.Helper()
-	_, err := w.Advance(w.t.Context(), 4*time.Minute)
+	_, err := w.sim.Advance(w.t.Context(), 4*time.Minute)
 	w.must(err)
 	if got := w.stored(w.b); got != link.MirrorPendingMirror {
 		w.t.Errorf("the fenced topic is %s too soon", got)
 	}
-	_, err = w.Advance(w.t.Context(), 3*time.Minute)
+	_, err = w.sim.Advance(w.t.Context(), 3*time.Minute)
 	w.must(err)
 }
 
@@ -113,8 +113,8 @@ func TestLateReverseAfterDeletions(t *testing.T) {
 	remake := func(w *world) { w.link(w.b, "L", bidirectional("a")) }
 	for name, forget := range map[string]func(*world){
 		"topic": func(w *world) {
-			w.must(w.DeleteTopic(t.Context(), "b", "T"))
-			w.must(w.CreateTopic("b", "T", 1))
+			w.must(w.sim.DeleteTopic(t.Context(), "b", "T"))
+			w.must(w.sim.CreateTopic("b", "T", 1))
 		},
 		"link": func(w *world) {
 			w.outlast()
@@ -135,10 +135,10 @@ func TestLateReverseAfterDeletions(t *testing.T) {
 			}
 		},
 		"topic and link": func(w *world) {
-			w.must(w.DeleteTopic(t.Context(), "b", "T"))
+			w.must(w.sim.DeleteTopic(t.Context(), "b", "T"))
 			w.must(w.b.DeleteLink(t.Context(), "L", nil))
 			remake(w)
-			w.must(w.CreateTopic("b", "T", 1))
+			w.must(w.sim.CreateTopic("b", "T", 1))
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -27,7 +27,7 @@ func TestThePeerLearnsThatAStoppedTopicWasReplaced(t *testing.T) {
 			s.makeStopped()
 			s.local = c.local
 
-			got, err := s.PeerTopic(t.Context(), scriptedLinkID, "T")
+			got, err := s.cluster.PeerTopic(t.Context(), scriptedLinkID, "T")
 			wantErrorIs(t, err, nil)
 			wantValue(t, "SourceID", got.SourceID, c.sourceID)
 			wantValue(t, "Partitions", got.Partitions, c.partitions)
@@ -46,7 +46,7 @@ func TestARestoreNeedsTheTopicThatWasMirrored(t *testing.T) {
 		"this topic was replaced":       {func(s *scripted) { s.local.ID = "new" }, "an earlier topic with another ID"},
 		"the peer's topic was replaced": {func(s *scripted) { s.peer.Topic.SourceID = deletedSource }, "is missing or was replaced"},
 		"the id is unknown for now": {func(s *scripted) {
-			s.must(s.PeerTopic(s.t.Context(), scriptedLinkID, "T"))
+			s.must(s.cluster.PeerTopic(s.t.Context(), scriptedLinkID, "T"))
 			s.local.ID = ""
 		}, "is unknown now"},
 	} {
@@ -104,7 +104,7 @@ func TestAResumedRestoreTruncatesOnlyTheFencedLog(t *testing.T) {
 			s.fenceAndFindOffsets()
 			s.local = c.now
 
-			may, err := s.MayResume(t.Context(), s.duty(fsm.Truncate))
+			may, err := s.cluster.MayResume(t.Context(), s.duty(fsm.Truncate))
 			wantErrorIs(t, err, nil)
 			wantValue(t, "MayResume", may, c.may)
 			wantValue(t, "FAILED", s.mirror().Status == link.MirrorFailed, !c.may)
@@ -127,7 +127,7 @@ func TestAStoppedTopicCountsAsReplacedOnlyWithEvidence(t *testing.T) {
 		runScripted(t, name, func(t *testing.T, s *scripted) {
 			prepare(s)
 			s.local = store.TopicInfo{}
-			got, err := s.PeerTopic(t.Context(), scriptedLinkID, "T")
+			got, err := s.cluster.PeerTopic(t.Context(), scriptedLinkID, "T")
 			wantErrorIs(t, err, nil)
 			wantValue(t, "SourceID", got.SourceID, "there")
 		})

@@ -52,7 +52,7 @@ func (w *world) duty(c *store.Cluster, kind fsm.DutyKind) store.Duty {
 // Every duty between the halves is delivered twice, and again at the very end.
 func TestDeliverTwiceAndLate(t *testing.T) {
 	w := pair(t)
-	w.must(w.Produce(t.Context(), "b", "T", 7))
+	w.must(w.sim.Produce(t.Context(), "b", "T", 7))
 	w.settle()
 	var delivered []store.Duty
 	deliver := func(c *store.Cluster, kind fsm.DutyKind) {
@@ -112,7 +112,7 @@ func TestDeliverForALinkThatIsGone(t *testing.T) {
 	for _, c := range []*store.Cluster{w.a, w.b} {
 		w.must(c.DeleteLink(t.Context(), "L", &store.DeleteLinkOptions{Force: true}))
 	}
-	w.must(w.DeleteTopic(t.Context(), "a", "T"))
+	w.must(w.sim.DeleteTopic(t.Context(), "a", "T"))
 	pairOf(w)
 	now := reverse()
 	if now.Sequence != old.Sequence || now.LinkID == old.LinkID {
@@ -174,7 +174,7 @@ func TestInboundRefusals(t *testing.T) {
 	w := pair(t)
 	l, err := w.a.GetLink(t.Context(), "L")
 	w.must(err)
-	w.must(w.CreateTopic("a", "other", 1))
+	w.must(w.sim.CreateTopic("a", "other", 1))
 	w.link(w.b, "M", func() *link.CreateRequest {
 		r := link.NewCreateRequest("bootstrap.servers", "a.example.com:9092")
 		r.SourceClusterID = "a"
@@ -227,17 +227,17 @@ func TestDeliverToAPeerThatIsAway(t *testing.T) {
 	d := w.duty(w.a, fsm.AskPeerToReverse)
 	before, err := w.a.GetMirror(t.Context(), "L", "T")
 	w.must(err)
-	w.Cut("a", "b")
+	w.sim.Cut("a", "b")
 	matches(t, w.a.Deliver(t.Context(), d), store.ErrPeerUnreachable)
-	w.Heal("a", "b")
-	w.SetRefused("a", "b", true)
+	w.sim.Heal("a", "b")
+	w.sim.SetRefused("a", "b", true)
 	matches(t, w.a.Deliver(t.Context(), d), store.ErrPeerRefused)
 	after, err := w.a.GetMirror(t.Context(), "L", "T")
 	w.must(err)
 	if after.Revision != before.Revision {
 		t.Error("the mirror was written")
 	}
-	w.SetRefused("a", "b", false)
+	w.sim.SetRefused("a", "b", false)
 	w.must(w.b.DeleteLink(t.Context(), "L", nil))
 	w.must(w.a.Deliver(t.Context(), d))
 	stalled, err := w.a.GetMirror(t.Context(), "L", "T")

@@ -62,7 +62,7 @@ func TestCountsAreTrue(t *testing.T) {
 		w.link(w.b, "L", bidirectional("a"))
 		topics := []string{"t0", "t1", "t2", "t3"}
 		for _, topic := range topics {
-			w.must(w.CreateTopic("b", topic, 1))
+			w.must(w.sim.CreateTopic("b", topic, 1))
 		}
 		rt.Repeat(map[string]func(*rapid.T){
 			"": func(rt *rapid.T) { counted(rt, w, "L") },
@@ -79,7 +79,7 @@ func TestCountsAreTrue(t *testing.T) {
 				}, nil)
 			},
 			"delete": func(rt *rapid.T) {
-				_ = w.DeleteTopic(ctx, "a", rapid.SampledFrom(topics).Draw(rt, "topic"))
+				_ = w.sim.DeleteTopic(ctx, "a", rapid.SampledFrom(topics).Draw(rt, "topic"))
 			},
 			"settle": func(*rapid.T) { w.settle() },
 			"again": func(rt *rapid.T) {
@@ -99,7 +99,7 @@ func TestCountsUnderConcurrency(t *testing.T) {
 	var wg sync.WaitGroup
 	for i := range 64 {
 		topic := fmt.Sprintf("topic-%d", i)
-		w.must(w.CreateTopic("b", topic, 1))
+		w.must(w.sim.CreateTopic("b", topic, 1))
 		wg.Go(func() {
 			if _, err := w.a.CreateMirror(ctx, "L", &link.CreateMirrorRequest{SourceTopicName: topic}, nil); err != nil {
 				t.Error(err)

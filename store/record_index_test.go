@@ -129,7 +129,7 @@ func TestListByStatusReadsTheIndex(t *testing.T) {
 	w.link(c, "L", fromB())
 	for i := range 100 {
 		topic := fmt.Sprintf("T%02d", i)
-		w.must(w.CreateTopic("b", topic, 1))
+		w.must(w.sim.CreateTopic("b", topic, 1))
 		_, err := c.CreateMirror(t.Context(), "L", &link.CreateMirrorRequest{SourceTopicName: topic}, nil)
 		w.must(err)
 		_, err = c.AlterMirror(t.Context(), "L", topic, link.Pause, nil)

@@ -57,7 +57,7 @@ func TestWhatIsStoredCanBeChanged(t *testing.T) {
 // refused for its size.
 func mirrorOfSize(t *testing.T, w *world, config link.Config) bool {
 	ctx := t.Context()
-	w.must(w.CreateTopic("b", "T", 1))
+	w.must(w.sim.CreateTopic("b", "T", 1))
 	if _, err := w.a.CreateMirror(ctx, "L", &link.CreateMirrorRequest{SourceTopicName: "T", Configs: []link.Config{config}}, nil); err != nil {
 		matches(t, err, kv.ErrTooLarge)
 		return false

@@ -66,7 +66,7 @@ const fromBBody = `{"source_cluster_id":"b","configs":[{"name":"bootstrap.server
 // A host's day: each of the twenty operations does what it says.
 func TestDo(t *testing.T) {
 	w := newWorld(t, nil)
-	w.must(w.CreateTopic("b", "orders", 2))
+	w.must(w.sim.CreateTopic("b", "orders", 2))
 	for _, step := range []struct {
 		request, body string
 		status        int

@@ -26,7 +26,7 @@ func TestInternalErrorsAreLogged(t *testing.T) {
 	failover := store.Call{Operation: link.Operation(link.Failover), Link: "L", Body: []byte(`{"mirror_topic_name_pattern":".*"}`)}
 	create := func(s *scripted, topics ...string) {
 		for _, topic := range topics {
-			s.must(s.CreateMirror(s.t.Context(), "L", &link.CreateMirrorRequest{SourceTopicName: topic}, nil))
+			s.must(s.cluster.CreateMirror(s.t.Context(), "L", &link.CreateMirrorRequest{SourceTopicName: topic}, nil))
 		}
 	}
 
@@ -36,10 +36,10 @@ func TestInternalErrorsAreLogged(t *testing.T) {
 			create(s, "device", "e", "orders")
 			s.backend.Fail(faultkv.Commit, errFull)
 
-			reply := s.Do(t.Context(), failover)
+			reply := s.cluster.Do(t.Context(), failover)
 			wantValue(t, "topics with 500", strings.Count(string(reply.Body), "Internal Server Error"), 3)
 			wantEntries(s, 1, "link=L topic=device count=3", errFull.Error())
-			s.Do(t.Context(), failover)
+			s.cluster.Do(t.Context(), failover)
 			wantEntries(s, 2)
 		})
 	}
@@ -52,7 +52,7 @@ func TestInternalErrorsAreLogged(t *testing.T) {
 			}
 			return 0, errFull
 		})
-		s.Do(t.Context(), failover)
+		s.cluster.Do(t.Context(), failover)
 		wantEntries(s, 2, "topic=e count=2", "input/output error", "topic=other count=1", errFull.Error())
 	})
 
@@ -64,7 +64,7 @@ func TestInternalErrorsAreLogged(t *testing.T) {
 			}
 			return 0, err
 		})
-		reply := s.Do(t.Context(), store.Call{Operation: link.OpAlterConfig, Link: "L", Config: "vendor.setting", Body: []byte(`{"value":"hunter3"}`)})
+		reply := s.cluster.Do(t.Context(), store.Call{Operation: link.OpAlterConfig, Link: "L", Config: "vendor.setting", Body: []byte(`{"value":"hunter3"}`)})
 		wantErrorIs(t, reply.Err, errFull)
 		wantEntries(s, 1, errFull.Error())
 		wantValue(t, "a secret in "+s.logged.String(), s.logged.has("hunter"), false)
@@ -72,11 +72,11 @@ func TestInternalErrorsAreLogged(t *testing.T) {
 
 	runScripted(t, "not the errors of clients", func(t *testing.T, s *scripted) {
 		s.makeStopped()
-		s.Do(t.Context(), failover)
-		s.Do(t.Context(), store.Call{Operation: link.OpGetLink, Link: "unknown"})
+		s.cluster.Do(t.Context(), failover)
+		s.cluster.Do(t.Context(), store.Call{Operation: link.OpGetLink, Link: "unknown"})
 		gone, client := io.Pipe()
 		gone.Close()
-		wantErrorIs(t, s.Do(t.Context(), store.Call{Operation: link.OpListLinks, To: client}).Err, io.ErrClosedPipe)
+		wantErrorIs(t, s.cluster.Do(t.Context(), store.Call{Operation: link.OpListLinks, To: client}).Err, io.ErrClosedPipe)
 		wantEntries(s, 0)
 	})
 }

@@ -95,8 +95,8 @@ func TestAnswers(t *testing.T) {
 	tr := newTranscript(t)
 	ctx := t.Context()
 	tr.links()
-	tr.must(tr.CreateTopic("b", "orders", 2))
-	tr.must(tr.CreateTopic("b", "payments", 1))
+	tr.must(tr.sim.CreateTopic("b", "orders", 2))
+	tr.must(tr.sim.CreateTopic("b", "payments", 1))
 	req := fromB(
 		"security.protocol", "SASL_SSL", "sasl.mechanism", "PLAIN",
 		"sasl.jaas.config", `org.apache.kafka.common.security.plain.PlainLoginModule required username="k" password="`+secretText+`";`,
@@ -145,17 +145,17 @@ func TestAnswers(t *testing.T) {
 func TestAnswersOfTwoWays(t *testing.T) {
 	tr := newTranscript(t)
 	ctx := t.Context()
-	tr.must(tr.CreateTopic("b", "orders", 1))
+	tr.must(tr.sim.CreateTopic("b", "orders", 1))
 	tr.world.link(tr.a, "both", bidirectional("b"))
 	tr.world.link(tr.b, "both", bidirectional("a"))
 	tr.mirror(tr.a, "both", "orders")
 	tr.link("both", true)
-	tr.must(tr.Produce(ctx, "b", "orders", 10))
+	tr.must(tr.sim.Produce(ctx, "b", "orders", 10))
 	tr.settle()
 	orders := link.AlterMirrorsRequest{Names: []string{"orders"}}
 	tr.alter("both", link.Failover, orders)
 	tr.settle()
-	tr.must(tr.Produce(ctx, "a", "orders", 5))
+	tr.must(tr.sim.Produce(ctx, "a", "orders", 5))
 	_, err := tr.b.AlterMirror(ctx, "both", "orders", link.TruncateAndRestore, nil)
 	tr.must(err)
 	call := store.Call{Operation: link.Operation(link.TruncateAndRestore), Link: "both", Body: orders.AppendJSON(nil)}
@@ -169,22 +169,22 @@ func TestAnswersOfTwoWays(t *testing.T) {
 func TestAnswersOfRestore(t *testing.T) {
 	tr := newTranscript(t)
 	ctx := t.Context()
-	tr.must(tr.CreateTopic("b", "orders", 2))
+	tr.must(tr.sim.CreateTopic("b", "orders", 2))
 	tr.world.link(tr.a, "both", bidirectional("b"))
 	tr.world.link(tr.b, "both", bidirectional("a"))
 	m, err := tr.b.CreateMirror(ctx, "both", &link.CreateMirrorRequest{SourceTopicName: "none"}, nil)
 	if err == nil {
 		t.Fatalf("a mirror of nothing: %+v", m)
 	}
-	tr.must(tr.CreateTopic("a", "local", 2))
+	tr.must(tr.sim.CreateTopic("a", "local", 2))
 	tr.mirror(tr.b, "both", "local")
-	tr.must(tr.Produce(ctx, "a", "local", 10))
+	tr.must(tr.sim.Produce(ctx, "a", "local", 10))
 	tr.settle()
 	local := link.AlterMirrorsRequest{Names: []string{"local"}}
 	_, err = tr.b.AlterMirror(ctx, "both", "local", link.Failover, nil)
 	tr.must(err)
 	tr.settle()
-	tr.must(tr.Produce(ctx, "a", "local", 6)) // beyond what b has
+	tr.must(tr.sim.Produce(ctx, "a", "local", 6)) // beyond what b has
 	tr.alter("both", link.TruncateAndRestore, local, link.ParamValidateOnly, link.ParamPartitions)
 	tr.alter("both", link.TruncateAndRestore, local, link.ParamValidateOnly)
 	tr.alter("both", link.TruncateAndRestore, local, link.ParamPartitions)

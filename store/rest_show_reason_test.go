@@ -17,15 +17,17 @@ func TestTheAPIExplainsWhyATopicWaits(t *testing.T) {
 	active, reversing := (*scripted).makeActive, (*scripted).makeReversing
 	reason := func(code link.TaskErrorCode, text string) func(*scripted) {
 		return func(s *scripted) {
-			s.must(s.ReportReason(s.t.Context(), s.anyDuty(), link.LinkTaskError{ErrorCode: code, ErrorMessage: text}))
+			s.must(s.cluster.ReportReason(s.t.Context(), s.anyDuty(), link.LinkTaskError{ErrorCode: code, ErrorMessage: text}))
 		}
 	}
 	const wayOut = " Accept the loss on the server, request a failover, or delete the mirror topic and create it again."
 	slow := reason(link.TaskInternalError, "a slow disk")
-	loss := func(s *scripted) { s.must(s.ReportCopy(s.t.Context(), s.anyDuty(), store.CopyState{Loss: "a gap"})) }
+	loss := func(s *scripted) {
+		s.must(s.cluster.ReportCopy(s.t.Context(), s.anyDuty(), store.CopyState{Loss: "a gap"}))
+	}
 	failedProbe := func(s *scripted) {
 		s.peer.HalfErr = errNoRoute
-		s.must(s.Probe(s.t.Context(), "L"))
+		s.must(s.cluster.Probe(s.t.Context(), "L"))
 	}
 	failover := func(s *scripted) { s.must(s.alter(link.Failover)) }
 	promote := func(s *scripted) { s.must(s.alter(link.Promote)) }
@@ -34,7 +36,7 @@ func TestTheAPIExplainsWhyATopicWaits(t *testing.T) {
 		s.makeRestoring()
 		s.fenceAndFindOffsets()
 		s.local.ID = "new"
-		s.must(s.MayResume(s.t.Context(), s.duty(fsm.Truncate)))
+		s.must(s.cluster.MayResume(s.t.Context(), s.duty(fsm.Truncate)))
 	}
 
 	for name, c := range map[string]struct {
@@ -64,7 +66,7 @@ func TestTheAPIExplainsWhyATopicWaits(t *testing.T) {
 				step(s)
 			}
 			call := store.Call{Operation: link.OpGetMirror, Link: "L", Topic: "T", Query: set([]string{"include_state_transition_errors"})}
-			data, err := read[link.MirrorData](t.Context(), s.Cluster, call)
+			data, err := read[link.MirrorData](t.Context(), s.cluster, call)
 			wantErrorIs(t, err, nil)
 
 			endsWith := func(e link.LinkTaskError, ending string) bool { return strings.HasSuffix(e.ErrorMessage, ending) }

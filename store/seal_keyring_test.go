@@ -40,12 +40,12 @@ func TestWorkYieldsATopicAgainWhenItsKeyArrives(t *testing.T) {
 	runScripted(t, "a new key", func(t *testing.T, s *scripted) {
 		keys := &keyService{current: "1"}
 		s.restart(func(o *store.Options) { o.Keyring = keys })
-		loop := s.startWork(s.Work(t.Context()))
+		loop := s.startWork(s.cluster.Work(t.Context()))
 		keys.down.Store(true)
 
 		s.restart(func(o *store.Options) { o.Keyring = &keyService{current: "2"} })
 		request := &link.CreateMirrorRequest{SourceTopicName: "T", Configs: []link.Config{link.NewConfig(skip, "secret")}}
-		s.must(s.CreateMirror(t.Context(), "L", request, nil))
+		s.must(s.cluster.CreateMirror(t.Context(), "L", request, nil))
 		wantValue(t, "null without the key", loop.after(0).has["T"].Mirror.Configs[0].Null, true)
 		wantValue(t, "the cause is logged", s.logged.has("is requested again"), true)
 

@@ -24,7 +24,7 @@ func (s *scripted) startWithoutKeys(keys store.Keyring) {
 
 func (s *scripted) createWithSecret(topic string) (store.MirrorResult, error) {
 	request := &link.CreateMirrorRequest{SourceTopicName: topic, Configs: []link.Config{link.NewConfig(skip, "secret")}}
-	return s.CreateMirror(s.t.Context(), "L", request, nil)
+	return s.cluster.CreateMirror(s.t.Context(), "L", request, nil)
 }
 
 func TestStartWithoutKeys(t *testing.T) {
@@ -82,7 +82,7 @@ func TestStartWithoutKeys(t *testing.T) {
 
 		answer = func(id string) ([]byte, error) { return bytes.Repeat([]byte(id), 32), nil }
 		s.must(s.alter(link.Resume))
-		wantValue(t, "the secret", revealed(s.startWork(s.Work(t.Context())).after(0).has["T"].Mirror.Configs, skip), "secret")
+		wantValue(t, "the secret", revealed(s.startWork(s.cluster.Work(t.Context())).after(0).has["T"].Mirror.Configs, skip), "secret")
 	})
 
 	withSealedTopic("a key is not missed after another process has replaced it", func(t *testing.T, s *scripted) {
@@ -93,11 +93,11 @@ func TestStartWithoutKeys(t *testing.T) {
 			return bytes.Repeat([]byte(id), 32), nil
 		}))
 		first := s.seam()
-		s.startWork(s.Work(t.Context())).after(5 * time.Second)
+		s.startWork(s.cluster.Work(t.Context())).after(5 * time.Second)
 		wantErrorIs(t, second(first.KeyOutage()), errDown)
 
 		s.startWithoutKeys(&keyService{current: "2"})
-		s.must(s.Reseal(t.Context(), nil))
+		s.must(s.cluster.Reseal(t.Context(), nil))
 		time.Sleep(2500 * time.Millisecond)
 		for range 20 {
 			wantErrorIs(t, second(first.KeyOutage()), nil)

@@ -76,7 +76,7 @@ func topicsIn(t kv.Txn) (topics []string) {
 
 // batchScene is cluster a with the link L and its mirror topics.
 type batchScene struct {
-	*store.Cluster
+	cluster *store.Cluster
 	t       testing.TB
 	backend *batchBackend
 	topics  []string
@@ -85,13 +85,13 @@ type batchScene struct {
 func newBatchScene(t testing.TB, n int, opts store.Options) *batchScene {
 	t.Helper()
 	s := &batchScene{t: t, backend: newBatchBackend()}
-	s.Cluster = s.open(s.backend, opts)
-	_, err := s.CreateLink(context.Background(), "L", fromB(), nil)
+	s.cluster = s.open(s.backend, opts)
+	_, err := s.cluster.CreateLink(context.Background(), "L", fromB(), nil)
 	s.must(err)
 
 	for i := range n {
 		s.topics = append(s.topics, fmt.Sprintf("t%04d", i))
-		_, err := s.CreateMirror(context.Background(), "L", &link.CreateMirrorRequest{SourceTopicName: s.topics[i]}, nil)
+		_, err := s.cluster.CreateMirror(context.Background(), "L", &link.CreateMirrorRequest{SourceTopicName: s.topics[i]}, nil)
 		s.must(err)
 	}
 	s.backend.commits.Store(0)
@@ -119,7 +119,7 @@ func (s *batchScene) open(b kv.Backend, opts store.Options) *store.Cluster {
 // alter requests a verb, and returns the error codes of the topics that it failed for.
 func (s *batchScene) alter(ctx context.Context, verb link.Verb, topics ...string) map[string]int {
 	s.t.Helper()
-	results, err := alterMirrors(ctx, s.Cluster, "L", verb, link.AlterMirrorsRequest{Names: topics})
+	results, err := alterMirrors(ctx, s.cluster, "L", verb, link.AlterMirrorsRequest{Names: topics})
 	s.must(err)
 	if len(results) != len(topics) {
 		s.t.Fatalf("%d results for %d topics", len(results), len(topics))
@@ -141,7 +141,7 @@ func (s *batchScene) alter(ctx context.Context, verb link.Verb, topics ...string
 func (s *batchScene) failOver() []store.Duty {
 	s.t.Helper()
 	s.alter(context.Background(), link.Failover, s.topics...)
-	page, err := s.Duties(context.Background(), store.MirrorQuery{Limit: len(s.topics)})
+	page, err := s.cluster.Duties(context.Background(), store.MirrorQuery{Limit: len(s.topics)})
 	s.must(err)
 	s.backend.commits.Store(0)
 	s.backend.ResetCounts()
@@ -150,7 +150,7 @@ func (s *batchScene) failOver() []store.Duty {
 
 func (s *batchScene) withStatus(status link.MirrorStatus) (topics []string) {
 	s.t.Helper()
-	page, err := s.ListMirrors(context.Background(), store.MirrorQuery{Status: status, Limit: 1 << 20})
+	page, err := s.cluster.ListMirrors(context.Background(), store.MirrorQuery{Status: status, Limit: 1 << 20})
 	s.must(err)
 	for _, m := range page.Mirrors {
 		topics = append(topics, m.Topic)
@@ -219,11 +219,11 @@ func TestFailoverOfAll(t *testing.T) {
 				ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
 				defer cancel()
 				var reports sync.WaitGroup
-				for w, err := range s.Work(ctx) {
+				for w, err := range s.cluster.Work(ctx) {
 					s.must(err)
 					for _, d := range w.Duties {
 						reports.Go(func() {
-							if _, err := s.Done(t.Context(), d, drained); err != nil {
+							if _, err := s.cluster.Done(t.Context(), d, drained); err != nil {
 								t.Errorf("%s: %v", d.Topic, err)
 							}
 						})
@@ -248,7 +248,7 @@ func TestBatchesMustBeAskedFor(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			s := newBatchScene(t, 10, store.Options{})
 			var err error
-			s.Cluster, err = store.New("a", s.backend, &store.Options{MaxBatch: row.maxBatch})
+			s.cluster, err = store.New("a", s.backend, &store.Options{MaxBatch: row.maxBatch})
 			s.must(err)
 
 			s.alter(t.Context(), link.Failover, s.topics...)
@@ -265,7 +265,7 @@ func TestConcurrentReportsShareRequests(t *testing.T) {
 		duties := s.failOver()
 		s.backend.setLatency(time.Millisecond)
 
-		if failed := reportAll(s.Cluster, duties, neverDone); len(failed) > 0 {
+		if failed := reportAll(s.cluster, duties, neverDone); len(failed) > 0 {
 			t.Error(failed)
 		}
 		// On its own, each report needs three reads and a commit.
@@ -309,7 +309,7 @@ func TestDoneOutlastsAnyNumberOfLostCounters(t *testing.T) {
 		return s.backend.Inner().Commit(ctx, txn)
 	})
 
-	_, err := s.Done(t.Context(), duty, drained)
+	_, err := s.cluster.Done(t.Context(), duty, drained)
 	s.must(err)
 	s.checkAllStopped()
 }
@@ -319,7 +319,7 @@ func TestEndlessConflictsAreNotOvertaking(t *testing.T) {
 	duty := s.failOver()[0]
 	s.backend.replaceTopicCommits(func(context.Context, kv.Txn) (kv.Revision, error) { return 0, kv.ErrConflict })
 
-	if _, err := s.Done(t.Context(), duty, drained); !errors.Is(err, store.ErrNotYet) || errors.Is(err, kv.ErrConflict) {
+	if _, err := s.cluster.Done(t.Context(), duty, drained); !errors.Is(err, store.ErrNotYet) || errors.Is(err, kv.ErrConflict) {
 		t.Errorf("got %v, want only ErrNotYet", err)
 	}
 }
@@ -330,7 +330,7 @@ func TestOnlyOneOfTwoReportsCounts(t *testing.T) {
 		duties := s.failOver()
 		s.backend.setLatency(time.Millisecond)
 
-		failed := reportAll(s.Cluster, slices.Concat(duties, duties), neverDone)
+		failed := reportAll(s.cluster, slices.Concat(duties, duties), neverDone)
 		for _, topic := range s.topics {
 			if !errors.Is(failed[topic], kv.ErrConflict) {
 				t.Errorf("%s: got %v, want a conflict", topic, failed[topic])
@@ -353,7 +353,7 @@ func TestCancelledReportsAreTruthful(t *testing.T) {
 				duties := s.failOver()
 				s.backend.setLatency(latency)
 
-				failed := reportAll(s.Cluster, duties, func(topic string) context.Context {
+				failed := reportAll(s.cluster, duties, func(topic string) context.Context {
 					i := slices.Index(s.topics, topic)
 					if i%2 == 0 {
 						return t.Context()
@@ -397,7 +397,7 @@ func TestBatchEndsWithItsLastCaller(t *testing.T) {
 			return hangingCommit(ctx, txn)
 		})
 
-		failed := reportAll(s.Cluster, duties, func(topic string) context.Context {
+		failed := reportAll(s.cluster, duties, func(topic string) context.Context {
 			ctx, cancel := context.WithTimeout(t.Context(), time.Duration(1+slices.Index(s.topics, topic))*time.Millisecond)
 			t.Cleanup(cancel)
 			return ctx
@@ -428,7 +428,7 @@ func TestAmbiguousBatchIsUnknownToAllItsReports(t *testing.T) {
 			return rev, err
 		})
 
-		failed := reportAll(s.Cluster, duties, neverDone)
+		failed := reportAll(s.cluster, duties, neverDone)
 		if len(failed) != len(*lost.Load()) {
 			t.Errorf("the answer about %v was lost, but these failed: %v", *lost.Load(), failed)
 		}
@@ -453,7 +453,7 @@ func TestSharedReadsSeeEarlierCommits(t *testing.T) {
 			changed, err := direct.AlterLinkConfigs(t.Context(), "L", pausing(i%2 == 0), nil)
 			s.must(err)
 			readers.Go(func() {
-				if l, err := s.GetLink(t.Context(), "L"); err != nil || l.Revision < changed.Revision {
+				if l, err := s.cluster.GetLink(t.Context(), "L"); err != nil || l.Revision < changed.Revision {
 					t.Errorf("read revision %d after %d was committed: %v", l.Revision, changed.Revision, err)
 				}
 			})
@@ -491,7 +491,7 @@ func TestPatternReadsEachTopicOnce(t *testing.T) {
 	s := newBatchScene(t, 600, store.Options{})
 	s.backend.ResetCounts()
 
-	_, err := alterMirrors(t.Context(), s.Cluster, "L", link.Failover, link.AlterMirrorsRequest{Pattern: ".*"})
+	_, err := alterMirrors(t.Context(), s.cluster, "L", link.Failover, link.AlterMirrorsRequest{Pattern: ".*"})
 	s.must(err)
 	if reads := s.backend.Count(keyReads); reads != 1 {
 		t.Errorf("%d reads besides the scan, want that of the link", reads)
@@ -510,7 +510,7 @@ func TestPatternSeesChangesAfterItsScan(t *testing.T) {
 		return s.backend.Inner().Commit(ctx, txn)
 	})
 
-	results, err := alterMirrors(t.Context(), s.Cluster, "L", link.Pause, link.AlterMirrorsRequest{Pattern: ".*"})
+	results, err := alterMirrors(t.Context(), s.cluster, "L", link.Pause, link.AlterMirrorsRequest{Pattern: ".*"})
 	s.must(err)
 	if paused := s.withStatus(link.MirrorPaused); !slices.Equal(paused, s.topics[:599]) || !results[599].Failed() {
 		t.Errorf("%d topics are paused, and the result of the last is %+v", len(paused), results[599])
@@ -522,7 +522,7 @@ func TestLargeRecordsMakeSmallBatches(t *testing.T) {
 	long := []link.Config{{Name: "leader.replication.throttled.replicas", Value: link.NewSecret(strings.Repeat("0:1,", 25_000) + "0:2")}}
 	for i := range 12 {
 		s.topics = append(s.topics, fmt.Sprint("t", i))
-		_, err := s.CreateMirror(t.Context(), "L", &link.CreateMirrorRequest{SourceTopicName: s.topics[i], Configs: long}, nil)
+		_, err := s.cluster.CreateMirror(t.Context(), "L", &link.CreateMirrorRequest{SourceTopicName: s.topics[i], Configs: long}, nil)
 		s.must(err)
 	}
 	s.backend.commits.Store(0)
@@ -600,7 +600,7 @@ func TestLimitHoldsForConcurrentCreations(t *testing.T) {
 		var all sync.WaitGroup
 		for i := range 40 {
 			all.Go(func() {
-				_, err := s.CreateMirror(t.Context(), "L", &link.CreateMirrorRequest{SourceTopicName: fmt.Sprint("t", i)}, nil)
+				_, err := s.cluster.CreateMirror(t.Context(), "L", &link.CreateMirrorRequest{SourceTopicName: fmt.Sprint("t", i)}, nil)
 				if err != nil && !errors.Is(err, store.ErrLimit) {
 					t.Error(err)
 				}
@@ -630,7 +630,7 @@ func TestLimitHoldsWithinARequest(t *testing.T) {
 		store.PeerTopic{Exists: true, Status: link.MirrorStopped, Sequence: 1, HighSequence: 1, StopOffsets: []int64{5}},
 	)
 	c, _ := standalone(t, store.Options{MaxBatch: 100, Limits: store.Limits{Mirrors: 2}, Authorizer: denyTopic("B")}, peer)
-	s := &batchScene{Cluster: c, t: t}
+	s := &batchScene{cluster: c, t: t}
 	_, err := c.CreateLink(t.Context(), "L", bidirectional("b"), nil)
 	s.must(err)
 
@@ -645,14 +645,14 @@ func TestWatchOfBatchesMissesNothing(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			var changed []store.WatchEvent
 			s := newBatchScene(t, 70, store.Options{MaxBatch: maxBatch, Changed: func(_ context.Context, e store.WatchEvent) { changed = append(changed, e) }})
-			from, err := s.Revision(t.Context())
+			from, err := s.cluster.Revision(t.Context())
 			s.must(err)
 			changed = nil
 			s.alter(store.WithActor(t.Context(), "me"), link.Failover, s.topics...)
-			to, err := s.Revision(t.Context())
+			to, err := s.cluster.Revision(t.Context())
 			s.must(err)
 
-			all := events(t, s.Cluster, from, to)
+			all := events(t, s.cluster, from, to)
 			if len(all) != len(s.topics) || len(changed) != len(s.topics) {
 				t.Fatalf("%d events and %d calls of Changed for %d topics", len(all), len(changed), len(s.topics))
 			}
@@ -665,7 +665,7 @@ func TestWatchOfBatchesMissesNothing(t *testing.T) {
 				}
 			}
 			for i, e := range all[:len(all)-1] {
-				repeated := len(events(t, s.Cluster, e.Revision, to)) - len(all[i+1:])
+				repeated := len(events(t, s.cluster, e.Revision, to)) - len(all[i+1:])
 				if repeated < 0 || repeated > 0 && e.Revision == e.NewMirror.Revision || repeated > 0 && maxBatch == 1 {
 					t.Errorf("a watch from event %d repeats %d events", i, repeated)
 				}
@@ -679,11 +679,11 @@ func TestBatchLeavesNoSecret(t *testing.T) {
 	s := newBatchScene(t, 0, store.Options{})
 	unknown := []link.Config{{Name: "plugin.password", Value: link.NewSecret("hunter2")}}
 	for _, topic := range []string{"t1", "t2", "t3"} {
-		_, err := s.CreateMirror(t.Context(), "L", &link.CreateMirrorRequest{SourceTopicName: topic, Configs: unknown}, nil)
+		_, err := s.cluster.CreateMirror(t.Context(), "L", &link.CreateMirrorRequest{SourceTopicName: topic, Configs: unknown}, nil)
 		s.must(err)
 	}
 	s.alter(t.Context(), link.Failover, "t1", "t2", "t3")
-	s.must(s.DeleteLink(t.Context(), "L", &store.DeleteLinkOptions{Force: true}))
+	s.must(s.cluster.DeleteLink(t.Context(), "L", &store.DeleteLinkOptions{Force: true}))
 
 	page, err := s.backend.Scan(t.Context(), kv.Range{Limit: 100})
 	s.must(err)

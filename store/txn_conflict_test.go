@@ -37,7 +37,7 @@ func newScene(t *testing.T, opts store.Options) *scene {
 		t.Fatal(err)
 	}
 	for i := range 3 {
-		s.must(s.CreateTopic("b", fmt.Sprint("T", i), 1))
+		s.must(s.sim.CreateTopic("b", fmt.Sprint("T", i), 1))
 	}
 	return s
 }
@@ -199,7 +199,7 @@ func TestIntrusionIntoDeliver(t *testing.T) {
 	policy := fsm.Policy{MidReverseFailover: fsm.MidReverseChecked}
 	c, err := store.New("x", disk, &store.Options{Policy: policy, Dialer: dialFunc(func(store.Link) (store.Peer, error) { return w.b, nil })})
 	w.must(err)
-	w.must(w.CreateTopic("b", "T", 1))
+	w.must(w.sim.CreateTopic("b", "T", 1))
 	w.link(c, "L", bidirectional("b"))
 	_, err = w.b.CreateLink(t.Context(), "L", bidirectional("x"), &store.CreateLinkOptions{SkipRemote: true})
 	w.must(err)

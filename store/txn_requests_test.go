@@ -30,7 +30,7 @@ func TestRequestsOfAnOperation(t *testing.T) {
 	w.must(err)
 	half := w.link(c, "L", fromB())
 	for i := range 3 {
-		w.must(w.CreateTopic("b", fmt.Sprint("T", i), 1))
+		w.must(w.sim.CreateTopic("b", fmt.Sprint("T", i), 1))
 	}
 	alter := func(verb link.Verb, topics ...string) func() error {
 		return func() error {
@@ -86,7 +86,7 @@ func TestRecordsOfAPage(t *testing.T) {
 	const all, paused = 300, 200 // and then one in ten
 	for i := range all {
 		topic := fmt.Sprintf("T%03d", i)
-		w.must(w.CreateTopic("b", topic, 1))
+		w.must(w.sim.CreateTopic("b", topic, 1))
 		_, err := c.CreateMirror(t.Context(), "L", &link.CreateMirrorRequest{SourceTopicName: topic}, nil)
 		if (i < paused || i%10 == 5) && err == nil {
 			_, err = c.AlterMirror(t.Context(), "L", topic, link.Pause, nil)

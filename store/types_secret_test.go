@@ -47,7 +47,7 @@ func TestSecretsNeverShow(t *testing.T) {
 	page, err := c.ListLinks(t.Context(), store.PageQuery{})
 	w.must(err)
 	print(page)
-	w.must(w.CreateTopic("b", "T", 1))
+	w.must(w.sim.CreateTopic("b", "T", 1))
 	m, err := c.CreateMirror(t.Context(), "L", &link.CreateMirrorRequest{
 		SourceTopicName: "T", Configs: []link.Config{link.NewConfig("some.topic.config", secret)},
 	}, nil)

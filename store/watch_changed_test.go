@@ -35,7 +35,7 @@ func TestChangedIsTheWatch(t *testing.T) {
 		t.Errorf("an empty cluster is at revision %d, %v", rev, err)
 	}
 	for _, topic := range []string{"T", "U"} {
-		w.must(w.CreateTopic("b", topic, 2))
+		w.must(w.sim.CreateTopic("b", topic, 2))
 	}
 	_, err := c.CreateLink(ctx, "L", fromB("some.unknown.key", "secret"), nil)
 	w.must(err)
@@ -96,7 +96,7 @@ func TestChangedGetsWhatCallsWithDeadlinesHaveStored(t *testing.T) {
 					}
 				})
 
-				failed := reportAll(s.Cluster, duties, func(topic string) context.Context {
+				failed := reportAll(s.cluster, duties, func(topic string) context.Context {
 					ctx, cancel := context.WithTimeout(t.Context(), time.Second+time.Duration(slices.Index(s.topics, topic))*23*time.Millisecond)
 					t.Cleanup(cancel)
 					return ctx

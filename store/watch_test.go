@@ -70,8 +70,8 @@ func TestWatchTellsOldAndNew(t *testing.T) {
 	w := newWorld(t, nil)
 	c, _ := standalone(t, store.Options{}, w.b)
 	ctx := store.WithActor(t.Context(), "ann")
-	w.must(w.CreateTopic("b", "T", 1))
-	w.must(w.CreateTopic("b", "U", 1))
+	w.must(w.sim.CreateTopic("b", "T", 1))
+	w.must(w.sim.CreateTopic("b", "U", 1))
 	_, err := c.CreateLink(ctx, "L", fromB("some.key", "x"), nil)
 	w.must(err)
 	_, err = c.CreateMirror(ctx, "L", &link.CreateMirrorRequest{SourceTopicName: "T"}, nil)
@@ -196,7 +196,7 @@ func TestWatchIsTheStore(t *testing.T) {
 	rapid.Check(t, func(rt *rapid.T) {
 		w := newWorld(t, nil)
 		for _, topic := range []string{"T", "U"} {
-			w.must(w.CreateTopic("b", topic, 1))
+			w.must(w.sim.CreateTopic("b", topic, 1))
 		}
 		from := kv.Revision(0)
 		mine := copied{map[string]store.Link{}, map[string]store.Mirror{}}

@@ -25,7 +25,7 @@ func timed(t testing.TB, topics int, configs ...string) (c *store.Cluster, now *
 	c, _ = standalone(t, store.Options{Now: func() time.Time { return clock }}, w.b)
 	w.link(c, "L", fromB(configs...))
 	for i := range topics {
-		w.must(w.CreateTopic("b", fmt.Sprint("T", i), 1))
+		w.must(w.sim.CreateTopic("b", fmt.Sprint("T", i), 1))
 		_, err := c.CreateMirror(t.Context(), "L", &link.CreateMirrorRequest{SourceTopicName: fmt.Sprint("T", i)}, nil)
 		w.must(err)
 	}
@@ -94,7 +94,7 @@ func TestMissingSource(t *testing.T) {
 // key there that is none is told of.
 func TestDeadlinesAreKeptOnce(t *testing.T) {
 	w := newWorld(t, nil)
-	w.must(w.CreateTopic("b", "T", 1))
+	w.must(w.sim.CreateTopic("b", "T", 1))
 	clock := time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
 	c, b := standalone(t, store.Options{Now: func() time.Time { return clock }}, w.b)
 	w.link(c, "L", fromB("cluster.link.retry.timeout.ms", "60000"))

@@ -18,7 +18,7 @@ func TestDeliverOnlyWhatIsDue(t *testing.T) {
 	_, err := w.a.AlterMirror(t.Context(), "L", "T", link.ReverseAndStart, nil)
 	w.must(err)
 	d := w.duty(w.a, fsm.AskPeerToReverse)
-	w.Cut("a", "b")
+	w.sim.Cut("a", "b")
 	for _, kind := range []fsm.DutyKind{fsm.TellPeerStopped, fsm.TellPeerAborted, fsm.WaitForPeer, fsm.FindTruncationOffsets} {
 		other := d
 		other.Kind = kind

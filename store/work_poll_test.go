@@ -20,7 +20,7 @@ import (
 
 // poller is a process with ConfirmRestores whose host polls Duties. The peer of its topic T has stopped at offset 5.
 type poller struct {
-	*store.Cluster
+	cluster *store.Cluster
 	t       *testing.T
 	backend kv.Backend
 	log     *lockedLog
@@ -41,7 +41,7 @@ func newPoller(t *testing.T, backend kv.Backend, log *lockedLog) *poller {
 // linkedPoller returns a poller with the link L, whose log has this end.
 func linkedPoller(t *testing.T, backend kv.Backend, end int64) *poller {
 	p := newPoller(t, backend, &lockedLog{t: t, end: end})
-	matches(t, second(p.CreateLink(t.Context(), "L", bidirectional("b"), nil)), nil)
+	matches(t, second(p.cluster.CreateLink(t.Context(), "L", bidirectional("b"), nil)), nil)
 	return p
 }
 
@@ -50,7 +50,7 @@ func (p *poller) another() *poller { return newPoller(p.t, p.backend, p.log) }
 
 func (p *poller) request(verb link.Verb) {
 	p.t.Helper()
-	matches(p.t, second(p.AlterMirror(p.t.Context(), "L", "T", verb, nil)), nil)
+	matches(p.t, second(p.cluster.AlterMirror(p.t.Context(), "L", "T", verb, nil)), nil)
 }
 
 // poll does the duties of some rounds. It trusts Duties, and calls that and Due with the lock of the log.
@@ -59,7 +59,7 @@ func (p *poller) poll(rounds int) (failure error) {
 	ctx := p.t.Context()
 	for range rounds {
 		p.log.locked = true
-		page, err := p.Duties(ctx, store.MirrorQuery{})
+		page, err := p.cluster.Duties(ctx, store.MirrorQuery{})
 		matches(p.t, err, nil)
 		p.log.locked = false
 
@@ -67,15 +67,15 @@ func (p *poller) poll(rounds int) (failure error) {
 			switch d.Kind {
 			case fsm.Truncate:
 				p.log.locked = true
-				if due, err := p.Due(ctx, d); err != nil || !due {
+				if due, err := p.cluster.Due(ctx, d); err != nil || !due {
 					p.t.Errorf("Duties returns a truncation, and Due %v, %v", due, err)
 				}
 				p.log.end, p.log.locked = min(p.log.end, d.Offsets[0]), false
-				_, err = p.Done(ctx, d, fsm.MirrorEvent{Name: fsm.EventTruncated})
+				_, err = p.cluster.Done(ctx, d, fsm.MirrorEvent{Name: fsm.EventTruncated})
 			case fsm.StopLocally:
-				_, err = p.Done(ctx, d, fsm.MirrorEvent{Name: fsm.EventDrained})
+				_, err = p.cluster.Done(ctx, d, fsm.MirrorEvent{Name: fsm.EventDrained})
 			default:
-				err = p.Deliver(ctx, d)
+				err = p.cluster.Deliver(ctx, d)
 			}
 			failure = errors.Join(failure, err)
 		}
@@ -86,7 +86,7 @@ func (p *poller) poll(rounds int) (failure error) {
 func (p *poller) endsIn(status link.MirrorStatus, end int64) {
 	p.t.Helper()
 	matches(p.t, p.poll(3), nil)
-	m, err := p.GetMirror(p.t.Context(), "L", "T")
+	m, err := p.cluster.GetMirror(p.t.Context(), "L", "T")
 	if err != nil || m.Status != status || m.State.Interrupted() != (status == link.MirrorFailed) || p.log.end != end {
 		p.t.Fatalf("the topic is %+v and ends at %d, want %s and %d: %v", m.State, p.log.end, status, end, err)
 	}
@@ -108,9 +108,9 @@ func TestAPollerRestoresIfItWasThereAtTheRequest(t *testing.T) {
 func TestAPollerInterruptsAResumedRestore(t *testing.T) {
 	imported := func(p *poller) *poller {
 		var export bytes.Buffer
-		matches(p.t, p.Export(p.t.Context(), &export, nil), nil)
+		matches(p.t, p.cluster.Export(p.t.Context(), &export, nil), nil)
 		fresh := newPoller(p.t, newBackend(), p.log)
-		matches(p.t, fresh.Import(p.t.Context(), &export), nil)
+		matches(p.t, fresh.cluster.Import(p.t.Context(), &export), nil)
 		return fresh
 	}
 	for name, c := range map[string]struct {
@@ -154,16 +154,16 @@ func TestAResumedTruncationIsNotDue(t *testing.T) {
 	p := linkedPoller(t, newBackend(), 9)
 	p.request(link.TruncateAndRestore)
 	matches(t, p.poll(1), nil)
-	page, err := p.Duties(t.Context(), store.MirrorQuery{})
+	page, err := p.cluster.Duties(t.Context(), store.MirrorQuery{})
 	matches(t, err, nil)
 
 	restarted := p.another()
-	if due, err := restarted.Due(t.Context(), page.Duties[0]); page.Duties[0].Kind != fsm.Truncate || due || err != nil {
+	if due, err := restarted.cluster.Due(t.Context(), page.Duties[0]); page.Duties[0].Kind != fsm.Truncate || due || err != nil {
 		t.Errorf("Due of %s returns %v, %v", page.Duties[0].Kind, due, err)
 	}
 
 	// A process that only looks at the duties does not disturb the one that works.
-	matches(t, second(restarted.Duties(t.Context(), store.MirrorQuery{})), nil)
+	matches(t, second(restarted.cluster.Duties(t.Context(), store.MirrorQuery{})), nil)
 	p.endsIn(link.MirrorActive, 5)
 }
 
@@ -199,7 +199,7 @@ func TestAPollerNoticesThatItsStoreHasGoneBack(t *testing.T) {
 	p := linkedPoller(t, backend, 9)
 	p.request(link.TruncateAndRestore)
 	matches(t, p.poll(1), nil)
-	matches(t, second(p.Duties(t.Context(), store.MirrorQuery{})), nil)
+	matches(t, second(p.cluster.Duties(t.Context(), store.MirrorQuery{})), nil)
 
 	backend.SetInner(backup.backend)
 	p.endsIn(link.MirrorFailed, 9)
@@ -208,10 +208,10 @@ func TestAPollerNoticesThatItsStoreHasGoneBack(t *testing.T) {
 func TestAReportCannotClaimLostData(t *testing.T) {
 	p := linkedPoller(t, newBackend(), 9)
 	p.request(link.TruncateAndRestore)
-	matches(t, second(p.Report(t.Context(), "L", "T", fsm.MirrorEvent{Name: fsm.EventSourceFailed, Facts: fsm.Unconfirmed}, nil)), nil)
+	matches(t, second(p.cluster.Report(t.Context(), "L", "T", fsm.MirrorEvent{Name: fsm.EventSourceFailed, Facts: fsm.Unconfirmed}, nil)), nil)
 	p.endsIn(link.MirrorActive, 5)
 
-	m, err := p.Report(t.Context(), "L", "T", fsm.MirrorEvent{Name: fsm.EventSourceBack, Facts: fsm.SourceAhead, Sequence: 8}, nil)
+	m, err := p.cluster.Report(t.Context(), "L", "T", fsm.MirrorEvent{Name: fsm.EventSourceBack, Facts: fsm.SourceAhead, Sequence: 8}, nil)
 	if err != nil || m.State.Sequence != 3 {
 		t.Errorf("the sequence number is %d, want 3: %v", m.State.Sequence, err)
 	}
@@ -221,7 +221,7 @@ func TestAResumedTruncationWaitsForTheEndsOfTheLog(t *testing.T) {
 	p := linkedPoller(t, newBackend(), 9)
 	p.request(link.TruncateAndRestore)
 	matches(t, p.poll(1), nil)
-	page, err := p.Duties(t.Context(), store.MirrorQuery{})
+	page, err := p.cluster.Duties(t.Context(), store.MirrorQuery{})
 	matches(t, err, nil)
 
 	for _, confirms := range []bool{false, true} {
@@ -234,7 +234,7 @@ func TestAResumedTruncationWaitsForTheEndsOfTheLog(t *testing.T) {
 
 func (p *poller) onlyDuty() store.Duty {
 	p.t.Helper()
-	page, err := p.Duties(p.t.Context(), store.MirrorQuery{})
+	page, err := p.cluster.Duties(p.t.Context(), store.MirrorQuery{})
 	if err != nil || len(page.Duties) != 1 {
 		p.t.Fatalf("the duties are %+v, %v", page.Duties, err)
 	}
@@ -293,7 +293,7 @@ func TestALateDutyOfAnEndedRestoreNeedsNoChanges(t *testing.T) {
 	p.endsIn(link.MirrorActive, 5)
 
 	backend.Fail(faultkv.Watch, kv.ErrClosed)
-	matches(t, idle.Deliver(t.Context(), late), nil)
+	matches(t, idle.cluster.Deliver(t.Context(), late), nil)
 }
 
 // changelessBackend has watches that yield no change.
@@ -322,7 +322,7 @@ func TestAPollerDecidesNothingWhileChangesAreWithheld(t *testing.T) {
 
 				ctx, cancel := context.WithTimeout(t.Context(), c.timeout)
 				defer cancel()
-				matches(t, uninformed.Deliver(ctx, p.onlyDuty()), c.want)
+				matches(t, uninformed.cluster.Deliver(ctx, p.onlyDuty()), c.want)
 				p.endsIn(link.MirrorActive, 5)
 			})
 		})

@@ -65,7 +65,7 @@ func TestAFailoverStoresTheIDOfItsLog(t *testing.T) {
 	}
 	runScripted(t, "not if the caller may have the lock of the log", func(t *testing.T, s *scripted) {
 		s.makeFailingOver()
-		s.must(s.Done(t.Context(), s.duty(fsm.StopLocally), withOffsets))
+		s.must(s.cluster.Done(t.Context(), s.duty(fsm.StopLocally), withOffsets))
 		wantValue(t, "TopicID", s.mirror().TopicID, "")
 	})
 }

@@ -72,7 +72,7 @@ func TestProbeTellsOfTheRemoteHalf(t *testing.T) {
 	w.must(err)
 	in := func(c *store.Cluster, name string, want link.TaskErrorCode) {
 		t.Helper()
-		_, err := w.Step(ctx)
+		_, err := w.sim.Step(ctx)
 		w.must(err)
 		l, err := c.GetLink(ctx, name)
 		w.must(err)
@@ -146,11 +146,11 @@ func TestProbe(t *testing.T) {
 			}
 		}
 		look(fsm.EventProbeOK, link.LinkActive, "")
-		w.SetRefused("a", "b", true)
+		w.sim.SetRefused("a", "b", true)
 		look(fsm.EventRemoteError, link.LinkUnavailable, link.LinkAuthenticationError)
-		w.SetRefused("a", "b", false)
+		w.sim.SetRefused("a", "b", false)
 		look(fsm.EventProbeOK, link.LinkActive, "")
-		w.Cut("a", "b")
+		w.sim.Cut("a", "b")
 		for range 4 {
 			look(fsm.EventProbeFailed, link.LinkActive, link.LinkBootstrapConnectionFailed)
 		}

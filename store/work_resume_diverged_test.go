@@ -15,14 +15,14 @@ func TestADivergenceOutlasts(t *testing.T) {
 		"a restart": func(s *scripted) { s.restart(confirm) },
 		"an export and an import": func(s *scripted) {
 			var export bytes.Buffer
-			s.must(nil, s.Export(s.t.Context(), &export, nil))
+			s.must(nil, s.cluster.Export(s.t.Context(), &export, nil))
 			s.backend.SetInner(newBackend())
 			s.restart(confirm)
-			s.must(nil, s.Import(s.t.Context(), &export))
+			s.must(nil, s.cluster.Import(s.t.Context(), &export))
 		},
 		"other reasons": func(s *scripted) {
 			for _, code := range []link.TaskErrorCode{link.TaskInvalidRequest, link.TaskInternalError, ""} {
-				s.must(s.ReportReason(s.t.Context(), s.anyDuty(), link.LinkTaskError{ErrorCode: code, ErrorMessage: "another"}))
+				s.must(s.cluster.ReportReason(s.t.Context(), s.anyDuty(), link.LinkTaskError{ErrorCode: code, ErrorMessage: "another"}))
 			}
 		},
 		"reports of stalls": func(s *scripted) {

@@ -50,7 +50,7 @@ func TestOnlyTheSeamYieldsFailedTopics(t *testing.T) {
 	} {
 		runScripted(t, name, func(t *testing.T, s *scripted) {
 			c.prepare(s)
-			work := s.Work(t.Context())
+			work := s.cluster.Work(t.Context())
 			if c.bySeam {
 				work = func(yield func(store.Work, error) bool) {
 					for w, err := range s.seam().Work(t.Context(), func() {}) {

@@ -22,11 +22,11 @@ func TestOnlyThePresentHostStoresThatTheOtherHalfIsMissing(t *testing.T) {
 	} {
 		runScripted(t, name, func(t *testing.T, s *scripted) {
 			s.makeReversing()
-			duty := s.startWork(s.Work(t.Context())).after(0).has["T"].Duties[1]
+			duty := s.startWork(s.cluster.Work(t.Context())).after(0).has["T"].Duties[1]
 			duty.Term -= c.termsAgo
 			s.peer.ReplyErr = store.ErrLinkNotFound
 
-			wantErrorIs(t, s.Deliver(t.Context(), duty), c.err)
+			wantErrorIs(t, s.cluster.Deliver(t.Context(), duty), c.err)
 			wantValue(t, "reason of the topic", s.mirror().State.Transition, c.want)
 			wantValue(t, "error of the task", s.link().Tasks[3].Error, c.want)
 		})
@@ -49,11 +49,11 @@ func TestADutyIsNotDueInDoubt(t *testing.T) {
 	} {
 		runScripted(t, name, func(t *testing.T, s *scripted) {
 			s.makeActive()
-			duty := s.startWork(s.Work(t.Context())).after(0).has["T"].Duties[0]
+			duty := s.startWork(s.cluster.Work(t.Context())).after(0).has["T"].Duties[0]
 			c.edit(&duty)
 			s.backend.Fail(faultkv.Get, c.err)
 
-			for method, ask := range map[string]func(context.Context, store.Duty) (bool, error){"Due": s.Due, "MayResume": s.MayResume} {
+			for method, ask := range map[string]func(context.Context, store.Duty) (bool, error){"Due": s.cluster.Due, "MayResume": s.cluster.MayResume} {
 				got, err := ask(t.Context(), duty)
 				wantErrorIs(t, err, c.err)
 				wantValue(t, method, got, c.want)
@@ -65,10 +65,10 @@ func TestADutyIsNotDueInDoubt(t *testing.T) {
 func TestAProcessNoticesTheChangesOfAnother(t *testing.T) {
 	runScripted(t, "a term that was checked before has ended", func(t *testing.T, s *scripted) {
 		s.makeActive()
-		earlier, duty := s.Cluster, s.startWork(s.Work(t.Context())).after(0).has["T"].Duties[0]
+		earlier, duty := s.cluster, s.startWork(s.cluster.Work(t.Context())).after(0).has["T"].Duties[0]
 		s.must(earlier.Due(t.Context(), duty))
 		s.restart(func(*store.Options) {})
-		s.startWork(s.Work(t.Context()))
+		s.startWork(s.cluster.Work(t.Context()))
 		wantErrorIs(t, second(earlier.Done(t.Context(), duty, fsm.MirrorEvent{Name: fsm.EventSourceFailed})), kv.ErrConflict)
 	})
 }
@@ -76,7 +76,7 @@ func TestAProcessNoticesTheChangesOfAnother(t *testing.T) {
 func TestWorkYieldsAChangeWithTheSameStatus(t *testing.T) {
 	runScripted(t, "a record that is written again has a new revision", func(t *testing.T, s *scripted) {
 		s.makeActive()
-		loop := s.startWork(s.Work(t.Context()))
+		loop := s.startWork(s.cluster.Work(t.Context()))
 		rec, err := s.backend.Get(t.Context(), "c/a/m/"+scriptedLinkID.String()+"/T")
 		wantErrorIs(t, err, nil)
 		s.must(s.backend.Commit(t.Context(), kv.Txn{Ops: []kv.Op{{Key: rec.Key, Value: rec.Value}}}))

@@ -41,7 +41,7 @@ func TestWorkRepeatsALaterPageOfItsSnapshot(t *testing.T) {
 		runScripted(t, name, func(t *testing.T, s *scripted) {
 			s.makeActive()
 			s.backend.SetInner(&shortPages{s.backend.Inner(), c.failures, c.err})
-			state := s.startWork(s.Work(t.Context())).after(2 * time.Second)
+			state := s.startWork(s.cluster.Work(t.Context())).after(2 * time.Second)
 			wantErrorIs(t, state.err, c.want)
 			wantValue(t, "works", len(state.has), c.works)
 		})
@@ -70,7 +70,7 @@ func TestWorkSkipsADamagedRecordUntilItIsRepaired(t *testing.T) {
 			if c.atStart {
 				write([]byte{0xff})
 			}
-			loop := s.startWork(s.Work(t.Context()))
+			loop := s.startWork(s.cluster.Work(t.Context()))
 			if !c.atStart {
 				write([]byte{0xff})
 			}
@@ -86,8 +86,8 @@ func TestWorkSkipsADamagedRecordUntilItIsRepaired(t *testing.T) {
 func TestWorkFollowsTheLinkOfATopic(t *testing.T) {
 	runScripted(t, "a deletion stops all its work", func(t *testing.T, s *scripted) {
 		s.makeActive()
-		loop := s.startWork(s.Work(t.Context()))
-		wantErrorIs(t, s.Do(t.Context(), store.Call{Operation: link.OpDeleteLink, Link: "L", Query: set([]string{"force"})}).Err, nil)
+		loop := s.startWork(s.cluster.Work(t.Context()))
+		wantErrorIs(t, s.cluster.Do(t.Context(), store.Call{Operation: link.OpDeleteLink, Link: "L", Query: set([]string{"force"})}).Err, nil)
 		wantValue(t, "stops", loop.after(0).stops, 2)
 	})
 	for name, c := range map[string]struct {
@@ -101,9 +101,9 @@ func TestWorkFollowsTheLinkOfATopic(t *testing.T) {
 	} {
 		runScripted(t, name, func(t *testing.T, s *scripted) {
 			c.prepare(s)
-			loop := s.startWork(s.Work(t.Context()))
+			loop := s.startWork(s.cluster.Work(t.Context()))
 			before := loop.after(0).yields
-			s.must(s.ReportLink(t.Context(), "L", fsm.LinkEvent{Name: fsm.EventProbeFailed, Threshold: 1}, nil))
+			s.must(s.cluster.ReportLink(t.Context(), "L", fsm.LinkEvent{Name: fsm.EventProbeFailed, Threshold: 1}, nil))
 			wantValue(t, "yields, with that of the link", loop.after(0).yields-before, c.yields)
 		})
 	}
