@@ -41,7 +41,7 @@ var (
 //
 //   - A Copier rejects clients from the begin of a fence, and the simulator from its end. No client writes in between.
 //   - A Copier drains up to an open transaction, and the simulator copies that too. The next round then only ends the
-//     transaction, and logs and lags are compared after it.
+//     transaction, and logs and lags are compared after it. If those records expire first, the history ends.
 //   - Copier.Repair of a compacted mirror topic makes later gaps suspect, and an election in the simulator does not.
 //
 // Run ends a reversal that has waited some seconds later than the simulator. So in a rare history a pause that
@@ -143,7 +143,7 @@ func playDuels(t *testing.T, first, count int, seen *sync.Map) {
 	each := func(do func(*duel)) {
 		synctest.Wait()
 		for _, d := range duels {
-			if !d.failed.Load() {
+			if !d.failed.Load() && !d.hasParted {
 				do(d)
 			}
 		}
@@ -199,6 +199,8 @@ type duel struct {
 	compacted bool
 
 	mirrored bool
+	// hasParted is set once records have expired that only the simulator has drained.
+	hasParted bool
 	// These say what this round has had.
 	elected, endedTransaction bool
 	// cleanedByLost is set if a cleaner may have removed records in favour of some that an election has lost. The lock of
@@ -545,8 +547,22 @@ func (d *duel) wakeRun() {
 
 func (d *duel) clean() {
 	for _, t := range d.topics {
+		if t.other.isAboutToLose() && d.drainsLess(t.other) {
+			d.hasParted = true
+		}
 		must(d.t, t.clean(d.t.Context(), d.ownRetention))
 	}
+}
+
+// isAboutToLose reports whether the other topic has an expired record beyond the end of this one.
+func (t *realTopic) isAboutToLose() bool {
+	defer t.lock()()
+	for p := range min(len(t.logs), len(t.other.logs)) {
+		if t.other.logs[p].since(time.Now().Add(-t.other.retention)) > t.logs[p].end() {
+			return true
+		}
+	}
+	return false
 }
 
 // outcome is what the two systems must agree on for a topic.
