@@ -215,7 +215,11 @@ func (s *stepper) behind(h *half, m *mirror) shortfall {
 	if source.Unreadable {
 		return shortfall{reason: m.sourceUnreadable()}
 	}
+	m.noteFence(w.now) // it may be from a snapshot or an import
 	b := w.shortfall(h, m, source, local)
+	if b.records && m.fenced != nil {
+		b.reason = m.fenced.View(w.now).LongFence()
+	}
 	b.groups = from.groupActive(m.SourceTopic)
 	return b
 }
