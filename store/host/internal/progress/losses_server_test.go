@@ -15,13 +15,15 @@ import (
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/internal/testutil/faultkv"
+	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/fakeplane"
 	"github.com/clusterlink-go/clusterlink/store/memstore"
 )
 
-// chainServer is one cluster of [TestLosses]: a single process on a Copier, whose logs have Kafka's retention and cleaner.
+// chainServer is one cluster of a [relay] or a [pair]: a single process on a Copier, whose logs have Kafka's retention and
+// cleaner.
 type chainServer struct {
 	t       *testing.T
 	id      string
@@ -29,6 +31,12 @@ type chainServer struct {
 	logs    *fakeplane.Logs
 	backend *faultkv.Backend
 	process atomic.Pointer[chainProcess] // the last one, also if it has ended
+
+	// Set these before the first start. roundTrip is the time of a request for records or descriptions. onDrain may be nil;
+	// it is called before each Drain, and again after one that has succeeded.
+	log       host.Log
+	roundTrip time.Duration
+	onDrain   func(topic string, hasReturned bool)
 
 	// These are faults of the cluster as a source.
 	isCutOff, closesConnections, isSlow, hasNewReplicas atomic.Bool
@@ -43,6 +51,7 @@ type chainProcess struct {
 	*host.Copier
 	server *chainServer
 	host   *host.Host
+	ctx    context.Context // it ends with the process
 	stop   func()
 }
 
@@ -51,6 +60,7 @@ func newChainServer(t *testing.T, id string, all map[string]*chainServer) *chain
 	s.logs = &fakeplane.Logs{Cluster: id, Describe: func(t *fakeplane.Topic, info *store.TopicInfo) {
 		info.Compacted, info.TombstoneRetention = strings.Contains(t.Configs["cleanup.policy"], "compact"), millisOf(t.Configs["delete.retention.ms"])
 	}}
+	s.log = fakeplane.Stored{Logs: s.logs}
 	all[id] = s
 	return s
 }
@@ -67,7 +77,7 @@ func (s *chainServer) start() {
 	}
 
 	p := &chainProcess{server: s}
-	p.Copier = host.NewCopier(fakeplane.Stored{Logs: s.logs}, func(_ context.Context, l *store.Link) (host.Source, error) { return chainSource{s.other(l)}, nil })
+	p.Copier = host.NewCopier(s.log, func(_ context.Context, l *store.Link) (host.Source, error) { return chainSource{s.other(l)}, nil })
 	var err error
 	if p.host, err = host.New(s.id, "h", s.backend, p, &store.Options{Logger: logger}); err != nil {
 		s.t.Fatal(err)
@@ -77,6 +87,7 @@ func (s *chainServer) start() {
 	ctx, cancel := context.WithCancel(s.t.Context())
 	var running sync.WaitGroup
 	running.Go(func() { _ = p.host.Run(ctx, nil) }) // the checks notice a host that has ended
+	p.ctx = ctx
 	p.stop = func() {
 		cancel()
 		running.Wait()
@@ -115,7 +126,48 @@ func (p *chainProcess) Dial(_ context.Context, l store.Link) (store.Peer, error)
 	if other.isCutOff.Load() {
 		return nil, store.ErrPeerUnreachable
 	}
-	return other.cluster(), nil
+	return remotePeer{other.cluster()}, nil
+}
+
+// remotePeer is a cluster behind a network: a caller can give up a request for which that cluster's log hangs.
+type remotePeer struct{ store.Peer }
+
+func (p remotePeer) PeerTopic(ctx context.Context, id link.ID, topic string) (store.PeerTopic, error) {
+	return awaitRemote(ctx, func() (store.PeerTopic, error) { return p.Peer.PeerTopic(ctx, id, topic) })
+}
+
+func (p remotePeer) Inbound(ctx context.Context, r store.PeerRequest) (store.PeerReply, error) {
+	return awaitRemote(ctx, func() (store.PeerReply, error) { return p.Peer.Inbound(ctx, r) })
+}
+
+func awaitRemote[T any](ctx context.Context, call func() (T, error)) (none T, _ error) {
+	var answer T
+	failed := make(chan error, 1)
+	go func() {
+		var err error
+		answer, err = call()
+		failed <- err
+	}()
+
+	select {
+	case err := <-failed:
+		return answer, err
+	case <-ctx.Done():
+		return none, ctx.Err()
+	}
+}
+
+func (p *chainProcess) Drain(ctx context.Context, job *host.Job) ([]int64, error) {
+	if p.server.onDrain == nil {
+		return p.Copier.Drain(ctx, job)
+	}
+
+	p.server.onDrain(job.Mirror.Topic, false)
+	ends, err := p.Copier.Drain(ctx, job)
+	if err == nil {
+		p.server.onDrain(job.Mirror.Topic, true)
+	}
+	return ends, err
 }
 
 func (p *chainProcess) GroupActive(context.Context, *host.Job) (bool, error) { return false, nil }
@@ -159,6 +211,8 @@ func (s chainSource) Describe(ctx context.Context, request host.DescribeRequest)
 	if err := s.fault(); err != nil {
 		return host.DescribeAnswer{}, err
 	}
+	time.Sleep(s.roundTrip / 2)
+	defer time.Sleep(s.roundTrip / 2)
 	answer, err := s.process.Load().Source().Describe(ctx, request)
 
 	s.logs.Lock()
@@ -186,6 +240,8 @@ func (s chainSource) Read(ctx context.Context, request host.ReadRequest) (host.R
 		case <-time.After(3 * time.Second):
 		}
 	}
+	time.Sleep(s.roundTrip / 2)
+	defer time.Sleep(s.roundTrip / 2)
 	answer, err := s.process.Load().Source().Read(ctx, request)
 	return answer, errors.Join(err, s.fault())
 }

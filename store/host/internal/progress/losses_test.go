@@ -13,7 +13,6 @@ import (
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/fakeplane"
@@ -27,32 +26,9 @@ import (
 //   - No false alarm: no topic fails, a proved loss has its hole, and a suspected one has had a long fault. Once the faults
 //     have ended, a topic without such a loss is healthy and its verb ends, and one acceptance ends each loss.
 func TestLosses(t *testing.T) {
-	first, count := seeds(t)
-	count = max(count/5, 1) // a history is long
-	events := &eventCounts{byName: map[string]int{}}
-	var played atomic.Uint64
-	t.Run("seed", func(t *testing.T) {
-		for n := range count {
-			t.Run(fmt.Sprint(first+n), func(t *testing.T) {
-				t.Parallel()
-				played.Add(1)
-				bubble.Test(t, func(t *testing.T) { newRelay(t, first+n, events).play() })
-			})
-		}
-	})
-	t.Logf("outcomes: %v", events.byName)
-
-	if played.Load() < 200 { // too few histories for the rare outcomes
-		return
-	}
-	for _, outcome := range []string{
+	playHistories(t, 5, func(t *testing.T, seed uint64, events *eventCounts) { newRelay(t, seed, events).play() },
 		"promoted", "reversed", "promoted after a passed loss", "promoted after an acceptance", "accepted: Lost", "accepted: Suspected",
-		"rejected: Lost", "rejected: Suspected", "a hole was prevented", "a deleted key was prevented", "waited for replicas",
-	} {
-		if events.byName[outcome] == 0 {
-			t.Errorf("no history had the outcome %q", outcome)
-		}
-	}
+		"rejected: Lost", "rejected: Suspected", "a hole was prevented", "a deleted key was prevented", "waited for replicas")
 }
 
 const (

@@ -57,6 +57,33 @@ func seeds(t *testing.T) (first, count uint64) {
 	return first, count
 }
 
+// playHistories plays one history in virtual time for so many scenarios of TestProgress, because a history is long. A long
+// job must have each of the outcomes.
+func playHistories(t *testing.T, scenarios uint64, play func(t *testing.T, seed uint64, events *eventCounts), outcomes ...string) {
+	first, count := seeds(t)
+	events := &eventCounts{byName: map[string]int{}}
+	var played atomic.Uint64
+	t.Run("seed", func(t *testing.T) {
+		for n := range max(count/scenarios, 1) {
+			t.Run(fmt.Sprint(first+n), func(t *testing.T) {
+				t.Parallel()
+				played.Add(1)
+				bubble.Test(t, func(t *testing.T) { play(t, first+n, events) })
+			})
+		}
+	})
+	t.Logf("outcomes: %v", events.byName)
+
+	if played.Load() < 200 { // too few histories for the rare outcomes
+		return
+	}
+	for _, outcome := range outcomes {
+		if events.byName[outcome] == 0 {
+			t.Errorf("no history had the outcome %q", outcome)
+		}
+	}
+}
+
 // timeLimit is how long after the end of the faults everything must be finished.
 func (s *scenario) timeLimit() time.Duration {
 	roundTrips := 200 + 2*s.Topics + 2*s.Links
