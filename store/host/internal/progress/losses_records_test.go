@@ -92,7 +92,7 @@ func (m *chainMirror) checkLossIsTrue(longestFault time.Duration) error {
 	for _, loss := range m.last.Copy.Losses.List {
 		p := &own[loss.Partition]
 		switch {
-		case loss.Kind == link.LossSuspected && (!mayHaveGaps || longestFault < m.shortestTombstones/3) && !m.wasCompactedUnseen:
+		case loss.Kind == link.LossSuspected && (!mayHaveGaps || longestFault < m.shortestTombstones/3 && !m.wasRepaired) && !m.wasCompactedUnseen:
 			return fmt.Errorf("no fault has lasted longer than %v", longestFault)
 		case loss.Kind != link.LossProved:
 		case loss.To > source[loss.Partition].Start:

@@ -19,12 +19,12 @@ import (
 )
 
 // TestLosses judges the checks for losses by the records, in both directions. Topics of a are mirrored to b, and from there
-// to c, through pauses of up to days, outages, crashes, purges, missing replicas and changes of configs.
+// to c, through pauses of up to days, outages, crashes, purges, repairs, missing replicas and changes of configs.
 //
 //   - No harm: a topic that is promoted or reversed has each record that its source had acknowledged at the request and still
 //     has, no hole, and no deleted key. Only the last two can be accepted.
-//   - No false alarm: no topic fails, a proved loss has its hole, and a suspected one has had a long fault. Once the faults
-//     have ended, a topic without such a loss is healthy and its verb ends, and one acceptance ends each loss.
+//   - No false alarm: no topic fails, a proved loss has its hole, and a suspected one has had a long fault or a repair. Once
+//     the faults have ended, a topic without such a loss is healthy and its verb ends, and one acceptance ends each loss.
 func TestLosses(t *testing.T) {
 	playHistories(t, 5, func(t *testing.T, seed uint64, events *eventCounts) { newRelay(t, seed, events).play() },
 		"promoted", "reversed", "promoted after a passed loss", "promoted after an acceptance", "accepted: Lost", "accepted: Suspected",
@@ -79,7 +79,7 @@ type chainMirror struct {
 	// last is the mirror topic as it was last seen before it stopped.
 	last store.Mirror
 	// hadLoss is set once it has had a proved or suspected loss.
-	hadLoss, isAccepted, isDone bool
+	hadLoss, isAccepted, wasRepaired, isDone bool
 }
 
 func newRelay(t *testing.T, seed uint64, events *eventCounts) *relay {
@@ -287,6 +287,7 @@ func (ch *relay) replicate() {
 
 func (ch *relay) play() {
 	for range 2 + ch.rand.IntN(4) {
+		ch.repairSome()
 		switch ch.rand.IntN(8) {
 		case 0:
 			ch.restartBrokers()
@@ -323,6 +324,24 @@ func (ch *relay) playFault() {
 	}
 	ch.pass(lasts / 2)
 	end()
+}
+
+// repairSome cuts mirror topics of c, whose source may have removed those records by now. A cut on b would end the chain.
+func (ch *relay) repairSome() {
+	for _, m := range ch.mirrors() {
+		if m.server != ch.c || m.requested != nil || ch.rand.IntN(10) > 0 {
+			continue
+		}
+
+		m.wasRepaired = true
+		ch.must(ch.c.process.Load().Repair(ch.t.Context(), m.name, ch.c.edit(m.name, func(t *fakeplane.Topic) {
+			n := ch.rand.IntN(2)
+			p := &t.Partitions[n]
+			end := p.Start + ch.rand.Int64N(p.End-p.Start+1)
+			ch.note("a repair cuts partition %d of %v, from %d to %d, at %d", n, m, p.Start, p.End, end)
+			p.Cut(end)
+		})))
+	}
 }
 
 func (ch *relay) changeSomeConfigs() {

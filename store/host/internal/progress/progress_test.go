@@ -164,6 +164,21 @@ func TestDeletionIsReportedToASlowStore(t *testing.T) {
 	}
 }
 
+func TestFailoverWithdrawsARestoreWhosePeerIsCutOff(t *testing.T) {
+	for _, kind := range []server{entryServer, copierServer} {
+		s := scenario{Topics: 2, Server: kind, Hosts: [3][]bool{{true}, {true}}, WorkTime: 2 * time.Second, Steps: []step{
+			verb(5*time.Second, west, link.Failover),
+			verb(8*time.Second, east, link.TruncateAndRestore),
+			{After: time.Second, Kind: peerDown, Cluster: east, Lasts: time.Minute},
+			verb(50*time.Second, east, link.Failover),
+		}}
+		events := &eventCounts{byName: map[string]int{}}
+		if err := s.play(t, events); err != nil || events.byName[restoreIsWithdrawn] != s.Topics {
+			t.Errorf("the server %q has withdrawn %d of %d restores, with the error %v", kind, events.byName[restoreIsWithdrawn], s.Topics, err)
+		}
+	}
+}
+
 // These scenarios have the sizes and delays at which contention and slow watches matter.
 func TestProgressAtSize(t *testing.T) {
 	topics := testsize.Of(100, 2000)

@@ -20,6 +20,9 @@ import (
 // reversalIsGivenUp counts the pauses that have ended a reversal. The bond stays, so its source must be the one writer.
 const reversalIsGivenUp = "a reversal is given up"
 
+// restoreIsWithdrawn counts the failovers that have ended a restore. The operator has chosen a second writer.
+const restoreIsWithdrawn = "a restore is withdrawn"
+
 // roles replays the changes of all clusters in the order of their commits, and checks the rules about writers after each.
 type roles struct {
 	*run
@@ -185,6 +188,10 @@ func (r *roles) applyToMirror(at place, e *store.WatchEvent) error {
 	case fsm.EventPause:
 		if e.OldMirror.State.Verb != fsm.Idle {
 			r.events.count(reversalIsGivenUp)
+		}
+	case fsm.EventFailover:
+		if e.OldMirror.State.Status == link.MirrorPendingSetupForRestore {
+			r.events.count(restoreIsWithdrawn)
 		}
 	case fsm.EventDeleteTopic:
 		r.cutAll(at)
