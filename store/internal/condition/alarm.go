@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/internal/logcheck"
@@ -29,7 +30,27 @@ type storedTrouble struct {
 	mayBeRestart bool
 	// mayOverrun is set if the topic is being copied, and has skipped records that the source had removed. If that keeps
 	// happening, it is an alarm even if Err is nil.
-	mayOverrun bool
+	mayOverrun  bool
+	removedHang *removedHang
+}
+
+// removedHang is the alarm of a hang whose stored reason the request of a verb has removed. It counts for [HangLasts], in
+// which the verb's duty meets the same call.
+type removedHang struct {
+	Alarm
+	at time.Time
+}
+
+// removedHangOf returns the removedHang of a version that the condition has not taken yet, or nil.
+func (v View) removedHangOf(e Stored) *removedHang {
+	before := v.f.stored
+	switch {
+	case before == nil, !e.Copies, e.Mirror.State.Verb == fsm.Idle:
+		return nil
+	case !v.c.hasVerb && IsHang(before.reason.Text):
+		return &removedHang{Alarm: before.Alarm, at: v.now}
+	}
+	return before.removedHang
 }
 
 // troubleOf returns the trouble of a new version of a mirror topic, or nil. before is that of the last version.
@@ -76,6 +97,8 @@ func (v View) Alarm(linkHasWorked bool) (alarm Alarm) {
 		return Alarm{Since: v.f.hang.Since, Err: v.f.hang.Reason()}
 	case t.isCertain:
 		alarm = t.Alarm
+	case t.removedHang != nil && v.now.Sub(t.removedHang.at) < HangLasts:
+		alarm = t.removedHang.Alarm
 	case t.isStall:
 		alarm = v.f.delays.alarm(v.now)
 	case !t.mayBeRestart || !linkHasWorked || !v.IsInGrace(t.Since):

@@ -141,7 +141,12 @@ type Stored struct {
 
 func (e Stored) apply(c *Condition, now time.Time) {
 	m := e.Mirror
-	if trouble := troubleOf(m, e.Copies, c.View(now).f.stored, now); trouble != nil || c.findings != nil {
+	trouble := troubleOf(m, e.Copies, c.View(now).f.stored, now)
+	if removed := c.View(now).removedHangOf(e); removed != nil {
+		trouble = cmp.Or(trouble, &storedTrouble{})
+		trouble.removedHang = removed
+	}
+	if trouble != nil || c.findings != nil {
 		c.edit().stored = trouble
 	}
 	c.hasVerb = m.State.Verb != fsm.Idle
