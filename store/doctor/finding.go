@@ -26,7 +26,7 @@ type Finding struct {
 type findings []Finding
 
 func (x *findings) add(code link.Code, s validate.Severity, linkName, topic, text, cure string) {
-	*x = append(*x, Finding{Severity: s, Link: linkName, Topic: topic, Text: text, Cure: cure, Code: code})
+	*x = append(*x, Finding{Severity: s, Link: hideInName(linkName), Topic: hideInName(topic), Text: text, Cure: cure, Code: code})
 }
 
 // FindingCodes lists the codes of findings, with their meanings. The result is a fresh slice.

@@ -4,6 +4,7 @@ import (
 	"regexp"
 	"strings"
 
+	"github.com/clusterlink-go/clusterlink/internal/lib/text"
 	"github.com/clusterlink-go/clusterlink/internal/lib/userinfo"
 	"github.com/clusterlink-go/clusterlink/link"
 )
@@ -39,6 +40,15 @@ var (
 
 // hideInValue returns the value of a config without the secrets in it.
 func hideInValue(value string) string { return userinfo.Conceal(value) }
+
+// hideInName hides a name with a long word of base64, unless a topic can have that name: an operator must be able to
+// tell which real topic a finding is about.
+func hideInName(name string) string {
+	if strings.ContainsAny(name, "+/=") && len(text.Base64Words(name)) > 0 {
+		return redacted
+	}
+	return name
+}
 
 // hideInMessage returns the message of a server or a tool without the secrets that it quotes.
 func hideInMessage(message string) string {

@@ -243,7 +243,7 @@ func (l *locator) tieLink(c claim, here int) bool {
 
 // reportUntied reports a definition that is for another cluster, or may be.
 func (l *locator) reportUntied(c claim, topic string, match identity.Match) {
-	cluster := "cluster " + hideInValue(c.local)
+	cluster := "cluster " + hideInName(hideInValue(c.local))
 	if c.local == "" {
 		cluster = "the other half of the link"
 	}
