@@ -11,6 +11,7 @@ package controlplane
 import (
 	"cmp"
 	"errors"
+	"slices"
 	"strings"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
@@ -122,6 +123,13 @@ func (c *Cluster) config(linkName string) fsm.HalfConfig {
 	return fsm.HalfConfig{}
 }
 
+// Current returns a link for validate.Alter and validate.CreateMirror. They take a null config for a hidden secret, but
+// in a stored request it is not set.
+func (c *Cluster) Current(linkName string) *validate.Current {
+	configs := link.DecodeCreateRequest(c.Table.Links[linkName].Body).Configs
+	return &validate.Current{Configs: slices.DeleteFunc(configs, func(e link.Config) bool { return e.Null })}
+}
+
 // State returns the state of a topic under a link. One of another link has no status, in which every event is rejected.
 func (c *Cluster) State(linkName, topic string) fsm.MirrorState {
 	t, ok := c.Table.Topics[topic]
@@ -161,8 +169,7 @@ func (c *Cluster) CreateTopic(topic string) (created bool) {
 // CreateMirror validates a request, and creates the mirror topic. Its log begins with the first fetch.
 func (c *Cluster) CreateMirror(linkName string, body []byte) error {
 	request := link.DecodeCreateMirrorRequest(body)
-	half := &validate.Current{Configs: link.DecodeCreateRequest(c.Table.Links[linkName].Body).Configs}
-	if err := validate.CreateMirror(half, request, &validate.Options{Literal: true}).Err(); err != nil {
+	if err := validate.CreateMirror(c.Current(linkName), request, &validate.Options{Literal: true}).Err(); err != nil {
 		return err
 	}
 
@@ -247,6 +254,14 @@ func (c *Cluster) do(linkName, topic string, d fsm.Duty) (report fsm.MirrorEvent
 	case fsm.Drain, fsm.StopLocally:
 		seen.CaughtUp = d.Kind == fsm.Drain && c.Brokers.Fetch(topic, source)
 		report.Name, report.Offsets = fsm.EventDrained, c.Brokers.Ends(topic)
+		if s := c.State(linkName, topic); s.Verb == fsm.ReversingToStart || s.Verb == fsm.ReversingToPause {
+			switch peer := c.Peer.View(linkName, source); {
+			case !peer.Answered:
+				err = errors.New("it is unknown whether the source is still fenced")
+			case fsm.Writable(peer.Topic.Status): // as after a forced deletion of its half; the reversal must fence it again
+				report = fsm.MirrorEvent{Name: fsm.EventPeerAbort, Sequence: s.Attempt}
+			}
+		}
 	case fsm.Fence:
 		if c.Brokers.Fence(topic, d.Sequence) {
 			report.Name = fsm.EventFenced

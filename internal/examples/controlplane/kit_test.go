@@ -95,3 +95,16 @@ func FuzzCreateLink(f *testing.F) {
 		}
 	})
 }
+
+func TestNullConfigIsNoHiddenSecret(t *testing.T) {
+	c := newCluster("west")
+	const body = `{"source_cluster_id":"east","configs":[{"name":"bootstrap.servers","value":"east.example.com:9092"},{"name":"sasl.jaas.config","value":null}]}`
+	if err := c.CreateLink(dr, []byte(body)); err != nil {
+		t.Fatal(err)
+	}
+
+	change := link.DecodeAlterConfigsRequest([]byte(`{"data":[{"name":"security.protocol","value":"SASL_SSL"},{"name":"sasl.mechanism","value":"PLAIN"}]}`))
+	if validate.Alter(c.Current(dr), change, &validate.Options{Literal: true}).Err() == nil {
+		t.Error("SASL without a login is accepted, want it rejected")
+	}
+}

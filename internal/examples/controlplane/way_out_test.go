@@ -51,6 +51,35 @@ func TestAStalledVerbCanBeEnded(t *testing.T) {
 	}
 }
 
+func TestReversalWaitsIfItsFencedSourceLosesItsHalf(t *testing.T) {
+	for _, status := range []link.MirrorStatus{link.MirrorPendingSynchronize, link.MirrorPendingStopped} {
+		t.Run(string(status), func(t *testing.T) {
+			must := func(err error) {
+				t.Helper()
+				if err != nil {
+					t.Fatal(err)
+				}
+			}
+			w, err := newWorld()
+			must(err)
+			west := w.sides[1]
+			must(west.request(link.ReverseAndStart))
+			for _, m := range slices.Repeat(roundOfWork(), 10) {
+				if west.status() == status && west.State(dr, orders).PeerFenced {
+					break
+				}
+				must(w.play(m))
+			}
+
+			must(w.play(fsmtest.Move{Kind: fsmtest.MoveLastingFault, Fault: fsmtest.FaultHalfDeleted}))
+			must(w.rest())
+			if s := west.State(dr, orders); s.Status != link.MirrorPendingSynchronize || s.Transition != link.TaskRemoteLinkNotFound {
+				t.Errorf("the topic is %s with the reason %q, want it to wait for the half", s.Status, s.Transition)
+			}
+		})
+	}
+}
+
 // way is a row of the table "Ways out".
 type way struct {
 	requests      []string
