@@ -259,6 +259,7 @@ func (p *planner) planWantedMirror(w *wantedMirror, listed *link.MirrorData) {
 	}
 	if listed != nil && listed.LinkName == w.link {
 		m.status, m.lag = listed.MirrorStatus, lagOf(listed)
+		m.since = listed.StateTimeMS
 		m.source = cmp.Or(listed.SourceTopicName, m.source)
 	}
 	switch w.verb {

@@ -119,8 +119,8 @@ type planner struct {
 	goalChecks
 	variables
 
-	// peers has the statuses of mirror topics on the other cluster, by the half there.
-	peers map[identity.Half]map[string]link.MirrorStatus
+	// peers has the mirror topics on the other cluster, by the half there.
+	peers map[identity.Half]map[string]peerTopic
 	// wrongOthers has the links for which [Options.Other] is a listing of the wrong cluster.
 	wrongOthers map[string]bool
 	// clusterIDs is [Options.ClusterIDs], with each key normalized by the function bare.
@@ -149,7 +149,7 @@ func newPlanner(l *listing.Listing, o *Options) *planner {
 	p := &planner{
 		l: l, options: o, cluster: identity.Cluster(l.LocalCluster), health: healths(l),
 		platform: isPlatform(l) && o.Environment == "", // only Confluent Cloud has environments
-		peers:    map[identity.Half]map[string]link.MirrorStatus{}, clusterIDs: map[string]string{},
+		peers:    map[identity.Half]map[string]peerTopic{}, clusterIDs: map[string]string{},
 		facts: map[string]fsm.Conditions{}, routes: map[routeKey]routeResult{}, linkSteps: map[linkStep]bool{}, guards: shared[guard]{},
 		goalChecks: goalChecks{checkOf: map[goalKey]int{}}, wrongOthers: map[string]bool{}, onlyCompared: map[string]bool{},
 	}
@@ -157,6 +157,17 @@ func newPlanner(l *listing.Listing, o *Options) *planner {
 		p.clusterIDs[bare(spelled)] = o.ClusterIDs[spelled]
 	}
 	return p
+}
+
+// peerTopic is the status of a topic on the other cluster, and its time in Unix milliseconds, if that is listed.
+type peerTopic struct {
+	status link.MirrorStatus
+	since  int64
+}
+
+// peerOf returns the source of m as the other cluster lists it, or the zero value.
+func (p *planner) peerOf(m *mirror) peerTopic {
+	return p.peers[p.otherHalf(m.link)][cmp.Or(m.source, m.topic)]
 }
 
 // readPeers reads the statuses in the listing of the other cluster.
@@ -173,9 +184,9 @@ func (p *planner) readPeers() {
 		}
 		half := p.otherHalf(d.LinkName)
 		if p.peers[half] == nil {
-			p.peers[half] = map[string]link.MirrorStatus{}
+			p.peers[half] = map[string]peerTopic{}
 		}
-		p.peers[half][d.MirrorTopicName] = d.MirrorStatus
+		p.peers[half][d.MirrorTopicName] = peerTopic{d.MirrorStatus, d.StateTimeMS}
 	}
 }
 

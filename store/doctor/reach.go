@@ -31,6 +31,8 @@ type mirror struct {
 	// status is the status that the API shows, and lag the largest possible lag.
 	status link.MirrorStatus
 	lag    int64
+	// since is when the topic got its status, in Unix milliseconds, if that is listed.
+	since int64
 	// restoreCure is the hint for a restore of the topic that may have been interrupted, or "".
 	restoreCure string
 
@@ -53,7 +55,7 @@ func (p *planner) reach(goal fsm.Goal) {
 		}
 		if d := &p.l.Mirrors[i]; p.selects(d.LinkName, d.MirrorTopicName) {
 			selected = true
-			m := &mirror{link: d.LinkName, topic: d.MirrorTopicName, source: d.SourceTopicName, status: d.MirrorStatus, lag: lagOf(d), goal: goal}
+			m := &mirror{link: d.LinkName, topic: d.MirrorTopicName, source: d.SourceTopicName, status: d.MirrorStatus, lag: lagOf(d), since: d.StateTimeMS, goal: goal}
 			m.restoreCure = restoreCure(d, p.health[d.LinkName])
 			p.planTopic(m)
 			p.checkSelectionLater(m)
@@ -133,7 +135,12 @@ func (p *planner) reportUnlistedMirrors() {
 // pair returns the states of a mirror topic and its source topic, with the states of
 // the listed link.
 func (p *planner) pair(m *mirror) fsm.TopicPair {
-	pair := fsm.LikelyPair(m.status, p.peers[p.otherHalf(m.link)][cmp.Or(m.source, m.topic)])
+	peer := p.peerOf(m).status
+	if order := p.orderOfStops(m); order == peerStoppedFirst || order == stopsUnordered {
+		peer = fsm.Regular // it is restored like a source that never was a mirror topic
+	}
+
+	pair := fsm.LikelyPair(m.status, peer)
 	if h := p.health[m.link]; h != nil && h.state != "" && h.state != link.LinkActive {
 		pair.LocalLink = h.half()
 	}
@@ -175,6 +182,7 @@ func (p *planner) planTopic(m *mirror) {
 		return
 	}
 	p.warnOfDamage(m, r)
+	p.warnOfUnorderedStops(m, r)
 	if len(r.steps) == 0 && m.status.Overlay() { // the stored status is at the goal, but the link's state hides it
 		p.add(codeNoWay, validate.SeverityError, m.link, m.topic, fmt.Sprintf("the topic stays %s until its link works", m.status),
 			"Use the goal mirror, which also resumes the link or waits for it.")
@@ -270,6 +278,8 @@ func (p *planner) mayFollow(m *mirror, peer link.MirrorStatus, r *route) bool {
 			"Wait for the next status, and plan again.")
 	case loses && m.restoreCure == cureInterrupted:
 		p.reportLoss(m, cureInterrupted)
+	case loses && p.orderOfStops(m) == peerStoppedLast:
+		p.reportLoss(m, cureStoppedLast)
 	case loses:
 		cure := "Make it writable first: the plan from there counts the records that are lost. " + p.wholeWay(m) + " shows the whole way."
 		switch {

@@ -41,6 +41,9 @@ func TestScriptsSayWhatTheyCannotKnow(t *testing.T) {
 	p.must("sh failback.sh")
 }
 
+const halfOfWest = `{"remote_cluster_id":"lkc-east","configs":[{"name":"link.mode","value":"BIDIRECTIONAL"},` +
+	`{"name":"bootstrap.servers","value":"lkc-east.example.com:9092"}]}`
+
 // An open transaction holds the reversal up until east fails again.
 func TestOutageDuringAFailback(t *testing.T) {
 	const wayOut = "delete the link by the REST API with force=true"
@@ -76,8 +79,7 @@ func TestOutageDuringAFailback(t *testing.T) {
 	p.produce(west, "orders", 5)
 
 	p.control("heal", "from", east, "to", west)
-	p.request("POST", west, "/links?link_name=dr", `{"remote_cluster_id":"lkc-east","configs":[{"name":"link.mode","value":"BIDIRECTIONAL"},`+
-		`{"name":"bootstrap.servers","value":"lkc-east.example.com:9092"}]}`)
+	p.request("POST", west, "/links?link_name=dr", halfOfWest)
 	p.control("settle")
 	p.must(readRehearsal(t).cure)
 	p.control("settle")
@@ -105,6 +107,7 @@ func TestOutageOfWestDuringARestore(t *testing.T) {
 
 	p.control("heal", "from", east, "to", west)
 	p.control("settle")
+	p.says(g.count+strings.TrimPrefix(g.restore, "set -e"), 1, "plan-loses-records", "stopped later")
 	p.must(strings.ReplaceAll(readRehearsal(t).cure, east, west))
 	p.control("settle")
 	p.is(west, "dr", "orders", link.MirrorActive, 107)
@@ -115,4 +118,42 @@ func TestFirstStageLeavesMirrorTopicsAlone(t *testing.T) {
 	p.must(strings.Replace(g.failover, "--goal", "--topic orders --goal", 1) + g.count + g.restore)
 	p.is(east, "dr", "orders", link.MirrorActive, 100)
 	p.is(west, "dr", "users", link.MirrorActive, 100)
+}
+
+// After a failback, the topics of east are STOPPED, and no longer ordinary ones.
+func TestGuideWorksTwice(t *testing.T) {
+	p, g := withKafkaLogs(t), readBlocks(t)
+	for _, records := range []int{105, 110} {
+		p.control("cut", "from", east, "to", west)
+		p.produce(east, "orders", 4)
+		p.must(g.failover)
+		p.produce(west, "orders", 5)
+		p.control("heal", "from", east, "to", west)
+		p.control("settle")
+
+		p.must(g.count + g.restore + g.reverse)
+		p.is(east, "dr", "orders", link.MirrorStopped, records)
+		p.is(west, "dr", "orders", link.MirrorActive, records)
+		if strings.Contains(p.file("restore.sh"), "# WARNING") {
+			t.Errorf("a needless warning in\n%.1500s", p.file("restore.sh"))
+		}
+	}
+}
+
+// East fails before its reversal has fenced west. That reversal would end as soon as west has its half again.
+func TestWaitingReversalIsGivenUpBeforeTheHalfReturns(t *testing.T) {
+	p, g := withKafkaLogs(t), readBlocks(t)
+	p.must(g.failover + g.count + g.restore + "confluent kafka mirror reverse-and-start orders --link dr --cluster lkc-east")
+	p.control("cut", "from", east, "to", west)
+	p.request("DELETE", west, "/links/dr?force=true", "")
+	p.control("heal", "from", east, "to", west)
+	p.control("step", "n", "6")
+	p.is(east, "dr", "orders", link.MirrorPendingSynchronize, 100)
+
+	p.must(inlineCommand(t, "for verb in pause resume"))
+	p.request("POST", west, "/links?link_name=dr", halfOfWest)
+	p.control("settle")
+	p.produce(west, "orders", 5)
+	p.control("settle")
+	p.is(east, "dr", "orders", link.MirrorActive, 105)
 }
