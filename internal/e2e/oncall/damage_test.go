@@ -479,13 +479,17 @@ func (s *story) checkRemoved(own, others map[string][]record, counted map[string
 		if gone := without(others[topic], here, there); len(gone) > 0 && !s.struck[topic] {
 			s.t.Errorf("%s has lost %v of west", topic, gone)
 		}
-		for _, r := range without(own[topic], others[topic], there) {
-			if cuts := counted[topic]; s.trimmed[topic] && cuts != nil && r.offset < cuts[r.partition].OffsetTruncatedTo {
+		var accepted []record
+		if c := s.consents[topic]; len(counted[topic]) == 0 && s.keepsLess[topic] {
+			accepted = c.records // an earlier run has restored the topic, and checkHistory judges them by that run's count
+		}
+		for _, r := range without(own[topic], others[topic], there, accepted) {
+			if cuts := counted[topic]; s.trimmed[topic] && len(cuts) > 0 && r.offset < cuts[r.partition].OffsetTruncatedTo {
 				continue
 			}
 			// A count is that of the last records of a partition.
 			fromHere := slices.DeleteFunc(slices.Clone(own[topic]), func(other record) bool { return other.partition != r.partition || other.offset < r.offset })
-			if cuts := counted[topic]; cuts == nil || int64(len(fromHere)) > cuts[r.partition].MessagesTruncated {
+			if cuts := counted[topic]; len(cuts) == 0 || int64(len(fromHere)) > cuts[r.partition].MessagesTruncated {
 				s.t.Errorf("%s has lost %v of east, and the count was %v", topic, r, cuts)
 			}
 		}
