@@ -14,14 +14,18 @@ const (
 	// oldPrograms has programs that were right with a release, such as servers with a slow transport.
 	oldPrograms = "internal/check/oldprograms"
 
-	// oncall has scenarios in which a shell runs linkctl, its scripts and the commands of its manual. This is their
-	// path in the released commits, and so in differencesFile.
-	oncall = "internal/compat/oncall"
-	// linkctlDir has the pages of that manual.
-	linkctlDir = "link/cmd/linkctl"
-	// oldestOncall is the first released commit with these scenarios.
+	// oldestOncall is the first released commit with scenarios in which a shell runs linkctl, its scripts and the
+	// commands of its manual.
 	oldestOncall = "0f34ed4"
 )
+
+// oncallDirs returns the directories in which a released commit has those scenarios and the pages of that manual.
+func oncallDirs(commit string) (scenarios, manual string) {
+	if slices.Index(releasedCommits, commit) < slices.Index(releasedCommits, "8c48ebc") {
+		return "internal/compat/oncall", "link/cmd/linkctl"
+	}
+	return "internal/e2e/oncall", "internal/docs"
+}
 
 // commitsOfOldPrograms are the released commits that the old programs were written for. A build tag such as at1dc6ab9
 // omits the programs of other commits.
@@ -79,6 +83,7 @@ func (g *gate) runOncall(ctx context.Context, commit string) result {
 	}
 	defer os.RemoveAll(dir)
 
+	oncall, manual := oncallDirs(commit)
 	p := oldPackage{pkg: oncall, source: filepath.Join(dir, "old"), root: filepath.Join(dir, "today")}
 	if err := g.copyWithoutTests(ctx, p.root); err != nil {
 		return resultOf(err)
@@ -88,7 +93,7 @@ func (g *gate) runOncall(ctx context.Context, commit string) result {
 		if path.Dir(name) == oncall && strings.HasSuffix(name, "_test.go") {
 			scenarios[name] = content
 		}
-		if path.Dir(name) == linkctlDir && path.Ext(name) == ".md" {
+		if path.Dir(name) == manual && path.Ext(name) == ".md" {
 			return writeFile(p.root, name, content)
 		}
 		return writeFile(p.source, name, content)
