@@ -58,9 +58,10 @@ import (
 //
 // # Calls that hang
 //
-// If records or a verb of a mirror topic wait for a call of the [Log], of the [Source] or of a function that the server
-// has passed in, the topic's reason names that call and its cluster within a minute, and the [Status] has a failure. That
-// cancels no call, so one that is only slow still ends. The other topics go on, on both clusters.
+// If records or a verb of a mirror topic wait for a call of the [Log], of the [Source], of [Server].GroupActive or of a
+// function that the server has passed to the Copier, the topic's reason names that call and its cluster within a minute,
+// and the [Status] has a failure. That cancels no call, so one that is only slow still ends. The other topics go on, on
+// both clusters. Dial and the functions of [Tasks] have time limits instead; [Status.Liveness] fails if they ignore them.
 type Copier struct {
 	log     Log
 	connect func(context.Context, *store.Link) (Source, error)
@@ -319,8 +320,10 @@ func (c *Copier) WriteTask(ctx context.Context, topic string, write func() error
 	defer leave()
 
 	return c.withTopic(ctx, topic, func(t *localTopic) error {
-		if info, _, err := c.describe(ctx, t); err != nil || !info.Exists {
-			return err
+		if !c.isKnownToExist(t) || !tasksync.IsWriteDue(ctx, topic) { // a description would use the write's short time
+			if info, _, err := c.describe(ctx, t); err != nil || !info.Exists {
+				return err
+			}
 		}
 
 		if t.gate.producers || !tasksync.IsWriteDue(ctx, topic) {

@@ -134,6 +134,25 @@ func (all *calls) oldest(purposes ...purpose) (oldest condition.Call) {
 	return oldest
 }
 
+// blockedAfter is how long a call of this cluster may last before the work that topics share goes on without its topic.
+const blockedAfter = 4 * time.Second
+
+// block reports whether a call of this cluster has lasted blockedAfter. One that was given up counts only for half as long
+// as it is remembered, so that its repetition keeps its age.
+func (all *calls) block() bool {
+	all.mu.Lock()
+	defer all.mu.Unlock()
+
+	now := time.Now()
+	for c := all.first; c != nil; c = c.next {
+		isOwn := c.purpose == forDuties || c.purpose == forTopic
+		if isOwn && now.Sub(c.since) >= blockedAfter && !c.isForgotten(now.Add(condition.HangLasts/2)) {
+			return true
+		}
+	}
+	return false
+}
+
 // older returns the call that began first, and a if both began together. A zero time means no call.
 func older(a, b condition.Call) condition.Call {
 	if !b.Since.IsZero() && (a.Since.IsZero() || b.Since.Before(a.Since)) {

@@ -306,7 +306,9 @@ func (k *copyCall) beginCheck(ctx context.Context) (*check, error) {
 func (k *copyCall) describeMirror(ctx context.Context) (mirror store.TopicInfo, err error) {
 	err = k.withTopic(ctx, k.job.Mirror.Topic, func(t *localTopic) error {
 		t.feed = k.feed
-		if k.feed.logIsCut.Swap(false) {
+		if k.feed.logIsCut.Load() {
+			k.job.note(condition.LogCut{})
+			k.feed.logIsCut.Store(false)
 			k.feed.reset()
 			k.feed.copy.recopyUntil = nil
 		}

@@ -47,6 +47,12 @@ func (c *Copier) noteIfSeen(job *Job, t *localTopic) {
 	}
 }
 
+// isKnownToExist reports whether the topic's log was seen, and has not been deleted since.
+func (c *Copier) isKnownToExist(t *localTopic) bool {
+	cached := t.state.Load()
+	return cached != nil && cached.TopicID != "" && !c.deleted.has(cached.TopicID)
+}
+
 // deletedLogs has the ids of the logs that were deleted last. The store can miss a deletion: its report may fail, or a
 // reversal may store a fence for the topic just afterwards. The zero value is ready.
 type deletedLogs struct {

@@ -123,7 +123,9 @@ func (s *copying) Fetch(ctx context.Context, job *host.Job) error {
 	return s.Copier.Fetch(ctx, job)
 }
 
-func (s *copying) GroupActive(context.Context, *host.Job) (bool, error) { return false, nil }
+func (s *copying) GroupActive(ctx context.Context, job *host.Job) (bool, error) {
+	return false, s.callHook(ctx, "GroupActive", job.Mirror.Topic)
+}
 
 func (s *copying) Tasks() *host.Tasks {
 	return cmp.Or(s.tasks, &host.Tasks{Own: []link.TaskName{link.TaskTopicConfigsSync}})

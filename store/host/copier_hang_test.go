@@ -296,3 +296,41 @@ func TestAPanicOfTheSourcesLogIsTheReasonOfItsTopic(t *testing.T) {
 		west.wantReason("t", "the log has panicked")
 	})
 }
+
+func TestAVerbDoesNotRepeatADescriptionThatIgnoresItsTimeout(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		var h atomic.Pointer[hang]
+		_, west := newMirrored(t, func(_, west *copying) {
+			west.line.onDescribe = func(ctx context.Context, r host.DescribeRequest, next func() (host.DescribeAnswer, error)) (host.DescribeAnswer, error) {
+				if r.Final {
+					west.must(h.Load().wait(ctx))
+				}
+				return next()
+			}
+		})
+		h.Store(newHang(t, true))
+		west.alter(link.Promote, "t")
+		time.Sleep(4 * time.Minute)
+		west.wantReason("t", "Source.Describe")
+		if waiting := h.Load().waiting.Load(); waiting != 1 {
+			t.Errorf("%d calls wait", waiting)
+		}
+		h.Load().end()
+		west.awaitStatus("t", link.MirrorStopped, 10*time.Second)
+	})
+}
+
+func TestARestoreNamesAQuestionAboutGroupsThatHangs(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		east, west := newMirrored(t, nil)
+		west.alter(link.Failover, "t")
+		settle()
+		h := newHang(t, true)
+		east.setHook(h.in("GroupActive"))
+		east.alter(link.TruncateAndRestore, "t")
+		time.Sleep(time.Minute)
+		east.wantReason("t", "Server.GroupActive")
+		h.end()
+		east.awaitStatus("t", link.MirrorActive, 10*time.Second)
+	})
+}

@@ -252,3 +252,21 @@ func TestMarkersAreNoSuspectedLossDownAChain(t *testing.T) {
 		north.wantValues("t", "a", "b")
 	})
 }
+
+func TestALagFromBeforeARepairIsNotShown(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		_, west := newMirrored(t, func(_, west *copying) { west.line.delay = 2 * time.Second })
+		time.Sleep(30 * time.Second)
+		west.wantShown("", 0, true)
+
+		west.must(west.repair("t", 0))
+		west.await("the record is copied again", time.Minute, func() bool {
+			lags, err := west.host.Monitor().Lags(t.Context(), west.mirror("t"))
+			isCopied := west.end("t", 0) == 1
+			if err != nil || !isCopied && len(lags) > 0 && lags[0].Lag == 0 {
+				t.Fatalf("the lags are %v, with the error %v", lags, err)
+			}
+			return isCopied
+		})
+	})
+}

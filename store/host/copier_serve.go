@@ -19,7 +19,8 @@ import (
 // After about a second, an answer goes without the topics whose log is slow; only a description of a single topic waits
 // for it. The slow call goes on until the deadline of its request, or for 5 minutes without one, and at most until
 // [Host.Run] ends. It is not begun again meanwhile, and after 20 seconds the answers name it as the topic's reason. Up to
-// 64 MiB of entries that were read too late wait for the next request.
+// 64 MiB of entries that were read too late wait for the next request. A Read of the log and two calls of Describe must
+// together fit into the link's replica.socket.timeout.ms.
 func (c *Copier) Source() Source { return ownSource{c} }
 
 // ownSource is the [Source] by which other clusters read the log of a Copier. It takes no lock of a topic, so a slow

@@ -16,6 +16,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/store/host/internal/shared"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/tasksync"
 	"github.com/clusterlink-go/clusterlink/store/internal/condition"
+	"github.com/clusterlink-go/clusterlink/store/internal/hostcall"
 	"github.com/clusterlink-go/clusterlink/store/internal/logcheck"
 )
 
@@ -45,6 +46,11 @@ func (d *duty) Explain(ctx context.Context, a *scheduler.Attempt, err error, fai
 		reason.ErrorMessage = "the other cluster rejects the login"
 	case !isStalled && errors.Is(err, store.ErrPeerUnreachable):
 		reason.ErrorMessage = "the other cluster, or one of its brokers, does not answer"
+		if errors.Is(err, hostcall.ErrPeerSilent) {
+			reason.ErrorMessage += "; if it is only slow, raise store.Options.PeerTimeout"
+		} else if isLate(err) {
+			reason.ErrorMessage += "; if it is only slow, raise " + describeTimeoutKey
+		}
 	case !isStalled && errors.Is(err, context.DeadlineExceeded) && time.Since(a.Began()) >= d.host.opts.Timeout:
 		reason.ErrorMessage = fmt.Sprintf("a step has not ended within %v; if the log or the network is that slow, raise host.Options.Timeout", d.host.opts.Timeout)
 	}

@@ -120,13 +120,26 @@ func (d *duty) noteCalls() {
 	d.host.observations.noteTrouble(d.Topic)
 }
 
-// blockedAfter is how long a call of this cluster may last before the work that topics share goes on without its topic.
-const blockedAfter = 4 * time.Second
-
 // isBlocked reports whether a call of the [Copier] for a topic has lasted blockedAfter.
 func (h *host) isBlocked(topic string) bool {
 	c := h.copier.Load()
-	return c != nil && hasLasted(c.oldestCall(topic, forDuties, forTopic), blockedAfter)
+	if c == nil {
+		return false
+	}
+	t := c.topics.use(topic)
+	defer c.topics.release(t)
+	return t.calls.block()
+}
+
+// callServer makes a call of the server for the duty's topic, so that it is named if it hangs under a [Copier].
+func (d *duty) callServer(ctx context.Context, name string, call func() (bool, error)) (bool, error) {
+	c := d.host.copier.Load()
+	if c == nil {
+		return call()
+	}
+	t := c.topics.use(d.Topic)
+	defer c.topics.release(t)
+	return callFor(ctx, &t.calls, callKey{name: name}, call)
 }
 
 // storeNewReason stores [condition.View.NewReason] for the newest version of the topic, which may be later than the duty's.

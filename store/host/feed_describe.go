@@ -8,6 +8,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/shared"
+	"github.com/clusterlink-go/clusterlink/store/internal/condition"
 )
 
 const (
@@ -72,6 +73,11 @@ func (f *feed) ask(ctx context.Context, query TopicQuery, isFinal bool) *questio
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	f.noteQuestion(r.now())
+	if r.overdueTopics[query.Name] > 0 {
+		q.err = stalledBy(condition.Call{Name: "Source.Describe", Cluster: r.link.RemoteClusterID, Limit: describeTimeoutKey}.Reason())
+		close(q.done)
+		return q
+	}
 	if r.slowTopics[query.Name] && r.aloneCalls < maxAlone {
 		r.aloneCalls++
 		r.all.start(func() { r.answerAlone(all, q) })
@@ -245,6 +251,15 @@ func (r *linkReader) callDescribe(request DescribeRequest) (answer DescribeAnswe
 	l, timeout := r.link, r.limits.describeTimeout
 	r.mu.Unlock()
 
+	if len(request.Topics) == 1 {
+		topic := request.Topics[0].Name
+		overdue := time.AfterFunc(timeout+slowAfter, func() { r.countOverdue(topic, 1) })
+		defer func() {
+			if !overdue.Stop() {
+				r.countOverdue(topic, -1)
+			}
+		}()
+	}
 	err = r.call(r.ctx, l, timeout, func(ctx context.Context, source Source) (err error) {
 		answer, err = source.Describe(ctx, request)
 		return err
@@ -257,6 +272,19 @@ func (r *linkReader) callDescribe(request DescribeRequest) (answer DescribeAnswe
 		err = errOtherCluster
 	}
 	return answer, err
+}
+
+func (r *linkReader) countOverdue(topic string, n int) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+
+	if r.overdueTopics == nil {
+		r.overdueTopics = map[string]int{}
+	}
+	r.overdueTopics[topic] += n
+	if r.overdueTopics[topic] == 0 {
+		delete(r.overdueTopics, topic)
+	}
 }
 
 // topic returns the description of a topic, or why there is none.

@@ -137,6 +137,8 @@ type linkReader struct {
 	// slowTopics has the topics that get descriptions of their own, and aloneCalls counts those under way.
 	slowTopics map[string]bool
 	aloneCalls int
+	// overdueTopics counts the descriptions of a single topic that ignore their timeout. These are not begun again.
+	overdueTopics map[string]int
 	// describedAtOnce replaces maxDescribed after a description has timed out. It is 0 before.
 	describedAtOnce int
 }

@@ -41,12 +41,15 @@ func (o *observation) step(events ...condition.Event) {
 	}
 }
 
-// catchUp tells the condition of the feed's last answer, and returns the time. The feed does not step each answer itself,
-// because one concerns thousands of idle topics. The caller must hold o.mu.
+// catchUp tells the condition of the feed's last answer and of a cut, and returns the time. The feed does not step each
+// answer itself, because one concerns thousands of idle topics. The caller must hold o.mu.
 func (o *observation) catchUp() time.Time {
 	now := time.Now()
 	if o.feed != nil {
 		o.condition.Step(now, condition.Answered{At: o.feed.lastAnswer()})
+		if o.feed.logIsCut.Load() {
+			o.condition.Step(now, condition.LogCut{})
+		}
 	}
 	return now
 }

@@ -89,6 +89,14 @@ func (s *slowTasks) ReadConfigs(ctx context.Context, remote *store.Link, topics 
 	if err := s.pay(ctx, "configs", len(topics)); err != nil {
 		return nil, err
 	}
+	for _, topic := range topics {
+		if remote != nil {
+			break
+		}
+		if err := s.of.callHook(ctx, "ReadConfigs", topic); err != nil {
+			return nil, err
+		}
+	}
 	return s.Admin.ReadConfigs(ctx, remote, topics)
 }
 
@@ -226,8 +234,8 @@ func TestSlowWorkEnds(t *testing.T) {
 	}
 }
 
-// drawCostsOfLog returns the durations of the methods of a log. A write of a task includes a Describe, and another
-// cluster's read includes two and a Read.
+// drawCostsOfLog returns the durations of the methods of a log. Another cluster's read includes a Read and two calls of
+// Describe.
 func drawCostsOfLog(r *rand.Rand) map[string]time.Duration {
 	costs := map[string]time.Duration{"Describe": drawBelow(r, 2*time.Second), "State": drawBelow(r, 2*time.Second)}
 	for _, method := range []string{"Read", "Append", "Grow", "Trim", "Cut", "SaveState", "LowerOffsets"} {
@@ -427,5 +435,45 @@ func TestAWriteThatWasLeftChangesNoOtherTopic(t *testing.T) {
 		if !west.isSynced("z", 1, 2) {
 			t.Error("the late commit has set z back")
 		}
+	})
+}
+
+func TestALastSyncOnASlowLog(t *testing.T) {
+	promote := func(t *testing.T, slow string, lasts time.Duration) (west *copying) {
+		east, west := newCopying(t, func(_, west *copying) { newSlowTasks(west, nil) }, syncAllGroups...)
+		east.fill("t", 0, 3, 100)
+		west.createMirrors("t")
+		time.Sleep(12 * time.Second)
+		west.setHook(func(ctx context.Context, method, _ string) error {
+			return wait(ctx, map[string]time.Duration{slow: lasts}[method])
+		})
+		east.commitGroups("t", 1, 1)
+		west.alter(link.Promote, "t")
+		return west
+	}
+
+	bubbleRun(t, "a description takes no time of a write", func(t *testing.T) {
+		promote(t, "Describe", 6*time.Second).awaitStatus("t", link.MirrorStopped, 5*time.Minute)
+	})
+	bubbleRun(t, "a write that always times out stays an alarm", func(t *testing.T) {
+		west := promote(t, "WriteTask", time.Hour)
+		time.Sleep(time.Minute)
+		for range 60 {
+			west.wantReason("t", "Copier.WriteTask")
+			west.await("an alarm", 0, func() bool { return west.health() != nil })
+			time.Sleep(2 * time.Second)
+		}
+	})
+}
+
+func TestANewTopicGetsItsConfigsBesideOneWhoseReadTimesOut(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		east, west := newCopying(t, func(_, west *copying) { newSlowTasks(west, nil) })
+		west.setHook(newHang(t, false).in("ReadConfigs"))
+		for _, topic := range []string{"t", "z"} {
+			east.produce(topic, 0, "a")
+			west.createMirrors(topic)
+		}
+		west.awaitEnd("z", 0, 1, 10*time.Minute)
 	})
 }

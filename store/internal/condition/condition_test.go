@@ -54,6 +54,7 @@ func TestLags(t *testing.T) {
 		"a delay outlasts a failure":            {after(time.Hour), failed(0), after(10 * second), wantLags(3), after(1), wantLags()},
 		"no lag outlasts only a quick one":      {check(5, 5), after(9 * second), failed(0), after(second), wantLags(0), after(1), wantLags()},
 		"a failure without a check":             {after(second), failed(1), wantLags()},
+		"a repair removes them":                 {sleep, on(condition.LogCut{}), wantLags()},
 		"a pause removes them":                  {pause, wantLags()},
 		"a failover keeps the rest":             {stopAt(3), after(time.Hour), wantLags(2)},
 		"unless they have expired":              {after(61 * second), stopAt(3), wantLags()},

@@ -140,6 +140,11 @@ func (e Failed) apply(c *Condition, now time.Time) {
 	}
 }
 
+// LogCut means that the mirror topic's log has lost records, so its lags are unknown.
+type LogCut struct{}
+
+func (LogCut) apply(c *Condition, _ time.Time) { c.edit().lags = lagReading{} }
+
 // FailedOver has the stop offsets of a failover. They lower the lags by the records that were copied since the last
 // check. The lag of a partition that is now longer than its source was then is dropped.
 type FailedOver struct{ Ends []int64 }

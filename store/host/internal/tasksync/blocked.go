@@ -30,10 +30,11 @@ type Logs interface {
 
 func (e *Engine) isBlocked(it *item) bool { return e.cfg.Logs != nil && e.cfg.Logs.IsBlocked(it.Topic) }
 
-// blockedError is the error of an item that is omitted. A duty that waits for it shows the call by itself.
+// blockedError is the error of an item that is omitted. A Fetch or a failover that waits for it shows the call by
+// itself. A last sync must go on failing between two timeouts of that call.
 func (it *item) blockedError() error {
 	err := fmt.Errorf("topic %q is skipped while a call of its log has not returned", it.Topic)
-	if it.done != nil {
+	if it.done != nil && !it.last {
 		return fmt.Errorf("%w: %w", store.ErrNotYet, err)
 	}
 	return shared.Stalled(link.TaskInternalError, err)

@@ -62,7 +62,7 @@ func (s *topicSync) readConfigs(ctx context.Context, a *scheduler.Attempt, remot
 	if remote != nil {
 		size = &s.remoteReads.configs
 	}
-	merged := configsOfParts{}
+	merged := configsOfParts{byTopic: map[string]linktask.TopicConfigs{}, isRead: map[string]bool{}}
 	var all ConfigsByTopic = merged
 	failed := inParts(ctx, size, l, topics, func(l limit, part []string) error {
 		some, err := readWithin(ctx, a, l, func(ctx context.Context) (ConfigsByTopic, error) { return s.cfg.Server.TopicConfigs(ctx, remote, part) })
@@ -71,10 +71,11 @@ func (s *topicSync) readConfigs(ctx context.Context, a *scheduler.Attempt, remot
 			return nil
 		}
 		for _, topic := range part {
+			merged.isRead[topic] = err == nil
 			if configs, ok := some.Of(topic); ok {
-				merged[topic] = configs
+				merged.byTopic[topic] = configs
 			} else if err == nil { // what a failed read has returned may be incomplete
-				delete(merged, topic)
+				delete(merged.byTopic, topic)
 			}
 		}
 		return err
@@ -83,12 +84,16 @@ func (s *topicSync) readConfigs(ctx context.Context, a *scheduler.Attempt, remot
 }
 
 // configsOfParts implements [ConfigsByTopic] for the configs of several reads.
-type configsOfParts map[string]linktask.TopicConfigs
+type configsOfParts struct {
+	byTopic map[string]linktask.TopicConfigs
+	// isRead is set for the topics of the reads that have succeeded, whether or not they exist.
+	isRead map[string]bool
+}
 
-func (c configsOfParts) Len() int { return len(c) }
+func (c configsOfParts) Len() int { return len(c.byTopic) }
 
 func (c configsOfParts) Of(topic string) (linktask.TopicConfigs, bool) {
-	configs, ok := c[topic]
+	configs, ok := c.byTopic[topic]
 	return configs, ok
 }
 
@@ -144,20 +149,22 @@ func (s *topicSync) compareConfigs(ctx context.Context, a *scheduler.Attempt, it
 	}
 
 	local, err := s.readConfigs(ctx, a, nil, items)
+	parts, _ := local.(configsOfParts)
 	changes = map[string]map[string]*string{}
 	for _, it := range items {
+		isRead := err == nil || parts.isRead[it.Topic]
 		want, hasSource := source.Of(it.SourceTopic)
 		have, hasLocal := local.Of(it.Topic)
 		if hasSource {
 			it.memory.use(func(r *remembered) { r.sourceRead = true })
 		}
-		if hasSource && !hasLocal && err == nil {
+		if hasSource && !hasLocal && isRead {
 			it.memory.noteSource(want)
 		}
 		switch {
 		case it.isFirst() && !hasSource:
 			it.fail(errNoSourceConfigs)
-		case it.isFirst() && !hasLocal && err == nil:
+		case it.isFirst() && !hasLocal && isRead:
 			it.fail(errNoMirrorConfigs)
 		case !hasSource:
 			it.failOmittedSource()
