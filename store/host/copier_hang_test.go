@@ -1,6 +1,7 @@
 package host_test
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -332,5 +333,40 @@ func TestARestoreNamesAQuestionAboutGroupsThatHangs(t *testing.T) {
 		east.wantReason("t", "Server.GroupActive")
 		h.end()
 		east.awaitStatus("t", link.MirrorActive, 10*time.Second)
+	})
+}
+
+// Such a source breaks its contract, so the other topic loses some timeouts until the requests are divided.
+func TestASourceThatHangsForOneTopicStopsNoOther(t *testing.T) {
+	bothHangs(t, "", func(t *testing.T, isDeaf bool) {
+		var h atomic.Pointer[hang]
+		hangIf := func(ctx context.Context, hasTopic bool) error {
+			if h := h.Load(); h != nil && hasTopic {
+				return h.wait(ctx)
+			}
+			return nil
+		}
+		east, west := newMirrored(t, func(_, west *copying) {
+			west.line.onDescribe = func(ctx context.Context, r host.DescribeRequest, next func() (host.DescribeAnswer, error)) (host.DescribeAnswer, error) {
+				answer, err := next()
+				return answer, cmp.Or(err, hangIf(ctx, slices.ContainsFunc(r.Topics, func(q host.TopicQuery) bool { return q.Name == "t" })))
+			}
+			west.line.onRead = func(ctx context.Context, r host.ReadRequest, next func() (host.ReadAnswer, error)) (host.ReadAnswer, error) {
+				answer, err := next()
+				return answer, cmp.Or(err, hangIf(ctx, slices.ContainsFunc(r.Spans, func(s host.Span) bool { return s.Topic == "t" })))
+			}
+		})
+		east.produce("good", 0, "a")
+		west.createMirrors("good")
+		time.Sleep(20 * time.Second)
+
+		h.Store(newHang(t, isDeaf))
+		time.Sleep(3 * time.Minute)
+		for n := range int64(5) {
+			east.produce("good", 0, "b")
+			west.awaitEnd("good", 0, n+2, time.Second)
+			west.wantAlarms("t")
+			time.Sleep(20 * time.Second)
+		}
 	})
 }

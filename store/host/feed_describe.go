@@ -260,9 +260,9 @@ func (r *linkReader) callDescribe(request DescribeRequest) (answer DescribeAnswe
 			}
 		}()
 	}
-	err = r.call(r.ctx, l, timeout, func(ctx context.Context, source Source) (err error) {
-		answer, err = source.Describe(ctx, request)
-		return err
+	isShared := func() bool { return len(request.Topics) > 1 }
+	answer, err = callOrLeave(r.ctx, r, l, timeout, isShared, func(ctx context.Context, source Source) (DescribeAnswer, error) {
+		return source.Describe(ctx, request)
 	})
 	switch {
 	case err != nil:

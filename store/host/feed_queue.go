@@ -174,9 +174,9 @@ func (q *queue) run() {
 		q.answerDue = began.Add(next.MaxWait)
 		r.mu.Unlock()
 
-		next.err = r.call(ctx, l, timeout, func(ctx context.Context, source Source) (err error) {
-			next.answer, err = source.Read(ctx, next.ReadRequest)
-			return err
+		isShared := func() bool { return q.isShared(next) }
+		next.answer, next.err = callOrLeave(ctx, r, l, timeout, isShared, func(ctx context.Context, source Source) (ReadAnswer, error) {
+			return source.Read(ctx, next.ReadRequest)
 		})
 		next.took = time.Since(began)
 		pause := q.endRead(next, began.Add(next.took))
@@ -189,6 +189,20 @@ func (q *queue) run() {
 		}
 		cancel()
 	}
+}
+
+// isShared reports whether several topics are in a request of the queue, or wait for it. It takes the reader's mutex itself.
+func (q *queue) isShared(rd *read) bool {
+	q.reader.mu.Lock()
+	defer q.reader.mu.Unlock()
+
+	isOther := func(c *cursor) bool { return c.feed.topic != rd.Spans[0].Topic }
+	for e := q.cursors.Front(); e != nil; e = e.Next() {
+		if isOther(e.Value.(*cursor)) {
+			return true
+		}
+	}
+	return slices.ContainsFunc(rd.cursors, isOther)
 }
 
 // endRead notes that a request has returned, and returns the time until the next. It takes the reader's mutex itself.
