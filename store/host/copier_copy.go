@@ -395,6 +395,11 @@ func (k *copyCall) withAppended(ctx context.Context, before store.TopicInfo, sou
 	}
 
 	for p := range min(len(before.EndOffsets), len(source.EndOffsets)) {
+		// The source was asked for no epoch of an empty partition, so its first records would cause a comparison of all.
+		end := before.EndOffsets[p]
+		if source.Epochs != nil && before.StartOffsets[p] == end && source.StartOffsets[p] <= end {
+			continue
+		}
 		before.EndOffsets[p] = max(before.EndOffsets[p], min(now.EndOffsets[p], source.EndOffsets[p]))
 	}
 	return before, nil

@@ -17,7 +17,7 @@ import (
 
 func TestWaitingForItsTurnIsNoStall(t *testing.T) {
 	for name, slowDown := range map[string]func(_, west *copying){
-		"a slow line": func(_, west *copying) { west.line.bytesPerSecond = 16 * kB },
+		"a slow line": func(_, west *copying) { west.line.bytesPerSecond, west.line.delay = 16*kB, 70*time.Millisecond },
 		"a slow log": func(_, west *copying) {
 			west.setHook(func(ctx context.Context, method, _ string) error {
 				return wait(ctx, map[string]time.Duration{"Append": 2500 * time.Millisecond}[method])

@@ -108,7 +108,7 @@ func (j *Job) isOutdated(c *condition.Comparison, logs *logcheck.Logs, now time.
 // mayPutOffComparison reports whether records may be copied before an outdated comparison is repeated. Without that, a
 // server that compares whole logs would have hardly any time left to copy. A comparison is never postponed:
 //
-//   - in a Synchronize, which runs before the fence of a reversal, so that no producer waits for the comparison;
+//   - in a Synchronize, so that a reversal does not end on an outdated comparison;
 //   - by a [Host];
 //   - if the source has epochs, and consumer offsets wait for the comparison.
 func (j *Job) mayPutOffComparison(logs *logcheck.Logs) bool {

@@ -30,7 +30,7 @@ type Server interface {
 
 	// PrefixOfSource reports whether a job's mirror topic has only records of its source; see [Options].PrefixOfSource.
 	// A Host never postpones this call. So without [store.TopicInfo].Epochs it is called before each copy from a source
-	// that has changed, and before and after the fence of a reversal. To keep that cheap, supply epochs, or compare
+	// that has changed, and in both calls of Drain of a reversal. To keep that cheap, supply epochs, or compare
 	// only the last records.
 	PrefixOfSource(ctx context.Context, job *Job) (bool, error)
 	// GroupActive reports whether a consumer group reads the topic of a job; a restore waits until none does.
