@@ -2,4 +2,4 @@ package condition_test
 
 import "github.com/clusterlink-go/clusterlink/internal/testutil"
 
-func init() { testutil.Relax() }
+func init() { testutil.Setup() }
