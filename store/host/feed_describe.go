@@ -261,7 +261,7 @@ func (r *linkReader) callDescribe(request DescribeRequest) (answer DescribeAnswe
 		}()
 	}
 	isShared := func() bool { return len(request.Topics) > 1 }
-	answer, err = callOrLeave(r.ctx, r, l, timeout, isShared, func(ctx context.Context, source Source) (DescribeAnswer, error) {
+	answer, err = askSource(r.ctx, r, l, timeout, isShared, func(ctx context.Context, source Source) (DescribeAnswer, error) {
 		return source.Describe(ctx, request)
 	})
 	switch {

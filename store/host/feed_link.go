@@ -121,7 +121,7 @@ type linkReader struct {
 	// began is the origin of the times that feeds and cursors keep as a [moment].
 	began      time.Time
 	connecting calls
-	// leftCalls counts the calls that [callOrLeave] no longer waits for.
+	// leftCalls counts the calls that [askSource] no longer waits for.
 	leftCalls atomic.Int32
 
 	mu      sync.Mutex
@@ -195,36 +195,32 @@ func (r *linkReader) call(ctx context.Context, l *store.Link, timeout time.Durat
 // maxLeftCalls limits linkReader.leftCalls.
 const maxLeftCalls = 32
 
-// callOrLeave is [linkReader.call] for a source that may ignore its context. A call that outlasts its timeout fails all
+// askSource is [linkReader.call] for a source that may ignore its context. A call that outlasts its timeout fails all
 // the same while isShared reports that several topics wait for it, so that they can be divided. The call for a single
 // topic is awaited, and so is not begun again.
-func callOrLeave[T any](ctx context.Context, r *linkReader, l *store.Link, timeout time.Duration, isShared func() bool,
+func askSource[T any](ctx context.Context, r *linkReader, l *store.Link, timeout time.Duration, isShared func() bool,
 	request func(context.Context, Source) (T, error),
-) (zero T, _ error) {
-	var result T
-	returned := make(chan error, 1)
-	go func() {
-		returned <- r.call(ctx, l, timeout, func(ctx context.Context, source Source) (err error) {
+) (T, error) {
+	check := func(returned <-chan struct{}) error {
+		if r.leftCalls.Load() >= maxLeftCalls || !isShared() {
+			return nil
+		}
+		r.leftCalls.Add(1)
+		r.all.goroutines.Go(func() { // Run waits for the caller, so it has not returned yet
+			<-returned
+			r.leftCalls.Add(-1)
+		})
+		return lateError{timeout}
+	}
+
+	leaving := shared.Leaving{Go: func(call func()) { go call() }, Check: check, First: timeout + slowAfter, Period: condition.WatchPeriod}
+	return shared.CallOrLeave(leaving, func() (result T, err error) {
+		err = r.call(ctx, l, timeout, func(ctx context.Context, source Source) (err error) {
 			result, err = request(ctx, source)
 			return err
 		})
-	}()
-
-	for wait := timeout + slowAfter; ; wait = condition.WatchPeriod {
-		select {
-		case err := <-returned:
-			return result, err
-		case <-time.After(wait):
-		}
-		if r.leftCalls.Load() < maxLeftCalls && isShared() {
-			r.leftCalls.Add(1)
-			r.all.goroutines.Go(func() { // Run waits for the caller, so it has not returned yet
-				<-returned
-				r.leftCalls.Add(-1)
-			})
-			return zero, lateError{timeout}
-		}
-	}
+		return result, err
+	})
 }
 
 // lateError is the error of a request to the source that has timed out.

@@ -175,7 +175,7 @@ func (q *queue) run() {
 		r.mu.Unlock()
 
 		isShared := func() bool { return q.isShared(next) }
-		next.answer, next.err = callOrLeave(ctx, r, l, timeout, isShared, func(ctx context.Context, source Source) (ReadAnswer, error) {
+		next.answer, next.err = askSource(ctx, r, l, timeout, isShared, func(ctx context.Context, source Source) (ReadAnswer, error) {
 			return source.Read(ctx, next.ReadRequest)
 		})
 		next.took = time.Since(began)

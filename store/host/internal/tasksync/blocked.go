@@ -2,7 +2,6 @@ package tasksync
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"sync/atomic"
@@ -43,39 +42,30 @@ func (it *item) blockedError() error {
 // leavePeriod is how often the engine looks whether it may leave a call whose context is done.
 const leavePeriod = 500 * time.Millisecond
 
-var errCallEnded = errors.New("host: the call has ended its goroutine")
+func (e *Engine) hasCopier() bool { return e.cfg.Logs != nil && e.cfg.Logs.AreWatched() }
 
-// callOrLeave makes a call. If that outlasts ctx, and mayLeave agrees, it returns the error of ctx while the call goes on.
-func callOrLeave[T any](ctx context.Context, e *Engine, a *scheduler.Attempt, mayLeave func() bool, call func() (T, error)) (zero T, _ error) {
-	if e.cfg.Logs == nil || !e.cfg.Logs.AreWatched() {
+// callServer makes a call. If that outlasts ctx, and mayLeave agrees, it returns the error of ctx while the call goes on.
+func callServer[T any](ctx context.Context, e *Engine, a *scheduler.Attempt, mayLeave func() bool, call func() (T, error)) (T, error) {
+	if !e.hasCopier() {
 		return call()
 	}
 
-	var result T
-	err, returned := errCallEnded, make(chan struct{})
-	e.cfg.Logs.Go(func() {
-		defer close(returned)
-		err = a.CatchPanic(ctx, func() (err error) {
-			result, err = call()
-			return err
-		})
-	})
-
-	select {
-	case <-returned:
-		return result, err
-	case <-ctx.Done():
-	}
-	for {
-		select {
-		case <-returned:
-			return result, err
-		case <-time.After(leavePeriod):
-			if mayLeave() {
-				return zero, ctx.Err()
-			}
+	check := func(<-chan struct{}) error {
+		if mayLeave() {
+			return ctx.Err()
 		}
+		return nil
 	}
+	leaving := shared.Leaving{Go: e.cfg.Logs.Go, Check: check, From: ctx.Done(), First: leavePeriod, Period: leavePeriod}
+	return shared.CallOrLeave(leaving, func() (T, error) { return catchPanic(ctx, a, call) })
+}
+
+func catchPanic[T any](ctx context.Context, a *scheduler.Attempt, call func() (T, error)) (result T, err error) {
+	err = a.CatchPanic(ctx, func() (err error) {
+		result, err = call()
+		return err
+	})
+	return result, err
 }
 
 // readUnblockedEnds is one call of EndOffsets. That may use the log without the Copier. So a slow call wakes the Fetch of
@@ -105,7 +95,7 @@ func (s *topicSync) readUnblockedEnds(ctx context.Context, a *scheduler.Attempt,
 	})
 	defer slow.Stop()
 	hasBlocked := func() bool { return slices.ContainsFunc(asked, s.isBlocked) }
-	return callOrLeave(ctx, s.Engine, a, hasBlocked, func() (map[string][]int64, error) { return s.cfg.Server.EndOffsets(ctx, topics) })
+	return callServer(ctx, s.Engine, a, hasBlocked, func() (map[string][]int64, error) { return s.cfg.Server.EndOffsets(ctx, topics) })
 }
 
 // checkSourceOrLeave is checkSource for a peer that may ignore its context, as one in this process does while its log
@@ -123,7 +113,7 @@ func (s *topicSync) checkSourceOrLeave(ctx context.Context, a *scheduler.Attempt
 		return true
 	}
 	m := it.origin.Mirror()
-	_, err := callOrLeave(ctx, s.Engine, a, leave, func() (struct{}, error) {
+	_, err := callServer(ctx, s.Engine, a, leave, func() (struct{}, error) {
 		defer hasReturned.Store(true)
 		return struct{}{}, s.checkSource(ctx, peer, m)
 	})

@@ -66,7 +66,7 @@ func (e *Engine) write(ctx context.Context, a *scheduler.Attempt, l limit, items
 			return found && ctx.Err() == nil && time.Now().Before(deadline)
 		}
 		err = callWithin(context.WithValue(ctx, isDueKey{}, w), a, l, func(ctx context.Context) error {
-			_, err := callOrLeave(ctx, e, a, w.narrow, func() (struct{}, error) { return struct{}{}, do(ctx, due) })
+			_, err := callServer(ctx, e, a, w.narrow, func() (struct{}, error) { return struct{}{}, do(ctx, due) })
 			return err
 		})
 	}
