@@ -64,3 +64,25 @@ func TestWhatCountsAsQuiet(t *testing.T) {
 		}
 	}
 }
+
+// Each look needs a minute, and the source ends at 5.
+func TestSlowLooksProlongThePatienceOnlyForQuiet(t *testing.T) {
+	for name, c := range map[string]struct {
+		copied []int64
+		want   time.Duration
+	}{
+		"a backlog that stalls": {[]int64{0, 0, 0}, 0},
+		"a backlog that ends":   {[]int64{0, 3, 5}, 2 * time.Minute},
+		"no backlog":            {[]int64{5, 5, 5}, 2 * time.Minute},
+	} {
+		p, w := &promotion{migration: &migration{quiet: time.Hour}}, &watched{name: "orders"}
+		for _, w.end = range c.copied {
+			began, source := p.lookedAt.Add(time.Second), &kafkasource.Topic{}
+			source.EndOffsets = []int64{5}
+			p.noteLook(&look{topics: []*watched{w}, began: began, ended: began.Add(time.Minute), sources: map[string]*kafkasource.Topic{"orders": source}})
+		}
+		if got := p.advancedAt.Sub(time.Time{}); got != c.want {
+			t.Errorf("%s: the patience is %v longer, want %v", name, got, c.want)
+		}
+	}
+}

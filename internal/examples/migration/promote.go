@@ -53,6 +53,9 @@ type promotion struct {
 	// look is nil unless the source is being asked for its ends. lookedAt is when the last look has ended.
 	look     *look
 	lookedAt time.Time
+	// uncounted is by how much the waits for answers have prolonged -quiet. It is added to the patience only when a topic
+	// waits for nothing but -quiet, and so never for a backlog that stalls.
+	uncounted time.Duration
 
 	reportedAt time.Time
 	reported   volume

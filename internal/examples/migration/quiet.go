@@ -75,7 +75,7 @@ func (p *promotion) beginLook(ctx context.Context, waiting []*watched) *look {
 }
 
 func (p *promotion) noteLook(l *look) {
-	isCounting := false
+	isCounting, isAwaited := false, false
 	for _, w := range l.topics {
 		q, source := &w.quiet, l.sources[w.name]
 		q.isUnanswered = source == nil || slices.Contains(source.EndOffsets, store.UnknownOffset)
@@ -93,13 +93,17 @@ func (p *promotion) noteLook(l *look) {
 		case q.seenAt.Equal(p.lookedAt) && q.lasted < p.quiet:
 			q.lasted += l.began.Sub(q.seenAt)
 			isCounting = true
+			isAwaited = isAwaited || end <= w.end
 		}
 		q.seenAt, q.isFresh = l.ended, true
 	}
 
 	p.lookedAt = l.ended
-	if isCounting { // what does not count as -quiet must not use up the patience
-		p.advancedAt = p.advancedAt.Add(l.ended.Sub(l.began))
+	if isCounting {
+		p.uncounted += l.ended.Sub(l.began)
+	}
+	if isAwaited {
+		p.advancedAt, p.uncounted = p.advancedAt.Add(p.uncounted), 0
 	}
 }
 
