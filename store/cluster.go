@@ -94,7 +94,7 @@ func New(clusterID string, b kv.Backend, opts *Options) (*Cluster, error) {
 	c.newFences = pacing.NewSemaphore(maxNewFences(c.opts.MaxBatch))
 	c.roster = roster.New(roster.Config{Backend: c.exempt, Leases: kv.Leases(b), Key: c.rosterKey, Host: c.opts.Host, Warn: c.warnOfHost})
 	if c.opts.Keyring != nil {
-		c.sealer = &sealer{c: c, keys: c.opts.Keyring, atStart: map[string]kv.Record{}, missing: map[string]missingKey{}}
+		c.sealer = &sealer{c: c, keys: c.opts.Keyring, atStart: map[string]kv.Record{}, missing: map[string]missingKey{}, calls: map[string][]*keyCall{}}
 	}
 	ctx := context.Background()
 	if err := c.checkKeyring(ctx); err != nil {

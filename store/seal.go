@@ -78,6 +78,7 @@ type sealer struct {
 
 	mu      sync.Mutex
 	missing map[string]missingKey // by id
+	calls   map[string][]*keyCall // those that have not returned, by id, oldest first
 }
 
 // isSealed also reports values that a later version of this program sealed.
@@ -113,7 +114,7 @@ func (s *sealer) key(ctx context.Context, id string) (cipher.AEAD, error) {
 func (s *sealer) load(ctx context.Context, id string) (cipher.AEAD, error) {
 	raw, err := s.keys.Key(ctx, id)
 	switch {
-	case ctx.Err() != nil:
+	case err != nil && ctx.Err() != nil:
 		return nil, ctx.Err()
 	case err != nil:
 		return nil, fmt.Errorf("%w %q: %w", errNoKey, id, err)

@@ -18,7 +18,7 @@ import (
 // and so that reads of mirror topics don't each wait for a silent keyring. Without the option, no key counts as missing.
 
 const (
-	// keyTimeout is how long the keyring may be silent.
+	// keyTimeout is how long a request waits for the keyring.
 	keyTimeout = 10 * time.Second
 	// After a failed request, calls get its error for keyPauseFactor times as long as it took, and for maxKeyPause at most.
 	keyPauseFactor = 10
@@ -29,6 +29,8 @@ const (
 type missingKey struct {
 	since, retryAt time.Time
 	err            error
+	// lastAnswer is the error of the last call that the keyring has answered, however late.
+	lastAnswer error
 }
 
 // requestUnlessPaused is request, but returns the last error of a missing key until its pause has ended.
@@ -51,38 +53,40 @@ func (s *sealer) requestUnlessPaused(ctx context.Context, id string) (cipher.AEA
 // request waits for a key for keyTimeout at most, even if the keyring ignores its context. It notes whether the key is
 // missing.
 func (s *sealer) request(ctx context.Context, id string) (cipher.AEAD, error) {
-	began := realNow()
-	limited, cancel := context.WithTimeout(ctx, keyTimeout)
+	call := s.joinOrCall(ctx, id)
+	limited, cancel := context.WithDeadline(ctx, call.began.Add(keyTimeout))
 	defer cancel()
-	answer := make(chan error, 1)
-	go func() {
-		_, err := s.load(limited, id)
-		answer <- err
-	}()
 
 	var err error
 	select {
-	case err = <-answer:
+	case <-call.done:
+		if call.ctxErr == nil {
+			err = call.err
+		} else if call.err != nil && errors.Is(call.ctxErr, context.Canceled) && ctx.Err() == nil {
+			return s.request(ctx, id)
+		}
 	case <-limited.Done():
 	}
 
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	m, wasMissing := s.missing[id]
 	switch k, known := s.known.Load(id); {
 	case known:
 		return k.(cipher.AEAD), nil
 	case ctx.Err() != nil:
 		return nil, ctx.Err()
-	case limited.Err() != nil:
+	case err == nil && m.lastAnswer != nil:
+		err = fmt.Errorf("%w %q within %v; its last answer: %w", errNoKey, id, keyTimeout, m.lastAnswer)
+	case err == nil:
 		err = fmt.Errorf("%w %q within %v", errNoKey, id, keyTimeout)
 	}
 
-	m, wasMissing := s.missing[id]
 	if !wasMissing {
-		m.since = began
+		m.since = call.began
 	}
 	m.err = err
-	m.retryAt = realNow().Add(min(keyPauseFactor*realNow().Sub(began), maxKeyPause))
+	m.retryAt = realNow().Add(min(keyPauseFactor*realNow().Sub(call.began), maxKeyPause))
 	s.missing[id] = m
 	return nil, err
 }
@@ -131,6 +135,7 @@ func (c *Cluster) textOfMissingKey(l *linkRecord) string {
 // retryMissingKeys requests the missing keys until ctx is done. That also renews their pauses, so no other call waits
 // for a silent keyring.
 func (c *Cluster) retryMissingKeys(ctx context.Context) {
+	defer c.sealer.cancelCalls()
 	for sleep.For(ctx, pacing.ConfirmInterval) == nil {
 		var requests sync.WaitGroup
 		for id := range c.missingKeys() {

@@ -4,9 +4,11 @@ import (
 	"bytes"
 	"context"
 	"errors"
+	"sync/atomic"
 	"testing"
 	"time"
 
+	"github.com/clusterlink-go/clusterlink/internal/sleep"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 )
@@ -110,4 +112,80 @@ func TestStartWithoutKeys(t *testing.T) {
 		s.startWithoutKeys(down)
 		s.must(s.alter(link.Failover))
 	})
+}
+
+// waitingKeys is a keyring that returns a key unless the function fails. Its current key is 2.
+type waitingKeys func(context.Context) error
+
+func (waitingKeys) Current() string { return "2" }
+
+func (wait waitingKeys) Key(ctx context.Context, id string) ([]byte, error) {
+	if err := wait(ctx); err != nil {
+		return nil, err
+	}
+	return bytes.Repeat([]byte(id), 32), nil
+}
+
+func TestASlowKeyringCountsAsBack(t *testing.T) {
+	for name, keys := range map[string]waitingKeys{
+		"it heeds its context":   func(ctx context.Context) error { return sleep.For(ctx, time.Minute) },
+		"it ignores its context": func(context.Context) error { time.Sleep(time.Minute); return nil },
+	} {
+		runScripted(t, name+", with Work", func(t *testing.T, s *scripted) {
+			s.startWithoutKeys(keys)
+			s.startWork(s.cluster.Work(t.Context())).after(62 * time.Second)
+			wantErrorIs(t, second(s.seam().KeyOutage()), nil)
+			time.Sleep(time.Minute) // the other calls end
+		})
+		runScripted(t, name+", without Work", func(t *testing.T, s *scripted) {
+			s.startWithoutKeys(keys)
+			time.Sleep(30 * time.Second)
+			wantErrorIs(t, second(s.createWithSecret("T")), store.ErrSealed)
+			time.Sleep(time.Minute)
+			s.must(s.createWithSecret("T"))
+		})
+	}
+
+	runScripted(t, "a slow error is shown", func(t *testing.T, s *scripted) {
+		errDenied := errors.New("denied")
+		s.startWithoutKeys(waitingKeys(func(ctx context.Context) error { return errors.Join(sleep.For(ctx, 15*time.Second), errDenied) }))
+		s.startWork(s.cluster.Work(t.Context())).after(time.Minute)
+		wantErrorIs(t, second(s.seam().KeyOutage()), errDenied)
+	})
+}
+
+func TestCallsOfAHangingKeyringDoNotPileUp(t *testing.T) {
+	for name, tt := range map[string]struct {
+		heedsContext bool
+		maxCalls     int32
+		noticedIn    time.Duration
+	}{
+		"it heeds its context":   {true, 2, 12 * time.Second},
+		"it ignores its context": {false, 30, 15 * time.Minute},
+	} {
+		runScripted(t, name, func(t *testing.T, s *scripted) {
+			var hanging atomic.Int32
+			back := time.Now().Add(time.Hour)
+			s.startWithoutKeys(waitingKeys(func(ctx context.Context) error {
+				if time.Now().After(back) {
+					return nil
+				}
+				if !tt.heedsContext {
+					ctx = t.Context()
+				}
+				hanging.Add(1)
+				defer hanging.Add(-1)
+				<-ctx.Done()
+				return ctx.Err()
+			}))
+			s.startWork(s.cluster.Work(t.Context())).after(time.Until(back))
+			wantErrorIs(t, second(s.seam().KeyOutage()), store.ErrSealed)
+			if n := hanging.Load(); n > tt.maxCalls {
+				t.Errorf("after an hour %d calls hang, want at most %d", n, tt.maxCalls)
+			}
+
+			time.Sleep(tt.noticedIn)
+			wantErrorIs(t, second(s.seam().KeyOutage()), nil)
+		})
+	}
 }

@@ -32,7 +32,7 @@ type keyFetcher struct {
 func newKeyFetcher(ctx context.Context, c *Cluster, background *sync.WaitGroup) *keyFetcher {
 	f := &keyFetcher{c: c, background: background, missing: map[string]error{}}
 	f.life, f.stop = context.WithCancel(ctx)
-	if c.opts.StartWithoutKeys {
+	if c.opts.StartWithoutKeys && c.sealer != nil {
 		background.Go(func() { c.retryMissingKeys(f.life) })
 	}
 
