@@ -13,7 +13,8 @@ import (
 
 // compacting is a broker that notes up to which offset it has copied records into a compacted topic a.
 type compacting struct {
-	*broker
+	host.DataPlane
+	broker      *broker
 	compactedTo int64
 }
 
@@ -23,7 +24,8 @@ func (b *broker) describeWithPolicy(ctx context.Context) store.TopicInfo {
 	return info
 }
 
-func (b *compacting) Fetch(ctx context.Context, job *host.Job) error {
+func (p *compacting) Fetch(ctx context.Context, job *host.Job) error {
+	b := p.broker
 	r := b.Read(job, b.other.Logs)
 	r.Mirror.Info.Compacted = b.describeWithPolicy(ctx).Compacted
 	r.Source.Info.Compacted = b.other.describeWithPolicy(ctx).Compacted
@@ -33,7 +35,7 @@ func (b *compacting) Fetch(ctx context.Context, job *host.Job) error {
 
 	ends, err := b.Copy(ctx, r)
 	if err == nil && b.describeWithPolicy(ctx).Compacted {
-		b.with(func() { b.compactedTo = ends[0] })
+		b.with(func() { p.compactedTo = ends[0] })
 	}
 	return err
 }
@@ -45,7 +47,7 @@ func TestNoRecordIsCompactedThatTheSourceKeeps(t *testing.T) {
 		west.mirror("a")
 		east.setConfig("a", "cleanup.policy", "compact")
 		east.produce("a", 12)
-		plane := &compacting{broker: west}
+		plane := &compacting{DataPlane: west, broker: west}
 		startRun(t, west.cluster, plane, west.options())
 		time.Sleep(time.Minute)
 

@@ -13,10 +13,13 @@ import (
 	"github.com/clusterlink-go/clusterlink/store/host"
 )
 
-type comparingServer struct{ *logServer }
+type comparingServer struct {
+	host.DataPlane
+	server *logServer
+}
 
 func (s comparingServer) CompareBelow(_ context.Context, job *host.Job, cuts []int64) ([]host.CutComparison, error) {
-	return s.Read(job, s.other.Logs).CompareBelow(cuts)
+	return s.server.Read(job, s.server.other.Logs).CompareBelow(cuts)
 }
 
 // failedOverAtThree returns servers of which west has stopped with three records in partition 1. East compares records
@@ -25,7 +28,7 @@ func failedOverAtThree(t *testing.T, compares bool) (east, west *logServer) {
 	east, west = newLogServers(t, nil)
 	if compares {
 		east.must(east.stop())
-		east.stop = startRun(t, east.cluster, comparingServer{east}, &east.opts)
+		east.stop = startRun(t, east.cluster, comparingServer{DataPlane: east, server: east}, &east.opts)
 	}
 	east.produce(1, "a=1", "b=1", "c=1")
 	west.createMirror()

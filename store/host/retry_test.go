@@ -199,7 +199,7 @@ func TestDrainIsNotRepeatedForAWritableTopic(t *testing.T) {
 
 // wrongOffsets is a data plane whose first Stop returns an offset that no log has.
 type wrongOffsets struct {
-	*site
+	host.DataPlane
 	calls atomic.Int32
 }
 
@@ -212,7 +212,7 @@ func TestInvalidResultIsAskedForAgain(t *testing.T) {
 		_, west := newSites(t)
 		west.createMirrors("dr", "t")
 		west.alter(link.Failover, "t")
-		startRun(t, west.cluster, &wrongOffsets{site: west}, nil)
+		startRun(t, west.cluster, &wrongOffsets{DataPlane: west}, nil)
 		settle()
 		west.wantStatus(link.MirrorStopped, "t")
 	})

@@ -415,7 +415,7 @@ func TestNoOptionReplacesAProtectionOfAHost(t *testing.T) {
 }
 
 // extended is a server with the optional interfaces of a cluster.
-type extended struct{ hosted }
+type extended struct{ host.Server }
 
 func (*extended) CollidingTopic(context.Context, string) (string, error) { return "a.b", nil }
 
@@ -426,8 +426,9 @@ func (*extended) Lags(context.Context, store.Mirror) ([]link.MirrorLag, error) {
 func TestAHostKeepsTheLagsAndTheCollisionFinderOfItsServer(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		east, _ := newHosted(t, nil)
-		west := &extended{hosted{logServer: newLogServer(t, "west", east.logServer)}}
-		h, err := host.New("north", "h", memstore.New(nil), west, &store.Options{Lags: west, Logger: slog.New(slog.DiscardHandler)})
+		west := &hosted{logServer: newLogServer(t, "west", east.logServer)}
+		server := &extended{west}
+		h, err := host.New("north", "h", memstore.New(nil), server, &store.Options{Lags: server, Logger: slog.New(slog.DiscardHandler)})
 		west.must(err)
 		west.cluster = h.Cluster()
 		r := link.NewCreateRequest("bootstrap.servers", "east:9092")

@@ -27,11 +27,11 @@ func wantHealthyFor(t *testing.T, m *host.Monitor, d time.Duration) {
 }
 
 // endlessFetch is a server whose Fetch copies once a second until that fails.
-type endlessFetch struct{ *logServer }
+type endlessFetch struct{ host.DataPlane }
 
 func (s endlessFetch) Fetch(ctx context.Context, job *host.Job) (err error) {
 	for err == nil {
-		if err = s.logServer.Fetch(ctx, job); err == nil {
+		if err = s.DataPlane.Fetch(ctx, job); err == nil {
 			err = sleep.For(ctx, time.Second)
 		}
 	}

@@ -16,7 +16,7 @@ import (
 
 // rejectsACLs is a broker that changes nothing if a call has an ACL whose name contains "bad".
 type rejectsACLs struct {
-	*broker
+	host.ACLAdmin
 	err error
 }
 
@@ -24,7 +24,7 @@ func (b rejectsACLs) AlterACLs(ctx context.Context, create, remove []validate.AC
 	if slices.ContainsFunc(slices.Concat(create, remove), func(a validate.ACL) bool { return strings.Contains(a.Name, "bad") }) {
 		return b.err
 	}
-	return b.broker.AlterACLs(ctx, create, remove)
+	return b.ACLAdmin.AlterACLs(ctx, create, remove)
 }
 
 func annMayRead(topics ...string) (acls []validate.ACL) {

@@ -18,23 +18,25 @@ import (
 
 // firstRecords is a broker that notes the configs which the topic a has when it gets its first records.
 type firstRecords struct {
-	*broker
+	host.DataPlane
+	broker *broker
 	// createsFirst creates the topic without configs, before CheckSource. hidesIDs gives CheckSource no ids.
 	createsFirst, hidesIDs bool
 	configs                map[string]string
 }
 
-func (b *firstRecords) Fetch(ctx context.Context, job *host.Job) error {
-	_, err := b.Drain(ctx, job)
+func (p *firstRecords) Fetch(ctx context.Context, job *host.Job) error {
+	_, err := p.Drain(ctx, job)
 	return err
 }
 
-func (b *firstRecords) Drain(ctx context.Context, job *host.Job) ([]int64, error) {
-	if b.createsFirst {
+func (p *firstRecords) Drain(ctx context.Context, job *host.Job) ([]int64, error) {
+	b := p.broker
+	if p.createsFirst {
 		b.with(func() { b.Create("a", 1) })
 	}
 	r := b.Read(job, b.other.Logs)
-	if b.hidesIDs {
+	if p.hidesIDs {
 		r.Mirror.Info.ID = ""
 	}
 	if err := r.CheckSource(ctx); err != nil {
@@ -43,27 +45,31 @@ func (b *firstRecords) Drain(ctx context.Context, job *host.Job) ([]int64, error
 
 	ends, err := b.Copy(ctx, r)
 	b.with(func() {
-		if err == nil && b.configs == nil && ends[0] > 0 {
-			b.configs = maps.Clone(b.Named("a").Configs)
+		if err == nil && p.configs == nil && ends[0] > 0 {
+			p.configs = maps.Clone(b.Named("a").Configs)
 		}
 	})
 	return ends, err
 }
 
-func (b *firstRecords) wantFirst(want map[string]string) {
+func (p *firstRecords) wantFirst(want map[string]string) {
+	b := p.broker
 	b.t.Helper()
 	b.with(func() {
-		if !maps.Equal(b.configs, want) || (b.configs == nil) != (want == nil) {
-			b.t.Errorf("the first records have met the configs %#v, want %#v", b.configs, want)
+		if !maps.Equal(p.configs, want) || (p.configs == nil) != (want == nil) {
+			b.t.Errorf("the first records have met the configs %#v, want %#v", p.configs, want)
 		}
 	})
 }
 
 // omitsConfigs is a broker whose source has no configs for any topic, as long as a hook is set.
-type omitsConfigs struct{ *broker }
+type omitsConfigs struct {
+	host.ConfigAdmin
+	broker *broker
+}
 
 func (b omitsConfigs) TopicConfigs(ctx context.Context, remote *store.Link, topics []string) (map[string]map[string]string, error) {
-	if remote != nil && b.hook.Load() != nil {
+	if remote != nil && b.broker.hook.Load() != nil {
 		return nil, nil
 	}
 	return b.broker.TopicConfigs(ctx, remote, topics)
@@ -95,9 +101,9 @@ func TestConfigsComeBeforeRecords(t *testing.T) {
 					west.alter(link.Promote, "a")
 				}
 				plane, opts := c.plane, west.options()
-				plane.broker = west
+				plane.DataPlane, plane.broker = west, west
 				if c.omits {
-					opts.Tasks.Configs = omitsConfigs{west}
+					opts.Tasks.Configs = omitsConfigs{ConfigAdmin: west, broker: west}
 				}
 				west.on(c.fault)
 
@@ -144,7 +150,7 @@ func TestRecordsAreCopiedWithoutTheRightToReadConfigs(t *testing.T) {
 			opts.Logger = slog.New(slog.NewTextHandler(&log, nil))
 			west.on(failing("remote configs", errNotAuthorized))
 			if c.omits {
-				opts.Tasks.Configs = omitsConfigs{west}
+				opts.Tasks.Configs = omitsConfigs{ConfigAdmin: west, broker: west}
 			}
 			if c.hasDefaults {
 				opts.Tasks.ConfigsWithDefaults = func(context.Context, *store.Link, []string) (map[string]host.TopicConfigs, error) { return nil, nil }
@@ -187,7 +193,7 @@ func TestTopicWithRecordsIsCopiedWithoutItsConfigs(t *testing.T) {
 				east, west := newBrokers(t)
 				west.link()
 				west.mirror("a")
-				plane := &firstRecords{broker: west, hidesIDs: hidesIDs}
+				plane := &firstRecords{DataPlane: west, broker: west, hidesIDs: hidesIDs}
 				stop := startRun(t, west.cluster, plane, west.options())
 				settle()
 				stop()
@@ -216,7 +222,7 @@ func TestNewTopicHasTheConfigsOfItsRequestAndItsSource(t *testing.T) {
 		west.must(err)
 
 		var log bytes.Buffer
-		plane := &firstRecords{broker: west}
+		plane := &firstRecords{DataPlane: west, broker: west}
 		stop := startRun(t, west.cluster, plane, &host.Options{Tasks: west.tasks(), Logger: slog.New(slog.NewTextHandler(&log, nil))})
 		settle()
 		stop()
@@ -235,7 +241,7 @@ func TestDefaultsOfTheSourceAreNotShortened(t *testing.T) {
 		k := west.likeKafka()
 		k.sourceDefaults = map[string]string{"retention.ms": "-1", "retention.bytes": "1000"}
 		k.ownDefaults = map[string]string{"retention.ms": "604800000", "retention.bytes": "-1"}
-		plane, opts := &firstRecords{broker: west}, west.options()
+		plane, opts := &firstRecords{DataPlane: west, broker: west}, west.options()
 		opts.Tasks.ConfigsWithDefaults = k.configsWithDefaults
 		startRun(t, west.cluster, plane, opts)
 		settle()

@@ -17,7 +17,7 @@ import (
 )
 
 // unaware is a broker whose Fetch never looks at the source again.
-type unaware struct{ *broker }
+type unaware struct{ host.DataPlane }
 
 func (b unaware) Fetch(ctx context.Context, job *host.Job) error {
 	job.Waker()
@@ -26,10 +26,10 @@ func (b unaware) Fetch(ctx context.Context, job *host.Job) error {
 }
 
 // withoutIDs are the topics of a broker that knows no ids.
-type withoutIDs struct{ *broker }
+type withoutIDs struct{ store.Topics }
 
 func (b withoutIDs) Topic(ctx context.Context, name string) (store.TopicInfo, error) {
-	info, err := b.broker.Topic(ctx, name)
+	info, err := b.Topics.Topic(ctx, name)
 	info.ID = ""
 	return info, err
 }
