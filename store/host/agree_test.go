@@ -188,7 +188,7 @@ func TestMain(m *testing.M) {
 }
 
 func TestRunAgreesWithTheSimulator(t *testing.T) {
-	testsize.Checks(t, 2)
+	testsize.Checks(t, 1)
 	bubble.Test(t, func(t *testing.T) {
 		system := &servers{t: t}
 		servertest.Run(t, system, &servertest.Options{Configs: shortPeriods, LastKnownLags: true})

@@ -314,7 +314,7 @@ func TestAFormerSourceWithAnOldStoreShowsInTheStatus(t *testing.T) {
 		{"one on each page", []int{0, 150, 299}, 65 * time.Second},
 		{"one on the last page", []int{299}, 185 * time.Second},
 	} {
-		if testsize.OmitsIfShort(i, 2) {
+		if !testsize.Includes(i, 2) {
 			continue
 		}
 		t.Run(c.name, func(t *testing.T) {
@@ -383,10 +383,11 @@ func TestTheAuditAcceptsTwoWritersThatAnOperatorHasMade(t *testing.T) {
 					asked.Add(1)
 					return nil
 				})
-				time.Sleep(10 * time.Minute)
+				minutes := testsize.Of[int64](3, 10)
+				time.Sleep(time.Duration(minutes) * time.Minute)
 				west.must(west.monitor.Status().Err())
-				if n := asked.Load(); n != 10 {
-					t.Errorf("%d questions in 10 minutes", n)
+				if n := asked.Load(); n != minutes {
+					t.Errorf("%d questions in %d minutes", n, minutes)
 				}
 			})
 		})

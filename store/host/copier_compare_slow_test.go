@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
+	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store/host"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/fakeplane"
@@ -61,6 +62,9 @@ func TestASlowComparisonEnds(t *testing.T) {
 		"slow source": func(s *readDelays) { s.ofSource.Store(int64(20 * time.Second)) },
 		"slow log":    func(s *readDelays) { s.ofLog.Store(int64(25 * time.Second)) },
 	} {
+		if name == "slow log" && !testsize.Full() {
+			continue
+		}
 		t.Run("restart with a "+name, func(t *testing.T) {
 			bubble.Test(t, func(t *testing.T) {
 				var slow readDelays

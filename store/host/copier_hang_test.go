@@ -120,7 +120,7 @@ func TestACallThatHangsIsShownUntilItReturns(t *testing.T) {
 			time.Sleep(time.Second)
 			east.produce("t", 0, "b")
 			time.Sleep(59 * time.Second)
-			for range 30 {
+			for range testsize.Of(12, 30) {
 				west.wantReason("t", c.call, `"`+c.cluster+`"`)
 				west.wantAlarms("t")
 				west.must(west.host.Monitor().Status().Liveness())
@@ -210,10 +210,13 @@ func TestAFenceNamesAProducerThatHangs(t *testing.T) {
 }
 
 func TestCallsThatAreOnlySlowStillCopy(t *testing.T) {
-	for _, c := range []struct {
+	for i, c := range []struct {
 		cluster, method string
 		lasts           time.Duration
 	}{{"west", "Append", 150 * time.Second}, {"west", "", 70 * time.Second}, {"east", "Read", 25 * time.Second}, {"east", "Describe", 12 * time.Second}} {
+		if !testsize.Includes(i, 2) {
+			continue
+		}
 		bubbleRun(t, fmt.Sprint(c), func(t *testing.T) {
 			east, west := newMirrored(t, nil)
 			east.produce("other", 0, "a")
@@ -245,7 +248,10 @@ func TestCallsThatAreOnlySlowStillCopy(t *testing.T) {
 }
 
 func TestTopicsThatHangHoldUpNoOther(t *testing.T) {
-	for _, c := range []struct{ cluster, method string }{{"west", "Append"}, {"east", "Describe"}, {"east", "Read"}} {
+	for i, c := range []struct{ cluster, method string }{{"west", "Append"}, {"east", "Describe"}, {"east", "Read"}} {
+		if !testsize.Includes(i, 2) {
+			continue
+		}
 		bothHangs(t, fmt.Sprint(c), func(t *testing.T, isDeaf bool) {
 			east, west := newCopying(t, nil, "replica.fetch.response.max.bytes", "1000")
 			bad, good := numberedTopics("t", testsize.Of(8, 600)), numberedTopics("good", 3)
@@ -260,7 +266,7 @@ func TestTopicsThatHangHoldUpNoOther(t *testing.T) {
 			for _, topic := range bad {
 				east.fill(topic, 0, 3, 500)
 			}
-			for second := range 100 {
+			for second := range testsize.Of(70, 100) {
 				for _, topic := range good {
 					east.fill(topic, 0, 1, 100)
 					if behind := east.end(topic, 0) - west.end(topic, 0); behind > 10 {

@@ -51,6 +51,9 @@ func TestBacklogsUseASlowLineOnce(t *testing.T) {
 		"too slow for the first request":     {speed: 25 * kB, records: 50, size: 10 * kB},
 	} {
 		t.Run(name, func(t *testing.T) {
+			if c.speed < mB {
+				testsize.NeedsFull(t)
+			}
 			bubble.Test(t, func(t *testing.T) {
 				east, west := newCopying(t, func(_, west *copying) {
 					west.line.bytesPerSecond, west.line.delay = c.speed, 70*time.Millisecond

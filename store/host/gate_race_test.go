@@ -11,6 +11,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/faultkv"
+	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
@@ -128,7 +129,7 @@ func TestATopicThatAProducerHasCreatedGetsNoCopies(t *testing.T) {
 	onBothEntries(t, "the gate has closed before the first Fetch", func(t *testing.T, east *logServer, west *racedServer) {
 		trimSource(east)
 		west.race("own=1")
-		time.Sleep(time.Hour)
+		time.Sleep(testsize.Of(10*time.Minute, time.Hour))
 		if err := west.offer("late=1"); !errors.Is(err, host.ErrReadOnly) {
 			t.Errorf("a producer gets %v", err)
 		}

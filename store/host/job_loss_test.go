@@ -14,6 +14,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/faultkv"
+	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
@@ -273,7 +274,7 @@ func TestOneAcceptanceEndsASuspicion(t *testing.T) {
 			}
 			miss()
 			west.acceptLoss()
-			time.Sleep(time.Hour)
+			time.Sleep(testsize.Of(11*time.Minute, time.Hour))
 			west.alter(link.Resume)
 			west.wantLoss(link.LossAccepted, "may have keys")
 
@@ -333,14 +334,15 @@ func TestNoTombstoneIsSuspectedOfAPartitionThatBeginsAnew(t *testing.T) {
 }
 
 func TestACleanStopRenewsTheTimeOfBeingCaughtUp(t *testing.T) {
-	for outage, isSuspected := range map[time.Duration]bool{23 * time.Hour: false, 25 * time.Hour: true} {
+	unit := testsize.Of(10*time.Minute, time.Hour)
+	for outage, isSuspected := range map[time.Duration]bool{23 * unit: false, 25 * unit: true} {
 		bubbleRun(t, outage.String(), func(t *testing.T) {
 			east, west := mirroredLogs(t, func(east, west *logServer) {
-				compactedFor(24*time.Hour)(east, west)
+				compactedFor(24*unit)(east, west)
 				west.opts.ChecksGaps, west.hook = true, withWaker
 			})
 			east.must(east.stop())
-			time.Sleep(2 * time.Hour)
+			time.Sleep(2 * unit)
 			west.must(west.stop())
 			east.produce(0, "x=1", "x=2")
 			east.with(east.log(0).Compact)

@@ -166,7 +166,7 @@ func TestMissedTombstonesHoldUpAPromotion(t *testing.T) {
 		{name: "a long pause and a gap", interrupt: pause, lasts: 11 * time.Minute, deletes: true, checksGaps: true, missed: true},
 		{name: "a long pause and no gap", interrupt: pause, lasts: 11 * time.Minute, checksGaps: true},
 	} {
-		if testsize.OmitsIfShort(i, 4) {
+		if !testsize.Includes(i, 2) || testsize.OmitsIfShort(i, 4) {
 			continue
 		}
 		bubbleRun(t, c.name, func(t *testing.T) {

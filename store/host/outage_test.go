@@ -51,7 +51,7 @@ func TestDeadPeerIsNotDialedForEachTopic(t *testing.T) {
 		{name: "reversals", verb: link.ReverseAndStart, shown: link.TaskInternalError},
 		{name: "reversals whose connections time out", verb: link.ReverseAndStart, failsAfter: time.Second, shown: link.TaskInternalError},
 	} {
-		if testsize.OmitsIfShort(i, 3) {
+		if !testsize.Includes(i, 3) {
 			continue
 		}
 		t.Run(c.name, func(t *testing.T) {
@@ -144,6 +144,7 @@ func silentTopics(c *store.Cluster) store.Peer {
 
 // The report of a drained reversal asks the other cluster. There are more of them than places for reports.
 func TestHangingPeerDelaysNoOtherLink(t *testing.T) {
+	testsize.NeedsFull(t)
 	if testing.Short() {
 		t.Skip("it needs thousands of topics")
 	}

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
+	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
@@ -159,7 +160,7 @@ func TestAHostMirrorsReversesAndRestoresWithoutAWarning(t *testing.T) {
 }
 
 func TestAHostRejectsAnIncompleteDescription(t *testing.T) {
-	for _, c := range []struct {
+	for i, c := range []struct {
 		name, reason string
 		omit         func(*store.TopicInfo)
 	}{
@@ -169,6 +170,9 @@ func TestAHostRejectsAnIncompleteDescription(t *testing.T) {
 		{"no ends", "has 2 partitions, 2 starts and 0 ends", func(i *store.TopicInfo) { i.EndOffsets = nil }},
 		{"no partitions", "has 0 partitions", func(i *store.TopicInfo) { *i = store.TopicInfo{Exists: true, ID: i.ID} }},
 	} {
+		if !testsize.Includes(i, 2) {
+			continue
+		}
 		bubbleRun(t, c.name+" of the source", func(t *testing.T) {
 			east, west := newHosted(t, func(east, _ *hosted) {
 				east.distort = func(info *store.TopicInfo) error {

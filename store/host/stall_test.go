@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
+	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
@@ -198,7 +199,7 @@ func TestAStallOfAnyDataPlaneIsShown(t *testing.T) {
 				})
 				west.createMirror()
 				time.Sleep(62 * time.Second)
-				for range 60 {
+				for range testsize.Of(20, 60) {
 					time.Sleep(2 * time.Second)
 					shown := west.shown()
 					if len(shown.TransitionErrors) != 1 || !strings.Contains(shown.TransitionErrors[0].ErrorMessage, c.reason) ||

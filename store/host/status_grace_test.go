@@ -11,6 +11,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/internal/sleep"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
+	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
@@ -59,7 +60,7 @@ func TestARollingRestartOfTheSourceIsNoAlarm(t *testing.T) {
 					startRun(t, west.cluster, endlessFetch{west}, &west.opts)
 					time.Sleep(10 * time.Second)
 				}
-				for range 8 {
+				for range testsize.Of(4, 8) {
 					east.produce(0, "x=1")
 					c.fault(east, true)
 					wantHealthyFor(t, &west.monitor, c.lasts)
@@ -138,7 +139,7 @@ func TestALongWaitHasAReason(t *testing.T) {
 			waits.Store(true)
 			west.alter(c.verb)
 			time.Sleep(20 * time.Second)
-			for range 30 { // the reason does not come and go
+			for range testsize.Of(10, 30) { // the reason does not come and go
 				waiter.wantShown(c.status, c.reason)
 				time.Sleep(7 * time.Second)
 			}

@@ -12,6 +12,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/internal/sleep"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
+	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
@@ -155,8 +156,13 @@ var waysToFetch = map[string]func(east, west *groupServer){
 	"checks seldom":         func(_, west *groupServer) { west.fetch = fetchEvery(25 * time.Second) },
 }
 
+var quickWaysToFetch = []string{"polls", "sleeps without epochs", "checks seldom"}
+
 func TestTasksCopyNoOffsetOfADivergedSource(t *testing.T) {
 	for name, prepare := range waysToFetch {
+		if !testsize.Full() && !slices.Contains(quickWaysToFetch, name) {
+			continue
+		}
 		for ends, end := range map[string]int{"longer": 15, "as long": 10} {
 			t.Run(name+", "+ends, func(t *testing.T) {
 				bubble.Test(t, func(t *testing.T) {
@@ -177,6 +183,9 @@ func TestTasksCopyNoOffsetOfADivergedSource(t *testing.T) {
 
 func TestTasksCopyOffsetsThatAlwaysChange(t *testing.T) {
 	for name, prepare := range waysToFetch {
+		if !testsize.Full() && !slices.Contains(quickWaysToFetch, name) {
+			continue
+		}
 		t.Run(name, func(t *testing.T) {
 			bubble.Test(t, func(t *testing.T) {
 				east, west := newGroupServers(t, "1000", prepare)

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
+	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
@@ -109,7 +110,7 @@ func TestConfigsComeBeforeRecords(t *testing.T) {
 
 				for range 2 { // the second process knows nothing of the first
 					stop := startRun(t, west.cluster, &plane, opts)
-					time.Sleep(3 * time.Minute)
+					time.Sleep(testsize.Of(100*time.Second, 3*time.Minute))
 					plane.wantFirst(nil)
 					if west.monitor.Status().Err() == nil {
 						t.Error("the status is healthy")

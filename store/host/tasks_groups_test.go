@@ -297,7 +297,7 @@ func TestUnchangedOffsetsDoNotExpire(t *testing.T) {
 				k.retention = c.retention
 				k.run(func(t *host.Tasks) { t.OffsetRetention = c.declared })
 
-				for range 60 {
+				for range testsize.Of(int(c.retention/(10*time.Second))+6, 60) {
 					time.Sleep(10 * time.Second)
 					k.expire()
 					k.with(func() {
@@ -323,12 +323,13 @@ func TestFailedRenewalIsShown(t *testing.T) {
 }
 
 func TestPromotionRenewsOffsets(t *testing.T) {
+	retention := testsize.Of(10*time.Minute, time.Hour)
 	withGroup(t, func(t *testing.T, _ *broker, west *likeKafka) {
-		west.with(func() { west.retention = time.Hour })
+		west.with(func() { west.retention = retention })
 		west.alter(link.Pause, "a")
-		time.Sleep(59 * time.Minute)
+		time.Sleep(retention - time.Minute)
 		west.alter(link.Promote, "a")
-		time.Sleep(30 * time.Minute)
+		time.Sleep(retention / 2)
 		west.expire()
 		west.wantOffset("g", "a", 3)
 	})
@@ -359,7 +360,7 @@ func TestFailoverCommitsTheLastOffsetsRead(t *testing.T) {
 		{name: "active", during: func(_ *broker, west *likeKafka) { west.setActive("g", true); expire(west) }},
 		{name: "excluded", during: func(_ *broker, west *likeKafka) { west.excludeGroup("g"); expire(west) }},
 	} {
-		if testsize.OmitsIfShort(i, 4) {
+		if !testsize.Includes(i, 3) {
 			continue
 		}
 		t.Run(c.name, func(t *testing.T) {

@@ -334,6 +334,9 @@ func TestATaskNamesTheLimitThatOneUnitMisses(t *testing.T) {
 		"alter configs": {link.TaskTopicConfigsSync, "within 5s; no option raises that limit"},
 		"commit":        {link.TaskConsumerOffsetSync, "within 5s; no option raises that limit"},
 	} {
+		if !testsize.Full() && c.task != link.TaskConsumerOffsetSync {
+			continue
+		}
 		t.Run(call, func(t *testing.T) {
 			bubble.Test(t, func(t *testing.T) {
 				var tasks *slowTasks
@@ -362,11 +365,14 @@ func TestATaskNamesTheLimitThatOneUnitMisses(t *testing.T) {
 }
 
 func TestATopicThatHangsHoldsUpNoTaskOfOthers(t *testing.T) {
-	for _, c := range []struct {
+	for i, c := range []struct {
 		cluster, method string
 		// within has the period of 30 seconds, and the limit of the calls that find the hang.
 		within time.Duration
 	}{{"west", "Append", 45 * time.Second}, {"west", "WriteTask", time.Minute}, {"west", "Describe", 100 * time.Second}, {"east", "Describe", 100 * time.Second}} {
+		if !testsize.Includes(i, 3) {
+			continue
+		}
 		bothHangs(t, c.cluster+"/"+c.method, func(t *testing.T, isDeaf bool) {
 			east, west := newCopying(t, func(_, west *copying) { newSlowTasks(west, nil) }, syncAllGroups...)
 			good, all := []string{"a", "z"}, []string{"a", "t1", "t2", "z"}
@@ -384,7 +390,7 @@ func TestATopicThatHangsHoldsUpNoTaskOfOthers(t *testing.T) {
 			if c.method == "Append" {
 				east.produce("t1", 0, "b")
 			}
-			for offset := range int64(3) {
+			for offset := range int64(testsize.Of(2, 3)) {
 				for _, topic := range good {
 					east.commitGroups(topic, 3, offset+1)
 				}

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
@@ -64,6 +65,9 @@ func TestAFailoverWithdrawsARestoreWhosePeerIsLost(t *testing.T) {
 			west.must(west.host.Cluster().DeleteTopic(west.t.Context(), "t", func(context.Context) error { return remove() }))
 		},
 	} {
+		if !testsize.Full() && name != "silent" && name != "a deleted half" {
+			continue
+		}
 		bubbleRun(t, name, func(t *testing.T) {
 			first, west := newCopying(t, nil)
 			east := restartWithConsumers(first)

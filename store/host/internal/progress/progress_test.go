@@ -188,7 +188,7 @@ func TestProgressAtSize(t *testing.T) {
 	failOverAll := step{After: 3 * time.Second, Kind: alterMirrors, Verb: link.Failover, Count: 100}
 	one, three := [3][]bool{{true}, {true}}, [3][]bool{{true, true, false}, {true}}
 
-	for _, c := range []struct {
+	for i, c := range []struct {
 		name string
 		scenario
 	}{
@@ -215,6 +215,9 @@ func TestProgressAtSize(t *testing.T) {
 		{"topics that stop slowly are deleted", scenario{Topics: 40, Links: 2, Hosts: one, StopTime: 900 * time.Millisecond, Steps: failoverAfterDeletions()}},
 		{"a host stays slow", scenario{Topics: 40, Hosts: three, SlowHost: 1600 * time.Millisecond, Steps: []step{{After: time.Minute, Kind: changeData}, failOverAll}}},
 	} {
+		if !testsize.Includes(i, 2) {
+			continue
+		}
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
 			c.Server = testsize.Of(bareServer, entryServer) // ids and starts cost two more commits for each topic
