@@ -3,7 +3,9 @@ package tasksync
 import (
 	"context"
 	"errors"
+	"fmt"
 	"log/slog"
+	"slices"
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/internal/sleep"
@@ -15,7 +17,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/store/internal/pacing"
 )
 
-// failoverPatience is how long a failover repeats a commit that fails. Producers can't write meanwhile.
+// failoverPatience is how long a failover repeats commits that fail or run out of time. Producers can't write meanwhile.
 const failoverPatience = 10 * time.Second
 
 // failovers is the action that commits the offsets of topics that are failed over. It is apart from the syncs of their
@@ -58,7 +60,7 @@ func (d *Duty) CommitLastRead(ctx context.Context, a *scheduler.Attempt, ends []
 		failed = *r.failover
 	})
 	hasRepeated := failed.attempts >= scheduler.FailuresBeforeReason && time.Since(failed.since) >= failoverPatience
-	hasTriedParts := isLate(err) && time.Since(began) >= failoverPatience+pacing.TaskWrite
+	hasTriedParts := isTimeout(err) && time.Since(began) >= failoverPatience+pacing.TaskWrite
 	if !hasRepeated && !hasTriedParts {
 		return err
 	}
@@ -144,7 +146,12 @@ func (f *failovers) commitAll(ctx context.Context, a *scheduler.Attempt, items [
 	if l.time >= failoverPatience {
 		l.time, l.remedy = failoverPatience, "a failover waits no longer"
 	}
-	local, err := f.readLocalOffsets(ctx, a, l, len(items), groups)
+	readLocal := func(within time.Duration) (committed, error) {
+		ctx, cancel := context.WithTimeout(ctx, within)
+		defer cancel()
+		return f.readLocalOffsets(ctx, a, l, len(items), groups)
+	}
+	local, err := readLocal(scheduler.FailuresBeforeReason * failoverPatience)
 	if err != nil {
 		return err
 	}
@@ -171,36 +178,59 @@ func (f *failovers) commitAll(ctx context.Context, a *scheduler.Attempt, items [
 		return nil
 	}
 
-	local, err = f.readLocalOffsets(ctx, a, l, len(items), groups)
+	local, err = readLocal(failoverPatience)
 	for change := range failed {
 		if local.isActive(change.Group) || isInUse(failed[change]) {
 			delete(failed, change)
 		}
 	}
 	failMissing(failed, local, err)
+	nameGroups(failed)
 	return nil
 }
 
-// writeAll commits the offsets that this cluster lacks, and then those that it has. Producers wait meanwhile, so a slow
-// server gets only failoverPatience to renew as many offsets as a whole call has. It returns the commits that have failed.
+// nameGroups adds to the error of each topic which groups lack their offsets.
+func nameGroups(missing map[offsetChange]error) {
+	const maxNamed = 20
+	byItem := map[*item][]string{}
+	for change := range missing {
+		byItem[change.item] = append(byItem[change.item], change.Group)
+	}
+	for it, groups := range byItem {
+		slices.Sort(groups)
+		groups = slices.Compact(groups)
+		it.err = fmt.Errorf("check the offsets of %d groups, among them %q: %w", len(groups), groups[:min(len(groups), maxNamed)], it.err)
+	}
+}
+
+func isTimeout(err error) bool { return isLate(err) || errors.Is(err, context.DeadlineExceeded) }
+
+// writeAll commits the offsets that this cluster lacks, and then those that it has. Producers wait meanwhile, so the parts
+// of all calls that miss their limit share failoverPatience. It returns the commits that have failed.
 func (f *failovers) writeAll(ctx context.Context, a *scheduler.Attempt, changes, renewals []offsetChange) map[offsetChange]error {
 	failed := map[offsetChange]error{}
 	var timeout error // after one, each further call would probably wait as long
-	write := func(ctx context.Context, some []offsetChange) {
+	overtime := failoverPatience
+	write := func(some []offsetChange, extra time.Duration) {
 		if timeout != nil {
 			markFailed(failed, some, timeout)
-		} else if err := f.writeOffsets(ctx, a, some, failed); isLate(err) || errors.Is(err, context.DeadlineExceeded) {
+			return
+		}
+
+		began := time.Now()
+		ctx, cancel := context.WithTimeout(ctx, pacing.TaskWrite+extra)
+		defer cancel()
+		if err := f.writeOffsets(ctx, a, some, failed); isTimeout(err) {
 			timeout = err
 		}
+		overtime -= min(max(time.Since(began)-pacing.TaskWrite, 0), overtime)
 	}
 
 	for some := range byCalls(changes) {
-		write(ctx, some)
+		write(some, overtime)
 	}
 	for some := range byCalls(renewals) {
-		limited, cancel := context.WithTimeout(ctx, failoverPatience)
-		write(limited, some)
-		cancel()
+		write(some, min(overtime, failoverPatience/2))
 	}
 	if timeout != nil && len(renewals) > 0 {
 		a.Log(ctx, slog.LevelWarn, "a failover has no time to renew all consumer offsets, so some expire earlier", slog.Any("error", timeout))

@@ -2,6 +2,7 @@ package tasksync_test
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"testing"
 	"time"
@@ -81,13 +82,36 @@ func TestCallsInParts(t *testing.T) {
 }
 
 func TestSlowCommitsOfAFailover(t *testing.T) {
-	run(t, offsetTask, "it commits all that are missing", func(_ *testing.T, p *process) {
-		p.expireOffsets(60)
-		p.slowCommits(eachOffset(time.Second))
+	for name, c := range map[string]struct {
+		groups         int
+		each, within   time.Duration
+		copies, errors int
+	}{
+		"parts commit all that are missing":       {60, 100 * time.Millisecond, 12 * time.Second, 60, 0},
+		"whole calls commit all that are missing": {500, 40 * time.Millisecond, 21 * time.Second, 500, 0},
+		"it ends in time and names the rest":      {60, 1100 * time.Millisecond, 15 * time.Second, 9, 1},
+		"more groups get no more time":            {500, 1100 * time.Millisecond, 15 * time.Second, 9, 1},
+	} {
+		run(t, offsetTask, name, func(_ *testing.T, p *process) {
+			p.expireOffsets(c.groups)
+			p.slowCommits(eachOffset(c.each))
+			result := p.failOver()
+			p.pass(c.within)
+			p.wantResult(result, nil)
+			p.wantCopies(c.copies)
+			p.wantLogged(fmt.Sprintf("check the offsets of %d groups", c.groups-c.copies), c.errors)
+		})
+	}
+	run(t, offsetTask, "slow reads end in time", func(_ *testing.T, p *process) {
+		p.consume(60, "a")
+		p.settle()
+		p.delays["offsets"] = time.Hour
 		result := p.failOver()
-		p.pass(66 * time.Second)
+		p.pass(time.Second)
+		p.delays["offsets"] = 9 * time.Second
+		p.pass(29 * time.Second)
 		p.wantResult(result, nil)
-		p.wantCopies(60)
+		p.wantLogged("ends without the last offsets", 1)
 	})
 	run(t, offsetTask, "it does not wait for all renewals", func(_ *testing.T, p *process) {
 		p.consume(60, "a")
