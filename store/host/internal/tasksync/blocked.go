@@ -3,6 +3,7 @@ package tasksync
 import (
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"sync/atomic"
 	"time"
@@ -68,20 +69,19 @@ func catchPanic[T any](ctx context.Context, a *scheduler.Attempt, call func() (T
 	return result, err
 }
 
-// readUnblockedEnds is one call of EndOffsets. That may use the log without the Copier. So a slow call wakes the Fetch of
-// its topics, whose own calls then show which of them hang.
-func (s *topicSync) readUnblockedEnds(ctx context.Context, a *scheduler.Attempt, items []*item) (map[string][]int64, error) {
+// readUnblockedEnds adds the result of EndOffsets to ends. That may use the log without the Copier. So a slow call
+// wakes the Fetch of its topics, whose own calls then show which of them hang.
+func (s *topicSync) readUnblockedEnds(ctx context.Context, a *scheduler.Attempt, l limit, items []*item, ends map[string][]int64) error {
 	var asked []*item
-	var topics []string
 	for _, it := range items {
 		if s.isBlocked(it) {
 			it.fail(it.blockedError())
 		} else {
-			asked, topics = append(asked, it), append(topics, it.Topic)
+			asked = append(asked, it)
 		}
 	}
 	if len(asked) == 0 {
-		return nil, nil
+		return nil
 	}
 
 	slow := time.AfterFunc(pacing.HangsAfter, func() {
@@ -94,8 +94,55 @@ func (s *topicSync) readUnblockedEnds(ctx context.Context, a *scheduler.Attempt,
 		}
 	})
 	defer slow.Stop()
-	hasBlocked := func() bool { return slices.ContainsFunc(asked, s.isBlocked) }
-	return callServer(ctx, s.Engine, a, hasBlocked, func() (map[string][]int64, error) { return s.cfg.Server.EndOffsets(ctx, topics) })
+
+	read := func(ctx context.Context, duties []*Duty) (map[string][]int64, error) {
+		return s.cfg.Server.EndOffsets(ctx, namesOf(duties, nil))
+	}
+	r := apartRead[map[string][]int64]{topicSync: s, attempt: a, kind: ofEnds, limit: l, read: read}
+	return r.all(ctx, asked, func(_ []*item, some map[string][]int64, _ error) { maps.Copy(ends, some) })
+}
+
+// writeInParts is [inParts] for a write. Under a Copier, a timeout that a blocked topic explains, or a second one, lets
+// each topic write the rest of its units by itself. A topic that is late there too is skipped.
+func writeInParts[T any](
+	ctx context.Context, e *Engine, a *scheduler.Attempt, size *callSize, l limit, units []T, itemOf func(T) *item, write func(limit, []T) error,
+) []failedPart[T] {
+	if !e.hasCopier() || !slices.ContainsFunc(units, func(u T) bool { return itemOf(u) != itemOf(units[0]) }) {
+		return inParts(ctx, size, l, units, write)
+	}
+
+	timeouts := 0
+	failed, rest := inPartsUntil(ctx, size, l, units, write, func(late []T) bool {
+		timeouts++
+		return timeouts > 1 || slices.ContainsFunc(late, func(u T) bool { return e.isBlocked(itemOf(u)) })
+	})
+	if rest == nil {
+		return failed
+	}
+	if timeouts > 1 { // no size explains them
+		size.reset()
+	}
+
+	byItem := map[*item][]T{}
+	for _, u := range rest.units {
+		byItem[itemOf(u)] = append(byItem[itemOf(u)], u)
+	}
+	items, ofItems := slices.Collect(maps.Keys(byItem)), make([][]failedPart[T], len(byItem))
+	l.isApart = true
+	errs := a.ForEach(ctx, len(items), maxTopics, func(i int) error {
+		var rest *failedPart[T]
+		ofItems[i], rest = inPartsUntil(ctx, &callSize{units: 1}, l, byItem[items[i]], write, func([]T) bool { return true })
+		if rest != nil {
+			return rest.err
+		}
+		return nil
+	})
+	for i, err := range errs {
+		if err != nil {
+			items[i].skip(err)
+		}
+	}
+	return append(failed, slices.Concat(ofItems...)...)
 }
 
 // checkSourceOrLeave is checkSource for a peer that may ignore its context, as one in this process does while its log
@@ -149,6 +196,10 @@ func (w *write) leave(topic string) {
 	if rest := w.rest[topic]; rest != nil {
 		delete(w.of.inFlight, rest)
 		close(rest.returned)
+		w.of.left[topic]--
+		if w.of.left[topic] == 0 {
+			delete(w.of.left, topic)
+		}
 	}
 }
 
@@ -165,6 +216,7 @@ func (w *write) narrow() bool {
 	for topic := range w.entered {
 		w.rest[topic] = &write{topics: map[string]bool{topic: true}, cancel: w.cancel, canceled: w.canceled, returned: make(chan struct{})}
 		w.of.inFlight[w.rest[topic]] = struct{}{}
+		w.of.left[topic]++
 	}
 	return true
 }

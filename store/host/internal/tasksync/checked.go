@@ -223,25 +223,46 @@ type secondDrain struct {
 	ends chan []int64
 }
 
+// ask returns the result of call. It may be used once.
+func (d *secondDrain) ask(ctx context.Context, limit time.Duration) ([]int64, error) {
+	ctx, cancel := context.WithTimeout(ctx, limit)
+	defer cancel()
+
+	close(d.asked)
+	select {
+	case ends, ok := <-d.ends:
+		if !ok {
+			return nil, shared.ErrOvertaken
+		}
+		return ends, nil
+	case <-ctx.Done():
+		if isPastDeadline(ctx) {
+			return nil, fmt.Errorf("%w: Drain has not returned", store.ErrNotYet)
+		}
+		return nil, ctx.Err()
+	}
+}
+
 // drainAgain checks the sources of drained topics, and fails the items for which that does not succeed.
 func (s *topicSync) drainAgain(ctx context.Context, a *scheduler.Attempt, items []*item) {
+	drains := make(map[*Duty]*secondDrain, len(items))
+	for _, it := range items {
+		drains[it.Duty] = it.again
+	}
+	l := s.readLimit("the last records")
+	l.time += pacing.HangsAfter
+	s.mu.Lock()
+	isForSome := len(s.prompted) > min(len(items), s.cfg.Concurrency)
+	s.mu.Unlock()
+	r := apartRead[[]int64]{topicSync: s, attempt: a, kind: ofDrain, limit: l, isForSome: isForSome}
+	r.read = func(ctx context.Context, duties []*Duty) ([]int64, error) { return drains[duties[0]].ask(ctx, l.time) }
+
 	errs := a.ForEach(ctx, len(items), s.cfg.Concurrency, func(i int) error {
-		it := items[i]
-		close(it.again.asked)
-		select {
-		case ends, ok := <-it.again.ends:
-			if !ok {
-				return shared.ErrOvertaken
-			}
-			if ends != nil {
-				it.ends = ends
-			}
-			return nil
-		case <-time.After(s.cfg.Timeout + pacing.HangsAfter):
-			return fmt.Errorf("%w: Drain has not returned", store.ErrNotYet)
-		case <-ctx.Done():
-			return ctx.Err()
+		ends, err := r.alone(ctx, items[i])
+		if ends != nil {
+			items[i].ends = ends
 		}
+		return err
 	})
 	for i, it := range items {
 		it.fail(errs[i])

@@ -50,27 +50,29 @@ func (s *topicSync) copyConfigs(ctx context.Context, a *scheduler.Attempt, items
 }
 
 func (s *topicSync) readConfigs(ctx context.Context, a *scheduler.Attempt, remote *store.Link, items []*item) (ConfigsByTopic, error) {
-	topics := make([]string, len(items))
-	for i, it := range items {
-		topics[i] = it.Topic
-		if remote != nil {
-			topics[i], it.unconfirmed = it.SourceTopic, true
+	l, size, kind := s.readLimit("topic configs"), &s.localReads.configs, ofMirrorConfigs
+	if remote != nil {
+		size, kind = &s.remoteReads.configs, ofSourceConfigs
+		for _, it := range items {
+			it.unconfirmed = true
 		}
+	}
+	read := func(ctx context.Context, duties []*Duty) (ConfigsByTopic, error) {
+		return s.cfg.Server.TopicConfigs(ctx, remote, namesOf(duties, remote))
 	}
 
-	l, size := s.readLimit("topic configs"), &s.localReads.configs
-	if remote != nil {
-		size = &s.remoteReads.configs
-	}
 	merged := configsOfParts{byTopic: map[string]linktask.TopicConfigs{}, isRead: map[string]bool{}}
 	var all ConfigsByTopic = merged
-	failed := inParts(ctx, size, l, topics, func(l limit, part []string) error {
-		some, err := readWithin(ctx, a, l, func(ctx context.Context) (ConfigsByTopic, error) { return s.cfg.Server.TopicConfigs(ctx, remote, part) })
-		if err == nil && len(part) == len(topics) {
-			all = some
-			return nil
+	use := func(part []*item, some ConfigsByTopic, err error) {
+		if some == nil { // the read has panicked
+			return
 		}
-		for _, topic := range part {
+		if err == nil && len(part) == len(items) {
+			all = some
+			return
+		}
+		for _, it := range part {
+			topic := it.nameOn(remote)
 			merged.isRead[topic] = err == nil
 			if configs, ok := some.Of(topic); ok {
 				merged.byTopic[topic] = configs
@@ -78,7 +80,11 @@ func (s *topicSync) readConfigs(ctx context.Context, a *scheduler.Attempt, remot
 				delete(merged.byTopic, topic)
 			}
 		}
-		return err
+	}
+
+	failed := inParts(ctx, size, l, items, func(l limit, part []*item) error {
+		r := apartRead[ConfigsByTopic]{topicSync: s, attempt: a, kind: kind, limit: l, read: read}
+		return callWithin(ctx, a, l, func(ctx context.Context) error { return r.all(ctx, part, use) })
 	})
 	return all, worstOf(failed)
 }
@@ -131,8 +137,8 @@ func (s *topicSync) writeConfigs(ctx context.Context, a *scheduler.Attempt, item
 		return s.cfg.Server.AlterTopicConfigs(ctx, dueChanges)
 	}
 
-	l := writeLimit("topic configs")
-	failed := inParts(ctx, &s.configWrites, l, s.confirmSources(ctx, a, differing), func(l limit, part []*item) error {
+	l, confirmed := writeLimit("topic configs"), s.confirmSources(ctx, a, differing)
+	failed := writeInParts(ctx, s.Engine, a, &s.configWrites, l, confirmed, func(it *item) *item { return it }, func(l limit, part []*item) error {
 		s.followDuties(part)
 		return s.write(ctx, a, l, part, alter)
 	})
@@ -152,6 +158,9 @@ func (s *topicSync) compareConfigs(ctx context.Context, a *scheduler.Attempt, it
 	parts, _ := local.(configsOfParts)
 	changes = map[string]map[string]*string{}
 	for _, it := range items {
+		if it.isSkipped {
+			continue
+		}
 		isRead := err == nil || parts.isRead[it.Topic]
 		want, hasSource := source.Of(it.SourceTopic)
 		have, hasLocal := local.Of(it.Topic)

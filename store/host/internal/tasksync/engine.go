@@ -65,6 +65,8 @@ const (
 type Engine struct {
 	cfg    Config
 	writes writes
+	// reads has a *context.CancelFunc as the key for each read that may outlast its sync.
+	reads sync.Map
 	// These are the sizes of the calls for this cluster.
 	localReads            readSizes
 	commits, configWrites callSize
@@ -130,8 +132,12 @@ func (e *Engine) RemoveTopic(linkName, topic string) {
 // AwaitCanceled waits for those writes as [scheduler.Scheduler.AwaitStopped] does for attempts.
 func (e *Engine) AwaitCanceled() { e.writes.awaitCanceled() }
 
-// Clear forgets all links and topics. The caller removes their tasks from the scheduler.
+// Clear forgets all links and topics, and cancels their reads. The caller removes their tasks from the scheduler.
 func (e *Engine) Clear() {
+	for cancel := range e.reads.Range {
+		(*cancel.(*context.CancelFunc))()
+	}
+
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	e.byLink, e.failovers = nil, nil

@@ -19,6 +19,8 @@ type limit struct {
 	// isTrial is set for a call that may well be too large. If it is late, the attempt shows no failure, because smaller
 	// calls follow.
 	isTrial bool
+	// isApart is set for the write of a single topic that may hang; see [writeInParts].
+	isApart bool
 }
 
 func (e *Engine) readLimit(of string) limit {

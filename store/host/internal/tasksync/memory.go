@@ -42,8 +42,10 @@ type remembered struct {
 	unanswered moment
 	// leftQuestion is nil unless such a question has outlasted its context. It is true once that has returned.
 	leftQuestion *atomic.Bool
-	history      linktask.History
-	checks       sourceChecks
+	// paces is nil while all reads of the topic are quick.
+	paces   *[readKinds]pace
+	history linktask.History
+	checks  sourceChecks
 	// failover is nil unless the commit of a failover has failed.
 	failover *failedCommits
 }

@@ -172,9 +172,7 @@ func (s *topicSync) readEnds(ctx context.Context, a *scheduler.Attempt, items []
 	unknown := slices.DeleteFunc(slices.Clone(items), func(it *item) bool { return it.ends != nil })
 	l, ends := s.readLimit("end offsets"), make(map[string][]int64, len(unknown))
 	err := worstOf(inParts(ctx, &s.localReads.ends, l, unknown, func(l limit, part []*item) error {
-		some, err := readWithin(ctx, a, l, func(ctx context.Context) (map[string][]int64, error) { return s.readUnblockedEnds(ctx, a, part) })
-		maps.Copy(ends, some)
-		return err
+		return callWithin(ctx, a, l, func(ctx context.Context) error { return s.readUnblockedEnds(ctx, a, l, part, ends) })
 	}))
 	for _, it := range items {
 		if it.ends == nil {
@@ -252,7 +250,8 @@ func (s *topicSync) unchanged(it *item, source []linktask.Commit, local committe
 // writeOffsets commits the changes of the topics that are still due. If that fails, it adds them to failed.
 func (e *Engine) writeOffsets(ctx context.Context, a *scheduler.Attempt, changes []offsetChange, failed map[offsetChange]error) (failure error) {
 	l := writeLimit("consumer offsets")
-	for _, f := range inParts(ctx, &e.commits, l, changes, func(l limit, part []offsetChange) error { return e.commitPart(ctx, a, l, part) }) {
+	commit := func(l limit, part []offsetChange) error { return e.commitPart(ctx, a, l, part) }
+	for _, f := range writeInParts(ctx, e, a, &e.commits, l, changes, func(c offsetChange) *item { return c.item }, commit) {
 		err := f.err
 		if stalled, _ := errors.AsType[*shared.StalledError](err); isInUse(err) {
 			err = shared.Stalled(stalled.Reason, fmt.Errorf("%s. %s", stalled.Text(), linktask.IfMoved))

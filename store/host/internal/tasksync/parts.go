@@ -131,6 +131,30 @@ func inParts[T any](ctx context.Context, size *callSize, l limit, units []T, cal
 	return failed
 }
 
+// inPartsUntil is [inParts], but ends at a timeout for which stops is true. It then returns the open units as rest.
+func inPartsUntil[T any](
+	ctx context.Context, size *callSize, l limit, units []T, call func(limit, []T) error, stops func(late []T) bool,
+) (failed []failedPart[T], rest *failedPart[T]) {
+	going, stop := context.WithCancel(ctx)
+	defer stop()
+
+	isStopped := false
+	failed = inParts(going, size, l, units, func(l limit, part []T) error {
+		began := time.Now()
+		err := call(l, part)
+		isStopped = ctx.Err() == nil && l.isMissed(err, time.Since(began)) && stops(part)
+		if isStopped {
+			stop()
+		}
+		return err
+	})
+	if !isStopped {
+		return failed, nil
+	}
+	last := len(failed) - 1
+	return failed[:last:last], &failed[last]
+}
+
 func worstOf[T any](failed []failedPart[T]) (err error) {
 	for _, f := range failed {
 		err = shared.Worse(err, f.err)

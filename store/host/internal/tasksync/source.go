@@ -41,9 +41,11 @@ func (r *rounds) confirmCluster(ctx context.Context, a *scheduler.Attempt) error
 func (s *topicSync) confirmSources(ctx context.Context, a *scheduler.Attempt, items []*item) (confirmed []*item) {
 	var open []*item
 	for _, it := range items {
-		if s.isOpen(it) {
+		switch {
+		case it.isSkipped:
+		case s.isOpen(it):
 			open = append(open, it)
-		} else {
+		default:
 			it.fail(shared.ErrOvertaken)
 		}
 	}

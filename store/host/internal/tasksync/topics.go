@@ -44,6 +44,9 @@ type topicSync struct {
 	roundIsSoon   atomic.Bool
 	renewal       renewal // belongs to the rounds of offsets
 	remoteReads   readSizes
+	leftReads     atomic.Int32 // see maxLeftReads
+	// overloadedAt is when the server has last looked overloaded; see [apartRead.isOverloaded].
+	overloadedAt [readKinds]atomic.Pointer[time.Time]
 
 	// topics has the duty that copies the records of each topic. sorted has the same, or is nil after a change.
 	topics map[string]*Duty
@@ -58,6 +61,8 @@ type topicSync struct {
 	waiting []*item // for their last sync
 	first   []*item // for their first configs
 	fresh   []*Duty // new or changed, so that they get their configs at once
+	// prompted has the topics for which prompt is working.
+	prompted map[string]bool
 }
 
 // item is one topic in one sync.
@@ -72,11 +77,18 @@ type item struct {
 	// again is nil unless it is a last sync. unchecked is set if that call has failed.
 	again     *secondDrain
 	unchecked bool
+	// isSkipped is set if the topic hangs, so that the sync goes on without it.
+	isSkipped bool
 	// isAbandoned is set when the duty no longer waits. Its next attempt brings a new item.
 	isAbandoned atomic.Bool
 }
 
 func (it *item) fail(err error) { it.err = shared.Worse(it.err, err) }
+
+func (it *item) skip(err error) {
+	it.isSkipped = true
+	it.fail(err)
+}
 
 func (it *item) isFirst() bool { return it.done != nil && !it.last }
 
@@ -388,15 +400,19 @@ func (s *topicSync) Do(ctx context.Context, a *scheduler.Attempt) (scheduler.Pau
 	}
 	s.mu.Lock()
 	waiting := stillAwaited(s.waiting)
-	s.waiting = nil
+	s.waiting, s.prompted = nil, topicsOf(waiting)
 	s.mu.Unlock()
 	answer(ctx, waiting, func() error { return s.syncWaiting(ctx, a, waiting) })
 
 	s.mu.Lock()
 	first, fresh := stillAwaited(s.first), s.fresh
-	s.first, s.fresh = nil, nil
+	s.first, s.fresh, s.prompted = nil, nil, topicsOf(first)
 	s.mu.Unlock()
 	answer(ctx, first, func() error { return s.copyFirstConfigs(ctx, a, first) })
+
+	s.mu.Lock()
+	s.prompted = nil
+	s.mu.Unlock()
 
 	synced := map[*Duty]bool{}
 	for _, it := range first {
@@ -415,6 +431,14 @@ func (s *topicSync) Do(ctx context.Context, a *scheduler.Attempt) (scheduler.Pau
 	fresh = slices.DeleteFunc(fresh, func(d *Duty) bool { return onlyNew && !d.isNew || !s.isOpen(&item{Duty: d}) })
 	_ = s.syncConfigs(ctx, a, fresh) // the next round repeats what fails, and shows it
 	return scheduler.UntilWoken, nil
+}
+
+func topicsOf(items []*item) map[string]bool {
+	topics := make(map[string]bool, len(items))
+	for _, it := range items {
+		topics[it.Topic] = true
+	}
+	return topics
 }
 
 // stillAwaited removes the abandoned items, which would make each slow sync longer than the last.

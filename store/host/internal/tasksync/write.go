@@ -17,6 +17,8 @@ import (
 type writes struct {
 	mu       sync.Mutex
 	inFlight map[*write]struct{}
+	// left counts by topic those that nobody waits for.
+	left map[string]int
 }
 
 type write struct {
@@ -61,12 +63,22 @@ func (e *Engine) write(ctx context.Context, a *scheduler.Attempt, l limit, items
 		err = context.DeadlineExceeded
 	}
 	if err == nil {
+		duties := dutiesOf(due) // a write that is left outlasts its items
 		w.isDue = func(topic string) bool {
-			_, found := slices.BinarySearchFunc(due, topic, func(it *item, topic string) int { return cmp.Compare(it.Topic, topic) })
+			_, found := slices.BinarySearchFunc(duties, topic, func(d *Duty, topic string) int { return cmp.Compare(d.Topic, topic) })
 			return found && ctx.Err() == nil && time.Now().Before(deadline)
 		}
 		err = callWithin(context.WithValue(ctx, isDueKey{}, w), a, l, func(ctx context.Context) error {
-			_, err := callServer(ctx, e, a, w.narrow, func() (struct{}, error) { return struct{}{}, do(ctx, due) })
+			_, err := callServer(ctx, e, a, w.narrow, func() (none struct{}, _ error) {
+				if l.isApart { // wherever it hangs, it can change only this topic
+					leave, err := EnterWrite(ctx, duties[0].Topic)
+					if err != nil {
+						return none, err
+					}
+					defer leave()
+				}
+				return none, do(ctx, due)
+			})
 			return err
 		})
 	}
@@ -98,7 +110,9 @@ func (e *Engine) stillDue(ctx context.Context, items []*item) (due []*item) {
 		switch {
 		case !e.isOpen(it):
 			errs[i] = shared.ErrOvertaken
-		case e.isBlocked(it):
+		case it.isSkipped:
+			errs[i] = it.err
+		case e.isBlocked(it), e.writes.isLeft(it.Topic):
 			errs[i] = it.blockedError()
 		default:
 			open = append(open, i)
@@ -121,15 +135,12 @@ func (e *Engine) stillDue(ctx context.Context, items []*item) (due []*item) {
 }
 
 func (ws *writes) begin(items []*item, cancel context.CancelCauseFunc) *write {
-	w := &write{topics: make(map[string]bool, len(items)), cancel: cancel, returned: make(chan struct{}), of: ws, entered: map[string]int{}}
-	for _, it := range items {
-		w.topics[it.Topic] = true
-	}
+	w := &write{topics: topicsOf(items), cancel: cancel, returned: make(chan struct{}), of: ws, entered: map[string]int{}}
 
 	ws.mu.Lock()
 	defer ws.mu.Unlock()
 	if ws.inFlight == nil {
-		ws.inFlight = map[*write]struct{}{}
+		ws.inFlight, ws.left = map[*write]struct{}{}, map[string]int{}
 	}
 	ws.inFlight[w] = struct{}{}
 	return w
@@ -140,6 +151,12 @@ func (ws *writes) end(w *write) {
 	defer ws.mu.Unlock()
 	delete(ws.inFlight, w)
 	close(w.returned)
+}
+
+func (ws *writes) isLeft(topic string) bool {
+	ws.mu.Lock()
+	defer ws.mu.Unlock()
+	return ws.left[topic] > 0
 }
 
 func (ws *writes) where(selects func(*write) bool) (list []*write) {

@@ -1,0 +1,186 @@
+package host_test
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
+	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
+	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/host"
+)
+
+// withHookedTasks is newSlowTasks with two more calls of the hook, both outside the Copier.
+func withHookedTasks(_, west *copying) {
+	tasks := newSlowTasks(west, nil)
+	hook := func(ctx context.Context, method string, topics []string) error {
+		for _, topic := range topics {
+			if err := west.callHook(ctx, method, topic); err != nil {
+				return err
+			}
+		}
+		return nil
+	}
+	west.tasks.SetConfigs(func(ctx context.Context, remote *store.Link, topics []string) (map[string]host.TopicConfigs, error) {
+		if remote != nil {
+			if err := hook(ctx, "SourceConfigs", topics); err != nil {
+				return nil, err
+			}
+		}
+		return tasks.ReadConfigs(ctx, remote, topics)
+	}, func(ctx context.Context, changes map[string]map[string]*string) error {
+		if err := hook(ctx, "AlterConfigs", slices.Sorted(maps.Keys(changes))); err != nil {
+			return err
+		}
+		return tasks.AlterTopicConfigs(ctx, changes)
+	})
+}
+
+func TestTasksOfOthersGoOnHoweverManyTopicsHang(t *testing.T) {
+	for _, n := range testsize.Of([]int{4}, []int{1, 40}) {
+		for _, method := range []string{"SourceConfigs", "ReadConfigs", "Describe", "WriteTask"} {
+			bothHangs(t, fmt.Sprint(method, "/", n), func(t *testing.T, isDeaf bool) { checkOthersGoOn(t, method, n, isDeaf) })
+		}
+		bubbleRun(t, fmt.Sprint("AlterConfigs/", n), func(t *testing.T) { checkOthersGoOn(t, "AlterConfigs", n, false) })
+	}
+}
+
+// checkOthersGoOn lets n topics hang in a method, first in rounds, and then in their promotions.
+func checkOthersGoOn(t *testing.T, method string, n int, isDeaf bool) {
+	east, west := newCopying(t, withHookedTasks, syncAllGroups...)
+	verbs := map[string]link.Verb{"a": link.Promote, "y": link.ReverseAndStart, "z": link.Failover}
+	good, hanging := slices.Sorted(maps.Keys(verbs)), []string{}
+	for i := range n {
+		hanging = append(hanging, fmt.Sprint("t", i))
+	}
+	all := slices.Concat(good, hanging)
+	for _, topic := range append(all, "new") {
+		east.fill(topic, 0, 3, 100)
+	}
+	west.createMirrors(all...)
+	time.Sleep(25 * time.Second) // the next round of offsets is 6 seconds away
+
+	h := newHang(t, isDeaf)
+	west.setHook(h.in(method))
+	for _, topic := range all {
+		east.commitGroups(topic, 2, 1)
+	}
+	west.await("the others are synced", 30*time.Second, func() bool {
+		return !slices.ContainsFunc(good, func(topic string) bool { return !west.isSynced(topic, 2, 1) })
+	})
+
+	for _, topic := range hanging {
+		west.alter(link.Promote, topic)
+	}
+	time.Sleep(time.Second)
+	west.createMirrors("new")
+	west.awaitEnd("new", 0, 3, 45*time.Second)
+	for _, topic := range good {
+		east.commitGroups(topic, 2, 2)
+		west.alter(verbs[topic], topic)
+		west.awaitStatus(topic, link.MirrorStopped, 45*time.Second)
+		if verbs[topic] != link.Failover && !west.isSynced(topic, 2, 2) {
+			t.Errorf("%s has stopped without its last configs or offsets", topic)
+		}
+	}
+
+	time.Sleep(2 * time.Minute)
+	if m := west.mirror("t0"); m.Status != link.MirrorPendingStopped || m.Reason.ErrorMessage == "" || west.health() == nil {
+		t.Errorf("t0 is %s with the reason %v and the health %v, want it to wait with an alarm", m.Status, m.Reason, west.health())
+	}
+	if waiting := int(h.waiting.Load()); waiting > 3*n+2 {
+		t.Errorf("%d calls wait for %d topics", waiting, n)
+	}
+	h.end()
+	for _, topic := range hanging {
+		west.awaitStatus(topic, link.MirrorStopped, 2*time.Minute)
+		if !west.isSynced(topic, 2, 1) {
+			t.Errorf("%s has stopped without its last configs or offsets", topic)
+		}
+	}
+}
+
+func TestFirstConfigsBesideTopicsThatHangOrAreSlow(t *testing.T) {
+	bothHangs(t, "ReadConfigs", func(t *testing.T, isDeaf bool) {
+		east, west := newCopying(t, withHookedTasks)
+		hang := newHang(t, isDeaf).in("ReadConfigs")
+		west.setHook(func(ctx context.Context, method, topic string) error {
+			if method == "ReadConfigs" && topic == "slow" {
+				return wait(ctx, 20*time.Second)
+			}
+			return hang(ctx, method, topic)
+		})
+		for _, topic := range []string{"slow", "t1", "t2", "t3", "z"} {
+			east.produce(topic, 0, "a")
+			west.createMirrors(topic)
+		}
+		west.awaitEnd("z", 0, 1, 15*time.Second)
+		west.awaitEnd("slow", 0, 1, 3*time.Minute)
+		west.awaitEnd("t1", 0, 0, 0)
+	})
+}
+
+// The server reads one topic at a time, so reads at the same time make it no quicker.
+func TestASerialServerEndsItsLastSyncs(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		east, west := newCopying(t, withHookedTasks)
+		var topics []string
+		for i := range 30 {
+			topics = append(topics, fmt.Sprint("t", i))
+			east.produce(topics[i], 0, "a")
+		}
+		west.createMirrors(topics...)
+		time.Sleep(10 * time.Second)
+
+		turn := make(chan struct{}, 1)
+		west.setHook(func(ctx context.Context, method, _ string) error {
+			if method != "ReadConfigs" {
+				return nil
+			}
+			select {
+			case turn <- struct{}{}:
+				defer func() { <-turn }()
+				return wait(ctx, 3*time.Second)
+			case <-ctx.Done():
+				return ctx.Err()
+			}
+		})
+		for _, topic := range topics {
+			west.alter(link.Promote, topic)
+		}
+		west.await("all are promoted", 10*time.Minute, func() bool {
+			return !slices.ContainsFunc(topics, func(topic string) bool { return west.mirror(topic).Status != link.MirrorStopped })
+		})
+	})
+}
+
+// The log of t begins to hang during the last sync that it shares with z.
+func TestASecondDrainThatHangsHoldsUpNoOther(t *testing.T) {
+	bothHangs(t, "Describe", func(t *testing.T, isDeaf bool) {
+		var tasks *slowTasks
+		east, west := newCopying(t, func(_, west *copying) { tasks = newSlowTasks(west, nil) }, syncAllGroups...)
+		for _, topic := range []string{"t", "z"} {
+			east.fill(topic, 0, 3, 100)
+			west.createMirrors(topic)
+		}
+		time.Sleep(10 * time.Second)
+		tasks.costs.Store(&map[string]callCost{"offsets": {call: time.Second}})
+		for _, topic := range []string{"t", "z"} {
+			east.commitGroups(topic, 1, 1)
+			west.alter(link.Promote, topic)
+		}
+		time.Sleep(time.Second)
+		h := newHang(t, isDeaf)
+		west.setHook(h.in("Describe"))
+
+		west.awaitStatus("z", link.MirrorStopped, 10*time.Second)
+		west.awaitStatus("t", link.MirrorPendingStopped, 0)
+		h.end()
+		west.await("t is promoted", time.Minute, func() bool { return west.mirror("t").Status == link.MirrorStopped && west.isSynced("t", 1, 1) })
+	})
+}
