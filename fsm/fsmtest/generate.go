@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/fsm/internal/observed"
 	"github.com/clusterlink-go/clusterlink/internal/lib/uniform"
 	"github.com/clusterlink-go/clusterlink/link"
 	"pgregory.net/rapid"
@@ -68,7 +69,7 @@ func MirrorEvents(s fsm.MirrorState) *rapid.Generator[Observed] {
 		if len(events) == 0 || uniform.Pick(t, "any event", false, false, false, true) {
 			events = fsm.Mirror().Events()
 		}
-		return vary(t, favourable(s, uniform.Pick(t, "event", events...)))
+		return vary(t, observed.Favourable(s, uniform.Pick(t, "event", events...)))
 	})
 }
 
@@ -84,11 +85,11 @@ func advancing(s fsm.MirrorState) []fsm.Event {
 	return events
 }
 
-func vary(t *rapid.T, o Observed) Observed {
+func vary(t *rapid.T, o observed.Input) Observed {
 	if uniform.Pick(t, "varied", false, false, true) {
-		uniform.Pick(t, "variation", variations...)(&o)
+		uniform.Pick(t, "variation", observed.Variations...)(&o)
 	}
-	return o
+	return Observed(o)
 }
 
 // HalfStates draws states that an existing link half can reach. They shrink to a healthy one.

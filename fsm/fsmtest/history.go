@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/fsm/internal/excerpt"
 )
 
 // wholeTarget is a target that shows its whole state, and takes the data of events.
@@ -151,8 +152,8 @@ func compareFields[S any](got, want S) error {
 
 		is, should := fmt.Sprint(found), fmt.Sprint(wanted)
 		if is != should {
-			at := commonPrefix(is, should)
-			return fmt.Errorf("the next state has %s %q, want %q", field.Name, shorten(is, at), shorten(should, at))
+			at := excerpt.FirstDifference(is, should)
+			return fmt.Errorf("the next state has %s %q, want %q", field.Name, excerpt.Around(is, at), excerpt.Around(should, at))
 		}
 	}
 	return nil
@@ -168,7 +169,7 @@ func describe[T any](value T) string {
 		}
 		text := fmt.Sprint(v)
 		if v.Kind() == reflect.String {
-			text = shorten(text, 0)
+			text = excerpt.Around(text, 0)
 		}
 		parts = append(parts, field.Name+": "+text)
 	}

@@ -1,4 +1,4 @@
-package fsmtest
+package fsmtest_test
 
 import (
 	"errors"
@@ -8,52 +8,59 @@ import (
 	"testing"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/fsm/fsmtest"
+	"github.com/clusterlink-go/clusterlink/fsm/internal/excerpt"
+	"github.com/clusterlink-go/clusterlink/fsm/internal/observed"
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
 func TestShortenCutsBetweenCharacters(t *testing.T) {
 	text := strings.Repeat("€", 40)
-	if got, want := shorten(text, 61), "…"+strings.Repeat("€", 9)+"… (120 bytes)"; got != want {
+	if got, want := excerpt.Around(text, 61), "…"+strings.Repeat("€", 9)+"… (120 bytes)"; got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}
 }
 
-func edgeOf(from fsm.State, on fsm.Event, verdict fsm.Kind, to fsm.State, need fsm.Facts) Edge {
-	return Edge{fsm.Row{From: from, On: on, Outcome: fsm.Outcome{Guard: fsm.Guard{Need: need}, Verdict: verdict, To: to}}, need}
+// tourOf returns the events of each sequence in the tour of a table with these rows.
+func tourOf(rows ...fsm.Row) (tour []string) {
+	table := fsm.NewTable("own", []fsm.State{"A", "B", "C", "D"}, []fsm.Event{"jump", fsm.EventAcceptLoss, "walk", "stay", "fail"}, rows)
+	for _, sequence := range fsmtest.Tour(table) {
+		var events []string
+		for _, e := range sequence {
+			events = append(events, string(e.On))
+		}
+		tour = append(tour, strings.Join(events, " "))
+	}
+	return tour
+}
+
+func rowOf(from fsm.State, on fsm.Event, verdict fsm.Kind, to fsm.State, need fsm.Facts) fsm.Row {
+	return fsm.Row{From: from, On: on, Outcome: fsm.Outcome{Guard: fsm.Guard{Need: need}, Verdict: verdict, To: to}}
 }
 
 func TestOnlyAnAcceptedChangeOfTheStateMoves(t *testing.T) {
-	for e, want := range map[Edge]bool{
-		edgeOf("A", "go", fsm.Accept, "B", 0): true,
-		edgeOf("A", "go", fsm.Accept, "A", 0): false,
-		edgeOf("A", "go", fsm.Reject, "A", 0): false,
-	} {
-		if e.moves() != want {
-			t.Errorf("%v: want %v", e, want)
-		}
+	got := tourOf(rowOf("A", "walk", fsm.Accept, "B", 0), rowOf("A", "stay", fsm.Accept, "A", 0), rowOf("A", "fail", fsm.Reject, "A", 0))
+	if want := []string{"stay fail", "walk"}; !slices.Equal(got, want) {
+		t.Errorf("the tour is %q, want %q", got, want)
 	}
 }
 
 // A way takes a row that few targets have only if no other row leads there.
 func TestShortestWaysAvoidRareEdges(t *testing.T) {
-	ways := shortest([]Edge{
-		edgeOf("A", "jump", fsm.Accept, "C", fsm.Interrupted), edgeOf("A", addedEvents[0], fsm.Accept, "C", 0),
-		edgeOf("A", "walk", fsm.Accept, "B", 0), edgeOf("B", "walk", fsm.Accept, "C", 0), edgeOf("C", "jump", fsm.Accept, "D", fsm.Interrupted),
-	}, "A")
-
-	var got []fsm.Event
-	for _, e := range ways["D"] {
-		got = append(got, e.On)
-	}
-	if want := []fsm.Event{"walk", "walk", "jump"}; !slices.Equal(got, want) {
-		t.Errorf("the way is %v, want %v", got, want)
+	got := tourOf(
+		rowOf("A", "jump", fsm.Accept, "C", fsm.Interrupted), rowOf("A", fsm.EventAcceptLoss, fsm.Accept, "C", 0),
+		rowOf("A", "walk", fsm.Accept, "B", 0), rowOf("B", "walk", fsm.Accept, "C", 0), rowOf("C", "jump", fsm.Accept, "D", fsm.Interrupted),
+		rowOf("D", "stay", fsm.Accept, "D", 0),
+	)
+	if want := "walk walk jump stay"; !slices.Contains(got, want) {
+		t.Errorf("the tour %q lacks %q", got, want)
 	}
 }
 
 // Under its favourable observation, a STOPPED topic is older than its peer, so that it can be restored.
 func TestFavourableRestore(t *testing.T) {
 	s := fsm.MirrorState{Status: link.MirrorStopped, Sequence: 4, StopOffsets: []int64{1, 1}}
-	o := favourable(s, fsm.EventTruncateAndRestore)
+	o := observed.Favourable(s, fsm.EventTruncateAndRestore)
 	e := fsm.DeriveMirrorEvent(o.Event, s, fsm.HalfState{Health: fsm.Healthy}, fsm.HalfConfig{Mode: link.ModeBidirectional}, o.Seen)
 	if _, v := fsm.StepMirror(s, e, fsm.SafePolicy()); v.Verdict != fsm.Accept {
 		t.Errorf("the verdict is %+v", v)
@@ -62,8 +69,8 @@ func TestFavourableRestore(t *testing.T) {
 
 func TestEachVariationChangesSomethingElse(t *testing.T) {
 	seen := map[string]int{}
-	for i, change := range variations {
-		o := favourable(fsm.MirrorState{Status: link.MirrorActive, Sequence: 4}, fsm.EventTruncateAndRestore)
+	for i, change := range observed.Variations {
+		o := observed.Favourable(fsm.MirrorState{Status: link.MirrorActive, Sequence: 4}, fsm.EventTruncateAndRestore)
 		o.Event.Sequence, o.Event.Offsets = 4, []int64{1}
 		change(&o)
 
@@ -76,6 +83,7 @@ func TestEachVariationChangesSomethingElse(t *testing.T) {
 }
 
 func TestStatesThatAreWorthAVisit(t *testing.T) {
+	visits := visitsOfRunControlPlane(t)
 	healthy, doubted, paused := fsm.HalfState{Health: fsm.Healthy}, fsm.HalfState{Health: fsm.Healthy, Failures: 1}, fsm.HalfState{Health: fsm.Healthy, Paused: true}
 	for _, c := range []struct {
 		status link.MirrorStatus
@@ -90,16 +98,23 @@ func TestStatesThatAreWorthAVisit(t *testing.T) {
 		{fsm.Absent, paused, true},
 		{fsm.Absent, fsm.HalfState{Health: fsm.Healthy, Paused: true, Failures: 1}, false},
 	} {
-		if got := isWorthAVisit(planeState{topic: fsm.MirrorState{Status: c.status}, half: c.half}); got != c.want {
+		matches := func(v visit) bool { return v.topic.Status == c.status && v.half == c.half }
+		if got := slices.ContainsFunc(visits, matches); got != c.want {
 			t.Errorf("%+v: %v", c, got)
 		}
 	}
 }
 
 func TestNamesOfInputs(t *testing.T) {
-	ofTopic, ofLink := planeInput{Observed: Observed{Event: fsm.MirrorEvent{Name: fsm.EventPause}}}, planeInput{ofLink: fsm.LinkEvent{Name: fsm.EventProbeOK}}
-	if got, want := ofTopic.String()+", "+ofLink.String(), "pause, link "+string(fsm.EventProbeOK); got != want {
-		t.Errorf("got %q, want %q", got, want)
+	p, tb := newPlane(), &firstError{}
+	p.store = func(s *fsm.MirrorState) {
+		if p.half.Failures > 0 {
+			s.Attempt++
+		}
+	}
+	fsmtest.RunControlPlane(tb, p.adapter())
+	if want := "after create, reverse-and-start-mirror, link probe-failed: "; !strings.Contains(tb.text, want) {
+		t.Errorf("got %q, want %q", tb.text, want)
 	}
 }
 
@@ -128,7 +143,7 @@ func TestRunNeedsAResetThatWorks(t *testing.T) {
 	initial, broken := fsm.Task().Initial(), errors.New("broken")
 	for _, target := range []resetting{{at: "ELSEWHERE"}, {at: initial, resetErr: broken}, {at: initial, stateErr: broken}} {
 		var tb firstError
-		Run(&tb, fsm.Task(), target)
+		fsmtest.Run(&tb, fsm.Task(), target)
 		if !strings.Contains(tb.text, "a reset leads to") {
 			t.Errorf("%+v: %s", target, tb.text)
 		}

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/fsm/internal/observed"
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
@@ -97,7 +98,7 @@ func planeStarts() []planeStart {
 		config := fsm.HalfConfigOf(request.Configs)
 
 		for _, exists := range []bool{false, true} {
-			setup := Setup{Link: "dr", Body: request.AppendJSON(nil), Topic: config.Prefix + topicName, Exists: exists}
+			setup := Setup{Link: "dr", Body: request.AppendJSON(nil), Topic: config.Prefix + observed.Topic, Exists: exists}
 			starts = append(starts, planeStart{setup, title, config, depth})
 			depth = shallow
 		}
@@ -125,7 +126,7 @@ type planeKind struct {
 
 // planeInput is an event of the link if that has a name, and otherwise one of the topic.
 type planeInput struct {
-	Observed
+	observed.Input
 	ofLink fsm.LinkEvent
 }
 
@@ -228,10 +229,10 @@ func (r *planeRun) inputs(s planeState) []planeInput {
 		}
 		var usual planeState
 		var usualVerdict fsm.Verdict
-		for i, change := range variations {
-			in := planeInput{Observed: favourable(s.topic, name)}
+		for i, change := range observed.Variations {
+			in := planeInput{Input: observed.Favourable(s.topic, name)}
 			in.Seen.Topic = r.start.Topic
-			change(&in.Observed)
+			change(&in.Input)
 
 			next, verdict := r.step(s, in, r.policy)
 			if i == 0 {
@@ -317,7 +318,7 @@ func (r *planeRun) check(s planeState, in planeInput) (planeState, error) {
 // them, and no duty would ever release the topic.
 func (r *planeRun) checkWithoutLink(last fsm.MirrorState) error {
 	for _, name := range []fsm.Event{fsm.EventCreate, fsm.EventPeerReverse} {
-		in := planeInput{Observed: favourable(last, name)}
+		in := planeInput{Input: observed.Favourable(last, name)}
 		in.Seen.Topic = r.start.Topic
 		answer := r.fire(in)
 
@@ -385,7 +386,7 @@ func describeInput(in planeInput, s planeState) string {
 	}
 
 	text := describe(in.Event) + " in " + describe(s.topic)
-	if changed := changedFields("", in.Seen, favourable(s.topic, in.Event.Name).Seen); len(changed) > 0 {
+	if changed := changedFields("", in.Seen, observed.Favourable(s.topic, in.Event.Name).Seen); len(changed) > 0 {
 		text += ", with the observation " + strings.Join(changed, ", ")
 	}
 	return text

@@ -12,6 +12,7 @@ import (
 	shell "github.com/clusterlink-go/clusterlink/internal/lib/quote"
 	"github.com/clusterlink-go/clusterlink/internal/lib/text"
 	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store/doctor/internal/shellparts"
 )
 
 // This file turns steps into commands, and script.go commands into a script.
@@ -365,7 +366,7 @@ func (s site) writeConfigs(configs []config) []string {
 			lines += " " + shell.Literal(line)
 			continue
 		}
-		escape := shellText("config_line.sh", s.platform)
+		escape := shellparts.Text("config_line.sh", s.platform)
 		appends = append(appends, `printf '%s\n' "`+c.name+"=${"+c.variable.name+`:?}" | `+escape+` >> "$configs"`)
 	}
 	return append([]string{`printf '%s\n'` + lines + ` > "$configs"`}, appends...)

@@ -11,6 +11,7 @@ import (
 	shell "github.com/clusterlink-go/clusterlink/internal/lib/quote"
 	"github.com/clusterlink-go/clusterlink/internal/lib/text"
 	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store/doctor/internal/shellparts"
 )
 
 // Script is [ScriptWithFindings] without findings, so the script does not know what the plan left out. It is empty if
@@ -74,7 +75,7 @@ func (s *summary) script() string {
 	b.WriteString(w.definitions.String())
 	fmt.Fprintf(&b, "total=%d left_out=%d result=%s\n", len(s.groups), len(s.leftOut), sentence(s.result()))
 	fmt.Fprintf(&b, "remarks() {\n%s}\n", cmp.Or(s.closingCommands(), ":\n"))
-	b.WriteString(shellFunctions(w.used, all[0].at.platform))
+	b.WriteString(shellparts.Functions(w.used, all[0].at.platform))
 	b.WriteString("steps\nfinished=1\n)\n")
 	return b.String()
 }

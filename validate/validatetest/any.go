@@ -3,11 +3,7 @@ package validatetest
 import (
 	"bytes"
 	"encoding/json"
-	"fmt"
-	"math"
-	"math/big"
 	"slices"
-	"strconv"
 	"strings"
 
 	"pgregory.net/rapid"
@@ -16,6 +12,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/link/linktest"
 	"github.com/clusterlink-go/clusterlink/validate"
+	"github.com/clusterlink-go/clusterlink/validate/internal/mistakes"
 )
 
 // AnyCase draws a case, whose Want has the problems that package validate finds. There are valid and faulty requests,
@@ -82,12 +79,12 @@ func faultyCase(t *rapid.T) Case {
 	n := NearlyValid().Draw(t, "request")
 	if uniform.Pick(t, "second fault", false, false, false, true) {
 		key := uniform.Pick(t, "key", keys...)
-		set(n.Request, key.Name, edgeValue(t, &key))
+		mistakes.Set(n.Request, key.Name, edgeValue(t, &key))
 	}
 	if uniform.Pick(t, "local too", false, false, false, true) {
 		repeatLocally(n.Request)
 		if login, ok := n.Request.Value("local.sasl.jaas.config"); ok && uniform.Pick(t, "local login", false, false, false, true) {
-			set(n.Request, "local.sasl.jaas.config", strings.TrimSuffix(login, ";")) // few of the faults are in a login
+			mistakes.Set(n.Request, "local.sasl.jaas.config", strings.TrimSuffix(login, ";")) // few of the faults are in a login
 		}
 	}
 	return Case{Why: "A request with the fault " + string(n.Want.Code) + ".", Definition: define(t, n.Request)}
@@ -97,7 +94,7 @@ func faultyCase(t *rapid.T) Case {
 func repeatLocally(r *link.CreateRequest) {
 	for _, entry := range slices.Clone(r.Configs) {
 		if key, ok := link.LookupKey("local." + entry.Name); ok {
-			set(r, key.Name, entry.Value.Reveal())
+			mistakes.Set(r, key.Name, entry.Value.Reveal())
 		}
 	}
 }
@@ -112,7 +109,7 @@ func filtersOf(r *link.CreateRequest) []link.Config {
 func filterCase(t *rapid.T) Case {
 	r := withFilters.Draw(t, "request")
 	for _, filter := range filtersOf(r) {
-		set(r, filter.Name, string(spoil(t, []byte(filter.Value.Reveal()))))
+		mistakes.Set(r, filter.Name, string(spoil(t, []byte(filter.Value.Reveal()))))
 	}
 	return Case{Why: "A request with a mistake in each filter.", Definition: define(t, r)}
 }
@@ -132,15 +129,15 @@ func edgeCase(t *rapid.T) Case {
 	r := linktest.CreateRequest().Draw(t, "request")
 	for range 1 + rapid.IntRange(0, 8).Draw(t, "more keys") {
 		key := uniform.Pick(t, "key", keys...)
-		entry := set(r, key.Name, edgeValue(t, &key))
+		entry := mistakes.Set(r, key.Name, edgeValue(t, &key))
 		if uniform.Pick(t, "null", false, false, false, false, false, false, false, true) {
 			entry.Value, entry.Null = link.Secret{}, true
 		}
 	}
 	if uniform.Pick(t, "provider", false, false, false, true) {
 		provider := uniform.Pick(t, "provider", "vault", "my-Vault_2", "a b")
-		set(r, "config.providers", provider)
-		set(r, "config.providers."+provider+uniform.Pick(t, "setting", ".class", ".param.secretKey", ".param.", ".type"), "com.example.Vault")
+		mistakes.Set(r, "config.providers", provider)
+		mistakes.Set(r, "config.providers."+provider+uniform.Pick(t, "setting", ".class", ".param.secretKey", ".param.", ".type"), "com.example.Vault")
 	}
 	if uniform.Pick(t, "odd id", false, false, false, true) {
 		r.SetRemote(r.Mode(), uniform.Pick(t, "id", "env-1/lkc-12345", "${id}", "lkc-", "a b"))
@@ -150,53 +147,16 @@ func edgeCase(t *rapid.T) Case {
 
 // edgeValue draws a value that a key only just accepts or rejects.
 func edgeValue(t *rapid.T, key *link.Key) string {
-	accepted, rejected := edges(key)
+	accepted, rejected := mistakes.Edges(key)
 	odd := []string{"", " ", "[redacted]", "${name}", "${file:/etc/link:value}"}
 	value := uniform.Pick(t, "value", slices.Concat(accepted, accepted, rejected, rejected, odd)...)
 	return uniform.Pick(t, "spelling", value, value, value, value, value, " "+value+"\t", strings.ToLower(value))
 }
 
-var integerBits = map[link.KeyType]uint{link.TypeShort: 16, link.TypeInt: 32, link.TypeLong: 64}
-
-// edges returns the values at the limits of a key's type and bounds, and the nearest ones beyond.
-func edges(key *link.Key) (accepted, rejected []string) {
-	switch bits := integerBits[key.Type]; {
-	case key.Type == link.TypeBoolean:
-		return []string{"true", "false", "TRUE", "False"}, []string{"1", "yes", "t", "on"}
-	case bits > 0:
-		least, greatest := int64(math.MinInt64>>(64-bits)), int64(math.MaxInt64>>(64-bits))
-		if key.Bounds.HasMin {
-			least = int64(key.Bounds.Min)
-		}
-		if key.Bounds.HasMax {
-			greatest = int64(key.Bounds.Max)
-		}
-		beyond := func(limit, step int64) string { return new(big.Int).Add(big.NewInt(limit), big.NewInt(step)).String() }
-		return []string{fmt.Sprint(least), fmt.Sprint(greatest), fmt.Sprint("+", greatest), fmt.Sprint("0", greatest)},
-			[]string{beyond(least, -1), beyond(greatest, 1), fmt.Sprint(greatest, ".0"), "0x10", "1e3", "1_000", "1L", "NaN", "--1"}
-	case key.Type == link.TypeDouble && key.Bounds.HasMin && key.Bounds.HasMax:
-		format := func(f float64, form byte) string { return strconv.FormatFloat(f, form, -1, 64) }
-		return []string{format(key.Bounds.Min, 'f'), format(key.Bounds.Max, 'f'), format(key.Bounds.Max, 'e'), format(key.Bounds.Max, 'f') + "d"},
-			[]string{format(key.Bounds.Min-1.0/64, 'f'), format(key.Bounds.Max+1.0/64, 'f'), "0,5", "NaN", "Infinity", "-Infinity"}
-	case key.Type == link.TypeDouble:
-		return []string{"0", ".5", "1e-9", "0.5f", "NaN", "Infinity"}, []string{"0,5", "nan", "inf", "1_0"}
-	case key.Type == link.TypeClass:
-		return []string{"a.B", "com.example.Outer$Inner"}, []string{"Plugin", "com.example.", "com/example/Plugin", "com.example.1st"}
-	case key.Type == link.TypeList && len(key.Values) > 1:
-		first, second := key.Values[0], key.Values[1]
-		return append([]string{first + "," + second, first + " , " + second}, key.Values...), []string{first + "x", first + ",", first + ";" + second}
-	case key.MaxLength > 0:
-		return []string{"a", strings.Repeat("a", key.MaxLength)}, []string{strings.Repeat("a", key.MaxLength+1)}
-	case len(key.Values) > 0:
-		return key.Values, []string{key.Values[0] + "x"}
-	}
-	return nil, nil
-}
-
 // damagedCase draws a body that is not the JSON of a request.
 func damagedCase(t *rapid.T) Case {
 	r := linktest.CreateRequest().Draw(t, "request")
-	withConfigs(r)
+	mistakes.WithConfigs(r)
 	body := r.AppendJSON(nil)
 	replace := func(old, with string) []byte { return bytes.Replace(body, []byte(old), []byte(with), 1) }
 	entry := func(text string) []byte { return replace(`"configs":[`, `"configs":[`+text+`,`) }
@@ -254,7 +214,7 @@ func pairCase(t *rapid.T) Case {
 func actCase(t *rapid.T, why string) Case {
 	c := Case{Why: why, Act: &Act{}}
 	drawOptions(t, &c.Definition)
-	for _, entry := range cleanRequest(t).Configs {
+	for _, entry := range mistakes.CleanRequest(t).Configs {
 		c.Act.Current = append(c.Act.Current, Setting{Name: entry.Name, Value: new(entry.Value.Reveal())})
 	}
 	return c
@@ -268,7 +228,7 @@ func changeCase(t *rapid.T) Case {
 		Operation string `json:"operation,omitempty"`
 	}
 	var changes []change
-	others := withConfigs(NearlyValid().Draw(t, "other configs").Request)
+	others := mistakes.WithConfigs(NearlyValid().Draw(t, "other configs").Request)
 	for range 1 + rapid.IntRange(0, 4).Draw(t, "more changes") {
 		entry := uniform.Pick(t, "config", others...)
 		name, value := entry.Name, new(entry.Value.Reveal())

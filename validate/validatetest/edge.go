@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/validate/internal/mistakes"
 )
 
 // edgeTable has the values at and beyond the limits of the keys. Each line has, between tabs, a key, the name of a case,
@@ -27,7 +28,7 @@ func edgeCases() map[string]Case {
 			requests[name] = link.NewCreateRequest("bootstrap.servers", edgeAddress)
 		}
 
-		entry := add(requests[name], key, value)
+		entry := mistakes.Add(requests[name], key, value)
 		for _, problem := range problems {
 			code, place, _ := strings.Cut(problem, "/")
 			want := Want{Code: link.Code(code), Pointer: entry.ValuePointer()}

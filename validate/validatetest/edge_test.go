@@ -1,4 +1,4 @@
-package validatetest
+package validatetest_test
 
 import (
 	"fmt"
@@ -10,6 +10,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/internal/testutil/golden"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/validate"
+	"github.com/clusterlink-go/clusterlink/validate/internal/mistakes"
 )
 
 // The cases edge-* have the values at and beyond the limits of all numbers, booleans and classes, and the longest prefix. They
@@ -18,9 +19,9 @@ func TestEdgeCases(t *testing.T) {
 	lines := map[string]string{} // by key
 	for i := range 4 {
 		for _, kind := range []string{"accepted", "rejected"} {
-			r := link.NewCreateRequest("bootstrap.servers", edgeAddress)
-			for _, key := range keys {
-				values, rejected := edges(&key)
+			r := link.NewCreateRequest("bootstrap.servers", "kafka.lisbon.example.com:9093")
+			for _, key := range link.Keys() {
+				values, rejected := mistakes.Edges(&key)
 				if kind == "rejected" {
 					values = rejected
 				}
@@ -29,7 +30,7 @@ func TestEdgeCases(t *testing.T) {
 				})
 				needsList := key.Name == "config.providers.file.class"
 				if i < len(values) && len(key.Values) == 0 && !strings.HasPrefix(key.Name, "local.") && !excludesPrefix && !needsList {
-					add(r, key.Name, values[i])
+					mistakes.Add(r, key.Name, values[i])
 				}
 			}
 
@@ -42,7 +43,7 @@ func TestEdgeCases(t *testing.T) {
 	}
 
 	var table strings.Builder
-	for _, key := range keys {
+	for _, key := range link.Keys() {
 		table.WriteString(lines[key.Name])
 	}
 	golden.File(t, "validate/validatetest/cases/edges.tsv", table.String())

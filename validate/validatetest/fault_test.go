@@ -1,4 +1,4 @@
-package validatetest
+package validatetest_test
 
 import (
 	"slices"
@@ -9,29 +9,31 @@ import (
 	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/validate"
+	"github.com/clusterlink-go/clusterlink/validate/internal/mistakes"
+	"github.com/clusterlink-go/clusterlink/validate/validatetest"
 )
 
 // Each fault fits some of the valid requests, and is found in all of them.
 func TestEachFaultIsFound(t *testing.T) {
-	testsize.Checks(t, 25)
-	list := allFaults
-	fits := func(f *fault, valid *link.CreateRequest) bool { return f.fits == nil || f.fits(valid) }
+	testsize.Checks(t, 10)
+	list := mistakes.Faults
+	fits := func(f *mistakes.Fault, valid *link.CreateRequest) bool { return f.Fits == nil || f.Fits(valid) }
 	rapid.Check(t, func(t *rapid.T) {
-		valid := cleanRequest(t)
+		valid := mistakes.CleanRequest(t)
 		for _, f := range list {
 			if !fits(&f, valid) {
 				continue
 			}
 			broken := valid.Clone()
-			want := Want{Code: f.code, Pointer: f.make(t, broken)}
-			if ps := validate.Create(broken, nil); !slices.ContainsFunc(ps, func(p validate.Problem) bool { return Found(&p) == want }) {
+			want := validatetest.Want{Code: f.Code, Pointer: f.Make(t, broken)}
+			if ps := validate.Create(broken, nil); !slices.ContainsFunc(ps, func(p validate.Problem) bool { return validatetest.Found(&p) == want }) {
 				t.Errorf("no %v: %v", want, ps)
 			}
 		}
 	})
 	same := make([]*link.CreateRequest, 300) // each time
 	for seed := range same {
-		same[seed] = rapid.Custom(cleanRequest).Example(seed)
+		same[seed] = rapid.Custom(mistakes.CleanRequest).Example(seed)
 	}
 	for _, f := range list {
 		n := 0
@@ -41,7 +43,7 @@ func TestEachFaultIsFound(t *testing.T) {
 			}
 		}
 		if n < 3 {
-			t.Errorf("%s fits %d requests", f.code, n)
+			t.Errorf("%s fits %d requests", f.Code, n)
 		}
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/link/linktest"
 	"github.com/clusterlink-go/clusterlink/validate"
+	"github.com/clusterlink-go/clusterlink/validate/internal/mistakes"
 )
 
 // NearlyPair is two halves of one link with one fault between them. The zero
@@ -70,10 +71,10 @@ func pairFaults() []pairFault {
 			n.B.LocalCluster, n.Want.Pointer = n.A.LocalCluster, "/b"
 		}},
 		{"pair-nobody-dials", []string{source, waiting}, func(_ *rapid.T, n *NearlyPair) {
-			n.Want.Pointer = at("/a", set(n.A.Request, "connection.mode", "INBOUND"))
+			n.Want.Pointer = at("/a", mistakes.Set(n.A.Request, "connection.mode", "INBOUND"))
 		}},
 		{"pair-modes", []string{dialling, waiting}, func(t *rapid.T, n *NearlyPair) {
-			n.Want.Pointer = at("/b", set(n.B.Request, "link.mode", rapid.SampledFrom([]string{"SOURCE", "DESTINATION"}).Draw(t, "mode")))
+			n.Want.Pointer = at("/b", mistakes.Set(n.B.Request, "link.mode", rapid.SampledFrom([]string{"SOURCE", "DESTINATION"}).Draw(t, "mode")))
 		}},
 		{"pair-link-ids-differ", []string{dialling}, func(t *rapid.T, n *NearlyPair) {
 			ids := rapid.SliceOfNDistinct(linktest.ID(), 2, 2, rapid.ID).Draw(t, "ids")
@@ -83,35 +84,35 @@ func pairFaults() []pairFault {
 			n.B.Request.ClusterLinkID, n.Want.Pointer = linktest.ID().Draw(t, "id").String(), "/b/cluster_link_id"
 		}},
 		{"pair-same-prefix", []string{dialling, waiting}, func(_ *rapid.T, n *NearlyPair) {
-			set(n.A.Request, "cluster.link.prefix", "x.")
-			n.Want.Pointer = at("/b", set(n.B.Request, "cluster.link.prefix", "x."))
+			mistakes.Set(n.A.Request, "cluster.link.prefix", "x.")
+			n.Want.Pointer = at("/b", mistakes.Set(n.B.Request, "cluster.link.prefix", "x."))
 		}},
 		{"pair-one-bootstrap", []string{dialling}, func(_ *rapid.T, n *NearlyPair) {
-			set(n.A.Request, "bootstrap.servers", "broker-1.example.com:9092,broker-2.example.com:9092")
-			n.Want.Pointer = at("/b", set(n.B.Request, "bootstrap.servers", "BROKER-2.example.com:9092"))
+			mistakes.Set(n.A.Request, "bootstrap.servers", "broker-1.example.com:9092,broker-2.example.com:9092")
+			n.Want.Pointer = at("/b", mistakes.Set(n.B.Request, "bootstrap.servers", "BROKER-2.example.com:9092"))
 		}},
 		{"pair-local-missing", []string{source, waiting}, func(_ *rapid.T, n *NearlyPair) {
 			// An id of Confluent Cloud would break another rule.
 			n.A.LocalCluster, n.Want.Pointer = "", "/a/configs"
-			remove(n.A.Request, "local.")
+			mistakes.Remove(n.A.Request, "local.")
 		}},
 		{"pair-local-unused", []string{dialling}, func(_ *rapid.T, n *NearlyPair) {
-			n.Want.Pointer = at("/b", set(n.B.Request, "local.security.protocol", "SSL"))
+			n.Want.Pointer = at("/b", mistakes.Set(n.B.Request, "local.security.protocol", "SSL"))
 		}},
 		{"pair-remote-mode", []string{waiting}, func(_ *rapid.T, n *NearlyPair) {
-			n.Want.Pointer = at("/a", set(n.A.Request, "remote.link.connection.mode", "OUTBOUND"))
+			n.Want.Pointer = at("/a", mistakes.Set(n.A.Request, "remote.link.connection.mode", "OUTBOUND"))
 		}},
 		{"pair-offsets-both-ways", []string{dialling, waiting}, func(_ *rapid.T, n *NearlyPair) {
 			for _, r := range []*link.CreateRequest{n.A.Request, n.B.Request} {
-				set(r, "consumer.offset.sync.enable", "true")
-				n.Want.Pointer = at("/b", set(r, "consumer.offset.group.filters", `{"groupFilters":[`+all+`]}`))
+				mistakes.Set(r, "consumer.offset.sync.enable", "true")
+				n.Want.Pointer = at("/b", mistakes.Set(r, "consumer.offset.group.filters", `{"groupFilters":[`+all+`]}`))
 			}
 		}},
 		{"pair-echo", []string{dialling, waiting}, func(_ *rapid.T, n *NearlyPair) {
-			set(n.A.Request, "cluster.link.prefix", "x.")
+			mistakes.Set(n.A.Request, "cluster.link.prefix", "x.")
 			for _, r := range []*link.CreateRequest{n.A.Request, n.B.Request} {
-				set(r, "auto.create.mirror.topics.enable", "true")
-				n.Want.Pointer = at("/b", set(r, "auto.create.mirror.topics.filters", `{"topicFilters":[`+all+`]}`))
+				mistakes.Set(r, "auto.create.mirror.topics.enable", "true")
+				n.Want.Pointer = at("/b", mistakes.Set(r, "auto.create.mirror.topics.filters", `{"topicFilters":[`+all+`]}`))
 			}
 		}},
 	}

@@ -1,4 +1,5 @@
-package doctor
+// Package shellparts has the fixed texts of the scripts that package doctor writes.
+package shellparts
 
 import (
 	"embed"
@@ -49,8 +50,8 @@ var shellParts = []shellPart{
 	{name: "wait_for_lag", needs: []string{"states", "lags", "ask_why"}},
 }
 
-// shellFunctions returns the parts with these names, and those that they need.
-func shellFunctions(used map[string]bool, platform bool) string {
+// Functions returns the parts with these names, and those that they need.
+func Functions(used map[string]bool, platform bool) string {
 	var texts []string
 	for _, part := range slices.Backward(shellParts) {
 		if !used[part.name] {
@@ -59,14 +60,14 @@ func shellFunctions(used map[string]bool, platform bool) string {
 		for _, name := range part.needs {
 			used[name] = true
 		}
-		texts = append(texts, shellText(part.name+".sh", platform)+"\n")
+		texts = append(texts, Text(part.name+".sh", platform)+"\n")
 	}
 	slices.Reverse(texts)
 	return strings.Join(texts, "")
 }
 
-// shellText returns a file as scripts have it, without its last line break.
-func shellText(name string, platform bool) string {
+// Text returns a file as scripts have it, without its last line break.
+func Text(name string, platform bool) string {
 	var lines []string
 	for line := range strings.Lines(readShellFile(name, platform)) {
 		line = strings.TrimRight(line, "\r\n") // a vendored copy may be checked out with CRLF
@@ -78,7 +79,7 @@ func shellText(name string, platform bool) string {
 		if before, rest, ok := strings.Cut(line, "{{"); ok {
 			included, after, _ := strings.Cut(rest, "}}")
 			indent := strings.TrimSuffix(line, code)
-			line = before + strings.ReplaceAll(shellText(included, platform), "\n", "\n"+indent) + after
+			line = before + strings.ReplaceAll(Text(included, platform), "\n", "\n"+indent) + after
 		}
 		lines = append(lines, line)
 	}

@@ -1,4 +1,4 @@
-package validatetest
+package mistakes
 
 import (
 	"slices"
@@ -11,8 +11,8 @@ import (
 
 // slipFaults are mistakes of copying, templating, escaping and converting: additional
 // characters around a value, or something else instead of it.
-func slipFaults() []fault {
-	var list []fault
+func slipFaults() []Fault {
+	var list []Fault
 	for _, v := range []struct {
 		code   link.Code
 		fits   func(*link.CreateRequest) bool
@@ -38,15 +38,15 @@ func slipFaults() []fault {
 		{"value-glued", nil, "local.listener.name", []string{"REPLICATIONlink.mode=SOURCE", "REPLICATION\nacl.sync.ms=5000"}},
 		{"value-repeats-key", nil, "local.listener.name", []string{"local.listener.name=REPLICATION"}},
 	} {
-		list = append(list, fault{code: v.code, fits: v.fits, make: func(t *rapid.T, r *link.CreateRequest) link.Pointer {
-			return set(r, v.key, rapid.SampledFrom(v.values).Draw(t, "value")).ValuePointer()
+		list = append(list, Fault{Code: v.code, Fits: v.fits, Make: func(t *rapid.T, r *link.CreateRequest) link.Pointer {
+			return Set(r, v.key, rapid.SampledFrom(v.values).Draw(t, "value")).ValuePointer()
 		}})
 	}
 	return list
 }
 
 // tlsFaults are mistakes in the stores and PEM texts of TLS.
-func tlsFaults() []fault {
+func tlsFaults() []Fault {
 	const certificate = "-----BEGIN CERTIFICATE-----\nMIIDdzCCAl8wDQYJ\n-----END CERTIFICATE-----\n"
 	pem := func(v string) []string {
 		return []string{"ssl.truststore.type", "PEM", "ssl.truststore.certificates", v}
@@ -87,7 +87,7 @@ func tlsFaults() []fault {
 }
 
 // loginFaults are configs that a mechanism needs, and that are missing or malformed.
-func loginFaults() []fault {
+func loginFaults() []Fault {
 	const oauth = "org.apache.kafka.common.security.oauthbearer.OAuthBearerLogin"
 	login := []string{
 		"sasl.mechanism", "OAUTHBEARER", "sasl.jaas.config", oauth + `Module required clientId="k7Qm" clientSecret="b9Zh2w";`,
@@ -107,14 +107,14 @@ type replacement struct {
 }
 
 // replacing returns faults that replace all configs whose names begin with a prefix.
-func replacing(prefix string, fits func(*link.CreateRequest) bool, replacements []replacement) []fault {
-	var list []fault
+func replacing(prefix string, fits func(*link.CreateRequest) bool, replacements []replacement) []Fault {
+	var list []Fault
 	for _, v := range replacements {
-		list = append(list, fault{code: v.code, fits: fits, make: func(_ *rapid.T, r *link.CreateRequest) link.Pointer {
-			remove(r, prefix)
+		list = append(list, Fault{Code: v.code, Fits: fits, Make: func(_ *rapid.T, r *link.CreateRequest) link.Pointer {
+			Remove(r, prefix)
 			var last *link.Config
 			for pair := range slices.Chunk(v.settings, 2) {
-				last = add(r, pair[0], pair[1])
+				last = Add(r, pair[0], pair[1])
 			}
 			return last.ValuePointer()
 		}})

@@ -1,4 +1,4 @@
-package doctor
+package shellparts
 
 import (
 	"io/fs"
@@ -24,7 +24,7 @@ func TestEachShellFileExistsAndIsUsed(t *testing.T) {
 				files = append(files, match[1])
 			}
 
-			text := shellText(name, platform)
+			text := Text(name, platform)
 			if text == "" || inclusion.MatchString(text) {
 				t.Errorf("%s is missing or incomplete with platform=%v: %q", name, platform, text)
 			}
@@ -64,7 +64,7 @@ func TestShellTextIndentsAnIncludedFileAndSkipsComments(t *testing.T) {
   awk "$objects"'
     member("mirror_status") != "" { print member("mirror_topic_name"), member("mirror_status"); read = 1 }
     member("state") != "" {`
-	if got := shellText("rows.sh", false); !strings.HasPrefix(got, want) {
+	if got := Text("rows.sh", false); !strings.HasPrefix(got, want) {
 		t.Errorf("got:\n%s\nwant:\n%s", got, want)
 	}
 }

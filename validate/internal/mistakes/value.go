@@ -1,4 +1,4 @@
-package validatetest
+package mistakes
 
 import (
 	"strings"
@@ -10,33 +10,33 @@ import (
 )
 
 // valueFaults are mistakes in one value, or one additional entry.
-func valueFaults() []fault {
-	list := []fault{
-		{code: "sasl-wrong-module", fits: says("sasl.mechanism", "PLAIN"), make: func(_ *rapid.T, r *link.CreateRequest) link.Pointer {
+func valueFaults() []Fault {
+	list := []Fault{
+		{Code: "sasl-wrong-module", Fits: says("sasl.mechanism", "PLAIN"), Make: func(_ *rapid.T, r *link.CreateRequest) link.Pointer {
 			value, _ := r.Value("sasl.jaas.config")
-			return set(r, "sasl.jaas.config", strings.ReplaceAll(value, "plain.PlainLoginModule", "scram.ScramLoginModule")).ValuePointer()
+			return Set(r, "sasl.jaas.config", strings.ReplaceAll(value, "plain.PlainLoginModule", "scram.ScramLoginModule")).ValuePointer()
 		}},
-		{code: "jaas-two-modules", fits: has("sasl.jaas.config"), make: func(_ *rapid.T, r *link.CreateRequest) link.Pointer {
-			return set(r, "sasl.jaas.config", plainLogin(r)+" "+plainLogin(r)).ValuePointer()
+		{Code: "jaas-two-modules", Fits: has("sasl.jaas.config"), Make: func(_ *rapid.T, r *link.CreateRequest) link.Pointer {
+			return Set(r, "sasl.jaas.config", plainLogin(r)+" "+plainLogin(r)).ValuePointer()
 		}},
-		{code: "several-cluster-ids", make: func(t *rapid.T, r *link.CreateRequest) link.Pointer {
+		{Code: "several-cluster-ids", Make: func(t *rapid.T, r *link.CreateRequest) link.Pointer {
 			r.SourceClusterID, r.DestinationClusterID = linktest.ClusterID().Draw(t, "source"), linktest.ClusterID().Draw(t, "destination")
 			return ""
 		}},
-		{code: "link-id-without-half", fits: isHalf(link.ModeDestination, link.ConnectionOutbound), make: func(t *rapid.T, r *link.CreateRequest) link.Pointer {
+		{Code: "link-id-without-half", Fits: isHalf(link.ModeDestination, link.ConnectionOutbound), Make: func(t *rapid.T, r *link.CreateRequest) link.Pointer {
 			r.ClusterLinkID = linktest.ID().Draw(t, "id").String()
 			return "/cluster_link_id"
 		}},
-		{code: "inbound-without-cluster-id", fits: isInbound, make: func(_ *rapid.T, r *link.CreateRequest) link.Pointer {
+		{Code: "inbound-without-cluster-id", Fits: isInbound, Make: func(_ *rapid.T, r *link.CreateRequest) link.Pointer {
 			r.SourceClusterID, r.DestinationClusterID, r.RemoteClusterID = "", "", ""
 			return ""
 		}},
-		{code: "acl-sync-with-prefix", fits: has("acl.sync.enable"), make: func(_ *rapid.T, r *link.CreateRequest) link.Pointer {
-			set(r, "cluster.link.prefix", "east.")
+		{Code: "acl-sync-with-prefix", Fits: has("acl.sync.enable"), Make: func(_ *rapid.T, r *link.CreateRequest) link.Pointer {
+			Set(r, "cluster.link.prefix", "east.")
 			return r.Lookup("acl.sync.enable").ValuePointer()
 		}},
-		{code: "filter-switched-off", fits: has("consumer.offset.group.filters"), make: func(_ *rapid.T, r *link.CreateRequest) link.Pointer {
-			set(r, "consumer.offset.sync.enable", "false")
+		{Code: "filter-switched-off", Fits: has("consumer.offset.group.filters"), Make: func(_ *rapid.T, r *link.CreateRequest) link.Pointer {
+			Set(r, "consumer.offset.sync.enable", "false")
 			return r.Lookup("consumer.offset.group.filters").ValuePointer()
 		}},
 	}
@@ -75,8 +75,8 @@ func valueFaults() []fault {
 		{"sasl-unused", logsInOutsideCloud, "security.protocol", []string{"SSL", "PLAINTEXT"}},
 		{"host-check-off", isSecure, "ssl.endpoint.identification.algorithm", []string{""}},
 	} {
-		list = append(list, fault{code: v.code, fits: v.fits, make: func(t *rapid.T, r *link.CreateRequest) link.Pointer {
-			entry := set(r, v.key, rapid.SampledFrom(v.values).Draw(t, "value"))
+		list = append(list, Fault{Code: v.code, Fits: v.fits, Make: func(t *rapid.T, r *link.CreateRequest) link.Pointer {
+			entry := Set(r, v.key, rapid.SampledFrom(v.values).Draw(t, "value"))
 			switch v.code {
 			case "sasl-unused":
 				return r.Lookup("sasl.jaas.config").ValuePointer()
@@ -94,18 +94,18 @@ func valueFaults() []fault {
 		{"key-commented-out", []string{"# acl.sync.ms", "#acl.sync.ms"}},
 		{"key-with-extras", []string{`"topic.config.sync.ms"`, "topic.config.sync.ms:", " topic.config.sync.ms"}},
 	} {
-		list = append(list, fault{code: n.code, make: func(t *rapid.T, r *link.CreateRequest) link.Pointer {
-			return add(r, rapid.SampledFrom(n.names).Draw(t, "name"), "6000").NamePointer()
+		list = append(list, Fault{Code: n.code, Make: func(t *rapid.T, r *link.CreateRequest) link.Pointer {
+			return Add(r, rapid.SampledFrom(n.names).Draw(t, "name"), "6000").NamePointer()
 		}})
 	}
 	return list
 }
 
 // filterFaults are mistakes in topic filters.
-func filterFaults() []fault {
+func filterFaults() []Fault {
 	const all, orders = `{"name":"*","patternType":"LITERAL","filterType":"INCLUDE"}`, `{"name":"orders","patternType":"PREFIXED","filterType":"INCLUDE"}`
 	topics := func(entries ...string) string { return `{"topicFilters":[` + strings.Join(entries, ",") + `]}` }
-	var list []fault
+	var list []Fault
 	for _, v := range []struct {
 		code  link.Code
 		value string
@@ -127,8 +127,8 @@ func filterFaults() []fault {
 		{"filter-impossible-name", topics(orders, strings.Replace(orders, "orders", "my orders", 1))},
 		{"filter-internal-topic", topics(strings.Replace(orders, "orders", "_confluent", 1))},
 	} {
-		list = append(list, fault{code: v.code, fits: has("auto.create.mirror.topics.filters"), make: func(_ *rapid.T, r *link.CreateRequest) link.Pointer {
-			return set(r, "auto.create.mirror.topics.filters", v.value).ValuePointer()
+		list = append(list, Fault{Code: v.code, Fits: has("auto.create.mirror.topics.filters"), Make: func(_ *rapid.T, r *link.CreateRequest) link.Pointer {
+			return Set(r, "auto.create.mirror.topics.filters", v.value).ValuePointer()
 		}})
 	}
 	return list
