@@ -177,7 +177,7 @@ func TestOracleKillsEveryMutant(t *testing.T) {
 		all, alone := 0, 0
 		for name, mutant := range fsmtest.Mutants(table) {
 			all++
-			if len(o.diff(mutant, true)) == 0 {
+			if testsize.Includes(all, 5) && len(o.diff(mutant, true)) == 0 {
 				t.Errorf("%s: survives: %s", table.Name(), name)
 			}
 			if testsize.Full() && len(fsmtest.Problems(mutant)) > 0 {

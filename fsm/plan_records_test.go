@@ -354,8 +354,11 @@ func TestPlansKeepTheRecordsThatCanBeKept(t *testing.T) {
 		}
 		t.Run(name, func(t *testing.T) {
 			ways := allWays{world.c, map[planKey][]planNode{}, map[placeKey]*place{}}
-			for _, local := range modelTopics {
-				for _, peer := range modelTopics {
+			for l, local := range modelTopics {
+				for p, peer := range modelTopics {
+					if !testsize.Includes(l+p, 4) {
+						continue
+					}
 					logs := newModelLogs(local, peer)
 					from := TopicPair{Local: local.MirrorState, Peer: peer.MirrorState, LocalLink: world.half, PeerLink: works}
 					pair := halves{[2]MirrorState{from.Local, from.Peer}, [2]HalfState{world.half, works}}

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
@@ -206,9 +207,12 @@ func TestPlanForEveryPairOfStatuses(t *testing.T) {
 		t.Skip("plans from every pair, in one goroutine")
 	}
 	plans, none := 0, 0
-	for _, a := range fsm.Mirror().States() {
-		for _, b := range fsm.Mirror().States() {
-			for _, goal := range fsm.Goals() {
+	for i, a := range fsm.Mirror().States() {
+		for j, b := range fsm.Mirror().States() {
+			for k, goal := range fsm.Goals() {
+				if !testsize.Includes(i+j+k, 4) {
+					continue
+				}
 				from := pairOf(link.MirrorStatus(a), link.MirrorStatus(b))
 				steps, err := fsm.Plan(from, goal, fsm.Conditions{})
 				if err != nil {

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
 	"pgregory.net/rapid"
 )
@@ -93,20 +94,20 @@ func TestStepMirrorAgreesWithTheNaiveModel(t *testing.T) {
 const soakSteps = "FSM_SOAK_STEPS"
 
 // TestSoak walks through states that follow from one another, against the naive
-// model, as many steps as FSM_SOAK_STEPS says, and prints what it saw. In the
-// normal run it takes half a million.
+// model, as many steps as FSM_SOAK_STEPS says, and prints what it saw. At full
+// size it takes half a million. The quick size is too small to visit every row.
 func TestSoak(t *testing.T) {
 	if testing.Short() {
 		t.Skip("takes many steps")
 	}
 
-	steps := 500_000
+	steps, needsAllRows := testsize.Of(50_000, 500_000), testsize.Full()
 	if text := os.Getenv(soakSteps); text != "" {
 		n, err := strconv.Atoi(text)
 		if err != nil || n <= 0 {
 			t.Fatalf("%s=%q is no number of steps", soakSteps, text)
 		}
-		steps = n
+		steps, needsAllRows = n, true
 	}
 	rng := rand.New(rand.NewPCG(1, 2))
 	states, events, facts := fsm.Mirror().States(), fsm.Mirror().Events(), fsm.AllFacts()
@@ -115,7 +116,7 @@ func TestSoak(t *testing.T) {
 	seen, begin := visits{}, time.Now()
 	s := fsm.MirrorState{Status: fsm.Absent}
 	done := 0
-	for ; done%steps > 0 || done < 8*steps && len(seen.missing()) > 0; done++ { // a new row may need more
+	for ; done == 0 || done%steps > 0 || needsAllRows && done < 8*steps && len(seen.missing()) > 0; done++ { // a new row may need more
 		f := favourable
 		for range rng.IntN(4) {
 			f ^= facts[rng.IntN(len(facts))]
@@ -149,6 +150,10 @@ func TestSoak(t *testing.T) {
 		}
 		s = next
 	}
+	if !needsAllRows {
+		return
+	}
+
 	for _, r := range seen.missing() {
 		t.Errorf("not visited: %s, %s, [%s] %s", r.From, r.On, r.Guard, r.Verdict)
 	}

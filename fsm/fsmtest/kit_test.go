@@ -115,7 +115,7 @@ func TestRunFindsEveryMutant(t *testing.T) {
 		i := 0
 		for name, mutant := range fsmtest.Mutants(table) {
 			i++
-			if !testsize.Includes(i, 11) {
+			if !testsize.Includes(i, 37) {
 				continue
 			}
 			kind, _, _ := strings.Cut(name, ":")

@@ -7,6 +7,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/fsm/fsmtest"
+	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 )
 
 // A target that knows diverged logs and losses need not know a lost peer.
@@ -19,6 +20,9 @@ func TestTheRowForALostPeerIsOptional(t *testing.T) {
 			return fsm.StepMirrorBy(own, s, e, p)
 		}),
 	} {
+		if name == "a step" && !testsize.Full() {
+			continue
+		}
 		tb := &logged{}
 		fsmtest.Run(tb, m, target)
 		if len(tb.list) > 0 || !strings.Contains(strings.Join(tb.log, "\n"), "does not know failover under peer-lost, so 1 steps") {

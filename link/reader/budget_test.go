@@ -72,9 +72,12 @@ func TestScriptBudgetOfOne(t *testing.T) {
 
 	for name, script := range map[string]string{
 		"settings": "cat > f <<E\n" + strings.Repeat("a=b\n", 2000) + "E\nconfluent kafka link create west " + strings.Repeat("--config f ", 300),
-		"body":     "cat > f <<E\n{\"configs\":[]" + strings.Repeat(" ", 500_000) + "}\nE\ncurl -X POST \"$R/clusters/c/links?link_name=west\" " + strings.Repeat("-d @f ", 200),
+		"body":     "cat > f <<E\n{\"configs\":[]" + strings.Repeat(" ", 500_000) + "}\nE\ncurl -X POST \"$R/clusters/c/links?link_name=west\" " + strings.Repeat("-d @f ", testsize.Of(5, 200)),
 		"input":    "curl -X POST \"$R/clusters/c/links?link_name=west\" " + strings.Repeat("-d @- ", testsize.Of(5, 200)) + "<<E\n{\"configs\":[]" + strings.Repeat(" ", 500_000) + "}\nE\n",
 	} {
+		if name == "settings" && !testsize.Full() {
+			continue
+		}
 		items := Read("f.sh", []byte(script), CLI)
 		last := items[0].Findings[len(items[0].Findings)-1]
 		if len(items) != 1 || last.Code != codes.MalformedTooLong || len(items[0].Request.Configs) > maxUsed/4 {
@@ -96,6 +99,7 @@ func TestBudgetOfInput(t *testing.T) {
 
 // Scripts in resources, and resources in scripts, have one budget together.
 func TestOneBudgetAFile(t *testing.T) {
+	testsize.NeedsFull(t)
 	if testing.Short() {
 		t.Skip("reads large inputs")
 	}

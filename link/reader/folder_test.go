@@ -7,6 +7,7 @@ import (
 	"testing"
 	"testing/fstest"
 
+	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 	"github.com/clusterlink-go/clusterlink/link/reader"
 )
 
@@ -60,9 +61,10 @@ spec:
 				return counted.work
 			}
 
-			// The larger folder has more files than one script may search.
-			if few, many := work(110), work(1100); many > 11*few {
-				t.Errorf("110 files take %d units of work, 1100 take %d", few, many)
+			// At full size, the larger folder has more files than one script may search.
+			n := testsize.Of(20, 110)
+			if few, many := work(n), work(10*n); many > 11*few {
+				t.Errorf("%d files take %d units of work, %d take %d", n, few, 10*n, many)
 			}
 		})
 	}

@@ -49,7 +49,7 @@ var (
 // reversal in one system, and behind it in the other.
 func TestLogsAgreeWithRun(t *testing.T) {
 	const atOnce, enough = 100, 100
-	count := cmp.Or(*histories, testsize.Of(25, 500))
+	count := cmp.Or(*histories, testsize.Of(10, 500))
 	if testing.Short() {
 		count = 5
 	}

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/validate"
 	"github.com/clusterlink-go/clusterlink/validate/validatetest"
@@ -32,7 +33,10 @@ func TestCheckDrawsEveryError(t *testing.T) {
 			drawn[w.Code] = drawn[w.Code] || corpus < 0
 		}
 		return c.Problems()
-	}, &validatetest.Options{Severity: true})
+	}, &validatetest.Options{Severity: true, Draws: testsize.Of(300, 0)})
+	if !testsize.Full() { // the rare errors need all draws
+		return
+	}
 
 	for _, r := range validate.Rules() {
 		isAboutRequests := (noCase[r.Code] == "" || r.Code == "malformed-too-many") && !strings.HasPrefix(string(r.Code), "graph-")

@@ -133,7 +133,7 @@ func TestPairs(t *testing.T) {
 				if testing.Short() && (k > 0 || shape != explore.BothDial || world.name != "verbs") {
 					continue
 				}
-				if !testsize.Full() && (slices.Contains(anew, world.name) || world.name == "links" || k > 0 && world.name != "verbs" || shape != explore.BothDial && (k > 0 || world.name != "verbs")) {
+				if !testsize.Full() && (slices.Contains(anew, world.name) || world.name == "links" || world.name == "deletions" || k > 0 && world.name != "verbs" || shape != explore.BothDial && (k > 0 || world.name != "verbs")) {
 					continue
 				}
 				o := world.o

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
 	"pgregory.net/rapid"
 )
@@ -50,7 +51,7 @@ func TestLongStories(t *testing.T) {
 	for name, policy := range map[string]fsm.Policy{"B": {}, "C": {MidReverseFailover: fsm.MidReverseChecked}, "strict": {Strict: true}} {
 		for _, deletes := range []bool{false, true} {
 			t.Run(fmt.Sprintf("%s/deletions=%t", name, deletes), rapid.MakeCheck(func(t *rapid.T) {
-				for range 4 {
+				for range testsize.Of(1, 4) {
 					newStory(t, policy).wander(t, deletes)
 				}
 			}))

@@ -68,7 +68,7 @@ func TestGrowth(t *testing.T) {
 
 	part, most := testsize.Of(32, 4), testsize.Of[uint64](48<<20, 128<<20)
 	for i, a := range adversaries {
-		if !testsize.Includes(i, 4) {
+		if !testsize.Includes(i, 7) {
 			continue
 		}
 		input := a.input(link.MaxBytes / part)
@@ -102,6 +102,7 @@ func BenchmarkGrowth(b *testing.B) {
 // The lines of so many problems are shown and no more; the problems are told all the
 // same.
 func TestExcerptsBounded(t *testing.T) {
+	testsize.NeedsFull(t)
 	const more = 10
 	in := strings.Repeat("confluent kafka link create\n", maxExcerpts+more)
 	var out strings.Builder
