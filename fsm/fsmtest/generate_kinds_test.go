@@ -13,13 +13,14 @@ import (
 
 // visit is a state in which RunControlPlane fires events of the topic.
 type visit struct {
-	topic fsm.MirrorState
-	half  fsm.HalfState
+	topic  fsm.MirrorState
+	half   fsm.HalfState
+	config fsm.HalfConfig
 }
 
 func visitsOfRunControlPlane(t *testing.T) (visits []visit) {
 	p := newPlane()
-	p.observe = func(*fsm.Observation) { visits = append(visits, visit{p.topic, p.half}) }
+	p.observe = func(*fsm.Observation) { visits = append(visits, visit{p.topic, p.half, p.config}) }
 	fsmtest.RunControlPlane(t, p.adapter())
 	return visits
 }

@@ -98,7 +98,7 @@ func TestStatesThatAreWorthAVisit(t *testing.T) {
 		{fsm.Absent, paused, true},
 		{fsm.Absent, fsm.HalfState{Health: fsm.Healthy, Paused: true, Failures: 1}, false},
 	} {
-		matches := func(v visit) bool { return v.topic.Status == c.status && v.half == c.half }
+		matches := func(v visit) bool { return !v.config.Paused && v.topic.Status == c.status && v.half == c.half }
 		if got := slices.ContainsFunc(visits, matches); got != c.want {
 			t.Errorf("%+v: %v", c, got)
 		}
