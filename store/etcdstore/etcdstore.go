@@ -21,6 +21,7 @@ import (
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/connectivity"
 	"google.golang.org/grpc/status"
 
 	"github.com/clusterlink-go/clusterlink/store/internal/backoff"
@@ -83,8 +84,8 @@ var (
 )
 
 // Open returns a store on a cluster of etcd. It sends nothing yet. The caller must
-// close the client after the store. opts may be nil. The only possible error matches
-// [kv.ErrMisuse]: client is nil.
+// close the client after the store: once its connection is closed, calls fail with [kv.ErrFailed].
+// opts may be nil. The only possible error matches [kv.ErrMisuse]: client is nil.
 func Open(client *clientv3.Client, opts *Options) (*Store, error) {
 	if client == nil {
 		return nil, fmt.Errorf("%w: etcdstore: no client", kv.ErrMisuse)
@@ -135,10 +136,14 @@ func (s *Store) Close() error {
 	return nil
 }
 
-// usable returns an error if the store was closed or the context is done.
+// usable returns an error if the store or its client was closed, or the context is done.
 func (s *Store) usable(ctx context.Context) error {
 	if s.life.Err() != nil {
 		return kv.ErrClosed
+	}
+	// The client's context is no proof: it also ends with that of the client's Config, while requests still work.
+	if conn := s.client.ActiveConnection(); conn != nil && conn.GetState() == connectivity.Shutdown {
+		return fmt.Errorf("etcdstore: %w: the client was closed before the store", kv.ErrFailed)
 	}
 	return ctx.Err()
 }
@@ -187,7 +192,7 @@ func (s *Store) pause(ctx context.Context, n int) error {
 	return s.sleep(ctx, longest/2+rand.N(longest/2))
 }
 
-// sleep waits, unless the context or the store ends.
+// sleep waits, unless the context or the store ends. It returns an error if the store is not usable afterwards.
 func (s *Store) sleep(ctx context.Context, d time.Duration) error {
 	timer := time.NewTimer(d)
 	defer timer.Stop()
@@ -197,7 +202,7 @@ func (s *Store) sleep(ctx context.Context, d time.Duration) error {
 	case <-s.life.Done():
 		return kv.ErrClosed
 	case <-timer.C:
-		return nil
+		return s.usable(ctx)
 	}
 }
 

@@ -11,6 +11,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
+	"github.com/jackc/puddle/v2"
 
 	"github.com/clusterlink-go/clusterlink/internal/sleep"
 	"github.com/clusterlink-go/clusterlink/store/internal/backoff"
@@ -59,6 +60,8 @@ func (s *Store) call(ctx context.Context, request func(context.Context, *pgx.Con
 		switch {
 		case err == nil || errors.Is(err, kv.ErrUnknownOutcome):
 			return err
+		case errors.Is(err, puddle.ErrClosedPool) && s.life.Err() == nil:
+			return fmt.Errorf("pgstore: %w: the pool was closed before the store: %w", kv.ErrFailed, err)
 		case failure == badConnection && attempts <= int(s.pool.config.MaxConns): // the pool may have good ones
 			reason = err
 			continue
