@@ -170,6 +170,10 @@ func isPlainText(value string) bool {
 // constantReference matches a reference that has the value of its variable, if that is not empty.
 var constantReference = regexp.MustCompile(`^\$(?:(\w+)|\{(\w+)(?::?[-?][^{}]*)?\})$`)
 
+// filePattern matches a value that the shell replaces by names of files, unless it is quoted. An address, a setting or JSON
+// can have the same signs, but no file is named so.
+var filePattern = regexp.MustCompile(`^[^=:"]*(?:[*?]|\[[^=:"]+\])[^=:"]*$`)
+
 // fillConstants replaces the references to constants in the words and the input of a command.
 func (s *script) fillConstants(cmd *shellCommand) {
 	if s.constants == nil || len(s.constants.known) == 0 {
@@ -206,6 +210,7 @@ func (s *script) withConstants(t *document.Fragment, references map[link.Offset]
 		switch {
 		case known == nil || at <= known.from || at >= known.until || known.at < s.shellBegin:
 		case t.Plain && strings.ContainsAny(known.value, c.separators) && !assignment.Match(t.Text): // the shell splits it
+		case t.Plain && filePattern.MatchString(known.value) && !bytes.ContainsAny(t.Text[:min(i, maxPath)], "=:\n"): // the shell expands it
 		case c.size+len(known.value) > maxUsed:
 			s.addLimit(known.at, "the constants expand to more than 1 MiB, so some uses of this one were not read")
 		default:

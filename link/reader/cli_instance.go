@@ -102,7 +102,8 @@ func (s *script) addInstances(body []*shellCommand, whole *shellCommand, values 
 	copies := map[*shellCommand]*shellCommand{}
 	for _, written := range body {
 		maps.DeleteFunc(values, func(name string, _ *document.Fragment) bool {
-			return isUnknown[name] || s.isCompared[inFunction(whole.function, name)]
+			return isUnknown[name] || s.isCompared[inFunction(whole.function, name)] ||
+				isArgument(name) && s.isCompared[inFunction(whole.function, allArguments)]
 		})
 		cmd := values.fill(written, budget)
 		copies[written] = cmd
@@ -225,6 +226,9 @@ func (b bindings) fill(written *shellCommand, budget *budget) *shellCommand {
 
 	for _, w := range written.words {
 		filled := b.fillText(w, budget)
+		if w.Plain && filePattern.Match(filled.Text) {
+			filled = w
+		}
 		if filled == w || !w.Plain || variableOf(w) == "" || bytes.ContainsAny(filled.Text, "(`") {
 			cmd.words = append(cmd.words, filled)
 			continue

@@ -1,6 +1,7 @@
 package reader
 
 import (
+	"cmp"
 	"regexp"
 	"slices"
 	"strconv"
@@ -29,8 +30,13 @@ var (
 		`^(?:(?:echo|printf)(?: [-%]\S+)? VALUE *\| *GREP|GREP.*<<< *VALUE|expr VALUE)`))
 	// copiedName matches a word, without quotation marks, that is the value of one variable, perhaps in another spelling.
 	copiedName = regexp.MustCompile(`^(?:\$(\w+)|\$\{(\w+)[^{}]*\}|\$\{\w+:?-\$\{?(\w+)\}?\}|\$\((?:echo|printf %s) \$\{?(\w+)\}? *\| *tr [^|]*\))$`)
-	noQuotes   = strings.NewReplacer(`"`, "", "'", "")
+	// noQuotes also writes $@ and $* as an argument.
+	noQuotes = strings.NewReplacer(`"`, "", "'", "", "$@", "$"+allArguments, "$*", "$"+allArguments, "${@", "${"+allArguments, "${*", "${"+allArguments)
 )
+
+// Two more arguments stand for unknown positions. Each word of a call is copied to allArguments, which looks like a number
+// to the patterns above. A value of anyArgument is copied to each argument that the function reads.
+const allArguments, anyArgument = "00", "?"
 
 // variableUses is what a statement does with variables, besides reading them. A compared value may only switch a branch
 // off, and a command may set a variable whose name it gets, so both are unknown.
@@ -45,6 +51,8 @@ type valueCopy struct{ from, to string }
 
 // inFunction returns the name of an argument or a local variable, among the variables of the whole script.
 func inFunction(function, name string) string { return strings.TrimSpace(function + " " + name) }
+
+func isArgument(name string) bool { return strings.Trim(name, "0123456789") == "" }
 
 // submatches returns what the groups of a pattern match, joined for each match.
 func submatches(pattern *regexp.Regexp, text string) (list []string) {
@@ -64,10 +72,12 @@ func (r *shellReader) addUses(u *variableUses, s *syntax.Stmt, function string) 
 	unquoted := func(n syntax.Node) string { return noQuotes.Replace(source(n)) }
 	isLocal := map[string]bool{}
 	scoped := func(name string) string {
-		if isLocal[name] || strings.Trim(name, "0123456789") == "" {
-			return inFunction(function, name)
+		if isArgument(name) {
+			u.copies = append(u.copies, valueCopy{inFunction(function, anyArgument), inFunction(function, name)})
+		} else if !isLocal[name] {
+			return name
 		}
-		return name
+		return inFunction(function, name)
 	}
 	addNamed := func(pattern *regexp.Regexp, n syntax.Node) {
 		u.named = append(u.named, submatches(pattern, source(n))...)
@@ -79,8 +89,13 @@ func (r *shellReader) addUses(u *variableUses, s *syntax.Stmt, function string) 
 	}
 	addCopy := func(w *syntax.Word, to string) {
 		for _, name := range submatches(copiedName, unquoted(w)) {
-			u.copies = append(u.copies, valueCopy{scoped(name), to})
+			from := scoped(name)
+			u.copies = append(u.copies, valueCopy{from, to})
 		}
+	}
+	copyArguments := func(to string) {
+		from := scoped(allArguments)
+		u.copies = append(u.copies, valueCopy{from, to})
 	}
 
 	syntax.Walk(s, func(n syntax.Node) bool {
@@ -95,6 +110,12 @@ func (r *shellReader) addUses(u *variableUses, s *syntax.Stmt, function string) 
 			addCompared(readName, source(n))
 			return false
 		case *syntax.Stmt:
+			switch commandName(n) {
+			case "shift":
+				copyArguments(inFunction(function, anyArgument))
+			case "getopts":
+				copyArguments("OPTARG")
+			}
 			if isTest(n) {
 				addCompared(readName, emptinessTest.ReplaceAllString(unquoted(n.Cmd), ""))
 			} else {
@@ -136,9 +157,15 @@ func (r *shellReader) addUses(u *variableUses, s *syntax.Stmt, function string) 
 			if n.Name != nil && n.Value != nil {
 				addCopy(n.Value, scoped(n.Name.Value))
 			}
+			if n.Name != nil && n.Array != nil && slices.Contains(submatches(readName, unquoted(n.Array)), allArguments) {
+				copyArguments(scoped(n.Name.Value))
+			}
 		case *syntax.ArrayElem:
 			addNamed(bareName, n)
 		case *syntax.WordIter:
+			if !n.InPos.IsValid() {
+				copyArguments(scoped(n.Name.Value))
+			}
 			for _, w := range n.Items {
 				addNamed(bareName, w)
 				addCopy(w, scoped(n.Name.Value))
@@ -150,13 +177,18 @@ func (r *shellReader) addUses(u *variableUses, s *syntax.Stmt, function string) 
 			if len(n.Args) == 1 { // it runs true or false
 				addCompared(copiedName, unquoted(n.Args[0]))
 			}
+			position := ""
 			for i, w := range n.Args {
 				if isTool(document.Whole([]byte(unquoted(w)))) || i == 0 && slices.Contains(ownWords, w.Lit()) {
 					break
 				}
+				if strings.Contains(source(w), "[@]") || slices.Contains(submatches(readName, unquoted(w)), allArguments) {
+					position = anyArgument // from here on
+				}
 				if i > 0 {
 					addNamed(bareName, w)
-					addCopy(w, inFunction(source(n.Args[0]), strconv.Itoa(i)))
+					addCopy(w, inFunction(source(n.Args[0]), cmp.Or(position, strconv.Itoa(i))))
+					addCopy(w, inFunction(source(n.Args[0]), allArguments))
 				}
 			}
 		}
