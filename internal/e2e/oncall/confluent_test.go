@@ -19,7 +19,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
-// Environment variables of the interpreter.
+// Environment variables of the interpreter. Add a new one to [callVariables].
 const (
 	serverVariable = "ONCALL_SERVER" // the address of linksim
 	activeVariable = "ONCALL_ACTIVE" // the cluster that a command without --cluster means
@@ -80,7 +80,7 @@ func confluent(args []string, out io.Writer) error {
 	case c.Words == "kafka link create":
 		return c.createLink()
 	case c.Words == "kafka link configuration update":
-		return c.alterConfigs()
+		return c.alterConfigs(out)
 	}
 	return c.read(out)
 }
@@ -89,7 +89,7 @@ func confluent(args []string, out io.Writer) error {
 const failedMark = "FAILED "
 
 // logged writes a command down and runs it, unless a test wants it to fail.
-func logged(args []string, run func(out io.Writer) error) (err error) {
+func logged(args []string, stdout io.Writer, run func(out io.Writer) error) (err error) {
 	if err := passMinutes(); err != nil {
 		return err
 	}
@@ -118,7 +118,7 @@ func logged(args []string, run func(out io.Writer) error) (err error) {
 	defer func() { err = errors.Join(err, noteExchange(exchange{args, output.String()})) }()
 	switch {
 	case !fails:
-		return run(io.MultiWriter(os.Stdout, &output))
+		return run(io.MultiWriter(stdout, &output))
 	case strings.HasPrefix(fault, "+"):
 		return errors.Join(errors.New("the answer is lost"), run(io.Discard))
 	}
@@ -348,7 +348,7 @@ func (c *call) createLink() error {
 	return err
 }
 
-func (c *call) alterConfigs() error {
+func (c *call) alterConfigs(out io.Writer) error {
 	names, values, err := c.configs()
 	if err != nil {
 		return err
@@ -360,7 +360,7 @@ func (c *call) alterConfigs() error {
 	if _, err = c.request("PUT", c.link()+"/configs:alter", link.NewAlterConfigsRequest(changes...).AppendJSON(nil)); err != nil {
 		return err
 	}
-	_, err = fmt.Printf("Updated cluster link %q.\n", c.args[0])
+	_, err = fmt.Fprintf(out, "Updated cluster link %q.\n", c.args[0])
 	return err
 }
 

@@ -113,7 +113,7 @@ func TestDamagedTopicsDoNoHarm(t *testing.T) {
 func isPromotion(seed uint64) bool { return seed%4 == 0 }
 
 func newStory(t *testing.T, seed uint64) *story {
-	s := &story{place: start(t, west, east), Rand: rand.New(rand.NewPCG(seed, 2)), damaged: map[string]bool{}, compacted: map[string]bool{}}
+	s := &story{place: start(t, west, east).withResident(), Rand: rand.New(rand.NewPCG(seed, 2)), damaged: map[string]bool{}, compacted: map[string]bool{}}
 	s.control("kafka-logs")
 	s.link("dr", west, east)
 	s.consents = map[string]consent{}

@@ -93,7 +93,7 @@ func sorted[V any](m map[string]V) []string { return slices.Sorted(maps.Keys(m))
 
 func newDrill(t *testing.T, seed uint64, task string) *drill {
 	d := &drill{
-		place: start(t, north, west, east), Rand: rand.New(rand.NewPCG(seed, 1)), task: task, undisturbed: true,
+		place: start(t, north, west, east).withResident(), Rand: rand.New(rand.NewPCG(seed, 1)), task: task, undisturbed: true,
 		selected: map[string]bool{}, wanted: map[string]link.MirrorStatus{}, selectedLinks: map[string]bool{},
 		stoppedAt: map[string]int{}, accepted: map[string]int{}, mayFailOver: map[string]bool{},
 	}

@@ -22,21 +22,16 @@ import (
 )
 
 // The programs that a test builds once.
-var linkctl, server, sleeper string
+var linkctl, server, sleeper, caller string
 
 // TestMain runs the tests, or is one of the programs that a printed script calls.
 func TestMain(m *testing.M) {
 	var err error
 	switch program := filepath.Base(os.Args[0]); program {
-	case "confluent":
-		err = logged(os.Args[1:], func(out io.Writer) error {
-			if real := os.Getenv(realVariable); real != "" {
-				return runReal(real, os.Args[1:], out)
-			}
-			return confluent(os.Args[1:], out)
-		})
-	case "kafka-mirrors", "kafka-cluster-links", "kafka-configs", "kafka-topics":
-		err = logged(append([]string{program}, os.Args[1:]...), func(out io.Writer) error { return platform(program, os.Args[1:], out) })
+	case "confluent", "kafka-mirrors", "kafka-cluster-links", "kafka-configs", "kafka-topics":
+		err = runTool(program, os.Args[1:], os.Stdout)
+	case residentName:
+		err = serveCalls(os.Args[1])
 	default:
 		os.Exit(runTests(m))
 	}
@@ -44,6 +39,19 @@ func TestMain(m *testing.M) {
 		fmt.Fprintln(os.Stderr, "Error:", err)
 		os.Exit(1)
 	}
+}
+
+// runTool runs the confluent command, or one of Kafka's tools.
+func runTool(program string, args []string, stdout io.Writer) error {
+	if program != "confluent" {
+		return logged(append([]string{program}, args...), stdout, func(out io.Writer) error { return platform(program, args, out) })
+	}
+	return logged(args, stdout, func(out io.Writer) error {
+		if real := os.Getenv(realVariable); real != "" {
+			return runReal(real, args, out)
+		}
+		return confluent(args, out)
+	})
 }
 
 // realVariable has the path of the real confluent command, to run in place of the interpreter. Each test gives it a home
@@ -88,8 +96,8 @@ func runTests(m *testing.M) int {
 	}
 	defer os.RemoveAll(dir)
 	linkctl, server = filepath.Join(dir, "linkctl"), filepath.Join(dir, "server")
-	sleeper = filepath.Join(dir, "sleep")
-	if err := os.WriteFile(sleeper, []byte(sleep), 0o700); err != nil {
+	sleeper, caller = filepath.Join(dir, "sleep"), filepath.Join(dir, "caller")
+	if err := errors.Join(os.WriteFile(sleeper, []byte(sleep), 0o700), os.WriteFile(caller, []byte(callerScript()), 0o700)); err != nil {
 		panic(err)
 	}
 	for program, source := range map[string]string{linkctl: "github.com/clusterlink-go/clusterlink/link/cmd/linkctl", server: serverPackage} {

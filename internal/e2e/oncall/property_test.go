@@ -37,7 +37,7 @@ func (w *randomWorld) tell(format string, args ...any) {
 func (w *randomWorld) pick(from ...string) string { return from[w.IntN(len(from))] }
 
 func newWorld(t testing.TB, seed uint64) *randomWorld {
-	w := &randomWorld{place: start(t, "lkc-calm", "lkc-west", "lkc-east", "lkc-north"), Rand: rand.New(rand.NewPCG(seed, 0)), cut: map[string]bool{}, topics: map[string]string{}}
+	w := &randomWorld{place: start(t, "lkc-calm", "lkc-west", "lkc-east", "lkc-north").withResident(), Rand: rand.New(rand.NewPCG(seed, 0)), cut: map[string]bool{}, topics: map[string]string{}}
 	w.link("dr", "lkc-west", "lkc-east")
 	w.link("up", "lkc-west", "lkc-north")
 	w.link("dr", "lkc-calm", "lkc-north")
