@@ -79,6 +79,8 @@ type WriteOptions struct {
 
 	// tenure must not be over.
 	tenure tenure
+	// asksSource lets a reversal end only if its source is still read-only, even without [fsm.Policy].AwaitFence.
+	asksSource bool
 }
 
 // ReportLink reports whether the host can reach the other cluster of a link. The events are

@@ -58,7 +58,7 @@ func (c *Cluster) report(ctx context.Context, linkName, topic string, e fsm.Mirr
 		}
 		switch e.Name {
 		case fsm.EventDrained:
-			err = c.completeDrained(ctx, a, topics)
+			err = c.completeDrained(ctx, a, topics, c.opts.Policy.AwaitFence || opts != nil && opts.asksSource)
 		case fsm.EventFenced:
 			err = c.noteFence(ctx, a, topics)
 		case fsm.EventPartitionsAdded:
@@ -79,14 +79,14 @@ func (c *Cluster) report(ctx context.Context, linkName, topic string, e fsm.Mirr
 
 // completeDrained adds what the two clusters know to the report of a drained topic. Without an answer of the other
 // one, a reversal must wait, because its source may be writable again.
-func (c *Cluster) completeDrained(ctx context.Context, a *topicChange, topics topicsAccess) (err error) {
+func (c *Cluster) completeDrained(ctx context.Context, a *topicChange, topics topicsAccess, asksSource bool) (err error) {
 	m, e := &a.after, &a.event
 	if m.State.Status != link.MirrorPendingStopped {
 		return nil
 	}
 
 	var source PeerTopic
-	if isReversing(&m.State) && c.opts.Policy.AwaitFence {
+	if isReversing(&m.State) && asksSource {
 		if source, err = c.sourceTopic(ctx, &a.link, m); err != nil {
 			return err
 		}

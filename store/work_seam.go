@@ -38,6 +38,11 @@ func (s hostSeam) Done(ctx context.Context, d *Duty, e fsm.MirrorEvent) error {
 	return s.c.done(ctx, d, e, topicsAreFree, &Mirror{})
 }
 
+func (s hostSeam) DoneAskingSource(ctx context.Context, d *Duty, e fsm.MirrorEvent) error {
+	opts := &WriteOptions{IfRevision: d.Revision, tenure: d.tenure(), asksSource: true}
+	return contentionAsNotYet(s.c.report(ctx, d.Link, d.Topic, e, opts, topicsMayBeLocked, &Mirror{}), d)
+}
+
 func (s hostSeam) Deliver(ctx context.Context, d Duty, compare compareRecords) error {
 	return s.c.deliverComparing(ctx, d, compare)
 }

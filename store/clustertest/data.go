@@ -10,6 +10,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/internal/linktask"
 	"github.com/clusterlink-go/clusterlink/store/internal/logcheck"
+	"github.com/clusterlink-go/clusterlink/store/internal/seam"
 )
 
 // fetch copies the records that a mirror topic lacks. Like a Fetch under host.Run, it begins again after it has stored
@@ -105,7 +106,7 @@ func (s *stepper) copyRecords(from *node, h *half, m *mirror) (got fetched) {
 	case source == nil:
 		got.event.Name = sourceGone
 		if s.w.kafkaLogs {
-			got.obstacle = &logcheck.Reason{Code: link.TaskUnknownTopicOrPartition, Text: fmt.Sprintf("the source topic %q is missing", m.SourceTopic)}
+			got.obstacle = m.sourceMissing()
 		}
 	case local == nil: // the topic was just deleted
 	case source.Unreadable:
@@ -134,6 +135,10 @@ func (s *stepper) copyRecords(from *node, h *half, m *mirror) (got fetched) {
 		got.changes = got.records
 	}
 	return got
+}
+
+func (m *mirror) sourceMissing() *logcheck.Reason {
+	return &logcheck.Reason{Code: link.TaskUnknownTopicOrPartition, Text: fmt.Sprintf("the source topic %q is missing", m.SourceTopic)}
 }
 
 func (m *mirror) sourceUnreadable() *logcheck.Reason {
@@ -209,10 +214,12 @@ func (s *stepper) behind(h *half, m *mirror) shortfall {
 		return shortfall{records: true}
 	}
 	source, local := from.topics[m.SourceTopic], s.n.topics[m.Topic]
-	if source == nil || local == nil {
+	switch {
+	case source == nil && (w.kafkaLogs || m.State.Verb != fsm.Promoting): // a reversal needs a reason to be given up
+		return shortfall{reason: m.sourceMissing()}
+	case source == nil, local == nil:
 		return shortfall{records: true}
-	}
-	if source.Unreadable {
+	case source.Unreadable:
 		return shortfall{reason: m.sourceUnreadable()}
 	}
 	m.noteFence(w.now) // it may be from a snapshot or an import
@@ -280,7 +287,31 @@ func (s *stepper) drain(ctx context.Context, h *half, m *mirror, d store.Duty) (
 	if why != "" {
 		return string(why), s.report(ctx, d, fsm.MirrorEvent{Name: fsm.EventStalled, Transition: why})
 	}
-	return "", s.report(ctx, d, fsm.MirrorEvent{Name: fsm.EventDrained, Facts: fsm.CaughtUp | fsm.Synced})
+
+	drained := fsm.MirrorEvent{Name: fsm.EventDrained, Facts: fsm.CaughtUp | fsm.Synced}
+	// A host always asks. Where the answer is known, a question would only use up the faults of a test.
+	if reverse && !s.isSourceFenced(h, m) {
+		return "", ignoreOutdated(seam.Of(s.n.store).DoneAskingSource(ctx, &d, drained))
+	}
+	return "", s.report(ctx, d, drained)
+}
+
+// isSourceFenced reports whether the source of a mirror topic waits for the end of its present reversal.
+func (s *stepper) isSourceFenced(h *half, m *mirror) bool {
+	s.w.mu.Lock()
+	defer s.w.mu.Unlock()
+	from, err := s.w.connected(s.n.id, &h.Link)
+	if err != nil || !from.hasOtherHalf(&h.Link) {
+		return false
+	}
+
+	at, _ := from.half(h.name)
+	i, ok := from.halves[at].mirror(m.SourceTopic)
+	if !ok {
+		return false
+	}
+	source := &from.halves[at].mirrors[i].State
+	return source.Status == link.MirrorPendingMirror && source.Attempt == m.State.Attempt
 }
 
 // truncate truncates the local log and reports it.

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/clustertest"
 )
 
@@ -64,5 +65,69 @@ func TestTheLoserOfTwoReversalsGivesUp(t *testing.T) {
 	w.Check()
 	if m, err := w.Cluster("west").FindMirror(t.Context(), "orders"); err != nil || m.Status != link.MirrorActive || m.State.PeerWaits {
 		t.Errorf("the loser is %+v, %v", m.State, err)
+	}
+}
+
+// inEachWorld runs a test in each kind of world, where west mirrors orders of east.
+func inEachWorld(t *testing.T, needsKafkaLogs bool, test func(*testing.T, *clustertest.T)) {
+	for name, c := range map[string]struct {
+		kafkaLogs bool
+		host      string
+	}{"plain": {}, "Kafka's logs": {kafkaLogs: true}, "hosts": {true, "h"}} {
+		if needsKafkaLogs && !c.kafkaLogs {
+			continue
+		}
+		t.Run(name, func(t *testing.T) {
+			w := clustertest.NewT(t)
+			if c.kafkaLogs {
+				w.UseKafkaLogs()
+			}
+			for _, id := range []string{"west", "east"} {
+				w.AddCluster(id, &clustertest.ClusterOptions{Store: store.Options{Host: c.host}})
+			}
+			w.Link("dr", "east", "west")
+			w.CreateTopic("east", "orders", 1)
+			w.Mirror("west", "dr", "orders")
+			w.Produce("east", "orders", 5)
+			w.Settle()
+			test(t, w)
+		})
+	}
+}
+
+func TestAReversalWaitsIfItsSourceLosesItsHalf(t *testing.T) {
+	inEachWorld(t, false, func(t *testing.T, w *clustertest.T) {
+		w.Alter("west", "dr", "orders", link.ReverseAndStart)
+		w.Eventually("west", "orders", link.MirrorPendingStopped)
+		must(t, w.Cluster("east").DeleteLink(t.Context(), "dr", &store.DeleteLinkOptions{Force: true}))
+		w.Settle()
+
+		m, err := w.Cluster("west").FindMirror(t.Context(), "orders")
+		if err != nil || m.Status != link.MirrorPendingSynchronize || m.State.Transition != link.TaskRemoteLinkNotFound {
+			t.Fatalf("west is %+v, %v; want it to wait for the other half", m.State, err)
+		}
+		w.Produce("east", "orders", 2)
+		w.Alter("west", "dr", "orders", link.Pause)
+		w.Check()
+	})
+}
+
+func TestAVerbSaysThatItsSourceIsMissing(t *testing.T) {
+	for _, verb := range []link.Verb{link.Promote, link.ReverseAndStart} {
+		t.Run(string(verb), func(t *testing.T) {
+			inEachWorld(t, verb == link.Promote, func(t *testing.T, w *clustertest.T) {
+				w.Alter("west", "dr", "orders", verb)
+				w.Eventually("west", "orders", link.MirrorPendingStopped)
+				w.DeleteTopic("east", "orders")
+				w.Advance(2 * time.Minute)
+
+				m, err := w.Cluster("west").FindMirror(t.Context(), "orders")
+				if err != nil || m.Reason.ErrorMessage != `the source topic "orders" is missing` {
+					t.Errorf("west is %+v with the reason %+v, %v", m.State, m.Reason, err)
+				}
+				w.Settle()
+				w.Check()
+			})
+		})
 	}
 }

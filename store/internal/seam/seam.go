@@ -30,6 +30,9 @@ type Store interface {
 	// Done is [store.Cluster.Done] for a caller that holds no lock of [store.Topics]. So it can ask Topics for the log
 	// that a restore has fenced, and for the id of a drained topic.
 	Done(ctx context.Context, d *store.Duty, e fsm.MirrorEvent) error
+	// DoneAskingSource is [store.Cluster.Done], and ends a reversal only if the other cluster says that its source is
+	// still read-only, even without [fsm.Policy].AwaitFence.
+	DoneAskingSource(ctx context.Context, d *store.Duty, e fsm.MirrorEvent) error
 	// Deliver is [store.Cluster.Deliver]. Before it agrees to the offsets of a restore, it calls compare with the fenced log
 	// and the offsets below which that must equal the peer's. If compare describes a difference, the restore waits for good.
 	Deliver(ctx context.Context, d store.Duty, compare func(ctx context.Context, local store.TopicInfo, below []int64) (difference string, _ error)) error
