@@ -7,8 +7,8 @@ import (
 	"github.com/clusterlink-go/clusterlink/internal/lib/text"
 )
 
-// Effects returns lines that say what the restores and reversals among the steps of [Plan] do to clients and configs.
-// Show them before an [Outline]; a script has them at its top.
+// Effects returns lines that say what the restores and reversals among the steps of [Plan] do to clients and configs,
+// and that a failover may withdraw a restore. Show them before an [Outline]; a script has them at its top.
 func Effects(steps []Step) []string {
 	lines := effects(groups(steps))
 	for i := range lines {
@@ -35,7 +35,7 @@ func effects(all []*group) (lines []string) {
 			"  first --goal source, while the clients run; then, once the lag is small, stop the clients and use --goal mirror.",
 		}
 	}
-	return slices.Concat(lines, restores, reversals)
+	return slices.Concat(lines, effectsOfWithdrawal(all), restores, reversals)
 }
 
 func effectsOfRestore(restored, source string) []string {

@@ -76,6 +76,9 @@ func (p *planner) reach(goal fsm.Goal) {
 
 // reportUnlistedSources names the topics that the other cluster mirrors, and that no listing of this one shows. A
 // reversal that was given up leaves such a topic, which a failback would otherwise skip without a word.
+//
+// A topic that was counted belongs to the failback, so the script fails. Any other gets only a remark, because a link may
+// be meant to mirror some topics in each direction.
 func (p *planner) reportUnlistedSources() {
 	listed := map[linkTopic]bool{}
 	for i := range p.l.Mirrors {
@@ -89,7 +92,11 @@ func (p *planner) reportUnlistedSources() {
 		isReversible := !fsm.Writable(d.MirrorStatus) && cmp.Or(d.SourceTopicName, topic) == topic
 		isPlanned := p.health[name] != nil && p.isOtherListed(name) && p.selects(name, topic)
 		if isReversible && isPlanned && !listed[linkTopic{name, topic}] {
-			p.add(codeNotListed, validate.SeverityInfo, name, topic, "not reversed, because only the other cluster lists it; it stays read-only there",
+			severity := validate.SeverityInfo
+			if p.dryRuns[topic] != nil {
+				severity = validate.SeverityWarning
+			}
+			p.add(codeNotListed, severity, name, topic, "not reversed, because only the other cluster lists it; it stays read-only there",
 				"To reverse it too, list the other cluster, and plan for that one with --goal source.")
 		}
 	}
@@ -136,7 +143,7 @@ func (p *planner) reportUnlistedMirrors() {
 // the listed link.
 func (p *planner) pair(m *mirror) fsm.TopicPair {
 	peer := p.peerOf(m).status
-	if order := p.orderOfStops(m); order == peerStoppedFirst || order == stopsUnordered {
+	if p.orderOfStops(m) == peerStoppedFirst {
 		peer = fsm.Regular // it is restored like a source that never was a mirror topic
 	}
 
@@ -182,7 +189,6 @@ func (p *planner) planTopic(m *mirror) {
 		return
 	}
 	p.warnOfDamage(m, r)
-	p.warnOfUnorderedStops(m, r)
 	if len(r.steps) == 0 && m.status.Overlay() { // the stored status is at the goal, but the link's state hides it
 		p.add(codeNoWay, validate.SeverityError, m.link, m.topic, fmt.Sprintf("the topic stays %s until its link works", m.status),
 			"Use the goal mirror, which also resumes the link or waits for it.")
@@ -280,6 +286,8 @@ func (p *planner) mayFollow(m *mirror, peer link.MirrorStatus, r *route) bool {
 		p.reportLoss(m, cureInterrupted)
 	case loses && p.orderOfStops(m) == peerStoppedLast:
 		p.reportLoss(m, cureStoppedLast)
+	case loses && p.orderOfStops(m) == stopsUnordered:
+		p.reportLoss(m, cureUnordered+p.otherSite(m.link).verb(link.TruncateAndRestore, names{cmp.Or(m.source, m.topic)}, m.link, verbMode{dryRun: true}))
 	case loses:
 		cure := "Make it writable first: the plan from there counts the records that are lost. " + p.wholeWay(m) + " shows the whole way."
 		switch {
@@ -372,6 +380,7 @@ func (p *planner) addTopicStep(m *mirror, r *route, i int) {
 	case s.Event == fsm.EventFailover:
 		step.Lag = m.lag
 		step.Loses = notCopied(m.lag)
+		step.mayWithdraw = p.mayHideRestore(m)
 		p.tieToOutage(&g, m)
 	case s.Event == fsm.EventTruncateAndRestore:
 		step.Lag, _ = p.recordsAtRisk(m)

@@ -48,6 +48,8 @@ type Step struct {
 	*linkChecks
 	// urgent is set for a failover that needs no other step, and for the wait after it. A script runs these first.
 	urgent bool
+	// mayWithdraw is set for the failover of a topic whose listed status may hide a restore.
+	mayWithdraw bool
 	// settings is set for the kinds createLink, setConfigs and createMirror, and goalTopics for checkGoal.
 	*settings
 	*goalTopics

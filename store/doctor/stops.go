@@ -1,12 +1,6 @@
 package doctor
 
-import (
-	"slices"
-
-	"github.com/clusterlink-go/clusterlink/fsm"
-	"github.com/clusterlink-go/clusterlink/link"
-	"github.com/clusterlink-go/clusterlink/validate"
-)
+import "github.com/clusterlink-go/clusterlink/link"
 
 // stopOrder says which of two STOPPED topics stopped first. A server accepts the restore of a topic whose last restore
 // was withdrawn, so only the listed times tell that harmful case from a second failback.
@@ -26,6 +20,9 @@ const (
 	cureKeepOther   = "If the clients use the other topic, don't restore it: save the records of this one, delete it, and create it again as a mirror topic."
 	cureStoppedLast = "Compare both topics: the one on the other cluster stopped later, as after a withdrawn restore, and may have the newest records. " +
 		cureKeepOther + " If they use this one, do that to the other topic."
+	cureUnordered = "Compare both topics: they are STOPPED on both clusters in an unknown order, so either may have the newest records. " +
+		"If a listing lacks the time of the status, list both clusters with -o json, and plan again. " +
+		cureKeepOther + " If they use this one, restore the other by hand, after a dry run: "
 )
 
 func (p *planner) orderOfStops(m *mirror) stopOrder {
@@ -42,13 +39,4 @@ func (p *planner) orderOfStops(m *mirror) stopOrder {
 		return peerStoppedFirst
 	}
 	return peerStoppedLast
-}
-
-// warnOfUnorderedStops adds a warning if a route restores a topic that may have stopped after m.
-func (p *planner) warnOfUnorderedStops(m *mirror, r *route) {
-	isRestore := func(s fsm.PlanStep) bool { return s.Event == fsm.EventTruncateAndRestore }
-	if p.orderOfStops(m) == stopsUnordered && slices.ContainsFunc(r.steps, isRestore) {
-		p.add(codeLosesRecords, validate.SeverityWarning, m.link, m.topic,
-			"STOPPED on both clusters, in an unknown order: if a restore was withdrawn on the other cluster, this plan deletes its newest records", cureKeepOther)
-	}
 }

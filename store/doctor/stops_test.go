@@ -10,14 +10,14 @@ import (
 
 func TestRestoreOfATopicThatIsStoppedToo(t *testing.T) {
 	for name, c := range map[string]struct {
-		here, there     int64
-		restores, warns bool
+		here, there           int64
+		restores, isUnordered bool
 	}{
 		"a second failback":   {20, 10, true, false},
 		"a withdrawn restore": {10, 20, false, false},
-		"equal times":         {10, 10, true, true},
-		"no time here":        {0, 10, true, true},
-		"no time there":       {10, 0, true, true},
+		"equal times":         {10, 10, false, true},
+		"no time here":        {0, 10, false, true},
+		"no time there":       {10, 0, false, true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			l, other := ordersOnWest(t, "STOPPED"), listed(t, `[{"link_name":"dr","mirror_topic_name":"orders","mirror_status":"STOPPED"}]`)
@@ -25,14 +25,49 @@ func TestRestoreOfATopicThatIsStoppedToo(t *testing.T) {
 			for _, goal := range []fsm.Goal{fsm.GoalSource, fsm.GoalMirror} {
 				script := doctor.PlanScript(l, nil, goal, &doctor.Options{Other: other, AcceptLoss: true})
 				for text, want := range map[string]bool{
-					"mirror truncate-and-restore":                       c.restores,
-					"other cluster stopped later":                       !c.restores,
-					"# WARNING: link dr, topic orders: STOPPED on both": c.warns,
+					"\nconfluent kafka mirror truncate-and-restore": c.restores,
+					"other cluster stopped later":                   !c.restores && !c.isUnordered,
+					"# LEFT OUT: link dr, topic orders":             !c.restores,
+					"in an unknown order":                           c.isUnordered,
 				} {
 					if got := strings.Contains(script, text); got != want {
 						t.Errorf("the script for %s has %q: %t, want %t\n%.1500s", goal, text, got, want, script)
 					}
 				}
+			}
+		})
+	}
+}
+
+func TestTopicThatOnlyTheOtherClusterLists(t *testing.T) {
+	for topic, want := range map[string]string{"counted": "# LEFT OUT: ", "uncounted": "# Note: "} {
+		t.Run(topic, func(t *testing.T) {
+			l, other := ordersOnWest(t, "ACTIVE"), listed(t, `[{"link_name":"dr","mirror_topic_name":"`+topic+`","mirror_status":"ACTIVE"}]`)
+			l.Altered[0].MirrorTopicName = "counted"
+			script := doctor.PlanScript(l, nil, fsm.GoalMirror, &doctor.Options{Other: other})
+			if !strings.Contains(script, want+"link dr, topic "+topic+": not reversed") {
+				t.Errorf("want %q in\n%.1500s", want, script)
+			}
+		})
+	}
+}
+
+func TestFailoverWarnsOfAHiddenRestore(t *testing.T) {
+	for name, c := range map[string]struct {
+		status   string
+		never    fsm.Facts
+		warnings int
+	}{
+		"an unavailable source": {"SOURCE_UNAVAILABLE", 0, 2},
+		"a failed link":         {"LINK_FAILED", 0, 2},
+		"a visible status":      {"ACTIVE", 0, 0},
+		"a one-way link":        {"SOURCE_UNAVAILABLE", fsm.Bidirectional, 0},
+	} {
+		t.Run(name, func(t *testing.T) {
+			o := &doctor.Options{Conditions: fsm.Conditions{Never: c.never | fsm.PeerReachable}}
+			script := doctor.PlanScript(ordersOnWest(t, c.status), nil, fsm.GoalWritable, o)
+			if got := strings.Count(script, "both topics are writable"); got != c.warnings {
+				t.Errorf("%d warnings, want %d in\n%.1500s", got, c.warnings, script)
 			}
 		})
 	}

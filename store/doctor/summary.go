@@ -56,7 +56,7 @@ func newSummary(all []*group, findings []Finding) *summary {
 			leftOut = append(leftOut, f)
 		case slices.Contains(incomplete, f.Code), f.Topic != "" && (f.Code == codeNotDefined || f.Code == codeInvalid):
 			remarks = append(remarks, f)
-		case f.Code == codeDamaged, f.Code == codeSourceAnswers, f.Code == codeLosesRecords:
+		case f.Code == codeDamaged, f.Code == codeSourceAnswers:
 			warnings = append(warnings, f)
 		}
 	}
@@ -363,6 +363,9 @@ func (s *summary) closingCommands() string {
 		}
 	}
 
+	for _, line := range effectsOfWithdrawal(s.groups) {
+		say("  " + line)
+	}
 	for _, n := range s.remarks {
 		say("  note: " + n.about(listOf("topic", n.topics)))
 	}

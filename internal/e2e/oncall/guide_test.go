@@ -113,6 +113,17 @@ func TestOutageOfWestDuringARestore(t *testing.T) {
 	p.is(west, "dr", "orders", link.MirrorActive, 107)
 }
 
+func TestFailoverOfAHiddenRestore(t *testing.T) {
+	p, g := withKafkaLogs(t), readBlocks(t)
+	p.must(g.failover + "confluent kafka mirror truncate-and-restore orders --link dr --cluster lkc-east")
+	p.control("cut", "from", east, "to", west)
+	p.control("step", "n", "10")
+	p.is(east, "dr", "orders", link.MirrorSourceUnavailable, 100)
+
+	p.says(strings.ReplaceAll(g.failover, west, east), 0, "both topics are writable", "Don't restore this one")
+	p.is(east, "dr", "orders", link.MirrorStopped, 100)
+}
+
 func TestFirstStageLeavesMirrorTopicsAlone(t *testing.T) {
 	p, g := withKafkaLogs(t), readBlocks(t)
 	p.must(strings.Replace(g.failover, "--goal", "--topic orders --goal", 1) + g.count + g.restore)

@@ -48,7 +48,8 @@ func TestReversalWithARunningConsumer(t *testing.T) {
 	p.produce(west, "orders", 5)
 
 	p.control("group", "cluster", west, "group", "billing", "topic", "orders", "active", "false")
-	p.says(g.reverse, 0, "note: link dr, topic orders: not reversed")
+	p.says(g.reverse, 1, "NOT DONE", "left out: link dr, topic orders: not reversed")
 	p.must(inlineCommand(t, "(confluent kafka link list") + " && sh again.sh")
 	p.is(east, "dr", "orders", link.MirrorStopped, 105)
+	p.says(g.reverse, 0, "Done")
 }
