@@ -289,29 +289,31 @@ func (s *stepper) drain(ctx context.Context, h *half, m *mirror, d store.Duty) (
 	}
 
 	drained := fsm.MirrorEvent{Name: fsm.EventDrained, Facts: fsm.CaughtUp | fsm.Synced}
-	// A host always asks. Where the answer is known, a question would only use up the faults of a test.
-	if reverse && !s.isSourceFenced(h, m) {
-		return "", ignoreOutdated(seam.Of(s.n.store).DoneAskingSource(ctx, &d, drained))
+	if reverse && !s.n.hasHost() && !s.n.own.Policy.AwaitFence { // otherwise the store checks the source by itself
+		switch hasHalf, isReadOnly := s.fenceOfSource(h, m); {
+		case !hasHalf:
+			return "", ignoreOutdated(seam.Of(s.n.store).DoneAskingSource(ctx, &d, drained))
+		case !isReadOnly: // a host would fence it again, but users of a world without hosts rely on it staying writable
+			return s.reportReason(ctx, m, d, &logcheck.Reason{
+				Code: link.TaskRemoteMirrorNotFound, Text: "the source topic is writable again; pause this topic to give the reversal up",
+			})
+		}
 	}
 	return "", s.report(ctx, d, drained)
 }
 
-// isSourceFenced reports whether the source of a mirror topic waits for the end of its present reversal.
-func (s *stepper) isSourceFenced(h *half, m *mirror) bool {
+// fenceOfSource reports whether the other cluster has its half, and whether that keeps the source of m read-only.
+func (s *stepper) fenceOfSource(h *half, m *mirror) (hasHalf, isReadOnly bool) {
 	s.w.mu.Lock()
 	defer s.w.mu.Unlock()
 	from, err := s.w.connected(s.n.id, &h.Link)
 	if err != nil || !from.hasOtherHalf(&h.Link) {
-		return false
+		return false, false
 	}
 
 	at, _ := from.half(h.name)
 	i, ok := from.halves[at].mirror(m.SourceTopic)
-	if !ok {
-		return false
-	}
-	source := &from.halves[at].mirrors[i].State
-	return source.Status == link.MirrorPendingMirror && source.Attempt == m.State.Attempt
+	return true, ok && !fsm.Writable(from.halves[at].mirrors[i].State.Status)
 }
 
 // truncate truncates the local log and reports it.

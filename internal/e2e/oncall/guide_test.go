@@ -81,6 +81,9 @@ func TestOutageDuringAFailback(t *testing.T) {
 	p.control("heal", "from", east, "to", west)
 	p.request("POST", west, "/links?link_name=dr", halfOfWest)
 	p.control("settle")
+	if got := p.statuses(east)["dr/orders"]; got != link.MirrorPendingStopped {
+		t.Errorf("east is %s while west is writable, want PENDING_STOPPED", got)
+	}
 	p.must(readRehearsal(t).cure)
 	p.control("settle")
 	p.must(inlineCommand(t, "confluent kafka mirror reverse-and-start"))
