@@ -59,6 +59,7 @@ func (c *Cluster) dialOpened(ctx context.Context, l Link) (_ *peerOfLink, err er
 
 	connection, release := context.WithCancel(ctx)
 	p := &peerOfLink{c: c, id: l.ID, name: l.Name, configs: slices.Clone(l.Configs), stored: l.Revision != 0, expected: l.RemoteClusterID, release: release}
+	defer hostcall.Begin(ctx, "Dialer.Dial", p.expected)()
 	timeout := callAfter(c.opts.PeerTimeout, release)
 	p.Peer, err = c.opts.Dialer.Dial(connection, l)
 	switch inTime := timeout.Stop(); {
@@ -76,7 +77,8 @@ func (c *Cluster) dialOpened(ctx context.Context, l Link) (_ *peerOfLink, err er
 }
 
 // callPeer makes one call of the peer.
-func callPeer[T any](ctx context.Context, p *peerOfLink, call func(context.Context) (T, error)) (T, error) {
+func callPeer[T any](ctx context.Context, p *peerOfLink, name string, call func(context.Context) (T, error)) (T, error) {
+	defer hostcall.Begin(ctx, name, p.expected)()
 	limited, cancel := context.WithTimeout(ctx, p.c.opts.PeerTimeout)
 	defer cancel()
 
@@ -113,19 +115,19 @@ func isPeerAnswer(err error) bool {
 }
 
 func (p *peerOfLink) ClusterID(ctx context.Context) (string, error) {
-	return callPeer(ctx, p, p.Peer.ClusterID)
+	return callPeer(ctx, p, "Peer.ClusterID", p.Peer.ClusterID)
 }
 
 func (p *peerOfLink) Half(ctx context.Context, name string) (Half, error) {
-	return callPeer(ctx, p, func(ctx context.Context) (Half, error) { return p.Peer.Half(ctx, name) })
+	return callPeer(ctx, p, "Peer.Half", func(ctx context.Context) (Half, error) { return p.Peer.Half(ctx, name) })
 }
 
 func (p *peerOfLink) PeerTopic(ctx context.Context, id link.ID, topic string) (PeerTopic, error) {
-	return callPeer(ctx, p, func(ctx context.Context) (PeerTopic, error) { return p.Peer.PeerTopic(ctx, id, topic) })
+	return callPeer(ctx, p, "Peer.PeerTopic", func(ctx context.Context) (PeerTopic, error) { return p.Peer.PeerTopic(ctx, id, topic) })
 }
 
 func (p *peerOfLink) Inbound(ctx context.Context, r PeerRequest) (PeerReply, error) {
-	return callPeer(ctx, p, func(ctx context.Context) (PeerReply, error) { return p.Peer.Inbound(ctx, r) })
+	return callPeer(ctx, p, "Peer.Inbound", func(ctx context.Context) (PeerReply, error) { return p.Peer.Inbound(ctx, r) })
 }
 
 // jaasOption matches an option of a login module, and escape an escaped character in its value.

@@ -58,10 +58,11 @@ import (
 //
 // # Calls that hang
 //
-// If records or a verb of a mirror topic wait for a call of the [Log], of the [Source], of [Server].GroupActive or of a
-// function that the server has passed to the Copier, the topic's reason names that call and its cluster within a minute,
-// and the [Status] has a failure. That cancels no call, so one that is only slow still ends. The other topics go on, on
-// both clusters. Dial and the functions of [Tasks] have time limits instead; [Status.Liveness] fails if they ignore them.
+// If records or a verb of a mirror topic wait for a call of the [Log], of the [Source], of the [Server], its peers and its
+// [Tasks], or of a function that the server has passed to the Copier, the topic's reason names that call and its cluster
+// within a minute, and the [Status] has a failure. That cancels no call, so one that is only slow still ends. The other
+// topics go on, on both clusters. A call of a peer or a write of the tasks that ends at its time limit is an ordinary
+// failure, whose reason names that limit.
 type Copier struct {
 	log     Log
 	connect func(context.Context, *store.Link) (Source, error)

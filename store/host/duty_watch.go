@@ -17,6 +17,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/store/host/internal/scheduler"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/shared"
 	"github.com/clusterlink-go/clusterlink/store/internal/condition"
+	"github.com/clusterlink-go/clusterlink/store/internal/hostcall"
 	"github.com/clusterlink-go/clusterlink/store/internal/logcheck"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
@@ -25,14 +26,20 @@ import (
 // watched from outside, which needs neither the topic's lock nor its log.
 
 // watch looks at an attempt periodically until stop is called. It goes on when the attempt is canceled, because the
-// topic's next duty then waits for it.
-func (d *duty) watch(a *scheduler.Attempt) (stop func()) {
+// topic's next duty then waits for it. The attempt must use the returned context.
+func (d *duty) watch(ctx context.Context, a *scheduler.Attempt) (_ context.Context, stop func()) {
+	if d.host.copier.Load() != nil {
+		work := &hostcall.Work{}
+		d.work.Store(work)
+		ctx = hostcall.WithWork(ctx, work)
+	}
+
 	w := &watcher{duty: d, attempt: a}
 	w.mu.Lock()
 	defer w.mu.Unlock()
 
 	w.timer = time.AfterFunc(condition.WatchPeriod, func() { d.host.readers.start(w.look) })
-	return w.stop
+	return ctx, w.stop
 }
 
 type watcher struct {
@@ -83,6 +90,7 @@ func (w *watcher) stop() {
 
 	w.timer.Stop()
 	w.timer = nil
+	w.duty.work.Store(nil)
 	w.duty.host.longDuties.CompareAndDelete(w.duty.Topic, w.duty)
 }
 
@@ -109,7 +117,11 @@ func (d *duty) noteCalls() {
 		return
 	}
 
-	awaited := condition.Awaited{Local: c.oldestCall(d.Topic, forDuties, forTopic)}
+	oldest := d.work.Load().Oldest()
+	awaited := condition.Awaited{
+		Local:  c.oldestCall(d.Topic, forDuties, forTopic),
+		Shared: condition.Call{Name: oldest.Name, Cluster: oldest.Cluster, Since: oldest.Since},
+	}
 	if f := d.observed.openedFeed(); f != nil {
 		awaited.Source = f.oldestCall()
 	}

@@ -13,7 +13,7 @@ import (
 
 func (h *host) newEngine() *tasksync.Engine {
 	return tasksync.New(tasksync.Config{
-		Server:           h.opts.Tasks.forEngine(),
+		Server:           h.nameCalls(h.opts.Tasks.forEngine()),
 		Cluster:          h.cluster,
 		Seam:             h.seam,
 		Scheduler:        h.tasks,

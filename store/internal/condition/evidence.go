@@ -65,13 +65,14 @@ type hang struct {
 	seenAt time.Time
 }
 
-// Awaited has the oldest calls for which the topic's duty may wait: one of this cluster, and one of the source.
-type Awaited struct{ Local, Source Call }
+// Awaited has the oldest calls for which the topic's duty may wait: one of this cluster, one of the source, and one that
+// topics share, such as a request of the tasks.
+type Awaited struct{ Local, Source, Shared Call }
 
 func (e Awaited) apply(c *Condition, now time.Time) {
 	f := c.edit()
 	f.hang = nil
-	for _, call := range [...]Call{e.Source, e.Local} { // a local call also keeps the duty from taking the source's answer
+	for _, call := range [...]Call{e.Shared, e.Source, e.Local} { // the last one counts, because it may hold up the others
 		if call.Name != "" && now.Sub(call.Since) >= hangAfter && (c.copies() || c.hasVerb) {
 			f.hang = &hang{Call: call, seenAt: now}
 		}
