@@ -101,6 +101,9 @@ type SourceTopic struct {
 	// OffsetsSince has for each partition the offset of the first record whose timestamp is not before
 	// [TopicQuery].Since, or the end if there is none. It is nil if the records have no timestamps.
 	OffsetsSince []int64
+	// WhyUnknown may say, by partition, why its offsets are unknown, such as the address of a leader that does not answer.
+	// The API shows the text, so it must contain no secret, and should not change while its cause lasts.
+	WhyUnknown map[int]string `json:",omitempty"`
 	// Reason is why the topic can't be described, such as a missing permission. If it has a code, the other fields are
 	// ignored, and the API shows it.
 	Reason link.LinkTaskError

@@ -161,7 +161,7 @@ func (j *Job) wantedOffsets(ctx context.Context, logs *logcheck.Logs) ([]int64, 
 		return nil, errNoTimestamps
 	}
 	if unknown := logs.Unknown(); len(unknown) > 0 {
-		return nil, stalledBy(logcheck.Unreadable(unknown[0]))
+		return nil, stalledBy(logs.Unreadable(unknown[0]))
 	}
 
 	readable := logs.Readable()

@@ -67,6 +67,9 @@ func (j *Job) CheckSource(ctx context.Context, source, mirror store.TopicInfo) e
 	}
 
 	logs := logcheck.New(source, mirror)
+	if described := j.copierCall().source; described != nil {
+		logs.WhyUnknown = described.WhyUnknown
+	}
 	if err := j.checkSameSource(ctx, &logs); err != nil {
 		return err
 	}

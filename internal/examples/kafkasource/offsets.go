@@ -71,8 +71,8 @@ func (d *description) askBrokers(ctx context.Context, ask func(*questions)) erro
 	}
 	for _, t := range d.topics {
 		for p, leader := range t.Leaders {
-			if q := all[leader.Broker]; t.LeaderErr == nil && t.err == nil && q != nil && t.EndOffsets[p] == store.UnknownOffset {
-				t.LeaderErr = q.explain()
+			if q := all[leader.Broker]; t.err == nil && q != nil && q.err != nil && t.EndOffsets[p] == store.UnknownOffset {
+				q.noteSilence(t, p)
 			}
 		}
 		if t.hasNoOffsets() && limited.Err() != nil && d.cluster.throttling.isOn() {
@@ -82,12 +82,20 @@ func (d *description) askBrokers(ctx context.Context, ask func(*questions)) erro
 	return Explain(ctx.Err())
 }
 
-// explain returns why the broker has not answered, or nil.
-func (q *questions) explain() error {
-	if q.err == nil {
-		return nil
+// noteSilence notes that the offsets of a partition are unknown because the broker has not answered.
+func (q *questions) noteSilence(t *describedTopic, partition int) {
+	if t.LeaderErr == nil {
+		t.LeaderErr = q.explain()
 	}
+	if t.WhyUnknown == nil {
+		t.WhyUnknown = map[int]string{}
+	}
+	t.WhyUnknown[partition] = fmt.Sprintf("broker %d does not answer at its advertised address %s; check it and its advertised.listeners",
+		q.broker.NodeID, addressOf(q.broker))
+}
 
+// explain returns why the broker has not answered.
+func (q *questions) explain() error {
 	leader := fmt.Sprintf("broker %d, a leader with the advertised address %s,", q.broker.NodeID, addressOf(q.broker))
 	if isTimeout(q.err) {
 		return fmt.Errorf("%s does not answer in time; check it and its advertised.listeners, and %s: %w", leader, ifSlow, context.DeadlineExceeded)

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"sync"
 	"sync/atomic"
+	"syscall"
 	"testing"
 	"time"
 
@@ -313,5 +314,40 @@ func TestTooShortAWaitForTieredStorageIsNamed(t *testing.T) {
 		if !strings.Contains(got.Reason.ErrorMessage, "with tiered storage, raise replica.fetch.wait.max.ms") || err != nil {
 			t.Errorf("the reason is %q: %v", got.Reason.ErrorMessage, err)
 		}
+	})
+}
+
+func TestOneUnreachableLeaderIsNamed(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		t.Cleanup(func() { time.Sleep(time.Minute) }) // for the answers under way
+		s := &slowSource{t: t}
+		s.fake = newFake(t, kfake.NumBrokers(2), kfake.Ports(9092, 9093), kfake.SeedTopics(2, "orders"), kfake.ListenFn(s.network.Listen))
+		for p := range int32(2) {
+			must(t, s.fake.MoveTopicPartition("orders", p, p))
+		}
+		s.near = s.producer()
+		s.put(2, 10)
+		closed := s.fake.ListenAddrs()[1]
+		s.far = connect(t, s.fake, kgo.Dialer(func(ctx context.Context, network, address string) (net.Conn, error) {
+			if address == closed {
+				return nil, &net.OpError{Op: "dial", Net: network, Err: syscall.ECONNREFUSED}
+			}
+			return s.network.DialContext(ctx, network, address)
+		}))
+
+		m := s.mirrored()
+		m.awaitRecords(1, time.Minute)
+		wantAddress := func() {
+			time.Sleep(time.Minute)
+			mirror, err := m.host.Cluster().GetMirror(t.Context(), "in", "orders")
+			must(t, err)
+			if got := mirror.Reason.ErrorMessage; !strings.Contains(got, "partition 1") || !strings.Contains(got, closed) {
+				t.Errorf("the topic is %s with the reason %q, want partition 1 and %s", mirror.Status, got, closed)
+			}
+		}
+		wantAddress()
+		_, err := m.host.Cluster().AlterMirror(t.Context(), "in", "orders", link.Promote, nil)
+		must(t, err)
+		wantAddress()
 	})
 }

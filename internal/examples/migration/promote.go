@@ -269,8 +269,7 @@ func (p *promotion) notPromoted(ctx context.Context, why string, waiting []*watc
 	return errors.New(text)
 }
 
-// tryRead finds the cause of a stall that is too young for a reason in the API, which needs up to 30 seconds. It
-// also names a leader that can't be reached, which the API does only if no leader of the topic answers.
+// tryRead finds the cause of a stall that is too young for a reason in the API, which needs up to 30 seconds.
 func (p *promotion) tryRead(ctx context.Context, w *watched) error {
 	ctx, cancel := context.WithTimeout(ctx, min(p.patience, 5*time.Second))
 	defer cancel()

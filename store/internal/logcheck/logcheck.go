@@ -14,7 +14,11 @@ import (
 const unknown = store.UnknownOffset
 
 // Logs are a mirror topic and its source topic, which was read after it.
-type Logs struct{ Source, Mirror store.TopicInfo }
+type Logs struct {
+	Source, Mirror store.TopicInfo
+	// WhyUnknown has what the source has told about its partitions with unknown offsets. It may be nil.
+	WhyUnknown map[int]string
+}
 
 // New returns the logs. The end of a source partition becomes unknown if the epochs don't confirm it: if the source
 // does not answer for the epoch, or if it has the copied records but its new leader's high watermark still lags.
@@ -185,6 +189,15 @@ func reason(code link.TaskErrorCode, format string, args ...any) *Reason {
 // Unreadable returns the reason for a partition whose offsets are unknown.
 func Unreadable(partition int) *Reason {
 	return reason(link.TaskUnknownTopicOrPartition, "the offsets of partition %d are unknown; it may have no leader", partition)
+}
+
+// Unreadable is the function [Unreadable], with the cause that the source has told.
+func (l *Logs) Unreadable(partition int) *Reason {
+	r := Unreadable(partition)
+	if why := l.WhyUnknown[partition]; why != "" {
+		r.Text += " that can be reached: " + why
+	}
+	return r
 }
 
 // Untruncated returns why a log with these ends is not known to be truncated to cuts, or nil.

@@ -172,14 +172,14 @@ func (c *Cause) effectOn(verb fsm.Underway) Effect {
 func (c *Case) unknownOffsets() string {
 	if c.Verb == fsm.Idle {
 		if partitions := c.Logs.Unknown(); len(partitions) > 0 {
-			return Unreadable(partitions[0]).Text
+			return c.Logs.Unreadable(partitions[0]).Text
 		}
 		return ""
 	}
 
 	for _, list := range [...][]int64{c.Targets.Ends, c.Targets.Acknowledged, c.Ends, c.Logs.Source.StableOffsets} {
 		if p := slices.Index(list, unknown); p >= 0 && p < len(c.Targets.Ends) {
-			return Unreadable(p).Text
+			return c.Logs.Unreadable(p).Text
 		}
 	}
 	return ""
