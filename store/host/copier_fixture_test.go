@@ -36,6 +36,8 @@ type copying struct {
 	tasks   *host.Tasks   // nil for none
 	logger  *slog.Logger  // nil for none
 	keys    store.Keyring // nil for none
+	// onDial is nil, or replaces the result of Dial.
+	onDial func(context.Context, store.Peer) (store.Peer, error)
 	// hook is nil, or is called before each call of the log.
 	hook atomic.Pointer[logHook]
 	// fetchJob is the job of the last Fetch.
@@ -114,7 +116,10 @@ func (s *copying) must(err error) {
 	}
 }
 
-func (s *copying) Dial(context.Context, store.Link) (store.Peer, error) {
+func (s *copying) Dial(ctx context.Context, _ store.Link) (store.Peer, error) {
+	if s.onDial != nil {
+		return s.onDial(ctx, s.other.links.Load())
+	}
 	return s.other.links.Load(), nil
 }
 

@@ -22,7 +22,10 @@ import (
 )
 
 // callCost is the time of a call of a task: once for the call, and once for each offset, group, topic or ACL in it.
-type callCost struct{ call, unit time.Duration }
+type callCost struct {
+	call, unit time.Duration
+	hang       *hang // replaces the time, unless it is nil
+}
 
 // slowTasks has all four tasks of a server on a Copier. A call that runs out of time does nothing.
 type slowTasks struct {
@@ -70,6 +73,9 @@ func newSlowTasks(of *copying, costs map[string]callCost) *slowTasks {
 
 func (s *slowTasks) pay(ctx context.Context, call string, units int) error {
 	cost := (*s.costs.Load())[call]
+	if cost.hang != nil {
+		return cost.hang.wait(ctx)
+	}
 	return wait(ctx, cost.call+time.Duration(units)*cost.unit)
 }
 

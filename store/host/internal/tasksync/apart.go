@@ -12,6 +12,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/scheduler"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/shared"
+	"github.com/clusterlink-go/clusterlink/store/internal/hostcall"
 	"github.com/clusterlink-go/clusterlink/store/internal/pacing"
 )
 
@@ -272,6 +273,9 @@ func (r *apartRead[T]) skip(it *item) error {
 
 // call makes one read, and notes its pace. If check leaves it, it goes on until the deadline of ctx, or [Engine.Clear].
 func (r *apartRead[T]) call(ctx context.Context, items []*item, wait time.Duration, check func(<-chan struct{}) error) (T, error) {
+	ctx, end := hostcall.Part(ctx)
+	defer end()
+
 	began, duties := time.Now(), dutiesOf(items)
 	deadline, ok := ctx.Deadline()
 	if !ok {

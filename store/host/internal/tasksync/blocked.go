@@ -12,6 +12,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/scheduler"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/shared"
+	"github.com/clusterlink-go/clusterlink/store/internal/hostcall"
 	"github.com/clusterlink-go/clusterlink/store/internal/pacing"
 )
 
@@ -160,6 +161,8 @@ func (s *topicSync) checkSourceOrLeave(ctx context.Context, a *scheduler.Attempt
 		return true
 	}
 	m := it.origin.Mirror()
+	ctx, end := hostcall.Part(ctx)
+	defer end()
 	_, err := callServer(ctx, s.Engine, a, leave, func() (struct{}, error) {
 		defer hasReturned.Store(true)
 		return struct{}{}, s.checkSource(ctx, peer, m)

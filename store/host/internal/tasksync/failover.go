@@ -13,6 +13,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/scheduler"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/shared"
+	"github.com/clusterlink-go/clusterlink/store/internal/hostcall"
 	"github.com/clusterlink-go/clusterlink/store/internal/linktask"
 	"github.com/clusterlink-go/clusterlink/store/internal/pacing"
 )
@@ -27,6 +28,7 @@ type failovers struct {
 	task    *scheduler.Task
 	places  pacing.Semaphore // has a place for each topic that waits
 	waiting []*item          // guarded by Engine.mu
+	work    hostcall.Work
 }
 
 // CommitLastRead commits the offsets that were read last for the source of a topic whose Stop has returned. Meanwhile
@@ -89,6 +91,7 @@ func (e *Engine) startFailovers() *failovers {
 }
 
 func (f *failovers) commit(ctx context.Context, a *scheduler.Attempt, it *item) error {
+	defer hostcall.Await(ctx, &f.work)()
 	if err := f.places.Acquire(ctx); err != nil {
 		return err
 	}
@@ -113,6 +116,7 @@ func (*failovers) Describe() scheduler.Description {
 }
 
 func (f *failovers) Do(ctx context.Context, a *scheduler.Attempt) (scheduler.Pause, error) {
+	ctx = hostcall.WithWork(ctx, &f.work)
 	if err := sleep.For(ctx, gatherTime); err != nil {
 		return 0, err
 	}

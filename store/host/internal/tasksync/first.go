@@ -12,6 +12,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/scheduler"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/shared"
+	"github.com/clusterlink-go/clusterlink/store/internal/hostcall"
 	"github.com/clusterlink-go/clusterlink/store/internal/linktask"
 	"github.com/clusterlink-go/clusterlink/store/internal/logcheck"
 )
@@ -175,6 +176,7 @@ func (d *Duty) SyncConfigs(ctx context.Context, a *scheduler.Attempt) error {
 	s.first = append(s.first, it)
 	e.mu.Unlock()
 
+	defer hostcall.Await(ctx, &s.promptWork)()
 	s.cfg.Scheduler.Wake(s.prompt)
 	err := s.await(ctx, a, it)
 	if err == nil {

@@ -15,6 +15,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/scheduler"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/shared"
+	"github.com/clusterlink-go/clusterlink/store/internal/hostcall"
 	"github.com/clusterlink-go/clusterlink/store/internal/linktask"
 	"github.com/clusterlink-go/clusterlink/store/internal/pacing"
 	"github.com/clusterlink-go/clusterlink/store/kv"
@@ -41,10 +42,12 @@ type topicSync struct {
 	places pacing.Semaphore // has a place for each topic that waits for its last sync
 	// promptAttempt is nil unless prompt runs.
 	promptAttempt atomic.Pointer[scheduler.Attempt]
-	roundIsSoon   atomic.Bool
-	renewal       renewal // belongs to the rounds of offsets
-	remoteReads   readSizes
-	leftReads     atomic.Int32 // see maxLeftReads
+	// promptWork has the calls for which prompt waits.
+	promptWork  hostcall.Work
+	roundIsSoon atomic.Bool
+	renewal     renewal // belongs to the rounds of offsets
+	remoteReads readSizes
+	leftReads   atomic.Int32 // see maxLeftReads
 	// overloadedAt is when the server has last looked overloaded; see [apartRead.isOverloaded].
 	overloadedAt [readKinds]atomic.Pointer[time.Time]
 
@@ -313,6 +316,7 @@ func (d *Duty) SyncLast(ctx context.Context, a *scheduler.Attempt, ends []int64,
 		return nil
 	}
 
+	defer hostcall.Await(ctx, &s.promptWork)()
 	if err := s.places.Acquire(ctx); err != nil {
 		return err
 	}
@@ -394,6 +398,7 @@ func (s *topicSync) timeToGather() time.Duration {
 func (s *topicSync) Do(ctx context.Context, a *scheduler.Attempt) (scheduler.Pause, error) {
 	s.promptAttempt.Store(a)
 	defer s.promptAttempt.Store(nil)
+	ctx = hostcall.WithWork(ctx, &s.promptWork)
 
 	if err := sleep.For(ctx, s.timeToGather()); err != nil {
 		return 0, err

@@ -10,6 +10,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/store/host/internal/scheduler"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/shared"
+	"github.com/clusterlink-go/clusterlink/store/internal/hostcall"
 	"github.com/clusterlink-go/clusterlink/store/internal/pacing"
 )
 
@@ -26,6 +27,7 @@ type write struct {
 	cancel   context.CancelCauseFunc
 	canceled time.Time // guarded by writes.mu
 	returned chan struct{}
+	work     hostcall.Work
 
 	of *writes
 	// isDue is set before the server is called; see [IsWriteDue].
@@ -52,6 +54,8 @@ func (e *Engine) write(ctx context.Context, a *scheduler.Attempt, l limit, items
 
 	w := e.writes.begin(items, cancel)
 	defer e.writes.end(w)
+	defer hostcall.Await(ctx, &w.work)()
+	ctx = hostcall.WithWork(ctx, &w.work)
 
 	due := e.stillDue(ctx, items)
 	if len(due) == 0 {
@@ -174,9 +178,11 @@ func (ws *writes) where(selects func(*write) bool) (list []*write) {
 func (ws *writes) await(ctx context.Context, topic string) error {
 	for _, w := range ws.where(func(w *write) bool { return w.topics[topic] }) {
 		for ; w != nil; w = w.rest[topic] { // rest no longer changes once the write has returned
+			end := hostcall.Await(ctx, &w.work)
 			select {
 			case <-w.returned:
-			case <-ctx.Done():
+				end()
+			case <-ctx.Done(): // the attempt ends, and its last look must still find the call
 				return errors.Join(errWriteHangs, ctx.Err())
 			}
 		}
