@@ -171,22 +171,41 @@ func (c *Cluster) FindMirror(ctx context.Context, topic string) (m Mirror, err e
 
 // DeleteTopic calls deleteLog, which deletes a topic of this cluster, and then reports that like
 // [Cluster.TopicDeleted]. The report is only about the mirror topic, if any, that had the name before, so a mirror topic
-// that is created meanwhile stays. Don't hold a lock that [Topics] takes; deleteLog may take it.
+// that is created meanwhile stays. With [Options].Host, it also ends a fence that the deleted topic got meanwhile. Don't
+// hold a lock that [Topics] takes; deleteLog may take it.
 //
 // If the store can't be read, deleteLog is not called. If deleteLog fails, nothing is reported, and its error is returned.
 func (c *Cluster) DeleteTopic(ctx context.Context, topic string, deleteLog func(context.Context) error) error {
 	deleted, err := c.FindMirror(ctx, topic)
-	switch {
-	case errors.Is(err, ErrMirrorNotFound):
-		return deleteLog(ctx)
-	case err != nil:
+	wasMirror := err == nil
+	if !wasMirror && !errors.Is(err, ErrMirrorNotFound) {
 		return err
 	}
 
 	if err := deleteLog(ctx); err != nil {
 		return err
 	}
+	if !wasMirror {
+		return c.reportDeletionOfFenced(ctx, topic)
+	}
 	return c.reportDeletion(ctx, deleted.LinkID, topic, deleted.TopicID)
+}
+
+// reportDeletionOfFenced is for a topic that a reversal may have fenced during its deletion. No later duty would look at
+// its log, so the name would stay read-only.
+func (c *Cluster) reportDeletionOfFenced(ctx context.Context, topic string) error {
+	if c.opts.Host == "" { // only then does reportDeletion confirm that the log is gone
+		return nil
+	}
+
+	switch m, err := c.FindMirror(ctx, topic); {
+	case errors.Is(err, ErrMirrorNotFound):
+		return nil
+	case err != nil || m.State.Status != link.MirrorPendingMirror || m.TopicID == "":
+		return err
+	default:
+		return c.reportDeletion(ctx, m.LinkID, topic, m.TopicID)
+	}
 }
 
 // TopicDeleted reports that a topic of this cluster was deleted, whether or not it is a mirror. Don't report

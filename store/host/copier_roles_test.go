@@ -267,3 +267,17 @@ func TestAFormerSourceBetweenCopiersGetsNoWarningAboutEpochs(t *testing.T) {
 		}
 	})
 }
+
+func TestATopicThatIsFencedDuringItsDeletionCanBeCreatedAgain(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		east, west := newMirrored(t, func(_, west *copying) { west.line.delay = 5 * time.Second })
+		west.awaitEnd("t", 0, 1, time.Minute)
+
+		east.must(east.host.Cluster().DeleteTopic(t.Context(), "t", func(context.Context) error {
+			west.alter(link.ReverseAndStart, "t")
+			west.await("the fence", time.Minute, func() bool { return west.mirror("t").State.PeerFenced })
+			return east.edit("t", (*fakeplane.Topic).Delete)()
+		}))
+		east.produce("t", 0, "new")
+	})
+}
