@@ -23,7 +23,9 @@ func (s *copying) wantHang(h *hang, call, cluster string) {
 
 	for range 20 {
 		time.Sleep(7 * time.Second)
-		if h.isDeaf {
+		if strings.Contains(s.mirror("t").Reason.ErrorMessage, "is skipped") { // the tasks go on without the topic
+			s.wantReason("t", "a read of topic configs", "the other cluster")
+		} else if h.isDeaf {
 			s.wantReason("t", call)
 		}
 		if reason := s.mirror("t").Reason; reason.ErrorMessage == "" || s.health() == nil {

@@ -31,7 +31,8 @@ func (d *duty) Explain(ctx context.Context, a *scheduler.Attempt, err error, fai
 	if failed, ok := errors.AsType[*shared.FailedError](err); ok && d.copies() {
 		return shared.IgnoreOvertaken(d.report(ctx, a, fsm.MirrorEvent{Name: fsm.EventSourceFailed, Error: failed.Reason}))
 	}
-	if !d.hasReasonToShow(a, err, failures) || view(d.observed, condition.View.Hangs) { // lookBack has stored a hang
+	hangs := func(v condition.View) bool { return v.HangComesFirst(shared.HasReason(err)) }
+	if !d.hasReasonToShow(a, err, failures) || view(d.observed, hangs) { // lookBack has stored a hang
 		return nil
 	}
 

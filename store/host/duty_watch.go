@@ -117,11 +117,7 @@ func (d *duty) noteCalls() {
 		return
 	}
 
-	oldest := d.work.Load().Oldest()
-	awaited := condition.Awaited{
-		Local:  c.oldestCall(d.Topic, forDuties, forTopic),
-		Shared: condition.Call{Name: oldest.Name, Cluster: oldest.Cluster, Since: oldest.Since},
-	}
+	awaited := condition.Awaited{Local: c.oldestCall(d.Topic, forDuties, forTopic), Shared: d.sharedCall(), Timeout: d.host.opts.Timeout}
 	if f := d.observed.openedFeed(); f != nil {
 		awaited.Source = f.oldestCall()
 	}
@@ -130,6 +126,12 @@ func (d *duty) noteCalls() {
 	}
 	d.observed.step(awaited)
 	d.host.observations.noteTrouble(d.Topic)
+}
+
+// sharedCall returns the oldest call of a peer or the tasks for which the duty waits, or the zero value.
+func (d *duty) sharedCall() condition.Call {
+	oldest := d.work.Load().Oldest()
+	return condition.Call{Name: oldest.Name, Cluster: oldest.Cluster, Since: oldest.Since}
 }
 
 // isBlocked reports whether a call of the [Copier] for a topic has lasted blockedAfter.
@@ -192,6 +194,10 @@ func (h *host) letsGoOn(w *store.Work) bool {
 
 	d := long.(*duty)
 	if w.Duties[0].Term != d.Term || !shared.SameConfigs(&w.Link, d.link) || !isSameButReason(&w.Mirror, &d.mirror) {
+		return false
+	}
+	// A last sync counts only for the newest duty, and its calls go on without the duty that waits for them.
+	if d.Kind == fsm.Drain && d.sync.IsInLastSync() && hasLasted(d.sharedCall(), blockedAfter) && !h.isBlocked(d.Topic) {
 		return false
 	}
 	d.reasonRevision.Store(int64(w.Mirror.Revision))

@@ -63,18 +63,37 @@ func IsHang(text string) bool { return strings.Contains(text, hangMark) }
 type hang struct {
 	Call
 	seenAt time.Time
+	// yields is set for a shared call that may still end in time.
+	yields bool
 }
 
 // Awaited has the oldest calls for which the topic's duty may wait: one of this cluster, one of the source, and one that
 // topics share, such as a request of the tasks.
-type Awaited struct{ Local, Source, Shared Call }
+type Awaited struct {
+	Local, Source, Shared Call
+	// Timeout is the limit of Shared.
+	Timeout time.Duration
+}
+
+func (e Awaited) mayEndInTime(now time.Time) bool {
+	return e.Shared.Name != "" && now.Sub(e.Shared.Since) <= e.Timeout
+}
+
+// yields reports whether Shared leaves another stored reason in place, because it may still end in time. Each new reason
+// makes a last sync begin again, and one with several slow calls would never end.
+func (e Awaited) yields(shown logcheck.Reason, now time.Time) bool {
+	return e.mayEndInTime(now) && shown.Text != "" && shown.Text != LongFenceText && shown != *e.Shared.Reason()
+}
 
 func (e Awaited) apply(c *Condition, now time.Time) {
 	f := c.edit()
 	f.hang = nil
+	if f.stored != nil && e.yields(f.stored.reason, now) {
+		e.Shared = Call{}
+	}
 	for _, call := range [...]Call{e.Shared, e.Source, e.Local} { // the last one counts, because it may hold up the others
 		if call.Name != "" && now.Sub(call.Since) >= hangAfter && (c.copies() || c.hasVerb) {
-			f.hang = &hang{Call: call, seenAt: now}
+			f.hang = &hang{Call: call, seenAt: now, yields: call == e.Shared && e.mayEndInTime(now)}
 		}
 	}
 	if f.hang == nil {
@@ -87,8 +106,14 @@ func (e Awaited) apply(c *Condition, now time.Time) {
 	}
 }
 
-// Hangs reports whether records or a verb wait for a call that hangs. That comes before any other reason.
+// Hangs reports whether records or a verb wait for a call that hangs.
 func (v View) Hangs() bool { return v.f.hang != nil && v.now.Sub(v.f.hang.seenAt) < HangLasts }
+
+// HangComesFirst reports whether a hang comes before the reason of a duty's error. hasReason is set if that error has a
+// reason of its own, such as the limit that an earlier call has missed.
+func (v View) HangComesFirst(hasReason bool) bool {
+	return v.Hangs() && !(hasReason && v.f.hang.yields)
+}
 
 // Attempt describes the attempt of a duty that asks for [View.NewReason].
 type Attempt struct {

@@ -262,6 +262,12 @@ func (r *apartRead[T]) skip(it *item) error {
 	if p.isLate {
 		err = fmt.Errorf("topic %q is skipped: %v", it.Topic, r.limit)
 	}
+	switch r.kind {
+	case ofSourceConfigs:
+		err = fmt.Errorf("%w; check the other cluster", err)
+	case ofMirrorConfigs, ofEnds:
+		err = fmt.Errorf("%w; check this cluster", err)
+	}
 
 	if it.done != nil && (p.skipped.IsZero() || time.Since(p.skipped) < quietSkip) {
 		it.skip(fmt.Errorf("%w: %w", store.ErrNotYet, err))

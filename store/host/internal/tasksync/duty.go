@@ -75,6 +75,9 @@ func (d *Duty) EarlierWritesEnd() time.Time { return *d.earlierWritesEnd }
 // AwaitWrites returns when the writes of configs and offsets for the topic have returned that began before the call.
 func (d *Duty) AwaitWrites(ctx context.Context) error { return d.engine.writes.await(ctx, d.Topic) }
 
+// IsInLastSync reports whether [Duty.SyncLast] has its turn, or has succeeded.
+func (d *Duty) IsInLastSync() bool { return d.closed.Load() }
+
 // NoteTruncation notes that Truncate has lowered offsets. A round brings them back soon after the next accepted check.
 func (d *Duty) NoteTruncation() { d.memory.truncated.Store(true) }
 
