@@ -3,7 +3,7 @@ module github.com/clusterlink-go/clusterlink/store/etcdstore
 go 1.26.0
 
 require (
-	github.com/clusterlink-go/clusterlink v0.0.0-20261229232232-638c1f600d7f
+	github.com/clusterlink-go/clusterlink v0.0.0-20261230011020-8ff5081f02b0
 	go.etcd.io/etcd/api/v3 v3.7.3
 	go.etcd.io/etcd/client/v3 v3.7.3
 	go.etcd.io/etcd/server/v3 v3.7.3
