@@ -21,6 +21,9 @@ func TestValuesInContexts(t *testing.T) {
 		"store/internal/hostcall: hostKey{}", // only for tracing
 		// Only for hosttest, which must tell two calls of Fetch with one job apart. A Gate gets no job, only the context.
 		"store/internal/hostcall: probeKey{}",
+		// Only to record calls that hang; a call does the same without it. The host reaches a Peer through exported
+		// methods of the store, which can get no new parameter.
+		"store/internal/hostcall: workKey{}",
 		"store: actorKey{}",
 		// FindMirror promises that Topics may call it. Only the context passes through the server's code between them.
 		"store: withinTopics{}",
