@@ -7,9 +7,11 @@ import (
 	"testing"
 	"time"
 
+	"github.com/clusterlink-go/clusterlink/internal/testutil/faultkv"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/clustertest"
+	"github.com/clusterlink-go/clusterlink/store/memstore"
 )
 
 // Everything may be used by several goroutines at once, and the world is sound after it.
@@ -59,5 +61,33 @@ func TestConcurrentUse(t *testing.T) {
 	w.Check()
 	if !w.Prefix("east", "orders", "west", "orders") && !w.Prefix("west", "orders", "east", "orders") {
 		t.Error("the logs differ")
+	}
+}
+
+// A producer's call reads the links again, and a whole reversal passes before it has the answer.
+func TestASlowProducerCannotWriteToTheNewMirrorTopic(t *testing.T) {
+	ctx, backend := t.Context(), faultkv.New(memstore.New(nil))
+	w := mirror(clustertest.NewOn(backend).For(t, "east", "west"))
+	outside, err := store.New("east", backend.Inner(), nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, paused := range []bool{true, false} {
+		if _, err := outside.AlterLinkConfigs(ctx, "dr", pausing(paused), nil); err != nil {
+			t.Fatal(err)
+		}
+	}
+
+	backend.Around(faultkv.Scan, func(_ context.Context, _ faultkv.Call, send func() error) error {
+		backend.Around(faultkv.Scan, nil)
+		err := send()
+		if _, err := w.Cluster("west").AlterMirror(ctx, "dr", "orders", link.ReverseAndStart, nil); err != nil {
+			t.Error(err)
+		}
+		w.Eventually("east", "orders", link.MirrorActive)
+		return err
+	})
+	if err := w.World.Produce(ctx, "east", "orders", 1); !errors.Is(err, clustertest.ErrReadOnly) {
+		t.Errorf("Produce returns %v while the topic is %s", err, status(t, w, "east"))
 	}
 }
