@@ -3,9 +3,9 @@ package replicator
 import (
 	"cmp"
 	"context"
-	"errors"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/clusterlink-go/clusterlink/internal/examples/kafkasource"
 	"github.com/clusterlink-go/clusterlink/link"
@@ -31,7 +31,6 @@ func (c checked) CreateTopic(_ context.Context, topic string) error {
 
 func (c checked) SetPartitions(ctx context.Context, topic string, partitions int) error {
 	updated, err := c.own.UpdatePartitions(ctx, partitions, topic)
-	c.cluster.client.cl.PurgeTopicsFromProducing(topic)
 	return cmp.Or(err, updated.Error())
 }
 
@@ -47,13 +46,26 @@ func (c checked) Produce(ctx context.Context, topic, record string) error {
 	return c.ProduceTo(ctx, topic, 0, record)
 }
 
+// ProduceTo sends the request itself and always awaits the answer, because an error must mean that nothing was appended.
+// The client's producer can fail a record that is already on its way.
 func (c checked) ProduceTo(ctx context.Context, topic string, partition int, record string) error {
-	client := c.cluster.client.cl
-	err := client.ProduceSync(ctx, &kgo.Record{Topic: topic, Partition: int32(partition), Value: []byte(record)}).FirstErr()
-	if err != nil && !errors.Is(err, kerr.PolicyViolation) { // the client may know the topic that was there before
-		client.PurgeTopicsFromProducing(topic)
+	p := c.cluster.fake.PartitionInfo(topic, int32(partition))
+	if p == nil {
+		return kerr.UnknownTopicOrPartition
 	}
-	return err
+	batch, err := encode([]*kgo.Record{{Value: []byte(record), Timestamp: time.Now()}}, Producers, 0)
+	if err != nil {
+		return err
+	}
+
+	request := kmsg.NewPtrProduceRequest()
+	request.Topics = []kmsg.ProduceRequestTopic{{Topic: topic, Partitions: []kmsg.ProduceRequestTopicPartition{{Partition: p.Partition, Records: batch}}}}
+	answer, err := request.RequestWith(context.WithoutCancel(ctx), c.cluster.client.cl.Broker(int(p.Leader)))
+	if err != nil {
+		c.cluster.log.Warn("a record may have been appended without an answer", "topic", topic, "error", err)
+		return err
+	}
+	return kerr.ErrorForCode(answer.Topics[0].Partitions[0].ErrorCode)
 }
 
 func (c checked) Records(ctx context.Context, topic string) ([]string, error) {
