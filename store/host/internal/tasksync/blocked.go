@@ -100,7 +100,13 @@ func (s *topicSync) readUnblockedEnds(ctx context.Context, a *scheduler.Attempt,
 		return s.cfg.Server.EndOffsets(ctx, namesOf(duties, nil))
 	}
 	r := apartRead[map[string][]int64]{topicSync: s, attempt: a, kind: ofEnds, limit: l, read: read}
-	return r.all(ctx, asked, func(_ []*item, some map[string][]int64, _ error) { maps.Copy(ends, some) })
+	return r.all(ctx, asked, func(answered []*item, answer map[string][]int64, _ error) {
+		for _, it := range answered { // a server may answer with all its topics
+			if end, ok := answer[it.Topic]; ok {
+				ends[it.Topic] = end
+			}
+		}
+	})
 }
 
 // writeInParts is [inParts] for a write. Under a Copier, a timeout that a blocked topic explains, or a second one, lets
