@@ -120,8 +120,9 @@ func IsFenced(s *fsm.MirrorState) bool {
 	return reverses && (s.PeerFenced || s.Status == link.MirrorPendingStopped)
 }
 
-// LongFenceText is the text of [View.LongFence].
-const LongFenceText = "the reversal has kept the source topic read-only for more than a minute; " +
+// LongFenceText is the text of [View.LongFence]. A reversal looks at the source's half again only after the backlog.
+const LongFenceText = "the reversal has kept the source topic read-only for more than a minute, " +
+	"if the source's link was not deleted with force; " +
 	"wait for its end, or request a pause to give it up, unless the server's policy is strict"
 
 func (c *Condition) noteFence(m *store.Mirror, now time.Time) {
