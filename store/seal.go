@@ -78,7 +78,7 @@ type sealer struct {
 
 	mu      sync.Mutex
 	missing map[string]missingKey // by id
-	calls   map[string][]*keyCall // those that have not returned, by id, oldest first
+	calls   map[string][]*keyCall // the running calls, by id, oldest first
 }
 
 // isSealed also reports values that a later version of this program sealed.

@@ -55,8 +55,8 @@ func (p *planner) mayHideRestore(m *mirror) bool {
 	return !c.Never.Has(fsm.Bidirectional) && !c.Always.Has(fsm.Prefixed)
 }
 
-// effectsOfWithdrawal returns the warning for failovers that may withdraw a restore, or nil. It is no finding, because
-// the listing of an ordinary outage looks the same.
+// effectsOfWithdrawal returns the warning for failovers that may withdraw a restore, or nil. Doctor can't report this
+// as a problem, because the listing of an ordinary outage looks the same.
 func effectsOfWithdrawal(all []*group) []string {
 	for _, g := range all {
 		if slices.ContainsFunc(g.members, func(s *Step) bool { return s.mayWithdraw }) {

@@ -141,7 +141,7 @@ func (s *Store) usable(ctx context.Context) error {
 	if s.life.Err() != nil {
 		return kv.ErrClosed
 	}
-	// The client's context is no proof: it also ends with that of the client's Config, while requests still work.
+	// The client's context does not tell: it also ends with Config.Context, while requests still work.
 	if conn := s.client.ActiveConnection(); conn != nil && conn.GetState() == connectivity.Shutdown {
 		return fmt.Errorf("etcdstore: %w: the client was closed before the store", kv.ErrFailed)
 	}

@@ -50,7 +50,7 @@ var shellParts = []shellPart{
 	{name: "wait_for_lag", needs: []string{"states", "lags", "ask_why"}},
 }
 
-// Functions returns the parts with these names, and those that they need.
+// Functions returns the parts with these names, and the parts that they call.
 func Functions(used map[string]bool, platform bool) string {
 	var texts []string
 	for _, part := range slices.Backward(shellParts) {

@@ -25,7 +25,7 @@ const (
 	aloneWait = 2 * time.Second
 	// quietSkip is how long the duty of a skipped topic waits without a reason.
 	quietSkip = 30 * time.Second
-	// maxLeftReads is the greatest number of a link's reads of several topics that go on although nobody waits.
+	// maxLeftReads is the greatest number of a link's reads of several topics that outlast their caller's wait.
 	maxLeftReads = 32
 	// overloadLasts is for how many time limits of a read an overload is remembered.
 	overloadLasts = 5
@@ -45,7 +45,7 @@ const (
 type pace struct {
 	// together and alone are the durations of the last read that was answered, with other topics and without.
 	together, alone time.Duration
-	// left counts the reads of this topic alone that go on although nobody waits.
+	// left counts the reads of this topic alone that outlast their caller's wait.
 	left int
 	// skipped is when a sync first went on without the topic, and isLate is set if a read has reached its limit since. Both
 	// are zero after an answer.

@@ -18,7 +18,7 @@ import (
 type writes struct {
 	mu       sync.Mutex
 	inFlight map[*write]struct{}
-	// left counts by topic those that nobody waits for.
+	// left counts by topic the writes that outlast their caller's wait.
 	left map[string]int
 }
 
