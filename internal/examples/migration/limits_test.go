@@ -257,7 +257,7 @@ func testPatienceEndsAStall(t *testing.T, s *limitedSource) {
 	ctx, cancel := context.WithTimeout(t.Context(), 70*time.Second)
 	defer cancel()
 	args := []string{"-bootstrap", s.address(), "-topics", "stalled", "-patience", pick(s, "2s", "25s"), "-quiet", pick(s, "0s", "15s")}
-	expectCommandIn(ctx, t, args, 1, `has not advanced for \d+s; not promoted: stalled\nstalled: .*(deadline exceeded|not advance|offset 0)`)
+	expectCommandIn(ctx, t, args, 1, `has not advanced for \d+s; not promoted: stalled\n(host: fetch of topic "stalled" .*\n)?stalled: .*(deadline exceeded|not advance|offset 0)`)
 }
 
 // Each batch needs less than a second, but the four topics together need longer than -patience.
