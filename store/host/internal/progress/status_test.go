@@ -23,7 +23,7 @@ const (
 // compareStatus compares the statuses of the cluster's processes with the truth, every second of the run.
 func (s *site) compareStatus() {
 	silent := map[*process]time.Duration{}
-	for sleep.For(s.ctx, time.Second) == nil {
+	for pause := time.Second; sleep.For(s.ctx, pause) == nil; pause = time.Second - time.Nanosecond {
 		seen := observation{failures: map[subject]bool{}, fetched: map[string]bool{}}
 		for _, p := range s.all() {
 			silent[p] += time.Second
@@ -34,6 +34,7 @@ func (s *site) compareStatus() {
 				s.fail("after %v, %s: %w", time.Since(s.began), p.name, err)
 			}
 		}
+		time.Sleep(time.Nanosecond) // a process may have seen a change of this instant before the watch of the truth
 		if err := s.compareWithTruth(&seen); err != nil && s.ctx.Err() == nil {
 			s.fail("after %v, %s: %w", time.Since(s.began), s.id, err)
 		}
