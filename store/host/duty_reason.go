@@ -94,7 +94,7 @@ func (d *duty) shows(reason link.LinkTaskError) bool {
 	if d.mirror.State.Status != link.MirrorActive {
 		stored.ErrorCode = d.mirror.State.Transition
 	}
-	isFresh := stored.ErrorMessage != condition.LongFenceText && time.Since(d.since) < newTextAfter
+	isFresh := !condition.IsLongFence(stored.ErrorMessage) && time.Since(d.since) < newTextAfter
 	return stored.ErrorCode == reason.ErrorCode && (stored.ErrorMessage == reason.ErrorMessage || isFresh)
 }
 

@@ -60,7 +60,7 @@ func troubleOf(m *store.Mirror, copies bool, before *storedTrouble, now time.Tim
 		text = string(m.Copy.LossKind()) + ": " + m.Copy.Loss
 	}
 	code, message := cmp.Or(m.Reason.ErrorCode, m.State.Transition), m.Reason.ErrorMessage
-	isCertain := IsHang(message) || message == silence.Text || message == LongFenceText
+	isCertain := IsHang(message) || message == silence.Text || IsLongFence(message)
 	if m.Status == link.MirrorActive || isCertain && m.Status == m.State.Status {
 		text = cmp.Or(text, message, string(code))
 	}

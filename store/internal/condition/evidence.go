@@ -82,7 +82,7 @@ func (e Awaited) mayEndInTime(now time.Time) bool {
 // yields reports whether Shared leaves another stored reason in place, because it may still end in time. Each new reason
 // makes a last sync begin again, and one with several slow calls would never end.
 func (e Awaited) yields(shown logcheck.Reason, now time.Time) bool {
-	return e.mayEndInTime(now) && shown.Text != "" && shown.Text != LongFenceText && shown != *e.Shared.Reason()
+	return e.mayEndInTime(now) && shown.Text != "" && !IsLongFence(shown.Text) && shown != *e.Shared.Reason()
 }
 
 func (e Awaited) apply(c *Condition, now time.Time) {

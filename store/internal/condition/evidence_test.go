@@ -61,6 +61,7 @@ func TestLongFences(t *testing.T) {
 		return on(condition.Stored{Mirror: m, Copies: true})
 	}
 	const long = condition.LongFenceText
+	const ofOtherRelease = "the reversal has kept the source topic read-only for more than a minute; wait for its end"
 	minute := after(62 * second)
 	scripts{
 		"after a minute, once":         {fenced(""), after(time.Minute - 1), wantNew(waits, ""), after(1), wantNew(runs, ""), wantNew(waits, long), fenced(long), wantNew(runs, ""), wantAlarm(long)},
@@ -68,6 +69,7 @@ func TestLongFences(t *testing.T) {
 		"a failure comes first":        {fenced(""), minute, wantNew(condition.Attempt{}, "")},
 		"a new fence begins anew":      {fenced(""), minute, resume, fenced(""), wantNew(runs, "")},
 		"a restart does not":           {fenced(long), fenced(""), wantNew(waits, long)},
+		"an upgrade does not":          {fenced(ofOtherRelease), wantAlarm(ofOtherRelease), fenced(""), wantNew(waits, long)},
 		"a hang ends with an attempt":  {fenced(appendHangs), wantNew(runs, ""), wantNew(waits, "removed"), minute, wantNew(waits, long)},
 		"two slow calls take no turns": {fenced(appendHangs), after(50 * second), awaits("Log.Trim", 0), wantNew(runs, ""), after(5 * second), wantNew(runs, "Log.Trim")},
 	}.run(t)

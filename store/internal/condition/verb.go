@@ -2,6 +2,7 @@ package condition
 
 import (
 	"cmp"
+	"strings"
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
@@ -121,9 +122,14 @@ func IsFenced(s *fsm.MirrorState) bool {
 }
 
 // LongFenceText is the text of [View.LongFence]. A reversal looks at the source's half again only after the backlog.
-const LongFenceText = "the reversal has kept the source topic read-only for more than a minute, " +
-	"if the source's link was not deleted with force; " +
+const LongFenceText = longFencePrefix + ", if the source's link was not deleted with force; " +
 	"wait for its end, or request a pause to give it up, unless the server's policy is strict"
+
+// longFencePrefix is the part of LongFenceText that every release has stored.
+const longFencePrefix = "the reversal has kept the source topic read-only for more than a minute"
+
+// IsLongFence reports whether the text of a stored reason is that of [View.LongFence].
+func IsLongFence(text string) bool { return strings.HasPrefix(text, longFencePrefix) }
 
 func (c *Condition) noteFence(m *store.Mirror, now time.Time) {
 	switch {
@@ -132,7 +138,7 @@ func (c *Condition) noteFence(m *store.Mirror, now time.Time) {
 			c.findings.fencedSince = nil
 		}
 	case c.edit().fencedSince != nil:
-	case m.Reason.ErrorMessage == LongFenceText: // an earlier process has stored it
+	case IsLongFence(m.Reason.ErrorMessage): // an earlier process has stored it
 		c.findings.fencedSince = new(now.Add(-longFence))
 	default:
 		c.findings.fencedSince = new(now)
