@@ -1,6 +1,7 @@
 package host
 
 import (
+	"container/list"
 	"context"
 	"errors"
 	"fmt"
@@ -25,9 +26,9 @@ import (
 // A duty that hangs returns no error, and a reversal that is merely slow returns none with a reason. So each attempt is
 // watched from outside, which needs neither the topic's lock nor its log.
 
-// watch looks at an attempt periodically until stop is called. It goes on when the attempt is canceled, because the
-// topic's next duty then waits for it. The attempt must use the returned context.
-func (d *duty) watch(ctx context.Context, a *scheduler.Attempt) (_ context.Context, stop func()) {
+// watch looks at an attempt periodically until the watcher is stopped. It goes on when the attempt is canceled, because
+// the topic's next duty then waits for it. The attempt must use the returned context.
+func (d *duty) watch(ctx context.Context, a *scheduler.Attempt) (context.Context, *watcher) {
 	if d.host.copier.Load() != nil {
 		work := &hostcall.Work{}
 		d.work.Store(work)
@@ -35,21 +36,66 @@ func (d *duty) watch(ctx context.Context, a *scheduler.Attempt) (_ context.Conte
 	}
 
 	w := &watcher{duty: d, attempt: a}
-	w.mu.Lock()
-	defer w.mu.Unlock()
-
-	w.timer = time.AfterFunc(condition.WatchPeriod, func() { d.host.readers.start(w.look) })
-	return ctx, w.stop
+	d.host.watchers.add(w)
+	return ctx, w
 }
 
 type watcher struct {
 	duty    *duty
 	attempt *scheduler.Attempt
-
-	mu    sync.Mutex
-	timer *time.Timer // nil once the attempt has returned
 	// isStoring is set while a reason is being stored. The health check must not wait for that.
 	isStoring atomic.Bool
+
+	// The mutex of the host's watchers guards the rest.
+	place    *list.Element // of the look that was planned last
+	nextLook time.Time
+	isLong   bool // the duty was put into longDuties
+	stopped  bool
+}
+
+// watchers share one timer, because most attempts return long before their first look. The zero value is ready.
+type watchers struct {
+	mu       sync.Mutex
+	queue    list.List // of *watcher, in the order of nextLook
+	hasTimer bool
+}
+
+func (ws *watchers) add(w *watcher) {
+	ws.mu.Lock()
+	defer ws.mu.Unlock()
+	ws.planLook(w)
+}
+
+func (ws *watchers) planLook(w *watcher) {
+	w.place, w.nextLook = ws.queue.PushBack(w), time.Now().Add(condition.WatchPeriod)
+	if !ws.hasTimer {
+		ws.hasTimer = true
+		time.AfterFunc(condition.WatchPeriod, ws.startLooks)
+	}
+}
+
+func (ws *watchers) startLooks() {
+	for w := ws.takeDue(); w != nil; w = ws.takeDue() {
+		w.duty.host.readers.start(w.look)
+	}
+}
+
+// takeDue removes the first watcher if its look is due. Otherwise it sets the timer for it, and returns nil.
+func (ws *watchers) takeDue() *watcher {
+	ws.mu.Lock()
+	defer ws.mu.Unlock()
+
+	if ws.queue.Len() == 0 {
+		ws.hasTimer = false
+		return nil
+	}
+	w := ws.queue.Front().Value.(*watcher)
+	if wait := time.Until(w.nextLook); wait > 0 {
+		time.AfterFunc(wait, ws.startLooks)
+		return nil
+	}
+	ws.queue.Remove(w.place)
+	return w
 }
 
 func (w *watcher) look() {
@@ -71,27 +117,32 @@ func (w *watcher) look() {
 
 // goOn plans the next look, and reports whether the attempt still runs.
 func (w *watcher) goOn() bool {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	if w.timer == nil {
+	h := w.duty.host
+	h.watchers.mu.Lock()
+	defer h.watchers.mu.Unlock()
+	if w.stopped {
 		return false
 	}
 
-	w.timer.Reset(condition.WatchPeriod)
-	if h := w.duty.host; h.copier.Load() != nil {
+	h.watchers.planLook(w)
+	if h.copier.Load() != nil {
+		w.isLong = true
 		h.longDuties.Store(w.duty.Topic, w.duty)
 	}
 	return true
 }
 
 func (w *watcher) stop() {
-	w.mu.Lock()
-	defer w.mu.Unlock()
+	h := w.duty.host
+	h.watchers.mu.Lock()
+	defer h.watchers.mu.Unlock()
 
-	w.timer.Stop()
-	w.timer = nil
+	w.stopped = true
+	h.watchers.queue.Remove(w.place)
 	w.duty.work.Store(nil)
-	w.duty.host.longDuties.CompareAndDelete(w.duty.Topic, w.duty)
+	if w.isLong {
+		h.longDuties.CompareAndDelete(w.duty.Topic, w.duty)
+	}
 }
 
 func (d *duty) needsWatching() bool {
