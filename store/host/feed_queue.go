@@ -143,6 +143,8 @@ type read struct {
 	cursors []*cursor
 	// cluster is the id that the link expects of its source.
 	cluster string
+	// isBehind means that the source is known to have records for a span.
+	isBehind bool
 
 	answer ReadAnswer
 	err    error
@@ -229,11 +231,14 @@ const maxThrottle = 30 * time.Second
 
 // pause returns the time until the queue's next request: the throttle time that the source demands, and after an empty
 // answer at least the rest of MaxWait. Without the latter, a source that answers at once would be polled in a busy
-// loop.
+// loop. Partitions that are behind only pause for the rest of shortWait, because a quota empties many of their answers.
 func (rd *read) pause() time.Duration {
-	pause := min(rd.answer.Throttle, maxThrottle)
+	pause, wait := min(rd.answer.Throttle, maxThrottle), rd.MaxWait
+	if rd.isBehind {
+		wait = min(wait, shortWait)
+	}
 	if rd.err == nil && !rd.hasNews() {
-		pause = max(pause, rd.MaxWait-rd.took)
+		pause = max(pause, wait-rd.took)
 	}
 	return pause
 }
@@ -303,8 +308,8 @@ func (q *queue) nextRead() (_ *read, retryAt time.Time) {
 	}
 
 	next.MaxWait = min(shortWait, limits.maxWait)
-	isBehind := func(c *cursor) bool { return c.next < c.end }
-	if q == &q.broker.idle && isWhole || slices.ContainsFunc(next.cursors, isBehind) {
+	next.isBehind = slices.ContainsFunc(next.cursors, func(c *cursor) bool { return c.next < c.end })
+	if q == &q.broker.idle && isWhole || next.isBehind {
 		next.MaxWait = limits.maxWait
 	}
 

@@ -119,6 +119,35 @@ func TestABatchBeyondTheQuotaHoldsUpNoOtherPartition(t *testing.T) {
 	})
 }
 
+// Tiered storage needs a long replica.fetch.wait.max.ms.
+func TestAnEmptyAnswerDoesNotCostABacklogTheWholeWait(t *testing.T) {
+	for _, throttle := range []time.Duration{0, time.Millisecond, 300 * time.Millisecond} {
+		t.Run(throttle.String(), func(t *testing.T) {
+			bubble.Test(t, func(t *testing.T) {
+				const emptyAnswers = 5
+				var reads atomic.Int64
+				east, west := newCopying(t, func(_, west *copying) {
+					west.line.onRead = func(_ context.Context, _ host.ReadRequest, next func() (host.ReadAnswer, error)) (host.ReadAnswer, error) {
+						if reads.Add(1) <= emptyAnswers {
+							return host.ReadAnswer{Throttle: throttle}, nil
+						}
+						return next()
+					}
+				}, "replica.fetch.wait.max.ms", "10000")
+				east.produce("t", 0, "a")
+				east.produce("t", 1, "b")
+
+				began, pauses := time.Now(), emptyAnswers*max(throttle, 100*time.Millisecond)
+				west.createMirrors("t")
+				west.awaitEnd("t", 0, 1, time.Minute)
+				if took := time.Since(began); took < pauses || took > pauses+time.Second {
+					t.Errorf("the backlog is copied after %v, want about %v", took, pauses)
+				}
+			})
+		})
+	}
+}
+
 func TestRequestsKeepTheLimitsOfTheLink(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		var answerBytes, partitionBytes, maxWait atomic.Int64
