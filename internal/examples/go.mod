@@ -3,7 +3,7 @@ module github.com/clusterlink-go/clusterlink/internal/examples
 go 1.26.0
 
 require (
-	github.com/clusterlink-go/clusterlink v0.0.0-20261230093412-937cd1dacc61
+	github.com/clusterlink-go/clusterlink v0.0.0-20261230115035-d5254b84b32d
 	github.com/google/go-cmp v0.7.0
 	github.com/pavlo-v-chernykh/keystore-go/v4 v4.6.0
 	github.com/twmb/franz-go v1.22.4
