@@ -18,6 +18,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/internal/sleep"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/kafka"
+	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kfake"
@@ -159,6 +160,7 @@ var limitedTests = map[string]func(*testing.T, *limitedSource){
 	"TURNS":    testBacklogStarvesNoPartition,
 	"IDLE":     testIdleTopicsSendFewRequests,
 	"PATIENCE": testPatienceEndsAStall,
+	"EARLY":    testStallBeforeTheLogHasACause,
 	"MANY":     testCommandWithManyTopics,
 	"COMPARED": testComparisonOverSlowNetwork,
 }
@@ -258,6 +260,22 @@ func testPatienceEndsAStall(t *testing.T, s *limitedSource) {
 	defer cancel()
 	args := []string{"-bootstrap", s.address(), "-topics", "stalled", "-patience", pick(s, "2s", "25s"), "-quiet", pick(s, "0s", "15s")}
 	expectCommandIn(ctx, t, args, 1, `has not advanced for \d+s; not promoted: stalled\n(host: fetch of topic "stalled" .*\n)?stalled: .*(deadline exceeded|not advance|offset 0)`)
+}
+
+// The host is stopped, so the patience ends before the mirror topic has a log.
+func testStallBeforeTheLogHasACause(t *testing.T, s *limitedSource) {
+	s.create(1, "early")
+	s.put("early", 0, 1, 1, 900_000)
+	d := s.mirrored(nil)
+	d.stopHost()
+	d.mirror("early")
+	s.bytesPerSecond.Store(5_000)
+
+	m := &migration{server: d.server, topics: []string{"early"}, patience: time.Second, out: t.Output()}
+	m.link.Configs = link.NewCreateRequest("bootstrap.servers", s.address()).Configs
+	if err := m.promoteAll(t.Context()); err == nil || !strings.Contains(err.Error(), "early: a trial read of its next records has failed") {
+		t.Errorf("the migration has ended with %v, want the failure of a trial read", err)
+	}
 }
 
 // Each batch needs less than a second, but the four topics together need longer than -patience.

@@ -287,7 +287,10 @@ func (p *promotion) tryRead(ctx context.Context, w *watched) error {
 	}
 
 	var next []kafkasource.Range
-	for i, end := range own.EndOffsets[:min(own.Partitions, source.Partitions)] {
+	for i, end := range source.StartOffsets {
+		if i < own.Partitions { // the log may not have the partition yet
+			end = max(end, own.EndOffsets[i])
+		}
 		next = append(next, kafkasource.Range{Partition: i, From: end, Until: min(end+1, source.EndOffsets[i])})
 	}
 	return from.ReadRanges(ctx, kafkasource.Everything, &source, next, func(kafkasource.Range, *host.Chunk) error { return nil })
