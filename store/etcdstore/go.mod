@@ -3,7 +3,7 @@ module github.com/clusterlink-go/clusterlink/store/etcdstore
 go 1.26.0
 
 require (
-	github.com/clusterlink-go/clusterlink v0.0.0-20261230174849-b76df2622897
+	github.com/clusterlink-go/clusterlink v0.0.0-20261230215501-54fc260ff77b
 	go.etcd.io/etcd/api/v3 v3.7.3
 	go.etcd.io/etcd/client/v3 v3.7.3
 	go.etcd.io/etcd/server/v3 v3.7.3
