@@ -259,7 +259,10 @@ func testPatienceEndsAStall(t *testing.T, s *limitedSource) {
 	ctx, cancel := context.WithTimeout(t.Context(), 70*time.Second)
 	defer cancel()
 	args := []string{"-bootstrap", s.address(), "-topics", "stalled", "-patience", pick(s, "2s", "25s"), "-quiet", pick(s, "0s", "15s")}
-	expectCommandIn(ctx, t, args, 1, `has not advanced for \d+s; not promoted: stalled\n(host: fetch of topic "stalled" .*\n)?stalled: .*(deadline exceeded|not advance|offset 0)`)
+
+	// On so slow a line, other calls can time out too. The report then has their causes first, in a line each.
+	const otherCauses = `((stalled|host): .*\n)*`
+	expectCommandIn(ctx, t, args, 1, `has not advanced for \d+s; not promoted: stalled\n`+otherCauses+`stalled: .*(deadline exceeded|not advance|offset 0)`)
 }
 
 // The host is stopped, so the patience ends before the mirror topic has a log.
