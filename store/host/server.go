@@ -54,6 +54,9 @@ type Host struct {
 // New opens the cluster clusterID on a backend, as [store.New] does, for a server. The name of the process must be
 // unique in the cluster, and the same after a restart. Each process calls New, even if it only serves requests.
 //
+// All protections are on, but three alarms need a [Copier] as the data plane: those for a call that hangs, for a topic
+// without recent evidence, and for a missing log.
+//
 // New sets these fields of a copy of opts, which may be nil:
 //
 //   - Host, Dialer and Topics, which must not be set already;

@@ -3,6 +3,8 @@ package host
 import (
 	"encoding/json"
 	"errors"
+	"fmt"
+	"strings"
 
 	"github.com/clusterlink-go/clusterlink/store/host/internal/scheduler"
 )
@@ -22,14 +24,16 @@ func (e *encodableError) Unwrap() error { return e.error }
 
 func (e *encodableError) MarshalText() ([]byte, error) { return []byte(e.Error()), nil }
 
-// decodeError returns the error for a text that was decoded from JSON, or nil for null. The text of
-// [scheduler.ErrStuck] becomes that error again, because [Status.Liveness] looks for it.
+// decodeError returns the error for a text that was decoded from JSON, or nil for null. The texts of
+// [scheduler.ErrStuck] and errEnding become those errors again, because [Status.Liveness] looks for them.
 func decodeError(text *string) error {
 	switch {
 	case text == nil:
 		return nil
 	case *text == scheduler.ErrStuck.Error():
 		return scheduler.ErrStuck
+	case strings.HasPrefix(*text, errEnding.Error()):
+		return fmt.Errorf("%w%s", errEnding, strings.TrimPrefix(*text, errEnding.Error()))
 	}
 	return encodable(errors.New(*text))
 }
