@@ -24,17 +24,23 @@ import (
 // The states that a released Copier has saved keep their meaning: epochs, earlier compaction, open transactions, the stop
 // offsets of an interrupted failover, and a cut that only epochs show.
 func TestReleasedCopier(t *testing.T) {
-	const dir = lossFixture + "/copier/"
-	var logs map[string]struct{ Topics map[string]savedTopic }
+	for dir, recorded := range map[string]time.Time{
+		"8c48ebc-losses/copier/": time.Date(2026, time.December, 29, 18, 0, 0, 0, time.UTC),
+		waitFixture + "/copier/": waitsRecorded,
+	} {
+		t.Run(dir, func(t *testing.T) { checkCopier(t, dir, recorded) })
+	}
+}
+
+func checkCopier(t *testing.T, dir string, recorded time.Time) {
+	var logs savedLogs
 	var want map[string]string
 	readJSON(t, dir+"logs.json", &logs)
 	readJSON(t, dir+"answers.json", &want)
 
 	bubble.Test(t, func(t *testing.T) {
-		time.Sleep(time.Until(time.Date(2026, time.December, 29, 18, 0, 0, 0, time.UTC))) // soon after the recording
-		backend := openFile(t, dir+"store.db")
-		east, west := openServer(t, "east", backend, logs["east"].Topics), openServer(t, "west", backend, logs["west"].Topics)
-		east.other, west.other = west, east
+		time.Sleep(time.Until(recorded))
+		east, west := openServers(t, dir, logs)
 		servers := map[string]*server{"east": east, "west": west}
 
 		got := map[string]string{}
@@ -44,15 +50,8 @@ func TestReleasedCopier(t *testing.T) {
 			}
 		}
 
-		var running sync.WaitGroup
-		t.Cleanup(running.Wait)
-		for _, s := range servers {
-			running.Go(func() {
-				if err := s.host.Run(t.Context(), nil); err != nil {
-					t.Error(err)
-				}
-			})
-		}
+		east.start()
+		west.start()
 		for _, topic := range []string{"plain", "compacted", "gaps"} {
 			west.produce(topic, 0, "l")
 		}
@@ -73,7 +72,9 @@ func TestReleasedCopier(t *testing.T) {
 	})
 }
 
-// savedTopic is a topic in logs.json.
+// savedLogs is logs.json: the topics by cluster.
+type savedLogs map[string]struct{ Topics map[string]savedTopic }
+
 type savedTopic struct {
 	ID         string
 	Compacted  bool
@@ -144,8 +145,28 @@ type server struct {
 	other *server
 }
 
-func openServer(t *testing.T, id string, backend kv.Backend, topics map[string]savedTopic) *server {
+func openServers(t *testing.T, dir string, logs savedLogs) (east, west *server) {
+	backend := openFile(t, dir+"store.db")
+	east, west = openServer(t, "east", backend), openServer(t, "west", backend)
+	east.other, west.other = west, east
+	east.mount(logs["east"].Topics)
+	west.mount(logs["west"].Topics)
+	return east, west
+}
+
+func openServer(t *testing.T, id string, backend kv.Backend) *server {
 	s := &server{t: t}
+	s.Copier = storehost.NewCopier(&s.log, func(context.Context, *store.Link) (storehost.Source, error) { return s.other.Source(), nil })
+	var err error
+	s.host, err = storehost.New(id, "h", backend, s, &store.Options{Logger: slog.New(slog.DiscardHandler)})
+	must(t, err)
+	s.Bind(s.host.Cluster())
+	return s
+}
+
+// mount adds saved topics to the log.
+func (s *server) mount(topics map[string]savedTopic) {
+	t := s.t
 	for name, saved := range topics {
 		must(t, s.log.Grow(t.Context(), name, len(saved.Partitions), nil))
 		must(t, s.log.SaveState(t.Context(), name, []byte(saved.State)))
@@ -162,13 +183,17 @@ func openServer(t *testing.T, id string, backend kv.Backend, topics map[string]s
 			}
 		}))
 	}
+}
 
-	s.Copier = storehost.NewCopier(&s.log, func(context.Context, *store.Link) (storehost.Source, error) { return s.other.Source(), nil })
-	var err error
-	s.host, err = storehost.New(id, "h", backend, s, &store.Options{Logger: slog.New(slog.DiscardHandler)})
-	must(t, err)
-	s.Bind(s.host.Cluster())
-	return s
+// start runs the host until the test ends.
+func (s *server) start() {
+	var running sync.WaitGroup
+	s.t.Cleanup(running.Wait)
+	running.Go(func() {
+		if err := s.host.Run(s.t.Context(), nil); err != nil {
+			s.t.Error(err)
+		}
+	})
 }
 
 func (s *server) Dial(context.Context, store.Link) (store.Peer, error) {

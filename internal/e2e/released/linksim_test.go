@@ -53,7 +53,13 @@ type simulatedPartition struct {
 
 // Each state file of linksim answers as in the version that wrote it, and its promotions come to the same end.
 func TestReleasedStateFiles(t *testing.T) {
-	const dir = "3942545-logs/linksim"
+	// 3942545 accepted the promotions of topics with losses, which then waited for ever.
+	t.Run("3942545", func(t *testing.T) { checkStateFiles(t, "3942545-logs/linksim", "lost", "missed") })
+	t.Run(waitFixture, func(t *testing.T) { checkStateFiles(t, waitFixture+"/linksim") })
+}
+
+// checkStateFiles expects that the topics in nowRejected keep their status, whatever answers.json has for the end.
+func checkStateFiles(t *testing.T, dir string, nowRejected ...string) {
 	var files map[string]struct{ Opened, Finished map[string]simulatedTopic }
 	readJSON(t, filepath.Join(dir, "answers.json"), &files)
 
@@ -66,15 +72,14 @@ func TestReleasedStateFiles(t *testing.T) {
 			sim := openStateFile(t, filepath.Join(dir, file))
 			for topic := range want.Opened {
 				got := sim.describe("lkc-east", topic)
-				got.Words = nil // that version had no kinds of losses
+				got.Words = nil // not recorded
 				if diff := cmp.Diff(want.Opened[topic], got); diff != "" {
 					t.Errorf("%s (-want +got):\n%s", topic, diff)
 				}
 			}
 
 			sim.endWaitsAndPromote(slices.Sorted(maps.Keys(want.Opened)))
-			withLosses := []string{"lost", "missed"}
-			for _, topic := range withLosses { // that version accepted their promotions, which then waited for ever
+			for _, topic := range nowRejected {
 				rejected := want.Finished[topic]
 				rejected.Status = want.Opened[topic].Status
 				want.Finished[topic] = rejected
@@ -87,7 +92,10 @@ func TestReleasedStateFiles(t *testing.T) {
 				}
 			}
 
-			for _, topic := range withLosses {
+			for _, topic := range []string{"lost", "missed"} {
+				if want.Finished[topic].Status == "STOPPED" { // its loss had passed
+					continue
+				}
 				sim.send("POST", "/control/accept-loss?cluster=lkc-east&topic="+topic, "")
 				sim.send("POST", simulatedMirrors+":promote", `{"mirror_topic_names": ["`+topic+`"]}`)
 				sim.send("POST", "/control/settle", "")
@@ -101,7 +109,12 @@ func TestReleasedStateFiles(t *testing.T) {
 
 // The losses in a state file keep their kinds and hold up the same promotions, and a diverged restore is not cut.
 func TestReleasedStateFilesWithLosses(t *testing.T) {
-	const dir = lossFixture + "/linksim"
+	for _, dir := range []string{"8c48ebc-losses/linksim", waitFixture + "/linksim-losses"} {
+		t.Run(dir, func(t *testing.T) { checkStateFilesWithLosses(t, dir) })
+	}
+}
+
+func checkStateFilesWithLosses(t *testing.T, dir string) {
 	var files map[string]struct{ Opened, Finished map[string]simulatedTopic }
 	readJSON(t, filepath.Join(dir, "answers.json"), &files)
 
@@ -136,6 +149,66 @@ func TestReleasedStateFilesWithLosses(t *testing.T) {
 				if diff := cmp.Diff(want.Finished[topic], got); diff != "" {
 					t.Errorf("%s at the end (-want +got):\n%s", topic, diff)
 				}
+			}
+		})
+	}
+}
+
+// A state file keeps its limit on fetches, its long fences and its withdrawn restore, with their ways out.
+func TestReleasedStateFilesWithWaits(t *testing.T) {
+	const dir = waitFixture + "/linksim-waits"
+	var files map[string]struct {
+		Opened, Finished map[string]simulatedTopic
+		// Behind has the topics that still lag after a minute.
+		Behind []string
+	}
+	readJSON(t, filepath.Join(dir, "answers.json"), &files)
+
+	for _, file := range []string{"state.json", "state-texts.json"} {
+		t.Run(file, func(t *testing.T) {
+			want, sim := files[file], openStateFile(t, filepath.Join(dir, file))
+			describeAll := func() map[string]simulatedTopic {
+				all := map[string]simulatedTopic{}
+				for topic, cluster := range map[string]string{
+					"backlog": "lkc-east", "promoting": "lkc-east", "long-fence": "lkc-east", "long-fence-given-up": "lkc-east",
+					"withdrawn": "lkc-west", "withdrawable": "lkc-west",
+				} {
+					got := sim.describe(cluster, topic)
+					got.Words = nil // not recorded
+					all[topic] = got
+				}
+				return all
+			}
+			if diff := cmp.Diff(want.Opened, describeAll()); diff != "" {
+				t.Errorf("(-want +got):\n%s", diff)
+			}
+			if !accepts(t, sim.world.Cluster("lkc-west"), "withdrawable", link.Failover) {
+				t.Error("no failover can withdraw the restore that waits")
+			}
+
+			sim.send("POST", sim.mirrorsOf("lkc-east", "long-fence-given-up")+":pause", `{"mirror_topic_names": ["long-fence-given-up"]}`)
+			sim.send("POST", "/control/step?n=1", "")
+			var behind []string
+			for _, topic := range []string{"backlog", "promoting", "long-fence"} {
+				if got := sim.describe("lkc-east", topic); got.East[0].End < got.West[0].End {
+					behind = append(behind, topic)
+				}
+			}
+			if !slices.Equal(behind, want.Behind) {
+				t.Errorf("after a minute, %q are behind, want %q", behind, want.Behind)
+			}
+
+			sim.send("POST", "/control/refuse?from=lkc-west&to=lkc-east&refused=false", "")
+			sim.send("POST", "/control/group?cluster=lkc-west&group=g&topic=withdrawable&active=false", "")
+			sim.send("POST", "/control/settle", "")
+			for topic, all := range describeAll() {
+				got := simulatedTopic{Status: all.Status, Error: all.Error, East: all.East, West: all.West}
+				if diff := cmp.Diff(want.Finished[topic], got); diff != "" {
+					t.Errorf("%s at the end (-want +got):\n%s", topic, diff)
+				}
+			}
+			if accepts(t, sim.world.Cluster("lkc-east"), "withdrawn", link.TruncateAndRestore) {
+				t.Error("the withdrawn restore counts as the later stop")
 			}
 		})
 	}

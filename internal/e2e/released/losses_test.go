@@ -12,8 +12,8 @@ import (
 	"github.com/clusterlink-go/clusterlink/store"
 )
 
-// lossFixture is the fixture with typed losses and diverged restores.
-const lossFixture = "8c48ebc-losses"
+// lossFixtures have typed losses and diverged restores.
+var lossFixtures = []string{"8c48ebc-losses", waitFixture}
 
 // kindOfReason matches the words by which programs tell the kind of a reason.
 var kindOfReason = regexp.MustCompile(`^(Lost|Suspected|Passed|Accepted):|the logs have diverged`)
@@ -37,7 +37,7 @@ func kindsOfReasons(t *testing.T, c *store.Cluster, linkName, topic string) stri
 // checkLosses checks that each stored loss shows its kind, and holds up the verbs that it did.
 func checkLosses(t *testing.T, want *expected, hs *hosts) {
 	t.Helper()
-	if want.dir != lossFixture {
+	if !slices.Contains(lossFixtures, want.dir) {
 		return
 	}
 
@@ -74,7 +74,7 @@ func checkLosses(t *testing.T, want *expected, hs *hosts) {
 // restore is not cut.
 func resumeHeldLink(t *testing.T, want *expected, hs *hosts) {
 	t.Helper()
-	if want.dir != lossFixture {
+	if !slices.Contains(lossFixtures, want.dir) {
 		return
 	}
 

@@ -158,7 +158,9 @@ func check(t *testing.T, want *expected, keys store.Keyring, secrets bool, load 
 	}
 	repeatRestores(t, want, hs)
 	resumeHeldLink(t, want, hs)
+	resumeKeptLink(t, want, hs)
 	use(t, hs)
+	takeWaysOut(t, want, keys, load)
 
 	// The secrets are there, also after they were sealed anew, which then needs no old key.
 	b = load()

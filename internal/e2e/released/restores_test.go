@@ -76,6 +76,7 @@ func checkProgress(t *testing.T, want *expected, hs *hosts) {
 var interrupted = map[string][]string{
 	"850c33f-restores": {"bidi-confirmed-setup-interrupted", "bidi-confirmed-truncation-interrupted"},
 	"8c48ebc-losses":   {"bidi-confirmed-setup-interrupted", "bidi-confirmed-truncation-interrupted"},
+	waitFixture:        {"bidi-confirmed-setup-interrupted", "bidi-confirmed-truncation-interrupted"},
 	"3942545-logs":     {"bidi-confirmed-setup-interrupted", "bidi-confirmed-truncation-interrupted"},
 }
 

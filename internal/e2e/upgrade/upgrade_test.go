@@ -58,9 +58,14 @@ func TestUpgrade(t *testing.T) {
 	}
 
 	dir := t.TempDir()
-	archive, oldModule := filepath.Join(dir, "old.tar"), filepath.Join(dir, "internal", "compat")
+	archive := filepath.Join(dir, "old.tar")
 	command(t, "../../..", "git", "archive", "-o", archive, *released)
 	command(t, dir, "tar", "-xf", archive)
+	oldModule, oldExamples := filepath.Join(dir, "internal", "e2e"), filepath.Join(dir, "internal", "examples")
+	if _, err := os.Stat(oldModule); err != nil { // up to 3942545, both were one module
+		oldModule = filepath.Join(dir, "internal", "compat")
+		oldExamples = oldModule
+	}
 
 	t.Run("no share has two hosts", func(t *testing.T) {
 		source, err := filepath.Abs("testdata/host.go")
@@ -91,12 +96,12 @@ func TestUpgrade(t *testing.T) {
 	})
 
 	t.Run("at the other end of a link", func(t *testing.T) {
-		if _, err := os.Stat(filepath.Join(oldModule, "twohosts")); err != nil {
+		if _, err := os.Stat(filepath.Join(oldExamples, "twohosts")); err != nil {
 			t.Skip("this commit has no messages between clusters")
 		}
 
 		oldCluster := filepath.Join(dir, "old-cluster")
-		command(t, oldModule, "go", "build", "-o", oldCluster, "./twohosts")
+		command(t, oldExamples, "go", "build", "-o", oldCluster, "./twohosts")
 		for _, side := range []string{"east", "west"} {
 			command(t, "../../examples", "go", "test", "-count=1", "-v", "-run=^(TestTwoProcesses|TestSwitchOverOfManyTopics)$", "./twohosts", "-twohosts."+side+"="+oldCluster)
 		}
