@@ -254,7 +254,7 @@ func (s *Scheduler) swapTasks(sub *subject, tasks []*Task, stop func(*Attempt)) 
 	for _, t := range tasks {
 		t.subject = sub
 		about := t.Action.Describe()
-		t.hasTopic, t.isEndless = about.Topic != "", about.Endless
+		t.hasTopic, t.isEndless, t.overtakes = about.Topic != "", about.Endless, about.Overtakes
 		s.setSetback(t, sub.failureOf(about.What))
 		t.mayShowOldReason = t.setback != nil || len(sub.tasks) == 0
 		if about.Topic != "" {
@@ -268,6 +268,7 @@ func (s *Scheduler) swapTasks(sub *subject, tasks []*Task, stop func(*Attempt)) 
 	s.counts.add(sub, -1)
 	sub.tasks = tasks
 	s.counts.add(sub, 1)
+	s.beginTasks(sub, true)
 	s.beginSubject(sub)
 }
 
@@ -356,9 +357,14 @@ func (s *Scheduler) beginSubject(sub *subject) {
 	if len(sub.tasks) == 0 {
 		delete(s.subjects[sub.id.Kind], sub.id.Name)
 	}
+	s.beginTasks(sub, false)
+}
 
+// beginTasks begins either the tasks of a subject that overtake earlier ones, or the others.
+func (s *Scheduler) beginTasks(sub *subject, overtaking bool) {
 	for _, t := range sub.tasks {
 		switch {
+		case t.overtakes != overtaking:
 		case t.setback != nil:
 			s.schedule(t, time.Until(t.setback.retryAt))
 		case t.Delay > 0:

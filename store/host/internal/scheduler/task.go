@@ -42,6 +42,8 @@ type Description struct {
 	Fallback bool
 	// LinkActive is set if the link was ACTIVE when the action became due.
 	LinkActive bool
+	// Overtakes is set if the action need not wait for the attempts that its subject's earlier tasks have left running.
+	Overtakes bool
 	// Supervises is set if the action ends other tasks and waits for them. [Scheduler.AwaitStopped] skips it, and it
 	// may stop late without a warning.
 	Supervises bool
@@ -81,7 +83,7 @@ type Task struct {
 	due    time.Duration // since when it is there, after Scheduler.began
 
 	// These are copied from the [Description], so that replacing an idle task need not call its action.
-	hasTopic, isEndless bool
+	hasTopic, isEndless, overtakes bool
 
 	asleep bool // it pauses after a success, so a wake ends the pause
 	woken  bool // during the attempt
