@@ -23,8 +23,9 @@ import (
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
 
-// A duty that hangs returns no error, and a reversal that is merely slow returns none with a reason. So each attempt is
-// watched from outside, which needs neither the topic's lock nor its log.
+// A duty that hangs returns no error, and a reversal that is merely slow returns none with a reason. So under a [Copier],
+// each attempt is watched from outside, which needs neither the topic's lock nor its log. The call of another data plane
+// would be canceled by a stored reason, so it gets only the look back.
 
 // watch looks at an attempt periodically until the watcher is stopped. It goes on when the attempt is canceled, because
 // the topic's next duty then waits for it. The attempt must use the returned context.
@@ -100,7 +101,7 @@ func (ws *watchers) takeDue() *watcher {
 
 func (w *watcher) look() {
 	d := w.duty
-	if !d.needsWatching() || !w.goOn() {
+	if d.host.copier.Load() == nil || !w.goOn() {
 		return
 	}
 
@@ -125,10 +126,8 @@ func (w *watcher) goOn() bool {
 	}
 
 	h.watchers.planLook(w)
-	if h.copier.Load() != nil {
-		w.isLong = true
-		h.longDuties.Store(w.duty.Topic, w.duty)
-	}
+	w.isLong = true
+	h.longDuties.Store(w.duty.Topic, w.duty)
 	return true
 }
 
@@ -145,13 +144,10 @@ func (w *watcher) stop() {
 	}
 }
 
-func (d *duty) needsWatching() bool {
-	return d.host.copier.Load() != nil || condition.IsFenced(&d.mirror.State)
-}
-
 // lookBack is the last look at an attempt, which has returned err.
 func (d *duty) lookBack(ctx context.Context, a *scheduler.Attempt, err error) {
-	if !d.needsWatching() || err == nil && !view(d.observed, condition.View.Hangs) {
+	isWatched := d.host.copier.Load() != nil || condition.IsFenced(&d.mirror.State)
+	if !isWatched || err == nil && !view(d.observed, condition.View.Hangs) {
 		return
 	}
 
