@@ -3,8 +3,10 @@ package host_test
 import (
 	"context"
 	"fmt"
+	"log/slog"
 	"maps"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -13,6 +15,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/fakeplane"
 )
 
 // withHookedTasks is newSlowTasks with two more calls of the hook, both outside the Copier.
@@ -182,5 +185,99 @@ func TestASecondDrainThatHangsHoldsUpNoOther(t *testing.T) {
 		west.awaitStatus("t", link.MirrorPendingStopped, 0)
 		h.end()
 		west.await("t is promoted", time.Minute, func() bool { return west.mirror("t").Status == link.MirrorStopped && west.isSynced("t", 1, 1) })
+	})
+}
+
+// newSyncedTopics returns when the topics have the offset 40 of one group. The next round of offsets is 20 seconds away.
+func newSyncedTopics(t *testing.T, topics ...string) (west *copying, tasks *slowTasks, logged *lockedLog) {
+	logged = &lockedLog{}
+	east, west := newCopying(t, func(east, west *copying) {
+		newSlowTasks(east, nil)
+		tasks, west.logger = newSlowTasks(west, nil), slog.New(slog.NewTextHandler(logged, nil))
+	}, syncAllGroups...)
+	for _, topic := range topics {
+		east.fill(topic, 0, 100, 100)
+		east.commitGroups(topic, 1, 40)
+	}
+	west.createMirrors(topics...)
+	time.Sleep(40 * time.Second)
+	return west, tasks, logged
+}
+
+// The verb only renews the offset, so a read finds the value although the write has not returned.
+func TestAVerbWaitsForALateWriteOfItsOffsets(t *testing.T) {
+	for _, verb := range []link.Verb{link.Promote, link.ReverseAndStart, link.Failover} {
+		for _, stall := range []time.Duration{20 * time.Second, 3 * time.Minute} {
+			bubbleRun(t, fmt.Sprint(verb, "/", stall), func(t *testing.T) {
+				west, _, _ := newSyncedTopics(t, "t")
+				h := newHang(t, true)
+				west.setHook(h.in("WriteTask"))
+				west.alter(verb, "t")
+				time.Sleep(stall)
+				if stall > time.Minute {
+					west.wantReason("t", "Copier.WriteTask")
+					west.must(west.host.Monitor().Status().Liveness())
+				}
+				if m := west.mirror("t"); m.Writable() || h.waiting.Load() != 1 {
+					t.Errorf("the topic is %s while %d writes have not returned, want it to wait for one", m.Status, h.waiting.Load())
+				}
+
+				h.end()
+				west.awaitStatus("t", link.MirrorStopped, 10*time.Second)
+				west.must(west.edit("t", func(t *fakeplane.Topic) { t.Commit(host.GroupOffset{Group: "g0", Topic: "t", Offset: 100}) })())
+				time.Sleep(time.Minute)
+				if west.countCommits("t", 100) != 1 {
+					t.Error("the offset that a consumer has committed after the verb was set back")
+				}
+			})
+		}
+	}
+}
+
+// The shared writes honour their timeout. Those for each topic alone then ignore it, outside WriteTask.
+func TestAPromotionNamesALateWriteOfItsTopicAlone(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+			topics := []string{"t1", "t2", "t3"}
+			west, tasks, _ := newSyncedTopics(t, topics...)
+			shared, alone := newHang(t, false), newHang(t, true)
+			tasks.costs.Store(&map[string]callCost{"commit": {hang: shared}})
+			for _, topic := range topics {
+				west.alter(link.Promote, topic)
+			}
+			time.Sleep(7 * time.Second)
+			tasks.costs.Store(&map[string]callCost{"commit": {hang: alone}})
+			time.Sleep(2 * time.Minute)
+
+			waiting := slices.DeleteFunc(topics, func(topic string) bool { return west.mirror(topic).Status == link.MirrorStopped })
+			if writes := int(alone.waiting.Load()); writes < 2 || len(waiting) != writes {
+				t.Fatalf("%q wait for %d writes, want one topic for each of several writes", waiting, writes)
+			}
+			for _, topic := range waiting {
+				west.wantReason(topic, "CommitOffsets of Tasks", `"west"`)
+			}
+			alone.end()
+			for _, topic := range waiting {
+				west.awaitStatus(topic, link.MirrorStopped, 20*time.Second)
+			}
+	})
+}
+
+func TestAFailoverEndsWhileItsReadOfOffsetsHangs(t *testing.T) {
+	bothHangs(t, "GroupOffsets", func(t *testing.T, isDeaf bool) {
+		west, tasks, logged := newSyncedTopics(t, "t", "t2")
+		tasks.costs.Store(&map[string]callCost{"offsets": {hang: newHang(t, isDeaf)}})
+		for i, topic := range []string{"t", "t2"} { // the call that the first has left is not one of the second
+			west.alter(link.Failover, topic)
+			west.await(topic+" is failed over", 41*time.Second, func() bool {
+				if reason := west.mirror(topic).Reason.ErrorMessage; strings.Contains(reason, "has not returned") {
+					t.Fatalf("%s shows %q", topic, reason)
+				}
+				return west.mirror(topic).Status == link.MirrorStopped
+			})
+			if got := strings.Count(logged.String(), "a failover ends without the last offsets"); got != i+1 {
+				t.Errorf("%d failovers have logged their error, want %d", got, i+1)
+			}
+			time.Sleep(time.Minute)
+		}
 	})
 }

@@ -223,7 +223,7 @@ func (w *write) narrow() bool {
 
 	w.rest = map[string]*write{}
 	for topic := range w.entered {
-		w.rest[topic] = &write{topics: map[string]bool{topic: true}, cancel: w.cancel, canceled: w.canceled, returned: make(chan struct{})}
+		w.rest[topic] = &write{topics: map[string]bool{topic: true}, cancel: w.cancel, canceled: w.canceled, returned: make(chan struct{}), work: w.work}
 		w.of.inFlight[w.rest[topic]] = struct{}{}
 		w.of.left[topic]++
 	}

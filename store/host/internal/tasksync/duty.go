@@ -8,6 +8,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/scheduler"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/shared"
 	"github.com/clusterlink-go/clusterlink/store/internal/pacing"
 )
@@ -74,6 +75,12 @@ func (d *Duty) EarlierWritesEnd() time.Time { return *d.earlierWritesEnd }
 
 // AwaitWrites returns when the writes of configs and offsets for the topic have returned that began before the call.
 func (d *Duty) AwaitWrites(ctx context.Context) error { return d.engine.writes.await(ctx, d.Topic) }
+
+// awaitLeftWrites follows the writes of a verb. A write that was left can have failed without failing the verb, if it only
+// renews an offset. It could still overwrite what clients set once the topic is writable.
+func (d *Duty) awaitLeftWrites(ctx context.Context, a *scheduler.Attempt) error {
+	return a.Call(ctx, d.engine.cfg.Timeout, d.AwaitWrites)
+}
 
 // IsInLastSync reports whether [Duty.SyncLast] has its turn, or has succeeded.
 func (d *Duty) IsInLastSync() bool { return d.closed.Load() }

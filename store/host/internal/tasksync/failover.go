@@ -32,7 +32,8 @@ type failovers struct {
 }
 
 // CommitLastRead commits the offsets that were read last for the source of a topic whose Stop has returned. Meanwhile
-// the next topic may call the data plane. A failover must end, so it finally logs an error and returns nil.
+// the next topic may call the data plane. A failover must end, so it finally logs an error and returns nil, but not while
+// a write can still change the topic.
 func (d *Duty) CommitLastRead(ctx context.Context, a *scheduler.Attempt, ends []int64) error {
 	if !d.HasTask(link.TaskConsumerOffsetSync) {
 		return nil
@@ -49,10 +50,20 @@ func (d *Duty) CommitLastRead(ctx context.Context, a *scheduler.Attempt, ends []
 
 	began := time.Now()
 	err := d.engine.startFailovers().commit(ctx, a, &item{Duty: d, ends: ends, done: make(chan struct{})})
-	if err == nil || ctx.Err() != nil || errors.Is(err, shared.ErrOvertaken) {
+	if err != nil && (ctx.Err() != nil || errors.Is(err, shared.ErrOvertaken) || !d.givesUpCommit(err, began)) {
 		return err
 	}
+	if err := d.awaitLeftWrites(ctx, a); err != nil {
+		return err
+	}
+	if err != nil {
+		a.Log(ctx, slog.LevelError, "a failover ends without the last offsets of its groups", slog.Any("error", err))
+	}
+	return nil
+}
 
+// givesUpCommit counts a failed commit of a failover, and reports whether it was the last one.
+func (d *Duty) givesUpCommit(err error, began time.Time) bool {
 	var failed failedCommits
 	d.memory.use(func(r *remembered) {
 		if r.failover == nil {
@@ -63,11 +74,7 @@ func (d *Duty) CommitLastRead(ctx context.Context, a *scheduler.Attempt, ends []
 	})
 	hasRepeated := failed.attempts >= scheduler.FailuresBeforeReason && time.Since(failed.since) >= failoverPatience
 	hasTriedParts := isTimeout(err) && time.Since(began) >= failoverPatience+pacing.TaskWrite
-	if !hasRepeated && !hasTriedParts {
-		return err
-	}
-	a.Log(ctx, slog.LevelError, "a failover ends without the last offsets of its groups", slog.Any("error", err))
-	return nil
+	return hasRepeated || hasTriedParts
 }
 
 // warnOfUnreadOffsets logs at most one warning a minute, because all topics of a link are usually failed over together.
@@ -150,10 +157,19 @@ func (f *failovers) commitAll(ctx context.Context, a *scheduler.Attempt, items [
 	if l.time >= failoverPatience {
 		l.time, l.remedy = failoverPatience, "a failover waits no longer"
 	}
+	readOrLeave := func(ctx context.Context, selects func(string) bool) (Offsets, error) {
+		ctx, end := hostcall.Part(ctx)
+		defer end()
+		list, err := callServer(ctx, f.Engine, a, func() bool { return true }, func() (Offsets, error) { return f.offsetsOf(nil)(ctx, selects) })
+		if list == nil {
+			list = offsetList{}
+		}
+		return list, err
+	}
 	readLocal := func(within time.Duration) (committed, error) {
 		ctx, cancel := context.WithTimeout(ctx, within)
 		defer cancel()
-		return f.readLocalOffsets(ctx, a, l, len(items), groups)
+		return f.readLocalOffsets(ctx, a, l, len(items), groups, readOrLeave)
 	}
 	local, err := readLocal(scheduler.FailuresBeforeReason * failoverPatience)
 	if err != nil {

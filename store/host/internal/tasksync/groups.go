@@ -70,16 +70,18 @@ func (e *Engine) newCommitted(list Offsets, topics int) committed {
 
 func (e *Engine) offsetsLimit() limit { return e.readLimit("consumer offsets") }
 
+type offsetsRead func(ctx context.Context, selects func(group string) bool) (Offsets, error)
+
 // offsetsOf returns the read of the offsets of remote's other cluster, or for nil of this one.
-func (e *Engine) offsetsOf(remote *store.Link) func(context.Context, func(string) bool) (Offsets, error) {
+func (e *Engine) offsetsOf(remote *store.Link) offsetsRead {
 	return func(ctx context.Context, selects func(string) bool) (Offsets, error) {
 		return e.cfg.Server.GroupOffsets(ctx, remote, selects)
 	}
 }
 
 // readLocalOffsets reads the offsets that groups have on this cluster. One in an open transaction counts as active.
-func (e *Engine) readLocalOffsets(ctx context.Context, a *scheduler.Attempt, l limit, topics int, groups map[string]bool) (committed, error) {
-	list, err := readGroups(ctx, a, &e.localReads.groups, l, func(group string) bool { return groups[group] }, e.offsetsOf(nil))
+func (e *Engine) readLocalOffsets(ctx context.Context, a *scheduler.Attempt, l limit, topics int, groups map[string]bool, read offsetsRead) (committed, error) {
+	list, err := readGroups(ctx, a, &e.localReads.groups, l, func(group string) bool { return groups[group] }, read)
 	c := e.newCommitted(list, topics)
 	for _, others := range c.others {
 		for _, o := range others {

@@ -133,7 +133,7 @@ func (s *topicSync) commitOffsets(ctx context.Context, a *scheduler.Attempt, ite
 		return committed{}
 	}
 
-	local, err := s.readLocalOffsets(ctx, a, s.offsetsLimit(), len(consumed), groups)
+	local, err := s.readLocalOffsets(ctx, a, s.offsetsLimit(), len(consumed), groups, s.offsetsOf(nil))
 	failAll(consumed, err) // an offset that was not read is written, and its commit finds an active group
 
 	failed := map[offsetChange]error{}
@@ -144,7 +144,7 @@ func (s *topicSync) commitOffsets(ctx context.Context, a *scheduler.Attempt, ite
 		}
 	}
 	if len(failed) > 0 {
-		now, err := s.readLocalOffsets(ctx, a, s.offsetsLimit(), len(consumed), groups)
+		now, err := s.readLocalOffsets(ctx, a, s.offsetsLimit(), len(consumed), groups, s.offsetsOf(nil))
 		failMissing(failed, now, err)
 	}
 	return local

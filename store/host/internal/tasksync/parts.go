@@ -164,10 +164,7 @@ func worstOf[T any](failed []failedPart[T]) (err error) {
 
 // readGroups reads the offsets of the groups that selects accepts. If that is too much for one call, it learns their names
 // from a call that selects none, and reads them in parts.
-func readGroups(
-	ctx context.Context, a *scheduler.Attempt, size *callSize, l limit, selects func(group string) bool,
-	read func(ctx context.Context, selects func(group string) bool) (Offsets, error),
-) (Offsets, error) {
+func readGroups(ctx context.Context, a *scheduler.Attempt, size *callSize, l limit, selects func(group string) bool, read offsetsRead) (Offsets, error) {
 	var reads []Offsets
 	readSome := func(l limit, selects func(string) bool) error {
 		some, err := readWithin(ctx, a, l, func(ctx context.Context) (Offsets, error) { return read(ctx, selects) })
@@ -200,14 +197,17 @@ func readGroups(
 		return withNewer(reads...), err
 	}
 
-	failed := inParts(ctx, size, l, slices.Sorted(maps.Keys(names)), func(l limit, groups []string) error {
+	mu.Lock() // the call may have been left
+	all := slices.Sorted(maps.Keys(names))
+	mu.Unlock()
+	failed := inParts(ctx, size, l, all, func(l limit, groups []string) error {
 		sorted := slices.Sorted(slices.Values(groups))
 		return readSome(l, func(group string) bool {
 			_, found := slices.BinarySearch(sorted, group)
 			return found
 		})
 	})
-	if len(names) > 0 && time.Since(began) < l.time/4 { // the server is quick again
+	if len(all) > 0 && time.Since(began) < l.time/4 { // the server is quick again
 		size.reset()
 	}
 	return withNewer(reads...), shared.Worse(err, worstOf(failed))

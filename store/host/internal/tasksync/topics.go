@@ -340,7 +340,10 @@ func (d *Duty) SyncLast(ctx context.Context, a *scheduler.Attempt, ends []int64,
 	s.waiting = append(s.waiting, it)
 	s.mu.Unlock()
 	s.cfg.Scheduler.Wake(s.prompt)
-	return explainLate(s.await(ctx, a, it))
+	if err := s.await(ctx, a, it); err != nil {
+		return explainLate(err)
+	}
+	return d.awaitLeftWrites(ctx, a)
 }
 
 // await returns the result of a prompt sync. Like [rounds.workWatched], it shows meanwhile that calls fail or hang.

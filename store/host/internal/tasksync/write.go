@@ -27,7 +27,7 @@ type write struct {
 	cancel   context.CancelCauseFunc
 	canceled time.Time // guarded by writes.mu
 	returned chan struct{}
-	work     hostcall.Work
+	work     *hostcall.Work
 
 	of *writes
 	// isDue is set before the server is called; see [IsWriteDue].
@@ -54,8 +54,8 @@ func (e *Engine) write(ctx context.Context, a *scheduler.Attempt, l limit, items
 
 	w := e.writes.begin(items, cancel)
 	defer e.writes.end(w)
-	defer hostcall.Await(ctx, &w.work)()
-	ctx = hostcall.WithWork(ctx, &w.work)
+	defer hostcall.Await(ctx, w.work)()
+	ctx = hostcall.WithWork(ctx, w.work)
 
 	due := e.stillDue(ctx, items)
 	if len(due) == 0 {
@@ -139,7 +139,7 @@ func (e *Engine) stillDue(ctx context.Context, items []*item) (due []*item) {
 }
 
 func (ws *writes) begin(items []*item, cancel context.CancelCauseFunc) *write {
-	w := &write{topics: topicsOf(items), cancel: cancel, returned: make(chan struct{}), of: ws, entered: map[string]int{}}
+	w := &write{topics: topicsOf(items), cancel: cancel, returned: make(chan struct{}), work: &hostcall.Work{}, of: ws, entered: map[string]int{}}
 
 	ws.mu.Lock()
 	defer ws.mu.Unlock()
@@ -178,7 +178,7 @@ func (ws *writes) where(selects func(*write) bool) (list []*write) {
 func (ws *writes) await(ctx context.Context, topic string) error {
 	for _, w := range ws.where(func(w *write) bool { return w.topics[topic] }) {
 		for ; w != nil; w = w.rest[topic] { // rest no longer changes once the write has returned
-			end := hostcall.Await(ctx, &w.work)
+			end := hostcall.Await(ctx, w.work)
 			select {
 			case <-w.returned:
 				end()
