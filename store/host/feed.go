@@ -84,6 +84,9 @@ type cursor struct {
 	// wantsCheck is set if a read or an append has failed since [Job.CheckSource] last accepted the source. It makes
 	// the Fetch or Drain describe the source again soon, because the cause may be a new leader or removed records.
 	wantsCheck bool
+	// liveReads is how many more reads may end short of the partition's end before it counts as a backlog. Only reads
+	// lower it: a description of a busy partition always has records that are still under way.
+	liveReads uint8
 
 	// queue is the [queue] whose requests read this partition. It is nil if the cursor has reached until, or was
 	// dropped.
@@ -108,6 +111,13 @@ type arrival struct {
 	from   int64
 	number uint64 // the value of feed.arrivals with this chunk
 	at     moment
+}
+
+func sizeOfAll(chunks []arrival) (size int) {
+	for i := range chunks {
+		size += sizeOf(chunks[i].Entries)
+	}
+	return size
 }
 
 // position returns the offset at which the next chunk that [feed.take] returns for the partition will begin: that of
@@ -166,6 +176,9 @@ func (f *feed) follow(source *SourceTopic, partitions []wanted, isUrgent bool, c
 		if c.next >= c.end {
 			c.waitsSince = now
 		}
+		if c.next >= source.readable(p) {
+			c.liveReads = maxShortReads
+		}
 		c.until, c.maxBytes, c.wantsCheck = want.until, want.maxBytes, false
 		c.end, c.checkedEnd = source.readable(p), source.EndOffsets[p]
 		if c.queue == nil || !c.queue.isApart || c.next >= c.until {
@@ -222,12 +235,8 @@ func (f *feed) drop(c *cursor) {
 
 // discard removes the waiting chunks of one partition. The caller must hold the reader's mutex.
 func (f *feed) discard(c *cursor) {
-	size := 0
-	for i := range c.waiting {
-		size += sizeOf(c.waiting[i].Entries)
-	}
+	f.free(sizeOfAll(c.waiting))
 	c.waiting = nil
-	f.free(size)
 }
 
 // dropChangedLeaders stops reading the partitions whose leader or topic id differs from a new description of the
@@ -253,24 +262,47 @@ func (f *feed) arrived() uint64 {
 }
 
 // take removes and returns the waiting chunks that [feed.isChecked] lets a duty append now, in the order of
-// their arrival. Unless withGaps is set, it stops before a chunk in which compaction may have removed a record. The caller
-// must pass the result to release.
+// their arrival. Unless withGaps is set, it stops before a chunk in which compaction may have removed a record. It joins
+// the chunks of a partition, so that a slower log gets larger appends. The caller must pass the result to release.
 func (f *feed) take(withGaps bool) (ready []arrival) {
 	f.reader.mu.Lock()
 	defer f.reader.mu.Unlock()
 
 	for _, c := range f.cursors {
-		for c != nil && len(c.waiting) > 0 && c.waiting[0].from < c.until {
-			a := &c.waiting[0]
-			if !f.isChecked(a) || !withGaps && a.hasGap(a.from) {
+		if c == nil {
+			continue
+		}
+		n := 0
+		for ; n < len(c.waiting); n++ {
+			if a := &c.waiting[n]; a.from >= c.until || !f.isChecked(a) || !withGaps && a.hasGap(a.from) {
 				break
 			}
-			ready = append(ready, *a)
-			c.waiting = slices.Delete(c.waiting, 0, 1)
 		}
+		ready = appendJoined(ready, c.waiting[:n], f.reader.limits.partitionBytes)
+		c.waiting = slices.Delete(c.waiting, 0, n)
 	}
 	slices.SortFunc(ready, func(a, b arrival) int { return cmp.Compare(a.number, b.number) })
 	return ready
+}
+
+// appendJoined appends adjacent chunks of a partition, and joins those with one epoch up to maxBytes. An entry that begins
+// before its chunk must stay a first one, because [BatchLog] skips the records below the end only there.
+func appendJoined(joined, chunks []arrival, maxBytes int) []arrival {
+	size := 0
+	for i, a := range chunks {
+		size += sizeOf(a.Entries)
+		a.Hidden = min(a.Hidden, a.skipped(a.from)) // a surplus would hide the gap of another chunk
+		if i == 0 || size > maxBytes || a.Epoch != chunks[i-1].Epoch || len(a.Entries) > 0 && a.Entries[0].Offset < a.from {
+			a.Entries = slices.Clip(a.Entries) // the source may use the rest of that array
+			joined, size = append(joined, a), sizeOf(a.Entries)
+			continue
+		}
+
+		last := &joined[len(joined)-1]
+		last.Entries, last.Next = append(last.Entries, a.Entries...), a.Next
+		last.Hidden += a.Hidden
+	}
+	return joined
 }
 
 // putBack returns the last chunks of take to their partitions, unless these were dropped or rewound. They must still be
@@ -279,11 +311,16 @@ func (f *feed) putBack(rest []arrival) {
 	f.reader.mu.Lock()
 	defer f.reader.mu.Unlock()
 
-	for _, a := range slices.Backward(rest) {
-		if c := a.cursor; f.has(c) && c.position() == a.Next {
-			c.waiting = slices.Insert(c.waiting, 0, a)
-			f.waitingBytes += sizeOf(a.Entries)
-			f.reader.waitingBytes += sizeOf(a.Entries)
+	byCursor := map[*cursor][]arrival{}
+	for _, a := range rest {
+		byCursor[a.cursor] = append(byCursor[a.cursor], a)
+	}
+	for c, chunks := range byCursor {
+		if f.has(c) && c.position() == chunks[len(chunks)-1].Next {
+			size := sizeOfAll(chunks)
+			c.waiting = append(chunks, c.waiting...)
+			f.waitingBytes += size
+			f.reader.waitingBytes += size
 		}
 	}
 	signal(f.changed)
@@ -308,12 +345,7 @@ func (f *feed) isChecked(a *arrival) bool {
 
 // release frees the buffer space of chunks from take, once they are appended or discarded, so that more can be read.
 func (f *feed) release(taken []arrival) {
-	size := 0
-	for i := range taken {
-		size += sizeOf(taken[i].Entries)
-	}
-
-	r := f.reader
+	r, size := f.reader, sizeOfAll(taken)
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	f.free(size)

@@ -2,6 +2,7 @@ package host
 
 import (
 	"errors"
+	"fmt"
 	"testing"
 	"time"
 
@@ -106,9 +107,59 @@ func TestAChunkWithAGapWaitsWithThoseBehindIt(t *testing.T) {
 	f.cursors[0].add(&Chunk{Entries: entriesAt(2), Next: 3}, time.Now())
 	arrive(f.cursors[0], 5)
 
-	if before, after := len(f.take(false)), len(f.take(true)); before != 1 || after != 2 {
-		t.Errorf("%d chunks are taken without gaps, and then %d with gaps", before, after)
+	wantSlice(t, "without gaps", rangesOf(f.take(false)), "0-1")
+	wantSlice(t, "then with gaps", rangesOf(f.take(true)), "1-5 gap")
+}
+
+func rangesOf(chunks []arrival) (ranges []string) {
+	for _, a := range chunks {
+		text := fmt.Sprint(a.from, "-", a.Next)
+		if a.hasGap(a.from) {
+			text += " gap"
+		}
+		ranges = append(ranges, text)
 	}
+	return ranges
+}
+
+// An entry has ten bytes, and replica.fetch.max.bytes is 50.
+func TestWhichChunksAreJoined(t *testing.T) {
+	upTo := func(from, next int64) Chunk { return Chunk{Entries: entriesBetween(from, next), Next: next} }
+	for name, c := range map[string]struct {
+		chunks []Chunk
+		want   []string
+	}{
+		"up to the limit":          {[]Chunk{upTo(0, 2), upTo(2, 5), upTo(5, 6), upTo(6, 7)}, []string{"0-5", "5-7"}},
+		"one above the limit":      {[]Chunk{upTo(0, 1), upTo(1, 8), upTo(8, 9)}, []string{"0-1", "1-8", "8-9"}},
+		"a new epoch":              {[]Chunk{upTo(0, 1), {Entries: entriesAt(1), Next: 2, Epoch: 4}, {Next: 3, Hidden: 1, Epoch: 4}}, []string{"0-1", "1-3"}},
+		"a batch that began below": {[]Chunk{upTo(0, 2), {Entries: []Entry{batch(1, 3, 1)}, Next: 4}, upTo(4, 5)}, []string{"0-2", "2-5"}},
+		"hidden markers":           {[]Chunk{{Next: 1, Hidden: 1}, {Entries: entriesAt(1), Next: 3, Hidden: 1}}, []string{"0-3"}},
+		"too many hidden offsets":  {[]Chunk{{Next: 1, Hidden: 2}, {Entries: entriesAt(2), Next: 3}}, []string{"0-3 gap"}},
+	} {
+		f := feedOf(stillReader(t), "t", sourceWith(9))
+		for _, chunk := range c.chunks {
+			f.cursors[0].add(&chunk, time.Now())
+		}
+		taken := f.take(true)
+		wantSlice(t, name, rangesOf(taken), c.want...)
+
+		f.putBack(taken)
+		f.release(taken)
+		again := f.take(true)
+		f.release(again)
+		wantSlice(t, name+", once put back", rangesOf(again), c.want...)
+		if f.waitingBytes != 0 {
+			t.Errorf("%s: %d bytes are left in the buffer", name, f.waitingBytes)
+		}
+	}
+}
+
+func TestJoiningLeavesTheMemoryOfTheSourceAlone(t *testing.T) {
+	f, shared := feedOf(stillReader(t), "t", sourceWith(2)), entriesAt(0, 7)
+	f.cursors[0].add(&Chunk{Entries: shared[:1], Next: 1}, time.Now())
+	arrive(f.cursors[0], 2)
+	wantSlice(t, "the joined entries", offsetsOf(f.take(true)[0].Entries), 0, 1)
+	wantSlice(t, "those of the source", offsetsOf(shared), 0, 7)
 }
 
 func TestFullBuffersPauseTheReadingUntilTheyAreFreed(t *testing.T) {

@@ -1,6 +1,7 @@
 package host
 
 import (
+	"cmp"
 	"container/list"
 	"context"
 	"errors"
@@ -18,6 +19,9 @@ const (
 	// idle queue while that leaves out a partition whose buffer is full. Partitions that are behind need the link's whole wait,
 	// because Kafka before 3.8 gives up a read of tiered storage after it.
 	shortWait = 100 * time.Millisecond
+	// maxShortReads is the number of reads in a row that make a partition a backlog if none reaches its end. One is too few,
+	// because a full answer cuts off whichever partition comes last.
+	maxShortReads = 2
 	// idleAfter is how long after its last record a partition moves to the request for idle partitions.
 	idleAfter = 5 * time.Second
 	// A request for idle partitions costs both clusters time for each of them. So after idleBurst of them in a row, the
@@ -34,7 +38,7 @@ const (
 // and a busy link four, or up to maxApart more while requests are slow or fail.
 type brokerQueues struct {
 	// urgent has the partitions that a Drain or a comparison of records reads, and backlog has the other partitions
-	// that are behind their source. The rest are in live if they got a record within about idleAfter, and otherwise in
+	// whose reads don't keep up. The rest are in live if they got a record within about idleAfter, and otherwise in
 	// idle. So the frequent requests of live stay small, even beside thousands of idle partitions.
 	urgent, backlog, live, idle queue
 	// apart has the partitions whose request was slow or failed. [queue.divide] halves such a group again and again
@@ -99,9 +103,9 @@ func (r *linkReader) place(c *cursor) {
 		c.moveTo(nil)
 	case c.feed.isUrgent:
 		c.moveTo(&b.urgent)
-	case c.next < c.end:
+	case c.next < c.end && c.liveReads == 0:
 		c.moveTo(&b.backlog)
-	case c.queue != &b.idle || !c.isIdle(r.now()):
+	case c.next < c.end || c.queue != &b.idle || !c.isIdle(r.now()):
 		c.moveTo(&b.live)
 	}
 }
@@ -470,6 +474,11 @@ func (c *cursor) add(chunk *Chunk, now time.Time) {
 	c.waiting = append(c.waiting, arrival{Chunk: *chunk, cursor: c, from: c.next, number: f.arrivals, at: at})
 	c.next, c.end = chunk.Next, max(c.end, chunk.End)
 	c.servedAt, c.waitsSince = at, at
+	if c.next >= cmp.Or(chunk.End, c.end) {
+		c.liveReads = maxShortReads
+	} else if c.liveReads > 0 {
+		c.liveReads--
+	}
 }
 
 // divide splits the partitions of a slow or failed request into two halves with a request each, to isolate the

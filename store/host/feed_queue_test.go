@@ -44,7 +44,12 @@ func TestAPartitionMovesFromTheBacklogToLiveAndIdle(t *testing.T) {
 
 		answer(t, &b.idle, Chunk{Entries: entriesAt(2), Next: 3})
 		wantIn("after a record", &b.live, shortWait)
-		answer(t, &b.live, Chunk{Entries: entriesAt(3), Next: 4, End: 9})
+		f.follow(sourceWith(6), []wanted{{from: 2, until: noEnd}}, false, 0)
+		answer(t, &b.live, Chunk{Entries: entriesAt(3), Next: 4, End: 4})
+		wantIn("behind a newer description", &b.live, 5*time.Second)
+		answer(t, &b.live, Chunk{Entries: entriesAt(4), Next: 5, End: 9})
+		wantIn("after one short read", &b.live, 5*time.Second)
+		answer(t, &b.live, Chunk{Entries: entriesAt(5), Next: 6, End: 9})
 		wantIn("with a new lag", &b.backlog, 5*time.Second)
 	})
 }
