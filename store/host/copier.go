@@ -10,7 +10,10 @@ import (
 	"github.com/clusterlink-go/clusterlink/internal/sleep"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/shared"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/tasksync"
+	"github.com/clusterlink-go/clusterlink/store/internal/condition"
+	"github.com/clusterlink-go/clusterlink/store/internal/hostcall"
 	"github.com/clusterlink-go/clusterlink/store/internal/logcheck"
 )
 
@@ -71,7 +74,8 @@ type Copier struct {
 	deleted deletedLogs
 	readers waitingReaders
 	late    lateReadings
-	run     atomic.Pointer[runOfHost]
+	// run belongs to the last call of [Host.Run] that has used the Copier, or is nil.
+	run atomic.Pointer[linkReaders]
 	// admissions counts how often Write has asked the store whether clients may write to a topic that its [Gate] had
 	// not yet opened to them. Each such read gets the next number, so that admitClient can tell whether the read began
 	// after a Write did.
@@ -98,8 +102,33 @@ func (c *Copier) Bind(cluster *store.Cluster) {
 func (*Copier) ChecksGaps() bool { return true }
 
 // Topic implements [store.Topics]. It waits for the changes of the topic that are under way, except those of
-// [Copier.WriteShared], but no producer waits for it.
+// [Copier.WriteShared], but no producer waits for it. Once a call for the topic has lasted 20 seconds, it returns an error
+// of [Stalled] that names this call, so that a request can decide its other topics.
 func (c *Copier) Topic(ctx context.Context, name string) (store.TopicInfo, error) {
+	if hostcall.IsHost(ctx) { // a duty has its own limit, and names the call meanwhile
+		return c.awaitTopic(ctx, name)
+	}
+
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	check := func(<-chan struct{}) error {
+		if call := c.oldestCall(name, forDuties, forTopic); hasLasted(call, condition.ServedHangAfter) {
+			return stalledBy(call.Reason())
+		}
+		return nil
+	}
+	leaving := shared.Leaving{Go: func(call func()) { go call() }, Check: check, First: slowAfter, Period: slowAfter}
+	return shared.CallOrLeave(leaving, func() (info store.TopicInfo, err error) {
+		err = c.catchPanic(ctx, func() (err error) {
+			info, err = c.awaitTopic(ctx, name)
+			return err
+		})
+		return info, err
+	})
+}
+
+// awaitTopic is [Copier.Topic] without a limit.
+func (c *Copier) awaitTopic(ctx context.Context, name string) (store.TopicInfo, error) {
 	if c.cluster.Load() == nil {
 		return store.TopicInfo{}, errNotBound
 	}
@@ -308,8 +337,9 @@ func (c *Copier) Compact(ctx context.Context, topic string, clean func() error) 
 // and offsets that clients have set.
 //
 // Pass the context with which the host has called the method of [Tasks]. It shows that the host has just checked the
-// topic, so WriteTask usually need not read the store unless that call has outlasted its time limit. That keeps a call
-// cheap that writes many topics and offsets.
+// topic, so WriteTask usually need not read the store unless that call has outlasted its time limit.
+//
+// Call it once for all offsets of a topic, because each call may wait for one Append of copied records.
 //
 // If a call of Tasks outlasts its limit inside WriteTask, only that topic waits for it. Its later calls of WriteTask
 // return an error.
@@ -319,6 +349,11 @@ func (c *Copier) WriteTask(ctx context.Context, topic string, write func() error
 		return err
 	}
 	defer leave()
+
+	waiting := c.topics.use(topic)
+	defer c.topics.release(waiting)
+	waiting.tasks.Add(1)
+	defer waiting.tasks.Add(-1)
 
 	return c.withTopic(ctx, topic, func(t *localTopic) error {
 		if !c.isKnownToExist(t) || !tasksync.IsWriteDue(ctx, topic) { // a description would use the write's short time

@@ -118,6 +118,9 @@ func (ch *change) move(ctx context.Context, positions []Position) error {
 	return nil
 }
 
+// taskTurn is the pause between two appends in which a task may take the topic's lock for several writes in a row.
+const taskTurn = time.Millisecond
+
 // appendArrivals appends those chunks in the topic's [feed] that need no further call of [Job.CheckSource]; see
 // [feed.isChecked]. It appends nothing until CheckSource has accepted the source for this duty, and in a Drain until it
 // has done so in this very call of Drain.
@@ -137,33 +140,52 @@ func (k *copyCall) appendArrivals(ctx context.Context) error {
 	if err := k.checkGaps(ctx, taken); err != nil {
 		return err
 	}
-	return k.change(ctx, k.job, func(ch *change) error {
-		if ch.info.ID != k.feed.copy.mirrorID || k.feed.logIsCut.Load() {
-			return errLogChanged
+
+	// After checkPeriod, the remaining chunks go back to the feed, so that a slow log delays no check and loses no read.
+	var mirror store.TopicInfo
+	rest, began := taken, time.Now()
+	for len(rest) > 0 && time.Since(began) < checkPeriod {
+		err := k.change(ctx, k.job, func(ch *change) (err error) {
+			if ch.info.ID != k.feed.copy.mirrorID || k.feed.logIsCut.Load() {
+				return errLogChanged
+			}
+			rest, err = k.appendTo(ctx, ch, rest, began.Add(checkPeriod))
+			mirror = ch.info
+			return err
+		})
+		if err != nil {
+			return err
 		}
-		return k.appendTo(ctx, ch, taken)
-	})
+		if len(rest) > 0 {
+			time.Sleep(taskTurn)
+		}
+	}
+	if len(rest) > 0 {
+		k.feed.putBack(rest)
+	}
+	if time.Since(began) >= slowAfter {
+		k.renewLags(ctx, mirror)
+	}
+	return nil
 }
 
 // appendTo appends chunks to the log. Each chunk must begin at the end of its partition. If the log fails for a
-// partition, its records are read from the source again later, and the other partitions go on. After
-// checkPeriod, the remaining chunks go back to the feed, so that a slow log delays no check and loses no read.
-func (k *copyCall) appendTo(ctx context.Context, ch *change, taken []arrival) error {
+// partition, its records are read from the source again later, and the other partitions go on. After the time until, or
+// when a task waits for the topic's lock, it returns the remaining chunks.
+func (k *copyCall) appendTo(ctx context.Context, ch *change, taken []arrival, until time.Time) (rest []arrival, _ error) {
 	chunks, err := k.planAppends(ch, taken)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	if err := ch.save(ctx); err != nil {
-		return err
+		return nil, err
 	}
 
 	starts, ends := ch.info.StartOffsets, slices.Clone(ch.info.EndOffsets)
 	var failed []int
-	began := time.Now()
 	for i, a := range chunks {
-		if i > 0 && time.Since(began) >= checkPeriod {
-			k.feed.putBack(taken[i:])
-			chunks = chunks[:i]
+		if i > 0 && (ch.tasks.Load() > 0 || !time.Now().Before(until)) {
+			chunks, rest = chunks[:i], slices.Clone(taken[i:])
 			break
 		}
 		p := a.cursor.partition
@@ -176,7 +198,7 @@ func (k *copyCall) appendTo(ctx context.Context, ch *change, taken []arrival) er
 		case err == nil:
 			ends[p] = a.Next
 		case ctx.Err() != nil:
-			return err
+			return nil, err
 		default:
 			failed = append(failed, p)
 			k.feed.rewind(a.cursor, a.from, Stalled(link.TaskInternalError, fmt.Errorf("this cluster's log has failed: %w", err)))
@@ -185,17 +207,18 @@ func (k *copyCall) appendTo(ctx context.Context, ch *change, taken []arrival) er
 	}
 
 	if err := ch.refresh(ctx); err != nil {
-		return err
+		return nil, err
 	}
-	chunks = slices.DeleteFunc(chunks, func(a arrival) bool { return slices.Contains(failed, a.cursor.partition) })
+	hasFailed := func(a arrival) bool { return slices.Contains(failed, a.cursor.partition) }
+	chunks = slices.DeleteFunc(chunks, hasFailed)
 	k.feed.noteAppended(chunks)
 	for _, a := range chunks {
 		p := a.cursor.partition
 		if err := ch.expect("Append", p, starts[p], ends[p]); err != nil {
-			return err
+			return nil, err
 		}
 	}
-	return nil
+	return slices.DeleteFunc(rest, hasFailed), nil
 }
 
 // planAppends returns the chunks to append. For a Drain, it shortens them to k.targets. It also updates ch.saved to

@@ -3,6 +3,7 @@ package host
 import (
 	"errors"
 	"testing"
+	"time"
 
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/kv"
@@ -128,7 +129,7 @@ func TestChunksThatDoNotFitTheLogAreNotAppended(t *testing.T) {
 	} {
 		ch, log := newChange(t, 1, 0, 5)
 		k := &copyCall{Copier: ch.copier, feed: &feed{reader: stillReader(t)}}
-		if err := k.appendTo(t.Context(), ch, c.chunks); !errors.Is(err, c.want) || k.hasAppended != (c.want == nil) || err != nil && log.calls != nil {
+		if _, err := k.appendTo(t.Context(), ch, c.chunks, time.Now().Add(time.Hour)); !errors.Is(err, c.want) || k.hasAppended != (c.want == nil) || err != nil && log.calls != nil {
 			t.Errorf("%s: the error is %v after %q, want %v", name, err, log.calls, c.want)
 		}
 	}

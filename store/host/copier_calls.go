@@ -13,8 +13,9 @@ import (
 // calls has the calls of the server's code that are under way for one topic, so that one that hangs can be named without
 // the topic's lock. The zero value is ready.
 type calls struct {
-	mu    sync.Mutex
-	first *call
+	mu sync.Mutex
+	// The calls that were given up have a list of their own, so that a producer's write visits no other write.
+	running, givenUp *call
 }
 
 // purpose says who waits for a call.
@@ -31,8 +32,10 @@ const (
 type callKey struct {
 	name    string
 	purpose purpose
-	// reads is 1 plus the partition that another cluster reads by the call, or 0.
+	// reads is 1 plus the partition that another cluster reads by the call, or 0. from is the offset of that read: old
+	// records may be on a slower storage than new ones.
 	reads int32
+	from  int64
 }
 
 type call struct {
@@ -41,7 +44,25 @@ type call struct {
 	since time.Time
 	// givenUp is when a slow call has failed because its context was done. It then counts for [condition.HangLasts].
 	givenUp time.Time
-	next    *call
+	// next is the next call of a list, and at the pointer of that list to this one.
+	next *call
+	at   **call
+}
+
+func (c *call) addTo(list **call) {
+	c.next, c.at = *list, list
+	if c.next != nil {
+		c.next.at = &c.next
+	}
+	*list = c
+}
+
+// remove leaves c.next, so that a loop over the list can go on.
+func (c *call) remove() {
+	*c.at = c.next
+	if c.next != nil {
+		c.next.at = c.at
+	}
 }
 
 func (c *call) isForgotten(now time.Time) bool {
@@ -74,19 +95,21 @@ func (all *calls) begin(key callKey) *call {
 	defer all.mu.Unlock()
 
 	now := time.Now()
-	begun := &call{callKey: key, since: now}
-	for c := all.first; c != nil; c = c.next {
-		switch {
-		case c.callKey != key, c.isForgotten(now):
-		case !c.givenUp.IsZero():
-			begun.since = c.since
-		case key.purpose != forDuties && now.Sub(c.since) >= slowAfter:
+	for c := all.running; c != nil && key.purpose != forDuties; c = c.next {
+		if c.callKey == key && now.Sub(c.since) >= slowAfter {
 			return nil
 		}
 	}
 
-	all.remove(func(c *call) bool { return c.isForgotten(now) || c.callKey == key && !c.givenUp.IsZero() })
-	begun.next, all.first = all.first, begun
+	begun := &call{callKey: key, since: now}
+	all.forget(now)
+	for c := all.givenUp; c != nil; c = c.next {
+		if c.callKey == key {
+			begun.since = c.since
+			c.remove()
+		}
+	}
+	begun.addTo(&all.running)
 	return begun
 }
 
@@ -94,21 +117,29 @@ func (all *calls) end(ended *call, isGivenUp bool) {
 	all.mu.Lock()
 	defer all.mu.Unlock()
 
-	if isGivenUp {
+	ended.remove()
+	if isGivenUp && time.Since(ended.since) >= slowAfter {
 		ended.givenUp = time.Now()
-	}
-	if !isGivenUp || ended.givenUp.Sub(ended.since) < slowAfter {
-		all.remove(func(c *call) bool { return c == ended })
+		ended.addTo(&all.givenUp)
 	}
 }
 
-// remove needs all.mu.
-func (all *calls) remove(selects func(*call) bool) {
-	for at := &all.first; *at != nil; {
-		if selects(*at) {
-			*at = (*at).next
-		} else {
-			at = &(*at).next
+// forget removes the calls that were given up long ago. The caller must hold all.mu.
+func (all *calls) forget(now time.Time) {
+	for c := all.givenUp; c != nil; c = c.next {
+		if c.isForgotten(now) {
+			c.remove()
+		}
+	}
+}
+
+// each yields the calls that run or were given up. The caller must hold all.mu.
+func (all *calls) each(yield func(*call) bool) {
+	for _, c := range [...]*call{all.running, all.givenUp} {
+		for ; c != nil; c = c.next {
+			if !yield(c) {
+				return
+			}
 		}
 	}
 }
@@ -116,18 +147,17 @@ func (all *calls) remove(selects func(*call) bool) {
 func (all *calls) isEmpty() bool {
 	all.mu.Lock()
 	defer all.mu.Unlock()
-	return all.first == nil
+	return all.running == nil && all.givenUp == nil
 }
 
-// oldest returns the oldest call with one of the purposes, or the zero value.
-func (all *calls) oldest(purposes ...purpose) (oldest condition.Call) {
+// oldest returns the oldest selected call, or the zero value.
+func (all *calls) oldest(selects func(callKey) bool) (oldest condition.Call) {
 	all.mu.Lock()
 	defer all.mu.Unlock()
 
-	now := time.Now()
-	all.remove(func(c *call) bool { return c.isForgotten(now) })
-	for c := all.first; c != nil; c = c.next {
-		if slices.Contains(purposes, c.purpose) {
+	all.forget(time.Now())
+	for c := range all.each {
+		if selects(c.callKey) {
 			oldest = older(oldest, condition.Call{Name: c.name, Since: c.since})
 		}
 	}
@@ -144,7 +174,7 @@ func (all *calls) block() bool {
 	defer all.mu.Unlock()
 
 	now := time.Now()
-	for c := all.first; c != nil; c = c.next {
+	for c := range all.each {
 		isOwn := c.purpose == forDuties || c.purpose == forTopic
 		if isOwn && now.Sub(c.since) >= blockedAfter && !c.isForgotten(now.Add(condition.HangLasts/2)) {
 			return true
@@ -165,12 +195,17 @@ func hasLasted(c condition.Call, d time.Duration) bool {
 	return c.Name != "" && time.Since(c.Since) >= d
 }
 
-// oldestCall is [calls.oldest] for a topic, with the id of this cluster.
+// oldestCall returns the topic's oldest call with one of the purposes.
 func (c *Copier) oldestCall(topic string, purposes ...purpose) condition.Call {
+	return c.oldestCallOf(topic, func(k callKey) bool { return slices.Contains(purposes, k.purpose) })
+}
+
+// oldestCallOf is [calls.oldest] for a topic, with the id of this cluster.
+func (c *Copier) oldestCallOf(topic string, selects func(callKey) bool) condition.Call {
 	t := c.topics.use(topic)
 	defer c.topics.release(t)
 
-	oldest := t.calls.oldest(purposes...)
+	oldest := t.calls.oldest(selects)
 	if cluster := c.cluster.Load(); cluster != nil {
 		oldest.Cluster, _ = cluster.ClusterID(context.Background()) // it fails only for its context
 	}

@@ -270,9 +270,10 @@ func drainPeriod(ctx context.Context, isChasing bool) time.Duration {
 // check is a call of [Job.CheckSource] in preparation: the mirror topic is described, and the description of the source
 // is requested.
 type check struct {
-	// mirror describes the mirror topic just before the description of the source was requested, and arrivals is how
+	// mirror describes the mirror topic at the time when the description of the source was requested, and arrivals is how
 	// many chunks the [feed] had read by then.
 	mirror   store.TopicInfo
+	at       time.Time
 	arrivals uint64
 	question *question
 }
@@ -296,7 +297,7 @@ func (k *copyCall) beginCheck(ctx context.Context) (*check, error) {
 	k.feed.copy.askedAt = k.feed.reader.now()
 	k.hasAppended, k.mustRecheck = false, false
 
-	asked := &check{mirror: mirror, arrivals: k.feed.arrived()}
+	asked := &check{mirror: mirror, at: time.Now(), arrivals: k.feed.arrived()}
 	asked.question = k.feed.ask(ctx, query, k.job.Duty.Kind != fsm.Fetch)
 	return asked, nil
 }
@@ -339,6 +340,8 @@ func (k *copyCall) finishCheck(ctx context.Context, asked *check) error {
 		return err
 	}
 
+	k.job.noteLags(source, &asked.mirror, asked.at)
+
 	// Append the waiting chunks before the check. Otherwise their records would count as lost if the source has removed
 	// them by now.
 	hasNewLeader := k.feed.dropChangedLeaders(source)
@@ -380,6 +383,18 @@ func (k *copyCall) finishCheck(ctx context.Context, asked *check) error {
 	memory.checkedBy, memory.mirrorID, memory.hasEpochs = k.job.dutyID(), mirror.ID, source.Epochs != nil
 	k.hasChecked, k.ends = true, ends
 	return nil
+}
+
+// renewLags follows slow appends, because the lags of the next check would wait for further ones. It describes the source
+// in the background. mirror is the mirror topic as it is now.
+func (k *copyCall) renewLags(ctx context.Context, mirror store.TopicInfo) {
+	at, asked := time.Now(), k.feed.ask(ctx, TopicQuery{Name: k.job.Mirror.SourceTopic}, false)
+	k.feed.reader.all.start(func() {
+		source, err := k.feed.reader.await(ctx, asked)
+		if err == nil && ctx.Err() == nil { // the next check reports a failure of the source
+			k.job.noteLags(source, &mirror, at)
+		}
+	})
 }
 
 // withAppended returns before, an earlier description of the mirror topic, with its ends raised by the records that

@@ -33,6 +33,9 @@ type Log interface {
 	// EndOffsets and TombstoneRetention, and where they apply Compacted and StableOffsets. The Copier supplies Epochs
 	// and WasCompacted. The caller owns the slices.
 	//
+	// An end never passes a record that Read can't return yet, also while producers append at the same time. In a
+	// compacted topic, such a record would count as removed, and never be copied.
+	//
 	// A log with replicas, whose EndOffsets are high watermarks, also sets LeaderEnds. Without them, a mirror topic of
 	// this topic can be promoted without the records that only the leader has.
 	//
@@ -48,7 +51,8 @@ type Log interface {
 	Grow(ctx context.Context, topic string, partitions int, configs map[string]string) error
 	// Append stores entries unchanged at their offsets, whatever limits apply to producers. The partition then ends at
 	// end, which is beyond the last entry if the offsets between have no record. There may be no entry at all. Append
-	// may keep the entries.
+	// may keep the entries. It gets all that has arrived for the partition, up to replica.fetch.max.bytes or one larger
+	// answer, so one sync for each call keeps up.
 	Append(ctx context.Context, topic string, partition int, entries []Entry, end int64) error
 	// Trim removes the records below an offset, and makes it the start of the partition. A lower end moves up to it.
 	Trim(ctx context.Context, topic string, partition int, start int64) error

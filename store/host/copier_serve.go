@@ -16,11 +16,14 @@ import (
 // caller, so the server must authenticate the caller, and check its right to the topics of each request. A read returns
 // as soon as one of its partitions gets a record.
 //
-// After about a second, an answer goes without the topics whose log is slow; only a description of a single topic waits
-// for it. The slow call goes on until the deadline of its request, or for 5 minutes without one, and at most until
-// [Host.Run] ends. It is not begun again meanwhile, and after 20 seconds the answers name it as the topic's reason. Up to
-// 64 MiB of entries that were read too late wait for the next request. A Read of the log and two calls of Describe must
-// together fit into the link's replica.socket.timeout.ms.
+// A request serves up to 32 topics at a time, and more only beside calls that hang. When the log has finished no topic
+// for a second, the answer goes without the rest; only a description of a single topic waits for it. The slow call goes
+// on until the deadline of its request, or for a minute without one. It is not begun again meanwhile, and after 20
+// seconds the answers name it as the reason. Up to 64 MiB of entries that have missed their answer wait for the next
+// request. A Read of the log and two calls of Describe must together fit into the link's replica.socket.timeout.ms.
+//
+// When [Host.Run] ends, it cancels such calls, and waits up to 4 seconds for them. After that, a request waits for its
+// own calls.
 func (c *Copier) Source() Source { return ownSource{c} }
 
 // ownSource is the [Source] by which other clusters read the log of a Copier. It takes no lock of a topic, so a slow
@@ -40,7 +43,7 @@ func (s ownSource) Describe(ctx context.Context, request DescribeRequest) (Descr
 
 	queries := slices.Clone(request.Topics) // a worker may outlast this call
 	answer := DescribeAnswer{ClusterID: id, Topics: make(map[string]SourceTopic, len(queries))}
-	v := &visit{topics: len(queries)}
+	v := &visit{topics: len(queries), isAwaited: func() bool { return true }}
 	v.work = func(ctx context.Context, i int) {
 		var topic SourceTopic
 		err := s.catchPanic(ctx, func() (err error) {
@@ -71,7 +74,7 @@ func (s ownSource) Describe(ctx context.Context, request DescribeRequest) (Descr
 		if _, ok := answer.Topics[queries[i].Name]; ok {
 			continue
 		}
-		if hang := s.hangOf(queries[i].Name, forDescriptions); hang.ErrorCode != "" {
+		if hang := s.hangOf(queries[i].Name, callKey{purpose: forDescriptions}); hang.ErrorCode != "" {
 			answer.Topics[queries[i].Name] = SourceTopic{Reason: hang}
 		}
 	}
@@ -81,10 +84,11 @@ func (s ownSource) Describe(ctx context.Context, request DescribeRequest) (Descr
 // firstTopicWait is how long a description of several topics waits while the log has described none.
 const firstTopicWait = 4 * time.Second
 
-// hangOf returns the reason for a topic with a call that hangs, or the zero value.
-func (s ownSource) hangOf(topic string, p purpose) link.LinkTaskError {
-	call := s.oldestCall(topic, p)
-	if call.Name == "" && p == forDescriptions { // a topic is not described while it is being cut or deleted
+// hangOf returns the reason for a description or a read that waits for a call that hangs, or the zero value. key needs no
+// name.
+func (s ownSource) hangOf(topic string, key callKey) link.LinkTaskError {
+	call := s.oldestCallOf(topic, func(k callKey) bool { return k.purpose == key.purpose && (k.reads == 0 || k.named("") == key) })
+	if call.Name == "" && key.purpose == forDescriptions { // a topic is not described while it is being cut or deleted
 		call = s.oldestCall(topic, forDuties)
 	}
 	if !hasLasted(call, condition.ServedHangAfter) {
@@ -92,7 +96,7 @@ func (s ownSource) hangOf(topic string, p purpose) link.LinkTaskError {
 	}
 
 	call.Limit = describeTimeoutKey
-	if p == forReads {
+	if key.purpose == forReads {
 		call.Limit = readTimeoutKey
 	}
 	return reasonOfLog(stalledBy(call.Reason()))

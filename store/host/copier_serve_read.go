@@ -1,6 +1,7 @@
 package host
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -19,11 +20,11 @@ func (s ownSource) Read(ctx context.Context, request ReadRequest) (ReadAnswer, e
 	waited := time.NewTimer(request.MaxWait)
 	defer waited.Stop()
 
-	chunks := s.readSpans(ctx, &request, nil)
+	chunks := s.readSpans(ctx, &request, nil, reader.changed)
 	for len(chunks) == 0 && ctx.Err() == nil {
 		select {
 		case <-reader.changed:
-			chunks = s.readSpans(ctx, &request, s.readers.changesFor(reader))
+			chunks = s.readSpans(ctx, &request, s.readers.changesFor(reader), nil)
 		case <-waited.C:
 			return ReadAnswer{}, nil
 		case <-ctx.Done():
@@ -43,14 +44,16 @@ type servedRead struct {
 	// isOpen is set for each span that is to be read, until the log has answered for it.
 	isOpen []bool
 	chunks []Chunk
-	// room is what is left of the request's MaxBytes. hasEntries is set once a chunk has one.
+	// room is what is left of the request's MaxBytes after all entries that were read, also those that did not fit.
+	// hasEntries is set once a chunk has one.
 	room       int
 	hasEntries bool
 }
 
 // readSpans returns the chunks for the spans of a request, until request.MaxBytes is used up. It omits the spans with
 // nothing new. If changed is not nil, it reads only the topics in it, because the others had nothing new before.
-func (s ownSource) readSpans(ctx context.Context, request *ReadRequest, changed map[string]bool) []Chunk {
+// written may be nil, or has an element once a topic of the request has changed.
+func (s ownSource) readSpans(ctx context.Context, request *ReadRequest, changed map[string]bool, written <-chan struct{}) []Chunk {
 	rd := &servedRead{spans: request.Spans, isOpen: make([]bool, len(request.Spans)), room: request.MaxBytes}
 	var firsts []int // the first of each series of spans with one topic
 	for i := range rd.spans {
@@ -62,13 +65,14 @@ func (s ownSource) readSpans(ctx context.Context, request *ReadRequest, changed 
 	}
 	rd.topics = len(firsts)
 	rd.work = func(ctx context.Context, n int) { s.readTopic(ctx, rd, firsts[n]) }
+	rd.isAwaited = func() bool { return changed != nil || len(rd.chunks) > 0 || len(written) > 0 }
 	s.visit(ctx, &rd.visit)
 
 	for i, isOpen := range rd.isOpen {
 		if !isOpen {
 			continue
 		}
-		if hang := s.hangOf(rd.spans[i].Topic, forReads); hang.ErrorCode != "" {
+		if hang := s.hangOf(rd.spans[i].Topic, rd.spans[i].callKey()); hang.ErrorCode != "" {
 			rd.chunks = append(rd.chunks, Chunk{Span: i, Reason: hang})
 		}
 	}
@@ -102,15 +106,13 @@ func (s ownSource) readTopic(ctx context.Context, rd *servedRead, first int) {
 	for i, span := range series {
 		if r := s.late.take(span); r != nil && span.Leader.Term == log.readTerm {
 			delivered = append(delivered, i)
-			if !rd.add(first+i, &span, r) {
-				s.late.keep(span, r)
-			}
+			s.addOrKeep(ctx, rd, first+i, span, r)
 		}
 	}
 
 	for i, span := range series {
 		room, isFull := rd.roomLeft()
-		if isFull && i > 0 || ctx.Err() != nil {
+		if isFull || ctx.Err() != nil {
 			return
 		}
 		if slices.Contains(delivered, i) {
@@ -128,8 +130,7 @@ func (s ownSource) readTopic(ctx context.Context, rd *servedRead, first int) {
 		case err != nil:
 			r = &reading{err: err}
 		}
-		if !rd.add(first+i, &span, r) {
-			s.late.keep(span, r)
+		if isOver := s.addOrKeep(ctx, rd, first+i, span, r); isOver && r != nil {
 			s.readers.notify(span.Topic)
 			return
 		}
@@ -142,28 +143,43 @@ func (rd *servedRead) roomLeft() (room int, isFull bool) {
 	return rd.room, rd.isFull && !rd.isOver
 }
 
-// add puts the reading for a span into the answer, as far as it fits. r is nil if the span has nothing new. The result is
-// false if a reading is too late.
-func (rd *servedRead) add(index int, span *Span, r *reading) bool {
+// addOrKeep puts the reading for a span into the answer, or keeps it for the next request. r is nil if the span has nothing
+// new. The result is true if the answer has gone.
+func (s ownSource) addOrKeep(ctx context.Context, rd *servedRead, index int, span Span, r *reading) (isOver bool) {
 	rd.mu.Lock()
 	defer rd.mu.Unlock()
-	if rd.isOver || rd.isFull {
-		return r == nil
-	}
 
+	if !rd.add(index, &span, r) && r != nil {
+		s.late.keep(span, r)
+	}
+	rd.hurry(ctx)
+	return rd.isOver
+}
+
+// longRead is how long a pass begins further topics once it has entries. A busy log then still answers in time.
+const longRead = 5 * time.Second
+
+// add puts as much of a reading into the answer as fits, and reports whether any did. The caller must hold the mutex.
+func (rd *servedRead) add(index int, span *Span, r *reading) bool {
+	if rd.isOver || rd.isFull {
+		return false
+	}
 	rd.isOpen[index] = false
 	if r == nil {
-		return true
+		return false
 	}
-	if chunk, fits := r.chunk(span, min(span.MaxBytes, rd.room), !rd.hasEntries); fits {
+
+	chunk, fits := r.chunk(span, min(span.MaxBytes, rd.room), !rd.hasEntries)
+	if fits {
 		chunk.Span = index
 		rd.chunks = append(rd.chunks, chunk)
 		rd.room -= sizeOf(chunk.Entries)
 		rd.hasEntries = rd.hasEntries || len(chunk.Entries) > 0
-		rd.isFull = rd.hasEntries && rd.room <= 0
-		return true
+	} else {
+		rd.room -= sizeOf(r.entries[:1])
 	}
-	return !r.wasLate
+	rd.isFull = rd.hasEntries && (rd.room <= 0 || time.Since(rd.began) >= longRead)
+	return fits
 }
 
 // servedLog is a local topic that another cluster is reading. A series of spans shares one description.
@@ -184,6 +200,11 @@ func (span *Span) isIn(info *store.TopicInfo) bool {
 	return info.ID == span.TopicID && p >= 0 && p < info.Partitions && info.StartOffsets[p] <= span.From && span.From <= info.EndOffsets[p]
 }
 
+// callKey returns the key for the span's Read of the log, without a name.
+func (span *Span) callKey() callKey {
+	return callKey{purpose: forReads, reads: 1 + int32(span.Partition), from: span.From}
+}
+
 // read returns the reading for a span, or nil if that begins at the end of the partition. The error is errTermEnded if
 // the span is outdated in the sense of [Chunk].Outdated.
 func (l *servedLog) read(ctx context.Context, span *Span, maxBytes int) (*reading, error) {
@@ -201,12 +222,11 @@ func (l *servedLog) read(ctx context.Context, span *Span, maxBytes int) (*readin
 		return nil, nil
 	}
 
-	key.reads = 1 + int32(span.Partition)
-	entries, readErr := callFor(ctx, &l.calls, key.named("Log.Read"), func() ([]Entry, error) {
+	entries, readErr := callFor(ctx, &l.calls, span.callKey().named("Log.Read"), func() ([]Entry, error) {
 		return l.copier.log.Read(ctx, span.Topic, span.Partition, span.From, max(maxBytes, 1))
 	})
-	if errors.Is(readErr, errStillRunning) {
-		return nil, readErr
+	if errors.Is(readErr, errStillRunning) || ctx.Err() != nil {
+		return nil, cmp.Or(ctx.Err(), readErr)
 	}
 
 	// Describe the topic again: retention may have removed the first entries during the read, and the reader must not
@@ -232,8 +252,6 @@ type reading struct {
 	saved        topicState
 	wasCompacted bool
 	err          error
-	// wasLate is set once the reading has missed an answer.
-	wasLate bool
 }
 
 // chunk returns the part of a reading that fits into maxBytes. isFirst is set while the answer has no entry yet; the first
@@ -302,7 +320,6 @@ func (l *lateReadings) keep(span Span, r *reading) {
 	if l.bySpan == nil {
 		l.bySpan = map[Span]lateReading{}
 	}
-	r.wasLate = true
 	l.bySpan[span] = lateReading{r, time.AfterFunc(lateReadingLasts, func() { l.take(span) })}
 }
 

@@ -45,7 +45,7 @@ func TestAnAnswerKeepsItsLimits(t *testing.T) {
 		}
 
 		var got []string
-		for _, chunk := range s.readSpans(t.Context(), &ReadRequest{Spans: spans, MaxBytes: c.answerBytes}, nil) {
+		for _, chunk := range s.readSpans(t.Context(), &ReadRequest{Spans: spans, MaxBytes: c.answerBytes}, nil, nil) {
 			got = append(got, fmt.Sprintf("%d%v", chunk.Span, offsetsOf(chunk.Entries)))
 			if chunk.Next != chunk.Entries[len(chunk.Entries)-1].Next() || chunk.End != 6 {
 				t.Errorf("%s: a chunk is %+v", name, chunk)
@@ -69,7 +69,7 @@ func TestAnOutdatedSpanLeavesTheFirstEntryToTheNext(t *testing.T) {
 	} {
 		s, _, spans := served(t, 2)
 		outdate(&spans[0])
-		chunks := s.readSpans(t.Context(), &ReadRequest{Spans: spans}, nil)
+		chunks := s.readSpans(t.Context(), &ReadRequest{Spans: spans}, nil, nil)
 		if len(chunks) != 2 || !chunks[0].Outdated || len(chunks[1].Entries) != 1 {
 			t.Errorf("%s: the chunks are %+v", name, chunks)
 		}
@@ -116,7 +116,7 @@ func TestWhatHappensDuringAReadIsNotServed(t *testing.T) {
 		s, log, spans := served(t, 1)
 		s.log = changingLog{log, func() error { return c.during(log, s.topics.byName["t"]) }}
 
-		chunk := s.readSpans(t.Context(), &ReadRequest{Spans: spans, MaxBytes: 100}, nil)[0]
+		chunk := s.readSpans(t.Context(), &ReadRequest{Spans: spans, MaxBytes: 100}, nil, nil)[0]
 		got := fmt.Sprint(offsetsOf(chunk.Entries), " up to ", chunk.Next)
 		if chunk.Outdated {
 			got = "outdated"
@@ -144,9 +144,9 @@ func TestAGapIsServedOnlyIfTheLogCanHaveOne(t *testing.T) {
 		log.entries, log.info.Compacted = entriesAt(3), c.isCompacted
 		log.state = []byte(`{` + c.state + `"version":1,"topic_id":"id","own_epochs":[{"epoch":7,"starts":[3]},{"epoch":9,"starts":[4]}]}`)
 
-		first := s.readSpans(t.Context(), &ReadRequest{Spans: spans, MaxBytes: 100}, nil)[0]
+		first := s.readSpans(t.Context(), &ReadRequest{Spans: spans, MaxBytes: 100}, nil, nil)[0]
 		spans[0].From = 4
-		last := s.readSpans(t.Context(), &ReadRequest{Spans: spans, MaxBytes: 100}, nil)[0]
+		last := s.readSpans(t.Context(), &ReadRequest{Spans: spans, MaxBytes: 100}, nil, nil)[0]
 		if name == "never compacted" {
 			if !strings.Contains(first.Reason.ErrorMessage, "has skipped") || !strings.Contains(last.Reason.ErrorMessage, "has skipped") {
 				t.Errorf("%s: the chunks are %+v and %+v", name, first, last)
@@ -189,7 +189,7 @@ func TestTheLogIsNotReadForAFullAnswer(t *testing.T) {
 		reads++
 		return nil
 	}}
-	if chunks := s.readSpans(t.Context(), &ReadRequest{Spans: spans, MaxBytes: 40}, nil); len(chunks) != 1 || reads != 1 {
+	if chunks := s.readSpans(t.Context(), &ReadRequest{Spans: spans, MaxBytes: 40}, nil, nil); len(chunks) != 1 || reads != 1 {
 		t.Errorf("after %d reads, the chunks are %+v", reads, chunks)
 	}
 }

@@ -10,122 +10,172 @@ import (
 	"time"
 )
 
-// visit is the work of [ownSource] for the topics of one request. One worker takes them in their order. While some have to
-// wait, the workers double every workerPeriod, so that even thousands of topics that hang delay the others by seconds.
-// slowAfter after the last topic was begun, the answer goes without those that are not done.
+// visit is the work of [ownSource] for the topics of one request. Workers take them in their order:
+//
+//  1. One worker begins, which is cheapest for a quick log.
+//  2. If topics are left after quickVisit, and someone waits for the answer, there are maxWorkers.
+//  3. The workers double every workerPeriod. They exceed maxWorkers only if no topic has ended in that period, so that even
+//     thousands of topics that hang delay the others by seconds, but a busy log gets no further calls.
+//  4. When all topics are begun and none has ended for slowAfter, the answer goes without the rest.
 type visit struct {
 	topics int
 	work   func(ctx context.Context, topic int)
-	// mustWait may be nil, or reports whether the answer still needs its slow topics. It is called with mu.
-	mustWait func(lasted time.Duration) bool
+	// isAwaited reports whether haste would help. An idle link would only repeat its request sooner. mustWait may be nil, or
+	// reports whether the answer still needs its slow topics. Both are called with mu.
+	isAwaited func() bool
+	mustWait  func(lasted time.Duration) bool
+	began     time.Time
+	// done is closed when the last worker has ended.
+	done chan struct{}
 
 	// mu also guards the answer.
 	mu            sync.Mutex
 	next, workers int
+	// hasEnded is set if a topic has ended in this workerPeriod.
+	hasEnded bool
 	// isFull is set if the answer has no room for another topic, and isOver once it has gone.
 	isFull, isOver bool
 }
 
 const (
-	workerPeriod = 250 * time.Millisecond
-	// leftCallLimit limits the calls that outlast a request without a deadline.
-	leftCallLimit = 5 * time.Minute
+	quickVisit, workerPeriod = 2 * time.Millisecond, 250 * time.Millisecond
+	maxWorkers               = 32
+	// leftCallLimit limits the calls that outlast a request without a deadline. leftCallGrace is how long [Host.Run] waits
+	// for such calls when it ends.
+	leftCallLimit, leftCallGrace = time.Minute, 4 * time.Second
 )
 
 // visit returns when the answer can go, or ctx is done.
 func (s ownSource) visit(ctx context.Context, v *visit) {
-	var runEnded <-chan struct{}
-	if run := s.run.Load(); run != nil && run.ctx.Err() == nil {
-		runEnded = run.ctx.Done()
-	}
-
-	// The last worker ends this context.
 	calls, end := context.WithCancel(context.WithoutCancel(ctx))
-	v.workers = 1
-	go v.runWorker(calls, end)
+	v.began, v.done, v.workers = time.Now(), make(chan struct{}), 1
+	go v.runWorker(calls)
 
-	tick := time.NewTicker(workerPeriod)
-	defer tick.Stop()
-	var lasted, waited time.Duration
-	for waited < slowAfter && calls.Err() == nil {
-		select {
-		case <-calls.Done():
-		case <-ctx.Done():
-			end()
-		case <-tick.C:
-			lasted += workerPeriod
-			if v.addWorkers(calls, end, lasted) {
-				waited += workerPeriod
-			}
-		}
-	}
-
+	isDone := v.await(ctx, calls)
 	v.mu.Lock()
 	v.isOver = true
 	v.mu.Unlock()
-	if calls.Err() == nil {
-		go limitLeftCalls(ctx, calls, end, runEnded)
+	if isDone || ctx.Err() != nil {
+		end()
+	}
+	if isDone {
+		return
+	}
+
+	run := s.run.Load()
+	switch {
+	case run == nil:
+		go v.limitLeftCalls(ctx, end, nil)
+	case !run.start(func() { v.limitLeftCalls(ctx, end, run.ctx.Done()) }):
+		// Run has ended, so only this request can tell the server when its log is no longer used.
+		v.limitLeftCalls(ctx, end, ctx.Done())
+		<-v.done
 	}
 }
 
-// addWorkers doubles the workers if topics wait for one. It reports whether the answer could go.
-func (v *visit) addWorkers(ctx context.Context, end func(), lasted time.Duration) (couldGo bool) {
-	v.mu.Lock()
-	defer v.mu.Unlock()
-	if v.next == v.topics || v.isFull {
-		return v.mustWait == nil || !v.mustWait(lasted)
-	}
+// await adds workers until the answer can go, and reports whether all have ended.
+func (v *visit) await(request, calls context.Context) (isDone bool) {
+	tick := time.NewTicker(workerPeriod)
+	defer tick.Stop()
 
-	for range min(v.workers, v.topics-v.next) {
-		v.workers++
-		go v.runWorker(ctx, end)
+	for waited := time.Duration(0); waited < slowAfter; {
+		select {
+		case <-v.done:
+			return true
+		case <-request.Done():
+			return false
+		case <-tick.C:
+		}
+
+		v.mu.Lock()
+		waited += workerPeriod
+		if v.hasEnded || v.hasTopics() || v.mustWait != nil && v.mustWait(time.Since(v.began)) {
+			waited = 0
+		}
+		workers := 2 * v.workers
+		if v.hasEnded {
+			workers = min(workers, maxWorkers)
+		}
+		v.addWorkers(calls, workers)
+		v.hasEnded = false
+		v.mu.Unlock()
 	}
 	return false
 }
 
-func (v *visit) runWorker(ctx context.Context, end func()) {
+// hasTopics reports whether a topic waits for a worker. The caller must hold mu.
+func (v *visit) hasTopics() bool { return v.next < v.topics && !v.isFull && !v.isOver }
+
+// addWorkers raises the number of workers, as far as topics wait for one. The caller must hold mu.
+func (v *visit) addWorkers(ctx context.Context, workers int) {
+	if !v.hasTopics() {
+		return
+	}
+	for range min(workers-v.workers, v.topics-v.next) {
+		v.workers++
+		go v.runWorker(ctx)
+	}
+}
+
+// hurry is step 2. A worker calls it after a call of the log, with mu.
+func (v *visit) hurry(ctx context.Context) {
+	if v.workers < maxWorkers && v.hasTopics() && v.isAwaited() && time.Since(v.began) >= quickVisit {
+		v.addWorkers(ctx, maxWorkers)
+	}
+}
+
+func (v *visit) runWorker(ctx context.Context) {
 	v.mu.Lock()
-	for v.next < v.topics && !v.isFull && !v.isOver {
+	for v.hasTopics() {
 		topic := v.next
 		v.next++
 		v.mu.Unlock()
 		v.work(ctx, topic)
 		v.mu.Lock()
+		v.hasEnded = true
+		v.hurry(ctx)
 	}
 	v.workers--
 	isLast := v.workers == 0
 	v.mu.Unlock()
 
 	if isLast {
-		end()
+		close(v.done)
 	}
 }
 
-// limitLeftCalls ends the context of the calls that have outlasted a request.
-func limitLeftCalls(request, calls context.Context, end func(), runEnded <-chan struct{}) {
-	defer end()
+// limitLeftCalls waits for the calls that have outlasted a request, and ends their context at its deadline. Once stopped
+// is closed, it ends that context at once, and waits only leftCallGrace more.
+func (v *visit) limitLeftCalls(request context.Context, end func(), stopped <-chan struct{}) {
 	limit := leftCallLimit
 	if deadline, ok := request.Deadline(); ok {
 		limit = time.Until(deadline)
 	}
+	defer end()
+	defer time.AfterFunc(limit, end).Stop()
 
 	select {
-	case <-calls.Done():
-	case <-runEnded:
-	case <-time.After(limit):
+	case <-v.done:
+		return
+	case <-stopped:
+		end()
+	}
+	select {
+	case <-v.done:
+	case <-time.After(leftCallGrace):
 	}
 }
 
-// catchPanic turns a panic of the log into an error. No caller could recover it in a worker's goroutine.
-func (s ownSource) catchPanic(ctx context.Context, call func() error) (err error) {
+// catchPanic turns a panic of the log into an error. No caller could recover it in a goroutine of the Copier.
+func (c *Copier) catchPanic(ctx context.Context, call func() error) (err error) {
 	defer func() {
 		value := recover()
 		if value == nil {
 			return
 		}
 		err = errors.New("the log has panicked")
-		logger := cmp.Or(s.run.Load(), &runOfHost{logger: slog.Default()}).logger
-		logger.LogAttrs(ctx, slog.LevelError, "a call of the log for another cluster has panicked",
+		logger := cmp.Or(c.run.Load(), &linkReaders{logger: slog.Default()}).logger
+		logger.LogAttrs(ctx, slog.LevelError, "a call of the log has panicked",
 			slog.Any("error", value), slog.String("stack", string(debug.Stack())))
 	}()
 	return call()

@@ -20,6 +20,8 @@ type localTopic struct {
 	sharers        atomic.Int32
 	// users counts the callers of topicLocks.use that have not released this value. The mutex of topicLocks guards it.
 	users int32
+	// tasks counts the calls of [Copier.WriteTask] that want the lock. The copying yields it to them between two appends.
+	tasks atomic.Int32
 	calls calls
 
 	// The next three fields are read without the topic's lock, so that a slow writer does not delay the requests of

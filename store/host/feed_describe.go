@@ -27,9 +27,9 @@ const (
 	// have begun by then, and the topic would wait for that call and for its own.
 	maxGathering = 50 * time.Millisecond
 	// A topic that an answer omits may be slow, so it gets calls of its own until one is quick. So does the only topic of
-	// a call that has lasted aloneAfter. A link has at most maxAlone calls of each kind; further topics share calls.
+	// a call that has lasted aloneAfter, unless the link has maxAlone calls of single topics already.
 	aloneAfter = 5 * time.Second
-	maxAlone   = 16
+	maxAlone   = 32
 )
 
 // question is one topic's request for a description of its source. Many questions share a call of Source.Describe, but
@@ -78,7 +78,7 @@ func (f *feed) ask(ctx context.Context, query TopicQuery, isFinal bool) *questio
 		close(q.done)
 		return q
 	}
-	if r.slowTopics[query.Name] && r.aloneCalls < maxAlone {
+	if r.slowTopics[query.slowKey()] {
 		r.aloneCalls++
 		r.all.start(func() { r.answerAlone(all, q) })
 		return q
@@ -96,16 +96,24 @@ func (r *linkReader) answerAlone(all *questions, q *question) {
 	defer r.mu.Unlock()
 	r.aloneCalls--
 	if took < all.took+slowAfter && q.err == nil || shared.HasReason(q.err) {
-		delete(r.slowTopics, q.query.Name)
+		delete(r.slowTopics, q.query.slowKey())
 	}
 }
 
-// noteSlow gives a topic calls of its own. The caller must hold the mutex.
-func (r *linkReader) noteSlow(topic string) {
+// slowKey tells the questions for a timestamp from the others, because that search can be slow while they are quick.
+type slowKey struct {
+	topic    string
+	hasSince bool
+}
+
+func (q *TopicQuery) slowKey() slowKey { return slowKey{topic: q.Name, hasSince: !q.Since.IsZero()} }
+
+// noteSlow gives such questions about a topic calls of their own. The caller must hold the mutex.
+func (r *linkReader) noteSlow(query *TopicQuery) {
 	if r.slowTopics == nil {
-		r.slowTopics = map[string]bool{}
+		r.slowTopics = map[slowKey]bool{}
 	}
-	r.slowTopics[topic] = true
+	r.slowTopics[query.slowKey()] = true
 }
 
 func (r *linkReader) await(ctx context.Context, q *question) (*SourceTopic, error) {
@@ -157,10 +165,10 @@ func (r *linkReader) answerWaiting(all *questions) {
 		timer := time.AfterFunc(aloneAfter, func() {
 			r.mu.Lock()
 			defer r.mu.Unlock()
-			if counter == nil || r.aloneCalls >= 2*maxAlone {
+			if counter == nil || r.aloneCalls >= maxAlone {
 				return
 			}
-			r.noteSlow(asked[0].query.Name)
+			r.noteSlow(&asked[0].query)
 			all.calls--
 			r.aloneCalls++
 			counter = &r.aloneCalls
@@ -236,7 +244,7 @@ func (r *linkReader) answer(asked []*question, isFinal bool) (took time.Duration
 			q.topic, q.err = answer.topic(q.query.Name)
 		}
 		if err == nil && len(asked) > 1 && shared.IsExpected(q.err) {
-			r.noteSlow(q.query.Name)
+			r.noteSlow(&q.query)
 		}
 		q.feed.noteDescription(err)
 		if q.done != nil {

@@ -39,13 +39,15 @@ type linkReaders struct {
 	goroutines sync.WaitGroup
 }
 
-// start runs a function in the background, unless Run is ending.
-func (all *linkReaders) start(work func()) {
+// start runs a function in the background. It returns false instead if Run is ending.
+func (all *linkReaders) start(work func()) bool {
 	all.starting.Lock()
 	defer all.starting.Unlock()
-	if all.ctx.Err() == nil {
-		all.goroutines.Go(work)
+	if all.ctx.Err() != nil {
+		return false
 	}
+	all.goroutines.Go(work)
+	return true
 }
 
 // wait returns when all background goroutines have ended. The context of Run must be done.
@@ -139,7 +141,7 @@ type linkReader struct {
 	// Source.Describe.
 	routine, final questions
 	// slowTopics has the topics that get descriptions of their own, and aloneCalls counts those under way.
-	slowTopics map[string]bool
+	slowTopics map[slowKey]bool
 	aloneCalls int
 	// overdueTopics counts the descriptions of a single topic that ignore their timeout. These are not begun again.
 	overdueTopics map[string]int

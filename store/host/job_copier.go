@@ -9,7 +9,10 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/tasksync"
+	"github.com/clusterlink-go/clusterlink/store/internal/condition"
+	"github.com/clusterlink-go/clusterlink/store/internal/logcheck"
 )
 
 // This file is the only way from a [Copier] to its host, beside the exported methods of [Job] and the events of
@@ -34,14 +37,8 @@ func (c *Copier) self() *Copier { return c }
 func (h *host) use(c *Copier) {
 	if c != nil && h.copier.Load() != c {
 		h.copier.Store(c)
-		c.run.Store(&runOfHost{ctx: h.readers.ctx, logger: h.opts.Logger})
+		c.run.Store(&h.readers)
 	}
-}
-
-// runOfHost is the last call of [Host.Run] that has used a Copier.
-type runOfHost struct {
-	ctx    context.Context
-	logger *slog.Logger
 }
 
 // noteCopier notes that a Copier does the job.
@@ -93,6 +90,14 @@ func (j *Job) noteSource(source *SourceTopic) {
 	j.checks.mu.Lock()
 	defer j.checks.mu.Unlock()
 	j.checks.copierCall.source = source
+}
+
+// noteLags notes the lags from descriptions of one time, unless the source seems to be missing, replaced or cut.
+func (j *Job) noteLags(source *SourceTopic, mirror *store.TopicInfo, at time.Time) {
+	logs := logcheck.New(source.TopicInfo, *mirror)
+	if _, mismatch := logs.Mismatch(j.Mirror.SourceID); source.Exists && mismatch == nil {
+		j.note(&condition.Measured{Lags: logs.Lags(nil, &j.Mirror.Copy), SourceEnds: source.EndOffsets, At: at})
+	}
 }
 
 func (j *Job) copierCall() copierCall {

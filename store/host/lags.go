@@ -19,7 +19,11 @@ import (
 //   - under a [Copier], if a call hangs and no check has followed, or the source has been silent for almost a minute.
 //
 // Records that the source has removed are no lag, so a lag can be less than the source's end minus
-// LastSourceFetchOffset. While a [Copier] copies, the lags are renewed about every 2 seconds.
+// LastSourceFetchOffset.
+//
+// While a [Copier] copies, it renews the lags about every 2 seconds, from ends that both logs had at one time. Behind a
+// disk that is too slow, a lag is at most one Append and one such period old. A topic that falls behind is no failure of
+// the [Status], so alert on its lag.
 //
 // A failover does not ask the source. So after it, a lag counts only the missing records that the source had in the
 // last CheckSource, and more may be missing. A partition that is longer than its source was then is absent.

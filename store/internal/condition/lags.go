@@ -24,12 +24,34 @@ type lagReading struct {
 	// doubted is set if an earlier Fetch or Drain succeeded without reaching ends, and the topic has been behind since.
 	// A success then proves nothing, and does not lower the lags.
 	doubted bool
+	// measured is shown in place of lags, unless it is nil.
+	measured *Measured
+}
+
+// Measured has the lags of a topic that is being copied, from ends that both logs had at one time. The lags of a check are
+// too low then, because it counts the records that were appended after the source was described. Measured changes only
+// what is shown, and only while the lags of a check are valid.
+type Measured struct {
+	Lags       []link.MirrorLag
+	SourceEnds []int64
+	At         time.Time
+}
+
+func (e *Measured) apply(c *Condition, _ time.Time) {
+	r := &c.edit().lags
+	isOutdated := r.promised && e.At.Before(r.at) || r.measured != nil && e.At.Before(r.measured.At)
+	if !isOutdated && c.copies() {
+		r.measured = e
+	}
 }
 
 // Lags returns a copy of the lags that are known and recent, or nil.
 func (v View) Lags() []link.MirrorLag {
 	if !v.hasLags() {
 		return nil
+	}
+	if m := v.f.lags.measured; m != nil {
+		return slices.Clone(m.Lags)
 	}
 	return slices.Clone(v.f.lags.lags)
 }
@@ -92,7 +114,7 @@ func (r *lagReading) advanceTo(logs *logcheck.Logs) (some, each bool) {
 
 func (r *lagReading) set(logs *logcheck.Logs, s *store.CopyState, now time.Time) {
 	old := *r
-	*r = lagReading{lags: logs.Lags(old.lags[:0], s), at: now, ends: logs.Readable()}
+	*r = lagReading{lags: logs.Lags(old.lags[:0], s), at: now, ends: logs.Readable(), measured: old.measured}
 	r.sourceEnds = append(old.sourceEnds[:0], logs.Source.EndOffsets...)
 	if logs.Source.StartOffsets != nil {
 		r.lasts = lagsLast
@@ -113,7 +135,7 @@ func (Succeeded) apply(c *Condition, _ time.Time) {
 	}
 
 	r := &c.findings.lags
-	r.promised, r.lasts = true, 0
+	r.promised, r.lasts, r.measured = true, 0, nil
 	if r.doubted {
 		return
 	}
@@ -155,6 +177,11 @@ func (e FailedOver) apply(c *Condition, _ time.Time) {
 	}
 
 	r, ends := &c.findings.lags, e.Ends
+	if m := r.measured; m != nil && len(m.SourceEnds) == len(r.ends) {
+		r.lags, r.sourceEnds = m.Lags, slices.Clone(m.SourceEnds)
+	}
+	r.measured = nil
+
 	known := r.lags[:0]
 	for _, lag := range r.lags {
 		if p := lag.Partition; p < len(ends) && ends[p] > max(lag.LastSourceFetchOffset, 0) {
