@@ -1,0 +1,171 @@
+package day_test
+
+import (
+	"flag"
+	"fmt"
+	"slices"
+	"testing"
+	"time"
+
+	"pgregory.net/rapid"
+
+	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
+	"github.com/clusterlink-go/clusterlink/validate"
+)
+
+var (
+	firstCase = flag.Int("day.first", 0, "the seed of the first drawn day")
+	cases     = flag.Int("day.cases", 3, "how many days to draw")
+)
+
+// drawnDay has a line and a disk that could carry twice their load.
+type drawnDay struct {
+	costs
+	writesEachOffset bool
+	// The live topics get rate records of a size each second.
+	topics, partitions, rate, size, groups int
+	// retention is that of the live topics, or 0 for none.
+	retention time.Duration
+	// The backlog is that of new mirror topics. The line needs backlogLasts for it, or 0 for none.
+	oldTopics, oldPartitions, batchSize int
+	backlogLasts                        time.Duration
+}
+
+func oneOf[T any](t *rapid.T, label string, values ...T) T {
+	// rapid prefers small numbers, but each value should be as likely.
+	return values[rapid.Uint64().Draw(t, label)%uint64(len(values))]
+}
+
+var drawnDays = rapid.Custom(func(t *rapid.T) (d drawnDay) {
+	cost := func(label string) time.Duration { return oneOf(t, label, 100*us, ms, 5*ms, 20*ms) }
+	d.sync, d.describe, d.read, d.task, d.store = cost("sync"), cost("describe"), cost("read"), cost("task"), cost("store")
+	d.roundTrip = oneOf(t, "round trip", 2*ms, 20*ms, 70*ms, 300*ms)
+
+	d.topics = oneOf(t, "topics", 1, 1, 3, 10, 40)
+	d.partitions = min(oneOf(t, "partitions", 1, 3, 12, 64), 200/d.topics)
+	d.rate, d.size = oneOf(t, "rate", 20, 100, 300), oneOf(t, "size", 100, kB, 5*kB)
+	d.groups, d.writesEachOffset = oneOf(t, "groups", 1, 5, 10), oneOf(t, "writes each offset", false, true)
+	d.retention = oneOf(t, "retention", 0, 0, 20*sec)
+
+	load := max(d.rate*d.size, 50*kB) // descriptions need the line too
+	d.lineRate, d.diskRate = load*oneOf(t, "line", 2, 4, 50), load*oneOf(t, "disk", 2, 4, 50)
+	d.backlogLasts = oneOf(t, "backlog", 0, 20*sec, 60*sec)
+	if d.backlogLasts > 0 { // it takes half of the line, and the disk gets all that the line delivers
+		d.oldTopics, d.oldPartitions = oneOf(t, "old topics", 1, 5, 20), oneOf(t, "old partitions", 1, 12, 64)
+		d.oldPartitions = min(d.oldPartitions, 240/d.oldTopics)
+		d.lineRate = min(max(2*d.lineRate, MB), 20*MB)
+		d.diskRate = max(d.diskRate, 2*d.lineRate)
+		d.batchSize = oneOf(t, "batch", 16*kB, 100*kB, 500*kB)
+	}
+	return d
+})
+
+func TestADrawnDay(t *testing.T) {
+	for seed := *firstCase; seed < *firstCase+*cases; seed++ {
+		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+			t.Parallel()
+			drawn := drawnDays.Example(seed)
+			t.Logf("%+v", drawn)
+			bubble.Test(t, drawn.play)
+		})
+	}
+}
+
+// delayLimit is for 99 % of the live records. It is the time of three rounds in which each call is made in turn that must be.
+func (c *drawnDay) delayLimit() time.Duration {
+	perPartition := c.sync + c.read + c.describe
+	if c.retention > 0 {
+		perPartition += c.sync
+	}
+	if c.writesEachOffset {
+		perPartition += 2 * c.describe
+	}
+	round := c.roundTrip*3/2 + time.Duration(c.partitions+4)*perPartition + c.store
+	return 3*round + sec
+}
+
+// offsetLimit is for the age of the consumers' offsets. Each write waits for at most one append.
+func (c *drawnDay) offsetLimit() time.Duration {
+	writes := min(c.groups, c.topics)
+	if c.writesEachOffset {
+		writes = c.groups * c.partitions
+	}
+	oneAppend := c.sync + 2*c.describe + time.Duration(c.rate*c.size)*c.delayLimit()/time.Duration(c.diskRate*c.topics*c.partitions)/3
+	return 2*(offsetPeriod+time.Duration(writes)*oneAppend+c.delayLimit()) + 10*c.roundTrip
+}
+
+func (c drawnDay) play(t *testing.T) {
+	d := (&day{costs: c.costs, hasTasks: true, writesEachOffset: c.writesEachOffset}).start(t)
+	live, old := d.create("live", c.topics, c.partitions), d.create("old", c.oldTopics, c.oldPartitions)
+	d.mirror(live)
+	time.Sleep(5 * sec)
+	stop := d.produce(live, c.rate, c.size)
+	d.consume(live, c.groups)
+	if c.retention > 0 {
+		d.expire(live, c.retention, 5*sec)
+	}
+	time.Sleep(5 * sec)
+
+	if c.backlogLasts > 0 {
+		d.fill(old, 1+c.lineRate*int(c.backlogLasts/sec)/c.batchSize/c.oldTopics/c.oldPartitions, c.batchSize)
+		d.mirror(old)
+	}
+	wantDone := d.giveTasksWork(live)
+
+	const periods, samples = 3, 20
+	var shown, missing int64
+	var lastP99, lastAge time.Duration
+	for period := range periods {
+		began := time.Now()
+		var age time.Duration
+		for range samples {
+			time.Sleep(1100 * ms)
+			d.wantGreen()
+			shown, missing, age = shown+d.shownLag(live), missing+d.missing(live), max(age, d.offsetAge(live))
+		}
+
+		p99 := d.delaysSince(live, began).percentile(99)
+		t.Logf("the delay is %v of at most %v, and the offsets' age %v of %v", p99, c.delayLimit().Round(ms), age, c.offsetLimit().Round(ms))
+		grows := period == periods-1 && (p99 > lastP99*3/2+500*ms || age > lastAge*3/2+offsetPeriod) // retention has begun before
+		if grows || p99 > c.delayLimit() || age > c.offsetLimit() {
+			t.Fatal("the records or the offsets fall behind")
+		}
+		lastP99, lastAge = p99, age
+	}
+
+	// A description is under way for a while, in which the source gets further records.
+	shown, missing = shown/(periods*samples), missing/(periods*samples)
+	asking := c.roundTrip + 4*c.describe + 100*ms
+	t.Logf("on average, the lag is %d, and %d records are missing", shown, missing)
+	if 2*shown+3 < missing || shown > 2*missing+3+int64(c.rate)*int64(asking)/int64(sec) {
+		t.Error("the lag is not true")
+	}
+	wantDone()
+
+	stop()
+	time.Sleep(c.delayLimit() + 5*sec)
+	if lag, missing := d.shownLag(live), d.missing(live); lag != 0 || missing != 0 {
+		t.Errorf("without producers, the lag is %d, and %d records are missing", lag, missing)
+	}
+	if c.backlogLasts > 0 && d.west.log.bytesAppended.Load() < int64(c.lineRate) {
+		t.Errorf("only %d bytes were copied beside a backlog", d.west.log.bytesAppended.Load())
+	}
+}
+
+// giveTasksWork changes a config, an ACL and the topics of east. The result checks that west has followed.
+func (d *day) giveTasksWork(live topics) (wantDone func()) {
+	acl := validate.ACL{ResourceType: "TOPIC", PatternType: "LITERAL", Name: "live0", Principal: "User:ann", Host: "*", Operation: "READ", Permission: "ALLOW"}
+	d.must(d.east.AlterACLs(d.t.Context(), []validate.ACL{acl}, nil))
+	d.east.log.with(live.names[0], func(t *topic) { t.configs["max.message.bytes"] = "5000000" })
+	d.create("auto", 1, 1)
+
+	return func() {
+		var config string
+		d.west.log.with(live.names[0], func(t *topic) { config = t.configs["max.message.bytes"] })
+		acls, err := d.west.ACLs(d.t.Context(), nil)
+		d.must(err)
+		if config != "5000000" || !slices.Contains(acls, acl) || d.west.log.ends("auto0") == nil {
+			d.t.Errorf("west has the config %q, the ACLs %v, and the topics %q", config, acls, d.west.log.names())
+		}
+	}
+}

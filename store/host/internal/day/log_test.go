@@ -1,0 +1,215 @@
+package day_test
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/host"
+)
+
+// zeros is the data of all entries, so that a backlog of gigabytes needs no memory.
+var zeros = make([]byte, 4<<20)
+
+type partition struct {
+	start int64
+	// sizes and stored have an element for each offset, also below the start.
+	sizes   []int32
+	stored  []time.Time
+	commits map[string]int64
+}
+
+func (p *partition) end() int64 { return int64(len(p.sizes)) }
+
+func (p *partition) add(size int) {
+	p.sizes, p.stored = append(p.sizes, int32(size)), append(p.stored, time.Now())
+}
+
+type topic struct {
+	partitions []partition
+	configs    map[string]string
+	state      []byte
+}
+
+// costlyLog is a [host.Log] whose calls cost time. They don't wait for each other, except for the bytes of the disk.
+type costlyLog struct {
+	*costs
+	cluster string
+	disk    pipe
+
+	describes, bytesRead, bytesAppended atomic.Int64
+
+	mu     sync.Mutex
+	topics map[string]*topic
+}
+
+// with calls do with the log's lock, if the topic exists.
+func (l *costlyLog) with(name string, do func(*topic)) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if t := l.topics[name]; t != nil {
+		do(t)
+	}
+}
+
+// after is with after the time of a call.
+func (l *costlyLog) after(ctx context.Context, cost time.Duration, name string, do func(*topic)) error {
+	err := wait(ctx, cost)
+	if err == nil {
+		l.with(name, do)
+	}
+	return err
+}
+
+func (l *costlyLog) names() []string {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return slices.Sorted(maps.Keys(l.topics))
+}
+
+func (l *costlyLog) ends(name string) (ends []int64) {
+	l.with(name, func(t *topic) {
+		for i := range t.partitions {
+			ends = append(ends, t.partitions[i].end())
+		}
+	})
+	return ends
+}
+
+func (l *costlyLog) Describe(ctx context.Context, name string) (info store.TopicInfo, err error) {
+	l.describes.Add(1)
+	err = l.after(ctx, l.describe, name, func(t *topic) {
+		n := len(t.partitions)
+		info = store.TopicInfo{Exists: true, ID: l.cluster + name, Partitions: n, StartOffsets: make([]int64, n), EndOffsets: make([]int64, n)}
+		for i := range n {
+			info.StartOffsets[i], info.EndOffsets[i] = t.partitions[i].start, t.partitions[i].end()
+		}
+	})
+	return info, err
+}
+
+func (l *costlyLog) Read(ctx context.Context, name string, i int, from int64, maxBytes int) (entries []host.Entry, err error) {
+	err = l.after(ctx, l.read, name, func(t *topic) {
+		p := &t.partitions[i]
+		for offset := max(from, p.start); offset < p.end() && maxBytes > 0; offset++ {
+			entries = append(entries, host.Entry{Offset: offset, Data: zeros[:p.sizes[offset]]})
+			maxBytes -= int(p.sizes[offset])
+		}
+	})
+	l.bytesRead.Add(int64(sizeOf(entries)))
+	return entries, err
+}
+
+func (l *costlyLog) Grow(ctx context.Context, name string, partitions int, configs map[string]string) error {
+	err := wait(ctx, l.sync)
+	if err == nil {
+		l.create(name, partitions, configs)
+	}
+	return err
+}
+
+func (l *costlyLog) create(name string, partitions int, configs map[string]string) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+
+	if l.topics[name] == nil {
+		l.topics[name] = &topic{configs: map[string]string{}}
+		maps.Copy(l.topics[name].configs, configs)
+	}
+	for t := l.topics[name]; len(t.partitions) < partitions; {
+		t.partitions = append(t.partitions, partition{commits: map[string]int64{}})
+	}
+}
+
+func (l *costlyLog) Append(ctx context.Context, name string, i int, entries []host.Entry, _ int64) error {
+	if err := l.disk.send(ctx, sizeOf(entries)); err != nil {
+		return err
+	}
+	return l.after(ctx, l.sync, name, func(t *topic) {
+		l.bytesAppended.Add(int64(sizeOf(entries)))
+		for _, e := range entries {
+			t.partitions[i].add(len(e.Data))
+		}
+	})
+}
+
+func (l *costlyLog) Trim(ctx context.Context, name string, i int, start int64) error {
+	return l.after(ctx, l.sync, name, func(t *topic) {
+		p := &t.partitions[i]
+		p.start = start
+		for p.end() < start {
+			p.add(0)
+		}
+	})
+}
+
+// Cut fails, because no ordinary day needs it.
+func (*costlyLog) Cut(context.Context, string, int, int64) error { return store.ErrInvalidRequest }
+
+func (l *costlyLog) LowerOffsets(ctx context.Context, name string, ends []int64) error {
+	return l.after(ctx, l.sync, name, func(t *topic) {
+		for i, p := range t.partitions {
+			for group, offset := range p.commits {
+				p.commits[group] = min(offset, ends[i])
+			}
+		}
+	})
+}
+
+func (l *costlyLog) SaveState(ctx context.Context, name string, state []byte) error {
+	return l.after(ctx, l.sync, name, func(t *topic) { t.state = state })
+}
+
+func (l *costlyLog) State(ctx context.Context, name string) (state []byte, err error) {
+	err = l.after(ctx, l.read, name, func(t *topic) { state = t.state })
+	return state, err
+}
+
+func sizeOf(entries []host.Entry) (size int) {
+	for i := range entries {
+		size += len(entries[i].Data)
+	}
+	return size
+}
+
+// pipe divides its rate fairly among its users, 64 KiB at a time.
+type pipe struct {
+	// rate is in bytes a second, or 0 for no limit.
+	rate int
+
+	mu     sync.Mutex
+	freeAt time.Time
+}
+
+func (p *pipe) send(ctx context.Context, size int) error {
+	const part = 64 << 10
+	for ; size > 0 && p.rate > 0; size -= part {
+		p.mu.Lock()
+		lasts := max(time.Until(p.freeAt), 0) + time.Duration(min(size, part))*sec/time.Duration(p.rate)
+		p.freeAt = time.Now().Add(lasts)
+		p.mu.Unlock()
+
+		if err := wait(ctx, lasts); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// wait returns the error of ctx after a time. A short wait is not interrupted, which saves half of the tests' CPU time.
+func wait(ctx context.Context, d time.Duration) error {
+	if d <= 20*ms {
+		time.Sleep(d)
+		return ctx.Err()
+	}
+
+	select {
+	case <-time.After(d):
+	case <-ctx.Done():
+	}
+	return ctx.Err()
+}

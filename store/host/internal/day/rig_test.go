@@ -1,0 +1,373 @@
+package day_test
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"log/slog"
+	"math/rand/v2"
+	"slices"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/clusterlink-go/clusterlink/internal/testutil/faultkv"
+	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/host"
+	"github.com/clusterlink-go/clusterlink/store/memstore"
+	"github.com/clusterlink-go/clusterlink/validate"
+)
+
+const (
+	us, ms, sec = time.Microsecond, time.Millisecond, time.Second
+	kB, MB      = 1_000, 1_000_000
+)
+
+// costs are the same on both clusters.
+type costs struct {
+	// sync is the time of each change of the log, whatever its size.
+	sync, describe, read time.Duration
+	// task and store are for each call of the tasks and of the backend.
+	task, store time.Duration
+	roundTrip   time.Duration
+	// diskRate and lineRate are in bytes a second, or 0 for no limit.
+	diskRate, lineRate int
+}
+
+// usual returns the costs of a server with network disks.
+func usual() costs {
+	return costs{sync: 5 * ms, describe: 200 * us, read: ms, task: 5 * ms, store: 2 * ms, roundTrip: 20 * ms}
+}
+
+// floor is the delay of a record that has just missed an answer and a sync. The partitions of a topic are appended in
+// turn.
+func (c *costs) floor(partitions int) time.Duration {
+	return c.roundTrip*3/2 + time.Duration(partitions+1)*c.sync
+}
+
+// day has the clusters east and west. West mirrors topics of east by a link called dr. Set the first fields, and call
+// start.
+type day struct {
+	costs
+	configs  []string // of the link
+	hasTasks bool
+	// writesEachOffset makes CommitOffsets call WriteTask for each offset, and not for each topic.
+	writesEachOffset bool
+
+	t          *testing.T
+	east, west *server
+}
+
+func (d *day) start(t *testing.T) *day {
+	d.t = t
+	d.east, d.west = &server{day: d}, &server{day: d}
+	d.east.other, d.west.other = d.west, d.east
+	t.Cleanup(func() { time.Sleep(time.Minute) }) // for the calls of clients that are under way
+	d.east.start("east")
+	d.west.start("west")
+
+	configs := append(d.configs, "bootstrap.servers", "east:9092")
+	if d.hasTasks {
+		configs = append(configs, allTasks...)
+	}
+	_, err := d.west.host.Cluster().CreateLink(t.Context(), "dr", link.NewCreateRequest(configs...), nil)
+	d.must(err)
+	return d
+}
+
+func (d *day) must(err error) {
+	d.t.Helper()
+	if err != nil {
+		d.t.Fatal(err)
+	}
+}
+
+// server is a cluster of one process.
+type server struct {
+	*host.Copier
+	day   *day
+	other *server
+	host  *host.Host
+	log   *costlyLog
+	// line carries the answers of the other server.
+	line pipe
+
+	mu   sync.Mutex
+	acls []validate.ACL
+}
+
+func (s *server) start(id string) {
+	d := s.day
+	s.log = &costlyLog{costs: &d.costs, cluster: id, disk: pipe{rate: d.diskRate}, topics: map[string]*topic{}}
+	s.line.rate = d.lineRate
+	s.Copier = host.NewCopier(s.log, func(context.Context, *store.Link) (host.Source, error) { return remoteSource{s}, nil })
+
+	backend := faultkv.New(memstore.New(nil))
+	backend.Delay(faultkv.Requests, d.store)
+	var err error
+	s.host, err = host.New(id, "one", backend, s, &store.Options{Logger: slog.New(slog.DiscardHandler)})
+	d.must(err)
+	s.Bind(s.host.Cluster())
+
+	var running sync.WaitGroup
+	d.t.Cleanup(running.Wait)
+	running.Go(func() {
+		if err := s.host.Run(d.t.Context(), nil); err != nil {
+			d.t.Errorf("Run of %s: %v", id, err)
+		}
+	})
+}
+
+// send takes the time of a call of the other server, which returns the size of its answer.
+func (s *server) send(ctx context.Context, call func() (size int, _ error)) error {
+	if err := wait(ctx, s.day.roundTrip/2); err != nil {
+		return err
+	}
+	size, err := call()
+	return cmp.Or(err, s.line.send(ctx, size), wait(ctx, s.day.roundTrip/2))
+}
+
+func (s *server) Dial(context.Context, store.Link) (store.Peer, error) {
+	return host.NewPeer(func(ctx context.Context, request []byte) (answer []byte, err error) {
+		err = s.send(ctx, func() (_ int, err error) {
+			answer, err = host.ServePeer(ctx, s.other.host.Cluster(), request)
+			return len(answer), err
+		})
+		return answer, err
+	}), nil
+}
+
+func (s *server) GroupActive(ctx context.Context, _ *host.Job) (bool, error) {
+	return false, wait(ctx, s.day.task)
+}
+
+// remoteSource is the [host.Source] by which a server reads the other.
+type remoteSource struct{ from *server }
+
+func (r remoteSource) Describe(ctx context.Context, request host.DescribeRequest) (answer host.DescribeAnswer, err error) {
+	err = r.from.send(ctx, func() (_ int, err error) {
+		answer, err = r.from.other.Source().Describe(ctx, request)
+		return 100 * len(request.Topics), err
+	})
+	return answer, err
+}
+
+func (r remoteSource) Read(ctx context.Context, request host.ReadRequest) (answer host.ReadAnswer, err error) {
+	err = r.from.send(ctx, func() (size int, err error) {
+		answer, err = r.from.other.Source().Read(ctx, request)
+		for i := range answer.Chunks {
+			size += 20 + sizeOf(answer.Chunks[i].Entries)
+		}
+		return size, err
+	})
+	return answer, err
+}
+
+// topics are topics of east with equally many partitions.
+type topics struct {
+	names      []string
+	partitions int
+}
+
+// create creates topics on east.
+func (d *day) create(prefix string, n, partitions int) topics {
+	created := topics{partitions: partitions}
+	var all sync.WaitGroup
+	defer all.Wait()
+	for i := range n {
+		name := fmt.Sprint(prefix, i)
+		created.names = append(created.names, name)
+		all.Go(func() {
+			d.wantNoError(d.east.Write(d.t.Context(), name, func() error { return d.east.log.Grow(d.t.Context(), name, partitions, nil) }))
+		})
+	}
+	return created
+}
+
+// wantNoError is for the calls of clients, which the end of the test cancels.
+func (d *day) wantNoError(err error) {
+	if err != nil && d.t.Context().Err() == nil {
+		d.t.Error(err)
+	}
+}
+
+// fill gives each partition old entries of between a half and one and a half times a size. It returns their bytes.
+func (d *day) fill(of topics, entries, size int) (total int) {
+	random := rand.New(rand.NewPCG(1, 2))
+	for _, name := range of.names {
+		d.east.log.with(name, func(t *topic) {
+			for i := range t.partitions {
+				for range entries {
+					n := size/2 + random.IntN(size)
+					t.partitions[i].add(n)
+					total += n
+				}
+			}
+		})
+	}
+	return total
+}
+
+func (d *day) mirror(of topics) {
+	for _, name := range of.names {
+		_, err := d.west.host.Cluster().CreateMirror(d.t.Context(), "dr", &link.CreateMirrorRequest{SourceTopicName: name}, nil)
+		d.wantNoError(err)
+	}
+}
+
+// repeat calls a function until stop is called or the test ends. The function returns its pause.
+func (d *day) repeat(step func() time.Duration) (stop func()) {
+	ctx, stop := context.WithCancel(d.t.Context())
+	go func() {
+		for wait(ctx, step()) == nil {
+		}
+	}()
+	return stop
+}
+
+// produce writes records to random partitions at random times. rate is their number in a second.
+func (d *day) produce(to topics, rate, size int) (stop func()) {
+	random := rand.New(rand.NewPCG(3, uint64(len(to.names))))
+	return d.repeat(func() time.Duration {
+		name, i := to.names[random.IntN(len(to.names))], random.IntN(to.partitions)
+		go func() {
+			d.wantNoError(d.east.WriteShared(d.t.Context(), name, func() error {
+				return d.east.log.after(d.t.Context(), d.sync, name, func(t *topic) { t.partitions[i].add(size) })
+			}))
+		}()
+		return time.Duration(random.ExpFloat64() * float64(sec) / float64(rate))
+	})
+}
+
+// expire lets east remove the records of an age, once in that many seconds.
+func (d *day) expire(of topics, retention, period time.Duration) {
+	for _, name := range of.names {
+		trim := func(t *topic) {
+			for i := range t.partitions {
+				for p := &t.partitions[i]; p.start < p.end() && time.Since(p.stored[p.start]) > retention; {
+					p.start++
+				}
+			}
+		}
+		d.repeat(func() time.Duration {
+			d.wantNoError(d.east.Expire(d.t.Context(), name, func() error { return d.east.log.after(d.t.Context(), d.sync, name, trim) }))
+			return period
+		})
+	}
+}
+
+// consume lets each group commit the ends of one topic every second.
+func (d *day) consume(of topics, groups int) {
+	d.repeat(func() time.Duration {
+		for g := range groups {
+			group := fmt.Sprint("g", g)
+			d.east.log.with(of.names[g%len(of.names)], func(t *topic) {
+				for _, p := range t.partitions {
+					p.commits[group] = p.end()
+				}
+			})
+		}
+		return sec
+	})
+}
+
+// eachPartition calls do with each partition of east and its copy, which is empty until west has created it.
+func (d *day) eachPartition(of topics, do func(source, copied *partition)) {
+	d.west.log.mu.Lock()
+	defer d.west.log.mu.Unlock()
+	for _, name := range of.names {
+		d.east.log.with(name, func(t *topic) {
+			for i := range t.partitions {
+				copied := &partition{}
+				if mirror := d.west.log.topics[name]; mirror != nil {
+					copied = &mirror.partitions[i]
+				}
+				do(&t.partitions[i], copied)
+			}
+		})
+	}
+}
+
+// delays are sorted.
+type delays []time.Duration
+
+func (all delays) percentile(n int) time.Duration { return all[(len(all)-1)*n/100].Round(ms) }
+
+// delaysSince returns the delays of the records since a time. A record that has not arrived counts until now.
+func (d *day) delaysSince(of topics, since time.Time) (all delays) {
+	d.eachPartition(of, func(source, copied *partition) {
+		for offset, sent := range source.stored {
+			arrived := time.Now()
+			if offset < len(copied.stored) {
+				arrived = copied.stored[offset]
+			}
+			if !sent.Before(since) {
+				all = append(all, arrived.Sub(sent))
+			}
+		}
+	})
+	if len(all) == 0 {
+		d.t.Fatal("no record was produced")
+	}
+	slices.Sort(all)
+	return all
+}
+
+// offsetAge returns the age of the oldest record that a group would read again on west.
+func (d *day) offsetAge(of topics) (worst time.Duration) {
+	d.eachPartition(of, func(source, copied *partition) {
+		for group := range source.commits {
+			if offset := copied.commits[group]; offset < source.end() {
+				worst = max(worst, time.Since(source.stored[offset]))
+			}
+		}
+	})
+	return worst.Round(ms)
+}
+
+// missing returns how many records west lacks.
+func (d *day) missing(of topics) (records int64) {
+	d.eachPartition(of, func(source, copied *partition) { records += source.end() - copied.end() })
+	return records
+}
+
+// shownLag returns the sum of the lags that west shows. It fails unless every partition has one.
+func (d *day) shownLag(of topics) (sum int64) {
+	d.t.Helper()
+	for _, m := range d.mirrors() {
+		if !slices.Contains(of.names, m.Topic) {
+			continue
+		}
+		lags, err := d.west.host.Monitor().Lags(d.t.Context(), m)
+		d.must(err)
+		if len(lags) != of.partitions {
+			d.t.Fatalf("%d of the %d partitions of %s have a lag", len(lags), of.partitions, m.Topic)
+		}
+		for _, lag := range lags {
+			sum += lag.Lag
+		}
+	}
+	return sum
+}
+
+func (d *day) mirrors() []store.Mirror {
+	d.t.Helper()
+	page, err := d.west.host.Cluster().ListMirrors(d.t.Context(), store.MirrorQuery{Link: "dr"})
+	d.must(err)
+	return page.Mirrors
+}
+
+// wantGreen checks that health is green, and that no topic has a reason and no task an error.
+func (d *day) wantGreen() {
+	d.t.Helper()
+	status := d.west.host.Monitor().Status()
+	if err := status.Err(); err != nil || status.TasksInError > 0 {
+		d.t.Fatalf("%d tasks are in error, and the health is %v", status.TasksInError, err)
+	}
+	for _, m := range d.mirrors() {
+		if m.Status != link.MirrorActive || m.Reason.ErrorCode != "" {
+			d.t.Fatalf("%s is %s with the reason %v", m.Topic, m.Status, m.Reason)
+		}
+	}
+}
