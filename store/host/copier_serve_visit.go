@@ -25,7 +25,8 @@ type visit struct {
 	isAwaited func() bool
 	mustWait  func(lasted time.Duration) bool
 	began     time.Time
-	// done is closed when the last worker has ended.
+	// end cancels the calls of the workers. done is closed when the last one has ended.
+	end  func()
 	done chan struct{}
 
 	// mu also guards the answer.
@@ -48,7 +49,8 @@ const (
 // visit returns when the answer can go, or ctx is done.
 func (s ownSource) visit(ctx context.Context, v *visit) {
 	calls, end := context.WithCancel(context.WithoutCancel(ctx))
-	v.began, v.done, v.workers = time.Now(), make(chan struct{}), 1
+	v.began, v.workers = time.Now(), 1
+	v.end, v.done = end, make(chan struct{})
 	go v.runWorker(calls)
 
 	isDone := v.await(ctx, calls)
@@ -58,17 +60,14 @@ func (s ownSource) visit(ctx context.Context, v *visit) {
 	if isDone || ctx.Err() != nil {
 		end()
 	}
-	if isDone {
-		return
-	}
 
-	run := s.run.Load()
-	switch {
+	switch run := s.run.Load(); {
+	case isDone:
 	case run == nil:
-		go v.limitLeftCalls(ctx, end, nil)
-	case !run.start(func() { v.limitLeftCalls(ctx, end, run.ctx.Done()) }):
+		go v.limitLeftCalls(ctx, nil)
+	case !run.start(func() { v.limitLeftCalls(ctx, run.ctx.Done()) }):
 		// Run has ended, so only this request can tell the server when its log is no longer used.
-		v.limitLeftCalls(ctx, end, ctx.Done())
+		v.limitLeftCalls(ctx, ctx.Done())
 		<-v.done
 	}
 }
@@ -146,19 +145,19 @@ func (v *visit) runWorker(ctx context.Context) {
 
 // limitLeftCalls waits for the calls that have outlasted a request, and ends their context at its deadline. Once stopped
 // is closed, it ends that context at once, and waits only leftCallGrace more.
-func (v *visit) limitLeftCalls(request context.Context, end func(), stopped <-chan struct{}) {
+func (v *visit) limitLeftCalls(request context.Context, stopped <-chan struct{}) {
 	limit := leftCallLimit
 	if deadline, ok := request.Deadline(); ok {
 		limit = time.Until(deadline)
 	}
-	defer end()
-	defer time.AfterFunc(limit, end).Stop()
+	defer v.end()
+	defer time.AfterFunc(limit, v.end).Stop()
 
 	select {
 	case <-v.done:
 		return
 	case <-stopped:
-		end()
+		v.end()
 	}
 	select {
 	case <-v.done:

@@ -31,7 +31,9 @@ import (
 //     more partitions.
 //  3. ListOffsets gives StartOffsets (earliest), StableOffsets (latest with read_committed) and EndOffsets (latest).
 //  4. OffsetForLeaderEpoch gives LeaderEnds for the present epoch, and Epochs for the asked one. Without an asked
-//     epoch, a partition has the epoch -1 and the end [store.UnknownOffset].
+//     epoch, a partition has the epoch -1 and the end [store.UnknownOffset]. An unknown epoch, -1 without an error,
+//     means that the leader has no record from that epoch on: it forgets such epochs in a move to another disk. Then
+//     use the end from step 3 for LeaderEnds, and for Epochs, with the asked epoch, if the log is empty.
 //  5. DescribeConfigs gives Compacted and TombstoneRetention.
 //
 // Read is one raw Fetch request, on a connection of its own:
