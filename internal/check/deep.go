@@ -25,11 +25,8 @@ var crashes = []struct {
 // upgradedCommits are the released commits whose processes can work beside today's.
 var upgradedCommits = releasedCommits[slices.Index(releasedCommits, "0f34ed4"):]
 
-// deepNames returns the long jobs. "survivors" is a report for maintainers, without a bound.
-func deepNames() []string { return append(workflowJobs(), "survivors") }
-
-// workflowJobs returns the long jobs that must pass each night.
-func workflowJobs() []string {
+// deepNames returns the long jobs, which must pass each night.
+func deepNames() []string {
 	return []string{"nightly", "kafka", "fuzz", "soak", "mutate", "crash", "hosts", "progress", "seeds", "scale", "upgrade", "scripts", "postgres", "released", "differential"}
 }
 
@@ -61,11 +58,6 @@ func (g *gate) deepSteps() []step {
 			{"mutate-worlds", "changed rows in the table of mirror topics, found by the explorer", g.long(
 				"./fsm/internal/explore", "-run=^TestMutants$", "-v", "-explore.mutants")},
 		}
-	case "survivors":
-		return slices.Concat(
-			g.mutateSteps("mutate-tables", "edits of the tables", true, 0),
-			g.mutateSteps("mutate-logic", "edits of the logic", false, g.mutants),
-		)
 	case "crash":
 		var list []step
 		for _, c := range crashes {

@@ -11,20 +11,7 @@ func TestNightlyWorkflowHasEveryJob(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if want := "job: [" + strings.Join(workflowJobs(), ", ") + "]"; !strings.Contains(string(workflow), want) {
+	if want := "job: [" + strings.Join(deepNames(), ", ") + "]"; !strings.Contains(string(workflow), want) {
 		t.Errorf("the workflow lacks the line %q", want)
-	}
-}
-
-func TestEditsHaveAFreshSeedUnlessOneIsGiven(t *testing.T) {
-	seedOf := func(args ...string) uint64 {
-		o, err := parseOptions(args, t.Output())
-		if err != nil {
-			t.Fatal(err)
-		}
-		return o.seed
-	}
-	if first, second, given := seedOf(), seedOf(), seedOf("-seed=7"); first == second || given != 7 {
-		t.Errorf("two runs have the seeds %d and %d, and -seed=7 gives %d", first, second, given)
 	}
 }

@@ -15,7 +15,6 @@ import (
 	"flag"
 	"fmt"
 	"io"
-	"math/rand/v2"
 	"os"
 	"os/signal"
 	"slices"
@@ -37,9 +36,7 @@ type options struct {
 	pinTo     string
 	tested    bool
 	changed   bool
-	mutants   int
 	files     []string
-	seed      uint64
 }
 
 func parseOptions(args []string, stderr io.Writer) (options, error) {
@@ -54,9 +51,7 @@ func parseOptions(args []string, stderr io.Writer) (options, error) {
 	fs.StringVar(&o.pinTo, "pin", "", "instead of the gate, let the nested modules require this `commit` of the root module, so that go get works without a tag")
 	fs.BoolVar(&o.tested, "tested", false, "read the output of go test -json ./... from standard input, instead of running these tests")
 	fs.BoolVar(&o.changed, "changed", false, "-deep=released omits the tests that the checkout still has unchanged, which the gate runs")
-	fs.IntVar(&o.mutants, "mutants", 100, "`number` of edits that -deep=survivors tries in the logic of each package; 0 means all")
-	fs.StringVar(&files, "files", "", "-deep=survivors edits only files whose path contains one of these `names`, separated by commas; -deep=released tests only these packages")
-	fs.Uint64Var(&o.seed, "seed", 0, "`seed` for the choice of edits, if -deep=survivors does not try all; 0 draws a fresh one")
+	fs.StringVar(&files, "files", "", "-deep=released tests only these `packages`, separated by commas")
 	if err := fs.Parse(args); err != nil {
 		return o, err
 	}
@@ -65,12 +60,6 @@ func parseOptions(args []string, stderr io.Writer) (options, error) {
 	}
 	if o.deep != "" && !slices.Contains(deepNames(), o.deep) {
 		return o, fmt.Errorf("-deep: unknown job %q, want %s", o.deep, strings.Join(deepNames(), " or "))
-	}
-	if o.mutants < 0 {
-		return o, errors.New("-mutants must not be negative")
-	}
-	if o.seed == 0 {
-		o.seed = rand.Uint64()
 	}
 	o.only, o.files = splitCommas(only), splitCommas(files)
 	return o, nil

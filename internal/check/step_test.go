@@ -91,16 +91,16 @@ func TestRunStepsInterrupted(t *testing.T) {
 }
 
 func TestChoose(t *testing.T) {
-	steps := []step{{name: "vet"}, {name: "modules"}, {name: "modules/store/x"}, {name: "fuzz"}, {name: "mutate-logic/link"}}
+	steps := []step{{name: "vet"}, {name: "modules"}, {name: "modules/store/x"}, {name: "fuzz"}, {name: "released/8c48ebc"}}
 	for _, tc := range []struct {
 		only []string
 		want string
 		bad  bool
 	}{
-		{nil, "vet modules modules/store/x fuzz mutate-logic/link", false},
+		{nil, "vet modules modules/store/x fuzz released/8c48ebc", false},
 		{[]string{"fuzz", "vet"}, "vet fuzz", false},
 		{[]string{"modules"}, "modules modules/store/x", false},
-		{[]string{"mutate-logic"}, "mutate-logic/link", false},
+		{[]string{"released"}, "released/8c48ebc", false},
 		{[]string{"modules/store/x"}, "modules/store/x", false},
 		{[]string{"store/x"}, "modules/store/x", false},
 		{[]string{"vet", "lint"}, "", true},
@@ -117,11 +117,11 @@ func TestChoose(t *testing.T) {
 }
 
 func TestParseOptions(t *testing.T) {
-	o, err := parseOptions([]string{"-only", "vet, race", "-mutants=5", "-deep=crash"}, io.Discard)
-	if err != nil || !slices.Equal(o.only, []string{"vet", "race"}) || o.mutants != 5 || o.deep != "crash" {
+	o, err := parseOptions([]string{"-only", "vet, race", "-files=fsm", "-deep=crash"}, io.Discard)
+	if err != nil || !slices.Equal(o.only, []string{"vet", "race"}) || !slices.Equal(o.files, []string{"fsm"}) || o.deep != "crash" {
 		t.Errorf("%+v, %v", o, err)
 	}
-	for _, bad := range [][]string{{"-deep=nothing"}, {"-mutants=-1"}, {"extra"}, {"-nope"}} {
+	for _, bad := range [][]string{{"-deep=nothing"}, {"extra"}, {"-nope"}} {
 		if _, err := parseOptions(bad, io.Discard); err == nil {
 			t.Errorf("%q was accepted", bad)
 		}
