@@ -25,6 +25,7 @@ var blocks = []struct {
 }{
 	{"README.md", "validate", readmeExample("validate")},
 	{"README.md", "lifecycle", readmeExample("lifecycle")},
+	{"README.md", "harness", readmeExample("harness")},
 	{"README.md", "property", readmeExample("property")},
 	{"store/README.md", "server", func(_ *testing.T, tr *tree.Tree) string { return example(tr, "store/example_http_test.go", "serveAPI") }},
 	{"store/README.md", "outage", outage},
