@@ -141,7 +141,8 @@ func (t *PeerTopic) shortensRetention(local *TopicInfo, over *Link) bool {
 // truncation returns the part of a log that a restore removes, nil if an offset that decides it is unknown.
 //
 // A partition that loses its history to the peer's shorter retention is counted whole. A count up to the peer's start
-// would grow with that start, and so be outdated before an operator has accepted it.
+// would grow with that start, and so be outdated before an operator has accepted it. So is one that shares no offset with
+// the peer below the cut: nothing can show that the peer ever had its records.
 func (c *Cluster) truncation(ctx context.Context, over *Link, topic string, peer *PeerTopic) []link.PartitionTruncation {
 	local, err := c.localTopic(ctx, topic)
 	if err != nil {
@@ -163,8 +164,8 @@ func (c *Cluster) truncation(ctx context.Context, over *Link, topic string, peer
 		to := min(end, limits[i])
 		first := min(end, topics.OffsetAt(local.StartOffsets, i))
 		peerStart := topics.OffsetAt(peer.StartOffsets, i)
-		beginsBeyondCut, losesHistory := peerStart > to, keepsLess && peerStart > first
-		if !beginsBeyondCut && !losesHistory {
+		sharesNothing := peerStart >= min(end, topics.OffsetAt(peer.StopOffsets, i))
+		if losesHistory := peerStart > first && (sharesNothing || keepsLess); !losesHistory {
 			first = max(first, to)
 		}
 		cuts[i] = link.PartitionTruncation{PartitionID: i, OffsetTruncatedTo: to, MessagesTruncated: end - first}
