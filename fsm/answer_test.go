@@ -28,7 +28,10 @@ func TestAnswerOfARejection(t *testing.T) {
 		{"STOPPED", EventPromote, answer{400, 400, false}, "Topic 'orders' has already stopped its mirror from 'dr'"},
 		{"ACTIVE", EventCreate, answer{400, 40002, false}, "Topic 'orders' already exists."},
 		{Regular, EventPause, answer{404, 404, false}, "Topic 'orders' is not a mirror of 'dr'."},
-		{"PENDING_MIRROR", EventFailover, answer{400, 400, true}, "Mirror topic 'orders' is being reversed."},
+		{"PENDING_MIRROR", EventFailover, answer{400, 400, true}, "Topic 'orders' is being reversed, and is the source. " +
+			"Pause the mirror topic on the other cluster, which makes this one writable. If that cluster stays down, only deleting the link here with force helps."},
+		{"PENDING_SYNCHRONIZE", EventFailover, answer{400, 400, true}, "Mirror topic 'orders' is being reversed. " +
+			"Pause the mirror topic once it shows why it waits, and then fail it over. On its source, only deleting the link with force helps."},
 	} {
 		_, verdict := StepMirror(LikelyState(c.from), MirrorEvent{Name: c.event}, SafePolicy())
 		rejected, ok := errors.AsType[*TransitionError](verdict.Err(Mirror(), c.event))

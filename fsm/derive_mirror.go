@@ -3,8 +3,8 @@ package fsm
 import "github.com/clusterlink-go/clusterlink/link"
 
 // Observation is what the caller knows about a topic when an event arrives, apart from its stored state. Set what you
-// have found out: the zero value of each field except Loss is the cautious answer, under which an event that depends on
-// it is rejected.
+// have found out: the zero value of each field except EndOffsets and Loss is the cautious answer, under which an event
+// that depends on it is rejected.
 type Observation struct {
 	_ struct{}
 
@@ -25,9 +25,11 @@ type Observation struct {
 	PrefixOfPeer bool
 	// Diverged is for [EventFailover] during a restore: the logs differ below the cut, so the restore can't go on.
 	Diverged bool
-	// Loss is the kind of the worst loss of the mirror topic, for every event. Unlike the other fields, its zero value
-	// holds up nothing: it means that no loss is known. [MirrorState] does not remember a loss, so store it beside
-	// the state.
+	// EndOffsets are for [EventTruncateAndRestore]: the ends of this topic's log, negative where unknown. Without them, a
+	// restore is accepted although the topic is [WrittenAgain].
+	EndOffsets []int64
+	// Loss is the kind of the worst loss of the mirror topic, for every event. Its zero value holds up nothing: it means
+	// that no loss is known. [MirrorState] does not remember a loss, so store it beside the state.
 	//
 	// If a fetch skips records that the source has removed, store [link.LossProved] before you append past the gap: after a
 	// crash, no fetch would show the gap again. Records that the source removed before the first copy are no loss. Change
@@ -84,7 +86,7 @@ func DeriveMirrorEvent(e MirrorEvent, s MirrorState, l HalfState, c HalfConfig, 
 		LossOpen.when(seen.Loss.HoldsUp(link.Promote)) |
 		LossAccepted.when(seen.Loss == link.LossAccepted)
 	if peer.Answered {
-		e.Facts |= peer.facts(&s)
+		e.Facts |= peer.facts(&s) | WrittenAgain.when(s.hasWithdrawnFrom(&peer.Topic) && endsBeyond(seen.EndOffsets, s.StopOffsets))
 		peer.addData(&e)
 	}
 	return e
@@ -101,6 +103,22 @@ func showsReason(s *MirrorState) bool { return s.Transition != "" && s.Transitio
 // missesPeer reports whether a topic waits because the other cluster lacks the half or the topic.
 func missesPeer(s *MirrorState) bool {
 	return s.Transition == link.TaskRemoteLinkNotFound || s.Transition == link.TaskRemoteMirrorNotFound
+}
+
+// hasWithdrawnFrom reports whether s is STOPPED after it has withdrawn a restore, and the peer has no later stop than that
+// of the restore. The request has left the number of that stop in Attempt, and every other stop raises Sequence to Attempt.
+func (s *MirrorState) hasWithdrawnFrom(peer *MirrorState) bool {
+	return s.Status == link.MirrorStopped && s.Sequence < peer.Sequence && peer.Sequence <= s.Attempt
+}
+
+// endsBeyond reports whether a log is known to have grown since it stopped. A partition that was added since began at 0.
+func endsBeyond(ends, stops []int64) bool {
+	for p, end := range ends {
+		if p < len(stops) && stops[p] >= 0 && end > stops[p] || p >= len(stops) && len(stops) > 0 && end > 0 {
+			return true
+		}
+	}
+	return false
 }
 
 // isCutOff reports whether the API shows that a half does not reach the other cluster.

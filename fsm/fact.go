@@ -52,6 +52,10 @@ const (
 	LocalPrefixOfPeer
 	// Stalled: the topic shows a reason why its reverse waits. With it, [EventPause] gives the reverse up.
 	Stalled
+	// WrittenAgain: the topic is STOPPED after its restore was withdrawn, the peer has not stopped again since, and a
+	// partition ends beyond the topic's own stop offsets. It rejects [EventTruncateAndRestore], which would remove those
+	// records. See [Observation].EndOffsets.
+	WrittenAgain
 )
 
 // Facts that the step finds out from the stored state and the event. On a [MirrorEvent] or
@@ -136,8 +140,8 @@ const (
 // cluster, or the stored reason says that this has lost its half or its stopped topic; see [EventStalled]. One failed
 // probe cuts a half off, until the next good one. With PeerLost, [EventFailover] withdraws the restore.
 //
-// If the other cluster comes back, both topics are writable. Don't restore this one then: that is accepted, and removes
-// the records that it has got meanwhile. Mirror the other one anew.
+// If the other cluster comes back, both topics are writable. Only this one can be restored, and only until it is
+// [WrittenAgain].
 const PeerLost Facts = 1 << 46
 
 // Diverged is reported by the host: the log of a topic that waits for its restore differs from the peer's below the cut.

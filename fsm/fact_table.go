@@ -29,6 +29,7 @@ var factTable = []factRow{
 	{Synced, "synced", "topic configs and consumer offsets are completely copied", "topic configs and consumer offsets are not completely copied"},
 	{LocalPrefixOfPeer, "local-prefix-of-peer", "the local log is a prefix of the peer's", "the local log is not a prefix of the peer's"},
 	{Stalled, "stalled", "the reverse shows why it waits", "the reverse shows no reason to wait"},
+	{WrittenAgain, "written-again", "the topic has got records since its restore was withdrawn", "the topic has got no records since its restore was withdrawn"},
 	{PromoteUnderWay, "promoting", "a promote is under way", "no promote is under way"},
 	{FailoverUnderWay, "failing-over", "a failover is under way", "no failover is under way"},
 	{ReverseUnderWay, "reversing", "a reverse is under way", "no reverse is under way"},

@@ -251,7 +251,9 @@ func stoppedRows() []Row {
 		s.skip(EventSourceBack, always, codes.NotFetching, citeHostReports),
 		s.skip(EventPartitionsAdded, always, codes.NotFetching, citeHostReports),
 		s.ok(EventLinkDeleted, always, Regular, cited{"L21", doc, "DOC-IDX; KCP migrate_clusterlink_test.go:345-365"}),
-	}, s.writable(), s.told())
+	}, s.writable(
+		s.no(EventTruncateAndRestore, need(WrittenAgain), codes.WrittenAgain, cited{"M24", inf, "own decision"}),
+	), s.told())
 }
 
 func failedRows() []Row {
@@ -388,19 +390,20 @@ func (s at) acceptsLoss(also Facts) []Row {
 }
 
 // writable returns the rows of a topic that may have been written to: it can be restored
-// from its peer, and be fenced for it.
-func (s at) writable() []Row {
+// from its peer, and be fenced for it. own are further rejections of the restore, which are tried last.
+func (s at) writable(own ...Row) []Row {
 	e := EventTruncateAndRestore
-	return []Row{
+	return slices.Concat([]Row{
 		s.no(e, without(Bidirectional), codes.NotBidirectional, cited{"T56", obs, "LAB2:419; LAB12"}),
 		s.no(e, need(Prefixed), codes.PrefixedLink, cited{"T57", inf, "no evidence; same names needed"}),
 		s.no(e, without(PeerReachable), codes.PeerUnreachable, cited{"T50", doc, "OAS 12160; PAT1"}),
 		s.no(e, without(PeerStopped), codes.PeerNotStopped, cited{"T54", doc, "PAT1; OAS 12160, 20628; T55"}),
 		s.no(e, without(PeerAhead), codes.PeerNotAhead, cited{"T50", doc, "PAT1"}),
+	}, own, []Row{
 		s.ok(e, always, link.MirrorPendingSetupForRestore, cited{"T50", doc, "OAS 12160; DOC-MT; PAT1; LAB2"}),
 		s.ok(EventPeerReverse, need(FreshRequest), link.MirrorPendingMirror, citeFencing),
 		s.no(EventPeerReverse, always, codes.StaleRequest, citePeerMessages),
-	}
+	})
 }
 
 // pending returns the verbs that most pending statuses reject: all but failover.

@@ -100,6 +100,9 @@ func naive(s fsm.MirrorState, e fsm.MirrorEvent, p fsm.Policy) (link.MirrorStatu
 		return no()
 	case fsm.EventTruncateAndRestore:
 		ahead := has(fsm.PeerAhead) || e.Sequence > s.Sequence
+		if st == stopped && has(fsm.WrittenAgain) {
+			return no()
+		}
 		if (fsm.Writable(st) || interrupted) && has(fsm.Bidirectional|fsm.PeerReachable|fsm.PeerStopped) && ahead && !has(fsm.Prefixed) {
 			return yes(setup)
 		}

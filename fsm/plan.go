@@ -64,7 +64,7 @@ type Conditions struct {
 	// the mirrors of one name.
 	Never Facts
 	// Always are facts that can't become false: [Prefixed], [GroupActive],
-	// [SourceHalf].
+	// [SourceHalf], and [WrittenAgain], which counts only for a topic that has withdrawn its restore.
 	Always Facts
 	// NoFailover excludes the failover: a plan waits until the link works again, and promotes.
 	// NoDeletion excludes the deletion of a topic, also for [GoalGone].
@@ -123,7 +123,8 @@ func (e *PlanError) Is(target error) bool { return target == ErrNoPlan }
 // [link.MirrorUnexpectedTruncation] then.
 //
 // A plan may give a reverse up by a pause only if [MirrorState.Transition] has the reason why the reverse waits.
-// No plan withdraws a restore under way, although a failover can; see [PeerLost] and [Diverged].
+// No plan withdraws a restore under way, although a failover can; see [PeerLost] and [Diverged]. A plan knows no
+// offsets, so it may restore a topic that has withdrawn one: that step needs that the topic is not [WrittenAgain].
 //
 // Only a goal that makes one topic a mirror of the other ([GoalMirror], [GoalSource], ACTIVE or PAUSED) may cost records
 // of the peer. For another one, the error says that the way would. No plan deletes a link, as that concerns all its topics.

@@ -79,7 +79,7 @@ func (s PlanStep) Requirements() []string {
 		list = append(list, f.row().no)
 	}
 	if s.Event == EventTruncateAndRestore { // no state shows this after the failover
-		list = append(list, "the stopped mirror had not diverged from its source (if it was FAILED, mirror the source anew instead)")
+		list = append(list, "the stopped mirror had not diverged from its source")
 	}
 	return list
 }

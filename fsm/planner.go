@@ -204,7 +204,7 @@ func (p *planner) mirror(at, side int, wait bool, e MirrorEvent) {
 	logs, lost := logs.after(side, &before, &e, &pair)
 	p.add(at, pair, logs, lost, PlanStep{
 		Side: sides[side], Machine: mirrorTable.name, Event: e.Name, Wait: wait,
-		Irreversible: slices.Contains(irreversible, e.Name), Needs: p.needs(before, e, v),
+		Irreversible: slices.Contains(irreversible, e.Name), Needs: p.needs(before, e, v, p.nodes[at].pair.possibleFacts(side)),
 		// A plan may end before the truncation that it requests.
 		LosesRecords: lost != 0 || e.Name == EventTruncateAndRestore && logs.only(side) != 0,
 		From:         State(before.Status), To: v.To, Row: v.Row, Confidence: v.Confidence, Source: v.Source,
@@ -292,7 +292,7 @@ func (p *planner) event(pair *halves, side int, name Event) MirrorEvent {
 			f &^= NameMatches
 		}
 	}
-	f = f&^p.c.Never | p.c.Always&^SourceHalf
+	f = (f&^p.c.Never | p.c.Always&^SourceHalf) & pair.possibleFacts(side)
 	if !p.talks() { // the other cluster can't be reached
 		f &^= SourceReadable | PeerStopped | PeerAhead | PeerWritable | PeerMirrors | CaughtUp | Synced | LocalPrefixOfPeer
 		e.Sequence = 0
@@ -301,11 +301,16 @@ func (p *planner) event(pair *halves, side int, name Event) MirrorEvent {
 	return e
 }
 
-// needs returns the facts on which the outcome of an accepted event depends.
-func (p *planner) needs(s MirrorState, e MirrorEvent, v Verdict) Guard {
+// possibleFacts returns the facts that the states don't rule out for one side.
+func (p *halves) possibleFacts(side int) Facts {
+	return ^WrittenAgain.when(!p.topic[side].hasWithdrawnFrom(&p.topic[1-side]))
+}
+
+// needs returns the possible facts on which the outcome of an accepted event depends.
+func (p *planner) needs(s MirrorState, e MirrorEvent, v Verdict, possible Facts) Guard {
 	var g Guard
 	for _, o := range mirrorTable.cell(State(s.Status), e.Name).outcomes {
-		for _, f := range ((o.Guard.Need | o.Guard.Forbid) & toldByHost).each() {
+		for _, f := range ((o.Guard.Need | o.Guard.Forbid) & toldByHost & possible).each() {
 			turned := e
 			turned.Facts ^= f
 			if _, w := StepMirror(s, turned, p.c.Policy); w.Outcome == v.Outcome {

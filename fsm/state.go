@@ -85,7 +85,7 @@ type MirrorState struct {
 	// Sequence numbers the topic's stops over both halves. The number of a stop is
 	// greater than all earlier ones on both halves; a mirror topic gets the number of
 	// its source. If both halves are stopped, the one with the greater number has the
-	// valid data.
+	// valid data, unless the other has withdrawn a restore: its stop has the number 0.
 	Sequence uint32
 	// Attempt is the number that the latest reverse announced for its stop, on both
 	// halves. It is never used again, even if the reverse is aborted, so that late

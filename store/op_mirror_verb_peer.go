@@ -141,6 +141,7 @@ func (r *verbRequest) observePeer(v *topicVerb) error {
 	if v.local, err = r.c.localTopic(v.ctx, v.topic); err != nil {
 		return err
 	}
+	v.change.seen.EndOffsets = v.local.EndOffsets
 	// The fence of a missing topic finds out whether it was deleted, and the ids are compared again before a truncation.
 	seen.MirroredThis = r.c.wasMirrored(&v.local, t) || !v.local.Exists && t.SourceID != sourceOfDeleted
 	return nil

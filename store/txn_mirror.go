@@ -85,7 +85,7 @@ func (c *Cluster) byLinkID(id link.ID, topic string) linkFinder {
 }
 
 // foundByStore are the facts that no report of a host can claim. Only the decide of [Cluster.onTopic] sets them.
-const foundByStore = fsm.Unconfirmed | fsm.PeerReleased | fsm.SourceAhead | fsm.Diverged | fsm.PeerLost | fsm.LossOpen | fsm.LossAccepted
+const foundByStore = fsm.Unconfirmed | fsm.PeerReleased | fsm.SourceAhead | fsm.Diverged | fsm.PeerLost | fsm.LossOpen | fsm.LossAccepted | fsm.WrittenAgain
 
 // onTopic calls decide with an event and the records of its topic, and again if others
 // change them meanwhile. decide calls [Cluster.step] unless there is nothing to do, and

@@ -138,8 +138,8 @@ var moves = func() (list []Move) {
 // Histories draws histories of about 130 moves, which shrink to the few that a failure needs. About half have a whole
 // reversal. A fifth have a run of failed probes that makes a link unavailable at the default threshold.
 //
-// A failover after a failed probe may withdraw a restore. That topic is not restored again, because the operator would
-// give up acknowledged records by that; see [fsm.PeerLost]. A result of [HistoryOf] can have such a request.
+// A failover after a failed probe may withdraw a restore. That topic is not restored again, because a control plane need
+// not find [fsm.WrittenAgain], and would then lose acknowledged records. A result of [HistoryOf] can have such a request.
 func Histories() *rapid.Generator[History] {
 	// A slice of rapid is short unless it has a least length, below which it can't shrink. So it shrinks to gaps instead.
 	const length = 150

@@ -56,8 +56,8 @@ type Setup struct {
 // It reports the first difference, with a shortest history.
 //
 // It fires more than 10 000 events, but not [fsm.EventAcceptLoss] or a kind that package fsm gets later. It does not check
-// what else becomes of the topics of a deleted link. It can't find a duty that is done or reported wrongly: play
-// [Histories] for that.
+// [fsm.WrittenAgain], or what else becomes of the topics of a deleted link. It can't find a duty that is done or reported
+// wrongly: play [Histories] for that.
 func RunControlPlane(tb TB, p ControlPlane) {
 	tb.Helper()
 	if p.Start == nil || p.Fire == nil || p.State == nil {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/clustertest"
 )
 
@@ -83,4 +84,41 @@ func TestAfterAWithdrawalTheOtherTopicIsMirroredAnew(t *testing.T) {
 		t.Errorf("west ends at %v, want 0 and 107", got)
 	}
 	w.Check()
+}
+
+func TestARepeatedRestoreKeepsTheRecordsSinceItsWithdrawal(t *testing.T) {
+	for name, c := range map[string]struct {
+		written  clustertest.Batch
+		rejected bool
+		want     []int64
+	}{
+		"nothing was written":   {clustertest.Batch{}, false, []int64{0, 105}},
+		"500 records":           {clustertest.Batch{Partition: 1, Records: 500}, true, []int64{0, 607}},
+		"in an empty partition": {clustertest.Batch{Records: 1}, true, []int64{1, 107}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := restoreBehindAGroup(t)
+			w.Crash("west")
+			w.Advance(2 * time.Minute)
+			w.Alter("east", "dr", "orders", link.Failover)
+			w.Eventually("east", "orders", link.MirrorStopped)
+			w.SetGroupActive("east", "billing", false)
+			if c.written.Records > 0 {
+				w.Append("east", "orders", c.written)
+			}
+			w.Restart("west")
+			w.Settle()
+
+			for _, dryRun := range []bool{true, false} {
+				_, err := w.Cluster("east").AlterMirror(t.Context(), "dr", "orders", link.TruncateAndRestore, &store.WriteOptions{ValidateOnly: dryRun})
+				if (err != nil) != c.rejected || c.rejected && !errors.Is(err, &fsm.TransitionError{Code: "written-again"}) {
+					t.Errorf("dry run %v: the restore has the error %v", dryRun, err)
+				}
+			}
+			w.Settle()
+			if got := w.EndOffsets("east", "orders"); !slices.Equal(got, c.want) {
+				t.Errorf("east ends at %v, want %v", got, c.want)
+			}
+		})
+	}
 }

@@ -250,6 +250,7 @@ func TestTheFailoverOfAnInterruptedRestoreKeepsTheDirection(t *testing.T) {
 	for _, moment := range []fsm.DutyKind{fsm.Fence, fsm.Truncate} {
 		bubble.Test(t, func(t *testing.T) {
 			east, _ := formerSource(t)
+			east.Stopped = []int64{9, 6} // the ends of its log
 			east.must(east.requestRestore(moment)())
 			east.run(host.Options{})
 			settle()

@@ -2,8 +2,10 @@ package host_test
 
 import (
 	"context"
+	"errors"
 	"testing"
 
+	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
@@ -59,4 +61,58 @@ func TestRetentionOfALogReachesTheCountOfARestore(t *testing.T) {
 			})
 		})
 	}
+}
+
+// divergedAtThree returns servers of which west has stopped at offset 3 and got two more records. East has lost the
+// offsets 1 and 2, and got other records.
+func divergedAtThree(t *testing.T) (east, west *copying) {
+	east, west = newMirrored(t, nil)
+	east.produce("t", 0, "b", "c")
+	settle()
+	west.alter(link.Failover, "t")
+	settle()
+	west.produce("t", 0, "d", "e")
+	east.change("t", func(t *fakeplane.Topic) { t.Partitions[0].Cut(1) })
+	east.produce("t", 0, "x", "y")
+	return east, west
+}
+
+func TestTheCountHasAllRecordsThatCannotBeCompared(t *testing.T) {
+	for name, c := range map[string]struct{ eastStart, westStart, want int64 }{
+		"west starts at the cut":  {0, 3, 3},
+		"west starts beyond it":   {0, 4, 3},
+		"east has fewer old ones": {2, 3, 1},
+		"east has none":           {3, 3, 0},
+	} {
+		t.Run(name, func(t *testing.T) {
+			bubble.Test(t, func(t *testing.T) {
+				east, west := divergedAtThree(t)
+				east.change("t", func(t *fakeplane.Topic) { t.Partitions[0].Trim(c.eastStart) })
+				west.change("t", func(t *fakeplane.Topic) { t.Partitions[0].Trim(c.westStart) })
+
+				result, err := east.host.Cluster().AlterMirror(t.Context(), "dr", "t", link.TruncateAndRestore, &store.WriteOptions{ValidateOnly: true})
+				if err != nil || len(result.Truncated) != 1 || result.Truncated[0].MessagesTruncated != c.want {
+					t.Errorf("the dry run counts %+v, %v; want %d", result.Truncated, err, c.want)
+				}
+			})
+		})
+	}
+}
+
+func TestACopierShowsThatATopicIsWrittenAgain(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		east, _ := divergedAtThree(t)
+		east.alter(link.TruncateAndRestore, "t")
+		settle()
+		east.alter(link.Failover, "t")
+		settle()
+
+		for _, want := range []bool{false, true} {
+			_, err := east.host.Cluster().AlterMirror(t.Context(), "dr", "t", link.TruncateAndRestore, &store.WriteOptions{ValidateOnly: true})
+			if errors.Is(err, &fsm.TransitionError{Code: "written-again"}) != want {
+				t.Errorf("with a new record: %v; the dry run has the error %v", want, err)
+			}
+			east.produce("t", 0, "z")
+		}
+	})
 }

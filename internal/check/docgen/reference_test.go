@@ -53,9 +53,8 @@ PAUSED or FAILED needs only a failover.
 - **Wait:** a restore that has begun to cut ends without the other cluster. Its cut records are gone. No request in the table
   removes a record.
 - **Records left behind:** the writable topic may lack records that the other cluster has acknowledged.
-- **Two writers:** both topics may be writable, at the latest when the other cluster is back. If the failover has withdrawn a
-  restore, **don't restore this topic again**: that removes its new records. [Mirror the other one
-  anew](../internal/docs/RECOVERY.md#mirroring-a-topic-anew).
+- **Two writers:** both topics may be writable, at the latest when the other cluster is back. [Compare them, and keep
+  one](../internal/docs/RECOVERY.md#both-clusters-accept-writes).
 `
 
 // waysOut matches the block that the explorer writes and checks.

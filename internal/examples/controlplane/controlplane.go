@@ -190,6 +190,7 @@ func (c *Cluster) Request(linkName, topic string, verb link.Verb) error {
 	switch verb {
 	case link.ReverseAndStart, link.ReverseAndPause, link.TruncateAndRestore: // no other verb may wait for a dead cluster
 		seen.Peer = c.Peer.View(linkName, topic)
+		seen.EndOffsets = c.Brokers.Ends(topic)
 	}
 	return c.Fire(linkName, topic, fsm.MirrorEvent{Name: fsm.Event(verb)}, seen)
 }

@@ -2,6 +2,7 @@ package controlplane_test
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"os"
 	"slices"
@@ -47,6 +48,32 @@ func TestAStalledVerbCanBeEnded(t *testing.T) {
 	} {
 		if got, err := checkWayOut(ways, history); err != nil || got != want {
 			t.Errorf("%s: the situation is %q, and the error %v", want, got, err)
+		}
+	}
+}
+
+func TestARepeatedRestoreKeepsTheRecordsSinceItsWithdrawal(t *testing.T) {
+	request := func(at int, verb fsm.Event) fsmtest.Move {
+		return fsmtest.Move{At: at, Kind: fsmtest.MoveRequest, Event: verb}
+	}
+	withdrawal := fsmtest.History{
+		request(1, fsm.EventFailover),
+		{At: 1, Kind: fsmtest.MoveWork},
+		request(0, fsm.EventTruncateAndRestore),
+		{Kind: fsmtest.MoveLink, Event: fsm.EventProbeFailed},
+		request(0, fsm.EventFailover),
+		{Kind: fsmtest.MoveWork},
+	}
+	for records, want := range []error{nil, &fsm.TransitionError{Code: "written-again"}} {
+		w, err := newWorld()
+		if err == nil {
+			err = w.playAll(slices.Concat(withdrawal, slices.Repeat(fsmtest.History{{Kind: fsmtest.MoveProduce}}, records)))
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+		if err := w.sides[0].request(link.TruncateAndRestore); !errors.Is(err, want) {
+			t.Errorf("after %d new records the restore has the error %v, want %v", records, err, want)
 		}
 	}
 }

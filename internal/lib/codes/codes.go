@@ -118,6 +118,7 @@ const (
 	PeerNotWritable  = "peer-not-writable"
 	PeerNotStopped   = "peer-not-stopped"
 	PeerNotAhead     = "peer-not-ahead"
+	WrittenAgain     = "written-again"
 	PeerNotFenced    = "peer-not-fenced"
 	NotFenced        = "not-fenced"
 	StaleRequest     = "stale-request"
