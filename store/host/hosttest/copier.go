@@ -58,18 +58,31 @@ func keepsRulesOfLog(source, _ log) []step {
 // have a gap up to its end.
 func (l log) readsOneEntry(ctx context.Context) error {
 	source := l.server.(copying).Source()
-	described, err := source.Describe(ctx, host.DescribeRequest{Topics: []host.TopicQuery{{Name: l.name}}})
-	topic := described.Topics[l.name]
-	if err != nil || l.index >= len(topic.Leaders) {
-		return errors.Join(fmt.Errorf("the Source of %s does not describe the topic: %v", l.id, topic.Reason), err)
+	request, err := l.firstRequest(ctx, source, 1)
+	if err != nil {
+		return err
 	}
 
-	span := host.Span{Topic: l.name, Partition: l.index, TopicID: topic.ID, Leader: topic.Leaders[l.index], MaxBytes: 1}
-	answer, err := source.Read(ctx, host.ReadRequest{Spans: []host.Span{span}, MaxBytes: 1})
+	answer, err := source.Read(ctx, request)
 	if err == nil && (len(answer.Chunks) == 0 || len(answer.Chunks[0].Entries) == 0) {
 		err = fmt.Errorf("Log.Read of %s must return the first entry even if that is larger than maxBytes", l.id)
 	}
 	return err
+}
+
+// firstRequest returns a request for the log from offset 0.
+func (l log) firstRequest(ctx context.Context, source host.Source, maxBytes int) (request host.ReadRequest, _ error) {
+	err := l.eventually(ctx, func(ctx context.Context) error {
+		described, err := source.Describe(ctx, host.DescribeRequest{Topics: []host.TopicQuery{{Name: l.name}}})
+		topic := described.Topics[l.name]
+		if err != nil || l.index >= len(topic.Leaders) {
+			return errors.Join(fmt.Errorf("the Source of %s does not describe the topic: %v", l.id, topic.Reason), err)
+		}
+		span := host.Span{Topic: l.name, Partition: l.index, TopicID: topic.ID, Leader: topic.Leaders[l.index], MaxBytes: maxBytes}
+		request = host.ReadRequest{Spans: []host.Span{span}, MaxBytes: maxBytes}
+		return nil
+	})
+	return request, err
 }
 
 // leavesDescriptionsAlone fails if a description changes with the log. The Copier compares those from before and after

@@ -16,9 +16,10 @@ import (
 // sharing is a server that embeds a [host.Copier]. Its own producers may use Write or WriteShared.
 type sharing interface {
 	WriteShared(ctx context.Context, topic string, write func() error) error
+	Source() host.Source
 }
 
-// checkSharedWrites reverses topics of a server with a Copier while several writes are under way.
+// checkSharedWrites reverses and reads topics of a server with a Copier while several writes are under way.
 func (p *pair) checkSharedWrites(ctx context.Context) error {
 	if _, ok := p.east.server.(sharing); !ok {
 		return nil
@@ -31,7 +32,10 @@ func (p *pair) checkSharedWrites(ctx context.Context) error {
 			func(ctx context.Context) error { return reverse(source, ctx) },
 		)
 	}
-	return together(ctx, story("slow", (*topic).reverseDuringSharedWrite), story("racing", (*topic).reverseDuringProducers))
+	if err := together(ctx, story("slow", (*topic).reverseDuringSharedWrite), story("racing", (*topic).reverseDuringProducers)); err != nil {
+		return err
+	}
+	return p.checkEnds(ctx)
 }
 
 // reverseDuringSharedWrite stays inside WriteShared, like a producer with a slow sync, until Fence has had time to return.

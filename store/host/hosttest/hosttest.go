@@ -14,7 +14,8 @@
 //     and without epochs calls [host.Job.CheckSource] before each append. For that, two calls of Fetch overlap, as those of
 //     two processes can. A [host.Copier] keeps these rules by itself.
 //   - fence: no record is accepted after Fence has returned, and a reversal loses none. With a [host.Copier], Fence also
-//     meets eight producers at once, and must wait for a call of [host.Copier.WriteShared].
+//     meets eight producers at once, and must wait for a call of [host.Copier.WriteShared]. While producers race, no end of
+//     a topic or its mirror topic may pass a record that [host.Log].Read can't return yet.
 //   - truncate: a restore removes exactly the records after the failover, and a late Truncate none.
 //   - histories: many topics at once go through drawn sequences of all verbs, back and forth, over bidirectional and
 //     destination-initiated links, with and without a prefix. A verb meets a topic that was never fetched, is paused,
@@ -45,7 +46,8 @@
 //     [host.Job.CheckSource], a read without the id of the source topic, and a [host.Gate] that outlives its topic.
 //     Without [Outages]: an error of the other cluster that is taken for the end of its log.
 //   - Without [Trimmer] and [Compactor]: an append, a truncation or a comparison that takes offsets for positions, a
-//     Fetch that stops before a gap at the end, and each breach of the rules that Trimmer lists.
+//     Fetch that stops before a gap at the end, a cut whose records stay hidden behind the end, and each breach of the rules that Trimmer lists.
+//   - An end that passes a record without a [host.Copier], or so briefly that no read meets it.
 //   - Wrong headers of records, an empty key that becomes none, offsets of records beyond 32 bits, and metadata of offsets
 //     that no read returns; a partition without a leader, and a retention that the server applies to a mirror topic by itself.
 //   - A [store.TopicInfo].WasCompacted that is lost when compaction is switched off, or at a restart.

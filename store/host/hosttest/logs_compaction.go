@@ -100,6 +100,7 @@ func checkCompaction(ctx context.Context, p *pair) error {
 				source.isRestored(all),
 			}
 		}),
+		p.restoresWithGaps(0), p.restoresWithGaps(1),
 		p.logStory("no-gap", "records come during a long pause", func(source, mirror log) []step {
 			if !mirror.server.(Compactor).ChecksGaps() {
 				return nil
@@ -131,6 +132,21 @@ func checkCompaction(ctx context.Context, p *pair) error {
 		p.missedTombstone("last-tombstone", "after", entry(0, k, "a"), entry(1, j, "b"), tombstone(2, k)),
 		p.missedTombstone("only-tombstone", "without", entry(0, k, "a"), tombstone(1, k)),
 	)
+}
+
+// restoresWithGaps is a story in which a restore cuts a log at the start of the other one, and the offsets of the cut records
+// become gaps. Elsewhere, copies overwrite the records that a cut has left. The reversal makes the topic with the gaps
+// the one that CreateCompacted has made, because a server need not copy configs.
+func (p *pair) restoresWithGaps(start int64) step {
+	return p.logStory(fmt.Sprint("cut-", start), "a cut must remove the records, or they come back in the gaps of a compacted source", func(source, mirror log) []step {
+		k, j := Entry{Key: "k", Record: "a"}, Entry{Offset: 2, Key: "j", Record: "b"}
+		return []step{
+			source.createCompacted(24*time.Hour, k, k, j), mirror.createMirror, mirror.spans("Fetch does not copy the source topic", 0, 3),
+			mirror.stops(link.ReverseAndStart, 3), source.becomes(link.MirrorActive), source.stops(link.Failover, 3),
+			mirror.produceEntries(k), mirror.deleteBefore(start), source.produceEntries(k, k), source.deleteBefore(start), source.compact,
+			mirror.isRestored([]Entry{j, {Offset: 4, Key: "k", Record: "a"}}),
+		}
+	})
 }
 
 // missedTombstone is a story in which the source gets entries during a pause, and removes their tombstone. where is the
