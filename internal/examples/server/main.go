@@ -11,6 +11,7 @@ import (
 	"net/http"
 	"strconv"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/link"
@@ -47,18 +48,28 @@ func start(ctx context.Context) (map[string]*broker, error) {
 	return map[string]*broker{"east": east, "west": west}, nil
 }
 
-// cleanEvery cleans all topics until ctx is done.
+// cleanEvery cleans all topics until ctx is done. Each has a goroutine of its own, so one that hangs holds up no other.
 func (b *broker) cleanEvery(ctx context.Context, period time.Duration) {
+	var busy sync.Map // has the topics that are being cleaned
+	var cleaners sync.WaitGroup
+	defer cleaners.Wait()
 	for {
 		select {
 		case <-ctx.Done():
 			return
-		case now := <-time.After(period):
-			for _, topic := range b.log.Names() {
-				if err := b.clean(ctx, topic, now); err != nil {
+		case <-time.After(period):
+		}
+
+		for _, topic := range b.log.Names() {
+			if _, isBusy := busy.LoadOrStore(topic, true); isBusy {
+				continue
+			}
+			cleaners.Go(func() {
+				defer busy.Delete(topic)
+				if err := b.clean(ctx, topic, time.Now()); err != nil {
 					slog.Warn("a topic is not cleaned", "topic", topic, "error", err)
 				}
-			}
+			})
 		}
 	}
 }

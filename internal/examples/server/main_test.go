@@ -374,6 +374,22 @@ func TestRetention(t *testing.T) {
 	})
 }
 
+func TestATopicThatHangsDoesNotStopTheCleaner(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		c := startClient(t)
+		ctx, east := t.Context(), c.clusters["east"]
+		c.check(errors.Join(east.create(ctx, "hangs", 1, nil), east.create(ctx, "orders", 1, map[string]string{"retention.ms": "5000"})))
+		go east.Write(ctx, "hangs", func() error {
+			<-ctx.Done()
+			return nil
+		})
+		c.produce("east", "one")
+
+		go east.cleanEvery(ctx, time.Second)
+		c.has("east")
+	})
+}
+
 func TestCleaningFollowsTheConfigs(t *testing.T) {
 	const hour = "3600000"
 	for _, tt := range []struct {

@@ -44,45 +44,40 @@ func (b *broker) sourceTopics(ctx context.Context, remote *store.Link) ([]string
 }
 
 // GroupOffsets, EndOffsets and CommitOffsets implement [host.OffsetAdmin].
-func (b *broker) GroupOffsets(ctx context.Context, remote *store.Link, selects func(string) bool) (list []host.GroupOffset, _ error) {
+func (b *broker) GroupOffsets(ctx context.Context, remote *store.Link, selects func(string) bool) ([]host.GroupOffset, error) {
 	of, err := b.clusterOf(ctx, remote)
 	if err != nil {
 		return nil, err
 	}
 
-	of.log.Each(func(name string, t *memlog.Topic) {
-		for i, p := range t.Partitions {
-			for group, offset := range p.Commits {
-				if _, active := of.consuming.Load(group); selects(group) {
-					list = append(list, host.GroupOffset{Group: group, Topic: name, Partition: i, Offset: offset, Active: active})
-				}
-			}
-		}
-	})
+	list := of.log.Offsets(selects)
+	for i, o := range list {
+		_, list[i].Active = of.consuming.Load(o.Group)
+	}
 	return list, nil
 }
 
-func (b *broker) EndOffsets(ctx context.Context, topics []string) (map[string][]int64, error) {
-	ends := map[string][]int64{}
-	for _, name := range topics {
-		info, err := b.log.Describe(ctx, name)
-		if err != nil {
-			return nil, err
-		}
-		if info.Exists {
-			ends[name] = info.EndOffsets
-		}
-	}
-	return ends, nil
+func (b *broker) EndOffsets(_ context.Context, topics []string) (map[string][]int64, error) {
+	return memlog.ByName(&b.log, topics, (*memlog.Topic).Ends), nil
 }
 
+// CommitOffsets calls WriteTask once for each topic, because each call can wait for an append.
 func (b *broker) CommitOffsets(ctx context.Context, offsets []host.GroupOffset) (errs error) {
+	byTopic := map[string][]host.GroupOffset{}
 	for _, o := range offsets {
-		errs = errors.Join(errs, b.WriteTask(ctx, o.Topic, func() error {
-			if _, active := b.consuming.Load(o.Group); active {
-				return host.Stalled(link.TaskConsumerGroupInUse, fmt.Errorf("group %q is in use", o.Group))
+		byTopic[o.Topic] = append(byTopic[o.Topic], o)
+	}
+
+	for topic, list := range byTopic {
+		errs = errors.Join(errs, b.WriteTask(ctx, topic, func() (errs error) {
+			for _, o := range list {
+				if _, active := b.consuming.Load(o.Group); active {
+					errs = errors.Join(errs, host.Stalled(link.TaskConsumerGroupInUse, fmt.Errorf("group %q is in use", o.Group)))
+					continue
+				}
+				errs = errors.Join(errs, b.commit(topic, o.Partition, o.Group, o.Offset))
 			}
-			return b.commit(o.Topic, o.Partition, o.Group, o.Offset)
+			return errs
 		}))
 	}
 	return errs
@@ -94,28 +89,13 @@ func (b *broker) topicConfigs(ctx context.Context, remote *store.Link, topics []
 	if err != nil {
 		return nil, err
 	}
-
-	configs := map[string]host.TopicConfigs{}
-	for _, name := range topics {
-		err := of.log.WithTopic(name, func(t *memlog.Topic) { configs[name] = host.TopicConfigs{Set: maps.Clone(t.Configs)} })
-		if err != nil && !errors.Is(err, memlog.ErrNotFound) {
-			return nil, err
-		}
-	}
-	return configs, nil
+	return memlog.ByName(&of.log, topics, func(t *memlog.Topic) host.TopicConfigs { return host.TopicConfigs{Set: maps.Clone(t.Configs)} }), nil
 }
 
-// alterConfigs stores the configs that a task has copied. A nil value removes its key.
+// alterConfigs stores the configs that a task has copied.
 func (b *broker) alterConfigs(ctx context.Context, changes map[string]map[string]*string) (errs error) {
 	for name, configs := range changes {
-		alter := func(t *memlog.Topic) {
-			for key, value := range configs {
-				delete(t.Configs, key)
-				if value != nil {
-					t.Configs[key] = *value
-				}
-			}
-		}
+		alter := func(t *memlog.Topic) { t.AlterConfigs(configs) }
 		errs = errors.Join(errs, b.WriteTask(ctx, name, func() error { return b.log.WithTopic(name, alter) }))
 	}
 	return errs

@@ -8,11 +8,49 @@ import (
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/internal/examples/server/memlog"
+	"github.com/clusterlink-go/clusterlink/internal/sleep"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/host"
 	"github.com/clusterlink-go/clusterlink/validate"
 )
+
+// Other changes hold the topic whenever it is free, as the appends of a backlog do.
+func TestTheOffsetsOfATopicAreCommittedInOneTurn(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		c := startClient(t)
+		c.mirror("destination-initiated")
+		ctx, west := t.Context(), c.clusters["west"]
+		west.consuming.Store("running", true)
+		turns := make(chan int, 1000)
+		for range 2 {
+			go func() {
+				for ctx.Err() == nil {
+					west.Settle(ctx, "orders", func() error {
+						turns <- len(west.log.Offsets(func(string) bool { return true }))
+						return sleep.For(ctx, time.Millisecond)
+					})
+				}
+			}()
+		}
+		<-turns
+
+		err := west.CommitOffsets(ctx, []host.GroupOffset{
+			{Group: "a", Topic: "orders", Offset: 1}, {Group: "running", Topic: "orders", Offset: 1}, {Group: "b", Topic: "orders", Offset: 1},
+		})
+		if err == nil || !strings.Contains(err.Error(), `"running" is in use`) {
+			t.Errorf("the error is %v, want one for the running group", err)
+		}
+		committed := 0
+		for committed == 0 {
+			committed = <-turns
+		}
+		if committed != 2 {
+			t.Errorf("a turn sees %d offsets, want none or 2", committed)
+		}
+	})
+}
 
 func TestTasks(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {

@@ -103,7 +103,7 @@ func (c Cluster) Configs(topics []string, answer *map[string]host.TopicConfigs) 
 // Groups lists the groups for the task that copies consumer offsets.
 func (c Cluster) Groups(_ struct{}, answer *[]string) error {
 	var groups []string
-	for _, o := range c.broker.offsets(func(string) bool { return true }) {
+	for _, o := range c.broker.log.Offsets(func(string) bool { return true }) {
 		groups = append(groups, o.Group)
 	}
 	slices.Sort(groups)
@@ -114,7 +114,7 @@ func (c Cluster) Groups(_ struct{}, answer *[]string) error {
 // Offsets returns the offsets of the groups that the task has selected.
 func (c Cluster) Offsets(groups []string, answer *[]host.GroupOffset) error {
 	slices.Sort(groups)
-	*answer = c.broker.offsets(func(group string) bool {
+	*answer = c.broker.log.Offsets(func(group string) bool {
 		_, found := slices.BinarySearch(groups, group)
 		return found
 	})

@@ -30,27 +30,12 @@ func (b *broker) topicConfigs(ctx context.Context, l *store.Link, topics []strin
 	if l != nil {
 		return call[map[string]host.TopicConfigs](ctx, remote{b.network, l}, "Cluster.Configs", topics)
 	}
-
-	configs := map[string]host.TopicConfigs{}
-	for _, name := range topics {
-		err := b.log.WithTopic(name, func(t *memlog.Topic) { configs[name] = host.TopicConfigs{Set: maps.Clone(t.Configs)} })
-		if err != nil && !errors.Is(err, memlog.ErrNotFound) {
-			return nil, err
-		}
-	}
-	return configs, nil
+	return memlog.ByName(&b.log, topics, func(t *memlog.Topic) host.TopicConfigs { return host.TopicConfigs{Set: maps.Clone(t.Configs)} }), nil
 }
 
 func (b *broker) alterConfigs(ctx context.Context, changes map[string]map[string]*string) (errs error) {
 	for name, configs := range changes {
-		alter := func(t *memlog.Topic) {
-			for key, value := range configs {
-				delete(t.Configs, key)
-				if value != nil {
-					t.Configs[key] = *value
-				}
-			}
-		}
+		alter := func(t *memlog.Topic) { t.AlterConfigs(configs) }
 		errs = errors.Join(errs, b.WriteTask(ctx, name, func() error { return b.log.WithTopic(name, alter) }))
 	}
 	return errs
@@ -59,7 +44,7 @@ func (b *broker) alterConfigs(ctx context.Context, changes map[string]map[string
 // GroupOffsets needs two calls, because a function can't cross the network. No group of this server is ever active.
 func (b *broker) GroupOffsets(ctx context.Context, l *store.Link, selects func(string) bool) ([]host.GroupOffset, error) {
 	if l == nil {
-		return b.offsets(selects), nil
+		return b.log.Offsets(selects), nil
 	}
 
 	groups, err := call[[]string](ctx, remote{b.network, l}, "Cluster.Groups", struct{}{})
@@ -70,37 +55,23 @@ func (b *broker) GroupOffsets(ctx context.Context, l *store.Link, selects func(s
 	return call[[]host.GroupOffset](ctx, remote{b.network, l}, "Cluster.Offsets", groups)
 }
 
-func (b *broker) offsets(selects func(group string) bool) (list []host.GroupOffset) {
-	b.log.Each(func(name string, t *memlog.Topic) {
-		for i, p := range t.Partitions {
-			for group, offset := range p.Commits {
-				if selects(group) {
-					list = append(list, host.GroupOffset{Group: group, Topic: name, Partition: i, Offset: offset})
-				}
-			}
-		}
-	})
-	return list
+func (b *broker) EndOffsets(_ context.Context, topics []string) (map[string][]int64, error) {
+	return memlog.ByName(&b.log, topics, (*memlog.Topic).Ends), nil
 }
 
-func (b *broker) EndOffsets(ctx context.Context, topics []string) (map[string][]int64, error) {
-	ends := map[string][]int64{}
-	for _, name := range topics {
-		info, err := b.log.Describe(ctx, name)
-		if err != nil {
-			return nil, err
-		}
-		if info.Exists {
-			ends[name] = info.EndOffsets
-		}
-	}
-	return ends, nil
-}
-
+// CommitOffsets calls WriteTask once for each topic, because each call can wait for an append.
 func (b *broker) CommitOffsets(ctx context.Context, offsets []host.GroupOffset) (errs error) {
+	byTopic := map[string][]host.GroupOffset{}
 	for _, o := range offsets {
-		errs = errors.Join(errs, b.WriteTask(ctx, o.Topic, func() error {
-			return b.log.WithPartition(o.Topic, o.Partition, func(p *memlog.Partition) { p.Commits[o.Group] = o.Offset })
+		byTopic[o.Topic] = append(byTopic[o.Topic], o)
+	}
+
+	for topic, list := range byTopic {
+		errs = errors.Join(errs, b.WriteTask(ctx, topic, func() (errs error) {
+			for _, o := range list {
+				errs = errors.Join(errs, b.log.WithPartition(topic, o.Partition, func(p *memlog.Partition) { p.Commits[o.Group] = o.Offset }))
+			}
+			return errs
 		}))
 	}
 	return errs

@@ -62,6 +62,20 @@ func (l *Log) Each(do func(name string, t *Topic)) {
 	}
 }
 
+// ByName returns the result of read for each of these topics that exists.
+func ByName[T any](l *Log, names []string, read func(*Topic) T) map[string]T {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+
+	results := map[string]T{}
+	for _, name := range names {
+		if t := l.topics[name]; t != nil {
+			results[name] = read(t)
+		}
+	}
+	return results
+}
+
 // Names returns the names of all topics.
 func (l *Log) Names() []string {
 	l.mu.Lock()
@@ -77,6 +91,21 @@ func (l *Log) Values(name string, partition int) (values []string, _ error) {
 		}
 	})
 	return values, err
+}
+
+// Offsets returns the offsets that the selected groups have committed. It must wait for no topic's lock or disk, so a log
+// that has those keeps the offsets apart from its topics. This one has a single lock, which guards only memory.
+func (l *Log) Offsets(selects func(group string) bool) (list []host.GroupOffset) {
+	l.Each(func(name string, t *Topic) {
+		for i, p := range t.Partitions {
+			for group, offset := range p.Commits {
+				if selects(group) {
+					list = append(list, host.GroupOffset{Group: group, Topic: name, Partition: i, Offset: offset})
+				}
+			}
+		}
+	})
+	return list
 }
 
 // Delete deletes a topic, if it exists.

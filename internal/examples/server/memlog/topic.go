@@ -52,6 +52,24 @@ func (p *Partition) Trim(start int64) {
 	p.Start, p.End = max(p.Start, start), max(p.End, start)
 }
 
+// Ends returns the end of each partition.
+func (t *Topic) Ends() (ends []int64) {
+	for _, p := range t.Partitions {
+		ends = append(ends, p.End)
+	}
+	return ends
+}
+
+// AlterConfigs sets configs. A nil value removes its key.
+func (t *Topic) AlterConfigs(changes map[string]*string) {
+	for key, value := range changes {
+		delete(t.Configs, key)
+		if value != nil {
+			t.Configs[key] = *value
+		}
+	}
+}
+
 // Expire applies retention.ms. Without that config, a topic keeps its records.
 func (t *Topic) Expire(now time.Time) {
 	retention := time.Duration(t.retention().Millis) * time.Millisecond
