@@ -186,21 +186,29 @@ func isNeededBy(all []repoPackage, p *repoPackage, groups ...string) bool {
 	})
 }
 
-// internalPackages returns the tables of the packages that users can't import.
+// internalPackages returns the packages that users can't import. Those that no product contains are only named, because
+// other pages explain them.
 func internalPackages(t *testing.T, _ *tree.Tree) string {
 	t.Helper()
 	all := repository(t)
-	var tables []string
-	for _, group := range []string{forLibrary, forLinkctl, forDevelopment, withClients} {
-		table := "| " + group + " | what it does |\n|---|---|\n"
-		for _, p := range all {
-			if p.Kind() == tree.Internal && internalGroup(all, &p) == group {
-				table += fmt.Sprintf("| `%s` | %s |\n", p.Path, p.purpose(t))
-			}
+	rows, names := map[string]string{}, map[string][]string{}
+	for _, p := range all {
+		if p.Kind() == tree.Internal {
+			group := internalGroup(all, &p)
+			rows[group] += fmt.Sprintf("| `%s` | %s |\n", p.Path, p.purpose(t))
+			names[group] = append(names[group], "`"+p.Path+"`")
 		}
-		tables = append(tables, table)
 	}
-	return strings.Join(tables, "\n")
+
+	text := ""
+	for _, group := range []string{forLibrary, forLinkctl} {
+		text += "| " + group + " | what it does |\n|---|---|\n" + rows[group] + "\n"
+	}
+	text += "| Other | packages |\n|---|---|\n"
+	for _, group := range []string{forDevelopment, withClients} {
+		text += "| " + group + " | " + strings.Join(names[group], ", ") + " |\n"
+	}
+	return text
 }
 
 // purposes says why the root module requires each of its direct dependencies.
