@@ -110,7 +110,17 @@ func (k *copyCall) fetch(ctx context.Context) error {
 
 	var asked *check
 	for {
-		if err := k.appendArrivals(ctx); err != nil {
+		// A check appends too, and consumer offsets wait for it. So it comes before further appends once it is answered.
+		if asked != nil && asked.question.isAnswered() {
+			if err := k.finishCheck(ctx, asked); err != nil {
+				return err
+			}
+			asked = nil
+			if !k.hasAppended && !k.mustRecheck && k.feed.sleep(wake) {
+				return nil
+			}
+			k.feed.notify() // the check may have admitted chunks
+		} else if err := k.appendArrivals(ctx); err != nil {
 			return err
 		}
 		status := k.feed.status()
@@ -141,13 +151,6 @@ func (k *copyCall) fetch(ctx context.Context) error {
 		case <-k.changed:
 		case <-timer.C:
 		case <-answered:
-			if err := k.finishCheck(ctx, asked); err != nil {
-				return err
-			}
-			asked = nil
-			if !k.hasAppended && !k.mustRecheck && k.feed.sleep(wake) {
-				return nil
-			}
 		}
 	}
 }
