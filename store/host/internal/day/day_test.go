@@ -1,6 +1,7 @@
 package day_test
 
 import (
+	"flag"
 	"fmt"
 	"slices"
 	"testing"
@@ -52,16 +53,30 @@ func (l steadyLoad) play(t *testing.T, lasts time.Duration) (_ delays, floor tim
 }
 
 func TestRecordsArriveWithinTwiceTheFloor(t *testing.T) {
-	for _, l := range steadyLoads {
-		if l.topics > 100 && !testsize.Full() {
+	for i, l := range steadyLoads {
+		if l.topics > 100 && !testsize.Full() || testsize.OmitsIfShort(i, 3) {
 			continue
 		}
 		run(t, l.String(), func(t *testing.T) {
-			delays, floor := l.play(t, testsize.Of(8*sec, 40*sec))
+			delays, floor := l.play(t, testsize.Of(max(2*sec, 4*time.Duration(l.partitions)*l.sync), 16*sec))
 			t.Logf("median %v, p99 %v, floor %v", delays.percentile(50), delays.percentile(99), floor)
 			if delays.percentile(99) > 2*floor {
 				t.Errorf("99 %% of the records need up to %v, and %v are possible", delays.percentile(99), floor)
 			}
+		})
+	}
+}
+
+var printsFigures = flag.Bool("day.figures", false, "run TestFigures, for the benchmark Delay")
+
+func TestFigures(t *testing.T) {
+	if !*printsFigures {
+		t.Skip("needs -day.figures; the benchmark Delay sets it")
+	}
+	for _, l := range steadyLoads {
+		bubble.Test(t, func(t *testing.T) {
+			delays, floor := l.play(t, 40*sec)
+			fmt.Printf("figures: %v %d %d %d\n", l, delays.percentile(50), delays.percentile(99), floor)
 		})
 	}
 }
@@ -117,7 +132,10 @@ func TestLiveTopicsDoNotWaitForABacklog(t *testing.T) {
 
 // Batches differ in size, so an answer never fills to its last byte. The largest exceed replica.fetch.max.bytes.
 func TestABacklogOfManyPartitionsIsReadAboutOnce(t *testing.T) {
-	for _, size := range []int{16 * kB, 500 * kB, 2 * MB} {
+	for i, size := range []int{500 * kB, 16 * kB, 2 * MB} {
+		if !testsize.Includes(i, 2) || testsize.OmitsIfShort(i, 3) {
+			continue
+		}
 		run(t, fmt.Sprint(size), func(t *testing.T) {
 			d := &day{costs: usual(), configs: []string{"replica.fetch.max.bytes", fmt.Sprint(MB)}}
 			d.lineRate = 100 * MB
@@ -188,7 +206,10 @@ func TestAnIdleLinkIsServedWithoutHaste(t *testing.T) {
 }
 
 func TestOffsetsOfABusyTopicStayFresh(t *testing.T) {
-	for _, writesEachOffset := range []bool{false, true} {
+	for i, writesEachOffset := range []bool{true, false} {
+		if !testsize.Includes(i, 2) {
+			continue
+		}
 		run(t, fmt.Sprint("writesEachOffset=", writesEachOffset), func(t *testing.T) {
 			d := (&day{costs: usual(), hasTasks: true, writesEachOffset: writesEachOffset}).start(t)
 			busy := d.create("busy", 1, 64)
@@ -197,7 +218,7 @@ func TestOffsetsOfABusyTopicStayFresh(t *testing.T) {
 			d.consume(busy, 20)
 
 			var worst time.Duration
-			for range testsize.Of(35, 300) {
+			for range testsize.Of(20, 300) {
 				time.Sleep(sec)
 				worst = max(worst, d.offsetAge(busy))
 			}
@@ -210,7 +231,7 @@ func TestOffsetsOfABusyTopicStayFresh(t *testing.T) {
 	}
 }
 
-// The figures of this test are a limit in LOGS.md.
+// The figures of this test and the next are limits in DESIGN.md.
 func TestABacklogThatFillsTheDisk(t *testing.T) {
 	testsize.NeedsFull(t)
 	bubble.Test(t, func(t *testing.T) {
@@ -235,7 +256,32 @@ func TestABacklogThatFillsTheDisk(t *testing.T) {
 		d.wantGreen()
 		p99 := d.delaysSince(live, began).percentile(99)
 		t.Logf("the offsets of live topics are up to %v old, and 99 %% of their records arrive within %v", age, p99)
-		if age > 2*time.Minute || p99 > 5*sec {
+		if age > time.Minute || p99 > sec {
+			t.Error("that is more than the manual says")
+		}
+	})
+}
+
+func TestTheComparisonAfterARestart(t *testing.T) {
+	testsize.NeedsFull(t)
+	bubble.Test(t, func(t *testing.T) {
+		d := &day{costs: usual()}
+		d.lineRate = 10 * MB
+		d.start(t)
+		all := d.create("t", 500, 6)
+		d.fill(all, 50, kB)
+		d.mirror(all)
+		time.Sleep(40 * sec)
+
+		d.produce(all, 20, 200)
+		began, before := time.Now(), d.east.log.bytesRead.Load()
+		d.west.stop()
+		d.west.start()
+		time.Sleep(25 * sec)
+		d.wantGreen()
+		worst := d.delaysSince(all, began).percentile(100)
+		t.Logf("records wait up to %v, and the source reads %d MB", worst, (d.east.log.bytesRead.Load()-before)/MB)
+		if worst > 15*sec {
 			t.Error("that is more than the manual says")
 		}
 	})

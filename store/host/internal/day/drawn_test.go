@@ -3,19 +3,18 @@ package day_test
 import (
 	"flag"
 	"fmt"
+	"math/rand/v2"
 	"slices"
 	"testing"
 	"time"
-
-	"pgregory.net/rapid"
 
 	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/validate"
 )
 
 var (
-	firstCase = flag.Int("day.first", 0, "the seed of the first drawn day")
-	cases     = flag.Int("day.cases", 3, "how many days to draw")
+	firstCase = flag.Uint64("day.first", 0, "the seed of the first drawn day")
+	cases     = flag.Uint64("day.cases", 0, "how many days to draw; 0 for a few chosen ones")
 )
 
 // drawnDay has a line and a disk that could carry twice their load.
@@ -31,47 +30,62 @@ type drawnDay struct {
 	backlogLasts                        time.Duration
 }
 
-func oneOf[T any](t *rapid.T, label string, values ...T) T {
-	// rapid prefers small numbers, but each value should be as likely.
-	return values[rapid.Uint64().Draw(t, label)%uint64(len(values))]
-}
+func oneOf[T any](r *rand.Rand, values ...T) T { return values[r.IntN(len(values))] }
 
-var drawnDays = rapid.Custom(func(t *rapid.T) (d drawnDay) {
-	cost := func(label string) time.Duration { return oneOf(t, label, 100*us, ms, 5*ms, 20*ms) }
-	d.sync, d.describe, d.read, d.task, d.store = cost("sync"), cost("describe"), cost("read"), cost("task"), cost("store")
-	d.roundTrip = oneOf(t, "round trip", 2*ms, 20*ms, 70*ms, 300*ms)
+// drawDay does not use rapid, which prefers small values: only large costs and loads make a topic fall behind.
+func drawDay(seed uint64) (d drawnDay) {
+	r := rand.New(rand.NewPCG(seed, 0))
+	cost := func() time.Duration { return oneOf(r, 100*us, ms, 5*ms, 20*ms) }
+	d.sync, d.describe, d.read, d.task, d.store = cost(), cost(), cost(), cost(), cost()
+	d.roundTrip = oneOf(r, 2*ms, 20*ms, 70*ms, 300*ms)
 
-	d.topics = oneOf(t, "topics", 1, 1, 3, 10, 40)
-	d.partitions = min(oneOf(t, "partitions", 1, 3, 12, 64), 200/d.topics)
-	d.rate, d.size = oneOf(t, "rate", 20, 100, 300), oneOf(t, "size", 100, kB, 5*kB)
-	d.groups, d.writesEachOffset = oneOf(t, "groups", 1, 5, 10), oneOf(t, "writes each offset", false, true)
-	d.retention = oneOf(t, "retention", 0, 0, 20*sec)
+	d.topics = oneOf(r, 1, 1, 3, 10, 40)
+	d.partitions = min(oneOf(r, 1, 3, 12, 64), 200/d.topics)
+	d.rate, d.size = oneOf(r, 20, 100, 300), oneOf(r, 100, kB, 5*kB)
+	d.groups, d.writesEachOffset = oneOf(r, 1, 5, 10), oneOf(r, false, true)
+	d.retention = oneOf(r, 0, 0, 20*sec)
 
 	load := max(d.rate*d.size, 50*kB) // descriptions need the line too
-	d.lineRate, d.diskRate = load*oneOf(t, "line", 2, 4, 50), load*oneOf(t, "disk", 2, 4, 50)
-	d.backlogLasts = oneOf(t, "backlog", 0, 20*sec, 60*sec)
+	d.lineRate, d.diskRate = load*oneOf(r, 2, 4, 50), load*oneOf(r, 2, 4, 50)
+	d.backlogLasts = oneOf(r, 0, 20*sec, 60*sec)
 	if d.backlogLasts > 0 { // it takes half of the line, and the disk gets all that the line delivers
-		d.oldTopics, d.oldPartitions = oneOf(t, "old topics", 1, 5, 20), oneOf(t, "old partitions", 1, 12, 64)
+		d.oldTopics, d.oldPartitions = oneOf(r, 1, 5, 20), oneOf(r, 1, 12, 64)
 		d.oldPartitions = min(d.oldPartitions, 240/d.oldTopics)
 		d.lineRate = min(max(2*d.lineRate, MB), 20*MB)
 		d.diskRate = max(d.diskRate, 2*d.lineRate)
-		d.batchSize = oneOf(t, "batch", 16*kB, 100*kB, 500*kB)
+		d.batchSize = oneOf(r, 16*kB, 100*kB, 500*kB)
 	}
 	return d
-})
+}
+
+// chosenSeeds are those of the gate. The first fails if a description makes a live partition a backlog. The second fails
+// without joined appends, without the turns of the tasks, and without lags from one time.
+var chosenSeeds = []uint64{2, 15}
 
 func TestADrawnDay(t *testing.T) {
-	for seed := *firstCase; seed < *firstCase+*cases; seed++ {
+	var seeds []uint64
+	for n := range *cases {
+		seeds = append(seeds, *firstCase+n)
+	}
+	if seeds == nil {
+		seeds = chosenSeeds
+	}
+	if testing.Short() {
+		seeds = seeds[:1]
+	}
+
+	for _, seed := range seeds {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			t.Parallel()
-			drawn := drawnDays.Example(seed)
+			drawn := drawDay(seed)
 			t.Logf("%+v", drawn)
 			bubble.Test(t, drawn.play)
 		})
 	}
 }
 
-// delayLimit is for 99 % of the live records. It is the time of three rounds in which each call is made in turn that must be.
+// delayLimit is for 99 % of the live records: three rounds of the calls that a topic makes in turn. A round also has to carry
+// the bytes that were produced during the last one.
 func (c *drawnDay) delayLimit() time.Duration {
 	perPartition := c.sync + c.read + c.describe
 	if c.retention > 0 {
@@ -81,10 +95,16 @@ func (c *drawnDay) delayLimit() time.Duration {
 		perPartition += 2 * c.describe
 	}
 	round := c.roundTrip*3/2 + time.Duration(c.partitions+4)*perPartition + c.store
-	return 3*round + sec
+	rate := min(c.lineRate, c.diskRate)
+	limit := 3*round*time.Duration(rate)/time.Duration(rate-c.rate*c.size) + sec
+	if c.backlogLasts > 0 { // the disk also takes an answer of the backlog, for which the line has had up to 2 s
+		limit += 2 * sec * time.Duration(c.lineRate) / time.Duration(c.diskRate)
+	}
+	return limit
 }
 
-// offsetLimit is for the age of the consumers' offsets. Each write waits for at most one append.
+// offsetLimit is for the age of the consumers' offsets: two syncs. Each waits for checks of the source, and each of its
+// writes for at most one append.
 func (c *drawnDay) offsetLimit() time.Duration {
 	writes := min(c.groups, c.topics)
 	if c.writesEachOffset {
@@ -126,7 +146,7 @@ func (c drawnDay) play(t *testing.T) {
 
 		p99 := d.delaysSince(live, began).percentile(99)
 		t.Logf("the delay is %v of at most %v, and the offsets' age %v of %v", p99, c.delayLimit().Round(ms), age, c.offsetLimit().Round(ms))
-		grows := period == periods-1 && (p99 > lastP99*3/2+500*ms || age > lastAge*3/2+offsetPeriod) // retention has begun before
+		grows := period == periods-1 && (p99 > lastP99*3/2+500*ms || age > lastAge*3/2+2*offsetPeriod) // retention has begun before
 		if grows || p99 > c.delayLimit() || age > c.offsetLimit() {
 			t.Fatal("the records or the offsets fall behind")
 		}

@@ -64,8 +64,10 @@ func (d *day) start(t *testing.T) *day {
 	d.east, d.west = &server{day: d}, &server{day: d}
 	d.east.other, d.west.other = d.west, d.east
 	t.Cleanup(func() { time.Sleep(time.Minute) }) // for the calls of clients that are under way
-	d.east.start("east")
-	d.west.start("west")
+	d.east.format("east")
+	d.west.format("west")
+	d.east.start()
+	d.west.start()
 
 	configs := append(d.configs, "bootstrap.servers", "east:9092")
 	if d.hasTasks {
@@ -86,10 +88,12 @@ func (d *day) must(err error) {
 // server is a cluster of one process.
 type server struct {
 	*host.Copier
-	day   *day
-	other *server
-	host  *host.Host
-	log   *costlyLog
+	day     *day
+	other   *server
+	host    *host.Host
+	stop    func()
+	log     *costlyLog
+	backend *faultkv.Backend
 	// line carries the answers of the other server.
 	line pipe
 
@@ -97,26 +101,32 @@ type server struct {
 	acls []validate.ACL
 }
 
-func (s *server) start(id string) {
+// format gives the server an empty log and an empty store.
+func (s *server) format(id string) {
 	d := s.day
 	s.log = &costlyLog{costs: &d.costs, cluster: id, disk: pipe{rate: d.diskRate}, topics: map[string]*topic{}}
 	s.line.rate = d.lineRate
-	s.Copier = host.NewCopier(s.log, func(context.Context, *store.Link) (host.Source, error) { return remoteSource{s}, nil })
+	s.backend = faultkv.New(memstore.New(nil))
+	s.backend.Delay(faultkv.Requests, d.store)
+}
 
-	backend := faultkv.New(memstore.New(nil))
-	backend.Delay(faultkv.Requests, d.store)
+// start begins a process on that log and store.
+func (s *server) start() {
+	d := s.day
+	s.Copier = host.NewCopier(s.log, func(context.Context, *store.Link) (host.Source, error) { return remoteSource{s}, nil })
 	var err error
-	s.host, err = host.New(id, "one", backend, s, &store.Options{Logger: slog.New(slog.DiscardHandler)})
+	s.host, err = host.New(s.log.cluster, "one", s.backend, s, &store.Options{Logger: slog.New(slog.DiscardHandler)})
 	d.must(err)
 	s.Bind(s.host.Cluster())
 
+	ctx, cancel := context.WithCancel(d.t.Context())
 	var running sync.WaitGroup
-	d.t.Cleanup(running.Wait)
-	running.Go(func() {
-		if err := s.host.Run(d.t.Context(), nil); err != nil {
-			d.t.Errorf("Run of %s: %v", id, err)
-		}
-	})
+	running.Go(func() { d.wantNoError(s.host.Run(ctx, nil)) })
+	s.stop = func() {
+		cancel()
+		running.Wait()
+	}
+	d.t.Cleanup(s.stop)
 }
 
 // send takes the time of a call of the other server, which returns the size of its answer.

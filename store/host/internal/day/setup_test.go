@@ -2,4 +2,4 @@ package day_test
 
 import "github.com/clusterlink-go/clusterlink/internal/testutil"
 
-func init() { testutil.Setup() }
+func init() { testutil.Relax() }
