@@ -24,13 +24,10 @@ func TestASourceLogThatAnswersInTurnIsSlowButDoesNotHang(t *testing.T) {
 		time.Sleep(30 * time.Second)
 
 		turns := make(chan struct{}, 1)
-		var waiting, mostWaiting atomic.Int64
 		east.setHook(func(ctx context.Context, method, _ string) error {
 			if method != "Describe" {
 				return nil
 			}
-			mostWaiting.Store(max(mostWaiting.Load(), waiting.Add(1)))
-			defer waiting.Add(-1)
 			select {
 			case turns <- struct{}{}:
 				defer func() { <-turns }()
@@ -51,8 +48,27 @@ func TestASourceLogThatAnswersInTurnIsSlowButDoesNotHang(t *testing.T) {
 				}
 			}
 		}
-		if most := mostWaiting.Load(); most > 250 {
-			t.Errorf("%d calls have waited for the log", most)
+	})
+}
+
+func TestALogThatAnswersGetsAtMost32CallsOfARequest(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		east, _ := newCopying(t, nil)
+		var request host.DescribeRequest
+		for _, topic := range numberedTopics("t", 400) {
+			east.produce(topic, 0)
+			request.Topics = append(request.Topics, host.TopicQuery{Name: topic})
+		}
+
+		var calls gauge
+		east.setHook(func(ctx context.Context, _, _ string) error {
+			calls.add(1)
+			defer calls.add(-1)
+			return wait(ctx, 200*time.Millisecond)
+		})
+		answer, err := east.Source().Describe(t.Context(), request)
+		if _, most := calls.read(); err != nil || len(answer.Topics) != 400 || most != 32 {
+			t.Errorf("%d topics are described by up to %d calls at a time: %v", len(answer.Topics), most, err)
 		}
 	})
 }
