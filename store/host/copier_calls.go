@@ -14,8 +14,8 @@ import (
 // the topic's lock. The zero value is ready.
 type calls struct {
 	mu sync.Mutex
-	// The calls that were given up have a list of their own, so that a producer's write visits no other write.
-	running, givenUp *call
+	// first begins a list. The calls that were given up come first, so that a producer's write visits no running call.
+	first *call
 }
 
 // purpose says who waits for a call.
@@ -44,17 +44,17 @@ type call struct {
 	since time.Time
 	// givenUp is when a slow call has failed because its context was done. It then counts for [condition.HangLasts].
 	givenUp time.Time
-	// next is the next call of a list, and at the pointer of that list to this one.
+	// next is the next call of the list, and at the pointer of the list to this one.
 	next *call
 	at   **call
 }
 
-func (c *call) addTo(list **call) {
-	c.next, c.at = *list, list
+func (c *call) insert(at **call) {
+	c.next, c.at = *at, at
 	if c.next != nil {
 		c.next.at = &c.next
 	}
-	*list = c
+	*at = c
 }
 
 // remove leaves c.next, so that a loop over the list can go on.
@@ -95,21 +95,25 @@ func (all *calls) begin(key callKey) *call {
 	defer all.mu.Unlock()
 
 	now := time.Now()
-	for c := all.running; c != nil && key.purpose != forDuties; c = c.next {
-		if c.callKey == key && now.Sub(c.since) >= slowAfter {
+	for c := all.first; c != nil && key.purpose != forDuties; c = c.next {
+		if c.callKey == key && c.givenUp.IsZero() && now.Sub(c.since) >= slowAfter {
 			return nil
 		}
 	}
 
-	begun := &call{callKey: key, since: now}
-	all.forget(now)
-	for c := all.givenUp; c != nil; c = c.next {
-		if c.callKey == key {
+	begun, at := &call{callKey: key, since: now}, &all.first
+	for c := all.first; c != nil && !c.givenUp.IsZero(); c = c.next {
+		switch {
+		case c.isForgotten(now):
+			c.remove()
+		case c.callKey == key:
 			begun.since = c.since
 			c.remove()
+		default:
+			at = &c.next
 		}
 	}
-	begun.addTo(&all.running)
+	begun.insert(at)
 	return begun
 }
 
@@ -120,34 +124,14 @@ func (all *calls) end(ended *call, isGivenUp bool) {
 	ended.remove()
 	if isGivenUp && time.Since(ended.since) >= slowAfter {
 		ended.givenUp = time.Now()
-		ended.addTo(&all.givenUp)
-	}
-}
-
-// forget removes the calls that were given up long ago. The caller must hold all.mu.
-func (all *calls) forget(now time.Time) {
-	for c := all.givenUp; c != nil; c = c.next {
-		if c.isForgotten(now) {
-			c.remove()
-		}
-	}
-}
-
-// each yields the calls that run or were given up. The caller must hold all.mu.
-func (all *calls) each(yield func(*call) bool) {
-	for _, c := range [...]*call{all.running, all.givenUp} {
-		for ; c != nil; c = c.next {
-			if !yield(c) {
-				return
-			}
-		}
+		ended.insert(&all.first)
 	}
 }
 
 func (all *calls) isEmpty() bool {
 	all.mu.Lock()
 	defer all.mu.Unlock()
-	return all.running == nil && all.givenUp == nil
+	return all.first == nil
 }
 
 // oldest returns the oldest selected call, or the zero value.
@@ -155,9 +139,11 @@ func (all *calls) oldest(selects func(callKey) bool) (oldest condition.Call) {
 	all.mu.Lock()
 	defer all.mu.Unlock()
 
-	all.forget(time.Now())
-	for c := range all.each {
-		if selects(c.callKey) {
+	now := time.Now()
+	for c := all.first; c != nil; c = c.next {
+		if c.isForgotten(now) {
+			c.remove()
+		} else if selects(c.callKey) {
 			oldest = older(oldest, condition.Call{Name: c.name, Since: c.since})
 		}
 	}
@@ -174,7 +160,7 @@ func (all *calls) block() bool {
 	defer all.mu.Unlock()
 
 	now := time.Now()
-	for c := range all.each {
+	for c := all.first; c != nil; c = c.next {
 		isOwn := c.purpose == forDuties || c.purpose == forTopic
 		if isOwn && now.Sub(c.since) >= blockedAfter && !c.isForgotten(now.Add(condition.HangLasts/2)) {
 			return true

@@ -73,9 +73,7 @@ type cursor struct {
 	// end is the highest offset up to which the partition is known to be readable. checkedEnd is its end in the last
 	// description that [Job.CheckSource] has accepted.
 	end, checkedEnd int64
-	// maxBytes is an additional limit on the bytes of one read of this partition, or 0.
-	maxBytes int
-	waiting  []arrival
+	waiting         []arrival
 
 	// problem is why the last read of the partition, or the append of its chunk, has failed, or nil. The next read is
 	// not made before retryAt.
@@ -87,6 +85,8 @@ type cursor struct {
 	// liveReads is how many more reads may end short of the partition's end before it counts as a backlog. Only reads
 	// lower it: a description of a busy partition always has records that are still under way.
 	liveReads uint8
+	// maxBytes is an additional limit on the bytes of one read of this partition, or 0.
+	maxBytes int32
 
 	// queue is the [queue] whose requests read this partition. It is nil if the cursor has reached until, or was
 	// dropped.
@@ -179,7 +179,7 @@ func (f *feed) follow(source *SourceTopic, partitions []wanted, isUrgent bool, c
 		if c.next >= source.readable(p) {
 			c.liveReads = maxShortReads
 		}
-		c.until, c.maxBytes, c.wantsCheck = want.until, want.maxBytes, false
+		c.until, c.maxBytes, c.wantsCheck = want.until, int32(want.maxBytes), false
 		c.end, c.checkedEnd = source.readable(p), source.EndOffsets[p]
 		if c.queue == nil || !c.queue.isApart || c.next >= c.until {
 			r.place(c)

@@ -323,7 +323,7 @@ func (q *queue) nextRead() (_ *read, retryAt time.Time) {
 	for i, c := range next.cursors {
 		next.Spans[i] = Span{Topic: c.feed.topic, TopicID: c.feed.topicID, Partition: c.partition, Leader: c.leader, From: c.next, MaxBytes: partitionBytes}
 		if c.maxBytes > 0 {
-			next.Spans[i].MaxBytes = min(c.maxBytes, partitionBytes)
+			next.Spans[i].MaxBytes = min(int(c.maxBytes), partitionBytes)
 		}
 		if q.reader.isFull() && !c.feed.isUrgent {
 			next.Spans[i].MaxBytes = min(max(c.feed.spareBytes, leastBytes), partitionBytes)

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"sync"
 	"sync/atomic"
+	"testing"
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/store"
@@ -33,11 +34,14 @@ type topic struct {
 	partitions []partition
 	configs    map[string]string
 	state      []byte
+	// isChanging is set during an Append and a write of the tasks.
+	isChanging bool
 }
 
 // costlyLog is a [host.Log] whose calls cost time. They don't wait for each other, except for the bytes of the disk.
 type costlyLog struct {
 	*costs
+	t       *testing.T
 	cluster string
 	disk    pipe
 
@@ -63,6 +67,17 @@ func (l *costlyLog) after(ctx context.Context, cost time.Duration, name string, 
 		l.with(name, do)
 	}
 	return err
+}
+
+// beginChange checks that only one call at a time changes a topic.
+func (l *costlyLog) beginChange(name string) (end func()) {
+	l.with(name, func(t *topic) {
+		if t.isChanging {
+			l.t.Errorf("two calls change %s at a time", name)
+		}
+		t.isChanging = true
+	})
+	return func() { l.with(name, func(t *topic) { t.isChanging = false }) }
 }
 
 func (l *costlyLog) names() []string {
@@ -126,6 +141,7 @@ func (l *costlyLog) create(name string, partitions int, configs map[string]strin
 }
 
 func (l *costlyLog) Append(ctx context.Context, name string, i int, entries []host.Entry, _ int64) error {
+	defer l.beginChange(name)()
 	if err := l.disk.send(ctx, sizeOf(entries)); err != nil {
 		return err
 	}

@@ -104,7 +104,7 @@ type server struct {
 // format gives the server an empty log and an empty store.
 func (s *server) format(id string) {
 	d := s.day
-	s.log = &costlyLog{costs: &d.costs, cluster: id, disk: pipe{rate: d.diskRate}, topics: map[string]*topic{}}
+	s.log = &costlyLog{costs: &d.costs, t: d.t, cluster: id, disk: pipe{rate: d.diskRate}, topics: map[string]*topic{}}
 	s.line.rate = d.lineRate
 	s.backend = faultkv.New(memstore.New(nil))
 	s.backend.Delay(faultkv.Requests, d.store)

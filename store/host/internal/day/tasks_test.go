@@ -75,7 +75,10 @@ func (s *server) alterConfigs(ctx context.Context, changes map[string]map[string
 
 // writeTask changes a topic in memory. The caller syncs all its changes together.
 func (s *server) writeTask(ctx context.Context, name string, edit func(*topic)) error {
-	return s.WriteTask(ctx, name, func() error { return s.log.after(ctx, 20*us, name, edit) })
+	return s.WriteTask(ctx, name, func() error {
+		defer s.log.beginChange(name)()
+		return s.log.after(ctx, 20*us, name, edit)
+	})
 }
 
 func (s *server) GroupOffsets(ctx context.Context, remote *store.Link, selects func(string) bool) (list []host.GroupOffset, _ error) {
