@@ -86,7 +86,7 @@ func (g *gate) deepSteps() []step {
 		return []step{{"deep-progress", "3000 scenarios in which hosts must keep one writer and all records, and finish their work after faults", g.commandStep(command{
 			env:  []string{"RAPID_CHECKS=3000"},
 			args: []string{"go", "test", "-count=1", "-timeout=" + deepTimeout.String(), "./store/host/internal/progress"},
-		})}}
+		})}, {"deep-progress/day", "200 ordinary days on which every call costs time", g.long("./store/host/internal/day", "-run=^TestADrawnDay$", "-day.cases=200")}}
 	case "seeds":
 		return g.seedsSteps()
 	case "scale":
