@@ -41,7 +41,7 @@ var (
 		Code: "pair-offsets-both-ways", Severity: SeverityWarning, Confidence: link.Observed, Source: "LAB14",
 		Title:   "Both halves sync the offsets of the same consumer groups.",
 		Why:     "Each cluster overwrites the other's offsets.",
-		Cure:    "Select on each half only the groups that read from its source, or use topicTypes.",
+		Cure:    `A failback needs the sync on both halves, so add "topicTypes":["LOCAL_MIRROR"] to the filters of both. That works on clusterlink's servers, and is undocumented for Confluent's.`,
 		Example: `{"body":{"remote_cluster_id":"cluster-b","configs":[{"name":"bootstrap.servers","value":"broker-a.example.com:9092"},{"name":"link.mode","value":"BIDIRECTIONAL"},{"name":"consumer.offset.sync.enable","value":"true"},{"name":"consumer.offset.group.filters","value":"{\"groupFilters\":[{\"name\":\"*\",\"patternType\":\"LITERAL\",\"filterType\":\"INCLUDE\"}]}"}]},"other":{"body":{"remote_cluster_id":"cluster-a","configs":[{"name":"bootstrap.servers","value":"broker-b.example.com:9092"},{"name":"link.mode","value":"BIDIRECTIONAL"},{"name":"consumer.offset.sync.enable","value":"true"},{"name":"consumer.offset.group.filters","value":"{\"groupFilters\":[{\"name\":\"*\",\"patternType\":\"LITERAL\",\"filterType\":\"INCLUDE\"}]}"}]}}}`,
 	}
 	rulePairEcho = &Rule{
@@ -105,9 +105,9 @@ func (p *pair) both(shape Shape) {
 		return
 	}
 	// What messages call the other one.
-	one := "half"
-	if shape == TwoDestinationInitiated {
-		one = "link"
+	one, offsetsHint := "half", rulePairOffsets.Cure
+	if shape == TwoDestinationInitiated { // one-way links have neither a failback nor topicTypes
+		one, offsetsHint = "link", "Select on each link only the groups that read from its source."
 	}
 	group, offsets := p.offsets()
 	groups := "the same groups"
@@ -119,7 +119,7 @@ func (p *pair) both(shape Shape) {
 			h.add(rulePairSamePrefix, h.valueOf(kPrefix), "this "+one+" and the other one have the prefix "+show(prefix)+", so mirror topics on both clusters have the same names")
 		}
 		if offsets {
-			h.add(rulePairOffsets, h.valueOf(kGroupFilters), "this "+one+" and the other one sync the offsets of "+groups+" (consumer.offset.group.filters), so each overwrites the other's")
+			h.add(rulePairOffsets, h.valueOf(kGroupFilters), "this "+one+" and the other one sync the offsets of "+groups+" (consumer.offset.group.filters), so each overwrites the other's", offsetsHint)
 		}
 		echo(other, h, one)
 	})
