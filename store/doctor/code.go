@@ -42,7 +42,7 @@ var codes = []Code{
 	{string(link.TaskAuthenticationError), ofTask, "the other cluster rejects the link's credentials", "Set sasl.jaas.config and sasl.mechanism of the link to credentials that the other cluster accepts.", taskEnum},
 	{string(link.TaskBrokerAuthenticationError), ofTask, "the credentials of this cluster's brokers are rejected", "Correct the credentials that the brokers of this cluster use.", taskEnum},
 	{string(link.TaskMisconfigurationError), ofTask, "a sync is enabled without the filters that it needs", "Set the filters that the task needs, or disable its sync.", "ISS confluentinc/cli#3072"},
-	{string(link.TaskRemoteLinkNotFound), ofTask, "the other cluster has no half of the link with this name", "Create the other half of the link, with the same name.", "LAB1; OAS 20628"},
+	{string(link.TaskRemoteLinkNotFound), ofTask, "the other cluster has no half of the link with this name", "Create the other half of the link, with the same name. That does not help a restore that waits: withdraw it by a failover.", "LAB1; OAS 20628"},
 	{string(link.TaskLinkNotFound), ofTask, "this cluster has no link with this name", "List the links again: the link may be deleted.", taskEnum},
 	{string(link.TaskConsumerGroupInUse), ofTask, "a consumer group whose offsets are synced has consumers on this cluster; once they stop, it is set back to the source's offsets, unless consumer.offset.group.filters excludes it", "Stop the consumers of that group on this cluster.", "LAB10; OAS 20628"},
 	{string(link.TaskAuthorizationError), ofTask, "the link's principal lacks a permission on the other cluster", "Grant the link's principal that right on the other cluster.", taskEnum},
@@ -52,7 +52,7 @@ var codes = []Code{
 	{string(link.TaskPolicyViolation), ofTask, "a policy of a cluster forbids it", "Change the request or the policy that the message names.", taskEnum},
 	{string(link.TaskACLLimitExceeded), ofTask, "more ACLs are selected than this cluster accepts", "Narrow acl.filters.", taskEnum},
 	{string(link.TaskRemoteMirrorNotFound), ofTask, "the topic on the other cluster is no mirror topic of this link", "List the mirror topics of the other cluster: truncate-and-restore needs a STOPPED mirror topic of this link there.", "PAT1; OAS 20628"},
-	{string(link.TaskUnknownTopicOrPartition), ofTask, "a topic or partition does not exist on the other cluster", "Check whether the topic exists on the other cluster.", taskEnum},
+	{string(link.TaskUnknownTopicOrPartition), ofTask, "a topic or partition does not exist on the other cluster, or a partition has no leader", "Check whether the topic exists on the other cluster, and whether its partitions have leaders on both.", taskEnum},
 	{string(link.TaskInvalidTopic), ofTask, "the name of a topic is invalid on a cluster", "Rename the topic, or exclude it in the filters.", taskEnum},
 	{string(link.TaskInvalidRequest), ofTask, "a cluster rejects a request of the task", "Read the error message for the reason.", taskEnum},
 	{string(link.TaskLinkCoordinatorNotEnabled), ofTask, "a cluster has no link coordinator", "Enable it in the configuration of its brokers.", taskEnum},
@@ -78,6 +78,9 @@ func Codes() []Code { return slices.Clone(codes) }
 // inUse matches the name of a consumer group in the message of an error.
 var inUse = regexp.MustCompile(`(?i)\bgroups? ['"]?([^\s'",]+)`)
 
+// leaderlessCluster matches the words for a missing leader, with its cluster if the server knows that.
+var leaderlessCluster = regexp.MustCompile(`no leader( on (?:this|the other) cluster)?`)
+
 // noGroups are the words that inUse mistakes for a name, in a message that names no group.
 var noGroups = []string{"of", "is", "are", "that", "which", "whose", "in", "on", "has", "reads"}
 
@@ -90,16 +93,17 @@ func cureOf(of, code, message string) string {
 
 	switch m := inUse.FindStringSubmatch(message); {
 	case of == ofTask && isDiverged(message):
-		return "Request a failover of the topic, which withdraws the restore and cuts nothing. " + cureDiverged
+		return "Request a failover of the topic, which withdraws the restore and cuts nothing. " + cureNoRestore
 	case of == ofTask && isCutOffReversal(message):
 		return cureReversal
 	case code == string(link.TaskUnknownTopicOrPartition) && strings.Contains(message, "no leader"):
-		return "Bring the brokers of that partition back; it may be on either cluster. The topic then goes on by itself."
+		where := cmp.Or(leaderlessCluster.FindStringSubmatch(message)[1], "; it may be on either cluster")
+		return "Bring the brokers of that partition back" + where + ". The topic then goes on by itself."
 	case code != string(link.TaskConsumerGroupInUse), message == "":
 		// Without a message, it is unknown whether the reason names a group.
 		return codes[i].Cure
 	case m != nil && !slices.Contains(noGroups, m[1]):
-		return strings.Replace(codes[i].Cure, "that group", "group "+m[1], 1)
+		return strings.Replace(codes[i].Cure, "that group", "group "+messages{}.quote(m[1]), 1)
 	}
 	return "Stop the consumers of the topic on this cluster. The reason names no group, so list the consumer groups."
 }

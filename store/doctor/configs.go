@@ -297,7 +297,7 @@ func (p *planner) checkChanges(item *reader.Item, d *validate.Difference, change
 }
 
 func (p *planner) reportInvalid(linkName, topic, text string, problem *validate.Problem) {
-	p.add(codeInvalid, validate.SeverityError, linkName, topic, text+because(problem.Message), hideInMessage(problem.Hint))
+	p.add(codeInvalid, validate.SeverityError, linkName, topic, text+p.because(problem.Message), hideInMessage(problem.Hint))
 }
 
 var configName = regexp.MustCompile(`^\w[\w.-]*$`)

@@ -90,7 +90,7 @@ func (p *planner) checkLoss(m *mirror) bool {
 // checkCountable reports whether a dry run can count the records that a topic's failback deletes, and adds a finding if not.
 func (p *planner) checkCountable(m *mirror) bool {
 	if a := p.dryRuns[cmp.Or(m.source, m.topic)]; a != nil && a.Failed() {
-		p.add(codeDryRunRejected, validate.SeverityError, m.link, m.topic, "the dry run of truncate-and-restore was rejected"+because(a.ErrorMessage),
+		p.add(codeDryRunRejected, validate.SeverityError, m.link, m.topic, "the dry run of truncate-and-restore was rejected"+p.because(a.ErrorMessage),
 			cureOfDryRun(a.ErrorMessage))
 		return false
 	}
@@ -110,16 +110,17 @@ var dryRunCures = []struct {
 	message *regexp.Regexp
 	cure    string
 }{
-	{regexp.MustCompile(text.Diverged), cureDiverged + " Then list both clusters, and count again."},
+	{regexp.MustCompile(text.Diverged), cureNoRestore + " Afterwards list both clusters, and count again."},
 	{notAuthorized, cureNotAuthorized},
-	{regexp.MustCompile(`(?i)bi-?directional|prefix`), "It needs a bidirectional link without a prefix. " + cureMirrorAnew},
+	{regexp.MustCompile(`(?i)bi-?directional|prefix`), "It needs a bidirectional link without a prefix. " + cureNoRestore},
 	{regexp.MustCompile(`does not exist|doesn't exist`), "The other cluster has no such topic: create it there as a mirror topic. Then list both clusters, and count again."},
-	{regexp.MustCompile(`earlier topic|was replaced|did not stop later`), "The topic on the other cluster may have the newer records, so compare both first. " + cureMirrorAnew},
+	{wrongDirection, "The topic on the other cluster may have the newer records. " + cureTwoWriters},
 	{regexp.MustCompile(`already a mirror|is PENDING_`), "The other cluster mirrors the topic already, or is about to: add a new listing of it with --other, and count again."},
-	{regexp.MustCompile(`has failed`), "Examine the FAILED topic on the other cluster first. " + cureMirrorAnew},
+	{regexp.MustCompile(`has failed`), "Examine the FAILED topic on the other cluster first. " + cureNoRestore},
 }
 
-const cureMirrorAnew = "To go on without a restore, save the records of the topic on the other cluster, delete it, and create it again as a mirror topic."
+// wrongDirection matches the rejections of a restore that may delete the records which matter.
+var wrongDirection = regexp.MustCompile(`earlier topic|was replaced|did not stop later|restore was withdrawn`)
 
 func cureOfDryRun(message string) string {
 	for _, row := range dryRunCures {

@@ -69,15 +69,15 @@ func (p *planner) isHeldUp(m *mirror, r *route) bool {
 
 	switch there := lossOf(p.losses.there[ofPeer], r.losslessVerb(fsm.Peer)); {
 	case own != nil:
-		p.add(codeMirrorLoss, validate.SeverityError, m.link, m.topic, "the topic is incomplete, so the plan neither promotes nor reverses it"+because(own.ErrorMessage),
+		p.add(codeMirrorLoss, validate.SeverityError, m.link, m.topic, "the topic is incomplete, so the plan neither promotes nor reverses it"+p.because(own.ErrorMessage),
 			"To make it writable as it is, run: "+p.site(m.assumed).verb(link.Failover, names{m.topic}, m.link, verbMode{})+
 				". A server that is built on clusterlink can also accept the loss, which allows a promotion.")
 	case unnamed != nil:
-		p.add(codeMirrorLoss, validate.SeverityError, m.link, m.topic, "a listing has a loss without the name of its topic, so the plan promotes and reverses none"+because(unnamed.ErrorMessage),
+		p.add(codeMirrorLoss, validate.SeverityError, m.link, m.topic, "a listing has a loss without the name of its topic, so the plan promotes and reverses none"+p.because(unnamed.ErrorMessage),
 			"Plan for that topic with --topic, which offers its failover. Plan for the others without that listing.")
 	case there != nil && p.isOtherListed(m.link):
-		p.add(codeMirrorLoss, validate.SeverityError, m.link, m.topic, "the mirror topic on the other cluster is incomplete, so it can't be reversed"+because(there.ErrorMessage),
-			"Delete that mirror topic, create it again, and make a new plan.")
+		p.add(codeMirrorLoss, validate.SeverityError, m.link, m.topic, "the mirror topic on the other cluster is incomplete, so it can't be reversed"+p.because(there.ErrorMessage),
+			"Save the records that only that mirror topic has, delete it, create it again, and make a new plan.")
 	default:
 		return false
 	}
@@ -94,9 +94,9 @@ func (p *planner) warnOfDamage(m *mirror, r *route) {
 	switch {
 	case !stops, m.restoreCure == cureInterrupted:
 	case m.status == link.MirrorFailed:
-		p.add(codeDamaged, validate.SeverityWarning, m.link, m.topic, "FAILED before the failover, so the logs may differ: don't restore the source in a failback",
-			"Note these names: afterwards no listing shows the failure. To fail back, save the records of the source topic, delete it, and create it again as a mirror topic.")
+		p.add(codeDamaged, validate.SeverityWarning, m.link, m.topic, "FAILED before the failover, so the logs may differ",
+			"Note these names: afterwards no listing shows the failure. Compare them with their sources before a failback: Confluent's service or an older server may not notice the difference.")
 	case reasons != nil:
-		p.add(codeDamaged, validate.SeverityWarning, m.link, m.topic, "incomplete, and made writable as it is"+because(reasons[slices.IndexFunc(reasons, isLoss)].ErrorMessage), "")
+		p.add(codeDamaged, validate.SeverityWarning, m.link, m.topic, "incomplete, and made writable as it is"+p.because(reasons[slices.IndexFunc(reasons, isLoss)].ErrorMessage), "")
 	}
 }

@@ -105,7 +105,7 @@ func TestFailoverNamesDamageFirstAndLast(t *testing.T) {
 	header, rest, _ := strings.Cut(doctor.PlanScript(l, nil, fsm.GoalWritable, nil), "\n(set ")
 	_, closing, _ := strings.Cut(rest, "\nremarks() {\n")
 	for _, want := range []string{
-		"topic orders: FAILED before the failover, so the logs may differ: don't restore the source",
+		"topic orders: FAILED before the failover, so the logs may differ",
 		"topic prices: incomplete", "rejects the link's credentials",
 	} {
 		if !strings.Contains(header, want) || !strings.Contains(closing, want) {
@@ -118,9 +118,10 @@ func TestHintsOfRejectedDryRuns(t *testing.T) {
 	for message, want := range map[string]string{
 		"Link 'dr' is not bidirectional on both sides.": "bidirectional link",
 		"Topic 'orders' does not exist.":                "has no such topic",
-		"By the stored sequence numbers, topic 'orders' did not stop later on the other cluster than here.":      "compare both",
-		"Topic 'orders' on the other cluster has mirrored an earlier topic with another ID, so this one can't …": "compare both",
+		"By the stored sequence numbers, topic 'orders' did not stop later on the other cluster than here.":      "Compare both",
+		"Topic 'orders' on the other cluster has mirrored an earlier topic with another ID, so this one can't …": "Compare both",
 		"Topic 'orders' can't be restored, because the logs have diverged: …":                                    "Save the records",
+		"Topic 'orders' has got records since its restore was withdrawn, and a restore would delete them.":       "Compare both",
 		"The other cluster of 'dr' can't be reached.":                                                            "Remove the cause",
 	} {
 		l := listed(t, activeLink, row("orders", "STOPPED"), fmt.Sprintf(`[{"mirror_topic_name":"orders","error_code":"400","error_message":%q}]`, message))

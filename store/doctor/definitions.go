@@ -3,6 +3,7 @@ package doctor
 import (
 	"cmp"
 	"path"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -117,6 +118,9 @@ func (p *planner) readLink(d *definitions, item *reader.Item) {
 const cureUnresolved = "Fill in the values; for Terraform, pass the output of terraform show -json for a plan."
 
 const mayNotExist = "its resource may not exist, because of its count or for_each"
+
+// eachMember matches an expression with the key or the value of a member of Terraform's for_each.
+var eachMember = regexp.MustCompile(`\$\{.*\beach\.(?:key|value)\b`)
 
 // isExpression reports whether a name or an id is a placeholder. Names such as YOUR_TOPIC are valid, so only
 // the signs of templates count.
@@ -235,6 +239,8 @@ func (p *planner) planMirrors(wanted []*wantedMirror, prefixes map[string]string
 		spelled := cmp.Or(w.request.MirrorTopicName, w.request.SourceTopicName) // without the prefix that the link adds
 		differs := slices.ContainsFunc(byTopic[topic], func(other *wantedMirror) bool { return other.link != w.link || other.verb != w.verb })
 		switch {
+		case eachMember.MatchString(w.topic + " " + w.request.SourceTopicName):
+			p.add(codeUnresolved, validate.SeverityWarning, w.link, w.topic, "the mirror topics of a for_each are not compared, so some may be missing or differ", cureUnresolved)
 		case w.topic == "" || w.link == "" || isExpression(w.topic) || isExpression(w.link) || isExpression(w.request.SourceTopicName):
 			p.add(codeUnresolved, validate.SeverityWarning, w.link, w.topic, "the mirror topic is not compared: a name in its definition is missing or an expression", cureUnresolved)
 		case !p.selects(w.link, w.topic) && !p.selects(w.link, spelled):

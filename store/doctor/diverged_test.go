@@ -18,7 +18,7 @@ func TestNoHintLeadsToARestoreFromAFailedTopic(t *testing.T) {
 				t.Fatal(findings)
 			}
 			cure := findings[0].Cure
-			if !strings.Contains(cure, "the only copy") || !strings.Contains(cure, "don't restore the source") || strings.Contains(cure, "the plan from there") {
+			if !strings.Contains(cure, "the only copy") || strings.Contains(cure, "the plan from there") {
 				t.Errorf("the cure is %q", cure)
 			}
 		})

@@ -27,7 +27,7 @@ import (
 // of the listing. A healthy cluster has no findings.
 func Examine(l *listing.Listing) []Finding {
 	l = newest(l)
-	x := examiner{l: l, health: healths(l)}
+	x := examiner{messages: messagesOf(l), l: l, health: healths(l)}
 	for i := range l.Mirrors {
 		if isPending(l.Mirrors[i].MirrorStatus) {
 			x.pending++
@@ -59,13 +59,14 @@ func Examine(l *listing.Listing) []Finding {
 		}
 		message := cmp.Or(b.Message, b.Detail, b.Title)
 		code, cure := rejection(b.ErrorCode, message)
-		x.add(code, validate.SeverityError, "", "", text+": "+hideInMessage(message), cure)
+		x.add(code, validate.SeverityError, "", "", text+": "+x.quote(message), cure)
 	}
 	return x.findings
 }
 
 type examiner struct {
 	findings
+	messages
 	l      *listing.Listing
 	health map[string]*health
 	// pending is the number of mirror topics in a pending status.
@@ -105,7 +106,7 @@ func (x *examiner) link(d *link.LinkData) {
 		if !slices.Contains(ownMistakes, d.LinkError) {
 			cure = strings.TrimSpace(cure + x.nextPlan(d.LinkName))
 		}
-		x.add(codeLinkError, validate.SeverityError, d.LinkName, "", "the link reports "+string(d.LinkError)+because(d.LinkErrorMessage), cure)
+		x.add(codeLinkError, validate.SeverityError, d.LinkName, "", "the link reports "+string(d.LinkError)+x.because(d.LinkErrorMessage), cure)
 	case d.LinkState == link.LinkPaused:
 		x.add(codeLinkPaused, validate.SeverityWarning, d.LinkName, "", "the link is paused: its mirror topics copy nothing", "To resume the link, set cluster.link.paused=false.")
 	case d.LinkState == link.LinkUnavailable:
@@ -129,16 +130,6 @@ func (x *examiner) link(d *link.LinkData) {
 	}
 }
 
-func because(message string) string {
-	if message == "" {
-		return ""
-	}
-	return ": " + hideInMessage(message)
-}
-
-// reason returns an error of a task or a transition with its message.
-func reason(e link.LinkTaskError) string { return string(e.ErrorCode) + because(e.ErrorMessage) }
-
 // task reports the errors of a task, which it can also have while it is ACTIVE.
 func (x *examiner) task(linkName string, t *link.LinkTask) {
 	text, severity := "task "+string(t.TaskName)+" is in error", validate.SeverityError
@@ -154,7 +145,7 @@ func (x *examiner) task(linkName string, t *link.LinkTask) {
 			continue
 		}
 		reports = true
-		text += " " + reason(e)
+		text += " " + x.reason(e)
 	}
 	if reports {
 		x.add(codeTaskError, severity, linkName, "", text, cureOfAll(t.Errors))
@@ -217,7 +208,7 @@ func (x *examiner) mirror(d *link.MirrorData) {
 	case s == "" && len(blockers) > 0:
 		text := "the mirror topic does not reach its next status"
 		for _, e := range blockers {
-			text += "; blocked by " + reason(e)
+			text += "; blocked by " + x.reason(e)
 		}
 		add(codeMirrorPending, validate.SeverityWarning, text, cureOfAll(blockers))
 	case s == link.MirrorActive, s == link.MirrorStopped, s == "", s.Overlay():
@@ -232,7 +223,7 @@ func (x *examiner) mirror(d *link.MirrorData) {
 			cure = cureOf(ofMirror, string(why), "")
 		}
 		for _, e := range withoutLosses(d.TransitionErrors) {
-			text += "; it reports " + reason(e)
+			text += "; it reports " + x.reason(e)
 		}
 		if mayBeInterrupted(d, x.health[d.LinkName]) {
 			cure = cureIfInterrupted + " Otherwise: " + cure
@@ -241,9 +232,12 @@ func (x *examiner) mirror(d *link.MirrorData) {
 	case isPending(s):
 		text, errors := "the mirror topic is changing state: "+string(s), x.waitsFor(d)
 		for _, e := range errors {
-			text += "; blocked by " + reason(e)
+			text += "; blocked by " + x.reason(e)
 		}
 		cure := cureOfAll(errors)
+		if s == link.MirrorPendingSetupForRestore && slices.ContainsFunc(errors, isOtherHalfOrTopicLost) {
+			cure = cureLostRestore
+		}
 		if cure == "" && lossOf(d.TransitionErrors, link.Promote) == nil { // a loss has a finding and a hint of its own
 			cure = x.waitCure(d)
 		}
@@ -355,13 +349,15 @@ func (x *examiner) answer(a *link.AlterMirrorData) {
 	case isAlreadyStopped(a):
 		cure = "Nothing to do: the topic is STOPPED, and producers may write to it."
 	case isDiverged(a.ErrorMessage):
-		cure = cureDiverged
+		cure = cureNoRestore
+	case wrongDirection.MatchString(a.ErrorMessage):
+		cure = cureTwoWriters
 	case isRejectedForReversal(a.ErrorMessage):
 		cure = cureReversal
 	case cure == "":
 		cure = "List the mirror topic again, correct the cause that the message names, and make a new plan with linkctl plan."
 	}
-	x.add(code, validate.SeverityError, "", a.MirrorTopicName, text+because(a.ErrorMessage), cure)
+	x.add(code, validate.SeverityError, "", a.MirrorTopicName, text+x.because(a.ErrorMessage), cure)
 }
 
 func isAlreadyStopped(a *link.AlterMirrorData) bool {

@@ -7,8 +7,8 @@ import (
 	"github.com/clusterlink-go/clusterlink/internal/lib/text"
 )
 
-// Effects returns lines that say what the restores and reversals among the steps of [Plan] do to clients and configs,
-// and that a failover may withdraw a restore. Show them before an [Outline]; a script has them at its top.
+// Effects returns lines that say what the restores and reversals among the steps of [Plan] do to clients and configs.
+// Show them before an [Outline]; a script has them at its top.
 func Effects(steps []Step) []string {
 	lines := effects(groups(steps))
 	for i := range lines {
@@ -25,7 +25,7 @@ func effects(all []*group) (lines []string) {
 		}
 		if some := requestsOn(all, peer, (*Step).isReversal); some != nil {
 			mirror, source := clustersOf(some)
-			reversals = append(reversals, effectsOfReversal(mirror, source, some[0].maxLag())...)
+			reversals = append(reversals, effectsOfReversal(mirror, source, &some[0].Step)...)
 		}
 	}
 
@@ -35,7 +35,7 @@ func effects(all []*group) (lines []string) {
 			"  first --goal source, while the clients run; then, once the lag is small, stop the clients and use --goal mirror.",
 		}
 	}
-	return slices.Concat(lines, effectsOfWithdrawal(all), restores, reversals)
+	return slices.Concat(lines, restores, reversals)
 }
 
 func effectsOfRestore(restored, source string) []string {
@@ -46,10 +46,15 @@ func effectsOfRestore(restored, source string) []string {
 	}
 }
 
-func effectsOfReversal(mirror, source string, maxLag int64) []string {
+func effectsOfReversal(mirror, source string, s *Step) []string {
+	when := "only at a lag of at most " + recordCount(s.maxLag())
+	if s.AnyLag {
+		when = "at any lag, and nobody can write until the backlog is copied"
+	}
 	return []string{
 		"REVERSAL: stop the producers and consumers on both clusters. Nobody can write until it ends, and a running consumer can hold it up.",
-		"  A script requests it only at a lag of at most " + recordCount(maxLag) + " (--max-lag). Afterwards, move the clients to " + mirror + ".",
+		"  A script requests it " + when + " (--max-lag). Afterwards, move the clients to " + mirror + ".",
+		"  Consumers keep their place only if the link on " + mirror + " syncs their offsets. Otherwise they go back to their old offsets there.",
 		"  The topics on " + source + " become read-only, and take over the retention and other synced configs of " + mirror + ".",
 	}
 }

@@ -42,6 +42,7 @@ type groupKey struct {
 	to     link.MirrorStatus
 	urgent bool
 	maxLag int64
+	anyLag bool
 }
 
 // groups combines equal steps of several topics, and all configs of a link. Each topic keeps the order of its steps,
@@ -75,7 +76,7 @@ func groups(steps []Step) []*group {
 			continue
 		}
 
-		key := groupKey{s.Link, s.kind, s.at, *s.guard, s.Event, s.To, s.urgent, s.maxLag()}
+		key := groupKey{s.Link, s.kind, s.at, *s.guard, s.Event, s.To, s.urgent, s.maxLag(), s.AnyLag}
 		from, _ := slices.BinarySearch(alike[key], max(nextOfTopic[topic], nextOfHalf[half]))
 		if from == len(alike[key]) {
 			alike[key] = append(alike[key], len(list))

@@ -41,31 +41,11 @@ func restoreCure(d *link.MirrorData, h *health) string {
 	return ""
 }
 
+func isOtherHalfOrTopicLost(e link.LinkTaskError) bool {
+	return e.ErrorCode == link.TaskRemoteLinkNotFound || e.ErrorCode == link.TaskRemoteMirrorNotFound
+}
+
 // cureLostRestore is for a restore that waits for a cluster which may never answer.
 const cureLostRestore = "If the other cluster stays down, or has lost the link or the topic, request a failover of this topic: " +
 	"a server that is built on clusterlink then withdraws the restore, and cuts nothing. " +
-	"When the other cluster is back, both topics are writable. Don't restore this one: save the records of the other topic, delete it, and mirror it anew."
-
-// mayHideRestore reports whether the listed status of a topic is that of its link, and the link allows restores.
-func (p *planner) mayHideRestore(m *mirror) bool {
-	if !m.status.Overlay() {
-		return false
-	}
-	c := p.conditions(m.link, m.goal)
-	return !c.Never.Has(fsm.Bidirectional) && !c.Always.Has(fsm.Prefixed)
-}
-
-// effectsOfWithdrawal returns the warning for failovers that may withdraw a restore, or nil. Doctor can't report this
-// as a problem, because the listing of an ordinary outage looks the same.
-func effectsOfWithdrawal(all []*group) []string {
-	for _, g := range all {
-		if slices.ContainsFunc(g.members, func(s *Step) bool { return s.mayWithdraw }) {
-			return []string{
-				"IF YOU WERE FAILING BACK to this cluster: a failover withdraws a restore that the link's state hides.",
-				"  When the other cluster is back, both topics are writable. Don't restore this one:",
-				"  save the records of the other topic, delete it, and mirror it anew.",
-			}
-		}
-	}
-	return nil
-}
+	"When the other cluster is back, both topics are writable. " + cureTwoWriters

@@ -52,7 +52,7 @@ func (x *examiner) kafkaMirrors() {
 		r := reason{p.Mirror, p.Topic, p.State, ""}
 		switch {
 		case p.State == "FAILED":
-			r.text = hideInMessage(p.ErrorMessage)
+			r.text = x.quote(p.ErrorMessage)
 			if r.text == "" {
 				r.text = "the list does not say why"
 			} else if p.RetryAttempt < 0 {

@@ -39,6 +39,8 @@ type Options struct {
 	// MaxLag is the largest lag, in records of one partition, at which a script requests a reversal: nobody can write
 	// until those records are copied. Nil means [DefaultMaxLag], and a negative value 0.
 	MaxLag *int64
+	// AnyLag lets a script request a reversal at once, whatever MaxLag is. It is for a server that lists no lags.
+	AnyLag bool
 	// ClusterIDs has the ids of clusters that definitions name by an expression or an address, such as
 	// var.dr_cluster or broker:9092. Without its id, such a definition has no steps.
 	ClusterIDs map[string]string
@@ -118,6 +120,7 @@ type planner struct {
 	losses
 	goalChecks
 	variables
+	messages
 
 	// peers has the mirror topics on the other cluster, by the half there.
 	peers map[identity.Half]map[string]peerTopic
@@ -147,7 +150,7 @@ type planner struct {
 func newPlanner(l *listing.Listing, o *Options) *planner {
 	l, o = newest(l), cmp.Or(o, &Options{})
 	p := &planner{
-		l: l, options: o, cluster: identity.Cluster(l.LocalCluster), health: healths(l),
+		l: l, options: o, cluster: identity.Cluster(l.LocalCluster), health: healths(l), messages: messagesOf(l),
 		platform: isPlatform(l) && o.Environment == "", // only Confluent Cloud has environments
 		peers:    map[identity.Half]map[string]peerTopic{}, clusterIDs: map[string]string{},
 		facts: map[string]fsm.Conditions{}, routes: map[routeKey]routeResult{}, linkSteps: map[linkStep]bool{}, guards: shared[guard]{},

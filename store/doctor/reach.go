@@ -282,19 +282,21 @@ func (p *planner) mayFollow(m *mirror, peer link.MirrorStatus, r *route) bool {
 	case loses && isPending(m.status):
 		p.add(codeNoWay, validate.SeverityError, m.link, m.topic, fmt.Sprintf("no steps lead from %s to %s while the topic is in that status", m.status, m.goal),
 			"Wait for the next status, and plan again.")
+	case loses && isPending(peer):
+		p.add(codeNoWay, validate.SeverityError, m.link, m.topic, fmt.Sprintf("no steps lead from %s to %s while the topic on the other cluster is %s", m.status, m.goal, peer),
+			"Wait for its next status, list both clusters, and plan again.")
 	case loses && m.restoreCure == cureInterrupted:
 		p.reportLoss(m, cureInterrupted)
-	case loses && p.orderOfStops(m) == peerStoppedLast:
-		p.reportLoss(m, cureStoppedLast)
-	case loses && p.orderOfStops(m) == stopsUnordered:
-		p.reportLoss(m, cureUnordered+p.otherSite(m.link).verb(link.TruncateAndRestore, names{cmp.Or(m.source, m.topic)}, m.link, verbMode{dryRun: true}))
+	case loses && cureOfStops[p.orderOfStops(m)] != "":
+		count := p.otherSite(m.link).verb(link.TruncateAndRestore, names{cmp.Or(m.source, m.topic)}, m.link, verbMode{dryRun: true})
+		p.reportLoss(m, cureOfStops[p.orderOfStops(m)]+" To count on the other cluster: "+count)
 	case loses:
 		cure := "Make it writable first: the plan from there counts the records that are lost. " + p.wholeWay(m) + " shows the whole way."
 		switch {
 		case m.status == link.MirrorFailed:
-			cure = warnDiverged + " " + p.wholeWay(m) + " shows the whole way."
+			cure = warnOnlyCopy + " " + p.wholeWay(m) + " shows the whole way."
 		case peer == link.MirrorFailed:
-			cure = "Examine the FAILED topic on the other cluster first. " + warnDiverged
+			cure = "Examine the FAILED topic on the other cluster first. " + warnOnlyCopy
 		}
 		if m.restoreCure != "" {
 			cure = m.restoreCure + " Otherwise: " + cure
@@ -380,7 +382,6 @@ func (p *planner) addTopicStep(m *mirror, r *route, i int) {
 	case s.Event == fsm.EventFailover:
 		step.Lag = m.lag
 		step.Loses = notCopied(m.lag)
-		step.mayWithdraw = p.mayHideRestore(m)
 		p.tieToOutage(&g, m)
 	case s.Event == fsm.EventTruncateAndRestore:
 		step.Lag, _ = p.recordsAtRisk(m)

@@ -34,7 +34,7 @@ func lossOf(reasons []link.LinkTaskError, verb link.Verb) *link.LinkTaskError {
 func appendNewErrors(list, more []link.LinkTaskError) []link.LinkTaskError {
 	list = slices.Clone(list)
 	for _, e := range more {
-		if !slices.ContainsFunc(list, func(known link.LinkTaskError) bool { return reason(known) == reason(e) }) {
+		if !slices.ContainsFunc(list, func(known link.LinkTaskError) bool { return messages{}.reason(known) == messages{}.reason(e) }) {
 			list = append(list, e)
 		}
 	}
@@ -50,7 +50,7 @@ func (x *examiner) reasons(d *link.MirrorData) {
 		case isLoss(e):
 			x.loss(d.LinkName, d.MirrorTopicName, d.MirrorStatus, e)
 		case !blockersAreTold && e.ErrorCode != link.TaskNoError:
-			x.add(codeMirrorReason, validate.SeverityWarning, d.LinkName, d.MirrorTopicName, "the mirror topic reports "+reason(e), cureOfReason(e))
+			x.add(codeMirrorReason, validate.SeverityWarning, d.LinkName, d.MirrorTopicName, "the mirror topic reports "+x.reason(e), cureOfReason(e))
 		}
 	}
 }
@@ -66,7 +66,7 @@ func (x *examiner) unnamedReasons() {
 		case isLoss(e):
 			x.loss("", "", "", e)
 		case !blockersAreTold:
-			x.add(codeMirrorPending, validate.SeverityWarning, "", "", "a mirror topic waits because of "+reason(e), cureOfReason(e))
+			x.add(codeMirrorPending, validate.SeverityWarning, "", "", "a mirror topic waits because of "+x.reason(e), cureOfReason(e))
 		}
 	}
 }
@@ -83,11 +83,11 @@ func (x *examiner) loss(linkName, topic string, status link.MirrorStatus, e link
 
 	kind := link.LossOf(e.ErrorMessage)
 	if kind.HoldsUp(link.Promote) && status != link.MirrorStopped {
-		x.add(codeMirrorLoss, validate.SeverityError, linkName, topic, subject+" can't be promoted or reversed"+because(e.ErrorMessage), cureLoss)
+		x.add(codeMirrorLoss, validate.SeverityError, linkName, topic, subject+" can't be promoted or reversed"+x.because(e.ErrorMessage), cureLoss)
 		return
 	}
 	cure := cmp.Or(curesOfLosses[kind], "Tell the owners of its consumers.")
-	x.add(codeMirrorReason, validate.SeverityWarning, linkName, topic, subject+" has missed records"+because(e.ErrorMessage), cure)
+	x.add(codeMirrorReason, validate.SeverityWarning, linkName, topic, subject+" has missed records"+x.because(e.ErrorMessage), cure)
 }
 
 var curesOfLosses = map[link.LossKind]string{

@@ -23,6 +23,10 @@ func (s *Step) maxLag() int64 {
 
 // limitLag adds the bound on the lag to the step of a reversal.
 func (p *planner) limitLag(s *Step) {
+	if p.options.AnyLag {
+		s.AnyLag = true
+		return
+	}
 	if p.options.MaxLag != nil {
 		s.MaxLag = new(*p.options.MaxLag)
 	}

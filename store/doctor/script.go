@@ -32,7 +32,7 @@ func Script(steps []Step) string { return ScriptWithFindings(steps, nil) }
 // not listed. So it can be run again. A state that the plan does not expect stops it, unless it has begun to change topics.
 // Before a truncation it counts the records again, and stops if a topic would lose more than the step's Lag. Before a
 // reversal it waits until the topic's lag is known and at most the step's MaxLag. It leaves a topic that is still behind
-// when no lag has fallen for five minutes.
+// when no lag has fallen for a minute. With the step's AnyLag, it does not wait.
 //
 // A topic that is rejected, has FAILED, or waits for something that can't end gets no further step: the script finishes
 // the other topics, and names that topic at the end. The script withdraws a restore that has found the two logs to
@@ -422,7 +422,7 @@ func (w *scriptWriter) act(g *group) {
 		topics := topicsOf(batch)
 		w.setNames(topics)
 		switch {
-		case g.isReversal():
+		case g.isReversal() && !g.AnyLag:
 			w.awaitSmallLag(g)
 		case !sharesList:
 			w.call("look", w.topicLister(g))
@@ -457,9 +457,12 @@ func (w *scriptWriter) awaitSmallLag(g *group) {
 		due = strings.Join(append([]string{string(link.MirrorActive), string(link.MirrorPaused)}, overlays...), " ")
 	}
 
-	if describer := lister + "_describe_" + side; !g.at.platform && !w.used[describer] {
-		w.used[describer] = true
-		fmt.Fprintf(&w.definitions, "%s() { %s; }\n", describer, g.at.describeMirror(g.Link))
+	if describers := lister + "_describe"; !g.at.platform && !w.used[describers] {
+		w.used[describers] = true
+		fmt.Fprintf(&w.definitions, "%s_here() { %s; }\n", describers, g.guard.here.describeMirror(g.Link))
+		if g.guard.both {
+			fmt.Fprintf(&w.definitions, "%s_there() { %s; }\n", describers, g.guard.there.describeMirror(g.Link))
+		}
 	}
 	w.call("wait_for_lag", quote(due), lister, side, strconv.FormatInt(g.maxLag(), 10))
 }

@@ -35,8 +35,9 @@ type Step struct {
 	// their largest possible number when the topic was listed, or counted by a dry run.
 	Loses string `json:"loses,omitempty"`
 	Lag   int64  `json:"lag,omitempty"`
-	// MaxLag is [Options].MaxLag, for a step that requests a reversal.
+	// MaxLag and AnyLag are those of [Options], for a step that requests a reversal.
 	MaxLag *int64 `json:"max_lag,omitempty"`
+	AnyLag bool   `json:"any_lag,omitempty"`
 
 	// A plan has several steps for each topic. To save memory, the pointers below are shared between steps, and are nil
 	// if the kind of step does not need them.
@@ -48,8 +49,6 @@ type Step struct {
 	*linkChecks
 	// urgent is set for a failover that needs no other step, and for the wait after it. A script runs these first.
 	urgent bool
-	// mayWithdraw is set for the failover of a topic whose listed status may hide a restore.
-	mayWithdraw bool
 	// settings is set for the kinds createLink, setConfigs and createMirror, and goalTopics for checkGoal.
 	*settings
 	*goalTopics

@@ -2,8 +2,8 @@ package doctor
 
 import "github.com/clusterlink-go/clusterlink/link"
 
-// stopOrder says which of two STOPPED topics stopped first. A server accepts the restore of a topic whose last restore
-// was withdrawn, so only the listed times tell that harmful case from a second failback.
+// stopOrder says which of two STOPPED topics stopped first. Some servers accept the restore of a topic that has got records
+// since its last restore was withdrawn, so only the listed times tell that harmful case from a second failback.
 type stopOrder int
 
 const (
@@ -16,14 +16,12 @@ const (
 	stopsUnordered
 )
 
-const (
-	cureKeepOther   = "If the clients use the other topic, don't restore it: save the records of this one, delete it, and create it again as a mirror topic."
-	cureStoppedLast = "Compare both topics: the one on the other cluster stopped later, as after a withdrawn restore, and may have the newest records. " +
-		cureKeepOther + " If they use this one, do that to the other topic."
-	cureUnordered = "Compare both topics: they are STOPPED on both clusters in an unknown order, so either may have the newest records. " +
-		"If a listing lacks the time of the status, list both clusters with -o json, and plan again. " +
-		cureKeepOther + " If they use this one, restore the other by hand, after a dry run: "
-)
+// cureOfStops has the hint for each order in which a plan has no restore.
+var cureOfStops = map[stopOrder]string{
+	peerStoppedLast: "The topic on the other cluster stopped later, as after a withdrawn restore, and may have the newest records. " + cureTwoWriters,
+	stopsUnordered: "The topics are STOPPED on both clusters in an unknown order, so either may have the newest records. " +
+		"If a listing lacks the time of the status, list both clusters with -o json, and plan again. " + cureTwoWriters,
+}
 
 func (p *planner) orderOfStops(m *mirror) stopOrder {
 	if m.status != link.MirrorStopped {

@@ -52,22 +52,12 @@ func TestTopicThatOnlyTheOtherClusterLists(t *testing.T) {
 	}
 }
 
-func TestFailoverWarnsOfAHiddenRestore(t *testing.T) {
-	for name, c := range map[string]struct {
-		status   string
-		never    fsm.Facts
-		warnings int
-	}{
-		"an unavailable source": {"SOURCE_UNAVAILABLE", 0, 2},
-		"a failed link":         {"LINK_FAILED", 0, 2},
-		"a visible status":      {"ACTIVE", 0, 0},
-		"a one-way link":        {"SOURCE_UNAVAILABLE", fsm.Bidirectional, 0},
-	} {
-		t.Run(name, func(t *testing.T) {
-			o := &doctor.Options{Conditions: fsm.Conditions{Never: c.never | fsm.PeerReachable}}
-			script := doctor.PlanScript(ordersOnWest(t, c.status), nil, fsm.GoalWritable, o)
-			if got := strings.Count(script, "both topics are writable"); got != c.warnings {
-				t.Errorf("%d warnings, want %d in\n%.1500s", got, c.warnings, script)
+func TestOrdinaryFailoverSaysNothingOfFailbacks(t *testing.T) {
+	for _, status := range []string{"SOURCE_UNAVAILABLE", "LINK_FAILED", "ACTIVE"} {
+		t.Run(status, func(t *testing.T) {
+			script := doctor.PlanScript(ordersOnWest(t, status), nil, fsm.GoalWritable, &doctor.Options{Unreachable: []string{"dr"}})
+			if header, _, _ := strings.Cut(script, "\n(set"); strings.Contains(header, "restore") || !strings.Contains(script, "\nremarks() {\n:\n}") {
+				t.Errorf("want no warning and no last lines in\n%.2500s", script)
 			}
 		})
 	}

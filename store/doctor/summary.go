@@ -363,9 +363,6 @@ func (s *summary) closingCommands() string {
 		}
 	}
 
-	for _, line := range effectsOfWithdrawal(s.groups) {
-		say("  " + line)
-	}
 	for _, n := range s.remarks {
 		say("  note: " + n.about(listOf("topic", n.topics)))
 	}

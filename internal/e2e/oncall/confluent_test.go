@@ -32,6 +32,8 @@ const (
 
 	// eventVariable has the number of a command and controls with their queries, which happen just before that command.
 	eventVariable = "ONCALL_EVENT"
+	// deathVariable has a cluster, and the number of the command from which on that cluster does not answer.
+	deathVariable = "ONCALL_DEATH"
 
 	patienceVariable = "ONCALL_PATIENCE" // the number of minutes after which a script gives up
 )
@@ -99,8 +101,9 @@ func logged(args []string, stdout io.Writer, run func(out io.Writer) error) (err
 	if err != nil && !errors.Is(err, os.ErrNotExist) {
 		return err
 	}
-	number, fault, broken := strconv.Itoa(bytes.Count(earlier, []byte("\n"))+1), os.Getenv(faultVariable), os.Getenv(breakVariable)
-	fails := strings.TrimPrefix(fault, "+") == number || broken != "" && strings.Contains(line, broken)
+	count := bytes.Count(earlier, []byte("\n")) + 1
+	number, fault, broken := strconv.Itoa(count), os.Getenv(faultVariable), os.Getenv(breakVariable)
+	fails := strings.TrimPrefix(fault, "+") == number || broken != "" && strings.Contains(line, broken) || isForDeadCluster(line, count)
 	if fails {
 		line = failedMark + line
 	}
@@ -123,6 +126,12 @@ func logged(args []string, stdout io.Writer, run func(out io.Writer) error) (err
 		return errors.Join(errors.New("the answer is lost"), run(io.Discard))
 	}
 	return errors.New("the connection is lost")
+}
+
+func isForDeadCluster(command string, number int) bool {
+	cluster, from, _ := strings.Cut(os.Getenv(deathVariable), " ")
+	first, err := strconv.Atoi(from)
+	return err == nil && number >= first && strings.Contains(command, "--cluster "+cluster)
 }
 
 // parse finds the command and its flags, as the tables of this module have them.

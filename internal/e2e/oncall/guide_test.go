@@ -110,7 +110,7 @@ func TestOutageOfWestDuringARestore(t *testing.T) {
 
 	p.control("heal", "from", east, "to", west)
 	p.control("settle")
-	p.says(g.count+strings.TrimPrefix(g.restore, "set -e"), 1, "plan-loses-records", "stopped later")
+	p.says(strings.TrimPrefix(g.count, "set -e")+strings.TrimPrefix(g.restore, "set -e"), 1, "since its restore was withdrawn", "hint: Compare both topics")
 	p.must(strings.ReplaceAll(readRehearsal(t).cure, east, west))
 	p.control("settle")
 	p.is(west, "dr", "orders", link.MirrorActive, 107)
@@ -123,8 +123,40 @@ func TestFailoverOfAHiddenRestore(t *testing.T) {
 	p.control("step", "n", "10")
 	p.is(east, "dr", "orders", link.MirrorSourceUnavailable, 100)
 
-	p.says(strings.ReplaceAll(g.failover, west, east), 0, "both topics are writable", "Don't restore this one")
+	p.says(strings.ReplaceAll(g.failover, west, east), 0)
 	p.is(east, "dr", "orders", link.MirrorStopped, 100)
+
+	p.control("heal", "from", east, "to", west)
+	p.control("settle")
+	p.says(g.count+strings.TrimPrefix(g.restore, "set -e"), 1, "plan-loses-records", "stopped later", "decide which to keep")
+}
+
+// West fails while east copies a compacted topic again, so west has nearly all records.
+func TestGuideLetsTheRecordsDecide(t *testing.T) {
+	p, g := withKafkaLogs(t).withResident(), readBlocks(t)
+	p.request("POST", east, "/topics/orders/configs:alter", `{"data":[{"name":"cleanup.policy","value":"compact"}]}`)
+	p.produce(east, "orders", 200_000)
+	p.control("settle")
+	p.must(g.failover)
+	p.control("fetch-max", "n", "1000")
+	p.must(g.count + g.restore)
+	p.control("cut", "from", east, "to", west)
+	p.must(inlineCommand(t, "confluent kafka mirror failover"))
+	p.control("heal", "from", east, "to", west)
+	p.control("step", "n", "3")
+	if got := p.records(east, "orders"); got > 20_000 {
+		t.Fatalf("east has %d records", got)
+	}
+
+	section := sectionOf(t, readGuide(t), "If lkc-west fails during the failback")
+	if !strings.Contains(section, "RECOVERY.md#both-clusters-accept-writes") || strings.Contains(section, "anew") {
+		t.Errorf("the guide has a cure of its own: %s", section)
+	}
+	p.says(strings.TrimPrefix(g.count, "set -e")+strings.TrimPrefix(g.restore, "set -e"), 1, "did not stop later", "hint: Compare both topics")
+	p.must(readRehearsal(t).cure)
+	p.control("fetch-max", "n", "0")
+	p.control("settle")
+	p.is(east, "dr", "orders", link.MirrorActive, 200_100)
 }
 
 func TestFirstStageLeavesMirrorTopicsAlone(t *testing.T) {

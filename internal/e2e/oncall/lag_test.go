@@ -36,8 +36,8 @@ type lagRow struct {
 	Lag        int64  `json:"partition_mirror_lag"`
 }
 
-// checkReversals checks the confluent commands since its last call: before each reversal, the last lag that was read is
-// known, and within a bound.
+// checkReversals checks the confluent commands since its last call: before each reversal, its script has read a known
+// lag for each partition, and no lag since then was above a bound.
 func (p *place) checkReversals(bound int64) {
 	p.t.Helper()
 	type topicAt struct{ cluster, topic string }
@@ -47,7 +47,8 @@ func (p *place) checkReversals(bound int64) {
 		if err := json.Unmarshal([]byte(line), &e); err != nil {
 			p.t.Fatal(err)
 		}
-		if e.Args[1] != "mirror" {
+		if e.Args[1] != "mirror" { // a script begins with the list of links
+			clear(isSmall)
 			continue
 		}
 		c, err := parse(e.Args)
@@ -61,7 +62,7 @@ func (p *place) checkReversals(bound int64) {
 		case "list":
 			for _, row := range rows {
 				at := topicAt{c.cluster(), row.Topic}
-				listed[at], isSmall[at] = row, false // a partition's lag may be unknown
+				listed[at], isSmall[at] = row, isSmall[at] && row.Largest <= bound // a list shows an unknown lag as 0
 			}
 		case "describe":
 			at := topicAt{c.cluster(), c.args[0]}
@@ -99,7 +100,7 @@ func TestFailbackWaitsWhileTheLagFalls(t *testing.T) {
 	p.control("fetch-max", "n", "62000")
 
 	const write = eventVariable + "='30 produce?cluster=lkc-west&topic=orders&n=7'"
-	p.says(": > calls; "+impatient+"failback.sh | "+write+" sh", 0, "waiting for a lag of at most 10000")
+	p.says(": > calls; "+write+" sh failback.sh", 0, "waiting for a lag of at most 10000")
 	p.checkReversals(defaultMaxLag)
 	p.is(east, "dr", "orders", link.MirrorStopped, 1_000_107)
 }
@@ -108,7 +109,7 @@ func TestTopicThatStaysBehindIsNotReversed(t *testing.T) {
 	const (
 		plan     = " | linkctl plan --goal source --max-lag 5 --cluster lkc-west --format commands - > plan.sh"
 		platform = "(kafka-cluster-links --bootstrap-server lkc-west --list; kafka-mirrors --bootstrap-server lkc-west --describe --links dr)"
-		run      = impatient + "plan.sh | BOOTSTRAP_SERVER=lkc-west OTHER_BOOTSTRAP_SERVER_DR=lkc-east sh"
+		run      = "BOOTSTRAP_SERVER=lkc-west OTHER_BOOTSTRAP_SERVER_DR=lkc-east sh plan.sh"
 		control  = "curl -fsS 'http://127.0.0.1:8090/control/"
 	)
 	stuck := [2]string{control + `faults' -d '{"on":{"what":"fetch","topic":"orders"},"hang":true,"count":-1}'`, control + "faults' -X DELETE"}
@@ -146,7 +147,10 @@ func TestTopicThatStaysBehindIsNotReversed(t *testing.T) {
 			p.produce(east, "orders", 6)
 			send(c.faultAndCure[0])
 
-			p.says(run, 1, "not reversed: the lag of orders", " is "+c.lag+", and --max-lag is 5")
+			stderr := p.says(run, 1, "not reversed: the lag of orders", " is "+c.lag+", and --max-lag is 5")
+			if stderr += p.says(run, 1); strings.Contains(stderr, "--max-lag any") {
+				t.Errorf("the server lists the lag of users, but a hint names any:\n%s", stderr)
+			}
 			p.is(east, "dr", "orders", "", 6)
 			p.is(east, "dr", "users", link.MirrorActive, 0)
 
@@ -165,4 +169,40 @@ func TestListedLagDecidesWithoutADescription(t *testing.T) {
 	p.control("fetch-max", "n", "10000")
 	p.says(breakVariable+"='mirror describe' sh failback.sh", 0, "waiting for a lag", "warning: the description of orders can't be read")
 	p.checkReversals(defaultMaxLag)
+}
+
+// The clients of all topics are stopped while the script waits.
+func TestOddTopicsHoldUpTheOthersForAMinute(t *testing.T) {
+	p, g := withKafkaLogs(t).withResident(), readBlocks(t)
+	p.topic("prices", "dr", east, west, 1)
+	p.control("settle")
+	p.must(g.failover + g.count + g.restore)
+	for _, topic := range []string{"orders", "prices"} {
+		p.control("leader", "cluster", east, "topic", topic, "present", "false")
+	}
+	p.control("step")
+
+	const noteSleeps = `sleep() { echo "sleep $1" >> calls; command sleep "$1"; }; . ./failback.sh`
+	stderr := p.says(": > calls\n"+strings.Replace(g.reverse, "sh failback.sh", noteSleeps, 1), 1, "not reversed: the lag of prices")
+	if first, _, _ := strings.Cut(stderr, "waiting for a lag"); !strings.Contains(first, "orders waits") || !strings.Contains(first, "prices waits") {
+		t.Errorf("the waiting topics are not named at once:\n%s", stderr)
+	}
+	before, _, _ := strings.Cut(p.file("calls"), "reverse-and-start")
+	described := strings.Count(before, "describe --link dr --cluster lkc-east -o json -- users")
+	if sleeps := strings.Count(before, "sleep 5"); sleeps != 12 || described != 1 {
+		t.Errorf("users is reversed after %d sleeps and %d descriptions, want 12 and 1", sleeps, described)
+	}
+	p.is(west, "dr", "users", link.MirrorActive, 100)
+}
+
+func TestReversalOnAServerWithoutLags(t *testing.T) {
+	p, g := withKafkaLogs(t).withResident(), readBlocks(t)
+	p.must(g.failover + g.count + g.restore)
+	reverse := `confluent() { case $3 in describe) echo '[]' ;; *) command confluent "$@" ;; esac; }; ` +
+		strings.Replace(g.reverse, "sh failback.sh", ". ./failback.sh", 1)
+
+	p.says(reverse, 1, "plan with --max-lag any: nobody can write until the backlog is copied")
+	p.is(west, "dr", "orders", link.MirrorStopped, 100)
+	p.says(strings.Replace(reverse, "--goal", "--max-lag any --goal", 1), 0, "Done")
+	p.is(west, "dr", "orders", link.MirrorActive, 100)
 }

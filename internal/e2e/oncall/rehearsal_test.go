@@ -12,7 +12,7 @@ import (
 // rehearsal has the indented commands of the outage guide.
 type rehearsal struct{ server, begin, heal, diverge, cure string }
 
-func readGuide(t *testing.T) string {
+func readGuide(t testing.TB) string {
 	t.Helper()
 	manual, err := os.ReadFile("../../docs/OUTAGE.md")
 	if err != nil {
@@ -66,7 +66,7 @@ func TestRehearsal(t *testing.T) {
 		"healthy topics": {g.count + g.restore, []string{`"messages_truncated": 4`}},
 		"a diverged topic": {
 			r.diverge + tolerant.Replace(g.count+forOtherTopics(g.restore)) + "[ $? = 1 ] || exit 1\nset -e\n" + r.cure,
-			[]string{"rejected: orders: ", "the logs have diverged", "left out: link dr, topic orders", "hint: Save the records"},
+			[]string{"rejected: orders: ", "the logs have diverged", "left out: link dr, topic orders", "hint: Compare both topics"},
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

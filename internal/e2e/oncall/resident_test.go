@@ -15,7 +15,7 @@ import (
 const residentName = "resident"
 
 // callVariables are the variables that each call passes on.
-var callVariables = []string{serverVariable, activeVariable, callsVariable, breakVariable, faultVariable, farVariable, eventVariable}
+var callVariables = []string{serverVariable, activeVariable, callsVariable, breakVariable, faultVariable, farVariable, eventVariable, deathVariable}
 
 // callerScript returns the program that stands for each tool. It sends its folder, the variables, its name and its
 // arguments, and runs the reply. A command that reads standard input gets a process of its own.

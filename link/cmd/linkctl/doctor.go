@@ -22,23 +22,22 @@ import (
 	"github.com/clusterlink-go/clusterlink/validate"
 )
 
-const doctorHelp = `FILE holds answers of the REST API or output of tools about one cluster: lists and
-descriptions of links, mirror topics, configs and tasks, in JSON from the API, as table,
-json or yaml from the confluent command, or from kafka-cluster-links, kafka-mirrors,
-kafka-configs and kafka-replica-status. It can be copied from a terminal, a ticket or a log.
-It also reads kafka-cluster-mirrors.sh --list and --describe, with --failed or --json, for
-the cluster mirrors planned for Apache Kafka 4.5 (early access). All files together describe the cluster.
+const doctorHelp = `FILE holds answers of the REST API or output of tools about one cluster: lists and descriptions of
+links, mirror topics, configs and tasks, in JSON from the API, as table, json or yaml from the
+confluent command, or from kafka-cluster-links, kafka-mirrors, kafka-configs and
+kafka-replica-status. It can be copied from a terminal, a ticket or a log. doctor also reads
+kafka-cluster-mirrors.sh --list and --describe, with --failed or --json, for the cluster mirrors
+planned for Apache Kafka 4.5 (early access). All files together describe the cluster.
 
   confluent kafka link list -o json | linkctl doctor -
 
 It prints problems and unusual states, with hints and with codes that linkctl explain knows.
-With --wanted, which may be repeated, it also prints how the cluster differs from link
-definitions; linkctl plan --to turns that into steps. With --goal it prints the steps that lead
-every mirror topic there.
+--wanted adds the differences from link definitions; linkctl plan --to turns those into steps.
 
 A list of mirror topics lacks their reasons, such as lost records. To see those of one topic:
 
-  confluent kafka mirror state-transition-error list orders --link dr --cluster lkc-west -o json | linkctl doctor -
+  confluent kafka mirror state-transition-error list orders --link dr --cluster lkc-west -o json |
+    linkctl doctor -
 
 The exit code is 1 if something is in error or differs, 2 for a usage error or a file that
 can't be read. A listing can have at most 64 MiB, or 4 MiB in YAML.
@@ -70,7 +69,7 @@ func runDoctor(e *env, fs *flag.FlagSet) action {
 				e.tell("%s", text)
 			}
 		} else {
-			e.print(cleanLines(w.text()))
+			e.print(w.text())
 		}
 		return max(w.exitCode(), invalidIf(len(w.steps) > 0))
 	}
@@ -78,15 +77,17 @@ func runDoctor(e *env, fs *flag.FlagSet) action {
 
 func (w *way) text() string {
 	var b strings.Builder
+	// A line break in a listing must not begin a line of the output, which a CI system may read as a command.
+	line := func(format string, args ...any) { b.WriteString(clean(fmt.Sprintf(format, args...)) + "\n") }
 	for _, m := range w.from.ClusterMirrors.Mirrors {
-		fmt.Fprintf(&b, "mirror %s: %s\n", m.Name, plural(m.Topics, "topic"))
+		line("mirror %s: %s", m.Name, plural(m.Topics, "topic"))
 	}
 	states := doctor.States(w.from)
 	for _, s := range states {
 		if len(s.Mirrors) == 0 && w.from.ClusterMirrors.Has(s.Link) {
 			continue // already printed above
 		}
-		b.WriteString(stateText(&s, w.from.ClusterMirrors.Has(s.Link)) + "\n")
+		line("%s", stateText(&s, w.from.ClusterMirrors.Has(s.Link)))
 	}
 	findings := combine(w.findings)
 	for _, f := range findings {
@@ -94,18 +95,18 @@ func (w *way) text() string {
 		if w.from.ClusterMirrors.Has(f.Link) {
 			of = "mirror " + strings.TrimPrefix(of, "link ")
 		}
-		fmt.Fprintf(&b, "%s: %s%s [%s]\n", f.Severity, of, f.Text, f.Code)
+		line("%s: %s%s [%s]", f.Severity, of, f.Text, f.Code)
 		if f.Cure != "" {
-			fmt.Fprintf(&b, "  hint: %s\n", f.Cure)
+			line("  hint: %s", f.Cure)
 		}
 	}
 	steps := 0
-	for line := range strings.Lines(doctor.Outline(w.steps)) {
-		b.WriteString("to do: " + line)
+	for step := range strings.Lines(doctor.Outline(w.steps)) {
+		line("to do: %s", strings.TrimSuffix(step, "\n"))
 		steps++
 	}
 	for _, s := range w.from.Skipped {
-		fmt.Fprintf(&b, "not read: %s\n", s)
+		line("not read: %s", s)
 	}
 	counts := plural(len(w.from.Links), "link") + ", " + plural(w.countMirrors(states), "mirror topic")
 	if n := len(w.from.Configs); n > 0 {
@@ -121,7 +122,7 @@ func (w *way) text() string {
 	if text := w.nothingRead(); text != "" {
 		counts += "; " + text
 	}
-	b.WriteString(counts + "\n")
+	line("%s", counts)
 	return b.String()
 }
 

@@ -42,3 +42,41 @@ func TestDoctorSaysThatNothingWasRead(t *testing.T) {
 		}
 	}
 }
+
+func TestDoctorHidesAKeyInAPastedError(t *testing.T) {
+	const pasted = "Error while executing cluster link command: org.apache.kafka.common.errors.InvalidConfigurationException: " +
+		"Invalid value exampZq8Xv+Lk0ZpR7tYw2BcD5fGh9Jm/N4sUe6AiO1lKx3VbC8zQw7ErT0yUi2P for configuration bootstrap.servers\n"
+	for _, format := range []string{"text", "json"} {
+		if _, stdout, stderr := callWith(pasted, "doctor", "--format", format, "-"); strings.Contains(stdout+stderr, "Lk0ZpR7") || !strings.Contains(stdout, "[redacted]") {
+			t.Errorf("as %s: %s%s", format, stdout, stderr)
+		}
+	}
+}
+
+func TestListingBeginsNoLineOfDoctor(t *testing.T) {
+	const input = `[{"link_name":"dr\n::error::a","state":"FAILED","error":"TIMEOUT_ERROR","error_message":"b\n::error::c"}]`
+	if _, stdout, _ := callWith(input, "doctor", "-"); strings.Contains(stdout, "\n::") || !strings.Contains(stdout, "b ::error::c") {
+		t.Error(stdout)
+	}
+}
+
+func TestDoctorSaysThatItHasNotComparedAForEach(t *testing.T) {
+	const listing = `[{"link_name":"dr","mirror_topic_name":"orders","source_topic_name":"orders","mirror_status":"ACTIVE"}]`
+	for _, name := range []string{"each.value", "each.key", `"shop.${each.value.name}"`, "local.names[each.key]"} {
+		t.Run(name, func(t *testing.T) {
+			file := filepath.Join(t.TempDir(), "main.tf")
+			definition := `resource "confluent_kafka_mirror_topic" "all" {
+  for_each = toset(["orders", "users"])
+  source_kafka_topic { topic_name = ` + name + ` }
+  cluster_link { link_name = "dr" }
+  kafka_cluster { id = "lkc-west" }
+}`
+			if err := os.WriteFile(file, []byte(definition), 0o600); err != nil {
+				t.Fatal(err)
+			}
+			if _, stdout, stderr := callWith(listing, "doctor", "--cluster", "lkc-west", "--wanted", file, "-"); !strings.Contains(stdout, "topics of a for_each are not compared") {
+				t.Error(stdout, stderr)
+			}
+		})
+	}
+}

@@ -26,7 +26,8 @@ from the first minute, when the listings still say ACTIVE:
 
   confluent kafka link list --cluster lkc-west -o json > now.json
   confluent kafka mirror list --link dr --cluster lkc-west -o json >> now.json
-  linkctl plan --goal writable --unreachable=dr --cluster lkc-west --format commands now.json > failover.sh
+  linkctl plan --goal writable --unreachable=dr --cluster lkc-west --format commands now.json \
+    > failover.sh
 
 GOAL is writable (producers may write to the local topic), mirror (the local topic is an
 ACTIVE mirror), source (the local topic is writable, and the peer is an ACTIVE mirror of
@@ -40,14 +41,13 @@ mirror topics in the listing; --unreachable=LINK names links, also by a pattern.
 of other links are promoted, which loses no records. Without --unreachable, plan assumes that
 a link works unless the listing shows an outage.
 
-A plan never truncates a topic without your consent. If a topic of the other cluster must be
-truncated, first make a plan with --count, which changes nothing and counts the records that would
-be lost. Then run plan again with the listings and the output of that script, and with --accept-loss
-if it counted any. That script counts again, and stops if a topic would lose more. A plan that lacks
-a count also only counts, and has the exit code 1.
+A plan never truncates a topic without your consent. First make a plan with --count, which only
+counts the records that the other cluster would lose. Then plan again with the listings and the
+output of that script, and with --accept-loss if it counted any. That script counts again, and stops
+if a topic would lose more. A plan that lacks a count also only counts, and has the exit code 1.
 
 A restored topic takes over the other one's retention, and loses its old records if that is shorter.
-Don't rely on Confluent's service or an older server to count those. No count foresees DeleteRecords.
+Confluent's service or an older server may not count those. No count foresees DeleteRecords.
 
 Nobody can write to a topic during its reversal, so a script first waits for a small lag. Fail back
 in two stages: --goal source while the clients run; then stop them, and use --goal mirror.
@@ -55,12 +55,11 @@ in two stages: --goal source while the clients run; then stop them, and use --go
 With FROM and GOAL, plan lists the steps for one topic that lose the fewest records, and of those
 the fewest. Each has its cluster and its conditions, and says whether it can't be undone or deletes
 records that only one cluster has. The service allows every step, but a step can still fail. If no
-plan leads to the goal, the reasons are printed and the exit code is 1. Only the goals mirror, source,
-ACTIVE and PAUSED may cost records of the other cluster. A topic becomes REGULAR when it is STOPPED
-and its link is deleted, which no plan does.
+plan leads to the goal, the reasons are printed and the exit code is 1. Only the goals mirror,
+source, ACTIVE and PAUSED may cost records of the other cluster. A topic becomes REGULAR when it is
+STOPPED and its link is deleted, which no plan does.
 
-A FAILED topic may have other records than its source, so its plan restores neither topic. After
-a failover, no status shows that any more: keep to the first plan, and don't restore the source.
+A FAILED topic may have other records than its source, so its plan restores neither topic.
 No plan promotes or reverses a topic whose listing shows lost records.
 With --strict, a FAILED topic loses records that deleting the link by force would keep.
 
@@ -85,10 +84,11 @@ func runPlan(e *env, fs *flag.FlagSet) action {
 	fs.StringVar(&other, "other", "", "read listings of the other cluster from `FILE`")
 	fs.BoolVar(&o.AcceptLoss, "accept-loss", false, "delete the records that a dry run counted on the other cluster")
 	fs.BoolVar(&o.Count, "count", false, "only count the records that the way to the goal deletes on the other cluster")
-	fs.Func("max-lag", fmt.Sprint("reverse a topic only if no partition lags by more than `N` records; default: ", doctor.DefaultMaxLag), func(s string) error {
+	fs.Func("max-lag", fmt.Sprint("reverse a topic only if no partition lags by more than `N` records, or at once if N is any; default: ", doctor.DefaultMaxLag), func(s string) error {
 		n, err := strconv.ParseInt(s, 10, 64)
-		if err != nil || n < 0 {
-			return errors.New("want a number of records, 0 or more")
+		o.AnyLag = s == "any"
+		if !o.AnyLag && (err != nil || n < 0) {
+			return errors.New("want a number of records, 0 or more, or the word any")
 		}
 		o.MaxLag = &n
 		return nil

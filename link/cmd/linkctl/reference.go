@@ -301,9 +301,9 @@ How a script runs:
   5. Before a truncation, the script counts the records again. Records that arrive between
      counting and truncating are not seen, so stop the producers first.
   6. Before a reversal, the script waits until each partition has a known lag of at most
-     --max-lag. The source stays writable meanwhile. When no lag has fallen for five minutes,
-     the topics that are still behind are set aside. A list shows an unknown lag as 0, so the
-     script also describes each topic; if that fails, it warns, and the listed lag decides.
+     --max-lag; the source stays writable. When no lag has fallen for a minute, the topics
+     still behind are set aside. A list shows an unknown lag as 0, so each topic is described
+     until its lag is small; if that fails, the script warns, and the listed lag decides.
   7. At the end, the script lists the topics again, even if the plan has no steps.
 
   Steps, the progress and reasons of waits, and a summary go to stderr. Only a script that

@@ -7,7 +7,7 @@ choose() { # 'DUE...' 'DONE...': puts those of $names into $left that are due; a
       left=${left:+$left }$name
       # Only a failover is due in FAILED and in other states.
       [ "$state" != FAILED ] || [ "$1" = FAILED ] ||
-        printf '%s\n' "  warning: $name had FAILED. Don't restore its source from it: the logs may differ." >> "$work/hints" || return
+        printf '%s\n' "  warning: $name had FAILED, so the logs may differ. Compare it with its source before a failback." >> "$work/hints" || return
     elif is "$state" "$2"; then
       skipped=$((skipped + 1)) example="$name $state"
     elif is "$state" 'NONE*'; then

@@ -3,10 +3,15 @@ accepted() { # sets the topics aside that $answer rejects, which the exit code o
     {{accepted.awk}}' "$answer" > "$work/rejected" || return
   while read -r name why; do
     hint='Remove the cause of each rejection, and run this script again. Or list again, and make a new plan.'
-    case $why in *'is being reversed'*)
+    case $why in
+    *'is being reversed'*)
       hint='If the other cluster stays down, give the reversal up: pause the topic, and then fail it over.'
       hint="$hint The source of a reversal rejects the pause. There, the last resort is to delete the link by the REST API with force=true,"
       hint="$hint which makes all its mirror topics ordinary, writable topics. OUTAGE.md of linkctl has the steps."
+      ;;
+    *'the logs have diverged'* | *'did not stop later'* | *'restore was withdrawn'*)
+      hint='Compare both topics, and decide which to keep. Save the records that only the other one has.'
+      hint="$hint Then restore that one after a count. If the count is rejected, mirror it anew: delete it, and create it again as a mirror topic."
       ;;
     esac
     set_aside "$name" "rejected: $name: $why" "$hint" || return

@@ -19,12 +19,14 @@ ask_why() { # FUNCTION 'OPTION...': prints the new reasons of ten more waiting t
       if [ "$side" = there ] && "$1_withdraw" "$name" < /dev/null > "$answer" && ! grep -q '"error_message": *"[^"]' "$answer"; then
         hint="Nothing of $name was cut, and its restore was withdrawn, so it becomes writable on $at"
       fi
-      hint="$hint. Save its records, for example by: confluent kafka topic consume --from-beginning --print-key --print-offset $on -- $name."
-      hint="$hint Then delete that topic, create it again as a mirror topic of link $link, and run this script again."
+      hint="$hint. Compare both topics, and decide which to keep. Save the records that only the other one has."
+      hint="$hint This prints those on $at: confluent kafka topic consume --from-beginning --print-key --print-offset $on -- $name."
+      hint="$hint Then delete the topic that you don't keep, and create it again as a mirror topic of link $link. If that is the one on $at, run this script again."
       ;;
     *'"Lost:'* | *'"Suspected:'* | *'"The mirror topic is incomplete'* | *'STOPPED: '*'before they were copied'* | *'STOPPED: '*'topic has deleted'*)
       hint="$name is incomplete on $at, so no promotion or reversal ends. To make it writable as it is: $failover"
-      [ "$side" = here ] || hint="$name is incomplete on $at. Delete it there, create it again as a mirror topic, and run this script again."
+      [ "$side" = here ] ||
+        hint="$name is incomplete on $at. Save the records that only it has, delete it there, create it again as a mirror topic, and run this script again."
       ;;
     *) continue ;;
     esac

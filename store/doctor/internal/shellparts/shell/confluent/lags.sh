@@ -10,3 +10,13 @@ confirm_lag() { # FUNCTION TOPIC PARTITIONS: corrects $lag by the description of
     say_once "  warning: the description of $2 can't be read, so its listed lag decides. A list shows an unknown lag as 0."
   fi
 }
+lists_lags() { # FUNCTION: fails if the description of each ACTIVE topic, selected or not, has no partition
+  side=here
+  while read -r name state; do
+    [ -n "$state" ] || side=there
+    [ "$state" = ACTIVE ] || continue
+    "$1_describe_$side" "$name" < /dev/null > "$answer" || return 0
+    ! grep -q partition_mirror_lag "$answer" || return 0
+  done < "$work/rows"
+  return 1
+}
