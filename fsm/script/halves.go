@@ -8,8 +8,8 @@ import (
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
-// Halves is the reference [Clusters]: two clusters that consist of [fsm.StepMirror],
-// [fsm.StepLink], [fsm.MirrorDuties], logs of record numbers, and a network that can be
+// Halves is the reference [Clusters]: two clusters that consist of [fsm.DeriveMirrorEvent],
+// [fsm.StepMirror], [fsm.StepLink], [fsm.MirrorDuties], logs of record numbers, and a network that can be
 // cut. Make one with [NewHalves]. It is not safe for concurrent use.
 type Halves struct {
 	// Note, unless it is nil, is called with every event, including the messages
@@ -82,7 +82,7 @@ func (h *Halves) Write(to Half) (bool, error) {
 
 // Do implements [Clusters].
 func (h *Halves) Do(at Half, e fsm.Event) (link.Code, error) {
-	v := h.apply(at, h.ask(at, e))
+	v := h.apply(at, fsm.MirrorEvent{Name: e})
 	if v.Verdict == fsm.Accept && (e == fsm.EventCreate || e == fsm.EventDeleteTopic) {
 		h.log[at] = nil
 	}
@@ -107,7 +107,7 @@ func refusal(v fsm.Verdict) link.Code {
 
 func (h *Halves) apply(at Half, e fsm.MirrorEvent) (v fsm.Verdict) {
 	from := h.half[at].Status
-	h.half[at], v = fsm.StepMirror(h.half[at], e, h.policy)
+	h.half[at], v = fsm.StepMirror(h.half[at], h.derive(at, e), h.policy)
 	h.note(Taken{at, false, e.Name, fsm.State(from), v})
 	return v
 }
@@ -135,41 +135,52 @@ func (h *Halves) applyLink(at Half, e fsm.Event) (v fsm.Verdict) {
 // net reports whether the clusters reach each other.
 func (h *Halves) net() bool { return h.around.Has(fsm.PeerReachable) }
 
-// ask returns an operator's event with the facts that its cluster knows about the other.
-func (h *Halves) ask(at Half, name fsm.Event) fsm.MirrorEvent {
-	e := fsm.MirrorEvent{Name: name, Facts: fsm.NameMatches | h.around&(fsm.Bidirectional|fsm.Prefixed|fsm.PeerReachable)}
-	if !h.net() {
-		return e
+// derive completes an event of a side by what that knows of itself and, if the network works, of the other one.
+func (h *Halves) derive(at Half, e fsm.MirrorEvent) fsm.MirrorEvent {
+	config := fsm.HalfConfig{Mode: link.ModeDestination}
+	if h.around.Has(fsm.Bidirectional) {
+		config.Mode = link.ModeBidirectional
 	}
-	peer := h.half[1-at]
-	e.Sequence = peer.HighSequence()
-	if name == fsm.EventTruncateAndRestore {
-		e.Sequence = peer.Sequence
+	if h.around.Has(fsm.Prefixed) {
+		config.Prefix = "other."
 	}
-	switch peer.Status {
-	case fsm.Absent:
-		return e
-	case link.MirrorStopped:
-		e.Facts |= fsm.PeerStopped | fsm.PeerWritable
-	case fsm.Regular:
-		e.Facts |= fsm.PeerWritable
-	default:
-		e.Facts |= fsm.PeerMirrors
+
+	seen := fsm.Observation{Topic: config.Prefix + "topic", SourceTopic: "topic", EndOffsets: h.ends(at), GroupsIdle: !h.around.Has(fsm.GroupActive)}
+	if h.net() {
+		seen.Peer = fsm.PeerView{Answered: true, Topic: h.peerOf(at), Readable: true, MirroredThis: true}
+		if h.link[1-at].Exists() {
+			seen.Peer.Half = config
+		}
+		seen.CaughtUp = slices.Equal(h.log[at], h.log[1-at])
+		seen.Synced, seen.PrefixOfPeer = seen.CaughtUp, h.prefix(at)
 	}
-	e.Facts |= fsm.SourceReadable
-	return e
+	return fsm.DeriveMirrorEvent(e, h.half[at], h.link[at], config, seen)
 }
 
-// told returns a report with the facts that only a data plane knows.
-func (h *Halves) told(at Half, name fsm.Event) fsm.MirrorEvent {
-	e := fsm.MirrorEvent{Name: name, Offsets: h.ends(at), Facts: h.around & fsm.GroupActive}
-	if h.net() && slices.Equal(h.log[at], h.log[1-at]) {
-		e.Facts |= fsm.CaughtUp | fsm.Synced
+// peerOf returns the topic that the other side answers with. Without its half, a STOPPED topic is an ordinary one.
+func (h *Halves) peerOf(at Half) fsm.MirrorState {
+	peer := h.half[1-at]
+	if peer.Status == link.MirrorStopped && !h.link[1-at].Exists() {
+		peer.Status = fsm.Regular
 	}
-	if h.net() && h.prefix(at) {
-		e.Facts |= fsm.LocalPrefixOfPeer
+	return peer
+}
+
+// obstacle returns why the reversal or the restore of a side waits, although the network works.
+func (h *Halves) obstacle(at Half) link.TaskErrorCode {
+	s := h.half[at]
+	reverses := s.Status != link.MirrorPendingMirror && (s.Verb == fsm.ReversingToStart || s.Verb == fsm.ReversingToPause)
+	restores := s.Status == link.MirrorPendingSetupForRestore
+
+	switch {
+	case (reverses || restores) && !h.link[1-at].Exists():
+		return link.TaskRemoteLinkNotFound
+	case restores && h.half[1-at].Status != link.MirrorStopped:
+		return link.TaskRemoteMirrorNotFound
+	case reverses && s.Status == link.MirrorPendingStopped && h.around.Has(fsm.GroupActive):
+		return link.TaskConsumerGroupInUse
 	}
-	return e
+	return ""
 }
 
 // Duties lists the duties of a side, like [fsm.MirrorDuties].
@@ -193,7 +204,11 @@ func (h *Halves) Advance() (bool, error) {
 			}
 			h.applyLink(at, e)
 		}
-		for _, d := range h.Duties(at) {
+		duties := h.Duties(at)
+		if why := h.obstacle(at); len(duties) > 0 && h.net() && why != h.half[at].Transition {
+			h.apply(at, fsm.MirrorEvent{Name: fsm.EventStalled, Transition: why})
+		}
+		for _, d := range duties {
 			h.perform(at, d)
 		}
 	}
@@ -205,49 +220,45 @@ func (h *Halves) digest() string { return fmt.Sprint(h.half, h.link, h.log) }
 
 // perform does one duty; messages arrive at once or not at all.
 func (h *Halves) perform(at Half, d fsm.Duty) {
-	peer, net := h.half[1-at], h.net()
+	if h.half[at].Transition == link.TaskRemoteLinkNotFound && d.Kind != fsm.Fetch && d.Kind != fsm.Fence {
+		return // the verb needs the other half
+	}
+
+	peer := h.peerOf(at)
 	switch d.Kind {
 	case fsm.Fetch:
 		h.fetch(at)
 	case fsm.Synchronize:
-		h.apply(at, h.told(at, fsm.EventSynchronized))
+		h.apply(at, fsm.MirrorEvent{Name: fsm.EventSynchronized})
 	case fsm.Drain, fsm.StopLocally:
-		h.apply(at, h.told(at, fsm.EventDrained))
+		h.apply(at, fsm.MirrorEvent{Name: fsm.EventDrained, Offsets: h.ends(at)})
 	case fsm.Truncate:
 		h.log[at] = h.log[at][:min(int(d.Offsets[0]), len(h.log[at]))]
-		h.apply(at, h.told(at, fsm.EventTruncated))
+		h.apply(at, fsm.MirrorEvent{Name: fsm.EventTruncated})
 	case fsm.Fence:
 		if h.half[at].Unfenced {
 			h.apply(at, fsm.MirrorEvent{Name: fsm.EventFenced, Sequence: d.Sequence})
 		}
 	}
-	if !net {
+	if !h.net() {
 		return
 	}
 	switch d.Kind {
 	case fsm.FindTruncationOffsets:
 		if peer.Status == link.MirrorStopped {
-			e := h.told(at, fsm.EventOffsetsAgreed)
-			e.Offsets, e.Sequence = peer.StopOffsets, peer.Sequence
-			h.apply(at, e)
+			h.apply(at, fsm.MirrorEvent{Name: fsm.EventOffsetsAgreed})
 		}
 	case fsm.AskPeerToReverse:
-		e := h.told(1-at, fsm.EventPeerReverse)
-		e.Sequence, e.Pause = d.Sequence, d.Pause
-		h.apply(1-at, e)
-		seen := fsm.Observation{Peer: fsm.PeerView{Answered: true, Topic: h.half[1-at]}}
-		e = fsm.DeriveMirrorEvent(fsm.MirrorEvent{Name: fsm.EventPeerFenced}, h.half[at], h.link[at], fsm.HalfConfig{}, seen)
-		if e.Facts.Has(fsm.PeerReadOnly) {
+		h.apply(1-at, fsm.MirrorEvent{Name: fsm.EventPeerReverse, Sequence: d.Sequence, Pause: d.Pause})
+		if e := h.derive(at, fsm.MirrorEvent{Name: fsm.EventPeerFenced}); e.Facts.Has(fsm.PeerReadOnly) {
 			h.apply(at, e)
 		}
 	case fsm.WaitForPeer:
 		if e, ok := fsm.PeerNews(h.half[at], peer.Status, peer.Sequence, peer.StopOffsets); ok {
-			e.Facts = h.told(at, e.Name).Facts
 			h.apply(at, e)
 		}
 	case fsm.TellPeerStopped, fsm.TellPeerAborted:
-		e := h.told(1-at, fsm.EventPeerAbort)
-		e.Sequence = d.Sequence
+		e := fsm.MirrorEvent{Name: fsm.EventPeerAbort, Sequence: d.Sequence}
 		if d.Kind == fsm.TellPeerStopped {
 			e.Name, e.Offsets = fsm.EventPeerStopped, d.Offsets
 		}

@@ -2,8 +2,17 @@
 // with one link and one topic, and the states that must follow. [Parse] reads a script,
 // [Script.Run] runs it on [Clusters]; [Halves] are clusters that consist of the
 // machines of package fsm. Package fsmtest runs scripts as tests, and the command
-// linkctl simulate prints the events. A script has one command on each line, see
-// [Help]; # begins a comment.
+// linkctl simulate prints the events.
+//
+// A script has one command on each line, and # begins a comment. At first, the side L has an ordinary topic, and the side
+// R has none. These are the usual commands; [Help] lists all:
+//
+//	do R create                     create, delete-topic or a verb, which must be accepted
+//	deny R promote already-stopped  one that must be rejected, with that code
+//	set net off                     cuts the network; on repairs it
+//	write L                         a record that must be accepted; deny-write: rejected
+//	settle                          both sides do their duties until nothing changes
+//	expect REGULAR:ACTIVE           the displayed statuses of L and R
 package script
 
 import (

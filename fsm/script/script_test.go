@@ -147,3 +147,47 @@ func FuzzParse(f *testing.F) {
 		}
 	})
 }
+
+// The cases are rows of the table "Ways out" in STATES.md, and what may follow a withdrawal.
+func TestHalvesHaveTheWaysOut(t *testing.T) {
+	const (
+		mirrored     = "write L; do R create; settle; "
+		synchronizes = mirrored + "do R reverse-and-start-mirror; pass PENDING_MIRROR:PENDING_SYNCHRONIZE; "
+		drains       = synchronizes + "pass PENDING_MIRROR:PENDING_STOPPED; "
+		restores     = mirrored + "do R failover; settle; do L truncate-and-restore; deny L failover mid-restore; "
+		cut          = "set net off; settle; "
+		losesLeft    = "set force on; link L delete; settle; "
+		losesRight   = "set force on; link R delete; settle; "
+		givesUp      = "deny R failover mid-reverse; do R pause; do R failover; settle; write R; "
+		withdraws    = "do L failover; settle; expect-link "
+		withdrawn    = restores + cut + "do L failover; settle; set net on; settle; "
+	)
+	for name, text := range map[string]string{
+		"a reversal, other cluster dead":      synchronizes + "deny R pause mirror-pending; " + cut + givesUp,
+		"a reversal, other half deleted":      synchronizes + losesLeft + givesUp,
+		"a drain, other cluster dead":         drains + cut + givesUp,
+		"a drain, other half deleted":         drains + losesLeft + givesUp,
+		"a drain behind a group":              drains + "set group on; settle; do R pause; settle; write L",
+		"a reversal whose half is back":       mirrored + "do R reverse-and-start-mirror; " + losesLeft + "link L create; settle; expect ACTIVE:STOPPED",
+		"a fenced source, other cluster dead": synchronizes + cut + "deny L failover mid-reverse; " + losesLeft + "write L",
+		"a fenced source, other half deleted": synchronizes + losesRight + "write L",
+		"a fenced source, topic deleted":      synchronizes + "do R delete-topic; settle; write L",
+		"a restore, other cluster dead":       restores + cut + withdraws + "UNAVAILABLE:UNAVAILABLE; write L",
+		"a restore, other half deleted":       restores + losesRight + withdraws + "ACTIVE:ABSENT; write L",
+		"a restore, other topic deleted":      restores + "do R delete-topic; settle; " + withdraws + "ACTIVE:ACTIVE; write L",
+		"a change of mind":                    withdrawn + "do L truncate-and-restore; settle; expect ACTIVE:STOPPED",
+		"no restore after new records":        withdrawn + "write L; deny L truncate-and-restore written-again",
+	} {
+		t.Run(name, func(t *testing.T) {
+			s, wrong := script.Parse(strings.ReplaceAll(text, "; ", "\n"))
+			if len(wrong) > 0 {
+				t.Fatal(wrong)
+			}
+			for _, policy := range []fsm.Policy{{}, fsm.SafePolicy()} {
+				if err := s.Run(script.NewHalves(policy), nil); err != nil {
+					t.Errorf("under %+v: %v", policy, err)
+				}
+			}
+		})
+	}
+}
