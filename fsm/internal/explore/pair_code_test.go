@@ -165,7 +165,7 @@ func (p *Pair) Encode(state *PairState) (x State, ok bool) {
 		x[6+i] = healthCode(l.Health)<<6 | bit(l.Paused)<<5 | byte(l.Failures)
 		x[8+2*i], x[9+2*i] = byte(w.Log[i]), byte(w.Log[i]>>8)
 		x[12] |= w.Commit[i] << (4 * i)
-		x[34] |= bit(h.Interrupted())<<i | bit(w.Resumed[i])<<(2+i)
+		x[34] |= bit(h.Interrupted())<<i | bit(w.Resumed[i])<<(2+i) | bit(w.Wanted[i])<<(4+i) | bit(w.Rewritten[i])<<(6+i)
 		x[35+2*i], x[36+2*i] = byte(w.Condemned[i]), byte(w.Condemned[i]>>8)
 	}
 	for i, k := range w.Kept {
@@ -257,6 +257,7 @@ func (p *Pair) Decode(x *State, w *PairState) {
 		w.Replaced[i], w.Away[i] = x[13]>>(3+i)&1 == 1, x[13]>>(6+i)&1 == 1
 		w.Kept[i] = Numbers{uint32(x[27+i] >> 4), uint32(x[27+i] & 15)}
 		w.Resumed[i], w.Condemned[i] = x[34]>>(2+i)&1 == 1, Log(x[35+2*i])|Log(x[36+2*i])<<8
+		w.Wanted[i], w.Rewritten[i] = x[34]>>(4+i)&1 == 1, x[34]>>(6+i)&1 == 1
 		if x[34]>>i&1 == 1 {
 			markInterrupted(&w.Half[i])
 		}

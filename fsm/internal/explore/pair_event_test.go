@@ -261,6 +261,7 @@ func (p *Pair) happen(w *PairState, e Event) bool {
 		}
 		w.Log[i] |= 1 << w.Writes
 		w.Writes++
+		w.Rewritten[i] = w.Rewritten[i] || w.Wanted[i] && w.Half[i].Status == link.MirrorStopped
 	case evNet:
 		w.Net = !w.Net
 	case evGroup:

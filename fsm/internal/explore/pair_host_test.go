@@ -74,6 +74,9 @@ func (p *Pair) step(w *PairState, i int, e fsm.MirrorEvent) fsm.Verdict {
 	if p.o.Recovery.On {
 		w.noteRestore(i, e.Name)
 	}
+	if (p.o.Withdrawing || p.o.Recovery.On) && p.o.Recovery.Backup == [2]bool{} {
+		w.noteWanted(i, e.Name)
+	}
 	// A command is only carried out on the state that it was decided on, and an
 	// answer only believed by a topic that is still waiting for it.
 	w.drop(func(m *Message) bool {
@@ -163,6 +166,11 @@ func (p *Pair) verb(w *PairState, i int, m Message) bool {
 	}
 	if p.o.Withdrawing {
 		e.Facts |= fsm.PeerLost
+	}
+	if m.Verb == fsm.EventTruncateAndRestore {
+		peer := fsm.PeerView{Answered: true, Topic: fsm.MirrorState{Sequence: m.Sequence}}
+		seen := fsm.Observation{Peer: peer, EndOffsets: offsets[w.Log[i].Len()]}
+		e.Facts |= fsm.DeriveMirrorEvent(e, w.Half[i], w.Link[i], fsm.HalfConfig{}, seen).Facts & fsm.WrittenAgain
 	}
 	return p.step(w, i, e).Verdict == fsm.Accept
 }

@@ -88,6 +88,32 @@ func (w *PairState) noteRestore(i int, on fsm.Event) {
 	}
 }
 
+// noteWanted keeps the books of [WrittenAgainInvariant] after half i has accepted an event. It uses no sequence number,
+// so it is independent of the fact.
+func (w *PairState) noteWanted(i int, on fsm.Event) {
+	if on == fsm.EventTruncateAndRestore {
+		w.Wanted[i], w.Rewritten[i] = true, false
+	}
+	for k := range 2 {
+		h := &w.Half[k]
+		isFreed := h.Interrupted() || h.Status == link.MirrorStopped
+		if w.Half[1-k].Status != link.MirrorStopped || h.Verb != fsm.Restoring && !isFreed {
+			w.Wanted[k], w.Rewritten[k] = false, false
+		}
+	}
+}
+
+// WrittenAgainInvariant is for worlds with Withdrawing or [Recovery], and without a backup. It also forbids a restore that
+// would keep such a record below its cut.
+func WrittenAgainInvariant() Invariant[PairState] {
+	return Invariant[PairState]{
+		Rule: Rule{"W1", "no restore is accepted for a STOPPED topic that got a record after it was freed from a restore for the same stop", "M24; inferred"},
+		Step: func(b *PairState, _ Event, a *PairState) bool {
+			return !(b.Rewritten[0] && a.Half[0].Verb == fsm.Restoring || b.Rewritten[1] && a.Half[1].Verb == fsm.Restoring)
+		},
+	}
+}
+
 // RecoveryInvariants hold also if a store is restored from a backup.
 func RecoveryInvariants() []Invariant[PairState] {
 	return []Invariant[PairState]{{

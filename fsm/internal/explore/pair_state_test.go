@@ -129,6 +129,9 @@ type PairState struct {
 	// operator has given up by the request for the restore under way; no backup brings that back. Both are for [Recovery].
 	Resumed   [2]bool
 	Condemned [2]Log
+	// Wanted: the restore of the topic was requested for the present stop of the other one, and has not ended in a mirror
+	// topic. Rewritten: the topic has since got a record while STOPPED. Both are for [WrittenAgainInvariant].
+	Wanted, Rewritten [2]bool
 }
 
 // Flaws are faults of a host, to see that the invariants notice them. The zero

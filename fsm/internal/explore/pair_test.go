@@ -87,7 +87,7 @@ func holds(name string, o *explore.PairOptions) bool {
 	case "V6":
 		return !bidirectional || o.Policy.MidReverseFailover != fsm.MidReverseReject
 	case "V8":
-		return o.Deletes && o.Recreate || bidirectional && !o.Deletes && !o.Links
+		return o.Deletes && o.Recreate || bidirectional && !o.Deletes && !o.Links && !o.Withdrawing && !o.Recovery.On
 	}
 	return true
 }

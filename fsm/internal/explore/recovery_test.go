@@ -16,7 +16,7 @@ func exploreRecovery(t *testing.T, o explore.PairOptions, flawed bool) *pairResu
 	p := explore.NewPair(&o)
 	options := &pairOptions{Invariants: explore.RecoveryInvariants(), Reach: p.RecoveryReach(), StopAtFirst: flawed}
 	if o.Recovery.Backup == [2]bool{} { // going back breaks the other rules by itself
-		options.Invariants = append(options.Invariants, explore.PairInvariants()...)
+		options.Invariants = append(slices.Concat(options.Invariants, explore.PairInvariants()), explore.WrittenAgainInvariant())
 		options.Reach = append(options.Reach, slices.DeleteFunc(p.Reach(), func(r explore.Reach[explore.PairState]) bool { return !holds(r.Name, &o) })...)
 	}
 
@@ -99,6 +99,21 @@ func TestRecoveryFlawsAreSeen(t *testing.T) {
 			}
 			t.Logf("%s: %s\n%s", v.Name, v.Text, v.Trace)
 		})
+	}
+}
+
+func TestNewRecordsAreLostWithoutTheirRow(t *testing.T) {
+	for name, o := range map[string]explore.PairOptions{
+		"a lost peer":            {Withdrawing: true},
+		"an interrupted restore": {Recovery: explore.Recovery{On: true}},
+	} {
+		o.Step = withoutRow("M24")
+		r := run(t, explore.NewPair(&o), &pairOptions{Invariants: []explore.Invariant[explore.PairState]{explore.WrittenAgainInvariant()}, StopAtFirst: true})
+		if v, ok := r.Violated("W1"); !ok {
+			t.Errorf("%s: W1 is not violated", name)
+		} else {
+			t.Logf("%s:\n%s", name, v.Trace)
+		}
 	}
 }
 

@@ -56,7 +56,7 @@ func (stuck stuckOutages) add(t *testing.T, options explore.PairOptions) {
 		invariants = explore.FenceInvariants()
 	}
 	p := explore.NewPair(&options)
-	r := run(t, p, &pairOptions{Invariants: invariants})
+	r := run(t, p, &pairOptions{Invariants: append(invariants, explore.WrittenAgainInvariant())})
 	for _, v := range r.Violations {
 		t.Errorf("%s: %s\n%s", v.Name, v.Text, v.Trace)
 	}
