@@ -58,9 +58,21 @@ func (r *verbRequest) checkRestore(v *topicVerb) error {
 
 	// The confluent command prints a missing count as 0.
 	if _, countable := v.peer.countableCuts(stops, &v.local); err == nil && r.options.ValidateOnly && !countable {
-		return refuse(ErrNotYet, "The records of topic '%s' can't be counted now: a partition on one of the clusters may have no leader. Repeat the request later.", v.topic)
+		return refuse(ErrNotYet, "The records of topic '%s' can't be counted now: %s. Repeat the request later.", v.topic, missingLeader(&v.local))
 	}
 	return err
+}
+
+// missingLeader says where the offsets are unknown that a restore of the local topic needs.
+func missingLeader(local *TopicInfo) string {
+	const text = "a partition may have no leader"
+	switch {
+	case !local.Exists:
+		return text
+	case hasUnknownEnd(local.StartOffsets, local.EndOffsets), slices.Contains(local.StartOffsets, UnknownOffset):
+		return text + " on this cluster"
+	}
+	return text + " on the other cluster"
 }
 
 // restoreOffsets returns the offsets to which a restore truncates the local topic, one for each of its

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"net/url"
 	"slices"
+	"strings"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
@@ -187,12 +188,17 @@ func (c *Cluster) showMirror(ctx context.Context, b *body, linkName, topic strin
 	}
 	d, err := c.mirrorData(ctx, &m)
 	if why {
-		d.TransitionErrors = c.storedReasons(&m)
+		d.TransitionErrors = c.storedReasons(ctx, &m)
+		wayOut := c.wayOutOfReversal(&m.State)
 		if l, err := c.readLink(ctx, linkName); err == nil && needsPeer(&m.State) {
 			d.TransitionErrors = append(d.TransitionErrors, c.connectionErrors(&l)...)
+			if fsm.DeriveMirrorEvent(fsm.MirrorEvent{}, m.State, l.State, fsm.HalfConfig{}, fsm.Observation{}).Facts.Has(fsm.PeerLost) {
+				wayOut = " If that lasts, a failover withdraws the restore."
+			}
 		}
-		if len(d.TransitionErrors) > 0 {
-			d.TransitionErrors[0].ErrorMessage += c.wayOutOfReversal(&m.State)
+		if len(d.TransitionErrors) > 0 && wayOut != "" && !hasDiverged(&m) { // that reason has its own way out
+			first := &d.TransitionErrors[0].ErrorMessage
+			*first = strings.TrimSuffix(*first, ".") + "." + wayOut
 		}
 	}
 	b.buf = d.AppendJSON(b.buf)
@@ -200,14 +206,14 @@ func (c *Cluster) showMirror(ctx context.Context, b *body, linkName, topic strin
 }
 
 // storedReasons returns why a mirror topic does not advance, and which records it lacks. It is not nil.
-func (c *Cluster) storedReasons(m *Mirror) []link.LinkTaskError {
+func (c *Cluster) storedReasons(ctx context.Context, m *Mirror) []link.LinkTaskError {
 	reasons := []link.LinkTaskError{}
 	if code := cmp.Or(m.State.Transition, m.Reason.ErrorCode); code != "" && code != link.TaskNoError && !m.hasReasonOfLoss(&m.Copy) {
 		message := "The mirror topic stays " + string(m.State.Status) + ": "
 		if m.State.Status == link.MirrorActive && m.Reason.ErrorCode != "" {
 			message = "The mirror topic is not up to date: "
 		}
-		message += cmp.Or(m.Reason.ErrorMessage, textOfReason(m.State.Status, code)) + "."
+		message += strings.TrimSuffix(c.textOfReason(ctx, m, code), ".") + "."
 		if m.State.Interrupted() && m.State.Status == link.MirrorFailed {
 			message = c.textOfInterruptedRestore()
 		}
@@ -216,8 +222,19 @@ func (c *Cluster) storedReasons(m *Mirror) []link.LinkTaskError {
 	return append(reasons, c.lossReasons(m)...)
 }
 
-// textOfReason explains a reason that was stored without a text.
-func textOfReason(status link.MirrorStatus, code link.TaskErrorCode) string {
+// textOfReason returns the text of a reason, or explains one that was stored without.
+func (c *Cluster) textOfReason(ctx context.Context, m *Mirror, code link.TaskErrorCode) string {
+	status := m.State.Status
+	if m.Reason.ErrorMessage != "" {
+		return m.Reason.ErrorMessage
+	}
+	if status == link.MirrorPendingSetupForRestore && code == link.TaskUnknownTopicOrPartition {
+		local, err := c.localTopic(ctx, m.Topic)
+		if err != nil { // the reason is still true, without its cluster
+			local = TopicInfo{}
+		}
+		return missingLeader(&local)
+	}
 	if status == link.MirrorPendingSynchronize && code == link.TaskErrorUnknown {
 		return string(code) + "; if the other cluster has not made its topic read-only, that topic shows why"
 	}

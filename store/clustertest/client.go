@@ -37,7 +37,7 @@ func Onlooker(ctx context.Context) context.Context {
 // effect, do is not called; if it fails afterwards, the effect stays. Only the fields Cluster,
 // Topic and Actor of the action are used.
 func (w *World) Request(ctx context.Context, a Action, do func(context.Context) error) error {
-	w.catchUp()
+	w.catchUpFrom(0)
 	n, err := w.node(a.Cluster)
 	if err != nil {
 		return err

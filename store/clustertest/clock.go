@@ -3,6 +3,7 @@ package clustertest
 import (
 	"context"
 	"errors"
+	"math/bits"
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/store"
@@ -45,9 +46,13 @@ func (w *World) waitAndFollowClock(ctx context.Context) error {
 	return w.followClock(ctx)
 }
 
-// catchUp is followClock for the exported methods; the world's own work must not call it. Many of those methods return
-// no error, so it keeps one for the next request or step that lets time pass.
-func (w *World) catchUp() {
+// catchUp is followClock for the methods of a test. Under a running clock, a little time passes between any two of them,
+// and a round for that would copy the records that the test has just written in order to lose them.
+func (w *World) catchUp() { w.catchUpFrom(time.Second) }
+
+// catchUpFrom follows the clock if the world is that far behind; the world's own work must not call it. Many of its
+// callers return no error, so it keeps one for the next request or step that lets time pass.
+func (w *World) catchUpFrom(least time.Duration) {
 	switch {
 	case !w.hasClock.Load():
 		return
@@ -57,7 +62,30 @@ func (w *World) catchUp() {
 		return
 	}
 	defer w.stepping.Unlock()
-	w.catchUpErr = w.followClock(context.Background())
+	if w.behindClock() >= least {
+		w.catchUpErr = w.followClock(context.Background())
+	}
+}
+
+// fetchLimit returns how many records of a partition the round may copy. The caller must hold the lock.
+func (s *stepper) fetchLimit() int64 {
+	rate := s.w.fetchMax
+	switch {
+	case rate <= 0:
+		return noLimit
+	case s.byClock == 0:
+		return int64(rate)
+	}
+
+	// The differences of these sums add up to the rate in each minute, however the rounds divide it.
+	copiedAfter := func(d time.Duration) uint64 {
+		high, low := bits.Mul64(uint64(rate), uint64(d))
+		records, _ := bits.Div64(high, low, uint64(stepTime))
+		return records
+	}
+	began := s.w.now.Add(-s.byClock)
+	inMinute := began.Sub(began.Truncate(stepTime))
+	return int64(copiedAfter(inMinute+s.byClock) - copiedAfter(inMinute))
 }
 
 // isInStore reports whether a store waits for the backend or for [store.Options].Changed. It may hold locks then.

@@ -2,8 +2,10 @@ package clustertest_test
 
 import (
 	"context"
+	"math"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -92,4 +94,124 @@ func TestCallbacksMayCallAWorldWithAClock(t *testing.T) {
 	w.Fault(clustertest.Fault{On: clustertest.Match{What: "fetch"}, Do: func(context.Context) error { return w.World.Cut("east", "west") }})
 	w.Mirror("west", "dr", "orders")
 	w.Eventually("west", "orders", link.MirrorSourceUnavailable)
+}
+
+// withRunningClock returns a world with 5 copied records, whose clock is a microsecond later at each reading.
+func withRunningClock(t *testing.T) *clustertest.T {
+	var readings atomic.Int64
+	w := clustertest.NewT(t, "east", "west")
+	w.SetPace(clustertest.Pace{Clock: func() time.Time { return time.UnixMicro(1_800_000_000_000_000 + readings.Add(1)) }})
+	w.Link("dr", "east", "west")
+	w.CreateTopic("east", "orders", 1)
+	w.Produce("east", "orders", 5)
+	w.Mirror("west", "dr", "orders")
+	w.Settle()
+	return w
+}
+
+func TestAnOutageLosesTheLastRecordsUnderARunningClock(t *testing.T) {
+	w := withRunningClock(t)
+	w.Produce("east", "orders", 7)
+	w.Cut("east", "west")
+	w.Alter("west", "dr", "orders", link.Failover)
+	w.Settle()
+	if got := w.EndOffsets("west", "orders"); !slices.Equal(got, []int64{5}) {
+		t.Errorf("west ends at %v, want 5: Cut has first copied the records that the outage should lose", got)
+	}
+}
+
+func TestOnlyAClientCatchesUpByLessThanASecond(t *testing.T) {
+	for name, c := range map[string]struct {
+		call func(context.Context, *clustertest.T) error
+		want int64
+	}{
+		"a look": {func(_ context.Context, w *clustertest.T) error { w.Topics("west"); return nil }, 5},
+		"an onlooker": {func(ctx context.Context, w *clustertest.T) error {
+			_, err := w.Cluster("west").GetMirror(clustertest.Onlooker(ctx), "dr", "orders")
+			return err
+		}, 5},
+		"an operation of the API": {func(ctx context.Context, w *clustertest.T) error {
+			_, err := w.Cluster("west").GetMirror(ctx, "dr", "orders")
+			return err
+		}, 12},
+		"another request": {func(ctx context.Context, w *clustertest.T) error {
+			return w.Request(ctx, clustertest.Action{Cluster: "west"}, func(context.Context) error { return nil })
+		}, 12},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := withRunningClock(t)
+			w.Produce("east", "orders", 7)
+			must(t, c.call(t.Context(), w))
+			if got := w.EndOffsets("west", "orders")[0]; got != c.want {
+				t.Errorf("west ends at %d, want %d", got, c.want)
+			}
+		})
+	}
+}
+
+func TestFetchMaxIsARateUnderAClock(t *testing.T) {
+	for name, c := range map[string]struct {
+		rate        int
+		poll, lasts time.Duration
+		kafkaLogs   bool
+		want        int64
+	}{
+		"whole minutes":             {100, time.Minute, 2 * time.Minute, false, 200},
+		"across their ends":         {100, 45 * time.Second, 3 * time.Minute, false, 300},
+		"longer than a minute":      {100, 90 * time.Second, 3 * time.Minute, false, 300},
+		"shares of less than one":   {7, time.Second, 2 * time.Minute, false, 14},
+		"the same with Kafka's log": {7, time.Second, 2 * time.Minute, true, 14},
+		"less than a second":        {60, 100 * time.Millisecond, 5 * time.Second, false, 5},
+		"the greatest rate":         {math.MaxInt, 59 * time.Second, 118 * time.Second, false, 1000},
+		"no limit":                  {0, time.Millisecond, time.Millisecond, false, 1000},
+	} {
+		t.Run(name, func(t *testing.T) {
+			bubble.Test(t, func(t *testing.T) {
+				w := clustertest.NewT(t, "east", "west")
+				if c.kafkaLogs {
+					w.UseKafkaLogs()
+				}
+				w.SetPace(clustertest.Pace{Clock: time.Now})
+				w.Link("dr", "east", "west")
+				w.CreateTopic("east", "orders", 1)
+				w.Mirror("west", "dr", "orders")
+				w.Settle()
+				w.SetFetchMax(c.rate)
+				w.Produce("east", "orders", 1000)
+
+				for range c.lasts / c.poll {
+					time.Sleep(c.poll)
+					_, err := w.Cluster("west").GetMirror(t.Context(), "dr", "orders")
+					must(t, err)
+				}
+				if got := w.EndOffsets("west", "orders")[0]; got != c.want {
+					t.Errorf("west ends at %d, want %d", got, c.want)
+				}
+
+				w.Advance(time.Second)
+				if got := w.EndOffsets("west", "orders")[0]; c.want < 1000 && got != c.want+int64(c.rate) {
+					t.Errorf("after a short step west ends at %d, want %d more", got, c.rate)
+				}
+			})
+		})
+	}
+}
+
+func TestAReversalBehindABacklogDoesNotDependOnPolling(t *testing.T) {
+	for _, poll := range []time.Duration{time.Minute, 5 * time.Second, time.Second} {
+		bubble.Test(t, func(t *testing.T) {
+			w := anHourLater(t)
+			w.SetFetchMax(10_000)
+			w.Produce("east", "orders", 100_000)
+			w.Alter("west", "dr", "orders", link.ReverseAndStart)
+
+			began := time.Now()
+			for !w.Writable("west", "orders") && time.Since(began) < time.Hour {
+				time.Sleep(poll)
+			}
+			if took := time.Since(began); took < 10*time.Minute || took > 12*time.Minute {
+				t.Errorf("with a look every %v the reversal takes %v of virtual time, want about 10m", poll, took)
+			}
+		})
+	}
 }

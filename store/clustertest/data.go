@@ -114,7 +114,7 @@ func (s *stepper) copyRecords(from *node, h *half, m *mirror) (got fetched) {
 	case !m.hasSource(source):
 		got.event = failure(link.MirrorSourceTopicIDChanged)
 	case s.w.kafkaLogs:
-		return s.w.copyLog(h, m, source, local)
+		return s.w.copyLog(h, m, source, local, s.fetchLimit())
 	case local.AwaitsSpec:
 		if got.obstacle = s.w.applySpec(h, source, local); got.obstacle == nil {
 			got.changes = 1
@@ -130,7 +130,7 @@ func (s *stepper) copyRecords(from *node, h *half, m *mirror) (got fetched) {
 	default:
 		m.fetchedFrom = source.ID
 		for i := range local.Partitions {
-			got.records += local.Partitions[i].copyFrom(&source.Partitions[i], s.w.fetchMax)
+			got.records += local.Partitions[i].copyFrom(&source.Partitions[i], s.fetchLimit())
 		}
 		got.changes = got.records
 	}
@@ -195,8 +195,8 @@ func failure(why link.MirrorError) fsm.MirrorEvent {
 type shortfall struct {
 	// records is set if records are missing, or if their number is unknown.
 	records bool
-	// groups is set if consumers of the source are active.
-	groups bool
+	// group is a consumer group of the source that is active, if any.
+	group string
 	// reason is nil unless something keeps the records from being copied.
 	reason *logcheck.Reason
 }
@@ -227,7 +227,7 @@ func (s *stepper) behind(h *half, m *mirror) shortfall {
 	if b.records && m.fenced != nil {
 		b.reason = m.fenced.View(w.now).LongFence()
 	}
-	b.groups = from.groupActive(m.SourceTopic)
+	b.group = from.activeGroup(m.SourceTopic)
 	return b
 }
 
@@ -280,12 +280,13 @@ func (s *stepper) drain(ctx context.Context, h *half, m *mirror, d store.Duty) (
 	s.w.mu.Lock()
 	reverse := linktask.WaitsForSourceGroups(m.State.Verb)
 	s.w.mu.Unlock()
-	why := s.syncLast(h, m)
-	if b.groups && reverse && why == "" {
-		why = link.TaskConsumerGroupInUse
+	if why := codeOf(s.syncLast(h, m)); why.task != "" {
+		return s.reportReason(ctx, m, d, &logcheck.Reason{Code: why.task, Text: why.message})
 	}
-	if why != "" {
-		return string(why), s.report(ctx, d, fsm.MirrorEvent{Name: fsm.EventStalled, Transition: why})
+	if b.group != "" && reverse {
+		return s.reportReason(ctx, m, d, &logcheck.Reason{
+			Code: link.TaskConsumerGroupInUse, Text: fmt.Sprintf("consumer group '%s' is in use on the other cluster; stop its consumers", b.group),
+		})
 	}
 
 	drained := fsm.MirrorEvent{Name: fsm.EventDrained, Facts: fsm.CaughtUp | fsm.Synced}

@@ -23,7 +23,8 @@
 //     metadata.max.age.ms, and shows INVALID_REQUEST_ERROR.
 //   - The log of a new mirror topic exists at once, with its configs. Under a host, the first duty creates the log.
 //   - Lags are current, but without UseKafkaLogs they freeze in an outage. A host shows the last known lags, or none.
-//   - An ACTIVE topic shows a reason in the next step. A host waits 10 seconds.
+//   - An ACTIVE topic shows a reason in the next step, but few without UseKafkaLogs, and none for an outage. A host waits
+//     10 seconds.
 //   - A topic with a diverged source fails in the next step. A host can wait 5 seconds.
 //   - Defaults of brokers, share groups, hidden groups, and pending or expiring offsets are not simulated.
 package clustertest

@@ -68,15 +68,14 @@ func (w *World) GroupActive(cluster, name string) bool {
 	return look(w, cluster, func(n *node) bool { return n.groups[name] != nil && n.groups[name].Active })
 }
 
-// groupActive reports whether consumers of any group read a topic. The caller must hold
-// the lock.
-func (n *node) groupActive(topic string) bool {
-	for _, g := range n.groups {
-		if g.Active && g.Offsets[topic] != nil {
-			return true
+// activeGroup returns the first name of a group whose consumers read a topic, or "". The caller must hold the lock.
+func (n *node) activeGroup(topic string) (first string) {
+	for name, g := range n.groups {
+		if g.Active && g.Offsets[topic] != nil && (first == "" || name < first) {
+			first = name
 		}
 	}
-	return false
+	return first
 }
 
 // clamp lowers the committed offsets of a topic to its log end offsets. The caller must

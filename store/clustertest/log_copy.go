@@ -110,7 +110,7 @@ func (w *World) applySpec(h *half, source, local *topic) *logcheck.Reason {
 
 	if spec != (logcheck.Spec{}) {
 		if i := slices.IndexFunc(source.Partitions, partition.lacksLeader); i >= 0 {
-			return logcheck.Unreadable(i)
+			return logcheck.UnreadableThere(i)
 		}
 		for i := range min(len(source.Partitions), len(local.Partitions)) {
 			from := &source.Partitions[i]
@@ -139,7 +139,7 @@ type fetched struct {
 }
 
 // copyLog is copyRecords for Kafka's logs. The caller must hold the lock.
-func (w *World) copyLog(h *half, m *mirror, source, local *topic) fetched {
+func (w *World) copyLog(h *half, m *mirror, source, local *topic, limit int64) fetched {
 	if !local.Copied {
 		local.Progress = logcheck.Progress{}
 	}
@@ -188,7 +188,7 @@ func (w *World) copyLog(h *half, m *mirror, source, local *topic) fetched {
 			got.changes += skipped
 			p.extend(next, content{Kind: Gap})
 		}
-		got.records += p.copyFrom(&source.Partitions[i], w.fetchMax)
+		got.records += p.copyFrom(&source.Partitions[i], limit)
 	}
 	got.changes += got.records
 	return got
@@ -244,7 +244,7 @@ func (s *stepper) localObstacle(m *mirror, d store.Duty) *logcheck.Reason {
 	for i := range t.Partitions {
 		switch p := &t.Partitions[i]; {
 		case p.Leaderless:
-			return logcheck.Unreadable(i)
+			return logcheck.UnreadableHere(i)
 		case fences && p.stable() < p.end():
 			return &logcheck.Reason{Code: link.TaskErrorUnknown, Text: fmt.Sprintf("a transaction is open in partition %d, from offset %d", i, p.stable())}
 		}

@@ -51,7 +51,7 @@ func (n *node) beginDuty(h *half, m *mirror, d store.Duty) func(context.Context,
 		for p := range batches {
 			if p < len(source.Partitions) && source.Partitions[p].needsNoCheckFrom(t.Partitions[p].end()) {
 				batches[p].Start = t.Partitions[p].end()
-				batches[p].copyFrom(&source.Partitions[p], 0)
+				batches[p].copyFrom(&source.Partitions[p], noLimit)
 			}
 		}
 		return func(_ context.Context, s *stepper) error {
@@ -59,7 +59,7 @@ func (n *node) beginDuty(h *half, m *mirror, d store.Duty) func(context.Context,
 			defer s.w.mu.Unlock()
 			for p := range batches { // a broker accepts a batch only at the end of the last one
 				if same() && !t.Partitions[p].Leaderless && t.Partitions[p].end() == batches[p].Start {
-					s.changes += t.Partitions[p].copyFrom(&batches[p], 0)
+					s.changes += t.Partitions[p].copyFrom(&batches[p], noLimit)
 				}
 			}
 			return nil

@@ -128,15 +128,18 @@ func (p *partition) markTime(offset int64, at time.Time) {
 	p.Times = append(p.Times, mark{Offset: offset, At: at})
 }
 
+// noLimit lets copyFrom copy all records.
+const noLimit = math.MaxInt64
+
 // copyFrom appends the records that a source has after the end of p, and returns their number. It
-// copies at most limit records; 0 means no limit.
-func (p *partition) copyFrom(source *partition, limit int) int64 {
+// copies at most limit records.
+func (p *partition) copyFrom(source *partition, limit int64) int64 {
 	from, to := max(p.end(), source.Start), source.end()
 	if len(p.Runs) == 0 {
 		p.Start = from
 	}
-	if limit > 0 && to-from > int64(limit) {
-		to = from + int64(limit)
+	if to-from > limit {
+		to = from + limit
 	}
 	if to <= from {
 		return 0

@@ -53,7 +53,7 @@ func TestRunsAreLikeLists(t *testing.T) {
 				}
 			case "copy":
 				if listIsPrefix(a, b) {
-					copied := topics[a].Partitions[0].copyFrom(&topics[b].Partitions[0], n+1)
+					copied := topics[a].Partitions[0].copyFrom(&topics[b].Partitions[0], int64(n+1))
 					missing := lists[b][len(lists[a]):]
 					lists[a] = append(lists[a], missing[:min(n+1, len(missing))]...)
 					if copied != int64(min(n+1, len(missing))) {
@@ -145,7 +145,7 @@ func TestLongRepetitions(t *testing.T) {
 				source.append(3, content{Writer: 1}, times[i])
 				times = append(times, tt.next(times[i]))
 			}
-			copied.copyFrom(&source, 0)
+			copied.copyFrom(&source, noLimit)
 
 			if len(copied.Times) > 4 || !copied.timesInOrder() {
 				t.Fatalf("the marks are %+v", copied.Times)

@@ -72,8 +72,12 @@ func (s *stepper) findTruncationOffsets(ctx context.Context, h *half, m *mirror,
 
 		found := make([]logcheck.Comparison, min(len(below), len(own.Partitions), len(source.Partitions)))
 		for i := range found {
-			if own.Partitions[i].Leaderless || source.Partitions[i].Leaderless {
-				unreadable = logcheck.Unreadable(i)
+			switch {
+			case own.Partitions[i].Leaderless:
+				unreadable = logcheck.UnreadableHere(i)
+				return "", store.ErrNotYet
+			case source.Partitions[i].Leaderless:
+				unreadable = logcheck.UnreadableThere(i)
 				return "", store.ErrNotYet
 			}
 			found[i] = own.Partitions[i].compareBelow(&source.Partitions[i], below[i])

@@ -253,7 +253,7 @@ func (t *realTopic) obstacle(awaitsTransactions bool) error {
 	defer t.lock()()
 	for p, l := range t.logs {
 		if l.leaderless {
-			why := logcheck.Unreadable(p)
+			why := logcheck.UnreadableHere(p)
 			return host.Stalled(why.Code, why)
 		}
 		if _, stable := l.open(); awaitsTransactions && stable < l.end() {

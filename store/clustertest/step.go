@@ -16,6 +16,8 @@ type stepper struct {
 	w    *World
 	n    *node // the cluster that is working
 	done []Action
+	// byClock is the time of the round if that follows the clock, and otherwise 0.
+	byClock time.Duration
 	// changes counts the changes of stores and topics in this step.
 	changes int64
 	// halves, mirrors and duties are the ones left to do.
@@ -278,7 +280,7 @@ func (s *stepper) perform(ctx context.Context, h *half, m *mirror, d store.Duty)
 		return "", s.fence(ctx, m, d)
 	case fsm.FindTruncationOffsets:
 		s.w.mu.Lock()
-		if s.n.groupActive(d.Topic) {
+		if s.n.activeGroup(d.Topic) != "" {
 			d.Facts |= fsm.GroupActive
 		}
 		s.w.mu.Unlock()

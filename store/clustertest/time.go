@@ -29,8 +29,9 @@ type Pace struct {
 	_ struct{}
 
 	// Clock drives the world's time: before each request of a client, and each method that reads or changes
-	// the world, it does everything that is due by then. Within testing/synctest, use time.Now. A world
-	// without links and topics starts at the clock's time. Steps move the world ahead of it.
+	// the world, it does everything that is due by then; before a method, only if that is a second or more. Within
+	// testing/synctest, use time.Now. A world without links and topics starts at the clock's time. Steps move the world
+	// ahead of it.
 	//
 	// Your callbacks, such as [Fault].Do or those of [ClusterOptions], may call the world in the middle of its
 	// work. So in a world with callbacks, a method does not wait for work that is under way, even in another goroutine.
@@ -176,7 +177,9 @@ func (w *World) round(ctx context.Context, d time.Duration, byClock bool) ([]Act
 	ctx = context.WithValue(store.WithActor(ctx, Actor), stepKey{}, s)
 	w.mu.Lock()
 	w.now = w.now.Add(d)
-	if !byClock {
+	if byClock {
+		s.byClock = d
+	} else {
 		w.ahead += d
 	}
 	nodes := w.order // never changed in place

@@ -232,7 +232,7 @@ func (w *World) nodeLocked(id string) (*node, error) {
 }
 
 // SetFetchMax sets how many records of a partition one step copies at most; 0, the default, means no
-// limit.
+// limit. While the world follows [Pace].Clock, it is a rate: a second copies a sixtieth of it, which may be nothing.
 func (w *World) SetFetchMax(n int) {
 	w.catchUp()
 	w.mu.Lock()

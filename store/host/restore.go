@@ -55,7 +55,7 @@ func (j *Job) compareBelow(ctx context.Context, local store.TopicInfo, cuts []in
 		h.warnOnce("a restore keeps records that are not compared with the other cluster's; implement host.CutComparer", slog.String("topic", j.Mirror.Topic))
 		return "", nil
 	case local.StartOffsets != nil && local.EndOffsets == nil:
-		return "", stalledBy(logcheck.Unreadable(max(slices.Index(local.StartOffsets, store.UnknownOffset), 0)))
+		return "", stalledBy(logcheck.UnreadableHere(max(slices.Index(local.StartOffsets, store.UnknownOffset), 0)))
 	}
 
 	ctx, cancel := context.WithTimeout(ctx, h.opts.Timeout)

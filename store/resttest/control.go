@@ -113,7 +113,7 @@ func (s *server) changes(c *controls) {
 		}
 		return nil, s.world.Produce(req.Context(), req.FormValue("cluster"), req.FormValue("topic"), n)
 	})
-	c.add("POST", "fetch-max?n=5000", "lets a link copy at most n records of a partition in a minute, or any number with n=0", func(req *http.Request) (any, error) {
+	c.add("POST", "fetch-max?n=5000", "lets a link copy at most n records of a partition in a step, or any number with n=0", func(req *http.Request) (any, error) {
 		n, err := strconv.Atoi(req.FormValue("n"))
 		if err != nil || n < 0 || n > maxNumber {
 			return nil, fmt.Errorf("n is %q, not a number from 0 to %d", req.FormValue("n"), maxNumber)

@@ -186,16 +186,34 @@ func reason(code link.TaskErrorCode, format string, args ...any) *Reason {
 	return &Reason{Code: code, Text: fmt.Sprintf(format, args...)}
 }
 
-// Unreadable returns the reason for a partition whose offsets are unknown.
+// Unreadable returns the reason for a partition whose offsets are unknown on one of the two clusters.
 func Unreadable(partition int) *Reason {
 	return reason(link.TaskUnknownTopicOrPartition, "the offsets of partition %d are unknown; it may have no leader", partition)
 }
 
-// Unreadable is the function [Unreadable], with the cause that the source has told.
-func (l *Logs) Unreadable(partition int) *Reason {
+// UnreadableHere is [Unreadable] for a partition of the mirror topic's own cluster.
+func UnreadableHere(partition int) *Reason {
 	r := Unreadable(partition)
+	r.Text += " on this cluster"
+	return r
+}
+
+// UnreadableThere is [Unreadable] for a partition of the source.
+func UnreadableThere(partition int) *Reason {
+	r := Unreadable(partition)
+	r.Text += " on the other cluster"
+	return r
+}
+
+// Unreadable is the function [Unreadable], with the cluster, and the cause that the source has told.
+func (l *Logs) Unreadable(partition int) *Reason {
+	if topics.OffsetAt(l.Mirror.StartOffsets, partition) == unknown || topics.OffsetAt(l.Mirror.EndOffsets, partition) == unknown {
+		return UnreadableHere(partition)
+	}
+
+	r := UnreadableThere(partition)
 	if why := l.WhyUnknown[partition]; why != "" {
-		r.Text += " that can be reached: " + why
+		r.Text += ", or none that can be reached: " + why
 	}
 	return r
 }
@@ -205,7 +223,7 @@ func Untruncated(ends, cuts []int64) *Reason {
 	for p := range min(len(ends), len(cuts)) {
 		switch {
 		case ends[p] == unknown:
-			return Unreadable(p)
+			return UnreadableHere(p)
 		case ends[p] > cuts[p]:
 			return reason(link.TaskInternalError, "partition %d ends at %d after its truncation to %d", p, ends[p], cuts[p])
 		}

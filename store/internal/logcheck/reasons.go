@@ -101,7 +101,7 @@ var Causes = []*Cause{
 	},
 	{
 		What:  `"has a lag and stays at offset": the source has more records, but none arrives.`,
-		Until: "Check the network, the source's leader of that partition, and the link's quota.",
+		Until: "Check the network, this server's disk, the source's leader of that partition, and the link's quota.",
 		Code:  link.TaskErrorUnknown, Active: Shown, Promotion: Waits, Reversal: Waits, describe: describeStall(Stuck),
 	},
 	{
@@ -179,6 +179,9 @@ func (c *Case) unknownOffsets() string {
 
 	for _, list := range [...][]int64{c.Targets.Ends, c.Targets.Acknowledged, c.Ends, c.Logs.Source.StableOffsets} {
 		if p := slices.Index(list, unknown); p >= 0 && p < len(c.Targets.Ends) {
+			if topics.OffsetAt(c.Ends, p) == unknown {
+				return UnreadableHere(p).Text
+			}
 			return c.Logs.Unreadable(p).Text
 		}
 	}
