@@ -208,6 +208,9 @@ func newSyncedTopics(t *testing.T, topics ...string) (west *copying, tasks *slow
 func TestAVerbWaitsForALateWriteOfItsOffsets(t *testing.T) {
 	for _, verb := range []link.Verb{link.Promote, link.ReverseAndStart, link.Failover} {
 		for _, stall := range []time.Duration{20 * time.Second, 3 * time.Minute} {
+			if stall > time.Minute && verb != link.Failover && !testsize.Full() {
+				continue
+			}
 			bubbleRun(t, fmt.Sprint(verb, "/", stall), func(t *testing.T) {
 				west, _, _ := newSyncedTopics(t, "t")
 				h := newHang(t, true)
@@ -237,28 +240,28 @@ func TestAVerbWaitsForALateWriteOfItsOffsets(t *testing.T) {
 // The shared writes honour their timeout. Those for each topic alone then ignore it, outside WriteTask.
 func TestAPromotionNamesALateWriteOfItsTopicAlone(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-			topics := []string{"t1", "t2", "t3"}
-			west, tasks, _ := newSyncedTopics(t, topics...)
-			shared, alone := newHang(t, false), newHang(t, true)
-			tasks.costs.Store(&map[string]callCost{"commit": {hang: shared}})
-			for _, topic := range topics {
-				west.alter(link.Promote, topic)
-			}
-			time.Sleep(7 * time.Second)
-			tasks.costs.Store(&map[string]callCost{"commit": {hang: alone}})
-			time.Sleep(2 * time.Minute)
+		topics := []string{"t1", "t2", "t3"}
+		west, tasks, _ := newSyncedTopics(t, topics...)
+		shared, alone := newHang(t, false), newHang(t, true)
+		tasks.costs.Store(&map[string]callCost{"commit": {hang: shared}})
+		for _, topic := range topics {
+			west.alter(link.Promote, topic)
+		}
+		time.Sleep(7 * time.Second)
+		tasks.costs.Store(&map[string]callCost{"commit": {hang: alone}})
+		time.Sleep(2 * time.Minute)
 
-			waiting := slices.DeleteFunc(topics, func(topic string) bool { return west.mirror(topic).Status == link.MirrorStopped })
-			if writes := int(alone.waiting.Load()); writes < 2 || len(waiting) != writes {
-				t.Fatalf("%q wait for %d writes, want one topic for each of several writes", waiting, writes)
-			}
-			for _, topic := range waiting {
-				west.wantReason(topic, "CommitOffsets of Tasks", `"west"`)
-			}
-			alone.end()
-			for _, topic := range waiting {
-				west.awaitStatus(topic, link.MirrorStopped, 20*time.Second)
-			}
+		waiting := slices.DeleteFunc(topics, func(topic string) bool { return west.mirror(topic).Status == link.MirrorStopped })
+		if writes := int(alone.waiting.Load()); writes < 2 || len(waiting) != writes {
+			t.Fatalf("%q wait for %d writes, want one topic for each of several writes", waiting, writes)
+		}
+		for _, topic := range waiting {
+			west.wantReason(topic, "CommitOffsets of Tasks", `"west"`)
+		}
+		alone.end()
+		for _, topic := range waiting {
+			west.awaitStatus(topic, link.MirrorStopped, 20*time.Second)
+		}
 	})
 }
 

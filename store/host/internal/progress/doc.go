@@ -3,7 +3,7 @@
 // Up to three clusters of up to three processes each run in virtual time, with logs, producers and a consumer group.
 // Every third seed runs on a host.Copier, with one process for each cluster.
 // TestLosses, always on a Copier, has the property that a promotion is held up exactly when it would lose something.
-// TestRepairs and TestHangs give a Copier bad disks: logs that are cut or missing, and calls that don't return.
+// TestRepairs, TestHangs and TestLateCalls give a Copier logs that are cut or missing, and calls that return late or never.
 //
 //	go test ./store/host/internal/progress    # the same seeds each time
 //	go run ./internal/check -deep=progress    # 3000 seeds

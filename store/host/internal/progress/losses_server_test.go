@@ -32,9 +32,10 @@ type chainServer struct {
 	backend *faultkv.Backend
 	process atomic.Pointer[chainProcess] // the last one, also if it has ended
 
-	// Set these before the first start. roundTrip is the time of a request for records or descriptions. onDrain may be nil;
-	// it is called before each Drain, and again after one that has succeeded.
+	// Set these before the first start. roundTrip is the time of a request for records or descriptions. offsets and onDrain
+	// may be nil. onDrain is called before each Drain, and again after one that has succeeded.
 	log       host.Log
+	offsets   host.OffsetAdmin
 	roundTrip time.Duration
 	onDrain   func(topic string, hasReturned bool)
 
@@ -199,7 +200,7 @@ func (p *chainProcess) Tasks() *host.Tasks {
 		return nil
 	}
 
-	tasks := &host.Tasks{}
+	tasks := &host.Tasks{Offsets: p.server.offsets}
 	tasks.SetConfigs(read, alter)
 	return tasks
 }

@@ -20,7 +20,7 @@ import (
 
 const pairLink = "ab"
 
-// pair is one history of two clusters, for [TestRepairs] and [TestHangs]. In the beginning, b mirrors the topics of a.
+// pair is one history of two clusters, for [TestRepairs], [TestHangs] and [TestLateCalls]. At first, b mirrors the topics of a.
 // Producers try both clusters all the time. No topic may fail or show a loss, and one that is promoted or reversed must have
 // each acknowledged record.
 type pair struct {
@@ -49,10 +49,10 @@ type pairTopic struct {
 	source, mirror *chainServer
 	// ledger has the acknowledged records by partition and offset.
 	ledger [][]fakeplane.Record
-	// verb is the promotion or reversal that was accepted at requestedAt, until it has ended on both clusters.
+	// verb is the verb that was accepted at requestedAt, until it has ended on both clusters.
 	verb        link.Verb
 	requestedAt time.Time
-	// isClosed is set once its producers have stopped for a promotion.
+	// isClosed is set once its producers have stopped for a promotion or a failover, and isPromoted after either.
 	isClosed, isPromoted bool
 	// isDrained is set from the success of a Drain until the next one begins, or the roles have changed.
 	isDrained bool
@@ -179,11 +179,11 @@ func (topic *pairTopic) roles() (source, mirror *chainServer) {
 	return topic.source, topic.mirror
 }
 
-// request asks for a promotion or a reversal.
+// request asks for a promotion, a reversal or a failover.
 func (p *pair) request(topic *pairTopic, verb link.Verb) error {
 	_, mirror := topic.roles()
 	topic.mu.Lock()
-	topic.isClosed = verb == link.Promote
+	topic.isClosed = verb == link.Promote || verb == link.Failover
 	topic.mu.Unlock()
 
 	_, err := mirror.cluster().AlterMirror(p.ctx, pairLink, topic.name, verb, nil)
@@ -235,7 +235,7 @@ func (p *pair) observe(topic *pairTopic) error {
 
 	p.note(topic, "it is %s", m.State.Cause)
 	p.events.count(m.State.Cause.String())
-	topic.verb, topic.isPromoted = "", m.State.Cause == fsm.Promoted
+	topic.verb, topic.isPromoted = "", m.State.Cause != fsm.Reversed
 	if !topic.isPromoted {
 		topic.source, topic.mirror, topic.isDrained = topic.mirror, topic.source, false
 	}
