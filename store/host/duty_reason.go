@@ -4,12 +4,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"log/slog"
-	"sync"
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
-	"github.com/clusterlink-go/clusterlink/internal/sleep"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/scheduler"
@@ -75,7 +72,7 @@ func (d *duty) hasReasonToShow(a *scheduler.Attempt, err error, failures int) bo
 	case d.Kind == fsm.Fetch:
 		hasLasted := failures >= scheduler.FailuresBeforeReason && a.FailingFor() >= condition.ReasonAfter
 		hasWaited := errors.Is(err, tasksync.ErrConfigsFail) && time.Since(a.Began()) >= condition.ReasonAfter
-		sourceHangs := err != nil && condition.IsHang(err.Error()) // the source has waited already
+		sourceHangs := err != nil && condition.KindOf(err.Error()) == condition.KindHang // the source has waited already
 		return state.Status == link.MirrorActive && (hasLasted || hasWaited || sourceHangs)
 	case state.Verb == fsm.Idle: // no verb waits for this duty
 		return false
@@ -94,7 +91,7 @@ func (d *duty) shows(reason link.LinkTaskError) bool {
 	if d.mirror.State.Status != link.MirrorActive {
 		stored.ErrorCode = d.mirror.State.Transition
 	}
-	isFresh := !condition.IsLongFence(stored.ErrorMessage) && time.Since(d.since) < newTextAfter
+	isFresh := condition.KindOf(stored.ErrorMessage) != condition.KindLongFence && time.Since(d.since) < newTextAfter
 	return stored.ErrorCode == reason.ErrorCode && (stored.ErrorMessage == reason.ErrorMessage || isFresh)
 }
 
@@ -123,21 +120,15 @@ func (d *duty) showObstacle(ctx context.Context) error {
 // until stop is called, because a Fetch that works need not return.
 func (d *duty) showRecovery(ctx context.Context, a *scheduler.Attempt) (stop func()) {
 	ctx, cancel := context.WithCancel(ctx)
-	var watching sync.WaitGroup
-	watching.Go(func() {
-		for sleep.For(ctx, time.Second) == nil {
-			if !a.Succeeds() {
-				continue
-			}
-			if err := shared.IgnoreOvertaken(d.showObstacle(ctx)); err != nil && ctx.Err() == nil {
-				a.Log(ctx, slog.LevelWarn, "the reason of a failure was not removed", slog.Any("error", err))
-			}
+	stopChecks := checkEvery(ctx, a, time.Second, "the reason of a failure was not removed", func(ctx context.Context) error {
+		if !a.Succeeds() {
+			return nil
 		}
+		return d.showObstacle(ctx)
 	})
-
 	return func() {
 		cancel()
-		watching.Wait()
+		stopChecks()
 	}
 }
 

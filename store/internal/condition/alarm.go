@@ -3,7 +3,6 @@ package condition
 import (
 	"cmp"
 	"errors"
-	"fmt"
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
@@ -22,10 +21,7 @@ type Alarm struct {
 type storedTrouble struct {
 	Alarm
 	reason logcheck.Reason
-	// isCertain is set if the reason is stored only after it has lasted, so that it is an alarm at once.
-	isCertain bool
-	// isStall is set if the reason is a slow or stuck partition, which the delays judge.
-	isStall bool
+	kind   Kind
 	// mayBeRestart is set if a restart of a source broker can cause the reason.
 	mayBeRestart bool
 	// mayOverrun is set if the topic is being copied, and has skipped records that the source had removed. If that keeps
@@ -47,7 +43,7 @@ func (v View) removedHangOf(e Stored) *removedHang {
 	switch {
 	case before == nil, !e.Copies, e.Mirror.State.Verb == fsm.Idle:
 		return nil
-	case !v.c.hasVerb && IsHang(before.reason.Text):
+	case !v.c.hasVerb && before.kind == KindHang:
 		return &removedHang{Alarm: before.Alarm, at: v.now}
 	}
 	return before.removedHang
@@ -60,9 +56,12 @@ func troubleOf(m *store.Mirror, copies bool, before *storedTrouble, now time.Tim
 		text = string(m.Copy.LossKind()) + ": " + m.Copy.Loss
 	}
 	code, message := cmp.Or(m.Reason.ErrorCode, m.State.Transition), m.Reason.ErrorMessage
-	isCertain := IsHang(message) || message == silence.Text || IsLongFence(message)
-	if m.Status == link.MirrorActive || isCertain && m.Status == m.State.Status {
+	kind := KindOf(message)
+	if m.Status == link.MirrorActive || kind.isCertain() && m.Status == m.State.Status {
 		text = cmp.Or(text, message, string(code))
+	}
+	if kind == KindStall && text != message { // a loss or a verb is not judged by the delays
+		kind = KindOther
 	}
 	mayOverrun := copies && m.Copy.Losses != nil && m.Copy.Losses.Passed.Count > 0
 	if text == "" && code == "" && !mayOverrun || m.Status == link.MirrorFailed {
@@ -71,8 +70,7 @@ func troubleOf(m *store.Mirror, copies bool, before *storedTrouble, now time.Tim
 
 	t := &storedTrouble{
 		reason:       logcheck.Reason{Code: code, Text: message},
-		isCertain:    isCertain,
-		isStall:      logcheck.IsStall(text),
+		kind:         kind,
 		mayBeRestart: m.Copy.Loss == "" && (code == link.TaskUnknownTopicOrPartition || code == link.TaskInternalError),
 		mayOverrun:   mayOverrun,
 	}
@@ -82,36 +80,23 @@ func troubleOf(m *store.Mirror, copies bool, before *storedTrouble, now time.Tim
 	return t
 }
 
-// IsTroubled reports whether a health check must ask for the topic's [View.Alarm].
-func (v View) IsTroubled() bool { return v.f.stored != nil || v.Hangs() || v.isSilent() }
-
-var errOverrun = fmt.Errorf("%s: the source keeps removing records before they are copied, and the mirror topic has not "+
-	"caught up for five minutes; raise the retention of the source, or the speed of the link", link.LossPassed)
-
-// Alarm returns the topic's alarm. linkHasWorked is set if this process has made a check for any topic of the link: a link
-// that has never worked is more likely misconfigured than restarting.
-func (v View) Alarm(linkHasWorked bool) (alarm Alarm) {
-	t := cmp.Or(v.f.stored, &storedTrouble{})
+// judgeStored returns the stored reason or loss as a trouble.
+func (v View) judgeStored() trouble {
+	stored := v.f.stored
+	t := trouble{kind: stored.kind, isStored: true, alarm: stored.Alarm}
 	switch {
-	case v.Hangs():
-		return Alarm{Since: v.f.hang.Since, Err: v.f.hang.Reason()}
-	case t.isCertain:
-		alarm = t.Alarm
-	case t.removedHang != nil && v.now.Sub(t.removedHang.at) < HangLasts:
-		alarm = t.removedHang.Alarm
-	case t.isStall:
-		alarm = v.f.delays.alarm(v.now)
-	case !t.mayBeRestart || !linkHasWorked || !v.IsInGrace(t.Since):
-		alarm = t.Alarm
+	case stored.kind.isCertain():
+		if !v.c.hasChecked { // only a check shows that a hang is over
+			t.reason = &stored.reason
+		}
+	case stored.removedHang != nil && v.now.Sub(stored.removedHang.at) < HangLasts:
+		t.alarm = stored.removedHang.Alarm
+	case stored.kind == KindStall:
+		t.alarm = v.f.delays.alarm(v.now)
+	default:
+		t.isYoung = stored.mayBeRestart && v.IsInGrace(stored.Since)
 	}
-
-	if since := v.f.progress.OverrunSince(v.now); alarm.Err == nil && t.mayOverrun && !since.IsZero() {
-		return Alarm{Since: since, Err: errOverrun}
-	}
-	if alarm.Err == nil && v.isSilent() {
-		return Alarm{Since: v.f.heard, Err: cmp.Or[error](t.Err, silence)}
-	}
-	return alarm
+	return t
 }
 
 // IsInGrace reports whether a failure is young enough to come from a restart of a source broker. Its age counts from the

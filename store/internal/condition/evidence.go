@@ -1,9 +1,7 @@
 package condition
 
 import (
-	"cmp"
 	"fmt"
-	"strings"
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/link"
@@ -56,9 +54,6 @@ func (c Call) Reason() *logcheck.Reason {
 	return &logcheck.Reason{Code: link.TaskInternalError, Text: text}
 }
 
-// IsHang reports whether a text contains a [Call.Reason], of this cluster or of the source.
-func IsHang(text string) bool { return strings.Contains(text, hangMark) }
-
 // hang is a call that has lasted hangAfter, and was last seen at seenAt.
 type hang struct {
 	Call
@@ -81,14 +76,14 @@ func (e Awaited) mayEndInTime(now time.Time) bool {
 
 // yields reports whether Shared leaves another stored reason in place, because it may still end in time. Each new reason
 // makes a last sync begin again, and one with several slow calls would never end.
-func (e Awaited) yields(shown logcheck.Reason, now time.Time) bool {
-	return e.mayEndInTime(now) && shown.Text != "" && !IsLongFence(shown.Text) && shown != *e.Shared.Reason()
+func (e Awaited) yields(shown *storedTrouble, now time.Time) bool {
+	return e.mayEndInTime(now) && shown.reason.Text != "" && shown.kind != KindLongFence && shown.reason != *e.Shared.Reason()
 }
 
 func (e Awaited) apply(c *Condition, now time.Time) {
 	f := c.edit()
 	f.hang = nil
-	if f.stored != nil && e.yields(f.stored.reason, now) {
+	if f.stored != nil && e.yields(f.stored, now) {
 		e.Shared = Call{}
 	}
 	for _, call := range [...]Call{e.Shared, e.Source, e.Local} { // the last one counts, because it may hold up the others
@@ -113,37 +108,4 @@ func (v View) Hangs() bool { return v.f.hang != nil && v.now.Sub(v.f.hang.seenAt
 // reason of its own, such as the limit that an earlier call has missed.
 func (v View) HangComesFirst(hasReason bool) bool {
 	return v.Hangs() && !(hasReason && v.f.hang.yields)
-}
-
-// Attempt describes the attempt of a duty that asks for [View.NewReason].
-type Attempt struct {
-	// Timeout is the limit of a verb's attempt.
-	Timeout time.Duration
-	// Runs is set until it has returned, and Waits if it has then answered "not yet" without a reason.
-	Runs, Waits bool
-}
-
-// NewReason returns a reason to store that no error of a duty tells: a hang, a silence or a long fence. A zero reason
-// removes the stored one, and nil leaves it.
-func (v View) NewReason(a Attempt) *logcheck.Reason {
-	shown := cmp.Or(v.f.stored, &storedTrouble{}).reason
-	showsHang := IsHang(shown.Text)
-	switch {
-	case v.Hangs():
-		// Each new text makes a verb's attempt begin again, so two slow calls must not take turns.
-		mayEndInTime := v.c.hasVerb && showsHang && v.now.Sub(v.f.hang.Since) < a.Timeout-WatchPeriod
-		if reason := v.f.hang.Reason(); *reason != shown && !mayEndInTime {
-			return reason
-		}
-	case v.c.hasVerb && showsHang && a.Waits:
-		return cmp.Or(v.LongFence(), &logcheck.Reason{})
-	case shown.Code != "":
-	case v.c.hasVerb && a.Waits:
-		return v.LongFence()
-	case v.c.hasVerb && a.Runs:
-		return v.c.View(v.now.Add(-timeoutLead)).LongFence()
-	case v.isSilent() && a.Runs:
-		return silence
-	}
-	return nil
 }

@@ -211,19 +211,3 @@ func (c *Condition) setObstacle(held *logcheck.HoldUp, now time.Time) {
 		f.obstacle.reason = held.Reason
 	}
 }
-
-// Reason returns what the API shows for an ACTIVE topic whose Fetch does not fail, or nil. An obstacle must have lasted
-// ReasonAfter, unless atOnce is set, as for a topic that already shows a reason.
-func (v View) Reason(atOnce bool) *logcheck.Reason {
-	switch o, stored := v.f.obstacle, v.f.stored; {
-	case v.Hangs():
-		return v.f.hang.Reason()
-	case stored != nil && stored.isCertain && !v.c.hasChecked: // only a check shows that a hang is over
-		return &stored.reason
-	case o != nil && (atOnce || v.now.Sub(o.since) >= ReasonAfter):
-		return o.reason
-	case v.isSilent():
-		return silence
-	}
-	return nil
-}

@@ -2,7 +2,6 @@ package condition
 
 import (
 	"cmp"
-	"strings"
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
@@ -128,9 +127,6 @@ const LongFenceText = longFencePrefix + ", if the source's link was not deleted 
 // longFencePrefix is the part of LongFenceText that every release has stored.
 const longFencePrefix = "the reversal has kept the source topic read-only for more than a minute"
 
-// IsLongFence reports whether the text of a stored reason is that of [View.LongFence].
-func IsLongFence(text string) bool { return strings.HasPrefix(text, longFencePrefix) }
-
 func (c *Condition) noteFence(m *store.Mirror, now time.Time) {
 	switch {
 	case !IsFenced(&m.State):
@@ -138,7 +134,7 @@ func (c *Condition) noteFence(m *store.Mirror, now time.Time) {
 			c.findings.fencedSince = nil
 		}
 	case c.edit().fencedSince != nil:
-	case IsLongFence(m.Reason.ErrorMessage): // an earlier process has stored it
+	case KindOf(m.Reason.ErrorMessage) == KindLongFence: // an earlier process has stored it
 		c.findings.fencedSince = new(now.Add(-longFence))
 	default:
 		c.findings.fencedSince = new(now)

@@ -1,0 +1,139 @@
+package condition
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store/internal/logcheck"
+)
+
+// Kind is a kind of trouble.
+type Kind uint8
+
+// The kinds.
+const (
+	KindOther     Kind = iota
+	KindStall          // a partition is slow or stuck
+	KindHang           // a [Call] has not returned, on this cluster or on the source
+	KindSilence        // the topic lacks recent evidence
+	KindLongFence      // see [View.LongFence]
+)
+
+// KindOf returns the kind of a reason from its text, because the store and other clusters have no more than that. So the
+// words that it looks for must not change.
+func KindOf(text string) Kind {
+	switch {
+	case strings.HasPrefix(text, longFencePrefix):
+		return KindLongFence
+	case strings.Contains(text, hangMark):
+		return KindHang
+	case text == silence.Text:
+		return KindSilence
+	case logcheck.IsStall(text):
+		return KindStall
+	}
+	return KindOther
+}
+
+// isCertain reports whether such a reason is stored only after it has lasted, so that it is an alarm at once.
+func (k Kind) isCertain() bool { return k == KindHang || k == KindSilence || k == KindLongFence }
+
+// trouble is one thing that is wrong with a topic. It need not have a reason or an alarm.
+type trouble struct {
+	kind   Kind
+	reason *logcheck.Reason // for an ACTIVE topic
+	alarm  Alarm
+	// isStored is set if it comes from the store, and isYoung while it may still pass by itself.
+	isStored, isYoung bool
+}
+
+var errOverrun = fmt.Errorf("%s: the source keeps removing records before they are copied, and the mirror topic has not "+
+	"caught up for five minutes; raise the retention of the source, or the speed of the link", link.LossPassed)
+
+// troubles returns the topic's troubles by rank. The alarm and the reason are each that of the first which has one.
+func (v View) troubles() (ranked []trouble) {
+	stored := cmp.Or(v.f.stored, &storedTrouble{})
+	if v.Hangs() {
+		reason := v.f.hang.Reason()
+		ranked = append(ranked, trouble{kind: KindHang, reason: reason, alarm: Alarm{Since: v.f.hang.Since, Err: reason}})
+	}
+	if v.f.stored != nil {
+		ranked = append(ranked, v.judgeStored())
+	}
+	if o := v.f.obstacle; o != nil {
+		ranked = append(ranked, trouble{kind: KindOther, reason: o.reason, isYoung: v.now.Sub(o.since) < ReasonAfter})
+	}
+	if since := v.f.progress.OverrunSince(v.now); stored.mayOverrun && !since.IsZero() {
+		ranked = append(ranked, trouble{kind: KindOther, alarm: Alarm{Since: since, Err: errOverrun}})
+	}
+	if v.LongFence() != nil {
+		ranked = append(ranked, trouble{kind: KindLongFence, isYoung: v.now.Sub(*v.f.fencedSince) < longFence+timeoutLead})
+	}
+	if v.isSilent() {
+		ranked = append(ranked, trouble{kind: KindSilence, reason: silence, alarm: Alarm{Since: v.f.heard, Err: cmp.Or[error](stored.Err, silence)}})
+	}
+	return ranked
+}
+
+// IsTroubled reports whether a health check must ask for the topic's [View.Alarm].
+func (v View) IsTroubled() bool { return v.f.stored != nil || v.Hangs() || v.isSilent() }
+
+// Alarm returns the topic's alarm. linkHasWorked is set if this process has made a check for any topic of the link: a link
+// that has never worked is more likely misconfigured than restarting.
+func (v View) Alarm(linkHasWorked bool) Alarm {
+	for _, t := range v.troubles() {
+		if t.alarm.Err != nil && (!t.isYoung || !linkHasWorked) {
+			return t.alarm
+		}
+	}
+	return Alarm{}
+}
+
+// Reason returns what the API shows for an ACTIVE topic whose Fetch does not fail, or nil. An obstacle must have lasted
+// ReasonAfter, unless atOnce is set, as for a topic that already shows a reason.
+func (v View) Reason(atOnce bool) *logcheck.Reason {
+	for _, t := range v.troubles() {
+		if t.reason != nil && (!t.isYoung || atOnce) {
+			return t.reason
+		}
+	}
+	return nil
+}
+
+// Attempt describes the attempt of a duty that asks for [View.NewReason].
+type Attempt struct {
+	// Timeout is the limit of a verb's attempt.
+	Timeout time.Duration
+	// Runs is set until it has returned, and Waits if it has then answered "not yet" without a reason.
+	Runs, Waits bool
+}
+
+// NewReason returns a reason to store that no error of a duty tells: a hang, a silence or a long fence. A zero reason
+// removes the stored one, and nil leaves it.
+func (v View) NewReason(a Attempt) *logcheck.Reason {
+	shown := cmp.Or(v.f.stored, &storedTrouble{})
+	verbShowsHang := v.c.hasVerb && shown.kind == KindHang
+	for _, t := range v.troubles() {
+		switch {
+		case t.isStored && verbShowsHang && a.Waits:
+			return cmp.Or(v.LongFence(), &logcheck.Reason{})
+		case t.isStored && shown.reason.Code != "":
+			return nil
+		case t.isStored:
+		case t.kind == KindHang:
+			// Each new text makes a verb's attempt begin again, so two slow calls must not take turns.
+			if *t.reason == shown.reason || verbShowsHang && v.now.Sub(t.alarm.Since) < a.Timeout-WatchPeriod {
+				return nil
+			}
+			return t.reason
+		case t.kind == KindLongFence && (a.Waits || a.Runs && !t.isYoung):
+			return v.LongFence()
+		case t.kind == KindSilence && a.Runs && !v.c.hasVerb:
+			return t.reason
+		}
+	}
+	return nil
+}
