@@ -5,6 +5,19 @@ import (
 	"time"
 )
 
+// Left is a call for which its caller no longer waits. It is closed when the call has returned, and nil means none.
+type Left <-chan struct{}
+
+// IsRunning reports whether the call has not returned, so that it must not be begun again.
+func (l Left) IsRunning() bool {
+	select {
+	case <-l:
+		return false
+	default:
+		return l != nil
+	}
+}
+
 // Leaving says when [CallOrLeave] stops waiting for a call.
 type Leaving struct {
 	// Go starts the goroutine of the call.

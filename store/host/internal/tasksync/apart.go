@@ -1,6 +1,7 @@
 package tasksync
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -16,9 +17,20 @@ import (
 	"github.com/clusterlink-go/clusterlink/store/internal/pacing"
 )
 
-// A read of many topics does not tell which of them hangs. So under a host.Copier, one that is unusually slow is also
-// made for each topic alone, and the sync goes on without the topics that don't answer. Their reads keep their time limit
-// and are not begun again meanwhile. A late result is dropped, but the next sync waits that long, so slow work ends.
+// A read of many topics does not tell which of them hangs. So under a host.Copier, a sync reads configs and end offsets in
+// these steps. The second Drain of a last sync begins at step 3.
+//
+//  1. [apartRead.all] makes one read for all topics, except those that an earlier sync has skipped. It waits
+//     [pacing.HangsAfter], or twice as long as their last shared read took. Usually, the procedure ends here.
+//  2. [apartRead.together] lets that read go on, and races it with step 3 for each of its topics. If it returns before all
+//     of those have ended, its result counts, and they are canceled. The excepted topics get step 3 afterwards.
+//  3. [apartRead.alone] reads one topic, and waits aloneWait, or twice as long as its last read alone took. It then leaves
+//     the read if the topic was skipped before, or as soon as it [apartRead.holdsUpOthers]. The sync skips the topic.
+//  4. A read that was left keeps its time limit, and is not begun again meanwhile. Its result is dropped, but its duration
+//     is kept in the topic's [pace]. So the next sync waits long enough, and a slow topic is synced in the end.
+//
+// These steps must not burden a server that is only slow. While it [apartRead.isOverloaded], each read of step 1 or 3
+// gets its whole limit. While maxLeftReads shared reads are left, step 1 is omitted.
 
 const (
 	// aloneWait is the least time that a sync waits for the read of a single topic.
@@ -45,8 +57,8 @@ const (
 type pace struct {
 	// together and alone are the durations of the last read that was answered, with other topics and without.
 	together, alone time.Duration
-	// left counts the reads of this topic alone that outlast their caller's wait.
-	left int
+	// left is the last read of this topic alone that was left.
+	left shared.Left
 	// skipped is when a sync first went on without the topic, and isLate is set if a read has reached its limit since. Both
 	// are zero after an answer.
 	skipped time.Time
@@ -69,6 +81,9 @@ func (m *Memory) changePace(kind readKind, change func(pace) pace) {
 			all = *r.paces
 		}
 		all[kind] = change(all[kind])
+		if !all[kind].left.IsRunning() {
+			all[kind].left = nil
+		}
 
 		r.paces = nil
 		if all != [readKinds]pace{} {
@@ -131,7 +146,7 @@ func (r *apartRead[T]) all(ctx context.Context, items []*item, use func([]*item,
 	for _, it := range items {
 		switch p := it.memory.paceOf(r.kind); {
 		case it.isSkipped:
-		case p.left > 0, !p.skipped.IsZero() && !isOverloaded:
+		case p.left.IsRunning(), !p.skipped.IsZero() && !isOverloaded:
 			alone = append(alone, it)
 		default:
 			together, wait = append(together, it), max(wait, 2*p.together)
@@ -143,7 +158,7 @@ func (r *apartRead[T]) all(ctx context.Context, items []*item, use func([]*item,
 	return shared.Worse(r.together(ctx, together, wait, use), r.each(ctx, alone, use))
 }
 
-// together makes one read for all items. After wait, it also reads each alone until that read returns.
+// together makes one read for all items, and after wait does step 2.
 func (r *apartRead[T]) together(ctx context.Context, items []*item, wait time.Duration, use func([]*item, T, error)) (failure error) {
 	result, err := r.call(ctx, items, wait, func(returned <-chan struct{}) error {
 		racing, stop := context.WithCancel(ctx)
@@ -156,12 +171,10 @@ func (r *apartRead[T]) together(ctx context.Context, items []*item, wait time.Du
 		})
 
 		failure = r.each(racing, items, use)
-		select {
-		case <-returned:
-			return nil
-		default:
+		if shared.Left(returned).IsRunning() {
 			return errLeft
 		}
+		return nil
 	})
 	if errors.Is(err, errLeft) {
 		return failure
@@ -193,8 +206,8 @@ func (r *apartRead[T]) alone(ctx context.Context, it *item) (zero T, _ error) {
 	if !r.hasCopier() {
 		return r.read(ctx, []*Duty{it.Duty})
 	}
-	memory, before := it.memory, it.memory.paceOf(r.kind)
-	if before.left > 0 {
+	before := it.memory.paceOf(r.kind)
+	if before.left.IsRunning() {
 		return zero, r.skip(it)
 	}
 
@@ -208,19 +221,9 @@ func (r *apartRead[T]) alone(ctx context.Context, it *item) (zero T, _ error) {
 			}
 		}
 
-		memory.changePace(r.kind, func(p pace) pace {
-			p.left++
-			if p.skipped.IsZero() {
-				p.skipped = time.Now()
-			}
+		it.memory.changePace(r.kind, func(p pace) pace {
+			p.left, p.skipped = returned, cmp.Or(p.skipped, time.Now())
 			return p
-		})
-		r.cfg.Logs.Go(func() {
-			<-returned
-			memory.changePace(r.kind, func(p pace) pace {
-				p.left = max(p.left-1, 0) // the memory may have been cleared
-				return p
-			})
 		})
 		return errLeft
 	})

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"sync/atomic"
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/link"
@@ -47,13 +46,13 @@ const leavePeriod = 500 * time.Millisecond
 func (e *Engine) hasCopier() bool { return e.cfg.Logs != nil && e.cfg.Logs.AreWatched() }
 
 // callServer makes a call. If that outlasts ctx, and mayLeave agrees, it returns the error of ctx while the call goes on.
-func callServer[T any](ctx context.Context, e *Engine, a *scheduler.Attempt, mayLeave func() bool, call func() (T, error)) (T, error) {
+func callServer[T any](ctx context.Context, e *Engine, a *scheduler.Attempt, mayLeave func(shared.Left) bool, call func() (T, error)) (T, error) {
 	if !e.hasCopier() {
 		return call()
 	}
 
-	check := func(<-chan struct{}) error {
-		if mayLeave() {
+	check := func(returned <-chan struct{}) error {
+		if mayLeave(returned) {
 			return ctx.Err()
 		}
 		return nil
@@ -156,23 +155,19 @@ func writeInParts[T any](
 // hangs. It does not repeat such a call.
 func (s *topicSync) checkSourceOrLeave(ctx context.Context, a *scheduler.Attempt, peer store.Peer, it *item) error {
 	var hangs bool
-	it.memory.use(func(r *remembered) { hangs = r.leftQuestion != nil && !r.leftQuestion.Load() })
+	it.memory.use(func(r *remembered) { hangs = r.leftQuestion.IsRunning() })
 	if hangs {
 		return shared.Stalled(link.TaskInternalError, fmt.Errorf("topic %q is skipped while a question about its source has not returned", it.Topic))
 	}
 
-	var hasReturned atomic.Bool
-	leave := func() bool {
-		it.memory.use(func(r *remembered) { r.leftQuestion = &hasReturned })
+	leave := func(question shared.Left) bool {
+		it.memory.use(func(r *remembered) { r.leftQuestion = question })
 		return true
 	}
 	m := it.origin.Mirror()
 	ctx, end := hostcall.Part(ctx)
 	defer end()
-	_, err := callServer(ctx, s.Engine, a, leave, func() (struct{}, error) {
-		defer hasReturned.Store(true)
-		return struct{}{}, s.checkSource(ctx, peer, m)
-	})
+	_, err := callServer(ctx, s.Engine, a, leave, func() (struct{}, error) { return struct{}{}, s.checkSource(ctx, peer, m) })
 	return err
 }
 
@@ -214,7 +209,7 @@ func (w *write) leave(topic string) {
 
 // narrow reports whether a write hangs in a topic that it has entered. If so, only those topics wait for it from now on,
 // and it can enter no other.
-func (w *write) narrow() bool {
+func (w *write) narrow(shared.Left) bool {
 	w.of.mu.Lock()
 	defer w.of.mu.Unlock()
 	if len(w.entered) == 0 {

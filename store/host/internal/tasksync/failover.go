@@ -160,7 +160,7 @@ func (f *failovers) commitAll(ctx context.Context, a *scheduler.Attempt, items [
 	readOrLeave := func(ctx context.Context, selects func(string) bool) (Offsets, error) {
 		ctx, end := hostcall.Part(ctx)
 		defer end()
-		list, err := callServer(ctx, f.Engine, a, func() bool { return true }, func() (Offsets, error) { return f.offsetsOf(nil)(ctx, selects) })
+		list, err := callServer(ctx, f.Engine, a, func(shared.Left) bool { return true }, func() (Offsets, error) { return f.offsetsOf(nil)(ctx, selects) })
 		if list == nil {
 			list = offsetList{}
 		}

@@ -8,6 +8,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/shared"
 	"github.com/clusterlink-go/clusterlink/store/internal/linktask"
 )
 
@@ -40,8 +41,8 @@ type remembered struct {
 	failure *failedRead
 	// unanswered is when the other cluster has last not answered a question about the source, or 0 after an answer.
 	unanswered moment
-	// leftQuestion is nil unless such a question has outlasted its context. It is true once that has returned.
-	leftQuestion *atomic.Bool
+	// leftQuestion is the last such question that has outlasted its context.
+	leftQuestion shared.Left
 	// paces is nil while all reads of the topic are quick.
 	paces   *[readKinds]pace
 	history linktask.History
