@@ -69,14 +69,21 @@ func newLoggingDestination(t testing.TB, bootstrap string, log slog.Handler, con
 	t.Helper()
 	s, err := newServer("west", slog.New(log))
 	must(t, err)
+	return runDestination(t, s, bootstrap, configs...)
+}
+
+// runDestination runs a server, and creates its link.
+func runDestination(t testing.TB, s *server, bootstrap string, configs ...string) *destination {
+	t.Helper()
 	ctx, d := t.Context(), &destination{server: s, t: t}
 	d.startHost()
 	t.Cleanup(d.stop)
 
 	request := link.NewCreateRequest(append(configs, "bootstrap.servers", bootstrap)...)
-	d.source, err = s.sources.Cluster(&store.Link{Configs: request.Configs})
+	source, err := s.sources.Cluster(&store.Link{Configs: request.Configs})
 	must(t, err)
-	request.SourceClusterID, err = d.source.ID(ctx)
+	d.source = source
+	request.SourceClusterID, err = source.ID(ctx)
 	must(t, err)
 	_, err = s.links.CreateLink(ctx, linkName, request, nil)
 	must(t, err)
