@@ -13,8 +13,8 @@
 //
 // With a timestamp in mirror.start.offset.spec, a partition begins earlier if that keeps a transaction whole. Kafka tells
 // only where open transactions begin. So this package reads 256 kB from the timestamp on, and then backwards to the first
-// record of each transaction that it has found. It misses an ended transaction that has no record in those 256 kB. If
-// transactions overlap without a break for 16 MB, the partition begins at the start of the source's log.
+// record of each transaction that it has found, or to its producer's marker before that. It misses an ended transaction that
+// has no record in those 256 kB. If that search passes 16 MB, the partition begins at the start of the source's log.
 //
 // On a slow network that search needs several descriptions. A [Cluster] keeps its progress for as long as the topic has
 // the same id, and the partition the same leader epoch.

@@ -16,8 +16,6 @@ import (
 // where open transactions begin, so this file looks at the batches around the offset of a timestamp.
 
 const (
-	// longestTransaction is Kafka's default of transaction.max.timeout.ms.
-	longestTransaction = 15 * time.Minute
 	// forwardBytes is how much of a partition is read from the timestamp on, however small the answers are.
 	forwardBytes = 256 << 10
 	// maxSearchBytes is how much of a partition is read backwards. If transactions overlap for longer, or one is that
@@ -170,11 +168,10 @@ func (ts *topicSearch) prepare(t *Topic) (searched []int) {
 type search struct {
 	leader host.Leader
 	origin int64
-	// first is the offset at which the mirror topic begins, as far as is known. firstTime is the timestamp there.
-	first     int64
-	firstTime time.Time
-	stable    int64
-	hasEnded  bool
+	// first is the offset at which the mirror topic begins, as far as is known.
+	first    int64
+	stable   int64
+	hasEnded bool
 
 	// from and until are the offsets that are being read, and read has their batches below next. width is the length of
 	// that step backwards, or 0 while the search reads forwards.
@@ -232,7 +229,7 @@ func (s *search) advance(start int64) bool {
 	return false
 }
 
-// walkBack takes the batches that were read last.
+// walkBack takes the batches that were read last. Their timestamps say nothing about transactions: producers choose them.
 func (s *search) walkBack(batches []Batch) {
 	for _, b := range slices.Backward(batches) {
 		s.skipped = append(s.skipped, b)
@@ -246,8 +243,6 @@ func (s *search) walkBack(batches []Batch) {
 			}
 		case b.Control():
 			delete(s.open, b.Producer())
-		case s.firstTime.Sub(b.lastTime()) > longestTransaction:
-			clear(s.open)
 		}
 	}
 }
@@ -255,7 +250,6 @@ func (s *search) walkBack(batches []Batch) {
 // includeSkipped notes the transactions of the batches that become part of the mirror topic.
 func (s *search) includeSkipped() {
 	for _, b := range s.skipped {
-		s.firstTime = b.lastTime()
 		if !b.Transactional() {
 			continue
 		}

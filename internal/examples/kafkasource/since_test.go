@@ -14,7 +14,8 @@ import (
 )
 
 // A log is a word for each offset. A lower-case letter is a record in the transaction of that producer, and the
-// upper-case letter its commit. A dot is a plain record. The timestamp lies at the bar.
+// upper-case letter its commit. A dot is a plain record. A record with a minus has the time of an event that is an hour
+// old. The timestamp lies at the bar.
 func TestStartAtATimestamp(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
@@ -33,6 +34,10 @@ func TestStartAtATimestamp(t *testing.T) {
 		"in overlapping transactions":      {". a b a A . | b B", 1},
 		"beside an earlier transaction":    {". a a A b | b B", 4},
 		"an open one begins in an ended":   {". a b a A |", 1},
+		"a late event in a transaction":    {". a .- | a A", 1},
+		"a late record of a transaction":   {". a- . a- . | a A", 1},
+		"a late event of another one":      {". a b- B | a A", 1},
+		"a late event before a marker":     {". a A .- | a A", 4},
 		"in a transaction of many batches": {". a" + strings.Repeat(" .", 100) + " | a A", 1},
 	} {
 		// Before Kafka 4, the sequence numbers of a producer go on from one transaction to the next.
@@ -55,6 +60,7 @@ func TestStartAtATimestamp(t *testing.T) {
 func fillLog(t *testing.T, fake *kfake.Cluster, log string, opts []kgo.Opt) (since time.Time) {
 	producers, isOpen := map[string]*kgo.Client{".": connect(t, fake).Client}, map[string]bool{".": true}
 	for word := range strings.FieldsSeq(log) {
+		word, isLate := strings.CutSuffix(word, "-")
 		name := strings.ToLower(word)
 		switch {
 		case word == "|":
@@ -73,7 +79,11 @@ func fillLog(t *testing.T, fake *kfake.Cluster, log string, opts []kgo.Opt) (sin
 			must(t, producers[name].BeginTransaction())
 			isOpen[name] = true
 		}
-		must(t, producers[name].ProduceSync(t.Context(), &kgo.Record{Topic: "orders"}).FirstErr())
+		r := &kgo.Record{Topic: "orders"}
+		if isLate {
+			r.Timestamp = time.Now().Add(-time.Hour)
+		}
+		must(t, producers[name].ProduceSync(t.Context(), r).FirstErr())
 	}
 	return since
 }

@@ -59,13 +59,9 @@ func (b Batch) setTimestamps(records []*kgo.Record, d decompressed) ([]*kgo.Reco
 
 		records[0].Timestamp = time.UnixMilli(int64(binary.BigEndian.Uint64(b[firstTimeAt:])) + timeDelta)
 		if b[attributesAt+1]&logAppendTime != 0 {
-			records[0].Timestamp = b.lastTime()
+			records[0].Timestamp = time.UnixMilli(int64(binary.BigEndian.Uint64(b[lastTimeAt:])))
 		}
 		records = records[1:]
 	}
 	return records, nil
-}
-
-func (b Batch) lastTime() time.Time {
-	return time.UnixMilli(int64(binary.BigEndian.Uint64(b[lastTimeAt:])))
 }

@@ -119,6 +119,32 @@ func TestStartOffsetSpec(t *testing.T) {
 	}
 }
 
+// Records carry the times of their events, as in Kafka Streams. Between two batches of a transaction, another producer
+// writes an event that is an hour late. A start at a timestamp must still keep the transaction whole.
+func TestLateEventDoesNotCutATransaction(t *testing.T) {
+	t.Parallel()
+	f := newFakeSource(t, 1, nil)
+	since := time.Now().Add(-5 * time.Minute).Truncate(time.Second)
+	put := func(by *fakeSource, value string, at time.Duration) {
+		must(t, by.client.ProduceSync(t.Context(), &kgo.Record{Topic: "orders", Value: []byte(value), Timestamp: since.Add(at)}).FirstErr())
+	}
+
+	payments := f.withClient(kgo.TransactionalID("payments"))
+	must(t, payments.client.BeginTransaction())
+	put(payments, "debit", -time.Second)
+	put(f, "late", -time.Hour)
+	put(payments, "credit", time.Second)
+	must(t, payments.client.EndTransaction(t.Context(), kgo.TryCommit))
+
+	d := f.mirrored("mirror.start.offset.spec", since.UTC().Format("2006-01-02T15:04:05.000"))
+	d.await("orders", func(store.Mirror) bool { return d.end("orders", 0) == 4 })
+	records, err := d.records("orders", 0, kafkasource.Committed)
+	must(t, err)
+	if len(records) == 0 || string(records[0].Value) != "debit" {
+		t.Errorf("the mirror topic has %s, without the debit of the same transaction", printRecords(records))
+	}
+}
+
 func TestTimestampStartKeepsTransactionWhole(t *testing.T) {
 	t.Parallel()
 	for _, isEnded := range []bool{false, true} {
