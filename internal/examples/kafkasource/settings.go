@@ -63,7 +63,7 @@ func clientOptions(l *store.Link) ([]kgo.Opt, error) {
 		if err != nil {
 			return nil, err
 		}
-		opts = append(opts, kgo.Dialer(dialer.dial))
+		opts = append(opts, kgo.Dialer(dialer.DialContext))
 	}
 	if logsIn {
 		mechanism, err := login(l)

@@ -1,7 +1,6 @@
 package kafkasource
 
 import (
-	"context"
 	"crypto/tls"
 	"crypto/x509"
 	"errors"
@@ -15,31 +14,24 @@ import (
 	"github.com/clusterlink-go/clusterlink/store"
 )
 
-// tlsDialer opens connections as the ssl.* configs of a link demand.
-type tlsDialer struct{ config *tls.Config }
-
-func (d tlsDialer) dial(ctx context.Context, network, address string) (net.Conn, error) {
-	dialer := tls.Dialer{NetDialer: &net.Dialer{Timeout: 10 * time.Second}, Config: d.config}
-	return dialer.DialContext(ctx, network, address)
-}
-
-func newTLSDialer(l *store.Link) (d tlsDialer, err error) {
+// newTLSDialer returns a dialer that follows the ssl.* configs of a link.
+func newTLSDialer(l *store.Link) (_ *tls.Dialer, err error) {
 	if engine := l.Value("ssl.engine.factory.class"); engine != "" && engine != "org.apache.kafka.common.security.ssl.DefaultSslEngineFactory" {
-		return d, errors.New("ssl.engine.factory.class is not supported")
+		return nil, errors.New("ssl.engine.factory.class is not supported")
 	}
 
 	config := &tls.Config{}
 	if config.RootCAs, err = trustedCertificates(l); err != nil {
-		return d, err
+		return nil, err
 	}
 	if config.Certificates, err = ownCertificates(l); err != nil {
-		return d, err
+		return nil, err
 	}
 	if config.CipherSuites, err = cipherSuites(l); err != nil {
-		return d, err
+		return nil, err
 	}
 	if config.MinVersion, config.MaxVersion, err = versions(l, config.CipherSuites); err != nil {
-		return d, err
+		return nil, err
 	}
 
 	// Go can skip the host name only together with the chain, and ignores CipherSuites for TLS 1.3.
@@ -53,7 +45,7 @@ func newTLSDialer(l *store.Link) (d tlsDialer, err error) {
 		}
 		return nil
 	}
-	return tlsDialer{config}, nil
+	return &tls.Dialer{NetDialer: &net.Dialer{Timeout: 10 * time.Second}, Config: config}, nil
 }
 
 // skipsHostName reports whether ssl.endpoint.identification.algorithm is set and empty.
