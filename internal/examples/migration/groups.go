@@ -73,20 +73,28 @@ func (s *server) EndOffsets(ctx context.Context, topics []string) (map[string][]
 }
 
 func (s *server) CommitOffsets(ctx context.Context, offsets []host.GroupOffset) (errs error) {
+	byTopic := map[string][]host.GroupOffset{}
 	for _, o := range offsets {
-		errs = errors.Join(errs, s.WriteTask(ctx, o.Topic, func() error {
-			if s.isActive(o.Group) {
-				return host.Stalled(link.TaskConsumerGroupInUse, fmt.Errorf("consumer group '%s' is in use", o.Group))
+		byTopic[o.Topic] = append(byTopic[o.Topic], o)
+	}
+
+	for name, list := range byTopic { // each call of WriteTask can wait for an append
+		errs = errors.Join(errs, s.WriteTask(ctx, name, func() (errs error) {
+			for _, o := range list {
+				errs = errors.Join(errs, s.commit(o))
 			}
-			return s.storage.commit(o)
+			return errs
 		}))
 	}
 	return errs
 }
 
-func (s *storage) commit(o host.GroupOffset) error {
-	return s.withPartition(o.Topic, o.Partition, func(*partition) error {
-		s.topics[o.Topic].offsets[position{o.Group, o.Partition}] = o
+func (s *server) commit(o host.GroupOffset) error {
+	if s.isActive(o.Group) {
+		return host.Stalled(link.TaskConsumerGroupInUse, fmt.Errorf("consumer group '%s' is in use", o.Group))
+	}
+	return s.storage.withPartition(o.Topic, o.Partition, func(*partition) error {
+		s.storage.topics[o.Topic].offsets[position{o.Group, o.Partition}] = o
 		return nil
 	})
 }
