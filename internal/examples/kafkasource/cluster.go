@@ -111,7 +111,7 @@ func (c *Cluster) ID(ctx context.Context) (string, error) {
 
 // TopicNames returns the topics that the user may describe, without Kafka's internal ones.
 func (c *Cluster) TopicNames(ctx context.Context) (names []string, _ error) {
-	answer, err := c.metadata(ctx, kmsg.NewPtrMetadataRequest())
+	answer, err := askAnyBroker(ctx, c, kmsg.NewPtrMetadataRequest().RequestWith)
 	if err != nil {
 		return nil, err
 	}
@@ -122,20 +122,6 @@ func (c *Cluster) TopicNames(ctx context.Context) (names []string, _ error) {
 	}
 	slices.Sort(names)
 	return names, nil
-}
-
-// metadata always asks a broker, whereas package kadm may answer from a cache. The answer has a cluster id.
-func (c *Cluster) metadata(ctx context.Context, request *kmsg.MetadataRequest) (*kmsg.MetadataResponse, error) {
-	answer, err := askAnyBroker(ctx, c, request.RequestWith)
-	if err != nil {
-		return nil, err
-	}
-	if answer.ClusterID == nil || *answer.ClusterID == "" {
-		return nil, fmt.Errorf("%w: the broker has not named its cluster", store.ErrPeerUnreachable)
-	}
-
-	c.fetchers.setBrokers(answer.Brokers)
-	return answer, nil
 }
 
 // askAnyBroker repeats a request that a broker does not answer. The client then chooses the next broker. The last

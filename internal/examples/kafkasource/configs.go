@@ -15,26 +15,19 @@ import (
 
 // TopicConfigs is for [host.Tasks.SetConfigs]. It needs no right to describe brokers: Kafka returns their
 // defaults with the configs of a topic. It returns the topics that it can read, and the error of the first other one.
-func (c *Cluster) TopicConfigs(ctx context.Context, topics []string) (map[string]host.TopicConfigs, error) {
-	request := kmsg.NewPtrDescribeConfigsRequest()
-	request.IncludeSynonyms = true
-	for _, topic := range topics {
-		request.Resources = append(request.Resources, kmsg.DescribeConfigsRequestResource{ResourceType: kmsg.ConfigResourceTypeTopic, ResourceName: topic})
-	}
-	all := map[string]host.TopicConfigs{}
-	if len(topics) == 0 {
-		return all, nil
-	}
-	answer, err := askAnyBroker(ctx, c, request.RequestWith)
+// With names it reads only those configs, and omits the defaults of those that are set, which only a destination needs.
+func (c *Cluster) TopicConfigs(ctx context.Context, topics []string, names ...string) (map[string]host.TopicConfigs, error) {
+	resources, err := c.askConfigs(ctx, topics, names)
 	if err != nil {
 		return nil, err
 	}
 
-	slices.SortFunc(answer.Resources, func(a, b kmsg.DescribeConfigsResponseResource) int {
+	slices.SortFunc(resources, func(a, b kmsg.DescribeConfigsResponseResource) int {
 		return cmp.Compare(a.ResourceName, b.ResourceName)
 	})
+	all := map[string]host.TopicConfigs{}
 	var first error
-	for _, r := range answer.Resources {
+	for _, r := range resources {
 		switch err := kerr.ErrorForCode(r.ErrorCode); {
 		case err == nil:
 			all[r.ResourceName] = decodeConfigs(r.Configs)
@@ -45,6 +38,21 @@ func (c *Cluster) TopicConfigs(ctx context.Context, topics []string) (map[string
 		}
 	}
 	return all, Explain(first)
+}
+
+func (c *Cluster) askConfigs(ctx context.Context, topics, names []string) ([]kmsg.DescribeConfigsResponseResource, error) {
+	if len(topics) == 0 {
+		return nil, nil
+	}
+	request := &kmsg.DescribeConfigsRequest{IncludeSynonyms: len(names) == 0}
+	for _, topic := range topics {
+		request.Resources = append(request.Resources, kmsg.DescribeConfigsRequestResource{ResourceType: kmsg.ConfigResourceTypeTopic, ResourceName: topic, ConfigNames: names})
+	}
+	answer, err := askAnyBroker(ctx, c, request.RequestWith)
+	if err != nil {
+		return nil, err
+	}
+	return answer.Resources, nil
 }
 
 func decodeConfigs(list []kmsg.DescribeConfigsResponseResourceConfig) host.TopicConfigs {

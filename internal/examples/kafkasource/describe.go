@@ -6,6 +6,7 @@ import (
 	"encoding/base64"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strconv"
 	"sync"
@@ -135,11 +136,15 @@ func (c *Cluster) findLeaders(ctx context.Context, queries []host.TopicQuery, wi
 	}
 	request := d.metadataRequest()
 	request.IncludeTopicAuthorizedOperations = withRights
-	answer, err := c.metadata(ctx, request)
+	answer, err := askAnyBroker(ctx, c, request.RequestWith) // package kadm may answer from a cache
 	if err != nil {
 		return nil, err
 	}
+	if answer.ClusterID == nil || *answer.ClusterID == "" {
+		return nil, fmt.Errorf("%w: the broker has not named its cluster", store.ErrPeerUnreachable)
+	}
 
+	c.fetchers.setBrokers(answer.Brokers)
 	d.clusterID, d.brokers = *answer.ClusterID, answer.Brokers
 	for _, m := range answer.Topics {
 		if t := d.topicOf(&m); t != nil {
@@ -193,7 +198,7 @@ func (t *describedTopic) setLeaders(m *kmsg.MetadataResponseTopic) error {
 
 	unknown := func() []int64 { return slices.Repeat([]int64{store.UnknownOffset}, t.Partitions) }
 	t.StartOffsets, t.StableOffsets, t.EndOffsets, t.LeaderEnds = unknown(), unknown(), unknown(), unknown()
-	t.Epochs = slices.Repeat([]store.EpochEnd{unknownEpoch}, t.Partitions)
+	t.Epochs = slices.Repeat([]store.EpochEnd{{Epoch: -1, End: store.UnknownOffset}}, t.Partitions)
 	if !t.query.Since.IsZero() {
 		t.OffsetsSince = unknown()
 	}
@@ -226,31 +231,21 @@ func (d *description) fail(t *describedTopic, err error) {
 // describeCompaction sets Compacted and TombstoneRetention.
 func (d *description) describeCompaction(ctx context.Context) error {
 	const policy, retention = "cleanup.policy", "delete.retention.ms"
-	request := kmsg.NewPtrDescribeConfigsRequest()
+	var topics []string
 	for _, t := range d.topics {
 		if t.Exists && t.err == nil {
-			t.err = errOmitted
-			request.Resources = append(request.Resources, kmsg.DescribeConfigsRequestResource{
-				ResourceType: kmsg.ConfigResourceTypeTopic, ResourceName: t.Name, ConfigNames: []string{policy, retention},
-			})
+			t.err, topics = errOmitted, append(topics, t.Name)
 		}
 	}
-	if len(request.Resources) == 0 {
-		return nil
-	}
-	answer, err := askAnyBroker(ctx, d.cluster, request.RequestWith)
+	resources, err := d.cluster.askConfigs(ctx, topics, []string{policy, retention})
 	if err != nil {
 		return err
 	}
 
-	for _, r := range answer.Resources {
-		t, values := d.topics[r.ResourceName], map[string]string{}
-		for _, config := range r.Configs {
-			if config.Value != nil {
-				values[config.Name] = *config.Value
-			}
-		}
-
+	for _, r := range resources {
+		t, configs := d.topics[r.ResourceName], decodeConfigs(r.Configs)
+		values := configs.Defaults
+		maps.Copy(values, configs.Set)
 		_, hasPolicy := values[policy]
 		switch err := kerr.ErrorForCode(r.ErrorCode); {
 		case t == nil:

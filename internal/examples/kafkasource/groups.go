@@ -8,9 +8,11 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store/host"
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
@@ -29,7 +31,7 @@ func (c *Cluster) GroupOffsets(ctx context.Context, selects func(group string) b
 		}
 	}
 
-	r := groupRead{errs: map[string]error{}}
+	r := groupRead{listed: listed, errs: map[string]error{}}
 	r.readConsumers(ctx, c, consumers)
 	r.readShares(ctx, c, shares)
 	for i, o := range r.offsets { // before Kafka 2.6 there is no state, and the commit finds out
@@ -38,10 +40,31 @@ func (c *Cluster) GroupOffsets(ctx context.Context, selects func(group string) b
 	return r.offsets, Explain(errors.Join(listErr, r.err()))
 }
 
+// listGroups returns the groups of the brokers that answer, and an error for the first other one: it may have more groups.
 func (c *Cluster) listGroups(ctx context.Context) (kadm.ListedGroups, error) {
-	listed, err := c.Admin.ListGroups(ctx)
-	if shards, ok := errors.AsType[*kadm.ShardErrors](err); ok {
-		err = fmt.Errorf("listing groups: %w", shards.Errs[0].Err) // ShardErrors hides its causes
+	d, err := c.findLeaders(ctx, nil, false)
+	if err != nil {
+		return nil, err
+	}
+
+	listed, failures := kadm.ListedGroups{}, []string(nil)
+	err = d.askBrokers(ctx, func(q *questions) {
+		answer, ok := q.ask(kmsg.NewPtrListGroupsRequest()).(*kmsg.ListGroupsResponse)
+		d.mu.Lock()
+		defer d.mu.Unlock()
+		switch failure := fmt.Sprintf("broker %d does not list its groups at %s", q.broker.NodeID, addressOf(q.broker)); {
+		case !ok:
+			failures = append(failures, failure+"; check it, the network, and its advertised.listeners")
+		case answer.ErrorCode != 0:
+			failures = append(failures, fmt.Sprint(failure, ": ", kerr.ErrorForCode(answer.ErrorCode)))
+		default:
+			for _, g := range answer.Groups {
+				listed[g.Group] = kadm.ListedGroup{Coordinator: q.broker.NodeID, Group: g.Group, ProtocolType: g.ProtocolType, State: g.GroupState, GroupType: g.GroupType}
+			}
+		}
+	})
+	if err == nil && failures != nil {
+		err = host.Stalled(link.TaskInternalError, errors.New(slices.Min(failures)))
 	}
 	return listed, err
 }
@@ -76,29 +99,36 @@ func (c *Cluster) PartitionOffsets(ctx context.Context, topicsOf func(group stri
 	if err != nil {
 		return nil, Explain(err)
 	}
-	wanted, names := map[string][]string{}, map[string]bool{}
+	wanted, queries := map[string][]string{}, map[string]host.TopicQuery{}
 	for _, g := range listed {
 		if topics := topicsOf(g.Group); len(topics) > 0 && slices.Contains([]string{"", "consumer", "streams"}, g.ProtocolType) {
 			wanted[g.Group] = topics
 			for _, name := range topics {
-				names[name] = true
+				queries[name] = host.TopicQuery{Name: name}
 			}
 		}
 	}
-	topics, err := c.partitionsOf(ctx, names)
+	d, err := c.findLeaders(ctx, slices.Collect(maps.Values(queries)), false)
 	if err != nil {
 		return nil, err
 	}
 
-	r := groupRead{errs: map[string]error{}}
+	r := groupRead{listed: listed, errs: map[string]error{}}
 	var groups []kmsg.OffsetFetchRequestGroup
 	size := 0
 	for group, names := range wanted {
 		g := kmsg.NewOffsetFetchRequestGroup()
 		g.Group = group
 		for _, name := range names {
-			if t, exists := topics[name]; exists {
-				g.Topics, size = append(g.Topics, t), size+len(t.Partitions)
+			switch t := d.topics[name]; {
+			case t.err != nil:
+				return nil, Explain(t.err)
+			case t.Exists:
+				asked := kmsg.OffsetFetchRequestGroupTopic{Topic: name, TopicID: t.UUID}
+				for p := range int32(t.Partitions) {
+					asked.Partitions = append(asked.Partitions, p)
+				}
+				g.Topics, size = append(g.Topics, asked), size+t.Partitions
 			}
 		}
 		if len(g.Topics) > 0 {
@@ -113,42 +143,9 @@ func (c *Cluster) PartitionOffsets(ctx context.Context, topicsOf func(group stri
 	return r.offsets, Explain(r.err())
 }
 
-// partitionsOf returns the topics that exist, in the form of a request for all their partitions.
-func (c *Cluster) partitionsOf(ctx context.Context, names map[string]bool) (map[string]kmsg.OffsetFetchRequestGroupTopic, error) {
-	if len(names) == 0 {
-		return nil, nil
-	}
-	request := kmsg.NewPtrMetadataRequest()
-	for name := range names {
-		request.Topics = append(request.Topics, kmsg.MetadataRequestTopic{Topic: &name})
-	}
-	answer, err := c.metadata(ctx, request)
-	if err != nil {
-		return nil, err
-	}
-
-	topics := map[string]kmsg.OffsetFetchRequestGroupTopic{}
-	for _, t := range answer.Topics {
-		switch err := kerr.ErrorForCode(t.ErrorCode); {
-		case errors.Is(err, kerr.UnknownTopicOrPartition), t.Topic == nil:
-			continue
-		case err != nil:
-			return nil, Explain(fmt.Errorf("describing topic '%s': %w", *t.Topic, err))
-		}
-		topic := kmsg.OffsetFetchRequestGroupTopic{Topic: *t.Topic, TopicID: t.TopicID}
-		for _, p := range t.Partitions {
-			topic.Partitions = append(topic.Partitions, p.Partition)
-		}
-		topics[*t.Topic] = topic
-	}
-	return topics, nil
-}
-
 // hasShareGroups reports whether the brokers know the offsets of share groups.
 func (c *Cluster) hasShareGroups(ctx context.Context) (bool, error) {
-	request := kmsg.NewPtrApiVersionsRequest()
-	request.ClientSoftwareName, request.ClientSoftwareVersion = "clusterlink", "1"
-	answer, err := askAnyBroker(ctx, c, request.RequestWith)
+	answer, err := askAnyBroker(ctx, c, kmsg.NewPtrApiVersionsRequest().RequestWith) // the client adds its name
 	if err != nil {
 		return false, err
 	}
@@ -159,6 +156,7 @@ func (c *Cluster) hasShareGroups(ctx context.Context) (bool, error) {
 
 // groupRead collects the offsets of groups, and an error for each group that is not read completely.
 type groupRead struct {
+	listed  kadm.ListedGroups // nil if the client must find the coordinators
 	offsets []host.GroupOffset
 	errs    map[string]error
 }
@@ -179,6 +177,28 @@ func (r *groupRead) err() error {
 	return fmt.Errorf("reading the offsets of group '%s': %w", group, r.errs[group])
 }
 
+// askCoordinators sends each request to its broker if that is known. Otherwise the client finds the coordinators, for which
+// it asks any broker, even a silent one. It also does so before Kafka 3.0, which needs a request for each group.
+func askCoordinators[Request kmsg.Request](ctx context.Context, c *Cluster, requests map[int32]Request, isKnown bool) (shards []kgo.ResponseShard) {
+	answers := make(chan []kgo.ResponseShard)
+	for broker, request := range requests {
+		go func() {
+			if isKnown {
+				answer, err := askBroker(ctx, c.Client.Broker(int(broker)), request)
+				if err != nil || request.Key() != kmsg.OffsetFetch.Int16() || answer.GetVersion() >= 8 {
+					answers <- []kgo.ResponseShard{{Req: request, Resp: answer, Err: err}}
+					return
+				}
+			}
+			answers <- c.Client.RequestSharded(ctx, request)
+		}()
+	}
+	for range requests {
+		shards = append(shards, <-answers...)
+	}
+	return shards
+}
+
 func (r *groupRead) readConsumers(ctx context.Context, c *Cluster, names []string) {
 	groups := make([]kmsg.OffsetFetchRequestGroup, len(names))
 	for i, name := range names {
@@ -190,13 +210,14 @@ func (r *groupRead) readConsumers(ctx context.Context, c *Cluster, names []strin
 
 // fetch reads stable offsets. A group without topics stands for all its committed offsets.
 func (r *groupRead) fetch(ctx context.Context, c *Cluster, groups []kmsg.OffsetFetchRequestGroup) {
-	if len(groups) == 0 {
-		return
+	requests := map[int32]*kmsg.OffsetFetchRequest{}
+	for _, g := range groups {
+		broker := r.listed[g.Group].Coordinator
+		requests[broker] = cmp.Or(requests[broker], &kmsg.OffsetFetchRequest{RequireStable: true})
+		requests[broker].Groups = append(requests[broker].Groups, g)
 	}
-	request := kmsg.NewPtrOffsetFetchRequest()
-	request.Groups, request.RequireStable = groups, true
 
-	for _, shard := range c.Client.RequestSharded(ctx, request) {
+	for _, shard := range askCoordinators(ctx, c, requests, r.listed != nil) {
 		if shard.Err != nil {
 			for _, g := range shard.Req.(*kmsg.OffsetFetchRequest).Groups {
 				r.fail(g.Group, shard.Err)
@@ -228,15 +249,14 @@ func (r *groupRead) addConsumerGroup(g *kmsg.OffsetFetchResponseGroup) {
 
 // readShares does not use package kadm, which drops the answers for all groups after one that is denied.
 func (r *groupRead) readShares(ctx context.Context, c *Cluster, groups []string) {
-	if len(groups) == 0 {
-		return
-	}
-	request := kmsg.NewPtrDescribeShareGroupOffsetsRequest()
+	requests := map[int32]*kmsg.DescribeShareGroupOffsetsRequest{}
 	for _, group := range groups {
-		request.Groups = append(request.Groups, kmsg.DescribeShareGroupOffsetsRequestGroup{GroupID: group})
+		broker := r.listed[group].Coordinator
+		requests[broker] = cmp.Or(requests[broker], kmsg.NewPtrDescribeShareGroupOffsetsRequest())
+		requests[broker].Groups = append(requests[broker].Groups, kmsg.DescribeShareGroupOffsetsRequestGroup{GroupID: group})
 	}
 
-	for _, shard := range c.Client.RequestSharded(ctx, request) {
+	for _, shard := range askCoordinators(ctx, c, requests, r.listed != nil) {
 		if shard.Err != nil {
 			for _, g := range shard.Req.(*kmsg.DescribeShareGroupOffsetsRequest).Groups {
 				r.fail(g.GroupID, shard.Err)

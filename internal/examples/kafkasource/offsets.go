@@ -2,7 +2,6 @@ package kafkasource
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"sync"
@@ -15,8 +14,6 @@ import (
 
 // The timestamps by which ListOffsets asks for the two ends of a log.
 const latest, earliest = -1, -2
-
-var unknownEpoch = store.EpochEnd{Epoch: -1, End: store.UnknownOffset}
 
 // questions asks one broker about the partitions that it leads. Its answers go into the topics of the description.
 type questions struct {
@@ -189,11 +186,15 @@ func (q *questions) askOffsets() {
 
 	for _, p := range q.partitions {
 		i := p.index
-		p.StartOffsets[i], p.StableOffsets[i], p.EndOffsets[i], p.LeaderEnds[i] = starts[p], stable[p], ends[p], present[p].End
+		p.StartOffsets[i], p.StableOffsets[i], p.EndOffsets[i] = starts[p], stable[p], ends[p]
+		p.LeaderEnds[i] = max(ends[p], present[p].End, earlier[p].End) // a leader that has forgotten its epoch has no record of it
 		if end, ok := earlier[p]; ok {
 			p.Epochs[i] = end
 		} else if copiedEpoch(p) >= 0 {
 			p.Epochs[i] = present[p]
+		}
+		if copiedEpoch(p) >= 0 && p.Epochs[i].End < 0 && starts[p] == ends[p] { // the epoch is forgotten because its records are deleted
+			p.Epochs[i] = store.EpochEnd{Epoch: copiedEpoch(p), End: ends[p]}
 		}
 
 		if offset, ok := since[p]; ok && offset >= 0 {
@@ -240,9 +241,8 @@ func (q *questions) listOffsets(asked []partition, view View, timestamp func(par
 	return offsets
 }
 
-var errNoEpochs = errors.New("its leader knows no epochs, so its message.format.version is probably older than 0.11, which is not supported")
-
-// epochEnds returns where epochs end. The present epoch ends where the leader's log does.
+// epochEnds returns where epochs end. The present epoch ends where the leader's log does. After a move to another disk, a
+// leader answers -1 for all epochs after that of its last record (KAFKA-15608).
 func (q *questions) epochEnds(asked []partition, epoch func(partition) int32) map[partition]store.EpochEnd {
 	if len(asked) == 0 {
 		return nil
@@ -261,16 +261,10 @@ func (q *questions) epochEnds(asked []partition, epoch func(partition) int32) ma
 	if answer, ok := q.ask(request).(*kmsg.OffsetForLeaderEpochResponse); ok {
 		for _, t := range answer.Topics {
 			for _, found := range t.Partitions {
-				// A leader without an answer for a copied epoch is older than the mirror topic's last batch, and has not
-				// noticed that yet.
-				switch p := (partition{q.topics[t.Topic], found.Partition}); {
-				case !q.isValue(p, found.ErrorCode):
-				case found.EndOffset >= 0:
+				// A leader that is older than the mirror topic's last batch has not noticed that yet, and does not count.
+				p := partition{q.topics[t.Topic], found.Partition}
+				if q.isValue(p, found.ErrorCode) && p.index >= 0 && int(p.index) < p.Partitions && epoch(p) <= p.epoch() {
 					ends[p] = store.EpochEnd{Epoch: found.LeaderEpoch, End: found.EndOffset}
-				case p.index >= 0 && int(p.index) < p.Partitions && epoch(p) == p.epoch():
-					q.mu.Lock()
-					p.LeaderErr = errNoEpochs
-					q.mu.Unlock()
 				}
 			}
 		}

@@ -289,26 +289,84 @@ func TestIdlePartitionsAreNotSentAgain(t *testing.T) {
 	expect("after it", spans, "39:2", 40)
 }
 
-func TestUnsupportedSourcesAreNamed(t *testing.T) {
+func TestSourceWithoutTopicIDsIsNamed(t *testing.T) {
 	t.Parallel()
-	expect := func(t *testing.T, c *kafkasource.Cluster, want string) {
-		if got := describeAll(t.Context(), t, c, false, "orders")["orders"]; !strings.Contains(got.Reason.ErrorMessage, want) {
-			t.Errorf("the topic is %+v, want a reason with %s", got, want)
+	c := connect(t, newFake(t, kfake.SeedTopics(1, "orders")), kgo.MaxVersions(kversion.V2_7_0()))
+	if got := describeAll(t.Context(), t, c, false, "orders")["orders"]; !strings.Contains(got.Reason.ErrorMessage, "inter.broker.protocol.version") {
+		t.Errorf("the topic is %+v", got)
+	}
+}
+
+// After a move to another disk, a leader knows only the epochs that have records. Its present epoch is 2 here, and its high
+// watermark 3.
+func TestLeaderThatHasForgottenEpochs(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		start, copied int32
+		known         map[int32]int64
+		want          string // the end, the leader's end, and the end of the copied epoch
+	}{
+		"nothing is copied":                 {0, -1, map[int32]int64{1: 3}, "[3] [3] [{-1 -1}]"},
+		"an earlier epoch is copied":        {0, 1, map[int32]int64{1: 3}, "[3] [3] [{1 3}]"},
+		"its last records lack replicas":    {0, 1, map[int32]int64{1: 5}, "[3] [5] [{1 5}]"},
+		"an earlier epoch has expired":      {3, 1, nil, "[3] [3] [{1 3}]"},
+		"the present epoch has expired":     {3, 2, nil, "[3] [3] [{2 3}]"},
+		"the copied epoch was cut off":      {0, 1, map[int32]int64{0: 3}, "[3] [3] [{-1 -1}]"},
+		"the copy is newer than the leader": {3, 3, nil, "[-1] [-1] [{-1 -1}]"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			fake := newFake(t, kfake.SeedTopics(1, "orders"))
+			produce(t, connect(t, fake), 0, "a", "b", "c")
+			must(t, fake.DeleteRecords("orders", 0, int64(c.start)))
+			for range 2 {
+				must(t, fake.MoveTopicPartition("orders", 0, 0))
+			}
+			fake.ControlKey(kmsg.OffsetForLeaderEpoch.Int16(), func(request kmsg.Request) (kmsg.Response, error, bool) {
+				fake.KeepControl()
+				found := kmsg.OffsetForLeaderEpochResponseTopicPartition{LeaderEpoch: -1, EndOffset: -1}
+				asked := request.(*kmsg.OffsetForLeaderEpochRequest).Topics[0].Partitions[0].LeaderEpoch
+				if end, ok := c.known[asked]; ok {
+					found.LeaderEpoch, found.EndOffset = asked, end
+				}
+				answer := request.ResponseKind().(*kmsg.OffsetForLeaderEpochResponse)
+				answer.Topics = []kmsg.OffsetForLeaderEpochResponseTopic{{Topic: "orders", Partitions: []kmsg.OffsetForLeaderEpochResponseTopicPartition{found}}}
+				return answer, nil, true
+			})
+
+			got := describe(t, connect(t, fake), c.copied)
+			if fmt.Sprint(got.EndOffsets, got.LeaderEnds, got.Epochs) != c.want || got.Leaders[0].Term != 2 || got.LeaderErr != nil {
+				t.Errorf("the topic is %+v, want %s", got, c.want)
+			}
+		})
+	}
+}
+
+func TestOnlyIncludedConfigsAreRead(t *testing.T) {
+	t.Parallel()
+	fake := newFake(t)
+	must(t, fake.CreateTopic("orders", 1, map[string]string{"retention.ms": "5000", "segment.ms": "60000"}))
+	var asked atomic.Pointer[kmsg.DescribeConfigsRequest]
+	fake.ControlKey(kmsg.DescribeConfigs.Int16(), func(request kmsg.Request) (kmsg.Response, error, bool) {
+		asked.Store(request.(*kmsg.DescribeConfigsRequest))
+		return nil, nil, false
+	})
+
+	for name, c := range map[string]struct {
+		configs []string
+		want    string
+	}{
+		"the default": {nil, "min.compaction.lag.ms max.compaction.lag.ms max.message.bytes retention.bytes retention.ms delete.retention.ms cleanup.policy message.timestamp.type"},
+		"a list":      {[]string{"topic.config.sync.include", "retention.ms, cleanup.policy"}, "retention.ms cleanup.policy"},
+	} {
+		l := newLink(append(c.configs, "bootstrap.servers", fake.ListenAddrs()[0])...)
+		all, err := newPool(t).TopicConfigs(t.Context(), &l, []string{"orders"})
+		must(t, err)
+		if got := all["orders"]; fmt.Sprint(got.Set) != "map[retention.ms:5000]" || got.Defaults["cleanup.policy"] != "delete" {
+			t.Errorf("%s: the configs are %v", name, got)
+		}
+		if r := asked.Load(); strings.Join(r.Resources[0].ConfigNames, " ") != c.want || r.IncludeSynonyms {
+			t.Errorf("%s: the request is %+v, want %s without synonyms", name, r, c.want)
 		}
 	}
-
-	t.Run("no topic ids", func(t *testing.T) {
-		expect(t, connect(t, newFake(t, kfake.SeedTopics(1, "orders")), kgo.MaxVersions(kversion.V2_7_0())), "inter.broker.protocol.version")
-	})
-	t.Run("no leader epochs", func(t *testing.T) {
-		fake := newFake(t, kfake.SeedTopics(1, "orders"))
-		fake.ControlKey(kmsg.OffsetForLeaderEpoch.Int16(), func(request kmsg.Request) (kmsg.Response, error, bool) {
-			answer := request.ResponseKind().(*kmsg.OffsetForLeaderEpochResponse)
-			answer.Topics = []kmsg.OffsetForLeaderEpochResponseTopic{{
-				Topic: "orders", Partitions: []kmsg.OffsetForLeaderEpochResponseTopicPartition{{LeaderEpoch: -1, EndOffset: -1}},
-			}}
-			return answer, nil, true
-		})
-		expect(t, connect(t, fake), "message.format.version")
-	})
 }

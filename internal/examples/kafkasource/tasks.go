@@ -15,9 +15,10 @@ func (p *Pool) SourceTopics(ctx context.Context, remote *store.Link) ([]string, 
 	return withCluster(p, remote, func(c *Cluster) ([]string, error) { return c.TopicNames(ctx) })
 }
 
-// TopicConfigs is [Cluster.TopicConfigs].
+// TopicConfigs is [Cluster.TopicConfigs] for the configs that the link copies.
 func (p *Pool) TopicConfigs(ctx context.Context, remote *store.Link, topics []string) (map[string]host.TopicConfigs, error) {
-	return withCluster(p, remote, func(c *Cluster) (map[string]host.TopicConfigs, error) { return c.TopicConfigs(ctx, topics) })
+	names := splitList(remote.ValueOrDefault("topic.config.sync.include"))
+	return withCluster(p, remote, func(c *Cluster) (map[string]host.TopicConfigs, error) { return c.TopicConfigs(ctx, topics, names...) })
 }
 
 // GroupOffsets is [Cluster.GroupOffsets].

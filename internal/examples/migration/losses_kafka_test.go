@@ -1,10 +1,12 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"log/slog"
+	"strings"
 	"testing"
 	"time"
 
@@ -118,4 +120,74 @@ func testPromotionBelowMinISR(t *testing.T, u *kafkaUser) {
 	if got := d.end("orders", 0); got != 103 {
 		t.Errorf("the promoted topic has %d of the 103 records that Kafka had acknowledged before the request", got)
 	}
+}
+
+// A partition that has moved to another disk forgets the epochs without a record, among them the present one.
+func TestDeepKafkaIdlePartitionsOnAnotherDisk(t *testing.T) {
+	kafka.SkipUnlessDeep(t)
+	disks := []string{t.TempDir(), t.TempDir()}
+	u := newKafkaUser(t, kafka.NewForTest(t, &kafka.Options{Settings: []string{"log.dirs=" + strings.Join(disks, ","), "log.retention.ms=-1"}}))
+	ends := map[string]int{"empty": 0, "idle": 60, "emptied": 20}
+	for name, records := range ends {
+		u.fill(name, records)
+	}
+
+	// This link copies no retention, so its mirror topics keep the records and the epoch that the source deletes.
+	d := newDestination(t, u.brokers.Bootstrap(), slog.LevelError, "topic.config.sync.include", "cleanup.policy")
+	for name, end := range ends {
+		d.mirror(name)
+		d.awaitOffsets(name, fmt.Sprintf("[0] [%d]", end))
+	}
+
+	must(t, u.brokers.Brokers()[0].Stop())
+	must(t, u.brokers.Start(t.Context()))
+	u.retry(func(ctx context.Context) error {
+		deleted, err := u.Admin.DeleteRecords(ctx, kadm.Offsets{"emptied": {0: {Topic: "emptied", At: 20}}})
+		return errors.Join(err, deleted.Error())
+	})
+	for name := range ends {
+		u.moveToOtherDisk(name, disks)
+	}
+
+	expectCommand(t, []string{"-bootstrap", u.brokers.Bootstrap(), "-quiet", "1s", "-patience", "30s"}, 0,
+		`empty +equal: 0 records`, `idle +equal: 60 records`, `emptied +equal: 0 records from the offsets \[20\] to \[20\]`)
+	for name, end := range ends {
+		d.request(link.Promote, name)
+		d.awaitStatus(name, link.MirrorStopped)
+		d.awaitOffsets(name, fmt.Sprintf("[0] [%d]", end))
+	}
+}
+
+// moveToOtherDisk returns when the leader of partition 0 no longer knows its present epoch.
+func (u *kafkaUser) moveToOtherDisk(name string, disks []string) {
+	u.t.Helper()
+	var epoch int32
+	u.retry(func(ctx context.Context) error {
+		described, err := u.Describe(ctx, name, nil)
+		if err != nil || described.EndOffsets[0] < 0 {
+			return cmp.Or(err, fmt.Errorf("%s has no leader", name))
+		}
+		epoch = int32(described.Leaders[0].Term)
+		return nil
+	})
+
+	partition := kadm.TopicsSet{name: {0: {}}}
+	dirs, err := u.Admin.DescribeBrokerLogDirs(u.t.Context(), 0, partition)
+	must(u.t, err)
+	to := disks[0]
+	if _, isThere := dirs.Lookup(to, name, 0); isThere {
+		to = disks[1]
+	}
+	moved, err := u.Admin.AlterBrokerReplicaLogDirs(u.t.Context(), 0, kadm.AlterReplicaLogDirsReq{to: partition})
+	must(u.t, errors.Join(err, moved[name][0].Err))
+
+	var request kadm.OffsetForLeaderEpochRequest
+	request.Add(name, 0, epoch)
+	u.retry(func(ctx context.Context) error {
+		answer, err := u.Admin.OffsetForLeaderEpoch(ctx, request)
+		if found := answer[name][0]; err == nil && (found.Err != nil || found.EndOffset != -1) {
+			err = fmt.Errorf("for its epoch %d, %s answers %+v", epoch, name, found)
+		}
+		return err
+	})
 }
