@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"log/slog"
 	"math/rand/v2"
 	"os"
 	"path/filepath"
@@ -37,8 +38,16 @@ func (r *race) idleConsumer(topics []string, records int) *kgo.Client {
 }
 
 // idleMirrors returns a server whose topics have been idle for so long that it describes them as rarely as it ever will.
+// It has the link of the command.
 func (r *race) idleMirrors(topics []string) *destination {
-	d := r.mirror.mirrored(nil)
+	s, err := newServer("west", slog.New(slog.NewTextHandler(r.b.Output(), &slog.HandlerOptions{Level: slog.LevelError})))
+	must(r.b, err)
+	d := &destination{server: s, t: r.b}
+	d.startHost()
+	r.b.Cleanup(d.stop)
+	m := &migration{server: s, request: link.NewCreateRequest("bootstrap.servers", r.mirror.address())}
+	must(r.b, m.createLink(r.b.Context()))
+
 	d.mirrorAll(topics)
 	for _, topic := range topics {
 		d.await(topic, func(store.Mirror) bool { return d.end(topic, 0) > 0 })
@@ -47,7 +56,8 @@ func (r *race) idleMirrors(topics []string) *destination {
 	return d
 }
 
-// BenchmarkIdleCost reports the most connections, and the requests and bytes, in a minute without a record.
+// BenchmarkIdleCost reports the most connections, and the requests and bytes, in a minute without a record. It fails
+// if the link needs 100 kB a second.
 func BenchmarkIdleCost(b *testing.B) {
 	r, topics := newIdleRace(b)
 	r.idleConsumer(topics, len(topics))
@@ -65,7 +75,11 @@ func BenchmarkIdleCost(b *testing.B) {
 		}
 		r.report("connections", plain.connections, mirrored.connections)
 		r.report("requests/s", (costOf(r.consumer).requests-plain.requests)/60, (costOf(r.mirror).requests-mirrored.requests)/60)
-		r.report("kB/s", (costOf(r.consumer).bytes-plain.bytes)/60e3, (costOf(r.mirror).bytes-mirrored.bytes)/60e3)
+		traffic := (costOf(r.mirror).bytes - mirrored.bytes) / 60e3
+		r.report("kB/s", (costOf(r.consumer).bytes-plain.bytes)/60e3, traffic)
+		if traffic >= 100 {
+			b.Errorf("%d idle topics cost the link %.0f kB a second", len(topics), traffic)
+		}
 	}
 	b.ReportMetric(0, "ns/op")
 }

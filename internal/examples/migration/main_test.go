@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"log/slog"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -11,6 +12,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/internal/examples/kafkasource"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/kafka"
+	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -66,7 +68,9 @@ func TestCommand(t *testing.T) {
 		f, _ := source(t)
 		file := filepath.Join(t.TempDir(), "link.properties")
 		must(t, os.WriteFile(file, []byte("bootstrap.servers="+f.ListenAddrs()[0]+"\ncluster.link.prefix=old.\n"), 0o600))
-		expectCommand(t, []string{"-config", file, "-quiet", "0s"}, 0, `orders +equal: 2 records`)
+		if out := expectCommand(t, []string{"-config", file, "-quiet", "0s"}, 0, `orders +equal: 2 records`); strings.Contains(out, "Passed") {
+			t.Error("a loss is reported")
+		}
 	})
 	t.Run("open transaction", func(t *testing.T) {
 		f, args := source(t)
@@ -85,6 +89,16 @@ func TestCommand(t *testing.T) {
 		if code != 1 || !strings.Contains(out.String(), "NOT EQUAL: partition 0 ends at 2, but at the source at 3") {
 			t.Errorf("exit code %d after\n%s", code, &out)
 		}
+	})
+	t.Run("removed records", func(t *testing.T) {
+		f, args := source(t)
+		f.produce(0, "c")
+		f.ControlKey(kmsg.Fetch.Int16(), func(kmsg.Request) (kmsg.Response, error, bool) {
+			f.DropControl()
+			f.SleepControl(func() { must(t, f.DeleteRecords("orders", 0, 2)) })
+			return nil, nil, false
+		})
+		expectCommand(t, args, 0, `orders +Passed: the source removed records before they were copied\n`, `orders +equal: 1 records`)
 	})
 	t.Run("no permission", func(t *testing.T) {
 		f, args := source(t)
@@ -173,6 +187,50 @@ func TestCommand(t *testing.T) {
 		expectCommand(t, []string{"orders"}, 2, `Usage`)
 		expectCommand(t, []string{"-config", filepath.Join(t.TempDir(), "missing")}, 2, `no such file`)
 	})
+}
+
+func TestPeriodOfTheConfigSync(t *testing.T) {
+	t.Parallel()
+	for want, configs := range map[time.Duration][]string{time.Minute: nil, 5 * time.Second: {"topic.config.sync.ms", "5000"}} {
+		s, err := newServer("west", slog.New(slog.DiscardHandler))
+		must(t, err)
+		defer s.sources.Close()
+		m := &migration{server: s, request: link.NewCreateRequest(append(configs, "bootstrap.servers", newFakeSource(t, 1, nil).ListenAddrs()[0])...)}
+		must(t, m.createLink(t.Context()))
+
+		l, err := s.links.GetLink(t.Context(), linkName)
+		must(t, err)
+		if got := l.Duration("topic.config.sync.ms"); got != want {
+			t.Errorf("with the configs %q, the period is %v, want %v", configs, got, want)
+		}
+	}
+}
+
+// After Kafka has moved a partition to another log directory, it knows only the epochs that have records (KAFKA-15608).
+// For an empty partition it answers OffsetForLeaderEpoch with -1 and no error. Consumers are not affected.
+func TestEmptyPartitionOnAnotherDisk(t *testing.T) {
+	t.Parallel()
+	f := newFakeSource(t, 2, nil)
+	f.produce(0, "a", "b", "c")
+	f.ControlKey(kmsg.OffsetForLeaderEpoch.Int16(), func(r kmsg.Request) (kmsg.Response, error, bool) {
+		f.KeepControl()
+		request := r.(*kmsg.OffsetForLeaderEpochRequest)
+		answer := request.ResponseKind().(*kmsg.OffsetForLeaderEpochResponse)
+		for _, topic := range request.Topics {
+			found := kmsg.OffsetForLeaderEpochResponseTopic{Topic: topic.Topic}
+			for _, p := range topic.Partitions {
+				end := kmsg.OffsetForLeaderEpochResponseTopicPartition{Partition: p.Partition, LeaderEpoch: -1, EndOffset: -1}
+				if p.Partition == 0 {
+					end.LeaderEpoch, end.EndOffset = p.LeaderEpoch, 3
+				}
+				found.Partitions = append(found.Partitions, end)
+			}
+			answer.Topics = append(answer.Topics, found)
+		}
+		return answer, nil, true
+	})
+
+	expectCommand(t, []string{"-bootstrap", f.ListenAddrs()[0], "-quiet", "0s", "-patience", "15s"}, 0, `orders +equal: 3 records`)
 }
 
 type writerFunc func([]byte) (int, error)

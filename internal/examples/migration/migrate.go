@@ -81,6 +81,9 @@ func (m *migration) run(ctx context.Context, bootstrap string, logger *slog.Logg
 }
 
 func (m *migration) createLink(ctx context.Context) (err error) {
+	if !slices.ContainsFunc(m.request.Configs, func(c link.Config) bool { return c.Name == "topic.config.sync.ms" }) { // or configs are most of the idle traffic
+		m.request.Configs = append(m.request.Configs, link.NewCreateRequest("topic.config.sync.ms", "60000").Configs...)
+	}
 	m.link = store.Link{Configs: m.request.Configs}
 	source, err := m.server.sources.Cluster(&m.link)
 	if err != nil {

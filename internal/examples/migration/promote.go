@@ -117,7 +117,10 @@ func (p *promotion) step(ctx context.Context, w *watched) error {
 		return fmt.Errorf("it is incomplete: %s", w.mirror.Copy.Loss)
 	case w.mirror.Status == link.MirrorActive && w.isLagKnown && w.left() == 0 && p.isQuietNow(w):
 		p.renewPatience(promotionTakes)
-		_, err := p.server.links.AlterMirror(ctx, linkName, w.mirror.Topic, link.Promote, nil)
+		requested, err := p.server.links.AlterMirror(ctx, linkName, w.mirror.Topic, link.Promote, nil)
+		if requested.Copy.Losses != nil { // the comparison can't find these, and a stopped topic no longer tells them
+			fmt.Fprintf(p.out, "%6.1fs  %-16s %s: the source removed records before they were copied\n", time.Since(p.began).Seconds(), w.name, link.LossPassed)
+		}
 		return err
 	}
 	return nil
