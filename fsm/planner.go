@@ -303,7 +303,9 @@ func (p *planner) event(pair *halves, side int, name Event) MirrorEvent {
 
 // possibleFacts returns the facts that the states don't rule out for one side.
 func (p *halves) possibleFacts(side int) Facts {
-	return ^WrittenAgain.when(!p.topic[side].hasWithdrawnFrom(&p.topic[1-side]))
+	mine := &p.topic[side]
+	lacksNumber := hasWithdrawnRestore(mine) && mine.Attempt == 0 // in a state that the caller has put together
+	return ^WrittenAgain.when(!lacksNumber && !mine.hasWithdrawnFrom(&p.topic[1-side]))
 }
 
 // needs returns the possible facts on which the outcome of an accepted event depends.

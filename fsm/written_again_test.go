@@ -82,6 +82,10 @@ func TestPlansAndWrittenAgain(t *testing.T) {
 		}
 	}
 
+	if steps := plan(stoppedWith(0), stoppedWith(2), fsm.GoalMirror, fsm.WrittenAgain); slices.ContainsFunc(steps, isRestore) {
+		t.Errorf("without the number of the restore the plan is %q, want no restore", steps)
+	}
+
 	_, err := fsm.Plan(fsm.TopicPair{Local: withdrawnAt(7), Peer: stoppedWith(2)}, fsm.GoalMirror, fsm.Conditions{Always: fsm.WrittenAgain, NoDeletion: true})
 	if err == nil || !strings.Contains(err.Error(), "since its restore was withdrawn") {
 		t.Errorf("without a deletion the error is %v, want one that names the fact", err)

@@ -30,3 +30,13 @@ func TestTheRowForALostPeerIsOptional(t *testing.T) {
 		}
 	}
 }
+
+func TestTheRowForATopicThatIsWrittenAgainIsOptional(t *testing.T) {
+	m := fsm.Mirror()
+	own := fsm.NewTable("own", m.States(), m.Events(), slices.DeleteFunc(m.Rows(), func(r fsm.Row) bool { return r.Guard.Need.Has(fsm.WrittenAgain) }))
+	tb := &logged{}
+	fsmtest.Run(tb, m, &ownTable{table: own})
+	if len(tb.list) > 0 || !strings.Contains(strings.Join(tb.log, "\n"), "does not know truncate-and-restore under written-again, so 1 steps") {
+		t.Errorf("a table without the row has the errors %q and the log %q, want only that row left out", tb.list, tb.log)
+	}
+}
