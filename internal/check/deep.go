@@ -114,6 +114,9 @@ func (g *gate) deepSteps() []step {
 		})}, {"deep-scripts/damage", "the outage guide in 1000 stories with damaged topics, judged by their records", g.commandStep(command{
 			dir:  "internal/e2e",
 			args: []string{"go", "test", "-count=1", "-timeout=" + deepTimeout.String(), "-run=^TestDamagedTopicsDoNoHarm$", "./oncall", "-stories=1000"},
+		})}, {"deep-scripts/failback", "the outage guide in 500 failbacks in which a cluster dies and returns, judged by records and consumer offsets", g.commandStep(command{
+			dir:  "internal/e2e",
+			args: []string{"go", "test", "-count=1", "-timeout=" + deepTimeout.String(), "-run=^TestFailbacksDoNoHarm$", "./oncall", "-failbacks=500"},
 		})}}
 	case "postgres":
 		return []step{{"deep-postgres", "pgstore with a standby that is promoted, PgBouncer and a released process; needs the packages postgresql and pgbouncer", g.commandStep(command{
