@@ -104,7 +104,7 @@ func (c *Copier) CompareBelow(ctx context.Context, job *Job, cuts []int64) ([]Cu
 	for p := range partitions {
 		partitions[p] = p
 		if rc.source.readable(p) == store.UnknownOffset {
-			return nil, stalledBy(logcheck.Unreadable(p))
+			return nil, stalledBy(logcheck.UnreadableThere(p))
 		}
 		rc.prepare(p, min(cuts[p], rc.sharedEnd(p)))
 	}

@@ -128,7 +128,7 @@ func TestAReadOfOldRecordsHoldsUpNoOtherLink(t *testing.T) {
 			time.Sleep(time.Second)
 			west.awaitEnd("t", 0, n+2, 0)
 		}
-		west.wantShown("", 0, true)
+		west.wantShown("", -1, true)
 		if chunks := east.readOld(t.Context()).Chunks; len(chunks) != 1 || !strings.Contains(chunks[0].Reason.ErrorMessage, "Log.Read") {
 			t.Errorf("while the read hangs, the answer is %+v", chunks)
 		}

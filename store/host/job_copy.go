@@ -177,7 +177,7 @@ func (j *Job) wantedOffsets(ctx context.Context, logs *logcheck.Logs) ([]int64, 
 	}
 	for p := range logs.Source.EndOffsets {
 		if p >= len(wanted) || wanted[p] < 0 || readable[p] < 0 {
-			return nil, stalledBy(logcheck.Unreadable(p))
+			return nil, stalledBy(logcheck.UnreadableThere(p))
 		}
 		readable[p] = min(readable[p], wanted[p]) // an open transaction is copied whole
 	}
