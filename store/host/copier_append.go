@@ -1,6 +1,7 @@
 package host
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -143,12 +144,14 @@ func (k *copyCall) appendArrivals(ctx context.Context) error {
 
 	// After checkPeriod, the remaining chunks go back to the feed, so that a slow log delays no check and loses no read.
 	var mirror store.TopicInfo
-	rest, began := taken, time.Now()
-	for len(rest) > 0 && time.Since(began) < checkPeriod {
+	var began time.Time // when the topic was first locked
+	rest := taken
+	for len(rest) > 0 && (began.IsZero() || time.Since(began) < checkPeriod) {
 		err := k.change(ctx, k.job, func(ch *change) (err error) {
 			if ch.info.ID != k.feed.copy.mirrorID || k.feed.logIsCut.Load() {
 				return errLogChanged
 			}
+			began = cmp.Or(began, time.Now())
 			rest, err = k.appendTo(ctx, ch, rest, began.Add(checkPeriod))
 			mirror = ch.info
 			return err

@@ -27,9 +27,8 @@ const (
 	// have begun by then, and the topic would wait for that call and for its own.
 	maxGathering = 50 * time.Millisecond
 	// A topic that an answer omits may be slow, so it gets calls of its own until one is quick. So does the only topic of
-	// a call that has lasted aloneAfter, unless the link has maxAlone calls of single topics already.
+	// a call that has lasted aloneAfter. Such calls don't count for maxDescribing.
 	aloneAfter = 5 * time.Second
-	maxAlone   = 32
 )
 
 // question is one topic's request for a description of its source. Many questions share a call of Source.Describe, but
@@ -82,13 +81,12 @@ func (f *feed) ask(ctx context.Context, query TopicQuery, isFinal bool) *questio
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	f.noteQuestion(r.now())
-	if r.overdueTopics[query.Name] > 0 {
+	if call := r.describing.oldest(func(k callKey) bool { return k.name == query.Name }); hasLasted(call, r.limits.describeTimeout+slowAfter) {
 		q.err = stalledBy(condition.Call{Name: "Source.Describe", Cluster: r.link.RemoteClusterID, Limit: describeTimeoutKey}.Reason())
 		close(q.done)
 		return q
 	}
 	if r.slowTopics[query.slowKey()] {
-		r.aloneCalls++
 		r.all.start(func() { r.answerAlone(all, q) })
 		return q
 	}
@@ -103,7 +101,6 @@ func (r *linkReader) answerAlone(all *questions, q *question) {
 
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.aloneCalls--
 	if took < all.took+slowAfter && q.err == nil || shared.HasReason(q.err) {
 		delete(r.slowTopics, q.query.slowKey())
 	}
@@ -169,31 +166,25 @@ func (r *linkReader) beginCall(all *questions) {
 // answerWaiting answers the oldest questions with one call of Source.Describe, which all.calls counts.
 func (r *linkReader) answerWaiting(all *questions) {
 	asked := r.takeWaiting(all)
-	counter := &all.calls // nil once the call has ended; the mutex guards it
+	var alone *time.Timer
 	if len(asked) == 1 {
-		timer := time.AfterFunc(aloneAfter, func() {
+		alone = time.AfterFunc(aloneAfter, func() {
 			r.mu.Lock()
 			defer r.mu.Unlock()
-			if counter == nil || r.aloneCalls >= maxAlone {
-				return
-			}
 			r.noteSlow(&asked[0].query)
 			all.calls--
-			r.aloneCalls++
-			counter = &r.aloneCalls
 			r.beginCall(all)
 		})
-		defer timer.Stop()
 	}
 	took := r.answer(asked, all == &r.final)
+	if alone != nil && !alone.Stop() {
+		return
+	}
 
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if counter == &all.calls {
-		all.took = took
-	}
-	*counter--
-	counter = nil
+	all.took = took
+	all.calls--
 	r.beginCall(all)
 }
 
@@ -269,13 +260,7 @@ func (r *linkReader) callDescribe(request DescribeRequest) (answer DescribeAnswe
 	r.mu.Unlock()
 
 	if len(request.Topics) == 1 {
-		topic := request.Topics[0].Name
-		overdue := time.AfterFunc(timeout+slowAfter, func() { r.countOverdue(topic, 1) })
-		defer func() {
-			if !overdue.Stop() {
-				r.countOverdue(topic, -1)
-			}
-		}()
+		defer r.describing.end(r.describing.begin(callKey{name: request.Topics[0].Name}), false)
 	}
 	isShared := func() bool { return len(request.Topics) > 1 }
 	answer, err = askSource(r.ctx, r, l, timeout, isShared, func(ctx context.Context, source Source) (DescribeAnswer, error) {
@@ -289,19 +274,6 @@ func (r *linkReader) callDescribe(request DescribeRequest) (answer DescribeAnswe
 		err = errOtherCluster
 	}
 	return answer, err
-}
-
-func (r *linkReader) countOverdue(topic string, n int) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-
-	if r.overdueTopics == nil {
-		r.overdueTopics = map[string]int{}
-	}
-	r.overdueTopics[topic] += n
-	if r.overdueTopics[topic] == 0 {
-		delete(r.overdueTopics, topic)
-	}
 }
 
 // topic returns the description of a topic, or why there is none.

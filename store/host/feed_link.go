@@ -140,11 +140,10 @@ type linkReader struct {
 	// relies, such as the requests of a Drain, and routine has the others. Each list has its own calls of
 	// Source.Describe.
 	routine, final questions
-	// slowTopics has the topics that get descriptions of their own, and aloneCalls counts those under way.
+	// slowTopics has the topics that get descriptions of their own.
 	slowTopics map[slowKey]bool
-	aloneCalls int
-	// overdueTopics counts the descriptions of a single topic that ignore their timeout. These are not begun again.
-	overdueTopics map[string]int
+	// describing has the descriptions of a single topic, by its name. One that ignores its timeout is not begun again.
+	describing calls
 	// describedAtOnce replaces maxDescribed after a description has timed out. It is 0 before.
 	describedAtOnce int
 }
