@@ -16,7 +16,7 @@ import (
 func (d *duty) stop(ctx context.Context, job *Job) ([]int64, error) {
 	ends, err := d.host.plane.Stop(ctx, job)
 	if p := slices.Index(ends, store.UnknownOffset); err == nil && p >= 0 {
-		return nil, stalledBy(logcheck.Unreadable(p))
+		return nil, stalledBy(logcheck.UnreadableHere(p))
 	}
 	return ends, err
 }
