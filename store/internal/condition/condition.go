@@ -1,6 +1,6 @@
 // Package condition is what one process thinks of one mirror topic, as a pure state machine. [Condition.Step] applies an
 // [Event], and a [View] has the conclusions: the reason for the API, the lags, the alarm and the next check. The package
-// has no lock, clock, goroutine or I/O, and all its durations are in durations.go.
+// has no lock, clock, goroutine or I/O. Its durations are in durations.go, and the rank of troubles is in trouble.go.
 //
 // A check is a comparison of the descriptions of the mirror topic and its source, as in host.Job.CheckSource.
 //
