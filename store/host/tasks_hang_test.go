@@ -7,6 +7,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -130,61 +131,140 @@ func TestFirstConfigsBesideTopicsThatHangOrAreSlow(t *testing.T) {
 
 // The server reads one topic at a time, so reads at the same time make it no quicker.
 func TestASerialServerEndsItsLastSyncs(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
-		east, west := newCopying(t, withHookedTasks)
-		var topics []string
-		for i := range 30 {
-			topics = append(topics, fmt.Sprint("t", i))
-			east.produce(topics[i], 0, "a")
+	for i, c := range []struct {
+		topics      int
+		read, limit time.Duration
+	}{{30, 3 * time.Second, 10 * time.Minute}, {12, 10 * time.Second, 20 * time.Minute}} {
+		if i > 0 && !testsize.Full() {
+			continue
 		}
-		west.createMirrors(topics...)
-		time.Sleep(10 * time.Second)
-
-		turn := make(chan struct{}, 1)
-		west.setHook(func(ctx context.Context, method, _ string) error {
-			if method != "ReadConfigs" {
-				return nil
+		bubbleRun(t, fmt.Sprint(c), func(t *testing.T) {
+			topics := numberedTopics("t", c.topics)
+			west := newMirroredWithTasks(t, topics...)
+			west.setHook(inTurn("ReadConfigs", c.read))
+			for _, topic := range topics {
+				west.alter(link.Promote, topic)
 			}
-			select {
-			case turn <- struct{}{}:
-				defer func() { <-turn }()
-				return wait(ctx, 3*time.Second)
-			case <-ctx.Done():
-				return ctx.Err()
-			}
+			west.await("all are promoted", c.limit, func() bool {
+				time.Sleep(time.Second)
+				return !slices.ContainsFunc(topics, func(topic string) bool { return west.mirror(topic).Status != link.MirrorStopped })
+			})
 		})
-		for _, topic := range topics {
-			west.alter(link.Promote, topic)
-		}
-		west.await("all are promoted", 10*time.Minute, func() bool {
-			return !slices.ContainsFunc(topics, func(topic string) bool { return west.mirror(topic).Status != link.MirrorStopped })
-		})
-	})
+	}
 }
 
 // The log of t begins to hang during the last sync that it shares with z.
 func TestASecondDrainThatHangsHoldsUpNoOther(t *testing.T) {
-	bothHangs(t, "Describe", func(t *testing.T, isDeaf bool) {
-		var tasks *slowTasks
-		east, west := newCopying(t, func(_, west *copying) { tasks = newSlowTasks(west, nil) }, syncAllGroups...)
-		for _, topic := range []string{"t", "z"} {
-			east.fill(topic, 0, 3, 100)
-			west.createMirrors(topic)
-		}
-		time.Sleep(10 * time.Second)
-		tasks.costs.Store(&map[string]callCost{"offsets": {call: time.Second}})
-		for _, topic := range []string{"t", "z"} {
-			east.commitGroups(topic, 1, 1)
-			west.alter(link.Promote, topic)
-		}
-		time.Sleep(time.Second)
-		h := newHang(t, isDeaf)
-		west.setHook(h.in("Describe"))
+	bothHangs(t, "z needs one too", func(t *testing.T, isDeaf bool) { checkSecondDrain(t, isDeaf, 1) })
+	bubbleRun(t, "z has no group", func(t *testing.T) { checkSecondDrain(t, true, 0) })
+}
 
-		west.awaitStatus("z", link.MirrorStopped, 10*time.Second)
-		west.awaitStatus("t", link.MirrorPendingStopped, 0)
-		h.end()
-		west.await("t is promoted", time.Minute, func() bool { return west.mirror("t").Status == link.MirrorStopped && west.isSynced("t", 1, 1) })
+func checkSecondDrain(t *testing.T, isDeaf bool, groupsOfZ int) {
+	var tasks *slowTasks
+	east, west := newCopying(t, func(_, west *copying) { tasks = newSlowTasks(west, nil) }, syncAllGroups...)
+	for _, topic := range []string{"t", "z"} {
+		east.fill(topic, 0, 3, 100)
+		west.createMirrors(topic)
+	}
+	time.Sleep(10 * time.Second)
+	tasks.costs.Store(&map[string]callCost{"offsets": {call: time.Second}})
+	for topic, groups := range map[string]int{"t": 1, "z": groupsOfZ} {
+		east.commitGroups(topic, groups, 1)
+		west.alter(link.Promote, topic)
+	}
+	time.Sleep(time.Second)
+	h := newHang(t, isDeaf)
+	west.setHook(h.in("Describe"))
+
+	west.awaitStatus("z", link.MirrorStopped, 10*time.Second)
+	west.awaitStatus("t", link.MirrorPendingStopped, 0)
+	h.end()
+	west.await("t is promoted", time.Minute, func() bool { return west.mirror("t").Status == link.MirrorStopped && west.isSynced("t", 1, 1) })
+}
+
+// configsError returns the errors of the task that copies configs.
+func (s *copying) configsError() string {
+	l, err := s.host.Cluster().GetLink(s.t.Context(), "dr")
+	s.must(err)
+	return l.Tasks[slices.Index(link.TaskNames(), link.TaskTopicConfigsSync)].Message
+}
+
+// inTurn returns a hook that lets one call of a method at a time last so long.
+func inTurn(method string, lasts time.Duration) logHook {
+	turn := make(chan struct{}, 1)
+	return func(ctx context.Context, called, _ string) error {
+		if called != method {
+			return nil
+		}
+		select {
+		case turn <- struct{}{}:
+			defer func() { <-turn }()
+			return wait(ctx, lasts)
+		case <-ctx.Done():
+			return ctx.Err()
+		}
+	}
+}
+
+func newMirroredWithTasks(t *testing.T, topics ...string) (west *copying) {
+	east, west := newCopying(t, withHookedTasks)
+	for _, topic := range topics {
+		east.produce(topic, 0, "a")
+	}
+	west.createMirrors(topics...)
+	time.Sleep(10 * time.Second)
+	return west
+}
+
+func TestARoundSkipsNoTopicOfAServerThatIsOnlySlow(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		west := newMirroredWithTasks(t, numberedTopics("t", 6)...)
+		west.setHook(inTurn("ReadConfigs", 3*time.Second))
+		for range 60 {
+			time.Sleep(time.Second)
+			if text := west.configsError(); text != "" {
+				t.Fatalf("the task shows %q", text)
+			}
+		}
+	})
+}
+
+func TestASlowSharedReadIsRacedOnlyOnce(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		west := newMirroredWithTasks(t, "t", "z")
+		var canceled atomic.Int32
+		west.setHook(func(ctx context.Context, method, _ string) error {
+			if method != "ReadConfigs" {
+				return nil
+			}
+			err := wait(ctx, 3*time.Second)
+			if err != nil {
+				canceled.Add(1)
+			}
+			return err
+		})
+		time.Sleep(time.Minute)
+		if n := canceled.Load(); n != 2 {
+			t.Errorf("%d reads of a single topic have lost their race, want one for each topic", n)
+		}
+	})
+}
+
+func TestAReadThatWasLeftKeepsItsLimitAndEndsWithRun(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		west := newMirroredWithTasks(t, "t", "z")
+		h := newHang(t, false)
+		west.setHook(h.in("ReadConfigs"))
+		time.Sleep(90 * time.Second)
+		if text := west.configsError(); !strings.Contains(text, `"t" is skipped`) || !strings.Contains(text, "raise host.Options.Timeout") {
+			t.Errorf("the task shows %q, want the skipped topic and the limit", text)
+		}
+
+		go west.stop()
+		time.Sleep(time.Second)
+		if waiting := h.waiting.Load(); waiting > 0 {
+			t.Errorf("%d reads go on after the end of Run", waiting)
+		}
 	})
 }
 

@@ -66,40 +66,21 @@ type pace struct {
 }
 
 func (m *Memory) paceOf(kind readKind) (p pace) {
-	m.use(func(r *remembered) {
-		if r.paces != nil {
-			p = r.paces[kind]
-		}
-	})
+	m.use(func(r *remembered) { p = r.paces[kind] })
 	return p
 }
 
 func (m *Memory) changePace(kind readKind, change func(pace) pace) {
 	m.use(func(r *remembered) {
-		var all [readKinds]pace
-		if r.paces != nil {
-			all = *r.paces
-		}
-		all[kind] = change(all[kind])
-		if !all[kind].left.IsRunning() {
-			all[kind].left = nil
-		}
-
-		r.paces = nil
-		if all != [readKinds]pace{} {
-			r.paces = new(all)
+		switch p := change(r.paces[kind]); {
+		case p == pace{left: p.left} && !p.left.IsRunning():
+			delete(r.paces, kind)
+		case r.paces == nil:
+			r.paces = map[readKind]pace{kind: p}
+		default:
+			r.paces[kind] = p
 		}
 	})
-}
-
-// hasQuickReads reports whether no read of the topic is known to hang.
-func (it *item) hasQuickReads() bool {
-	for kind := range readKinds {
-		if !it.memory.paceOf(kind).skipped.IsZero() {
-			return false
-		}
-	}
-	return true
 }
 
 // apartRead is one read of some topics.
@@ -246,15 +227,13 @@ func (r *apartRead[T]) holdsUpOthers(topics int) bool {
 	if r.isForSome {
 		return true
 	}
-	if r.attempt != r.promptAttempt.Load() {
+	if r.attempt != r.promptAttempt.Load() { // a round holds up only the topics that have come since
 		now, _ := r.size()
 		return now > topics
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	isHeldUp := func(it *item) bool {
-		return !it.isAbandoned.Load() && !r.prompted[it.Topic] && it.hasQuickReads()
-	}
+	isHeldUp := func(it *item) bool { return !it.isAbandoned.Load() && !r.prompted[it.Topic] }
 	return slices.ContainsFunc(r.waiting, isHeldUp) || slices.ContainsFunc(r.first, isHeldUp)
 }
 

@@ -12,7 +12,6 @@ import (
 	"github.com/clusterlink-go/clusterlink/store/host/internal/scheduler"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/shared"
 	"github.com/clusterlink-go/clusterlink/store/internal/hostcall"
-	"github.com/clusterlink-go/clusterlink/store/internal/pacing"
 )
 
 // Topics share the calls of the server, so one whose log hangs would hold up all. A host.Copier knows which topic that is.
@@ -69,8 +68,8 @@ func catchPanic[T any](ctx context.Context, a *scheduler.Attempt, call func() (T
 	return result, err
 }
 
-// readUnblockedEnds adds the result of EndOffsets to ends. That may use the log without the Copier. So a slow call
-// wakes the Fetch of its topics, whose own calls then show which of them hang.
+// readUnblockedEnds adds the result of EndOffsets to ends. That may use the log without the Copier, so it omits the
+// topics that are known to hang.
 func (s *topicSync) readUnblockedEnds(ctx context.Context, a *scheduler.Attempt, l limit, items []*item, ends map[string][]int64) error {
 	var asked []*item
 	for _, it := range items {
@@ -83,17 +82,6 @@ func (s *topicSync) readUnblockedEnds(ctx context.Context, a *scheduler.Attempt,
 	if len(asked) == 0 {
 		return nil
 	}
-
-	slow := time.AfterFunc(pacing.HangsAfter, func() {
-		for _, it := range asked {
-			var fetch *scheduler.Task
-			it.useChecks(func(c *sourceChecks) { fetch = c.caller })
-			if fetch != nil {
-				s.cfg.Scheduler.Wake(fetch)
-			}
-		}
-	})
-	defer slow.Stop()
 
 	read := func(ctx context.Context, duties []*Duty) (map[string][]int64, error) {
 		return s.cfg.Server.EndOffsets(ctx, namesOf(duties, nil))

@@ -43,8 +43,8 @@ type remembered struct {
 	unanswered moment
 	// leftQuestion is the last such question that has outlasted its context.
 	leftQuestion shared.Left
-	// paces is nil while all reads of the topic are quick.
-	paces   *[readKinds]pace
+	// paces has no entry for a kind of read that is quick.
+	paces   map[readKind]pace
 	history linktask.History
 	checks  sourceChecks
 	// failover is nil unless the commit of a failover has failed.
