@@ -57,14 +57,14 @@ func ApplyChanges(configs []link.Config, changes []link.ConfigChange) []link.Con
 	}
 
 	before := linkconfig.ByName(configs)
-	isOn := func(c *link.Config) bool {
-		return c != nil && strings.EqualFold(strings.TrimSpace(c.Value.Reveal()), "true")
+	says := func(c *link.Config, word string) bool {
+		return c != nil && strings.EqualFold(strings.TrimSpace(c.Value.Reveal()), word)
 	}
 	for _, f := range features {
 		enable, filters := keyNames[f.enable], keyNames[f.filters]
 		enabled := places[enable]
-		staysOn := len(enabled) > 0 && isOn(&entries[enabled[len(enabled)-1]])
-		if isOn(before[enable]) && !staysOn && !set[filters] {
+		isOff := len(enabled) == 0 || says(&entries[enabled[len(enabled)-1]], "false") // a reference may be true
+		if says(before[enable], "true") && isOff && !set[filters] {
 			drop(filters)
 		}
 	}

@@ -52,6 +52,7 @@ func TestApplyChanges(t *testing.T) {
 		`{"name": "b", "value": "1"}, {"name": "b", "value": "2"}`:          all + " b=2",
 		`{"name": "acl.sync.enable", "operation": "DELETE"}`:                "a=1 a=2",
 		`{"name": "acl.sync.enable", "value": "false"}`:                     "a=1 acl.sync.enable=false a=2",
+		`{"name": "acl.sync.enable", "value": "${file:/etc/link:sync}"}`:    "a=1 acl.sync.enable=${file:/etc/link:sync} acl.filters=f a=2",
 		`{"name": "link.prefix", "value": "x"}`:                             all,
 		`{"name": "a", "value": "3", "operation": "UPDATE"}, {"name": "a"}`: all,
 
