@@ -49,15 +49,17 @@ func extension(file string) (name, ext string) {
 //   - settings that begin like a JSON object are JSON;
 //   - for .txt, or without an extension, the format follows from the first word, the commands or the settings.
 //
-// "-", the standard input, is JSON.
+// "-", the standard input, is CFK if it has lines that begin with apiVersion: and kind:, and otherwise JSON.
 func FormatOf(file string, data []byte) Format {
-	if file == "-" {
-		return JSON
-	}
 	data = bytes.TrimPrefix(plain.UTF8(data), []byte(plain.Mark))
+	begins := func(word string) bool { return bytes.HasPrefix(data, []byte(word)) || containsOneOf(data, "\n"+word) }
 	name, ext := extension(file)
 	f, known := extensions[ext]
 	switch {
+	case file == "-" && begins("apiVersion:") && begins("kind:"):
+		return CFK
+	case file == "-":
+		return JSON
 	case fenced.Match(data): // copied from a document with its fences
 		return Markdown
 	case !known && ext != "":

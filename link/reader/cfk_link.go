@@ -317,12 +317,55 @@ func (c *cfk) filter(config string, f document.Field) {
 		c.put(config, f.Value.Text, f)
 		return
 	}
+	if hidesFilters(document.Member(contract.FilterLists[config], f.Value)) || slices.ContainsFunc(f.Value.Items, isPlaceholder) {
+		c.addFinding(unreadFinding("a tool fills in a part of "+f.Name+", so the filters are unknown", f.At))
+		return
+	}
 	list := c.budget.json(document.Object(document.Member(contract.FilterLists[config], f.Value)), false)
 	if list == nil {
 		c.addFinding(link.Finding{Code: codes.MalformedYAML, Key: config, Offset: f.Value.At, Detail: "aliases make the list too large"})
 		return
 	}
 	c.put(config, contract.FilterWords(list.String(), contract.APIWord), f)
+}
+
+func isPlaceholder(n *document.Node) bool { return text.Wholly(n.String()) }
+
+// overlayWord is a pattern for a word which says that a value is replaced.
+const overlayWord = `(?i:patch(?:ed)?|overlays?|overrid(?:e|den)|overwrit(?:e|ten)|kustomiz(?:e|ation)|replaced?|placeholder|dummy|injected|filled|(?:un)?set|defined|provided)`
+
+var (
+	hasOverlayWord = regexp.MustCompile(`(?:^|[-_ ])` + overlayWord + `(?:$|[-_ A-Z])|[a-z]Overlay`)
+	// needsText matches the type and the name of a config that has no default, and can't be empty.
+	needsText = regexp.MustCompile(`^(?:class|int|long) |(?:servers|url)$`)
+	// plainWords matches a text in capitals, or one that has no other words than these, so that it is no name.
+	plainWords = regexp.MustCompile(`^[A-Z_ -]+$|^(?:(?:` + overlayWord + `|(?i:by|in|me|per|to|be|will|from|via|the|an?|each|env|environment|later|value|this|not))[-_ ]?)+$`)
+)
+
+// markStandIns finds the values in a folder of Kustomize that only say that an overlay replaces them.
+func (c *cfk) markStandIns() {
+	for n := range c.doc.Within() {
+		if n.Kind == document.TextKind && hasOverlayWord.MatchString(n.Text) && plainWords.MatchString(n.Text) {
+			c.leaveToOverlay(n)
+		}
+	}
+	for _, f := range cmp.Or(c.spec.Get("configs"), &document.Node{}).Fields {
+		k, known := link.LookupKey(f.Name)
+		needsValue := known && (k.Default != "" || needsText.MatchString(string(k.Type)+" "+f.Name))
+		if needsValue && f.Value.Kind == document.TextKind && f.Value.Text == "" {
+			c.leaveToOverlay(f.Value)
+		}
+	}
+}
+
+// leaveToOverlay makes a placeholder of a value if Kustomize may replace it, and reports whether it has.
+func (c *cfk) leaveToOverlay(n *document.Node) bool {
+	if !c.budget.disk.isKustomized() {
+		return false
+	}
+	n.Text = "<" + cmp.Or(n.Text, "overlay") + ">"
+	c.addFindingAt(codes.NotRead, n.At, "the value is left to an overlay of Kustomize, so it is unknown", "To have it checked, pipe the output of kustomize build to linkctl check -.")
+	return true
 }
 
 func (c *cfk) configs() {
@@ -381,6 +424,11 @@ var fieldKinds = map[string]document.Kind{"": document.TextKind, "boolean": docu
 // rejects, missing fields, and unknown fields.
 func (c *cfk) fields(n *document.Node, f *contract.Field, path string) {
 	if n.Kind == document.NullKind || f.Type == "any" || c.full() || n.Kind == document.TextKind && strings.ContainsAny(n.Text, "{<") {
+		return
+	}
+	isEmpty := n.Text == "" && (f.Type != "" || len(f.Values) > 0 || !f.Limit.Accepts("") || path == "spec.name")
+	isVariable := strings.HasSuffix(path, "Endpoint") && strings.Contains(n.Text, "_") && plainWords.MatchString(n.Text) // no host is named so
+	if n.Kind == document.TextKind && (isEmpty || isVariable) && c.leaveToOverlay(n) {
 		return
 	}
 	if want := fieldKinds[f.Type]; n.Kind != want {

@@ -233,9 +233,13 @@ func (c *cli) addUnread(a *argument, what string) {
 func (s *script) unread(w *document.Fragment, what string) link.Finding {
 	name := sourceOf(w)
 	detail, cure := " is in "+name+", which was not read", "To have it checked, put it in the script, for example as a here-document."
+	file, _ := s.path(name)
 	switch {
 	case name == otherSource:
 		detail = " is not in the script, so it is not read"
+	case s.hiddenBy[slot{file, true}] != nil, s.hiddenBy[slot{name: strings.Trim(name, "${}")}] != nil:
+		detail = " is unknown: the script changes " + name + " under a condition"
+		cure = "To have it checked, move the command into each branch."
 	case s.isPartlyKnown(name):
 		detail = " is unknown: some lines of " + name + " are written here, but not what it held before or gets from other commands"
 		cure = "To have all of it checked, write the whole file in one place, with > instead of >>."

@@ -114,11 +114,13 @@ func (s *script) addInstances(body []*shellCommand, whole *shellCommand, values 
 
 		before := len(run.items)
 		run.cmd, run.guessed = cmd, false
+		run.enter(cmd.enters...)
 		run.follow(cmd)
 		if len(cmd.words) > 0 {
-			values.follow(cmd)
+			values.follow(cmd, len(run.entered) > 1)
 			run.command(cmd, 0)
 		}
+		run.leaveAfter(written, 0)
 		if budget.spent() {
 			return
 		}
@@ -189,8 +191,8 @@ func (b bindings) setArguments(words []*document.Fragment) {
 	}
 }
 
-// follow records what a command changes.
-func (b bindings) follow(cmd *shellCommand) {
+// follow records what a command changes. InBranch says that it may be skipped.
+func (b bindings) follow(cmd *shellCommand, inBranch bool) {
 	if len(cmd.words) > 1 && cmd.words[0].String() == "set" && cmd.words[1].String() == "--" {
 		b.setArguments(cmd.words[2:])
 	}
@@ -210,7 +212,7 @@ func (b bindings) follow(cmd *shellCommand) {
 		before, value, _ := w.Cut('=')
 		name, adds := strings.CutSuffix(before.String(), "+")
 		delete(b, name)
-		if onlyAssigns && !adds && !bytes.ContainsAny(value.Text, "(`") {
+		if onlyAssigns && !adds && !inBranch && !bytes.ContainsAny(value.Text, "(`") {
 			b[name] = value
 		}
 	}

@@ -20,6 +20,7 @@ func (s *script) follow(cmd *shellCommand) {
 	if len(cmd.words) > 0 {
 		s.assign(cmd)
 		s.followBuiltin(cmd)
+		s.followCall(cmd.name())
 		s.history.addCommand(cmd)
 		s.addQuotedVariables(cmd)
 	}
@@ -46,7 +47,8 @@ func (s *script) followBuiltin(cmd *shellCommand) {
 		s.turn(cmd.words[0].From)
 	case name == "unset":
 		for _, w := range args {
-			s.set(w.String(), nil)
+			name, _, _ := strings.Cut(w.String(), "[")
+			s.set(name, nil)
 		}
 	case name == "shift", name == "set" && len(args) > 0 && args[0].String() == "--":
 		s.shifts++
@@ -69,6 +71,9 @@ func withoutAssignments(words []*document.Fragment) []*document.Fragment {
 	}
 	return words
 }
+
+// name returns the first word of a command that is no assignment, empty if there is none.
+func (cmd *shellCommand) name() string { return cmp.Or(withoutAssignments(cmd.words)...).String() }
 
 // flagsWithValue has the letters of the flags that take a value other than a name, for the builtins that read into variables.
 var flagsWithValue = map[string]string{"read": "dinNptu", "mapfile": "dnOsuCc", "readarray": "dnOsuCc"}
@@ -107,6 +112,7 @@ func inputVariables(words []*document.Fragment) (names []string) {
 }
 
 func (s *script) set(name string, value *document.Fragment) {
+	s.change(slot{name: name})
 	s.vars[name] = value
 	s.assigned[name]++
 	s.history.addAssignment(name, s.cmd)
@@ -145,6 +151,7 @@ func (s *script) survey(commands []*shellCommand) {
 			s.isDefined[name.String()] = true
 		}
 
+		s.isCalled[cmd.name()] = s.isCalled[cmd.name()] || !cmd.isConditional
 		s.assignments[cmd.loopVariable]++
 		for _, name := range inputVariables(cmd.words) {
 			s.assignments[name]++
@@ -173,7 +180,11 @@ func (s *script) assign(cmd *shellCommand) {
 	for i, w := range cmd.words {
 		before, value, sets := w.Cut('=')
 		name, adds := strings.CutSuffix(before.String(), "+")
+		array, _, isElement := strings.Cut(name, "[")
 		switch {
+		case sets && isElement && variableName.MatchString(array):
+			s.set(array, nil)
+			continue
 		case i == 0 && slices.Contains(declarers, w.String()), i > 0 && !sets && bytes.HasPrefix(w.Text, []byte("-")):
 			continue
 		case !sets && slices.Contains(declarers, cmd.words[0].String()): // export A B=1
@@ -182,6 +193,7 @@ func (s *script) assign(cmd *shellCommand) {
 			return
 		}
 		s.addSecret(name, value)
+		s.save(slot{name: name}) // Join changes the old value
 		if known := s.vars[name]; !adds {
 			s.set(name, s.addressed(value))
 			s.setCertain(name, value.String())
@@ -223,7 +235,9 @@ func (s *script) expandWords(words []*document.Fragment) (list []*document.Fragm
 				commands, _ := parseShell(value.Sub(1, len(value.Text)-1))
 				for _, line := range commands {
 					list = append(list, line.words...)
+					s.cmd.dollars = append(s.cmd.dollars, line.dollars...)
 				}
+				s.use(slot{name: string(array[1])})
 				continue
 			}
 		}
@@ -239,10 +253,13 @@ func (s *script) expandWords(words []*document.Fragment) (list []*document.Fragm
 		}
 		tool := slices.IndexFunc(held, isTool)
 		if tool < 0 && !bytes.HasPrefix(value.Text, []byte("-")) {
-			held = []*document.Fragment{w}
-		} else if tool >= 0 { // the command gets the offset at which the variable is used
+			list = append(list, w)
+			continue
+		}
+		if tool >= 0 { // the command gets the offset at which the variable is used
 			held[tool] = &document.Fragment{Text: held[tool].Text, From: w.From}
 		}
+		s.use(slot{name: name})
 		list = append(list, held...)
 	}
 	return list
@@ -258,6 +275,7 @@ func (s *script) expand(w *document.Fragment) *document.Fragment {
 			if w = s.budget.take(s.vars[name]); w == nil || s.isUnknown[name] {
 				return nil
 			}
+			s.use(slot{name: name})
 		}
 	}
 	if inner := inside(w); inner != nil {
@@ -280,7 +298,7 @@ func (s *script) expand(w *document.Fragment) *document.Fragment {
 }
 
 // Patterns for references that stand for values or settings.
-const reference = `(\$\{\w+\}|\$\w+|\$\([^()\n]*\)|\$\(|\{\{)`
+const reference = `(\$\{\w+(?::?[-+][^{}\n]*)?\}|\$\w+|\$\([^()\n]*\)|\$\(|\{\{)`
 
 var (
 	atBegin = regexp.MustCompile(`^` + reference)
@@ -390,8 +408,12 @@ func (s *script) outputText(cmd *shellCommand) *document.Fragment {
 	switch name, args := words[0].String(), words[1:]; {
 	case name == "cat" && len(args) == 1 && args[0].String() != "-":
 		return s.content(args[0])
-	case name == "cat" && len(args) < 2, name == "tee", name == "envsubst":
+	case name == "cat" && len(args) < 2, name == "tee":
 		return s.inputText(cmd)
+	case name == "envsubst":
+		text := s.inputText(cmd)
+		s.budget.dollars.addSubstituted(text, args)
+		return text
 	case name == "echo":
 		return s.echoText(words[0].From, args)
 	case name == "printf" && len(args) > 0:

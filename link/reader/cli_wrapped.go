@@ -42,10 +42,12 @@ func (cmd *shellCommand) onlyReports() bool {
 	return len(cmd.words) == 2 && !bytes.Contains(cmd.words[1].Text, []byte("$(")) && reportsWords.Match(name) && !runsWords.Match(name)
 }
 
+// maxCommandText is the greatest length of a variable that is searched for a command.
+const maxCommandText = 4 << 10
+
 // mayRun reports whether an unknown command may run the value of a variable, which creates a link.
 func (cmd *shellCommand) mayRun(value *document.Fragment) bool {
-	const longest = 4 << 10
-	if value == nil || len(value.Text) > longest || slices.Contains(bystanders, cmd.words[0].String()) {
+	if value == nil || len(value.Text) > maxCommandText || slices.Contains(bystanders, cmd.words[0].String()) {
 		return false
 	}
 	return inside(value) == nil && bytes.ContainsAny(value.Text, document.Blanks) && mentionsCreate(value.Text)
@@ -137,6 +139,10 @@ const cureWrapped = "To have it checked, put its configs in a file of properties
 
 // notFollowed adds a link of which nothing is known but its place.
 func (s *script) notFollowed(at link.Offset, cure string) {
+	s.items = append(s.items, unfollowedItem(at, cure))
+}
+
+func unfollowedItem(at link.Offset, cure string) Item {
 	d := newDraft()
 	d.Start, d.unread = at, "the command"
 	d.addFinding(link.Finding{
@@ -144,7 +150,7 @@ func (s *script) notFollowed(at link.Offset, cure string) {
 		Detail: "this command seems to create a link, but it can't be followed, so the link was not read",
 		Cure:   cure,
 	})
-	s.items = append(s.items, d.Item)
+	return d.Item
 }
 
 // createLine matches a line that begins with a command that creates a link.

@@ -42,7 +42,7 @@ type neighbours struct {
 
 // disk returns the files around a script. The folder is that of the script, or has the script at this path.
 func (f *Folder) disk(script string) disk {
-	d := disk{files: f.files, all: f.files, dir: "."}
+	d := disk{files: f.files, all: f.files, dir: ".", name: script}
 	if dir := path.Dir(filepath.ToSlash(script)); f.files != nil && fs.ValidPath(dir) {
 		if _, err := fs.Stat(f.files, path.Join(dir, path.Base(script))); err == nil {
 			d.files, _ = fs.Sub(f.files, dir) // the path is valid

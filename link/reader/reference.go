@@ -1,6 +1,7 @@
 package reader
 
 import (
+	"bytes"
 	"cmp"
 	"maps"
 	"regexp"
@@ -104,6 +105,41 @@ func (d *dollars) addEncoded(result string, call []byte) {
 
 func (d *dollars) add(list ...dollar) { d.found = append(d.found, list...) }
 
+// addSubstituted records the variables that envsubst replaces in a text: all, or those in its arguments.
+func (d *dollars) addSubstituted(text *document.Fragment, args []*document.Fragment) {
+	listed := map[string]bool{}
+	for _, t := range append(slices.Clip(args), cmp.Or(text, &document.Fragment{})) {
+		for _, f := range plainDollars(t) {
+			name := variableOf(&document.Fragment{Text: []byte(f.text)})
+			listed[name] = listed[name] || t != text || len(args) == 0
+			if listed[name] && variables.MatchString(f.text) {
+				d.add(dollar{f.text, f.at, fromShell})
+			}
+		}
+	}
+}
+
+// unescaped returns commands as a shell gets them from make or Docker Compose.
+func (s *script) unescaped(t *document.Fragment) *document.Fragment {
+	if (s.isMakefile || s.isCompose) && bytes.Contains(t.Text, []byte("$$")) {
+		return t.Unescaped('$', "$", "$")
+	}
+	return t
+}
+
+// markFilledFirst records the references that make or Docker Compose replaces in a command, whatever quotes they are in.
+func (s *script) markFilledFirst(cmd *shellCommand) {
+	for i, d := range cmd.dollars {
+		switch before := s.disk.text[:min(max(d.at.Index(), 0), len(s.disk.text))]; {
+		case !s.isMakefile && !s.isCompose, bytes.HasSuffix(before, []byte("$")):
+		case s.isMakefile && strings.HasPrefix(d.text, "$("):
+			cmd.dollars[i].origin = fromTemplate
+		case constantReference.MatchString(d.text):
+			cmd.dollars[i].origin = fromShell
+		}
+	}
+}
+
 // usedVariable matches the beginning of a reference to a variable of a shell.
 var usedVariable = regexp.MustCompile(`\$\{?([A-Za-z_]\w*)`)
 
@@ -141,8 +177,9 @@ func (d *dollars) varies(p part) bool {
 	return p.origin == fromShell && (d.reassigned[p.text] || d.hasFunctions && functionArgument.MatchString(p.text))
 }
 
-// notOfShell matches the references of workflows, other templates and make, which are replaced before a shell runs.
-var notOfShell = regexp.MustCompile(`^\$(?:\{\{|\{\w+\.|\([A-Z_][A-Z0-9_]*\)$)`)
+// notOfShell matches the references of workflows, other templates and make, which are replaced before a shell runs,
+// and $$, which may be an escape of theirs.
+var notOfShell = regexp.MustCompile(`^\$(?:\$$|\{\{|\{\w+\.|\([A-Z_][A-Z0-9_]*\)$)`)
 
 // recordDollars adds the references in the parts of a word, and the texts like them, to the current command.
 func (r *shellReader) recordDollars(parts []syntax.WordPart) {
@@ -207,8 +244,8 @@ func (d *dollars) index() {
 var (
 	clusterReference  = regexp.MustCompile(`\$\{(?:secret|kafkaRestClass):[^{}]*\}`)
 	planReference     = regexp.MustCompile(`\$\{[^{}]*` + linkResource + `\.[^{}]*\}`)
-	jsonReference     = regexp.MustCompile(`\$\{[^{}]+\}`) // in Terraform's JSON syntax
-	templateReference = regexp.MustCompile(`\$?\{\{[^{}]+\}\}`)
+	jsonReference     = regexp.MustCompile(`\$\{[^{}]+\}`)                             // in Terraform's JSON syntax
+	templateReference = regexp.MustCompile(`\$?\{\{[^{}]+\}\}|\$\([A-Z_][A-Z0-9_]*\)`) // the latter of Kubernetes
 )
 
 // split returns the parts of a value of the item.

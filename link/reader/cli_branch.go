@@ -1,0 +1,203 @@
+package reader
+
+import (
+	"bytes"
+	"regexp"
+	"slices"
+
+	"github.com/clusterlink-go/clusterlink/internal/linkctl/document"
+)
+
+// branch is a run of commands that may be skipped: a part of an if or a case, the body of a loop or a function, or what
+// follows && or ||. A variable or a file that it changes has its old value in the alternatives, and is unknown after them.
+type branch struct {
+	// last is nil if a line of make, or the end of a step in YAML, ends the branch. hasNext says that an alternative follows.
+	last    *shellCommand
+	hasNext bool
+	// function is the name of the function whose body it is.
+	function string
+	// before has the old states of what it changes, and after the new ones, also of the alternatives before it.
+	before, after map[slot]slotState
+	// isCertain is set for a function with a call outside all branches, unless it changes something after it mayReturn.
+	isCertain, mayReturn, isPartial bool
+}
+
+// slot is the name of a variable, or the path of a file.
+type slot struct {
+	name   string
+	isFile bool
+}
+
+// slotState is what is known about a slot. A file that is not set is read from the disk.
+type slotState struct {
+	text        *document.Fragment
+	isSet, open bool
+	copies      []fileCopy
+	hiddenBy    *branch
+}
+
+func (s *script) stateOf(of slot) slotState {
+	if !of.isFile {
+		return slotState{text: s.vars[of.name], hiddenBy: s.hiddenBy[of]}
+	}
+	text, isSet := s.files[of.name]
+	return slotState{text, isSet, s.open[of.name], s.copies[of.name], s.hiddenBy[of]}
+}
+
+func (s *script) setState(of slot, to slotState) {
+	s.hiddenBy[of] = to.hiddenBy
+	if !of.isFile {
+		s.vars[of.name] = to.text
+		delete(s.certain, of.name)
+		return
+	}
+	s.files[of.name], s.open[of.name], s.copies[of.name] = to.text, to.open, to.copies
+	if !to.isSet {
+		delete(s.files, of.name)
+	}
+}
+
+// save records the state of a slot that is about to change.
+func (s *script) save(of slot) {
+	if n := len(s.entered); n > 0 && !s.entered[n-1].changes(of) {
+		old := s.stateOf(of)
+		old.text = old.text.Own()
+		s.entered[n-1].before[of] = old
+	}
+	for _, b := range s.entered {
+		b.isPartial = b.mayReturn
+	}
+	delete(s.hiddenBy, of)
+}
+
+func (b *branch) changes(of slot) bool { _, has := b.before[of]; return has }
+
+// use records that the current command depends on a slot, if it is in a function that has not set the slot.
+func (s *script) use(of slot) {
+	if len(s.entered) > 0 && s.entered[0].function != "" && !slices.ContainsFunc(s.entered, func(b *branch) bool { return b.changes(of) }) {
+		s.users[of] = append(s.users[of], s.cmd)
+	}
+}
+
+// change is like save, for the command that changes the slot. Under a condition, that also concerns the functions above.
+func (s *script) change(of slot) {
+	s.save(of)
+	if slices.ContainsFunc(s.entered, func(b *branch) bool { return !b.isCertain }) {
+		for _, cmd := range s.users[of] {
+			if i, found := s.itemOf[cmd]; found {
+				s.items[i] = unfollowedItem(s.items[i].Start, "To have it checked, don't change its variables and files below it under a condition.")
+				delete(s.itemOf, cmd)
+			}
+		}
+		delete(s.users, of)
+	}
+}
+
+func (s *script) enter(list ...*branch) {
+	for _, b := range list {
+		b.before, b.after, b.isCertain = map[slot]slotState{}, s.pending, b.function != "" && s.isCalled[b.function]
+		if b.after == nil {
+			b.after = map[slot]slotState{}
+		}
+		s.entered, s.pending = append(s.entered, new(*b)), nil // an instance enters it again
+	}
+}
+
+// leaveAfter leaves the branches that end with a command, or all if that is nil, but keeps the outer ones up to a depth.
+func (s *script) leaveAfter(cmd *shellCommand, depth int) {
+	for n := len(s.entered); n > depth && (cmd == nil || s.entered[n-1].last == cmd); n-- {
+		b := s.entered[n-1]
+		s.entered = s.entered[:n-1]
+		for of, old := range b.before {
+			b.after[of] = s.stateOf(of)
+			if b.hasNext {
+				old.text = s.budget.take(old.text) // each alternative may copy it
+			}
+			s.setState(of, old)
+		}
+		if b.hasNext {
+			s.pending = b.after
+			continue
+		}
+
+		for of, result := range b.after {
+			s.save(of)
+			if b.isPartial || !b.isCertain {
+				result = slotState{text: s.unknownCommand(of, result.text), isSet: true, hiddenBy: b}
+			}
+			if b.isPartial {
+				b.after[of] = result
+			}
+			s.setState(of, result)
+		}
+		s.results[b.function] = b.after
+	}
+}
+
+const toolName = `(?:^|[\s/("'])(?:confluent|ccloud|curl|kafka-[a-z-]+)(?:\.\w+)?["']?`
+
+var leadsToLinks, endsWithTool = regexp.MustCompile(toolName + `(?:[\s)]|$)|[?&]link_name=`), regexp.MustCompile(toolName + `\s*\)?$`)
+
+// unknownCommand returns what is left of a slot that a branch sets to a value. That is nil, unless it is a variable with
+// a tool or the address of a link: the command that uses it is still found, with unknown arguments.
+func (s *script) unknownCommand(of slot, value *document.Fragment) *document.Fragment {
+	candidates := []*document.Fragment{s.vars[of.name], value}
+	i := slices.IndexFunc(candidates, func(t *document.Fragment) bool {
+		return !of.isFile && t != nil && len(t.Text) <= maxCommandText && leadsToLinks.Match(t.Text) && inside(t) == nil
+	})
+	if i < 0 {
+		return nil
+	}
+
+	old, brackets := candidates[i], 0
+	if old.Text[0] == '(' {
+		brackets = 1
+	}
+	kept, rest := old.Sub(0, len(old.Text)-brackets), " ${"+of.name+"_FLAGS}"+")"[:brackets]
+	switch {
+	case endsWithTool.Match(old.Text) && endsWithTool.MatchString(value.String()):
+		return old
+	case !bytes.ContainsAny(old.Text, document.Blanks) && nameParameter.Match(old.Text):
+		rest = "${" + of.name + "}"
+		s.budget.dollars.add(dollar{rest, old.From, fromShell})
+	case mentionsCreate(old.Text):
+		kept, rest = old.Sub(0, brackets), "confluent kafka link create"+rest
+	}
+	return document.Join(kept, &document.Fragment{Text: []byte(rest), From: old.From})
+}
+
+// followCall records what a command changes by calling a function, or by leaving one.
+func (s *script) followCall(name string) {
+	for _, b := range s.entered {
+		b.mayReturn = b.mayReturn || name == "return" && b.function != ""
+	}
+	if name == "" || !s.budget.use(len(s.results[name])) {
+		return
+	}
+	for of, result := range s.results[name] {
+		now := s.stateOf(of)
+		s.save(of)
+		switch {
+		case now.hiddenBy != nil && now.hiddenBy.function == name: // nothing else has changed it
+			now = result
+		case !s.isCalled[name], result.text == nil, result.open && result.text != now.text: // the function was read with another value
+			now = slotState{isSet: true, hiddenBy: result.hiddenBy}
+		}
+		s.setState(of, now)
+	}
+}
+
+// makeConditional matches the lines of make that begin a branch, begin its alternative, and end it.
+var makeConditional = regexp.MustCompile(`(?m)^ *(ifn?(?:eq|def)|else|endif)\b`)
+
+// followConditional follows such a line.
+func (s *script) followConditional(word string) {
+	const deepest = 100
+	if n := len(s.entered); word[0] == 'e' && n > 0 && s.entered[n-1].last == nil {
+		s.entered[n-1].hasNext = word == "else"
+		s.leaveAfter(nil, n-1)
+	}
+	if word != "endif" && len(s.entered) < deepest {
+		s.enter(&branch{})
+	}
+}
