@@ -52,6 +52,7 @@ func TestSlipsInThePasswordOfALogin(t *testing.T) {
 		`"${env PASSWORD}"`:          "provider-reference",
 		`"${file./etc/link:secret}"`: "provider-reference",
 		`"${file/etc/link:secret}"`:  "provider-reference",
+		`"$${env:PASSWORD}"`:         "provider-reference",
 		`"${env:PASSWORD}"`:          "",
 		`"${var.password}"`:          "",
 		`"${env_password}"`:          "",

@@ -65,6 +65,8 @@ type providers struct {
 	listed map[string]bool
 	// settings has the entries for their classes and parameters, by provider and setting.
 	settings map[[2]string]*link.Config
+	// inTemplate is set if a value has a variable such as ${name}. The program that fills it in may turn $$ into $.
+	inTemplate bool
 }
 
 // checkProviders checks that config.providers, the classes and the references agree. A request without list and
@@ -94,6 +96,8 @@ func checkProviders(r *report, h *half) {
 		return // the references would repeat the problem
 	}
 
+	hasVariable := func(c link.Config) bool { return referenceWithoutProvider.MatchString(c.Value.Reveal()) }
+	p.inTemplate = !r.literal && len(p.listed) > 0 && slices.ContainsFunc(h.req.Configs, hasVariable)
 	for i := range h.req.Configs {
 		if e := &h.req.Configs[i]; !strings.HasPrefix(e.Name, keyNames[kProviders]) {
 			p.checkReferences(r, e)
@@ -179,7 +183,7 @@ func (p *providers) checkClass(r *report, e *link.Config, provider string, listK
 
 // nearReference matches a reference, and what was meant to be one: without the dollar sign, with other brackets or none,
 // or without its end. The groups are the beginning, the provider, the rest and the end.
-var nearReference = regexp.MustCompile(`(\$\{ *|\$\(|\$|\{)([\w.-]+) *:([^}]*)(\}?)`)
+var nearReference = regexp.MustCompile(`(\$?\$\{ *|\$\(|\$|\{)([\w.-]+) *:([^}]*)(\}?)`)
 
 // checkReferences reports the first reference in a value that Kafka can't resolve.
 func (p *providers) checkReferences(r *report, e *link.Config) {
@@ -191,11 +195,14 @@ func (p *providers) checkReferences(r *report, e *link.Config) {
 	in := "a reference in " + namedText(e.Name)
 	for _, m := range nearReference.FindAllStringSubmatch(v, -1) {
 		provider, rest := m[2], m[3]
-		wellFormed := m[0] == "${"+provider+":"+rest+"}"
+		wellFormed := m[0] == "${"+provider+":"+rest+"}" || m[0] == "$${"+provider+":"+rest+"}"
 		ofShell := !r.literal && (strings.ToUpper(provider) == provider || !providerReference.MatchString(m[0]))
 		switch {
 		case p.listed[provider] && !wellFormed:
 			r.add(ruleProviderReference, valueOf(e), in+" doesn't have the form ${NAME:…}")
+			return
+		case p.listed[provider] && m[1] == "$${" && !p.inTemplate:
+			r.add(ruleProviderReference, valueOf(e), in+" begins with $$, so Kafka keeps one $ before the value", "Remove one $: Kafka has no escape for it.")
 			return
 		case p.listed[provider]:
 			if fault := p.faultOf(provider, rest); fault != "" {

@@ -111,7 +111,7 @@ func (l *Linter) problems(d *Definition, withOther validate.Problems) validate.P
 	if d.hasDirectives() {
 		problems = withoutDirectives(problems)
 	}
-	problems = d.weighRemarks(problems)
+	problems = d.weighRemarks(slices.DeleteFunc(problems, d.isAboutEscape))
 	if d.excerpt {
 		problems = evidence.Weigh(problems, evidence.Excerpt)
 	}

@@ -3,6 +3,7 @@ package lint
 import (
 	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/link/reader"
@@ -16,6 +17,12 @@ var directiveKey = regexp.MustCompile(`^(?:\{%|%\{|<%[^=]?$|\{\{-?$)`)
 func (d *Definition) hasDirectives() bool {
 	return d.Format == reader.Properties && d.Defines() &&
 		slices.ContainsFunc(d.Item.Request.Configs, func(c link.Config) bool { return directiveKey.MatchString(c.Name) })
+}
+
+// isAboutEscape reports whether a problem is about $$ before a reference, in a file whose tool may turn that into $.
+func (d *Definition) isAboutEscape(p validate.Problem) bool {
+	isSentAsWritten := slices.Contains([]reader.Format{reader.JSON, reader.Properties, reader.CLI}, d.Format) && !templateEnding.MatchString(d.Name)
+	return p.Code == "provider-reference" && strings.Contains(p.Message, "$$") && (!isSentAsWritten || d.hasDirectives())
 }
 
 // withoutDirectives removes the problems that the directives of a template cause: they are no configs, and their
