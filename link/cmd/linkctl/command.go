@@ -8,7 +8,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-	"text/tabwriter"
+	"unicode/utf8"
 
 	"github.com/clusterlink-go/clusterlink/link"
 )
@@ -46,7 +46,7 @@ func commands() []command {
 }
 
 func help(w io.Writer) {
-	fmt.Fprint(w, "linkctl checks cluster link definitions, writes scripts for outages, and explains rules, states and config keys.\n\nusage: linkctl COMMAND [flags] [arguments]\n\n")
+	fmt.Fprint(w, "usage: linkctl COMMAND [flags] [arguments]\n\n")
 	for _, c := range commands() {
 		fmt.Fprintf(w, "  %-10s %s\n", c.name, c.brief)
 	}
@@ -124,20 +124,49 @@ func (c *command) line() string {
 
 func (c *command) usage() string {
 	var b strings.Builder
-	fmt.Fprintf(&b, "linkctl %s: %s.\n\nusage: %s\n", c.name, c.brief, c.line())
-	if c.long != "" {
-		b.WriteString("\n" + c.long)
-	}
-	table := tabwriter.NewWriter(&b, 0, 0, 2, ' ', 0)
+	b.WriteString(wrap("usage: " + c.line()))
 	for i, f := range c.flagList() {
 		if i == 0 {
 			b.WriteString("\nflags:\n")
 		}
 		_, text := flag.UnquoteUsage(f)
-		fmt.Fprintf(table, "  %s\t%s\n", flagName(f), text)
+		name := flagName(f)
+		if len(name) > 20 {
+			b.WriteString("  " + name + "\n")
+			name = ""
+		}
+		b.WriteString(wrap(fmt.Sprintf("  %-20s  %s", name, text)))
 	}
-	_ = table.Flush() // writing to memory can't fail
+
+	b.WriteString("\n" + strings.ToUpper(c.brief[:1]) + c.brief[1:] + ".\n")
+	for paragraph := range strings.SplitSeq(strings.TrimSpace(c.long), "\n\n") {
+		if !strings.Contains("\n"+paragraph, "\n ") { // no list, table or example
+			paragraph = strings.ReplaceAll(paragraph, "\n", " ")
+		}
+		b.WriteString("\n")
+		for line := range strings.Lines(paragraph) {
+			b.WriteString(wrap(line))
+		}
+	}
 	return b.String()
+}
+
+// lastColumn matches a line of the help up to its last column or its indentation.
+var lastColumn = regexp.MustCompile(`^.*  `)
+
+// wrap breaks a line so that it fits 100 columns.
+func wrap(text string) (lines string) {
+	const columns = 100
+	line := lastColumn.FindString(text)
+	indent := strings.Repeat(" ", utf8.RuneCountInString(line))
+	for word := range strings.FieldsSeq(text[len(line):]) {
+		if utf8.RuneCountInString(line+word) > columns {
+			lines += strings.TrimRight(line, " ") + "\n"
+			line = indent
+		}
+		line += word + " "
+	}
+	return lines + strings.TrimRight(line, " ") + "\n"
 }
 
 // flagName returns a flag followed by the name of its value, as in --input FORMAT.

@@ -18,31 +18,27 @@ import (
 	"github.com/clusterlink-go/clusterlink/validate"
 )
 
-const convertHelp = `SECRETS ARE WRITTEN AS THEY ARE: passwords, API secrets and private keys are in the
-output, because a definition needs them to be applied. Send it to a file that only you
-can read, never to a log.
+const convertHelp = `SECRETS ARE WRITTEN AS THEY ARE: passwords, API secrets and private keys are in the output, because
+a definition needs them to be applied. Send it to a file that only you can read, never to a log.
 
-FILE is a path or - for standard input. Every definition in it is written; json and
-properties can hold only one, so select it with --item if there are several. Each setting
-is carried over with the same meaning, or a note on stderr names it; so does anything that
-the tool of the format adds, except a default mode. A filter without an exact counterpart
-selects less, not more.
+FILE is a path or - for standard input. Every definition in it is written; json and properties can hold only one, so
+select it with --item if there are several. Each setting is carried over with the same meaning, or a note on stderr
+names it; so does anything that the tool of the format adds, except a default mode. A filter without an exact
+counterpart selects less, not more.
 
-A value is a reference only if it was one in FILE; any other dollar sign is written as text,
-with a note if it looks like a variable. In Terraform and in a script, references become declared
-variables.
+A value is a reference only if it was one in FILE; any other dollar sign is written as text, with a note if it looks
+like a variable. In Terraform and in a script, references become declared variables.
 
-With --from mirrormaker, FILE holds the properties of MirrorMaker 2, and each enabled
-flow becomes a link on its target. The configuration of a connector and Strimzi's
-resources are not read.
+With --from mirrormaker, FILE holds the properties of MirrorMaker 2, and each enabled flow becomes a link on its target.
+The configuration of a connector and Strimzi's resources are not read.
 
-With --to mirror, the output is a script that creates cluster mirrors, which are planned for
-Apache Kafka 4.5 as early access. The other formats convert mirrors to links. Add --from mirror
-if FILE has the settings of a mirror, but none that only mirrors have.
+With --to mirror, the output is a script that creates cluster mirrors, which are planned for Apache Kafka 4.5 as early
+access. The other formats convert mirrors to links. Add --from mirror if FILE has the settings of a mirror, but none
+that only mirrors have.
 
-The exit code is 0 if the definitions were written, 1 if one could not be read completely or
-uses a file that was not read (then nothing is written) or, with --strict, if there is a note,
-and 2 for a usage error or a file that can't be read. A line with "remark:" is no note.
+The exit code is 0 if the definitions were written, 1 if one could not be read completely or uses a file that was not
+read (then nothing is written) or, with --strict, if there is a note, and 2 for a usage error or a file that can't be
+read. A line with "remark:" is no note.
 ` + convertReference
 
 func runConvert(e *env, fs *flag.FlagSet) action {

@@ -9,10 +9,10 @@ import (
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/lint"
 )
 
-const demoHelp = `It begins with a faulty request and its problems. Then it plays the stories, in which
-clusters, time and data are simulated; the links, mirror topics and answers are those of
-this module. Most links are created with the example requests of the API. It prints each
-request and its effects. The exit code is 1 if a request fails that must succeed.
+const demoHelp = `It begins with a faulty request and its problems. Then it plays the stories, in which clusters, time
+and data are simulated; the links, mirror topics and answers are those of this module. Most links are created with the
+example requests of the API. It prints each request and its effects. The exit code is 1 if a request fails that must
+succeed.
 `
 
 func runDemo(e *env, fs *flag.FlagSet) action {

@@ -12,14 +12,11 @@ import (
 	"github.com/clusterlink-go/clusterlink/validate"
 )
 
-const explainHelp = `Without arguments, it lists the codes of the problems that check and pair report, of the
-verdicts of the state machines, of the errors that the API shows on links, mirror topics and
-tasks, and of the findings of doctor and plan, with their titles.
-With the code of a rule, it prints why the rule exists,
-what to do, its sources and an example. With the code of a verdict, it prints the states and
-events that lead to it, and with the code of an error or finding, its meaning.
-With other words, it
-lists the codes that have all of them in their name or title.
+const explainHelp = `Without arguments, it lists the codes of the problems that check and pair report, of the verdicts
+of the state machines, of the errors that the API shows on links, mirror topics and tasks, and of the findings of doctor
+and plan, with their titles. With the code of a rule, it prints why the rule exists, what to do, its sources and an
+example. With the code of a verdict, it prints the states and events that lead to it, and with the code of an error or
+finding, its meaning. With other words, it lists the codes that have all of them in their name or title.
 `
 
 func runExplain(e *env, _ *flag.FlagSet) action {

@@ -12,26 +12,24 @@ import (
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/lint"
 )
 
-const graphHelp = `The definitions of all files together are a graph of clusters and links. Two definitions are
-halves of one link if they have the same name and each has the id of the other's cluster.
-From these ids, graph also infers the cluster of each half. To set it yourself, use
---local-cluster: ID for all definitions, FILE=ID for those of one file, FILE#N=ID for
-definition N of a file, counted from 0. The flag may be repeated; the most specific one
-applies. If a cluster of a link is unknown, fewer rules apply. If its modes were not read, graph
-assumes those that fit its ids, and an error that rests on them is a warning.
+const graphHelp = `The definitions of all files together are a graph of clusters and links. Two definitions are halves
+of one link if they have the same name and each has the id of the other's cluster. From these ids, graph also infers the
+cluster of each half. To set it yourself, use --local-cluster: ID for all definitions, FILE=ID for those of one file,
+FILE#N=ID for definition N of a file, counted from 0. The flag may be repeated; the most specific one applies. If a
+cluster of a link is unknown, fewer rules apply. If its modes were not read, graph assumes those that fit its ids, and
+an error that rests on them is a warning.
 
-The graph includes the cluster mirrors planned for Apache Kafka 4.5 (early access): those that
-kafka-cluster-mirrors.sh creates in a script, and the settings of a mirror in a file with a
---local-cluster, which may also be an address. It reports mirrors that copy a topic in a
-cycle, and two mirrors that copy the same topic to one cluster.
+The graph includes the cluster mirrors planned for Apache Kafka 4.5 (early access): those that kafka-cluster-mirrors.sh
+creates in a script, and the settings of a mirror in a file with a --local-cluster, which may also be an address. It
+reports mirrors that copy a topic in a cycle, and two mirrors that copy the same topic to one cluster.
 
-It reports problems between links, each with a topic or group as an example and its path
-from cluster to cluster, and those between the two halves of a link, as check does. For halves
-in unrelated files, these are at most warnings. To find the problems of each definition, use
-check. A definition that can't be read completely is an error. FILE has the same meaning as
-for check; in a directory, files that only operate on links are skipped.
+It reports problems between links, each with a topic or group as an example and its path from cluster to cluster, and
+those between the two halves of a link, as check does. For halves in unrelated files, these are at most warnings. To
+find the problems of each definition, use check. A definition that can't be read completely is an error. FILE has the
+same meaning as for check; in a directory, files that only operate on links are skipped.
 
-` + leaveOutHelp + graphReference
+For known problems and .linkctl.yaml, see linkctl help check.
+` + graphReference
 
 func runGraph(e *env, fs *flag.FlagSet) action {
 	o := reportOptions(e, fs, formatMermaid, formatDOT)

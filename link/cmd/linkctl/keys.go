@@ -14,14 +14,13 @@ import (
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
-const keysHelp = `Without arguments, it lists all config keys of a cluster link, by category, with type and
-default. With the name of a key, it prints everything known about it, with the sources. With
-other words, it lists the keys that have all of them in their name or description.
---format markdown prints the whole reference, json an array with an object for each key
-(for a single key, only its object), and schema the same as linkctl schema.
+const keysHelp = `Without arguments, it lists all config keys of a cluster link, by category, with type and default.
+With the name of a key, it prints everything known about it, with the sources. With other words, it lists the keys that
+have all of them in their name or description. --format markdown prints the whole reference, json an array with an
+object for each key (for a single key, only its object), and schema the same as linkctl schema.
 
-With --edition kafka:4.5 it shows the settings of Apache Kafka's cluster mirrors (early access).
-The flag is not needed for the name of a setting that only mirrors have.
+With --edition kafka:4.5 it shows the settings of Apache Kafka's cluster mirrors (early access). The flag is not needed
+for the name of a setting that only mirrors have.
 `
 
 const schemaHelp = `An editor that checks JSON against schemas can read it from a file:

@@ -11,15 +11,14 @@ import (
 	"github.com/clusterlink-go/clusterlink/validate"
 )
 
-const pairHelp = `A and B are the two halves of one link, each as the request to its own cluster; one file
-with two definitions is a pair too. FILE may also define a single half: a
-destination-initiated link has only one, and the first half of a bidirectional link works
-before the second one exists. It reports the problems that check finds, with pointers that
-begin with /a or /b, and then those between the halves. Their order only matters for rules
-about the order of creation: A is created before B. Unlike check, pair takes your word that
-the two belong together.
+const pairHelp = `A and B are the two halves of one link, each as the request to its own cluster; one file with two
+definitions is a pair too. FILE may also define a single half: a destination-initiated link has only one, and the first
+half of a bidirectional link works before the second one exists. It reports the problems that check finds, with pointers
+that begin with /a or /b, and then those between the halves. Their order only matters for rules about the order of
+creation: A is created before B. Unlike check, pair takes your word that the two belong together.
 
-` + leaveOutHelp + halvesReference
+For known problems and .linkctl.yaml, see linkctl help check.
+` + halvesReference
 
 func runPair(e *env, fs *flag.FlagSet) action {
 	o := checkOptions(e, fs, true, ", or one for each half with a comma between", "the ids `A,B` of the clusters that the halves go to; default: the ones in the definitions")

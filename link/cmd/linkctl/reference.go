@@ -19,91 +19,94 @@ Formats:
               in back quotes or <code> that name a link and its configs. A command
               without such marks is reported as not read.
 
-  Resources and commands are also read in the texts and objects of Terraform, and resources
-  in the texts of scripts and YAML. Whatever else looks like a link gets the info not-read,
-  in any text file: Pulumi, Crossplane, a program, a printed command, or YAML that can't be
-  parsed beside a link. "Valid" says little about the definitions that the summary counts as
-  mostly unknown, because their configs are references or were not read.
+  Resources and commands are also read in the texts and objects of Terraform, and resources in the
+  texts of scripts and YAML. Whatever else looks like a link gets the info not-read, in any text
+  file: Pulumi, Crossplane, a program, a printed command, or YAML that can't be parsed beside a
+  link. "Valid" says little about the definitions that the summary counts as mostly unknown, because
+  their configs are references or were not read.
 
 Scripts:
-  - A config file is checked as a part of the command that uses the file. A problem is
-    reported at the line of the config file (in JSON: "origin"), where a comment can
-    suppress the problem.
-  - The config file must be below the current directory or the script's directory. Another
-    path, as in a container, is traced through a mount or a copy, or matched by name if
-    the name is unique in the script's directory.
-  - If containers or computers have different files at the same path, a command gets the
-    file of the context, namespace, pod or host name in the command, or else no file.
-  - cd, pushd and popd are not followed. Later relative paths are matched by name: a single
-    match is a guess, and of several matches none is read. A path that begins with
-    $(dirname "$0") stays certain.
-  - After mv, or a copy of a directory, a pattern or an unknown file, each file is a guess
-    until the script writes that file.
-  - A config file that is passed to an unknown command may have more lines afterwards. A
-    config file to which two branches append is not read.
-  - If some configs of a command are not read, the mode is unknown, because the tool reads
-    the mode from link.mode and not from a flag.
-  - A command in a function or loop is a single definition. It is also checked with the
-    arguments of each call and the words of a for loop, unless the body has a branch.
-    A command that creates no link is checked only as it is written.
-  - --cluster, --bootstrap-server or the address of a request names a command's cluster. A
-    variable, or the current cluster of confluent, means the same cluster until changed.
-  - A variable that the file sets once, to plain text, is checked like that text. A problem
-    is reported at the assignment (in JSON: "origin"), and a comment can suppress it there
-    or at the use. Only check does this: convert and plan keep the variable.
-  - Any other variable is unknown: one that is empty, a placeholder, a default or a variable
-    of make; outside the branch, function or shell that sets it; and after source or eval.
-  - A variable is also unknown if the script compares it in a test or a case, uses it in
-    arithmetic, or passes its name to a command. A test for an empty value does not count.
-    A comparison of a copy counts, also in a function; so do grep -q, expr, and an unknown
-    program in "if PROGRAM $NAME", if a branch uses the variable.
+  - A config file is checked as a part of the command that uses the file. A problem is reported at
+    the line of the config file (in JSON: "origin"), where a comment can suppress the problem.
+  - The config file must be below the current directory or the script's directory. Another path, as
+    in a container, is traced through a mount or a copy, or matched by name if the name is unique in
+    the script's directory.
+  - If containers or computers have different files at the same path, a command gets the file of the
+    context, namespace, pod or host name in the command, or else no file.
+  - cd, pushd and popd are not followed. Later relative paths are matched by name: a single match is
+    a guess, and of several matches none is read. A path that begins with $(dirname "$0") stays
+    certain.
+  - After mv, or a copy of a directory, a pattern or an unknown file, each file is a guess until the
+    script writes that file.
+  - A config file that is passed to an unknown command may have more lines afterwards.
+  - A variable, array or file that the script changes under a condition is known only in that
+    branch. Conditions are if, case, &&, ||, loops, an early return, make's ifeq, and if or when in
+    YAML. A function's changes count as under a condition if its calls are. Targets of make are
+    taken to run in order, and the conditions of templates, PowerShell and batch files to hold.
+  - If some configs of a command are not read, the mode is unknown, because the tool reads the mode
+    from link.mode and not from a flag.
+  - A command in a function or loop is a single definition. It is also checked with the arguments of
+    each call and the words of a for loop, unless the body has a branch. A command that creates no
+    link is checked only as it is written.
+  - --cluster, --bootstrap-server or the address of a request names a command's cluster. A variable,
+    or the current cluster of confluent, means the same cluster until changed.
+  - A variable that the file sets once, to plain text, is checked like that text. A problem is
+    reported at the assignment (in JSON: "origin"), and a comment can suppress it there or at the
+    use. Only check does this: convert and plan keep the variable.
+  - Any other variable is unknown: one that is empty, a placeholder, a default or a variable of
+    make; outside the branch, function or shell that sets it; and after source or eval.
+  - A variable is also unknown if the script compares it in a test or a case, uses it in arithmetic,
+    or passes its name to a command. A test for an empty value does not count. A comparison of a
+    copy counts, also in a function; so do grep -q, expr, and an unknown program in "if PROGRAM
+    $NAME", if a branch uses the variable.
   - In a script that sources a file, the value of a variable causes at most a warning.
-  - A function, an alias, xargs or an unknown program may add arguments to a command, so
-    none is reported as missing. What xargs, parallel or find fills in is unknown. docker,
-    kubectl, ssh and sudo add nothing.
-  - A variable whose name contradicts its place gets a warning, also in Terraform:
-    $API_SECRET as the key, or $DEST_BOOTSTRAP as the address of the cluster $SOURCE_ID.
+  - A function, an alias, xargs or an unknown program may add arguments to a command, so none is
+    reported as missing. What xargs, parallel or find fills in is unknown. docker, kubectl, ssh and
+    sudo add nothing.
+  - A variable whose name contradicts its place gets a warning, also in Terraform: $API_SECRET as
+    the key, or $DEST_BOOTSTRAP as the address of the cluster $SOURCE_ID.
   - A variable without its $, NAME =value and a misspelt tool get a warning.
-  - No message shows the value of a variable whose name suggests a secret, also in
-    Terraform, or a word of 40 or more characters of base64.
+  - No message shows the value of a variable whose name suggests a secret, also in Terraform, or a
+    word of 40 or more characters of base64.
 
 Terraform and Kubernetes:
-  - A module is read as a whole: locals, terraform.tfvars, *.auto.tfvars, the types of the
-    clusters that the module creates, and the ids in data sources. A problem is reported
-    where the value is written.
+  - A module is read as a whole: locals, terraform.tfvars, *.auto.tfvars, the types of the clusters
+    that the module creates, and the ids in data sources. A problem is reported where the value is
+    written.
   - A local module is checked once for each call in the directory, with the arguments.
-  - Clusters are traced through locals, arguments, data sources with an id, and a link's
-    for_each over a known map or set, but not through the outputs of modules.
-  - A resource with for_each or count is a single definition. It is also checked with each
-    member of a known for_each, its own or that of its module's call.
+  - Clusters are traced through locals, arguments, data sources with an id, and a link's for_each
+    over a known map or set, but not through the outputs of modules.
+  - A resource with for_each or count is a single definition. It is also checked with each member of
+    a known for_each, its own or that of its module's call.
+  - A filter is unknown if its list, an entry or an object in it is an expression. In a folder of
+    Kustomize, so is a value such as PATCHED_BY_OVERLAY, or an empty one where a value is needed.
   - A reference to an attribute of the provider must fit its field: wrong-reference.
-  - An endpoint, and an API key with a managed_resource, belong to a cluster. Beside the id
-    of another cluster, they cause the warning clusters-mixed. So does a KafkaRestClass
-    that is used for both clusters of a link.
+  - An endpoint, and an API key with a managed_resource, belong to a cluster. Beside the id of
+    another cluster, they cause the warning clusters-mixed. So does a KafkaRestClass that is used
+    for both clusters of a link.
 `
 
 const severityReference = `
 Severities:
-  A rule has its full severity only if the file shows all the evidence. A problem that
-  several definitions share is reported once.
+  A rule has its full severity only if the file shows all the evidence. A problem that several
+  definitions share is reported once.
 
-  - Something missing is reported only for a whole definition. In these fragments, only
-    wrong values are reported: a block of a guide that neither has the other cluster's
-    address nor is an INBOUND half; a Terraform override; a command in running text; a
-    guide's copy of a config file; a file without address and mode beside a script that
-    changes links.
-  - A remark after a value, in parentheses or after #, has the full severity in a file or
-    a command, but is a warning in a guide's list of configs.
-  - A conflict with an earlier command is reported only if both commands certainly go to
-    the same cluster, with no branch, function, job or unknown command in between. Blocks
-    of a guide are in order if numbered as steps, or joined by words such as "then".
-  - A conflict with the configs of a link that the file creates needs the same evidence;
-    in Terraform, dependencies set the order. If the command is only probably about that
-    link, an error becomes a warning.
-  - A link from a cluster to itself has the full severity if the ids or expressions are
-    equal. An address, the selected cluster, a KafkaRestClass or a guide yields a warning.
-  - The cluster of a mirror topic gets a warning if the file creates the link only on
-    other clusters. So does any request to the source of a link that has no half there.
+  - Something missing is reported only for a whole definition. In these fragments, only wrong values
+    are reported: a block of a guide that neither has the other cluster's address nor is an INBOUND
+    half; a Terraform override; a command in running text; a guide's copy of a config file; a file
+    without address and mode beside a script that changes links.
+  - A remark after a value, in parentheses or after #, has the full severity in a file or a command,
+    but is a warning in a guide's list of configs.
+  - A conflict with an earlier command is reported only if both commands certainly go to the same
+    cluster, with no branch, function, job or unknown command in between. Blocks of a guide are in
+    order if numbered as steps, or joined by words such as "then".
+  - A conflict with the configs of a link that the file creates needs the same evidence; in
+    Terraform, dependencies set the order. If the command is only probably about that link, an error
+    becomes a warning.
+  - A link from a cluster to itself has the full severity if the ids or expressions are equal. An
+    address, the selected cluster, a KafkaRestClass or a guide yields a warning.
+  - The cluster of a mirror topic gets a warning if the file creates the link only on other
+    clusters. So does any request to the source of a link that has no half there.
 `
 
 const limitsReference = `
@@ -150,100 +153,98 @@ Limits, and what happens beyond them:
 
 const halvesReference = `
 Expressions:
-  Halves get a warning if both connect to the same variable, use the same API key, or are
-  created through the same rest_endpoint or KafkaRestClass. For the uses of a for_each,
-  function or loop, only known values are compared. Two clusters of Confluent Cloud can
-  share an address: if yours do, suppress pair-one-bootstrap.
+  Halves get a warning if both connect to the same variable, use the same API key, or are created
+  through the same rest_endpoint or KafkaRestClass. For the uses of a for_each, function or loop,
+  only known values are compared. Two clusters of Confluent Cloud can share an address: if yours do,
+  suppress pair-one-bootstrap.
 
 Halves that check and graph compare:
-  Both commands look for halves within a script, a guide, a Terraform module with the local
-  modules that it calls, or the ClusterLink resources of a directory. Each problem names
-  the line of the other half.
+  Both commands look for halves within a script, a guide, a Terraform module with the local modules
+  that it calls, or the ClusterLink resources of a directory. Each problem names the line of the
+  other half.
 
-  The rules of pair apply in full if two definitions have the same name, and name each
-  other's cluster by the same id, address or expression. The definitions may come from a
-  for_each over a known map or set, of the link or of its module's call.
+  The rules of pair apply in full if two definitions have the same name, and name each other's
+  cluster by the same id, address or expression. The definitions may come from a for_each over a
+  known map or set, of the link or of its module's call.
 
   Errors become warnings if the match is only probable, because the definitions
-  - are in a guide, use the selected cluster or a guessed config file, or have a count
-    that may be 0;
+  - are in a guide, use the selected cluster or a guessed config file, or have a count that may be
+    0;
   - are separated by a branch, a function or an unknown command;
   - come from the calls of a shell function or the words of a for loop;
   - are resources in sibling directories;
   - are in unrelated files, which only graph compares; or
-  - have clusters that fit in part or can't be compared, but are the only two definitions
-    with that name, and have modes that need another half.
+  - have clusters that fit in part or can't be compared, but are the only two definitions with that
+    name, and have modes that need another half.
 
   Definitions with fitting clusters and modes, but different names, get a warning.
 
-  Definitions are not compared if the clusters are unrelated, the link is deleted in
-  between, or there are several candidates for the other half.
+  Definitions are not compared if the clusters are unrelated, the link is deleted in between, or
+  there are several candidates for the other half.
 
-  Halves are not compared, AND THE OUTPUT DOES NOT SAY SO, if a single definition yields
-  both in any other way: by count, a for expression that computes values, a while loop, a
-  function or loop that is nested or contains a branch, shift or return.
+  Halves are not compared, AND THE OUTPUT DOES NOT SAY SO, if a single definition yields both in any
+  other way: by count, a for expression that computes values, a while loop, a function or loop that
+  is nested or contains a branch, shift or return.
 `
 
 const graphReference = `
 What the graph contains:
-  - Clusters are identified by id. A cluster that only a shell variable or a reference such
-    as confluent_kafka_cluster.east.id names is shown as "?", and its cycles and conflicts
-    are not found. For Terraform, pass a state or a plan that has the ids.
+  - Clusters are identified by id. A cluster that only a shell variable or a reference such as
+    confluent_kafka_cluster.east.id names is shown as "?", and its cycles and conflicts are not
+    found. For Terraform, pass a state or a plan that has the ids.
   - Each member of a known for_each is a link.
-  - Mirror topics that commands or resources create are compared within each file, as by
-    check, but not with the topics that filters select.
+  - Mirror topics that commands or resources create are compared within each file, as by check, but
+    not with the topics that filters select.
   - A dry run is skipped if another definition has the same link.
-  - Two links with the same name and cluster are no conflict if they may be alternatives:
-    a script has a branch, function, unknown command or deletion in between, or a module
-    has a count that may be 0 or a for_each with a condition.
+  - Two links with the same name and cluster are no conflict if they may be alternatives: a script
+    has a branch, function, unknown command or deletion in between, or a module has a count that may
+    be 0 or a for_each with a condition.
 `
 
 const convertReference = `
 Notes:
-  Flags, fields and operations that the output lacks get a note too. Another spelling of a
-  login gets no note, because the meaning is the same.
+  Flags, fields and operations that the output lacks get a note too. Another spelling of a login
+  gets no note, because the meaning is the same.
 
 References:
-  - References are $KEY in a script, var.key in Terraform, and a secretRef. In JSON, in
-    properties and in single quotes, a dollar sign is text. There, $NAME or ${NAME} gets a
-    note, except within a password.
-  - A reference with several values, such as each.key or a variable that is set again,
-    becomes a separate variable for each link.
+  - References are $KEY in a script, also for envsubst, var.key in Terraform, and a secretRef. In a
+    Makefile or a Compose file, $$ means $. In JSON, in properties and in single quotes, a dollar
+    sign is text. There, $NAME or ${NAME} gets a note, except within a password.
+  - A reference with several values, such as each.key or a variable that is set again, becomes a
+    separate variable for each link.
   - Formats other than Terraform and scripts get the text of a reference, with a note.
 
 Writing a script:
-  - The script stops if a required variable is not set, also one within $(...), or if a
-    command fails whose output is a part of a config.
-  - Each cluster without an id requires a variable if FILE has confluent kafka cluster use,
-    or shows several clusters, even with --item. Signs of several clusters are different
-    ids, addresses, REST classes or targets of flows, and two links with the same name.
-  - Other links go to the active cluster, and a note names the lost address, context or
-    flow. Each of several such links has an optional variable for another cluster.
+  - The script stops if a required variable is not set, also one within $(...), or if a command
+    fails whose output is a part of a config.
+  - Each cluster without an id requires a variable if FILE has confluent kafka cluster use, or shows
+    several clusters, even with --item. Signs of several clusters are different ids, addresses, REST
+    classes or targets of flows, and two links with the same name.
+  - Other links go to the active cluster, and a note names the lost address, context or flow. Each
+    of several such links has an optional variable for another cluster.
 
 Writing Terraform:
-  The output is a whole module: run terraform init, then terraform apply, which asks for
-  the variables. Missing ids, addresses and API keys become variables, and so does
-  <Kafka API Key>. The provider logs in only with an API key, and accepts 13 other configs.
-  The second half of a link waits for the first half.
+  The output is a whole module: run terraform init, then terraform apply, which asks for the
+  variables. Missing ids, addresses and API keys become variables, and so does <Kafka API Key>. The
+  provider logs in only with an API key, and accepts 13 other configs. The second half of a link
+  waits for the first half.
 
 Writing resources of Confluent for Kubernetes:
-  Each link gets separate Secrets. A config without a field in the resource goes to
-  spec.configs. Add the kafkaRestClassRef that the comment in the output asks for.
+  Each link gets separate Secrets. A config without a field in the resource goes to spec.configs.
+  Add the kafkaRestClassRef that the comment in the output asks for.
 
 Reading MirrorMaker's properties:
-  - FILE must be a file for connect-mirror-maker.sh. For a connector or a resource of
-    Strimzi, the error says how to write such a file.
-  - A link's filters match only names and prefixes, so other expressions select less. Two
-    exceptions get a note: MirrorMaker's internal topics, and a dot without a backslash.
+  - FILE must be a file for connect-mirror-maker.sh. For a connector or a resource of Strimzi, the
+    error says how to write such a file.
+  - A link's filters match only names and prefixes, so other expressions select less. Two exceptions
+    get a note: MirrorMaker's internal topics, and a dot without a backslash.
 
 ACLs:
-  - MirrorMaker only adds ACLs, but a link also DELETES ACLs of the destination that match
-    the link's filters. So the link syncs ACLs only if FILE sets
-    sync.topic.acls.enabled=true, and then only the ACLs that allow reading the copied
-    topics or deny something on these topics.
-  - The prototype of cluster mirrors DELETES every ACL of the destination that the mirror
-    does not copy, and no known config switches that off. Read the note before you run
-    the script.
+  - MirrorMaker only adds ACLs, but a link also DELETES ACLs of the destination that match the
+    link's filters. So the link syncs ACLs only if FILE sets sync.topic.acls.enabled=true, and then
+    only the ACLs that allow reading the copied topics or deny something on these topics.
+  - The prototype of cluster mirrors DELETES every ACL of the destination that the mirror does not
+    copy, and no known config switches that off. Read the note before you run the script.
 `
 
 const comparisonReference = `

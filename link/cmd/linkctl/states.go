@@ -8,13 +8,12 @@ import (
 	"github.com/clusterlink-go/clusterlink/link/mirror"
 )
 
-const statesHelp = `There are state machines for link (one half of a cluster link), mirror (a mirror topic) and
-task (a task that a link runs). Every event has a verdict in every state: accept, noop or
-reject. The formats markdown and json show each verdict with its guards, confidence and
-source; quint is a specification in the language Quint, for its tools.
+const statesHelp = `There are state machines for link (one half of a cluster link), mirror (a mirror topic) and task (a
+task that a link runs). Every event has a verdict in every state: accept, noop or reject. The formats markdown and json
+show each verdict with its guards, confidence and source; quint is a specification in the language Quint, for its tools.
 
-partition and topic belong to cluster mirrors, planned for Apache Kafka 4.5 (early access). Brokers set
-the state of a partition; an operator sets that of a topic.
+partition and topic belong to cluster mirrors, planned for Apache Kafka 4.5 (early access). Brokers set the state of a
+partition; an operator sets that of a topic.
 `
 
 func runStates(e *env, fs *flag.FlagSet) action {

@@ -156,7 +156,8 @@ func (t *text) excerpt(d *lint.Definition, p *validate.Problem, line int) {
 	if err := lint.Protect(placeOf(d, d.Offset(p)), func() { shown, caret, ok = masked(d).line(d.Offset(p).Index()) }); err != nil {
 		t.fault = err
 	}
-	if ok {
+	isMostlyHidden := 2*len(hidden)*strings.Count(shown, hidden) > len([]rune(strings.ReplaceAll(shown, " ", "")))
+	if ok && !isMostlyHidden {
 		t.printf("%5d | %s\n      | %s%s\n", line, shown, strings.Repeat(" ", caret), t.paint(green, "^"))
 	}
 }
