@@ -86,7 +86,7 @@ type findings struct {
 
 	mismatch *mismatch
 	// unknown has the partitions whose offsets were unknown in the last check, usually for lack of a leader.
-	unknown  []int
+	unknown  *[]int
 	compared *Comparison
 	// seenID is the stored id of the topic, once this process has seen a local log with that id.
 	seenID       string

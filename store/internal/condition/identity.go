@@ -38,11 +38,14 @@ type Matched struct{ Unknown []int }
 
 func (e Matched) apply(c *Condition, now time.Time) {
 	f := c.edit()
-	isBack := slices.ContainsFunc(f.unknown, func(p int) bool {
+	isBack := f.unknown != nil && slices.ContainsFunc(*f.unknown, func(p int) bool {
 		_, still := slices.BinarySearch(e.Unknown, p)
 		return !still
 	})
-	f.mismatch, f.unknown = nil, e.Unknown
+	f.mismatch, f.unknown = nil, nil
+	if len(e.Unknown) > 0 {
+		f.unknown = new(e.Unknown)
+	}
 	if isBack {
 		c.Step(now, Interrupted{})
 	}
