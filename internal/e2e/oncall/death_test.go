@@ -14,7 +14,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
-var failbacks = flag.Int("failbacks", len(deaths), "number of random failbacks in which a cluster may die")
+var failbacks = flag.Int("failbacks", 3, "number of random failbacks in which a cluster may die")
 
 // death says which cluster dies in which stage of a failback.
 type death struct {
@@ -233,11 +233,18 @@ func (f *failback) count(commands, cluster string) bool {
 // dieDuring lets a cluster die during or after the commands of a stage, follows its section of the guide, and lets it
 // return.
 func (f *failback) dieDuring(t *testing.T, commands string, d death) {
-	at := 1 + f.IntN([]int{9, 24}[d.stage-1])
+	at, minutes := 1+f.IntN([]int{9, 24}[d.stage-1]), f.IntN(4)
+	const consumer = "group?cluster=lkc-west&group=audit&topic=t0&active="
+	if f.IntN(2) == 0 { // right after the request; a forgotten consumer holds up a reversal
+		at, minutes = []int{7, 12}[d.stage-1], f.IntN(2*d.stage)
+		f.control("settle")
+		f.control(consumer + "true")
+	}
 	f.tell("%s dies before command %d", d.cluster, at)
 	dead := deathVariable + "=" + d.cluster
-	f.follow(commands, fmt.Sprintf("%s=%d advance?by=%dm cut?from=%s&to=%s", eventVariable, at, f.IntN(4), east, west), fmt.Sprint(dead, " ", at))
+	f.follow(commands, fmt.Sprintf("%s=%d advance?by=%dm cut?from=%s&to=%s", eventVariable, at, minutes, east, west), fmt.Sprint(dead, " ", at))
 	f.control("cut", "from", east, "to", west)
+	f.control(consumer + "false")
 	if f.IntN(2) == 0 {
 		f.control("step", "n", "7") // until SOURCE_UNAVAILABLE hides the statuses
 	}
