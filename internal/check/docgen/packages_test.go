@@ -186,7 +186,7 @@ func isNeededBy(all []repoPackage, p *repoPackage, groups ...string) bool {
 	})
 }
 
-// internalPackages returns the packages that users can't import. Those that no product contains are only named, because
+// internalPackages returns the packages that users can't import. Those outside the library are only named, because
 // other pages explain them.
 func internalPackages(t *testing.T, _ *tree.Tree) string {
 	t.Helper()
@@ -200,12 +200,9 @@ func internalPackages(t *testing.T, _ *tree.Tree) string {
 		}
 	}
 
-	text := ""
-	for _, group := range []string{forLibrary, forLinkctl} {
-		text += "| " + group + " | what it does |\n|---|---|\n" + rows[group] + "\n"
-	}
+	text := "| " + forLibrary + " | what it does |\n|---|---|\n" + rows[forLibrary] + "\n"
 	text += "| Other | packages |\n|---|---|\n"
-	for _, group := range []string{forDevelopment, withClients} {
+	for _, group := range []string{forLinkctl, forDevelopment, withClients} {
 		text += "| " + group + " | " + strings.Join(names[group], ", ") + " |\n"
 	}
 	return text
