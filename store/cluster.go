@@ -64,6 +64,10 @@ type Cluster struct {
 	interrupted atomic.Pointer[roster.Identity]
 	// outage is set while an iteration of Work has stopped all work and tries to start again.
 	outage atomic.Pointer[outage]
+	// doubtsCommits is set by a commit that has failed or is slow. failedTries is set from the first commit that the host
+	// then tries until one works; see worker_commits.go.
+	doubtsCommits atomic.Bool
+	failedTries   atomic.Pointer[outage]
 	// importSeen is the newest sign of an import that a Tick has read.
 	importSeen atomic.Pointer[importSighting]
 }

@@ -25,12 +25,17 @@ func (b observed) Get(ctx context.Context, key string) (kv.Record, error) {
 
 // Commit implements [kv.Backend].
 func (b observed) Commit(ctx context.Context, t kv.Txn) (kv.Revision, error) {
+	slow := callAfter(slowCommit, func() { b.c.doubtsCommits.Store(true) })
+	defer slow.Stop()
+
 	rev, err := b.Backend.Commit(ctx, t)
 	if errors.Is(err, kv.ErrConflict) {
 		if b.c.opts.Metrics != nil {
 			b.c.opts.Metrics.Conflicted(ctx)
 		}
 		b.c.opts.Logger.LogAttrs(ctx, slog.LevelDebug, "conflict", slog.String("cluster", b.c.id))
+	} else if err != nil {
+		b.c.doubtsCommits.Store(true)
 	}
 	return rev, err
 }

@@ -24,7 +24,7 @@ type recordedWork = struct {
 }
 
 func (s hostSeam) Work(ctx context.Context, awaitStopped func()) iter.Seq2[recordedWork, error] {
-	return s.c.work(ctx, workOptions{yieldsFailed: true, awaitStopped: awaitStopped})
+	return s.c.work(ctx, workOptions{yieldsFailed: true, triesCommits: true, awaitStopped: awaitStopped})
 }
 
 func (hostSeam) DecodeMirror(l *Link, topic string, revision kv.Revision, record []byte) Mirror {

@@ -1,6 +1,8 @@
 package store_test
 
 import (
+	"context"
+	"fmt"
 	"testing"
 	"time"
 
@@ -38,5 +40,20 @@ func TestWorkEndsIfItCannotGoOn(t *testing.T) {
 		loop := s.startWork(s.cluster.Work(t.Context()))
 		s.backend.Fail(faultkv.Requests, kv.ErrClosed)
 		wantErrorIs(t, loop.after(time.Second).err, kv.ErrClosed)
+	})
+}
+
+func TestWorkLogsWhyItReadsTheStoreAnew(t *testing.T) {
+	runScripted(t, "another history", func(t *testing.T, s *scripted) {
+		s.makeActive()
+		s.backend.Before(faultkv.Watch, func(_ context.Context, c faultkv.Call) error {
+			if c.N > 1 {
+				return nil
+			}
+			return fmt.Errorf("%w: a standby was promoted", kv.ErrCompacted)
+		})
+		state := s.startWork(s.cluster.Work(t.Context())).after(2 * time.Second)
+		wantErrorIs(t, state.err, nil)
+		wantValue(t, "the backend's text is logged", s.logged.has("a standby was promoted"), true)
 	})
 }

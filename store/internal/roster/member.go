@@ -342,6 +342,15 @@ func (m *Membership) renew(ctx context.Context) error {
 	return err
 }
 
+// WriteRecord writes this host's record again, to find out whether the backend accepts commits. Its error does not end
+// the membership. It writes nothing beside heartbeats, which show the same, and which a conflict would delay.
+func (m *Membership) WriteRecord(ctx context.Context) error {
+	if m.needsHeartbeats() {
+		return nil
+	}
+	return kvutil.Retry(ctx, isConflict, func() error { return m.heartbeat(ctx) })
+}
+
 // heartbeat writes this host's record again, unless another process has deleted or replaced it.
 func (m *Membership) heartbeat(ctx context.Context) error {
 	m.mu.Lock()
