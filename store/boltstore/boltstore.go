@@ -55,8 +55,8 @@ type Options struct {
 }
 
 // Store is a [kv.Backend] in a file. Make one with [Open]; the zero Store is not usable. It
-// is safe for concurrent use and starts no goroutine: one of the callers of Commit does the
-// work for all. Results belong to the caller.
+// is safe for concurrent use and has one goroutine while it commits, which does the
+// work of all callers. Results belong to the caller.
 type Store struct {
 	db   *bbolt.DB
 	file *os.File // of db
@@ -73,7 +73,7 @@ type Store struct {
 	watches kv.Watches
 	leases  leases.Table
 
-	// token is held by the caller that commits; after Close nobody can get it. It guards the
+	// token is held by the goroutine that commits; after Close nobody can get it. It guards the
 	// fields below.
 	token     chan struct{}
 	lastBatch int
@@ -202,8 +202,8 @@ func openError(path string, err error) error {
 // MaxOps implements [kv.Backend]; it is 128.
 func (s *Store) MaxOps() int { return maxOps }
 
-// Close implements [kv.Backend]. It waits for the current commit; queued commits get
-// ErrClosed.
+// Close implements [kv.Backend]. It waits for the current commit, even if its callers have left;
+// queued commits get ErrClosed.
 func (s *Store) Close() (err error) {
 	s.closing.Do(func() {
 		for _, w := range s.queue.close() {

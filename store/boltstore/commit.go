@@ -7,15 +7,20 @@ import (
 	"fmt"
 	"io/fs"
 	"runtime"
+	"time"
 
 	"go.etcd.io/bbolt"
 
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
 
+// syncGrace is how long a caller whose context is done still waits for a sync, so that only a slow disk leaves an
+// outcome unknown.
+const syncGrace = 250 * time.Millisecond
+
 // Commit implements [kv.Backend]. The transaction is on disk when it returns a
-// revision. If ctx ends while it is being written, the error matches both the error of
-// ctx and [kv.ErrUnknownOutcome].
+// revision. If ctx ends while it is being written, and that lasts another quarter of a second,
+// the error matches both the error of ctx and [kv.ErrUnknownOutcome].
 func (s *Store) Commit(ctx context.Context, t kv.Txn) (kv.Revision, error) {
 	if err := t.Check(maxOps); err != nil {
 		return 0, err
@@ -33,8 +38,8 @@ func (s *Store) Compact(ctx context.Context) error {
 	return err
 }
 
-// do queues w and waits until it is done. One of the waiting callers gets the token and commits
-// the works of all, in one transaction of bbolt.
+// do queues w and waits until it is done. One of the waiting callers gets the token, and starts the goroutine that
+// commits the works of all in one transaction of bbolt. So every caller can leave while a sync blocks.
 func (s *Store) do(w *work) (kv.Revision, error) {
 	if err := s.usable(); err != nil {
 		return 0, err
@@ -52,10 +57,10 @@ func (s *Store) do(w *work) (kv.Revision, error) {
 		case s.token <- struct{}{}:
 			select {
 			case <-w.done: // another caller did it: leave the token to the next one
+				<-s.token
 			default:
-				s.commitBatch()
+				go s.commitBatch()
 			}
-			<-s.token
 		case <-w.ctx.Done():
 			if s.queue.remove(w) {
 				return 0, w.ctx.Err()
@@ -63,15 +68,17 @@ func (s *Store) do(w *work) (kv.Revision, error) {
 			select {
 			case <-w.done:
 				return w.revision, w.err
-			default:
+			case <-time.After(syncGrace):
 				return 0, fmt.Errorf("%w: %w while the transaction was being written", kv.ErrUnknownOutcome, w.ctx.Err())
 			}
 		}
 	}
 }
 
-// commitBatch commits a batch of the waiting works. The caller must have the token.
+// commitBatch commits a batch of the waiting works. It needs the token, and gives it back.
 func (s *Store) commitBatch() {
+	defer func() { <-s.token }()
+
 	s.waitForWorks()
 	batch := s.queue.take()
 	if len(batch) == 0 {

@@ -3,10 +3,14 @@ package boltstore_test
 import (
 	"context"
 	"errors"
+	"path/filepath"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"go.etcd.io/bbolt"
 
+	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/store/boltstore"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
@@ -24,7 +28,7 @@ func TestContextInFlight(t *testing.T) {
 	waitFor(s, 2)
 	g.pass <- struct{}{}
 	<-leader
-	<-g.arrived // one of the two leads, and both are being written
+	<-g.arrived // both are being written
 	queued, cancelQueued := context.WithCancel(t.Context())
 	late := commit(queued, s, puts("late", "1"))
 	waitFor(s, 1)
@@ -33,26 +37,75 @@ func TestContextInFlight(t *testing.T) {
 		t.Errorf("who waited has error %v", o.err)
 	}
 	cancelInFlight()
-	var left, right outcome
-	select {
-	case left = <-followers[0]:
-		g.pass <- struct{}{}
-		right = <-followers[1]
-	case left = <-followers[1]:
-		g.pass <- struct{}{}
-		right = <-followers[0]
-	}
-	if !errors.Is(left.err, context.Canceled) || !errors.Is(left.err, kv.ErrUnknownOutcome) {
-		t.Errorf("who left in the middle has error %v", left.err)
-	}
-	if right.err != nil {
-		t.Errorf("who did the work has error %v", right.err)
+	for _, follower := range followers {
+		if o := <-follower; !errors.Is(o.err, context.Canceled) || !errors.Is(o.err, kv.ErrUnknownOutcome) {
+			t.Errorf("who left in the middle has error %v", o.err)
+		}
 	}
 	s.OnCommit((*bbolt.Tx).Commit)
+	g.pass <- struct{}{}
 	put(t, s, "next", "1") // takes along what still waits
 	if a, b, late := value(t, s, "a"), value(t, s, "b"), value(t, s, "late"); a != "1" || b != "1" || late != "" {
 		t.Errorf("a is %q, b is %q, late is %q", a, b, late)
 	}
+}
+
+// A caller leaves although its own sync blocks, but Close waits for that sync.
+func TestLoneCommitEndsWithItsContext(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		path := filepath.Join(t.TempDir(), "store")
+		s, err := boltstore.Open(path, nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		g := newGate()
+		s.OnCommit(g.before)
+		ctx, cancel := context.WithCancel(t.Context())
+		done := commit(ctx, s, puts("a", "1"))
+		<-g.arrived
+		cancel()
+		time.Sleep(250 * time.Millisecond)
+		synctest.Wait()
+		if len(done) == 0 {
+			t.Error("Commit does not return after its context is done")
+		} else if o := <-done; !errors.Is(o.err, context.Canceled) || !errors.Is(o.err, kv.ErrUnknownOutcome) {
+			t.Errorf("the error is %v", o.err)
+		}
+
+		closed := make(chan error, 1)
+		go func() { closed <- s.Close() }()
+		synctest.Wait()
+		if len(closed) > 0 {
+			t.Error("Close does not wait for the sync")
+		}
+		g.pass <- struct{}{}
+		if err := <-closed; err != nil {
+			t.Fatal(err)
+		}
+
+		if s, err = boltstore.Open(path, nil); err != nil {
+			t.Fatal(err)
+		}
+		defer s.Close()
+		if got := value(t, s, "a"); got != "1" {
+			t.Errorf("a is %q", got)
+		}
+	})
+}
+
+func TestCommitThatIsCanceledInAQuickSyncHasItsResult(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		s := openNew(t, nil)
+		ctx, cancel := context.WithCancel(t.Context())
+		s.OnCommit(func(tx *bbolt.Tx) error {
+			cancel()
+			time.Sleep(200 * time.Millisecond)
+			return tx.Commit()
+		})
+		if rev, err := s.Commit(ctx, puts("a", "1")); rev != 1 || err != nil {
+			t.Errorf("revision %d, error %v", rev, err)
+		}
+	})
 }
 
 // TestContextOfValues: a caller that left may use its slices again.
@@ -72,8 +125,10 @@ func TestContextOfValues(t *testing.T) {
 	<-leader
 	<-g.arrived
 	cancel()
+	s.OnCommit((*bbolt.Tx).Commit)
 	g.pass <- struct{}{}
 	<-done
+	put(t, s, "next", "1") // waits for the sync, however slow
 	if got := value(t, s, "a"); got != "right" {
 		t.Errorf("a is %q", got)
 	}
