@@ -24,10 +24,10 @@ const (
 	longestPause = 500 * time.Millisecond
 )
 
-// The first attempt waits at most firstPatience for an answer. After each one that has waited in vain, the next waits
-// patienceFactor times as long, so a slow server is not mistaken for a silent one for long.
+// The first attempt waits as long as the recent answers suggest, and at least leastPatience. After each one that has
+// waited in vain, the next waits patienceFactor times as long, so a slow server is not mistaken for a silent one for long.
 const (
-	firstPatience  = time.Second
+	leastPatience  = time.Second
 	patienceFactor = 4
 )
 
@@ -53,7 +53,7 @@ func (s *Store) call(ctx context.Context, request func(context.Context, *pgx.Con
 	defer context.AfterFunc(s.life, cancel)()
 
 	var reason error
-	pauses, patience := 0, min(firstPatience, s.opts.Timeout/4)
+	pauses, patience := 0, s.firstPatience()
 	order := s.pool.mainFirst()
 	for attempts := 1; ; attempts++ {
 		failure, err := s.attempt(limited, order, patience, request)
@@ -90,6 +90,12 @@ func (s *Store) call(ctx context.Context, request func(context.Context, *pgx.Con
 	}
 }
 
+// firstPatience returns how long a first attempt waits. It leaves half of the timeout to other connections.
+func (s *Store) firstPatience() time.Duration {
+	least := min(leastPatience, s.opts.Timeout/4)
+	return min(max(s.answers.Patience(), least), s.opts.Timeout/2)
+}
+
 // failure is the kind of reason why an attempt has failed.
 type failure int
 
@@ -117,8 +123,12 @@ func (s *Store) attempt(ctx context.Context, order poolOrder, patience time.Dura
 
 	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
+	began := time.Now()
 	err = request(ctx, conn.Conn())
 	closed := conn.Conn().IsClosed()
+	if err == nil {
+		s.answers.Note(time.Since(began))
+	}
 
 	switch {
 	case closed && ctx.Err() != nil:

@@ -27,7 +27,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/store/storetest"
 )
 
-var deployments = flag.Bool("pgstore.deployments", false, "run the tests that need PgBouncer or git")
+var deployments = flag.Bool("pgstore.deployments", false, "run the tests that need PgBouncer, git or minutes of real time")
 
 func skipUnlessDeployments(t *testing.T) {
 	if !*deployments {
