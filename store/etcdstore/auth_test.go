@@ -3,6 +3,7 @@ package etcdstore_test
 import (
 	"context"
 	"errors"
+	"iter"
 	"testing"
 	"time"
 
@@ -62,5 +63,52 @@ func TestDenied(t *testing.T) {
 	}
 	if r, err := owner.Get(ctx, "a"); err != nil || string(r.Value) != "1" {
 		t.Errorf("afterwards %q, %v", r.Value, err)
+	}
+}
+
+// A host always has a watch. When the token with which that began has expired, a further watch of the client must work.
+func TestSecondWatchAfterTheTokenHasExpired(t *testing.T) {
+	t.Parallel()
+	for name, token := range shortTokens(t) {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			cfg := serverConfig(t)
+			cfg.AuthToken, cfg.AuthTokenTTL = token, 3
+			runServer(t, cfg)
+			client, _ := requirePasswords(t, cfg.ListenClientUrls[0].String())
+			s := open(t, client, "")
+			ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+			defer cancel()
+			write := func(value string) kv.Revision {
+				rev, err := s.Commit(ctx, put("k", value))
+				must(t, err)
+				return rev
+			}
+			wantNext := func(which string, next func() (kv.Change, error, bool), want string) {
+				if change, err, _ := next(); err != nil || string(change.Value) != want {
+					t.Fatalf("the %s watch yields %q and error %v, want %q", which, change.Value, err, want)
+				}
+			}
+
+			first, stop := iter.Pull2(s.Watch(ctx, "", write("0")))
+			defer stop()
+			from := write("1")
+			wantNext("first", first, "1")
+			if created := <-client.Watch(clientv3.WithRequireLeader(ctx), "clusterlink/own", clientv3.WithCreatedNotify()); !created.Created {
+				t.Fatalf("the application's watch begins with error %v", created.Err())
+			}
+
+			// A simple token lives as long as it is used. The stream of renewals logs in again.
+			lease, err := s.Grant(ctx, time.Hour)
+			must(t, err)
+			must(t, s.Renew(ctx, lease))
+			time.Sleep(5 * time.Second)
+
+			write("2")
+			second, stop := iter.Pull2(s.Watch(ctx, "", from))
+			defer stop()
+			wantNext("second", second, "2")
+			wantNext("first", first, "2")
+		})
 	}
 }

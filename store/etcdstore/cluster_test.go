@@ -2,6 +2,7 @@ package etcdstore_test
 
 import (
 	"bufio"
+	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
@@ -15,6 +16,7 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -191,6 +193,19 @@ func (c *cluster) isolate(m *member) {
 	}
 }
 
+// delay delays all traffic between a server and the others, each way. Its clients reach it as before.
+func (c *cluster) delay(m *member, d time.Duration) {
+	id := strconv.FormatUint(m.id, 16)
+	for _, o := range c.members {
+		o.link.delayOf.Store(new(func(from string) time.Duration {
+			if o == m || from == id {
+				return d
+			}
+			return 0
+		}))
+	}
+}
+
 func (c *cluster) heal() {
 	for _, m := range c.members {
 		m.link.refuse(func(string) bool { return false })
@@ -209,6 +224,7 @@ func (c *cluster) endpoints() (list []string) {
 type link struct {
 	listener net.Listener
 	target   string
+	delayOf  atomic.Pointer[func(from string) time.Duration] // nil for none
 
 	mu      sync.Mutex
 	refuses func(from string) bool
@@ -288,10 +304,40 @@ func (p *link) serve(conn net.Conn) {
 	var wg sync.WaitGroup
 	for _, way := range [][2]net.Conn{{server, conn}, {conn, server}} {
 		wg.Go(func() {
-			_, _ = io.Copy(way[0], way[1])
+			p.pass(way[0], way[1], req.Header.Get("X-Server-From"))
 			way[0].Close()
 			way[1].Close()
 		})
 	}
 	wg.Wait()
+}
+
+// pass copies from in to out until either fails. A delay does not lower the throughput.
+func (p *link) pass(out, in net.Conn, from string) {
+	type piece struct {
+		data []byte
+		due  time.Time
+	}
+	pieces := make(chan piece, 1<<12)
+	go func() {
+		defer close(pieces)
+		for buf := make([]byte, 1<<15); ; {
+			n, err := in.Read(buf)
+			due := time.Now()
+			if delayOf := p.delayOf.Load(); delayOf != nil {
+				due = due.Add((*delayOf)(from))
+			}
+			pieces <- piece{bytes.Clone(buf[:n]), due}
+			if err != nil {
+				return
+			}
+		}
+	}()
+
+	for next := range pieces {
+		time.Sleep(time.Until(next.due))
+		if _, err := out.Write(next.data); err != nil {
+			in.Close()
+		}
+	}
 }

@@ -141,17 +141,18 @@ func (s *Store) commitMarked(ctx context.Context, r request, m *marker) (kv.Revi
 	look := append(r.look[:len(r.look):len(r.look)], clientv3.OpGet(m.key))
 	doubt := false // whether an earlier request may still be applied
 	var last error
-	for n := 0; n < s.maxAttempts; n++ {
+	a := s.newAttempts(&s.commits)
+	for a.made < s.maxAttempts {
 		if last = s.usable(ctx); last != nil {
 			break
 		}
-		if n > 0 {
-			if last = s.pause(ctx, n); last != nil {
+		if a.made > 0 {
+			if last = s.pause(ctx, a.made); last != nil {
 				break
 			}
 		}
 		compare[len(compare)-1] = m.untouched()
-		resp, err := attempt(ctx, s, func(ctx context.Context) (*clientv3.TxnResponse, error) {
+		resp, err := attempt(ctx, a, func(ctx context.Context) (*clientv3.TxnResponse, error) {
 			return s.client.Txn(ctx).If(compare...).Then(then...).Else(look...).Commit()
 		})
 		switch {
@@ -172,7 +173,7 @@ func (s *Store) commitMarked(ctx context.Context, r request, m *marker) (kv.Revi
 				return 0, errMarkerGone
 			default: // a late transaction of an earlier use wrote the marker; this one had no effect
 				m.revision = now.GetModRevision()
-				n--
+				a.made--
 				continue
 			}
 		case errors.Is(err, rpctypes.ErrNoSpace) && !doubt:
@@ -191,7 +192,8 @@ func (s *Store) commitMarked(ctx context.Context, r request, m *marker) (kv.Revi
 	if !doubt {
 		return 0, last
 	}
-	return s.settle(ctx, m, value, last)
+	rev, err := s.settle(ctx, m, value, last)
+	return rev, a.explain(err)
 }
 
 // outcomeAtQuota finds out whether a transaction was applied that etcd has answered with cause, "database
@@ -224,8 +226,8 @@ func (s *Store) settle(ctx context.Context, m *marker, value string, cause error
 	}
 	asking, cancel := context.WithTimeout(context.WithoutCancel(ctx), s.patience)
 	defer cancel()
-	for n := 1; ; n++ {
-		resp, err := attempt(asking, s, func(ctx context.Context) (*clientv3.TxnResponse, error) {
+	for a := s.newAttempts(&s.commits); ; {
+		resp, err := attempt(asking, a, func(ctx context.Context) (*clientv3.TxnResponse, error) {
 			return s.client.Txn(ctx).If(m.untouched()).Then(m.put(fence(value))).Else(clientv3.OpGet(m.key)).Commit()
 		})
 		switch {
@@ -247,7 +249,7 @@ func (s *Store) settle(ctx context.Context, m *marker, value string, cause error
 		case certain(err):
 			return 0, unknown(ctx, fmt.Errorf("%w, and then %w", cause, err))
 		default:
-			if s.pause(asking, n) != nil {
+			if s.pause(asking, a.made) != nil {
 				return 0, unknown(ctx, cause)
 			}
 		}

@@ -8,6 +8,9 @@
 //
 // Set DialKeepAliveTime and DialKeepAliveTimeout of the client. Without them it keeps a connection
 // that the network has lost silently, until the operating system gives up.
+//
+// Use etcd 3.5.18 or later, or 3.4.36 or later: in earlier versions, a watch can miss a delete at a compacted revision.
+// The tests use etcd 3.7.
 package etcdstore
 
 import (
@@ -44,10 +47,13 @@ type Options struct {
 	// Prefix begins every key; empty means "clusterlink/". Stores with the same prefix
 	// share their records. A prefix must not begin with the prefix of another store.
 	Prefix string
-	// AttemptTimeout is the time after which a request is sent again, to another server
-	// if there is one; 0 means 3 seconds.
+	// AttemptTimeout is the longest time after which a request is sent again, to another server
+	// if there is one; 0 means 3 seconds. A first attempt waits four times as long as recent
+	// answers took, and at least half a second. Each further one waits twice as long. A call
+	// without any answer still lasts MaxAttempts times AttemptTimeout.
 	AttemptTimeout time.Duration
-	// MaxAttempts is how often a request is sent; 0 means 20.
+	// MaxAttempts is how often a request is sent; 0 means 20. If the first attempt gets no answer,
+	// the second goes to two servers.
 	MaxAttempts int
 	// Patience is how long Commit continues to ask whether a transaction was applied after
 	// its context is done or its attempts are used up; 0 means 2 seconds, and a negative
@@ -57,7 +63,7 @@ type Options struct {
 
 // Store is a [kv.Backend] on etcd. Make one with [Open]; the zero Store is not usable.
 // It is safe for concurrent use. From the first Commit to Close it has a lease and one
-// goroutine, and from the first Renew two more, in addition to those of the client.
+// goroutine, and from the first Renew up to four more, in addition to those of the client.
 type Store struct {
 	client         *clientv3.Client
 	prefix         string
@@ -69,13 +75,16 @@ type Store struct {
 	life context.Context
 	end  context.CancelFunc
 
+	// Commits wait for the disks of the servers, so their answers are timed apart from all others.
+	reads, commits backoff.Answers
+
 	markers markers
 	crowds  crowds
 	widths  widths
 	closing sync.Once
 
 	renewalsMu sync.Mutex
-	renewals   *renewalStream // nil before the first Renew
+	renewals   []*renewalStream // at most two
 }
 
 var (
@@ -153,37 +162,23 @@ func ask[T any](ctx context.Context, s *Store, request func(ctx context.Context)
 	if err := s.usable(ctx); err != nil {
 		return nil, err
 	}
-	for n := 1; ; n++ {
-		resp, err := attempt(ctx, s, request)
+	for a := s.newAttempts(&s.reads); ; {
+		resp, err := attempt(ctx, a, request)
 		switch {
 		case err == nil:
 			return resp, nil
 		case ctx.Err() != nil:
-			return nil, ctx.Err()
+			return nil, a.explain(ctx.Err())
 		case certain(err):
 			return nil, readError(err)
-		case n >= s.maxAttempts:
+		case a.made >= s.maxAttempts:
 			return nil, fmt.Errorf("etcdstore: %w", err)
 		}
-		if err := s.pause(ctx, n); err != nil {
-			return nil, err
+		if err := s.pause(ctx, a.made); err != nil {
+			return nil, a.explain(err)
 		}
 	}
 }
-
-// attempt sends a request once.
-func attempt[T any](ctx context.Context, s *Store, request func(ctx context.Context) (*T, error)) (*T, error) {
-	trying, cancel := context.WithTimeout(ctx, s.attemptTimeout)
-	defer cancel()
-	resp, err := request(clientv3.WithRequireLeader(trying))
-	if err != nil && ctx.Err() == nil && trying.Err() != nil {
-		return nil, errNoAnswer // only the context of this attempt is done
-	}
-	return resp, err
-}
-
-// errNoAnswer: the server did not answer within Options.AttemptTimeout.
-var errNoAnswer = errors.New("no answer in time")
 
 // pause waits after the nth attempt: longer each time, and for a random time, so that not all
 // clients return at once to a server that was restarted.

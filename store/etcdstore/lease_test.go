@@ -104,11 +104,16 @@ func TestRenewDoesNotLogInEachTime(t *testing.T) {
 	}
 }
 
-func TestRenewWithExpiredToken(t *testing.T) {
-	t.Parallel()
+// shortTokens returns, by name, the settings for both kinds of token. With an AuthTokenTTL of 3, both live for 3 seconds.
+func shortTokens(t *testing.T) map[string]string {
 	key := filepath.Join(t.TempDir(), "key")
 	must(t, os.WriteFile(key, []byte(rand.Text()), 0o600))
-	for name, token := range map[string]string{"simple": "simple", "jwt": "jwt,sign-method=HS256,ttl=3s,priv-key=" + key} {
+	return map[string]string{"simple": "simple", "jwt": "jwt,sign-method=HS256,ttl=3s,priv-key=" + key}
+}
+
+func TestRenewWithExpiredToken(t *testing.T) {
+	t.Parallel()
+	for name, token := range shortTokens(t) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			cfg := serverConfig(t)

@@ -116,7 +116,10 @@ func (s *Store) marker(ctx context.Context) (*marker, error) {
 			return nil, err
 		}
 		if !s.markers.use(lease.ID) {
-			_, _ = s.client.Revoke(ctx, lease.ID) // another caller has stored a lease meanwhile
+			// Another caller has stored a lease meanwhile. If this fails, the unused one expires by itself.
+			revoking, cancel := context.WithTimeout(ctx, leastWait)
+			_, _ = s.client.Revoke(revoking, lease.ID)
+			cancel()
 			continue
 		}
 		alive, err := s.client.KeepAlive(s.life, lease.ID)

@@ -45,9 +45,10 @@ func (s *Store) renew(ctx context.Context, lease clientv3.LeaseID) error {
 		return err
 	}
 
+	deadline, _ := ctx.Deadline() // the last attempt may be longer than the others
 	for {
 		stream := s.currentRenewals()
-		ttl, err := stream.renew(ctx, lease, s.attemptTimeout)
+		ttl, err := stream.renew(ctx, lease, max(s.attemptTimeout, time.Until(deadline)))
 		switch {
 		case err == nil && ttl <= 0:
 			return rpctypes.ErrLeaseNotFound
@@ -70,17 +71,23 @@ func needsLogin(err error) bool {
 	return errors.Is(err, rpctypes.ErrInvalidAuthToken) || errors.Is(err, rpctypes.ErrAuthOldRevision) || errors.Is(err, rpctypes.ErrUserEmpty)
 }
 
-// currentRenewals returns the stream of renewals, or a new one if it has failed.
+// currentRenewals returns the stream of renewals, or a new one if it has failed. Until one has answered, there may be
+// two, so that a renewal can go to two servers: its login and its stream can each meet a slow one.
 func (s *Store) currentRenewals() *renewalStream {
 	s.renewalsMu.Lock()
 	defer s.renewalsMu.Unlock()
-	if s.renewals == nil || s.renewals.life.Err() != nil {
-		stream := &renewalStream{requests: make(chan renewal)}
-		stream.life, stream.fail = context.WithCancelCause(s.life)
-		go stream.send(s.client.ActiveConnection())
-		s.renewals = stream
+
+	s.renewals = slices.DeleteFunc(s.renewals, func(r *renewalStream) bool { return r.life.Err() != nil })
+	working := slices.IndexFunc(s.renewals, func(r *renewalStream) bool { return r.worked.Load() })
+	if working >= 0 || len(s.renewals) == 2 {
+		return s.renewals[max(working, 0)]
 	}
-	return s.renewals
+
+	stream := &renewalStream{requests: make(chan renewal)}
+	stream.life, stream.fail = context.WithCancelCause(s.life)
+	go stream.send(s.client.ActiveConnection())
+	s.renewals = append(s.renewals, stream)
+	return stream
 }
 
 // renew returns the ttl of a lease in seconds, 0 if it has expired.

@@ -3,6 +3,7 @@ package etcdstore
 import (
 	"bytes"
 	"context"
+	"crypto/rand"
 	"errors"
 	"fmt"
 	"iter"
@@ -11,6 +12,7 @@ import (
 	"go.etcd.io/etcd/api/v3/mvccpb"
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	clientv3 "go.etcd.io/etcd/client/v3"
+	"google.golang.org/grpc/metadata"
 
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
@@ -19,6 +21,7 @@ import (
 // slow, a few changes wait in memory, and the others in etcd until it compacts them. If etcd is
 // loaded from a snapshot that lacks a change which was yielded, the error matches
 // [kv.ErrCompacted]. To notice that, a watch without changes reads one or two keys each second.
+// Each watch has a stream of its own, for which a client with a password logs in.
 func (s *Store) Watch(ctx context.Context, prefix string, from kv.Revision) iter.Seq2[kv.Change, error] {
 	return func(yield func(kv.Change, error) bool) {
 		if err := s.watch(ctx, prefix, from, yield); err != nil && ctx.Err() == nil {
@@ -135,8 +138,10 @@ func (s *Store) receive(ctx context.Context, prefix string, at position, waiting
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 
-	key := s.recordKey(prefix)
-	responses := s.client.Watch(clientv3.WithRequireLeader(ctx), key, clientv3.WithRange(kv.PrefixEnd(key)), clientv3.WithRev(at.after+1))
+	responses, err := s.beginWatch(ctx, s.recordKey(prefix), at.after)
+	if err != nil {
+		return err
+	}
 	quiet := time.NewTimer(quietPeriod)
 	defer quiet.Stop()
 
@@ -163,6 +168,26 @@ func (s *Store) receive(ctx context.Context, prefix string, at position, waiting
 		quiet.Reset(quietPeriod)
 	}
 	return errConsumerBehind
+}
+
+// beginWatch returns the responses of a new watch, which ends with ctx. It gives up a server that is slow to begin it.
+func (s *Store) beginWatch(ctx context.Context, key string, after int64) (clientv3.WatchChan, error) {
+	for wait := s.newAttempts(&s.reads).wait; ; wait += wait / 2 {
+		// The client puts all watches with equal metadata on one stream, which keeps the token that it began with. Once
+		// that has expired, etcd rejects each further watch on the stream. A new stream logs in again.
+		stream, cancel := context.WithCancel(metadata.AppendToOutgoingContext(ctx, "clusterlink-watch", rand.Text()))
+		late := time.AfterFunc(wait, cancel)
+		responses := s.client.Watch(clientv3.WithRequireLeader(stream), key, clientv3.WithRange(kv.PrefixEnd(key)), clientv3.WithRev(after+1))
+		if late.Stop() {
+			return responses, nil
+		}
+		if err := s.usable(ctx); err != nil {
+			return nil, err
+		}
+		if s.isDisconnected() { // otherwise no request may come between: the client would choose the same servers again
+			return nil, errDisconnected
+		}
+	}
 }
 
 // awaitHistory is checkHistory for a running watch, which waits for as long as etcd does not answer.
