@@ -69,6 +69,9 @@ func (g *gate) deepSteps() []step {
 			dir: "store/pgstore", env: processEnv(),
 			args: []string{"go", "test", "-count=1", "-run=^(TestProcesses|TestFailoverWhileServerIsKilled)$", "-v", ".", "-pgstore.topics=10000"},
 		})})
+		list = append(list, step{"delays/store/etcdstore", "a host beside a delayed member, and behind a slow network, for three minutes", g.commandStep(command{
+			dir: "store/etcdstore", args: []string{"go", "test", "-count=1", "-run=^TestDelayed", "-v", ".", "-etcdstore.delayed"},
+		})})
 		return append(list, step{
 			"processes/" + processModule, fmt.Sprintf("three processes with %d operations each, while the leader is killed", processCalls), g.commandStep(command{
 				dir: processModule, env: processEnv(),
@@ -119,7 +122,7 @@ func (g *gate) deepSteps() []step {
 			args: []string{"go", "test", "-count=1", "-timeout=" + deepTimeout.String(), "-run=^TestFailbacksDoNoHarm$", "./oncall", "-failbacks=500"},
 		})}}
 	case "postgres":
-		return []step{{"deep-postgres", "pgstore with a standby that is promoted, PgBouncer and a released process; needs the packages postgresql and pgbouncer", g.commandStep(command{
+		return []step{{"deep-postgres", "pgstore with a standby that is promoted, PgBouncer, a slow server and a released process; needs the packages postgresql and pgbouncer", g.commandStep(command{
 			dir: "store/pgstore", env: []string{"CLUSTERLINK_REQUIRE_POSTGRES=1"},
 			args: []string{"go", "test", "-count=1", "-v", "-timeout=" + deepTimeout.String(), "-run=^TestDeployment", ".", "-pgstore.deployments", "-pgstore.topics=10000"},
 		})}}
