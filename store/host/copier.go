@@ -339,7 +339,8 @@ func (c *Copier) Compact(ctx context.Context, topic string, clean func() error) 
 // Pass the context with which the host has called the method of [Tasks]. It shows that the host has just checked the
 // topic, so WriteTask usually need not read the store unless that call has outlasted its time limit.
 //
-// Call it once for all offsets of a topic, because each call may wait for one Append of copied records.
+// Call it once for all offsets of a topic, because each call may wait for one Append of copied records. If appends
+// queue for a disk, call it for several topics at the same time.
 //
 // If a call of Tasks outlasts its limit inside WriteTask, only that topic waits for it. Its later calls of WriteTask
 // return an error.
