@@ -70,6 +70,9 @@ const maxEncoded = 4 * link.MaxBytes
 // maxUsed is how many bytes the uses of named values may add in total.
 const maxUsed = link.MaxBytes
 
+// perEntry is the cost of a command, variable or file besides its text.
+const perEntry = 16
+
 func (b *budget) spent() bool { return b.used > maxUsed }
 
 // use counts n bytes for another use of a value, and reports whether the total is within the limit.

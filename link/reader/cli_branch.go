@@ -108,6 +108,10 @@ func (s *script) leaveAfter(cmd *shellCommand, depth int) {
 	for n := len(s.entered); n > depth && (cmd == nil || s.entered[n-1].last == cmd); n-- {
 		b := s.entered[n-1]
 		s.entered = s.entered[:n-1]
+		if !s.budget.use(perEntry * len(b.before)) { // no value is read any more
+			clear(s.certain)
+			continue
+		}
 		for of, old := range b.before {
 			b.after[of] = s.stateOf(of)
 			if b.hasNext {
@@ -171,7 +175,7 @@ func (s *script) followCall(name string) {
 	for _, b := range s.entered {
 		b.mayReturn = b.mayReturn || name == "return" && b.function != ""
 	}
-	if name == "" || !s.budget.use(len(s.results[name])) {
+	if name == "" || !s.budget.use(perEntry*len(s.results[name])) {
 		return
 	}
 	for of, result := range s.results[name] {

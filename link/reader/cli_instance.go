@@ -81,7 +81,6 @@ func (cmd *shellCommand) isStraight() bool {
 
 // addInstances reads the commands of a function or a loop with the values of one call or round, except unknown ones.
 func (s *script) addInstances(body []*shellCommand, whole *shellCommand, values bindings) {
-	const perEntry = 16 // the cost of a command, variable or file besides its text
 	budget := s.forInstances()
 	defer func(at link.Offset) {
 		if budget.spent() {

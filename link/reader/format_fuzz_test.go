@@ -143,6 +143,8 @@ func FuzzReadPlan(f *testing.F) {
 
 func FuzzReadCLI(f *testing.F) {
 	seeds(f, "*.sh", "", "A=a:1 B='x y'\nif t; then C=\"$A\"; fi\ncat > f <<E\nk=${B:?}\nE\nkafka-cluster-links --create --link $B --config-file f --config \"b=$A$C\"\n",
+		"a=(confluent kafka link create l)\nf() { t || return; a+=(--dry-run); }\ncase $1 in x) f;& y) t && rm g;; esac\n\"${a[@]}\"",
+		"l:\nifdef A\n\tenvsubst '$B' <<<'k=$B' >f\nelse\n\tC=curl\nendif\n\tconfluent kafka link create $$L --config f '$(X)'\n",
 		"A=$B\nB=$A\ncurl h/clusters/c/links?link_name=% -d \"$A\" -d '{'", "kafka-cluster-links --create --config 'a=\"b,c\"'", "confluent kafka link create --config=,=,a=,, --config-file", "bash -c \"bash -c 'confluent kafka link create a'\"",
 		"confluent kafka mirror promote a b --link l; kafka-mirrors --create --mirror-topic a --link l; kafka-configs --alter --cluster-link l --add-config a=b,c",
 		"curl -X PUT h/clusters/c/links/l/configs/k -d '{\"value\":\"1\"}'; curl h/clusters/c/links/l/mirrors:pause -d '{\"mirror_topic_names\":[\"a\",1]}'")

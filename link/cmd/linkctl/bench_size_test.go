@@ -37,6 +37,7 @@ var adversaries = []adversary{
 	{"suppressions", "check --input properties", "", "# linkctl:ignore unknown-key\na%d=b\n", ""},
 	{"resources of aliases", "check --input cfk", "apiVersion: v1\nkind: List\nitems:\n- &r {apiVersion: platform.confluent.io/v1, kind: ClusterLink, spec: {configs: {a: b}}}\n", "- *r\n", ""},
 	{"operations", "check --input cli", "", "confluent kafka mirror create t%d --link a\n", ""},
+	{"changes in nested branches", "check --input cli", strings.Repeat("if a; then\n", 90), "v%d=1\n", strings.Repeat("fi\n", 90)},
 	{"links of one name", "graph --input cli", "", "confluent kafka link create a\n", ""},
 	{"links to one cluster", "graph --input cli", "", "confluent kafka link create a%d --cluster d --source-cluster s%d --config auto.create.mirror.topics.enable=true\n", ""},
 	{"a ring of links", "graph --input terraform", `{"planned_values":{"root_module":{"resources":[`, `{"type":"confluent_cluster_link","values":{"link_name":"a",` +
