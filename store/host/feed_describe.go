@@ -27,8 +27,9 @@ const (
 	// have begun by then, and the topic would wait for that call and for its own.
 	maxGathering = 50 * time.Millisecond
 	// A topic that an answer omits may be slow, so it gets calls of its own until one is quick. So does the only topic of
-	// a call that has lasted aloneAfter. Such calls don't count for maxDescribing.
-	aloneAfter = 5 * time.Second
+	// a call that has lasted aloneAfter. Such calls don't count for maxDescribing. aloneAfter is a little longer than a
+	// Copier's own source waits for the topics of a shared call.
+	aloneAfter = firstTopicWait + slowAfter + workerPeriod
 )
 
 // question is one topic's request for a description of its source. Many questions share a call of Source.Describe, but
