@@ -38,7 +38,7 @@ type attempts struct {
 }
 
 func (s *Store) newAttempts(answers *backoff.Answers) *attempts {
-	wait := max(leastWait, answers.Patience(), s.reads.Patience())
+	wait := max(s.leastWait, answers.Patience(), s.reads.Patience())
 	return &attempts{s: s, answers: answers, wait: min(wait, s.attemptTimeout)}
 }
 

@@ -68,6 +68,7 @@ type Store struct {
 	client         *clientv3.Client
 	prefix         string
 	attemptTimeout time.Duration
+	leastWait      time.Duration
 	maxAttempts    int
 	patience       time.Duration
 
@@ -116,7 +117,7 @@ func Open(client *clientv3.Client, opts *Options) (*Store, error) {
 		o.Patience = 2 * time.Second
 	}
 	s := &Store{
-		client: client, prefix: o.Prefix, attemptTimeout: o.AttemptTimeout,
+		client: client, prefix: o.Prefix, attemptTimeout: o.AttemptTimeout, leastWait: leastWait,
 		maxAttempts: o.MaxAttempts, patience: o.Patience,
 	}
 	s.life, s.end = context.WithCancel(context.Background())
