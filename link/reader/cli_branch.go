@@ -103,11 +103,19 @@ func (s *script) enter(list ...*branch) {
 	}
 }
 
+// selectedVariable names the cluster that is selected after a branch with "confluent kafka cluster use".
+const selectedVariable = "SELECTED_CLUSTER"
+
 // leaveAfter leaves the branches that end with a command, or all if that is nil, but keeps the outer ones up to a depth.
 func (s *script) leaveAfter(cmd *shellCommand, depth int) {
 	for n := len(s.entered); n > depth && (cmd == nil || s.entered[n-1].last == cmd); n-- {
 		b := s.entered[n-1]
 		s.entered = s.entered[:n-1]
+		if s.selected.in == b && s.selected.name != "" {
+			s.assigned[selectedVariable]++ // another selection may be of another cluster
+			s.selected.name = "${" + selectedVariable + "}"
+			s.selected.cluster = s.cluster(s.selected.name)
+		}
 		if !s.budget.use(perEntry * len(b.before)) { // no value is read any more
 			clear(s.certain)
 			continue

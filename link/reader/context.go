@@ -218,6 +218,8 @@ type selection struct {
 	runner        string
 	at            link.Offset
 	effect
+	// in is the branch that has the command, or nil. After that branch, the cluster is unknown.
+	in *branch
 }
 
 // named returns the [Context.Named] of a command of a tool.
@@ -324,6 +326,9 @@ func (s *script) skip(cmd *shellCommand) {
 				s.logins++
 				name := selectedCluster(words[i:])
 				s.selected = selection{name: name, cluster: s.cluster(name), runner: s.runner + runnerOf(words[:i]), at: w.From, effect: effect{len(s.turns), cmd.until}}
+				if n := len(s.entered); n > 0 && s.entered[n-1].function == "" {
+					s.selected.in = s.entered[n-1]
+				}
 			}
 			return
 		}

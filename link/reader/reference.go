@@ -85,8 +85,10 @@ func (p part) description() string {
 var referenceLike = regexp.MustCompile(`\$(?:\{[^{}$]*\}|\([^()$]*\)|\w+)`)
 
 // plainDollars returns the texts in a fragment that look like references, although no tool replaces them there.
-func plainDollars(t *document.Fragment) (list []dollar) {
-	for _, m := range referenceLike.FindAllIndex(t.Text, -1) {
+func plainDollars(t *document.Fragment) []dollar { return matchingDollars(t, referenceLike) }
+
+func matchingDollars(t *document.Fragment, pattern *regexp.Regexp) (list []dollar) {
+	for _, m := range pattern.FindAllIndex(t.Text, -1) {
 		list = append(list, dollar{string(t.Text[m[0]:m[1]]), t.Place(m[0]), plainText})
 	}
 	return list
@@ -121,18 +123,46 @@ func (d *dollars) addSubstituted(text *document.Fragment, args []*document.Fragm
 
 // unescaped returns commands as a shell gets them from make or Docker Compose.
 func (s *script) unescaped(t *document.Fragment) *document.Fragment {
+	if s.isMakefile {
+		t = withStemInBrackets(t)
+	}
 	if (s.isMakefile || s.isCompose) && bytes.Contains(t.Text, []byte("$$")) {
 		return t.Unescaped('$', "$", "$")
 	}
 	return t
 }
 
+var stemOrEscape = regexp.MustCompile(`\$[$*]`)
+
+// withStemInBrackets writes the stem of a pattern rule, $*, as $(*), which is a reference for the rules too.
+func withStemInBrackets(t *document.Fragment) *document.Fragment {
+	written, from := t.Sub(0, 0), 0
+	for _, m := range stemOrEscape.FindAllIndex(t.Text, -1) {
+		if t.Text[m[0]+1] == '*' {
+			written = document.Join(written, t.Sub(from, m[0]+1))
+			written, from = document.Join(written, &document.Fragment{Text: []byte("(*)"), From: t.Place(m[0])}), m[1]
+		}
+	}
+	if from == 0 {
+		return t
+	}
+	return document.Join(written, t.Sub(from, len(t.Text)))
+}
+
+// ofMake matches a reference of make with up to three levels of brackets, or an automatic variable.
+var ofMake = regexp.MustCompile(`\$(?:\((?:[^()]|\((?:[^()]|\([^()]*\))*\))*\)|[@<^])`)
+
 // markFilledFirst records the references that make or Docker Compose replaces in a command, whatever quotes they are in.
 func (s *script) markFilledFirst(cmd *shellCommand) {
+	if s.isMakefile {
+		for _, w := range cmd.words {
+			cmd.dollars = append(cmd.dollars, matchingDollars(w, ofMake)...)
+		}
+	}
 	for i, d := range cmd.dollars {
 		switch before := s.disk.text[:min(max(d.at.Index(), 0), len(s.disk.text))]; {
 		case !s.isMakefile && !s.isCompose, bytes.HasSuffix(before, []byte("$")):
-		case s.isMakefile && strings.HasPrefix(d.text, "$("):
+		case s.isMakefile && (strings.HasPrefix(d.text, "$(") || ofMake.FindString(d.text) == d.text):
 			cmd.dollars[i].origin = fromTemplate
 		case constantReference.MatchString(d.text):
 			cmd.dollars[i].origin = fromShell

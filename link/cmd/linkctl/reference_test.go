@@ -35,6 +35,37 @@ func TestVariableDoesNotBecomeText(t *testing.T) {
 	}
 }
 
+func TestNestedAndAutomaticVariablesOfMakeAreReferences(t *testing.T) {
+	for _, secret := range []string{"$(SECRET_$(ENV))", "$(strip $(call get,$(ENV)))", "$(SECRET_$*)", "$*", "$@"} {
+		t.Run(secret, func(t *testing.T) {
+			recipe := "link-%:\n\tCREATE --source-api-key KEY1 --source-api-secret '" + secret + "' --config 'cluster.link.prefix=$*.'\n"
+			repository(t, map[string]string{"Makefile": parts.Replace(recipe)})
+			_, out, notes := call("convert", "--to", "terraform", "Makefile")
+			if !strings.Contains(out, "secret = var.") || !strings.Contains(notes, "refers to") {
+				t.Errorf("want a variable as the secret, and a note:\n%s%s", out, notes)
+			}
+			if code, out, _ := call("check", "Makefile"); code != 0 {
+				t.Errorf("check ends with %d:\n%s", code, out)
+			}
+		})
+	}
+}
+
+func TestAClusterThatABranchSelectsIsUnknownAfterIt(t *testing.T) {
+	const use, create = "confluent kafka cluster use lkc-", "confluent kafka link create dr --source-cluster lkc-east01 --source-bootstrap-server east:9092\n"
+	for script, isKnown := range map[string]bool{
+		use + "west01\n" + create: true,
+		"if [ \"$A\" = a ]; then " + use + "west01; " + create + "fi\n":                    true,
+		"if [ \"$A\" = a ]; then " + use + "prod01; else " + use + "west01; fi\n" + create: false,
+		use + "prod01\n[ \"$A\" = a ] && " + use + "west01\n" + create:                     false,
+	} {
+		repository(t, map[string]string{"a.sh": script})
+		if _, out, _ := call("convert", "--to", "cli", "a.sh"); strings.Contains(out, "lkc-west01") != isKnown || strings.Contains(out, "lkc-prod01") {
+			t.Errorf("%s\nbecomes\n%s", script, out)
+		}
+	}
+}
+
 func TestDoubledDollar(t *testing.T) {
 	const (
 		providers = "config.providers=env\nconfig.providers.env.class=org.apache.kafka.common.config.provider.EnvVarConfigProvider\n"
