@@ -1,7 +1,6 @@
 package host
 
 import (
-	"container/list"
 	"context"
 	"errors"
 	"fmt"
@@ -37,7 +36,9 @@ func (d *duty) watch(ctx context.Context, a *scheduler.Attempt) (context.Context
 	}
 
 	w := &watcher{duty: d, attempt: a}
-	d.host.watchers.add(w)
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.nextLook = time.AfterFunc(condition.WatchPeriod, func() { d.host.readers.start(w.look) })
 	return ctx, w
 }
 
@@ -47,56 +48,10 @@ type watcher struct {
 	// isStoring is set while a reason is being stored. The health check must not wait for that.
 	isStoring atomic.Bool
 
-	// The mutex of the host's watchers guards the rest.
-	place    *list.Element // of the look that was planned last
-	nextLook time.Time
+	mu       sync.Mutex
+	nextLook *time.Timer
 	isLong   bool // the duty was put into longDuties
 	stopped  bool
-}
-
-// watchers share one timer, because most attempts return long before their first look. The zero value is ready.
-type watchers struct {
-	mu       sync.Mutex
-	queue    list.List // of *watcher, in the order of nextLook
-	hasTimer bool
-}
-
-func (ws *watchers) add(w *watcher) {
-	ws.mu.Lock()
-	defer ws.mu.Unlock()
-	ws.planLook(w)
-}
-
-func (ws *watchers) planLook(w *watcher) {
-	w.place, w.nextLook = ws.queue.PushBack(w), time.Now().Add(condition.WatchPeriod)
-	if !ws.hasTimer {
-		ws.hasTimer = true
-		time.AfterFunc(condition.WatchPeriod, ws.startLooks)
-	}
-}
-
-func (ws *watchers) startLooks() {
-	for w := ws.takeDue(); w != nil; w = ws.takeDue() {
-		w.duty.host.readers.start(w.look)
-	}
-}
-
-// takeDue removes the first watcher if its look is due. Otherwise it sets the timer for it, and returns nil.
-func (ws *watchers) takeDue() *watcher {
-	ws.mu.Lock()
-	defer ws.mu.Unlock()
-
-	if ws.queue.Len() == 0 {
-		ws.hasTimer = false
-		return nil
-	}
-	w := ws.queue.Front().Value.(*watcher)
-	if wait := time.Until(w.nextLook); wait > 0 {
-		time.AfterFunc(wait, ws.startLooks)
-		return nil
-	}
-	ws.queue.Remove(w.place)
-	return w
 }
 
 func (w *watcher) look() {
@@ -118,29 +73,27 @@ func (w *watcher) look() {
 
 // goOn plans the next look, and reports whether the attempt still runs.
 func (w *watcher) goOn() bool {
-	h := w.duty.host
-	h.watchers.mu.Lock()
-	defer h.watchers.mu.Unlock()
+	w.mu.Lock()
+	defer w.mu.Unlock()
 	if w.stopped {
 		return false
 	}
 
-	h.watchers.planLook(w)
+	w.nextLook.Reset(condition.WatchPeriod)
 	w.isLong = true
-	h.longDuties.Store(w.duty.Topic, w.duty)
+	w.duty.host.longDuties.Store(w.duty.Topic, w.duty)
 	return true
 }
 
 func (w *watcher) stop() {
-	h := w.duty.host
-	h.watchers.mu.Lock()
-	defer h.watchers.mu.Unlock()
+	w.mu.Lock()
+	defer w.mu.Unlock()
 
 	w.stopped = true
-	h.watchers.queue.Remove(w.place)
+	w.nextLook.Stop()
 	w.duty.work.Store(nil)
 	if w.isLong {
-		h.longDuties.CompareAndDelete(w.duty.Topic, w.duty)
+		w.duty.host.longDuties.CompareAndDelete(w.duty.Topic, w.duty)
 	}
 }
 
