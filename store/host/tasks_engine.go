@@ -18,7 +18,10 @@ func (h *host) newEngine() *tasksync.Engine {
 		Seam:             h.seam,
 		Scheduler:        h.tasks,
 		Logger:           h.opts.Logger,
-		Logs:             copierLogs{h},
+		WarnOnce:         h.warnOnce,
+		HasCopier:        func() bool { return h.copier.Load() != nil },
+		IsBlocked:        h.isBlocked,
+		Go:               h.readers.goroutines.Go, // only attempts call it, and these end before Run waits for the goroutines
 		AskSourceCluster: h.askSourceCluster,
 		TransportError:   transportError,
 		Concurrency:      h.opts.Concurrency,
@@ -28,15 +31,6 @@ func (h *host) newEngine() *tasksync.Engine {
 		Strict:           h.isStrict(),
 	})
 }
-
-// copierLogs implements [tasksync.Logs].
-type copierLogs struct{ host *host }
-
-func (l copierLogs) AreWatched() bool            { return l.host.copier.Load() != nil }
-func (l copierLogs) IsBlocked(topic string) bool { return l.host.isBlocked(topic) }
-
-// Go is called only by attempts of the scheduler, which end before Run waits for the goroutines.
-func (l copierLogs) Go(call func()) { l.host.readers.goroutines.Go(call) }
 
 // forEngine returns t in the types of the engine, or nil if t is nil.
 func (t *Tasks) forEngine() *tasksync.Server {

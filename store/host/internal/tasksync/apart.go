@@ -112,7 +112,7 @@ func (r *apartRead[T]) isOverloaded() bool {
 // all reads the topics of items, and passes each result to use, one at a time. It skips the topics that hang, and returns
 // the worst error of the others.
 func (r *apartRead[T]) all(ctx context.Context, items []*item, use func([]*item, T, error)) error {
-	if !r.hasCopier() {
+	if !r.cfg.HasCopier() {
 		result, err := r.read(ctx, dutiesOf(items))
 		use(items, result, err)
 		return err
@@ -145,7 +145,7 @@ func (r *apartRead[T]) together(ctx context.Context, items []*item, wait time.Du
 		racing, stop := context.WithCancel(ctx)
 		defer stop()
 		r.leftReads.Add(1)
-		r.cfg.Logs.Go(func() {
+		r.cfg.Go(func() {
 			<-returned
 			r.leftReads.Add(-1)
 			stop()
@@ -184,7 +184,7 @@ func (r *apartRead[T]) each(ctx context.Context, items []*item, use func([]*item
 
 // alone reads one topic, or skips it.
 func (r *apartRead[T]) alone(ctx context.Context, it *item) (zero T, _ error) {
-	if !r.hasCopier() {
+	if !r.cfg.HasCopier() {
 		return r.read(ctx, []*Duty{it.Duty})
 	}
 	before := it.memory.paceOf(r.kind)
@@ -278,7 +278,7 @@ func (r *apartRead[T]) call(ctx context.Context, items []*item, wait time.Durati
 	})
 	defer stop()
 
-	leaving := shared.Leaving{Go: r.cfg.Logs.Go, Check: check, First: wait, Period: leavePeriod}
+	leaving := shared.Leaving{Go: r.cfg.Go, Check: check, First: wait, Period: leavePeriod}
 	return shared.CallOrLeave(leaving, func() (T, error) {
 		defer r.reads.Delete(&cancel)
 		defer cancel()

@@ -17,18 +17,6 @@ import (
 // Topics share the calls of the server, so one whose log hangs would hold up all. A host.Copier knows which topic that is.
 // The engine then omits it, and stops waiting for a call that hangs in it.
 
-// Logs is what a host.Copier knows of the calls of its log.
-type Logs interface {
-	// AreWatched reports whether the server has a Copier.
-	AreWatched() bool
-	// IsBlocked reports whether a call for a topic has lasted some seconds.
-	IsBlocked(topic string) bool
-	// Go makes a call in a goroutine, for which the host waits when it ends.
-	Go(call func())
-}
-
-func (e *Engine) isBlocked(it *item) bool { return e.cfg.Logs != nil && e.cfg.Logs.IsBlocked(it.Topic) }
-
 // blockedError is the error of an item that is omitted. A Fetch or a failover that waits for it shows the call by
 // itself. A last sync must go on failing between two timeouts of that call.
 func (it *item) blockedError() error {
@@ -42,11 +30,9 @@ func (it *item) blockedError() error {
 // leavePeriod is how often the engine looks whether it may leave a call whose context is done.
 const leavePeriod = 500 * time.Millisecond
 
-func (e *Engine) hasCopier() bool { return e.cfg.Logs != nil && e.cfg.Logs.AreWatched() }
-
 // callServer makes a call. If that outlasts ctx, and mayLeave agrees, it returns the error of ctx while the call goes on.
 func callServer[T any](ctx context.Context, e *Engine, a *scheduler.Attempt, mayLeave func(shared.Left) bool, call func() (T, error)) (T, error) {
-	if !e.hasCopier() {
+	if !e.cfg.HasCopier() {
 		return call()
 	}
 
@@ -56,7 +42,7 @@ func callServer[T any](ctx context.Context, e *Engine, a *scheduler.Attempt, may
 		}
 		return nil
 	}
-	leaving := shared.Leaving{Go: e.cfg.Logs.Go, Check: check, From: ctx.Done(), First: leavePeriod, Period: leavePeriod}
+	leaving := shared.Leaving{Go: e.cfg.Go, Check: check, From: ctx.Done(), First: leavePeriod, Period: leavePeriod}
 	return shared.CallOrLeave(leaving, func() (T, error) { return catchPanic(ctx, a, call) })
 }
 
@@ -73,7 +59,7 @@ func catchPanic[T any](ctx context.Context, a *scheduler.Attempt, call func() (T
 func (s *topicSync) readUnblockedEnds(ctx context.Context, a *scheduler.Attempt, l limit, items []*item, ends map[string][]int64) error {
 	var asked []*item
 	for _, it := range items {
-		if s.isBlocked(it) {
+		if s.cfg.IsBlocked(it.Topic) {
 			it.fail(it.blockedError())
 		} else {
 			asked = append(asked, it)
@@ -101,14 +87,14 @@ func (s *topicSync) readUnblockedEnds(ctx context.Context, a *scheduler.Attempt,
 func writeInParts[T any](
 	ctx context.Context, e *Engine, a *scheduler.Attempt, size *callSize, l limit, units []T, itemOf func(T) *item, write func(limit, []T) error,
 ) []failedPart[T] {
-	if !e.hasCopier() || !slices.ContainsFunc(units, func(u T) bool { return itemOf(u) != itemOf(units[0]) }) {
+	if !e.cfg.HasCopier() || !slices.ContainsFunc(units, func(u T) bool { return itemOf(u) != itemOf(units[0]) }) {
 		return inParts(ctx, size, l, units, write)
 	}
 
 	timeouts := 0
 	failed, rest := inPartsUntil(ctx, size, l, units, write, func(late []T) bool {
 		timeouts++
-		return timeouts > 1 || slices.ContainsFunc(late, func(u T) bool { return e.isBlocked(itemOf(u)) })
+		return timeouts > 1 || slices.ContainsFunc(late, func(u T) bool { return e.cfg.IsBlocked(itemOf(u).Topic) })
 	})
 	if rest == nil {
 		return failed

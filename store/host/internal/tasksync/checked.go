@@ -181,7 +181,7 @@ func (s *topicSync) awaitChecks(ctx context.Context, a *scheduler.Attempt, items
 func (s *topicSync) checkedOffsets(it *item, news []linktask.Commit, read moment) (checked []linktask.Commit) {
 	demands := s.demandsChecks()
 	if !demands {
-		s.warnOnce("consumer offsets may be copied from a source that has diverged; use host.New, or call Job.CheckSource with TopicInfo.Epochs",
+		s.cfg.WarnOnce("consumer offsets may be copied from a source that has diverged; use host.New, or call Job.CheckSource with TopicInfo.Epochs",
 			slog.String("topic", it.Topic))
 	}
 

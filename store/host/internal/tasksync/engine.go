@@ -22,8 +22,15 @@ type Config struct {
 	Seam      Seam
 	Scheduler *scheduler.Scheduler
 	Logger    *slog.Logger
-	// Logs may be nil.
-	Logs Logs
+	// WarnOnce logs a warning about the server's setup, unless it has logged that message before.
+	WarnOnce func(message string, attrs ...slog.Attr)
+
+	// HasCopier reports whether the server has a host.Copier, and IsBlocked whether a call of that for a topic has lasted
+	// some seconds.
+	HasCopier func() bool
+	IsBlocked func(topic string) bool
+	// Go makes a call in a goroutine, for which the host waits when it ends.
+	Go func(call func())
 
 	// AskSourceCluster calls ask with the other cluster of l, if that has the id which l expects.
 	AskSourceCluster func(ctx context.Context, a *scheduler.Attempt, l *store.Link, ask func(context.Context, store.Peer) error) error
@@ -80,7 +87,6 @@ type Engine struct {
 	// hasEpochs is set by [Engine.NoteEpochs].
 	hasEpochs atomic.Bool
 
-	setupWarnings pacing.Warnings // by message
 	// warnedOfUnread limits the warnings of failovers about offsets that were not read. All links share one subject.
 	warnedOfUnread pacing.Warnings
 
@@ -148,11 +154,4 @@ func (e *Engine) Len() int {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	return len(e.byLink)
-}
-
-// warnOnce logs a warning about the server's setup, unless it has logged that message before.
-func (e *Engine) warnOnce(message string, attrs ...slog.Attr) {
-	if e.setupWarnings.AllowOnce(message) {
-		e.cfg.Logger.LogAttrs(context.Background(), slog.LevelWarn, message, attrs...)
-	}
 }

@@ -223,7 +223,7 @@ func (s *topicSync) followDuties(items []*item) {
 // configsToCreate returns the configs of the request for the mirror topic as they would be after a sync.
 func (d *Duty) configsToCreate(requested []link.Config, source linktask.TopicConfigs) []link.Config {
 	if !d.engine.cfg.Server.HasDefaults {
-		d.engine.warnOnce("a mirror topic does not get a retention that its source has from a broker's default; call Tasks.SetConfigs to set Tasks.ConfigsWithDefaults", slog.String("topic", d.Topic))
+		d.engine.cfg.WarnOnce("a mirror topic does not get a retention that its source has from a broker's default; call Tasks.SetConfigs to set Tasks.ConfigsWithDefaults", slog.String("topic", d.Topic))
 	}
 
 	set := map[string]string{}

@@ -20,6 +20,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/store/host/internal/shared"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/tasksync"
 	"github.com/clusterlink-go/clusterlink/store/internal/linktask"
+	"github.com/clusterlink-go/clusterlink/store/internal/pacing"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
 
@@ -87,8 +88,16 @@ func newProcess(t *testing.T, task link.TaskName) *process {
 	p.setConfig("acl.filters", `{"aclFilters":[{"resourceFilter":{"resourceType":"any","patternType":"any"},"accessFilter":{"operation":"any","permissionType":"any"}}]}`)
 
 	logger := slog.New(slog.NewTextHandler(&p.log, nil))
+	var warnings pacing.Warnings
 	p.cfg = tasksync.Config{
 		Server: p.server(), Cluster: p, Seam: p, Logger: logger, Concurrency: 2, Timeout: time.Minute, StoreTimeout: time.Minute,
+		WarnOnce: func(message string, attrs ...slog.Attr) {
+			if warnings.AllowOnce(message) {
+				logger.LogAttrs(t.Context(), slog.LevelWarn, message, attrs...)
+			}
+		},
+		HasCopier:        func() bool { return false },
+		IsBlocked:        func(string) bool { return false },
 		AskSourceCluster: p.askSourceCluster,
 		TransportError:   func(err error) error { return errors.Join(store.ErrPeerUnreachable, err) },
 		Scheduler: scheduler.New(t.Context(), scheduler.Options{

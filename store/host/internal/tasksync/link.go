@@ -46,7 +46,7 @@ func (e *Engine) warnOfTasks(l *store.Link) {
 		return name == link.TaskTopicConfigsSync || !isOn(l, name)
 	})
 	if len(on) > 0 {
-		e.warnOnce("a link has switched tasks on that Run does not do; set Options.Tasks", slog.String("link", l.Name), slog.Any("tasks", on))
+		e.cfg.WarnOnce("a link has switched tasks on that Run does not do; set Options.Tasks", slog.String("link", l.Name), slog.Any("tasks", on))
 	}
 }
 

@@ -116,7 +116,7 @@ func (e *Engine) stillDue(ctx context.Context, items []*item) (due []*item) {
 			errs[i] = shared.ErrOvertaken
 		case it.isSkipped:
 			errs[i] = it.err
-		case e.isBlocked(it), e.writes.isLeft(it.Topic):
+		case e.cfg.IsBlocked(it.Topic), e.writes.isLeft(it.Topic):
 			errs[i] = it.blockedError()
 		default:
 			open = append(open, i)
