@@ -138,16 +138,8 @@ var errLogMissing = Stalled(link.TaskInternalError,
 // noteLogDeleted notes that the mirror topic once existed, and is missing in the log of a [Copier].
 func (j *Job) noteLogDeleted() {
 	if j.checks != nil {
-		j.checks.mu.Lock()
-		defer j.checks.mu.Unlock()
-		j.checks.logDeleted = true
+		j.checks.logDeleted.Store(true)
 	}
-}
-
-func (j *Job) isLogDeleted() bool {
-	j.checks.mu.Lock()
-	defer j.checks.mu.Unlock()
-	return j.checks.logDeleted
 }
 
 // reportLogDeleted stores the deletion of the mirror topic, and returns [ErrOvertaken] if that succeeds. The host does
