@@ -118,13 +118,8 @@ func (c *Copier) Topic(ctx context.Context, name string) (store.TopicInfo, error
 		return nil
 	}
 	leaving := shared.Leaving{Go: func(call func()) { go call() }, Check: check, First: slowAfter, Period: slowAfter}
-	return shared.CallOrLeave(leaving, func() (info store.TopicInfo, err error) {
-		err = c.catchPanic(ctx, func() (err error) {
-			info, err = c.awaitTopic(ctx, name)
-			return err
-		})
-		return info, err
-	})
+	await := func() (store.TopicInfo, error) { return c.awaitTopic(ctx, name) }
+	return shared.CallOrLeave(leaving, func() (store.TopicInfo, error) { return catchPanic(ctx, c, await) })
 }
 
 // awaitTopic is [Copier.Topic] without a limit.
@@ -389,11 +384,5 @@ func (c *Copier) withTopic(ctx context.Context, name string, do func(*localTopic
 	if c.cluster.Load() == nil {
 		return errNotBound
 	}
-
-	t, err := c.topics.lock(ctx, name)
-	if err != nil {
-		return err
-	}
-	defer c.topics.unlock(t)
-	return do(t)
+	return c.topics.with(ctx, name, do)
 }

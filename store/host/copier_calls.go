@@ -38,6 +38,11 @@ type callKey struct {
 	from  int64
 }
 
+func (k callKey) named(name string) callKey {
+	k.name = name
+	return k
+}
+
 type call struct {
 	callKey
 	// since is when the call began, or an earlier one with its key that was given up.
@@ -76,15 +81,16 @@ var errStillRunning = errors.New("an earlier call has not returned")
 
 // do makes a call for which the topic's duties may wait.
 func (all *calls) do(ctx context.Context, name string, f func() error) error {
-	return all.doAs(ctx, callKey{name: name}, f)
+	_, err := callFor(ctx, all, callKey{name: name}, func() (none struct{}, _ error) { return none, f() })
+	return err
 }
 
-// doAs makes a call. No lock limits the calls that are not forDuties, so these return errStillRunning instead while one
-// with the same key is slow.
-func (all *calls) doAs(ctx context.Context, key callKey, f func() error) (err error) {
+// callFor makes a call with a result. No lock limits the calls that are not forDuties, so these return errStillRunning
+// instead while one with the same key is slow.
+func callFor[T any](ctx context.Context, all *calls, key callKey, f func() (T, error)) (zero T, err error) {
 	c := all.begin(key)
 	if c == nil {
-		return errStillRunning
+		return zero, errStillRunning
 	}
 	defer func() { all.end(c, err != nil && ctx.Err() != nil) }()
 	return f()
@@ -135,7 +141,7 @@ func (all *calls) isEmpty() bool {
 }
 
 // oldest returns the oldest selected call, or the zero value.
-func (all *calls) oldest(selects func(callKey) bool) (oldest condition.Call) {
+func (all *calls) oldest(selects func(*call) bool) (oldest condition.Call) {
 	all.mu.Lock()
 	defer all.mu.Unlock()
 
@@ -143,7 +149,7 @@ func (all *calls) oldest(selects func(callKey) bool) (oldest condition.Call) {
 	for c := all.first; c != nil; c = c.next {
 		if c.isForgotten(now) {
 			c.remove()
-		} else if selects(c.callKey) {
+		} else if selects(c) {
 			oldest = older(oldest, condition.Call{Name: c.name, Since: c.since})
 		}
 	}
@@ -156,17 +162,9 @@ const blockedAfter = 4 * time.Second
 // block reports whether a call of this cluster has lasted blockedAfter. One that was given up counts only for half as long
 // as it is remembered, so that its repetition keeps its age.
 func (all *calls) block() bool {
-	all.mu.Lock()
-	defer all.mu.Unlock()
-
-	now := time.Now()
-	for c := all.first; c != nil; c = c.next {
-		isOwn := c.purpose == forDuties || c.purpose == forTopic
-		if isOwn && now.Sub(c.since) >= blockedAfter && !c.isForgotten(now.Add(condition.HangLasts/2)) {
-			return true
-		}
-	}
-	return false
+	soon := time.Now().Add(condition.HangLasts / 2)
+	counts := func(c *call) bool { return (c.purpose == forDuties || c.purpose == forTopic) && !c.isForgotten(soon) }
+	return hasLasted(all.oldest(counts), blockedAfter)
 }
 
 // older returns the call that began first, and a if both began together. A zero time means no call.
@@ -183,11 +181,11 @@ func hasLasted(c condition.Call, d time.Duration) bool {
 
 // oldestCall returns the topic's oldest call with one of the purposes.
 func (c *Copier) oldestCall(topic string, purposes ...purpose) condition.Call {
-	return c.oldestCallOf(topic, func(k callKey) bool { return slices.Contains(purposes, k.purpose) })
+	return c.oldestCallOf(topic, func(c *call) bool { return slices.Contains(purposes, c.purpose) })
 }
 
 // oldestCallOf is [calls.oldest] for a topic, with the id of this cluster.
-func (c *Copier) oldestCallOf(topic string, selects func(callKey) bool) condition.Call {
+func (c *Copier) oldestCallOf(topic string, selects func(*call) bool) condition.Call {
 	t := c.topics.use(topic)
 	defer c.topics.release(t)
 
@@ -196,18 +194,4 @@ func (c *Copier) oldestCallOf(topic string, selects func(callKey) bool) conditio
 		oldest.Cluster, _ = cluster.ClusterID(context.Background()) // it fails only for its context
 	}
 	return oldest
-}
-
-// callFor is [calls.doAs] for a call with a result.
-func callFor[T any](ctx context.Context, all *calls, key callKey, f func() (T, error)) (result T, err error) {
-	err = all.doAs(ctx, key, func() (err error) {
-		result, err = f()
-		return err
-	})
-	return result, err
-}
-
-func (k callKey) named(name string) callKey {
-	k.name = name
-	return k
 }

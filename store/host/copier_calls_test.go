@@ -12,7 +12,7 @@ import (
 func TestARepeatedCallKeepsItsAgeAmongRunningOnes(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		var all calls
-		began, isAppend := time.Now(), func(k callKey) bool { return k.name == "Append" }
+		began, isAppend := time.Now(), func(c *call) bool { return c.name == "Append" }
 		givenUp := []*call{all.begin(callKey{name: "Append"}), all.begin(callKey{name: "Trim"})}
 		time.Sleep(slowAfter)
 		running := []*call{all.begin(callKey{name: "write"})}

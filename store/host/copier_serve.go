@@ -45,11 +45,7 @@ func (s ownSource) Describe(ctx context.Context, request DescribeRequest) (Descr
 	answer := DescribeAnswer{ClusterID: id, Topics: make(map[string]SourceTopic, len(queries))}
 	v := &visit{topics: len(queries), isAwaited: func() bool { return true }}
 	v.work = func(ctx context.Context, i int) {
-		var topic SourceTopic
-		err := s.catchPanic(ctx, func() (err error) {
-			topic, err = s.describeTopic(ctx, &queries[i])
-			return err
-		})
+		topic, err := catchPanic(ctx, s.Copier, func() (SourceTopic, error) { return s.describeTopic(ctx, &queries[i]) })
 		if err != nil {
 			topic = SourceTopic{Reason: reasonOfLog(err)}
 		}
@@ -87,7 +83,7 @@ const firstTopicWait = 4 * time.Second
 // hangOf returns the reason for a description or a read that waits for a call that hangs, or the zero value. key needs no
 // name.
 func (s ownSource) hangOf(topic string, key callKey) link.LinkTaskError {
-	call := s.oldestCallOf(topic, func(k callKey) bool { return k.purpose == key.purpose && (k.reads == 0 || k.named("") == key) })
+	call := s.oldestCallOf(topic, func(c *call) bool { return c.purpose == key.purpose && (c.reads == 0 || c.named("") == key) })
 	if call.Name == "" && key.purpose == forDescriptions { // a topic is not described while it is being cut or deleted
 		call = s.oldestCall(topic, forDuties)
 	}

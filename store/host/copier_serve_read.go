@@ -119,11 +119,7 @@ func (s ownSource) readTopic(ctx context.Context, rd *servedRead, first int) {
 			continue
 		}
 
-		var r *reading
-		err := s.catchPanic(ctx, func() (err error) {
-			r, err = log.read(ctx, &span, min(span.MaxBytes, room))
-			return err
-		})
+		r, err := catchPanic(ctx, s.Copier, func() (*reading, error) { return log.read(ctx, &span, min(span.MaxBytes, room)) })
 		switch {
 		case errors.Is(err, errStillRunning), ctx.Err() != nil:
 			continue

@@ -166,7 +166,7 @@ func (v *visit) limitLeftCalls(request context.Context, stopped <-chan struct{})
 }
 
 // catchPanic turns a panic of the log into an error. No caller could recover it in a goroutine of the Copier.
-func (c *Copier) catchPanic(ctx context.Context, call func() error) (err error) {
+func catchPanic[T any](ctx context.Context, c *Copier, call func() (T, error)) (_ T, err error) {
 	defer func() {
 		value := recover()
 		if value == nil {

@@ -130,23 +130,19 @@ func (all *topicLocks) release(t *localTopic) {
 	}
 }
 
-// lock returns the topic of a name with its lock, or the error of ctx. The caller must call unlock.
-func (all *topicLocks) lock(ctx context.Context, name string) (*localTopic, error) {
+// with calls do with the lock of a topic, or returns the error of ctx.
+func (all *topicLocks) with(ctx context.Context, name string, do func(*localTopic) error) error {
 	t := all.use(name)
+	defer all.release(t)
 	if err := all.enter(ctx, t); err != nil {
-		all.release(t)
-		return nil, err
+		return err
 	}
-	if err := t.awaitSharers(ctx); err != nil {
-		all.unlock(t)
-		return nil, err
-	}
-	return t, nil
-}
+	defer t.leave()
 
-func (all *topicLocks) unlock(t *localTopic) {
-	t.leave()
-	all.release(t)
+	if err := t.awaitSharers(ctx); err != nil {
+		return err
+	}
+	return do(t)
 }
 
 // enter waits for the earlier callers, and keeps later ones out until leave is called.

@@ -19,12 +19,13 @@ func TestOnlyTopicsThatAreKnownOrInUseStayInMemory(t *testing.T) {
 			t.forget()
 		},
 	} {
-		topic, err := all.lock(t.Context(), name)
+		err := all.with(t.Context(), name, func(topic *localTopic) error {
+			remember(topic)
+			return nil
+		})
 		if err != nil {
 			t.Fatal(err)
 		}
-		remember(topic)
-		all.unlock(topic)
 	}
 	wantSlice(t, "the topics", slices.Sorted(maps.Keys(all.byName)), "admitted", "existing", "in use")
 }

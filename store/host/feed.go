@@ -485,18 +485,14 @@ func (f *feed) sleep(wake func()) bool {
 // notify wakes the topic's Fetch or Drain, so that it looks at the feed again.
 func (f *feed) notify() {
 	f.reader.mu.Lock()
-	wake := f.notifyLocked()
-	f.reader.mu.Unlock()
-
-	if wake != nil {
-		wake()
-	}
+	defer f.reader.unlockAndWake()
+	f.notifyLocked()
 }
 
-// notifyLocked is notify for a caller that holds the reader's mutex. If the result is not nil, the caller must call it
-// after releasing the mutex.
-func (f *feed) notifyLocked() (wake func()) {
+// notifyLocked is notify for a caller that holds the reader's mutex, and releases it by [linkReader.unlockAndWake].
+func (f *feed) notifyLocked() {
 	signal(f.changed)
-	wake, f.wake = f.wake, nil
-	return wake
+	if f.wake != nil {
+		f.reader.wakes, f.wake = append(f.reader.wakes, f.wake), nil
+	}
 }

@@ -45,14 +45,7 @@ type question struct {
 	err   error
 }
 
-func (q *question) isAnswered() bool {
-	select {
-	case <-q.done:
-		return true
-	default:
-		return false
-	}
-}
+func (q *question) isAnswered() bool { return !shared.Left(q.done).IsRunning() }
 
 // questions has the requests for descriptions that wait for a call of Source.Describe, and the timing of those calls.
 // The mutex of the [linkReader] guards the fields.
@@ -82,7 +75,7 @@ func (f *feed) ask(ctx context.Context, query TopicQuery, isFinal bool) *questio
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	f.noteQuestion(r.now())
-	if call := r.describing.oldest(func(k callKey) bool { return k.name == query.Name }); hasLasted(call, r.limits.describeTimeout+slowAfter) {
+	if call := r.describing.oldest(func(c *call) bool { return c.name == query.Name }); hasLasted(call, r.limits.describeTimeout+slowAfter) {
 		q.err = stalledBy(condition.Call{Name: "Source.Describe", Cluster: r.link.RemoteClusterID, Limit: describeTimeoutKey}.Reason())
 		close(q.done)
 		return q

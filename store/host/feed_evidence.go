@@ -66,7 +66,7 @@ func (f *feed) oldestCall() (oldest condition.Call) {
 			}
 		}
 	}
-	if connect := r.connecting.oldest(func(callKey) bool { return true }); oldest.Name != "" && hasLasted(connect, condition.ServedHangAfter) {
+	if connect := r.connecting.oldest(func(*call) bool { return true }); oldest.Name != "" && hasLasted(connect, condition.ServedHangAfter) {
 		oldest.Name = connect.Name
 	}
 	oldest.Cluster = r.link.RemoteClusterID

@@ -82,9 +82,7 @@ func deliverAs(t *testing.T, q *queue, end func(*read)) {
 		t.Fatal("the queue has nothing to read")
 	}
 	end(rd)
-	for _, wake := range q.deliver(rd) {
-		wake()
-	}
+	q.deliver(rd)
 }
 
 func partitionsOf(q *queue) (partitions []int) {

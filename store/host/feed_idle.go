@@ -69,19 +69,14 @@ func (r *linkReader) watchIdleTopics() {
 
 // wakeUnanswered wakes the idle topics that have waited too long for the source. Their Fetch then shows why.
 func (r *linkReader) wakeUnanswered() {
-	var wakes []func()
 	r.mu.Lock()
+	defer r.unlockAndWake()
 	now := r.now()
 	for f := range r.feeds {
 		waitsSince := min(moment(f.answeredAt.Load()), cmp.Or(f.askedSince, now))
 		if f.wake != nil && (now.sub(waitsSince) >= condition.WakeAfter || now.sub(f.idle.describedAt) >= maxUndescribed) {
-			wakes = append(wakes, f.notifyLocked())
+			f.notifyLocked()
 		}
-	}
-	r.mu.Unlock()
-
-	for _, wake := range wakes {
-		wake()
 	}
 }
 
@@ -121,8 +116,8 @@ func (r *linkReader) describeIdle(feeds []*feed) (rest []*feed) {
 	r.mu.Unlock()
 	r.answer(asked, false)
 
-	var wakes []func()
 	r.mu.Lock()
+	defer r.unlockAndWake()
 	now := r.now()
 	for _, q := range asked {
 		f := q.feed
@@ -131,18 +126,12 @@ func (r *linkReader) describeIdle(feeds []*feed) (rest []*feed) {
 		switch {
 		case f.wake == nil:
 		case q.err != nil || mayHideCut || q.topic.fingerprint() != f.idle.description:
-			wakes = append(wakes, f.notifyLocked())
+			f.notifyLocked()
 		default: // the last check still holds
 			f.noteAnswer(now)
 		}
 	}
-	rest = slices.DeleteFunc(feeds[len(asked):], func(f *feed) bool { return f.wake == nil })
-	r.mu.Unlock()
-
-	for _, wake := range wakes {
-		wake()
-	}
-	return rest
+	return slices.DeleteFunc(feeds[len(asked):], func(f *feed) bool { return f.wake == nil })
 }
 
 var fingerprintSeed = maphash.MakeSeed()

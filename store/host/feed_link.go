@@ -146,6 +146,19 @@ type linkReader struct {
 	describing calls
 	// describedAtOnce replaces maxDescribed after a description has timed out. It is 0 before.
 	describedAtOnce int
+	// wakes has those of the idle topics that the holder of the mutex has notified.
+	wakes []func()
+}
+
+// unlockAndWake releases the mutex, and then calls r.wakes, because these call the scheduler.
+func (r *linkReader) unlockAndWake() {
+	wakes := r.wakes
+	r.wakes = nil
+	r.mu.Unlock()
+
+	for _, wake := range wakes {
+		wake()
+	}
 }
 
 // use makes the reader use this version of the link, unless it has a newer one. If the configs have changed, it cancels
@@ -170,9 +183,9 @@ func (r *linkReader) use(l *store.Link) {
 	}
 }
 
-// call connects to the link's [Source], and makes one request with a timeout. A panic becomes an error, as it does in a
-// duty.
-func (r *linkReader) call(ctx context.Context, l *store.Link, timeout time.Duration, request func(context.Context, Source) error) (err error) {
+// callSource connects to the link's [Source], and makes one request with a timeout. A panic becomes an error, as it does in
+// a duty.
+func callSource[T any](ctx context.Context, r *linkReader, l *store.Link, timeout time.Duration, request func(context.Context, Source) (T, error)) (result T, err error) {
 	limited, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	defer func() {
@@ -185,18 +198,18 @@ func (r *linkReader) call(ctx context.Context, l *store.Link, timeout time.Durat
 
 	source, err := callFor(limited, &r.connecting, callKey{name: "the function connect of NewCopier"}, func() (Source, error) { return r.connect(limited, l) })
 	if err == nil {
-		err = request(limited, source)
+		result, err = request(limited, source)
 	}
 	if err != nil && limited.Err() != nil && ctx.Err() == nil {
-		return lateError{timeout}
+		return result, lateError{timeout}
 	}
-	return err
+	return result, err
 }
 
 // maxLeftCalls limits linkReader.leftCalls.
 const maxLeftCalls = 32
 
-// askSource is [linkReader.call] for a source that may ignore its context. A call that outlasts its timeout fails all
+// askSource is [callSource] for a source that may ignore its context. A call that outlasts its timeout fails all
 // the same while isShared reports that several topics wait for it, so that they can be divided. The call for a single
 // topic is awaited, and so is not begun again.
 func askSource[T any](ctx context.Context, r *linkReader, l *store.Link, timeout time.Duration, isShared func() bool,
@@ -215,13 +228,7 @@ func askSource[T any](ctx context.Context, r *linkReader, l *store.Link, timeout
 	}
 
 	leaving := shared.Leaving{Go: func(call func()) { go call() }, Check: check, First: timeout + slowAfter, Period: condition.WatchPeriod}
-	return shared.CallOrLeave(leaving, func() (result T, err error) {
-		err = r.call(ctx, l, timeout, func(ctx context.Context, source Source) (err error) {
-			result, err = request(ctx, source)
-			return err
-		})
-		return result, err
-	})
+	return shared.CallOrLeave(leaving, func() (T, error) { return callSource(ctx, r, l, timeout, request) })
 }
 
 // lateError is the error of a request to the source that has timed out.

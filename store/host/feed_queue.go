@@ -188,9 +188,7 @@ func (q *queue) run() {
 		pause := q.endRead(next, began.Add(next.took))
 
 		if ctx.Err() == nil {
-			for _, wake := range q.deliver(next) {
-				wake()
-			}
+			q.deliver(next)
 			_ = sleep.For(ctx, pause) // the sleep only fails if the request was canceled
 		}
 		cancel()
@@ -355,11 +353,11 @@ func (q *queue) firstOfPartition() func(*cursor) bool {
 
 // deliver passes the chunks or the error of a read to the partitions' cursors, and moves the cursors that now belong in
 // another queue. If [readSize.adapt] suspects a partition, [queue.divide] does that. It takes the reader's mutex
-// itself. The caller must call the returned functions, which wake the idle topics that have something to do.
-func (q *queue) deliver(rd *read) (wakes []func()) {
+// itself, and wakes the idle topics that have something to do.
+func (q *queue) deliver(rd *read) {
 	r := q.reader
 	r.mu.Lock()
-	defer r.mu.Unlock()
+	defer r.unlockAndWake()
 
 	now := time.Now()
 	if rd.answer.Throttle > 0 {
@@ -391,9 +389,7 @@ func (q *queue) deliver(rd *read) (wakes []func()) {
 		}
 
 		if c.problem != nil || hasRecords || hadProblem {
-			if wake := c.feed.notifyLocked(); wake != nil {
-				wakes = append(wakes, wake)
-			}
+			c.feed.notifyLocked()
 		}
 		switch {
 		case c.next >= c.until:
@@ -416,7 +412,6 @@ func (q *queue) deliver(rd *read) (wakes []func()) {
 		q.cursors.MoveToBack(first)
 	}
 	q.divide(asked)
-	return wakes
 }
 
 // chunksBySpan returns the chunks of an answer by the index of their span. It sets rd.err if a chunk has an invalid or
