@@ -36,7 +36,9 @@ func oneOf[T any](r *rand.Rand, values ...T) T { return values[r.IntN(len(values
 func drawDay(seed uint64) (d drawnDay) {
 	r := rand.New(rand.NewPCG(seed, 0))
 	cost := func() time.Duration { return oneOf(r, 100*us, ms, 5*ms, 20*ms) }
-	d.sync, d.describe, d.read, d.task, d.store = cost(), cost(), cost(), cost(), cost()
+	for _, of := range []*time.Duration{&d.sync, &d.describe, &d.read, &d.task, &d.store} {
+		*of = cost()
+	}
 	d.roundTrip = oneOf(r, 2*ms, 20*ms, 70*ms, 300*ms)
 
 	d.topics = oneOf(r, 1, 1, 3, 10, 40)
