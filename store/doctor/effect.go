@@ -43,6 +43,7 @@ func effectsOfRestore(restored, source string) []string {
 		"RESTORE: stop the producers and consumers on " + restored + ": nobody can write there from then on. Clients go on using " + source + ".",
 		"  The topics on " + restored + " take over the retention and other configs of " + source + ", if the link syncs them, as it does by default.",
 		"  A shorter retention deletes their old records. Don't rely on Confluent's service or an older server to count those: compare the retentions.",
+		"  A transaction that was open at the failover becomes aborted there too, and no count includes its copied records.",
 	}
 }
 
@@ -54,7 +55,7 @@ func effectsOfReversal(mirror, source string, s *Step) []string {
 	return []string{
 		"REVERSAL: stop the producers and consumers on both clusters. Nobody can write until it ends, and a running consumer can hold it up.",
 		"  A script requests it " + when + " (--max-lag). Afterwards, move the clients to " + mirror + ".",
-		"  Consumers keep their place only if the link on " + mirror + " syncs their offsets. Otherwise they go back to their old offsets there.",
+		"  Consumers keep their place only if the link on " + mirror + " syncs their offsets. Otherwise they go back, at worst to the start of the topic.",
 		"  The topics on " + source + " become read-only, and take over the retention and other synced configs of " + mirror + ".",
 	}
 }
