@@ -81,15 +81,19 @@ func runKeys(e *env, fs *flag.FlagSet) action {
 				return e.misuse("there is no key %q; linkctl keys lists them", text)
 			}
 		}
-		if *format == formatJSON {
-			objects := make([]jsonKey, len(list))
-			for i := range list {
-				objects[i] = newJSONKey(&list[i])
-			}
-			return e.printJSON(objects)
-		}
+		return e.printKeys(list, *format)
+	}
+}
+
+func (e *env) printKeys(list []link.Key, format string) int {
+	if format != formatJSON {
 		return e.print(keyList(list))
 	}
+	objects := make([]jsonKey, len(list))
+	for i := range list {
+		objects[i] = newJSONKey(&list[i])
+	}
+	return e.printJSON(objects)
 }
 
 // mentions reports whether a text contains all of the words, in any letter case. It is false

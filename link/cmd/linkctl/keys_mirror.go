@@ -49,12 +49,6 @@ func (e *env) mirrorKeys(text, format string) int {
 		return e.printJSON(newJSONKey(&list[one]))
 	case one >= 0:
 		return e.print(keyText(&list[one]))
-	case format == formatJSON:
-		objects := make([]jsonKey, len(list))
-		for i := range list {
-			objects[i] = newJSONKey(&list[i])
-		}
-		return e.printJSON(objects)
 	}
-	return e.print(keyList(list))
+	return e.printKeys(list, format)
 }
