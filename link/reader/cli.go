@@ -237,6 +237,9 @@ func (s *script) unread(w *document.Fragment, what string) link.Finding {
 	switch {
 	case name == otherSource:
 		detail = " is not in the script, so it is not read"
+	case s.hiddenBy[slot{file, true}] == otherTarget:
+		detail = " is unknown: another target changes " + name
+		cure = "To have it checked, write the file only in this recipe, or in that of a prerequisite above it."
 	case s.hiddenBy[slot{file, true}] != nil, s.hiddenBy[slot{name: strings.Trim(name, "${}")}] != nil:
 		detail = " is unknown: the script changes " + name + " under a condition"
 		cure = "To have it checked, move the command into each branch."

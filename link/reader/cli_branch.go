@@ -103,6 +103,19 @@ func (s *script) enter(list ...*branch) {
 	}
 }
 
+// markConditional sets [Context.Conditional] for the items and operations from these indexes on, if they may be skipped.
+func (s *script) markConditional(items, operations int) {
+	if !slices.ContainsFunc(s.entered, func(b *branch) bool { return b.function == "" || !s.alwaysRuns[b.function] || b.mayReturn }) {
+		return
+	}
+	for i := items; i < len(s.items); i++ {
+		s.items[i].context.Conditional = true
+	}
+	for i := operations; i < len(s.operations); i++ {
+		s.operations[i].context.Conditional = true
+	}
+}
+
 // selectedVariable names the cluster that is selected after a branch with "confluent kafka cluster use".
 const selectedVariable = "SELECTED_CLUSTER"
 

@@ -140,12 +140,14 @@ func (s *script) setCertain(name, text string) {
 // survey records what holds for a whole text: the words that seem to set a variable, the unknown variables, and the
 // functions and aliases.
 func (s *script) survey(commands []*shellCommand) {
+	bodies := map[string][]*shellCommand{}
 	for _, cmd := range commands {
 		if cmd.uses != nil {
 			s.addUnknown(cmd.uses)
 		}
 		if cmd.function != "" {
 			s.isDefined[cmd.function] = true
+			bodies[cmd.function] = cmd.group
 		} else if len(cmd.words) > 1 && cmd.words[0].String() == "alias" {
 			name, _, _ := cmd.words[1].Cut('=')
 			s.isDefined[name.String()] = true
@@ -160,6 +162,14 @@ func (s *script) survey(commands []*shellCommand) {
 			if name := assignment.Find(w.Text); name != nil {
 				s.assignments[string(bytes.TrimRight(name, "+="))]++
 			}
+		}
+	}
+
+	reached := slices.DeleteFunc(slices.Clone(commands), func(cmd *shellCommand) bool { return cmd.runsLater })
+	for i := 0; i < len(reached); i++ {
+		if name := reached[i].name(); !reached[i].isConditional && !s.alwaysRuns[name] {
+			s.alwaysRuns[name] = true
+			reached = append(reached, bodies[name]...)
 		}
 	}
 }

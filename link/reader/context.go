@@ -54,6 +54,9 @@ type Context struct {
 	// Optional is set for a resource of Terraform that may not exist: its count, or that of its module's call, is
 	// 0 or unknown, or its for_each has a condition.
 	Optional bool
+	// Conditional is set for a command that a script may skip: it is in a branch or a loop, after a return, or in a
+	// function that is only called there. The condition may only test whether the link or the topic exists.
+	Conditional bool
 	// Guide is set in a Markdown document, whose blocks may be alternatives.
 	Guide bool
 	// Excerpt is set if the definition or command may be only a part of the real one.

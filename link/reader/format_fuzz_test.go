@@ -119,7 +119,7 @@ func checkOperations(t *testing.T, data []byte, f Format) {
 }
 
 func FuzzReadCFK(f *testing.F) {
-	seeds(f, "*.yaml", "kind: List\nitems:\n- &r {apiVersion: platform.confluent.io/v1beta1, kind: ClusterLink, spec: {configs: {a: b}}}\n"+strings.Repeat("- *r\n", 50), "", "kind: ClusterLink", "apiVersion: platform.confluent.io/v1\nkind: ClusterLink\nspec:\n  configs:\n    ? a\n    : |\n      b\n",
+	seeds(f, "*.yaml", "containers:\n- args:\n  - confluent kafka link create '$(A)' --config a=$$(b)\n", "kind: List\nitems:\n- &r {apiVersion: platform.confluent.io/v1beta1, kind: ClusterLink, spec: {configs: {a: b}}}\n"+strings.Repeat("- *r\n", 50), "", "kind: ClusterLink", "apiVersion: platform.confluent.io/v1\nkind: ClusterLink\nspec:\n  configs:\n    ? a\n    : |\n      b\n",
 		"apiVersion: platform.confluent.io/v1\nkind: ClusterLink\nspec: {<<: [*a, &a {b: c}]}", "%YAML 1.2\n---\nkind: ClusterLink\n...\n",
 		"kind: Secret\nmetadata: {name: s}\nstringData: {plain.txt: \"username=a\\npassword=b\", cacerts.pem: x}\n---\nkind: ClusterLink\nmetadata: {name: a}\nspec:\n  sourceKafkaCluster: {bootstrapEndpoint: a:1, tls: {enabled: true, secretRef: s}, authentication: {type: plain, jaasConfig: {secretRef: s}}}\n  aclFilters: [{resourceFilter: {resourceType: transcationId}}]\n")
 	f.Fuzz(func(t *testing.T, data []byte) { checkRead(t, data, CFK) })
@@ -145,6 +145,7 @@ func FuzzReadCLI(f *testing.F) {
 	seeds(f, "*.sh", "", "A=a:1 B='x y'\nif t; then C=\"$A\"; fi\ncat > f <<E\nk=${B:?}\nE\nkafka-cluster-links --create --link $B --config-file f --config \"b=$A$C\"\n",
 		"a=(confluent kafka link create l)\nf() { t || return; a+=(--dry-run); }\ncase $1 in x) f;& y) t && rm g;; esac\n\"${a[@]}\"",
 		"l:\nifdef A\n\tenvsubst '$B' <<<'k=$B' >f\nelse\n\tC=curl\nendif\n\tconfluent kafka link create $$L --config f '$(X)'\n",
+		"a b: c \\\n d\n\techo k=v > f\nl:: a e # b\n\tconfluent kafka link create $* --config f\ne: l\n\tsed -i x f\n",
 		"A=$B\nB=$A\ncurl h/clusters/c/links?link_name=% -d \"$A\" -d '{'", "kafka-cluster-links --create --config 'a=\"b,c\"'", "confluent kafka link create --config=,=,a=,, --config-file", "bash -c \"bash -c 'confluent kafka link create a'\"",
 		"confluent kafka mirror promote a b --link l; kafka-mirrors --create --mirror-topic a --link l; kafka-configs --alter --cluster-link l --add-config a=b,c",
 		"curl -X PUT h/clusters/c/links/l/configs/k -d '{\"value\":\"1\"}'; curl h/clusters/c/links/l/mirrors:pause -d '{\"mirror_topic_names\":[\"a\",1]}'")
@@ -152,6 +153,6 @@ func FuzzReadCLI(f *testing.F) {
 }
 
 func FuzzReadMarkdown(f *testing.F) {
-	seeds(f, "*.md", "```", "~~~ json\n{\n", "> ```sh\n> confluent kafka link create a --config f.txt\n", "`f.txt`:\n```\nlink.mode=SOURCE\n```\n```yaml\nkind: ClusterLink\n```")
+	seeds(f, "*.md", "```make\na:\n\techo k=$$V > f\nl: a\n\tconfluent kafka link create $* --config f\n```", "```", "~~~ json\n{\n", "> ```sh\n> confluent kafka link create a --config f.txt\n", "`f.txt`:\n```\nlink.mode=SOURCE\n```\n```yaml\nkind: ClusterLink\n```")
 	f.Fuzz(func(t *testing.T, data []byte) { checkRead(t, data, Markdown) })
 }

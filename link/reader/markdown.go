@@ -21,6 +21,8 @@ type block struct {
 	file string
 	// adds is set if the block shows only lines that are added to the file.
 	adds bool
+	// isMakefile is set if make reads its commands.
+	isMakefile bool
 	// inline is set for a command in running text.
 	inline bool
 	// unmarked is set if that command is not marked as code, so that its end is unknown.
@@ -62,7 +64,7 @@ var languages = map[string]Format{
 	"json": JSON, "jsonc": JSON, "yaml": CFK, "yml": CFK, "hcl": Terraform, "terraform": Terraform, "tf": Terraform,
 	"properties": Properties, "ini": Properties, "config": Properties, "conf": Properties, "cfg": Properties, "env": Properties,
 	"bash": CLI, "sh": CLI, "shell": CLI, "zsh": CLI, "console": CLI, "terminal": CLI, "shell-session": CLI, "shellsession": CLI,
-	"powershell": CLI, "pwsh": CLI, "ps1": CLI, "cmd": CLI, "bat": CLI, "dockerfile": CLI, "makefile": CLI,
+	"powershell": CLI, "pwsh": CLI, "ps1": CLI, "cmd": CLI, "bat": CLI, "dockerfile": CLI, "makefile": CLI, "make": CLI, "mk": CLI,
 }
 
 // codeBlocks lists the code blocks of a document in a format that may be about links, and the commands between them that
@@ -90,7 +92,9 @@ func codeBlocks(data []byte) (list []block) {
 			b.Append(document.Whole(data).Sub(line, end))
 		}
 		language, _, _ := strings.Cut(strings.ToLower(strings.TrimLeft(strings.TrimSpace(info), "{.")), " ")
-		if b.format = languages[strings.TrimRight(language, "}")]; b.format == "" || b.format == JSON {
+		language = strings.TrimRight(language, "}")
+		b.isMakefile = strings.HasPrefix(language, "make") || language == "mk" || language == "" && looksLikeMakefile(b.Text)
+		if b.format = languages[language]; b.format == "" || b.format == JSON {
 			b.format = formatOfContent(b.Text)
 		}
 		if b.format != CFK && b.format != Terraform && writesFile.Match(b.Text) || b.format != "" && runsCommand.Match(b.Text) {
@@ -226,7 +230,11 @@ func (s *script) readGuide(data []byte, list []block) (written []block) {
 				s.turn(b.Place(at[0]))
 			}
 			s.changed = nil
-			s.read(b.Fragment, 0, false)
+			if b.isMakefile {
+				s.readMakefile(b.Fragment, false)
+			} else {
+				s.read(b.Fragment, 0, false)
+			}
 			written = append(written, s.writtenBy(b)...)
 			end = b.end
 		case b.file != "":

@@ -1,7 +1,6 @@
 package reader
 
 import (
-	"bytes"
 	"cmp"
 	"maps"
 	"regexp"
@@ -121,50 +120,55 @@ func (d *dollars) addSubstituted(text *document.Fragment, args []*document.Fragm
 	}
 }
 
-// unescaped returns commands as a shell gets them from make or Docker Compose.
-func (s *script) unescaped(t *document.Fragment) *document.Fragment {
-	if s.isMakefile {
-		t = withStemInBrackets(t)
-	}
-	if (s.isMakefile || s.isCompose) && bytes.Contains(t.Text, []byte("$$")) {
-		return t.Unescaped('$', "$", "$")
-	}
-	return t
-}
-
 var stemOrEscape = regexp.MustCompile(`\$[$*]`)
 
-// withStemInBrackets writes the stem of a pattern rule, $*, as $(*), which is a reference for the rules too.
-func withStemInBrackets(t *document.Fragment) *document.Fragment {
-	written, from := t.Sub(0, 0), 0
+// unescaped returns commands as a shell gets them from make, Docker Compose or Kubernetes. It writes the stem of a pattern
+// rule, $*, as $(*), which is a reference for the rules too.
+func (s *script) unescaped(t *document.Fragment) *document.Fragment {
+	if s.makefile == nil && !s.isCompose && !s.inContainer {
+		return t
+	}
+
+	written, from := &document.Fragment{From: t.From}, 0
 	for _, m := range stemOrEscape.FindAllIndex(t.Text, -1) {
-		if t.Text[m[0]+1] == '*' {
-			written = document.Join(written, t.Sub(from, m[0]+1))
-			written, from = document.Join(written, &document.Fragment{Text: []byte("(*)"), From: t.Place(m[0])}), m[1]
+		if t.Text[m[0]+1] == '$' {
+			s.isEscaped[t.Place(m[0]+1)] = true
+			written.Append(t.Sub(from, m[0]))
+			from = m[0] + 1
+		} else if s.makefile != nil {
+			written.Append(t.Sub(from, m[0]))
+			written.Write("$(*)", t.Place(m[0]))
+			from = m[1]
 		}
 	}
 	if from == 0 {
 		return t
 	}
-	return document.Join(written, t.Sub(from, len(t.Text)))
+	written.Append(t.Sub(from, len(t.Text)))
+	return written
 }
+
+// ofKubernetes matches a reference that Kubernetes replaces in the command and the arguments of a container.
+var ofKubernetes = regexp.MustCompile(`^\$\([A-Za-z_][\w.-]*\)$`)
 
 // ofMake matches a reference of make with up to three levels of brackets, or an automatic variable.
 var ofMake = regexp.MustCompile(`\$(?:\((?:[^()]|\((?:[^()]|\([^()]*\))*\))*\)|[@<^])`)
 
-// markFilledFirst records the references that make or Docker Compose replaces in a command, whatever quotes they are in.
+// markFilledFirst records the references that a tool replaces before the shell does, whatever quotes they are in.
 func (s *script) markFilledFirst(cmd *shellCommand) {
-	if s.isMakefile {
+	if s.makefile != nil {
 		for _, w := range cmd.words {
 			cmd.dollars = append(cmd.dollars, matchingDollars(w, ofMake)...)
 		}
 	}
 	for i, d := range cmd.dollars {
-		switch before := s.disk.text[:min(max(d.at.Index(), 0), len(s.disk.text))]; {
-		case !s.isMakefile && !s.isCompose, bytes.HasSuffix(before, []byte("$")):
-		case s.isMakefile && (strings.HasPrefix(d.text, "$(") || ofMake.FindString(d.text) == d.text):
+		switch {
+		case s.isEscaped[d.at]:
+		case s.makefile != nil && (strings.HasPrefix(d.text, "$(") || ofMake.FindString(d.text) == d.text),
+			d.origin == plainText && s.inContainer && ofKubernetes.MatchString(d.text),
+			d.origin == plainText && s.filledFirst && !s.isCompose && templateReference.MatchString(d.text): // a chart or a pipeline
 			cmd.dollars[i].origin = fromTemplate
-		case constantReference.MatchString(d.text):
+		case (s.makefile != nil || s.isCompose) && constantReference.MatchString(d.text):
 			cmd.dollars[i].origin = fromShell
 		}
 	}

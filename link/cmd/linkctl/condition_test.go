@@ -163,3 +163,39 @@ func TestConditionalValueStaysAReference(t *testing.T) {
 		})
 	}
 }
+
+func TestPlanNotesAConditionalCreation(t *testing.T) {
+	const mirror, other = "confluent kafka mirror create orders --link dr --cluster lkc-west01", "confluent kafka link create new CLUSTERS"
+	const ofTopic, ofLink = "link dr, topic orders", "link new"
+	for name, c := range map[string]struct{ script, noted string }{
+		"if":                 {"if TEST; then MIRROR; fi", ofTopic},
+		"and":                {"TEST && MIRROR", ofTopic},
+		"describe or create": {"confluent kafka mirror describe orders --link dr || MIRROR", ofTopic},
+		"unless it exists":   {"if ! confluent kafka link describe new; then LINK; fi", ofLink},
+		"case":               {"case $1 in up) LINK;; esac", ofLink},
+		"call of a call":     {"mk() { MIRROR; }\nup() { mk; }\nTEST && up", ofTopic},
+		"early return":       {"mk() { TEST || return 0; MIRROR; }\nmk", ofTopic},
+		"inner shell":        {"TEST && sh -c 'MIRROR'", ofTopic},
+		"curl":               {`TEST && curl --json '{"source_topic_name":"orders"}' https://west/kafka/v3/clusters/lkc-west01/links/dr/mirrors`, ofTopic},
+		"prefix":             {"LINK --config cluster.link.prefix=eu.\nTEST && confluent kafka mirror create a --link new --cluster lkc-west01", "link new, topic eu.a"},
+		"Makefile: ifdef":    {"up:\nifdef A\n\tMIRROR\nendif\n", ofTopic},
+		"ci.yml: step":       {"steps:\n  - if: inputs.up\n    run: MIRROR\n", ofTopic},
+		"always":             {"TEST && echo a\nMIRROR\nLINK", ""},
+		"always called":      {"main() { mk; }\nmk() { MIRROR; return 0; }\nmain", ""},
+		"is the condition":   {"if ! MIRROR; then exit 1; fi", ""},
+		"link has no step":   {"TEST && CREATE\nMIRROR", ""},
+		"Makefile: target":   {"up:\n\tMIRROR\n", ""},
+	} {
+		t.Run(name, func(t *testing.T) {
+			script := parts.Replace(strings.NewReplacer("MIRROR", mirror, "LINK", other).Replace(c.script))
+			repository(t, map[string]string{fileOf(name): script, "now.json": listedLink, "dr.json": listedConfigs})
+			code, out, notes := call("plan", "--to", fileOf(name), "--cluster", "lkc-west01", "now.json", "dr.json")
+			if code != exitOK || !strings.Contains(out, "create") {
+				t.Errorf("plan exits with %d, want 0 and a creation:\n%s%s", code, out, notes)
+			}
+			if strings.Contains(notes, c.noted+": the script creates it only under a condition") != (c.noted != "") {
+				t.Errorf("want a note about %q, got:\n%s", c.noted, notes)
+			}
+		})
+	}
+}

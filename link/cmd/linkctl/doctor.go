@@ -245,6 +245,7 @@ func (e *env) way(listings, wanted []string, goal fsm.Goal, cluster string, o *d
 	}
 	w := &way{from: from, wanted: definitions}
 	w.steps, w.findings = doctor.Plan(from, definitions, goal, o)
+	w.noteConditions()
 
 	secrets := lint.SecretsOf(definitions)
 	for i := range w.findings {
@@ -254,6 +255,41 @@ func (e *env) way(listings, wanted []string, goal fsm.Goal, cluster string, o *d
 		}
 	}
 	return w, nil
+}
+
+// noteConditions adds a warning for each link and mirror topic that gets a step, although its script may skip it.
+func (w *way) noteConditions() {
+	type name struct{ link, topic string }
+	isConditional := map[name]bool{}
+	for _, f := range w.wanted {
+		for i := range f.Items {
+			if item := &f.Items[i]; !item.ValidateOnly {
+				isConditional[name{item.Name, ""}] = isConditional[name{item.Name, ""}] || item.Context().Conditional
+			}
+		}
+		for i := range f.Operations {
+			if o := &f.Operations[i]; o.CreateMirror != nil && !o.ValidateOnly {
+				topic := name{o.Link, cmp.Or(o.CreateMirror.MirrorTopicName, o.CreateMirror.SourceTopicName)}
+				isConditional[topic] = isConditional[topic] || o.Context().Conditional
+			}
+		}
+	}
+
+	for i := range w.steps {
+		step := &w.steps[i]
+		defined := name{step.Link, step.Topic}
+		for _, found := isConditional[defined]; !found && defined.topic != ""; _, found = isConditional[defined] {
+			defined.topic = defined.topic[1:] // the link may add a prefix, or define the topic itself
+		}
+		if isConditional[defined] {
+			isConditional[defined] = false
+			w.findings = append(w.findings, doctor.Finding{
+				Severity: validate.SeverityWarning, Code: "wanted-unresolved", Link: step.Link, Topic: step.Topic,
+				Text: "the script creates it only under a condition, and the steps assume that the condition holds",
+				Cure: "Check the condition before you run the steps, unless it only tests whether the link or the topic exists.",
+			})
+		}
+	}
 }
 
 // definesLink reports whether a file has a link definition that can be read.

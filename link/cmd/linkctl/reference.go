@@ -41,8 +41,12 @@ Scripts:
   - A config file that is passed to an unknown command may have more lines afterwards.
   - A variable, array or file that the script changes under a condition is known only in that
     branch. Conditions are if, case, &&, ||, loops, an early return, make's ifeq, and if or when in
-    YAML. A function's changes count as under a condition if its calls are. Targets of make are
-    taken to run in order, and the conditions of templates, PowerShell and batch files to hold.
+    YAML. A function's changes count as under a condition if its calls are. The conditions of
+    templates, PowerShell and batch files are taken to hold, and exit is no condition.
+  - A file that a target of make changes is known in that recipe, and in the targets below that have
+    it as a prerequisite. It is unknown if a prerequisite below changes it; other targets below are
+    skipped. Prerequisites are taken to run in the order of their rules. $(MAKE), and a file that is
+    written as $@, are not followed.
   - If some configs of a command are not read, the mode is unknown, because the tool reads the mode
     from link.mode and not from a flag.
   - A command in a function or loop is a single definition. It is also checked with the arguments of
@@ -207,9 +211,11 @@ Notes:
   gets no note, because the meaning is the same.
 
 References:
-  - References are $KEY in a script, also for envsubst, var.key in Terraform, and a secretRef. In a
-    Makefile or a Compose file, $$ means $. In JSON, in properties and in single quotes, a dollar
-    sign is text. There, $NAME or ${NAME} gets a note, except within a password.
+  - References are $KEY in a script, also for envsubst, var.key in Terraform, and a secretRef. In
+    JSON, in properties and in single quotes, a dollar sign is text. There, $NAME or ${NAME} gets a
+    note, except within a password.
+  - Quotes don't protect a reference of make or Compose, or $(NAME) in YAML. In a Makefile, a
+    Compose file and the command of a container of Kubernetes, $$ means $, also in a guide.
   - A reference with several values, such as each.key or a variable that is set again, becomes a
     separate variable for each link.
   - Formats other than Terraform and scripts get the text of a reference, with a note.
@@ -250,6 +256,8 @@ ACLs:
 const comparisonReference = `
 Comparing definitions with existing links:
   - A config, link or mirror topic that the definitions lack stays unchanged.
+  - A link or mirror topic that a script creates under a condition gets its steps, and a
+    warning. Each target of a Makefile counts as wanted.
   - A definition for another cluster, such as the other half of a link, gets no step. Make
     a separate plan for that cluster.
   - A definition that may be for another cluster gets no step. An error says what is

@@ -8,6 +8,7 @@ import (
 
 func TestVariableDoesNotBecomeText(t *testing.T) {
 	const create, compose = "CREATE --source-api-key KEY1 --source-api-secret ", "services:\n  link:\n    command: "
+	const pod = "kind: Pod\nspec:\n  containers:\n    - command: [sh, -c]\n      args:\n        - |\n          "
 	for name, text := range map[string]string{
 		"array":                      "a=(--source-api-key KEY1 --source-api-secret \"$SECRET\")\nCREATE \"${a[@]}\"",
 		"array grows":                "a=(--source-api-key KEY1)\na+=(--source-api-secret ${SECRET})\nCREATE \"${a[@]}\"",
@@ -22,6 +23,16 @@ func TestVariableDoesNotBecomeText(t *testing.T) {
 		"compose.yml: single quotes": compose + create + "'${SECRET}'\n",
 		"compose.yml: list":          compose + "[" + strings.ReplaceAll(parts.Replace(create), " ", ", ") + "'${SECRET}']\n",
 		"job.yml: of Kubernetes":     "command: [" + strings.ReplaceAll(parts.Replace(create), " ", ", ") + "'$(SECRET)']\n",
+		"pod.yml: single quotes":     pod + create + "'$(SECRET)'\n",
+		"pod.yml: small letters":     pod + create + "'$(secret)'\n",
+		"pod.yml: of the shell":      pod + create + "\"$${SECRET}\"\n",
+		"pod.yml: in a file": pod + "cat > link.config <<'E'\n          security.protocol=SASL_SSL\n          sasl.mechanism=PLAIN\n          " +
+			"sasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule required username='KEY1' password='$(SECRET)';\n          E\n          CREATE FILE\n",
+		"pod in a script":         "kubectl apply -f - <<'E'\n" + pod + create + "'$(SECRET)'\nE\n",
+		"pipeline.yml: macro":     "steps:\n  - script: " + create + "'$(SECRET)'\n",
+		"README.md: of the shell": "```makefile\nlink:\n\t" + create + "$$SECRET\n```\n",
+		"README.md: of make":      "```make\nlink:\n\t" + create + "'$(SECRET)'\n```\n",
+		"README.md: no language":  "```\nlink:\n\t" + create + "\"$${SECRET}\"\n```\n",
 	} {
 		t.Run(name, func(t *testing.T) {
 			const template = "security.protocol=SASL_SSL\nsasl.mechanism=PLAIN\n" +
@@ -108,6 +119,24 @@ func TestDoubledDollar(t *testing.T) {
 			repository(t, map[string]string{fileOf(name): text + parts.Replace("CREATE --source-api-key K --source-api-secret 'pa$$word'\n")})
 			if _, out, _ := call("convert", "--to", "properties", fileOf(name)); !strings.Contains(out, want) {
 				t.Errorf("want the password %s:\n%s", want, out)
+			}
+		})
+	}
+}
+
+func TestDoubledDollarInAContainerOrAGuide(t *testing.T) {
+	const create, pod = "CREATE --source-api-key K --source-api-secret ", "containers:\n  - args:\n      - "
+	for name, c := range map[string]struct{ text, want string }{
+		"pod.yml: one":           {pod + create + "'pa$$word'\n", "pa$word"},
+		"pod.yml: no reference":  {pod + create + "'$$(WORD)'\n", "$(WORD)"},
+		"README.md: make":        {"```make\nlink:\n\t" + create + "'pa$$word'\n```\n", "pa$word"},
+		"README.md: Compose":     {"# Links\n\n```yaml\nservices:\n  link:\n    command: " + create + "'pa$$word'\n```\n", "pa$word"},
+		"README.md: shell after": {"```make\na:\n\tb\n```\n```sh\n" + create + "'pa$$word'\n```\n", "pa$$word"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			repository(t, map[string]string{fileOf(name): parts.Replace(c.text)})
+			if _, out, notes := call("convert", "--to", "properties", fileOf(name)); !strings.Contains(out, c.want) || strings.Contains(notes, "refers to") {
+				t.Errorf("want the password %s as text:\n%s%s", c.want, out, notes)
 			}
 		})
 	}

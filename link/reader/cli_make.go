@@ -1,0 +1,117 @@
+package reader
+
+import (
+	"bytes"
+	"cmp"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/clusterlink-go/clusterlink/internal/linkctl/document"
+	"github.com/clusterlink-go/clusterlink/link"
+)
+
+// makeRule is a rule of a makefile. Only the recipes of its prerequisites certainly run before its own.
+type makeRule struct {
+	from, to      link.Offset
+	prerequisites []string
+	// mayChange has the last elements of the paths in the lines of its recipe that change a file.
+	mayChange map[string]bool
+}
+
+// makefile has the rules of a makefile in order, and by their targets.
+type makefile struct {
+	rules    []*makeRule
+	byTarget map[string][]*makeRule
+}
+
+var (
+	// ruleOrRecipe matches the targets and the prerequisites of a rule, or a line that is continued or part of a recipe.
+	ruleOrRecipe = regexp.MustCompile(`(?m)^(?:([^\s:=#][^:=#\n]*):+([^:=\n](?:\\\r?\n|.)*)?|(?:\t|.*\\\r?\n)(?:\\\r?\n|.)*)$`)
+	changesFile  = regexp.MustCompile(`[^2>]>>?[^&]|\b(?:tee|cp|mv|rm|(?:sed|perl|yq) .*-i)\b`)
+	pathWord     = regexp.MustCompile(`[^\s"'<>|;&]+`)
+)
+
+func hasRecipes(text []byte) bool { return bytes.Contains(text, []byte("\n\t")) && target.Match(text) }
+
+func looksLikeMakefile(text []byte) bool {
+	return hasRecipes(text) && !bytes.HasPrefix(text, []byte("#!"))
+}
+
+// readMakefile reads the commands of a makefile. It has no constants, because an argument of make overrides a variable.
+func (s *script) readMakefile(text *document.Fragment, runs bool) {
+	m, constants := &makefile{byTarget: map[string][]*makeRule{}}, s.constants
+	for _, at := range ruleOrRecipe.FindAllSubmatchIndex(text.Text, maxCommands) {
+		line := text.Text[at[0]:at[1]]
+		if at[2] >= 0 {
+			prerequisites, _, _ := strings.Cut(string(text.Text[at[3]:at[1]]), "#")
+			r := &makeRule{from: text.Place(at[0]), prerequisites: strings.Fields(strings.TrimLeft(prerequisites, ":")), mayChange: map[string]bool{}}
+			m.rules = append(m.rules, r)
+			for name := range strings.FieldsSeq(string(text.Text[at[2]:at[3]])) {
+				m.byTarget[name] = append(m.byTarget[name], r)
+			}
+		} else if line[0] != '\t' || m.rules == nil {
+			continue
+		}
+
+		r := m.rules[len(m.rules)-1]
+		r.to = text.Place(at[1] - 1)
+		if changesFile.Match(line) {
+			for _, word := range pathWord.FindAll(line, -1) {
+				r.mayChange[path.Base(string(word))] = true
+			}
+		}
+	}
+
+	s.makefile, s.constants, s.filledFirst = m, nil, true
+	s.read(s.unescaped(text), 0, runs)
+	s.makefile, s.constants, s.filledFirst = nil, constants, false
+}
+
+// ruleAt returns the rule that contains an offset, nil if there is none.
+func (m *makefile) ruleAt(at link.Offset) *makeRule {
+	i, _ := slices.BinarySearchFunc(m.rules, at, func(r *makeRule, at link.Offset) int { return cmp.Compare(r.to, at) })
+	if i == len(m.rules) || at < m.rules[i].from {
+		return nil
+	}
+	return m.rules[i]
+}
+
+// otherTarget stands for the rules that make a file unknown.
+var otherTarget = &branch{}
+
+// maxPrerequisites is how many prerequisites of a rule are followed, with theirs.
+const maxPrerequisites = 200
+
+// dependsOnTargets reports whether the file in a word may differ from what was read above it: the last change is by a rule
+// that need not run, or a prerequisite below changes it. Name is the path of the file.
+func (s *script) dependsOnTargets(w *document.Fragment, name string) bool {
+	m := s.makefile
+	if m == nil {
+		return false
+	}
+	user, writer := m.ruleAt(s.cmd.offset()), m.ruleAt(s.writtenAt[name])
+	if user == nil || user == writer {
+		return false
+	}
+
+	run, followed := []*makeRule{user}, 0
+	for i := 0; i < len(run); i++ {
+		if r := run[i]; r.from > user.to && (r.mayChange[path.Base(name)] || r.mayChange[path.Base(w.String())]) {
+			return true
+		}
+		for _, prerequisite := range run[i].prerequisites {
+			followed += 1 + len(m.byTarget[prerequisite])
+			if followed > maxPrerequisites {
+				return true
+			}
+			for _, r := range m.byTarget[prerequisite] {
+				if !slices.Contains(run, r) {
+					run = append(run, r)
+				}
+			}
+		}
+	}
+	return writer != nil && !slices.Contains(run, writer)
+}
