@@ -476,6 +476,31 @@ func TestSharesAreReleasedOnce(t *testing.T) {
 	})
 }
 
+func TestAWatchThatAlwaysFailsIsRepeatedWithPausesAndLoggedOnce(t *testing.T) {
+	for _, cause := range []error{kv.ErrCompacted, errors.New("no permission to watch")} {
+		withAndWithoutLeases(t, func(t *testing.T, r *workRig) {
+			b := r.connect()
+			var watches atomic.Int64
+			b.ReplaceWatch(func(context.Context, string, kv.Revision) iter.Seq2[kv.Change, error] {
+				watches.Add(1)
+				time.Sleep(time.Millisecond)
+				return func(yield func(kv.Change, error) bool) { yield(kv.Change{}, cause) }
+			})
+			c := r.open(b, store.Options{Host: "a"})
+			r.fill(c, 1)
+			loop := r.run(c, nil)
+			time.Sleep(3 * time.Second)
+
+			if n, logged := watches.Load(), strings.Count(r.log.String(), cause.Error()); n > 40 || logged != 1 {
+				t.Errorf("%v: %d watches and %d warnings in 3 seconds", cause, n, logged)
+			}
+			if err := loop.after(10 * time.Second).err; cause != kv.ErrCompacted && !strings.Contains(fmt.Sprint(err), cause.Error()) {
+				t.Errorf("Work has ended with %v, want the cause %q", err, cause)
+			}
+		})
+	}
+}
+
 func TestDeafWatchIsNoticed(t *testing.T) {
 	withAndWithoutLeases(t, func(t *testing.T, r *workRig) {
 		b := r.connect()
