@@ -95,13 +95,18 @@ func TestManyTopicsBeginAtATimestampThatIsSlowToFind(t *testing.T) {
 // readOld reads the first record of the topic t as a new link does, and returns the answer.
 func (s *copying) readOld(ctx context.Context) host.ReadAnswer {
 	s.t.Helper()
+	answer, err := s.Source().Read(ctx, s.requestOld(ctx))
+	s.must(err)
+	return answer
+}
+
+func (s *copying) requestOld(ctx context.Context) host.ReadRequest {
+	s.t.Helper()
 	described, err := s.Source().Describe(ctx, host.DescribeRequest{Topics: []host.TopicQuery{{Name: "t"}}})
 	s.must(err)
 	topic := described.Topics["t"]
 	span := host.Span{Topic: "t", TopicID: topic.ID, Leader: topic.Leaders[0], MaxBytes: 100}
-	answer, err := s.Source().Read(ctx, host.ReadRequest{Spans: []host.Span{span}, MaxBytes: 100})
-	s.must(err)
-	return answer
+	return host.ReadRequest{Spans: []host.Span{span}, MaxBytes: 100}
 }
 
 // once returns a hook that holds the next Read of the log.
@@ -171,6 +176,29 @@ func TestRunWaitsAWhileForTheCallsOfOtherClusters(t *testing.T) {
 			time.Sleep(2 * time.Minute)
 		})
 	}
+}
+
+func TestADescriptionThatOutlastsRunIsFollowedByNoRead(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		east, west := newMirrored(t, nil)
+		west.stop()
+		request := east.requestOld(t.Context())
+		h := newHang(t, true)
+		east.setHook(func(ctx context.Context, method, topic string) error {
+			if method == "Read" {
+				t.Error("the log is read after Run")
+			}
+			return h.in("Describe")(ctx, method, topic)
+		})
+		_, err := east.Source().Read(t.Context(), request)
+		east.must(err)
+		east.stop()
+		if h.waiting.Load() == 0 {
+			t.Fatal("no description was left behind")
+		}
+		h.end()
+		time.Sleep(time.Second)
+	})
 }
 
 func TestAfterRunARequestWaitsForItsOwnCalls(t *testing.T) {

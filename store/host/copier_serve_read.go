@@ -210,8 +210,8 @@ func (l *servedLog) read(ctx context.Context, span *Span, maxBytes int) (*readin
 		l.isDescribed = true
 	}
 	switch {
-	case l.err != nil:
-		return nil, l.err
+	case l.err != nil, ctx.Err() != nil:
+		return nil, cmp.Or(l.err, ctx.Err())
 	case l.readTerm != span.Leader.Term || !span.isIn(&l.info):
 		return nil, errTermEnded
 	case span.From == l.info.EndOffsets[span.Partition]:
