@@ -2,6 +2,7 @@ package host_test
 
 import (
 	"context"
+	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -39,6 +40,40 @@ func TestAPauseFreesTheSourceWhileTheMirrorTopicsLogHangs(t *testing.T) {
 		time.Sleep(20 * time.Second)
 		west.wantValues("t", "a", "b", "c")
 		west.wantShown("", 0, true)
+	})
+}
+
+func TestAReversalCanBeGivenUpWhileNoHostOfTheSourceWorks(t *testing.T) {
+	bubbleRun(t, "the source's Run has ended", func(t *testing.T) {
+		east, west := newMirrored(t, nil)
+		east.stop()
+		west.alter(link.ReverseAndStart, "t")
+		time.Sleep(55 * time.Second)
+		if m := west.mirror("t"); m.Status != link.MirrorPendingSynchronize || m.State.Transition != "" {
+			t.Errorf("the topic is %s with the reason %q, want a pending one without a reason", m.Status, m.State.Transition)
+		}
+
+		for _, wait := range []time.Duration{10 * time.Second, 5 * time.Minute} {
+			time.Sleep(wait)
+			if text := west.mirror("t").Reason.ErrorMessage; !strings.Contains(text, "the other cluster does not confirm that") {
+				t.Errorf("the reason is %q", text)
+			}
+			if west.host.Monitor().Status().Err() == nil {
+				t.Error("the health is green")
+			}
+		}
+		west.alter(link.Pause, "t")
+		east.start()
+		west.await("the source admits producers", 5*time.Second, func() bool { return east.tryProduce("t", 0, "b") == nil })
+	})
+
+	bubbleRun(t, "it begins again", func(t *testing.T) {
+		east, west := newMirrored(t, nil)
+		east.stop()
+		west.alter(link.ReverseAndStart, "t")
+		time.Sleep(2 * time.Minute)
+		east.start()
+		west.await("the reversal has ended", 30*time.Second, func() bool { return west.tryProduce("t", 0, "b") == nil })
 	})
 }
 

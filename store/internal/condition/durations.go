@@ -14,8 +14,8 @@ const (
 	stuckAfter, transactionAfter = 20 * time.Second, 5 * time.Second
 	// briefWait is for a verb that waits for a cause with [logcheck.Cause].Brief.
 	briefWait = 5 * time.Second
-	// longWait is the least time for a duty that only answers "not yet".
-	longWait = time.Minute
+	// LongWait is the least time for a duty that only answers "not yet".
+	LongWait = time.Minute
 	// longFence is for a reversal whose source is fenced.
 	longFence = time.Minute
 	// timeoutLead is added to longFence while an attempt runs. Its timeout may be a minute too, and tells more.

@@ -17,6 +17,7 @@ func TestKindsOfStoredTexts(t *testing.T) {
 
 		"the reversal has kept the source topic read-only for more than a minute; wait for its end":     condition.KindLongFence,
 		"the reversal has kept the source topic read-only for more than a minute, if the source's link": condition.KindLongFence,
+		"the reversal has kept the source topic read-only for more than a minute, but the other":        condition.KindLongFence,
 
 		"the source throttles the link, so the copy advances slowly":                             condition.KindStall,
 		"a transaction is open in partition 3":                                                   condition.KindStall,

@@ -89,7 +89,7 @@ type Waited struct {
 	Timeout time.Duration
 }
 
-func (e Waited) limit() time.Duration { return max(e.Timeout, longWait) }
+func (e Waited) limit() time.Duration { return max(e.Timeout, LongWait) }
 
 func (e Waited) apply(c *Condition, now time.Time) {
 	f := c.edit()
@@ -123,6 +123,9 @@ func IsFenced(s *fsm.MirrorState) bool {
 // LongFenceText is the text of [View.LongFence]. A reversal looks at the source's half again only after the backlog.
 const LongFenceText = longFencePrefix + ", if the source's link was not deleted with force; " +
 	"wait for its end, or request a pause to give it up, unless the server's policy is strict"
+
+// UnconfirmedFenceText is for a fence that has begun, but does not end. Without a reason, nobody could give the reversal up.
+const UnconfirmedFenceText = longFencePrefix + ", but the other cluster does not confirm that; check its health"
 
 // longFencePrefix is the part of LongFenceText that every release has stored.
 const longFencePrefix = "the reversal has kept the source topic read-only for more than a minute"
