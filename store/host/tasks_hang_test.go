@@ -268,6 +268,27 @@ func TestAReadThatWasLeftKeepsItsLimitAndEndsWithRun(t *testing.T) {
 	})
 }
 
+func TestLivenessFailsWhileRunCannotEndForACallThatWasLeft(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		west := newMirroredWithTasks(t, "t", "z")
+		h := newHang(t, true)
+		defer h.end()
+		west.setHook(h.in("ReadConfigs"))
+		time.Sleep(90 * time.Second)
+
+		monitor := west.host.Monitor()
+		go west.stop()
+		time.Sleep(59 * time.Second)
+		if err := monitor.Status().Liveness(); err != nil {
+			t.Errorf("within the first minute: %v", err)
+		}
+		time.Sleep(2 * time.Second)
+		if status := monitor.Status(); !status.Running || status.Liveness() == nil || status.Err() == nil {
+			t.Errorf("after a minute, the status is %+v", status)
+		}
+	})
+}
+
 // newSyncedTopics returns when the topics have the offset 40 of one group. The next round of offsets is 20 seconds away.
 func newSyncedTopics(t *testing.T, topics ...string) (west *copying, tasks *slowTasks, logged *lockedLog) {
 	logged = &lockedLog{}
