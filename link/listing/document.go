@@ -54,7 +54,7 @@ func (l *Listing) document(whole string) error {
 			}
 			text, read, l.fromOthers = text[n:], read || about, l.fromOthers || about
 			if !about {
-				other = cmp.Or(other, fmt.Errorf("%w: %w", ErrUnknown, errOther))
+				other = cmp.Or(other, errOther)
 			}
 			continue
 		case first == "", curlNote.MatchString(first), emptyPrompt.MatchString(first), wikiMark.MatchString(first):
@@ -253,16 +253,12 @@ func endsTable() func(line string) bool {
 
 // splitWhere splits a text before the first line for which ends returns true; its own first line is not asked.
 func splitWhere(text string, ends func(line string) bool) (part, rest string) {
-	at := strings.IndexByte(text, '\n') + 1
-	for at > 0 && at < len(text) {
-		n := strings.IndexByte(text[at:], '\n') + 1
-		if n == 0 {
-			n = len(text) - at
-		}
-		if ends(strings.TrimRight(text[at:at+n], "\r\n")) {
+	at := 0
+	for line := range strings.Lines(text) {
+		if at > 0 && ends(strings.TrimRight(line, "\r\n")) {
 			return text[:at], text[at:]
 		}
-		at += n
+		at += len(line)
 	}
 	return text, ""
 }

@@ -49,7 +49,7 @@ func (l *Listing) json(document []byte) error {
 		default: // output of the confluent command, whose members have the names of its table columns
 			var members map[string]any
 			if json.Unmarshal(item, &members) != nil {
-				return fmt.Errorf("%w: %w", ErrUnknown, errOther)
+				return errOther
 			}
 			err = l.object(members)
 		}
@@ -150,7 +150,7 @@ func (l *Listing) object(members map[string]any) error {
 		r = append(r, newField(name, scalar(members[name])))
 	}
 	if !l.add(r) {
-		return fmt.Errorf("%w: %w", ErrUnknown, errOther)
+		return errOther
 	}
 	return nil
 }

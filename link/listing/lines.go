@@ -75,7 +75,7 @@ func (l *Listing) lines(text string) error {
 		}
 	}
 	if len(l.Links)+len(l.Mirrors)+len(l.Configs) == before && configsOf == "" && replicas.columns == nil {
-		return fmt.Errorf("%w: %w", ErrUnknown, errOther)
+		return errOther
 	}
 	return nil
 }

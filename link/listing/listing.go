@@ -60,7 +60,7 @@ const UnknownPartition = -1
 var ErrUnknown = errors.New("listing: not a list or description of cluster links or mirror topics, such as confluent kafka link list prints")
 
 // errOther is the reason for an output that can be read, but is not about links.
-var errOther = errors.New("it is not about links")
+var errOther = fmt.Errorf("%w: it is not about links", ErrUnknown)
 
 const maxBytes = 64 << 20
 

@@ -1,7 +1,6 @@
 package listing
 
 import (
-	"fmt"
 	"regexp"
 	"strings"
 )
@@ -21,7 +20,7 @@ func (l *Listing) objectList(text string) error {
 	var r record
 	end := func() error {
 		if len(r) > 0 && !l.addObject(r) {
-			return fmt.Errorf("%w: %w", ErrUnknown, errOther)
+			return errOther
 		}
 		r = nil
 		return nil
@@ -112,7 +111,7 @@ func (l *Listing) objectTable(text string) error {
 			r = append(r, newField(cell(names, i), cell(line, i)))
 		}
 		if !l.addObject(r) {
-			return fmt.Errorf("%w: %w", ErrUnknown, errOther)
+			return errOther
 		}
 	}
 	return nil

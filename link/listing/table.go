@@ -2,7 +2,6 @@ package listing
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"strings"
 
@@ -79,7 +78,7 @@ func (l *Listing) table(lines []string) error {
 	}
 	for _, r := range rows {
 		if !l.add(r) {
-			return fmt.Errorf("%w: %w", ErrUnknown, errOther)
+			return errOther
 		}
 	}
 	return nil

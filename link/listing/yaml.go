@@ -64,7 +64,7 @@ func (l *Listing) yaml(text string) error {
 		}
 	}
 	if !known {
-		return fmt.Errorf("%w: %w", ErrUnknown, errOther)
+		return errOther
 	}
 	return nil
 }
@@ -81,7 +81,7 @@ func (l *Listing) yamlDocument(text string) error {
 	for _, item := range items {
 		members, ok := item.(map[string]any)
 		if !ok {
-			return fmt.Errorf("%w: %w", ErrUnknown, errOther)
+			return errOther
 		}
 		var err error
 		if members["data"] != nil || members["kind"] != nil { // of the API
