@@ -89,11 +89,8 @@ func (s *script) checkContentType(name *document.Fragment, c *curl) {
 	if len(c.data) == 0 || c.get || c.mayBeJSON || c.hidden != nil || s.cmd.cut.IsValid() || c.method == "GET" || c.method == "DELETE" {
 		return
 	}
-	s.rest = append(s.rest, link.Finding{
-		Code: codes.NotJSON, Offset: name.From,
-		Detail: "curl does not send the body as application/json, the only type that the API lists",
-		Cure:   "Add -H 'Content-Type: application/json'.",
-	})
+	s.addRest(codes.NotJSON, name.From, "curl does not send the body as application/json, the only type that the API lists",
+		"Add -H 'Content-Type: application/json'.")
 }
 
 // checkEndpoint reports a wrong address of the API, and the misnamed variables of a request that creates no link.

@@ -34,7 +34,7 @@ func (s *script) checkRequiredFlags(c *cli, tool string, does *contract.Command)
 	default:
 		return
 	}
-	s.rest = append(s.rest, link.Finding{Code: codes.MissingField, Offset: c.at, Detail: "the command has no " + missing + ", which the tool requires", Cure: cure})
+	c.reject(codes.MissingField, c.at, "the command has no "+missing+", which the tool requires", cure)
 }
 
 // checkLinkFlag reports a command of the Confluent CLI on mirror topics without --link, which all but the list require.
@@ -101,11 +101,8 @@ func (s *script) checkQuotedVariables(i *Item) {
 			continue
 		}
 		if at := c.ValueOffset + link.Offset(m[2]); s.quoted[at] || s.quoted[at+1] { // JSON has a quotation mark before it
-			s.rest = append(s.rest, link.Finding{
-				Code: codes.StrayArgument, Offset: at,
-				Detail: "the end word of the here-document is in quotes, so its variables are sent as they are written",
-				Cure:   "Remove the quotes around the word after <<.",
-			})
+			s.addRest(codes.StrayArgument, at, "the end word of the here-document is in quotes, so its variables are sent as they are written",
+				"Remove the quotes around the word after <<.")
 			return
 		}
 	}
@@ -141,10 +138,8 @@ func (s *script) checkVariableName(value string, at link.Offset) {
 	for _, m := range usedVariable.FindAllStringSubmatch(value, -1) {
 		if line := s.mentioned[m[1]+"="]; line.IsValid() && s.assignments[m[1]] == 0 && !s.filledFirst && bytes.HasPrefix(s.disk.text, []byte("#!")) {
 			delete(s.mentioned, m[1]+"=")
-			s.rest = append(s.rest, link.Finding{
-				Code: codes.StrayArgument, Offset: line,
-				Detail: "the line does not set " + shorten(m[1]) + ", because a space precedes the =", Cure: "Remove the spaces around the =.",
-			})
+			s.addRest(codes.StrayArgument, line, "the line does not set "+shorten(m[1])+", because a space precedes the =",
+				"Remove the spaces around the =.")
 		}
 	}
 
@@ -153,9 +148,7 @@ func (s *script) checkVariableName(value string, at link.Offset) {
 	isMeant := s.mentioned["sed"].IsValid() || s.mentioned["="+name].IsValid()
 	if isVariable && !isMeant && strings.Contains(name, "_") && strings.ToUpper(name) == name {
 		s.mentioned["="+name] = at
-		s.rest = append(s.rest, link.Finding{
-			Code: codes.WrongReference, Offset: at,
-			Detail: "the name of the variable " + shorten(name) + " is sent instead of its value", Cure: "Put $ before the name.",
-		})
+		s.addRest(codes.WrongReference, at, "the name of the variable "+shorten(name)+" is sent instead of its value",
+			"Put $ before the name.")
 	}
 }

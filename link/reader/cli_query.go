@@ -31,10 +31,8 @@ func (s *script) checkQuery(c *curl, op link.Operation) {
 			continue
 		}
 		if meant := link.NearestName(name, known...); meant != "" {
-			s.rest = append(s.rest, link.Finding{
-				Code: codes.StrayArgument, Offset: c.address.Place(m[2]),
-				Detail: "the API ignores the parameter " + fieldName(name), Cure: "Rename it to " + meant + ".",
-			})
+			s.addRest(codes.StrayArgument, c.address.Place(m[2]), "the API ignores the parameter "+fieldName(name),
+				"Rename it to "+meant+".")
 		}
 	}
 }
@@ -49,10 +47,7 @@ func (s *script) checkLinkIsNamed(d *draft, c *curl) {
 	}
 	isInBody := slices.ContainsFunc(d.Findings, func(f link.Finding) bool { return f.Pointer == LinkPointer })
 	if !nameParameter.Match(c.address.Text) && !mayHaveMore && !isInBody {
-		s.rest = append(s.rest, link.Finding{
-			Code: codes.MissingField, Offset: c.address.From,
-			Detail: "the address has no parameter " + link.ParamLinkName + ", which the API requires",
-			Cure:   "Add " + link.ParamLinkName + "=NAME to the address, after the question mark.",
-		})
+		s.addRest(codes.MissingField, c.address.From, "the address has no parameter "+link.ParamLinkName+", which the API requires",
+			"Add "+link.ParamLinkName+"=NAME to the address, after the question mark.")
 	}
 }

@@ -57,11 +57,8 @@ func (s *script) checkNameIsFree(o *Operation) {
 	name := o.names[0]
 	created, found := s.topics[[2]string{s.topicCluster(&o.context), s.symbol(name.Name)}]
 	if found && created.holds(o.Start, len(s.turns)) && !changingValue.MatchString(name.Name) {
-		s.rest = append(s.rest, link.Finding{
-			Code: codes.MirrorOverTopic, Offset: name.Offset,
-			Detail: "an earlier command creates an ordinary topic with the name of this mirror topic on the same cluster",
-			Cure:   "Create the ordinary topic on the source cluster.",
-		})
+		s.addRest(codes.MirrorOverTopic, name.Offset, "an earlier command creates an ordinary topic with the name of this mirror topic on the same cluster",
+			"Create the ordinary topic on the source cluster.")
 	}
 }
 

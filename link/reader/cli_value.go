@@ -96,7 +96,7 @@ func (c *cli) checkSharedVariable(does *contract.Command) {
 
 // reject adds a finding that does not change what the command means.
 func (c *cli) reject(code link.Code, at link.Offset, detail, cure string) {
-	c.script.rest = append(c.script.rest, link.Finding{Code: code, Offset: at, Detail: detail, Cure: cure})
+	c.script.addRest(code, at, detail, cure)
 }
 
 // checkChoice reports a word that is not one of the choices of a flag.

@@ -121,11 +121,8 @@ func (s *script) nameLostOperation(name *document.Fragment, c *curl) {
 		return containsOneOf(w.Text, "/mirrors", "/configs") && belowLink.Match(s.addressed(w).Text)
 	}
 	if slices.ContainsFunc(s.cmd.words[1:], isAddress) && (len(c.data) > 0 || sendsBody.MatchString(joinWords(s.cmd.words))) {
-		s.rest = append(s.rest, link.Finding{
-			Code: codes.NotRead, Offset: name.From,
-			Detail: "this seems to change a link or its mirror topics, but the request can't be followed",
-			Cure:   "To have it checked, give the path from /clusters on, and the body after -d.",
-		})
+		s.addRest(codes.NotRead, name.From, "this seems to change a link or its mirror topics, but the request can't be followed",
+			"To have it checked, give the path from /clusters on, and the body after -d.")
 	}
 }
 
@@ -145,11 +142,9 @@ func (s *script) notFollowed(at link.Offset, cure string) {
 func unfollowedItem(at link.Offset, cure string) Item {
 	d := newDraft()
 	d.Start, d.unread = at, "the command"
-	d.addFinding(link.Finding{
-		Code: codes.Elsewhere, Pointer: link.ConfigsPointer, Offset: at,
-		Detail: "this command seems to create a link, but it can't be followed, so the link was not read",
-		Cure:   cure,
-	})
+	f := unreadFinding("this command seems to create a link, but it can't be followed, so the link was not read", at)
+	f.Cure = cure
+	d.addFinding(f)
 	return d.Item
 }
 

@@ -19,10 +19,7 @@ func (f *File) Filled() *File {
 	if f.fill == nil {
 		return f
 	}
-	if filled := f.fill(); filled != nil {
-		return filled
-	}
-	return f
+	return f.fill()
 }
 
 // Overridable returns the plain texts that a script assigns to variables, in order, if it runs a file with source. That
@@ -46,7 +43,7 @@ func (f *File) fillByConstants(history variableHistory, around disk, format Form
 		c := &constants{variableHistory: &history, separators: document.Blanks, known: map[string]*constant{}}
 		filled := readWith(c, around, f.data, format).file(f.name, f.data, f.source)
 		if len(c.uses) == 0 {
-			return nil
+			return f
 		}
 		c.addOrigins(filled)
 		return filled

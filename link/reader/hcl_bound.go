@@ -6,6 +6,9 @@ import (
 
 	"github.com/hashicorp/hcl/v2"
 	"github.com/hashicorp/hcl/v2/hclsyntax"
+
+	"github.com/clusterlink-go/clusterlink/internal/lib/codes"
+	"github.com/clusterlink-go/clusterlink/link"
 )
 
 // Limits for the operators in an expression, the tokens in a file, and the digits of a number. The
@@ -19,12 +22,6 @@ const (
 	// maxHCLJoined is how many bytes the parser may copy while it joins the parts of a text one by one.
 	maxHCLJoined = 128 << 20
 )
-
-// hclExcess describes a text that exceeds a limit: the reason, the position, and a hint.
-type hclExcess struct {
-	At           int
-	Detail, Cure string
-}
 
 // hclToken matches a comment, a word, a sign or the end of a line.
 var hclToken = regexp.MustCompile(`(?m)^[ \t]*(?:#|//).*|[\pL\pN_][\pL\pN_-]*|[^ \t\r]`)
@@ -40,10 +37,13 @@ type hclLevel struct {
 
 // checkHCLBounds returns a problem if the parser would need too much time or memory, otherwise nil. The parser
 // has no limits of its own.
-func checkHCLBounds(data []byte) *hclExcess {
+func checkHCLBounds(data []byte) *link.Finding {
 	if len(data) > maxHCLTokens { // a token has at least one byte
 		if all := hclToken.FindAllIndex(data, maxHCLTokens+1); len(all) > maxHCLTokens {
-			return &hclExcess{all[maxHCLTokens][0], fmt.Sprintf("the file has more than %d HCL tokens", maxHCLTokens), "Split it into several files."}
+			return &link.Finding{
+				Code: codes.MalformedTerraform, Offset: link.At(all[maxHCLTokens][0]),
+				Detail: fmt.Sprintf("the file has more than %d HCL tokens", maxHCLTokens), Cure: "Split it into several files.",
+			}
 		}
 	}
 
@@ -87,7 +87,7 @@ func checkHCLBounds(data []byte) *hclExcess {
 			detail = fmt.Sprintf("an expression has more than %d operators and conditions, or more than %d brackets in each other", maxHCLChain, maxHCLChain/hclBracket)
 		}
 		if detail != "" {
-			return &hclExcess{At: t.Range.Start.Byte, Detail: detail}
+			return &link.Finding{Code: codes.MalformedTerraform, Offset: link.At(t.Range.Start.Byte), Detail: detail}
 		}
 	}
 	return nil

@@ -94,12 +94,7 @@ func (h *hclReader) embeddedText(f *found, text *document.Fragment) {
 // manifest reads a ClusterLink resource that is an object of Terraform.
 func (h *hclReader) manifest(f *found, e *hclsyntax.ObjectConsExpr) {
 	n := h.expr(e)
-	for inner := range n.Within() {
-		inner.At = h.borrowed.inOwnFile(inner.At)
-		for k := range inner.Fields {
-			inner.Fields[k].At = h.borrowed.inOwnFile(inner.Fields[k].At)
-		}
-	}
+	relocateNodes(n, h.borrowed.inOwnFile)
 
 	first := len(f.items)
 	newScript(f).readLinks(&manifests{links: []manifest{{Node: n}}})

@@ -100,12 +100,12 @@ const (
 var localSource = regexp.MustCompile(`\bsource\s*=\s*"\.\.?/`)
 
 func (w *workspace) read() {
-	var roots, others []string
-	for _, dir := range slices.Sorted(maps.Keys(w.inDir)) {
+	dirs := slices.Sorted(maps.Keys(w.inDir))
+	var roots []string
+	for _, dir := range dirs {
 		if slices.ContainsFunc(w.inDir[dir], func(name string) bool { return localSource.Match(w.texts[name]) }) {
 			roots = append(roots, dir)
 		}
-		others = append(others, dir)
 	}
 
 	called := map[string]bool{}
@@ -120,17 +120,18 @@ func (w *workspace) read() {
 		}
 	}
 
-	for _, dir := range others {
+	for _, dir := range dirs {
 		d := w.directory(dir)
 		for i, m := range d.modules {
-			scopes := d.scopes
-			if i > 0 {
+			scopes, results := d.scopes, w.results
+			if i > 0 { // another example shares its other files with the first module
+				results = map[*hclFile]*found{m.files[0]: w.results[m.files[0]]}
 				scopes = []*scope{{module: m, values: m.inputs, root: m.files[0].name}}
 			} else if scopes == nil {
 				scopes = []*scope{{module: m, values: m.inputs, root: dir}}
 			}
 			for _, s := range scopes {
-				s.read(w.resultsOf(m, i > 0), newBudget(disk{}))
+				s.read(results, newBudget(disk{}))
 			}
 		}
 		if d.skippedCalls {
@@ -155,14 +156,6 @@ func (w *workspace) noteSkipped(dir, detail string) {
 			f.operations[0].Findings = append(f.operations[0].Findings, note)
 		}
 	}
-}
-
-// resultsOf returns the results that reading a module adds to. Another example shares its other files with the first module.
-func (w *workspace) resultsOf(m *module, example bool) map[*hclFile]*found {
-	if example {
-		return map[*hclFile]*found{m.files[0]: w.results[m.files[0]]}
-	}
-	return w.results
 }
 
 // call is a block that calls the module in a local directory.

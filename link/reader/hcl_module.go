@@ -25,7 +25,7 @@ type module struct {
 	// locals maps the name of a local value to the first file that defines it.
 	locals map[string]*hclFile
 	// variables are the declarations of variables, inputs their values in the files of variables.
-	variables map[string]declaration
+	variables map[string]fileBlock
 	inputs    map[string]value
 	// overridden has the resources that a file of overrides changes.
 	overridden map[string]bool
@@ -44,7 +44,7 @@ type module struct {
 
 func newModule(files []*hclFile, inputs map[string]value) *module {
 	m := &module{
-		files: files, inputs: inputs, locals: map[string]*hclFile{}, variables: map[string]declaration{}, overridden: map[string]bool{},
+		files: files, inputs: inputs, locals: map[string]*hclFile{}, variables: map[string]fileBlock{}, overridden: map[string]bool{},
 		clusters: map[string]fileBlock{}, clusterSources: map[string]fileBlock{}, keys: map[string]fileBlock{},
 		declared: map[string]bool{}, labels: map[string][]string{},
 	}
@@ -55,7 +55,7 @@ func newModule(files []*hclFile, inputs map[string]value) *module {
 		}
 		for _, b := range f.blocks("variable") {
 			if len(b.Labels) == 1 {
-				m.variables[b.Labels[0]] = declaration{f, b.Body}
+				m.variables[b.Labels[0]] = fileBlock{b, f}
 			}
 		}
 		for _, b := range f.resources(clusterResource) {

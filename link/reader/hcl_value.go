@@ -33,12 +33,6 @@ func (s *scope) unbound() *scope {
 	return &scope{module: s.module, optional: s.optional, number: s.number, root: s.root}
 }
 
-// declaration is the block that declares a variable.
-type declaration struct {
-	file *hclFile
-	*hclsyntax.Body
-}
-
 // value is an expression with the file and the scope that it stands in. In a file in JSON, it is a node instead.
 type value struct {
 	file  *hclFile
@@ -65,13 +59,13 @@ func (h *hclReader) lookUp(kind, name string) (v value, certain bool) {
 	if kind != "var" {
 		return value{}, false
 	}
-	if given, isGiven := h.scope.values[name]; isGiven && (!isDeclared || declared.Attributes["sensitive"] == nil) {
+	if given, isGiven := h.scope.values[name]; isGiven && (!isDeclared || declared.Body.Attributes["sensitive"] == nil) {
 		given.scope = cmp.Or(given.scope, h.scope.unbound())
 		return given, true
-	} else if isGiven || !isDeclared || declared.Attributes["default"] == nil {
+	} else if isGiven || !isDeclared || declared.Body.Attributes["default"] == nil {
 		return value{}, false
 	}
-	return value{file: declared.file, scope: h.scope, expr: declared.Attributes["default"].Expr}, h.scope.called
+	return value{file: declared.file, scope: h.scope, expr: declared.Body.Attributes["default"].Expr}, h.scope.called
 }
 
 // evaluate returns a value, nil if there is none or the budget is used up.

@@ -49,17 +49,22 @@ const firstStandIn = link.Offset(2 * link.MaxBytes)
 
 // borrow replaces the offsets of a value from another file by stand-ins.
 func (b *borrowed) borrow(n *document.Node, file string, used link.Offset) {
-	standIn := func(at *link.Offset) {
-		if *at < firstStandIn {
-			*b = append(*b, borrowed{{otherPlace: otherPlace{file, *at}}}...)
-			*at = firstStandIn + link.Offset(len(*b)-1)
+	relocateNodes(n, func(at link.Offset) link.Offset {
+		if at < firstStandIn {
+			*b = append(*b, borrowed{{otherPlace: otherPlace{file, at}}}...)
+			at = firstStandIn + link.Offset(len(*b)-1)
 		}
-		(*b)[*at-firstStandIn].used = used
-	}
-	for m := range n.Within() {
-		standIn(&m.At)
-		for i := range m.Fields {
-			standIn(&m.Fields[i].At)
+		(*b)[at-firstStandIn].used = used
+		return at
+	})
+}
+
+// relocateNodes replaces the offsets of all values and fields within root.
+func relocateNodes(root *document.Node, at func(link.Offset) link.Offset) {
+	for n := range root.Within() {
+		n.At = at(n.At)
+		for i := range n.Fields {
+			n.Fields[i].At = at(n.Fields[i].At)
 		}
 	}
 }
@@ -74,15 +79,11 @@ func (b borrowed) inOwnFile(at link.Offset) link.Offset {
 
 // origins returns the origins of those places that are stand-ins.
 func (b borrowed) origins(places map[link.Pointer]link.Offset) map[link.Pointer]otherPlace {
-	var all map[link.Pointer]otherPlace
+	all := map[link.Pointer]otherPlace{}
 	for p, at := range places {
-		if at < firstStandIn {
-			continue
+		if at >= firstStandIn {
+			all[p] = b[at-firstStandIn].otherPlace
 		}
-		if all == nil {
-			all = map[link.Pointer]otherPlace{}
-		}
-		all[p] = b[at-firstStandIn].otherPlace
 	}
 	return all
 }
@@ -101,12 +102,7 @@ func (b borrowed) settleItem(i *Item) {
 	}
 	i.origins = b.origins(places)
 	i.relocated(b.inOwnFile)
-	for n := range i.block.Within() {
-		n.At = b.inOwnFile(n.At)
-		for k := range n.Fields {
-			n.Fields[k].At = b.inOwnFile(n.Fields[k].At)
-		}
-	}
+	relocateNodes(i.block, b.inOwnFile)
 }
 
 // settleOperation is settleItem for an operation.

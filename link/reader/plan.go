@@ -252,10 +252,7 @@ const DeleteTopic = contract.DeleteTopic
 // mirrorOperations adds the operations of the provider on a mirror topic; before or after
 // is nil if the topic does not exist then.
 func mirrorOperations(before, after *document.Node) []Operation {
-	n := after
-	if n == nil {
-		n = before
-	}
+	n := cmp.Or(after, before)
 	var list []Operation
 	add := func(name link.Operation) *Operation {
 		list = append(list, *newOperation(name, n.At))
@@ -277,8 +274,7 @@ func mirrorOperations(before, after *document.Node) []Operation {
 	was, wanted := before.Get("status"), after.Get("status")
 	switch {
 	case after == nil:
-		o := add(DeleteTopic)
-		o.looksAt(name.String(), n.At)
+		add(DeleteTopic).looksAt(name.String(), n.At)
 	case before == nil:
 		add(link.OpCreateMirror).mirror(source.String(), source.Place(), mirror.String(), mirror.Place())
 		if s := wanted.String(); s != "" && s != string(link.MirrorActive) {
@@ -287,8 +283,7 @@ func mirrorOperations(before, after *document.Node) []Operation {
 	case wanted.Scalar() && was.String() != wanted.Text:
 		providerVerb(add, wanted, name, cmp.Or(contract.TerraformStopped[was.String()], link.MirrorStatus(was.String())))
 	default: // the provider only reads the topic
-		o := add(link.OpGetMirror)
-		o.looksAt(name.String(), name.Place())
+		add(link.OpGetMirror).looksAt(name.String(), name.Place())
 	}
 	return list
 }

@@ -294,10 +294,7 @@ func shellWord(parts []part) string {
 		}
 	}
 
-	if b.Len() == 0 {
-		return quote.Literal("")
-	}
-	return b.String()
+	return cmp.Or(b.String(), quote.Literal(""))
 }
 
 // variablePrefix keeps new variables apart from those that every shell has, such as USER.
