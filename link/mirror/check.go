@@ -62,7 +62,7 @@ func CheckName(name string, at link.Offset) []link.Finding {
 		detail = "a mirror can't be called " + name
 	case len(name) > 249:
 		detail = fmt.Sprintf("the name of the mirror has %d characters, at most 249 are allowed", len(name))
-	case strings.Trim(name, topicLetters) != "" || strings.ContainsFunc(name, func(r rune) bool { return !strings.ContainsRune(topicLetters, r) }):
+	case strings.ContainsFunc(name, func(r rune) bool { return !strings.ContainsRune(topicLetters, r) }):
 		if text.Templated(name) {
 			return nil
 		}
@@ -192,8 +192,8 @@ func (c *checker) matchesNoTopic(expression string) bool {
 
 // valueOf returns the value of a setting, and the setting itself. If the file does not set it, these are
 // the default and nil.
-func (c *checker) valueOf(name string) (string, *link.Config) {
-	if config := c.req.Lookup(name); config != nil {
+func valueOf(req *link.CreateRequest, name string) (string, *link.Config) {
+	if config := req.Lookup(name); config != nil {
 		return strings.TrimSpace(config.Value.Reveal()), config
 	}
 	k, _ := LookupKey(name)
@@ -202,17 +202,17 @@ func (c *checker) valueOf(name string) (string, *link.Config) {
 
 // together checks settings that depend on each other, and reports missing ones.
 func (c *checker) together() {
-	if groups, given := c.valueOf("groups.include"); given != nil && groups == "" {
+	if groups, given := valueOf(c.req, "groups.include"); given != nil && groups == "" {
 		c.at(codeBlank, given, "an empty list means all groups, not none", "Set groups.exclude=.* to copy no offsets.")
 	}
-	if acls, given := c.valueOf("acls.include"); given != nil && acls == "" {
+	if acls, given := valueOf(c.req, "acls.include"); given != nil && acls == "" {
 		c.at(codeBlank, given, "an empty list does not switch off the sync of ACLs: it may remove all ACLs of the destination", "Remove acls.include, or list the ACLs that both clusters should have.")
 	}
-	if acls, given := c.valueOf("acls.exclude"); given != nil && acls == ".*" {
+	if acls, given := valueOf(c.req, "acls.exclude"); given != nil && acls == ".*" {
 		c.at(codeBlank, given, "excluding all ACLs does not switch off their sync: it may remove all ACLs of the destination", "List the ACLs that both clusters should have in acls.include.")
 	}
-	include, given := c.valueOf("topics.include")
-	exclude, excluding := c.valueOf("topics.exclude")
+	include, given := valueOf(c.req, "topics.include")
+	exclude, excluding := valueOf(c.req, "topics.exclude")
 	if in, out := selects(include, ""), selects(include, exclude); given != nil && len(in.include) > 0 && !text.TemplatedExpression(include+","+exclude) {
 		name, _ := c.search.common(in)
 		if rest, sure := c.search.common(out); name != "" && rest == "" && sure {
@@ -222,20 +222,20 @@ func (c *checker) together() {
 	if !c.whole {
 		return
 	}
-	if servers, given := c.valueOf("bootstrap.servers"); servers == "" {
+	if servers, given := valueOf(c.req, "bootstrap.servers"); servers == "" {
 		f := link.Finding{Code: codeNoAddress, Key: "bootstrap.servers", Pointer: link.ConfigsPointer}
 		if given != nil {
 			f.Pointer, f.Offset = given.ValuePointer(), given.ValueOffset
 		}
 		c.findings = append(c.findings, f)
 	}
-	protocol, given := c.valueOf("security.protocol")
-	if _, mechanism := c.valueOf("sasl.mechanism"); given != nil && mechanism == nil && strings.HasPrefix(strings.ToUpper(protocol), "SASL_") {
+	protocol, given := valueOf(c.req, "security.protocol")
+	if _, mechanism := valueOf(c.req, "sasl.mechanism"); given != nil && mechanism == nil && strings.HasPrefix(strings.ToUpper(protocol), "SASL_") {
 		c.at(codeMechanism, given, "sasl.mechanism is missing: its default is GSSAPI in Apache's repository, and PLAIN in the prototype", "Set sasl.mechanism.")
 	}
 	var all []string
 	for name, what := range map[string]string{"topics.include": "topics but __.*", "groups.include": "consumer groups", "acls.include": "ACLs"} {
-		if value, given := c.valueOf(name); given == nil && value == ".*" && c.req.Lookup(strings.Replace(name, "include", "exclude", 1)) == nil {
+		if value, given := valueOf(c.req, name); given == nil && value == ".*" && c.req.Lookup(strings.Replace(name, "include", "exclude", 1)) == nil {
 			all = append(all, "all "+what)
 		}
 	}

@@ -1,6 +1,7 @@
 package mirror
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -31,11 +32,11 @@ const maxWays = 2000
 func Graph(list []Place) ([]Flow, [][]link.Finding, bool) {
 	g := &graph{places: list, names: map[string]string{}, found: make([][]link.Finding, len(list))}
 	for i := range list {
-		c := checker{req: list[i].Request}
-		id, _ := c.valueOf("source.cluster.id")
-		servers, _ := c.valueOf("bootstrap.servers")
-		include, _ := c.valueOf("topics.include")
-		exclude, _ := c.valueOf("topics.exclude")
+		req := list[i].Request
+		id, _ := valueOf(req, "source.cluster.id")
+		servers, _ := valueOf(req, "bootstrap.servers")
+		include, _ := valueOf(req, "topics.include")
+		exclude, _ := valueOf(req, "topics.exclude")
 		g.topics = append(g.topics, selects(include, exclude))
 		g.flows = append(g.flows, Flow{g.cluster(id + "," + servers), g.cluster(list[i].Cluster)})
 	}
@@ -79,9 +80,7 @@ func (g *graph) cluster(names string) string {
 		if g.names[name] == "" {
 			g.names[name] = name
 		}
-		if first == "" {
-			first = name
-		}
+		first = cmp.Or(first, name)
 		g.names[g.root(name)] = g.root(first)
 	}
 	return first
@@ -106,10 +105,9 @@ func (g *graph) pair(a, b int) {
 	if name, _ := g.common(g.topics[a], g.topics[b]); name != "" {
 		g.add(b, codeShared, fmt.Sprintf("%s also copies topics such as %s to this cluster, but a topic can belong to only one mirror", g.called(a), name))
 	}
-	if acls := func(i int) string {
-		value, _ := (&checker{req: g.places[i].Request}).valueOf("acls.include")
-		return value
-	}; g.flows[a].From != g.flows[b].From && (acls(a) == ".*" || acls(b) == ".*") {
+	aclsA, _ := valueOf(g.places[a].Request, "acls.include")
+	aclsB, _ := valueOf(g.places[b].Request, "acls.include")
+	if g.flows[a].From != g.flows[b].From && (aclsA == ".*" || aclsB == ".*") {
 		g.add(b, codeACLs, g.called(a)+" syncs ACLs from another cluster, and each mirror removes the ACLs that the other one adds")
 	}
 }

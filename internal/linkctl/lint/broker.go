@@ -1,7 +1,6 @@
 package lint
 
 import (
-	"bytes"
 	"cmp"
 	"fmt"
 	"path/filepath"
@@ -61,9 +60,8 @@ func mentionsServer(data []byte) bool { return mentions(data, "cp-server", "conf
 
 // readBrokers finds the brokers that a file of Docker Compose or a script starts.
 func readBrokers(data []byte) brokerFile {
-	has := func(word string) bool { return bytes.Contains(data, []byte(word)) }
 	if !mentionsServer(data) {
-		return brokerFile{hasSetting: has(copiesProperty) || has(copiesVariable)}
+		return brokerFile{hasSetting: mentions(data, copiesProperty, copiesVariable)}
 	}
 
 	clusters := map[string][]container{}
@@ -75,7 +73,7 @@ func readBrokers(data []byte) brokerFile {
 		}
 	}
 
-	f := brokerFile{single: map[string]bool{}, hasSetting: has(copiesProperty)}
+	f := brokerFile{single: map[string]bool{}, hasSetting: mentions(data, copiesProperty)}
 	for _, brokers := range clusters {
 		for _, c := range brokers {
 			for _, name := range c.names() {

@@ -53,11 +53,10 @@ func (s *Settings) add(more *Settings) {
 	s.Edition = cmp.Or(more.Edition, s.Edition)
 	s.LocalCluster = cmp.Or(more.LocalCluster, s.LocalCluster)
 	if len(more.Rules) > 0 {
-		s.Rules = maps.Clone(s.Rules)
-		if s.Rules == nil {
-			s.Rules = map[link.Code]validate.Severity{}
-		}
-		maps.Copy(s.Rules, more.Rules)
+		rules := map[link.Code]validate.Severity{}
+		maps.Copy(rules, s.Rules)
+		maps.Copy(rules, more.Rules)
+		s.Rules = rules
 	}
 }
 

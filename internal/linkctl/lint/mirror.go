@@ -88,9 +88,7 @@ func clientProblems(d *Definition, known validate.Problems) (problems validate.P
 		if !aboutClients.MatchString(string(p.Code)) || ofType || reported[p.Key] || p.Code == "sasl-mechanism-missing" {
 			continue
 		}
-		if p.Severity == validate.SeverityError {
-			p.Severity = validate.SeverityWarning
-		}
+		lower(&p)
 		problems = append(problems, p)
 	}
 	return problems

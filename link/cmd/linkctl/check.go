@@ -40,7 +40,7 @@ kinds are counted and leave the definition valid. A comment with an unknown code
 
 func runCheck(e *env, fs *flag.FlagSet) action {
 	o := checkOptions(e, fs, false, "", "the `ID` of the cluster that the request goes to; default: the one in the definition")
-	fs.BoolVar(&o.verbose, "v", false, "also list the skipped files of directories")
+	verbose := fs.Bool("v", false, "also list the skipped files of directories")
 	return func(files []string) int {
 		if len(files) == 0 {
 			return e.misuse("name a file, a directory or - for standard input")
@@ -57,7 +57,7 @@ func runCheck(e *env, fs *flag.FlagSet) action {
 		list = slices.DeleteFunc(list, func(d *lint.Definition) bool {
 			return d.Kind == lint.Operations && len(d.Read.Items) > 0 && max(len(d.Problems), len(d.Repeated), d.Baselined, d.Suppressed) == 0
 		})
-		if o.verbose {
+		if *verbose {
 			for _, d := range passed {
 				e.tell("%s: skipped: %s", d.Name, d.Passed)
 			}

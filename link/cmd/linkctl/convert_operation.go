@@ -60,12 +60,7 @@ func (c *converter) addOperations(all, chosen []*lint.Definition) {
 
 // onlyReads reports whether an operation changes nothing.
 func onlyReads(name link.Operation) bool {
-	for _, route := range link.Routes() {
-		if route.Operation == name {
-			return route.Method == "GET"
-		}
-	}
-	return false
+	return slices.ContainsFunc(link.Routes(), func(r link.Route) bool { return r.Operation == name && r.Method == "GET" })
 }
 
 // halvesFor returns the definitions, among those with its link's name, that an operation may be about.

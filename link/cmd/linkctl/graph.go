@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"errors"
 	"flag"
 	"fmt"
@@ -45,7 +46,7 @@ func runGraph(e *env, fs *flag.FlagSet) action {
 			return e.misuse("%v", err)
 		}
 		e.notify(g.list)
-		g.check(o, *at)
+		g.check(o, at)
 		g.addRequestedMirrors(o, list)
 		lint.HideSecrets(g.list)
 		if g.partial {
@@ -65,8 +66,8 @@ func runGraph(e *env, fs *flag.FlagSet) action {
 // for all definitions has the empty name.
 type locals map[string]string
 
-func localFlag(fs *flag.FlagSet) *locals {
-	at := &locals{}
+func localFlag(fs *flag.FlagSet) locals {
+	at := locals{}
 	fs.Func("local-cluster", "the id of the cluster that definitions go to: `[FILE[#N]=]ID`; may be repeated", func(s string) error {
 		file, id := "", s
 		if i := strings.LastIndexByte(s, '='); i >= 0 {
@@ -78,7 +79,7 @@ func localFlag(fs *flag.FlagSet) *locals {
 		if id == "" {
 			return errors.New("the id is empty")
 		}
-		(*at)[file] = id
+		at[file] = id
 		return nil
 	})
 	return at
@@ -102,10 +103,5 @@ func (at locals) resolve(list []*lint.Definition) error {
 
 // of returns the id of a definition's cluster, empty if unknown.
 func (at locals) of(d *lint.Definition) string {
-	for _, name := range []string{selector(d), lint.CleanName(d.Name), ""} {
-		if id, ok := at[name]; ok {
-			return id
-		}
-	}
-	return ""
+	return cmp.Or(at[selector(d)], at[lint.CleanName(d.Name)], at[""])
 }

@@ -63,7 +63,6 @@ func runKeys(e *env, fs *flag.FlagSet) action {
 		case *format == formatSchema:
 			return e.print(string(link.CreateRequestSchema()))
 		case len(names) > 0:
-			text := strings.Join(names, " ")
 			if k, ok := link.LookupKey(text); ok {
 				if *format == formatJSON {
 					return e.printJSON(newJSONKey(k))
@@ -149,8 +148,7 @@ func configExample(k *link.Key) string {
 }
 
 func configEntry(name, value string) string {
-	name, value = quoted(name), quoted(value)
-	return `{"name": ` + name + `, "value": ` + value + `}`
+	return `{"name": ` + quoted(name) + `, "value": ` + quoted(value) + `}`
 }
 
 func quoted(text string) string {

@@ -17,23 +17,15 @@ type jsonUnknown struct {
 	at string
 }
 
-// unread names the file or variable that contains unknown configs of the definition; it is
-// empty if all configs are known.
-func unread(d *lint.Definition) string {
-	name := d.Item.Unread()
-	if name == "" {
-		return ""
-	}
-	return "configs unknown: " + clean(name) + " was not read"
-}
-
 // unknowns lists the definitions whose links are unknown: a part of the definition was not
 // read, and the rest has no modes. Defaults can't replace them, as the unread part may set them.
 func unknowns(list []*lint.Definition) (all []jsonUnknown) {
 	for _, d := range list {
 		r := d.Item.Request
-		reason := unread(d)
-		if reason == "" && d.Item.Unknown() == "*" && !d.Item.Context().Excerpt && r.Lookup("link.mode") == nil {
+		reason := ""
+		if name := d.Item.Unread(); name != "" {
+			reason = "configs unknown: " + clean(name) + " was not read"
+		} else if d.Item.Unknown() == "*" && !d.Item.Context().Excerpt && r.Lookup("link.mode") == nil {
 			reason = "configs unknown: a part of the definition was not read"
 		}
 		if reason != "" && (r == nil || r.Lookup("link.mode") == nil || r.Lookup("connection.mode") == nil) {

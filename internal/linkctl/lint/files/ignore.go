@@ -41,8 +41,8 @@ func ignoresAbove(dir string) gitIgnores {
 		above = append(above, filepath.Dir(at))
 	}
 	var list gitIgnores
-	for i := len(above) - 1; i >= 0; i-- {
-		list = list.with(above[i])
+	for _, parent := range slices.Backward(above) {
+		list = list.with(parent)
 	}
 	return list
 }
@@ -81,8 +81,7 @@ func (list gitIgnores) with(dir string) gitIgnores {
 func (list gitIgnores) ignored(file string, dir bool) bool {
 	abs, _ := filepath.Abs(file) // fails if the working directory was deleted; then no rule matches
 	name := filepath.ToSlash(abs)
-	for i := len(list) - 1; i >= 0; i-- {
-		r := &list[i]
+	for _, r := range slices.Backward(list) {
 		if rest, below := strings.CutPrefix(name, strings.TrimSuffix(r.base, "/")+"/"); below && (dir || !r.dirs) && r.pattern.MatchString(rest) {
 			return !r.keep
 		}
