@@ -18,6 +18,7 @@ func TestFullServerPasses(t *testing.T) {
 
 // A Fetch may go on until its context is done, or wait for its waker, and a Drain may need several calls.
 func TestOtherStylesPass(t *testing.T) {
+	t.Parallel()
 	for _, style := range []string{"Fetch goes on", "Fetch has a waker", "Drain copies in batches"} {
 		t.Run(style, func(t *testing.T) {
 			t.Parallel()

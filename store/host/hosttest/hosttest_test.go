@@ -46,6 +46,7 @@ func mustPass(t *testing.T, open Open, opts Options, names ...string) {
 }
 
 func TestCorrectServersPass(t *testing.T) {
+	t.Parallel()
 	t.Run("it asks the store", func(t *testing.T) {
 		t.Parallel()
 		Run(t, openMemory(none, false), &Options{Quiet: 20 * time.Millisecond})
