@@ -70,12 +70,7 @@ func checkAllOffered(_ context.Context, p *pair) error {
 
 // mirror lets west mirror a topic of east with the records a and b.
 func (p *pair) mirror(ctx context.Context) error {
-	return inOrder(ctx,
-		p.east.createTopic,
-		p.east.produce("a", "b"),
-		p.west.createMirror,
-		p.west.gets("Fetch does not copy the source topic", "a", "b"),
-	)
+	return p.west.mirrorsNew("a", "b")(ctx)
 }
 
 func checkFetch(ctx context.Context, p *pair) error {
@@ -101,8 +96,7 @@ func checkDrain(ctx context.Context, p *pair) error {
 		p.mirror,
 		west.pause,
 		east.produce("c", "d"),
-		west.request(link.Promote),
-		west.becomes(link.MirrorStopped),
+		west.stopsBy(link.Promote),
 		west.has("Drain has returned before it had copied all records", "a", "b", "c", "d"),
 		west.stoppedAt("Drain", 4),
 
@@ -124,8 +118,7 @@ func checkStop(ctx context.Context, p *pair) error {
 	east, west := p.east, p.west
 	return inOrder(ctx,
 		p.mirror,
-		west.request(link.Failover),
-		west.becomes(link.MirrorStopped),
+		west.stopsBy(link.Failover),
 		west.stoppedAt("Stop", 2),
 
 		east.produce("too late"),
@@ -146,8 +139,7 @@ func checkCreateByDrain(ctx context.Context, p *pair) error {
 		east.produce("a", "b"),
 		west.skipFetch,
 		west.createMirror,
-		west.request(link.Promote),
-		west.becomes(link.MirrorStopped),
+		west.stopsBy(link.Promote),
 		west.has("Drain does not copy a topic that was never fetched", "a", "b"),
 	)
 }
@@ -158,8 +150,7 @@ func checkCreateByStop(ctx context.Context, p *pair) error {
 		east.createTopic,
 		west.skipFetch,
 		west.createMirror,
-		west.request(link.Failover),
-		west.becomes(link.MirrorStopped),
+		west.stopsBy(link.Failover),
 		west.wasCreatedByStop,
 		west.stoppedAt("Stop", 0),
 		west.produce("a"),
@@ -181,19 +172,16 @@ func checkTruncate(ctx context.Context, p *pair) error {
 	east, west := p.east, p.west
 	return inOrder(ctx,
 		p.mirror,
-		west.request(link.Failover),
-		west.becomes(link.MirrorStopped),
+		west.stopsBy(link.Failover),
 		east.produce("given up 1", "given up 2"),
 		west.produce("c"),
 
-		east.request(link.TruncateAndRestore),
-		east.becomes(link.MirrorActive),
+		east.restores,
 		east.gets("after Truncate, the topic does not become a copy of the other one", "a", "b", "c"),
 		east.callLate(fsm.Truncate),
 		east.has("a repeated Truncate removes records that were copied since", "a", "b", "c"),
 
-		east.request(link.Promote),
-		east.becomes(link.MirrorStopped),
+		east.stopsBy(link.Promote),
 		east.produce("d"),
 		east.callLate(fsm.Truncate),
 		east.has("a repeated Truncate removes records of producers", "a", "b", "c", "d"),
@@ -223,7 +211,7 @@ func checkStopAlone(ctx context.Context, p *pair) error {
 	}
 
 	return inOrder(ctx,
-		named("a failover needs the other cluster", west.request(link.Failover), west.becomes(link.MirrorStopped)),
+		named("a failover needs the other cluster", west.stopsBy(link.Failover)),
 		west.wasCreatedByStop,
 	)
 }
@@ -271,7 +259,7 @@ func checkLateAppend(ctx context.Context, p *pair) error {
 	written := make(chan struct{})
 	failOver := func(ctx context.Context) error {
 		defer close(written)
-		return inOrder(ctx, west.request(link.Failover), west.becomes(link.MirrorStopped), west.produce("x"))
+		return inOrder(ctx, west.stopsBy(link.Failover), west.produce("x"))
 	}
 	resume := func(context.Context) error {
 		happens(time.After(p.Quiet), written)

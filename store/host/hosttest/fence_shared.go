@@ -27,10 +27,7 @@ func (p *pair) checkSharedWrites(ctx context.Context) error {
 
 	story := func(name string, reverse func(*topic, context.Context) error) step {
 		source, mirror := p.newTopics(p.east.side, mainRoute, name)
-		return all(
-			source.createTopic, source.produce("a"), mirror.createMirror, mirror.gets("Fetch does not copy the source topic", "a"),
-			func(ctx context.Context) error { return reverse(source, ctx) },
-		)
+		return all(mirror.mirrorsNew("a"), func(ctx context.Context) error { return reverse(source, ctx) })
 	}
 	if err := together(ctx, story("slow", (*topic).reverseDuringSharedWrite), story("racing", (*topic).reverseDuringProducers)); err != nil {
 		return err

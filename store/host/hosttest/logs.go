@@ -127,22 +127,14 @@ func offers[I any](p *pair, name string) error {
 
 // does calls a method of the server that must succeed.
 func (s *side) does(method string, call func(context.Context) error) step {
-	return func(ctx context.Context) error {
-		ctx, cancel := context.WithTimeout(ctx, s.Timeout)
-		defer cancel()
-
-		if err := call(ctx); err != nil {
-			return fmt.Errorf("%s of %s fails: %w", method, s.id, err)
-		}
-		return nil
-	}
+	return func(ctx context.Context) error { return s.once(ctx, method+" of "+s.id+" fails", call) }
 }
 
 func (l log) grow(ctx context.Context) error { return l.setPartitions(l.index + 1)(ctx) }
 
 // create creates the topic with records.
 func (l log) create(records ...string) step {
-	return func(ctx context.Context) error { return inOrder(ctx, l.createTopic, l.grow, l.produce(records...)) }
+	return all(l.createTopic, l.grow, l.produce(records...))
 }
 
 func (l log) produce(records ...string) step { return l.produceTo(l.index, records...) }
@@ -223,9 +215,7 @@ func (l log) spans(message string, start, end int64) step {
 
 // mirrors creates the mirror topic, and waits for its entries.
 func (l log) mirrors(want []Entry) step {
-	return func(ctx context.Context) error {
-		return inOrder(ctx, l.createMirror, l.gets("Fetch does not copy the records at their offsets", want))
-	}
+	return all(l.createMirror, l.gets("Fetch does not copy the records at their offsets", want))
 }
 
 // copiesB is fetchesAgain for a log with the record a. A later CheckSource has nothing to store, so it succeeds.
@@ -242,19 +232,15 @@ func (l log) stops(verb link.Verb, end int64) step {
 		}
 		return err
 	}
-	return func(ctx context.Context) error {
-		return inOrder(ctx, l.request(verb), l.becomes(link.MirrorStopped), checkEnd)
-	}
+	return all(l.stopsBy(verb), checkEnd)
 }
 
 // isRestored restores the topic, and waits for its entries.
 func (l log) isRestored(want []Entry) step {
-	return func(ctx context.Context) error {
-		return inOrder(ctx,
-			l.observing(l.observeCut, l.request(link.TruncateAndRestore), l.becomes(link.MirrorActive)),
-			l.gets("after Truncate, the topic does not become a copy of the other one", want),
-		)
-	}
+	return all(
+		l.observing(l.observeCut, l.restores),
+		l.gets("after Truncate, the topic does not become a copy of the other one", want),
+	)
 }
 
 // observeCut is an observer that finds a Truncate which lowers the end, but not to its offset. An end that is not lowered

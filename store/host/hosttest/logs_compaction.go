@@ -177,9 +177,7 @@ func (l log) createCompacted(tombstones time.Duration, entries ...Entry) step {
 		}
 		return err
 	}
-	return func(ctx context.Context) error {
-		return inOrder(ctx, l.does("CreateCompacted", create), l.grow, isDescribed, l.produceEntries(entries...))
-	}
+	return all(l.does("CreateCompacted", create), l.grow, isDescribed, l.produceEntries(entries...))
 }
 
 // wasCompacted checks the description of a log from which Compact has removed a record.

@@ -80,9 +80,7 @@ func (p *pair) writesAfterARestore(elections int) step {
 // elect cuts the log by an unclean election, and appends other records.
 func (l log) elect(end int64, records ...string) step {
 	elect := func(ctx context.Context) error { return l.server.(Elector).ElectUnclean(ctx, l.name, l.index, end) }
-	return func(ctx context.Context) error {
-		return inOrder(ctx, l.does("ElectUnclean", elect), l.produce(records...))
-	}
+	return all(l.does("ElectUnclean", elect), l.produce(records...))
 }
 
 // failsWith waits until the mirror topic is FAILED. It may have only the first of these entries meanwhile.

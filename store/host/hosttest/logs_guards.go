@@ -35,7 +35,7 @@ func checkGuards(ctx context.Context, p *pair) error {
 	}
 	for _, verb := range []link.Verb{link.Promote, link.Failover} {
 		stories = append(stories, p.story(fmt.Sprint("written-after-", verb), fmt.Sprint("a write of a task comes after ", verb), func(_, mirror *topic) []step {
-			return []step{mirror.request(verb), mirror.becomes(link.MirrorStopped), mirror.produce("c"), mirror.skipsLateConfig, mirror.skipsLateOffset}
+			return []step{mirror.stopsBy(verb), mirror.produce("c"), mirror.skipsLateConfig, mirror.skipsLateOffset}
 		}))
 	}
 	if _, ok := p.west.server.(Deleter); ok {

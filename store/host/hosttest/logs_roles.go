@@ -71,7 +71,7 @@ func (r *roles) play(verbs []link.Verb, period int) step {
 	for i, verb := range verbs {
 		former, promoted := r.writer, r.mirror
 		r.writer, r.mirror = promoted, former
-		round := []step{promoted.request(verb), promoted.becomes(link.MirrorStopped)}
+		round := []step{promoted.stopsBy(verb)}
 		if (i+1)%period == 0 {
 			round = append(round, r.write())
 		}

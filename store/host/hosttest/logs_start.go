@@ -9,6 +9,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/internal/sleep"
 	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store"
 )
 
 const textStart = "Fetch does not move the start to that of its Positions"
@@ -168,18 +169,13 @@ func checkTimestamp(ctx context.Context, p *pair) error {
 
 // isToBeginAt waits until Run has stored the result of OffsetsAt.
 func (l log) isToBeginAt(offset int64) step {
-	return func(ctx context.Context) error {
-		return l.eventually(ctx, func(ctx context.Context) error {
-			m, err := l.cluster.FindMirror(ctx, l.name)
-			switch first := m.Copy.FirstOffsets; {
-			case err != nil:
-				return err
-			case l.index >= len(first):
-				return errors.New("no first offset is stored")
-			case first[l.index] != offset:
-				return finalError{fmt.Errorf("it gives %d instead of %d", first[l.index], offset)}
-			}
-			return nil
-		})
-	}
+	return l.awaitsMirror(func(m store.Mirror) error {
+		switch first := m.Copy.FirstOffsets; {
+		case l.index >= len(first):
+			return errors.New("no first offset is stored")
+		case first[l.index] != offset:
+			return finalError{fmt.Errorf("it gives %d instead of %d", first[l.index], offset)}
+		}
+		return nil
+	})
 }

@@ -49,16 +49,16 @@ func checkTransactions(ctx context.Context, p *pair) error {
 		story("several", "several transactions are open during a failover", func(source, mirror log, _ func(bool) step) []step {
 			return []step{
 				source.leavesOpen("c"), source.leavesOpen("d"), mirror.quiet,
-				mirror.request(link.Failover), mirror.becomes(link.MirrorStopped), mirror.stoppedWithin(source),
+				mirror.stopsBy(link.Failover), mirror.stoppedWithin(source),
 				mirror.produce("w", "x", "y", "z"),
 				named("Stop must abort each", mirror.hasAborted(3), mirror.isCopyOf(mirror, "a", "w", "x", "y", "z")),
 			}
 		}),
 		story("failed-over", "a transaction is open during a failover", func(source, mirror log, end func(bool) step) []step {
 			return []step{
-				mirror.quiet, mirror.request(link.Failover), mirror.becomes(link.MirrorStopped), mirror.stoppedWithin(source),
+				mirror.quiet, mirror.stopsBy(link.Failover), mirror.stoppedWithin(source),
 				mirror.produce("x"), named("Stop must abort it", mirror.isCopyOf(mirror, "a", "x")),
-				end(true), source.request(link.TruncateAndRestore), source.becomes(link.MirrorActive), source.isCopyOf(mirror, "a", "x"),
+				end(true), source.restores, source.isCopyOf(mirror, "a", "x"),
 			}
 		}),
 	)

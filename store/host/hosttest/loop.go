@@ -27,10 +27,10 @@ type loop struct {
 // loopStory returns steps for a mirror topic that has caught up. It omits them if the server's loop can't be watched,
 // or is the library's own.
 func (p *pair) loopStory(name string, steps func(*loop, context.Context) error) step {
-	source, mirror := p.newTopics(p.east.side, mainRoute, name)
+	_, mirror := p.newTopics(p.east.side, mainRoute, name)
 	l := &loop{topic: mirror, records: []string{"a", "b", "c"}}
 	return all(
-		source.createTopic, source.produce("a", "b"), mirror.createMirror, mirror.gets("Fetch does not copy the source topic", "a", "b"),
+		mirror.mirrorsNew("a", "b"),
 		mirror.fetchesAgain, mirror.pause, mirror.skipFetch, mirror.request(link.Resume),
 		func(ctx context.Context) error {
 			r := &copyRound{}

@@ -32,16 +32,14 @@ func checkNeighbours(ctx context.Context, p *pair) error {
 		return err
 	}
 
-	stops := func(t *topic, verb link.Verb) step { return all(t.request(verb), t.becomes(link.MirrorStopped)) }
-	isRestored := func(t *topic) step { return all(t.request(link.TruncateAndRestore), t.becomes(link.MirrorActive)) }
 	steps := []step{
 		n.write,
 		n.surviveThat("offsets and configs are written for each"),
 		n.surviveThat("it is paused", west.pause),
-		n.surviveThat("it fails over", stops(west, link.Failover), west.produce("x"), east.produce("given up")),
-		n.surviveThat("it is restored on east", isRestored(east)),
-		n.surviveThat("it is restored on west", stops(east, link.Failover), west.produce("given up"), isRestored(west)),
-		n.surviveThat("it is reversed", stops(west, link.ReverseAndStart), east.becomes(link.MirrorActive)),
+		n.surviveThat("it fails over", west.stopsBy(link.Failover), west.produce("x"), east.produce("given up")),
+		n.surviveThat("it is restored on east", east.restores),
+		n.surviveThat("it is restored on west", east.stopsBy(link.Failover), west.produce("given up"), west.restores),
+		n.surviveThat("it is reversed", west.stopsBy(link.ReverseAndStart), east.becomes(link.MirrorActive)),
 	}
 	if offers[Deleter](p, "Deleter") == nil {
 		steps = append(steps,
@@ -62,7 +60,7 @@ func (p *pair) mirrorsTwice() step {
 	return source.titled("two links mirror one topic",
 		p.creates(one), p.creates(another), stopped.mirrored,
 		active.createMirror, active.gets("Fetch does not copy the source topic from its beginning", "a", "b"),
-		stopped.request(link.Failover), stopped.becomes(link.MirrorStopped), stopped.produce("x"),
+		stopped.stopsBy(link.Failover), stopped.produce("x"),
 		active.fetchesAgain, active.quiet, active.isReadOnly,
 		stopped.has("a record is appended after Stop has returned", "a", "b", "x"),
 	)

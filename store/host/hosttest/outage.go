@@ -43,7 +43,7 @@ func checkOutage(ctx context.Context, p *pair) error {
 
 	fetched, promoted, failedOver, overridden, unfetched := mirrors[0], mirrors[1], mirrors[2], mirrors[3], mirrors[4]
 	stops := func(t *topic) step {
-		return named("a failover needs the other cluster", t.request(link.Failover), t.becomes(link.MirrorStopped), t.produce("x"))
+		return named("a failover needs the other cluster", t.stopsBy(link.Failover), t.produce("x"))
 	}
 	server.SetCut(true)
 	defer server.SetCut(false)

@@ -223,6 +223,17 @@ func (s *side) Topic(ctx context.Context, name string) (store.TopicInfo, error) 
 	return s.server.Topic(ctx, name)
 }
 
+// once makes one call that must succeed within the timeout, and puts the message before its error.
+func (s *side) once(ctx context.Context, message string, call func(context.Context) error) error {
+	ctx, cancel := context.WithTimeout(ctx, s.Timeout)
+	defer cancel()
+
+	if err := call(ctx); err != nil {
+		return fmt.Errorf("%s: %w", message, err)
+	}
+	return nil
+}
+
 // finalError is a difference that can't heal.
 type finalError struct{ error }
 

@@ -60,9 +60,9 @@ func (p *pair) restoresEqualLogs() step {
 		return nil
 	}
 	return east.titled("the logs differ only from the cut on",
-		east.createTopic, east.produce("a", "b"), west.createMirror, west.gets("Fetch does not copy the source topic", "a", "b"),
-		west.request(link.Failover), west.becomes(link.MirrorStopped), east.produce("x"), west.produce("y"),
-		east.request(link.TruncateAndRestore), east.becomes(link.MirrorActive), hasCompared,
+		west.mirrorsNew("a", "b"),
+		west.stopsBy(link.Failover), east.produce("x"), west.produce("y"),
+		east.restores, hasCompared,
 	)
 }
 
@@ -82,31 +82,27 @@ func (p *pair) holdsRestore(name string, partitions, partition int) step {
 	return east.titled("the last record below the cut differs in the "+name+" partition",
 		east.createTopic, east.setPartitions(partitions), east.produceTo(partition, "a"), spoil,
 		west.createMirror, west.getsLog("Fetch does not copy the source topic", copied),
-		west.request(link.Failover), west.becomes(link.MirrorStopped),
+		west.stopsBy(link.Failover),
 		east.produceTo(partition, "x", "x2"), west.produceTo(partition, "y", "y2"),
 
 		east.request(link.TruncateAndRestore), east.waitsAsDiverged(partition),
-		east.request(link.Failover), east.becomes(link.MirrorStopped),
+		east.stopsBy(link.Failover),
 		east.hasLog("a withdrawn restore has changed the log", own), east.produceTo(partition, "x3"),
 	)
 }
 
 func (t *topic) waitsAsDiverged(partition int) step {
-	return func(ctx context.Context) error {
-		return t.eventually(ctx, func(ctx context.Context) error {
-			switch m, err := t.cluster.FindMirror(ctx, t.name); {
-			case err != nil:
-				return err
-			case m.Status != link.MirrorPendingSetupForRestore:
-				return finalError{errors.New("CompareBelow does not notice the other record, so the log is cut")}
-			case !strings.HasPrefix(m.Reason.ErrorMessage, text.Diverged):
-				return fmt.Errorf("CompareBelow does not succeed: the restore waits with %s %s", m.State.Transition, m.Reason.ErrorMessage)
-			case !strings.Contains(m.Reason.ErrorMessage, fmt.Sprintf("partition %d has another record at offset 1 ", partition)):
-				return finalError{fmt.Errorf("CompareBelow must report offset 1 of partition %d, but %s", partition, m.Reason.ErrorMessage)}
-			}
-			return nil
-		})
-	}
+	return t.awaitsMirror(func(m store.Mirror) error {
+		switch {
+		case m.Status != link.MirrorPendingSetupForRestore:
+			return finalError{errors.New("CompareBelow does not notice the other record, so the log is cut")}
+		case !strings.HasPrefix(m.Reason.ErrorMessage, text.Diverged):
+			return fmt.Errorf("CompareBelow does not succeed: the restore waits with %s %s", m.State.Transition, m.Reason.ErrorMessage)
+		case !strings.Contains(m.Reason.ErrorMessage, fmt.Sprintf("partition %d has another record at offset 1 ", partition)):
+			return finalError{fmt.Errorf("CompareBelow must report offset 1 of partition %d, but %s", partition, m.Reason.ErrorMessage)}
+		}
+		return nil
+	})
 }
 
 // findsEpochs checks a [store.EpochFinder], and does nothing for another server. It calls the server itself, because
@@ -148,8 +144,8 @@ func (p *pair) findsEpochs() step {
 
 	east, west := p.newTopics(p.east.side, mainRoute, "found")
 	return east.titled("the epochs below the cut of a restore",
-		east.createTopic, east.produce("a", "b"), west.createMirror, west.gets("Fetch does not copy the source topic", "a", "b"), below(east, 2, note),
-		west.request(link.Failover), west.becomes(link.MirrorStopped), west.produce("c"),
+		west.mirrorsNew("a", "b"), below(east, 2, note),
+		west.stopsBy(link.Failover), west.produce("c"),
 		below(west, 1, func(int32) error { return nil }), below(west, 2, isSame), below(west, 3, isHigher),
 	)
 }

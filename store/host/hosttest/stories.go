@@ -12,15 +12,14 @@ import (
 	"github.com/clusterlink-go/clusterlink/store/host"
 )
 
+// mirrorsNew creates the source topic with records, and then the mirror topic, which must get them.
+func (t *topic) mirrorsNew(records ...string) step {
+	return all(t.peer.createTopic, t.peer.produce(records...), t.createMirror, t.gets("Fetch does not copy the source topic", records...))
+}
+
 // mirrored lets a topic with the records a and b be mirrored, until the server must know that.
 func (t *topic) mirrored(ctx context.Context) error {
-	return inOrder(ctx,
-		t.peer.createTopic,
-		t.peer.produce("a", "b"),
-		t.createMirror,
-		t.gets("Fetch does not copy the source topic", "a", "b"),
-		t.quiet,
-	)
+	return inOrder(ctx, t.mirrorsNew("a", "b"), t.quiet)
 }
 
 // story returns steps for a topic and its mirror topic on west, which has the records a and b. They have a link of
@@ -61,8 +60,7 @@ func checkStatuses(ctx context.Context, p *pair) error {
 				mirror.loseLink,
 				mirror.quiet,
 				mirror.isReadOnly,
-				mirror.request(link.Failover),
-				mirror.becomes(link.MirrorStopped),
+				mirror.stopsBy(link.Failover),
 				mirror.produce("c"),
 				mirror.has("a topic does not store a record after its failover", "a", "b", "c"),
 			}
@@ -170,8 +168,7 @@ func checkDeletions(ctx context.Context, p *pair) error {
 		}),
 		p.story("promoted-again", "a promoted topic is deleted and mirrored again", func(_, mirror *topic) []step {
 			return []step{
-				mirror.request(link.Promote),
-				mirror.becomes(link.MirrorStopped),
+				mirror.stopsBy(link.Promote),
 				mirror.produce("x"),
 				mirror.delete, mirror.isForgotten,
 				mirror.createMirror,
@@ -263,7 +260,7 @@ func (p *pair) guardsFormerTopic(ctx context.Context) error {
 
 // replace deletes a topic, and creates it again with other records.
 func (t *topic) replace(records ...string) step {
-	return func(ctx context.Context) error { return inOrder(ctx, t.delete, t.createTopic, t.produce(records...)) }
+	return all(t.delete, t.createTopic, t.produce(records...))
 }
 
 // skipComparison keeps PrefixOfSource from noticing what the server must notice without it.
@@ -316,13 +313,8 @@ func (t *topic) hasOnly(message string, allowed ...string) step {
 }
 
 func (t *topic) delete(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(ctx, t.Timeout)
-	defer cancel()
-
-	if err := t.server.(Deleter).DeleteTopic(ctx, t.name); err != nil {
-		return fmt.Errorf("%s does not delete a topic: %w", t.id, err)
-	}
-	return nil
+	remove := func(ctx context.Context) error { return t.server.(Deleter).DeleteTopic(ctx, t.name) }
+	return t.once(ctx, t.id+" does not delete a topic", remove)
 }
 
 func (t *topic) isMissing(ctx context.Context) error {

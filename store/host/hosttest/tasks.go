@@ -220,7 +220,7 @@ func (t taskTopics) checkTimestamps(ctx context.Context) error {
 		mirror.pause, source.produce("c"), wait, mirror.request(link.Resume),
 		mirror.gets("Fetch does not copy the source topic", "a", "b", "c"),
 		mirror.skipFetch, source.produce("d"), wait, source.produce("e"),
-		mirror.request(link.Promote), mirror.becomes(link.MirrorStopped),
+		mirror.stopsBy(link.Promote),
 		compare,
 	)...)
 }

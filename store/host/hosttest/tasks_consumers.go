@@ -98,14 +98,14 @@ func (t taskTopics) checkActiveLowering(ctx context.Context) error {
 	return together(ctx,
 		all(
 			stopped.mirrored, stopped.quiet, west.commit(stopped.offset(g, 9)),
-			stopped.whileConsumed(g, stopped.request(link.Failover), stopped.becomes(link.MirrorStopped)),
+			stopped.whileConsumed(g, stopped.stopsBy(link.Failover)),
 			west.hasOffsets("Stop"+message, nil, oneOf(g), stopped.offset(g, 2)),
 		),
 		all(
 			truncated.mirrored, truncated.quiet, west.commit(truncated.offset(h, 9)),
-			truncated.request(link.ReverseAndStart), truncated.becomes(link.MirrorStopped), first.becomes(link.MirrorActive),
-			first.request(link.Failover), first.becomes(link.MirrorStopped), truncated.produce("c"),
-			t.second.whileConsumed(h, truncated.request(link.TruncateAndRestore), truncated.becomes(link.MirrorActive)),
+			truncated.stopsBy(link.ReverseAndStart), first.becomes(link.MirrorActive),
+			first.stopsBy(link.Failover), truncated.produce("c"),
+			t.second.whileConsumed(h, truncated.restores),
 			west.hasOffsets("Truncate"+message, nil, oneOf(h), truncated.offset(h, 2)),
 		),
 	)

@@ -344,8 +344,7 @@ func (t taskTopics) checkPartitions(ctx context.Context) error {
 		west.commit(at(0, 1)),
 		t.westHas("CommitOffsets and GroupOffsets don't keep the partitions apart", at(0, 1), at(1, 0), at(2, 2), at(11, 1)),
 		west.commit(at(0, 9), at(1, 9), at(11, 9)),
-		mirror.request(link.Failover),
-		mirror.becomes(link.MirrorStopped),
+		mirror.stopsBy(link.Failover),
 		west.hasOffsets("Stop does not lower the offset of each partition to its end", nil, oneOf(group), at(0, 1), at(1, 0), at(2, 2), at(11, 2)),
 	)
 }
@@ -400,19 +399,15 @@ func (t taskTopics) checkLowering(name string, groups []string) step {
 	return all(
 		func(ctx context.Context) error { return together(ctx, mirrors(stopped), mirrors(truncated)) },
 		commit, west.commit(elsewhere),
-		stopped.request(link.Failover),
-		stopped.becomes(link.MirrorStopped),
+		stopped.stopsBy(link.Failover),
 		has("Stop does not lower exactly the offsets beyond the end of its log", &lowered, stopped),
 
 		// West becomes the source, so that a restore truncates its topic.
-		truncated.request(link.ReverseAndStart),
-		truncated.becomes(link.MirrorStopped),
+		truncated.stopsBy(link.ReverseAndStart),
 		first.becomes(link.MirrorActive),
-		first.request(link.Failover),
-		first.becomes(link.MirrorStopped),
+		first.stopsBy(link.Failover),
 		truncated.produce("c", "d"),
-		truncated.request(link.TruncateAndRestore),
-		truncated.becomes(link.MirrorActive),
+		truncated.restores,
 		has("Truncate does not lower exactly the offsets beyond its own", &cut, truncated),
 	)
 }

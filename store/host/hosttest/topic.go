@@ -49,13 +49,8 @@ func (t *topic) eventually(ctx context.Context, try func(context.Context) error)
 }
 
 func (t *topic) createTopic(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(ctx, t.Timeout)
-	defer cancel()
-
-	if err := t.server.CreateTopic(ctx, t.name); err != nil {
-		return fmt.Errorf("%s does not create the topic %s: %w", t.id, quoted(t.name), err)
-	}
-	return nil
+	create := func(ctx context.Context) error { return t.server.CreateTopic(ctx, t.name) }
+	return t.once(ctx, t.id+" does not create the topic "+quoted(t.name), create)
 }
 
 func (t *topic) createMirror(ctx context.Context) error {
@@ -63,13 +58,10 @@ func (t *topic) createMirror(ctx context.Context) error {
 }
 
 func (t *topic) createMirrorBy(ctx context.Context, request *link.CreateMirrorRequest) error {
-	ctx, cancel := context.WithTimeout(ctx, t.Timeout)
-	defer cancel()
-
-	if _, err := t.cluster.CreateMirror(ctx, t.link, request, nil); err != nil {
-		return fmt.Errorf("%s does not create a mirror topic: %w", t.id, err)
-	}
-	return nil
+	return t.once(ctx, t.id+" does not create a mirror topic", func(ctx context.Context) error {
+		_, err := t.cluster.CreateMirror(ctx, t.link, request, nil)
+		return err
+	})
 }
 
 func (t *topic) describe(ctx context.Context) (store.TopicInfo, error) {
@@ -180,31 +172,48 @@ func (t *topic) isReadOnly(ctx context.Context) error {
 
 func (t *topic) request(verb link.Verb) step {
 	return func(ctx context.Context) error {
-		ctx, cancel := context.WithTimeout(ctx, t.Timeout)
-		defer cancel()
+		return t.once(ctx, t.id+" rejects "+string(verb), func(ctx context.Context) error {
+			_, err := t.cluster.AlterMirror(ctx, t.link, t.name, verb, nil)
+			return err
+		})
+	}
+}
 
-		if _, err := t.cluster.AlterMirror(ctx, t.link, t.name, verb, nil); err != nil {
-			return fmt.Errorf("%s rejects %s: %w", t.id, verb, err)
-		}
-		return nil
+// stopsBy requests a verb that ends the mirroring, and waits for that end.
+func (t *topic) stopsBy(verb link.Verb) step {
+	return all(t.request(verb), t.becomes(link.MirrorStopped))
+}
+
+// restores lets a former source become a mirror topic.
+func (t *topic) restores(ctx context.Context) error {
+	return inOrder(ctx, t.request(link.TruncateAndRestore), t.becomes(link.MirrorActive))
+}
+
+// awaitsMirror waits until the mirror topic in the store passes a check.
+func (t *topic) awaitsMirror(check func(store.Mirror) error) step {
+	return func(ctx context.Context) error {
+		return t.eventually(ctx, func(ctx context.Context) error {
+			m, err := t.cluster.FindMirror(ctx, t.name)
+			if err != nil {
+				return err
+			}
+			return check(m)
+		})
 	}
 }
 
 func (t *topic) becomes(want link.MirrorStatus) step {
-	return func(ctx context.Context) error {
-		return t.eventually(ctx, func(ctx context.Context) error {
-			m, err := t.cluster.FindMirror(ctx, t.name)
-			if err != nil || m.Status == want {
-				return err
-			}
+	return t.awaitsMirror(func(m store.Mirror) error {
+		if m.Status == want {
+			return nil
+		}
 
-			err = fmt.Errorf("the topic of %s is %s %s, and does not become %s", t.id, m.Status, cmp.Or(string(m.State.Error), string(m.State.Transition), "without a reason"), want)
-			if m.Status == link.MirrorFailed {
-				return t.explainFailure(err)
-			}
-			return err
-		})
-	}
+		err := fmt.Errorf("the topic of %s is %s %s, and does not become %s", t.id, m.Status, cmp.Or(string(m.State.Error), string(m.State.Transition), "without a reason"), want)
+		if m.Status == link.MirrorFailed {
+			return t.explainFailure(err)
+		}
+		return err
+	})
 }
 
 // explainFailure returns the final error for a mirror topic that is FAILED against expectation. That is err, unless the
@@ -288,7 +297,7 @@ func (t *topic) unlessFailed(ctx context.Context, message string, try step) erro
 
 // keeps is has, after the time in which a wrong record would arrive.
 func (t *topic) keeps(message string, want ...string) step {
-	return func(ctx context.Context) error { return inOrder(ctx, t.quiet, t.has(message, want...)) }
+	return all(t.quiet, t.has(message, want...))
 }
 
 // stoppedAt checks the offsets that a method has returned.
