@@ -37,12 +37,10 @@ func Bench(b *testing.B, open func(tb TB) kv.Backend) {
 		do func(s kv.Backend, i int) error
 	}{
 		{"get", func(s kv.Backend, i int) error {
-			_, err := s.Get(b.Context(), key(i))
-			return err
+			return errorOf(s.Get(b.Context(), key(i)))
 		}},
 		{"put", func(s kv.Backend, i int) error {
-			_, err := s.Commit(b.Context(), txn(i, 1))
-			return err
+			return errorOf(s.Commit(b.Context(), txn(i, 1)))
 		}},
 		{"cas", func(s kv.Backend, i int) error {
 			r, err := s.Get(b.Context(), key(i))
@@ -56,12 +54,10 @@ func Bench(b *testing.B, open func(tb TB) kv.Backend) {
 			return err
 		}},
 		{"txn=8", func(s kv.Backend, i int) error {
-			_, err := s.Commit(b.Context(), txn(i, 8))
-			return err
+			return errorOf(s.Commit(b.Context(), txn(i, 8)))
 		}},
 		{"page=100", func(s kv.Backend, i int) error {
-			_, err := s.Scan(b.Context(), kv.Range{From: key(i), To: "", Limit: 100})
-			return err
+			return errorOf(s.Scan(b.Context(), kv.Range{From: key(i), To: "", Limit: 100}))
 		}},
 		{"watch", func(s kv.Backend, i int) error {
 			rev, err := s.Commit(b.Context(), txn(i, 1))

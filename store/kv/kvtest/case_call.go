@@ -167,9 +167,7 @@ func closeCalls(e *env) {
 
 func (e *env) mustClose() {
 	e.Helper()
-	var err error
-	e.mustEnd("Close", func() { err = e.Close() })
-	if err != nil {
+	if err := e.await("Close", e.Close); err != nil {
 		e.fail("Close returns error %v", err)
 	}
 }
@@ -179,9 +177,7 @@ func closeWatch(e *env) {
 	l := newLedger(e)
 	l.put(set("a", "1"))
 	idle := l.startWatches([]string{"", "", "a", "a"}, l.start, quickConsumer)
-	for _, f := range idle {
-		f.wantChanges()
-	}
+	l.wantChangesOf(idle)
 	idle = append(idle, l.startWatch("nothing", l.newest, quickConsumer))
 	time.Sleep(settleTime)
 

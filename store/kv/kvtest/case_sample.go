@@ -216,9 +216,7 @@ func watchEachPrefix(e *env) {
 		l.write(data)
 		l.markEnds(prefixes...)
 		followers := l.startWatches(prefixes, from, quickConsumer)
-		for _, f := range followers {
-			f.wantChanges()
-		}
+		l.wantChangesOf(followers)
 
 		l.write(data)
 		l.write(deletesOf(data))

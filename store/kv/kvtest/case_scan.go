@@ -188,9 +188,7 @@ func compactedWatchRunning(e *env) {
 	l := newLedger(e)
 	l.put(set("key", ""))
 	slow := l.startWatches([]string{"", "key"}, l.start, slowConsumer)
-	for _, f := range slow {
-		f.wantChanges()
-	}
+	l.wantChangesOf(slow)
 
 	for i := range crowd {
 		l.put(set(fmt.Sprint("key ", i), ""))

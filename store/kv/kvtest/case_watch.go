@@ -136,8 +136,7 @@ func watchCancel(e *env) {
 func cancelAtThirdChange(e *env, start kv.Revision) {
 	ctx, cancel := context.WithCancel(e.ctx)
 	defer cancel()
-	var wrong error
-	e.mustEnd("a Watch that is cancelled at its third change", func() { wrong = watchUntilCancelled(ctx, cancel, e.Backend, start) })
+	wrong := e.await("a Watch that is cancelled at its third change", func() error { return watchUntilCancelled(ctx, cancel, e.Backend, start) })
 	if wrong != nil {
 		e.fail("%v", wrong)
 	}
@@ -179,10 +178,8 @@ func watchCancelIdle(e *env) {
 		return nil
 	})
 	cancel()
-	var problem error
-	e.mustEnd("ending a Watch whose context is done", func() { problem = <-idle })
-	if problem != nil {
-		e.fail("a Watch without changes: %v", problem)
+	if err := e.await("ending a Watch whose context is done", func() error { return <-idle }); err != nil {
+		e.fail("a Watch without changes: %v", err)
 	}
 }
 
@@ -231,14 +228,13 @@ func watchSlow(e *env) {
 			e.fail("Watch returns %s, want value %d", changeText(c), seen)
 		}
 		if seen == 0 {
-			var err error
-			e.mustEnd("writing and watching while another watch is blocked", func() {
+			err := e.await("writing and watching while another watch is blocked", func() error {
 				for i := range n {
-					if _, err = e.Commit(e.ctx, kv.Txn{Ops: []kv.Op{set("key", fmt.Sprint(i+1))}}); err != nil {
-						return
+					if _, err := e.Commit(e.ctx, kv.Txn{Ops: []kv.Op{set("key", fmt.Sprint(i+1))}}); err != nil {
+						return err
 					}
 				}
-				err = e.inTurn(start, n)
+				return e.inTurn(start, n)
 			})
 			if err != nil {
 				e.fail("while a watch is blocked: error %v", err)
@@ -258,9 +254,7 @@ func watchRevisions(e *env) {
 	l := newLedger(e)
 	l.put(set("rare", ""))
 	slow := l.startWatches([]string{"", "", "rare"}, l.start, slowConsumer)
-	for _, f := range slow {
-		f.wantChanges()
-	}
+	l.wantChangesOf(slow)
 
 	for round := range sized(beyondPage, 260)/crowd + 1 {
 		txns := make([]kv.Txn, crowd)
@@ -335,9 +329,7 @@ func watchQuiet(e *env) {
 		time.Sleep([]time.Duration{0, time.Millisecond, settleTime, 0, sized(1050*time.Millisecond, settleTime)}[i])
 		ending.stop()
 		l.put(op)
-		for _, f := range followers {
-			f.wantChanges()
-		}
+		l.wantChangesOf(followers)
 	}
 	slow.wantChanges()
 	l.wantAll()
@@ -352,12 +344,11 @@ func watchDeadline(e *env) {
 	for _, timeout := range []time.Duration{-time.Second, time.Millisecond, settleTime} {
 		ctx, cancel := context.WithTimeout(e.ctx, timeout)
 		defer cancel()
-		var wrong error
-		e.mustEnd("a Watch whose deadline has passed", func() {
+		wrong := e.await("a Watch whose deadline has passed", func() error {
 			for c, err := range e.Watch(ctx, "", rev) {
-				wrong = fmt.Errorf("yields %s and error %v", changeText(c), err)
-				return
+				return fmt.Errorf("yields %s and error %v", changeText(c), err)
 			}
+			return nil
 		})
 		if wrong != nil {
 			e.fail("a Watch without changes and with a timeout of %v %v", timeout, wrong)
@@ -370,9 +361,7 @@ func watchCrowd(e *env) {
 	l := newLedger(e)
 	l.put(set("a", "1"), set("b", "1"))
 	slow := l.startWatches(make([]string, crowd), l.start, slowConsumer)
-	for _, f := range slow {
-		f.wantChanges()
-	}
+	l.wantChangesOf(slow)
 	quick := l.startWatch("", l.start, quickConsumer)
 	for _, op := range []kv.Op{set("a", "2"), del("b"), set("c", "")} {
 		l.put(op)

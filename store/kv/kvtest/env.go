@@ -347,6 +347,13 @@ func (e *env) mustEnd(what string, f func()) {
 	}
 }
 
+// await is mustEnd for a function with an error, which it returns.
+func (e *env) await(what string, f func() error) (err error) {
+	e.Helper()
+	e.mustEnd(what, func() { err = f() })
+	return err
+}
+
 // safely turns a panic into an error, because a caller can't recover it in another
 // goroutine.
 func safely(f func() error) (err error) {

@@ -153,6 +153,14 @@ func (l *ledger) startWatches(prefixes []string, from kv.Revision, consumer int)
 	return followers
 }
 
+// wantChangesOf checks each watch.
+func (l *ledger) wantChangesOf(followers []*follower) {
+	l.Helper()
+	for _, f := range followers {
+		f.wantChanges()
+	}
+}
+
 // wantLastChanges checks each watch, and stops it.
 func (l *ledger) wantLastChanges(followers ...*follower) {
 	l.Helper()

@@ -56,9 +56,7 @@ func (l *ledger) applyTogether(txns []kv.Txn) {
 		}()
 	}
 	for range txns {
-		var err error
-		l.mustEnd("Commit", func() { err = <-results })
-		if err != nil {
+		if err := l.await("Commit", func() error { return <-results }); err != nil {
 			l.fail("one of %d concurrent Commits returns error %v", len(txns), err)
 		}
 	}
