@@ -23,9 +23,10 @@ type mirrored struct {
 
 // collisions finds mirror topics of two links that one cluster can't both have. It reports the first one of each link.
 func (g *graphCheck) collisions() {
-	sets := make([][]mirrored, len(g.flows))
+	sets, prefixKeys := make([][]mirrored, len(g.flows)), make([]string, len(g.flows))
 	for i := range g.flows {
 		f := &g.flows[i]
+		prefixKeys[i] = link.CollisionKey(f.Prefix)
 		if f.From == f.To || len(g.hosted[f.To]) < 2 {
 			continue
 		}
@@ -35,7 +36,7 @@ func (g *graphCheck) collisions() {
 			if j >= i || f.clashes || !g.spends(1) {
 				break
 			}
-			a, b := link.CollisionKey(g.flows[j].Prefix), link.CollisionKey(f.Prefix)
+			a, b := prefixKeys[j], prefixKeys[i]
 			sharesPrefix := f.Prefix != "" && f.Prefix == g.flows[j].Prefix // which identities reports
 			if !sharesPrefix && (strings.HasPrefix(a, b) || strings.HasPrefix(b, a)) && g.collide(sets[j], sets[i]) {
 				break
