@@ -3,12 +3,12 @@ package validate
 import (
 	"fmt"
 	"maps"
+	"runtime"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
-	"github.com/clusterlink-go/clusterlink/internal/testutil"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
 )
@@ -126,10 +126,13 @@ func TestGrowth(t *testing.T) {
 	}
 }
 
-// allocated is the memory that a body takes, in bytes.
+// allocated is the memory that a body takes, in bytes. That total needs no collection before it.
 func allocated(body []byte) uint64 {
-	made, _ := testutil.Memory(func() { checkBody(body, nil) })
-	return made
+	var before, after runtime.MemStats
+	runtime.ReadMemStats(&before)
+	checkBody(body, nil)
+	runtime.ReadMemStats(&after)
+	return after.TotalAlloc - before.TotalAlloc
 }
 
 // BenchmarkGrowth measures by how much more time a body takes that is twelve
