@@ -118,8 +118,7 @@ func badFilter(r *report, e *link.Config, member, v string, err error) {
 		return
 	}
 	where := ""
-	var syntax *jsontext.SyntacticError
-	if errors.As(err, &syntax) {
+	if syntax, ok := errors.AsType[*jsontext.SyntacticError](err); ok {
 		where = " at byte " + strconv.FormatInt(syntax.ByteOffset+1, 10)
 	}
 	r.add(ruleFilterNotJSON, valueOf(e), e.Name+" is not JSON: it can't be read"+where, filterHint(v, member))

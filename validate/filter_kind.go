@@ -1,6 +1,7 @@
 package validate
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/go-json-experiment/json/jsontext"
@@ -119,14 +120,9 @@ func readNode(d *jsontext.Decoder) (n node, err error) {
 	return n, err
 }
 
-// find returns the index of the first field that fits.
-func find(fields []field, fits func(*field) bool) (int, bool) {
-	for i := range fields {
-		if fits(&fields[i]) {
-			return i, true
-		}
-	}
-	return -1, false
+// indexOfField returns the index of the field with a name, or -1.
+func indexOfField(fields []field, name string) int {
+	return slices.IndexFunc(fields, func(k field) bool { return k.name == name })
 }
 
 // alike reports whether a name is probably a misspelt member, or a part of its name.

@@ -149,8 +149,7 @@ func (f *filterReader) read(v string) error {
 
 // otherMember reports an unexpected member of the value.
 func (f *filterReader) otherMember(name string) {
-	is := func(known *field) bool { return known.name == name }
-	_, own := find(f.kind.fields, is)
+	own := indexOfField(f.kind.fields, name) >= 0
 	switch member := f.kind.member; {
 	case !f.listed && f.single:
 	case !f.listed && own:
@@ -210,8 +209,8 @@ func (f *filterReader) members(object *node, known []field, path string, rule *f
 	var seen, meant uint
 	for i := range object.inner {
 		m := &object.inner[i]
-		n, ok := find(known, func(k *field) bool { return k.name == m.name })
-		if !ok {
+		n := indexOfField(known, m.name)
+		if n < 0 {
 			f.addDoubt(f.ordinal() + " has the unknown member " + showName(path+m.name))
 			if n = f.unknownField(known, path, m.name); n >= 0 {
 				meant |= 1 << n
@@ -249,14 +248,13 @@ func (f *filterReader) unknownField(known []field, path, name string) int {
 		return -1
 	}
 	squashed := text.Squash(name)
-	n, ok := find(known, func(k *field) bool {
-		_, inner := find(k.inner, func(k *field) bool { return k.name == name })
-		return inner || squashed == text.Squash(k.name) || fieldAliases[squashed] == k.name
+	n := slices.IndexFunc(known, func(k field) bool {
+		return indexOfField(k.inner, name) >= 0 || squashed == text.Squash(k.name) || fieldAliases[squashed] == k.name
 	})
 	switch other := f.objectWith(name); {
-	case !ok && other != "":
+	case n < 0 && other != "":
 		f.addProblem(ruleFilterUnknown, f.ordinal()+" has "+showName(path+name)+", which belongs to "+other, "Move it to "+other+"; without it, the entry matches everything.")
-	case !ok:
+	case n < 0:
 		f.addProblem(ruleFilterUnknown, f.ordinal()+" has the unknown member "+showName(path+name), "Remove it.")
 	case squashed == text.Squash(known[n].name) || fieldAliases[squashed] == known[n].name:
 		f.addProblem(ruleFilterUnknown, f.ordinal()+" has the unknown member "+showName(path+name)+"; did you mean "+known[n].name+"?", "Rename it to "+known[n].name+".")
@@ -270,7 +268,7 @@ func (f *filterReader) unknownField(known []field, path, name string) int {
 // objectWith returns the inner object that has this member, empty if there is none.
 func (f *filterReader) objectWith(name string) string {
 	for _, k := range f.kind.fields {
-		if _, ok := find(k.inner, func(k *field) bool { return k.name == name }); ok {
+		if indexOfField(k.inner, name) >= 0 {
 			return k.name
 		}
 	}

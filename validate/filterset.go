@@ -77,10 +77,8 @@ func (f *FilterSet) empty() (reason string, empty bool) {
 	if len(f.in) == 0 {
 		return "there is no INCLUDE", true
 	}
-	for _, r := range f.rules {
-		if !r.Exclude && !f.impossible(r) {
-			return "their EXCLUDE rules remove everything that is included", true
-		}
+	if slices.ContainsFunc(f.rules, func(r filterRule) bool { return !r.Exclude && !f.impossible(r) }) {
+		return "their EXCLUDE rules remove everything that is included", true
 	}
 	return "no topic can have a name that they include", true
 }

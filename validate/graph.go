@@ -111,12 +111,8 @@ func (h *graphHalf) match(later []*graphHalf) {
 	h.other, found.other = found, h
 	for _, pair := range [][2]*graphHalf{{h, found}, {found, h}} {
 		a, b := pair[0], pair[1]
-		if a.peer == "" {
-			a.peer = b.local
-		}
-		if a.local == "" {
-			a.local = b.peer
-		}
+		a.peer = cmp.Or(a.peer, b.local)
+		a.local = cmp.Or(a.local, b.peer)
 	}
 }
 

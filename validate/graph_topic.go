@@ -1,6 +1,7 @@
 package validate
 
 import (
+	"cmp"
 	"strings"
 
 	"github.com/clusterlink-go/clusterlink/link"
@@ -138,11 +139,7 @@ func (g *graphCheck) partners() {
 }
 
 func ends(f *flow) string {
-	from := f.From
-	if from == "" {
-		from = "an unknown cluster"
-	}
-	return "from " + from + " to " + f.To
+	return "from " + cmp.Or(f.From, "an unknown cluster") + " to " + f.To
 }
 
 // owners finds mirror topics that two links would create on one cluster. It reports the

@@ -105,8 +105,7 @@ func checkName(r *report, name string) {
 
 // reason returns the clause of a [link.NameError] that says what is wrong, without the name.
 func reason(err error) string {
-	var name *link.NameError
-	if errors.As(err, &name) {
+	if name, ok := errors.AsType[*link.NameError](err); ok {
 		return name.Reason
 	}
 	return "is not valid"

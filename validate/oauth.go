@@ -308,10 +308,7 @@ func checkExtensions(r *report, e connectionSide, login *jaas.Login, prefix stri
 func checkUnsecured(r *report, e connectionSide, login *jaas.Login) {
 	checkExtensions(r, e, login, "unsecuredLoginExtension_")
 
-	claim := text.Trim(login.Value("unsecuredLoginPrincipalClaimName"))
-	if claim == "" {
-		claim = "sub"
-	}
+	claim := cmp.Or(text.Trim(login.Value("unsecuredLoginPrincipalClaimName")), "sub")
 	hasSubject := text.Templated(claim)
 	for i := range login.Count {
 		o := login.Option(i)

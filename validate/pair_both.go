@@ -1,6 +1,7 @@
 package validate
 
 import (
+	"cmp"
 	"strings"
 
 	"github.com/clusterlink-go/clusterlink/internal/lib/text"
@@ -166,10 +167,7 @@ func (p *pair) reach() {
 		if h.conn != link.ConnectionOutbound {
 			return
 		}
-		theirs, ours := other.local, h.local
-		if ours == "" {
-			ours = other.peer
-		}
+		theirs, ours := other.local, cmp.Or(h.local, other.peer)
 		h.reachedAddress(ours, theirs)
 		h.reachedLogin(theirs)
 	})

@@ -1,6 +1,7 @@
 package validate
 
 import (
+	"cmp"
 	"errors"
 	"regexp"
 	"regexp/syntax"
@@ -167,10 +168,7 @@ func verbHint(verb link.Verb) string {
 	for _, v := range link.Verbs() {
 		names = append(names, string(v))
 	}
-	meant := string(otherVerbs[strings.ToLower(string(verb))])
-	if meant == "" {
-		meant = nearest(string(verb), names)
-	}
+	meant := cmp.Or(string(otherVerbs[strings.ToLower(string(verb))]), nearest(string(verb), names))
 	if meant == "" {
 		return "Use one of these verbs: " + list(names) + "."
 	}
