@@ -160,24 +160,17 @@ func (w *world) named(o *operation) (halves []*half) {
 }
 
 // candidates returns the halves that an operation may be about.
-func (w *world) candidates(o *operation) (list []*half) {
-	for _, h := range w.named(o) {
-		if h.exists && w.mayShare(o.request, h.request) {
-			list = append(list, h)
-		}
-	}
-	return list
+func (w *world) candidates(o *operation) []*half { return w.reachable(o, w.named(o)) }
+
+// reachable returns a new slice with the halves that exist, and may be on the cluster of an operation.
+func (w *world) reachable(o *operation, halves []*half) []*half {
+	return slices.DeleteFunc(slices.Clone(halves), func(h *half) bool { return !h.exists || !w.mayShare(o.request, h.request) })
 }
 
 // halfOf returns the half that an operation is about, nil if the file does not show it.
 func (w *world) halfOf(o *operation) (*half, evidence.Doubt) {
 	list := w.candidates(o)
-	var same []*half
-	for _, h := range list {
-		if w.match(o.cluster, h.cluster) == identity.Same {
-			same = append(same, h)
-		}
-	}
+	same := slices.DeleteFunc(slices.Clone(list), func(h *half) bool { return w.match(o.cluster, h.cluster) != identity.Same })
 
 	if n := len(same); n > 0 {
 		last := same[n-1]
@@ -273,7 +266,7 @@ func (w *world) mayChange(o *operation) []*half {
 	if o.Link != "" && !hasPlaceholder(o.Link) {
 		return w.candidates(o)
 	}
-	return slices.DeleteFunc(slices.Clone(w.defined), func(h *half) bool { return !h.exists || !w.mayShare(o.request, h.request) })
+	return w.reachable(o, w.defined)
 }
 
 // alterConfigs checks and applies changes of the configs of a link.

@@ -84,7 +84,7 @@ func (s *server) control() http.Handler {
 // changes adds the controls of time, records and consumer groups.
 func (s *server) changes(c *controls) {
 	c.add("POST", "step?n=3", "lets n minutes pass", func(req *http.Request) (any, error) {
-		n, err := number(req, "n", 1)
+		n, err := count(req)
 		if err != nil {
 			return nil, err
 		}
@@ -107,7 +107,7 @@ func (s *server) changes(c *controls) {
 		return object{"actions": texts(actions)}, err
 	})
 	c.add("POST", "produce?cluster=A&topic=T&n=10", "appends records to a topic", func(req *http.Request) (any, error) {
-		n, err := number(req, "n", 1)
+		n, err := count(req)
 		if err != nil {
 			return nil, err
 		}

@@ -75,7 +75,7 @@ func (s *server) logs(c *controls) {
 
 func (s *server) appendBatch(req *http.Request, cluster, topic string, partition int) (err error) {
 	b := clustertest.Batch{Partition: partition, Key: req.FormValue("key"), Transaction: req.FormValue("transaction")}
-	if b.Records, err = number(req, "n", 1); err != nil {
+	if b.Records, err = count(req); err != nil {
 		return err
 	}
 	if req.FormValue("tombstone") != "" {

@@ -2,6 +2,7 @@ package resttest
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -84,15 +85,12 @@ const (
 	maxTime   = maxNumber * time.Minute
 )
 
-// number reads a positive number from a parameter.
-func number(req *http.Request, name string, otherwise int) (int, error) {
-	text := req.FormValue(name)
-	if text == "" {
-		return otherwise, nil
-	}
+// count reads the parameter n, a positive number that is 1 if it is missing.
+func count(req *http.Request) (int, error) {
+	text := cmp.Or(req.FormValue("n"), "1")
 	n, err := strconv.Atoi(text)
 	if err != nil || n <= 0 || n > maxNumber {
-		return 0, fmt.Errorf("%s is %q, not a number from 1 to %d", name, text, maxNumber)
+		return 0, fmt.Errorf("n is %q, not a number from 1 to %d", text, maxNumber)
 	}
 	return n, nil
 }
@@ -126,10 +124,7 @@ func plainJSON(err error) error {
 		return fmt.Errorf("the body is JSON of type %s, want an object", wrong.Value)
 	case errors.As(err, &wrong):
 		want := map[string]string{"int": "a whole number", "float64": "a number", "bool": "true or false", "string": "a text in quotation marks"}[wrong.Type.String()]
-		if want == "" {
-			want = "an object"
-		}
-		return fmt.Errorf("%s is a JSON value of type %s, want %s", wrong.Field, wrong.Value, want)
+		return fmt.Errorf("%s is a JSON value of type %s, want %s", wrong.Field, wrong.Value, cmp.Or(want, "an object"))
 	case errors.As(err, &syntax):
 		return fmt.Errorf("the body is not valid JSON: %w at byte %d", err, syntax.Offset)
 	}

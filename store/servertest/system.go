@@ -79,6 +79,7 @@ package servertest
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"io"
 	"net/http"
@@ -176,11 +177,7 @@ func (c *Client) Do(ctx context.Context, call store.Call) store.Reply {
 	if c.User != "" {
 		req.SetBasicAuth(c.User, c.Password)
 	}
-	client := c.HTTP
-	if client == nil {
-		client = http.DefaultClient
-	}
-	resp, err := client.Do(req)
+	resp, err := cmp.Or(c.HTTP, http.DefaultClient).Do(req)
 	if err != nil {
 		return store.Reply{Err: err}
 	}

@@ -173,11 +173,7 @@ func (w *sounding) linkChange(e store.WatchEvent, links map[string]store.Link, m
 		return
 	}
 	delete(links, e.Link)
-	for topic, m := range mirrors {
-		if m.LinkID == e.LinkID {
-			delete(mirrors, topic)
-		}
-	}
+	maps.DeleteFunc(mirrors, func(_ string, m store.Mirror) bool { return m.LinkID == e.LinkID })
 }
 
 func (w *sounding) mirrorChange(e store.WatchEvent, mirrors map[string]store.Mirror) {
