@@ -142,9 +142,10 @@ const (
 )
 
 // link reads the fields of a resource, if there are any.
-func (f *found) link(values *document.Node, p provider, computed bool) bool {
+func (f *found) link(values *document.Node, p provider, planned bool) bool {
 	if values != nil {
-		t := &terraform{draft: newDraft(), n: values, provider: p, budget: f.budget, computed: computed}
+		t := &terraform{draft: newDraft(), n: values, provider: p, budget: f.budget}
+		t.planned = planned
 		t.read()
 		f.items = append(f.items, t.Item)
 	}
