@@ -60,7 +60,7 @@ func FormatOf(file string, data []byte) Format {
 		return CFK
 	case file == "-":
 		return JSON
-	case fenced.Match(data): // copied from a document with its fences
+	case isFenced(data): // copied from a document with its fences
 		return Markdown
 	case !known && ext != "":
 		return ""
@@ -78,6 +78,11 @@ func FormatOf(file string, data []byte) Format {
 		return JSON
 	}
 	return f
+}
+
+func isFenced(data []byte) bool {
+	text := bytes.TrimLeft(data, document.Blanks)
+	return bytes.HasPrefix(text, []byte("```")) || bytes.HasPrefix(text, []byte("~~~"))
 }
 
 // formatOfContent recognises the format by the first word, by commands or by keys.
@@ -105,7 +110,6 @@ func formatOfContent(data []byte) Format {
 
 // Patterns for the beginning of a file.
 var (
-	fenced         = regexp.MustCompile("^\\s*(?:`{3}|~{3})")
 	leading        = regexp.MustCompile(`^(?:[ \t\r\n]|(?:#|//)[^\n]*)*`)
 	objectBegin    = regexp.MustCompile(`^[ \t\r\n]*\{[ \t\r\n]*"`)
 	resourceBegin  = regexp.MustCompile(`^(?:apiVersion:|kind:|---\r?\n|\{\{)`)

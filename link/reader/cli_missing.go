@@ -111,16 +111,20 @@ func (s *script) checkQuotedVariables(i *Item) {
 // mention matches $NAME, a line that ends with =NAME, a line that begins with "NAME =", and sed, which may replace a name.
 var mention = regexp.MustCompile(`(?m)(\$)\{?(\w+)|(=)(\w+)$|^(?:export )?([A-Z_][A-Z0-9_]*) +(=)|(sed) `)
 
-// checkVariableNames reports the variables in a command and its links that lack their dollar sign, or whose assignment
-// has a space. It reports each once.
-func (s *script) checkVariableNames(args []*document.Fragment, items []Item) {
+// mentions returns the first place of each match of [mention]. The search is slow, and most scripts don't need it.
+func (s *script) mentions() map[string]link.Offset {
 	if s.mentioned == nil {
 		s.mentioned = map[string]link.Offset{}
 		for _, m := range slices.Backward(mention.FindAllSubmatchIndex(s.disk.text, -1)) {
 			s.mentioned[string(mention.Expand(nil, []byte("$1$2$3$4$5$6$7"), s.disk.text, m))] = link.At(max(m[0], m[10]))
 		}
 	}
+	return s.mentioned
+}
 
+// checkVariableNames reports the variables in a command and its links that lack their dollar sign, or whose assignment
+// has a space. It reports each once.
+func (s *script) checkVariableNames(args []*document.Fragment, items []Item) {
 	for _, w := range args {
 		s.checkVariableName(w.String(), w.From)
 	}
@@ -136,7 +140,10 @@ func (s *script) checkVariableNames(args []*document.Fragment, items []Item) {
 
 func (s *script) checkVariableName(value string, at link.Offset) {
 	for _, m := range usedVariable.FindAllStringSubmatch(value, -1) {
-		if line := s.mentioned[m[1]+"="]; line.IsValid() && s.assignments[m[1]] == 0 && !s.filledFirst && bytes.HasPrefix(s.disk.text, []byte("#!")) {
+		if s.assignments[m[1]] > 0 || s.filledFirst || !bytes.HasPrefix(s.disk.text, []byte("#!")) {
+			continue
+		}
+		if line := s.mentions()[m[1]+"="]; line.IsValid() {
 			delete(s.mentioned, m[1]+"=")
 			s.addRest(codes.StrayArgument, line, "the line does not set "+shorten(m[1])+", because a space precedes the =",
 				"Remove the spaces around the =.")
@@ -144,9 +151,12 @@ func (s *script) checkVariableName(value string, at link.Offset) {
 	}
 
 	name := strings.Trim(value, "{}")
-	isVariable := s.assignments[name] > 0 || !s.isGuide && s.mentioned["$"+name].IsValid()
-	isMeant := s.mentioned["sed"].IsValid() || s.mentioned["="+name].IsValid()
-	if isVariable && !isMeant && strings.Contains(name, "_") && strings.ToUpper(name) == name {
+	if !strings.Contains(name, "_") || strings.ToUpper(name) != name {
+		return
+	}
+	isVariable := s.assignments[name] > 0 || !s.isGuide && s.mentions()["$"+name].IsValid()
+	isMeant := s.mentions()["sed"].IsValid() || s.mentions()["="+name].IsValid()
+	if isVariable && !isMeant {
 		s.mentioned["="+name] = at
 		s.addRest(codes.WrongReference, at, "the name of the variable "+shorten(name)+" is sent instead of its value",
 			"Put $ before the name.")

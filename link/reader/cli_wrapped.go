@@ -154,7 +154,7 @@ var createLine = regexp.MustCompile(`(?m)^[ \t]*(?:\$ )?([\w./-]*(?:confluent ka
 // nameLostCommands names the commands that create links, but that the grammar of the shell took for something else, as
 // it may in a template. Items are the links that were read from the text.
 func (s *script) nameLostCommands(src *document.Fragment, commands []*shellCommand, items []Item) {
-	if !mentionsCreate(src.Text) {
+	if !containsOneOf(src.Text, "confluent kafka link create", "kafka-cluster-links") { // each match of createLine has one
 		return
 	}
 

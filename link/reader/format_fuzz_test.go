@@ -38,7 +38,7 @@ func checkRead(t *testing.T, data []byte, f Format) {
 	if len(items) == 0 {
 		t.Fatal("no items")
 	}
-	checkOperations(t, data, f)
+	checkOperations(t, file)
 	Suppressions(data, f)
 	filled := file.Filled()
 	for k := range filled.Items {
@@ -89,9 +89,9 @@ func checkRead(t *testing.T, data []byte, f Format) {
 }
 
 // checkOperations asserts what holds for the operations of any file.
-func checkOperations(t *testing.T, data []byte, f Format) {
+func checkOperations(t *testing.T, file *File) {
 	t.Helper()
-	file := ReadFile("f", data, f)
+	data := file.Kept()
 	for k := range file.Operations {
 		o := &file.Operations[k]
 		places := []link.Offset{o.Start}

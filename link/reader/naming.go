@@ -53,6 +53,10 @@ var (
 
 // words returns the words of the name in small letters, with one spelling for synonyms.
 func (v usedName) words() []string {
+	if v.name == "" { // most values are no variables
+		return nil
+	}
+
 	var words []string
 	for _, word := range nameWord.FindAllString(strings.TrimPrefix(v.name, "local."), -1) {
 		word = strings.ToLower(word)

@@ -49,7 +49,7 @@ func (n *Node) YAML() *yaml.Node {
 	case NullKind:
 		out.Tag, out.Value = "!!null", "null"
 	case TextKind:
-		if out.Tag = "!!str"; oldBooleans.MatchString(n.Text) {
+		if out.Tag = "!!str"; slices.Contains(oldBooleans, n.Text) {
 			out.Style = yaml.DoubleQuotedStyle
 		}
 	}
@@ -121,7 +121,11 @@ func ParseYAML(aliased *int, part YAMLPart) (*Node, []link.Finding, *link.Findin
 	if y.err == nil {
 		n = y.node(doc.Content[0])
 	}
-	if at := bareTemplate.FindSubmatchIndex(part.Text); y.err != nil && at != nil { // it may be valid after a tool has filled it in
+	if y.err == nil {
+		return n, y.repeated, nil
+	}
+
+	if at := bareTemplate.FindSubmatchIndex(part.Text); at != nil { // it may be valid after a tool has filled it in
 		y.err = y.malformed(codes.Elsewhere, at[2], "the file is a template, which becomes YAML only when a tool fills it in, so it was not read")
 		y.err.Pointer = link.ConfigsPointer
 		y.err.Cure = "Render it first, for example with helm template, and check the result."
@@ -195,8 +199,8 @@ func (y *yamlReader) place(n *yaml.Node) link.Offset {
 // yamlKinds are the kinds of scalars that are not texts.
 var yamlKinds = map[string]Kind{"!!null": NullKind, "!!bool": BoolKind, "!!int": NumberKind, "!!float": NumberKind}
 
-// oldBooleans matches the words that are booleans in YAML 1.1 only, which kubectl and Ansible read.
-var oldBooleans = regexp.MustCompile(`^(?:[Yy]|[Yy]es|YES|[Nn]|[Nn]o|NO|[Oo]n|ON|[Oo]ff|OFF)$`)
+// oldBooleans are the words that are booleans in YAML 1.1 only, which kubectl and Ansible read.
+var oldBooleans = strings.Fields("y Y yes Yes YES n N no No NO on On ON off Off OFF")
 
 // node converts a value. Aliases share it, so the result is no greater than the document.
 func (y *yamlReader) node(n *yaml.Node) *Node {
@@ -230,7 +234,7 @@ func (y *yamlReader) node(n *yaml.Node) *Node {
 		if out.Kind != NullKind {
 			out.Text = n.Value
 		}
-		if out.Kind == TextKind && n.Style == 0 && oldBooleans.MatchString(n.Value) {
+		if out.Kind == TextKind && n.Style == 0 && slices.Contains(oldBooleans, n.Value) {
 			out.Kind = BoolKind
 		}
 	}
