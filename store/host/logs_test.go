@@ -39,9 +39,12 @@ func compactedFor(d time.Duration) func(east, west *logServer) {
 	return func(east, west *logServer) { east.tombstones, west.tombstones = d, d }
 }
 
-// bubbleRun runs a subtest in virtual time.
+// bubbleRun runs a subtest in virtual time, beside the other subtests.
 func bubbleRun(t *testing.T, name string, test func(*testing.T)) {
-	t.Run(name, func(t *testing.T) { bubble.Test(t, test) })
+	t.Run(name, func(t *testing.T) {
+		t.Parallel()
+		bubble.Test(t, test)
+	})
 }
 
 func TestAMirrorTopicBeginsWhereItsSpecSays(t *testing.T) {
