@@ -55,7 +55,7 @@ func TestDocCommentsStandAlone(t *testing.T) {
 		}
 
 		for _, f := range p.Files {
-			exported, err := parser.ParseFile(token.NewFileSet(), f.Name, f.Src, parser.ParseComments) // a copy, to be filtered
+			exported, err := parser.ParseFile(token.NewFileSet(), f.Name, f.Src, parser.ParseComments|parser.SkipObjectResolution) // a copy, to be filtered
 			if err != nil {
 				t.Fatal(err)
 			}
