@@ -9,6 +9,13 @@ import (
 // Schema returns the name of the store's schema.
 func (s *Store) Schema() string { return s.schema }
 
+// SeemSlow makes the store take its server for a slow one, until that has answered twice.
+func (s *Store) SeemSlow() {
+	for range 3 {
+		s.answers.Note(leastPatience)
+	}
+}
+
 // Compact removes all changes.
 func (s *Store) Compact(ctx context.Context) error {
 	if err := s.compact(ctx, 0); err != nil { // marks the newest revision

@@ -18,7 +18,7 @@ func (s *Store) query(ctx context.Context, query string, args ...any) ([]kv.Reco
 
 	var records []kv.Record
 	err := s.call(ctx, func(ctx context.Context, conn *pgx.Conn) error {
-		rows, err := conn.Query(ctx, query, args...)
+		rows, err := s.sendQuery(ctx, conn, query, args)
 		if err != nil {
 			return err
 		}
@@ -36,6 +36,21 @@ func (s *Store) query(ctx context.Context, query string, args ...any) ([]kv.Reco
 		return err
 	})
 	return records, err
+}
+
+// sendQuery prepares no statement on a slow server. That needs a further round trip on each new connection, and a host that
+// loses its membership by it closes the connections of its running calls, and so loses the next one too.
+func (s *Store) sendQuery(ctx context.Context, conn *pgx.Conn, query string, args []any) (pgx.Rows, error) {
+	if s.answers.Patience() <= leastPatience || s.pool.config.ConnConfig.DefaultQueryExecMode != pgx.QueryExecModeCacheStatement {
+		return conn.Query(ctx, query, args...)
+	}
+
+	var b pgx.ExtendedQueryBuilder // unlike pgx.QueryExecModeExec, this gets the values in binary, which halves their size
+	if err := b.Build(conn.TypeMap(), nil, args); err != nil {
+		return nil, err
+	}
+	result := conn.PgConn().ExecParams(ctx, query, b.ParamValues, nil, b.ParamFormats, []int16{pgx.BinaryFormatCode})
+	return pgx.RowsFromResultReader(conn.TypeMap(), result), nil
 }
 
 // reading is the result of a scan or of a read of changes, with the state of the history at the same moment.

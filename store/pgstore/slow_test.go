@@ -4,15 +4,22 @@ import (
 	"context"
 	"flag"
 	"fmt"
+	"iter"
 	"net"
 	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
 
+	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgxpool"
+
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
+	"github.com/clusterlink-go/clusterlink/store/kv"
+	"github.com/clusterlink-go/clusterlink/store/kv/kvtest"
+	"github.com/clusterlink-go/clusterlink/store/pgstore"
 )
 
 // slowNetwork delays each request.
@@ -78,6 +85,53 @@ func TestDeploymentReadsSettleOnAServerThatCrawls(t *testing.T) {
 	read(5)
 	if n := network.dials() - before; n > 2 {
 		t.Errorf("after 4 reads, 5 more open %d connections", n)
+	}
+}
+
+// seemingSlow is a store that takes its server for a slow one whenever a read begins.
+type seemingSlow struct{ *pgstore.Store }
+
+func (s seemingSlow) Get(ctx context.Context, key string) (kv.Record, error) {
+	s.SeemSlow()
+	return s.Store.Get(ctx, key)
+}
+
+func (s seemingSlow) GetAll(ctx context.Context, keys []string) ([]kv.Record, error) {
+	s.SeemSlow()
+	return s.Store.GetAll(ctx, keys)
+}
+
+func (s seemingSlow) Scan(ctx context.Context, r kv.Range) (kv.Page, error) {
+	s.SeemSlow()
+	return s.Store.Scan(ctx, r)
+}
+
+func (s seemingSlow) Watch(ctx context.Context, prefix string, from kv.Revision) iter.Seq2[kv.Change, error] {
+	s.SeemSlow()
+	return s.Store.Watch(ctx, prefix, from)
+}
+
+func TestDeploymentKeepsTheContractOnASlowServer(t *testing.T) {
+	skipUnlessDeployments(t)
+	pool := newPool(t, server(t))
+	kvtest.Run(t, func(tb kvtest.TB) kv.Backend { return seemingSlow{open(tb, pool, newSchema(), nil)} }, kvtest.Caps{
+		Compact: func(tb kvtest.TB, b kv.Backend) { must(tb, b.(seemingSlow).Compact(tb.Context())) },
+	})
+}
+
+func TestReadsPrepareNoStatementOnASlowServer(t *testing.T) {
+	pool := newPool(t, server(t), func(c *pgxpool.Config) { c.MaxConns = 1 })
+	s := open(t, pool, newSchema(), &pgstore.Options{NoListen: true})
+	_, err := s.Commit(t.Context(), kv.Txn{Ops: []kv.Op{{Key: "key", Value: []byte("\x00\xff")}}})
+	must(t, err)
+
+	pool.Reset()
+	record, err := seemingSlow{s}.Get(t.Context(), "key")
+	must(t, err)
+	var prepared int
+	must(t, pool.QueryRow(t.Context(), "select count(*) from pg_prepared_statements", pgx.QueryExecModeExec).Scan(&prepared))
+	if string(record.Value) != "\x00\xff" || prepared > 0 {
+		t.Errorf("the store reads %q, and has prepared %d statements", record.Value, prepared)
 	}
 }
 
