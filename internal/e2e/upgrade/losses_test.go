@@ -18,13 +18,20 @@ type lossRun struct {
 	*fleet
 	dir     string
 	cluster *store.Cluster
+	// held is the status of a topic with a loss, after the old process has got the request to promote it.
+	held link.MirrorStatus
 }
 
 // keepLosses goes through an upgrade, a rollback and another upgrade, while the sources remove records that were not
-// copied. An old process knows only the text of a loss, and stores no further one while that is set.
-func keepLosses(t *testing.T, oldHost, newHost string) {
+// copied. An old process knows only the text of a loss, and stores no further one while that is set, unless
+// oldKnowsKinds is set. Then it rejects the promotions, like today's.
+func keepLosses(t *testing.T, oldHost, newHost string, oldKnowsKinds bool) {
 	endpoint, dir := startEtcd(t), t.TempDir()
 	r := &lossRun{fleet: &fleet{t: t, endpoint: endpoint, holders: map[string]string{}, arguments: []string{dir}}, dir: dir, cluster: openCluster(t, endpoint, 0)}
+	r.held = link.MirrorPendingStopped
+	if oldKnowsKinds {
+		r.held = link.MirrorActive
+	}
 
 	const (
 		early    = "early"    // its hole passes before an old process sees it
@@ -56,27 +63,32 @@ func keepLosses(t *testing.T, oldHost, newHost string) {
 	r.write(early+".mirror", 15, 20)
 	r.awaitLoss(link.LossPassed, early)
 
-	// The old process accepts the promotions, and neither process ends one.
+	// The old process may accept the promotions, but neither process ends one.
 	old := r.start(oldHost, "old")
 	r.awaitHolders(shared, "new", "old")
 	old.promote(shared...)
-	r.awaitStatus(link.MirrorPendingStopped, shared...)
+	r.awaitHeldUp(shared...)
 	r.staysHeldUp(shared...)
 
 	today.shutDown()
 	r.awaitHolders(all, "old")
 	r.overrun(25, 30, twice, passed)
-	r.awaitLoss(link.LossProved, passed)
+	heldUp, promoted := append(shared, twice), []string{harmless}
+	if oldKnowsKinds { // it sees that the second hole passes too
+		promoted = append(promoted, passed)
+	} else {
+		r.awaitLoss(link.LossProved, passed)
+		heldUp = append(heldUp, passed)
+	}
 	old.promote(twice, passed, harmless)
-	r.awaitStatus(link.MirrorStopped, harmless)
-	r.awaitStatus(link.MirrorPendingStopped, twice, passed)
-	r.staysHeldUp(append(shared, twice, passed)...)
+	r.awaitStatus(link.MirrorStopped, promoted...)
+	r.awaitHeldUp(heldUp...)
+	r.staysHeldUp(heldUp...)
 
 	// The start passes the only hole whose offsets are stored, but not the one that the old process has skipped.
 	old.shutDown()
 	r.write(twice+".mirror", 15, 30)
-	r.start(newHost, "new")
-	heldUp := append(shared, twice, passed)
+	today = r.start(newHost, "new")
 	r.awaitHolders(heldUp, "new")
 	r.staysHeldUp(heldUp...)
 
@@ -85,6 +97,9 @@ func keepLosses(t *testing.T, oldHost, newHost string) {
 			_, err := r.cluster.AcceptLoss(t.Context(), "dr", topic, r.mirror(topic).Revision)
 			return err == nil
 		})
+	}
+	if oldKnowsKinds {
+		today.promote(heldUp...)
 	}
 	r.awaitStatus(link.MirrorStopped, heldUp...)
 }
@@ -135,6 +150,19 @@ func (r *lossRun) awaitStatus(status link.MirrorStatus, topics ...string) {
 	r.awaitEach(topics, "is not "+string(status), func(topic string) bool { return r.mirror(topic).Status == status })
 }
 
+// awaitHeldUp waits until the old process has answered the requests to promote topics with a loss.
+func (r *lossRun) awaitHeldUp(topics ...string) {
+	r.t.Helper()
+	if r.held == link.MirrorActive {
+		r.awaitEach(topics, "is not rejected", func(topic string) bool {
+			r.mu.Lock()
+			defer r.mu.Unlock()
+			return slices.ContainsFunc(r.events, func(e event) bool { return e.what == "rejected" && e.topic == topic })
+		})
+	}
+	r.awaitStatus(r.held, topics...)
+}
+
 // awaitHolders waits until exactly these processes have last copied the topics.
 func (r *lossRun) awaitHolders(topics []string, names ...string) {
 	r.t.Helper()
@@ -156,7 +184,7 @@ func (r *lossRun) staysHeldUp(topics ...string) {
 	r.t.Helper()
 	time.Sleep(12 * time.Second)
 	for _, topic := range topics {
-		if m := r.mirror(topic); m.Status != link.MirrorPendingStopped || m.Copy.LossKind() != link.LossProved {
+		if m := r.mirror(topic); m.Status != r.held || m.Copy.LossKind() != link.LossProved {
 			r.t.Fatalf("%s is %s, and its loss is %q: %s", topic, m.Status, m.Copy.LossKind(), m.Copy.Loss)
 		}
 	}

@@ -13,6 +13,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"slices"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -86,7 +87,9 @@ func TestUpgrade(t *testing.T) {
 		oldHost, newHost := filepath.Join(dir, "old-losses"), filepath.Join(dir, "new-losses")
 		command(t, oldModule, "go", "build", "-o", oldHost, source)
 		command(t, ".", "go", "build", "-o", newHost, source)
-		keepLosses(t, oldHost, newHost)
+		tables, err := os.ReadFile(filepath.Join(dir, "fsm", "STATES.md"))
+		check(t, err)
+		keepLosses(t, oldHost, newHost, strings.Contains(string(tables), "open-loss"))
 	})
 
 	t.Run("no record is lost or doubled", func(t *testing.T) {

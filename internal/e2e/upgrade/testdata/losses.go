@@ -5,7 +5,7 @@
 //
 // A log is a file in the directory with the start and the end of its only partition: TOPIC.source or TOPIC.mirror. The
 // host prints "TIME start TOPIC" for each Fetch or Drain, requests a promotion for each line of its standard input, and
-// ends with that.
+// ends with that. It prints "TIME rejected TOPIC" if the promotion is rejected.
 package main
 
 import (
@@ -52,6 +52,10 @@ func main() {
 		defer cancel()
 		for lines := bufio.NewScanner(os.Stdin); lines.Scan(); {
 			_, err := h.Cluster().AlterMirror(ctx, "dr", lines.Text(), link.Promote, nil)
+			if errors.Is(err, store.ErrInvalidRequest) {
+				fmt.Println(time.Now().UnixNano(), "rejected", lines.Text())
+				continue
+			}
 			check(err)
 		}
 	}()
