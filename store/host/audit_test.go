@@ -67,6 +67,7 @@ func (s *site) auditedTopics() (topics []string) {
 }
 
 func TestAnOldExportShowsInTheStatus(t *testing.T) {
+	t.Parallel()
 	reverse := func(_, west *site, topics []string) { west.alter(link.ReverseAndStart, topics...) }
 	for _, c := range []struct {
 		name                   string
@@ -143,6 +144,7 @@ func TestAnOldExportShowsInTheStatus(t *testing.T) {
 }
 
 func TestTheAuditAsksOnceAboutEachTopic(t *testing.T) {
+	t.Parallel()
 	for _, c := range []struct {
 		name    string
 		configs []string
@@ -230,6 +232,7 @@ func TestAnAuditWithoutAnswersShowsInTheStatus(t *testing.T) {
 }
 
 func TestATopicWithoutAnswerHidesNoOther(t *testing.T) {
+	t.Parallel()
 	bubble.Test(t, func(t *testing.T) {
 		east, west := newSites(t)
 		topics := numberedTopics("t", 200)
@@ -306,6 +309,7 @@ func TestAnExportFromWithinAReversalShowsItsReason(t *testing.T) {
 }
 
 func TestAFormerSourceWithAnOldStoreShowsInTheStatus(t *testing.T) {
+	t.Parallel()
 	for i, c := range []struct {
 		name   string
 		lost   []int // of the 300 reversed topics

@@ -58,6 +58,7 @@ func newSlowlyCompared(t *testing.T, prepare func(east, west *copying)) (east, w
 
 // Not even one partition can be compared within Options.Timeout. At worst, an attempt reads two of the 30 records.
 func TestASlowComparisonEnds(t *testing.T) {
+	t.Parallel()
 	for name, slowDown := range map[string]func(*readDelays){
 		"slow source": func(s *readDelays) { s.ofSource.Store(int64(20 * time.Second)) },
 		"slow log":    func(s *readDelays) { s.ofLog.Store(int64(25 * time.Second)) },

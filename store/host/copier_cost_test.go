@@ -28,6 +28,7 @@ func quietTopics(tb testing.TB, n int) (east, west *copying, topics []string) {
 }
 
 func TestIdleTopicsCostByTime(t *testing.T) {
+	t.Parallel()
 	bubble.Test(t, func(t *testing.T) {
 		const records = 200
 		east, west, topics := quietTopics(t, testsize.Of(500, 2000))

@@ -35,6 +35,7 @@ func (s *copying) wantHang(h *hang, call, cluster string) {
 }
 
 func TestATopicNamesTheCallOfTheTasksThatItWaitsFor(t *testing.T) {
+	t.Parallel()
 	for _, c := range []struct {
 		verb                link.Verb // "" for the first records
 		held, call, cluster string

@@ -81,6 +81,7 @@ func (s *copying) wantAlarms(topics ...string) {
 }
 
 func TestACallThatHangsIsShownUntilItReturns(t *testing.T) {
+	t.Parallel()
 	inLog := func(cluster, method string) func(east, west *copying, h *hang) {
 		return func(east, west *copying, h *hang) {
 			map[string]*copying{"east": east, "west": west}[cluster].setHook(h.in(method))
@@ -158,6 +159,7 @@ func (l *line) before(hook func(context.Context) error) {
 }
 
 func TestAVerbNamesTheCallThatItWaitsFor(t *testing.T) {
+	t.Parallel()
 	for _, c := range []struct {
 		verb   link.Verb
 		method string
@@ -210,6 +212,7 @@ func TestAFenceNamesAProducerThatHangs(t *testing.T) {
 }
 
 func TestCallsThatAreOnlySlowStillCopy(t *testing.T) {
+	t.Parallel()
 	for i, c := range []struct {
 		cluster, method string
 		lasts           time.Duration
@@ -248,6 +251,7 @@ func TestCallsThatAreOnlySlowStillCopy(t *testing.T) {
 }
 
 func TestTopicsThatHangHoldUpNoOther(t *testing.T) {
+	t.Parallel()
 	for i, c := range []struct{ cluster, method string }{{"west", "Append"}, {"east", "Describe"}, {"east", "Read"}} {
 		if !testsize.Includes(i, 2) {
 			continue

@@ -19,6 +19,7 @@ import (
 // This file is about the calls of the log that a request of another cluster, or of an operator, leaves behind.
 
 func TestASourceLogThatAnswersInTurnIsSlowButDoesNotHang(t *testing.T) {
+	t.Parallel()
 	bubble.Test(t, func(t *testing.T) {
 		east, west, topics := quietTopics(t, testsize.Of(100, 300))
 		time.Sleep(30 * time.Second)

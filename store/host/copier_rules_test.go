@@ -17,6 +17,7 @@ import (
 // Each case breaks a rule that internal/docs/SERVER.md leaves to a server with a Copier, and says that the library catches. The
 // mirror topic's health must then name the fault.
 func TestBrokenRulesAreShown(t *testing.T) {
+	t.Parallel()
 	for _, c := range []struct {
 		// fault is one of a ruleBreakingLog, which has it on east if atSource is set.
 		fault    string

@@ -16,6 +16,7 @@ import (
 )
 
 func TestWaitingForItsTurnIsNoStall(t *testing.T) {
+	t.Parallel()
 	for name, slowDown := range map[string]func(_, west *copying){
 		"a slow line": func(_, west *copying) { west.line.bytesPerSecond, west.line.delay = 16*kB, 70*time.Millisecond },
 		"a slow log": func(_, west *copying) {
@@ -126,6 +127,7 @@ func (l *line) slowDown(describe, perTopic, read time.Duration) {
 }
 
 func TestASourceThatIsSlowForEachTopicGetsSmallerDescriptions(t *testing.T) {
+	t.Parallel()
 	bubble.Test(t, func(t *testing.T) {
 		east, west := newCopying(t, func(_, west *copying) { west.line.slowDown(0, time.Second, 0) })
 		topics := numberedTopics("t", 50)

@@ -82,6 +82,7 @@ func TestAWriteWakesAReadAfterAnotherReadHasEnded(t *testing.T) {
 }
 
 func TestACopierBeginsAMirrorTopicAtATime(t *testing.T) {
+	t.Parallel()
 	// editTimed changes only the answers to the question for the offsets at a time.
 	editTimed := func(edit func(*host.SourceTopic)) func(_, west *copying) {
 		return func(_, west *copying) {

@@ -85,6 +85,7 @@ func TestPartitionsTakeTurns(t *testing.T) {
 }
 
 func TestABacklogUsesAQuotaBesideALiveTopic(t *testing.T) {
+	t.Parallel()
 	bubble.Test(t, func(t *testing.T) {
 		east, west := newCopying(t, func(_, west *copying) { west.line.quota, west.line.delay = 100*kB, time.Millisecond })
 		east.produce("live", 0, "first")
@@ -224,6 +225,7 @@ func TestASlowLogBoundsTheMemoryAndHoldsUpNoOtherTopic(t *testing.T) {
 }
 
 func TestIdleTopicsShareTheirRequests(t *testing.T) {
+	t.Parallel()
 	bubble.Test(t, func(t *testing.T) {
 		east, west := newCopying(t, func(_, west *copying) { west.line.delay = time.Millisecond })
 		topics := numberedTopics("t", testsize.Of(100, 2000))
@@ -263,6 +265,7 @@ func includes(r *host.ReadRequest, topic string) bool {
 }
 
 func TestABadPartitionHoldsUpNoOther(t *testing.T) {
+	t.Parallel()
 	type read = func(context.Context, host.ReadRequest, func() (host.ReadAnswer, error)) (host.ReadAnswer, error)
 	for name, c := range map[string]struct {
 		read  read

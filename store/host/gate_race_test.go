@@ -98,6 +98,7 @@ func (s *racedServer) wantFailedWith(record string) {
 func trimSource(east *logServer) { east.with(func() { east.log(0).Trim(3) }) }
 
 func TestATopicThatAProducerHasCreatedGetsNoCopies(t *testing.T) {
+	t.Parallel()
 	for source, prepare := range map[string]func(east *logServer){
 		"whole":     func(*logServer) {},
 		"trimmed":   trimSource,
@@ -232,6 +233,7 @@ func TestALogThatNoGateKnowsIsComparedOrCausesAWarning(t *testing.T) {
 }
 
 func TestAGateThatIsOutOfDateFailsNoTopic(t *testing.T) {
+	t.Parallel()
 	// openGate returns a gate that has admitted the producers of an ordinary topic.
 	openGate := func(s *logServer) (gate host.Gate) {
 		s.must(gate.AdmitProducer(s.t.Context(), s.cluster, "ordinary"))

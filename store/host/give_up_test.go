@@ -33,6 +33,7 @@ func wantWriter(writer *logServer, others ...*logServer) {
 }
 
 func TestAPauseGivesUpAReversalThatWaits(t *testing.T) {
+	t.Parallel()
 	for waiting, status := range map[fsm.DutyKind]link.MirrorStatus{
 		fsm.Fence: link.MirrorPendingSynchronize, fsm.Synchronize: link.MirrorPendingSynchronize, fsm.Drain: link.MirrorPendingStopped,
 	} {

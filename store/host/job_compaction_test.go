@@ -129,6 +129,7 @@ func TestOldGapsOfAnUncompactedSourceAreNoLoss(t *testing.T) {
 
 // The host can't know whether delete.retention.ms was shorter while it did not read the source.
 func TestAGapFromAnUnwatchedTimeGetsAWarning(t *testing.T) {
+	t.Parallel()
 	for _, c := range []struct {
 		name             string
 		pause            time.Duration

@@ -249,6 +249,7 @@ func TestALossThatAVerbFinds(t *testing.T) {
 }
 
 func TestOneAcceptanceEndsASuspicion(t *testing.T) {
+	t.Parallel()
 	for name, checksGaps := range map[string]bool{"with gaps": true, "without": false} {
 		bubbleRun(t, name, func(t *testing.T) {
 			var isSlow atomic.Bool
@@ -316,6 +317,7 @@ func TestCompactionThatBeganWhileNoProcessWatched(t *testing.T) {
 
 // The mirror topic removes all its old records, so it keeps no deleted key.
 func TestNoTombstoneIsSuspectedOfAPartitionThatBeginsAnew(t *testing.T) {
+	t.Parallel()
 	bubble.Test(t, func(t *testing.T) {
 		east, west := mirroredLogs(t, func(east, west *logServer) {
 			compactedFor(time.Minute)(east, west)
@@ -357,6 +359,7 @@ func TestACleanStopRenewsTheTimeOfBeingCaughtUp(t *testing.T) {
 }
 
 func TestRecordsThatKeepPassingAreAnAlarm(t *testing.T) {
+	t.Parallel()
 	// overtake lets the source get 100 records and keep 50, twice a minute.
 	overtake := func(east *logServer, times int, meanwhile func()) {
 		for range times {

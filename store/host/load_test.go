@@ -167,6 +167,7 @@ func (s *site) openOn(b kv.Backend, opts store.Options) *store.Cluster {
 
 // The polls of the fenced topics must not keep the other cluster's host from confirming its membership.
 func TestReversalOfSeveralLinksEnds(t *testing.T) {
+	t.Parallel()
 	if testing.Short() {
 		t.Skip("it needs thousands of topics")
 	}

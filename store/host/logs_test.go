@@ -147,6 +147,7 @@ func TestAMirrorTopicThatHasRemovedRecordsIsNotPromoted(t *testing.T) {
 }
 
 func TestMissedTombstonesHoldUpAPromotion(t *testing.T) {
+	t.Parallel()
 	pause := func(west *logServer) (resume func()) {
 		west.alter(link.Pause)
 		return func() { west.alter(link.Resume) }
@@ -293,6 +294,7 @@ func TestAFormerSourceThatBeginsPausedNoticesMissedTombstones(t *testing.T) {
 }
 
 func TestARestoreCopiesAgainWhatIsUnsafeToCut(t *testing.T) {
+	t.Parallel()
 	for _, c := range []struct {
 		name      string
 		prepare   func(east, west *logServer)
@@ -354,6 +356,7 @@ func TestATruncateThatLeavesRecordsIsRepeated(t *testing.T) {
 }
 
 func TestAVerbWaitsUntilTheLogIsDrained(t *testing.T) {
+	t.Parallel()
 	for _, c := range []struct {
 		name, reason string
 		prepare      func(east, west *logServer)
@@ -510,6 +513,7 @@ func TestAPartitionWithoutALeaderStopsNoOther(t *testing.T) {
 }
 
 func TestAFetchThatFailsShowsItsReasonAndNoLags(t *testing.T) {
+	t.Parallel()
 	for reason, err := range map[string]error{
 		"AUTHORIZATION_ERROR The mirror topic is not up to date: no right to read.":                     host.Stalled(link.TaskAuthorizationError, errors.New("no right to read")),
 		"INTERNAL_ERROR The mirror topic is not up to date: INTERNAL_ERROR.":                            errors.New("a detail of the server"),
@@ -600,6 +604,7 @@ func TestALagIsTrueOrAbsent(t *testing.T) {
 
 // A server that checks gaps is warned only when it meets one.
 func TestALongPauseCausesAWarningOnlyIfCompactionMayHaveHiddenSomething(t *testing.T) {
+	t.Parallel()
 	for name, c := range map[string]struct {
 		tombstones        time.Duration
 		checksGaps, warns bool

@@ -40,6 +40,7 @@ func (l *lockedLog) String() string {
 }
 
 func TestDeadPeerIsNotDialedForEachTopic(t *testing.T) {
+	t.Parallel()
 	for i, c := range []struct {
 		name       string
 		verb       link.Verb // none: the topics are fetched
@@ -198,6 +199,7 @@ func TestFencedTopicsRarelyAskForNews(t *testing.T) {
 }
 
 func TestProbesAreSpreadOut(t *testing.T) {
+	t.Parallel()
 	bubble.Test(t, func(t *testing.T) {
 		const links = 200
 		east, west := newSites(t)

@@ -69,6 +69,7 @@ func TestRestoreOfDivergedLogWaitsUncut(t *testing.T) {
 }
 
 func TestRestoreGoesOn(t *testing.T) {
+	t.Parallel()
 	for name, c := range map[string]struct {
 		compares bool
 		damage   func(east, west *logServer)

@@ -39,6 +39,7 @@ func (s *copying) wantShown(reason string, lag int64, isHealthy bool) {
 }
 
 func TestAStalledPartitionShowsWhyAndKeepsItsLag(t *testing.T) {
+	t.Parallel()
 	type read = func(context.Context, host.ReadRequest) (host.ReadAnswer, error)
 	answering := func(chunk host.Chunk) read {
 		return func(context.Context, host.ReadRequest) (host.ReadAnswer, error) {

@@ -50,6 +50,7 @@ func copyingOnLeases(t *testing.T) (west *copying, backend faultkv.Leaser, log *
 
 // Reads and leases go on in all these cases, so the membership notices nothing.
 func TestHealthFailsWhileNoChangeCanBeStored(t *testing.T) {
+	t.Parallel()
 	errNoSpace := errors.New("database space exceeded")
 	untilCanceled := func(ctx context.Context, repaired <-chan struct{}) error {
 		select {

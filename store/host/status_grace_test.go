@@ -44,6 +44,7 @@ func (s *logServer) failReads(err error) {
 }
 
 func TestARollingRestartOfTheSourceIsNoAlarm(t *testing.T) {
+	t.Parallel()
 	for name, c := range map[string]struct {
 		fault func(east *logServer, on bool)
 		lasts time.Duration
@@ -112,6 +113,7 @@ func TestTasksThatFailDuringARestartAreNoAlarm(t *testing.T) {
 }
 
 func TestALongWaitHasAReason(t *testing.T) {
+	t.Parallel()
 	for kind, c := range map[fsm.DutyKind]struct {
 		verb   link.Verb
 		status link.MirrorStatus

@@ -271,6 +271,7 @@ func TestLivenessFailsAMinuteAfterTheTimeoutOfACall(t *testing.T) {
 }
 
 func TestShownReasonIsThePresentOne(t *testing.T) {
+	t.Parallel()
 	groupInUse := host.Stalled(link.TaskConsumerGroupInUse, nil)
 	for _, c := range []struct {
 		name         string

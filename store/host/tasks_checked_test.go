@@ -159,6 +159,7 @@ var waysToFetch = map[string]func(east, west *groupServer){
 var quickWaysToFetch = []string{"polls", "sleeps without epochs", "checks seldom"}
 
 func TestTasksCopyNoOffsetOfADivergedSource(t *testing.T) {
+	t.Parallel()
 	for name, prepare := range waysToFetch {
 		if !testsize.Full() && !slices.Contains(quickWaysToFetch, name) {
 			continue
@@ -182,6 +183,7 @@ func TestTasksCopyNoOffsetOfADivergedSource(t *testing.T) {
 }
 
 func TestTasksCopyOffsetsThatAlwaysChange(t *testing.T) {
+	t.Parallel()
 	for name, prepare := range waysToFetch {
 		if !testsize.Full() && !slices.Contains(quickWaysToFetch, name) {
 			continue
@@ -298,6 +300,7 @@ func (s *logServer) wantWarnings(text string, want int) {
 }
 
 func TestTasksWarnOfOffsetsWithoutEpochs(t *testing.T) {
+	t.Parallel()
 	for name, want := range map[string]int{"polls": 0, "has only epochs": 0, "polls without epochs": 1} {
 		t.Run(name, func(t *testing.T) {
 			bubble.Test(t, func(t *testing.T) {

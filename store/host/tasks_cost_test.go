@@ -13,6 +13,7 @@ import (
 // The bounds are the calls of commit 850c33f, which neither renewed offsets nor asked for groups by name, plus a fifth.
 // Those of the quick size are the calls of today.
 func TestTasksCostOfRounds(t *testing.T) {
+	t.Parallel()
 	if testing.Short() {
 		t.Skip("it is slow")
 	}

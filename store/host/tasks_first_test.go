@@ -77,6 +77,7 @@ func (b omitsConfigs) TopicConfigs(ctx context.Context, remote *store.Link, topi
 }
 
 func TestConfigsComeBeforeRecords(t *testing.T) {
+	t.Parallel()
 	denied := failing("remote configs", errNotAuthorized)
 	for _, c := range []struct {
 		name            string

@@ -336,6 +336,7 @@ func TestPromotionRenewsOffsets(t *testing.T) {
 }
 
 func TestFailoverCommitsTheLastOffsetsRead(t *testing.T) {
+	t.Parallel()
 	expire := func(west *likeKafka) {
 		west.removeOffsets()
 	}

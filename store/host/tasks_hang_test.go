@@ -46,6 +46,7 @@ func withHookedTasks(_, west *copying) {
 }
 
 func TestTasksOfOthersGoOnHoweverManyTopicsHang(t *testing.T) {
+	t.Parallel()
 	for _, n := range testsize.Of([]int{4}, []int{1, 40}) {
 		for _, method := range []string{"SourceConfigs", "ReadConfigs", "Describe", "WriteTask"} {
 			bothHangs(t, fmt.Sprint(method, "/", n), func(t *testing.T, isDeaf bool) { checkOthersGoOn(t, method, n, isDeaf) })
@@ -367,6 +368,7 @@ func TestAPromotionNamesALateWriteOfItsTopicAlone(t *testing.T) {
 }
 
 func TestAFailoverEndsWhileItsReadOfOffsetsHangs(t *testing.T) {
+	t.Parallel()
 	bothHangs(t, "GroupOffsets", func(t *testing.T, isDeaf bool) {
 		west, tasks, logged := newSyncedTopics(t, "t", "t2")
 		tasks.costs.Store(&map[string]callCost{"offsets": {hang: newHang(t, isDeaf)}})

@@ -233,6 +233,7 @@ func TestEveryGroupGetsItsOffsetsOnADisk(t *testing.T) {
 
 // Each call of the logs, the sources and the tasks gets a drawn cost, with which one unit of work fits into its limit.
 func TestSlowWorkEnds(t *testing.T) {
+	t.Parallel()
 	for seed := range uint64(testsize.Of(1, 40)) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			bubble.Test(t, func(t *testing.T) { checkSlowWorkEnds(t, rand.New(rand.NewPCG(seed, 0))) })
@@ -331,6 +332,7 @@ func checkSlowWorkEnds(t *testing.T, r *rand.Rand) {
 }
 
 func TestATaskNamesTheLimitThatOneUnitMisses(t *testing.T) {
+	t.Parallel()
 	for call, c := range map[string]struct {
 		task link.TaskName
 		want string
@@ -371,6 +373,7 @@ func TestATaskNamesTheLimitThatOneUnitMisses(t *testing.T) {
 }
 
 func TestATopicThatHangsHoldsUpNoTaskOfOthers(t *testing.T) {
+	t.Parallel()
 	for i, c := range []struct {
 		cluster, method string
 		// within has the period of 30 seconds, and the limit of the calls that find the hang.

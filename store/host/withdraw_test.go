@@ -54,6 +54,7 @@ func (s *withConsumers) Dial(ctx context.Context, l store.Link) (store.Peer, err
 }
 
 func TestAFailoverWithdrawsARestoreWhosePeerIsLost(t *testing.T) {
+	t.Parallel()
 	for name, lose := range map[string]func(east *withConsumers, west *copying){
 		"down":   func(east *withConsumers, _ *copying) { east.isDown.Store(true) },
 		"silent": func(east *withConsumers, _ *copying) { east.isSilent.Store(true) },

@@ -13,7 +13,10 @@ import (
 )
 
 func run(t *testing.T, name string, test func(*testing.T)) {
-	t.Run(name, func(t *testing.T) { bubble.Test(t, test) })
+	t.Run(name, func(t *testing.T) {
+		t.Parallel()
+		bubble.Test(t, test)
+	})
 }
 
 // steadyLoad is a row of the table of delays on the benchmarks' page.
