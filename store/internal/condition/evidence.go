@@ -83,6 +83,9 @@ func (e Awaited) yields(shown *storedTrouble, now time.Time) bool {
 func (e Awaited) apply(c *Condition, now time.Time) {
 	f := c.edit()
 	f.hang = nil
+	if s := f.stored; s != nil && s.removedHang != nil && now.Sub(s.removedHang.at) < HangLasts && !f.lags.at.After(s.removedHang.at) {
+		s.removedHang.at = now // the verb's duty runs, and has made no check yet
+	}
 	if f.stored != nil && e.yields(f.stored, now) {
 		e.Shared = Call{}
 	}

@@ -51,6 +51,16 @@ func TestHangs(t *testing.T) {
 	}.run(t, answer, check(9, 9), sleep, call)
 }
 
+func TestTheAlarmOfAHangLastsUntilThePromotionsFirstCheck(t *testing.T) {
+	m := &store.Mirror{Status: link.MirrorPendingStopped, State: fsm.MirrorState{Status: link.MirrorPendingStopped, Verb: fsm.Promoting}}
+	goesOn := times(8, after(condition.WatchPeriod), on(condition.Awaited{}))
+	scripts{
+		"the check waits":       {goesOn, wantAlarm("Log.Append")},
+		"the check has ended":   {goesOn, after(second), check(9, 3), times(3, after(condition.WatchPeriod), on(condition.Awaited{})), wantAlarm("")},
+		"it does not come back": {after(condition.HangLasts), goesOn, answer, wantAlarm("")},
+	}.run(t, answer, check(9, 9), storedReason(link.TaskInternalError, appendHangs), on(condition.Stored{Mirror: m, Copies: true}), call)
+}
+
 func TestLongFences(t *testing.T) {
 	fenced := func(reason string) step {
 		m := &store.Mirror{Status: link.MirrorPendingSynchronize}

@@ -161,7 +161,7 @@ type storedTrouble struct {
 }
 
 // removedHang is the alarm of a hang whose stored reason the request of a verb has removed. It counts for [HangLasts], in
-// which the verb's duty meets the same call.
+// which the verb's duty meets the same call. A promotion's first check reads older records by a new call, so [Awaited] renews it.
 type removedHang struct {
 	Alarm
 	at time.Time
