@@ -1,6 +1,7 @@
 package host
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -134,7 +135,7 @@ func (k *copyCall) fetch(ctx context.Context) error {
 			endTurn()
 		} else if asked == nil {
 			if k.hasChecked && k.job.isReplaced() { // a new reason cancels no call
-				return ErrOvertaken
+				return cmp.Or(k.appendArrivals(ctx), ErrOvertaken) // or a log that gets a new reason in each check would get no record
 			}
 			var err error
 			if asked, err = k.beginCheck(ctx); err != nil {
