@@ -3,7 +3,7 @@ module github.com/clusterlink-go/clusterlink/store/boltstore
 go 1.26.0
 
 require (
-	github.com/clusterlink-go/clusterlink v0.0.0-20261231084324-a8f9d70f06ec
+	github.com/clusterlink-go/clusterlink v0.0.0-20261231090454-7a2b87f301c7
 	go.etcd.io/bbolt v1.5.0
 )
 
