@@ -3,6 +3,7 @@ package pgstore_test
 import (
 	"bytes"
 	"context"
+	"errors"
 	"fmt"
 	"net"
 	"sync/atomic"
@@ -13,6 +14,26 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/store/pgstore"
 )
+
+// overdue is a context whose deadline has passed, but whose timer has not fired yet.
+type overdue struct{ context.Context }
+
+func (overdue) Deadline() (time.Time, bool) { return time.Unix(1, 0), true }
+
+func TestAPingThatTimesOutBeforeItsCallerIsNoLastingError(t *testing.T) {
+	pg := server(t)
+	t.Parallel()
+	s := open(t, newPool(t, pg, func(config *pgxpool.Config) {
+		config.MaxConns = 1
+		config.ShouldPing = func(context.Context, pgxpool.ShouldPingParams) bool { return true }
+	}), newSchema(), nil)
+
+	ctx, cancel := context.WithCancel(t.Context())
+	defer time.AfterFunc(500*time.Millisecond, cancel).Stop()
+	if _, err := s.Get(overdue{ctx}, "key"); err != nil && !errors.Is(err, context.Canceled) {
+		t.Error(err)
+	}
+}
 
 // All connections of a pool become silent, as when the machine of the primary fails, while new ones work.
 func TestSilentConnectionsAreReplaced(t *testing.T) {

@@ -104,7 +104,8 @@ func (o poolOrder) acquire(ctx context.Context, patience time.Duration) (*pgxpoo
 	for _, pool := range o {
 		limited, cancel := context.WithTimeout(ctx, patience/2)
 		conn, err := pool.Acquire(limited)
-		late := limited.Err() != nil
+		deadline, _ := limited.Deadline()
+		late := limited.Err() != nil || !time.Now().Before(deadline) // the pool's ping has its own timer, which may fire first
 		cancel()
 		if err == nil || !late {
 			return conn, err
