@@ -56,10 +56,12 @@ func (w *warnings) Write(line []byte) (int, error) {
 	return w.Buffer.Write(line)
 }
 
-func (w *warnings) has(text string) bool {
+func (w *warnings) has(text string) bool { return w.count(text) > 0 }
+
+func (w *warnings) count(text string) int {
 	w.Lock()
 	defer w.Unlock()
-	return strings.Contains(w.String(), text)
+	return strings.Count(w.String(), text)
 }
 
 func (r *workRig) check(_ any, err error) {
@@ -491,7 +493,7 @@ func TestAWatchThatAlwaysFailsIsRepeatedWithPausesAndLoggedOnce(t *testing.T) {
 			loop := r.run(c, nil)
 			time.Sleep(3 * time.Second)
 
-			if n, logged := watches.Load(), strings.Count(r.log.String(), cause.Error()); n > 40 || logged != 1 {
+			if n, logged := watches.Load(), r.log.count(cause.Error()); n > 40 || logged != 1 {
 				t.Errorf("%v: %d watches and %d warnings in 3 seconds", cause, n, logged)
 			}
 			if err := loop.after(10 * time.Second).err; cause != kv.ErrCompacted && !strings.Contains(fmt.Sprint(err), cause.Error()) {

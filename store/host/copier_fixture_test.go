@@ -98,7 +98,12 @@ func (s *copying) start() {
 	s.host = h
 	s.links.Store(h.Cluster())
 	s.source.Store(s.Copier)
+	s.runAgain()
+}
 
+// runAgain calls Run of the present process, which the other cluster may be calling meanwhile.
+func (s *copying) runAgain() {
+	h := s.host
 	ctx, cancel := context.WithCancel(s.t.Context())
 	var running sync.WaitGroup
 	running.Go(func() { h.Run(ctx, nil) })

@@ -63,7 +63,7 @@ func TestAReversalCanBeGivenUpWhileNoHostOfTheSourceWorks(t *testing.T) {
 			}
 		}
 		west.alter(link.Pause, "t")
-		east.start()
+		east.runAgain()
 		west.await("the source admits producers", 5*time.Second, func() bool { return east.tryProduce("t", 0, "b") == nil })
 	})
 
@@ -72,7 +72,7 @@ func TestAReversalCanBeGivenUpWhileNoHostOfTheSourceWorks(t *testing.T) {
 		east.stop()
 		west.alter(link.ReverseAndStart, "t")
 		time.Sleep(2 * time.Minute)
-		east.start()
+		east.runAgain()
 		west.await("the reversal has ended", 30*time.Second, func() bool { return west.tryProduce("t", 0, "b") == nil })
 	})
 }
