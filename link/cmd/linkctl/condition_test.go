@@ -85,19 +85,7 @@ func TestConditionalChangeIsUnknown(t *testing.T) {
 		"ci.yml: step":         "jobs:\n  a:\n    steps:\n      - run: BASE\n      - if: inputs.sync\n        run: ACLS\n      - run: CREATE FILE\n",
 		"play.yml: task":       "- tasks:\n    - shell: BASE\n    - shell: ACLS\n      when: sync\n    - shell: CREATE FILE\n",
 	} {
-		t.Run(name, func(t *testing.T) {
-			file := fileOf(name)
-			repository(t, map[string]string{file: parts.Replace(script), "disk.config": "acl.sync.ms=9000\n", "now.json": listedLink, "dr.json": listedConfigs})
-			if code, out, _ := call("check", "--strict", file); code != exitOK || !strings.Contains(out, "[defined-elsewhere]") {
-				t.Errorf("check exits with %d, want 0 and an info:\n%s", code, out)
-			}
-			if code, out, _ := call("convert", "--to", "json", file); code != exitInvalid || out != "" {
-				t.Errorf("convert exits with %d, want a refusal:\n%s", code, out)
-			}
-			if _, out, _ := call("plan", "--to", file, "--cluster", "lkc-west01", "now.json", "dr.json"); strings.Contains(out, "acl.sync.enable") {
-				t.Errorf("plan changes the sync of ACLs:\n%s", out)
-			}
-		})
+		t.Run(name, func(t *testing.T) { wantUnknownConfigs(t, fileOf(name), script) })
 	}
 }
 
@@ -197,5 +185,20 @@ func TestPlanNotesAConditionalCreation(t *testing.T) {
 				t.Errorf("want a note about %q, got:\n%s", c.noted, notes)
 			}
 		})
+	}
+}
+
+// wantUnknownConfigs checks that no command acts on the configs of a script.
+func wantUnknownConfigs(t *testing.T, file, script string) {
+	t.Helper()
+	repository(t, map[string]string{file: parts.Replace(script), "disk.config": "acl.sync.ms=9000\n", "now.json": listedLink, "dr.json": listedConfigs})
+	if code, out, _ := call("check", "--strict", file); code != exitOK || !strings.Contains(out, "[defined-elsewhere]") {
+		t.Errorf("check exits with %d, want 0 and an info:\n%s", code, out)
+	}
+	if code, out, _ := call("convert", "--to", "json", file); code != exitInvalid || out != "" {
+		t.Errorf("convert exits with %d, want a refusal:\n%s", code, out)
+	}
+	if _, out, _ := call("plan", "--to", file, "--cluster", "lkc-west01", "now.json", "dr.json"); strings.Contains(out, "acl.sync.enable") {
+		t.Errorf("plan changes the sync of ACLs:\n%s", out)
 	}
 }

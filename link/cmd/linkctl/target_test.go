@@ -18,19 +18,7 @@ func TestFileOfAnotherTargetIsUnknown(t *testing.T) {
 		"Makefile: file on the disk":    "link: acls\n\tCREATE --config disk.config\nacls:\n\techo acl.sync.enable=true >> disk.config\n",
 		"README.md: block":              "```make\nconfig:\n\tBASE\n\tACLS\nlink:" + link + "```\n",
 	} {
-		t.Run(name, func(t *testing.T) {
-			file := fileOf(name)
-			repository(t, map[string]string{file: parts.Replace(text), "disk.config": "acl.sync.ms=9000\n", "now.json": listedLink, "dr.json": listedConfigs})
-			if code, out, _ := call("check", "--strict", file); code != exitOK || !strings.Contains(out, "[defined-elsewhere]") {
-				t.Errorf("check exits with %d, want 0 and an info:\n%s", code, out)
-			}
-			if code, out, _ := call("convert", "--to", "json", file); code != exitInvalid || out != "" {
-				t.Errorf("convert exits with %d, want a refusal:\n%s", code, out)
-			}
-			if _, out, _ := call("plan", "--to", file, "--cluster", "lkc-west01", "now.json", "dr.json"); strings.Contains(out, "acl.sync.enable") {
-				t.Errorf("plan changes the sync of ACLs:\n%s", out)
-			}
-		})
+		t.Run(name, func(t *testing.T) { wantUnknownConfigs(t, fileOf(name), text) })
 	}
 }
 
