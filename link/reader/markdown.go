@@ -94,7 +94,8 @@ func codeBlocks(data []byte) (list []block) {
 		language, _, _ := strings.Cut(strings.ToLower(strings.TrimLeft(strings.TrimSpace(info), "{.")), " ")
 		language = strings.TrimRight(language, "}")
 		b.isMakefile = strings.HasPrefix(language, "make") || language == "mk" || language == "" && looksLikeMakefile(b.Text)
-		if b.format = languages[language]; b.format == "" || b.format == JSON {
+		b.format = languages[language]
+		if b.format == "" || b.format == JSON {
 			b.format = formatOfContent(b.Text)
 		}
 		if b.format != CFK && b.format != Terraform && writesFile.Match(b.Text) || b.format != "" && runsCommand.Match(b.Text) {

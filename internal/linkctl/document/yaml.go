@@ -49,7 +49,8 @@ func (n *Node) YAML() *yaml.Node {
 	case NullKind:
 		out.Tag, out.Value = "!!null", "null"
 	case TextKind:
-		if out.Tag = "!!str"; slices.Contains(oldBooleans, n.Text) {
+		out.Tag = "!!str"
+		if slices.Contains(oldBooleans, n.Text) {
 			out.Style = yaml.DoubleQuotedStyle
 		}
 	}
