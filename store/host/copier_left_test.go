@@ -195,7 +195,7 @@ func TestADescriptionThatOutlastsRunIsFollowedByNoRead(t *testing.T) {
 		east.must(err)
 		east.stop()
 		if h.waiting.Load() == 0 {
-			t.Fatal("no description was left behind")
+			t.Fatal("no call of Log.Describe still runs after Run")
 		}
 		h.end()
 		time.Sleep(time.Second)

@@ -124,7 +124,7 @@ func IsFenced(s *fsm.MirrorState) bool {
 const LongFenceText = longFencePrefix + ", if the source's link was not deleted with force; " +
 	"wait for its end, or request a pause to give it up, unless the server's policy is strict"
 
-// UnconfirmedFenceText is for a fence that has begun, but does not end. Without a reason, nobody could give the reversal up.
+// UnconfirmedFenceText is the reason of a reversal whose source does not report its fence. A pause is accepted only with a reason.
 const UnconfirmedFenceText = longFencePrefix + ", but the other cluster does not confirm that; check its health"
 
 // longFencePrefix is the part of LongFenceText that every release has stored.
