@@ -55,12 +55,15 @@ func checksum(key, data []byte) uint32 {
 	return crc32.Update(crc32.Checksum(key, castagnoli), castagnoli, data)
 }
 
-// buckets are the open buckets of a transaction.
+// buckets are the open buckets of a transaction. Only a writer has meta.
 type buckets struct{ records, changes, meta *bbolt.Bucket }
 
 func open(tx *bbolt.Tx) (buckets, error) {
-	b := buckets{tx.Bucket([]byte(recordsName)), tx.Bucket([]byte(changesName)), tx.Bucket([]byte(metaName))}
-	if b.records == nil || b.changes == nil || b.meta == nil {
+	b := buckets{records: tx.Bucket([]byte(recordsName)), changes: tx.Bucket([]byte(changesName))}
+	if tx.Writable() {
+		b.meta = tx.Bucket([]byte(metaName))
+	}
+	if b.records == nil || b.changes == nil || tx.Writable() && b.meta == nil {
 		return b, fmt.Errorf("%w: buckets are missing", ErrFormat)
 	}
 	return b, nil

@@ -61,7 +61,8 @@ func (b buckets) get(key string, durable kv.Revision) (kv.Record, error) {
 	if err != nil {
 		return kv.Record{}, err
 	}
-	if kv.Revision(b.records.Sequence()) > durable {
+	mayHaveChanged := r.revision == 0 || r.revision > durable
+	if mayHaveChanged && kv.Revision(b.records.Sequence()) > durable {
 		past, err := b.pastRecords(durable, key, key+"\x00")
 		if err != nil {
 			return kv.Record{}, err
