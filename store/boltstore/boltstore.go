@@ -1,6 +1,6 @@
 // Package boltstore stores records in one file: a durable [kv.Backend] on bbolt, for one
 // process at a time. Commit returns after the data was synced to disk; concurrent commits
-// share a sync.
+// share a sync, and may wait about 2 ms for each other.
 package boltstore
 
 import (
@@ -73,11 +73,8 @@ type Store struct {
 	watches kv.Watches
 	leases  leases.Table
 
-	// token is held by the goroutine that commits; after Close nobody can get it. It guards the
-	// fields below.
-	token     chan struct{}
-	lastBatch int
-	logBytes  int64
+	// Only commitAll uses these fields; the queue runs one at a time.
+	logBytes int64
 	// commit is (*bbolt.Tx).Commit; tests make it fail.
 	commit func(*bbolt.Tx) error
 
@@ -138,7 +135,7 @@ func Open(path string, opts *Options) (*Store, error) {
 	}
 	s := &Store{
 		db: db, file: file, path: path, maxHistory: uint64(o.MaxHistory), maxHistoryBytes: o.MaxHistoryBytes,
-		token: make(chan struct{}, 1), commit: (*bbolt.Tx).Commit,
+		commit: (*bbolt.Tx).Commit,
 	}
 	if err := s.load(); err != nil {
 		return nil, errors.Join(err, db.Close())
@@ -209,7 +206,7 @@ func (s *Store) Close() (err error) {
 		for _, w := range s.queue.close() {
 			w.finish(0, kv.ErrClosed)
 		}
-		s.token <- struct{}{} // never returned, so no commit can begin
+		s.queue.takers.Wait()
 		s.watches.Wake()
 		err = s.db.Close()
 	})

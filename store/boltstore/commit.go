@@ -1,12 +1,12 @@
 package boltstore
 
 import (
+	"bytes"
 	"context"
 	"encoding/binary"
 	"errors"
 	"fmt"
 	"io/fs"
-	"runtime"
 	"time"
 
 	"go.etcd.io/bbolt"
@@ -38,74 +38,53 @@ func (s *Store) Compact(ctx context.Context) error {
 	return err
 }
 
-// do queues w and waits until it is done. One of the waiting callers gets the token, and starts the goroutine that
-// commits the works of all in one transaction of bbolt. So every caller can leave while a sync blocks.
+// do queues w and waits until it is done. Another goroutine commits it, so the caller can leave while a sync blocks.
 func (s *Store) do(w *work) (kv.Revision, error) {
-	if err := s.usable(); err != nil {
+	if err := s.checkCall(w.ctx); err != nil {
 		return 0, err
 	}
-	if err := w.ctx.Err(); err != nil {
-		return 0, err
-	}
-	if !s.queue.add(w) {
+	if !s.queue.add(w, s.commitAll) {
 		return 0, kv.ErrClosed
 	}
-	for {
-		select {
-		case <-w.done:
-			return w.revision, w.err
-		case s.token <- struct{}{}:
-			select {
-			case <-w.done: // another caller did it: leave the token to the next one
-				<-s.token
-			default:
-				go s.commitBatch()
-			}
-		case <-w.ctx.Done():
-			if s.queue.remove(w) {
-				return 0, w.ctx.Err()
-			}
-			select {
-			case <-w.done:
-				return w.revision, w.err
-			case <-time.After(syncGrace):
-				return 0, fmt.Errorf("%w: %w while the transaction was being written", kv.ErrUnknownOutcome, w.ctx.Err())
-			}
-		}
+
+	select {
+	case <-w.done:
+		return w.revision, w.err
+	case <-w.ctx.Done():
+	}
+
+	if s.queue.remove(w) {
+		return 0, w.ctx.Err()
+	}
+	select {
+	case <-w.done:
+		return w.revision, w.err
+	case <-time.After(syncGrace):
+		return 0, fmt.Errorf("%w: %w while the transaction was being written", kv.ErrUnknownOutcome, w.ctx.Err())
 	}
 }
 
-// commitBatch commits a batch of the waiting works. It needs the token, and gives it back.
-func (s *Store) commitBatch() {
-	defer func() { <-s.token }()
+// maxGathering limits the wait for the works of the next batch, which is otherwise a quarter of the last commit's time.
+const maxGathering = 2 * time.Millisecond
 
-	s.waitForWorks()
-	batch := s.queue.take()
-	if len(batch) == 0 {
-		return
-	}
-	s.lastBatch = len(batch)
-	results, err := s.apply(batch)
-	for i, w := range batch {
-		if err != nil {
-			w.finish(0, err)
-		} else {
-			w.finish(results[i].revision, results[i].err)
+// commitAll commits the waiting works, each batch in one transaction of bbolt, until the queue is empty.
+func (s *Store) commitAll() {
+	for batch := s.queue.take(); len(batch) > 0; batch = s.queue.take() {
+		begin := time.Now()
+		results, err := s.apply(batch)
+		callers := len(batch) + s.queue.len()
+		for i, w := range batch {
+			if err != nil {
+				w.finish(0, err)
+			} else {
+				w.finish(results[i].revision, results[i].err)
+			}
 		}
-	}
-}
 
-// idleRounds is how often waitForWorks checks for new works before it gives up.
-const idleRounds = 3
-
-// waitForWorks waits a moment, so that the callers of the last batch can add new works to this one.
-// Without it, small batches would alternate with large ones. A single writer does not wait.
-func (s *Store) waitForWorks() {
-	n := s.queue.len()
-	for idle := 0; n < s.lastBatch && idle < idleRounds; idle++ {
-		runtime.Gosched()
-		if now := s.queue.len(); now > n {
-			n, idle = now, -1
+		// Let the callers of this batch join the next one. Otherwise busy writers form two groups that take turns, and
+		// need twice as many syncs.
+		if callers > 1 {
+			s.queue.await(min(callers, maxBatch), min(time.Since(begin)/4, maxGathering))
 		}
 	}
 }
@@ -180,6 +159,7 @@ func (s *Store) notCommitted(cause error, newest kv.Revision) error {
 // writer applies a batch to a transaction of bbolt.
 type writer struct {
 	buckets
+	cursor *bbolt.Cursor // of records
 	// durable is the newest revision on disk, newest the last revision of the batch so
 	// far.
 	durable, newest kv.Revision
@@ -192,6 +172,7 @@ func (w *writer) batch(s *Store, tx *bbolt.Tx, batch []*work) (results []result,
 	if w.buckets, err = open(tx); err != nil {
 		return nil, err
 	}
+	w.cursor = w.records.Cursor()
 	w.changes.FillPercent = 1 // entries are only added at the end
 	txid := uint64(tx.ID())
 	w.newest, w.sum = kv.Revision(w.records.Sequence()), unsealed(w.meta.Sequence(), txid-1)
@@ -208,7 +189,7 @@ func (w *writer) batch(s *Store, tx *bbolt.Tx, batch []*work) (results []result,
 		if results[i].err != nil {
 			continue
 		}
-		if err := w.write(work.txn.Ops); err != nil {
+		if err := w.write(work); err != nil {
 			return nil, err
 		}
 		results[i].revision = w.newest
@@ -224,12 +205,21 @@ func (w *writer) batch(s *Store, tx *bbolt.Tx, batch []*work) (results []result,
 	return results, errors.Join(w.records.SetSequence(uint64(w.newest)), w.meta.SetSequence(sealed(w.sum, txid)))
 }
 
+// record reads a record with the batch's cursor, because Bucket.Get allocates a new one for each key.
+func (w *writer) record(key []byte) (record, error) {
+	found, raw := w.cursor.Seek(key)
+	if !bytes.Equal(found, key) {
+		return record{}, nil
+	}
+	return decodeRecord(key, raw)
+}
+
 // conflict checks the conditions of a transaction. The first result is the conflict, if there is
 // one; the second is an error that ends the whole batch.
 func (w *writer) conflict(conditions []kv.Condition) (conflict, err error) {
 	for _, c := range conditions {
 		key := []byte(c.Key)
-		r, err := decodeRecord(key, w.records.Get(key))
+		r, err := w.record(key)
 		if err != nil {
 			return nil, err
 		}
@@ -240,13 +230,17 @@ func (w *writer) conflict(conditions []kv.Condition) (conflict, err error) {
 	return nil, nil
 }
 
+// usualChangeBytes is the room for a change in an entry, without its values.
+const usualChangeBytes = 64
+
 // write applies the operations of one transaction. If they change something, it gets the next
 // revision.
-func (w *writer) write(ops []kv.Op) error {
-	next, logged := w.newest+1, make([]byte, checksumBytes)
-	for _, op := range ops {
+func (w *writer) write(work *work) error {
+	next := w.newest + 1
+	logged := make([]byte, checksumBytes, checksumBytes+2*work.bytes+usualChangeBytes*len(work.txn.Ops)) // new and old values
+	for _, op := range work.txn.Ops {
 		key := []byte(op.Key)
-		old, err := decodeRecord(key, w.records.Get(key))
+		old, err := w.record(key)
 		if err != nil {
 			return err
 		}
@@ -256,7 +250,7 @@ func (w *writer) write(ops []kv.Op) error {
 		logged = appendChange(logged, op, old)
 		w.sum -= uint64(old.sum)
 		if op.Delete {
-			err = w.records.Delete(key)
+			err = w.cursor.Delete() // record has moved it to the key
 		} else {
 			raw, sum := encodeRecord(key, next, op.Value)
 			w.sum += uint64(sum)

@@ -8,10 +8,12 @@ import (
 	"runtime"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"go.etcd.io/bbolt"
 
+	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/store/boltstore"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
@@ -113,6 +115,62 @@ func TestGroupCommit(t *testing.T) {
 	if got := value(t, s, "contested"); got != fmt.Sprint(winner) {
 		t.Errorf("the winner is %d, the value %q", winner, got)
 	}
+}
+
+// Each sync takes 20 ms, and each writer 1 ms between its commits. Two groups that took turns would need 20 syncs.
+func TestBusyWritersShareEachSync(t *testing.T) {
+	for _, writers := range []int{2, 3, 64} {
+		t.Run(fmt.Sprint(writers, " writers"), func(t *testing.T) {
+			bubble.Test(t, func(t *testing.T) {
+				s := openNew(t, boltstore.NoSync())
+				syncs := 0
+				s.OnCommit(func(tx *bbolt.Tx) error {
+					syncs++
+					time.Sleep(20 * time.Millisecond)
+					return tx.Commit()
+				})
+
+				var wg sync.WaitGroup
+				for i := range writers {
+					wg.Go(func() {
+						for range 10 {
+							if _, err := s.Commit(t.Context(), puts(fmt.Sprint(i), "1")); err != nil {
+								t.Error(err)
+							}
+							time.Sleep(time.Millisecond)
+						}
+					})
+					synctest.Wait() // the first sync has only the first writer
+				}
+				wg.Wait()
+				if syncs != 11 {
+					t.Errorf("10 commits of each writer need %d syncs, want 11", syncs)
+				}
+			})
+		})
+	}
+}
+
+// After a sync that hung, a commit waits only a moment for a writer that does not come back.
+func TestWaitForOtherWritersIsBounded(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		s := openNew(t, boltstore.NoSync())
+		g := newGate()
+		s.OnCommit(g.before)
+		first := commit(t.Context(), s, puts("a", "1"))
+		<-g.arrived
+		second := commit(t.Context(), s, puts("b", "1"))
+		time.Sleep(time.Hour)
+		s.OnCommit((*bbolt.Tx).Commit)
+		g.pass <- struct{}{}
+		<-first
+
+		time.Sleep(2 * time.Millisecond)
+		synctest.Wait()
+		if len(second) == 0 {
+			t.Error("the second commit still waits 2 ms after the first")
+		}
+	})
 }
 
 // TestBatchIsBounded: so many transactions and bytes share a sync, and the others

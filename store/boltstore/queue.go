@@ -6,6 +6,7 @@ import (
 	"slices"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
@@ -51,18 +52,33 @@ func (w *work) finish(rev kv.Revision, err error) {
 type queue struct {
 	closed atomic.Bool // mu must be locked to write it
 
-	mu   sync.Mutex
-	list []*work
+	takers sync.WaitGroup
+
+	mu       sync.Mutex
+	list     []*work
+	hasTaker bool // a goroutine will call take
+	// gathered is closed when list has awaited works. It is nil unless the taker waits for that.
+	gathered chan struct{}
+	awaited  int
 }
 
-// add adds w. It returns false if the queue is closed.
-func (q *queue) add(w *work) bool {
+// add adds w, and starts taker in a goroutine unless one runs. A taker must call take until it gets no work, and
+// then return. add returns false if the queue is closed.
+func (q *queue) add(w *work, taker func()) bool {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	if q.closed.Load() {
 		return false
 	}
 	q.list = append(q.list, w)
+	if q.gathered != nil && len(q.list) >= q.awaited {
+		close(q.gathered)
+		q.gathered = nil
+	}
+	if !q.hasTaker {
+		q.hasTaker = true
+		q.takers.Go(taker)
+	}
 	return true
 }
 
@@ -77,6 +93,23 @@ func (q *queue) remove(w *work) bool {
 	return i >= 0
 }
 
+// await lets the taker wait until the queue has n works, for a limited time.
+func (q *queue) await(n int, limit time.Duration) {
+	gathered := make(chan struct{})
+	q.mu.Lock()
+	q.gathered, q.awaited = gathered, n
+	hasEnough := len(q.list) >= n
+	q.mu.Unlock()
+	if hasEnough {
+		return
+	}
+
+	select {
+	case <-gathered:
+	case <-time.After(limit):
+	}
+}
+
 // take removes and returns the works for one sync, the oldest first.
 func (q *queue) take() []*work {
 	q.mu.Lock()
@@ -88,6 +121,8 @@ func (q *queue) take() []*work {
 	}
 	batch := slices.Clone(q.list[:n])
 	q.list = slices.Delete(q.list, 0, n)
+	q.hasTaker = n > 0
+	q.gathered = nil
 	return batch
 }
 
