@@ -139,8 +139,7 @@ func (b *bodyReader) parse() jsontext.Value {
 		return value
 	}
 	f := Finding{Code: codes.MalformedJSON, Offset: At(int(b.in.InputOffset())), Detail: "the document can't be read"}
-	var syntax *jsontext.SyntacticError
-	if errors.As(err, &syntax) {
+	if syntax, ok := errors.AsType[*jsontext.SyntacticError](err); ok {
 		f.Offset = At(int(syntax.ByteOffset))
 		f.Pointer = Pointer(syntax.JSONPointer).public()
 		f.Code, f.Detail = diagnose(b.data, int(syntax.ByteOffset), strings.Count(string(syntax.JSONPointer), "/"))

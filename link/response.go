@@ -109,12 +109,12 @@ func readResponse[T any](data []byte, v *T) error {
 		return nil
 	}
 	bad := &ResponseError{Reason: "is not JSON"}
-	if misfit := (*jsonv2.SemanticError)(nil); errors.As(err, &misfit) {
+	if misfit, ok := errors.AsType[*jsonv2.SemanticError](err); ok {
 		bad.Pointer, bad.Reason = Pointer(misfit.JSONPointer).public(), "has the wrong type"
 		if misfit.GoType != nil && responseTypes[misfit.GoType.Kind()] != "" {
 			bad.Reason = "is not " + responseTypes[misfit.GoType.Kind()]
 		}
-	} else if syntax := (*jsontext.SyntacticError)(nil); errors.As(err, &syntax) {
+	} else if syntax, ok := errors.AsType[*jsontext.SyntacticError](err); ok {
 		bad.Pointer = Pointer(syntax.JSONPointer).public()
 	}
 	return bad

@@ -1,6 +1,7 @@
 package link
 
 import (
+	"cmp"
 	"encoding/json"
 
 	jsonv2 "github.com/go-json-experiment/json"
@@ -53,10 +54,8 @@ func readLinkConfig(dec *jsontext.Decoder, d *LinkConfigData) error {
 	*d = LinkConfigData(wire.linkConfigData)
 	flag := func(now, old *bool) bool {
 		d.OldNames = d.OldNames || old != nil
-		if now == nil {
-			now = old
-		}
-		return now != nil && *now
+		value := cmp.Or(now, old)
+		return value != nil && *value
 	}
 	d.IsDefault = flag(wire.IsDefault, wire.Default)
 	d.IsReadOnly = flag(wire.IsReadOnly, wire.ReadOnly)

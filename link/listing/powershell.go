@@ -2,6 +2,7 @@ package listing
 
 import (
 	"regexp"
+	"slices"
 	"strings"
 )
 
@@ -78,7 +79,7 @@ func (l *Listing) addObject(r record) bool {
 		kept = append(kept, f)
 	}
 	for _, m := range lags {
-		if !l.add(append(kept[:len(kept):len(kept)], newField("partition", m[1]), newField("lag", m[2]), newField("last_source_fetch_offset", m[3]))) {
+		if !l.add(append(slices.Clip(kept), newField("partition", m[1]), newField("lag", m[2]), newField("last_source_fetch_offset", m[3]))) {
 			return false
 		}
 	}

@@ -127,7 +127,7 @@ func (s *planStream) mark(at int64) {
 func (s *planStream) failure(err error) link.Finding {
 	s.mark(s.d.InputOffset())
 	f := link.Finding{Code: codes.MalformedTerraform, Offset: link.At(len(s.kept)), Detail: "the plan is not JSON"}
-	if why := tooLong(""); errors.As(err, &why) {
+	if why, ok := errors.AsType[tooLong](err); ok {
 		f.Code, f.Detail, f.Cure = codes.MalformedTooLong, string(why)+"; the rest was not read", "Check the part of the plan that is about links."
 	}
 	return f

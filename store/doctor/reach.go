@@ -112,13 +112,11 @@ func (p *planner) reportUnlistedStopped() {
 
 // reportUnlistedMirrors reports the selected links without listed mirror topics: what they need is unknown.
 func (p *planner) reportUnlistedMirrors() {
-	selected, listed := slices.Sorted(maps.Keys(p.links)), false
+	selected := slices.Sorted(maps.Keys(p.links))
 	if p.links == nil {
 		selected = slices.Sorted(maps.Keys(p.health))
 	}
-	for _, name := range selected {
-		listed = listed || p.health[name] != nil && p.health[name].mirrors > 0
-	}
+	listed := slices.ContainsFunc(selected, func(name string) bool { return p.health[name] != nil && p.health[name].mirrors > 0 })
 	if len(selected) == 0 && len(p.l.Errors) == 0 {
 		selected = []string{""}
 	}

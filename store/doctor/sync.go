@@ -81,8 +81,7 @@ func (x *examiner) configLists() (lists []*configList) {
 		case d.Value == nil:
 			list.values[d.Name] = new(string)
 		default:
-			value := strings.TrimSpace(*d.Value)
-			list.values[d.Name] = &value
+			list.values[d.Name] = new(strings.TrimSpace(*d.Value))
 		}
 	}
 	return lists

@@ -66,12 +66,10 @@ var colours = regexp.MustCompile(`\x1b(?:\[[0-9:;<=>?]*[ -/]*[@-~]|\][^\x07\x1b]
 
 // WithoutColours returns a text without the control sequences of a terminal.
 func WithoutColours(text []byte) []byte {
-	for _, c := range text {
-		if c == '\x1b' {
-			return colours.ReplaceAll(text, nil)
-		}
+	if bytes.IndexByte(text, '\x1b') < 0 {
+		return text
 	}
-	return text
+	return colours.ReplaceAll(text, nil)
 }
 
 // Latin1 returns a text in UTF-8, in which each byte that is not UTF-8 counts as a character of ISO 8859-1.

@@ -13,12 +13,12 @@ import (
 
 // Comment returns a text as one line, for a comment.
 func Comment(s string) string {
-	return string(bytes.Map(func(r rune) rune {
+	return strings.Map(func(r rune) rune {
 		if unicode.IsControl(r) || r == 0x2028 || r == 0x2029 || r == '\ufeff' {
 			return ' '
 		}
 		return r
-	}, bytes.TrimSpace(bytes.ToValidUTF8([]byte(s), []byte("?")))))
+	}, strings.TrimSpace(strings.ToValidUTF8(s, "?")))
 }
 
 // Property writes a name, or a value, of a properties file. Java reads such files as ISO-8859-1, and other tools

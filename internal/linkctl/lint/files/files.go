@@ -83,8 +83,7 @@ func Find(name string, exclude []*regexp.Regexp) []File {
 
 // Reason returns an error without the file name that package os adds.
 func Reason(err error) error {
-	var p *os.PathError
-	if errors.As(err, &p) {
+	if p, ok := errors.AsType[*os.PathError](err); ok {
 		return p.Err
 	}
 	return err

@@ -57,7 +57,7 @@ func (list gitIgnores) with(dir string) gitIgnores {
 	if err != nil {
 		return list
 	}
-	list = list[:len(list):len(list)] // other directories share the list: append must copy it
+	list = slices.Clip(list) // other directories share the list: append must copy it
 	for line := range strings.Lines(string(data)) {
 		line = strings.TrimRight(line, "\r\n")
 		if strings.HasPrefix(line, "#") {
