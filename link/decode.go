@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"fmt"
 	"math/bits"
+	"slices"
 	"strings"
 	"unicode/utf8"
 
@@ -200,12 +201,7 @@ func (b *bodyReader) member(o *object) bool {
 		start := b.next
 		name := b.quoted()
 		b.path[len(b.path)-1].name = b.data[start:b.next]
-		o.last = -1
-		for m, known := range o.known.names {
-			if name == known {
-				o.last = m
-			}
-		}
+		o.last = slices.Index(o.known.names, name)
 		if o.last < 0 || o.sent&(1<<o.last) != 0 {
 			b.unexpected(o, name)
 		}
