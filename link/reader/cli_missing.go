@@ -52,14 +52,6 @@ func (s *script) checkLinkFlag(c *cli, does *contract.Command) {
 	}
 }
 
-// namesServers reports whether any command of the file has --bootstrap-server. Otherwise it is probably a sketch.
-func (s *script) namesServers() bool {
-	if s.hasServers == nil {
-		s.hasServers = new(containsOneOf(s.disk.text, "--bootstrap-server"))
-	}
-	return *s.hasServers
-}
-
 // mayBeSeveral reports whether a word may stand for several flags.
 func mayBeSeveral(w *document.Fragment) bool {
 	return severalWords.Match(w.Text) || w.Plain && variableOf(w) != "" && flagsVariable.Match(w.Text)
@@ -82,16 +74,13 @@ func (s *script) addQuotedVariables(cmd *shellCommand) {
 	}
 
 	for _, m := range wholeValueVariable.FindAllSubmatchIndex(cmd.input.Text, link.MaxFindings) {
-		if s.quoted == nil {
-			s.quoted = map[link.Offset]bool{}
-		}
 		s.quoted[cmd.input.Place(m[2])] = true
 	}
 }
 
 // checkQuotedVariables reports the first config of a link that has such a variable.
 func (s *script) checkQuotedVariables(i *Item) {
-	if s.quoted == nil || s.mayRewrite {
+	if len(s.quoted) == 0 || s.mayRewrite {
 		return
 	}
 

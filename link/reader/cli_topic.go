@@ -26,9 +26,6 @@ func (s *script) addTopic(c *cli, name *document.Fragment) {
 	if name == nil || cluster == "" || hasWord(s.cmd.words, "--dry-run") || s.cmd.runsLater {
 		return
 	}
-	if s.topics == nil {
-		s.topics = map[[2]string]effect{}
-	}
 	s.topics[[2]string{cluster, s.symbol(name.String())}] = effect{len(s.turns), s.cmd.until}
 }
 

@@ -209,7 +209,7 @@ func (s *script) platformCommand(tool string, name *document.Fragment, args []*d
 
 // deleteTopics adds the deletion of topics, because these can be mirror topics from earlier commands.
 func (s *script) deleteTopics(c *cli, topics ...*document.Fragment) {
-	s.topics = nil
+	clear(s.topics)
 	if len(topics) == 0 || topics[0] == nil { // as with xargs
 		s.turn(c.at)
 	}
@@ -284,7 +284,7 @@ func (s *script) curlOperation(name *document.Fragment, c *curl) {
 	}
 	takes := c.method == "" || c.mayGetMethod || slices.Contains(allowed, c.method)
 	if c.method == "DELETE" {
-		s.topics = nil
+		clear(s.topics)
 	}
 	switch {
 	case allowed == nil && len(parts) == 5 && parts[3] == "topics" && c.method == "DELETE" && s.operations != nil:
