@@ -154,7 +154,7 @@ func (h *hclReader) clusterTypes(id *document.Node) (possible []link.ClusterType
 	if s == nil || m == nil {
 		return nil
 	}
-	cluster, declared := s.clusters[m[1]]
+	cluster, declared := s.resources[clusterResource+"."+m[1]]
 	if !declared || s.overridden[resourceOf(cluster.Block)] {
 		return nil
 	}

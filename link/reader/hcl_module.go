@@ -29,10 +29,8 @@ type module struct {
 	inputs    map[string]value
 	// overridden has the resources that a file of overrides changes.
 	overridden map[string]bool
-	// clusters are the resources of Kafka clusters and clusterSources their data sources, by their names.
-	clusters, clusterSources map[string]fileBlock
-	// keys are the resources of API keys by their names.
-	keys map[string]fileBlock
+	// resources has the resources by TYPE.NAME, and clusterSources the data sources of Kafka clusters by their names.
+	resources, clusterSources map[string]fileBlock
 	// declared has the references to its variables, resources and data sources, and labels their last words by the rest.
 	declared map[string]bool
 	labels   map[string][]string
@@ -45,7 +43,7 @@ type module struct {
 func newModule(files []*hclFile, inputs map[string]value) *module {
 	m := &module{
 		files: files, inputs: inputs, locals: map[string]*hclFile{}, variables: map[string]fileBlock{}, overridden: map[string]bool{},
-		clusters: map[string]fileBlock{}, clusterSources: map[string]fileBlock{}, keys: map[string]fileBlock{},
+		resources: map[string]fileBlock{}, clusterSources: map[string]fileBlock{},
 		declared: map[string]bool{}, labels: map[string][]string{},
 	}
 	for _, f := range slices.Backward(files) {
@@ -58,22 +56,17 @@ func newModule(files []*hclFile, inputs map[string]value) *module {
 				m.variables[b.Labels[0]] = fileBlock{b, f}
 			}
 		}
-		for _, b := range f.resources(clusterResource) {
-			m.clusters[b.Labels[1]] = fileBlock{b, f}
-		}
-		for _, b := range f.resources(keyResource) {
-			m.keys[b.Labels[1]] = fileBlock{b, f}
+		for _, b := range f.resources("") {
+			m.resources[resourceOf(b)] = fileBlock{b, f}
+			if isOverride(f) {
+				m.overridden[resourceOf(b)] = true
+			}
 		}
 		for _, b := range f.blocks("data") {
 			m.addClusterSource(fileBlock{b, f})
 		}
 		for _, b := range f.top.Blocks {
 			m.declare(b)
-		}
-		if isOverride(f) {
-			for _, b := range f.resources("") {
-				m.overridden[resourceOf(b)] = true
-			}
 		}
 	}
 	m.labels["local"] = slices.Sorted(maps.Keys(m.locals))

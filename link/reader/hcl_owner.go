@@ -95,7 +95,7 @@ func (h *hclReader) keyOf(value *document.Node) (*hclsyntax.Block, *hclReader) {
 	if m == nil || m[1] != "" || m[2] != keyResource {
 		return nil, nil
 	}
-	key, declared := at.scope.keys[m[3]]
+	key, declared := at.scope.resources[keyResource+"."+m[3]]
 	if !declared || at.scope.overridden[resourceOf(key.Block)] {
 		return nil, nil
 	}
