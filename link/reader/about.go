@@ -146,7 +146,7 @@ func AboutLinks(file string, data []byte, f Format) bool {
 	case JSON:
 		values, err := document.ParseJSON(data)
 		return slices.ContainsFunc(values, isAboutLinks) ||
-			err != nil && slices.ContainsFunc(requestWords, func(w string) bool { return bytes.Contains(data, []byte(w)) })
+			err != nil && containsOneOf(data, requestWords...)
 	case Properties:
 		return aboutProperties(file, data)
 	case CFK:
@@ -187,8 +187,7 @@ func isAboutLinks(n *document.Node) bool {
 			return true
 		}
 		first := f.Value.Items[0].Fields[0]
-		_, known := link.LookupKey(first.Value.String())
-		return known || first.Name == "name" || first.Name == "value"
+		return isKey(first.Value.String()) || first.Name == "name" || first.Name == "value"
 	})
 }
 
@@ -310,7 +309,7 @@ func containsOneOf(text []byte, parts ...string) bool {
 // doubt reports a file without configs of a link if it is the output of a tool or an answer of the API.
 func (f *found) doubt(data []byte) {
 	if len(data) > link.MaxBytes || !listsConfigs(data) && slices.ContainsFunc(f.items, func(i Item) bool {
-		return slices.ContainsFunc(i.Request.Configs, func(c link.Config) bool { _, known := link.LookupKey(c.Name); return known })
+		return slices.ContainsFunc(i.Request.Configs, func(c link.Config) bool { return isKey(c.Name) })
 	}) {
 		return
 	}

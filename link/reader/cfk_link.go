@@ -449,20 +449,18 @@ func (c *cfk) fields(n *document.Node, f *contract.Field, path string) {
 	if f.Type == "" && !f.Limit.Accepts(n.Text) && !text.Templated(n.Text) {
 		c.addFindingAt(codes.WrongType, n.At, path+" must be "+f.Limit.Description+", or Kubernetes rejects the resource", "Use "+f.Limit.Description+".")
 	}
-	if f.Type == "filters" {
+	switch {
+	case f.Type == "filters":
 		for _, item := range n.Items {
 			c.filterFields(item, f, path+"[]")
 		}
-	}
-	if f.Type == "list" {
+	case f.Type == "list":
 		for _, item := range n.Items {
 			c.fields(item, &contract.Field{Type: "object", Fields: f.Fields}, path+"[]")
 		}
-	}
-	if f.Type == "object" {
+	case f.Type == "object":
 		c.members(n, f, path)
-	}
-	if f.Type == "map" && path != "spec.configs" { // whose values are configs of the link
+	case f.Type == "map" && path != "spec.configs": // whose values are configs of the link
 		for _, in := range n.Fields {
 			c.fields(in.Value, &contract.Field{}, path+"."+fieldName(in.Name))
 		}
@@ -501,7 +499,7 @@ func (c *cfk) members(n *document.Node, f *contract.Field, path string) {
 		}
 		where := cmp.Or(path, "the resource")
 		near, place := link.NearestName(in.Name, f.Names()...), contract.ClusterLink().Find(in.Name)
-		if _, config := link.LookupKey(in.Name); config {
+		if isKey(in.Name) {
 			near, place = "", "spec.configs."+in.Name
 		}
 		switch {

@@ -264,7 +264,7 @@ func (c *cli) readSettingsFile(a *argument, body *document.Fragment, read func(*
 // from link.mode alone, so no flag shows it. But if the flags name only one other cluster, they describe that one.
 func (c *cli) withoutMode() {
 	var named []link.Mode
-	for _, mode := range []link.Mode{link.ModeDestination, link.ModeSource, link.ModeBidirectional} {
+	for _, mode := range link.Modes() {
 		side := sides[mode].remote
 		id := c.clusterID(side)
 		if c.flags["--"+side+"-bootstrap-server"] != nil || id != nil && id.String() != c.LocalCluster {

@@ -59,7 +59,10 @@ func (c *cli) checkValues(does *contract.Command) {
 			c.reject(codes.StrayArgument, n.From, "--replication-factor is no number of replicas", "Use a number such as 3.")
 		}
 	}
-	c.checkChoice("--output", "human", "json", "yaml")
+	formats, output := []string{"human", "json", "yaml"}, c.value("--output")
+	if output != nil && link.PlainName(output.String()) && !text.Templated(output.String()) && !slices.Contains(formats, output.String()) {
+		c.reject(codes.StrayArgument, output.From, "the tool does not accept this value of --output", "Use "+alternatives(formats)+".")
+	}
 	if status := c.value("--mirror-status"); status != nil && !link.MirrorStatus(strings.ToUpper(status.String())).Known() {
 		if meant := link.NearestName(status.String(), "active", "failed", "paused", "stopped", "pending_stopped"); meant != "" {
 			c.reject(codes.StrayArgument, status.From, "--mirror-status names no status", "Use "+meant+".")
@@ -97,13 +100,6 @@ func (c *cli) checkSharedVariable(does *contract.Command) {
 // reject adds a finding that does not change what the command means.
 func (c *cli) reject(code link.Code, at link.Offset, detail, cure string) {
 	c.script.addRest(code, at, detail, cure)
-}
-
-// checkChoice reports a word that is not one of the choices of a flag.
-func (c *cli) checkChoice(flag string, choices ...string) {
-	if value := c.value(flag); value != nil && link.PlainName(value.String()) && !text.Templated(value.String()) && !slices.Contains(choices, value.String()) {
-		c.reject(codes.StrayArgument, value.From, "the tool does not accept this value of "+flag, "Use "+alternatives(choices)+".")
-	}
 }
 
 // checkValue compares a value, and the name of its variable if byName is set, with what it must stand for.

@@ -25,8 +25,7 @@ const sameCommand = `(?:[^\n]|[\\,]\r?\n)*?`
 
 // mentionsCreate reports whether a text has the words that create a link.
 func mentionsCreate(text []byte) bool {
-	has := func(word string) bool { return bytes.Contains(text, []byte(word)) }
-	return has("link") && (has("create") || has(link.ParamLinkName+"=")) && createWords.Match(text)
+	return containsOneOf(text, "link") && containsOneOf(text, "create", link.ParamLinkName+"=") && createWords.Match(text)
 }
 
 var (

@@ -108,10 +108,7 @@ func (h *hclReader) ownerOfKey(value *document.Node) owner {
 	if inKey == nil {
 		return owner{}
 	}
-	if id := inKey.managedID(key); id != nil {
-		return inKey.ownerOfID(key, id)
-	}
-	return owner{}
+	return inKey.ownerOfID(key, inKey.managedID(key))
 }
 
 // managedID returns the id in the managed_resource of an API key, nil if it has none.

@@ -20,7 +20,7 @@ func (i *Item) MirrorRequests() []*link.CreateMirrorRequest {
 	var requests []*link.CreateMirrorRequest
 	for _, m := range i.MirrorTopics {
 		r := &link.CreateMirrorRequest{SourceTopicName: m.SourceName, MirrorTopicName: m.Name}
-		if factor := entries[m.Name].Get("replicationFactor"); factor != nil && factor.Kind != document.NullKind {
+		if factor := entries[m.Name].Get("replicationFactor"); factor != nil {
 			r.ReplicationFactor = -1
 			if n, err := strconv.Atoi(factor.String()); err == nil && n > 0 {
 				r.ReplicationFactor = n

@@ -134,7 +134,7 @@ func asksFor(n *document.Node) (name link.Operation) {
 		case string(namesPointer[1:]), string(patternPointer[1:]):
 			name = link.Operation(link.Pause)
 		case string(link.ChangesPointer[1:]):
-			if slices.ContainsFunc(f.Value.Items, func(c *document.Node) bool { _, known := link.LookupKey(c.Get("name").String()); return known }) {
+			if slices.ContainsFunc(f.Value.Items, func(c *document.Node) bool { return isKey(c.Get("name").String()) }) {
 				name = link.OpAlterConfigs
 			}
 		default:

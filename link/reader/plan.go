@@ -188,7 +188,7 @@ func (i *Item) refused(before, after *document.Node) {
 		kept[f.Name] = true
 	}
 	for _, f := range before.Fields {
-		if _, known := link.LookupKey(f.Name); known && !kept[f.Name] {
+		if isKey(f.Name) && !kept[f.Name] {
 			i.addFinding(link.Finding{
 				Code: codes.FixedByTool, Key: f.Name, Offset: f.At, Detail: "the plan removes " + f.Name + " from config, which the provider refuses when it is applied",
 				Cure: "Keep it in config, with its default value.",
@@ -200,7 +200,7 @@ func (i *Item) refused(before, after *document.Node) {
 		if was := before.Get(f.Name); contract.TerraformConfigs().Field(f.Name) != nil || !f.Value.Scalar() || was.String() == f.Value.Text {
 			continue
 		}
-		if _, known := link.LookupKey(f.Name); known {
+		if isKey(f.Name) {
 			i.addFinding(link.Finding{
 				Code: codes.FixedByTool, Key: f.Name, Offset: f.At, Detail: "the plan changes " + f.Name + ", which the provider refuses when it is applied",
 				Cure: "Leave it as it was, or let Terraform replace the link.",

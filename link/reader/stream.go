@@ -198,5 +198,5 @@ func isStoppedTopic(resource []byte) bool {
 }
 
 func aboutResources(data []byte) bool {
-	return bytes.Contains(data, []byte(linkResource)) || bytes.Contains(data, []byte(mirrorResource))
+	return containsOneOf(data, linkResource, mirrorResource)
 }
