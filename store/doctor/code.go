@@ -116,11 +116,11 @@ var vague = []link.TaskErrorCode{link.TaskErrorUnknown, link.TaskInternalError, 
 func cureOfAll(errors []link.LinkTaskError) (cure string) {
 	for _, e := range errors {
 		if !slices.Contains(vague, e.ErrorCode) || isDiverged(e.ErrorMessage) {
-			cure = cmp.Or(cure, cureOf(ofTask, string(e.ErrorCode), e.ErrorMessage))
+			cure = cmp.Or(cure, cureOfReason(e))
 		}
 	}
 	for _, e := range errors {
-		cure = cmp.Or(cure, cureOf(ofTask, string(e.ErrorCode), e.ErrorMessage))
+		cure = cmp.Or(cure, cureOfReason(e))
 	}
 	return cure
 }

@@ -192,22 +192,9 @@ func (s site) describeMirrors() string { return "kafka-mirrors" + s.flags() + " 
 // listTopics returns the command of Kafka's tool that prints the names of all topics.
 func (s site) listTopics() string { return "kafka-topics" + s.flags() + " --list" }
 
-// listErrors returns the command that shows why a mirror topic stays pending. The topic is $1, the first argument of a
-// shell function.
-func (s site) listErrors(linkName string) string {
-	return "confluent kafka mirror state-transition-error list" + flag("--link", linkName) + s.flags() + ` -o json -- "$1"`
-}
-
-// describeMirror returns the command that shows the lag of each partition. The topic is $1, the first argument of a
-// shell function.
-func (s site) describeMirror(linkName string) string {
-	return "confluent kafka mirror describe" + flag("--link", linkName) + s.flags() + ` -o json -- "$1"`
-}
-
-// withdraw returns the command that cancels a pending restore by a failover. The topic is $1, the first argument of a
-// shell function.
-func (s site) withdraw(linkName string) string {
-	return "confluent kafka mirror failover" + flag("--link", linkName) + s.flags() + ` -o json -- "$1"`
+// onTopic returns a command of confluent kafka mirror for the topic $1, the first argument of a shell function.
+func (s site) onTopic(words, linkName string) string {
+	return "confluent kafka mirror " + words + flag("--link", linkName) + s.flags() + ` -o json -- "$1"`
 }
 
 // name returns a quoted shell word that names this cluster in the script's messages.

@@ -29,6 +29,12 @@ func (x *findings) add(code link.Code, s validate.Severity, linkName, topic, tex
 	*x = append(*x, Finding{Severity: s, Link: hideInName(linkName), Topic: hideInName(topic), Text: text, Cure: cure, Code: code})
 }
 
+func (x *findings) addOnce(f Finding) {
+	if !slices.Contains(*x, f) {
+		*x = append(*x, f)
+	}
+}
+
 // FindingCodes lists the codes of findings, with their meanings. The result is a fresh slice.
 func FindingCodes() []Code { return slices.Clone(findingCodes) }
 

@@ -126,21 +126,15 @@ func topicsOf(steps []*Step) names {
 
 // title describes a group of steps.
 func (g *group) title() string {
-	var about []string
-	if g.Link != "" {
-		about = append(about, "link "+g.Link)
-	}
+	topics := ""
 	switch {
 	case len(g.members) > 1:
-		about = append(about, "topics "+listNames(topicsOf(g.members)))
+		topics = "topics " + listNames(topicsOf(g.members))
 	case g.Topic != "":
-		about = append(about, "topic "+g.Topic)
+		topics = "topic " + g.Topic
 	}
 
-	text := g.Text
-	if len(about) > 0 {
-		text = strings.Join(about, ", ") + ": " + text
-	}
+	text := about(g.Link, topics, g.Text)
 	if g.Irreversible {
 		text += ", CAN'T BE UNDONE"
 	}

@@ -459,9 +459,9 @@ func (w *scriptWriter) awaitSmallLag(g *group) {
 
 	if describers := lister + "_describe"; !g.at.platform && !w.used[describers] {
 		w.used[describers] = true
-		fmt.Fprintf(&w.definitions, "%s_here() { %s; }\n", describers, g.guard.here.describeMirror(g.Link))
+		fmt.Fprintf(&w.definitions, "%s_here() { %s; }\n", describers, g.guard.here.onTopic("describe", g.Link))
 		if g.guard.both {
-			fmt.Fprintf(&w.definitions, "%s_there() { %s; }\n", describers, g.guard.there.describeMirror(g.Link))
+			fmt.Fprintf(&w.definitions, "%s_there() { %s; }\n", describers, g.guard.there.onTopic("describe", g.Link))
 		}
 	}
 	w.call("wait_for_lag", quote(due), lister, side, strconv.FormatInt(g.maxLag(), 10))
@@ -553,12 +553,13 @@ func (w *scriptWriter) lister(key listerKey) string {
 	}
 	define("}")
 
+	// The errors show why a mirror topic stays pending, and a failover cancels a pending restore.
 	if key.link != "" && !key.here.platform {
-		define("%s_errors_here() { %s; }", name, key.here.listErrors(key.link))
+		define("%s_errors_here() { %s; }", name, key.here.onTopic("state-transition-error list", key.link))
 	}
 	if key.both && !key.here.platform {
-		define("%s_errors_there() { %s; }", name, key.there.listErrors(key.link))
-		define("%s_withdraw() { %s; } # ends a restore that has found other records", name, key.there.withdraw(key.link))
+		define("%s_errors_there() { %s; }", name, key.there.onTopic("state-transition-error list", key.link))
+		define("%s_withdraw() { %s; } # ends a restore that has found other records", name, key.there.onTopic("failover", key.link))
 	}
 	return name
 }

@@ -105,19 +105,17 @@ func notesOf(findings []Finding) (notes []*note) {
 	return notes
 }
 
-// about returns the text of a note, with a list of some of its topics.
-func (n *note) about(topics string) string {
-	var subjects []string
-	if n.Link != "" {
-		subjects = append(subjects, "link "+n.Link)
+// about returns a text after the link and the topics that it is about. Both may be empty.
+func about(linkName, topics, text string) string {
+	switch {
+	case linkName != "" && topics != "":
+		return "link " + linkName + ", " + topics + ": " + text
+	case linkName != "":
+		return "link " + linkName + ": " + text
+	case topics != "":
+		return topics + ": " + text
 	}
-	if topics != "" {
-		subjects = append(subjects, topics)
-	}
-	if subjects == nil {
-		return n.Text
-	}
-	return strings.Join(subjects, ", ") + ": " + n.Text
+	return text
 }
 
 // listOf returns a noun with the names that fit in a line, and with their number if not all do.
@@ -180,7 +178,7 @@ func (s *summary) header() string {
 	}
 	abouts := func(notes []*note) (texts []string) {
 		for _, n := range notes {
-			texts = append(texts, n.about(listOf("topic", n.topics)))
+			texts = append(texts, about(n.Link, listOf("topic", n.topics), n.Text))
 		}
 		return texts
 	}
@@ -353,10 +351,10 @@ func (s *summary) closingCommands() string {
 	say := func(line string) { fmt.Fprintf(&b, "printf '%%s\\n' %s >&2\n", sentence(line)) }
 	sayAll := func(label string, n *note) {
 		if len(n.topics) == 0 {
-			say(label + n.about(""))
+			say(label + about(n.Link, "", n.Text))
 		}
 		for topics := range slices.Chunk(n.topics, 10) {
-			say(label + n.about(allOf("topic", topics)))
+			say(label + about(n.Link, allOf("topic", topics), n.Text))
 		}
 		if n.Cure != "" {
 			say("    hint: " + n.Cure)
@@ -364,7 +362,7 @@ func (s *summary) closingCommands() string {
 	}
 
 	for _, n := range s.remarks {
-		say("  note: " + n.about(listOf("topic", n.topics)))
+		say("  note: " + about(n.Link, listOf("topic", n.topics), n.Text))
 	}
 	for _, n := range s.warnings {
 		sayAll("  warning: ", n)

@@ -34,13 +34,10 @@ func (x *examiner) syncs() {
 			default:
 				continue
 			}
-			f := Finding{
+			x.addOnce(Finding{
 				Code: codeSyncIdle, Severity: validate.SeverityWarning, Link: configs.link,
 				Text: sync[0] + " is true, but " + text + ", so nothing is synced", Cure: "Set " + sync[1] + ", or set " + sync[0] + "=false.",
-			}
-			if !slices.Contains(x.findings, f) {
-				x.findings = append(x.findings, f)
-			}
+			})
 		}
 	}
 }
@@ -64,10 +61,7 @@ func (x *examiner) configLists() (lists []*configList) {
 	for i := range x.l.Configs {
 		d := &x.l.Configs[i]
 		list := last[d.LinkName]
-		if list != nil && d.LinkName == "" && list.has(d.Name) {
-			list = nil
-		}
-		if list == nil {
+		if list == nil || d.LinkName == "" && list.has(d.Name) {
 			list = &configList{link: d.LinkName, values: map[string]*string{}}
 			if list.link == "" && len(x.health) == 1 {
 				for list.link = range x.health {

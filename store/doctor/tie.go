@@ -274,9 +274,3 @@ func (l *locator) cureWhichCluster(c claim) string {
 	}
 	return cureOnlyOneCluster
 }
-
-func (l *locator) addOnce(f Finding) {
-	if !slices.Contains(l.findings, f) {
-		l.findings = append(l.findings, f)
-	}
-}
