@@ -143,14 +143,13 @@ func (p *planner) addCount(m *mirror) {
 // keepOnlyCounts replaces the steps by the counts: a script that is run to count must change nothing. It names
 // the other links and topics that had steps.
 func (p *planner) keepOnlyCounts() {
-	type subject struct{ link, topic string }
-	named := map[subject]bool{}
+	named := map[linkTopic]bool{}
 	for i := range p.counts {
-		named[subject{p.counts[i].Link, p.counts[i].Topic}] = true
+		named[linkTopic{p.counts[i].Link, p.counts[i].Topic}] = true
 	}
 
 	for i := range p.steps {
-		if s := (subject{p.steps[i].Link, p.steps[i].Topic}); !named[s] {
+		if s := (linkTopic{p.steps[i].Link, p.steps[i].Topic}); !named[s] {
 			named[s] = true
 			p.add(codeCountsFirst, validate.SeverityInfo, s.link, s.topic, "its steps are in the next plan, because this one only counts",
 				"Plan again with the output of the count, or select other topics with --topic.")

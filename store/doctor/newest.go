@@ -36,14 +36,13 @@ func newest(l *listing.Listing) *listing.Listing {
 		}
 		*before = d
 	}
-	type topic struct{ link, name string }
-	mirrors := make(map[topic]int, len(l.Mirrors))
+	mirrors := make(map[linkTopic]int, len(l.Mirrors))
 	only.Mirrors = slices.Grow(only.Mirrors, len(l.Mirrors))
 	for i := range l.Mirrors {
 		d := l.Mirrors[i]
-		at, known := mirrors[topic{d.LinkName, d.MirrorTopicName}]
+		at, known := mirrors[linkTopic{d.LinkName, d.MirrorTopicName}]
 		if !known {
-			mirrors[topic{d.LinkName, d.MirrorTopicName}] = len(only.Mirrors)
+			mirrors[linkTopic{d.LinkName, d.MirrorTopicName}] = len(only.Mirrors)
 			only.Mirrors = append(only.Mirrors, d)
 			continue
 		}

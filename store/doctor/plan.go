@@ -122,8 +122,8 @@ type planner struct {
 	variables
 	messages
 
-	// peers has the mirror topics on the other cluster, by the half there.
-	peers map[identity.Half]map[string]peerTopic
+	// peers has the mirror topics on the other cluster, by their links and names.
+	peers map[linkTopic]peerTopic
 	// wrongOthers has the links for which [Options.Other] is a listing of the wrong cluster.
 	wrongOthers map[string]bool
 	// clusterIDs is [Options.ClusterIDs], with each key normalized by the function bare.
@@ -152,7 +152,7 @@ func newPlanner(l *listing.Listing, o *Options) *planner {
 	p := &planner{
 		l: l, options: o, cluster: identity.Cluster(l.LocalCluster), health: healths(l), messages: messagesOf(l),
 		platform: isPlatform(l) && o.Environment == "", // only Confluent Cloud has environments
-		peers:    map[identity.Half]map[string]peerTopic{}, clusterIDs: map[string]string{},
+		peers:    map[linkTopic]peerTopic{}, clusterIDs: map[string]string{},
 		facts: map[string]fsm.Conditions{}, routes: map[routeKey]routeResult{}, linkSteps: map[linkStep]bool{}, guards: shared[guard]{},
 		goalChecks: goalChecks{checkOf: map[goalKey]int{}}, wrongOthers: map[string]bool{}, onlyCompared: map[string]bool{},
 	}
@@ -170,7 +170,7 @@ type peerTopic struct {
 
 // peerOf returns the source of m as the other cluster lists it, or the zero value.
 func (p *planner) peerOf(m *mirror) peerTopic {
-	return p.peers[p.otherHalf(m.link)][cmp.Or(m.source, m.topic)]
+	return p.peers[linkTopic{m.link, cmp.Or(m.source, m.topic)}]
 }
 
 // readPeers reads the statuses in the listing of the other cluster.
@@ -182,14 +182,9 @@ func (p *planner) readPeers() {
 
 	for i := range p.options.Other.Mirrors {
 		d := &p.options.Other.Mirrors[i]
-		if !p.isOtherListed(d.LinkName) {
-			continue
+		if p.isOtherListed(d.LinkName) {
+			p.peers[linkTopic{d.LinkName, d.MirrorTopicName}] = peerTopic{d.MirrorStatus, d.StateTimeMS}
 		}
-		half := p.otherHalf(d.LinkName)
-		if p.peers[half] == nil {
-			p.peers[half] = map[string]peerTopic{}
-		}
-		p.peers[half][d.MirrorTopicName] = peerTopic{d.MirrorStatus, d.StateTimeMS}
 	}
 }
 

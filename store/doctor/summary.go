@@ -35,7 +35,7 @@ type note struct {
 
 func newSummary(all []*group, findings []Finding) *summary {
 	s := &summary{onlyCounts: slices.ContainsFunc(all, func(g *group) bool { return g.kind == countLoss })}
-	isCounted := map[[2]string]bool{}
+	isCounted := map[linkTopic]bool{}
 	var leftOut, remarks, warnings []Finding
 	for _, g := range all {
 		if s.onlyCounts && g.kind != countLoss { // Plan never mixes dry runs with other steps, but a caller can
@@ -44,13 +44,13 @@ func newSummary(all []*group, findings []Finding) *summary {
 		}
 		s.groups = append(s.groups, g)
 		for _, member := range g.members {
-			isCounted[[2]string{member.Link, member.Topic}] = s.onlyCounts
+			isCounted[linkTopic{member.Link, member.Topic}] = s.onlyCounts
 		}
 	}
 
 	for _, f := range findings {
 		switch {
-		case f.Code == codeLosesRecords && isCounted[[2]string{f.Link, f.Topic}]:
+		case f.Code == codeLosesRecords && isCounted[linkTopic{f.Link, f.Topic}]:
 			// The script makes the count that this finding asks for.
 		case f.Severity == validate.SeverityError, f.Severity == validate.SeverityWarning && slices.Contains(incomplete, f.Code):
 			leftOut = append(leftOut, f)
