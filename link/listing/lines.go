@@ -134,10 +134,9 @@ func (t *replicaTable) add(l *Listing, line string) bool {
 	if t.columns == nil || len(cells) != len(t.columns) {
 		return false
 	}
-	r := zip(columnsOf(t.columns...), [][]string{cells})
 	values := map[string]string{}
-	for _, f := range r {
-		values[f.column] = f.value
+	for i, name := range t.columns {
+		values[column(name)] = cells[i]
 	}
 	end, err := strconv.ParseInt(values["logendoffset"], 10, 64)
 	if err != nil || values["isleader"] != "true" {

@@ -5,6 +5,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/clusterlink-go/clusterlink/link"
 )
 
 // filter is a filter of a link for topics or groups.
@@ -247,7 +249,7 @@ func (s *selection) names() (names []string, ok bool) {
 			return nil, false
 		}
 		isSkipped := skipped[filter{f.Name, literal, exclude}]
-		for n := range min(len(f.Name), maxTopicName) {
+		for n := range min(len(f.Name), link.MaxTopicLength) {
 			isSkipped = isSkipped || skipped[filter{f.Name[:n+1], prefixed, exclude}]
 		}
 		if !isSkipped {
@@ -256,6 +258,3 @@ func (s *selection) names() (names []string, ok bool) {
 	}
 	return names, true
 }
-
-// maxTopicName is the length of the longest name of a topic.
-const maxTopicName = 249

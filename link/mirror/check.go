@@ -60,9 +60,9 @@ func CheckName(name string, at link.Offset) []link.Finding {
 		detail = "the name of the mirror is empty"
 	case name == "." || name == "..":
 		detail = "a mirror can't be called " + name
-	case len(name) > 249:
+	case len(name) > link.MaxTopicLength:
 		detail = fmt.Sprintf("the name of the mirror has %d characters, at most 249 are allowed", len(name))
-	case strings.ContainsFunc(name, func(r rune) bool { return !strings.ContainsRune(topicLetters, r) }):
+	case !link.PlainName(name):
 		if text.Templated(name) {
 			return nil
 		}

@@ -79,7 +79,7 @@ func (w *world) mirrorAction(c *reader.MirrorCommand) string {
 	}
 	does := &actions[0]
 	for _, f := range c.Flags {
-		if _, ok := does.Flag(f.Name); !ok && f.Name != does.Words && strings.HasPrefix(f.Name, "--") && (f.Name == "--json" || f.Name == "--failed") {
+		if _, ok := does.Flag(f.Name); !ok && (f.Name == "--json" || f.Name == "--failed") {
 			return refuse(f.Offset, f.Name+" is only supported with --describe", "Remove "+f.Name+".")
 		}
 	}

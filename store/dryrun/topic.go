@@ -10,7 +10,6 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/internal/lib/codes"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/evidence"
-	"github.com/clusterlink-go/clusterlink/internal/linkctl/identity"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/validate"
 )
@@ -27,8 +26,6 @@ type topic struct {
 	// verb is the verb that ended its mirroring or restores it, empty if there is none.
 	verb link.Verb
 }
-
-func (t *topic) id() identity.Topic { return t.cluster.Topic(t.name) }
 
 func (t *topic) forget() { t.status, t.verb = "", "" }
 
@@ -51,7 +48,7 @@ func (w *world) record(t *topic) {
 		}
 	}
 
-	others = slices.DeleteFunc(others, func(other *topic) bool { return other.id() == t.id() })
+	others = slices.DeleteFunc(others, func(other *topic) bool { return other.cluster == t.cluster })
 	if len(others) < maxSameName {
 		w.topics[t.name] = append(others, t)
 		w.mirrorsOf[t.link] = append(w.mirrorsOf[t.link], t)

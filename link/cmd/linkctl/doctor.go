@@ -186,10 +186,7 @@ func about(linkName, topic string) string {
 
 func wantedFlag(fs *flag.FlagSet, name string) *[]string {
 	files := &[]string{}
-	fs.Func(name, "compare with the link definitions in `FILE`, in a format that check reads; may be repeated", func(s string) error {
-		*files = append(*files, s)
-		return nil
-	})
+	fs.Func(name, "compare with the link definitions in `FILE`, in a format that check reads; may be repeated", appendTo(files))
 	return files
 }
 
