@@ -166,6 +166,7 @@ func TestPlanNotesAConditionalCreation(t *testing.T) {
 		"inner shell":        {"TEST && sh -c 'MIRROR'", ofTopic},
 		"curl":               {`TEST && curl --json '{"source_topic_name":"orders"}' https://west/kafka/v3/clusters/lkc-west01/links/dr/mirrors`, ofTopic},
 		"prefix":             {"LINK --config cluster.link.prefix=eu.\nTEST && confluent kafka mirror create a --link new --cluster lkc-west01", "link new, topic eu.a"},
+		"prefix in a source": {"LINK --config cluster.link.prefix=eu.\nTEST && confluent kafka mirror create a --link new --cluster lkc-west01\nconfluent kafka mirror create eu.a --link new --cluster lkc-west01", "link new, topic eu.a"},
 		"Makefile: ifdef":    {"up:\nifdef A\n\tMIRROR\nendif\n", ofTopic},
 		"ci.yml: step":       {"steps:\n  - if: inputs.up\n    run: MIRROR\n", ofTopic},
 		"always":             {"TEST && echo a\nMIRROR\nLINK", ""},

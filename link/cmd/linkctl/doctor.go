@@ -258,6 +258,7 @@ func (e *env) way(listings, wanted []string, goal fsm.Goal, cluster string, o *d
 func (w *way) noteConditions() {
 	type name struct{ link, topic string }
 	isConditional := map[name]bool{}
+	prefixes := w.prefixes()
 	for _, f := range w.wanted {
 		for i := range f.Items {
 			if item := &f.Items[i]; !item.ValidateOnly {
@@ -274,9 +275,13 @@ func (w *way) noteConditions() {
 
 	for i := range w.steps {
 		step := &w.steps[i]
-		defined := name{step.Link, step.Topic}
-		for _, found := isConditional[defined]; !found && defined.topic != ""; _, found = isConditional[defined] {
-			defined.topic = defined.topic[1:] // the link may add a prefix, or define the topic itself
+		defined := name{step.Link, ""} // the link may define the topic itself
+		for _, prefix := range slices.Concat(prefixes[step.Link], prefixes[""], []string{""}) {
+			source, hasPrefix := strings.CutPrefix(step.Topic, prefix)
+			if _, found := isConditional[name{step.Link, source}]; found && hasPrefix {
+				defined.topic = source
+				break
+			}
 		}
 		if isConditional[defined] {
 			isConditional[defined] = false
@@ -287,6 +292,31 @@ func (w *way) noteConditions() {
 			})
 		}
 	}
+}
+
+// prefixes returns the prefixes that listings and definitions show, by the name of the link. Each half may have its
+// own, and a definition without a name may be of any link.
+func (w *way) prefixes() map[string][]string {
+	all := map[string][]string{}
+	add := func(linkName, prefix string) {
+		if prefix != "" && !slices.Contains(all[linkName], prefix) {
+			all[linkName] = append(all[linkName], prefix)
+		}
+	}
+
+	for i := range w.from.Mirrors {
+		d := &w.from.Mirrors[i]
+		if prefix, found := strings.CutSuffix(d.MirrorTopicName, d.SourceTopicName); found && d.SourceTopicName != "" {
+			add(d.LinkName, prefix)
+		}
+	}
+	for _, f := range w.wanted {
+		for i := range f.Items {
+			prefix, _ := f.Items[i].Request.Value("cluster.link.prefix")
+			add(f.Items[i].Name, prefix)
+		}
+	}
+	return all
 }
 
 // definesLink reports whether a file has a link definition that can be read.
