@@ -121,7 +121,7 @@ func (s *stepper) copyRecords(from *node, h *half, m *mirror) (got fetched) {
 		}
 	case len(source.Partitions) < len(local.Partitions):
 		got.event = failure(link.MirrorSourcePartitionsDecreased)
-	case !isPrefix(local, source):
+	case !s.w.isPrefix(local, source):
 		got.event = failure(link.MirrorUnexpectedTruncation)
 	case len(source.Partitions) > len(local.Partitions):
 		more := len(source.Partitions) - len(local.Partitions)
@@ -240,7 +240,7 @@ func (w *World) shortfall(h *half, m *mirror, source, local *topic) shortfall {
 		why := w.applySpec(h, source, local)
 		return shortfall{records: why == nil, reason: why}
 	}
-	if !isPrefix(local, source) || len(local.Partitions) < len(source.Partitions) {
+	if !w.isPrefix(local, source) || len(local.Partitions) < len(source.Partitions) {
 		return shortfall{records: true} // the next fetch reports it
 	}
 	return h.decide(m, logcheck.New(w.describe(source), w.describe(local)))

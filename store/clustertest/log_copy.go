@@ -59,23 +59,11 @@ func mismatch(logs *logcheck.Logs, source, local *topic) link.MirrorError {
 		return why
 	}
 	for i := range min(len(source.Partitions), len(local.Partitions)) {
-		if p := &local.Partitions[i]; !p.Leaderless && !source.Partitions[i].Leaderless && p.differsFrom(&source.Partitions[i]) {
+		if p := &local.Partitions[i]; !p.Leaderless && !source.Partitions[i].Leaderless && p.compareBelow(&source.Partitions[i], noLimit).Differs {
 			return link.MirrorUnexpectedTruncation
 		}
 	}
 	return ""
-}
-
-// differsFrom reports whether two logs have different records at an offset.
-func (p *partition) differsFrom(other *partition) bool {
-	for offset := max(p.Start, other.Start); offset < min(p.end(), other.end()); {
-		a, b := &p.Runs[p.runAt(offset)], &other.Runs[other.runAt(offset)]
-		if a.Kind != Gap && b.Kind != Gap && a.Writer != b.Writer {
-			return true
-		}
-		offset = min(a.End, b.End)
-	}
-	return false
 }
 
 func epoch(writer uint64) int32 { return int32(writer & math.MaxInt32) }

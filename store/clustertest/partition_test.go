@@ -80,7 +80,7 @@ func TestRunsAreLikeLists(t *testing.T) {
 				p.numbersToRuns(writers)
 				converted[i] = &topic{Partitions: []partition{p}}
 			}
-			if want := listIsPrefix(a, b); isPrefix(topics[a], topics[b]) != want || isPrefix(converted[a], converted[b]) != want {
+			if want := listIsPrefix(a, b); new(World).isPrefix(topics[a], topics[b]) != want || new(World).isPrefix(converted[a], converted[b]) != want {
 				t.Fatalf("log %d is a prefix of log %d: %t, but not by their runs", a, b, want)
 			}
 			p := &topics[a].Partitions[0]

@@ -433,31 +433,19 @@ func (w *World) Prefix(clusterA, a, clusterB, b string) bool {
 	return err == nil && w.isPrefix(x, y)
 }
 
-// isPrefix is [World.Prefix]. The caller must hold the lock.
+// isPrefix is [World.Prefix]. Partitions that a lacks are empty. The caller must hold the lock.
 func (w *World) isPrefix(a, b *topic) bool {
-	if !w.kafkaLogs || len(a.Partitions) > len(b.Partitions) {
-		return isPrefix(a, b)
+	if len(a.Partitions) > len(b.Partitions) {
+		return false
 	}
 	for i := range a.Partitions {
 		x, y := &a.Partitions[i], &b.Partitions[i]
 		if x.end() > y.end() {
 			return false
 		}
-		if ours, theirs := x.writerAt(x.end()-1), y.writerAt(x.end()-1); ours != 0 && theirs != 0 && ours != theirs {
-			return false
-		}
-	}
-	return true
-}
-
-// isPrefix compares the plain logs of two topics. Partitions that a lacks are empty.
-func isPrefix(a, b *topic) bool {
-	if len(a.Partitions) > len(b.Partitions) {
-		return false
-	}
-	for i := range a.Partitions {
-		x, y := &a.Partitions[i], &b.Partitions[i]
-		if x.end() > y.end() || (len(x.Runs) > 0 && x.writerAt(x.end()-1) != y.writerAt(x.end()-1)) {
+		ours, theirs := x.writerAt(x.end()-1), y.writerAt(x.end()-1)
+		isUnknown := w.kafkaLogs && (ours == 0 || theirs == 0)
+		if len(x.Runs) > 0 && ours != theirs && !isUnknown {
 			return false
 		}
 	}
