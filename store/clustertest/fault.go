@@ -150,10 +150,7 @@ func (w *World) Fault(f Fault) (*Handle, error) {
 	if f.Do != nil {
 		w.hasCallbacks.Store(true)
 	}
-	in := &fault{Fault: f, left: f.Count, skip: f.Skip, released: make(chan struct{}), news: make(chan struct{})}
-	if f.Count == 0 {
-		in.left = 1
-	}
+	in := &fault{Fault: f, left: cmp.Or(f.Count, 1), skip: f.Skip, released: make(chan struct{}), news: make(chan struct{})}
 	w.faults = append(w.faults, in)
 	return &Handle{w, in}, nil
 }
@@ -193,14 +190,21 @@ func (h *Handle) Release() {
 	h.w.catchUp()
 	h.w.mu.Lock()
 	defer h.w.mu.Unlock()
-	h.release()
+	h.f.release()
 }
 
-func (h *Handle) release() {
+func (f *fault) release() {
+	if !isClosed(f.released) {
+		close(f.released)
+	}
+}
+
+func isClosed(c <-chan struct{}) bool {
 	select {
-	case <-h.f.released:
+	case <-c:
+		return true
 	default:
-		close(h.f.released)
+		return false
 	}
 }
 
@@ -209,11 +213,7 @@ func (h *Handle) Remove() {
 	h.w.catchUp()
 	h.w.mu.Lock()
 	defer h.w.mu.Unlock()
-	h.remove()
-}
-
-func (h *Handle) remove() {
-	h.release()
+	h.f.release()
 	h.f.left = 0
 	h.w.forget(h.f)
 	maps.DeleteFunc(h.w.blocked, func(_ work, b blockedWork) bool { return b.released == h.f.released })
@@ -279,12 +279,7 @@ func (b *faultEffect) isDelayed() bool { return b.delay > 0 || b.hang }
 
 // isOver reports whether an action that is blocked since a time can continue.
 func (b *faultEffect) isOver(since, now time.Time) bool {
-	select {
-	case <-b.released:
-		return true
-	default:
-		return !b.hang && !now.Before(since.Add(b.delay))
-	}
+	return isClosed(b.released) || !b.hang && !now.Before(since.Add(b.delay))
 }
 
 // applyFault returns the effect of a fault on an action, after its Do. For request, see matchFault.
@@ -316,15 +311,9 @@ func (w *World) applyFault(ctx context.Context, a, request *Action) faultEffect 
 // forget drops a fault that can affect no further action, and blocks none for ever. The
 // caller must hold the lock.
 func (w *World) forget(f *fault) {
-	if f.left != 0 {
+	mayBlock := f.Hang && !f.Observe && !isClosed(f.released)
+	if f.left != 0 || mayBlock {
 		return
-	}
-	select {
-	case <-f.released:
-	default:
-		if f.Hang && !f.Observe {
-			return
-		}
 	}
 	// A loop may still use the old slice.
 	w.faults = slices.DeleteFunc(slices.Clone(w.faults), func(other *fault) bool { return other == f })

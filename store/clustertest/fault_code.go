@@ -36,10 +36,8 @@ func (e *codeError) Error() string {
 
 // codeOf returns the code in an error, the zero value if there is none.
 func codeOf(err error) codeError {
-	if err != nil {
-		if coded := (*codeError)(nil); errors.As(err, &coded) {
-			return *coded
-		}
+	if coded, ok := errors.AsType[*codeError](err); ok {
+		return *coded
 	}
 	return codeError{}
 }

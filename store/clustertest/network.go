@@ -3,7 +3,6 @@ package clustertest
 import (
 	"context"
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/clusterlink-go/clusterlink/link"
@@ -89,12 +88,7 @@ func (w *World) Restart(ctx context.Context, cluster string) error {
 func (w *World) Mend(ctx context.Context) error {
 	w.catchUp()
 	w.mu.Lock()
-	clear(w.cut)
-	clear(w.refused)
-	for _, f := range slices.Clone(w.faults) {
-		(&Handle{w, f}).remove()
-	}
-	clear(w.blocked)
+	w.removeFaultsAndCuts()
 	w.noteIncident("mend", "", "", "")
 	nodes := w.order
 	w.mu.Unlock()
@@ -104,6 +98,17 @@ func (w *World) Mend(ctx context.Context) error {
 		}
 	}
 	return nil
+}
+
+// removeFaultsAndCuts also removes the refusals. The caller must hold the lock.
+func (w *World) removeFaultsAndCuts() {
+	for _, f := range w.faults {
+		f.release()
+	}
+	w.faults = nil
+	clear(w.blocked)
+	clear(w.cut)
+	clear(w.refused)
 }
 
 func (w *World) setDown(what, cluster string, down bool) error {

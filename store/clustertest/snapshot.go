@@ -363,8 +363,7 @@ func (w *World) load(ctx context.Context, s *snapshot) ([]*node, error) {
 	}
 	w.now, w.numbers, w.fetchMax, w.lag = s.Now, s.Numbers, s.FetchMax, s.Lag
 	w.kafkaLogs, w.reads = s.Format == kafkaLogsFormat, 0
-	clear(w.cut)
-	clear(w.refused)
+	w.removeFaultsAndCuts()
 	for _, p := range s.Cut {
 		w.cut[pair{p[0], p[1]}] = true
 	}
@@ -376,10 +375,6 @@ func (w *World) load(ctx context.Context, s *snapshot) ([]*node, error) {
 			w.addresses[address] = id
 		}
 	}
-	for _, f := range slices.Clone(w.faults) {
-		(&Handle{w, f}).remove()
-	}
-	clear(w.blocked)
 	w.lateRequests, w.faultMet, w.firstViolation = nil, false, nil
 	return w.order, nil
 }
