@@ -13,8 +13,6 @@ import (
 // a comparable value.
 type ACL = validate.ACL
 
-func compareACLs(a, b ACL) int { return linktask.CompareACLs(a, b) }
-
 // SetACL adds an ACL to a cluster, or removes it.
 func (w *World) SetACL(cluster string, a ACL, present bool) error {
 	return w.change(fmt.Sprintf("ACL of %s present: %t", a.Principal, present), cluster, "", func(n *node) error {
@@ -34,6 +32,6 @@ func (n *node) setACL(a ACL, present bool) {
 // ACLs lists the ACLs of a cluster in order.
 func (w *World) ACLs(cluster string) []ACL {
 	return look(w, cluster, func(n *node) []ACL {
-		return slices.SortedFunc(maps.Keys(n.acls), compareACLs)
+		return slices.SortedFunc(maps.Keys(n.acls), linktask.CompareACLs)
 	})
 }

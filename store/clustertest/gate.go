@@ -31,17 +31,13 @@ type noFaultKey struct{}
 
 // beforeAccess is called before each use of the backend.
 func (g *gate) beforeAccess(ctx context.Context, what string) (faultEffect, error) {
-	w := g.n.w
-	w.mu.Lock()
-	down := g.n.down
-	w.mu.Unlock()
-	if down {
+	if g.n.isDown() {
 		return faultEffect{}, kv.ErrClosed
 	}
 	if ctx.Value(noFaultKey{}) != nil {
 		return faultEffect{}, nil
 	}
-	b := w.applyFault(ctx, &Action{Cluster: g.n.id, What: what}, nil)
+	b := g.n.w.applyFault(ctx, &Action{Cluster: g.n.id, What: what}, nil)
 	if b.err != nil && !b.after {
 		return b, &faultError{b.err}
 	}

@@ -128,10 +128,7 @@ func (n *node) stopHost() {
 func (w *World) Close() {
 	w.stepping.Lock()
 	defer w.stepping.Unlock()
-	w.mu.Lock()
-	nodes := w.order
-	w.mu.Unlock()
-	for _, n := range nodes {
+	for _, n := range w.allNodes() {
 		n.stopHost()
 	}
 }

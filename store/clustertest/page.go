@@ -1,6 +1,7 @@
 package clustertest
 
 import (
+	"cmp"
 	"fmt"
 	"html"
 	"slices"
@@ -219,9 +220,7 @@ func (p *page) sent(r *row, right bool) {
 	words := a.title()
 	if a.kind() != ofPeers {
 		class = "arrow soft"
-		if a.Detail != "" {
-			words = a.Detail
-		}
+		words = cmp.Or(a.Detail, words)
 	}
 	if a.Error != "" {
 		class = "arrow bad"

@@ -1,6 +1,7 @@
 package clustertest
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -105,9 +106,7 @@ func (w *World) noteCall(c *call, err error) {
 		return
 	}
 	a := c.action
-	if a.Actor == "" {
-		a.Actor = "client"
-	}
+	a.Actor = cmp.Or(a.Actor, "client")
 	if a.At = w.now; err != nil {
 		a.Error = store.APIError(err, link.Edition{}).Body.Message
 	}

@@ -1,6 +1,7 @@
 package clustertest
 
 import (
+	"cmp"
 	"strings"
 	"time"
 
@@ -111,8 +112,5 @@ var readableNames = map[string]string{
 }
 
 func (a *Action) verb() string {
-	if text := readableNames[a.What]; text != "" {
-		return text
-	}
-	return a.What
+	return cmp.Or(readableNames[a.What], a.What)
 }

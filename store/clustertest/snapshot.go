@@ -14,6 +14,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/internal/linktask"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
 
@@ -92,7 +93,7 @@ func (w *World) Snapshot(ctx context.Context) ([]byte, error) {
 	for _, n := range w.order {
 		saved := &nodeSnapshot{
 			Down: n.down, Topics: n.topics, Groups: n.groups, Links: map[string]*halfSnapshot{},
-			ACLs: slices.SortedFunc(maps.Keys(n.acls), compareACLs),
+			ACLs: slices.SortedFunc(maps.Keys(n.acls), linktask.CompareACLs),
 		}
 		if saved.IDs, err = n.ids.MarshalBinary(); err != nil {
 			return nil, err
@@ -440,7 +441,7 @@ func (n *node) replaceRecords(ctx context.Context, records map[string][]byte) er
 			ops = append(ops, kv.Op{Key: n.recordPrefix() + key, Value: value})
 		}
 	}
-	slices.SortFunc(ops, func(a, b kv.Op) int { return bytes.Compare([]byte(a.Key), []byte(b.Key)) })
+	slices.SortFunc(ops, func(a, b kv.Op) int { return strings.Compare(a.Key, b.Key) })
 	for len(ops) > 0 {
 		size, count := 0, 0
 		for count < min(len(ops), n.w.backend.MaxOps()) {

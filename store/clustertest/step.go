@@ -30,10 +30,7 @@ type stepper struct {
 // turn lets a cluster do everything that is due.
 func (s *stepper) turn(ctx context.Context, n *node) error {
 	s.n = n
-	s.w.mu.Lock()
-	down := n.down
-	s.w.mu.Unlock()
-	if down {
+	if n.isDown() {
 		return nil
 	}
 	err := n.refresh(ctx)

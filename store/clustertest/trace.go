@@ -34,7 +34,7 @@ func (t *Trace) Text() string {
 	rows := t.rows()
 	for i := range rows {
 		r := &rows[i]
-		fmt.Fprintf(&b, "%s  %s\n", clock(r.at.Sub(rows[0].at)), strings.TrimSpace(r.who()+r.words()+r.statusText("=> ")))
+		fmt.Fprintf(&b, "%s  %s\n", clock(r.at.Sub(rows[0].at)), strings.TrimSpace(r.who()+r.words()+r.statusText()))
 	}
 	return b.String()
 }
@@ -84,7 +84,7 @@ func (r *row) actionText() string {
 }
 
 // statusText returns the statuses that changed.
-func (r *row) statusText(sign string) string {
+func (r *row) statusText() string {
 	var list []string
 	for _, c := range r.changes {
 		text := c.key() + " " + c.Status
@@ -96,5 +96,5 @@ func (r *row) statusText(sign string) string {
 	if len(list) == 0 {
 		return ""
 	}
-	return sign + strings.Join(list, ", ")
+	return "=> " + strings.Join(list, ", ")
 }

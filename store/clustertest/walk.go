@@ -1,6 +1,7 @@
 package clustertest
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -30,9 +31,7 @@ type WalkOptions struct {
 // [World.Check] was violated.
 func (w *World) Walk(ctx context.Context, n int, opts *WalkOptions) error {
 	w.catchUp()
-	if opts == nil {
-		opts = &WalkOptions{}
-	}
+	opts = cmp.Or(opts, &WalkOptions{})
 	k := walker{w: w, ctx: ctx, opts: opts, verbs: opts.Verbs}
 	if k.verbs == nil {
 		k.verbs = link.Verbs()

@@ -1,6 +1,7 @@
 package clustertest
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -127,16 +128,11 @@ func (w *World) Seed(seed uint64) {
 // AddCluster adds a cluster that all others can reach.
 func (w *World) AddCluster(id string, opts *ClusterOptions) (*store.Cluster, error) {
 	w.catchUp()
-	var o ClusterOptions
-	if opts != nil {
-		o = *opts
-	}
+	o := *cmp.Or(opts, &ClusterOptions{})
 	if o.Store.Topics != nil || o.Store.Now != nil {
 		return nil, errors.New("clustertest: AddCluster: Store.Topics and Store.Now must be nil, because the world sets them")
 	}
-	if o.Address == "" {
-		o.Address = id + ".example.com:9092"
-	}
+	o.Address = cmp.Or(o.Address, id+".example.com:9092")
 	if hasCallback(&o.Store) {
 		w.hasCallbacks.Store(true)
 	}
@@ -191,30 +187,27 @@ func (w *World) checkUnused(n *node) error {
 
 // Cluster returns the cluster with that id, nil if there is none.
 func (w *World) Cluster(id string) *store.Cluster {
-	w.catchUp()
-	if n, err := w.node(id); err == nil {
-		return n.store
-	}
-	return nil
+	return look(w, id, func(n *node) *store.Cluster { return n.store })
 }
 
 // Address returns the bootstrap.servers that lead to the cluster, see [ClusterOptions].
 func (w *World) Address(cluster string) string {
-	if n, err := w.node(cluster); err == nil {
-		return n.address
-	}
-	return ""
+	return lookNow(w, cluster, func(n *node) string { return n.address })
 }
 
 // Clusters lists the ids of the clusters in order.
 func (w *World) Clusters() []string {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	ids := make([]string, len(w.order))
-	for i, n := range w.order {
-		ids[i] = n.id
+	ids := []string{}
+	for _, n := range w.allNodes() {
+		ids = append(ids, n.id)
 	}
 	return ids
+}
+
+func (w *World) allNodes() []*node {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.order // never changed in place
 }
 
 // node finds a cluster.
