@@ -5,6 +5,7 @@
 package resttest
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"io"
@@ -46,10 +47,7 @@ type Options struct {
 // token of a [Login], as Confluent Platform does. The confluent command can log in to it as to Confluent Cloud, with the
 // path /confluent.cloud in its --url. It is safe for concurrent use.
 func Handler(world *clustertest.World, opts *Options) http.Handler {
-	s := &server{world: world, period: newPeriod()}
-	if opts != nil {
-		s.opts = *opts
-	}
+	s := &server{world: world, opts: *cmp.Or(opts, &Options{}), period: newPeriod()}
 	api := http.NewServeMux()
 	for _, r := range link.Routes() {
 		api.HandleFunc(r.Method+" "+Prefix+r.Path, func(w http.ResponseWriter, req *http.Request) { s.serve(w, req, r) })

@@ -131,19 +131,16 @@ func (s *state) reasons() []string {
 }
 
 func (s *server) addLinks(ctx context.Context, c *clusterState) error {
-	links, err := list[struct {
-		linkState
-		Code    string `json:"link_error"`
-		Message string `json:"link_error_message"`
-	}](ctx, s.world, c.ID, link.OpListLinks)
-	for _, l := range links {
-		if !link.LinkError(l.Code).Healthy() {
-			l.Error = cmp.Or(l.Message, l.Code)
+	links, err := list[link.LinkData](ctx, s.world, c.ID, link.OpListLinks)
+	for _, data := range links {
+		l := linkState{Name: data.LinkName, Remote: data.RemoteClusterID, State: string(data.LinkState)}
+		if !data.LinkError.Healthy() {
+			l.Error = cmp.Or(data.LinkErrorMessage, string(data.LinkError))
 		}
 		if len(links) <= maxExplained {
 			l.Tasks = s.taskErrors(ctx, c.ID, l.Name)
 		}
-		c.Links = append(c.Links, l.linkState)
+		c.Links = append(c.Links, l)
 	}
 	return err
 }
@@ -154,43 +151,21 @@ const maxExplained = 100
 // taskErrors returns the errors of a link's tasks.
 func (s *server) taskErrors(ctx context.Context, id, name string) (list []string) {
 	reply := s.world.Cluster(id).Do(ctx, store.Call{Operation: link.OpGetLink, Cluster: id, Link: name, Query: map[string][]string{"include_tasks": {"true"}}})
-	var l struct {
-		Tasks []struct {
-			Name   string `json:"task_name"`
-			Errors []struct {
-				Code    string `json:"error_code"`
-				Message string `json:"error_message"`
-			} `json:"errors"`
-		} `json:"tasks"`
-	}
+	var l link.LinkData
 	_ = json.Unmarshal(reply.Body, &l) // without an answer there are no tasks
 	for _, t := range l.Tasks {
 		for _, e := range t.Errors {
-			list = append(list, t.Name+": "+cmp.Or(e.Message, e.Code))
+			list = append(list, string(t.TaskName)+": "+cmp.Or(e.ErrorMessage, string(e.ErrorCode)))
 		}
 	}
 	return list
 }
 
-type mirrorData struct {
-	Link       string           `json:"link_name"`
-	Name       string           `json:"mirror_topic_name"`
-	Source     string           `json:"source_topic_name"`
-	Status     string           `json:"mirror_status"`
-	Error      string           `json:"mirror_topic_error"`
-	Lags       []link.MirrorLag `json:"mirror_lags"`
-	Partitions int              `json:"num_partitions"`
-	Errors     []struct {
-		Code    link.TaskErrorCode `json:"error_code"`
-		Message string             `json:"error_message"`
-	} `json:"mirror_state_transition_errors"`
-}
-
 func (s *server) addTopics(ctx context.Context, c *clusterState) error {
-	all, err := list[mirrorData](ctx, s.world, c.ID, link.OpListMirrors)
-	mirrors := map[string]*mirrorData{}
+	all, err := list[link.MirrorData](ctx, s.world, c.ID, link.OpListMirrors)
+	mirrors := map[string]*link.MirrorData{}
 	for i := range all {
-		mirrors[all[i].Name] = &all[i]
+		mirrors[all[i].MirrorTopicName] = &all[i]
 	}
 	for _, name := range s.world.Topics(c.ID) {
 		t := topicState{Name: name}
@@ -213,16 +188,16 @@ func (s *server) addTopics(ctx context.Context, c *clusterState) error {
 }
 
 // mirror adds the API's data of the mirror topic.
-func (t *topicState) mirror(m *mirrorData) {
-	t.Link, t.Source, t.Status = m.Link, m.Source, m.Status
-	if m.Error != "" && m.Error != string(link.MirrorNoError) {
-		t.Error = m.Error
+func (t *topicState) mirror(m *link.MirrorData) {
+	t.Link, t.Source, t.Status = m.LinkName, m.SourceTopicName, string(m.MirrorStatus)
+	if m.MirrorTopicError != link.MirrorNoError {
+		t.Error = string(m.MirrorTopicError)
 	}
-	if len(m.Lags) < m.Partitions {
+	if len(m.MirrorLags) < m.NumPartitions {
 		t.Lag = -1
 		return
 	}
-	for _, l := range m.Lags {
+	for _, l := range m.MirrorLags {
 		if l.Lag < 0 {
 			t.Lag = -1
 			return
@@ -243,18 +218,18 @@ func (s *server) explain(ctx context.Context, id string, t *topicState) {
 		Operation: link.OpGetMirror, Cluster: id, Link: t.Link, Topic: t.Name,
 		Query: map[string][]string{"include_state_transition_errors": {"true"}},
 	})
-	var m mirrorData
+	var m link.MirrorData
 	_ = json.Unmarshal(reply.Body, &m) // without an answer there is no reason
 	var groups []string                // none if the consumers are on the other cluster
-	if len(m.Errors) > 0 && m.Errors[0].Code == link.TaskConsumerGroupInUse {
+	if len(m.TransitionErrors) > 0 && m.TransitionErrors[0].ErrorCode == link.TaskConsumerGroupInUse {
 		groups = s.activeGroups(id, t.Name)
 	}
 
 	switch {
 	case len(groups) > 0:
 		t.Error = "Consumers of " + strings.Join(groups, ", ") + " are active on this cluster."
-	case len(m.Errors) > 0:
-		t.Error = m.Errors[0].Message
+	case len(m.TransitionErrors) > 0:
+		t.Error = m.TransitionErrors[0].ErrorMessage
 	case t.Status == string(link.MirrorLinkPaused):
 		t.Error = "cluster.link.paused is true."
 	case strings.HasPrefix(t.Status, "PENDING"):
