@@ -230,12 +230,11 @@ func (s *settings) serve(ctx context.Context, out io.Writer, writeState fileWrit
 	defer stop()
 	done := make(chan error, 1)
 	go func() { done <- live(ctx, world, kept, s.every) }()
-	go func() {
-		<-ctx.Done()
+	context.AfterFunc(ctx, func() {
 		patience, cancel := context.WithTimeout(context.Background(), 5*time.Second)
 		defer cancel()
 		_ = server.Shutdown(patience) // on an error, the remaining requests are interrupted
-	}()
+	})
 	if err = server.Serve(listener); errors.Is(err, http.ErrServerClosed) {
 		err = nil
 	}
@@ -310,14 +309,8 @@ func (s *settings) greet(out io.Writer, base string, places []place) {
 
 // live lets simulated time pass, and saves the state, until ctx is done.
 func live(ctx context.Context, world *clustertest.World, kept *keeper, every time.Duration) error {
-	var ticks <-chan time.Time
-	if every > 0 {
-		tick := time.NewTicker(every)
-		defer tick.Stop()
-		ticks = tick.C
-	}
-	save := time.NewTicker(time.Second)
-	defer save.Stop()
+	ticks := time.Tick(every) // nil if every is 0
+	saves := time.Tick(time.Second)
 	for {
 		select {
 		case <-ctx.Done():
@@ -326,7 +319,7 @@ func live(ctx context.Context, world *clustertest.World, kept *keeper, every tim
 			if _, err := world.Step(ctx); err != nil && ctx.Err() == nil {
 				log.Print(plain.Message(err))
 			}
-		case <-save.C:
+		case <-saves:
 			if err := kept.save(ctx); err != nil && ctx.Err() == nil {
 				log.Print(plain.Message(err))
 			}
