@@ -22,7 +22,7 @@ func (m Mix) Check(calls []LinkCall, timeout time.Duration) error {
 		return errors.New("storetest: nothing was checked: there are no calls")
 	}
 
-	var ops []porcupine.Operation
+	byLink := map[string][]porcupine.Operation{}
 	for _, c := range calls {
 		if c.Answer == mixNothing {
 			continue
@@ -31,26 +31,12 @@ func (m Mix) Check(calls []LinkCall, timeout time.Duration) error {
 		if c.Answer == mixUnknown {
 			op.Return = neverReturns
 		}
-		ops = append(ops, op)
+		byLink[c.Link] = append(byLink[c.Link], op)
 	}
-	if err := sheetModel.Check(ops, timeout); err != nil {
+	if err := checkLinearizable(byLink, timeout); err != nil {
 		return fmt.Errorf("storetest: %w", err)
 	}
 	return nil
-}
-
-// sheetModel is the model for the linearizability check.
-var sheetModel = historyModel{
-	About: func(op porcupine.Operation) string { return "link " + op.Input.(LinkCall).Link },
-	Init:  sheet{},
-	Step:  func(state any, op porcupine.Operation) []any { return state.(sheet).step(op.Input.(LinkCall)) },
-	Lose: func(op porcupine.Operation) porcupine.Operation {
-		call := op.Input.(LinkCall)
-		call.Answer, call.Got, call.Revision = mixUnknown, "", 0
-		op.Input = call
-		return op
-	},
-	Text: func(op porcupine.Operation) string { return op.Input.(LinkCall).text() },
 }
 
 type sheet struct {
