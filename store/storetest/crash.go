@@ -2,6 +2,7 @@ package storetest
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -11,7 +12,6 @@ import (
 	"os/exec"
 	"strconv"
 	"strings"
-	"sync"
 	"testing"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
@@ -60,12 +60,9 @@ func (c Crash) Child() {
 // requests.
 func (c Crash) Run(t *testing.T, target string) {
 	t.Helper()
-	kills := 20
-	if text := os.Getenv(crashKills); text != "" {
-		var err error
-		if kills, err = strconv.Atoi(text); err != nil {
-			t.Fatal(err)
-		}
+	kills, err := strconv.Atoi(cmp.Or(os.Getenv(crashKills), "20"))
+	if err != nil {
+		t.Fatal(err)
 	}
 	r := &crashRun{T: t, Crash: c, target: target}
 	r.open(r.prepare)
@@ -239,13 +236,7 @@ func (c Crash) live(target string, out io.Writer) error {
 	if err != nil {
 		return err
 	}
-	var wg sync.WaitGroup
-	errs := make([]error, crashLinks)
-	for i := range errs {
-		wg.Go(func() { errs[i] = crashLive(context.Background(), k, i, out) })
-	}
-	wg.Wait()
-	return errors.Join(errs...)
+	return inParallel(crashLinks, func(i int) error { return crashLive(context.Background(), k, i, out) })
 }
 
 func crashName(i int) string { return fmt.Sprint("L", i) }

@@ -32,8 +32,9 @@ func RunHandles(t *testing.T, open func(tb kvtest.TB) []kv.Backend) {
 	for _, what := range Races() {
 		t.Run("race for one "+what, func(t *testing.T) {
 			var winners atomic.Int64
-			err := onEach(several(t), func(i int, b kv.Backend) error {
-				won, err := Race(t.Context(), b, what, fmt.Sprint(i), 16)
+			handles := several(t)
+			err := inParallel(len(handles), func(i int) error {
+				won, err := Race(t.Context(), handles[i], what, fmt.Sprint(i), 16)
 				winners.Add(int64(won))
 				return err
 			})
@@ -44,12 +45,12 @@ func RunHandles(t *testing.T, open func(tb kvtest.TB) []kv.Backend) {
 	}
 }
 
-// onEach calls do for all handles at once.
-func onEach(handles []kv.Backend, do func(i int, b kv.Backend) error) error {
-	errs := make([]error, len(handles))
+// inParallel calls do for 0 to n-1 at once, and joins the errors.
+func inParallel(n int, do func(i int) error) error {
+	errs := make([]error, n)
 	var wg sync.WaitGroup
-	for i, b := range handles {
-		wg.Go(func() { errs[i] = do(i, b) })
+	for i := range n {
+		wg.Go(func() { errs[i] = do(i) })
 	}
 	wg.Wait()
 	return errors.Join(errs...)
@@ -70,8 +71,8 @@ func operationsOnHandles(ctx context.Context, handles []kv.Backend) error {
 		defer mu.Unlock()
 		calls = append(calls, c)
 	}
-	err = onEach(handles, func(i int, b kv.Backend) error {
-		return Mix{Links: links, Clients: clients, Calls: 40, First: i * clients}.Run(ctx, b, told)
+	err = inParallel(len(handles), func(i int) error {
+		return Mix{Links: links, Clients: clients, Calls: 40, First: i * clients}.Run(ctx, handles[i], told)
 	})
 	if err != nil {
 		return err
