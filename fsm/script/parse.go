@@ -1,6 +1,7 @@
 package script
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -131,10 +132,7 @@ func checkBoth[T ~string](what, word string, all []T) error {
 	if !ok {
 		return fmt.Errorf("want a %s on the left and one on the right, with a colon between", what)
 	}
-	if err := known(what, T(left), all); err != nil {
-		return err
-	}
-	return known(what, T(right), all)
+	return cmp.Or(known(what, T(left), all), known(what, T(right), all))
 }
 
 func known[T ~string](what string, word T, all []T) error {

@@ -20,20 +20,15 @@ func (s *Script) Run(p Clusters, after func(Command, error)) error {
 	if err := p.Reset(); err != nil {
 		return fmt.Errorf("script: reset: %w", err)
 	}
-	lines := make([]command.Line, len(s.commands))
-	for i, c := range s.commands {
-		lines[i] = command.Line{Number: c.Line, Words: c.Words}
-	}
-	failed, err := command.Play(lines, func(words []string) error {
-		verb, _ := verbs.Find(words) // Parse has found it
-		return verb.Do(p, words[1:])
-	}, func(l command.Line, err error) {
+	for _, c := range s.commands {
+		verb, _ := verbs.Find(c.Words) // Parse has found it
+		err := verb.Do(p, c.Words[1:])
 		if after != nil {
-			after(Command{l.Number, l.Words}, err)
+			after(c, err)
 		}
-	})
-	if err != nil {
-		return &Error{Command{failed.Number, failed.Words}, err}
+		if err != nil {
+			return &Error{c, err}
+		}
 	}
 	return nil
 }

@@ -66,19 +66,26 @@ func Is(text string) bool {
 func Run(ctx context.Context, text string) (*clustertest.Trace, error) {
 	p := player{ctx: ctx, World: clustertest.New(), keys: map[string][]string{}, held: map[[2]string]string{}}
 	p.Record(maxActions)
-	failed, err := command.Play(command.Read(text), p.play, nil)
-	if err != nil {
-		words := failed.Words
-		if i := slices.Index(words, "request"); i >= 0 && len(words) > i+3 { // the body may contain a secret
-			words = append(slices.Clone(words[:i+3]), "…")
-		}
-		err = &Error{failed.Number, strings.Join(words, " "), err}
-	}
+	err := p.playAll(text)
 	t := p.Trace()
 	t.Actions = slices.DeleteFunc(t.Actions, func(a clustertest.Action) bool { // commands that only read are not shown
 		return a.What == string(link.OpListLinks) || a.What == string(link.OpGetLink)
 	})
 	return t.Fold(), err
+}
+
+// playAll runs the commands of a text until one fails.
+func (p *player) playAll(text string) error {
+	for _, l := range command.Read(text) {
+		words := l.Words
+		if err := p.play(words); err != nil {
+			if i := slices.Index(words, "request"); i >= 0 && len(words) > i+3 { // the body may contain a secret
+				words = append(slices.Clone(words[:i+3]), "…")
+			}
+			return &Error{l.Number, strings.Join(words, " "), err}
+		}
+	}
+	return nil
 }
 
 // maxActions is the limit of recorded actions, far more than a runbook has.

@@ -1,4 +1,4 @@
-// Package command reads and runs texts with one command on each line: the scripts of package
+// Package command reads texts with one command on each line: the scripts of package
 // fsm/script and the runbooks of package store/runbook. A language is a table of [Verb]s.
 package command
 
@@ -65,19 +65,4 @@ func (v Verbs[P]) Help() string {
 		fmt.Fprintf(&b, "  %-38s %s\n", v[i].Usage, v[i].Doc)
 	}
 	return b.String()
-}
-
-// Play runs lines until one fails, and returns that line with its error. It calls after, which may
-// be nil, after each line.
-func Play(lines []Line, do func(words []string) error, after func(Line, error)) (failed Line, err error) {
-	for _, l := range lines {
-		err := do(l.Words)
-		if after != nil {
-			after(l, err)
-		}
-		if err != nil {
-			return l, err
-		}
-	}
-	return Line{}, nil
 }
