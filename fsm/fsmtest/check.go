@@ -167,22 +167,16 @@ func (c *checker) cell(s fsm.State, e fsm.Event, cell []fsm.Outcome) {
 
 // graph reports states that can't be reached or left.
 func (c *checker) graph(initial fsm.State, rows []fsm.Row) {
-	reached := map[fsm.State]bool{initial: true}
-	for grown := true; grown; {
-		grown = false
-		for _, r := range rows {
-			if r.Verdict == fsm.Accept && reached[r.From] && !reached[r.To] {
-				reached[r.To], grown = true, true
-			}
-		}
+	var edges []Edge
+	for _, r := range rows {
+		edges = append(edges, Edge{Row: r})
 	}
+	ways := shortest(edges, initial)
 	for _, s := range c.states {
-		if !reached[s] {
+		if _, reached := ways[s]; !reached {
 			c.add("state %s can't be reached", s)
 		}
-		if !slices.ContainsFunc(rows, func(r fsm.Row) bool {
-			return r.From == s && r.To != s && r.Verdict == fsm.Accept
-		}) {
+		if !slices.ContainsFunc(edges, func(e Edge) bool { return e.From == s && e.moves() }) {
 			c.add("state %s can't be left", s)
 		}
 	}
