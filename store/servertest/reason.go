@@ -38,11 +38,8 @@ const remoteReason = "every half shows the other cluster as remote_cluster_id, a
 // reason explains the model's answer to a call, in the part that differs. cause is why the call before it has changed
 // nothing, if that is so.
 func (m *model) reason(call *store.Call, want *store.Reply, diff *mismatch, cause string) string {
-	if diff.rule != "" {
-		return diff.rule
-	}
-	if cause != "" {
-		return cause
+	if known := cmp.Or(diff.rule, cause); known != "" {
+		return known
 	}
 	if want.Err != nil {
 		return refusalReason(want.Err)

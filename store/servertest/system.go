@@ -135,17 +135,10 @@ type Options struct {
 }
 
 func (o *Options) withDefaults() Options {
-	var opts Options
-	if o != nil {
-		opts = *o
-	}
+	opts := *cmp.Or(o, &Options{})
 	for i, id := range [...]string{"east", "west"} {
-		if opts.Clusters[i] == "" {
-			opts.Clusters[i] = id
-		}
-		if opts.Bootstrap[i] == "" {
-			opts.Bootstrap[i] = opts.Clusters[i] + ".example.com:9092"
-		}
+		opts.Clusters[i] = cmp.Or(opts.Clusters[i], id)
+		opts.Bootstrap[i] = cmp.Or(opts.Bootstrap[i], opts.Clusters[i]+".example.com:9092")
 	}
 	return opts
 }
