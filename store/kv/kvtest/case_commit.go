@@ -309,10 +309,7 @@ func conditionEachPlace(e *env) {
 	l := newLedger(e)
 	data := numbered(e.MaxOps()-1, "1")
 	l.write(stages(data)[0])
-	var met []kv.Condition
-	for _, op := range data {
-		met = append(met, l.met(op.Key))
-	}
+	met := l.allMet(keysOf(data))
 
 	for _, i := range places(len(met)) {
 		t := kv.Txn{If: slices.Clone(met), Ops: []kv.Op{set("written", "wrong")}}

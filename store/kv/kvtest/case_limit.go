@@ -49,10 +49,7 @@ func misuseEachPlace(e *env) {
 			l.refuse(kv.Txn{Ops: ops}, kv.ErrMisuse, fmt.Sprintf("whose operation %d has the empty key", i+1))
 		}
 
-		var t kv.Txn
-		for _, op := range data {
-			t.If = append(t.If, l.met(op.Key))
-		}
+		t := kv.Txn{If: l.allMet(keysOf(data))}
 		t.If[i] = kv.Condition{}
 		l.refuse(t, kv.ErrMisuse, fmt.Sprintf("whose condition %d has the empty key", i+1))
 	}

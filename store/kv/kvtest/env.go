@@ -156,18 +156,20 @@ func (e *env) get(key string) kv.Record {
 // wantRecord requires that a record is present.
 func (e *env) wantRecord(key, value string, rev kv.Revision) {
 	e.Helper()
-	want := kv.Record{Key: key, Value: []byte(value), Revision: rev}
-	if d := recordDifference(e.get(key), want); d != "" {
-		e.fail("Get(%s) returns %s", quote(key), d)
+	e.wantGet(kv.Record{Key: key, Value: []byte(value), Revision: rev})
+}
+
+func (e *env) wantGet(want kv.Record) {
+	e.Helper()
+	if d := recordDifference(e.get(want.Key), want); d != "" {
+		e.fail("Get(%s) returns %s", quote(want.Key), d)
 	}
 }
 
 // wantAbsent requires that a record is absent from Get and Scan.
 func (e *env) wantAbsent(key string) {
 	e.Helper()
-	if d := recordDifference(e.get(key), kv.Record{Key: key}); d != "" {
-		e.fail("Get(%s) returns %s", quote(key), d)
-	}
+	e.wantGet(kv.Record{Key: key})
 	if p := e.scan(kv.Range{From: key, To: key + "\x00", Limit: 2}); len(p.Records) > 0 {
 		e.fail("Get returns no record for %s, but Scan returns %s", quote(key), recordsText(p.Records))
 	}

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"iter"
 	"sync"
+	"sync/atomic"
 
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
@@ -40,11 +41,11 @@ type Fault struct {
 // if the wrapped backend is.
 type FaultyBackend struct {
 	kv.Backend
-	plan func(Call) Fault
+	plan     func(Call) Fault
+	injected atomic.Int64
 
-	mu       sync.Mutex
-	calls    map[string]int
-	injected int
+	mu    sync.Mutex
+	calls map[string]int
 }
 
 var _ kv.Backend = (*FaultyBackend)(nil)
@@ -62,9 +63,7 @@ func Faulty(b kv.Backend, plan func(Call) Fault) *FaultyBackend {
 
 // Injected returns the number of faults so far.
 func (b *FaultyBackend) Injected() int {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	return b.injected
+	return int(b.injected.Load())
 }
 
 // ask numbers the call and asks the plan, outside of the lock.
@@ -75,9 +74,7 @@ func (b *FaultyBackend) ask(c Call) Fault {
 	b.mu.Unlock()
 	f := b.plan(c)
 	if f.Err != nil {
-		b.mu.Lock()
-		b.injected++
-		b.mu.Unlock()
+		b.injected.Add(1)
 	}
 	return f
 }

@@ -147,6 +147,13 @@ func (l *ledger) met(key string) kv.Condition {
 	return kv.Condition{Key: key, Revision: l.records[key].Revision}
 }
 
+func (l *ledger) allMet(keys []string) (conditions []kv.Condition) {
+	for _, key := range keys {
+		conditions = append(conditions, l.met(key))
+	}
+	return conditions
+}
+
 // sorted returns the records in the order of their keys. Later commits don't change the slice.
 func (l *ledger) sorted() []kv.Record {
 	if l.inOrder == nil {
@@ -170,9 +177,7 @@ func (l *ledger) mayBeCompacted(err error) bool {
 func (l *ledger) wantGets(keys []string) {
 	l.Helper()
 	for _, key := range keys {
-		if d := recordDifference(l.get(key), l.record(key)); d != "" {
-			l.fail("Get(%s) returns %s", quote(key), d)
-		}
+		l.wantGet(l.record(key))
 	}
 }
 
@@ -201,10 +206,7 @@ func (l *ledger) wantBatch(keys []string) {
 func (l *ledger) wantConditionsMet(keys []string) {
 	l.Helper()
 	for part := range slices.Chunk(keys, min(l.MaxOps(), kv.MaxTxnBytes/kv.MaxKeyBytes)) {
-		var t kv.Txn
-		for _, key := range part {
-			t.If = append(t.If, l.met(key))
-		}
+		t := kv.Txn{If: l.allMet(part)}
 		rev, err := l.commit(t)
 		if err != nil {
 			for _, c := range t.If { // one of them alone makes a better message

@@ -31,14 +31,13 @@ func newRecorder(name string) *recorder {
 // run calls f in a new goroutine, which Fatalf and Skipf can end, and then the cleanups, the last
 // one first. A panic of f is a failure.
 func (r *recorder) run(f func()) {
-	done := make(chan struct{})
-	go func() {
-		defer close(done)
+	var wg sync.WaitGroup
+	wg.Go(func() {
 		defer r.clean()
 		defer r.rescue()
 		f()
-	}()
-	<-done
+	})
+	wg.Wait()
 }
 
 // clean runs the cleanups. The context is done before that, as at the end of a test.
