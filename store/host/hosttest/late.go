@@ -48,7 +48,7 @@ func (b *lateBackend) holdRead(ctx context.Context) {
 
 func (d *delay) hold(ctx context.Context) {
 	d.noteRead()
-	d.wait(ctx)
+	happens(ctx.Done(), d.over)
 }
 
 // These keys of a context concern only the reads of one call. They have no effect on a server that reads with another
@@ -68,13 +68,6 @@ func withFailingStore(ctx context.Context) context.Context {
 type heldRead struct {
 	topic string
 	delay *delay
-}
-
-func (d *delay) wait(ctx context.Context) {
-	select {
-	case <-d.over:
-	case <-ctx.Done():
-	}
 }
 
 func (b *lateBackend) Get(ctx context.Context, key string) (kv.Record, error) {
@@ -102,7 +95,7 @@ func (b *lateBackend) Watch(ctx context.Context, prefix string, after kv.Revisio
 	return func(yield func(kv.Change, error) bool) {
 		for change, err := range b.Store.Watch(ctx, prefix, after) {
 			if d := b.delay.Load(); d != nil {
-				d.wait(ctx)
+				happens(ctx.Done(), d.over)
 			}
 			if !yield(change, err) {
 				return

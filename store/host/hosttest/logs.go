@@ -185,7 +185,7 @@ func canBecome(got, want []Entry) bool {
 	for len(got) > 0 && (len(want) == 0 || got[0].Offset < want[0].Offset) {
 		got = got[1:]
 	}
-	return commonLength(got, want) == len(got)
+	return isPrefix(got, want)
 }
 
 // gets is has, with time for copying.

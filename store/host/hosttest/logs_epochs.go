@@ -99,7 +99,7 @@ func (l log) failsWith(message string, allowed []Entry) step {
 			switch {
 			case err != nil:
 				return err
-			case !slices.Equal(got, allowed[:min(len(got), len(allowed))]):
+			case !isPrefix(got, allowed):
 				return finalError{fmt.Errorf("%s: %s %s", message, l.id, differenceOfEntries(got, allowed))}
 			case m.Status == link.MirrorStopped:
 				return finalError{fmt.Errorf("%s: the topic of %s is promoted", message, l.id)}

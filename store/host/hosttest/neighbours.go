@@ -130,8 +130,6 @@ func (n *neighbours) keepOffsets(ctx context.Context) error {
 	if tasksOf(west).Offsets == nil {
 		return nil
 	}
-	return west.readsOffsets("the offsets of its neighbours change", n.offsets, func(ctx context.Context) ([]host.GroupOffset, error) {
-		list, err := tasksOf(west).Offsets.GroupOffsets(ctx, nil, n.pair.hasPlainName)
-		return slices.DeleteFunc(slices.Clone(list), func(o host.GroupOffset) bool { return o.Topic == n.subject.name }), err
-	})(ctx)
+	read := reader{west, nil}.offsetsExcept(n.pair.hasPlainName, func(o host.GroupOffset) bool { return o.Topic == n.subject.name })
+	return west.readsOffsets("the offsets of its neighbours change", n.offsets, read)(ctx)
 }

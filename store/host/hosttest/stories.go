@@ -359,13 +359,12 @@ func (t *topic) deleteUnseen(ctx context.Context) error {
 }
 
 func (t *topic) missesSource(ctx context.Context) error {
-	return t.eventually(ctx, func(ctx context.Context) error {
-		m, err := t.cluster.FindMirror(ctx, t.name)
-		if err == nil && !m.SourceMissing && m.Status != link.MirrorFailed {
-			err = errors.New("Fetch does not tell CheckSource that the source topic is missing")
+	return t.awaitsMirror(func(m store.Mirror) error {
+		if !m.SourceMissing && m.Status != link.MirrorFailed {
+			return errors.New("Fetch does not tell CheckSource that the source topic is missing")
 		}
-		return err
-	})
+		return nil
+	})(ctx)
 }
 
 // neverStops fails if the Drain of a promotion succeeds that can't copy the source topic. The quiet time begins with
@@ -386,11 +385,10 @@ func (t *topic) neverStops(ctx context.Context) error {
 
 // awaitDrain waits until Run has called Drain, or has no reason to because the topic has failed.
 func (t *topic) awaitDrain(ctx context.Context) error {
-	return t.eventually(ctx, func(ctx context.Context) error {
-		m, err := t.cluster.FindMirror(ctx, t.name)
-		if err == nil && m.Status != link.MirrorFailed && t.calls().jobOf(fsm.Drain) == nil {
-			err = fmt.Errorf("the topic of %s is %s, and Drain is not called", t.id, m.Status)
+	return t.awaitsMirror(func(m store.Mirror) error {
+		if m.Status != link.MirrorFailed && t.calls().jobOf(fsm.Drain) == nil {
+			return fmt.Errorf("the topic of %s is %s, and Drain is not called", t.id, m.Status)
 		}
-		return err
-	})
+		return nil
+	})(ctx)
 }

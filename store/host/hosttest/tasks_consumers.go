@@ -140,14 +140,10 @@ func swapCase(name string) string {
 
 // findsActive fails with the message unless exactly these offsets of the selected groups are Active.
 func (r reader) findsActive(message string, selects func(string) bool, want []host.GroupOffset) step {
-	admin := tasksOf(r.side).Offsets
-	if admin == nil {
+	if tasksOf(r.side).Offsets == nil {
 		return all()
 	}
-	return r.side.readsOffsets(message, want, func(ctx context.Context) ([]host.GroupOffset, error) {
-		list, err := admin.GroupOffsets(ctx, r.remote, selects)
-		return slices.DeleteFunc(slices.Clone(list), func(o host.GroupOffset) bool { return !o.Active }), err
-	})
+	return r.side.readsOffsets(message, want, r.offsetsExcept(selects, func(o host.GroupOffset) bool { return !o.Active }))
 }
 
 // isConsumed fails with the message unless GroupActive has this result soon, if the server has that method.

@@ -177,7 +177,7 @@ func checkManyGroups(ctx context.Context, p *pair) error {
 		}),
 		t.westHas("GroupOffsets does not return exactly the selected groups", some...),
 		t.own.fetchesAgain,
-		t.checkLowering("lowered", groups),
+		t.checkLowering(groups),
 	)
 }
 

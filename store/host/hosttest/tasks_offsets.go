@@ -59,6 +59,14 @@ func (s *side) readsOffsets(message string, want []host.GroupOffset, read func(c
 	})
 }
 
+// offsetsExcept returns a read of the selected groups that omits some offsets.
+func (r reader) offsetsExcept(selects func(string) bool, omits func(host.GroupOffset) bool) func(context.Context) ([]host.GroupOffset, error) {
+	return func(ctx context.Context) ([]host.GroupOffset, error) {
+		list, err := tasksOf(r.side).Offsets.GroupOffsets(ctx, r.remote, selects)
+		return slices.DeleteFunc(slices.Clone(list), omits), err
+	}
+}
+
 // findsOffsets checks each function that reads the offsets of some groups, at most [hostcall.MaxTopics]. The groups have
 // no other offsets than these.
 func (r reader) findsOffsets(message string, want []host.GroupOffset) step {
@@ -153,7 +161,7 @@ func (t taskTopics) checkOffsets(ctx context.Context) error {
 	return together(ctx,
 		t.checkActiveGroup, t.checkPartitions, t.checkNamedOffsets, t.checkKinds, t.checkPending, t.checkMetadata, t.checkLargeOffsets,
 		t.checkActiveLowering, t.checkMissingTopic,
-		t.checkLowering("lowered", []string{t.pair.groupName("lowered-a"), t.pair.groupName("lowered-b"), t.pair.groupName("lowered-c")}),
+		t.checkLowering([]string{t.pair.groupName("lowered-a"), t.pair.groupName("lowered-b"), t.pair.groupName("lowered-c")}),
 	)
 }
 
@@ -168,10 +176,8 @@ func (t taskTopics) checkMissingTopic(ctx context.Context) error {
 	}
 
 	west.accepts(ctx, func(ctx context.Context) error { return tasksOf(west).Offsets.CommitOffsets(ctx, sent) })
-	return west.readsOffsets("CommitOffsets does not go on after a missing topic", want, func(ctx context.Context) ([]host.GroupOffset, error) {
-		list, err := tasksOf(west).Offsets.GroupOffsets(ctx, nil, oneOf(want[0].Group, want[1].Group))
-		return slices.DeleteFunc(slices.Clone(list), func(o host.GroupOffset) bool { return o.Topic == missing.name }), err
-	})(ctx)
+	read := reader{west, nil}.offsetsExcept(oneOf(want[0].Group, want[1].Group), func(o host.GroupOffset) bool { return o.Topic == missing.name })
+	return west.readsOffsets("CommitOffsets does not go on after a missing topic", want, read)(ctx)
 }
 
 // checkLargeOffsets commits offsets that neither 32 bits nor a float can hold. A server may reject them, or commit the
@@ -351,10 +357,10 @@ func (t taskTopics) checkPartitions(ctx context.Context) error {
 
 // checkLowering commits offsets of groups before, at and beyond the ends of two mirror topics. One is failed over, and one
 // truncated. Their last partition ends at 2; a server with partitions also has an empty one.
-func (t taskTopics) checkLowering(name string, groups []string) step {
+func (t taskTopics) checkLowering(groups []string) step {
 	west := t.own.side
-	_, stopped := t.pair.logsOf(mainRoute, name+"-stopped")
-	first, truncated := t.pair.logsOf(mainRoute, name+"-truncated")
+	_, stopped := t.pair.logsOf(mainRoute, "lowered-stopped")
+	first, truncated := t.pair.logsOf(mainRoute, "lowered-truncated")
 
 	// commitsOf has the offsets of groups for a topic, as they are committed or lowered.
 	commitsOf := func(l log, groups []string, lowered bool) (list []host.GroupOffset) {
@@ -383,11 +389,7 @@ func (t taskTopics) checkLowering(name string, groups []string) step {
 	elsewhere := t.own.offset(groups[0], 3) // the caller has let that topic get a third record
 	has := func(message string, want *[]host.GroupOffset, of log) step {
 		return lazily(func() step {
-			selects := oneOf(groups...)
-			read := func(ctx context.Context) ([]host.GroupOffset, error) {
-				list, err := tasksOf(west).Offsets.GroupOffsets(ctx, nil, selects)
-				return slices.DeleteFunc(slices.Clone(list), func(o host.GroupOffset) bool { return o.Topic != of.name && o.Topic != elsewhere.Topic }), err
-			}
+			read := reader{west, nil}.offsetsExcept(oneOf(groups...), func(o host.GroupOffset) bool { return o.Topic != of.name && o.Topic != elsewhere.Topic })
 			return all(named(message, of.hasNoOffsetBelow(*want, read)), west.readsOffsets(message, append(slices.Clip(*want), elsewhere), read))
 		})
 	}

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
@@ -117,16 +116,7 @@ func (t *topic) produceTo(partition int, records ...string) step {
 
 // produceMany appends so many different records, and returns them. A slow server gets fewer.
 func (t *topic) produceMany(ctx context.Context, partition, count int) ([]string, error) {
-	records, deadline := numbered(count), time.Now().Add(5*t.Quiet)
-	for i, record := range records {
-		if i > 0 && time.Now().After(deadline) {
-			return records[:i], nil
-		}
-		if err := t.produceTo(partition, record)(ctx); err != nil {
-			return nil, err
-		}
-	}
-	return records, nil
+	return inBatches(ctx, numbered(count), 1, 5*t.Quiet, func(one []string) step { return t.produceTo(partition, one...) })
 }
 
 // setPartitions gives a new topic so many partitions. For more than one, the server must be [Partitioned].
@@ -272,7 +262,7 @@ func (t *topic) partition(p, of int) string {
 	return fmt.Sprintf("partition %d of %s", p, t.id)
 }
 
-func isPrefix(short, long []string) bool {
+func isPrefix[T comparable](short, long []T) bool {
 	return len(short) <= len(long) && slices.Equal(short, long[:len(short)])
 }
 
@@ -301,11 +291,11 @@ func (t *topic) keeps(message string, want ...string) step {
 }
 
 // stoppedAt checks the offsets that a method has returned.
-func (t *topic) stoppedAt(method string, want ...int64) step {
+func (t *topic) stoppedAt(method string, want int64) step {
 	return func(ctx context.Context) error {
 		m, err := t.cluster.FindMirror(ctx, t.name)
-		if err == nil && !slices.Equal(m.State.StopOffsets, want) {
-			err = fmt.Errorf("%s has returned the end offsets %v for a log with %s records", method, m.State.StopOffsets, strings.Trim(fmt.Sprint(want), "[]"))
+		if err == nil && !slices.Equal(m.State.StopOffsets, []int64{want}) {
+			err = fmt.Errorf("%s has returned the end offsets %v for a log with %d records", method, m.State.StopOffsets, want)
 		}
 		return err
 	}
