@@ -129,7 +129,7 @@ func (g *gate) deepSteps() []step {
 	case "released":
 		return g.releasedSteps()
 	case "differential":
-		return g.differentialSteps()
+		return commitSteps("differential", releasedCommits, "one program gets the same random operations, built with this commit and with today's", g.runDifferential)
 	default:
 		return nil
 	}

@@ -17,17 +17,6 @@ const (
 	observedSeeds = 600
 )
 
-// differentialSteps returns a step for each released commit.
-func (g *gate) differentialSteps() (list []step) {
-	for _, commit := range releasedCommits {
-		list = append(list, step{
-			"differential/" + commit, "one program gets the same random operations, built with this commit and with today's",
-			func(ctx context.Context) result { return g.runDifferential(ctx, commit) },
-		})
-	}
-	return list
-}
-
 func (g *gate) runDifferential(ctx context.Context, commit string) result {
 	changes, err := readChanges(g.path(changesFile), commit)
 	if err != nil {

@@ -73,19 +73,30 @@ func namesCommit(list, commit string) (bool, error) {
 	return len(commits) == 0 || slices.Contains(commits, commit), nil
 }
 
+// commitSteps returns a step of a group for each commit.
+func commitSteps(group string, commits []string, what string, run func(ctx context.Context, commit string) result) (list []step) {
+	for _, commit := range commits {
+		list = append(list, step{group + "/" + commit, what, func(ctx context.Context) result { return run(ctx, commit) }})
+	}
+	return list
+}
+
 // releasedSteps returns the steps for the released commits, the newest first.
-func (g *gate) releasedSteps() (list []step) {
+func (g *gate) releasedSteps() []step {
+	commits := slices.Clone(releasedCommits)
+	slices.Reverse(commits)
+
 	done := &doneTests{}
-	for _, commit := range slices.Backward(releasedCommits) {
-		list = append(list, step{
-			"released/" + commit, "the external tests and examples of this commit, with today's packages",
-			func(ctx context.Context) result { return g.runReleased(ctx, commit, done) },
-		})
-	}
+	tests := commitSteps("released", commits, "the external tests and examples of this commit, with today's packages",
+		func(ctx context.Context, commit string) result { return g.runReleased(ctx, commit, done) })
 	if len(g.files) > 0 {
-		return list
+		return tests
 	}
-	return slices.Concat(g.oldModuleSteps(), g.oldProgramSteps(), g.oncallSteps(), list)
+
+	modules := commitSteps("modules", commits, "the nested modules of this commit build with today's root module", g.buildOldModules)
+	withScenarios := commits[:slices.Index(commits, oldestOncall)+1]
+	oncall := commitSteps("oncall", withScenarios, "the scenarios and the manual of this commit, with today's linkctl and linksim", g.runOncall)
+	return slices.Concat(modules, g.oldProgramSteps(), oncall, tests)
 }
 
 // runReleased runs the external tests of a commit in a copy of the checkout, which has them and

@@ -12,19 +12,8 @@ import (
 	"strings"
 )
 
-// oldModuleSteps returns a step for each released commit, the newest first. A user who upgrades only the root module
-// builds the old nested modules with it, and they import some of its internal packages.
-func (g *gate) oldModuleSteps() (list []step) {
-	for _, commit := range slices.Backward(releasedCommits) {
-		list = append(list, step{
-			"modules/" + commit, "the nested modules of this commit build with today's root module",
-			func(ctx context.Context) result { return g.buildOldModules(ctx, commit) },
-		})
-	}
-	return list
-}
-
 // buildOldModules builds the nested modules of a commit in a copy of the checkout, which has them in place of its own.
+// A user who upgrades only the root module builds them like this, and they import some of its internal packages.
 func (g *gate) buildOldModules(ctx context.Context, commit string) result {
 	dir, err := os.MkdirTemp("", "clusterlink-modules-")
 	if err != nil {

@@ -40,33 +40,19 @@ func (g *gate) oldProgramSteps() []step {
 		func(ctx context.Context) result { return resultOf(g.goTest(ctx, command{args: args})) },
 	}}
 
-	for _, commit := range commitsOfOldPrograms {
-		then := func(ctx context.Context) result {
-			dir, err := os.MkdirTemp("", "clusterlink-programs-")
-			if err != nil {
-				return resultOf(err)
-			}
-			defer os.RemoveAll(dir)
-
-			if err := g.extractWith(ctx, commit, dir, oldPrograms, "internal/testutil/bubble"); err != nil {
-				return resultOf(err)
-			}
-			return resultOf(g.goTest(ctx, command{abs: dir, args: slices.Concat([]string{"-tags=at" + commit}, args)}))
+	then := func(ctx context.Context, commit string) result {
+		dir, err := os.MkdirTemp("", "clusterlink-programs-")
+		if err != nil {
+			return resultOf(err)
 		}
-		list = append(list, step{"programs/" + commit, "those that were written for this commit, with its packages", then})
-	}
-	return list
-}
+		defer os.RemoveAll(dir)
 
-// oncallSteps returns a step for each released commit with scenarios, the newest first.
-func (g *gate) oncallSteps() (list []step) {
-	for _, commit := range slices.Backward(releasedCommits[slices.Index(releasedCommits, oldestOncall):]) {
-		list = append(list, step{
-			"oncall/" + commit, "the scenarios and the manual of this commit, with today's linkctl and linksim",
-			func(ctx context.Context) result { return g.runOncall(ctx, commit) },
-		})
+		if err := g.extractWith(ctx, commit, dir, oldPrograms, "internal/testutil/bubble"); err != nil {
+			return resultOf(err)
+		}
+		return resultOf(g.goTest(ctx, command{abs: dir, args: slices.Concat([]string{"-tags=at" + commit}, args)}))
 	}
-	return list
+	return append(list, commitSteps("programs", commitsOfOldPrograms, "those that were written for this commit, with its packages", then)...)
 }
 
 // runOncall compiles the scenarios in their own commit, because they use internal packages. They run in a copy of the
