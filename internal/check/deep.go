@@ -46,9 +46,7 @@ func (g *gate) deepSteps() []step {
 		long.env = slices.Concat(g.env, []string{"RAPID_CHECKS=" + strconv.Itoa(soakChecks), "FSM_SOAK_STEPS=" + strconv.Itoa(soakSteps)})
 		return []step{
 			{"deep-soak", fmt.Sprintf("every property %d times, and %d steps of the mirror machine, compared with a simple model", soakChecks, soakSteps), long.long("./...")},
-			{"deep-soak/examples", "the same for the properties of the control plane and of the README", long.commandStep(command{
-				dir: examplesModule, args: []string{"go", "test", "-count=1", "-timeout=" + deepTimeout.String(), "./controlplane", "./readme"},
-			})},
+			{"deep-soak/examples", "the same for the properties of the control plane and of the README", long.longIn(examplesModule, nil, "./controlplane", "./readme")},
 			{"deep-explore", "the explorer, with large models", g.long("./fsm/internal/explore", "-run=^TestDeep$", "-v", "-explore.writes=1")},
 		}
 	case "mutate":
@@ -86,12 +84,14 @@ func (g *gate) deepSteps() []step {
 			},
 		})}}
 	case "progress":
-		return []step{{"deep-progress", "3000 scenarios in which hosts must keep one writer and all records, and finish their work after faults", g.commandStep(command{
-			env:  []string{"RAPID_CHECKS=3000"},
-			args: []string{"go", "test", "-count=1", "-timeout=" + deepTimeout.String(), "./store/host/internal/progress"},
-		})}, {"deep-progress/day", "200 ordinary days on which every call costs time", g.long("./store/host/internal/day", "-run=^TestADrawnDay$", "-day.cases=200")}}
-	case "seeds":
-		return g.seedsSteps()
+		return []step{
+			{"deep-progress", "3000 scenarios in which hosts must keep one writer and all records, and finish their work after faults", g.longIn(
+				"", []string{"RAPID_CHECKS=3000"}, "./store/host/internal/progress")},
+			{"deep-progress/day", "200 ordinary days on which every call costs time", g.long("./store/host/internal/day", "-run=^TestADrawnDay$", "-day.cases=200")},
+		}
+	case "seeds": // shows that a test kit does not fail a right server
+		return []step{{"seeds/servertest", "servertest passes the example server with 200 fresh seeds of 10 checks", g.longIn(
+			examplesModule, []string{"GOGC=400"}, "-run=^TestAPIWithFreshSeeds$", "./server", "-server.seeds=200")}}
 	case "scale":
 		return []step{
 			{"scale/regions", "the time and cost of verbs for 10 000 topics, in virtual time", g.long("./store/host/internal/scale", "-v", "-scale.topics=10000")},
@@ -110,17 +110,14 @@ func (g *gate) deepSteps() []step {
 		}
 		return list
 	case "scripts":
-		return []step{{"deep-scripts", "the scripts of linkctl plan in 1400 drills with a failing command, and in 500 random worlds", g.commandStep(command{
-			dir: "internal/e2e", args: []string{
-				"go", "test", "-count=1", "-timeout=" + deepTimeout.String(), "-run=^Test(Scripts|Plans)DoNoHarm$", "./oncall", "-drills=1400", "-worlds=500",
-			},
-		})}, {"deep-scripts/damage", "the outage guide in 1000 stories with damaged topics, judged by their records", g.commandStep(command{
-			dir:  "internal/e2e",
-			args: []string{"go", "test", "-count=1", "-timeout=" + deepTimeout.String(), "-run=^TestDamagedTopicsDoNoHarm$", "./oncall", "-stories=1000"},
-		})}, {"deep-scripts/failback", "the outage guide in 500 failbacks in which a cluster dies and returns, judged by records and consumer offsets", g.commandStep(command{
-			dir:  "internal/e2e",
-			args: []string{"go", "test", "-count=1", "-timeout=" + deepTimeout.String(), "-run=^TestFailbacksDoNoHarm$", "./oncall", "-failbacks=500"},
-		})}}
+		return []step{
+			{"deep-scripts", "the scripts of linkctl plan in 1400 drills with a failing command, and in 500 random worlds", g.longIn(
+				"internal/e2e", nil, "-run=^Test(Scripts|Plans)DoNoHarm$", "./oncall", "-drills=1400", "-worlds=500")},
+			{"deep-scripts/damage", "the outage guide in 1000 stories with damaged topics, judged by their records", g.longIn(
+				"internal/e2e", nil, "-run=^TestDamagedTopicsDoNoHarm$", "./oncall", "-stories=1000")},
+			{"deep-scripts/failback", "the outage guide in 500 failbacks in which a cluster dies and returns, judged by records and consumer offsets", g.longIn(
+				"internal/e2e", nil, "-run=^TestFailbacksDoNoHarm$", "./oncall", "-failbacks=500")},
+		}
 	case "postgres":
 		return []step{{"deep-postgres", "pgstore with a standby that is promoted, PgBouncer, a slow server and a released process; needs the packages postgresql and pgbouncer", g.commandStep(command{
 			dir: "store/pgstore", env: []string{"CLUSTERLINK_REQUIRE_POSTGRES=1"},
@@ -147,10 +144,13 @@ func (g *gate) nightlySteps() []step {
 	}...)
 }
 
-// long runs chosen tests of one package, without a time limit.
-func (g *gate) long(pkg string, args ...string) func(context.Context) result {
+// long runs chosen tests of the root module, with the time limit of a long job.
+func (g *gate) long(args ...string) func(context.Context) result { return g.longIn("", nil, args...) }
+
+// longIn is long for any module, with more environment variables.
+func (g *gate) longIn(module string, env []string, args ...string) func(context.Context) result {
 	return g.commandStep(command{
-		args: append([]string{"go", "test", "-count=1", "-timeout=" + deepTimeout.String(), pkg}, args...),
+		dir: module, env: env, args: append([]string{"go", "test", "-count=1", "-timeout=" + deepTimeout.String()}, args...),
 	})
 }
 
