@@ -21,9 +21,10 @@ import (
 // archiveDir is the directory for the archives of a release, relative to the root. Git ignores it.
 const archiveDir = "dist"
 
-// platform is a platform for which a release has binaries.
+// platform is a target of the compiler.
 type platform struct{ os, arch string }
 
+// binaryPlatforms are those for which a release has binaries.
 var binaryPlatforms = []platform{
 	{"linux", "amd64"}, {"linux", "arm64"}, {"darwin", "amd64"}, {"darwin", "arm64"}, {"windows", "amd64"}, {"windows", "arm64"},
 }
@@ -129,19 +130,19 @@ func copyFile(w io.Writer, file string) error {
 func (g *gate) runArchive(ctx context.Context) result {
 	dir, err := os.MkdirTemp("", "clusterlink-archive-")
 	if err != nil {
-		return fail("", err.Error())
+		return resultOf(err)
 	}
 	defer os.RemoveAll(dir)
 	names, err := g.archives(ctx, importVersion, filepath.Join(dir, archiveDir), platform{runtime.GOOS, runtime.GOARCH})
 	if err != nil {
-		return fail("", err.Error())
+		return resultOf(err)
 	}
 	empty := filepath.Join(dir, "empty")
 	if err := os.Mkdir(empty, 0o755); err != nil {
-		return fail("", err.Error())
+		return resultOf(err)
 	}
 	if _, err := g.stdout(ctx, command{abs: empty, args: []string{"tar", "-xf", filepath.Join(dir, archiveDir, names[0])}}); err != nil { // tar on Windows also reads zip files
-		return fail("", err.Error())
+		return resultOf(err)
 	}
 	for _, pkg := range installed {
 		program := filepath.Join(empty, path.Base(pkg))
@@ -150,7 +151,7 @@ func (g *gate) runArchive(ctx context.Context) result {
 			err = fmt.Errorf("%s version: %s, want %s", path.Base(pkg), strings.TrimSpace(out), importVersion)
 		}
 		if err != nil {
-			return fail("", err.Error())
+			return resultOf(err)
 		}
 	}
 	return pass(names[0])

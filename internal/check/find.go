@@ -31,8 +31,8 @@ type packageTests struct {
 	names []string
 }
 
-// findTests returns the tests of all modules that chosen accepts, by package.
-func (g *gate) findTests(chosen func(test *ast.FuncDecl) bool) ([]packageTests, error) {
+// findTests returns the tests of all modules whose names have a prefix, by package.
+func (g *gate) findTests(prefix string) ([]packageTests, error) {
 	var list []packageTests
 	for _, module := range append([]string{""}, g.modules...) {
 		source, err := tree.Load(g.path(module))
@@ -44,7 +44,7 @@ func (g *gate) findTests(chosen func(test *ast.FuncDecl) bool) ([]packageTests, 
 			found := packageTests{dir: path.Join(module, p.Path)}
 			for _, file := range p.Tests {
 				for _, decl := range file.AST.Decls {
-					if f, ok := decl.(*ast.FuncDecl); ok && f.Recv == nil && strings.HasPrefix(f.Name.Name, "Test") && chosen(f) {
+					if f, ok := decl.(*ast.FuncDecl); ok && f.Recv == nil && strings.HasPrefix(f.Name.Name, prefix) {
 						found.names = append(found.names, f.Name.Name)
 					}
 				}

@@ -35,13 +35,13 @@ const grace = 5 * time.Minute
 func (g *gate) fuzz(ctx context.Context) result {
 	targets, err := g.fuzzTargets()
 	if err != nil {
-		return fail("", err.Error())
+		return resultOf(err)
 	}
 	slices.SortStableFunc(targets, func(a, b target) int { return strings.Compare(a.dir(), b.dir()) })
 	each := max(g.fuzzTime/time.Duration(max(len(targets), 1)), time.Second).Truncate(time.Second)
 	dir, err := os.MkdirTemp("", "clusterlink-fuzz-")
 	if err != nil {
-		return fail("", err.Error())
+		return resultOf(err)
 	}
 	defer os.RemoveAll(dir)
 	program := filepath.Join(dir, "fuzz.test")

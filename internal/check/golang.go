@@ -12,7 +12,7 @@ import (
 var core = []string{"./link", "./validate", "./fsm", "./store", "./store/memstore"}
 
 // platforms are the platforms for which the core is built, in addition to the current one.
-var platforms = []struct{ os, arch string }{
+var platforms = []platform{
 	{"darwin", "arm64"}, {"windows", "amd64"}, {"js", "wasm"},
 }
 
@@ -56,7 +56,7 @@ func (g *gate) format(ctx context.Context) result {
 	out, err := g.stdout(ctx, command{args: tool("gofumpt", "-l", ".")})
 	switch {
 	case err != nil:
-		return fail("", err.Error())
+		return resultOf(err)
 	case strings.TrimSpace(out) != "":
 		return fail("go "+strings.Join(tool("gofumpt", "-w", ".")[1:], " ")+" mends it", out)
 	}

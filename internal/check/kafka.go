@@ -3,7 +3,6 @@ package main
 import (
 	"context"
 	"fmt"
-	"go/ast"
 	"strings"
 )
 
@@ -12,7 +11,7 @@ const kafkaPrefix = "TestDeepKafka"
 
 // kafkaSteps returns a step for each package with such tests.
 func (g *gate) kafkaSteps() []step {
-	packages, err := g.findTests(func(test *ast.FuncDecl) bool { return strings.HasPrefix(test.Name.Name, kafkaPrefix) })
+	packages, err := g.findTests(kafkaPrefix)
 	if err == nil && len(packages) == 0 {
 		err = fmt.Errorf("no package has a test whose name begins with %s", kafkaPrefix)
 	}

@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"fmt"
+	"path"
 	"regexp"
 	"strings"
 
@@ -14,12 +15,7 @@ import (
 var releaseVersion = regexp.MustCompile(`^v[01]\.(0|[1-9]\d*)\.(0|[1-9]\d*)(-[0-9A-Za-z-]+(\.[0-9A-Za-z-]+)*)?$`)
 
 // modulePath returns the import path of the module in a directory; empty is the root.
-func modulePath(dir string) string {
-	if dir == "" {
-		return tree.Module
-	}
-	return tree.Module + "/" + dir
-}
+func modulePath(dir string) string { return path.Join(tree.Module, dir) }
 
 // released returns the directories of the modules that get a tag. The root is first, because the
 // others require it. Modules below internal get none, as other modules can't import them.
@@ -36,7 +32,7 @@ func (g *gate) released() []string {
 // releaseTags returns the tags of a version, in the order for git push.
 func (g *gate) releaseTags(version string) (tags []string) {
 	for _, dir := range g.released() {
-		tags = append(tags, strings.TrimPrefix(dir+"/"+version, "/"))
+		tags = append(tags, path.Join(dir, version))
 	}
 	return tags
 }

@@ -140,8 +140,7 @@ func overlap(steps, beside []step) []step {
 // their tests and a summary. It reports whether all passed.
 func runSteps(ctx context.Context, out io.Writer, steps []step, tests *testResults) bool {
 	begin := time.Now()
-	var failures, skipped []string
-	passed := 0
+	names := map[status][]string{}
 	for i, s := range steps {
 		r := fail("interrupted", "")
 		if ctx.Err() == nil {
@@ -156,28 +155,18 @@ func runSteps(ctx context.Context, out io.Writer, steps []step, tests *testResul
 			fmt.Fprintf(out, ": %s", r.note)
 		}
 		fmt.Fprintf(out, " (%s)\n", seconds(r.took))
-		switch r.status {
-		case ok:
-			passed++
-		case notRun:
-			skipped = append(skipped, s.name)
-		default:
-			failures = append(failures, s.name)
-		}
+		names[r.status] = append(names[r.status], s.name)
 	}
 
 	tests.print(out)
-	fmt.Fprintf(out, "gate: %d ok", passed)
-	for _, part := range []struct {
-		word  status
-		names []string
-	}{{failed, failures}, {notRun, skipped}} {
-		if len(part.names) > 0 {
-			fmt.Fprintf(out, ", %d %s (%s)", len(part.names), part.word, strings.Join(part.names, ", "))
+	fmt.Fprintf(out, "gate: %d ok", len(names[ok]))
+	for _, word := range []status{failed, notRun} {
+		if list := names[word]; len(list) > 0 {
+			fmt.Fprintf(out, ", %d %s (%s)", len(list), word, strings.Join(list, ", "))
 		}
 	}
 	fmt.Fprintf(out, " (%s)\n", seconds(time.Since(begin)))
-	return len(failures) == 0
+	return len(names[ok])+len(names[notRun]) == len(steps)
 }
 
 func seconds(d time.Duration) string { return fmt.Sprintf("%.1fs", d.Seconds()) }

@@ -96,7 +96,6 @@ func Root() (string, error) {
 // Load parses every Go file of the module at root, comments included.
 func Load(root string) (*Tree, error) {
 	t := &Tree{Root: root, Fset: token.NewFileSet()}
-	byPath := map[string]*Package{}
 	err := Walk(root, func(name string) error {
 		if !strings.HasSuffix(name, ".go") {
 			return nil
@@ -106,10 +105,9 @@ func Load(root string) (*Tree, error) {
 			return err
 		}
 		dir := path.Dir(name)
-		p := byPath[dir]
+		p := t.Lookup(dir)
 		if p == nil {
 			p = &Package{Path: dir}
-			byPath[dir] = p
 			t.Packages = append(t.Packages, p)
 		}
 		if strings.HasSuffix(name, "_test.go") {
@@ -150,11 +148,8 @@ func (t *Tree) parse(name string) (*File, error) {
 // a dot or an underscore are skipped, as the go command does.
 func Walk(root string, visit func(name string) error) error {
 	return filepath.WalkDir(root, func(file string, d fs.DirEntry, err error) error {
-		if err != nil {
+		if err != nil || file == root {
 			return err
-		}
-		if file == root {
-			return nil
 		}
 		base := d.Name()
 		if d.IsDir() {
