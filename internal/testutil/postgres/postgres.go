@@ -67,14 +67,20 @@ func New(settings ...string) (*Server, error) {
 	if err != nil {
 		return nil, err
 	}
-	s := &Server{programs: programs, settings: settings}
-	if s.dir, s.account, err = makeDirectory(); err != nil {
+	return create(programs, settings, "initdb", "--username=postgres", "--auth=trust", "--no-sync", "--no-locale", "--encoding=UTF8")
+}
+
+// create lets a program fill the data directory of a new server, and starts the server.
+func create(programs string, settings []string, program string, args ...string) (*Server, error) {
+	dir, account, err := makeDirectory()
+	if err != nil {
 		return nil, err
 	}
+	s := &Server{programs: programs, dir: dir, settings: settings, account: account}
 
-	initdb := s.command("initdb", "--pgdata", s.DataDir(), "--username=postgres", "--auth=trust", "--no-sync", "--no-locale", "--encoding=UTF8")
-	if out, err := initdb.CombinedOutput(); err != nil {
-		return nil, errors.Join(fmt.Errorf("initdb: %w\n%s", err, out), s.Close())
+	fill := s.command(program, append([]string{"--pgdata", s.DataDir()}, args...)...)
+	if out, err := fill.CombinedOutput(); err != nil {
+		return nil, errors.Join(fmt.Errorf("%s: %w\n%s", program, err, out), s.Close())
 	}
 	if err := s.Start(); err != nil {
 		return nil, errors.Join(err, s.Close())
