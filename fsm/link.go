@@ -1,6 +1,7 @@
 package fsm
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/clusterlink-go/clusterlink/internal/lib/codes"
@@ -163,21 +164,14 @@ func LinkFacts(s HalfState, e LinkEvent) Facts { return linkFacts(&s, &e) }
 // linkFacts returns the facts of the host, and the facts that follow from state and
 // event.
 func linkFacts(s *HalfState, e *LinkEvent) Facts {
-	f := e.Facts & toldByHost
-	if s.Paused {
-		f |= LinkIsPaused
-	}
-	if s.Health == Unavailable {
-		f |= RemoteDown
-	}
 	threshold := e.Threshold
 	if threshold <= 0 {
 		threshold = defaultThreshold
 	}
-	if s.Failures+1 >= threshold {
-		f |= Threshold
-	}
-	return f
+	return e.Facts&toldByHost |
+		LinkIsPaused.when(s.Paused) |
+		RemoteDown.when(s.Health == Unavailable) |
+		Threshold.when(s.Failures+1 >= threshold)
 }
 
 // moveLink applies an accepted event to s.
@@ -200,9 +194,7 @@ func moveLink(s *HalfState, e *LinkEvent) {
 		if before != Unavailable {
 			s.Failures++
 		}
-		if e.Error != "" {
-			s.Error = e.Error
-		}
+		s.Error = cmp.Or(e.Error, s.Error)
 	case EventRemoteError:
 		s.Health, s.Error = Unavailable, e.Error
 	case EventLinkFailed:

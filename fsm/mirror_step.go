@@ -1,6 +1,7 @@
 package fsm
 
 import (
+	"cmp"
 	"math"
 
 	"github.com/clusterlink-go/clusterlink/link"
@@ -47,34 +48,18 @@ func mirrorFacts(s *MirrorState, e *MirrorEvent) Facts {
 	case ReversingToPause:
 		f |= ReverseUnderWay | PauseVariant
 	}
-	if s.Unfenced {
-		f |= Unfenced
-	}
-	if s.PeerFenced {
-		f |= PeerFenced
-	}
-	if s.Interrupted() {
-		f |= Interrupted
-	}
-	if s.givenUp() {
-		f |= GivenUp
-	}
-	if e.Sequence == s.Attempt {
-		f |= SameAttempt
-	}
+	f |= Unfenced.when(s.Unfenced) |
+		PeerFenced.when(s.PeerFenced) |
+		Interrupted.when(s.Interrupted()) |
+		GivenUp.when(s.givenUp()) |
+		SameAttempt.when(e.Sequence == s.Attempt)
 	switch e.Name {
 	case EventPeerReverse:
-		if e.Sequence > s.HighSequence() {
-			f |= FreshRequest
-		}
+		f |= FreshRequest.when(e.Sequence > s.HighSequence())
 	case EventPeerStopped, EventPeerTold:
-		if e.Sequence >= s.Attempt {
-			f |= FreshRequest
-		}
+		f |= FreshRequest.when(e.Sequence >= s.Attempt)
 	case EventTruncateAndRestore:
-		if e.Sequence > s.Sequence {
-			f |= PeerAhead
-		}
+		f |= PeerAhead.when(e.Sequence > s.Sequence)
 	}
 	return f
 }
@@ -176,10 +161,7 @@ func moveMirror(s *MirrorState, e *MirrorEvent, o *Outcome, awaitFence bool) {
 			return
 		}
 		s.begin(Idle)
-		s.Error = e.Error
-		if s.Error == "" {
-			s.Error = link.MirrorErrorUnknown
-		}
+		s.Error = cmp.Or(e.Error, link.MirrorErrorUnknown)
 	case EventLinkDeleted:
 		if to == Regular { // keep the sequence numbers: a message may arrive after the link was deleted
 			*s = MirrorState{Status: to, Sequence: s.Sequence, Attempt: s.Attempt}

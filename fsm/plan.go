@@ -289,9 +289,7 @@ func rejections(from halves, c Conditions) []string {
 			if v.Verdict != Reject {
 				continue
 			}
-			if rejected[v.Code] == nil {
-				codes = append(codes, v.Code)
-			}
+			codes = appendNew(codes, v.Code)
 			rejected[v.Code] = append(rejected[v.Code], string(name))
 		}
 		for _, code := range codes {

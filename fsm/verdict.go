@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/clusterlink-go/clusterlink/link"
@@ -68,9 +67,7 @@ func Cite(outcomes []Outcome, meant func(*Outcome) bool) string {
 		if o.Row == "" || meant != nil && !meant(o) {
 			continue
 		}
-		if text := fmt.Sprintf("%s (%s: %s)", o.Row, o.Confidence, o.Source); !slices.Contains(list, text) {
-			list = append(list, text)
-		}
+		list = appendNew(list, fmt.Sprintf("%s (%s: %s)", o.Row, o.Confidence, o.Source))
 	}
 	return strings.Join(list, " or ")
 }
