@@ -52,8 +52,6 @@ type Login struct {
 
 	first [4]Option
 	more  []Option
-	// entries is the number of entries in the string. Kafka accepts exactly one.
-	entries int
 }
 
 func (l *Login) add(o Option) {
@@ -99,15 +97,17 @@ func (l *Login) HasPrefix(prefix string) bool {
 func Parse(text string, l *Login) (fault Fault, key string) {
 	t := Tokens{Text: text}
 	*l = Login{more: l.more[:0]}
+	entries := 0 // Kafka accepts exactly one
 	for t.Next(); t.Kind != TokenEnd; t.Next() {
-		if l.entries++; l.entries > 1 {
-			l = &Login{entries: l.entries}
+		entries++
+		if entries > 1 {
+			l = &Login{}
 		}
 		if fault, key = parseEntry(&t, l); fault != Fine {
 			return fault, key
 		}
 	}
-	switch l.entries {
+	switch entries {
 	case 0:
 		return Empty, ""
 	case 1:
@@ -132,10 +132,7 @@ func parseEntry(t *Tokens, l *Login) (fault Fault, key string) {
 		return BadFlag, ""
 	}
 	for t.Next(); t.Kind != TokenEnd && t.Kind != ';'; t.Next() {
-		o := Option{Key: t.Value}
-		if !t.isText() {
-			o.Key = ""
-		}
+		o := Option{Key: t.Value} // empty unless the token is a text
 		if t.Next(); t.Kind != '=' {
 			return NoValue, o.Key
 		}

@@ -46,10 +46,7 @@ func (t *Tokens) Next() {
 			t.quoted(b)
 			return
 		case b == '/':
-			if !t.comment() {
-				t.Kind = TokenEnd
-				return
-			}
+			t.skipComment()
 		default:
 			t.word()
 			return
@@ -111,25 +108,15 @@ var special = func() (table [256]bool) {
 	return table
 }()
 
-// comment skips a comment, and reports whether there is text after it. A single slash begins a
-// comment that ends with the line.
-func (t *Tokens) comment() bool {
-	if strings.HasPrefix(t.Text[t.at:], "/*") {
-		end := strings.Index(t.Text[t.at+2:], "*/")
-		if end < 0 {
-			t.at = len(t.Text)
-			return false
-		}
-		t.at += 2 + end + 2
-		return true
+// skipComment skips a comment. A single slash begins one that ends with the line.
+func (t *Tokens) skipComment() {
+	comment, after := t.Text[t.at:], ""
+	if inside, ok := strings.CutPrefix(comment, "/*"); ok {
+		_, after, _ = strings.Cut(inside, "*/")
+	} else if end := strings.IndexAny(comment, "\n\r"); end >= 0 {
+		after = comment[end:]
 	}
-	end := strings.IndexAny(t.Text[t.at:], "\n\r")
-	if end < 0 {
-		t.at = len(t.Text)
-		return false
-	}
-	t.at += end
-	return true
+	t.at = len(t.Text) - len(after)
 }
 
 // word reads a word, or one character that can't begin a word.
