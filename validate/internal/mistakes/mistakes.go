@@ -44,24 +44,16 @@ var faults = []Fault{
 	{Code: "value-not-number", Make: func(t *rapid.T, r *link.CreateRequest) link.Pointer {
 		return Set(r, rapid.SampledFrom(numbers).Draw(t, "key"), rapid.SampledFrom([]string{"", "5s", "ten", "1.5", "5_000", "'5'"}).Draw(t, "value")).ValuePointer()
 	}},
-	{Code: "value-out-of-bounds", Make: func(t *rapid.T, r *link.CreateRequest) link.Pointer {
-		return Set(r, "metadata.max.age.ms", rapid.SampledFrom([]string{"-1", "-300000"}).Draw(t, "value")).ValuePointer()
-	}},
+	{Code: "value-out-of-bounds", Make: setOneOf("metadata.max.age.ms", "-1", "-300000")},
 	{Code: "value-not-boolean", Fits: isReceiving, Make: func(t *rapid.T, r *link.CreateRequest) link.Pointer {
 		return Set(r, rapid.SampledFrom(booleans).Draw(t, "key"), rapid.SampledFrom([]string{"", "yes", "1", "truee", `"true"`}).Draw(t, "value")).ValuePointer()
 	}},
-	{Code: "unknown-link-mode", Make: func(t *rapid.T, r *link.CreateRequest) link.Pointer {
-		return Set(r, "link.mode", rapid.SampledFrom([]string{"", "source", "Destination", "BIDI", "MIRROR"}).Draw(t, "value")).ValuePointer()
-	}},
-	{Code: "unknown-connection-mode", Make: func(t *rapid.T, r *link.CreateRequest) link.Pointer {
-		return Set(r, "connection.mode", rapid.SampledFrom([]string{"", "outbound", "IN", "BOTH"}).Draw(t, "value")).ValuePointer()
-	}},
+	{Code: "unknown-link-mode", Make: setOneOf("link.mode", "", "source", "Destination", "BIDI", "MIRROR")},
+	{Code: "unknown-connection-mode", Make: setOneOf("connection.mode", "", "outbound", "IN", "BOTH")},
 	{Code: "source-inbound", Fits: isMode(link.ModeSource), Make: func(_ *rapid.T, r *link.CreateRequest) link.Pointer {
 		return Set(r, "connection.mode", "INBOUND").ValuePointer()
 	}},
-	{Code: "value-not-allowed", Make: func(t *rapid.T, r *link.CreateRequest) link.Pointer {
-		return Set(r, "security.protocol", rapid.SampledFrom([]string{"TLS", "SASL", "SASL-SSL", "NONE"}).Draw(t, "value")).ValuePointer()
-	}},
+	{Code: "value-not-allowed", Make: setOneOf("security.protocol", "TLS", "SASL", "SASL-SSL", "NONE")},
 	{Code: "link-id-malformed", Fits: takesLinkID, Make: func(t *rapid.T, r *link.CreateRequest) link.Pointer {
 		r.ClusterLinkID = linktest.ID().Draw(t, "id").String()[:rapid.IntRange(1, 21).Draw(t, "length")]
 		return "/cluster_link_id"
@@ -98,9 +90,7 @@ var faults = []Fault{
 		Remove(r, "bootstrap.servers")
 		return link.ConfigsPointer
 	}},
-	{Code: "bootstrap-malformed", Fits: isOutbound, Make: func(t *rapid.T, r *link.CreateRequest) link.Pointer {
-		return Set(r, "bootstrap.servers", rapid.SampledFrom([]string{"a.example.com:909200", "a.example.com:", "a.example.com:9092;b.example.com:9092", "*:9092"}).Draw(t, "value")).ValuePointer()
-	}},
+	{Code: "bootstrap-malformed", Fits: isOutbound, Make: setOneOf("bootstrap.servers", "a.example.com:909200", "a.example.com:", "a.example.com:9092;b.example.com:9092", "*:9092")},
 	{Code: "bootstrap-without-port", Fits: isOutbound, Make: func(_ *rapid.T, r *link.CreateRequest) link.Pointer {
 		return Set(r, "bootstrap.servers", "a.example.com").ValuePointer()
 	}},
@@ -153,6 +143,13 @@ var faults = []Fault{
 	{Code: "credentials-on-inbound", Fits: isInbound, Make: func(t *rapid.T, r *link.CreateRequest) link.Pointer {
 		return Set(r, "sasl.jaas.config", linktest.JAAS("PLAIN").Draw(t, "jaas")).ValuePointer()
 	}},
+}
+
+// setOneOf returns a [Fault].Make that sets a key to one of these values.
+func setOneOf(key string, values ...string) func(*rapid.T, *link.CreateRequest) link.Pointer {
+	return func(t *rapid.T, r *link.CreateRequest) link.Pointer {
+		return Set(r, key, rapid.SampledFrom(values).Draw(t, "value")).ValuePointer()
+	}
 }
 
 func isMode(m link.Mode) func(*link.CreateRequest) bool {

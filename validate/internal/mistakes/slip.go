@@ -12,37 +12,26 @@ import (
 // slipFaults are mistakes of copying, templating, escaping and converting: additional
 // characters around a value, or something else instead of it.
 func slipFaults() []Fault {
-	var list []Fault
-	for _, v := range []struct {
-		code   link.Code
-		fits   func(*link.CreateRequest) bool
-		key    string
-		values []string
-	}{
-		{"value-quoted", nil, "local.listener.name", []string{`"REPLICATION"`, "'REPLICATION'"}},
-		{"value-unknown", isSecure, "ssl.truststore.type", []string{"pem", "CRT"}},
-		{"value-empty", nil, "local.listener.name", []string{""}},
-		{"value-null-word", nil, "local.listener.name", []string{"null", "None", "undefined", "~"}},
-		{"value-failed-template", nil, "local.listener.name", []string{"<no value>", "<nil>", "[object Object]"}},
-		{"value-inline-comment", nil, "local.listener.name", []string{"REPLICATION # the internal one"}},
-		{"value-trailing-mark", nil, "local.listener.name", []string{"REPLICATION,", "REPLICATION;"}},
-		{"value-block-marker", nil, "local.listener.name", []string{"|", "|-", ">-"}},
-		{"value-look-alike", nil, "local.listener.name", []string{"REPLIСATION"}}, // a Cyrillic letter
-		{"value-invisible-character", nil, "local.listener.name", []string{"REPLI\u200bCATION", "REPLICATION\ufeff"}},
-		{"value-base64", nil, "local.listener.name", []string{"UkVQTElDQVRJT04="}},
-		{"value-url-encoded", nil, "local.listener.name", []string{"REPLICATION%2FTLS"}},
-		{"value-typographic", nil, "local.listener.name", []string{"“REPLICATION”", "‘REPLICATION’"}},
-		{"value-backslash", nil, "local.listener.name", []string{`REPLICATION\`, `\"REPLICATION\"`}},
-		{"value-html-escaped", nil, "local.listener.name", []string{"A&amp;B"}},
-		{"value-no-class", has("sasl.jaas.config"), "sasl.login.class", []string{"OAuthBearerLogin", "/opt/login/Login.class"}},
-		{"value-glued", nil, "local.listener.name", []string{"REPLICATIONlink.mode=SOURCE", "REPLICATION\nacl.sync.ms=5000"}},
-		{"value-repeats-key", nil, "local.listener.name", []string{"local.listener.name=REPLICATION"}},
-	} {
-		list = append(list, Fault{Code: v.code, Fits: v.fits, Make: func(t *rapid.T, r *link.CreateRequest) link.Pointer {
-			return Set(r, v.key, rapid.SampledFrom(v.values).Draw(t, "value")).ValuePointer()
-		}})
+	return []Fault{
+		{"value-quoted", nil, setOneOf("local.listener.name", `"REPLICATION"`, "'REPLICATION'")},
+		{"value-unknown", isSecure, setOneOf("ssl.truststore.type", "pem", "CRT")},
+		{"value-empty", nil, setOneOf("local.listener.name", "")},
+		{"value-null-word", nil, setOneOf("local.listener.name", "null", "None", "undefined", "~")},
+		{"value-failed-template", nil, setOneOf("local.listener.name", "<no value>", "<nil>", "[object Object]")},
+		{"value-inline-comment", nil, setOneOf("local.listener.name", "REPLICATION # the internal one")},
+		{"value-trailing-mark", nil, setOneOf("local.listener.name", "REPLICATION,", "REPLICATION;")},
+		{"value-block-marker", nil, setOneOf("local.listener.name", "|", "|-", ">-")},
+		{"value-look-alike", nil, setOneOf("local.listener.name", "REPLIСATION")}, // a Cyrillic letter
+		{"value-invisible-character", nil, setOneOf("local.listener.name", "REPLI\u200bCATION", "REPLICATION\ufeff")},
+		{"value-base64", nil, setOneOf("local.listener.name", "UkVQTElDQVRJT04=")},
+		{"value-url-encoded", nil, setOneOf("local.listener.name", "REPLICATION%2FTLS")},
+		{"value-typographic", nil, setOneOf("local.listener.name", "“REPLICATION”", "‘REPLICATION’")},
+		{"value-backslash", nil, setOneOf("local.listener.name", `REPLICATION\`, `\"REPLICATION\"`)},
+		{"value-html-escaped", nil, setOneOf("local.listener.name", "A&amp;B")},
+		{"value-no-class", has("sasl.jaas.config"), setOneOf("sasl.login.class", "OAuthBearerLogin", "/opt/login/Login.class")},
+		{"value-glued", nil, setOneOf("local.listener.name", "REPLICATIONlink.mode=SOURCE", "REPLICATION\nacl.sync.ms=5000")},
+		{"value-repeats-key", nil, setOneOf("local.listener.name", "local.listener.name=REPLICATION")},
 	}
-	return list
 }
 
 // tlsFaults are mistakes in the stores and PEM texts of TLS.

@@ -47,45 +47,34 @@ func valueFaults() []Fault {
 		return func(r *link.CreateRequest) bool { return !a(r) }
 	}
 	bidirectional := isMode(link.ModeBidirectional)
-	for _, v := range []struct {
-		code   link.Code
-		fits   func(*link.CreateRequest) bool
-		key    string
-		values []string
-	}{
-		{"value-beyond-known-bounds", isReceiving, "consumer.offset.sync.ms", []string{"1", "999"}},
-		{"value-below-zero", isReceiving, "consumer.offset.sync.ms", []string{"-1", "-30000"}},
-		{"prefix-length", either(isReceiving, no(has("acl.sync.enable"))), "cluster.link.prefix", []string{"production.eu.", "abcdefghijklm"}},
-		{"start-offset-unknown", isReceiving, "mirror.start.offset.spec", []string{"yesterday", "begin"}},
-		{"bootstrap-unroutable", isOutbound, "bootstrap.servers", []string{"0.0.0.0:9092"}},
-		{"bootstrap-loopback", isOutbound, "bootstrap.servers", []string{"localhost:9092", "127.0.0.1:9093"}},
-		{"bootstrap-web-address", isOutbound, "bootstrap.servers", []string{"https://a.example.com:9092"}},
-		{"bootstrap-odd-port", isOutbound, "bootstrap.servers", []string{"a.example.com:8081", "a.example.com:2181"}},
-		{"bootstrap-odd-host", isOutbound, "bootstrap.servers", []string{"a..example.com:9092"}},
-		{"bootstrap-on-inbound", isInbound, "bootstrap.servers", []string{"a.example.com:9092"}},
-		{"remote-mode-without-bidirectional", no(bidirectional), "remote.link.connection.mode", []string{"INBOUND"}},
-		{"both-inbound", either(bidirectional, isInbound), "remote.link.connection.mode", []string{"INBOUND"}},
-		{"read-only-key", nil, "link.prefix", []string{"east."}},
-		{"group-prefix-bidirectional", bidirectional, "consumer.group.prefix.enable", []string{"true", "TRUE"}},
-		{"local-on-destination", isHalf(link.ModeDestination, link.ConnectionOutbound), "local.security.protocol", []string{"SSL", "SASL_SSL"}},
-		{"local-on-inbound", isInbound, "local.security.protocol", []string{"SASL_SSL"}},
-		{"jaas-empty", has("sasl.jaas.config"), "sasl.jaas.config", []string{"", " "}},
-		{"jaas-jndi", has("sasl.jaas.config"), "sasl.jaas.config", []string{"com.sun.security.auth.module.JndiLoginModule required;"}},
-		{"sasl-mechanism-empty", has("sasl.jaas.config"), "sasl.mechanism", []string{"", " "}},
-		{"sasl-unused", logsInOutsideCloud, "security.protocol", []string{"SSL", "PLAINTEXT"}},
-		{"host-check-off", isSecure, "ssl.endpoint.identification.algorithm", []string{""}},
-	} {
-		list = append(list, Fault{Code: v.code, Fits: v.fits, Make: func(t *rapid.T, r *link.CreateRequest) link.Pointer {
-			entry := Set(r, v.key, rapid.SampledFrom(v.values).Draw(t, "value"))
-			switch v.code {
-			case "sasl-unused":
-				return r.Lookup("sasl.jaas.config").ValuePointer()
-			case "read-only-key":
-				return entry.NamePointer()
-			}
-			return entry.ValuePointer()
-		}})
-	}
+	list = append(list, []Fault{
+		{"value-beyond-known-bounds", isReceiving, setOneOf("consumer.offset.sync.ms", "1", "999")},
+		{"value-below-zero", isReceiving, setOneOf("consumer.offset.sync.ms", "-1", "-30000")},
+		{"prefix-length", either(isReceiving, no(has("acl.sync.enable"))), setOneOf("cluster.link.prefix", "production.eu.", "abcdefghijklm")},
+		{"start-offset-unknown", isReceiving, setOneOf("mirror.start.offset.spec", "yesterday", "begin")},
+		{"bootstrap-unroutable", isOutbound, setOneOf("bootstrap.servers", "0.0.0.0:9092")},
+		{"bootstrap-loopback", isOutbound, setOneOf("bootstrap.servers", "localhost:9092", "127.0.0.1:9093")},
+		{"bootstrap-web-address", isOutbound, setOneOf("bootstrap.servers", "https://a.example.com:9092")},
+		{"bootstrap-odd-port", isOutbound, setOneOf("bootstrap.servers", "a.example.com:8081", "a.example.com:2181")},
+		{"bootstrap-odd-host", isOutbound, setOneOf("bootstrap.servers", "a..example.com:9092")},
+		{"bootstrap-on-inbound", isInbound, setOneOf("bootstrap.servers", "a.example.com:9092")},
+		{"remote-mode-without-bidirectional", no(bidirectional), setOneOf("remote.link.connection.mode", "INBOUND")},
+		{"both-inbound", either(bidirectional, isInbound), setOneOf("remote.link.connection.mode", "INBOUND")},
+		{"read-only-key", nil, func(t *rapid.T, r *link.CreateRequest) link.Pointer {
+			return Set(r, "link.prefix", rapid.SampledFrom([]string{"east."}).Draw(t, "value")).NamePointer()
+		}},
+		{"group-prefix-bidirectional", bidirectional, setOneOf("consumer.group.prefix.enable", "true", "TRUE")},
+		{"local-on-destination", isHalf(link.ModeDestination, link.ConnectionOutbound), setOneOf("local.security.protocol", "SSL", "SASL_SSL")},
+		{"local-on-inbound", isInbound, setOneOf("local.security.protocol", "SASL_SSL")},
+		{"jaas-empty", has("sasl.jaas.config"), setOneOf("sasl.jaas.config", "", " ")},
+		{"jaas-jndi", has("sasl.jaas.config"), setOneOf("sasl.jaas.config", "com.sun.security.auth.module.JndiLoginModule required;")},
+		{"sasl-mechanism-empty", has("sasl.jaas.config"), setOneOf("sasl.mechanism", "", " ")},
+		{"sasl-unused", logsInOutsideCloud, func(t *rapid.T, r *link.CreateRequest) link.Pointer {
+			Set(r, "security.protocol", rapid.SampledFrom([]string{"SSL", "PLAINTEXT"}).Draw(t, "value"))
+			return r.Lookup("sasl.jaas.config").ValuePointer()
+		}},
+		{"host-check-off", isSecure, setOneOf("ssl.endpoint.identification.algorithm", "")},
+	}...)
 	for _, n := range []struct {
 		code  link.Code
 		names []string
