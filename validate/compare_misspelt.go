@@ -69,15 +69,12 @@ func keysMeantBy(e *link.Config) []string {
 // keyAfterPrefix returns the longest key in which a name ends, if any, as in consumer.override.security.protocol.
 func keyAfterPrefix(name string) []string {
 	for _, rest, found := strings.Cut(name, "."); found; _, rest, found = strings.Cut(rest, ".") {
-		if len(rest) <= maxKeyLength && specOf[rest] != nil {
+		if len(rest) <= longestKey && specOf[rest] != nil { // the limit keeps the time for a long name linear
 			return []string{rest}
 		}
 	}
 	return nil
 }
-
-// maxKeyLength is above the length of each key. It keeps the time for a long name linear.
-const maxKeyLength = 100
 
 // keysInValue returns the keys of the configs that were joined to the value of an entry. Some valid values contain keys too.
 func keysInValue(e *link.Config) []string {

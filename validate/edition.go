@@ -85,8 +85,6 @@ var (
 func checkEdition(r *report, h *half) {
 	e := h.opts.Edition
 	switch {
-	case e == link.Edition{}:
-		return
 	case e.Product == link.Kafka || e.Product == link.MSK || e.Type == link.Basic || e.Type == link.Standard:
 		r.add(ruleNoLinksHere, place{}, e.String()+" can't store cluster links: it can only be the source of one")
 		return

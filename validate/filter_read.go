@@ -187,15 +187,7 @@ func (f *filterReader) entry(n *node) {
 
 // swapped reports whether patternType and filterType have each other's values, and adds a problem.
 func (f *filterReader) swapped(n *node) bool {
-	pattern, filter := "", ""
-	for _, m := range n.inner {
-		switch m.name {
-		case "patternType":
-			pattern = m.text
-		case "filterType":
-			filter = m.text
-		}
-	}
+	pattern, filter := n.member("patternType").text, n.member("filterType").text
 	if !containsFold(filterTypes, pattern) || !containsFold(patternTypes, filter) {
 		return false
 	}

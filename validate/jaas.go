@@ -171,6 +171,8 @@ func faultText(fault jaas.Fault, key string) string {
 		return optionText(key) + " has no value that can be read"
 	case jaas.NoSemicolon:
 		return "it does not end with a semicolon"
+	case jaas.TwoEntries:
+		return "it has more than one login module"
 	default:
 		return "it names no login module"
 	}

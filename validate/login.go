@@ -17,11 +17,7 @@ var ErrJAAS = errors.New("validate: the JAAS value can't be parsed")
 func ParseJAAS(value string) (module string, options map[string]string, err error) {
 	var l jaas.Login
 	if fault, key := jaas.Parse(value, &l); fault != jaas.Fine {
-		reason := "it has more than one login module"
-		if fault != jaas.TwoEntries {
-			reason = faultText(fault, key)
-		}
-		return "", nil, fmt.Errorf("%w: %s", ErrJAAS, reason)
+		return "", nil, fmt.Errorf("%w: %s", ErrJAAS, faultText(fault, key))
 	}
 	options = map[string]string{}
 	for i := range l.Count {

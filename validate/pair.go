@@ -107,18 +107,15 @@ func (p *pair) order(shape Shape) {
 		p.a.add(rulePairOrder, wholeBody, "the other half is INBOUND, so it must be created before this one")
 	}
 	p.each(func(h, other *pairSide) {
-		message := ""
+		const hint = "Remove it from the half that is created first."
 		switch id := h.req.ClusterLinkID; {
 		case id == "":
 		// Create reports an id on an INBOUND half of a bidirectional link.
 		case shape == SourceInitiated && h.conn == link.ConnectionInbound:
-			message = "cluster_link_id is set on the half that is created first, but that half generates the id"
+			h.add(rulePairLinkIDFirst, h.member(memberLinkID), "cluster_link_id is set on the half that is created first, but that half generates the id", hint)
 		// If both are OUTBOUND, either can be created first.
 		case shape == BidirectionalOutbound && id == other.req.ClusterLinkID:
-			message = "cluster_link_id is set on both halves, but the half that is created first generates the id"
-		}
-		if message != "" {
-			h.add(rulePairLinkIDFirst, h.member(memberLinkID), message, "Remove it from the half that is created first.")
+			h.add(rulePairLinkIDFirst, h.member(memberLinkID), "cluster_link_id is set on both halves, but the half that is created first generates the id", hint)
 		}
 	})
 }

@@ -184,9 +184,7 @@ func unreadable(findings []link.Finding) bool {
 
 // withFindings returns the problems and what the decoder found, in document order.
 func (r *report) withFindings(findings []link.Finding) Problems {
-	if len(r.problems) >= maxProblems {
-		r.tooMany()
-	}
+	r.tooMany()
 	problems := r.problems
 	if len(findings) > 0 {
 		problems = slices.DeleteFunc(problems, func(p Problem) bool { return p.Severity != SeverityError && mangled(findings, p.Pointer) })
