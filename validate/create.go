@@ -58,7 +58,7 @@ func Create(req *link.CreateRequest, opts *Options) Problems {
 func (h *half) read(r *report, req *link.CreateRequest, opts Options) {
 	req = numbered(req)
 	h.req, h.opts, h.local = req, opts, opts.LocalCluster
-	h.partial = opts.partial || opts.Unknown == "*" || len(req.Findings()) > 0 && isPartial(req)
+	h.partial = opts.Unknown == "*" || len(req.Findings()) > 0 && isPartial(req)
 	h.mayHideKeys = h.partial
 	h.markUnknown(opts.Unknown)
 	h.readProtocols()

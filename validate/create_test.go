@@ -86,13 +86,13 @@ func TestNilArguments(t *testing.T) {
 // What may stand elsewhere is not missed; what is here is checked.
 func TestPartial(t *testing.T) {
 	req := link.NewCreateRequest("consumer.offset.group.filters", allGroups, "consumer.group.prefix.enable", "true", "security.protocol", "SASL_SSL")
-	if problems := Create(req, &Options{partial: true}); problems != nil {
+	if problems := Create(req, &Options{Unknown: "*"}); problems != nil {
 		t.Error(problems)
 	}
 	if got := codesOf(Create(req, nil)); got != "bootstrap-missing filter-without-sync group-prefix-without-prefix sasl-mechanism-missing" {
 		t.Error(got)
 	}
-	if got := codesOf(Create(link.NewCreateRequest("acl.sync.ms", "5s"), &Options{partial: true})); got != "value-not-number" {
+	if got := codesOf(Create(link.NewCreateRequest("acl.sync.ms", "5s"), &Options{Unknown: "*"})); got != "value-not-number" {
 		t.Error(got)
 	}
 }
@@ -134,7 +134,7 @@ func TestPartialFindings(t *testing.T) {
 
 func TestLastWins(t *testing.T) {
 	req := link.NewCreateRequest(dest("link.mode", "TARGET", "link.mode", "DESTINATION")...)
-	if got := codesOf(Create(req, &Options{lastWins: true})); got != "duplicate-key" {
+	if got := codesOf(Create(req, &Options{format: "properties"})); got != "duplicate-key" {
 		t.Error(got)
 	}
 	if got := codesOf(Create(req, nil)); got != "conflicting-entries" {

@@ -50,7 +50,11 @@ func TestModesUnderWrongKeys(t *testing.T) {
 		{[]string{"link.connection.mode", "INBOUND"}, false, "bootstrap-missing unknown-key"},
 		{[]string{"link.connection.mode", "INBOUND"}, true, "unknown-key"},
 	} {
-		problems := Create(link.NewCreateRequest(tc.pairs...), &Options{partial: tc.partial})
+		var opts Options
+		if tc.partial {
+			opts.Unknown = "*"
+		}
+		problems := Create(link.NewCreateRequest(tc.pairs...), &opts)
 		if got := unordered(codesOf(problems)); got != tc.want {
 			t.Errorf("%q, partial %t: %s, want %s", tc.pairs, tc.partial, got, tc.want)
 		}

@@ -199,7 +199,7 @@ func checkDuplicate(r *report, h *half, i, before int, s *spec) (conflict bool) 
 	switch {
 	case a.Null == b.Null && (v == w || s != nil && s.grammar == boolean && text.EqualFold(v, w)):
 		r.add(ruleDuplicateKey, at, twice+"with the same value", "Remove one of the entries.")
-	case h.opts.lastWins:
+	case h.opts.format != "" && h.opts.format != "json": // in other formats than a request, the tool uses the last entry
 		r.add(ruleDuplicateKey, at, twice+"with another value; the last one applies")
 	case s == nil || text.Templated(v) || text.Templated(w):
 		r.add(ruleDuplicateKey, at, twice+"and the values may differ")
