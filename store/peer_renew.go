@@ -22,15 +22,7 @@ func (c *Cluster) renewAttempt(ctx context.Context, l *linkRecord, m *mirrorReco
 		return false, nil
 	}
 
-	opts := &WriteOptions{IfRevision: m.Revision, tenure: d.tenure()}
-	err = c.onTopic(ctx, c.byLinkName(d.Link, d.Topic), stalled(""), opts, func(a *topicChange) error {
-		a.event.Facts |= fsm.PeerReleased
-		after, err := c.step(ctx, a)
-		if err == nil {
-			m.Mirror = after
-		}
-		return err
-	})
+	err = c.stepForDuty(ctx, m, d, stalled(""), func(a *topicChange) { a.event.Facts |= fsm.PeerReleased })
 	return err == nil, err
 }
 

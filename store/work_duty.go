@@ -188,7 +188,7 @@ func (c *Cluster) deliver(ctx context.Context, l *linkRecord, m *mirrorRecord, d
 	}
 
 	e.Facts |= d.Facts
-	err = c.onTopic(ctx, c.byLinkName(d.Link, d.Topic), e, &WriteOptions{IfRevision: m.Revision, tenure: d.tenure()}, func(a *topicChange) error {
+	err = c.stepForDuty(ctx, m, d, e, func(a *topicChange) {
 		a.after.SourceID, a.sourceStarts = source.id, source.starts
 		switch e.Name {
 		case fsm.EventOffsetsAgreed:
@@ -196,11 +196,6 @@ func (c *Cluster) deliver(ctx context.Context, l *linkRecord, m *mirrorRecord, d
 		case fsm.EventPeerFenced:
 			a.seen.Peer = viewOfFence(e.Sequence)
 		}
-		after, err := c.step(ctx, a)
-		if err == nil {
-			m.Mirror = after
-		}
-		return err
 	})
 	if rejected := (*fsm.TransitionError)(nil); e.Name == fsm.EventOffsetsAgreed && errors.As(err, &rejected) {
 		err = c.explainRejection(ctx, d, rejected)
@@ -222,6 +217,19 @@ func (c *Cluster) deliver(ctx context.Context, l *linkRecord, m *mirrorRecord, d
 		_, err = c.recordOtherHalf(ctx, l, true, d.tenure())
 	}
 	return err
+}
+
+// stepForDuty applies e to the topic of d at the revision of m, after prepare has completed the change. It updates m.
+func (c *Cluster) stepForDuty(ctx context.Context, m *mirrorRecord, d *Duty, e fsm.MirrorEvent, prepare func(*topicChange)) error {
+	opts := &WriteOptions{IfRevision: m.Revision, tenure: d.tenure()}
+	return c.onTopic(ctx, c.byLinkName(d.Link, d.Topic), e, opts, func(a *topicChange) error {
+		prepare(a)
+		after, err := c.step(ctx, a)
+		if err == nil {
+			m.Mirror = after
+		}
+		return err
+	})
 }
 
 func missesOtherHalf(t fsm.TaskStatus) bool { return t.Error == link.TaskRemoteLinkNotFound }

@@ -78,15 +78,7 @@ func (c *Cluster) removesRecords(local *TopicInfo, cuts []int64) bool {
 // interruptRestore makes a topic FAILED. It updates m, and does nothing if that has changed.
 func (c *Cluster) interruptRestore(ctx context.Context, m *mirrorRecord, d *Duty) error {
 	failure := fsm.MirrorEvent{Name: fsm.EventSourceFailed}
-	opts := &WriteOptions{IfRevision: m.Revision, tenure: d.tenure()}
-	err := c.onTopic(ctx, c.byLinkName(d.Link, d.Topic), failure, opts, func(a *topicChange) error {
-		a.event.Facts |= fsm.Unconfirmed
-		after, err := c.step(ctx, a)
-		if err == nil {
-			m.Mirror = after
-		}
-		return err
-	})
+	err := c.stepForDuty(ctx, m, d, failure, func(a *topicChange) { a.event.Facts |= fsm.Unconfirmed })
 
 	switch {
 	case err == nil:
