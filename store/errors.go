@@ -236,3 +236,11 @@ func (r *Refusal) As(target any) bool {
 	}
 	return errors.As(r.Cause, target)
 }
+
+// ignore returns nil if err matches one of kinds, and otherwise err.
+func ignore(err error, kinds ...error) error {
+	if slices.ContainsFunc(kinds, func(kind error) bool { return errors.Is(err, kind) }) {
+		return nil
+	}
+	return err
+}

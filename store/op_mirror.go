@@ -198,14 +198,11 @@ func (c *Cluster) reportDeletionOfFenced(ctx context.Context, topic string) erro
 		return nil
 	}
 
-	switch m, err := c.FindMirror(ctx, topic); {
-	case errors.Is(err, ErrMirrorNotFound):
-		return nil
-	case err != nil || m.State.Status != link.MirrorPendingMirror || m.TopicID == "":
-		return err
-	default:
-		return c.reportDeletion(ctx, m.LinkID, topic, m.TopicID)
+	m, err := c.FindMirror(ctx, topic)
+	if err != nil || m.State.Status != link.MirrorPendingMirror || m.TopicID == "" {
+		return ignore(err, ErrMirrorNotFound)
 	}
+	return c.reportDeletion(ctx, m.LinkID, topic, m.TopicID)
 }
 
 // TopicDeleted reports that a topic of this cluster was deleted, whether or not it is a mirror. Don't report
@@ -244,10 +241,8 @@ func (c *Cluster) reportDeletion(ctx context.Context, id link.ID, topic, topicID
 		_, err := c.step(ctx, a)
 		return err
 	})
-	if errors.Is(err, ErrMirrorNotFound) { // the topic now belongs to another link, so the report is out of date
-		return nil
-	}
-	return ignoreLinkNotFound(err)
+	// With ErrMirrorNotFound, the topic now belongs to another link, so the report is out of date.
+	return ignore(err, ErrMirrorNotFound, ErrLinkNotFound)
 }
 
 // MirrorQuery selects a page of mirror topics.

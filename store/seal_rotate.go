@@ -80,7 +80,7 @@ func (c *Cluster) Reseal(ctx context.Context, opts *ResealOptions) (int, error) 
 func (c *Cluster) resealLink(ctx context.Context, name, current string, open func(context.Context, *linkRecord) ([]link.Config, error)) (did bool, err error) {
 	r, err := c.readLink(ctx, name)
 	if err != nil || !needsSeal(&r, current) {
-		return false, ignoreLinkNotFound(err)
+		return false, ignore(err, ErrLinkNotFound)
 	}
 	if r.Configs, err = open(ctx, &r); err != nil {
 		return false, err

@@ -57,11 +57,8 @@ func (c *Cluster) SourceMissing(ctx context.Context, linkName, topic string, opt
 // due, to the time since when the source has been missing.
 func (c *Cluster) moveOldDeadlines(ctx context.Context, id link.ID) error {
 	l, err := c.readLinkByID(ctx, id)
-	if errors.Is(err, ErrLinkNotFound) || errors.Is(err, ErrRecord) {
-		return nil // tickLink handles this link
-	}
 	if err != nil {
-		return err
+		return ignore(err, ErrLinkNotFound, ErrRecord) // tickLink handles such a link
 	}
 	prefix := c.key(keyDue, id.String(), "")
 	for page, err := range c.pages(ctx, kv.Range{From: prefix, To: kv.PrefixEnd(prefix), Limit: indexPage}, indexPage) {
@@ -78,7 +75,7 @@ func (c *Cluster) moveOldDeadlines(ctx context.Context, id link.ID) error {
 			if m == nil || m.dueAt == m.missing {
 				continue
 			}
-			if _, err := c.SourceMissing(ctx, l.Name, m.Topic, nil); err != nil && !errors.Is(err, ErrLinkNotFound) && !errors.Is(err, ErrMirrorNotFound) {
+			if _, err := c.SourceMissing(ctx, l.Name, m.Topic, nil); ignore(err, ErrLinkNotFound, ErrMirrorNotFound) != nil {
 				return err
 			}
 		}
@@ -254,10 +251,7 @@ func (c *Cluster) storeOverdue(ctx context.Context, e dueEntry, at int64) error 
 		If:  []kv.Condition{{Key: e.record.Key, Revision: e.record.Revision}},
 		Ops: []kv.Op{{Key: e.record.Key, Value: value}},
 	})
-	if errors.Is(err, kv.ErrConflict) {
-		return nil
-	}
-	return err
+	return ignore(err, kv.ErrConflict)
 }
 
 // tickLink handles the deadlines of one link. They pass in the order of the index,
@@ -333,10 +327,7 @@ func (c *Cluster) tickMirror(ctx context.Context, l *linkRecord, e dueEntry, t *
 			If:  []kv.Condition{{Key: c.key(keyMirror, l.ID.String(), e.topic), Revision: m.Revision}},
 			Ops: []kv.Op{{Key: e.record.Key, Delete: true}},
 		})
-		if errors.Is(err, kv.ErrConflict) {
-			err = nil // the next tick tries again
-		}
-		return false, err
+		return false, ignore(err, kv.ErrConflict) // after a conflict, the next tick tries again
 	}
 
 	gone := fsm.MirrorEvent{Name: fsm.EventSourceFailed, Error: link.MirrorSourceTopicMayBeDeleted}
@@ -353,10 +344,7 @@ func (c *Cluster) tickMirror(ctx context.Context, l *linkRecord, e dueEntry, t *
 		}
 		return err
 	})
-	if errors.Is(err, fsm.ErrRejected) {
-		err = nil
-	}
-	return waits, ignoreLinkNotFound(err)
+	return waits, ignore(err, fsm.ErrRejected, ErrLinkNotFound)
 }
 
 // clockStops reports whether the mirror topics of a link in that state don't advance.

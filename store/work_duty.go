@@ -122,7 +122,7 @@ func (c *Cluster) deliverComparing(ctx context.Context, d Duty, compare compareR
 	case errors.Is(err, errStale):
 		return c.checkDelivered(ctx, &d)
 	case err != nil:
-		return ignoreLinkNotFound(contentionAsNotYet(err, &d))
+		return ignore(contentionAsNotYet(err, &d), ErrLinkNotFound) // the duties of a link end with it
 	case d.Term != 0 && stillDue(&l, &m, &d):
 		return d.remains()
 	}
@@ -133,7 +133,7 @@ func (c *Cluster) deliverComparing(ctx context.Context, d Duty, compare compareR
 func (c *Cluster) readDuty(ctx context.Context, d *Duty) (l linkRecord, m mirrorRecord, due bool, err error) {
 	if d.LinkID.IsZero() { // any link with this name
 		if l, err = c.readSharedLink(ctx, d.Link); err != nil {
-			return l, m, false, ignoreLinkNotFound(err)
+			return l, m, false, ignore(err, ErrLinkNotFound)
 		}
 		m, err = c.readMirror(ctx, &l, d.Topic)
 		return l, m, err == nil && stillDue(&l, &m, d), err
@@ -311,14 +311,6 @@ func (c *Cluster) doAtPeer(ctx context.Context, l *linkRecord, m *mirrorRecord, 
 		e, source.id, err = c.peerStopOffsets(ctx, l, m, compare)
 	}
 	return e, source, err
-}
-
-// ignoreLinkNotFound drops the error that a link does not exist: its duties went with it.
-func ignoreLinkNotFound(err error) error {
-	if errors.Is(err, ErrLinkNotFound) {
-		return nil
-	}
-	return err
 }
 
 // stillDue reports whether d must still be done, and completes it.

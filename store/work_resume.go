@@ -86,7 +86,7 @@ func (c *Cluster) interruptRestore(ctx context.Context, m *mirrorRecord, d *Duty
 	case errors.Is(err, errStale):
 		return nil
 	}
-	return ignoreLinkNotFound(contentionAsNotYet(err, d))
+	return ignore(contentionAsNotYet(err, d), ErrLinkNotFound)
 }
 
 // textOfInterruptedRestore tells an operator how to go on.
