@@ -2,6 +2,7 @@ package store
 
 import (
 	"context"
+	"slices"
 
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store/kv"
@@ -78,8 +79,11 @@ func (c *Cluster) Reseal(ctx context.Context, opts *ResealOptions) (int, error) 
 }
 
 func (c *Cluster) resealLink(ctx context.Context, name, current string, open func(context.Context, *linkRecord) ([]link.Config, error)) (did bool, err error) {
+	needsSeal := func(config link.Config) bool {
+		return mustSeal(config) || outdated(config) || isSealedWithOther(config, current)
+	}
 	r, err := c.readLink(ctx, name)
-	if err != nil || !needsSeal(&r, current) {
+	if err != nil || !slices.ContainsFunc(r.Configs, needsSeal) {
 		return false, ignore(err, ErrLinkNotFound)
 	}
 	if r.Configs, err = open(ctx, &r); err != nil {
@@ -94,19 +98,12 @@ func (c *Cluster) resealLink(ctx context.Context, name, current string, open fun
 	return err == nil, err
 }
 
-func needsSeal(r *linkRecord, current string) bool {
-	for i := range r.Configs {
-		config := r.Configs[i]
-		value := config.Value.Reveal()
-		switch {
-		case mustSeal(config), outdated(config):
-			return true
-		case !isSealed(value):
-			continue
-		}
-		if id, _, err := splitSealed(value); err != nil || id != current {
-			return true
-		}
+// isSealedWithOther reports whether a config is sealed, but not with the key keyID. A damaged value counts as such.
+func isSealedWithOther(config link.Config, keyID string) bool {
+	value := config.Value.Reveal()
+	if !isSealed(value) {
+		return false
 	}
-	return false
+	id, _, err := splitSealed(value)
+	return err != nil || id != keyID
 }

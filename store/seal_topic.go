@@ -99,13 +99,7 @@ func (c *Cluster) openTopicConfig(ctx context.Context, m *mirrorRecord, config l
 // resealTopics seals with the current key all secrets in the mirror topics of a link
 // that are unencrypted or sealed with another key.
 func (c *Cluster) resealTopics(ctx context.Context, l *linkRecord, current string) (did bool, err error) {
-	old := func(config link.Config) bool {
-		if value := config.Value.Reveal(); isSealed(value) {
-			id, _, err := splitSealed(value)
-			return err != nil || id != current
-		}
-		return mustSealOfTopic(config)
-	}
+	old := func(config link.Config) bool { return mustSealOfTopic(config) || isSealedWithOther(config, current) }
 	for rec, err := range c.scan(ctx, c.key(keyMirror, l.ID.String(), "")) {
 		if err != nil {
 			return did, err
