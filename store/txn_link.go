@@ -98,7 +98,8 @@ func (c *Cluster) readWithCondition(ctx context.Context, t *kv.Txn, key string) 
 	return rec, err
 }
 
-// commitLink commits a link, sealed, in place of before, which is nil for a new link.
+// commitLink commits a link, sealed, in place of before, which is nil for a new link. It adds a note of the change,
+// and announces it.
 func (c *Cluster) commitLink(ctx context.Context, t kv.Txn, event string, before, after *linkRecord) (kv.Revision, error) {
 	n := changeNote{kind: noteLink, event: event, deleted: after == nil, link: cmp.Or(after, before)}
 	var was fsm.HalfState
@@ -106,10 +107,8 @@ func (c *Cluster) commitLink(ctx context.Context, t kv.Txn, event string, before
 		old := linkRecord{Link: before.public()}
 		n.before, was = old.encode(), before.State
 	}
-	key := c.key(keyLink, n.link.Name)
-	if after == nil {
-		t.Ops = append(t.Ops, kv.Op{Key: key, Delete: true})
-	} else {
+	written := kv.Op{Key: c.key(keyLink, n.link.Name), Delete: after == nil}
+	if after != nil {
 		r := *after
 		r.moveClock(was, c.now())
 		// Seal only if the configs change: sealing would mark an unencrypted secret as
@@ -123,26 +122,19 @@ func (c *Cluster) commitLink(ctx context.Context, t kv.Txn, event string, before
 		if err != nil {
 			return 0, err
 		}
-		t.Ops = append(t.Ops, kv.Op{Key: key, Value: record})
+		written.Value = record
 	}
 
-	rev, err := c.commit(ctx, t, &n, key)
-	if err != nil && after != nil {
-		err = withoutSecrets(err, after.Configs)
-	}
-	return rev, err
-}
-
-// commit commits t with a note of the change to the record at key, and announces it.
-func (c *Cluster) commit(ctx context.Context, t kv.Txn, n *changeNote, key string) (kv.Revision, error) {
-	note := c.noteOp(ctx, n)
-	t.Ops = append(t.Ops, note)
+	note := c.noteOp(ctx, &n)
+	t.Ops = append(t.Ops, written, note)
 	rev, err := c.commitForCaller(ctx, t)
 	if err != nil {
+		if after != nil {
+			err = withoutSecrets(err, after.Configs)
+		}
 		return 0, err
 	}
 
-	written := t.Ops[slices.IndexFunc(t.Ops, func(op kv.Op) bool { return op.Key == key })]
 	c.announce(ctx, n.announcement(), note.Value, written, rev)
 	return rev, nil
 }
