@@ -176,7 +176,7 @@ func (c *Cluster) Half(ctx context.Context, name string) (Half, error) {
 	if err != nil {
 		return Half{}, err
 	}
-	return r.half(), nil
+	return Half{ID: r.ID, Mode: r.Mode, ConnectionMode: r.ConnectionMode, Prefix: r.Prefix, RemoteClusterID: r.RemoteClusterID}, nil
 }
 
 // otherHalf returns the other half of a bidirectional link, and whether the other cluster has it.

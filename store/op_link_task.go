@@ -14,30 +14,23 @@ import (
 // comparable value; the zero Tasks belongs to no half.
 type Tasks [4]fsm.TaskStatus
 
-// feature is the function of a task: the configs that switch it on and filter it.
-type feature struct{ enable, filters string }
-
-func featureOf(task link.TaskName) (f feature) {
-	f.enable, f.filters = taskkeys.Of(task)
-	return f
-}
-
 // taskFacts returns the facts about a task. The mode is a field, because an import may have inferred it.
 func (r *linkRecord) taskFacts(task link.TaskName) fsm.Facts {
 	mode := link.NewConfig("link.mode", string(r.Mode))
 	return fsm.DeriveTaskFacts(task, append(slices.Clip(r.Configs), mode))
 }
 
-// step applies an event to a task. If its filters are missing, the message is the service's own text, if that is
+// stepTask applies an event to a task. If its filters are missing, the message is the service's own text, if that is
 // known (K4).
-func (f feature) step(t fsm.TaskStatus, event fsm.Event, facts fsm.Facts) fsm.TaskStatus {
+func stepTask(name link.TaskName, t fsm.TaskStatus, event fsm.Event, facts fsm.Facts) fsm.TaskStatus {
+	enable, filters := taskkeys.Of(name)
 	next, _ := fsm.StepTask(t, event, facts, "", "")
 	switch {
 	case next == t || next.State != link.TaskInError:
-	case f.filters == "acl.filters":
+	case filters == "acl.filters":
 		next.Message = "ACL migration is enabled but acl.filters is not set. Please set acl.filters to proceed with ACL migration."
 	default:
-		next.Message = f.enable + " is true but " + f.filters + " is not set."
+		next.Message = enable + " is true but " + filters + " is not set."
 	}
 	return next
 }
@@ -45,7 +38,7 @@ func (f feature) step(t fsm.TaskStatus, event fsm.Event, facts fsm.Facts) fsm.Ta
 // startTasks returns the tasks of a new half (fsm/SOURCES.md K1, K2, K4).
 func startTasks(r *linkRecord) (tasks Tasks) {
 	for i, name := range link.TaskNames() {
-		tasks[i] = featureOf(name).step(fsm.TaskStatus{State: link.TaskNotConfigured}, fsm.EventTaskStart, r.taskFacts(name))
+		tasks[i] = stepTask(name, fsm.TaskStatus{State: link.TaskNotConfigured}, fsm.EventTaskStart, r.taskFacts(name))
 	}
 	return tasks
 }
@@ -54,16 +47,16 @@ func startTasks(r *linkRecord) (tasks Tasks) {
 func alterTasks(before, after *linkRecord) Tasks {
 	tasks := before.Tasks
 	for i, name := range link.TaskNames() {
-		f := featureOf(name)
-		if f.enable == "" || before.Value(f.enable) == after.Value(f.enable) &&
-			before.Value(f.filters) == after.Value(f.filters) {
+		enable, filters := taskkeys.Of(name)
+		if enable == "" || before.Value(enable) == after.Value(enable) &&
+			before.Value(filters) == after.Value(filters) {
 			continue
 		}
 		facts, event := after.taskFacts(name), fsm.EventTaskDisable
 		if facts.Has(fsm.Enabled) {
 			event = fsm.EventTaskEnable
 		}
-		tasks[i] = f.step(tasks[i], event, facts)
+		tasks[i] = stepTask(name, tasks[i], event, facts)
 	}
 	return tasks
 }

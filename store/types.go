@@ -76,12 +76,6 @@ func (l *Link) isTrue(name string) bool { return strings.EqualFold(l.Value(name)
 // have inferred them.
 func (l *Link) halfConfig() fsm.HalfConfig { return fsm.HalfConfig{Mode: l.Mode, Prefix: l.Prefix} }
 
-func (l *Link) half() Half {
-	return Half{
-		ID: l.ID, Mode: l.Mode, ConnectionMode: l.ConnectionMode, Prefix: l.Prefix, RemoteClusterID: l.RemoteClusterID,
-	}
-}
-
 // public returns the link without secrets.
 func (r *linkRecord) public() Link {
 	l := r.Link

@@ -137,7 +137,7 @@ func (c *Cluster) Tick(ctx context.Context, now time.Time) (TickResult, error) {
 	t := tickRun{now: now}
 	if now.IsZero() {
 		reading := c.opts.Now() // includes the monotonic clock
-		newest, err := c.newest(ctx)
+		_, newest, err := c.newestChange(ctx)
 		if err != nil {
 			return TickResult{}, err
 		}

@@ -50,15 +50,9 @@ func (s *looks) restart(revision kv.Revision, at time.Time) {
 
 // beginLooks trusts the times in all entries of the index.
 func (c *Cluster) beginLooks(ctx context.Context) error {
-	newest, err := c.newest(ctx)
+	_, newest, err := c.newestChange(ctx)
 	c.looks.restart(newest, c.opts.Now())
 	return err
-}
-
-// newest returns the newest revision of the backend.
-func (c *Cluster) newest(ctx context.Context) (kv.Revision, error) {
-	page, err := c.backend.Scan(ctx, kv.Range{From: c.lastNoteKey, To: c.lastNoteKey + "\x00", Limit: 1})
-	return page.At, err
 }
 
 // add notes a Tick and returns the looks before it, whose times are by the present

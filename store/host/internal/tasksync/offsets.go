@@ -26,13 +26,6 @@ type offsetChange struct {
 	linktask.Commit
 }
 
-func appendChanges(changes []offsetChange, it *item, commits []linktask.Commit) []offsetChange {
-	for _, c := range commits {
-		changes = append(changes, offsetChange{it, c})
-	}
-	return changes
-}
-
 // byGroups sorts changes, and yields them for maxGroups groups at a time.
 func byGroups(changes []offsetChange) iter.Seq[[]offsetChange] {
 	return chunkBy(changes, maxGroups, func(c offsetChange) string { return c.Group })
@@ -222,7 +215,9 @@ func (s *topicSync) compareOffsets(ctx context.Context, a *scheduler.Attempt, it
 				byItem[it] = s.commitsFor(it, counted, local)
 			}
 		}
-		changes = appendChanges(changes, it, byItem[it])
+		for _, c := range byItem[it] {
+			changes = append(changes, offsetChange{it, c})
+		}
 		it.memory.use(func(r *remembered) {
 			s.rules.Keep(&r.history, counted, local.byTopic[it.Topic], it.ends, it.status, local.isActive, time.Now())
 		})
