@@ -326,11 +326,8 @@ func (l *exportLink) record(clusterID string) (*linkRecord, error) {
 			Health: l.Health, Paused: l.Paused, Failures: l.Failures, Error: l.Error, Since: timeOf(l.Since),
 		},
 	}}
-	for i, t := range l.Tasks {
-		if i == len(r.Tasks) {
-			break
-		}
-		r.Tasks[i] = fsm.TaskStatus(t)
+	for i := range min(len(l.Tasks), len(r.Tasks)) {
+		r.Tasks[i] = fsm.TaskStatus(l.Tasks[i])
 	}
 	var err error
 	r.Configs, err = exported(l.Configs)

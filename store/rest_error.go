@@ -34,7 +34,7 @@ func apiError(err error, edition link.Edition, cluster string) Answer {
 	if err == nil {
 		return Answer{}
 	}
-	if refusal := (*Refusal)(nil); errors.As(err, &refusal) {
+	if refusal, ok := errors.AsType[*Refusal](err); ok {
 		r := refusal.complete()
 		a := answer(r.Status, r.Code, r.Message, r.Retryable)
 		if r.Kind == ErrUnauthorized && !r.isUnauthenticated() && edition.Product == link.Platform { // RU exception mapper; Cloud was observed to answer 401
@@ -43,17 +43,17 @@ func apiError(err error, edition link.Edition, cluster string) Answer {
 		a.Body.Pointer, a.Body.Parameter = r.Pointer, r.Parameter
 		return a
 	}
-	if invalid := (*validate.Error)(nil); errors.As(err, &invalid) {
+	if invalid, ok := errors.AsType[*validate.Error](err); ok {
 		status, body := invalid.Answer(cluster)
 		return Answer{Status: status, Body: body}
 	}
-	if t := (*fsm.TransitionError)(nil); errors.As(err, &t) {
+	if t, ok := errors.AsType[*fsm.TransitionError](err); ok {
 		unnamed := *t
 		unnamed.Text = strings.NewReplacer("'{topic}'", "{topic}", "'{link}'", "{link}").Replace(t.Text)
 		status, body := unnamed.Answer("the topic", "the cluster link")
 		return Answer{Status: status, Body: body, Retryable: t.Retryable()}
 	}
-	if name := (*link.NameError)(nil); errors.As(err, &name) {
+	if name, ok := errors.AsType[*link.NameError](err); ok {
 		if name.What == "link id" {
 			return answer(400, codeInvalid, "Invalid cluster link id.", false)
 		}

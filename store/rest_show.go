@@ -290,11 +290,8 @@ func (c *Cluster) mirrorData(ctx context.Context, m *Mirror) (link.MirrorData, e
 	d := link.MirrorData{
 		Metadata: link.Metadata{Self: c.self("links", m.Link, "mirrors", m.Topic)},
 		LinkName: m.Link, MirrorTopicName: m.Topic, SourceTopicName: m.SourceTopic,
-		NumPartitions: m.Partitions, MirrorStatus: m.Status, MirrorTopicError: m.State.Error,
+		NumPartitions: m.Partitions, MirrorStatus: m.Status, MirrorTopicError: cmp.Or(m.State.Error, link.MirrorNoError),
 		StateTimeMS: millis(m.StateTime),
-	}
-	if d.MirrorTopicError == "" {
-		d.MirrorTopicError = link.MirrorNoError
 	}
 	var err error
 	d.MirrorLags, err = c.lags(ctx, m)

@@ -115,8 +115,7 @@ func (c *Cluster) eventLink(record []byte, rev kv.Revision) (*Link, error) {
 		return nil, nil
 	}
 	r, err := c.decodeLink(kv.Record{Value: record, Revision: rev})
-	l := r.public()
-	return &l, err
+	return new(r.public()), err
 }
 
 func (c *Cluster) eventMirror(ctx context.Context, n *changeNote, record []byte, rev kv.Revision) (*Mirror, error) {

@@ -1,6 +1,7 @@
 package store
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"sync"
@@ -67,10 +68,7 @@ func (f *keyFetcher) openLink(ctx context.Context, l *linkRecord) ([]link.Config
 func (f *keyFetcher) openMirror(ctx context.Context, m *mirrorRecord) error {
 	fetchErr := f.fetch(ctx, m.Configs)
 	openErr := f.openMirrorFromCache(m)
-	if fetchErr != nil {
-		return fetchErr
-	}
-	return openErr
+	return cmp.Or(fetchErr, openErr)
 }
 
 func (f *keyFetcher) openMirrorFromCache(m *mirrorRecord) error {

@@ -3,6 +3,7 @@ package logcheck
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strconv"
 	"time"
@@ -310,11 +311,7 @@ func (c *Progress) noteCatchingUp(l *Logs, s *store.CopyState) {
 	if c.overrun == nil || IsSkipping(s) {
 		return
 	}
-	for p, end := range c.overrun.ends {
-		if topics.OffsetAt(l.Mirror.EndOffsets, p) >= end {
-			delete(c.overrun.ends, p)
-		}
-	}
+	maps.DeleteFunc(c.overrun.ends, func(p int, end int64) bool { return topics.OffsetAt(l.Mirror.EndOffsets, p) >= end })
 	if len(c.overrun.ends) == 0 {
 		c.overrun = nil
 	}

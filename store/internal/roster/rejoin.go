@@ -3,7 +3,6 @@ package roster
 import (
 	"context"
 	"errors"
-	"maps"
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/internal/sleep"
@@ -64,6 +63,6 @@ func (r *Roster) mustStayOut(ctx context.Context, id *Identity) (bool, error) {
 		return false, nil
 	}
 
-	maps.DeleteFunc(p.hosts, func(name string, _ hostRecord) bool { return name == r.cfg.Host })
+	delete(p.hosts, r.cfg.Host)
 	return r.anyAliveIn(ctx, p)
 }

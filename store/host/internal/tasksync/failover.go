@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"maps"
 	"slices"
 	"time"
 
@@ -199,11 +200,7 @@ func (f *failovers) commitAll(ctx context.Context, a *scheduler.Attempt, items [
 	}
 
 	local, err = readLocal(failoverPatience)
-	for change := range failed {
-		if local.isActive(change.Group) || isInUse(failed[change]) {
-			delete(failed, change)
-		}
-	}
+	maps.DeleteFunc(failed, func(change offsetChange, err error) bool { return local.isActive(change.Group) || isInUse(err) })
 	failMissing(failed, local, err)
 	nameGroups(failed)
 	return nil
