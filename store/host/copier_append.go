@@ -47,10 +47,7 @@ func (k *copyCall) applyPositions(ctx context.Context, checked *store.TopicInfo,
 // isShorter reports whether a partition ends earlier than it did. A log can lose records before its server calls
 // [Copier.Repair].
 func isShorter(now, before *store.TopicInfo) bool {
-	for range topics.Beyond(before.EndOffsets, now.EndOffsets) {
-		return true
-	}
-	return false
+	return topics.FirstBeyond(before.EndOffsets, now.EndOffsets) >= 0
 }
 
 // hideNewPartitions adds to localTopic.unplaced the partitions that the topic lacks to have that many. Other clusters

@@ -9,6 +9,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/shared"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
 
@@ -145,12 +146,8 @@ func (g *Gate) AdmitDuty(ctx context.Context, cluster *store.Cluster, duty store
 		return nil
 	}
 
-	due, err := cluster.Due(ctx, duty)
-	switch {
-	case err != nil:
+	if err := shared.UnlessDue(cluster.Due(ctx, duty)); err != nil {
 		return err
-	case !due:
-		return ErrOvertaken
 	}
 
 	g.producers = false

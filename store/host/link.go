@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/sleep"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/scheduler"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/shared"
@@ -109,10 +110,7 @@ func (t ticker) Do(ctx context.Context, _ *scheduler.Attempt) (scheduler.Pause, 
 		return 0, err
 	}
 
-	select { // wait here, so that many wakes in a row cause only one more tick
-	case <-ctx.Done():
-	case <-time.After(pacing.BusyTick):
-	}
+	_ = sleep.For(ctx, pacing.BusyTick) // wait here, so that many wakes in a row cause only one more tick
 	if result.Next.IsZero() {
 		return scheduler.Pause(idleTick), nil
 	}
