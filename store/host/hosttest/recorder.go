@@ -93,7 +93,10 @@ type result struct {
 }
 
 func (r *recorder) callsOf(topic string) *calls {
-	c, _ := r.topics.LoadOrStore(topic, &calls{jobs: map[fsm.DutyKind]*host.Job{}})
+	c, ok := r.topics.Load(topic)
+	if !ok {
+		c, _ = r.topics.LoadOrStore(topic, &calls{jobs: map[fsm.DutyKind]*host.Job{}})
+	}
 	return c.(*calls)
 }
 
