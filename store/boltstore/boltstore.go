@@ -74,7 +74,9 @@ type Store struct {
 	leases  leases.Table
 
 	// Only commitAll uses these fields; the queue runs one at a time.
-	logBytes int64
+	callers     int       // how many works the last batch and the queue had together
+	gatherUntil time.Time // the next batch waits for as many until then
+	logBytes    int64
 	// commit is (*bbolt.Tx).Commit; tests make it fail.
 	commit func(*bbolt.Tx) error
 
@@ -203,10 +205,7 @@ func (s *Store) MaxOps() int { return maxOps }
 // queued commits get ErrClosed.
 func (s *Store) Close() (err error) {
 	s.closing.Do(func() {
-		for _, w := range s.queue.close() {
-			w.finish(0, kv.ErrClosed)
-		}
-		s.queue.takers.Wait()
+		s.queue.close()
 		s.watches.Wake()
 		err = s.db.Close()
 	})

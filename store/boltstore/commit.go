@@ -69,22 +69,25 @@ const maxGathering = 2 * time.Millisecond
 
 // commitAll commits the waiting works, each batch in one transaction of bbolt, until the queue is empty.
 func (s *Store) commitAll() {
-	for batch := s.queue.take(); len(batch) > 0; batch = s.queue.take() {
+	for ended := false; !ended; {
+		// Let the callers of the last batch join this one. Otherwise busy writers form two groups that take turns, and
+		// need twice as many syncs.
+		s.queue.await(min(s.callers, maxBatch), min(time.Until(s.gatherUntil), maxGathering))
+		batch := s.queue.take()
+
 		begin := time.Now()
 		results, err := s.apply(batch)
-		callers := len(batch) + s.queue.len()
+		s.callers = len(batch) + s.queue.len()
+		s.gatherUntil = time.Now().Add(min(time.Since(begin)/4, maxGathering))
+
+		// End before a caller returns: its next work may be in another bubble of testing/synctest.
+		ended = s.queue.endTakerIfEmpty()
 		for i, w := range batch {
 			if err != nil {
 				w.finish(0, err)
 			} else {
 				w.finish(results[i].revision, results[i].err)
 			}
-		}
-
-		// Let the callers of this batch join the next one. Otherwise busy writers form two groups that take turns, and
-		// need twice as many syncs.
-		if callers > 1 {
-			s.queue.await(min(callers, maxBatch), min(time.Since(begin)/4, maxGathering))
 		}
 	}
 }

@@ -173,6 +173,22 @@ func TestWaitForOtherWritersIsBounded(t *testing.T) {
 	})
 }
 
+// A user's test may fill a store, and then use it in virtual time. A channel or goroutine that crossed over would crash.
+func TestOneStoreInAndOutsideBubbles(t *testing.T) {
+	s := openNew(t, boltstore.NoSync())
+	write := func(t *testing.T) {
+		for _, done := range []chan outcome{commit(t.Context(), s, puts("a", "1")), commit(t.Context(), s, puts("b", "1"))} {
+			if o := <-done; o.err != nil {
+				t.Error(o.err)
+			}
+		}
+	}
+	for range 100 {
+		write(t)
+		bubble.Test(t, write)
+	}
+}
+
 // TestBatchIsBounded: so many transactions and bytes share a sync, and the others
 // wait for the next.
 func TestBatchIsBounded(t *testing.T) {

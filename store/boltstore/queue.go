@@ -52,18 +52,17 @@ func (w *work) finish(rev kv.Revision, err error) {
 type queue struct {
 	closed atomic.Bool // mu must be locked to write it
 
-	takers sync.WaitGroup
-
-	mu       sync.Mutex
-	list     []*work
-	hasTaker bool // a goroutine will call take
+	mu   sync.Mutex
+	list []*work
+	// takerEnded is closed when the goroutine that takes the works ends. It is nil if there is none.
+	takerEnded chan struct{}
 	// gathered is closed when list has awaited works. It is nil unless the taker waits for that.
 	gathered chan struct{}
 	awaited  int
 }
 
-// add adds w, and starts taker in a goroutine unless one runs. A taker must call take until it gets no work, and
-// then return. add returns false if the queue is closed.
+// add adds w, and starts taker in a goroutine unless one runs. A taker must take works until endTakerIfEmpty
+// returns true. add returns false if the queue is closed.
 func (q *queue) add(w *work, taker func()) bool {
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -75,9 +74,9 @@ func (q *queue) add(w *work, taker func()) bool {
 		close(q.gathered)
 		q.gathered = nil
 	}
-	if !q.hasTaker {
-		q.hasTaker = true
-		q.takers.Go(taker)
+	if q.takerEnded == nil {
+		q.takerEnded = make(chan struct{})
+		go taker()
 	}
 	return true
 }
@@ -100,7 +99,7 @@ func (q *queue) await(n int, limit time.Duration) {
 	q.gathered, q.awaited = gathered, n
 	hasEnough := len(q.list) >= n
 	q.mu.Unlock()
-	if hasEnough {
+	if hasEnough || limit <= 0 {
 		return
 	}
 
@@ -121,9 +120,20 @@ func (q *queue) take() []*work {
 	}
 	batch := slices.Clone(q.list[:n])
 	q.list = slices.Delete(q.list, 0, n)
-	q.hasTaker = n > 0
 	q.gathered = nil
 	return batch
+}
+
+// endTakerIfEmpty reports whether no work waits. The next one then starts a new taker.
+func (q *queue) endTakerIfEmpty() bool {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	if len(q.list) > 0 {
+		return false
+	}
+	close(q.takerEnded)
+	q.takerEnded = nil
+	return true
 }
 
 func (q *queue) len() int {
@@ -132,12 +142,18 @@ func (q *queue) len() int {
 	return len(q.list)
 }
 
-// close closes the queue and returns the works in it.
-func (q *queue) close() []*work {
+// close closes the queue, rejects the works in it, and waits until the taker has ended.
+func (q *queue) close() {
 	q.mu.Lock()
-	defer q.mu.Unlock()
 	q.closed.Store(true)
-	left := q.list
+	left, takerEnded := q.list, q.takerEnded
 	q.list = nil
-	return left
+	q.mu.Unlock()
+
+	for _, w := range left {
+		w.finish(0, kv.ErrClosed)
+	}
+	if takerEnded != nil {
+		<-takerEnded
+	}
 }
