@@ -67,7 +67,9 @@ func textsOfTests(files map[string][]byte) (map[string]string, error) {
 				start = doc.Pos()
 			}
 			text := source[fset.Position(start).Offset:fset.Position(node.End()).Offset]
-			d := &declaration{text: constraint + string(text), uses: identifiers(node)}
+			uses := identifiers(node)
+			slices.Sort(uses)
+			d := &declaration{text: constraint + string(text), uses: slices.Compact(uses)}
 			for _, name := range names {
 				declared[name] = append(declared[name], d)
 			}
