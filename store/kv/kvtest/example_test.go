@@ -22,8 +22,11 @@ func (b forgetful) Commit(ctx context.Context, t kv.Txn) (kv.Revision, error) {
 func ExampleCheck() {
 	good := func(kvtest.TB) kv.Backend { return memstore.New(nil) }
 	bad := func(kvtest.TB) kv.Backend { return forgetful{memstore.New(nil)} }
+
+	ofBad := make(chan error)
+	go func() { ofBad <- kvtest.Check(bad, kvtest.Caps{}) }() // a check mostly waits
 	fmt.Println("memstore:", kvtest.Check(good, kvtest.Caps{}))
-	fmt.Println("forgetful is sound:", kvtest.Check(bad, kvtest.Caps{}) == nil)
+	fmt.Println("forgetful is sound:", <-ofBad == nil)
 	// Output:
 	// memstore: <nil>
 	// forgetful is sound: false
