@@ -248,23 +248,23 @@ func (m *Membership) confirm(ctx context.Context) error {
 		}
 	}
 
-	var calls []func(context.Context) error
+	var others sync.WaitGroup
 	beating := m.needsHeartbeats()
 	if beating {
-		calls = append(calls, m.heartbeat)
+		others.Go(func() { run(m.heartbeat) })
 	}
 	if m.lease != "" {
-		calls = append(calls, m.renew)
+		others.Go(func() { run(m.renew) })
 	}
 	var p *presence
-	calls = append(calls, func(ctx context.Context) (err error) {
+	run(func(ctx context.Context) (err error) { // a new goroutine would grow its stack for each read
 		p, err = m.readOwnPresence(ctx)
 		if err == nil && !beating && !p.allHaveLeases() {
 			run(m.heartbeat) // a host without leases has just joined
 		}
 		return err
 	})
-	pacing.Concurrently(calls, run)
+	others.Wait()
 
 	if err := context.Cause(ctx); err != nil {
 		return err
