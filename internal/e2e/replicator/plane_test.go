@@ -126,7 +126,8 @@ func openChecked(t *testing.T, hasty bool) hosttest.Open {
 			w.check(err)
 			go c.brokers.follow(ctx, t, links, from)
 
-			h := c.newHost("host")
+			// The client waits as long as the kit. With many topics on a busy machine, kfake can exceed the default of 10 s.
+			h := c.hostWith(Options{Name: "host", Backend: c.backend, Client: []kgo.Opt{kgo.RequestTimeoutOverhead(30 * time.Second)}})
 			h.Store = links
 			return checked{h, c}
 		}

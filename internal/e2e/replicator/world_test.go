@@ -182,7 +182,7 @@ func (h resuming) Run(ctx context.Context) error {
 func (c *cluster) hostWith(o Options) *Host {
 	o.ClusterID = c.id
 	o.Brokers = c.brokers
-	o.Client = c.options()
+	o.Client = append(c.options(), o.Client...)
 	o.Log = c.log.With("host", o.Name)
 	o.Peers = func(id string) store.Peer { return c.w.clusters[id].store }
 
