@@ -98,9 +98,10 @@ type cursor struct {
 }
 
 // isIdle reports whether the partition may move from the live queue of its [brokerQueues] to the idle one, whose requests
-// wait longer for records. That keeps the frequent requests of the live queue small.
+// wait longer for records. That keeps the frequent requests of the live queue small. A partition that is behind only waits
+// for its turn, and would lose its place by the move.
 func (c *cursor) isIdle(now moment) bool {
-	return c.servedAt == 0 || now.sub(c.servedAt) >= idleAfter
+	return c.next >= c.end && (c.servedAt == 0 || now.sub(c.servedAt) >= idleAfter)
 }
 
 // arrival is a chunk that was read from the source, and waits to be appended. from is the offset at which the read

@@ -105,7 +105,7 @@ func (r *linkReader) place(c *cursor) {
 		c.moveTo(&b.urgent)
 	case c.next < c.end && c.liveReads == 0:
 		c.moveTo(&b.backlog)
-	case c.next < c.end || c.queue != &b.idle || !c.isIdle(r.now()):
+	case c.queue != &b.idle || !c.isIdle(r.now()):
 		c.moveTo(&b.live)
 	}
 }
