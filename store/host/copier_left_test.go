@@ -110,6 +110,29 @@ func (s *copying) requestOld(ctx context.Context) host.ReadRequest {
 	return host.ReadRequest{Spans: []host.Span{span}, MaxBytes: 100}
 }
 
+// Each Read of the log ends while the next request's first Describe is slow.
+func TestRepeatedRequestsDiscardNoSlowReading(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		east, _ := newCopying(t, nil)
+		east.produce("t", 0, "a")
+		request := east.requestOld(t.Context())
+		east.setHook(func(ctx context.Context, method, _ string) error {
+			return wait(ctx, map[string]time.Duration{"Describe": 3 * time.Second, "Read": 2 * time.Second}[method])
+		})
+
+		requests := time.Tick(3500 * time.Millisecond)
+		for range 4 {
+			answer, err := east.Source().Read(t.Context(), request)
+			east.must(err)
+			if len(answer.Chunks) == 1 && len(answer.Chunks[0].Entries) == 1 {
+				return
+			}
+			<-requests
+		}
+		t.Error("a reading of 8 seconds is not in the answer to a request after 10.5 seconds")
+	})
+}
+
 // once returns a hook that holds the next Read of the log.
 func (h *hang) once() logHook {
 	var isUsed atomic.Bool

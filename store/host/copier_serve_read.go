@@ -196,7 +196,7 @@ func (span *Span) isIn(info *store.TopicInfo) bool {
 	return info.ID == span.TopicID && p >= 0 && p < info.Partitions && info.StartOffsets[p] <= span.From && span.From <= info.EndOffsets[p]
 }
 
-// callKey returns the key for the span's Read of the log, without a name.
+// callKey returns the key for the span's Read of the log and the Describe after it, without a name.
 func (span *Span) callKey() callKey {
 	return callKey{purpose: forReads, reads: 1 + int32(span.Partition), from: span.From}
 }
@@ -204,9 +204,8 @@ func (span *Span) callKey() callKey {
 // read returns the reading for a span, or nil if that begins at the end of the partition. The error is errTermEnded if
 // the span is outdated in the sense of [Chunk].Outdated.
 func (l *servedLog) read(ctx context.Context, span *Span, maxBytes int) (*reading, error) {
-	key := callKey{purpose: forReads}
 	if !l.isDescribed {
-		l.info, _, l.err = l.copier.describeAs(ctx, l.localTopic, key)
+		l.info, _, l.err = l.copier.describeAs(ctx, l.localTopic, callKey{purpose: forReads})
 		l.isDescribed = true
 	}
 	switch {
@@ -226,8 +225,9 @@ func (l *servedLog) read(ctx context.Context, span *Span, maxBytes int) (*readin
 	}
 
 	// Describe the topic again: retention may have removed the first entries during the read, and the reader must not
-	// mistake that for a gap of compaction.
-	after, saved, err := l.copier.describeAs(ctx, l.localTopic, key)
+	// mistake that for a gap of compaction. With the key of the first description, that of the next request could prevent
+	// this one, and so discard the entries, each time.
+	after, saved, err := l.copier.describeAs(ctx, l.localTopic, span.callKey())
 	switch {
 	case err != nil:
 		return nil, err
