@@ -204,6 +204,12 @@ func (span *Span) callKey() callKey {
 // read returns the reading for a span, or nil if that begins at the end of the partition. The error is errTermEnded if
 // the span is outdated in the sense of [Chunk].Outdated.
 func (l *servedLog) read(ctx context.Context, span *Span, maxBytes int) (*reading, error) {
+	// A slow reading of this span is kept for a later request, so a second one would only load a busy log further.
+	readsSpan := func(c *call) bool { return c.named("") == span.callKey() && c.givenUp.IsZero() }
+	if l.readTerm == span.Leader.Term && hasLasted(l.calls.oldest(readsSpan), slowAfter) {
+		return nil, errStillRunning
+	}
+
 	if !l.isDescribed {
 		l.info, _, l.err = l.copier.describeAs(ctx, l.localTopic, callKey{purpose: forReads})
 		l.isDescribed = true
