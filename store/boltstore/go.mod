@@ -3,7 +3,7 @@ module github.com/clusterlink-go/clusterlink/store/boltstore
 go 1.26.0
 
 require (
-	github.com/clusterlink-go/clusterlink v0.0.0-20261231123015-415443c92b7b
+	github.com/clusterlink-go/clusterlink v0.0.0-20261231124258-3b702fc78fc7
 	go.etcd.io/bbolt v1.5.0
 )
 
