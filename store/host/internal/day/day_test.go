@@ -237,32 +237,55 @@ func TestOffsetsOfABusyTopicStayFresh(t *testing.T) {
 // The figures of this test and the next are limits in DESIGN.md.
 func TestABacklogThatFillsTheDisk(t *testing.T) {
 	testsize.NeedsFull(t)
-	bubble.Test(t, func(t *testing.T) {
-		d := &day{costs: usual(), hasTasks: true}
-		d.diskRate = 20 * MB
-		d.start(t)
-		live, old := d.create("live", 5, 2), d.create("old", 50, 6)
-		d.fill(old, 200, 100*kB)
-		d.mirror(live)
-		d.produce(live, 100, 200)
-		d.consume(live, 5)
-		d.consume(old, 50)
-		time.Sleep(10 * sec)
+	for name, c := range map[string]struct {
+		configs []string
+		// alarmLasts is how long an alarm may outlast a long Append: until the next round of offsets has ended.
+		alarmLasts time.Duration
+	}{
+		"defaults":      {alarmLasts: time.Minute},
+		"small appends": {configs: []string{"replica.fetch.max.bytes", fmt.Sprint(MB)}},
+	} {
+		run(t, name, func(t *testing.T) {
+			d := &day{costs: usual(), configs: c.configs, hasTasks: true}
+			d.diskRate = 20 * MB
+			d.start(t)
+			live, old := d.create("live", 5, 2), d.create("old", 50, 6)
+			d.fill(old, 200, 100*kB)
+			d.mirror(live)
+			d.produce(live, 100, 200)
+			d.consume(live, 5)
+			d.consume(old, 50)
+			time.Sleep(10 * sec)
 
-		began := time.Now()
-		d.mirror(old)
-		var age time.Duration
-		for range 240 {
-			time.Sleep(sec)
-			age = max(age, d.offsetAge(live))
-		}
-		d.wantGreen()
-		p99 := d.delaysSince(live, began).percentile(99)
-		t.Logf("the offsets of live topics are up to %v old, and 99 %% of their records arrive within %v", age, p99)
-		if age > time.Minute || p99 > sec {
-			t.Error("that is more than the manual says")
-		}
-	})
+			const step, blockedAfter = 100 * ms, 4 * sec
+			began := time.Now()
+			d.mirror(old)
+			var age time.Duration
+			var lastLong time.Time
+			for range 4 * time.Minute / step {
+				time.Sleep(step)
+				age = max(age, d.offsetAge(live))
+				if d.west.log.longestChange() >= blockedAfter-step {
+					lastLong = time.Now()
+				}
+				if time.Since(lastLong) >= c.alarmLasts {
+					d.wantHealthy()
+				}
+			}
+			d.wantActive()
+			p99 := d.delaysSince(live, began).percentile(99)
+			t.Logf("the offsets of live topics are up to %v old, and 99 %% of their records arrive within %v", age, p99)
+			if age > time.Minute || p99 > sec {
+				t.Error("that is more than the manual says")
+			}
+
+			time.Sleep(2 * time.Minute)
+			d.wantGreen()
+			if left := d.missing(old); left > 0 {
+				t.Errorf("%d old records are not copied", left)
+			}
+		})
+	}
 }
 
 func TestTheComparisonAfterARestart(t *testing.T) {

@@ -34,8 +34,8 @@ type topic struct {
 	partitions []partition
 	configs    map[string]string
 	state      []byte
-	// isChanging is set during an Append and a write of the tasks.
-	isChanging bool
+	// changingSince is set during an Append and a write of the tasks.
+	changingSince time.Time
 }
 
 // costlyLog is a [host.Log] whose calls cost time. They don't wait for each other, except for the bytes of the disk.
@@ -72,12 +72,24 @@ func (l *costlyLog) after(ctx context.Context, cost time.Duration, name string, 
 // beginChange checks that only one call at a time changes a topic.
 func (l *costlyLog) beginChange(name string) (end func()) {
 	l.with(name, func(t *topic) {
-		if t.isChanging {
+		if !t.changingSince.IsZero() {
 			l.t.Errorf("two calls change %s at a time", name)
 		}
-		t.isChanging = true
+		t.changingSince = time.Now()
 	})
-	return func() { l.with(name, func(t *topic) { t.isChanging = false }) }
+	return func() { l.with(name, func(t *topic) { t.changingSince = time.Time{} }) }
+}
+
+// longestChange returns the age of the oldest change that is under way.
+func (l *costlyLog) longestChange() (longest time.Duration) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for _, t := range l.topics {
+		if !t.changingSince.IsZero() {
+			longest = max(longest, time.Since(t.changingSince))
+		}
+	}
+	return longest
 }
 
 func (l *costlyLog) names() []string {

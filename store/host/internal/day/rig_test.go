@@ -371,10 +371,22 @@ func (d *day) mirrors() []store.Mirror {
 // wantGreen checks that health is green, and that no topic has a reason and no task an error.
 func (d *day) wantGreen() {
 	d.t.Helper()
+	d.wantHealthy()
+	d.wantActive()
+}
+
+func (d *day) wantHealthy() {
+	d.t.Helper()
 	status := d.west.host.Monitor().Status()
 	if err := status.Err(); err != nil || status.TasksInError > 0 {
-		d.t.Fatalf("%d tasks are in error, and the health is %v", status.TasksInError, err)
+		l, readErr := d.west.host.Cluster().GetLink(d.t.Context(), "dr")
+		d.must(readErr)
+		d.t.Fatalf("the health is %v, and %d tasks are in error: %+v", err, status.TasksInError, l.TaskList())
 	}
+}
+
+func (d *day) wantActive() {
+	d.t.Helper()
 	for _, m := range d.mirrors() {
 		if m.Status != link.MirrorActive || m.Reason.ErrorCode != "" {
 			d.t.Fatalf("%s is %s with the reason %v", m.Topic, m.Status, m.Reason)
