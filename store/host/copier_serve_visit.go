@@ -8,6 +8,8 @@ import (
 	"runtime/debug"
 	"sync"
 	"time"
+
+	"github.com/clusterlink-go/clusterlink/store/internal/pacing"
 )
 
 // visit is the work of [ownSource] for the topics of one request. Workers take them in their order:
@@ -124,6 +126,7 @@ func (v *visit) hurry(ctx context.Context) {
 }
 
 func (v *visit) runWorker(ctx context.Context) {
+	pacing.GrowStack(false)
 	v.mu.Lock()
 	for v.hasTopics() {
 		topic := v.next

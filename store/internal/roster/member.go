@@ -243,6 +243,7 @@ func (m *Membership) confirm(ctx context.Context) error {
 	defer fail(nil)
 
 	run := func(call func(context.Context) error) {
+		pacing.GrowStack(false)
 		if err := m.repeat(ctx, call); err != nil {
 			fail(err)
 		}
