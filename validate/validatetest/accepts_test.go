@@ -23,6 +23,7 @@ func (e *errorTexts) Errorf(format string, args ...any) {
 }
 
 func TestCheckAccepts(t *testing.T) {
+	t.Parallel()
 	byProblems := func(accepts func(validate.Problems) bool) func(*validatetest.Case) (bool, error) {
 		return func(c *validatetest.Case) (bool, error) {
 			problems, err := c.Problems()

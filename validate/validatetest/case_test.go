@@ -14,6 +14,7 @@ import (
 )
 
 func TestCases(t *testing.T) {
+	t.Parallel()
 	validatetest.Run(t, (*validatetest.Case).Problems)
 	for name, c := range validatetest.Cases() {
 		if !strings.HasSuffix(c.Why, ".") && !strings.HasSuffix(c.Why, "?") {

@@ -15,6 +15,7 @@ import (
 
 // The drawn cases reach every error that the corpus has, except those about sets of links, and package validate passes.
 func TestCheckDrawsEveryError(t *testing.T) {
+	t.Parallel()
 	if testing.Short() {
 		t.Skip("draws many requests")
 	}
@@ -62,6 +63,7 @@ func rejecting(bad func(key *link.Key, value string) bool) func(*validatetest.Ca
 }
 
 func TestCorpusFindsStrictValidators(t *testing.T) {
+	t.Parallel()
 	for name, bad := range map[string]func(*link.Key, string) bool{
 		"booleans in small letters only": func(k *link.Key, v string) bool { return k.Type == link.TypeBoolean && v == "False" },
 		"the longest prefix":             func(k *link.Key, v string) bool { return k.MaxLength > 0 && len(v) == k.MaxLength },
@@ -147,6 +149,7 @@ func wantEveryPlace(t *testing.T, cases []validatetest.Case) {
 var laterEntry = regexp.MustCompile(`entry [2-9]`)
 
 func TestSeverityIsComparedByOption(t *testing.T) {
+	t.Parallel()
 	warningsAreErrors := func(c *validatetest.Case) (validate.Problems, error) {
 		problems, err := c.Problems()
 		for i := range problems {

@@ -140,6 +140,7 @@ func followCase(t *testing.T, name string, c *validatetest.Case) (values int) {
 
 // A hint that gives a value, applied, removes its problem and adds no error.
 func TestHintsHelp(t *testing.T) {
+	t.Parallel()
 	atLeast := func(t *testing.T, values, want int) {
 		t.Logf("%d values", values)
 		if values < want {

@@ -16,6 +16,7 @@ import (
 )
 
 func TestNearlyValid(t *testing.T) {
+	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
 		n := validatetest.NearlyValid().Draw(t, "nearly")
 		for _, p := range validate.Create(n.Valid, nil) {
@@ -34,6 +35,7 @@ func TestNearlyValid(t *testing.T) {
 
 // Every fault is drawn, and so is every mode.
 func TestNearlyValidDistribution(t *testing.T) {
+	t.Parallel()
 	if testing.Short() {
 		t.Skip("draws many requests")
 	}

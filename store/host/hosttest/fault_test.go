@@ -176,6 +176,7 @@ func TestFaultsOfOptionalInterfaces(t *testing.T) {
 
 // These checks let goroutines wait for a lock, so they need real time.
 func TestFaultsAtLocks(t *testing.T) {
+	t.Parallel()
 	for p, opts := range map[planted]*Options{
 		{"a refusal keeps the lock", "fetch", "a method of the server does not return"}:         {Timeout: time.Second, Quiet: time.Millisecond},
 		{"the check is before the lock", "late", "between the check of a Fetch and its append"}: {Quiet: time.Second},

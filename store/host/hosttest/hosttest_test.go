@@ -95,6 +95,7 @@ func TestFlawsAreFound(t *testing.T) {
 }
 
 func TestEarlyFenceIsFound(t *testing.T) {
+	t.Parallel()
 	for name, watches := range map[string]bool{"a producer has asked before": false, "the watch is late": true} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

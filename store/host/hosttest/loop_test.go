@@ -99,6 +99,7 @@ func (s batchServer) copyBatch(ctx context.Context, job *host.Job, from int64) (
 }
 
 func TestRightLoopsPass(t *testing.T) {
+	t.Parallel()
 	for _, traits := range []string{
 		"copies one batch",
 		"goes on, and prepares the log each time",
@@ -129,6 +130,7 @@ func TestFaultsOfLoops(t *testing.T) {
 
 // The second call of Fetch waits for a lock, so this needs real time.
 func TestAWrongOrderOfDescriptionsIsFound(t *testing.T) {
+	t.Parallel()
 	for _, traits := range []string{"describes the source first", "describes the source first, and prepares the log each time"} {
 		t.Run(traits, func(t *testing.T) {
 			t.Parallel()

@@ -1,5 +1,17 @@
 package hosttest_test
 
-import "github.com/clusterlink-go/clusterlink/internal/testutil"
+import (
+	"flag"
+	"testing"
+
+	"github.com/clusterlink-go/clusterlink/internal/testutil"
+)
 
 func init() { testutil.Relax() }
+
+func TestMain(m *testing.M) {
+	if err := flag.Set("test.parallel", "8"); err != nil { // unless the command line says otherwise; many checks wait in real time
+		panic(err)
+	}
+	m.Run()
+}
