@@ -9,9 +9,17 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/clusterlink-go/clusterlink/internal/check/tree"
 )
 
-func TestAPI(t *testing.T) { Check(t, "internal/check/apitest/testdata") }
+func TestAPI(t *testing.T) {
+	// go test repeats a test if a directory that it has read has changed. It does not see what go list reads.
+	if err := tree.Walk("../../..", func(string) error { return nil }); err != nil {
+		t.Fatal(err)
+	}
+	Check(t, "internal/check/apitest/testdata")
+}
 
 func lines(t *testing.T, src string) []string {
 	t.Helper()
