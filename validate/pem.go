@@ -15,7 +15,7 @@ var (
 	rulePEMMarker = &Rule{
 		Code: "pem-marker", Severity: SeverityWarning, Confidence: link.Observed, Source: "APACHE DefaultSslEngineFactory.java; KRUN",
 		Title:   "A PEM marker is not standard.",
-		Why:     "Kafka accepts any number of hyphens, but other tools need five; and it ignores a block without whitespace after its markers.",
+		Why:     "Kafka accepts any number of hyphens, but other tools need five; and it ignores a block without whitespace after its markers, without its END, or before another on its line.",
 		Cure:    "Use five hyphens on each side, and a line break after each marker.",
 		Example: exampleWith("security.protocol=SSL", "ssl.truststore.type=PEM", "ssl.truststore.certificates=----BEGIN CERTIFICATE----- MIIB -----END CERTIFICATE-----"),
 	}
@@ -30,7 +30,7 @@ var (
 		Code: "pem-escaped-line-ends", Severity: SeverityError, Confidence: link.Documented, Source: "APACHE DefaultSslEngineFactory.java",
 		Title:   "The PEM text contains \\n as two characters instead of line breaks.",
 		Why:     "Kafka finds no entry and rejects it.",
-		Cure:    "Replace each \\n with a line break or a space.",
+		Cure:    "Replace each \\n with a line break.",
 		Example: exampleWith("security.protocol=SSL", "ssl.truststore.type=PEM", `ssl.truststore.certificates=-----BEGIN CERTIFICATE-----\nMIIB\n-----END CERTIFICATE-----`),
 	}
 	rulePEMCut = &Rule{
@@ -93,7 +93,7 @@ var (
 		Code: "pem-lines-joined", Severity: SeverityError, Confidence: link.Documented, Source: "APACHE DefaultSslEngineFactory.java",
 		Title:   "There is no whitespace after a PEM marker.",
 		Why:     "Kafka finds no entry and rejects it.",
-		Cure:    "Add a line break or a space after each marker.",
+		Cure:    "Add a line break after each marker.",
 		Example: exampleWith("security.protocol=SSL", "ssl.truststore.type=PEM", "ssl.truststore.certificates=-----BEGIN CERTIFICATE-----MIIB-----END CERTIFICATE-----"),
 	}
 )
@@ -141,6 +141,8 @@ func checkPEM(r *report, e *link.Config, s *spec, v string, idle bool) []byte {
 		add(rulePEMOrder, "contains a certificate that is not followed by that of its issuer", rulePEMOrder.Cure)
 	case fault == pem.Sound && pem.JoinedMarker(v):
 		add(rulePEMMarker, "has no line break or space after a marker, so Kafka ignores that block", rulePEMJoined.Cure)
+	case fault == pem.Sound && !abridged && strings.Count(v, "-BEGIN "+kind) > len(blocks) && !text.Templated(v):
+		add(rulePEMMarker, "has a "+what+" that Kafka ignores, because it shares its line with the next one or is damaged", "Copy each block whole, and put a line break after it.")
 	case fault == pem.Sound && !pem.EvenDashes(v):
 		add(rulePEMMarker, "has a marker without five hyphens on each side", markers)
 	case fault == pem.Sound:

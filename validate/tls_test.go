@@ -147,6 +147,8 @@ func TestPEMTexts(t *testing.T) {
 	base64 := strings.Repeat("MIIBa+/0", 8)
 	for v, want := range map[string]string{
 		begin + " MIIB " + end: "", begin + "\nMIIB\n" + end + "\n" + begin + "\nMIIB\n" + end: "", begin + " MIIB " + end + begin + " MIIB " + end: "pem-marker", begin + "MIIB" + end + begin + "MIIB" + end: "pem-lines-joined", begin + `\nMIIB\n` + end: "pem-escaped-line-ends",
+		begin + " MIIB " + end + " " + begin + " MIIB " + end: "pem-marker", begin + " MIIB " + end + "\n" + begin + " MIIB " + end: "",
+		begin + "\nMIIB\n" + end + "\n" + begin + "\nMIIB": "pem-marker", begin + "\nMIIB\n" + end + "\n" + begin + "\n${second}\n" + end: "",
 		begin + "\n" + `\n` + end: "pem-escaped-line-ends", begin + " MIIB": "pem-cut-off", begin + "MIIB": "pem-lines-joined", begin + " ${body}": "", "${pem}": "", "----BEGIN CERTIFICATE----- MIIB " + end: "pem-marker", "-----BEGIN CERTIFICATE---- MIIB " + end: "pem-marker",
 		"-----BEGIN CERTIFICATE MIIB": "pem-cut-off", "-----BEGIN PUBLIC KEY----- MIIB -----END PUBLIC KEY-----": "pem-wrong-block", "-----BEGIN PRIVATE KEY----- MIIB -----END PRIVATE KEY-----": "pem-wrong-block",
 		"/etc/kafka/ca.pem": "pem-is-path", "ca.CRT": "pem-is-path", "a.cer": "pem-is-path", "a.key": "pem-is-path", "a.jks": "pem-is-path", "a.p12": "pem-is-path", "/etc/kafka": "pem-is-path", "/etc": "", "./a": "pem-is-path", "~/a": "pem-is-path", "file:a": "pem-is-path",

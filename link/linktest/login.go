@@ -168,7 +168,8 @@ func (c *configs) pem(kind string, lines []string, blocks int) string {
 	end := uniform.Pick(c.t, "line end", "\n", "\n", "\r\n", " ")
 	block := "-----BEGIN " + kind + "-----" + end + strings.Join(lines, end) + end + "-----END " + kind + "-----"
 	before := uniform.Pick(c.t, "text before the blocks", "", "", "subject=CN = link.example.com\n") // as openssl writes it
-	return before + strings.Join(slices.Repeat([]string{block}, blocks), end) + uniform.Pick(c.t, "last line end", "", strings.Trim(end, " "))
+	between := strings.ReplaceAll(end, " ", "\n")                                                    // Kafka reads only the last block of a line
+	return before + strings.Join(slices.Repeat([]string{block}, blocks), between) + uniform.Pick(c.t, "last line end", "", strings.Trim(end, " "))
 }
 
 // A self-signed certificate for link.example.com and its key, which protect nothing.
