@@ -123,6 +123,18 @@ func TestSlowCommitsOfAFailover(t *testing.T) {
 		p.wantResult(result, nil)
 		p.wantLogged("no time to renew", 1)
 	})
+	run(t, offsetTask, "the time for renewals ends in a read of the store", func(_ *testing.T, p *process) {
+		p.consume(60, "a")
+		p.settle()
+		p.pass(20 * time.Second)
+		p.slowCommits(eachOffset(time.Second))
+		result := p.failOver()
+		p.pass(4 * time.Second)
+		p.delays["Due"] = 2200 * time.Millisecond
+		p.pass(6 * time.Second)
+		p.wantResult(result, nil)
+		p.wantLogged("no time to renew", 1)
+	})
 	run(t, offsetTask, "it ends after three timeouts", func(_ *testing.T, p *process) {
 		p.expireOffsets(160)
 		p.delays["commit"] = time.Hour

@@ -43,9 +43,6 @@ type write struct {
 // It registers the topics before it checks them. So either the check sees a failover or a last sync, or that
 // finds the write and waits for it.
 func (e *Engine) write(ctx context.Context, a *scheduler.Attempt, l limit, items []*item, do func(context.Context, []*item) error) error {
-	if len(items) == 0 {
-		return nil
-	}
 	deadline := time.Now().Add(l.time)
 	ctx, end := context.WithDeadline(ctx, deadline)
 	defer end()
@@ -57,12 +54,12 @@ func (e *Engine) write(ctx context.Context, a *scheduler.Attempt, l limit, items
 	defer hostcall.Await(ctx, w.work)()
 	ctx = hostcall.WithWork(ctx, w.work)
 
-	due := e.stillDue(ctx, items)
-	if len(due) == 0 {
-		return nil
+	due, err := e.stillDue(ctx, items)
+	if err != nil || len(due) == 0 {
+		return err
 	}
 
-	err := ctx.Err()
+	err = ctx.Err()
 	if !time.Now().Before(deadline) { // after a suspension, the timer of ctx may not have fired yet
 		err = context.DeadlineExceeded
 	}
@@ -102,8 +99,10 @@ func IsWriteDue(ctx context.Context, topic string) bool {
 }
 
 // stillDue returns the items whose duties are due, sorted by topic, and fails the others. The store joins
-// concurrent reads. If it is slow all the same, the topics that it has answered for are written.
-func (e *Engine) stillDue(ctx context.Context, items []*item) (due []*item) {
+// concurrent reads. If it is slow all the same, the topics that it has answered for are written. If the caller's
+// time ends first, that is no fault of the store or of an item, but the error of the whole write.
+func (e *Engine) stillDue(ctx context.Context, items []*item) (due []*item, err error) {
+	began := time.Now()
 	l := limit{time: pacing.TaskWrite / 2, call: "a read of the store before a write", remedy: "no option raises that limit, so check the store"}
 	ctx, cancel := context.WithTimeout(ctx, l.time)
 	defer cancel()
@@ -130,12 +129,14 @@ func (e *Engine) stillDue(ctx context.Context, items []*item) (due []*item) {
 			due = append(due, it)
 		case errors.Is(context.Cause(ctx), shared.ErrOvertaken):
 			it.fail(shared.ErrOvertaken)
+		case !it.isSkipped && isLate(errs[i]) && time.Since(began) < l.time:
+			err = context.DeadlineExceeded
 		default:
 			it.fail(errs[i])
 		}
 	}
 	slices.SortFunc(due, func(a, b *item) int { return cmp.Compare(a.Topic, b.Topic) })
-	return due
+	return due, err
 }
 
 func (ws *writes) begin(items []*item, cancel context.CancelCauseFunc) *write {
