@@ -34,21 +34,19 @@ const nothingChecked = "nothing was checked: the target could not apply any even
 // check applies an edge's event to a target. The error cites the row with the expected
 // result.
 func check(target Target, s Edge) error {
-	what := func() string {
-		if s.Facts == 0 {
-			return fmt.Sprintf("%s in %s", s.On, s.From)
-		}
-		return fmt.Sprintf("%s in %s under %s", s.On, s.From, s.Facts)
+	what := fmt.Sprintf("%s in %s", s.On, s.From)
+	if s.Facts != 0 {
+		what += " under " + s.Facts.String()
 	}
 	accepted, err := target.Apply(s.On, s.Facts)
 	if err != nil {
-		return fmt.Errorf("%s: %w", what(), err)
+		return fmt.Errorf("%s: %w", what, err)
 	}
 	at, err := target.State()
 	want := s.Verdict != fsm.Reject
 	switch {
 	case err != nil:
-		return fmt.Errorf("after %s: %w", what(), err)
+		return fmt.Errorf("after %s: %w", what, err)
 	case accepted == want && at == s.To:
 		return nil
 	}
@@ -57,7 +55,7 @@ func check(target Target, s Edge) error {
 		why = ", by " + why
 	}
 	answer := map[bool]string{true: "accepted", false: "refused"}
-	return fmt.Errorf("%s is %s and leads to %s, want it %s and in %s%s", what(), answer[accepted], at, answer[want], s.To, why)
+	return fmt.Errorf("%s is %s and leads to %s, want it %s and in %s%s", what, answer[accepted], at, answer[want], s.To, why)
 }
 
 // after lists the events before the one that failed.
