@@ -99,8 +99,8 @@ func IsWriteDue(ctx context.Context, topic string) bool {
 }
 
 // stillDue returns the items whose duties are due, sorted by topic, and fails the others. The store joins
-// concurrent reads. If it is slow all the same, the topics that it has answered for are written. If the caller's
-// time ends first, that is no fault of the store or of an item, but the error of the whole write.
+// concurrent reads. If it is slow all the same, the topics that it has answered for are written. If ctx expires
+// before the reads reach their own limit, it returns [context.DeadlineExceeded] and does not fail the unanswered items.
 func (e *Engine) stillDue(ctx context.Context, items []*item) (due []*item, err error) {
 	began := time.Now()
 	l := limit{time: pacing.TaskWrite / 2, call: "a read of the store before a write", remedy: "no option raises that limit, so check the store"}
