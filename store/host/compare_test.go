@@ -118,6 +118,29 @@ func TestOtherRecordsFailTheMirrorTopic(t *testing.T) {
 	}
 }
 
+func TestAPromotionComparesEvenIfItsDrainRunsAtOnce(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		_, west := newSites(t)
+		west.createMirrors("dr", "t")
+		logs, opts := west.compareLogs()
+		west.run(opts)
+		settle()
+		time.Sleep(3050 * time.Millisecond) // between two calls of Fetch
+
+		logs.differ.Store(true)
+		release := host.HoldFollower(&west.monitor)
+		defer release()
+		west.on(fsm.Drain, func(ctx context.Context, job *host.Job) error {
+			defer release()
+			return logs.copy(ctx, job)
+		})
+		west.alter(link.Promote, "t")
+		settle()
+
+		west.wantOtherRecords("t")
+	})
+}
+
 func TestRecordsAreComparedAfterAnOutage(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		_, west := newSites(t)
