@@ -146,11 +146,7 @@ func checkBootstrap(r *report, h *half) {
 		r.add(ruleInboundBootstrap, h.valueOf(kBootstrap), "bootstrap.servers is not used on an INBOUND half: the other cluster opens the connection")
 	}
 	if h.conn == link.ConnectionOutbound && !text.IsNullWord(h.addresses) { // readAddresses reports such a word
-		listed := len(r.problems)
 		checkAddresses(r, h)
-		if len(r.problems) == listed && !r.mayReplace(h.addresses) && text.Templated(h.addresses) && strings.ContainsAny(h.addresses, "<${(@#!`") {
-			r.add(ruleOddHost, h.valueOf(kBootstrap), "bootstrap.servers contains a placeholder, which nothing replaces in a request to a cluster")
-		}
 	}
 }
 
@@ -190,7 +186,7 @@ func checkNoBootstrap(r *report, h *half) {
 
 // checkAddresses checks each address of the list, and reports the first problem of each kind.
 func checkAddresses(r *report, h *half) {
-	v := h.keys[kBootstrap].value
+	v, listed := h.keys[kBootstrap].value, len(r.problems)
 	var found [addr.Findings]bool
 	malformed := func(what, hint string) {
 		found[addr.Bad] = true
@@ -228,6 +224,9 @@ func checkAddresses(r *report, h *half) {
 		malformed("is "+show(v)+", which contains no address", ruleNoBootstrap.Cure)
 	} else if empty > 0 {
 		checkEmptyItem(r, h.opts.Edition, &h.req.Configs[h.keys[kBootstrap].entry-1])
+	}
+	if len(r.problems) == listed && !r.mayReplace(h.addresses) && text.Templated(h.addresses) && strings.ContainsAny(h.addresses, "<${(@#!`") {
+		r.add(ruleOddHost, h.valueOf(kBootstrap), "bootstrap.servers contains a placeholder, which nothing replaces in a request to a cluster")
 	}
 	checkHost(r, h)
 }

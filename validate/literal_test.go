@@ -4,6 +4,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/clusterlink-go/clusterlink/link"
@@ -104,5 +105,19 @@ func TestLiteralAddress(t *testing.T) {
 				t.Errorf("%s, want %q", got, want)
 			}
 		})
+	}
+}
+
+func TestPlaceholderInAnAddressBesideAProblemOfItsCluster(t *testing.T) {
+	for other, configs := range map[string][]string{
+		"cloud-protocol":  nil,
+		"cloud-mechanism": {"security.protocol", "SASL_SSL", "sasl.mechanism", "SCRAM-SHA-512"},
+	} {
+		req := link.NewCreateRequest(append(configs, "bootstrap.servers", "${HOST}:9092")...)
+		req.SourceClusterID = "lkc-east"
+		got := codesOf(Create(req, &Options{Literal: true}))
+		if !strings.Contains(got, "bootstrap-odd-host") || !strings.Contains(got, other) {
+			t.Errorf("%s, want bootstrap-odd-host and %s", got, other)
+		}
 	}
 }
