@@ -183,7 +183,7 @@ func Alter(current *Current, req *link.AlterConfigsRequest, opts *Options) Probl
 
 // Update checks a request to set one config of a link. It is like [Alter] with one
 // change, whose name is in the path and which must have a value. The
-// operation of the change is ignored.
+// operation of the change is ignored here, but not by [ApplyChanges].
 func Update(current *Current, change link.ConfigChange, opts *Options) Problems {
 	found := change.Findings()
 	if unreadable(found) {
