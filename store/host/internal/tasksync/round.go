@@ -71,8 +71,8 @@ func (r *rounds) Do(ctx context.Context, a *scheduler.Attempt) (scheduler.Pause,
 		return r.round(ctx, a, gains)
 	}
 	if r.shown != "" || r.unsure || gains != r.gains {
-		if err := r.clear(ctx, gains); err != nil {
-			return 0, err
+		if err := r.clear(ctx, gains); err != nil || r.unsure { // no other process would remove an error that arrives late
+			return r.period(), err
 		}
 	}
 	r.topics.noteUnused(r.name, gains)
@@ -214,16 +214,16 @@ func (r *rounds) show(ctx context.Context, code link.TaskErrorCode, message stri
 }
 
 func (r *rounds) clear(ctx context.Context, gains int) error {
-	removes := false
+	mayArrive := false // it can't if the task is no longer due, because a report names the revision of its link
 	err := r.changeTask(ctx, r.link, r.name, func(stored fsm.TaskStatus) (link.TaskErrorCode, string) {
 		if r.owns(stored, gains) {
-			removes = stored.Error != ""
+			mayArrive = stored.Error == ""
 			return "", ""
 		}
 		return stored.Error, stored.Message
 	})
 	if err == nil {
-		r.shown, r.gains, r.unsure = "", gains, r.unsure && !removes
+		r.shown, r.gains, r.unsure = "", gains, r.unsure && mayArrive
 	}
 	return err
 }

@@ -174,6 +174,31 @@ func TestAProcessRemovesOnlyItsOwnError(t *testing.T) {
 	}
 }
 
+func TestAnUnansweredReportOutlastsTheLastTopic(t *testing.T) {
+	late := fsm.TaskStatus{State: link.TaskInError, Error: link.TaskAuthorizationError, Message: "denied"}
+	for name, change := range map[string]func(*process){
+		"it arrives late":      func(p *process) { *p.task(offsetTask) = late },
+		"its link is replaced": func(p *process) { p.link.ID = link.ID{2} },
+	} {
+		run(t, offsetTask, name, func(t *testing.T, p *process) {
+			p.fetch("a") // another process has the link
+			p.fail("remote offsets", errDenied)
+			p.fail("ReportTask", kv.ErrUnknownOutcome)
+			p.pass(period)
+			p.RemoveTopic("dr", "a")
+			p.fail("ReportTask", nil)
+			p.pass(2 * period)
+
+			change(p)
+			p.pass(period)
+			p.wantTask(offsetTask, "", "")
+			if p.Len() != 0 {
+				t.Error("the process still keeps a sync for the link")
+			}
+		})
+	}
+}
+
 func TestAProcessThatGetsALinkWithoutTopics(t *testing.T) {
 	run(t, offsetTask, "removes the error of their last host", func(_ *testing.T, p *process) {
 		*p.task(offsetTask) = errorOfAnother
