@@ -45,30 +45,13 @@ func blockPattern(kind string) *regexp.Regexp {
 	return regexp.MustCompile(marker("BEGIN") + `(?:` + space + `*[^\r\n]*:[^\r\n]*[\r\n]+)*([a-zA-Z0-9/+= \t\n\v\f\r]*)` + marker("END"))
 }
 
-// findBlocks returns the matches of [blocks]. That pattern is slow, so it is not used for blocks as tools write them.
-func findBlocks(v, kind string) (found [][]string) {
-	const letters = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789/+=\r\n"
-	for rest := v; strings.Contains(rest, "-"); {
-		block := rest[strings.Index(rest, "-"):]
-		inside, begins := strings.CutPrefix(block, "-----BEGIN "+kind+"-----")
-		text, after, _ := strings.Cut(inside, "-----END "+kind+"-----")
-		endsLines := strings.IndexAny(text, "\r\n") == 0 && strings.IndexAny(after, "\r\n") == 0
-		if !begins || !endsLines || strings.TrimLeft(text, letters) != "" {
-			return blocks[kind].FindAllStringSubmatch(v, -1)
-		}
-		rest = strings.TrimLeft(after, " \t\n\v\f\r")
-		found = append(found, []string{block[:len(block)-len(rest)], strings.TrimLeft(text, "\r\n")})
-	}
-	return found
-}
-
 // shortest is the length of a short certificate, in bytes. Anything shorter is an example in place
 // of a certificate or key.
 const shortest = 128
 
 // Read reads the blocks of a kind as Kafka does, and returns their data and the first fault.
 func Read(v, kind string) ([][]byte, Fault) {
-	found := findBlocks(v+"\n", kind)
+	found := blocks[kind].FindAllStringSubmatch(v+"\n", -1)
 	if found == nil {
 		return nil, NoBlock
 	}

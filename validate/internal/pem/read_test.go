@@ -7,39 +7,9 @@ import (
 	"crypto/x509/pkix"
 	"encoding/base64"
 	"math/big"
-	"math/rand/v2"
-	"slices"
 	"strings"
 	"testing"
 )
-
-func TestFindBlocksAgreesWithThePattern(t *testing.T) {
-	random := rand.New(rand.NewPCG(1, 2))
-	for _, kind := range []string{Certificate, PrivateKey} {
-		parts := []string{"-----BEGIN " + kind + "-----", "\n", "QQ==", "\n", "-----END " + kind + "-----", "\n"}
-		others := append([]string{"", "\r", "\r\n", " ", "\v", "-", ":", "a: b\n", "BEGIN", "END", "\u2028", kind}, parts...)
-		for range 3000 {
-			text := slices.Repeat(parts, 1+random.IntN(3))
-			for range random.IntN(5) {
-				at := random.IntN(len(text))
-				text = slices.Replace(text, at, at+random.IntN(2), others[random.IntN(len(others))])
-			}
-			wantBlocksOfThePattern(t, strings.Join(text, ""), kind)
-		}
-	}
-}
-
-func FuzzFindBlocks(f *testing.F) {
-	f.Add(strings.Repeat("a: b\n-----BEGIN CERTIFICATE-----\nQQ==\n-----END CERTIFICATE-----\n", 2))
-	f.Fuzz(func(t *testing.T, v string) { wantBlocksOfThePattern(t, v, Certificate) })
-}
-
-func wantBlocksOfThePattern(t *testing.T, v, kind string) {
-	t.Helper()
-	if got, want := findBlocks(v, kind), blocks[kind].FindAllStringSubmatch(v, -1); !slices.EqualFunc(got, want, slices.Equal) {
-		t.Fatalf("%q has the blocks %q, want %q", v, got, want)
-	}
-}
 
 func TestRead(t *testing.T) {
 	block := func(kind, text string) string {
