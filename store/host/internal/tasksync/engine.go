@@ -59,6 +59,7 @@ type Seam interface {
 	GetLink(ctx context.Context, name string) (store.Link, error)
 	ListMirrors(ctx context.Context, q store.MirrorQuery) (store.MirrorPage, error)
 	AutoCreateMirror(ctx context.Context, l *store.Link, sourceTopic string) error
+	RosterSeen() kv.Revision
 }
 
 // The kinds of the engine's subjects in the scheduler.

@@ -14,6 +14,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/store/host/internal/scheduler"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/tasksync"
 	"github.com/clusterlink-go/clusterlink/store/internal/linktask"
+	"github.com/clusterlink-go/clusterlink/store/kv"
 	"github.com/clusterlink-go/clusterlink/validate"
 )
 
@@ -193,6 +194,8 @@ func (p *process) ReportTask(ctx context.Context, _ string, r store.TaskReport, 
 	})
 	return l, err
 }
+
+func (p *process) RosterSeen() kv.Revision { return kv.Revision(p.roster.Load()) }
 
 // ListMirrors returns pages of one topic.
 func (p *process) ListMirrors(ctx context.Context, q store.MirrorQuery) (store.MirrorPage, error) {

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -47,6 +48,8 @@ type process struct {
 	t   *testing.T
 	cfg tasksync.Config
 	log logLines
+
+	roster atomic.Uint64
 
 	mu            sync.Mutex
 	link          store.Link // as it is stored

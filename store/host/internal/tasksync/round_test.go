@@ -130,6 +130,7 @@ func TestWhoReplacesTheErrorOfASharedTask(t *testing.T) {
 		"a worse error":                  {inUse, failWith(errDenied), "denied"},
 		"not a process with a new topic": {errorOfAnother, func(p *process) { p.fetch("b") }, "of another process"},
 		"not one that loses its topics":  {errorOfAnother, func(p *process) { p.RemoveTopic("dr", "a") }, "of another process"},
+		"not one that sees a host leave": {errorOfAnother, func(p *process) { p.roster.Add(1) }, "of another process"},
 		"one that gets the link":         {errorOfAnother, (*process).start, ""},
 		"one that takes a topic over":    {errorOfAnother, func(p *process) { p.term++; p.fetch("b") }, ""},
 		"one that gets both":             {errorOfAnother, func(p *process) { p.term++; p.fetch("b"); p.start() }, ""},
@@ -204,5 +205,14 @@ func TestAProcessThatGetsALinkWithoutTopics(t *testing.T) {
 		*p.task(offsetTask) = errorOfAnother
 		p.start()
 		p.wantTask(offsetTask, "", "")
+	})
+	run(t, offsetTask, "removes an error once after a host has left", func(_ *testing.T, p *process) {
+		p.start()
+		p.roster.Add(1)
+		for _, want := range []link.TaskErrorCode{"", errorOfAnother.Error} {
+			*p.task(offsetTask) = errorOfAnother
+			p.pass(period)
+			p.wantTask(offsetTask, want, "")
+		}
 	})
 }

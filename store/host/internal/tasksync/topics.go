@@ -59,6 +59,9 @@ type topicSync struct {
 	// term is the newest term of the topics. gains counts the times that work of another process may have come.
 	term  kv.Revision
 	gains int
+	// roster is the last result of RosterSeen. A host that has left may have stored an error for a topic that nobody
+	// takes over, so each change is a gain for the process that has the link.
+	roster kv.Revision
 	// busy has the tasks that may still have to remove an error.
 	busy    map[link.TaskName]bool
 	waiting []*item // for their last sync
@@ -267,6 +270,9 @@ func (s *topicSync) endIfDone() {
 func (s *topicSync) size() (topics, gains int) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	if roster := s.cfg.Seam.RosterSeen(); s.hasLink && roster != s.roster {
+		s.roster, s.gains = roster, s.gains+1
+	}
 	return len(s.topics), s.gains
 }
 
