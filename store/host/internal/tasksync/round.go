@@ -214,7 +214,8 @@ func (r *rounds) show(ctx context.Context, code link.TaskErrorCode, message stri
 }
 
 func (r *rounds) clear(ctx context.Context, gains int) error {
-	mayArrive := false // it can't if the task is no longer due, because a report names the revision of its link
+	// An unanswered report can't arrive once the task is no longer due: the store rejects its old revision of the link.
+	mayArrive := false
 	err := r.changeTask(ctx, r.link, r.name, func(stored fsm.TaskStatus) (link.TaskErrorCode, string) {
 		if r.owns(stored, gains) {
 			mayArrive = stored.Error == ""

@@ -59,8 +59,8 @@ type topicSync struct {
 	// term is the newest term of the topics. gains counts the times that work of another process may have come.
 	term  kv.Revision
 	gains int
-	// roster is the last result of RosterSeen. A host that has left may have stored an error for a topic that nobody
-	// takes over, so each change is a gain for the process that has the link.
+	// roster is the last result of RosterSeen. The process that has the link raises gains when it changes, and so removes
+	// the error of a host that has left, even if that host's topics are no longer copied.
 	roster kv.Revision
 	// busy has the tasks that may still have to remove an error.
 	busy    map[link.TaskName]bool
