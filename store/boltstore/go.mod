@@ -3,7 +3,7 @@ module github.com/clusterlink-go/clusterlink/store/boltstore
 go 1.26.0
 
 require (
-	github.com/clusterlink-go/clusterlink v0.0.0-20261231191259-e26627605ac5
+	github.com/clusterlink-go/clusterlink v0.0.0-20261231211415-9433596d0345
 	go.etcd.io/bbolt v1.5.0
 )
 
