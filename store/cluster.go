@@ -60,8 +60,6 @@ type Cluster struct {
 	collecting sync.Map
 
 	roster *roster.Roster
-	// rosterSeen is the revision of the roster that Work has last followed.
-	rosterSeen atomic.Uint64
 	// interrupted is the identity of an iteration of Work that failed; the next one continues it.
 	interrupted atomic.Pointer[roster.Identity]
 	// outage is set while an iteration of Work has stopped all work and tries to start again.

@@ -8,6 +8,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store/internal/linktask"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
 
@@ -81,6 +82,8 @@ type WriteOptions struct {
 	tenure tenure
 	// asksSource lets a reversal end only if its source is still read-only, even without [fsm.Policy].AwaitFence.
 	asksSource bool
+	// failing is stored with the report of a task.
+	failing linktask.Failing
 }
 
 // ReportLink reports whether the host can reach the other cluster of a link. The events are

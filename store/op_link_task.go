@@ -1,6 +1,7 @@
 package store
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strings"
@@ -8,6 +9,8 @@ import (
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/internal/lib/taskkeys"
 	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store/internal/linktask"
+	"github.com/clusterlink-go/clusterlink/store/internal/roster"
 )
 
 // Tasks are the four tasks of a link half, in the order of [link.TaskNames]. It is a
@@ -102,9 +105,51 @@ func (c *Cluster) ReportTask(ctx context.Context, linkName string, report TaskRe
 	report.Message = cut(report.Message)
 	return c.changeLink(ctx, linkName, report.Event, opts, func(r *linkRecord) error {
 		next, verdict := fsm.StepTask(r.Tasks[at], report.Event, facts, report.Error, report.Message)
-		r.Tasks[at] = next
+		r.Tasks[at], r.failing[at] = next, valueOrZero(opts).failing
 		return verdict.Err(fsm.Task(), report.Event)
 	})
+}
+
+func (s hostSeam) ReportRound(ctx context.Context, l *Link, task link.TaskName, round linktask.Round, prunes bool) error {
+	r, err := s.c.readLink(ctx, l.Name)
+	if err := cmp.Or(err, checkRevision(l.Revision, r.Revision)); err != nil {
+		return err
+	}
+
+	at := slices.Index(link.TaskNames(), task)
+	stored, before := r.Tasks[at], r.failing[at].For(r.Tasks[at])
+	var idle uint64
+	var unread error // must not hide the round's own error
+	if others := (before.InError | before.InUse) &^ round.Shares; prunes && others != 0 {
+		idle, unread = s.c.idleShares(ctx, &r, others)
+	}
+
+	failing := before.With(linktask.Round{Shares: idle}).With(round)
+	code, message := failing.Shown(stored, round)
+	events := linktask.Events(stored, code, cut(message))
+	if events == nil && failing != before { // only the shares change
+		events = []fsm.Event{fsm.EventTaskError}
+	}
+	for _, event := range events {
+		report := TaskReport{Task: task, Event: event, Error: code, Message: message}
+		if r.Link, err = s.c.ReportTask(ctx, l.Name, report, &WriteOptions{IfRevision: r.Revision, failing: failing}); err != nil {
+			return err
+		}
+	}
+	return unread
+}
+
+// idleShares returns those of the shares in which no mirror topic of a link is copied.
+func (c *Cluster) idleShares(ctx context.Context, l *linkRecord, shares uint64) (uint64, error) {
+	for m, err := range c.mirrors(ctx, l, MirrorQuery{Link: l.Name}) {
+		if err != nil || shares == 0 {
+			return 0, err
+		}
+		if slices.ContainsFunc(fsm.MirrorDuties(m.State, l.State), func(d fsm.Duty) bool { return d.Kind == fsm.Fetch }) {
+			shares &^= 1 << roster.ShareOf(m.Topic)
+		}
+	}
+	return shares, nil
 }
 
 // maxTaskMessage is the longest message of a task, in bytes.

@@ -46,7 +46,6 @@ func (w *worker) yieldDifferences(ctx context.Context) error {
 		return roster.ErrEvicted
 	}
 	w.c.outage.Store(nil)
-	w.c.rosterSeen.Store(uint64(w.view.rosterRevision))
 
 	marked := w.member.MarkSurplus(w.view.roster)
 	if err := w.stopLost(w.yieldedIDs()...); err != nil {

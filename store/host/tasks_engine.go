@@ -21,6 +21,7 @@ func (h *host) newEngine() *tasksync.Engine {
 		WarnOnce:         h.warnOnce,
 		HasCopier:        func() bool { return h.copier.Load() != nil },
 		IsBlocked:        h.isBlocked,
+		OwnLink:          h.links.get,
 		Go:               h.readers.goroutines.Go, // only attempts call it, and these end before Run waits for the goroutines
 		AskSourceCluster: h.askSourceCluster,
 		TransportError:   transportError,

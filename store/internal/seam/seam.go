@@ -7,8 +7,10 @@ import (
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/internal/hostcall"
+	"github.com/clusterlink-go/clusterlink/store/internal/linktask"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
 
@@ -50,14 +52,15 @@ type Store interface {
 	// RenewCaughtUp raises the stored [store.CopyState].CaughtUp of a topic with this revision. It needs no duty: that the
 	// topic was caught up stays true, whoever has its work now.
 	RenewCaughtUp(ctx context.Context, linkName, topic string, revision kv.Revision, at time.Time) error
+	// ReportRound adds a round to the state of a task, at the revision of l. If prunes is set, it also removes the errors
+	// of shares whose topics are no longer copied, for which it may read all mirror topics of the link.
+	ReportRound(ctx context.Context, l *store.Link, task link.TaskName, round linktask.Round, prunes bool) error
 
 	// KeyOutage returns since when keys are missing under [store.Options].StartWithoutKeys, and why. Otherwise the error is nil.
 	KeyOutage() (since time.Time, _ error)
 
 	// CountHosts returns the number of processes that share the cluster's work.
 	CountHosts(ctx context.Context) (int, error)
-	// RosterSeen changes when Work sees that a host has joined or left, or that shares have moved. It reads nothing.
-	RosterSeen() kv.Revision
 
 	// WithPeer connects to the other cluster and calls ask, whose peer is valid until it returns. It uses the address
 	// and the login of l, as Work has yielded it, and reads and stores nothing.

@@ -192,7 +192,7 @@ func (r *apartRead[T]) alone(ctx context.Context, it *item) (zero T, _ error) {
 		return zero, r.skip(it)
 	}
 
-	topics, _ := r.size()
+	topics := r.size()
 	wasDone := false // a read gets one period to notice the end of its context
 	result, err := r.call(ctx, []*item{it}, max(aloneWait, 2*before.alone), func(returned <-chan struct{}) error {
 		if !wasDone {
@@ -228,8 +228,7 @@ func (r *apartRead[T]) holdsUpOthers(topics int) bool {
 		return true
 	}
 	if r.attempt != r.promptAttempt.Load() { // a round holds up only the topics that have come since
-		now, _ := r.size()
-		return now > topics
+		return r.size() > topics
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()

@@ -10,6 +10,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/scheduler"
+	"github.com/clusterlink-go/clusterlink/store/internal/linktask"
 	"github.com/clusterlink-go/clusterlink/store/internal/pacing"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
@@ -29,6 +30,8 @@ type Config struct {
 	// some seconds.
 	HasCopier func() bool
 	IsBlocked func(topic string) bool
+	// OwnLink returns the newest version of a link whose own work this process has, or nil. It reads nothing.
+	OwnLink func(name string) *store.Link
 	// Go makes a call in a goroutine, for which the host waits when it ends.
 	Go func(call func())
 
@@ -51,7 +54,6 @@ type Config struct {
 type Cluster interface {
 	Due(ctx context.Context, d store.Duty) (bool, error)
 	PeerTopic(ctx context.Context, id link.ID, topic string) (store.PeerTopic, error)
-	ReportTask(ctx context.Context, linkName string, r store.TaskReport, opts *store.WriteOptions) (store.Link, error)
 }
 
 // Seam is the part of a seam.Store that an [Engine] uses.
@@ -59,7 +61,7 @@ type Seam interface {
 	GetLink(ctx context.Context, name string) (store.Link, error)
 	ListMirrors(ctx context.Context, q store.MirrorQuery) (store.MirrorPage, error)
 	AutoCreateMirror(ctx context.Context, l *store.Link, sourceTopic string) error
-	RosterSeen() kv.Revision
+	ReportRound(ctx context.Context, l *store.Link, task link.TaskName, round linktask.Round, prunes bool) error
 }
 
 // The kinds of the engine's subjects in the scheduler.

@@ -10,13 +10,13 @@ import (
 )
 
 func TestWhenALinkIsForgotten(t *testing.T) {
-	removeLink := func(p *process) { p.RemoveLink(new(p.link)) }
+	removeLink := func(p *process) { p.hasLink = false; p.RemoveLink(new(p.link)) }
 	removeTopic := func(p *process) { p.RemoveTopic("dr", "a") }
 	pause := func(p *process) {
 		p.link.State.Paused = true
 		p.SetLink(new(p.link))
 	}
-	failReports := func(p *process) { p.fail("ReportTask", errBroken) }
+	failReports := func(p *process) { p.fail("ReportRound", errBroken) }
 	for name, c := range map[string]struct {
 		steps []func(*process)
 		links int

@@ -14,7 +14,6 @@ import (
 	"github.com/clusterlink-go/clusterlink/store/host/internal/scheduler"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/tasksync"
 	"github.com/clusterlink-go/clusterlink/store/internal/linktask"
-	"github.com/clusterlink-go/clusterlink/store/kv"
 	"github.com/clusterlink-go/clusterlink/validate"
 )
 
@@ -179,23 +178,29 @@ func (p *process) GetLink(ctx context.Context, _ string) (store.Link, error) {
 	return read(ctx, p, "GetLink", false, nil, func(*cluster) store.Link { return p.link })
 }
 
-func (p *process) ReportTask(ctx context.Context, _ string, r store.TaskReport, _ *store.WriteOptions) (l store.Link, err error) {
-	var facts fsm.Facts
-	if r.Error == link.TaskConsumerGroupInUse {
-		facts = fsm.GroupActive
-	}
-	err = p.write(ctx, "ReportTask", nil, func() {
-		next, verdict := fsm.StepTask(*p.task(r.Task), r.Event, facts, r.Error, r.Message)
-		if err := verdict.Err(fsm.Task(), r.Event); err != nil {
-			p.t.Error(err)
+func (p *process) ReportRound(ctx context.Context, _ *store.Link, name link.TaskName, round linktask.Round, prunes bool) error {
+	return p.write(ctx, "ReportRound", nil, func() {
+		failing := p.failing.For(*p.task(name))
+		if prunes {
+			failing = failing.With(linktask.Round{Shares: ^p.copiedByOthers})
 		}
-		*p.task(r.Task) = next
-		l = p.link
+		p.failing = failing.With(round)
+		code, message := p.failing.Shown(*p.task(name), round)
+		*p.task(name) = fsm.TaskStatus{State: link.TaskActive, Error: code, Message: message}
+		if code != "" && code != link.TaskConsumerGroupInUse {
+			p.task(name).State = link.TaskInError
+		}
 	})
-	return l, err
 }
 
-func (p *process) RosterSeen() kv.Revision { return kv.Revision(p.roster.Load()) }
+func (p *process) ownLink(string) *store.Link {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if !p.hasLink {
+		return nil
+	}
+	return new(p.link)
+}
 
 // ListMirrors returns pages of one topic.
 func (p *process) ListMirrors(ctx context.Context, q store.MirrorQuery) (store.MirrorPage, error) {

@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strings"
 	"sync"
-	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -49,8 +48,6 @@ type process struct {
 	cfg tasksync.Config
 	log logLines
 
-	roster atomic.Uint64
-
 	mu            sync.Mutex
 	link          store.Link // as it is stored
 	term          kv.Revision
@@ -58,6 +55,10 @@ type process struct {
 	local, remote cluster
 	mirrored      []string // sorted
 	otherHalf     link.ID
+
+	hasLink        bool
+	failing        linktask.Failing
+	copiedByOthers uint64 // shares
 
 	// These are by the name of a call. calls has the arguments of each one.
 	calls  map[string][][]string
@@ -101,6 +102,7 @@ func newProcess(t *testing.T, task link.TaskName) *process {
 		},
 		HasCopier:        func() bool { return false },
 		IsBlocked:        func(string) bool { return false },
+		OwnLink:          p.ownLink,
 		AskSourceCluster: p.askSourceCluster,
 		TransportError:   func(err error) error { return errors.Join(store.ErrPeerUnreachable, err) },
 		Scheduler: scheduler.New(t.Context(), scheduler.Options{
@@ -138,6 +140,7 @@ func (p *process) pass(d time.Duration) {
 
 // start gives the process the work of the link itself, and waits for the first round.
 func (p *process) start() {
+	p.hasLink = true
 	p.SetLink(new(p.link))
 	p.pass(time.Second)
 }

@@ -64,17 +64,13 @@ func (n notDone) Describe() scheduler.Description {
 }
 
 func (n notDone) Do(ctx context.Context, _ *scheduler.Attempt) (scheduler.Pause, error) {
+	round := linktask.Round{Shares: linktask.AllShares}
 	if slices.Contains(n.cfg.Server.Own, n.name) { // perhaps only since this start
-		return scheduler.Finished, n.changeTask(ctx, n.link, n.name, func(stored fsm.TaskStatus) (link.TaskErrorCode, string) {
-			if stored.Message == notDoneMessage {
-				return "", ""
-			}
-			return stored.Error, stored.Message
-		})
+		return scheduler.Finished, n.changeTask(ctx, n.link, n.name, round, false, func(t fsm.TaskStatus) bool { return t.Message == notDoneMessage })
 	}
 
 	// It is repeated, because the probe sets the task ACTIVE when the other half appears.
-	return scheduler.Pause(scheduler.MaxBackoff), n.changeTask(ctx, n.link, n.name, func(fsm.TaskStatus) (link.TaskErrorCode, string) {
-		return link.TaskMisconfigurationError, notDoneMessage
-	})
+	round.Code, round.Message = link.TaskMisconfigurationError, notDoneMessage
+	err := n.changeTask(ctx, n.link, n.name, round, false, func(t fsm.TaskStatus) bool { return t.Message != notDoneMessage })
+	return scheduler.Pause(scheduler.MaxBackoff), err
 }

@@ -5,8 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
@@ -26,8 +26,6 @@ const (
 	// minPeriod is the shortest pause between two rounds. The first one waits as long, for the first probe and for
 	// the link's other topics.
 	minPeriod = time.Second
-	// maxMessage is shorter than the message that the store keeps, so that a process knows its own again.
-	maxMessage = 900
 	// maxTaskConflicts allows two reports of each of a link's four tasks.
 	maxTaskConflicts = 8
 )
@@ -47,10 +45,9 @@ type rounds struct {
 
 	failures     int // in a row
 	failingSince time.Time
-	shown        string // the message that this process has stored
-	gains        int    // of topics, when it last stored or cleared an error
-	// unsure is set from a failure to store an error, which may be stored all the same, until one is replaced.
-	unsure bool
+	hasShown     bool          // an error, in the last report
+	covered      atomic.Uint64 // the shares of the topics with which the round has begun
+	reported     uint64        // the shares of the last report
 }
 
 var _ scheduler.Explainer = (*rounds)(nil)
@@ -62,20 +59,17 @@ func (r *rounds) Describe() scheduler.Description {
 }
 
 func (r *rounds) Do(ctx context.Context, a *scheduler.Attempt) (scheduler.Pause, error) {
-	if r.topics == nil {
-		return r.round(ctx, a, 0)
+	if r.topics == nil || r.topics.size() > 0 {
+		return r.round(ctx, a)
 	}
 
-	n, gains := r.topics.size()
-	if n > 0 {
-		return r.round(ctx, a, gains)
-	}
-	if r.shown != "" || r.unsure || gains != r.gains {
-		if err := r.clear(ctx, gains); err != nil || r.unsure { // no other process would remove an error that arrives late
+	r.covered.Store(0)
+	if own := r.cfg.OwnLink(r.link.Name); r.hasShown || own != nil && taskOf(own, r.name).Error != "" {
+		if err := r.show(ctx, "", ""); err != nil {
 			return r.period(), err
 		}
 	}
-	r.topics.noteUnused(r.name, gains)
+	r.topics.noteUnused(r.name)
 	return r.period(), nil
 }
 
@@ -84,7 +78,8 @@ func (r *rounds) period() scheduler.Pause {
 	return scheduler.Pause(max(r.link.Duration(key), minPeriod))
 }
 
-func (r *rounds) round(ctx context.Context, a *scheduler.Attempt, gains int) (scheduler.Pause, error) {
+func (r *rounds) round(ctx context.Context, a *scheduler.Attempt) (scheduler.Pause, error) {
+	r.covered.Store(linktask.AllShares)
 	soon := min(r.period(), scheduler.Pause(scheduler.MaxBackoff))
 	now, stored, err := r.readTask(ctx, r.link, r.name)
 	switch {
@@ -93,7 +88,7 @@ func (r *rounds) round(ctx context.Context, a *scheduler.Attempt, gains int) (sc
 	case stored.Error == link.TaskRemoteLinkNotFound: // the probe clears that error (K5)
 		return soon, nil
 	case shared.LacksOtherHalf(&now): // the probe has skipped this task, because it had another error
-		return soon, r.show(ctx, link.TaskRemoteLinkNotFound, "", gains)
+		return soon, r.show(ctx, link.TaskRemoteLinkNotFound, "")
 	}
 
 	if r.failures == 0 {
@@ -113,19 +108,18 @@ func (r *rounds) round(ctx context.Context, a *scheduler.Attempt, gains int) (sc
 		return soon, nil
 	case err == nil:
 		r.failures = 0
-		if stored.Error == "" && r.shown == "" {
-			r.gains = gains
+		if stored.Error == "" && !r.hasShown {
 			return r.period(), nil
 		}
-		return r.period(), r.clear(ctx, gains)
+		return r.period(), r.show(ctx, "", "")
 	case !isStalled && errors.Is(err, shared.ErrOvertaken): // the link has changed, and the round begins again
 		r.failures = 0
 	case isStalled && stalled.Reason == link.TaskRemoteLinkNotFound:
 		r.failures = 0
-		return soon, r.show(ctx, stalled.Reason, "", gains)
+		return soon, r.show(ctx, stalled.Reason, "")
 	case isStalled && stalled.Reason != "": // a matter for users, and no failure of the host
 		r.failures = 0
-		return r.period(), r.show(ctx, stalled.Reason, stalled.Text(), gains)
+		return r.period(), r.show(ctx, stalled.Reason, stalled.Text())
 	case shared.IsExpected(err) && time.Since(r.failingSince) >= r.cfg.Timeout: // it no longer counts as waiting
 		return 0, fmt.Errorf("host: no round has succeeded for %v: %s", r.cfg.Timeout, err.Error())
 	}
@@ -156,11 +150,6 @@ func (r *rounds) workWatched(ctx context.Context, a *scheduler.Attempt) error {
 
 // Explain implements [scheduler.Explainer]: it shows that the task fails, with a text that contains nothing of the error.
 func (r *rounds) Explain(ctx context.Context, _ *scheduler.Attempt, err error, _ int) error {
-	gains := 0
-	if r.topics != nil {
-		_, gains = r.topics.size()
-	}
-
 	var limit string
 	if late, ok := errors.AsType[*lateError](err); ok {
 		limit = fmt.Sprintf(" Timeout: %v.", late.limit)
@@ -170,61 +159,36 @@ func (r *rounds) Explain(ctx context.Context, _ *scheduler.Attempt, err error, _
 	switch {
 	case r.failures == 0: // the work has not failed
 	case errors.Is(err, store.ErrPeerRefused):
-		return r.show(ctx, link.TaskAuthenticationError, "The remote cluster rejects the login.", gains)
+		return r.show(ctx, link.TaskAuthenticationError, "The remote cluster rejects the login.")
 	case errors.Is(err, store.ErrPeerUnreachable) && failing < 2*min(shared.ProbePeriod(r.link), time.Minute): // the probe may find that too
 	case errors.Is(err, store.ErrPeerUnreachable):
 		now, _, err := r.readTask(ctx, r.link, r.name)
 		if err != nil || now.State.Failures > 0 { // the state of the link will show it
 			return shared.IgnoreOvertaken(err)
 		}
-		return r.show(ctx, link.TaskInternalError, "The task can't reach the remote cluster."+limit, gains)
+		return r.show(ctx, link.TaskInternalError, "The task can't reach the remote cluster."+limit)
 	case shared.IsExpected(err) && failing < r.cfg.Timeout:
 	case r.failures >= scheduler.FailuresBeforeReason, failing >= r.cfg.Timeout:
 		what := "The task fails."
 		if failed, ok := errors.AsType[*aclError](err); ok {
 			what = failed.message + "."
 		}
-		return r.show(ctx, link.TaskInternalError, what+" The server's log has the reason."+limit, gains)
+		return r.show(ctx, link.TaskInternalError, what+" The server's log has the reason."+limit)
 	}
 	return nil
 }
 
-// owns reports whether this process may replace or remove a stored error. If processes share a task, each owns the
-// error that it has stored, or they would overwrite each other in every period. One that has gained topics owns any
-// error, because that may be of their last host, and so does one that is unsure of what it has stored. If the error
-// is of another process, that stores it again in the next round.
-func (r *rounds) owns(stored fsm.TaskStatus, gains int) bool {
-	return r.topics == nil || r.unsure || gains != r.gains || stored.Message == r.shown
-}
-
-func (r *rounds) show(ctx context.Context, code link.TaskErrorCode, message string, gains int) error {
-	message = strings.ToValidUTF8(message[:min(len(message), maxMessage)], "")
-	err := r.changeTask(ctx, r.link, r.name, func(stored fsm.TaskStatus) (link.TaskErrorCode, string) {
-		isWorse := stored.State == link.TaskActive && code != link.TaskConsumerGroupInUse
-		if stored.Error == "" || isWorse || r.owns(stored, gains) {
-			return code, message
-		}
-		return stored.Error, stored.Message
-	})
-	if err == nil {
-		r.shown, r.gains = message, gains
+// show stores the result of a round: an error, or a success if code is empty.
+func (r *rounds) show(ctx context.Context, code link.TaskErrorCode, message string) error {
+	round := linktask.Round{Shares: r.covered.Load(), Code: code, Message: message}
+	if r.topics != nil {
+		round.Shares &= sharesOf(r.topics.duties()) // the next host reports for a topic that has moved meanwhile
 	}
-	r.unsure = err != nil
-	return err
-}
-
-func (r *rounds) clear(ctx context.Context, gains int) error {
-	// An unanswered report can't arrive once the task is no longer due: the store rejects its old revision of the link.
-	mayArrive := false
-	err := r.changeTask(ctx, r.link, r.name, func(stored fsm.TaskStatus) (link.TaskErrorCode, string) {
-		if r.owns(stored, gains) {
-			mayArrive = stored.Error == ""
-			return "", ""
-		}
-		return stored.Error, stored.Message
-	})
+	// The link's host always prunes: the last host of a stopped topic may be lost, or its report may arrive late.
+	prunes := round.Shares != r.reported || r.cfg.OwnLink(r.link.Name) != nil
+	err := r.changeTask(ctx, r.link, r.name, round, prunes, func(fsm.TaskStatus) bool { return true })
 	if err == nil {
-		r.shown, r.gains, r.unsure = "", gains, r.unsure && mayArrive
+		r.hasShown, r.reported = code != "", round.Shares
 	}
 	return err
 }
@@ -247,35 +211,23 @@ func (e *Engine) readTask(ctx context.Context, l *store.Link, name link.TaskName
 	return now, taskOf(&now, name), nil
 }
 
-// changeTask gives a task the error that want returns for its stored state, or none. It never replaces the error of
-// the probe, and does nothing if the task is no longer due.
-func (e *Engine) changeTask(ctx context.Context, l *store.Link, name link.TaskName, want func(fsm.TaskStatus) (link.TaskErrorCode, string)) (err error) {
+// changeTask reports a round if isDue accepts the stored state of its task. It never replaces the error of the probe,
+// and does nothing if the task is switched off or its link has changed.
+func (e *Engine) changeTask(ctx context.Context, l *store.Link, name link.TaskName, round linktask.Round, prunes bool, isDue func(fsm.TaskStatus) bool) error {
 	// The tasks of a link share its record and often fail together, and the next failure may be a timeout away.
-	for range maxTaskConflicts {
-		if err = e.changeTaskOnce(ctx, l, name, want); !errors.Is(err, shared.ErrOvertaken) {
-			break
+	for attempt := 1; ; attempt++ {
+		now, stored, err := e.readTask(ctx, l, name)
+		if err != nil || stored.Error == link.TaskRemoteLinkNotFound || !isDue(stored) {
+			return shared.IgnoreOvertaken(err)
+		}
+
+		ctx, cancel := context.WithTimeout(ctx, e.cfg.StoreTimeout)
+		err = shared.MarkOvertaken(e.cfg.Seam.ReportRound(ctx, &now, name, round, prunes))
+		cancel()
+		if !errors.Is(err, shared.ErrOvertaken) || attempt == maxTaskConflicts {
+			return err
 		}
 	}
-	return err
-}
-
-func (e *Engine) changeTaskOnce(ctx context.Context, l *store.Link, name link.TaskName, want func(fsm.TaskStatus) (link.TaskErrorCode, string)) error {
-	now, stored, err := e.readTask(ctx, l, name)
-	if err != nil || stored.Error == link.TaskRemoteLinkNotFound {
-		return shared.IgnoreOvertaken(err)
-	}
-
-	ctx, cancel := context.WithTimeout(ctx, e.cfg.StoreTimeout)
-	defer cancel()
-	code, message := want(stored)
-	for _, event := range linktask.Events(stored, code, message) {
-		report := store.TaskReport{Task: name, Event: event, Error: code, Message: message}
-		now, err = e.cfg.Cluster.ReportTask(ctx, l.Name, report, &store.WriteOptions{IfRevision: now.Revision})
-		if err != nil {
-			return shared.MarkOvertaken(err)
-		}
-	}
-	return nil
 }
 
 func taskOf(l *store.Link, name link.TaskName) fsm.TaskStatus {

@@ -8,6 +8,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/shared"
+	"github.com/clusterlink-go/clusterlink/store/internal/roster"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
 
@@ -100,9 +101,9 @@ func TestTasksRestWithoutTheOtherHalf(t *testing.T) {
 func TestReportsOfATask(t *testing.T) {
 	run(t, aclTask, "a conflict is repeated at once", func(_ *testing.T, p *process) {
 		p.fail("acls", errDenied)
-		p.fail("ReportTask", kv.ErrConflict)
+		p.fail("ReportRound", kv.ErrConflict)
 		p.start()
-		p.wantCount("ReportTask", 8)
+		p.wantCount("ReportRound", 8)
 	})
 	run(t, aclTask, "the only process of a task removes any error", func(_ *testing.T, p *process) {
 		*p.task(aclTask) = errorOfAnother
@@ -113,6 +114,14 @@ func TestReportsOfATask(t *testing.T) {
 		p.start()
 		p.wantCount("GetLink", 1)
 	})
+}
+
+// topicOfAnother is in a lower share than "a" and "b".
+const topicOfAnother = "c"
+
+func (p *process) showOfAnother(stored fsm.TaskStatus) {
+	p.copiedByOthers = 1 << roster.ShareOf(topicOfAnother)
+	*p.task(offsetTask) = stored
 }
 
 func TestWhoReplacesTheErrorOfASharedTask(t *testing.T) {
@@ -130,15 +139,13 @@ func TestWhoReplacesTheErrorOfASharedTask(t *testing.T) {
 		"a worse error":                  {inUse, failWith(errDenied), "denied"},
 		"not a process with a new topic": {errorOfAnother, func(p *process) { p.fetch("b") }, "of another process"},
 		"not one that loses its topics":  {errorOfAnother, func(p *process) { p.RemoveTopic("dr", "a") }, "of another process"},
-		"not one that sees a host leave": {errorOfAnother, func(p *process) { p.roster.Add(1) }, "of another process"},
-		"one that gets the link":         {errorOfAnother, (*process).start, ""},
-		"one that takes a topic over":    {errorOfAnother, func(p *process) { p.term++; p.fetch("b") }, ""},
-		"one that gets both":             {errorOfAnother, func(p *process) { p.term++; p.fetch("b"); p.start() }, ""},
+		"not one that gets the link":     {errorOfAnother, (*process).start, "of another process"},
+		"one that takes the topic over":  {errorOfAnother, func(p *process) { p.fetch(topicOfAnother) }, ""},
 	} {
 		run(t, offsetTask, name, func(t *testing.T, p *process) {
 			p.fetch("a")
 			p.pass(time.Second)
-			*p.task(offsetTask) = c.stored
+			p.showOfAnother(c.stored)
 			c.change(p)
 			p.pass(2 * period)
 			if got := p.task(offsetTask).Message; got != c.want {
@@ -158,16 +165,16 @@ func TestAProcessRemovesOnlyItsOwnError(t *testing.T) {
 				p.fetch("a")
 				p.start()
 				p.fail("remote offsets", errDenied)
-				p.fail("ReportTask", answer)
+				p.fail("ReportRound", answer)
 				p.pass(period)
 				*p.task(offsetTask) = fsm.TaskStatus{State: link.TaskInError, Error: link.TaskAuthorizationError, Message: "denied"}
 
-				p.fail("ReportTask", nil)
+				p.fail("ReportRound", nil)
 				repair(p)
 				p.pass(period)
 				p.wantTask(offsetTask, "", "")
 
-				*p.task(offsetTask) = errorOfAnother
+				p.showOfAnother(errorOfAnother)
 				p.pass(period)
 				p.wantTask(offsetTask, link.TaskPolicyViolation, "")
 			})
@@ -175,27 +182,21 @@ func TestAProcessRemovesOnlyItsOwnError(t *testing.T) {
 	}
 }
 
-func TestAnUnansweredReportOutlastsTheLastTopic(t *testing.T) {
-	late := fsm.TaskStatus{State: link.TaskInError, Error: link.TaskAuthorizationError, Message: "denied"}
-	for name, change := range map[string]func(*process){
-		"it arrives late":      func(p *process) { *p.task(offsetTask) = late },
-		"its link is replaced": func(p *process) { p.link.ID = link.ID{2} },
+func TestARoundReportsOnlyForTheTopicsThatItHadThroughout(t *testing.T) {
+	for name, c := range map[string]struct{ before, during func(*process) }{
+		"a topic comes": {func(*process) {}, func(p *process) { p.fetch(topicOfAnother) }},
+		"a topic goes":  {func(p *process) { p.fetch(topicOfAnother) }, func(p *process) { p.RemoveTopic("dr", topicOfAnother) }},
 	} {
-		run(t, offsetTask, name, func(t *testing.T, p *process) {
-			p.fetch("a") // another process has the link
-			p.fail("remote offsets", errDenied)
-			p.fail("ReportTask", kv.ErrUnknownOutcome)
-			p.pass(period)
-			p.RemoveTopic("dr", "a")
-			p.fail("ReportTask", nil)
-			p.pass(2 * period)
-
-			change(p)
-			p.pass(period)
-			p.wantTask(offsetTask, "", "")
-			if p.Len() != 0 {
-				t.Error("the process still keeps a sync for the link")
-			}
+		run(t, offsetTask, name, func(_ *testing.T, p *process) {
+			p.showOfAnother(errorOfAnother)
+			p.delays["remote offsets"] = time.Second
+			p.fetch("a")
+			c.before(p)
+			p.pass(time.Second)
+			c.during(p)
+			p.pass(2 * time.Second)
+			p.wantCount("ReportRound", 1)
+			p.wantTask(offsetTask, errorOfAnother.Error, "")
 		})
 	}
 }
@@ -206,13 +207,12 @@ func TestAProcessThatGetsALinkWithoutTopics(t *testing.T) {
 		p.start()
 		p.wantTask(offsetTask, "", "")
 	})
-	run(t, offsetTask, "removes an error once after a host has left", func(_ *testing.T, p *process) {
+	run(t, offsetTask, "reads nothing until a report arrives late", func(_ *testing.T, p *process) {
 		p.start()
-		p.roster.Add(1)
-		for _, want := range []link.TaskErrorCode{"", errorOfAnother.Error} {
-			*p.task(offsetTask) = errorOfAnother
-			p.pass(period)
-			p.wantTask(offsetTask, want, "")
-		}
+		p.pass(2 * period)
+		p.wantCount("GetLink", 0)
+		*p.task(offsetTask) = errorOfAnother
+		p.pass(period)
+		p.wantTask(offsetTask, "", "")
 	})
 }

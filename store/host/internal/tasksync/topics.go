@@ -18,7 +18,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/store/internal/hostcall"
 	"github.com/clusterlink-go/clusterlink/store/internal/linktask"
 	"github.com/clusterlink-go/clusterlink/store/internal/pacing"
-	"github.com/clusterlink-go/clusterlink/store/kv"
+	"github.com/clusterlink-go/clusterlink/store/internal/roster"
 )
 
 const (
@@ -56,12 +56,6 @@ type topicSync struct {
 	sorted []*Duty
 	// hasLink is set in the process that has the link itself. It removes old errors even if nobody has topics.
 	hasLink bool
-	// term is the newest term of the topics. gains counts the times that work of another process may have come.
-	term  kv.Revision
-	gains int
-	// roster is the last result of RosterSeen. The process that has the link raises gains when it changes, and so removes
-	// the error of a host that has left, even if that host's topics are no longer copied.
-	roster kv.Revision
 	// busy has the tasks that may still have to remove an error.
 	busy    map[link.TaskName]bool
 	waiting []*item // for their last sync
@@ -155,10 +149,6 @@ func (e *Engine) syncTopic(d *Duty) {
 	s := e.syncOf(d.link)
 	d.sync, d.isNew = s, isNewTopic(s.topics[d.Topic], d)
 	s.topics[d.Topic], s.sorted = d, nil
-	if term := d.origin.Due().Term; term > s.term {
-		s.term = term
-		s.gains++
-	}
 
 	if e.cfg.Server.Does(link.TaskTopicConfigsSync) {
 		s.fresh = append(s.fresh, d)
@@ -195,9 +185,7 @@ func (e *Engine) syncLink(l *store.Link, has bool) {
 	defer e.mu.Unlock()
 
 	if has {
-		s := e.syncOf(l)
-		s.hasLink = true
-		s.gains++
+		e.syncOf(l).hasLink = true
 	} else if s := e.byLink[l.Name]; s != nil {
 		s.hasLink = false
 		s.endIfUnused()
@@ -218,8 +206,8 @@ func (e *Engine) syncOf(l *store.Link) *topicSync {
 	s.prompt = &scheduler.Task{Action: s}
 	for _, name := range [...]link.TaskName{link.TaskTopicConfigsSync, link.TaskConsumerOffsetSync} {
 		if s.copies(name) {
-			work := func(ctx context.Context, a *scheduler.Attempt) error { return s.syncAll(ctx, a, name) }
-			r := &rounds{Engine: e, link: l, rules: s.rules, name: name, topics: s, work: work}
+			r := &rounds{Engine: e, link: l, rules: s.rules, name: name, topics: s}
+			r.work = func(ctx context.Context, a *scheduler.Attempt) error { return s.syncAll(ctx, a, r) }
 			s.rounds = append(s.rounds, r.task())
 		}
 	}
@@ -249,14 +237,12 @@ func (s *topicSync) endIfUnused() {
 	s.endIfDone()
 }
 
-// noteUnused is called by rounds that have found no topics, and show no error.
-func (s *topicSync) noteUnused(name link.TaskName, gains int) {
+// noteUnused is called by rounds that have found no topics, and have reported that.
+func (s *topicSync) noteUnused(name link.TaskName) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 
-	if gains == s.gains {
-		delete(s.busy, name)
-	}
+	delete(s.busy, name)
 	s.endIfDone()
 }
 
@@ -267,13 +253,10 @@ func (s *topicSync) endIfDone() {
 	}
 }
 
-func (s *topicSync) size() (topics, gains int) {
+func (s *topicSync) size() int {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if roster := s.cfg.Seam.RosterSeen(); s.hasLink && roster != s.roster {
-		s.roster, s.gains = roster, s.gains+1
-	}
-	return len(s.topics), s.gains
+	return len(s.topics)
 }
 
 // isOpen reports whether a sync may write for an item, as far as this process knows. While its source counts as
@@ -298,17 +281,27 @@ func (s *topicSync) duties() []*Duty {
 	return s.sorted
 }
 
+func sharesOf(duties []*Duty) (shares uint64) {
+	for _, d := range duties {
+		shares |= 1 << roster.ShareOf(d.Topic)
+	}
+	return shares
+}
+
 // syncAll is one round.
-func (s *topicSync) syncAll(ctx context.Context, a *scheduler.Attempt, name link.TaskName) error {
-	if name == link.TaskTopicConfigsSync {
-		return s.syncConfigs(ctx, a, s.duties())
+func (s *topicSync) syncAll(ctx context.Context, a *scheduler.Attempt, r *rounds) error {
+	duties := s.duties()
+	if r.name == link.TaskTopicConfigsSync {
+		r.covered.Store(sharesOf(duties))
+		return s.syncConfigs(ctx, a, duties)
 	}
 
-	duties := s.duties()
-	items := slices.DeleteFunc(resetItems(nil, duties), func(it *item) bool { return it.memory.preparing.Load() })
-	if len(items) == 0 && len(duties) > 0 {
+	ready := slices.DeleteFunc(slices.Clone(duties), func(d *Duty) bool { return d.memory.preparing.Load() })
+	if len(ready) == 0 && len(duties) > 0 {
 		return errTooEarly
 	}
+	r.covered.Store(sharesOf(ready))
+	items := resetItems(nil, ready)
 	source, local := s.copyOffsets(ctx, a, items)
 	renewalErr := s.renewOffsets(ctx, a, items, source, local)
 	return shared.Worse(failureOf(items), renewalErr)

@@ -1,0 +1,139 @@
+package host_test
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
+	"github.com/clusterlink-go/clusterlink/internal/testutil/faultkv"
+	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/host"
+)
+
+// sharedTask has three hosts that copy the offsets of 12 topics. A commit takes a second, and fails for a denied topic.
+type sharedTask struct {
+	*broker
+	topics   []string
+	denied   sync.Map
+	backends []*faultkv.Backend
+	stops    []func() error
+}
+
+func newSharedTask(t *testing.T, denied int) *sharedTask {
+	east, west := newBrokers(t)
+	s := &sharedTask{broker: west, topics: numberedTopics("t", 12)}
+	s.link(syncAllGroups...)
+	s.mirror(s.topics...)
+	for _, topic := range s.topics[:denied] {
+		east.commit("g", topic, 3)
+		s.denied.Store(topic, true)
+	}
+	for range 3 {
+		s.join()
+		time.Sleep(7 * time.Second) // so that their rounds begin at different times
+	}
+	time.Sleep(time.Minute)
+	return s
+}
+
+func (s *sharedTask) join() {
+	backend, tasks := faultkv.New(s.backend.Inner()), s.tasks()
+	tasks.Offsets = s
+	stop := startRun(s.t, s.open(fmt.Sprint("h", len(s.stops)), backend), s.broker, &host.Options{Tasks: tasks})
+	s.backends, s.stops = append(s.backends, backend), append(s.stops, stop)
+}
+
+func (s *sharedTask) CommitOffsets(ctx context.Context, offsets []host.GroupOffset) error {
+	time.Sleep(time.Second)
+	for _, o := range offsets {
+		if _, denied := s.denied.Load(o.Topic); denied {
+			return host.Stalled(link.TaskAuthorizationError, fmt.Errorf("%s is denied", o.Topic))
+		}
+	}
+	return s.broker.CommitOffsets(ctx, offsets)
+}
+
+func (s *sharedTask) wantErrorFor(d time.Duration) {
+	s.t.Helper()
+	for end := time.Now().Add(d); time.Now().Before(end) && !s.t.Failed(); time.Sleep(500 * time.Millisecond) {
+		s.wantTask(link.TaskConsumerOffsetSync, link.TaskInError, link.TaskAuthorizationError)
+	}
+}
+
+func (s *sharedTask) wantRecovery(code link.TaskErrorCode) {
+	s.t.Helper()
+	time.Sleep(time.Minute)
+	s.wantTask(link.TaskConsumerOffsetSync, link.TaskActive, code)
+}
+
+func TestATaskKeepsItsErrorWhileHostsChange(t *testing.T) {
+	for name, change := range map[string]func(s *sharedTask, host int){
+		"joins":   func(s *sharedTask, _ int) { s.join() },
+		"leaves":  func(s *sharedTask, host int) { s.stops[host]() },
+		"is lost": func(s *sharedTask, host int) { setDown(s.backends[host], true) },
+	} {
+		t.Run("a host "+name, func(t *testing.T) {
+			bubble.Test(t, func(t *testing.T) {
+				s := newSharedTask(t, 1)
+				s.join()
+				for host := range 3 {
+					defer setDown(s.backends[host], false)
+					change(s, host)
+					s.wantErrorFor(time.Minute)
+				}
+				s.denied.Clear()
+				s.wantRecovery("")
+			})
+		})
+	}
+}
+
+func TestATaskKeepsItsErrorUntilItsLastTopicRecovers(t *testing.T) {
+	for name, end := range map[string]func(s *sharedTask, topic string){
+		"allowed": func(s *sharedTask, topic string) { s.denied.Delete(topic) },
+		"paused":  func(s *sharedTask, topic string) { s.alter(link.Pause, topic) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			bubble.Test(t, func(t *testing.T) {
+				s := newSharedTask(t, 12)
+				for _, topic := range slices.Backward(s.topics) {
+					s.wantErrorFor(35 * time.Second)
+					end(s, topic)
+				}
+				s.wantRecovery("")
+			})
+		})
+	}
+}
+
+func TestAGroupInUseHidesNoErrorOfAnotherHost(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		s := newSharedTask(t, 1)
+		s.setActive("moved", true)
+		for _, topic := range s.topics {
+			s.other.commit("moved", topic, 3)
+		}
+		s.wantErrorFor(time.Minute)
+		s.denied.Clear()
+		s.wantRecovery(link.TaskConsumerGroupInUse)
+	})
+}
+
+// Earlier versions and imports store an error without its shares.
+func TestHostsRemoveAnErrorWithoutShares(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		s := newSharedTask(t, 1)
+		report := store.TaskReport{Task: link.TaskConsumerOffsetSync, Event: fsm.EventTaskError, Error: link.TaskAuthorizationError}
+		_, err := s.cluster.ReportTask(t.Context(), "dr", report, nil)
+		s.must(err)
+		s.wantErrorFor(time.Minute)
+		s.denied.Clear()
+		s.wantRecovery("")
+	})
+}

@@ -1,0 +1,55 @@
+package linktask
+
+import (
+	"cmp"
+
+	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/link"
+)
+
+// AllShares is the set of all shares of the roster. In a set, bit n stands for the mirror topics of share n.
+const AllShares = ^uint64(0)
+
+// Round is the result of a task for a set of shares. Code is empty after a success.
+type Round struct {
+	Shares  uint64
+	Code    link.TaskErrorCode
+	Message string
+}
+
+// Failing has the shares whose last round has failed, and those whose last round has skipped a group in use. It is
+// stored with a task's error, so that the error outlasts a change of hosts and the success of other topics.
+type Failing struct{ InError, InUse uint64 }
+
+// For returns the shares for which a stored error holds. It holds for all if it was stored without shares, or by an
+// earlier version that has kept the shares of a worse error.
+func (f Failing) For(stored fsm.TaskStatus) Failing {
+	if stored.Error == "" || f == (Failing{}) || f.InError != 0 && stored.State != link.TaskInError {
+		return f.With(Round{Shares: AllShares, Code: stored.Error})
+	}
+	return f
+}
+
+// With returns f after a round.
+func (f Failing) With(r Round) Failing {
+	f = Failing{f.InError &^ r.Shares, f.InUse &^ r.Shares}
+	if r.Code == link.TaskConsumerGroupInUse {
+		f.InUse |= r.Shares
+	} else if r.Code != "" {
+		f.InError |= r.Shares
+	}
+	return f
+}
+
+// Shown returns the error of a task after a round that f includes. Only the host of the lowest share with the worst
+// result replaces the stored error, or hosts would overwrite each other in every period.
+func (f Failing) Shown(stored fsm.TaskStatus, r Round) (link.TaskErrorCode, string) {
+	worst := cmp.Or(f.InError, f.InUse)
+	if worst == 0 {
+		return "", ""
+	}
+	if lowest := worst & -worst; r.Shares&lowest != 0 {
+		return r.Code, r.Message
+	}
+	return stored.Error, stored.Message
+}
