@@ -94,13 +94,7 @@ func demanded(t *fsm.Table, target Target) *demands {
 }
 
 func (d *demands) edgesWhere(keep func(Edge) bool) []Edge {
-	var edges []Edge
-	for _, e := range d.edges {
-		if keep(e) {
-			edges = append(edges, e)
-		}
-	}
-	return edges
+	return slices.DeleteFunc(slices.Clone(d.edges), func(e Edge) bool { return !keep(e) })
 }
 
 func (d *demands) leaveOut(lacking string, belongs func(Edge) bool) {

@@ -77,9 +77,7 @@ func (g *graph) cluster(names string) string {
 		if name = strings.ToLower(name); strings.Contains(name, ":") || g.names[name] != "" {
 			name = strings.TrimSuffix(name, ".")
 		}
-		if g.names[name] == "" {
-			g.names[name] = name
-		}
+		g.names[name] = cmp.Or(g.names[name], name)
 		first = cmp.Or(first, name)
 		g.names[g.root(name)] = g.root(first)
 	}

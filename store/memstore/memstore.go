@@ -5,6 +5,7 @@ package memstore
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -62,12 +63,8 @@ func New(opts *Options) *Store {
 	if opts != nil {
 		o = *opts
 	}
-	if o.MaxHistory <= 0 {
-		o.MaxHistory = 16384
-	}
-	if o.MaxSnapshots <= 0 {
-		o.MaxSnapshots = 32
-	}
+	o.MaxHistory = cmp.Or(max(o.MaxHistory, 0), 16384)
+	o.MaxSnapshots = cmp.Or(max(o.MaxSnapshots, 0), 32)
 	return &Store{history: history{limit: o.MaxHistory}, maxSnapshots: o.MaxSnapshots}
 }
 

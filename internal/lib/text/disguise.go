@@ -89,15 +89,8 @@ func Base64Text(v string) bool {
 		return false
 	}
 	decoded, err := base64.StdEncoding.DecodeString(v)
-	if err != nil {
-		return false
-	}
-	for _, b := range decoded {
-		if b > '~' || b < ' ' && b != '\n' && b != '\r' && b != '\t' {
-			return false
-		}
-	}
-	return true
+	isBinary := func(b byte) bool { return b > '~' || b < ' ' && b != '\n' && b != '\r' && b != '\t' }
+	return err == nil && !slices.ContainsFunc(decoded, isBinary)
 }
 
 // LeftoverEscape reports whether a value contains a backslash that a shell or properties file

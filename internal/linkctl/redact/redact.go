@@ -360,10 +360,5 @@ func hasNoSecret(text string) bool {
 			return false
 		}
 	}
-	for _, m := range authority.FindAllStringSubmatch(text, -1) {
-		if !host.MatchString(m[1]) {
-			return false
-		}
-	}
-	return true
+	return !slices.ContainsFunc(authority.FindAllStringSubmatch(text, -1), func(m []string) bool { return !host.MatchString(m[1]) })
 }
