@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"path"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/clusterlink-go/clusterlink/internal/check/tree"
@@ -20,13 +21,7 @@ func modulePath(dir string) string { return path.Join(tree.Module, dir) }
 // released returns the directories of the modules that get a tag. The root is first, because the
 // others require it. Modules below internal get none, as other modules can't import them.
 func (g *gate) released() []string {
-	dirs := []string{""}
-	for _, m := range g.modules {
-		if !strings.HasPrefix(m, "internal/") {
-			dirs = append(dirs, m)
-		}
-	}
-	return dirs
+	return slices.DeleteFunc(append([]string{""}, g.modules...), func(m string) bool { return strings.HasPrefix(m, "internal/") })
 }
 
 // releaseTags returns the tags of a version, in the order for git push.
