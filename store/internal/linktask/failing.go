@@ -12,9 +12,10 @@ const AllShares = ^uint64(0)
 
 // Round is the result of a task for a set of shares. Code is empty after a success.
 type Round struct {
-	Shares  uint64
-	Code    link.TaskErrorCode
-	Message string
+	Shares     uint64
+	Unfinished uint64 // shares that keep an earlier error, because the round has left some of their work undone
+	Code       link.TaskErrorCode
+	Message    string
 }
 
 // Failing has the shares whose last round has failed, and those whose last round has skipped a group in use. It is
@@ -32,7 +33,8 @@ func (f Failing) For(stored fsm.TaskStatus) Failing {
 
 // With returns f after a round.
 func (f Failing) With(r Round) Failing {
-	f = Failing{f.InError &^ r.Shares, f.InUse &^ r.Shares}
+	done := r.Shares &^ r.Unfinished
+	f = Failing{f.InError &^ done, f.InUse &^ done}
 	if r.Code == link.TaskConsumerGroupInUse {
 		f.InUse |= r.Shares
 	} else if r.Code != "" {
@@ -44,11 +46,11 @@ func (f Failing) With(r Round) Failing {
 // Shown returns the error of a task after a round that f includes. Only the host of the lowest share with the worst
 // result replaces the stored error, or hosts would overwrite each other in every period.
 func (f Failing) Shown(stored fsm.TaskStatus, r Round) (link.TaskErrorCode, string) {
-	worst := cmp.Or(f.InError, f.InUse)
-	if worst == 0 {
+	own, worst := Failing{}.With(r), cmp.Or(f.InError, f.InUse)
+	switch lowest := worst & -worst; {
+	case worst == 0:
 		return "", ""
-	}
-	if lowest := worst & -worst; r.Shares&lowest != 0 {
+	case own.InError&lowest != 0, f.InError == 0 && own.InUse&lowest != 0:
 		return r.Code, r.Message
 	}
 	return stored.Error, stored.Message

@@ -27,12 +27,12 @@ func TestATaskShowsTheWorstResultOfItsShares(t *testing.T) {
 		var failing linktask.Failing
 		var stored fsm.TaskStatus
 		last := make([]int, 4) // the result of each share
-		report := func(shares uint64, result int) {
-			round := linktask.Round{Shares: shares, Code: results[result], Message: fmt.Sprint(shares)}
+		report := func(shares, unfinished uint64, result int) {
+			round := linktask.Round{Shares: shares, Unfinished: unfinished, Code: results[result], Message: fmt.Sprint(shares)}
 			failing = failing.For(stored).With(round)
 			stored = statusWith(failing.Shown(stored, round))
 			for share := range last {
-				if shares&(1<<share) != 0 {
+				if shares&(1<<share) != 0 && (unfinished&(1<<share) == 0 || result > last[share]) {
 					last[share] = result
 				}
 			}
@@ -40,16 +40,17 @@ func TestATaskShowsTheWorstResultOfItsShares(t *testing.T) {
 				t.Fatalf("the task is %+v after the results %v", stored, last)
 			}
 		}
+		sets := rapid.Uint64Range(0, 15)
 		for range 12 {
-			report(rapid.Uint64Range(0, 15).Draw(t, "shares"), rapid.IntRange(0, 2).Draw(t, "result"))
+			report(sets.Draw(t, "shares"), sets.Draw(t, "unfinished"), rapid.IntRange(0, 2).Draw(t, "result"))
 		}
 
 		for share, result := range last {
-			report(1<<share, result)
+			report(1<<share, 0, result)
 		}
 		settled := stored
 		for share, result := range last {
-			if report(1<<share, result); stored != settled || stored.Error != results[slices.Max(last)] {
+			if report(1<<share, 0, result); stored != settled || stored.Error != results[slices.Max(last)] {
 				t.Fatalf("the task goes from %+v to %+v with the same results %v", settled, stored, last)
 			}
 		}

@@ -49,6 +49,8 @@ type sourceChecks struct {
 	rejected bool
 	// failing is set from a failure of Fetch or Drain until a success, or the next comparison.
 	failing bool
+	// isStuck is set if a promotion or reversal has last failed, perhaps in a commit. Waiting for a group does not count.
+	isStuck bool
 	// accepted is the since of the last description that was accepted, but for its unknown partitions.
 	accepted moment
 	unknown  *[]int // nil for none
@@ -89,7 +91,9 @@ func (d *Duty) NoteCall(a *scheduler.Attempt) {
 // NoteResult notes the result of Fetch or Drain.
 func (d *Duty) NoteResult(err error) {
 	fails := err != nil && !errors.Is(err, shared.ErrOvertaken) && !errors.Is(err, store.ErrNotYet)
-	d.useChecks(func(c *sourceChecks) { c.failing = fails })
+	d.useChecks(func(c *sourceChecks) {
+		c.failing, c.isStuck = fails, fails && d.status != link.MirrorActive && !isInUse(err)
+	})
 }
 
 // AwaitsCheck reports whether offsets wait for a comparison of the logs.
@@ -209,6 +213,7 @@ func (s *topicSync) checkedOffsets(it *item, news []linktask.Commit, read moment
 		case !c.failing && time.Since(c.held.since) >= uncheckedAfter:
 			it.fail(shared.Stalled(link.TaskInternalError, fmt.Errorf("the offsets for topic %q wait until the server compares it with its source", it.Topic)))
 		}
+		it.isHeld = checked == nil && !c.rejected && (!c.failing || c.isStuck)
 		checked = slices.DeleteFunc(slices.Clone(checked), func(o linktask.Commit) bool { return c.isUnknown(o.Partition) })
 	})
 	return checked

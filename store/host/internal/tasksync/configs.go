@@ -3,6 +3,7 @@ package tasksync
 import (
 	"context"
 	"slices"
+	"sync/atomic"
 
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/scheduler"
@@ -11,14 +12,14 @@ import (
 )
 
 // syncConfigs is a round for the topics of some duties.
-func (s *topicSync) syncConfigs(ctx context.Context, a *scheduler.Attempt, duties []*Duty) (failure error) {
+func (s *topicSync) syncConfigs(ctx context.Context, a *scheduler.Attempt, duties []*Duty, unfinished *atomic.Uint64) (failure error) {
 	var items []*item // of one batch: an idle round must not make much garbage
 	for batch := range slices.Chunk(duties, maxTopics) {
 		items = resetItems(items, batch)
 		if err := s.copyConfigs(ctx, a, items); err != nil {
 			return err
 		}
-		failure = shared.Worse(failure, failureOf(items))
+		failure = shared.Worse(failure, failureOf(items, unfinished))
 	}
 	return failure
 }

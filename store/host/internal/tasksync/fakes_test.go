@@ -182,7 +182,7 @@ func (p *process) ReportRound(ctx context.Context, _ *store.Link, name link.Task
 	return p.write(ctx, "ReportRound", nil, func() {
 		failing := p.failing.For(*p.task(name))
 		if prunes {
-			failing = failing.With(linktask.Round{Shares: ^p.copiedByOthers})
+			failing = failing.With(linktask.Round{Shares: ^(p.copiedByOthers | round.Shares)})
 		}
 		p.failing = failing.With(round)
 		code, message := p.failing.Shown(*p.task(name), round)

@@ -45,8 +45,8 @@ type rounds struct {
 
 	failures     int // in a row
 	failingSince time.Time
-	hasShown     bool          // an error, in the last report
-	covered      atomic.Uint64 // the shares of the topics with which the round has begun
+	hasShown     bool          // the last report had an error
+	unfinished   atomic.Uint64 // see [linktask.Round]
 	reported     uint64        // the shares of the last report
 }
 
@@ -63,7 +63,7 @@ func (r *rounds) Do(ctx context.Context, a *scheduler.Attempt) (scheduler.Pause,
 		return r.round(ctx, a)
 	}
 
-	r.covered.Store(0)
+	r.unfinished.Store(linktask.AllShares) // topics may come before the report
 	if own := r.cfg.OwnLink(r.link.Name); r.hasShown || own != nil && taskOf(own, r.name).Error != "" {
 		if err := r.show(ctx, "", ""); err != nil {
 			return r.period(), err
@@ -79,7 +79,6 @@ func (r *rounds) period() scheduler.Pause {
 }
 
 func (r *rounds) round(ctx context.Context, a *scheduler.Attempt) (scheduler.Pause, error) {
-	r.covered.Store(linktask.AllShares)
 	soon := min(r.period(), scheduler.Pause(scheduler.MaxBackoff))
 	now, stored, err := r.readTask(ctx, r.link, r.name)
 	switch {
@@ -180,9 +179,9 @@ func (r *rounds) Explain(ctx context.Context, _ *scheduler.Attempt, err error, _
 
 // show stores the result of a round: an error, or a success if code is empty.
 func (r *rounds) show(ctx context.Context, code link.TaskErrorCode, message string) error {
-	round := linktask.Round{Shares: r.covered.Load(), Code: code, Message: message}
+	round := linktask.Round{Shares: linktask.AllShares, Unfinished: r.unfinished.Load(), Code: code, Message: message}
 	if r.topics != nil {
-		round.Shares &= sharesOf(r.topics.duties()) // the next host reports for a topic that has moved meanwhile
+		round.Shares = sharesOf(r.topics.duties()) // the next host reports for a topic that has moved meanwhile
 	}
 	// The link's host always prunes: the last host of a stopped topic may be lost, or its report may arrive late.
 	prunes := round.Shares != r.reported || r.cfg.OwnLink(r.link.Name) != nil

@@ -201,6 +201,53 @@ func TestARoundReportsOnlyForTheTopicsThatItHadThroughout(t *testing.T) {
 	}
 }
 
+func TestAnUnfinishedRoundRemovesNoError(t *testing.T) {
+	for name, c := range map[string]struct{ before, during func(*process) }{
+		"another topic's end cancels the write": {func(*process) {}, func(p *process) { p.RemoveTopic("dr", "b") }},
+		"a promotion replaces the duty":         {func(p *process) { p.delays["remote offsets"] = time.Second }, func(p *process) { p.assign(fsm.Drain, stoppingMirror("a", fsm.Promoting)) }},
+		"the offsets wait for a check":          {func(p *process) { p.NoteEpochs() }, func(*process) {}},
+	} {
+		run(t, offsetTask, name, func(_ *testing.T, p *process) {
+			for _, topic := range []string{"a", "b"} {
+				p.fetch(topic)
+				p.remote.commit("g", topic, 3)
+			}
+			*p.task(offsetTask) = errorOfAnother
+			p.delays["commit"] = time.Second
+			c.before(p)
+			p.start()
+			c.during(p)
+			p.pass(period / 2)
+			p.wantCount("ReportRound", 1)
+			p.wantTask(offsetTask, errorOfAnother.Error, "")
+		})
+	}
+}
+
+func TestWhetherOffsetsBehindAFailureKeepAnError(t *testing.T) {
+	promoted := stoppingMirror("a", fsm.Promoting)
+	for name, c := range map[string]struct {
+		kind   fsm.DutyKind
+		mirror store.Mirror
+		result error
+		want   link.TaskErrorCode
+	}{
+		"a last sync fails":             {fsm.Drain, promoted, errDenied, errorOfAnother.Error},
+		"a last sync waits for a group": {fsm.Drain, promoted, shared.Stalled(link.TaskConsumerGroupInUse, nil), ""},
+		"no records are copied":         {fsm.Fetch, activeMirror("a"), errBroken, ""},
+	} {
+		run(t, offsetTask, name, func(_ *testing.T, p *process) {
+			p.newTopic("a")
+			p.remote.commit("g", "a", 3)
+			p.NoteEpochs()
+			p.assign(c.kind, c.mirror).NoteResult(c.result)
+			*p.task(offsetTask) = errorOfAnother
+			p.pass(3 * period)
+			p.wantTask(offsetTask, c.want, "")
+		})
+	}
+}
+
 func TestAProcessThatGetsALinkWithoutTopics(t *testing.T) {
 	run(t, offsetTask, "removes the error of their last host", func(_ *testing.T, p *process) {
 		*p.task(offsetTask) = errorOfAnother

@@ -77,6 +77,8 @@ type item struct {
 	// again is nil unless it is a last sync. unchecked is set if that call has failed.
 	again     *secondDrain
 	unchecked bool
+	// isHeld is set if new offsets wait for a check that is still expected, or for a last sync that fails.
+	isHeld bool
 	// isSkipped is set if the topic hangs, so that the sync goes on without it.
 	isSkipped bool
 	// isAbandoned is set when the duty no longer waits. Its next attempt brings a new item.
@@ -131,12 +133,13 @@ func resetItems(items []*item, duties []*Duty) []*item {
 	return items[:len(duties)]
 }
 
-// failureOf returns the error that a task shows for its items.
-func failureOf(items []*item) (failure error) {
+// failureOf returns the error that a task shows for its items, and adds the shares of those without a result to unfinished.
+func failureOf(items []*item, unfinished *atomic.Uint64) (failure error) {
 	for _, it := range items {
-		if it.err != nil {
-			failure = shared.Worse(failure, shared.IgnoreOvertaken(it.err))
+		if it.isHeld || it.isOvertaken() {
+			unfinished.Or(1 << roster.ShareOf(it.Topic))
 		}
+		failure = shared.Worse(failure, shared.IgnoreOvertaken(it.err))
 	}
 	return failure
 }
@@ -292,19 +295,19 @@ func sharesOf(duties []*Duty) (shares uint64) {
 func (s *topicSync) syncAll(ctx context.Context, a *scheduler.Attempt, r *rounds) error {
 	duties := s.duties()
 	if r.name == link.TaskTopicConfigsSync {
-		r.covered.Store(sharesOf(duties))
-		return s.syncConfigs(ctx, a, duties)
+		r.unfinished.Store(^sharesOf(duties))
+		return s.syncConfigs(ctx, a, duties, &r.unfinished)
 	}
 
 	ready := slices.DeleteFunc(slices.Clone(duties), func(d *Duty) bool { return d.memory.preparing.Load() })
 	if len(ready) == 0 && len(duties) > 0 {
 		return errTooEarly
 	}
-	r.covered.Store(sharesOf(ready))
+	r.unfinished.Store(^sharesOf(ready))
 	items := resetItems(nil, ready)
 	source, local := s.copyOffsets(ctx, a, items)
 	renewalErr := s.renewOffsets(ctx, a, items, source, local)
-	return shared.Worse(failureOf(items), renewalErr)
+	return shared.Worse(failureOf(items, &r.unfinished), renewalErr)
 }
 
 // SyncLast returns when the configs and offsets of a drained topic were read and copied after the call began.
@@ -436,7 +439,7 @@ func (s *topicSync) Do(ctx context.Context, a *scheduler.Attempt) (scheduler.Pau
 	}
 	onlyNew := shared.LacksOtherHalf(&now) // the task rests, but the first configs belong to the creation of a topic
 	fresh = slices.DeleteFunc(fresh, func(d *Duty) bool { return onlyNew && !d.isNew || !s.isOpen(&item{Duty: d}) })
-	_ = s.syncConfigs(ctx, a, fresh) // the next round repeats what fails, and shows it
+	_ = s.syncConfigs(ctx, a, fresh, new(atomic.Uint64)) // the next round repeats what fails, and shows it
 	return scheduler.UntilWoken, nil
 }
 
