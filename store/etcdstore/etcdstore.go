@@ -183,14 +183,12 @@ func (s *Store) pause(ctx context.Context, n int) error {
 
 // sleep waits, unless the context or the store ends. It returns an error if the store is not usable afterwards.
 func (s *Store) sleep(ctx context.Context, d time.Duration) error {
-	timer := time.NewTimer(d)
-	defer timer.Stop()
 	select {
 	case <-ctx.Done():
 		return ctx.Err()
 	case <-s.life.Done():
 		return kv.ErrClosed
-	case <-timer.C:
+	case <-time.After(d):
 		return s.usable(ctx)
 	}
 }
