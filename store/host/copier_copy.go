@@ -89,7 +89,14 @@ func (k *copyCall) end(ctx context.Context, err error) error {
 		k.feed.reset()
 		k.feed.copy.checkedBy = nil
 	}
-	return err
+	if !blamesSource(err) {
+		return err
+	}
+	// If a producer has created the topic, no duty will pass its Gate, whose own short reads can all time out.
+	return k.withTopic(ctx, k.job.Mirror.Topic, func(t *localTopic) error {
+		t.gate.producers = t.gate.producers && t.gate.admitted.IsZero()
+		return err
+	})
 }
 
 // Fetch implements [DataPlane]. It returns nil when the topic is idle. The source is still read in the background, and

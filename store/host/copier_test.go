@@ -237,6 +237,24 @@ func TestAFailedCreationLeavesTheNameToAMirrorTopic(t *testing.T) {
 	})
 }
 
+func TestATopicThatIsCreatedTwiceRejectsProducersOnASlowStore(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		east, west := newCopying(t, func(_, west *copying) { west.backend = faultkv.New(west.backend) })
+		east.produce("t", 0, "a")
+		west.produce("t", 0, "own")
+		creator, err := store.New("west", west.backend, &store.Options{Dialer: west}) // it has not seen the topic
+		west.must(err)
+		west.backend.(*faultkv.Backend).Delay(faultkv.Get, 1100*time.Millisecond) // longer than a Gate waits
+		_, err = creator.CreateMirror(t.Context(), "dr", &link.CreateMirrorRequest{SourceTopicName: "t"}, nil)
+		west.must(err)
+
+		time.Sleep(time.Minute)
+		if err := west.tryProduce("t", 0, "late"); !errors.Is(err, host.ErrReadOnly) || !strings.Contains(err.Error(), "FAILED") {
+			t.Errorf("a producer gets %v", err)
+		}
+	})
+}
+
 func TestASecondProcessTakesNoMissingTopicForDeleted(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		east, west := newCopying(t, nil)
