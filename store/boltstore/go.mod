@@ -3,7 +3,7 @@ module github.com/clusterlink-go/clusterlink/store/boltstore
 go 1.26.0
 
 require (
-	github.com/clusterlink-go/clusterlink v0.0.0-20261231211415-9433596d0345
+	github.com/clusterlink-go/clusterlink v0.0.0-20261231221423-5aa3d176c305
 	go.etcd.io/bbolt v1.5.0
 )
 
