@@ -94,7 +94,13 @@ func demanded(t *fsm.Table, target Target) *demands {
 }
 
 func (d *demands) edgesWhere(keep func(Edge) bool) []Edge {
-	return slices.DeleteFunc(slices.Clone(d.edges), func(e Edge) bool { return !keep(e) })
+	var edges []Edge
+	for _, e := range d.edges {
+		if keep(e) {
+			edges = append(edges, e)
+		}
+	}
+	return edges
 }
 
 func (d *demands) leaveOut(lacking string, belongs func(Edge) bool) {
