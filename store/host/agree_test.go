@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
@@ -58,6 +59,7 @@ func (s *servers) Settle(ctx context.Context) error {
 		}
 	}
 	time.Sleep(longest + 15*time.Second) // for the pauses after failures, and the first last sync
+	synctest.Wait()                      // for a probe that begins in this instant
 	return nil
 }
 
