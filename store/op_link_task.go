@@ -118,6 +118,11 @@ func (s hostSeam) ReportRound(ctx context.Context, l *Link, task link.TaskName, 
 
 	at := slices.Index(link.TaskNames(), task)
 	stored, before := r.Tasks[at], r.failing[at].For(r.Tasks[at])
+	isWorse := stored.State != link.TaskInError && before.With(round).InError != 0
+	if round.Yields && stored.Error != "" && r.failing[at] == (linktask.Failing{}) && !isWorse {
+		return nil
+	}
+
 	var idle uint64
 	var unread error // must not hide the round's own error
 	if others := (before.InError | before.InUse) &^ round.Shares; prunes && others != 0 {
@@ -139,8 +144,12 @@ func (s hostSeam) ReportRound(ctx context.Context, l *Link, task link.TaskName, 
 	return unread
 }
 
-// idleShares returns those of the shares in which no mirror topic of a link is copied.
+// idleShares returns those of the shares in which no mirror topic of a link is copied. ctx needs a deadline.
 func (c *Cluster) idleShares(ctx context.Context, l *linkRecord, shares uint64) (uint64, error) {
+	deadline, _ := ctx.Deadline()
+	ctx, cancel := context.WithTimeout(ctx, deadline.Sub(realNow())/2) // the rest is for the report
+	defer cancel()
+
 	for m, err := range c.mirrors(ctx, l, MirrorQuery{Link: l.Name}) {
 		if err != nil || shares == 0 {
 			return 0, err

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -26,13 +27,12 @@ type sharedTask struct {
 }
 
 func newSharedTask(t *testing.T, denied int) *sharedTask {
-	east, west := newBrokers(t)
+	_, west := newBrokers(t)
 	s := &sharedTask{broker: west, topics: numberedTopics("t", 12)}
 	s.link(syncAllGroups...)
 	s.mirror(s.topics...)
 	for _, topic := range s.topics[:denied] {
-		east.commit("g", topic, 3)
-		s.denied.Store(topic, true)
+		s.deny(topic)
 	}
 	for range 3 {
 		s.join()
@@ -40,6 +40,11 @@ func newSharedTask(t *testing.T, denied int) *sharedTask {
 	}
 	time.Sleep(time.Minute)
 	return s
+}
+
+func (s *sharedTask) deny(topic string) {
+	s.denied.Store(topic, true)
+	s.other.commit("g", topic, 3)
 }
 
 func (s *sharedTask) join() {
@@ -125,15 +130,76 @@ func TestAGroupInUseHidesNoErrorOfAnotherHost(t *testing.T) {
 	})
 }
 
+func (s *sharedTask) report(code link.TaskErrorCode) {
+	s.t.Helper()
+	report := store.TaskReport{Task: link.TaskConsumerOffsetSync, Event: fsm.EventTaskError, Error: code, Message: "of the program"}
+	_, err := s.cluster.ReportTask(s.t.Context(), "dr", report, nil)
+	s.must(err)
+}
+
 // Earlier versions and imports store an error without its shares.
-func TestHostsRemoveAnErrorWithoutShares(t *testing.T) {
+func TestHostsThatGainWorkTakeOverAnErrorWithoutShares(t *testing.T) {
+	for host := range 3 {
+		bubble.Test(t, func(t *testing.T) {
+			s := newSharedTask(t, 1)
+			s.report(link.TaskAuthorizationError)
+			s.stops[host]()
+			s.wantErrorFor(time.Minute)
+			s.denied.Clear()
+			s.wantRecovery("")
+		})
+	}
+}
+
+func TestTheErrorOfAProgramOutlastsGoodRounds(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-		s := newSharedTask(t, 1)
-		report := store.TaskReport{Task: link.TaskConsumerOffsetSync, Event: fsm.EventTaskError, Error: link.TaskAuthorizationError}
-		_, err := s.cluster.ReportTask(t.Context(), "dr", report, nil)
-		s.must(err)
+		s := newSharedTask(t, 0)
+		s.report(link.TaskAuthorizationError)
 		s.wantErrorFor(time.Minute)
-		s.denied.Clear()
+		s.alter(link.Pause, s.topics...)
+		s.wantErrorFor(time.Minute)
+		s.alter(link.Resume, s.topics...)
+		s.stops[0]()
 		s.wantRecovery("")
+	})
+}
+
+func TestAFailureReplacesTheGroupInUseOfAProgram(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		s := newSharedTask(t, 0)
+		s.report(link.TaskConsumerGroupInUse)
+		s.wantRecovery(link.TaskConsumerGroupInUse)
+		s.deny(s.topics[0])
+		time.Sleep(time.Minute)
+		s.wantErrorFor(time.Minute)
+	})
+}
+
+// The host of the link scans its topics while other hosts have errors.
+func TestAScanThatHangsHidesNoError(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		s := newSharedTask(t, 0)
+		s.setActive("moved", true)
+		for _, topic := range s.topics {
+			s.other.commit("moved", topic, 3)
+		}
+		s.wantRecovery(link.TaskConsumerGroupInUse)
+		for _, backend := range s.backends {
+			backend.Before(faultkv.Scan, func(ctx context.Context, c faultkv.Call) error {
+				if strings.HasPrefix(c.Key, "c/west/m/") {
+					<-ctx.Done()
+				}
+				return ctx.Err()
+			})
+		}
+
+		for _, topic := range s.topics {
+			s.deny(topic)
+			time.Sleep(2 * time.Minute)
+			s.wantErrorFor(time.Second)
+			s.denied.Clear()
+			time.Sleep(time.Minute)
+			s.wantRecovery(link.TaskConsumerGroupInUse)
+		}
 	})
 }

@@ -16,6 +16,8 @@ type Round struct {
 	Unfinished uint64 // shares that keep an earlier error, because the round has left some of their work undone
 	Code       link.TaskErrorCode
 	Message    string
+	// Yields leaves an error without shares to the program that has reported it, unless the round has a worse one.
+	Yields bool
 }
 
 // Failing has the shares whose last round has failed, and those whose last round has skipped a group in use. It is

@@ -53,7 +53,7 @@ type Store interface {
 	// topic was caught up stays true, whoever has its work now.
 	RenewCaughtUp(ctx context.Context, linkName, topic string, revision kv.Revision, at time.Time) error
 	// ReportRound adds a round to the state of a task, at the revision of l. If prunes is set, it also removes the errors
-	// of shares whose topics are no longer copied, for which it may read all mirror topics of the link.
+	// of shares whose topics are no longer copied, for which it may read all mirror topics of the link. ctx needs a deadline.
 	ReportRound(ctx context.Context, l *store.Link, task link.TaskName, round linktask.Round, prunes bool) error
 
 	// KeyOutage returns since when keys are missing under [store.Options].StartWithoutKeys, and why. Otherwise the error is nil.

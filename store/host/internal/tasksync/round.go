@@ -48,6 +48,8 @@ type rounds struct {
 	hasShown     bool          // the last report had an error
 	unfinished   atomic.Uint64 // see [linktask.Round]
 	reported     uint64        // the shares of the last report
+	// cleanAt is topicSync.gains when the task last had no error. Until the next gain, no error is that of an earlier host.
+	cleanAt int64
 }
 
 var _ scheduler.Explainer = (*rounds)(nil)
@@ -68,6 +70,8 @@ func (r *rounds) Do(ctx context.Context, a *scheduler.Attempt) (scheduler.Pause,
 		if err := r.show(ctx, "", ""); err != nil {
 			return r.period(), err
 		}
+	} else if own != nil {
+		r.cleanAt = r.topics.gains.Load()
 	}
 	r.topics.noteUnused(r.name)
 	return r.period(), nil
@@ -88,6 +92,8 @@ func (r *rounds) round(ctx context.Context, a *scheduler.Attempt) (scheduler.Pau
 		return soon, nil
 	case shared.LacksOtherHalf(&now): // the probe has skipped this task, because it had another error
 		return soon, r.show(ctx, link.TaskRemoteLinkNotFound, "")
+	case stored.Error == "" && r.topics != nil:
+		r.cleanAt = r.topics.gains.Load()
 	}
 
 	if r.failures == 0 {
@@ -182,6 +188,7 @@ func (r *rounds) show(ctx context.Context, code link.TaskErrorCode, message stri
 	round := linktask.Round{Shares: linktask.AllShares, Unfinished: r.unfinished.Load(), Code: code, Message: message}
 	if r.topics != nil {
 		round.Shares = sharesOf(r.topics.duties()) // the next host reports for a topic that has moved meanwhile
+		round.Yields = r.cleanAt == r.topics.gains.Load()
 	}
 	// The link's host always prunes: the last host of a stopped topic may be lost, or its report may arrive late.
 	prunes := round.Shares != r.reported || r.cfg.OwnLink(r.link.Name) != nil
