@@ -1,7 +1,6 @@
 package replicator
 
 import (
-	"bytes"
 	"context"
 	"encoding/binary"
 	"errors"
@@ -18,6 +17,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
+	"github.com/klauspost/compress/zstd"
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -202,11 +202,12 @@ func (m *mirror) send(ctx context.Context, t *kafkasource.Topic, partition int32
 	return err
 }
 
-var zstd = sync.OnceValues(func() (kgo.Compressor, error) { return kgo.DefaultCompressor(kgo.ZstdCompression()) })
+// encoder is kept, because a new one allocates megabytes. The client has its own in a sync.Pool, which drops them.
+var encoder = sync.OnceValues(func() (*zstd.Encoder, error) { return zstd.NewWriter(nil, zstd.WithWindowSize(64<<10)) })
 
 // encode compresses the batch, because the source may have accepted a record only in that form.
 func encode(records []*kgo.Record, producer, offset int64) ([]byte, error) {
-	compressor, err := zstd()
+	compressor, err := encoder()
 	if err != nil {
 		return nil, err
 	}
@@ -225,8 +226,8 @@ func encode(records []*kgo.Record, producer, offset int64) ([]byte, error) {
 		record.Length = int32(len(record.AppendTo(nil)) - 1) // minus the byte for the length itself
 		b.Records = record.AppendTo(b.Records)
 	}
-	if compressed, codec := compressor.Compress(&bytes.Buffer{}, b.Records); codec > 0 && len(compressed) < len(b.Records) {
-		b.Records, b.Attributes = compressed, int16(codec)
+	if compressed := compressor.EncodeAll(b.Records, nil); len(compressed) < len(b.Records) {
+		b.Records, b.Attributes = compressed, int16(kgo.CodecZstd)
 	}
 
 	b.Length = int32(49 + len(b.Records))
