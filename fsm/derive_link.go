@@ -79,7 +79,7 @@ func DeriveLinkEvent(e LinkEvent, c HalfConfig, seen LinkObservation) LinkEvent 
 // DeriveTaskFacts returns the facts for [StepTask] that follow from the configs of a half: [Enabled] and [Filtered].
 // An unknown task has none, and neither has a task of a SOURCE half, which has no mirror topics (inferred).
 func DeriveTaskFacts(task link.TaskName, configs []link.Config) Facts {
-	enable, filters := taskkeys.Of(task)
+	enable, filters, _ := taskkeys.Of(task)
 	switch {
 	case !task.Known(), HalfConfigOf(configs).Mode == link.ModeSource:
 		return 0

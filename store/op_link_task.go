@@ -26,7 +26,7 @@ func (r *linkRecord) taskFacts(task link.TaskName) fsm.Facts {
 // stepTask applies an event to a task. If its filters are missing, the message is the service's own text, if that is
 // known (K4).
 func stepTask(name link.TaskName, t fsm.TaskStatus, event fsm.Event, facts fsm.Facts) fsm.TaskStatus {
-	enable, filters := taskkeys.Of(name)
+	enable, filters, _ := taskkeys.Of(name)
 	next, _ := fsm.StepTask(t, event, facts, "", "")
 	switch {
 	case next == t || next.State != link.TaskInError:
@@ -50,7 +50,7 @@ func startTasks(r *linkRecord) (tasks Tasks) {
 func alterTasks(before, after *linkRecord) Tasks {
 	tasks := before.Tasks
 	for i, name := range link.TaskNames() {
-		enable, filters := taskkeys.Of(name)
+		enable, filters, _ := taskkeys.Of(name)
 		if enable == "" || before.Value(enable) == after.Value(enable) &&
 			before.Value(filters) == after.Value(filters) {
 			continue

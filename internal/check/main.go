@@ -22,6 +22,7 @@ import (
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/internal/check/tree"
+	"github.com/clusterlink-go/clusterlink/internal/lib/text"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 )
 
@@ -61,18 +62,8 @@ func parseOptions(args []string, stderr io.Writer) (options, error) {
 	if o.deep != "" && !slices.Contains(deepNames(), o.deep) {
 		return o, fmt.Errorf("-deep: unknown job %q, want %s", o.deep, strings.Join(deepNames(), " or "))
 	}
-	o.only, o.files = splitCommas(only), splitCommas(files)
+	o.only, o.files = text.List(only), text.List(files)
 	return o, nil
-}
-
-// splitCommas splits a text at its commas.
-func splitCommas(text string) (list []string) {
-	for name := range strings.SplitSeq(text, ",") {
-		if name = strings.TrimSpace(name); name != "" {
-			list = append(list, name)
-		}
-	}
-	return list
 }
 
 // run is the whole command. It returns the exit code: 0 if all steps passed, 1 if one failed, 2

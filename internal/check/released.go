@@ -13,6 +13,8 @@ import (
 	"strings"
 	"sync"
 	"sync/atomic"
+
+	"github.com/clusterlink-go/clusterlink/internal/lib/text"
 )
 
 // releasedCommits are the commits whose external tests must pass with today's packages.
@@ -64,7 +66,7 @@ func readDifferences(file, commit string) ([]difference, error) {
 // namesCommit reports whether a list of released commits, separated by commas, has this one. An
 // empty list has all.
 func namesCommit(list, commit string) (bool, error) {
-	commits := splitCommas(list)
+	commits := text.List(list)
 	for _, c := range commits {
 		if !slices.Contains(releasedCommits, c) {
 			return false, fmt.Errorf("%s is not one of %s", c, strings.Join(releasedCommits, ", "))

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/clusterlink-go/clusterlink/internal/lib/text"
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
@@ -21,17 +22,7 @@ func newField(name, value string) field { return field{name, column(name), value
 
 // column normalizes a name, as tables, JSON and lines spell it differently: "Link Name",
 // link_name and LinkName all become linkname.
-func column(name string) string {
-	return strings.Map(func(r rune) rune {
-		switch {
-		case r >= 'A' && r <= 'Z':
-			return r + 'a' - 'A'
-		case r >= 'a' && r <= 'z' || r >= '0' && r <= '9':
-			return r
-		}
-		return -1
-	}, name)
-}
+func column(name string) string { return strings.ToLower(text.Squash(name)) }
 
 func (r record) has(names ...string) bool {
 	return slices.ContainsFunc(r, func(f field) bool { return slices.Contains(names, f.column) })
@@ -86,7 +77,7 @@ func (l *Listing) storeValues(r record, places []place) {
 		case reflect.Bool:
 			v.SetBool(f.value == "true")
 		case reflect.Slice:
-			v.Set(reflect.ValueOf(words(f.value)))
+			v.Set(reflect.ValueOf(text.List(f.value)))
 		}
 	}
 }
@@ -150,9 +141,9 @@ func (l *Listing) link(r record) {
 }
 
 // categories reads counts as in "ACTIVE: 10, IN_ERROR: 2".
-func categories(text string) []link.LinkCategory {
+func categories(value string) []link.LinkCategory {
 	var list []link.LinkCategory
-	for _, word := range words(text) {
+	for _, word := range text.List(value) {
 		category, number, _ := strings.Cut(word, ":")
 		if n, err := strconv.Atoi(strings.TrimSpace(number)); err == nil {
 			list = append(list, link.LinkCategory{StateCategory: link.StateCategory(category), Count: n})
@@ -367,14 +358,4 @@ func continuesAnswer(before, row *link.AlterMirrorData, partition int) bool {
 		return false
 	}
 	return before.MirrorLags[0].Partition != partition
-}
-
-func words(list string) []string {
-	var all []string
-	for w := range strings.SplitSeq(list, ",") {
-		if w = strings.TrimSpace(w); w != "" {
-			all = append(all, w)
-		}
-	}
-	return all
 }

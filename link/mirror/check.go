@@ -160,7 +160,7 @@ var (
 func (c *checker) expressions(config *link.Config, value string) {
 	const comma = "Remove the commas from the expression: each comma begins a new expression."
 	broken := cut.MatchString(value)
-	for _, item := range items(value) {
+	for _, item := range text.List(value) {
 		_, err := regexp.Compile(item)
 		cure := ""
 		if broken {

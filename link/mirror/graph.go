@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/clusterlink-go/clusterlink/internal/lib/text"
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
@@ -73,7 +74,7 @@ func (g *graph) root(name string) string {
 // cluster records that these ids and addresses belong to one cluster, and returns the first of them.
 func (g *graph) cluster(names string) string {
 	first := ""
-	for _, name := range items(names) {
+	for _, name := range text.List(names) {
 		if name = strings.ToLower(name); strings.Contains(name, ":") || g.names[name] != "" {
 			name = strings.TrimSuffix(name, ".")
 		}

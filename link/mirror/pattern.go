@@ -4,18 +4,9 @@ import (
 	"regexp/syntax"
 	"slices"
 	"strings"
-)
 
-// items returns the items of a list, which every comma separates, also one within an expression.
-func items(value string) []string {
-	var list []string
-	for item := range strings.SplitSeq(value, ",") {
-		if item = strings.TrimSpace(item); item != "" {
-			list = append(list, item)
-		}
-	}
-	return list
-}
+	"github.com/clusterlink-go/clusterlink/internal/lib/text"
+)
 
 // selection is what two lists of expressions take: names that one of include matches, and none of exclude.
 type selection struct{ include, exclude []*syntax.Prog }
@@ -23,7 +14,7 @@ type selection struct{ include, exclude []*syntax.Prog }
 // selects compiles two lists. Expressions that do not compile take nothing.
 func selects(include, exclude string) selection {
 	compile := func(value string) (list []*syntax.Prog) {
-		for _, item := range items(value) {
+		for _, item := range text.List(value) {
 			if p := program(item); p != nil {
 				list = append(list, p)
 			}

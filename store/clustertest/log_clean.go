@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/clusterlink-go/clusterlink/internal/lib/text"
 	"github.com/clusterlink-go/clusterlink/internal/lib/topicconfig"
 	"github.com/clusterlink-go/clusterlink/store"
 )
@@ -24,12 +25,7 @@ func (t *topic) hasPolicy(policy string) bool {
 	if !set {
 		value = topicDefaults["cleanup.policy"]
 	}
-	for s := range strings.SplitSeq(value, ",") {
-		if strings.TrimSpace(s) == policy {
-			return true
-		}
-	}
-	return false
+	return slices.Contains(text.List(value), policy)
 }
 
 // number returns a config, or its default if it is no number.

@@ -1,18 +1,18 @@
-// Package taskkeys names the configs that switch the tasks of a link on.
+// Package taskkeys names the configs of the tasks of a link.
 package taskkeys
 
 import "github.com/clusterlink-go/clusterlink/link"
 
-// Of returns the keys that switch a task on and filter it. They are empty for a task that always runs, and for an
-// unknown one.
-func Of(task link.TaskName) (enable, filters string) {
+// Of returns the keys that switch a task on, filter it, and set its period. The first two are empty for a task that
+// always runs, and for an unknown one.
+func Of(task link.TaskName) (enable, filters, period string) {
 	switch task {
 	case link.TaskConsumerOffsetSync:
-		return "consumer.offset.sync.enable", "consumer.offset.group.filters"
+		return "consumer.offset.sync.enable", "consumer.offset.group.filters", "consumer.offset.sync.ms"
 	case link.TaskAutoCreateMirror:
-		return "auto.create.mirror.topics.enable", "auto.create.mirror.topics.filters"
+		return "auto.create.mirror.topics.enable", "auto.create.mirror.topics.filters", "metadata.max.age.ms"
 	case link.TaskACLSync:
-		return "acl.sync.enable", "acl.filters"
+		return "acl.sync.enable", "acl.filters", "acl.sync.ms"
 	}
-	return "", ""
+	return "", "", "topic.config.sync.ms"
 }

@@ -18,6 +18,16 @@ func Trim(s string) string {
 	return s
 }
 
+// List returns the items that are not blank. Every comma separates, also one within an expression or a placeholder.
+func List(value string) (list []string) {
+	for item := range strings.SplitSeq(value, ",") {
+		if item = strings.TrimSpace(item); item != "" {
+			list = append(list, item)
+		}
+	}
+	return list
+}
+
 // Items returns the items of a list as Kafka reads it. A value that is not a list is one item.
 func Items(v string, isList bool) iter.Seq[string] {
 	return func(yield func(string) bool) {

@@ -80,3 +80,9 @@ func TestSyntaxOfExpressionsIsNoPlaceholder(t *testing.T) {
 		}
 	}
 }
+
+func TestList(t *testing.T) {
+	if got, want := List(" a ,, \t,b{1,2},"), []string{"a", "b{1", "2}"}; !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/lib/taskkeys"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
@@ -80,7 +81,7 @@ func newProcess(t *testing.T, task link.TaskName) *process {
 		link: store.Link{Name: "dr", ID: link.ID{1}, Mode: link.ModeBidirectional, State: fsm.HalfState{Health: fsm.Healthy}},
 	}
 	for _, name := range link.TaskNames() {
-		_, key := linktask.Keys(name)
+		_, _, key := taskkeys.Of(name)
 		p.setConfig(key, fmt.Sprint(period.Milliseconds()))
 		p.task(name).State = link.TaskNotConfigured
 	}

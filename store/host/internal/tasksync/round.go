@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/lib/taskkeys"
 	"github.com/clusterlink-go/clusterlink/internal/sleep"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
@@ -78,7 +79,7 @@ func (r *rounds) Do(ctx context.Context, a *scheduler.Attempt) (scheduler.Pause,
 }
 
 func (r *rounds) period() scheduler.Pause {
-	_, key := linktask.Keys(r.name)
+	_, _, key := taskkeys.Of(r.name)
 	return scheduler.Pause(max(r.link.Duration(key), minPeriod))
 }
 
@@ -210,7 +211,7 @@ func (e *Engine) readTask(ctx context.Context, l *store.Link, name link.TaskName
 		return now, fsm.TaskStatus{}, shared.MarkOvertaken(err)
 	}
 
-	filters, _ := linktask.Keys(name)
+	_, filters, _ := taskkeys.Of(name)
 	if now.ID != l.ID || now.Displayed() != link.LinkActive || now.Value(filters) != l.Value(filters) || !isOn(&now, name) {
 		return now, fsm.TaskStatus{}, shared.ErrOvertaken
 	}
