@@ -90,9 +90,11 @@ type TaskReport struct {
 	Message string
 }
 
-// ReportTask reports an error, or its end, in one of a link's tasks. A task whose
-// consumer group is in use stays ACTIVE. The error matches
-// ErrLinkNotFound, ErrInvalidRequest or fsm.ErrRejected.
+// ReportTask reports an error, or its end, in one of a link's tasks. A consumer group in use leaves the task's
+// state as it is. The error matches ErrLinkNotFound, ErrInvalidRequest or fsm.ErrRejected.
+//
+// With a host, list the task in host.Tasks.Own. Otherwise your error can hide the host's own until you report its end,
+// the host may remove it, and REMOTE_LINK_NOT_FOUND_ERROR stops the host's work on the task.
 func (c *Cluster) ReportTask(ctx context.Context, linkName string, report TaskReport, opts *WriteOptions) (Link, error) {
 	at := slices.Index(link.TaskNames(), report.Task)
 	if at < 0 || report.Event != fsm.EventTaskError && report.Event != fsm.EventTaskRecover {
