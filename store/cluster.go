@@ -59,7 +59,8 @@ type Cluster struct {
 	// collecting has a [collected] for each id of a deleted link.
 	collecting sync.Map
 
-	roster *roster.Roster
+	roster     *roster.Roster
+	rosterSeen atomic.Uint64 // the revision of the roster that Work has last followed
 	// interrupted is the identity of an iteration of Work that failed; the next one continues it.
 	interrupted atomic.Pointer[roster.Identity]
 	// outage is set while an iteration of Work has stopped all work and tries to start again.

@@ -78,6 +78,8 @@ func (s hostSeam) RenewCaughtUp(ctx context.Context, linkName, topic string, rev
 
 func (s hostSeam) CountHosts(ctx context.Context) (int, error) { return s.c.roster.CountHosts(ctx) }
 
+func (s hostSeam) RosterSeen() kv.Revision { return kv.Revision(s.c.rosterSeen.Load()) }
+
 func (s hostSeam) WithPeer(ctx context.Context, l *Link, ask func(Peer) error) error {
 	peer, err := s.c.dialOpened(ctx, *l)
 	if err != nil {

@@ -65,6 +65,7 @@ func (w *worker) yieldDifferences(ctx context.Context) error {
 			return err
 		}
 	}
+	w.c.rosterSeen.Store(uint64(w.view.rosterRevision))
 	return nil
 }
 

@@ -151,6 +151,24 @@ func TestHostsThatGainWorkTakeOverAnErrorWithoutShares(t *testing.T) {
 	}
 }
 
+func TestAnErrorWithoutSharesEndsWithItsHostEvenIfNoTopicMoves(t *testing.T) {
+	for host := range 3 {
+		for _, isLost := range []bool{false, true} {
+			bubble.Test(t, func(t *testing.T) {
+				s := newSharedTask(t, 0)
+				s.report(link.TaskAuthorizationError)
+				defer setDown(s.backends[host], false)
+				setDown(s.backends[host], isLost)
+				s.alter(link.Pause, s.topics...)
+				if !isLost {
+					s.stops[host]()
+				}
+				s.wantRecovery("")
+			})
+		}
+	}
+}
+
 func TestTheErrorOfAProgramOutlastsGoodRounds(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		s := newSharedTask(t, 0)

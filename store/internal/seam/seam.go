@@ -61,6 +61,8 @@ type Store interface {
 
 	// CountHosts returns the number of processes that share the cluster's work.
 	CountHosts(ctx context.Context) (int, error)
+	// RosterSeen changes when Work has yielded the work that follows from a change of hosts or shares. It reads nothing.
+	RosterSeen() kv.Revision
 
 	// WithPeer connects to the other cluster and calls ask, whose peer is valid until it returns. It uses the address
 	// and the login of l, as Work has yielded it, and reads and stores nothing.

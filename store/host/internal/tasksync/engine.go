@@ -61,6 +61,7 @@ type Seam interface {
 	GetLink(ctx context.Context, name string) (store.Link, error)
 	ListMirrors(ctx context.Context, q store.MirrorQuery) (store.MirrorPage, error)
 	AutoCreateMirror(ctx context.Context, l *store.Link, sourceTopic string) error
+	RosterSeen() kv.Revision
 	ReportRound(ctx context.Context, l *store.Link, task link.TaskName, round linktask.Round, prunes bool) error
 }
 

@@ -14,6 +14,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/store/host/internal/scheduler"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/tasksync"
 	"github.com/clusterlink-go/clusterlink/store/internal/linktask"
+	"github.com/clusterlink-go/clusterlink/store/kv"
 	"github.com/clusterlink-go/clusterlink/validate"
 )
 
@@ -180,6 +181,7 @@ func (p *process) GetLink(ctx context.Context, _ string) (store.Link, error) {
 
 func (p *process) ReportRound(ctx context.Context, _ *store.Link, name link.TaskName, round linktask.Round, prunes bool) error {
 	return p.write(ctx, "ReportRound", nil, func() {
+		p.lastRound = round
 		failing := p.failing.For(*p.task(name))
 		if prunes {
 			failing = failing.With(linktask.Round{Shares: ^(p.copiedByOthers | round.Shares)})
@@ -192,6 +194,8 @@ func (p *process) ReportRound(ctx context.Context, _ *store.Link, name link.Task
 		}
 	})
 }
+
+func (p *process) RosterSeen() kv.Revision { return kv.Revision(1 + p.rosterChanges.Load()) }
 
 func (p *process) ownLink(string) *store.Link {
 	p.mu.Lock()

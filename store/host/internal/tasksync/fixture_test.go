@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -60,6 +61,8 @@ type process struct {
 	hasLink        bool
 	failing        linktask.Failing
 	copiedByOthers uint64 // shares
+	rosterChanges  atomic.Uint64
+	lastRound      linktask.Round
 
 	// These are by the name of a call. calls has the arguments of each one.
 	calls  map[string][][]string

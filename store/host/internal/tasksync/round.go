@@ -19,6 +19,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/store/internal/hostcall"
 	"github.com/clusterlink-go/clusterlink/store/internal/linktask"
 	"github.com/clusterlink-go/clusterlink/store/internal/pacing"
+	"github.com/clusterlink-go/clusterlink/store/kv"
 )
 
 const (
@@ -49,8 +50,8 @@ type rounds struct {
 	hasShown     bool          // the last report had an error
 	unfinished   atomic.Uint64 // see [linktask.Round]
 	reported     uint64        // the shares of the last report
-	// cleanAt is topicSync.gains when the task last had no error. Until the next gain, no error is that of an earlier host.
-	cleanAt int64
+	// cleanAt is the roster under which the task last had no error. Until it changes, no error is that of a host that has left.
+	cleanAt kv.Revision
 }
 
 var _ scheduler.Explainer = (*rounds)(nil)
@@ -62,8 +63,9 @@ func (r *rounds) Describe() scheduler.Description {
 }
 
 func (r *rounds) Do(ctx context.Context, a *scheduler.Attempt) (scheduler.Pause, error) {
+	roster := r.cfg.Seam.RosterSeen() // before the task is read: a host can report an error and leave meanwhile
 	if r.topics == nil || r.topics.size() > 0 {
-		return r.round(ctx, a)
+		return r.round(ctx, a, roster)
 	}
 
 	r.unfinished.Store(linktask.AllShares) // topics may come before the report
@@ -72,7 +74,7 @@ func (r *rounds) Do(ctx context.Context, a *scheduler.Attempt) (scheduler.Pause,
 			return r.period(), err
 		}
 	} else if own != nil {
-		r.cleanAt = r.topics.gains.Load()
+		r.cleanAt = roster
 	}
 	r.topics.noteUnused(r.name)
 	return r.period(), nil
@@ -83,7 +85,7 @@ func (r *rounds) period() scheduler.Pause {
 	return scheduler.Pause(max(r.link.Duration(key), minPeriod))
 }
 
-func (r *rounds) round(ctx context.Context, a *scheduler.Attempt) (scheduler.Pause, error) {
+func (r *rounds) round(ctx context.Context, a *scheduler.Attempt, roster kv.Revision) (scheduler.Pause, error) {
 	soon := min(r.period(), scheduler.Pause(scheduler.MaxBackoff))
 	now, stored, err := r.readTask(ctx, r.link, r.name)
 	switch {
@@ -93,8 +95,8 @@ func (r *rounds) round(ctx context.Context, a *scheduler.Attempt) (scheduler.Pau
 		return soon, nil
 	case shared.LacksOtherHalf(&now): // the probe has skipped this task, because it had another error
 		return soon, r.show(ctx, link.TaskRemoteLinkNotFound, "")
-	case stored.Error == "" && r.topics != nil:
-		r.cleanAt = r.topics.gains.Load()
+	case stored.Error == "":
+		r.cleanAt = roster
 	}
 
 	if r.failures == 0 {
@@ -189,7 +191,7 @@ func (r *rounds) show(ctx context.Context, code link.TaskErrorCode, message stri
 	round := linktask.Round{Shares: linktask.AllShares, Unfinished: r.unfinished.Load(), Code: code, Message: message}
 	if r.topics != nil {
 		round.Shares = sharesOf(r.topics.duties()) // the next host reports for a topic that has moved meanwhile
-		round.Yields = r.cleanAt == r.topics.gains.Load()
+		round.Yields = r.cleanAt == r.cfg.Seam.RosterSeen()
 	}
 	// The link's host always prunes: the last host of a stopped topic may be lost, or its report may arrive late.
 	prunes := round.Shares != r.reported || r.cfg.OwnLink(r.link.Name) != nil

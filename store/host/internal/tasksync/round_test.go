@@ -155,6 +155,26 @@ func TestWhoReplacesTheErrorOfASharedTask(t *testing.T) {
 	}
 }
 
+func TestARoundYieldsUnlessAHostHasLeftSinceItSawNoError(t *testing.T) {
+	for name, left := range map[string]uint64{"none leaves": 0, "one leaves during the read": 1} {
+		run(t, offsetTask, name, func(t *testing.T, p *process) {
+			p.fetch("a")
+			p.pass(time.Second)
+			p.faults["GetLink"] = func([]string) error {
+				p.rosterChanges.Store(left)
+				return nil
+			}
+			p.pass(period)
+			p.showOfAnother(errorOfAnother)
+			p.pass(period)
+			p.wantCount("ReportRound", 1)
+			if p.lastRound.Yields != (left == 0) {
+				t.Errorf("the round is %+v", p.lastRound)
+			}
+		})
+	}
+}
+
 func TestAProcessRemovesOnlyItsOwnError(t *testing.T) {
 	for name, repair := range map[string]func(*process){
 		"after a success":    func(p *process) { p.fail("remote offsets", nil) },

@@ -19,7 +19,6 @@ import (
 	"github.com/clusterlink-go/clusterlink/store/internal/linktask"
 	"github.com/clusterlink-go/clusterlink/store/internal/pacing"
 	"github.com/clusterlink-go/clusterlink/store/internal/roster"
-	"github.com/clusterlink-go/clusterlink/store/kv"
 )
 
 const (
@@ -55,9 +54,6 @@ type topicSync struct {
 	// topics has the duty that copies the records of each topic. sorted has the same, or is nil after a change.
 	topics map[string]*Duty
 	sorted []*Duty
-	// term is the newest term of the topics. gains counts the times that work of another process may have come.
-	term  kv.Revision
-	gains atomic.Int64
 	// hasLink is set in the process that has the link itself. It removes old errors even if nobody has topics.
 	hasLink bool
 	// busy has the tasks that may still have to remove an error.
@@ -156,10 +152,6 @@ func (e *Engine) syncTopic(d *Duty) {
 	s := e.syncOf(d.link)
 	d.sync, d.isNew = s, isNewTopic(s.topics[d.Topic], d)
 	s.topics[d.Topic], s.sorted = d, nil
-	if term := d.origin.Due().Term; term > s.term {
-		s.term = term
-		s.gains.Add(1)
-	}
 
 	if e.cfg.Server.Does(link.TaskTopicConfigsSync) {
 		s.fresh = append(s.fresh, d)
@@ -196,9 +188,7 @@ func (e *Engine) syncLink(l *store.Link, has bool) {
 	defer e.mu.Unlock()
 
 	if has {
-		s := e.syncOf(l)
-		s.hasLink = true
-		s.gains.Add(1)
+		e.syncOf(l).hasLink = true
 	} else if s := e.byLink[l.Name]; s != nil {
 		s.hasLink = false
 		s.endIfUnused()
