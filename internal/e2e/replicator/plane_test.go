@@ -135,7 +135,7 @@ func openChecked(t *testing.T, hasty bool) hosttest.Open {
 	}
 }
 
-// It is not parallel: a reversal makes hundreds of requests within the kit's timeout, and each would wait for the
+// It is not parallel: a reversal makes all of its requests within the kit's timeout, and each would wait for the
 // goroutines of another test.
 func TestDataPlane(t *testing.T) {
 	hosttest.Run(t, openChecked(t, false), &hosttest.Options{Host: true})
