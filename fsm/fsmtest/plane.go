@@ -53,7 +53,8 @@ type Setup struct {
 // observation that changes its effect. After each one, the verdict and every field of the stored states must be those of
 // package fsm. So it finds a missing policy, a config or an observation that is not passed on, a field that is not
 // stored, a link that is deleted while it is in use, and an event that makes a topic read-only after its link was deleted.
-// It reports the first difference, with a shortest history.
+// It reports the first difference, with a shortest history. A creation without the other cluster's answer may be rejected
+// with the table's code or as "peer-unreachable".
 //
 // It fires more than 10 000 events, but not [fsm.EventAcceptLoss] or a kind that package fsm gets later. It does not check
 // [fsm.WrittenAgain], or what else becomes of the topics of a deleted link. It can't find a duty that is done or reported
@@ -301,14 +302,14 @@ func (r *planeRun) check(s planeState, in planeInput) (planeState, error) {
 		return next, fmt.Errorf("the error does not match fsm.ErrRejected: %w", answer)
 	}
 
-	err := r.compare(answer, next, verdict)
+	err := r.compare(in, answer, next, verdict)
 	if err == nil {
 		return next, nil
 	}
 	if verdict.Row != "" {
 		err = fmt.Errorf("%w, by %s", err, fsm.Cite([]fsm.Outcome{verdict.Outcome}, nil))
 	}
-	if lax, laxVerdict := r.step(s, in, fsm.Policy{}); r.Policy == nil && r.compare(answer, lax, laxVerdict) == nil {
+	if lax, laxVerdict := r.step(s, in, fsm.Policy{}); r.Policy == nil && r.compare(in, answer, lax, laxVerdict) == nil {
 		err = fmt.Errorf("%w. The zero Policy has this result: pass fsm.SafePolicy(), and store every field of the state", err)
 	}
 	return next, err
@@ -334,17 +335,23 @@ func (r *planeRun) checkWithoutLink(last fsm.MirrorState) error {
 }
 
 // compare returns the first difference between the control plane, which has given an answer, and a result of package fsm.
-func (r *planeRun) compare(answer error, want planeState, verdict fsm.Verdict) error {
+func (r *planeRun) compare(in planeInput, answer error, want planeState, verdict fsm.Verdict) error {
 	rejection, hasCode := errors.AsType[*fsm.TransitionError](answer)
 	switch {
 	case answer == nil && !verdict.Accepted():
 		return fmt.Errorf("it is accepted, want it rejected as %s", verdict.Code)
 	case answer != nil && verdict.Accepted():
 		return fmt.Errorf("it is rejected (%w), want the verdict %s", answer, verdict.Verdict)
-	case hasCode && rejection.Code != verdict.Code:
+	case hasCode && rejection.Code != verdict.Code && !namesSilentPeer(in, rejection.Code):
 		return fmt.Errorf("it is rejected as %s, want %s", rejection.Code, verdict.Code)
 	}
 	return r.compareStored(want)
+}
+
+// namesSilentPeer reports whether a code says that a creation lacks the other cluster's answer, and is right. The table
+// has one row for that and for a missing source topic.
+func namesSilentPeer(in planeInput, code link.Code) bool {
+	return code == "peer-unreachable" && in.Event.Name == fsm.EventCreate && !in.Seen.Peer.Answered
 }
 
 func (r *planeRun) compareStored(want planeState) error {

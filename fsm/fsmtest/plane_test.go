@@ -163,3 +163,35 @@ func TestRunControlPlaneNeedsFunctions(t *testing.T) {
 		t.Errorf("%q", tb.list)
 	}
 }
+
+func TestRunControlPlaneAcceptsPeerUnreachableOnlyForAnUnansweredCreation(t *testing.T) {
+	if testing.Short() {
+		t.Skip("fires many events, in one goroutine")
+	}
+	for name, c := range map[string]struct {
+		event      fsm.Event
+		answered   bool
+		wantErrors int
+	}{
+		"a creation without an answer": {fsm.EventCreate, false, 0},
+		"a creation with an answer":    {fsm.EventCreate, true, 1},
+		"a report without an answer":   {fsm.EventPeerFenced, false, 1},
+	} {
+		t.Run(name, func(t *testing.T) {
+			adapter, tb := newPlane().adapter(), &complaints{}
+			fire := adapter.Fire
+			adapter.Fire = func(e fsm.MirrorEvent, seen fsm.Observation) error {
+				err := fire(e, seen)
+				if err != nil && e.Name == c.event && seen.Peer.Answered == c.answered {
+					return &fsm.TransitionError{Code: "peer-unreachable"}
+				}
+				return err
+			}
+
+			fsmtest.RunControlPlane(tb, adapter)
+			if len(tb.list) != c.wantErrors {
+				t.Errorf("errors %q, want %d", tb.list, c.wantErrors)
+			}
+		})
+	}
+}
