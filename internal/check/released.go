@@ -18,7 +18,7 @@ import (
 )
 
 // releasedCommits are the commits whose external tests must pass with today's packages.
-var releasedCommits = []string{"bb9a6f7", "0f34ed4", "1dc6ab9", "850c33f", "3942545", "8c48ebc", "d56642f"}
+var releasedCommits = []string{"bb9a6f7", "0f34ed4", "1dc6ab9", "850c33f", "3942545", "8c48ebc", "d56642f", "f3436376"}
 
 // differencesFile lists the tests of releasedCommits that fail, and describes its own format.
 const differencesFile = "internal/check/released/differences.txt"

@@ -33,6 +33,8 @@ type answers struct {
 	Secrets map[string]map[string]string `json:"secrets"`
 	// Finished has the status of each mirror topic an hour later, if the host does its duties.
 	Finished map[string]link.MirrorStatus `json:"finished"`
+	// TaskShares has the shares for which the errors of tasks hold, by link. No listing or export shows them.
+	TaskShares map[string][]string `json:"task_shares,omitempty"`
 }
 
 type linkAnswer struct {

@@ -24,11 +24,8 @@ import (
 // The states that a released Copier has saved keep their meaning: epochs, earlier compaction, open transactions, the stop
 // offsets of an interrupted failover, and a cut that only epochs show.
 func TestReleasedCopier(t *testing.T) {
-	for dir, recorded := range map[string]time.Time{
-		"8c48ebc-losses/copier/": time.Date(2026, time.December, 29, 18, 0, 0, 0, time.UTC),
-		waitFixture + "/copier/": waitsRecorded,
-	} {
-		t.Run(dir, func(t *testing.T) { checkCopier(t, dir, recorded) })
+	for fixture, recorded := range serversStopped {
+		t.Run(fixture, func(t *testing.T) { checkCopier(t, fixture+"/copier/", recorded) })
 	}
 }
 

@@ -55,7 +55,9 @@ type simulatedPartition struct {
 func TestReleasedStateFiles(t *testing.T) {
 	// 3942545 accepted the promotions of topics with losses, which then waited for ever.
 	t.Run("3942545", func(t *testing.T) { checkStateFiles(t, "3942545-logs/linksim", "lost", "missed") })
-	t.Run(waitFixture, func(t *testing.T) { checkStateFiles(t, waitFixture+"/linksim") })
+	for _, fixture := range waitFixtures {
+		t.Run(fixture, func(t *testing.T) { checkStateFiles(t, fixture+"/linksim") })
+	}
 }
 
 // checkStateFiles expects that the topics in nowRejected keep their status, whatever answers.json has for the end.
@@ -109,8 +111,9 @@ func checkStateFiles(t *testing.T, dir string, nowRejected ...string) {
 
 // The losses in a state file keep their kinds and hold up the same promotions, and a diverged restore is not cut.
 func TestReleasedStateFilesWithLosses(t *testing.T) {
-	for _, dir := range []string{"8c48ebc-losses/linksim", waitFixture + "/linksim-losses"} {
-		t.Run(dir, func(t *testing.T) { checkStateFilesWithLosses(t, dir) })
+	t.Run("8c48ebc", func(t *testing.T) { checkStateFilesWithLosses(t, "8c48ebc-losses/linksim") })
+	for _, fixture := range waitFixtures {
+		t.Run(fixture, func(t *testing.T) { checkStateFilesWithLosses(t, fixture+"/linksim-losses") })
 	}
 }
 
@@ -156,7 +159,12 @@ func checkStateFilesWithLosses(t *testing.T, dir string) {
 
 // A state file keeps its limit on fetches, its long fences and its withdrawn restore, with their ways out.
 func TestReleasedStateFilesWithWaits(t *testing.T) {
-	const dir = waitFixture + "/linksim-waits"
+	for _, fixture := range waitFixtures {
+		t.Run(fixture, func(t *testing.T) { checkStateFilesWithWaits(t, fixture+"/linksim-waits") })
+	}
+}
+
+func checkStateFilesWithWaits(t *testing.T, dir string) {
 	var files map[string]struct {
 		Opened, Finished map[string]simulatedTopic
 		// Behind has the topics that still lag after a minute.

@@ -13,7 +13,7 @@ import (
 )
 
 // lossFixtures have typed losses and diverged restores.
-var lossFixtures = []string{"8c48ebc-losses", waitFixture}
+var lossFixtures = append([]string{"8c48ebc-losses"}, waitFixtures...)
 
 // kindOfReason matches the words by which programs tell the kind of a reason.
 var kindOfReason = regexp.MustCompile(`^(Lost|Suspected|Passed|Accepted):|the logs have diverged`)

@@ -48,12 +48,15 @@ func TestReleasedDumps(t *testing.T) {
 		version := filepath.Dir(dump)
 		for schema, keys := range map[string]store.Keyring{"clear": nil, "sealed": ring{"k2"}} {
 			t.Run(version+"/"+schema, func(t *testing.T) {
-				check(t, readExpected(t, version), keys, true, func() kv.Backend {
+				want := readExpected(t, version)
+				load := func() kv.Backend {
 					b, err := pgstore.Open(t.Context(), restore(t, pool, dump), schema, nil)
 					must(t, err)
 					t.Cleanup(func() { b.Close() })
 					return b
-				})
+				}
+				check(t, want, keys, true, load)
+				checkTaskShares(t, want, keys, load)
 			})
 		}
 	}

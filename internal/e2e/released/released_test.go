@@ -63,7 +63,10 @@ func TestReleasedStores(t *testing.T) {
 func checkStores(t *testing.T, version string) {
 	for file, keys := range map[string]store.Keyring{"clear.db": nil, "sealed.db": ring{"k2"}} {
 		t.Run(filepath.Base(version)+"/"+file, func(t *testing.T) {
-			check(t, readExpected(t, version), keys, true, func() kv.Backend { return openFile(t, filepath.Join(version, file)) })
+			want := readExpected(t, version)
+			load := func() kv.Backend { return openFile(t, filepath.Join(version, file)) }
+			check(t, want, keys, true, load)
+			checkTaskShares(t, want, keys, load)
 		})
 	}
 }
@@ -137,7 +140,7 @@ func check(t *testing.T, want *expected, keys store.Keyring, secrets bool, load 
 		}
 		got.Deadline = tick.Next
 		now := *want.Clusters[id]
-		now.Secrets, now.Finished = nil, nil
+		now.Secrets, now.Finished, now.TaskShares = nil, nil, nil
 		if !slices.ContainsFunc(now.Mirrors, func(m mirrorAnswer) bool { return m.TopicID != "" }) { // not recorded up to 0f34ed4
 			for i := range got.Mirrors {
 				got.Mirrors[i].TopicID = ""

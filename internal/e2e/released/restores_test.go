@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"os"
 	"path/filepath"
+	"slices"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -72,21 +73,16 @@ func checkProgress(t *testing.T, want *expected, hs *hosts) {
 	}
 }
 
-// interrupted has the topics of west's link bidi whose restore was interrupted, by fixture.
-var interrupted = map[string][]string{
-	"850c33f-restores": {"bidi-confirmed-setup-interrupted", "bidi-confirmed-truncation-interrupted"},
-	"8c48ebc-losses":   {"bidi-confirmed-setup-interrupted", "bidi-confirmed-truncation-interrupted"},
-	waitFixture:        {"bidi-confirmed-setup-interrupted", "bidi-confirmed-truncation-interrupted"},
-	"3942545-logs":     {"bidi-confirmed-setup-interrupted", "bidi-confirmed-truncation-interrupted"},
-}
+// restoreFixtures have interrupted restores in west's link bidi.
+var restoreFixtures = append([]string{"850c33f-restores", "3942545-logs"}, lossFixtures...)
 
 // repeatRestores requests each interrupted restore again, and lets it end.
 func repeatRestores(t *testing.T, want *expected, hs *hosts) {
 	t.Helper()
-	topics := interrupted[want.dir]
-	if len(topics) == 0 {
+	if !slices.Contains(restoreFixtures, want.dir) {
 		return
 	}
+	topics := []string{"bidi-confirmed-setup-interrupted", "bidi-confirmed-truncation-interrupted"}
 
 	for _, topic := range topics {
 		if _, err := hs.clusters["west"].AlterMirror(t.Context(), "bidi", topic, link.TruncateAndRestore, nil); err != nil {

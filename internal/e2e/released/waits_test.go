@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -20,11 +21,15 @@ import (
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
 
-// waitFixture is the fixture with hangs, long fences, missing logs and withdrawn restores.
-const waitFixture = "d56642f"
+// waitFixtures have hangs, long fences, missing logs and withdrawn restores.
+var waitFixtures = []string{"d56642f", "f3436376"}
 
-// waitsRecorded is a time soon after the servers of waitFixture stopped.
-var waitsRecorded = time.Date(2026, time.December, 31, 1, 30, 0, 0, time.UTC)
+// serversStopped has, for each fixture with a Copier, a time soon after its servers stopped.
+var serversStopped = map[string]time.Time{
+	"8c48ebc-losses": time.Date(2026, time.December, 29, 18, 0, 0, 0, time.UTC),
+	"d56642f":        time.Date(2026, time.December, 31, 1, 30, 0, 0, time.UTC),
+	"f3436376":       time.Date(2027, time.January, 1, 8, 0, 0, 0, time.UTC),
+}
 
 // accepts reports whether a dry run of a verb succeeds.
 func accepts(t *testing.T, c *store.Cluster, topic string, verb link.Verb) bool {
@@ -43,7 +48,7 @@ func accepts(t *testing.T, c *store.Cluster, topic string, verb link.Verb) bool 
 // the waits.
 func takeWaysOut(t *testing.T, want *expected, keys store.Keyring, load func() kv.Backend) {
 	t.Helper()
-	if want.dir != waitFixture {
+	if !slices.Contains(waitFixtures, want.dir) {
 		return
 	}
 
@@ -88,7 +93,7 @@ func takeWaysOut(t *testing.T, want *expected, keys store.Keyring, load func() k
 // resumeKeptLink checks that no report replaces the reason of the diverged restore of the paused link.
 func resumeKeptLink(t *testing.T, want *expected, hs *hosts) {
 	t.Helper()
-	if want.dir != waitFixture {
+	if !slices.Contains(waitFixtures, want.dir) {
 		return
 	}
 
@@ -124,7 +129,12 @@ func resumeKeptLink(t *testing.T, want *expected, hs *hosts) {
 // What running servers have stored keeps its meaning: the note of a repair, hangs, long fences, a missing log, a divergence
 // that only the reason knows, and a withdrawn restore.
 func TestReleasedCopierWithWaits(t *testing.T) {
-	const dir = waitFixture + "/copier-waits/"
+	for _, fixture := range waitFixtures {
+		t.Run(fixture, func(t *testing.T) { checkCopierWithWaits(t, fixture+"/copier-waits/", serversStopped[fixture]) })
+	}
+}
+
+func checkCopierWithWaits(t *testing.T, dir string, recorded time.Time) {
 	var logs savedLogs
 	var want map[string]string
 	readJSON(t, dir+"logs.json", &logs)
@@ -135,7 +145,7 @@ func TestReleasedCopierWithWaits(t *testing.T) {
 	}
 
 	bubble.Test(t, func(t *testing.T) {
-		time.Sleep(time.Until(waitsRecorded))
+		time.Sleep(time.Until(recorded))
 		east, west := openServers(t, dir, logs)
 		got := map[string]string{}
 		describe := func(when string, reason func(string) string, topics ...string) {
@@ -205,8 +215,14 @@ func (s *server) describeWait(topic string, reason func(string) string) string {
 
 // A released request keeps all its members on the way through ServePeer and NewPeer, and so does its answer.
 func TestReleasedMessages(t *testing.T) {
+	for _, fixture := range waitFixtures {
+		t.Run(fixture, func(t *testing.T) { checkMessages(t, fixture+"/copier-waits/messages.json") })
+	}
+}
+
+func checkMessages(t *testing.T, file string) {
 	var answers map[string]string
-	readJSON(t, waitFixture+"/copier-waits/messages.json", &answers)
+	readJSON(t, file, &answers)
 	if len(answers) != 15 {
 		t.Fatalf("messages.json has %d requests, want 15", len(answers))
 	}
