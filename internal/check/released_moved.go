@@ -1,6 +1,7 @@
 package main
 
 import (
+	"bytes"
 	"go/parser"
 	"go/token"
 	"path"
@@ -39,6 +40,9 @@ func withTodaysImports(name string, content []byte) []byte {
 	}
 	if path.Dir(name) == "store/kv/kvtest" { // its export_test.go is now a part of the external tests
 		content = []byte(strings.NewReplacer("kvtest.FirstFailure(", "firstFailure(", "kvtest.Failed", "failed").Replace(string(content)))
+	}
+	if path.Dir(name) == "store/etcdstore" { // its export_test.go had a store whose commits wait as they do after Open today
+		content = bytes.ReplaceAll(content, []byte("etcdstore.OpenPatient("), []byte("etcdstore.Open("))
 	}
 
 	fset := token.NewFileSet()

@@ -12,13 +12,11 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/connectivity"
 	"google.golang.org/grpc/status"
-
-	"github.com/clusterlink-go/clusterlink/store/internal/backoff"
 )
 
 const (
-	// leastWait is how long an attempt waits at least, unless Options.AttemptTimeout is less. A host has only 2 seconds
-	// to confirm its membership, also if the first attempt goes to a member that is slow.
+	// leastWait is how long a short attempt waits at least, unless Options.AttemptTimeout is less. A host has only 2
+	// seconds to confirm its membership, also if the first attempt goes to a member that is slow.
 	leastWait = 500 * time.Millisecond
 	// reasonTimeout limits the request that finds out why there is no answer.
 	reasonTimeout = 100 * time.Millisecond
@@ -28,18 +26,26 @@ var errNoAnswer = errors.New("no answer in time")
 
 // attempts is the state of a call that may send its request several times.
 type attempts struct {
-	s       *Store
-	answers *backoff.Answers
-	made    int
+	s    *Store
+	made int
+	// areShort is set if the waits follow the store's recent answers, to which the answer of this call then belongs.
+	areShort bool
 	// wait is the time limit of the next attempt. spared is what the limits so far lacked to Options.AttemptTimeout:
 	// the last attempt gets it too, so that short attempts don't make the call give up sooner.
 	wait, spared time.Duration
 	failure      error // of the last attempt that has failed, unless only the caller's context has ended it
 }
 
-func (s *Store) newAttempts(answers *backoff.Answers) *attempts {
-	wait := max(s.leastWait, answers.Patience(), s.reads.Patience())
-	return &attempts{s: s, answers: answers, wait: min(wait, s.attemptTimeout)}
+// shortAttempts returns the attempts of a read, a renewal or a watch, which soon leave a silent server.
+func (s *Store) shortAttempts() *attempts {
+	wait := max(leastWait, s.answers.Patience())
+	return &attempts{s: s, areShort: true, wait: min(wait, s.attemptTimeout)}
+}
+
+// fullAttempts returns the attempts of a write, or of the question about its outcome. Each waits for the whole
+// Options.AttemptTimeout: etcd syncs a write even if its caller has left, so a repetition would only wait behind it.
+func (s *Store) fullAttempts() *attempts {
+	return &attempts{s: s, wait: s.attemptTimeout}
 }
 
 // attempt sends a request, and waits for the answer.
@@ -60,7 +66,9 @@ func attempt[T any](ctx context.Context, a *attempts, request func(ctx context.C
 	resp, err := request(clientv3.WithRequireLeader(trying))
 	switch {
 	case err == nil:
-		a.answers.Note(time.Since(began))
+		if a.areShort {
+			a.s.answers.Note(time.Since(began))
+		}
 		return resp, nil
 	case trying.Err() == nil && !errors.Is(err, errNoAnswer): // a failure, but no silence
 	case a.s.isDisconnected(), ctx.Err() == nil && a.made > 2: // before that, the next member may well answer

@@ -5,182 +5,18 @@ import (
 	"errors"
 	"fmt"
 	"iter"
-	"net"
 	"strings"
 	"sync"
-	"sync/atomic"
 	"testing"
 	"time"
 
-	"go.etcd.io/etcd/api/v3/etcdserverpb"
-	"go.etcd.io/etcd/api/v3/mvccpb"
-	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	clientv3 "go.etcd.io/etcd/client/v3"
-	"go.uber.org/zap"
-	"google.golang.org/grpc"
-	"google.golang.org/grpc/test/bufconn"
 
-	"github.com/clusterlink-go/clusterlink/internal/sleep"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 	"github.com/clusterlink-go/clusterlink/store/etcdstore"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
-
-// fakeMember is a server without records. It is in memory, so that it runs in virtual time.
-type fakeMember struct {
-	etcdserverpb.UnimplementedKVServer
-	etcdserverpb.UnimplementedLeaseServer
-	etcdserverpb.UnimplementedAuthServer
-	etcdserverpb.UnimplementedWatchServer
-
-	delay, commitDelay atomic.Int64 // of each answer; a commit has both
-	lacksLeader        atomic.Bool
-	requests           atomic.Int64 // reads, commits and renewals of the lease 1
-}
-
-const never = int64(24 * time.Hour)
-
-var firstRevision = &etcdserverpb.ResponseHeader{Revision: 1}
-
-func (m *fakeMember) intercept(ctx context.Context, request any, info *grpc.UnaryServerInfo, handle grpc.UnaryHandler) (any, error) {
-	if m.lacksLeader.Load() {
-		return nil, rpctypes.ErrGRPCNoLeader
-	}
-	delay := m.delay.Load()
-	if info.FullMethod == txnMethod {
-		delay += m.commitDelay.Load()
-	}
-	if strings.HasPrefix(info.FullMethod, "/etcdserverpb.KV/") {
-		m.requests.Add(1)
-	}
-	if err := sleep.For(ctx, time.Duration(delay)); err != nil {
-		sleep.For(context.Background(), time.Millisecond) // a real server does not hear of the deadline before its client
-		return nil, err
-	}
-	return handle(ctx, request)
-}
-
-func (*fakeMember) Authenticate(context.Context, *etcdserverpb.AuthenticateRequest) (*etcdserverpb.AuthenticateResponse, error) {
-	return &etcdserverpb.AuthenticateResponse{Header: firstRevision, Token: "token"}, nil
-}
-
-func (*fakeMember) Range(context.Context, *etcdserverpb.RangeRequest) (*etcdserverpb.RangeResponse, error) {
-	return &etcdserverpb.RangeResponse{Header: firstRevision}, nil
-}
-
-func (*fakeMember) Txn(context.Context, *etcdserverpb.TxnRequest) (*etcdserverpb.TxnResponse, error) {
-	return &etcdserverpb.TxnResponse{Header: firstRevision, Succeeded: true}, nil
-}
-
-func (*fakeMember) LeaseGrant(_ context.Context, r *etcdserverpb.LeaseGrantRequest) (*etcdserverpb.LeaseGrantResponse, error) {
-	return &etcdserverpb.LeaseGrantResponse{Header: firstRevision, ID: 2, TTL: r.TTL}, nil
-}
-
-func (m *fakeMember) LeaseKeepAlive(stream etcdserverpb.Lease_LeaseKeepAliveServer) error {
-	for {
-		r, err := stream.Recv()
-		if err != nil {
-			return err
-		}
-		if r.ID == 1 {
-			m.requests.Add(1)
-		}
-		if err := sleep.For(stream.Context(), time.Duration(m.delay.Load())); err != nil {
-			return err
-		}
-		if err := stream.Send(&etcdserverpb.LeaseKeepAliveResponse{Header: firstRevision, ID: r.ID, TTL: 60}); err != nil {
-			return err
-		}
-	}
-}
-
-// Watch begins one watch, and sends it one change.
-func (m *fakeMember) Watch(stream etcdserverpb.Watch_WatchServer) error {
-	if _, err := stream.Recv(); err != nil {
-		return err
-	}
-	if err := sleep.For(stream.Context(), time.Duration(m.delay.Load())); err != nil {
-		return err
-	}
-	change := &mvccpb.Event{Kv: &mvccpb.KeyValue{Key: []byte("clusterlink/r/k"), ModRevision: 1}}
-	err := errors.Join(
-		stream.Send(&etcdserverpb.WatchResponse{Header: firstRevision, Created: true}),
-		stream.Send(&etcdserverpb.WatchResponse{Header: firstRevision, Events: []*mvccpb.Event{change}}))
-	<-stream.Context().Done()
-	return err
-}
-
-// fakeCluster is a store whose client is connected to some members.
-type fakeCluster struct {
-	*etcdstore.Store
-	members []*fakeMember
-
-	mu      sync.Mutex
-	refusal error // of each dial
-	conns   []net.Conn
-}
-
-func newFakeCluster(t *testing.T, members int, opts *etcdstore.Options, changes ...func(*clientv3.Config)) *fakeCluster {
-	c, listeners := &fakeCluster{}, map[string]*bufconn.Listener{}
-	var endpoints []string
-	for i := range members {
-		m, listener := &fakeMember{}, bufconn.Listen(1<<16)
-		server := grpc.NewServer(grpc.UnaryInterceptor(m.intercept))
-		etcdserverpb.RegisterKVServer(server, m)
-		etcdserverpb.RegisterLeaseServer(server, m)
-		etcdserverpb.RegisterAuthServer(server, m)
-		etcdserverpb.RegisterWatchServer(server, m)
-		etcdserverpb.RegisterMaintenanceServer(server, etcdserverpb.UnimplementedMaintenanceServer{})
-		go server.Serve(listener)
-		t.Cleanup(server.Stop)
-
-		name := fmt.Sprintf("member%d.invalid:2379", i)
-		listeners[name] = listener
-		endpoints = append(endpoints, name)
-		c.members = append(c.members, m)
-	}
-	dial := func(ctx context.Context, name string) (net.Conn, error) {
-		c.mu.Lock()
-		refusal := c.refusal
-		c.mu.Unlock()
-		if refusal != nil {
-			return nil, refusal
-		}
-		conn, err := listeners[name].DialContext(ctx)
-		if err == nil {
-			c.mu.Lock()
-			defer c.mu.Unlock()
-			c.conns = append(c.conns, conn)
-		}
-		return conn, err
-	}
-
-	config := clientv3.Config{Endpoints: endpoints, Logger: zap.NewNop(), DialOptions: []grpc.DialOption{grpc.WithContextDialer(dial)}}
-	for _, change := range changes {
-		change(&config)
-	}
-	client, err := clientv3.New(config)
-	must(t, err)
-	t.Cleanup(func() { client.Close() })
-	c.Store, err = etcdstore.Open(client, opts)
-	must(t, err)
-	t.Cleanup(func() { c.Close() })
-	must(t, calls["Commit"](t.Context(), c.Store)) // it has a marker now
-	time.Sleep(time.Second)                        // all members are connected
-	return c
-}
-
-// refuse cuts all connections, and lets further dials fail with err. Nil ends that.
-func (c *fakeCluster) refuse(err error) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.refusal = err
-	for _, conn := range c.conns {
-		conn.Close()
-	}
-	c.conns = nil
-}
 
 // calls has one call for each way in which a store sends requests.
 var calls = map[string]func(context.Context, *etcdstore.Store) error{
@@ -219,7 +55,16 @@ func forEachCall(t *testing.T, test func(t *testing.T, call caller)) {
 	}
 }
 
-// A host has 2 seconds for the calls that confirm its membership.
+// limitBesideAStall returns the time limit for a subtest of forEachCall. A commit waits a full attempt of 3 seconds for a
+// stalled member, so that only the other calls keep the short limit.
+func limitBesideAStall(t *testing.T, short time.Duration) time.Duration {
+	if strings.HasSuffix(t.Name(), "/Commit") {
+		return 3100 * time.Millisecond
+	}
+	return short
+}
+
+// A host with a lease has 2 seconds for the reads and renewals that confirm its membership.
 func TestCallsPassAStalledMemberInTime(t *testing.T) {
 	for _, delay := range []time.Duration{2500 * time.Millisecond, time.Duration(never)} {
 		t.Run(delay.String(), func(t *testing.T) {
@@ -228,7 +73,7 @@ func TestCallsPassAStalledMemberInTime(t *testing.T) {
 				for i, m := range c.members { // one of them has the stream of renewals
 					m.delay.Store(int64(delay))
 					for range 6 {
-						if err := call(c.Store, 2*time.Second); err != nil {
+						if err := call(c.Store, limitBesideAStall(t, 2*time.Second)); err != nil {
 							t.Fatalf("with member %d stalled, the error is %v", i, err)
 						}
 						time.Sleep(time.Second)
@@ -265,15 +110,75 @@ func TestSlowCommitsAreNotRepeatedBesideQuickReads(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
 		c := newFakeCluster(t, 1, nil)
 		m := c.members[0]
-		m.commitDelay.Store(int64(800 * time.Millisecond))
+		c.log.syncTime.Store(int64(800 * time.Millisecond))
 		for round := range 4 {
 			m.requests.Store(0)
 			for _, name := range []string{"Scan", "Scan", "Scan", "Commit"} {
 				must(t, calls[name](t.Context(), c.Store))
 			}
-			if n := m.requests.Load(); round >= 2 && n != 4 {
+			if n := m.requests.Load(); n != 4 {
 				t.Errorf("in round %d, 4 calls send %d requests", round, n)
 			}
+		}
+	})
+}
+
+// The disk of a healthy etcd has just become busy. Each repetition would cost another sync.
+func TestASlowWriteIsSentOnce(t *testing.T) {
+	for name, tc := range map[string]struct {
+		call   func(*testing.T, *fakeCluster) error
+		want   error
+		writes int64
+	}{
+		"a commit": {writes: 1, call: func(t *testing.T, c *fakeCluster) error {
+			return calls["Commit"](t.Context(), c.Store)
+		}},
+		"a conflict": {writes: 1, want: kv.ErrConflict, call: func(t *testing.T, c *fakeCluster) error {
+			txn := put("k", "other")
+			txn.If = []kv.Condition{{Key: "k", Revision: 1}}
+			_, err := c.Commit(t.Context(), txn)
+			return err
+		}},
+		"a grant": {writes: 1, call: func(t *testing.T, c *fakeCluster) error {
+			_, err := c.Grant(t.Context(), time.Minute)
+			return err
+		}},
+		"the first commit, with the grant for its marker": {writes: 2, call: func(t *testing.T, c *fakeCluster) error {
+			return calls["Commit"](t.Context(), open(t, c.client, "other/"))
+		}},
+	} {
+		for _, syncTime := range []time.Duration{600 * time.Millisecond, 1200 * time.Millisecond, 2900 * time.Millisecond} {
+			t.Run(fmt.Sprint(name, "/", syncTime), func(t *testing.T) {
+				inBubble(t, func(t *testing.T) {
+					c := newFakeCluster(t, 3, nil)
+					c.log.syncTime.Store(int64(syncTime))
+					c.log.writes.Store(0)
+					began := time.Now()
+					err := tc.call(t, c)
+
+					took, writes := time.Since(began), c.log.writes.Load()
+					limit := time.Duration(tc.writes)*syncTime + 100*time.Millisecond
+					if !errors.Is(err, tc.want) || writes != tc.writes || took > limit {
+						t.Errorf("it returns %v after %d writes and %v, want %v after %d and at most %v", err, writes, took, tc.want, tc.writes, limit)
+					}
+				})
+			})
+		}
+	}
+}
+
+// etcd finishes the commit whose caller has left, and the question about its outcome waits behind it.
+func TestTheOutcomeOfASlowCommitIsAskedOnce(t *testing.T) {
+	inBubble(t, func(t *testing.T) {
+		c := newFakeCluster(t, 3, nil)
+		c.log.syncTime.Store(int64(800 * time.Millisecond))
+		c.log.writes.Store(0)
+		ctx, cancel := context.WithTimeout(t.Context(), 100*time.Millisecond)
+		defer cancel()
+
+		rev, err := c.Commit(ctx, put("k", "late"))
+		if writes := c.log.writes.Load(); rev != 3 || err != nil || writes != 2 {
+			t.Errorf("Commit returns revision %d and error %v after %d writes, want revision 3 after 2", rev, err, writes)
 		}
 	})
 }
@@ -372,7 +277,7 @@ func TestSecondAttemptAvoidsAStalledMemberBesideOtherCalls(t *testing.T) {
 					for range others {
 						time.AfterFunc(100*time.Millisecond, func() { _ = calls["Scan"](t.Context(), c.Store) })
 					}
-					must(t, call(c.Store, 1400*time.Millisecond))
+					must(t, call(c.Store, limitBesideAStall(t, 1400*time.Millisecond)))
 					time.Sleep(5 * time.Second)
 				}
 			})
@@ -411,5 +316,38 @@ func TestNewWatchPassesAStalledMember(t *testing.T) {
 		stop()
 		cancel()
 		m.delay.Store(0)
+	}
+}
+
+// Watches begin together at the start of a server. This test, too, runs in real time.
+func TestWatchesShareALogin(t *testing.T) {
+	t.Parallel()
+	// One login is enough, but on a busy machine, a watch that is late begins a further stream.
+	const watches, mostLogins = 100, 10
+	c := newFakeCluster(t, 3, nil, withPassword)
+	c.log.loginTime.Store(int64(70 * time.Millisecond)) // bcrypt at etcd's default cost
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	defer cancel()
+
+	for _, when := range []string{"at the start", "after the token of the running watches has expired"} {
+		c.log.logins.Store(0)
+		var begun sync.WaitGroup
+		for range watches {
+			next, stop := iter.Pull2(c.Watch(ctx, "", 0))
+			t.Cleanup(stop)
+			begun.Go(func() {
+				if change, err, _ := next(); change.Key != "k" {
+					t.Errorf("%s, a watch yields %+v and error %v", when, change, err)
+				}
+			})
+		}
+		begun.Wait()
+
+		logins := c.log.logins.Load()
+		t.Logf("%s, %d watches need %d logins", when, watches, logins)
+		if logins == 0 || logins > mostLogins {
+			t.Fatalf("want 1 to %d logins", mostLogins)
+		}
+		c.log.expiries.Add(1)
 	}
 }

@@ -50,7 +50,7 @@ func TestDenied(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, user := range []string{"reader", "nobody"} {
-		s := openPatient(t, as(user, "p"), "denied/")
+		s := open(t, as(user, "p"), "denied/")
 		began := time.Now()
 		_, err := s.Commit(ctx, put("a", "2"))
 		if !errors.Is(err, rpctypes.ErrPermissionDenied) || errors.Is(err, kv.ErrUnknownOutcome) {

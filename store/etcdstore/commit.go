@@ -141,7 +141,7 @@ func (s *Store) commitMarked(ctx context.Context, r request, m *marker) (kv.Revi
 	look := append(r.look[:len(r.look):len(r.look)], clientv3.OpGet(m.key))
 	doubt := false // whether an earlier request may still be applied
 	var last error
-	a := s.newAttempts(&s.commits)
+	a := s.fullAttempts()
 	for a.made < s.maxAttempts {
 		if last = s.usable(ctx); last != nil {
 			break
@@ -205,7 +205,9 @@ func (s *Store) outcomeAtQuota(ctx context.Context, m *marker, value string, cau
 	asking, cancel := context.WithTimeout(context.WithoutCancel(ctx), s.patience)
 	defer cancel()
 
-	resp, err := ask(asking, s, func(ctx context.Context) (*clientv3.GetResponse, error) { return s.client.Get(ctx, m.key) })
+	resp, err := repeat(asking, s.fullAttempts(), func(ctx context.Context) (*clientv3.GetResponse, error) {
+		return s.client.Get(ctx, m.key)
+	})
 	switch {
 	case err != nil:
 		return 0, unknown(ctx, fmt.Errorf("%w, and then %w", cause, err))
@@ -226,7 +228,7 @@ func (s *Store) settle(ctx context.Context, m *marker, value string, cause error
 	}
 	asking, cancel := context.WithTimeout(context.WithoutCancel(ctx), s.patience)
 	defer cancel()
-	for a := s.newAttempts(&s.commits); ; {
+	for a := s.fullAttempts(); ; {
 		resp, err := attempt(asking, a, func(ctx context.Context) (*clientv3.TxnResponse, error) {
 			return s.client.Txn(ctx).If(m.untouched()).Then(m.put(fence(value))).Else(clientv3.OpGet(m.key)).Commit()
 		})

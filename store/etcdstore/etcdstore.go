@@ -49,9 +49,10 @@ type Options struct {
 	// share their records. A prefix must not begin with the prefix of another store.
 	Prefix string
 	// AttemptTimeout is the longest time after which a request is sent again, to another server
-	// if there is one; 0 means 3 seconds. A first attempt waits four times as long as recent
-	// answers took, and at least half a second. Each further one waits twice as long. A call
-	// without any answer still lasts MaxAttempts times AttemptTimeout.
+	// if there is one; 0 means 3 seconds. Commits and grants always wait that long, because etcd
+	// also finishes a write that was given up. The first attempt of a read, a renewal or a watch
+	// waits four times as long as recent answers took, and at least half a second; further ones
+	// wait longer. A call without any answer lasts MaxAttempts times AttemptTimeout.
 	AttemptTimeout time.Duration
 	// MaxAttempts is how often a request is sent; 0 means 20. If the first attempt gets no answer,
 	// the second goes to two servers.
@@ -69,7 +70,6 @@ type Store struct {
 	client         *clientv3.Client
 	prefix         string
 	attemptTimeout time.Duration
-	leastWait      time.Duration
 	maxAttempts    int
 	patience       time.Duration
 
@@ -77,8 +77,8 @@ type Store struct {
 	life context.Context
 	end  context.CancelFunc
 
-	// Commits wait for the disks of the servers, so their answers are timed apart from all others.
-	reads, commits backoff.Answers
+	// answers has the times of reads and renewals. Writes are not timed, because they wait for the disks of the servers.
+	answers backoff.Answers
 
 	markers markers
 	crowds  crowds
@@ -87,6 +87,8 @@ type Store struct {
 
 	renewalsMu sync.Mutex
 	renewals   []*renewalStream // at most two
+
+	watchStream watchStream
 }
 
 var (
@@ -109,7 +111,6 @@ func Open(client *clientv3.Client, opts *Options) (*Store, error) {
 		client:         client,
 		prefix:         cmp.Or(o.Prefix, "clusterlink/"),
 		attemptTimeout: cmp.Or(max(o.AttemptTimeout, 0), 3*time.Second),
-		leastWait:      leastWait,
 		maxAttempts:    cmp.Or(max(o.MaxAttempts, 0), 20),
 		patience:       cmp.Or(o.Patience, 2*time.Second),
 	}
@@ -153,10 +154,16 @@ func (s *Store) usable(ctx context.Context) error {
 
 // ask sends a request again and again until it is answered. The request must not change anything.
 func ask[T any](ctx context.Context, s *Store, request func(ctx context.Context) (*T, error)) (*T, error) {
+	return repeat(ctx, s.shortAttempts(), request)
+}
+
+// repeat makes attempts until one is answered. It must do no harm if several of them reach etcd.
+func repeat[T any](ctx context.Context, a *attempts, request func(ctx context.Context) (*T, error)) (*T, error) {
+	s := a.s
 	if err := s.usable(ctx); err != nil {
 		return nil, err
 	}
-	for a := s.newAttempts(&s.reads); ; {
+	for {
 		resp, err := attempt(ctx, a, request)
 		switch {
 		case err == nil:

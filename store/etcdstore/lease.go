@@ -19,14 +19,18 @@ var _ kv.Leaser = (*Store)(nil)
 // Leases last longer if etcd elects a new leader.
 func (s *Store) Grant(ctx context.Context, ttl time.Duration) (kv.Lease, error) {
 	seconds := int64((ttl + time.Second - 1) / time.Second)
-	// If ask sends this twice, the first lease is not used and expires by itself.
-	resp, err := ask(ctx, s, func(ctx context.Context) (*clientv3.LeaseGrantResponse, error) {
-		return s.client.Grant(ctx, seconds)
-	})
+	resp, err := s.grant(ctx, seconds)
 	if err != nil {
 		return "", err
 	}
 	return kv.Lease(strconv.FormatInt(int64(resp.ID), 16)), nil
+}
+
+// grant creates a lease. If the request is sent twice, one of the leases is not used and expires by itself.
+func (s *Store) grant(ctx context.Context, seconds int64) (*clientv3.LeaseGrantResponse, error) {
+	return repeat(ctx, s.fullAttempts(), func(ctx context.Context) (*clientv3.LeaseGrantResponse, error) {
+		return s.client.Grant(ctx, seconds)
+	})
 }
 
 // Renew implements [kv.Leaser]. All renewals of a store share a stream, so the client logs in again

@@ -110,8 +110,7 @@ func (s *Store) marker(ctx context.Context) (*marker, error) {
 		if m := s.markers.acquire(s.prefix); m != nil {
 			return m, nil
 		}
-		// If ask sends this twice, the first lease is not used and expires by itself.
-		lease, err := ask(ctx, s, func(ctx context.Context) (*clientv3.LeaseGrantResponse, error) { return s.client.Grant(ctx, markerTTL) })
+		lease, err := s.grant(ctx, markerTTL)
 		if err != nil {
 			return nil, err
 		}

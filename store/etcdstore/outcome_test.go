@@ -19,17 +19,6 @@ func put(key, value string) kv.Txn {
 	return kv.Txn{Ops: []kv.Op{{Key: key, Value: []byte(value)}}}
 }
 
-// openPatient is open for the tests that decide the fate of each request. A busy machine must not make their store repeat
-// one.
-func openPatient(t *testing.T, c *clientv3.Client, prefix string) *etcdstore.Store {
-	s, err := etcdstore.OpenPatient(c, &etcdstore.Options{Prefix: prefix})
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { s.Close() })
-	return s
-}
-
 // history returns the values that a key had, by a client that loses nothing.
 func history(t *testing.T, s *etcdstore.Store, key string) (values []string) {
 	t.Helper()
@@ -57,7 +46,7 @@ func history(t *testing.T, s *etcdstore.Store, key string) (values []string) {
 func TestOutcome(t *testing.T) {
 	t.Parallel()
 	endpoint := startServer(t)
-	sure := openPatient(t, newClient(t, endpoint), "outcome/")
+	sure := open(t, newClient(t, endpoint), "outcome/")
 	many := func(f fate, n int) []fate { return slices.Repeat([]fate{f}, n) }
 	const attempts = 4
 	for i, tc := range []struct {
@@ -90,7 +79,7 @@ func TestOutcome(t *testing.T) {
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			var n network
-			s, err := etcdstore.OpenPatient(n.client(t, endpoint), &etcdstore.Options{Prefix: "outcome/", MaxAttempts: attempts, Patience: tc.patience})
+			s, err := etcdstore.Open(n.client(t, endpoint), &etcdstore.Options{Prefix: "outcome/", MaxAttempts: attempts, Patience: tc.patience})
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -146,9 +135,9 @@ func TestOutcome(t *testing.T) {
 func TestLateAfterConflict(t *testing.T) {
 	t.Parallel()
 	endpoint := startServer(t)
-	sure := openPatient(t, newClient(t, endpoint), "late/")
+	sure := open(t, newClient(t, endpoint), "late/")
 	var n network
-	s := openPatient(t, n.client(t, endpoint), "late/")
+	s := open(t, n.client(t, endpoint), "late/")
 	txn := put("key", "mine")
 	txn.If = []kv.Condition{{Key: "guard"}}
 	if _, err := s.Commit(t.Context(), put("warm", "")); err != nil {
@@ -175,9 +164,9 @@ func TestLateAfterConflict(t *testing.T) {
 func TestUnknownIsNoConflict(t *testing.T) {
 	t.Parallel()
 	endpoint := startServer(t)
-	sure := openPatient(t, newClient(t, endpoint), "impatient/")
+	sure := open(t, newClient(t, endpoint), "impatient/")
 	var n network
-	s, err := etcdstore.OpenPatient(n.client(t, endpoint), &etcdstore.Options{Prefix: "impatient/", Patience: -1})
+	s, err := etcdstore.Open(n.client(t, endpoint), &etcdstore.Options{Prefix: "impatient/", Patience: -1})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -198,9 +187,9 @@ func TestUnknownIsNoConflict(t *testing.T) {
 func TestMarkerReused(t *testing.T) {
 	t.Parallel()
 	endpoint := startServer(t)
-	sure := openPatient(t, newClient(t, endpoint), "reused/")
+	sure := open(t, newClient(t, endpoint), "reused/")
 	var n network
-	s, err := etcdstore.OpenPatient(n.client(t, endpoint), &etcdstore.Options{Prefix: "reused/", MaxAttempts: 1, Patience: -1})
+	s, err := etcdstore.Open(n.client(t, endpoint), &etcdstore.Options{Prefix: "reused/", MaxAttempts: 1, Patience: -1})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -218,7 +207,7 @@ func TestMarkerReused(t *testing.T) {
 	n.arrive(t) // too late
 	commit("4", delayed, kv.ErrUnknownOutcome)
 	n.arrive(t) // in time
-	s2, err := etcdstore.OpenPatient(n.client(t, endpoint), &etcdstore.Options{Prefix: "reused/"})
+	s2, err := etcdstore.Open(n.client(t, endpoint), &etcdstore.Options{Prefix: "reused/"})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -232,9 +221,9 @@ func TestMarkerReused(t *testing.T) {
 func TestFullTxn(t *testing.T) {
 	t.Parallel()
 	endpoint := startServer(t)
-	sure := openPatient(t, newClient(t, endpoint), "full/")
+	sure := open(t, newClient(t, endpoint), "full/")
 	var n network
-	s := openPatient(t, n.client(t, endpoint), "full/")
+	s := open(t, n.client(t, endpoint), "full/")
 	var txn kv.Txn
 	for i := range s.MaxOps() {
 		txn.Ops = append(txn.Ops, kv.Op{Key: fmt.Sprint("key ", i), Value: []byte("once")})
@@ -253,9 +242,9 @@ func TestFullTxn(t *testing.T) {
 func TestLateUse(t *testing.T) {
 	t.Parallel()
 	endpoint := startServer(t)
-	sure := openPatient(t, newClient(t, endpoint), "late use/")
+	sure := open(t, newClient(t, endpoint), "late use/")
 	var n network
-	s, err := etcdstore.OpenPatient(n.client(t, endpoint), &etcdstore.Options{Prefix: "late use/", MaxAttempts: 1, Patience: -1})
+	s, err := etcdstore.Open(n.client(t, endpoint), &etcdstore.Options{Prefix: "late use/", MaxAttempts: 1, Patience: -1})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -278,11 +267,11 @@ func TestLeaseLostInDoubt(t *testing.T) {
 	t.Parallel()
 	endpoint := startServer(t)
 	c := newClient(t, endpoint)
-	sure := openPatient(t, c, "doubt/")
+	sure := open(t, c, "doubt/")
 	for _, warm := range []bool{false, true} { // whether the marker was used before
 		for _, f := range []fate{lost, unanswered} {
 			var n network
-			s := openPatient(t, n.client(t, endpoint), "doubt/")
+			s := open(t, n.client(t, endpoint), "doubt/")
 			key := fmt.Sprint("key ", warm, f)
 			want, at := []string{}, kv.Revision(0)
 			if warm {
@@ -333,7 +322,7 @@ func TestNoAnswer(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer l.Close()
-	s, err := etcdstore.OpenPatient(newClient(t, "http://"+l.Addr().String()), &etcdstore.Options{
+	s, err := etcdstore.Open(newClient(t, "http://"+l.Addr().String()), &etcdstore.Options{
 		AttemptTimeout: 20 * time.Millisecond, MaxAttempts: 2, Patience: 50 * time.Millisecond,
 	})
 	if err != nil {
@@ -359,7 +348,7 @@ func TestNoAnswer(t *testing.T) {
 func TestLeaseLost(t *testing.T) {
 	t.Parallel()
 	c := newClient(t, startServer(t))
-	s := openPatient(t, c, "lease/")
+	s := open(t, c, "lease/")
 	for i := range 3 {
 		for range 3 {
 			if _, err := s.Commit(t.Context(), put("key", fmt.Sprint(i))); err != nil {

@@ -3,7 +3,6 @@ package etcdstore
 import (
 	"bytes"
 	"context"
-	"crypto/rand"
 	"errors"
 	"fmt"
 	"iter"
@@ -12,7 +11,6 @@ import (
 	"go.etcd.io/etcd/api/v3/mvccpb"
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	clientv3 "go.etcd.io/etcd/client/v3"
-	"google.golang.org/grpc/metadata"
 
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
@@ -21,7 +19,9 @@ import (
 // slow, a few changes wait in memory, and the others in etcd until it compacts them. If etcd is
 // loaded from a snapshot that lacks a change which was yielded, the error matches
 // [kv.ErrCompacted]. To notice that, a watch without changes reads one or two keys each second.
-// Each watch has a stream of its own, for which a client with a password logs in.
+//
+// The watches of a store share a stream, for which a client with a password logs in once. If a
+// watch fails on that stream or is slow to begin, further watches share a new one.
 func (s *Store) Watch(ctx context.Context, prefix string, from kv.Revision) iter.Seq2[kv.Change, error] {
 	return func(yield func(kv.Change, error) bool) {
 		if err := s.watch(ctx, prefix, from, yield); err != nil && ctx.Err() == nil {
@@ -138,7 +138,7 @@ func (s *Store) receive(ctx context.Context, prefix string, at position, waiting
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 
-	responses, err := s.beginWatch(ctx, s.recordKey(prefix), at.after)
+	responses, stream, err := s.beginWatch(ctx, s.recordKey(prefix), at.after)
 	if err != nil {
 		return err
 	}
@@ -158,8 +158,10 @@ func (s *Store) receive(ctx context.Context, prefix string, at position, waiting
 			case resp.CompactRevision != 0:
 				return fmt.Errorf("%w: watch: etcd has compacted the revisions before %d, but those after %d are needed", kv.ErrCompacted, resp.CompactRevision, at.after)
 			case resp.Err() != nil && certain(resp.Err()):
+				s.watchStream.leave(stream)
 				return readError(resp.Err())
 			case resp.Err() != nil, !ok:
+				s.watchStream.leave(stream)
 				return errDisconnected
 			}
 			at.advance(resp.Events)
@@ -170,22 +172,24 @@ func (s *Store) receive(ctx context.Context, prefix string, at position, waiting
 	return errConsumerBehind
 }
 
-// beginWatch returns the responses of a new watch, which ends with ctx. It gives up a server that is slow to begin it.
-func (s *Store) beginWatch(ctx context.Context, key string, after int64) (clientv3.WatchChan, error) {
-	for wait := s.newAttempts(&s.reads).wait; ; wait += wait / 2 {
-		// The client puts all watches with equal metadata on one stream, which keeps the token that it began with. Once
-		// that has expired, etcd rejects each further watch on the stream. A new stream logs in again.
-		stream, cancel := context.WithCancel(metadata.AppendToOutgoingContext(ctx, "clusterlink-watch", rand.Text()))
+// beginWatch returns the responses of a new watch, which ends with ctx, and the name of its stream. It gives up a server
+// that is slow to begin the watch.
+func (s *Store) beginWatch(ctx context.Context, key string, after int64) (clientv3.WatchChan, string, error) {
+	for wait := s.shortAttempts().wait; ; wait += wait / 2 {
+		stream := s.watchStream.current()
+		watching, cancel := context.WithCancel(withStream(ctx, stream))
 		late := time.AfterFunc(wait, cancel)
-		responses := s.client.Watch(clientv3.WithRequireLeader(stream), key, clientv3.WithRange(kv.PrefixEnd(key)), clientv3.WithRev(after+1))
+		responses := s.client.Watch(clientv3.WithRequireLeader(watching), key, clientv3.WithRange(kv.PrefixEnd(key)), clientv3.WithRev(after+1))
 		if late.Stop() {
-			return responses, nil
+			return responses, stream, nil
 		}
+
+		s.watchStream.leave(stream)
 		if err := s.usable(ctx); err != nil {
-			return nil, err
+			return nil, "", err
 		}
 		if s.isDisconnected() { // otherwise no request may come between: the client would choose the same servers again
-			return nil, errDisconnected
+			return nil, "", errDisconnected
 		}
 	}
 }
