@@ -21,7 +21,19 @@ func (w *World) behindClock() time.Duration {
 	return w.pace.Clock().Add(w.ahead).Sub(w.now)
 }
 
-// followClock plays that time. It also returns the error that catchUp has kept. The caller must hold w.stepping.
+// presentTime returns the time that a test sees, and that a new record gets. It is the clock's time, even if the world's
+// work is a little behind. But a callback that runs while the world catches up belongs to the time of its round. The caller
+// must hold the lock.
+func (w *World) presentTime() time.Time {
+	if w.pace.Clock == nil || w.isCatchingUp {
+		return w.now
+	}
+	behind := w.pace.Clock().Add(w.ahead).Sub(w.now)
+	return w.now.Add(max(behind, 0))
+}
+
+// followClock plays the time by which the world is behind. It also returns the error that catchUp has kept. The caller must
+// hold w.stepping.
 func (w *World) followClock(ctx context.Context) error {
 	if err := w.checkNotRestored(ctx); err != nil {
 		return err
@@ -30,11 +42,18 @@ func (w *World) followClock(ctx context.Context) error {
 	kept := w.catchUpErr
 	w.catchUpErr = nil
 	if behind := w.behindClock(); behind > 0 {
+		defer w.endCatchingUp()
 		if _, err := w.advance(ctx, behind, true); err != nil {
 			return errors.Join(kept, err)
 		}
 	}
 	return kept
+}
+
+func (w *World) endCatchingUp() {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.isCatchingUp = false
 }
 
 // waitAndFollowClock is followClock after the running step.

@@ -215,3 +215,78 @@ func TestAReversalBehindABacklogDoesNotDependOnPolling(t *testing.T) {
 		})
 	}
 }
+
+// A mirror topic that starts at a timestamp has exactly the later records, although all were written within a second.
+func TestRecordsGetTheTimeOfTheClock(t *testing.T) {
+	for name, c := range map[string]struct {
+		appends, asksWorld bool
+		between            func(*testing.T, *clustertest.T)
+	}{
+		"Produce":              {},
+		"Append":               {appends: true},
+		"a timestamp from Now": {asksWorld: true},
+		"ahead of the clock":   {asksWorld: true, between: func(_ *testing.T, w *clustertest.T) { w.Step() }},
+		"the pace is set again": {between: func(_ *testing.T, w *clustertest.T) {
+			w.SetPace(clustertest.Pace{Clock: time.Now})
+		}},
+		"a snapshot is restored": {between: func(t *testing.T, w *clustertest.T) {
+			snapshot, err := w.World.Snapshot(t.Context())
+			must(t, err)
+			must(t, w.World.Restore(t.Context(), snapshot))
+		}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			bubble.Test(t, func(t *testing.T) {
+				w := clustertest.NewT(t, "east", "west")
+				w.SetPace(clustertest.Pace{Clock: time.Now})
+				write := func(records int) { w.Produce("east", "orders", records) }
+				if c.appends {
+					w.UseKafkaLogs()
+					write = func(records int) { w.Append("east", "orders", clustertest.Batch{Records: records}) }
+				}
+				w.CreateTopic("east", "orders", 1)
+				time.Sleep(time.Minute)
+				write(4) // the world catches up
+				time.Sleep(500 * time.Millisecond)
+				write(6)
+				if c.between != nil {
+					c.between(t, w)
+				}
+
+				time.Sleep(10 * time.Millisecond)
+				since := time.Now()
+				if c.asksWorld {
+					since = w.Now()
+				}
+				time.Sleep(10 * time.Millisecond)
+				write(5)
+
+				w.Link("dr", "east", "west", "mirror.start.offset.spec", since.UTC().Format("2006-01-02T15:04:05.000"))
+				w.Mirror("west", "dr", "orders")
+				time.Sleep(time.Minute)
+				if p := w.Partitions("west", "orders")[0]; p.Start != 10 || p.End != 15 {
+					t.Errorf("the mirror topic is %+v, want the offsets from 10 to 15", p)
+				}
+			})
+		})
+	}
+}
+
+func TestACallbackHasTheTimeOfItsRound(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		w := anHourLater(t)
+		began := w.Now()
+		var seen time.Time
+		w.Produce("east", "orders", 1)
+		w.Fault(clustertest.Fault{On: clustertest.Match{What: "fetch"}, Do: func(context.Context) error {
+			seen = w.Now()
+			return nil
+		}})
+
+		time.Sleep(time.Hour)
+		w.Topics("west")
+		if got := seen.Sub(began); got != time.Minute {
+			t.Errorf("in the first round of an hour, a callback sees that %v have passed, want a minute", got)
+		}
+	})
+}

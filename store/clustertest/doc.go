@@ -9,6 +9,9 @@
 // [Pace] decides when time passes. A [Trace] records all actions. [World.Snapshot]
 // saves the whole state, for a restart or a reset.
 //
+// Under [Pace].Clock, the world moves in steps of at least a second, unless a client sends a request. So
+// sleep a second or more before you look for copied records. Each record still gets the clock's exact time.
+//
 // Records are only counted, and a log only grows. [World.UseKafkaLogs] adds retention, compaction,
 // transactions and elections.
 //

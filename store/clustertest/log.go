@@ -131,7 +131,7 @@ func (w *World) Append(ctx context.Context, cluster, name string, b Batch) error
 		if b.Tombstone {
 			c.Kind = Tombstone
 		}
-		p.append(records, c, w.now)
+		p.append(records, c, w.presentTime())
 		return nil
 	})
 }

@@ -48,8 +48,9 @@ func (w *World) endTransaction(ctx context.Context, cluster, transaction string,
 			return fmt.Errorf("clustertest: there is no open transaction %q on cluster %q", transaction, cluster)
 		}
 
+		now := w.presentTime()
 		for _, at := range places {
-			at.topic.Partitions[at.index].append(1, content{Writer: w.writer(at.topic), Kind: marker, Transaction: transaction}, w.now)
+			at.topic.Partitions[at.index].append(1, content{Writer: w.writer(at.topic), Kind: marker, Transaction: transaction}, now)
 		}
 		return nil
 	})

@@ -80,7 +80,7 @@ func (w *World) Snapshot(ctx context.Context) ([]byte, error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	s := snapshot{
-		Format: plainFormat, Now: w.now, Numbers: w.numbers, FetchMax: w.fetchMax, Lag: w.lag,
+		Format: plainFormat, Now: w.presentTime(), Numbers: w.numbers, FetchMax: w.fetchMax, Lag: w.lag,
 		Cut: pairs(w.cut), Refused: pairs(w.refused), Addresses: w.addresses, Clusters: map[string]*nodeSnapshot{},
 	}
 	if w.kafkaLogs {

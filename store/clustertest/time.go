@@ -31,7 +31,7 @@ type Pace struct {
 	// Clock drives the world's time: before each request of a client, and each method that reads or changes
 	// the world, it does everything that is due by then; before a method, only if that is a second or more. Within
 	// testing/synctest, use time.Now. A world without links and topics starts at the clock's time. Steps move the world
-	// ahead of it.
+	// ahead of it. New records and [World.Now] follow the clock exactly.
 	//
 	// Your callbacks, such as [Fault].Do or those of [ClusterOptions], may call the world in the middle of its
 	// work. So in a world with callbacks, a method does not wait for work that is under way, even in another goroutine.
@@ -58,6 +58,7 @@ func (w *World) SetPace(p Pace) error {
 	w.catchUp()
 	w.mu.Lock()
 	defer w.mu.Unlock()
+	w.now = w.presentTime() // records may have that time already
 	if p.Clock != nil {
 		at := p.Clock()
 		if !slices.ContainsFunc(w.order, func(n *node) bool { return len(n.halves)+len(n.topics) > 0 }) {
@@ -74,7 +75,9 @@ func (w *World) SetPace(p Pace) error {
 // Now returns the virtual time. Each step is a minute.
 func (w *World) Now() time.Time {
 	w.catchUp()
-	return w.reachedTime()
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.presentTime()
 }
 
 // reachedTime returns the time up to which the world has done its work.
@@ -179,6 +182,7 @@ func (w *World) round(ctx context.Context, d time.Duration, byClock bool) ([]Act
 	w.now = w.now.Add(d)
 	if byClock {
 		s.byClock = d
+		w.isCatchingUp = true
 	} else {
 		w.ahead += d
 	}

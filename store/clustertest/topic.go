@@ -361,9 +361,10 @@ func (w *World) appendRecords(t *topic, records int64) error {
 		}
 	}
 
+	now := w.presentTime()
 	c := content{Writer: w.writer(t)}
 	for i := range min(records, partitions) {
-		t.Partitions[i].append((records-i+partitions-1)/partitions, c, w.now)
+		t.Partitions[i].append((records-i+partitions-1)/partitions, c, now)
 	}
 	return nil
 }

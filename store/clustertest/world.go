@@ -61,7 +61,9 @@ type World struct {
 	reads             int
 	// ahead is the difference between the world's time and the clock that it follows.
 	ahead time.Duration
-	lag   Lag
+	// isCatchingUp is set during the rounds that play the time which the clock has passed.
+	isCatchingUp bool
+	lag          Lag
 	// firstViolation is the error for the first change that violated a property.
 	firstViolation error
 	// actions are the latest actions; at least the last kept ones stay recorded.
