@@ -36,6 +36,13 @@ var (
 	same = 1.25
 )
 
+// The budgets of boltstore are ratios to bareUpdate, and apply to a disk that needs 1 ms for a sync. That update syncs
+// twice, so it takes at least leastUpdateNanos there.
+const (
+	bareUpdate       = "Boltstore/bbolt-update"
+	leastUpdateNanos = 2e6
+)
+
 var budgets = []budget{
 	{"Accepted/move", "allocs/op", 0, ""},
 	{"Accepted/move", "ns/op", 1. / 20, "Accepted/looplab"},
@@ -78,10 +85,10 @@ var budgets = []budget{
 	{"Memstore/many/100-by-status", "cpu-ns", none, "Memstore/many/memdb-100-by-status"},
 	{"Memstore/many/memory", "mirror-bytes", 400, ""},
 	{"Deletion/many/link-gone", "link-ns", none, "Deletion/few/link-gone"},
-	{"Boltstore/backend-put", "p50-ns", 1.3, "Boltstore/bbolt-update"},
-	{"Boltstore/backend-put-writers=64", "ns/op", 1. / 8, "Boltstore/bbolt-update"},
-	{"Boltstore/verb", "p50-ns", 1.3, "Boltstore/bbolt-update"},
-	{"Boltstore/verb-writers=64", "ns/op", 1. / 8, "Boltstore/bbolt-update"},
+	{"Boltstore/backend-put", "p50-ns", 1.3, bareUpdate},
+	{"Boltstore/backend-put-writers=64", "ns/op", 1. / 8, bareUpdate},
+	{"Boltstore/verb", "p50-ns", 1.3, bareUpdate},
+	{"Boltstore/verb-writers=64", "ns/op", 1. / 8, bareUpdate},
 	{"Etcd/many/100-by-status", "ns/op", 2_000_000, ""},
 	{"Etcd/many/100-by-status", "cpu-ns", none, "Etcd/bare-range"},
 	{"Etcd/many/verb", "cpu-ns", same, "Etcd/few/verb"},
@@ -116,6 +123,8 @@ func judge(in io.Reader, out io.Writer) error {
 		switch {
 		case b.most == none:
 			promise = "none"
+		case b.rival == bareUpdate && median(got[b.rival+" "+b.unit]) < leastUpdateNanos:
+			promise = "none: a sync takes less than 1 ms"
 		case m > b.most:
 			promise += " MISSED"
 		}
