@@ -1,13 +1,8 @@
 package main
 
 import (
-	"bytes"
 	"cmp"
 	"context"
-	"maps"
-	"os"
-	"path"
-	"path/filepath"
 	"slices"
 	"strings"
 
@@ -41,28 +36,22 @@ func (g *gate) fullSteps() (list []step) {
 
 // testsWithTwoSizes returns the tests of a module that can reach package testsize, and their packages.
 func testsWithTwoSizes(root string) (packages, tests []string, err error) {
-	files, importers := map[string]map[string][]byte{}, map[string]bool{} // by directory
-	err = tree.Walk(root, func(name string) error {
-		if !strings.HasSuffix(name, "_test.go") {
-			return nil
-		}
-		dir := path.Dir(name)
-		if files[dir] == nil {
-			files[dir] = map[string][]byte{}
-		}
-		source, err := os.ReadFile(filepath.Join(root, name))
-		files[dir][name] = source
-		if bytes.Contains(source, []byte(testsizeImport)) {
-			importers[dir] = true
-		}
-		return err
-	})
+	module, err := tree.Load(root)
 	if err != nil {
 		return nil, nil, err
 	}
 
-	for _, dir := range slices.Sorted(maps.Keys(importers)) {
-		texts, err := textsOfTests(files[dir])
+	for _, p := range module.Packages {
+		files, imports := map[string][]byte{}, false
+		for _, f := range p.Tests {
+			files[f.Name] = f.Src
+			imports = imports || strings.Contains(string(f.Src), testsizeImport)
+		}
+		if !imports {
+			continue
+		}
+
+		texts, err := textsOfTests(files)
 		if err != nil {
 			return nil, nil, err
 		}
@@ -71,7 +60,7 @@ func testsWithTwoSizes(root string) (packages, tests []string, err error) {
 				tests = append(tests, test)
 			}
 		}
-		packages = append(packages, "./"+dir)
+		packages = append(packages, "./"+p.Path)
 	}
 	slices.Sort(tests)
 	return packages, slices.Compact(tests), nil

@@ -29,7 +29,7 @@ var (
 	// buildConstraint matches the line that limits where a file is compiled.
 	buildConstraint = regexp.MustCompile(`(?m)^//go:build .*`)
 	// tuning matches the functions that change only the speed of tests, or which of their random cases they draw.
-	tuning = regexp.MustCompile(`(?m)\nfunc init\(\) { (testgc\.Relax|rapidseed\.Fix|testutil\.(Relax|Setup))\(\) }$`)
+	tuning = regexp.MustCompile(`(?m)^func init\(\) { (testgc\.Relax|rapidseed\.Fix|testutil\.(Relax|Setup))\(\) }$`)
 	// alwaysUsed are the names of declarations that take effect in every test.
 	alwaysUsed = []string{"init", "TestMain", "_", "."}
 )
@@ -53,23 +53,21 @@ func textsOfTests(files map[string][]byte) (map[string]string, error) {
 	declared := map[string][]*declaration{}
 	var tests []string
 	for name, source := range files {
-		source = tuning.ReplaceAll(source, []byte("\n"))
+		source = tuning.ReplaceAll(source, nil)
 		fset := token.NewFileSet()
 		file, err := parser.ParseFile(fset, name, source, parser.ParseComments|parser.SkipObjectResolution)
 		if err != nil {
 			return nil, err
 		}
 
-		constraint := string(buildConstraint.Find(source[:fset.Position(file.Package).Offset]))
+		constraint := string(buildConstraint.Find(source))
 		add := func(node ast.Node, doc *ast.CommentGroup, names ...string) {
 			start := node.Pos()
 			if doc != nil && strings.Contains(doc.List[len(doc.List)-1].Text, "//go:") {
 				start = doc.Pos()
 			}
 			text := source[fset.Position(start).Offset:fset.Position(node.End()).Offset]
-			uses := identifiers(node)
-			slices.Sort(uses)
-			d := &declaration{text: constraint + string(text), uses: slices.Compact(uses)}
+			d := &declaration{text: constraint + string(text), uses: identifiers(node)}
 			for _, name := range names {
 				declared[name] = append(declared[name], d)
 			}
