@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"path"
 	"regexp"
-	"slices"
 	"strings"
 
 	"github.com/clusterlink-go/clusterlink/internal/check/tree"
@@ -21,7 +20,13 @@ func modulePath(dir string) string { return path.Join(tree.Module, dir) }
 // released returns the directories of the modules that get a tag. The root is first, because the
 // others require it. Modules below internal get none, as other modules can't import them.
 func (g *gate) released() []string {
-	return slices.DeleteFunc(append([]string{""}, g.modules...), func(m string) bool { return strings.HasPrefix(m, "internal/") })
+	dirs := []string{""}
+	for _, m := range g.modules {
+		if !strings.HasPrefix(m, "internal/") {
+			dirs = append(dirs, m)
+		}
+	}
+	return dirs
 }
 
 // releaseTags returns the tags of a version, in the order for git push.

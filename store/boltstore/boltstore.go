@@ -4,7 +4,6 @@
 package boltstore
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -102,9 +101,16 @@ func Open(path string, opts *Options) (*Store, error) {
 	if opts != nil {
 		o = *opts
 	}
-	o.Timeout = max(cmp.Or(o.Timeout, time.Second), 1) // bbolt would wait for ever with 0
-	o.MaxHistory = cmp.Or(max(o.MaxHistory, 0), 16384)
-	o.MaxHistoryBytes = cmp.Or(max(o.MaxHistoryBytes, 0), 64<<20)
+	if o.Timeout == 0 {
+		o.Timeout = time.Second
+	}
+	o.Timeout = max(o.Timeout, 1) // bbolt would wait for ever with 0
+	if o.MaxHistory <= 0 {
+		o.MaxHistory = 16384
+	}
+	if o.MaxHistoryBytes <= 0 {
+		o.MaxHistoryBytes = 64 << 20
+	}
 	switch info, err := os.Stat(path); {
 	case errors.Is(err, fs.ErrNotExist):
 		if err := create(path); err != nil {

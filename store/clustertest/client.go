@@ -52,7 +52,10 @@ func (w *World) Request(ctx context.Context, a Action, do func(context.Context) 
 	if c.effect.err != nil && !c.effect.after {
 		return c.effect.err
 	}
-	return cmp.Or(do(ctx), c.effect.err)
+	if err := do(ctx); err != nil {
+		return err
+	}
+	return c.effect.err
 }
 
 // callOf returns the running call of a context at a cluster, nil if there is none.

@@ -279,7 +279,10 @@ func (b *faultEffect) isDelayed() bool { return b.delay > 0 || b.hang }
 
 // isOver reports whether an action that is blocked since a time can continue.
 func (b *faultEffect) isOver(since, now time.Time) bool {
-	return isClosed(b.released) || !b.hang && !now.Before(since.Add(b.delay))
+	if isClosed(b.released) {
+		return true
+	}
+	return !b.hang && !now.Before(since.Add(b.delay))
 }
 
 // applyFault returns the effect of a fault on an action, after its Do. For request, see matchFault.

@@ -2,7 +2,6 @@ package clustertest
 
 import (
 	"bytes"
-	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -90,9 +89,12 @@ func (f *Fault) UnmarshalJSON(text []byte) error {
 	case j.Chance != nil && *j.Chance == 0:
 		return errors.New("clustertest: the chance of a fault is 0, so it would affect nothing; set more than 0, at most 1")
 	}
-	delay, err := time.ParseDuration(cmp.Or(j.Delay, "0"))
-	if err != nil {
-		return fmt.Errorf("clustertest: the delay of a fault is %q, not a text such as 30s or 1m30s", j.Delay)
+	var delay time.Duration
+	if j.Delay != "" {
+		var err error
+		if delay, err = time.ParseDuration(j.Delay); err != nil {
+			return fmt.Errorf("clustertest: the delay of a fault is %q, not a text such as 30s or 1m30s", j.Delay)
+		}
 	}
 	cause, err := j.err()
 	if err != nil {
@@ -150,8 +152,11 @@ func (j *faultJSON) err() (error, error) {
 
 // refusal returns the answer with the usual text for its status.
 func (j *faultJSON) refusal() *store.Refusal {
-	r := &store.Refusal{Kind: ErrFault, Status: j.Status, Code: cmp.Or(j.ErrorCode, j.Status), Message: j.Message}
+	r := &store.Refusal{Kind: ErrFault, Status: j.Status, Code: j.ErrorCode, Message: j.Message}
 	r.Retryable = j.Status == 429 || j.Status == 503
+	if r.Code == 0 {
+		r.Code = j.Status
+	}
 	switch {
 	case r.Message != "":
 	case j.Status == 429: // as in Kafka REST

@@ -1,7 +1,6 @@
 package clustertest
 
 import (
-	"cmp"
 	"fmt"
 	"html"
 	"slices"
@@ -220,7 +219,9 @@ func (p *page) sent(r *row, right bool) {
 	words := a.title()
 	if a.kind() != ofPeers {
 		class = "arrow soft"
-		words = cmp.Or(a.Detail, words)
+		if a.Detail != "" {
+			words = a.Detail
+		}
 	}
 	if a.Error != "" {
 		class = "arrow bad"

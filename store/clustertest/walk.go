@@ -1,7 +1,6 @@
 package clustertest
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -31,7 +30,9 @@ type WalkOptions struct {
 // [World.Check] was violated.
 func (w *World) Walk(ctx context.Context, n int, opts *WalkOptions) error {
 	w.catchUp()
-	opts = cmp.Or(opts, &WalkOptions{})
+	if opts == nil {
+		opts = &WalkOptions{}
+	}
 	k := walker{w: w, ctx: ctx, opts: opts, verbs: opts.Verbs}
 	if k.verbs == nil {
 		k.verbs = link.Verbs()

@@ -130,7 +130,10 @@ func (w *World) Seed(seed uint64) {
 // AddCluster adds a cluster that all others can reach.
 func (w *World) AddCluster(id string, opts *ClusterOptions) (*store.Cluster, error) {
 	w.catchUp()
-	o := *cmp.Or(opts, &ClusterOptions{})
+	var o ClusterOptions
+	if opts != nil {
+		o = *opts
+	}
 	if o.Store.Topics != nil || o.Store.Now != nil {
 		return nil, errors.New("clustertest: AddCluster: Store.Topics and Store.Now must be nil, because the world sets them")
 	}

@@ -14,7 +14,6 @@
 package etcdstore
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -107,13 +106,20 @@ func Open(client *clientv3.Client, opts *Options) (*Store, error) {
 	if opts != nil {
 		o = *opts
 	}
-	s := &Store{
-		client:         client,
-		prefix:         cmp.Or(o.Prefix, "clusterlink/"),
-		attemptTimeout: cmp.Or(max(o.AttemptTimeout, 0), 3*time.Second),
-		maxAttempts:    cmp.Or(max(o.MaxAttempts, 0), 20),
-		patience:       cmp.Or(o.Patience, 2*time.Second),
+	if o.Prefix == "" {
+		o.Prefix = "clusterlink/"
 	}
+	if o.AttemptTimeout <= 0 {
+		o.AttemptTimeout = 3 * time.Second
+	}
+	if o.MaxAttempts <= 0 {
+		o.MaxAttempts = 20
+	}
+	if o.Patience == 0 {
+		o.Patience = 2 * time.Second
+	}
+
+	s := &Store{client: client, prefix: o.Prefix, attemptTimeout: o.AttemptTimeout, maxAttempts: o.MaxAttempts, patience: o.Patience}
 	s.life, s.end = context.WithCancel(context.Background())
 	return s, nil
 }

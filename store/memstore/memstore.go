@@ -5,7 +5,6 @@ package memstore
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -63,8 +62,12 @@ func New(opts *Options) *Store {
 	if opts != nil {
 		o = *opts
 	}
-	o.MaxHistory = cmp.Or(max(o.MaxHistory, 0), 16384)
-	o.MaxSnapshots = cmp.Or(max(o.MaxSnapshots, 0), 32)
+	if o.MaxHistory <= 0 {
+		o.MaxHistory = 16384
+	}
+	if o.MaxSnapshots <= 0 {
+		o.MaxSnapshots = 32
+	}
 	return &Store{history: history{limit: o.MaxHistory}, maxSnapshots: o.MaxSnapshots}
 }
 

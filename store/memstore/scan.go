@@ -1,7 +1,6 @@
 package memstore
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -47,7 +46,10 @@ func (s *Store) scanShared(r kv.Range) (p kv.Page, kept bool, err error) {
 	if s.closed {
 		return p, kept, kv.ErrClosed
 	}
-	at := cmp.Or(r.At, s.newest)
+	at := r.At
+	if at == 0 {
+		at = s.newest
+	}
 	if snap := s.snapshots.get(at); snap != nil {
 		return page(snap, r, at), true, nil
 	}

@@ -148,8 +148,11 @@ func (t *Tree) parse(name string) (*File, error) {
 // a dot or an underscore are skipped, as the go command does.
 func Walk(root string, visit func(name string) error) error {
 	return filepath.WalkDir(root, func(file string, d fs.DirEntry, err error) error {
-		if err != nil || file == root {
+		if err != nil {
 			return err
+		}
+		if file == root {
+			return nil
 		}
 		base := d.Name()
 		if d.IsDir() {
