@@ -32,7 +32,7 @@ type difference struct {
 	isRacy bool
 }
 
-var differenceLine = regexp.MustCompile(`^(\S+)\s+([^\s@]+)(?:@([\w,]+))?\s+(text|addition|corrected|racy): \S`)
+var differenceLine = regexp.MustCompile(`^(\S+)\s+([^\s@]+)(?:@([\w,]+))?\s+(text|addition|corrected|racy|traded): \S`)
 
 // readDifferences returns the differences that are permitted for a commit.
 func readDifferences(file, commit string) ([]difference, error) {
@@ -50,7 +50,7 @@ func readDifferences(file, commit string) ([]difference, error) {
 
 		m := differenceLine.FindStringSubmatch(line)
 		if m == nil {
-			return nil, fmt.Errorf("%s:%d: want PACKAGE TEST text|addition|corrected|racy: reason", file, i+1)
+			return nil, fmt.Errorf("%s:%d: want PACKAGE TEST text|addition|corrected|racy|traded: reason", file, i+1)
 		}
 		applies, err := namesCommit(m[3], commit)
 		if err != nil {

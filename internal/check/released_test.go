@@ -20,6 +20,7 @@ func TestReadDifferences(t *testing.T) {
 		"other commit":   {line: "store TestA@0f34ed4 addition: why"},
 		"two commits":    {line: "store TestA@0f34ed4,bb9a6f7 addition: why", skips: "^TestA$"},
 		"other package":  {line: "store/kv TestA text: why"},
+		"a trade":        {line: "store TestA traded: why", skips: `^TestA$`},
 		"subtest":        {line: "store TestA/a.b corrected: why\nstore TestB text: why", skips: `^TestA$/^a\.b$|^TestB$`},
 		"no reason":      {line: "store TestA text:", err: ":2: want"},
 		"unknown kind":   {line: "store TestA flaky: why", err: ":2: want"},
