@@ -139,17 +139,21 @@ func (m *stepper[S, I, K]) compare(state S, input I) (S, error) {
 
 // compareFields compares two structs by the texts of their fields, so an empty slice equals nil.
 func compareFields[S any](got, want S) error {
-	gotFields, wantedFields := reflect.ValueOf(got), reflect.ValueOf(want)
-	for i := range wantedFields.NumField() {
-		found, wanted := gotFields.Field(i), wantedFields.Field(i)
-		if wanted.Type().Comparable() && wanted.Equal(found) || found.CanInterface() && reflect.DeepEqual(found.Interface(), wanted.Interface()) {
+	if reflect.DeepEqual(got, want) {
+		return nil
+	}
+
+	gotFields := reflect.ValueOf(got)
+	for field, wanted := range reflect.ValueOf(want).Fields() {
+		found := gotFields.FieldByIndex(field.Index)
+		if wanted.Comparable() && wanted.Equal(found) {
 			continue
 		}
 
 		is, should := fmt.Sprint(found), fmt.Sprint(wanted)
 		if is != should {
 			at := excerpt.FirstDifference(is, should)
-			return fmt.Errorf("the next state has %s %q, want %q", wantedFields.Type().Field(i).Name, excerpt.Around(is, at), excerpt.Around(should, at))
+			return fmt.Errorf("the next state has %s %q, want %q", field.Name, excerpt.Around(is, at), excerpt.Around(should, at))
 		}
 	}
 	return nil
