@@ -1,7 +1,6 @@
 package fsm
 
 import (
-	"cmp"
 	"slices"
 
 	"github.com/clusterlink-go/clusterlink/internal/lib/codes"
@@ -94,7 +93,10 @@ func stepTaskBy(t *Table, s TaskStatus, name Event, f Facts, code link.TaskError
 	s = TaskStatus{State: link.TaskState(v.To)}
 	switch {
 	case name == EventTaskError:
-		s.Error, s.Message = cmp.Or(code, link.TaskErrorUnknown), message
+		s.Error, s.Message = code, message
+		if s.Error == "" {
+			s.Error = link.TaskErrorUnknown
+		}
 	case s.State == link.TaskInError:
 		s.Error = link.TaskMisconfigurationError
 		s.Message = "the feature is enabled but its filters are not set"

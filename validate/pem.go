@@ -1,7 +1,6 @@
 package validate
 
 import (
-	"cmp"
 	"path"
 	"slices"
 	"strings"
@@ -155,7 +154,10 @@ func checkPEM(r *report, e *link.Config, s *spec, v string, idle bool) []byte {
 	case fault == pem.Damaged:
 		add(rulePEMDamaged, "contains text that can't be decoded", rulePEMDamaged.Cure)
 	case pem.JoinedMarker(v):
-		hint := cmp.Or(text.Disguise(v), rulePEMJoined.Cure) // a disguise is the reason why the lines are joined
+		hint := text.Disguise(v) // the reason why the lines are joined
+		if hint == "" {
+			hint = rulePEMJoined.Cure
+		}
 		add(rulePEMJoined, "has no line break or space after a marker, so Kafka finds no "+what, hint)
 	case !strings.Contains(v, "END "):
 		add(rulePEMCut, "has a BEGIN marker but no END: the text is cut off", rulePEMCut.Cure)

@@ -1,7 +1,6 @@
 package validate
 
 import (
-	"cmp"
 	"errors"
 	"regexp"
 	"regexp/syntax"
@@ -168,7 +167,10 @@ func verbHint(verb link.Verb) string {
 	for _, v := range link.Verbs() {
 		names = append(names, string(v))
 	}
-	meant := cmp.Or(string(otherVerbs[strings.ToLower(string(verb))]), nearest(string(verb), names))
+	meant := string(otherVerbs[strings.ToLower(string(verb))])
+	if meant == "" {
+		meant = nearest(string(verb), names)
+	}
 	if meant == "" {
 		return "Use one of these verbs: " + list(names) + "."
 	}

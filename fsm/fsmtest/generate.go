@@ -76,8 +76,13 @@ func MirrorEvents(s fsm.MirrorState) *rapid.Generator[Observed] {
 // advancing lists the events that a status can accept, without those that every status can, because they would end most
 // walks early.
 func advancing(s fsm.MirrorState) []fsm.Event {
-	deletes := func(e fsm.Event) bool { return e == fsm.EventDeleteTopic || e == fsm.EventLinkDeleted }
-	return slices.DeleteFunc(fsm.Mirror().Legal(fsm.State(s.Status)), deletes)
+	var events []fsm.Event
+	for _, e := range fsm.Mirror().Legal(fsm.State(s.Status)) {
+		if e != fsm.EventDeleteTopic && e != fsm.EventLinkDeleted {
+			events = append(events, e)
+		}
+	}
+	return events
 }
 
 func vary(t *rapid.T, o observed.Input) Observed {

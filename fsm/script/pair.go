@@ -16,7 +16,6 @@
 package script
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"strings"
@@ -56,8 +55,13 @@ func (s Shown) Topics() string { return string(s.Topic[Left]) + ":" + string(s.T
 
 // Links returns the two link states as in scripts.
 func (s Shown) Links() string {
-	const absent = link.LinkState(fsm.Absent)
-	return string(cmp.Or(s.Link[Left], absent) + ":" + cmp.Or(s.Link[Right], absent))
+	show := func(l link.LinkState) string {
+		if l == "" {
+			return string(fsm.Absent)
+		}
+		return string(l)
+	}
+	return show(s.Link[Left]) + ":" + show(s.Link[Right])
 }
 
 // Clusters are two clusters with one link and one topic, on which a script runs. Its

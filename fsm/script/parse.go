@@ -1,7 +1,6 @@
 package script
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -132,7 +131,10 @@ func checkBoth[T ~string](what, word string, all []T) error {
 	if !ok {
 		return fmt.Errorf("want a %s on the left and one on the right, with a colon between", what)
 	}
-	return cmp.Or(known(what, T(left), all), known(what, T(right), all))
+	if err := known(what, T(left), all); err != nil {
+		return err
+	}
+	return known(what, T(right), all)
 }
 
 func known[T ~string](what string, word T, all []T) error {

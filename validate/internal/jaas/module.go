@@ -66,8 +66,15 @@ func NearModule(last string) string {
 
 // IsCloudKey reports whether s has the form of an API key of Confluent Cloud.
 func IsCloudKey(s string) bool {
-	isOther := func(c rune) bool { return (c < '0' || c > '9') && (c < 'A' || c > 'Z') }
-	return len(s) == cloudKeyLength && !strings.ContainsFunc(s, isOther)
+	if len(s) != cloudKeyLength {
+		return false
+	}
+	for i := range cloudKeyLength {
+		if !text.IsDigit(s[i]) && (s[i] < 'A' || s[i] > 'Z') {
+			return false
+		}
+	}
+	return true
 }
 
 // cloudKeyLength is the length of an API key of Confluent Cloud.
