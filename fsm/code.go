@@ -68,6 +68,9 @@ var awaited = map[State]string{
 // words returns this project's text for a code in a state; empty for an unknown
 // code.
 func words(code link.Code, state State) string {
+	if code == codes.UnknownState && state == "" {
+		return "the state is empty"
+	}
 	if wait, ok := awaited[state]; ok && code == codes.MirrorPending {
 		return "Mirror topic '{topic}' is " + string(state) + ": " + wait + "."
 	}

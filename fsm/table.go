@@ -37,7 +37,7 @@ type Outcome struct {
 	// Code names the reason of a rejection or a no-op; it is empty for accepted events.
 	Code link.Code `json:"code"`
 	// Text is the service's own answer where it is known, with {topic} and {link} in
-	// the place of names.
+	// the place of names. For a topic without a status, it says what to set.
 	Text string `json:"-"`
 	// When describes the cause or condition of the event, for people; most outcomes have none.
 	When string `json:"when,omitempty"`
@@ -166,7 +166,7 @@ func (t *Table) Next(s State, e Event, f Facts) (v Verdict) {
 	}
 	v.Outcome = *o
 	if o.Verdict == Reject {
-		v.Missing, v.InTheWay = c.unmet(f)
+		v.Missing, v.InTheWay = c.causes(f)
 	}
 	return v
 }
@@ -187,8 +187,13 @@ func (t *Table) unknown(s State) Verdict {
 	if slices.Contains(t.states, s) {
 		code = codes.UnknownEvent
 	}
+
+	var text string
+	if s == "" && slices.Contains(t.states, State(Regular)) {
+		text = "the Status is empty; a topic that does not exist has the Status Absent"
+	}
 	return Verdict{Outcome: Outcome{
-		Verdict: Reject, To: s, Code: code, Row: "M1", Confidence: link.Inferred,
+		Verdict: Reject, To: s, Code: code, Text: text, Row: "M1", Confidence: link.Inferred,
 		Source: "own rule: enums are open when read, closed when deciding",
 	}}
 }
@@ -205,19 +210,43 @@ func (t *Table) Legal(s State) []Event {
 	return legal
 }
 
-// unmet returns why an event was rejected: the guard of the rejection that applies, and
-// the facts that the accepting outcomes need.
-func (c *cell) unmet(f Facts) (missing, inTheWay Facts) {
-	for _, o := range c.outcomes {
-		switch g := o.Guard; {
-		case o.Verdict == Reject && g.Holds(f):
-			missing |= g.Forbid
-			inTheWay |= g.Need
-		case o.Verdict == Accept:
-			m, w := g.unmet(f)
-			missing |= m
-			inTheWay |= w
+// causes returns why an event was rejected: the guard of each rejection that applies, up to the outcome that would
+// decide without them. If that is a rejection too, it adds what the accepting outcomes before it need. It skips the
+// outcomes for other verbs than the one under way.
+func (c *cell) causes(f Facts) (missing, inTheWay Facts) {
+	var toAccept Guard
+	for i := range c.outcomes {
+		o := &c.outcomes[i]
+		absent, present := o.Guard.unmet(f)
+		if !o.Guard.Holds(f) {
+			if o.Verdict == Accept && (absent|present)&verbFacts == 0 {
+				toAccept.Need |= absent
+				toAccept.Forbid |= present
+			}
+			continue
+		}
+		if o.Verdict != Reject {
+			return missing, inTheWay
+		}
+
+		missing |= o.Guard.Forbid
+		inTheWay |= o.Guard.Need &^ c.alwaysNeeded()
+		if (o.Guard.Need|o.Guard.Forbid)&^verbFacts == 0 { // this verb never gets to a later outcome
+			break
 		}
 	}
-	return missing, inTheWay
+	return missing | toAccept.Need, inTheWay | toAccept.Forbid
+}
+
+// alwaysNeeded returns the facts that every acceptance and no-op needs, and none if the cell only rejects. They are not
+// in the way, even if the guard of a rejection has them.
+func (c *cell) alwaysNeeded() Facts {
+	bySome, byAll := Facts(0), ^Facts(0)
+	for i := range c.outcomes {
+		if o := &c.outcomes[i]; o.Verdict != Reject {
+			bySome |= o.Guard.Need
+			byAll &= o.Guard.Need
+		}
+	}
+	return bySome & byAll
 }

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/clusterlink-go/clusterlink/internal/lib/codes"
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
@@ -17,7 +18,8 @@ var ErrRejected = errors.New("fsm: event rejected")
 type Verdict struct {
 	Outcome
 	// Missing are the facts that would have to be true, InTheWay the facts that would
-	// have to be false.
+	// have to be false. They have no fact that matters only to another verb than the one under way, and
+	// are empty if the state alone rejects the event.
 	Missing, InTheWay Facts
 }
 
@@ -90,7 +92,11 @@ type TransitionError struct {
 
 // Error returns machine, event, state, code and reasons in one line.
 func (e *TransitionError) Error() string {
-	text := "fsm: " + e.Machine + ": " + string(e.Event) + " in " + string(e.State) + ": " + string(e.Code)
+	state := cmp.Or(string(e.State), "the zero state")
+	text := "fsm: " + e.Machine + ": " + string(e.Event) + " in " + state + ": " + string(e.Code)
+	if e.State == "" && e.Code == codes.UnknownState && e.Text != "" {
+		text += ": " + e.Text
+	}
 	if len(e.Reasons) > 0 {
 		text += " (" + strings.Join(e.Reasons, ", ") + ")"
 	}
