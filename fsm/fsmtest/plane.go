@@ -25,14 +25,23 @@ type ControlPlane struct {
 	// place of what the server would find out or has stored, such as a loss. After the deletion of the link, it may
 	// return any error.
 	Fire func(e fsm.MirrorEvent, seen fsm.Observation) error
-	// FireLink applies an event to the link: a probe, a pause, or a deletion without force. If it is nil, the link is
-	// not checked.
+	// FireLink applies an event to the link: a probe, a pause, or a deletion without force. If it is nil, these events
+	// are not checked.
 	FireLink func(fsm.LinkEvent) error
 	// State reads the states of the topic and of the link from the table, as after a restart. A topic without a row is
 	// [fsm.Absent], and a link without a row is zero.
 	State func() (fsm.MirrorState, fsm.HalfState, error)
 	// Policy is the policy of the control plane; nil means [fsm.SafePolicy].
 	Policy *fsm.Policy
+
+	// CreateLink and FireThrough check that no verb reaches a topic through another link. Set both, or neither.
+	// CreateLink adds a link to that of the setup; its other cluster is called "north", and it counts as validated.
+	// FireThrough is Fire for a request that names this link. It must return an error, of any kind, and change nothing.
+	CreateLink  func(name string, body []byte) error
+	FireThrough func(linkName string, e fsm.MirrorEvent, seen fsm.Observation) error
+	// AlterConfigs applies the body of a valid [link.AlterConfigsRequest] to the link of the setup. State must then
+	// return a link that is paused if, and only if, cluster.link.paused is true. If it is nil, no config is changed.
+	AlterConfigs func(body []byte) error
 }
 
 // Setup is what a [ControlPlane] has before the first event.
@@ -56,6 +65,9 @@ type Setup struct {
 // It reports the first difference, with a shortest history. A creation without the other cluster's answer may be rejected
 // with the table's code or as "peer-unreachable".
 //
+// If the adapter offers them, it also tries each verb through another link, and pauses and resumes the link by changes
+// of its configs.
+//
 // It fires more than 10 000 events, but not [fsm.EventAcceptLoss] or a kind that package fsm gets later. It does not check
 // [fsm.WrittenAgain], or what else becomes of the topics of a deleted link. It can't find a duty that is done or reported
 // wrongly: play [Histories] for that.
@@ -63,6 +75,10 @@ func RunControlPlane(tb TB, p ControlPlane) {
 	tb.Helper()
 	if p.Start == nil || p.Fire == nil || p.State == nil {
 		tb.Errorf("nothing was checked: the ControlPlane needs Start, Fire and State")
+		return
+	}
+	if (p.CreateLink == nil) != (p.FireThrough == nil) {
+		tb.Errorf("nothing was checked: the ControlPlane needs both CreateLink and FireThrough, or neither")
 		return
 	}
 
@@ -75,7 +91,7 @@ func RunControlPlane(tb TB, p ControlPlane) {
 	}
 	if logger, ok := tb.(interface{ Logf(string, ...any) }); ok {
 		logger.Logf("the control plane followed %d events in %d kinds of states", r.fired, r.kinds)
-		if p.FireLink == nil {
+		if p.FireLink == nil && p.AlterConfigs == nil {
 			logger.Logf("it has no FireLink, so the link was not checked")
 		}
 	}
@@ -171,6 +187,13 @@ func (r *planeRun) explore(start planeStart) error {
 				return fmt.Errorf("%s%s: %w", afterInputs(from.history), describeInput(in, from.planeState), err)
 			}
 			isThere = reflect.DeepEqual(next, from.planeState)
+		}
+
+		if err := r.checkOtherLink(from); err != nil {
+			return fmt.Errorf("%s%w", afterInputs(from.history), err)
+		}
+		if err := r.checkConfigChanges(from); err != nil {
+			return fmt.Errorf("%s%w", afterInputs(from.history), err)
 		}
 	}
 	return nil
@@ -273,6 +296,7 @@ func (r *planeRun) fire(in planeInput) error {
 	}
 	in.Event.Offsets = slices.Clone(in.Event.Offsets)
 	in.Seen.Peer.Topic.StopOffsets = slices.Clone(in.Seen.Peer.Topic.StopOffsets)
+	in.Seen.EndOffsets = slices.Clone(in.Seen.EndOffsets)
 	return r.Fire(in.Event, in.Seen)
 }
 
@@ -334,6 +358,76 @@ func (r *planeRun) checkWithoutLink(last fsm.MirrorState) error {
 	return nil
 }
 
+// checkOtherLink fires each verb through a second link, unless the topic belongs to no link.
+func (r *planeRun) checkOtherLink(at planeNode) error {
+	if r.FireThrough == nil || at.topic.Status == fsm.Absent || at.topic.Status == fsm.Regular {
+		return nil
+	}
+	if err := r.replay(at); err != nil {
+		return err
+	}
+
+	const other = "other"
+	request := link.NewCreateRequest("link.mode", "BIDIRECTIONAL", "bootstrap.servers", "north.example.com:9092")
+	request.RemoteClusterID = "north"
+	if err := r.CreateLink(other, request.AppendJSON(nil)); err != nil {
+		return fmt.Errorf("the call of CreateLink with the body %s: %w", request.AppendJSON(nil), err)
+	}
+
+	for _, verb := range link.Verbs() {
+		in := observed.Favourable(at.topic, fsm.Event(verb))
+		in.Seen.Topic = r.start.Topic
+		r.fired++
+		if r.FireThrough(other, in.Event, in.Seen) == nil {
+			return fmt.Errorf("%s through another link is accepted, want it rejected: the topic belongs to the link %q", verb, r.start.Link)
+		}
+		if err := r.compareStored(at.planeState); err != nil {
+			return fmt.Errorf("%s through another link is rejected, but changes %w", verb, err)
+		}
+	}
+	return nil
+}
+
+// checkConfigChanges pauses and resumes the link by its configs. It skips a link that has had events of its own: a
+// control plane need not write their pause into the configs, and may count failed probes anew after a change.
+func (r *planeRun) checkConfigChanges(at planeNode) error {
+	if r.AlterConfigs == nil || slices.ContainsFunc(at.history, func(in planeInput) bool { return in.ofLink.Name != "" }) {
+		return nil
+	}
+	if err := r.replay(at); err != nil {
+		return err
+	}
+
+	const paused, unrelated = "cluster.link.paused", "bootstrap.servers"
+	want := at.planeState
+	for _, step := range []struct {
+		change link.ConfigChange
+		paused bool
+	}{
+		{link.SetConfig(unrelated, "east.example.com:9093"), at.half.Paused},
+		{link.SetConfig(paused, "true"), true},
+		{link.SetConfig(unrelated, "east.example.com:9092"), true},
+		{link.SetConfig(paused, "false"), false},
+		{link.SetConfig(paused, "TRUE"), true},
+		{link.DeleteConfig(paused), false},
+	} {
+		want.half.Paused = step.paused
+		request := link.NewAlterConfigsRequest(step.change)
+		if err := r.checkConfigChange(request, want); err != nil {
+			return fmt.Errorf("the change of configs %s: %w", request.AppendJSON(nil), err)
+		}
+	}
+	return nil
+}
+
+func (r *planeRun) checkConfigChange(request *link.AlterConfigsRequest, want planeState) error {
+	r.fired++
+	if err := r.AlterConfigs(request.AppendJSON(nil)); err != nil {
+		return fmt.Errorf("it is rejected: %w", err)
+	}
+	return r.compareStored(want)
+}
+
 // compare returns the first difference between the control plane, which has given an answer, and a result of package fsm.
 func (r *planeRun) compare(in planeInput, answer error, want planeState, verdict fsm.Verdict) error {
 	rejection, hasCode := errors.AsType[*fsm.TransitionError](answer)
@@ -365,7 +459,7 @@ func (r *planeRun) compareStored(want planeState) error {
 			return fmt.Errorf("the topic as it is stored: %w", err)
 		}
 	}
-	if r.FireLink == nil {
+	if r.FireLink == nil && r.AlterConfigs == nil {
 		return nil
 	}
 	half.Since = want.half.Since // the control plane has its own clock

@@ -195,3 +195,97 @@ func TestRunControlPlaneAcceptsPeerUnreachableOnlyForAnUnansweredCreation(t *tes
 		})
 	}
 }
+
+// wantPlaneError runs the kit, and expects one error with a text, or none if that is empty.
+func wantPlaneError(t *testing.T, adapter fsmtest.ControlPlane, want string) {
+	t.Helper()
+	if testing.Short() {
+		t.Skip("fires many events, in one goroutine")
+	}
+	tb := &complaints{}
+	fsmtest.RunControlPlane(tb, adapter)
+	if got := strings.Join(tb.list, "\n"); (got == "") != (want == "") || !strings.Contains(got, want) {
+		t.Errorf("the errors are %q, want %q", got, want)
+	}
+}
+
+func TestRunControlPlaneTriesVerbsThroughAnotherLink(t *testing.T) {
+	errOtherLink := errors.New("the topic belongs to another link")
+	for name, c := range map[string]struct {
+		uncheckedIn link.MirrorStatus
+		checksLate  bool
+		want        string
+	}{
+		"right":                    {},
+		"no check":                 {uncheckedIn: link.MirrorActive, want: "through another link is accepted"},
+		"no check after a stop":    {uncheckedIn: link.MirrorStopped, want: "truncate-and-restore through another link is accepted"},
+		"a check after the change": {checksLate: true, want: "through another link is rejected, but changes the topic"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			p := newPlane()
+			adapter := p.adapter()
+			adapter.CreateLink = func(name string, body []byte) error {
+				return validate.Create(link.DecodeCreateRequest(body), &validate.Options{Name: name, LocalCluster: "west", Literal: true}).Err()
+			}
+			adapter.FireThrough = func(_ string, e fsm.MirrorEvent, seen fsm.Observation) error {
+				switch {
+				case p.topic.Status == c.uncheckedIn:
+					return adapter.Fire(e, seen)
+				case c.checksLate:
+					return errors.Join(adapter.Fire(e, seen), errOtherLink)
+				}
+				return errOtherLink
+			}
+			wantPlaneError(t, adapter, c.want)
+		})
+	}
+
+	t.Run("no FireThrough", func(t *testing.T) {
+		adapter := newPlane().adapter()
+		adapter.CreateLink = func(string, []byte) error { return nil }
+		wantPlaneError(t, adapter, "needs both CreateLink and FireThrough")
+	})
+}
+
+func TestRunControlPlanePausesALinkByItsConfigs(t *testing.T) {
+	type configs = []link.Config
+	type changes = []link.ConfigChange
+	for name, c := range map[string]struct {
+		apply func(configs, changes) configs
+		want  string
+	}{
+		"right":              {validate.ApplyChanges, ""},
+		"no effect":          {func(old configs, _ changes) configs { return old }, `has Paused "false", want "true"`},
+		"others are dropped": {func(_ configs, list changes) configs { return validate.ApplyChanges(nil, list) }, "east.example.com:9092"},
+		"no deletion": {
+			func(old configs, list changes) configs {
+				if list[0].Operation == link.OperationDelete {
+					return old
+				}
+				return validate.ApplyChanges(old, list)
+			},
+			`has Paused "true", want "false"`,
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			var stored configs
+			p := newPlane()
+			adapter := p.adapter()
+			start := adapter.Start
+			adapter.Start = func(s fsmtest.Setup) error {
+				stored = link.DecodeCreateRequest(s.Body).Configs
+				return start(s)
+			}
+			adapter.AlterConfigs = func(body []byte) error {
+				request := link.DecodeAlterConfigsRequest(body)
+				if err := validate.Alter(&validate.Current{Configs: stored}, request, &validate.Options{Literal: true}).Err(); err != nil {
+					return err
+				}
+				stored = c.apply(stored, request.Changes)
+				p.half.Paused = fsm.HalfConfigOf(stored).Paused
+				return nil
+			}
+			wantPlaneError(t, adapter, c.want)
+		})
+	}
+}

@@ -2,6 +2,8 @@
 package observed
 
 import (
+	"slices"
+
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
 )
@@ -29,6 +31,7 @@ func Favourable(s fsm.MirrorState, name fsm.Event) Input {
 	switch name {
 	case fsm.EventTruncateAndRestore, fsm.EventOffsetsAgreed:
 		*peer = fsm.MirrorState{Status: link.MirrorStopped, Sequence: max(s.Sequence+1, s.Attempt), StopOffsets: []int64{5, 0}}
+		o.Seen.EndOffsets = slices.Clone(s.StopOffsets) // the topic has got no record since its stop
 	case fsm.EventPeerFenced:
 		e.Sequence, *peer = s.Attempt, fsm.MirrorState{Status: link.MirrorPendingMirror, Attempt: s.Attempt}
 	case fsm.EventPeerReverse:
