@@ -1,5 +1,7 @@
 package link
 
+import "cmp"
+
 // ConfigOperation is the operation of a [ConfigChange]: set, delete, append or
 // subtract. Unknown values are kept as they are; the empty one means [OperationSet].
 type ConfigOperation string
@@ -45,6 +47,18 @@ func (c *ConfigChange) Findings() []Finding {
 		return nil
 	}
 	return *c.found
+}
+
+// String returns the operation and the name, such as "SET acl.sync.ms=[redacted]" or "DELETE acl.sync.ms".
+func (c ConfigChange) String() string {
+	text := string(cmp.Or(c.Operation, OperationSet)) + " " + c.Name
+	switch {
+	case c.Operation == OperationDelete:
+		return text
+	case c.Null:
+		return text + "=null"
+	}
+	return text + "=" + redacted
 }
 
 // SetConfig returns the change that sets a config.

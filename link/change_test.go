@@ -38,3 +38,16 @@ func TestConfigOperations(t *testing.T) {
 		}
 	}
 }
+
+func TestAConfigChangePrintsItsOperationAndName(t *testing.T) {
+	for want, change := range map[string]ConfigChange{
+		"SET acl.sync.ms=[redacted]":    SetConfig("acl.sync.ms", "5000"),
+		"DELETE acl.sync.ms":            DeleteConfig("acl.sync.ms"),
+		"SET acl.sync.ms=null":          {Name: "acl.sync.ms", Null: true},
+		"APPEND acl.filters=[redacted]": {Name: "acl.filters", Operation: "APPEND"},
+	} {
+		if got := fmt.Sprint(change); got != want {
+			t.Errorf("printed as %q, want %q", got, want)
+		}
+	}
+}
