@@ -1,5 +1,5 @@
 // Package linktest generates random values of package link for property tests: ids, names,
-// configs, requests, and pairs of requests for the two halves of a link.
+// configs, requests, changes of configs, and pairs of requests for the two halves of a link.
 //
 // Configs are drawn from the table of [link.Keys], by their types and bounds, with every kind of login and store. Many
 // values are valid but awkward: line breaks, quotes, backslashes, references such as ${file:/path:key}, text that looks
@@ -21,6 +21,6 @@
 //   - Faults with the keys that the service or its tools write by themselves, such as link.prefix.
 //   - Faults with names that are valid but not in the table, such as config.providers.my-vault.param.secretKey. Every
 //     name that is drawn has only small letters and dots, and [link.LookupKey] knows it.
-//   - Faults in other requests than the one that creates a link.
+//   - Faults in other requests than those that create a link and change its configs.
 //   - Whether a login works: the files, classes and secrets don't exist.
 package linktest

@@ -27,3 +27,16 @@ func ExampleCreateRequest() {
 	fmt.Println("done")
 	// Output: done
 }
+
+// A change is drawn for the link that it changes. The bodies also serve as seeds of a fuzz test.
+func ExampleChanges() {
+	for seed := range 20 {
+		created := linktest.CreateRequest().Example(seed)
+		body := linktest.Changes(created).Example(seed).AppendJSON(nil)
+		if findings := link.DecodeAlterConfigsRequest(body).Findings(); len(findings) > 0 {
+			fmt.Println(seed, findings)
+		}
+	}
+	fmt.Println("done")
+	// Output: done
+}
