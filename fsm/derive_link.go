@@ -65,7 +65,7 @@ type LinkObservation struct {
 }
 
 // DeriveLinkEvent returns e with the facts and the threshold that follow from the configs of the half and from what the
-// caller has observed. Pass the result to [StepLink]. Facts and a threshold that e has already are kept.
+// caller has observed. Pass the result to [StepLink]. The function adds to e.Facts, and sets Threshold only if it is zero.
 //
 // A link that is created with cluster.link.paused is PAUSED. When that config changes later, apply [EventPauseLink] or
 // [EventResumeLink] after [EventConfigChange].

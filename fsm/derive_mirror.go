@@ -63,10 +63,13 @@ type PeerView struct {
 // of its half, and from what the caller has observed. Pass the result to [StepMirror]. It is pure and does not allocate.
 //
 // If the peer has answered, the event also gets the peer's sequence number where it needs one, and
-// [EventOffsetsAgreed] gets the peer's stop offsets. Facts, a number and offsets that e has already are kept.
+// [EventOffsetsAgreed] gets the peer's stop offsets. The function adds to e.Facts, and sets Sequence and Offsets only if
+// they are zero.
 //
 // Neither this function nor the step checks that the link exists. Unless [HalfState.Exists], reject every event except
-// [EventDeleteTopic] yourself: a topic without a link has no duties, so it could stay read-only for ever.
+// [EventDeleteTopic] yourself: a topic without a link has no duties, so it could stay read-only for ever. Nor do they
+// check that the topic belongs to this link. Ask the other cluster only for a creation, a reversal and a restore, or a
+// failover waits for a dead cluster.
 func DeriveMirrorEvent(e MirrorEvent, s MirrorState, l HalfState, c HalfConfig, seen Observation) MirrorEvent {
 	peer := &seen.Peer
 	// Without an answer, a verb is rejected because of that, and not because of a mode that nobody has read.

@@ -6,10 +6,12 @@ import (
 	"strings"
 )
 
-// Facts is a set of conditions that are true when an event arrives, for the guards of a table. Don't assemble one by
-// hand, because a forgotten fact can be the unsafe answer: [DeriveMirrorEvent] and [DeriveLinkEvent] set the facts of an
-// event, and the step adds those of the stored state and the policy. The zero Facts is the empty set. It is a
-// comparable value.
+// Facts is a set of conditions that are true when an event arrives, for the guards of a table. The zero Facts is the
+// empty set. It is a comparable value.
+//
+// Don't assemble the facts for a step by hand, because a forgotten fact can be the unsafe answer: [DeriveMirrorEvent]
+// and [DeriveLinkEvent] set the facts of an event, and the step adds those of the stored state and the policy. You do
+// name facts yourself in the [Conditions] of a plan, and in a report to package store, which derives the others.
 type Facts uint64
 
 // Facts that the host reports with a mirror event.

@@ -45,8 +45,8 @@ const (
 	Peer  Side = "peer"
 )
 
-// TopicPair is a topic on both clusters of a link, with the two halves of the link. A
-// zero HalfState means a half that works. The slices in it are not modified.
+// TopicPair is a topic on both clusters of a link, with the two halves of the link. Here a
+// zero HalfState means a half that works; elsewhere it means that there is no link. The slices in it are not modified.
 type TopicPair struct {
 	Local, Peer         MirrorState
 	LocalLink, PeerLink HalfState
@@ -54,7 +54,7 @@ type TopicPair struct {
 
 // Conditions are facts that a plan can't change. The zero Conditions are the most
 // favourable ones: a bidirectional link without a prefix, a reachable other cluster,
-// and operators with all permissions.
+// and operators with all permissions. So a plan may delete a topic with its records, unless you set NoDeletion.
 type Conditions struct {
 	Policy Policy
 	// Never are facts that can't become true, on either side. Without
@@ -114,7 +114,7 @@ func (e *PlanError) Is(target error) bool { return target == ErrNoPlan }
 // old records that the other one has removed by retention, so deleting it is a loss too. If the records of one
 // topic must go, the plan keeps those of the topic that has stopped later, unless the other one is a mirror topic or
 // was failed over from an interrupted restore, or else those of the topic that the goal makes the source.
-// No plan saves the records first that [GoalGone] or a restore under way is to remove.
+// A plan never backs up the records that [GoalGone] or a running restore deletes.
 //
 // A topic that is FAILED for such a reason, or for an unknown one, may have diverged from its source. Its stop offsets
 // would be too high for a restore, so the plan deletes one of the topics and mirrors it anew. A failover clears

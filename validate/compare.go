@@ -41,11 +41,14 @@ type Difference struct {
 	// Hidden has the wanted configs whose existing values can't be read: secrets, unless the listing shows that they
 	// are not set, and unknown keys. They may differ or not, so send them whenever their wanted values change.
 	Hidden []link.ConfigChange
-	// Unresolved names the configs that must not be sent: their wanted values have placeholders, they wait for another
-	// config, they can't be changed and the service may not list them, or they are set and may be wanted by a misspelt
-	// name, or by a part of the request that was not read or is missing. A name is misspelt if [Create] takes it for
-	// that key, as it does with consumer.security.protocol, or finds the key inside another value. Unresolved also has
-	// link.prefix, which the service ignores, if it is the only request for a prefix that the link lacks.
+	// Unresolved names the configs that must not be sent, each for one of these reasons:
+	//
+	//   - Its wanted value has a placeholder.
+	//   - It waits for another config.
+	//   - It can't be changed, and the service may not list it.
+	//   - It is set, and the request may mean to keep it: the request is incomplete, or has misspelt its name. A name is
+	//     misspelt if [Create] suggests that key, as for consumer.security.protocol, or finds the key inside another value.
+	//   - It is link.prefix, which the service ignores, and nothing else requests the prefix that the link lacks.
 	Unresolved []string
 	// WaitsFor has, for each unresolved config that only waits, a config that it depends on and that is misspelt,
 	// Invalid, Unresolved or Fixed. It is nil if there is none. [Compare] says which configs are coupled.
