@@ -21,6 +21,26 @@ import (
 // [kv.Backend]. Make one with [New]; the zero Cluster is not usable. It is safe for
 // concurrent use, also by several processes on one backend, which clusters may share.
 //
+// The methods, by who calls them:
+//
+//   - Your API's handlers call [Cluster.Do], which answers any request. From Go, you can also call
+//     [Cluster.CreateLink], [Cluster.GetLink], [Cluster.ListLinks], [Cluster.AlterLinkConfigs], [Cluster.DeleteLink],
+//     [Cluster.CreateMirror], [Cluster.GetMirror], [Cluster.ListMirrors], [Cluster.AlterMirror] and
+//     [Cluster.CategoryCounts].
+//   - Your brokers call [Cluster.FindMirror] before they accept a producer's record, and [Cluster.DeleteTopic] or
+//     [Cluster.TopicDeleted] for the deletion of a topic.
+//   - The duty loop, which package store/host has, gets its work from [Cluster.Work] or [Cluster.Duties]. It asks
+//     [Cluster.Due], [Cluster.MayResume], [Cluster.Topics] and [Cluster.WorkOutage]. It acts by [Cluster.Deliver],
+//     [Cluster.Probe] and [Cluster.Tick]. It reports by [Cluster.Done], [Cluster.Report], [Cluster.ReportReason],
+//     [Cluster.ReportCopy], [Cluster.ReportSourceID], [Cluster.SourceMissing], [Cluster.ReportLink] and
+//     [Cluster.ReportTask].
+//   - The other cluster calls the methods of [Peer]: [Cluster.ClusterID], [Cluster.Half], [Cluster.PeerTopic] and
+//     [Cluster.Inbound].
+//   - Caches and audit logs call [Cluster.Snapshot], [Cluster.Revision] and [Cluster.Watch].
+//   - An operator's tools call [Cluster.AcceptLoss], [Cluster.Export], [Cluster.Import], [Cluster.ImportListings],
+//     [Cluster.Reseal], [Cluster.Collect], [Cluster.Damaged], [Cluster.DropDamaged], [Cluster.Remnants] and
+//     [Cluster.DropRemnant].
+//
 // An operation that fails has changed nothing, unless its error matches
 // [kv.ErrUnknownOutcome]: then the change may have been stored, or may still be, so read
 // the record or repeat the call. That error may also match its cause. Each other error

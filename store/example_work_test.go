@@ -5,31 +5,20 @@ import (
 	"fmt"
 	"log"
 
-	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
-	"github.com/clusterlink-go/clusterlink/store"
-	"github.com/clusterlink-go/clusterlink/store/memstore"
 )
 
-// A host that gets its work as it comes. A real one hands each Work to a goroutine, which
-// repeats what fails until there is news about the mirror.
+// A real server uses host.New of package store/host, which has this loop. The loop gets its work as it comes, and does
+// it with the broker of the example of [store.Cluster.Duties]. Work yields no duty twice, so a complete loop hands each
+// Work to a goroutine, which repeats its duties until there is a newer Work for the topic.
 func ExampleCluster_Work() {
-	west := &broker{topics: map[string][]string{"orders": {"one", "two"}}}
-	east := &broker{topics: map[string][]string{}, others: map[string]*broker{"west.example.com:9092": west}}
-	for id, b := range map[string]*broker{"east": east, "west": west} {
-		var err error
-		if b.links, err = store.New(id, memstore.New(nil), &store.Options{Host: "host-1", Dialer: b, Topics: b}); err != nil {
-			log.Fatal(err)
-		}
-	}
 	ctx, stop := context.WithCancel(context.Background())
 	defer stop()
-	if _, err := east.links.CreateLink(ctx, "from-west", link.NewCreateRequest("bootstrap.servers", "west.example.com:9092"), nil); err != nil {
+	_, east, err := linkedBrokers(ctx)
+	if err != nil {
 		log.Fatal(err)
 	}
-	if _, err := east.links.CreateMirror(ctx, "from-west", &link.CreateMirrorRequest{SourceTopicName: "orders"}, nil); err != nil {
-		log.Fatal(err)
-	}
+
 	for w, err := range east.links.Work(ctx) {
 		if err != nil {
 			log.Fatal(err)
@@ -38,18 +27,13 @@ func ExampleCluster_Work() {
 		if topic == "" || w.Stop {
 			continue // the link's own work, and what is no longer this host's
 		}
-		for _, d := range w.Duties {
-			switch d.Kind {
-			case fsm.Fetch:
-				east.topics[topic] = append(east.topics[topic], east.otherEnd(&w.Link).topics[d.SourceTopic][len(east.topics[topic]):]...)
-			case fsm.Drain: // nothing is fetched any more, and all is there
-				_, err = east.links.Done(ctx, d, fsm.MirrorEvent{Name: fsm.EventDrained, Facts: fsm.CaughtUp | fsm.Synced})
-			}
+		if len(w.Duties) > 0 {
+			err = east.attendTopic(ctx, w.Duties)
 		}
 		fmt.Println(w.Mirror.Status, east.topics[topic], err)
 		switch w.Mirror.Status {
 		case link.MirrorActive: // somebody promotes it
-			_, err = east.links.AlterMirror(ctx, "from-west", topic, link.Promote, nil)
+			_, err = east.links.AlterMirror(ctx, "dr", topic, link.Promote, nil)
 		case link.MirrorStopped:
 			stop()
 		}
