@@ -1,0 +1,215 @@
+package fsm
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/clusterlink-go/clusterlink/internal/lib/codes"
+	"github.com/clusterlink-go/clusterlink/link"
+)
+
+// Half is the part of a cluster link that one cluster stores. It is the entry of this package: its methods apply events
+// with every protection on. They are pure, so store what they return. Package fsm/work calls them for you, and does the
+// work that each state needs.
+//
+// A Half whose State is zero means that there is no link. To create one, set Name and Config, and pass [EventCreateLink]
+// to [Half.FireLink]. A Half is a comparable value without secrets, and encoding/json keeps all of it.
+type Half struct {
+	_ struct{}
+
+	// Name is the name of the link.
+	Name string
+	// Config is the result of [HalfConfigOf] for the configs of the link.
+	Config HalfConfig
+	// State says whether the link exists, is paused, and reaches the other cluster.
+	State HalfState
+}
+
+// Topic is all that a cluster stores about the life of one topic. Store every field; encoding/json keeps them all. Keep
+// the row of a deleted topic too, because its numbers identify late messages and calls.
+//
+// The zero Topic is invalid. A topic that no link has used yet has only a Name and a status: [Regular] if it exists, and
+// [Absent] if not. No event creates an ordinary topic: change its status from Absent to Regular, and raise its Revision.
+type Topic struct {
+	_ struct{}
+
+	// Name is the name of the topic on this cluster.
+	Name string
+	// Link is the name of the link to which the topic belongs, and Source the name of the topic on the other cluster.
+	// [Half.Fire] sets both. They are empty while the status is [Regular] or [Absent].
+	Link, Source string
+	// State has the stored status. Producers may write while that status is [Writable].
+	State MirrorState
+	// Loss says whether the mirror topic has missed records. Package fsm/work sets it; without that package, see
+	// [Observation].Loss. [Half.Fire] changes it for [EventAcceptLoss], and clears it when the topic stops or is deleted.
+	Loss link.LossKind
+	// Revision rises by 1 whenever another field changes, and only then. It is 0 for a topic that was never stored.
+	Revision int64
+}
+
+// Fire applies an event to a topic, and returns the next topic. Store that before you act on it. If the event has
+// nothing to do, such as a second pause, the Revision stays the same and the error is nil. If the event is rejected, Fire
+// returns t and a [*TransitionError]. Only a rejection allocates.
+//
+// Pause, resume, promote and failover need nothing in seen. [Observation] says what the other events need, and an event
+// that lacks it is rejected. Fire takes the topic's name and its loss from t, ignores e.Facts, and uses [SafePolicy].
+// Beyond the table of [Mirror], it rejects these events, with these codes:
+//
+//   - no-such-link: every event but [EventDeleteTopic], if there is no link;
+//   - not-a-mirror: an event for a topic of another link (a creation gets topic-exists);
+//   - peer-unreachable: a creation without the other cluster's answer, which is [TransitionError.Retryable];
+//   - incomplete-report: the repetition of a withdrawn restore, if seen.EndOffsets can't rule out [WrittenAgain].
+func (h Half) Fire(t Topic, e MirrorEvent, seen Observation) (Topic, error) {
+	switch {
+	case !h.State.Exists() && e.Name != EventDeleteTopic:
+		return t, rejectionFor(&t, e.Name, codes.NoSuchLink)
+	case h.State.Exists() && t.belongsToOther(h.Name) && e.Name == EventCreate:
+		return t, rejectionFor(&t, e.Name, codes.TopicExists, reasonOtherLink)
+	case h.State.Exists() && t.belongsToOther(h.Name):
+		return t, rejectionFor(&t, e.Name, codes.NotAMirror, reasonOtherLink)
+	}
+
+	t.complete(&seen)
+	e.Facts = Prefixed.when(t.isRenamed()) // the link may have lost its prefix since the creation
+	state, verdict := StepMirror(t.State, DeriveMirrorEvent(e, t.State, h.State, h.Config, seen), SafePolicy())
+	if err := entryError(&t, e.Name, &seen, &verdict); err != nil {
+		return t, err
+	}
+
+	next := t
+	next.State = state
+	switch {
+	case state.Status == Regular, state.Status == Absent:
+		next.Link, next.Source, next.Loss = "", "", ""
+	case verdict.Verdict != Accept:
+	case e.Name == EventCreate:
+		next.Link, next.Source = h.Name, seen.SourceTopic
+	case e.Name == EventPeerReverse, e.Name == EventTruncateAndRestore:
+		next.Link, next.Source = h.Name, t.Name
+	case e.Name == EventAcceptLoss:
+		next.Loss = link.LossAccepted
+	case state.Status == link.MirrorStopped:
+		next.Loss = ""
+	}
+	if !next.equals(&t) {
+		next.Revision++
+	}
+	return next, nil
+}
+
+// FireLink applies an event to the link, and returns the next half. If the event is rejected, it returns h and a
+// [*TransitionError]. It ignores e.Facts. Only a creation and a deletion need anything in seen.
+//
+// To change configs, set h.Config and pass [EventConfigChange]. That also pauses or resumes the link, as Config.Paused
+// says. [EventPauseLink] and [EventResumeLink] change Config.Paused, so change your stored cluster.link.paused with them.
+//
+// [EventDeleteLink] does not change the topics of the link. Worker.DeleteLink of package fsm/work does both. Without
+// it, pass [EventLinkDeleted] to h.Fire for each topic until its Link is empty, and remove the link last.
+func (h Half) FireLink(e LinkEvent, seen LinkObservation) (Half, error) {
+	e.Facts = 0
+	state, verdict := StepLink(h.State, DeriveLinkEvent(e, h.Config, seen))
+	if err := verdict.Err(linkTable, e.Name); err != nil {
+		return h, err
+	}
+
+	h.State = state
+	switch e.Name {
+	case EventDeleteLink:
+		h.Config = HalfConfig{}
+	case EventPauseLink, EventResumeLink:
+		h.Config.Paused = state.Paused
+	case EventConfigChange:
+		e.Name = EventResumeLink
+		if h.Config.Paused {
+			e.Name = EventPauseLink
+		}
+		return h.FireLink(e, seen)
+	}
+	return h, nil
+}
+
+// View returns the answer to the other cluster's question about a topic, also if there is no link here. That cluster
+// passes the answer as [Observation].Peer. It has no secrets, and encoding/json keeps all of it.
+//
+// readable says whether your ACLs let the asking link read the topic; a creation needs it. mirroredThis says whether t
+// has mirrored the very topic that the asking cluster has now, and not a deleted one of the same name; a restore needs
+// it. Compare topic ids for that, or pass true if your clusters never use a topic's name again.
+func (h Half) View(t Topic, readable, mirroredThis bool) PeerView {
+	view := PeerView{
+		Answered: true, Topic: t.State, Readable: readable,
+		MirroredThis: mirroredThis && !t.isRenamed(), MirrorsAnother: t.isRenamed(),
+	}
+	if h.State.Exists() {
+		view.Half = h.Config
+	}
+	if t.belongsToOther(h.Name) {
+		view.Topic = MirrorState{Sequence: t.State.Sequence, Attempt: t.State.Attempt}
+		view.MirroredThis, view.MirrorsAnother = false, true
+	}
+	return view
+}
+
+func (t *Topic) belongsToOther(linkName string) bool {
+	status := t.State.Status
+	return t.Link != linkName && status != Regular && status != Absent && status != ""
+}
+
+// isRenamed reports whether the topic was created with a prefix.
+func (t *Topic) isRenamed() bool { return t.Source != "" && t.Source != t.Name }
+
+// complete adds the topic's name and loss to an observation. Of two losses, the one that holds up more verbs counts.
+func (t *Topic) complete(seen *Observation) {
+	seen.Topic = cmp.Or(seen.Topic, t.Name)
+	if seen.Topic != t.Name {
+		seen.Topic = "" // matches no source
+	}
+	if t.Loss.HoldsUp(link.ReverseAndStart) && !seen.Loss.HoldsUp(link.Promote) {
+		seen.Loss = t.Loss
+	}
+}
+
+// equals compares the fields that an event can change.
+func (t *Topic) equals(other *Topic) bool {
+	a, b := &t.State, &other.State
+	return a.Status == b.Status && a.Error == b.Error && a.Transition == b.Transition &&
+		a.Sequence == b.Sequence && a.Attempt == b.Attempt && a.Verb == b.Verb && a.Cause == b.Cause &&
+		a.Unfenced == b.Unfenced && a.PeerFenced == b.PeerFenced && a.PeerWaits == b.PeerWaits &&
+		slices.Equal(a.StopOffsets, b.StopOffsets) &&
+		t.Link == other.Link && t.Source == other.Source && t.Loss == other.Loss
+}
+
+const reasonOtherLink = "Topic.Link names another link"
+
+// entryError returns the error of [Half.Fire] for a verdict. The table can't tell what was not observed from what is
+// not so, and would name the wrong cause.
+func entryError(t *Topic, event Event, seen *Observation, v *Verdict) error {
+	switch {
+	case v.Code == codes.TopicRenaming && seen.SourceTopic == "":
+		return missingInput(t, event, v.Code, "Observation.SourceTopic is not set")
+	case v.Code == codes.TopicRenaming && t.Name == "":
+		return missingInput(t, event, v.Code, "Topic.Name is not set")
+	case v.Code == codes.SourceUnreadable && !seen.Peer.Answered:
+		return rejectionFor(t, event, codes.PeerUnreachable, "not "+PeerReachable.String())
+	case !v.Accepted():
+		return v.Err(mirrorTable, event)
+	case event == EventTruncateAndRestore && t.State.hasWithdrawnFrom(&seen.Peer.Topic) && lacksEnds(seen.EndOffsets, t.State.StopOffsets):
+		return missingInput(t, event, codes.IncompleteReport, "Observation.EndOffsets lacks the end of a partition")
+	}
+	return nil
+}
+
+func lacksEnds(ends, stops []int64) bool {
+	return len(ends) < len(stops) || len(ends) > 0 && slices.Min(ends) < 0
+}
+
+// rejectionFor returns a rejection that is not the table's.
+func rejectionFor(t *Topic, event Event, code link.Code, reasons ...string) *TransitionError {
+	state := State(t.State.Status)
+	return &TransitionError{Machine: mirrorTable.name, State: state, Event: event, Code: code, Text: words(code, state), Reasons: reasons}
+}
+
+func missingInput(t *Topic, event Event, code link.Code, reason string) *TransitionError {
+	err := rejectionFor(t, event, code, reason)
+	err.Text = reason + "."
+	return err
+}

@@ -1,0 +1,32 @@
+// Package work runs the mirror topics of a control plane that has its own database: it accepts requests, and takes each
+// promotion, failover, reversal and restore to its end.
+//
+// You supply a [Table] that stores the states, your [Brokers], and a [Peer] that reaches the other cluster. The [Worker]
+// decides what to call, and what to store. Each of the two clusters runs one:
+//
+//	worker := work.New(table, brokers, peer)
+//
+//	// In the handlers of your API:
+//	topic, err := worker.CreateMirror(ctx, "dr", "orders")
+//	topic, err = worker.Request(ctx, "dr", "orders", link.ReverseAndStart)
+//
+//	// In the handlers that the other cluster's Peer calls:
+//	view, err := worker.View(ctx, "dr", "orders", readable, mirroredThis)
+//	err = worker.Receive(ctx, message)
+//
+//	// Again and again, for each topic that belongs to a link:
+//	err = worker.Work(ctx, "orders")
+//
+// The package has no I/O, clock or goroutine. You create links, change their configs and report probes with
+// [fsm.Half.FireLink], and store the result yourself. [Using the state machines] shows a whole control plane, and lists
+// the checks that only package store/host makes.
+//
+// # Crashes and late calls
+//
+// Any call of yours may fail, before or after its effect, and the process may crash at any time. The Worker stores a state
+// before it sends or truncates anything for that state, and repeats a call until its result is stored. Two rules, which
+// you implement, make late calls harmless: [Table].SaveTopic rejects an outdated revision of a topic, and so do the
+// [Brokers].
+//
+// [Using the state machines]: https://github.com/clusterlink-go/clusterlink/blob/main/internal/docs/USING.md
+package work
