@@ -36,7 +36,7 @@ type Topic struct {
 	// Name is the name of the topic on this cluster.
 	Name string
 	// Link is the name of the link to which the topic belongs, and Source the name of the topic on the other cluster.
-	// [Half.Fire] sets both. They are empty while the status is [Regular] or [Absent].
+	// [Half.Fire] sets both, and clears them when the topic becomes [Regular] or [Absent].
 	Link, Source string
 	// State has the stored status. Producers may write while that status is [Writable].
 	State MirrorState
@@ -79,9 +79,9 @@ func (h Half) Fire(t Topic, e MirrorEvent, seen Observation) (Topic, error) {
 	next := t
 	next.State = state
 	switch {
+	case verdict.Verdict != Accept && e.Name != EventLinkDeleted: // nothing to do
 	case state.Status == Regular, state.Status == Absent:
 		next.Link, next.Source, next.Loss = "", "", ""
-	case verdict.Verdict != Accept:
 	case e.Name == EventCreate:
 		next.Link, next.Source = h.Name, seen.SourceTopic
 	case e.Name == EventPeerReverse, e.Name == EventTruncateAndRestore:

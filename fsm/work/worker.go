@@ -178,11 +178,11 @@ func (w *Worker) DeleteLink(ctx context.Context, linkName string, force bool) er
 	})
 }
 
-// release makes a topic of a link an ordinary one. A mirror topic becomes STOPPED first, and keeps its link until the log
-// has that revision. So no late Fetch or Truncate can change the log once the link is gone.
+// release makes a topic of a link an ordinary one. A topic that was being copied or truncated becomes writable first, and
+// keeps its link until the log has that revision. So no late Fetch or Truncate can change the log once the link is gone.
 func (w *Worker) release(ctx context.Context, h fsm.Half, t fsm.Topic) error {
 	for t.Link != "" {
-		if t.State.Cause == fsm.LinkDeleted {
+		if t.State.Cause == fsm.LinkDeleted || t.State.Status == fsm.Regular {
 			if _, err := w.brokers.Stop(ctx, t); err != nil {
 				return callError("Brokers.Stop", err)
 			}
@@ -191,6 +191,9 @@ func (w *Worker) release(ctx context.Context, h fsm.Half, t fsm.Topic) error {
 		next, err := h.Fire(t, fsm.MirrorEvent{Name: fsm.EventLinkDeleted}, fsm.Observation{})
 		if err != nil {
 			return err
+		}
+		if t.State.Status == link.MirrorPendingRestore { // unlike a mirror topic, it is not STOPPED on its way
+			next.Link = t.Link
 		}
 		if err := w.saveIfChanged(ctx, t, next); err != nil {
 			return err

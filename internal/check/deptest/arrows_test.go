@@ -66,6 +66,7 @@ var allowed = map[string][]string{
 	"validate/internal/mistakes":    {"link", "link/linktest", rapid},
 	"fsm":                           {"internal/lib/codes", "internal/lib/taskkeys", "link", looplab},
 	"fsm/internal/explore":          {"link", "fsm"},
+	"fsm/work":                      {"internal/lib/codes", "link", "fsm"},
 	"fsm/script":                    {"internal/lib/command", "link", "fsm"},
 	"fsm/fsmtest":                   {"fsm/internal/excerpt", "fsm/internal/observed", "internal/lib/uniform", "link", "link/reader", "link/linktest", "fsm", "fsm/script", rapid, cmp},
 	"fsm/internal/excerpt":          {},
@@ -129,14 +130,14 @@ var clock = []string{"Now", "Since", "Until", "Sleep", "After", "AfterFunc", "Ti
 
 func TestArrows(t *testing.T) { report(t, arrows(load(t), allowed)) }
 
-// The example of a control plane shows that three packages are enough. It is in another module.
+// The example of a control plane shows that four packages are enough. It is in another module.
 func TestArrowsOfTheControlPlane(t *testing.T) {
 	examples, err := tree.Load(filepath.Join(load(t).Root, "internal", "examples"))
 	if err != nil {
 		t.Fatal(err)
 	}
 	examples.Packages = slices.DeleteFunc(examples.Packages, func(p *tree.Package) bool { return p.Path != "controlplane" })
-	report(t, arrows(examples, map[string][]string{"controlplane": {"link", "validate", "fsm"}}))
+	report(t, arrows(examples, map[string][]string{"controlplane": {"link", "validate", "fsm", "fsm/work"}}))
 }
 
 func TestOnlyTestsInjectFaults(t *testing.T) { report(t, faultsOutsideTests(load(t))) }

@@ -1,0 +1,186 @@
+package fsm_test
+
+import (
+	"context"
+	"errors"
+	"reflect"
+	"strings"
+	"testing"
+
+	looplab "github.com/looplab/fsm"
+
+	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/fsm/internal/observed"
+	"github.com/clusterlink-go/clusterlink/link"
+)
+
+func twoWayHalf() fsm.Half {
+	return fsm.Half{Name: "dr", Config: fsm.HalfConfig{Mode: link.ModeBidirectional}, State: fsm.HalfState{Health: fsm.Healthy}}
+}
+
+func ordersIn(s fsm.MirrorState) fsm.Topic {
+	if s.Status == fsm.Absent || s.Status == fsm.Regular {
+		return fsm.Topic{Name: "orders", State: s}
+	}
+	return fsm.Topic{Name: "orders", Link: "dr", Source: "orders", State: s}
+}
+
+func TestHalfGuardsEveryEvent(t *testing.T) {
+	other := twoWayHalf()
+	other.Name = "other"
+	for _, status := range fsm.Mirror().States() {
+		topic := ordersIn(fsm.MirrorState{Status: link.MirrorStatus(status)})
+		for _, event := range fsm.Mirror().Events() {
+			in := observed.Favourable(topic.State, event)
+			rejects := func(h fsm.Half, code link.Code) {
+				if next, err := h.Fire(topic, in.Event, in.Seen); !errors.Is(err, &fsm.TransitionError{Code: code}) || !reflect.DeepEqual(next, topic) {
+					t.Errorf("%s in %s through %q gives %+v and %v, want no change and %s", event, status, h.Name, next, err, code)
+				}
+			}
+
+			if event != fsm.EventDeleteTopic {
+				rejects(fsm.Half{}, "no-such-link")
+			} else if next, err := (fsm.Half{}).Fire(topic, in.Event, in.Seen); next.State.Status != fsm.Absent || next.Link != "" {
+				t.Errorf("the deletion in %s without a link gives %+v and %v, want an absent topic", status, next, err)
+			}
+			switch {
+			case topic.Link == "":
+			case event == fsm.EventCreate:
+				rejects(other, "topic-exists")
+			default:
+				rejects(other, "not-a-mirror")
+			}
+		}
+	}
+}
+
+func TestHalfNamesTheCause(t *testing.T) {
+	absent, active := fsm.MirrorState{Status: fsm.Absent}, fsm.MirrorState{Status: link.MirrorActive}
+	withdrawn := fsm.MirrorState{Status: link.MirrorStopped, Attempt: 1, StopOffsets: []int64{3, 3}}
+	type topic = *fsm.Topic
+	type input = *observed.Input
+	for name, tc := range map[string]struct {
+		state  fsm.MirrorState
+		event  fsm.Event
+		change func(topic, input)
+		want   string
+	}{
+		"an empty observation": {absent, fsm.EventCreate, func(_ topic, in input) { in.Seen = fsm.Observation{} }, "Observation.SourceTopic is not set"},
+		"no name":              {absent, fsm.EventCreate, func(t topic, _ input) { t.Name = "" }, "Topic.Name is not set"},
+		"another name":         {absent, fsm.EventCreate, func(t topic, _ input) { t.Name = "sales" }, "topic-renaming"},
+		"no answer":            {absent, fsm.EventCreate, func(_ topic, in input) { in.Seen.Peer = fsm.PeerView{} }, "peer-unreachable"},
+		"claimed facts":        {absent, fsm.EventCreate, func(_ topic, in input) { in.Seen.Peer.Readable, in.Event.Facts = false, fsm.SourceReadable }, "source-unreadable"},
+		"a zero topic":         {absent, fsm.EventPause, func(t topic, _ input) { *t = fsm.Topic{} }, "unknown-state"},
+		"a stored loss":        {active, fsm.EventPromote, func(t topic, in input) { t.Loss, in.Seen.Loss = link.LossProved, link.LossAccepted }, "open-loss"},
+		"a new loss":           {active, fsm.EventPromote, func(t topic, in input) { t.Loss, in.Seen.Loss = link.LossAccepted, link.LossProved }, "open-loss"},
+		"a former prefix":      {active, fsm.EventReverseAndStart, func(t topic, _ input) { t.Name = "east.orders" }, "prefixed"},
+		"no ends":              {withdrawn, fsm.EventTruncateAndRestore, func(_ topic, in input) { in.Seen.EndOffsets = nil }, "Observation.EndOffsets"},
+		"an unknown end":       {withdrawn, fsm.EventTruncateAndRestore, func(_ topic, in input) { in.Seen.EndOffsets = []int64{3, -1} }, "Observation.EndOffsets"},
+		"new records":          {withdrawn, fsm.EventTruncateAndRestore, func(_ topic, in input) { in.Seen.EndOffsets = []int64{3, 4} }, "written-again"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			orders, in := ordersIn(tc.state), observed.Favourable(tc.state, tc.event)
+			tc.change(&orders, &in)
+			if _, err := twoWayHalf().Fire(orders, in.Event, in.Seen); !errors.Is(err, fsm.ErrRejected) || !strings.Contains(err.Error(), tc.want) {
+				t.Errorf("the error is %v, want a rejection with %q", err, tc.want)
+			}
+		})
+	}
+}
+
+func TestHalfCountsChangesAndDoesNotAllocate(t *testing.T) {
+	half, statuses := twoWayHalf(), map[link.MirrorStatus]bool{}
+	var walk func(from fsm.Topic, depth int)
+	walk = func(from fsm.Topic, depth int) {
+		statuses[from.State.Status] = true
+		for _, event := range fsm.Mirror().Events() {
+			in := observed.Favourable(from.State, event)
+			next, err := half.Fire(from, in.Event, in.Seen)
+			if err != nil {
+				continue
+			}
+			if n := testing.AllocsPerRun(5, func() { next, err = half.Fire(from, in.Event, in.Seen) }); n != 0 {
+				t.Fatalf("%s in %s allocates %v times, want 0", event, from.State.Status, n)
+			}
+
+			unchanged := from
+			unchanged.Revision = next.Revision
+			isChanged := !reflect.DeepEqual(next, unchanged)
+			if rise := next.Revision - from.Revision; isChanged && rise != 1 || !isChanged && rise != 0 {
+				t.Fatalf("%s makes %+v of %+v, want a new revision just for a change", event, next, from)
+			}
+			if isChanged && depth > 0 {
+				walk(next, depth-1)
+			}
+		}
+	}
+	walk(ordersIn(fsm.MirrorState{Status: fsm.Absent}), 3)
+	walk(ordersIn(fsm.MirrorState{Status: fsm.Regular}), 3)
+	if want := len(fsm.Mirror().States()); len(statuses) != want {
+		t.Errorf("the walk sees %d statuses, want %d", len(statuses), want)
+	}
+
+	var err error
+	if n := testing.AllocsPerRun(5, func() { half, err = half.FireLink(fsm.LinkEvent{Name: fsm.EventConfigChange}, fsm.LinkObservation{}) }); n != 0 || err != nil {
+		t.Errorf("an event of the link allocates %v times (%v), want 0", n, err)
+	}
+	if n := reflect.TypeFor[fsm.MirrorState]().NumField(); n != 11 {
+		t.Errorf("MirrorState has %d fields, but Topic.equals compares 11", n)
+	}
+}
+
+func TestAChangeOfOtherConfigsKeepsALinkPaused(t *testing.T) {
+	half := twoWayHalf()
+	for _, event := range []fsm.Event{fsm.EventPauseLink, fsm.EventConfigChange} {
+		var err error
+		if half, err = half.FireLink(fsm.LinkEvent{Name: event}, fsm.LinkObservation{}); err != nil || !half.State.Paused {
+			t.Fatalf("after %s the half is %+v (%v), want it paused", event, half, err)
+		}
+	}
+}
+
+func TestViewHidesTheStopOfAnotherLink(t *testing.T) {
+	stopped := ordersIn(fsm.MirrorState{Status: link.MirrorStopped, Sequence: 2, StopOffsets: []int64{7}})
+	want := fsm.PeerView{Answered: true, Topic: fsm.MirrorState{Sequence: 2}, Readable: true, MirrorsAnother: true}
+	if got := (fsm.Half{Name: "other"}).View(stopped, true, true); !reflect.DeepEqual(got, want) {
+		t.Errorf("the view is %+v, want %+v", got, want)
+	}
+}
+
+// BenchmarkFire takes a topic through the same six events with Half.Fire, and with looplab/fsm without guards or callbacks.
+func BenchmarkFire(b *testing.B) {
+	half, topic := twoWayHalf(), ordersIn(fsm.MirrorState{Status: fsm.Absent})
+	var inputs []observed.Input
+	var arrows looplab.Events
+	for _, event := range []fsm.Event{fsm.EventCreate, fsm.EventPause, fsm.EventResume, fsm.EventPromote, fsm.EventDrained, fsm.EventDeleteTopic} {
+		in := observed.Favourable(topic.State, event)
+		next, err := half.Fire(topic, in.Event, in.Seen)
+		if err != nil {
+			b.Fatal(err)
+		}
+		inputs = append(inputs, in)
+		arrows = append(arrows, looplab.EventDesc{Name: string(event), Src: []string{string(topic.State.Status)}, Dst: string(next.State.Status)})
+		topic = next
+	}
+
+	b.Run("half", func(b *testing.B) {
+		b.ReportAllocs()
+		orders := topic
+		for i := 0; b.Loop(); i++ {
+			var err error
+			in := &inputs[i%len(inputs)]
+			if orders, err = half.Fire(orders, in.Event, in.Seen); err != nil {
+				b.Fatal(err)
+			}
+		}
+	})
+	b.Run("looplab", func(b *testing.B) {
+		b.ReportAllocs()
+		ctx, machine := context.Background(), looplab.NewFSM(string(fsm.Absent), arrows, nil)
+		for i := 0; b.Loop(); i++ {
+			if err := machine.Event(ctx, arrows[i%len(arrows)].Name); err != nil {
+				b.Fatal(err)
+			}
+		}
+	})
+}

@@ -1,0 +1,274 @@
+package work_test
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/fsm/work"
+	"github.com/clusterlink-go/clusterlink/link"
+)
+
+// wantWaiting also demands that further work writes nothing: a new revision in each round would keep a slow fence from ending.
+func (c *cluster) wantWaiting(status link.MirrorStatus, reason link.TaskErrorCode) {
+	c.world.t.Helper()
+	before := c.row(orders)
+	if err := c.work(); err == nil || before.State.Status != status || before.State.Transition != reason || c.row(orders).Revision != before.Revision {
+		c.world.fatalf("want %s to stay %s with the reason %s and an error; the error is %v", c.name, status, reason, err)
+	}
+}
+
+func (w *world) wantCode(err error, code link.Code) {
+	w.t.Helper()
+	if !errors.Is(err, &fsm.TransitionError{Code: code}) {
+		w.fatalf("the error is %v, want %s", err, code)
+	}
+}
+
+func TestAWaitingReversalCanBeGivenUp(t *testing.T) {
+	const early, late = link.MirrorPendingSynchronize, link.MirrorPendingStopped
+	deleteDuringSync := func(w *world, isCreatedAgain bool) {
+		w.before("west.Sync", func() {
+			half := w.east.half
+			w.must(w.east.deleteLink(true))
+			if isCreatedAgain {
+				w.east.half = half
+			}
+		})
+	}
+	for name, tc := range map[string]struct {
+		fault  func(*world)
+		status link.MirrorStatus
+		reason link.TaskErrorCode
+	}{
+		"stuck fence":                 {func(w *world) { w.fail("Fence", errInjected) }, early, link.TaskErrorUnknown},
+		"no answers":                  {func(w *world) { w.fail("View", errInjected) }, early, link.TaskInternalError},
+		"empty answers":               {func(w *world) { w.fail("View", nil) }, early, link.TaskInternalError},
+		"failing sync":                {func(w *world) { w.fail("Sync", errInjected) }, late, link.TaskInternalError},
+		"no ends":                     {func(w *world) { w.fail("Describe", nil) }, late, link.TaskInternalError},
+		"group joins during the sync": {func(w *world) { w.before("west.Sync", func() { w.west.isGroupActive = true }) }, late, link.TaskConsumerGroupInUse},
+		"one-way half":                {func(w *world) { w.east.half.Config.Mode = link.ModeSource }, early, link.TaskInvalidRequest},
+		"half deleted":                {func(w *world) { deleteDuringSync(w, false) }, early, link.TaskRemoteLinkNotFound},
+		"half created again":          {func(w *world) { deleteDuringSync(w, true) }, early, link.TaskInvalidRequest},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := mirroring(t)
+			w.must(w.west.request(link.ReverseAndStart))
+			tc.fault(w)
+			w.rest()
+			w.west.wantWaiting(tc.status, tc.reason)
+			w.play(w.west.settles(link.Pause, paused, fsm.Regular))
+		})
+	}
+}
+
+func TestAReversalWhoseCallUsesUpTheContextCanBeGivenUp(t *testing.T) {
+	w := mirroring(t)
+	w.play(w.west.reaches(link.ReverseAndStart, w.west.is(link.MirrorPendingStopped)))
+
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	w.before("west.Fetch", cancel)
+	if err := w.west.worker.Work(ctx, orders); !errors.Is(err, context.Canceled) {
+		w.fatalf("the error is %v, want the context's", err)
+	}
+	w.play(w.west.settles(link.Pause, paused, fsm.Regular))
+}
+
+func TestAnUnavailableLinkFencesNothing(t *testing.T) {
+	w := mirroring(t)
+	w.must(w.west.request(link.ReverseAndStart))
+	w.west.half.State.Health = fsm.Unavailable
+	w.rest()
+	if !w.east.produce() {
+		w.fatalf("the source is read-only, although nothing is fetched")
+	}
+}
+
+func TestTheSourceFindsTheEndOfAReversalWithoutAMessage(t *testing.T) {
+	w := mirroring(t)
+	w.play(w.west.reaches(link.ReverseAndStart, w.west.is(stopped)))
+	w.fail("Send", errInjected)
+	w.workUntil(w.east.is(active))
+	w.wantCode(w.west.deleteLink(false), "live-mirrors")
+}
+
+func TestARestoreWaitsBeforeItTruncates(t *testing.T) {
+	editStop := func(edit func(*fsm.MirrorState)) func(*world) {
+		return func(w *world) {
+			row := w.west.row(orders)
+			edit(&row.State)
+			w.west.topics[orders] = row
+		}
+	}
+	for name, tc := range map[string]struct {
+		fault  func(*world)
+		reason link.TaskErrorCode
+	}{
+		"stuck fence":      {func(w *world) { w.fail("Fence", errInjected) }, link.TaskErrorUnknown},
+		"no answers":       {func(w *world) { w.fail("View", errInjected) }, link.TaskInternalError},
+		"active group":     {func(w *world) { w.east.isGroupActive = true }, link.TaskConsumerGroupInUse},
+		"half deleted":     {func(w *world) { w.must(w.west.deleteLink(false)) }, link.TaskRemoteLinkNotFound},
+		"topic deleted":    {func(w *world) { w.must(w.west.fire(fsm.EventDeleteTopic)) }, link.TaskRemoteMirrorNotFound},
+		"topic replaced":   {func(w *world) { w.west.mirroredAnother = true }, link.TaskRemoteMirrorNotFound},
+		"new partition":    {func(w *world) { w.east.hasExtraPartition = true }, link.TaskRemoteMirrorNotFound},
+		"stop of a backup": {editStop(func(s *fsm.MirrorState) { s.Sequence = 2 }), link.TaskRemoteMirrorNotFound},
+		"unknown offset":   {editStop(func(s *fsm.MirrorState) { s.StopOffsets = []int64{-1} }), link.TaskRemoteMirrorNotFound},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := failedOver(t)
+			editStop(func(s *fsm.MirrorState) { s.Sequence = 3 })(w)
+			w.must(w.east.request(link.TruncateAndRestore))
+			tc.fault(w)
+			w.rest()
+			w.east.wantWaiting(link.MirrorPendingSetupForRestore, tc.reason)
+		})
+	}
+}
+
+func TestARestoreOfMorePartitionsIsRejected(t *testing.T) {
+	w := failedOver(t)
+	w.east.hasExtraPartition = true
+	w.wantCode(w.east.request(link.TruncateAndRestore), "incomplete-report")
+}
+
+func TestLocalVerbsCallOnlyTheTable(t *testing.T) {
+	w := mirroring(t)
+	w.calls = nil
+	for _, verb := range []link.Verb{link.Pause, link.Resume, link.Promote, link.Failover} {
+		w.must(w.west.request(verb))
+	}
+	w.wantCode(w.west.request(link.ReverseAndStart), "mirror-pending")
+	w.wantCode(w.west.request("delete-topic"), "unknown-event")
+
+	slices.Sort(w.calls)
+	if got, want := slices.Compact(w.calls), []string{"west.LoadLink", "west.LoadTopic", "west.SaveTopic"}; !slices.Equal(got, want) {
+		t.Errorf("the calls are %v, want %v", got, want)
+	}
+}
+
+func TestARequestStartsAgainAfterAConflict(t *testing.T) {
+	w := mirroring(t)
+	w.fail("SaveTopic", work.ErrConflict)
+	if err := w.west.request(link.Failover); !errors.Is(err, work.ErrConflict) {
+		w.fatalf("endless conflicts give %v, want ErrConflict", err)
+	}
+
+	w.before("west.SaveTopic", func() { w.must(w.west.request(link.Pause)) })
+	w.play(w.west.settles(link.Failover, stopped, fsm.Regular))
+}
+
+func TestReceiveTakesOnlyTheProtocol(t *testing.T) {
+	w := mirroring(t)
+	receive := func(c *cluster, event fsm.Event, sequence uint32) error {
+		return c.worker.Receive(t.Context(), work.Message{Link: dr, Topic: orders, Event: event, Sequence: sequence})
+	}
+
+	w.fail("SaveTopic", errInjected)
+	for _, event := range fsm.Mirror().Events() {
+		if err := receive(w.west, event, 1); event == fsm.EventPeerReverse || event == fsm.EventPeerStopped || event == fsm.EventPeerAbort {
+			w.must(err)
+		} else {
+			w.wantCode(err, "unknown-event")
+		}
+	}
+	w.wantCode(receive(w.east, fsm.EventPeerReverse, 0), "incomplete-report")
+	w.wantCode(receive(w.east, fsm.EventPeerReverse, 1<<31), "out-of-place")
+	if err := receive(w.east, fsm.EventPeerReverse, 1); !errors.Is(err, errInjected) {
+		w.fatalf("a failed save is answered with %v, want its error", err)
+	}
+
+	w.intercept = nil
+	w.play(w.west.reaches(link.ReverseAndStart, w.west.is(link.MirrorPendingStopped)))
+	w.must(receive(w.east, fsm.EventPeerStopped, 2))
+	if w.east.produce() {
+		w.fatalf("a message about another stop has ended the fence")
+	}
+}
+
+func TestDeleteLinkMissesNoNewTopic(t *testing.T) {
+	w := newWorld(t)
+	w.before("west.RemoveLink", func() { w.must(w.create(orders).request()) })
+	w.wantCode(w.west.deleteLink(false), "live-mirrors")
+
+	w.before("west.SaveTopic", func() { w.must(w.west.deleteLink(true)) })
+	w.wantCode(w.create("sales").request(), "no-such-link")
+}
+
+func TestAForcedDeletionFreesEveryTopicWhileTheBrokersFail(t *testing.T) {
+	w := mirroring(t)
+	w.play(w.create("invoices"))
+	w.fail("Stop", errInjected)
+	if err := w.west.deleteLink(true); !errors.Is(err, errInjected) || !w.west.produce() || !w.west.half.State.Exists() {
+		w.fatalf("the error is %v, want that of Stop, a writable topic, and a link for the next attempt", err)
+	}
+}
+
+func TestAPrefixMakesAChainAndNoCycle(t *testing.T) {
+	w := mirroring(t)
+	w.must(w.east.fire(fsm.EventDeleteTopic))
+	_, err := w.east.worker.CreateMirror(t.Context(), dr, orders)
+	w.wantCode(err, "two-cycle")
+
+	w.east.half.Config.Prefix = "west."
+	w.east.topics["west.orders"] = fsm.Topic{State: fsm.MirrorState{Status: fsm.Absent}}
+	if topic, err := w.east.worker.CreateMirror(t.Context(), dr, orders); err != nil || topic.Name != "west.orders" || topic.Source != orders {
+		t.Errorf("the topic is %+v (%v), want west.orders with the source orders", topic, err)
+	}
+}
+
+func TestAFailedFetchEndsAReversal(t *testing.T) {
+	w := mirroring(t)
+	w.play(w.west.reaches(link.ReverseAndStart, w.west.is(link.MirrorPendingStopped)))
+	w.fail("Fetch", fmt.Errorf("partition 0: %w", work.Failed(link.MirrorSourceTopicIDChanged)))
+	w.rest()
+	if s := w.west.state(); s.Status != link.MirrorFailed || s.Error != link.MirrorSourceTopicIDChanged || !w.east.produce() {
+		w.fatalf("want a FAILED mirror topic with its reason, and a writable source")
+	}
+}
+
+func TestKindsOfLosses(t *testing.T) {
+	for _, tc := range []struct{ stored, found, want link.LossKind }{
+		{"", link.LossSuspected, link.LossSuspected},
+		{link.LossProved, "", link.LossProved},
+		{link.LossProved, link.LossSuspected, link.LossProved},
+		{link.LossProved, link.LossAccepted, link.LossProved},
+		{link.LossProved, "gone", link.LossProved},
+		{link.LossProved, link.LossPassed, link.LossPassed},
+		{link.LossSuspected, link.LossPassed, link.LossSuspected},
+		{link.LossAccepted, link.LossProved, link.LossProved},
+	} {
+		t.Run(fmt.Sprint(tc.found, " after ", tc.stored), func(t *testing.T) {
+			w := mirroring(t)
+			row := w.west.row(orders)
+			row.Loss = tc.stored
+			w.west.topics[orders], w.west.reportedLoss = row, tc.found
+			if err := w.west.work(); w.west.row(orders).Loss != tc.want {
+				w.fatalf("want the loss %q; the error is %v", tc.want, err)
+			}
+
+			w.play(w.west.settles(link.Failover, stopped, fsm.Regular))
+			if w.west.row(orders).Loss != "" {
+				w.fatalf("a stopped topic keeps its loss")
+			}
+		})
+	}
+}
+
+func TestMistakesOfATableAreNamed(t *testing.T) {
+	for want, damage := range map[string]func(*cluster){
+		"a topic without a row is fsm.Absent": func(c *cluster) { c.topics[orders] = fsm.Topic{} },
+		"has no Config":                       func(c *cluster) { c.half.Config = fsm.HalfConfig{} },
+		`its link "" does not exist`:          func(c *cluster) { c.topics[orders] = fsm.Topic{State: c.state()} },
+	} {
+		w := mirroring(t)
+		damage(w.west)
+		if err := w.west.work(); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("the error is %v, want %q", err, want)
+		}
+	}
+}
