@@ -2,19 +2,28 @@
 // mirror topic and a link task, the events that each state accepts, and the duties of
 // the host.
 //
-// A control plane needs one name for each job; [Using the state machines] shows a whole one:
+// Begin with [Half], the part of a link that one cluster stores, and [Topic], which is all that it stores about a topic:
 //
-//   - [MirrorState] and [HalfState] are all that is stored about a mirror topic and a link half.
-//   - [DeriveMirrorEvent] and [DeriveLinkEvent] complete an event from the state, from the link's configs
-//     ([HalfConfigOf]) and from an [Observation].
-//   - [StepMirror], under [SafePolicy], and [StepLink] are pure functions that apply the event. They return
-//     the next state and a [Verdict].
-//   - [MirrorDuties] returns what the host must do in a state, and each [DutyKind] says when to report it.
+//	next, err := half.Fire(topic, fsm.MirrorEvent{Name: fsm.EventFailover}, fsm.Observation{})
+//
+// A control plane needs only these names. [Using the state machines] shows a whole one.
+//
+//   - [Half.Fire] applies an event to a topic, and [Half.FireLink] to the link. Both are pure, and have every protection on.
+//   - [github.com/clusterlink-go/clusterlink/fsm/work] takes each promotion, failover, reversal and restore to its end. It
+//     calls Fire, and your database, your brokers and your transport.
+//   - [HalfConfigOf] reads the configs of a link.
+//   - [Writable] says whether a topic accepts producers.
 //   - [DisplayMirror] and [DisplayLink] return the status that the API shows, and [TransitionError.Answer] its
 //     answer to a rejected request.
 //
-// A [Machine] keeps a state in memory and calls [Hooks], and [Plan] finds the steps that lead to a goal. Package
-// fsmtest has a kit for a control plane, and generators for property and fuzz tests.
+// [Plan] finds the steps that lead to a goal. Package fsmtest has a kit for a control plane, and generators for property
+// and fuzz tests.
+//
+// # Other ways
+//
+// A [Machine] keeps a state in memory and calls [Hooks]. [DeriveMirrorEvent], [StepMirror], [DeriveLinkEvent], [StepLink] and
+// [MirrorDuties] are the parts of Half and package work. Use them for another [Policy] or a table of your own; their
+// comments say what you must then check yourself.
 //
 // # Tables and events
 //

@@ -10,11 +10,11 @@ import (
 
 // A handler answers a rejected event as the API does.
 func ExampleTransitionError_Answer() {
-	topic, half := fsm.MirrorState{Status: link.MirrorStopped}, fsm.HalfState{Health: fsm.Healthy}
-	e := fsm.DeriveMirrorEvent(fsm.MirrorEvent{Name: fsm.EventPromote}, topic, half, fsm.HalfConfigOf(nil), fsm.Observation{})
-	_, verdict := fsm.StepMirror(topic, e, fsm.SafePolicy())
+	half := fsm.Half{Name: "east", Config: fsm.HalfConfigOf(nil), State: fsm.HalfState{Health: fsm.Healthy}}
+	orders := fsm.Topic{Name: "orders", Link: half.Name, State: fsm.MirrorState{Status: link.MirrorStopped}}
+	_, err := half.Fire(orders, fsm.MirrorEvent{Name: fsm.EventPromote}, fsm.Observation{})
 
-	if rejection, ok := errors.AsType[*fsm.TransitionError](verdict.Err(fsm.Mirror(), e.Name)); ok {
+	if rejection, ok := errors.AsType[*fsm.TransitionError](err); ok {
 		status, body := rejection.Answer("orders", "east") // for an event of a link, the topic is ""
 		fmt.Println(status, body.ErrorCode, body.Message)
 	}

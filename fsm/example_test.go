@@ -8,25 +8,20 @@ import (
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
-// A failover is accepted at once, and ends when the host has done its duty.
+// A failover is accepted at once, and ends when the brokers have stopped copying. Package fsm/work reports that for you.
 func Example() {
-	topic, half := fsm.MirrorState{Status: link.MirrorActive}, fsm.HalfState{Health: fsm.Unavailable}
-	config := fsm.HalfConfigOf(link.NewCreateRequest("link.mode", "DESTINATION").Configs)
-	fire := func(e fsm.MirrorEvent) (verdict fsm.Verdict) {
-		e = fsm.DeriveMirrorEvent(e, topic, half, config, fsm.Observation{})
-		topic, verdict = fsm.StepMirror(topic, e, fsm.SafePolicy())
-		return verdict
-	}
+	dr := fsm.Half{Name: "dr", Config: fsm.HalfConfigOf(nil), State: fsm.HalfState{Health: fsm.Unavailable}}
+	orders := fsm.Topic{Name: "orders", Link: dr.Name, State: fsm.MirrorState{Status: link.MirrorActive}}
 
-	fire(fsm.MirrorEvent{Name: fsm.EventFailover})
-	fmt.Println(topic.Status, fsm.MirrorDuties(topic, half)[0].Kind)
-	fire(fsm.MirrorEvent{Name: fsm.EventDrained, Offsets: []int64{42}})
-	fmt.Println(topic.Status, fsm.Writable(topic.Status))
-	fmt.Println(fire(fsm.MirrorEvent{Name: fsm.EventResume}).Code)
+	for _, e := range []fsm.MirrorEvent{{Name: fsm.EventFailover}, {Name: fsm.EventDrained, Offsets: []int64{42}}, {Name: fsm.EventResume}} {
+		var err error
+		orders, err = dr.Fire(orders, e, fsm.Observation{})
+		fmt.Println(orders.State.Status, fsm.Writable(orders.State.Status), err)
+	}
 	// Output:
-	// PENDING_STOPPED stop-locally
-	// STOPPED true
-	// already-stopped
+	// PENDING_STOPPED false <nil>
+	// STOPPED true <nil>
+	// STOPPED true fsm: mirror: resume in STOPPED: already-stopped
 }
 
 // A mirror topic is promoted: the verb is a request, and the status moves on

@@ -29,7 +29,7 @@ func Example() {
 	}
 
 	play(fsmtest.MoveProduce, 0)
-	if err := west.Request(dr, orders, link.ReverseAndStart); err != nil {
+	if err := requestAt(west.Cluster, dr, orders, link.ReverseAndStart); err != nil {
 		log.Fatal(err)
 	}
 	play(fsmtest.MoveWork, 1, 0, 1)
@@ -41,7 +41,7 @@ func Example() {
 	// Output:
 	// produce REGULAR [1] ACTIVE []
 	// work PENDING_MIRROR [1] PENDING_SYNCHRONIZE [1]
-	// fsm: mirror: peer-fenced in PENDING_SYNCHRONIZE: peer-not-fenced (same-attempt, incomplete-report)
+	// the other cluster has not yet confirmed that the source topic is read-only
 	// produce PENDING_MIRROR [1 2] PENDING_SYNCHRONIZE [1]
 	// restart PENDING_MIRROR [1 2] PENDING_SYNCHRONIZE [1]
 	// confirm-fence PENDING_MIRROR [1 2] PENDING_SYNCHRONIZE [1]
@@ -63,22 +63,22 @@ func TestLinksKeepTheirOwnTopics(t *testing.T) {
 		accepted bool
 	}{
 		{"a second link", func() error { return west.CreateLink("copy", prefixed.AppendJSON(nil)) }, true},
-		{"its mirror topic", func() error { return west.CreateMirror("copy", []byte(`{"source_topic_name": "orders"}`)) }, true},
-		{"a missing source", func() error { return west.CreateMirror("copy", []byte(`{"source_topic_name": "other"}`)) }, false},
-		{"a malformed request", func() error { return west.CreateMirror("copy", []byte(`{"source_topic_name": "a b"}`)) }, false},
-		{"a missing link", func() error { return west.CreateMirror("none", []byte(`{"source_topic_name": "orders"}`)) }, false},
-		{"a verb over the wrong link", func() error { return west.Request(dr, "east.orders", link.Failover) }, false},
-		{"a report as a verb", func() error { return west.Request("copy", "east.orders", "delete-topic") }, false},
-		{"deleting a link in use", func() error { return west.FireLink("copy", fsm.LinkEvent{Name: fsm.EventDeleteLink}) }, false},
-		{"a failover", func() error { return west.Request("copy", "east.orders", link.Failover) }, true},
-		{"its duty", func() error { return west.Work("copy", "east.orders") }, true},
-		{"deleting the link", func() error { return west.FireLink("copy", fsm.LinkEvent{Name: fsm.EventDeleteLink}) }, true},
+		{"its mirror topic", func() error { return west.CreateMirror(t.Context(), "copy", []byte(`{"source_topic_name": "orders"}`)) }, true},
+		{"a missing source", func() error { return west.CreateMirror(t.Context(), "copy", []byte(`{"source_topic_name": "other"}`)) }, false},
+		{"a malformed request", func() error { return west.CreateMirror(t.Context(), "copy", []byte(`{"source_topic_name": "a b"}`)) }, false},
+		{"a missing link", func() error { return west.CreateMirror(t.Context(), "none", []byte(`{"source_topic_name": "orders"}`)) }, false},
+		{"a verb over the wrong link", func() error { return requestAt(west.Cluster, dr, "east.orders", link.Failover) }, false},
+		{"a report as a verb", func() error { return requestAt(west.Cluster, "copy", "east.orders", "delete-topic") }, false},
+		{"deleting a link in use", func() error { return west.Worker.DeleteLink(t.Context(), "copy", false) }, false},
+		{"a failover", func() error { return requestAt(west.Cluster, "copy", "east.orders", link.Failover) }, true},
+		{"its duty", func() error { return west.Worker.Work(t.Context(), "east.orders") }, true},
+		{"deleting the link", func() error { return west.Worker.DeleteLink(t.Context(), "copy", false) }, true},
 	} {
 		if err := step.do(); (err == nil) != step.accepted {
 			t.Fatalf("%s: the error is %v", step.name, err)
 		}
 	}
-	if got := west.State(dr, "east.orders").Status; got != fsm.Regular || west.status() != link.MirrorActive || west.CreateTopic("east.orders") {
+	if got := west.Table.Topics["east.orders"].State.Status; got != fsm.Regular || west.status() != link.MirrorActive || west.CreateTopic(t.Context(), "east.orders") == nil {
 		t.Errorf("the topics are %s and %s, want REGULAR and ACTIVE", got, west.status())
 	}
 }
@@ -89,18 +89,13 @@ func TestADeletedTopicBelongsToNoLink(t *testing.T) {
 		t.Fatal(err)
 	}
 	west := w.sides[1]
-	west.Table.Topics[orders] = controlplane.TopicRow{Link: "former", State: fsm.MirrorState{Status: fsm.Absent, Sequence: 3}}
+	west.Table.Topics[orders] = fsm.Topic{Name: orders, Link: "former", State: fsm.MirrorState{Status: fsm.Absent, Sequence: 3}}
 
-	err = west.CreateMirror(dr, []byte(`{"source_topic_name": "orders"}`))
-	if got := west.State(dr, orders); err != nil || got.Status != link.MirrorActive || got.Sequence != 3 {
+	err = west.CreateMirror(t.Context(), dr, []byte(`{"source_topic_name": "orders"}`))
+	if got := west.state(); err != nil || got.Status != link.MirrorActive || got.Sequence != 3 {
 		t.Errorf("the topic is %s with the sequence number %d (%v), want ACTIVE with 3", got.Status, got.Sequence, err)
 	}
 }
-
-// viewsOf is a transport that carries only views.
-type viewsOf struct{ *controlplane.Cluster }
-
-func (viewsOf) Send(string, string, fsm.MirrorEvent) error { return errors.ErrUnsupported }
 
 // A topic was migrated to west and promoted. A third cluster now mirrors it over another link. That is no cycle.
 func TestAPromotedTopicCanBeMirroredByAThirdCluster(t *testing.T) {
@@ -109,28 +104,16 @@ func TestAPromotedTopicCanBeMirroredByAThirdCluster(t *testing.T) {
 		t.Fatal(err)
 	}
 	west := w.sides[1]
-	if err := errors.Join(west.Request(dr, orders, link.Promote), west.Work(dr, orders)); err != nil || !fsm.Writable(west.status()) {
+	if err := errors.Join(requestAt(west.Cluster, dr, orders, link.Promote), west.Worker.Work(t.Context(), orders)); err != nil || !fsm.Writable(west.status()) {
 		t.Fatal(west.status(), err)
 	}
 
-	north := newCluster("north")
-	north.Peer = viewsOf{west.Cluster}
+	north := controlplane.New("north", controlplane.NewTable(), &controlplane.Broker{}, &controlplane.Peer{Other: west.Worker})
 	request := link.NewCreateRequest("bootstrap.servers", "west.example.com:9092")
 	request.SourceClusterID = "west"
-	if err := errors.Join(north.CreateLink("copy", request.AppendJSON(nil)), north.CreateMirror("copy", []byte(`{"source_topic_name": "orders"}`))); err != nil {
+	if err := errors.Join(north.CreateLink("copy", request.AppendJSON(nil)), north.CreateMirror(t.Context(), "copy", []byte(`{"source_topic_name": "orders"}`))); err != nil {
 		t.Error(err)
 	}
-}
-
-// counting is a transport that counts the views.
-type counting struct {
-	controlplane.Peer
-	views int
-}
-
-func (c *counting) View(linkName, topic string) fsm.PeerView {
-	c.views++
-	return c.Peer.View(linkName, topic)
 }
 
 func TestAFailoverDoesNotAskTheOtherCluster(t *testing.T) {
@@ -139,12 +122,29 @@ func TestAFailoverDoesNotAskTheOtherCluster(t *testing.T) {
 		t.Fatal(err)
 	}
 	west := w.sides[1]
-	peer := &counting{Peer: west.Peer}
-	west.Peer = peer
+	peer := &silentPeer{}
+	west.Cluster = controlplane.New(west.ID, west.Table, west, peer)
 
 	for _, verb := range []link.Verb{link.Pause, link.Resume, link.Promote, link.Failover} {
-		if err := west.Request(dr, orders, verb); err != nil || peer.views > 0 {
-			t.Fatalf("%s has the error %v after %d calls, want neither", verb, err, peer.views)
+		if err := requestAt(west.Cluster, dr, orders, verb); err != nil || peer.calls > 0 {
+			t.Fatalf("%s has the error %v after %d calls, want neither", verb, err, peer.calls)
 		}
+	}
+}
+
+// One lost answer must not tell a client or a reconciler that the source topic does not exist.
+func TestNoAnswerIsNotAMissingSourceTopic(t *testing.T) {
+	c := newCluster("west")
+	if err := c.CreateLink(dr, linkTo("east")); err != nil {
+		t.Fatal(err)
+	}
+
+	err := c.CreateMirror(t.Context(), dr, []byte(`{"source_topic_name": "orders"}`))
+	rejection, ok := errors.AsType[*fsm.TransitionError](err)
+	if !ok || rejection.Code != "peer-unreachable" || !rejection.Retryable() || !errors.Is(err, errNoAnswer) {
+		t.Fatalf("the error is %v, want a retryable peer-unreachable with the transport's error", err)
+	}
+	if status, body := rejection.Answer(orders, dr); status == 404 {
+		t.Errorf("status %d, %q; want an answer about the connection", status, body.Message)
 	}
 }

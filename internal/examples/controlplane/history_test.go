@@ -90,7 +90,7 @@ func (s *side) abandonSource() {
 
 // cause explains why a topic that is not writable can have new records.
 func (s *side) cause() string {
-	if s.accepts && !fsm.Writable(s.status()) && !s.State(dr, orders).Unfenced {
+	if s.accepts && !fsm.Writable(s.status()) && !s.state().Unfenced {
 		return "; its fence counts as done, but a broker has not confirmed it"
 	}
 	return ""
@@ -112,7 +112,7 @@ func roundOfWork() fsmtest.History {
 // settle works without faults until no verb is under way, and no other cluster waits for a message.
 func (w *world) settle() error {
 	isBusy := func(s *side) bool {
-		return fsm.Category(s.status()) == link.CategoryPending || s.State(dr, orders).PeerWaits
+		return fsm.Category(s.status()) == link.CategoryPending || s.state().PeerWaits
 	}
 
 	for range 10 + w.produced {
@@ -143,7 +143,7 @@ func TestHistoriesReachEveryVerb(t *testing.T) {
 			seen := map[string]bool{}
 			for _, m := range history {
 				s := w.sides[m.At]
-				before := s.State(dr, orders)
+				before := s.state()
 				if err := w.play(m); err != nil {
 					t.Fatal(err)
 				}

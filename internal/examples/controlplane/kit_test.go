@@ -19,21 +19,32 @@ import (
 func TestFollowsTheTables(t *testing.T) {
 	var c *controlplane.Cluster
 	var s fsmtest.Setup
+	fire := func(linkName string, e fsm.MirrorEvent, seen fsm.Observation) error {
+		_, err := c.Worker.Fire(t.Context(), linkName, s.Topic, e, seen)
+		return err
+	}
+
 	fsmtest.RunControlPlane(t, fsmtest.ControlPlane{
-		Start: func(setup fsmtest.Setup) error {
+		Start: func(setup fsmtest.Setup) (err error) {
 			c, s = newCluster("west"), setup
 			if s.Exists {
-				c.CreateTopic(s.Topic)
+				err = c.CreateTopic(t.Context(), s.Topic)
 			}
-			return c.CreateLink(s.Link, s.Body)
+			return errors.Join(err, c.CreateLink(s.Link, s.Body))
 		},
-		Fire:     func(e fsm.MirrorEvent, seen fsm.Observation) error { return c.Fire(s.Link, s.Topic, e, seen) },
-		FireLink: func(e fsm.LinkEvent) error { return c.FireLink(s.Link, e) },
-		State: func() (_ fsm.MirrorState, _ fsm.HalfState, err error) {
-			if c, err = restarted(c); err != nil {
+		Fire: func(e fsm.MirrorEvent, seen fsm.Observation) error { return fire(s.Link, e, seen) },
+		FireLink: func(e fsm.LinkEvent) error {
+			if e.Name == fsm.EventDeleteLink {
+				return c.Worker.DeleteLink(t.Context(), s.Link, false)
+			}
+			return c.FireLink(s.Link, e)
+		},
+		State: func() (fsm.MirrorState, fsm.HalfState, error) {
+			if err := restart(c); err != nil {
 				return fsm.MirrorState{}, fsm.HalfState{}, err
 			}
-			return c.State(s.Link, s.Topic), c.Table.Links[s.Link].State, nil
+			topic, err := c.Table.LoadTopic(t.Context(), s.Topic)
+			return topic.State, c.Table.Link(s.Link).Half.State, err
 		},
 	})
 }
@@ -43,19 +54,15 @@ func TestOnlyAStopMakesAMirrorTopicWritable(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		state := fsmtest.MirrorStates().Draw(t, "state")
 		o := fsmtest.MirrorEvents(state).Draw(t, "event")
-		c := newCluster("west")
-		c.Table.Links[dr] = controlplane.LinkRow{Body: twoWay, State: fsmtest.HalfStates().Draw(t, "link")}
-		c.Table.Topics[orders] = controlplane.TopicRow{Link: dr, State: state}
+		half := fsm.Half{Name: dr, Config: fsm.HalfConfig{Mode: link.ModeBidirectional}, State: fsmtest.HalfStates().Draw(t, "link")}
 
-		err := c.Fire(dr, orders, o.Event, o.Seen)
+		next, err := half.Fire(fsm.Topic{Name: orders, Link: dr, State: state}, o.Event, o.Seen)
 		isStop := o.Event.Name == fsm.EventDrained || o.Event.Name == fsm.EventLinkDeleted
-		if fsm.Fetching(state.Status) && fsm.Writable(c.State(dr, orders).Status) && !isStop {
+		if fsm.Fetching(state.Status) && fsm.Writable(next.State.Status) && !isStop {
 			t.Fatalf("%s makes the topic writable: %v", o.Event.Name, err)
 		}
 	})
 }
-
-var twoWay = link.NewCreateRequest("link.mode", "BIDIRECTIONAL").AppendJSON(nil)
 
 func TestAcceptsOnlyValidRequests(t *testing.T) {
 	validatetest.CheckAccepts(t, accepts, &validatetest.Options{Draws: testsize.Of(200, 3000)})
@@ -85,8 +92,7 @@ func FuzzCreateLink(f *testing.F) {
 			return
 		}
 
-		c, err := restarted(c)
-		if err != nil {
+		if err := restart(c); err != nil {
 			t.Fatal(err)
 		}
 		sent, stored := link.DecodeCreateRequest(body), link.DecodeCreateRequest(c.Table.Links[dr].Body)
@@ -103,8 +109,8 @@ func TestNullConfigIsNoHiddenSecret(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	change := link.DecodeAlterConfigsRequest([]byte(`{"data":[{"name":"security.protocol","value":"SASL_SSL"},{"name":"sasl.mechanism","value":"PLAIN"}]}`))
-	if validate.Alter(c.Current(dr), change, &validate.Options{Literal: true}).Err() == nil {
+	change := []byte(`{"data":[{"name":"security.protocol","value":"SASL_SSL"},{"name":"sasl.mechanism","value":"PLAIN"}]}`)
+	if !errors.Is(c.AlterConfigs(dr, change), validate.ErrInvalid) {
 		t.Error("SASL without a login is accepted, want it rejected")
 	}
 }

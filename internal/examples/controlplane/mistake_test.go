@@ -11,61 +11,64 @@ import (
 	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 )
 
-// mistakes are edits of controlplane.go, with the texts by which the other tests must name their causes.
+// The files of the library in which mistakes are planted.
+const halfFile, workerFile, roundFile = "../../../fsm/half.go", "../../../fsm/work/worker.go", "../../../fsm/work/round.go"
+
+// mistakes are edits of the example or the library, with the texts by which the other tests must name their causes.
 var mistakes = map[string]struct {
-	right, wrong string
-	named        []string
+	file, right, wrong string
+	named              []string
 }{
 	"no policy": {
-		"fsm.SafePolicy()", "fsm.Policy{}",
+		halfFile, "SafePolicy())", "Policy{})",
 		[]string{"pass fsm.SafePolicy()", "its fence counts as done, but a broker has not confirmed it"},
 	},
 	"an early report of the fence": {
-		"if c.Brokers.Fence(topic, d.Sequence) {", "if c.Brokers.Fence(topic, d.Sequence) || true {",
+		roundFile, "Fence(ctx, r.topic); err != nil {", "Fence(ctx, r.topic); err != nil && false {",
 		[]string{"two writers", "its fence counts as done, but a broker has not confirmed it"},
 	},
 	"an early report of the drain": {
-		"d.Kind == fsm.Drain && c.Brokers.Fetch(topic, source)", "true",
+		roundFile, "case caughtUp:", "case caughtUp || true:",
 		[]string{"is STOPPED, but has not copied the acknowledged record"},
 	},
 	"a state without its sequence": {
-		"c.Table.Topics[topic] = TopicRow{linkName, next}", "next.Sequence = 0; c.Table.Topics[topic] = TopicRow{linkName, next}",
+		"table.go", "db.Topics[t.Name] = t", "t.State.Sequence = 0; db.Topics[t.Name] = t",
 		[]string{`the topic as it is stored: the next state has Sequence "0"`},
 	},
 	"a report without offsets": {
-		"fsm.EventDrained, c.Brokers.Ends(topic)", "fsm.EventDrained, nil",
+		roundFile, "Offsets: ends}", "Offsets: ends[:0]}",
 		[]string{"the work does not end", "drained in PENDING_STOPPED: incomplete-report"},
 	},
 	"a request stored as for a log": {
-		"c.Table.Links[name] = LinkRow{request.AppendJSON(nil), next}", "logged, _ := request.MarshalJSON(); c.Table.Links[name] = LinkRow{logged, next}",
+		"controlplane.go", "row.Body = request.AppendJSON(nil)", "row.Body, _ = request.MarshalJSON()",
 		[]string{"the stored request has lost a secret"},
 	},
 	"no report of stalls": {
-		"s.Verb != fsm.Idle && s.Transition != reason", "false && s.Transition != reason",
+		roundFile, "fsm.EventStalled, Transition: reason", "fsm.EventStalled",
 		[]string{"no way out", "report fsm.EventStalled"},
 	},
 	"no Literal": {
-		"LocalCluster: c.ID, Literal: true", "LocalCluster: c.ID",
+		"controlplane.go", "LocalCluster: c.ID, Literal: true", "LocalCluster: c.ID",
 		[]string{"accepted, want it rejected: [value-redacted-in-request"},
 	},
 	"a link deleted without a look": {
-		"t.Link == name && t.State.NeedsLink()", "t.Link == name && false",
+		workerFile, "return t.State.NeedsLink()", "return false",
 		[]string{"it is accepted, want it rejected as live-mirrors"},
 	},
 }
 
 func TestPlantedMistakesAreNamed(t *testing.T) {
-	file, err := filepath.Abs("controlplane.go")
-	if err != nil {
-		t.Fatal(err)
-	}
-	source, err := os.ReadFile(file)
-	if err != nil {
-		t.Fatal(err)
-	}
-
 	for name, m := range mistakes {
 		t.Run(name, func(t *testing.T) {
+			file, err := filepath.Abs(m.file)
+			if err != nil {
+				t.Fatal(err)
+			}
+			source, err := os.ReadFile(file)
+			if err != nil {
+				t.Fatal(err)
+			}
+
 			if n := strings.Count(string(source), m.right); n != 1 {
 				t.Fatalf("the source has %q %d times, want 1", m.right, n)
 			}

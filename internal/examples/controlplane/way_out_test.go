@@ -2,6 +2,7 @@ package controlplane_test
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"os"
@@ -92,7 +93,7 @@ func TestReversalWaitsIfItsFencedSourceLosesItsHalf(t *testing.T) {
 			west := w.sides[1]
 			must(west.request(link.ReverseAndStart))
 			for _, m := range slices.Repeat(roundOfWork(), 10) {
-				if west.status() == status && west.State(dr, orders).PeerFenced {
+				if west.status() == status && west.state().PeerFenced {
 					break
 				}
 				must(w.play(m))
@@ -100,7 +101,7 @@ func TestReversalWaitsIfItsFencedSourceLosesItsHalf(t *testing.T) {
 
 			must(w.play(fsmtest.Move{Kind: fsmtest.MoveLastingFault, Fault: fsmtest.FaultHalfDeleted}))
 			must(w.rest())
-			if s := west.State(dr, orders); s.Status != link.MirrorPendingSynchronize || s.Transition != link.TaskRemoteLinkNotFound {
+			if s := west.state(); s.Status != link.MirrorPendingSynchronize || s.Transition != link.TaskRemoteLinkNotFound {
 				t.Errorf("the topic is %s with the reason %q, want it to wait for the half", s.Status, s.Transition)
 			}
 		})
@@ -196,7 +197,7 @@ func (s *side) situation() string {
 	status := string(s.status())
 	if s.status() == link.MirrorPendingStopped {
 		verbs := map[fsm.Underway]string{fsm.Promoting: "promotion", fsm.FailingOver: "failover"}
-		status += " (" + cmp.Or(verbs[s.State(dr, orders).Verb], "reversal") + ")"
+		status += " (" + cmp.Or(verbs[s.state().Verb], "reversal") + ")"
 	}
 	return status + ", " + faultNames[s.world.lasting.Fault]
 }
@@ -213,11 +214,11 @@ func (s *side) follow(request string) error {
 	case "delete the link with force":
 		s.owed = 0
 		s.abandonSource()
-		return s.ForceDeleteLink(dr)
+		return s.Worker.DeleteLink(context.Background(), dr, true)
 	}
 
 	err := s.request(link.Verb(request))
-	if err != nil && s.State(dr, orders).Transition == "" {
+	if err != nil && s.state().Transition == "" {
 		return fmt.Errorf("%w; the topic shows no reason why it waits: report fsm.EventStalled", err)
 	}
 	return err
@@ -234,11 +235,12 @@ func (s *side) suffer(fault fsmtest.Fault) error {
 		} else if s.other.status() == link.MirrorPendingMirror {
 			w.abandoned = s.other
 		}
-		return s.ForceDeleteLink(dr)
+		return s.Worker.DeleteLink(context.Background(), dr, true)
 	case fsmtest.FaultTopicDeleted:
 		w.acknowledged = slices.DeleteFunc(w.acknowledged, s.other.lacks)
 		s.log, s.accepts, s.stop, s.other.owed = nil, false, "", 0
-		return s.Fire(dr, orders, fsm.MirrorEvent{Name: fsm.EventDeleteTopic}, fsm.Observation{})
+		_, err := s.Worker.Fire(context.Background(), dr, orders, fsm.MirrorEvent{Name: fsm.EventDeleteTopic}, fsm.Observation{})
+		return err
 	}
 	return nil
 }

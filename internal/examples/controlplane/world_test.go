@@ -1,6 +1,7 @@
 package controlplane_test
 
 import (
+	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -9,6 +10,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/fsm/fsmtest"
+	"github.com/clusterlink-go/clusterlink/fsm/work"
 	"github.com/clusterlink-go/clusterlink/internal/examples/controlplane"
 	"github.com/clusterlink-go/clusterlink/link"
 )
@@ -16,19 +18,46 @@ import (
 // The one link and the one topic of these tests.
 const dr, orders = "dr", "orders"
 
+// newCluster returns a cluster that has no other one.
 func newCluster(id string) *controlplane.Cluster {
-	table := controlplane.Table{Links: map[string]controlplane.LinkRow{}, Topics: map[string]controlplane.TopicRow{}}
-	return &controlplane.Cluster{ID: id, Table: table}
+	table := controlplane.NewTable()
+	return controlplane.New(id, table, &controlplane.Broker{Table: table}, &silentPeer{})
 }
 
-// restarted returns a cluster that knows only what c has stored.
-func restarted(c *controlplane.Cluster) (*controlplane.Cluster, error) {
+// silentPeer counts its calls, and answers none.
+type silentPeer struct{ calls int }
+
+func (p *silentPeer) View(context.Context, string, string) (fsm.PeerView, error) {
+	p.calls++
+	return fsm.PeerView{}, errNoAnswer
+}
+
+func (p *silentPeer) Send(context.Context, work.Message) error {
+	p.calls++
+	return errNoAnswer
+}
+
+var errNoAnswer = errors.New("no answer")
+
+// restart leaves a cluster only what it has stored as JSON.
+func restart(c *controlplane.Cluster) error {
 	stored, err := json.Marshal(c.Table)
 	if err != nil {
-		return nil, err
+		return err
 	}
-	next := &controlplane.Cluster{ID: c.ID, Brokers: c.Brokers, Peer: c.Peer}
-	return next, json.Unmarshal(stored, &next.Table)
+	c.Table.Links, c.Table.Topics = nil, nil
+	return json.Unmarshal(stored, c.Table)
+}
+
+func linkTo(cluster string) []byte {
+	request := link.NewCreateRequest("link.mode", "BIDIRECTIONAL", "bootstrap.servers", cluster+".example.com:9092")
+	request.RemoteClusterID = cluster
+	return request.AppendJSON(nil)
+}
+
+func requestAt(c *controlplane.Cluster, linkName, topic string, verb link.Verb) error {
+	_, err := c.Worker.Request(context.Background(), linkName, topic, verb)
+	return err
 }
 
 // world is two clusters with slow brokers and a bad network.
@@ -48,7 +77,8 @@ type world struct {
 	lasting fsmtest.Move
 }
 
-// side is a cluster. It is also its brokers, and its transport to the other one.
+// side is a cluster. It is also its brokers, and its transport to the other one. A history has no late call of
+// the brokers, so these check no revision; the tests of package work do.
 type side struct {
 	*controlplane.Cluster
 	world *world
@@ -58,7 +88,7 @@ type side struct {
 	accepts, isAsked bool
 	asked, confirmed uint32
 	// inbox has every message that was sent to this side.
-	inbox []fsm.MirrorEvent
+	inbox []work.Message
 	// stop is the last promotion or failover that was accepted, until it ends. owed is how many records were acknowledged
 	// before a promotion, all of which it must keep.
 	stop link.Verb
@@ -74,24 +104,23 @@ func newWorld() (*world, error) {
 	w := &world{}
 	ids := [2]string{"east", "west"}
 	for i, id := range ids {
-		s := &side{Cluster: newCluster(id), world: w}
-		s.Brokers, s.Peer = s, transport{s}
+		s := &side{world: w}
+		s.Cluster = controlplane.New(id, controlplane.NewTable(), s, transport{s})
 		w.sides[i] = s
-
-		request := link.NewCreateRequest("link.mode", "BIDIRECTIONAL", "bootstrap.servers", ids[1-i]+".example.com:9092")
-		request.RemoteClusterID = ids[1-i]
-		if err := s.CreateLink(dr, request.AppendJSON(nil)); err != nil {
+		if err := s.CreateLink(dr, linkTo(ids[1-i])); err != nil {
 			return nil, err
 		}
 	}
 
 	east, west := w.sides[0], w.sides[1]
 	east.other, west.other = west, east
-	east.CreateTopic(orders)
-	return w, west.CreateMirror(dr, []byte(`{"source_topic_name": "orders"}`))
+	ctx := context.Background()
+	return w, errors.Join(east.CreateTopic(ctx, orders), west.CreateMirror(ctx, dr, []byte(`{"source_topic_name": "orders"}`)))
 }
 
-func (s *side) status() link.MirrorStatus { return s.State(dr, orders).Status }
+func (s *side) state() fsm.MirrorState { return s.Table.Topics[orders].State }
+
+func (s *side) status() link.MirrorStatus { return s.state().Status }
 
 // play makes a move. A rejected request is no error.
 func (w *world) play(m fsmtest.Move) (err error) {
@@ -106,10 +135,10 @@ func (w *world) play(m fsmtest.Move) (err error) {
 		s.produce()
 	case fsmtest.MoveWork:
 		stored := maps.Clone(s.Table.Topics)
-		s.waits = s.Work(dr, orders)
+		s.waits = s.Worker.Work(context.Background(), orders)
 		if m.Fault == fsmtest.FaultCrash {
 			s.Table.Topics = stored
-			s.Cluster, err = restarted(s.Cluster)
+			err = restart(s.Cluster)
 		}
 	case fsmtest.MoveConfirmFence:
 		if s.isAsked {
@@ -117,11 +146,11 @@ func (w *world) play(m fsmtest.Move) (err error) {
 		}
 	case fsmtest.MoveDeliverLate:
 		if len(s.inbox) > 0 {
-			err = s.Fire(dr, orders, s.inbox[0], fsm.Observation{})
+			err = s.Worker.Receive(context.Background(), s.inbox[0])
 			s.inbox = s.inbox[1:]
 		}
 	case fsmtest.MoveRestart:
-		s.Cluster, err = restarted(s.Cluster)
+		err = restart(s.Cluster)
 	case fsmtest.MoveLastingFault:
 		w.lasting = m
 		return s.suffer(m.Fault)
@@ -137,12 +166,12 @@ func unlessRejected(err error) error {
 }
 
 func (s *side) request(verb link.Verb) error {
-	err := s.Request(dr, orders, verb)
+	err := requestAt(s.Cluster, dr, orders, verb)
 	switch {
 	case err != nil:
 	case verb == link.Failover:
 		s.stop, s.owed = verb, 0
-		s.hasWithdrawn = s.State(dr, orders).Interrupted()
+		s.hasWithdrawn = s.state().Interrupted()
 	case verb == link.TruncateAndRestore && s.hasWithdrawn: // the operator chooses the other topic after all
 		s.hasWithdrawn = false
 		s.world.abandoned, s.world.acknowledged = s, slices.Clone(s.other.log)
@@ -168,26 +197,29 @@ func (s *side) produce() {
 	}
 }
 
-func (s *side) Fetch(_, _ string) bool {
+func (s *side) Fetch(context.Context, fsm.Topic) (bool, link.LossKind, error) {
 	source := s.other.log
 	switch {
 	case s.world.fault == fsmtest.FaultLostMessage, s.other.status() == fsm.Absent:
-		return false
+		return false, "", errNoAnswer
 	case len(s.log) > len(source) || !slices.Equal(s.log, source[:len(s.log)]):
 		s.world.broken = fmt.Errorf("diverged logs: the mirror topic on %s has %v, and its source %v%s", s.ID, s.log, source, s.cause())
-		return false
+		return false, "", s.world.broken
 	case len(s.log) < len(source):
-		s.log = append(s.log, source[len(s.log)])
+		s.log = slices.Clone(source[:min(len(s.log)+2, len(source))]) // few records, so that a mirror topic is often behind
 	}
-	return len(s.log) == len(source)
+	return len(s.log) == len(source), "", nil
 }
 
-func (s *side) Fence(_ string, number uint32) bool {
-	s.isAsked, s.asked = true, number
-	return !s.accepts && s.confirmed == number
+func (s *side) Fence(_ context.Context, t fsm.Topic) error {
+	s.isAsked, s.asked = true, t.State.Attempt
+	if s.accepts || s.confirmed != s.asked {
+		return errors.New("a broker has not confirmed the fence")
+	}
+	return nil
 }
 
-func (s *side) Truncate(_ string, offsets []int64) error {
+func (s *side) Truncate(_ context.Context, _ fsm.Topic, offsets []int64) error {
 	if len(offsets) != 1 {
 		return fmt.Errorf("%d offsets to truncate to, want 1", len(offsets))
 	}
@@ -195,26 +227,34 @@ func (s *side) Truncate(_ string, offsets []int64) error {
 	return nil
 }
 
-func (s *side) Ends(string) []int64 { return []int64{int64(len(s.log))} }
+func (s *side) Sync(context.Context, fsm.Topic) error { return nil }
+
+func (s *side) Describe(context.Context, fsm.Topic) ([]int64, bool, error) {
+	return s.ends(), true, nil
+}
+
+func (s *side) Stop(context.Context, fsm.Topic) ([]int64, error) { return s.ends(), nil }
+
+func (s *side) ends() []int64 { return []int64{int64(len(s.log))} }
 
 // transport leads from a side to the other one.
 type transport struct{ from *side }
 
-func (t transport) View(linkName, topic string) fsm.PeerView {
+func (t transport) View(ctx context.Context, linkName, topic string) (fsm.PeerView, error) {
 	if fault := t.from.world.fault; fault == fsmtest.FaultLostMessage || fault == fsmtest.FaultLostAnswer {
-		return fsm.PeerView{}
+		return fsm.PeerView{}, errNoAnswer
 	}
-	return t.from.other.View(linkName, topic)
+	return t.from.other.Worker.View(ctx, linkName, topic, true, true)
 }
 
-func (t transport) Send(linkName, topic string, e fsm.MirrorEvent) error {
+func (t transport) Send(ctx context.Context, m work.Message) error {
 	to, fault := t.from.other, t.from.world.fault
-	to.inbox = append(to.inbox, e)
+	to.inbox = append(to.inbox, m)
 	if fault == fsmtest.FaultLostMessage {
 		return errors.New("the message was lost")
 	}
 
-	err := unlessRejected(to.Fire(linkName, topic, e, fsm.Observation{}))
+	err := to.Worker.Receive(ctx, m)
 	if fault == fsmtest.FaultLostAnswer {
 		return errors.New("the answer was lost")
 	}

@@ -8,16 +8,16 @@ import (
 )
 
 func Example_lifecycle() {
-	topic, half := fsm.MirrorState{Status: link.MirrorActive}, fsm.HalfState{Health: fsm.Healthy}
-	config := fsm.HalfConfigOf(link.NewCreateRequest("link.mode", "DESTINATION").Configs)
-	for _, e := range []fsm.MirrorEvent{{Name: fsm.EventFailover}, {Name: fsm.EventDrained, Offsets: []int64{42}}, {Name: fsm.EventResume}} {
-		var verdict fsm.Verdict
-		e = fsm.DeriveMirrorEvent(e, topic, half, config, fsm.Observation{})
-		topic, verdict = fsm.StepMirror(topic, e, fsm.SafePolicy())
-		fmt.Println(e.Name, verdict.Verdict, topic.Status, fsm.Writable(topic.Status))
+	dr := fsm.Half{Name: "dr", Config: fsm.HalfConfigOf(nil), State: fsm.HalfState{Health: fsm.Healthy}}
+	orders := fsm.Topic{Name: "orders", Link: "dr", State: fsm.MirrorState{Status: link.MirrorActive}}
+
+	for _, event := range []fsm.Event{fsm.EventPause, fsm.EventFailover, fsm.EventResume} {
+		var err error
+		orders, err = dr.Fire(orders, fsm.MirrorEvent{Name: event}, fsm.Observation{})
+		fmt.Println(orders.State.Status, err)
 	}
 	// Output:
-	// failover accept PENDING_STOPPED false
-	// drained accept STOPPED true
-	// resume reject STOPPED true
+	// PAUSED <nil>
+	// PENDING_STOPPED <nil>
+	// PENDING_STOPPED fsm: mirror: resume in PENDING_STOPPED: mirror-pending
 }

@@ -1,0 +1,88 @@
+package controlplane_test
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"slices"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/clusterlink-go/clusterlink/fsm/work"
+	"github.com/clusterlink-go/clusterlink/internal/examples/controlplane"
+	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
+	"github.com/clusterlink-go/clusterlink/link"
+)
+
+// reverse is the README's example.
+func reverse(ctx context.Context, table work.Table, brokers work.Brokers, peer work.Peer) error {
+	worker := work.New(table, brokers, peer) // your database, your log, and your transport
+
+	// In the handler of your API:
+	if _, err := worker.Request(ctx, "dr", "orders", link.ReverseAndStart); err != nil {
+		return err
+	}
+
+	// In the background on both clusters, for each topic of a link:
+	for ctx.Err() == nil {
+		if err := worker.Work(ctx, "orders"); err != nil {
+			slog.Debug("orders waits", "why", err)
+		}
+		time.Sleep(100 * time.Millisecond)
+	}
+	return nil
+}
+
+// The example's own broker and transport take a topic through a reversal, a failover and a restore.
+func TestLifeOfATopic(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		ctx, cancel := context.WithCancel(t.Context())
+		defer time.Sleep(time.Second) // for the loop to end
+		defer cancel()
+
+		eastLog := &controlplane.Broker{Table: controlplane.NewTable()}
+		westLog := &controlplane.Broker{Table: controlplane.NewTable(), Other: eastLog}
+		toEast, toWest := &controlplane.Peer{}, &controlplane.Peer{}
+		east, west := controlplane.New("east", eastLog.Table, eastLog, toWest), controlplane.New("west", westLog.Table, westLog, toEast)
+		eastLog.Other, toEast.Other, toWest.Other = westLog, east.Worker, west.Worker
+
+		must := func(errs ...error) {
+			t.Helper()
+			if err := errors.Join(errs...); err != nil {
+				t.Fatal(err)
+			}
+		}
+		settle := func(want ...string) {
+			t.Helper()
+			for range 10 {
+				time.Sleep(100 * time.Millisecond)
+				synctest.Wait()
+				must(east.Worker.Work(ctx, orders))
+			}
+			if e, w := eastLog.Records(orders), westLog.Records(orders); !slices.Equal(e, want) || !slices.Equal(w, want) {
+				t.Fatalf("east has %q and west %q, want %q", e, w, want)
+			}
+		}
+
+		must(east.CreateLink(dr, linkTo("west")), west.CreateLink(dr, linkTo("east")), east.CreateTopic(ctx, orders))
+		must(eastLog.Produce(ctx, orders, "a"), west.CreateMirror(ctx, dr, []byte(`{"source_topic_name": "orders"}`)))
+		go func() {
+			if err := reverse(ctx, west.Table, westLog, toEast); err != nil {
+				t.Error(err)
+			}
+		}()
+		settle("a")
+		if eastLog.Produce(ctx, orders, "rejected") == nil {
+			t.Error("the former source accepts a producer")
+		}
+		must(westLog.Produce(ctx, orders, "b"))
+		settle("a", "b")
+
+		must(requestAt(east, dr, orders, link.Failover))
+		settle("a", "b")
+		must(westLog.Produce(ctx, orders, "not copied"), eastLog.Produce(ctx, orders, "c"))
+		must(requestAt(west, dr, orders, link.TruncateAndRestore))
+		settle("a", "b", "c")
+	})
+}

@@ -1,0 +1,89 @@
+package controlplane
+
+import (
+	"context"
+	"sync"
+
+	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/fsm/work"
+)
+
+// Table stands for your database, and its lock for a transaction. It implements work.Table. The rows can be stored as JSON.
+type Table struct {
+	mu     sync.Mutex
+	Links  map[string]LinkRow
+	Topics map[string]fsm.Topic
+}
+
+func NewTable() *Table { return &Table{Links: map[string]LinkRow{}, Topics: map[string]fsm.Topic{}} }
+
+// Link returns the row of a link, which is zero if there is none.
+func (db *Table) Link(name string) LinkRow {
+	db.mu.Lock()
+	defer db.mu.Unlock()
+	return db.Links[name]
+}
+
+// UpdateLink reads, changes and writes the row of a link in one transaction. After an error it writes nothing.
+func (db *Table) UpdateLink(name string, change func(*LinkRow) error) error {
+	db.mu.Lock()
+	defer db.mu.Unlock()
+
+	row := db.Links[name]
+	if err := change(&row); err != nil {
+		return err
+	}
+	db.Links[name] = row
+	return nil
+}
+
+func (db *Table) LoadLink(_ context.Context, name string) (fsm.Half, error) {
+	return db.Link(name).Half, nil
+}
+
+func (db *Table) LoadTopic(_ context.Context, name string) (fsm.Topic, error) {
+	db.mu.Lock()
+	defer db.mu.Unlock()
+
+	if t, ok := db.Topics[name]; ok {
+		return t, nil
+	}
+	return fsm.Topic{State: fsm.MirrorState{Status: fsm.Absent}}, nil // every topic of this server has a row
+}
+
+func (db *Table) TopicsOf(_ context.Context, linkName string) (topics []fsm.Topic, _ error) {
+	db.mu.Lock()
+	defer db.mu.Unlock()
+
+	for _, t := range db.Topics {
+		if t.Link == linkName {
+			topics = append(topics, t)
+		}
+	}
+	return topics, nil
+}
+
+func (db *Table) SaveTopic(_ context.Context, t fsm.Topic) error {
+	db.mu.Lock()
+	defer db.mu.Unlock()
+
+	_, hasLink := db.Links[t.Link]
+	if db.Topics[t.Name].Revision != t.Revision-1 || t.Link != "" && !hasLink {
+		return work.ErrConflict
+	}
+	db.Topics[t.Name] = t
+	return nil
+}
+
+func (db *Table) RemoveLink(_ context.Context, name string) error {
+	db.mu.Lock()
+	defer db.mu.Unlock()
+
+	for _, t := range db.Topics {
+		if t.Link == name {
+			return work.ErrConflict
+		}
+	}
+	delete(db.Links, name)
+	return nil
+}
