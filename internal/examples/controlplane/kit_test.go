@@ -46,6 +46,9 @@ func TestFollowsTheTables(t *testing.T) {
 			topic, err := c.Table.LoadTopic(t.Context(), s.Topic)
 			return topic.State, c.Table.Link(s.Link).Half.State, err
 		},
+		CreateLink:   func(name string, body []byte) error { return c.CreateLink(name, body) },
+		FireThrough:  fire,
+		AlterConfigs: func(body []byte) error { return c.AlterConfigs(s.Link, body) },
 	})
 }
 
