@@ -11,6 +11,8 @@ import (
 // Answer returns the HTTP status and the body with which the API rejects the request. The body is about the first
 // problem, as that of a service that stops there would be, and counts the others. cluster is the id of the cluster that
 // answers, which one message names; it may be empty.
+//
+// For a value of the wrong type, the message names the member and the wanted type, but never the value.
 func (e *Error) Answer(cluster string) (status int, body link.ErrorBody) {
 	if len(e.problems) == 0 {
 		return 400, link.ErrorBody{ErrorCode: 40002, Message: "The request is invalid."}
@@ -31,13 +33,30 @@ func (e *Error) Answer(cluster string) (status int, body link.ErrorBody) {
 		cluster = " " + cluster
 	}
 	message := strings.ReplaceAll(row.message, ownCluster, cluster)
-	if strings.HasSuffix(row.message, ": ") {
+	switch {
+	case row.message == textDeserialize:
+		message += whyUnreadable(p)
+	case strings.HasSuffix(row.message, ": "):
 		message += p.Message
 	}
 	if more := len(e.problems) - 1; more > 0 {
 		message += " (and " + strconv.Itoa(more) + " more)"
 	}
 	return row.status, link.ErrorBody{ErrorCode: row.code, Message: message, Pointer: p.Pointer, Parameter: p.Parameter}
+}
+
+// whyUnreadable describes a problem of the decoder without the content of the body, which the problem's own message
+// may quote: one character of a malformed document, or after a semicolon the value to write.
+func whyUnreadable(p *Problem) string {
+	if p.Code.Malformed() {
+		return findingRules[p.Code].Title
+	}
+
+	why, _, _ := strings.Cut(p.Message, ";")
+	if p.Pointer == "" {
+		return why
+	}
+	return "at " + escapeUnprintable(string(p.Pointer)) + ", " + why
 }
 
 // answer is the API's answer to one code. The problem's own message follows
@@ -51,9 +70,8 @@ type answer struct {
 // known.
 const ownCluster = "{cluster}"
 
-// textDeserialize is how the service begins its answer to a body that it can't read; the
-// rest names its own types.
-const textDeserialize = "Cannot deserialize the request body."
+// textDeserialize is how the service begins its answer to a body that it can't read.
+const textDeserialize = "Cannot deserialize the request body: "
 
 // answers has the codes whose answer is known; all others
 // are 40002, the general mapping of InvalidRequest and InvalidConfiguration.

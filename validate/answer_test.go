@@ -2,6 +2,7 @@ package validate
 
 import (
 	"errors"
+	"strings"
 	"testing"
 
 	"github.com/clusterlink-go/clusterlink/link"
@@ -17,7 +18,7 @@ func TestOnlyErrorsHaveAnswers(t *testing.T) {
 
 func TestAnswerOfAnInvalidRequest(t *testing.T) {
 	for request, want := range map[string]answer{
-		`{`: {400, 400, "Cannot deserialize the request body."},
+		`{`: {400, 400, "Cannot deserialize the request body: The body ends too early."},
 		`{"source_cluster_id": "west", "configs": [{"name": "bootstrap.servers", "value": "east.example.com:9092"}]}`: {
 			400, 40002, "Source cluster ID matches local cluster ID west. Cannot create cluster link to self.",
 		},
@@ -30,5 +31,33 @@ func TestAnswerOfAnInvalidRequest(t *testing.T) {
 		if got := (answer{status, body.ErrorCode, body.Message}); got != want {
 			t.Errorf("%s is answered by %v, want %v", request, got, want)
 		}
+	}
+}
+
+func TestTheAnswerSaysWhatCannotBeReadWithoutItsContent(t *testing.T) {
+	create := func(body string) []link.Finding { return link.DecodeCreateRequest([]byte(body)).Findings() }
+	update := link.DecodeUpdateConfigRequest("acl.sync.enable", []byte(`{"value":true}`))
+	for name, c := range map[string]struct {
+		findings []link.Finding
+		want     string
+	}{
+		"an object for an array": {create(`{"configs":{"a":"hunter2"}}`), `at /configs, configs is an object, but must be an array of objects {"name":…,"value":…}`},
+		"a number":               {create(`{"configs":[{"name":"acl.sync.ms","value":5000}]}`), "at /configs/0/value, the value is a number, but must be a string in quotes"},
+		"a boolean":              {update.Findings(), "at /value, the value is a boolean, but must be a string in quotes"},
+		"a string for the body":  {create(`"hunter2"`), "the body is a string, but must be an object"},
+		"a repeated member":      {create(`{"configs":[],"configs":[]}`), "at /configs, the member is sent more than once"},
+		"a quote in a secret":    {create(`{"configs":[{"value":"password="hunter2""}]}`), "The body is not JSON."},
+		"nothing":                {create(``), "The body is empty."},
+		"two documents":          {create(`{} hunter2`), "There is text after the JSON object."},
+		"another encoding":       {create("{\x00}\x00"), "The body is not UTF-8."},
+		"too many bytes":         {create(strings.Repeat(" ", link.MaxBytes+1)), "The body is longer than this library reads."},
+	} {
+		t.Run(name, func(t *testing.T) {
+			status, body := (&Error{Findings(c.findings)}).Answer("")
+			want := answer{400, 400, "Cannot deserialize the request body: " + c.want}
+			if got := (answer{status, body.ErrorCode, body.Message}); got != want {
+				t.Errorf("the answer is %v, want %v", got, want)
+			}
+		})
 	}
 }

@@ -183,3 +183,17 @@ func TestValuesOfOtherTypes(t *testing.T) {
 	c.expect(400, "deserialize", "POST", orders+"/configs:alter", `null`)
 	c.expect(200, "", "POST", "/control/group?cluster=east&group=G&topic=orders&active=True", "")
 }
+
+func TestAnUnreadableTopicNamesTheMemberAndItsType(t *testing.T) {
+	c := newClient(t, nil)
+	for body, want := range map[string]string{
+		`{"topic_name":7}`:           `at topic_name, expected a string"`,
+		`{"partitions_count":"two"}`: `at partitions_count, expected an integer within its limits"`,
+		`{"validate_only":"yes"}`:    `at validate_only, expected true or false"`,
+		`{"configs":{}}`:             `at configs, expected an array"`,
+		`{"configs":[7]}`:            `expected an object"`,
+		`[]`:                         `the body must be a JSON object"`,
+	} {
+		c.expect(400, want, "POST", west+"/topics", body)
+	}
+}

@@ -5,10 +5,12 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"maps"
 	"net/http"
+	"reflect"
 	"regexp"
 	"slices"
 	"strconv"
@@ -296,6 +298,27 @@ func invalid(message string) error {
 	return &store.Refusal{Kind: store.ErrInvalidRequest, Status: 400, Code: 40002, Message: message}
 }
 
+// whyUnreadable names the member that has the wrong type, and the wanted type, but nothing of the body's content.
+func whyUnreadable(err error) string {
+	wrong, ok := errors.AsType[*json.UnmarshalTypeError](err)
+	if !ok || wrong.Field == "" {
+		return "the body must be a JSON object"
+	}
+
+	want := "an integer within its limits"
+	switch wrong.Type.Kind() {
+	case reflect.String:
+		want = "a string"
+	case reflect.Bool:
+		want = "true or false"
+	case reflect.Slice:
+		want = "an array"
+	case reflect.Struct, reflect.Map:
+		want = "an object"
+	}
+	return "at " + wrong.Field + ", expected " + want
+}
+
 // read reads the JSON body of a request into v. If that fails, it answers with an
 // error.
 func read(w http.ResponseWriter, req *http.Request, v any) bool {
@@ -304,7 +327,7 @@ func read(w http.ResponseWriter, req *http.Request, v any) bool {
 		return false
 	}
 	if err := json.Unmarshal(text, v); err != nil || string(bytes.TrimSpace(text)) == "null" {
-		fail(w, &store.Refusal{Kind: store.ErrInvalidRequest, Status: 400, Code: 400, Message: "Cannot deserialize the request body."})
+		fail(w, &store.Refusal{Kind: store.ErrInvalidRequest, Status: 400, Code: 400, Message: "Cannot deserialize the request body: " + whyUnreadable(err)})
 		return false
 	}
 	return true
