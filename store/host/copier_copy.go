@@ -1,7 +1,6 @@
 package host
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -142,7 +141,11 @@ func (k *copyCall) fetch(ctx context.Context) error {
 			endTurn()
 		} else if asked == nil {
 			if k.hasChecked && k.job.isReplaced() { // a new reason cancels no call
-				return cmp.Or(k.appendArrivals(ctx), ErrOvertaken) // or a log that gets a new reason in each check would get no record
+				// Append first, or a topic that gets a new reason in each check would get no record.
+				if err := k.appendArrivals(ctx); err != nil {
+					return err
+				}
+				return ErrOvertaken
 			}
 			var err error
 			if asked, err = k.beginCheck(ctx); err != nil {

@@ -8,8 +8,6 @@ import (
 	"runtime/debug"
 	"sync"
 	"time"
-
-	"github.com/clusterlink-go/clusterlink/store/internal/pacing"
 )
 
 // visit is the work of [ownSource] for the topics of one request. Workers take them in their order:
@@ -126,7 +124,6 @@ func (v *visit) hurry(ctx context.Context) {
 }
 
 func (v *visit) runWorker(ctx context.Context) {
-	pacing.GrowStack(false)
 	v.mu.Lock()
 	for v.hasTopics() {
 		topic := v.next

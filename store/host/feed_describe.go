@@ -45,7 +45,14 @@ type question struct {
 	err   error
 }
 
-func (q *question) isAnswered() bool { return !shared.Left(q.done).IsRunning() }
+func (q *question) isAnswered() bool {
+	select {
+	case <-q.done:
+		return true
+	default:
+		return false
+	}
+}
 
 // questions has the requests for descriptions that wait for a call of Source.Describe, and the timing of those calls.
 // The mutex of the [linkReader] guards the fields.
