@@ -18,6 +18,18 @@ import (
 // A log of single records needs no further method. Others are also a [BatchLog], a [TransactionLog], a [SettlingLog]
 // or a [TimedLog].
 //
+// # Calls at once
+//
+// Each request of another cluster calls Describe and Read for up to 32 topics at once. A link has up to four such
+// requests for records under way, and usually one or two for descriptions; it sends more while answers are slow. A log
+// with fewer connections or threads must let further calls wait, and not reject them.
+//
+// A request that copies a backlog begins with one Read at a time, so that producers find room in the disk's queue. Its
+// calls double after each quarter of a second. Any request exceeds 32 calls only if none of its topics was finished in
+// that time, so that topics that hang hold up no other.
+//
+// As a destination, the log can get one change for each mirror topic at once.
+//
 // # A crash
 //
 // A method need not be atomic. After a restart, the Copier continues at the end that Describe returns, so a partition

@@ -16,11 +16,11 @@ import (
 // caller, so the server must authenticate the caller, and check its right to the topics of each request. A read returns
 // as soon as one of its partitions gets a record.
 //
-// A request serves up to 32 topics at a time, and more only beside calls that hang. When the log has finished no topic
-// for a second, the answer goes without the rest; only a description of a single topic waits for it. The slow call goes
-// on until the deadline of its request, or for a minute without one. It is not begun again meanwhile, and after 20
-// seconds the answers name it as the reason. Up to 64 MiB of entries that have missed their answer wait for the next
-// request. A Read of the log and two calls of Describe must together fit into the link's replica.socket.timeout.ms.
+// [Log] says how many calls a request makes at once. When the log has finished no topic for a second, the answer goes
+// without the rest; only a description of a single topic waits for it. The slow call goes on until the deadline of its
+// request, or for five minutes without one. It is not begun again meanwhile, and after 20 seconds the answers name it
+// as the reason. Up to 64 MiB of entries that have missed their answer wait for the next request. A Read of the log and
+// two calls of Describe must together fit into the link's replica.socket.timeout.ms.
 //
 // When [Host.Run] ends, it cancels such calls, and waits up to 4 seconds for them. After that, a request waits for its
 // own calls.

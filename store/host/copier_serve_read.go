@@ -65,7 +65,15 @@ func (s ownSource) readSpans(ctx context.Context, request *ReadRequest, changed 
 	}
 	rd.topics = len(firsts)
 	rd.work = func(ctx context.Context, n int) { s.readTopic(ctx, rd, firsts[n]) }
-	rd.isAwaited = func() bool { return changed != nil || len(rd.chunks) > 0 || len(written) > 0 }
+	rd.isAwaited = func() bool {
+		if len(rd.chunks) == 0 {
+			return changed != nil || len(written) > 0
+		}
+		// A chunk that is short of its end is part of a backlog. Many such reads at once would fill the disk's queue, in
+		// which the producers of this cluster wait too.
+		last := &rd.chunks[len(rd.chunks)-1]
+		return last.Next >= last.End
+	}
 	s.visit(ctx, &rd.visit)
 
 	for i, isOpen := range rd.isOpen {

@@ -13,7 +13,8 @@ import (
 // visit is the work of [ownSource] for the topics of one request. Workers take them in their order:
 //
 //  1. One worker begins, which is cheapest for a quick log.
-//  2. If topics are left after quickVisit, and someone waits for the answer, there are maxWorkers.
+//  2. If topics are left after quickVisit, and someone waits for the answer, there are maxWorkers. A backlog skips this
+//     step.
 //  3. The workers double every workerPeriod. They exceed maxWorkers only if no topic has ended in that period, so that even
 //     thousands of topics that hang delay the others by seconds, but a busy log gets no further calls.
 //  4. When all topics are begun and none has ended for slowAfter, the answer goes without the rest.
@@ -43,7 +44,7 @@ const (
 	maxWorkers               = 32
 	// leftCallLimit limits the calls that outlast a request without a deadline. leftCallGrace is how long [Host.Run] waits
 	// for such calls when it ends.
-	leftCallLimit, leftCallGrace = time.Minute, 4 * time.Second
+	leftCallLimit, leftCallGrace = 5 * time.Minute, 4 * time.Second
 )
 
 // visit returns when the answer can go, or ctx is done.
