@@ -30,6 +30,8 @@ const (
 	// a call that has lasted aloneAfter. Such calls don't count for maxDescribing. aloneAfter is a little longer than a
 	// Copier's own source waits for the topics of a shared call.
 	aloneAfter = firstTopicWait + slowAfter + workerPeriod
+	// maxAlone limits each of these two kinds of calls, because all topics of a stalled source are slow.
+	maxAlone = 32
 )
 
 // question is one topic's request for a description of its source. Many questions share a call of Source.Describe, but
@@ -37,6 +39,8 @@ const (
 type question struct {
 	feed  *feed
 	query TopicQuery
+	// isFinal is set if the call needs [DescribeRequest].Final.
+	isFinal bool
 	// isWanted reports whether the asker still waits.
 	isWanted func() bool
 	// done is closed when topic or err is set. It is nil if the asker makes the call itself.
@@ -73,7 +77,7 @@ type questions struct {
 // They get calls of their own, with [DescribeRequest].Final, so that they don't wait behind those of Fetch.
 func (f *feed) ask(ctx context.Context, query TopicQuery, isFinal bool) *question {
 	r := f.reader
-	q := &question{feed: f, query: query, isWanted: func() bool { return ctx.Err() == nil }, done: make(chan struct{})}
+	q := &question{feed: f, query: query, isFinal: isFinal, isWanted: func() bool { return ctx.Err() == nil }, done: make(chan struct{})}
 	all := &r.routine
 	if isFinal {
 		all = &r.final
@@ -96,9 +100,26 @@ func (f *feed) ask(ctx context.Context, query TopicQuery, isFinal bool) *questio
 	return q
 }
 
-// answerAlone answers the question about a slow topic with a call of its own.
+// answerAlone answers the question about a slow topic with a call of its own. If it gets no turn within aloneAfter, the
+// calls ahead of it may hang. It then shares a call with other slow topics, in which a topic that has recovered gets its
+// answer.
 func (r *linkReader) answerAlone(all *questions, q *question) {
-	took := r.answer([]*question{q}, all == &r.final)
+	select {
+	case r.aloneTurns <- struct{}{}:
+		defer func() { <-r.aloneTurns }()
+	case <-time.After(aloneAfter):
+		r.mu.Lock()
+		defer r.mu.Unlock()
+		r.slow.waiting = append(r.slow.waiting, q)
+		r.beginCall(&r.slow)
+		return
+	case <-r.ctx.Done():
+		return
+	}
+	if !q.isWanted() {
+		return
+	}
+	took := r.answer([]*question{q})
 
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -167,26 +188,50 @@ func (r *linkReader) beginCall(all *questions) {
 // answerWaiting answers the oldest questions with one call of Source.Describe, which all.calls counts.
 func (r *linkReader) answerWaiting(all *questions) {
 	asked := r.takeWaiting(all)
-	var alone *time.Timer
+	var hasEnded, isSetAside bool // the mutex guards both
 	if len(asked) == 1 {
-		alone = time.AfterFunc(aloneAfter, func() {
+		timer := time.AfterFunc(aloneAfter, func() {
 			r.mu.Lock()
 			defer r.mu.Unlock()
-			r.noteSlow(&asked[0].query)
-			all.calls--
-			r.beginCall(all)
+			if !hasEnded {
+				isSetAside = r.setAside(all, asked[0])
+			}
 		})
+		defer timer.Stop()
 	}
-	took := r.answer(asked, all == &r.final)
-	if alone != nil && !alone.Stop() {
-		return
-	}
+	took := r.answer(asked)
 
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	hasEnded = true
+	if isSetAside {
+		r.callsAside--
+		return
+	}
+	if all == &r.slow {
+		for _, q := range asked {
+			if q.err == nil || shared.HasReason(q.err) {
+				delete(r.slowTopics, q.query.slowKey())
+			}
+		}
+	}
 	all.took = took
 	all.calls--
 	r.beginCall(all)
+}
+
+// setAside notes that the call for a single question has lasted aloneAfter. It reports whether that call now counts for
+// r.callsAside instead of all.calls. The caller must hold the mutex.
+func (r *linkReader) setAside(all *questions, q *question) bool {
+	r.noteSlow(&q.query)
+	if all == &r.slow || r.callsAside == maxAlone {
+		return false
+	}
+
+	r.callsAside++
+	all.calls--
+	r.beginCall(all)
+	return true
 }
 
 // takeWaiting removes and returns the questions for one call. A second question about the same topic waits for the next
@@ -219,13 +264,14 @@ func (r *linkReader) topicsPerCall() int { return cmp.Or(r.describedAtOnce, maxD
 
 // answer answers questions with one call of Source.Describe, and returns how long that took. After a timeout, later calls
 // get fewer topics, or a source that is slow for each would never answer.
-func (r *linkReader) answer(asked []*question, isFinal bool) (took time.Duration) {
+func (r *linkReader) answer(asked []*question) (took time.Duration) {
 	if len(asked) == 0 {
 		return 0
 	}
-	request := DescribeRequest{Final: isFinal, Topics: make([]TopicQuery, len(asked))}
+	request := DescribeRequest{Topics: make([]TopicQuery, len(asked))}
 	for i, q := range asked {
 		request.Topics[i] = q.query
+		request.Final = request.Final || q.isFinal
 	}
 	began := time.Now()
 	answer, err := r.callDescribe(request)

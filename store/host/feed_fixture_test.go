@@ -17,6 +17,7 @@ func stillReader(t *testing.T) *linkReader {
 	return &linkReader{
 		all: &linkReaders{ctx: ended, logger: slog.New(slog.DiscardHandler)}, ctx: t.Context(), cancel: func() {},
 		began: time.Now(), link: &store.Link{}, feeds: map[*feed]struct{}{}, brokers: map[int32]*brokerQueues{},
+		aloneTurns: make(chan struct{}, maxAlone),
 		limits: readLimits{
 			answerBytes: 100, partitionBytes: 50, maxWait: 5 * time.Second, backoff: time.Second,
 			readTimeout: time.Minute, describeTimeout: time.Minute,

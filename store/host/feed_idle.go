@@ -114,7 +114,7 @@ func (r *linkReader) describeIdle(feeds []*feed) (rest []*feed) {
 		feeds[i].noteQuestion(askedAt)
 	}
 	r.mu.Unlock()
-	r.answer(asked, false)
+	r.answer(asked)
 
 	r.mu.Lock()
 	defer r.unlockAndWake()

@@ -67,6 +67,7 @@ func (all *linkReaders) open(c *Copier, l *store.Link, topic string, main *feed)
 	if r == nil {
 		r = &linkReader{all: all, id: l.ID, connect: c.connect, feeds: map[*feed]struct{}{}, brokers: map[int32]*brokerQueues{}}
 		r.ctx, r.cancel = context.WithCancel(all.ctx)
+		r.aloneTurns = make(chan struct{}, maxAlone)
 		r.link, r.limits, r.began = l, limitsOf(l), time.Now()
 		if all.byLink == nil {
 			all.byLink = map[link.ID]*linkReader{}
@@ -142,6 +143,11 @@ type linkReader struct {
 	routine, final questions
 	// slowTopics has the topics that get descriptions of their own.
 	slowTopics map[slowKey]bool
+	// aloneTurns has an element for each such description under way, and slow has the questions that got no turn.
+	aloneTurns chan struct{}
+	slow       questions
+	// callsAside counts the calls under way for which [linkReader.setAside] has returned true.
+	callsAside int
 	// describing has the descriptions of a single topic, by its name. One that ignores its timeout is not begun again.
 	describing calls
 	// describedAtOnce replaces maxDescribed after a description has timed out. It is 0 before.
