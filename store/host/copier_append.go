@@ -3,6 +3,7 @@ package host
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -183,42 +184,92 @@ func (k *copyCall) appendTo(ctx context.Context, ch *change, taken []arrival, un
 
 	starts, ends := ch.info.StartOffsets, slices.Clone(ch.info.EndOffsets)
 	var failed []int
-	for i, a := range chunks {
+	hasFailed := func(a arrival) bool { return slices.Contains(failed, a.cursor.partition) }
+	for i := 0; i < len(chunks); {
 		if i > 0 && (ch.tasks.Load() > 0 || !time.Now().Before(until)) {
 			chunks, rest = chunks[:i], slices.Clone(taken[i:])
 			break
 		}
-		p := a.cursor.partition
-		if slices.Contains(failed, p) {
+		if hasFailed(chunks[i]) {
+			i++
 			continue
 		}
 
 		k.hasAppended = true
-		switch err := ch.calls.do(ctx, "Log.Append", func() error { return k.log.Append(ctx, ch.name, p, a.Entries, a.Next) }); {
-		case err == nil:
-			ends[p] = a.Next
-		case ctx.Err() != nil:
-			return nil, err
-		default:
-			failed = append(failed, p)
-			k.feed.rewind(a.cursor, a.from, Stalled(link.TaskInternalError, fmt.Errorf("this cluster's log has failed: %w", err)))
-			k.job.warnOfFailedAppend(ctx, p, err)
+		errs := ch.appendFirst(ctx, chunks[i:], hasFailed)
+		for n, err := range errs {
+			a := &chunks[i+n]
+			p := a.cursor.partition
+			switch {
+			case err == nil:
+				ends[p] = a.Next
+			case ctx.Err() != nil:
+				return nil, err
+			default:
+				failed = append(failed, p)
+				k.feed.rewind(a.cursor, a.from, Stalled(link.TaskInternalError, fmt.Errorf("this cluster's log has failed: %w", err)))
+				k.job.warnOfFailedAppend(ctx, p, err)
+			}
 		}
+		i += len(errs)
 	}
 
 	if err := ch.refresh(ctx); err != nil {
 		return nil, err
 	}
-	hasFailed := func(a arrival) bool { return slices.Contains(failed, a.cursor.partition) }
 	chunks = slices.DeleteFunc(chunks, hasFailed)
 	k.feed.noteAppended(chunks)
+	method := "Append"
+	if _, ok := k.log.(MultiPartitionLog); ok {
+		method = "AppendPartitions"
+	}
 	for _, a := range chunks {
 		p := a.cursor.partition
-		if err := ch.expect("Append", p, starts[p], ends[p]); err != nil {
+		if err := ch.expect(method, p, starts[p], ends[p]); err != nil {
 			return nil, err
 		}
 	}
 	return slices.DeleteFunc(rest, hasFailed), nil
+}
+
+// maxSharedAppend limits the bytes of a call with several partitions. The tasks and checks of a topic get their turn only
+// between two calls, so larger calls would leave its consumer offsets minutes behind on a busy disk.
+const maxSharedAppend = 256 << 10
+
+// appendFirst appends the first chunk, and as many of the next ones as the log takes in the same call. It returns one
+// result for each chunk of that call.
+func (ch *change) appendFirst(ctx context.Context, chunks []arrival, hasFailed func(arrival) bool) []error {
+	log, ok := ch.copier.log.(MultiPartitionLog)
+	if !ok {
+		a := &chunks[0]
+		err := ch.calls.do(ctx, "Log.Append", func() error { return ch.copier.log.Append(ctx, ch.name, a.cursor.partition, a.Entries, a.Next) })
+		return []error{err}
+	}
+
+	var appends []PartitionAppend
+	size, included := 0, map[int]bool{}
+	for i, a := range chunks {
+		p := a.cursor.partition
+		size += sizeOf(a.Entries)
+		if i > 0 && (size > maxSharedAppend || included[p] || hasFailed(a)) {
+			break
+		}
+		included[p] = true
+		appends = append(appends, PartitionAppend{Partition: p, Entries: a.Entries, End: a.Next})
+	}
+
+	errs, joined := callFor(ctx, &ch.calls, callKey{name: "Log.AppendPartitions"}, func() ([]error, error) {
+		errs := log.AppendPartitions(ctx, ch.name, appends)
+		return errs, errors.Join(errs...)
+	})
+	switch {
+	case joined == nil:
+		return make([]error, len(appends))
+	case len(errs) != len(appends):
+		err := misuse("Log.AppendPartitions must return nil, or one error for each partition; it has returned: %v", joined)
+		return slices.Repeat([]error{err}, len(appends))
+	}
+	return errs
 }
 
 // planAppends returns the chunks to append. For a Drain, it shortens them to k.targets. It also updates ch.saved to

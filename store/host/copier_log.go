@@ -16,7 +16,7 @@ import (
 // they must not contain secrets.
 //
 // A log of single records needs no further method. Others are also a [BatchLog], a [TransactionLog], a [SettlingLog]
-// or a [TimedLog].
+// or a [TimedLog]. A log that syncs its changes to a disk should be a [MultiPartitionLog].
 //
 // # Calls at once
 //
@@ -100,11 +100,46 @@ type Entry struct {
 // Next returns the offset after the entry.
 func (e Entry) Next() int64 { return e.Offset + e.LastDelta + 1 }
 
+// MultiPartitionLog is a [Log] that appends to several partitions of a topic in one call, so that it can sync once for
+// all of them. Without it, a record of a busy topic waits for one sync for each partition.
+//
+// The Copier then copies all records by AppendPartitions. It still calls Append to move an end over missing offsets.
+//
+// A wrapper that embeds such a log must override both methods. If it overrides only Append, the copied records go to
+// the embedded AppendPartitions, and bypass the wrapper without an error.
+type MultiPartitionLog interface {
+	Log
+
+	// AppendPartitions does for each element what Append does, also in a crash. No partition appears twice. The entries
+	// of a call have at most 256 KiB, unless it has a single element.
+	//
+	// The result is nil if all elements are durable. Otherwise it has one error for each element, in their order, which
+	// is nil for those that are durable. If a shared sync fails, return its error for every element. The Copier tries a
+	// partition with an error again later, and goes on with the others.
+	AppendPartitions(ctx context.Context, topic string, appends []PartitionAppend) []error
+}
+
+// PartitionAppend has the arguments of [Log].Append for one partition of a [MultiPartitionLog].
+type PartitionAppend struct {
+	_ struct{}
+
+	Partition int
+	// Entries may be empty. The log may keep them.
+	Entries []Entry
+	// End is the end of the partition after the append.
+	End int64
+}
+
 // BatchLog is a [Log] whose entries are batches. An offset can then be inside an entry:
 //
 //   - The first entry of Append can begin below the end of the partition. The log skips those records.
 //   - Trim and Cut can remove a part of an entry.
 //   - A cleaner rewrites entries, so two with other bytes can still agree.
+//
+// Copied batches keep the producer ids of the source, and both clusters count their ids from 0. A server that detects
+// duplicates by these ids can take the first batches of a new producer for repetitions after a promotion: it
+// acknowledges them, and stores nothing. So leave copied batches out of that detection, also when you load the log, or
+// give your producers ids from a range that no source uses.
 type BatchLog interface {
 	Log
 
