@@ -320,7 +320,9 @@ func (q *queue) nextRead() (_ *read, retryAt time.Time) {
 	next.Spans = make([]Span, len(next.cursors))
 	for i, c := range next.cursors {
 		next.Spans[i] = Span{Topic: c.feed.topic, TopicID: c.feed.topicID, Partition: c.partition, Leader: c.leader, From: c.next, MaxBytes: partitionBytes}
-		if c.liveReads > 0 && !c.feed.isUrgent { // it keeps up, so it needs little, but its next entry may be a large one
+		// A partition that keeps up needs little, but its next entry may be a large one. After a full answer it gets only its
+		// share. Otherwise partitions that overload the line would reach their ends in turn, and never count as a backlog.
+		if c.liveReads > 0 && !c.feed.isUrgent && !q.size.isCrowded {
 			next.Spans[i].MaxBytes = min(next.MaxBytes, limits.partitionBytes)
 		}
 		if c.maxBytes > 0 {

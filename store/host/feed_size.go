@@ -34,6 +34,8 @@ type readSize struct {
 	answerBytes int
 	// entryBytes is the size of the largest entry in the last answer that had one.
 	entryBytes int
+	// isCrowded is set if the last answer had no room for another such entry.
+	isCrowded bool
 	// refusedSince is the time since when all answers have been throttled and empty, or zero.
 	refusedSince time.Time
 	// throttledAt is the time of the last throttled answer.
@@ -67,6 +69,7 @@ func (s *readSize) adapt(rd *read, config *readLimits, now time.Time) (isSuspect
 		}
 	}
 	s.entryBytes = cmp.Or(largest, s.entryBytes)
+	s.isCrowded = got+largest > rd.MaxBytes
 
 	asked := min(cmp.Or(s.answerBytes, firstBytes), config.answerBytes)
 	next, isFull := asked, got >= min(asked, config.partitionBytes)/4
