@@ -307,26 +307,6 @@ func hasOwnRetention(ctx context.Context, cluster *store.Cluster, topic string) 
 	return err == nil && !logcheck.FollowsStart(&l, &m), err
 }
 
-// Compact calls clean, which removes records from a topic that is described as Compacted. For another topic, it returns
-// nil without that call. clean must not change offsets, starts or ends. Producers wait for it, so a slow cleaner
-// prepares its files beforehand, and only swaps them here.
-//
-// The Copier first saves that the topic was compacted, because a restore must then copy all of it again.
-func (c *Copier) Compact(ctx context.Context, topic string, clean func() error) error {
-	return c.withTopic(ctx, topic, func(t *localTopic) error {
-		info, state, err := c.describe(ctx, t)
-		if err != nil || !info.Compacted {
-			return err
-		}
-
-		state.WasCompacted = true
-		if err := c.save(ctx, t, state); err != nil {
-			return err
-		}
-		return t.calls.do(ctx, "the function of Copier.Compact", clean)
-	})
-}
-
 // WriteTask calls write, which stores the configs or offsets that [Tasks] have copied for a topic. It returns nil
 // without that call if the topic is missing or clients may write to it, because a late task would overwrite the configs
 // and offsets that clients have set.

@@ -38,8 +38,10 @@ type feed struct {
 	// last description of the source that [Job.CheckSource] has accepted.
 	arrivals, confirmed uint64
 	// hasTerms is set if the description of the source that was last passed to follow had Leaders, so that each read
-	// names a [Leader].Term and fails if the log was truncated. isCompacted is set if that description was Compacted.
-	hasTerms, isCompacted bool
+	// names a [Leader].Term and fails if the log was truncated.
+	hasTerms bool
+	// hasDescribeFailed is set if the last call of Source.Describe with this topic has got no answer.
+	hasDescribeFailed bool
 	// isUrgent is set for a Drain or a comparison of records. These read up to a fixed offset, and use the broker's
 	// urgent [queue], so that they don't wait for topics that are far behind.
 	isUrgent bool
@@ -53,6 +55,8 @@ type feed struct {
 	changed chan struct{}
 	wake    func()
 	idle    idleWatch
+
+	compaction compactionGuard
 
 	// copy is what a call of Fetch or Drain leaves for the next one. Only the running call uses it, so it needs no
 	// lock.
@@ -70,10 +74,9 @@ type cursor struct {
 	leader    Leader
 	// next is the offset from which the next read begins. The partition is read up to, but excluding, until.
 	next, until int64
-	// end is the highest offset up to which the partition is known to be readable. checkedEnd is its end in the last
-	// description that [Job.CheckSource] has accepted.
-	end, checkedEnd int64
-	waiting         []arrival
+	// end is the highest offset up to which the partition is known to be readable.
+	end     int64
+	waiting []arrival
 
 	// problem is why the last read of the partition, or the append of its chunk, has failed, or nil. The next read is
 	// not made before retryAt.
@@ -156,7 +159,7 @@ func (f *feed) follow(source *SourceTopic, partitions []wanted, isUrgent bool, c
 	}
 	f.cursors = append(f.cursors, make([]*cursor, len(partitions)-len(f.cursors))...)
 	f.topicID, f.confirmed, f.isUrgent = source.ID, confirmed, isUrgent
-	f.hasTerms, f.isCompacted = source.Leaders != nil, source.Compacted
+	f.hasTerms = source.Leaders != nil
 	f.idle.description = source.fingerprint()
 
 	now := r.now()
@@ -172,6 +175,7 @@ func (f *feed) follow(source *SourceTopic, partitions []wanted, isUrgent bool, c
 		if c == nil {
 			c = &cursor{feed: f, partition: p, leader: source.leader(p), next: want.from}
 			f.cursors[p] = c
+			f.compaction.forgetFrom(p, want.from)
 		}
 
 		if c.next >= c.end {
@@ -181,11 +185,12 @@ func (f *feed) follow(source *SourceTopic, partitions []wanted, isUrgent bool, c
 			c.liveReads = maxShortReads
 		}
 		c.until, c.maxBytes, c.wantsCheck = want.until, int32(want.maxBytes), false
-		c.end, c.checkedEnd = source.readable(p), source.EndOffsets[p]
+		c.end = source.readable(p)
 		if c.queue == nil || !c.queue.isApart || c.next >= c.until {
 			r.place(c)
 		}
 	}
+	f.compaction.note(source)
 }
 
 // leader returns the leader of a partition, which is zero for a source without Leaders.
@@ -337,11 +342,14 @@ func (f *feed) has(c *cursor) bool {
 //
 // A chunk may always be appended if it was read before the request for the last description that CheckSource has
 // accepted. A later chunk may be appended if that description had Leaders, because the source then answers only while
-// the [Leader].Term is the same, and so from the same log. But for a compacted source, the chunk must also end within
-// the described log: later records may have been written after compaction was switched off, and the mirror topic must
-// learn that before its cleaner removes some of them.
+// the [Leader].Term is the same, and so from the same log. But while [Copier.Compact] asks the source, a Fetch must stay
+// within the ends of the [compactionGuard]. Otherwise a busy topic would always be beyond the answer.
 func (f *feed) isChecked(a *arrival) bool {
-	return a.number <= f.confirmed || f.hasTerms && (!f.isCompacted || min(a.Next, a.cursor.until) <= a.cursor.checkedEnd)
+	if a.number <= f.confirmed {
+		return true
+	}
+	isHeldBack := f.compaction.cleaners > 0 && !f.isUrgent && !f.compaction.covers(a.cursor.partition, a.Next)
+	return f.hasTerms && !isHeldBack
 }
 
 // release frees the buffer space of chunks from take, once they are appended or discarded, so that more can be read.

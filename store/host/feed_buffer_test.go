@@ -71,16 +71,18 @@ func TestChunksOfAnotherLogAreDropped(t *testing.T) {
 func TestWhichChunksNeedAnotherCheck(t *testing.T) {
 	for name, c := range map[string]struct {
 		hasTerms, isCompacted bool
+		isCleaning            bool
 		confirmed             uint64
 		until                 int64
 		want                  int // of the chunks up to the offsets 5 and 8, from a source that was described with 5
 	}{
-		"with terms":                       {hasTerms: true, until: noEnd, want: 2},
-		"without terms":                    {until: noEnd},
-		"read before the description":      {confirmed: 1, until: noEnd, want: 1},
-		"compacted":                        {hasTerms: true, isCompacted: true, until: noEnd, want: 1},
-		"compacted, and read before":       {hasTerms: true, isCompacted: true, confirmed: 2, until: noEnd, want: 2},
-		"the second lies beyond the limit": {hasTerms: true, until: 5, want: 1},
+		"with terms":                        {hasTerms: true, until: noEnd, want: 2},
+		"without terms":                     {until: noEnd},
+		"read before the description":       {confirmed: 1, until: noEnd, want: 1},
+		"compacted":                         {hasTerms: true, isCompacted: true, until: noEnd, want: 2},
+		"beside a cleaner":                  {hasTerms: true, isCompacted: true, isCleaning: true, until: noEnd, want: 1},
+		"beside a cleaner, and read before": {hasTerms: true, isCompacted: true, isCleaning: true, confirmed: 2, until: noEnd, want: 2},
+		"the second lies beyond the limit":  {hasTerms: true, until: 5, want: 1},
 	} {
 		source := sourceWith(5)
 		source.Compacted = c.isCompacted
@@ -89,6 +91,9 @@ func TestWhichChunksNeedAnotherCheck(t *testing.T) {
 		}
 		f := feedOf(stillReader(t), "t", source)
 		f.follow(source, []wanted{{until: c.until}}, false, c.confirmed)
+		if c.isCleaning {
+			f.holdNewChunks()
+		}
 		arrive(f.cursors[0], 5)
 		arrive(f.cursors[0], 8)
 

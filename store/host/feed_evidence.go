@@ -42,6 +42,7 @@ func (f *feed) lastAnswer() time.Time { return f.reader.timeOf(moment(f.answered
 func (f *feed) noteQuestion(now moment) { f.askedSince = cmp.Or(f.askedSince, now) }
 
 func (f *feed) noteDescription(err error) {
+	f.hasDescribeFailed = err != nil
 	if !isLate(err) {
 		f.askedSince = 0
 	}

@@ -42,7 +42,7 @@ import (
 //
 // Read the source's ends before its cleanup.policy. If the source is compacted, copy only up to those ends, and then
 // call CheckSource again. Later records may have been written after compaction was switched off, and the mirror topic's
-// cleaner would remove some of them.
+// cleaner would remove some of them. A [Copier] copies them at once, because [Copier.Compact] guards its cleaner.
 //
 // CheckSource uses the store only if a stored value has changed, and then returns [ErrOvertaken]: a new job follows
 // at once. Don't hold a lock of the topics: it may read them.

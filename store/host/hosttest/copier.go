@@ -37,9 +37,14 @@ func offersTimestamps(ctx context.Context, p *pair) error {
 	return err
 }
 
+func (p *pair) hasCopier() bool {
+	_, ok := p.west.server.(interface{ Source() host.Source })
+	return ok
+}
+
 // explainForCopier adds to a fault of a server with a Copier where to look, because the messages name the duties.
 func (p *pair) explainForCopier(fault error) error {
-	if _, ok := p.west.server.(interface{ Source() host.Source }); !ok || isSkipped(fault) {
+	if !p.hasCopier() || isSkipped(fault) {
 		return fault
 	}
 	return fmt.Errorf("%w; the duties are those of host.Copier, so look for the cause in the server's Log, in its Source, "+

@@ -125,7 +125,7 @@ func checkCompaction(ctx context.Context, p *pair) error {
 				mirror.showsNoLoss("CheckGap is called without a gap; markers and aborted records are none"),
 			}
 		}),
-		p.lateRecord("fetched-late", log.fetchesOnlyChecked),
+		p.fetchedLate(),
 		p.lateRecord("drained-late", log.drainsOnlyChecked),
 		p.missedTombstone("tombstone", "before", entry(0, k, "a"), tombstone(1, k), entry(2, j, "b")),
 		p.missedTombstone("inner-tombstone", "between", entry(0, k, "a"), entry(1, j, "b"), tombstone(2, k), entry(3, "l", "c")),

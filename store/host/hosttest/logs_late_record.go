@@ -34,6 +34,14 @@ func (p *pair) lateRecord(name string, copies func(mirror log, change step) step
 	})
 }
 
+// fetchedLate is that story for Fetch. A Copier copies such a record at once, and guards its cleaner instead.
+func (p *pair) fetchedLate() step {
+	if p.hasCopier() {
+		return all()
+	}
+	return p.lateRecord("fetched-late", log.fetchesOnlyChecked)
+}
+
 // fetchesOnlyChecked judges the call of Fetch during which the source changes. Later calls wait for the verdict.
 func (l log) fetchesOnlyChecked(change step) step {
 	const message = "Fetch does not copy a record that is produced later"

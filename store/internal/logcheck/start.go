@@ -87,8 +87,11 @@ func syncs(l *store.Link, configs ...string) bool {
 // CompactsTooMuch reports whether the mirror topic is still compacted, although its source no longer is. It would remove
 // records that the source keeps, and leave no trace of that, so the configs must be copied before the next record.
 func (l *Logs) CompactsTooMuch(over *store.Link) bool {
-	return l.Mirror.Compacted && !l.Source.Compacted && syncs(over, "cleanup.policy")
+	return l.Mirror.Compacted && !l.Source.Compacted && SyncsPolicy(over)
 }
+
+// SyncsPolicy reports whether a link gives its mirror topics the cleanup.policy of their sources.
+func SyncsPolicy(over *store.Link) bool { return syncs(over, "cleanup.policy") }
 
 // Position returns the offset at which a partition of the mirror topic must begin, and the next one to copy. Both are
 // unknown if the partition must be left as it is.
