@@ -162,9 +162,9 @@ func TestAReadOfOldRecordsHoldsUpNoOtherLink(t *testing.T) {
 			t.Errorf("while the read hangs, the answer is %+v", chunks)
 		}
 
-		time.Sleep(11 * time.Second)
+		time.Sleep(4*time.Minute + 11*time.Second)
 		if chunks := east.readOld(t.Context()).Chunks; h.canceled.Load() != 1 || len(chunks) != 1 || len(chunks[0].Entries) == 0 {
-			t.Errorf("after a minute, %d calls were canceled, and the answer is %+v", h.canceled.Load(), chunks)
+			t.Errorf("after five minutes, %d calls were canceled, and the answer is %+v", h.canceled.Load(), chunks)
 		}
 	})
 }
