@@ -1,7 +1,6 @@
 package day_test
 
 import (
-	"flag"
 	"fmt"
 	"slices"
 	"testing"
@@ -19,67 +18,31 @@ func run(t *testing.T, name string, test func(*testing.T)) {
 	})
 }
 
-// steadyLoad is a row of the table of delays on the benchmarks' page.
-type steadyLoad struct {
-	topics, partitions, rate, size int
-	sync, roundTrip                time.Duration
+// runWithBothLogs runs a test without and with a [host.MultiPartitionLog].
+func runWithBothLogs(t *testing.T, name string, test func(t *testing.T, syncsOnce bool)) {
+	for _, syncsOnce := range []bool{false, true} {
+		run(t, fmt.Sprint(name, "/syncsOnce=", syncsOnce), func(t *testing.T) { test(t, syncsOnce) })
+	}
 }
 
-var steadyLoads = []steadyLoad{
-	{topics: 1, partitions: 1, rate: 200, size: 100, sync: 10 * ms, roundTrip: 2 * ms},
-	{topics: 1, partitions: 1, rate: 1000, size: kB, sync: 2 * ms, roundTrip: 70 * ms},
-	{topics: 1, partitions: 12, rate: 1000, size: kB, sync: 2 * ms, roundTrip: 2 * ms},
-	{topics: 1, partitions: 64, rate: 1000, size: kB, sync: 5 * ms, roundTrip: 70 * ms},
-	{topics: 1, partitions: 64, rate: 1000, size: kB, sync: 20 * ms, roundTrip: 2 * ms},
-	{topics: 20, partitions: 6, rate: 1000, size: kB, sync: 5 * ms, roundTrip: 70 * ms},
-	{topics: 1000, partitions: 3, rate: 200, size: kB, sync: 5 * ms, roundTrip: 70 * ms},
-}
+func TestABacklogLeavesTheSourcesDiskToItsProducers(t *testing.T) {
+	for name, c := range map[string]struct{ topics, partitions, size int }{
+		"large batches":   {60, 1, 500 * kB},
+		"many partitions": {40, 6, 100 * kB},
+	} {
+		run(t, name, func(t *testing.T) {
+			d := (&day{costs: costs{sync: 2 * ms, read: 5 * ms, roundTrip: 2 * ms, hasOneQueue: true}}).start(t)
+			own, old := d.create("unmirrored", 1, 1), d.create("old", c.topics, c.partitions)
+			d.fill(old, 300, c.size)
+			d.mirror(old)
+			d.produce(own, 50, 100)
+			time.Sleep(4 * sec)
 
-func (l steadyLoad) String() string {
-	return fmt.Sprintf("%dx%d/%dx%dB/sync=%v/trip=%v", l.topics, l.partitions, l.rate, l.size, l.sync, l.roundTrip)
-}
-
-// play returns the delays of the records in the second half of a time, and their floor. That knows only the sync and the
-// round trip, so the source's log is in the page cache.
-func (l steadyLoad) play(t *testing.T, lasts time.Duration) (_ delays, floor time.Duration) {
-	d := (&day{costs: costs{sync: l.sync, roundTrip: l.roundTrip, describe: 10 * us, read: 50 * us, store: 2 * ms}}).start(t)
-	busy := d.create("busy", l.topics, l.partitions)
-	d.mirror(busy)
-	time.Sleep(sec)
-	d.produce(busy, l.rate, l.size)
-	time.Sleep(lasts / 2)
-
-	began := time.Now()
-	time.Sleep(lasts / 2)
-	d.wantGreen()
-	return d.delaysSince(busy, began), d.floor(l.partitions)
-}
-
-func TestRecordsArriveWithinTwiceTheFloor(t *testing.T) {
-	for i, l := range steadyLoads {
-		if l.topics > 100 && !testsize.Full() || testsize.OmitsIfShort(i, 3) {
-			continue
-		}
-		run(t, l.String(), func(t *testing.T) {
-			delays, floor := l.play(t, testsize.Of(max(2*sec, 4*time.Duration(l.partitions)*l.sync), 16*sec))
-			t.Logf("median %v, p99 %v, floor %v", delays.percentile(50), delays.percentile(99), floor)
-			if delays.percentile(99) > 2*floor {
-				t.Errorf("99 %% of the records need up to %v, and %v are possible", delays.percentile(99), floor)
+			waits, copied := d.take(&d.writes), d.west.log.bytesAppended.Load()/MB
+			t.Logf("producers wait %v, and 99 %% up to %v; %d MB were copied", waits.percentile(50), waits.percentile(99), copied)
+			if waits.percentile(50) > 15*ms || waits.percentile(99) > 50*ms || copied < 50 || d.missing(old) == 0 {
+				t.Error("want 15 ms and 50 ms at most, while a backlog is copied")
 			}
-		})
-	}
-}
-
-var printsFigures = flag.Bool("day.figures", false, "run TestFigures, for the benchmark Delay")
-
-func TestFigures(t *testing.T) {
-	if !*printsFigures {
-		t.Skip("needs -day.figures; the benchmark Delay sets it")
-	}
-	for _, l := range steadyLoads {
-		bubble.Test(t, func(t *testing.T) {
-			delays, floor := l.play(t, 40*sec)
-			fmt.Printf("figures: %v %d %d %d\n", l, delays.percentile(50), delays.percentile(99), floor)
 		})
 	}
 }
@@ -213,8 +176,10 @@ func TestOffsetsOfABusyTopicStayFresh(t *testing.T) {
 		if !testsize.Includes(i, 2) {
 			continue
 		}
-		run(t, fmt.Sprint("writesEachOffset=", writesEachOffset), func(t *testing.T) {
-			d := (&day{costs: usual(), hasTasks: true, writesEachOffset: writesEachOffset}).start(t)
+		runWithBothLogs(t, fmt.Sprint("writesEachOffset=", writesEachOffset), func(t *testing.T, syncsOnce bool) {
+			d := &day{costs: usual(), hasTasks: true, writesEachOffset: writesEachOffset}
+			d.syncsOnce = syncsOnce
+			d.start(t)
 			busy := d.create("busy", 1, 64)
 			d.mirror(busy)
 			d.produce(busy, 500, 200)
@@ -245,9 +210,9 @@ func TestABacklogThatFillsTheDisk(t *testing.T) {
 		"defaults":      {alarmLasts: time.Minute},
 		"small appends": {configs: []string{"replica.fetch.max.bytes", fmt.Sprint(MB)}},
 	} {
-		run(t, name, func(t *testing.T) {
+		runWithBothLogs(t, name, func(t *testing.T, syncsOnce bool) {
 			d := &day{costs: usual(), configs: c.configs, hasTasks: true}
-			d.diskRate = 20 * MB
+			d.diskRate, d.syncsOnce = 20*MB, syncsOnce
 			d.start(t)
 			live, old := d.create("live", 5, 2), d.create("old", 50, 6)
 			d.fill(old, 200, 100*kB)
@@ -347,9 +312,9 @@ func TestTheLagOfABusyTopicIsAboutTrue(t *testing.T) {
 // The disk takes half of the load, so the true lag only rises, and its value tells the age of a shown one.
 func TestTheLagBehindASlowDiskIsOneAppendAndOneCheckOld(t *testing.T) {
 	for _, c := range []struct{ partitions, diskRate int }{{1, 100 * kB}, {4, 200 * kB}, {12, 2 * MB}} {
-		run(t, fmt.Sprint(c), func(t *testing.T) {
+		runWithBothLogs(t, fmt.Sprint(c), func(t *testing.T, syncsOnce bool) {
 			d := &day{costs: usual(), configs: []string{"replica.fetch.max.bytes", fmt.Sprint(MB)}}
-			d.diskRate = c.diskRate
+			d.diskRate, d.syncsOnce = c.diskRate, syncsOnce
 			d.start(t)
 			busy := d.create("busy", 1, c.partitions)
 			d.mirror(busy)

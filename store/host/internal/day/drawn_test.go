@@ -23,6 +23,8 @@ type drawnDay struct {
 	writesEachOffset bool
 	// The live topics get rate records of a size each second.
 	topics, partitions, rate, size, groups int
+	// hotRate is the number of entries of hotSize that one more partition gets each second.
+	hotRate int
 	// retention is that of the live topics, or 0 for none.
 	retention time.Duration
 	// The backlog is that of new mirror topics. The line needs backlogLasts for it, or 0 for none.
@@ -30,10 +32,13 @@ type drawnDay struct {
 	backlogLasts                        time.Duration
 }
 
+const hotSize = 100 * kB
+
 func oneOf[T any](r *rand.Rand, values ...T) T { return values[r.IntN(len(values))] }
 
-// drawDay does not use rapid, which prefers small values: only large costs and loads make a topic fall behind.
-func drawDay(seed uint64) (d drawnDay) {
+// drawEvenDay draws a day whose live records have one size. It does not use rapid, which prefers small values: only large
+// costs and loads make a topic fall behind.
+func drawEvenDay(seed uint64) (d drawnDay) {
 	r := rand.New(rand.NewPCG(seed, 0))
 	cost := func() time.Duration { return oneOf(r, 100*us, ms, 5*ms, 20*ms) }
 	for _, of := range []*time.Duration{&d.sync, &d.describe, &d.read, &d.task, &d.store} {
@@ -60,36 +65,56 @@ func drawDay(seed uint64) (d drawnDay) {
 	return d
 }
 
-// chosenSeeds are those of the gate. The first fails if a description makes a live partition a backlog. The second fails
-// without joined appends, without the turns of the tasks, and without lags from one time.
-var chosenSeeds = []uint64{2, 15}
+// drawDay adds the kinds of logs, sources and topics to [drawEvenDay].
+func drawDay(seed uint64) drawnDay {
+	d, r := drawEvenDay(seed), rand.New(rand.NewPCG(seed, 1))
+	d.syncsOnce, d.moreTrips = oneOf(r, false, true), oneOf(r, 0, 0, 5)
+	d.isCompacted = oneOf(r, false, false, true) && d.retention == 0
+	if oneOf(r, false, false, false, true) {
+		d.topics, d.partitions = oneOf(r, 30, 60), 12
+	}
+	d.size, d.hotRate = oneOf(r, d.size, d.size, mixed), oneOf(r, 0, 0, 0, 50)
+
+	if d.size == mixed || d.hotRate > 0 { // large entries come in bursts, and a backlog takes half of the line
+		d.lineRate = max(4*(d.rate*d.size+d.hotRate*hotSize), 20*MB)
+		d.diskRate = 2 * d.lineRate
+	}
+	return d
+}
 
 func TestADrawnDay(t *testing.T) {
-	var seeds []uint64
-	for n := range *cases {
-		seeds = append(seeds, *firstCase+n)
-	}
-	if seeds == nil {
-		seeds = chosenSeeds
-	}
-	if testing.Short() {
-		seeds = seeds[:1]
-	}
-
-	for _, seed := range seeds {
-		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+	play := func(name string, drawn drawnDay) {
+		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			drawn := drawDay(seed)
 			t.Logf("%+v", drawn)
 			bubble.Test(t, drawn.play)
 		})
 	}
+	for n := range *cases {
+		play(fmt.Sprint(*firstCase+n), drawDay(*firstCase+n))
+	}
+	if *cases > 0 {
+		return
+	}
+
+	// This day fails if a description makes a live partition a backlog.
+	play("even-2", drawEvenDay(2))
+	if !testing.Short() {
+		// This one fails without joined appends, without the turns of the tasks, and without lags from one time.
+		play("even-15", drawEvenDay(15))
+		play("1", drawDay(1))
+	}
 }
+
+func (c *drawnDay) description() time.Duration { return time.Duration(1+c.moreTrips) * c.roundTrip }
 
 // delayLimit is for 99 % of the live records: three rounds of the calls that a topic makes in turn. A round also has to carry
 // the bytes that were produced during the last one.
 func (c *drawnDay) delayLimit() time.Duration {
-	perPartition := c.sync + c.read + c.describe
+	perPartition := c.read + c.describe
+	if !c.syncsOnce {
+		perPartition += c.sync
+	}
 	if c.retention > 0 {
 		perPartition += c.sync
 	}
@@ -97,8 +122,17 @@ func (c *drawnDay) delayLimit() time.Duration {
 		perPartition += 2 * c.describe
 	}
 	round := c.roundTrip*3/2 + time.Duration(c.partitions+4)*perPartition + c.store
+	if c.syncsOnce {
+		round += 4 * c.sync
+	}
 	rate := min(c.lineRate, c.diskRate)
-	limit := 3*round*time.Duration(rate)/time.Duration(rate-c.rate*c.size) + sec
+	limit := 3*round*time.Duration(rate)/time.Duration(rate-c.rate*c.size-c.hotRate*hotSize) + sec
+	if c.size == mixed {
+		limit += c.timeOfBytes(MB)
+	}
+	if c.isCompacted { // the pause of a cleaning
+		limit += 2 * c.description()
+	}
 	if c.backlogLasts > 0 { // the disk also takes an answer of the backlog, for which the line has had up to 2 s
 		limit += 2 * sec * time.Duration(c.lineRate) / time.Duration(c.diskRate)
 	}
@@ -113,14 +147,22 @@ func (c *drawnDay) offsetLimit() time.Duration {
 		writes = c.groups * c.partitions
 	}
 	oneAppend := c.sync + 2*c.describe + time.Duration(c.rate*c.size)*c.delayLimit()/time.Duration(c.diskRate*c.topics*c.partitions)/3
-	return 2*(offsetPeriod+time.Duration(writes)*oneAppend+c.delayLimit()) + 10*c.roundTrip
+	return 2*(offsetPeriod+time.Duration(writes)*oneAppend+c.delayLimit()) + 10*c.description()
 }
 
 func (c drawnDay) play(t *testing.T) {
 	d := (&day{costs: c.costs, hasTasks: true, writesEachOffset: c.writesEachOffset}).start(t)
 	live, old := d.create("live", c.topics, c.partitions), d.create("old", c.oldTopics, c.oldPartitions)
+	hot := d.create("hot", min(c.hotRate, 1), 1)
 	d.mirror(live)
-	time.Sleep(5 * sec)
+	d.mirror(hot)
+	time.Sleep(5*sec + 6*time.Duration(c.moreTrips)*c.roundTrip)
+	if c.hotRate > 0 {
+		d.produce(hot, c.hotRate, hotSize)
+	}
+	if c.isCompacted {
+		d.clean(live, 15*sec)
+	}
 	stop := d.produce(live, c.rate, c.size)
 	d.consume(live, c.groups)
 	if c.retention > 0 {
@@ -147,6 +189,9 @@ func (c drawnDay) play(t *testing.T) {
 		}
 
 		p99 := d.delaysSince(live, began).percentile(99)
+		if c.hotRate > 0 {
+			p99 = max(p99, d.delaysSince(hot, began).percentile(99))
+		}
 		t.Logf("the delay is %v of at most %v, and the offsets' age %v of %v", p99, c.delayLimit().Round(ms), age, c.offsetLimit().Round(ms))
 		grows := period == periods-1 && (p99 > lastP99*3/2+500*ms || age > lastAge*3/2+2*offsetPeriod) // retention has begun before
 		if grows || p99 > c.delayLimit() || age > c.offsetLimit() {
@@ -157,7 +202,7 @@ func (c drawnDay) play(t *testing.T) {
 
 	// A description is under way for a while, in which the source gets further records.
 	shown, missing = shown/(periods*samples), missing/(periods*samples)
-	asking := c.roundTrip + 4*c.describe + 100*ms
+	asking := c.description() + 4*c.describe + 100*ms
 	t.Logf("on average, the lag is %d, and %d records are missing", shown, missing)
 	if 2*shown+3 < missing || shown > 2*missing+3+int64(c.rate)*int64(asking)/int64(sec) {
 		t.Error("the lag is not true")
@@ -165,7 +210,7 @@ func (c drawnDay) play(t *testing.T) {
 	wantDone()
 
 	stop()
-	time.Sleep(c.delayLimit() + 5*sec)
+	time.Sleep(c.delayLimit() + 5*sec + 2*time.Duration(c.moreTrips)*c.roundTrip)
 	if lag, missing := d.shownLag(live), d.missing(live); lag != 0 || missing != 0 {
 		t.Errorf("without producers, the lag is %d, and %d records are missing", lag, missing)
 	}

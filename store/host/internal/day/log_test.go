@@ -38,12 +38,14 @@ type topic struct {
 	changingSince time.Time
 }
 
-// costlyLog is a [host.Log] whose calls cost time. They don't wait for each other, except for the bytes of the disk.
+// costlyLog is a [host.Log] whose calls cost time. They don't wait for each other, except for the bytes of the disk, and
+// with costs.hasOneQueue.
 type costlyLog struct {
 	*costs
 	t       *testing.T
 	cluster string
 	disk    pipe
+	queue   pipe
 
 	describes, bytesRead, bytesAppended atomic.Int64
 
@@ -67,6 +69,15 @@ func (l *costlyLog) after(ctx context.Context, cost time.Duration, name string, 
 		l.with(name, do)
 	}
 	return err
+}
+
+// afterTurn is after for the reads and the writes of producers, which may share a queue. A call in that queue is done even
+// if it was cancelled.
+func (l *costlyLog) afterTurn(ctx context.Context, cost time.Duration, name string, do func(*topic)) error {
+	if l.hasOneQueue {
+		cost = l.queue.reserve(cost)
+	}
+	return l.after(ctx, cost, name, do)
 }
 
 // beginChange checks that only one call at a time changes a topic.
@@ -112,6 +123,7 @@ func (l *costlyLog) Describe(ctx context.Context, name string) (info store.Topic
 	err = l.after(ctx, l.describe, name, func(t *topic) {
 		n := len(t.partitions)
 		info = store.TopicInfo{Exists: true, ID: l.cluster + name, Partitions: n, StartOffsets: make([]int64, n), EndOffsets: make([]int64, n)}
+		info.Compacted, info.TombstoneRetention = l.isCompacted, 24*time.Hour
 		for i := range n {
 			info.StartOffsets[i], info.EndOffsets[i] = t.partitions[i].start, t.partitions[i].end()
 		}
@@ -120,7 +132,7 @@ func (l *costlyLog) Describe(ctx context.Context, name string) (info store.Topic
 }
 
 func (l *costlyLog) Read(ctx context.Context, name string, i int, from int64, maxBytes int) (entries []host.Entry, err error) {
-	err = l.after(ctx, l.read, name, func(t *topic) {
+	err = l.afterTurn(ctx, l.read, name, func(t *topic) {
 		p := &t.partitions[i]
 		for offset := max(from, p.start); offset < p.end() && maxBytes > 0; offset++ {
 			entries = append(entries, host.Entry{Offset: offset, Data: zeros[:p.sizes[offset]]})
@@ -152,17 +164,35 @@ func (l *costlyLog) create(name string, partitions int, configs map[string]strin
 	}
 }
 
-func (l *costlyLog) Append(ctx context.Context, name string, i int, entries []host.Entry, _ int64) error {
+func (l *costlyLog) Append(ctx context.Context, name string, i int, entries []host.Entry, end int64) error {
+	return l.appendAndSync(ctx, name, []host.PartitionAppend{{Partition: i, Entries: entries, End: end}})
+}
+
+func (l *costlyLog) appendAndSync(ctx context.Context, name string, appends []host.PartitionAppend) error {
 	defer l.beginChange(name)()
-	if err := l.disk.send(ctx, sizeOf(entries)); err != nil {
+	size := 0
+	for _, a := range appends {
+		size += sizeOf(a.Entries)
+	}
+	if err := l.disk.send(ctx, size); err != nil {
 		return err
 	}
+
 	return l.after(ctx, l.sync, name, func(t *topic) {
-		l.bytesAppended.Add(int64(sizeOf(entries)))
-		for _, e := range entries {
-			t.partitions[i].add(len(e.Data))
+		l.bytesAppended.Add(int64(size))
+		for _, a := range appends {
+			for _, e := range a.Entries {
+				t.partitions[a.Partition].add(len(e.Data))
+			}
 		}
 	})
+}
+
+// multiPartitionLog is a costlyLog that is a [host.MultiPartitionLog].
+type multiPartitionLog struct{ *costlyLog }
+
+func (l multiPartitionLog) AppendPartitions(ctx context.Context, name string, appends []host.PartitionAppend) []error {
+	return slices.Repeat([]error{l.appendAndSync(ctx, name, appends)}, len(appends))
 }
 
 func (l *costlyLog) Trim(ctx context.Context, name string, i int, start int64) error {
@@ -213,14 +243,20 @@ type pipe struct {
 	freeAt time.Time
 }
 
+// reserve puts work at the end of the queue, and returns the time until it is done.
+func (p *pipe) reserve(work time.Duration) time.Duration {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+
+	lasts := max(time.Until(p.freeAt), 0) + work
+	p.freeAt = time.Now().Add(lasts)
+	return lasts
+}
+
 func (p *pipe) send(ctx context.Context, size int) error {
 	const part = 64 << 10
 	for ; size > 0 && p.rate > 0; size -= part {
-		p.mu.Lock()
-		lasts := max(time.Until(p.freeAt), 0) + time.Duration(min(size, part))*sec/time.Duration(p.rate)
-		p.freeAt = time.Now().Add(lasts)
-		p.mu.Unlock()
-
+		lasts := p.reserve(time.Duration(min(size, part)) * sec / time.Duration(p.rate))
 		if err := wait(ctx, lasts); err != nil {
 			return err
 		}

@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
+	"math"
 	"math/rand/v2"
 	"slices"
 	"sync"
@@ -33,6 +34,14 @@ type costs struct {
 	roundTrip   time.Duration
 	// diskRate and lineRate are in bytes a second, or 0 for no limit.
 	diskRate, lineRate int
+	// moreTrips are the round trips of a description after its first. One of Kafka needs five more.
+	moreTrips int
+	// hasOneQueue makes the reads of a log and the writes of its producers wait for each other.
+	hasOneQueue bool
+	// syncsOnce makes the log a [host.MultiPartitionLog].
+	syncsOnce bool
+	// isCompacted applies to all topics.
+	isCompacted bool
 }
 
 // usual returns the costs of a server with network disks.
@@ -40,10 +49,23 @@ func usual() costs {
 	return costs{sync: 5 * ms, describe: 200 * us, read: ms, task: 5 * ms, store: 2 * ms, roundTrip: 20 * ms}
 }
 
-// floor is the delay of a record that has just missed an answer and a sync. The partitions of a topic are appended in
-// turn.
+// floor is the delay of a record that has just missed an answer and a sync. Without syncsOnce, the partitions of a
+// topic are appended in turn.
 func (c *costs) floor(partitions int) time.Duration {
+	if c.syncsOnce {
+		partitions = 1
+	}
 	return c.roundTrip*3/2 + time.Duration(partitions+1)*c.sync
+}
+
+// timeOfBytes is how long the line and then the disk need for a size.
+func (c *costs) timeOfBytes(size int) (sum time.Duration) {
+	for _, rate := range []int{c.lineRate, c.diskRate} {
+		if rate > 0 {
+			sum += time.Duration(size) * sec / time.Duration(rate)
+		}
+	}
+	return sum
 }
 
 // day has the clusters east and west. West mirrors topics of east by a link called dr. Set the first fields, and call
@@ -57,6 +79,10 @@ type day struct {
 
 	t          *testing.T
 	east, west *server
+
+	mu sync.Mutex
+	// writes and cleanings have the durations of the producers' calls on east, and of the cleaner's on west.
+	writes, cleanings delays
 }
 
 func (d *day) start(t *testing.T) *day {
@@ -113,7 +139,11 @@ func (s *server) format(id string) {
 // start begins a process on that log and store.
 func (s *server) start() {
 	d := s.day
-	s.Copier = host.NewCopier(s.log, func(context.Context, *store.Link) (host.Source, error) { return remoteSource{s}, nil })
+	var log host.Log = s.log
+	if d.syncsOnce {
+		log = multiPartitionLog{s.log}
+	}
+	s.Copier = host.NewCopier(log, func(context.Context, *store.Link) (host.Source, error) { return remoteSource{s}, nil })
 	var err error
 	s.host, err = host.New(s.log.cluster, "one", s.backend, s, &store.Options{Logger: slog.New(slog.DiscardHandler)})
 	d.must(err)
@@ -160,7 +190,10 @@ func (r remoteSource) Describe(ctx context.Context, request host.DescribeRequest
 		answer, err = r.from.other.Source().Describe(ctx, request)
 		return 100 * len(request.Topics), err
 	})
-	return answer, err
+	if err != nil {
+		return answer, err
+	}
+	return answer, wait(ctx, time.Duration(r.from.day.moreTrips)*r.from.day.roundTrip)
 }
 
 func (r remoteSource) Read(ctx context.Context, request host.ReadRequest) (answer host.ReadAnswer, err error) {
@@ -236,18 +269,58 @@ func (d *day) repeat(step func() time.Duration) (stop func()) {
 	return stop
 }
 
+// mixed is a size for produce that stands for sizes from 100 bytes to 1 MB. It is about their mean.
+const mixed = 14_600
+
+// drawMixedSize returns less than 10 kB for 90 % of the entries, and more than 100 kB for 2.5 %.
+func drawMixedSize(random *rand.Rand) int {
+	least, factor := 100.0, 100.0
+	switch n := random.IntN(40); {
+	case n == 0:
+		least, factor = 100*kB, 10
+	case n < 4:
+		least, factor = 10*kB, 10
+	}
+	return int(least * math.Pow(factor, random.Float64()))
+}
+
 // produce writes records to random partitions at random times. rate is their number in a second.
 func (d *day) produce(to topics, rate, size int) (stop func()) {
-	random := rand.New(rand.NewPCG(3, uint64(len(to.names))))
+	ctx, random := d.t.Context(), rand.New(rand.NewPCG(3, uint64(len(to.names))))
 	return d.repeat(func() time.Duration {
-		name, i := to.names[random.IntN(len(to.names))], random.IntN(to.partitions)
-		go func() {
-			d.wantNoError(d.east.WriteShared(d.t.Context(), name, func() error {
-				return d.east.log.after(d.t.Context(), d.sync, name, func(t *topic) { t.partitions[i].add(size) })
-			}))
-		}()
+		name, i, size := to.names[random.IntN(len(to.names))], random.IntN(to.partitions), size
+		if size == mixed {
+			size = drawMixedSize(random)
+		}
+		write := func() error {
+			return d.east.log.afterTurn(ctx, d.sync, name, func(t *topic) { t.partitions[i].add(size) })
+		}
+		go d.measure(&d.writes, func() error { return d.east.WriteShared(ctx, name, write) })
 		return time.Duration(random.ExpFloat64() * float64(sec) / float64(rate))
 	})
+}
+
+// clean lets the cleaner of west visit each mirror topic once in a period. It removes nothing, but must never be skipped.
+func (d *day) clean(of topics, period time.Duration) {
+	ctx := d.t.Context()
+	for _, name := range of.names {
+		visit := func() error {
+			isDue := d.west.log.ends(name) != nil
+			err := d.west.Compact(ctx, name, func() error {
+				isDue = false
+				defer d.west.log.beginChange(name)()
+				return wait(ctx, d.sync)
+			})
+			if err == nil && isDue {
+				return fmt.Errorf("the cleaning of %s was skipped", name)
+			}
+			return err
+		}
+		d.repeat(func() time.Duration {
+			d.measure(&d.cleanings, visit)
+			return period
+		})
+	}
 }
 
 // expire lets east remove the records of an age, once in that many seconds.
@@ -299,10 +372,32 @@ func (d *day) eachPartition(of topics, do func(source, copied *partition)) {
 	}
 }
 
-// delays are sorted.
 type delays []time.Duration
 
-func (all delays) percentile(n int) time.Duration { return all[(len(all)-1)*n/100].Round(ms) }
+func (all delays) percentile(n int) time.Duration {
+	slices.Sort(all)
+	return all[(len(all)-1)*n/100].Round(ms)
+}
+
+// measure adds the duration of a call to d.writes or d.cleanings.
+func (d *day) measure(list *delays, call func() error) {
+	began := time.Now()
+	d.wantNoError(call())
+
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	*list = append(*list, time.Since(began))
+}
+
+// take empties d.writes or d.cleanings, and returns what it had.
+func (d *day) take(list *delays) delays {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+
+	taken := *list
+	*list = nil
+	return taken
+}
 
 // delaysSince returns the delays of the records since a time. A record that has not arrived counts until now.
 func (d *day) delaysSince(of topics, since time.Time) (all delays) {
@@ -320,7 +415,6 @@ func (d *day) delaysSince(of topics, since time.Time) (all delays) {
 	if len(all) == 0 {
 		d.t.Fatal("no record was produced")
 	}
-	slices.Sort(all)
 	return all
 }
 
