@@ -365,19 +365,27 @@ func TestMarkersOfAFailover(t *testing.T) {
 	}
 }
 
-func TestPolicyArrivesBeforeLaterRecords(t *testing.T) {
+// Records that are written after compaction was switched off may arrive before the policy does. No cleaning removes them.
+func TestPolicyArrivesBeforeLaterRecordsAreCleaned(t *testing.T) {
 	t.Parallel()
 	f := newFakeSource(t, 1, map[string]string{"cleanup.policy": "compact"})
-	f.produce(0, "a")
+	f.produce(0, "a1")
 	d := f.mirrored("topic.config.sync.ms", "600000")
+	cleaner := checked{front: &front{server: d.server}}
 	d.awaitOffsets("orders", "[0] [1]")
+	f.produce(0, "a2")
+	d.awaitOffsets("orders", "[0] [2]")
+	must(t, cleaner.Compact(t.Context(), "orders"))
+	d.expect("orders", 0, kafkasource.Committed, "1=a2")
 
 	altered, err := kadm.NewClient(f.client).AlterTopicConfigs(t.Context(), []kadm.AlterConfig{{Name: "cleanup.policy", Value: new("delete")}}, "orders")
 	must(t, err)
 	must(t, altered[0].Err)
 	f.produce(0, "k1", "k2", "k3")
-	d.awaitOffsets("orders", "[0] [4]")
-	if d.log("orders").Compacted {
-		t.Error("the mirror topic is still compacted, and has records that its source keeps")
-	}
+	d.awaitOffsets("orders", "[0] [5]")
+	d.await("orders", func(store.Mirror) bool {
+		must(t, cleaner.Compact(t.Context(), "orders"))
+		return !d.log("orders").Compacted
+	})
+	d.expect("orders", 0, kafkasource.Committed, "1=a2 2=k1 3=k2 4=k3")
 }
