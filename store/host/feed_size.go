@@ -46,7 +46,8 @@ type readSize struct {
 // partition. Neither exceeds its limit in config.
 func (s *readSize) limits(config *readLimits, partitions int) (answerBytes, partitionBytes int) {
 	answerBytes = min(cmp.Or(s.answerBytes, firstBytes), config.answerBytes)
-	share := max(answersPerRound*answerBytes/partitions, cmp.Or(s.entryBytes, firstBytes))
+	// The share is rounded to the nearest number of entries. Rounding down could halve it, and double the source's reads.
+	share := max(answersPerRound*answerBytes/partitions+s.entryBytes/2, cmp.Or(s.entryBytes, firstBytes))
 	return s.inWholeEntries(answerBytes), s.inWholeEntries(min(share, answerBytes, config.partitionBytes))
 }
 
