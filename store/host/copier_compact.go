@@ -6,6 +6,7 @@ import (
 	"log/slog"
 	"time"
 
+	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/internal/logcheck"
 )
@@ -49,7 +50,7 @@ func (c *Copier) Compact(ctx context.Context, topic string, clean func() error) 
 
 	release := doubted.holdNewChunks()
 	defer release()
-	cause := doubted.confirmCompaction(ctx)
+	cause := c.resolveDoubt(ctx, topic, doubted)
 	if cause != nil {
 		doubted.noteSkippedCleaning(ctx, topic, cause)
 		return ctx.Err()
@@ -60,12 +61,35 @@ func (c *Copier) Compact(ctx context.Context, topic string, clean func() error) 
 		if err != nil || !info.Compacted || info.ID != id {
 			return err
 		}
-		if !doubted.admitCleaning(info.EndOffsets) {
+		if !doubted.mayClean(&info) {
 			doubted.noteSkippedCleaning(ctx, topic, errors.New("the source has not described the newest records of each partition"))
 			return nil
 		}
 		return c.runCleaner(ctx, t, state, clean)
 	})
+}
+
+var errSourceDown = errors.New("the source does not answer")
+
+// resolveDoubt brings the [compactionGuard] of a topic's last feed up to date, or returns why the cleaning must be skipped.
+func (c *Copier) resolveDoubt(ctx context.Context, topic string, f *feed) error {
+	if !f.status().isClosed {
+		return f.confirmCompaction(ctx)
+	}
+
+	// The guard ends with the copying. An outage closes the feed too, but only interrupts the copying.
+	m, err := c.cluster.Load().FindMirror(ctx, topic)
+	switch {
+	case err != nil && !errors.Is(err, store.ErrMirrorNotFound):
+		return err
+	case m.Status == link.MirrorSourceUnavailable:
+		return errSourceDown
+	}
+
+	f.reader.mu.Lock()
+	defer f.reader.mu.Unlock()
+	f.compaction.ends = nil
+	return nil
 }
 
 // runCleaner calls the function of [Copier.Compact]. The caller must hold the topic's lock.
@@ -81,7 +105,7 @@ func (c *Copier) runCleaner(ctx context.Context, t *localTopic, state topicState
 // the source switched compaction off. The mutex of the [linkReader] guards it.
 type compactionGuard struct {
 	// ends has for each partition the highest end in a description that was Compacted. A source reads its ends before its
-	// policy, so all records below may be cleaned.
+	// policy, so all records below may be cleaned. It is nil, and nothing is guarded, before the first such description.
 	ends []int64
 	// cleaners counts the calls of [Copier.Compact] for which later chunks are held back.
 	cleaners int
@@ -114,27 +138,17 @@ func (g *compactionGuard) covers(partition int, end int64) bool {
 	return end == 0 || partition < len(g.ends) && end <= g.ends[partition]
 }
 
-// mayClean reports whether the mirror topic is left to its own cleanup.policy, without a question to the source.
+// mayClean reports whether the mirror topic is left to its own cleanup.policy: it is not guarded, or the source was
+// compacted when it had all its records. That ends a row of skipped cleanings.
 func (f *feed) mayClean(mirror *store.TopicInfo) bool {
-	r := f.reader
-	r.mu.Lock()
-	isGuarded := mirror.Compacted && !f.isClosed && logcheck.SyncsPolicy(r.link)
-	if !isGuarded {
-		f.compaction.skippedSince = 0
-	}
-	r.mu.Unlock()
-
-	return !isGuarded || f.admitCleaning(mirror.EndOffsets)
-}
-
-// admitCleaning reports whether the source was compacted when it had these ends. That ends a row of skipped cleanings.
-func (f *feed) admitCleaning(ends []int64) bool {
 	f.reader.mu.Lock()
 	defer f.reader.mu.Unlock()
 
-	for p, end := range ends {
-		if !f.compaction.covers(p, end) {
-			return false
+	if mirror.Compacted && f.compaction.ends != nil && logcheck.SyncsPolicy(f.reader.link) {
+		for p, end := range mirror.EndOffsets {
+			if !f.compaction.covers(p, end) {
+				return false
+			}
 		}
 	}
 	f.compaction.skippedSince = 0
@@ -163,7 +177,7 @@ func (f *feed) confirmCompaction(ctx context.Context) error {
 	isDown := f.hasDescribeFailed || f.askedSince != 0 && r.now().sub(f.askedSince) >= timeout
 	r.mu.Unlock()
 	if isDown {
-		return errors.New("the source does not answer")
+		return errSourceDown
 	}
 
 	ctx, cancel := context.WithTimeout(ctx, timeout)
@@ -176,7 +190,7 @@ func (f *feed) confirmCompaction(ctx context.Context) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	switch {
-	case !source.Exists, f.topicID != "" && f.topicID != source.ID:
+	case !source.Exists, f.topicID != source.ID:
 		return errors.New("the source topic is missing, or was replaced")
 	case !source.Compacted:
 		return errors.New("the source topic is not compacted, and the mirror topic has not got its cleanup.policy")

@@ -29,6 +29,12 @@ func newCleaning(t *testing.T, configs ...string) *cleaning {
 	c := &cleaning{}
 	c.east, c.west = newCopying(t, func(_, west *copying) {
 		west.logger = slog.New(slog.NewTextHandler(&c.logged, nil))
+		west.onDial = func(_ context.Context, peer store.Peer) (store.Peer, error) {
+			if c.isRefused.Load() {
+				return nil, store.ErrPeerUnreachable
+			}
+			return peer, nil
+		}
 		west.line.onDescribe = func(ctx context.Context, _ host.DescribeRequest, next func() (host.DescribeAnswer, error)) (host.DescribeAnswer, error) {
 			answer, err := next()
 			switch {
@@ -114,6 +120,13 @@ func TestWhenACleaningAsksTheSource(t *testing.T) {
 			c.cleanWithin(0, "k=3")
 		})
 	}
+	bubbleRun(t, "a source that was never compacted", func(t *testing.T) {
+		east, west := newMirrored(t, nil)
+		west.must(west.WriteTask(t.Context(), "t", west.edit("t", func(t *fakeplane.Topic) { t.Tombstones = time.Hour })))
+		c := &cleaning{east: east, west: west}
+		c.copy("k=1", "k=2")
+		c.cleanWithin(0, "a", "k=2")
+	})
 	bubbleRun(t, "a policy of its own", func(t *testing.T) {
 		c := newCleaning(t, "topic.config.sync.include", "max.message.bytes,message.timestamp.type,message.timestamp.difference.max.ms")
 		c.east.setTombstones("t", 0)
@@ -155,5 +168,20 @@ func TestAFailoverDoesNotWaitForACleaning(t *testing.T) {
 		c.west.alter(link.Failover, "t")
 		c.west.awaitStatus("t", link.MirrorStopped, time.Second)
 		c.west.must(<-cleaned)
+	})
+}
+
+func TestAnUnavailableLinkKeepsTheGuardUntilAFailover(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		c := newCleaning(t)
+		c.isRefused.Store(true)
+		c.copy("k=3")
+		c.west.awaitStatus("t", link.MirrorSourceUnavailable, 10*time.Minute)
+		settle()
+		c.cleanWithin(0, "k=1", "k=2", "k=3")
+
+		c.west.alter(link.Failover, "t")
+		settle()
+		c.cleanWithin(0, "k=3")
 	})
 }

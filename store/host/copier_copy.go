@@ -59,7 +59,7 @@ type copyCall struct {
 	changed <-chan struct{}
 
 	// hasChecked is set once [Job.CheckSource] has accepted the logs in this call, and the [feed] reads from the
-	// resulting positions. hasAppended is set if Log.Append was called for a chunk since the last description of the
+	// resulting positions. hasAppended is set if the log was given a chunk since the last description of the
 	// source was requested. mustRecheck is set if another description is needed at once, because the mirror topic has
 	// just got new partitions, or because a leader has changed while records were appended.
 	hasChecked, hasAppended, mustRecheck bool
