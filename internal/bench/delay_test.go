@@ -1,8 +1,6 @@
 package bench
 
 import (
-	"os"
-	"path/filepath"
 	"regexp"
 	"testing"
 )
@@ -15,17 +13,7 @@ var delayFigures = regexp.MustCompile(`figures: (\S+) (\d+) (\d+) (\d+)`)
 // BenchmarkDelay reports the virtual time from a producer's record until a Copier has appended its copy, beside the least
 // time in which every record could arrive. Only a test can have virtual time, so it runs one.
 func BenchmarkDelay(b *testing.B) {
-	b.Run("run", func(b *testing.B) { delaysIn(b, repository) })
-	b.Run("released", func(b *testing.B) {
-		dir := extractRelease(b)
-		must(b, os.RemoveAll(filepath.Join(dir, dayPackage)))
-		must(b, os.CopyFS(filepath.Join(dir, dayPackage), os.DirFS(filepath.Join(repository, dayPackage))))
-		delaysIn(b, dir)
-	})
-}
-
-func delaysIn(b *testing.B, root string) {
-	text := output(b, root, "go", "test", "-trimpath", "-count=1", "-timeout=0", "-v", "-run=^TestFigures$", "./"+dayPackage, "-day.figures")
+	text := output(b, repository, "go", "test", "-trimpath", "-count=1", "-timeout=0", "-v", "-run=^TestFigures$", "./"+dayPackage, "-day.figures")
 	loads := delayFigures.FindAllStringSubmatch(text, -1)
 	if loads == nil {
 		b.Fatalf("the test has printed no figures:\n%s", text)

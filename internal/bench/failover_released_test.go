@@ -14,7 +14,7 @@ import (
 	"time"
 )
 
-var releasedCommit = flag.String("released", "", "an earlier commit that FailoverAll, FailoverRatio, ReverseAll and Delay also measure, such as 0f34ed4; needs git and tar")
+var releasedCommit = flag.String("released", "", "an earlier commit that FailoverAll, FailoverRatio and ReverseAll also measure, such as 0f34ed4; needs git and tar")
 
 func init() { failoverWays = append(failoverWays, failoverWay{"released", loopOfRelease}) }
 
