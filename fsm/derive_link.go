@@ -69,6 +69,8 @@ type LinkObservation struct {
 //
 // A link that is created with cluster.link.paused is PAUSED. When that config changes later, apply [EventPauseLink] or
 // [EventResumeLink] after [EventConfigChange].
+//
+// [Half.FireLink] does all this, so prefer that.
 func DeriveLinkEvent(e LinkEvent, c HalfConfig, seen LinkObservation) LinkEvent {
 	e.Facts |= Validated.when(seen.Validated) | LiveMirrors.when(!seen.Unused) | Force.when(seen.Force) |
 		CreatedPaused.when(c.Paused && e.Name == EventCreateLink)

@@ -70,6 +70,8 @@ type PeerView struct {
 // [EventDeleteTopic] yourself: a topic without a link has no duties, so it could stay read-only for ever. Nor do they
 // check that the topic belongs to this link. Ask the other cluster only for a creation, a reversal and a restore, or a
 // failover waits for a dead cluster.
+//
+// [Half.Fire] calls it and checks the link, so prefer that.
 func DeriveMirrorEvent(e MirrorEvent, s MirrorState, l HalfState, c HalfConfig, seen Observation) MirrorEvent {
 	peer := &seen.Peer
 	// Without an answer, a verb is rejected because of that, and not because of a mode that nobody has read.

@@ -136,6 +136,8 @@ const linkAbsent State = "ABSENT"
 // StepLink applies an event to the state of a link half. It returns the verdict and
 // the next state, which is s unless the event is accepted. It is pure and does not
 // allocate. Get e from [DeriveLinkEvent].
+//
+// [Half.FireLink] makes both calls, so prefer that.
 func StepLink(s HalfState, e LinkEvent) (HalfState, Verdict) {
 	return stepLinkBy(linkTable, linkState(s), s, e)
 }

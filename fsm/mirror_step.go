@@ -12,6 +12,8 @@ import (
 // allocate. A status or event that the table does not have is rejected.
 //
 // Get e from [DeriveMirrorEvent] and p from [SafePolicy], and store the whole next state before you act on it.
+//
+// [Half.Fire] calls it with every protection on, so prefer that.
 func StepMirror(s MirrorState, e MirrorEvent, p Policy) (MirrorState, Verdict) {
 	return StepMirrorBy(mirrorTable, s, e, p)
 }

@@ -48,6 +48,7 @@ func TestAWaitingReversalCanBeGivenUp(t *testing.T) {
 		"stuck fence":                 {func(w *world) { w.fail("Fence", errInjected) }, early, link.TaskErrorUnknown},
 		"no answers":                  {func(w *world) { w.fail("View", errInjected) }, early, link.TaskInternalError},
 		"empty answers":               {func(w *world) { w.fail("View", nil) }, early, link.TaskInternalError},
+		"never caught up":             {func(w *world) { w.fail("Fetch", nil) }, early, link.TaskErrorUnknown},
 		"failing sync":                {func(w *world) { w.fail("Sync", errInjected) }, late, link.TaskInternalError},
 		"no ends":                     {func(w *world) { w.fail("Describe", nil) }, late, link.TaskInternalError},
 		"group joins during the sync": {func(w *world) { w.before("west.Sync", func() { w.west.isGroupActive = true }) }, late, link.TaskConsumerGroupInUse},
@@ -77,6 +78,21 @@ func TestAReversalWhoseCallUsesUpTheContextCanBeGivenUp(t *testing.T) {
 		w.fatalf("the error is %v, want the context's", err)
 	}
 	w.play(w.west.settles(link.Pause, paused, fsm.Regular))
+}
+
+func TestAPromotionSyncsOnlyWhenCaughtUpAndIdle(t *testing.T) {
+	w := mirroring(t)
+	w.must(w.west.request(link.Promote))
+	w.fail("Fetch", nil)
+	w.rest()
+	w.west.wantWaiting(link.MirrorPendingStopped, "")
+
+	w.intercept, w.isQuiet, w.west.isGroupActive = nil, true, true
+	w.rest()
+	w.west.wantWaiting(link.MirrorPendingStopped, link.TaskConsumerGroupInUse)
+	if slices.Contains(w.calls, "west.Sync") {
+		w.fatalf("the last sync has come too early")
+	}
 }
 
 func TestAnUnavailableLinkFencesNothing(t *testing.T) {
