@@ -98,10 +98,12 @@ func (h Half) Fire(t Topic, e MirrorEvent, seen Observation) (Topic, error) {
 }
 
 // FireLink applies an event to the link, and returns the next half. If the event is rejected, it returns h and a
-// [*TransitionError]. It ignores e.Facts. Only a creation and a deletion need anything in seen.
+// [*TransitionError]. It ignores e.Facts. Only a creation and a deletion need anything in seen. A Half has no
+// revision, so read it, call FireLink and store the result in one transaction that locks its row.
 //
-// To change configs, set h.Config and pass [EventConfigChange]. That also pauses or resumes the link, as Config.Paused
-// says. [EventPauseLink] and [EventResumeLink] change Config.Paused, so change your stored cluster.link.paused with them.
+// To change configs, check the change with package validate, which rejects a new link.mode. Then set h.Config, and pass
+// [EventConfigChange]. That also pauses or resumes the link, as Config.Paused says. Existing topics keep their Source under
+// a new prefix. [EventPauseLink] and [EventResumeLink] change Config.Paused, so change your stored cluster.link.paused with them.
 //
 // [EventDeleteLink] does not change the topics of the link. Worker.DeleteLink of package fsm/work does both. Without
 // it, pass [EventLinkDeleted] to h.Fire for each topic until its Link is empty, and remove the link last.
@@ -110,6 +112,11 @@ func (h Half) FireLink(e LinkEvent, seen LinkObservation) (Half, error) {
 	state, verdict := StepLink(h.State, DeriveLinkEvent(e, h.Config, seen))
 	if err := verdict.Err(linkTable, e.Name); err != nil {
 		return h, err
+	}
+
+	if e.Name == EventCreateLink && h.Name == "" { // its topics would seem to belong to no link
+		const reason = "Half.Name is not set"
+		return h, &TransitionError{Machine: linkTable.name, State: linkAbsent, Event: e.Name, Code: codes.NotValidated, Text: reason + ".", Reasons: []string{reason}}
 	}
 
 	h.State = state
@@ -133,7 +140,12 @@ func (h Half) FireLink(e LinkEvent, seen LinkObservation) (Half, error) {
 //
 // readable says whether your ACLs let the asking link read the topic; a creation needs it. mirroredThis says whether t
 // has mirrored the very topic that the asking cluster has now, and not a deleted one of the same name; a restore needs
-// it. Compare topic ids for that, or pass true if your clusters never use a topic's name again.
+// it. Pass true if your clusters never use a topic's name again.
+//
+// Otherwise, let each fetch store the id of its source topic with the local log, and let your transport send the asking
+// topic's own id and stored source id. Pass true if either topic has the other's id as its source id. Both directions count,
+// because a topic that was reversed and paused has not fetched yet. If neither topic has ever fetched, pass false: the
+// restore would delete every record.
 func (h Half) View(t Topic, readable, mirroredThis bool) PeerView {
 	view := PeerView{
 		Answered: true, Topic: t.State, Readable: readable,
@@ -183,19 +195,36 @@ const reasonOtherLink = "Topic.Link names another link"
 // entryError returns the error of [Half.Fire] for a verdict. The table can't tell what was not observed from what is
 // not so, and would name the wrong cause.
 func entryError(t *Topic, event Event, seen *Observation, v *Verdict) error {
+	peer := &seen.Peer
+	if v.Accepted() {
+		if event == EventTruncateAndRestore && t.State.hasWithdrawnFrom(&peer.Topic) && lacksEnds(seen.EndOffsets, t.State.StopOffsets) {
+			return missingInput(t, event, codes.IncompleteReport, "Observation.EndOffsets lacks the end of a partition")
+		}
+		return nil
+	}
+
+	if !peer.Answered { // these facts are unknown, and not false
+		v.Missing &^= PeerReachable | PeerWritable | PeerStopped | PeerAhead | SourceReadable
+	}
 	switch {
 	case v.Code == codes.TopicRenaming && seen.SourceTopic == "":
 		return missingInput(t, event, v.Code, "Observation.SourceTopic is not set")
 	case v.Code == codes.TopicRenaming && t.Name == "":
 		return missingInput(t, event, v.Code, "Topic.Name is not set")
-	case v.Code == codes.SourceUnreadable && !seen.Peer.Answered:
-		return rejectionFor(t, event, codes.PeerUnreachable, "not "+PeerReachable.String())
-	case !v.Accepted():
-		return v.Err(mirrorTable, event)
-	case event == EventTruncateAndRestore && t.State.hasWithdrawnFrom(&seen.Peer.Topic) && lacksEnds(seen.EndOffsets, t.State.StopOffsets):
-		return missingInput(t, event, codes.IncompleteReport, "Observation.EndOffsets lacks the end of a partition")
+	case v.Code == codes.PeerUnreachable, v.Code == codes.SourceUnreadable && !peer.Answered:
+		v.Code, v.Missing = codes.PeerUnreachable, PeerReachable
+	case v.Code == codes.NotBidirectional && peer.Answered && peer.Half == HalfConfig{}:
+		v.Text = "The other cluster has no link '{link}'. Both clusters need it, with link.mode BIDIRECTIONAL."
+	case v.Code == codes.PeerNotStopped && peer.Topic.Status == link.MirrorStopped:
+		err := rejectionFor(t, event, v.Code, "not PeerView.MirroredThis")
+		err.Text = "Topic '{topic}' on the other cluster has stopped, but is not known to have mirrored this very topic. Compare their topic ids."
+		return err
+	case v.Code == codes.PeerNotStopped && t.State.Status == link.MirrorStopped && peer.Topic.Status == Regular:
+		v.Text = v.text() + " To keep the records of this cluster, request the restore on the other one."
+	case v.Code == codes.MidRestore && t.State.Status == link.MirrorPendingSetupForRestore:
+		v.Text = v.text() + " A failover withdraws the restore once a probe of the link has failed, or the other cluster has lost its link or its topic."
 	}
-	return nil
+	return v.Err(mirrorTable, event)
 }
 
 func lacksEnds(ends, stops []int64) bool {

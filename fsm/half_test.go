@@ -74,6 +74,9 @@ func TestHalfNamesTheCause(t *testing.T) {
 		"a stored loss":        {active, fsm.EventPromote, func(t topic, in input) { t.Loss, in.Seen.Loss = link.LossProved, link.LossAccepted }, "open-loss"},
 		"a new loss":           {active, fsm.EventPromote, func(t topic, in input) { t.Loss, in.Seen.Loss = link.LossAccepted, link.LossProved }, "open-loss"},
 		"a former prefix":      {active, fsm.EventReverseAndStart, func(t topic, _ input) { t.Name = "east.orders" }, "prefixed"},
+		"an unasked cluster":   {active, fsm.EventReverseAndStart, func(t topic, in input) { t.Loss, in.Seen.Peer = link.LossProved, fsm.PeerView{} }, "open-loss (loss-open)"},
+		"a silent cluster":     {withdrawn, fsm.EventTruncateAndRestore, func(_ topic, in input) { in.Seen.Peer = fsm.PeerView{} }, "peer-unreachable (not peer-reachable)"},
+		"a replaced topic":     {withdrawn, fsm.EventTruncateAndRestore, func(_ topic, in input) { in.Seen.Peer.MirroredThis = false }, "MirroredThis"},
 		"no ends":              {withdrawn, fsm.EventTruncateAndRestore, func(_ topic, in input) { in.Seen.EndOffsets = nil }, "Observation.EndOffsets"},
 		"an unknown end":       {withdrawn, fsm.EventTruncateAndRestore, func(_ topic, in input) { in.Seen.EndOffsets = []int64{3, -1} }, "Observation.EndOffsets"},
 		"new records":          {withdrawn, fsm.EventTruncateAndRestore, func(_ topic, in input) { in.Seen.EndOffsets = []int64{3, 4} }, "written-again"},
@@ -136,6 +139,13 @@ func TestAChangeOfOtherConfigsKeepsALinkPaused(t *testing.T) {
 		if half, err = half.FireLink(fsm.LinkEvent{Name: event}, fsm.LinkObservation{}); err != nil || !half.State.Paused {
 			t.Fatalf("after %s the half is %+v (%v), want it paused", event, half, err)
 		}
+	}
+}
+
+func TestHalfNeedsAName(t *testing.T) {
+	half, err := fsm.Half{}.FireLink(fsm.LinkEvent{Name: fsm.EventCreateLink}, fsm.LinkObservation{Validated: true})
+	if !errors.Is(err, fsm.ErrRejected) || half.State.Exists() {
+		t.Errorf("a link without a name is %+v (%v), want it rejected", half, err)
 	}
 }
 

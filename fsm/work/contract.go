@@ -8,14 +8,14 @@ import (
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
-// ErrConflict means that a [Table] has rejected a write because another write came first. The Table returns it, wrapped
+// ErrConflict means that a [Database] has rejected a write because another write came first. The Database returns it, wrapped
 // or not. A request then starts again, and returns the error only after several conflicts in a row.
 var ErrConflict = errors.New("work: the topic or its link was changed meanwhile")
 
-// Table is your database. It has a row for each link and for each topic, with the name as the key. Each method is a
+// Database stores the states of one cluster. It has a row for each link and for each topic, with the name as the key. Each method is a
 // transaction of its own, and a write is durable when it returns. A read must see every finished write, so don't read
 // from a cache or from a replica that lags.
-type Table interface {
+type Database interface {
 	// LoadLink returns this cluster's half of a link. If there is no such link, it returns the zero Half and no error.
 	LoadLink(ctx context.Context, name string) (fsm.Half, error)
 
@@ -60,8 +60,10 @@ type Brokers interface {
 	// It creates the log and its partitions where they are missing. caughtUp means that each partition durably has all
 	// records up to the source's end, and that this end was read during this call.
 	//
-	// If copying can never go on, because the source has another topic id or a shorter log, return the error of [Failed].
-	// After any other error, Fetch is called again.
+	// If copying can never go on, return the error of [Failed]: with [link.MirrorSourceTopicIDChanged] if the source has
+	// another topic id, and with [link.MirrorUnexpectedTruncation] if its log is shorter. Read the local end before the
+	// source's, or a concurrent Fetch makes the source look shorter. After any other error, Fetch is called again. Return such
+	// an error for a missing source, because a broker may only be late to learn of it.
 	//
 	// loss is usually empty, which leaves t.Loss as it is. If the source has removed records before they were copied, stop
 	// before the gap and return [link.LossProved]. Append past a gap only if t.Loss is LossProved already: then the loss
@@ -72,18 +74,18 @@ type Brokers interface {
 	// [link.LossPassed] once it starts after all of them and none was suspected, and LossProved if that stops being true.
 	Fetch(ctx context.Context, t fsm.Topic) (caughtUp bool, loss link.LossKind, err error)
 
-	// Sync copies the topic configs and consumer offsets of t.Source for the last time, before a promotion or a reversal
+	// SyncMetadata copies the topic configs and consumer offsets of t.Source a last time, before a promotion or a reversal
 	// makes the topic writable. It returns nil only if it has copied all that the link's configs ask for.
-	Sync(ctx context.Context, t fsm.Topic) error
+	SyncMetadata(ctx context.Context, t fsm.Topic) error
 
 	// Describe returns the ends of the local log, or an error if an end is unknown. groupsIdle means that no consumer
 	// group whose offsets the link copies has a member on this cluster.
 	Describe(ctx context.Context, t fsm.Topic) (ends []int64, groupsIdle bool, err error)
 
-	// Stop ends the mirroring for a failover or the forced deletion of a link, and must not call the other cluster. It
+	// StopMirroring is called for a failover or the forced deletion of a link, and must not call the other cluster. It
 	// gives every partition t.Revision, so that no earlier Fetch can append. It then lowers consumer offsets that are
-	// beyond the ends of the log, and returns those ends. If no Fetch has created the log yet, Stop creates it empty.
-	Stop(ctx context.Context, t fsm.Topic) (ends []int64, err error)
+	// beyond the ends of the log, and returns those ends. If no Fetch has created the log yet, it creates an empty one.
+	StopMirroring(ctx context.Context, t fsm.Topic) (ends []int64, err error)
 
 	// Fence makes the end of the log final, before a reversal or a restore turns a writable topic into a mirror topic. It
 	// returns nil only when every broker of the topic has t.Revision, and every record that a broker has accepted is

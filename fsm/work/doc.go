@@ -1,10 +1,10 @@
 // Package work runs the mirror topics of a control plane that has its own database: it accepts requests, and takes each
 // promotion, failover, reversal and restore to its end.
 //
-// You supply a [Table] that stores the states, your [Brokers], and a [Peer] that reaches the other cluster. The [Worker]
+// You supply a [Database] that stores the states, your [Brokers], and a [Peer] that reaches the other cluster. The [Worker]
 // decides what to call, and what to store. Each of the two clusters runs one:
 //
-//	worker := work.New(table, brokers, peer)
+//	worker := work.New(db, brokers, peer)
 //
 //	// In the handlers of your API:
 //	topic, err := worker.CreateMirror(ctx, "dr", "orders")
@@ -17,15 +17,20 @@
 //	// Again and again, for each topic that belongs to a link:
 //	err = worker.Work(ctx, "orders")
 //
-// The package has no I/O, clock or goroutine. You create links, change their configs and report probes with
-// [fsm.Half.FireLink], and store the result yourself. [Using the state machines] shows a whole control plane, and lists
-// the checks that only package store/host makes.
+// The package has no I/O, clock or goroutine, so these jobs are yours:
+//
+//   - Create links and change their configs with [fsm.Half.FireLink], and store the result.
+//   - Probe the other cluster of each link regularly, and pass [fsm.EventProbeOK] or [fsm.EventProbeFailed] to FireLink.
+//     Otherwise no failover can withdraw a restore whose other cluster is dead.
+//   - In each round of your loop, query your database for the topics whose Link is set, and call [Worker.Work] for each.
+//
+// [Using the state machines] shows a whole control plane, and lists the checks that only package store/host makes.
 //
 // # Crashes and late calls
 //
 // Any call of yours may fail, before or after its effect, and the process may crash at any time. The Worker stores a state
 // before it sends or truncates anything for that state, and repeats a call until its result is stored. Two rules, which
-// you implement, make late calls harmless: [Table].SaveTopic rejects an outdated revision of a topic, and so do the
+// you implement, make late calls harmless: [Database].SaveTopic rejects an outdated revision of a topic, and so do the
 // [Brokers].
 //
 // [Using the state machines]: https://github.com/clusterlink-go/clusterlink/blob/main/internal/docs/USING.md

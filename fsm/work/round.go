@@ -16,7 +16,6 @@ var (
 	errLoss           = errors.New("the mirror topic has missed records; accept the loss, or request a failover")
 	errLossInReversal = errors.New("the reversal is given up, because the mirror topic has missed records")
 	errGroupActive    = errors.New("a consumer group of the topic is active on this cluster")
-	errUnavailable    = errors.New("the link is unavailable, so the source topic is not asked to stop its producers")
 	errFencing        = errors.New("the other cluster has not yet confirmed that the source topic is read-only")
 	errFenceEnded     = errors.New("the source topic is no longer fenced for this reversal")
 	errRefused        = errors.New("the other cluster has rejected the reversal; pause the mirror topic to give it up")
@@ -60,6 +59,9 @@ func (r *round) run(ctx context.Context) error {
 
 	if r.topic.State.Status != status || r.topic.State.Verb == fsm.Idle {
 		return nil
+	}
+	if shown := fsm.DisplayLink(r.half.State); shown != link.LinkActive && len(r.waits) == 0 {
+		r.wait(link.TaskErrorUnknown, fmt.Errorf("the link is %s", shown))
 	}
 	if r.isReversingMirror() && r.reason == "" {
 		r.reason = link.TaskErrorUnknown
@@ -160,8 +162,8 @@ func (r *round) drain(ctx context.Context) error {
 	if _, ok := r.endsIfIdle(ctx); !ok {
 		return nil
 	}
-	if err := r.worker.brokers.Sync(ctx, r.topic); err != nil {
-		r.wait(link.TaskInternalError, callError("Brokers.Sync", err))
+	if err := r.worker.brokers.SyncMetadata(ctx, r.topic); err != nil {
+		r.wait(link.TaskInternalError, callError("Brokers.SyncMetadata", err))
 		return nil
 	}
 	ends, ok := r.endsIfIdle(ctx)
@@ -186,12 +188,12 @@ func (r *round) drain(ctx context.Context) error {
 }
 
 func (r *round) stop(ctx context.Context) error {
-	ends, err := r.worker.brokers.Stop(ctx, r.topic)
+	ends, err := r.worker.brokers.StopMirroring(ctx, r.topic)
 	if err == nil {
 		err = checkEnds(ends)
 	}
 	if err != nil {
-		r.wait(link.TaskInternalError, callError("Brokers.Stop", err))
+		r.wait(link.TaskInternalError, callError("Brokers.StopMirroring", err))
 		return nil
 	}
 	return r.report(ctx, fsm.MirrorEvent{Name: fsm.EventDrained, Offsets: slices.Clone(ends)}, fsm.Observation{})
@@ -210,7 +212,6 @@ func (r *round) fence(ctx context.Context, d fsm.Duty) error {
 
 func (r *round) askToReverse(ctx context.Context, d fsm.Duty) error {
 	if fsm.DisplayLink(r.half.State) != link.LinkActive { // nothing is fetched, so a fence would only keep producers out
-		r.wait(link.TaskErrorUnknown, errUnavailable)
 		return nil
 	}
 	if !r.send(ctx, fsm.EventPeerReverse, d) {

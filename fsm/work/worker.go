@@ -12,7 +12,7 @@ import (
 )
 
 const (
-	// maxAttempts limits how often a request starts after conflicts, so that a faulty Table can't make it spin.
+	// maxAttempts limits how often a request starts after conflicts, so that a faulty Database can't make it spin.
 	maxAttempts = 8
 	// maxSequenceLead limits how far a message can raise a topic's numbers, so that a damaged one can't use them up.
 	maxSequenceLead = 1 << 20
@@ -22,16 +22,16 @@ const (
 // code. Several goroutines and processes may call it at once, even for one topic, if your implementations allow that.
 //
 // The error of a rejected request matches [fsm.ErrRejected], and errors.As finds its [*fsm.TransitionError]. The errors of
-// your own methods are wrapped. After a failed write of the [Table], the request may have been stored or not.
+// your own methods are wrapped. After a failed write of the [Database], the request may have been stored or not.
 type Worker struct {
-	table   Table
+	db      Database
 	brokers Brokers
 	peer    Peer
 }
 
 // New returns a Worker. No argument may be nil.
-func New(table Table, brokers Brokers, peer Peer) *Worker {
-	return &Worker{table: table, brokers: brokers, peer: peer}
+func New(db Database, brokers Brokers, peer Peer) *Worker {
+	return &Worker{db: db, brokers: brokers, peer: peer}
 }
 
 // CreateMirror creates a mirror topic of the other cluster's topic source, and returns it. Its name is the link's prefix
@@ -44,17 +44,25 @@ func (w *Worker) CreateMirror(ctx context.Context, linkName, source string) (fsm
 	}
 
 	return w.update(ctx, linkName, half.Config.Prefix+source, func(h fsm.Half, t fsm.Topic) (fsm.Topic, error) {
+		if source == "" {
+			return t, rejection(t, fsm.EventCreate, codes.SourceUnreadable, "the name of the source topic is empty")
+		}
 		return w.decideRequest(ctx, h, t, fsm.EventCreate, source)
 	})
 }
 
 // Request applies one of the API's seven verbs to a topic, and returns the stored topic. A pause and a resume take effect
-// at once. The other verbs leave a pending status, which [Worker.Work] ends.
+// at once. The other verbs leave a pending status, which [Worker.Work] ends. While the link is paused, all of those but
+// the failover wait, and their topics stay read-only.
 //
 // Request [link.TruncateAndRestore] on the cluster of the former source topic, and every other verb on that of the mirror
-// topic. A restore deletes the records that the mirror topic had not copied when it stopped.
+// topic. A promotion and a failover leave the source topic writable too, so stop its producers yourself. A restore deletes
+// the records that the mirror topic had not copied when it stopped. It has no dry run: to count those records first,
+// subtract the Topic.StopOffsets of the other cluster's [Worker.View] from the ends of your log.
 //
-// Only a reversal and a restore ask the other cluster. The other verbs call nothing but the [Table].
+// A verb that is under way or has ended may be rejected when it is repeated. So after a lost answer, read the topic's status.
+//
+// Only a reversal and a restore ask the other cluster. The other verbs call nothing but the [Database].
 func (w *Worker) Request(ctx context.Context, linkName, topic string, verb link.Verb) (fsm.Topic, error) {
 	return w.update(ctx, linkName, topic, func(h fsm.Half, t fsm.Topic) (fsm.Topic, error) {
 		if !verb.Known() {
@@ -93,7 +101,7 @@ func (w *Worker) decideRequest(ctx context.Context, h fsm.Half, t fsm.Topic, eve
 	return next, err
 }
 
-// Fire loads a topic, applies an event by [fsm.Half.Fire], and stores and returns the result. It calls only the [Table].
+// Fire loads a topic, applies an event by [fsm.Half.Fire], and stores and returns the result. It calls only the [Database].
 // A server needs it for two events, both with an empty observation:
 //
 //   - [fsm.EventAcceptLoss], when an operator accepts that a mirror topic has missed records;
@@ -115,7 +123,7 @@ func (w *Worker) View(ctx context.Context, linkName, topic string, readable, mir
 	return h.View(t, readable, mirroredThis), nil
 }
 
-// Receive answers a call of the other cluster's [Peer].Send, and calls only the [Table]. It returns nil when the effect of
+// Receive answers a call of the other cluster's [Peer].Send, and calls only the [Database]. It returns nil when the effect of
 // the message is stored, or if the message has none, as when it is late. Pass every error on to the sender, which then
 // repeats the message. The error for a message that no Worker sends matches [fsm.ErrRejected].
 func (w *Worker) Receive(ctx context.Context, m Message) error {
@@ -148,21 +156,25 @@ func (w *Worker) Receive(ctx context.Context, m Message) error {
 //
 // Without force, the deletion is rejected while a topic [fsm.MirrorState.NeedsLink]. With force, every topic becomes
 // writable as it is, so both clusters may then accept producers. Offer force to operators: nothing else frees the source
-// topic of a reversal whose other cluster is dead. DeleteLink never calls the other cluster.
+// topic of a reversal whose other cluster is dead. It also frees a topic whose restore waits. DeleteLink never calls the
+// other cluster.
 func (w *Worker) DeleteLink(ctx context.Context, linkName string, force bool) error {
 	return retryConflicts(func() error {
 		h, err := w.loadLink(ctx, linkName)
 		if err != nil {
 			return err
 		}
-		topics, err := w.table.TopicsOf(ctx, linkName)
+		topics, err := w.db.TopicsOf(ctx, linkName)
 		if err != nil {
-			return callError("Table.TopicsOf", err)
+			return callError("Database.TopicsOf", err)
 		}
 
-		isUsed := slices.ContainsFunc(topics, func(t fsm.Topic) bool { return t.State.NeedsLink() })
-		if _, err := h.FireLink(fsm.LinkEvent{Name: fsm.EventDeleteLink}, fsm.LinkObservation{Unused: !isUsed, Force: force}); err != nil {
-			return err
+		inUse := slices.IndexFunc(topics, func(t fsm.Topic) bool { return t.State.NeedsLink() })
+		if _, err := h.FireLink(fsm.LinkEvent{Name: fsm.EventDeleteLink}, fsm.LinkObservation{Unused: inUse < 0, Force: force}); err != nil {
+			if inUse >= 0 {
+				err = fmt.Errorf("topic %q needs the link: %w", topics[inUse].Name, err)
+			}
+			return withMessage(err, "", linkName)
 		}
 
 		var failures []error
@@ -174,7 +186,7 @@ func (w *Worker) DeleteLink(ctx context.Context, linkName string, force bool) er
 		if len(failures) > 0 {
 			return errors.Join(failures...)
 		}
-		return callError("Table.RemoveLink", w.table.RemoveLink(ctx, linkName))
+		return callError("Database.RemoveLink", w.db.RemoveLink(ctx, linkName))
 	})
 }
 
@@ -183,8 +195,8 @@ func (w *Worker) DeleteLink(ctx context.Context, linkName string, force bool) er
 func (w *Worker) release(ctx context.Context, h fsm.Half, t fsm.Topic) error {
 	for t.Link != "" {
 		if t.State.Cause == fsm.LinkDeleted || t.State.Status == fsm.Regular {
-			if _, err := w.brokers.Stop(ctx, t); err != nil {
-				return callError("Brokers.Stop", err)
+			if _, err := w.brokers.StopMirroring(ctx, t); err != nil {
+				return callError("Brokers.StopMirroring", err)
 			}
 		}
 
@@ -214,10 +226,15 @@ func (w *Worker) release(ctx context.Context, h fsm.Half, t fsm.Topic) error {
 //   - [link.TaskRemoteMirrorNotFound]: the other cluster no longer has the topic that the verb needs.
 //   - [link.TaskInvalidRequest]: the other cluster has rejected the reversal, or a loss holds up the promotion.
 //   - [link.TaskConsumerGroupInUse]: a consumer group is active on this cluster.
-//   - [link.TaskInternalError]: a call of the [Brokers] or the [Peer] has failed.
-//   - [link.TaskErrorUnknown]: a fence is not confirmed yet, or a reversal is under way. This is normal for a short time.
+//   - [link.TaskInternalError]: a call of the [Peer], or of the [Brokers] other than Fence, has failed.
+//   - [link.TaskErrorUnknown]: Fence has not succeeded yet, the link is not ACTIVE, or a reversal is simply under way.
+//     Alert if this reason lasts; the error of Work has the cause.
 //
-// With any reason, a pause of the mirror topic gives a reversal up. With one of the first two, a failover withdraws a restore.
+// With any reason, a pause of the mirror topic gives a reversal up. A loss gives it up without a request: the mirror topic
+// is then ACTIVE again, and its Loss is set.
+//
+// A failover withdraws a restore that has one of the first two reasons, or whose link has failed its last probe. That
+// works only in PENDING_SETUP_FOR_RESTORE. In PENDING_RESTORE, the topic is truncated whatever becomes of the other cluster.
 //
 // Work waits as long as your methods do. Give each of them a timeout, so that ctx leaves time to store the reason.
 func (w *Worker) Work(ctx context.Context, topic string) error {
@@ -247,7 +264,7 @@ func (w *Worker) update(ctx context.Context, linkName, topic string, decide func
 			return err
 		}
 		if next, err = decide(h, t); err != nil {
-			return err
+			return withMessage(err, topic, linkName)
 		}
 		return w.saveIfChanged(ctx, t, next)
 	})
@@ -269,28 +286,28 @@ func (w *Worker) load(ctx context.Context, linkName, topic string) (fsm.Half, fs
 }
 
 func (w *Worker) loadLink(ctx context.Context, name string) (fsm.Half, error) {
-	h, err := w.table.LoadLink(ctx, name)
+	h, err := w.db.LoadLink(ctx, name)
 	if err == nil && h.State.Exists() && h.Config.Mode == "" { // the other cluster would take it for a deleted half
 		err = fmt.Errorf("link %q has no Config; set it with fsm.HalfConfigOf", name)
 	}
 	h.Name = name
-	return h, callError("Table.LoadLink", err)
+	return h, callError("Database.LoadLink", err)
 }
 
 func (w *Worker) loadTopic(ctx context.Context, name string) (fsm.Topic, error) {
-	t, err := w.table.LoadTopic(ctx, name)
+	t, err := w.db.LoadTopic(ctx, name)
 	if status := t.State.Status; err == nil && !status.Stored() && status != fsm.Absent && status != fsm.Regular {
 		err = fmt.Errorf("topic %q has the unknown status %q; a topic without a row is fsm.Absent or fsm.Regular", name, status)
 	}
 	t.Name = name
-	return t, callError("Table.LoadTopic", err)
+	return t, callError("Database.LoadTopic", err)
 }
 
 func (w *Worker) saveIfChanged(ctx context.Context, loaded, next fsm.Topic) error {
 	if next.Revision == loaded.Revision {
 		return nil
 	}
-	return callError("Table.SaveTopic", w.table.SaveTopic(ctx, next))
+	return callError("Database.SaveTopic", w.db.SaveTopic(ctx, next))
 }
 
 // askPeer returns an answer of the other cluster, or an error.
@@ -335,9 +352,17 @@ func callError(method string, err error) error {
 	return fmt.Errorf("work: %s: %w", method, err)
 }
 
+// withMessage puts the API's message before a rejection, whose own text names neither the topic nor the link.
+func withMessage(err error, topic, linkName string) error {
+	if rejected, ok := errors.AsType[*fsm.TransitionError](err); ok {
+		return fmt.Errorf("work: %s [%w]", rejected.Message(topic, linkName), err)
+	}
+	return err
+}
+
 func rejection(t fsm.Topic, event fsm.Event, code link.Code, reason string) error {
 	return &fsm.TransitionError{
 		Machine: fsm.Mirror().Name(), State: fsm.State(t.State.Status), Event: event,
-		Code: code, Text: "Topic '{topic}': " + reason + ".", Reasons: []string{reason},
+		Code: code, Text: "Topic '{topic}': " + reason + ".",
 	}
 }

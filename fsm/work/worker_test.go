@@ -32,7 +32,7 @@ func (w *world) wantCode(err error, code link.Code) {
 func TestAWaitingReversalCanBeGivenUp(t *testing.T) {
 	const early, late = link.MirrorPendingSynchronize, link.MirrorPendingStopped
 	deleteDuringSync := func(w *world, isCreatedAgain bool) {
-		w.before("west.Sync", func() {
+		w.before("west.SyncMetadata", func() {
 			half := w.east.half
 			w.must(w.east.deleteLink(true))
 			if isCreatedAgain {
@@ -49,9 +49,9 @@ func TestAWaitingReversalCanBeGivenUp(t *testing.T) {
 		"no answers":                  {func(w *world) { w.fail("View", errInjected) }, early, link.TaskInternalError},
 		"empty answers":               {func(w *world) { w.fail("View", nil) }, early, link.TaskInternalError},
 		"never caught up":             {func(w *world) { w.fail("Fetch", nil) }, early, link.TaskErrorUnknown},
-		"failing sync":                {func(w *world) { w.fail("Sync", errInjected) }, late, link.TaskInternalError},
+		"failing sync":                {func(w *world) { w.fail("SyncMetadata", errInjected) }, late, link.TaskInternalError},
 		"no ends":                     {func(w *world) { w.fail("Describe", nil) }, late, link.TaskInternalError},
-		"group joins during the sync": {func(w *world) { w.before("west.Sync", func() { w.west.isGroupActive = true }) }, late, link.TaskConsumerGroupInUse},
+		"group joins during the sync": {func(w *world) { w.before("west.SyncMetadata", func() { w.west.isGroupActive = true }) }, late, link.TaskConsumerGroupInUse},
 		"one-way half":                {func(w *world) { w.east.half.Config.Mode = link.ModeSource }, early, link.TaskInvalidRequest},
 		"half deleted":                {func(w *world) { deleteDuringSync(w, false) }, early, link.TaskRemoteLinkNotFound},
 		"half created again":          {func(w *world) { deleteDuringSync(w, true) }, early, link.TaskInvalidRequest},
@@ -90,8 +90,38 @@ func TestAPromotionSyncsOnlyWhenCaughtUpAndIdle(t *testing.T) {
 	w.intercept, w.isQuiet, w.west.isGroupActive = nil, true, true
 	w.rest()
 	w.west.wantWaiting(link.MirrorPendingStopped, link.TaskConsumerGroupInUse)
-	if slices.Contains(w.calls, "west.Sync") {
+	if slices.Contains(w.calls, "west.SyncMetadata") {
 		w.fatalf("the last sync has come too early")
+	}
+}
+
+func TestAVerbSaysThatItWaitsForAPausedLink(t *testing.T) {
+	for verb, c := range map[link.Verb]*cluster{
+		link.Promote: mirroring(t).west, link.ReverseAndStart: mirroring(t).west, link.TruncateAndRestore: failedOver(t).east,
+	} {
+		c.half.State.Paused = true
+		c.world.must(c.request(verb))
+		if err := c.work(); err == nil || err.Error() != "the link is PAUSED" || c.state().Transition != link.TaskErrorUnknown {
+			t.Errorf("%s waits with %v and the reason %q, want the paused link and UNKNOWN", verb, err, c.state().Transition)
+		}
+	}
+}
+
+func TestRejectionsNameTheirCause(t *testing.T) {
+	alone, restoring := mirroring(t), failedOver(t)
+	alone.must(alone.east.deleteLink(false))
+	restoring.must(restoring.east.request(link.TruncateAndRestore))
+
+	for want, err := range map[string]error{
+		"The other cluster has no link 'dr'":    alone.west.request(link.ReverseAndStart),
+		`topic "orders" needs the link`:         alone.west.deleteLink(false),
+		"the name of the source topic is empty": alone.create("").request(),
+		"request the restore on the other one":  failedOver(t).west.request(link.TruncateAndRestore),
+		"once a probe of the link has failed":   restoring.east.request(link.Failover),
+	} {
+		if !errors.Is(err, fsm.ErrRejected) || !strings.Contains(err.Error(), want) {
+			t.Errorf("the error is %v, want a rejection with %q", err, want)
+		}
 	}
 }
 
@@ -152,7 +182,7 @@ func TestARestoreOfMorePartitionsIsRejected(t *testing.T) {
 	w.wantCode(w.east.request(link.TruncateAndRestore), "incomplete-report")
 }
 
-func TestLocalVerbsCallOnlyTheTable(t *testing.T) {
+func TestLocalVerbsCallOnlyTheDatabase(t *testing.T) {
 	w := mirroring(t)
 	w.calls = nil
 	for _, verb := range []link.Verb{link.Pause, link.Resume, link.Promote, link.Failover} {
@@ -218,9 +248,9 @@ func TestDeleteLinkMissesNoNewTopic(t *testing.T) {
 func TestAForcedDeletionFreesEveryTopicWhileTheBrokersFail(t *testing.T) {
 	w := mirroring(t)
 	w.play(w.create("invoices"))
-	w.fail("Stop", errInjected)
+	w.fail("StopMirroring", errInjected)
 	if err := w.west.deleteLink(true); !errors.Is(err, errInjected) || !w.west.produce() || !w.west.half.State.Exists() {
-		w.fatalf("the error is %v, want that of Stop, a writable topic, and a link for the next attempt", err)
+		w.fatalf("the error is %v, want that of StopMirroring, a writable topic, and a link for the next attempt", err)
 	}
 }
 
@@ -275,7 +305,7 @@ func TestKindsOfLosses(t *testing.T) {
 	}
 }
 
-func TestMistakesOfATableAreNamed(t *testing.T) {
+func TestMistakesOfADatabaseAreNamed(t *testing.T) {
 	for want, damage := range map[string]func(*cluster){
 		"a topic without a row is fsm.Absent": func(c *cluster) { c.topics[orders] = fsm.Topic{} },
 		"has no Config":                       func(c *cluster) { c.half.Config = fsm.HalfConfig{} },

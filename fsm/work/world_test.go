@@ -57,7 +57,7 @@ type cluster struct {
 	start    int // retention has removed the records before it
 	// cached is the last writable row. The broker never learns of a read-only one, so only the log's revision stops it.
 	cached            fsm.Topic
-	synced            int // the length of the log at the last Sync
+	synced            int // the length of the log at the last SyncMetadata
 	isSlow            bool
 	isGroupActive     bool
 	hasExtraPartition bool
@@ -342,8 +342,8 @@ func (c *cluster) Fetch(ctx context.Context, t fsm.Topic) (caughtUp bool, loss l
 	return caughtUp, loss, err
 }
 
-func (c *cluster) Sync(ctx context.Context, t fsm.Topic) error {
-	return c.callLog(ctx, "Sync", t, func() { c.synced = len(c.records) })
+func (c *cluster) SyncMetadata(ctx context.Context, t fsm.Topic) error {
+	return c.callLog(ctx, "SyncMetadata", t, func() { c.synced = len(c.records) })
 }
 
 func (c *cluster) Describe(ctx context.Context, t fsm.Topic) (ends []int64, groupsIdle bool, _ error) {
@@ -351,8 +351,8 @@ func (c *cluster) Describe(ctx context.Context, t fsm.Topic) (ends []int64, grou
 	return ends, groupsIdle, err
 }
 
-func (c *cluster) Stop(ctx context.Context, t fsm.Topic) (ends []int64, _ error) {
-	err := c.callLog(ctx, "Stop", t, func() { ends = c.ends() })
+func (c *cluster) StopMirroring(ctx context.Context, t fsm.Topic) (ends []int64, _ error) {
+	err := c.callLog(ctx, "StopMirroring", t, func() { ends = c.ends() })
 	return ends, err
 }
 

@@ -82,7 +82,7 @@ func (b *Broker) Truncate(_ context.Context, t fsm.Topic, offsets []int64) error
 
 // A single broker without consumer groups and topic configs only has to note the revision in the other methods.
 
-func (b *Broker) Sync(_ context.Context, t fsm.Topic) error {
+func (b *Broker) SyncMetadata(_ context.Context, t fsm.Topic) error {
 	_, err := b.change(t, unchanged)
 	return err
 }
@@ -92,7 +92,9 @@ func (b *Broker) Describe(_ context.Context, t fsm.Topic) (ends []int64, groupsI
 	return ends, true, err
 }
 
-func (b *Broker) Stop(_ context.Context, t fsm.Topic) ([]int64, error) { return b.change(t, unchanged) }
+func (b *Broker) StopMirroring(_ context.Context, t fsm.Topic) ([]int64, error) {
+	return b.change(t, unchanged)
+}
 
 func (b *Broker) Fence(_ context.Context, t fsm.Topic) error {
 	_, err := b.change(t, unchanged)

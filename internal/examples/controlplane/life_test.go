@@ -16,8 +16,8 @@ import (
 )
 
 // reverse is the README's example.
-func reverse(ctx context.Context, table work.Table, brokers work.Brokers, peer work.Peer) error {
-	worker := work.New(table, brokers, peer) // your database, your log, and your transport
+func reverse(ctx context.Context, db work.Database, brokers work.Brokers, peer work.Peer) error {
+	worker := work.New(db, brokers, peer) // your database, your log, and your transport
 
 	// In the handler of your API:
 	if _, err := worker.Request(ctx, "dr", "orders", link.ReverseAndStart); err != nil {

@@ -8,7 +8,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/fsm/work"
 )
 
-// Table stands for your database, and its lock for a transaction. It implements work.Table. The rows can be stored as JSON.
+// Table stands for your database, and its lock for a transaction. It implements work.Database. The rows can be stored as JSON.
 type Table struct {
 	mu     sync.Mutex
 	Links  map[string]LinkRow

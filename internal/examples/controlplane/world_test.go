@@ -227,13 +227,13 @@ func (s *side) Truncate(_ context.Context, _ fsm.Topic, offsets []int64) error {
 	return nil
 }
 
-func (s *side) Sync(context.Context, fsm.Topic) error { return nil }
+func (s *side) SyncMetadata(context.Context, fsm.Topic) error { return nil }
 
 func (s *side) Describe(context.Context, fsm.Topic) ([]int64, bool, error) {
 	return s.ends(), true, nil
 }
 
-func (s *side) Stop(context.Context, fsm.Topic) ([]int64, error) { return s.ends(), nil }
+func (s *side) StopMirroring(context.Context, fsm.Topic) ([]int64, error) { return s.ends(), nil }
 
 func (s *side) ends() []int64 { return []int64{int64(len(s.log))} }
 
