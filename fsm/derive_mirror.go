@@ -2,9 +2,13 @@ package fsm
 
 import "github.com/clusterlink-go/clusterlink/link"
 
-// Observation is what the caller knows about a topic when an event arrives, apart from its stored state. Set what you
-// have found out: the zero value of each field except EndOffsets and Loss is the cautious answer, under which an event
-// that depends on it is rejected.
+// Observation is what you have found out about a topic when an event arrives, apart from the topic's stored state. Set the
+// fields that name your event. For example, the end of a promotion, [EventDrained], needs:
+//
+//	fsm.Observation{CaughtUp: true, Synced: true, GroupsIdle: true}
+//
+// Most fields are safe to omit: an event that needs an unset field is rejected. If you call [DeriveMirrorEvent] yourself,
+// two fields are dangerous to omit: Loss and EndOffsets. [Half.Fire] guards against both omissions.
 type Observation struct {
 	_ struct{}
 
@@ -13,7 +17,8 @@ type Observation struct {
 	// Peer is the answer of the other cluster. [EventCreate], the two reversals, [EventTruncateAndRestore],
 	// [EventPeerFenced] and [EventOffsetsAgreed] need it. Ask after you have read the state of the topic.
 	Peer PeerView
-	// CaughtUp is for [EventSynchronized] and [EventDrained]: the log ends where the source's did after the duty began.
+	// CaughtUp is for [EventSynchronized] and [EventDrained]: the log has reached the source's end offsets. Read those
+	// offsets after the duty has begun.
 	CaughtUp bool
 	// Synced is for [EventDrained]: the topic configs and consumer offsets were copied after the last record.
 	Synced bool
@@ -23,13 +28,15 @@ type Observation struct {
 	// PrefixOfPeer is for [EventPeerStopped]: the peer's log has every record of this log, at the same offset. It
 	// matters only if the peer has stopped in another way than by the reverse.
 	PrefixOfPeer bool
-	// Diverged is for [EventFailover] during a restore: the logs differ below the cut, so the restore can't go on.
+	// Diverged is for [EventFailover] during a restore: the logs differ below the offsets to truncate to, so the restore
+	// can't continue.
 	Diverged bool
-	// EndOffsets are for [EventTruncateAndRestore]: the ends of this topic's log, negative where unknown. Without them, a
-	// restore is accepted although the topic is [WrittenAgain].
+	// EndOffsets are for [EventTruncateAndRestore]: the end offsets of this topic's log, negative where unknown. They show
+	// whether producers have written since a restore was withdrawn ([WrittenAgain]). Without them, [StepMirror] accepts
+	// a second restore, which removes those records.
 	EndOffsets []int64
-	// Loss is the kind of the worst loss of the mirror topic, for every event. Its zero value holds up nothing: it means
-	// that no loss is known. [MirrorState] does not remember a loss, so store it beside the state.
+	// Loss is for every event: the kind of the mirror topic's worst loss. The zero value means that no loss is known, and
+	// blocks no verb. [MirrorState] does not contain the loss, so store it beside the state, as [Topic] does.
 	//
 	// If a fetch skips records that the source has removed, store [link.LossProved] before you append past the gap: after a
 	// crash, no fetch would show the gap again. Records that the source removed before the first copy are no loss. Change
@@ -38,24 +45,25 @@ type Observation struct {
 	Loss link.LossKind
 }
 
-// PeerView is the answer of the other cluster about the source of a topic. The zero value means that there is no answer.
+// PeerView is the other cluster's answer about the source of a topic. The other cluster gets the answer from [Half.View],
+// and you pass it as [Observation].Peer. The zero value means that there is no answer.
 type PeerView struct {
 	_ struct{}
 
-	// Answered is set if the other cluster has answered just now. Without it, only Half counts.
+	// Answered is set if the other cluster has answered just now. If it is not set, all fields but Half are ignored.
 	Answered bool
 	// Half is the other half of this link, and zero if that cluster has none.
 	Half HalfConfig
-	// Topic is the stored state of the topic there under this link. Its status is [Regular] for an ordinary topic,
+	// Topic is the stored state of the other cluster's topic. Its status is [Regular] for an ordinary topic,
 	// [Absent] for none, and empty for a topic that belongs to another link.
 	Topic MirrorState
 	// Readable is for [EventCreate]: the credentials of the link may read the topic.
 	Readable bool
-	// MirrorsAnother is for [EventCreate], if the topic there is a mirror topic itself: its source is not the topic
-	// that is being created, so the two form a chain and no cycle.
+	// MirrorsAnother is for [EventCreate]: the other cluster's topic is itself a mirror topic, but not of the topic that is
+	// being created. The topics then form a chain, and not a cycle.
 	MirrorsAnother bool
-	// MirroredThis is for a restore: until it stopped, the topic there mirrored this very topic, and not a deleted one
-	// of the same name.
+	// MirroredThis is for a restore: until it stopped, the other cluster's topic mirrored the topic that this cluster has
+	// now, and not a deleted topic of the same name.
 	MirroredThis bool
 }
 

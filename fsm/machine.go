@@ -67,16 +67,15 @@ func (c *cell) looplabName(to State) string {
 	return string(c.event) + "/" + string(to)
 }
 
-// Machine is one instance of a [Table] with a current state and hooks. The table
-// decides about an event; a machine of looplab/fsm, which is built from the table once,
-// has the state and calls the hooks. A Machine is safe for concurrent use and handles one
-// event at a time. It needs some kilobytes; without hooks, the step functions do the same
-// faster and with less memory.
+// Machine keeps one state in memory, and calls [Hooks] around each transition. Create it from a stored state with
+// [NewMirrorMachine], [NewLinkMachine] or [NewTaskMachine]. It then keeps the whole state, as [StepMirror], [StepLink] and
+// [StepTask] return it. If you need no hooks, use [Half]: it is faster, and a Machine needs some kilobytes.
 //
-// A Machine of [Mirror], [Link] or [Task] keeps the whole state, as [StepMirror], [StepLink] and
-// [StepTask] return it. [NewMirrorMachine], [NewLinkMachine] and [NewTaskMachine] create one from a
-// stored state, and [NewMachine] one of any table from the name of a state. A table that has all states and
-// events of one of the three counts as that one: see [Table.Extend] and [NewMirrorMachineBy].
+// A Machine is safe for concurrent use, and handles one event at a time. Its [Table] decides whether an event is accepted,
+// and looplab/fsm calls the hooks.
+//
+// [NewMachine] creates a Machine for any table, from the name of a state. A table of your own that has all states and
+// events of [Mirror], [Link] or [Task] is treated like that table: see [Table.Extend] and [NewMirrorMachineBy].
 type Machine struct {
 	table *Table
 	// base is [Table.base].

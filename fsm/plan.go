@@ -52,16 +52,14 @@ type TopicPair struct {
 	LocalLink, PeerLink HalfState
 }
 
-// Conditions are facts that a plan can't change. The zero Conditions are the most
-// favourable ones: a bidirectional link without a prefix, a reachable other cluster,
-// and operators with all permissions. So a plan may delete a topic with its records, unless you set NoDeletion.
+// Conditions tell [Plan] what your link can do, and which steps you allow. The zero Conditions allow everything: they
+// describe a bidirectional link without a prefix, a reachable other cluster, and operators with all permissions. So a plan
+// may delete a topic with its records, unless you set NoDeletion.
 type Conditions struct {
 	Policy Policy
-	// Never are facts that can't become true, on either side. Without
-	// [PeerReachable] nothing can be read from the other cluster and no message
-	// arrives. Without [Bidirectional] only one side hosts mirrors: the local one,
-	// unless Always has [SourceHalf]. With [Prefixed] in Always the same is true of
-	// the mirrors of one name.
+	// Never are facts that can't become true on either cluster. With [PeerReachable] in Never, the other cluster can't be
+	// read, and no message arrives. With [Bidirectional] in Never, only one cluster can have the mirror topic: the local
+	// cluster, or the other cluster if Always has [SourceHalf]. [Prefixed] in Always restricts the plan in the same way.
 	Never Facts
 	// Always are facts that can't become false: [Prefixed], [GroupActive],
 	// [SourceHalf], and [WrittenAgain], which counts only for a topic that has withdrawn its restore.

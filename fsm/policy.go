@@ -19,8 +19,9 @@ const (
 	MidReverseUnchecked
 )
 
-// Policy decides cases that are undocumented, and what the machine demands of a host. Begin with [SafePolicy], on both
-// clusters. It is a comparable value.
+// Policy selects the behaviour where the documentation of cluster links is silent, and says which reports a host must
+// make. [Half] always uses [SafePolicy]. If you pass a Policy yourself, begin with SafePolicy on both clusters. It is a
+// comparable value.
 //
 // The zero Policy is for models and fakes in which a status takes effect at once. It does not wait for fences, so with
 // real brokers a reversal or a restore can lose an acknowledged record. It also accepts reports without offsets.

@@ -43,7 +43,7 @@ func nameOf[T ~uint8](n T, names ...string) string {
 	return strconv.Itoa(int(n))
 }
 
-// Underway is the verb that put a topic into its pending status. During a reverse
+// Underway is the verb that put a topic into its pending status. During a reversal
 // both halves have it. The zero value means that no verb is under way.
 type Underway uint8
 
@@ -64,39 +64,41 @@ func (u Underway) String() string {
 
 func (u Underway) reversing() bool { return u == ReversingToStart || u == ReversingToPause }
 
-// MirrorState is all that is stored about one topic's lifecycle under a link. Steps
-// return a new value and never change their argument. The zero MirrorState is invalid:
-// a topic that does not exist has the Status [Absent]. One that was deleted keeps
-// Sequence and Attempt as well, as long as a message from its time may still arrive. No event creates an
-// ordinary topic: change the Status from Absent to [Regular], and keep those numbers.
+// MirrorState is the stored state of one topic under a link. Most programs read only Status, Error and Transition. Store
+// the other fields too, because reversals and restores depend on them. A step returns a new value, and never changes its
+// argument.
+//
+// The zero MirrorState is invalid: a topic that does not exist has the Status [Absent]. Keep the Sequence and the Attempt
+// of a deleted topic as long as a message about that topic may still arrive. No event creates an ordinary topic: change the
+// Status from Absent to [Regular], and keep both numbers.
 type MirrorState struct {
 	// Status is a stored status of the API, [Absent] or [Regular].
 	Status link.MirrorStatus
 	// Error is the reason why the topic is FAILED; it is empty in other statuses, except during the
 	// failover of a topic that is [MirrorState.Interrupted].
 	Error link.MirrorError
-	// Transition is the reason why a pending status does not advance; it is empty if it
-	// does. A FAILED topic has one only if it is [MirrorState.Interrupted].
+	// Transition is the error that keeps a pending status from advancing, or empty. A FAILED topic has a Transition only
+	// if it is [MirrorState.Interrupted].
 	Transition link.TaskErrorCode
-	// StopOffsets are, one a partition, the log end offsets of the last stop while the
-	// status is STOPPED, and the offsets to truncate to while it is PENDING_RESTORE.
+	// StopOffsets has one offset for each partition. In STOPPED, these are the log's end offsets at the stop. In
+	// PENDING_RESTORE, they are the offsets to truncate to.
 	// Copies of the state share the slice, so it must not be modified.
 	StopOffsets []int64
-	// Sequence numbers the topic's stops over both halves. The number of a stop is
-	// greater than all earlier ones on both halves; a mirror topic gets the number of
-	// its source. If both halves are stopped, the one with the greater number has the
-	// valid data, unless the other has withdrawn a restore: its stop has the number 0.
+	// Sequence tells which cluster's topic stopped last. A topic that stops gets a number above all earlier numbers of both
+	// clusters, and a mirror topic inherits the number of its source. If both topics are STOPPED, the topic with the greater
+	// number has the valid data. The exception is a topic whose restore was withdrawn: it has the number 0, although it may
+	// have the newest records.
 	Sequence uint32
-	// Attempt is the number that the latest reverse announced for its stop, on both
-	// halves. It is never used again, even if the reverse is aborted, so that late
-	// messages are recognised. A restore sets it to the number of the peer's stop.
+	// Attempt identifies the latest reversal on both clusters, and becomes the Sequence when that reversal ends. No number is
+	// used twice, even after an aborted reversal, so late messages are recognised. A restore sets Attempt to the Sequence of
+	// the peer's topic.
 	Attempt uint32
 	// Unfenced is set from the beginning of a fence until the host reports [EventFenced], if
 	// the [Policy] awaits that.
 	Unfenced bool
-	// PeerFenced is set during a reverse when the peer's topic is read-only.
+	// PeerFenced is set during a reversal when the peer's topic is read-only.
 	PeerFenced bool
-	// PeerWaits is set from the beginning of a reverse until the peer has acknowledged
+	// PeerWaits is set from the beginning of a reversal until the peer has acknowledged
 	// how it ended: until then its topic may be read-only.
 	PeerWaits bool
 	// Verb is the verb under way while the status is pending.

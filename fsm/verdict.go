@@ -17,9 +17,9 @@ var ErrRejected = errors.New("fsm: event rejected")
 // the facts that caused it. The zero Verdict is invalid. It is a comparable value.
 type Verdict struct {
 	Outcome
-	// Missing are the facts that would have to be true, InTheWay the facts that would
-	// have to be false. They have no fact that matters only to another verb than the one under way, and
-	// are empty if the state alone rejects the event.
+	// Missing are the facts that would have to be true for the event to be accepted, and InTheWay are the facts that would
+	// have to be false. Both are empty if the state alone rejects the event. While a verb is under way, both omit the facts
+	// that matter only for other verbs.
 	Missing, InTheWay Facts
 }
 
@@ -74,8 +74,8 @@ func Cite(outcomes []Outcome, meant func(*Outcome) bool) string {
 	return strings.Join(list, " or ")
 }
 
-// TransitionError reports that an event is not allowed in a state. It matches
-// [ErrRejected]. Its slices belong to the caller.
+// TransitionError reports that an event was rejected. Find it with errors.As, and then compare its Code, or call
+// [TransitionError.Answer] for the response of the API. It matches [ErrRejected]. Its slices belong to the caller.
 type TransitionError struct {
 	Machine string
 	State   State
