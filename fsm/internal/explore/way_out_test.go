@@ -163,7 +163,7 @@ func describeWay(way []explore.Request, cost explore.Cost) string {
 	if isForced(way) {
 		costs = append(costs, "all mirror topics of the half stop")
 	}
-	return cmp.Or(strings.Join(requests, ", then "), "none") + " | " + cmp.Or(strings.Join(costs, "; "), "nothing")
+	return cmp.Or(strings.Join(requests, ", then "), "none needed") + " | " + cmp.Or(strings.Join(costs, "; "), "nothing")
 }
 
 // TestWaysOut finds, for each situation, requests that end every outage in it. It writes the table in STATES.md.

@@ -48,9 +48,9 @@ PAUSED or FAILED needs only a failover.
 %s
 
 - **Status** is the stored one, on the surviving cluster. A cluster that is cut off counts as dead.
-- **None:** the topic becomes writable by itself. If only a fence is stuck, the writable topic may be the other one, also
-  after the pause.
-- **Wait:** a restore that has begun to cut ends without the other cluster. Its cut records are gone. No request in the table
+- **None needed:** a topic becomes writable without a request.
+- **Fence never confirmed:** the topic that becomes writable may be the other cluster's, with or without a pause.
+- **Wait:** a restore that has begun to truncate ends without the other cluster. The truncated records are gone. No request in the table
   removes a record.
 - **Records left behind:** the writable topic may lack records that the other cluster has acknowledged.
 - **Two writers:** both topics may be writable, at the latest when the other cluster is back. [Compare them, and keep

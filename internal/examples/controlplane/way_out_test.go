@@ -209,7 +209,7 @@ func (s *side) follow(request string) error {
 	}
 
 	switch request {
-	case "none", "wait":
+	case "none needed", "wait":
 		return nil
 	case "delete the link with force":
 		s.owed = 0
