@@ -199,7 +199,7 @@ func TestOffsetsOfABusyTopicStayFresh(t *testing.T) {
 	}
 }
 
-// The figures of this test and the next are limits in DESIGN.md.
+// The figures of this test and the next are limits in LIMITS.md.
 func TestABacklogThatFillsTheDisk(t *testing.T) {
 	testsize.NeedsFull(t)
 	for name, c := range map[string]struct {
