@@ -70,7 +70,10 @@ func (s *script) save(of slot) {
 	delete(s.hiddenBy, of)
 }
 
-func (b *branch) changes(of slot) bool { _, has := b.before[of]; return has }
+func (b *branch) changes(of slot) bool {
+	_, has := b.before[of]
+	return has
+}
 
 // use records that the current command depends on a slot, if it is in a function that has not set the slot.
 func (s *script) use(of slot) {
@@ -95,11 +98,14 @@ func (s *script) change(of slot) {
 
 func (s *script) enter(list ...*branch) {
 	for _, b := range list {
-		b.before, b.after, b.isCertain = map[slot]slotState{}, s.pending, b.function != "" && s.isCalled[b.function]
+		b.isCertain = b.function != "" && s.isCalled[b.function]
+		b.before = map[slot]slotState{}
+		b.after = s.pending
 		if b.after == nil {
 			b.after = map[slot]slotState{}
 		}
-		s.entered, s.pending = append(s.entered, new(*b)), nil // an instance enters it again
+		s.pending = nil
+		s.entered = append(s.entered, new(*b)) // a copy, because an instance enters it again
 	}
 }
 
@@ -161,7 +167,10 @@ func (s *script) leaveAfter(cmd *shellCommand, depth int) {
 
 const toolName = `(?:^|[\s/("'])(?:confluent|ccloud|curl|kafka-[a-z-]+)(?:\.\w+)?["']?`
 
-var leadsToLinks, endsWithTool = regexp.MustCompile(toolName + `(?:[\s)]|$)|[?&]link_name=`), regexp.MustCompile(toolName + `\s*\)?$`)
+var (
+	leadsToLinks = regexp.MustCompile(toolName + `(?:[\s)]|$)|[?&]link_name=`)
+	endsWithTool = regexp.MustCompile(toolName + `\s*\)?$`)
+)
 
 // unknownCommand returns what is left of a slot that a branch sets to a value. That is nil, unless it is a variable with
 // a tool or the address of a link: the command that uses it is still found, with unknown arguments.

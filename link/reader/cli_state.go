@@ -73,7 +73,13 @@ func withoutAssignments(words []*document.Fragment) []*document.Fragment {
 }
 
 // name returns the first word of a command that is no assignment, empty if there is none.
-func (cmd *shellCommand) name() string { return cmp.Or(withoutAssignments(cmd.words)...).String() }
+func (cmd *shellCommand) name() string {
+	words := withoutAssignments(cmd.words)
+	if len(words) == 0 {
+		return ""
+	}
+	return words[0].String()
+}
 
 // flagsWithValue has the letters of the flags that take a value other than a name, for the builtins that read into variables.
 var flagsWithValue = map[string]string{"read": "dinNptu", "mapfile": "dnOsuCc", "readarray": "dnOsuCc"}
@@ -165,7 +171,12 @@ func (s *script) survey(commands []*shellCommand) {
 		}
 	}
 
-	reached := slices.DeleteFunc(slices.Clone(commands), func(cmd *shellCommand) bool { return cmd.runsLater })
+	var reached []*shellCommand
+	for _, cmd := range commands {
+		if !cmd.runsLater {
+			reached = append(reached, cmd)
+		}
+	}
 	for i := 0; i < len(reached); i++ {
 		if name := reached[i].name(); !reached[i].isConditional && !s.alwaysRuns[name] {
 			s.alwaysRuns[name] = true

@@ -101,9 +101,12 @@ var localSource = regexp.MustCompile(`\bsource\s*=\s*"\.\.?/`)
 
 func (w *workspace) read() {
 	dirs := slices.Sorted(maps.Keys(w.inDir))
-	roots := slices.DeleteFunc(slices.Clone(dirs), func(dir string) bool {
-		return !slices.ContainsFunc(w.inDir[dir], func(name string) bool { return localSource.Match(w.texts[name]) })
-	})
+	var roots []string
+	for _, dir := range dirs {
+		if slices.ContainsFunc(w.inDir[dir], func(name string) bool { return localSource.Match(w.texts[name]) }) {
+			roots = append(roots, dir)
+		}
+	}
 
 	called := map[string]bool{}
 	for _, dir := range roots {

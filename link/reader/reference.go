@@ -109,13 +109,25 @@ func (d *dollars) add(list ...dollar) { d.found = append(d.found, list...) }
 // addSubstituted records the variables that envsubst replaces in a text: all, or those in its arguments.
 func (d *dollars) addSubstituted(text *document.Fragment, args []*document.Fragment) {
 	listed := map[string]bool{}
-	for _, t := range append(slices.Clip(args), cmp.Or(text, &document.Fragment{})) {
-		for _, f := range plainDollars(t) {
-			name := variableOf(&document.Fragment{Text: []byte(f.text)})
-			listed[name] = listed[name] || t != text || len(args) == 0
-			if listed[name] && variables.MatchString(f.text) {
-				d.add(dollar{f.text, f.at, fromShell})
-			}
+	nameOf := func(f dollar) string { return variableOf(&document.Fragment{Text: []byte(f.text)}) }
+	record := func(f dollar) {
+		if variables.MatchString(f.text) {
+			d.add(dollar{f.text, f.at, fromShell})
+		}
+	}
+
+	for _, arg := range args {
+		for _, f := range plainDollars(arg) {
+			listed[nameOf(f)] = true
+			record(f)
+		}
+	}
+	if text == nil {
+		return
+	}
+	for _, f := range plainDollars(text) {
+		if len(args) == 0 || listed[nameOf(f)] {
+			record(f)
 		}
 	}
 }

@@ -189,7 +189,10 @@ func (w *moduleWriter) definition(index int, report *lossReport) []byte {
 	l.attribute("link_mode", l.value(string(r.Mode()), false))
 	l.attribute("connection_mode", l.value(string(r.ConnectionMode()), false))
 
-	side := cmp.Or(sides[r.Mode()], sides[link.ModeDestination])
+	side, known := sides[r.Mode()]
+	if !known {
+		side = sides[link.ModeDestination]
+	}
 	l.remoteCluster(side.remote)
 	l.localCluster(side.local)
 	l.configs()

@@ -403,8 +403,11 @@ func (x *examiner) lags() {
 		if most == 0 && !unknown || d.MirrorStatus == link.MirrorStopped {
 			continue
 		}
-		f := cmp.Or(byLink[d.LinkName], &far{})
-		byLink[d.LinkName] = f
+		f := byLink[d.LinkName]
+		if f == nil {
+			f = &far{}
+			byLink[d.LinkName] = f
+		}
 		if unknown {
 			f.unknown = append(f.unknown, d.MirrorTopicName)
 		}

@@ -20,10 +20,10 @@ func Effects(steps []Step) []string {
 func effects(all []*group) (lines []string) {
 	var restores, reversals []string
 	for _, peer := range []bool{false, true} {
-		if some := requestsOn(all, peer, (*Step).isRestore); len(some) > 0 {
+		if some := requestsOn(all, peer, (*Step).isRestore); some != nil {
 			restores = append(restores, effectsOfRestore(clustersOf(some))...)
 		}
-		if some := requestsOn(all, peer, (*Step).isReversal); len(some) > 0 {
+		if some := requestsOn(all, peer, (*Step).isReversal); some != nil {
 			mirror, source := clustersOf(some)
 			reversals = append(reversals, effectsOfReversal(mirror, source, &some[0].Step)...)
 		}
@@ -65,8 +65,13 @@ func (s *Step) isRestore() bool {
 }
 
 // requestsOn returns the groups of one kind for the other cluster if peer is set, and else for the listed one.
-func requestsOn(all []*group, peer bool, isOfKind func(*Step) bool) []*group {
-	return slices.DeleteFunc(slices.Clone(all), func(g *group) bool { return g.Peer != peer || !isOfKind(&g.Step) })
+func requestsOn(all []*group, peer bool, isOfKind func(*Step) bool) (some []*group) {
+	for _, g := range all {
+		if g.Peer == peer && isOfKind(&g.Step) {
+			some = append(some, g)
+		}
+	}
+	return some
 }
 
 // clustersOf names the cluster that gets the requests of a result of requestsOn, and the one at the far end of their links.

@@ -360,5 +360,10 @@ func hasNoSecret(text string) bool {
 			return false
 		}
 	}
-	return !slices.ContainsFunc(authority.FindAllStringSubmatch(text, -1), func(m []string) bool { return !host.MatchString(m[1]) })
+	for _, m := range authority.FindAllStringSubmatch(text, -1) {
+		if !host.MatchString(m[1]) {
+			return false
+		}
+	}
+	return true
 }
