@@ -217,8 +217,11 @@ func (p *planner) reportUncompared(item *reader.Item, d *validate.Difference, ch
 		}
 	}
 	isMisread := func(problem validate.Problem) bool { return problem.Key == "" }
-	if item.Unknown() == "*" || slices.ContainsFunc(d.Invalid, isMisread) {
-		p.add(codeUnresolved, validate.SeverityInfo, item.Name, "", "a part of the definition was not read, so it is not compared", "Run linkctl check to see which part.")
+	switch {
+	case slices.ContainsFunc(d.Invalid, isMisread):
+		p.add(codeUnresolved, validate.SeverityInfo, item.Name, "", "a part of the definition is invalid, so that part is not compared", "Run linkctl check to see which part.")
+	case item.Context().Excerpt:
+		p.add(codeUnresolved, validate.SeverityInfo, item.Name, "", "the definition may be only a part of the real one, so only the configs that it has are compared", "")
 	}
 }
 
@@ -409,7 +412,7 @@ func (p *planner) checkCreation(item *reader.Item) bool {
 	mode, _ := item.Request.Value("link.mode")
 	if item.Unknown() == "*" || text.Templated(mode) {
 		p.add(codeUnresolved, validate.SeverityError, item.Name, "", "the link is not created: a part of its definition was not read, or its mode is an expression",
-			"Run linkctl check to see which part. "+cureUnresolved)
+			cureUnread)
 		return false
 	}
 
@@ -433,6 +436,11 @@ func (p *planner) checkCreation(item *reader.Item) bool {
 
 // checkMirrorSettings reports whether a mirror topic can be created as it is defined, and adds findings if not.
 func (p *planner) checkMirrorSettings(m *mirror) bool {
+	if p.partlyRead[m.link] {
+		p.add(codeUnresolved, validate.SeverityError, m.link, m.topic,
+			"the mirror topic is not created: its name and its first record depend on the configs of its link, which were not all read", cureUnread)
+		return false
+	}
 	if name := p.creationWaitsFor[m.link]; name != "" {
 		p.add(codeUnresolved, validate.SeverityError, m.link, m.topic, "the mirror topic is not created: it depends on "+name+" of its link, which does not get its wanted value",
 			"Correct that config in the definition of the link.")

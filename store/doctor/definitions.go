@@ -29,6 +29,8 @@ type definitions struct {
 	mirrors []*wantedMirror
 	// unnamed is set if there is also a link whose name is unknown.
 	unnamed bool
+	// unnamedIsPartlyRead is set if the configs of such a link were not all read.
+	unnamedIsPartlyRead bool
 }
 
 // wantedMirror is a mirror topic as a file defines it.
@@ -94,12 +96,22 @@ func (p *planner) readLink(d *definitions, item *reader.Item) {
 	switch {
 	case item.ValidateOnly:
 		return
+	case item.Name == "" && isPartlyRead(item):
+		d.unnamed = true
+		d.unnamedIsPartlyRead = true
+		severity := validate.SeverityError
+		if len(p.options.Links) > 0 { // it may be a link that is not selected
+			severity = validate.SeverityWarning
+		}
+		p.add(codeWhichLink, severity, "", "", "a definition in "+item.File+" is not compared: a part of it was not read, and the rest does not name its link", cureUnread)
+		return
 	case item.Name == "":
 		d.unnamed = true
 		p.add(codeWhichLink, validate.SeverityWarning, "", "", "a definition in "+item.File+" does not name its link, so it is not compared", "Name its link with --link.")
 		return
 	case isExpression(item.Name):
 		d.unnamed = true
+		d.unnamedIsPartlyRead = d.unnamedIsPartlyRead || isPartlyRead(item)
 		p.add(codeUnresolved, validate.SeverityWarning, "", "", "the name of a link in "+item.File+" is an expression, so it is not compared", cureUnresolved)
 		return
 	}
@@ -116,6 +128,37 @@ func (p *planner) readLink(d *definitions, item *reader.Item) {
 }
 
 const cureUnresolved = "Fill in the values; for Terraform, pass the output of terraform show -json for a plan."
+
+const cureUnread = "Run linkctl check to see which part. " + cureUnresolved
+
+// isPartlyRead reports whether a definition has configs that were not read. They may override any config that was read.
+func isPartlyRead(item *reader.Item) bool {
+	if c := item.Context(); c.Excerpt && c.Declared && !c.Guide { // a resource of Terraform with an override
+		return true
+	}
+	return item.Unread() != "" || slices.ContainsFunc(item.Findings, func(f link.Finding) bool {
+		return f.Code == "defined-elsewhere" || f.Code.Malformed()
+	})
+}
+
+// partlyReadLinks returns the names of the links whose wanted configs were not all read. Tied has the definitions that are
+// for the listed cluster. For a link without one of those, each definition counts that may be for the link.
+func (p *planner) partlyReadLinks(all, tied *definitions) map[string]bool {
+	links := map[string]bool{}
+	for _, m := range tied.mirrors {
+		links[m.link] = all.unnamedIsPartlyRead
+	}
+	for _, item := range all.links {
+		half := claim{local: item.LocalCluster, link: item.Name, remote: clusterOf(p.remoteOf(item))}
+		if isPartlyRead(item) && p.matchIDs(half) != identity.Different {
+			links[item.Name] = true
+		}
+	}
+	for _, item := range tied.links {
+		links[item.Name] = isPartlyRead(item)
+	}
+	return links
+}
 
 const mayNotExist = "its resource may not exist, because of its count or for_each"
 
@@ -171,6 +214,7 @@ func (p *planner) readOperations(d *definitions, operations []reader.Operation) 
 func (p *planner) planDefinitions(all *definitions) {
 	d := p.tie(all)
 	p.creationWaitsFor = map[string]string{}
+	p.partlyRead = p.partlyReadLinks(all, d)
 	prefixes := map[string]string{}
 	blocked := map[string]bool{} // links whose mirror topics must wait
 	for _, item := range d.links {
@@ -180,6 +224,8 @@ func (p *planner) planDefinitions(all *definitions) {
 		case item.Context().Optional:
 			p.add(codeUnresolved, validate.SeverityWarning, item.Name, "", "the link is not compared: "+mayNotExist, cureUnresolved)
 			blocked[item.Name] = !exists
+		case exists && p.partlyRead[item.Name]:
+			p.add(codeUnresolved, validate.SeverityError, item.Name, "", "no config is compared or set: a part of the definition was not read, and may override the rest", cureUnread)
 		case exists:
 			blocked[item.Name] = !p.planConfigs(item)
 		default:

@@ -58,7 +58,8 @@ type Options struct {
 // The steps for definitions come in an order in which the service accepts them: links before their mirror topics, and an
 // INBOUND half before the one that connects to it. Links and topics that no file has stay as they are, and none of these
 // steps deletes or truncates a topic. A definition has no steps if it may be for another cluster, and neither has a value
-// that is unresolved or invalid.
+// that is unresolved or invalid. If a part of a link's configs was not read, no step sets a config of that link or creates
+// one of its mirror topics, and a finding reports an error.
 //
 // The steps for the goal come topic by topic; in an outage the goal is that the topics are writable. A step of a link
 // comes once, with the first topic that needs it. Only [fsm.GoalGone] deletes a topic, and a restore removes
@@ -133,6 +134,8 @@ type planner struct {
 	// creationWaitsFor has, by link, an unresolved config that decides the name or the first record of a new mirror
 	// topic. No mirror topic of such a link is created.
 	creationWaitsFor map[string]string
+	// partlyRead has the links whose wanted configs were not all read. No mirror topic of such a link is created either.
+	partlyRead map[string]bool
 	// recognizable has the selected topics of each link whose id no listing has. A script recognizes the right cluster
 	// by them. It is nil until it is needed.
 	recognizable map[string]*listedTopics
