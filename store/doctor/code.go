@@ -44,7 +44,7 @@ var codes = []Code{
 	{string(link.TaskMisconfigurationError), ofTask, "a sync is enabled without the filters that it needs", "Set the filters that the task needs, or disable its sync.", "ISS confluentinc/cli#3072"},
 	{string(link.TaskRemoteLinkNotFound), ofTask, "the other cluster has no half of the link with this name", "Create the other half of the link, with the same name. That does not help a restore that waits: withdraw it by a failover.", "LAB1; OAS 20628"},
 	{string(link.TaskLinkNotFound), ofTask, "this cluster has no link with this name", "List the links again: the link may be deleted.", taskEnum},
-	{string(link.TaskConsumerGroupInUse), ofTask, "a consumer group whose offsets are synced has consumers on this cluster; once they stop, it is set back to the source's offsets, unless consumer.offset.group.filters excludes it", "Stop the consumers of that group on this cluster.", "LAB10; OAS 20628"},
+	{string(link.TaskConsumerGroupInUse), ofTask, "a consumer group whose offsets are synced has consumers on this cluster; once they stop, it is set back to the source's offsets, unless consumer.offset.group.filters excludes it. A reversal also waits for consumers on the other cluster", "Stop the consumers of that group on this cluster.", "LAB10; OAS 20628"},
 	{string(link.TaskAuthorizationError), ofTask, "the link's principal lacks a permission on the other cluster", "Grant the link's principal that right on the other cluster.", taskEnum},
 	{string(link.TaskBrokerAuthorizationError), ofTask, "the brokers' principal lacks a permission on this cluster", "Grant the brokers' principal that right on this cluster.", taskEnum},
 	{string(link.TaskSecurityDisabled), ofTask, "ACLs can't be synced, because a cluster has no authorizer", "Set acl.sync.enable=false.", taskEnum},
@@ -91,7 +91,7 @@ func cureOf(of, code, message string) string {
 		return ""
 	}
 
-	switch m := inUse.FindStringSubmatch(message); {
+	switch {
 	case of == ofTask && isDiverged(message):
 		return "Request a failover of the topic, which withdraws the restore and cuts nothing. " + cureNoRestore
 	case of == ofTask && isCutOffReversal(message):
@@ -102,10 +102,29 @@ func cureOf(of, code, message string) string {
 	case code != string(link.TaskConsumerGroupInUse), message == "":
 		// Without a message, it is unknown whether the reason names a group.
 		return codes[i].Cure
-	case m != nil && !slices.Contains(noGroups, m[1]):
-		return strings.Replace(codes[i].Cure, "that group", "group "+messages{}.quote(m[1]), 1)
 	}
-	return "Stop the consumers of the topic on this cluster. The reason names no group, so list the consumer groups."
+	return cureOfGroupInUse(message)
+}
+
+// groupOnOtherCluster matches the words by which a reason places a group's consumers or its transaction on the other cluster.
+var groupOnOtherCluster = regexp.MustCompile(`(?:in use|open transaction) on the other cluster`)
+
+// cureOfGroupInUse returns the hint for a consumer group in use, with the group and the cluster that the message names.
+func cureOfGroupInUse(message string) string {
+	cluster := "this cluster"
+	if groupOnOtherCluster.MatchString(message) {
+		cluster = "the other cluster"
+	}
+	m := inUse.FindStringSubmatch(message)
+	if m == nil || slices.Contains(noGroups, m[1]) {
+		return "Stop the consumers of the topic on " + cluster + ". The reason names no group, so list the consumer groups."
+	}
+
+	group := messages{}.quote(m[1])
+	if strings.Contains(message, "open transaction") {
+		return "Commit or abort the transaction that has offsets of group " + group + " on " + cluster + "."
+	}
+	return "Stop the consumers of group " + group + " on " + cluster + "."
 }
 
 // vague has the error codes whose hint is unspecific, so that the hint of any other error is preferred.

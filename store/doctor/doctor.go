@@ -281,9 +281,11 @@ func (x *examiner) waitsFor(d *link.MirrorData) []link.LinkTaskError {
 // reverseCure returns an addition to the hint for a topic that waits for a consumer group, if the topic may be in a
 // reversal. The status does not tell: a promotion and a reversal both lead through PENDING_STOPPED.
 func (x *examiner) reverseCure(d *link.MirrorData, errors []link.LinkTaskError) string {
-	inUse := slices.ContainsFunc(errors, func(e link.LinkTaskError) bool { return e.ErrorCode == link.TaskConsumerGroupInUse })
+	inUseHere := slices.ContainsFunc(errors, func(e link.LinkTaskError) bool {
+		return e.ErrorCode == link.TaskConsumerGroupInUse && !groupOnOtherCluster.MatchString(e.ErrorMessage)
+	})
 	mayBeReversed := d.MirrorStatus == link.MirrorPendingStopped || d.MirrorStatus == link.MirrorPendingMirror
-	if !inUse || !mayBeReversed || x.health[d.LinkName].oneWay {
+	if !inUseHere || !mayBeReversed || x.health[d.LinkName].oneWay {
 		return ""
 	}
 	return " In a reverse, stop them on the other cluster too: until then, nobody can write to either topic."
@@ -324,6 +326,9 @@ func (x *examiner) waitCure(d *link.MirrorData) string {
 		text = noCause + "If it is the last records or the offset sync, stop the producers of the source topic, and the consumers on this cluster whose groups are synced."
 	case lagOf(d) > 0:
 		text = fmt.Sprintf("It waits until the last records are copied, up to %d when they were listed: stop the producers of the source topic.", lagOf(d))
+	}
+	if d.MirrorStatus == link.MirrorPendingStopped && (other == nil || !other.oneWay) {
+		text += " In a reversal, stop the consumers on both clusters."
 	}
 	if isPlatform(x.l) {
 		return text + " If that does not help, the REST API of the brokers shows the reason: GET /kafka/v3/clusters/" + cmp.Or(x.l.LocalCluster, "ID") + "/links/" + cmp.Or(d.LinkName, "LINK") + "/mirrors/" + cmp.Or(d.MirrorTopicName, "TOPIC") + "?include_state_transition_errors=true"

@@ -62,3 +62,23 @@ func TestPending(t *testing.T) {
 		}
 	}
 }
+
+func TestHintNamesTheClusterOfTheGroup(t *testing.T) {
+	const mirror = `{"kind":"KafkaMirrorData","link_name":"dr","mirror_topic_name":"orders","mirror_status":"PENDING_STOPPED"}`
+	for message, want := range map[string]string{
+		"consumer group 'billing' is in use on the other cluster; stop its consumers":      "Stop the consumers of group billing on the other cluster.",
+		"consumer group 'billing' has offsets in an open transaction on the other cluster": "Commit or abort the transaction that has offsets of group billing on the other cluster.",
+		"a consumer group is in use on the other cluster":                                  "Stop the consumers of the topic on the other cluster. The reason names no group, so list the consumer groups.",
+	} {
+		reason := `[{"error_code":"CONSUMER_GROUP_IN_USE_ERROR","error_message":"` + message + `"}]`
+		for _, l := range []*listing.Listing{listed(t, reason), listed(t, mirror, reason)} {
+			if found := doctor.Examine(l); len(found) != 1 || found[0].Cure != want {
+				t.Errorf("for %q, got %v, want the hint %q", message, found, want)
+			}
+		}
+	}
+
+	if found := doctor.Examine(listed(t, mirror)); len(found) != 1 || !strings.Contains(found[0].Cure, "stop the consumers on both clusters") {
+		t.Errorf("without a reason, got %v, want a hint that names both clusters", found)
+	}
+}
