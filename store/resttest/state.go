@@ -48,6 +48,8 @@ type linkState struct {
 type topicState struct {
 	Name    string `json:"topic_name"`
 	Records int64  `json:"records"`
+	// Writable says whether producers may write to the topic. It may be wrongly false if the cluster has an error.
+	Writable bool `json:"writable"`
 	// Link and the other members are empty for a topic that is not a mirror.
 	Link   string `json:"link_name"`
 	Source string `json:"source_topic_name"`
@@ -168,7 +170,11 @@ func (s *server) addTopics(ctx context.Context, c *clusterState) error {
 		mirrors[all[i].MirrorTopicName] = &all[i]
 	}
 	for _, name := range s.world.Topics(c.ID) {
-		t := topicState{Name: name}
+		writable, failed := s.world.Writable(ctx, c.ID, name)
+		if err == nil {
+			err = failed
+		}
+		t := topicState{Name: name, Writable: writable}
 		for _, l := range s.world.Logs(c.ID, name) {
 			for _, span := range l.Spans {
 				if span.Kind == clustertest.Data || span.Kind == clustertest.Tombstone {
@@ -232,8 +238,12 @@ func (s *server) explain(ctx context.Context, id string, t *topicState) {
 		t.Error = m.TransitionErrors[0].ErrorMessage
 	case t.Status == string(link.MirrorLinkPaused):
 		t.Error = "cluster.link.paused is true."
+	case t.Status == string(link.MirrorPendingMirror):
+		t.Error = "It waits until the topic on the other cluster is STOPPED. If the reversal is blocked, that topic shows the reason."
+	case t.Status == string(link.MirrorPendingSynchronize):
+		t.Error = "It waits until the topic on the other cluster is read-only, and its last records are copied."
 	case strings.HasPrefix(t.Status, "PENDING"):
-		t.Error = "It goes on when time passes."
+		t.Error = "It goes on when time passes, unless a consumer, a fault or its link holds it up."
 	}
 }
 

@@ -94,3 +94,29 @@ func TestConsumersOfTheOtherClusterAreNotSaidToBeHere(t *testing.T) {
 		t.Errorf("the page says:\n%s", got)
 	}
 }
+
+func TestPageShowsWhoCanWriteDuringAReversal(t *testing.T) {
+	c := newClient(t, nil)
+	wantWritable := func(when string, want ...string) {
+		t.Helper()
+		c.world.Settle()
+		_, page := c.send("GET", "/", "")
+		var got []string
+		for section := range strings.SplitSeq(page, "<h2>") {
+			if cluster, _, _ := strings.Cut(section, "<"); strings.Contains(section, ">writable<") {
+				got = append(got, cluster)
+			}
+		}
+		if !slices.Equal(got, want) || strings.Contains(page, "It goes on") {
+			t.Errorf("%s, the topic is shown as writable on %q, want %q and no promise:\n%s", when, got, want, page)
+		}
+	}
+
+	mirrorWithOffsets(c.world)
+	c.world.SetGroupActive("east", "billing", true)
+	wantWritable("before the reversal", "east")
+	c.world.Alter("west", "synced", "orders", link.ReverseAndStart)
+	wantWritable("while a consumer blocks the reversal")
+	c.world.SetGroupActive("east", "billing", false)
+	wantWritable("after the reversal", "west")
+}
