@@ -32,10 +32,10 @@ func runDemo(e *env, fs *flag.FlagSet) action {
 	}
 }
 
-// faultyRequest has a misspelt key, a number with a unit, and a sync that lacks its filter.
+// faultyRequest has a misspelt value, a number with a unit, and a sync that lacks its filter.
 const faultyRequest = `{"source_cluster_id": "cluster-1", "configs": [
   {"name": "bootstrap.servers", "value": "broker-1.example.com:9092"},
-  {"name": "cluster.link.prefx", "value": "east."},
+  {"name": "mirror.start.offset.spec", "value": "lastest"},
   {"name": "consumer.offset.sync.enable", "value": "true"},
   {"name": "consumer.offset.sync.ms", "value": "5s"}
 ]}

@@ -15,4 +15,7 @@ func TestDemo(t *testing.T) {
 	if !hasStories || !strings.Contains(first, "1 definition: 0 valid, 1 error, 2 warnings") {
 		t.Errorf("it begins with %s", first)
 	}
+	if strings.Contains(first, "[redacted]") {
+		t.Errorf("it hides a value that it has just printed: %s", first)
+	}
 }
