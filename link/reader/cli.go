@@ -242,7 +242,7 @@ func (s *script) unread(w *document.Fragment, what string) link.Finding {
 		cure = "To have it checked, write the file only in this recipe, or in that of a prerequisite above it."
 	case s.hiddenBy[slot{file, true}] != nil, s.hiddenBy[slot{name: strings.Trim(name, "${}")}] != nil:
 		detail = " is unknown: the script changes " + name + " under a condition"
-		cure = "To have it checked, move the command into each branch."
+		cure = "To have all of it checked, write it without a condition, or check the result of a run."
 	case s.isPartlyKnown(name):
 		detail = " is unknown: some lines of " + name + " are written here, but not what it held before or gets from other commands"
 		cure = "To have all of it checked, write the whole file in one place, with > instead of >>."

@@ -9,7 +9,8 @@ import (
 )
 
 // branch is a run of commands that may be skipped: a part of an if or a case, the body of a loop or a function, or what
-// follows && or ||. A variable or a file that it changes has its old value in the alternatives, and is unknown after them.
+// follows && or ||. A variable or a file that it changes has its old value in the alternatives, and is unknown after them,
+// except for the lines of a file that stay either way.
 type branch struct {
 	// last is nil if a line of make, or the end of a step in YAML, ends the branch. hasNext says that an alternative follows.
 	last    *shellCommand
@@ -34,6 +35,12 @@ type slotState struct {
 	isSet, open bool
 	copies      []fileCopy
 	hiddenBy    *branch
+	// rewrites is the file's count in [script.rewrites].
+	rewrites int
+	// isRewritten and staying are set only in [branch.after]. They say whether the branch has done more to the file than
+	// append, and which lines the file has whichever alternative runs.
+	isRewritten bool
+	staying     *document.Fragment
 }
 
 func (s *script) stateOf(of slot) slotState {
@@ -41,7 +48,7 @@ func (s *script) stateOf(of slot) slotState {
 		return slotState{text: s.vars[of.name], hiddenBy: s.hiddenBy[of]}
 	}
 	text, isSet := s.files[of.name]
-	return slotState{text, isSet, s.open[of.name], s.copies[of.name], s.hiddenBy[of]}
+	return slotState{text: text, isSet: isSet, open: s.open[of.name], copies: s.copies[of.name], hiddenBy: s.hiddenBy[of], rewrites: s.rewrites[of.name]}
 }
 
 func (s *script) setState(of slot, to slotState) {
@@ -85,15 +92,51 @@ func (s *script) use(of slot) {
 // change is like save, for the command that changes the slot. Under a condition, that also concerns the functions above.
 func (s *script) change(of slot) {
 	s.save(of)
-	if slices.ContainsFunc(s.entered, func(b *branch) bool { return !b.isCertain }) {
-		for _, cmd := range s.users[of] {
-			if i, found := s.itemOf[cmd]; found {
-				s.items[i] = unfollowedItem(s.items[i].Start, "To have it checked, don't change its variables and files below it under a condition.")
-				delete(s.itemOf, cmd)
-			}
-		}
-		delete(s.users, of)
+	if !s.isUnderCondition() {
+		return
 	}
+	for _, cmd := range s.users[of] {
+		s.unfollow(cmd)
+	}
+	delete(s.users, of)
+}
+
+// changeByAppending is like change, for a command that appends a text to a file. A link in a function above keeps the
+// configs that were read, unless the text may set link.mode: the link was read with the default mode.
+func (s *script) changeByAppending(name string, text *document.Fragment) {
+	of := slot{name, true}
+	if text == nil || containsOneOf(text.Text, "link.mode") || inLines.Match(text.Text) || len(s.users[of]) > maxSame {
+		s.change(of)
+		return
+	}
+
+	s.save(of)
+	if !s.isUnderCondition() {
+		return
+	}
+	for _, cmd := range s.users[of] {
+		if i, found := s.itemOf[cmd]; found && s.items[i].unread == "" {
+			item := &s.items[i]
+			item.unread = sourceOf(&document.Fragment{Text: []byte(name)})
+			f := unreadFinding("a part of the configuration is unknown: the script changes "+item.unread+" under a condition", item.Start)
+			f.Cure = cureChangedBelow
+			item.addFinding(f)
+		}
+	}
+}
+
+const cureChangedBelow = "To have it checked, don't change its variables and files below it under a condition."
+
+// unfollow forgets what was read about the link that a command in a function creates.
+func (s *script) unfollow(cmd *shellCommand) {
+	if i, found := s.itemOf[cmd]; found {
+		s.items[i] = unfollowedItem(s.items[i].Start, cureChangedBelow)
+		delete(s.itemOf, cmd)
+	}
+}
+
+func (s *script) isUnderCondition() bool {
+	return slices.ContainsFunc(s.entered, func(b *branch) bool { return !b.isCertain })
 }
 
 func (s *script) enter(list ...*branch) {
@@ -140,7 +183,7 @@ func (s *script) leaveAfter(cmd *shellCommand, depth int) {
 			continue
 		}
 		for of, old := range b.before {
-			b.after[of] = s.stateOf(of)
+			b.after[of] = s.stateAfter(b, of)
 			if b.hasNext {
 				old.text = s.budget.take(old.text) // each alternative may copy it
 			}
@@ -154,7 +197,7 @@ func (s *script) leaveAfter(cmd *shellCommand, depth int) {
 		for of, result := range b.after {
 			s.save(of)
 			if b.isPartial || !b.isCertain {
-				result = slotState{text: s.unknownCommand(of, result.text), isSet: true, hiddenBy: b}
+				result = s.stateIfSkippable(b, of)
 			}
 			if b.isPartial {
 				b.after[of] = result
@@ -165,6 +208,29 @@ func (s *script) leaveAfter(cmd *shellCommand, depth int) {
 	}
 }
 
+// stateAfter returns the state of a slot at the end of a branch that has changed it.
+func (s *script) stateAfter(b *branch, of slot) slotState {
+	before, after := b.before[of], s.stateOf(of)
+	if !of.isFile {
+		return after
+	}
+	if alternative, found := b.after[of]; found {
+		before.text, before.isSet = alternative.staying, true
+	}
+	after.isRewritten = after.rewrites > before.rewrites
+	after.staying = s.linesThatStay(of.name, before, after)
+	return after
+}
+
+// stateIfSkippable returns what is known about a slot after a branch that may not have run.
+func (s *script) stateIfSkippable(b *branch, of slot) slotState {
+	after := b.after[of]
+	if of.isFile {
+		return slotState{text: after.staying, isSet: true, open: true, hiddenBy: b, isRewritten: after.isRewritten}
+	}
+	return slotState{text: s.unknownCommand(of, after.text), isSet: true, hiddenBy: b}
+}
+
 const toolName = `(?:^|[\s/("'])(?:confluent|ccloud|curl|kafka-[a-z-]+)(?:\.\w+)?["']?`
 
 var (
@@ -172,12 +238,12 @@ var (
 	endsWithTool = regexp.MustCompile(toolName + `\s*\)?$`)
 )
 
-// unknownCommand returns what is left of a slot that a branch sets to a value. That is nil, unless it is a variable with
+// unknownCommand returns what is left of a variable that a branch sets to a value. That is nil, unless it has
 // a tool or the address of a link: the command that uses it is still found, with unknown arguments.
 func (s *script) unknownCommand(of slot, value *document.Fragment) *document.Fragment {
 	candidates := []*document.Fragment{s.vars[of.name], value}
 	i := slices.IndexFunc(candidates, func(t *document.Fragment) bool {
-		return !of.isFile && t != nil && len(t.Text) <= maxCommandText && leadsToLinks.Match(t.Text) && inside(t) == nil
+		return t != nil && len(t.Text) <= maxCommandText && leadsToLinks.Match(t.Text) && inside(t) == nil
 	})
 	if i < 0 {
 		return nil
@@ -215,7 +281,14 @@ func (s *script) followCall(name string) {
 		case now.hiddenBy != nil && now.hiddenBy.function == name: // nothing else has changed it
 			now = result
 		case !s.isCalled[name], result.text == nil, result.open && result.text != now.text: // the function was read with another value
-			now = slotState{isSet: true, hiddenBy: result.hiddenBy}
+			var lines *document.Fragment
+			if of.isFile {
+				lines = s.linesThatStay(of.name, now, result)
+			}
+			now = slotState{text: lines, isSet: true, open: of.isFile, hiddenBy: result.hiddenBy}
+		}
+		if result.isRewritten {
+			s.rewrites[of.name]++
 		}
 		s.setState(of, now)
 	}

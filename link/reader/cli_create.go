@@ -244,19 +244,37 @@ func (c *cli) settings(flags ...string) {
 // readSettingsFile reads the text of the file that a flag names.
 func (c *cli) readSettingsFile(a *argument, body *document.Fragment, read func(*document.Fragment)) {
 	var unknown *document.Fragment
+	var directiveAt link.Offset
 	c.script.readWithOrigins(c.draft, body, func(text *document.Fragment) {
 		text, unknown = c.script.filled(text, inLines.FindAllSubmatchIndex(text.Text, -1))
+		if lines := computedLines(text.Text); lines != nil {
+			unknown = cmp.Or(unknown, text.Sub(lines[0][0], lines[0][1]))
+			text = text.Without(lines)
+		}
+		configs, directive := withoutTemplateLines(text.Text)
+		if directive >= 0 {
+			directiveAt = text.Place(directive)
+		}
+		text = text.Own()
+		text.Text = configs
 		read(text)
 	})
 
 	if unknown != nil && unknown.From >= firstStandIn {
 		unknown = &document.Fragment{Text: unknown.Text, From: body.From}
 	}
-	if name, _ := c.script.file(a.value); unknown == nil && c.script.open[name] {
+	if _, _, isOpen := c.script.linesOf(a.value); unknown == nil && isOpen {
 		unknown = a.value
 	}
 	if unknown != nil {
 		c.addUnread(&argument{value: unknown}, "a part of the configuration")
+	}
+
+	if directiveAt >= firstStandIn {
+		directiveAt = body.From
+	}
+	if directiveAt.IsValid() {
+		c.markTemplate(directiveAt)
 	}
 }
 

@@ -124,6 +124,9 @@ func (s *script) addInstances(body []*shellCommand, whole *shellCommand, values 
 			return
 		}
 		if i, found := s.itemOf[written]; found && len(run.items) == before+1 && len(s.items[i].instances) <= maxInstances {
+			if s.followsDirective(written) {
+				run.items[before].markTemplate(s.directiveAt)
+			}
 			s.items[i].instances = append(s.items[i].instances, s.asInstance(run.items[before], len(s.items[i].instances)))
 		}
 	}
@@ -149,6 +152,7 @@ func (s *script) fork(b *budget) *script {
 	run.isDefined, run.isUnknown = s.isDefined, s.isUnknown
 	run.files = maps.Clone(s.files)
 	run.open = maps.Clone(s.open)
+	run.rewrites = maps.Clone(s.rewrites)
 	run.writtenAt = maps.Clone(s.writtenAt)
 	run.vars = maps.Clone(s.vars)
 	run.assigned = maps.Clone(s.assigned)

@@ -24,12 +24,15 @@ type makeRule struct {
 type makefile struct {
 	rules    []*makeRule
 	byTarget map[string][]*makeRule
+	// lastRewrite has, by the last element of a path, the offset of the last rule that may replace or edit the file.
+	lastRewrite map[string]link.Offset
 }
 
 var (
 	// ruleOrRecipe matches the targets and the prerequisites of a rule, or a line that is continued or part of a recipe.
 	ruleOrRecipe = regexp.MustCompile(`(?m)^(?:([^\s:=#][^:=#\n]*):+([^:=\n](?:\\\r?\n|.)*)?|(?:\t|.*\\\r?\n)(?:\\\r?\n|.)*)$`)
 	changesFile  = regexp.MustCompile(`[^2>]>>?[^&]|\b(?:tee|cp|mv|rm|(?:sed|perl|yq) .*-i)\b`)
+	rewritesFile = regexp.MustCompile(`[^2>]>[^&>]|\b(?:tee|cp|mv|(?:sed|perl|yq) .*-i)\b`)
 	pathWord     = regexp.MustCompile(`[^\s"'<>|;&]+`)
 )
 
@@ -41,7 +44,7 @@ func looksLikeMakefile(text []byte) bool {
 
 // readMakefile reads the commands of a makefile. It has no constants, because an argument of make overrides a variable.
 func (s *script) readMakefile(text *document.Fragment, runs bool) {
-	m, constants := &makefile{byTarget: map[string][]*makeRule{}}, s.constants
+	m, constants := &makefile{byTarget: map[string][]*makeRule{}, lastRewrite: map[string]link.Offset{}}, s.constants
 	for _, at := range ruleOrRecipe.FindAllSubmatchIndex(text.Text, maxCommands) {
 		line := text.Text[at[0]:at[1]]
 		if at[2] >= 0 {
@@ -58,8 +61,13 @@ func (s *script) readMakefile(text *document.Fragment, runs bool) {
 		r := m.rules[len(m.rules)-1]
 		r.to = text.Place(at[1] - 1)
 		if changesFile.Match(line) {
+			rewrites := rewritesFile.Match(line)
 			for _, word := range pathWord.FindAll(line, -1) {
-				r.mayChange[path.Base(string(word))] = true
+				name := path.Base(string(word))
+				r.mayChange[name] = true
+				if rewrites {
+					m.lastRewrite[name] = r.from
+				}
 			}
 		}
 	}
@@ -114,4 +122,20 @@ func (s *script) dependsOnTargets(w *document.Fragment, name string) bool {
 		}
 	}
 	return writer != nil && !slices.Contains(run, writer)
+}
+
+// linesOfFirstTarget returns the lines of a file that the rule which creates it has written, if other rules only append to
+// it. Otherwise it returns nil. Name is the path of the file in the word.
+func (s *script) linesOfFirstTarget(w *document.Fragment, name string) *document.Fragment {
+	m := s.makefile
+	lastRewrite := max(m.lastRewrite[path.Base(name)], m.lastRewrite[path.Base(w.String())])
+	if s.rewrites[name] != 1 || lastRewrite > s.cmd.offset() {
+		return nil
+	}
+	text := s.budget.take(s.keep(s.files[name]))
+	if text == nil {
+		return nil
+	}
+	creator := m.ruleAt(text.From)
+	return selectLines(text, func(line *document.Fragment) bool { return m.ruleAt(line.From) == creator })
 }

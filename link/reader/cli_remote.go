@@ -36,8 +36,12 @@ func (s *script) recordCopy(name, runner string) {
 		return
 	}
 
+	text := s.files[name]
+	if s.open[name] { // the next copy decides whether the path counts as open
+		text = nil
+	}
 	others := slices.DeleteFunc(slices.Clone(s.copies[name]), func(c fileCopy) bool { return c.switches == s.switches && slices.Equal(c.place, place) })
-	s.copies[name] = append(others[max(len(others)-maxSame, 0):], fileCopy{place, s.switches, s.files[name]})
+	s.copies[name] = append(others[max(len(others)-maxSame, 0):], fileCopy{place, s.switches, text})
 }
 
 // copyHere returns the text of a path that was written in several places, for the place of the current command. It

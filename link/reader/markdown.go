@@ -279,7 +279,7 @@ func (s *script) writtenBy(b block) (list []block) {
 		if format == JSON && inJSON(text.Text) != nil { // it is no JSON until the shell has filled it in
 			continue
 		}
-		if format == Properties || format == JSON || format == Terraform {
+		if format == Properties || (format == JSON || format == Terraform) && !s.open[name] {
 			list = append(list, block{Fragment: text, format: format, file: name, written: true, begin: b.begin, end: b.end})
 		}
 	}

@@ -60,6 +60,9 @@ func (s *script) clusterMirrors(w *document.Fragment, rest []*document.Fragment)
 	if a := c.flags["--mirror-config"]; a != nil && a.value != nil {
 		if body := s.settingsFile(a.value); body != nil {
 			c.properties(body)
+		} else if lines := s.knownLines(a.value); lines != nil {
+			c.properties(lines)
+			c.addUnread(a, "a part of the configuration")
 		} else {
 			c.addUnread(a, "the configuration")
 		}

@@ -138,6 +138,9 @@ func (y *yamlReader) malformed(code link.Code, at int, detail string) *link.Find
 	return &link.Finding{Code: code, Offset: link.At(y.part.At + at), Detail: detail}
 }
 
+// TemplateInput names the part of a definition that was not read, if the definition is a template.
+const TemplateInput = "the input of the template"
+
 // bareTemplate is an expression of a template without quotes round it.
 var bareTemplate = regexp.MustCompile(`(?m)(?:^|[:-])[ \t]*(\{\{|\{%)`)
 

@@ -109,7 +109,7 @@ func (l *Linter) problems(d *Definition, withOther validate.Problems) validate.P
 		})...)
 	}
 	if d.hasDirectives() {
-		problems = withoutDirectives(problems)
+		problems = slices.DeleteFunc(problems, isAboutRepeatedKey)
 	}
 	problems = d.weighRemarks(slices.DeleteFunc(problems, d.isAboutEscape))
 	if d.excerpt {
