@@ -7,8 +7,10 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
+	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/store/runbook"
 )
 
@@ -40,11 +42,39 @@ func playStories(ctx context.Context, only int) (string, error) {
 		}
 		about, _, _ := strings.Cut(string(text), "\nclusters ")
 		about = strings.ReplaceAll(strings.ReplaceAll(about, "\n# ", "\n"), "\n#", "\n")
-		trace, failed := runbook.Run(ctx, string(text))
-		fmt.Fprintf(&b, "%d. %s\n\n%s\n", i, strings.TrimPrefix(about, "# "), trace.Text())
+		events, failed := playStory(ctx, string(text), i != outageStory)
+		fmt.Fprintf(&b, "%d. %s\n\n%s\n", i, strings.TrimPrefix(about, "# "), events)
 		wrong = errors.Join(wrong, err, failed)
 	}
 	return b.String(), wrong
+}
+
+// outageStory is the number of the longest story, which shows only what an operator would see.
+const outageStory = 4
+
+// internalActions are the messages between clusters, and the duties that copy or cut no records.
+var internalActions = []string{
+	"probe", string(fsm.EventPeerReverse), string(fsm.EventPeerStopped),
+	string(fsm.AskPeerToReverse), string(fsm.TellPeerStopped), string(fsm.WaitForPeer), string(fsm.Fence),
+	string(fsm.Synchronize), string(fsm.Drain), string(fsm.StopLocally), string(fsm.FindTruncationOffsets),
+}
+
+// playStory plays a runbook, and returns its events. Without the internal actions, it still shows the statuses that they cause.
+func playStory(ctx context.Context, script string, withInternals bool) (string, error) {
+	trace, err := runbook.Run(ctx, script)
+	all := trace.Actions
+	trace.Actions = nil
+	for i, a := range all {
+		switch {
+		case withInternals || !slices.Contains(internalActions, a.What):
+			trace.Actions = append(trace.Actions, a)
+		case i > 0 && all[i-1].What == "becomes": // in a trace, a new status comes just before its cause
+			a.What = "new status"
+			a.From, a.Link, a.Topic, a.Detail = "", "", "", ""
+			trace.Actions = append(trace.Actions, a)
+		}
+	}
+	return trace.Text(), err
 }
 
 // expectedID is the link's id in the example body for the second half of a bidirectional link.
