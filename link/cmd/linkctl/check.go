@@ -7,36 +7,22 @@ import (
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/lint"
 )
 
-const checkHelp = `FILE is a path, a directory or - for standard input, which is read as YAML if lines begin with
-apiVersion: and kind:, and otherwise as JSON. In a directory, linkctl reads all files that have the extension of a
-format and are about links. It skips hidden files except those of pipelines, such as .github, then node_modules, vendor,
-what .gitignore or --exclude names, and config files of commands in the scripts that it reads; -v lists the skipped
-files.
-
-The two halves of a link in one script, Terraform module or directory of resources are compared; linkctl help pair says
-when.
-
-The operations of scripts, plans and modules on existing links and mirror topics are checked in the order in which they
-run: a verb in a state that does not allow it, a mirror topic with another prefix than its link's, a failover without a
-check of the lag.
-
-Cluster mirrors are planned for Apache Kafka 4.5 as early access. Their properties are recognized by a setting that only
-mirrors have, such as topics.include, or by --edition kafka:4.5, and their commands, kafka-cluster-mirrors.sh, in every
-script.
+const checkHelp = `FILE is a path, a directory or - for standard input. check reads JSON requests, properties,
+resources of Confluent for Kubernetes, Terraform, scripts, workflows, playbooks and Markdown.
 
 An error is something that the service rejects. A warning is something that it accepts, but that will probably cause
-trouble. An info is a remark. The exit code is 0 if all definitions are valid, 1 if one is not, and 2 if a file can't be
-read.
+trouble. An info is a remark. The exit code is 0 if all definitions are valid, 1 if one is not, and 2 for a usage error or
+a file that can't be read. No rule judges a value that linkctl can't see.
 
-Known problems: save the output of --format json, and pass that file as --baseline from then on. A problem is known if
-its file, definition, code and key (or position) are in the baseline; its line may change. The output omits known
-problems, so run without --baseline to make a new one. Comments suppress problems too, in formats that have comments. Both
-kinds are counted and leave the definition valid. A comment with an unknown code is reported on stderr.
+To hide known problems, save the output of --format json, and pass that file as --baseline from then on. Or add a comment:
 
   # linkctl:ignore CODE,CODE       at the end of a line, or alone before it
   # linkctl:ignore-file CODE,CODE  anywhere
 
-` + configHelp + inputReference + severityReference + limitsReference
+` + configHelp + `
+Formats, scripts, templates and limits:
+  ` + homepage + `/blob/main/link/cmd/linkctl/CHECK.md
+`
 
 func runCheck(e *env, fs *flag.FlagSet) action {
 	o := checkOptions(e, fs, false, "", "the `ID` of the cluster that the request goes to; default: the one in the definition")

@@ -17,12 +17,11 @@ import (
 	"github.com/clusterlink-go/clusterlink/validate"
 )
 
-const planHelp = `With --goal or --to, the arguments are files with listings of a cluster, as for doctor. With
---goal, the plan leads every listed mirror topic to GOAL; with --to, it changes the listed links
-and mirror topics to those that FILE defines. --link and --topic select topics.
+const planHelp = `A LISTING is a file with the links and mirror topics of a cluster, as for doctor. --goal leads every
+listed mirror topic to GOAL, and --to makes the cluster match the definitions in FILE. FROM GOAL shows the steps for one
+topic with the status FROM. No plan for a listing truncates a topic without your consent.
 
---format commands prints a shell script. This one makes the topics writable in an outage. It works
-from the first minute, when the listings still say ACTIVE:
+--format commands prints a shell script. This one makes the topics writable in an outage:
 
   confluent kafka link list --cluster lkc-west -o json > now.json
   confluent kafka mirror list --link dr --cluster lkc-west -o json >> now.json
@@ -33,43 +32,13 @@ GOAL is writable (producers may write to the local topic), mirror (the local top
 ACTIVE mirror), source (the local topic is writable, and the peer is an ACTIVE mirror of
 it), gone, or a status for the local topic, such as STOPPED.
 
-A script uses the confluent command, or the tools of Confluent Platform if kafka-cluster-links
-and kafka-mirrors printed the listings.
+The exit code is 0 if the plan has no error. It is 1 if no steps lead to the goal, a count is missing, or a definition is
+invalid or was only partly read, and 2 for a usage error or a file that can't be read. A script exits with 0 only if all
+that was selected has reached the goal, or was counted.
 
---unreachable applies to the links that show an outage or, if none does, to the only link with
-mirror topics in the listing; --unreachable=LINK names links, also by a pattern. Mirror topics
-of other links are promoted, which loses no records. Without --unreachable, plan assumes that
-a link works unless the listing shows an outage.
-
-A plan never truncates a topic without your consent. First make a plan with --count, which only
-counts the records that the other cluster would lose. Then plan again with the listings and the
-output of that script, and with --accept-loss if it counted any. That script counts again, and stops
-if a topic would lose more. A plan that lacks a count also only counts, and has the exit code 1.
-
-A restored topic takes over the other one's retention, and loses its old records if that is shorter.
-Confluent's service or an older server may not count those. No count foresees DeleteRecords.
-
-Nobody can write to a topic during its reversal, so a script first waits for a small lag. Fail back
-in two stages: --goal source while the clients run; then stop them, and use --goal mirror.
-
-With FROM and GOAL, plan lists the steps for one topic that lose the fewest records, and of those
-the fewest. Each has its cluster and its conditions, and says whether it can't be undone or deletes
-records that only one cluster has. The service allows every step, but a step can still fail. If no
-plan leads to the goal, the reasons are printed and the exit code is 1. Only the goals mirror,
-source, ACTIVE and PAUSED may cost records of the other cluster. A topic becomes REGULAR when it is
-STOPPED and its link is deleted, which no plan does.
-
-A FAILED topic may have other records than its source, so its plan restores neither topic.
-No plan promotes or reverses a topic whose listing shows lost records.
-With --strict, a FAILED topic loses records that deleting the link by force would keep.
-
-FROM is the status of the local topic, or LOCAL:PEER, where PEER is the status of the topic
-on the other cluster. A status is one of the API, REGULAR for an ordinary topic, or ABSENT if
-there is no topic. Without PEER, plan uses the status that the other topic usually has then,
-which is REGULAR in most cases. It assumes that a pending status comes from promote,
-reverse-and-start or truncate-and-restore. LINK_PAUSED, LINK_FAILED and SOURCE_UNAVAILABLE
-mean that the topic is ACTIVE, but its link is paused, failed or has lost its source.
-` + scriptReference + comparisonReference
+Failbacks, the forms of FROM, and every check that a script makes:
+  ` + homepage + `/blob/main/link/cmd/linkctl/PLAN.md
+`
 
 func runPlan(e *env, fs *flag.FlagSet) action {
 	format := oneOf(fs, "format", "print as", formatText, formatJSON, formatCommands)
