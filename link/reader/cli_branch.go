@@ -84,14 +84,24 @@ func (b *branch) changes(of slot) bool {
 
 // use records that the current command depends on a slot, if it is in a function that has not set the slot.
 func (s *script) use(of slot) {
-	if len(s.entered) > 0 && s.entered[0].function != "" && !slices.ContainsFunc(s.entered, func(b *branch) bool { return b.changes(of) }) {
+	if s.isSetByCaller(of) {
 		s.users[of] = append(s.users[of], s.cmd)
 	}
+}
+
+func (s *script) isSetByCaller(of slot) bool {
+	return len(s.entered) > 0 && s.entered[0].function != "" && !slices.ContainsFunc(s.entered, func(b *branch) bool { return b.changes(of) })
 }
 
 // change is like save, for the command that changes the slot. Under a condition, that also concerns the functions above.
 func (s *script) change(of slot) {
 	s.save(of)
+	if len(s.entered) == 0 { // the lines that stayed may be gone when the function is called
+		for _, cmd := range s.usersOfLines[of] {
+			s.unfollow(cmd)
+		}
+		delete(s.usersOfLines, of)
+	}
 	if !s.isUnderCondition() {
 		return
 	}
@@ -280,7 +290,7 @@ func (s *script) followCall(name string) {
 		switch {
 		case now.hiddenBy != nil && now.hiddenBy.function == name: // nothing else has changed it
 			now = result
-		case !s.isCalled[name], result.text == nil, result.open && result.text != now.text: // the function was read with another value
+		case !s.isCalled[name], result.text == nil, (result.open || now.open && result.isRewritten) && result.text != now.text: // the function was read with another value
 			var lines *document.Fragment
 			if of.isFile {
 				lines = s.linesThatStay(of.name, now, result)
@@ -289,6 +299,7 @@ func (s *script) followCall(name string) {
 		}
 		if result.isRewritten {
 			s.rewrites[of.name]++
+			s.isOutdated[of.name] = now.text != nil && result.text != nil && now.text.From != result.text.From
 		}
 		s.setState(of, now)
 	}

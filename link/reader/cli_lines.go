@@ -35,13 +35,16 @@ func (s *script) knownLines(w *document.Fragment) *document.Fragment {
 		s.settings[name] = true
 	}
 	s.use(of)
+	if s.isSetByCaller(of) {
+		s.usersOfLines[of] = append(s.usersOfLines[of], s.cmd)
+	}
 	return s.budget.take(lines)
 }
 
 // linesThatStay returns the lines that a file has whether or not a branch has run, from its states before and after the
 // branch. If only this branch writes the file, they are the lines that it writes.
 func (s *script) linesThatStay(name string, before, after slotState) *document.Fragment {
-	if len(before.copies) > 1 || len(after.copies) > 1 {
+	if len(before.copies) > 1 || len(after.copies) > 1 || s.isOutdated[name] {
 		return nil
 	}
 	if !after.isRewritten {

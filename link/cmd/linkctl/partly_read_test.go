@@ -220,20 +220,23 @@ func TestLinesOfAFileOnTheDiskStay(t *testing.T) {
 
 func TestLinesThatMayGoAreNotChecked(t *testing.T) {
 	for name, script := range map[string]string{
-		"edited":                  "BASE\nWRONG\nTEST && sed -i s/soon/9000/ link.config\nCREATE FILE",
-		"replaced":                "BASE\nWRONG\nif TEST; then BASE; else ACLS; fi\nCREATE FILE",
-		"edited by a function":    "fill() { sed -i s/soon/9000/ link.config; }\nBASE\nWRONG\nTEST && fill\nCREATE FILE",
-		"edited between calls":    "w() { BASE; WRONG; }\nmk() { CREATE FILE; }\nif TEST; then w; sed -i s/soon/9000/ link.config; mk; fi",
-		"half a line":             "printf acl.sync.ms= > link.config\nif TEST; then echo 5000 >> link.config; else echo 9000 >> link.config; fi\nCREATE FILE",
-		"exists on the disk":      "[ -f disk.config ] || echo acl.sync.ms=soon > disk.config\nCREATE --config disk.config",
-		"Makefile: alternatives":  "a:\n\tBASE\nb:\n\tBASE\n\tWRONG\nlink: a\n\tCREATE FILE\n",
-		"Makefile: edited below":  "all: a fill link\na:\n\tBASE\n\tWRONG\nlink:\n\tCREATE FILE\nfill:\n\tsed -i s/soon/9000/ link.config\n",
-		"substitution":            scriptWith("$(if TEST; then\n  echo \"acl.sync.ms=9000\"\nfi)\n"),
-		"substitution with case":  scriptWith("$(case $1 in\n  a) echo acl.sync.ms=9000;;\nesac)\n"),
-		"substitution as a value": scriptWith("acl.sync.ms=$(if TEST; then\n  echo 9000\nfi)\n"),
-		"nested substitution":     scriptWith("$(TEST && echo \"acl.sync.ms=$(period)\")\n"),
-		"back quotes":             scriptWith("`if TEST; then\n  echo acl.sync.ms=9000\nfi`\n"),
-		"optional lines":          scriptWith("${SYNC:+acl.sync.ms=9000\nconsumer.offset.sync.ms=9000}\n"),
+		"edited":                   "BASE\nWRONG\nTEST && sed -i s/soon/9000/ link.config\nCREATE FILE",
+		"replaced":                 "BASE\nWRONG\nif TEST; then BASE; else ACLS; fi\nCREATE FILE",
+		"edited by a function":     "fill() { sed -i s/soon/9000/ link.config; }\nBASE\nWRONG\nTEST && fill\nCREATE FILE",
+		"edited between calls":     "w() { BASE; WRONG; }\nmk() { CREATE FILE; }\nif TEST; then w; sed -i s/soon/9000/ link.config; mk; fi",
+		"edited before the call":   "BASE\nWRONG\nTEST && ACLS\nmk() { CREATE FILE; }\nsed -i s/soon/9000/ link.config\nmk",
+		"replaced by a call":       "w() { BASE; }\necho acl.sync.ms=soon > link.config\nTEST && ACLS\nw\nCREATE FILE",
+		"replaced before a branch": "w() { BASE; }\necho acl.sync.ms=soon > link.config\nw\nTEST && ACLS\nCREATE FILE",
+		"half a line":              "printf acl.sync.ms= > link.config\nif TEST; then echo 5000 >> link.config; else echo 9000 >> link.config; fi\nCREATE FILE",
+		"exists on the disk":       "[ -f disk.config ] || echo acl.sync.ms=soon > disk.config\nCREATE --config disk.config",
+		"Makefile: alternatives":   "a:\n\tBASE\nb:\n\tBASE\n\tWRONG\nlink: a\n\tCREATE FILE\n",
+		"Makefile: edited below":   "all: a fill link\na:\n\tBASE\n\tWRONG\nlink:\n\tCREATE FILE\nfill:\n\tsed -i s/soon/9000/ link.config\n",
+		"substitution":             scriptWith("$(if TEST; then\n  echo \"acl.sync.ms=9000\"\nfi)\n"),
+		"substitution with case":   scriptWith("$(case $1 in\n  a) echo acl.sync.ms=9000;;\nesac)\n"),
+		"substitution as a value":  scriptWith("acl.sync.ms=$(if TEST; then\n  echo 9000\nfi)\n"),
+		"nested substitution":      scriptWith("$(TEST && echo \"acl.sync.ms=$(period)\")\n"),
+		"back quotes":              scriptWith("`if TEST; then\n  echo acl.sync.ms=9000\nfi`\n"),
+		"optional lines":           scriptWith("${SYNC:+acl.sync.ms=9000\nconsumer.offset.sync.ms=9000}\n"),
 	} {
 		t.Run(name, func(t *testing.T) { wantUnknownConfigs(t, fileOf(name), script) })
 	}
