@@ -243,29 +243,28 @@ func (m *Membership) confirm(ctx context.Context) error {
 	defer fail(nil)
 
 	run := func(call func(context.Context) error) {
-		pacing.GrowStack(false)
 		if err := m.repeat(ctx, call); err != nil {
 			fail(err)
 		}
 	}
 
-	var others sync.WaitGroup
+	var calls []func(context.Context) error
 	beating := m.needsHeartbeats()
 	if beating {
-		others.Go(func() { run(m.heartbeat) })
+		calls = append(calls, m.heartbeat)
 	}
 	if m.lease != "" {
-		others.Go(func() { run(m.renew) })
+		calls = append(calls, m.renew)
 	}
 	var p *presence
-	run(func(ctx context.Context) (err error) { // a new goroutine would grow its stack for each read
+	calls = append(calls, func(ctx context.Context) (err error) {
 		p, err = m.readOwnPresence(ctx)
 		if err == nil && !beating && !p.allHaveLeases() {
 			run(m.heartbeat) // a host without leases has just joined
 		}
 		return err
 	})
-	others.Wait()
+	pacing.Concurrently(calls, run)
 
 	if err := context.Cause(ctx); err != nil {
 		return err

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"log/slog"
+	"runtime"
 	"sync/atomic"
 	"time"
 
@@ -92,7 +93,9 @@ func (a *Attempt) run(ctx context.Context, standIn *Attempt) {
 	next, err := Pause(0), errGoexit
 	defer func() { a.scheduler.endAttempt(a, next, err) }()
 
-	pacing.GrowStack(false)
+	if !a.task.Action.Describe().Endless {
+		growStack(false)
+	}
 	if standIn != nil {
 		// A stand-in that hangs must not keep the other tasks of the lane waiting.
 		overdue := time.AfterFunc(pacing.Stop, a.LeaveLane)
@@ -106,6 +109,18 @@ func (a *Attempt) run(ctx context.Context, standIn *Attempt) {
 	})
 	if err != nil && ctx.Err() == nil {
 		a.ShowFailure(ctx, err)
+	}
+}
+
+// growStack makes room for a call of the store. A stack is copied whenever it doubles, at a cost for each of its
+// frames, so one step at the beginning saves a tenth of the CPU time of a failover. The frame has the room even if
+// it is not used, and only then is there no cost for clearing it. If calls outgrow the room, only that saving is lost.
+//
+//go:noinline
+func growStack(use bool) {
+	if use {
+		var room [10 << 10]byte
+		runtime.KeepAlive(&room)
 	}
 }
 
