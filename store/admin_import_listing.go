@@ -28,8 +28,11 @@ import (
 //   - A pending status gets the verb that most likely led to it. PENDING_RESTORE is
 //     stored as the status before it, which finds the offsets that no listing has.
 func (c *Cluster) ImportListings(ctx context.Context, l *Listings) (ImportResult, error) {
+	if l == nil {
+		l = &Listings{}
+	}
 	r := listingReader{c: c, rec: &linkRecord{}, doc: importDoc{byName: map[string]*linkRecord{}}}
-	err := r.read(cmp.Or(l, &Listings{}))
+	err := r.read(l)
 	if err == nil {
 		err = c.checkImport(ctx, &r.doc)
 	}

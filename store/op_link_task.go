@@ -1,7 +1,6 @@
 package store
 
 import (
-	"cmp"
 	"context"
 	"slices"
 	"strings"
@@ -114,7 +113,10 @@ func (c *Cluster) ReportTask(ctx context.Context, linkName string, report TaskRe
 
 func (s hostSeam) ReportRound(ctx context.Context, l *Link, task link.TaskName, round linktask.Round, prunes bool) error {
 	r, err := s.c.readLink(ctx, l.Name)
-	if err := cmp.Or(err, checkRevision(l.Revision, r.Revision)); err != nil {
+	if err != nil {
+		return err
+	}
+	if err := checkRevision(l.Revision, r.Revision); err != nil {
 		return err
 	}
 

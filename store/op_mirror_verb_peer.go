@@ -39,7 +39,12 @@ func (r *verbRequest) statusAllows(v *topicVerb) bool {
 // a fact, too. The topics must have been read before: then a commit shows that the answer is not older
 // than their state.
 func (r *verbRequest) addPeerFacts(ctx context.Context, verbs []*topicVerb) {
-	open := slices.DeleteFunc(slices.Clone(verbs), func(v *topicVerb) bool { return v.err != nil || !r.statusAllows(v) })
+	var open []*topicVerb
+	for _, v := range verbs {
+		if v.err == nil && r.statusAllows(v) {
+			open = append(open, v)
+		}
+	}
 	if len(open) == 0 {
 		return
 	}

@@ -59,7 +59,11 @@ func (w *waves) run(wave []*topicVerb, ask func(*topicVerb)) (failed []*topicVer
 	pacing.Concurrently(wave, ask)
 	took := max(realNow().Sub(began), time.Microsecond)
 
-	failed = slices.DeleteFunc(slices.Clone(wave), func(v *topicVerb) bool { return !isUnanswered(v.peerErr) })
+	for _, v := range wave {
+		if isUnanswered(v.peerErr) {
+			failed = append(failed, v)
+		}
+	}
 	answered := len(wave) - len(failed)
 	fitting := int(min(float64(answered)*float64(w.budget)/float64(took), maxGroupSize))
 

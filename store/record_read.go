@@ -2,7 +2,6 @@ package store
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -118,10 +117,13 @@ func (c *Cluster) readLinkByID(ctx context.Context, id link.ID) (linkRecord, err
 // otherwise the records could belong to two links that had the same name one after the other.
 func (c *Cluster) checkUnchanged(ctx context.Context, l *linkRecord, err error) error {
 	rec, failed := c.reads.get(ctx, c.key(keyLink, l.Name))
+	if failed == nil {
+		failed = l.same(rec)
+	}
 	if failed != nil {
 		return failed
 	}
-	return cmp.Or(l.same(rec), err)
+	return err
 }
 
 // onLink calls do with the link called name, again if that has changed meanwhile.

@@ -4,9 +4,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
+	"sync"
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/sleep"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/scheduler"
@@ -120,15 +123,22 @@ func (d *duty) showObstacle(ctx context.Context) error {
 // until stop is called, because a Fetch that works need not return.
 func (d *duty) showRecovery(ctx context.Context, a *scheduler.Attempt) (stop func()) {
 	ctx, cancel := context.WithCancel(ctx)
-	stopChecks := checkEvery(ctx, a, time.Second, "the reason of a failure was not removed", func(ctx context.Context) error {
-		if !a.Succeeds() {
-			return nil
+	var watching sync.WaitGroup
+	watching.Go(func() {
+		for sleep.For(ctx, time.Second) == nil {
+			if !a.Succeeds() {
+				continue
+			}
+			err := a.CatchPanic(ctx, func() error { return d.showObstacle(ctx) })
+			if err = shared.IgnoreOvertaken(err); err != nil && ctx.Err() == nil {
+				a.Log(ctx, slog.LevelWarn, "the reason of a failure was not removed", slog.Any("error", err))
+			}
 		}
-		return d.showObstacle(ctx)
 	})
+
 	return func() {
 		cancel()
-		stopChecks()
+		watching.Wait()
 	}
 }
 

@@ -68,8 +68,9 @@ func (d *duty) explainStall(err error) error {
 	return fmt.Errorf("%w: %w", stalledBy(reason), err)
 }
 
-// checkEvery calls check in the background until stop is called, and logs its errors with a warning.
-func checkEvery(ctx context.Context, a *scheduler.Attempt, period time.Duration, warning string, check func(context.Context) error) (stop func()) {
+// watchStall looks for stalled partitions in the background, until stop is called. It lets the API show a reason even
+// if a Fetch neither returns nor calls [Job.CheckSource].
+func (d *duty) watchStall(ctx context.Context, a *scheduler.Attempt) (stop func()) {
 	// held is a lock that the timer's function holds while it runs. It is a channel because that function waits for the
 	// store, and waiting for a mutex in stop would halt the virtual time of testing/synctest.
 	held := make(chan struct{}, 1)
@@ -78,18 +79,18 @@ func checkEvery(ctx context.Context, a *scheduler.Attempt, period time.Duration,
 	var timer *time.Timer
 	held <- struct{}{}
 	defer func() { <-held }()
-	timer = time.AfterFunc(period, func() {
+	timer = time.AfterFunc(condition.EndsPeriod, func() {
 		held <- struct{}{}
 		defer func() { <-held }()
 		if isStopped {
 			return
 		}
 
-		err := a.CatchPanic(ctx, func() error { return check(ctx) })
+		err := a.CatchPanic(ctx, func() error { return d.lookForStall(ctx) })
 		if err = shared.IgnoreOvertaken(err); err != nil && ctx.Err() == nil {
-			a.Log(ctx, slog.LevelWarn, warning, slog.Any("error", err))
+			a.Log(ctx, slog.LevelWarn, "the progress of a copy was not checked", slog.Any("error", err))
 		}
-		timer.Reset(period)
+		timer.Reset(condition.EndsPeriod)
 	})
 
 	return func() {
@@ -100,7 +101,6 @@ func checkEvery(ctx context.Context, a *scheduler.Attempt, period time.Duration,
 	}
 }
 
-// lookForStall lets the API show a stalled partition even if a Fetch neither returns nor calls [Job.CheckSource].
 func (d *duty) lookForStall(ctx context.Context) error {
 	if !view(d.observed, condition.View.NeedsEnds) {
 		return nil

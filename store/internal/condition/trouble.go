@@ -205,7 +205,10 @@ func troubleOf(m *store.Mirror, copies bool, before *storedTrouble, now time.Tim
 		mayOverrun:   mayOverrun,
 	}
 	if text != "" {
-		t.Alarm = Alarm{Since: cmp.Or(cmp.Or(before, t).Since, now), Err: errors.New(text)}
+		t.Alarm = Alarm{Since: now, Err: errors.New(text)}
+		if before != nil && !before.Since.IsZero() {
+			t.Since = before.Since
+		}
 	}
 	return t
 }

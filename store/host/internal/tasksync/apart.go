@@ -1,7 +1,6 @@
 package tasksync
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -203,7 +202,10 @@ func (r *apartRead[T]) alone(ctx context.Context, it *item) (zero T, _ error) {
 		}
 
 		it.memory.changePace(r.kind, func(p pace) pace {
-			p.left, p.skipped = returned, cmp.Or(p.skipped, time.Now())
+			p.left = returned
+			if p.skipped.IsZero() {
+				p.skipped = time.Now()
+			}
 			return p
 		})
 		return errLeft
