@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -220,4 +221,55 @@ func TestAScanThatHangsHidesNoError(t *testing.T) {
 			s.wantRecovery(link.TaskConsumerGroupInUse)
 		}
 	})
+}
+
+// A group in use is the ordinary state late in a migration, when a link has many stopped topics.
+func TestALastingErrorCostsOneScanInTenMinutes(t *testing.T) {
+	for name, harm := range map[string]func(s *sharedTask, topic string){
+		"a group in use": func(s *sharedTask, topic string) {
+			s.setActive("moved", true)
+			s.other.commit("moved", topic, 3)
+		},
+		"denied commits": (*sharedTask).deny,
+	} {
+		bubbleRun(t, name, func(t *testing.T) {
+			s := newSharedTask(t, 0)
+			for _, topic := range s.topics[:3] {
+				s.alter(link.Failover, topic)
+			}
+			for _, topic := range s.topics[3:] {
+				harm(s, topic)
+			}
+			time.Sleep(3 * time.Minute)
+
+			var scans atomic.Int64
+			for _, backend := range s.backends {
+				backend.Before(faultkv.Scan, func(_ context.Context, c faultkv.Call) error {
+					if strings.HasPrefix(c.Key, "c/west/m/") {
+						scans.Add(1)
+					}
+					return nil
+				})
+			}
+			time.Sleep(20 * time.Minute)
+			if n := scans.Load(); n != 2 {
+				t.Errorf("the hosts scan the mirror topics %d times in 20 minutes, want 2", n)
+			}
+		})
+	}
+}
+
+func TestTheErrorOfALostHostEndsWithItsTopic(t *testing.T) {
+	for host := range 3 {
+		for _, after := range []time.Duration{0, 10 * time.Second, 25 * time.Second} {
+			bubbleRun(t, fmt.Sprintf("paused %v after host %d is lost", after, host), func(t *testing.T) {
+				s := newSharedTask(t, 1)
+				defer setDown(s.backends[host], false)
+				setDown(s.backends[host], true)
+				time.Sleep(after)
+				s.alter(link.Pause, s.topics[0])
+				s.wantRecovery("")
+			})
+		}
+	}
 }

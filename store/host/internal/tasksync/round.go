@@ -30,6 +30,8 @@ const (
 	minPeriod = time.Second
 	// maxTaskConflicts allows two reports of each of a link's four tasks.
 	maxTaskConflicts = 8
+	// prunePeriod is how often the host of a link looks for outdated errors of a task while nothing changes.
+	prunePeriod = 10 * time.Minute
 )
 
 // errTooEarly is the result of a round that has done nothing, and so leaves the state of its task as it is.
@@ -49,9 +51,19 @@ type rounds struct {
 	failingSince time.Time
 	hasShown     bool          // the last report had an error
 	unfinished   atomic.Uint64 // see [linktask.Round]
-	reported     uint64        // the shares of the last report
+	pruned       pruning       // the last one that has succeeded since the task had no error
 	// cleanAt is the roster under which the task last had no error. Until it changes, no error is that of a host that has left.
 	cleanAt kv.Revision
+}
+
+// pruning has the circumstances of a report that also removes the errors of topics which are no longer copied. That may
+// read all mirror topics of the link.
+type pruning struct {
+	at     time.Time
+	roster kv.Revision
+	shares uint64 // of this process
+	// stored is the task before the report, if this process is the host of the link.
+	stored fsm.TaskStatus
 }
 
 var _ scheduler.Explainer = (*rounds)(nil)
@@ -69,15 +81,23 @@ func (r *rounds) Do(ctx context.Context, a *scheduler.Attempt) (scheduler.Pause,
 	}
 
 	r.unfinished.Store(linktask.AllShares) // topics may come before the report
-	if own := r.cfg.OwnLink(r.link.Name); r.hasShown || own != nil && taskOf(own, r.name).Error != "" {
+	own := r.cfg.OwnLink(r.link.Name)
+	hadShares := r.pruned.shares != 0 // they may still have the error of an earlier host
+	if r.hasShown || hadShares || own != nil && taskOf(own, r.name).Error != "" {
 		if err := r.show(ctx, "", ""); err != nil {
 			return r.period(), err
 		}
 	} else if own != nil {
-		r.cleanAt = roster
+		r.noteClean(roster)
 	}
 	r.topics.noteUnused(r.name)
 	return r.period(), nil
+}
+
+// noteClean notes that the task had no error under a roster.
+func (r *rounds) noteClean(roster kv.Revision) {
+	r.cleanAt = roster
+	r.pruned = pruning{}
 }
 
 func (r *rounds) period() scheduler.Pause {
@@ -96,7 +116,7 @@ func (r *rounds) round(ctx context.Context, a *scheduler.Attempt, roster kv.Revi
 	case shared.LacksOtherHalf(&now): // the probe has skipped this task, because it had another error
 		return soon, r.show(ctx, link.TaskRemoteLinkNotFound, "")
 	case stored.Error == "":
-		r.cleanAt = roster
+		r.noteClean(roster)
 	}
 
 	if r.failures == 0 {
@@ -193,13 +213,23 @@ func (r *rounds) show(ctx context.Context, code link.TaskErrorCode, message stri
 		round.Shares = sharesOf(r.topics.duties()) // the next host reports for a topic that has moved meanwhile
 		round.Yields = r.cleanAt == r.cfg.Seam.RosterSeen()
 	}
-	// The link's host always prunes: the last host of a stopped topic may be lost, or its report may arrive late.
-	prunes := round.Shares != r.reported || r.cfg.OwnLink(r.link.Name) != nil
-	err := r.changeTask(ctx, r.link, r.name, round, prunes, func(fsm.TaskStatus) bool { return true })
-	if err == nil {
-		r.hasShown, r.reported = code != "", round.Shares
+
+	now := pruning{at: time.Now(), roster: r.cfg.Seam.RosterSeen(), shares: round.Shares}
+	prunes := now.roster != r.pruned.roster || now.shares != r.pruned.shares
+	if own := r.cfg.OwnLink(r.link.Name); own != nil {
+		// The link's host looks more often, because the report of a stopped topic's last host may arrive late.
+		now.stored = taskOf(own, r.name)
+		prunes = prunes || now.stored != r.pruned.stored || now.at.Sub(r.pruned.at) >= prunePeriod
 	}
-	return err
+
+	if err := r.changeTask(ctx, r.link, r.name, round, prunes, func(fsm.TaskStatus) bool { return true }); err != nil {
+		return err
+	}
+	r.hasShown = code != ""
+	if prunes {
+		r.pruned = now
+	}
+	return nil
 }
 
 // readTask returns a link and the stored state of its task. The error matches ErrOvertaken unless l is still ACTIVE
