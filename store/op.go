@@ -34,7 +34,8 @@ func actorOf(ctx context.Context) string {
 // without a topic, for whether the verb may be used on the link at all, and then once
 // for each topic. A list of the mirrors of all links is checked once, without a link.
 // Only operations and [Cluster.AcceptLoss] are checked: not the calls of the host, of peers and of
-// administration.
+// administration. The exception is a mirror topic that the task [link.TaskAutoCreateMirror] creates: that is an operation
+// of the actor with whose context the host runs.
 type Authorizer interface {
 	// Authorize returns an error to reject the action. The caller gets a [*Refusal] that matches
 	// [ErrUnauthorized], with the API's text and this error as its Cause. If this error matches

@@ -15,6 +15,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/store/internal/condition"
 	"github.com/clusterlink-go/clusterlink/store/internal/hostcall"
 	"github.com/clusterlink-go/clusterlink/store/internal/logcheck"
+	"github.com/clusterlink-go/clusterlink/store/internal/seam"
 )
 
 // Copier is a ready [DataPlane]: it copies records from a [Source] to a [Log], and decides who may write to that log. A
@@ -303,7 +304,7 @@ func hasOwnRetention(ctx context.Context, cluster *store.Cluster, topic string) 
 		return false, nil
 	}
 
-	l, err := cluster.GetLink(ctx, m.Link)
+	l, err := seam.Of(cluster).GetLink(ctx, m.Link)
 	return err == nil && !logcheck.FollowsStart(&l, &m), err
 }
 

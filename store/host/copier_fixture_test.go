@@ -36,6 +36,8 @@ type copying struct {
 	tasks   *host.Tasks   // nil for none
 	logger  *slog.Logger  // nil for none
 	keys    store.Keyring // nil for none
+	// options is nil, or changes the options of the cluster.
+	options func(*store.Options)
 	// onDial is nil, or replaces the result of Dial.
 	onDial func(context.Context, store.Peer) (store.Peer, error)
 	// hook is nil, or is called before each call of the log.
@@ -90,9 +92,13 @@ func (s *copying) createLink(name string, configs ...string) {
 // start begins a new process on the same log and store.
 func (s *copying) start() {
 	s.Copier = host.NewCopier(s.log, func(context.Context, *store.Link) (host.Source, error) { return s.line, nil })
-	h, err := host.New(s.id, cmp.Or(s.name, "h"), s.backend, s, &store.Options{
+	opts := &store.Options{
 		Logger: cmp.Or(s.logger, slog.New(slog.DiscardHandler)), Keyring: s.keys, StartWithoutKeys: s.keys != nil,
-	})
+	}
+	if s.options != nil {
+		s.options(opts)
+	}
+	h, err := host.New(s.id, cmp.Or(s.name, "h"), s.backend, s, opts)
 	s.must(err)
 	s.Bind(h.Cluster())
 	s.host = h
