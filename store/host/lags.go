@@ -42,3 +42,26 @@ func (m *Monitor) Lags(_ context.Context, mirror store.Mirror) ([]link.MirrorLag
 
 	return view(o, condition.View.Lags), nil
 }
+
+// MaxLags returns, by the name of the link, the greatest of the [Monitor.Lags] among the topics that this process still
+// copies. So it omits the records that a failover has left behind. A link without a known lag is absent.
+//
+// MaxLags looks at each topic of the process, but calls neither the store nor the other cluster. The map belongs to the
+// caller, and is nil unless [Host.Run] is running.
+func (m *Monitor) MaxLags() map[string]int64 {
+	m.mu.Lock()
+	h := m.running
+	m.mu.Unlock()
+	if h == nil {
+		return nil
+	}
+
+	byLink := map[string]int64{}
+	for _, o := range h.observations.list() {
+		name := o.linkName.Value()
+		for _, l := range view(o, condition.View.LagsWhileCopied) {
+			byLink[name] = max(byLink[name], l.Lag)
+		}
+	}
+	return byLink
+}

@@ -2,6 +2,7 @@ package host_test
 
 import (
 	"context"
+	"maps"
 	"slices"
 	"testing"
 	"time"
@@ -91,6 +92,30 @@ func TestAFailoverCountsWhatWasCopiedSinceTheLastCheck(t *testing.T) {
 			west.with(func() { west.log(0).End = c.stopsAt }) // as if the Fetch had copied up to there
 			west.alter(link.Failover)
 			west.wantLags(c.want)
+		})
+	}
+}
+
+func TestTheGreatestLagIsOfTopicsThatAreCopied(t *testing.T) {
+	for name, test := range map[string]struct {
+		then func(*copier)
+		want map[string]int64
+	}{
+		"behind":       {func(*copier) {}, map[string]int64{"dr": 3}},
+		"caught up":    {func(c *copier) { c.end(nil) }, map[string]int64{"dr": 0}},
+		"unknown":      {func(c *copier) { c.end(errBackendDown); elapse(10 * time.Second) }, nil},
+		"paused":       {func(c *copier) { c.request(link.Pause) }, nil},
+		"link paused":  {func(c *copier) { c.setConfig("cluster.link.paused", "true"); settle() }, nil},
+		"failing over": {func(c *copier) { c.on(fsm.StopLocally, untilDone); c.request(link.Failover) }, nil},
+		"failed over":  {func(c *copier) { c.request(link.Failover); settle() }, nil},
+	} {
+		bubbleRun(t, name, func(t *testing.T) {
+			c := newCopier(t, host.Options{})
+			c.accept(logTo(5), logTo(2))
+			test.then(c)
+			if got := c.monitor.MaxLags(); !maps.Equal(got, test.want) {
+				t.Errorf("the greatest lags are %v, want %v", got, test.want)
+			}
 		})
 	}
 }

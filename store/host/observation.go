@@ -2,6 +2,8 @@ package host
 
 import (
 	"context"
+	"maps"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -137,6 +139,13 @@ func (all *observations) find(m *store.Mirror) *observation {
 		return o
 	}
 	return nil
+}
+
+// list returns the observations in no order.
+func (all *observations) list() []*observation {
+	all.mu.Lock()
+	defer all.mu.Unlock()
+	return slices.Collect(maps.Values(all.byTopic))
 }
 
 func (all *observations) forget(m *store.Mirror) {

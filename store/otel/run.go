@@ -16,7 +16,8 @@ import (
 )
 
 // ObserveRun makes gauges for the [host.Status] of a monitor, until the registration is ended. Each link and
-// topic is in the status of one process, so the values of a cluster's processes add up. The names are kept:
+// topic is in the status of one process, so the values of a cluster's processes add up, except for the lag. Reading the
+// gauges calls neither the store nor the other cluster. internal/docs/HOSTS.md has alerts for them. The names are kept:
 //
 //   - clusterlink.run.live is 1, or 0 if [host.Status.Liveness] fails.
 //   - clusterlink.run.links counts links by their state.
@@ -24,6 +25,9 @@ import (
 //   - clusterlink.run.pending counts those that have another duty than to fetch.
 //   - clusterlink.run.failed counts the mirror topics that are FAILED.
 //   - clusterlink.run.failures counts failures by what, which is their [host.Failure].What.
+//   - clusterlink.run.tasks_in_error counts the tasks that are IN_ERROR. One that waits for an operator is no failure.
+//   - clusterlink.run.max_lag is the greatest lag of a partition that is still copied, by link; see
+//     [host.Monitor.MaxLags]. A link without a known lag has no series. Combine processes by their maximum.
 //
 // The error is the meter's, or says that monitor is nil.
 func ObserveRun(meter metric.Meter, monitor *host.Monitor) (metric.Registration, error) {
@@ -43,6 +47,8 @@ func ObserveRun(meter metric.Meter, monitor *host.Monitor) (metric.Registration,
 		{&g.pending, "clusterlink.run.pending", "Mirror topics with another duty than to fetch.", "{topic}"},
 		{&g.failed, "clusterlink.run.failed", "Mirror topics that are FAILED.", "{topic}"},
 		{&g.failures, "clusterlink.run.failures", "Links that are down, and work that fails, hangs or is overdue.", "{failure}"},
+		{&g.tasksInError, "clusterlink.run.tasks_in_error", "Tasks of links that are IN_ERROR.", "{task}"},
+		{&g.maxLag, "clusterlink.run.max_lag", "The greatest known lag of a partition that the process copies.", "{record}"},
 	} {
 		gauge, err := meter.Int64ObservableGauge(c.name, metric.WithDescription(c.text), metric.WithUnit(c.unit))
 		if err != nil {
@@ -57,6 +63,7 @@ func ObserveRun(meter metric.Meter, monitor *host.Monitor) (metric.Registration,
 type runGauges struct {
 	monitor                                         *host.Monitor
 	live, links, mirrors, pending, failed, failures metric.Int64ObservableGauge
+	tasksInError, maxLag                            metric.Int64ObservableGauge
 }
 
 // observe also gives the series that are 0, so that an alert on them ends.
@@ -71,12 +78,17 @@ func (g *runGauges) observe(_ context.Context, o metric.Observer) error {
 	o.ObserveInt64(g.mirrors, int64(status.Mirrors))
 	o.ObserveInt64(g.pending, int64(status.Pending))
 	o.ObserveInt64(g.failed, int64(status.Failed))
+	o.ObserveInt64(g.tasksInError, int64(status.TasksInError))
+
+	for name, lag := range g.monitor.MaxLags() {
+		o.ObserveInt64(g.maxLag, lag, metric.WithAttributes(attribute.String("link", name)))
+	}
 
 	for _, state := range []link.LinkState{link.LinkActive, link.LinkPaused, link.LinkUnavailable, link.LinkFailed} {
 		o.ObserveInt64(g.links, int64(status.LinkStates[state]), metric.WithAttributes(attribute.String("state", string(state))))
 	}
 
-	failures := map[string]int64{"link": 0, "audit": 0, "probe": 0, "link-tasks": 0, "tick": 0, "work": 0}
+	failures := map[string]int64{"link": 0, "audit": 0, "probe": 0, "link-tasks": 0, "tick": 0, "work": 0, "records": 0, "keyring": 0}
 	for _, task := range link.TaskNames() {
 		failures[string(task)] = 0
 	}

@@ -142,7 +142,7 @@ func TestEachKindOfFailureHasASeriesAtZero(t *testing.T) {
 			series[what.AsString()] = true
 		}
 	}
-	for _, what := range []string{"link", "audit", "probe", "link-tasks", "tick", "work", "drain", "AclSync"} {
+	for _, what := range []string{"link", "audit", "probe", "link-tasks", "tick", "work", "records", "keyring", "drain", "AclSync"} {
 		if !series[what] {
 			t.Errorf("there is no series for %q", what)
 		}

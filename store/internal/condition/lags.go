@@ -56,6 +56,14 @@ func (v View) Lags() []link.MirrorLag {
 	return slices.Clone(v.f.lags.lags)
 }
 
+// LagsWhileCopied is [View.Lags], but nil for a topic that is no longer copied.
+func (v View) LagsWhileCopied() []link.MirrorLag {
+	if !v.c.copies() {
+		return nil
+	}
+	return v.Lags()
+}
+
 func (v View) hasLags() bool {
 	r := &v.f.lags
 	return len(r.lags) > 0 && !v.isSilent() && (r.lasts == 0 || v.now.Sub(r.at) <= r.lasts)
