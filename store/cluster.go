@@ -68,7 +68,9 @@ type Cluster struct {
 	hasTopicIDs atomic.Bool
 	// peerWarnings and sealWarnings are counted by link, restoreWarnings by message.
 	peerWarnings, sealWarnings, restoreWarnings pacing.Warnings
-	sharedConfirmation                          lastConfirmation
+	// silentPeers has the id of each link whose other cluster has not answered since a warning.
+	silentPeers        sync.Map
+	sharedConfirmation lastConfirmation
 	// unreadFences has the restoreID of each fence that this process has reported without the ends of its log.
 	unreadFences sync.Map
 	polled       polledRestores

@@ -86,7 +86,18 @@ func callPeer[T any](ctx context.Context, p *peerOfLink, name string, call func(
 	if err != nil && limited.Err() != nil && ctx.Err() == nil && !isPeerAnswer(err) {
 		err = hostcall.ErrPeerSilent
 	}
+	if err == nil || isPeerAnswer(err) {
+		p.noteAnswer(ctx)
+	}
 	return answer, p.fault(ctx, err)
+}
+
+// noteAnswer logs the end of an outage that has had a warning.
+func (p *peerOfLink) noteAnswer(ctx context.Context) {
+	if _, wasSilent := p.c.silentPeers.LoadAndDelete(p.id); wasSilent {
+		p.c.opts.Logger.LogAttrs(ctx, slog.LevelInfo, "the other cluster of a link answers again",
+			slog.String("cluster", p.c.id), slog.String("link", escapeInvisible(p.name)))
+	}
 }
 
 // fault returns an error of the Dialer or the Peer without secrets. It also logs the error, unless it is an
@@ -103,6 +114,9 @@ func (p *peerOfLink) fault(ctx context.Context, err error) error {
 	if !isPeerAnswer(err) && !lacksField && (!p.stored || p.c.peerWarnings.Allow(p.name, realNow())) {
 		p.c.opts.Logger.LogAttrs(ctx, slog.LevelWarn, "the other cluster of a link can't be reached",
 			slog.String("cluster", p.c.id), slog.String("link", escapeInvisible(p.name)), slog.String("error", err.Error()))
+		if p.stored {
+			p.c.silentPeers.Store(p.id, true)
+		}
 	}
 	return err
 }

@@ -64,7 +64,7 @@ func runScripted(t *testing.T, name string, run func(*testing.T, *scripted)) {
 func (s *scripted) restart(edit func(*store.Options)) {
 	s.t.Helper()
 	topics := func(context.Context, string) (store.TopicInfo, error) { return s.local, s.localErr }
-	opts := store.Options{Host: "host-1", Dialer: &s.peer, Topics: topicsFunc(topics), Logger: slog.New(slog.NewTextHandler(&s.logged, nil))}
+	opts := store.Options{Host: "host-1", Dialer: &s.peer, Topics: topicsFunc(topics), Logger: slog.New(slog.NewTextHandler(&s.logged, &slog.HandlerOptions{Level: slog.LevelWarn}))}
 	edit(&opts)
 
 	c, err := store.New("a", s.backend, &opts)

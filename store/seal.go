@@ -136,7 +136,9 @@ func (s *sealer) load(ctx context.Context, id string) (cipher.AEAD, error) {
 	}
 
 	s.known.Store(id, k)
-	s.forgetMissing(id)
+	if wasMissing := s.forgetMissing(id); wasMissing {
+		s.c.logKeyIsBack(ctx, id)
+	}
 	return k, nil
 }
 

@@ -5,6 +5,7 @@ import (
 	"crypto/cipher"
 	"errors"
 	"fmt"
+	"log/slog"
 	"maps"
 	"slices"
 	"sync"
@@ -91,10 +92,16 @@ func (s *sealer) request(ctx context.Context, id string) (cipher.AEAD, error) {
 	return nil, err
 }
 
-func (s *sealer) forgetMissing(id string) {
+func (s *sealer) forgetMissing(id string) (wasMissing bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	_, wasMissing = s.missing[id]
 	delete(s.missing, id)
+	return wasMissing
+}
+
+func (c *Cluster) logKeyIsBack(ctx context.Context, id string) {
+	c.opts.Logger.LogAttrs(ctx, slog.LevelInfo, "a missing key is back", slog.String("cluster", c.id), slog.String("key_id", id))
 }
 
 // missingKeys returns a copy of the missing keys, by id.

@@ -10,6 +10,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/internal/sleep"
+	"github.com/clusterlink-go/clusterlink/store/internal/hostcall"
 	"github.com/clusterlink-go/clusterlink/store/internal/pacing"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
@@ -135,7 +136,11 @@ func (c *Cluster) commitLink(ctx context.Context, t kv.Txn, event string, before
 		return 0, err
 	}
 
-	c.announce(ctx, n.announcement(), note.Value, written, rev)
+	news := n.announcement()
+	if c.logsInfo(ctx) {
+		news.lines = c.linesOfLink(ctx, before, after)
+	}
+	c.announce(ctx, news, note.Value, written, rev)
 	return rev, nil
 }
 
@@ -155,13 +160,19 @@ func (c *Cluster) commitForCaller(ctx context.Context, t kv.Txn) (kv.Revision, e
 // outlasting returns the context for a commit that has begun. It outlasts a cancellation of ctx, and briefly
 // its deadline.
 func (c *Cluster) outlasting(ctx context.Context) (_ context.Context, release func()) {
-	if c.opts.Changed == nil && c.opts.Metrics == nil {
+	var patience time.Duration
+	switch {
+	case c.opts.Changed != nil, c.opts.Metrics != nil:
+		patience = pacing.OutcomePatience
+	case hostcall.IsHost(ctx) && c.logsInfo(ctx):
+		patience = pacing.LogPatience
+	default:
 		return ctx, func() {}
 	}
 
 	lasting, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	stop := context.AfterFunc(ctx, func() {
-		sleep.For(lasting, pacing.OutcomePatience)
+		sleep.For(lasting, patience)
 		cancel()
 	})
 	end := func() {
@@ -185,6 +196,7 @@ type announcement struct {
 	link, topic, event string
 	kind               noteKind
 	created, deleted   bool
+	lines              []logLine
 }
 
 func (n *changeNote) announcement() announcement {
@@ -205,6 +217,7 @@ func (c *Cluster) announce(ctx context.Context, a announcement, note []byte, wri
 	if c.opts.Metrics != nil {
 		c.opts.Metrics.Applied(ctx, kind, a.event)
 	}
+	c.logLines(ctx, &a)
 	if c.opts.Logger.Enabled(ctx, slog.LevelDebug) {
 		c.opts.Logger.LogAttrs(ctx, slog.LevelDebug, string(kind)+what,
 			slog.String("cluster", c.id), slog.String("link", escapeInvisible(a.link)), slog.String("topic", a.topic),

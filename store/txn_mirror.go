@@ -382,6 +382,9 @@ func (c *Cluster) prepareWrite(ctx context.Context, a *topicChange) (*mirrorWrit
 	// Only the last note of a batch is overwritten by the next change, so no other may have a secret.
 	w.last = w.last || slices.ContainsFunc(m.stored(), func(config link.Config) bool { return secretOfTopic(config.Name) })
 	news := n.announcement()
+	if c.logsInfo(ctx) {
+		news.lines = linesOfMirror(a.event.Name, &a.before.State, &m.State)
+	}
 	w.announce = func() { c.announce(ctx, news, w.note, t.Ops[writtenAt], w.revision) }
 	return w, nil
 }

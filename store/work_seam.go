@@ -76,6 +76,8 @@ func (s hostSeam) RenewCaughtUp(ctx context.Context, linkName, topic string, rev
 	return s.c.renewCaughtUp(ctx, linkName, topic, revision, at)
 }
 
+func (hostSeam) WithoutSecrets(err error, l *Link) error { return withoutSecrets(err, l.Configs) }
+
 func (s hostSeam) CountHosts(ctx context.Context) (int, error) { return s.c.roster.CountHosts(ctx) }
 
 func (s hostSeam) RosterSeen() kv.Revision { return kv.Revision(s.c.rosterSeen.Load()) }

@@ -55,6 +55,9 @@ func (w *worker) tryCommit(ctx context.Context, member *roster.Membership) {
 		return
 	case err == nil:
 		w.c.failedTries.Store(nil)
+		if earlier != nil {
+			w.c.logEndOfOutage(ctx, "the host can write to the store again", earlier)
+		}
 	default:
 		if turn.Err() != nil {
 			err = fmt.Errorf("%w: %v", errCommitHangs, err)

@@ -148,6 +148,9 @@ func (f *keyFetcher) awaitKey(id string) {
 		if err != nil && (!f.c.opts.StartWithoutKeys || f.c.mayNeedKey(f.life, id)) {
 			continue // the first failure was logged
 		}
+		if !f.c.opts.StartWithoutKeys { // otherwise the sealer knows the missing keys, and logs this
+			f.c.logKeyIsBack(f.life, id)
+		}
 
 		f.mu.Lock()
 		delete(f.missing, id)

@@ -45,7 +45,9 @@ func (w *worker) yieldDifferences(ctx context.Context) error {
 	if !w.member.IsIn(w.view.roster) {
 		return roster.ErrEvicted
 	}
-	w.c.outage.Store(nil)
+	if ended := w.c.outage.Swap(nil); ended != nil {
+		w.c.logEndOfOutage(ctx, "the host works again", ended)
+	}
 
 	marked := w.member.MarkSurplus(w.view.roster)
 	if err := w.stopLost(w.yieldedIDs()...); err != nil {

@@ -378,7 +378,7 @@ func TestARestoreThatGoesOnUnconfirmedCausesWarnings(t *testing.T) {
 			east, _ := formerSource(t)
 			east.must(east.requestRestore(fsm.Truncate)())
 			var log bytes.Buffer
-			east.confirmsRestores, east.log = confirms, slog.New(slog.NewTextHandler(&log, nil))
+			east.confirmsRestores, east.log = confirms, slog.New(slog.NewTextHandler(&log, &slog.HandlerOptions{Level: slog.LevelWarn}))
 			east.export()()
 			stop := east.run(host.Options{})
 			settle()

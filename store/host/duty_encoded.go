@@ -28,6 +28,9 @@ type encodedFetch struct {
 
 var _ scheduler.Explainer = (*encodedFetch)(nil)
 
+// OpenedLink implements [shared.LinkAction].
+func (f *encodedFetch) OpenedLink() *store.Link { return f.sync.Link() }
+
 func (f *encodedFetch) Describe() scheduler.Description {
 	return describeDuty(fsm.Fetch, f.sync.Link(), f.sync.Topic)
 }

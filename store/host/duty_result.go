@@ -2,11 +2,14 @@ package host
 
 import (
 	"context"
+	"fmt"
+	"log/slog"
 	"slices"
 
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/internal/condition"
 	"github.com/clusterlink-go/clusterlink/store/internal/logcheck"
+	"github.com/clusterlink-go/clusterlink/store/internal/topics"
 )
 
 // The reports of Stop and Truncate can't be undone, so their results are checked first.
@@ -19,6 +22,32 @@ func (d *duty) stop(ctx context.Context, job *Job) ([]int64, error) {
 		return nil, stalledBy(logcheck.UnreadableHere(p))
 	}
 	return ends, err
+}
+
+// beginTruncation is [duty.checkTruncation], and logs the cut before its first attempt. Afterwards the old ends are
+// unknown, and a Truncate that fails or crashes may have removed records too.
+func (d *duty) beginTruncation(ctx context.Context, job *Job) error {
+	if view(d.observed, condition.View.IsTruncating) || !d.host.opts.Logger.Enabled(ctx, slog.LevelInfo) {
+		return d.checkTruncation(ctx)
+	}
+
+	ends, unread := d.localEnds(ctx) // first, because the check must be recent when Truncate begins
+	if err := d.checkTruncation(ctx); err != nil {
+		return err
+	}
+
+	attrs := []slog.Attr{slog.Any("offsets", d.Offsets)}
+	switch {
+	case unread != nil:
+		attrs = append(attrs, slog.Any("error", fmt.Errorf("the old ends are unknown: %w", unread)))
+	case ends == nil:
+	case topics.FirstBeyond(ends, d.Offsets) >= 0, slices.Contains(ends, store.UnknownOffset):
+		attrs = append(attrs, slog.Any("old_ends", ends))
+	default: // there is nothing to cut
+		return nil
+	}
+	job.attempt.Log(ctx, slog.LevelInfo, "a topic is cut for its restore, and loses its records from these offsets on", attrs...)
+	return nil
 }
 
 // truncate calls Truncate, and returns an error if a partition still ends beyond the offset at which it was to be cut.
@@ -43,10 +72,10 @@ func (d *duty) truncate(ctx context.Context, job *Job) (topicID string, err erro
 // localEnds returns the end offsets of the duty's topic on this cluster, or nil if the server has no [store.Topics] or
 // that gives no ends.
 func (d *duty) localEnds(ctx context.Context) ([]int64, error) {
-	topics := d.host.cluster.Topics()
-	if topics == nil {
+	local := d.host.cluster.Topics()
+	if local == nil {
 		return nil, nil
 	}
-	info, err := topics.Topic(ctx, d.Topic)
+	info, err := local.Topic(ctx, d.Topic)
 	return info.EndOffsets, err
 }

@@ -8,10 +8,13 @@ import (
 	"github.com/clusterlink-go/clusterlink/store/host/internal/shared"
 )
 
-// classify tells the scheduler what an error of an action means: a failure with a reason for users, a mere wait, a
-// rejected login or an outage of the other cluster, or any other failure.
+// classify tells the scheduler what an error of an action means: a final failure, one with a reason for users, a mere
+// wait, a rejected login or an outage of the other cluster, or any other failure.
 func classify(err error) scheduler.Class {
+	_, isFinal := errors.AsType[*shared.FailedError](err)
 	switch {
+	case isFinal:
+		return scheduler.Final
 	case shared.HasReason(err):
 		return scheduler.HasReason
 	case shared.IsExpected(err):
@@ -22,4 +25,12 @@ func classify(err error) scheduler.Class {
 		return scheduler.PeerUnreachable
 	}
 	return scheduler.Fails
+}
+
+// redact returns the error of an action without the secrets of its link.
+func (h *host) redact(action scheduler.Action, err error) error {
+	if a, ok := action.(shared.LinkAction); ok {
+		return h.seam.WithoutSecrets(err, a.OpenedLink())
+	}
+	return err
 }

@@ -80,6 +80,9 @@ type linkTasks struct {
 	link *store.Link
 }
 
+// OpenedLink implements [shared.LinkAction].
+func (l linkTasks) OpenedLink() *store.Link { return l.link }
+
 func (l linkTasks) Describe() scheduler.Description {
 	return scheduler.Description{What: "link-tasks", Link: l.link.Name, Endless: true}
 }

@@ -44,11 +44,12 @@ type Server interface {
 // Host is one process of a cluster. It has all the protections that are optional for the function [Run]. It is safe for
 // concurrent use.
 type Host struct {
-	server  Server
-	tasks   Tasks
-	logger  *slog.Logger
-	cluster *store.Cluster
-	monitor Monitor
+	clusterID string
+	server    Server
+	tasks     Tasks
+	logger    *slog.Logger
+	cluster   *store.Cluster
+	monitor   Monitor
 }
 
 // New opens the cluster clusterID on a backend, as [store.New] does, for a server. The name of the process must be
@@ -76,7 +77,7 @@ func New(clusterID, name string, backend kv.Backend, server Server, opts *store.
 		return nil, fmt.Errorf("%w: remove Host, Dialer and Topics from the options: New sets them", store.ErrInvalidRequest)
 	}
 
-	h := &Host{server: server, logger: cmp.Or(o.Logger, slog.Default())}
+	h := &Host{clusterID: clusterID, server: server, logger: cmp.Or(o.Logger, slog.Default())}
 	if tasks := server.Tasks(); tasks != nil {
 		h.tasks = tasks.clone()
 	}
@@ -144,7 +145,8 @@ func (h *Host) Run(ctx context.Context, opts *Options) error {
 		return fmt.Errorf("%w: remove Monitor, GroupActive, PrefixOfSource and Tasks from the options: the Host sets them", store.ErrInvalidRequest)
 	}
 
-	o.Monitor, o.Tasks, o.Logger = &h.monitor, &h.tasks, cmp.Or(o.Logger, h.logger)
+	o.Logger = cmp.Or(o.Logger, h.logger).With(slog.String("cluster", h.clusterID))
+	o.Monitor, o.Tasks = &h.monitor, &h.tasks
 	o.GroupActive, o.PrefixOfSource = h.server.GroupActive, h.server.PrefixOfSource
 	return run(ctx, h.cluster, checkedPlane{h.server}, &o)
 }

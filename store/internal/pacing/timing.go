@@ -21,6 +21,9 @@ const (
 	CommitGrace = 250 * time.Millisecond
 	// OutcomePatience is how long the commit goes on after a cancellation, if its outcome is to be announced.
 	OutcomePatience = 3 * time.Second
+	// LogPatience is the same for a host's report that is only to be logged. The host cancels a duty as soon as its
+	// watch shows the report, which can be before the commit has been answered.
+	LogPatience = time.Second
 )
 
 // The other cluster's request for a fence.

@@ -14,6 +14,7 @@ func TestOrder(t *testing.T) {
 			(pacing.LeaseTimeout + pacing.BackendPatience) * 10 / 9, pacing.EvictAfter,
 		},
 		"work that hangs does not make its host stop too late":          {pacing.Stop, pacing.BackendPatience},
+		"work that waits to log its report stops in time":               {pacing.LogPatience + pacing.CommitGrace, pacing.Stop},
 		"work that waits for its batch stops in time":                   {pacing.CommitGrace, pacing.Stop},
 		"a call that waits for the backend does not count as hanging":   {pacing.BackendPatience, pacing.HangsAfter},
 		"a commit that waits for its outcome does not count as hanging": {pacing.OutcomePatience, pacing.HangsAfter},

@@ -59,6 +59,9 @@ type Store interface {
 	// KeyOutage returns since when keys are missing under [store.Options].StartWithoutKeys, and why. Otherwise the error is nil.
 	KeyOutage() (since time.Time, _ error)
 
+	// WithoutSecrets returns err with a text that lacks the secrets of l, as Work has yielded it.
+	WithoutSecrets(err error, l *store.Link) error
+
 	// CountHosts returns the number of processes that share the cluster's work.
 	CountHosts(ctx context.Context) (int, error)
 	// RosterSeen changes when Work has yielded the work that follows from a change of hosts or shares. It reads nothing.

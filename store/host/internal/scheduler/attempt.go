@@ -65,12 +65,29 @@ func (a *Attempt) Waker() func() {
 func (a *Attempt) HasWaker() bool { return a.hasWaker.Load() }
 
 // SetWorks notes whether an endless attempt succeeds at present. If it does, its earlier failures are over.
-func (a *Attempt) SetWorks(works bool) { a.works.Store(works) }
+func (a *Attempt) SetWorks(works bool) {
+	if worked := a.works.Swap(works); works && !worked {
+		a.logRecovery()
+	}
+}
 
 // NoteProgress notes that a step has succeeded. Long after the begin of an endless attempt, that shows that it works.
 func (a *Attempt) NoteProgress() {
 	if a.task.Action.Describe().Endless && time.Since(a.began) >= recoveredAfter {
 		a.works.Store(true)
+		a.logRecovery()
+	}
+}
+
+// logRecovery logs that an endless task succeeds after a warning. The success of other work shows in what it stores.
+func (a *Attempt) logRecovery() {
+	a.scheduler.mu.Lock()
+	recovers := a.task.hasWarned && a.task.subject != nil
+	a.task.hasWarned = false
+	a.scheduler.mu.Unlock()
+
+	if recovers {
+		a.Log(a.scheduler.ctx, slog.LevelInfo, "work of the host succeeds again")
 	}
 }
 
@@ -107,8 +124,12 @@ func (a *Attempt) run(ctx context.Context, standIn *Attempt) {
 		next, err = a.task.Action.Do(ctx, a)
 		return err
 	})
-	if err != nil && ctx.Err() == nil {
+	switch {
+	case ctx.Err() != nil:
+	case err != nil:
 		a.ShowFailure(ctx, err)
+	default:
+		a.logRecovery()
 	}
 }
 
@@ -130,6 +151,8 @@ func (a *Attempt) ShowFailure(ctx context.Context, err error) {
 	r := a.scheduler.recordSetback(a, err)
 	switch {
 	case !r.warns:
+	case r.class == Final:
+		a.Log(ctx, slog.LevelWarn, "work of the host can never succeed", slog.Any("error", err))
 	case r.class.isOfPeer():
 		a.Log(ctx, slog.LevelWarn, "work of a link waits for the other cluster", slog.Any("error", err))
 	default:
@@ -149,8 +172,16 @@ func (a *Attempt) ShowFailure(ctx context.Context, err error) {
 
 var errGoexit = errors.New("host: the call has ended its goroutine")
 
-// Log logs a message with the description of the action.
+// Log logs a message with the description of the action. [Options].Redact gets the errors among attrs first.
 func (a *Attempt) Log(ctx context.Context, level slog.Level, message string, attrs ...slog.Attr) {
+	if redact := a.scheduler.opts.Redact; redact != nil {
+		for i, attr := range attrs {
+			if err, isError := attr.Value.Any().(error); isError {
+				attrs[i] = slog.Any(attr.Key, redact(a.task.Action, err))
+			}
+		}
+	}
+
 	about := a.task.Action.Describe()
 	attrs = append(attrs, slog.String("what", about.What), slog.String("link", about.Link), slog.String("topic", about.Topic))
 	a.scheduler.opts.Logger.LogAttrs(ctx, level, message, attrs...)

@@ -64,7 +64,10 @@ func (a *Attempt) CatchPanic(ctx context.Context, call func() error) (err error)
 // isFailureOfCall reports whether an error is neither an answer nor the result of canceling a call that is no longer due.
 func (a *Attempt) isFailureOfCall(ctx context.Context, err error) bool {
 	classify, cause := a.scheduler.opts.Classify, context.Cause(ctx)
-	return classify(err) != HasReason && (cause == nil || classify(cause) != Waits)
+	if class := classify(err); class == HasReason || class == Final {
+		return false
+	}
+	return cause == nil || classify(cause) != Waits
 }
 
 // FailureOfCalls returns an error if an [Attempt.Call] hangs or has failed.

@@ -25,9 +25,11 @@ import (
 	"github.com/clusterlink-go/clusterlink/store/internal/pacing"
 )
 
-// Options are the settings of a [Scheduler]. All are required. The functions must not call the scheduler.
+// Options are the settings of a [Scheduler]. All but Redact are required. The functions must not call the scheduler.
 type Options struct {
 	Logger *slog.Logger
+	// Redact returns the error of an action as it may be logged.
+	Redact func(Action, error) error
 	// LaneWidth returns how many attempts of one link may run in a lane.
 	LaneWidth func(lane string) int
 	// Classify returns what an error means. It does not get nil.
@@ -256,6 +258,7 @@ func (s *Scheduler) swapTasks(sub *subject, tasks []*Task, stop func(*Attempt)) 
 		about := t.Action.Describe()
 		t.hasTopic, t.isEndless, t.overtakes = about.Topic != "", about.Endless, about.Overtakes
 		s.setSetback(t, sub.failureOf(about.What))
+		t.hasWarned = sub.hasWarnedOf(about.What)
 		t.mayShowOldReason = t.setback != nil || len(sub.tasks) == 0
 		if about.Topic != "" {
 			t.undone, t.due = s.undone.PushBack(t), time.Since(s.began)
@@ -290,6 +293,11 @@ func (sub *subject) failureOf(what string) *setback {
 		}
 	}
 	return nil
+}
+
+// hasWarnedOf reports whether the subject has a task of this kind with a warning and no recovery. Its successor logs that.
+func (sub *subject) hasWarnedOf(what string) bool {
+	return slices.ContainsFunc(sub.tasks, func(t *Task) bool { return t.hasWarned && t.Action.Describe().What == what })
 }
 
 func (s *Scheduler) retire(t *Task, stop func(*Attempt)) {
@@ -381,6 +389,7 @@ func (s *Scheduler) addSetback(a *Attempt, err error) reaction {
 		s.setSetback(t, &setback{since: now})
 	}
 	b := t.setback
+	wasFinal := b.class == Final
 	b.add(err, s.opts.Classify(err), t.Action.Describe(), now.Sub(a.began), now)
 
 	r := reaction{class: b.class, failures: b.failures, warns: isPowerOfTwo(b.failures), explains: b.failures > 0 || t.mayShowOldReason}
@@ -389,6 +398,13 @@ func (s *Scheduler) addSetback(a *Attempt, err error) reaction {
 		r.warns = s.noteNoAnswer(t)
 	} else {
 		s.noteAnswer(t)
+	}
+
+	if b.class == Final && !wasFinal { // there may be no later warning with the cause
+		r.warns = true
+	}
+	if r.warns && t.isEndless {
+		t.hasWarned = true
 	}
 	return r
 }

@@ -23,6 +23,8 @@ const (
 	PeerUnreachable
 	// PeerRefused is like PeerUnreachable, for a rejected login.
 	PeerRefused
+	// Final is like HasReason, for a failure that no repetition can end. The [Explainer] should have the task removed.
+	Final
 )
 
 func (c Class) isOfPeer() bool { return c == PeerUnreachable || c == PeerRefused }

@@ -23,3 +23,8 @@ func SameConfigs(a, b *store.Link) bool {
 		return x.Name == y.Name && x.Null == y.Null && x.Value.Reveal() == y.Value.Reveal()
 	})
 }
+
+// LinkAction is an action that passes a link with its secrets to the server, whose errors may repeat them.
+type LinkAction interface {
+	OpenedLink() *store.Link
+}

@@ -70,6 +70,9 @@ var _ scheduler.Explainer = (*rounds)(nil)
 
 func (r *rounds) task() *scheduler.Task { return &scheduler.Task{Action: r, Delay: minPeriod} }
 
+// OpenedLink implements [shared.LinkAction].
+func (r *rounds) OpenedLink() *store.Link { return r.link }
+
 func (r *rounds) Describe() scheduler.Description {
 	return scheduler.Description{What: string(r.name), Link: r.link.Name, LimitsCalls: true}
 }

@@ -386,6 +386,9 @@ func (s *topicSync) await(ctx context.Context, a *scheduler.Attempt, it *item) e
 	}
 }
 
+// OpenedLink implements [shared.LinkAction].
+func (s *topicSync) OpenedLink() *store.Link { return s.link }
+
 func (s *topicSync) Describe() scheduler.Description {
 	return scheduler.Description{What: string(link.TaskTopicConfigsSync), Link: s.link.Name, LimitsCalls: true}
 }
