@@ -41,11 +41,18 @@ type Refusal struct {
 	// It may have details of the connection, so no answer of the API has it. Its text has none of
 	// the link's secrets.
 	Cause error
+
+	// summary is the text of the error if the API's Message only repeats the Kind at length.
+	summary string
 }
 
 // Error returns Kind, Message and Cause in one line. It omits the Cause of [ErrUnauthorized], so that the text can be
-// shown to a caller that was rejected.
+// shown to a caller that was rejected. For a link that already exists, it returns a shorter text than the API's.
 func (r *Refusal) Error() string {
+	if r.summary != "" {
+		return r.summary
+	}
+
 	text := r.complete().Kind.Error() + ": " + r.Message
 	if r.Cause != nil && r.Kind != ErrUnauthorized {
 		text += " (" + clip(escapeInvisible(r.Cause.Error())) + ")"
@@ -123,7 +130,9 @@ func noMirror(topic string) error {
 }
 
 func linkExists(name string) error {
-	return refuse(ErrLinkExists, "A cluster link already exists with the provided link name: Unable to validate cluster link due to error: Cluster link '%s' already exists.", name)
+	r := refuse(ErrLinkExists, "A cluster link already exists with the provided link name: Unable to validate cluster link due to error: Cluster link '%s' already exists.", name)
+	r.summary = fmt.Sprintf("store: link %q already exists", name)
+	return r
 }
 
 func topicExists(topic string) error {

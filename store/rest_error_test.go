@@ -168,7 +168,7 @@ func TestAPIError(t *testing.T) {
 			if a.Status != tt.status || a.Body.ErrorCode != tt.code || a.Body.Message != tt.message || a.Retryable != tt.retryable {
 				t.Errorf("got %+v", a)
 			}
-			if refusal, ok := tt.err.(*Refusal); ok && !strings.HasSuffix(refusal.Error(), ": "+refusal.Message) {
+			if refusal, ok := tt.err.(*Refusal); ok && refusal.Kind != ErrLinkExists && !strings.HasSuffix(refusal.Error(), ": "+refusal.Message) {
 				t.Errorf("the error's text is %q", refusal)
 			}
 			if tt.err != nil && strings.Contains(string(a.Body.AppendJSON(nil)), "hunter2") {
@@ -181,5 +181,11 @@ func TestAPIError(t *testing.T) {
 	}
 	if !slices.ContainsFunc(problems, func(p validate.Problem) bool { return p.Code == "link-name-invalid" }) {
 		t.Fatal("the bad name was not found")
+	}
+}
+
+func TestTheErrorOfAnExistingLinkSaysSoOnce(t *testing.T) {
+	if got, want := linkExists("v1").Error(), `store: link "v1" already exists`; got != want {
+		t.Errorf("the error is %q, want %q", got, want)
 	}
 }

@@ -102,9 +102,9 @@ func (c *Cluster) Duties(ctx context.Context, q MirrorQuery) (DutyPage, error) {
 //
 // The error matches ErrPeerUnreachable or ErrPeerRefused, ErrRemoteInvalid if the peer's
 // answer is impossible, or [ErrSealed] if a key is missing. The duty then remains. If it
-// remains although the peer answered, the error matches ErrNotYet; for most duties that
-// [Cluster.Duties] has returned there is none, because it returns them again. The error never
-// matches [kv.ErrConflict]: if another host has the mirror now, there is none.
+// remains although the peer answered, the error matches ErrNotYet. For most duties from
+// [Cluster.Duties], Deliver returns nil even then; the next poll has the duty again. The error never
+// matches [kv.ErrConflict]: if another host has the mirror now, Deliver returns nil.
 func (c *Cluster) Deliver(ctx context.Context, d Duty) error { return c.deliverComparing(ctx, d, nil) }
 
 func (c *Cluster) deliverComparing(ctx context.Context, d Duty, compare compareRecords) error {
