@@ -2,7 +2,6 @@ package store
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"errors"
 
@@ -39,7 +38,12 @@ type PageQuery struct {
 	Limit int
 }
 
-func (q PageQuery) limit() int { return cmp.Or(max(q.Limit, 0), 100) }
+func (q PageQuery) limit() int {
+	if q.Limit <= 0 {
+		return 100
+	}
+	return q.Limit
+}
 
 // LinkPage is a page of links in the order of their names. The last has no Next.
 type LinkPage struct {

@@ -1,7 +1,6 @@
 package store
 
 import (
-	"cmp"
 	"context"
 	"sync"
 	"time"
@@ -14,7 +13,10 @@ import (
 // maxNewFences returns how many fences are being stored at a time: enough for the batches that can be under way.
 func maxNewFences(maxBatch int) int {
 	const fullBatch = 32
-	return 2 * maxFlights * min(cmp.Or(max(maxBatch, 0), fullBatch), fullBatch)
+	if maxBatch <= 0 {
+		maxBatch = fullBatch
+	}
+	return 2 * maxFlights * min(maxBatch, fullBatch)
 }
 
 // takeTurnToFence reports whether a fence may be stored now. The caller must then release its place in newFences.
