@@ -203,6 +203,7 @@ func (k *copyCall) appendTo(ctx context.Context, ch *change, taken []arrival, un
 			switch {
 			case err == nil:
 				ends[p] = a.Next
+				k.job.noteAppend(ctx, p)
 			case ctx.Err() != nil:
 				return nil, err
 			default:

@@ -128,7 +128,7 @@ func TestChunksThatDoNotFitTheLogAreNotAppended(t *testing.T) {
 		"a batch, no BatchLog": {[]arrival{at(0, 5, batch(5, 6, 1))}, kv.ErrMisuse},
 	} {
 		ch, log := newChange(t, 1, 0, 5)
-		k := &copyCall{Copier: ch.copier, feed: &feed{reader: stillReader(t)}}
+		k := &copyCall{job: &Job{duty: &duty{host: &host{}}}, Copier: ch.copier, feed: &feed{reader: stillReader(t)}}
 		if _, err := k.appendTo(t.Context(), ch, c.chunks, time.Now().Add(time.Hour)); !errors.Is(err, c.want) || k.hasAppended != (c.want == nil) || err != nil && log.calls != nil {
 			t.Errorf("%s: the error is %v after %q, want %v", name, err, log.calls, c.want)
 		}

@@ -109,6 +109,19 @@ func (j *Job) copierCall() copierCall {
 func (j *Job) warnOfFailedAppend(ctx context.Context, partition int, err error) {
 	if j.duty.host.appendWarnings.Allow(j.Link.Name, time.Now()) {
 		j.attempt.Log(ctx, slog.LevelWarn, "records were not appended, and are read again", slog.Any("error", err), slog.Int("partition", partition))
+		j.duty.host.failedAppends.Store(j.Link.Name, failedAppend{j.Mirror.Topic, partition})
+	}
+}
+
+type failedAppend struct {
+	topic     string
+	partition int
+}
+
+// noteAppend logs a successful append to the partition that the link's last warning has named.
+func (j *Job) noteAppend(ctx context.Context, partition int) {
+	if j.duty.host.failedAppends.CompareAndDelete(j.Link.Name, failedAppend{j.Mirror.Topic, partition}) {
+		j.attempt.Log(ctx, slog.LevelInfo, "records are appended again", slog.Int("partition", partition))
 	}
 }
 

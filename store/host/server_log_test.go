@@ -237,6 +237,7 @@ func TestTheLogHasTheEndOfAnOutage(t *testing.T) {
 			after:  []string{answers, `a link has changed its state" cluster=west link=dr from=UNAVAILABLE to=ACTIVE`},
 		},
 		"of the disk":  {begin: func(s *logging) { s.failCalls("Describe", errDisk) }, after: []string{copies}},
+		"of appends":   {begin: func(s *logging) { s.failCalls("Append", errDisk) }, after: []string{"records are appended again"}},
 		"of the store": {begin: func(s *logging) { setDown(s.faults.Backend, true) }, after: []string{"the host works again"}},
 		"of the store's commits": {
 			begin: func(s *logging) {
