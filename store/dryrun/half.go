@@ -164,7 +164,13 @@ func (w *world) candidates(o *operation) []*half { return w.reachable(o, w.named
 
 // reachable returns a new slice with the halves that exist, and may be on the cluster of an operation.
 func (w *world) reachable(o *operation, halves []*half) []*half {
-	return slices.DeleteFunc(slices.Clone(halves), func(h *half) bool { return !h.exists || !w.mayShare(o.request, h.request) })
+	var found []*half
+	for _, h := range halves {
+		if h.exists && w.mayShare(o.request, h.request) {
+			found = append(found, h)
+		}
+	}
+	return found
 }
 
 // halfOf returns the half that an operation is about, nil if the file does not show it.

@@ -1,7 +1,6 @@
 package host
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -149,7 +148,9 @@ func (k *copyCall) appendArrivals(ctx context.Context) error {
 			if ch.info.ID != k.feed.copy.mirrorID || k.feed.logIsCut.Load() {
 				return errLogChanged
 			}
-			began = cmp.Or(began, time.Now())
+			if began.IsZero() {
+				began = time.Now()
+			}
 			rest, err = k.appendTo(ctx, ch, rest, began.Add(checkPeriod))
 			mirror = ch.info
 			return err

@@ -1,7 +1,6 @@
 package host
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"log/slog"
@@ -174,7 +173,10 @@ func catchPanic[T any](ctx context.Context, c *Copier, call func() (T, error)) (
 			return
 		}
 		err = errors.New("the log has panicked")
-		logger := cmp.Or(c.run.Load(), &linkReaders{logger: slog.Default()}).logger
+		logger := slog.Default()
+		if run := c.run.Load(); run != nil {
+			logger = run.logger
+		}
 		logger.LogAttrs(ctx, slog.LevelError, "a call of the log has panicked",
 			slog.Any("error", value), slog.String("stack", string(debug.Stack())))
 	}()

@@ -174,9 +174,6 @@ func assignedVars(tr *tree.Tree) (wrong []string) {
 		for _, f := range p.Files {
 			names[tr.Fset.Position(f.AST.Pos()).Filename] = f.Name
 		}
-		if !writesNameOfVariable(files, p.Files) { // the type check is slow
-			continue
-		}
 		info := &types.Info{Uses: map[*ast.Ident]types.Object{}}
 		conf := types.Config{Error: func(error) {}, Importer: noImports{}, FakeImportC: true}
 		pkg, _ := conf.Check(p.Path, tr.Fset, files, info)
@@ -192,30 +189,6 @@ func assignedVars(tr *tree.Tree) (wrong []string) {
 		}
 	}
 	return wrong
-}
-
-// writesNameOfVariable reports whether writers write to a name that declarers also give to a package variable.
-func writesNameOfVariable(writers []*ast.File, declarers []*tree.File) bool {
-	isVariable := map[string]bool{}
-	for _, f := range declarers {
-		for _, decl := range f.AST.Decls {
-			if d, ok := decl.(*ast.GenDecl); ok && d.Tok == token.VAR {
-				for _, spec := range d.Specs {
-					for _, id := range spec.(*ast.ValueSpec).Names {
-						isVariable[id.Name] = id.Name != "_"
-					}
-				}
-			}
-		}
-	}
-	for _, f := range writers {
-		for id := range written(f) {
-			if isVariable[id.Name] {
-				return true
-			}
-		}
-	}
-	return false
 }
 
 type noImports struct{}

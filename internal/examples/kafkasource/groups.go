@@ -252,7 +252,9 @@ func (r *groupRead) readShares(ctx context.Context, c *Cluster, groups []string)
 	requests := map[int32]*kmsg.DescribeShareGroupOffsetsRequest{}
 	for _, group := range groups {
 		broker := r.listed[group].Coordinator
-		requests[broker] = cmp.Or(requests[broker], kmsg.NewPtrDescribeShareGroupOffsetsRequest())
+		if requests[broker] == nil {
+			requests[broker] = kmsg.NewPtrDescribeShareGroupOffsetsRequest()
+		}
 		requests[broker].Groups = append(requests[broker].Groups, kmsg.DescribeShareGroupOffsetsRequestGroup{GroupID: group})
 	}
 
