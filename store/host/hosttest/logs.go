@@ -47,7 +47,8 @@ type Trimmer interface {
 // Compactor is a [Trimmer] with compacted topics. Records must keep their keys and their offsets around gaps, a restore
 // must bring back the records that compaction has removed, and a missed tombstone must hold up a promotion.
 // With ChecksGaps, a long pause without a gap must not. Fetch and Drain must copy a compacted source only up to the
-// ends that they have given [host.Job.CheckSource].
+// ends that they have given [host.Job.CheckSource]. The Fetch of a [host.Copier] need not, because [host.Copier.Compact]
+// guards its cleaner.
 //
 // Topic must set WasCompacted once Compact has removed a record, and TombstoneRetention also without compaction.
 type Compactor interface {
@@ -58,7 +59,7 @@ type Compactor interface {
 	// ProduceEntry is Produce for a record with a key. It ignores the Offset.
 	ProduceEntry(ctx context.Context, topic string, partition int, e Entry) error
 	// Compact removes all tombstones of a topic, however new, and each record whose key has a later one. Unlike
-	// Kafka, it does not spare a tombstone that is the last record of a log.
+	// Kafka, it does not spare a tombstone that is the last record of a log. It is called only for writable topics.
 	Compact(ctx context.Context, topic string) error
 	// ChecksGaps is what the server gives to its host. Without it, the check waits 11 seconds.
 	ChecksGaps() bool

@@ -125,6 +125,7 @@ func checkCompaction(ctx context.Context, p *pair) error {
 				mirror.showsNoLoss("CheckGap is called without a gap; markers and aborted records are none"),
 			}
 		}),
+		p.sharedStory("gaps-together", "several partitions have gaps", copiesGapsTogether),
 		p.fetchedLate(),
 		p.lateRecord("drained-late", log.drainsOnlyChecked),
 		p.missedTombstone("tombstone", "before", entry(0, k, "a"), tombstone(1, k), entry(2, j, "b")),

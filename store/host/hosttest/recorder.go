@@ -14,6 +14,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
+	"github.com/clusterlink-go/clusterlink/store/kv"
 	"github.com/clusterlink-go/clusterlink/validate"
 )
 
@@ -63,6 +64,8 @@ type calls struct {
 	blind bool
 	// differed is set when a comparison of the server has found other records.
 	differed bool
+	// misuse is the last error of a call that matches [kv.ErrMisuse], or nil.
+	misuse error
 	// meanwhile, unless nil, is done in place of the next comparison: within CheckSource, so after the server has
 	// described the source, and before it reads records.
 	meanwhile step
@@ -109,6 +112,12 @@ func (c *calls) locked(do func()) {
 func (c *calls) jobOf(kind fsm.DutyKind) (job *host.Job) {
 	c.locked(func() { job = c.jobs[kind] })
 	return job
+}
+
+func (c *calls) noteIfMisuse(err error) {
+	if errors.Is(err, kv.ErrMisuse) {
+		c.locked(func() { c.misuse = err })
+	}
 }
 
 func (c *calls) fetching() (is bool) {
@@ -168,6 +177,7 @@ func (r *recorder) fetch(ctx context.Context, job *host.Job) error {
 
 	if err = job.Check(fetchCtx); err == nil {
 		err = r.inspect(r.side.server.Fetch(fetchCtx, job))
+		c.noteIfMisuse(err)
 	}
 	if fetchCtx.Err() != nil && ctx.Err() == nil {
 		return store.ErrNotYet
@@ -285,6 +295,7 @@ func (r *recorder) observe(ctx context.Context, c *calls, job *host.Job) (result
 
 	offsets := slices.Clone(job.Duty.Offsets)
 	got, err := r.side.call(ctx, job)
+	c.noteIfMisuse(err)
 	if !slices.Equal(offsets, job.Duty.Offsets) {
 		judge(fmt.Errorf("%s modifies the offsets of its job", methodOf(job.Duty.Kind)))
 	}

@@ -1,0 +1,81 @@
+package hosttest
+
+import (
+	"context"
+	"slices"
+	"testing"
+
+	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
+	"github.com/clusterlink-go/clusterlink/store/host"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/fakeplane"
+)
+
+// multiLog is a [host.MultiPartitionLog] with a fault, or for "" without one. A fault shows only in a call with several
+// partitions.
+type multiLog struct {
+	fakeplane.Stored
+	fault string
+}
+
+func openMultiLogs(fault string) Open {
+	return openCopiers(func(log fakeplane.Stored) host.Log { return multiLog{log, fault} })
+}
+
+func (l multiLog) AppendPartitions(ctx context.Context, topic string, appends []host.PartitionAppend) []error {
+	fault := l.fault
+	if len(appends) == 1 {
+		fault = ""
+	}
+
+	errs := make([]error, len(appends))
+	for i, a := range appends {
+		a.Entries = slices.Clone(a.Entries)
+		switch {
+		case fault == "only the first element is stored" && i > 0, fault == "an element without entries is skipped" && len(a.Entries) == 0:
+			continue
+		case fault == "the index is taken for the partition":
+			a.Partition = i
+		case fault == "all partitions get the first end":
+			a.End = appends[0].End
+		case fault == "the partitions share a buffer" && len(a.Entries) > 0:
+			a.Entries[0].Data = appends[0].Entries[0].Data
+		case fault == "the end follows the last entry" && len(a.Entries) > 0:
+			a.End = a.Entries[len(a.Entries)-1].Next()
+		case fault == "the entries get the last offsets":
+			for n := range a.Entries {
+				a.Entries[n].Offset = a.End - int64(len(a.Entries)-n)
+			}
+		}
+		errs[i] = l.Append(ctx, topic, a.Partition, a.Entries, a.End)
+	}
+	return errs
+}
+
+func TestFaultsOfMultiPartitionLogs(t *testing.T) {
+	t.Parallel()
+	for _, p := range []planted{
+		{"only the first element is stored", "logs/guards", "after Log.AppendPartitions"},
+		{"the index is taken for the partition", "logs/guards", "Log.AppendPartitions"},
+		{"all partitions get the first end", "logs/guards", "Log.AppendPartitions"},
+		{"the partitions share a buffer", "logs/guards", "does not copy several partitions at once"},
+		{"an element without entries is skipped", "logs/compaction", "after Log.AppendPartitions"},
+		{"the end follows the last entry", "logs/compaction", "after Log.AppendPartitions"},
+		{"the entries get the last offsets", "logs/compaction", "does not copy several partitions at once"},
+	} {
+		t.Run(p.fault, func(t *testing.T) {
+			bubble.Test(t, func(t *testing.T) { p.mustBeFound(t, openMultiLogs, optionsOfRules()) })
+		})
+	}
+}
+
+// Otherwise each planted fault would seem to be found.
+func TestARightMultiPartitionLogPasses(t *testing.T) {
+	t.Parallel()
+	for _, name := range []string{"logs/guards", "logs/compaction"} {
+		bubble.Test(t, func(t *testing.T) {
+			if err := checkNamed(name).runOn(t.Context(), openMultiLogs(""), optionsOfRules()); err != nil {
+				t.Errorf("%s: %v", name, err)
+			}
+		})
+	}
+}
