@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"math"
+	"slices"
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/internal/sleep"
@@ -17,7 +18,11 @@ import (
 // data plane, and take the same notes for the checks.
 
 func (p *process) openOnCopier(opts *store.Options) error {
-	p.copier = host.NewCopier(copierLog{fakeplane.Stored{Logs: &p.logs.Logs}, p}, func(_ context.Context, l *store.Link) (host.Source, error) {
+	var log host.Log = copierLog{fakeplane.Stored{Logs: &p.logs.Logs}, p}
+	if p.Seed%2 == 1 {
+		log = multiPartitionLog{log.(copierLog)}
+	}
+	p.copier = host.NewCopier(log, func(_ context.Context, l *store.Link) (host.Source, error) {
 		return copierSource{p, l}, nil
 	})
 	if err := p.openByEntry(copierPlane{p.copier, p}, opts); err != nil {
@@ -248,6 +253,26 @@ func (c copierLog) LowerOffsets(ctx context.Context, topic string, ends []int64)
 
 func (c copierLog) SaveState(ctx context.Context, topic string, state []byte) error {
 	return c.change(ctx, func() error { return c.Stored.SaveState(ctx, topic, state) })
+}
+
+// multiPartitionLog is a copierLog that takes several partitions in one call. Each has its own faults, and a kill can come
+// between any two. The shared sync can fail when all are written.
+type multiPartitionLog struct{ copierLog }
+
+var _ host.MultiPartitionLog = multiPartitionLog{}
+
+func (c multiPartitionLog) AppendPartitions(ctx context.Context, topic string, appends []host.PartitionAppend) []error {
+	errs := make([]error, len(appends))
+	for i, a := range appends {
+		if slices.ContainsFunc(appends[:i], func(earlier host.PartitionAppend) bool { return earlier.Partition == a.Partition }) {
+			c.p.fail("%s on %s gets partition %d twice in one call", topic, c.p.id, a.Partition)
+		}
+		errs[i] = c.Append(ctx, topic, a.Partition, a.Entries, a.End)
+	}
+	if c.p.draw(planeFails, 6) == 1 {
+		return slices.Repeat([]error{errInjected}, len(appends))
+	}
+	return errs
 }
 
 // copierSource is the way from a process to the Copier at the other end of a link.

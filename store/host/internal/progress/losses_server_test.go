@@ -12,6 +12,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/internal/testutil/faultkv"
@@ -41,6 +42,9 @@ type chainServer struct {
 
 	// These are faults of the cluster as a source.
 	isCutOff, closesConnections, isSlow, hasNewReplicas atomic.Bool
+
+	// cleaning has the topics for which a call of Compact is under way.
+	cleaning sync.Map
 
 	// The lock of the logs guards these. unreplicated has the records beyond the high watermark of partition 0, by topic.
 	unreplicated map[string][]fakeplane.Record
@@ -264,6 +268,19 @@ func (s *chainServer) edit(topic string, change func(*fakeplane.Topic)) func() e
 	}
 }
 
+// beginCompaction runs compact in the background, unless the last one is still under way. The cleaning of a mirror topic can
+// wait for its source, which must neither stop the producers nor lengthen a fault.
+func (s *chainServer) beginCompaction(topic string) {
+	if _, isBusy := s.cleaning.LoadOrStore(topic, true); isBusy {
+		return
+	}
+	go func() {
+		defer s.cleaning.Delete(topic)
+		s.compact(topic)
+	}()
+	synctest.Wait()
+}
+
 // compact removes replaced records, and tombstones that it has first met delete.retention.ms ago.
 func (s *chainServer) compact(topic string) {
 	err := s.process.Load().Compact(s.t.Context(), topic, s.edit(topic, func(t *fakeplane.Topic) {
@@ -281,8 +298,8 @@ func (s *chainServer) compact(topic string) {
 			})
 		}
 	}))
-	if err != nil {
-		s.t.Fatal(err)
+	if err != nil && s.t.Context().Err() == nil {
+		s.t.Error(err)
 	}
 }
 

@@ -218,7 +218,7 @@ func (ch *relay) clean(topic *chainTopic) {
 	}
 	for _, s := range ch.servers() {
 		if ch.rand.IntN(3) == 0 {
-			s.compact(topic.name)
+			s.beginCompaction(topic.name)
 		}
 	}
 }

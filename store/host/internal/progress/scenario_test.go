@@ -49,7 +49,7 @@ const (
 
 // scenario is everything that is drawn for one run.
 type scenario struct {
-	Seed   uint64 // decides which calls a fault affects
+	Seed   uint64 // decides which calls a fault affects; with an odd one, a copierServer has a multiPartitionLog
 	Topics int
 	Links  int // between west and east; the topics are dealt to them in turn
 	Third  third
