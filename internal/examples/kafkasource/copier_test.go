@@ -34,6 +34,15 @@ func (l *recordLog) Append(_ context.Context, name string, partition int, entrie
 	return l.WithPartition(name, partition, func(p *memlog.Partition) { p.Records, p.End = append(p.Records, records...), end })
 }
 
+// AppendPartitions hides the embedded method, which would decode the entries as those of the tutorial.
+func (l *recordLog) AppendPartitions(ctx context.Context, name string, appends []host.PartitionAppend) []error {
+	errs := make([]error, len(appends))
+	for i, a := range appends {
+		errs[i] = l.Append(ctx, name, a.Partition, a.Entries, a.End)
+	}
+	return errs
+}
+
 // printed returns partition 0 of the topic orders.
 func (l *recordLog) printed() (text string) {
 	l.Each(func(_ string, t *memlog.Topic) {

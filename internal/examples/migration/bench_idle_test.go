@@ -122,8 +122,8 @@ func (r *race) measureDelays(reader string, topics []string, awaitRecord func(to
 	for _, topic := range topics[1 : 1+delaySamples] {
 		woken = append(woken, delayOf(topic, ends[topic][0].Offset))
 	}
-	r.b.ReportMetric(median(live)*1000, "live-ms-"+reader)
-	r.b.ReportMetric(median(woken)*1000, "woken-ms-"+reader)
+	r.b.ReportMetric(median(live).Seconds()*1000, "live-ms-"+reader)
+	r.b.ReportMetric(median(woken).Seconds()*1000, "woken-ms-"+reader)
 }
 
 // awaitRecord returns as soon as partition 0 of a topic has the record with an offset.

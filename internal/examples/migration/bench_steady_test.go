@@ -23,53 +23,100 @@ import (
 const (
 	steadyPartitions = 12
 	steadyPerSecond  = 500
+	steadyLength     = 20 * time.Second
 	// networkDiskDelay is added to each fsync, which can be as quick as 0.3 ms on a local disk.
 	networkDiskDelay = 5 * time.Millisecond
 )
 
-// BenchmarkSteadyFailover produces records of 1 kB for a minute without a linger, and then fails over. It reports the time
+// steadyCase is a topic, and the line to its broker.
+type steadyCase struct {
+	name, policy string
+	roundTrip    time.Duration
+	// hasCleaner is set if the server calls Compact for the mirror topic.
+	hasCleaner bool
+}
+
+// BenchmarkSteadyFailover produces records of 1 kB for steadyLength without a linger, and then fails over. It reports the time
 // from the call of the producer until the consumer has a record, and until the mirror topic has it on its disk. A record
 // is left behind if Kafka had acknowledged it before the failover was requested, and the stopped topic lacks it, or the
-// consumer did at that request. Such records have no delay.
+// consumer did at that request. Such records have no delay. The producer is next to the broker.
 func BenchmarkSteadyFailover(b *testing.B) {
+	const far = 70 * time.Millisecond
 	r := newRace(b)
-	for b.Loop() {
-		topic := fmt.Sprint("steady-", rand.Int())
-		r.mirror.create(steadyPartitions, topic)
-		var consumed, mirrored arrivals
-		consumer := r.newConsumer([]string{topic})
-		var consuming sync.WaitGroup
-		consuming.Go(func() { consumed.notePolls(b.Context(), consumer) })
-		d, disk := r.mirrorOnDisk(topic, &mirrored)
-
-		for p := range int32(steadyPartitions) { // both are ready when they have these
-			r.mirror.put(topic, p, 1, 1, recordBytes)
-		}
-		await(b, func() bool { return consumed.count() == steadyPartitions && mirrored.count() == steadyPartitions },
-			func() string { return d.shown(topic) })
-
-		acknowledged := r.produceSteadily(topic, time.Minute)
-		consumedBefore := consumed.count()
-		requested := time.Now()
-		d.request(link.Failover, topic)
-		d.awaitStatus(topic, link.MirrorStopped)
-		b.ReportMetric(time.Since(requested).Seconds(), "failover-s")
-		consumer.Close()
-		consuming.Wait()
-		d.stop()
-
-		copied := 0
-		for _, end := range d.log(topic).EndOffsets {
-			copied += int(end)
-		}
-		b.ReportMetric(float64(len(acknowledged)), "records")
-		r.report("left-behind", float64(steadyPartitions+len(acknowledged)-consumedBefore), float64(steadyPartitions+len(acknowledged)-copied))
-		plain, durable := consumed.delays(acknowledged), mirrored.delays(acknowledged)
-		r.report("p50-ms", percentile(plain, 50), percentile(durable, 50))
-		r.report("p99-ms", percentile(plain, 99), percentile(durable, 99))
-		b.ReportMetric(median(disk.syncs)*1000, "sync-ms")
+	for _, c := range []steadyCase{
+		{name: "near/plain", policy: "delete"},
+		{name: "far/plain", policy: "delete", roundTrip: far},
+		{name: "far/compacted", policy: "compact", roundTrip: far},
+		{name: "far/cleaned", policy: "compact", roundTrip: far, hasCleaner: true},
+	} {
+		b.Run(c.name, func(b *testing.B) {
+			r := r.in(b)
+			r.consumer.roundTrip.Store(int64(c.roundTrip))
+			r.mirror.roundTrip.Store(int64(c.roundTrip))
+			for b.Loop() {
+				r.steadyFailover(c)
+			}
+			b.ReportMetric(0, "ns/op")
+		})
 	}
-	b.ReportMetric(0, "ns/op")
+}
+
+func (r *race) steadyFailover(c steadyCase) {
+	b, topic := r.b, fmt.Sprint("steady-", rand.Int())
+	r.mirror.createWith(map[string]*string{"cleanup.policy": &c.policy}, steadyPartitions, topic)
+	var consumed, mirrored arrivals
+	consumer := r.newConsumer([]string{topic})
+	var consuming sync.WaitGroup
+	consuming.Go(func() { consumed.notePolls(b.Context(), consumer) })
+	d, disk := r.mirrorOnDisk(topic, &mirrored)
+
+	first := len(r.produceSteadily(topic, time.Second)) // both are ready when they have these
+	await(b, func() bool { return consumed.count() == first && mirrored.count() == first }, func() string { return d.shown(topic) })
+
+	var cleaning sync.WaitGroup
+	var longestCleaning time.Duration
+	if c.hasCleaner {
+		cleaning.Go(func() { longestCleaning = r.timeCleanings(d, topic) })
+	}
+	acknowledged := r.produceSteadily(topic, steadyLength)
+	consumedBefore := consumed.count()
+	requested := time.Now()
+	d.request(link.Failover, topic)
+	d.awaitStatus(topic, link.MirrorStopped)
+	b.ReportMetric(time.Since(requested).Seconds(), "failover-s")
+	consumer.Close()
+	consuming.Wait()
+	cleaning.Wait()
+	d.stop()
+
+	produced, copied := first+len(acknowledged), 0
+	for _, end := range d.log(topic).EndOffsets {
+		copied += int(end)
+	}
+	b.ReportMetric(float64(len(acknowledged)), "records")
+	r.report("left-behind", float64(produced-consumedBefore), float64(produced-copied))
+	plain, durable := consumed.delays(acknowledged), mirrored.delays(acknowledged)
+	r.report("p50-ms", percentile(plain, 50), percentile(durable, 50))
+	r.report("p99-ms", percentile(plain, 99), percentile(durable, 99))
+	b.ReportMetric(median(disk.syncs).Seconds()*1000, "sync-ms")
+	b.ReportMetric(longestCleaning.Seconds()*1000, "cleaning-ms")
+}
+
+// timeCleanings calls Compact twice within steadyLength, and returns the longer time. The cleaning itself does nothing.
+func (r *race) timeCleanings(d *destination, topic string) (longest time.Duration) {
+	for range 2 {
+		time.Sleep(steadyLength / 3)
+		began, isCleaned := time.Now(), false
+		err := d.Compact(r.b.Context(), topic, func() error {
+			isCleaned = true
+			return nil
+		})
+		if err != nil || !isCleaned {
+			r.b.Errorf("a cleaning of a busy topic was skipped; the error is %v", err)
+		}
+		longest = max(longest, time.Since(began))
+	}
+	return longest
 }
 
 // percentile returns milliseconds.
@@ -89,7 +136,7 @@ func (r *race) produceSteadily(topic string, length time.Duration) []sentRecord 
 	var acknowledging sync.WaitGroup
 	for i := range sent {
 		time.Sleep(time.Until(began.Add(time.Duration(i) * pause)))
-		sent[i] = sentRecord{&kgo.Record{Topic: topic, Partition: int32(i % steadyPartitions), Value: value}, time.Now()}
+		sent[i] = sentRecord{&kgo.Record{Topic: topic, Partition: int32(i % steadyPartitions), Key: []byte{byte(i)}, Value: value}, time.Now()}
 		acknowledging.Add(1)
 		r.mirror.client.Produce(r.b.Context(), sent[i].Record, func(_ *kgo.Record, err error) {
 			if err != nil {
@@ -170,18 +217,28 @@ type diskLog struct {
 }
 
 func (l *diskLog) Append(ctx context.Context, name string, index int, entries []host.Entry, end int64) error {
+	return l.AppendPartitions(ctx, name, []host.PartitionAppend{{Partition: index, Entries: entries, End: end}})[0]
+}
+
+// AppendPartitions writes all partitions to one file, so that one sync is enough.
+func (l *diskLog) AppendPartitions(ctx context.Context, name string, appends []host.PartitionAppend) []error {
 	var data []byte
-	for _, e := range entries {
-		data = append(data, e.Data...)
+	for _, a := range appends {
+		for _, e := range a.Entries {
+			data = append(data, e.Data...)
+		}
 	}
-	if err := l.write(fmt.Sprint(index, ".log"), data); err != nil {
-		return err
+	if err := l.write("records", data); err != nil {
+		return slices.Repeat([]error{err}, len(appends))
 	}
-	if err := l.storage.Append(ctx, name, index, entries, end); err != nil {
-		return err
+
+	errs := l.storage.AppendPartitions(ctx, name, appends)
+	for i, a := range appends {
+		if errs[i] == nil {
+			l.arrived.note(a.Partition, a.End)
+		}
 	}
-	l.arrived.note(index, end)
-	return nil
+	return errs
 }
 
 func (l *diskLog) SaveState(ctx context.Context, name string, state []byte) error {

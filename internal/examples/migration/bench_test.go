@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"log/slog"
 	"math/rand/v2"
@@ -20,7 +21,7 @@ const (
 )
 
 // BenchmarkBacklog mirrors a backlog from Apache Kafka, and reads it with a plain consumer in turn. It reports the
-// median speeds and their ratio. The time of a mirror topic includes its creation.
+// median speeds and their ratio. Each speed counts from the first records that arrive, so it omits the start.
 //
 // A further pass reports the most memory that is in use beside the bytes of the batches. It fails if that is more than
 // one answer, and the 1/16 of the log that the answers which it keeps may waste.
@@ -32,15 +33,15 @@ func BenchmarkBacklog(b *testing.B) {
 			topic := fmt.Sprint("backlog-", rand.Int())
 			fillBacklog(b, source.Bootstrap(), topic, records)
 			consumeBacklog(b, source.Bootstrap(), topic, records) // warms the broker up
-			var plain, mirrored []time.Duration
+			var plain, mirrored []float64
 			for b.Loop() {
 				plain = append(plain, consumeBacklog(b, source.Bootstrap(), topic, records))
 				mirrored = append(mirrored, mirrorBacklog(b, source.Bootstrap(), topic, records, func(*destination) {}))
 			}
 			b.ReportMetric(0, "ns/op")
-			b.ReportMetric(float64(megabytes)/median(plain), "consumer-MB/s")
-			b.ReportMetric(float64(megabytes)/median(mirrored), "mirror-MB/s")
-			b.ReportMetric(median(plain)/median(mirrored), "ratio")
+			b.ReportMetric(median(plain), "consumer-MB/s")
+			b.ReportMetric(median(mirrored), "mirror-MB/s")
+			b.ReportMetric(median(mirrored)/median(plain), "ratio")
 
 			before, most := liveBytes(), 0
 			mirrorBacklog(b, source.Bootstrap(), topic, records, func(d *destination) { most = max(most, bytesBesideLog(d, topic)-before) })
@@ -52,8 +53,26 @@ func BenchmarkBacklog(b *testing.B) {
 	}
 }
 
-func median(all []time.Duration) float64 {
-	return slices.Sorted(slices.Values(all))[len(all)/2].Seconds()
+func median[T cmp.Ordered](all []T) T {
+	return slices.Sorted(slices.Values(all))[len(all)/2]
+}
+
+// progress measures the speed of a reader after its first records.
+type progress struct {
+	firstAt        time.Time
+	first, records int
+}
+
+// note takes the number of records that have arrived so far.
+func (p *progress) note(records int) {
+	if p.first == 0 {
+		p.firstAt, p.first = time.Now(), records
+	}
+	p.records = records
+}
+
+func (p *progress) megabytesPerSecond() float64 {
+	return float64(p.records-p.first) * recordBytes / 1e6 / time.Since(p.firstAt).Seconds()
 }
 
 func fillBacklog(b *testing.B, bootstrap, topic string, records int) {
@@ -74,22 +93,23 @@ func fillBacklog(b *testing.B, bootstrap, topic string, records int) {
 }
 
 // consumeBacklog has franz-go's default options, and drops the records.
-func consumeBacklog(b *testing.B, bootstrap, topic string, records int) time.Duration {
+func consumeBacklog(b *testing.B, bootstrap, topic string, records int) (megabytesPerSecond float64) {
 	runtime.GC()
-	began := time.Now()
 	consumer, err := kgo.NewClient(kgo.SeedBrokers(bootstrap), kgo.ConsumeTopics(topic))
 	must(b, err)
 	defer consumer.Close()
-	for records > 0 {
+
+	var consumed progress
+	for consumed.records < records {
 		fetched := consumer.PollFetches(b.Context())
 		must(b, fetched.Err())
-		records -= fetched.NumRecords()
+		consumed.note(consumed.records + fetched.NumRecords())
 	}
-	return time.Since(began)
+	return consumed.megabytesPerSecond()
 }
 
 // mirrorBacklog calls observe again and again, until the log has all records.
-func mirrorBacklog(b *testing.B, bootstrap, topic string, records int, observe func(*destination)) time.Duration {
+func mirrorBacklog(b *testing.B, bootstrap, topic string, records int, observe func(*destination)) (megabytesPerSecond float64) {
 	runtime.GC()
 	d := newDestination(b, bootstrap, slog.LevelError)
 	defer d.storage.delete(topic) // the cleanups of b keep the server
@@ -97,18 +117,20 @@ func mirrorBacklog(b *testing.B, bootstrap, topic string, records int, observe f
 
 	began := time.Now()
 	d.mirror(topic)
-	for copied := 0; copied < records; {
+	var mirrored progress
+	for mirrored.records < records {
 		if time.Since(began) > 5*time.Minute {
-			b.Fatalf("%d of %d records were copied: %s", copied, records, d.shown(topic))
+			b.Fatalf("%d of %d records were copied: %s", mirrored.records, records, d.shown(topic))
 		}
 		time.Sleep(2 * time.Millisecond)
-		copied = 0
+		copied := 0
 		for _, end := range d.log(topic).EndOffsets {
 			copied += int(end)
 		}
+		mirrored.note(copied)
 		observe(d)
 	}
-	return time.Since(began)
+	return mirrored.megabytesPerSecond()
 }
 
 func bytesBesideLog(d *destination, name string) (size int) {

@@ -57,10 +57,16 @@ func pick[T any](s *limitedSource, quick, full T) T {
 // create creates topics, and returns when they have leaders.
 func (s *limitedSource) create(partitions int32, topics ...string) {
 	s.t.Helper()
+	s.createWith(nil, partitions, topics...)
+}
+
+// createWith is create for topics with configs.
+func (s *limitedSource) createWith(configs map[string]*string, partitions int32, topics ...string) {
+	s.t.Helper()
 	admin := kadm.NewClient(s.client)
 	admin.SetTimeoutMillis(120_000)
 	for some := range slices.Chunk(topics, 200) {
-		created, err := admin.CreateTopics(s.t.Context(), partitions, 1, nil, some...)
+		created, err := admin.CreateTopics(s.t.Context(), partitions, 1, configs, some...)
 		must(s.t, err)
 		must(s.t, created.Error())
 		await(s.t, func() bool {

@@ -22,8 +22,9 @@ type storage struct {
 }
 
 var (
-	_ host.BatchLog       = (*storage)(nil)
-	_ host.TransactionLog = (*storage)(nil)
+	_ host.BatchLog          = (*storage)(nil)
+	_ host.MultiPartitionLog = (*storage)(nil)
+	_ host.TransactionLog    = (*storage)(nil)
 )
 
 type topic struct {
@@ -144,6 +145,15 @@ func (s *storage) Append(_ context.Context, name string, index int, entries []ho
 		p.skipTo(end)
 		return nil
 	})
+}
+
+// AppendPartitions is where a storage on a disk would write all partitions, and then sync once.
+func (s *storage) AppendPartitions(ctx context.Context, name string, appends []host.PartitionAppend) []error {
+	errs := make([]error, len(appends))
+	for i, a := range appends {
+		errs[i] = s.Append(ctx, name, a.Partition, a.Entries, a.End)
+	}
+	return errs
 }
 
 func (s *storage) Trim(_ context.Context, name string, index int, start int64) error {

@@ -64,8 +64,16 @@ func (b *broker) delete(ctx context.Context, topic string) error {
 // clean applies retention and compaction to a topic, as far as the Copier allows them.
 func (b *broker) clean(ctx context.Context, topic string, now time.Time) error {
 	expire := func() error { return b.log.WithTopic(topic, func(t *memlog.Topic) { t.Expire(now) }) }
-	compact := func() error { return b.log.WithTopic(topic, func(t *memlog.Topic) { t.Compact(now) }) }
-	return errors.Join(b.Expire(ctx, topic, expire), b.Compact(ctx, topic, compact))
+	return errors.Join(b.Expire(ctx, topic, expire), b.compactIfNeeded(ctx, topic, now))
+}
+
+// compactIfNeeded calls Compact only if there is a record to remove, because that call can pause a mirror topic.
+func (b *broker) compactIfNeeded(ctx context.Context, topic string, now time.Time) error {
+	isNeeded := memlog.ByName(&b.log, []string{topic}, func(t *memlog.Topic) bool { return t.NeedsCompaction(now) })
+	if !isNeeded[topic] {
+		return nil
+	}
+	return b.Compact(ctx, topic, func() error { return b.log.WithTopic(topic, func(t *memlog.Topic) { t.Compact(now) }) })
 }
 
 // commit stores the offset of a consumer group.

@@ -374,6 +374,27 @@ func TestRetention(t *testing.T) {
 	})
 }
 
+func TestAMirrorTopicIsCompactedOnlyWhenItNeedsIt(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		c := startClient(t)
+		ctx, east, west := t.Context(), c.clusters["east"], c.clusters["west"]
+		c.check(east.create(ctx, "orders", 1, map[string]string{"cleanup.policy": "compact"}))
+		c.mirror("destination-initiated")
+		c.check(east.produce(ctx, "orders", 0, []byte("k"), []byte("old")))
+		c.has("west", "one", "old")
+		c.check(west.log.WithTopic("orders", func(topic *memlog.Topic) {
+			if topic.NeedsCompaction(time.Now()) {
+				t.Error("a topic without a replaced record needs a compaction")
+			}
+		}))
+
+		c.check(east.produce(ctx, "orders", 0, []byte("k"), []byte("new")))
+		c.has("west", "one", "old", "new")
+		c.check(west.clean(ctx, "orders", time.Now()))
+		c.has("west", "one", "new")
+	})
+}
+
 func TestATopicThatHangsDoesNotStopTheCleaner(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		c := startClient(t)

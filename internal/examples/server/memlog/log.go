@@ -22,7 +22,10 @@ type Log struct {
 	topics map[string]*Topic
 }
 
-var _ host.TimedLog = (*Log)(nil)
+var (
+	_ host.MultiPartitionLog = (*Log)(nil)
+	_ host.TimedLog          = (*Log)(nil)
+)
 
 // ErrNotFound is the error for a topic or partition that does not exist.
 var ErrNotFound = errors.New("no such topic or partition")
@@ -157,6 +160,15 @@ func (l *Log) Append(_ context.Context, name string, partition int, entries []ho
 		}
 	}
 	return l.WithPartition(name, partition, func(p *Partition) { p.Records, p.End = append(p.Records, records...), end })
+}
+
+// AppendPartitions is Append for several partitions. A log on a disk would write them all, and then sync once.
+func (l *Log) AppendPartitions(ctx context.Context, name string, appends []host.PartitionAppend) []error {
+	errs := make([]error, len(appends))
+	for i, a := range appends {
+		errs[i] = l.Append(ctx, name, a.Partition, a.Entries, a.End)
+	}
+	return errs
 }
 
 // Grow creates a topic if it is missing, and adds the partitions that it lacks.

@@ -83,15 +83,27 @@ func (t *Topic) Expire(now time.Time) {
 
 // Compact removes each record whose key has a later one, and the tombstones that are older than delete.retention.ms.
 func (t *Topic) Compact(now time.Time) {
-	horizon := now.Add(-t.tombstoneRetention()).UnixMilli()
 	for _, p := range t.Partitions {
-		last := map[string]int64{}
-		for _, r := range p.Records {
-			last[string(r.Key)] = r.Offset
-		}
-		p.Records = slices.DeleteFunc(p.Records, func(r Record) bool {
-			return r.Key != nil && (r.Offset < last[string(r.Key)] || r.Value == nil && r.UnixMilli < horizon)
-		})
+		p.Records = slices.DeleteFunc(p.Records, t.obsoleteIn(p, now))
+	}
+}
+
+// NeedsCompaction reports whether the topic is compacted, and Compact would remove a record.
+func (t *Topic) NeedsCompaction(now time.Time) bool {
+	return t.hasPolicy("compact") && slices.ContainsFunc(t.Partitions, func(p *Partition) bool {
+		return slices.ContainsFunc(p.Records, t.obsoleteIn(p, now))
+	})
+}
+
+// obsoleteIn returns a function that reports whether Compact removes a record of the partition.
+func (t *Topic) obsoleteIn(p *Partition, now time.Time) func(Record) bool {
+	horizon := now.Add(-t.tombstoneRetention()).UnixMilli()
+	last := map[string]int64{}
+	for _, r := range p.Records {
+		last[string(r.Key)] = r.Offset
+	}
+	return func(r Record) bool {
+		return r.Key != nil && (r.Offset < last[string(r.Key)] || r.Value == nil && r.UnixMilli < horizon)
 	}
 }
 
