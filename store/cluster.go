@@ -17,9 +17,9 @@ import (
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
 
-// Cluster keeps the cluster links and mirror topics of one Kafka cluster in a
-// [kv.Backend]. Make one with [New]; the zero Cluster is not usable. It is safe for
-// concurrent use, also by several processes on one backend, which clusters may share.
+// Cluster keeps the cluster links and mirror topics of one Kafka cluster in a [kv.Backend]. Make one with [New]; the
+// zero Cluster is not usable. It is safe for concurrent use. Several processes may open the same cluster, and several
+// clusters may share one backend.
 //
 // The methods, by who calls them:
 //
@@ -29,7 +29,7 @@ import (
 //     [Cluster.CategoryCounts].
 //   - Your brokers call [Cluster.FindMirror] before they accept a producer's record, and [Cluster.DeleteTopic] or
 //     [Cluster.TopicDeleted] for the deletion of a topic.
-//   - The duty loop, which package store/host has, gets its work from [Cluster.Work] or [Cluster.Duties]. It asks
+//   - Package store/host, or your own loop in its place, gets its work from [Cluster.Work] or [Cluster.Duties]. It asks
 //     [Cluster.Due], [Cluster.MayResume], [Cluster.Topics] and [Cluster.WorkOutage]. It acts by [Cluster.Deliver],
 //     [Cluster.Probe] and [Cluster.Tick]. It reports by [Cluster.Done], [Cluster.Report], [Cluster.ReportReason],
 //     [Cluster.ReportCopy], [Cluster.ReportSourceID], [Cluster.SourceMissing], [Cluster.ReportLink] and
@@ -41,11 +41,14 @@ import (
 //     [Cluster.Reseal], [Cluster.Collect], [Cluster.Damaged], [Cluster.DropDamaged], [Cluster.Remnants] and
 //     [Cluster.DropRemnant].
 //
-// An operation that fails has changed nothing, unless its error matches
-// [kv.ErrUnknownOutcome]: then the change may have been stored, or may still be, so read
-// the record or repeat the call. That error may also match its cause. Each other error
-// matches exactly one of the errors of this package, [validate.ErrInvalid],
-// [fsm.ErrRejected], the errors of package store/kv, or the context's error.
+// # Errors
+//
+// An operation that fails has changed nothing, unless its error matches [kv.ErrUnknownOutcome]. In that case the change
+// may have been stored, or may be stored later, so read the link or topic again, or repeat the call. The error may also
+// match its cause, such as the context's error.
+//
+// Every other error matches exactly one of the errors of this package, [validate.ErrInvalid], [fsm.ErrRejected], the
+// errors of package store/kv, or the context's error.
 type Cluster struct {
 	seamCarrier
 
@@ -97,11 +100,14 @@ type Cluster struct {
 
 var _ Peer = (*Cluster)(nil)
 
-// New opens the cluster called clusterID on b, which remains the caller's to close, and
-// undoes an import that a crash interrupted. It begins to delete the remaining records
-// of deleted links (see [Cluster.Collect]). opts may be nil, but b must not. The error
-// is a [*link.NameError], or matches [ErrSealed] if the keyring lacks a key that records
-// are sealed with; see [Options].StartWithoutKeys.
+// New opens the cluster called clusterID on the backend b. The caller closes b when it no longer needs the Cluster.
+// opts may be nil, but b must not.
+//
+// New also cleans up: it undoes an import that a crash interrupted, and begins to delete the remaining records of
+// deleted links (see [Cluster.Collect]).
+//
+// The error is a [*link.NameError], or matches [ErrSealed] if the keyring lacks a key that records are sealed with; see
+// [Options].StartWithoutKeys.
 func New(clusterID string, b kv.Backend, opts *Options) (*Cluster, error) {
 	if err := link.CheckClusterID(clusterID); err != nil {
 		return nil, fmt.Errorf("store: %w", err)

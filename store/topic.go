@@ -21,9 +21,8 @@ const UnknownOffset = -1
 // for each partition.
 type TopicInfo struct {
 	Exists bool
-	// ID is Kafka's id of the topic, empty if unknown. It prevents that a topic is
-	// restored from a mirror of a deleted topic with the same name. It has at most 64 of the
-	// characters [a-zA-Z0-9._-].
+	// ID is Kafka's id of the topic, empty if unknown. It keeps a topic from being restored from the copy of a deleted
+	// topic with the same name. It has at most 64 of the characters [a-zA-Z0-9._-].
 	ID         string
 	Partitions int
 	// EndOffsets are the high watermarks, nil if all are unknown. With StartOffsets, an element may be
@@ -35,25 +34,25 @@ type TopicInfo struct {
 	// StableOffsets are the last stable offsets of a source topic: the first offset of the oldest open transaction, or
 	// else the end. Nil means that there are no transactions.
 	StableOffsets []int64
-	// LeaderEnds are the log end offsets of the leaders of a source topic. They are beyond the high watermarks while
-	// replicas lack records, which producers with acks=1 have had acknowledged. A promotion waits for those records; nil
-	// skips that. An element may be [UnknownOffset]. Kafka tells them by OffsetForLeaderEpoch for the present epoch.
+	// LeaderEnds are the log end offsets of the leaders of a source topic. With acks=1, a leader acknowledges records
+	// that are still beyond the high watermark. A promotion waits for those records, unless LeaderEnds is nil. An
+	// element may be [UnknownOffset]. To get them from Kafka, send OffsetForLeaderEpoch for the current epoch.
 	LeaderEnds []int64
 	// Epochs show whether a source topic has lost records that were copied; nil skips that check. For the mirror
 	// topic, each has the source's leader epoch of the last copied batch, and the offset after that batch. For the
 	// source topic, each is the answer to OffsetForLeaderEpoch for that epoch. While that answer is unknown, the partition
 	// is not copied.
 	Epochs []EpochEnd
-	// Compacted is set if cleanup.policy includes compact. TombstoneRetention is delete.retention.ms. Without Compacted,
-	// 0 means unknown, and tombstones that a passing compaction has removed are not noticed. Kafka accepts values
-	// that overflow a Duration; give the largest Duration for those.
+	// Compacted is set if cleanup.policy includes compact. TombstoneRetention is delete.retention.ms. Without
+	// Compacted, 0 means unknown, and the host can't notice tombstones that were removed while compaction was briefly
+	// on. Kafka accepts values that overflow a Duration; give the largest Duration for those.
 	Compacted          bool
 	TombstoneRetention time.Duration
 	// WasCompacted is set if compaction has removed a record of the log, whatever cleanup.policy is now. A restore then
 	// copies the log again. A server that lets users switch compaction off must set it, or a restore can lose keys.
 	WasCompacted bool
-	// Retention is nil if it is unknown. Unless both clusters tell it, the count of a restore omits the old records that
-	// the restored topic loses to a shorter retention of its new source.
+	// Retention is nil if it is unknown. Unless both clusters set it, the dry run of a restore does not count the old
+	// records that the restored topic loses to a shorter retention of its new source.
 	Retention *Retention
 }
 

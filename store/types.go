@@ -12,7 +12,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/validate"
 )
 
-// Link is this cluster's half of a cluster link. It is a value with its own slice.
+// Link is this cluster's half of a cluster link. It is a copy, and the caller may modify its Configs.
 type Link struct {
 	Name string
 	// ID is the same for both halves.
@@ -114,7 +114,7 @@ func (r *linkRecord) current() *validate.Current {
 	return cur
 }
 
-// Mirror is a mirror topic. It is a value whose slices must not be modified.
+// Mirror is a mirror topic, as it was stored at one moment. Its slices are shared, so don't modify them.
 type Mirror struct {
 	// Link and LinkID are the name and the id of the topic's link.
 	Link   string
@@ -134,12 +134,13 @@ type Mirror struct {
 	// reported it. If it is set and there is no such topic, the topic was deleted; if it is
 	// empty, the topic may still have to be created.
 	TopicID string
-	// SourceMissing is true if a deadline runs since [Cluster.SourceMissing].
+	// SourceMissing is true while the source topic is reported as missing. The mirror topic becomes FAILED if that
+	// lasts too long; see [Cluster.SourceMissing].
 	SourceMissing bool
 	// Copy is the last report of [Cluster.ReportCopy].
 	Copy CopyState
-	// Reason is the last report of [Cluster.ReportReason] in the present status. It is zero for a verb whose reason
-	// has no text: State.Transition has the code.
+	// Reason is the error that keeps the topic from advancing, as [Cluster.ReportReason] last stored it in the present
+	// status. If the error of a verb has only a code and no text, Reason is zero and State.Transition has the code.
 	Reason link.LinkTaskError
 	// Partitions is the number of partitions, 0 if unknown.
 	Partitions int

@@ -14,21 +14,20 @@ import (
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
 
-// Duty is something that the host must do for a mirror topic now. Its Kind determines
-// the task, the event to report, and the facts to report with it.
+// Duty is work that the host must do for a mirror topic now, such as fetching its records. Get duties from
+// [Cluster.Work], and report each result with [Cluster.Done]. The Kind determines the work, and the event and facts to
+// report. Package store/host does all this for you.
 //
-// A host can be suspended between any two steps, while another one continues its work. The store
-// rejects reports of the first host then, but can't prevent its requests to brokers. So each step
-// must have no effect if it is late:
+// If you do duties yourself, expect late steps. A host can be suspended at any point, and wake up after another host
+// has continued its work. The store then rejects the first host's reports, but can't stop its requests to brokers. So
+// make sure that a late step has no effect:
 //
-//   - Records are appended with one producer id for a link and topic, the offset as sequence
-//     number, and a new epoch each time that the topic becomes a mirror. Brokers reject a batch
-//     that does not follow the last one.
+//   - Records are appended with one producer id for a link and topic, the offset as sequence number, and a new epoch
+//     each time that the topic becomes a mirror. Brokers reject a batch that does not follow the last one.
 //   - A topic is truncated by its id, which was read before [Cluster.Due] agreed.
-//   - Consumer offsets and topic configs have no such protection. Ask [Cluster.Due] before
-//     each request, and give it a timeout of a few seconds. A host that gets a topic from
-//     another one copies them again after that time and before it reports that the topic is
-//     drained, so that the last ones win.
+//   - Consumer offsets and topic configs have no such protection. Ask [Cluster.Due] before each request, and give it a
+//     timeout of a few seconds. A host that takes over a topic waits for that timeout, and then copies offsets and
+//     configs again before it reports the topic as drained. That overwrites any late write.
 type Duty struct {
 	fsm.Duty
 	// Link, Topic and SourceTopic name the mirror topic.

@@ -28,7 +28,7 @@ const (
 	// whatAudit is the [Failure].What of an audit, and of the topics that it finds.
 	whatAudit = "audit"
 	// auditWidth is how many topics an audit asks the other cluster about at a time. It is low, so that the other
-	// cluster has capacity left for the requests of duties.
+	// cluster has capacity left for the requests of duties. A lower [Options].Concurrency takes its place.
 	auditWidth = 32
 	// auditRounds is how many topics of one page an audit asks about, one after another, on each connection. So a page
 	// has auditRounds times as many topics as the audit has connections.

@@ -49,24 +49,31 @@ import (
 // behind, those that got a record lately, and the idle ones. These configs of the link apply:
 //
 //   - replica.fetch.response.max.bytes and replica.fetch.max.bytes limit an answer and its part for one partition.
-//     Requests ask for less while answers are throttled or need more than two seconds. Entries that wait to be
-//     appended take at most four such answers for each link, beside the answers that are under way. A topic that a verb
-//     waits for may take one more. While topics that hang fill that buffer, each other one may take 32 KiB for a
-//     partition, and more if it appends them within a second.
+//     Requests ask for less while answers are throttled or need more than two seconds. These configs also limit the
+//     memory; see below.
 //   - replica.fetch.wait.max.ms is how long a read waits, except for partitions that got a record lately.
-//   - replica.socket.timeout.ms limits a read, and request.timeout.ms a description.
+//   - replica.socket.timeout.ms limits a read, and request.timeout.ms a request for metadata.
 //   - replica.fetch.backoff.ms is the pause after a read has failed.
 //
-// Idle topics are described again at least every 30 seconds, which finds new partitions and a new start. A lone record
-// of an idle topic is copied at once. When many idle topics get one, each waits up to 65 µs for every topic of the link.
+// The Copier refreshes the metadata of idle topics at least every 30 seconds, to find new partitions and start offsets.
+// If one idle topic gets a record, the Copier copies it at once. If many do, their records can wait 65 ms for every
+// 1000 topics of the link.
+//
+// # Memory
+//
+// Each link buffers at most four answers' worth of entries that wait to be appended, in addition to the answers that
+// are under way. A topic that a verb waits for may buffer one more answer. If hanging topics fill the buffer, every
+// other topic may still buffer 32 KiB for each partition, and more if its appends take less than a second.
 //
 // # Calls that hang
 //
-// If records or a verb of a mirror topic wait for a call of the [Log], of the [Source], of the [Server], its peers and its
-// [Tasks], or of a function that the server has passed to the Copier, the topic's reason names that call and its cluster
-// within a minute, and the [Status] has a failure. That cancels no call, so one that is only slow still ends. The other
-// topics go on, on both clusters. A call of a peer or a write of the tasks that ends at its time limit is an ordinary
-// failure, whose reason names that limit.
+// If a mirror topic waits for a call that does not return, the topic's error names the call and its cluster within a
+// minute, and [Status.Err] fails. The Copier does not cancel the call for that, so a slow call can still finish. The
+// other topics go on, on both clusters.
+//
+// This covers the [Log], the [Source], the [Server] with its peers and [Tasks], and the functions that you pass to the
+// Copier. If a call of a peer or a write of a task times out, that is an ordinary failure, and the error names the time
+// limit.
 type Copier struct {
 	log     Log
 	connect func(context.Context, *store.Link) (Source, error)

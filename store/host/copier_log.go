@@ -7,52 +7,58 @@ import (
 	"github.com/clusterlink-go/clusterlink/store"
 )
 
-// Log is the storage of a server, for a [Copier]. It knows nothing of links: the Copier decides what may change and
-// when, and checks each change with Describe.
+// Log is the storage of a server. Implement it, and pass it to [NewCopier]. A Log knows nothing of links: the [Copier]
+// decides what may change and when, and checks each change with Describe.
 //
-// The methods are called concurrently, but only one at a time changes a topic. They return when ctx is done. A slow
-// Describe, State, OffsetsAt or Read can outlast the request of the other cluster; see [Copier.Source]. A change
-// is as durable as an acknowledged record when its method returns. Errors can appear in the API of either cluster, so
-// they must not contain secrets.
+// These rules apply to all methods:
 //
-// A log of single records needs no further method. Others are also a [BatchLog], a [TransactionLog], a [SettlingLog]
-// or a [TimedLog]. A log that syncs its changes to a disk should be a [MultiPartitionLog].
+//   - Expect concurrent calls. Only one call at a time changes a given topic.
+//   - Return when ctx is done. A slow Describe, State, OffsetsAt or Read may still be running after the request of the
+//     other cluster has ended; see [Copier.Source].
+//   - Before you return from a change, make it as durable as an acknowledged record.
+//   - Put no secret in an error, because it can appear in the API of either cluster.
 //
-// # Calls at once
+// A log of single records needs no further method. Implement [BatchLog] if you store record batches, [TransactionLog]
+// for transactions, [SettlingLog] for replicas or transactions that end after a write, and [TimedLog] for timestamps. A
+// log that syncs its changes to a disk should be a [MultiPartitionLog].
 //
-// Each request of another cluster calls Describe and Read for up to 32 topics at once. A link has up to four such
-// requests for records under way, and usually one or two for descriptions; it sends more while answers are slow. A log
-// with fewer connections or threads must let further calls wait, and not reject them.
+// # Concurrent calls
 //
-// A request that copies a backlog begins with one Read at a time, so that producers find room in the disk's queue. Its
-// calls double after each quarter of a second. Any request exceeds 32 calls only if none of its topics was finished in
-// that time, so that topics that hang hold up no other.
+// If your log has too few connections or threads for a call, let the call wait. Don't reject it.
 //
 // As a destination, the log can get one change for each mirror topic at once.
 //
-// # A crash
+// As a source, the log gets calls of Describe and Read for up to 32 topics at once from each request of another
+// cluster. A link has up to four requests for records under way, and usually one or two for metadata. It sends more
+// while answers are slow.
+//
+// A request that copies a backlog begins with one Read at a time, to leave room for producers in the disk's queue, and
+// doubles that number every quarter of a second. A request exceeds 32 calls only if it has finished no topic for a
+// quarter of a second, so that hanging topics don't block the others.
+//
+// # Crashes
 //
 // A method need not be atomic. After a restart, the Copier continues at the end that Describe returns, so a partition
 // must have all its entries below that end, and none beyond:
 //
 //   - Append stores the entries in their order, and the new end last. When you load the log, remove an entry that is
 //     written in part, and whatever lies beyond the end.
-//   - Cut and Trim store the new end or start first, and then remove the entries. A restore with more to cut is
-//     interrupted by the crash, and cuts the rest when the operator repeats it.
+//   - Cut and Trim store the new end or start first, and then remove the entries. If a crash interrupts a restore, the
+//     remaining partitions are cut when the operator repeats the request.
 //   - SaveState leaves the old bytes or the new ones, never a mixture.
 type Log interface {
 	// Describe returns a topic, or the zero value if it does not exist. It sets Exists, ID, Partitions, StartOffsets,
 	// EndOffsets and TombstoneRetention, and where they apply Compacted and StableOffsets. The Copier supplies Epochs
 	// and WasCompacted. The caller owns the slices.
 	//
-	// An end never passes a record that Read can't return yet, also while producers append at the same time. In a
-	// compacted topic, such a record would count as removed, and never be copied.
+	// Read must be able to return every record below the end offsets, even while producers append. Otherwise the Copier
+	// can take a record of a compacted topic for removed, and never copy it.
 	//
 	// A log with replicas, whose EndOffsets are high watermarks, also sets LeaderEnds. Without them, a mirror topic of
 	// this topic can be promoted without the records that only the leader has.
 	//
-	// Set Retention too, with the server's defaults, and also for a mirror topic. Without it on both clusters, the count of
-	// a restore omits the history that a shorter retention deletes.
+	// Set Retention too, with the server's defaults, and also for a mirror topic. Without it on both clusters, the dry
+	// run of a restore does not count the old records that a shorter retention deletes.
 	Describe(ctx context.Context, topic string) (store.TopicInfo, error)
 	// Read returns the entries of a partition that end after the offset from, in their order, markers and aborted
 	// records included. It stops at about maxBytes, but returns at least one entry if there is one.

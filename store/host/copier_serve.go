@@ -16,14 +16,20 @@ import (
 // caller, so the server must authenticate the caller, and check its right to the topics of each request. A read returns
 // as soon as one of its partitions gets a record.
 //
-// [Log] says how many calls a request makes at once. When the log has finished no topic for a second, the answer goes
-// without the rest; only a description of a single topic waits for it. The slow call goes on until the deadline of its
-// request, or for five minutes without one. It is not begun again meanwhile, and after 20 seconds the answers name it
-// as the reason. Up to 64 MiB of entries that have missed their answer wait for the next request. A Read of the log and
-// two calls of Describe must together fit into the link's replica.socket.timeout.ms.
+// One Read of the log and two calls of its Describe must together take less than the link's replica.socket.timeout.ms.
+// [Log] says how many calls a request makes at once.
 //
-// When [Host.Run] ends, it cancels such calls, and waits up to 4 seconds for them. After that, a request waits for its
-// own calls.
+// # Slow topics
+//
+// If the log finishes no topic of a request for a second, the Source answers without the remaining topics. Only a
+// request for the metadata of a single topic keeps waiting.
+//
+// The slow call of the log continues in the background until the request's deadline, or for five minutes if there is
+// none. Later requests don't repeat the call meanwhile, and after 20 seconds their answers name it in the topic's
+// error. The Source keeps up to 64 MiB of late entries for the next request.
+//
+// When [Host.Run] ends, it cancels these background calls, and waits up to 4 seconds for them. Once Run has returned, a
+// request from another cluster ends only when its calls of the log have ended.
 func (c *Copier) Source() Source { return ownSource{c} }
 
 // ownSource is the [Source] by which other clusters read the log of a Copier. It takes no lock of a topic, so a slow

@@ -12,10 +12,14 @@ import (
 // the answers, and the server only carries them: requests and answers are plain data, which packages such as
 // encoding/gob and encoding/json can encode.
 //
-// The methods are called concurrently, and return when ctx is done. They ask the cluster in each call, and never answer
-// from a cache: a promotion with an old description loses records. An error is for a call that has got no answer. It
-// matches [store.ErrPeerUnreachable] or [store.ErrPeerRefused] if that is the cause, and contains no secret. The
-// trouble of one topic, partition or broker belongs into the answer, so that the others go on.
+// These rules apply to both methods:
+//
+//   - Expect concurrent calls, and return when ctx is done.
+//   - Ask the cluster in each call, and never answer from a cache. A promotion that relies on old metadata loses
+//     records.
+//   - Return an error only if the whole call has got no answer. Wrap [store.ErrPeerUnreachable] or
+//     [store.ErrPeerRefused] if that is the cause, and include no secret.
+//   - Report the failure of one topic, partition or broker inside the answer, so that the others are still copied.
 //
 // # Apache Kafka
 //
@@ -42,11 +46,11 @@ import (
 //     Answer OFFSET_OUT_OF_RANGE with [Chunk].Outdated.
 //   - Send the leader epoch with each request about a partition. A new leader then rejects the request, so the records
 //     come from the log that the host has checked.
-//   - Set [Chunk].Next to the end of the last batch. Markers, aborted records and compacted records have offsets that
-//     a consumer never sees, and a log that ends at the last visible record stays too short for a promotion.
+//   - Set [Chunk].Next to the end of the last batch. Markers, aborted records and compacted records have offsets that a
+//     consumer never sees, and a log that ends at the last visible record stays too short for a promotion.
 //   - Use a fetch session for many partitions. Without one, 2000 idle partitions cost 400 kB a second.
 type Source interface {
-	// Describe describes at most 1000 topics.
+	// Describe returns the metadata of at most 1000 topics.
 	Describe(ctx context.Context, request DescribeRequest) (DescribeAnswer, error)
 	// Read reads partitions that have the same Leader.Broker. A Copier makes a few such calls at a time for each broker,
 	// and one that waits for records must not delay the others.
@@ -141,7 +145,7 @@ type Span struct {
 
 	Topic     string
 	Partition int
-	// TopicID and Leader are those of the last description. Only that log may answer.
+	// TopicID and Leader are from the last answer of Describe. Only that log may answer.
 	TopicID  string
 	Leader   Leader
 	From     int64

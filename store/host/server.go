@@ -10,19 +10,23 @@ import (
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
 
-// Server is all that a server supplies to run cluster links safely; see [New]. Its methods are called concurrently. A
-// server that embeds a [Copier] writes only Dial, GroupActive and Tasks.
+// Server is what you implement and pass to [New]. Embed a [Copier], and write only Dial, GroupActive and Tasks. The
+// methods are called concurrently.
 //
-// For a server with its own data plane, each of these is an error, which the API and the [Monitor] show, and which
-// keeps records from being copied and a verb from ending:
+// # Without a Copier
 //
-//   - An existing topic lacks its ID, or a start or an end for one of its partitions. That applies to the result of
-//     Topic, and to both arguments of [Job.CheckSource]. An offset may be [store.UnknownOffset].
-//   - Fetch or Drain returns nil, although no call of [Job.CheckSource] has accepted the logs.
-//   - Drain returns no ends, or Truncate no id.
+// A server with its own [DataPlane] must follow these rules. If it breaks one, the topic copies no records and finishes
+// no verb, and the API and the [Monitor] show an error.
 //
-// Such a server must reject producers of a read-only topic, and apply [Job.Positions]. A Host can't see that, but
-// package hosttest can. A Server may also be a [CutComparer], a [store.EpochFinder] and a [store.CollisionFinder].
+//   - Give each existing topic an ID, and each partition a start and an end offset, which may be [store.UnknownOffset].
+//     This applies to the result of Topic, and to both arguments of [Job.CheckSource].
+//   - Return nil from Fetch or Drain only after [Job.CheckSource] has accepted the logs.
+//   - Return the end offsets from Drain, and the topic's id from Truncate.
+//
+// The server must also reject producers of a read-only topic, and apply [Job.Positions]. A Host can't check these two
+// rules, so test them with package hosttest.
+//
+// A Server may also implement [CutComparer], [store.EpochFinder] and [store.CollisionFinder].
 type Server interface {
 	DataPlane
 	store.Topics
@@ -35,14 +39,16 @@ type Server interface {
 	PrefixOfSource(ctx context.Context, job *Job) (bool, error)
 	// GroupActive reports whether a consumer group reads the topic of a job; a restore waits until none does.
 	GroupActive(ctx context.Context, job *Job) (bool, error)
-	// Tasks returns the reads and writes for the tasks of links. [New] calls it once. A task that is switched on, and
-	// that has no field and is not in Own, is IN_ERROR; for nil that is every task. For the configs of topics, call
-	// [Tasks.SetConfigs].
+	// Tasks returns the reads and writes for the tasks of links. [New] calls it once. If a link enables a task that the
+	// result neither supplies nor lists in Own, the task shows IN_ERROR. A nil result supplies no task. To supply the
+	// sync of topic configs, call [Tasks.SetConfigs].
 	Tasks() *Tasks
 }
 
-// Host is one process of a cluster. It has all the protections that are optional for the function [Run]. It is safe for
-// concurrent use.
+// Host runs the cluster links in one process of a server. Create it with [New], call [Host.Run] in a goroutine, serve
+// the API from [Host.Cluster], and serve a health check from [Host.Monitor]. It is safe for concurrent use.
+//
+// A Host has all the protections that are optional with the deprecated function [Run].
 type Host struct {
 	clusterID string
 	server    Server
@@ -55,8 +61,8 @@ type Host struct {
 // New opens the cluster clusterID on a backend, as [store.New] does, for a server. The name of the process must be
 // unique in the cluster, and the same after a restart. Each process calls New, even if it only serves requests.
 //
-// All protections are on, but three alarms need a [Copier] as the data plane: those for a call that hangs, for a topic
-// without recent evidence, and for a missing log.
+// All protections are on. But only a server with a [Copier] detects that a call hangs, that a source topic is no longer
+// read, or that a log is missing.
 //
 // New sets these fields of a copy of opts, which may be nil:
 //
@@ -107,35 +113,39 @@ func (h *Host) Cluster() *store.Cluster { return h.cluster }
 // Monitor returns the monitor of [Host.Run], for a health check.
 func (h *Host) Monitor() *Monitor { return &h.monitor }
 
-// Run does this process's share of the work until ctx is done. It must be the only caller of [store.Cluster.Work], and
-// may be called again after it has returned.
+// Run does this process's share of the work until ctx is done. Without it, nothing is copied and no promotion ends.
+// Don't call [store.Cluster.Work] beside it. You may call Run again after it has returned.
 //
-// It calls the server for the duties of the log and reports the results, sends requests to other clusters,
-// probes each link every availability.check.ms, enforces deadlines, and looks for topics about whose
-// roles the two clusters disagree. Old work for a topic has returned before new work for it begins.
+// opts may be nil. Leave its Monitor, GroupActive, PrefixOfSource and Tasks unset, because Run takes them from the Host
+// and its [Server]. If its Logger is nil, Run uses the cluster's.
 //
-// Whatever fails or panics is repeated, with pauses that grow to 5 seconds; a [Monitor] shows it meanwhile.
-// Work that fails with [store.ErrPeerUnreachable] or [store.ErrPeerRefused] has one back-off and one warning
-// for each link: one topic at a time tries again, and the others follow when it succeeds. If the process was
-// suspended or cut off from the store, Run begins again by itself.
+// Run returns after all its calls have returned. The error is nil if ctx is done. Otherwise it matches:
 //
-// From its start, the cluster commits changes of mirror topics in batches, unless [store.Options].MaxBatch
-// is 1. So events of [store.Cluster.Watch] can share revisions: see [store.WatchEvent].
+//   - [kv.ErrConflict] if another process has started with the same name;
+//   - [kv.ErrClosed] if the backend was closed;
+//   - [kv.ErrFailed] if the backend can't recover;
+//   - [store.ErrInvalidRequest] if an argument is wrong.
 //
-// In a reversal, a fenced source asks the other cluster whether the reversal has ended after 2 seconds, and then at
-// intervals of up to 15 seconds.
+// # What Run does
 //
-// The audit looks for topics about whose roles the clusters disagree. A full audit asks about 32 topics at a time, or
-// Concurrency if that is lower. Every 10 seconds, the audit asks again about the topics that disagree or are becoming
-// mirror topics. Every minute, the audit reads up to 128 further STOPPED topics, and asks about those that were
-// reversed. A disagreement there starts a full audit.
+//   - It calls the server for each duty, and stores the result. A topic's old work returns before its new work begins.
+//   - It sends requests to the other cluster of each link, probes that cluster every availability.check.ms, and
+//     enforces deadlines.
+//   - While a source topic is read-only for a reversal, Run asks the other cluster whether the reversal has ended:
+//     first after 2 seconds, and then at least every 15 seconds.
+//   - It audits the links: it looks for topics about whose roles the two clusters disagree, as after loading an old
+//     backup. It rechecks such topics every 10 seconds, and the reversed ones among up to 128 further STOPPED topics
+//     every minute. A disagreement in that sample starts a full audit.
+//   - It turns on batched commits, unless [store.Options].MaxBatch is 1. Events of [store.Cluster.Watch] can then share
+//     a revision; see [store.WatchEvent].
 //
-// Run returns when all its calls have returned. The error is nil if ctx is done. It matches
-// [kv.ErrConflict] if another process has started with the same name, [kv.ErrClosed] if the backend was
-// closed, [kv.ErrFailed] if it can't recover, and [store.ErrInvalidRequest] if an argument is wrong.
+// # Retries
 //
-// opts may be nil. Its Monitor, GroupActive, PrefixOfSource and Tasks must not be set, because they are those of the
-// Host and its [Server]. A nil Logger is the cluster's.
+// Run retries work that fails or panics, with pauses that grow to 5 seconds. The [Monitor] shows the failure meanwhile.
+// If the process was suspended or cut off from the store, Run resumes by itself.
+//
+// After [store.ErrPeerUnreachable] or [store.ErrPeerRefused], all topics of the link share one back-off and one
+// warning. One topic at a time tries again, and the others follow when it succeeds.
 func (h *Host) Run(ctx context.Context, opts *Options) error {
 	var o Options
 	if opts != nil {

@@ -16,20 +16,29 @@ import (
 	"github.com/clusterlink-go/clusterlink/store/internal/pacing"
 )
 
-// A read of many topics does not tell which of them hangs. So under a host.Copier, a sync reads configs and end offsets in
-// these steps. The second Drain of a last sync begins at step 3.
+// A read of many topics does not tell which of them hangs. So under a host.Copier, a sync reads configs and end offsets
+// in these steps. The second Drain of a last sync begins at step 3.
 //
 //  1. [apartRead.all] makes one read for all topics, except those that an earlier sync has skipped. It waits
 //     [pacing.HangsAfter], or twice as long as their last shared read took. Usually, the procedure ends here.
-//  2. [apartRead.together] lets that read go on, and races it with step 3 for each of its topics. If it returns before all
-//     of those have ended, its result counts, and they are canceled. The excepted topics get step 3 afterwards.
-//  3. [apartRead.alone] reads one topic, and waits aloneWait, or twice as long as its last read alone took. It then leaves
-//     the read if the topic was skipped before, or as soon as it [apartRead.holdsUpOthers]. The sync skips the topic.
-//  4. A read that was left keeps its time limit, and is not begun again meanwhile. Its result is dropped, but its duration
-//     is kept in the topic's [pace]. So the next sync waits long enough, and a slow topic is synced in the end.
+//  2. [apartRead.together] lets that read go on, and races it with step 3 for each of its topics. If it returns before
+//     all of those have ended, its result counts, and they are canceled. The excepted topics get step 3 afterwards.
+//  3. [apartRead.alone] reads one topic, and waits aloneWait, or twice as long as its last read alone took. It then
+//     leaves the read if the topic was skipped before, or as soon as it [apartRead.holdsUpOthers]. The sync skips the
+//     topic.
+//  4. A read that was left keeps its time limit, and is not begun again meanwhile. Its result is dropped, but its
+//     duration is kept in the topic's [pace]. So the next sync waits long enough, and a slow topic is synced in the
+//     end.
 //
 // These steps must not burden a server that is only slow. While it [apartRead.isOverloaded], each read of step 1 or 3
 // gets its whole limit. While maxLeftReads shared reads are left, step 1 is omitted.
+//
+// So a hanging topic delays the sync of up to 1000 others by these times, depending on where it hangs:
+//
+//   - in a call of the log that has already lasted [pacing.HangsAfter]: not at all;
+//   - in a read of configs or end offsets: 6 seconds for steps 1 and 3, and aloneWait when the read is tried again;
+//   - in the Drain of a last sync: aloneWait for each group of as many hanging topics as the host's Concurrency;
+//   - in a write, which is divided by topic after its timeout: 11 seconds inside Copier.WriteTask, and 15 outside.
 
 const (
 	// aloneWait is the least time that a sync waits for the read of a single topic.

@@ -19,7 +19,9 @@ import (
 	"github.com/clusterlink-go/clusterlink/store/internal/pacing"
 )
 
-// failoverPatience is how long a failover repeats commits that fail or run out of time. Producers can't write meanwhile.
+// failoverPatience is how long a failover repeats commits that fail or run out of time. Producers can't write
+// meanwhile. Each call, for up to 100 groups and 1000 topics, first gets [pacing.TaskWrite], and the retries in parts
+// share this time.
 const failoverPatience = 10 * time.Second
 
 // failovers is the action that commits the offsets of topics that are failed over. It is apart from the syncs of their

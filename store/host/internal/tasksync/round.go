@@ -57,7 +57,8 @@ type rounds struct {
 }
 
 // pruning has the circumstances of a report that also removes the errors of topics which are no longer copied. That may
-// read all mirror topics of the link.
+// read all mirror topics of the link. While a task has an error, each host prunes after a change of the hosts or of its
+// own shares. The link's host also prunes after the error has changed, and otherwise once in each prunePeriod.
 type pruning struct {
 	at     time.Time
 	roster kv.Revision
