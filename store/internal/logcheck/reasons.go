@@ -91,7 +91,7 @@ var Causes = []*Cause{
 	},
 	{ // after a reversal, the former source keeps those records
 		What:  `"lacks the offsets …, which the source topic still has": this server has removed copies too early.`,
-		Until: "[Mirror the topic anew](RECOVERY.md#mirroring-a-topic-anew), or wait until the source removes those records too.",
+		Until: "[Delete the topic and mirror it again](RECOVERY.md#mirroring-a-topic-anew), or wait until the source removes those records too.",
 		Code:  link.TaskErrorUnknown, Active: Shown, Promotion: Waits, describe: (*Case).trimmed,
 	},
 	{
@@ -125,7 +125,7 @@ var Causes = []*Cause{
 // step of the simulator.
 var ShortCopy = &Cause{
 	What:  `"only the records before … were copied": the server has stopped copying too early.`,
-	Until: "Wait for the next attempt. If the reason stays, read the server's log messages.",
+	Until: "Wait for the next attempt. If the error stays, read the server's log messages.",
 	Code:  link.TaskInternalError, Promotion: Waits, Reversal: Waits, describe: (*Case).shortCopy,
 }
 
